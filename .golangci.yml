@@ -49,7 +49,7 @@ linters:
             - {pkg: github.com/zyremesh/go-zyre/bridge$, desc: put what layers share into internal}
         # The chat shows that the public packages are enough. The others only write files, fold text, or have its name.
         chat:
-          files: ["**/chat/talk/*.go", "!$test"]
+          files: ["**/internal/talk/*.go", "!$test"]
           list-mode: strict
           allow:
             - $gostd
@@ -63,33 +63,43 @@ linters:
             - github.com/zyremesh/go-zyre/bridge/engine$
             - github.com/zyremesh/go-zyre/internal/talk/photo$
             - github.com/zyremesh/go-zyre/internal/disk$
-            - github.com/zyremesh/go-zyre/internal/disk$
-            - github.com/zyremesh/go-zyre/internal/disk$
-            - github.com/zyremesh/go-zyre/internal/naming$
-            - github.com/zyremesh/go-zyre/internal/disk$
             - github.com/zyremesh/go-zyre/internal/disk/sqlitefile$
+            - github.com/zyremesh/go-zyre/internal/naming$
             - github.com/zyremesh/go-zyre/internal/text/usertext$
+        # The parts of the library import only what is below them: the core without package zyre, and
+        # pure engines. talk is built on the layers, and tests may use anything.
+        parts:
+          files: ["${base-path}/internal/**", "!${base-path}/internal/{talk,testing,suite}/**", "!$test"]
+          list-mode: lax
+          allow:
+            - github.com/zyremesh/go-zyre/internal/
+            - github.com/zyremesh/go-zyre/zre$
+            - github.com/zyremesh/go-zyre/curve$
+            - github.com/zyremesh/go-zyre/node$
+            - github.com/zyremesh/go-zyre/link$
+            - github.com/zyremesh/go-zyre/filemq/engine$
+            - github.com/zyremesh/go-zyre/service/engine$
+          deny: [{pkg: github.com/zyremesh/go-zyre, desc: "pass plain values, or move the code to its user"}]
+        # Flag parsing stays out of the files with an application's logic.
+        flags:
+          files: ["!${base-path}/cmd/zyre/*.go", "!${base-path}/cmd/internal/{cli,clitest,menu}/*.go", "!**/*cmd/*.go", "!**/{cmd,cmd_*}.go", "!$test"]
+          deny: [{pkg: github.com/spf13, desc: "only commands parse flags, in the files cmd*.go"}]
         # Each of these modules may be used in one place only, so that other programs don't include it.
-        programs:
-          files: ["!**/cmd/**", "!$test"]
-          deny: [{pkg: github.com/spf13, desc: only commands parse flags}]
-        applications:
-          files: ["!**/cmd/**", "!**/internal/app/**", "!$test"]
-          deny:
-            - {pkg: charm.land, desc: only applications draw on terminals}
-            - {pkg: github.com/zyremesh/go-zyre/internal/app/, desc: libraries do not depend on applications}
+        terminals:
+          files: ["!${base-path}/cmd/**", "!$test"]
+          deny: [{pkg: charm.land, desc: only applications draw on terminals}]
         databases:
-          files: ["!**/cmd/**", "!**/internal/app/**", "!**/zrelog/store/**", "!**/letters/*.go", "!**/internal/disk/{boxfile,sqlitefile}/*.go", "!$test"]
+          files: ["!${base-path}/cmd/**", "!**/internal/talk/*.go", "!**/zrelog/store/**", "!**/letters/*.go", "!**/internal/disk/{boxfile,sqlitefile}/*.go", "!$test"]
           deny:
             - {pkg: github.com/zyremesh/go-zyre/internal/disk/sqlitefile, desc: it links SQLite}
             - {pkg: github.com/zyremesh/go-zyre/internal/disk/boxfile, desc: it links SQLite}
             - {pkg: modernc.org/sqlite, desc: not every program keeps a database}
             - {pkg: github.com/jackc/pgx, desc: not every program keeps a database}
         bridges:
-          files: ["!**/cmd/**", "!**/internal/app/**", "!**/bridge/*.go", "!$test"]
+          files: ["!**/cmd/internal/bridgecmd/*.go", "!**/bridge/*.go", "!$test"]
           deny: [{pkg: github.com/nats-io, desc: use package bridge}]
         mqtt:
-          files: ["!**/internal/app/mqttbridge/*.go", "!$test"]
+          files: ["!**/cmd/internal/mqtt/*.go", "!$test"]
           deny: [{pkg: github.com/eclipse/paho.golang, desc: use cmd/internal/mqtt}]
         metrics:
           files: ["!**/zyre/metrics/*.go", "!**/zrelog/page/*.go", "!$test"]
@@ -116,7 +126,7 @@ linters:
         - {name: exported}
         - {name: package-comments}
         - {name: package-naming}
-        - {name: file-length-limit, arguments: [{max: 400}]}
+        - {name: file-length-limit, arguments: [{max: 600}]}
     staticcheck:
       checks: [all, -QF*, -ST1000, -ST1003, -ST1016, -ST1020, -ST1021, -ST1022]
 
@@ -129,13 +139,13 @@ linters:
       # hooks.Of reaches an embedded hooks.Slot through its unexported method, which the linter misses.
       - {linters: [unused], text: '(field|type) [a-z]+Hooks is unused'}
       - {linters: [forbidigo], path-except: _test\.go, text: time\.Sleep}
-      - {linters: [forbidigo], path: '(^|/)(cmd|examples|interop|play)/|_test\.go', text: library|invariant}
+      - {linters: [forbidigo], path: '^(cmd/zyre[^/]*|cmd/internal/(cli|clitest|menu)|tester/internal/cmd|docs|examples|interop)/|/play/|_test\.go', text: library|invariant}
       # In a simulation, sleeping is exact and takes no time.
       - {linters: [forbidigo], path: '^(zyretest|internal/(suite/soak|virtual))/|simulated_test\.go', text: time\.Sleep}
       - {linters: [forbidigo], source: 'invariant: '}
       # These programs execute themselves as a helper process, which must take over before main or TestMain.
       - linters: [gochecknoinits]
-        path: '^(internal/app/(execute/guard_(unix|windows)|apptest/sandbox_linux)|beacon/netlink_linux_test)\.go$'
+        path: '^(cmd/internal/(execute/guard_(unix|windows)|testercmd/apptest/sandbox_linux)|beacon/netlink_linux_test)\.go$'
       # http.DefaultTransport must be wrapped before any goroutine can use it.
       - {linters: [gochecknoinits], path: '^zyretest/real_sockets\.go$'}
       # ZeroMQ's CURVE needs these.

@@ -24,7 +24,7 @@ func TestOnlyBridgesNeedNATS(t *testing.T) {
 			continue
 		}
 		needs++
-		if name := strings.TrimPrefix(pkg, module); name != "bridge" && name != "cmd/internal/bridgecmd" && !strings.HasPrefix(name, "cmd/") {
+		if name := strings.TrimPrefix(pkg, module); name != "bridge" && !strings.HasPrefix(name, "cmd/") {
 			t.Errorf("%s needs NATS", name)
 		}
 	}

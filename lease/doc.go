@@ -64,6 +64,4 @@
 //
 // A voter with a full disk renews its current promise, but makes no new ones. On a slow disk,
 // saving the file plus one round trip must take less than 1.8 s.
-//
-// Package leasename defines and validates lease names, for the library and for its commands.
 package lease

@@ -19,7 +19,7 @@ import (
 )
 
 // The first line of a file contains the format version and the map's name. It is followed by frames of
-// package crcframe, each holding one entry in the format of a sync response. The newest entry for a key
+// package appendfile, each holding one entry in the format of a sync response. The newest entry for a key
 // wins.
 const (
 	fileVersion   = 1

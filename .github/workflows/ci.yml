@@ -51,4 +51,4 @@ jobs:
           go test ./zre ./node ./gossip ./gossip/relay ./filemq ./filemq/{engine,memstore,wire}
           ./{service,shared,letters,lease}/engine ./{shared,letters,lease}/internal/...
       - run: go test -run Glob ./cmd/internal/menu
-      - run: go test -run Rotat ./cmd/internal/logcmd ./cmd/internal/logcmd
+      - run: go test -run Rotat ./cmd/internal/logcmd

@@ -18,15 +18,12 @@
 // and only the rest is requested. Messages are compressed as long as the link is slower than the
 // compressor. Both features are used only with peers that announce support for them.
 //
+// Both versions are split by content-defined chunking, so inserting or removing bytes does not change
+// later chunks. Equal chunks are only a hint, because their digests are short.
+//
 // # Goroutines
 //
 // A Host runs the goroutines of its listener and connections (see package link), and one for each
 // connection on which it is sending pieces. A Get runs one for each dial, one that reads the old
 // version, and one for each source, which writes pieces to disk while the next ones are received.
-//
-// Package delta finds the parts of a file that also occur in an older version. It splits both
-// versions by content-defined chunking, so inserting or removing bytes does not change later
-// chunks.
-//
-// Equal chunks are only a hint, because their digests are short. The caller verifies the result.
 package pieces

@@ -8,7 +8,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/engine"
 )
 
-// The store's own files are sequences of the frames of package crcframe. The first incomplete or
+// The store's own files are sequences of the frames of package appendfile. The first incomplete or
 // damaged frame ends the sequence.
 
 const maxFrame = 1 << 16 // size of a body: two paths and some more bytes

@@ -5,13 +5,12 @@
 // from hooks.Guard, and call [Guard.Check]. A node without security has a nil guard, which allows
 // everything.
 //
-// Package keyring reads the list of keys that Security.Allow refers to, whenever it changes.
+// A [KeyringFile] reads the list of keys that Security.Allow refers to, whenever it changes.
 //
-// Package knownpeers binds each node ID to the first key that uses it (trust on first use), and
-// keeps those bindings in the file of Security.Known.
+// [KnownPeers] binds each node ID to the first key that uses it (trust on first use), and keeps those
+// bindings in the file of Security.Known.
 //
-// Package servicerules applies the rules of a roster to service names.
-//
+// A [ServiceChecker] applies the rules of a roster to service names.
 // A rule for a service also covers its endpoints. The library's own services need no rule, because their
 // layers check their own verbs.
 package access

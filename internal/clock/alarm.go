@@ -9,7 +9,7 @@ import (
 )
 
 // A Clock is the monotonic time of one driver. On most systems it stops while the host is
-// suspended. Package bootclock has a clock that does not.
+// suspended. SinceBoot does not.
 type Clock struct{ start time.Time }
 
 // Start returns a Clock whose epoch is the current time.

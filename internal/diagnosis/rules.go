@@ -16,7 +16,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// The finding codes, which docs/reference/findings.md explains. The codes for paths are in package reach.
+// The finding codes, which docs/reference/findings.md explains. The codes for paths are in unreachable.go.
 const (
 	findNoInterface   = "no-interface"
 	findNoList        = "interfaces-unknown"

@@ -6,7 +6,6 @@
 // its Throttle or the reserve (UseReserve) admits its messages. A receiver that would otherwise
 // sleep may read a connection itself: see Source.
 //
-// Package dropqueue passes values to a function of the application without ever blocking the sender.
-//
-// Package asynclog decouples a program from a log handler that may block.
+// [Callbacks] passes other values to a function of the application, and [NewLogger] passes log lines to
+// its handler. Both drop values rather than block the node.
 package eventqueue

@@ -1,6 +1,4 @@
-// Package servicecall defines how the service protocol represents a call that the roster's rules deny.
-// Unlike package servicerules, it is pure.
-//
-// Package served defines the record that the service engine produces for each incoming call. It is
-// internal so that the record does not become part of the engine's public API.
+// Package servicecall defines what the pure service engine shares with other packages without adding it
+// to its public API: how the protocol represents a call that the roster's rules deny, and the record of
+// each incoming call.
 package servicecall

@@ -34,7 +34,7 @@ const (
 	profileFile  = "profile.json"
 	historyFile  = "history.jsonl"
 	boxFile      = "letters.db"
-	tempPrefix   = ".zyre-save-" // of the temporary files of package savefile
+	tempPrefix   = ".zyre-save-" // of the temporary files of disk.Save
 )
 
 var errNewer = errors.New("written by a newer version of zyre")

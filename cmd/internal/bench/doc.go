@@ -2,5 +2,5 @@
 // the form "name value unit". Workloads that need several processes start the running executable
 // with a "bench" subcommand.
 //
-// Package benchcmd defines the command "bench". The workloads are in package bench.
+// The files cmd*.go define the flags and help.
 package bench

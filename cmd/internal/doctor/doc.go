@@ -2,9 +2,7 @@
 // beacons on other ports and MTU probes, and prints the causes of connection problems with their
 // remedies. docs/reference/findings.md describes the findings.
 //
-// Other commands use this package to warn about mismatched security settings, after 3 s without a
+// Other commands use the same findings to warn about mismatched security settings, after 3 s without a
 // peer or when they exit. With a roster, nodes that run as the same member do not count as peers.
 // They also run its MTU probe when a transfer stalls: see docs/guide/slow-links.md.
-//
-// Package doctorcmd defines the command "doctor".
 package doctor

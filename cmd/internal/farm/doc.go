@@ -12,7 +12,7 @@
 //   - One goroutine per running job makes the call and classifies its outcome (attempt.go).
 //
 // The dispatcher polls for nodes that have joined or left (pool.go), requeues jobs that were
-// rejected, and passes results to an [Observer], which package report implements. placement.go chooses
+// rejected, and passes results to an [Observer], which runReport implements. placement.go chooses
 // the worker for a job, and retry.go decides what happens after a failure.
 //
 // # The worker
@@ -20,32 +20,29 @@
 // Any instance of the service can run jobs, as plain calls. A [Worker], which implements "zyre
 // serve", advertises more in its $ping metadata: it states how many jobs it runs concurrently,
 // returns standard error and the exit code, and can run jobs in a copy of the caller's directory
-// (hosted_run.go), between a setup and a teardown (hosted_setup.go). Package tree makes that copy,
-// package workspace manages the disk space, and package results returns the files that jobs write.
+// (hosted_run.go), between a setup and a teardown (hosted_setup.go). Package tree makes that copy, and
+// manages the disk space.
 //
-// Package results returns the files that jobs produce, such as coverage data, to their caller.
+// # Returned files
 //
-// On the worker, a [returnCollector] finds the matching files that a job has written, and sends them as
-// chunks of its response. On the caller, a [returnDownload] validates those chunks, and writes the files
-// into the job's subdirectory of a [returnDir].
+// Jobs can return the files that they produce, such as coverage data (returned_*.go).
 //
-// Package report presents the results of a farm run. A [runReport] prints each job as text or JSON
-// (print.go, live.go), draws a progress bar (bar.go), and writes JUnit XML (junit.go) and a job log
-// (joblog.go). The job log is also what lets a later run resume.
+// On the worker, a returnCollector finds the matching files that a job has written, and sends them as
+// chunks of its response. On the caller, a returnDownload validates those chunks, and writes the files
+// into the job's subdirectory of a returnDir.
 //
-// Call openReport, Begin, farm.Run with the runReport as its observer, End, and Close, in that order.
+// # Reports
 //
-// Package invoke makes the calls of "zyre call". It checks permissions, waits until a suitable
-// instance of the service has been discovered, and collects answers. Printing is left to the command.
+// A runReport prints each job as text or JSON (report_print.go, report_live.go), draws a progress bar
+// (report_bar.go), and writes JUnit XML (report_junit.go) and a job log (report_joblog.go). The job log
+// is also what lets a later run resume.
 //
-// Package catalog lists the services in a mesh, with the call statistics that each instance reports.
+// Call openReport, Begin, Run with the runReport as its observer, End, and Close, in that order.
 //
-// Package callcmd defines the flags, help and output of "zyre serve", "zyre call" and "zyre services".
-// Packages farm, invoke and catalog implement them.
+// # Commands
 //
-// Package recipes runs the recipes of docs/guide/farm-recipes.md as printed, on two workers, and
-// compares their JUnit reports and merged coverage with those of a local run.
-//
-// The package contains only tests. They need git, gotestsum, Python with venv, setuptools, wheel,
-// pytest and coverage, Node with npm, and lcov. Run them with .ci/run recipes.
+// The files cmd_*.go define the flags, help and output of "zyre serve", "zyre call" and "zyre services".
+// A single call (call_*.go) checks permissions, waits until a suitable instance of the service has been
+// discovered, and collects answers. catalog.go lists the services in a mesh, with the call statistics
+// that each instance reports.
 package farm

@@ -41,7 +41,7 @@ const (
 	orderHeader   = "x-order"   // the size of the tree.Snapshot.Order that precedes the manifest
 )
 
-// The first byte of each chunk of a response identifies its type. Package results defines two more.
+// The first byte of each chunk of a response identifies its type. Returned files use two more.
 const (
 	stdoutMark = 'o'
 	stderrMark = 'e'

@@ -1,5 +1,9 @@
 //go:build unix
 
+// These tests run the recipes of docs/guide/farm-recipes.md as printed, on two workers, and compare their
+// JUnit reports and merged coverage with those of a local run. They need git, gotestsum, Python with venv,
+// setuptools, wheel, pytest and coverage, Node with npm, and lcov. Run them with .ci/run recipes.
+
 package farm
 
 import (

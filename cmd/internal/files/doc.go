@@ -1,15 +1,12 @@
-// Package files implements "zyre publish". It collects files, publishes them to the mesh or to
-// one peer, and decides when all receivers have them or never will.
+// Package files implements the commands that transfer files. The files cmd_*.go define their flags, help
+// and output, and all of "zyre filemq", a FILEMQ server and client that need no mesh.
 //
-// Package track implements "zyre track", which keeps a copy of a directory up to date. It runs an
-// encrypted FILEMQ server and client on loopback, and never discards a copy that the user has
-// modified.
+// "zyre publish" (publish_*.go) collects files, publishes them to the mesh or to one peer, and decides
+// when all receivers have them or never will. Its counterpart "zyre receive" is in package transfer,
+// because the chat and the pipe receive files too. Package rollout reports the results.
 //
-// Package inventory implements "zyre inventory", which lists the files of every receiver.
+// "zyre track" (track_*.go) keeps a copy of a directory up to date. It runs an encrypted FILEMQ server
+// and client on loopback, and never discards a copy that the user has modified.
 //
-// Package publishcmd defines the command "publish", its counterpart "receive", and "inventory".
-//
-// Package trackcmd defines the command "track".
-//
-// Package filemqcmd defines the command "filemq": a FILEMQ server and client that need no mesh.
+// "zyre inventory" lists the files of every receiver.
 package files

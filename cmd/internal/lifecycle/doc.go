@@ -1,6 +1,6 @@
 // Package lifecycle handles program startup and shutdown: signals, timeouts, and closing a node and
 // its layers.
 //
-// Package process starts child processes of the running executable, and reports this process's
-// resource usage and limits.
+// It also starts child processes of the running executable, and reports this process's resource usage and
+// limits.
 package lifecycle

@@ -22,6 +22,4 @@
 // At the end of the input, the session finishes the pending requests, sends the letters that it can,
 // stops receiving, closes its box and its maps, and flushes its log records.
 // The caller then closes the node, and finally the Conn.
-//
-// Package pipecmd defines the flags and help of "zyre pipe". Package pipe implements the session.
 package pipe

@@ -7,7 +7,7 @@
 //	      │ events                                        │ events
 //	      ▼                                               ▼
 //	   Tracker ───── query: names and digests ──────► Receiver ──► command
-//	(tally.Engine) ◄──── stream of results ─────── (queue.Engine) ──► journal
+//	(engine.Tally) ◄──── stream of results ─────── (engine.Queue) ──► journal
 //
 // The publisher pulls the results: it calls a service on each receiver, which keeps the call open
 // and streams every change until no file is pending. A lost connection or a restart on either side
@@ -18,14 +18,13 @@
 // only if its publication is newer than the current one, and retries a failed command only for a
 // new publication.
 //
-// The rules are in three pure packages with scripts, and this package only drives them:
+// The rules are in the pure package engine, which has scripts, and this package only drives them:
 //
-//   - [Receiver] drives package queue. It owns the service, the stored state and the command.
-//   - [Publisher] drives the ledger of package order, which compares publications.
-//   - [Tracker] drives package tally. It resolves the expected devices, polls the receivers, tells
+//   - [Receiver] drives an engine.Queue. It owns the service, the stored state and the command.
+//   - [Publisher] drives an engine.Ledger, which compares publications.
+//   - [Tracker] drives an engine.Tally. It resolves the expected devices, polls the receivers, tells
 //     the file servers whom to serve, and stores the progress of batches.
 //   - [One] replaces the Tracker for "zyre publish --to", which has a single receiver.
 //
-// Package status defines the results that both sides exchange. docs/protocols/rollout.md specifies
-// the messages and the stored files.
+// docs/protocols/rollout.md specifies the messages and the stored files.
 package rollout

@@ -1,4 +1,3 @@
-// Package rostercmd defines the command "roster" and its subcommands.
-//
-// Package keycmd defines the commands "keygen" and "keyring".
+// Package rostercmd defines the commands that secure a mesh: "roster" and its subcommands, "keygen" and
+// "keyring".
 package rostercmd

@@ -1,5 +1,5 @@
 // Package secrets recognizes everything secret that the program stores or is given, so that commands
 // that send files can leave it out.
 //
-// Package redact removes the values of --env from text that is logged or reported.
+// A [Redactor] removes the values of --env from text that is logged or reported.
 package secrets

@@ -1,4 +1,8 @@
-// Package appendfile stores a small table in an append-only file of JSON lines.
+// Package appendfile implements two formats for append-only files that a crash may cut off.
+//
+// # JSON lines
+//
+// A [Log] stores a small table in an append-only file of JSON lines.
 //
 // Each line is one record, and the last line with a given key wins. The whole table is also kept
 // in memory. Torn lines and runs of zeros are skipped and reported as Damage, so a crash or a full
@@ -7,8 +11,9 @@
 //
 // Put does not flush. Call Sync before relying on a record to survive a power cut.
 //
-// Package crcframe encodes the records of files that a crash may cut off. A frame has big-endian
-// numbers:
+// # Frames
+//
+// A frame holds one binary record, and has big-endian numbers:
 //
 //	length of the body:4, CRC-32C of the body:4, body
 //

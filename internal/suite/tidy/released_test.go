@@ -59,7 +59,7 @@ func TestLostFindsVariablesAndFields(t *testing.T) {
 	}
 	now := map[string]string{
 		"zyre/a.go":                "package zyre\n\ntype Report struct {\n\tID, Name string `json:\"id\"`\n}\n",
-		"cmd/zyre/internal/b/b.go": "package b\n\ntype Line struct {\n\tType string `json:\"type\"`\n\tName string `json:\"name\"`\n\tMore int `json:\"more\"`\n}\n",
+		"cmd/internal/b/b.go": "package b\n\ntype Line struct {\n\tType string `json:\"type\"`\n\tName string `json:\"name\"`\n\tMore int `json:\"more\"`\n}\n",
 	}
 	finds(t, Lost(treeOf(t, now), surface),
 		releasedList+": released names were removed, or are no longer in the same type: env ZYRE_INTERFACE",

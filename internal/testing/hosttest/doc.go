@@ -1,10 +1,3 @@
-// Package hosttest writes files in tests, and waits for files that the code under test writes.
-//
-// Package heap measures the allocations of a call, for tests.
-//
-// Package proctest runs processes for tests, reads their output, and kills them.
-//
-// Package testport finds ports for tests that need a port number before they listen.
-//
-// Package fakedns provides a DNS server for tests.
+// Package hosttest gives tests the resources of the real host: files to write and wait for, child
+// processes, free ports, a DNS server, and a count of allocated memory.
 package hosttest

@@ -1,4 +1,3 @@
-// Package meshtest contains test helpers for services and the layers built on them.
-//
-// Package rostertest creates the member directories of a mesh with a roster, for tests.
+// Package meshtest sets up meshes for the tests of layers and commands: hosts with services, and the
+// member directories of a roster.
 package meshtest

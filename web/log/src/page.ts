@@ -24,7 +24,7 @@ export const owner = (n: MeshNode) => (n.member && n.member !== n.name ? `Member
 export const role = (n: MeshNode, p: Page) =>
   !n.collector ? "" : n.id === p.mesh.self ? "Serves this page" : "A log collector";
 
-// baseLetters has the letters that Unicode does not decompose, as in the server's package searchtext.
+// baseLetters has the letters that Unicode does not decompose, as in the server's package usertext.
 const baseLetters: Record<string, string> = {
   ß: "ss",
   æ: "ae",

@@ -9,15 +9,17 @@
 // A manifest is untrusted input. Unpack rejects paths and links that could escape the tree, and all
 // writes go through an [os.Root].
 //
-// Package glob matches the patterns of --include and --return against the paths of a tree.
+// # Patterns
+//
+// [Patterns] matches the patterns of --include and --return against the paths of a tree.
 //
 // Patterns and paths are slash-separated and relative to the root of the tree. "**" matches any number
 // of directories, and a pattern that matches a directory also matches everything in it. Unicode
 // normalization makes no difference.
 //
-// Package scratch creates temporary files that do not outlive the process.
+// # Workspaces
 //
-// Package workspace manages the directory in which a worker stores the trees of its callers.
+// A [Workspace] is the directory in which a worker stores the trees of its callers.
 //
 // A workspace is an LRU cache of checkouts with a size limit. One run uses a checkout at a time.
 // Afterwards the checkout is kept for the next run from the same origin, until it is evicted to

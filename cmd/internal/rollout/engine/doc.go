@@ -1,11 +1,15 @@
-// Package engine makes the decisions of a receiver in a roll-out: when the command runs for a file,
-// what the journal records, and what each publisher is told.
+// Package engine contains the rules of roll-outs. It is pure, and the scripts in testdata show every
+// rule. status.go defines the result of a file at a receiver, which both sides share.
 //
-// The package is pure. Its driver, rollout.Receiver, passes in the events of the inbox, the
+// # The receiver
+//
+// A [Queue] makes the decisions of a receiver in a roll-out: when the command runs for a file, what the
+// journal records, and what each publisher is told.
+//
+// Its driver, rollout.Receiver, passes in the events of the inbox, the
 // queries of publishers and the outcomes of commands, and performs the [QueueEffects] after each input.
-// The scripts in testdata show every rule.
 //
-// Each path in the inbox has an Record, which decides the version that may be received, and
+// Each path in the inbox has a [Record], which decides the version that may be received, and
 // at most one [Job], for the version that arrived last:
 //
 //	               delivered, or published again
@@ -20,24 +24,23 @@
 // offer retries a refused one, whose command has not run. A new version replaces the job in any
 // state, but a running command is never stopped: its outcome is discarded.
 //
-// Package status defines the result of a file at a receiver, which both sides of a roll-out share.
+// # The order of publications
 //
-// Package order decides which of two publications of a file is newer, without using clocks.
+// Which of two publications of a file is newer is decided without using clocks.
 //
 // A publisher keeps a [Ledger] with a logical counter, which gives each publication a [Stamp]. Its
 // [Offer] also lists the publications that it replaces, as a version vector. A receiver keeps a
 // [Record] for each file, which accepts an offer only if it is provably newer, or if someone is
 // publishing it explicitly right now.
 //
-// The package is pure. The scripts in testdata show every rule.
+// # The publisher
 //
-// Package tally makes the decisions of a publisher in a roll-out: which receivers to poll for their
-// results, which of them may get the files, how long to wait, and what the verdict on each device is.
+// A [Tally] makes the decisions of a publisher in a roll-out: which receivers to poll for their results,
+// which of them may get the files, how long to wait, and what the verdict on each device is.
 //
-// The package is pure. Its driver, rollout.Tracker, passes in the peers, the progress of transfers
+// Its driver, rollout.Tracker, passes in the peers, the progress of transfers
 // and the answers of receivers, and performs the [TallyEffects] after each input. The engine sets no
-// deadline, because the driver calls [Tally.Look] periodically. The scripts in testdata show every
-// rule.
+// deadline, because the driver calls [Tally.Look] periodically.
 //
 // A [Device] is what the user expects, and a receiver is one node that accepts files. A device may
 // have no receiver, several at the same time, or a new one after each restart. Receivers with a

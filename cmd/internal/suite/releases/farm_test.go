@@ -15,13 +15,13 @@ import (
 	"time"
 )
 
-var farmPackages = flag.String("farm", "./zre ./internal/text/usertext ./internal/text/usertext ./internal/disk/textfile ./service/wire ./filemq/wire",
+var farmPackages = flag.String("farm", "./zre ./internal/mono ./internal/text/usertext ./internal/disk/textfile ./service/wire ./filemq/wire",
 	"`packages` that TestFarmOnFiveHosts tests; they must include ./internal/text/usertext")
 
 // brokenTest is a file that the test adds to the package brokenPackage.
 const (
 	brokenPackage = "github.com/zyremesh/go-zyre/internal/text/usertext"
-	brokenTest    = "package units\n\nimport \"testing\"\n\nfunc TestBroken(t *testing.T) { t.Fatal(\"broken a second ago\") }\n"
+	brokenTest    = "package usertext\n\nimport \"testing\"\n\nfunc TestBroken(t *testing.T) { t.Fatal(\"broken a second ago\") }\n"
 )
 
 // sampleRoster is test data, but a snapshot would leave it out as a secret.

@@ -85,11 +85,11 @@ bench-wear: ## measure the disk writes of map keepers, with and without --flush 
 # Needs iproute2, nftables and /dev/net/tun. ROWS="calls stream" selects two rows, and
 # ZYRE_TEST_ENCRYPT=1 enables encryption.
 bench-wifi: ## measure messages, calls and files on emulated WiFi; ROWS selects rows (six minutes; root, Linux)
-	go run ./tester/internal/cmd/benchwifi $(ROWS)
+	go run ./tester/internal/cmd/netbench wifi $(ROWS)
 
 bench-paths: ## measure connection setup time and relay throughput (three minutes; root, Linux)
 	dir=$$(mktemp -d) && trap 'rm -r "$$dir"' EXIT && go build -o "$$dir" ./cmd/zyre && \
-		go run ./tester/internal/cmd/benchpaths -program "$$dir/zyre" $(FLAGS)
+		go run ./tester/internal/cmd/netbench -program "$$dir/zyre" $(FLAGS) paths
 
 bench-leaves: ## measure two gateways with 10, 100 and 1000 leaves, or LEAVES=50,500 (ten minutes; root, Linux)
 	dir=$$(mktemp -d) && trap 'rm -r "$$dir"' EXIT && CGO_ENABLED=0 go build -o "$$dir" ./cmd/zyre-device && \

@@ -6,7 +6,6 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/bench"
 	"github.com/zyremesh/go-zyre/cmd/internal/bridgecmd"
 	"github.com/zyremesh/go-zyre/cmd/internal/chat"
-	"github.com/zyremesh/go-zyre/cmd/internal/demo/democmd"
 	"github.com/zyremesh/go-zyre/cmd/internal/logcmd"
 	"github.com/zyremesh/go-zyre/cmd/internal/menu"
 	"github.com/zyremesh/go-zyre/cmd/internal/mqtt"
@@ -21,7 +20,7 @@ func newRoot() *cobra.Command {
 		Log:    logcmd.New(),
 		Bridge: bridgecmd.New(),
 		MQTT:   mqtt.NewCommand(),
-		Demo:   democmd.New(),
+		Demo:   newDemo(),
 		Bench:  bench.NewCommand(),
 		Tester: testercmd.New(),
 		Man:    newMan(),

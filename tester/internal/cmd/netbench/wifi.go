@@ -1,6 +1,3 @@
-// Command benchwifi prints the Wi-Fi table of docs/reference/performance.md. Its arguments select
-// rows; the default is all. Each row is the scenario wifi-ROW of package cluster. With
-// ZYRE_TEST_ENCRYPT=1 in the environment, the nodes encrypt.
 package main
 
 import (
@@ -8,17 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/signal"
 	"slices"
 	"strings"
-	"syscall"
 
-	"github.com/zyremesh/go-zyre/tester/actor"
 	"github.com/zyremesh/go-zyre/tester/cluster"
 )
 
 // hostArgument makes the program the process of a host.
-const hostArgument = "-host"
+const hostArgument = "host"
 
 var rows = []struct{ name, about string }{
 	{"message", "whisper of 16 MiB on W"},
@@ -31,17 +25,9 @@ var rows = []struct{ name, about string }{
 	{"files", "5 MiB to 8 receivers on W"},
 }
 
-func main() {
-	if err := run(os.Args[1:]); err != nil {
-		fmt.Fprintln(os.Stderr, "bench-wifi:", err)
-		os.Exit(1)
-	}
-}
-
-func run(chosen []string) error {
-	if slices.Equal(chosen, []string{hostArgument}) {
-		return actor.Serve(os.Stdin, os.Stdout)
-	}
+// benchWiFi prints the chosen rows of the Wi-Fi table, or all. Each row is the scenario wifi-ROW of
+// package cluster.
+func benchWiFi(ctx context.Context, chosen []string) error {
 	var names []string
 	for _, row := range rows {
 		names = append(names, row.name)
@@ -54,8 +40,6 @@ func run(chosen []string) error {
 			return fmt.Errorf("unknown row %q: expected %s", name, strings.Join(names, ", "))
 		}
 	}
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	defer stop()
 	fmt.Println("| row | measures | zyre |\n|---|---|---|")
 	var failed error
 	for _, name := range chosen {

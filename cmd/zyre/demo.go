@@ -1,5 +1,4 @@
-// Package democmd defines the command "demo".
-package democmd
+package main
 
 import (
 	"time"
@@ -10,8 +9,8 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/demo"
 )
 
-// New returns the command "demo".
-func New() *cobra.Command {
+// newDemo returns the command "demo".
+func newDemo() *cobra.Command {
 	var pace time.Duration
 	var logLevel string
 	var carolPort int

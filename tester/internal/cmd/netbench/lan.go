@@ -67,7 +67,7 @@ func (l *lan) addHosts(ctx context.Context) error {
 }
 
 func (l *lan) makeHome(encrypted bool) (err error) {
-	if l.dir, err = os.MkdirTemp("", "benchpaths"); err != nil {
+	if l.dir, err = os.MkdirTemp("", "netbench"); err != nil {
 		return err
 	}
 	l.env = []string{"HOME=" + l.dir, "PATH=" + os.Getenv("PATH")}

@@ -1,4 +1,4 @@
-package democmd
+package main
 
 import (
 	"strings"

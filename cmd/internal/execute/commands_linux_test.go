@@ -1,4 +1,4 @@
-package childtest
+package execute_test
 
 import (
 	"os/signal"

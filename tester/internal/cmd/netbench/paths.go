@@ -1,6 +1,3 @@
-// Command benchpaths measures reverse connections and relays with the zyre program, on hosts in
-// network namespaces. It prints how long a session takes to establish, and the throughput through a
-// relay compared with a direct path. It needs root on Linux, iproute2 and nftables.
 package main
 
 import (
@@ -8,10 +5,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"os"
-	"os/signal"
 	"slices"
-	"syscall"
 	"time"
 )
 
@@ -25,20 +19,12 @@ var (
 	megabytes = flag.Int("megabytes", 64, "size of each transfer")
 )
 
-func main() {
-	flag.Parse()
-	if err := run(); err != nil {
-		fmt.Fprintln(os.Stderr, "bench-paths:", err)
-		os.Exit(1)
-	}
-}
-
-func run() error {
+// benchPaths prints how long a session takes to establish, and the throughput through a relay compared
+// with a direct path.
+func benchPaths(ctx context.Context) error {
 	if *program == "" || min(*sessions, *pairs, *megabytes) < 1 {
 		return errors.New("-program is required, and all numbers must be positive")
 	}
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	defer stop()
 	if err := printSetupTimes(ctx); err != nil {
 		return err
 	}

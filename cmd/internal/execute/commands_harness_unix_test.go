@@ -1,6 +1,8 @@
 //go:build unix
 
-package childtest
+// These tests check how each command that runs other programs supervises them.
+
+package execute_test
 
 import (
 	"bufio"

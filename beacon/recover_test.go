@@ -1,17 +1,16 @@
 package beacon
 
 import (
-	"bytes"
 	"errors"
 	"log/slog"
 	"net"
 	"net/netip"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/transport/netif"
 )
 
@@ -234,26 +233,8 @@ func TestPortHeldByAnotherProgramIsWaitedFor(t *testing.T) {
 	e.expect(t, "at last")
 }
 
-// safeBuffer is a buffer for logs.
-type safeBuffer struct {
-	mu sync.Mutex
-	b  bytes.Buffer
-}
-
-func (s *safeBuffer) Write(p []byte) (int, error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.b.Write(p)
-}
-
-func (s *safeBuffer) String() string {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.b.String()
-}
-
 func TestRepeatedLogLinesAreSuppressed(t *testing.T) {
-	var log safeBuffer
+	var log hosttest.Buffer
 	b := openWith(t, Config{
 		Port: freePort(t), Interface: "lo,eth9", Rescan: time.Hour,
 		Logger: slog.New(slog.NewTextHandler(&log, nil)),

@@ -160,7 +160,7 @@ func (b *Bridge) watchClient() {
 
 // replaceClient tries until it has a new client. It returns nil if the bridge is closed first.
 func (b *Bridge) replaceClient() *nats.Conn {
-	for sleep(b.ctx, redialDelay) {
+	for clock.Sleep(b.ctx, redialDelay) == nil {
 		nc, err := b.newClient()
 		if err != nil {
 			b.noticeRetry("still disconnected from the NATS server", err)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/filemq/wire"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/transport/packing"
 	"github.com/zyremesh/go-zyre/link"
 )
@@ -135,7 +136,7 @@ func (ln *serverConn) read(ctx context.Context, l *engine.Load) ([]byte, error) 
 	data := (*ln.buf)[headRoom : headRoom+l.N]
 	if l.Digest {
 		sum := sha1.New()
-		_, err := io.Copy(sum, &contextReader{ctx, io.NewSectionReader(ln.content, 0, l.Entry.Size)})
+		_, err := io.Copy(sum, disk.Cancelable(ctx, io.NewSectionReader(ln.content, 0, l.Entry.Size)))
 		return sum.Sum(data[:0]), err
 	}
 	n, err := ln.content.ReadAt(data, l.Offset)
@@ -146,19 +147,6 @@ func (ln *serverConn) read(ctx context.Context, l *engine.Load) ([]byte, error) 
 		return nil, ErrChanged
 	}
 	return nil, err
-}
-
-// contextReader is a reader that fails when ctx ends.
-type contextReader struct {
-	ctx context.Context
-	io.Reader
-}
-
-func (r *contextReader) Read(p []byte) (int, error) {
-	if err := r.ctx.Err(); err != nil {
-		return 0, err
-	}
-	return r.Reader.Read(p)
 }
 
 func (ln *serverConn) closeContent() {

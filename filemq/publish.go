@@ -1,12 +1,12 @@
 package filemq
 
 import (
-	"context"
 	"errors"
 	"log/slog"
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/disk"
 )
 
@@ -34,7 +34,7 @@ func (s *Server) watchSource(mount int) {
 			continue
 		case err != nil:
 			s.log.Warn("store cannot be read", "mount", s.cfg.Mounts[mount].Path, "error", err)
-			if !sleep(s.ctx, sourceRetry) {
+			if clock.Sleep(s.ctx, sourceRetry) != nil {
 				return
 			}
 			continue
@@ -79,16 +79,4 @@ func deletionsFirst(entries []Entry) []Entry {
 		}
 	}
 	return sorted
-}
-
-// sleep waits, and reports false if ctx ends first.
-func sleep(ctx context.Context, d time.Duration) bool {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return true
-	case <-ctx.Done():
-		return false
-	}
 }

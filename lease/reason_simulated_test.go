@@ -7,10 +7,10 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/lease"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -18,24 +18,9 @@ import (
 )
 
 // A logText collects the lines of a logger.
-type logText struct {
-	mu   sync.Mutex
-	text strings.Builder
-}
+type logText struct{ hosttest.Buffer }
 
 func (l *logText) logger() *slog.Logger { return slog.New(slog.NewTextHandler(l, nil)) }
-
-func (l *logText) Write(p []byte) (int, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.text.Write(p)
-}
-
-func (l *logText) String() string {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.text.String()
-}
 
 // wantReason checks that the error of Hold and one line of its log have a text.
 func wantReason(t *testing.T, h *meshtest.Host, name string, voters []zyre.ID, want string) {

@@ -3,6 +3,7 @@ package node
 import (
 	"fmt"
 
+	"github.com/zyremesh/go-zyre/internal/framing"
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
@@ -103,7 +104,7 @@ func (c *credit) isUsedUp() bool { return c.msgs <= 0 || c.bytes <= 0 }
 func (e *Engine) spendCredit(b *mailbox, content [][]byte) {
 	if e.needsCredit(b, content) {
 		b.credit.msgs = max(b.credit.msgs-1, 0)
-		b.credit.bytes -= contentSize(content)
+		b.credit.bytes -= framing.Size(content)
 	}
 }
 

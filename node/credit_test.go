@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/framing"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -26,7 +27,7 @@ func TestAppendDeclinesWhileCreditIsNeeded(t *testing.T) {
 		if _, _, n := s.e.AppendAll(s.now, ann, [][][]byte{content}); (n == 1) != want {
 			t.Errorf("AppendAll accepts %d messages", n)
 		}
-		if _, _, ok := s.e.Append(ann, content, contentSize(content)); ok != want {
+		if _, _, ok := s.e.Append(ann, content, framing.Size(content)); ok != want {
 			t.Errorf("Append reports %v, want %v", ok, want)
 		}
 		s.play(t, "1s read out1 | LEADER seq 0 group X-ZYRE-SESSION node unlimited")

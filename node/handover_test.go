@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/framing"
 	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -33,7 +34,7 @@ func TestAppendDeclinesDuringAHandover(t *testing.T) {
 			t.Errorf("%s: AppendAll accepts %d messages", when, n)
 		}
 		// Append needs a queue that is not empty, which the first call of AppendAll ensures.
-		if _, _, ok := s.e.Append(ann, content, contentSize(content)); ok != want {
+		if _, _, ok := s.e.Append(ann, content, framing.Size(content)); ok != want {
 			t.Errorf("%s: Append reports %v, want %v", when, ok, want)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/zyremesh/go-zyre/internal/framing"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -35,7 +36,7 @@ func (h *heldShouts) size() int {
 	return h.bytes
 }
 
-func shoutSize(m *zre.Msg) int { return headerAllowance + len(m.Group) + contentSize(m.Content) }
+func shoutSize(m *zre.Msg) int { return headerAllowance + len(m.Group) + framing.Size(m.Content) }
 
 // put holds m. It reports false if that exceeds the limits.
 func (h *heldShouts) put(k heldKey, m *zre.Msg, l *Limits) bool {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/internal/fairshare"
+	"github.com/zyremesh/go-zyre/internal/framing"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -31,7 +32,7 @@ func (e *Engine) keepPending(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
 		e.closeUnreachable(now, p, fx)
 		return
 	}
-	size := messageOverhead + len(m.Group) + len(m.Node) + contentSize(m.Content) + frameOverhead*len(m.Content)
+	size := messageOverhead + len(m.Group) + len(m.Node) + framing.Size(m.Content) + frameOverhead*len(m.Content)
 	p.recv.pending = append(p.recv.pending, *m)
 	p.recv.pendingBytes += size
 	e.pendingBytes += size

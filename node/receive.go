@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/zyremesh/go-zyre/internal/framing"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -71,7 +72,7 @@ func (e *Engine) receive(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
 	p.recv.lastSeq = want
 	e.recordAlive(now, p)
 	if m.Kind == zre.KindWhisper || m.Kind == zre.KindShout {
-		e.oweAck(now, p, 1, contentSize(m.Content))
+		e.oweAck(now, p, 1, framing.Size(m.Content))
 		if p.recv.duplicatesLeft > 0 {
 			p.recv.duplicatesLeft-- // resent after a resume, but already delivered
 			return
@@ -223,12 +224,4 @@ func (e *Engine) malformed(now mono.Time, in *Malformed, fx *Effects) {
 		return
 	}
 	e.refuse(now, l, "malformed message", in.What, fx)
-}
-
-func contentSize(frames [][]byte) int {
-	n := 0
-	for _, f := range frames {
-		n += len(f)
-	}
-	return n
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/framing"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 	"github.com/zyremesh/go-zyre/zre"
@@ -188,7 +189,7 @@ func (s *script) effects(prefix string) string {
 	s.fx.Reset()
 	for i := 0; i < len(sends) && !s.manualWrites; i++ {
 		m := sends[i].Msg
-		s.e.Step(s.now, &Wrote{Link: sends[i].Link, Msgs: 1, Bytes: zre.HeadSize(m) + contentSize(m.Content)}, &s.fx)
+		s.e.Step(s.now, &Wrote{Link: sends[i].Link, Msgs: 1, Bytes: zre.HeadSize(m) + framing.Size(m.Content)}, &s.fx)
 		b.WriteString(s.effects(prefix))
 	}
 	return b.String()

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/internal/backlog"
+	"github.com/zyremesh/go-zyre/internal/framing"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -85,7 +86,7 @@ func (e *Engine) shout(now mono.Time, c *ShoutTo, fx *Effects) error {
 func (e *Engine) sendContent(now mono.Time, to []*peer, m *zre.Msg, fx *Effects) {
 	var body *backlog.Body // one copy serves all
 	if slices.ContainsFunc(to, (*peer).keepsMessages) {
-		body = backlog.NewBody(m.Content, contentSize(m.Content))
+		body = backlog.NewBody(m.Content, framing.Size(m.Content))
 	}
 	for _, p := range to {
 		e.countSent(now, p, 1)
@@ -155,7 +156,7 @@ func (e *Engine) awaitRoom(now mono.Time, members []*peer, content [][]byte, siz
 // membersWithRoom returns the members that accept a message and have room for size bytes, its header
 // included. The others miss the message.
 func (e *Engine) membersWithRoom(now mono.Time, members []*peer, content [][]byte, size int, fx *Effects) []*peer {
-	bytes := contentSize(content)
+	bytes := framing.Size(content)
 	misses := func(p *peer) bool {
 		isReachable := p.canSend() || p.acceptsMessages()
 		return !isReachable || !p.mailbox.queue.hasRoom(size, &e.cfg.Limits) || p.profile.limits.check("", len(content), bytes) != nil ||
@@ -192,7 +193,7 @@ const headerAllowance = 8
 // checkContent returns the size of a message with headerAllowance, or ErrTooLarge if the
 // message exceeds a limit of this node.
 func (e *Engine) checkContent(content [][]byte) (size int, err error) {
-	size = contentSize(content)
+	size = framing.Size(content)
 	return size + headerAllowance, e.messageLimits().check("this node", len(content), size)
 }
 
@@ -221,7 +222,7 @@ func (e *Engine) sendControl(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
 
 // queue adds m to the queue of b and requests that it is sent.
 func (e *Engine) queue(now mono.Time, b *mailbox, m *zre.Msg, seq uint16, fx *Effects) {
-	b.queue.add(now, 1, zre.HeadSize(m)+contentSize(m.Content))
+	b.queue.add(now, 1, zre.HeadSize(m)+framing.Size(m.Content))
 	if m.Kind != zre.KindWhisper && m.Kind != zre.KindShout {
 		b.queue.markControl()
 	}

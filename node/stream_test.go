@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/backlog"
+	"github.com/zyremesh/go-zyre/internal/framing"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -77,7 +78,7 @@ func TestAppendMatchesWhisperTo(t *testing.T) {
 				c.Content[i] = make([]byte, rng.IntN(200))
 			}
 			err := plain.Do(now, c, &plainFx)
-			link, seq, ok := quick.Append(to, c.Content, contentSize(c.Content))
+			link, seq, ok := quick.Append(to, c.Content, framing.Size(c.Content))
 			if ok {
 				appended++
 				got := Effects{Sends: []Send{{Link: link, Seq: seq, Msg: &zre.Msg{Kind: zre.KindWhisper, Content: c.Content}}}}
@@ -124,7 +125,7 @@ func TestStreamMatchesRead(t *testing.T) {
 					bytes := 0
 					for i := range msgs {
 						quickFx.Events = append(quickFx.Events, eventOf(id, name, &msgs[i]))
-						bytes += contentSize(msgs[i].Content)
+						bytes += framing.Size(msgs[i].Content)
 					}
 					quick.Streamed(now, in.Link, bytes, &quickFx)
 				} else {

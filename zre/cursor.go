@@ -4,32 +4,28 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+
+	"github.com/zyremesh/go-zyre/internal/framing"
 )
 
 var errTruncated = errors.New("truncated")
 
-// cursor reads fields from the front of a frame. After its first failure it returns zero values, so
-// that the caller can read a whole body and check err once.
-type cursor struct {
-	rest []byte
-	err  error // without ErrMalformed, which the caller adds
-}
+// cursor reads the fields of ZRE. After its first failure it returns zero values. Its error names the
+// field, and lacks ErrMalformed, which the caller adds.
+type cursor struct{ framing.Cursor }
 
 func (c *cursor) fail(field string, err error) {
-	if c.err == nil {
-		c.err = fmt.Errorf("%s: %w", field, err)
+	if c.Err == nil {
+		c.Fail(fmt.Errorf("%s: %w", field, err))
 	}
-	c.rest = nil
 }
 
 // bytes reads n bytes. They alias the frame.
 func (c *cursor) bytes(field string, n uint32) []byte {
-	if c.err != nil || uint64(n) > uint64(len(c.rest)) {
+	b, ok := c.Take(uint64(n))
+	if !ok {
 		c.fail(field, errTruncated)
-		return nil
 	}
-	b := c.rest[:n]
-	c.rest = c.rest[n:]
 	return b
 }
 
@@ -65,8 +61,8 @@ func (c *cursor) longText(field string, limit int) []byte {
 func (c *cursor) count(field string, size, limit int) int {
 	n := c.uint32(field)
 	switch {
-	case uint64(n)*uint64(size) > uint64(len(c.rest)):
-		c.fail(field, fmt.Errorf("count of %d does not fit in the remaining %d bytes", n, len(c.rest)))
+	case uint64(n)*uint64(size) > uint64(len(c.Rest)):
+		c.fail(field, fmt.Errorf("count of %d does not fit in the remaining %d bytes", n, len(c.Rest)))
 		return 0
 	case int64(n) > int64(limit):
 		c.fail(field, fmt.Errorf("%d, limit %d", n, limit))

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/zyremesh/go-zyre/internal/naming"
+	"github.com/zyremesh/go-zyre/internal/framing"
 )
 
 const (
@@ -21,7 +21,7 @@ var errEmptyGroup = errors.New("empty name")
 // safe for concurrent use.
 type Decoder struct {
 	Limits Limits    // of each message
-	groups [8]string // for package namecache
+	groups [8]string // for framing.Intern
 }
 
 // Decode parses the frames of one ZeroMQ message into m, overwriting all its fields. The Content of
@@ -45,7 +45,7 @@ func (d *Decoder) Decode(frames [][]byte, m *Msg) error {
 		return fmt.Errorf("%w: %v: %w", ErrMalformed, kind, err)
 	}
 	m.Kind, m.Seq = kind, binary.BigEndian.Uint16(head[4:])
-	c := cursor{rest: head[headBytes:]}
+	c := cursor{Cursor: framing.Cursor{Rest: head[headBytes:]}}
 	switch kind {
 	case KindHello:
 		m.Hello = d.hello(&c, m)
@@ -61,9 +61,9 @@ func (d *Decoder) Decode(frames [][]byte, m *Msg) error {
 		m.Group = d.group(&c)
 		m.Node = string(c.text("node"))
 	}
-	if c.err != nil {
+	if c.Err != nil {
 		*m = Msg{}
-		return fmt.Errorf("%w: %v: %w", ErrMalformed, kind, c.err)
+		return fmt.Errorf("%w: %v: %w", ErrMalformed, kind, c.Err)
 	}
 	return nil
 }
@@ -123,8 +123,8 @@ func (d *Decoder) Data(head []byte, frames, size int) (kind Kind, seq uint16, gr
 	case KindWhisper:
 		return kind, seq, ""
 	case KindShout:
-		c := cursor{rest: head[headBytes:]}
-		if group = d.group(&c); c.err == nil {
+		c := cursor{Cursor: framing.Cursor{Rest: head[headBytes:]}}
+		if group = d.group(&c); c.Err == nil {
 			return kind, seq, group
 		}
 	}
@@ -153,7 +153,7 @@ func (d *Decoder) hello(c *cursor, m *Msg) *Hello {
 	}
 	for i := range h.Groups {
 		name := c.longText("group", maxText)
-		if c.err != nil {
+		if c.Err != nil {
 			return nil
 		}
 		h.Groups[i] = d.groupName(c, name)
@@ -166,7 +166,7 @@ func (d *Decoder) hello(c *cursor, m *Msg) *Hello {
 
 func (d *Decoder) group(c *cursor) string {
 	name := c.text("group")
-	if c.err != nil {
+	if c.Err != nil {
 		return ""
 	}
 	return d.groupName(c, name)
@@ -177,5 +177,5 @@ func (d *Decoder) groupName(c *cursor, name []byte) string {
 		c.fail("group", errEmptyGroup)
 		return ""
 	}
-	return naming.Intern(d.groups[:], name)
+	return framing.Intern(d.groups[:], name)
 }

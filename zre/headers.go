@@ -3,6 +3,8 @@ package zre
 import (
 	"encoding/binary"
 	"fmt"
+
+	"github.com/zyremesh/go-zyre/internal/framing"
 )
 
 // AppendHeaders appends h as a packed hash: the headers of HELLO, and frame 4 of the C API's ENTER
@@ -19,12 +21,12 @@ func AppendHeaders(dst []byte, h Headers) []byte {
 // ParseHeaders reads a packed hash and returns the remaining bytes. Pairs keep their order, and
 // names may repeat. An error matches ErrMalformed.
 func ParseHeaders(b []byte, limits Limits) (h Headers, rest []byte, err error) {
-	c := cursor{rest: b}
+	c := cursor{Cursor: framing.Cursor{Rest: b}}
 	h = c.headers(limits.WithDefaults())
-	if c.err != nil {
-		return nil, nil, fmt.Errorf("%w: %w", ErrMalformed, c.err)
+	if c.Err != nil {
+		return nil, nil, fmt.Errorf("%w: %w", ErrMalformed, c.Err)
 	}
-	return h, c.rest, nil
+	return h, c.Rest, nil
 }
 
 func (c *cursor) headers(limits Limits) Headers {
@@ -41,7 +43,7 @@ func (c *cursor) headers(limits Limits) Headers {
 		if room < 0 {
 			c.fail("headers", fmt.Errorf("more than %d bytes", limits.HeaderBytes))
 		}
-		if c.err != nil {
+		if c.Err != nil {
 			return nil
 		}
 		h[i] = Header{Name: string(name), Value: string(value)}

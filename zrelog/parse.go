@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"math"
 
-	"github.com/zyremesh/go-zyre/internal/naming"
+	"github.com/zyremesh/go-zyre/internal/framing"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -16,7 +16,7 @@ const maxFields = 32
 // Decoder parses LOG and RECORD messages. The zero value is ready to use. It is not safe for concurrent
 // use.
 type Decoder struct {
-	names [32]string // for package namecache
+	names [32]string // for framing.Intern
 }
 
 // Parse decodes frame into r. It sets r.Received to 0, and r shares no memory with frame. For a LOG
@@ -47,12 +47,12 @@ func (d *Decoder) record(frame []byte, r *Record) error {
 	}
 	r.Seq = binary.BigEndian.Uint64(frame[seqAt:])
 	r.Replayed = frame[flagsAt]&flagReplayed != 0
-	c := cursor{rest: frame[recordBytes:], values: 2*MaxValues + 2*maxFields, names: d.names[:]}
+	c := cursor{Cursor: framing.Cursor{Rest: frame[recordBytes:]}, values: 2*MaxValues + 2*maxFields, names: d.names[:]}
 	c.record(r)
 	switch {
-	case c.err != nil:
-		return c.err
-	case len(c.rest) > 0:
+	case c.Err != nil:
+		return c.Err
+	case len(c.Rest) > 0:
 		return fmt.Errorf("%w: trailing bytes after the map", ErrMalformed)
 	case byte(r.Level) != frame[3] || byte(r.Event) != frame[4]:
 		return fmt.Errorf("%w: level or event differs from the header", ErrMalformed)
@@ -69,27 +69,23 @@ func (d *Decoder) record(frame []byte, r *Record) error {
 // cursor reads MessagePack values. After an error, all reads return zero. Its allocations are limited by
 // the size of the input and by the field values.
 type cursor struct {
-	rest   []byte
+	framing.Cursor
 	values int // number of further values allowed
-	err    error
 	names  []string
 }
 
 func (c *cursor) fail(what string) {
-	if c.err == nil {
-		c.err = fmt.Errorf("%w: %s", ErrMalformed, what)
+	if c.Err == nil {
+		c.Fail(fmt.Errorf("%w: %s", ErrMalformed, what))
 	}
-	c.rest = nil
 }
 
 // bytes reads n bytes. They share the memory of the frame.
 func (c *cursor) bytes(n int) []byte {
-	if n > len(c.rest) || c.err != nil {
+	b, ok := c.Take(uint64(n))
+	if !ok {
 		c.fail("truncated")
-		return nil
 	}
-	b := c.rest[:n]
-	c.rest = c.rest[n:]
 	return b
 }
 
@@ -115,7 +111,7 @@ func (c *cursor) uint(width int) uint64 {
 // record reads the map of a RECORD. It skips unknown fields.
 func (c *cursor) record(r *Record) {
 	n := c.count(c.head(), msgFixMap, msgMap16, "expected a map")
-	for ; n > 0 && c.err == nil; n-- {
+	for ; n > 0 && c.Err == nil; n-- {
 		switch string(c.textBytes()) {
 		case "attrs":
 			if r.Attrs = c.group(c.head(), MaxDepth); len(r.Attrs) == 0 {
@@ -126,11 +122,11 @@ func (c *cursor) record(r *Record) {
 		case "event":
 			r.Event = Event(c.small())
 		case "group":
-			r.Group = naming.Intern(c.names, c.textBytes())
+			r.Group = framing.Intern(c.names, c.textBytes())
 		case "level":
 			r.Level = Level(c.small())
 		case "name":
-			r.Name = naming.Intern(c.names, c.textBytes())
+			r.Name = framing.Intern(c.names, c.textBytes())
 		case "node":
 			r.Node = c.id()
 		case "peer":
@@ -247,10 +243,10 @@ func (c *cursor) room(n, depth int) bool {
 	switch {
 	case depth == 0:
 		c.fail("nested too deeply")
-	case n > c.values || n > len(c.rest):
+	case n > c.values || n > len(c.Rest):
 		c.fail("length exceeds the remaining input or the value limit")
 	}
-	return c.err == nil
+	return c.Err == nil
 }
 
 // list reads an array whose first byte is b.
@@ -274,7 +270,7 @@ func (c *cursor) group(b byte, depth int) map[string]any {
 	}
 	attrs := make(map[string]any, n)
 	for range n {
-		key := naming.Intern(c.names, c.textBytes())
+		key := framing.Intern(c.names, c.textBytes())
 		attrs[key] = c.value(depth)
 	}
 	return attrs

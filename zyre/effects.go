@@ -5,6 +5,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/gossip"
 	"github.com/zyremesh/go-zyre/internal/backlog"
+	"github.com/zyremesh/go-zyre/internal/framing"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
@@ -177,7 +178,7 @@ func (n *Node) send(sends []node.Send) {
 			shared = nil
 			n.mu.scratch.head = zre.AppendHead(n.mu.scratch.head[:0], s.Msg)
 			several := i+1 < len(sends) && sends[i+1].Msg == last
-			if size := contentSize(s.Msg.Content); several && size > sharedContent {
+			if size := framing.Size(s.Msg.Content); several && size > sharedContent {
 				shared = cloneFrames(s.Msg.Content, size)
 			}
 		}
@@ -215,12 +216,4 @@ func cloneFrames(frames [][]byte, size int) [][]byte {
 		clones[i] = buf[from:len(buf):len(buf)]
 	}
 	return clones
-}
-
-func contentSize(frames [][]byte) int {
-	size := 0
-	for _, f := range frames {
-		size += len(f)
-	}
-	return size
 }

@@ -1,20 +1,19 @@
 package zyre
 
 import (
-	"bytes"
 	"context"
 	"log/slog"
 	"net/netip"
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/zyremesh/go-zyre/beacon"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 func TestKilledNodeIsNoticedWithinASecond(t *testing.T) {
@@ -158,27 +157,9 @@ func TestInvalidAndOwnBeaconsAreIgnored(t *testing.T) {
 	})
 }
 
-// lockedBuffer is a log file.
-type lockedBuffer struct {
-	mu sync.Mutex
-	bytes.Buffer
-}
-
-func (b *lockedBuffer) Write(p []byte) (int, error) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.Buffer.Write(p)
-}
-
-func (b *lockedBuffer) String() string {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.Buffer.String()
-}
-
 func TestLogger(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var log lockedBuffer
+		var log hosttest.Buffer
 		l := newLAN()
 		n := l.start(t, Config{
 			Name: "alice", Peers: []string{"tcp://10.0.0.99:1"}, Logger: slog.New(slog.NewTextHandler(&log, nil)),

@@ -5,6 +5,7 @@ import (
 	"sync/atomic"
 
 	"github.com/zyremesh/go-zyre/internal/eventqueue"
+	"github.com/zyremesh/go-zyre/internal/framing"
 	"github.com/zyremesh/go-zyre/node"
 )
 
@@ -150,7 +151,7 @@ func (n *Node) dispatch(events []Event) []Event {
 func (n *Node) notifyEvent(ev *Event) {
 	if ev.Kind == Whisper || ev.Kind == Shout {
 		if n.mu.observers.wantMessages {
-			n.notifyMessage(Message{Kind: ev.Kind, Peer: ev.Peer, Group: ev.Group, Frames: len(ev.Frames), Bytes: contentSize(ev.Frames)})
+			n.notifyMessage(Message{Kind: ev.Kind, Peer: ev.Peer, Group: ev.Group, Frames: len(ev.Frames), Bytes: framing.Size(ev.Frames)})
 		}
 		return
 	}

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/transport/netif"
 	"github.com/zyremesh/go-zyre/internal/transport/preamble"
 	"github.com/zyremesh/go-zyre/internal/transport/tunnel"
@@ -113,8 +114,8 @@ func (n *Node) raceRelays(ctx context.Context, d *mailboxDial, cfg link.Config) 
 		if to.Addr() != relayed || int(to.Port()) >= len(d.Relays) {
 			return n.dialEndpoint(ctx, address, d.Guarded)
 		}
-		if err := pause(ctx, time.Until(relaysStart)); err != nil {
-			return nil, err
+		if clock.Sleep(ctx, time.Until(relaysStart)) != nil {
+			return nil, context.Cause(ctx)
 		}
 		nc, err := n.openRelayed(ctx, d.Relays[to.Port()], d.Peer)
 		if err != nil {
@@ -184,14 +185,4 @@ func (n *Node) acceptsAt(local netip.Addr) bool {
 // listensAt reports whether a socket that is bound to an address accepts connections at local.
 func listensAt(bound, local netip.Addr) bool {
 	return bound.IsUnspecified() || bound.WithZone("") == local.WithZone("")
-}
-
-// pause waits for d, or returns the error of ctx.
-func pause(ctx context.Context, d time.Duration) error {
-	select {
-	case <-time.After(d):
-		return nil
-	case <-ctx.Done():
-		return context.Cause(ctx)
-	}
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/transport/budget"
 	"github.com/zyremesh/go-zyre/internal/transport/netif"
@@ -68,8 +69,8 @@ func (n *Node) openInbox(ctx context.Context, peer ID, p preamble.Preamble) (net
 		if !mayRetry || isLastTry {
 			return nil, err
 		}
-		if err := pause(ctx, delay+rand.N(delay)); err != nil {
-			return nil, err
+		if clock.Sleep(ctx, delay+rand.N(delay)) != nil {
+			return nil, context.Cause(ctx)
 		}
 		delay *= 2
 	}

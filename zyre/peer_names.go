@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -59,7 +60,7 @@ func (n *Node) watchName(ep zre.Endpoint) {
 	n.life.work.Go(func() {
 		for interval := firstLookupInterval; ; interval = min(2*interval, longest) {
 			n.resolveName(ep.Host)
-			if pause(n.dials.ctx, interval) != nil {
+			if clock.Sleep(n.dials.ctx, interval) != nil {
 				return
 			}
 		}

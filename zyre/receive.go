@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/eventqueue"
+	"github.com/zyremesh/go-zyre/internal/framing"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
@@ -167,7 +168,7 @@ func (w *peerConn) decode(b *link.Batch, from, end int, msgs []zre.Msg) decoded 
 				d.data = len(msgs) - 1
 			}
 			d.queued++
-			d.bytes += contentSize(m.Content)
+			d.bytes += framing.Size(m.Content)
 		}
 	}
 	d.msgs = msgs

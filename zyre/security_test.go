@@ -14,6 +14,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/beacon"
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -124,7 +125,7 @@ func TestRevokedPeersAreClosed(t *testing.T) {
 		a, b := newCert(t), newCert(t)
 		dir := t.TempDir()
 		send(t, b.SavePublic(filepath.Join(dir, "bob")))
-		var log lockedBuffer
+		var log hosttest.Buffer
 		alice := l.start(t, Config{Name: "alice", Security: &Security{Cert: a, Allow: dir},
 			Logger: slog.New(slog.NewTextHandler(&log, &slog.HandlerOptions{Level: slog.LevelWarn}))})
 		bob := l.start(t, Config{Name: "bob", Security: &Security{Cert: b, Allow: AllowAny}})

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/zyremesh/go-zyre/internal/framing"
 	"github.com/zyremesh/go-zyre/internal/peerwait"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
@@ -49,11 +50,11 @@ func (n *Node) Whisper(ctx context.Context, peer ID, frames ...[]byte) error {
 	}
 	waited, err := n.retryWhileFull(ctx, peer, func() error {
 		n.mu.scratch.whisper = node.WhisperTo{Peer: peer, Content: n.content(frames)}
-		n.mu.scratch.largeWhisper = contentSize(n.mu.scratch.frames) >= sharedContent
+		n.mu.scratch.largeWhisper = framing.Size(n.mu.scratch.frames) >= sharedContent
 		err := n.request(&n.mu.scratch.whisper)
 		n.mu.scratch.largeWhisper = false
 		if err == nil && n.mu.observers.wantMessages {
-			n.notifyMessage(Message{Sent: true, Kind: Whisper, Peer: peer, Frames: len(n.mu.scratch.frames), Bytes: contentSize(n.mu.scratch.frames)})
+			n.notifyMessage(Message{Sent: true, Kind: Whisper, Peer: peer, Frames: len(n.mu.scratch.frames), Bytes: framing.Size(n.mu.scratch.frames)})
 		}
 		return err
 	})
@@ -72,7 +73,7 @@ func (n *Node) Whisper(ctx context.Context, peer ID, frames ...[]byte) error {
 // which needs neither the time nor an effect of the engine. In other cases, it does
 // nothing and returns false.
 func (n *Node) append(peer ID, frames [][]byte) bool {
-	size := contentSize(frames)
+	size := framing.Size(frames)
 	if size >= sharedContent {
 		return false
 	}
@@ -194,7 +195,7 @@ func (n *Node) ShoutLatest(group, key string, frames ...[]byte) error {
 // notifyShout notifies observers that the current frames were shouted. The caller must hold mu.
 func (n *Node) notifyShout(group string) {
 	if n.mu.observers.wantMessages {
-		n.notifyMessage(Message{Sent: true, Kind: Shout, Group: group, Frames: len(n.mu.scratch.frames), Bytes: contentSize(n.mu.scratch.frames)})
+		n.notifyMessage(Message{Sent: true, Kind: Shout, Group: group, Frames: len(n.mu.scratch.frames), Bytes: framing.Size(n.mu.scratch.frames)})
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/beacon"
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/framing"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -193,7 +194,7 @@ func TestCodecLimitsAdmitTheLargestMessage(t *testing.T) {
 		{Kind: zre.KindHello, Hello: &zre.Hello{
 			Endpoint: text, Name: text, Groups: []string{text}, Headers: zre.Headers{{Name: "k"}}}},
 	} {
-		if size := int64(zre.HeadSize(m) + contentSize(m.Content)); size > l.link().Message {
+		if size := int64(zre.HeadSize(m) + framing.Size(m.Content)); size > l.link().Message {
 			t.Errorf("%s of %d bytes, links accept %d", m.Kind, size, l.link().Message)
 		}
 	}

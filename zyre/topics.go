@@ -9,6 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/fairshare"
+	"github.com/zyremesh/go-zyre/internal/framing"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/topic"
@@ -177,7 +178,7 @@ func (t *topicDriver) deliverRun(ev *Event, route *topic.Route[*Subscription], r
 	if t.guard.CheckTopic(from.key, from.topic) != nil {
 		return // the guard has logged it
 	}
-	fillsBuffer := len(run.Records) >= minSharedRun && len(run.Records) > contentSize(ev.Frames)/2
+	fillsBuffer := len(run.Records) >= minSharedRun && len(run.Records) > framing.Size(ev.Frames)/2
 	if !fillsBuffer {
 		run.Records = bytes.Clone(run.Records)
 	}

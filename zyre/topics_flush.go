@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/framing"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/topic"
 	"github.com/zyremesh/go-zyre/node"
@@ -212,7 +213,7 @@ func (t *topicDriver) whisper(w *topic.Whisper) error {
 		t.noteSent(w)
 	}
 	if err == nil && n.mu.observers.wantMessages {
-		n.notifyMessage(Message{Sent: true, Kind: Whisper, Peer: w.To, Frames: len(n.mu.scratch.frames), Bytes: contentSize(n.mu.scratch.frames)})
+		n.notifyMessage(Message{Sent: true, Kind: Whisper, Peer: w.To, Frames: len(n.mu.scratch.frames), Bytes: framing.Size(n.mu.scratch.frames)})
 	}
 	if err == nil && w.Messages > 0 && n.mu.recipients != nil {
 		n.mu.recipients.Published(w.To)

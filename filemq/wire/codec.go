@@ -3,6 +3,8 @@ package wire
 import (
 	"encoding/binary"
 	"strconv"
+
+	"github.com/zyremesh/go-zyre/internal/framing"
 )
 
 const (
@@ -103,7 +105,7 @@ func Parse(frame []byte) (Msg, error) {
 		return Msg{}, errHead
 	}
 	m := Msg{Kind: Kind(frame[2])}
-	c := cursor{b: frame[headBytes:]}
+	c := cursor{Cursor: framing.Cursor{Rest: frame[headBytes:]}}
 	switch m.Kind {
 	case OHAI:
 		m.Protocol, m.Version = string(c.short()), c.u16()
@@ -121,8 +123,8 @@ func Parse(frame []byte) (Msg, error) {
 	default:
 		return Msg{}, errUnknown
 	}
-	if c.err != nil {
-		return Msg{}, c.err
+	if c.Err != nil {
+		return Msg{}, c.Err
 	}
 	return m, nil
 }
@@ -132,11 +134,11 @@ func (m *Msg) parseCheezburger(c *cursor) {
 	name := c.long(MaxPath)
 	m.Offset, m.EOF = c.u64(), c.u8() != 0
 	m.Headers = c.hash()
-	m.Chunk = c.long(len(c.b))
+	m.Chunk = c.long(len(c.Rest))
 	if m.Op != Create && m.Op != Delete {
-		c.fail(errOp)
+		c.Fail(errOp)
 	}
-	if c.err == nil {
+	if c.Err == nil {
 		m.Name = string(name)
 	}
 }

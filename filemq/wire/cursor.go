@@ -1,28 +1,20 @@
 package wire
 
-import "encoding/binary"
+import (
+	"encoding/binary"
 
-// cursor reads fields. After an error, all fields are zero.
-type cursor struct {
-	b   []byte
-	err error
-}
+	"github.com/zyremesh/go-zyre/internal/framing"
+)
 
-// fail records the first error.
-func (c *cursor) fail(err error) {
-	if c.err == nil {
-		c.err, c.b = err, nil
-	}
-}
+// cursor reads the fields of FILEMQ. After an error, all fields are zero.
+type cursor struct{ framing.Cursor }
 
 // bytes returns the next n bytes, without a copy.
 func (c *cursor) bytes(n uint64) []byte {
-	if n > uint64(len(c.b)) {
-		c.fail(errTruncated)
-		return nil
+	b, ok := c.Take(n)
+	if !ok {
+		c.Fail(errTruncated)
 	}
-	b := c.b[:n:n]
-	c.b = c.b[n:]
 	return b
 }
 
@@ -61,7 +53,7 @@ func (c *cursor) short() []byte { return c.bytes(uint64(c.u8())) }
 func (c *cursor) long(limit int) []byte {
 	n := c.u32()
 	if uint64(n) > uint64(limit) {
-		c.fail(errLong)
+		c.Fail(errLong)
 		return nil
 	}
 	return c.bytes(uint64(n))
@@ -70,14 +62,14 @@ func (c *cursor) long(limit int) []byte {
 // hash reads and checks a hash, without a copy.
 func (c *cursor) hash() Hash {
 	count := c.u32()
-	rest := c.b
+	rest := c.Rest
 	for range count {
 		c.short()
 		c.long(len(rest))
-		if c.err != nil {
+		if c.Err != nil {
 			return Hash{}
 		}
 	}
-	n := len(rest) - len(c.b)
+	n := len(rest) - len(c.Rest)
 	return Hash{count: count, pairs: rest[:n:n]}
 }

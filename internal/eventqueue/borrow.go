@@ -3,6 +3,7 @@ package eventqueue
 import (
 	"context"
 
+	"github.com/zyremesh/go-zyre/internal/framing"
 	"github.com/zyremesh/go-zyre/node"
 )
 
@@ -71,7 +72,7 @@ func (b *borrowLoop) next(c *chunk, i int) int {
 		start, end := r.bounds(i)
 		b.ev.Frames = r.frames[start:end:end]
 	}
-	return contentSize(b.ev.Frames)
+	return framing.Size(b.ev.Frames)
 }
 
 // eachShort is like each, for a short run whose content is still in its batch.

@@ -4,6 +4,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/zyremesh/go-zyre/internal/framing"
 	"github.com/zyremesh/go-zyre/node"
 )
 
@@ -146,7 +147,7 @@ func (q *Queue) append(e *Event) {
 	switch e.Kind {
 	case node.Whisper, node.Shout:
 		msgs = 1
-		size = contentSize(e.Frames)
+		size = framing.Size(e.Frames)
 	case node.Enter:
 		for name, value := range e.Headers {
 			size += len(name) + len(value)

@@ -3,6 +3,7 @@ package eventqueue
 import (
 	"sync"
 
+	"github.com/zyremesh/go-zyre/internal/framing"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
@@ -151,7 +152,7 @@ func (r *messageRun) events(buf []Event, i int) (n, bytes int) {
 		r.event(ev, i)
 		start, end := r.bounds(i)
 		ev.Frames = r.frames[start:end:end]
-		bytes += contentSize(ev.Frames)
+		bytes += framing.Size(ev.Frames)
 		n++
 		i++
 	}
@@ -169,12 +170,4 @@ func (r *messageRun) reset() {
 		r.groups = nil
 	}
 	*r = messageRun{msgs: r.msgs[:0], groups: r.groups[:0]}
-}
-
-func contentSize(frames [][]byte) int {
-	size := 0
-	for _, f := range frames {
-		size += len(f)
-	}
-	return size
 }

@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -164,7 +165,7 @@ func (d *download) copyFrom(ctx context.Context, saved *os.File) error {
 	}
 	d.space.written.Store(0)
 	sum := sha256.New()
-	_, err = io.Copy(reservedWriter{d.space, part, sum}, contextReader{ctx, io.NewSectionReader(saved, 0, d.File.Size)})
+	_, err = io.Copy(reservedWriter{d.space, part, sum}, disk.Cancelable(ctx, io.NewSectionReader(saved, 0, d.File.Size)))
 	if err == nil && hexSum(sum) != d.File.SHA256 {
 		err = errWrongContent
 	}
@@ -182,7 +183,7 @@ func (c *Chat) Export(ctx context.Context, m Message, path string) (downloaded b
 	}
 	if stored != nil {
 		defer stored.Close()
-		return false, store.copyOut(contextReader{ctx, stored}, m.File.Size, path)
+		return false, store.copyOut(disk.Cancelable(ctx, stored), m.File.Size, path)
 	}
 	if err := store.limits.checkFile(m.File.Size); err != nil {
 		return false, err
@@ -312,7 +313,7 @@ func (c *Chat) downloadFrom(ctx context.Context, from zyre.ID, d *download) erro
 	}
 	defer part.Close()
 	sum := sha256.New()
-	have, err := io.Copy(sum, contextReader{ctx, part})
+	have, err := io.Copy(sum, disk.Cancelable(ctx, part))
 	if err != nil {
 		return err
 	}

@@ -9,6 +9,7 @@ import (
 	"os"
 	"slices"
 
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/service"
 )
 
@@ -56,7 +57,7 @@ func openSaved(ctx context.Context, files []SavedFile, want string, call *servic
 		}
 		sum := sha256.New()
 		for err == nil {
-			if _, err = io.CopyN(sum, contextReader{ctx, file}, verifyStep); err == nil && call != nil {
+			if _, err = io.CopyN(sum, disk.Cancelable(ctx, file), verifyStep); err == nil && call != nil {
 				err = call.Send(ctx, nil)
 			}
 		}

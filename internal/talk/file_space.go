@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 const (
@@ -48,19 +50,9 @@ func (l Limits) guestQuota() int64 { return max(minGuestQuota, 2*l.Upload) }
 // checkFile returns an error if a file exceeds Limits.File.
 func (l Limits) checkFile(size int64) error {
 	if l.File > 0 && size > l.File {
-		return fmt.Errorf("%w: this chat accepts up to %s (--max-file)", ErrTooLarge, sizeText(l.File))
+		return fmt.Errorf("%w: this chat accepts up to %s (--max-file)", ErrTooLarge, usertext.PreciseSize(l.File))
 	}
 	return nil
-}
-
-// sizeText formats a size in the binary units that the flags use.
-func sizeText(n int64) string {
-	for i, unit := range []string{"TiB", "GiB", "MiB", "KiB"} {
-		if scale := int64(1) << (40 - 10*i); n >= scale {
-			return fmt.Sprintf("%.4g %s", float64(n)/float64(scale), unit)
-		}
-	}
-	return fmt.Sprintf("%d bytes", n)
 }
 
 // An owner identifies who sent a stored file. Files are evicted in this order.

@@ -181,24 +181,11 @@ func (f File) ModTime() time.Time {
 // Matches reads content, and reports whether it has the size and digest of f.
 func (f File) Matches(ctx context.Context, content io.Reader) bool {
 	sum := sha256.New()
-	size, err := io.Copy(sum, contextReader{ctx, content})
+	size, err := io.Copy(sum, disk.Cancelable(ctx, content))
 	return err == nil && size == f.Size && hexSum(sum) == f.SHA256
 }
 
 func hexSum(h hash.Hash) string { return hex.EncodeToString(h.Sum(nil)) }
-
-// A contextReader stops reading when its context ends.
-type contextReader struct {
-	ctx context.Context
-	io.Reader
-}
-
-func (r contextReader) Read(b []byte) (int, error) {
-	if err := r.ctx.Err(); err != nil {
-		return 0, err
-	}
-	return r.Reader.Read(b)
-}
 
 // A semaphore limits concurrency to its capacity.
 type semaphore chan struct{}

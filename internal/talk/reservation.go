@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 // recheckBytes is how much is written between checks of the free space, which other programs use too.
@@ -128,7 +129,7 @@ func (s *fileStore) makeSpace(r *reservation) error {
 	}
 	if excess := counted - s.limits.Inbox; hasInboxLimit && excess > lacking {
 		lacking = excess
-		failure = fmt.Errorf("%w for %s: this chat stores up to %s (--max-inbox)", ErrNoSpace, sizeText(r.size), sizeText(s.limits.Inbox))
+		failure = fmt.Errorf("%w for %s: this chat stores up to %s (--max-inbox)", ErrNoSpace, usertext.PreciseSize(r.size), usertext.PreciseSize(s.limits.Inbox))
 	}
 	cached := slices.DeleteFunc(files, func(f storedFile) bool { return r.isPrefetch || f.owner != ownedByPeer })
 	if totalSize(cached) < lacking || s.evict(cached, lacking) < lacking {
@@ -162,7 +163,7 @@ func (s *fileStore) checkGuestShare(sender Address) error {
 }
 
 func diskFull(size, reserve int64) error {
-	return fmt.Errorf("%w for %s: %s of the disk must stay free (--reserve)", ErrNoSpace, sizeText(size), sizeText(reserve))
+	return fmt.Errorf("%w for %s: %s of the disk must stay free (--reserve)", ErrNoSpace, usertext.PreciseSize(size), usertext.PreciseSize(reserve))
 }
 
 // spareSpace returns how much of the free space on the disk of a file exceeds the reserve.

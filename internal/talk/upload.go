@@ -15,6 +15,9 @@ import (
 	"slices"
 	"sync/atomic"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 // uploadIdleTimeout discards the staged files of a seat that has added nothing to any of them.
@@ -67,7 +70,7 @@ func (s *Seat) MaxUpload() int64 {
 func (s *Seat) Stage(path string, size int64) (*Upload, error) {
 	limits := s.chat.files.limits
 	if s.guest != "" && size > limits.Upload {
-		return nil, fmt.Errorf("%w: a guest can send up to %s (--max-upload)", ErrTooLarge, sizeText(limits.Upload))
+		return nil, fmt.Errorf("%w: a guest can send up to %s (--max-upload)", ErrTooLarge, usertext.PreciseSize(limits.Upload))
 	}
 	if err := limits.checkFile(size); err != nil {
 		return nil, err
@@ -88,7 +91,7 @@ func (s *Seat) stage(path string, size int64, counted bool) (*Upload, error) {
 	case len(path) > maxPathBytes:
 		return nil, fmt.Errorf("the path of a file exceeds %d bytes: send it from a directory with shorter names", maxPathBytes)
 	case size > MaxFile:
-		return nil, fmt.Errorf("%w: attachments are limited to %s; send it with zyre publish", ErrTooLarge, sizeText(MaxFile))
+		return nil, fmt.Errorf("%w: attachments are limited to %s; send it with zyre publish", ErrTooLarge, usertext.PreciseSize(MaxFile))
 	}
 	s.chat.mu.Lock()
 	err := s.checkSeated()
@@ -128,10 +131,10 @@ func (s *fileStore) register(u *Upload) error {
 	case st != nil && len(st.uploads) >= MaxBatch:
 		return fmt.Errorf("%w: send up to %d files at a time", ErrNoSpace, MaxBatch)
 	case guest == "" && st.bytes()+u.size > s.quota:
-		return fmt.Errorf("%w: send up to %s at a time, or use zyre publish", ErrNoSpace, sizeText(s.quota))
+		return fmt.Errorf("%w: send up to %s at a time, or use zyre publish", ErrNoSpace, usertext.PreciseSize(s.quota))
 	case guest == "":
 	case st.bytes()+u.size > s.limits.guestQuota():
-		return fmt.Errorf("%w: a guest can upload up to %s at a time", ErrNoSpace, sizeText(s.limits.guestQuota()))
+		return fmt.Errorf("%w: a guest can upload up to %s at a time", ErrNoSpace, usertext.PreciseSize(s.limits.guestQuota()))
 	}
 	if st == nil {
 		st = &staging{uploads: map[string]*Upload{}}
@@ -222,7 +225,7 @@ func (u *Upload) Append(ctx context.Context, offset int64, r io.Reader) (int64, 
 	if err != nil {
 		return offset, err
 	}
-	_, err = io.Copy(reservedWriter{u.space, file, u.sum}, uploadReader{u, contextReader{ctx, r}})
+	_, err = io.Copy(reservedWriter{u.space, file, u.sum}, uploadReader{u, disk.Cancelable(ctx, r)})
 	if err == nil && u.Offset() == u.Size() {
 		err = file.Sync()
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/tester/actor"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -72,7 +73,7 @@ func TestAnAgentRejectsSettingsOutsideAPlan(t *testing.T) {
 }
 
 func TestAnAgentLimitsControllers(t *testing.T) {
-	var log lockedBuffer
+	var log hosttest.Buffer
 	a := claimed(t).a
 	a.log, a.last = slog.New(slog.NewTextHandler(&log, nil)), map[zre.ID]uint64{}
 	for i := range maxControllers {

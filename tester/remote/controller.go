@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/tester/actor"
 	"github.com/zyremesh/go-zyre/tester/history"
 	"github.com/zyremesh/go-zyre/tester/ledger"
@@ -292,7 +293,7 @@ func (c *controller) quiesce(ctx context.Context) error {
 		if time.Since(began) > c.plan.Settle {
 			return fmt.Errorf("%v after the last fault, only %d of %d pairs are connected", c.plan.Settle, m.Pairs, nodes*(nodes-1))
 		}
-		if err := pause(ctx, 50*time.Millisecond); err != nil {
+		if err := clock.Sleep(ctx, 50*time.Millisecond); err != nil {
 			return err
 		}
 	}
@@ -305,7 +306,7 @@ func (c *controller) quiesce(ctx context.Context) error {
 	}
 	last, since, late := c.ledger.Moment(), time.Now(), time.Now().Add(askTimeout)
 	for time.Since(since) < quietTime {
-		if err := pause(ctx, 50*time.Millisecond); err != nil {
+		if err := clock.Sleep(ctx, 50*time.Millisecond); err != nil {
 			return err
 		}
 		if m := c.ledger.Moment(); m != last {
@@ -317,17 +318,6 @@ func (c *controller) quiesce(ctx context.Context) error {
 	}
 	c.ledger.Mark(history.Quiet, "")
 	return nil
-}
-
-func pause(ctx context.Context, d time.Duration) error {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
 }
 
 // fill completes the report.

@@ -17,6 +17,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/tester/actor"
 	"github.com/zyremesh/go-zyre/tester/history"
@@ -208,7 +209,7 @@ faults: [{at: 2s, do: stop, nodes: "*@doomed", for: 100ms}]
 func TestImpossibleRunsFail(t *testing.T) {
 	t.Parallel()
 	port := freePort(t)
-	var log lockedBuffer
+	var log hosttest.Buffer
 	cfg := agentConfig("lab1", port)
 	cfg.Logger = slog.New(slog.NewTextHandler(&log, nil))
 	startAgent(t, cfg)
@@ -242,24 +243,6 @@ func TestImpossibleRunsFail(t *testing.T) {
 	if err := Serve(t.Context(), AgentConfig{Name: "a b"}); err == nil {
 		t.Error("a name with a blank is fine")
 	}
-}
-
-// lockedBuffer is a log.
-type lockedBuffer struct {
-	mu sync.Mutex
-	bytes.Buffer
-}
-
-func (b *lockedBuffer) Write(p []byte) (int, error) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.Buffer.Write(p)
-}
-
-func (b *lockedBuffer) String() string {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.Buffer.String()
 }
 
 // TestAnAgentRejectsInvalidRequests checks that an agent does only what a plan can say, and only one

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/tester/actor"
 	"github.com/zyremesh/go-zyre/tester/history"
 	"github.com/zyremesh/go-zyre/tester/plan"
@@ -158,11 +159,11 @@ func (c *controller) runTimeline(ctx context.Context) error {
 		}
 		now := todo[next]
 		todo = slices.Delete(todo, next, next+1)
-		if pause(a.ctx, now.at-time.Since(began)) == nil {
+		if clock.Sleep(a.ctx, now.at-time.Since(began)) == nil {
 			now.begin()
 		}
 	}
-	_ = pause(a.ctx, c.plan.Duration-time.Since(began)) // the cause of ctx is more informative
+	_ = clock.Sleep(a.ctx, c.plan.Duration-time.Since(began)) // the cause of ctx is more informative
 	a.Wait()
 	return context.Cause(a.ctx)
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 // Files publishes a file of size bytes to n receivers in this process, and prints the throughput
@@ -59,7 +60,7 @@ func Files(ctx context.Context, out *console.Printer, progress io.Writer, dir st
 		}
 		all = append(all, c)
 	}
-	_, _ = fmt.Fprintf(progress, "%d nodes connected; publishing %s\n", n+1, console.SizeText(size))
+	_, _ = fmt.Fprintf(progress, "%d nodes connected; publishing %s\n", n+1, usertext.Size(size))
 	began := time.Now()
 	if err := all[0].Publish(path, "file"); err != nil {
 		return err

@@ -11,6 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/clock"
 )
 
 // MeshPlan configures Mesh and MeshInProcesses.
@@ -59,7 +60,7 @@ type meshCost struct {
 // idle leaves the mesh alone for a while and measures what it costs.
 func (m *localMesh) idle(ctx context.Context, length time.Duration) (c meshCost, err error) {
 	began, before, heard := time.Now(), lifecycle.CPUTime(), m.beacons()
-	if err := lifecycle.Pause(ctx, length); err != nil {
+	if err := clock.Sleep(ctx, length); err != nil {
 		return c, err
 	}
 	return meshCost{

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -116,7 +116,7 @@ func drained(ctx context.Context, node *zyre.Node, id zyre.ID) error {
 		if !ok || p.Queued == 0 {
 			return nil
 		}
-		if err := lifecycle.Pause(ctx, time.Millisecond); err != nil {
+		if err := clock.Sleep(ctx, time.Millisecond); err != nil {
 			return fmt.Errorf("%d messages are still queued: %w", p.Queued, err)
 		}
 	}

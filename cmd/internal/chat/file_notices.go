@@ -10,6 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 // maxTallies limits the unfinished batches whose notices are being counted.
@@ -103,7 +104,7 @@ func (c *Session) onArrival(a arrival) {
 		if !strings.Contains(a.File.Name, "/") {
 			name = console.Escape(filepath.Base(a.path)) // the saved name may have a number appended
 		}
-		c.note("%s sends %s (%s), stored as %s", who, name, console.SizeText(a.File.Size), console.Escape(a.path))
+		c.note("%s sends %s (%s), stored as %s", who, name, usertext.Size(a.File.Size), console.Escape(a.path))
 	}
 	if showSummary {
 		c.note("All %d files from %s are in the inbox.", a.Batch.Count, who)
@@ -137,7 +138,7 @@ func (c *Session) onFetched(taken *talk.Event) {
 	case showSummary:
 		c.note("%s has downloaded all %d files.", who, m.Batch.Count)
 	case showFile && taken.ToInbox:
-		c.note("sent %s %s to %s for group %s", console.Escape(m.File.Name), console.SizeText(m.File.Size),
+		c.note("sent %s %s to %s for group %s", console.Escape(m.File.Name), usertext.Size(m.File.Size),
 			console.NameWithID(taken.Who.Name, taken.Who.Node), console.Escape(m.Room))
 	case showFile:
 		c.note("%s has downloaded %s.", who, console.Escape(m.File.Name))
@@ -156,7 +157,7 @@ func (c *Session) onTransfer(ev *content.Event) {
 	name := console.Escape(ev.File.Path)
 	switch ev.Kind {
 	case content.Delivered:
-		c.note("%s sends %s (%s), stored as %s", c.style.Who(c.hostOf(ev.Peer, ev.Name)), name, console.SizeText(ev.File.Size), console.Escape(ev.Path))
+		c.note("%s sends %s (%s), stored as %s", c.style.Who(c.hostOf(ev.Peer, ev.Name)), name, usertext.Size(ev.File.Size), console.Escape(ev.Path))
 	case content.Retracted:
 		c.note("%s has withdrawn %s", c.style.Who(c.hostOf(ev.Peer, ev.Name)), name)
 	case content.Sent:

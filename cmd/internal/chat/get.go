@@ -11,6 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/chat/ui"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 // A download is the attachments that one /get fetches, one after another.
@@ -120,7 +121,7 @@ func (c *Session) onSaved(d *download, m talk.Message, path string, err error) {
 		d.saved++
 		d.savedBytes += m.File.Size
 		if c.isPiped || len(d.files) <= ui.MaxListed || d.saved == 1 {
-			c.note("Saved %s (100 %% of %s) as %s", name, console.SizeText(m.File.Size), console.Escape(path))
+			c.note("Saved %s (100 %% of %s) as %s", name, usertext.Size(m.File.Size), console.Escape(path))
 		}
 	}
 	c.printJSON(ev)
@@ -128,7 +129,7 @@ func (c *Session) onSaved(d *download, m talk.Message, path string, err error) {
 
 func (c *Session) summarizeDownload(d *download) {
 	if d.saved > 0 {
-		c.note("Saved %s (%s) in %s", console.Count(d.saved, "file"), console.SizeText(d.savedBytes), console.Escape(c.files.saver.dir))
+		c.note("Saved %s (%s) in %s", console.Count(d.saved, "file"), usertext.Size(d.savedBytes), console.Escape(c.files.saver.dir))
 	}
 	if d.failed > 0 {
 		c.note("Files that were not saved: %d of %d. /files lists them, and /get all tries again.", d.failed, len(d.files))
@@ -143,7 +144,7 @@ func (c *Session) showProgress(d *download) {
 		if len(d.files) > 1 {
 			title = console.Count(len(d.files), "file")
 		}
-		parts = append(parts, fmt.Sprintf("Getting %d %% of %s: %s", 100*d.have.Load()/max(1, d.size), console.SizeText(d.size), title))
+		parts = append(parts, fmt.Sprintf("Getting %d %% of %s: %s", 100*d.have.Load()/max(1, d.size), usertext.Size(d.size), title))
 	}
 	c.display.Progress(strings.Join(parts, "; "))
 	if slices.Contains(c.downloads, d) {

@@ -12,6 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 // maxNumbers limits the numbers that the ranges of one /get may cover.
@@ -168,7 +169,7 @@ func (c *Session) listFiles(which string) {
 	}
 	lines := make([]string, len(files))
 	for i, m := range files {
-		lines[i] = fmt.Sprintf("%3d  %s (%s)", c.style.Number(m), console.Escape(m.File.Name), console.SizeText(m.File.Size))
+		lines[i] = fmt.Sprintf("%3d  %s (%s)", c.style.Number(m), console.Escape(m.File.Name), usertext.Size(m.File.Size))
 		if !c.isUnsaved(m) && !c.files.getting[m.ID] {
 			lines[i] += ", saved"
 		}

@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/talk"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -207,7 +207,7 @@ func (b *inbox) receiveOffers(s *sender, room string) {
 func retry(ctx context.Context, attempt func() (isTemporary bool, err error)) error {
 	for n := range inboxAttempts - 1 {
 		isTemporary, err := attempt()
-		if err == nil || !isTemporary || lifecycle.Pause(ctx, inboxBackoff<<n) != nil {
+		if err == nil || !isTemporary || clock.Sleep(ctx, inboxBackoff<<n) != nil {
 			return err
 		}
 	}

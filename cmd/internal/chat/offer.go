@@ -12,6 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 // longCopy is the size, in bytes, from which an interactive user can keep typing during the copy.
@@ -108,7 +109,7 @@ func (c *Session) copyFiles(s selection, job func() error, sent func()) {
 	c.markRead()
 	isLong := s.size() >= longCopy
 	if isLong {
-		c.note("Copying %s before sending %s.", console.SizeText(s.size()), s.title())
+		c.note("Copying %s before sending %s.", usertext.Size(s.size()), s.title())
 	}
 	done := func(err error) {
 		if err != nil {

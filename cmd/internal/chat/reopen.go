@@ -10,7 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/chat/web"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/talk"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -37,7 +37,7 @@ func StartOrReopen(ctx context.Context, cfg zyre.Config, opt talk.Options) (core
 		if links, err = web.Reopen(waiting, inUse.Dir); err == nil {
 			return nil, links, nil
 		}
-		if lifecycle.Pause(waiting, pollInterval) != nil {
+		if clock.Sleep(waiting, pollInterval) != nil {
 			return nil, web.Links{}, reopenFailure(inUse, err)
 		}
 	}
@@ -56,7 +56,7 @@ func ShowRunning(ctx context.Context, dirs []string, opt Options) (isRunning boo
 		if err == nil {
 			return true, ShowWindow(links, opt)
 		}
-		if lifecycle.Pause(ctx, pollInterval) != nil {
+		if clock.Sleep(ctx, pollInterval) != nil {
 			return true, reopenFailure(&talk.InUseError{Dir: dirs[i]}, err)
 		}
 	}

@@ -12,9 +12,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 // The name of an incomplete file is hidden, and contains its digest, so that the next attempt finds it.
@@ -146,7 +146,7 @@ func (s *saver) checkSpace(extra int64) error {
 		return nil
 	})
 	if total > s.maxBytes {
-		return fmt.Errorf("%w: the inbox would grow to %s (--max-inbox)", talk.ErrNoSpace, console.SizeText(total))
+		return fmt.Errorf("%w: the inbox would grow to %s (--max-inbox)", talk.ErrNoSpace, usertext.Size(total))
 	}
 	return nil
 }

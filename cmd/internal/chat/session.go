@@ -14,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/talk"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -278,9 +279,9 @@ func (c *Session) awaitListeners(ctx context.Context, room string) error {
 		return errors.Join(err, ctx.Err())
 	}
 	lookup.AwaitOthers(ctx, c.node, c.opt.Wait)
-	err := lifecycle.Pause(ctx, min(c.opt.Wait, lookup.QuietTime))
+	err := clock.Sleep(ctx, min(c.opt.Wait, lookup.QuietTime))
 	for limit := time.Now().Add(c.opt.Wait); err == nil && c.talk.IsFetchingHistory() && time.Now().Before(limit); {
-		err = lifecycle.Pause(ctx, pollInterval)
+		err = clock.Sleep(ctx, pollInterval)
 	}
 	return err
 }

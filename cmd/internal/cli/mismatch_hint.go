@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/diagnosis"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -140,7 +140,7 @@ func WriteHint(w io.Writer, lines []string) {
 // awaitHint returns a hint once two consecutive checks have produced one, or nil when ctx is done.
 func (c *peerTracker) awaitHint(ctx context.Context, hint func() []string) []string {
 	var earlier []string
-	for lifecycle.Pause(ctx, isolationCheckInterval) == nil {
+	for clock.Sleep(ctx, isolationCheckInterval) == nil {
 		lines := hint()
 		if lines != nil && earlier != nil {
 			return lines

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -20,8 +21,8 @@ func TestFormattedValues(t *testing.T) {
 	colors := Palette{On: true}
 	relay := zyre.ID{0xAB, 0xCD, 0xEF}
 	for i, c := range [][2]string{
-		{SizeText(0), "0 bytes"}, {SizeText(1023), "1023 bytes"}, {SizeText(1024), "1.0 KiB"},
-		{SizeText(100<<10 - 100), "99.9 KiB"}, {SizeText(100 << 10), "100 KiB"}, {SizeText(3 << 29), "1.5 GiB"}, {SizeText(1 << 50), "1024 TiB"},
+		{usertext.Size(0), "0 bytes"}, {usertext.Size(1023), "1023 bytes"}, {usertext.Size(1024), "1.0 KiB"},
+		{usertext.Size(100<<10 - 100), "99.9 KiB"}, {usertext.Size(100 << 10), "100 KiB"}, {usertext.Size(3 << 29), "1.5 GiB"}, {usertext.Size(1 << 50), "1024 TiB"},
 		{FormatDuration(time.Millisecond - 1), "999 µs"}, {FormatDuration(time.Millisecond), "1.0 ms"},
 		{FormatDuration(9900 * time.Microsecond), "9.9 ms"}, {FormatDuration(10 * time.Millisecond), "10 ms"},
 		{FormatDuration(2*time.Second - 1), "1999 ms"}, {FormatDuration(2 * time.Second), "2.0 s"},

@@ -108,17 +108,3 @@ func GroupList(groups []string) string {
 	}
 	return strings.Join(shown, ", ")
 }
-
-// SizeText formats a number of bytes for display, such as "1.5 MiB".
-func SizeText(n int64) string {
-	units := []string{"bytes", "KiB", "MiB", "GiB", "TiB"}
-	f, unit := float64(n), 0
-	for f >= 1024 && unit < len(units)-1 {
-		f = f / 1024
-		unit++
-	}
-	if unit == 0 || f >= 100 {
-		return fmt.Sprintf("%.0f %s", f, units[unit])
-	}
-	return fmt.Sprintf("%.1f %s", f, units[unit])
-}

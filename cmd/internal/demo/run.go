@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/clock"
 )
 
 // demoTimeout limits the duration of the whole demo, with ample room for the longest --pace.
@@ -68,7 +68,7 @@ func (d *demo) play(ctx context.Context) error {
 		if err := scene.act(ctx); err != nil {
 			return fmt.Errorf("demo, step %d (%s): %w", i+1, scene.title, err)
 		}
-		if err := lifecycle.Pause(ctx, d.opt.Pace); err != nil {
+		if err := clock.Sleep(ctx, d.opt.Pace); err != nil {
 			return err
 		}
 	}

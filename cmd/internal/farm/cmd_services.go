@@ -10,8 +10,8 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/service"
 )
 
@@ -34,7 +34,7 @@ Nodes that the roster does not allow to serve a service are omitted.`,
 			}
 			flags.Discard = true
 			return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
-				if err := lifecycle.Pause(ctx, wait); err != nil {
+				if err := clock.Sleep(ctx, wait); err != nil {
 					return err
 				}
 				flags.AwaitConnections(ctx, m.Node(), wait)

@@ -15,7 +15,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
-	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -29,7 +29,7 @@ func perform(ctx context.Context, t *Task) error {
 	case "sleep":
 		fmt.Fprintln(t.Stdout, "begun")
 		d, _ := time.ParseDuration(rest)
-		if lifecycle.Pause(ctx, d) != nil {
+		if clock.Sleep(ctx, d) != nil {
 			return context.Cause(ctx)
 		}
 		fmt.Fprintln(t.Stdout, "ended")

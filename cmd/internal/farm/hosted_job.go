@@ -11,6 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/service"
 )
 
@@ -153,7 +154,7 @@ func timeoutError(limit time.Duration) error {
 // after a SIGTERM or SIGKILL this waits briefly to see whether the worker is signaled too.
 func (w *Worker) wasStoppedByShutdown(err error) bool {
 	if failed, ok := errors.AsType[*execute.FailedError](err); ok && failed.IsFromOutside() {
-		return lifecycle.Pause(w.closing, lifecycle.SignalGap) != nil
+		return clock.Sleep(w.closing, lifecycle.SignalGap) != nil
 	}
 	return errors.Is(err, execute.ErrStopped)
 }

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
-	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -194,7 +194,7 @@ func (w *Worker) monitor(run *hostedRun, synced <-chan struct{}, stopJobs contex
 	case <-synced:
 	case <-inUse.Done():
 	}
-	for pause := minCheckInterval; lifecycle.Pause(inUse, pause) == nil; {
+	for pause := minCheckInterval; clock.Sleep(inUse, pause) == nil; {
 		began := time.Now()
 		if err := run.checkout.Check(inUse); err != nil {
 			stopJobs(err)

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -16,7 +16,7 @@ import (
 func slowSetup(d time.Duration) func(context.Context, *Task) error {
 	return func(ctx context.Context, t *Task) error {
 		if t.Options.Setup != "" {
-			return lifecycle.Pause(ctx, d)
+			return clock.Sleep(ctx, d)
 		}
 		return perform(ctx, t)
 	}

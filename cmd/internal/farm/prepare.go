@@ -15,7 +15,8 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
-	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -104,7 +105,7 @@ func (s *preparation) run(ctx context.Context) error {
 		default:
 			return err
 		}
-		if err := lifecycle.Pause(ctx, slotWait); err != nil {
+		if err := clock.Sleep(ctx, slotWait); err != nil {
 			return err
 		}
 	}
@@ -189,7 +190,7 @@ func simplifyError(err error) error {
 // upload sends the wanted files as one compressed stream, split into sequential calls.
 func (s *preparation) upload(ctx context.Context, wanted tree.Wanted, opts []service.CallOption) error {
 	files, bytes := s.cfg.Tree.Count(wanted)
-	s.report(update{notice: fmt.Sprintf("sending %s (%s) to %s", console.Count(files, "file"), console.SizeText(bytes), s.worker.label())})
+	s.report(update{notice: fmt.Sprintf("sending %s (%s) to %s", console.Count(files, "file"), usertext.Size(bytes), s.worker.label())})
 	s.worker.sent.Store(0)
 	s.worker.isSending.Store(true)
 	defer s.worker.isSending.Store(false)

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 const (
@@ -62,7 +62,7 @@ func (d *dispatcher) remind() {
 		if w.isSettingUp.Load() {
 			items = append(items, "--setup on "+w.label())
 		} else if w.isSending.Load() {
-			items = append(items, fmt.Sprintf("the upload to %s (%s so far)", w.label(), console.SizeText(w.sent.Load())))
+			items = append(items, fmt.Sprintf("the upload to %s (%s so far)", w.label(), usertext.Size(w.sent.Load())))
 		}
 	}
 	if more := len(items) - maxReminded; more > 0 {

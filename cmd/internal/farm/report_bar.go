@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 // barCells is the width of the bar, without its brackets.
@@ -58,7 +59,7 @@ func barText(s Status, done, failed int, took time.Duration) string {
 	case s.SettingUp > 0:
 		text += ", running --setup on " + console.Count(s.SettingUp, "worker")
 	case s.Sending > 0:
-		text += fmt.Sprintf(", sending files (%s so far)", console.SizeText(s.Sent))
+		text += fmt.Sprintf(", sending files (%s so far)", usertext.Size(s.Sent))
 	default:
 		text += ", waiting for a worker"
 	}

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
-	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/clock"
 )
 
 // The first byte of a chunk identifies its type.
@@ -61,7 +61,7 @@ func watchReturned(ctx context.Context, dir string, patterns tree.Patterns) (*re
 		return nil
 	})
 	if err == nil && isAnyFresh {
-		err = lifecycle.Pause(ctx, tree.ClockTick)
+		err = clock.Sleep(ctx, tree.ClockTick)
 	}
 	return c, err
 }

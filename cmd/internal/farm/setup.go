@@ -7,8 +7,8 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
+	"github.com/zyremesh/go-zyre/internal/clock"
 )
 
 const (
@@ -36,7 +36,7 @@ func (s *preparation) runSetup(ctx context.Context, caps capabilities) error {
 		if a.rejection != rejectedBusy {
 			return s.finishSetup(a)
 		}
-		if err := lifecycle.Pause(ctx, pollInterval); err != nil {
+		if err := clock.Sleep(ctx, pollInterval); err != nil {
 			return err
 		}
 	}

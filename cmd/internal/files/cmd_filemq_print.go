@@ -10,6 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 // jsonFile is a line of "zyre filemq … --json".
@@ -106,9 +107,9 @@ func (p *filePrinter) text(ev *filemq.Event, j *jsonFile) string {
 	case j.Deleted:
 		words = append(words, "deleted")
 	case j.Size != nil:
-		words = append(words, console.SizeText(*j.Size))
+		words = append(words, usertext.Size(*j.Size))
 		if ev.Offset > 0 {
-			words = append(words, "resumed at "+console.SizeText(ev.Offset))
+			words = append(words, "resumed at "+usertext.Size(ev.Offset))
 		}
 	case j.Files != nil:
 		words = append(words, fmt.Sprintf("has %d files", *j.Files))

@@ -10,11 +10,11 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -64,7 +64,7 @@ func runInventory(ctx context.Context, m *service.Mesh, wait time.Duration, all 
 	if all && !hooks.Guard(node).Policy().IsRoster() {
 		return console.Usagef("--all needs a roster, which lists the members: pass --roster")
 	}
-	if err := lifecycle.Pause(ctx, wait); err != nil {
+	if err := clock.Sleep(ctx, wait); err != nil {
 		return err
 	}
 	lookup.AwaitConnections(ctx, node, wait, node.Curve() != nil)

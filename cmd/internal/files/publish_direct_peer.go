@@ -8,11 +8,11 @@ import (
 	"sync"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -81,7 +81,7 @@ func (d *direct) awaitReceiver(ctx context.Context) (zyre.Peer, error) {
 			return zyre.Peer{}, fmt.Errorf("waited %v: %w", d.ToTimeout, d.whyNobody())
 		}
 		// A second receiver may have the same name, and the first one may leave meanwhile.
-		if err := lifecycle.Pause(ctx, lookup.QuietTime); err != nil {
+		if err := clock.Sleep(ctx, lookup.QuietTime); err != nil {
 			return zyre.Peer{}, err
 		}
 		if receivers := d.node.PeersByGroup(rollout.OffersGroup); d.meant(receivers) {
@@ -115,7 +115,7 @@ func (d *direct) warnOfNamesake(ctx context.Context) {
 		return
 	}
 	// A receiver connects to its peers a moment before it offers its service.
-	if lifecycle.Pause(ctx, transfer.AnswerTimeout) == nil && !d.receives() {
+	if clock.Sleep(ctx, transfer.AnswerTimeout) == nil && !d.receives() {
 		d.log.Warn("the peer is here, but does not receive files yet: start zyre receive on that host", "peer", d.To)
 	}
 }
@@ -137,7 +137,7 @@ func (d *direct) awaitCommand(ctx, here context.Context, peer *zyre.Peer) (again
 	reports, err := d.results.Await(here, peer)
 	if err != nil {
 		d.log.Info("the receiver has not reported the result of its command", "peer", name, "error", err)
-		err := lifecycle.Pause(ctx, transfer.AnswerTimeout)
+		err := clock.Sleep(ctx, transfer.AnswerTimeout)
 		return err == nil, err
 	}
 	for _, r := range reports {

@@ -6,6 +6,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 // jsonPublication reports the progress, with PROGRESS, or the end, with DONE.
@@ -32,7 +33,7 @@ func (p *publishJob) json(kind string, st *content.Stats) jsonPublication {
 func (p *publishJob) progress(out *transfer.Printer, st *content.Stats) error {
 	size, n := p.size, uint64(len(p.files))
 	if st.Files < p.count() {
-		return out.Status(console.Escape(p.title()) + ": reading " + console.SizeText(size))
+		return out.Status(console.Escape(p.title()) + ": reading " + usertext.Size(size))
 	}
 	if st.Behind == 0 {
 		return nil
@@ -58,7 +59,7 @@ func (p *publishJob) ended(out *transfer.Printer, events <-chan content.Event, s
 	out.Object(p.json("DONE", st))
 	shared := ""
 	if st.SharedBytes > uint64(p.size/notableShare) {
-		shared = "; receivers got " + console.SizeText(int64(st.SharedBytes)) + " from each other"
+		shared = "; receivers got " + usertext.Size(int64(st.SharedBytes)) + " from each other"
 	}
 	out.Linef("%s: sent %s, %s it already%s", console.Escape(p.title()), times(st.Sent), had(st.Had), shared)
 	return out.Flush()

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/letters"
 )
@@ -72,7 +72,7 @@ func AwaitTurn(ctx context.Context, path string, stderr io.Writer) (*os.File, er
 		if polls == int(time.Second/PollTime) {
 			fmt.Fprintf(stderr, "waiting for a \"zyre post\" that has %s open\n", path)
 		}
-		if lifecycle.Pause(ctx, PollTime) != nil {
+		if clock.Sleep(ctx, PollTime) != nil {
 			return nil, fmt.Errorf("%s: %w", path, err)
 		}
 	}

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
 	"github.com/zyremesh/go-zyre/letters"
 )
@@ -55,7 +55,7 @@ func (p *poster) follow(ctx context.Context, longRunning bool) (*os.File, error)
 			ahead = head.Seq
 			p.lastProgress = time.Now()
 		}
-		if time.Since(p.lastProgress) < p.idleTimeout(longRunning) && lifecycle.Pause(ctx, PollTime) == nil {
+		if time.Since(p.lastProgress) < p.idleTimeout(longRunning) && clock.Sleep(ctx, PollTime) == nil {
 			continue
 		}
 		if p.key == "" {

@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/cmd/internal/pathmtu"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/naming"
@@ -46,7 +46,7 @@ func (s *sender) send(ctx context.Context, wait time.Duration) error {
 	}
 	_ = lookup.AwaitFirst(ctx, s.node, wait, func() bool { return s.isConnected() || s.hasPeerWithName() }) // On a timeout, the letter stays in the box.
 	for began := time.Now(); !s.isConnected() && s.hasPeerWithName() && time.Since(began) < reassignTimeout; {
-		if lifecycle.Pause(ctx, PollTime) != nil {
+		if clock.Sleep(ctx, PollTime) != nil {
 			break
 		}
 		if err := s.followName(ctx); err != nil {
@@ -106,7 +106,7 @@ func (s *sender) resolveName(ctx context.Context, wait time.Duration) error {
 	if err := lookup.AwaitFirst(ctx, s.node, wait, isHere); err != nil {
 		return err
 	}
-	if err := lifecycle.Pause(ctx, min(wait, lookup.QuietTime)); err != nil { // A second peer would make the name ambiguous.
+	if err := clock.Sleep(ctx, min(wait, lookup.QuietTime)); err != nil { // A second peer would make the name ambiguous.
 		return fmt.Errorf("stopped while waiting for %s: %w", console.Escape(s.name), err)
 	}
 	s.addressMember(hooks.Guard(s.node).Policy()) // A peer may have sent a newer roster.

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -39,7 +40,7 @@ func leave(node *zyre.Node, awaited audience) error {
 	ctx, giveUp := context.WithCancel(context.Background())
 	defer giveUp()
 	go func() {
-		for Pause(ctx, leavePoll) == nil {
+		for clock.Sleep(ctx, leavePoll) == nil {
 			peers := node.Peers()
 			vanished := slices.ContainsFunc(peers, func(p zyre.Peer) bool { return p.State != zyre.Ready })
 			sending := slices.ContainsFunc(peers, func(p zyre.Peer) bool { return p.State == zyre.Ready && p.Queued > 0 })

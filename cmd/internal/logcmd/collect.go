@@ -13,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/zrelog/collector"
 	"github.com/zyremesh/go-zyre/zrelog/page"
@@ -171,7 +172,7 @@ func closeCollector(out *console.Printer, pal console.Palette, col *collector.Co
 		defer giveUp()
 		for {
 			stored := col.Stats().Stored
-			if lifecycle.Pause(ctx, lifecycle.CloseTimeout) != nil || col.Stats().Stored == stored {
+			if clock.Sleep(ctx, lifecycle.CloseTimeout) != nil || col.Stats().Stored == stored {
 				return
 			}
 		}

@@ -12,7 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
@@ -60,7 +60,7 @@ func TestFlushTriggersForBatchedStatus(t *testing.T) {
 		"a line":         {func(h *holdingStore, _ *batchStore) error { return h.Append(ctx, reportOf(zrelog.Text, 3)) }, 2},
 		"too many":       {func(h *holdingStore, _ *batchStore) error { return h.Append(ctx, large) }, 65},
 		"the end":        {func(h *holdingStore, _ *batchStore) error { return h.Close() }, 1},
-		"time":           {func(*holdingStore, *batchStore) error { return lifecycle.Pause(ctx, holdTime) }, 1},
+		"time":           {func(*holdingStore, *batchStore) error { return clock.Sleep(ctx, holdTime) }, 1},
 		"a move": {func(h *holdingStore, _ *batchStore) error {
 			return errors.Join(os.Remove(h.path), h.Append(ctx, status))
 		}, 2},

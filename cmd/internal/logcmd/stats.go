@@ -15,6 +15,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -107,7 +108,7 @@ func named[K interface {
 
 // writeStats prints the totals and a table of nodes, sorted by descending record count.
 func writeStats(w io.Writer, st *store.Stats, nodes []store.Node) error {
-	_, _ = fmt.Fprintf(w, "%d records in %s", st.Records, console.SizeText(st.Bytes))
+	_, _ = fmt.Fprintf(w, "%d records in %s", st.Records, usertext.Size(st.Bytes))
 	if st.Lost > 0 {
 		_, _ = fmt.Fprintf(w, "; %d more are known to be missing", st.Lost)
 	}

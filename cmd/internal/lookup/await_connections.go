@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -79,7 +79,7 @@ func AwaitOthers(ctx context.Context, node *zyre.Node, wait time.Duration) {
 // after it has entered.
 func AwaitIntroduced(ctx context.Context, node *zyre.Node, wait time.Duration) {
 	AwaitOthers(ctx, node, wait)
-	if lifecycle.Pause(ctx, min(wait, QuietTime)) == nil {
+	if clock.Sleep(ctx, min(wait, QuietTime)) == nil {
 		AwaitOthers(ctx, node, wait)
 		warnOfMissingLeaves(node)
 	}
@@ -108,7 +108,7 @@ func prolong(ctx context.Context, node *zyre.Node, wait time.Duration, isHere fu
 	defer cancel()
 	for !isHere() {
 		report := node.Diagnose()
-		if !busy(&report) || lifecycle.Pause(overtime, connectPollInterval) != nil {
+		if !busy(&report) || clock.Sleep(overtime, connectPollInterval) != nil {
 			break
 		}
 	}

@@ -3,7 +3,7 @@ package lookup
 import (
 	"context"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/peerwait"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -13,7 +13,7 @@ import (
 // interval. The node limits that time. It returns early once isHere returns true.
 func AwaitLeaves(ctx context.Context, node *zyre.Node, isHere func() bool) {
 	for hooks.Of(node).Leaves().IsIncomplete && !isHere() {
-		if lifecycle.Pause(ctx, connectPollInterval) != nil {
+		if clock.Sleep(ctx, connectPollInterval) != nil {
 			return
 		}
 	}

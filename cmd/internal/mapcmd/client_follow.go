@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -43,7 +43,7 @@ func (f *follower) run(ctx context.Context) error {
 	for f.err == nil && ctx.Err() == nil && !errors.Is(err, zyre.ErrClosed) {
 		var pause time.Duration
 		pause, err = f.step(ctx)
-		_ = lifecycle.Pause(ctx, pause) // The loop condition checks ctx.
+		_ = clock.Sleep(ctx, pause) // The loop condition checks ctx.
 	}
 	if ctx.Err() != nil {
 		return nil
@@ -118,7 +118,7 @@ func (f *follower) follow(ctx context.Context, s snapshot) {
 // awaitBetter returns when a source of a better rank than current responds, or when ctx ends. It polls,
 // because no event reports that a member has finished synchronizing.
 func (f *follower) awaitBetter(ctx context.Context, current source) {
-	for lifecycle.Pause(ctx, betterInterval) == nil {
+	for clock.Sleep(ctx, betterInterval) == nil {
 		for _, p := range f.members() {
 			if p.State != zyre.Ready || p.rank() >= current.rank() {
 				break // The members are sorted.

@@ -15,8 +15,8 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/service"
@@ -112,7 +112,7 @@ func (r *Client) read(ctx context.Context) (snapshot, error) {
 			explained = true
 			fmt.Fprintf(r.Notes, "waiting for map %s: %s\n", r.Name, console.Escape(err.Error()))
 		}
-		if err := lifecycle.Pause(ctx, retryInterval); err != nil {
+		if err := clock.Sleep(ctx, retryInterval); err != nil {
 			return s, err
 		}
 	}
@@ -256,7 +256,7 @@ func explain(err error) error {
 // merge reads from members of an older release. They do not report whether they are synchronized, and
 // each sends only its own bound entries, so all of them are queried.
 func (r *Client) merge(ctx context.Context, timeout time.Duration) (snapshot, error) {
-	if err := lifecycle.Pause(ctx, othersWait); err != nil {
+	if err := clock.Sleep(ctx, othersWait); err != nil {
 		return snapshot{}, err
 	}
 	lookup.AwaitOthers(ctx, r.Mesh.Node(), memberWait)

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/shared"
@@ -191,7 +191,7 @@ func TestAWriteWaitsForASlowReplicaButNotForAStuckOne(t *testing.T) {
 			h := meshtest.AddHost(lan, "replica")
 			oldMember(h, "k", "old", false)
 			meshtest.Must(h.Mesh.Serve("map/m.write", func(ctx context.Context, _ *service.Request) ([]byte, error) {
-				return nil, lifecycle.Pause(ctx, delay)
+				return nil, clock.Sleep(ctx, delay)
 			}))
 			if err := h.Mesh.Node().Join("@map/m"); err != nil {
 				t.Fatal(err)

@@ -14,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -59,7 +60,7 @@ func (r *reaction) run(listening context.Context, ev *zyre.Event, identity func(
 	ctx, cancel := context.WithCancel(r.cmd.Context())
 	defer cancel()
 	defer context.AfterFunc(listening, func() {
-		_ = lifecycle.Pause(ctx, r.lastRun) // It fails if the command has finished.
+		_ = clock.Sleep(ctx, r.lastRun) // It fails if the command has finished.
 		cancel()
 	})()
 	var input []byte

@@ -188,7 +188,7 @@ func (b *bridge) stayConnected(ctx context.Context) error {
 		default:
 			b.reportWaiting(err)
 		}
-		if lifecycle.Pause(ctx, backoff-rand.N(backoff/4)) != nil {
+		if clock.Sleep(ctx, backoff-rand.N(backoff/4)) != nil {
 			return nil
 		}
 		backoff = min(2*backoff, maxBackoff)
@@ -197,7 +197,7 @@ func (b *bridge) stayConnected(ctx context.Context) error {
 
 // tick drives the engine's timers and prints its reports, until ctx is done.
 func (b *bridge) tick(ctx context.Context, delivery *lifecycle.Delivery) {
-	for lifecycle.Pause(ctx, tickInterval) == nil {
+	for clock.Sleep(ctx, tickInterval) == nil {
 		var (
 			drops     []engine.Drop
 			isStarted bool

@@ -11,6 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/mqtt/engine"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/shared"
@@ -205,7 +206,7 @@ func (b *bridge) readMap(ctx context.Context, name string) (err error) {
 func (b *bridge) completeMap(ctx context.Context, name string, isSynchronized bool) {
 	for !isSynchronized {
 		hadSource := b.hasSource(name)
-		if lifecycle.Pause(ctx, mapSyncTime) != nil {
+		if clock.Sleep(ctx, mapSyncTime) != nil {
 			return
 		}
 		isSynchronized = hadSource && b.hasSource(name)

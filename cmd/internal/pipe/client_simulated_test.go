@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -29,7 +30,7 @@ type client struct {
 	lines   *bufio.Reader
 	skipped []string // lines that want has skipped
 	conn    *Conn
-	stderr  *lockedBuffer
+	stderr  *hosttest.Buffer
 	records chan zrelog.Record
 	ended   chan error
 }
@@ -47,7 +48,7 @@ func startClientOn(t *testing.T, lan *zyretest.LAN, host, name string, cfg zyre.
 	out, stdout := io.Pipe()
 	p := &client{
 		t: t, in: in, out: out, lines: bufio.NewReader(out),
-		stderr: &lockedBuffer{}, records: make(chan zrelog.Record, 16), ended: make(chan error, 1),
+		stderr: &hosttest.Buffer{}, records: make(chan zrelog.Record, 16), ended: make(chan error, 1),
 	}
 	p.conn = NewConn(stdin, stdout, p.stderr)
 	started := make(chan struct{})
@@ -161,22 +162,4 @@ func simulate(t *testing.T, test func(t *testing.T, ann, bob *client)) {
 		defer bob.end()
 		test(t, ann, bob)
 	})
-}
-
-// A lockedBuffer collects text that is written and read concurrently.
-type lockedBuffer struct {
-	mu   sync.Mutex
-	text strings.Builder
-}
-
-func (b *lockedBuffer) Write(p []byte) (int, error) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.text.Write(p)
-}
-
-func (b *lockedBuffer) String() string {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.text.String()
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/cmd/internal/mapcmd"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/service"
@@ -80,7 +81,7 @@ func (s *session) closeMaps(ctx context.Context) error {
 	closing, giveUp := context.WithCancel(context.Background())
 	defer giveUp()
 	stop := context.AfterFunc(ctx, func() {
-		_ = lifecycle.Pause(closing, lifecycle.CloseTimeout) // It fails only if the maps have closed.
+		_ = clock.Sleep(closing, lifecycle.CloseTimeout) // It fails only if the maps have closed.
 		giveUp()
 	})
 	defer stop()

@@ -9,6 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -50,7 +51,7 @@ func (s *session) waitLimit(wait *seconds) time.Duration {
 // awaitDiscovery waits for the initial discovery to finish, once per session.
 func (s *session) awaitDiscovery(ctx context.Context, limit time.Duration) error {
 	s.settled.Do(func() {
-		_ = lifecycle.Pause(ctx, lookup.QuietTime-time.Since(s.began)) // The error is returned below.
+		_ = clock.Sleep(ctx, lookup.QuietTime-time.Since(s.began)) // The error is returned below.
 		lookup.AwaitOthers(ctx, s.node, limit)
 	})
 	return ctx.Err()

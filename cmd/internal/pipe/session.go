@@ -15,6 +15,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -193,7 +194,7 @@ func (s *session) run(ctx context.Context, in io.Reader, keys *console.Printer) 
 func (s *session) awaitLastRequests(ctx context.Context) error {
 	for {
 		before := s.finished.Load()
-		if err := lifecycle.Pause(ctx, brokenOutputGrace); err != nil {
+		if err := clock.Sleep(ctx, brokenOutputGrace); err != nil {
 			return err
 		}
 		if !s.served.hasEnded() || s.finished.Load() == before {

@@ -18,6 +18,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
@@ -168,7 +169,7 @@ func wasInterrupted(ctx context.Context, err error) bool {
 	}
 	// A service manager signals the command and the receiver in any order, so wait for our signal.
 	failure, hasExitCode := errors.AsType[*execute.FailedError](err)
-	return hasExitCode && failure.IsFromOutside() && lifecycle.Pause(ctx, lifecycle.SignalGap) != nil
+	return hasExitCode && failure.IsFromOutside() && clock.Sleep(ctx, lifecycle.SignalGap) != nil
 }
 
 // openVerified opens a file of the inbox if it still has the content that was delivered. The open

@@ -12,8 +12,8 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/disk"
 )
 
@@ -101,7 +101,7 @@ func lockLedger(ctx context.Context, path string) (*os.File, error) {
 	defer cancel()
 	for {
 		lock, err := disk.LockBeside(path)
-		if !errors.Is(err, disk.ErrInUse) || lifecycle.Pause(ctx, ledgerPoll) != nil {
+		if !errors.Is(err, disk.ErrInUse) || clock.Sleep(ctx, ledgerPoll) != nil {
 			return lock, err
 		}
 	}

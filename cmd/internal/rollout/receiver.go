@@ -11,11 +11,11 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
-	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
@@ -182,7 +182,7 @@ func (r *Receiver) Close(ctx context.Context) error {
 	}
 	lingerCtx, cancel := context.WithTimeout(ctx, lingerTime+lookup.ConnectTime(r.node))
 	defer cancel()
-	for r.expectsQuery() && lifecycle.Pause(lingerCtx, lingerPoll) == nil {
+	for r.expectsQuery() && clock.Sleep(lingerCtx, lingerPoll) == nil {
 		continue
 	}
 	close(r.closing)

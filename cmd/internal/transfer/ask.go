@@ -12,6 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 // Asker prompts the user to accept or decline each file, one at a time.
@@ -99,7 +100,7 @@ func (a *Asker) Ask(ctx context.Context, ev content.Event) bool {
 func question(ev *content.Event) string {
 	size := "of unknown size"
 	if ev.File.Size != filemq.Unknown {
-		size = console.SizeText(ev.File.Size)
+		size = usertext.Size(ev.File.Size)
 	}
 	group := ""
 	if ev.Group != "" {

@@ -10,6 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -112,9 +113,9 @@ func Describe(ev *content.Event) string {
 	case ev.Kind == content.Failed && ev.File.Deleted:
 		words = append(words, "deletion")
 	case ev.Kind == content.Delivered || ev.Kind == content.Sent:
-		words = append(words, console.SizeText(ev.File.Size))
+		words = append(words, usertext.Size(ev.File.Size))
 		if ev.Offset > 0 {
-			words = append(words, "("+console.SizeText(ev.File.Size-ev.Offset)+" transferred)")
+			words = append(words, "("+usertext.Size(ev.File.Size-ev.Offset)+" transferred)")
 		}
 	}
 	preposition := "from"

@@ -10,6 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 // ProgressInterval is the shortest time between two progress reports.
@@ -19,12 +20,12 @@ const barCells = 20
 
 // BarText returns the progress of a file as one line of at most width columns.
 func BarText(ev *filemq.Event, rate int64, width int) string {
-	state := console.SizeText(ev.Offset) + " " + console.SizeText(rate) + "/s"
+	state := usertext.Size(ev.Offset) + " " + usertext.Size(rate) + "/s"
 	if size := ev.Entry.Size; size > 0 {
 		at := min(ev.Offset, size)
 		done := int(at * barCells / size)
 		state = fmt.Sprintf("[%s%s] %d%% of %s %s/s", strings.Repeat("#", done), strings.Repeat(".", barCells-done),
-			at*100/size, console.SizeText(size), console.SizeText(rate))
+			at*100/size, usertext.Size(size), usertext.Size(rate))
 	}
 	return console.FitEnd(console.Escape(ev.Path), max(width-len(state)-2, 0)) + " " + state
 }

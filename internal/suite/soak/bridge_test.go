@@ -17,6 +17,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/zyremesh/go-zyre/bridge"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -46,12 +47,12 @@ func (s *site) member(ctx context.Context, _ string) error {
 	defer s.mesh.Close(ctx)
 	must(s.mesh.Serve(s.name, func(ctx context.Context, r *service.Request) ([]byte, error) {
 		if d, err := time.ParseDuration(string(r.Body[:min(len(r.Body), 8)])); err == nil {
-			sleep(ctx, d)
+			clock.Sleep(ctx, d)
 		}
 		return append([]byte(s.name), r.Body...), nil
 	}))
 	go func() {
-		for sleep(ctx, 15*time.Second); ctx.Err() == nil; sleep(ctx, 700*time.Millisecond) {
+		for clock.Sleep(ctx, 15*time.Second); ctx.Err() == nil; clock.Sleep(ctx, 700*time.Millisecond) {
 			s.mu.Lock()
 			if !s.quiet {
 				s.said++
@@ -79,7 +80,7 @@ func (s *site) bridge(ctx context.Context, log *slog.Logger) error {
 		Groups: []string{talkGroup}, Export: []string{s.name}, Import: []string{s.other},
 		Options: []nats.Option{nats.SetCustomDialer(&natsDialer{network: node.Network(), connections: &s.connections})},
 	}
-	for ; ctx.Err() == nil; sleep(ctx, 100*time.Millisecond) {
+	for ; ctx.Err() == nil; clock.Sleep(ctx, 100*time.Millisecond) {
 		if b, err := bridge.Connect(ctx, node, cfg); err == nil {
 			<-ctx.Done()
 			return b.Close(context.Background())

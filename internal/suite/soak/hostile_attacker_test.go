@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/topic"
 	"github.com/zyremesh/go-zyre/internal/transport/preamble"
@@ -107,7 +108,7 @@ func (s *siege) attack(ctx context.Context, dir string) error {
 	if err := startHostileLayers(m, cfg); err != nil {
 		return err
 	}
-	for ; m.ctx.Err() == nil; sleep(m.ctx, injectInterval) {
+	for ; m.ctx.Err() == nil; clock.Sleep(m.ctx, injectInterval) {
 		a.inject()
 	}
 	return nil

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/service"
@@ -120,7 +121,7 @@ func searchGreedily(ctx context.Context, cfg zyre.Config, hasSearched *atomic.Bo
 	defer func() { <-done }()
 	go func() {
 		defer close(done)
-		for ; ctx.Err() == nil; sleep(ctx, greedyInterval) {
+		for ; ctx.Err() == nil; clock.Sleep(ctx, greedyInterval) {
 			for _, err := range mesh.Stream(ctx, naming.MapService+storedMap+".read", []byte("none")) {
 				hasSearched.CompareAndSwap(false, err == nil)
 			}
@@ -138,7 +139,7 @@ func searchGreedily(ctx context.Context, cfg zyre.Config, hasSearched *atomic.Bo
 			}
 			sub.Add(filter.String() + "+/none")
 		}
-		sleep(ctx, 25*greedyInterval)
+		clock.Sleep(ctx, 25*greedyInterval)
 		sub.Close()
 	}
 	return nil

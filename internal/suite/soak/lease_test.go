@@ -5,6 +5,7 @@ import (
 	"errors"
 	"path/filepath"
 
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/lease"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -60,7 +61,7 @@ func (l *leases) serve(m *member, term *lease.Term) {
 	ctx, cancel := context.WithCancel(m.ctx)
 	defer cancel()
 	context.AfterFunc(term.Context(), cancel)
-	sleep(ctx, 40*m.pace)
+	clock.Sleep(ctx, 40*m.pace)
 	m.note(func() {
 		if m.calm && term.Context().Err() != nil {
 			m.broken("%s loses the lease without a fault", m.run)

@@ -8,6 +8,7 @@ import (
 	"net/netip"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/zre"
@@ -66,7 +67,7 @@ func (n *thirdParty) run() error {
 	}
 	defer beacons.Close()
 	n.work.Go(func() { n.hearBeacons(beacons) })
-	for ; n.ctx.Err() == nil; sleep(n.ctx, time.Second) {
+	for ; n.ctx.Err() == nil; clock.Sleep(n.ctx, time.Second) {
 		n.note(func() { n.tick(beacons) })
 	}
 	return nil
@@ -144,7 +145,7 @@ func (p *thirdPartyPeer) send(m zre.Msg) {
 // deal works like a DEALER socket: it reconnects without a new HELLO, and does not resend what it has written.
 func (n *thirdParty) deal(ctx context.Context, at zre.Endpoint, outbox <-chan [][]byte) {
 	cfg := link.Config{Socket: link.Dealer, Identity: zre.AppendIdentity(nil, hostID(n.host)), Network: n.network}
-	for ; ctx.Err() == nil; sleep(ctx, thirdPartyReconnect) {
+	for ; ctx.Err() == nil; clock.Sleep(ctx, thirdPartyReconnect) {
 		conn, err := link.Dial(ctx, []zre.Endpoint{at}, cfg)
 		if err != nil {
 			continue
@@ -198,7 +199,7 @@ func (n *thirdParty) read(id zre.ID, conn *link.Conn, m zre.Msg) {
 		}
 	})
 	if wait > 0 {
-		sleep(n.ctx, wait)
+		clock.Sleep(n.ctx, wait)
 	}
 	n.note(func() {
 		if n.inbox[id] == conn {

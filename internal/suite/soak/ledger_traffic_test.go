@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -98,7 +99,7 @@ func (tr *traffic) readEvents(m *member, rng *rand.Rand) {
 		}
 		m.locked(func() { tr.receive(m, ev.Peer, kinds[ev.Kind], content) })
 		if tr.slowReaders && rng.IntN(100) == 0 {
-			sleep(m.ctx, upTo(rng, time.Second))
+			clock.Sleep(m.ctx, upTo(rng, time.Second))
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
@@ -86,7 +87,7 @@ func (l *mail) start(m *member) error {
 		return err
 	}
 	return box.Receive("inbox", func(ctx context.Context, d *letters.Delivery) ([]byte, error) {
-		sleep(ctx, 200*time.Millisecond)
+		clock.Sleep(ctx, 200*time.Millisecond)
 		err := errors.New("the program has ended")
 		m.note(func() { err = l.handle(m, d) })
 		return d.Body, err
@@ -125,7 +126,7 @@ func (l *mail) startPrinting(m *member, box *letters.Box) error {
 		})
 	})
 	return box.Receive("print", func(ctx context.Context, d *letters.Delivery) ([]byte, error) {
-		sleep(ctx, 3*time.Second)
+		clock.Sleep(ctx, 3*time.Second)
 		err := errors.New("no paper")
 		if m.host != 0 {
 			m.note(func() { err = l.print(m, d) })

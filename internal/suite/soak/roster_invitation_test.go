@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
 	"github.com/zyremesh/go-zyre/roster"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -46,7 +47,7 @@ func (d *device) invite() {
 
 // join tries the open code until the device has a roster, or its program ends.
 func (d *device) join() {
-	for ; d.ctx.Err() == nil; sleep(d.ctx, 5*time.Second) {
+	for ; d.ctx.Err() == nil; clock.Sleep(d.ctx, 5*time.Second) {
 		var code string
 		d.locked(func() { code = d.club.invitation.code })
 		if code == "" {

@@ -15,6 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/lease"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/roster"
@@ -105,7 +106,7 @@ func (d *device) succeeded(actor *device, verb access.Verb, object string) {
 func (d *device) persist(work func(rng *rand.Rand) error) {
 	rng := rand.New(rand.NewPCG(d.rng.Uint64(), 0))
 	d.work.Go(func() {
-		for ; d.ctx.Err() == nil; sleep(d.ctx, time.Second) {
+		for ; d.ctx.Err() == nil; clock.Sleep(d.ctx, time.Second) {
 			d.tolerate(work(rng))
 		}
 	})
@@ -122,7 +123,7 @@ func (d *device) repeat(rng *rand.Rand, pause time.Duration, act func(name strin
 	operations := d.operations()
 	for n := rng.IntN(len(operations)); d.ctx.Err() == nil; n++ {
 		d.tolerate(act(d.sign(operations[n%len(operations)].object)))
-		sleep(d.ctx, time.Duration(rng.Int64N(int64(2*pause))))
+		clock.Sleep(d.ctx, time.Duration(rng.Int64N(int64(2*pause))))
 	}
 }
 
@@ -130,7 +131,7 @@ func (d *device) repeat(rng *rand.Rand, pause time.Duration, act func(name strin
 func (d *device) serveReboot(*rand.Rand) error {
 	_, err := d.mesh.Serve("reboot", func(ctx context.Context, r *service.Request) ([]byte, error) {
 		d.note(func() { d.witness(time.Now(), d.club.authors[string(r.Body)].device, access.Call, "reboot") })
-		sleep(ctx, time.Second)
+		clock.Sleep(ctx, time.Second)
 		return []byte(d.sign("answer")), nil
 	}, service.Parallel(1), service.Waiting(4))
 	if err == nil {
@@ -160,11 +161,11 @@ func (d *device) useLetters(rng *rand.Rand) error {
 	defer box.Close(context.Background())
 	handle := func(ctx context.Context, l *letters.Delivery) ([]byte, error) {
 		d.note(func() { d.witness(time.Now(), d.club.authors[string(l.Body)].device, access.Call, "print") })
-		sleep(ctx, time.Second)
+		clock.Sleep(ctx, time.Second)
 		return nil, nil
 	}
 	isReceiving := false
-	for ; d.ctx.Err() == nil; sleep(d.ctx, time.Duration(rng.Int64N(int64(5*time.Second)))) {
+	for ; d.ctx.Err() == nil; clock.Sleep(d.ctx, time.Duration(rng.Int64N(int64(5*time.Second)))) {
 		if !isReceiving {
 			err := box.Receive("print", handle)
 			d.tolerate(err)
@@ -293,8 +294,8 @@ func (d *device) holdLease(rng *rand.Rand) error {
 			d.broken("%s begins a term, although its roster lets %d of 3 voters vote", d.run, len(counted))
 		}
 	})
-	sleep(term.Context(), time.Second)
+	clock.Sleep(term.Context(), time.Second)
 	err = term.Close(d.ctx)
-	sleep(d.ctx, time.Duration(rng.Int64N(int64(8*time.Second))))
+	clock.Sleep(d.ctx, time.Duration(rng.Int64N(int64(8*time.Second))))
 	return err
 }

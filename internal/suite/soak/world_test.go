@@ -17,6 +17,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -209,7 +210,7 @@ func (m *member) note(f func()) {
 func (m *member) every(paces int, act func(rng *rand.Rand, n int)) {
 	rng := rand.New(rand.NewPCG(m.rng.Uint64(), 0))
 	m.work.Go(func() {
-		for n := 1; m.ctx.Err() == nil; sleep(m.ctx, time.Duration(rng.Int64N(2*int64(paces)*int64(m.pace)))) {
+		for n := 1; m.ctx.Err() == nil; clock.Sleep(m.ctx, time.Duration(rng.Int64N(2*int64(paces)*int64(m.pace)))) {
 			active := false
 			m.note(func() { active = !m.quiet })
 			if active {
@@ -218,13 +219,6 @@ func (m *member) every(paces int, act func(rng *rand.Rand, n int)) {
 			}
 		}
 	})
-}
-
-func sleep(ctx context.Context, d time.Duration) {
-	select {
-	case <-time.After(d):
-	case <-ctx.Done():
-	}
 }
 
 func (w *world) broken(format string, args ...any) {

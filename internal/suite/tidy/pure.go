@@ -21,6 +21,7 @@ var pure = map[string][]string{
 	"internal/backlog":            {"pool.go"}, // recycles memory, which has no visible effect
 	"internal/disk/textfile":      {"read.go"},
 	"internal/fairshare":          {"charged.go"}, // counts for tests, which has no visible effect
+	"internal/framing":            nil,
 	"internal/mono":               nil,
 	"internal/peerwait":           nil,
 	"internal/sendgate":           nil,

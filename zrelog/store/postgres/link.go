@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/zyremesh/go-zyre/internal/clock"
 )
 
 const (
@@ -80,7 +82,7 @@ func (l *link) watch(ctx context.Context, progress uint64, working func(context.
 			return
 		}
 		progress = l.progress.Load()
-		if !pause(ctx, quietTime) {
+		if clock.Sleep(ctx, quietTime) != nil {
 			return
 		}
 	}
@@ -91,20 +93,11 @@ func (l *link) awaitWork(ctx context.Context, working func(context.Context) bool
 	ctx, cancel := context.WithTimeout(ctx, l.probeTimeout)
 	defer cancel()
 	for !working(ctx) {
-		if !pause(ctx, probeInterval) {
+		if clock.Sleep(ctx, probeInterval) != nil {
 			return false
 		}
 	}
 	return true
-}
-
-// pause waits for d, and reports whether ctx is still alive.
-func pause(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-	case <-ctx.Done():
-	}
-	return ctx.Err() == nil
 }
 
 // linkConn is a connection of a link.

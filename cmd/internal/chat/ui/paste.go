@@ -7,8 +7,8 @@ import (
 	"io"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 // A draft is the text of the input line. The line editors support neither newlines nor tabs, so Unicode
@@ -46,7 +46,7 @@ func inputOf(draft string) Input {
 
 // pasteRefusal returns the notice for a paste that would make the input line too long.
 func pasteRefusal(size int) string {
-	return fmt.Sprintf("Not pasted: %s is too long for a message, which is limited to %d bytes. Send it with /file.", console.SizeText(int64(size)), talk.MaxText)
+	return fmt.Sprintf("Not pasted: %s is too long for a message, which is limited to %d bytes. Send it with /file.", usertext.Size(int64(size)), talk.MaxText)
 }
 
 // What terminals send around a paste, and for Alt+Enter.

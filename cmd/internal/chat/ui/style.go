@@ -8,6 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 // Layouts of times.
@@ -152,7 +153,7 @@ func (s *Style) recipients(m talk.Message) string {
 
 // offer returns what follows the name of a person who offers a file.
 func (s *Style) offer(m talk.Message) string {
-	text := fmt.Sprintf(" offers %s (%s)", s.Strong(console.Escape(m.File.Name)), console.SizeText(m.File.Size))
+	text := fmt.Sprintf(" offers %s (%s)", s.Strong(console.Escape(m.File.Name)), usertext.Size(m.File.Size))
 	if IsCollapsed(m) {
 		text += " and " + s.Strong(fmt.Sprintf("%d more files", m.Batch.Count-1))
 	}

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/clock"
 )
 
 const (
@@ -93,7 +93,7 @@ func (m *Manifest) ApplyOrder(ctx context.Context, root *os.Root, order []byte) 
 		return nil
 	}
 	// Whatever a job writes must be newer than all these files.
-	return lifecycle.Pause(ctx, max(previous.Sub(now), 0)+ClockTick)
+	return clock.Sleep(ctx, max(previous.Sub(now), 0)+ClockTick)
 }
 
 // sharedTime returns the modification time of files, if they all have the same.

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/disk"
 )
 
@@ -71,7 +71,7 @@ func (w *Workspace) withLock(ctx context.Context, work func() error) error {
 		if !errors.Is(err, disk.ErrInUse) {
 			return err
 		}
-		if err := lifecycle.Pause(ctx, lockRetryInterval); err != nil {
+		if err := clock.Sleep(ctx, lockRetryInterval); err != nil {
 			return err
 		}
 	}

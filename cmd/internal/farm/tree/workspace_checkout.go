@@ -11,9 +11,9 @@ import (
 	"regexp"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 const (
@@ -51,7 +51,7 @@ var baseNamePattern = regexp.MustCompile(`[\w-]*$`)
 func (w *Workspace) Acquire(ctx context.Context, origin string, treeSize int64) (*Checkout, error) {
 	if treeSize > w.limit {
 		return nil, fmt.Errorf("the files need %s, but the workspace is limited to %s: raise --workspace-size on the worker",
-			console.SizeText(treeSize), console.SizeText(w.limit))
+			usertext.Size(treeSize), usertext.Size(w.limit))
 	}
 	label := baseNamePattern.FindString(origin)
 	sum := sha256.Sum256([]byte(origin))
@@ -68,7 +68,7 @@ func (w *Workspace) Acquire(ctx context.Context, origin string, treeSize int64) 
 		if !errors.Is(err, disk.ErrInUse) {
 			return c, err
 		}
-		if err := lifecycle.Pause(ctx, lockRetryInterval); err != nil {
+		if err := clock.Sleep(ctx, lockRetryInterval); err != nil {
 			return nil, err
 		}
 	}
@@ -190,7 +190,7 @@ func (c *Checkout) enforceQuota(size int64) error {
 		return nil
 	}
 	return fmt.Errorf("the run has grown to %s in a workspace of %s: raise --workspace-size on the worker",
-		console.SizeText(size), console.SizeText(w.limit))
+		usertext.Size(size), usertext.Size(w.limit))
 }
 
 // Release unlocks the checkout, and removes it if it exceeds its quota.

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/peerwait"
 	"github.com/zyremesh/go-zyre/zrelog"
@@ -68,9 +68,9 @@ func Flush(ctx context.Context, node *zyre.Node, reporter *zrelog.Reporter, wait
 		case stats.Collectors == 0 && !mayAppear:
 			return ErrNoCollector
 		case stats.Connected > 0:
-			_ = lifecycle.Pause(context.Background(), pause) // Even after Ctrl-C, finish sending to a connected collector.
+			_ = clock.Sleep(context.Background(), pause) // Even after Ctrl-C, finish sending to a connected collector.
 		default:
-			if err := lifecycle.Pause(ctx, pause); err != nil {
+			if err := clock.Sleep(ctx, pause); err != nil {
 				return fmt.Errorf("waiting for a collector: %w", err)
 			}
 		}

@@ -10,7 +10,7 @@ import (
 
 	"golang.org/x/time/rate"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/tester/report"
 )
 
@@ -89,7 +89,7 @@ func (l *lab) await(ctx context.Context, c condition) (passed bool, err error) {
 		count++
 		last = a
 		sometimes.Do(showIfNew)
-		if a.passed || lifecycle.Pause(settling, retryInterval) != nil {
+		if a.passed || clock.Sleep(settling, retryInterval) != nil {
 			break
 		}
 	}

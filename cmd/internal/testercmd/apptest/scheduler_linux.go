@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/clock"
 )
 
 const (
@@ -49,7 +49,7 @@ func (l *lab) injectFaults(ctx context.Context) error {
 			return err
 		}
 	}
-	return lifecycle.Pause(ctx, time.Until(s.lastStart.Add(minRestartedRunTime)))
+	return clock.Sleep(ctx, time.Until(s.lastStart.Add(minRestartedRunTime)))
 }
 
 // now returns the current time of the plan.

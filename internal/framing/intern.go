@@ -1,4 +1,4 @@
-package naming
+package framing
 
 // maxName is the length of the longest cached name, in bytes. It equals the limit for group names.
 const maxName = 255

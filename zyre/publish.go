@@ -177,7 +177,7 @@ func (t *topicDriver) tryPublish(m *topic.Message, policy *access.Policy) (next 
 }
 
 // deliverLocally queues m for this node's own subscriptions. The caller must hold mu.
-func (t *topicDriver) deliverLocally(route *topic.Route[*Subscription], m *topic.Message, policy *access.Policy) (needsPause bool) {
+func (t *topicDriver) deliverLocally(route *topic.Route, m *topic.Message, policy *access.Policy) (needsPause bool) {
 	run, isShared := m.Copy()
 	from := origin{
 		topic:      route.Topic,
@@ -192,7 +192,7 @@ func (t *topicDriver) deliverLocally(route *topic.Route[*Subscription], m *topic
 		t.ownOrigin = new(from)
 	}
 	for _, s := range route.Local {
-		if _, lags := s.push(run, t.ownOrigin); lags {
+		if _, lags := s.(*Subscription).push(run, t.ownOrigin); lags {
 			needsPause = true
 		}
 	}

@@ -49,7 +49,7 @@ type topicDriver struct {
 
 	// mu guards the fields below. Lock it after Node.mu, and before Subscription.mu.
 	mu            sync.Mutex
-	engine        topic.Engine[*Subscription]
+	engine        topic.Engine
 	subscriptions map[*Subscription][]string // the open ones, with their filters
 	ownOrigin     *origin                    // of the last message that this node published to itself
 	progress      chan struct{}              // closed when outboxes shrink or subscribers change; nil if nobody waits
@@ -151,7 +151,7 @@ func (t *topicDriver) receive(ev *Event) {
 	if t.engine.IsGap(ev.Peer, ev.Frames[0]) {
 		t.gaps.add(ev.Peer)
 	}
-	t.engine.Receive(ev.Peer, ev.Frames, func(route *topic.Route[*Subscription], run topic.Run) {
+	t.engine.Receive(ev.Peer, ev.Frames, func(route *topic.Route, run topic.Run) {
 		t.hasReceived = true
 		t.deliverRun(ev, route, run)
 	})
@@ -164,7 +164,7 @@ func (t *topicDriver) receive(ev *Event) {
 }
 
 // deliverRun queues messages of a peer for the subscriptions on their route.
-func (t *topicDriver) deliverRun(ev *Event, route *topic.Route[*Subscription], run topic.Run) {
+func (t *topicDriver) deliverRun(ev *Event, route *topic.Route, run topic.Run) {
 	from := &origin{
 		topic:      route.Topic,
 		peer:       ev.Peer,
@@ -183,7 +183,8 @@ func (t *topicDriver) deliverRun(ev *Event, route *topic.Route[*Subscription], r
 		run.Records = bytes.Clone(run.Records)
 	}
 	reads := &t.n.mu.reads
-	for _, s := range route.Local {
+	for _, subscriber := range route.Local {
+		s := subscriber.(*Subscription)
 		isAwaited, needsPause := s.push(run, from)
 		if needsPause {
 			t.n.mu.deferred.pause = true

@@ -9,20 +9,25 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// Engine is the state of one node. S identifies a local subscription. The zero Engine is ready for
-// use, but not for concurrent use.
+// A Subscriber identifies a local subscription, and must be comparable.
+//
+// It is not a type parameter, because the compiler instantiates every generic type that it can reach from
+// zyre.Node once more in each package that imports zyre. For Engine and Tree, that takes over a second.
+type Subscriber = any
+
+// Engine is the state of one node. The zero Engine is ready for use, but not for concurrent use.
 //
 // After any input, the driver sends what Outgoing returns, and logs what TakeNotes returns.
-type Engine[S comparable] struct {
-	local    Tree[use[S]]
-	filters  []localFilter[S] // of all subscriptions, sorted, with repetitions
-	serial   uint64           // of the last filter that was added
-	incoming routeCache[S]    // for messages of peers; these routes contain only subscriptions
+type Engine struct {
+	local    Tree          // its values are of type use
+	filters  []localFilter // of all subscriptions, sorted, with repetitions
+	serial   uint64        // of the last filter that was added
+	incoming routeCache    // for messages of peers; these routes contain only subscriptions
 
-	remote        Tree[*peer]
+	remote        Tree // its values are of type *peer
 	accounts      map[fairshare.Owner]*account
-	filterBytes   int           // the sum over accounts
-	routes        routeCache[S] // for messages of this node
+	filterBytes   int        // the sum over accounts
+	routes        routeCache // for messages of this node
 	searchCounter uint64
 
 	values     store
@@ -97,12 +102,12 @@ const (
 	noteTooLarge    = "a subscriber misses topic messages that exceed its Limits.Message"
 )
 
-func (e *Engine[S]) note(id zre.ID, text, info string) {
+func (e *Engine) note(id zre.ID, text, info string) {
 	e.notes = append(e.notes, Note{Peer: id, Text: text, Info: info})
 }
 
 // TakeNotes returns the warnings since its last call.
-func (e *Engine[S]) TakeNotes() []Note {
+func (e *Engine) TakeNotes() []Note {
 	notes := e.notes
 	e.notes = nil
 	return notes
@@ -111,7 +116,7 @@ func (e *Engine[S]) TakeNotes() []Note {
 // Receive handles a message that begins with Prefix. For each run of published messages that
 // matches local subscriptions, it calls deliver. Unknown kinds of messages are ignored, so that the
 // protocol can be extended.
-func (e *Engine[S]) Receive(from zre.ID, frames [][]byte, deliver func(*Route[S], Run)) {
+func (e *Engine) Receive(from zre.ID, frames [][]byte, deliver func(*Route, Run)) {
 	var body []byte
 	if len(frames) > 1 {
 		body = frames[1]
@@ -136,7 +141,7 @@ func (e *Engine[S]) Receive(from zre.ID, frames [][]byte, deliver func(*Route[S]
 
 // Exited forgets a peer, including the messages that have not been sent to it. It returns their number.
 // isSubscriber is false if the peer had not sent its filters, and may not have wanted any of them.
-func (e *Engine[S]) Exited(id zre.ID) (lost int, isSubscriber bool) {
+func (e *Engine) Exited(id zre.ID) (lost int, isSubscriber bool) {
 	i, found := e.findPeer(id)
 	if !found {
 		return 0, false
@@ -155,14 +160,14 @@ func (e *Engine[S]) Exited(id zre.ID) (lost int, isSubscriber bool) {
 	return p.outbox.total.messages + p.waiting.len() + p.unheld, !p.isAwaited
 }
 
-func (e *Engine[S]) findPeer(id zre.ID) (index int, found bool) {
+func (e *Engine) findPeer(id zre.ID) (index int, found bool) {
 	return slices.BinarySearchFunc(e.peers, id, func(p *peer, id zre.ID) int {
 		return bytes.Compare(p.id[:], id[:])
 	})
 }
 
 // peer returns the state of a peer, which it creates on first use.
-func (e *Engine[S]) peer(id zre.ID) *peer {
+func (e *Engine) peer(id zre.ID) *peer {
 	i, found := e.findPeer(id)
 	if !found {
 		e.peers = slices.Insert(e.peers, i, &peer{id: id, dueAt: mono.Never})

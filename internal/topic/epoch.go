@@ -13,7 +13,7 @@ import (
 const NoEpoch uint64 = math.MaxUint64
 
 // StartEpoch returns a number that is above the epoch of every message so far, and not above any later one.
-func (e *Engine[S]) StartEpoch() uint64 {
+func (e *Engine) StartEpoch() uint64 {
 	e.epoch++
 	return e.epoch
 }
@@ -28,7 +28,7 @@ type Backlog struct {
 }
 
 // Backlogs calls f for each peer that has a backlog. f must not call the engine.
-func (e *Engine[S]) Backlogs(f func(Backlog)) {
+func (e *Engine) Backlogs(f func(Backlog)) {
 	for _, p := range e.peers {
 		if b := p.backlog(); b.Epoch != NoEpoch {
 			f(b)
@@ -37,7 +37,7 @@ func (e *Engine[S]) Backlogs(f func(Backlog)) {
 }
 
 // Backlog returns the backlog of one peer.
-func (e *Engine[S]) Backlog(id zre.ID) Backlog {
+func (e *Engine) Backlog(id zre.ID) Backlog {
 	if i, found := e.findPeer(id); found {
 		return e.peers[i].backlog()
 	}

@@ -89,7 +89,7 @@ func (s *filterSet) remove(filter string) {
 }
 
 // openAccount returns the account of an owner, and counts one more member in it.
-func (e *Engine[S]) openAccount(owner fairshare.Owner) *account {
+func (e *Engine) openAccount(owner fairshare.Owner) *account {
 	if e.accounts == nil {
 		e.accounts = map[fairshare.Owner]*account{}
 	}
@@ -101,7 +101,7 @@ func (e *Engine[S]) openAccount(owner fairshare.Owner) *account {
 }
 
 // closeAccount undoes openAccount.
-func (e *Engine[S]) closeAccount(a *account) {
+func (e *Engine) closeAccount(a *account) {
 	a.members--
 	if a.members == 0 {
 		delete(e.accounts, a.owner)
@@ -109,7 +109,7 @@ func (e *Engine[S]) closeAccount(a *account) {
 }
 
 // filtersChanged applies the lines of a Filters message.
-func (e *Engine[S]) filtersChanged(p *peer, body []byte) {
+func (e *Engine) filtersChanged(p *peer, body []byte) {
 	if len(body) > maxFiltersBody {
 		e.note(p.id, noteMalformed, fmt.Sprintf("FILTERS has %d bytes, and the limit is %d", len(body), maxFiltersBody))
 		return
@@ -126,7 +126,7 @@ func (e *Engine[S]) filtersChanged(p *peer, body []byte) {
 }
 
 // applyLine applies one line of Filters. It ignores unknown kinds of lines.
-func (e *Engine[S]) applyLine(p *peer, line string) error {
+func (e *Engine) applyLine(p *peer, line string) error {
 	if line == "" {
 		return nil
 	}
@@ -156,7 +156,7 @@ func (e *Engine[S]) applyLine(p *peer, line string) error {
 }
 
 // subscribed adds a filter of p unless it is known, and records the request for its values.
-func (e *Engine[S]) subscribed(p *peer, filter string, serial uint64) error {
+func (e *Engine) subscribed(p *peer, filter string, serial uint64) error {
 	if !p.getsEverything && !p.filters.has(filter) {
 		if err := CheckFilter(filter); err != nil {
 			return err
@@ -178,7 +178,7 @@ func (e *Engine[S]) subscribed(p *peer, filter string, serial uint64) error {
 }
 
 // excess describes the limit that one more filter of p would exceed, or returns "".
-func (e *Engine[S]) excess(p *peer, filter string) string {
+func (e *Engine) excess(p *peer, filter string) string {
 	bytes := p.filters.bytes + filterCost(filter)
 	growth := bytes - p.filters.peak
 	switch {
@@ -196,7 +196,7 @@ func (e *Engine[S]) excess(p *peer, filter string) string {
 	return ""
 }
 
-func (e *Engine[S]) addFilter(p *peer, filter string) {
+func (e *Engine) addFilter(p *peer, filter string) {
 	if p.account.isNewDeepShape(filter) {
 		p.account.deepShapes = append(p.account.deepShapes, shapeOf(filter))
 	}
@@ -208,7 +208,7 @@ func (e *Engine[S]) addFilter(p *peer, filter string) {
 }
 
 // dropFilters removes all filters of a member, and refunds their cost.
-func (e *Engine[S]) dropFilters(p *peer) {
+func (e *Engine) dropFilters(p *peer) {
 	for _, filter := range p.filters.list {
 		e.remote.Remove(filter, p)
 	}
@@ -217,7 +217,7 @@ func (e *Engine[S]) dropFilters(p *peer) {
 	e.routes.clear()
 }
 
-func (e *Engine[S]) charge(p *peer, bytes int) {
+func (e *Engine) charge(p *peer, bytes int) {
 	p.account.bytes += bytes
 	e.filterBytes += bytes
 }

@@ -13,7 +13,7 @@ import (
 
 // publisher is an engine whose members send it filters.
 type publisher struct {
-	Engine[int]
+	Engine
 	members int
 }
 
@@ -161,7 +161,7 @@ func TestMessagesOfPeersDoNotSearchTheFiltersOfPeers(t *testing.T) {
 	p.Subscribe("a", 1)
 	runs := 0
 	body := strings.Repeat(string(appendRecord(nil, "a", nil)), maxRuns+1)
-	p.Receive(id, [][]byte{[]byte(Pub), []byte(body)}, func(*Route[int], Run) { runs++ })
+	p.Receive(id, [][]byte{[]byte(Pub), []byte(body)}, func(*Route, Run) { runs++ })
 	if p.searchCounter > 0 {
 		t.Error("the filters of peers were searched")
 	}

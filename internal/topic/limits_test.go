@@ -14,18 +14,18 @@ var ann, bob = enginetest.ID("ann"), enginetest.ID("bob")
 
 func member(name string) Member { return Member{Name: name, MaxMessage: 1 << 20} }
 
-func receive(e *Engine[int], kind, body string) {
-	e.Receive(bob, [][]byte{[]byte(kind), []byte(body)}, func(*Route[int], Run) {})
+func receive(e *Engine, kind, body string) {
+	e.Receive(bob, [][]byte{[]byte(kind), []byte(body)}, func(*Route, Run) {})
 }
 
-func nodesOf(e *Engine[int], topic string) int {
+func nodesOf(e *Engine, topic string) int {
 	route, _ := e.Route(topic)
 	return route.Nodes
 }
 
 // The limit applies to a node's own subscriptions, all of which reach a publisher, and to its peers.
 func TestSubscriptionLimit(t *testing.T) {
-	var subscriber, publisher Engine[int]
+	var subscriber, publisher Engine
 	for i := range MaxSubscriptions {
 		if err := subscriber.Subscribe(fmt.Sprintf("t/%05d", i), i); err != nil {
 			t.Fatal(err)
@@ -65,7 +65,7 @@ func TestSubscriptionLimit(t *testing.T) {
 }
 
 func TestFiltersMessageLimit(t *testing.T) {
-	var e Engine[int]
+	var e Engine
 	e.Joined(bob, member("bob"))
 	nodesOf(&e, "a")
 	body := "+a" + strings.Repeat("\n", maxFiltersBody-2)
@@ -80,7 +80,7 @@ func TestFiltersMessageLimit(t *testing.T) {
 }
 
 func TestTheLongestFilterIsSent(t *testing.T) {
-	var e Engine[int]
+	var e Engine
 	longest := strings.Repeat("a", MaxLength)
 	e.Subscribe(longest, 1)
 	receive(&e, Watch, "")
@@ -90,7 +90,7 @@ func TestTheLongestFilterIsSent(t *testing.T) {
 }
 
 func TestCachesAreBounded(t *testing.T) {
-	var e Engine[int]
+	var e Engine
 	for i := range 3 * maxRouteBytes / MaxLength {
 		nodesOf(&e, fmt.Sprintf("%0*d", MaxLength, i))
 		if len(e.routes.byTopic) > maxRouteBytes/MaxLength {
@@ -107,7 +107,7 @@ func TestCachesAreBounded(t *testing.T) {
 
 // A peer can exit and return while the driver sends.
 func TestAMessageOfAnOldSessionIsNotRepeated(t *testing.T) {
-	var e Engine[int]
+	var e Engine
 	receive(&e, Watch, "")
 	w := e.Outgoing(nil)[0]
 	e.Exited(bob)
@@ -134,7 +134,7 @@ func TestASharedRecordIsNotRecycled(t *testing.T) {
 
 // Otherwise, every peer that answers would get its own copy of each large message that was held for it.
 func TestAHeldRecordStaysShared(t *testing.T) {
-	var e Engine[int]
+	var e Engine
 	e.Joined(bob, member("bob"))
 	m := Message{Topic: "a", Payload: make([]byte, batchSize)}
 	m.Encode()
@@ -152,13 +152,13 @@ func TestAHeldRecordStaysShared(t *testing.T) {
 func FuzzReceive(f *testing.F) {
 	f.Add([]byte("+a/#\n.\n-a/#\n"), appendRecord(appendRecord(nil, "a/b", []byte("1")), "", nil))
 	f.Fuzz(func(t *testing.T, filters, records []byte) {
-		var e Engine[int]
+		var e Engine
 		e.Subscribe("#", 1)
 		e.Joined(bob, Member{MaxMessage: len(filters)})
 		route, _ := e.Route("a/b")
 		e.Publish(route, &Message{Topic: "a/b", Payload: records})
 		e.Receive(bob, [][]byte{[]byte(Filters), filters}, nil)
-		e.Receive(bob, [][]byte{[]byte(Pub), records}, func(route *Route[int], run Run) {
+		e.Receive(bob, [][]byte{[]byte(Pub), records}, func(route *Route, run Run) {
 			for run.Count > 0 {
 				run.Cut()
 			}
@@ -175,7 +175,7 @@ func FuzzReceive(f *testing.F) {
 
 // A member that takes no values cannot make the publisher remember every topic that it has ever had.
 func TestWaitingValuesAreLimited(t *testing.T) {
-	var e Engine[int]
+	var e Engine
 	e.Joined(bob, member("bob"))
 	nodesOf(&e, "a")
 	receive(&e, Filters, "+#\n.\n")

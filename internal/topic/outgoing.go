@@ -30,7 +30,7 @@ type Whisper struct {
 // Name returns the name of the receiver.
 func (w *Whisper) Name() string { return w.peer.name }
 
-func (e *Engine[S]) markUnsent(p *peer) {
+func (e *Engine) markUnsent(p *peer) {
 	if !p.isUnsent {
 		p.isUnsent = true
 		e.unsent = append(e.unsent, p)
@@ -38,12 +38,12 @@ func (e *Engine[S]) markUnsent(p *peer) {
 }
 
 // HasOutgoing reports whether Outgoing may return anything.
-func (e *Engine[S]) HasOutgoing() bool { return len(e.unsent) > 0 }
+func (e *Engine) HasOutgoing() bool { return len(e.unsent) > 0 }
 
 // Outgoing appends to whispers the next messages of each peer that has any. The driver must pass each
 // of them to Sent, Refused or Blocked, in order, before it calls Outgoing again. The messages of a peer
 // are adjacent, and once one of them is blocked, so are the rest.
-func (e *Engine[S]) Outgoing(whispers []Whisper) []Whisper {
+func (e *Engine) Outgoing(whispers []Whisper) []Whisper {
 	for _, p := range e.unsent {
 		if !p.isAwaited {
 			e.releaseWaiting(p)
@@ -95,7 +95,7 @@ func (p *peer) takeChanges() (body []byte, taken []change) {
 }
 
 // Sent records that the node has accepted w, or that the peer is gone.
-func (e *Engine[S]) Sent(now mono.Time, w *Whisper) {
+func (e *Engine) Sent(now mono.Time, w *Whisper) {
 	p := w.peer
 	switch {
 	case w.Kind == Watch:
@@ -120,7 +120,7 @@ func (w *Whisper) OwesFilters() bool { return len(w.peer.changes) > 0 }
 
 // Refused records that w exceeds a limit of either node, which reason describes. Filters are sent again in
 // smaller messages. A member that cannot even be asked for its filters is not awaited.
-func (e *Engine[S]) Refused(now mono.Time, w *Whisper, reason string) {
+func (e *Engine) Refused(now mono.Time, w *Whisper, reason string) {
 	if len(w.changes) > 1 {
 		w.peer.maxLines = len(w.changes) / 2
 		e.Blocked(w)
@@ -138,7 +138,7 @@ func (e *Engine[S]) Refused(now mono.Time, w *Whisper, reason string) {
 }
 
 // Blocked records that the node has no room for w. Outgoing will return its content again.
-func (e *Engine[S]) Blocked(w *Whisper) {
+func (e *Engine) Blocked(w *Whisper) {
 	p := w.peer
 	if w.Kind == Filters {
 		p.changes = slices.Insert(p.changes, 0, w.changes...)
@@ -147,13 +147,13 @@ func (e *Engine[S]) Blocked(w *Whisper) {
 }
 
 // keepUnsent is markUnsent for a peer that may have exited since Outgoing.
-func (e *Engine[S]) keepUnsent(p *peer) {
+func (e *Engine) keepUnsent(p *peer) {
 	if !p.isUnsent && e.isPresent(p) {
 		e.markUnsent(p)
 	}
 }
 
-func (e *Engine[S]) isPresent(p *peer) bool {
+func (e *Engine) isPresent(p *peer) bool {
 	i, found := e.findPeer(p.id)
 	return found && e.peers[i] == p
 }

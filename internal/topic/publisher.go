@@ -26,7 +26,7 @@ type Member struct {
 }
 
 // Joined records that a peer is a member of the subscribers' group. It remains one until it exits.
-func (e *Engine[S]) Joined(id zre.ID, m Member) {
+func (e *Engine) Joined(id zre.ID, m Member) {
 	p := e.peer(id)
 	if p.isMember() {
 		return
@@ -41,7 +41,7 @@ func (e *Engine[S]) Joined(id zre.ID, m Member) {
 
 // becomePublisher starts to watch the members. Nodes that only subscribe never store the filters of
 // others.
-func (e *Engine[S]) becomePublisher() {
+func (e *Engine) becomePublisher() {
 	e.isPublisher = true
 	for _, p := range e.peers {
 		if p.isMember() {
@@ -50,7 +50,7 @@ func (e *Engine[S]) becomePublisher() {
 	}
 }
 
-func (e *Engine[S]) watch(p *peer) {
+func (e *Engine) watch(p *peer) {
 	p.needsWatch = true
 	p.isAwaited = true
 	p.holdLimit = holdSize
@@ -62,7 +62,7 @@ func (e *Engine[S]) watch(p *peer) {
 
 // Publish queues m for every peer on its route or, if it returns node.ErrSlowPeer because an outbox
 // is full, for none. It skips a peer whose limit m exceeds, so that no peer can make it fail.
-func (e *Engine[S]) Publish(route *Route[S], m *Message) error {
+func (e *Engine) Publish(route *Route, m *Message) error {
 	for _, p := range route.peers {
 		if p.isFull() && !p.isOverdue && !p.refuses(m) {
 			return node.ErrSlowPeer
@@ -82,7 +82,7 @@ func (e *Engine[S]) Publish(route *Route[S], m *Message) error {
 }
 
 // queue appends m to the outbox of p, or counts it as skipped. It sets the end of the label's range.
-func (e *Engine[S]) queue(p *peer, m *Message, l label) {
+func (e *Engine) queue(p *peer, m *Message, l label) {
 	switch {
 	case p.isAwaited:
 		p.outbox.add(m, l, batchSize, &e.spare)
@@ -104,7 +104,7 @@ func (e *Engine[S]) queue(p *peer, m *Message, l label) {
 func (p *peer) refuses(m *Message) bool { return m.Size() > p.maxMessage && !p.isAwaited }
 
 // noteSkipped reports the messages that p has missed since the last call.
-func (e *Engine[S]) noteSkipped(p *peer) {
+func (e *Engine) noteSkipped(p *peer) {
 	if p.skipped > 0 {
 		const format = "%q accepts %d bytes, including the topic and header; skipped %d, the last on %q"
 		e.note(p.id, noteTooLarge, fmt.Sprintf(format, p.name, p.maxMessage, p.skipped, p.skippedTopic))
@@ -123,7 +123,7 @@ func (p *peer) maxBody() int { return min(batchSize, p.maxMessage-len(Pub)) }
 
 // spareFor returns the buffers for the batches of p. A peer with a low limit gets none: its many small
 // batches would each occupy a large buffer, and leave only small ones for the other peers.
-func (e *Engine[S]) spareFor(p *peer) *buffers {
+func (e *Engine) spareFor(p *peer) *buffers {
 	if p.maxBody() < batchSize {
 		return nil
 	}
@@ -131,7 +131,7 @@ func (e *Engine[S]) spareFor(p *peer) *buffers {
 }
 
 // answered releases the held messages that match the filters of p, and discards the others.
-func (e *Engine[S]) answered(p *peer) {
+func (e *Engine) answered(p *peer) {
 	p.isAwaited = false
 	p.isOverdue = false
 	e.awaited = without(e.awaited, p)
@@ -162,7 +162,7 @@ func (e *Engine[S]) answered(p *peer) {
 }
 
 // Next returns when Tick has to be called.
-func (e *Engine[S]) Next() mono.Time {
+func (e *Engine) Next() mono.Time {
 	next := mono.Never
 	for _, p := range e.awaited {
 		if !p.isOverdue {
@@ -177,7 +177,7 @@ func (e *Engine[S]) Next() mono.Time {
 
 // Tick searches for requested values, for about half a millisecond at most, and stops waiting for members
 // whose answer is overdue. It reports whether it has completed a search or stopped waiting.
-func (e *Engine[S]) Tick(now mono.Time) (hasChanged bool) {
+func (e *Engine) Tick(now mono.Time) (hasChanged bool) {
 	hasChanged = e.answerRequests(now)
 	for _, p := range e.awaited {
 		if !p.isOverdue && now >= p.dueAt {
@@ -192,7 +192,7 @@ func (e *Engine[S]) Tick(now mono.Time) (hasChanged bool) {
 
 // limitOverdueHolds discards what is held for p, which is about to become overdue, if its owner has too
 // many such members. They might never answer.
-func (e *Engine[S]) limitOverdueHolds(p *peer) {
+func (e *Engine) limitOverdueHolds(p *peer) {
 	holds := 0
 	for _, other := range e.awaited {
 		if other.account == p.account && other.isOverdue && other.holdLimit > 0 {
@@ -212,7 +212,7 @@ func (e *Engine[S]) limitOverdueHolds(p *peer) {
 }
 
 // Close lifts the limits that make values wait, because none of them will be replaced anymore.
-func (e *Engine[S]) Close() {
+func (e *Engine) Close() {
 	e.isClosing = true
 	for _, p := range slices.Concat(e.paced, e.requesting) {
 		e.markUnsent(p)
@@ -221,7 +221,7 @@ func (e *Engine[S]) Close() {
 
 // Undelivered returns the names of the peers for which messages are still queued or held, except for
 // overdue ones. A node that is closing waits until there are none.
-func (e *Engine[S]) Undelivered() (names []string) {
+func (e *Engine) Undelivered() (names []string) {
 	for _, p := range e.peers {
 		hasUnsent := !p.outbox.isEmpty() || p.waiting.len() > 0 || p.requests.isListed
 		if hasUnsent && !p.isOverdue {

@@ -79,7 +79,7 @@ func (r *requests) serve(topic string, isAwaited bool) (after uint64, isPending 
 }
 
 // requested records that p has a new subscription with one of its filters.
-func (e *Engine[S]) requested(p *peer, filter string, serial uint64) {
+func (e *Engine) requested(p *peer, filter string, serial uint64) {
 	r := &p.requests
 	if !r.isOpen() && !p.isAwaited {
 		r.answered = r.latest
@@ -95,7 +95,7 @@ func (e *Engine[S]) requested(p *peer, filter string, serial uint64) {
 }
 
 // listRequests makes Tick answer the pending requests of p, once its filters are complete.
-func (e *Engine[S]) listRequests(p *peer) {
+func (e *Engine) listRequests(p *peer) {
 	r := &p.requests
 	if len(r.pending.list) > 0 && !p.isAwaited && !r.isListed {
 		r.isListed = true
@@ -105,7 +105,7 @@ func (e *Engine[S]) listRequests(p *peer) {
 }
 
 // answerDueAt returns when the budgets allow the search for p to begin or continue.
-func (e *Engine[S]) answerDueAt(p *peer) mono.Time {
+func (e *Engine) answerDueAt(p *peer) mono.Time {
 	if e.isClosing {
 		return 0
 	}
@@ -113,7 +113,7 @@ func (e *Engine[S]) answerDueAt(p *peer) mono.Time {
 }
 
 // answerRequests runs one slice of the searches that are due, and reports whether it has completed any.
-func (e *Engine[S]) answerRequests(now mono.Time) (hasCompleted bool) {
+func (e *Engine) answerRequests(now mono.Time) (hasCompleted bool) {
 	var unfinished []*peer
 	left := sliceSteps
 	e.requesting = slices.DeleteFunc(e.requesting, func(p *peer) bool {
@@ -138,7 +138,7 @@ func (e *Engine[S]) answerRequests(now mono.Time) (hasCompleted bool) {
 
 // continueAnswer searches for the values that p has asked for, for about limit steps. It charges the steps
 // that it has taken to the owner of p, and returns them.
-func (e *Engine[S]) continueAnswer(now mono.Time, p *peer, limit int) (steps int) {
+func (e *Engine) continueAnswer(now mono.Time, p *peer, limit int) (steps int) {
 	r := &p.requests
 	if r.answer == nil {
 		r.answer = &answer{search: search{filters: r.pending.list}, upTo: r.latest}
@@ -154,7 +154,7 @@ func (e *Engine[S]) continueAnswer(now mono.Time, p *peer, limit int) (steps int
 	return steps
 }
 
-func (e *Engine[S]) chargeWork(now mono.Time, p *peer, cost time.Duration) {
+func (e *Engine) chargeWork(now mono.Time, p *peer, cost time.Duration) {
 	if e.work.Charge(now, p.account.owner, cost) {
 		e.note(p.id, noteOverworked, strconv.Quote(p.name))
 	}
@@ -162,7 +162,7 @@ func (e *Engine[S]) chargeWork(now mono.Time, p *peer, cost time.Duration) {
 
 // ChargeOverrun charges a long search for the time by which the Tick at began has exceeded its estimate.
 // Otherwise, one owner could block a slow or busy host all the time. The driver calls it after Tick.
-func (e *Engine[S]) ChargeOverrun(began mono.Time, clock func() mono.Time) {
+func (e *Engine) ChargeOverrun(began mono.Time, clock func() mono.Time) {
 	if e.searcher == nil {
 		return
 	}
@@ -173,7 +173,7 @@ func (e *Engine[S]) ChargeOverrun(began mono.Time, clock func() mono.Time) {
 }
 
 // valueFound lets a value that matches the search of p wait for its link, unless p has been sent it.
-func (e *Engine[S]) valueFound(p *peer, m *Message) {
+func (e *Engine) valueFound(p *peer, m *Message) {
 	r := &p.requests
 	if after := r.servedUpTo(m.Topic); after < r.answer.upTo {
 		e.letWait(p, waitingValue{topic: m.Topic, after: after})
@@ -183,7 +183,7 @@ func (e *Engine[S]) valueFound(p *peer, m *Message) {
 }
 
 // finishAnswer ends the search of p, and charges what it has found to the budget of the session.
-func (e *Engine[S]) finishAnswer(now mono.Time, p *peer) {
+func (e *Engine) finishAnswer(now mono.Time, p *peer) {
 	r := &p.requests
 	copyCost := max(minCopyCost, e.values.bytes+sendCost*len(e.values.list))
 	share := min(1, float64(r.answer.bytes)/float64(copyCost))

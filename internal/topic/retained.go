@@ -82,7 +82,7 @@ func (s *store) remove(i int) {
 
 // Retain stores m as the value of its topic, or clears the value if m is empty, and sends it to the peers
 // on its route. m.Retained must be set. The error matches node.ErrTooLarge, and means that nothing changed.
-func (e *Engine[S]) Retain(route *Route[S], m *Message) error {
+func (e *Engine) Retain(route *Route, m *Message) error {
 	m.Topic = route.Topic // a copy, which cannot pin a larger string of the caller
 	isNew := e.values.get(m.Topic) == nil
 	if len(m.Payload) == 0 {
@@ -98,7 +98,7 @@ func (e *Engine[S]) Retain(route *Route[S], m *Message) error {
 
 // Withdraw removes the value of a topic without sending a clear. A peer for which the value is still
 // waiting gets one instead of the value.
-func (e *Engine[S]) Withdraw(topic string) {
+func (e *Engine) Withdraw(topic string) {
 	i, found := e.values.index[topic]
 	if !found {
 		return
@@ -112,17 +112,17 @@ func (e *Engine[S]) Withdraw(topic string) {
 }
 
 // Retained returns the number of values that this node retains.
-func (e *Engine[S]) Retained() int { return len(e.values.list) }
+func (e *Engine) Retained() int { return len(e.values.list) }
 
 // OwnValues calls f with this node's values that match the filter of the last call of Subscribe, except
 // for those that an earlier filter of the subscription s matches.
-func (e *Engine[S]) OwnValues(filter string, s S, f func(*Message)) {
-	var uses []use[S]
+func (e *Engine) OwnValues(filter string, s Subscriber, f func(*Message)) {
+	var uses []any
 	own := search{filters: []string{filter}}
 	own.run(&e.values, math.MaxInt, func(m *Message) {
 		uses = e.local.Match(uses[:0], m.Topic)
-		for _, u := range uses {
-			if u.subscription == s && u.serial < e.serial {
+		for _, found := range uses {
+			if u := found.(use); u.subscription == s && u.serial < e.serial {
 				return
 			}
 		}

@@ -15,9 +15,9 @@ const (
 )
 
 // A Route lists the receivers of one topic. It is valid until the next input of the engine.
-type Route[S comparable] struct {
+type Route struct {
 	Topic string
-	Local []S
+	Local []Subscriber
 	// Nodes counts the nodes that are known to have a matching subscription, including this one.
 	Nodes int
 
@@ -29,25 +29,25 @@ type Route[S comparable] struct {
 }
 
 // routeCache makes the cost of a message independent of the number of subscriptions.
-type routeCache[S comparable] struct {
-	byTopic map[string]*Route[S]
-	last    *Route[S] // avoids hashing for consecutive messages on one topic
+type routeCache struct {
+	byTopic map[string]*Route
+	last    *Route // avoids hashing for consecutive messages on one topic
 	bytes   int
 }
 
-func (c *routeCache[S]) clear() { *c = routeCache[S]{} }
+func (c *routeCache) clear() { *c = routeCache{} }
 
-func (c *routeCache[S]) add(r *Route[S]) {
-	size := routeOverhead + len(r.Topic) + receiverSize*(2*len(r.Local)+len(r.peers))
+func (c *routeCache) add(r *Route) {
+	size := routeOverhead + len(r.Topic) + receiverSize*(3*len(r.Local)+len(r.peers))
 	if c.byTopic == nil || c.bytes+size > maxRouteBytes {
-		*c = routeCache[S]{byTopic: map[string]*Route[S]{}}
+		*c = routeCache{byTopic: map[string]*Route{}}
 	}
 	c.byTopic[r.Topic] = r
 	c.bytes += size
 }
 
 // Route returns the receivers of a topic that this node publishes to. The error matches ErrInvalid.
-func (e *Engine[S]) Route(topic string) (route *Route[S], err error) {
+func (e *Engine) Route(topic string) (route *Route, err error) {
 	if last := e.routes.last; last != nil && last.Topic == topic {
 		return last, nil
 	}
@@ -62,12 +62,12 @@ func (e *Engine[S]) Route(topic string) (route *Route[S], err error) {
 }
 
 // localRoute validates a topic, and returns a route to this node's own subscriptions.
-func (e *Engine[S]) localRoute(topic string) (*Route[S], error) {
+func (e *Engine) localRoute(topic string) (*Route, error) {
 	if err := CheckTopic(topic); err != nil {
 		return nil, err
 	}
-	r := &Route[S]{Topic: strings.Clone(topic)}
-	for _, u := range oldestUses(e.local.Match(nil, topic)) {
+	r := &Route{Topic: strings.Clone(topic)}
+	for _, u := range oldestUses(matching[use](&e.local, topic)) {
 		r.Local = append(r.Local, u.subscription)
 		r.serials = append(r.serials, u.serial)
 	}
@@ -75,8 +75,8 @@ func (e *Engine[S]) localRoute(topic string) (*Route[S], error) {
 }
 
 // within returns the part of an incoming route that a label other than Pub addresses.
-func (r *Route[S]) within(l label) *Route[S] {
-	part := &Route[S]{Topic: r.Topic, Retained: l.class == classValue}
+func (r *Route) within(l label) *Route {
+	part := &Route{Topic: r.Topic, Retained: l.class == classValue}
 	for i, serial := range r.serials {
 		if l.after < serial && serial <= l.upTo {
 			part.Local = append(part.Local, r.Local[i])
@@ -86,7 +86,7 @@ func (r *Route[S]) within(l label) *Route[S] {
 }
 
 // search validates a topic, and adds its route to the cache.
-func (e *Engine[S]) search(topic string) (*Route[S], error) {
+func (e *Engine) search(topic string) (*Route, error) {
 	r, err := e.localRoute(topic)
 	if err != nil {
 		return nil, err
@@ -100,21 +100,31 @@ func (e *Engine[S]) search(topic string) (*Route[S], error) {
 			}
 		}
 	}
-	addOnce(e.remote.Match(nil, topic))
+	addOnce(matching[*peer](&e.remote, topic))
 	r.Nodes = len(r.peers) + min(len(r.Local), 1)
 	addOnce(e.awaited)
 	e.routes.add(r)
 	return r, nil
 }
 
+// matching returns the values that match a topic, from a tree whose values all have the type V.
+func matching[V any](t *Tree, topic string) []V {
+	found := t.Match(nil, topic)
+	values := make([]V, len(found))
+	for i, v := range found {
+		values[i] = v.(V)
+	}
+	return values
+}
+
 // oldestUses keeps the oldest filter of each subscription that has several matching ones.
-func oldestUses[S comparable](all []use[S]) []use[S] {
+func oldestUses(all []use) []use {
 	if len(all) < 2 {
 		return all
 	}
-	slices.SortFunc(all, func(a, b use[S]) int { return cmp.Compare(a.serial, b.serial) })
-	seen := make(map[S]bool, len(all))
-	return slices.DeleteFunc(all, func(u use[S]) bool {
+	slices.SortFunc(all, func(a, b use) int { return cmp.Compare(a.serial, b.serial) })
+	seen := make(map[Subscriber]bool, len(all))
+	return slices.DeleteFunc(all, func(u use) bool {
 		isRepeated := seen[u.subscription]
 		seen[u.subscription] = true
 		return isRepeated

@@ -26,7 +26,7 @@ import (
 //	block PEER, unblock PEER          the node's queue for the peer is full, or has room again
 //	at TIME, undelivered
 type script struct {
-	engine  Engine[string]
+	engine  Engine
 	now     mono.Time
 	blocked map[string]bool
 	limits  map[string]int
@@ -90,7 +90,7 @@ func (s *script) run(line *enginetest.Line) {
 		if line.More() {
 			frames = append(frames, []byte(line.Text()))
 		}
-		e.Receive(id, frames, func(route *Route[string], run Run) {
+		e.Receive(id, frames, func(route *Route, run Run) {
 			mark := ""
 			if route.Retained {
 				mark = " retained"

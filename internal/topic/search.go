@@ -25,7 +25,7 @@ const (
 // which the store may change. It finds all values that stay in the store, and may find some twice.
 type search struct {
 	filters   []string // those that have not been looked at yet
-	wildcards Tree[struct{}]
+	wildcards Tree
 	prefix    string   // with which all topics begin that match wildcards
 	skipped   int      // topics without that prefix
 	next      int      // in store.list
@@ -106,7 +106,7 @@ func (s *search) beforeRemoval(values *store, i int) {
 // sieve returns a function that reports whether a topic may match any of the filters. After maxSiftSteps,
 // it accepts every topic. The subscriber matches what it gets anyway.
 func sieve(filters []string) func(topic string) bool {
-	var tree Tree[struct{}]
+	var tree Tree
 	return func(topic string) bool {
 		for _, filter := range filters { // on first use, because usually nothing was held
 			tree.Add(filter, struct{}{})

@@ -119,13 +119,13 @@ func TestASlicedSearchDeliversEachValueOnce(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
 	p := newPublisher()
 	p.retainSensors(values)
-	var sub Engine[int]
+	var sub Engine
 	id := p.join("honest", 1<<20)
 	received := [subscriptions]map[string]int{{}, {}, {}, {}}
 	arrive := func(w *Whisper) {
-		sub.Receive(id, [][]byte{[]byte(w.Kind), w.Body}, func(route *Route[int], run Run) {
+		sub.Receive(id, [][]byte{[]byte(w.Kind), w.Body}, func(route *Route, run Run) {
 			for _, s := range route.Local {
-				received[s][route.Topic] += run.Count
+				received[s.(int)][route.Topic] += run.Count
 			}
 		})
 	}

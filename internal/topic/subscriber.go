@@ -11,13 +11,13 @@ import (
 )
 
 // use is one filter of a local subscription.
-type use[S comparable] struct {
-	subscription S
+type use struct {
+	subscription Subscriber
 	serial       uint64 // counts the calls of Subscribe, from 1
 }
 
-type localFilter[S comparable] struct {
-	use[S]
+type localFilter struct {
+	use
 	filter string
 }
 
@@ -37,22 +37,22 @@ func (c change) line() string {
 }
 
 // findFilter returns the position of the first subscription with a filter.
-func (e *Engine[S]) findFilter(filter string) (index int, found bool) {
-	return slices.BinarySearchFunc(e.filters, filter, func(f localFilter[S], filter string) int {
+func (e *Engine) findFilter(filter string) (index int, found bool) {
+	return slices.BinarySearchFunc(e.filters, filter, func(f localFilter, filter string) int {
 		return strings.Compare(f.filter, filter)
 	})
 }
 
 // Subscribe adds a valid filter to a local subscription. The error matches node.ErrTooLarge.
-func (e *Engine[S]) Subscribe(filter string, s S) error {
+func (e *Engine) Subscribe(filter string, s Subscriber) error {
 	if len(e.filters) >= MaxSubscriptions {
 		const format = "zyre: the node has reached its limit of %d subscriptions: close some, or combine them with wildcards"
 		return errtext.New(fmt.Sprintf(format, MaxSubscriptions), node.ErrTooLarge)
 	}
 	e.serial++
-	u := use[S]{s, e.serial}
+	u := use{s, e.serial}
 	i, isKnown := e.findFilter(filter)
-	e.filters = slices.Insert(e.filters, i, localFilter[S]{u, filter})
+	e.filters = slices.Insert(e.filters, i, localFilter{u, filter})
 	e.local.Add(filter, u)
 	e.routes.clear()
 	e.incoming.clear()
@@ -74,7 +74,7 @@ func (p *peer) additionKind() string {
 }
 
 // Unsubscribe undoes the last successful call of Subscribe with these arguments.
-func (e *Engine[S]) Unsubscribe(filter string, s S) {
+func (e *Engine) Unsubscribe(filter string, s Subscriber) {
 	i, _ := e.findFilter(filter)
 	for e.filters[i].subscription != s {
 		i++
@@ -114,7 +114,7 @@ func (p *peer) removeFilter(filter string) {
 }
 
 // watched answers the first Watch of a session. Answering more would let a peer multiply its traffic.
-func (e *Engine[S]) watched(from zre.ID, wantsNumbers bool) {
+func (e *Engine) watched(from zre.ID, wantsNumbers bool) {
 	p := e.peer(from)
 	if p.isWatcher {
 		return
@@ -132,7 +132,7 @@ func (e *Engine[S]) watched(from zre.ID, wantsNumbers bool) {
 
 // IsGap reports whether a message is a valid Gap. Only the first of a session is, so that a peer cannot
 // displace the gaps of others.
-func (e *Engine[S]) IsGap(from zre.ID, kind []byte) bool {
+func (e *Engine) IsGap(from zre.ID, kind []byte) bool {
 	if string(kind) != Gap {
 		return false
 	}
@@ -145,7 +145,7 @@ func (e *Engine[S]) IsGap(from zre.ID, kind []byte) bool {
 }
 
 // published delivers the records of a message, up to the first malformed run.
-func (e *Engine[S]) published(kind, body []byte, deliver func(*Route[S], Run)) error {
+func (e *Engine) published(kind, body []byte, deliver func(*Route, Run)) error {
 	l, err := parseLabel(kind)
 	if err != nil {
 		return err

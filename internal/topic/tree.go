@@ -10,11 +10,13 @@ import (
 //
 // It is a radix tree of levels: a branch exists only where a filter ends or where filters diverge. A
 // filter therefore adds at most two branches, however many levels it has.
-type Tree[V comparable] struct {
-	root branch[V]
+//
+// Values must be comparable. See Subscriber for why their type is not a parameter.
+type Tree struct {
+	root branch
 	// edges is one map for the whole tree. A map in each branch would double the memory that the
 	// filters of a peer can occupy.
-	edges map[edge[V]]*branch[V]
+	edges map[edge]*branch
 	// steps counts the work of Match: one for each lookup of an edge and each level that it compares, and more
 	// for long levels. Only differences are meaningful, because it may overflow.
 	steps int
@@ -23,35 +25,35 @@ type Tree[V comparable] struct {
 // bytesPerStep is how much text takes as long to hash and compare as one lookup.
 const bytesPerStep = 64
 
-func (t *Tree[V]) isEmpty() bool { return len(t.edges) == 0 }
+func (t *Tree) isEmpty() bool { return len(t.edges) == 0 }
 
 // branch stands for one prefix of filters.
-type branch[V comparable] struct {
+type branch struct {
 	label    string // the levels below parent; a copy, because a substring would pin a removed filter
-	values   []V    // of the filters that end here
-	parent   *branch[V]
-	children []*branch[V]
+	values   []any  // of the filters that end here
+	parent   *branch
+	children []*branch
 	index    int // in parent.children
 }
 
 // edge identifies a branch by its parent and the first level of its label.
-type edge[V comparable] struct {
-	from  *branch[V]
+type edge struct {
+	from  *branch
 	level string
 }
 
-func edgeTo[V comparable](from *branch[V], levels string) edge[V] {
+func edgeTo(from *branch, levels string) edge {
 	first, _, _ := strings.Cut(levels, separator)
-	return edge[V]{from, first}
+	return edge{from, first}
 }
 
 // Add stores v under a valid filter.
-func (t *Tree[V]) Add(filter string, v V) {
+func (t *Tree) Add(filter string, v any) {
 	b := &t.root
 	for hasMore := true; hasMore; {
 		next := t.edges[edgeTo(b, filter)]
 		if next == nil {
-			next = new(branch[V])
+			next = new(branch)
 			t.link(b, next, filter)
 		}
 		size := commonLevels(next.label, filter)
@@ -84,8 +86,8 @@ func commonLevels(a, b string) int {
 }
 
 // split inserts a branch above b for the first size bytes of its label, and returns it.
-func (t *Tree[V]) split(b *branch[V], size int) *branch[V] {
-	upper := new(branch[V])
+func (t *Tree) split(b *branch, size int) *branch {
+	upper := new(branch)
 	t.unlink(b)
 	t.link(b.parent, upper, b.label[:size])
 	t.link(upper, b, b.label[size+len(separator):])
@@ -93,7 +95,7 @@ func (t *Tree[V]) split(b *branch[V], size int) *branch[V] {
 }
 
 // Remove undoes one call of Add with the same arguments, which must have been made.
-func (t *Tree[V]) Remove(filter string, v V) {
+func (t *Tree) Remove(filter string, v any) {
 	b := &t.root
 	for hasMore := true; hasMore; {
 		b = t.edges[edgeTo(b, filter)]
@@ -108,7 +110,7 @@ func (t *Tree[V]) Remove(filter string, v V) {
 }
 
 // prune removes b unless a filter ends or filters diverge there.
-func (t *Tree[V]) prune(b *branch[V]) {
+func (t *Tree) prune(b *branch) {
 	if b == &t.root || len(b.values) > 0 || len(b.children) > 1 {
 		return
 	}
@@ -122,9 +124,9 @@ func (t *Tree[V]) prune(b *branch[V]) {
 	t.link(b.parent, child, b.label+separator+child.label)
 }
 
-func (t *Tree[V]) link(parent, b *branch[V], label string) {
+func (t *Tree) link(parent, b *branch, label string) {
 	if t.edges == nil {
-		t.edges = map[edge[V]]*branch[V]{}
+		t.edges = map[edge]*branch{}
 	}
 	b.label = strings.Clone(label)
 	b.parent = parent
@@ -134,7 +136,7 @@ func (t *Tree[V]) link(parent, b *branch[V], label string) {
 }
 
 // unlink undoes link, but leaves the fields of b as they are.
-func (t *Tree[V]) unlink(b *branch[V]) {
+func (t *Tree) unlink(b *branch) {
 	delete(t.edges, edgeTo(b.parent, b.label))
 	siblings := b.parent.children
 	last := len(siblings) - 1
@@ -153,18 +155,18 @@ func shrink[T any](s []T) []T {
 }
 
 // Match appends to found the value of every filter that matches a valid topic.
-func (t *Tree[V]) Match(found []V, topic string) []V {
+func (t *Tree) Match(found []any, topic string) []any {
 	return t.matchBelow(found, &t.root, topic)
 }
 
 // matchBelow searches the children of b for the remaining levels of a topic, of which there is at
 // least one.
-func (t *Tree[V]) matchBelow(found []V, b *branch[V], levels string) []V {
+func (t *Tree) matchBelow(found []any, b *branch, levels string) []any {
 	if len(b.children) == 0 {
 		return found
 	}
 	literal := edgeTo(b, levels)
-	for _, e := range [...]edge[V]{{b, anyRest}, literal, {b, anyLevel}} {
+	for _, e := range [...]edge{{b, anyRest}, literal, {b, anyLevel}} {
 		t.steps += 1 + len(e.level)/bytesPerStep
 		if child := t.edges[e]; child != nil {
 			found = t.match(found, child, levels)
@@ -174,7 +176,7 @@ func (t *Tree[V]) matchBelow(found []V, b *branch[V], levels string) []V {
 }
 
 // match is like matchBelow, but begins with the label of b.
-func (t *Tree[V]) match(found []V, b *branch[V], levels string) []V {
+func (t *Tree) match(found []any, b *branch, levels string) []any {
 	hasMore := true
 	for wanted := range strings.SplitSeq(b.label, separator) {
 		if wanted == anyRest {
@@ -194,7 +196,7 @@ func (t *Tree[V]) match(found []V, b *branch[V], levels string) []V {
 		return t.matchBelow(found, b, levels)
 	}
 	found = append(found, b.values...)
-	if rest := t.edges[edge[V]{b, anyRest}]; rest != nil { // a/# matches a
+	if rest := t.edges[edge{b, anyRest}]; rest != nil { // a/# matches a
 		found = append(found, rest.values...)
 	}
 	return found

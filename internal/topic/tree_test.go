@@ -28,7 +28,7 @@ func TestMatchExamples(t *testing.T) {
 		"+/b/#": {"a/b a/b/c", "a b"},
 		"#":     {"a / a/b/c $SYS/a", ""},
 	} {
-		var tree Tree[string]
+		var tree Tree
 		tree.Add(filter, filter)
 		for _, topic := range strings.Fields(c.match) {
 			if got := tree.Match(nil, topic); len(got) != 1 {
@@ -53,7 +53,7 @@ func randomLevels(rng *rand.Rand, choices ...string) []string {
 
 func TestTreeAgreesWithReference(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
-	var tree Tree[int]
+	var tree Tree
 	filters := make([][]string, 60) // by value; nil if it is not in the tree
 	for range 20000 {
 		v := rng.IntN(len(filters))
@@ -77,7 +77,7 @@ func TestTreeAgreesWithReference(t *testing.T) {
 				want = append(want, v)
 			}
 		}
-		got := tree.Match(nil, strings.Join(topic, "/"))
+		got := matching[int](&tree, strings.Join(topic, "/"))
 		slices.Sort(got)
 		if !slices.Equal(got, want) {
 			t.Fatalf("%q matches %v, want %v of %q", topic, got, want, filters)

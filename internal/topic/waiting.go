@@ -75,7 +75,7 @@ func (w *waitingValues) keep(isWanted func(topic string) bool) {
 
 // letWait lists v for p. A member that takes no values, and unsubscribes before each clear, would collect
 // topics forever. So at maxWaiting, it loses the clears.
-func (e *Engine[S]) letWait(p *peer, v waitingValue) {
+func (e *Engine) letWait(p *peer, v waitingValue) {
 	if p.waiting.len() >= maxWaiting {
 		p.waiting.keep(func(topic string) bool { return e.values.get(topic) != nil })
 		p.dropUnheld(maxWaiting-p.waiting.len(), e.epoch)
@@ -90,7 +90,7 @@ func (p *peer) hasRoomForValue() bool {
 
 // valueChanged sends p a value that was just published, or lets it wait. isNew is true if the topic had
 // no value.
-func (e *Engine[S]) valueChanged(p *peer, m *Message, isNew bool) {
+func (e *Engine) valueChanged(p *peer, m *Message, isNew bool) {
 	w := &p.waiting
 	if w.len() == 0 && p.hasRoomForValue() {
 		e.queueValue(p, m, 0, e.epoch)
@@ -107,7 +107,7 @@ func (e *Engine[S]) valueChanged(p *peer, m *Message, isNew bool) {
 }
 
 // queueValue appends a value to the outbox of p, for its subscriptions with a serial number above after.
-func (e *Engine[S]) queueValue(p *peer, m *Message, after, epoch uint64) {
+func (e *Engine) queueValue(p *peer, m *Message, after, epoch uint64) {
 	if served, isPending := p.requests.serve(m.Topic, p.isAwaited); isPending {
 		after = min(after, served)
 	}
@@ -118,7 +118,7 @@ func (e *Engine[S]) queueValue(p *peer, m *Message, after, epoch uint64) {
 }
 
 // sendWaiting moves the current value of a waiting topic to the outbox of p.
-func (e *Engine[S]) sendWaiting(p *peer, v *waitingValue) {
+func (e *Engine) sendWaiting(p *peer, v *waitingValue) {
 	p.waiting.remove(v.topic)
 	m := e.values.get(v.topic)
 	if m == nil {
@@ -128,7 +128,7 @@ func (e *Engine[S]) sendWaiting(p *peer, v *waitingValue) {
 }
 
 // queueAfterValue queues an ordinary message, after the value of its topic if p still needs that.
-func (e *Engine[S]) queueAfterValue(p *peer, m *Message) {
+func (e *Engine) queueAfterValue(p *peer, m *Message) {
 	value := e.values.get(m.Topic)
 	if v := p.waiting.get(m.Topic); v != nil {
 		e.sendWaiting(p, v)
@@ -144,7 +144,7 @@ func (e *Engine[S]) queueAfterValue(p *peer, m *Message) {
 
 // releaseWaiting moves as many values to the outbox of p as its link has room for. They do not wait for
 // a full outbox, which a stream of ordinary messages may keep full.
-func (e *Engine[S]) releaseWaiting(p *peer) {
+func (e *Engine) releaseWaiting(p *peer) {
 	w := &p.waiting
 	for w.len() > 0 && p.outbox.total.valueBytes < maxQueuedValues {
 		if w.room <= 0 && !e.isClosing {
@@ -155,7 +155,7 @@ func (e *Engine[S]) releaseWaiting(p *peer) {
 	}
 }
 
-func (e *Engine[S]) markPaced(p *peer) {
+func (e *Engine) markPaced(p *peer) {
 	if !p.waiting.isPaced {
 		p.waiting.isPaced = true
 		e.paced = append(e.paced, p)
@@ -165,7 +165,7 @@ func (e *Engine[S]) markPaced(p *peer) {
 // Pace updates how many bytes of values each link has room for. The driver calls it after it has sent
 // what Outgoing returned. window works like node.Engine.Pace. The result is true if a waiting value can
 // now be sent.
-func (e *Engine[S]) Pace(window func(id zre.ID, sent int) (room int)) (hasOpened bool) {
+func (e *Engine) Pace(window func(id zre.ID, sent int) (room int)) (hasOpened bool) {
 	stalled := e.paced[:0]
 	for _, p := range e.paced {
 		w := &p.waiting
@@ -185,4 +185,4 @@ func (e *Engine[S]) Pace(window func(id zre.ID, sent int) (room int)) (hasOpened
 }
 
 // AwaitsWindow reports whether Pace has to be called again when a peer has sent a message.
-func (e *Engine[S]) AwaitsWindow() bool { return len(e.paced) > 0 }
+func (e *Engine) AwaitsWindow() bool { return len(e.paced) > 0 }

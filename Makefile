@@ -1,10 +1,13 @@
 # Shortcuts for common tasks. Most of them call .ci/run.
 
-.PHONY: help test long race lint fuzz fuzz-long mutants cross bench bench-headline bench-log bench-libzmq bench-zenoh bench-rsync bench-updates bench-files bench-rest bench-wear bench-wifi bench-paths bench-leaves bench-roster bench-release page page-test releases interop mips windows postgres chaos networks powercut kills demo demo-svg dist ci ci-all
+.PHONY: help quick test long race lint fuzz fuzz-long mutants cross bench bench-headline bench-log bench-libzmq bench-zenoh bench-rsync bench-updates bench-files bench-rest bench-wear bench-wifi bench-paths bench-leaves bench-roster bench-release page page-test releases interop mips windows postgres chaos networks powercut kills demo demo-svg dist ci ci-all
 .DEFAULT_GOAL := help
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-13s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+
+quick: ## test only the core: package zyre and everything below it
+	go test $$(go list -deps -f '{{if and .Module .Module.Main}}{{.ImportPath}}{{end}}' ./zyre)
 
 test: ## run the quick tests; they need no root, network or extra software
 	go test ./...

@@ -79,6 +79,24 @@ func TestALateAttemptKeepsItsPlace(t *testing.T) {
 	}
 }
 
+// The newer write has not seen the attempt, so only their times decide.
+func TestADelayedAttemptLosesToAnUnseenNewerWrite(t *testing.T) {
+	for _, delay := range []time.Duration{clockTolerance / 2, 3 * clockTolerance} {
+		t.Run(delay.String(), func(t *testing.T) {
+			frozen := NewMap(zre.ID{1}, Limits{})
+			request := reserved(frozen, noon, "SET", "older")
+			other := NewMap(zre.ID{2}, Limits{})
+			must(t, other.Set(noon+1000, "k", []byte("newer"), 0, false))
+
+			wakes := noon + delay.Milliseconds()
+			must(t, frozen.WriteFor(wakes, script, request))
+			pull(t, wakes, frozen, other)
+			pull(t, wakes, other, frozen)
+			wantValue(t, "newer", frozen, other)
+		})
+	}
+}
+
 func TestARepeatedAttemptChangesNothing(t *testing.T) {
 	m := NewMap(zre.ID{1}, Limits{})
 	request := reserved(m, noon, "SET", "v")

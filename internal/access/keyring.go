@@ -14,7 +14,7 @@ type KeyringFile struct {
 // KeyringAt returns the keyring at path, without reading it.
 func KeyringAt(path string) *KeyringFile { return &KeyringFile{path: path} }
 
-// Reload implements access.Source.
+// Reload implements Source.
 func (r *KeyringFile) Reload() (*Policy, error) {
 	stamp, err := disk.ChangeStamp(r.path)
 	if err != nil || stamp == r.stamp {

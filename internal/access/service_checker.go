@@ -52,7 +52,7 @@ func (c *ServiceChecker) Allows(key curve.Key, verb Verb, name string, body []by
 	return allowed
 }
 
-// Check returns an *access.Refusal unless Allows is true. It logs refusals with rate limiting.
+// Check returns an *Refusal unless Allows is true. It logs refusals with rate limiting.
 func (c *ServiceChecker) Check(key curve.Key, verb Verb, name string, body []byte) error {
 	if c.Allows(key, verb, name, body) {
 		return nil

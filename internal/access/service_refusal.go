@@ -17,7 +17,7 @@ func ServiceRefusal(p *Policy, key curve.Key, verb Verb, name string) error {
 }
 
 // CheckOwnService returns a refusal unless the node of g may call or serve a request. It waits like
-// access.Guard.CheckOwn.
+// Guard.CheckOwn.
 func CheckOwnService(ctx context.Context, g *Guard, verb Verb, name string, body []byte) error {
 	allowed := func() bool { return AllowsService(g.Policy(), g.Self().Key, verb, name, body) }
 	if allowed() {

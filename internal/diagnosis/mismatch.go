@@ -9,7 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/node"
 )
 
-// Mismatch is one type of mismatch. Its value is the text that a node records in its troubles.
+// A Mismatch is one way in which security settings differ. Its value is the text that a node records in its troubles.
 type Mismatch string
 
 // The kinds.

@@ -52,7 +52,7 @@ func Save(path string, perm fs.FileMode, write func(io.Writer) error) error {
 	return replace(target, info, perm, write)
 }
 
-// SaveBytes is like Write for content that is in memory.
+// SaveBytes is like Save for content that is in memory.
 func SaveBytes(path string, perm fs.FileMode, content []byte) error {
 	return Save(path, perm, func(w io.Writer) error {
 		_, err := w.Write(content)
@@ -101,7 +101,7 @@ func finish(f *os.File, content []byte) error {
 	return errors.Join(err, f.Sync(), f.Close())
 }
 
-// CheckSavable returns an error if Write would fail for path. It lets a program fail early, before it has
+// CheckSavable returns an error if Save would fail for path. It lets a program fail early, before it has
 // produced the content. It changes nothing.
 func CheckSavable(path string) error {
 	info, err := os.Stat(path)
@@ -152,7 +152,7 @@ func follow(path string) (string, error) {
 	return "", &fs.PathError{Op: "write", Path: path, Err: errors.New("too many symbolic links")}
 }
 
-// SaveReplaces reports whether a second Write to path replaces the first. A device, a named pipe or a
+// SaveReplaces reports whether a second Save to path replaces the first. A device, a named pipe or a
 // descriptor would receive both.
 func SaveReplaces(path string) bool {
 	target, err := PrepareStore(path)

@@ -41,7 +41,7 @@ func (l *LogBuffer) write(line entry) {
 	_ = line.to.Handle(context.Background(), line.record) // a failed log has no other place to report to
 }
 
-// handler passes records to a Buffer.
+// handler passes records to a LogBuffer.
 type handler struct {
 	slog.Handler
 	lines *LogBuffer

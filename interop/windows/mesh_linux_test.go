@@ -181,7 +181,7 @@ func (p *process) exit(code int, lines ...fields) {
 	}
 }
 
-// Finish is like proctest's Finish, but tolerates an exit code that Wine has lost.
+// Finish is like hosttest.Process.Finish, but tolerates an exit code that Wine has lost.
 func (p *process) Finish(lines ...fields) {
 	p.m.Helper()
 	p.exit(0, lines...)

@@ -79,7 +79,7 @@ type settings struct {
 	content    content.Options
 	limitFlags files.InboxFlags
 
-	notices []string // for chat.Options
+	notices []string // for Options
 }
 
 // NewCommand returns the command "chat".

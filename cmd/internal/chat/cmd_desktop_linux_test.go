@@ -36,19 +36,19 @@ func startDesktop(t *testing.T) (*dbus.Conn, *clitest.Output) {
 	daemon := exec.Command("dbus-daemon", "--print-address", "--config-file", clitest.WriteFile(t, "bus.conf", busConfig))
 	daemon.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGTERM}
 	out, err := daemon.StdoutPipe()
-	chatMust(t, err)
-	chatMust(t, daemon.Start())
+	must(t, err)
+	must(t, daemon.Start())
 	t.Cleanup(func() {
-		chatMust(t, daemon.Process.Signal(syscall.SIGTERM))
-		chatMust(t, daemon.Wait())
+		must(t, daemon.Process.Signal(syscall.SIGTERM))
+		must(t, daemon.Wait())
 	})
 	address, _, err := bufio.NewReader(out).ReadLine()
-	chatMust(t, err)
+	must(t, err)
 	t.Setenv("DBUS_SESSION_BUS_ADDRESS", string(address))
 	bus, err := dbus.Connect(string(address), dbus.WithContext(t.Context()))
-	chatMust(t, err)
+	must(t, err)
 	calls := clitest.NewOutput()
-	chatMust(t, bus.ExportMethodTable(map[string]any{
+	must(t, bus.ExportMethodTable(map[string]any{
 		"GetCapabilities": func() ([]string, *dbus.Error) { return []string{"actions", "body-markup"}, nil },
 		"Notify": func(_ string, replaces uint32, _, title, body string, _ []string, _ map[string]dbus.Variant, _ int32) (uint32, *dbus.Error) {
 			fmt.Fprintf(calls, "%d %s: %s\n", replaces, title, body)
@@ -60,7 +60,7 @@ func startDesktop(t *testing.T) (*dbus.Conn, *clitest.Output) {
 		},
 	}, notificationsPath, notifications))
 	_, err = bus.RequestName(notifications, 0)
-	chatMust(t, err)
+	must(t, err)
 	return bus, calls
 }
 
@@ -69,18 +69,18 @@ func openWindow(t *testing.T, output string) {
 	link := regexp.MustCompile(`(http://[\d.:]+)/\?open=(\w+)`).FindStringSubmatch(output)
 	origin := link[1]
 	request, err := http.NewRequestWithContext(t.Context(), http.MethodPost, origin+"/api/window", strings.NewReader(`{"code":"`+link[2]+`"}`))
-	chatMust(t, err)
+	must(t, err)
 	request.Header.Set("Origin", origin)
 	response, err := http.DefaultClient.Do(request)
-	chatMust(t, err)
+	must(t, err)
 	defer response.Body.Close()
 	var keys struct{ Request string }
-	chatMust(t, json.NewDecoder(response.Body).Decode(&keys))
+	must(t, json.NewDecoder(response.Body).Decode(&keys))
 	socket, _, err := websocket.Dial(t.Context(), origin+"/api/socket?auth="+keys.Request, &websocket.DialOptions{HTTPHeader: request.Header})
-	chatMust(t, err)
+	must(t, err)
 	t.Cleanup(func() { socket.CloseNow() })
 	_, _, err = socket.Read(t.Context())
-	chatMust(t, err)
+	must(t, err)
 }
 
 func TestAChatWithoutAWindowNotifiesOnTheDesktop(t *testing.T) {
@@ -94,8 +94,8 @@ func TestAChatWithoutAWindowNotifiesOnTheDesktop(t *testing.T) {
 	t.Setenv("BROWSER", filepath.Join(t.TempDir(), "missing")) // so that the chat prints the URL
 	port := clitest.Port(t)
 	state := t.TempDir()
-	chatMust(t, os.Mkdir(state+"/open", 0o700))
-	chatMust(t, os.WriteFile(state+"/open/notify.json", []byte(`{"CHAT":"all"}`), 0o600))
+	must(t, os.Mkdir(state+"/open", 0o700))
+	must(t, os.WriteFile(state+"/open/notify.json", []byte(`{"CHAT":"all"}`), 0o600))
 	bob := clitest.StartChat(t, port, "bob", "--state", t.TempDir())
 	bob.Type("while you were offline\n/search offline")
 	bob.Want("while you were offline")
@@ -109,7 +109,7 @@ func TestAChatWithoutAWindowNotifiesOnTheDesktop(t *testing.T) {
 	if out := ann.Stdout.String(); strings.Contains(out, "browser") || strings.Contains(out, "<b>") {
 		t.Errorf("the chat has opened a window or printed a message:\n%s", out)
 	}
-	chatMust(t, bus.Emit(notificationsPath, notifications+".ActionInvoked", uint32(7), "default"))
+	must(t, bus.Emit(notificationsPath, notifications+".ActionInvoked", uint32(7), "default"))
 	ann.Want("/?open=")
 	openWindow(t, ann.Stdout.String())
 	bob.Type("seen in the window")
@@ -131,7 +131,7 @@ func TestAutostartRepeatsTheSettings(t *testing.T) {
 	t.Setenv("ZYRE_INTERFACE", "lo")
 	t.Setenv("ZYRE_SECRET_FILE", "secret")
 	wantResult(t, cli.ExitUsage, "ZYRE_SECRET_FILE", "chat", "--autostart", "on")
-	chatMust(t, os.WriteFile("secret", []byte(passphrase), 0o600))
+	must(t, os.WriteFile("secret", []byte(passphrase), 0o600))
 	wantResult(t, cli.ExitUsage, "expected on or off", "chat", "--autostart", "yes")
 	wantResult(t, 1, "stores nothing", "chat", "--autostart", "on", "--state=")
 	wantResult(t, 1, "cannot store", "chat", "--autostart", "on", "--inbox", "two\nlines")
@@ -141,7 +141,7 @@ func TestAutostartRepeatsTheSettings(t *testing.T) {
 		t.Fatalf("entries: %q", entries)
 	}
 	entry, err := os.ReadFile(entries[0])
-	chatMust(t, err)
+	must(t, err)
 	want := " chat --background --secret-file=" + home + `/secret "--name=Ann \\"\\$5\\" 1%%\\\\" --interface=lo --group=a,b --group=c` + "\n"
 	if !strings.HasSuffix(string(entry), want) {
 		t.Errorf("%s does not end with %s", entry, want)
@@ -156,12 +156,12 @@ func TestEncryptionIsRememberedFromAutostart(t *testing.T) {
 	t.Setenv(clitest.DefaultChatState, t.TempDir())
 	port := clitest.Port(t)
 	secret := filepath.Join(t.TempDir(), "secret")
-	chatMust(t, os.WriteFile(secret, []byte(passphrase), 0o600))
+	must(t, os.WriteFile(secret, []byte(passphrase), 0o600))
 	wantResult(t, cli.ExitOK, "starts at login", clitest.OnLoopback(port, "chat", "--autostart=on", "--secret-file", secret)...)
 	plain := clitest.Start(t, strings.NewReader(""), clitest.OnLoopback(port, "chat", "--open", "--json", "--cluster=plain")...)
 	plain.Want(`"WINDOW"`)
 	plain.Interrupt()
-	chatMust(t, os.Remove(secret))
+	must(t, os.Remove(secret))
 	for _, mode := range []string{"--open", "--background"} {
 		wantResult(t, cli.ExitUsage, "cannot start your last chat", clitest.OnLoopback(port, "chat", "--json", mode)...)
 	}

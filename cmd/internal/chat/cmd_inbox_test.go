@@ -18,13 +18,6 @@ import (
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
-func chatMust(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 func wantMissing(t *testing.T, path string) {
 	t.Helper()
 	if _, err := os.Lstat(path); !errors.Is(err, os.ErrNotExist) {
@@ -36,9 +29,9 @@ func TestDirectoriesReachInboxesProgramsAndGet(t *testing.T) {
 	t.Parallel()
 	port := clitest.Port(t)
 	trip := filepath.Join(t.TempDir(), "trip")
-	chatMust(t, os.MkdirAll(filepath.Join(trip, "day 1"), 0o700))
-	chatMust(t, os.WriteFile(filepath.Join(trip, "day 1", "a.txt"), []byte("first"), 0o600))
-	chatMust(t, os.WriteFile(filepath.Join(trip, "z.txt"), []byte("second"), 0o600))
+	must(t, os.MkdirAll(filepath.Join(trip, "day 1"), 0o700))
+	must(t, os.WriteFile(filepath.Join(trip, "day 1", "a.txt"), []byte("first"), 0o600))
+	must(t, os.WriteFile(filepath.Join(trip, "z.txt"), []byte("second"), 0o600))
 	inbox := t.TempDir()
 	received := t.TempDir()
 	ann := clitest.StartChat(t, port, "ann")
@@ -55,7 +48,7 @@ func TestDirectoriesReachInboxesProgramsAndGet(t *testing.T) {
 
 	node := startNode(t, port, zyre.Config{Name: "program"})
 	_, err := content.Attach(node, content.Options{Inbox: received})
-	chatMust(t, err)
+	must(t, err)
 	ann.Want("* sent trip/z.txt 6 bytes to program")
 	awaitFile(t, filepath.Join(received, "@CHAT", "trip", "z.txt"))
 
@@ -88,8 +81,8 @@ func startNode(t *testing.T, port string, cfg zyre.Config) *zyre.Node {
 	t.Helper()
 	cfg.Discard = true
 	node, err := zyre.Start(t.Context(), loopback(port, cfg))
-	chatMust(t, err)
-	t.Cleanup(func() { chatMust(t, node.Shutdown(context.Background())) })
+	must(t, err)
+	t.Cleanup(func() { must(t, node.Shutdown(context.Background())) })
 	return node
 }
 
@@ -103,16 +96,16 @@ func TestAMovedFileIsNotDownloadedAgain(t *testing.T) {
 	ann.Type("/file " + plan)
 	// An older chat publishes its files with package content.
 	older, err := content.Attach(startNode(t, port, zyre.Config{Name: "older", Headers: map[string]string{talk.Header: "1"}}), content.Options{Quiet: -1})
-	chatMust(t, err)
-	chatMust(t, older.PublishTo(talk.FirstRoom, plan, "old"))
+	must(t, err)
+	must(t, older.PublishTo(talk.FirstRoom, plan, "old"))
 	for _, line := range []string{"ann sends plan", "older sends old"} {
 		bob.Want(line)
-		chatMust(t, os.Remove(filepath.Join(inbox, "@CHAT", strings.Fields(line)[2])))
+		must(t, os.Remove(filepath.Join(inbox, "@CHAT", strings.Fields(line)[2])))
 	}
 	bob.Interrupt()
 
 	ann.Type("/file " + clitest.WriteFile(t, "notes", "new"))
-	chatMust(t, older.PublishTo(talk.FirstRoom, plan, "second"))
+	must(t, older.PublishTo(talk.FirstRoom, plan, "second"))
 	bob = clitest.StartChat(t, port, "bob", "--inbox", inbox)
 	bob.Want("ann sends notes")
 	bob.Want("older sends second")
@@ -129,15 +122,15 @@ func TestInboxRulesApplyToAttachments(t *testing.T) {
 	t.Parallel()
 	port := clitest.Port(t)
 	ann, err := talk.Start(t.Context(), loopback(port, zyre.Config{Name: "ann"}), talk.Options{})
-	chatMust(t, err)
+	must(t, err)
 	t.Cleanup(func() {
-		chatMust(t, errors.Join(ann.Close(context.Background()), ann.Node().Close(context.Background())))
+		must(t, errors.Join(ann.Close(context.Background()), ann.Node().Close(context.Background())))
 	})
 	mia, err := ann.Admit(strings.Repeat("a", 32), "Mia")
-	chatMust(t, err)
-	chatMust(t, mia.Attach(t.Context(), talk.FirstRoom, "guest", strings.NewReader("1")))
-	chatMust(t, ann.DeviceSeat().Attach(t.Context(), talk.FirstRoom, "device", strings.NewReader("12")))
-	chatMust(t, ann.Host().Attach(t.Context(), talk.FirstRoom, "host", strings.NewReader("123")))
+	must(t, err)
+	must(t, mia.Attach(t.Context(), talk.FirstRoom, "guest", strings.NewReader("1")))
+	must(t, ann.DeviceSeat().Attach(t.Context(), talk.FirstRoom, "device", strings.NewReader("12")))
+	must(t, ann.Host().Attach(t.Context(), talk.FirstRoom, "host", strings.NewReader("123")))
 	for _, c := range []struct{ flag, last, files string }{
 		{"--max-inbox=6", "ann sends host", "device guest host"},
 		{"--max-inbox=5", "not received: host from ann (not enough space", "device guest"},
@@ -149,7 +142,7 @@ func TestInboxRulesApplyToAttachments(t *testing.T) {
 		bob.Want(c.last)
 		bob.Interrupt()
 		entries, err := os.ReadDir(filepath.Join(inbox, "@CHAT"))
-		chatMust(t, err)
+		must(t, err)
 		var names []string
 		for _, entry := range entries {
 			names = append(names, entry.Name())

@@ -33,7 +33,7 @@ func TestTheMenuEntryReturnsToAnEncryptedChat(t *testing.T) {
 		return chat
 	}
 	secret := filepath.Join(t.TempDir(), "secret")
-	chatMust(t, os.WriteFile(secret, []byte(passphrase), 0o600))
+	must(t, os.WriteFile(secret, []byte(passphrase), 0o600))
 	ann := start("--name", "ann", "--secret-file", secret)
 	wantResult(t, cli.ExitOK, "already running", menu()...)
 	ann.Interrupt()
@@ -42,12 +42,12 @@ func TestTheMenuEntryReturnsToAnEncryptedChat(t *testing.T) {
 	clitest.StartChat(t, port, "bob", "--secret-file", secret).Want("ann is here")
 	ann.Interrupt()
 
-	chatMust(t, os.Remove(secret))
+	must(t, os.Remove(secret))
 	wantResult(t, cli.ExitUsage, "cannot start your last chat", menu()...)
 	record := filepath.Join(root, "last-run.json")
-	chatMust(t, os.WriteFile(record, []byte("{"), 0o600))
+	must(t, os.WriteFile(record, []byte("{"), 0o600))
 	wantResult(t, 1, "is damaged", menu()...)
-	chatMust(t, os.Remove(record))
+	must(t, os.Remove(record))
 	wantResult(t, 1, "were not recorded", menu()...)
 
 	start("--secret-file=").Interrupt()

@@ -44,7 +44,7 @@ func report(t *testing.T, args ...string) printedReport {
 	return r
 }
 
-func doctorFinding(r *zyre.Report, code string) (zyre.Finding, bool) {
+func findingWithCode(r *zyre.Report, code string) (zyre.Finding, bool) {
 	i := slices.IndexFunc(r.Findings, func(f zyre.Finding) bool { return f.Code == code })
 	if i < 0 {
 		return zyre.Finding{}, false
@@ -54,8 +54,8 @@ func doctorFinding(r *zyre.Report, code string) (zyre.Finding, bool) {
 
 func TestDoctorNamesAMissingInterface(t *testing.T) {
 	r := report(t, "--interface", "nosuch0", "--port", clitest.Port(t), "--wait", "100ms", "--log-level", "off")
-	f, ok := doctorFinding(&r.Report, "no-interface")
-	if u, unmatched := doctorFinding(&r.Report, "unmatched-interface"); !ok || f.Severity != zyre.Problem || !unmatched || !strings.Contains(u.Text, "nosuch0") {
+	f, ok := findingWithCode(&r.Report, "no-interface")
+	if u, unmatched := findingWithCode(&r.Report, "unmatched-interface"); !ok || f.Severity != zyre.Problem || !unmatched || !strings.Contains(u.Text, "nosuch0") {
 		t.Errorf("findings %+v", r.Findings)
 	}
 }
@@ -93,10 +93,10 @@ func TestDoctorWithoutBeacons(t *testing.T) {
 	endpoint := clitest.Events(t, l.Stdout.String())[0].Endpoint
 	r := report(t, "--interface", "lo", "--port", "-1", "--wait", "2s", "--peer", *endpoint, "--peer", "tcp://no-such-host.invalid:1",
 		"--gossip-connect", "tcp://127.0.0.1:1")
-	if f, ok := doctorFinding(&r.Report, "static-unreachable"); !ok || !strings.Contains(f.Text, "no-such-host.invalid") {
+	if f, ok := findingWithCode(&r.Report, "static-unreachable"); !ok || !strings.Contains(f.Text, "no-such-host.invalid") {
 		t.Errorf("findings %+v", r.Findings)
 	}
-	if f, ok := doctorFinding(&r.Report, "hub-unreachable"); !ok || !strings.Contains(f.Text, "127.0.0.1:1") {
+	if f, ok := findingWithCode(&r.Report, "hub-unreachable"); !ok || !strings.Contains(f.Text, "127.0.0.1:1") {
 		t.Errorf("findings %+v", r.Findings)
 	}
 	if s := r.Static; len(s) != 2 || s[0].Peer.IsZero() || len(r.Peers) != 1 {

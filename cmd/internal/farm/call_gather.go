@@ -34,7 +34,7 @@ func (r *callRequest) Gather(ctx context.Context, opts []service.CallOption) ([]
 	return gathered, nil
 }
 
-// An callAnswer is the outcome of the call to one instance.
+// A callAnswer is the outcome of the call to one instance.
 type callAnswer struct {
 	Peer zyre.Peer
 	Body []byte

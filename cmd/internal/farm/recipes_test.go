@@ -27,8 +27,8 @@ var program = flag.String("program", "", "absolute path of the zyre `program`")
 // projectDir is the name of each project's directory. The recipes must quote its space.
 const projectDir = "my shop"
 
-// A recipesProject is an archive in testdata, and what its recipe must report for it.
-type recipesProject struct {
+// A recipeProject is an archive in testdata, and what its recipe must report for it.
+type recipeProject struct {
 	name, archive string
 	section       string         // of the guide
 	env           string         // a variable that the caller has, but not the workers
@@ -45,7 +45,7 @@ const (
 		--test-reporter=lcov --test-reporter-destination=local.info; lcov --summary local.info`
 )
 
-var projects = []recipesProject{
+var projects = []recipeProject{
 	{
 		name: "Go", archive: "Go.txt", section: "Go",
 		local: "gotestsum --junitfile=local.xml -- -coverprofile=local.out ./...; go tool cover -func local.out",
@@ -112,7 +112,7 @@ func TestRecipes(t *testing.T) {
 }
 
 // checkCounts detects tests that both the farm and the local run have missed.
-func (p recipesProject) checkCounts(t *testing.T, output []byte, cases []testCase) {
+func (p recipeProject) checkCounts(t *testing.T, output []byte, cases []testCase) {
 	jobs, tests := map[string]int{}, map[string]int{}
 	for _, job := range regexp.MustCompile(`(?m)^=== (ok|FAILED) .* \(on `).FindAllSubmatch(output, -1) {
 		jobs[string(job[1])]++

@@ -35,7 +35,7 @@ type reportConfig struct {
 	Stderr     io.Writer
 }
 
-// A runReport is a farm.Observer.
+// A runReport is a Observer.
 type runReport struct {
 	cfg    reportConfig
 	out    *console.Printer
@@ -112,7 +112,7 @@ func (r *runReport) Estimate() Estimate {
 	return r.log.estimate
 }
 
-// IsDone implements farm.Observer.
+// IsDone implements Observer.
 func (r *runReport) IsDone(job *Job) (bool, error) {
 	if r.log == nil || !r.cfg.Resume {
 		return false, nil
@@ -159,7 +159,7 @@ func (r *runReport) resumedResult(job *Job, earlier *logEntry, lacksFiles bool) 
 	return result
 }
 
-// Finished implements farm.Observer. It writes the log last, so that a resumed run never skips a job
+// Finished implements Observer. It writes the log last, so that a resumed run never skips a job
 // whose output was not printed.
 func (r *runReport) Finished(result *Result) error {
 	r.bar.clear()
@@ -216,19 +216,19 @@ func (r *runReport) printList(list []string, total int, rest string) {
 	}
 }
 
-// Notice implements farm.Observer.
+// Notice implements Observer.
 func (r *runReport) Notice(text string) {
 	r.bar.clear()
 	fmt.Fprintf(r.cfg.Stderr, "zyre: %s\n", console.Escape(text))
 }
 
-// Progress implements farm.Observer.
+// Progress implements Observer.
 func (r *runReport) Progress(s Status) {
 	r.status = s
 	r.bar.draw(s, r.results, r.results-r.verdicts[OK], time.Since(r.began))
 }
 
-// End prints the summary and writes the JUnit file. runErr is the error of farm.Run. End returns
+// End prints the summary and writes the JUnit file. runErr is the error of Run. End returns
 // an error unless all jobs were ok.
 func (r *runReport) End(runErr error) error {
 	r.bar.clear()

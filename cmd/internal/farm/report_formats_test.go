@@ -16,7 +16,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-func reportWantText(t *testing.T, got any, want string) {
+func wantPrintedAs(t *testing.T, got any, want string) {
 	t.Helper()
 	if fmt.Sprint(got) != want {
 		t.Errorf("got\n%v\nwant\n%s", got, want)
@@ -65,14 +65,14 @@ func reportAbortedRun(t *testing.T, cfg reportConfig, asJSON bool) *play {
 
 func TestJSON(t *testing.T) {
 	p := reportAbortedRun(t, reportConfig{}, true)
-	reportWantText(t, &p.stdout, `{"type":"ANSWER","job":1,"input":"a","result":"ok","peer":"AB000000000000000000000000000000","name":"w","text":"out\r\n","exit":0,"ms":1500}
+	wantPrintedAs(t, &p.stdout, `{"type":"ANSWER","job":1,"input":"a","result":"ok","peer":"AB000000000000000000000000000000","name":"w","text":"out\r\n","exit":0,"ms":1500}
 {"type":"FAILED","job":2,"input":"b","result":"failed","text":"","body64":"/w==","stderr":"err\n","error":"bad","exit":3,"ms":0}
 {"type":"FAILED","job":3,"input":"c","result":"in doubt","text":"","error":"lost","ms":0}
 {"type":"FAILED","job":4,"input":"d","result":"stopped","text":"","error":"late","ms":0}
 {"type":"SUMMARY","jobs":6,"ok":1,"failed":1,"in_doubt":1,"stopped":1,"not_run":2,"earlier":0,"error":"aborted","ms":3000}
 `)
-	reportWantText(t, p.err, "aborted")
-	reportWantText(t, &p.stderr, "\nFAILED b: bad\nIN DOUBT c: lost\nSTOPPED d: late\nzyre: 6 jobs in "+console.FormatDuration(3*time.Second)+
+	wantPrintedAs(t, p.err, "aborted")
+	wantPrintedAs(t, &p.stderr, "\nFAILED b: bad\nIN DOUBT c: lost\nSTOPPED d: late\nzyre: 6 jobs in "+console.FormatDuration(3*time.Second)+
 		": 1 ok, 1 failed, 1 in doubt, 1 stopped, 2 not run; the rest of the input was not read\n")
 }
 
@@ -84,27 +84,27 @@ func TestTheFiles(t *testing.T) {
 	if p.stdout.String() != "out\r\n\xff" || !strings.HasPrefix(p.stderr.String(), "err\n\n") {
 		t.Errorf("--raw printed %q and %q", &p.stdout, &p.stderr)
 	}
-	reportWantText(t, strings.ReplaceAll(readFile(t, cfg.Log), "\t", "|"), `job|service|input|worker|began|seconds|exit|tree|why|result
+	wantPrintedAs(t, strings.ReplaceAll(readFile(t, cfg.Log), "\t", "|"), `job|service|input|worker|began|seconds|exit|tree|why|result
 1|test|a|w AB0000|2000-01-01T00:00:00Z|1.500|0|t1||ok
 2|test|b|||0.000|3|t1|bad|failed
 3|test|c|||0.000||t1|lost|in doubt
 4|test|d|||0.000||t1|late|stopped
 `)
-	reportWantText(t, readFile(t, cfg.JUnit), readFile(t, "testdata/aborted.xml"))
+	wantPrintedAs(t, readFile(t, cfg.JUnit), readFile(t, "testdata/aborted.xml"))
 }
 
 func TestTheSummary(t *testing.T) {
-	reportWantText(t, &reportRun(t, reportConfig{}, nil).stderr, "zyre: warning: no jobs: standard input has no lines, so nothing ran; check the command that lists the jobs\n")
-	reportWantText(t, &reportRun(t, reportConfig{}, errors.New("no worker")).stderr, "")
+	wantPrintedAs(t, &playReport(t, reportConfig{}, nil).stderr, "zyre: warning: no jobs: standard input has no lines, so nothing ran; check the command that lists the jobs\n")
+	wantPrintedAs(t, &playReport(t, reportConfig{}, errors.New("no worker")).stderr, "")
 	for failures, want := range map[int]string{100: "why\\n!\n", 101: "why\\n!\nand 1 more, which --joblog and --junit list\n"} {
-		got := reportRun(t, reportConfig{}, nil, append(strings.Split(strings.Repeat("!", failures), ""), "ok")...).stderr.String()
+		got := playReport(t, reportConfig{}, nil, append(strings.Split(strings.Repeat("!", failures), ""), "ok")...).stderr.String()
 		if strings.Count(got, "FAILED") != 100 || !strings.HasSuffix(got, want) {
 			t.Errorf("%d failures: %q", failures, got[len(got)-100:])
 		}
 	}
 	cfg := reportConfig{Log: filepath.Join(t.TempDir(), "log"), Resume: true}
-	reportRun(t, cfg, nil, "a", "!b")
-	p := reportRun(t, cfg, nil, "a", "!b", "c")
+	playReport(t, cfg, nil, "a", "!b")
+	p := playReport(t, cfg, nil, "a", "!b", "c")
 	if !strings.HasSuffix(p.err.Error(), ": 2 ok, 1 failed; 2 from the job log") || !strings.Contains(p.stderr.String(), "!b: in an earlier run") {
 		t.Errorf("%v, %s", p.err, &p.stderr)
 	}
@@ -112,27 +112,27 @@ func TestTheSummary(t *testing.T) {
 
 func TestLongInputsAreTruncatedInTitles(t *testing.T) {
 	input := strings.Repeat("x", 200)
-	reportWantText(t, title(&Result{Job: &Job{Input: input}, Verdict: OK}), "ok "+input)
-	reportWantText(t, title(&Result{Job: &Job{Input: input + "y"}, Verdict: OK}), "ok "+input+"…")
+	wantPrintedAs(t, title(&Result{Job: &Job{Input: input}, Verdict: OK}), "ok "+input)
+	wantPrintedAs(t, title(&Result{Job: &Job{Input: input + "y"}, Verdict: OK}), "ok "+input+"…")
 }
 
 func TestResumePrefersSuccessesOfTheSameService(t *testing.T) {
 	cfg := reportConfig{Log: filepath.Join(t.TempDir(), "log"), Resume: true, Idempotent: true}
 	lines := logHeader + "\n1|test|a|||||||failed\n1|test|a|||||||ok\n2|other|b|||||||ok\n3|test|c||||||"
 	must(t, os.WriteFile(cfg.Log, []byte(strings.ReplaceAll(lines, "|", "\t")), 0o644))
-	reportRun(t, cfg, nil, "a", "b", "c").wantRan(t, "b", "c")
+	playReport(t, cfg, nil, "a", "b", "c").wantRan(t, "b", "c")
 	if text := readFile(t, cfg.Log); strings.Count(text, "\n") != 7 {
 		t.Errorf("the log is\n%s", text)
 	}
-	if reportRun(t, cfg, nil, "d"); strings.Contains(readFile(t, cfg.Log), "\n\n") {
+	if playReport(t, cfg, nil, "d"); strings.Contains(readFile(t, cfg.Log), "\n\n") {
 		t.Error("resuming added an empty line")
 	}
 }
 
 func TestCells(t *testing.T) {
-	reportWantText(t, encodeCell(`a"b`), `"a""b"`)
+	wantPrintedAs(t, encodeCell(`a"b`), `"a""b"`)
 	for cell, want := range map[string]string{`"a""b"`: `a"b`, `""`: ``, `"`: `"`, `"a`: `"a`, `a"`: `a"`} {
-		reportWantText(t, unquote(cell), want)
+		wantPrintedAs(t, unquote(cell), want)
 	}
 }
 
@@ -153,8 +153,8 @@ func TestUnusableFilesFailBeforeTheRun(t *testing.T) {
 			t.Errorf("got %v, want %q", err, want)
 		}
 	}
-	reportRun(t, reportConfig{Log: filepath.Join(dir, "utf16")}, nil, "a").wantRan(t, "a") // Without --resume, it is replaced.
-	reportRun(t, reportConfig{Log: os.DevNull}, nil, "a").wantRan(t, "a")
+	playReport(t, reportConfig{Log: filepath.Join(dir, "utf16")}, nil, "a").wantRan(t, "a") // Without --resume, it is replaced.
+	playReport(t, reportConfig{Log: os.DevNull}, nil, "a").wantRan(t, "a")
 }
 
 func TestAJobThatWasNotPrintedIsNotLogged(t *testing.T) {
@@ -168,7 +168,7 @@ func TestAJobThatWasNotPrintedIsNotLogged(t *testing.T) {
 	if err := r.Finished(&Result{Job: &Job{}, Verdict: OK}); err == nil {
 		t.Error("the write error was lost")
 	}
-	reportWantText(t, readFile(t, cfg.Log), logHeader+"\n")
+	wantPrintedAs(t, readFile(t, cfg.Log), logHeader+"\n")
 }
 
 func TestTheBarIsClearedBeforeOtherOutput(t *testing.T) {
@@ -182,7 +182,7 @@ func TestTheBarIsClearedBeforeOtherOutput(t *testing.T) {
 			terminal.Reset()
 			r.Progress(s)
 			action()
-			reportWantText(t, strings.NewReplacer("\r", "<", "\x1b[K", ">").Replace(terminal.String()), want)
+			wantPrintedAs(t, strings.NewReplacer("\r", "<", "\x1b[K", ">").Replace(terminal.String()), want)
 		}
 		step(Status{Read: 1}, func() {}, "") // not a terminal
 		r.bar.terminal = &terminal

@@ -243,7 +243,7 @@ func (l *jobLog) claim(input string) *logEntry {
 	return &l.earlier[i]
 }
 
-// estimate is a farm.Estimate. It runs concurrently with claim, so it must not read isClaimed.
+// estimate is a Estimate. It runs concurrently with claim, so it must not read isClaimed.
 func (l *jobLog) estimate(input string) (time.Duration, bool) {
 	key := l.keyOf(input)
 	i, isKnown := sort.Find(len(l.earlier), func(i int) int { return bytes.Compare(key[:], l.earlier[i].key[:]) })

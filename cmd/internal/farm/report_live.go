@@ -27,7 +27,7 @@ type liveLine struct {
 	Body64 []byte `json:"body64,omitempty"`
 }
 
-// Output implements farm.Observer.
+// Output implements Observer.
 func (r *runReport) Output(lines *Lines) error {
 	r.bar.clear()
 	prefix := prefixOf(lines)

@@ -22,7 +22,7 @@ func printLive(t *testing.T, to io.Writer, lines *Lines) {
 func TestTheLiveOutputOfAHookIsRedacted(t *testing.T) {
 	var out bytes.Buffer
 	printLive(t, &out, &Lines{Phase: Setup, Worker: zyre.Peer{Name: "w\x1b"}, Text: []byte("+ login hunter2\n")})
-	reportWantText(t, &out, "[setup on w\\x1b 000000] + login ***\n")
+	wantPrintedAs(t, &out, "[setup on w\\x1b 000000] + login ***\n")
 }
 
 func TestManyShortLinesArePrintedInBatches(t *testing.T) {

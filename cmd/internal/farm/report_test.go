@@ -30,7 +30,7 @@ type play struct {
 	err            error
 }
 
-func reportRun(t *testing.T, cfg reportConfig, runErr error, inputs ...string) *play {
+func playReport(t *testing.T, cfg reportConfig, runErr error, inputs ...string) *play {
 	t.Helper()
 	p := new(play)
 	cfg.Service = "test"
@@ -68,7 +68,7 @@ func (p *play) wantRan(t *testing.T, want ...string) {
 }
 
 func TestJobsStandTogetherAndFailuresComeLast(t *testing.T) {
-	p := reportRun(t, reportConfig{}, nil, "a\x00", "!b")
+	p := playReport(t, reportConfig{}, nil, "a\x00", "!b")
 	const want = "=== ok a\\x00 (on w\\x1b AB0000, 1000 ms)\na\x00\n=== FAILED !b (on w\\x1b AB0000, 1000 ms)\n!b\n"
 	if p.stdout.String() != want {
 		t.Errorf("stdout: %q", &p.stdout)
@@ -76,14 +76,14 @@ func TestJobsStandTogetherAndFailuresComeLast(t *testing.T) {
 	if p.stderr.String() != "\nFAILED !b (on w\\x1b AB0000, 1000 ms): why\\n!b\n" || !strings.HasSuffix(p.err.Error(), ": 1 ok, 1 failed") {
 		t.Errorf("stderr: %q, error: %v", &p.stderr, p.err)
 	}
-	if p := reportRun(t, reportConfig{Raw: true}, nil, "a", "b"); p.stdout.String() != "ab" || p.err != nil {
+	if p := playReport(t, reportConfig{Raw: true}, nil, "a", "b"); p.stdout.String() != "ab" || p.err != nil {
 		t.Errorf("raw: %q, %v", &p.stdout, p.err)
 	}
 }
 
 func TestJUnitIsValidWhateverJobsPrint(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "junit.xml")
-	reportRun(t, reportConfig{JUnit: path}, errors.New("all <lost>"), "a\x00\x1b\xff\uffff]]><&\"", "!"+strings.Repeat("x", 2*junit.MaxText)+"end")
+	playReport(t, reportConfig{JUnit: path}, errors.New("all <lost>"), "a\x00\x1b\xff\uffff]]><&\"", "!"+strings.Repeat("x", 2*junit.MaxText)+"end")
 	text, err := os.ReadFile(path)
 	must(t, err)
 	var got struct {
@@ -106,7 +106,7 @@ func TestJUnitIsValidWhateverJobsPrint(t *testing.T) {
 
 func TestAKilledRunLeavesNoPassedJUnit(t *testing.T) {
 	cfg := reportConfig{JUnit: filepath.Join(t.TempDir(), "junit.xml")}
-	reportRun(t, cfg, nil, "a")
+	playReport(t, cfg, nil, "a")
 	r, err := openReport(cfg)
 	must(t, err)
 	defer r.Close()
@@ -119,20 +119,20 @@ func TestResumeSkipsWhatHasEnded(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "log")
 	odd := []string{"=1+1", `"q"`, "t\tab", "twice"}
 	cfg := reportConfig{Log: path, Resume: true}
-	reportRun(t, cfg, nil, append(odd, "!bad")...)
+	playReport(t, cfg, nil, append(odd, "!bad")...)
 	all := append([]string{"new", "!bad", "twice"}, odd...)
-	p := reportRun(t, cfg, nil, all...)
+	p := playReport(t, cfg, nil, all...)
 	p.wantRan(t, "new", "twice")
 	if p.err == nil || !strings.Contains(p.stderr.String(), "FAILED !bad") {
 		t.Errorf("an earlier failure is forgotten: %v, %s", p.err, &p.stderr)
 	}
 	cfg.Idempotent = true
-	reportRun(t, cfg, nil, all...).wantRan(t, "!bad")
+	playReport(t, cfg, nil, all...).wantRan(t, "!bad")
 	if text, _ := os.ReadFile(path); !bytes.Contains(text, []byte("\t'=1+1\t")) {
 		t.Errorf("a spreadsheet would see a formula:\n%s", text)
 	}
-	reportRun(t, reportConfig{Log: path}, nil, "new").wantRan(t, "new")
-	reportRun(t, cfg, nil, "new", "twice").wantRan(t, "twice")
+	playReport(t, reportConfig{Log: path}, nil, "new").wantRan(t, "new")
+	playReport(t, cfg, nil, "new", "twice").wantRan(t, "twice")
 }
 
 func TestVersion1OfTheLogOpens(t *testing.T) {
@@ -149,12 +149,12 @@ func TestVersion1OfTheLogOpens(t *testing.T) {
 			cfg := reportConfig{Log: filepath.Join(t.TempDir(), "log"), Resume: true}
 			must(t, os.WriteFile(cfg.Log, []byte(text), 0o644))
 			inputs := []string{"a", "b", `say "hi"`, "c", "d", "e"}
-			p := reportRun(t, cfg, nil, inputs...)
+			p := playReport(t, cfg, nil, inputs...)
 			p.wantRan(t, "d", "e")
 			if !strings.Contains(p.err.Error(), "4 ok, 1 failed, 1 in doubt") || strings.Contains(p.stderr.String(), "different version") != (name == "other tree") {
 				t.Errorf("%v, %s", p.err, &p.stderr)
 			}
-			reportRun(t, cfg, nil, inputs...).wantRan(t)
+			playReport(t, cfg, nil, inputs...).wantRan(t)
 		})
 	}
 }

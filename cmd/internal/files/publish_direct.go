@@ -26,7 +26,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// forever is the Options.ToTimeout that never expires. Small multiples of it do not overflow.
+// forever is the publishOptions.ToTimeout that never expires. Small multiples of it do not overflow.
 const forever = math.MaxInt64 / 4
 
 // direct sends the files of a publishJob to one peer. Each file is offered in a letter, which is
@@ -62,7 +62,7 @@ func findOutbox() (publishOutbox, error) {
 	return publishOutbox{path: path, NodeID: id}, err
 }
 
-// RunTo sends the files only to the peer Options.To, and returns when that peer has them. The error
+// RunTo sends the files only to the peer publishOptions.To, and returns when that peer has them. The error
 // matches letters.ErrInUse if another process has opened the outbox first.
 func (p *publishJob) RunTo(ctx context.Context, m *service.Mesh, outbox publishOutbox, mtu *pathmtu.Watch, out *transfer.Printer) error {
 	log := cmp.Or(p.Logger, slog.New(slog.DiscardHandler))

@@ -76,7 +76,7 @@ func newPublishJob(args []string, opt publishOptions) (*publishJob, error) {
 // unreadable ones. Call it after Run or RunTo.
 func (p *publishJob) Omitted() error { return p.left.failure() }
 
-// Run publishes the files on m, and returns when all receivers have them. With Options.Stay, it
+// Run publishes the files on m, and returns when all receivers have them. With publishOptions.Stay, it
 // runs until ctx is done. It consumes the events of the node.
 func (p *publishJob) Run(ctx context.Context, m *service.Mesh, mtu *pathmtu.Watch, out *transfer.Printer) (err error) {
 	node := m.Node()

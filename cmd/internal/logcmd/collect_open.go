@@ -18,7 +18,7 @@ func createLogFile(ctx context.Context, path string, opt sqlite.Options) (store.
 	return holdStatus(s, path, opt.Logger), nil
 }
 
-// openLogFile opens an existing SQLite log. If a collector is running, Open first asks it to flush its
+// openLogFile opens an existing SQLite log. If a collector is running, it first asks it to flush its
 // batched records.
 func openLogFile(ctx context.Context, path string, opt sqlite.Options) (store.Store, error) {
 	requestFlush(ctx, path)

@@ -29,7 +29,7 @@ const (
 var errLogOpen = errors.New("another program has the log open")
 
 // rotateStore renames the log db to a new name as soon as no program has it open. A running collector is
-// asked to close it. Rotate gives up after rotateTimeout, or when ctx is done.
+// asked to close it. rotateStore gives up after rotateTimeout, or when ctx is done.
 func rotateStore(ctx context.Context, db, to string) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, rotateTimeout)
 	defer cancel()

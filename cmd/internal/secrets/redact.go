@@ -13,7 +13,7 @@ const (
 	placeholder = "***"
 )
 
-// Redactor are the strings to redact. The zero value redacts nothing.
+// A Redactor holds the strings to redact. The zero value redacts nothing.
 type Redactor [][]byte
 
 // RedactEnv returns the values of NAME=VALUE pairs. Each line of a value is redacted separately, because

@@ -9,7 +9,7 @@ import (
 	"unicode"
 )
 
-// maxDuration is the longest duration that Duration accepts: 100 years.
+// maxDuration is the longest duration that ParseDuration accepts: 100 years.
 const maxDuration = 100 * 365 * 24 * time.Hour
 
 var timeUnits = map[string]time.Duration{

@@ -27,7 +27,7 @@ func TestDuration(t *testing.T) {
 	}
 }
 
-// Duration parses what time.Duration prints.
+// ParseDuration parses what time.Duration prints.
 func FuzzDuration(f *testing.F) {
 	f.Add(int64(90e9))
 	f.Fuzz(func(t *testing.T, n int64) {

@@ -22,7 +22,7 @@ const (
 // PatternAdvice is appended to warnings about a pattern that matches nothing.
 const PatternAdvice = "patterns are relative to the --with directory, and **/ matches any subdirectory"
 
-// A Patterns is a list of valid patterns.
+// Patterns is a list of valid patterns.
 type Patterns []string
 
 // ParsePatterns validates and normalizes patterns.

@@ -16,21 +16,21 @@ import (
 
 func fill(t *testing.T, dir string, size int64) {
 	t.Helper()
-	workspaceMust(t, os.WriteFile(filepath.Join(dir, "f"), make([]byte, size), 0o644))
+	must(t, os.WriteFile(filepath.Join(dir, "f"), make([]byte, size), 0o644))
 }
 
 // idle leaves a released checkout that was last used at the given second.
 func idle(t *testing.T, w *Workspace, origin string, size, second int64) *Checkout {
 	t.Helper()
 	c := use(t, w, origin, size)
-	workspaceMust(t, c.Release())
-	workspaceMust(t, os.Chtimes(filepath.Join(w.dir, c.name, sizeFile), time.Time{}, time.Unix(1e9+second, 0)))
+	must(t, c.Release())
+	must(t, os.Chtimes(filepath.Join(w.dir, c.name, sizeFile), time.Time{}, time.Unix(1e9+second, 0)))
 	return c
 }
 
 func TestCheckoutNames(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := workspaceOpen(t, t.TempDir(), 100*kib)
+		w := mustOpenWorkspace(t, t.TempDir(), 100*kib)
 		long := "h:/" + strings.Repeat("x", 40)
 		first := use(t, w, long, 0)
 		began := time.Now()
@@ -51,28 +51,28 @@ func TestCheckoutNames(t *testing.T) {
 
 func TestTheWorkspaceLockIsExclusive(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := workspaceOpen(t, t.TempDir(), kib)
+		w := mustOpenWorkspace(t, t.TempDir(), kib)
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
 		err := w.withLock(ctx, func() error { return w.withLock(ctx, func() error { return nil }) })
-		if !errors.Is(err, context.DeadlineExceeded) || !workspaceExists(filepath.Join(w.dir, "zyre-workspace.lock")) {
+		if !errors.Is(err, context.DeadlineExceeded) || !exists(filepath.Join(w.dir, "zyre-workspace.lock")) {
 			t.Errorf("got %v", err)
 		}
 	})
 }
 
 func TestAnExactFitEvictsNothing(t *testing.T) {
-	w := workspaceOpen(t, t.TempDir(), 64*kib)
+	w := mustOpenWorkspace(t, t.TempDir(), 64*kib)
 	old := idle(t, w, "old", 32*kib, 0)
 	recent := idle(t, w, "recent", 32*kib, 1)
-	if workspaceOpen(t, w.dir, 64*kib); !workspaceExists(old.Tree) {
+	if mustOpenWorkspace(t, w.dir, 64*kib); !exists(old.Tree) {
 		t.Error("evicted at the limit")
 	}
-	if workspaceOpen(t, w.dir, 64*kib-1); workspaceExists(old.path("")) || !workspaceExists(recent.Tree) {
+	if mustOpenWorkspace(t, w.dir, 64*kib-1); exists(old.path("")) || !exists(recent.Tree) {
 		t.Error("a lower limit did not evict exactly the older checkout")
 	}
 	whole := use(t, w, "whole", 64*kib)
-	workspaceMust(t, whole.Check(t.Context()))
+	must(t, whole.Check(t.Context()))
 	if _, err := w.Acquire(t.Context(), "more", 1); !errors.Is(err, ErrWorkspaceFull) {
 		t.Errorf("next to a reservation of everything: %v", err)
 	}
@@ -82,22 +82,22 @@ func TestAnExactFitEvictsNothing(t *testing.T) {
 }
 
 func TestTheNumberOfCheckoutsIsLimited(t *testing.T) {
-	w := workspaceOpen(t, t.TempDir(), 1<<30)
+	w := mustOpenWorkspace(t, t.TempDir(), 1<<30)
 	for i := range 63 {
 		dir := filepath.Join(w.dir, fmt.Sprint("zyre-", i))
 		size := filepath.Join(dir, sizeFile)
-		workspaceMust(t, errors.Join(os.MkdirAll(filepath.Join(dir, treeDir), 0o700), os.WriteFile(size, []byte("0\n"), 0o600), os.WriteFile(size+".lock", nil, 0o600)))
-		workspaceMust(t, os.Chtimes(size, time.Time{}, time.Unix(1e9+int64(i), 0)))
+		must(t, errors.Join(os.MkdirAll(filepath.Join(dir, treeDir), 0o700), os.WriteFile(size, []byte("0\n"), 0o600), os.WriteFile(size+".lock", nil, 0o600)))
+		must(t, os.Chtimes(size, time.Time{}, time.Unix(1e9+int64(i), 0)))
 	}
 	c := use(t, w, "last that fits", 0)
 	similar := c.Similar()
 	for _, root := range similar {
 		root.Close()
 	}
-	if len(similar) != 8 || similar[0].Name() != filepath.Join(w.dir, "zyre-62", treeDir) || !workspaceExists(filepath.Join(w.dir, "zyre-0")) {
+	if len(similar) != 8 || similar[0].Name() != filepath.Join(w.dir, "zyre-62", treeDir) || !exists(filepath.Join(w.dir, "zyre-0")) {
 		t.Errorf("%d similar trees, starting with %s", len(similar), similar[0].Name())
 	}
-	if use(t, w, "one more", 0); workspaceExists(filepath.Join(w.dir, "zyre-0")) || !workspaceExists(filepath.Join(w.dir, "zyre-1")) {
+	if use(t, w, "one more", 0); exists(filepath.Join(w.dir, "zyre-0")) || !exists(filepath.Join(w.dir, "zyre-1")) {
 		t.Error("did not evict exactly the oldest checkout")
 	}
 }
@@ -107,27 +107,27 @@ func TestWhenTheCacheIsKept(t *testing.T) {
 		treeSize           int64
 		diskHasSpace, want bool
 	}{{32 * kib, true, true}, {32*kib + 1, true, false}, {4 * kib, false, false}} {
-		w := workspaceOpen(t, t.TempDir(), 64*kib)
+		w := mustOpenWorkspace(t, t.TempDir(), 64*kib)
 		first := use(t, w, "a", 4*kib)
 		fill(t, first.Cache, 32*kib)
-		workspaceMust(t, first.Release())
+		must(t, first.Release())
 		var needed int64
 		w.hasFree = func(_ string, bytes int64) bool {
 			needed = bytes
 			return c.diskHasSpace
 		}
 		second := use(t, w, "a", c.treeSize)
-		if workspaceExists(filepath.Join(second.Cache, "f")) != c.want || !workspaceExists(second.Cache) || needed != c.treeSize-4*kib+1<<20 {
+		if exists(filepath.Join(second.Cache, "f")) != c.want || !exists(second.Cache) || needed != c.treeSize-4*kib+1<<20 {
 			t.Errorf("%+v: the cache is wrong, or %d bytes were needed on disk", c, needed)
 		}
 	}
 }
 
 func TestARunMayUseItsShareOfAFullWorkspace(t *testing.T) {
-	w := workspaceOpen(t, t.TempDir(), 96*kib)
+	w := mustOpenWorkspace(t, t.TempDir(), 96*kib)
 	large, small := use(t, w, "large", 80*kib), use(t, w, "small", 4*kib)
 	fill(t, small.Cache, 44*kib) // half of the workspace, with its tree
-	workspaceMust(t, errors.Join(small.Check(t.Context()), large.Check(t.Context())))
+	must(t, errors.Join(small.Check(t.Context()), large.Check(t.Context())))
 	fill(t, small.Cache, 44*kib+1)
 	fill(t, large.Cache, 1)
 	if small.Check(t.Context()) == nil || large.Check(t.Context()) == nil {
@@ -136,30 +136,30 @@ func TestARunMayUseItsShareOfAFullWorkspace(t *testing.T) {
 }
 
 func TestGrowthEvictsOnlyIfThatHelps(t *testing.T) {
-	w := workspaceOpen(t, t.TempDir(), 64*kib)
+	w := mustOpenWorkspace(t, t.TempDir(), 64*kib)
 	old := idle(t, w, "old", 4*kib, 0)
 	c := use(t, w, "growing", 4*kib)
 	fill(t, c.Tree, 64*kib+1)
-	if c.Check(t.Context()) == nil || !workspaceExists(old.Tree) {
+	if c.Check(t.Context()) == nil || !exists(old.Tree) {
 		t.Error("a run over the limit continued, or caused an eviction")
 	}
 	fill(t, c.Tree, 64*kib)
-	if err := c.Check(t.Context()); err != nil || workspaceExists(old.Tree) {
+	if err := c.Check(t.Context()); err != nil || exists(old.Tree) {
 		t.Errorf("a run at the limit: %v", err)
 	}
 }
 
 func TestADamagedSizeIsMeasured(t *testing.T) {
-	w := workspaceOpen(t, t.TempDir(), 100*kib)
+	w := mustOpenWorkspace(t, t.TempDir(), 100*kib)
 	c := idle(t, w, "a", 8*kib, 0)
 	const measured = (8 + 5*4) * kib // the file, three directories, the size file and its lock
 	for text, want := range map[string]int64{"": measured, "-1\n": measured, "7\n": 7} {
-		workspaceMust(t, os.WriteFile(filepath.Join(w.dir, c.name, sizeFile), []byte(text), 0o600))
+		must(t, os.WriteFile(filepath.Join(w.dir, c.name, sizeFile), []byte(text), 0o600))
 		if others, err := w.others(""); err != nil || others[0].size != want {
 			t.Errorf("%q: %v, %v", text, others, err)
 		}
 	}
-	workspaceMust(t, os.Rename(filepath.Join(w.dir, c.name), filepath.Join(w.dir, "backup")))
+	must(t, os.Rename(filepath.Join(w.dir, c.name), filepath.Join(w.dir, "backup")))
 	if others, _ := w.others(""); len(others) != 0 {
 		t.Errorf("a directory without the prefix counts: %v", others)
 	}
@@ -169,11 +169,11 @@ func TestALinkInPlaceOfTheTreeIsReplaced(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("needs symbolic links")
 	}
-	w, outside := workspaceOpen(t, t.TempDir(), 100*kib), t.TempDir()
+	w, outside := mustOpenWorkspace(t, t.TempDir(), 100*kib), t.TempDir()
 	c := idle(t, w, "a", 4*kib, 0)
-	workspaceMust(t, errors.Join(os.RemoveAll(c.Tree), os.Symlink(outside, c.Tree), os.Chmod(c.Cache, 0o500)))
+	must(t, errors.Join(os.RemoveAll(c.Tree), os.Symlink(outside, c.Tree), os.Chmod(c.Cache, 0o500)))
 	use(t, w, "a", 4*kib)
-	if info, _ := os.Stat(c.Cache); workspaceExists(filepath.Join(outside, "f")) || info.Mode().Perm() != 0o755 {
+	if info, _ := os.Stat(c.Cache); exists(filepath.Join(outside, "f")) || info.Mode().Perm() != 0o755 {
 		t.Errorf("the run wrote outside the workspace, or its cache has mode %v", info.Mode())
 	}
 }
@@ -190,7 +190,7 @@ func TestALinkCountsAsOneBlock(t *testing.T) {
 }
 
 func TestAFailedReleaseStillUnlocksTheCheckout(t *testing.T) {
-	w := workspaceOpen(t, t.TempDir(), 100*kib)
+	w := mustOpenWorkspace(t, t.TempDir(), 100*kib)
 	c := use(t, w, "a", 0)
 	w.dir = filepath.Join(c.Tree, "f") // a file, so the workspace cannot be locked
 	if err := c.Release(); err == nil || !errors.Is(c.lock.Close(), os.ErrClosed) {

@@ -7,7 +7,7 @@ import (
 )
 
 func TestACopyIsNamedAfterTheCallersDirectory(t *testing.T) {
-	w := workspaceOpen(t, t.TempDir(), 1000*kib)
+	w := mustOpenWorkspace(t, t.TempDir(), 1000*kib)
 	tooLong := "h:/" + strings.Repeat("x", maxName+1)
 	for origin, want := range map[string]string{
 		"h:/src/my app":        "my app",

@@ -12,16 +12,9 @@ import (
 
 const kib = 1 << 10
 
-func workspaceMust(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
-func workspaceOpen(t *testing.T, dir string, limit int64) *Workspace {
+func mustOpenWorkspace(t *testing.T, dir string, limit int64) *Workspace {
 	w, err := OpenWorkspace(t.Context(), dir, limit)
-	workspaceMust(t, err)
+	must(t, err)
 	return w
 }
 
@@ -29,22 +22,17 @@ func workspaceOpen(t *testing.T, dir string, limit int64) *Workspace {
 func use(t *testing.T, w *Workspace, origin string, size int64) *Checkout {
 	t.Helper()
 	c, err := w.Acquire(t.Context(), origin, size)
-	workspaceMust(t, err)
+	must(t, err)
 	t.Cleanup(func() { c.lock.Close() })
-	workspaceMust(t, os.WriteFile(filepath.Join(c.Tree, "f"), make([]byte, size), 0o644))
+	must(t, os.WriteFile(filepath.Join(c.Tree, "f"), make([]byte, size), 0o644))
 	return c
-}
-
-func workspaceExists(name string) bool {
-	_, err := os.Stat(name)
-	return err == nil
 }
 
 func TestAnOriginKeepsItsFolderUnlessRunsOverlap(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		dir := t.TempDir()
-		first := use(t, workspaceOpen(t, dir, 100*kib), "host:/src/my-app", 4*kib)
-		other := workspaceOpen(t, dir, 100*kib) // another worker
+		first := use(t, mustOpenWorkspace(t, dir, 100*kib), "host:/src/my-app", 4*kib)
+		other := mustOpenWorkspace(t, dir, 100*kib) // another worker
 		second := use(t, other, "host:/src/my-app", 4*kib)
 		if first.Tree == second.Tree || !strings.Contains(first.Tree, "zyre-my-app-") {
 			t.Errorf("%s and %s", first.Tree, second.Tree)
@@ -62,15 +50,15 @@ func TestAnOriginKeepsItsFolderUnlessRunsOverlap(t *testing.T) {
 func TestIdleCheckoutsMakeRoom(t *testing.T) {
 	dir := t.TempDir()
 	foreign := filepath.Join(dir, "zyre-notes", sizeFile)
-	workspaceMust(t, os.Mkdir(filepath.Dir(foreign), 0o755))
-	workspaceMust(t, os.WriteFile(foreign, []byte("999999999"), 0o644))
-	w := workspaceOpen(t, dir, 100*kib)
+	must(t, os.Mkdir(filepath.Dir(foreign), 0o755))
+	must(t, os.WriteFile(foreign, []byte("999999999"), 0o644))
+	w := mustOpenWorkspace(t, dir, 100*kib)
 	old, recent, busy := use(t, w, "old", 32*kib), use(t, w, "recent", 32*kib), use(t, w, "busy", 32*kib)
-	workspaceMust(t, errors.Join(old.Release(), recent.Release()))
-	workspaceMust(t, os.Chtimes(filepath.Join(dir, old.name, sizeFile), time.Time{}, time.Unix(1e9, 0)))
+	must(t, errors.Join(old.Release(), recent.Release()))
+	must(t, os.Chtimes(filepath.Join(dir, old.name, sizeFile), time.Time{}, time.Unix(1e9, 0)))
 	use(t, w, "new", 32*kib)
-	if workspaceExists(old.Tree) || !workspaceExists(recent.Tree) || !workspaceExists(busy.Tree) {
-		t.Errorf("old %v, recent %v, busy %v", workspaceExists(old.Tree), workspaceExists(recent.Tree), workspaceExists(busy.Tree))
+	if exists(old.Tree) || !exists(recent.Tree) || !exists(busy.Tree) {
+		t.Errorf("old %v, recent %v, busy %v", exists(old.Tree), exists(recent.Tree), exists(busy.Tree))
 	}
 	if _, err := w.Acquire(t.Context(), "crowded", 40*kib); !errors.Is(err, ErrWorkspaceFull) {
 		t.Errorf("beside two runs: %v", err)
@@ -78,33 +66,33 @@ func TestIdleCheckoutsMakeRoom(t *testing.T) {
 	if _, err := w.Acquire(t.Context(), "large", 101*kib); err == nil || !strings.Contains(err.Error(), "--workspace-size") {
 		t.Errorf("a tree beyond the limit: %v", err)
 	}
-	if !workspaceExists(foreign) || !workspaceExists(busy.Tree) {
+	if !exists(foreign) || !exists(busy.Tree) {
 		t.Error("a user's folder or a busy checkout was removed")
 	}
 }
 
 func TestAFullDiskCostsIdleCheckouts(t *testing.T) {
-	w := workspaceOpen(t, t.TempDir(), 1<<30)
+	w := mustOpenWorkspace(t, t.TempDir(), 1<<30)
 	old, recent := use(t, w, "old", 4*kib), use(t, w, "recent", 4*kib)
-	workspaceMust(t, os.Chmod(old.path(""), 0o500)) // as a job might
-	workspaceMust(t, errors.Join(old.Release(), recent.Release()))
-	workspaceMust(t, os.Chtimes(filepath.Join(w.dir, old.name, sizeFile), time.Time{}, time.Unix(1e9, 0)))
-	w.hasFree = func(string, int64) bool { return !workspaceExists(old.Tree) }
+	must(t, os.Chmod(old.path(""), 0o500)) // as a job might
+	must(t, errors.Join(old.Release(), recent.Release()))
+	must(t, os.Chtimes(filepath.Join(w.dir, old.name, sizeFile), time.Time{}, time.Unix(1e9, 0)))
+	w.hasFree = func(string, int64) bool { return !exists(old.Tree) }
 	use(t, w, "new", 4*kib)
-	if workspaceExists(old.Tree) || !workspaceExists(recent.Tree) {
-		t.Errorf("old %v, recent %v", workspaceExists(old.Tree), workspaceExists(recent.Tree))
+	if exists(old.Tree) || !exists(recent.Tree) {
+		t.Errorf("old %v, recent %v", exists(old.Tree), exists(recent.Tree))
 	}
 }
 
 func TestOnlyTheRunThatGrowsIsStopped(t *testing.T) {
-	w := workspaceOpen(t, t.TempDir(), 100*kib)
+	w := mustOpenWorkspace(t, t.TempDir(), 100*kib)
 	modest, greedy := use(t, w, "modest", 32*kib), use(t, w, "greedy", 4*kib)
-	workspaceMust(t, os.WriteFile(filepath.Join(greedy.Cache, "c"), make([]byte, 80*kib), 0o644))
+	must(t, os.WriteFile(filepath.Join(greedy.Cache, "c"), make([]byte, 80*kib), 0o644))
 	if err := greedy.Check(t.Context()); err == nil {
 		t.Error("the greedy run continues")
 	}
-	workspaceMust(t, errors.Join(modest.Check(t.Context()), greedy.Release(), modest.Release()))
-	if workspaceExists(greedy.Cache) || !workspaceExists(modest.Tree) {
-		t.Errorf("greedy %v, modest %v", workspaceExists(greedy.Cache), workspaceExists(modest.Tree))
+	must(t, errors.Join(modest.Check(t.Context()), greedy.Release(), modest.Release()))
+	if exists(greedy.Cache) || !exists(modest.Tree) {
+		t.Errorf("greedy %v, modest %v", exists(greedy.Cache), exists(modest.Tree))
 	}
 }

@@ -25,7 +25,7 @@ type Slot struct {
 
 func (s Slot) file() Slot { return Slot{Group: s.Group, Name: s.Name} }
 
-// An LedgerEntry is the last publication in a slot.
+// A LedgerEntry is the last publication in a slot.
 type LedgerEntry struct {
 	Slot
 	SHA256 string `json:"sha256"`
@@ -33,7 +33,7 @@ type LedgerEntry struct {
 	Past string `json:"past,omitempty"` // short digests of the earlier contents, separated by spaces
 }
 
-// A OrderRequest asks for the publication of some content in a slot.
+// An OrderRequest asks for the publication of some content in a slot.
 type OrderRequest struct {
 	Slot
 	SHA256 string

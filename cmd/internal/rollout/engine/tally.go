@@ -8,7 +8,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// TallyConfig contains the settings of an Tally.
+// TallyConfig contains the settings of a Tally.
 type TallyConfig struct {
 	Wait time.Duration // how long to wait for a device that is offline
 	Stay bool          // the publisher runs until it is interrupted

@@ -40,8 +40,8 @@ type tallyScript struct {
 
 func (s *tallyScript) printf(format string, args ...any) { fmt.Fprintf(&s.out, format+"\n", args...) }
 
-// tallyParseFile parses [GROUP/]NAME@VERSION.
-func tallyParseFile(word string) (f File) {
+// parseGroupFile parses [GROUP/]NAME@VERSION.
+func parseGroupFile(word string) (f File) {
 	if group, rest, hasGroup := strings.Cut(word, "/"); hasGroup {
 		f.Group = group
 		word = rest
@@ -50,13 +50,13 @@ func tallyParseFile(word string) (f File) {
 	return f
 }
 
-func tallyFormatFile(f File) string {
+func formatGroupFile(f File) string {
 	return strings.TrimPrefix(f.Group+"/"+f.Name+"@"+f.SHA256, "/")
 }
 
 func readFiles(l *enginetest.Line) (files []File) {
 	for l.More() {
-		files = append(files, tallyParseFile(l.Word()))
+		files = append(files, parseGroupFile(l.Word()))
 	}
 	return files
 }
@@ -132,9 +132,9 @@ func (s *tallyScript) input(verb string, l *enginetest.Line) {
 		id := readIdentity(l)
 		s.engine.Unsubscribed(id.ID, id.Key)
 	case "sent":
-		s.engine.Sent(s.now, readIdentity(l), tallyParseFile(l.Word()))
+		s.engine.Sent(s.now, readIdentity(l), parseGroupFile(l.Word()))
 	case "transfer-failed":
-		s.engine.TransferFailed(s.now, readIdentity(l), tallyParseFile(l.Word()), l.Text())
+		s.engine.TransferFailed(s.now, readIdentity(l), parseGroupFile(l.Word()), l.Text())
 	case "resume":
 		isNew := l.Accept("new")
 		s.engine.Resume(s.now, readFiles(l), s.disk, isNew)
@@ -147,7 +147,7 @@ func (s *tallyScript) input(verb string, l *enginetest.Line) {
 		s.engine.QuerySent(s.poll(l))
 	case "answer":
 		poll := s.poll(l)
-		file := tallyParseFile(l.Word())
+		file := parseGroupFile(l.Word())
 		result := Result{State: State(l.Word()), Earlier: l.Accept("earlier")}
 		if l.Accept("exit") {
 			result.Exit = l.Number()
@@ -173,14 +173,14 @@ func (s *tallyScript) show(verb string, l *enginetest.Line) {
 		words = s.engine.Waiting(s.now, s.view.ConnectTime)
 	case "unsettled":
 		for _, f := range s.engine.Unsettled(s.poll(l)) {
-			words = append(words, tallyFormatFile(f))
+			words = append(words, formatGroupFile(f))
 		}
 	case "tracked":
 		for _, r := range s.engine.receivers {
 			words = append(words, enginetest.Name(r.peer.ID))
 		}
 	case "allowed":
-		file := tallyParseFile(l.Word())
+		file := parseGroupFile(l.Word())
 		for _, p := range s.view.Peers {
 			if s.engine.MaySend(p.Identity, file) {
 				words = append(words, enginetest.Name(p.ID))
@@ -250,7 +250,7 @@ func (s *tallyScript) printReport(r Report) {
 	add(r.HasCommand, "%s", "command")
 	add(r.Files != 0, "files=%d", r.Files)
 	add(r.Earlier != 0, "earlier=%d", r.Earlier)
-	add(r.File.Name != "", "%s", tallyFormatFile(r.File))
+	add(r.File.Name != "", "%s", formatGroupFile(r.File))
 	add(r.More != 0, "more=%d", r.More)
 	add(r.Exit != 0, "exit=%d", r.Exit)
 	add(r.Reason != "", "%q", r.Reason)

@@ -78,9 +78,19 @@ func (f *File) report(err error) {
 	}
 	isOfDisk := Full(err) || sqlitefile.Code(err) != 0
 	if isOfDisk && f.role == owner && !f.troubled.Swap(true) {
-		_ = os.WriteFile(f.path+troubleSuffix, []byte(err.Error()), 0o600) // The error is also logged.
+		f.noteTrouble(err)
 	}
 	f.watch(err)
+}
+
+// noteTrouble writes a new error file, so that it never follows a link. It ignores failures, because the
+// error is also logged.
+func (f *File) noteTrouble(why error) {
+	_ = os.Remove(f.path + troubleSuffix)
+	if file, err := os.OpenFile(f.path+troubleSuffix, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600); err == nil {
+		_, _ = file.WriteString(why.Error())
+		_ = file.Close()
+	}
 }
 
 // changes returns the number of rows that the write connection has changed, or zero after an error.
@@ -97,6 +107,9 @@ func (f *File) endTrouble() {
 
 // trouble returns why the owner's last write failed, or "".
 func (f *File) trouble() string {
+	if info, err := os.Lstat(f.path + troubleSuffix); err != nil || !info.Mode().IsRegular() {
+		return ""
+	}
 	text, err := os.ReadFile(f.path + troubleSuffix)
 	if err == nil && len(text) == 0 {
 		return errFull.Error()

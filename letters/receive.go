@@ -48,6 +48,7 @@ type Delivery struct {
 var (
 	errHandlerEnded   = errors.New("the handler of this letter has already returned")
 	errReceiptUnsaved = service.Fail(box.CodeInDoubt, "the letter was handled, but the receiver cannot write the receipt to its box yet")
+	errAnswerUnsaved  = service.Fail(413, "the handler has run, but the receiver's disk had no room to keep its answer")
 )
 
 // errNoStorage is the response when the handler is not called because the box is unusable.
@@ -172,6 +173,9 @@ func (b *Box) deliver(ctx context.Context, r *service.Request, h Handler) ([]byt
 	}
 	if err != nil {
 		return nil, err
+	}
+	if number == last.Number && last.LacksAnswer {
+		return nil, errAnswerUnsaved
 	}
 	if answer, repeats := last.Repeats(number); repeats {
 		return box.Reply(answer)

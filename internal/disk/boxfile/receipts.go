@@ -11,14 +11,16 @@ type Receipt struct {
 	Number int64 // zero if the lane is new
 	Answer []byte
 	Used   int64
+
+	LacksAnswer bool // the disk had no room for the response; stored as an empty text instead of a blob
 }
 
-const selectReceipt = "SELECT number, answer, used FROM lanes WHERE lane = ?"
+const selectReceipt = "SELECT number, answer, used, typeof(answer) = 'text' FROM lanes WHERE lane = ?"
 
 // Receipt returns the last receipt of a lane.
 func (f *File) Receipt(lane string) (Receipt, error) {
 	r := Receipt{Lane: lane}
-	err := f.stmtCache[selectReceipt].QueryRow(lane).Scan(&r.Number, &r.Answer, &r.Used)
+	err := f.stmtCache[selectReceipt].QueryRow(lane).Scan(&r.Number, &r.Answer, &r.Used, &r.LacksAnswer)
 	if errors.Is(err, sql.ErrNoRows) {
 		return r, nil
 	}
@@ -34,12 +36,20 @@ func (f *File) Lanes() (count int, used int64, err error) {
 const insertReceipt = "INSERT INTO lanes VALUES (?, ?, ?, ?)" +
 	" ON CONFLICT DO UPDATE SET number = excluded.number, used = excluded.used, answer = excluded.answer"
 
-// PutReceipt replaces the receipt of a lane.
+// PutReceipt replaces the receipt of a lane. It omits a response that does not fit, because a receipt that
+// cannot be written stops all deliveries to the box.
 func (t *Tx) PutReceipt(r Receipt) error {
-	if err := t.makeRoomForDelivery(len(r.Answer)); err != nil {
+	size := int64(len(r.Answer))
+	fits, err := t.makeRoom(size+rowBytes, 0, forReplies)
+	if err != nil {
 		return err
 	}
-	_, err := t.stmt(insertReceipt).Exec(r.Lane, r.Number, r.Used, r.Answer)
+	var answer any = r.Answer
+	if isFull := !fits || t.squeeze == lastSqueeze; isFull && size > 0 {
+		answer = ""
+		t.logged -= size
+	}
+	_, err = t.stmt(insertReceipt).Exec(r.Lane, r.Number, r.Used, answer)
 	return err
 }
 

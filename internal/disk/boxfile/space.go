@@ -41,6 +41,7 @@ type margin int64
 const (
 	forPosting margin = 4
 	forUpkeep  margin = 8
+	forReplies margin = 16
 )
 
 var (

@@ -48,6 +48,8 @@ type Receipt struct {
 	Number int64 // zero if the lane is new
 	Answer []byte
 	Used   Millis
+
+	LacksAnswer bool // the disk had no room for the response
 }
 
 // Repeats reports whether a letter is a duplicate, and returns the response to send. Only the last

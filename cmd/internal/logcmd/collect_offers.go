@@ -112,7 +112,8 @@ func (w *watchedMap) look(ctx context.Context, m *service.Mesh, name string) pag
 		}
 		for entry, err := range m.Stream(ctx, naming.MapService+name+".sync", w.content.Digests(), service.To(id), service.NoWait()) {
 			if err == nil && len(entry) > 0 {
-				w.full = w.full || errors.Is(w.content.Receive(now, id, entry), engine.ErrFull)
+				const unknownTTL = -1 // Unlike Receive, Take accepts the stamps of writers whose clocks are wrong.
+				w.full = w.full || errors.Is(w.content.Take(now, id, entry, unknownTTL), engine.ErrFull)
 			}
 		}
 	}
@@ -133,8 +134,8 @@ func (w *watchedMap) look(ctx context.Context, m *service.Mesh, name string) pag
 	if changed == nil {
 		return out
 	}
-	out.Changed, out.By = changed.Stamp.Millis(), changed.Stamp.Writer.String()
-	if last == nil || out.More || now-last.Stamp.Millis() < propagationDelay.Milliseconds() {
+	out.Changed, out.By = changed.Millis(), changed.Stamp.Writer.String()
+	if last == nil || out.More || now-last.Millis() < propagationDelay.Milliseconds() {
 		return out
 	}
 	for a, err := range m.CallAll(ctx, naming.MapService+name+".get", []byte(last.Key)) {

@@ -9,5 +9,6 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	clitest.Main(m, clitest.Root(NewListen, NewWhisper, NewShout, NewPing, NewPeers, top.NewCommand, chat.NewCommand), clitest.IgnoreProbe())
+	root := clitest.Root(NewListen, NewWhisper, NewShout, NewPing, NewPeers, NewPub, NewSub, NewGossip, top.NewCommand, chat.NewCommand)
+	clitest.Main(m, root, clitest.IgnoreProbe())
 }

@@ -18,7 +18,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	clitest.Main(m, clitest.Root(New, meshcmd.NewListen, meshcmd.NewGossip))
+	clitest.Main(m, clitest.Root(New, NewKeygen, NewKeyring, meshcmd.NewListen, meshcmd.NewPeers, meshcmd.NewGossip), clitest.IgnoreProbe())
 }
 
 // A network runs commands on a port of its own.

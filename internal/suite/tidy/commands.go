@@ -127,7 +127,7 @@ func missingInTests(source string, args []string) []string {
 	for _, m := range flagDeclaration.FindAllStringSubmatch(source, -1) {
 		flags = append(flags, m[1])
 	}
-	if strings.Contains(source, module+`/internal/testing/golden"`) {
+	if strings.Contains(source, module+`/internal/testing/enginetest"`) {
 		flags = append(flags, "rewrite")
 	}
 	var faults []string

@@ -6,6 +6,7 @@ import (
 	"go/token"
 	"go/types"
 	"maps"
+	"path"
 	"reflect"
 	"regexp"
 	"slices"
@@ -94,8 +95,13 @@ func containsAll(all, some []string) bool {
 	return !slices.ContainsFunc(some, func(s string) bool { return !slices.Contains(all, s) })
 }
 
-// structs are the struct types of a tree by "package.Name".
-type structs map[string]*ast.StructType
+// structs are the struct types of a tree by "directory.Name". Several packages have the same name.
+type structs map[string]declaredStruct
+
+type declaredStruct struct {
+	file   *GoFile
+	fields *ast.StructType
+}
 
 func (t *Tree) structs() structs {
 	all := structs{}
@@ -104,7 +110,7 @@ func (t *Tree) structs() structs {
 			if gen, ok := decl.(*ast.GenDecl); ok && gen.Tok == token.TYPE {
 				for _, spec := range gen.Specs {
 					if s, ok := spec.(*ast.TypeSpec).Type.(*ast.StructType); ok {
-						all[f.AST.Name.Name+"."+spec.(*ast.TypeSpec).Name.Name] = s
+						all[f.Dir()+"."+spec.(*ast.TypeSpec).Name.Name] = declaredStruct{f, s}
 					}
 				}
 			}
@@ -128,14 +134,30 @@ func (all structs) json(f *GoFile, s *ast.StructType) []string {
 			names = append(names, tag)
 		case tag == "" && len(field.Names) == 0:
 			name := strings.TrimPrefix(types.ExprString(field.Type), "*")
-			if !strings.Contains(name, ".") {
-				name = f.AST.Name.Name + "." + name
-			}
-			if inner := all[name]; inner != nil {
-				names = append(names, all.json(f, inner)...)
+			if inner, isKnown := all[f.qualify(name)]; isKnown {
+				names = append(names, all.json(inner.file, inner.fields)...)
 			}
 		}
 	}
 	slices.Sort(names)
 	return slices.Compact(names)
+}
+
+// qualify converts the name of a type, as the file writes it, to "directory.Name".
+func (f *GoFile) qualify(name string) string {
+	pkg, inner, isImported := strings.Cut(name, ".")
+	if !isImported {
+		return f.Dir() + "." + name
+	}
+	for _, spec := range f.AST.Imports {
+		dir := strings.TrimPrefix(strings.Trim(spec.Path.Value, `"`), module+"/")
+		local := path.Base(dir)
+		if spec.Name != nil {
+			local = spec.Name.Name
+		}
+		if local == pkg {
+			return dir + "." + inner
+		}
+	}
+	return name
 }

@@ -26,9 +26,9 @@ const (
 // A cleaner makes the texts of a report safe to pass on.
 type cleaner struct{ secrets, secretsInNames secrets.Redactor }
 
-func newCleaner(secrets secrets.Redactor) cleaner {
+func newCleaner(hidden secrets.Redactor) cleaner {
 	isShort := func(value []byte) bool { return len(value) < minSecretInName }
-	return cleaner{secrets: secrets, secretsInNames: slices.DeleteFunc(slices.Clone(secrets), isShort)}
+	return cleaner{secrets: hidden, secretsInNames: slices.DeleteFunc(slices.Clone(hidden), isShort)}
 }
 
 func (c cleaner) name(s string, limit int) string { return clean(s, c.secretsInNames, limit) }
@@ -36,8 +36,8 @@ func (c cleaner) label(s string) string           { return clean(s, c.secrets, m
 func (c cleaner) text(s string) string            { return clean(s, c.secrets, MaxText) }
 
 // clean redacts before it truncates, so that a cut cannot expose part of a secret.
-func clean(s string, secrets secrets.Redactor, limit int) string {
-	s = secrets.String(s)
+func clean(s string, hidden secrets.Redactor, limit int) string {
+	s = hidden.String(s)
 	if len(s) > limit {
 		first := strings.ToValidUTF8(s[:limit/2], "")
 		last := strings.ToValidUTF8(s[len(s)-limit/2:], "")

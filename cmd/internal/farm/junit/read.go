@@ -97,11 +97,11 @@ type reader struct {
 // Read combines the files of one job, which are untrusted. It redacts secrets, escapes control
 // characters, and truncates long texts. It returns nil if there are no files. After an error, the
 // report still contains the tests of the other files.
-func Read(paths []string, secrets secrets.Redactor) (_ *Report, firstErr error) {
+func Read(paths []string, hidden secrets.Redactor) (_ *Report, firstErr error) {
 	if len(paths) == 0 {
 		return nil, nil
 	}
-	r := &reader{cleaner: newCleaner(secrets)}
+	r := &reader{cleaner: newCleaner(hidden)}
 	for _, path := range paths {
 		if err := r.readFile(path); err != nil && firstErr == nil {
 			// A syntax error may quote the file.

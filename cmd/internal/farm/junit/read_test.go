@@ -13,7 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
 )
 
-func read(t testing.TB, secrets secrets.Redactor, texts ...string) (*Report, error) {
+func read(t testing.TB, hidden secrets.Redactor, texts ...string) (*Report, error) {
 	var paths []string
 	dir := t.TempDir()
 	for i, text := range texts {
@@ -22,7 +22,7 @@ func read(t testing.TB, secrets secrets.Redactor, texts ...string) (*Report, err
 			t.Fatal(err)
 		}
 	}
-	return Read(paths, secrets)
+	return Read(paths, hidden)
 }
 
 // outline lists each test with its suite, its class and the message of its problem.
@@ -87,9 +87,9 @@ func TestEncodingsMakeNoDifference(t *testing.T) {
 }
 
 func TestTextsAreEscapedRedactedAndLimited(t *testing.T) {
-	secrets := secrets.RedactEnv([]string{"NODE_ENV=test", "TOKEN=a<b&hunter"})
+	hidden := secrets.RedactEnv([]string{"NODE_ENV=test", "TOKEN=a<b&hunter"})
 	const secret = "a&lt;b&amp;hunter"
-	r, err := read(t, secrets, strings.ReplaceAll(`<testsuite name="@"><properties><property name="@" value="@"/></properties>
+	r, err := read(t, hidden, strings.ReplaceAll(`<testsuite name="@"><properties><property name="@" value="@"/></properties>
 		<testcase name="test_@" classname="@" file="@" line="@"><properties><property name="p" value="@"/></properties>
 		<failure message="@ `+"\x1b[31m\xff"+` &#27;&#x0;&#x9b;" type="@">`+strings.Repeat("x", MaxText/2-4)+"@"+strings.Repeat("x", MaxText)+`end</failure>
 		<error message="@"/><skipped message="@"/><flakyFailure message="@"><stackTrace>@</stackTrace></flakyFailure><rerunFailure type="@"/>

@@ -201,3 +201,15 @@ func TestAJumpAtAReplicaDoesNotRestoreTheOlderValueOfAScript(t *testing.T) {
 	pull(t, noon, first, second)
 	wantValue(t, "new", first)
 }
+
+func TestAJumpOfTheReplicasClockDoesNotRedateACallersWrite(t *testing.T) {
+	first := NewMap(zre.ID{1}, Limits{})
+	must(t, first.WriteFor(noon, script, reserved(first, noon, "SET", "older")))
+	second := NewMap(zre.ID{2}, Limits{})
+	must(t, second.Set(noon+minute, "k", []byte("newer"), 0, false))
+	const later = noon + 2*minute
+	first.Clock(later, first.id, later+2*minute)
+	pull(t, later, first, second)
+	pull(t, later, second, first)
+	wantValue(t, "newer", first, second)
+}

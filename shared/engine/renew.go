@@ -85,9 +85,10 @@ func (m *Map) isLater(now int64, own, e *Entry, holder zre.ID, isFresh bool) boo
 }
 
 // timeOf returns the time of a write that this member has performed. It follows corrections of the
-// local clock.
+// local clock, unless the clock of a caller has dated the write.
 func (m *Map) timeOf(now int64, own *Entry) int64 {
-	if own.hasOtherClock {
+	isDatedByCaller := own.Stamp.Writer != m.id && isSet(own.time)
+	if isDatedByCaller || own.hasOtherClock {
 		return own.time
 	}
 	return own.writtenAt + m.writeOffset(now)

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -58,7 +59,7 @@ func TestUnknownPeersCannotOverflowTables(t *testing.T) {
 	e.Start(0, &s.fx)
 	s.step(&Addrs{Own: []netip.Prefix{netip.MustParsePrefix("10.0.0.1/8")}})
 	most := map[string]int{}
-	for i := range 40_000 {
+	for i := range long.Pick(15_000, 40_000) {
 		s.act()
 		if i%20 == 0 {
 			eachField(e, func(name string, v reflect.Value) {

@@ -18,7 +18,7 @@ var (
 
 // TestWorlds plays small worlds, each drawn from its seed.
 func TestWorlds(t *testing.T) {
-	first, n := *firstSeed, long.Pick[uint64](6, 40)
+	first, n := *firstSeed, long.Pick[uint64](4, 40)
 	if *worlds > 0 {
 		n = uint64(*worlds)
 	}

@@ -7,10 +7,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-var schedules = flag.Int("schedules", 20, "number of random schedules")
+var schedules = flag.Int("schedules", long.Pick(5, 20), "number of random schedules")
 
 // runSchedule makes all sites send shouts while bridges fail, and returns what went
 // wrong.

@@ -4,12 +4,12 @@ package mutants
 var rolloutMutants = []scripted{
 	{
 		"rollout-replaced-job", "a replaced job neither records nor reports its result", "cmd/internal/rollout/engine/Queue.record",
-		`e.jobs[j.path] != j`, `false`, "cmd/internal/rollout/engine.TestScripts",
+		`e.jobs[j.path] != j`, `false`, "cmd/internal/rollout/engine.TestQueueScripts",
 	}, {
 		"rollout-reboot-loop", "a command that never finishes starts only ten times", "cmd/internal/rollout/engine/Queue.Start",
-		`j.starts >= maxStarts`, `false`, "cmd/internal/rollout/engine.TestScripts",
+		`j.starts >= maxStarts`, `false`, "cmd/internal/rollout/engine.TestQueueScripts",
 	}, {
 		"rollout-hidden-failure", "a restart does not hide a failure", "cmd/internal/rollout/engine/receiver.isReplacedBy",
-		`r.isSettled() && !next.isSettled()`, `false`, "cmd/internal/rollout/engine.TestScripts",
+		`r.isSettled() && !next.isSettled()`, `false`, "cmd/internal/rollout/engine.TestTallyScripts",
 	},
 }

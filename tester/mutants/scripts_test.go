@@ -129,11 +129,11 @@ var scripts = []scripted{
 		alive(now, p)`, "unknown-messages",
 	}, {
 		"unknown-refused", unknownIDs, "zre/Decoder.Decode",
-		`if err != nil {
+		`if c.Err != nil {
 		*m = Msg{}
-		return fmt.Errorf(…, ErrMalformed, kind, err)`, `if err != nil || kind > KindGoodbye {
+		return fmt.Errorf(…, ErrMalformed, kind, c.Err)`, `if c.Err != nil || kind > KindGoodbye {
 		*m = Msg{}
-		return fmt.Errorf(…, ErrMalformed, kind, err)`, "zre.TestDecodeKeepsTheSequenceOfUnknownMessages",
+		return fmt.Errorf(…, ErrMalformed, kind, c.Err)`, "zre.TestDecodeKeepsTheSequenceOfUnknownMessages",
 	}, {
 		"slow-for-ever", stuck, "mailbox.stallDeadline",
 		`if queued > 0 {`, `if queued < 0 {`, "slow-peer",

@@ -154,7 +154,6 @@ func (p *client) ask(method, params, want string) {
 
 // simulate runs a test with two clients that have just started.
 func simulate(t *testing.T, test func(t *testing.T, ann, bob *client)) {
-	t.Parallel()
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		ann := startClient(t, lan, "ann", zyre.Config{})
 		defer ann.end()

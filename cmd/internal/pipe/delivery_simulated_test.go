@@ -23,7 +23,6 @@ var sendingRequests = map[string]string{
 func simulateBystander(t *testing.T, test func(t *testing.T, ann, bob, cy *client, send func())) {
 	for name, request := range sendingRequests {
 		t.Run(name, func(t *testing.T) {
-			t.Parallel()
 			zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 				ann := startClient(t, lan, "ann", zyre.Config{})
 				defer ann.end()

@@ -145,7 +145,6 @@ func TestALetterIsAcknowledgedOnlyAfterTheResponse(t *testing.T) {
 }
 
 func TestLettersWaitForAnOfflineGateway(t *testing.T) {
-	t.Parallel()
 	sensorBox, gatewayBox := pathParam(t, "box"), pathParam(t, "box")
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		sensor := startClient(t, lan, "s1", zyre.Config{})
@@ -192,7 +191,6 @@ func TestLettersWaitForAnOfflineGateway(t *testing.T) {
 }
 
 func TestADeviceStartsWhenNewerRulesAllowIt(t *testing.T) {
-	t.Parallel()
 	roster := meshtest.NewRoster(t, "gw call *", "gw gateway", "s1")
 	gatewayBox, sensorBox := pathParam(t, "box"), pathParam(t, "box")
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
@@ -223,7 +221,6 @@ func TestADeviceStartsWhenNewerRulesAllowIt(t *testing.T) {
 }
 
 func TestAMissingKeyIsNullOnlyIfAMemberMayProvideIt(t *testing.T) {
-	t.Parallel()
 	roster := meshtest.NewRoster(t, "gw keep m\ns2 write m/s2", "gw", "s1", "s2")
 	path := filepath.Join(t.TempDir(), "file")
 	file := fmt.Sprintf(`"file":%q`, path)
@@ -261,7 +258,6 @@ func TestAMissingKeyIsNullOnlyIfAMemberMayProvideIt(t *testing.T) {
 }
 
 func TestTwelveDevicesAndAGatewayAreThirteenPeers(t *testing.T) {
-	t.Parallel()
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		gateway := startClient(t, lan, "gw", zyre.Config{})
 		defer gateway.end()

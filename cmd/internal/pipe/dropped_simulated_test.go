@@ -10,7 +10,6 @@ import (
 )
 
 func TestASlowSubscriberIsToldWhatWasDropped(t *testing.T) {
-	t.Parallel()
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		ann := startClient(t, lan, "ann", zyre.Config{})
 		defer ann.end()

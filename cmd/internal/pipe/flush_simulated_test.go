@@ -36,7 +36,6 @@ func TestFlushReportsTheMessagesOfEarlierLines(t *testing.T) {
 
 // simulateSlowPeer runs a test in which bob receives 100 kB/s.
 func simulateSlowPeer(t *testing.T, test func(t *testing.T, ann, bob *client)) {
-	t.Parallel()
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		ann := startClient(t, lan, "ann", zyre.Config{})
 		defer ann.end()

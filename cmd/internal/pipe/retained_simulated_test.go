@@ -25,7 +25,6 @@ func TestARetainedValueReachesALateSubscriber(t *testing.T) {
 }
 
 func TestTheFirstMessageAfterAnExpiredSessionIsMarked(t *testing.T) {
-	t.Parallel()
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		ann := startClient(t, lan, "ann", zyre.Config{})
 		defer ann.end()

@@ -70,8 +70,8 @@
 //
 //	ZYRE_TEST_LONG=1 go test ./cmd/internal/leasecmd -run NeverOverlap -takeovers 34
 //
-// TestSimulatedRollOuts, in cmd/internal/rollout/engine, runs 1,000 roll-outs from two hosts with
-// random power cuts, clocks and lost state.
+// TestSimulatedRollOuts, in cmd/internal/rollout/engine, runs roll-outs from two hosts with random
+// power cuts, clocks and lost state: 1,000 in a long run.
 //
 // This test shows the load on the publisher of a file when receivers send corrupt data, freeze or
 // leave:

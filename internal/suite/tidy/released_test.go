@@ -58,7 +58,7 @@ func TestLostFindsVariablesAndFields(t *testing.T) {
 		t.Fatalf("surface: %s\nwant: %s", got, want)
 	}
 	now := map[string]string{
-		"zyre/a.go":                "package zyre\n\ntype Report struct {\n\tID, Name string `json:\"id\"`\n}\n",
+		"zyre/a.go":           "package zyre\n\ntype Report struct {\n\tID, Name string `json:\"id\"`\n}\n",
 		"cmd/internal/b/b.go": "package b\n\ntype Line struct {\n\tType string `json:\"type\"`\n\tName string `json:\"name\"`\n\tMore int `json:\"more\"`\n}\n",
 	}
 	finds(t, Lost(treeOf(t, now), surface),

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -16,7 +17,8 @@ import (
 // image. The publisher is killed at random, even between a decision and storing it. A step is a second.
 func TestSimulatedBatches(t *testing.T) {
 	counts := map[string]int{}
-	for seed := range uint64(300) {
+	seeds := long.Pick(100, 300)
+	for seed := range uint64(seeds) {
 		f := newFleet(newWorld(t, seed, counts))
 		for range 400 {
 			f.step(true)
@@ -27,7 +29,7 @@ func TestSimulatedBatches(t *testing.T) {
 		f.checkEnd()
 	}
 	for _, event := range []string{"killed in mid-batch", "killed when stopped", "lost inbox", "bricked", "stopped", "completed", "loop ended"} {
-		if counts[event] < 30 {
+		if counts[event] < seeds/10 {
 			t.Errorf("%q happened only %d times", event, counts[event])
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -13,7 +14,8 @@ import (
 // after any step, their clocks are random, and stored state is sometimes lost.
 func TestSimulatedRollOuts(t *testing.T) {
 	counts := map[string]int{}
-	for seed := range uint64(1000) {
+	seeds := long.Pick(250, 1000)
+	for seed := range uint64(seeds) {
 		w := newWorld(t, seed, counts)
 		for range 240 {
 			w.step()
@@ -27,7 +29,7 @@ func TestSimulatedRollOuts(t *testing.T) {
 		"reboot after announce", "reboot after commit", "reboot after notify", "reboot after ask", "reboot after check",
 		"reboot after answer", "reboot after take", "reboot after start", "reboot after finish", "reboot after flush",
 	} {
-		if counts[event] < 100 {
+		if counts[event] < seeds/10 {
 			t.Errorf("%q happened only %d times", event, counts[event])
 		}
 	}

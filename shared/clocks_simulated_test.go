@@ -273,3 +273,45 @@ func TestAProxiedWriteAtBootReplacesAnOlderValue(t *testing.T) {
 		s.want("k", "new", m, proxy)
 	})
 }
+
+func TestAWriteKeepsItsTimeWhenTheClockIsStepped(t *testing.T) {
+	simulate(t, func(s *scene) {
+		laptop := s.host("laptop", 0)
+		m := s.open(laptop)
+		other := s.open(s.host("other", 0))
+		s.set(other, "deleted", "first")
+		s.lan.Partition(laptop.Host)
+		s.set(m, "replaced", "older")
+		s.set(m, "deleted", "older")
+		time.Sleep(time.Minute)
+		s.set(other, "replaced", "newer")
+		s.must(other.Delete(s.Context(), "deleted"))
+		laptop.SetClock(time.Now().Add(time.Hour))
+		s.lan.Heal()
+		time.Sleep(time.Minute)
+		s.want("replaced", "newer", m, other)
+		s.want("deleted", "", m, other)
+	})
+}
+
+// After a restart, nothing shows how old such a write is, so it must not replace a value that may be newer.
+func TestAWriteWithAnUnsetClockIsDatedOnlyUntilARestart(t *testing.T) {
+	simulate(t, func(s *scene) {
+		other := s.open(s.host("other", 0))
+		device := s.host("device", in1970)
+		s.lan.Partition(device.Host)
+		m := s.keep(device)
+		s.set(other, "before", "other")
+		s.set(other, "after", "other")
+		time.Sleep(time.Minute)
+		s.set(m, "before", "device")
+		s.set(m, "uncontested", "device")
+		m = s.restart(device, in1970)
+		s.set(m, "after", "device")
+		s.lan.Heal()
+		time.Sleep(time.Minute)
+		s.want("before", "other", m, other)
+		s.want("after", "device", m, other)
+		s.want("uncontested", "device", m, other)
+	})
+}

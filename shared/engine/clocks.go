@@ -25,6 +25,7 @@ func (m *Map) time(now int64) int64 { return now + m.ahead }
 // exact when the wall clock jumps, also pass the local wall clock here with this member's own ID.
 func (m *Map) Clock(now int64, member zre.ID, says int64) {
 	m.clocks[member] = says - now
+	m.hasMet = m.hasMet || member != m.id
 	m.setTime(now)
 }
 

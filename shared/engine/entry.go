@@ -67,6 +67,7 @@ type Entry struct {
 	bucket        uint8
 	renewals      uint8  // how often Reconcile may still repeat the write; 0 unless this member made it
 	hasOtherClock bool   // time is from the clock of a caller, which differs from this member's
+	hadMet        bool   // Map.hasMet when this member made the write
 	writtenAt     int64  // when this member made the write, on its monotonic clock
 	time          int64  // when the write was made, by its writer's clock; the stamp may have been raised above it
 	mapTime       int64  // the same moment by the map's time; it does not affect the order

@@ -20,6 +20,7 @@ type Map struct {
 	clocks  map[zre.ID]int64 // milliseconds by which each member's clock is ahead of ours
 	trusted map[zre.ID]bool  // the members whose clocks are trusted; nil means all
 	ahead   int64            // milliseconds by which the map's time is ahead of our clock
+	hasMet  bool             // another member has reported its clock in this run
 	offset  uint16           // added to the stamps of writes on behalf of other peers
 	owners  map[zre.ID]*owner
 	expiry  *mono.Heap[Entry]

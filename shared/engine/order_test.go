@@ -213,3 +213,70 @@ func TestAJumpOfTheReplicasClockDoesNotRedateACallersWrite(t *testing.T) {
 	pull(t, later, second, first)
 	wantValue(t, "newer", first, second)
 }
+
+// The later writer has left, as a script does. With a gateway that is as far ahead, a step forward is what a
+// suspend looks like if the monotonic clock stops.
+func TestAStepAfterAWriteDoesNotReorderIt(t *testing.T) {
+	for _, step := range []int64{hour, -hour, -noon} {
+		for _, gatewaySkew := range []int64{0, hour, -hour} {
+			for _, passed := range []int64{1000, hour} { // on the monotonic clock
+				if passed < minute && step != hour {
+					continue
+				}
+				t.Run(fmt.Sprint(step, gatewaySkew, passed), func(t *testing.T) {
+					gateway := NewMap(zre.ID{1}, Limits{})
+					laptop := NewMap(zre.ID{2}, Limits{})
+					laptop.Clock(noon, gateway.id, noon+gatewaySkew)
+					must(t, laptop.Set(noon, "k", []byte("older"), 0, false))
+					must(t, gateway.WriteFor(noon+minute, script, reserved(gateway, noon+minute, "SET", "newer")))
+					now := noon + passed
+					laptop.Clock(now, laptop.id, now+step)
+					pull(t, now, laptop, gateway)
+					wantValue(t, "newer", laptop)
+				})
+			}
+		}
+	}
+}
+
+// The device has a new ID and no file, and gets the time from the network before it synchronizes.
+func TestADeviceReplacesItsOlderValueAfterItsClockIsCorrected(t *testing.T) {
+	for _, skew := range []int64{-hour, -noon} {
+		keeper := NewMap(zre.ID{1}, Limits{})
+		before := NewMap(zre.ID{2}, Limits{})
+		must(t, before.Set(noon, "k", []byte("old"), 0, false))
+		pull(t, noon, keeper, before)
+		device := NewMap(zre.ID{3}, Limits{})
+		must(t, device.Set(noon+minute+skew, "k", []byte("new"), 0, false))
+		now := noon + 2*minute + skew
+		device.Clock(now, device.id, noon+2*minute)
+		device.Clock(now, keeper.id, noon+2*minute)
+		pull(t, now, device, keeper)
+		wantValue(t, "new", device)
+	}
+}
+
+func TestOnlyAReservedDeletionAffectsAnUnseenValue(t *testing.T) {
+	other := NewMap(zre.ID{1}, Limits{})
+	must(t, other.Set(noon-minute, "k", []byte("v"), 0, false))
+	m := NewMap(zre.ID{2}, Limits{})
+	must(t, m.Delete(noon, "k"))
+	pull(t, noon, other, m)
+	wantValue(t, "v", other)
+	must(t, m.WriteFor(noon, script, reserved(m, noon, "DEL", "")))
+	pull(t, noon, other, m)
+	wantValue(t, "", other)
+}
+
+// Each command uses another replica, and the replicas have not heard from each other.
+func TestConsecutiveCommandsKeepTheirOrder(t *testing.T) {
+	for id := range byte(50) { // The ID of a replica determines the low bits of its stamps.
+		first := NewMap(zre.ID{1, id}, Limits{})
+		second := NewMap(zre.ID{2, id}, Limits{})
+		must(t, first.WriteFor(noon, script, reserved(first, noon, "DEL", "")))
+		must(t, second.WriteFor(noon+1, script, reserved(second, noon+1, "SET", "v")))
+		pull(t, noon+1, first, second)
+		pull(t, noon+1, second, first)
+		wantValue(t, "v", first, second)
+	}
+}

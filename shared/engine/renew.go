@@ -68,11 +68,14 @@ func (m *Map) isLater(now int64, own, e *Entry, holder zre.ID, isFresh bool) boo
 		return true
 	}
 	hasReached := func(offset int64) bool { return now+offset+clockTolerance.Milliseconds() >= e.time }
+	// The clock that dated own counts as if it had never been changed. But now can miss a suspend, so the current
+	// clock counts too, unless the device has booted offline, and may have corrected its clock on reconnecting.
+	isPast := hasReached(m.timeOf(now, own)-own.writtenAt) || (own.hadMet && hasReached(m.writeOffset(now)))
 	_, isMember := m.clocks[e.Stamp.Writer]
 	// A writer that this member cannot reach shows that it is running by answering a renewal with its own.
 	isAnswer := own.renewals < maxRenewals && e.Stamp.Millis() <= own.Stamp.Millis()+1
 	isRunning := isMember || isFresh || isAnswer
-	if hasReached(m.writeOffset(now)) || isRunning || own.hasOtherClock {
+	if isPast || isRunning || own.hasOtherClock {
 		return false
 	}
 	// e is from the future, and its writer seems to have left. It may be this device, before it restarted with
@@ -84,11 +87,10 @@ func (m *Map) isLater(now int64, own, e *Entry, holder zre.ID, isFresh bool) boo
 	return e.Stamp.Writer != own.Stamp.Writer // A caller may have written again through another member.
 }
 
-// timeOf returns the time of a write that this member has performed. It follows corrections of the
-// local clock, unless the clock of a caller has dated the write.
+// timeOf returns the time of a write that this member has performed. A write keeps the time that it was
+// given, because a clock that changes may have been right before. Only a write without a time is dated later.
 func (m *Map) timeOf(now int64, own *Entry) int64 {
-	isDatedByCaller := own.Stamp.Writer != m.id && isSet(own.time)
-	if isDatedByCaller || own.hasOtherClock {
+	if isSet(own.time) || own.hasOtherClock {
 		return own.time
 	}
 	return own.writtenAt + m.writeOffset(now)
@@ -108,6 +110,7 @@ func (m *Map) renew(now int64, own, over *Entry) {
 	e := newEntry(u, m.nextStamp(u.time, u.writer, []*Entry{over}), []*Entry{own})
 	e.writtenAt = own.writtenAt
 	e.hasOtherClock = own.hasOtherClock
+	e.hadMet = own.hadMet
 	e.renewals = own.renewals - 1
 	if hasTTL {
 		e.expireAfter(now, e.ttl())

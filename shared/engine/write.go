@@ -121,6 +121,7 @@ func (m *Map) write(now int64, u update) error {
 	u.proxied = u.writer != m.id
 	e := newEntry(u, u.stamp, over)
 	e.writtenAt = now
+	e.hadMet = m.hasMet
 	e.hasOtherClock = !clocksAgree(u.time, m.writeTime(now))
 	if !e.hasOtherClock {
 		e.writtenAt -= m.writeTime(now) - u.time // The request may have been delayed.

@@ -40,10 +40,11 @@ const (
 // A replica is a member of the map in a fleet.
 type replica struct {
 	*meshtest.Host
-	m       *shared.Map
-	isWrong bool // its clock
-	hasFile bool
-	offline bool
+	m         *shared.Map
+	isWrong   bool // its clock
+	isStepped bool // its clock is wrong until its next write
+	hasFile   bool
+	offline   bool
 }
 
 // A fleet has two gateways with two leaves each, and a script that writes through either gateway.
@@ -140,7 +141,12 @@ func (f *fleet) record(writer fmt.Stringer, key, value string, err error) {
 	time.Sleep(10 * time.Millisecond)
 }
 
+// write sets or deletes a key. A correct clock is correct during the write, but may be stepped afterwards.
 func (f *fleet) write(r *replica, key string) {
+	if r.isStepped {
+		r.SetClock(time.Now())
+		r.isStepped = false
+	}
 	_, exists := r.m.Get(key)
 	value := f.nextValue(exists)
 	var err error
@@ -153,6 +159,10 @@ func (f *fleet) write(r *replica, key string) {
 		f.Fatal(err)
 	}
 	f.record(r, key, value, nil)
+	if !r.isWrong && f.rng.IntN(3) == 0 {
+		r.SetClock(time.Now().Add(pick(f, wrongClocks)))
+		r.isStepped = true
+	}
 }
 
 // startScript starts a write of the script, and wait waits for it. again performs another attempt of the
@@ -259,7 +269,8 @@ func (f *fleet) check() {
 	}
 }
 
-// TestTheLastWriteWins checks which write wins, with partitions, frozen gateways, reboots and wrong clocks.
+// TestTheLastWriteWins checks which write wins, with partitions, frozen gateways, reboots, wrong clocks,
+// and clocks that are stepped after a write.
 func TestTheLastWriteWins(t *testing.T) {
 	seeds := *orderSeeds
 	if seeds == 0 {

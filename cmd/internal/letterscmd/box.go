@@ -17,8 +17,11 @@ func addBox(cmd *cobra.Command, box *string) {
 	cli.PathVar(cmd.Flags(), box, "box", "`file` that stores the letters and this node's ID (default: zyre/letters.db in your configuration directory)")
 }
 
+// boxWork is what a command does with its open box.
+type boxWork func(context.Context, *letters.Box, *service.Mesh, *console.Printer) error
+
 // withBox starts a node with the ID of the box, and opens the box.
-func withBox(cmd *cobra.Command, flags *cli.MeshFlags, path string, work func(context.Context, *letters.Box, *service.Mesh, *console.Printer) error) error {
+func withBox(cmd *cobra.Command, flags *cli.MeshFlags, path string, opts letters.Options, work boxWork) error {
 	id, err := letters.NodeID(path)
 	if err != nil {
 		return err
@@ -29,7 +32,8 @@ func withBox(cmd *cobra.Command, flags *cli.MeshFlags, path string, work func(co
 		if err != nil {
 			return err
 		}
-		b, err := letters.Open(m, path, letters.Options{Logger: logger})
+		opts.Logger = logger
+		b, err := letters.Open(m, path, opts)
 		if err != nil {
 			return err
 		}

@@ -20,6 +20,7 @@ type inbox struct {
 	box     string
 	service string
 	tries   int
+	lanes   int
 }
 
 // NewInbox returns the command "inbox".
@@ -63,6 +64,7 @@ signal stops the command, and its letter is delivered again later.`,
 	addBox(cmd, &in.box)
 	cmd.Flags().StringVar(&in.service, "service", "inbox", "receive letters for the service with this `name`")
 	cmd.Flags().IntVar(&in.tries, "tries", 0, "reject a letter after COMMAND has failed this `number` of times (default: no limit)")
+	cmd.Flags().IntVar(&in.lanes, "lanes", 0, "keep this `number` of receipts to detect duplicates; each \"zyre post\" adds one (default: 1,000,000)")
 	cli.DrainVar(cmd.Flags(), &in.drain.Limit)
 	in.flags.Add(cmd)
 	return cmd
@@ -74,6 +76,9 @@ func (in *inbox) run(cmd *cobra.Command, args []string) error {
 	}
 	if in.tries < 0 {
 		return console.Usagef("--tries %d: expected 1 or more, or 0 for no limit", in.tries)
+	}
+	if in.lanes < 0 {
+		return console.Usagef("--lanes %d: expected 1 or more, or 0 for the default", in.lanes)
 	}
 	if err := in.drain.Prepare(cmd.Context(), cmd.ErrOrStderr()); err != nil {
 		return err
@@ -89,7 +94,8 @@ func (in *inbox) run(cmd *cobra.Command, args []string) error {
 	defer turn.Close()
 	commands := execute.NewSupervisor()
 	defer commands.Close()
-	return withBox(cmd, &in.flags, path, func(ctx context.Context, b *letters.Box, m *service.Mesh, out *console.Printer) error {
+	opts := letters.Options{Lanes: in.lanes}
+	return withBox(cmd, &in.flags, path, opts, func(ctx context.Context, b *letters.Box, m *service.Mesh, out *console.Printer) error {
 		_ = turn.Close() // Releasing the lock signals to "zyre post" that a long-running program has the box open.
 		if err := in.flags.AwaitServeRule(ctx, cmd, m.Node(), in.service); err != nil {
 			return err

@@ -8,6 +8,8 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
+	"github.com/zyremesh/go-zyre/zyretest"
 )
 
 var nobody = strings.Repeat("7", 32)
@@ -66,4 +68,18 @@ func TestListingAnOverdueLetterAndADamagedBox(t *testing.T) {
 func TestAnOversizedPostSuggestsPublish(t *testing.T) {
 	t.Parallel()
 	newMesh(t).want(cli.ExitFailure, "zyre publish", "post", "bob", nobody, strings.Repeat("x", 16<<20+1))
+}
+
+func TestLanesLimitsTheReceipts(t *testing.T) {
+	t.Parallel()
+	m := newMesh(t)
+	m.want(cli.ExitUsage, "--lanes -1", "inbox", "bob", "--lanes=-1")
+	f := meshtest.Must(boxfile.Open(t.Context(), m.box("bob"), nil))
+	defer f.Close()
+	meshtest.Must(boxfile.CommitEach(t.Context(), f, []boxfile.Receipt{{Lane: "a"}, {Lane: "b"}, {Lane: "c"}}, (*boxfile.Tx).PutReceipt))
+	m.inbox("bob", "bob", "--lanes", "2")
+	zyretest.Wait(t, func() bool {
+		count, _, _ := f.Lanes()
+		return count == 2
+	}, "the oldest receipt is not forgotten")
 }

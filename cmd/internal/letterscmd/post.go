@@ -127,7 +127,7 @@ func (p *poster) run(ctx context.Context) error {
 func (p *poster) takeOver() error {
 	wait := max(p.wait-time.Since(p.lastProgress).Truncate(minWait), min(p.wait, minWait))
 	opened := false
-	err := withBox(p.cmd, p.flags, p.path, func(ctx context.Context, b *letters.Box, m *service.Mesh, out *console.Printer) error {
+	err := withBox(p.cmd, p.flags, p.path, letters.Options{}, func(ctx context.Context, b *letters.Box, m *service.Mesh, out *console.Printer) error {
 		opened = true
 		return boxfile.Use(ctx, p.path, func(f *boxfile.File) error {
 			p.file = f

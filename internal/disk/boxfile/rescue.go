@@ -95,7 +95,11 @@ func (f *File) rescue(ctx context.Context, path string) error {
 	defer func() { _ = old.Close() }() // read-only, so the error does not matter
 	lost := 0
 	var failed error // a write has failed, which must not count as lost letters
+	hasHeader := sqlitefile.Code(old.QueryRow("PRAGMA schema_version").Scan(new(int))) != sqlitefile.NotDatabase
 	take := func(table, where string, args ...any) bool {
+		if !hasHeader { // Thousands of queries would fail in the same way.
+			return false
+		}
 		var unread error
 		if failed == nil {
 			failed = f.Commit(ctx, func(t *Tx) (err error) {

@@ -88,7 +88,7 @@ func (p *posting) insert(tx *boxfile.Tx, load boxfile.Load, limits box.Limits, n
 		return nil
 	}
 	if admitted, err := tx.Admits(p.draft.Size); err != nil || !admitted {
-		p.refusal = fmt.Errorf("%w: the disk is full, except for the space that deliveries need", ErrFull)
+		p.refusal = fmt.Errorf("%w: the disk is too full for another letter", ErrFull)
 		return err
 	}
 	p.row.Chain, p.row.Key = numbers.Next(p.draft.To, boxfile.Destination(p.draft.Service, p.member), p.draft.Lane)

@@ -44,9 +44,9 @@ type Tx struct {
 	isHeld bool // the transaction belongs to a handler, so it cannot be repeated
 
 	disk    diskSpace
-	logged  int64 // about the bytes that the changes write to the log
-	squeeze int   // how often the change has failed on a full disk; see lastSqueeze
-	forgot  bool  // letters have been forgotten early
+	logged  int64  // about the bytes that the changes write to the log
+	squeeze int    // how often the change has failed on a full disk; see lastSqueeze
+	warning string // what has been given up to make room
 }
 
 // A change is one caller's part of a transaction.
@@ -224,10 +224,13 @@ func (t *Tx) finish(changes ...*change) error {
 	f := t.file
 	err := t.write(changes)
 	f.releaseTurn()
-	if err == nil && t.forgot && !f.hasWarned.Swap(true) {
-		f.Log.Warn("the disk is nearly full, so the box forgets its oldest finished letters and their replies early")
+	if err != nil || t.warning == "" {
+		return err
 	}
-	return err
+	if _, isRepeated := f.warnings.LoadOrStore(t.warning, true); !isRepeated {
+		f.Log.Warn(t.warning)
+	}
+	return nil
 }
 
 func (t *Tx) write(changes []*change) error {

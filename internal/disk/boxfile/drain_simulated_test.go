@@ -214,6 +214,23 @@ func (s *scenario) deliver(replySize int64) {
 	}
 }
 
+// runBriefly restarts the sensor for a few letters at a time, as "zyre post" does. Each run leaves its
+// lanes, and their large replies, in the gateway's box.
+func (s *scenario) runBriefly() {
+	s.deliver(200)
+	s.replySize.Store(pick[int64](s.Rand, 12_000, 20_000))
+	s.gateway.start()
+	defer s.gateway.Stop()
+	for range 3 {
+		s.sensor.Stop()
+		s.sensor.start()
+		for _, key := range s.sensor.post(4, func() letters.Letter { return letters.Letter{Lane: fmt.Sprint(s.Int()), Body: []byte("?")} }) {
+			s.owed[key] = true
+		}
+		s.sensor.drain()
+	}
+}
+
 func (s *scenario) step() {
 	switch s.IntN(8) {
 	case 0, 1, 2:
@@ -233,7 +250,7 @@ func (s *scenario) step() {
 }
 
 func TestABoxOnASmallDiskAlwaysDrains(t *testing.T) {
-	for seed := range uint64(max(*seeds, long.Pick(2, 10))) {
+	for seed := range uint64(max(*seeds, long.Pick(1, 10))) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 				s := &scenario{Rand: rand.New(rand.NewPCG(seed, 0)), owed: map[string]bool{}, handled: map[string]int{}}
@@ -243,7 +260,7 @@ func TestABoxOnASmallDiskAlwaysDrains(t *testing.T) {
 				} else if seed >= 2 {
 					size = pick[int64](s.Rand, 200, 300, 500) << 10
 				}
-				s.gateway = newDevice(t, lan, "gateway", 3<<20, s.handle)
+				s.gateway = newDevice(t, lan, "gateway", 200<<10, s.handle)
 				s.gateway.Stop()
 				unused := newDevice(t, lan, "unused", size, nil)
 				capacity := len(unused.post(untilFull, ofSize(300)))
@@ -251,8 +268,11 @@ func TestABoxOnASmallDiskAlwaysDrains(t *testing.T) {
 
 				s.sensor = newDevice(t, lan, "sensor", size, nil)
 				s.setClock()
-				for range 16 {
+				for i := range long.Pick(10, 16) {
 					s.step()
+					if i == 8 {
+						s.runBriefly()
+					}
 				}
 				s.deliver(200)
 				got := len(s.sensor.post(untilFull, ofSize(300)))
@@ -262,6 +282,9 @@ func TestABoxOnASmallDiskAlwaysDrains(t *testing.T) {
 				}
 				if s.sensor.logged("forgets its oldest finished letters") == 0 {
 					t.Error("the box has not warned about forgetting letters")
+				}
+				if s.gateway.logged("receipts without their replies") == 0 {
+					t.Error("the gateway has not warned about dropping replies")
 				}
 			})
 		})

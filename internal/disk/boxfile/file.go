@@ -41,7 +41,7 @@ type File struct {
 	pageBytes int64
 	troubled  atomic.Bool // see troubleSuffix
 
-	// Log gets the warning that letters are forgotten early. It may be replaced before the first write.
+	// Log gets the warnings about a nearly full disk. It may be replaced before the first write.
 	Log *slog.Logger
 
 	role       role
@@ -53,8 +53,8 @@ type File struct {
 	holds atomic.Int32  // number of open Held transactions
 	tally tally         // guarded by turn
 
-	reserve   int64 // the reserve for which the log was last limited; guarded by turn
-	hasWarned atomic.Bool
+	reserve  int64    // the reserve for which the log was last limited; guarded by turn
+	warnings sync.Map // those that have been logged
 
 	wake   chan struct{}
 	mu     sync.Mutex

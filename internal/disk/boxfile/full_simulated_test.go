@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -119,15 +120,15 @@ func TestAReplyThatDoesNotFitReachesItsCaller(t *testing.T) {
 func TestAFullReceiverDeclinesNewLanes(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		var handled atomic.Int64
-		gateway := newDevice(t, lan, "gateway", 200<<10, replying(2000, &handled))
+		gateway := newDevice(t, lan, "gateway", 120<<10, replying(2000, &handled))
 		sensor := newDevice(t, lan, "sensor", 3<<20, nil)
 		send := func(lane int) {
 			sensor.post(1, func() letters.Letter { return letters.Letter{Lane: fmt.Sprint(lane)} })
 			time.Sleep(100 * time.Millisecond)
 		}
-		const lanes = 60
-		for lane := range lanes {
-			send(lane)
+		lanes := 0
+		for ; lanes < 1000 && lanes == int(handled.Load()); lanes++ {
+			send(lanes)
 		}
 		send(0)
 		left := sensor.pending()
@@ -139,6 +140,55 @@ func TestAFullReceiverDeclinesNewLanes(t *testing.T) {
 		}
 		if n := gateway.disk.refused.Load(); n > 0 {
 			t.Errorf("%d writes have failed", n)
+		}
+	})
+}
+
+// overfill adds finished letters to a closed box as 0.4.0 did, until neither the database nor its log can grow.
+func overfill(t *testing.T, path string) {
+	db, err := sql.Open("sqlite", path)
+	check(t, err)
+	_, err = db.Exec("PRAGMA wal_autocheckpoint = 400")
+	for i := 0; err == nil; i++ {
+		_, err = db.Exec("INSERT INTO letters(key, chain, peer, service, posted, expires, state, size, answer)"+
+			" VALUES (?1, '', '', 'history', ?2, ?2, 'done', 0, zeroblob(8000))", i, time.Now().UnixMilli())
+	}
+	if !boxfile.Full(err) {
+		t.Fatal(err)
+	}
+	check(t, db.Close())
+}
+
+func TestABoxWhoseLogDoesNotFitReportsTheSpaceThatItNeeds(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		const fillerSize = 400 << 10
+		sensor := newDevice(t, lan, "sensor", 1<<20, nil)
+		keys := sensor.post(20, ofSize(1000))
+		sensor.Stop()
+		filler := filepath.Join(sensor.disk.dir, "filler")
+		check(t, os.WriteFile(filler, make([]byte, fillerSize), 0o600))
+		overfill(t, filepath.Join(sensor.disk.dir, "box.db"))
+		sensor.start()
+		var handled atomic.Int64
+		newDevice(t, lan, "gateway", 1<<20, replying(4000, &handled))
+		time.Sleep(5 * time.Second)
+
+		why := sensor.pending()[0].Reason
+		var needed int64
+		if _, err := fmt.Sscanf(why, "the sender cannot write to its box: the disk is full: free %d KiB", &needed); err != nil {
+			t.Fatalf("the reason is %q", why)
+		}
+		advice := fmt.Sprintf("free %d KiB", needed)
+		_, postErr := sensor.box.Load().Post(t.Context(), letters.Letter{Service: "history"})
+		for _, err := range []error{postErr, sensor.box.Load().Cancel(t.Context(), keys[19])} {
+			if !strings.Contains(fmt.Sprint(err), advice) || sensor.logged(advice) == 0 {
+				t.Errorf("want %q in the log and in the error %v", advice, err)
+			}
+		}
+		check(t, os.Truncate(filler, fillerSize-needed<<10))
+		sensor.drain()
+		if got := int(handled.Load()); got != len(keys) {
+			t.Errorf("%d of %d letters have arrived", got, len(keys))
 		}
 	})
 }

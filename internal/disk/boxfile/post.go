@@ -30,6 +30,7 @@ type tally struct {
 	largest       int64 // no pending letter is larger
 	largestIsGone bool  // largest may be far too high
 	pendingUpTo   int64 // no letter up to this one is settled
+	lacksReplies  bool  // no receipt has a reply
 }
 
 // remove accounts for a letter that has been settled.
@@ -90,6 +91,7 @@ func (t *Tx) Load() (Load, error) {
 		more.largest = max(more.largest, t.tally.largest)
 		more.largestIsGone = t.tally.largestIsGone
 		more.pendingUpTo = t.tally.pendingUpTo
+		more.lacksReplies = t.tally.lacksReplies
 		t.tally = more
 		t.counted = true
 	}

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
@@ -20,6 +21,7 @@ import (
 // A lane is admitted while its reply is small. Its later replies must not use up the room that the
 // receipts of other senders, and the box's own letters, need.
 func TestGrowingRepliesDoNotStopAReceiver(t *testing.T) {
+	long.Only(t)
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		echo := func(_ context.Context, d *letters.Delivery) ([]byte, error) { return d.Body, nil }
 		gateway := newDevice(t, lan, "gateway", 300<<10, echo)

@@ -1,6 +1,7 @@
 package boxfile
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"os"
@@ -28,6 +29,8 @@ func (f *File) retry(c *change, err error) (usable bool, _ error) {
 			}
 		case Full(err) && squeeze < lastSqueeze && f.emptyLog():
 			squeeze++
+		case Full(err):
+			return true, cmp.Or(f.checkLog(), err)
 		case !errors.Is(err, errAlone):
 			return true, err
 		}
@@ -105,8 +108,11 @@ func (f *File) endTrouble() {
 	f.troubled.Store(false)
 }
 
-// trouble returns why the owner's last write failed, or "".
+// trouble returns why the owner cannot write, or "".
 func (f *File) trouble() string {
+	if err := f.checkLog(); err != nil { // The error file has no room for the amount.
+		return err.Error()
+	}
 	if info, err := os.Lstat(f.path + troubleSuffix); err != nil || !info.Mode().IsRegular() {
 		return ""
 	}

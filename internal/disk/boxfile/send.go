@@ -178,7 +178,7 @@ func (t *Tx) settle(end *Ending, where string, args ...any) ([]Ended, error) {
 	var err error
 	switch {
 	case forgets:
-		t.forgot = true
+		t.warning = forgetsLetters
 		t.logged = 0
 		rows, err = t.tx.Query("DELETE FROM letters WHERE "+unsettled+" AND "+where+returning+reason, args...)
 	case where == bySeq:

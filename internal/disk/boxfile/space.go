@@ -46,7 +46,13 @@ const (
 
 var (
 	errFull   = errors.New("the disk is full")
-	errNoRoom = errors.New("the disk is full, except for the space that deliveries need")
+	errNoRoom = errors.New("the disk is nearly full")
+)
+
+// The warnings about what a box gives up to make room. Each is logged once.
+const (
+	forgetsLetters = "the disk is nearly full, so the box forgets its oldest finished letters and their replies early"
+	dropsReplies   = "the disk is nearly full, so the box keeps its oldest receipts without their replies"
 )
 
 // Full reports whether an error means that the disk has no room for a transaction.
@@ -123,15 +129,35 @@ func (t *Tx) checkGrowth() error {
 	return nil
 }
 
-// A shortage is the error of a change that is to be repeated after settled letters have been forgotten.
-type shortage struct {
-	upTo int64 // the last letter that may be forgotten
+// checkLog returns an error if the log holds more new pages than the disk has room for. Up to 0.4.0, a box
+// could get into that state. SQLite releases no part of a log before all of it is in the database, and a
+// deletion only adds to the log, so the box cannot make room by itself.
+func (f *File) checkLog() error {
+	var pages, unused int64
+	if f.read.QueryRow(selectPages).Scan(&pages, &unused) != nil {
+		return nil // The caller's own queries report a broken file.
+	}
+	d := f.measure()
+	lacking := pages*f.pageBytes - d.file - d.free
+	if lacking <= 0 {
+		return nil
+	}
+	// The extra space covers whole blocks, and a write that comes before the checkpoint.
+	return fmt.Errorf("%w: free %d KiB on it once, so that the write-ahead log can be copied into the box", errFull, (lacking+minReserve)>>10)
 }
 
-func (*shortage) Error() string { return "settled letters must be forgotten first" }
+// A shortage is the error of a change that is to be repeated after forgetEarly.
+type shortage struct {
+	upTo int64 // the last letter that may be forgotten, or anything
+}
 
-// makeRoom reports whether the database has room for size more bytes and a margin. While forgetting
-// settled letters can help, it returns a shortage, which Commit handles. body is the size of a new letter.
+// anything is the limit of a shortage that also takes the replies of receipts.
+const anything = math.MaxInt64
+
+func (*shortage) Error() string { return "room must be made first" }
+
+// makeRoom reports whether the database has room for size more bytes and a margin. While
+// forgetEarly can help, it returns a shortage, which Commit handles. body is the size of a new letter.
 func (t *Tx) makeRoom(size, body int64, m margin) (bool, error) {
 	t.logged += size
 	if t.disk.isRoomy(t.logged) {
@@ -153,7 +179,8 @@ func (t *Tx) makeRoom(size, body int64, m margin) (bool, error) {
 	fits := current-unused+needed <= limit
 
 	fitsInLog := withOverhead(body)+reserve/8 <= max(reserve, total-current)
-	if canFit := fitsInLog && t.tally.Bytes+needed <= limit; body > 0 && !canFit {
+	isOptional := body > 0 || m == forReplies
+	if canFit := fitsInLog && t.tally.Bytes+needed <= limit; isOptional && !canFit {
 		return false, nil
 	}
 	wouldUseLastSpace := unused < size+reserve/int64(forUpkeep) && total-current-reserve < lowSpace
@@ -163,14 +190,20 @@ func (t *Tx) makeRoom(size, body int64, m margin) (bool, error) {
 	oldest, err := t.oldestSettled()
 	old := t.tally.upTo - keptOutcomes
 	switch {
-	case err != nil || oldest == 0:
-		return fits, err
-	case !fits:
-		return false, &shortage{upTo: math.MaxInt64}
-	case oldest+t.batchRows() <= old: // A full batch is worth a commit.
+	case err != nil:
+		return false, err
+	case fits && oldest > 0 && oldest+t.batchRows() <= old: // A full batch is worth a commit.
 		return true, &shortage{upTo: old}
+	case fits:
+		return true, nil
+	case oldest > 0:
+		return false, &shortage{upTo: anything}
 	}
-	return true, nil
+	replies, err := t.oldestReplies()
+	if len(replies) > 0 && err == nil {
+		err = &shortage{upTo: anything}
+	}
+	return false, err
 }
 
 const selectOldestSettled = "SELECT coalesce((SELECT seq FROM letters WHERE seq > ? AND NOT " + unsettled + " ORDER BY seq LIMIT 1), 0)"
@@ -189,7 +222,7 @@ func (t *Tx) oldestSettled() (seq int64, err error) {
 	return seq, nil
 }
 
-// forgetEarly deletes a batch of the oldest settled letters.
+// forgetEarly deletes a batch of the oldest settled letters, or of the replies of receipts if those are older.
 func (t *Tx) forgetEarly(upTo int64) error {
 	if _, err := t.Load(); err != nil {
 		return err
@@ -198,7 +231,14 @@ func (t *Tx) forgetEarly(upTo int64) error {
 	if err != nil {
 		return err
 	}
-	t.forgot = b.Rows > 0
+	if upTo == anything {
+		if dropped, err := t.dropRepliesBefore(b); dropped || err != nil {
+			return err
+		}
+	}
+	if b.Rows > 0 {
+		t.warning = forgetsLetters
+	}
 	return t.delete(b)
 }
 

@@ -6,8 +6,11 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 // fill posts the letters from first to last in one transaction. Letter 1 stays pending, 2 is rejected,
@@ -58,7 +61,7 @@ func TestTheLogStaysSmall(t *testing.T) {
 		fill(t, f, seq+1, seq+1, nil)
 	}
 	wantAtMost(512 << 10)
-	fill(t, f, 201, 201, make([]byte, 8<<20))
+	fill(t, f, 201, 201, make([]byte, long.Pick(1, 8)<<20))
 	fill(t, f, 202, 202, nil)
 	wantAtMost(512 << 10)
 }
@@ -100,4 +103,34 @@ func TestTheOldestSettledLettersMakeRoom(t *testing.T) {
 		t.Errorf("%d letters are kept on a full disk", kept())
 	}
 	expect(t, strings.Count(log.String(), "the disk is nearly full"), 1)
+}
+
+func TestTheOldestRepliesMakeRoom(t *testing.T) {
+	b := newBox(t)
+	var log strings.Builder
+	b.Log = slog.New(slog.NewTextHandler(&log, nil))
+	put := func(used int64, size int) {
+		b.commit(func(tx *Tx) error {
+			return tx.PutReceipt(Receipt{Lane: fmt.Sprint(100 - used), Number: 7, Used: used, Answer: make([]byte, size)})
+		})
+	}
+	const lanes = 20
+	for used := range int64(lanes) {
+		put(used, 20_000)
+	}
+	b.settle(b.post("recent", "", lanes, 1000), Ending{State: Done})
+	b.emptyLog()
+	setFreeSpace(t, 0)
+	put(lanes, 50_000)
+	put(lanes+1, 1<<20) // Dropping the others would not help.
+	var kept strings.Builder
+	for used := range int64(lanes + 2) {
+		r := must(b.Receipt(fmt.Sprint(100 - used)))
+		expect(t, []any{r.Number, r.LacksAnswer}, []any{int64(7), len(r.Answer) == 0})
+		fmt.Fprint(&kept, min(len(r.Answer), 1))
+	}
+	if !regexp.MustCompile("^0{1,6}1+0$").MatchString(kept.String()) {
+		t.Errorf("the replies that are kept, oldest first: %s", &kept)
+	}
+	expect(t, []any{b.status("recent").State, strings.Count(log.String(), dropsReplies)}, []any{Done, 1})
 }

@@ -70,6 +70,9 @@ func (t *Tx) batchRows() int64 {
 	return max(1, t.disk.reserve()/(8*t.file.pageBytes)>>(4*t.squeeze))
 }
 
+// batchBytes limits the total cost of a batch.
+func (t *Tx) batchBytes() int64 { return t.batchRows() * t.file.pageBytes / 2 }
+
 // takesMore reports whether a transaction that has changed some rows can change another one.
 func (t *Tx) takesMore(rows int) bool {
 	return int64(rows) < t.batchRows() && t.logged < t.disk.reserve()/8
@@ -78,12 +81,11 @@ func (t *Tx) takesMore(rows int) bool {
 // batch returns the first letters that a condition with an ORDER BY clause selects.
 func (t *Tx) batch(cost, where string, args ...any) (b Batch, _ error) {
 	type row struct{ seq, cost int64 }
-	limit := t.batchRows()
-	rows, err := t.tx.Query(fmt.Sprintf("SELECT seq, %s FROM letters WHERE %s LIMIT %d", cost, where, limit), args...)
+	rows, err := t.tx.Query(fmt.Sprintf("SELECT seq, %s FROM letters WHERE %s LIMIT %d", cost, where, t.batchRows()), args...)
 	all, err := collect(rows, err, func(r *row) []any { return []any{&r.seq, &r.cost} })
 	var seqs []string
 	for _, r := range all {
-		if b.Rows > 0 && b.bytes+r.cost > limit*t.file.pageBytes/2 {
+		if b.Rows > 0 && b.bytes+r.cost > t.batchBytes() {
 			break
 		}
 		seqs = append(seqs, strconv.FormatInt(r.seq, 10))

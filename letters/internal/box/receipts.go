@@ -49,7 +49,7 @@ type Receipt struct {
 	Answer []byte
 	Used   Millis
 
-	LacksAnswer bool // the disk had no room for the response
+	LacksAnswer bool // the response was dropped to save space
 }
 
 // Repeats reports whether a letter is a duplicate, and returns the response to send. Only the last

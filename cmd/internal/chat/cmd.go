@@ -16,8 +16,8 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/chat/web"
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/files"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/talk"
@@ -77,7 +77,7 @@ type settings struct {
 	limits     talk.Limits
 	web        web.Options
 	content    content.Options
-	limitFlags files.InboxFlags
+	limitFlags transfer.InboxFlags
 
 	notices []string // for Options
 }

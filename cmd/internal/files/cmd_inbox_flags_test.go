@@ -8,8 +8,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
-	"github.com/zyremesh/go-zyre/content"
-	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
@@ -48,16 +46,6 @@ func TestTildeIsExpanded(t *testing.T) {
 	for _, name := range []string{"in", "copy", "served"} {
 		if _, err := os.Stat(filepath.Join(home, name)); err != nil {
 			t.Error(err)
-		}
-	}
-}
-
-func TestTheReserveScalesUnlessItIsGiven(t *testing.T) {
-	for text, want := range map[string]int64{"": disk.AutoReserve, "0": 0, "2k": 2048} {
-		var opt content.Options
-		flags := InboxFlags{reserve: text}
-		if err := flags.Apply(&opt); err != nil || opt.Room.Reserve != want {
-			t.Errorf("--reserve %q: got %d, %v, want %d", text, opt.Room.Reserve, err, want)
 		}
 	}
 }

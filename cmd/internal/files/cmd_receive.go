@@ -59,7 +59,7 @@ failed, is incomplete, or is still waiting for COMMAND when the time is over.`
 func NewReceive() *cobra.Command {
 	var flags cli.MeshFlags
 	var r transfer.Receiver
-	var bounds InboxFlags
+	var bounds transfer.InboxFlags
 	var ask, overwrite, preserve bool
 	cmd := &cobra.Command{
 		Use:   "receive DIR [-- COMMAND...]",
@@ -85,7 +85,7 @@ func NewReceive() *cobra.Command {
 			}
 			flags.ExtraHeaders = map[string]string{rollout.Header: part}
 			flags.ExtraGroups = []string{rollout.OrdersGroup}
-			if len(bounds.from) > 0 {
+			if bounds.IsSelective() {
 				flags.ExtraHeaders[transfer.SelectiveHeader] = "1"
 			}
 			opt := content.Options{Inbox: r.Dir, Overwrite: overwrite, Logger: log}

@@ -1,4 +1,4 @@
-package files
+package transfer
 
 import (
 	"github.com/spf13/pflag"
@@ -26,6 +26,9 @@ func (f *InboxFlags) Add(fs *pflag.FlagSet) {
 	fs.StringVar(&f.inbox, "max-inbox", "", "refuse files that would make the inbox larger than this\n`size`, such as 20G")
 	fs.StringVar(&f.reserve, "reserve", "", "keep at least this `size` free on the disk (default: 5% of the disk, but at most 100M)")
 }
+
+// IsSelective reports whether files are accepted only from some peers.
+func (f *InboxFlags) IsSelective() bool { return len(f.from) > 0 }
 
 // Apply sets the limits in opt.
 func (f *InboxFlags) Apply(opt *content.Options) error {

@@ -1,0 +1,18 @@
+package transfer
+
+import (
+	"testing"
+
+	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/disk"
+)
+
+func TestTheReserveScalesUnlessItIsGiven(t *testing.T) {
+	for text, want := range map[string]int64{"": disk.AutoReserve, "0": 0, "2k": 2048} {
+		var opt content.Options
+		flags := InboxFlags{reserve: text}
+		if err := flags.Apply(&opt); err != nil || opt.Room.Reserve != want {
+			t.Errorf("--reserve %q: got %d, %v, want %d", text, opt.Room.Reserve, err, want)
+		}
+	}
+}

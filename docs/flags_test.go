@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/tester/plan"
@@ -23,16 +24,6 @@ var helps = map[string][2]string{}
 // help returns the help for the command at the beginning of args, and that command's name.
 func help(t *testing.T, args []string) (text, command string) {
 	t.Helper()
-	key := strings.Join(args[:min(len(args), 2)], " ")
-	if _, known := helps[key]; !known {
-		text, command = askHelp(t, args)
-		helps[key] = [2]string{text, command}
-	}
-	return helps[key][0], helps[key][1]
-}
-
-func askHelp(t *testing.T, args []string) (text, command string) {
-	t.Helper()
 	words := args[:min(len(args), 2)]
 	for i, w := range words {
 		if !regexp.MustCompile(`^[a-z]+$`).MatchString(w) {
@@ -40,6 +31,21 @@ func askHelp(t *testing.T, args []string) (text, command string) {
 			break
 		}
 	}
+	key := strings.Join(words, " ")
+	if _, known := helps[key]; !known {
+		text, command = askHelp(t, words)
+		helps[key] = [2]string{text, command}
+	}
+	return helps[key][0], helps[key][1]
+}
+
+// commonFlags returns the help for the flags that most commands share. zyre must have been built.
+var commonFlags = sync.OnceValues(func() ([]byte, error) {
+	return exec.Command(filepath.Join(binDir, "zyre"), "help", "flags").Output()
+})
+
+func askHelp(t *testing.T, words []string) (text, command string) {
+	t.Helper()
 	out, err := exec.Command(filepath.Join(zyreDir(t), "zyre"), append(words[:len(words):len(words)], "--help")...).CombinedOutput()
 	if err != nil {
 		return string(out), ""
@@ -49,7 +55,7 @@ func askHelp(t *testing.T, args []string) (text, command string) {
 		return string(out), ""
 	}
 	if strings.Contains(string(out), "zyre help flags") {
-		more, err := exec.Command(filepath.Join(zyreDir(t), "zyre"), "help", "flags").Output()
+		more, err := commonFlags()
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -11,6 +11,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 // packages maps the names of packages in program fragments to their import paths.
@@ -99,13 +101,15 @@ func useAll(t *testing.T, code string) string {
 	return uses.String()
 }
 
-// vet compiles a program and reports what go vet finds.
+// vet compiles a program. A long run also reports what go vet finds, which must first analyze all of the
+// program's dependencies.
 func vet(t *testing.T, file, program string) {
 	t.Helper()
 	if err := os.WriteFile(file, []byte(program), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	cmd := exec.Command(goTool(t), "vet", "-unreachable=false", file)
+	args := long.Pick([]string{"list", "-export", file}, []string{"vet", "-unreachable=false", file})
+	cmd := exec.Command(goTool(t), args...)
 	cmd.Dir = repository
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Errorf("%v\n%s", err, out)

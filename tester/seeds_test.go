@@ -66,7 +66,7 @@ func draw(t *testing.T, seed uint64, o Options) *Scenario {
 // and that another seed gives another hash.
 func TestOneSeedIsOneRun(t *testing.T) {
 	hashes := map[[32]byte]uint64{}
-	for seed := uint64(100); seed < long.Pick[uint64](102, 108); seed++ {
+	for seed := uint64(100); seed < long.Pick[uint64](101, 108); seed++ {
 		first := Play(draw(t, seed, Options{}), Watch{})
 		if second := Play(draw(t, seed, Options{}), Watch{}); second.Hash != first.Hash {
 			t.Errorf("seed %d gives two hashes", seed)

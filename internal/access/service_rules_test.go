@@ -1,21 +1,19 @@
-package access_test
+package access
 
 import (
 	"strings"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/access"
 )
 
 func TestRuleCoverage(t *testing.T) {
-	rules, err := access.ParseRules("gw * door, lamp.on, *-{name}")
+	rules, err := ParseRules("gw * door, lamp.on, *-{name}")
 	if err != nil {
 		t.Fatal(err)
 	}
 	key := curve.Key{1}
-	policy := access.OfRoster([]access.Member{{Key: key, Name: "gw"}}, nil, rules)
+	policy := OfRoster([]Member{{Key: key, Name: "gw"}}, nil, rules)
 	offer := `{"file":"a","size":1,"sha256":"` + strings.Repeat("0", 64) + `","port":1}`
 	for _, tc := range []struct {
 		name, body  string
@@ -40,15 +38,15 @@ func TestRuleCoverage(t *testing.T) {
 		{"zyre-chat/a", "", true, true},
 		{"zyre-chat/a.fetch", "", true, true},
 		{"zyre-chat/a.reboot", "", false, false},
-		{access.ResultsService, "", true, true},
-		{access.ResultsService + ".other", "", false, false},
+		{ResultsService, "", true, true},
+		{ResultsService + ".other", "", false, false},
 		{"chat", "", false, false},
-		{content.OfferService, offer, true, true},
-		{content.OfferService, `{"file":"a"}`, false, false},
-		{content.OfferService + ".list", offer, false, false},
+		{offers, offer, true, true},
+		{offers, `{"file":"a"}`, false, false},
+		{offers + ".list", offer, false, false},
 	} {
-		for verb, want := range map[access.Verb]bool{access.Call: tc.call, access.Serve: tc.serve} {
-			if got := access.AllowsService(policy, key, verb, tc.name, []byte(tc.body)); got != want {
+		for verb, want := range map[Verb]bool{Call: tc.call, Serve: tc.serve} {
+			if got := AllowsService(policy, key, verb, tc.name, []byte(tc.body)); got != want {
 				t.Errorf("%s %s with %q: got %v", verb, tc.name, tc.body, got)
 			}
 		}

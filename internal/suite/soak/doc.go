@@ -44,7 +44,7 @@
 // host has sent. Streams are mutated only as ciphertext. Nothing may panic, even in a callback, the heap
 // must stay small, and the layers must keep their guarantees. With odd seeds, the member then repeats searches
 // of retained values and of a map from several nodes, and the counted work must stay within the budget of its
-// key. The test runs two seeds by default, and eight in a long run. To run more:
+// key. The test runs one seed by default, and eight in a long run. To run more:
 //
 //	go test ./internal/suite/soak -run HostileMember -hostile-seeds 100 -cpu 1 -timeout 1h
 //

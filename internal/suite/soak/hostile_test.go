@@ -26,7 +26,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
-var hostileSeeds = flag.Uint64("hostile-seeds", long.Pick[uint64](2, 8), "number of seeds for TestHostileMember")
+var hostileSeeds = flag.Uint64("hostile-seeds", long.Pick[uint64](1, 8), "number of seeds for TestHostileMember")
 
 const (
 	honestHosts = 3

@@ -4,9 +4,9 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/leaves"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/naming"
-	"github.com/zyremesh/go-zyre/internal/peerwait"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -27,9 +27,9 @@ const bothLeavesText = "refused a peer that is also a leaf"
 // leafState is what a node knows about leaves.
 type leafState struct {
 	// For a node that is not a leaf.
-	connected int               // visible peers that are leaves
-	arrivals  peerwait.Arrivals // whether more are on their way
-	reported  int               // the number that was last sent to all of them
+	connected int             // visible peers that are leaves
+	arrivals  leaves.Arrivals // whether more are on their way
+	reported  int             // the number that was last sent to all of them
 
 	// For a leaf.
 	settledAt mono.Time        // when it has heard every node that sends beacons, unless one was lost
@@ -77,10 +77,10 @@ func (e *Engine) reachedLeaf(now mono.Time, p *peer, b *mailbox, fx *Effects) {
 // staticIsLeaf handles a static endpoint at which this leaf has found another leaf.
 func (e *Engine) staticIsLeaf(now mono.Time, s *staticEndpoint, fx *Effects) {
 	if !s.isReportedLeaf && !s.remembered {
-		e.note(zre.ID{}, peerwait.StaticIsLeaf, s.endpoint.String(), fx)
+		e.note(zre.ID{}, leaves.StaticIsLeaf, s.endpoint.String(), fx)
 	}
 	s.isReportedLeaf = true
-	s.attempt.failed(now, s.mailbox, &Lost{Why: peerwait.StaticIsLeaf})
+	s.attempt.failed(now, s.mailbox, &Lost{Why: leaves.StaticIsLeaf})
 	e.dropMailbox(s.mailbox, bothLeavesText, fx)
 	s.mailbox = nil
 	s.dialAt = now.Add(leafRetryDelay)

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/zyremesh/go-zyre/internal/leaves"
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/peerwait"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -14,11 +14,11 @@ import (
 // knows how many leaves to expect, even if it is the only node that is not a leaf.
 
 // Leaves reports how far the discovery of leaves, or by a leaf, has come. Its result is for package zyre.
-func (e *Engine) Leaves(now mono.Time) peerwait.LeafStatus {
+func (e *Engine) Leaves(now mono.Time) leaves.Status {
 	if e.cfg.Leaf {
-		return peerwait.LeafStatus{IsIncomplete: e.cfg.Beacon && now < e.leaves.settledAt}
+		return leaves.Status{IsIncomplete: e.cfg.Beacon && now < e.leaves.settledAt}
 	}
-	return peerwait.LeafStatus{
+	return leaves.Status{
 		Connected:    e.leaves.connected,
 		Announced:    e.announcedLeaves(),
 		IsIncomplete: e.leaves.arrivals.Expected(now) > 0,
@@ -39,9 +39,9 @@ func (e *Engine) announcedLeaves() (most int) {
 // in a large mesh. In a small one, a stale or false number would otherwise circulate forever.
 func (e *Engine) leafCount(now mono.Time) int {
 	switch l := &e.leaves; {
-	case l.meshSize > peerwait.FewLeaves:
+	case l.meshSize > leaves.Few:
 		return l.meshSize
-	case l.connected > peerwait.FewLeaves:
+	case l.connected > leaves.Few:
 		return max(l.connected, l.arrivals.Expected(now))
 	default:
 		return l.connected
@@ -64,7 +64,7 @@ func (e *Engine) withLeafCount(now mono.Time, headers []zre.Header) []zre.Header
 // parseLeafCount returns the number of leaves that h announces.
 func parseLeafCount(h *zre.Hello) int {
 	if text, ok := h.Headers.Get(leafCountHeader); ok {
-		return peerwait.ParseLeafCount(text)
+		return leaves.ParseCount(text)
 	}
 	return 0
 }
@@ -84,7 +84,7 @@ func (e *Engine) noteLeafCount(now mono.Time, p *peer, count int) {
 // allowForCrowd adapts p's timeouts to the number of leaves.
 func (e *Engine) allowForCrowd(now mono.Time, p *peer) {
 	if e.cfg.Leaf || p.profile.isLeaf {
-		p.rtt.crowded = peerwait.LeafLag(e.leafCount(now))
+		p.rtt.crowded = leaves.Lag(e.leafCount(now))
 	}
 }
 
@@ -113,7 +113,7 @@ func (e *Engine) tickLeafCount(now mono.Time, fx *Effects) {
 	count := e.leafCount(now)
 	reported := e.leaves.reported
 	hasChangedMuch := count > reported+reported/4 || count < reported/2
-	if !hasChangedMuch || max(count, reported) <= peerwait.FewLeaves {
+	if !hasChangedMuch || max(count, reported) <= leaves.Few {
 		return
 	}
 	e.leaves.reported = count

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/leaves"
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/peerwait"
 )
 
 // All leaves learn of a new or restarted node at the same moment. In a large mesh, each of them therefore
@@ -27,7 +27,7 @@ type deferredBeacon struct {
 // spreadDelay returns a random delay for a dial. It is zero unless this node is one of many leaves. A
 // leaf that has just started discovers nodes that the others already know, so it does not wait either.
 func (e *Engine) spreadDelay(now mono.Time) time.Duration {
-	window := min(peerwait.LeafWindow(e.leaves.meshSize), e.cfg.Expired/2) // a hint expires
+	window := min(leaves.Window(e.leaves.meshSize), e.cfg.Expired/2) // a hint expires
 	if window == 0 || now < e.leaves.settledAt {
 		return 0
 	}
@@ -41,8 +41,8 @@ func (e *Engine) crowdPause(p *peer) time.Duration {
 	if !e.cfg.Leaf || p.recv.helloReceived {
 		return 0
 	}
-	window := max(peerwait.LeafWindow(e.leaves.meshSize), crowdBackoffFactor*p.dial.backoff)
-	return time.Duration(e.rng.Int64N(int64(min(window, peerwait.MaxLeafWindow))))
+	window := max(leaves.Window(e.leaves.meshSize), crowdBackoffFactor*p.dial.backoff)
+	return time.Duration(e.rng.Int64N(int64(min(window, leaves.MaxWindow))))
 }
 
 // scheduleHintDial is scheduleDial for a peer that a hint has announced. The peer's HELLO ends the delay.
@@ -74,7 +74,7 @@ func (e *Engine) dropOutdatedBeacons(in *Heard) {
 
 // deferBeacon reports whether it is too early to handle a beacon, and keeps it for tickDeferredBeacons.
 func (e *Engine) deferBeacon(now mono.Time, in *Heard) bool {
-	if e.leaves.meshSize <= peerwait.FewLeaves || !e.isNews(now, in) {
+	if e.leaves.meshSize <= leaves.Few || !e.isNews(now, in) {
 		return false
 	}
 	dueAt := now.Add(e.spreadDelay(now))

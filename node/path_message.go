@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/zyremesh/go-zyre/internal/leaves"
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/peerwait"
 	"github.com/zyremesh/go-zyre/internal/transport/preamble"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -54,7 +54,7 @@ func (e *Engine) pathMsg(now mono.Time, p *peer, text string, fx *Effects) {
 	case verbReset:
 		e.forgetIntroductions(p)
 	case verbLeaves:
-		e.noteLeafCount(now, p, peerwait.ParseLeafCount(args))
+		e.noteLeafCount(now, p, leaves.ParseCount(args))
 	}
 }
 

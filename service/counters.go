@@ -8,8 +8,8 @@ import (
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/servicecall"
 	"github.com/zyremesh/go-zyre/service/engine"
+	"github.com/zyremesh/go-zyre/service/internal/served"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -32,7 +32,7 @@ func (m *Mesh) countOutgoing(name string, began mono.Time, err error) {
 }
 
 // countIncoming reports incoming calls that have ended. The caller must hold mu.
-func (m *Mesh) countIncoming(calls []servicecall.Served) {
+func (m *Mesh) countIncoming(calls []served.Call) {
 	if len(calls) == 0 || !m.observers.IsActive() {
 		return
 	}

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/peerwait"
+	"github.com/zyremesh/go-zyre/internal/leaves"
 	"github.com/zyremesh/go-zyre/link"
 )
 
@@ -47,7 +47,7 @@ func (r *Reporter) awaitDelivery() {
 // searching reports whether the node started so recently that it may still discover a collector.
 func (r *Reporter) searching() bool {
 	age := time.Since(r.attached)
-	return age < discoveryTime || age < peerwait.StartupTime && hooks.Of(r.node).IsConnecting()
+	return age < discoveryTime || age < leaves.StartupTime && hooks.Of(r.node).IsConnecting()
 }
 
 // isLastLinePending reports whether the last application line is unsent but could still be sent. searching is
@@ -102,7 +102,7 @@ func (r *Reporter) markQueued() (remaining func() (bytes int64, isLost bool)) {
 func (r *Reporter) farthestConnectTime() time.Duration {
 	var longest time.Duration
 	for _, p := range r.node.Peers() {
-		longest = max(longest, peerwait.ConnectTime(p.RTT))
+		longest = max(longest, leaves.ConnectTime(p.RTT))
 	}
 	return longest
 }

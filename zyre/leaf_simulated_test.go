@@ -11,7 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/peerwait"
+	"github.com/zyremesh/go-zyre/internal/leaves"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -33,7 +33,7 @@ func wantSpreadArrivals(t *testing.T, node *zyre.Node, count int) {
 	for before := 0; before < count; time.Sleep(10 * time.Millisecond) {
 		status := hooks.Of(node).Leaves()
 		switch {
-		case status.Connected-before > peerwait.FewLeaves/2:
+		case status.Connected-before > leaves.Few/2:
 			t.Fatalf("%d leaves have arrived together", status.Connected-before)
 		case status.Connected > 0 && status.Connected < count && !status.IsIncomplete:
 			t.Fatalf("the node expects no more than %d leaves", status.Connected)
@@ -150,7 +150,7 @@ func TestALeafRejectsSettingsThatCannotWork(t *testing.T) {
 
 func TestLeavesWithoutAGatewayAssumeTheSizeOfTheRoster(t *testing.T) {
 	var names []string
-	for i := range 2 * peerwait.FewLeaves {
+	for i := range 2 * leaves.Few {
 		names = append(names, fmt.Sprint("sensor", i))
 	}
 	members := meshtest.NewRoster(t, "", names...)

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/diagnosis"
+	"github.com/zyremesh/go-zyre/internal/leaves"
 	"github.com/zyremesh/go-zyre/internal/loglimit"
-	"github.com/zyremesh/go-zyre/internal/peerwait"
 	"github.com/zyremesh/go-zyre/node"
 )
 
@@ -40,7 +40,7 @@ func newLogLimiter(log *slog.Logger, id ID, name string) *logLimiter {
 func (l *logLimiter) write(note *node.Note) {
 	level := slog.LevelInfo
 	switch note.Text {
-	case node.NoteDuplicateID, node.NoteOwnID, diagnosis.NoteStuck, noteFalseName, peerwait.StaticIsLeaf:
+	case node.NoteDuplicateID, node.NoteOwnID, diagnosis.NoteStuck, noteFalseName, leaves.StaticIsLeaf:
 		level = slog.LevelWarn
 	}
 	l.writeAt(level, note)

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/internal/framing"
-	"github.com/zyremesh/go-zyre/internal/peerwait"
+	"github.com/zyremesh/go-zyre/internal/leaves"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -62,7 +62,7 @@ func (n *Node) Whisper(ctx context.Context, peer ID, frames ...[]byte) error {
 	case errors.Is(err, ErrUnknownPeer) && peer == n.id:
 		err = fmt.Errorf("%w: %s is this node's own ID", err, peer)
 	case errors.Is(err, ErrUnknownPeer):
-		err = fmt.Errorf("%w %s: it has not connected yet, or has left%s", err, peer, peerwait.LeafHint(n.isLeaf))
+		err = fmt.Errorf("%w %s: it has not connected yet, or has left%s", err, peer, leaves.Hint(n.isLeaf))
 	case errors.Is(err, ErrSlowPeer):
 		err = fmt.Errorf("%w: %s", err, peer)
 	}

@@ -7,7 +7,7 @@ import (
 	"net/netip"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/peerwait"
+	"github.com/zyremesh/go-zyre/internal/leaves"
 	"github.com/zyremesh/go-zyre/internal/transport/budget"
 	"github.com/zyremesh/go-zyre/internal/transport/preamble"
 	"github.com/zyremesh/go-zyre/internal/transport/stream"
@@ -43,7 +43,7 @@ func (n *Node) startStreams() streamHost {
 		Mesh: streamMesh{n}, Self: stream.Peer{ID: n.id, Name: n.name}, Log: n.Logger(),
 		Timeout: n.limits.Handshake, PerPeer: n.limits.StreamsPerPeer, Inbound: n.limits.Conns,
 		Unfinished: (*budget.Pool)(n.unfinished), ErrAmbiguous: ErrAmbiguousName, ErrUnconfirmed: ErrUnconfirmed,
-		CheckAlive: n.checkAlive, NotFoundHint: peerwait.LeafHint(n.isLeaf),
+		CheckAlive: n.checkAlive, NotFoundHint: leaves.Hint(n.isLeaf),
 	}
 	if n.auth != nil {
 		cfg.Cert = n.auth.cert

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/leaves"
 	"github.com/zyremesh/go-zyre/internal/namesake"
-	"github.com/zyremesh/go-zyre/internal/peerwait"
 )
 
 // waiters has the signals for calls that wait. Guarded by Node.mu.
@@ -33,7 +33,7 @@ func (n *Node) WaitPeer(ctx context.Context, name string) (Peer, error) {
 			return len(found) > 0
 		})
 		if n.isLeaf && errors.Is(err, context.DeadlineExceeded) {
-			return Peer{}, fmt.Errorf("zyre: no peer is named %q: %w%s", name, err, peerwait.LeafHint(true))
+			return Peer{}, fmt.Errorf("zyre: no peer is named %q: %w%s", name, err, leaves.Hint(true))
 		}
 		if err != nil {
 			return Peer{}, err

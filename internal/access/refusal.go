@@ -6,11 +6,11 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/servicecall"
+	"github.com/zyremesh/go-zyre/internal/naming"
 )
 
 // ErrDenied is matched by every Refusal.
-var ErrDenied = servicecall.ErrDenied
+var ErrDenied = naming.ErrDenied
 
 // maxShown is the maximum length of an object in a log line or error, in bytes.
 const maxShown = 200

@@ -4,11 +4,11 @@ import (
 	"context"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/servicecall"
+	"github.com/zyremesh/go-zyre/internal/naming"
 )
 
 // RefusalCode is the code of the FAIL response to a call that the rules deny.
-const RefusalCode = servicecall.DeniedCode
+const RefusalCode = naming.DeniedCode
 
 // ServiceRefusal returns the error for a key whose owner may not perform verb on name.
 func ServiceRefusal(p *Policy, key curve.Key, verb Verb, name string) error {

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/peerwait"
+	"github.com/zyremesh/go-zyre/internal/leaves"
 	"github.com/zyremesh/go-zyre/internal/transport/netif"
 	"github.com/zyremesh/go-zyre/internal/transport/preamble"
 	"github.com/zyremesh/go-zyre/link"
@@ -42,7 +42,7 @@ func causeFindings() []findingCase {
 			makeAlone(r)
 			r.Leaf = true
 		}, []string{"without --leaf", "5670"}},
-		{findStatic, Problem, func(r *Evidence) { r.Static = []Static{{Dial: Dial{Error: peerwait.StaticIsLeaf}}} }, []string{"remove --leaf"}},
+		{findStatic, Problem, func(r *Evidence) { r.Static = []Static{{Dial: Dial{Error: leaves.StaticIsLeaf}}} }, []string{"remove --leaf"}},
 		{NoCarrier, Remark, addUnplugged, []string{"eth1"}},
 		{NoCarrier, Problem, func(r *Evidence) {
 			addUnplugged(r)

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/access"
-	"github.com/zyremesh/go-zyre/internal/peerwait"
+	"github.com/zyremesh/go-zyre/internal/leaves"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
@@ -268,7 +268,7 @@ func (r *Evidence) checkStatics() {
 			cause = r.Setup.Reason(kind)
 			advice = r.Setup.Advice(kind)
 		}
-		if s.Error == peerwait.StaticIsLeaf {
+		if s.Error == leaves.StaticIsLeaf {
 			advice = "Use the address of a node that is not a leaf, or remove --leaf (Config.Leaf) from one of the two."
 		}
 		severity := Problem

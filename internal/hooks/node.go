@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/leaves"
 	"github.com/zyremesh/go-zyre/internal/namesake"
-	"github.com/zyremesh/go-zyre/internal/peerwait"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -25,7 +25,7 @@ type Node struct {
 	// IsLeaf is Config.Leaf.
 	IsLeaf bool
 	// Leaves reports how far the discovery of leaves, or by a leaf, has come.
-	Leaves func() peerwait.LeafStatus
+	Leaves func() leaves.Status
 	// CheckAlive is the argument of namesake.Narrow.
 	CheckAlive namesake.Check
 	// NoteProgress records that the application has processed one event of a batch. Peers otherwise

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/servicecall"
+	"github.com/zyremesh/go-zyre/service/internal/served"
 	"github.com/zyremesh/go-zyre/service/wire"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -174,7 +174,7 @@ func (e *Engine) drop(a *Answer) {
 	}
 	r := a.run
 	o := r.Offer
-	e.fx.Served = append(e.fx.Served, servicecall.Served{Name: r.Name, Arrived: a.arrived, Err: a.outcome})
+	e.fx.Served = append(e.fx.Served, served.Call{Name: r.Name, Arrived: a.arrived, Err: a.outcome})
 	r.answers = slices.DeleteFunc(r.answers, func(other *Answer) bool { return other == a })
 	delete(o.answers, a.number)
 	o.shares.answers.Add(a.peer.origin, -1)

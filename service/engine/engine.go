@@ -14,7 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/naming"
-	"github.com/zyremesh/go-zyre/internal/servicecall"
+	"github.com/zyremesh/go-zyre/service/internal/served"
 	"github.com/zyremesh/go-zyre/service/wire"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -130,7 +130,7 @@ type Effects struct {
 	// is still being sent, stop, and report it to Unsent.
 	Interrupt []*Call
 
-	Served []servicecall.Served // incoming calls that have ended, for statistics
+	Served []served.Call // incoming calls that have ended, for statistics
 }
 
 // Owner is a *Call or an *Answer.

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/zyremesh/go-zyre/internal/servicecall"
+	"github.com/zyremesh/go-zyre/internal/naming"
 )
 
 var (
@@ -34,10 +34,10 @@ func (f *Failure) Is(err error) bool {
 	switch err {
 	case ErrInDoubt:
 		return f.Code == CodeTimeout || f.Code == codeNoAnswer
-	case servicecall.ErrDenied:
-		return servicecall.RefusedVerb(f.Code, f.Text) != ""
+	case naming.ErrDenied:
+		return naming.RefusedVerb(f.Code, f.Text) != ""
 	case ErrNoInstance:
-		return servicecall.RefusedVerb(f.Code, f.Text) == servicecall.ServeVerb
+		return naming.RefusedVerb(f.Code, f.Text) == naming.ServeVerb
 	}
 	return f.Code == CodeTimeout && err == context.DeadlineExceeded
 }
@@ -45,7 +45,7 @@ func (f *Failure) Is(err error) bool {
 // isRefusal reports whether err is a refusal by the rules.
 func isRefusal(err error) bool {
 	f, ok := errors.AsType[*Failure](err)
-	return ok && servicecall.RefusedVerb(f.Code, f.Text) != ""
+	return ok && naming.RefusedVerb(f.Code, f.Text) != ""
 }
 
 // Busy is the result of a handler that refuses a call before it has begun.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/servicecall"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/service/wire"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -118,7 +118,7 @@ func (e *Engine) forgetService(s *service) {
 
 // choose sends a call to an instance, or lets it wait for one.
 func (e *Engine) choose(now mono.Time, c *Call) (Message, bool) {
-	if f := e.refusal(e.key, servicecall.CallVerb, c.req.Name, c.req.Body); f != nil {
+	if f := e.refusal(e.key, naming.CallVerb, c.req.Name, c.req.Body); f != nil {
 		e.end(c, f)
 		return Message{}, false
 	}

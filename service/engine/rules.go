@@ -7,7 +7,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/servicecall"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -41,17 +41,17 @@ func (e *Engine) refusal(key curve.Key, verb string, name string, body []byte) *
 		return nil
 	}
 	if err := e.cfg.Rules.Check(key, verb, name, body); err != nil {
-		return &Failure{servicecall.DeniedCode, err.Error()}
+		return &Failure{naming.DeniedCode, err.Error()}
 	}
 	return nil
 }
 
 // admission returns why this node must not run a request of that caller, or nil.
 func (e *Engine) admission(caller curve.Key, name string, body []byte) *Failure {
-	if f := e.refusal(caller, servicecall.CallVerb, name, body); f != nil || e.cfg.Rules == nil || e.offers[name] == nil {
+	if f := e.refusal(caller, naming.CallVerb, name, body); f != nil || e.cfg.Rules == nil || e.offers[name] == nil {
 		return f
 	}
-	return e.refusal(e.key, servicecall.ServeVerb, name, body)
+	return e.refusal(e.key, naming.ServeVerb, name, body)
 }
 
 // Admit returns nil if the handler of a run may start now. Otherwise the driver passes the
@@ -96,7 +96,7 @@ func (e *Engine) recheckPermission(r *Run) {
 // dropDeniedInstance abandons a call's instance if it has lost the serve permission, and reports
 // whether it did. The call then continues as if the instance had exited.
 func (e *Engine) dropDeniedInstance(c *Call) bool {
-	f := e.refusal(c.instance.key, servicecall.ServeVerb, c.req.Name, c.req.Body)
+	f := e.refusal(c.instance.key, naming.ServeVerb, c.req.Name, c.req.Body)
 	if f == nil {
 		return false
 	}
@@ -115,7 +115,7 @@ func (e *Engine) usable(c *Call, s *service) []*instance {
 	}
 	e.scratch = e.scratch[:0]
 	for _, in := range s.instances {
-		if c.accepts(in) && (e.cfg.Rules == nil || e.cfg.Rules.Allows(in.key, servicecall.ServeVerb, c.req.Name, c.req.Body)) {
+		if c.accepts(in) && (e.cfg.Rules == nil || e.cfg.Rules.Allows(in.key, naming.ServeVerb, c.req.Name, c.req.Body)) {
 			e.scratch = append(e.scratch, in)
 		}
 	}
@@ -133,7 +133,7 @@ func (e *Engine) recordDenial(now mono.Time, c *Call) bool {
 	wasBarred := c.denial != nil
 	c.denial = nil
 	if i := slices.IndexFunc(c.service.instances, c.accepts); i >= 0 && len(c.busy)+len(c.lacking) == 0 {
-		c.denial = e.refusal(c.service.instances[i].key, servicecall.ServeVerb, c.req.Name, c.req.Body)
+		c.denial = e.refusal(c.service.instances[i].key, naming.ServeVerb, c.req.Name, c.req.Body)
 	}
 	switch {
 	case c.denial == nil:

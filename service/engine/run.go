@@ -9,7 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/servicecall"
+	"github.com/zyremesh/go-zyre/service/internal/served"
 	"github.com/zyremesh/go-zyre/service/wire"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -67,7 +67,7 @@ func (r *Run) Deadline() mono.Time {
 // called handles a CALL.
 func (e *Engine) called(now mono.Time, from zre.ID, m *wire.Message) {
 	if refusal := e.accept(now, from, m); refusal != nil {
-		e.fx.Served = append(e.fx.Served, servicecall.Served{Name: m.Word(1), Arrived: mono.Never, Err: refusal})
+		e.fx.Served = append(e.fx.Served, served.Call{Name: m.Word(1), Arrived: mono.Never, Err: refusal})
 	}
 }
 

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/peerwait"
+	"github.com/zyremesh/go-zyre/internal/leaves"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -19,7 +19,7 @@ func LongestPeerRTT(node *zyre.Node) time.Duration {
 
 // ConnectTime returns how long a new connection to the most distant peer may take.
 func ConnectTime(node *zyre.Node) time.Duration {
-	return peerwait.ConnectTime(LongestPeerRTT(node))
+	return leaves.ConnectTime(LongestPeerRTT(node))
 }
 
 // IsConnecting reports whether the node is connecting to a peer that has not entered yet.

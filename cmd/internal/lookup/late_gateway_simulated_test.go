@@ -5,14 +5,14 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/peerwait"
+	"github.com/zyremesh/go-zyre/internal/leaves"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
 func TestLeavesAnnouncedDuringOvertimeAreAwaited(t *testing.T) {
-	const count = peerwait.FewLeaves + 8
+	const count = leaves.Few + 8
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		meshtest.AddHost(lan, "gateway")
 		for i := range count {

@@ -5,7 +5,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/peerwait"
+	"github.com/zyremesh/go-zyre/internal/leaves"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -28,4 +28,4 @@ func warnOfMissingLeaves(node *zyre.Node) {
 }
 
 // LeafHint returns a suffix for an error about a node that was not found. It is empty unless node is a leaf.
-func LeafHint(node *zyre.Node) string { return peerwait.LeafHint(hooks.Of(node).IsLeaf) }
+func LeafHint(node *zyre.Node) string { return leaves.Hint(hooks.Of(node).IsLeaf) }

@@ -17,13 +17,13 @@ var pure = map[string][]string{
 	"content/swarm":               nil,
 	"curve":                       {"system.go"}, // makes and loads keys in one line
 	"gossip":                      nil,
-	"internal/servicecall":        nil,
+	"service/internal/served":     nil,
 	"internal/backlog":            {"pool.go"}, // recycles memory, which has no visible effect
 	"internal/disk/textfile":      {"read.go"},
 	"internal/fairshare":          {"charged.go"}, // counts for tests, which has no visible effect
 	"internal/framing":            nil,
 	"internal/mono":               nil,
-	"internal/peerwait":           nil,
+	"internal/leaves":             nil,
 	"internal/sendgate":           nil,
 	"internal/naming":             nil,
 	"internal/preset":             nil,

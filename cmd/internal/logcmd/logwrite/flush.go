@@ -9,7 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/peerwait"
+	"github.com/zyremesh/go-zyre/internal/leaves"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -59,7 +59,7 @@ func Flush(ctx context.Context, node *zyre.Node, reporter *zrelog.Reporter, wait
 			}
 		}
 		idle := time.Since(lastProgress)
-		isStillConnecting := idle < wait+peerwait.StartupTime && lookup.IsConnecting(node)
+		isStillConnecting := idle < wait+leaves.StartupTime && lookup.IsConnecting(node)
 		mayAppear := idle <= wait || isStillConnecting
 		switch {
 		case stats.Collectors > 0 && idle > max(wait, timeoutOf(node, &stats)):

@@ -1,4 +1,4 @@
-package peerwait
+package leaves
 
 import "time"
 

@@ -1,10 +1,10 @@
-package servicecall_test
+package naming_test
 
 import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/access"
-	"github.com/zyremesh/go-zyre/internal/servicecall"
+	"github.com/zyremesh/go-zyre/internal/naming"
 )
 
 func TestRefusedVerb(t *testing.T) {
@@ -22,7 +22,7 @@ func TestRefusedVerb(t *testing.T) {
 		{403, refusal("a nested call failed: gw", access.Call), ""},
 		{403, `gw may not call "door": it is locked`, ""},
 	} {
-		if got := servicecall.RefusedVerb(c.code, c.text); got != c.want {
+		if got := naming.RefusedVerb(c.code, c.text); got != c.want {
 			t.Errorf("%d %s: got %q, want %q", c.code, c.text, got, c.want)
 		}
 	}

@@ -1,4 +1,4 @@
-package servicecall
+package naming
 
 import (
 	"errors"

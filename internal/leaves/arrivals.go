@@ -1,4 +1,4 @@
-package peerwait
+package leaves
 
 import (
 	"time"
@@ -42,8 +42,8 @@ func (a *Arrivals) Expected(now mono.Time) int {
 	var until mono.Time
 	switch {
 	case a.peak < a.expected:
-		until = max(a.since.Add(LeafWindow(a.expected)), a.progressAt.Add(stragglerTime))
-	case a.peak > FewLeaves:
+		until = max(a.since.Add(Window(a.expected)), a.progressAt.Add(stragglerTime))
+	case a.peak > Few:
 		until = a.progressAt.Add(quietTime)
 	default:
 		return 0

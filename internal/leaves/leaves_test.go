@@ -1,4 +1,4 @@
-package peerwait
+package leaves
 
 import (
 	"testing"
@@ -12,7 +12,7 @@ func TestWindowOfAnAnnouncedNumber(t *testing.T) {
 		"32": 0, "33": 264 * time.Millisecond, "1000": 8 * time.Second, "65535": 10 * time.Second,
 		"": 0, "-1": 0, "many": 0, "99999999999999999999": 0,
 	} {
-		if got := LeafWindow(ParseLeafCount(text)); got != want {
+		if got := Window(ParseCount(text)); got != want {
 			t.Errorf("%q: got %v, want %v", text, got, want)
 		}
 	}

@@ -128,6 +128,17 @@ func (c *consumer) slowDown(t *testing.T, delay time.Duration) {
 	<-time.After(time.Second)
 }
 
+// awaitRefill waits for up to a second until the queue exceeds minBacklog, not counting the event
+// that the reader holds and its next one. Just before a grant of credit, the queue may be only half full.
+func (c *consumer) awaitRefill() {
+	for range 40 {
+		if c.Stats().Events > c.minBacklog+2 {
+			return
+		}
+		<-time.After(25 * time.Millisecond)
+	}
+}
+
 // wantAll lets c catch up, and checks that it has received all messages in one session.
 func (c *consumer) wantAll(t *testing.T, sent int64) {
 	t.Helper()
@@ -183,7 +194,7 @@ func TestSteadyReaderAppliesBackpressure(t *testing.T) {
 				<-time.After(5 * time.Second)
 				if withLayer {
 					reader.serveEcho(t)
-					// On credit, the whole backlog is in the reader's queue, which stays half full.
+					// On credit, the whole backlog is in the reader's queue.
 					reader.minBacklog = min(reader.minBacklog, smallQueues.EventBytes/c.size/2)
 				}
 				reader.slowDown(t, c.delay)
@@ -195,6 +206,7 @@ func TestSteadyReaderAppliesBackpressure(t *testing.T) {
 					stops = append(stops, sender.flood("reader", c.size))
 				}
 				<-time.After(min(8000*c.delay, 90*time.Second))
+				reader.awaitRefill()
 				var sent int64
 				for _, stop := range stops {
 					sent += stop()

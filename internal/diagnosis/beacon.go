@@ -60,9 +60,12 @@ func (r *Evidence) checkInterfaces() {
 
 // checkAddress checks the beacons sent and received at one address.
 func (r *Evidence) checkAddress(i *Interface, a *Address) {
+	cannotSend := a.Used && a.Failed > 0 && a.ErrorAt.After(a.LastSent)
 	switch {
 	case i.lacksCarrier(): // checkCarriers reports the cause
-	case a.Used && a.Failed > 0 && a.ErrorAt.After(a.LastSent):
+	case cannotSend && !i.Loopback && r.mayLackPermission(a.Error):
+		r.deniedBeacons(i, a)
+	case cannotSend:
 		r.add(Problem, Finding{Code: findCannotSend, Interface: i.Name,
 			Text:   fmt.Sprintf("Beacons cannot be sent on %s (%s): %s.", i.Name, a.Address, a.Error),
 			Advice: "A firewall on this host blocks them, or the interface has no network. The node tries again with every beacon."})

@@ -39,6 +39,7 @@ type Evidence struct {
 	HasKeyList     bool          // it has a keyring or a roster
 	ReloadInterval time.Duration // how often the node reads its access control files
 
+	isMacOS  bool      // set by InspectRoutes
 	detours  []detour  // set by InspectRoutes
 	findings []Finding // the conclusions so far
 }

@@ -124,6 +124,9 @@ func (r *Evidence) obstacleOf(p *Peer) obstacle {
 	if d, ok := r.detourTo(p.addr(), p.source); ok {
 		return d.obstacle()
 	}
+	if o, ok := r.deniedDial(p); ok {
+		return o
+	}
 	isDirectOnlyFromHere := p.isIndirect() && p.Out == node.Direct
 	if p.State == StateUnanswered || isDirectOnlyFromHere {
 		return r.localObstacle(p)

@@ -2,6 +2,7 @@ package diagnosis
 
 import (
 	"net/netip"
+	"runtime"
 	"slices"
 	"strings"
 
@@ -34,6 +35,7 @@ var natRanges = []netip.Prefix{
 // InspectRoutes asks the operating system how it would reach the peers that have no direct path.
 // For a healthy mesh, it makes no system call.
 func (r *Evidence) InspectRoutes() {
+	r.isMacOS = runtime.GOOS == "darwin"
 	var unresolved map[netip.Addr]bool
 	for i := range r.Peers {
 		p := &r.Peers[i]

@@ -281,7 +281,7 @@ func (r *Evidence) checkStatics() {
 				severity = Warning // It may be another address of a connected host.
 			}
 		}
-		r.add(severity, Finding{Code: findStatic, Advice: advice,
+		r.add(severity, Finding{Code: findStatic, Advice: advice + r.permissionAdvice(cause),
 			Text: fmt.Sprintf("No peer is connected at %s, which this node is configured to dial: %s.", s.Endpoint, cause)})
 	}
 }
@@ -300,7 +300,7 @@ func (r *Evidence) checkHubs() {
 			cause = r.Setup.Reason(kind)
 			advice = r.Setup.Advice(kind)
 		}
-		r.add(Problem, Finding{Code: findHub, Advice: advice,
+		r.add(Problem, Finding{Code: findHub, Advice: advice + r.permissionAdvice(cause),
 			Text: fmt.Sprintf("The gossip hub at %s is not connected: %s.", h.Endpoint, cause)})
 	}
 }
@@ -322,7 +322,7 @@ func (r *Evidence) checkSeeds() {
 			r.add(severity, Finding{Code: findSeed,
 				Text: fmt.Sprintf("The SWIM seed %s does not answer, and %s: %s.", s.Seed, known, s.Error),
 				Advice: "Check the host, the port (TCP and UDP, 7946 by default), that the seed is running, that no firewall blocks it, and that all members have the same key. " +
-					"This node keeps trying, so there is no need to restart it."})
+					"This node keeps trying, so there is no need to restart it." + r.permissionAdvice(s.Error)})
 		}
 	}
 }

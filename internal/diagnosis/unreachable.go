@@ -19,10 +19,11 @@ const (
 	VPNRoute     = "vpn-route"
 	NoCarrier    = "no-carrier"
 	LimitReached = "limit-reached"
+	LocalNetwork = "local-network"
 )
 
 // UnreachableCodes lists all of these codes.
-var UnreachableCodes = []string{Blocked, Refused, DialFailed, Unanswered, PeerNAT, OwnNAT, Isolation, VPNRoute, NoCarrier, LimitReached}
+var UnreachableCodes = []string{Blocked, Refused, DialFailed, Unanswered, PeerNAT, OwnNAT, Isolation, VPNRoute, NoCarrier, LimitReached, LocalNetwork}
 
 // SuggestedPorts is the range that advice proposes for nodes that have no fixed inbox port.
 const SuggestedPorts = "41000-41010"

@@ -76,13 +76,21 @@ func (s *Seat) Send(ctx context.Context, room string, uploads ...*Upload) error 
 	}
 	return s.sendBatch(ctx, uploads, func(r record) error {
 		r.Room = room
-		return s.say(ctx, r)
+		return errorOf(s.say(ctx, r))
 	})
 }
 
 // SendTo is like Send, but whispers the offer to one person. Each whisper is Offered until their chat has
 // the file.
 func (s *Seat) SendTo(ctx context.Context, to Who, uploads ...*Upload) error {
+	if err := s.checkFileReceiver(to, len(uploads)); err != nil {
+		return err
+	}
+	return s.sendBatch(ctx, uploads, func(r record) error { return errorOf(s.whisper(ctx, to, r)) })
+}
+
+// checkFileReceiver returns an error unless the seat may whisper count files to a person.
+func (s *Seat) checkFileReceiver(to Who, count int) error {
 	p, err := s.receiver(to)
 	if err != nil {
 		return err
@@ -90,12 +98,10 @@ func (s *Seat) SendTo(ctx context.Context, to Who, uploads ...*Upload) error {
 	if p.Plain {
 		return fmt.Errorf("%s runs a program that does not support attachments: try zyre publish --to", p.Name)
 	}
-	if p.Node != s.chat.node.ID() {
-		if err := s.chat.checkOutbox(s.address(), len(uploads)); err != nil {
-			return err
-		}
+	if p.Node == s.chat.node.ID() {
+		return nil
 	}
-	return s.sendBatch(ctx, uploads, func(r record) error { return s.whisper(ctx, to, r) })
+	return s.chat.checkOutbox(s.address(), count)
 }
 
 func (s *Seat) sendBatch(ctx context.Context, uploads []*Upload, send func(record) error) error {

@@ -46,6 +46,9 @@ type Options struct {
 	AlwaysSign bool
 	// Exclusive makes Start fail with an *InUseError if another chat is using Dir.
 	Exclusive bool
+	// Embedded is for a chat that a program controls. Start then fails if Dir cannot be used, adds cfg.Groups to
+	// the rooms of the last run, and does not join FirstRoom. Stored messages cause no Recalled events.
+	Embedded bool
 	// Mesh identifies a secure mesh, and is empty for an open one. Each mesh and cluster gets its own
 	// subdirectory of Dir, so that history never leaks from one to another.
 	Mesh        string
@@ -69,6 +72,7 @@ type Chat struct {
 	history     History
 	cluster     string
 	isEncrypted bool
+	isEmbedded  bool
 	serviceName string // differs between clusters
 	now         func() time.Time
 	onSend      func(to zyre.ID, canCatchUp bool)
@@ -115,7 +119,7 @@ type Chat struct {
 
 // Start starts a node with cfg, and a chat on that node. The chat joins cfg.Groups or, if that is empty,
 // the rooms of its last run or FirstRoom. A problem with opt.Dir is reported as a Notice, not as an error,
-// except as described for opt.Exclusive.
+// except as described for opt.Exclusive and opt.Embedded.
 func Start(ctx context.Context, cfg zyre.Config, opt Options) (*Chat, error) {
 	c := newChat(cfg.Cluster, opt)
 	if opt.OnSend != nil {
@@ -129,7 +133,7 @@ func Start(ctx context.Context, cfg zyre.Config, opt Options) (*Chat, error) {
 			return nil, err
 		}
 	}
-	if len(c.joined) == 0 {
+	if len(c.joined) == 0 && !c.isEmbedded {
 		c.joined = []string{FirstRoom}
 	}
 	cfg.Groups = slices.Clone(c.joined)
@@ -156,6 +160,7 @@ func newChat(cluster string, opt Options) *Chat {
 		history:     opt.History,
 		onSend:      func(zyre.ID, bool) {},
 		cluster:     cluster,
+		isEmbedded:  opt.Embedded,
 		serviceName: naming.ChatService + hashOf([]string{cluster}).String()[:16],
 		now:         opt.Now,
 		events:      newWatcher(false),
@@ -215,12 +220,14 @@ func (c *Chat) begin() (err error) {
 	if c.mesh, err = service.Attach(c.node, service.Options{}); err != nil {
 		return err
 	}
-	c.openBox()
+	if err := c.openBox(); err != nil && c.isEmbedded {
+		return err
+	}
 	c.mu.Lock()
 	c.hasAuthenticatedNames = c.hasAuthenticatedNames || c.host.who().Member != ""
 	c.cleanUp()
 	for _, name := range append([]string{Whispers}, c.joined...) {
-		c.emitRecalled(name, c.room(name).entries)
+		c.emitStored(name)
 	}
 	c.resumeWhispers()
 	c.profileChanged()
@@ -341,12 +348,19 @@ func (c *Chat) join(room string, makeFirst bool) error {
 	c.profileChanged()
 	c.emit(Event{Kind: PeopleChanged})
 	if isNew {
-		c.emitRecalled(room, c.room(room).entries)
+		c.emitStored(room)
 		for _, p := range c.peers {
 			c.queueSync(p, room)
 		}
 	}
 	return nil
+}
+
+// emitStored sends the stored messages of a room to a host who is a person. The caller must hold mu.
+func (c *Chat) emitStored(room string) {
+	if !c.isEmbedded {
+		c.emitRecalled(room, c.room(room).entries)
+	}
 }
 
 // Leave leaves a room. Its history is kept until it expires.

@@ -58,9 +58,9 @@ func (o *outbox) count(matches func(*entry) bool) (n int) {
 
 // openBox opens the letter box, if the chat has a state directory. It replaces a damaged box; the whispers
 // in it are then sent again from the history.
-func (c *Chat) openBox() {
+func (c *Chat) openBox() error {
 	if c.state == nil {
-		return
+		return nil
 	}
 	path := filepath.Join(c.state.dir, boxFile)
 	options := letters.Options{Logger: slog.New(slog.DiscardHandler)}
@@ -80,6 +80,7 @@ func (c *Chat) openBox() {
 		c.notice("Cannot store undelivered whispers: %v.", err)
 	}
 	c.box = box
+	return err
 }
 
 // checkOutbox returns an error unless a seat may queue count more whispers.

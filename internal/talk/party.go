@@ -215,7 +215,7 @@ func (s *Seat) WhisperParty(ctx context.Context, party *Party, text string) erro
 	if err := cmp.Or(checkText(text), s.checkParty(party, 1)); err != nil {
 		return err
 	}
-	return s.whisperParty(ctx, party.all, record{Text: text})
+	return errorOf(s.whisperParty(ctx, party.all, record{Text: text}))
 }
 
 // SendToParty is like SendTo for a private conversation.
@@ -223,7 +223,7 @@ func (s *Seat) SendToParty(ctx context.Context, party *Party, uploads ...*Upload
 	if err := s.checkParty(party, len(uploads)); err != nil {
 		return err
 	}
-	return s.sendBatch(ctx, uploads, func(r record) error { return s.whisperParty(ctx, party.all, r) })
+	return s.sendBatch(ctx, uploads, func(r record) error { return errorOf(s.whisperParty(ctx, party.all, r)) })
 }
 
 // checkParty returns an error unless the seat may send count messages to a private conversation.
@@ -237,12 +237,13 @@ func (s *Seat) checkParty(party *Party, count int) error {
 	return s.chat.checkOutbox(s.address(), count*(len(party.all)-1))
 }
 
-func (s *Seat) whisperParty(ctx context.Context, all []participant, r record) error {
+// whisperParty sends a copy of a record to each participant, and returns the one that the author sees.
+func (s *Seat) whisperParty(ctx context.Context, all []participant, r record) (*entry, error) {
 	c := s.chat
 	r.To = s.address() // each copy replaces it
 	original, err := s.compose(r)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	var copies []*entry
 	for _, p := range slices.Backward(all) { // the copy that the author sees comes last, when the others have a state
@@ -263,7 +264,7 @@ func (s *Seat) whisperParty(ctx context.Context, all []participant, r record) er
 			c.addWhisper(e)
 		}
 	}
-	return nil
+	return copies[len(copies)-1], nil
 }
 
 // postCopy returns the copy of a whisper for one participant, and posts its letter if it can have one.

@@ -26,8 +26,10 @@ func (s *Seat) Say(ctx context.Context, room, text string) error {
 	if err := checkText(text); err != nil {
 		return err
 	}
-	return s.say(ctx, record{Room: room, Text: text})
+	return errorOf(s.say(ctx, record{Room: room, Text: text}))
 }
+
+func errorOf(_ *entry, err error) error { return err }
 
 func checkText(text string) error {
 	switch {
@@ -43,7 +45,7 @@ func checkText(text string) error {
 // the online peers as plain text and is not stored. raw reports that case.
 func (c *Chat) SayRaw(ctx context.Context, room, text string) (raw bool, err error) {
 	if hasRecord([]byte(text)) {
-		return false, c.host.say(ctx, record{Room: room, Text: text})
+		return false, errorOf(c.host.say(ctx, record{Room: room, Text: text}))
 	}
 	if len(c.node.PeersByGroup(room)) == 0 {
 		return true, ErrAlone
@@ -59,11 +61,12 @@ func (c *Chat) addressRoom(room string) {
 	}
 }
 
-func (s *Seat) say(ctx context.Context, r record) error {
+// say sends a record to its room. It returns the entry if the room has it, even if a peer has missed it.
+func (s *Seat) say(ctx context.Context, r record) (*entry, error) {
 	c := s.chat
 	e, err := s.compose(r)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	c.addressRoom(r.Room)
 	switch {
@@ -71,7 +74,7 @@ func (s *Seat) say(ctx context.Context, r record) error {
 		c.noticeWithheld(r.Room)
 	case r.File == (File{}) || s.guest != "": // programs get the host's own files from package content
 		if err := c.node.Shout(ctx, r.Room, plainText(&e.record)); err != nil {
-			return err
+			return nil, err
 		}
 	}
 	c.mu.Lock()
@@ -83,7 +86,7 @@ func (s *Seat) say(ctx context.Context, r record) error {
 	}
 	c.emitMessage(Said, e)
 	c.mu.Unlock()
-	return c.pushRecord(ctx, &e.record)
+	return e, c.pushRecord(ctx, &e.record)
 }
 
 // compose fills in the author, times and signature of a record, and returns its entry.

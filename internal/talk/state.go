@@ -76,7 +76,7 @@ type profile struct {
 }
 
 // openState loads the state directory into the chat and cfg. If that fails, it notifies the user, and the
-// chat runs without storing anything. The only error is an *InUseError.
+// chat runs without storing anything. It returns an error only for opt.Exclusive and opt.Embedded.
 func (c *Chat) openState(cfg *zyre.Config, opt Options) error {
 	name := OpenMeshDir
 	if opt.Mesh != "" || cfg.Cluster != "" {
@@ -94,6 +94,8 @@ func (c *Chat) openState(cfg *zyre.Config, opt Options) error {
 	switch {
 	case isInUse && opt.Exclusive:
 		return &InUseError{Dir: st.dir}
+	case opt.Embedded:
+		return fmt.Errorf("cannot use the directory %s: %w", opt.Dir, err)
 	case isInUse:
 		c.notice("Another chat is using %s. This one has a new ID and stores nothing; use --state to give it its own directory. "+
 			"To open the running chat, run zyre chat --open.", opt.Dir)
@@ -195,8 +197,9 @@ func (c *Chat) readProfile(path string) (profile, error) {
 
 func (c *Chat) applyProfile(p profile, cfg *zyre.Config) {
 	cfg.Name = cmp.Or(cfg.Name, validName(p.Name))
-	if len(c.joined) == 0 {
-		c.joined = slices.DeleteFunc(p.Rooms, func(room string) bool { return room == "" || len(room) > maxNameBytes })
+	if len(c.joined) == 0 || c.isEmbedded {
+		saved := slices.DeleteFunc(p.Rooms, func(room string) bool { return room == "" || len(room) > maxNameBytes })
+		c.joined = unique(append(c.joined, saved...))
 	}
 	for _, a := range p.Contacts {
 		if a != nil {

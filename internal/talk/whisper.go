@@ -43,7 +43,7 @@ func (s *Seat) Whisper(ctx context.Context, to Who, text string) error {
 	if err := checkText(text); err != nil {
 		return err
 	}
-	return s.whisper(ctx, to, record{Text: text})
+	return errorOf(s.whisper(ctx, to, record{Text: text}))
 }
 
 // WhisperRaw is like Whisper for piped input. Text that is too long for a message, or is not UTF-8, is
@@ -75,18 +75,25 @@ func (s *Seat) receiver(to Who) (Person, error) {
 	return people[i], nil
 }
 
-func (s *Seat) whisper(ctx context.Context, to Who, r record) error {
-	c := s.chat
+func (s *Seat) whisper(ctx context.Context, to Who, r record) (*entry, error) {
 	p, err := s.receiver(to)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	r.To = p.Address
 	e, err := s.compose(r)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	e.Receiver = p.Who
+	if err := s.chat.route(ctx, e, p); err != nil {
+		return nil, err
+	}
+	return e, nil
+}
+
+// route passes a new whisper to a local seat, another chat or a program.
+func (c *Chat) route(ctx context.Context, e *entry, p Person) error {
 	switch {
 	case p.Node == c.node.ID():
 		c.mu.Lock()

@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
-	"os"
 	"strings"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
@@ -142,37 +140,9 @@ func (c *Session) withStaged(ctx context.Context, files []localFile, send func([
 		uploads = append(uploads, u)
 	}
 	for i, u := range uploads {
-		if err := copySnapshot(ctx, u, files[i].path); err != nil {
+		if err := u.CopyFile(ctx, files[i].path); err != nil {
 			return err
 		}
 	}
 	return send(uploads)
-}
-
-// copySnapshot fills an upload from a file. It fails if the file changes meanwhile, unless it only grows, as a
-// log does.
-func copySnapshot(ctx context.Context, u *talk.Upload, path string) error {
-	f, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	defer f.Close() // it is only read
-	before, err := f.Stat()
-	if err != nil {
-		return err
-	}
-	u.SetModified(before.ModTime().UnixMilli())
-	copied, err := u.Append(ctx, 0, io.LimitReader(f, u.Size()))
-	if err != nil {
-		return err
-	}
-	after, err := f.Stat()
-	if err != nil {
-		return err
-	}
-	wasRewritten := !after.ModTime().Equal(before.ModTime()) && after.Size() <= before.Size()
-	if wasRewritten || copied < u.Size() {
-		return fmt.Errorf("%s changed while it was being copied: send it again", path)
-	}
-	return nil
 }

@@ -92,7 +92,7 @@ func TestASnapshotAllowsOnlyGrowth(t *testing.T) {
 	for size, isValid := range map[int64]bool{2: true, 3: true, 4: false} {
 		u, err := c.talk.StageLocal("log", size)
 		must(t, err)
-		if err := copySnapshot(t.Context(), u, filepath.Join(dir, "log")); (err == nil) != isValid {
+		if err := u.CopyFile(t.Context(), filepath.Join(dir, "log")); (err == nil) != isValid {
 			t.Errorf("%d bytes expected: %v", size, err)
 		}
 	}

@@ -1,0 +1,164 @@
+package talk
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+)
+
+// A Conversation is a room, a private conversation, or the whispers between a seat and one person. Exactly
+// one field is set.
+type Conversation struct {
+	Room  string
+	Party *Party
+	With  Who // the seat's own user for notes
+}
+
+// Conversation returns the conversation that the message belongs to.
+func (m Message) Conversation() Conversation {
+	switch {
+	case m.Room != Whispers:
+		return Conversation{Room: m.Room}
+	case m.Party != nil:
+		return Conversation{Party: m.Party}
+	case m.Own:
+		return Conversation{With: m.To}
+	}
+	return Conversation{With: m.From}
+}
+
+// ID identifies the conversation, even after a restart. That of a person includes their member name, so that
+// another key that takes over their node's ID cannot continue it.
+func (v Conversation) ID() string {
+	switch {
+	case v.Room != Whispers:
+		return "#" + v.Room
+	case v.Party != nil:
+		return "&" + v.Party.ID
+	}
+	return "@" + v.With.Node.String() + "/" + v.With.Guest + "/" + v.With.Member
+}
+
+// Page returns the last n messages of a conversation that sort before end, oldest first. A nil end selects the
+// latest messages, and a negative n selects all.
+func (s *Seat) Page(v Conversation, end *Message, n int) (page []Message) {
+	const minRead = 256 // the whispers of all conversations are stored together
+	id := v.ID()
+	isUnwanted := func(m Message) bool {
+		isTooNew := end != nil && m.Compare(*end) >= 0
+		return isTooNew || m.Conversation().ID() != id
+	}
+	order := int64(maxOrder + 1)
+	if end != nil {
+		order = end.Order + 1
+	}
+	for count := minRead; n < 0 || len(page) < n; count *= 2 {
+		read := s.Before(v.Room, order, count)
+		if len(read) == 0 {
+			return page
+		}
+		order = read[0].Order
+		page = append(slices.DeleteFunc(read, isUnwanted), page...)
+	}
+	return page[len(page)-n:]
+}
+
+// Post is like Say, Whisper or WhisperParty, but also saves the message and returns it. If it returns both a
+// message and an error, the message is in the conversation, but is not saved or has missed a peer.
+func (s *Seat) Post(ctx context.Context, v Conversation, text string) (Message, error) {
+	if err := checkText(text); err != nil {
+		return Message{}, err
+	}
+	return s.post(ctx, v, record{Text: text})
+}
+
+// PostFile is like Post for a complete upload.
+func (s *Seat) PostFile(ctx context.Context, v Conversation, u *Upload) (m Message, err error) {
+	if v.With.Address != (Address{}) {
+		if err := s.checkFileReceiver(v.With, 1); err != nil {
+			return Message{}, err
+		}
+	}
+	err = s.sendBatch(ctx, []*Upload{u}, func(r record) (err error) {
+		m, err = s.post(ctx, v, r)
+		return err
+	})
+	return m, err
+}
+
+func (s *Seat) post(ctx context.Context, v Conversation, r record) (Message, error) {
+	e, err := s.sendTo(ctx, v, r)
+	if e == nil {
+		return Message{}, err
+	}
+	if saveErr := s.chat.Save(); saveErr != nil {
+		err = fmt.Errorf("the message is in the conversation, but is not saved: %w", saveErr)
+	}
+	s.chat.mu.Lock()
+	defer s.chat.mu.Unlock()
+	return s.view(e), err
+}
+
+func (s *Seat) sendTo(ctx context.Context, v Conversation, r record) (*entry, error) {
+	switch {
+	case v.Room != Whispers:
+		r.Room = v.Room
+		return s.say(ctx, r)
+	case v.Party == nil:
+		return s.whisper(ctx, v.With, r)
+	}
+	if err := s.checkParty(v.Party, 1); err != nil {
+		return nil, err
+	}
+	return s.whisperParty(ctx, v.Party.all, r)
+}
+
+// Save writes all pending changes to disk now, instead of in the background.
+func (c *Chat) Save() error { return c.save() }
+
+// IsClosed reports whether Close has been called.
+func (c *Chat) IsClosed() bool { return c.ctx.Err() != nil }
+
+const (
+	// drainTimeout is the idle timeout of Drain.
+	drainTimeout = 3 * time.Second
+	// drainInterval is how often Drain checks for progress.
+	drainInterval = 20 * time.Millisecond
+)
+
+// Drain waits until the online people have received this chat's whispers and whispered files, until that stops
+// making progress, or until ctx ends. It returns the number of those that are still undelivered.
+func (c *Chat) Drain(ctx context.Context) int {
+	last := 0
+	var progressed time.Time
+	for {
+		undelivered, inFlight := c.countUndelivered()
+		if inFlight != last || c.IsSendingFile() {
+			last = inFlight
+			progressed = time.Now()
+		}
+		isStalled := time.Since(progressed) > drainTimeout
+		if inFlight == 0 || isStalled || ctx.Err() != nil || !c.pause(drainInterval) {
+			return undelivered
+		}
+	}
+}
+
+// countUndelivered returns the number of undelivered whispers, and of whispers and deletions for online people.
+func (c *Chat) countUndelivered() (undelivered, inFlight int) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, e := range c.room(Whispers).entries {
+		if state := e.shownState(); state != Waiting && state != Offered {
+			continue
+		}
+		if e.Outgoing && !e.isDeletion() {
+			undelivered++
+		}
+		if e.Outgoing && c.peers[e.To.Node] != nil {
+			inFlight++
+		}
+	}
+	return undelivered, inFlight
+}

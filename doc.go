@@ -18,6 +18,11 @@
 //   - [github.com/zyremesh/go-zyre/filemq] transfers files without a node, and is compatible with FILEMQ
 //     in C.
 //
+// # Chat
+//
+//   - [github.com/zyremesh/go-zyre/chat] provides rooms with history, private messages and attachments, for
+//     your own chat application or bot.
+//
 // # Security
 //
 //   - [github.com/zyremesh/go-zyre/roster] secures a mesh with a signed membership list and access

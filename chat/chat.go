@@ -1,0 +1,232 @@
+package chat
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"math"
+	"path/filepath"
+	"strings"
+	"time"
+	"weak"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/textfile"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/text/errtext"
+	"github.com/zyremesh/go-zyre/internal/virtual"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// Forever is the value of Options.Keep that never expires a message.
+const Forever time.Duration = math.MaxInt64
+
+// ErrUnavailable means that nobody who is online has an attachment. Fetch it again when its sender reconnects.
+var ErrUnavailable = errors.New("chat: nobody who is online has the file")
+
+var errClosed = errtext.New("chat: the chat has been shut down", zyre.ErrClosed)
+
+// Options configure what a chat stores.
+type Options struct {
+	// Dir is the directory for the identity, history and attachments. Start creates it if necessary, and only
+	// one chat can use it at a time. Each cluster and each Security gets its own subdirectory, so that history
+	// never leaks from one mesh to another.
+	//
+	// If Dir is empty, nothing is stored: the chat has a new ID, and keeps messages in memory and attachments
+	// in a temporary directory until it is shut down.
+	Dir string
+	// Keep is how long messages are stored. It is saved in Dir, and zero leaves the stored setting, which is
+	// 30 days at first.
+	Keep time.Duration
+}
+
+// A Chat is one user's chat, on its own node.
+type Chat struct {
+	core          *talk.Chat
+	seat          *talk.Seat
+	events        *eventLog
+	conversations conversationCache
+
+	stopRelay context.CancelFunc
+	relayed   chan struct{} // closed when relay has returned
+
+	closing  virtual.Mutex // held by close
+	closeErr error
+}
+
+// Start starts a node and a chat on it. It works with every kind of cfg.Security; for a roster, use
+// roster.Security. It returns an error if opt.Dir cannot be used. Canceling ctx later does not stop the chat.
+//
+// Start sets cfg.Discard, whatever its value: the chat consumes the node's events, so the program need not
+// read any. The chat is in cfg.Groups and in the rooms that it has joined in earlier runs. If they are not set,
+// cfg.Name, cfg.ID and cfg.Security.Cert are those of the last run.
+func Start(ctx context.Context, cfg zyre.Config, opt Options) (*Chat, error) {
+	if opt.Keep < 0 {
+		return nil, fmt.Errorf("chat: Options.Keep is %v, but must not be negative: use Forever to keep all messages", opt.Keep)
+	}
+	network, _ := virtual.Choose(ctx, cfg.Network) // zyre.Start returns the same error
+	options := talk.Options{
+		Dir:        opt.Dir,
+		AlwaysSign: true,
+		Embedded:   true,
+		Now:        func() time.Time { return virtual.Now(network) },
+		Files:      talk.Limits{Reserve: disk.AutoReserve},
+	}
+	if opt.Dir != "" {
+		options.Mesh = meshOf(cfg.Security)
+	}
+	cfg.Discard = false
+	core, err := talk.Start(ctx, cfg, options)
+	if err != nil {
+		return nil, fmt.Errorf("chat: %w", err)
+	}
+	c := &Chat{core: core, seat: core.Host(), events: newEventLog(), relayed: make(chan struct{})}
+	c.conversations.byID = map[string]weak.Pointer[Conversation]{}
+	var relaying context.Context
+	relaying, c.stopRelay = context.WithCancel(hooks.Of(core.Node()).Ended)
+	core.Node().OnShutdown("chat", c.close)
+	go c.run(relaying)
+	if err := core.Save(); err != nil {
+		_ = c.Shutdown(ctx) // it fails to save too
+		return nil, fmt.Errorf("chat: cannot write to the directory %s: %w", opt.Dir, err)
+	}
+	return c, nil
+}
+
+// meshOf returns the value of talk.Options.Mesh. It contains no absolute paths, so that a program's files can
+// be moved without losing its history.
+func meshOf(s *zyre.Security) string {
+	if s == nil {
+		return ""
+	}
+	var parts []string
+	if s.Secret != "" {
+		// The result names a directory, so it must be as slow to guess from as network traffic is.
+		parts = append(parts, fmt.Sprintf("secret %x", curve.NewMeshSecret(textfile.Passphrase(s.Secret)).Derive("mesh id")))
+	}
+	if s.Allow != "" {
+		parts = append(parts, "allow "+filepath.Base(s.Allow))
+	}
+	isListed := hooks.Of(s).OpenRoster != nil || (s.Allow != "" && s.Allow != zyre.AllowAny)
+	if isListed && s.Cert != nil {
+		parts = append(parts, "member "+s.Cert.PublicKey().String())
+	}
+	if len(parts) == 0 {
+		return "encrypted"
+	}
+	return strings.Join(parts, "\n")
+}
+
+// run relays events, and closes the chat if its node closes or a clone takes its identity.
+func (c *Chat) run(ctx context.Context) {
+	c.relay(ctx)
+	close(c.relayed)
+	select {
+	case <-c.core.Cloned():
+		_ = c.Shutdown(context.WithoutCancel(ctx)) // Events and later calls of Shutdown return the error
+	default:
+		_ = c.close(ctx) // the same
+	}
+}
+
+// Node returns the chat's node, on which the program can also use topics, streams and other layers. Do not
+// receive its events, which belong to the chat, and do not join or leave its groups.
+func (c *Chat) Node() *zyre.Node { return c.core.Node() }
+
+// Shutdown stops the chat and its node, and is equivalent to [zyre.Node.Shutdown]. It first waits while private
+// messages and their files make progress to people who are online. The next run sends those that remain. Without
+// Options.Dir, they are lost, and the error matches zyre.ErrUnconfirmed.
+//
+// Afterwards, methods that return an error return one that matches zyre.ErrClosed.
+func (c *Chat) Shutdown(ctx context.Context) error { return c.Node().Shutdown(ctx) }
+
+// close stops the chat, but not its node.
+func (c *Chat) close(ctx context.Context) error {
+	c.closing.Lock()
+	defer c.closing.Unlock()
+	if c.core.IsClosed() {
+		return c.closeErr
+	}
+	var undelivered int
+	select {
+	case <-c.core.Cloned(): // any delay would let it receive more of the clone's private messages
+	default:
+		undelivered = c.core.Drain(ctx)
+	}
+	c.closeErr = c.core.Close(ctx)
+	if undelivered > 0 && c.core.Dir() == "" {
+		text := fmt.Sprintf("undelivered private messages were lost: %d; set Options.Dir to send them in the next run", undelivered)
+		c.closeErr = errors.Join(c.closeErr, errtext.New(text, zyre.ErrUnconfirmed))
+	}
+	c.stopRelay()
+	<-c.relayed
+	c.events.add(c.translate(c.core.Events().Take(), c.online()))
+	c.events.end(errors.Join(errClosed, c.closeErr))
+	return c.closeErr
+}
+
+// Fetch opens the attachment of a message, after it has verified its checksum. The caller must close it. A file
+// that is not stored yet is downloaded from its sender or another recipient, and an interrupted download is
+// resumed by the next call.
+//
+// The error matches ErrUnavailable if nobody who is online has the file, and fs.ErrNotExist if there is no such
+// message or it has no attachment.
+func (c *Chat) Fetch(ctx context.Context, id string) (io.ReadSeekCloser, error) {
+	if err := c.checkRunning(ctx); err != nil {
+		return nil, err
+	}
+	if m, _ := c.seat.Message(id); m.File == (talk.File{}) {
+		return nil, errtext.New(fmt.Sprintf("chat: there is no message %q with an attachment", id), fs.ErrNotExist)
+	}
+	file, err := c.seat.Fetch(ctx, id, nil)
+	if err != nil {
+		return nil, c.wrap(err)
+	}
+	return file, nil
+}
+
+// Delete deletes one of the user's own messages, here and in all other chats, even those that are offline now.
+// It cancels a private message that is still waiting. Release 0.3.0 and earlier, programs that only exchange
+// plain text, and anybody who has made a copy keep theirs.
+//
+// The error matches fs.ErrNotExist if there is no such message, and fs.ErrPermission if somebody else wrote it.
+func (c *Chat) Delete(ctx context.Context, id string) error {
+	if err := c.checkRunning(ctx); err != nil {
+		return err
+	}
+	switch m, exists := c.seat.Message(id); {
+	case !exists:
+		return errtext.New(fmt.Sprintf("chat: there is no message %q: it may have been deleted already", id), fs.ErrNotExist)
+	case !m.Own:
+		return errtext.New("chat: only its author can delete a message", fs.ErrPermission)
+	}
+	return c.wrap(c.seat.Delete(ctx, id))
+}
+
+func (c *Chat) checkRunning(ctx context.Context) error {
+	if c.core.IsClosed() {
+		return errClosed
+	}
+	return ctx.Err()
+}
+
+// wrap makes an error of package talk match the corresponding public one.
+func (c *Chat) wrap(err error) error {
+	if err == nil {
+		return nil
+	}
+	causes := []error{err}
+	switch {
+	case c.core.IsClosed():
+		causes = append(causes, zyre.ErrClosed)
+	case errors.Is(err, talk.ErrUnavailable):
+		causes = append(causes, ErrUnavailable)
+	case errors.Is(err, talk.ErrTooLong), errors.Is(err, talk.ErrTooLarge):
+		causes = append(causes, zyre.ErrTooLarge)
+	}
+	return errtext.New("chat: "+err.Error(), causes...)
+}

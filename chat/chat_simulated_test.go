@@ -1,0 +1,234 @@
+package chat
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
+	"github.com/zyremesh/go-zyre/zyre"
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+func TestARoomSurvivesACrashAndReachesLatecomers(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		ann := addUser(t, lan, "ann")
+		first := must(ann.room().Say(t.Context(), "first"))
+		ann.crash()
+		ann.Start()
+		second := must(ann.room().Say(t.Context(), "second"))
+		own := ann.await("any message", func(ev Event) bool { return ev.Message.Own })
+		wantEqual(t, "the first event after a restart", own.Message.ID, second.ID)
+
+		bob := addUser(t, lan, "bob", withoutDir)
+		got := bob.awaitMessage(Synced, first.ID)
+		wantEqual(t, "author", got.From.ID, first.From.ID)
+		wantEqual(t, "conversation", got.Conversation, bob.room())
+		if err := bob.chat().Delete(t.Context(), first.ID); !errors.Is(err, fs.ErrPermission) {
+			t.Errorf("deleting another's message: got %v", err)
+		}
+		reply := must(bob.room().Say(t.Context(), "oops"))
+		ann.awaitMessage(Said, reply.ID)
+		if err := bob.chat().Delete(t.Context(), reply.ID); err != nil {
+			t.Fatal(err)
+		}
+		wantEqual(t, "deleted text", ann.awaitMessage(Deleted, reply.ID).Text, "")
+		wantTexts(t, ann.room().History("", 10), "first", "second")
+	})
+}
+
+func TestAPrivateFileWaitsThroughRestartsOnBothSides(t *testing.T) {
+	path := newFile(t, "plan.txt", "the plan")
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		ann := addUser(t, lan, "ann")
+		bob := addUser(t, lan, "bob")
+		ann.awaitPresence("bob", true)
+		bob.Stop()
+		offline := ann.awaitPresence("bob", false)
+		sent := must(must(ann.chat().With("bob")).SendFile(t.Context(), path))
+		wantEqual(t, "delivery", sent.Delivery, Waiting)
+		os.Remove(path)
+		ann.crash()
+		ann.Start()
+		bob.Start()
+
+		ann.await("the delivery", func(ev Event) bool { return ev.Message.ID == sent.ID && ev.Message.Delivery == Delivered })
+		wantEqual(t, "conversation", must(ann.chat().With(offline.ID)).ID, sent.Conversation.ID)
+		ann.Stop()
+		got := bob.awaitMessage(Said, sent.ID)
+		wantEqual(t, "file", *got.File, File{Name: "plan.txt", Size: 8})
+		wantEqual(t, "content", bob.fetch(sent.ID), "the plan")
+		wantEqual(t, "latest conversation", bob.chat().Conversations()[1], got.Conversation)
+	})
+}
+
+func TestPrivateConversationsHaveSeparateHistories(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		ann := addUser(t, lan, "ann", withoutDir)
+		bob := addUser(t, lan, "bob", withoutDir)
+		addUser(t, lan, "carol", withoutDir)
+		zyretest.Wait(t, func() bool { return len(ann.room().People()) == 2 }, "ann is alone")
+		pair := must(ann.chat().With("bob"))
+		three := must(ann.chat().With("carol", "bob"))
+		must(pair.Say(t.Context(), "for bob"))
+		var last Message
+		for i := range 300 { // more than History reads at a time
+			last = must(three.Say(t.Context(), fmt.Sprint(i)))
+		}
+		wantTexts(t, pair.History("", 5), "for bob")
+		wantTexts(t, three.History(last.ID, 2), "297", "298")
+		wantTexts(t, pair.History(last.ID, 2))
+		wantEqual(t, "all messages", len(three.History("", -1)), 300)
+
+		got := bob.awaitMessage(Said, last.ID).Conversation
+		wantEqual(t, "people", fmt.Sprint(got.People()), "[ann carol]")
+		reply := must(got.Say(t.Context(), "to both"))
+		wantEqual(t, "conversation of the reply", ann.awaitMessage(Said, reply.ID).Conversation, three)
+	})
+}
+
+func TestShutdownDeliversOrReportsPrivateMessages(t *testing.T) {
+	path := newFile(t, "big", strings.Repeat("x", 500_000))
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		bob := addUser(t, lan, "bob")
+		ann := addUser(t, lan, "ann", withoutDir)
+		carol := addUser(t, lan, "carol", withoutDir)
+		ann.awaitPresence("bob", true)
+		carol.awaitPresence("bob", true)
+		lan.SetLink(ann.Host, bob.Host, zyretest.Link{Rate: 200_000})
+		sent := must(must(ann.chat().With("bob")).SendFile(t.Context(), path))
+		if err := ann.chat().Shutdown(t.Context()); err != nil {
+			t.Error(err)
+		}
+		wantEqual(t, "size", len(bob.fetch(sent.ID)), 500_000)
+
+		inRoom := must(carol.room().SendFile(t.Context(), newFile(t, "small", "x")))
+		bob.awaitMessage(Said, inRoom.ID)
+		bob.Stop()
+		must(must(carol.chat().With("bob")).Say(t.Context(), "lost"))
+		if err := carol.chat().Shutdown(t.Context()); !errors.Is(err, zyre.ErrUnconfirmed) {
+			t.Errorf("got %v, want a report of the lost message", err)
+		}
+		bob.Start()
+		if _, err := bob.chat().Fetch(t.Context(), inRoom.ID); !errors.Is(err, ErrUnavailable) {
+			t.Errorf("fetching from an offline sender: got %v", err)
+		}
+	})
+}
+
+func TestEveryKindOfSecurity(t *testing.T) {
+	members := meshtest.NewRoster(t, "", "ann", "bob")
+	certs := map[string]*curve.Cert{"ann": must(curve.Generate()), "bob": must(curve.Generate())}
+	keyring := newFile(t, "keyring", fmt.Sprintf("%s ann\n%s bob\n", certs["ann"].PublicKey(), certs["bob"].PublicKey()))
+	for kind, security := range map[string]func(name, dir string) *zyre.Security{
+		"secret": func(_, _ string) *zyre.Security { return &zyre.Security{Secret: "five random words make passphrases"} },
+		"any":    func(_, _ string) *zyre.Security { return &zyre.Security{Allow: zyre.AllowAny} },
+		"known":  func(_, dir string) *zyre.Security { return &zyre.Security{Known: filepath.Join(dir, "known")} },
+		"authorize": func(_, _ string) *zyre.Security {
+			return &zyre.Security{Authorize: func(zyre.Candidate) error { return nil }}
+		},
+		"keyring": func(name, _ string) *zyre.Security { return &zyre.Security{Cert: certs[name], Allow: keyring} },
+		"roster":  func(name, _ string) *zyre.Security { return members.Config(name).Security },
+	} {
+		t.Run(kind, func(t *testing.T) {
+			zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+				isSecure := true
+				secure := func(cfg *zyre.Config, opt *Options) {
+					if isSecure {
+						cfg.Security = security(cfg.Name, opt.Dir)
+					}
+					cfg.Discard = true
+				}
+				ann := addUser(t, lan, "ann", secure)
+				bob := addUser(t, lan, "bob", secure)
+				ann.awaitPresence("bob", true)
+				bob.crash()
+				sent := must(must(ann.chat().With("bob")).Say(t.Context(), "confidential"))
+				bob.Start()
+				member := map[string]string{"keyring": "ann", "roster": "ann"}[kind]
+				wantEqual(t, "member", bob.awaitMessage(Said, sent.ID).From.Member, member)
+
+				bob.Stop()
+				isSecure = false
+				bob.Start()
+				wantEqual(t, "conversations on an open mesh", len(bob.chat().Conversations()), 1)
+			})
+		})
+	}
+}
+
+func TestAGuestDoesNotHaveTheNameOfItsHost(t *testing.T) {
+	members := meshtest.NewRoster(t, "", "ann", "host")
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		secure := func(cfg *zyre.Config, _ *Options) { cfg.Security = members.Config(cfg.Name).Security }
+		ann := addUser(t, lan, "ann", withoutDir, secure)
+		host := addUser(t, lan, "host", withoutDir, secure)
+		mia := must(host.chat().core.Admit(strings.Repeat("a", 32), "Mia"))
+		_, stop := mia.Watch()
+		defer stop()
+		guest := ann.awaitPresence("Mia", true)
+		wantEqual(t, "member", guest.Member, "")
+		wantEqual(t, "label", guest.String(), "~Mia (guest of ✓host)")
+
+		private := must(ann.chat().With(guest.ID))
+		sent := must(private.Say(t.Context(), "hello"))
+		wantEqual(t, "delivery", ann.awaitMessage(Changed, sent.ID).Delivery, Delivered)
+		reply := must(mia.Post(t.Context(), mia.Messages(talk.Whispers, 1)[0].Conversation(), "hi"))
+		got := ann.awaitMessage(Said, reply.ID)
+		wantEqual(t, "author", got.From, guest)
+		wantEqual(t, "conversation", got.Conversation, private)
+	})
+}
+
+func TestAChatThatNobodyReadsKeepsReceiving(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		ann := addUser(t, lan, "ann", withoutDir)
+		ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
+		defer cancel()
+		program := meshtest.AddHost(lan, "program").Mesh.Node()
+		must(program.WaitGroup(ctx, "TEA", 1))
+		for i := range maxEvents + 1 {
+			if err := program.Shout(ctx, "TEA", fmt.Append(nil, i)); err != nil {
+				t.Fatal(err)
+			}
+		}
+		time.Sleep(time.Minute)
+		wantEqual(t, "first event", ann.await("anything", func(Event) bool { return true }).Kind, Missed)
+		wantEqual(t, "history", len(ann.room().History("", -1)), maxEvents+1)
+		ann.awaitMessage(Said, must(ann.room().Say(ctx, "caught up")).ID)
+	})
+}
+
+func TestACloneStopsAndGetsANewIdentity(t *testing.T) {
+	original := t.TempDir()
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		ann := addUser(t, lan, "ann", func(_ *zyre.Config, opt *Options) { opt.Dir = original })
+		ann.Stop()
+		copied := t.TempDir()
+		if err := os.CopyFS(copied, os.DirFS(original)); err != nil {
+			t.Fatal(err)
+		}
+		ann.Start()
+		time.Sleep(time.Second)
+		clone := addUser(t, lan, "clone", func(_ *zyre.Config, opt *Options) { opt.Dir = copied })
+		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
+		defer cancel()
+		var last error
+		for _, last = range clone.chat().Events(ctx) {
+		}
+		if !errors.Is(last, zyre.ErrClosed) || !errors.Is(last, talk.ErrCloned) {
+			t.Fatalf("Events ended with %v", last)
+		}
+		clone.Stop()
+		clone.Start()
+		ann.awaitPresence("clone", true)
+	})
+}

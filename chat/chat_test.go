@@ -1,0 +1,139 @@
+package chat
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+func errorOf[T any](_ T, err error) error { return err }
+
+func TestStartFailsIfDirCannotBeUsed(t *testing.T) {
+	inUse := t.TempDir()
+	must(startAlone(t, Options{Dir: inUse}))
+	newer := t.TempDir()
+	os.Mkdir(filepath.Join(newer, talk.OpenMeshDir), 0o700)
+	os.WriteFile(filepath.Join(newer, talk.OpenMeshDir, "profile.json"), []byte(`{"version":1000}`), 0o600)
+	for _, dir := range []string{inUse, newer, newFile(t, "file", "")} {
+		if _, err := startAlone(t, Options{Dir: dir}); err == nil || !strings.Contains(err.Error(), dir) {
+			t.Errorf("%s: got %v, want an error that names it", dir, err)
+		}
+	}
+}
+
+func TestRoomsLastUntilTheyAreLeft(t *testing.T) {
+	opt := Options{Dir: t.TempDir()}
+	c := must(startAlone(t, opt))
+	wantEqual(t, "conversations of a new chat", len(c.Conversations()), 0)
+	must(c.Join("TEA"))
+	left := must(c.Join("WORK"))
+	must(left.Say(t.Context(), "bye"))
+	if err := errors.Join(left.Leave(), c.Shutdown(t.Context())); err != nil {
+		t.Fatal(err)
+	}
+	c = must(startAlone(t, opt))
+	if all := c.Conversations(); len(all) != 1 || all[0].Room != "TEA" {
+		t.Errorf("got %v, want only TEA", all)
+	}
+	wantTexts(t, must(c.Join("WORK")).History("", 1), "bye")
+}
+
+func TestBadInput(t *testing.T) {
+	ctx := t.Context()
+	c := must(startAlone(t, Options{}))
+	room := must(c.Join("TEA"))
+	longest := must(room.Say(ctx, strings.Repeat("x", 16_000)))
+	left := must(c.Join("WORK"))
+	left.Leave()
+	canceled, cancel := context.WithCancel(ctx)
+	cancel()
+	for name, test := range map[string]struct{ got, want error }{
+		"negative Keep":   {errorOf(startAlone(t, Options{Keep: -1})), nil},
+		"empty room":      {errorOf(c.Join("")), zyre.ErrInvalidGroup},
+		"no names":        {errorOf(c.With()), nil},
+		"unknown name":    {errorOf(c.With("bob")), nil},
+		"empty text":      {errorOf(room.Say(ctx, "")), nil},
+		"not UTF-8":       {errorOf(room.Say(ctx, "\xff")), nil},
+		"long text":       {errorOf(room.Say(ctx, longest.Text+"x")), zyre.ErrTooLarge},
+		"canceled":        {errorOf(room.Say(canceled, "x")), context.Canceled},
+		"left room":       {errorOf(left.Say(ctx, "x")), nil},
+		"missing file":    {errorOf(room.SendFile(ctx, "missing")), fs.ErrNotExist},
+		"directory":       {errorOf(room.SendFile(ctx, ".")), nil},
+		"no attachment":   {errorOf(c.Fetch(ctx, longest.ID)), fs.ErrNotExist},
+		"unknown message": {c.Delete(ctx, "x"), fs.ErrNotExist},
+	} {
+		if test.got == nil || (test.want != nil && !errors.Is(test.got, test.want)) {
+			t.Errorf("%s: got %v, want an error like %v", name, test.got, test.want)
+		}
+	}
+	wantEqual(t, "messages", len(room.History("", -1)), 1)
+}
+
+func TestEveryWayToStopEndsTheChat(t *testing.T) {
+	for name, stop := range map[string]func(*Chat) error{
+		"Shutdown":      func(c *Chat) error { return c.Shutdown(t.Context()) },
+		"Node.Shutdown": func(c *Chat) error { return c.Node().Shutdown(t.Context()) },
+		"Node.Close":    func(c *Chat) error { return c.Node().Close(t.Context()) },
+	} {
+		opt := Options{Dir: t.TempDir()}
+		c := must(startAlone(t, opt))
+		room := must(c.Join("TEA"))
+		sent := must(room.Say(t.Context(), "last"))
+		if err := stop(c); err != nil {
+			t.Errorf("%s: %v", name, err)
+		}
+		var received []Message
+		var end error
+		for ev, err := range c.Events(t.Context()) {
+			if end = err; err == nil {
+				received = append(received, ev.Message)
+			}
+		}
+		wantTexts(t, received, "last")
+		for i, err := range []error{end, errorOf(c.Join("X")), errorOf(room.Say(t.Context(), "x")), room.Leave(), c.Delete(t.Context(), sent.ID)} {
+			if !errors.Is(err, zyre.ErrClosed) {
+				t.Errorf("after %s, error %d is %v", name, i, err)
+			}
+		}
+		must(startAlone(t, opt)) // the directory is free again
+	}
+}
+
+func TestConcurrentReadersEachGetEveryEvent(t *testing.T) {
+	l := newEventLog()
+	l.add(make([]Event, maxEvents))
+	slow := l.firstUnread()
+	fast := l.firstUnread()
+	wantEqual(t, "with a full buffer", must(l.next(t.Context(), &fast)).Kind, "")
+	wantEqual(t, "start of a later reader", l.firstUnread(), 1)
+	l.add([]Event{{Kind: Said}})
+	wantEqual(t, "just within the buffer", must(l.next(t.Context(), &fast)).Kind, "")
+	wantEqual(t, "just beyond it", must(l.next(t.Context(), &slow)).Kind, Missed)
+	fast = maxEvents
+	wantEqual(t, "after another reader has skipped it", must(l.next(t.Context(), &fast)).Kind, Said)
+}
+
+func TestLinksNoTerminalOrWebCode(t *testing.T) {
+	listing, err := exec.Command("go", "list", "-deps", ".").Output()
+	if errors.Is(err, exec.ErrNotFound) {
+		t.Skip(err)
+	}
+	if err != nil || !strings.Contains(string(listing), "/internal/talk\n") {
+		t.Fatalf("%v\n%s", err, listing)
+	}
+	for pkg := range strings.FieldsSeq(string(listing)) {
+		for _, unwanted := range []string{"go-zyre/cmd/", "charm", "x/term", "spf13", "dbus", "net/http", "html/template", "websocket", "qrcode"} {
+			if strings.Contains(pkg, unwanted) {
+				t.Errorf("package chat depends on %s", pkg)
+			}
+		}
+	}
+}

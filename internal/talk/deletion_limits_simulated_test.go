@@ -63,7 +63,7 @@ func TestAnotherAuthorsMessageGrantsNoWhisperedFile(t *testing.T) {
 		bob := addDesk(t, lan, "bob")
 		dave := addDesk(t, lan, "dave")
 		m := ann.whisperFiles(bob, "plan")
-		dave.must(dave.seat().say(t.Context(), record{Room: FirstRoom, File: m.File}))
+		dave.must(errorOf(dave.seat().say(t.Context(), record{Room: FirstRoom, File: m.File})))
 		time.Sleep(time.Second)
 		dave.wantRefused(bob, m.File)
 

@@ -88,6 +88,8 @@ func NewPublish() *cobra.Command {
 		RunE:        func(cmd *cobra.Command, args []string) error { return runPublish(cmd, &flags, p, args) },
 	}
 	cmd.Flags().StringVar(&p.As, "as", "", "`name` under which receivers store the file or directory")
+	cmd.Flags().StringVar(&p.Label, "label", "", "`text` that names this version, such as 1.2, in zyre inventory and "+
+		"ZYRE_FILE_LABEL; a file that changes during --stay loses it (default with --as: the file's own name)")
 	cmd.Flags().StringVar(&p.To, "to", "", "send only to this `peer` (a name or ID), waiting for it\nto come online")
 	cmd.Flags().StringArrayVar(&p.Expect, "expect", nil, "fail unless this `device` confirms the files; a role\nselects all of its members; may be repeated or\ncomma-separated")
 	cmd.Flags().BoolVar(&p.Stay, "stay", false, "keep running, to send changes and serve new receivers")
@@ -115,6 +117,7 @@ func runPublish(cmd *cobra.Command, flags *cli.MeshFlags, opt publishOptions, ar
 	opt.Stderr = cmd.ErrOrStderr()
 	opt.Secrets = flags.Secrets()
 	opt.Groups = flags.Groups
+	opt.HasLabel = cmd.Flags().Changed("label")
 	opt.ToTimeout = forever
 	if cmd.Flags().Changed("wait") {
 		opt.ToTimeout = opt.Wait

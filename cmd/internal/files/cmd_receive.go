@@ -40,7 +40,8 @@ removed or replaced while zyre is running, new files still go to the path DIR.
 COMMAND runs for each verified file, one file at a time, with the file's content
 on standard input. In its environment, ZYRE_FILE contains the file's path, and
 ZYRE_FILE_NAME, ZYRE_FILE_GROUP and ZYRE_FILE_SHA256 contain its name, group and
-digest. ZYRE_PEER and ZYRE_PEER_NAME contain the publisher's ID and name.
+digest. ZYRE_FILE_LABEL contains the publisher's --label, which is untrusted
+text. ZYRE_PEER and ZYRE_PEER_NAME contain the publisher's ID and name.
 ZYRE_PEER_KEY, ZYRE_PEER_MEMBER and ZYRE_PEER_ROLES contain the publisher's
 authenticated identity. After a restart, ZYRE_PEER is empty. If a new version
 arrives while COMMAND runs, only standard input still provides the old one.

@@ -50,10 +50,13 @@ type file struct {
 	Group  string       `json:"group,omitempty"`
 	File   string       `json:"file"`
 	SHA256 string       `json:"sha256"`
+	Label  string       `json:"label,omitempty"`
 	Time   time.Time    `json:"time,omitzero"`
 	Result engine.State `json:"result"`
 	Exit   int          `json:"exit,omitempty"`
 	Reason string       `json:"reason,omitempty"`
+	// Installed is the last version for which the command succeeded.
+	Installed engine.Version `json:"installed,omitzero"`
 }
 
 // runInventory waits for receivers to connect, and prints the files of each. The node must discard its
@@ -148,6 +151,8 @@ func fetch(ctx context.Context, m *service.Mesh, p *zyre.Peer) device {
 
 func fileOf(item *engine.Item) file {
 	f := file{Group: item.Group, File: item.Name, SHA256: item.SHA256, Result: item.State, Exit: item.Exit, Reason: item.Reason}
+	f.Label = engine.CleanLabel(item.Label)
+	f.Installed = engine.Version{SHA256: item.Installed.SHA256, Label: engine.CleanLabel(item.Installed.Label)}
 	// JSON cannot represent the years that a broken clock may report.
 	if t := time.Unix(item.Time, 0).UTC(); item.Time > 0 && t.Year() >= 1970 && t.Year() <= 9999 {
 		f.Time = t
@@ -165,6 +170,9 @@ func report(out *console.Printer, devices []device) error {
 		out.Linef("%s", d.label)
 		for _, f := range d.Files {
 			out.Linef("  %s", console.Escape(f.String()))
+			if last := f.Installed; last.SHA256 != "" && f.Result != engine.OK {
+				out.Linef("  %s", console.Escape(f.row(last, "last successful install", "")))
+			}
 		}
 		switch {
 		case d.Error != "":
@@ -191,12 +199,20 @@ func (f file) String() string {
 	if !f.Time.IsZero() {
 		when = f.Time.Format(time.RFC3339)
 	}
+	return f.row(engine.Version{SHA256: f.SHA256, Label: f.Label}, fmt.Sprintf("%-20s  %s", when, f.Result), f.Reason)
+}
+
+// row formats one version of the file.
+func (f file) row(v engine.Version, status, reason string) string {
 	name := f.File
 	if f.Group != "" {
 		name = "@" + f.Group + "/" + name
 	}
-	if f.Reason != "" {
-		name += ": " + f.Reason
+	if v.Label != "" {
+		name += " (" + v.Label + ")"
 	}
-	return fmt.Sprintf("%-12.12s  %-20s  %-7s  %s", f.SHA256, when, f.Result, name)
+	if reason != "" {
+		name += ": " + reason
+	}
+	return fmt.Sprintf("%-12.12s  %-29s  %s", v.SHA256, status, name)
 }

@@ -82,6 +82,7 @@ func (p *publishJob) RunTo(ctx context.Context, m *service.Mesh, outbox publishO
 			return err
 		}
 		defer publisher.Close()
+		out.LabelOf = publisher.LabelOf
 		d.results = rollout.NewOne(m, publisher)
 		if err := p.publish(c, p.Stderr, log); err != nil {
 			return err

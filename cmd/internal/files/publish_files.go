@@ -55,6 +55,9 @@ func (p *publishJob) collectFiles(args []string) error {
 	if strings.HasPrefix(name, "/") {
 		return console.Usagef("publish as %q: the name is relative to each receiver's inbox, and must not begin with a slash", name)
 	}
+	if err := p.chooseLabel(args[0], name); err != nil {
+		return err
+	}
 	for _, arg := range args {
 		if err := p.add(console.ExpandHome(arg), name); err != nil {
 			return err

@@ -27,6 +27,8 @@ import (
 // publishOptions configures a publishJob.
 type publishOptions struct {
 	As        string        // name of the file or directory at the receivers; empty keeps the name
+	Label     string        // names the version for people
+	HasLabel  bool          // Label is from --label, even if it is empty
 	Groups    []string      // groups to publish to; empty means all peers
 	Stay      bool          // keep publishing changes until the context is done
 	Force     bool          // with Stay, make a new publication even if the content is unchanged
@@ -94,6 +96,7 @@ func (p *publishJob) Run(ctx context.Context, m *service.Mesh, mtu *pathmtu.Watc
 			return err
 		}
 		defer publisher.Close()
+		out.LabelOf = publisher.LabelOf
 		if err := p.publish(c, p.Stderr, p.Logger); err != nil {
 			return err
 		}
@@ -109,7 +112,7 @@ func (p *publishJob) Run(ctx context.Context, m *service.Mesh, mtu *pathmtu.Watc
 
 // newPublisher returns the publisher that numbers the files of c.
 func (p *publishJob) newPublisher(m *service.Mesh, c *content.Content) (*rollout.Publisher, error) {
-	how := rollout.Publishing{Stay: p.Stay, Force: p.Force, Role: p.Role, Logger: p.Logger}
+	how := rollout.Publishing{Stay: p.Stay, Force: p.Force, Role: p.Role, Label: p.Label, LabelIsVersion: p.HasLabel, Logger: p.Logger}
 	if p.Stay {
 		how.Sources = map[string]string{}
 		for _, f := range p.files {

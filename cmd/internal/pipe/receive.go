@@ -174,6 +174,7 @@ type installRequest struct {
 	Group   string `json:"group,omitempty"`
 	Path    string `json:"path"`
 	SHA256  string `json:"sha256"`
+	Label   string `json:"label,omitempty"`
 	Attempt int    `json:"attempt"`
 	Peer    string `json:"peer,omitempty"`
 	Name    string `json:"name"`
@@ -191,7 +192,7 @@ func newInstallRequest(environment []string) installRequest {
 	roles := strings.FieldsFunc(env["ZYRE_PEER_ROLES"], func(r rune) bool { return r == ',' })
 	return installRequest{
 		File: env["ZYRE_FILE_NAME"], Group: env["ZYRE_FILE_GROUP"], Path: env["ZYRE_FILE"], SHA256: env["ZYRE_FILE_SHA256"],
-		Attempt: attempt, Peer: env["ZYRE_PEER"], Name: env["ZYRE_PEER_NAME"],
+		Label: env["ZYRE_FILE_LABEL"], Attempt: attempt, Peer: env["ZYRE_PEER"], Name: env["ZYRE_PEER_NAME"],
 		Identity: console.Identity{Key: env["ZYRE_PEER_KEY"], Member: env["ZYRE_PEER_MEMBER"], Roles: roles},
 	}
 }

@@ -44,6 +44,7 @@ type Command struct {
 // Outcome describes how a command ended.
 type Outcome struct {
 	File   engine.File
+	Label  string
 	Exit   int    // the exit code, if there is one
 	Reason string // empty after a success
 }
@@ -70,6 +71,7 @@ func (r *Receiver) Run(ctx context.Context, report func(Outcome) bool) {
 			continue
 		}
 		outcome, ok := r.attempt(ctx, job)
+		outcome.Label = r.label(job.File)
 		r.persistOrWarn()
 		if ok && !report(outcome) {
 			return
@@ -213,6 +215,7 @@ func (r *Receiver) environment(job *engine.Job, attempt int) []string {
 		"ZYRE_FILE_NAME="+job.File.Name,
 		"ZYRE_FILE_GROUP="+console.Escape(job.File.Group),
 		"ZYRE_FILE_SHA256="+job.File.SHA256,
+		"ZYRE_FILE_LABEL="+r.label(job.File),
 		"ZYRE_ATTEMPT="+strconv.Itoa(attempt),
 		"ZYRE_PEER="+id,
 		"ZYRE_PEER_NAME="+console.Escape(cmp.Or(job.Sender.Name, member.Name)),

@@ -56,6 +56,7 @@ func TestCommandEnvironmentDescribesFileAndSender(t *testing.T) {
 			"ZYRE_FILE_NAME=img/fw",
 			"ZYRE_FILE_GROUP=red",
 			"ZYRE_FILE_SHA256=" + file.SHA256,
+			"ZYRE_FILE_LABEL=",
 			"ZYRE_ATTEMPT=1",
 			"ZYRE_PEER=" + gw.mesh.Node().ID().String(),
 			"ZYRE_PEER_NAME=gw",
@@ -95,7 +96,7 @@ func TestOnlyANewRunRetriesAFailure(t *testing.T) {
 		gw.expectVerdicts(t, "FAILED lamp fw: "+reason)
 		lamp.expectRuns(t, "v1 v1")
 		lamp.Stop()
-		if got := lamp.outcomes[0]; got != (Outcome{fileWith("fw", "v1"), 3, reason}) {
+		if got := lamp.outcomes[0]; got != (Outcome{fileWith("fw", "v1"), "", 3, reason}) {
 			t.Errorf("the outcome is %v", got)
 		}
 	})

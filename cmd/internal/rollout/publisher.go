@@ -26,6 +26,9 @@ type Publishing struct {
 	Stay  bool   // the files are a standing offer
 	Force bool   // a standing offer is a new publication even if its content is unchanged
 	Role  string // if not empty, only the members with this role get the files
+	Label string // names the files' version for people; may be empty
+	// LabelIsVersion restricts Label to the first content of each file, so that it cannot misname a later one.
+	LabelIsVersion bool
 	// Sources maps each name of a standing offer to the absolute path of its file.
 	Sources map[string]string
 	Dir     string       // contains the ledger; the default is in the user's configuration directory
@@ -49,6 +52,7 @@ type Publisher struct {
 	mu           sync.Mutex
 	publications map[engine.File]*publication // guarded by mu
 	isBehind     bool                         // guarded by mu; a receiver has seen a fresh number before
+	labeled      map[string]string            // guarded by mu; with LabelIsVersion, the first digest of each name
 }
 
 type publication struct {
@@ -60,6 +64,7 @@ type publication struct {
 // c is closed.
 func NewPublisher(m *service.Mesh, c *content.Content, how Publishing) (p *Publisher, err error) {
 	p = &Publisher{Publishing: how, node: m.Node(), content: c, turn: make(chan struct{}, 1), learned: make(chan struct{}, 1)}
+	p.labeled = map[string]string{}
 	p.ledger = ledgerFile{dir: how.Dir, log: cmp.Or(how.Logger, slog.New(slog.DiscardHandler)), level: slog.LevelInfo}
 	if how.Stay {
 		p.ledger.level = slog.LevelWarn // a one-off publication works without the counter
@@ -114,11 +119,13 @@ func (p *Publisher) issue(ctx context.Context, files []engine.File) {
 	if len(requests) > 0 {
 		p.ledger.update(ctx, func(l *engine.Ledger) { entries = l.Issue(requests) })
 	}
-	for _, e := range entries {
-		next[engine.File{Group: e.Group, Name: e.Name, SHA256: e.SHA256}] = &publication{e, time.Now()}
-	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	for _, e := range entries {
+		f := engine.File{Group: e.Group, Name: e.Name, SHA256: e.SHA256}
+		e.Label = p.assignLabel(f)
+		next[f] = &publication{e, time.Now()}
+	}
 	p.publications = next
 }
 

@@ -73,6 +73,7 @@ type JSONEvent struct {
 	Path   string `json:"path,omitempty"`
 	Size   *int64 `json:"size,omitempty"`
 	SHA256 string `json:"sha256,omitempty"`
+	Label  string `json:"label,omitempty"`
 	Offset int64  `json:"offset,omitempty"`
 	// Deleted means that the event reports the file's deletion.
 	Deleted bool   `json:"deleted,omitempty"`

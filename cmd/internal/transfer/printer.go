@@ -45,6 +45,9 @@ func ShortList(names []string) string {
 // before anything else is printed. It is not safe for concurrent use.
 type Printer struct {
 	*console.Printer
+	// LabelOf, if not nil, returns the label of the version that an event is about.
+	LabelOf func(*content.Event) string
+
 	bar          io.Writer // nil: no terminal
 	shown        bool      // the bar is on the terminal
 	lastProgress time.Time // when progress was last printed
@@ -79,11 +82,15 @@ func (p *Printer) Follow(ctx context.Context, events <-chan content.Event) error
 
 // PrintEvent prints an event.
 func (p *Printer) PrintEvent(ev *content.Event) error {
+	asJSON := JSONOf(ev)
+	if p.JSON && p.LabelOf != nil && asJSON.SHA256 != "" {
+		asJSON.Label = p.LabelOf(ev)
+	}
 	if ev.Kind == content.Progress {
-		return p.Progress(ev.File.Path, ev.Offset, ev.File.Size, JSONOf(ev))
+		return p.Progress(ev.File.Path, ev.Offset, ev.File.Size, asJSON)
 	}
 	p.Clear()
-	p.Object(JSONOf(ev))
+	p.Object(asJSON)
 	p.Linef("%s %-9s %s", p.Clock(), ev.Kind, Describe(ev))
 	return p.Flush()
 }

@@ -34,6 +34,7 @@ func (r *Receiver) withResults(ctx context.Context, m *service.Mesh, c *content.
 	running, stop := context.WithCancel(ctx)
 	outcomes := make(chan rollout.Outcome, 1)
 	r.results = results
+	out.LabelOf = results.LabelOf
 	r.outcomes = outcomes
 	left := r.Count - r.seen // never reaches 0 without --count
 	go results.Run(running, func(o rollout.Outcome) bool {
@@ -69,6 +70,7 @@ type jsonOutcome struct {
 	Group  string `json:"group,omitempty"`
 	File   string `json:"file"`
 	SHA256 string `json:"sha256"`
+	Label  string `json:"label,omitempty"`
 	OK     bool   `json:"ok"`
 	Exit   int    `json:"exit,omitempty"`
 	Reason string `json:"reason,omitempty"`
@@ -83,7 +85,7 @@ func (r *Receiver) outcome(o rollout.Outcome, out *Printer) error {
 	r.Asker.hide()
 	defer r.Asker.show()
 	out.Clear()
-	out.Object(jsonOutcome{"COMMAND", o.File.Group, o.File.Name, o.File.SHA256, o.Reason == "", o.Exit, o.Reason})
+	out.Object(jsonOutcome{"COMMAND", o.File.Group, o.File.Name, o.File.SHA256, o.Label, o.Reason == "", o.Exit, o.Reason})
 	out.Linef("%s %-9s %s: %s", out.Clock(), "COMMAND", console.Escape(o.File.Name), console.Escape(cmp.Or(o.Reason, "ok")))
 	return out.Flush()
 }

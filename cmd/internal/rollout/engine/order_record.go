@@ -45,6 +45,8 @@ type Record struct {
 	// Past lists the replaced versions as DIGEST/SENDER/PROCESS, separated by spaces, oldest first.
 	Past string `json:"past,omitempty"`
 	Time int64  `json:"time,omitempty"` // when the content was accepted, in Unix seconds; only for display
+	// Labels also covers replaced versions, because one of them may still be stored or installed.
+	Labels Labels `json:"labels,omitempty"`
 }
 
 // Key returns the path, which identifies the records that replace each other.

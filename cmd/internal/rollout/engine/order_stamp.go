@@ -102,6 +102,8 @@ type Offer struct {
 	// Presumed marks a standing offer that counts as new only because the publisher has no record of
 	// its content. A receiver that has already had that content rejects the offer.
 	Presumed bool `json:"presumed,omitempty"`
+	// Label names the version for people. It has no effect on which offer is accepted.
+	Label string `json:"label,omitempty"`
 }
 
 // IsValid reports whether an offer from a peer is well-formed.

@@ -26,6 +26,8 @@ type Job struct {
 	// The result answers this publication and these publishers; any other retries a failure.
 	publication Stamp
 	owners      owners
+	// installed is the digest of the last version at this path for which the command succeeded.
+	installed string
 }
 
 func (e *Queue) newJob(f File, from Sender) *Job {
@@ -46,6 +48,9 @@ func (j *Job) isFor(f File) bool { return j != nil && j.File == f }
 // replace queues a job in place of the current one for its path.
 func (e *Queue) replace(next *Job) {
 	old := e.jobs[next.path]
+	if old != nil {
+		next.installed = old.installed
+	}
 	if old.isFor(next.File) {
 		next.starts = old.starts // publishing the same version again does not reset maxStarts
 		next.owners = old.owners
@@ -151,7 +156,12 @@ func (e *Queue) Unstart(j *Job, reason string) {
 // Succeed records that the command of a job succeeded.
 func (e *Queue) Succeed(j *Job) {
 	j.starts = 0
+	j.installed = j.File.SHA256
 	e.record(j, Result{State: OK})
+	if next := e.jobs[j.path]; next != nil && next != j { // it arrived while the command ran
+		next.installed = j.installed
+		e.effects.Store = append(e.effects.Store, next.entry())
+	}
 }
 
 // Fail records that the command of a job failed. exit is zero if there is no exit code.

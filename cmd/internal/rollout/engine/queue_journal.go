@@ -38,6 +38,16 @@ type JournalEntry struct {
 	// The publisher, whose permissions are checked again before the command runs.
 	PeerID  string `json:"peer,omitempty"`
 	PeerKey string `json:"key,omitempty"`
+	// Installed is the digest of the last version whose command succeeded, unless Stage is Succeeded.
+	Installed string `json:"installed,omitempty"`
+}
+
+// lastInstalled returns the digest of the last version whose command succeeded, or "".
+func (e JournalEntry) lastInstalled() string {
+	if e.Stage == Succeeded {
+		return e.SHA256
+	}
+	return e.Installed
 }
 
 // Key returns the path, which identifies the entries that replace each other.
@@ -89,6 +99,7 @@ func (e *Queue) Restore(inbox []Delivery, journal []JournalEntry) {
 		j := e.newJob(d.File, d.Sender)
 		e.jobs[j.path] = j
 		entry := stored[j.path]
+		j.installed = entry.lastInstalled()
 		if entry.SHA256 != d.File.SHA256 {
 			// The receiver stopped between the delivery and its entry.
 			entry = JournalEntry{Stage: Due, Publication: j.publication, Owners: e.recordOf(d.File).Process + "/"}
@@ -127,7 +138,7 @@ func (j *Job) restore(entry *JournalEntry) {
 func (j *Job) entry() JournalEntry {
 	entry := JournalEntry{
 		Path: j.path, Stage: Held, SHA256: j.File.SHA256, Starts: j.starts,
-		Time: j.time, Publication: j.publication, Owners: string(j.owners),
+		Time: j.time, Publication: j.publication, Owners: string(j.owners), Installed: j.installed,
 	}
 	switch j.result.State {
 	case Waiting:
@@ -140,6 +151,7 @@ func (j *Job) entry() JournalEntry {
 		}
 	case OK:
 		entry.Stage = Succeeded
+		entry.Installed = ""
 	case Failed, Refused:
 		entry.Result = j.result.State
 		entry.Exit = j.result.Exit

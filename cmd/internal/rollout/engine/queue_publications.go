@@ -58,6 +58,9 @@ func (e *Queue) Admit(f File, from Sender, offer *Offer) error {
 		next.Time = e.inbox.Now()
 		e.supersede(next.Path, old.SHA256)
 	}
+	if offer != nil && offer.Stamp == next.Stamp { // not an outdated offer of the same content
+		next.Labels = next.Labels.with(f.SHA256, offer.Label)
+	}
 	e.setRecord(next)
 	return nil
 }
@@ -121,7 +124,7 @@ func (e *Queue) deleteRecord(path string) {
 
 // Describe returns the inventory item of a delivered file.
 func (e *Queue) Describe(f File) Item {
-	item := Item{File: f, State: Stored}
+	item := Item{File: f, State: Stored, Label: e.Label(f)}
 	if r := e.recordOf(f); r.SHA256 == f.SHA256 {
 		item.Time = r.Time
 	}
@@ -135,6 +138,9 @@ func (e *Queue) Describe(f File) Item {
 		if j.time != 0 {
 			item.Time = j.time
 		}
+	}
+	if j := e.jobs[e.inbox.Path(f)]; j != nil && j.installed != "" {
+		item.Installed = Version{SHA256: j.installed, Label: e.recordOf(f).Labels.Of(j.installed)}
 	}
 	return item
 }

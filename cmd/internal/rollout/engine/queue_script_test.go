@@ -71,12 +71,16 @@ func readSender(l *enginetest.Line) Sender {
 	return Sender{ID: enginetest.ID(name), Name: name, IsNumbered: l.Accept("numbered")}
 }
 
-// readOffer reads "as STAMP [fresh]", or returns nil.
+// readOffer reads "as STAMP [fresh] [label TEXT]", or returns nil.
 func readOffer(l *enginetest.Line) *Offer {
 	if !l.Accept("as") {
 		return nil
 	}
-	return &Offer{Stamp: Stamp(l.Word()), Fresh: l.Accept("fresh")}
+	offer := &Offer{Stamp: Stamp(l.Word()), Fresh: l.Accept("fresh")}
+	if l.Accept("label") {
+		offer.Label = l.Word()
+	}
+	return offer
 }
 
 func (s *script) do(l *enginetest.Line) {
@@ -97,6 +101,9 @@ func (s *script) do(l *enginetest.Line) {
 	case "describe":
 		item := s.engine.Describe(parseFile(l.Word()))
 		s.printf("%s time=%d exit=%d %q", item.State, item.Time, item.Exit, item.Reason)
+	case "versions":
+		item := s.engine.Describe(parseFile(l.Word()))
+		s.printf("label=%q installed=%s %q", item.Label, item.Installed.SHA256, item.Installed.Label)
 	case "admit":
 		if err := s.engine.Admit(parseFile(l.Word()), readSender(l), readOffer(l)); err != nil {
 			s.printf("error: %v", err)

@@ -74,4 +74,13 @@ type Item struct {
 	State  State  `json:"state"`
 	Exit   int    `json:"exit,omitempty"`
 	Reason string `json:"reason,omitempty"`
+	Label  string `json:"label,omitempty"`
+	// Installed is the last version for which the command succeeded, or zero if none is known.
+	Installed Version `json:"installed,omitzero"`
+}
+
+// Version is some content of a file, and its label.
+type Version struct {
+	SHA256 string `json:"sha256"`
+	Label  string `json:"label,omitempty"`
 }

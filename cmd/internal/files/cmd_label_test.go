@@ -1,0 +1,46 @@
+//go:build unix
+
+package files
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+)
+
+func TestLabelsReachTheCommandAndTheOutput(t *testing.T) {
+	t.Parallel()
+	port := clitest.Port(t)
+	r := clitest.Start(t, nil, append(clitest.OnLoopback(port, "receive", t.TempDir(), "--name", "lamp", "--json"),
+		"--", "sh", "-c", `echo "<$ZYRE_FILE_LABEL>"`)...)
+	image := filepath.Join(t.TempDir(), "fw-1.2.bin")
+	write := func(text string) {
+		if err := os.WriteFile(image+".new", []byte(text), 0o666); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.Rename(image+".new", image); err != nil {
+			t.Fatal(err)
+		}
+	}
+	write("one")
+	wantPublish(t, port, []string{image, "--as", "labeled", "--expect", "lamp", "--json"}, 0, `"label":"fw-1.2.bin"`)
+	r.Want(`"label":"fw-1.2.bin","ok":true`)
+
+	write("two")
+	clitest.Start(t, nil, clitest.OnLoopback(port, "publish", image, "--as", "labeled", "--label", "2.0 β", "--stay")...)
+	r.Want(`"label":"2.0 β","ok":true`)
+	write("three")
+	r.Want(`8b5b9db0c13db24256c829aa364aa90c6d2eba318b9232a4ab9313b954d3555f","ok":true`)
+	if got := r.Stderr.String(); !strings.Contains(got, "<fw-1.2.bin>\n<2.0 β>\n<>\n") {
+		t.Errorf("the command printed %q", got)
+	}
+}
+
+func TestInvalidLabelsAreRejected(t *testing.T) {
+	for _, label := range []string{"a\nb", strings.Repeat("x", 101)} {
+		wantPublish(t, clitest.Port(t), []string{"doc.go", "--label", label}, 2, "at most 100 bytes")
+	}
+}

@@ -1,0 +1,37 @@
+package rollout
+
+import (
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
+	"github.com/zyremesh/go-zyre/content"
+)
+
+// LabelOf returns the label of the version that an event is about, or "" if it has none.
+func (r *Receiver) LabelOf(ev *content.Event) string { return r.label(fileOf(ev)) }
+
+func (r *Receiver) label(f engine.File) (label string) {
+	r.apply(func() { label = r.engine.Label(f) })
+	return label
+}
+
+// LabelOf returns the label of the version that an event is about, or "" if it has none.
+func (p *Publisher) LabelOf(ev *content.Event) string {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.label(fileOf(ev))
+}
+
+// label returns the label of a version. The caller must hold p.mu.
+func (p *Publisher) label(f engine.File) string {
+	if first, isKnown := p.labeled[f.Name]; isKnown && first != f.SHA256 {
+		return ""
+	}
+	return p.Label
+}
+
+// assignLabel returns the label of a new publication. The caller must hold p.mu.
+func (p *Publisher) assignLabel(f engine.File) string {
+	if _, isKnown := p.labeled[f.Name]; !isKnown && p.LabelIsVersion {
+		p.labeled[f.Name] = f.SHA256
+	}
+	return p.label(f)
+}

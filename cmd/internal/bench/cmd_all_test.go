@@ -56,7 +56,7 @@ func TestBenchAgainstAlternatesRuns(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := a.CompareWithFloor(t.Context(), "64", what.name, what.of, "300", "64"); err != nil {
+		if err := a.CompareWithFloor(t.Context(), "64", what.name, what.of, "300", "64", callStyle{}); err != nil {
 			t.Fatal(err)
 		}
 		if err := out.Flush(); err != nil {
@@ -77,7 +77,7 @@ func TestBenchEncryptedAlternatesRuns(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := a.CompareEncrypted(t.Context(), "64", "whisper_rate", "rate", 300, "64"); err != nil {
+	if err := a.CompareEncrypted(t.Context(), "64", "whisper_rate", "rate", 300, "64", whisperAndRecv); err != nil {
 		t.Fatal(err)
 	}
 	if err := out.Flush(); err != nil {

@@ -20,6 +20,7 @@ const (
 
 func newBenchSink() *cobra.Command {
 	var flags cli.MeshFlags
+	var withRecv bool
 	cmd := &cobra.Command{
 		Use:   "sink COUNT",
 		Short: "Receive whispers from flood and print the throughput",
@@ -34,11 +35,12 @@ throughput between the first and the last. Run flood in another terminal.`,
 			}
 			flags.ExtraHeaders = map[string]string{RoleHeader: "sink"}
 			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) error {
-				return Sink(ctx, node, out, count)
+				return Sink(ctx, node, out, count, withRecv)
 			})
 		},
 	}
 	flags.Add(cmd)
+	cmd.Flags().BoolVar(&withRecv, "recv", false, "receive with Node.Recv instead of Node.Borrow")
 	return cmd
 }
 

@@ -18,11 +18,11 @@ type contender struct {
 
 // CompareEncrypted is like CompareWithFloor, but compares encrypted nodes with unencrypted nodes,
 // with bare TLS and with SuitePlan.AgainstCurve.
-func (a *Suite) CompareEncrypted(ctx context.Context, suffix, name, what string, count int, size string, options ...string) error {
+func (a *Suite) CompareEncrypted(ctx context.Context, suffix, name, what string, count int, size string, style callStyle) error {
 	n := a.scaled(count)
 	contenders := []*contender{
-		{measure: func() (float64, error) { return a.pair(ctx, name, what, n, size, options, "--allow", "any") }},
-		{name: "plain", measure: func() (float64, error) { return a.pair(ctx, name, what, n, size, options) }},
+		{measure: func() (float64, error) { return a.pair(ctx, name, what, n, size, style, "--allow", "any") }},
+		{name: "plain", measure: func() (float64, error) { return a.pair(ctx, name, what, n, size, style) }},
 		{name: "tls", measure: func() (float64, error) {
 			return runSelf(ctx, name, "bench", "floor", what, n, size, "--tls", "--json")
 		}},
@@ -54,12 +54,14 @@ func (a *Suite) CompareEncrypted(ctx context.Context, suffix, name, what string,
 
 // encryptedSteps returns the measurements with encryption.
 func (a *Suite) encryptedSteps(ctx context.Context) []func() error {
+	rate := func(suffix string, count int, size string, style callStyle) func() error {
+		return func() error { return a.CompareEncrypted(ctx, suffix, "whisper_rate", "rate", count, size, style) }
+	}
 	return []func() error{
-		func() error { return a.CompareEncrypted(ctx, "64", "whisper_rate", "rate", 10_000_000, "64") },
-		func() error {
-			return a.CompareEncrypted(ctx, "64_single", "whisper_rate", "rate", 10_000_000, "64", "--batch", "1")
-		},
-		func() error { return a.CompareEncrypted(ctx, "64K", "whisper_rate", "rate", 40_000, "65536") },
-		func() error { return a.CompareEncrypted(ctx, "64", "rtt_p50", "rtt", 20_000, "64") },
+		rate("64_recv", 10_000_000, "64", whisperAndRecv),
+		rate("64_single", 10_000_000, "64", whisperAndBorrow),
+		rate("64", 10_000_000, "64", callStyle{}),
+		rate("64K", 40_000, "65536", callStyle{}),
+		func() error { return a.CompareEncrypted(ctx, "64", "rtt_p50", "rtt", 20_000, "64", callStyle{}) },
 	}
 }

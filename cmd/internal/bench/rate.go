@@ -19,22 +19,30 @@ const partnerTimeout = 10 * time.Second
 // drainTimeout limits how long Flood waits for the sink to receive the queued messages.
 const drainTimeout = 30 * time.Second
 
-// Sink receives count whispers and prints their throughput.
-func Sink(ctx context.Context, node *zyre.Node, out *console.Printer, count int) error {
+// Sink receives count whispers with Borrow or Recv, and prints their throughput.
+func Sink(ctx context.Context, node *zyre.Node, out *console.Printer, count int, withRecv bool) error {
 	var began time.Time
 	got := 0
-	for ev, err := range node.Borrow(ctx) {
-		if err != nil {
-			break
+	wantsMore := func(kind zyre.EventKind) bool {
+		if kind == zyre.Whisper {
+			if got == 0 {
+				began = time.Now()
+			}
+			got++
 		}
-		if ev.Kind != zyre.Whisper {
-			continue
+		return got < count
+	}
+	if withRecv {
+		for {
+			if ev, err := node.Recv(ctx); err != nil || !wantsMore(ev.Kind) {
+				break
+			}
 		}
-		if got++; got == 1 {
-			began = time.Now()
-		}
-		if got == count {
-			break
+	} else {
+		for ev, err := range node.Borrow(ctx) {
+			if err != nil || !wantsMore(ev.Kind) {
+				break
+			}
 		}
 	}
 	took := time.Since(began)

@@ -25,6 +25,18 @@ type SuitePlan struct {
 	Encrypted    bool   // run only the encrypted benchmarks
 }
 
+// callStyle selects the calls that a pair of nodes uses, with flags for each side. The zero value
+// selects WhisperBatch and Borrow.
+type callStyle struct {
+	flood []string
+	sink  []string
+}
+
+var (
+	whisperAndBorrow = callStyle{flood: []string{"--batch", "1"}}
+	whisperAndRecv   = callStyle{flood: []string{"--batch", "1"}, sink: []string{"--recv"}}
+)
+
 // NewSuite returns a suite that prints its results to out. It returns an error if plan.Compare is
 // not the result of a run on this machine.
 func NewSuite(plan SuitePlan, out *console.Printer, progress io.Writer) (*Suite, error) {
@@ -48,13 +60,15 @@ type Suite struct {
 func (a *Suite) Run(ctx context.Context) error {
 	a.out.Object(machineLine{a.machine})
 	n := a.scaled
+	rate := func(suffix string, count int, size string, style callStyle) func() error {
+		return func() error { return a.CompareWithFloor(ctx, suffix, "whisper_rate", "rate", n(count), size, style) }
+	}
 	steps := []func() error{
-		func() error { return a.CompareWithFloor(ctx, "64", "whisper_rate", "rate", n(10_000_000), "64") },
-		func() error {
-			return a.CompareWithFloor(ctx, "64_single", "whisper_rate", "rate", n(10_000_000), "64", "--batch", "1")
-		},
-		func() error { return a.CompareWithFloor(ctx, "64K", "whisper_rate", "rate", n(40_000), "65536") },
-		func() error { return a.CompareWithFloor(ctx, "64", "rtt_p50", "rtt", n(20_000), "64") },
+		rate("64_recv", 10_000_000, "64", whisperAndRecv),
+		rate("64_single", 10_000_000, "64", whisperAndBorrow),
+		rate("64", 10_000_000, "64", callStyle{}),
+		rate("64K", 40_000, "65536", callStyle{}),
+		func() error { return a.CompareWithFloor(ctx, "64", "rtt_p50", "rtt", n(20_000), "64", callStyle{}) },
 		func() error { return a.runAlone(ctx, "_50", "bench", "fan", "50", n(50_000), "64") },
 		func() error { return a.runAlone(ctx, "", "bench", "load", "10", n(5)) },
 		func() error { return a.runAlone(ctx, "_50", "bench", "mesh", "50", n(10), "--detail") },
@@ -85,12 +99,12 @@ func unitOf(what string) string {
 }
 
 // CompareWithFloor alternates between measuring nodes, bare TCP and SuitePlan.Against, and prints
-// the result name with a suffix. what is "rate" or "rtt". The options are passed to "bench flood".
-func (a *Suite) CompareWithFloor(ctx context.Context, suffix, name, what, count, size string, options ...string) error {
+// the result name with a suffix. what is "rate" or "rtt".
+func (a *Suite) CompareWithFloor(ctx context.Context, suffix, name, what, count, size string, style callStyle) error {
 	var ours, floors, others []float64
 	for round := range a.plan.Rounds {
 		_, _ = fmt.Fprintf(a.progress, "%s of %s bytes, round %d of %d\n", what, size, round+1, a.plan.Rounds)
-		v, err := a.pair(ctx, name, what, count, size, options)
+		v, err := a.pair(ctx, name, what, count, size, style)
 		ours = append(ours, v)
 		if err == nil {
 			v, err = runSelf(ctx, name, "bench", "floor", what, count, size, "--json")
@@ -117,16 +131,18 @@ func (a *Suite) CompareWithFloor(ctx context.Context, suffix, name, what, count,
 }
 
 // pair runs a two-process benchmark and returns the named result. The partner (flood or echo)
-// starts first. options are passed to flood, and flags to both processes.
-func (a *Suite) pair(ctx context.Context, name, what, count, size string, options []string, flags ...string) (float64, error) {
+// starts first. flags are passed to both processes.
+func (a *Suite) pair(ctx context.Context, name, what, count, size string, style callStyle, flags ...string) (float64, error) {
 	port, err := lifecycle.FreePort()
 	if err != nil {
 		return 0, err
 	}
 	mesh := append([]string{"--interface", "lo", "--port", strconv.Itoa(port), "--json"}, flags...)
-	measured, partner := []string{"bench", "sink", count}, append([]string{"bench", "flood", count, size}, options...)
+	measured := append([]string{"bench", "sink", count}, style.sink...)
+	partner := append([]string{"bench", "flood", count, size}, style.flood...)
 	if what == "rtt" {
-		measured, partner = []string{"bench", "rtt", count, size}, []string{"bench", "echo"}
+		measured = []string{"bench", "rtt", count, size}
+		partner = []string{"bench", "echo"}
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()

@@ -73,6 +73,7 @@ func Start(ctx context.Context, cfg zyre.Config, opt Options) (*Chat, error) {
 		Dir:        opt.Dir,
 		AlwaysSign: true,
 		Embedded:   true,
+		Keep:       opt.Keep,
 		Now:        func() time.Time { return virtual.Now(network) },
 		Files:      talk.Limits{Reserve: disk.AutoReserve},
 	}

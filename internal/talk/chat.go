@@ -56,6 +56,9 @@ type Options struct {
 	DefaultName string           // if neither the node's Config nor Dir has a name
 	Now         func() time.Time // the wall clock; if nil, time.Now
 	Files       Limits
+	// Keep is how long the chat stores messages other than notes, or Forever. It is saved in Dir, and zero leaves
+	// the saved setting, which is DefaultKeep at first. It has no effect unless History is Shared.
+	Keep time.Duration
 	// OnSend, if not nil, is called before a message is sent to a peer that will not respond to it.
 	// canCatchUp reports that the peer is a chat, which can fetch a missed message later.
 	OnSend func(to zyre.ID, canCatchUp bool)
@@ -93,6 +96,8 @@ type Chat struct {
 	mu         sync.Mutex
 	joined     []string         // most recently joined first
 	rooms      map[string]*room // includes rooms that were left, and Whispers
+	archive    *archive
+	keep       keepSetting
 	peers      map[zyre.ID]*peer
 	contacts   map[zyre.ID]*contact
 	guests     map[string]*Seat
@@ -107,6 +112,7 @@ type Chat struct {
 	noticed    map[string][]string // the topics of noticeOnce, by format
 	offers     []offer
 	lastOffer  int64 // the Number of the latest offer, which may have been deleted
+	lastSerial int   // see entry.serial
 	// lastBatchTime is the Time of the records in the latest batch that this chat has sent.
 	lastBatchTime int64
 	// recentWhispers detects repeated deliveries across restarts when there is no history file.
@@ -121,6 +127,9 @@ type Chat struct {
 // the rooms of its last run or FirstRoom. A problem with opt.Dir is reported as a Notice, not as an error,
 // except as described for opt.Exclusive and opt.Embedded.
 func Start(ctx context.Context, cfg zyre.Config, opt Options) (*Chat, error) {
+	if opt.Keep < 0 {
+		return nil, fmt.Errorf("cannot keep messages for %v: the time must not be negative", opt.Keep)
+	}
 	c := newChat(cfg.Cluster, opt)
 	if opt.OnSend != nil {
 		c.onSend = opt.OnSend
@@ -149,6 +158,9 @@ func Start(ctx context.Context, cfg zyre.Config, opt Options) (*Chat, error) {
 	c.ctx, c.cancel = context.WithCancel(context.WithoutCancel(ctx))
 	c.host.name = validName(c.node.Name())
 	c.watchClones(cfg)
+	if opt.Keep > 0 && c.hasHistory() {
+		c.changeKeep(opt.Keep) // no other goroutine uses the archive yet
+	}
 	if err := c.begin(); err != nil {
 		return nil, errors.Join(err, c.Close(ctx), c.node.Close(ctx))
 	}
@@ -169,6 +181,8 @@ func newChat(cluster string, opt Options) *Chat {
 		syncDue:     newSignal(),
 		presenceDue: newSignal(),
 		rooms:       map[string]*room{},
+		archive:     newArchive(),
+		keep:        defaultKeepSetting(),
 		peers:       map[zyre.ID]*peer{},
 		contacts:    map[zyre.ID]*contact{},
 		guests:      map[string]*Seat{},
@@ -220,6 +234,7 @@ func (c *Chat) begin() (err error) {
 	if c.mesh, err = service.Attach(c.node, service.Options{}); err != nil {
 		return err
 	}
+	c.linkKeptFiles()
 	if err := c.openBox(); err != nil && c.isEmbedded {
 		return err
 	}
@@ -265,7 +280,9 @@ func (c *Chat) Close(ctx context.Context) (err error) {
 		}
 		c.mu.Lock()
 		c.profileChanged() // records when the people who are online were last seen
+		c.copyToArchive(c.currentRule())
 		c.mu.Unlock()
+		c.linkKeptFiles()
 		if saveErr := c.save(); saveErr != nil {
 			err = errors.Join(err, fmt.Errorf("the latest messages are not saved: %w", saveErr))
 		}

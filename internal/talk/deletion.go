@@ -12,7 +12,7 @@ import (
 )
 
 // A deletion is a record without content that takes the place of a message: it has the same audience, author
-// and order. It is therefore stored, synchronized, limited and expired like that message. No seat sees it.
+// and order. It is therefore stored, synchronized and limited like that message. No seat sees it.
 
 // DeletionCaveat tells a user who deletes a message which copies remain.
 const DeletionCaveat = "Older versions of the chat, other programs and saved files keep their copy."
@@ -177,7 +177,7 @@ func (c *Chat) applyDeletion(deletion *entry) bool {
 		last := r.entries[n-1]
 		deletion.LocalTime = min(deletion.LocalTime, last.LocalTime+(deletion.SortKey-last.SortKey)/1000)
 	}
-	if e := r.byID[deletion.Deletes]; e != nil && !e.isDeletion() && deletionID(e.Signer, e.ID) == deletion.ID {
+	if e := c.lookUp(deletion.Room, deletion.Deletes); e != nil && !e.isDeletion() && deletionID(e.Signer, e.ID) == deletion.ID {
 		deletion.Matched = true
 		c.erase(e)
 	}
@@ -187,12 +187,16 @@ func (c *Chat) applyDeletion(deletion *entry) bool {
 
 // erase removes a message, and schedules its removal from the disk. The caller must hold mu.
 func (c *Chat) erase(e *entry) {
-	r := c.room(e.Room)
-	if r.byID[e.ID] != e {
+	if !c.holds(e) {
 		return
 	}
 	c.emitMessage(Deleted, e)
-	r.drop(e)
+	if e.isArchived {
+		c.archive.remove(e)
+	} else {
+		c.room(e.Room).drop(e)
+		e.leaveSegment()
+	}
 	c.forget(e)
 	c.dropAttachment(e)
 	if c.historyDir() != "" && e.isShared() {
@@ -206,23 +210,26 @@ func (c *Chat) erase(e *entry) {
 // name, ignoring case but not accents, and preferring whole words. Without words, it returns the author's latest
 // message if that is a waiting whisper, and otherwise the latest one in a room. There are several
 // results if one command has sent them: a whisper to each machine of a member or, without words, a batch.
+// A Reference in place of the words selects that message, with its batch.
 func (s *Seat) Latest(author Address, room, words string) (found []Message) {
-	entries := slices.DeleteFunc(slices.Concat(s.searchable()...), func(e *entry) bool {
-		return !e.Outgoing || e.From.Guest != author.Guest || e.isDeletion()
-	})
+	entries := s.writtenBy(author)
 	wanted := strings.Fields(fold(words))
-	if len(wanted) > 0 {
+	last := referredTo(entries, words)
+	switch {
+	case last != nil:
+		wanted = nil
+	case len(wanted) > 0:
 		entries = withWords(entries, wanted)
-	} else if !s.endsWithWaiting(entries) {
+	case !s.endsWithWaiting(entries):
 		entries = slices.DeleteFunc(entries, func(e *entry) bool { return room == Whispers || e.Room != room })
 	}
 	if len(entries) == 0 {
 		return nil
 	}
-	last := slices.MaxFunc(entries, compareAcrossRooms)
+	last = cmp.Or(last, slices.MaxFunc(entries, compareAcrossRooms))
 	batch := last.batch().ID
 	for _, e := range entries {
-		isInBatch := words == "" && batch != "" && e.batch().ID == batch
+		isInBatch := len(wanted) == 0 && batch != "" && e.batch().ID == batch
 		if e == last || isInBatch || e.isForOtherMachine(last) {
 			found = s.appendIfShown(found, e)
 		}
@@ -230,11 +237,53 @@ func (s *Seat) Latest(author Address, room, words string) (found []Message) {
 	return found
 }
 
+// referenceDigits is the length of the part of an ID in a Reference.
+const referenceDigits = 8
+
+// Reference returns a short name for a message, which Latest accepts.
+func (m Message) Reference() string { return "#" + m.ID[:referenceDigits] }
+
+// referredTo returns the one of a local author's entries that has a Reference, or nil.
+func referredTo(entries []*entry, reference string) *entry {
+	digits, ok := strings.CutPrefix(reference, "#")
+	if !ok || !isHex(digits, referenceDigits) {
+		return nil
+	}
+	for _, e := range entries {
+		if strings.HasPrefix(e.ID.String(), digits) {
+			return e
+		}
+	}
+	return nil
+}
+
+// WhisperAfter returns the latest whisper or note of an author at this chat, if it is newer than a room's message.
+func (s *Seat) WhisperAfter(author Address, m Message) (_ Message, ok bool) {
+	whispers := slices.DeleteFunc(s.writtenBy(author), func(e *entry) bool { return e.Room != Whispers })
+	if len(whispers) == 0 || m.Room == Whispers {
+		return Message{}, false
+	}
+	last := slices.MaxFunc(whispers, compareAcrossRooms)
+	s.chat.mu.Lock()
+	defer s.chat.mu.Unlock()
+	if e := s.entry(m.ID); e != nil && compareAcrossRooms(last, e) < 0 {
+		return Message{}, false
+	}
+	return s.view(last), true
+}
+
+// writtenBy returns the messages of an author at this chat that the seat sees.
+func (s *Seat) writtenBy(author Address) []*entry {
+	return slices.DeleteFunc(slices.Concat(s.searchable()...), func(e *entry) bool {
+		return !e.Outgoing || e.From.Guest != author.Guest || e.isDeletion()
+	})
+}
+
 func compareAcrossRooms(a, b *entry) int {
 	if a.Room == b.Room {
 		return a.compare(b)
 	}
-	return cmp.Or(cmp.Compare(a.LocalTime, b.LocalTime), a.compare(b))
+	return cmp.Or(cmp.Compare(a.serial, b.serial), cmp.Compare(a.LocalTime, b.LocalTime), a.compare(b))
 }
 
 // endsWithWaiting reports whether the latest of the entries is a whisper that is waiting for a recipient.

@@ -18,6 +18,9 @@
 // conversation sends one whisper to each recipient (party.go). A signed deletion replaces its message
 // (deletion.go), whose text is then erased from the disk (erase.go).
 //
+// Chats exchange the last 30 days. Notes, and older messages that the user keeps (keep.go), then move to an
+// archive that only local seats read (archive.go).
+//
 // # Files
 //
 // Attachments are stored under their digests (file_store.go), within limits that are checked before any

@@ -103,6 +103,7 @@ func (e *entry) wasSentTo(p *peer) bool {
 
 // withFile returns the entries that refer to a file. The caller must hold mu.
 func (c *Chat) withFile(sum string) (entries []*entry) {
+	entries = slices.Clone(c.archive.byFile[sum])
 	for _, r := range c.rooms {
 		if same := r.byFile[sum]; same != nil {
 			entries = append(entries, same.entries...)

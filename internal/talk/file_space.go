@@ -164,18 +164,26 @@ func (c *Chat) fileOwners() map[string]owner {
 	owners := map[string]owner{}
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	add := func(e *entry) {
+		sum := e.File.SHA256
+		switch {
+		case sum == "":
+		case c.host.wrote(e):
+			owners[sum] = ownedByHost
+		case e.Outgoing, e.PrefetchedFor != "":
+			owners[sum] = max(owners[sum], ownedByGuest)
+		default:
+			owners[sum] = max(owners[sum], ownedByPeer)
+		}
+	}
 	for _, r := range c.rooms {
 		for _, e := range r.entries {
-			sum := e.File.SHA256
-			switch {
-			case sum == "":
-			case c.host.wrote(e):
-				owners[sum] = ownedByHost
-			case e.Outgoing, e.PrefetchedFor != "":
-				owners[sum] = max(owners[sum], ownedByGuest)
-			default:
-				owners[sum] = max(owners[sum], ownedByPeer)
-			}
+			add(e)
+		}
+	}
+	for _, entries := range c.archive.byFile {
+		for _, e := range entries {
+			add(e)
 		}
 	}
 	for _, o := range c.offers { // a full room may not have stored the message

@@ -34,6 +34,7 @@ type fileStore struct {
 	owners    func() map[string]owner                                     // by digest, for every file that a message refers to
 	freeSpace func(dir string) (free, defaultReserve int64, isKnown bool) // diskFree, except in tests
 	downloads *downloadSlots
+	linkDir   string // see linkKeptFiles; empty for a temporary store
 
 	// The chat's mu guards these.
 	prefetching map[zyre.ID]signal           // wakes the prefetchLoop of a sender
@@ -78,6 +79,7 @@ func newFileStore(stateDir string, limits Limits, owners func() map[string]owner
 	}
 	if !s.temporary {
 		s.dir = filepath.Join(stateDir, "files")
+		s.linkDir = filepath.Join(stateDir, archiveDir, "files")
 	}
 	return s
 }
@@ -166,6 +168,9 @@ func (s *fileStore) remove(name string) bool {
 	delete(s.verified, name)
 	delete(s.pinned, name)
 	s.mu.Unlock()
+	if s.linkDir != "" {
+		_ = os.Remove(filepath.Join(s.linkDir, name)) // most files have no link
+	}
 	return os.Remove(s.path(name)) == nil
 }
 

@@ -1,6 +1,7 @@
 package talk
 
 import (
+	"cmp"
 	"slices"
 	"time"
 )
@@ -16,6 +17,7 @@ const clockTolerance = 2 * time.Minute
 func (c *Chat) room(name string) *room {
 	if c.rooms[name] == nil {
 		c.rooms[name] = newRoom()
+		c.rooms[name].peerTime = c.archive.timeOf(name)
 	}
 	return c.rooms[name]
 }
@@ -35,8 +37,16 @@ func (c *Chat) newEntry(r record, age time.Duration) *entry {
 // addEntry adds a new entry to its room, enforces the limits, and reports whether the entry was kept. The
 // caller must hold mu.
 func (c *Chat) addEntry(e *entry) bool {
+	if c.archive.byID[e.archiveID()] != nil {
+		return false
+	}
+	if e.Outgoing {
+		c.lastSerial++
+		e.serial = c.lastSerial
+	}
 	r := c.room(e.Room)
 	r.put(e)
+	c.warnOfQuota(e)
 	wasOverfull := r.isOverfull()
 	dropped := r.trim(e)
 	for _, old := range dropped {
@@ -44,18 +54,33 @@ func (c *Chat) addEntry(e *entry) bool {
 			c.forget(old)
 		}
 	}
+	dropped = c.rescueNotes(dropped)
 	switch {
+	case len(dropped) == 0:
 	case wasOverfull:
 		c.noticeOnce("full "+e.Room, "The history of %s is full. A new message is stored only if it can replace an older one by the same author.", roomTitle(e.Room))
-	case len(dropped) > 0 && e.FromAuthor:
+	case e.FromAuthor:
 		c.noticeOnce("flood "+e.Room+e.quotaKey(), "%s has reached the per-person history limit in %s, so their oldest messages are being deleted.",
 			QuoteName(e.Name), roomTitle(e.Room))
 	}
-	if r.byID[e.ID] == nil {
-		return false
-	}
 	c.store(e)
-	return true
+	return c.holds(e)
+}
+
+// rescueNotes archives the notes among entries that a room's limits have dropped, because notes have their own
+// limit. It returns the other entries. The caller must hold mu.
+func (c *Chat) rescueNotes(dropped []*entry) (lost []*entry) {
+	for _, e := range dropped {
+		if !e.isNote() || !e.Outgoing {
+			e.leaveSegment()
+			lost = append(lost, e)
+			continue
+		}
+		c.archive.add([]*entry{e})
+		c.enforce(&c.archive.notes, 0)
+		c.saveDue.raise()
+	}
+	return lost
 }
 
 func roomTitle(name string) string {
@@ -79,34 +104,13 @@ func (c *Chat) forget(e *entry) {
 	}
 }
 
-// expire drops expired messages, and reports whether there were any. The caller must hold mu.
-func (c *Chat) expire() (changed bool) {
-	now := c.now()
-	for name, r := range c.rooms {
-		isLeft := name != Whispers && !slices.Contains(c.joined, name)
-		for _, e := range slices.Clone(r.entries) {
-			// The logical clock of a room stops when the chat leaves it, so only the local clock applies there.
-			isAbandoned := isLeft && now.UnixMilli()-e.LocalTime > retention.Milliseconds()
-			isExpired := isAbandoned || r.hasExpired(e, now)
-			if isExpired && e.State != Waiting {
-				r.drop(e)
-				changed = true
-			}
-		}
-		if len(r.entries) == 0 {
-			delete(c.rooms, name)
-		}
-	}
-	return changed
-}
-
 // sees reports whether the seat may see an entry. The caller must hold mu.
 func (s *Seat) sees(e *entry) bool {
 	if e.isDeletion() {
 		return false
 	}
 	if e.Room != Whispers {
-		return slices.Contains(s.chat.joined, e.Room)
+		return slices.Contains(s.chat.joined, e.Room) && (!e.isArchived || s.seesArchive(e.Room))
 	}
 	isReceiver := e.Incoming && e.To.Guest == s.guest
 	isAuthor := s.wrote(e) && e.To == e.firstRecipient()
@@ -186,21 +190,55 @@ func (s *Seat) Before(room string, order int64, n int) []Message {
 	c := s.chat
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	r := c.rooms[room]
-	if r == nil {
-		return nil
-	}
-	end := r.firstFrom(order)
-	found := s.newest(r.entries[:end], n, nil)
-	if len(found) == 0 || len(found) != n {
+	found := s.newestBetween(room, 0, order, n)
+	if n <= 0 || len(found) < n {
 		return found
 	}
-	return s.newest(r.entries[r.firstFrom(found[0].Order):end], -1, nil)
+	return s.newestBetween(room, found[len(found)-n].Order, order, -1)
+}
+
+// newestBetween is like newest for a range of orders in a room. It returns up to n archived and n recent messages.
+func (s *Seat) newestBetween(room string, from, to int64, n int) []Message {
+	archived, recent := s.chat.between(room, from, to)
+	found := s.newest(recent, n, nil)
+	isComplete := len(found) == n && n > 0 && len(archived) > 0 && archived[len(archived)-1].SortKey < found[0].Order
+	if isComplete || len(archived) == 0 || !s.seesArchive(room) {
+		return found
+	}
+	found = append(s.newest(archived, n, nil), found...)
+	slices.SortStableFunc(found, func(a, b Message) int { return cmp.Compare(a.Order, b.Order) })
+	return found
+}
+
+// Around returns the messages of a room that are nearest to an Order, oldest first: at least n below it and n
+// others, as far as there are that many. hasOlder and hasNewer report whether the room may have further ones.
+func (s *Seat) Around(room string, order int64, n int) (found []Message, hasOlder, hasNewer bool) {
+	older := s.Before(room, order, n)
+	c := s.chat
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	end := int64(maxOrder + 1)
+	archived, recent := c.between(room, order, end)
+	for _, entries := range [][]*entry{archived, recent} {
+		shown := 0
+		for _, e := range entries {
+			if s.sees(e) && c.room(room).plain.isShown(e) {
+				shown++
+			}
+			if shown > n {
+				end = min(end, e.SortKey+1)
+				break
+			}
+		}
+	}
+	return append(older, s.newestBetween(room, order, end, -1)...), len(older) >= n, end <= maxOrder
 }
 
 // firstFrom returns the index of the first entry whose SortKey is at least key.
-func (r *room) firstFrom(key int64) int {
-	i, _ := slices.BinarySearchFunc(r.entries, &entry{SortKey: key}, (*entry).compare)
+func (r *room) firstFrom(key int64) int { return firstFrom(r.entries, key) }
+
+func firstFrom(entries []*entry, key int64) int {
+	i, _ := slices.BinarySearchFunc(entries, key, func(e *entry, key int64) int { return cmp.Compare(e.SortKey, key) })
 	return i
 }
 
@@ -225,7 +263,10 @@ func (s *Seat) entry(id string) *entry {
 			return e
 		}
 	}
-	for _, e := range slices.Backward(s.chat.room(Whispers).entries) {
+	if e := s.chat.archive.byID[want]; e != nil && s.sees(e) {
+		return e
+	}
+	for e := range s.chat.allWhispers() {
 		if e.With != nil && e.FirstID == want && s.sees(e) {
 			return e
 		}

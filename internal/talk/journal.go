@@ -32,13 +32,16 @@ const (
 )
 
 // A journalRecord is one line of the history file, which is an append-only log of changes. The first line
-// contains only Version.
+// contains only Version and KnowsArchive.
 type journalRecord struct {
-	Version int    `json:"version,omitempty"`
-	Entry   *entry `json:"entry,omitempty"` // adds an entry, or replaces the one with its ID
-	Room    string `json:"room,omitempty"`  // the room that Drop or Read applies to
-	Drop    digest `json:"drop,omitzero"`
-	Read    bool   `json:"read,omitempty"` // the host has read all earlier entries
+	Version int `json:"version,omitempty"`
+	// KnowsArchive is lost when release 0.4.0 or earlier rewrites the file, as it does for every deletion.
+	KnowsArchive bool `json:"archive,omitempty"`
+
+	Entry *entry `json:"entry,omitempty"` // adds an entry, or replaces the one with its ID
+	Room  string `json:"room,omitempty"`  // the room that Drop or Read applies to
+	Drop  digest `json:"drop,omitzero"`
+	Read  bool   `json:"read,omitempty"` // the host has read all earlier entries
 	// Deletion replaces Entry for a deletion, and comes with its own ID in Drop. Earlier releases then skip the
 	// line instead of reporting it as damaged.
 	Deletion *entry `json:"deletion,omitempty"`
@@ -95,6 +98,7 @@ func (c *Chat) readHistory(st *state) error {
 		case bytes.IndexByte(text, 0) >= 0, isWhole && len(bytes.TrimSpace(text)) > 0:
 			damaged++
 		}
+		st.isFromOlderRelease = st.isFromOlderRelease || (l.Version > 0 && !l.KnowsArchive)
 		st.lines++
 		if l.Deletion != nil && l.Deletion.Deletes == lastDrop {
 			st.hasErased = true // a crash has prevented the rewrite
@@ -107,7 +111,8 @@ func (c *Chat) readHistory(st *state) error {
 			r.placeImplausible(c.now())
 		}
 	}
-	st.rewrite = st.rewrite || damaged > 0 || st.lines == 0
+	st.rewrite = st.rewrite || damaged > 0 || st.lines == 0 || st.isFromOlderRelease
+	st.isFromOlderRelease = st.isFromOlderRelease && damaged == 0 // damage is no deletion
 	if damaged > 0 {
 		c.notice("Damaged lines in %s: %d. Room messages will be fetched again from other chats. %s", path, damaged, keepDamaged(path, text))
 	}
@@ -140,21 +145,25 @@ func (c *Chat) replay(l journalRecord) bool {
 
 // isConsistent reports whether an entry from the history file is valid and agrees with its record.
 func (e *entry) isConsistent() bool {
-	if e.check() != nil || e.id() != e.ID || !isValidParty(e.With, &e.record) {
-		return false
-	}
-	if e.Room == Whispers {
-		return isOrder(e.SortKey)
-	}
-	return e.SortKey == e.Order
+	return e.isIntact() && (e.Room == Whispers || e.SortKey == e.Order)
+}
+
+// isIntact is like isConsistent, but accepts any position in the room.
+func (e *entry) isIntact() bool {
+	return e.check() == nil && e.id() == e.ID && isValidParty(e.With, &e.record) && isOrder(e.SortKey)
 }
 
 // saveLoop saves changes and deletes expired data until the chat closes.
 func (c *Chat) saveLoop() {
-	tidy := time.NewTicker(cleanupInterval)
+	delay := c.cleanupDelay()
+	tidy := time.NewTicker(delay)
 	defer tidy.Stop()
-	c.files.prune()
+	c.cleanUpFiles()
 	for {
+		if next := c.cleanupDelay(); next != delay {
+			delay = next
+			tidy.Reset(delay)
+		}
 		select {
 		case <-c.ctx.Done():
 			return
@@ -162,7 +171,7 @@ func (c *Chat) saveLoop() {
 			c.mu.Lock()
 			c.cleanUp()
 			c.mu.Unlock()
-			c.files.prune()
+			c.cleanUpFiles()
 		case <-c.saveDue:
 			if c.save() != nil {
 				c.pause(saveRetry)
@@ -178,8 +187,15 @@ func (c *Chat) cleanUp() {
 	c.forgetAbsent()
 	if c.expire() && c.historyDir() != "" {
 		c.state.rewrite = true // appending would leave the expired texts on disk
-		c.saveDue.raise()
 	}
+	c.limitArchive()
+	c.saveDue.raise()
+}
+
+func (c *Chat) cleanUpFiles() {
+	c.files.prune()
+	c.linkKeptFiles()
+	c.warnOfFullStore()
 }
 
 // save writes all pending changes to disk. It notifies the user when saving starts to fail, and when it
@@ -196,14 +212,19 @@ func (c *Chat) save() error {
 	// The letters go first: after a crash, a letter without its entry would still be delivered.
 	eraseErr := c.eraseLetters()
 	if hasErased {
-		eraseErr = cmp.Or(eraseErr, st.removeCopies(historyFile+".damaged", boxFile+".damaged"))
+		eraseErr = cmp.Or(eraseErr, st.removeCopies(historyFile+".damaged", boxFile+".damaged"), st.removeDamagedSegments())
 	}
 	profileText, lines, whole := c.takeChanges()
 	var profileErr error
 	if profileText != nil {
 		profileErr = disk.SaveBytes(filepath.Join(st.dir, profileFile), 0o600, profileText)
 	}
-	historyErr := writeHistory(filepath.Join(st.dir, historyFile), lines, whole)
+	// The history file may lose a message only when the archive has it.
+	archiveErr := c.saveArchive()
+	historyErr := archiveErr
+	if archiveErr == nil || !whole {
+		historyErr = writeHistory(filepath.Join(st.dir, historyFile), lines, whole)
+	}
 
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -213,7 +234,7 @@ func (c *Chat) save() error {
 		st.pending = nil
 	}
 	st.hasErased = st.hasErased || (hasErased && eraseErr != nil)
-	err := cmp.Or(historyErr, profileErr, eraseErr)
+	err := cmp.Or(historyErr, archiveErr, profileErr, eraseErr)
 	switch {
 	case err != nil && !st.failing:
 		cause, _, _ := strings.Cut(err.Error(), "\n") // writing and flushing fail with the same error
@@ -256,7 +277,7 @@ func (c *Chat) takeChanges() (profileText []byte, lines []journalRecord, whole b
 	if !st.rewrite && st.lines <= 2*entries+compactionSlack {
 		return profileText, lines, false
 	}
-	lines = []journalRecord{{Version: stateVersion}}
+	lines = []journalRecord{{Version: stateVersion, KnowsArchive: true}}
 	for _, r := range c.rooms {
 		for _, e := range r.entries {
 			if e.isShared() {

@@ -31,8 +31,11 @@ func (r *record) textID() digest {
 // shownID returns the ID that seats see. Duplicate records of one shout share it, as do the
 // copies of one whisper.
 func (e *entry) shownID() digest {
-	if e.Occurrence == 0 {
+	switch {
+	case e.Occurrence == 0:
 		return cmp.Or(e.FirstID, e.ID)
+	case e.isArchived:
+		return e.archiveID()
 	}
 	text := e.textID()
 	return hashOf([]string{string(text[:])}, e.Occurrence)
@@ -91,7 +94,7 @@ func (h plainIndex) arrived(text digest, now time.Time) *entry {
 
 // isShown reports whether e is the first among its duplicates.
 func (h plainIndex) isShown(e *entry) bool {
-	return e.Occurrence == 0 || h.duplicates[e.shownID()][0] == e
+	return e.Occurrence == 0 || e.isArchived || h.duplicates[e.shownID()][0] == e
 }
 
 // shown returns the entry that seats know by an ID, or nil.

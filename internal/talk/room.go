@@ -10,7 +10,7 @@ import (
 
 // Limits of a room's history. Each author has a quota, so a flood displaces only the flooder's messages.
 const (
-	Days      = 30     // retention period
+	Days      = 30     // how long chats exchange a message
 	PerPerson = 10_000 // messages per author
 
 	retention       = Days * 24 * time.Hour
@@ -52,6 +52,9 @@ type entry struct {
 	FirstID digest        `json:"first,omitzero"`
 	fileDelivery
 
+	serial      int       // orders what local seats have written in this run, whatever the clock says
+	segment     *segment  // the file of the archive that stores it, if any
+	isArchived  bool      // it has moved from its room to the archive
 	unannounced bool      // a sync has fetched it, but has not emitted it to the host yet
 	provisional bool      // it is a draft
 	fetchedBy   []Address // who has fetched the host's attachment in this run

@@ -39,23 +39,28 @@ func (s *Seat) Search(words string, n int) []Message {
 	return found[max(0, len(found)-n):]
 }
 
-// searchable returns a copy of the list of entries that the seat sees, for each room.
+// searchable returns copies of the lists of recent and of archived entries that the seat sees, for each room.
 func (s *Seat) searchable() (rooms [][]*entry) {
 	c := s.chat
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, name := range c.joined {
 		rooms = append(rooms, slices.Clone(c.room(name).entries))
+		if s.seesArchive(name) {
+			rooms = append(rooms, slices.Clone(c.archive.rooms[name]))
+		}
 	}
-	whispers := slices.Clone(c.room(Whispers).entries)
-	return append(rooms, slices.DeleteFunc(whispers, func(e *entry) bool { return !s.sees(e) }))
+	for _, whispers := range [][]*entry{c.room(Whispers).entries, c.archive.rooms[Whispers]} {
+		rooms = append(rooms, slices.DeleteFunc(slices.Clone(whispers), func(e *entry) bool { return !s.sees(e) }))
+	}
+	return rooms
 }
 
 // appendIfShown appends an entry's message, unless it is a duplicate or was dropped during the search.
 func (s *Seat) appendIfShown(found []Message, e *entry) []Message {
 	s.chat.mu.Lock()
 	defer s.chat.mu.Unlock()
-	if !s.sees(e) || s.chat.room(e.Room).byID[e.ID] != e || !s.chat.room(e.Room).plain.isShown(e) {
+	if !s.sees(e) || !s.chat.holds(e) || !s.chat.room(e.Room).plain.isShown(e) {
 		return found
 	}
 	return append(found, s.view(e))

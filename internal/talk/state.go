@@ -51,7 +51,10 @@ type state struct {
 	dir  string
 	lock *os.File
 
-	saving sync.Mutex // held while files are written, and taken before the chat's mu
+	saving    sync.Mutex  // held while files are written, and taken before the chat's mu
+	savedKeep keepSetting // guarded by saving
+
+	isFromOlderRelease bool // release 0.4.0 or earlier wrote the history file that was loaded
 
 	// Guarded by the chat's mu.
 	pending      []journalRecord // not in the history file yet
@@ -82,7 +85,7 @@ func (c *Chat) openState(cfg *zyre.Config, opt Options) error {
 	if opt.Mesh != "" || cfg.Cluster != "" {
 		name = hashOf([]string{opt.Mesh, cfg.Cluster}).String()
 	}
-	st := &state{dir: filepath.Join(opt.Dir, name)}
+	st := &state{dir: filepath.Join(opt.Dir, name), savedKeep: c.keep}
 	err := c.loadState(st, cfg)
 	if err == nil {
 		c.state = st
@@ -90,6 +93,7 @@ func (c *Chat) openState(cfg *zyre.Config, opt Options) error {
 	}
 	_ = st.close() // there is only a lock to release, if anything
 	clear(c.rooms)
+	c.archive = newArchive()
 	isInUse := errors.Is(err, disk.ErrInUse)
 	switch {
 	case isInUse && opt.Exclusive:
@@ -119,6 +123,9 @@ func (c *Chat) loadState(st *state, cfg *zyre.Config) (err error) {
 	}
 	if c.hasHistory() {
 		if err := c.readHistory(st); err != nil {
+			return err
+		}
+		if err := c.readArchive(st); err != nil {
 			return err
 		}
 	}

@@ -305,7 +305,11 @@ func (c *Chat) mergeFetched(w syncTask, r agedRecord) *entry {
 	age := min(max(0, r.Age), maxAge)
 	now := c.now()
 	written := now.UnixMilli() - age
-	if room.hasExpired(&entry{SortKey: room.sortKey(r.Order, written, now), LocalTime: written}, now) {
+	fetched := &entry{ID: r.id(), record: r.record, SortKey: room.sortKey(r.Order, written, now), LocalTime: written}
+	hasExpired := room.hasExpired(fetched, now) && !fetched.isLastingDeletion(now)
+	// A room that the chat has left and joined again has recent messages in the archive.
+	isArchived := c.archive.byID[fetched.archiveID()] != nil
+	if hasExpired || isArchived || c.currentRule().endsEarly(fetched) {
 		return nil
 	}
 	e, isNew := c.merge(w.peer, r.record, time.Duration(age)*time.Millisecond)

@@ -1,0 +1,105 @@
+package talk
+
+import (
+	"fmt"
+	"runtime"
+	"testing"
+	"time"
+)
+
+// BenchmarkArchive measures a chat that keeps everything. Its room gets 200,000 messages in three years, and the
+// smaller histories are the beginning of that one, so that all have the same number of recent messages.
+func BenchmarkArchive(b *testing.B) {
+	for _, size := range []int{12_500, 50_000, 200_000} {
+		b.Run(fmt.Sprint(size), func(b *testing.B) {
+			d := newDiary(b, Forever)
+			d.fill(size)
+			b.Run("start", func(b *testing.B) { benchmarkStart(b, d) })
+			b.Run("search", func(b *testing.B) {
+				for b.Loop() {
+					if found := d.host.Search("message 17, which", 1e6); len(found) == 0 {
+						b.Fatal("nothing was found")
+					}
+				}
+			})
+			b.Run("delete", func(b *testing.B) { benchmarkDelete(b, d) })
+			b.Run("say", func(b *testing.B) {
+				const batch = 100 // the recent history must not fill up
+				for b.Loop() {
+					for range batch {
+						d.say("a new message")
+					}
+					d.must(d.save())
+					d.events.Take()
+				}
+				b.ReportMetric(float64(b.Elapsed().Microseconds())/float64(b.N*batch), "µs/message")
+			})
+		})
+	}
+}
+
+// fill adds signed messages by the host and nine others, as if the chat had been running.
+func (d *diary) fill(count int) {
+	const interval = 3 * 365 * day / 200_000
+	for i := range count {
+		d.advance(interval)
+		text := fmt.Sprintf("this is message %d, which is as long as most are", i)
+		if i%10 == 0 {
+			d.say(text)
+		} else {
+			r := record{Room: FirstRoom, From: Address{Node: bobID}, Name: "bob", Order: d.clock.Load(), Time: d.clock.Load() / 1000, Text: text}
+			r.sign(signingKey(byte(i % 10)))
+			d.mu.Lock()
+			d.merge(&peer{id: bobID}, r, 0)
+			d.mu.Unlock()
+		}
+		if i%5000 == 0 {
+			d.tidy()
+			d.events.Take()
+		}
+	}
+	d.tidy()
+	d.restart(Options{})
+	if got := len(d.host.Messages(FirstRoom, -1)); got != count {
+		d.t.Fatalf("the chat has %d of %d messages", got, count)
+	}
+}
+
+func benchmarkStart(b *testing.B, d *diary) {
+	heap := func() float64 {
+		var stats runtime.MemStats
+		runtime.GC()
+		runtime.ReadMemStats(&stats)
+		return float64(stats.HeapAlloc) / (1 << 20)
+	}
+	for b.Loop() {
+		b.StopTimer()
+		d.stop()
+		b.StartTimer()
+		d.start(Options{})
+	}
+	d.events.Take()
+	d.must(d.save())
+	b.ReportMetric(heap(), "MiB-heap")
+}
+
+func benchmarkDelete(b *testing.B, d *diary) {
+	var own []string
+	for _, m := range d.Archived(FirstRoom) {
+		if m.Own {
+			own = append(own, m.ID)
+		}
+	}
+	var rewritten int64
+	var spent time.Duration
+	for i := 0; b.Loop(); i++ {
+		before := d.segmentFiles()
+		began := time.Now()
+		d.must(d.host.Delete(b.Context(), own[len(own)/2+i]))
+		spent += time.Since(began)
+		_, size := d.rewrittenSince(before)
+		rewritten += size
+	}
+	b.ReportMetric(float64(spent.Nanoseconds())/float64(b.N), "ns/op")
+	b.ReportMetric(float64(rewritten>>10)/float64(b.N), "KiB-of-archive-rewritten")
+}

@@ -30,9 +30,10 @@ const longHelp = `Chat with everybody on the mesh. What you type is sent to the 
 which is initially CHAT or the first --group. Lines that start with a slash are
 commands; /help lists them. Press Ctrl-C or enter /quit to leave.
 
-Rooms keep history for %d days, up to %d messages per person. You receive
+Rooms share %d days of history, up to %d messages per person. You receive
 what was said while you were offline, and a whisper (private message) is queued
-until its recipient reconnects.
+until its recipient reconnects. --keep sets how long this chat stores messages;
+notes to yourself never expire.
 
 /file offers files or directories to the room, and /send offers them to one
 person; both accept wildcards. Each offer has a number, which you pass to /get
@@ -73,6 +74,8 @@ type settings struct {
 	autostart  string
 	state      string
 	noHistory  bool
+	keepFlag   string
+	keep       time.Duration // reset once a chat has saved it
 	maxUpload  string
 	limits     talk.Limits
 	web        web.Options
@@ -110,6 +113,7 @@ func NewCommand() *cobra.Command {
 		"`directory`; --state= stores nothing (default on a terminal or with --open: zyre/chat in your "+
 		"configuration directory)")
 	fs.BoolVar(&s.noHistory, "no-history", false, "store no history, and ask other chats not to store\nyour messages")
+	fs.StringVar(&s.keepFlag, "keep", "", "store messages for this `time`, such as 90d, or forever,\nand delete older ones; the chat saves this setting\n(30d at first)")
 	fs.BoolVar(&s.open, "open", false, "open the chat in your browser ($BROWSER); if a chat is\nalready running, open that one")
 	fs.BoolVar(&s.background, "background", false, "like --open, but open no window and read no input")
 	fs.StringVar(&s.autostart, "autostart", "", "turn starting this chat at login `on|off`, and exit")
@@ -139,7 +143,7 @@ func (s *settings) check(cmd *cobra.Command) error {
 	}
 	s.content.Quiet = -1
 	hooks.Of(&s.content).AcceptAttachments = true
-	return s.applyLimits()
+	return cmp.Or(s.checkKeep(cmd), s.applyLimits())
 }
 
 // applyLimits parses the limits on files, which apply to both the inbox and the store of attachments.
@@ -170,6 +174,7 @@ func (s *settings) talkOptions(cmd *cobra.Command, security *zyre.Security) (opt
 	isPerson := s.isPerson(cmd)
 	opt.Dir = s.state
 	opt.Files = s.limits
+	opt.Keep = s.keep
 	opt.AlwaysSign = isPerson || s.web.Address != ""
 	if isPerson {
 		opt.Dir = s.stateRoot(cmd)
@@ -231,6 +236,7 @@ func (s *settings) run(cmd *cobra.Command) error {
 		scr.Close()
 		return ShowWindow(links, s.sessionOptions(cmd))
 	}
+	s.keep = 0
 	s.recordRun(cmd, core.Dir(), cfg.Security != nil)
 	delivery.Attach(core.Node())
 	report := zrelog.Attach(core.Node(), s.mesh.Reports())

@@ -18,8 +18,8 @@ import (
 var (
 	// meshFlags select the mesh, and with it the subdirectory of the state directory.
 	meshFlags = []string{"roster", "secret-file", "cert", "allow", "known", "cluster"}
-	// modeFlags apply to one run only.
-	modeFlags = []string{"open", "background", "autostart", "json", "lines", "wait"}
+	// modeFlags apply to one run only. Repeating --keep would undo a later choice in the window.
+	modeFlags = []string{"open", "background", "autostart", "json", "lines", "wait", "keep"}
 	// profileFlags are stored by a running chat, where the user can change them.
 	profileFlags = []string{"name", "group"}
 	// guestFlags let other people in, so the menu entry does not repeat them.
@@ -39,6 +39,9 @@ func (s *settings) launch(cmd *cobra.Command) error {
 		}
 	}
 	err := s.reopenOrRun(cmd)
+	if err == nil && s.keep != 0 {
+		return errors.New("--keep was not applied, because the chat is already running: change it in the window's Settings")
+	}
 	if !s.open || !s.hasNoInput(cmd) || s.mesh.JSON {
 		return err
 	}

@@ -59,6 +59,38 @@ func TestDeleteChoosesTheIntendedMessage(t *testing.T) {
 	})
 }
 
+func TestBareDeleteRefusesToGuess(t *testing.T) {
+	c, out := newTestSessionWith(t, talk.Options{AlwaysSign: true})
+	defer close(c.ended)
+	tom, err := c.talk.Admit(strings.Repeat("b", 32), "Tom")
+	must(t, err)
+	_, stop := tom.Watch() // whispers to him are delivered
+	defer stop()
+	wantOutputs(t, c, out, [][2]string{
+		{"the door code is 4711", ""},
+		{"/w tom meant for somebody else, " + strings.Repeat("é", 50), ""},
+		{"/delete", "enter: /delete meant for somebody\n"},
+		{"/delete", "“the door code is 4711”, enter: /delete the door code\n"},
+		{"/delete meant for somebody", "“meant for somebody else, " + strings.Repeat("é", 15) + "…”."},
+		{"/note the door code is wrong", ""},
+	})
+	inRoom := c.seat.Messages("CHAT", 1)[0].Reference()
+	wantOutputs(t, c, out, [][2]string{
+		{"/delete", "enter: /delete " + inRoom + "\n"}, // its words would select the note
+		{"/delete " + inRoom, "“the door code is 4711”."},
+		{"newest", ""},
+		{"/delete", "“newest”."},
+	})
+
+	must(t, tom.Say(t.Context(), "CHAT", "spam"))
+	must(t, tom.Whisper(t.Context(), c.seat.Self(), "more spam"))
+	inRoom = c.seat.Messages("CHAT", 1)[0].Reference()
+	wantOutputs(t, c, out, [][2]string{
+		{"/deletefrom tom", `enter: /deletefrom "Tom" ` + inRoom},
+		{`/deletefrom "Tom" ` + inRoom, "Deleted 1 message in CHAT"},
+	})
+}
+
 // wantOutputs enters the line of each step, and checks a part of its output.
 func wantOutputs(t *testing.T, c *Session, out *strings.Builder, steps [][2]string) {
 	t.Helper()

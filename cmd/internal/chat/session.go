@@ -138,6 +138,11 @@ func (c *Session) begin(ctx context.Context) error {
 	if c.opt.Open {
 		c.openWindow()
 	}
+	if c.out.JSON { // an export is complete, whereas a person pages or searches
+		for _, room := range c.talk.Rooms() {
+			c.onRecalled(room, c.talk.Archived(room))
+		}
+	}
 	c.takeEvents()
 	c.usesDesktop = c.opt.Open || !c.isPiped // only now, because the user is about to see the stored history
 	c.screen.Start(c.talk, c.style, c.complete)
@@ -152,6 +157,9 @@ func (c *Session) welcome() {
 		c.note("No history (--no-history): you store no messages, and others do not store yours.")
 	case c.talk.History() == talk.Shared:
 		c.note("People who join later can read the history of a room: %d days, up to %d messages per person.", talk.Days, talk.PerPerson)
+		if keep := c.talk.Keep(); keep != talk.DefaultKeep {
+			c.note("How long this chat keeps messages: %s (--keep).", talk.KeepText(keep))
+		}
 	case c.server != nil:
 		c.note("This chat stores nothing: use --state DIR to keep history.")
 	}

@@ -16,8 +16,8 @@ const (
 	maxExcerpt = 400 // before and after the requested position
 	firstTail  = 100 // see unreadTail
 	maxFound   = 50
-	// recentMessages is how many messages are read first, which usually avoids copying the whole room.
-	recentMessages = 2 * maxExcerpt
+	// nearMessages is how many messages are read first on each side of a position.
+	nearMessages = 2 * maxExcerpt
 )
 
 // A conversation names a room, a private conversation, or the whispers between a guest and one person. Notes
@@ -111,12 +111,15 @@ func (c conversation) around(seat *talk.Seat, place talk.Message, before, after 
 	}
 	var all []talk.Message
 	if room, ok := c.room(); ok {
-		all = seat.Messages(room, recentMessages)
-		hasMore := len(all) >= recentMessages
-		all = folded(all)
-		reachesPlace := before < len(all) && all[before].Order < place.Order
-		if hasMore && !reachesPlace {
-			all = folded(seat.Messages(room, -1))
+		// A room may hold years of messages, so read only as far around the place as folding requires.
+		for n := nearMessages; ; n *= 4 {
+			near, hasOlder, hasNewer := seat.Around(room, place.Order, n)
+			all = folded(near)
+			older := sort.Search(len(all), func(i int) bool { return all[i].Order >= place.Order })
+			newer := len(all) - sort.Search(len(all), func(i int) bool { return all[i].Order > place.Order })
+			if (older > before || !hasOlder) && (newer > after || !hasNewer) {
+				break
+			}
 		}
 	} else {
 		all = folded(slices.DeleteFunc(seat.Messages("", -1), func(m talk.Message) bool { return conversationOf(m) != c }))

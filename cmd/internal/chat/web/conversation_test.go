@@ -7,7 +7,7 @@ import (
 )
 
 func TestHistoryIsReadAroundAnyPosition(t *testing.T) {
-	const count = recentMessages + 50
+	const count = nearMessages + 50
 	s := startServer(t)
 	for i := range count {
 		s.chat.Host().Say(t.Context(), "office", strconv.Itoa(i))

@@ -1,0 +1,30 @@
+package web
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
+)
+
+// ambiguousTime matches what means seconds or minutes elsewhere, but would be meant as days or months here.
+var ambiguousTime = regexp.MustCompile(`^\+?[0-9.,]+ *[mM]?$`)
+
+// ParseKeep parses how long a chat keeps messages: a duration, or "forever". It accepts what talk.KeepText returns.
+func ParseKeep(text string) (time.Duration, error) {
+	text = strings.TrimSpace(text)
+	if strings.EqualFold(text, "forever") {
+		return talk.Forever, nil
+	}
+	keep, err := usertext.ParseDuration(text)
+	switch {
+	case err != nil || keep <= 0:
+		return 0, fmt.Errorf("%q: expected forever, or a positive time of up to 100 years, such as 12h, 90d or 52w", text)
+	case ambiguousTime.MatchString(text):
+		return 0, fmt.Errorf("%q is ambiguous, and older messages would be deleted: use the unit s, min, h, d or w", text)
+	}
+	return keep, nil
+}

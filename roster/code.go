@@ -1,6 +1,7 @@
 package roster
 
 import (
+	"crypto/ed25519"
 	"crypto/rand"
 	"crypto/sha256"
 	"errors"
@@ -18,6 +19,9 @@ const (
 	secretChars = 20 // 100 bits
 	checkChars  = 4  // misses one typo in a million
 	groupChars  = 4
+	// ownerChars is the length of the commitment to the owner's key that follows the secret in a fleet
+	// code: 140 bits.
+	ownerChars = 28
 )
 
 // newCode returns a human-readable code, and the passphrase that it encodes.
@@ -25,11 +29,22 @@ func newCode() (code, secret string) {
 	random := make([]byte, secretChars)
 	rand.Read(random) // never fails
 	secret = encode(random)
+	return formatCode(secret), secret
+}
+
+// formatCode appends the checksum to the content of a code, and inserts hyphens.
+func formatCode(content string) string {
 	var groups []string
-	for rest := secret + checksumOf(secret); rest != ""; rest = rest[groupChars:] {
+	for rest := content + checksumOf(content); rest != ""; rest = rest[groupChars:] {
 		groups = append(groups, rest[:groupChars])
 	}
-	return strings.Join(groups, "-"), secret
+	return strings.Join(groups, "-")
+}
+
+// commitmentTo returns the part of a fleet code that identifies the owner's key.
+func commitmentTo(owner ed25519.PublicKey, secret string) string {
+	sum := sha256.Sum256(append([]byte(secret), owner...))
+	return encode(sum[:ownerChars])
 }
 
 // encode returns one character for the low five bits of each byte.
@@ -41,14 +56,14 @@ func encode(data []byte) string {
 	return string(text)
 }
 
-func checksumOf(secret string) string {
-	sum := sha256.Sum256([]byte(secret))
+func checksumOf(content string) string {
+	sum := sha256.Sum256([]byte(content))
 	return encode(sum[:checkChars])
 }
 
-// parseCode returns the passphrase of a typed or pasted code. Errors do not quote the code, because even
-// a mistyped one reveals most of the secret.
-func parseCode(code string) (secret string, err error) {
+// parseCode returns the content of a typed or pasted code: the passphrase, followed in a fleet code by the
+// commitment. Errors do not quote the code, because even a mistyped one reveals most of the secret.
+func parseCode(code string) (content string, err error) {
 	clean := strings.Map(func(r rune) rune {
 		switch r = unicode.ToUpper(r); {
 		case unicode.In(r, unicode.White_Space, unicode.Dash, unicode.Cf, unicode.Quotation_Mark):
@@ -65,12 +80,16 @@ func parseCode(code string) (secret string, err error) {
 			return "", fmt.Errorf("%w: a code never contains %q", ErrCode, r)
 		}
 	}
-	if len(clean) != secretChars+checkChars {
-		return "", fmt.Errorf("%w: it has %d letters and digits instead of %d", ErrCode, len(clean), secretChars+checkChars)
+	want := secretChars + checkChars
+	if len(clean) > want+ownerChars/2 {
+		want += ownerChars
 	}
-	secret = clean[:secretChars]
-	if checksumOf(secret) != clean[secretChars:] {
+	if len(clean) != want {
+		return "", fmt.Errorf("%w: it has %d letters and digits instead of %d", ErrCode, len(clean), want)
+	}
+	content = clean[:want-checkChars]
+	if checksumOf(content) != clean[len(content):] {
 		return "", fmt.Errorf("%w: compare it with the code shown on the owner's host", ErrCode)
 	}
-	return secret, nil
+	return content, nil
 }

@@ -43,6 +43,8 @@
 // device has finished joining or has connected to the owner. [Join] never overwrites an existing
 // roster.
 //
+// [InviteFleet] admits many devices with one code, which can be part of a disk image.
+//
 // # Commands and the roster directory
 //
 // A zyre command does not use the default roster directory if it is given an empty --roster=, or

@@ -35,13 +35,15 @@ const (
 
 // The failure codes of these requests.
 const (
+	codeRefused   = 403
 	codeUsed      = 409
+	codeEnded     = 410
 	codeNotSigned = 507
 )
 
 // Invitation contains what a new device needs in order to call [Join].
 type Invitation struct {
-	// Code is the single-use secret to pass to Join.
+	// Code is the secret to pass to Join. Only the code of [InviteFleet] admits more than one device.
 	Code string
 	// Peers lists the inviter's endpoints in the format of zyre.Config.Peers. If beacons cannot
 	// reach the new device, it must pass at least one of these endpoints to [Join], in cfg.Peers.
@@ -68,7 +70,7 @@ func Invite(ctx context.Context, ownerDir string, cfg zyre.Config, name string, 
 		return nil, err
 	}
 	code, secret := newCode()
-	codeNode, mesh, err := startWithCode(ctx, cfg, &zyre.Security{Secret: secret})
+	codeNode, mesh, err := startWithCode(ctx, cfg, zyre.Config{Security: &zyre.Security{Secret: secret}})
 	if err != nil {
 		return nil, err
 	}
@@ -87,12 +89,16 @@ func Invite(ctx context.Context, ownerDir string, cfg zyre.Config, name string, 
 	if err := dialNewcomers(codeNode, cfg.Peers, in.dir, name); err != nil {
 		return nil, err
 	}
-	invitation := Invitation{Code: code, Replaces: replaces}
-	for _, endpoint := range invitationEndpoints(codeNode) {
-		invitation.Peers = append(invitation.Peers, endpoint+"|"+in.codeGuard.Self().Key.String())
-	}
-	show(invitation)
+	show(Invitation{Code: code, Peers: peersOf(codeNode), Replaces: replaces})
 	return in.await(ctx, withdraw)
+}
+
+// peersOf returns the value of Invitation.Peers.
+func peersOf(codeNode *zyre.Node) (peers []string) {
+	for _, endpoint := range invitationEndpoints(codeNode) {
+		peers = append(peers, endpoint+"|"+hooks.Guard(codeNode).Self().Key.String())
+	}
+	return peers
 }
 
 // inviter holds the state of one invitation.
@@ -124,7 +130,7 @@ func (in *inviter) handle(ctx context.Context, r *service.Request) ([]byte, erro
 			return nil, service.Fail(codeNotSigned, err.Error())
 		}
 	}
-	in.sync(ctx)
+	propagate(ctx, in.node)
 	newest, err := in.dir.Load()
 	if err != nil {
 		return nil, err
@@ -139,7 +145,7 @@ func (in *inviter) admit(ctx context.Context, key curve.Key) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	in.sync(ctx)
+	propagate(ctx, in.node)
 	_, err := in.dir.Admit(key, in.name, in.roles)
 	in.mu.Lock()
 	defer in.mu.Unlock()
@@ -152,10 +158,11 @@ func (in *inviter) admit(ctx context.Context, key curve.Key) error {
 	return err
 }
 
-func (in *inviter) sync(ctx context.Context) []string {
+// propagate exchanges the roster with the connected members, and returns the names of those that have it.
+func propagate(ctx context.Context, node *zyre.Node) []string {
 	ctx, cancel := context.WithTimeout(ctx, propagationTimeout)
 	defer cancel()
-	members, _ := Sync(ctx, in.node) // the result omits unresponsive members, and signing reports a full disk
+	members, _ := Sync(ctx, node) // the result omits unresponsive members, and signing reports a full disk
 	return members
 }
 
@@ -199,7 +206,7 @@ func (in *inviter) await(ctx context.Context, withdraw func()) ([]string, error)
 	case ended != nil && len(in.joined) == 0:
 		return nil, fmt.Errorf("%q was added to the roster but has not confirmed; if it failed to join, invite it again: %w", in.name, ended)
 	}
-	members := append(in.sync(context.WithoutCancel(ctx)), in.name)
+	members := append(propagate(context.WithoutCancel(ctx), in.node), in.name)
 	slices.Sort(members)
 	return slices.Compact(members), in.dir.Confirm(device)
 }

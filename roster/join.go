@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -27,61 +28,100 @@ var ErrNoInvitation = errors.New("no invitation with this code")
 // returns the member's identity. dir must be new or empty; if it already contains a roster, the error
 // matches fs.ErrExist. After any other error, Join can be retried with the same directory.
 //
-// Join searches for the inviter for up to 12 seconds, using beacons and cfg.Peers.
+// Join searches for the inviter for up to 12 seconds, using beacons and cfg.Peers. With a code of
+// [InviteFleet], it is [JoinFleet] with an empty serial.
 func Join(ctx context.Context, dir, code string, cfg zyre.Config) (zyre.Identity, error) {
 	secret, err := parseCode(code)
 	if err != nil {
 		return zyre.Identity{}, err
+	}
+	if len(secret) > secretChars {
+		return JoinFleet(ctx, dir, code, "", cfg)
 	}
 	memberDir := rosterfile.Dir(dir)
 	cert, err := memberDir.Prepare()
 	if err != nil {
 		return zyre.Identity{}, err
 	}
-	node, mesh, err := startWithCode(ctx, cfg, &zyre.Security{Cert: cert, Secret: secret})
+	mesh, err := startNewcomer(ctx, cfg, zyre.Config{Security: &zyre.Security{Cert: cert, Secret: secret}})
 	if err != nil {
 		return zyre.Identity{}, err
 	}
-	defer closeNode(node)
+	defer closeNode(mesh.Node())
+	if err := search(ctx, mesh, func() bool { return len(mesh.Instances(joinService)) > 0 }); err != nil {
+		return zyre.Identity{}, err
+	}
+	r, err := ask(ctx, mesh, askRoster, curve.Key{})
+	if err != nil {
+		return zyre.Identity{}, err
+	}
+	self, err := enter(memberDir, r, cert.PublicKey())
+	if err == nil {
+		sendConfirm(ctx, mesh, curve.Key{})
+	}
+	return self, err
+}
+
+// startNewcomer is like startWithCode, and also dials cfg.Peers.
+func startNewcomer(ctx context.Context, cfg, own zyre.Config) (*service.Mesh, error) {
+	node, mesh, err := startWithCode(ctx, cfg, own)
+	if err != nil {
+		return nil, err
+	}
 	for _, endpoint := range cfg.Peers {
 		if err := node.Connect(endpoint); err != nil {
-			return zyre.Identity{}, err
+			closeNode(node)
+			return nil, err
 		}
 	}
-	r, err := ask(ctx, mesh)
-	if err != nil {
-		return zyre.Identity{}, err
+	return mesh, nil
+}
+
+// search waits until found reports that the inviter is connected.
+func search(ctx context.Context, mesh *service.Mesh, found func() bool) error {
+	looking, cancel := context.WithTimeout(ctx, searchTimeout)
+	defer cancel()
+	if err := mesh.Node().WaitFor(looking, found); err != nil {
+		err := fmt.Errorf("%w was found: the code was already used or has expired, or the owner's host is unreachable; "+
+			"if beacons cannot reach it, use the --peer command shown in the invitation", ErrNoInvitation)
+		return errors.Join(err, ctx.Err())
 	}
-	self, listed := r.Policy.Member(cert.PublicKey())
+	return nil
+}
+
+// enter saves the first roster of the device with key.
+func enter(dir rosterfile.Dir, r *rosterfile.Roster, key curve.Key) (zyre.Identity, error) {
+	self, listed := r.Policy.Member(key)
 	if !listed {
 		return zyre.Identity{}, errors.New("the owner has already removed this device")
 	}
-	if err := memberDir.Enter(r); err != nil {
+	if err := dir.Enter(r); err != nil {
 		return zyre.Identity{}, fmt.Errorf("the roster cannot be saved: %w; join again while the invitation is still open", err)
 	}
-	// If this is lost, the member's first connection to the owner serves as confirmation.
-	_, _ = mesh.Call(ctx, joinService, []byte(confirm), service.NoWait(), service.Patience(closeTimeout))
 	return zyre.Identity(self), nil
 }
 
-// ask finds the inviter, and requests the roster.
-func ask(ctx context.Context, mesh *service.Mesh) (*rosterfile.Roster, error) {
-	looking, cancel := context.WithTimeout(ctx, searchTimeout)
-	defer cancel()
-	if err := mesh.Node().WaitFor(looking, func() bool { return len(mesh.Instances(joinService)) > 0 }); err != nil {
-		err := fmt.Errorf("%w was found: the code was already used or has expired, or the owner's host is unreachable; "+
-			"if beacons cannot reach it, use the --peer command shown in the invitation", ErrNoInvitation)
-		return nil, errors.Join(err, ctx.Err())
-	}
-	text, err := mesh.Call(ctx, joinService, []byte(askRoster), service.NoWait(), service.Patience(joinTimeout))
+// sendConfirm reports that the roster is saved. If the request is lost, the member's first connection to
+// the owner serves as confirmation.
+func sendConfirm(ctx context.Context, mesh *service.Mesh, inviter curve.Key) {
+	_, _ = mesh.Call(ctx, joinService, []byte(confirm), service.ToKey(inviter), service.NoWait(), service.Patience(closeTimeout))
+}
+
+// ask requests the roster from the node with the key inviter, or from any if that is zero.
+func ask(ctx context.Context, mesh *service.Mesh, request string, inviter curve.Key) (*rosterfile.Roster, error) {
+	text, err := mesh.Call(ctx, joinService, []byte(request), service.ToKey(inviter), service.NoWait(), service.Patience(joinTimeout))
 	failure, isFailure := errors.AsType[*service.Failure](err)
 	switch {
-	case isFailure && failure.Code == codeUsed:
+	case isFailure && failure.Code == codeUsed && inviter.IsZero():
 		return nil, fmt.Errorf("%w is open: another device has already used the code; ask the owner for a new code", ErrNoInvitation)
+	case isFailure && (failure.Code == codeUsed || failure.Code == codeEnded):
+		return nil, fmt.Errorf("%w is open: %s; ask the owner for a new code", ErrNoInvitation, failure.Text)
 	case ctx.Err() != nil && err != nil:
 		return nil, ctx.Err()
-	case isFailure && failure.Code == codeNotSigned:
+	case isFailure && (failure.Code == codeNotSigned || failure.Code == codeRefused):
 		return nil, fmt.Errorf("the owner's host cannot add this device: %s", failure.Text)
+	case err != nil && !inviter.IsZero():
+		return nil, fmt.Errorf("%w is open: the owner's host stopped responding while this device was joining; join again", ErrNoInvitation)
 	case err != nil:
 		return nil, fmt.Errorf("%w is open: the owner canceled the invitation, or it expired, while this device was joining; ask the owner for a new code", ErrNoInvitation)
 	}
@@ -93,12 +133,13 @@ func ask(ctx context.Context, mesh *service.Mesh) (*rosterfile.Roster, error) {
 }
 
 // startWithCode starts a node that accepts only peers that know a code. It copies the network settings
-// from cfg.
-func startWithCode(ctx context.Context, cfg zyre.Config, security *zyre.Security) (*zyre.Node, *service.Mesh, error) {
+// from cfg, and Security, Headers and Leaf from own.
+func startWithCode(ctx context.Context, cfg, own zyre.Config) (*zyre.Node, *service.Mesh, error) {
 	node, err := zyre.Start(ctx, zyre.Config{
 		Interface: cfg.Interface, Multicast: cfg.Multicast, BeaconPort: cfg.BeaconPort, Network: cfg.Network,
 		Interval: cfg.Interval, Evasive: cfg.Evasive, Expired: cfg.Expired, Listen: cfg.Listen, Advertise: cfg.Advertise,
-		Logger: cfg.Logger, Security: security, Discard: true, NoReverse: cfg.NoReverse,
+		Logger: cfg.Logger, Discard: true, NoReverse: cfg.NoReverse,
+		Security: own.Security, Headers: own.Headers, Leaf: own.Leaf,
 	})
 	if err != nil {
 		return nil, nil, err

@@ -15,6 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
 	"github.com/zyremesh/go-zyre/roster"
 	"github.com/zyremesh/go-zyre/zre"
+	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // jsonInvite is an invitation as --json prints it.
@@ -23,30 +24,47 @@ type jsonInvite struct {
 	Code  string   `json:"code"`
 	Name  string   `json:"name"`
 	Peers []string `json:"peers"`
+	// Only with --count:
+	Count   int       `json:"count,omitempty"`
+	Expires time.Time `json:"expires,omitzero"`
 }
 
 func newInvite() *cobra.Command {
 	var flags cli.MeshFlags
 	var roles []string
+	var fleet fleetFlags
 	cmd := &cobra.Command{
 		Use:   "invite NAME",
-		Short: "Print a single-use code that lets a device join",
+		Short: "Print a code that lets devices join",
 		Long: `Print an invitation code, and wait until a device uses it to join as the member
 NAME. The code admits one device. It is valid while this command is running, for
-up to ten minutes. Anyone who knows the code can join, so share it privately.`,
-		Example: "  zyre roster invite gw --role gateway",
-		Args:    cli.Wants(1, 1, "a NAME for the new member"),
+up to ten minutes. Anyone who knows the code can join, so share it privately.
+
+With --count, the code admits up to that many devices, for example from one disk
+image, as NAME-SERIAL. Such an invitation is saved: the same command resumes it
+with the same code, until it expires or all devices have joined.`,
+		Example: `  zyre roster invite gw --role gateway
+  zyre roster invite lamp --count 50 --for 48h --role sensor
+  zyre roster invite lamp --revoke`,
+		Args: cli.Wants(1, 1, "a NAME for the new member"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return invite(cmd, &flags, args[0], splitRoles(roles))
+			if err := fleet.check(cmd); err != nil {
+				return err
+			}
+			if fleet.revoke {
+				return revoke(cmd, &flags, args[0])
+			}
+			return invite(cmd, &flags, fleet, args[0], splitRoles(roles))
 		},
 	}
 	addRoleFlag(cmd, &roles)
+	fleet.add(cmd)
 	flags.Brief = true
 	flags.AddForRoster(cmd, cli.RosterOnly)
 	return cmd
 }
 
-func invite(cmd *cobra.Command, flags *cli.MeshFlags, name string, roles []string) error {
+func invite(cmd *cobra.Command, flags *cli.MeshFlags, fleet fleetFlags, name string, roles []string) error {
 	cfg, err := flags.Config(cmd.ErrOrStderr())
 	if err != nil {
 		return err
@@ -59,8 +77,12 @@ func invite(cmd *cobra.Command, flags *cli.MeshFlags, name string, roles []strin
 	ctx, cancel := context.WithCancel(cmd.Context())
 	defer cancel()
 	out := console.NewPrinter(cmd.OutOrStdout(), flags.JSON)
+	if fleet.count > 0 {
+		run := fleetRun{cmd: cmd, out: out, dir: dir, port: flags.Port, cancel: cancel}
+		return run.invite(ctx, cfg, roster.Fleet{Prefix: name, Roles: roles, Count: fleet.count, For: fleet.lifetime})
+	}
 	have, err := roster.Invite(ctx, dir, cfg, name, roles, func(in roster.Invitation) {
-		out.Object(jsonInvite{"INVITE", in.Code, name, append([]string{}, in.Peers...)})
+		out.Object(jsonInvite{Type: "INVITE", Code: in.Code, Name: name, Peers: append([]string{}, in.Peers...)})
 		if in.Replaces {
 			cmd.PrintErrf("zyre: the new device will replace the existing member %s, which never confirmed its invitation\n", console.Escape(name))
 		}
@@ -136,30 +158,41 @@ func withoutContext(err error) error {
 
 func newJoin() *cobra.Command {
 	var flags cli.MeshFlags
+	var serial string
 	cmd := &cobra.Command{
 		Use:   "join [CODE|-]",
 		Short: "Join a mesh with an invitation code",
 		Long: `Make this host a member of a mesh, using the code that "zyre roster invite"
 printed on the owner's host. Case, spaces and hyphens in the code are ignored.
 If CODE is omitted or is "-", the code is read from standard input, which keeps
-it out of the process list.`,
+it out of the process list.
+
+With a code of "invite --count", the command can be repeated after a power cut
+at any point. It also succeeds if this host is already a member of that mesh.`,
 		Example: "  zyre roster join 7GQ2-M4XD-9KWB-T1RE-5HZN-8CVA\n  zyre roster join - < code.txt",
 		Args:    cli.Wants(0, -1, "the CODE that zyre roster invite prints"),
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
+			if serial = strings.TrimSpace(serial); serial == "" && cmd.Flags().Changed("serial") {
+				return console.Usagef("--serial is empty: omit it to derive the name from this device's key")
+			}
+			if err := rosterfile.CheckSerial(serial); err != nil {
+				return console.Usagef("%v", err)
+			}
 			code := strings.Join(args, " ")
 			if len(args) == 0 || code == "-" {
 				if code, err = readCode(cmd); err != nil {
 					return err
 				}
 			}
-			return join(cmd, &flags, code)
+			return join(cmd, &flags, code, serial)
 		},
 	}
+	cmd.Flags().StringVar(&serial, "serial", "", "with a code of invite --count, join as NAME-`text` (default: derived from the key)")
 	flags.AddForRoster(cmd, cli.RosterNew)
 	return cmd
 }
 
-func join(cmd *cobra.Command, flags *cli.MeshFlags, code string) error {
+func join(cmd *cobra.Command, flags *cli.MeshFlags, code, serial string) error {
 	const quietTime = 3 * time.Second
 	cfg, err := flags.Config(cmd.ErrOrStderr())
 	if err != nil {
@@ -170,7 +203,12 @@ func join(cmd *cobra.Command, flags *cli.MeshFlags, code string) error {
 		return err
 	}
 	notice := time.AfterFunc(quietTime, func() { cmd.PrintErrln("zyre: waiting for the host that printed the code") })
-	self, err := roster.Join(cmd.Context(), dir, code, cfg)
+	var self zyre.Identity
+	if serial == "" {
+		self, err = roster.Join(cmd.Context(), dir, code, cfg)
+	} else {
+		self, err = roster.JoinFleet(cmd.Context(), dir, code, serial, cfg)
+	}
 	notice.Stop()
 	if err != nil && cmd.Context().Err() != nil {
 		return errors.New("the command was interrupted: run it again while the invitation is still open")

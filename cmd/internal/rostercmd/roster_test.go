@@ -10,6 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/cmd/internal/files"
 	"github.com/zyremesh/go-zyre/cmd/internal/meshcmd"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
@@ -18,7 +19,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	clitest.Main(m, clitest.Root(New, NewKeygen, NewKeyring, meshcmd.NewListen, meshcmd.NewPeers, meshcmd.NewGossip), clitest.IgnoreProbe())
+	clitest.Main(m, clitest.Root(New, NewKeygen, NewKeyring, meshcmd.NewListen, meshcmd.NewPeers, meshcmd.NewGossip, files.NewReceive, files.NewInventory), clitest.IgnoreProbe())
 }
 
 // A network runs commands on a port of its own.

@@ -15,7 +15,7 @@ import (
 )
 
 // allFiles is in deletion order, so that the roster is removed before any key.
-var allFiles = []string{rosterFile, ownerFile, addressFile, unconfirmedFile, signingFile, secretFile, certFile, lockFile}
+var allFiles = []string{rosterFile, ownerFile, addressFile, invitationsFile, unconfirmedFile, signingFile, secretFile, certFile, lockFile}
 
 // CheckVacant returns an error unless the directory is missing, empty, or left over from a failed join.
 // The error matches fs.ErrExist if the directory belongs to a mesh.
@@ -75,7 +75,7 @@ func (d Dir) enter(r *Roster, signing ed25519.PrivateKey) error {
 		if err := d.CheckVacant(); err != nil {
 			return err
 		}
-		if err := d.remove(ownerFile, unconfirmedFile, signingFile); err != nil {
+		if err := d.remove(ownerFile, invitationsFile, unconfirmedFile, signingFile); err != nil {
 			return err
 		}
 		if signing != nil {
@@ -91,6 +91,14 @@ func (d Dir) enter(r *Roster, signing ed25519.PrivateKey) error {
 		}
 		return nil
 	})
+}
+
+// FinishEnter completes an Enter that a power cut interrupted after it had stored r.
+func (d Dir) FinishEnter(r *Roster) error {
+	if d.has(ownerFile) {
+		return disk.FlushName(d.path(ownerFile)) // the program may have been killed before it flushed
+	}
+	return d.locked(ownerLockTimeout, func() error { return d.writeKey(ownerFile, r.Owner) })
 }
 
 // Init creates a new roster. The directory becomes that of its owner, who is also the first

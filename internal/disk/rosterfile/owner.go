@@ -21,6 +21,19 @@ func (d Dir) Try(edit Edit) (*Roster, error) {
 	if err != nil {
 		return nil, err
 	}
+	signing, err := d.SigningKey(r)
+	if err != nil {
+		return nil, err
+	}
+	draft := r.Draft()
+	if err := edit(draft); err != nil {
+		return nil, err
+	}
+	return draft.Sign(signing)
+}
+
+// SigningKey returns the key that signs r, the directory's roster.
+func (d Dir) SigningKey(r *Roster) (ed25519.PrivateKey, error) {
 	seed, err := d.readKey(signingFile, textfile.OwnerReads)
 	if errors.Is(err, fs.ErrNotExist) && d.PreparedKey() == r.Members[0].Key {
 		return nil, fmt.Errorf("%s is missing, and is needed to sign the roster: restore it from a backup, or connect the drive that stores it", d.path(signingFile))
@@ -35,11 +48,7 @@ func (d Dir) Try(edit Edit) (*Roster, error) {
 	if !r.Owner.Equal(signing.Public()) {
 		return nil, fmt.Errorf("%s is not the key of this roster's owner: restore it from a backup", d.path(signingFile))
 	}
-	draft := r.Draft()
-	if err := edit(draft); err != nil {
-		return nil, err
-	}
-	return draft.Sign(signing)
+	return signing, nil
 }
 
 // Change applies edit, then signs the new roster and stores it in the owner's directory.

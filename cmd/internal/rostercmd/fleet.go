@@ -1,0 +1,135 @@
+package rostercmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
+	"github.com/zyremesh/go-zyre/roster"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// fleetFlags holds the flags of an invitation for many devices.
+type fleetFlags struct {
+	count    int
+	lifetime time.Duration
+	revoke   bool
+}
+
+func (f *fleetFlags) add(cmd *cobra.Command) {
+	cmd.Flags().IntVar(&f.count, "count", 0, "admit up to this `number` of devices with one code")
+	cli.DurationVar(cmd.Flags(), &f.lifetime, "for", 0, "with --count, the `time` for which the code is valid (default 10m)")
+	cmd.Flags().BoolVar(&f.revoke, "revoke", false, "end the invitation that --count has saved for NAME")
+}
+
+func (f *fleetFlags) check(cmd *cobra.Command) error {
+	has := cmd.Flags().Changed
+	switch {
+	case f.revoke: // the other flags are accepted, so that --revoke can be added to the original command
+	case has("count") && (f.count < 1 || f.count >= rosterfile.MaxMembers):
+		return console.Usagef("--count %d: must be 1 to %d", f.count, rosterfile.MaxMembers-1)
+	case has("for") && !has("count"):
+		return console.Usagef("--for requires --count: a code for one device is valid for %.0f minutes", roster.InviteTime.Minutes())
+	case has("for") && f.lifetime <= 0:
+		return console.Usagef("--for %v: must be positive", f.lifetime)
+	}
+	return nil
+}
+
+// fleetRun is a run of "invite --count".
+type fleetRun struct {
+	cmd    *cobra.Command
+	out    *console.Printer
+	dir    string
+	port   int
+	cancel context.CancelFunc
+}
+
+func (r *fleetRun) invite(ctx context.Context, cfg zyre.Config, fleet roster.Fleet) error {
+	earlier, _ := rosterfile.Dir(r.dir).Invitation(fleet.Prefix) // InviteFleet reports the error
+	admitted := 0
+	fleet.Admitted = func(device zyre.Identity) {
+		admitted++
+		r.out.Object(memberJSON(device))
+		r.out.Linef("%s was admitted (%d of %d).", console.Escape(device.Name), admitted, fleet.Count)
+		_ = r.out.Flush() // the devices can join even if nobody reads the list
+	}
+	var showErr error
+	have, err := roster.InviteFleet(ctx, r.dir, cfg, fleet, func(in roster.Invitation) {
+		if showErr = r.show(in, fleet.Prefix, earlier); showErr != nil {
+			r.cancel()
+		}
+	})
+	if err != nil {
+		return errors.Join(showErr, withoutContext(err))
+	}
+	r.out.Linef("The invitation is complete, and its code is no longer valid.")
+	return printHolders(r.out, r.dir, have)
+}
+
+// show prints the invitation. earlier is the one that was saved for prefix before this run, or nil.
+func (r *fleetRun) show(in roster.Invitation, prefix string, earlier *rosterfile.Invitation) error {
+	dir := rosterfile.Dir(r.dir)
+	current, err := dir.Load()
+	if err != nil {
+		return err
+	}
+	saved, err := dir.Invitation(prefix)
+	if saved == nil {
+		return err // it was just revoked, which InviteFleet reports
+	}
+	switch {
+	case earlier == nil:
+	case earlier.Nonce == saved.Nonce:
+		r.cmd.PrintErrln("zyre: resuming the saved invitation, with the same code")
+	default:
+		r.cmd.PrintErrln("zyre: the earlier invitation has expired, so this is a new code")
+	}
+	if !current.Policy.HasRules() {
+		r.cmd.PrintErrln("zyre: the roster has no rules, so anyone who reads this code from an image may do everything in the mesh: see zyre roster rules")
+	}
+	expires := saved.Expires().Truncate(time.Second)
+	r.out.Object(jsonInvite{Type: "INVITE", Code: in.Code, Name: saved.Prefix, Peers: append([]string{}, in.Peers...), Count: saved.Count, Expires: expires})
+	printInvitation(r.out, in, r.port)
+	r.out.Linef("Waiting for %s as %s, until %s.", console.Count(saved.Count, "device"), withRoles(saved.Prefix+"-SERIAL", saved.Roles), expires.Local().Format(time.RFC3339))
+	return r.out.Flush()
+}
+
+// revoke ends the saved invitation for prefix. It needs neither the network nor the signing key.
+func revoke(cmd *cobra.Command, flags *cli.MeshFlags, prefix string) error {
+	path, err := flags.RosterDir()
+	if err != nil {
+		return err
+	}
+	dir := rosterfile.Dir(path)
+	saved, err := dir.Invitation(prefix)
+	if err != nil {
+		return err
+	}
+	if saved == nil {
+		return fmt.Errorf("%s has no open invitation for %q: it has ended, or was created with another NAME or roster directory", path, prefix)
+	}
+	final, err := dir.EndInvitation(saved)
+	if err != nil {
+		return err
+	}
+	out := console.NewPrinter(cmd.OutOrStdout(), flags.JSON)
+	var names []string
+	for _, device := range final.Devices {
+		if member, listed := final.Roster.Policy.Member(device.Key); listed {
+			out.Object(memberJSON(zyre.Identity(member)))
+			names = append(names, member.Name)
+		}
+	}
+	out.Linef("The invitation was revoked, and its code is no longer valid.")
+	if names != nil {
+		out.Paragraph("", "These devices have used it, and stay members until you remove them: "+listNames(names)+".")
+	}
+	return out.Flush()
+}

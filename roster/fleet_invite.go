@@ -1,0 +1,225 @@
+package roster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/loglimit"
+	"github.com/zyremesh/go-zyre/internal/text/errtext"
+	"github.com/zyremesh/go-zyre/internal/virtual"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+const (
+	// askSerial is followed by the serial in a device's request for the roster.
+	askSerial = askRoster + " "
+	// roundInterval is the time between rounds, in which the inviter sends the roster to the members and
+	// reads its directory. Devices that boot together thus cost the members one update, not one each.
+	roundInterval = time.Second
+	// refusalBurst is the number of refusals of one kind that are logged before rate limiting starts.
+	refusalBurst = 10
+)
+
+// Fleet describes an invitation for many devices.
+type Fleet struct {
+	// Prefix identifies the invitation, and starts the name of each device: PREFIX-SERIAL.
+	Prefix string
+	// Roles are assigned to each device.
+	Roles []string
+	// Count is the maximum number of devices. Removing a device does not free its slot.
+	Count int
+	// For is how long the code is valid, from when it was first issued. Zero means [InviteTime] for a
+	// new invitation, and the saved time for a resumed one.
+	For time.Duration
+	// Admitted, if not nil, is called once for each member that has used the code, even in an earlier
+	// run. It runs on the goroutine of InviteFleet.
+	Admitted func(zyre.Identity)
+}
+
+// InviteFleet is like [Invite], but its code admits up to fleet.Count devices, which call [JoinFleet] or
+// [Join]. When all of them have confirmed or were removed, it returns the names of the connected members
+// that have the final roster. It fails if the code expires first.
+//
+// The invitation is saved in ownerDir. If ctx ends or the program is killed, a call with the same terms
+// resumes it with the same code. "zyre roster invite PREFIX --revoke" ends it early. After it has ended, a
+// call issues a new code.
+//
+// Anyone who has the code can become a member with fleet.Roles while InviteFleet runs, so set rules first.
+// The holder cannot pose as the inviter, replace a member, reuse a removed key or name, or choose a name
+// that the current rules would give more permissions. Refusals are logged to cfg.Logger.
+func InviteFleet(ctx context.Context, ownerDir string, cfg zyre.Config, fleet Fleet, show func(Invitation)) (members []string, err error) {
+	f := &fleetInviter{dir: rosterfile.Dir(ownerDir), admitted: fleet.Admitted, round: make(chan struct{})}
+	f.refusals.Burst = refusalBurst
+	if f.network, err = virtual.Choose(ctx, cfg.Network); err != nil {
+		return nil, err
+	}
+	terms := rosterfile.Terms{Prefix: fleet.Prefix, Roles: fleet.Roles, Count: fleet.Count, For: fleet.For}
+	if f.saved, err = f.dir.OpenInvitation(terms, InviteTime, virtual.Now(f.network)); err != nil {
+		return nil, err
+	}
+	f.deadline = time.Now().Add(f.saved.Expires().Sub(virtual.Now(f.network)))
+	code, own, err := inviterOf(f.dir, f.saved)
+	if err != nil {
+		return nil, err
+	}
+	codeNode, mesh, err := startWithCode(ctx, cfg, own)
+	if err != nil {
+		return nil, err
+	}
+	defer closeNode(codeNode)
+	if f.node, err = startOwner(ctx, ownerDir, cfg); err != nil {
+		return nil, err
+	}
+	defer closeNode(f.node)
+	if err := dialNewcomers(codeNode, cfg.Peers, f.dir, ""); err != nil {
+		return nil, err
+	}
+	show(Invitation{Code: code, Peers: peersOf(codeNode)})
+	return f.run(ctx, mesh)
+}
+
+// fleetInviter runs a saved invitation. All that must survive it is in the directory, which other programs
+// may change at any time.
+type fleetInviter struct {
+	dir      rosterfile.Dir
+	saved    *rosterfile.Invitation
+	deadline time.Time // the expiry on the monotonic clock, in case the wall clock is set back
+	network  virtual.Network
+	node     *zyre.Node // the owner's node
+	admitted func(zyre.Identity)
+	reported int // the number of devices that were passed to admitted
+
+	signing virtual.Mutex // makes requests queue here instead of polling the directory's lock
+
+	mu       sync.Mutex
+	round    chan struct{}         // closed when the next round has ended; guarded by mu
+	refusals loglimit.Limiter[int] // by failure code; guarded by mu
+}
+
+// handle answers a device. Requests run concurrently.
+func (f *fleetInviter) handle(ctx context.Context, r *service.Request) ([]byte, error) {
+	if string(r.Body) == confirm {
+		return nil, f.failure(r.CallerKey, f.dir.Confirm(r.CallerKey))
+	}
+	serial, isAsk := strings.CutPrefix(string(r.Body), askSerial)
+	if !isAsk {
+		return nil, service.Fail(codeRefused, "unknown request")
+	}
+	f.signing.Lock()
+	newest, err := f.dir.Enroll(f.saved, r.CallerKey, serial, virtual.Now(f.network))
+	f.signing.Unlock()
+	if err != nil {
+		return nil, f.failure(r.CallerKey, err)
+	}
+	f.mu.Lock()
+	round := f.round
+	f.mu.Unlock()
+	select {
+	case <-round: // the members now accept the device
+		return newest.Text, nil
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+}
+
+// failure logs why the request of key has failed, and returns the response. It returns nil if err is nil.
+func (f *fleetInviter) failure(key curve.Key, err error) error {
+	code := codeNotSigned
+	switch {
+	case err == nil:
+		return nil
+	case errors.Is(err, rosterfile.ErrRefused):
+		code = codeRefused
+	case errors.Is(err, rosterfile.ErrFull):
+		code = codeUsed
+	case errors.Is(err, rosterfile.ErrNotOpen):
+		code = codeEnded
+	}
+	f.mu.Lock()
+	_, isLogged := f.refusals.Allow(code, time.Now())
+	f.mu.Unlock()
+	if isLogged {
+		f.node.Logger().Warn("a device with the code was refused", "key", key, "error", err)
+	}
+	return service.Fail(code, err.Error())
+}
+
+// run serves devices until the invitation or ctx ends.
+func (f *fleetInviter) run(ctx context.Context, mesh *service.Mesh) (members []string, err error) {
+	defer func() { close(f.round) }()
+	// The directory may be a restored backup, so fetch the members' roster before signing anything.
+	select {
+	case <-hooks.Guard(f.node).Settled():
+	case <-ctx.Done():
+	}
+	propagate(ctx, f.node)
+	if _, err := mesh.Serve(joinService, f.handle); err != nil {
+		return nil, err
+	}
+	for {
+		members = f.runRound(context.WithoutCancel(ctx))
+		progress, err := f.dir.Progress(f.saved)
+		if err != nil {
+			return nil, endedElsewhere(err)
+		}
+		f.report(progress)
+		hasExpired := !time.Now().Before(f.deadline) || f.saved.HasExpired(virtual.Now(f.network))
+		switch {
+		case hasExpired || progress.IsComplete():
+			return f.end(members)
+		case ctx.Err() != nil:
+			return nil, fmt.Errorf("%s; the invitation is saved, and the same command resumes it: %w", progress, ctx.Err())
+		}
+		_ = clock.Sleep(ctx, min(roundInterval, time.Until(f.deadline))) // if ctx ends, one more round follows
+	}
+}
+
+// runRound sends the roster to the members, releases the requests that were waiting for that, and returns
+// the names of the members that have it.
+func (f *fleetInviter) runRound(ctx context.Context) []string {
+	f.mu.Lock()
+	round := f.round
+	f.round = make(chan struct{})
+	f.mu.Unlock()
+	defer close(round)
+	return propagate(ctx, f.node)
+}
+
+// report passes the new devices to f.admitted.
+func (f *fleetInviter) report(progress rosterfile.Progress) {
+	for ; f.reported < len(progress.Devices); f.reported++ {
+		member, listed := progress.Roster.Policy.Member(progress.Devices[f.reported].Key)
+		if listed && f.admitted != nil {
+			f.admitted(zyre.Identity(member))
+		}
+	}
+}
+
+// end deletes the invitation, which is complete or has expired.
+func (f *fleetInviter) end(members []string) ([]string, error) {
+	progress, err := f.dir.EndInvitation(f.saved)
+	if err != nil {
+		return nil, endedElsewhere(err)
+	}
+	f.report(progress)
+	if !progress.IsComplete() {
+		return nil, errtext.New(fmt.Sprintf("the code has expired: %s", progress), context.DeadlineExceeded)
+	}
+	return members, nil
+}
+
+func endedElsewhere(err error) error {
+	if errors.Is(err, rosterfile.ErrNotOpen) {
+		return errors.New("the invitation was revoked, or another run of this command has finished it")
+	}
+	return err
+}

@@ -21,7 +21,7 @@ type Message struct {
 	Relayed bool
 
 	Delivery Delivery // empty, except for the user's own private messages
-	Reason   string   // why Delivery is Failed
+	Reason   string   // why Delivery is Failed, or which members of a conversation have left
 }
 
 // A File describes an attachment. Open it with [Chat.Fetch].

@@ -57,7 +57,8 @@ func (s *Seat) BatchState(m Message) Message {
 	}
 	for _, e := range s.chat.room(Whispers).entries {
 		isInBatch := e.Time == own.Time && e.From == own.From && e.File != File{} // see nextBatchTime
-		if isInBatch && slices.Index(progress, e.shownState()) < slices.Index(progress, m.State) {
+		isSkipped := e.With != nil && e.skipNote() != ""
+		if isInBatch && !isSkipped && slices.Index(progress, e.shownState()) < slices.Index(progress, m.State) {
 			m.State = e.shownState()
 			m.Reason = e.Reason
 		}
@@ -101,7 +102,7 @@ func (s *Seat) checkFileReceiver(to Who, count int) error {
 	if p.Node == s.chat.node.ID() {
 		return nil
 	}
-	return s.chat.checkOutbox(s.address(), count)
+	return s.chat.checkOutbox(s.address(), p.Who, count)
 }
 
 func (s *Seat) sendBatch(ctx context.Context, uploads []*Upload, send func(record) error) error {

@@ -52,7 +52,7 @@ func TestAGuestsDeletionsCountAsWaitingWhispers(t *testing.T) {
 			ann.must(s.Whisper(t.Context(), to, "hi"))
 			ann.must(s.Delete(t.Context(), s.Messages(Whispers, 1)[0].ID))
 			time.Sleep(time.Second)
-			wantEqual(t, "the place is free", ann.current().checkOutbox(s.address(), maxWaiting) == nil, s != mia)
+			wantEqual(t, "the place is free", ann.current().checkOutbox(s.address(), to, maxWaiting) == nil, s != mia)
 		}
 	})
 }

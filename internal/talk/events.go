@@ -17,7 +17,7 @@ type Kind int
 const (
 	Said          Kind = iota // Message is new, and may be this seat's own. A whisper may have been delayed.
 	Changed                   // Message has a new State, or its author has confirmed it.
-	Merged                    // Room has gained earlier messages, or their order has changed: read it again.
+	Merged                    // Room has gained earlier messages, or their order or marks have changed: read it again.
 	PeopleChanged             // The result of Rooms, People, Self or IsUnsaved has changed.
 	Deleted                   // Message was deleted. Its Text is omitted.
 

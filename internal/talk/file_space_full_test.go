@@ -57,7 +57,7 @@ func TestAWhisperedBatchIsSentWholeOrNotAtAll(t *testing.T) {
 		c := ann.current()
 		c.mu.Lock()
 		for range maxWaiting - 1 {
-			c.outbox.waiting[&entry{record: record{From: c.host.address()}}] = func(error) {}
+			c.outbox.waiting[&entry{record: record{From: c.host.address(), To: bob.seat().address()}}] = func(error) {}
 		}
 		c.mu.Unlock()
 		to, err := ann.seat().Find("bob")
@@ -67,7 +67,7 @@ func TestAWhisperedBatchIsSentWholeOrNotAtAll(t *testing.T) {
 		b, err := c.StageLocal("b", 0)
 		ann.must(err)
 		wantEqual(t, "error", fmt.Sprint(ann.seat().SendTo(t.Context(), to[0].Who, a, b)),
-			"999 of your whispers are undelivered, and the limit is 1000: wait until some have arrived")
+			"999 of your whispers to bob are undelivered, and the limit is 1000: wait until some have arrived, or cancel them")
 		wantEqual(t, "both are staged", a.isStaged() && b.isStaged(), true)
 		ann.must(ann.seat().SendTo(t.Context(), to[0].Who, a))
 	})

@@ -140,6 +140,7 @@ func (s *Seat) view(e *entry) Message {
 		Own: s.wrote(e), PassedOn: !e.FromAuthor, Plain: e.Plain || e.Occurrence > 0,
 	}
 	m.FromDevice = e.isFromDevice()
+	m.Unreceived = e.Unreceived && m.Own
 	if m.Batch = e.batch(); m.Batch != (Batch{}) {
 		m.Text = ""
 	}
@@ -153,6 +154,7 @@ func (s *Seat) view(e *entry) Message {
 	}
 	if e.With != nil {
 		m.Party = s.viewParty(e.With)
+		m.Missing = s.chat.missingAuthor(e)
 		if m.Own {
 			m.State, m.Reason = s.chat.combinedState(e)
 		}

@@ -29,7 +29,11 @@ type Message struct {
 	CanDelete  bool // this seat may pass it to Delete
 
 	State  State  // only set for a whisper that this seat wrote
-	Reason string // why the whisper failed
+	Reason string // why the whisper failed, or which members of a private conversation it skipped
+	// Unreceived means that this seat wrote it to a room, and that nobody else has it yet.
+	Unreceived bool
+	// Missing is the author of an earlier message in a private conversation that has not arrived, or nil.
+	Missing *Who
 }
 
 // IsNote reports whether the seat's user wrote the message to themselves.

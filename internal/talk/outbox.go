@@ -3,7 +3,6 @@ package talk
 import (
 	"context"
 	"errors"
-	"fmt"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -15,8 +14,6 @@ import (
 )
 
 const (
-	// maxWaiting limits the undelivered whispers of one seat.
-	maxWaiting = 1000
 	// transientLifetime is how long a whisper waits for a chat without a persistent ID.
 	transientLifetime = time.Hour
 	// retryDelay is the delay before a failed call is retried.
@@ -83,22 +80,10 @@ func (c *Chat) openBox() error {
 	return err
 }
 
-// checkOutbox returns an error unless a seat may queue count more whispers.
-func (c *Chat) checkOutbox(from Address, count int) error {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	// A guest's deletions count too, or whispering and deleting in turn would fill the box.
-	waiting := c.outbox.count(func(e *entry) bool { return e.From == from && (from.Guest != "" || !e.isDeletion()) })
-	if waiting+count > maxWaiting {
-		return fmt.Errorf("%d of your whispers are undelivered, and the limit is %d: wait until some have arrived", waiting, maxWaiting)
-	}
-	return nil
-}
-
 // postWhisper queues a whisper to another chat. isPersistent means that the receiver keeps its ID across
 // restarts.
 func (c *Chat) postWhisper(ctx context.Context, e *entry, isPersistent bool) error {
-	if err := c.checkOutbox(e.From, 1); err != nil {
+	if err := c.checkOutbox(e.From, e.Receiver, 1); err != nil {
 		return err
 	}
 	life := whisperLifetime(isPersistent)
@@ -164,7 +149,8 @@ func (c *Chat) trackWhisper(e *entry, life time.Duration) {
 		c.mu.Lock()
 		c.finishWhisper(e, State(answer), err)
 		c.mu.Unlock()
-		if before != nil && errors.Is(err, errCanceled) {
+		wasStopped := errors.Is(err, errCanceled) || errors.Is(err, errWithdrawn)
+		if before != nil && wasStopped {
 			<-before // the next whisper must not overtake the previous one
 		}
 		c.mu.Lock()
@@ -201,14 +187,14 @@ func (c *Chat) awaitLetter(ctx context.Context, key string) ([]byte, error) {
 	}
 	answer, err := c.box.Answer(ctx, key)
 	var refusal *service.Failure
-	switch {
+	switch cause := context.Cause(ctx); {
 	case err == nil, errors.Is(err, letters.ErrExpired), errors.As(err, &refusal):
 		return answer, err
-	case errors.Is(context.Cause(ctx), errGone):
+	case errors.Is(cause, errGone), errors.Is(cause, errWithdrawn):
 		if errors.Is(c.box.Cancel(c.ctx, key), letters.ErrSettled) {
 			return c.box.Answer(c.ctx, key)
 		}
-		return nil, errGone
+		return nil, cause
 	}
 	return nil, letters.ErrUnknown // the box has failed; the receiver recognizes a repeated whisper
 }

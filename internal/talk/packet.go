@@ -22,6 +22,7 @@ const (
 	flagFiles      = "files"   // the chat serves previews and offers
 	flagDelete     = "delete"  // the chat accepts deletions
 	flagParties    = "with"    // the chat supports private conversations
+	flagGaps       = "after"   // the chat shows where a private conversation lacks a message
 	flagClones     = "clones"  // the chat exchanges the claims that detect clones
 
 	clusterHeader = "X-ZYRE-CLUSTER"
@@ -128,8 +129,11 @@ func (c *Chat) handle(ev *zyre.Event) {
 		c.queueSync(p, ev.Group)
 	case zyre.Leave:
 		delete(p.rooms, ev.Group)
+	case zyre.Evasive, zyre.Silent:
+		c.noteSilence(p)
 	case zyre.Exit:
 		c.exited(p, ev.Reason)
+		c.markLost(p, ev)
 	}
 	c.emit(Event{Kind: PeopleChanged})
 }

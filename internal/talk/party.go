@@ -109,17 +109,42 @@ func (c *Chat) copiesOf(e *entry) []*entry {
 var progress = []State{Failed, Waiting, Offered, Held, Delivered}
 
 // combinedState returns the least advanced state among the copies of a message, and the reasons for any
-// failures. The caller must hold mu.
+// failures. A skipped copy makes the message fail only if all are skipped. The caller must hold mu.
 func (c *Chat) combinedState(e *entry) (State, string) {
-	least := len(progress) - 1
-	var reasons []string
+	var ranks []int
+	var failures, notes []string
 	for _, one := range c.copiesOf(e) {
-		least = min(least, max(0, slices.Index(progress, one.shownState())))
+		if note := one.skipNote(); note != "" {
+			notes = append(notes, note)
+			continue
+		}
+		ranks = append(ranks, max(0, slices.Index(progress, one.shownState())))
 		if one.State == Failed {
-			reasons = append(reasons, "not delivered to "+QuoteName(one.Receiver.Name)+": "+one.Reason)
+			failures = append(failures, "not delivered to "+QuoteName(one.Receiver.Name)+": "+one.Reason)
 		}
 	}
-	return progress[least], strings.Join(reasons, "; ")
+	slices.Sort(notes) // the order of the copies differs between messages
+	reason := strings.Join(append(failures, notes...), "; ")
+	if len(ranks) == 0 {
+		return Failed, reason
+	}
+	return progress[slices.Min(ranks)], reason
+}
+
+// skipNote explains a copy that failed because its receiver has left for good, or because its author canceled it.
+// It returns "" for any other copy.
+func (e *entry) skipNote() string {
+	// The refusal of a guest's host is known only by its text.
+	hasGuestLeft := e.To.Guest != "" && strings.HasPrefix(e.Reason, errGuestLeft.Error())
+	switch {
+	case e.State != Failed:
+		return ""
+	case e.isWithdrawn():
+		return "canceled for " + QuoteName(e.Receiver.Name)
+	case hasGuestLeft, e.Reason == errGone.Error():
+		return QuoteName(e.Receiver.Name) + " has left"
+	}
+	return ""
 }
 
 // identify returns what this chat itself knows about a participant's node, or else the author's claim. The
@@ -234,7 +259,18 @@ func (s *Seat) checkParty(party *Party, count int) error {
 	if most := maxWaiting / (len(party.all) - 1); count > most {
 		return fmt.Errorf("send at most %d files at a time to this many people", most)
 	}
-	return s.chat.checkOutbox(s.address(), count*(len(party.all)-1))
+	// One full queue fails only that member's copy.
+	var err error
+	for _, p := range party.all {
+		if p.Address == s.address() {
+			continue
+		}
+		err = s.chat.checkOutbox(s.address(), Who{Address: p.Address, Name: p.Name}, count)
+		if err == nil {
+			break
+		}
+	}
+	return err
 }
 
 // whisperParty sends a copy of a record to each participant, and returns the one that the author sees.
@@ -245,10 +281,11 @@ func (s *Seat) whisperParty(ctx context.Context, all []participant, r record) (*
 	if err != nil {
 		return nil, err
 	}
+	answered := s.answered(all)
 	var copies []*entry
 	for _, p := range slices.Backward(all) { // the copy that the author sees comes last, when the others have a state
 		if p.Address != original.From {
-			copies = append(copies, c.postCopy(ctx, *original, all, p))
+			copies = append(copies, c.postCopy(ctx, *original, all, p, answered))
 		}
 	}
 	c.mu.Lock()
@@ -257,7 +294,9 @@ func (s *Seat) whisperParty(ctx context.Context, all []participant, r record) (*
 		if e.To.Node != c.node.ID() {
 			p, _ := findParticipant(all, e.To)
 			c.addWhisper(e)
-			c.trackWhisper(e, whisperLifetime(p.IsPersistent))
+			if e.State == Waiting {
+				c.trackWhisper(e, whisperLifetime(p.IsPersistent))
+			}
 		} else if err := c.deliverLocally(e); err != nil {
 			e.State = Failed
 			e.Reason = err.Error()
@@ -268,7 +307,7 @@ func (s *Seat) whisperParty(ctx context.Context, all []participant, r record) (*
 }
 
 // postCopy returns the copy of a whisper for one participant, and posts its letter if it can have one.
-func (c *Chat) postCopy(ctx context.Context, e entry, all []participant, to participant) *entry {
+func (c *Chat) postCopy(ctx context.Context, e entry, all []participant, to participant, answered []*entry) *entry {
 	e.To = to.Address
 	e.sign(c.signer)
 	e.ID = e.id()
@@ -278,8 +317,17 @@ func (c *Chat) postCopy(ctx context.Context, e entry, all []participant, to part
 	c.mu.Lock()
 	e.Receiver, isKnown = c.identify(to)
 	c.mu.Unlock()
+	if to.Node == c.node.ID() {
+		return &e
+	}
+	if err := c.checkOutbox(e.From, e.Receiver, 1); err != nil {
+		e.State = Failed
+		e.Reason = truncate(err.Error(), maxReasonBytes)
+		return &e
+	}
+	e.After = referencesFor(&e, answered)
 	// A letter can require a member's name, but only a call can wait for a key that this chat has not met.
-	if isKnown && to.Node != c.node.ID() {
+	if isKnown {
 		c.postLetter(ctx, &e, whisperLifetime(to.IsPersistent))
 	}
 	return &e

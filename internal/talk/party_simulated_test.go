@@ -63,7 +63,7 @@ func TestAPrivateConversationWithGuests(t *testing.T) {
 		ann.must(ann.seat().WhisperParty(t.Context(), party, "later"))
 		time.Sleep(time.Second)
 		bob.want(Whispers, "reply", "later")
-		wantEqual(t, "reason", ann.want(Whispers, "reply", "later")[1].Reason, "not delivered to Mia: the guest has left")
+		wantEqual(t, "reason", ann.want(Whispers, "reply", "later")[1].Reason, "Mia has left")
 	})
 }
 

@@ -47,11 +47,13 @@ type peer struct {
 	nick      string   // the name in its presence, if that is acceptable
 	member    string   // the authenticated name of its key
 	command   string   // see commandHeader
-	flags     []string // those of flagDelete, flagParties and flagClones that it announces
+	flags     []string // those of flagDelete, flagParties, flagGaps and flagClones that it announces
 	rooms     map[string]bool
 	guests    []guestInfo
 	enteredAt int64 // Unix milliseconds, by the local clock
-	isLeaf    bool
+	// silentSince is like enteredAt for its last message before it last stopped responding, or zero.
+	silentSince int64
+	isLeaf      bool
 
 	inCluster, isChat, isPersistent, hasHistory bool
 
@@ -114,7 +116,7 @@ func (c *Chat) entered(ev *zyre.Event) *peer {
 	p.isLeaf = ev.Headers[naming.LeafHeader] != ""
 	p.isPersistent = p.isChat && hasFlag(ev.Headers, flagPersistent)
 	p.hasHistory = p.isChat && hasFlag(ev.Headers, flagHistory)
-	p.flags = slices.DeleteFunc([]string{flagDelete, flagParties, flagClones}, func(flag string) bool { return !hasFlag(ev.Headers, flag) })
+	p.flags = slices.DeleteFunc([]string{flagDelete, flagParties, flagGaps, flagClones}, func(flag string) bool { return !hasFlag(ev.Headers, flag) })
 	// Another key may have taken over the ID while the event was queued.
 	if identity, ok := c.node.Identity(p.id); ok && identity.Key.String() == ev.Headers[zre.KeyHeader] {
 		p.key = identity.Key

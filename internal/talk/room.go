@@ -39,6 +39,8 @@ type entry struct {
 	Deletable bool `json:"deletable,omitempty"`
 	// Matched means that this chat has seen the message of a deletion, and that the same key signed both.
 	Matched bool `json:"matched,omitempty"`
+	// Unreceived means that the host wrote it to a room, and that nobody else has it yet.
+	Unreceived bool `json:"unreceived,omitempty"`
 
 	// These fields are only used for whispers.
 	Receiver Who    `json:"receiver,omitzero"`
@@ -50,6 +52,8 @@ type entry struct {
 	// In a private conversation, With lists the participants, and FirstID is the ID that seats see.
 	With    []participant `json:"with,omitempty"`
 	FirstID digest        `json:"first,omitzero"`
+	// After lists the messages that an outgoing copy follows, or those that an incoming one still lacks.
+	After []reference `json:"after,omitempty"`
 	fileDelivery
 
 	serial      int       // orders what local seats have written in this run, whatever the clock says
@@ -67,7 +71,7 @@ func (e *entry) compare(other *entry) int {
 // size estimates the memory of the entry, in bytes.
 func (e *entry) size() int {
 	const perParticipant = 100
-	size := e.record.size()
+	size := e.record.size() // without After, which changes and is shorter than With
 	for _, p := range e.With {
 		size += perParticipant + len(p.Name) + len(p.Host)
 	}

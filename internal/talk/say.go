@@ -78,6 +78,7 @@ func (s *Seat) say(ctx context.Context, r record) (*entry, error) {
 		}
 	}
 	c.mu.Lock()
+	e.Unreceived = c.staysUnreceived(e)
 	if c.room(e.Room).byID[e.ID] == nil {
 		c.addEntry(e)
 	}

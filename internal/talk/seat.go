@@ -189,6 +189,11 @@ func (s *Seat) Watch() (w *Watcher, stop func()) {
 		w.add(Event{Kind: Dismissed})
 	}
 	c.releaseHeld(s, Delivered)
+	if s.guest != "" {
+		for _, name := range c.joined {
+			c.markReceived(c.room(name).entries)
+		}
+	}
 	c.presenceChanged()
 	return w, func() {
 		c.mu.Lock()

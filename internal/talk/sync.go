@@ -181,6 +181,9 @@ func (c *Chat) differingDays(w syncTask, theirs map[int64]digest) (days []int64)
 	// such a day until the peer's digest changes.
 	fetched := map[int64]digest{}
 	for day, sum := range theirs {
+		if mine, ok := ours[day]; ok && mine == sum {
+			c.markDayReceived(w.room, day)
+		}
 		if w.peer.fetched[w.room][day] == sum {
 			fetched[day] = sum
 		} else if ours[day] != sum && isDay(day) {
@@ -390,5 +393,8 @@ func (c *Chat) serveFetch(ctx context.Context, call *service.Request) ([]byte, e
 			piece = piece[:0]
 		}
 	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.markReceived(entries)
 	return piece, nil
 }

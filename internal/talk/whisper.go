@@ -18,7 +18,8 @@ var errGuestLeft = errors.New("the guest has left")
 // An envelope is the body of the call that delivers a whisper, or the deletion of one.
 type envelope struct {
 	record
-	With []participant `json:"with,omitempty"`
+	With  []participant `json:"with,omitempty"`
+	After []reference   `json:"after,omitempty"`
 	// Deletion replaces the other fields. A chat that was downgraded while the call waited rejects it, instead of
 	// showing an empty whisper.
 	Deletion *record `json:"deletion,omitempty"`
@@ -33,8 +34,10 @@ func (c *Chat) envelopeOf(e *entry) []byte {
 		return encode(map[string]record{"deletion": e.record})
 	case c.lacks(e.To.Node, flagParties):
 		return encode(e.record)
+	case c.lacks(e.To.Node, flagGaps):
+		return encode(envelope{record: e.record, With: e.With})
 	}
-	return encode(envelope{record: e.record, With: e.With})
+	return encode(envelope{record: e.record, With: e.With, After: e.After})
 }
 
 // Whisper sends a private message to the person with to's Address and Member. It does not wait for
@@ -149,6 +152,7 @@ func (c *Chat) acceptWhisper(in envelope, member string, plain bool) (State, err
 	e := c.newEntry(in.record, 0)
 	if e.isDeletion() {
 		c.applyDeletion(e)
+		c.fillGaps(e)
 		return Delivered, nil
 	}
 	e.setParty(in.With)
@@ -163,9 +167,11 @@ func (c *Chat) acceptWhisper(in envelope, member string, plain bool) (State, err
 	e.FromAuthor = true
 	e.Member = member
 	e.Plain = plain
+	e.After = c.unresolved(e, in.After)
 	if err := c.deliverLocally(e); err != nil {
 		return Failed, err
 	}
+	c.fillGaps(e)
 	if !plain && c.historyDir() == "" {
 		c.recentWhispers = append(c.recentWhispers[max(0, len(c.recentWhispers)+1-maxRecentWhispers):], e.ID)
 		c.profileChanged()

@@ -149,7 +149,7 @@ func TestUndeliveredWhispersAreLimitedPerSeat(t *testing.T) {
 	bob := f.enter(bobID, "bob", version, flagPersistent).who()
 	mia := f.admit(miaID, "Mia")
 	for range 999 {
-		f.outbox.waiting[&entry{record: record{From: mia.address()}}] = func(error) {}
+		f.outbox.waiting[&entry{record: record{From: mia.address(), To: bob.Address}}] = func(error) {}
 	}
 	f.must(mia.Whisper(t.Context(), bob, "last"))
 	if err := mia.Whisper(t.Context(), bob, "one more"); err == nil || !strings.Contains(err.Error(), "1000 of your whispers") {

@@ -1,0 +1,106 @@
+package talk
+
+import (
+	"slices"
+	"time"
+)
+
+// Only its author delivers a message, so a reply can reach a member before the message that it answers. Each copy
+// of a reply therefore refers to the messages that precede it, and the receiver keeps the references that it
+// cannot resolve.
+
+// A reference identifies the receiver's copy of an earlier message in a private conversation.
+type reference struct {
+	ID   digest  `json:"id"`
+	From Address `json:"from"`
+	Age  int64   `json:"age"` // milliseconds from its arrival at the author of the reply to that reply
+}
+
+// answered returns the latest message of each member that the seat has received in a private conversation since
+// it last wrote there. An author's whispers arrive in order, so the latest stands for all of them.
+func (s *Seat) answered(all []participant) (latest []*entry) {
+	c := s.chat
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	isSamePerson := func(a, b participant) bool { return a.Address == b.Address && a.Key == b.Key }
+	for _, e := range slices.Backward(c.room(Whispers).entries) {
+		if !slices.EqualFunc(e.With, all, isSamePerson) || !s.sees(e) {
+			continue
+		}
+		if s.wrote(e) {
+			break
+		}
+		if !slices.ContainsFunc(latest, func(other *entry) bool { return other.From == e.From }) {
+			latest = append(latest, e)
+		}
+	}
+	return latest
+}
+
+// referencesFor returns references to the answered messages for one copy of a reply. It omits those that the
+// receiver's own chat has written.
+func referencesFor(reply *entry, answered []*entry) (references []reference) {
+	for _, e := range answered {
+		if e.From.Node != reply.To.Node {
+			theirs := e.record
+			theirs.To = reply.To
+			references = append(references, reference{theirs.id(), e.From, reply.LocalTime - e.LocalTime})
+		}
+	}
+	return references
+}
+
+// unresolved returns the references of an incoming whisper whose messages have neither arrived nor been deleted. It
+// ignores those that name no member, and those so old that this chat may have dropped the message.
+// The caller must hold mu.
+func (c *Chat) unresolved(e *entry, references []reference) (missing []reference) {
+	whispers := c.room(Whispers)
+	maxAge := min(c.keep.Keep, retention) - time.UnixMilli(e.LocalTime).Sub(e.shownTime())
+	for _, ref := range references[:min(len(references), MaxRecipients)] {
+		_, isMember := findParticipant(e.With, ref.From)
+		hasArrived := whispers.byID[ref.ID] != nil || slices.Contains(c.recentWhispers, ref.ID)
+		if isMember && !hasArrived && ref.Age < maxAge.Milliseconds() {
+			missing = append(missing, ref)
+		}
+	}
+	if len(missing) == 0 {
+		return nil
+	}
+	for _, other := range whispers.entries {
+		if other.isDeletion() {
+			missing = slices.DeleteFunc(missing, other.resolves)
+		}
+	}
+	return missing
+}
+
+// resolves reports whether the entry is the message of a reference, or its deletion.
+func (e *entry) resolves(ref reference) bool {
+	return e.From == ref.From && (e.ID == ref.ID || e.Deletes == ref.ID)
+}
+
+// fillGaps updates the replies that were missing a whisper, after it or its deletion has arrived. The caller must
+// hold mu.
+func (c *Chat) fillGaps(arrived *entry) {
+	if arrived.With == nil && !arrived.isDeletion() {
+		return
+	}
+	for _, e := range c.room(Whispers).entries {
+		if e.Incoming && slices.ContainsFunc(e.After, arrived.resolves) {
+			e.After = slices.DeleteFunc(slices.Clone(e.After), arrived.resolves)
+			c.store(e)
+			c.emit(Event{Kind: Merged, Room: Whispers})
+		}
+	}
+}
+
+// missingAuthor returns the author of a message that an incoming reply has overtaken, or nil. The caller must
+// hold mu.
+func (c *Chat) missingAuthor(e *entry) *Who {
+	if !e.Incoming || len(e.After) == 0 {
+		return nil
+	}
+	p, _ := findParticipant(e.With, e.After[0].From)
+	who, _ := c.identify(p)
+	return new(c.forDisplay(who))
+}

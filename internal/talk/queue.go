@@ -1,0 +1,144 @@
+package talk
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+)
+
+const (
+	// maxWaiting limits a seat's undelivered whispers to one person.
+	maxWaiting = 1000
+	// maxWaitingTotal limits them for all people together. Those who are online can exceed it by maxWaiting.
+	maxWaitingTotal = 5 * maxWaiting
+)
+
+// errWithdrawn is the Reason of a whisper whose queue was canceled. Unlike errCanceled, it keeps the entry.
+var errWithdrawn = errors.New("canceled")
+
+// IsCanceled reports whether CancelQueue has stopped the delivery of a whisper to its only recipient.
+func (m Message) IsCanceled() bool { return m.State == Failed && m.Reason == errWithdrawn.Error() }
+
+// checkOutbox returns an error unless a seat may queue count more whispers for a person.
+func (c *Chat) checkOutbox(from Address, to Who, count int) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	var total, waiting int
+	for e := range c.outbox.waiting {
+		// A guest's deletions count too, or whispering and deleting in turn would fill the box.
+		isCounted := from.Guest != "" || !e.isDeletion()
+		if e.From != from || !isCounted {
+			continue
+		}
+		total++
+		if e.To == to.Address {
+			waiting++
+		}
+	}
+	totalLimit := maxWaitingTotal
+	if c.peers[to.Node] != nil {
+		totalLimit += maxWaiting
+	}
+	const advice = "wait until some have arrived, or cancel them"
+	switch {
+	case waiting+count > maxWaiting:
+		return fmt.Errorf("%d of your whispers to %s are undelivered, and the limit is %d: %s", waiting, QuoteName(to.Name), maxWaiting, advice)
+	case total+count > totalLimit:
+		return fmt.Errorf("%d of your whispers are undelivered, and the limit is %d: %s", total, totalLimit, advice)
+	}
+	return nil
+}
+
+// A Queue counts the whispers and files of a seat that are waiting for one person, including those in private
+// conversations.
+type Queue struct {
+	To    Who
+	Count int
+	Here  bool // their chat is online, so the queue is being delivered
+}
+
+// isQueued reports whether a waiting entry is a message of the seat that has not been deleted. The caller must
+// hold mu.
+func (s *Seat) isQueued(e *entry) bool {
+	return s.wrote(e) && !e.isDeletion() && s.chat.room(Whispers).byID[deletionID(e.Signer, e.ID)] == nil
+}
+
+// Queues returns the seat's queues that are not empty, sorted by name.
+func (s *Seat) Queues() (queues []Queue) {
+	c := s.chat
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	latest := map[Address]*entry{}
+	counts := map[Address]int{}
+	for e := range c.outbox.waiting {
+		if !s.isQueued(e) {
+			continue
+		}
+		counts[e.To]++
+		if latest[e.To] == nil || e.compare(latest[e.To]) > 0 {
+			latest[e.To] = e
+		}
+	}
+	for to, e := range latest {
+		queues = append(queues, Queue{To: c.forDisplay(e.Receiver), Count: counts[to], Here: c.peers[to.Node] != nil})
+	}
+	slices.SortFunc(queues, func(a, b Queue) int {
+		return cmp.Or(cmp.Compare(fold(a.To.Name), fold(b.To.Name)), cmp.Compare(a.To.ID(), b.To.ID()))
+	})
+	return queues
+}
+
+// CancelQueue stops the delivery of everything in the seat's queue for a person, and returns the number of
+// canceled whispers. They stay in the history as Failed. One that was sent, but not acknowledged, may have arrived.
+func (s *Seat) CancelQueue(ctx context.Context, to Address) (canceled int, _ error) {
+	c := s.chat
+	entries, err := s.withdraw(to)
+	if err != nil {
+		return 0, err
+	}
+	for {
+		c.mu.Lock()
+		for len(entries) > 0 && c.outbox.waiting[entries[0]] == nil {
+			if entries[0].isWithdrawn() {
+				canceled++
+			}
+			entries = entries[1:]
+		}
+		settled := c.outbox.settled
+		c.mu.Unlock()
+		if len(entries) == 0 {
+			break
+		}
+		select {
+		case <-settled:
+		case <-ctx.Done():
+			return canceled, ctx.Err()
+		case <-c.ctx.Done():
+			return canceled, errors.New("the chat has ended")
+		}
+	}
+	if c.save() != nil { // the host has a notice with the cause, whose paths guests must not see
+		return canceled, errors.New("the cancellation is not saved, so the whispers may be sent after a restart")
+	}
+	return canceled, nil
+}
+
+// withdraw starts to cancel the seat's queue for a person, and returns its entries.
+func (s *Seat) withdraw(to Address) (entries []*entry, _ error) {
+	s.chat.mu.Lock()
+	defer s.chat.mu.Unlock()
+	if err := s.checkSeated(); err != nil {
+		return nil, err
+	}
+	for e, cancel := range s.chat.outbox.waiting {
+		if e.To == to && s.isQueued(e) {
+			cancel(errWithdrawn)
+			entries = append(entries, e)
+		}
+	}
+	return entries, nil
+}
+
+func (e *entry) isWithdrawn() bool { return e.State == Failed && e.Reason == errWithdrawn.Error() }

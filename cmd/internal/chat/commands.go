@@ -15,6 +15,7 @@ const chatHelp = `/w NAME TEXT   whisper; queued if they are offline
 /with A,B TEXT talk in private with up to 20 people
 /note TEXT     write to yourself; also /notefile PATH…
 /delete [WORD] delete your latest message, or a match
+/cancel NAME   cancel all that is queued for someone
 /join ROOM     join or switch rooms; also /leave [ROOM]
 /peers         list people; /forget NAME removes one
 /nick NAME     change your name
@@ -70,6 +71,8 @@ func (c *Session) runCommand(ctx context.Context, line string) bool {
 		c.deleteLatest(ctx, c.seat.Self(), rest)
 	case "/deletefrom":
 		c.deleteFrom(ctx, rest)
+	case "/cancel":
+		c.cancelQueue(ctx, rest)
 	case "/forget":
 		c.forget(rest)
 	case "/join", "/j":

@@ -13,7 +13,7 @@ import (
 
 // commands are what Tab completes after a slash.
 var commands = []string{
-	"/w ", "/with ", "/note ", "/notefile ", "/delete ", "/deletefrom ", "/forget ",
+	"/w ", "/with ", "/note ", "/notefile ", "/delete ", "/deletefrom ", "/cancel ", "/forget ",
 	"/join ", "/leave ", "/peers", "/nick ", "/search ", "/file ", "/send ", "/get ", "/files", "/link", "/kick ", "/help", "/quit",
 }
 
@@ -28,7 +28,7 @@ func (c *Session) complete(line string) string {
 		return command + " " + completePath(stem)
 	case command == "/get" || command == "/files":
 		return command + " " + commonCompletion(c.offerNames(), stem)
-	case slices.Contains([]string{"/w", "/whisper", "/msg", "/send", "/kick", "/forget", "/deletefrom"}, command) && !strings.Contains(stem, " @"):
+	case slices.Contains([]string{"/w", "/whisper", "/msg", "/send", "/kick", "/forget", "/cancel", "/deletefrom"}, command) && !strings.Contains(stem, " @"):
 		return command + " " + completeName(c.names(), stem)
 	case command == "/with" && !strings.Contains(stem, " @"):
 		last := strings.TrimLeft(stem[strings.LastIndexByte(stem, ',')+1:], " ")

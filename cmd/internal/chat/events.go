@@ -84,10 +84,16 @@ func (c *Session) onStateChange(m talk.Message) {
 	if m.State == "" || m.State == talk.Sent {
 		return
 	}
+	if m.IsCanceled() { // the user has asked for it, and gets one notice for the whole queue
+		delete(c.undelivered, m.ID)
+		return
+	}
 	if m.State == talk.Failed && c.undelivered[m.ID] {
 		c.failedTransfers++
 	}
-	delete(c.undelivered, m.ID)
+	if m.State != talk.Waiting {
+		delete(c.undelivered, m.ID)
+	}
 	c.display.StateOf(m)
 }
 

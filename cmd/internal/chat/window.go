@@ -40,9 +40,6 @@ func (c *Session) openWindow() {
 			c.notify("The page for guests is not running: " + err.Error() + ".")
 		}
 	}
-	if c.opt.Warning != "" {
-		c.window.Notify("This chat is " + c.opt.Warning + ".")
-	}
 	if c.opt.Background {
 		return
 	}

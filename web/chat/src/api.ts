@@ -41,10 +41,22 @@ export const isParty = (conversation: string) => conversation.startsWith("&");
 /** A Level selects the messages of a room that notify the user. */
 export type Level = "all" | "mentions" | "nothing";
 
+/** An Obstacle is something that may keep people out of a room, with the doctor's findings behind it. */
+export type Obstacle = { title: string; advice: string; findings: { text: string; advice: string }[] };
+
+/** A Queue counts the messages that are waiting for somebody who is offline. */
+export type Queue = { to: Who; count: number };
+
 export type Presence = {
   role: Role;
   devices?: Device[];
-  owner?: { guestLink?: string; notices?: string[]; autostart?: boolean; levels?: Record<string, Level> };
+  owner?: {
+    guestLink?: string;
+    notices?: string[];
+    obstacles?: Obstacle[];
+    autostart?: boolean;
+    levels?: Record<string, Level>;
+  };
   self: Who;
   host: string;
   rooms: Room[];
@@ -62,7 +74,7 @@ export type Presence = {
 export type Attached = { name: string; size: number };
 /** A Batch marks a message as one of several files that were sent together. present is how many the chat has. */
 export type Batch = { id: string; count: number; present?: number };
-export type WhisperState = "waiting" | "held" | "offered" | "delivered" | "sent" | "failed";
+export type WhisperState = "waiting" | "held" | "offered" | "delivered" | "sent" | "failed" | "canceled";
 
 export type Message = {
   id: string;
@@ -79,6 +91,9 @@ export type Message = {
   passedOn?: boolean;
   state?: WhisperState;
   reason?: string;
+  unreceived?: boolean;
+  /** missing is the author of an earlier message that has not arrived. */
+  missing?: Who;
 };
 
 /** rowKey is the same for all messages of a batch, which share one row. */
@@ -109,12 +124,13 @@ export type Request =
   | { do: "party"; with: string[] }
   | { do: "autostart"; text: "on" | "off" }
   | { do: "notify"; conversation: string; text: Level }
-  | { do: "forget"; conversation: string }
+  | { do: "forget" | "cancel"; conversation: string }
   | { do: "summarize"; read: Record<string, number>; notifyAll: string[] };
 
 export type Frame = {
   presence?: Presence;
   messages?: Message[];
+  queues?: Queue[];
   stale?: boolean;
   purge?: boolean;
   recount?: boolean;

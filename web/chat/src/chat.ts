@@ -5,6 +5,7 @@ import {
   type Level,
   type Message,
   type Presence,
+  type Queue,
   type Role,
   type Summary,
 } from "./api";
@@ -32,6 +33,7 @@ export class Chat {
   onChange = () => {};
   presence?: Presence;
   summaries: Record<string, Summary> = {};
+  queues: Queue[] = [];
   timeline?: Timeline;
   /** outage is set while there is no connection. It has the server's reason, or is empty. */
   outage?: string;
@@ -224,7 +226,8 @@ export class Chat {
     return this.timeline?.conversation;
   }
 
-  private receive({ presence, stale, purge, recount, messages = [] }: Frame) {
+  private receive({ presence, queues, stale, purge, recount, messages = [] }: Frame) {
+    this.queues = queues ?? this.queues;
     if (purge) {
       this.purges++;
       this.notifier.dismissDeleted();

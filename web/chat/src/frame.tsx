@@ -1,4 +1,5 @@
 import { useCallback, useState } from "preact/hooks";
+import { Queues } from "./absence";
 import { isParty, isWhisper, type Presence } from "./api";
 import { Bell, NotificationOffer } from "./bell";
 import type { Chat } from "./chat";
@@ -88,10 +89,13 @@ export function Frame({ chat, presence }: Props) {
             {presence.warning}
           </p>
         )}
-        {isPrivate && isExposed && <Unencrypted />}
+        {isExposed && <Unencrypted />}
         {presence.owner && <Notices chat={chat} presence={presence} />}
         <NotificationOffer notifier={chat.notifier} />
         {timeline && <MessageList chat={chat} presence={presence} timeline={timeline} />}
+        {isPrivate && (
+          <Queues key={`queues ${timeline.conversation}`} chat={chat} conversation={timeline.conversation} />
+        )}
         {timeline && (
           <Composer key={timeline.conversation} chat={chat} presence={presence} conversation={timeline.conversation} />
         )}

@@ -1,4 +1,5 @@
 import { Component, createRef } from "preact";
+import { EmptyRoom } from "./absence";
 import { isParty, isWhisper, type Presence, rowKey } from "./api";
 import type { Chat } from "./chat";
 import { Deletion } from "./deletion";
@@ -138,6 +139,9 @@ export class MessageList extends Component<Props, State> {
             {unsent.map((item) => (
               <UnsentRow key={item.key} chat={chat} item={item} />
             ))}
+            {!timeline.hasNewer && !isWhisper(timeline.conversation) && chat.outage === undefined && (
+              <EmptyRoom presence={presence} room={timeline.conversation} />
+            )}
           </div>
         </div>
         {toDelete && <Deletion chat={chat} presence={presence} message={toDelete} onClose={() => this.setDeleting()} />}

@@ -3,6 +3,7 @@ import "./base.css";
 import "./frame.css";
 import "./manage.css";
 import "./messages.css";
+import "./absence.css";
 import "./files.css";
 import "./composer.css";
 import { App } from "./app";

@@ -11,7 +11,7 @@ import { SendingRow } from "./sending";
 import { Text } from "./text";
 import { clock, day, isSameDay } from "./time";
 import type { Timeline } from "./timeline";
-import { Author, Avatar } from "./who";
+import { Author, Avatar, Name } from "./who";
 import { escaped } from "./words";
 
 /** runTime is the longest pause between messages that share one name line, in milliseconds. */
@@ -27,6 +27,7 @@ const states: Record<WhisperState, string> = {
   delivered: "delivered",
   sent: "sent",
   failed: "failed",
+  canceled: "canceled",
 };
 
 function continues(previous: Message, message: Message): boolean {
@@ -34,15 +35,26 @@ function continues(previous: Message, message: Message): boolean {
   return byline(previous) === byline(message) && message.time - previous.time < runTime;
 }
 
+/** failureOf explains a failed whisper. In a private conversation, the reason already names those who missed it. */
+function failureOf({ to, reason = "" }: Message): string {
+  return to ? `Not delivered: ${reason}` : reason.replace(/^not /, "Not ");
+}
+
 /** Rows draws the messages of a timeline with day lines and the mark of the first unread. */
 export function Rows({ timeline, name, onDelete }: { timeline: Timeline; name: string; onDelete(key: string): void }) {
   const mention = useMemo(() => mentionOf(name), [name]);
   const { messages, unreadAfter = Number.POSITIVE_INFINITY } = timeline;
   const firstUnread = messages.find((m) => !m.own && m.order > unreadAfter);
+  let lastRemark: string | undefined;
   const rows = messages.flatMap((message, i) => {
     const previous = messages[i - 1];
+    const { missing } = message;
+    // That a member has left applies to every later message, and is shown once.
+    const remark = message.state === "failed" ? undefined : message.reason;
+    const isNewRemark = remark !== lastRemark;
+    lastRemark = remark ?? lastRemark;
     const startsDay = !previous || !isSameDay(previous.time, message.time);
-    const startsRun = startsDay || message === firstUnread || !continues(previous, message);
+    const startsRun = startsDay || message === firstUnread || missing !== undefined || !continues(previous, message);
     return [
       startsDay && (
         <h2 key={`day ${message.id}`} class="divider">
@@ -54,12 +66,18 @@ export function Rows({ timeline, name, onDelete }: { timeline: Timeline; name: s
           New
         </h2>
       ),
+      missing && (
+        <p key={`missing ${message.id}`} class="gap">
+          A message from <Name who={missing} /> has not arrived yet.
+        </p>
+      ),
       <Row
         key={rowKey(message)}
         message={message}
         mention={mention}
         onDelete={onDelete}
         startsRun={startsRun}
+        remark={isNewRemark ? remark : undefined}
         isFound={timeline.found !== undefined && rowKey(message) === rowKey(timeline.found)}
       />,
     ];
@@ -71,16 +89,26 @@ type RowProps = {
   message: Message;
   mention: RegExp;
   startsRun: boolean;
+  remark?: string;
   isFound: boolean;
   onDelete(key: string): void;
 };
 
-function Row({ message, mention, startsRun, isFound, onDelete }: RowProps) {
+function Row({ message, mention, startsRun, remark, isFound, onDelete }: RowProps) {
   // Preact skips an element that it has seen before, so a new message costs only its own row.
   return useMemo(() => {
-    const { from, own, file, batch, state } = message;
+    const { from, own, file, batch, state, unreceived } = message;
+    const hasFailedForAll = state === "failed" && message.to !== undefined;
+    const isPending = unreceived || hasFailedForAll || state === "waiting" || state === "canceled";
     const isMention = !own && mention.test(message.text);
-    const classes = ["row", own && "own", startsRun && "first", isMention && "mention", isFound && "sought"];
+    const classes = [
+      "row",
+      own && "own",
+      startsRun && "first",
+      isMention && "mention",
+      isFound && "sought",
+      isPending && "pending",
+    ];
     return (
       <article
         class={classes.filter(Boolean).join(" ")}
@@ -99,6 +127,7 @@ function Row({ message, mention, startsRun, isFound, onDelete }: RowProps) {
             <p class="meta">
               <time dateTime={new Date(message.time).toISOString()}>{clock(message.time)}</time>
               {state && <span class={state}> · {states[state]}</span>}
+              {unreceived && <span class="waiting"> · not received yet</span>}
             </p>
           </div>
           {message.canDelete && (
@@ -106,11 +135,11 @@ function Row({ message, mention, startsRun, isFound, onDelete }: RowProps) {
           )}
         </div>
         {state === "offered" && <small>Available while this chat is running.</small>}
-        {state !== "failed" && message.reason && <p class="failure">{message.reason}</p>}
-        {state === "failed" && <p class="failure">Not delivered: {message.reason}</p>}
+        {remark && <small class="remark">{remark}</small>}
+        {state === "failed" && <p class="failure">{failureOf(message)}</p>}
       </article>
     );
-  }, [message, mention, startsRun, isFound, onDelete]);
+  }, [message, mention, startsRun, remark, isFound, onDelete]);
 }
 
 export function UnsentRow({ chat, item }: { chat: Chat; item: Unsent }) {

@@ -113,6 +113,9 @@ func (s *Style) message(m talk.Message, current string) []string {
 	if m.Room != talk.Whispers && m.Room != current {
 		head += s.Faint(" in " + console.Escape(m.Room))
 	}
+	if m.Missing != nil {
+		head += s.Alarm(" (after a message from " + s.label(*m.Missing) + " that has not arrived)")
+	}
 	switch {
 	case m.File != (talk.File{}):
 		return []string{head + s.offer(m)}
@@ -179,6 +182,16 @@ func (s *Style) state(m talk.Message) string {
 	if IsCollapsed(m) && m.State == talk.Delivered {
 		m = s.seat.BatchState(m)
 	}
+	switch {
+	case m.IsCanceled():
+		return s.Faint("canceled")
+	case m.State != talk.Failed && m.Reason != "":
+		return s.progress(m) + s.Faint(" ("+console.Escape(m.Reason)+")")
+	}
+	return s.progress(m)
+}
+
+func (s *Style) progress(m talk.Message) string {
 	switch m.State {
 	case talk.Offered:
 		return s.Alarm("offered")

@@ -99,6 +99,9 @@ func (l layout) messageRows(it item) []string {
 	if m.State != "" {
 		lines[len(lines)-1] += l.style.Faint(" · ") + l.style.state(m)
 	}
+	if m.Unreceived {
+		lines[len(lines)-1] += l.style.Faint(" · ") + l.style.Alarm("not received yet")
+	}
 	var rows []string
 	switch {
 	case it.kind == foundItem:

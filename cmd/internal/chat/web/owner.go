@@ -110,12 +110,14 @@ func (w *Window) setAutostart(r request, _ *frame) error {
 type ownerView struct {
 	GuestLink string                            `json:"guestLink,omitempty"` // empty while the guest page is not running
 	Notices   []string                          `json:"notices,omitempty"`
+	Obstacles []obstacleView                    `json:"obstacles,omitempty"`
 	Autostart bool                              `json:"autostart,omitempty"`
 	Levels    map[conversation]talk.NotifyLevel `json:"levels,omitempty"`
 }
 
 func (w *Window) view() *ownerView {
 	v := &ownerView{Notices: w.notices.list(), Autostart: w.controls.Autostart(), Levels: map[conversation]talk.NotifyLevel{}}
+	v.Obstacles = *w.obstacles.Load()
 	for room, level := range w.controls.NotifyLevels() {
 		v.Levels[inRoom(room)] = level
 	}

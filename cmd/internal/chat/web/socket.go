@@ -52,6 +52,7 @@ type request struct {
 type frame struct {
 	Presence  *presenceView `json:"presence,omitempty"`
 	Messages  []messageView `json:"messages,omitempty"` // new or changed, unless they belong to a reply
+	Queues    []queueView   `json:"queues,omitzero"`    // nil if they have not changed
 	Stale     bool          `json:"stale,omitempty"`    // the page must read its messages again
 	Purge     bool          `json:"purge,omitempty"`    // with Stale: messages may have been deleted
 	Recount   bool          `json:"recount,omitempty"`  // the page must read its unread counts again
@@ -83,6 +84,7 @@ type socket struct {
 	// writing is held from reading the chat until the result is written, so that a page never gets an
 	// older state after a newer one.
 	writing sync.Mutex
+	queues  []queueView // the last that were sent; guarded by writing
 }
 
 // serveSocket serves a page until it disconnects or times out. Meanwhile its guest counts as online.
@@ -114,7 +116,7 @@ func (s *Server) serveSocket(w http.ResponseWriter, r *http.Request, l login) er
 	}
 	defer context.AfterFunc(s.ctx, leave)()
 	defer context.AfterFunc(l.access, leave)()
-	if c.write(ctx, frame{Presence: c.presence(), Stale: true, Purge: true}) != nil {
+	if c.write(ctx, frame{Presence: c.presence(), Queues: c.changedQueues(), Stale: true, Purge: true}) != nil {
 		return nil
 	}
 	var pushing sync.WaitGroup
@@ -233,6 +235,7 @@ func (c *socket) writeEvents(ctx context.Context) error {
 	if hasNewPeople {
 		f.Presence = c.presence()
 	}
+	f.Queues = c.changedQueues()
 	return c.writeWith(ctx, f, messages)
 }
 
@@ -302,6 +305,8 @@ func (c *socket) act(r request, reply *frame) error {
 		return g.once(r.Key, func() error { return g.say(c.server.ctx, r.Conversation, r.Text) })
 	case "delete":
 		return g.deleteRow(c.server.ctx, r.Message)
+	case "cancel":
+		return g.cancelQueue(c.server.ctx, r.Conversation)
 	case "rename":
 		return g.rename(r.Text)
 	case "deviceLink", "revoke":

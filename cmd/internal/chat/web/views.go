@@ -141,13 +141,22 @@ type messageView struct {
 	PassedOn     bool         `json:"passedOn,omitempty"`
 	State        talk.State   `json:"state,omitempty"`
 	Reason       string       `json:"reason,omitempty"`
+	Unreceived   bool         `json:"unreceived,omitempty"`
+	Missing      whoView      `json:"missing,omitzero"`
 }
 
 func viewMessage(m talk.Message) messageView {
 	v := messageView{
 		ID: m.ID, Conversation: conversationOf(m), Order: m.Order, Time: m.Time.UnixMilli(), From: viewWho(m.From),
 		Text: usertext.Lines(m.Text), Own: m.Own, PassedOn: m.PassedOn, State: m.State, Reason: usertext.Line(m.Reason),
-		CanDelete: m.CanDelete,
+		CanDelete: m.CanDelete, Unreceived: m.Unreceived,
+	}
+	if m.IsCanceled() {
+		v.State = "canceled"
+		v.Reason = ""
+	}
+	if m.Missing != nil {
+		v.Missing = viewWho(*m.Missing)
 	}
 	if m.Room == "" && m.Party == nil {
 		v.To = viewWho(m.To)

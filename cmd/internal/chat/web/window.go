@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"github.com/zyremesh/go-zyre/internal/talk"
 )
@@ -68,7 +69,8 @@ type Window struct {
 	saving sync.Mutex
 	stored windowState // guarded by saving
 
-	notices noticeLog
+	notices   noticeLog
+	obstacles atomic.Pointer[[]obstacleView] // replaced, never changed
 }
 
 // StartWindow serves the host's own window until Close is called. It prefers the port of the last run,
@@ -91,7 +93,9 @@ func StartWindow(ctx context.Context, chat *talk.Chat, controls Controls, notice
 	w.server = newServer(chat, Options{Notice: notice})
 	w.server.window = w
 	w.server.address = listener.Addr().(*net.TCPAddr)
+	w.obstacles.Store(new([]obstacleView))
 	w.server.serve(ctx, listener)
+	w.server.running.Go(func() { w.watchObstacles(w.server.ctx) })
 	w.store(func(st *windowState) {
 		st.Port = w.server.address.Port
 		st.Key = w.reopenKey

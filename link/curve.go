@@ -4,7 +4,9 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"net"
 	"net/netip"
+	"strconv"
 	"time"
 
 	"github.com/go-zeromq/zmq4"
@@ -27,6 +29,8 @@ type Curve struct {
 	// socket type and identity. Only that peer can read the metadata, but it is sent before
 	// Authorize is called. server is true if the peer connected to us.
 	Properties func(peer curve.Key, server bool) []Property
+	// Credentials, if set, lets clients that Authorize would refuse present a document first.
+	Credentials Credentials
 }
 
 // Property is one entry of a peer's handshake metadata.
@@ -73,6 +77,9 @@ type curveSession struct {
 	addr   netip.AddrPort
 	remote peer
 	offer  record.Offer
+	socket net.Conn // set by open
+
+	credential []byte // the document that the client has offered
 
 	// After the handshake, one of these two is set.
 	standard boxes
@@ -119,6 +126,9 @@ func (s *curveSession) connect(conn *zmq4.Conn) error {
 	if err != nil {
 		return err
 	}
+	if credentials := s.cfg.Curve.Credentials; credentials != nil {
+		s.credential = credentials.Offer(s.cfg.PeerKey)
+	}
 	initiate, err := c.Initiate(nil, welcome, s.metadata(false, s.offer))
 	if err != nil {
 		return err
@@ -126,13 +136,20 @@ func (s *curveSession) connect(conn *zmq4.Conn) error {
 	if err := conn.SendCmd(curve.CmdInitiate, initiate); err != nil {
 		return err
 	}
-	ready, err := receiveCommand(conn, curve.CmdReady)
+	ready, err := receiveAnyCommand(conn)
 	if err != nil {
 		return err
 	}
-	metadata, sealed, err := c.Ready(ready)
+	wantsCredential := ready.Name == cmdPresent && len(s.credential) > 0
+	if ready.Name != curve.CmdReady && !wantsCredential {
+		return unexpectedCommand(ready, curve.CmdReady)
+	}
+	metadata, sealed, err := c.Ready(ready.Body)
 	if err != nil {
 		return err
+	}
+	if wantsCredential {
+		return &upload{sealed, s.credential}
 	}
 	if err := s.admit(metadata, false); err != nil {
 		return err
@@ -169,6 +186,9 @@ func (s *curveSession) accept(conn *zmq4.Conn) error {
 		return err
 	}
 	s.remote.key = key
+	if d := s.admitDownload(metadata); d != nil {
+		return d.request(conn, server)
+	}
 	if err := s.admit(metadata, true); err != nil {
 		if errors.Is(err, ErrUnauthorized) {
 			reason := append([]byte{byte(len(curve.StatusRefused))}, curve.StatusRefused...)
@@ -222,6 +242,9 @@ func (s *curveSession) metadata(server bool, ciphers []byte) []byte {
 	b := appendMetadata(nil, s.cfg)
 	if len(ciphers) > 0 {
 		b = appendProperty(b, record.Property, string(ciphers))
+	}
+	if len(s.credential) > 0 {
+		b = appendProperty(b, credentialProperty, strconv.Itoa(len(s.credential)))
 	}
 	if more := s.cfg.Curve.Properties; more != nil {
 		for _, p := range more(s.remote.key, server) {

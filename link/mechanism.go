@@ -81,18 +81,31 @@ func (s *nullSession) Handshake(conn *zmq4.Conn, _ bool) error {
 
 // receiveCommand reads the next handshake command, which must have the given name, and returns its body.
 func receiveCommand(conn *zmq4.Conn, want string) ([]byte, error) {
-	cmd, err := conn.RecvCmd()
-	switch {
-	case errors.Is(err, zmq4.ErrBadCmd):
-		return nil, fmt.Errorf("%w: truncated command name", ErrProtocol)
-	case err != nil:
+	cmd, err := receiveAnyCommand(conn)
+	if err != nil {
 		return nil, err
-	case cmd.Name == want:
-		return cmd.Body, nil
-	case cmd.Name == zmq4.CmdError:
-		return nil, peerError(cmd.Body)
 	}
-	return nil, fmt.Errorf("%w: got command %q, expected %s", ErrProtocol, cmd.Name, want)
+	if cmd.Name != want {
+		return nil, unexpectedCommand(cmd, want)
+	}
+	return cmd.Body, nil
+}
+
+// receiveAnyCommand reads the next handshake command.
+func receiveAnyCommand(conn *zmq4.Conn) (zmq4.Cmd, error) {
+	cmd, err := conn.RecvCmd()
+	if errors.Is(err, zmq4.ErrBadCmd) {
+		err = fmt.Errorf("%w: truncated command name", ErrProtocol)
+	}
+	return cmd, err
+}
+
+// unexpectedCommand returns the error for cmd, which has arrived in place of want.
+func unexpectedCommand(cmd zmq4.Cmd, want string) error {
+	if cmd.Name == zmq4.CmdError {
+		return peerError(cmd.Body)
+	}
+	return fmt.Errorf("%w: got command %q, expected %s", ErrProtocol, cmd.Name, want)
 }
 
 // plainCommands makes zmq4 pass handshake commands through unchanged. The sessions do the work

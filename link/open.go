@@ -39,9 +39,18 @@ func open(nc net.Conn, server bool, cfg *Config) (*Conn, error) {
 	// zmq4.Open exchanges the greetings and frames the commands. RFC 23, "Formal
 	// Grammar"; RFC 37 has the same handshake. Our identity is in the session's READY.
 	w := &recordedSession{session: cfg.mechanism.session(cfg, netif.AddrPort(nc.RemoteAddr()))}
+	if secure, ok := w.session.(*curveSession); ok {
+		secure.socket = nc
+	}
 	_, err := zmq4.Open(g, w, zmq4.SocketType(cfg.Socket), nil, server, nil)
 	if errors.Is(g.failure, errPreamble) {
 		return nil, g.readPreamble()
+	}
+	if u, ok := errors.AsType[*upload](w.failure); ok {
+		return nil, g.present(u)
+	}
+	if d, ok := errors.AsType[*download](w.failure); ok {
+		return nil, g.beginDownload(d)
 	}
 	if err != nil {
 		if errors.Is(w.failure, ErrUnauthorized) {

@@ -75,6 +75,7 @@ func (x *exchanger) apply() error {
 // announce reports the newest roster to the engine and the peers. The caller must hold mu.
 func (x *exchanger) announce(saveError error) {
 	x.current = x.newest
+	x.announced.Store(x.current)
 	x.inMemory = saveError != nil
 	x.perform(x.engine.Changed(x.clock.Now(), versionOf(x.current), len(x.current.Text)))
 }

@@ -19,8 +19,8 @@ func Init(dir, name string) error { return rosterfile.Dir(dir).Init(name) }
 // member's new key and a copy of the roster to memberDir. memberDir must be new or empty. After an
 // error, it is safe to repeat the same call.
 //
-// The member's nodes learn of later changes when they connect to a member that has them, such as
-// the owner.
+// The member's nodes present this roster to older members that do not know them yet, so the owner need
+// not be online. They learn of later changes when they connect to a member that has them.
 func Add(ownerDir, memberDir, name string, roles ...string) error {
 	owner := rosterfile.Dir(ownerDir)
 	member := rosterfile.Dir(memberDir)

@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
@@ -14,6 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/loglimit"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/roster/internal/exchange"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -29,8 +31,15 @@ type exchanger struct {
 	clock     clock.Clock
 	wake      chan struct{}
 	dirChecks chan chan<- error // Sync asks run to check the directory, and receives the save error
-	ctx       context.Context   // ends with the node
+	presented chan presentedRoster
+	ctx       context.Context // ends with the node
 	senders   sync.WaitGroup
+
+	// For handshakes, which may begin before Attach.
+	announced     atomic.Pointer[rosterfile.Roster] // current; nil until Attach has finished
+	isRunning     atomic.Bool                       // the node has started
+	presentations presentations
+	strangers     strangerBudget
 
 	// mu guards the fields below. It is locked after the node's lock.
 	mu        sync.Mutex
@@ -43,6 +52,8 @@ type exchanger struct {
 	changed   chan struct{} // closed and replaced after each input
 	warnings  loglimit.Limiter[string]
 }
+
+var _ link.Credentials = (*exchanger)(nil)
 
 // receivedRoster is a roster received from a peer, and not yet verified.
 type receivedRoster struct {
@@ -63,6 +74,7 @@ func (x *exchanger) Attach(ref hooks.Ref[zyre.Node], guard *access.Guard) (func(
 	x.clock = clock.Start()
 	x.wake = make(chan struct{}, 1)
 	x.dirChecks = make(chan chan<- error)
+	x.presented = make(chan presentedRoster)
 	x.current = x.newest
 	x.engine = exchange.New(0, versionOf(x.current), len(x.current.Text))
 	x.outboxes = map[zyre.ID]*outbox{}
@@ -76,7 +88,9 @@ func (x *exchanger) Attach(ref hooks.Ref[zyre.Node], guard *access.Guard) (func(
 	x.node.Observe(zyre.Observer{Event: x.observe})
 	var cancel context.CancelFunc
 	x.ctx, cancel = context.WithCancel(context.Background())
+	x.announced.Store(x.current)
 	return func(stop <-chan struct{}) {
+		x.isRunning.Store(true)
 		x.logWarnings()
 		x.run(stop)
 		cancel()
@@ -167,6 +181,8 @@ func (x *exchanger) run(stop <-chan struct{}) {
 			_ = x.checkDir() // the error is logged
 		case result := <-x.dirChecks:
 			result <- x.checkDir()
+		case p := <-x.presented:
+			p.result <- x.applyPresented(p.roster, p.key)
 		}
 		x.applyReceived()
 		x.confirmConnected()

@@ -44,7 +44,8 @@ func (g *authorizer) config() *link.Curve {
 	if g == nil {
 		return nil
 	}
-	return &link.Curve{Cert: g.cert, Properties: g.properties, Authorize: g.authorize}
+	roster, _ := g.list.(link.Credentials)
+	return &link.Curve{Cert: g.cert, Properties: g.properties, Authorize: g.authorize, Credentials: roster}
 }
 
 // setLogger makes g log to notes. Call it before the first connection.

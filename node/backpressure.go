@@ -48,8 +48,13 @@ func (e *Engine) readMailbox(now mono.Time, in *Read, fx *Effects) {
 		m := &in.Msgs[i]
 		ack, isAck := strings.CutPrefix(m.Node, ackReportPrefix)
 		request, wantsReverse := strings.CutPrefix(m.Node, reverseRequestPrefix)
+		other, isDuplicate := strings.CutPrefix(m.Node, duplicateReportPrefix)
 		switch {
 		case m.Kind != zre.KindLeader || m.Group != sessionHeader:
+		case isDuplicate:
+			if at, err := zre.ParseEndpoint(other); err == nil {
+				e.noteOwnID(at.String()+", according to peer "+d.peer.id.String()[:6], fx)
+			}
 		case wantsReverse && isCurrent:
 			e.reverseRequested(now, d.peer, request)
 		case isAck && isCurrent:

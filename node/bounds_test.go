@@ -29,7 +29,7 @@ var tableBounds = map[string]int{
 	"Engine.ports": 1 << 16, "linkTable.outbound": 3*fewPeers + maxStatics, "linkTable.inbound": fewConns,
 	"Engine.slowPeers": fewPeers, "Engine.postponed": fewPeers, "Engine.scratchPeers": fewPeers, "flushState.unconfirmed": fewPeers,
 	"linkTable.awaitingHello": 2*fewConns + maxAwaitingHello + 1,
-	"duplicateDetector.runs":  maxRuns, "joinedGroups.names": 2, "Engine.hostAddrs": 1, "nameAddrs.all": maxStatics,
+	"duplicateDetector.runs":  maxRuns, "duplicateDetector.rivals": maxRuns, "joinedGroups.names": 2, "Engine.hostAddrs": 1, "nameAddrs.all": maxStatics,
 	"Engine.statics": 1,
 	"Engine.members": memberships, "elections.byGroup": memberships + 1, "elections.sorted": memberships + 1, "elections.dirty": memberships + 1,
 	"election.contenders": fewPeers, "election.newMembers": fewPeers, "wave.voters": fewPeers,

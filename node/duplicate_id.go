@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -18,12 +19,17 @@ const NoteDuplicateID = "two nodes have this ID and replace each other"
 // both endpoints.
 const NoteOwnID = "another node has the ID of this node"
 
+// duplicateReportPrefix starts the report that tells a peer that another node has its ID. The endpoint of
+// that node follows.
+const duplicateReportPrefix = "duplicate,"
+
 // maxRuns limits how many incarnations of nodes with a persistent ID the engine remembers.
 const maxRuns = 256
 
 // duplicateDetector collects evidence that two nodes use one ID.
 type duplicateDetector struct {
 	runs        []idRun    // recent runs of peers that keep their ID, latest HELLO last; at most maxRuns
+	rivals      rivalLog   // the same for those that are refused because of their key
 	ownIDHeard  ownIDHeard // the current series of beacons from elsewhere with this node's ID
 	ownIDDialAt mono.Time  // until then, a hint for this node's ID causes no further dial
 }
@@ -35,12 +41,20 @@ type idRun struct {
 	endpoint    zre.Endpoint
 }
 
-// checkIncarnation finds two nodes with one ID. A node that is restarted never returns to an
-// earlier incarnation, so two incarnations that alternate belong to two nodes.
-func (e *Engine) checkIncarnation(id zre.ID, h *zre.Hello, at zre.Endpoint, fx *Effects) {
+// incarnationOf returns the run that has sent h. It reports false for a node that does not keep its ID.
+func incarnationOf(h *zre.Hello) (uint64, bool) {
 	text, _ := h.Headers.Get(incarnationHeader)
 	incarnation, err := strconv.ParseUint(text, 10, 64)
-	if err != nil {
+	return incarnation, err == nil
+}
+
+// checkIncarnation finds two nodes with one ID. A node that is restarted never returns to an
+// earlier incarnation, so two incarnations that alternate belong to two nodes. They replace each other,
+// so each gets a report in turn.
+func (e *Engine) checkIncarnation(l *inbound, h *zre.Hello, at zre.Endpoint, fx *Effects) {
+	id := l.id
+	incarnation, ok := incarnationOf(h)
+	if !ok {
 		return
 	}
 	i := slices.IndexFunc(e.duplicates.runs, func(r idRun) bool { return r.id == id && r.incarnation == incarnation })
@@ -48,6 +62,9 @@ func (e *Engine) checkIncarnation(id zre.ID, h *zre.Hello, at zre.Endpoint, fx *
 		for _, later := range slices.Backward(e.duplicates.runs[i+1:]) {
 			if later.id == id {
 				e.note(id, NoteDuplicateID, later.endpoint.String()+" and "+at.String(), fx)
+				if announcesAcks(h.Headers) {
+					l.reportDuplicate(later.endpoint.String(), fx)
+				}
 				break
 			}
 		}
@@ -58,6 +75,39 @@ func (e *Engine) checkIncarnation(id zre.ID, h *zre.Hello, at zre.Endpoint, fx *
 		e.duplicates.runs = slices.Delete(e.duplicates.runs, i, i+1)
 	}
 	e.duplicates.runs = append(e.duplicates.runs, idRun{id, incarnation, at})
+}
+
+// refuseRival refuses a HELLO whose ID belongs to a peer with another key. If its sender is a clone of that
+// peer, both get a report.
+func (e *Engine) refuseRival(now mono.Time, l *inbound, h *zre.Hello, fx *Effects) {
+	p := e.peers.get(l.id)
+	incarnation, keepsID := incarnationOf(h)
+	offered := e.offeredOn(l, h)
+	mayBePreviousRun := l.link < p.recv.link
+	isRival := keepsID && len(offered) > 0 && !mayBePreviousRun && p.isConnected()
+	if !isRival || !e.duplicates.rivals.see(now, rival{l.id, l.key, incarnation}, &p.pings) {
+		e.refuse(now, l, otherKeyText, l.remote.String(), fx)
+		if isRival {
+			e.pingOnce(now, p, fx)
+		}
+		return
+	}
+	e.note(l.id, naming.NoteSharedID, p.profile.endpoint+" and "+offered[0].String(), fx)
+	if ofPeer := e.links.inbound[p.recv.link]; ofPeer != nil && p.isLossless() {
+		ofPeer.reportDuplicate(offered[0].String(), fx)
+	}
+	if announcesAcks(h.Headers) {
+		l.reportDuplicate(p.profile.endpoint, fx)
+	}
+	e.links.forgetInbound(l)
+	fx.Closes = append(fx.Closes, Close{Link: l.link, Flush: true, Reason: otherKeyText})
+}
+
+// reportDuplicate tells the sender on l that the node at the endpoint other has its ID.
+func (l *inbound) reportDuplicate(other string, fx *Effects) {
+	if text := duplicateReportPrefix + other; len(text) <= maxPathText && l.queuedReports < maxQueuedReports {
+		l.report(text, fx)
+	}
 }
 
 // ownIDHeard tracks how long beacons with this node's ID have been arriving from another address.
@@ -81,7 +131,7 @@ func (e *Engine) heardOwnID(now mono.Time, from netip.AddrPort, fx *Effects) {
 	h.last = now
 	if now.Sub(h.since) >= e.beaconTimeout() {
 		h.since = now
-		e.noteOwnID(endpointOf(from), fx)
+		e.noteOwnID(endpointOf(from).String(), fx)
 	}
 }
 
@@ -122,10 +172,10 @@ func (e *Engine) isSelfEndpoint(s *staticEndpoint, in *Up) bool {
 	return isOwnInbox || slices.Contains(e.cfg.Advertise, s.endpoint)
 }
 
-func (e *Engine) noteOwnID(at zre.Endpoint, fx *Effects) {
+func (e *Engine) noteOwnID(other string, fx *Effects) {
 	own := "this node"
 	if eps := e.Endpoints(); len(eps) > 0 {
 		own = eps[0].String()
 	}
-	e.note(e.cfg.ID, NoteOwnID, own+" and "+at.String(), fx)
+	e.note(e.cfg.ID, NoteOwnID, own+" and "+other, fx)
 }

@@ -122,7 +122,12 @@ func (e *Engine) hello(now mono.Time, l *inbound, m *zre.Msg, fx *Effects) {
 
 // admitHello reports whether to process a HELLO. If not, it has closed the connection.
 func (e *Engine) admitHello(now mono.Time, l *inbound, m *zre.Msg, fx *Effects) bool {
-	if why := e.checkHelloOrigin(l, m); why != "" {
+	switch why := e.checkHelloOrigin(l, m); why {
+	case "":
+	case otherKeyText:
+		e.refuseRival(now, l, m.Hello, fx)
+		return false
+	default:
 		e.refuse(now, l, why, l.remote.String(), fx)
 		return false
 	}
@@ -155,7 +160,7 @@ func (e *Engine) identifySender(now mono.Time, h *peerHello, fx *Effects) *peer 
 	l := h.from
 	var greeted *mailbox
 	if len(h.offered) > 0 {
-		e.checkIncarnation(l.id, h.msg.Hello, h.offered[0], fx)
+		e.checkIncarnation(l, h.msg.Hello, h.offered[0], fx)
 		// A HELLO may evict only peers on the sender's own host.
 		if inbox := addrOf(h.offered[0]); inbox.Addr() == l.remote {
 			greeted = e.evict(now, inbox, l.id, l.key, fx)

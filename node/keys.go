@@ -16,6 +16,8 @@ import (
 // dial, and with which key. An ID belongs to the first key that uses it on a connection, until that
 // peer is gone. Such a peer is called bound.
 
+const otherKeyText = "HELLO uses the ID of a peer that has a different key"
+
 // secure reports whether every connection authenticates its peer's key.
 func (e *Engine) secure() bool { return !e.cfg.Key.IsZero() }
 
@@ -77,7 +79,7 @@ func (e *Engine) checkSender(l *inbound, m *zre.Msg) string {
 	case key != l.key:
 		return "HELLO key differs from the key of its connection"
 	case p != nil && p.ownsID() && p.key != l.key:
-		return "HELLO uses the ID of a peer that has a different key"
+		return otherKeyText
 	}
 	return ""
 }

@@ -28,6 +28,13 @@ func (e *Engine) shiftDeadlines(late time.Duration) {
 	e.leaves.shift(late)
 	shift(late, &e.hintLoad.fullUntil, &e.hintLoad.countedAt, &e.flush.since, &e.introduced.retryAt)
 	shift(late, &e.duplicates.ownIDHeard.since, &e.duplicates.ownIDHeard.last, &e.duplicates.ownIDDialAt)
+	e.duplicates.rivals.shift(late)
+}
+
+func (l rivalLog) shift(late time.Duration) {
+	for i := range l {
+		shift(late, &l[i].firstAt, &l[i].lastAt)
+	}
 }
 
 func (l *leafState) shift(late time.Duration) {

@@ -34,6 +34,7 @@ func TestAStallShiftsAllTimes(t *testing.T) {
 	e.links.awaitingHello = []awaitedHello{{}}
 	e.slowPeers[p.id] = &slowPeer{}
 	e.leaves.deferred = []deferredBeacon{{}}
+	e.duplicates.rivals = rivalLog{{}}
 
 	const before, late = mono.Time(time.Hour), 5 * time.Second
 	eachTime(e, func(_ string, at *mono.Time) { *at = before })

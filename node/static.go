@@ -124,7 +124,7 @@ func (e *Engine) upStatic(now mono.Time, s *staticEndpoint, in *Up, fx *Effects)
 			e.note(zre.ID{}, "static endpoint is this node's own endpoint", s.endpoint.String(), fx)
 		} else {
 			why = NoteOwnID
-			e.noteOwnID(s.endpoint, fx)
+			e.noteOwnID(s.endpoint.String(), fx)
 		}
 		s.attempt.failed(now, s.mailbox, &Lost{Why: why})
 		e.dropMailbox(s.mailbox, why, fx)

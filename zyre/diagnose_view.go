@@ -14,8 +14,9 @@ const viewInterval = 500 * time.Millisecond
 
 // A doctor is a peer that has asked which peers this node has. Guarded by Node.mu.
 type doctor struct {
-	id   ID
-	sent []byte // the last view since it entered
+	id             ID
+	sent           []byte // the last view since it entered
+	sentDuplicates []byte // likewise for the list of duplicate IDs
 }
 
 // noticeDoctor starts to send views to a peer that has entered, if its headers ask for
@@ -27,6 +28,7 @@ func (n *Node) noticeDoctor(enter *Event) {
 	for _, d := range n.mu.diag.doctors {
 		if d.id == enter.Peer {
 			d.sent = nil
+			d.sentDuplicates = nil
 			return
 		}
 	}
@@ -61,7 +63,10 @@ func (n *Node) sendView(d *doctor) bool {
 		n.mu.diag.doctors = slices.DeleteFunc(n.mu.diag.doctors, func(other *doctor) bool { return other == d })
 		return false
 	}
-	isBacklogged := info.QueuedMsgs > 0 && d.sent != nil
+	isBacklogged := info.QueuedMsgs > 0 && (d.sent != nil || d.sentDuplicates != nil)
+	if !isBacklogged && info.Headers[diagnosis.DuplicatesHeader] == diagnosis.DuplicatesFormat {
+		n.sendDuplicates(d)
+	}
 	listed := n.mu.counts.peers - n.mu.engine.Leaves(n.clock.now()).Connected
 	if info.Leaf {
 		listed++
@@ -81,4 +86,24 @@ func (n *Node) sendView(d *doctor) bool {
 		d.sent = view
 	}
 	return true
+}
+
+// sendDuplicates sends the IDs that two nodes have recently used, if that list has changed. Leaves with
+// one ID may not connect to the doctor itself. The caller must hold mu.
+func (n *Node) sendDuplicates(d *doctor) {
+	var duplicates []diagnosis.ViewPeer
+	for _, t := range n.mu.diag.notes {
+		isRecent := n.clock.now().Sub(t.last) <= diagnosis.DuplicateIDTimeout
+		if isRecent && diagnosis.IsDuplicateID(t.note.Text) {
+			duplicates = append(duplicates, diagnosis.ViewPeer{ID: t.note.Peer, Endpoint: t.note.Info})
+		}
+	}
+	if len(duplicates) == 0 {
+		return
+	}
+	list := diagnosis.EncodeView(duplicates)
+	content := [][]byte{[]byte(diagnosis.DuplicatesFormat), list}
+	if !bytes.Equal(list, d.sentDuplicates) && n.request(&node.WhisperTo{Peer: d.id, Content: content}) == nil {
+		d.sentDuplicates = list
+	}
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/diagnosis"
 	"github.com/zyremesh/go-zyre/internal/leaves"
 	"github.com/zyremesh/go-zyre/internal/loglimit"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/node"
 )
 
@@ -40,7 +41,7 @@ func newLogLimiter(log *slog.Logger, id ID, name string) *logLimiter {
 func (l *logLimiter) write(note *node.Note) {
 	level := slog.LevelInfo
 	switch note.Text {
-	case node.NoteDuplicateID, node.NoteOwnID, diagnosis.NoteStuck, noteFalseName, leaves.StaticIsLeaf:
+	case node.NoteDuplicateID, node.NoteOwnID, naming.NoteSharedID, diagnosis.NoteStuck, noteFalseName, leaves.StaticIsLeaf:
 		level = slog.LevelWarn
 	}
 	l.writeAt(level, note)
@@ -64,6 +65,9 @@ func (l *logLimiter) writeAt(level slog.Level, note *node.Note) {
 	}
 	if note.Info != "" {
 		attrs = append(attrs, slog.String("info", note.Info))
+	}
+	if diagnosis.IsDuplicateID(note.Text) {
+		attrs = append(attrs, slog.String("advice", diagnosis.DuplicateIDAdvice))
 	}
 	if suppressed > 0 {
 		attrs = append(attrs, slog.Int("suppressed", suppressed))

@@ -38,7 +38,7 @@ const (
 	findCluster       = "other-cluster"
 	findClusters      = "several-clusters"
 	findDuplicateName = "duplicate-name"
-	findDuplicateID   = "duplicate-id"
+	findDuplicateID   = DuplicateIDCode
 	findStatic        = "static-unreachable"
 	findHub           = "hub-unreachable"
 	findSeed          = "seed-unreachable"
@@ -157,23 +157,6 @@ func (r *Evidence) checkSecurity() {
 				Text:   fmt.Sprintf("An access control file cannot be read, so its previous version remains in effect: %s.", t.Info),
 				Advice: "Repair the file, or restore it. The node reads it again within a second."})
 		}
-	}
-}
-
-// checkIDs finds an ID that two nodes have used within the last minute.
-func (r *Evidence) checkIDs() {
-	for _, t := range r.Troubles {
-		text := "Two nodes have the ID %s, %s: they repeatedly disconnect each other."
-		switch {
-		case r.Time.Sub(t.Last) > time.Minute:
-			continue
-		case t.Text == node.NoteOwnID:
-			text = "This node and another one have the ID %s, %s: peers can keep only one of them."
-		case t.Text != node.NoteDuplicateID:
-			continue
-		}
-		r.add(Problem, Finding{Code: findDuplicateID, Peer: t.Peer, Text: fmt.Sprintf(text, t.Peer.String()[:6], t.Info),
-			Advice: "One of the two is a clone. Give it a new ID: delete its ID file (--id-file), or change Config.ID, and restart it."})
 	}
 }
 

@@ -29,6 +29,10 @@ const TopicGroup = ServiceGroup + "topics/#"
 // LeafHeader is the header with which a leaf identifies itself in HELLO. Its value is "1".
 const LeafHeader = "X-ZYRE-LEAF"
 
+// NoteSharedID is the text of a node's note that two peers with different keys have one ID. Its info
+// contains both endpoints.
+const NoteSharedID = "two nodes have this ID, and the second one is refused"
+
 // IsLayerMessage reports whether a message with this first frame belongs to the protocol of services,
 // maps, bridges, topics or rosters. It is called for every message that is sent.
 func IsLayerMessage(frame []byte) bool {

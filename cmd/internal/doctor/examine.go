@@ -16,8 +16,8 @@ import (
 // recheckDelay is how long two nodes must stay disconnected before the doctor reports it.
 const recheckDelay = 3 * time.Second
 
-// Headers asks peers to report which peers they have. The doctor's node must announce them.
-var Headers = map[string]string{diagnosis.ViewHeader: diagnosis.ViewFormat}
+// Headers asks peers to report their peers, and duplicate IDs. The doctor's node must announce them.
+var Headers = map[string]string{diagnosis.ViewHeader: diagnosis.ViewFormat, diagnosis.DuplicatesHeader: diagnosis.DuplicatesFormat}
 
 // Exam is one run of the doctor.
 type Exam struct{ ports *portListener }
@@ -54,10 +54,15 @@ func (e Exam) Run(ctx context.Context, node *zyre.Node, wait time.Duration, out 
 // peerViews.
 func diagnose(ctx context.Context, node *zyre.Node, out *console.Printer, wait time.Duration, peerViews views) (*zyre.Report, error) {
 	var report zyre.Report
+	duplicates := duplicateIDs{}
+	handle := func(ev *zyre.Event) error {
+		duplicates.handleEvent(ev)
+		return peerViews.handleEvent(ev)
+	}
 	observe := func(d time.Duration) error {
 		round, cancel := context.WithTimeout(ctx, d)
 		defer cancel()
-		err := console.Follow(round, node, out, peerViews.handleEvent)
+		err := console.Follow(round, node, out, handle)
 		lookup.AwaitConnections(ctx, node, wait, node.Curve() != nil)
 		report = node.Diagnose()
 		return err
@@ -78,6 +83,7 @@ func diagnose(ctx context.Context, node *zyre.Node, out *console.Printer, wait t
 		peerViews.conclude(&report, gaps)
 	}
 	peerViews.detectOwnNAT(&report)
+	duplicates.conclude(&report)
 	checkKeys(node, &report)
 	checkLeaves(node, &report)
 	return &report, nil

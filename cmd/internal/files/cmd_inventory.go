@@ -2,6 +2,7 @@ package files
 
 import (
 	"context"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -13,36 +14,61 @@ import (
 
 // NewInventory returns the command "inventory".
 func NewInventory() *cobra.Command {
-	flags := cli.MeshFlags{Brief: true, IsClient: true}
+	flags := cli.MeshFlags{Discard: true}
 	var wait time.Duration
 	var all bool
+	var keep, metrics string
 	cmd := &cobra.Command{
 		Use:   "inventory",
 		Short: "List the files that each receiver has",
 		Long: `List the files on each receiver (a node that runs "zyre receive") that is
 online. Each row shows a file's SHA-256 digest, when the file last changed (by
-the receiver's clock), and the result of the command that the receiver runs for
-each file. The result is ok, failed, waiting, refused (the command could not
-start), or stored (no command has run).
+the receiver's clock), the result of the command that the receiver runs for each
+file, and the file's name and label. The result is ok, failed, waiting, refused
+(the command could not start), or stored (no command has run). Unless it is ok,
+a second row shows the last version that was installed successfully.
 
-A receiver lists only the files that you are allowed to publish to it. Receivers
+To see offline devices too, run a recorder on a gateway with --keep. It stores
+when it last saw each member of the roster, and that member's files. --all then
+shows this on any member. If the roster has rules, the recorder needs the rule
+"NAME serve zyre-inventory"; a wildcard does not count.
+
+You see only the files that you are allowed to publish to a receiver. Receivers
 before release 0.3.0 are listed without files. The exit code is 1 if there is
-no receiver, or if one that is online does not answer.`,
+neither a receiver nor a recorder, if a receiver that is online does not answer,
+or if none of the recorders does.`,
 		Example: `  zyre inventory
-  zyre inventory --all --json`,
+  zyre inventory --all --json
+  zyre inventory --keep fleet.jsonl --metrics localhost:9464`,
 		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if wait < 0 {
+			isSet := cmd.Flags().Changed
+			switch {
+			case wait < 0:
 				return console.Usagef("--wait %v: must not be negative", wait)
+			case isSet("keep") && keep == "":
+				return console.Usagef("--keep is empty: pass the name of a file")
+			case isSet("metrics") && keep == "":
+				return console.Usagef("--metrics needs --keep")
+			case isSet("metrics") && !strings.Contains(metrics, ":"):
+				return console.Usagef("--metrics %q: pass HOST:PORT, such as localhost:9464", metrics)
+			case keep != "" && (all || isSet("wait")):
+				return console.Usagef("--keep only records, so it cannot be combined with --all or --wait")
 			}
-			flags.Discard = true
+			flags.Brief = keep == ""
+			flags.IsClient = keep == ""
 			return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
+				if keep != "" {
+					return runRecorder(ctx, m, console.ExpandHome(keep), metrics, out)
+				}
 				return runInventory(ctx, m, wait, all, out)
 			})
 		},
 	}
 	cli.DurationVar(cmd.Flags(), &wait, "wait", 2*time.Second, "`time` to wait for receivers")
-	cmd.Flags().BoolVar(&all, "all", false, "with a roster, also list the members that did not answer")
+	cmd.Flags().BoolVar(&all, "all", false, "with a roster, also list the members that did not answer, with what the recorders know about them")
+	cmd.Flags().StringVar(&keep, "keep", "", "run as a recorder until stopped, and store the record in this `file`")
+	cmd.Flags().StringVar(&metrics, "metrics", "", "with --keep, serve Prometheus metrics at this `address`; anyone who reaches it sees the members' names")
 	flags.Add(cmd)
 	return cmd
 }

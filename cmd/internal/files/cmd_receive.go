@@ -85,7 +85,7 @@ func NewReceive() *cobra.Command {
 				return err
 			}
 			flags.ExtraHeaders = map[string]string{rollout.Header: part}
-			flags.ExtraGroups = []string{rollout.OrdersGroup}
+			flags.ExtraGroups = []string{rollout.OrdersGroup, rollout.SnapshotsGroup}
 			if bounds.IsSelective() {
 				flags.ExtraHeaders[transfer.SelectiveHeader] = "1"
 			}

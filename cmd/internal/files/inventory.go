@@ -43,6 +43,14 @@ type device struct {
 	Error       string `json:"error,omitempty"`   // why Files is empty or incomplete
 	Missing     bool   `json:"missing,omitempty"` // it is a member without a connected receiver
 
+	// The remaining fields are only for missing members, and come from the recorders.
+
+	Online     bool      `json:"online,omitempty"`
+	LastSeen   time.Time `json:"last_seen,omitzero"`
+	MaybeLater bool      `json:"maybe_later,omitempty"` // it may have been seen after LastSeen
+	Recorded   bool      `json:"recorded,omitempty"`    // Files is known
+	Omitted    int       `json:"omitted,omitempty"`     // number of files that exceed the recorder's limits
+
 	label string
 }
 
@@ -60,8 +68,8 @@ type file struct {
 }
 
 // runInventory waits for receivers to connect, and prints the files of each. The node must discard its
-// events. With all, it also lists the other members of the roster. Run returns an error if there is
-// no receiver, or if one that supports inventories does not answer.
+// events. With all, it also lists the other members of the roster. It returns an error if there is neither
+// a receiver nor a recorder, or if a receiver that supports inventories does not answer.
 func runInventory(ctx context.Context, m *service.Mesh, wait time.Duration, all bool, out *console.Printer) error {
 	node := m.Node()
 	if all && !hooks.Guard(node).Policy().IsRoster() {
@@ -73,46 +81,29 @@ func runInventory(ctx context.Context, m *service.Mesh, wait time.Duration, all 
 	lookup.AwaitConnections(ctx, node, wait, node.Curve() != nil)
 	receivers := lookup.FilterPeers(node.Peers(), isReceiver)
 	var missing []device
+	var fleet map[curve.Key]rollout.FleetEntry
+	var fleetErr error
 	if all {
-		missing = missingMembers(node, receivers)
+		fleet, fleetErr = askRecorders(ctx, m)
+		missing = missingMembers(node, receivers, fleet)
 	}
-	if len(receivers) == 0 {
+	if len(receivers) == 0 && fleet == nil {
 		err := fmt.Errorf("waited %v: no receiver found; start zyre receive on the devices, or raise --wait%s", wait, lookup.LeafHint(node))
-		return errors.Join(report(out, missing), err)
+		return errors.Join(report(out, missing), fleetErr, err)
 	}
 	devices := make([]device, len(receivers))
+	timeout := idleTimeout + lookup.ConnectTime(node) // it scans all peers
 	var work sync.WaitGroup
 	slots := make(chan struct{}, maxParallel)
 	for i := range receivers {
 		slots <- struct{}{}
 		work.Go(func() {
-			devices[i] = fetch(ctx, m, &receivers[i])
+			devices[i] = fetch(ctx, m, &receivers[i], timeout)
 			<-slots
 		})
 	}
 	work.Wait()
-	return report(out, append(devices, missing...))
-}
-
-// missingMembers returns the other members of the roster that run none of the receivers.
-func missingMembers(node *zyre.Node, receivers []zyre.Peer) (missing []device) {
-	reasons := map[curve.Key]string{}
-	for _, p := range node.Peers() {
-		reasons[console.KeyOf(node, p.Headers)] = "it is online, but does not run zyre receive"
-	}
-	isListed := map[curve.Key]bool{node.Curve().Cert.PublicKey(): true}
-	for _, p := range receivers {
-		isListed[console.KeyOf(node, p.Headers)] = true
-	}
-	for _, member := range hooks.Guard(node).Policy().Members() {
-		if !isListed[member.Key] {
-			missing = append(missing, device{
-				Type: "INVENTORY", Device: member.Name, Files: []file{}, Missing: true, label: console.Escape(member.Name),
-				Error: "did not answer: " + cmp.Or(reasons[member.Key], "it is offline or unreachable"),
-			})
-		}
-	}
-	return missing
+	return errors.Join(report(out, append(devices, missing...)), fleetErr)
 }
 
 func isReceiver(p zyre.Peer) bool {
@@ -121,7 +112,7 @@ func isReceiver(p zyre.Peer) bool {
 	return part == rollout.Stores || part == rollout.Runs || takesOffers
 }
 
-func fetch(ctx context.Context, m *service.Mesh, p *zyre.Peer) device {
+func fetch(ctx context.Context, m *service.Mesh, p *zyre.Peer, timeout time.Duration) device {
 	member, _ := hooks.Guard(m.Node()).Policy().Member(console.KeyOf(m.Node(), p.Headers))
 	d := device{
 		Type: "INVENTORY", Device: cmp.Or(member.Name, p.Name), Peer: p.ID.String(),
@@ -135,7 +126,6 @@ func fetch(ctx context.Context, m *service.Mesh, p *zyre.Peer) device {
 	}
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	timeout := idleTimeout + lookup.ConnectTime(m.Node())
 	idle := time.AfterFunc(timeout, func() { cancel(errIdle) })
 	defer idle.Stop()
 	inventory, err := rollout.FetchInventory(ctx, m, p, func() { idle.Reset(timeout) })
@@ -167,23 +157,7 @@ func report(out *console.Printer, devices []device) error {
 	for i := range devices {
 		d := &devices[i]
 		out.Object(d)
-		out.Linef("%s", d.label)
-		for _, f := range d.Files {
-			out.Linef("  %s", console.Escape(f.String()))
-			if last := f.Installed; last.SHA256 != "" && f.Result != engine.OK {
-				out.Linef("  %s", console.Escape(f.row(last, "last successful install", "")))
-			}
-		}
-		switch {
-		case d.Error != "":
-			out.Linef("  %s", console.Escape(d.Error))
-		case d.Hidden == 1:
-			out.Linef("  1 file hidden: you are not allowed to publish it to this receiver")
-		case d.Hidden > 1:
-			out.Linef("  %d files hidden: you are not allowed to publish them to this receiver", d.Hidden)
-		case len(d.Files) == 0:
-			out.Linef("  no files")
-		}
+		d.print(out)
 		if d.Error != "" && !d.Unsupported && !d.Missing {
 			failures++
 		}
@@ -192,6 +166,35 @@ func report(out *console.Printer, devices []device) error {
 		return err
 	}
 	return fmt.Errorf("%s did not answer", console.Count(failures, "receiver"))
+}
+
+func (d *device) print(out *console.Printer) {
+	out.Linef("%s", d.label)
+	if d.Missing {
+		out.Linef("  %s", console.Escape(d.Error)) // It comes first, because the files may be outdated.
+	}
+	for _, f := range d.Files {
+		out.Linef("  %s", console.Escape(f.String()))
+		if last := f.Installed; last.SHA256 != "" && f.Result != engine.OK {
+			out.Linef("  %s", console.Escape(f.row(last, "last successful install", "")))
+		}
+	}
+	switch {
+	case d.Missing && d.Unsupported:
+		out.Linef("  version unknown: releases up to 0.4.0 do not report to a recorder")
+	case d.Missing && !d.Recorded:
+	case d.Error != "" && !d.Missing:
+		out.Linef("  %s", console.Escape(d.Error))
+	case d.Hidden == 1:
+		out.Linef("  1 file hidden: you are not allowed to publish it to this receiver")
+	case d.Hidden > 1:
+		out.Linef("  %d files hidden: you are not allowed to publish them to this receiver", d.Hidden)
+	case len(d.Files) == 0 && d.Omitted == 0:
+		out.Linef("  no files")
+	}
+	if d.Omitted > 0 {
+		out.Linef("  %s not recorded: the inbox exceeds the recorder's limit", console.Count(d.Omitted, "file"))
+	}
 }
 
 func (f file) String() string {

@@ -24,7 +24,7 @@ func NodeLimits() zyre.Limits { return zyre.Limits{EventMsgs: 256, EventBytes: m
 func Headers() map[string]string { return map[string]string{rollout.Header: rollout.Undecided} }
 
 // Groups returns the hidden groups that this node must join at startup.
-func Groups() []string { return []string{rollout.OrdersGroup} }
+func Groups() []string { return []string{rollout.OrdersGroup, rollout.SnapshotsGroup} }
 
 // A Conn is the connection to one client program. It outlives the node: the caller runs Serve,
 // closes the node, and then calls Close, so a slow client does not delay the node's goodbye.

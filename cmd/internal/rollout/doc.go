@@ -26,5 +26,8 @@
 //     the file servers whom to serve, and stores the progress of batches.
 //   - [One] replaces the Tracker for "zyre publish --to", which has a single receiver.
 //
+// A [Recorder] has no engine. It keeps a call open on each receiver, which returns a [Snapshot] when the
+// inbox changes, and [FetchFleet] merges what the recorders have stored.
+//
 // docs/protocols/rollout.md specifies the messages and the stored files.
 package rollout

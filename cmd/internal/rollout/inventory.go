@@ -30,7 +30,7 @@ type Inventory struct {
 func (r *Receiver) serveInventory(ctx context.Context, call *service.Request) ([]byte, error) {
 	caller, _ := r.node.Peer(call.Caller) // If it has left, the call is canceled.
 	owner := fairshare.OwnerAt(call.CallerKey, caller.Endpoint)
-	if !r.beginListing(owner) {
+	if !r.begin(&r.listings, owner, maxListings) {
 		return nil, service.ErrBusy
 	}
 	defer r.apply(func() { r.listings.Add(owner, -1) })
@@ -54,14 +54,14 @@ func (r *Receiver) serveInventory(ctx context.Context, call *service.Request) ([
 	return nil, nil
 }
 
-// beginListing counts another inventory for an owner, and reports whether there was room.
-func (r *Receiver) beginListing(owner fairshare.Owner) bool {
+// begin counts another call of an owner, and reports whether there was room.
+func (r *Receiver) begin(calls *fairshare.Ledger, owner fairshare.Owner, limit int64) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if !r.listings.Allows(owner, 1, maxListings) {
+	if !calls.Allows(owner, 1, limit) {
 		return false
 	}
-	r.listings.Add(owner, 1)
+	calls.Add(owner, 1)
 	return true
 }
 

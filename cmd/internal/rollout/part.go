@@ -16,10 +16,14 @@ const partPrefix = naming.ServiceGroup + "results/#"
 const (
 	NumbersGroup = partPrefix + "numbers" // a node with a Publisher
 	OrdersGroup  = partPrefix + "orders"  // a node that may have a Receiver, and an inventory
+	// SnapshotsGroup is for a node whose Receiver, if it has one, answers a Recorder.
+	SnapshotsGroup = partPrefix + "snapshots"
 )
 
 // KeepsOrder reports whether a peer compares publication numbers, and so rejects outdated versions.
 func KeepsOrder(p *zyre.Peer) bool { return slices.Contains(p.Groups, OrdersGroup) }
+
+func reportsChanges(p *zyre.Peer) bool { return slices.Contains(p.Groups, SnapshotsGroup) }
 
 // Undecided is the value of Header for a node that may become a receiver after it has started, when
 // its headers can no longer change. It then joins PartGroup. Publishers that do not know that group

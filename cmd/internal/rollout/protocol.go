@@ -49,7 +49,12 @@ type request struct {
 
 	Offers    []*engine.Offer `json:"offers,omitempty"`     // parallel to Files
 	OrderOnly bool            `json:"order_only,omitempty"` // see engine.Query.OrderOnly
-	Inventory bool            `json:"inventory,omitempty"`  // list the inbox instead; the other fields are ignored
+	Inventory bool            `json:"inventory,omitempty"`  // list the inbox instead; the fields above are ignored
+
+	// These modify Inventory, and are sent only to receivers in SnapshotsGroup.
+
+	Snapshot bool   `json:"snapshot,omitempty"` // answer with a Snapshot
+	Known    string `json:"known,omitempty"`    // engine.Tag of the last answer; wait until there is another
 }
 
 func parseRequest(body []byte) (req request, err error) {

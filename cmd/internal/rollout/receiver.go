@@ -45,6 +45,9 @@ type Receiver struct {
 	records *appendfile.Log[engine.Record]
 	writing sync.Mutex // held by persist while it writes; locked before mu
 
+	recorders recorderRule
+	from      []string // content.Options.From
+
 	// These are nil without a command.
 	command *Command
 	execute func(context.Context, *execute.Command) error // command.Supervisor.Run, except in tests
@@ -58,6 +61,8 @@ type Receiver struct {
 	updated map[*engine.Query]chan struct{} // guarded by mu; signaled when an open query has updates
 
 	listings fairshare.Ledger // guarded by mu; inventories that are being sent
+	watches  fairshare.Ledger // guarded by mu; open calls of recorders
+	changed  chan struct{}    // guarded by mu; see nextChange
 
 	unsavedRecords unsaved[engine.Record]       // guarded by mu
 	unsavedEntries unsaved[engine.JournalEntry] // guarded by mu
@@ -65,8 +70,8 @@ type Receiver struct {
 
 // NewReceiver serves the results of the inbox of c. command may be nil. The caller must call
 // Prepare on the options of c, pass all events of c to Note,
-// start Run, and call Close before it closes c.
-func NewReceiver(m *service.Mesh, c *content.Content, command *Command, log *slog.Logger) (*Receiver, error) {
+// start Run, and call Close before it closes c. from is the option From of c.
+func NewReceiver(m *service.Mesh, c *content.Content, command *Command, log *slog.Logger, from ...string) (*Receiver, error) {
 	inbox := hooks.Of(c).Inbox
 	r := &Receiver{
 		node:    m.Node(),
@@ -76,6 +81,9 @@ func NewReceiver(m *service.Mesh, c *content.Content, command *Command, log *slo
 		closing: make(chan struct{}),
 		engine:  engine.NewQueue(engineInbox{inbox}, command != nil),
 		updated: map[*engine.Query]chan struct{}{},
+
+		recorders: recorderRule{guard: hooks.Guard(m.Node())},
+		from:      from,
 	}
 	if command != nil {
 		r.command = command
@@ -121,6 +129,9 @@ func (r *Receiver) apply(input func()) {
 	for _, q := range effects.Updated {
 		signal(r.updated[q])
 	}
+	if len(effects.Records) > 0 || len(effects.Store) > 0 {
+		r.noteChange()
+	}
 	if effects.Queued {
 		signal(r.queued)
 	}
@@ -143,8 +154,10 @@ func (r *Receiver) Note(ev *content.Event) {
 			r.engine.TransferFailed(file, ev.Peer, console.WithoutPackages(ev.Reason))
 		case ev.Kind == content.Delivered:
 			r.engine.Delivered(file, sender)
+			r.noteChange()
 		case ev.Kind == content.Retracted:
 			r.engine.Retracted(file)
+			r.noteChange()
 		default:
 			r.engine.Progressed(file)
 		}

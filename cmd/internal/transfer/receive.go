@@ -83,7 +83,7 @@ func (r *Receiver) receiveOnce(ctx context.Context, m *service.Mesh, opt content
 			return err
 		}
 		defer end()
-		return r.withResults(ctx, m, c, opt.Logger, events, out)
+		return r.withResults(ctx, m, c, &opt, events, out)
 	})
 }
 

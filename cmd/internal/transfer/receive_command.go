@@ -15,14 +15,14 @@ import (
 )
 
 // withResults answers the queries of publishers and runs the command while files are received.
-func (r *Receiver) withResults(ctx context.Context, m *service.Mesh, c *content.Content, log *slog.Logger,
+func (r *Receiver) withResults(ctx context.Context, m *service.Mesh, c *content.Content, opt *content.Options,
 	events <-chan content.Event, out *Printer,
 ) error {
 	if r.Command != nil {
 		r.Command.Supervisor = execute.NewSupervisor()
 		defer r.Command.Supervisor.Close()
 	}
-	results, err := rollout.NewReceiver(m, c, r.Command, cmp.Or(log, slog.New(slog.DiscardHandler)))
+	results, err := rollout.NewReceiver(m, c, r.Command, cmp.Or(opt.Logger, slog.New(slog.DiscardHandler)), opt.From...)
 	if err != nil {
 		return fmt.Errorf("inbox: %w", err)
 	}

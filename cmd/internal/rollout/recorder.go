@@ -1,0 +1,262 @@
+package rollout
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"sync"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/virtual"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+const (
+	// sampleInterval is how often a recorder notes when it last heard from its peers. An Exit event does
+	// not say that, and may come a minute later.
+	sampleInterval = 5 * time.Second
+	// saveDelay collects the changes of a fleet that connects all at once.
+	saveDelay = 50 * time.Millisecond
+	// maxTables is the number of callers that are answered concurrently, because each has a copy of the table.
+	maxTables = 8
+	// tableDrain is how long those calls may continue when the recorder stops.
+	tableDrain = time.Second
+)
+
+// Recorder implements "zyre inventory --keep". It records when each member of the roster was last
+// seen, and the Snapshot of its receivers, and answers FetchFleet.
+type Recorder struct {
+	mesh  *service.Mesh
+	node  *zyre.Node
+	guard *access.Guard
+	rule  recorderRule
+	log   *slog.Logger
+	file  *recorderFile  // used only by Run
+	dirty chan struct{}  // signaled when a member is added to unsaved
+	work  sync.WaitGroup // the goroutines of Run
+	// joined maps the ID of each session to a channel that is signaled when it starts to answer queries.
+	// The node uses it while it holds its lock.
+	joined sync.Map
+
+	mu       sync.Mutex
+	members  map[curve.Key]*member // guarded by mu
+	sessions map[zyre.ID]*session  // guarded by mu
+	unsaved  map[curve.Key]bool    // guarded by mu; members that have changed or been removed
+}
+
+// member is what a recorder knows about one key. Its fields are guarded by Recorder.mu.
+type member struct {
+	seen    Moment     // its last message
+	listed  Moment     // when inboxes arrived
+	inboxes []Snapshot // replaced, and never modified
+	nodes   int        // its sessions
+
+	watched map[*session]string // the Snapshot.Inbox of each session that reports its changes
+	slots   chan struct{}       // holds a value for each session that is being asked
+	asks    pace
+	writes  pace
+}
+
+// session is a connected node.
+type session struct {
+	id     zyre.ID
+	key    curve.Key
+	member *member
+	end    context.CancelFunc
+}
+
+// NewRecorder opens the record at path, or creates it. The node must have a roster. The caller must
+// call Run, which closes the file.
+func NewRecorder(ctx context.Context, m *service.Mesh, path string) (r *Recorder, err error) {
+	guard := hooks.Guard(m.Node())
+	r = &Recorder{
+		mesh: m, node: m.Node(), guard: guard, rule: recorderRule{guard: guard}, log: m.Node().Logger(), dirty: make(chan struct{}, 1),
+		members: map[curve.Key]*member{}, sessions: map[zyre.ID]*session{}, unsaved: map[curve.Key]bool{},
+	}
+	if r.rule.check(guard.Self().Key) != nil {
+		select {
+		case <-guard.Settled(): // a peer may have newer rules
+		case <-ctx.Done():
+		}
+	}
+	if err := r.rule.check(guard.Self().Key); err != nil {
+		return nil, err
+	}
+	if r.file, err = openRecorderFile(path, r.log); err != nil {
+		return nil, err
+	}
+	r.load()
+	return r, nil
+}
+
+// Run records until ctx is done, or the roster's rules no longer allow it. It calls ready once it
+// answers callers.
+func (r *Recorder) Run(ctx context.Context, ready func() error) (err error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer func() {
+		cancel()
+		r.work.Wait()
+		err = errors.Join(err, r.saveLast())
+	}()
+	defer r.node.Observe(zyre.Observer{Event: r.noteJoin})()
+	r.work.Go(func() { r.followPeers(ctx) })
+	// The first service announces the recorder. The second lets members ask without a rule for calling it.
+	for _, name := range []string{RecorderService, access.ResultsService} {
+		svc, err := r.mesh.Serve(name, r.serveTable, service.Parallel(maxTables))
+		if err != nil {
+			return err
+		}
+		defer func() {
+			drain, cancel := context.WithTimeout(context.WithoutCancel(ctx), tableDrain)
+			defer cancel()
+			_ = svc.Close(drain) // a caller that misses its answer reports that itself
+		}()
+	}
+	if err := ready(); err != nil {
+		return err
+	}
+	return r.maintain(ctx)
+}
+
+// maintain does the periodic work, none of which causes traffic.
+func (r *Recorder) maintain(ctx context.Context) error {
+	pulse := hooks.Of(r.node).NewPulse()
+	var policy *access.Policy
+	var sampled time.Time
+	for {
+		if next := r.guard.Policy(); next != policy {
+			policy = next
+			if err := r.rule.check(r.guard.Self().Key); err != nil {
+				return err
+			}
+			r.dropFormerMembers(policy)
+		}
+		if time.Since(sampled) >= sampleInterval {
+			sampled = time.Now()
+			r.sample()
+		}
+		r.save()
+		select {
+		case <-pulse:
+		case <-r.dirty:
+			_ = clock.Sleep(ctx, saveDelay) // the next select notices the error
+		case <-ctx.Done():
+			return nil
+		case <-hooks.Of(r.node).Ended.Done():
+			return zyre.ErrClosed
+		}
+	}
+}
+
+// markUnsaved notes that a member has changed. The caller must hold r.mu.
+func (r *Recorder) markUnsaved(key curve.Key) {
+	if !r.unsaved[key] {
+		r.unsaved[key] = true
+		signal(r.dirty)
+	}
+}
+
+// memberOf returns the member with that key, and adds it if necessary. The caller must hold r.mu.
+func (r *Recorder) memberOf(key curve.Key) *member {
+	if r.members[key] == nil {
+		r.members[key] = &member{watched: map[*session]string{}, slots: make(chan struct{}, maxInboxes)}
+	}
+	return r.members[key]
+}
+
+func (r *Recorder) dropFormerMembers(policy *access.Policy) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for key := range r.members {
+		if _, isListed := policy.Member(key); !isListed {
+			delete(r.members, key)
+			r.markUnsaved(key)
+		}
+	}
+}
+
+// followPeers tracks the sessions until ctx is done.
+func (r *Recorder) followPeers(ctx context.Context) {
+	for ev, err := range r.node.WatchPeers(ctx) {
+		switch {
+		case err != nil:
+		case ev.Kind == zyre.Enter:
+			r.entered(ctx, ev.Peer, console.KeyOf(r.node, ev.Headers))
+		default:
+			r.exited(ev.Peer, ev.Reason)
+		}
+	}
+}
+
+func (r *Recorder) entered(ctx context.Context, id zyre.ID, key curve.Key) {
+	peer, _ := r.node.Peer(id) // It may have left already.
+	now := wallClock(r.node)
+	alive, end := context.WithCancel(ctx)
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if _, isListed := r.guard.Policy().Member(key); !isListed {
+		end() // It has just been removed.
+		return
+	}
+	s := &session{id: id, key: key, member: r.memberOf(key), end: end}
+	r.sessions[id] = s
+	s.member.nodes++
+	s.member.seen.set(time.Now(), now)
+	r.markUnsaved(key)
+	switch part := PartOf(&peer); {
+	case reportsChanges(&peer):
+		r.work.Go(func() { r.watch(ctx, alive, s) })
+	case part == Stores || part == Runs:
+		// An earlier release reports no changes, so whatever is recorded may become wrong.
+		s.member.replaceInboxes(nil, now)
+	}
+}
+
+func (r *Recorder) exited(id zyre.ID, reason string) {
+	now := wallClock(r.node)
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	s := r.sessions[id]
+	if s == nil {
+		return
+	}
+	s.end()
+	delete(r.sessions, id)
+	s.member.nodes--
+	if reason == zyre.ReasonGoodbye {
+		s.member.seen.set(time.Now(), now)
+	}
+	r.markUnsaved(s.key)
+}
+
+// sample updates when the connected members were last seen, and computes the times that were unknown
+// until the clock was set.
+func (r *Recorder) sample() {
+	peers := r.node.Peers()
+	hostTime := virtual.Now(r.node.Network())
+	now := plausible(hostTime)
+	began := time.Now()
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for i := range peers {
+		at := began.Add(min(peers[i].LastSeen.Sub(hostTime), 0))
+		if s := r.sessions[peers[i].ID]; s != nil && at.After(s.member.seen.at) {
+			if s.member.seen.OrLater != now.IsZero() { // the clock has been set, or lost
+				r.markUnsaved(s.key)
+			}
+			s.member.seen.set(at, now)
+		}
+	}
+	for key, m := range r.members {
+		hasSeen := m.seen.resolve(now)
+		if hasListed := m.listed.resolve(now); hasSeen || hasListed {
+			r.markUnsaved(key)
+		}
+	}
+}

@@ -1,0 +1,194 @@
+package rollout
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/naming"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+const (
+	// maxInboxes is the number of receivers of one member that are recorded.
+	maxInboxes = 4
+	// paceBurst is how many actions a pace allows without a delay. It covers several roll-outs in a row.
+	paceBurst = 30
+	// askInterval is the pace at which one member is asked.
+	askInterval = 10 * time.Second
+	// A receiver that does not answer is asked again with exponential backoff between these limits.
+	minRetry = time.Second
+	maxRetry = 15 * time.Minute
+	// maxCount limits the numbers of files that a peer reports, so that sums cannot overflow.
+	maxCount = 1 << 24
+)
+
+// resultsGroup contains the nodes that answer queries.
+const resultsGroup = naming.ServiceGroup + access.ResultsService
+
+// pace limits the rate of an action that a member can cause. It is a token bucket.
+type pace struct {
+	full time.Time // when the whole burst is available again
+}
+
+// delay returns how long the next action must wait, if there may be one per interval.
+func (p *pace) delay(interval time.Duration) time.Duration {
+	if p.full.IsZero() {
+		return 0
+	}
+	return max(time.Until(p.full)-(paceBurst-1)*interval, 0)
+}
+
+// charge counts an action.
+func (p *pace) charge(interval time.Duration) {
+	if now := time.Now(); p.full.Before(now) {
+		p.full = now
+	}
+	p.full = p.full.Add(interval)
+}
+
+// noteJoin is an observer of the node. It wakes the session of a peer that starts to answer queries.
+func (r *Recorder) noteJoin(ev *zyre.Event) {
+	if ev.Kind != zyre.Join || ev.Group != resultsGroup {
+		return
+	}
+	if joined, isWatched := r.joined.Load(ev.Peer); isWatched {
+		signal(joined.(chan struct{}))
+	}
+}
+
+// watch records the inbox of a session until alive is done. Its calls use ctx instead, so that an
+// answer that arrives just before the peer leaves is not lost.
+func (r *Recorder) watch(ctx, alive context.Context, s *session) {
+	joined := make(chan struct{}, 1)
+	r.joined.Store(s.id, joined)
+	defer r.joined.CompareAndDelete(s.id, joined)
+	for backoff := minRetry; alive.Err() == nil; backoff = min(2*backoff, maxRetry) {
+		var retry <-chan time.Time
+		if peer, _ := r.node.Peer(s.id); slices.Contains(peer.Groups, resultsGroup) {
+			answers, err := r.follow(ctx, alive, s)
+			if answers > 0 {
+				backoff = minRetry
+			}
+			if backoff == 16*minRetry && alive.Err() == nil { // Earlier failures may be due to a restart or an outdated roster.
+				r.log.Warn("cannot record the files of a device; retrying", "device", peer.Name, "error", err)
+			}
+			retry = time.After(backoff)
+		}
+		select {
+		case <-retry:
+		case <-joined:
+			backoff = minRetry
+		case <-alive.Done():
+		}
+	}
+}
+
+// follow records each change of a session's inbox until a call fails, and returns the number of answers.
+func (r *Recorder) follow(ctx, alive context.Context, s *session) (answers int, err error) {
+	select {
+	case s.member.slots <- struct{}{}:
+	case <-alive.Done():
+		return 0, alive.Err()
+	}
+	defer func() {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		delete(s.member.watched, s)
+		<-s.member.slots
+	}()
+	for known := ""; ; answers++ {
+		if err := r.awaitPace(alive, s.member); err != nil {
+			return answers, err
+		}
+		body, err := r.ask(ctx, s, known)
+		if err == nil {
+			err = r.record(s, body)
+		}
+		if err != nil {
+			return answers, err
+		}
+		known = engine.Tag(string(body))
+	}
+}
+
+// awaitPace waits until a member may be asked again.
+func (r *Recorder) awaitPace(ctx context.Context, m *member) error {
+	for {
+		r.mu.Lock()
+		delay := m.asks.delay(askInterval)
+		if delay == 0 {
+			m.asks.charge(askInterval)
+		}
+		r.mu.Unlock()
+		if err := clock.Sleep(ctx, delay); err != nil || delay == 0 {
+			return err
+		}
+	}
+}
+
+// ask returns the Snapshot of a session, as JSON, once it differs from the known one.
+func (r *Recorder) ask(ctx context.Context, s *session, known string) (body []byte, err error) {
+	req := encode(request{Inventory: true, Snapshot: true, Known: known})
+	for piece, err := range r.mesh.Stream(ctx, access.ResultsService, req, onlyTo(engine.Identity{ID: s.id, Key: s.key})...) {
+		if err != nil {
+			return nil, err
+		}
+		if len(body)+len(piece) > maxSnapshot {
+			return nil, errSnapshotSize
+		}
+		body = append(body, piece...)
+	}
+	return body, nil
+}
+
+var errSnapshotSize = fmt.Errorf("the response is larger than %d bytes", maxSnapshot)
+
+// record stores the answer of a session.
+func (r *Recorder) record(s *session, body []byte) error {
+	var snapshot Snapshot
+	if err := json.Unmarshal(body, &snapshot); err != nil {
+		return fmt.Errorf("malformed response: %w", err)
+	}
+	snapshot.Hidden = min(max(snapshot.Hidden, 0), maxCount)
+	snapshot.Omitted = min(max(snapshot.Omitted, 0), maxCount)
+	if len(snapshot.fit()) > maxSnapshot { // Escaping can make text longer than it arrived.
+		return errSnapshotSize
+	}
+	now := wallClock(r.node)
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	s.member.watched[s] = snapshot.Inbox
+	s.member.replaceInboxes(&snapshot, now)
+	if s.member.nodes > 0 {
+		s.member.seen.set(time.Now(), now)
+	}
+	r.markUnsaved(s.key)
+	return nil
+}
+
+// replaceInboxes adds a snapshot, which may be nil, and drops those of receivers that are not running.
+// Otherwise, the last failure in an abandoned inbox would be reported forever.
+func (m *member) replaceInboxes(next *Snapshot, now time.Time) {
+	running := slices.Collect(maps.Values(m.watched))
+	byInbox := map[string]Snapshot{}
+	for _, old := range m.inboxes {
+		if slices.Contains(running, old.Inbox) {
+			byInbox[old.Inbox] = old
+		}
+	}
+	if next != nil {
+		byInbox[next.Inbox] = *next
+	}
+	m.inboxes = nil
+	for _, inbox := range slices.Sorted(maps.Keys(byInbox)) {
+		m.inboxes = append(m.inboxes, byInbox[inbox])
+	}
+	m.listed.set(time.Now(), now)
+}

@@ -1,0 +1,169 @@
+package rollout
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"path/filepath"
+	"slices"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/fairshare"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/service"
+)
+
+const (
+	// maxSnapshotFiles is the number of files in a Snapshot.
+	maxSnapshotFiles = 64
+	// maxSnapshot is the size limit of a Snapshot as JSON, in bytes.
+	maxSnapshot = 16 << 10
+	// maxSnapshotReason is the length at which a Snapshot truncates the reason of a failure, in bytes.
+	maxSnapshotReason = 300
+	// maxWatches is the number of recorders' calls that may wait for a change of one inbox.
+	maxWatches = 16
+)
+
+// Snapshot is the part of an inventory that a recorder stores.
+type Snapshot struct {
+	Inbox   string `json:"inbox"` // a hash of its path, which distinguishes the receivers of one member
+	Command bool   `json:"command,omitempty"`
+	// From lists the only members and roles whose files the receiver accepts. If empty, it accepts all.
+	From []string `json:"from,omitempty"`
+	Inventory
+	Omitted int `json:"omitted,omitempty"` // number of files that exceed the limits
+}
+
+// hasFailed reports whether the command has failed for a file, or could not start.
+func hasFailed(item *engine.Item) bool {
+	return item.State == engine.Failed || item.State == engine.Refused
+}
+
+// fit omits files until s is within its limits, and returns it as JSON. It keeps the failures, and then
+// the latest changes. The result is too large only if s has no files left.
+func (s *Snapshot) fit() []byte {
+	slices.SortStableFunc(s.Files, func(a, b engine.Item) int {
+		switch {
+		case hasFailed(&a) == hasFailed(&b):
+			return cmp.Compare(b.Time, a.Time)
+		case hasFailed(&a):
+			return -1
+		}
+		return 1
+	})
+	all := s.Files
+	s.Files = nil
+	s.Omitted += len(all)
+	room := maxSnapshot - len(encode(s))
+	for _, item := range all[:min(len(all), maxSnapshotFiles)] {
+		item.Reason = string(console.Truncate([]byte(item.Reason), maxSnapshotReason))
+		if size := len(encode(item)) + len(","); size <= room {
+			room -= size
+			s.Files = append(s.Files, item)
+			s.Omitted--
+		}
+	}
+	slices.SortFunc(s.Files, func(a, b engine.Item) int { return cmp.Or(cmp.Compare(a.Group, b.Group), cmp.Compare(a.Name, b.Name)) })
+	return encode(s)
+}
+
+// encode returns v as JSON.
+func encode(v any) []byte {
+	text, _ := json.Marshal(v) // it has only strings, integers and booleans
+	return text
+}
+
+// shownTo returns s without the files that the owner of key may not publish there.
+func (s Snapshot) shownTo(policy *access.Policy, key curve.Key) Snapshot {
+	isCaller := func(word string) bool { return policy.HasName(key, word) || policy.HasRole(key, word) }
+	isAccepted := len(s.From) == 0 || slices.ContainsFunc(s.From, isCaller)
+	all := s.Files
+	s.Files = nil
+	s.From = nil
+	for _, item := range all {
+		if isAccepted && policy.Allows(key, access.Publish, item.Name) {
+			s.Files = append(s.Files, item)
+		} else {
+			s.Hidden++
+		}
+	}
+	return s
+}
+
+// serveSnapshot returns a Snapshot as soon as its engine.Tag differs from known. Until then it sends
+// nothing, so that a recorder costs an idle device no traffic.
+func (r *Receiver) serveSnapshot(ctx context.Context, call *service.Request, known string) ([]byte, error) {
+	if err := r.recorders.check(call.CallerKey); err != nil {
+		return nil, service.Fail(codeForbidden, err.Error())
+	}
+	owner := fairshare.OwnerAt(call.CallerKey, "")
+	if !r.begin(&r.watches, owner, maxWatches) {
+		return nil, service.ErrBusy
+	}
+	defer r.apply(func() { r.watches.Add(owner, -1) })
+	for isClosing := false; !isClosing; {
+		changed := r.nextChange()
+		body := r.snapshot(call).fit()
+		r.persistOrWarn()
+		if err := r.recorders.check(call.CallerKey); err != nil {
+			return nil, service.Fail(codeForbidden, err.Error())
+		}
+		if engine.Tag(string(body)) != known {
+			return body, nil
+		}
+		select {
+		case <-changed:
+		case <-r.closing:
+			isClosing = !isDone(changed) // the last result must not be lost
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		}
+	}
+	return nil, service.ErrBusy
+}
+
+func isDone(c <-chan struct{}) bool {
+	select {
+	case <-c:
+		return true
+	default:
+		return false
+	}
+}
+
+// snapshot lists the inbox for a recorder. Without rules, any member can be one, so it gets no more
+// than other callers.
+func (r *Receiver) snapshot(call *service.Request) *Snapshot {
+	dir, _ := filepath.Abs(r.inbox.Dir()) // at worst, two inboxes replace each other in the record
+	s := &Snapshot{Inbox: engine.Tag(dir), Command: r.command != nil, From: r.from}
+	seesAll := hooks.Guard(r.node).Policy().HasRules()
+	for _, receipt := range r.inbox.Receipts() {
+		if !seesAll && !r.inbox.Shows(call.Caller, call.CallerKey, receipt.File) {
+			s.Hidden++
+			continue
+		}
+		r.apply(func() { s.Files = append(s.Files, r.engine.Describe(engine.File(receipt.File))) })
+	}
+	return s
+}
+
+// nextChange returns a channel that is closed when the inventory may have changed.
+func (r *Receiver) nextChange() <-chan struct{} {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.changed == nil {
+		r.changed = make(chan struct{})
+	}
+	return r.changed
+}
+
+// noteChange closes the channel of nextChange. The caller must hold r.mu.
+func (r *Receiver) noteChange() {
+	if r.changed != nil {
+		close(r.changed)
+		r.changed = nil
+	}
+}

@@ -1,0 +1,45 @@
+package rollout
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
+)
+
+func TestSnapshotKeepsFailuresAndTheLatestChanges(t *testing.T) {
+	var s Snapshot
+	for i := range maxSnapshotFiles + 2 {
+		s.Files = append(s.Files, engine.Item{File: engine.File{Name: fmt.Sprintf("%02d", i)}, Time: int64(i), State: engine.OK})
+	}
+	s.Files[0].State = engine.Failed
+	s.Files[0].Reason = strings.Repeat("x", engine.MaxReason)
+	s.fit()
+	if len(s.Files) != maxSnapshotFiles || s.Omitted != 2 {
+		t.Fatalf("%d files are kept, and %d omitted", len(s.Files), s.Omitted)
+	}
+	if got := s.Files[0].Name + " " + s.Files[1].Name; got != "00 03" {
+		t.Errorf("the first files are %s", got)
+	}
+	if got := len(s.Files[0].Reason); got != maxSnapshotReason {
+		t.Errorf("the reason has %d bytes", got)
+	}
+}
+
+// A recorder must accept whatever a receiver sends, and store it unchanged.
+func TestSnapshotFitsItsLimit(t *testing.T) {
+	for length := 200; length < 300; length++ {
+		var s Snapshot
+		for range maxSnapshotFiles {
+			s.Files = append(s.Files, engine.Item{File: engine.File{Name: strings.Repeat("x", length)}})
+		}
+		sent := string(s.fit())
+		if len(sent) > maxSnapshot {
+			t.Fatalf("names of %d bytes give %d bytes", length, len(sent))
+		}
+		if stored := string(s.fit()); stored != sent {
+			t.Fatalf("names of %d bytes give %d bytes, and then %d", length, len(sent), len(stored))
+		}
+	}
+}

@@ -1,7 +1,11 @@
 package files
 
 import (
+	"context"
+	"encoding/hex"
 	"fmt"
+	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"sync/atomic"
@@ -9,9 +13,12 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/roster"
+	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -290,4 +297,43 @@ func TestRecorderBacksOffFromBadAnswers(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestOneCallerCannotMonopolizeARecorder(t *testing.T) {
+	simulateFleet(t, fleetRules, func(t *testing.T, f *fleet) {
+		f.recorder("gw1")
+		var answers atomic.Int64
+		f.start(f.Config("ann"), func(ctx context.Context, m *service.Mesh, _ string) error {
+			for clock.Sleep(ctx, 20*time.Millisecond) == nil {
+				if _, err := m.Call(ctx, access.ResultsService, nil, service.NoWait()); err == nil {
+					answers.Add(1)
+				}
+			}
+			return nil
+		})
+		if n := answers.Load(); n < 30 || n > 34 {
+			t.Errorf("got %d answers in 3 s, want a burst of 30, and then one a second", n)
+		}
+		if d := f.show(f.Config("owner"), "ann"); d.LastSeen.IsZero() {
+			t.Errorf("another caller gets %+v", d)
+		}
+	})
+}
+
+func TestRecordOfVersion1OpensWithATornLine(t *testing.T) {
+	const stored = `{"id":"#zyre-inventory-1","checkpoint":1798596600}
+{"id":"KEY","online":true,"seen":{"time":1798596542},"listed":{"time":1798596542}}
+{"id":"KEY/files","inboxes":[{"inbox":"d054d0345b4a","command":true,"files":[{"name":"fw","sha256":"53c2","state":"ok","label":"1.2"}]}]}
+{"id":"KEY/files","inbo`
+	simulateFleet(t, fleetRules, func(t *testing.T, f *fleet) {
+		key := f.Config("lamp").Security.Cert.PublicKey()
+		f.start(f.Config("gw1"), func(ctx context.Context, m *service.Mesh, dir string) error {
+			text := strings.ReplaceAll(stored, "KEY", hex.EncodeToString(key[:]))
+			if err := os.WriteFile(filepath.Join(dir, "fleet"), []byte(text), 0o600); err != nil {
+				return err
+			}
+			return record(ctx, m, dir)
+		})
+		wantSeen(t, f.wantFiles("owner", "lamp", "fw=1.2:ok"), time.Unix(1798596600, 0), 0)
+	})
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
+	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/service"
@@ -84,6 +85,11 @@ func (r *Recorder) Fleet() map[curve.Key]FleetEntry {
 
 // serveTable streams a FleetEntry for each member, with the files that the caller may publish there.
 func (r *Recorder) serveTable(ctx context.Context, call *service.Request) ([]byte, error) {
+	end, ok := r.beginTable(call.CallerKey)
+	if !ok {
+		return nil, service.ErrBusy
+	}
+	defer end()
 	for key, entry := range r.Fleet() {
 		entry.Key = key.String()
 		entry.Seen = entry.Seen.sent()
@@ -97,6 +103,24 @@ func (r *Recorder) serveTable(ctx context.Context, call *service.Request) ([]byt
 		}
 	}
 	return nil, nil
+}
+
+// beginTable counts a call until end is called, unless the caller has too many, or calls too often.
+func (r *Recorder) beginTable(key curve.Key) (end func(), ok bool) {
+	owner := fairshare.OwnerAt(key, "")
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	_, isListed := r.guard.Policy().Member(key)
+	if !isListed || r.memberOf(key).tables.delay(tableInterval) > 0 || !r.tables.Allows(owner, 1, maxTables) {
+		return nil, false
+	}
+	r.memberOf(key).tables.charge(tableInterval)
+	r.tables.Add(owner, 1)
+	return func() {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		r.tables.Add(owner, -1)
+	}, true
 }
 
 // FetchFleet asks the connected recorders, and merges their answers. The node must have a roster. The

@@ -11,6 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/service"
@@ -24,7 +25,9 @@ const (
 	// saveDelay collects the changes of a fleet that connects all at once.
 	saveDelay = 50 * time.Millisecond
 	// maxTables is the number of callers that are answered concurrently, because each has a copy of the table.
-	maxTables = 8
+	maxTables = 16
+	// tableInterval is the pace at which one member may ask for the table.
+	tableInterval = time.Second
 	// tableDrain is how long those calls may continue when the recorder stops.
 	tableDrain = time.Second
 )
@@ -48,6 +51,7 @@ type Recorder struct {
 	members  map[curve.Key]*member // guarded by mu
 	sessions map[zyre.ID]*session  // guarded by mu
 	unsaved  map[curve.Key]bool    // guarded by mu; members that have changed or been removed
+	tables   fairshare.Ledger      // guarded by mu; the calls that are being answered
 }
 
 // member is what a recorder knows about one key. Its fields are guarded by Recorder.mu.
@@ -61,6 +65,7 @@ type member struct {
 	slots   chan struct{}       // holds a value for each session that is being asked
 	asks    pace
 	writes  pace
+	tables  pace
 }
 
 // session is a connected node.
@@ -108,7 +113,7 @@ func (r *Recorder) Run(ctx context.Context, ready func() error) (err error) {
 	r.work.Go(func() { r.followPeers(ctx) })
 	// The first service announces the recorder. The second lets members ask without a rule for calling it.
 	for _, name := range []string{RecorderService, access.ResultsService} {
-		svc, err := r.mesh.Serve(name, r.serveTable, service.Parallel(maxTables))
+		svc, err := r.mesh.Serve(name, r.serveTable)
 		if err != nil {
 			return err
 		}

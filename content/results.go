@@ -56,16 +56,20 @@ func (c *Content) notifySubscription(ev *filemq.Event) {
 }
 
 // resume implements hooks.Content.Resume.
-func (c *Content) resume() {
+func (c *Content) resume(peers ...zyre.ID) {
 	c.mu.Lock()
 	public, groups := c.server, c.groups
 	c.mu.Unlock()
-	c.restrict(public)
-	c.restrict(groups)
+	var clients []string
+	for _, peer := range peers {
+		clients = append(clients, peer.String())
+	}
+	c.restrict(public, clients...)
+	c.restrict(groups, clients...)
 }
 
 // restrict applies hooks.ContentOptions.MaySend to a server, which may be nil.
-func (c *Content) restrict(server *filemq.Server) {
+func (c *Content) restrict(server *filemq.Server, clients ...string) {
 	maySend := hooks.Of(&c.opt).MaySend
 	if server == nil || maySend == nil {
 		return
@@ -74,7 +78,7 @@ func (c *Content) restrict(server *filemq.Server) {
 		peer, _ := zyre.ParseID(client) // zero if the client does not run this library
 		group, name := splitPath(path)
 		return maySend(peer, key, hooks.File{Group: group, Name: name, SHA256: sha256})
-	})
+	}, clients...)
 }
 
 // inboxView implements hooks.Inbox.

@@ -81,12 +81,14 @@ func (s *Server) early(in *engine.Early) {
 	}
 }
 
-func (s *Server) restrict(maySend func(client string, key curve.Key, path, sha256 string) bool) {
+func (s *Server) restrict(maySend func(client string, key curve.Key, path, sha256 string) bool, clients ...string) {
 	s.mu.Lock()
 	defer s.unlock()
 	if !s.stopped {
-		*sendgate.Of(s.server) = maySend
+		gate := sendgate.Of(s.server)
+		*gate = sendgate.Gate{MaySend: maySend, Only: clients}
 		s.step(&engine.Tick{})
+		gate.Only = nil
 	}
 }
 

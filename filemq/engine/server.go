@@ -104,8 +104,10 @@ func (s *Server) Step(now mono.Time, in Input, fx *Effects) {
 	case *Early:
 		s.early(in, fx)
 	case *Tick:
+		only := sendgate.Of(&s.sendGate).Only
 		for _, c := range s.clients {
-			if slices.ContainsFunc(c.subs, func(sub *sub) bool { return sub.isWithheld }) {
+			isMeant := len(only) == 0 || slices.Contains(only, c.clientName)
+			if isMeant && slices.ContainsFunc(c.subs, func(sub *sub) bool { return sub.isWithheld }) {
 				s.sendMore(now, c, fx)
 			}
 		}
@@ -116,7 +118,7 @@ func (s *Server) Step(now mono.Time, in Input, fx *Effects) {
 }
 
 func (s *Server) withholds(c *client, e *Entry) bool {
-	maySend := *sendgate.Of(&s.sendGate)
+	maySend := sendgate.Of(&s.sendGate).MaySend
 	return maySend != nil && !e.Deleted && !maySend(c.clientName, c.key, e.Path, e.SHA256.String())
 }
 

@@ -28,8 +28,9 @@ type Content struct {
 	// Published yields all published files once they have been hashed, and again after each change.
 	// The sequence ends when ctx is done or the Content is closed.
 	Published func(ctx context.Context) iter.Seq[[]File]
-	// Resume makes the servers ask ContentOptions.MaySend again about the files that it has withheld.
-	Resume func()
+	// Resume makes the servers ask ContentOptions.MaySend again about the files that it has withheld
+	// from these peers, or from any if there are none.
+	Resume func(peers ...zre.ID)
 	// Inbox describes the received files. It is nil without Options.Inbox.
 	Inbox Inbox
 }
@@ -65,8 +66,9 @@ type Dir struct {
 
 // FileServer contains the hooks of a filemq.Server.
 type FileServer struct {
-	// Restrict sets the function that decides which files the server sends to each client.
-	Restrict func(maySend func(client string, key curve.Key, path, sha256 string) bool)
+	// Restrict sets the function that decides which files the server sends to each client, and asks it
+	// again about the clients with these names, or about all if there are none.
+	Restrict func(maySend func(client string, key curve.Key, path, sha256 string) bool, clients ...string)
 }
 
 // PiecesConfig contains the hooks of a pieces.Config.

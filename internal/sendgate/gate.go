@@ -8,10 +8,16 @@ import "github.com/zyremesh/go-zyre/curve"
 // that file. An empty path asks whether the client may count as behind. A nil Func allows everything.
 type Func func(client string, key curve.Key, path, sha256 string) bool
 
-// Slot holds the Func of the engine that embeds it.
-type Slot struct{ maySend Func }
+// Gate restricts an engine. Paused subscriptions call MaySend again at each Tick.
+type Gate struct {
+	MaySend Func
+	Only    []string // if not empty, a Tick resumes only the clients with these names
+}
 
-func (s *Slot) gate() *Func { return &s.maySend }
+// Slot holds the Gate of the engine that embeds it.
+type Slot struct{ value Gate }
 
-// Of returns the Func of an engine. Paused subscriptions call it again at each Tick.
-func Of(engine interface{ gate() *Func }) *Func { return engine.gate() }
+func (s *Slot) gate() *Gate { return &s.value }
+
+// Of returns the Gate of an engine.
+func Of(engine interface{ gate() *Gate }) *Gate { return engine.gate() }

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/leaves"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -36,7 +38,20 @@ func Overtime(wait time.Duration) time.Duration { return 3 * min(wait, maxOverti
 // discoveryLeft returns how much of the overtime of a node's initial discovery is left. All steps of a
 // command share it, so that nodes that keep appearing cannot extend each step.
 func discoveryLeft(r *zyre.Report, wait time.Duration) time.Duration {
-	return min(wait-r.Uptime, 0) + Overtime(wait)
+	return min(wait-r.Uptime, 0) + overtimeFor(r, wait)
+}
+
+// overtimeFor returns Overtime, extended for the round trips of a slow link. Until a peer has entered,
+// any link may be slow. A wait that is shorter than such a round trip is not extended.
+func overtimeFor(r *zyre.Report, wait time.Duration) time.Duration {
+	hasEntered := func(p zyre.PeerReport) bool { return p.Path != "" }
+	switch {
+	case wait < distantRTT:
+		return Overtime(wait)
+	case !slices.ContainsFunc(r.Peers, hasEntered):
+		return max(Overtime(wait), leaves.ConnectTime(distantRTT))
+	}
+	return max(Overtime(wait), leaves.ConnectTime(LongestRTT(r)))
 }
 
 // AwaitConnections extends a wait while the node is connecting to a peer that it has discovered. It
@@ -57,7 +72,15 @@ func AwaitConnections(ctx context.Context, node *zyre.Node, wait time.Duration, 
 func AwaitFirst(ctx context.Context, node *zyre.Node, wait time.Duration, isHere func() bool) error {
 	waiting, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
-	if err := node.WaitFor(waiting, isHere); err == nil || waiting.Err() == nil {
+	isHereOrPause := func() bool {
+		if isHere() {
+			return true
+		}
+		// Otherwise, isHere would scan all leaves for each one that arrives.
+		_ = clock.Sleep(waiting, ScanInterval(hooks.Of(node).Leaves().Connected)) // WaitFor reports the error.
+		return false
+	}
+	if err := node.WaitFor(waiting, isHereOrPause); err == nil || waiting.Err() == nil {
 		return err
 	}
 	prolong(ctx, node, wait, isHere, func(r *zyre.Report) bool { return isConnecting(r, slowDial) })
@@ -97,18 +120,17 @@ func LongestRTT(r *zyre.Report) time.Duration {
 	return longest
 }
 
-// prolong waits while busy returns true, for at most Overtime. Unless wait is zero, it also waits
+// prolong waits while busy returns true, for at most overtimeFor. Unless wait is zero, it also waits
 // for leaves. It returns early once isHere returns true.
 func prolong(ctx context.Context, node *zyre.Node, wait time.Duration, isHere func() bool, busy func(*zyre.Report) bool) {
 	if wait <= 0 {
 		return
 	}
 	AwaitLeaves(ctx, node, isHere)
-	overtime, cancel := context.WithTimeout(ctx, Overtime(wait))
-	defer cancel()
-	for !isHere() {
+	for began := time.Now(); !isHere(); {
 		report := node.Diagnose()
-		if !busy(&report) || clock.Sleep(overtime, connectPollInterval) != nil {
+		left := overtimeFor(&report, wait) - time.Since(began)
+		if left <= 0 || !busy(&report) || clock.Sleep(ctx, min(left, pollInterval(len(report.Peers)))) != nil {
 			break
 		}
 	}

@@ -86,7 +86,8 @@ func TestHowLongCommandsWait(t *testing.T) {
 			wait func()
 			want time.Duration
 		}{
-			"prolonged":        {func() { prolong(ctx, node, time.Second, never, always) }, 3 * time.Second},
+			"prolonged":        {func() { prolong(ctx, node, time.Second, never, always) }, 8 * time.Second},
+			"prolonged little": {func() { prolong(ctx, node, time.Second/2, never, always) }, 1500 * time.Millisecond},
 			"prolonged most":   {func() { prolong(ctx, node, time.Hour, never, always) }, 10 * time.Second},
 			"nobody comes":     {func() { _ = AwaitFirst(ctx, node, time.Second, func() bool { return false }) }, time.Second},
 			"somebody is here": {func() { _ = AwaitFirst(ctx, node, time.Second, func() bool { return true }) }, 0},

@@ -8,19 +8,32 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
+// scanTimePerPeer is about a hundred times the CPU time that it takes to list and examine a peer.
+const scanTimePerPeer = 500 * time.Microsecond
+
+// ScanInterval returns the shortest time between two scans of that many peers or devices. Repeated scans
+// then use the same share of a core in a mesh of any size.
+func ScanInterval(count int) time.Duration { return time.Duration(count) * scanTimePerPeer }
+
+// pollInterval returns how often a wait examines that many peers.
+func pollInterval(count int) time.Duration { return max(connectPollInterval, ScanInterval(count)) }
+
 // LongestPeerRTT returns the round-trip time to the most distant peer.
-func LongestPeerRTT(node *zyre.Node) time.Duration {
-	var longest time.Duration
-	for _, p := range node.Peers() {
-		longest = max(longest, p.RTT)
+func LongestPeerRTT(node *zyre.Node) time.Duration { return longestRTTOf(node.Peers()) }
+
+func longestRTTOf(peers []zyre.Peer) (longest time.Duration) {
+	for i := range peers {
+		longest = max(longest, peers[i].RTT)
 	}
 	return longest
 }
 
-// ConnectTime returns how long a new connection to the most distant peer may take.
-func ConnectTime(node *zyre.Node) time.Duration {
-	return leaves.ConnectTime(LongestPeerRTT(node))
-}
+// ConnectTime returns how long a new connection to the most distant peer may take. It lists all peers,
+// so it must not be called once for each.
+func ConnectTime(node *zyre.Node) time.Duration { return ConnectTimeOf(node.Peers()) }
+
+// ConnectTimeOf is like ConnectTime, for peers that have been listed already.
+func ConnectTimeOf(peers []zyre.Peer) time.Duration { return leaves.ConnectTime(longestRTTOf(peers)) }
 
 // IsConnecting reports whether the node is connecting to a peer that has not entered yet.
 func IsConnecting(node *zyre.Node) bool { return hooks.Of(node).IsConnecting() }

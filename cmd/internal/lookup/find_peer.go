@@ -61,12 +61,13 @@ func peersNamed(peers []zyre.Peer, name string) []zyre.Peer {
 
 // SameName reports whether two names look the same. It ignores Unicode normalization, which differs
 // between systems, and leading, trailing and repeated whitespace.
-func SameName(a, b string) bool { return readable(a) == readable(b) && readable(a) != "" }
+func SameName(a, b string) bool { return NormalName(a) == NormalName(b) && NormalName(a) != "" }
 
-func readable(name string) string {
+// NormalName returns the form of a name that SameName compares.
+func NormalName(name string) string {
 	mayChange := func(r rune) bool { return r <= ' ' || r > '~' }
 	if !strings.ContainsFunc(name, mayChange) {
-		return name // a roll-out compares every expected name with every peer
+		return name
 	}
 	return norm.NFC.String(strings.Join(strings.Fields(name), " "))
 }

@@ -2,6 +2,8 @@ package lookup
 
 import (
 	"context"
+	"slices"
+	"time"
 
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
@@ -9,22 +11,55 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// AwaitLeaves waits while leaves are still arriving or, on a leaf, until it has listened for a whole beacon
-// interval. The node limits that time. It returns early once isHere returns true.
+const (
+	// lostBeaconTime is how long a leaf may take to dial a new node in a small mesh.
+	lostBeaconTime = 2500 * time.Millisecond
+	// distantRTT is assumed for a node that is connecting, because its round trip is not known yet.
+	distantRTT = time.Second
+)
+
+// AwaitLeaves waits while ExpectsLeaves returns true. It returns early once isHere does.
 func AwaitLeaves(ctx context.Context, node *zyre.Node, isHere func() bool) {
-	for hooks.Of(node).Leaves().IsIncomplete && !isHere() {
-		if clock.Sleep(ctx, connectPollInterval) != nil {
+	for ExpectsLeaves(node) && !isHere() {
+		if clock.Sleep(ctx, pollInterval(hooks.Of(node).Leaves().Connected)) != nil {
 			return
 		}
 	}
 }
 
+// ExpectsLeaves reports whether leaves are still arriving or, on a leaf, whether it has yet to listen for a
+// whole beacon interval. That time is limited, and grows with the round trip to the most distant peer.
+func ExpectsLeaves(node *zyre.Node) bool {
+	status := hooks.Of(node).Leaves()
+	if status.IsIncomplete || status.Connected >= status.Announced {
+		return status.IsIncomplete
+	}
+	// The node itself allows for a fast network only.
+	report := node.Diagnose()
+	var rtt time.Duration
+	for _, p := range report.Peers {
+		rtt = max(rtt, p.RTT)
+	}
+	if IsConnecting(node) {
+		rtt = max(rtt, distantRTT)
+	}
+	// A leaf may learn of this node from a relay, so two connections are made one after the other.
+	return report.Uptime < max(leaves.Window(status.Announced), lostBeaconTime)+2*leaves.ConnectTime(rtt)
+}
+
 // warnOfMissingLeaves logs a warning if a peer has more leaves than have connected to node.
 func warnOfMissingLeaves(node *zyre.Node) {
-	if status := hooks.Of(node).Leaves(); status.Connected < status.Announced {
-		node.Logger().Warn("some leaves have not connected to this node: if they are running but receive no beacons, start their gateway with --relay",
-			"connected", status.Connected, "expected", status.Announced)
+	status := hooks.Of(node).Leaves()
+	if status.Connected >= status.Announced {
+		return
 	}
+	advice := "they may have just gone offline; otherwise, run zyre doctor --leaf on one of them"
+	// A relay only makes up for beacons, which do arrive if other leaves have connected.
+	isRelay := func(p zyre.PeerReport) bool { return p.IsRelay }
+	if status.Connected == 0 && !slices.ContainsFunc(node.Diagnose().Peers, isRelay) {
+		advice = "if they are running but receive no beacons, start their gateway with --relay"
+	}
+	node.Logger().Warn("some leaves have not connected to this node: "+advice, "connected", status.Connected, "expected", status.Announced)
 }
 
 // LeafHint returns a suffix for an error about a node that was not found. It is empty unless node is a leaf.

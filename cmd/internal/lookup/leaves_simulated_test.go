@@ -2,6 +2,7 @@ package lookup
 
 import (
 	"fmt"
+	"log/slog"
 	"strings"
 	"testing"
 	"time"
@@ -26,6 +27,59 @@ func TestAShortWaitFindsAllLeaves(t *testing.T) {
 			AwaitOthers(t.Context(), node, wait)
 			if got := len(node.Peers()); got != count+1 || time.Since(began) > longest {
 				t.Errorf("with %d leaves: %d peers after %v", count, got, time.Since(began))
+			}
+		})
+	}
+}
+
+func TestTheWaitForLeavesGrowsWithTheRoundTrip(t *testing.T) {
+	for gatewayDelay, leafDelay := range map[time.Duration]time.Duration{0: 200 * time.Millisecond, 500 * time.Millisecond: 600 * time.Millisecond} {
+		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+			cfg := zyre.Config{Security: &zyre.Security{Allow: zyre.AllowAny}}
+			gateway := meshtest.AddHostWith(lan, "gateway", cfg)
+			laptop := meshtest.AddHostWith(lan, "laptop", cfg)
+			cfg.Leaf = true
+			leaf := meshtest.AddHostWith(lan, "leaf", cfg)
+			laptop.Stop()
+			for other, delay := range map[*zyretest.Host]time.Duration{gateway.Host: gatewayDelay, leaf.Host: leafDelay} {
+				lan.SetLink(laptop.Host, other, zyretest.Link{Delay: delay})
+				lan.SetLink(other, laptop.Host, zyretest.Link{Delay: delay})
+			}
+			time.Sleep(time.Minute)
+			laptop.Start()
+			time.Sleep(time.Millisecond)
+			node := laptop.Mesh.Node()
+			if err := AwaitFirst(t.Context(), node, time.Second, func() bool { return len(node.Peers()) > 0 }); err != nil {
+				t.Fatal(err)
+			}
+			AwaitOthers(t.Context(), node, time.Second)
+			if len(node.PeersByName("leaf")) == 0 {
+				t.Errorf("with a delay of %v to the gateway, the wait has ended without the leaf", gatewayDelay)
+			}
+		})
+	}
+}
+
+func TestARelayIsAdvisedOnlyIfNoLeafHearsBeacons(t *testing.T) {
+	for _, c := range []struct {
+		isRelay, wantsAdvice bool
+		cutOff               int
+	}{{false, true, 2}, {false, false, 1}, {true, false, 2}} {
+		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+			meshtest.AddHostWith(lan, "gateway", zyre.Config{Relay: c.isRelay})
+			var hosts []*zyretest.Host
+			for i := range 2 {
+				hosts = append(hosts, meshtest.AddHostWith(lan, fmt.Sprint("leaf", i), zyre.Config{Leaf: true}).Host)
+			}
+			time.Sleep(5 * time.Second)
+			lan.Partition(hosts[:c.cutOff]...)
+			var logged strings.Builder
+			laptop := meshtest.AddHostWith(lan, "laptop", zyre.Config{Logger: slog.New(slog.NewTextHandler(&logged, nil))})
+			time.Sleep(time.Second)
+			AwaitConnections(t.Context(), laptop.Mesh.Node(), time.Second, false)
+			laptop.Stop()
+			if text := logged.String(); !strings.Contains(text, "some leaves") || strings.Contains(text, "with --relay") != c.wantsAdvice {
+				t.Errorf("%+v: %s", c, text)
 			}
 		})
 	}

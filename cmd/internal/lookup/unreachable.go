@@ -29,12 +29,15 @@ type Unreachable struct {
 // is meant for a node that is in these groups.
 func FindUnreachable(r *zyre.Report, isMember func(groups []string) bool) Unreachable {
 	var u Unreachable
+	peers := map[zyre.ID]*zyre.PeerReport{}
+	for i := range r.Peers {
+		peers[r.Peers[i].ID] = &r.Peers[i]
+	}
 	for _, f := range r.Findings {
-		i := slices.IndexFunc(r.Peers, func(p zyre.PeerReport) bool { return p.ID == f.Peer })
-		if i < 0 || f.Severity != zyre.Problem || !slices.Contains(diagnosis.UnreachableCodes, f.Code) {
+		p := peers[f.Peer]
+		if p == nil || f.Severity != zyre.Problem || !slices.Contains(diagnosis.UnreachableCodes, f.Code) {
 			continue
 		}
-		p := &r.Peers[i]
 		hasExited := f.Code == diagnosis.Refused && len(p.Heard) == 0 // a gossip entry outlives a killed node
 		switch {
 		case p.ReachesUs && isMember(p.Groups):
@@ -79,11 +82,16 @@ func UnreachableMembers(node *zyre.Node, group string) string {
 	return u.Describe(fmt.Sprintf("in group %q", group))
 }
 
-// NoServer returns a sentence that reports that no peer offers a service, with the likely cause.
-func NoServer(node *zyre.Node, service string) string {
+// UnreachableServers returns a sentence about the servers of a service that node cannot reach, or "".
+func UnreachableServers(node *zyre.Node, service string) string {
 	report := node.Diagnose()
 	isServer := func(groups []string) bool { return slices.Contains(groups, naming.ServiceGroup+service) }
-	advice := FindUnreachable(&report, isServer).Describe("a server for it")
+	return FindUnreachable(&report, isServer).Describe("a server for it")
+}
+
+// NoServer returns a sentence that reports that no peer offers a service, with the likely cause.
+func NoServer(node *zyre.Node, service string) string {
+	advice := UnreachableServers(node, service)
 	switch {
 	case advice != "":
 	case len(node.Peers()) == 0:

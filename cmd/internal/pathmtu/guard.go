@@ -6,6 +6,8 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -22,7 +24,9 @@ func (w *Watch) Guard(ctx context.Context, candidates func() []zyre.Peer, work f
 	watchers.Go(func() {
 		// Mark candidates while they are connected: candidates omits a peer whose session has failed.
 		_ = w.node.WaitFor(ctx, func() bool { // ends with ctx
-			w.markCandidates(candidates())
+			peers := candidates()
+			w.markCandidates(peers)
+			_ = clock.Sleep(ctx, lookup.ScanInterval(len(peers))) // Otherwise, each new peer would cause a scan.
 			return false
 		})
 	})

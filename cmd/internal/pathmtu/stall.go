@@ -106,9 +106,12 @@ func (s *Stall) track(now time.Time, sockets []socket) {
 		}
 		s.stuck[c.host()].seenAt = now
 	}
+	acked := map[[2]netip.AddrPort]uint64{}
+	for _, old := range s.sample {
+		acked[[2]netip.AddrPort{old.local, old.remote}] = old.acked
+	}
 	for _, c := range sockets {
-		hasAdvanced := func(old socket) bool { return old.local == c.local && old.remote == c.remote && old.acked != c.acked }
-		if slices.ContainsFunc(s.sample, hasAdvanced) {
+		if old, isKnown := acked[[2]netip.AddrPort{c.local, c.remote}]; isKnown && old != c.acked {
 			delete(s.stuck, c.host())
 		}
 	}

@@ -42,7 +42,7 @@ func (s *session) waitLimit(wait *seconds) time.Duration {
 	if wait != nil {
 		return time.Duration(*wait)
 	}
-	if hooks.Of(s.node).Leaves().IsIncomplete {
+	if lookup.ExpectsLeaves(s.node) {
 		return max(defaultWait-time.Since(s.began), lookup.QuietTime) // which package lookup extends
 	}
 	return defaultWait - time.Since(s.began)

@@ -95,6 +95,7 @@ func (m *syncFlags) gather(ctx context.Context, node *zyre.Node, list *roster.Li
 	if err := lookup.AwaitFirst(ctx, node, m.wait, func() bool { return others() > 0 }); err != nil {
 		return err
 	}
+	lookup.AwaitLeaves(ctx, node, func() bool { return others() == len(list.Members)-1 })
 	for met := 0; met < others(); {
 		met = others()
 		if met == len(list.Members)-1 {

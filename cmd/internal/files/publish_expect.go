@@ -52,6 +52,15 @@ func (p *publishJob) follow(out *transfer.Printer, st *content.Stats, now time.T
 	return len(names) > 0 || !p.tracker.IsReady(), errors.Join(out.Flush(), p.tracker.Err())
 }
 
+// advance lets the next devices take their turns, and prints new results. It is the part of follow that
+// needs no scan of all devices.
+func (p *publishJob) advance(out *transfer.Printer) error {
+	for _, r := range p.tracker.Advance(time.Now()) {
+		p.printReport(out, &r)
+	}
+	return errors.Join(out.Flush(), p.tracker.Err())
+}
+
 func printWaiting(out *transfer.Printer, names []string) {
 	out.Clear()
 	out.Object(jsonWaiting{"WAITING", names})

@@ -140,6 +140,9 @@ func checkIntervalOf(isIdle bool) time.Duration {
 	return publishCheckInterval
 }
 
+// idleScanFactor is how much longer than lookup.ScanInterval an idle publisher waits between scans.
+const idleScanFactor = 4
+
 // run waits until all receivers have the files.
 func (p *publishJob) run(ctx context.Context, node *zyre.Node, c *content.Content, events <-chan content.Event, out *transfer.Printer) error {
 	discovery, discovered := context.WithCancel(ctx)
@@ -152,50 +155,73 @@ func (p *publishJob) run(ctx context.Context, node *zyre.Node, c *content.Conten
 	tick := time.NewTicker(publishCheckInterval)
 	defer tick.Stop()
 	state := publicationState{began: time.Now(), since: time.Now(), has: map[string]map[netip.AddrPort]bool{}}
+	var nextScan time.Time
 	for {
+		var err error
 		select {
 		case ev := <-events:
-			if ev.Kind == content.Sent || ev.Kind == content.Failed {
-				p.tracker.Note(&ev)
-				if !p.Stay {
-					state.note(&ev)
-				}
-			}
-			if err := out.PrintEvent(&ev); err != nil {
-				return err
-			}
+			err = p.noteEvent(&state, &ev, out)
 		case <-tick.C:
-			if err := p.checkRules(node, &state); err != nil {
-				out.Clear()
-				return err
+			if time.Now().Before(nextScan) {
+				err = p.advance(out)
+				break
 			}
-			st := c.Stats()
-			isUpdating, _ := p.tracker.Batch()
-			tick.Reset(checkIntervalOf(p.Stay && !isUpdating && st == state.last && st.Behind == 0))
-			p.notePeers(&state, node)
 			state.connecting = discovery.Err() == nil
-			if err := p.progress(out, &st); err != nil {
-				return err
-			}
-			p.warnWhileStaying(node, &state, out)
-			p.added.check(time.Now(), out)
-			p.modes.check(time.Now(), c, p.Groups)
-			if len(events) > 0 {
-				continue // the result depends on them
-			}
-			if err := p.checkStall(&st, out); err != nil {
-				return err
-			}
-			if err := p.checkAll(&state, &st, out); errors.Is(err, console.ErrStop) {
+			st := c.Stats()
+			isUnchanged := st == state.last && st.Behind == 0
+			if err = p.scan(node, c, &state, &st, events, out); errors.Is(err, console.ErrStop) {
 				return p.ended(out, events, &st)
-			} else if err != nil {
-				out.Clear()
-				return err
 			}
+			isUpdating, _ := p.tracker.Batch()
+			isIdle := p.Stay && !isUpdating && isUnchanged
+			tick.Reset(checkIntervalOf(isIdle))
+			pause := lookup.ScanInterval(max(state.peers, p.tracker.Devices()))
+			if isIdle {
+				pause *= idleScanFactor
+			}
+			nextScan = time.Now().Add(pause)
 		case <-ctx.Done():
 			return p.interrupted(&state, c.Stats(), out)
 		}
+		if err != nil {
+			out.Clear()
+			return err
+		}
 	}
+}
+
+// noteEvent records and prints an event of the transfers.
+func (p *publishJob) noteEvent(s *publicationState, ev *content.Event, out *transfer.Printer) error {
+	if ev.Kind == content.Sent || ev.Kind == content.Failed {
+		p.tracker.Note(ev)
+		if !p.Stay {
+			s.note(ev)
+		}
+	}
+	return out.PrintEvent(ev)
+}
+
+// scan examines all peers and devices, and prints the progress. Its result is that of checkAll.
+func (p *publishJob) scan(node *zyre.Node, c *content.Content, s *publicationState, st *content.Stats, events <-chan content.Event, out *transfer.Printer) error {
+	if err := p.checkRules(node, s); err != nil {
+		return err
+	}
+	p.notePeers(s, node)
+	if err := p.progress(out, st); err != nil {
+		return err
+	}
+	p.warnWhileStaying(node, s, out)
+	p.added.check(time.Now(), out)
+	p.modes.check(time.Now(), c, p.Groups)
+	for range len(events) { // the result depends on them
+		if err := p.noteEvent(s, new(<-events), out); err != nil {
+			return err
+		}
+	}
+	if err := p.checkStall(st, out); err != nil {
+		return err
+	}
+	return p.checkAll(s, st, out)
 }
 
 // publicationState is the state that checkDone keeps between calls.
@@ -208,6 +234,7 @@ type publicationState struct {
 	connecting  bool          // the first peers are still connecting
 	warned      bool          // see warnWhileStaying
 	settled     bool          // the node has compared its roster with those of its peers
+	peers       int           // the current number of peers
 	mostPeers   int           // the largest number of peers so far
 	mostMeant   int           // the same for the peers that the files are meant for
 	checked     int           // how many files checkPresent has examined
@@ -220,15 +247,21 @@ type publicationState struct {
 
 // notePeers gives new peers, and those with high latency, time to subscribe.
 func (p *publishJob) notePeers(s *publicationState, node *zyre.Node) {
-	s.connectTime = lookup.ConnectTime(node)
 	peers := node.Peers()
-	meant := lookup.FilterPeers(peers, func(peer zyre.Peer) bool { return p.isAudience(peer.Groups) && p.tracker.IsFor(&peer) })
+	s.peers = len(peers)
+	s.connectTime = lookup.ConnectTimeOf(peers)
+	meant := 0
+	for i := range peers {
+		if p.isAudience(peers[i].Groups) && p.tracker.IsFor(&peers[i]) {
+			meant++
+		}
+	}
 	mayBeReceiver := len(peers) > s.mostPeers && p.isDiscovering(s, time.Now())
-	if mayBeReceiver || len(meant) > s.mostMeant {
+	if mayBeReceiver || meant > s.mostMeant {
 		s.since = time.Now()
 	}
 	s.mostPeers = max(s.mostPeers, len(peers))
-	s.mostMeant = max(s.mostMeant, len(meant))
+	s.mostMeant = max(s.mostMeant, meant)
 }
 
 // isDiscovering reports whether any new peer or client still restarts the wait. Later, only receivers

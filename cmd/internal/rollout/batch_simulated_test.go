@@ -4,12 +4,14 @@ import (
 	"context"
 	"errors"
 	"io"
+	"maps"
 	"os"
 	"path/filepath"
 	"testing"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -56,6 +58,44 @@ func TestLaterBatchesReplaceTheVersionOfAnotherHost(t *testing.T) {
 		if gw.numbers.offers(gw.tracker.stored.files)[0].Fresh {
 			t.Error("the offer is still fresh after the last batch")
 		}
+	})
+}
+
+func TestTurnsBetweenTwoLooksAreStored(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		(&device{cfg: zyre.Config{Name: "a"}, command: succeed}).start(lan)
+		b := (&device{cfg: zyre.Config{Name: "b"}, command: slowly(time.Minute, nil)}).start(lan)
+		gw := startPublisher(lan, zyre.Config{}, Plan{Expect: []string{"a", "b"}, Stay: true, Batch: 1})
+		gw.publish(t, "fw", "v1")
+		time.Sleep(time.Second)
+		gw.run(lookInterval)
+		for range 20 {
+			time.Sleep(time.Second)
+			gw.tracker.Advance(time.Now())
+		}
+		b.expectRuns(t, "v1")
+		check(t, appendProgress(gw.tracker.stored.path, []byte(`{"turns":{"b":{"confi`))) // as after a power cut
+		stored, err := readProgress(gw.tracker.stored.path)
+		check(t, err)
+		want := map[string]engine.Turn{"a": {Confirmed: true, Command: true}, "b": {Running: true, Command: true}}
+		if !maps.Equal(stored.Turns, want) {
+			t.Errorf("got %+v", stored.Turns)
+		}
+	})
+}
+
+func TestAStandingOfferResumesADeviceThatWasCutOff(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		lamp := (&device{command: slowly(20*time.Second, nil)}).start(lan)
+		gw := startPublisher(lan, zyre.Config{}, Plan{Expect: []string{"lamp"}, Stay: true, Batch: 1, Wait: time.Second})
+		gw.publish(t, "fw", "v1")
+		gw.run(5 * time.Second)
+		lan.Partition(lamp.Host)
+		gw.run(2 * time.Minute)
+		gw.expectVerdicts(t, "FAILED lamp it started the update, and did not come back within --wait")
+		lan.Heal()
+		gw.run(30 * time.Second)
+		gw.expectVerdicts(t, "CONFIRMED lamp")
 	})
 }
 

@@ -13,53 +13,82 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// SplitExpected splits the comma-separated values of --expect into names and roles.
+// SplitExpected splits the values of --expect into names and roles, which are separated by commas or
+// line breaks. It skips blank lines and byte order marks, because a value may be the text of a file.
 func SplitExpected(values []string) (words []string, err error) {
 	for _, value := range values {
-		for word := range strings.SplitSeq(value, ",") {
-			word = strings.TrimSpace(word)
-			if word == "" {
-				return nil, console.Usagef("--expect %q: a name is empty", value)
+		lines := strings.FieldsFunc(value, func(r rune) bool { return r == '\n' || r == '\r' || r == '\uFEFF' })
+		lines = slices.DeleteFunc(lines, func(line string) bool { return strings.TrimSpace(line) == "" })
+		if len(lines) == 0 {
+			return nil, console.Usagef("--expect %q: a name is empty", value)
+		}
+		for i, line := range lines {
+			if continues := i < len(lines)-1; continues {
+				line = strings.TrimSuffix(strings.TrimSpace(line), ",")
 			}
-			words = append(words, word)
+			for word := range strings.SplitSeq(line, ",") {
+				word = strings.TrimSpace(word)
+				if word == "" {
+					return nil, console.Usagef("--expect %q: a name is empty", line)
+				}
+				words = append(words, word)
+			}
 		}
 	}
 	return words, nil
 }
 
-// resolve returns the devices that names and roles stand for under a policy, without duplicates.
-// role, unless it is empty, adds its members, of which there may be none yet.
-func resolve(policy *access.Policy, words []string, role string) (devices []engine.Device, err error) {
-	add := func(d engine.Device) {
-		if !slices.ContainsFunc(devices, func(other engine.Device) bool { return other.Name == d.Name }) {
-			devices = append(devices, d)
-		}
-	}
+// resolver finds the devices that names and roles stand for. It remembers the last result for each.
+type resolver map[string][]engine.Device
+
+// resolve returns the devices under a policy, without duplicates. role, unless it is empty, adds its
+// members, of which there may be none yet. A word that the policy no longer knows keeps its devices, so
+// that they are reported as missing, and the other words still follow the policy.
+func (known resolver) resolve(policy *access.Policy, words []string, role string) (devices []engine.Device, err error) {
+	var former []engine.Device
 	for _, word := range words {
-		members := slices.Concat(policy.Owners(word), policy.WithRole(word))
+		current, err := resolveWord(policy, word)
 		switch {
-		case !policy.HasNames():
-			add(deviceByClaim(word))
-		case len(members) == 0 && policy.IsRoster():
-			return nil, console.Usagef("--expect %q: no member of the roster has this name or role: see zyre roster list", word)
-		case len(members) == 0:
-			return nil, console.Usagef("--expect %q: no key in --allow has this name", word)
-		case policy.IsRoster():
-			for _, m := range members {
-				add(deviceByKey(m.Name, m.Key))
-			}
-		default: // a keyring may list several keys under one name
-			var keys []curve.Key
-			for _, m := range members {
-				keys = append(keys, m.Key)
-			}
-			add(deviceByKey(word, keys...))
+		case err == nil:
+			known[word] = current
+			devices = append(devices, current...)
+		case known[word] == nil:
+			return nil, err
+		default:
+			former = append(former, known[word]...)
 		}
 	}
 	for _, m := range policy.WithRole(role) {
-		add(deviceByKey(m.Name, m.Key))
+		devices = append(devices, deviceByKey(m.Name, m.Key))
 	}
-	return devices, nil
+	isListed := map[string]bool{}
+	return slices.DeleteFunc(append(devices, former...), func(d engine.Device) bool {
+		isDuplicate := isListed[d.Name]
+		isListed[d.Name] = true
+		return isDuplicate
+	}), nil
+}
+
+func resolveWord(policy *access.Policy, word string) (devices []engine.Device, err error) {
+	members := slices.Concat(policy.Owners(word), policy.WithRole(word))
+	switch {
+	case !policy.HasNames():
+		return []engine.Device{deviceByClaim(word)}, nil
+	case len(members) == 0 && policy.IsRoster():
+		return nil, console.Usagef("--expect %q: no member of the roster has this name or role: see zyre roster list", word)
+	case len(members) == 0:
+		return nil, console.Usagef("--expect %q: no key in --allow has this name", word)
+	case policy.IsRoster():
+		for _, m := range members {
+			devices = append(devices, deviceByKey(m.Name, m.Key))
+		}
+		return devices, nil
+	}
+	var keys []curve.Key // a keyring may list several under one name
+	for _, m := range members {
+		keys = append(keys, m.Key)
+	}
+	return []engine.Device{deviceByKey(word, keys...)}, nil
 }
 
 // checkRole returns an error if the role of a plan cannot get the files. A standing offer may wait
@@ -84,15 +113,19 @@ func hasRole(node *zyre.Node, key curve.Key, role string) bool {
 
 // deviceByKey returns a device whose nodes authenticate with one of the keys.
 func deviceByKey(name string, keys ...curve.Key) engine.Device {
-	return engine.Device{Name: name, Matches: func(p *engine.Peer) bool { return slices.Contains(keys, p.Key) }}
+	d := engine.Device{Name: name}
+	for _, key := range keys {
+		d.Selectors = append(d.Selectors, engine.Selector{Key: key})
+	}
+	return d
 }
 
 // deviceByClaim returns a device whose nodes claim that name or ID. A prefix of an ID does not
 // match, because a name such as 1004 could be the prefix of an unrelated node.
 func deviceByClaim(name string) engine.Device {
-	id, err := zyre.ParseID(name)
-	return engine.Device{Name: name, Matches: func(p *engine.Peer) bool {
-		hasID := err == nil && p.ID == id
-		return hasID || lookup.SameName(p.Name, name)
-	}}
+	d := engine.Device{Name: name, Selectors: []engine.Selector{{Claim: lookup.NormalName(name)}}}
+	if id, err := zyre.ParseID(name); err == nil {
+		d.Selectors = append(d.Selectors, engine.Selector{ID: id})
+	}
+	return d
 }

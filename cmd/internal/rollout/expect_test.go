@@ -2,6 +2,7 @@ package rollout
 
 import (
 	"encoding/json"
+	"reflect"
 	"slices"
 	"testing"
 
@@ -12,21 +13,39 @@ import (
 )
 
 func peerWith(name string, id zyre.ID, key curve.Key) *engine.Peer {
-	return &engine.Peer{Name: name, Identity: engine.Identity{ID: id, Key: key}}
+	return &engine.Peer{Name: name, Claim: name, Identity: engine.Identity{ID: id, Key: key}}
 }
 
 func TestSplitExpected(t *testing.T) {
 	if got, err := SplitExpected([]string{"a, b c", "d"}); err != nil || !slices.Equal(got, []string{"a", "b c", "d"}) {
 		t.Errorf("got %q, %v", got, err)
 	}
-	if _, err := SplitExpected([]string{"a, "}); err == nil {
-		t.Error("an empty name is accepted")
+	for _, file := range []string{"a\nb c\nd", "\uFEFFa\r\n\r\n b c \r\nd\r", "a,\nb c, d\n \n", "\uFEFFa\n\uFEFFb c\rd"} {
+		if got, err := SplitExpected([]string{file}); err != nil || !slices.Equal(got, []string{"a", "b c", "d"}) {
+			t.Errorf("%q: got %q, %v", file, got, err)
+		}
+	}
+	for _, value := range []string{"a, ", "", "\uFEFF\r\n", "a\n,b"} {
+		if _, err := SplitExpected([]string{value}); err == nil {
+			t.Errorf("%q: an empty name is accepted", value)
+		}
+	}
+}
+
+func TestARemovedNameDoesNotFreezeTheOthers(t *testing.T) {
+	known, words := resolver{}, []string{"door", "lamp"}
+	_, err := known.resolve(access.OfKeyring([]curve.Listed{{Key: curve.Key{1}, Name: "door"}, {Key: curve.Key{2}, Name: "lamp"}}), words, "")
+	check(t, err)
+	got, err := known.resolve(access.OfKeyring([]curve.Listed{{Key: curve.Key{3}, Name: "lamp"}}), words, "")
+	check(t, err)
+	if want := []engine.Device{deviceByKey("lamp", curve.Key{3}), deviceByKey("door", curve.Key{1})}; !reflect.DeepEqual(got, want) {
+		t.Errorf("got %v, want %v", got, want)
 	}
 }
 
 func TestKeyringNameMatchesItsKeys(t *testing.T) {
 	policy := access.OfKeyring([]curve.Listed{{Key: curve.Key{1}, Name: "lamp"}, {Key: curve.Key{2}, Name: "lamp"}, {Key: curve.Key{3}}})
-	devices, err := resolve(policy, []string{"lamp", "lamp"}, "")
+	devices, err := resolver{}.resolve(policy, []string{"lamp", "lamp"}, "")
 	if err != nil || len(devices) != 1 {
 		t.Fatalf("got %v, %v", devices, err)
 	}
@@ -37,7 +56,7 @@ func TestKeyringNameMatchesItsKeys(t *testing.T) {
 			}
 		}
 	}
-	if _, err := resolve(policy, []string{"door"}, ""); err == nil {
+	if _, err := make(resolver).resolve(policy, []string{"door"}, ""); err == nil {
 		t.Error("a name without a key is accepted")
 	}
 }

@@ -1,6 +1,7 @@
 package rollout
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
@@ -116,9 +117,7 @@ func (t *Tracker) saveProgress(isNew bool) {
 			t.stored.hasTurns = p.Stopped || len(p.Turns) > 0
 			isStopped = p.Stopped
 			text, _ = json.Marshal(p) // cannot fail for this type
-			if t.stored.batchPath != "" {
-				unfinished, _ = json.Marshal(p.Unfinished())
-			}
+			unfinished = t.unfinished()
 		}
 	})
 	if text != nil && !isNew && !isStopped {
@@ -130,8 +129,44 @@ func (t *Tracker) saveProgress(isNew bool) {
 		t.cannotStore(err)
 	}
 	if t.stored.err == nil {
-		t.apply(t.engine.Saved)
+		t.apply(func() { t.engine.Saved() })
 	}
+}
+
+// saveTurns appends the turns that have changed to the stored progress, which is cheaper than to replace
+// it. It lets the devices that have a new turn download. The caller must hold t.storing.
+func (t *Tracker) saveTurns() {
+	var text, unfinished []byte
+	t.apply(func() {
+		if p := t.engine.TakeTurns(); p != nil && t.stored.path != "" {
+			t.stored.hasTurns = true
+			text, _ = json.Marshal(p) // cannot fail for this type
+			unfinished = t.unfinished()
+		}
+	})
+	if text != nil && (appendProgress(t.stored.path, text) != nil || writeProgress(t.stored.batchPath, unfinished) != nil) {
+		t.saveProgress(false) // it creates a missing file, replaces a partial line, or reports the error
+		signal(t.looked)
+		return
+	}
+	if t.stored.err == nil {
+		t.apply(func() {
+			t.released = append(t.released, t.engine.Saved()...)
+			if len(t.released) > 0 {
+				signal(t.advanced)
+			}
+		})
+	}
+}
+
+// unfinished returns the content of batchPath, or nil if there is no such file. The caller must hold
+// t.storing and t.mu.
+func (t *Tracker) unfinished() []byte {
+	if t.stored.batchPath == "" {
+		return nil
+	}
+	text, _ := json.Marshal(t.engine.Unfinished()) // cannot fail for this type
+	return text
 }
 
 // cannotStore ends a standing offer with batches, because each restart would update further devices.
@@ -149,10 +184,30 @@ func readProgress(path string) (progress engine.Progress, err error) {
 		return progress, nil // it is new, or writing will report why the directory is unusable
 	}
 	text, err := os.ReadFile(path)
-	if err == nil {
-		err = json.Unmarshal(text, &progress)
+	if err != nil {
+		return progress, err
 	}
-	return progress, err
+	values := json.NewDecoder(bytes.NewReader(text))
+	if err := values.Decode(&progress); err != nil {
+		return progress, err
+	}
+	// Further lines are merged into the first. A partial one was never flushed, so it has released nothing.
+	for values.More() {
+		if values.Decode(&progress) != nil {
+			break
+		}
+	}
+	return progress, nil
+}
+
+// appendProgress adds a line to an existing file, and flushes it.
+func appendProgress(path string, text []byte) error {
+	file, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND, 0)
+	if err != nil {
+		return err
+	}
+	_, err = file.Write(append(text, '\n'))
+	return errors.Join(err, disk.Flush(file), file.Close())
 }
 
 // writeProgress replaces the file, unless text is nil. It creates none for a roll-out without progress.

@@ -21,6 +21,9 @@ import (
 // addition to the time that connecting takes. It covers the receivers that are online.
 const freshTime = 10 * time.Second
 
+// windowLifetime is how long a result of Publisher.freshWindow is reused.
+const windowLifetime = time.Second
+
 // Publishing configures how a publisher's files are numbered, and who receives them.
 type Publishing struct {
 	Stay  bool   // the files are a standing offer
@@ -48,6 +51,12 @@ type Publisher struct {
 
 	turn   chan struct{} // holds a value while the ledger is in use
 	ledger ledgerFile    // guarded by turn
+
+	window struct { // see freshWindow
+		sync.Mutex
+		length   time.Duration
+		measured time.Time
+	}
 
 	mu           sync.Mutex
 	publications map[engine.File]*publication // guarded by mu
@@ -129,9 +138,21 @@ func (p *Publisher) issue(ctx context.Context, files []engine.File) {
 	p.publications = next
 }
 
+// freshWindow returns how long a new standing offer is fresh. Each receiver asks for offers, so the peers
+// are not listed every time.
+func (p *Publisher) freshWindow() time.Duration {
+	p.window.Lock()
+	defer p.window.Unlock()
+	if time.Since(p.window.measured) >= windowLifetime {
+		p.window.length = freshTime + lookup.ConnectTime(p.node)
+		p.window.measured = time.Now()
+	}
+	return p.window.length
+}
+
 // offers returns the offer of each file, or nil for a version that is no longer published.
 func (p *Publisher) offers(files []engine.File) []*engine.Offer {
-	window := freshTime + lookup.ConnectTime(p.node)
+	window := p.freshWindow()
 	offers := make([]*engine.Offer, len(files))
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -148,7 +169,7 @@ func (p *Publisher) offers(files []engine.File) []*engine.Offer {
 
 // prolong restarts freshTime for the publications that are still fresh.
 func (p *Publisher) prolong() {
-	window := freshTime + lookup.ConnectTime(p.node)
+	window := p.freshWindow()
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, pub := range p.publications {

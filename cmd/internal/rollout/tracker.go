@@ -38,29 +38,37 @@ type Plan struct {
 // receivers that have a command. Its methods must be called from a single goroutine.
 type Tracker struct {
 	client
-	plan    Plan
-	node    *zyre.Node
-	content *content.Content
-	ctx     context.Context // canceled by Stop
-	stop    context.CancelFunc
-	work    sync.WaitGroup
-	looked  chan struct{} // signaled when the engine may allow more transfers
+	plan     Plan
+	node     *zyre.Node
+	content  *content.Content
+	ctx      context.Context // canceled by Stop
+	stop     context.CancelFunc
+	work     sync.WaitGroup
+	looked   chan struct{} // signaled when the engine may allow more transfers
+	advanced chan struct{} // likewise, but only to the released peers
 
-	policy *access.Policy // the one that the expected devices were resolved with
-	stats  content.Stats  // at the last Look
+	policy      *access.Policy // the one that the expected devices were resolved with
+	known       resolver
+	devices     int           // how many are expected
+	stats       content.Stats // at the last Look
+	connectTime time.Duration // likewise
 
 	storing sync.Mutex   // locked before mu
 	stored  progressFile // guarded by storing
 
-	mu      sync.Mutex
-	engine  *engine.Tally            // guarded by mu; see apply
-	pollers map[*engine.Poll]*poller // guarded by mu
-	news    []Report                 // guarded by mu; Look takes them
+	mu       sync.Mutex
+	engine   *engine.Tally            // guarded by mu; see apply
+	pollers  map[*engine.Poll]*poller // guarded by mu
+	news     []Report                 // guarded by mu; Look takes them
+	released []zyre.ID                // guarded by mu; they may download now
 }
 
 // NewTracker returns a tracker, or an error if the plan names a device that cannot exist.
 func NewTracker(ctx context.Context, m *service.Mesh, plan Plan) (*Tracker, error) {
-	t := &Tracker{client: newClient(m), plan: plan, node: m.Node(), pollers: map[*engine.Poll]*poller{}, looked: make(chan struct{}, 1)}
+	t := &Tracker{
+		client: newClient(m), plan: plan, node: m.Node(), known: resolver{},
+		pollers: map[*engine.Poll]*poller{}, looked: make(chan struct{}, 1), advanced: make(chan struct{}, 1),
+	}
 	t.engine = engine.NewTally(engine.TallyConfig{
 		Wait: plan.Wait, Stay: plan.Stay, Batch: plan.Batch, MaxFailures: plan.MaxFailures,
 		QuietTime: lookup.QuietTime, MemberName: t.memberName,
@@ -88,8 +96,9 @@ func (t *Tracker) memberName(key curve.Key) string {
 // resolveDevices applies the current roster or keyring. After an error, the devices are unchanged.
 func (t *Tracker) resolveDevices() error {
 	t.policy = hooks.Guard(t.node).Policy()
-	devices, err := resolve(t.policy, t.plan.Expect, t.plan.Role)
+	devices, err := t.known.resolve(t.policy, t.plan.Expect, t.plan.Role)
 	if err == nil {
+		t.devices = len(devices)
 		t.apply(func() { t.engine.SetDevices(devices) })
 	}
 	return err
@@ -159,6 +168,10 @@ func (t *Tracker) Start(ctx context.Context, p *Publisher) {
 			select {
 			case <-t.looked:
 				hooks.Of(t.content).Resume()
+			case <-t.advanced:
+				var released []zyre.ID
+				t.apply(func() { released, t.released = t.released, nil })
+				hooks.Of(t.content).Resume(released...)
 			case <-t.ctx.Done():
 				return
 			}
@@ -193,12 +206,14 @@ func (t *Tracker) Note(ev *content.Event) {
 // periodically, each time after passing all pending events to Note.
 func (t *Tracker) Look(now time.Time, st *content.Stats) (news []Report) {
 	if t.hasStalePolicy() {
-		_ = t.resolveDevices() // a device that was removed from the list is reported as missing
+		_ = t.resolveDevices() // it fails only for a name that was never known
 	}
+	peers := t.node.Peers()
+	t.connectTime = lookup.ConnectTimeOf(peers)
 	t.stats.Clients = st.Clients // Unrelated nodes connect too, so that is not progress.
 	view := engine.View{
-		Peers:       t.peers(),
-		ConnectTime: lookup.ConnectTime(t.node),
+		Peers:       t.describeAll(peers),
+		ConnectTime: t.connectTime,
 		Served:      st.Files,
 		Behind:      st.Behind,
 		Progressed:  *st != t.stats,
@@ -214,6 +229,19 @@ func (t *Tracker) Look(now time.Time, st *content.Stats) (news []Report) {
 	signal(t.looked)
 	return t.TakeNews()
 }
+
+// Advance lets the next devices take their turns, and returns the reports since the last call. It is
+// cheap even in a large mesh, so the caller may call it more often than Look.
+func (t *Tracker) Advance(now time.Time) (news []Report) {
+	t.storing.Lock()
+	defer t.storing.Unlock()
+	t.apply(func() { t.engine.Advance(now) })
+	t.saveTurns()
+	return t.TakeNews()
+}
+
+// Devices returns the number of expected devices.
+func (t *Tracker) Devices() int { return t.devices }
 
 // TakeNews returns the reports since the last call, or since Look.
 func (t *Tracker) TakeNews() (news []Report) {
@@ -246,8 +274,7 @@ func (t *Tracker) IsReady() (isReady bool) {
 // Waiting returns the names of the devices that have no final result, or nil once all of them have
 // timed out.
 func (t *Tracker) Waiting(now time.Time) (names []string) {
-	connectTime := lookup.ConnectTime(t.node)
-	t.apply(func() { names = t.engine.Waiting(now, connectTime) })
+	t.apply(func() { names = t.engine.Waiting(now, t.connectTime) })
 	return names
 }
 
@@ -255,7 +282,7 @@ func (t *Tracker) Waiting(now time.Time) (names []string) {
 func (t *Tracker) Batch() (isUpdating, isStopped bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return len(t.engine.Updating()) > 0, t.engine.IsStopped()
+	return t.engine.IsUpdating(), t.engine.IsStopped()
 }
 
 // HasConnected reports whether a peer has subscribed to files, or has been sent one.
@@ -267,20 +294,22 @@ func (t *Tracker) HasConnected(p *zyre.Peer) (hasConnected bool) {
 
 // Verdicts returns a report for each expected device, and for each other receiver with a command.
 func (t *Tracker) Verdicts() (all []Report) {
-	peers := t.peers()
+	peers := t.describeAll(t.node.Peers())
 	t.apply(func() { all = newReports(t.engine.Verdicts(peers)) })
 	return all
 }
 
 // IsFor reports whether the files are meant for a peer.
 func (t *Tracker) IsFor(p *zyre.Peer) bool {
-	return hasRole(t.node, identify(t.node, p).Key, t.plan.Role)
+	return t.plan.Role == "" || hasRole(t.node, identify(t.node, p).Key, t.plan.Role)
 }
 
-func (t *Tracker) peers() (all []engine.Peer) {
-	for _, p := range t.node.Peers() {
-		if t.IsFor(&p) {
-			all = append(all, t.describe(&p))
+// describeAll describes the peers that the files are meant for.
+func (t *Tracker) describeAll(peers []zyre.Peer) []engine.Peer {
+	all := make([]engine.Peer, 0, len(peers))
+	for i := range peers {
+		if p := t.describe(&peers[i]); hasRole(t.node, p.Key, t.plan.Role) {
+			all = append(all, p)
 		}
 	}
 	return all
@@ -300,6 +329,7 @@ func (t *Tracker) describe(p *zyre.Peer) engine.Peer {
 	return engine.Peer{
 		Identity:    identify(t.node, p),
 		Name:        p.Name,
+		Claim:       lookup.NormalName(p.Name),
 		Kind:        kind,
 		Groups:      p.Groups,
 		TakesOffers: slices.Contains(p.Groups, OffersGroup),

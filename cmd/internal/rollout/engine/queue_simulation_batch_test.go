@@ -3,6 +3,7 @@ package engine
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"strings"
 	"testing"
 	"time"
@@ -66,6 +67,7 @@ func newFleet(w *world) *fleet {
 	for i := range 8 {
 		m := &member{simDevice: newSimDevice(w), forgets: w.oneIn(8), bricks: f.isBad && w.oneIn(3), hasFixedID: w.oneIn(3)}
 		m.peer = Peer{Identity: Identity{ID: zre.ID{1, byte(i)}}, Name: fmt.Sprint("d", i), Kind: Runs, IsReady: true}
+		m.peer.Claim = m.peer.Name
 		m.backAt = pick(w, []int{0, 0, 0, 200})
 		f.members = append(f.members, m)
 	}
@@ -80,7 +82,7 @@ func (f *fleet) startPublisher(a *act) {
 	f.hosts[0].standing = f.offer
 	var devices []Device
 	for _, m := range f.members {
-		devices = append(devices, Device{Name: m.peer.Name, Matches: func(p *Peer) bool { return p.Name == m.peer.Name }})
+		devices = append(devices, Device{Name: m.peer.Name, Selectors: []Selector{{Claim: m.peer.Name}}})
 		m.hangUp()
 		m.poll = nil
 		m.transfer = nil
@@ -111,24 +113,45 @@ func (f *fleet) step(hasFaults bool) {
 	if !isKilled || f.oneIn(2) {
 		f.save()
 	}
-	for _, poll := range f.engine.TakeEffects().Start {
-		f.members[poll.Peer.ID[1]].poll = poll
-	}
+	f.startPolls()
 	for _, m := range f.members {
 		f.run(m)
 		if hasFaults && f.now >= m.backAt && f.oneIn(300) {
 			f.powerCycle(m)
 		}
 	}
+	if !isKilled && f.oneIn(2) {
+		f.advance()
+	}
 	if isKilled {
 		if f.engine.IsStopped() {
 			f.counts["killed when stopped"]++
-		} else if f.engine.Updating() != nil {
+		} else if f.engine.IsUpdating() {
 			f.counts["killed in mid-batch"]++
 		}
 		f.startPublisher(f.offer.act)
 	}
 	f.checkLimits()
+}
+
+func (f *fleet) startPolls() {
+	for _, poll := range f.engine.TakeEffects().Start {
+		f.members[poll.Peer.ID[1]].poll = poll
+	}
+}
+
+// advance passes turns on without a new view, and merges them into the stored progress.
+func (f *fleet) advance() {
+	f.engine.Advance(f.clock())
+	if changes := f.engine.TakeTurns(); changes != nil {
+		stored := Progress{Turns: map[string]Turn{}}
+		_ = json.Unmarshal(f.disk, &stored) // startPublisher checks it
+		maps.Copy(stored.Turns, changes.Turns)
+		stored.Stopped = changes.Stopped
+		f.disk, _ = json.Marshal(stored)
+	}
+	f.engine.Saved()
+	f.startPolls()
 }
 
 func (f *fleet) save() {

@@ -46,18 +46,12 @@ const (
 type Peer struct {
 	Identity
 	Name        string // as claimed by the peer
+	Claim       string // Name in the form that a Selector has
 	Kind        Kind
 	Groups      []string
 	TakesOffers bool // it provides the service that accepts offers of single files
 	IsReady     bool // it is responsive
 	KeepsOrder  bool // it compares publication numbers, and reports conflicts
-}
-
-// Device is a receiver that the user expects.
-type Device struct {
-	Name string
-	// Matches reports whether a peer is a node of the device. It must be a pure function.
-	Matches func(*Peer) bool
 }
 
 // View is the state of the mesh and of the transfers at one moment.
@@ -81,7 +75,7 @@ type TallyEffects struct {
 // Tally is the state of one publisher. It is not safe for concurrent use.
 type Tally struct {
 	cfg     TallyConfig
-	devices []Device
+	devices deviceIndex
 	effects TallyEffects
 
 	began        time.Time
@@ -91,34 +85,45 @@ type Tally struct {
 	files   []File // nil until they have been hashed
 	version int    // counts the changes of files
 
-	receivers []*receiver            // in the order of their discovery
-	clients   map[Identity]*client   // what the file servers have seen of each peer
-	online    map[Identity]*receiver // the responsive peers of the view; nil for those that are not tracked
+	receivers []*receiver // in the order of their discovery
+	index     receiverIndex
+	clients   map[zre.ID]map[curve.Key]*client // what the file servers have seen of each peer
+	online    map[Identity]*receiver           // the responsive peers of the view; nil for those that are not tracked
 
 	progress   Progress
 	resumed    time.Time            // when progress was loaded
 	isUnsaved  bool                 // progress has changed
 	hasRepeats bool                 // some device may have reached maxInstalls
-	holders    map[string]*receiver // of the current turns, by Device.Name
+	holders    map[string]*receiver // of the current turns, by device ID
+	turns      turnIndex
+	hasLooked  bool        // since the files or devices last changed
+	queue      []*expected // the devices that could take a turn at the last Look, in order
 }
 
 // NewTally returns the engine of a publisher.
 func NewTally(cfg TallyConfig) *Tally {
 	progress := Progress{Turns: map[string]Turn{}, Installs: map[string]Installs{}}
-	return &Tally{cfg: cfg, clients: map[Identity]*client{}, progress: progress, holders: map[string]*receiver{}}
+	return &Tally{
+		cfg: cfg, index: indexReceivers(nil), clients: map[zre.ID]map[curve.Key]*client{},
+		progress: progress, holders: map[string]*receiver{}, turns: newTurnIndex(),
+	}
 }
 
 // Begin starts the wait for expected devices.
 func (e *Tally) Begin(now time.Time) { e.began = now }
 
 // SetDevices replaces the expected devices.
-func (e *Tally) SetDevices(devices []Device) { e.devices = devices }
+func (e *Tally) SetDevices(devices []Device) {
+	e.devices = indexDevices(devices)
+	e.hasLooked = false
+}
 
 // SetFiles replaces the published files. Receivers are asked about them after the next Look.
 func (e *Tally) SetFiles(files []File) {
 	if !slices.Equal(files, e.files) {
 		e.files = files
 		e.version++
+		e.hasLooked = false
 	}
 }
 
@@ -134,20 +139,25 @@ func (e *Tally) TakeEffects() TallyEffects {
 	return effects
 }
 
-// Look updates the receivers from a new view, and starts and stops their polls.
+// Look updates the receivers from a new view, and starts and stops their polls. Its cost is linear
+// in the number of peers and devices.
 func (e *Tally) Look(now time.Time, view View) {
 	e.view = view
+	e.hasLooked = true
 	if view.Behind > 0 || view.Progressed && !e.isBatched() { // any client can change the statistics
 		e.lastProgress = now
 	}
-	connected := map[Identity]*Peer{}
+	connected := make(map[Identity]*Peer, len(view.Peers))
 	for i := range view.Peers {
 		connected[view.Peers[i].Identity] = &view.Peers[i]
 	}
 	for _, r := range e.receivers {
 		e.update(now, r, connected[r.peer.Identity])
 	}
-	e.online = map[Identity]*receiver{}
+	if e.index.isStale {
+		e.index = indexReceivers(e.receivers)
+	}
+	e.online = make(map[Identity]*receiver, len(view.Peers))
 	for i := range view.Peers {
 		// An unresponsive peer may have been replaced and pruned already, and must not come back.
 		if view.Peers[i].IsReady {
@@ -156,7 +166,9 @@ func (e *Tally) Look(now time.Time, view View) {
 	}
 	e.checkRepeats(now)
 	if e.isBatched() && e.files != nil {
-		e.takeTurns(now)
+		e.followTurns(now)
+		e.queueDevices(now)
+		e.startTurns(now)
 	}
 	e.pruneReceivers()
 	e.pruneClients(now, connected)
@@ -165,28 +177,31 @@ func (e *Tally) Look(now time.Time, view View) {
 // discover begins to track a peer, if it is new and has a command, is an expected receiver, or
 // may report a conflict. It returns the peer's receiver, or nil.
 func (e *Tally) discover(now time.Time, p *Peer) *receiver {
-	if i := slices.IndexFunc(e.receivers, func(r *receiver) bool { return r.is(p) }); i >= 0 {
-		return e.receivers[i]
+	for _, r := range e.index.withID(p.ID) {
+		if r.is(p) {
+			return r
+		}
 	}
-	receivesFiles := p.Kind == Stores || p.TakesOffers || e.clients[p.Identity].isSubscribed()
+	receivesFiles := p.Kind == Stores || p.TakesOffers || e.client(p.Identity).isSubscribed()
 	isExpectedReceiver := receivesFiles && e.isExpected(p)
 	mayConflict := p.Kind == Stores && p.KeepsOrder
 	if p.Kind != Runs && !isExpectedReceiver && !mayConflict {
 		return nil
 	}
 	r := &receiver{peer: *p, member: e.cfg.MemberName(p.Key), discovered: now}
+	r.lasting = lastingName(r)
+	e.adoptInstalls(r)
 	e.receivers = append(e.receivers, r)
+	e.index.add(r)
 	e.update(now, r, p)
-	if c := e.clients[p.Identity]; c != nil && c.uncounted != nil {
+	if c := e.client(p.Identity); c != nil && c.uncounted != nil {
 		e.countInstall(now, r, *c.uncounted)
 		c.uncounted = nil
 	}
 	return r
 }
 
-func (e *Tally) isExpected(p *Peer) bool {
-	return slices.ContainsFunc(e.devices, func(d Device) bool { return d.Matches(p) })
-}
+func (e *Tally) isExpected(p *Peer) bool { return e.devices.of(p) != nil }
 
 // update records whether a receiver is connected, and starts or stops its poll. p is the peer with
 // the receiver's identity, or nil.
@@ -196,13 +211,13 @@ func (e *Tally) update(now time.Time, r *receiver, p *Peer) {
 		e.reconnected(r)
 	}
 	if isOnline {
-		r.peer = *p
+		e.setPeer(r, p)
 	}
 	if isOnline != r.isOnline {
 		r.isOnline = isOnline
 		r.lastChange = now
 	}
-	r.hasCopy = r.hasCopy && r.isResponsive()
+	e.index.setCopy(r, r.hasCopy && r.isResponsive())
 	if isBystander := r.peer.Kind == Stores && r.peer.KeepsOrder && !e.isExpected(&r.peer); isBystander != r.isBystander {
 		r.isBystander = isBystander
 		r.results = nil // a bystander's results do not show whether it has the files
@@ -228,11 +243,23 @@ func (e *Tally) update(now time.Time, r *receiver, p *Peer) {
 	}
 }
 
+// setPeer updates the peer of a receiver. A node with a fixed ID may restart under another name.
+func (e *Tally) setPeer(r *receiver, p *Peer) {
+	isRenamed := p.Name != r.peer.Name
+	r.peer = *p
+	if isRenamed {
+		r.lasting = lastingName(r)
+		e.index.isStale = true
+	}
+}
+
 // reconnected discards the results of a receiver if they decide whether it gets the files. A node with
 // a fixed ID may have rebooted, and lost its inbox.
 func (e *Tally) reconnected(r *receiver) {
 	needsTurn := e.isBatched() && !r.holdsTurn && r.isComplete()
-	if needsTurn || e.mayLoop(r) {
+	mayResume := e.cfg.Stay && r.failure == goneReason
+	if needsTurn || mayResume || e.mayLoop(r) {
+		e.index.setCopy(r, false)
 		r.attempt = attempt{hadTurn: r.holdsTurn}
 		r.results = nil
 		r.version = 0
@@ -241,15 +268,45 @@ func (e *Tally) reconnected(r *receiver) {
 
 // pruneReceivers forgets the receivers that are gone and do not affect any verdict.
 func (e *Tally) pruneReceivers() {
-	all := slices.Clone(e.receivers)
+	count := len(e.receivers)
+	isReplaced := e.findReplaced()
 	e.receivers = slices.DeleteFunc(e.receivers, func(r *receiver) bool {
 		// A publisher that stays would otherwise accumulate every receiver that it has ever seen.
 		owesResult := r.isInvolved && !e.cfg.Stay
 		matters := r.isOnline || owesResult || e.isExpected(&r.peer)
-		if r.holdsTurn || matters && !slices.ContainsFunc(all, r.isReplacedBy) {
+		if r.holdsTurn || matters && !isReplaced[r] {
 			return false
 		}
 		e.stopPoll(r)
 		return true
 	})
+	if len(e.receivers) < count {
+		e.index = indexReceivers(e.receivers)
+	}
+}
+
+// findReplaced returns the receivers that have restarted as another one.
+func (e *Tally) findReplaced() map[*receiver]bool {
+	// The newest online receiver of each sort can replace all that an older one could.
+	type sort struct {
+		member, name          string
+		hasCommand, isSettled bool
+	}
+	newest := map[sort]*receiver{}
+	for _, r := range e.receivers {
+		if r.isOnline {
+			newest[sort{r.member, r.peer.Name, r.peer.Kind == Runs, r.isSettled()}] = r
+		}
+	}
+	isReplaced := map[*receiver]bool{}
+	for _, r := range e.receivers {
+		for _, hasCommand := range []bool{true, false} {
+			for _, isSettled := range []bool{true, false} {
+				if next := newest[sort{r.member, r.peer.Name, hasCommand, isSettled}]; next != nil && r.isReplacedBy(next) {
+					isReplaced[r] = true
+				}
+			}
+		}
+	}
+	return isReplaced
 }

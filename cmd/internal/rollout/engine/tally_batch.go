@@ -3,7 +3,10 @@ package engine
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
+
+	"github.com/zyremesh/go-zyre/curve"
 )
 
 // With TallyConfig.Batch, devices take turns. One receiver of the device holds the turn. It is first
@@ -13,6 +16,7 @@ import (
 // gatherTime is how long devices get to connect, so that they take turns in the order of the list.
 const gatherTime = 2 * time.Second
 
+// goneReason is the failure of a device that was cut off. Stored turns are recognized by it.
 const goneReason = "it started the update, and did not come back within --wait"
 
 // Turn is the state of a device in a roll-out with batches.
@@ -29,58 +33,112 @@ type Turn struct {
 
 func (t Turn) isUntouched() bool { return t == Turn{Retry: t.Retry, Earlier: t.Earlier} }
 
+func (t Turn) isCutOff() bool { return t.Failure == goneReason }
+
 func (e *Tally) isBatched() bool { return e.cfg.Batch > 0 || e.progress.Stopped }
 
 // IsStopped reports whether so many devices have failed that no further one starts.
 func (e *Tally) IsStopped() bool { return e.progress.Stopped }
 
-// Updating returns the sorted names of the devices in the current batch.
-func (e *Tally) Updating() (names []string) {
-	for name := range e.holders { // in any order
-		names = append(names, name)
+// IsUpdating reports whether some device is taking its turn.
+func (e *Tally) IsUpdating() bool { return len(e.updating()) > 0 }
+
+// updating returns the sorted IDs of the devices in the current batch.
+func (e *Tally) updating() (ids []string) {
+	for id := range e.holders { // in any order
+		ids = append(ids, id)
 	}
-	for name, turn := range e.progress.Turns { // in any order
-		if turn.Running && e.holders[name] == nil && e.isBatched() {
-			names = append(names, name)
+	for id := range e.turns.running { // in any order
+		if e.holders[id] == nil && e.isBatched() {
+			ids = append(ids, id)
 		}
+	}
+	slices.Sort(ids)
+	return ids
+}
+
+func (e *Tally) updatingNames() (names []string) {
+	for _, id := range e.updating() {
+		names = append(names, e.deviceName(id))
 	}
 	slices.Sort(names)
 	return names
 }
 
-// takeTurns ends the turns that are over, and gives their places to the next devices.
-func (e *Tally) takeTurns(now time.Time) {
-	for _, name := range e.Updating() {
-		e.followTurn(now, name)
+// deviceName returns the name of a device with a turn. It may no longer be expected.
+func (e *Tally) deviceName(id string) string {
+	if d := e.devices.byID[id]; d != nil {
+		return d.Name
 	}
-	failures := 0
-	for _, turn := range e.progress.Turns { // in any order
-		if turn.Failure != "" {
-			failures++
-		}
+	if r := e.holders[id]; r != nil {
+		return r.name()
 	}
-	if failures > e.cfg.MaxFailures && !e.progress.Stopped {
+	key, _ := curve.ParseKey(strings.TrimPrefix(id, keyPrefix)) // no member has the zero key
+	return cmp.Or(e.cfg.MemberName(key), id)
+}
+
+// Advance ends the turns that are over, and gives their places to the devices that were ready at the
+// last Look. Unlike that of Look, its cost depends only on the size of a batch.
+func (e *Tally) Advance(now time.Time) {
+	if e.isBatched() && e.files != nil && e.hasLooked {
+		e.followTurns(now)
+		e.startTurns(now)
+	}
+}
+
+// followTurns ends the turns that are over, and stops the roll-out after too many failures.
+func (e *Tally) followTurns(now time.Time) {
+	for _, id := range e.updating() {
+		e.followTurn(now, id)
+	}
+	if e.turns.failures > e.cfg.MaxFailures && !e.progress.Stopped {
 		e.progress.Stopped = true
 		e.isUnsaved = true
 	}
-	room := e.cfg.Batch - len(e.Updating())
+}
+
+// mayStart reports whether a device that is not in the batch may join it. One that was cut off has
+// already started, so it may finish after a stop, unless the files have failed on too many others.
+func (e *Tally) mayStart(id string) bool {
+	turn := e.progress.Turns[id]
+	switch {
+	case turn.Running || e.holders[id] != nil:
+		return false
+	case turn.isCutOff():
+		return e.cfg.Stay && e.turns.failures-e.turns.cutOff <= e.cfg.MaxFailures
+	}
+	// A failed device gets no further turn, because any number of devices could then fail under one name.
+	return turn.Failure == "" && !e.progress.Stopped
+}
+
+// queueDevices lists the devices that are ready for a turn.
+func (e *Tally) queueDevices(now time.Time) {
+	e.queue = nil
 	isGathering := now.Sub(e.began) < gatherTime+e.view.ConnectTime
-	// Untouched devices go first, so that one that keeps restarting cannot starve them.
-	for _, wantsUntouched := range []bool{true, false} {
-		for _, d := range e.devices {
-			if room <= 0 || e.progress.Stopped {
-				return
-			}
-			turn := e.progress.Turns[d.Name]
-			if turn.Running || e.holders[d.Name] != nil || wantsUntouched != turn.isUntouched() {
+	// Devices that have finished a turn go last, so that one that keeps restarting cannot starve the others.
+	for _, wantsFinished := range []bool{false, true} {
+		for _, d := range e.devices.all {
+			turn := e.progress.Turns[d.id]
+			hasFinished := !turn.isUntouched() && !turn.isCutOff()
+			if hasFinished != wantsFinished || !e.mayStart(d.id) {
 				continue
 			}
-			if r := e.nextReceiver(&d, time.Time{}); r != nil {
-				e.giveTurn(now, d.Name, r)
-				room--
+			if e.nextReceiver(d, time.Time{}) != nil {
+				e.queue = append(e.queue, d)
 			} else if isGathering {
 				return
 			}
+		}
+	}
+}
+
+// startTurns fills the batch from the queue.
+func (e *Tally) startTurns(now time.Time) {
+	for room := e.cfg.Batch - len(e.updating()); room > 0 && len(e.queue) > 0; e.queue = e.queue[1:] {
+		d := e.queue[0]
+		if r := e.nextReceiver(d, time.Time{}); r != nil && e.mayStart(d.id) {
+			e.giveTurn(now, d.id, r)
+			room--
 		}
 	}
 }
@@ -91,29 +149,23 @@ func (r *receiver) awaitsTurn() bool {
 }
 
 // nextReceiver returns a receiver of a device that awaits its turn and appeared after a time, or nil.
-func (e *Tally) nextReceiver(d *Device, after time.Time) *receiver {
-	turn := e.progress.Turns[d.Name]
-	for _, r := range e.receivers {
-		if r.awaitsTurn() && r.discovered.After(after) && d.Matches(&r.peer) && turn.admits(r) {
+func (e *Tally) nextReceiver(d *expected, after time.Time) *receiver {
+	turn := e.progress.Turns[d.id]
+	for _, r := range e.index.of(d) {
+		lostCommand := turn.Command && r.peer.Kind != Runs
+		if r.awaitsTurn() && r.discovered.After(after) && !lostCommand {
 			return r
 		}
 	}
 	return nil
 }
 
-// admits reports whether a receiver may continue or repeat a turn. A failed device gets no further
-// turn, because any number of devices could then fail under one name.
-func (t Turn) admits(r *receiver) bool {
-	lostCommand := t.Command && r.peer.Kind != Runs
-	return !lostCommand && (t.Running || t.Failure == "")
-}
-
-func (e *Tally) giveTurn(now time.Time, name string, r *receiver) {
-	e.releaseTurn(name)
-	if e.progress.Turns[name].Retry { // the query restarts its command, which may reboot it before it answers
-		e.setTurn(name, Turn{Running: true, Command: r.peer.Kind == Runs})
+func (e *Tally) giveTurn(now time.Time, id string, r *receiver) {
+	e.releaseTurn(id)
+	if e.progress.Turns[id].Retry { // the query restarts its command, which may reboot it before it answers
+		e.setTurn(id, Turn{Running: true, Command: r.peer.Kind == Runs})
 	}
-	e.holders[name] = r
+	e.holders[id] = r
 	r.holdsTurn = true
 	r.hadTurn = true
 	r.turnBegan = now
@@ -121,89 +173,95 @@ func (e *Tally) giveTurn(now time.Time, name string, r *receiver) {
 	e.update(now, r, &r.peer)
 }
 
-func (e *Tally) releaseTurn(name string) {
-	if r := e.holders[name]; r != nil {
+func (e *Tally) releaseTurn(id string) {
+	if r := e.holders[id]; r != nil {
 		r.holdsTurn = false
 		r.mayDownload = false
 		e.stopPoll(r)
-		delete(e.holders, name)
+		delete(e.holders, id)
 	}
 }
 
 // followReboot passes a turn on to the node that has replaced its holder. A node that was already
 // there when the turn began is another device with the same name.
-func (e *Tally) followReboot(now time.Time, name string) {
+func (e *Tally) followReboot(now time.Time, id string) {
 	var began time.Time
-	if r := e.holders[name]; r != nil {
+	if r := e.holders[id]; r != nil {
 		if r.isResponsive() || r.isSettled() {
 			return
 		}
 		began = r.turnBegan
 	}
-	if i := slices.IndexFunc(e.devices, func(d Device) bool { return d.Name == name }); i >= 0 {
-		if next := e.nextReceiver(&e.devices[i], began); next != nil {
-			e.giveTurn(now, name, next)
+	if d := e.devices.byID[id]; d != nil {
+		if next := e.nextReceiver(d, began); next != nil {
+			e.giveTurn(now, id, next)
 		}
 	}
 }
 
 // followTurn updates the turn of a device in the current batch.
-func (e *Tally) followTurn(now time.Time, name string) {
-	e.followReboot(now, name)
-	r, turn := e.holders[name], e.progress.Turns[name]
+func (e *Tally) followTurn(now time.Time, id string) {
+	e.followReboot(now, id)
+	r, turn := e.holders[id], e.progress.Turns[id]
 	deadline := now.Add(-e.view.ConnectTime)
 	isOverdue := deadline.Sub(e.resumed) >= max(e.cfg.Wait, gatherTime) // for a turn without a holder
 	if r != nil {
 		isOverdue = e.hasTimedOut(deadline, r)
 	}
+	mayContinue := !e.progress.Stopped || turn.isCutOff()
 	switch {
 	case turn.Inherited && isOverdue && (r == nil || !r.hasAnswered):
-		e.setTurn(name, Turn{}) // The earlier version is to blame, so this is not a failure.
-		e.releaseTurn(name)
+		e.setTurn(id, Turn{}) // The earlier version is to blame, so this is not a failure.
+		e.releaseTurn(id)
 		if r != nil {
 			r.hadTurn = false
 		}
 	case r == nil: // the turn began before the publisher restarted
 		if isOverdue {
-			e.setTurn(name, Turn{Failure: goneReason, Command: turn.Command})
-			e.effects.Reports = append(e.effects.Reports, Report{Type: VerdictFailed, Device: name, Reason: goneReason})
+			e.setTurn(id, Turn{Failure: goneReason, Command: turn.Command})
+			e.effects.Reports = append(e.effects.Reports, Report{Type: VerdictFailed, Device: e.deviceName(id), Reason: goneReason})
 		}
 	case r.isSettled():
-		e.endTurn(name, r)
-	case !turn.Running && r.counts[Waiting] == 0 && (e.progress.Stopped || !r.isResponsive()):
-		e.releaseTurn(name) // it has not been sent anything
+		e.endTurn(id, r)
+	case !turn.Running && r.counts[Waiting] == 0 && (!mayContinue || !r.isResponsive()):
+		e.releaseTurn(id) // it has not been sent anything
 		r.hadTurn = false
 	case isOverdue:
 		reason := goneReason
-		if r.isOnline {
+		if r.isResponsive() {
 			reason = r.verdict().Reason
 		}
+		e.excludeNamesakes(id, r)
 		e.giveUp(r, cmp.Or(reason, "it refused the files"))
-		e.endTurn(name, r)
+		e.endTurn(id, r)
 	case r.hasAnswered:
 		turn = Turn{Running: true, Failure: turn.Failure, Command: r.peer.Kind == Runs}
 		if r.counts[Failed] > 0 {
 			turn.Failure = r.failureText()
 		}
-		e.setTurn(name, turn)
+		e.setTurn(id, turn)
+	}
+}
+
+// excludeNamesakes keeps the nodes that were there before the turn of its holder from resuming it.
+func (e *Tally) excludeNamesakes(id string, holder *receiver) {
+	if d := e.devices.byID[id]; d != nil {
+		for _, r := range e.index.of(d) {
+			r.hadTurn = r.hadTurn || !r.discovered.After(holder.turnBegan)
+		}
 	}
 }
 
 func (r *receiver) failureText() string { return cmp.Or(r.verdict().Reason, "its command failed") }
 
 // endTurn records the result of a settled receiver. A conflict is not a failure of the update.
-func (e *Tally) endTurn(name string, r *receiver) {
+func (e *Tally) endTurn(id string, r *receiver) {
 	turn := Turn{Confirmed: r.isComplete(), Command: r.peer.Kind == Runs}
 	if r.failure != "" || r.counts[Failed] > 0 {
 		turn.Failure = r.failureText()
 	}
-	e.setTurn(name, turn)
-	e.releaseTurn(name)
-}
-
-func (e *Tally) setTurn(name string, turn Turn) {
-	e.isUnsaved = e.isUnsaved || e.progress.Turns[name] != turn
-	e.progress.Turns[name] = turn
+	e.setTurn(id, turn)
+	e.releaseTurn(id)
 }
 
 // applyTurn completes the verdict on a subject from its turn, which another node or run may have taken.
@@ -211,7 +269,7 @@ func (e *Tally) applyTurn(s subject, report Report) Report {
 	r := s.receiver
 	var turn Turn
 	if s.device != nil {
-		turn = e.progress.Turns[s.device.Name]
+		turn = e.progress.Turns[s.device.id]
 	}
 	if !e.isBatched() || report.Type == VerdictFailed {
 		return report

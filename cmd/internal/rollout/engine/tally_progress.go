@@ -1,32 +1,70 @@
 package engine
 
 import (
+	"maps"
 	"slices"
 	"time"
+
+	"github.com/zyremesh/go-zyre/zre"
 )
 
 // Progress is the part of a roll-out that survives a restart of the publisher. It applies to one
 // version of the files.
 type Progress struct {
 	Stopped  bool                `json:"stopped,omitempty"`  // too many devices have failed
-	Turns    map[string]Turn     `json:"turns,omitempty"`    // by Device.Name
+	Turns    map[string]Turn     `json:"turns,omitempty"`    // by Device.id
 	Installs map[string]Installs `json:"installs,omitempty"` // by receiver.lasting; at most maxWatched
+}
+
+// turnIndex summarizes Progress.Turns, so that a batch needs no scan of them.
+type turnIndex struct {
+	running  map[string]Turn
+	unsaved  map[string]Turn // changed since the last TakeProgress or TakeTurns
+	failures int
+	cutOff   int // how many of the failures
+}
+
+func newTurnIndex() turnIndex {
+	return turnIndex{running: map[string]Turn{}, unsaved: map[string]Turn{}}
+}
+
+func (x *turnIndex) count(turn Turn, delta int) {
+	if turn.Failure != "" {
+		x.failures += delta
+	}
+	if turn.isCutOff() {
+		x.cutOff += delta
+	}
+}
+
+func (e *Tally) setTurn(id string, turn Turn) {
+	old := e.progress.Turns[id]
+	if turn == old {
+		return
+	}
+	e.progress.Turns[id] = turn
+	e.isUnsaved = true
+	e.turns.unsaved[id] = turn
+	e.turns.count(old, -1)
+	e.turns.count(turn, 1)
+	delete(e.turns.running, id)
+	if turn.Running {
+		e.turns.running[id] = turn
+	}
+}
+
+// turnID returns the current ID of a stored turn. Release 0.4.0 stored all turns by name.
+func (e *Tally) turnID(stored string) string {
+	if d := e.devices.byName[stored]; d != nil {
+		return d.id
+	}
+	return stored
 }
 
 // Resume sets the files, and continues their roll-out from the stored progress. For a new publication,
 // only the unfinished turns remain, because those devices may still be installing.
 func (e *Tally) Resume(now time.Time, files []File, stored Progress, isNew bool) {
 	next := Progress{Stopped: stored.Stopped && !isNew, Turns: map[string]Turn{}, Installs: map[string]Installs{}}
-	for name, turn := range stored.Turns { // in any order
-		switch {
-		case !isNew:
-			next.Turns[name] = turn
-		case turn.Running:
-			next.Turns[name] = Turn{Running: true, Command: turn.Command}
-		default:
-			next.Turns[name] = Turn{Retry: turn.Retry || turn.Failure != "", Earlier: turn.Earlier || turn.Confirmed}
-		}
-	}
 	for name, installs := range stored.Installs { // in any order
 		if !isNew {
 			installs.last = now // wall clocks cannot tell how long the publisher was down
@@ -40,13 +78,27 @@ func (e *Tally) Resume(now time.Time, files []File, stored Progress, isNew bool)
 	}
 	previous := e.progress
 	e.progress = next
+	e.turns = newTurnIndex()
+	for _, id := range slices.Sorted(maps.Keys(stored.Turns)) {
+		switch turn := stored.Turns[id]; {
+		case !isNew:
+			e.setTurn(e.turnID(id), turn)
+		case turn.Running:
+			e.setTurn(e.turnID(id), Turn{Running: true, Command: turn.Command})
+		default:
+			e.setTurn(e.turnID(id), Turn{Retry: turn.Retry || turn.Failure != "", Earlier: turn.Earlier || turn.Confirmed})
+		}
+	}
 	e.Inherit(previous)
+	e.hasLooked = false
 	e.resumed = now
 	e.isUnsaved = true
 	e.hasRepeats = len(next.Installs) > 0
 	e.SetFiles(files)
 	for _, r := range e.receivers {
 		e.stopPoll(r)
+		e.index.setCopy(r, false)
+		e.adoptInstalls(r)
 		r.attempt = attempt{}
 	}
 	for _, r := range e.holders { // in any order
@@ -56,24 +108,17 @@ func (e *Tally) Resume(now time.Time, files []File, stored Progress, isNew bool)
 
 // Inherit keeps the devices in the batch that may still be installing another version of the files.
 func (e *Tally) Inherit(other Progress) {
-	for name, turn := range other.Turns { // in any order
-		own := e.progress.Turns[name]
+	for stored, turn := range other.Turns { // in any order
+		id := e.turnID(stored)
+		own := e.progress.Turns[id]
 		if turn.Running && !own.Running && own.Failure == "" && !e.progress.Stopped {
-			e.setTurn(name, Turn{Running: true, Command: turn.Command, Inherited: true})
+			e.setTurn(id, Turn{Running: true, Command: turn.Command, Inherited: true})
 		}
 	}
 }
 
-// Unfinished returns the part of p that Inherit needs.
-func (p *Progress) Unfinished() Progress {
-	unfinished := Progress{Turns: map[string]Turn{}}
-	for name, turn := range p.Turns { // in any order
-		if turn.Running {
-			unfinished.Turns[name] = turn
-		}
-	}
-	return unfinished
-}
+// Unfinished returns the part of the progress that Inherit needs. It is valid until the next input.
+func (e *Tally) Unfinished() Progress { return Progress{Turns: e.turns.running} }
 
 // TakeProgress returns the progress if it has changed, and otherwise nil. It is valid until the next
 // input. The driver must store it durably, and call Saved before the next Look or Resume.
@@ -82,15 +127,33 @@ func (e *Tally) TakeProgress() *Progress {
 		return nil
 	}
 	e.isUnsaved = false
+	e.turns.unsaved = map[string]Turn{}
 	return &e.progress
 }
 
-// Saved releases the files to the devices whose turns a restarted publisher would now know about.
-func (e *Tally) Saved() {
-	for name, r := range e.holders { // in any order
-		turn := e.progress.Turns[name]
-		r.mayDownload = turn.Running && !turn.Inherited
+// TakeTurns is like TakeProgress after Advance, but returns only the turns that have changed. The driver
+// must merge them into the stored progress.
+func (e *Tally) TakeTurns() *Progress {
+	if len(e.turns.unsaved) == 0 {
+		return nil
 	}
+	changes := &Progress{Stopped: e.progress.Stopped, Turns: e.turns.unsaved}
+	e.turns.unsaved = map[string]Turn{}
+	return changes
+}
+
+// Saved releases the files to the devices whose turns a restarted publisher would now know about. It
+// returns the IDs of the receivers for which that is new.
+func (e *Tally) Saved() (released []zre.ID) {
+	for id, r := range e.holders { // in any order
+		turn := e.progress.Turns[id]
+		mayDownload := turn.Running && !turn.Inherited
+		if mayDownload && !r.mayDownload {
+			released = append(released, r.peer.ID)
+		}
+		r.mayDownload = mayDownload
+	}
+	return released
 }
 
 // MaySend reports whether a client of the file servers may get a file now. Receivers download only what

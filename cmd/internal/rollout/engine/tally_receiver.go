@@ -10,6 +10,7 @@ import (
 type receiver struct {
 	peer     Peer   // as it was when last online; its Identity and Kind never change
 	member   string // its authenticated name, or ""
+	lasting  string // see lastingName
 	isOnline bool
 	// isInvolved means that it has received a file, or has tried to.
 	isInvolved bool

@@ -24,18 +24,27 @@ type Installs struct {
 	last time.Time
 }
 
-// lasting returns a name of the receiver that survives reboots. No other key can claim that of a member.
-// A default name is derived from the ID, so it lasts only if the ID does.
-func (r *receiver) lasting() string {
+// lastingName returns a name of the receiver that survives reboots, but not the replacement of a member's
+// key. A default name is derived from the ID, so it lasts only if the ID does.
+func lastingName(r *receiver) string {
 	if r.member != "" {
-		return "member " + r.member
+		return keyPrefix + r.peer.Key.String()
 	}
 	return "node " + r.peer.Name
 }
 
+// adoptInstalls moves the count that release 0.4.0 has stored under a member's name to its key.
+func (e *Tally) adoptInstalls(r *receiver) {
+	name := "member " + r.member
+	if installs, isKnown := e.progress.Installs[name]; isKnown {
+		delete(e.progress.Installs, name)
+		e.setInstalls(r, installs)
+	}
+}
+
 // countInstall records that a file was sent. It does not wait for a result, which a reboot may prevent.
 func (e *Tally) countInstall(now time.Time, r *receiver, file File) {
-	installs, isKnown := e.progress.Installs[r.lasting()]
+	installs, isKnown := e.progress.Installs[r.lasting]
 	if !isKnown || nameOf(installs.File) == nameOf(file) && installs.File != file {
 		installs = Installs{File: file}
 	}
@@ -47,7 +56,7 @@ func (e *Tally) countInstall(now time.Time, r *receiver, file File) {
 	installs.last = now
 	e.setInstalls(r, installs)
 	r.isCounted = true
-	r.hasCopy = true
+	e.index.setCopy(r, true)
 }
 
 // isUnused reports whether a result shows that another transfer does not start the command.
@@ -55,11 +64,11 @@ func isUnused(result Result) bool { return result.Earlier || result.State == Con
 
 // checkInstall corrects the count with a result.
 func (e *Tally) checkInstall(r *receiver, file File, result Result) {
-	installs := e.progress.Installs[r.lasting()]
+	installs := e.progress.Installs[r.lasting]
 	if installs.File != file || result.State == Absent {
 		return
 	}
-	r.hasCopy = result.State == Waiting || result.State.IsFinal()
+	e.index.setCopy(r, result.State == Waiting || result.State.IsFinal())
 	if r.isCounted && (!r.hasCopy || isUnused(result)) {
 		installs.Count--
 		e.setInstalls(r, installs)
@@ -68,7 +77,7 @@ func (e *Tally) checkInstall(r *receiver, file File, result Result) {
 }
 
 func (e *Tally) setInstalls(r *receiver, installs Installs) {
-	e.progress.Installs[r.lasting()] = installs
+	e.progress.Installs[r.lasting] = installs
 	e.hasRepeats = e.hasRepeats || installs.Count >= maxInstalls
 	e.isUnsaved = true
 }
@@ -76,17 +85,11 @@ func (e *Tally) setInstalls(r *receiver, installs Installs) {
 // mayLoop reports whether r may be a device that has lost the files too often. Several devices may
 // share a name, so the copies that are still there do not count.
 func (e *Tally) mayLoop(r *receiver) bool {
-	installs := e.progress.Installs[r.lasting()]
+	installs := e.progress.Installs[r.lasting]
 	if r.peer.Kind != Runs || r.hasCopy || installs.Count < maxInstalls {
 		return false
 	}
-	lost := installs.Count
-	for _, other := range e.receivers {
-		if other.hasCopy && other.member == r.member && other.name() == r.name() {
-			lost--
-		}
-	}
-	return lost >= maxInstalls
+	return installs.Count-e.index.copies[r.lasting] >= maxInstalls
 }
 
 // checkRepeats gives up on the devices that loop, and forgets the old installs of the others.
@@ -101,7 +104,7 @@ func (e *Tally) checkRepeats(now time.Time) {
 		}
 	}
 	for _, r := range e.receivers {
-		installs := e.progress.Installs[r.lasting()]
+		installs := e.progress.Installs[r.lasting]
 		lacksFile := r.isResponsive() && r.hasAnswered && r.results[installs.File].State == Absent
 		// A restarted publisher must first hear from the devices that share the name.
 		isSure := now.Sub(r.lastChange) >= gatherTime+e.view.ConnectTime

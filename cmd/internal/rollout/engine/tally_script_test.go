@@ -61,7 +61,7 @@ func readFiles(l *enginetest.Line) (files []File) {
 	return files
 }
 
-// readIdentity reads ID or ID:MEMBER. A key is the name of its member.
+// readIdentity reads ID or ID:MEMBER. A key is the name of its member, and a replaced one ends in '.
 func readIdentity(l *enginetest.Line) Identity {
 	id, member, _ := strings.Cut(l.Word(), ":")
 	return Identity{ID: enginetest.ID(id), Key: keyOf(member)}
@@ -72,7 +72,7 @@ func keyOf(member string) (key curve.Key) {
 	return key
 }
 
-func memberName(key curve.Key) string { return strings.TrimRight(string(key[:]), "\x00") }
+func memberName(key curve.Key) string { return strings.TrimRight(string(key[:]), "\x00'") }
 
 func (s *tallyScript) do(l *enginetest.Line) {
 	switch verb := l.Word(); verb {
@@ -88,7 +88,12 @@ func (s *tallyScript) do(l *enginetest.Line) {
 	case "expect":
 		var devices []Device
 		for _, name := range strings.Fields(l.Rest()) {
-			devices = append(devices, Device{name, func(p *Peer) bool { return p.Name == name }})
+			selector := Selector{Claim: name}
+			name, member, hasKey := strings.Cut(name, ":")
+			if hasKey {
+				selector = Selector{Key: keyOf(member)}
+			}
+			devices = append(devices, Device{name, []Selector{selector}})
 		}
 		s.engine.SetDevices(devices)
 	case "files":
@@ -114,6 +119,8 @@ func (s *tallyScript) do(l *enginetest.Line) {
 		view := s.view
 		view.Peers = slices.Clone(view.Peers)
 		s.engine.Look(s.now, view)
+	case "advance":
+		s.engine.Advance(s.now)
 	default:
 		s.input(verb, l)
 	}
@@ -201,6 +208,7 @@ func (s *tallyScript) poll(l *enginetest.Line) *Poll { return s.polls[l.Numbered
 func (s *tallyScript) addPeer(l *enginetest.Line) {
 	p := Peer{Identity: readIdentity(l)}
 	p.Name = strings.TrimRight(enginetest.Name(p.ID), "0123456789")
+	p.Claim = p.Name
 	p.Kind = map[string]Kind{"legacy": Legacy, "stores": Stores, "runs": Runs, "other": OtherKind}[l.Word()]
 	p.TakesOffers = l.Accept("offers")
 	p.KeepsOrder = l.Accept("orders")

@@ -2,6 +2,7 @@ package engine
 
 import (
 	"cmp"
+	"maps"
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
@@ -30,25 +31,36 @@ func nameOf(f File) fileName { return fileName{f.Group, f.Name} }
 // isSubscribed reports whether the client is subscribed to any files. c may be nil.
 func (c *client) isSubscribed() bool { return c != nil && len(c.groups) > 0 }
 
+// client returns the record of a client, or nil.
+func (e *Tally) client(id Identity) *client { return e.clients[id.ID][id.Key] }
+
 // touch returns the record of a client, which it creates if necessary, and marks it as active.
 func (e *Tally) touch(now time.Time, id Identity) *client {
-	if e.clients[id] == nil {
-		e.clients[id] = &client{groups: map[string]bool{}, failures: map[fileName]string{}}
+	if e.clients[id.ID] == nil {
+		e.clients[id.ID] = map[curve.Key]*client{}
 	}
-	e.clients[id].lastSeen = now
-	return e.clients[id]
+	c := e.client(id)
+	if c == nil {
+		c = &client{groups: map[string]bool{}, failures: map[fileName]string{}}
+		e.clients[id.ID][id.Key] = c
+	}
+	c.lastSeen = now
+	return c
 }
 
 func (e *Tally) pruneClients(now time.Time, connected map[Identity]*Peer) {
-	for id, c := range e.clients { // in any order
-		if connected[id] == nil && now.Sub(c.lastSeen) > clientRetention {
+	for id, byKey := range e.clients { // in any order
+		maps.DeleteFunc(byKey, func(key curve.Key, c *client) bool {
+			return connected[Identity{id, key}] == nil && now.Sub(c.lastSeen) > clientRetention
+		})
+		if len(byKey) == 0 {
 			delete(e.clients, id)
 		}
 	}
 }
 
 // HasConnected reports whether a peer has subscribed to files, or has been sent one.
-func (e *Tally) HasConnected(id Identity) bool { return e.clients[id] != nil }
+func (e *Tally) HasConnected(id Identity) bool { return e.client(id) != nil }
 
 // Subscribed records that a client has subscribed to the files of a group, or to those for all
 // peers if group is empty. p is the connected peer with the client's ID, or nil.
@@ -62,20 +74,18 @@ func (e *Tally) Subscribed(now time.Time, id Identity, group string, p *Peer) {
 
 // Unsubscribed records that a client has disconnected. key is zero if it is no longer known.
 func (e *Tally) Unsubscribed(peer zre.ID, key curve.Key) {
-	for id, c := range e.clients { // in any order
-		if id.ID == peer {
-			clear(c.groups)
-			if r := e.online[id]; r != nil && id.Key == key {
-				r.hasCopy = false // it may restart before the next Look
-			}
-		}
+	for _, c := range e.clients[peer] { // in any order
+		clear(c.groups)
+	}
+	if r := e.online[Identity{peer, key}]; r != nil {
+		e.index.setCopy(r, false) // it may restart before the next Look
 	}
 }
 
 // TransferFailed records why a client could not store a file.
 func (e *Tally) TransferFailed(now time.Time, id Identity, file File, reason string) {
 	e.touch(now, id).failures[nameOf(file)] = reason
-	for _, r := range e.receivers {
+	for _, r := range e.index.withID(id.ID) {
 		if r.peer.Identity == id && r.isCounted && r.results[file].State != Waiting {
 			e.checkInstall(r, file, Result{State: Refused})
 		}
@@ -90,7 +100,7 @@ func (e *Tally) Sent(now time.Time, id Identity, file File) {
 		e.discover(now, c.peer) // its command may shut it down before the next Look
 	}
 	c.uncounted = cmp.Or(c.uncounted, &file)
-	for _, r := range e.receivers {
+	for _, r := range e.index.withID(id.ID) {
 		if r.peer.Identity != id {
 			continue
 		}
@@ -120,7 +130,7 @@ func (e *Tally) updateLegacy(now time.Time, r *receiver) {
 // inferFromTransfers assumes that a receiver has stored the files that it subscribed to, unless
 // it reported a failure. Transfers must be idle.
 func (e *Tally) inferFromTransfers(now time.Time, r *receiver) {
-	c := e.clients[r.peer.Identity]
+	c := e.client(r.peer.Identity)
 	allFilesAreServed := e.view.Served >= len(e.files)
 	if c == nil || !allFilesAreServed || now.Sub(c.lastSeen) < e.cfg.QuietTime {
 		return

@@ -62,7 +62,7 @@ func (r *receiver) confirmation() Report {
 
 // A subject gets one verdict. At least one of its fields is set.
 type subject struct {
-	device   *Device   // nil if the receiver does not represent an expected device
+	device   *expected // nil if the receiver does not represent an expected device
 	receiver *receiver // nil if no receiver of the device has been seen
 }
 
@@ -70,35 +70,33 @@ type subject struct {
 // that have a command and take part in this roll-out, or have reported a conflict.
 func (e *Tally) subjects() (all []subject) {
 	isCounted := map[*receiver]bool{}
-	for i := range e.devices {
-		best := e.bestReceiver(&e.devices[i])
+	bestOf := map[*expected]*receiver{}
+	for _, d := range e.devices.all {
+		best := e.bestReceiver(d)
+		bestOf[d] = best
 		isCounted[best] = true
-		all = append(all, subject{&e.devices[i], best})
+		all = append(all, subject{d, best})
 	}
 	for _, r := range e.receivers {
 		wasReached := r.isOnline || r.isInvolved
 		runsCommand := r.peer.Kind == Runs && r.acceptsFiles() && wasReached
 		needsVerdict := runsCommand || r.counts[Conflict] > 0
-		if needsVerdict && !isCounted[r] && (!e.isBatched() || e.isSecondNode(r)) {
+		if needsVerdict && !isCounted[r] && (!e.isBatched() || r.isSecondNode(bestOf[e.devices.of(&r.peer)])) {
 			all = append(all, subject{receiver: r})
 		}
 	}
 	return all
 }
 
-// isSecondNode reports whether an expected device runs r next to its best receiver. Otherwise, one is
-// a restart of the other, and the device's Turn covers both.
-func (e *Tally) isSecondNode(r *receiver) bool {
-	i := slices.IndexFunc(e.devices, func(d Device) bool { return d.Matches(&r.peer) })
-	return i >= 0 && r.isResponsive() && e.bestReceiver(&e.devices[i]).isResponsive()
+// isSecondNode reports whether an expected device runs r next to its best receiver, which may be nil.
+// Otherwise, one is a restart of the other, and the device's Turn covers both.
+func (r *receiver) isSecondNode(best *receiver) bool {
+	return best != nil && r.isResponsive() && best.isResponsive()
 }
 
 // bestReceiver returns the receiver that represents a device, or nil. The oldest wins a tie.
-func (e *Tally) bestReceiver(d *Device) (best *receiver) {
-	for _, r := range e.receivers {
-		if !d.Matches(&r.peer) {
-			continue
-		}
+func (e *Tally) bestReceiver(d *expected) (best *receiver) {
+	for _, r := range e.index.of(d) {
 		if best == nil || r.rank() > best.rank() {
 			best = r
 		}
@@ -122,13 +120,13 @@ func (r *receiver) rank() (rank int) {
 // have timed out. connectTime extends each timeout.
 func (e *Tally) Waiting(now time.Time, connectTime time.Duration) (names []string) {
 	now = now.Add(-connectTime)
-	if names = e.Updating(); names != nil || e.progress.Stopped {
-		return names
+	if e.IsUpdating() || e.progress.Stopped {
+		return e.updatingNames()
 	}
 	allTimedOut := true
 	for _, s := range e.subjects() {
 		switch {
-		case s.device != nil && e.isBatched() && !e.progress.Turns[s.device.Name].isUntouched():
+		case s.device != nil && e.isBatched() && !e.progress.Turns[s.device.id].isUntouched():
 		case s.receiver == nil:
 			names = append(names, s.device.Name)
 			allTimedOut = allTimedOut && e.files != nil && now.Sub(e.began) >= e.cfg.Wait
@@ -165,13 +163,19 @@ func (e *Tally) hasTimedOut(now time.Time, r *receiver) bool {
 // Verdicts returns a report for each expected device, and for each other receiver with a command.
 // peers lists the connected peers.
 func (e *Tally) Verdicts(peers []Peer) (all []Report) {
+	isHere := map[Selector]bool{}
+	for i := range peers {
+		for _, s := range peers[i].selectors() {
+			isHere[s] = true
+		}
+	}
 	for _, s := range e.subjects() {
 		if s.receiver != nil {
 			all = append(all, e.applyTurn(s, s.receiver.verdict()))
 			continue
 		}
 		report := Report{Type: VerdictMissing, Device: s.device.Name, Reason: "is not here"}
-		if slices.ContainsFunc(peers, func(p Peer) bool { return s.device.Matches(&p) }) {
+		if slices.ContainsFunc(s.device.Selectors, func(s Selector) bool { return isHere[s] }) {
 			report.Reason = "is here, but does not receive files: start zyre receive on that host"
 		}
 		all = append(all, e.applyTurn(s, report))

@@ -42,11 +42,13 @@ type callAnswer struct {
 }
 
 // GatherAll calls all instances concurrently. The sequence yields their answers in order of arrival.
+// It first warns of the expected devices that it will not call.
 func (r *callRequest) GatherAll(ctx context.Context, opts []service.CallOption) (iter.Seq[callAnswer], error) {
 	peers, refusal := r.instances(r.Body)
 	if len(peers) == 0 {
 		return nil, cmp.Or(refusal, service.ErrNoInstance)
 	}
+	r.warnOfUnreached(peers)
 	answers := make(chan callAnswer, len(peers))
 	for _, peer := range peers {
 		go func() {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"io"
 	"strings"
 	"time"
 
@@ -25,6 +26,7 @@ type callRequest struct {
 	All        bool          // call every instance
 	Idempotent bool          // the call may be retried on another instance
 	Wait       time.Duration // how long to wait for an instance to be discovered
+	Stderr     io.Writer     // receives the warnings of GatherAll
 }
 
 // baseName returns the name of the service without an endpoint.

@@ -85,6 +85,7 @@ func NewCall() *cobra.Command {
 			}
 			return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
 				req := f.request(m, args[0], body)
+				req.Stderr = cmd.ErrOrStderr()
 				return req.GuardMTU(ctx, flags.MTU(), func(ctx context.Context) error { return f.call(ctx, req, out) })
 			})
 		},

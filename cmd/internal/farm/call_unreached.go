@@ -1,0 +1,76 @@
+package farm
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// warnOfUnreached writes warnings about the nodes and members that a call to these instances misses.
+func (r *callRequest) warnOfUnreached(instances []zyre.Peer) {
+	node := r.Mesh.Node()
+	lookup.Warn(r.Stderr, lookup.UnreachableServers(node, r.baseName()))
+	offline, idle := r.unreachedMembers(instances)
+	if len(offline) > 0 {
+		lookup.Warn(r.Stderr, "not called, because they are not connected: "+console.Escape(strings.Join(offline, ", "))+lookup.LeafHint(node))
+	}
+	if len(idle) > 0 {
+		lookup.Warn(r.Stderr, fmt.Sprintf("not called, because they do not offer %q: %s", r.baseName(), console.Escape(strings.Join(idle, ", "))))
+	}
+}
+
+// unreachedMembers returns the sorted names of the members that are expected to offer the service, but
+// have none of the instances. A member is expected if a rule other than "*" lets it serve, or if it may
+// serve and resembles an instance: they share a role, or neither has one.
+func (r *callRequest) unreachedMembers(instances []zyre.Peer) (offline, idle []string) {
+	node := r.Mesh.Node()
+	guard := hooks.Guard(node)
+	policy := guard.Policy()
+	if !policy.HasNames() {
+		return nil, nil
+	}
+	membersOf := func(peers []zyre.Peer) map[string]access.Member {
+		members := map[string]access.Member{} // by name, because a keyring may list several keys for one
+		for _, p := range peers {
+			m, _ := policy.Member(console.KeyOf(node, p.Headers))
+			members[m.Name] = m
+		}
+		return members
+	}
+	reached, online := membersOf(instances), membersOf(node.Peers())
+	isServing := map[string]bool{} // by role
+	servesWithoutRole := false
+	for _, m := range reached {
+		servesWithoutRole = servesWithoutRole || len(m.Roles) == 0
+		for _, role := range m.Roles {
+			isServing[role] = true
+		}
+	}
+	mayServe := func(key curve.Key) bool { return access.AllowsService(policy, key, access.Serve, r.Service, r.Body) }
+	for _, m := range policy.Members() {
+		_, isReached := reached[m.Name]
+		if isReached || m.Name == "" || m.Key == guard.Self().Key || !mayServe(m.Key) {
+			continue
+		}
+		_, isOnline := online[m.Name]
+		hasOwnRule := policy.HasRules() && !policy.Allows(m.Key, access.Serve, "*")
+		isExpected := hasOwnRule || slices.ContainsFunc(m.Roles, func(role string) bool { return isServing[role] })
+		mayBeDevice := servesWithoutRole && len(m.Roles) == 0
+		switch {
+		case isOnline && isExpected:
+			idle = append(idle, m.Name)
+		case !isOnline && (isExpected || mayBeDevice):
+			offline = append(offline, m.Name)
+		}
+	}
+	slices.Sort(offline)
+	slices.Sort(idle)
+	return slices.Compact(offline), idle
+}

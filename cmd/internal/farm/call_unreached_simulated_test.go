@@ -1,0 +1,46 @@
+package farm
+
+import (
+	"context"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+func TestACallToAllNamesTheDevicesThatItMisses(t *testing.T) {
+	const offline, idle = "zyre: warning: not called, because they are not connected: ", "zyre: warning: not called, because they do not offer \"led\": "
+	withRoles := []string{"office admin", "laptop admin", "gw gateway", "s1 sensor", "s2 sensor", "s3 sensor", "v1 valve"}
+	for name, c := range map[string]struct {
+		rules   string
+		members []string
+		want    string
+	}{
+		"rules":   {"admin * *\nsensor serve led\nvalve serve led\n", withRoles, offline + "s3, v1\n" + idle + "s2\n"},
+		"roles":   {"", withRoles, offline + "s3\n" + idle + "s2\n"},
+		"neither": {"", []string{"office", "gw", "s1", "s2", "s3"}, offline + "owner, s3\n"},
+	} {
+		roster := meshtest.NewRoster(t, c.rules, c.members...)
+		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+			hosts := map[string]*meshtest.Host{}
+			for _, member := range []string{"office", "gw", "s1", "s2"} {
+				hosts[member] = meshtest.AddHostWith(lan, member, roster.Config(member))
+			}
+			meshtest.Must(hosts["s1"].Mesh.Serve("led", func(context.Context, *service.Request) ([]byte, error) { return nil, nil }))
+			time.Sleep(5 * time.Second)
+			var stderr strings.Builder
+			req := callRequest{Mesh: hosts["office"].Mesh, Service: "led", All: true, Stderr: &stderr}
+			for answer := range meshtest.Must(req.GatherAll(t.Context(), nil)) {
+				if answer.Err != nil {
+					t.Error(answer.Err)
+				}
+			}
+			if stderr.String() != c.want {
+				t.Errorf("%s: got %q, want %q", name, &stderr, c.want)
+			}
+		})
+	}
+}

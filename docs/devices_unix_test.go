@@ -77,7 +77,19 @@ func TestDevicesGuide(t *testing.T) {
 		}
 	}
 	script.WriteString("until zyre log query --db mesh.db --event text | grep 'new settings'; do sleep 1; done\n")
-	wantAll(t, runTour(t, dir, script.String()),
+	// A sensor that reboots while both gateways are down still has its settings.
+	fmt.Fprintf(&script, `
+mkdir alone && cp -R s1 s1.map alone && cd alone
+export ZYRE_PORT=%d ZYRE_ROSTER=../office
+python3 ../sensor.py --roster s1 --box s1.db --leaf &
+zyre log tail > log &
+until grep 'new settings.*every=2' log; do sleep 1; done
+`, hosttest.FreePort(t))
+	output := runTour(t, dir, script.String())
+	if strings.Contains(output, "may not keep") {
+		t.Errorf("a sensor is advised to become a keeper:\n%s", output)
+	}
+	wantAll(t, output,
 		`readings/s1/load "\d+\.\d\d"`, `(?m)^the LED is on`, `s\d .*: the LED is off`, `sensors are not allowed to send commands`,
 		`s1 .*the battery is low`, `confirmed by 2 devices`, `new settings every=2`, `MESSAGE .* readings/s2/load`, `delivered: the LED is on`)
 	history, err := os.ReadFile(filepath.Join(dir, "history.txt"))

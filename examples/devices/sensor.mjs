@@ -47,6 +47,7 @@ for await (const line of createInterface({ input: zyre.stdout })) {
   const { id, method, params } = JSON.parse(line);
   if (method === "event" && params.type === "READY") {
     name = params.name;
+    send({ method: "map.keep", params: { map: "settings", file: `${name}.map` } }); // for a reboot without gateways
     send({ method: "map.watch", params: { map: "settings" } });
     send({ method: "serve", params: { service: "led" } });
     send({ method: "inbox" });

@@ -50,6 +50,7 @@ for line in zyre.stdout or []:
     method, params = message.get("method"), message.get("params", {})
     if method == "event" and params["type"] == "READY":
         name = params["name"]
+        send(method="map.keep", params={"map": "settings", "file": f"{name}.map"})  # for a reboot without gateways
         send(method="map.watch", params={"map": "settings"})
         send(method="serve", params={"service": "led"})
         send(method="inbox")

@@ -195,10 +195,11 @@ func (r *Client) noteWriters() {
 }
 
 // WarnUnlessKeeper writes a warning to notes whenever the node loses the permission to keep a map,
-// until stop is called.
+// until stop is called. A leaf gets none: it stores a map for its own use, and the permission would let
+// one stolen device change every key.
 func WarnUnlessKeeper(node *zyre.Node, name string, notes io.Writer) (stop func()) {
 	g := hooks.Guard(node)
-	if !g.Policy().IsRoster() {
+	if !g.Policy().IsRoster() || hooks.Of(node).IsLeaf {
 		return func() {}
 	}
 	ctx, cancel := context.WithCancel(context.Background())

@@ -9,9 +9,11 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
 )
@@ -90,24 +92,26 @@ func (c *Chat) readArchive(st *state) error {
 		return err
 	}
 	st.savedKeep = c.keep
-	var archived []*entry
+	var segments []*segment
 	for _, file := range files {
 		if strings.HasPrefix(file.Name(), tempPrefix) {
 			_ = os.Remove(filepath.Join(dir, file.Name())) // the first save reports a directory that is not writable
 		}
 		number, err := strconv.Atoi(strings.TrimSuffix(file.Name(), segmentSuffix))
-		if err != nil || file.Name() != segmentName(number) {
-			continue
+		if err == nil && file.Name() == segmentName(number) {
+			segments = append(segments, &segment{number: number})
 		}
-		s := &segment{number: number}
-		lines, err := c.readSegment(filepath.Join(dir, file.Name()), s)
-		if err != nil {
-			return err
-		}
-		c.archive.segments = append(c.archive.segments, s)
-		archived = append(archived, c.reconcile(st, s, lines)...)
 	}
-	slices.SortFunc(c.archive.segments, func(a, b *segment) int { return cmp.Compare(a.number, b.number) })
+	slices.SortFunc(segments, func(a, b *segment) int { return cmp.Compare(a.number, b.number) })
+	lines, err := c.readSegments(dir, segments)
+	if err != nil {
+		return err
+	}
+	var archived []*entry
+	for i, s := range segments {
+		archived = append(archived, c.reconcile(st, s, lines[i])...)
+	}
+	c.archive.segments = segments
 	c.archive.index(archived)
 	for name, r := range c.rooms {
 		r.peerTime = c.archive.timeOf(name)
@@ -141,6 +145,23 @@ func (c *Chat) readKeep(path string) error {
 	}
 	c.keep = saved
 	return nil
+}
+
+// readSegments reads segments on all CPUs, because parsing them is most of the time that a chat takes to start.
+func (c *Chat) readSegments(dir string, segments []*segment) ([][]archiveLine, error) {
+	lines := make([][]archiveLine, len(segments))
+	errs := make([]error, len(segments))
+	workers := min(runtime.GOMAXPROCS(0), len(segments))
+	var reading sync.WaitGroup
+	for first := range workers {
+		reading.Go(func() {
+			for i := first; i < len(segments); i += workers {
+				lines[i], errs[i] = c.readSegment(filepath.Join(dir, segmentName(segments[i].number)), segments[i])
+			}
+		})
+	}
+	reading.Wait()
+	return lines, cmp.Or(errs...)
 }
 
 // readSegment returns the intact lines of a segment's file, and keeps a copy of a file that has others.

@@ -173,6 +173,7 @@ func (c *Chat) saveLoop() {
 			c.mu.Unlock()
 			c.cleanUpFiles()
 		case <-c.saveDue:
+			c.warnOfFullStore()
 			if c.save() != nil {
 				c.pause(saveRetry)
 				c.saveDue.raise()

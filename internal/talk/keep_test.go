@@ -459,6 +459,41 @@ func TestWhatWasArchivedOrExpiredEarlyIsNotFetchedAgain(t *testing.T) {
 	f.want(FirstRoom, "new")
 }
 
+func TestANearlyFullStoreWarnsThoseWhoKeepMessages(t *testing.T) {
+	f := newFixture(t)
+	f.files.quota = 100
+	f.must(f.host.Attach(t.Context(), FirstRoom, "plan", strings.NewReader(longText[:76])))
+	f.cleanUpFiles()
+	wantEqual(t, "notices by default", len(f.take(Notice)), 0)
+	f.must(f.SetKeep(Forever))
+	f.cleanUpFiles()
+	wantEqual(t, "notices", len(f.take(Notice)), 1)
+}
+
+func TestPrivateConversationsAreKept(t *testing.T) {
+	f := newFixture(t)
+	f.signer = signingKey(1)
+	f.must(f.SetKeep(Forever))
+	mia, tom := f.admit(miaID, "Mia"), f.admit(tomID, "Tom")
+	mia.Watch()
+	_, stop := tom.Watch()
+	party, err := f.host.NewParty([]Who{mia.Self(), tom.Self()})
+	f.must(err)
+	f.must(f.host.WhisperParty(t.Context(), party, "plan"))
+	f.must(tom.Whisper(t.Context(), tom.Self(), "Tom's note"))
+	f.passMonth()
+	wantEqual(t, "conversations", len(f.host.Parties()), 1)
+	wantEqual(t, "expiring", f.Expiring(DefaultKeep), 1)
+	f.must(f.host.Delete(t.Context(), wantTexts(t, tom, Whispers, "plan", "Tom's note")[0].ID))
+	wantTexts(t, tom, Whispers, "Tom's note")
+	wantTexts(t, mia, Whispers)
+
+	stop()
+	f.Dismiss(tomID)
+	f.cleanUp()
+	wantEqual(t, "archived for a former guest", len(f.archive.byID), 0)
+}
+
 func TestKeepText(t *testing.T) {
 	for keep, want := range map[time.Duration]string{math.MaxInt64: "forever", day: "1 day", 36 * time.Hour: "36 hours", 90 * time.Second: "1m30s"} {
 		wantEqual(t, "text", KeepText(keep), want)

@@ -96,8 +96,7 @@ func (c *Chat) copiesOf(e *entry) []*entry {
 	if e.With == nil {
 		return copies
 	}
-	r := c.room(Whispers)
-	for _, other := range r.entries[r.firstFrom(e.SortKey):r.firstFrom(e.SortKey+1)] {
+	for _, other := range slices.Concat(c.between(Whispers, e.SortKey, e.SortKey+1)) {
 		if other != e && other.FirstID == e.FirstID {
 			copies = append(copies, other)
 		}
@@ -216,7 +215,7 @@ func (s *Seat) Parties() (parties []*Party) {
 	s.chat.mu.Lock()
 	defer s.chat.mu.Unlock()
 	isListed := map[string]bool{}
-	for _, e := range slices.Backward(s.chat.room(Whispers).entries) {
+	for e := range s.chat.allWhispers() {
 		if e.With != nil && s.sees(e) && !isListed[partyID(e.With)] {
 			isListed[partyID(e.With)] = true
 			parties = append(parties, s.viewParty(e.With))

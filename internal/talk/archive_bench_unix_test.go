@@ -1,8 +1,11 @@
+//go:build unix
+
 package talk
 
 import (
 	"fmt"
 	"runtime"
+	"syscall"
 	"testing"
 	"time"
 )
@@ -16,26 +19,44 @@ func BenchmarkArchive(b *testing.B) {
 			d.fill(size)
 			b.Run("start", func(b *testing.B) { benchmarkStart(b, d) })
 			b.Run("search", func(b *testing.B) {
-				for b.Loop() {
-					if found := d.host.Search("message 17, which", 1e6); len(found) == 0 {
-						b.Fatal("nothing was found")
+				measure(b, func() {}, func() {
+					if found := d.host.Search("no such words", 50); len(found) > 0 {
+						b.Fatalf("found %v", found)
 					}
-				}
+				})
 			})
 			b.Run("delete", func(b *testing.B) { benchmarkDelete(b, d) })
-			b.Run("say", func(b *testing.B) {
-				const batch = 100 // the recent history must not fill up
-				for b.Loop() {
-					for range batch {
+			b.Run("say100", func(b *testing.B) {
+				measure(b, func() { d.events.Take() }, func() {
+					for range 100 {
 						d.say("a new message")
 					}
 					d.must(d.save())
-					d.events.Take()
-				}
-				b.ReportMetric(float64(b.Elapsed().Microseconds())/float64(b.N*batch), "µs/message")
+				})
 			})
 		})
 	}
+}
+
+// measure repeats a step, and also reports the CPU time of the process, which other programs affect less.
+func measure(b *testing.B, prepare, step func()) {
+	cpuTime := func() time.Duration {
+		var usage syscall.Rusage
+		if err := syscall.Getrusage(syscall.RUSAGE_SELF, &usage); err != nil {
+			b.Fatal(err)
+		}
+		return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
+	}
+	var spent time.Duration
+	for b.Loop() {
+		b.StopTimer()
+		prepare()
+		b.StartTimer()
+		before := cpuTime()
+		step()
+		spent += cpuTime() - before
+	}
+	b.ReportMetric(spent.Seconds()*1000/float64(b.N), "cpu-ms/op")
 }
 
 // fill adds signed messages by the host and nine others, as if the chat had been running.
@@ -72,12 +93,7 @@ func benchmarkStart(b *testing.B, d *diary) {
 		runtime.ReadMemStats(&stats)
 		return float64(stats.HeapAlloc) / (1 << 20)
 	}
-	for b.Loop() {
-		b.StopTimer()
-		d.stop()
-		b.StartTimer()
-		d.start(Options{})
-	}
+	measure(b, d.stop, func() { d.start(Options{}) })
 	d.events.Take()
 	d.must(d.save())
 	b.ReportMetric(heap(), "MiB-heap")
@@ -90,16 +106,18 @@ func benchmarkDelete(b *testing.B, d *diary) {
 			own = append(own, m.ID)
 		}
 	}
+	own = own[len(own)/2:]
 	var rewritten int64
-	var spent time.Duration
-	for i := 0; b.Loop(); i++ {
-		before := d.segmentFiles()
-		began := time.Now()
-		d.must(d.host.Delete(b.Context(), own[len(own)/2+i]))
-		spent += time.Since(began)
+	before := d.segmentFiles()
+	count := func() {
 		_, size := d.rewrittenSince(before)
 		rewritten += size
+		before = d.segmentFiles()
 	}
-	b.ReportMetric(float64(spent.Nanoseconds())/float64(b.N), "ns/op")
-	b.ReportMetric(float64(rewritten>>10)/float64(b.N), "KiB-of-archive-rewritten")
+	measure(b, count, func() {
+		d.must(d.host.Delete(b.Context(), own[0]))
+		own = own[1:]
+	})
+	count()
+	b.ReportMetric(float64(rewritten>>10)/float64(b.N), "KiB-of-archive/op")
 }

@@ -62,6 +62,7 @@ export type Presence = {
   rooms: Room[];
   people: Person[];
   days: number;
+  keep: string;
   maxText: number;
   maxFile: number;
   maxRecipients: number;
@@ -122,6 +123,7 @@ export type Request =
   | { do: "startGuests" | "stopGuests" | "guestLink" | "renewLink" | "kick"; text?: string }
   | { do: "delete" | "locate"; message: string }
   | { do: "party"; with: string[] }
+  | { do: "keep" | "countExpiring"; text: string }
   | { do: "autostart"; text: "on" | "off" }
   | { do: "notify"; conversation: string; text: Level }
   | { do: "forget" | "cancel"; conversation: string }
@@ -147,6 +149,7 @@ export type Frame = {
   summaries?: Record<string, Summary>;
   rooms?: Room[];
   link?: Link;
+  count?: number;
   party?: Party;
 };
 

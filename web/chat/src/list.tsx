@@ -185,5 +185,13 @@ function Beginning({ chat, presence, timeline }: Props) {
   if (presence.days === 0) {
     return <p class="beginning">{host} keeps no history. This is what was said since their chat started.</p>;
   }
+  if (presence.keep !== `${presence.days} days`) {
+    return (
+      <p class="beginning">
+        Messages are kept {presence.keep === "forever" ? "forever" : `for ${presence.keep}`} here. Latecomers get up to{" "}
+        {presence.days} days.
+      </p>
+    );
+  }
   return <p class="beginning">This room has history: messages stay for {presence.days} days, also for latecomers.</p>;
 }

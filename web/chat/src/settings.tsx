@@ -1,3 +1,4 @@
+import { useEffect, useRef, useState } from "preact/hooks";
 import type { Level, Person, Presence } from "./api";
 import type { Chat } from "./chat";
 import { Dialog } from "./dialog";
@@ -15,6 +16,7 @@ export function Settings({ onClose, ...props }: Props & { onClose(): void }) {
     <Dialog title="Settings" onClose={onClose}>
       <div class="manage">
         {props.presence.owner && <Autostart {...props} />}
+        {props.presence.owner && props.presence.days > 0 && <Keep {...props} />}
         <Levels {...props} />
         <Absent {...props} />
       </div>
@@ -37,6 +39,92 @@ function Autostart({ chat, presence }: Props) {
       {failure}
     </>
   );
+}
+
+/** keepTimes are the choices of the window. The chat describes its setting in the same words, and accepts them. */
+const keepTimes = ["1 day", "7 days", "30 days", "90 days", "365 days", "forever"];
+
+/** Keep chooses how long messages are stored. A choice needs a second step, because arrow keys pass through the others. */
+function Keep({ chat, presence }: Props) {
+  const { ask, failure } = useRequests(chat);
+  const [choice, setChoice] = useState<{ time: string; lost?: number }>();
+  const select = useRef<HTMLSelectElement>(null);
+  const question = useRef<HTMLDivElement>(null);
+  const times = keepTimes.includes(presence.keep) ? keepTimes : [presence.keep, ...keepTimes];
+  const choose = async (time: string) => {
+    if (time === presence.keep) {
+      setChoice(undefined);
+      return;
+    }
+    setChoice({ time });
+    const reply = await ask({ do: "countExpiring", text: time });
+    setChoice((latest) => (latest?.time === time ? reply && { time, lost: reply.count ?? 0 } : latest));
+  };
+  const finish = () => {
+    setChoice(undefined);
+    select.current?.focus();
+  };
+  const apply = async (time: string) => {
+    await ask({ do: "keep", text: time });
+    finish();
+  };
+  useEffect(() => {
+    question.current?.scrollIntoView({ block: "nearest" });
+  }, [choice]);
+  return (
+    <>
+      <h3>History</h3>
+      <ul class="items">
+        <li>
+          <label class="label" for="keep">
+            Keep messages
+          </label>
+          <select
+            id="keep"
+            class="button"
+            ref={select}
+            value={choice?.time ?? presence.keep}
+            onChange={(event) => choose(event.currentTarget.value)}
+          >
+            {times.map((time) => (
+              <option key={time} value={time}>
+                {time === "forever" ? "Forever" : `For ${time}`}
+              </option>
+            ))}
+          </select>
+        </li>
+      </ul>
+      {choice?.lost !== undefined && (
+        <>
+          <p role="alert">{describeLoss(choice.lost)}</p>
+          <div class="choices" ref={question}>
+            <button type="button" class="button" onClick={finish}>
+              Cancel
+            </button>
+            <button
+              type="button"
+              class={choice.lost > 0 ? "button solid danger" : "button solid"}
+              onClick={() => apply(choice.time)}
+            >
+              {choice.lost > 0 ? "Delete" : "Save"}
+            </button>
+          </div>
+        </>
+      )}
+      {failure}
+      <p class="hint">
+        This applies only to this computer. Notes to self never expire. People who join later get at most the last{" "}
+        {presence.days} days.
+      </p>
+    </>
+  );
+}
+
+function describeLoss(count: number): string {
+  if (count === 0) {
+    return "This deletes no messages now.";
+  }
+  return `This permanently deletes ${count.toLocaleString("en")} older ${count === 1 ? "message" : "messages"} from this computer, with any attachments.`;
 }
 
 function Levels({ chat, presence }: Props) {

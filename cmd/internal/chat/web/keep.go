@@ -2,6 +2,7 @@ package web
 
 import (
 	"fmt"
+	"net/http"
 	"regexp"
 	"strings"
 	"time"
@@ -27,4 +28,32 @@ func ParseKeep(text string) (time.Duration, error) {
 		return 0, fmt.Errorf("%q is ambiguous, and older messages would be deleted: use the unit s, min, h, d or w", text)
 	}
 	return keep, nil
+}
+
+// countExpiring tells the window how many messages a setting would delete.
+func (w *Window) countExpiring(r request, reply *frame) error {
+	keep, err := ParseKeep(r.Text)
+	if err == nil {
+		reply.Count = w.server.chat.Expiring(keep)
+	}
+	return err
+}
+
+func (w *Window) setKeep(r request, _ *frame) error {
+	keep, err := ParseKeep(r.Text)
+	if err != nil {
+		return err
+	}
+	if err := w.server.chat.SetKeep(keep); err != nil {
+		return refusal{http.StatusUnprocessableEntity, err.Error()} // the host may see paths
+	}
+	return nil
+}
+
+// keepFor describes how far back a seat can read the rooms.
+func keepFor(chat *talk.Chat, seat *talk.Seat) string {
+	if seat.Self().Guest != "" {
+		return talk.KeepText(min(chat.Keep(), talk.DefaultKeep))
+	}
+	return talk.KeepText(chat.Keep())
 }

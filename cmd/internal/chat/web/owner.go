@@ -19,15 +19,17 @@ var ownerActions = map[string]func(w *Window, r request, reply *frame) error{
 		}
 		return nil
 	},
-	"join":        (*Window).join,
-	"leave":       func(w *Window, r request, _ *frame) error { return w.controls.Leave(r.Text) },
-	"startGuests": func(w *Window, _ request, _ *frame) error { return w.controls.SetGuestPage(true) },
-	"stopGuests":  func(w *Window, _ request, _ *frame) error { return w.controls.SetGuestPage(false) },
-	"guestLink":   (*Window).guestLink,
-	"renewLink":   (*Window).renewLink,
-	"kick":        (*Window).dismiss,
-	"forget":      (*Window).forget,
-	"autostart":   (*Window).setAutostart,
+	"join":          (*Window).join,
+	"leave":         func(w *Window, r request, _ *frame) error { return w.controls.Leave(r.Text) },
+	"startGuests":   func(w *Window, _ request, _ *frame) error { return w.controls.SetGuestPage(true) },
+	"stopGuests":    func(w *Window, _ request, _ *frame) error { return w.controls.SetGuestPage(false) },
+	"guestLink":     (*Window).guestLink,
+	"renewLink":     (*Window).renewLink,
+	"kick":          (*Window).dismiss,
+	"forget":        (*Window).forget,
+	"autostart":     (*Window).setAutostart,
+	"countExpiring": (*Window).countExpiring,
+	"keep":          (*Window).setKeep,
 	"notify": func(w *Window, r request, _ *frame) error {
 		room, _ := r.Conversation.room()
 		return w.controls.SetNotifyLevel(room, talk.NotifyLevel(r.Text))

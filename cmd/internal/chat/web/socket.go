@@ -70,6 +70,7 @@ type frame struct {
 	Summaries map[conversation]summaryView `json:"summaries,omitempty"`
 	Rooms     []roomView                   `json:"rooms,omitempty"`
 	Link      *linkView                    `json:"link,omitempty"`
+	Count     int                          `json:"count,omitempty"`
 	Party     *partyView                   `json:"party,omitempty"`
 }
 

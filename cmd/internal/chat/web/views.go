@@ -86,6 +86,7 @@ type presenceView struct {
 	Rooms   []roomView   `json:"rooms"`
 	People  []personView `json:"people"`
 	Days    int          `json:"days"` // of history; 0 if the host keeps none
+	Keep    string       `json:"keep"` // how far back the seat can read, such as "90 days" or "forever"
 	MaxText int          `json:"maxText"`
 	MaxFile int64        `json:"maxFile"`
 	// SecretNames are patterns for the names of files that the page sends only after a warning.
@@ -109,6 +110,7 @@ func viewPresence(chat *talk.Chat, seat *talk.Seat) *presenceView {
 	v.Self.Name = usertext.Line(seat.Self().Name) // without quotes, because the page edits it and looks for mentions of it
 	if chat.History() == talk.Shared {
 		v.Days = talk.Days
+		v.Keep = keepFor(chat, seat)
 	}
 	for _, room := range chat.Rooms() {
 		v.Rooms = append(v.Rooms, viewRoom(room))

@@ -17,16 +17,16 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 )
 
-// A fleet is a number of leaves that run "zyre receive" in this process.
-type fleet struct {
+// A benchFleet is a number of leaves that run "zyre receive" in this process.
+type benchFleet struct {
 	port, image string
 	names       []string
 	version     int
 }
 
-func startFleet(b *testing.B, count int) *fleet {
+func startBenchFleet(b *testing.B, count int) *benchFleet {
 	dir := b.TempDir()
-	f := &fleet{port: clitest.Port(b), image: filepath.Join(dir, "firmware.bin")}
+	f := &benchFleet{port: clitest.Port(b), image: filepath.Join(dir, "firmware.bin")}
 	ctx, stop := context.WithCancel(context.Background())
 	var leaves sync.WaitGroup
 	b.Cleanup(leaves.Wait)
@@ -53,7 +53,7 @@ func mustSucceed(b *testing.B, err error) {
 }
 
 // command returns a child process, so that its CPU time excludes that of the leaves.
-func (f *fleet) command(b *testing.B, args ...string) *exec.Cmd {
+func (f *benchFleet) command(b *testing.B, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(b.Context(), os.Args[0], clitest.OnLoopback(f.port, args...)...)
 	cmd.Env = append(os.Environ(), clitest.AsProgram+"=1")
 	return cmd
@@ -64,19 +64,19 @@ func interrupt(cmd *exec.Cmd) {
 	_ = cmd.Wait()
 }
 
-func (f *fleet) newImage(b *testing.B) (path string) {
+func (f *benchFleet) newImage(b *testing.B) (path string) {
 	f.version++
 	mustSucceed(b, os.WriteFile(f.image, fmt.Append(nil, "version ", f.version), 0o600))
 	return f.image
 }
 
-func (f *fleet) publish(b *testing.B, flags ...string) *exec.Cmd {
+func (f *benchFleet) publish(b *testing.B, flags ...string) *exec.Cmd {
 	args := []string{"publish", f.newImage(b), "--name", "office", "--wait", "5m", "--expect", strings.Join(f.names, ",")}
 	return f.command(b, append(args, flags...)...)
 }
 
 // rollOut updates all leaves, and returns the CPU time of the publisher.
-func (f *fleet) rollOut(b *testing.B, flags ...string) time.Duration {
+func (f *benchFleet) rollOut(b *testing.B, flags ...string) time.Duration {
 	cmd := f.publish(b, flags...)
 	if text, err := cmd.CombinedOutput(); err != nil {
 		b.Fatalf("%v: %s", err, text)
@@ -85,7 +85,7 @@ func (f *fleet) rollOut(b *testing.B, flags ...string) time.Duration {
 }
 
 // idleShare returns the share of a core that a standing offer uses once all leaves have confirmed.
-func (f *fleet) idleShare(b *testing.B) float64 {
+func (f *benchFleet) idleShare(b *testing.B) float64 {
 	const period = 20 * time.Second
 	cmd := f.publish(b, "--stay")
 	stdout, err := cmd.StdoutPipe()
@@ -122,7 +122,7 @@ func cpuTimeOf(b *testing.B, pid int) (sum time.Duration) {
 func BenchmarkFleet(b *testing.B) {
 	for _, count := range []int{100, 1000} {
 		b.Run(fmt.Sprint("leaves=", count), func(b *testing.B) {
-			f := startFleet(b, count)
+			f := startBenchFleet(b, count)
 			for _, flags := range [][]string{nil, {"--batch=5"}} {
 				b.Run("roll-out"+strings.Join(flags, ""), func(b *testing.B) {
 					var sum time.Duration

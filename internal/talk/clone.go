@@ -121,7 +121,7 @@ func (c *Chat) receiveRun(p *peer, claim *runClaim) {
 
 // takeDueClaims returns the claims to send to a peer with its presence. The caller must hold mu.
 func (c *Chat) takeDueClaims(p *peer) (due []packet) {
-	if !slices.Contains(p.flags, flagClones) {
+	if !p.isChat || !slices.Contains(p.flags, flagClones) { // a chat in another cluster would show a packet as text
 		return nil
 	}
 	if !p.hasPresence && c.clones.own != nil {

@@ -55,3 +55,14 @@ func TestAProbeIsNoMoreReachableThanItsChat(t *testing.T) {
 	}
 	wantEqual(t, "closing", node.Close(t.Context()), nil)
 }
+
+func TestAChatInAnotherClusterIsSentNoClaims(t *testing.T) {
+	f := newFixture(t)
+	f.signer = keyOf("ann")
+	f.signClaim(&runClaim{})
+	f.enter(bobID, "bob", version, flagClones)
+	f.handle(&zyre.Event{Kind: zyre.Enter, Peer: carolID, Headers: map[string]string{Header: version + " " + flagClones, clusterHeader: "other"}})
+	due := f.takeDuePackets()
+	wantEqual(t, "packets for the same cluster", len(due[bobID]), 2)
+	wantEqual(t, "packets for another cluster", len(due[carolID]), 0)
+}

@@ -10,9 +10,9 @@ import (
 
 const (
 	appName = "Zyre Chat"
-	// maxWaiting limits the topics that wait to be shown. The oldest is dropped first.
-	maxWaiting = 16
-	// maxShown limits the notifications that respond to a click.
+	// maxWaiting limits the topics that wait to be shown or removed.
+	maxWaiting = 2 * maxShown
+	// maxShown limits the notifications that respond to a click, and can be withdrawn.
 	maxShown = 256
 	// showInterval is the minimum interval between two notifications.
 	showInterval = time.Second
@@ -26,6 +26,7 @@ var ErrNoDesktop = errors.New("there is no desktop session")
 // A Notification is plain text in UTF-8, without control characters.
 type Notification struct {
 	Topic       string // it replaces an earlier one with the same topic, where the system supports that
+	Origin      string // who has caused it; a flood displaces and delays only notifications of its own origin
 	Subject     string // identifies it for Withdraw
 	Title, Body string
 	OnClick     func() // must not block; not supported on macOS
@@ -41,10 +42,11 @@ type Notifier struct {
 
 	mu             sync.Mutex
 	waiting, shown []Notification // oldest first
+	lastOrigin     string
 }
 
 // NewNotifier returns a notifier, which shows nothing until Run is called.
-func NewNotifier() *Notifier { return &Notifier{due: make(chan struct{}, maxWaiting)} }
+func NewNotifier() *Notifier { return &Notifier{due: make(chan struct{}, 1)} }
 
 // Show queues a notification. It never blocks.
 func (n *Notifier) Show(note Notification) {
@@ -62,9 +64,21 @@ func (n *Notifier) Withdraw(subject string) {
 		note := &n.shown[i]
 		note.isObsolete = note.isObsolete || note.Subject == subject
 		if note.isObsolete && !slices.ContainsFunc(n.waiting, note.hasSameTopic) {
-			n.queue(Notification{Topic: note.Topic, isWithdrawn: true})
+			n.queue(Notification{Topic: note.Topic, Origin: note.Origin, isWithdrawn: true})
 		}
 	}
+}
+
+// Subjects returns the subjects of the notifications that are waiting or shown.
+func (n *Notifier) Subjects() (subjects []string) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	for _, note := range slices.Concat(n.waiting, n.shown) {
+		if !note.isWithdrawn {
+			subjects = append(subjects, note.Subject)
+		}
+	}
+	return subjects
 }
 
 // queue wakes Run for a notification. The caller must hold mu.
@@ -76,13 +90,25 @@ func (n *Notifier) queue(note Notification) {
 	}
 }
 
-// put replaces the notification with the same topic, or appends note and enforces the limit.
+// put replaces the notification with the same topic, or appends note. At the limit, it drops the oldest
+// notification of the origin that has the most.
 func put(notes []Notification, note Notification, limit int) []Notification {
 	if i := slices.IndexFunc(notes, note.hasSameTopic); i >= 0 {
 		notes[i] = note
 		return notes
 	}
-	return append(notes[max(0, len(notes)+1-limit):], note)
+	notes = append(notes, note)
+	if len(notes) <= limit {
+		return notes
+	}
+	counts := map[string]int{}
+	most := 0
+	for _, other := range notes {
+		counts[other.Origin]++
+		most = max(most, counts[other.Origin])
+	}
+	i := slices.IndexFunc(notes, func(other Notification) bool { return counts[other.Origin] == most })
+	return slices.Delete(notes, i, i+1)
 }
 
 func (note Notification) hasSameTopic(other Notification) bool { return note.Topic == other.Topic }
@@ -92,14 +118,13 @@ func (n *Notifier) Run(ctx context.Context, report func(error)) {
 	sys := system{onClick: n.click}
 	defer sys.close()
 	isFailing := false
-	for {
-		select {
-		case <-n.due:
-		case <-ctx.Done():
-			return
-		}
+	for ctx.Err() == nil {
 		note, ok := n.next()
 		if !ok {
+			select {
+			case <-n.due:
+			case <-ctx.Done():
+			}
 			continue
 		}
 		if note.isWithdrawn {
@@ -119,19 +144,28 @@ func (n *Notifier) Run(ctx context.Context, report func(error)) {
 	}
 }
 
-// next takes the oldest waiting notification, and gives it the id of the one that it replaces.
+// next takes a waiting notification, and gives it the id of the one that it replaces. Removals come first,
+// and origins take turns.
 func (n *Notifier) next() (Notification, bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if len(n.waiting) == 0 {
 		return Notification{}, false
 	}
-	note := n.waiting[0]
-	n.waiting = n.waiting[1:]
+	first := slices.IndexFunc(n.waiting, func(note Notification) bool { return note.isWithdrawn })
+	if first < 0 {
+		first = max(0, slices.IndexFunc(n.waiting, func(note Notification) bool { return note.Origin != n.lastOrigin }))
+	}
+	note := n.waiting[first]
+	n.waiting = slices.Delete(n.waiting, first, first+1)
 	if i := slices.IndexFunc(n.shown, note.hasSameTopic); i >= 0 {
 		note.id = n.shown[i].id
+		n.shown = slices.Delete(n.shown, i, i+1)
 	}
-	n.shown = put(n.shown, note, maxShown) // Withdraw must find it while it is being shown
+	if !note.isWithdrawn {
+		n.lastOrigin = note.Origin
+		n.shown = put(n.shown, note, maxShown) // Withdraw must find it while it is being shown
+	}
 	return note, true
 }
 

@@ -23,6 +23,23 @@ func TestABurstLeavesTheLatestOfEachTopic(t *testing.T) {
 	}
 }
 
+func TestAFloodNeitherDropsNorDelaysOtherOrigins(t *testing.T) {
+	n := NewNotifier()
+	flood := func(prefix string) {
+		for i := range maxWaiting {
+			n.Show(Notification{Topic: prefix + strconv.Itoa(i), Origin: "flooder"})
+		}
+	}
+	flood("before")
+	n.Show(Notification{Topic: "bob", Origin: "bob"})
+	flood("after")
+	first, _ := n.next()
+	second, _ := n.next()
+	if first.Topic != "bob" && second.Topic != "bob" {
+		t.Errorf("got %q and %q, want bob", first.Topic, second.Topic)
+	}
+}
+
 func TestWithdrawingTheReplacementStillRemovesTheOriginal(t *testing.T) {
 	n := NewNotifier()
 	n.Show(Notification{Topic: "room", Subject: "shown"})

@@ -28,7 +28,7 @@ func (d notifyingDisplay) Said(m talk.Message) {
 	}
 }
 
-// Recalled notifies the user of the latest message that they have missed in a room, or from each chat that whispered.
+// Recalled notifies the user of the latest message that they have missed from each sender in each conversation.
 func (d notifyingDisplay) Recalled(room string, messages []talk.Message) {
 	d.Display.Recalled(room, messages)
 	isNotified := map[string]bool{}
@@ -45,6 +45,15 @@ func (d notifyingDisplay) Deleted(m talk.Message) {
 	d.session.notifier.Withdraw(m.ID)
 }
 
+// withdrawRead removes the notifications of messages that the user has read, wherever that was.
+func (c *Session) withdrawRead() {
+	for _, id := range c.notifier.Subjects() {
+		if m, _ := c.seat.Message(id); !m.Unread {
+			c.notifier.Withdraw(id)
+		}
+	}
+}
+
 // runNotifier shows desktop notifications until ctx ends.
 func (c *Session) runNotifier(ctx context.Context) {
 	c.notifier.Run(ctx, func(err error) {
@@ -59,7 +68,7 @@ func (c *Session) showOnDesktop(m talk.Message) {
 	if isAnnounced || !c.usesDesktop {
 		return
 	}
-	note := Notification{Topic: topicOf(m), Subject: m.ID, Body: excerpt(m)}
+	note := Notification{Topic: topicOf(m), Origin: m.From.Node.String(), Subject: m.ID, Body: excerpt(m)}
 	place := " in " + m.Room
 	if m.Room == talk.Whispers {
 		place = " (private)"
@@ -71,11 +80,9 @@ func (c *Session) showOnDesktop(m talk.Message) {
 	c.notifier.Show(note)
 }
 
+// topicOf lets a notification replace only one of the same sender in the same conversation.
 func topicOf(m talk.Message) string {
-	if m.Room == talk.Whispers {
-		return "chat " + m.From.Node.String() // a peer can invent any number of guests and conversations
-	}
-	return "room " + m.Room
+	return talk.Conversation{With: m.From}.ID() + " " + m.Conversation().ID()
 }
 
 // excerpt returns the start of a message as one line.

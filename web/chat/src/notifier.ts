@@ -29,7 +29,10 @@ export class Notifier {
   private readonly chime = new Chime();
   /** announced has the order of the last message in each conversation that needs no further notification. */
   private readonly announced: Marks;
-  private readonly shown = new Map<string, { id: string; notification: Notification }>();
+  /** shown has the latest notification of each sender in each conversation. */
+  private readonly shown = new Set<{ message: Message; notification: Notification }>();
+  /** delayed has the messages that are being announced, until their conversation is read. */
+  private readonly delayed = new Set<Message>();
   private soundedAt = Number.NEGATIVE_INFINITY;
   /** sound tells whether the last sound could be played. */
   private sound = Promise.resolve(false);
@@ -118,6 +121,15 @@ export class Notifier {
       this.skip(message);
       return;
     }
+    this.delayed.add(message);
+    try {
+      await this.ring(message);
+    } finally {
+      this.delayed.delete(message);
+    }
+  }
+
+  private async ring(message: Message) {
     const { purges } = this;
     if ((this.memory.get("lastTab") ?? this.tab) !== this.tab) {
       await pause(otherTabDelay);
@@ -130,42 +142,56 @@ export class Notifier {
       this.sound = this.chime.play();
     }
     const hasSounded = await this.sound;
-    if (purges === this.purges || (await this.listener.exists(message.id))) {
+    const exists = purges === this.purges || (await this.listener.exists(message.id));
+    if (exists && this.delayed.has(message)) {
       this.show(message, hasSounded);
     }
   }
 
-  /** dismiss removes the system notification of a conversation that has been read. */
+  /** dismiss removes the system notifications of a conversation that has been read. */
   dismiss(conversation: string) {
-    this.shown.get(conversation)?.notification.close();
-    this.shown.delete(conversation);
+    for (const message of this.delayed) {
+      if (message.conversation === conversation) {
+        this.delayed.delete(message);
+      }
+    }
+    this.close((message) => message.conversation === conversation);
+  }
+
+  private close(matches: (message: Message) => boolean) {
+    for (const entry of this.shown) {
+      if (matches(entry.message)) {
+        entry.notification.close();
+        this.shown.delete(entry);
+      }
+    }
   }
 
   /** dismissDeleted removes the system notifications of messages that no longer exist. */
   async dismissDeleted() {
     this.purges++;
-    for (const [conversation, { id }] of [...this.shown]) {
-      if (!(await this.listener.exists(id)) && this.shown.get(conversation)?.id === id) {
-        this.dismiss(conversation);
+    for (const { message } of [...this.shown]) {
+      if (!(await this.listener.exists(message.id))) {
+        this.close((other) => other === message);
       }
     }
   }
 
-  /** show replaces the system notification of a conversation. Unless silent, it plays the system's sound. */
+  /** show replaces the sender's system notification in a conversation. Unless silent, it plays the system's sound. */
   private show(message: Message, silent: boolean) {
     if (permission() !== "granted") {
       return;
     }
     const { conversation } = message;
     const body = [...flattened(message.text || (message.file?.name ?? ""))].slice(0, maxPreview).join("");
-    this.dismiss(conversation);
+    this.close((other) => other.conversation === conversation && other.from.conversation === message.from.conversation);
     try {
       const notification = new Notification(titleOf(message, this.listener.isMention(message)), { body, silent });
       notification.addEventListener("click", () => {
         window.focus();
         this.listener.onOpen(conversation);
       });
-      this.shown.set(conversation, { id: message.id, notification });
+      this.shown.add({ message, notification });
     } catch {
       // Chrome on Android allows notifications only from a service worker. The sound still plays.
     }

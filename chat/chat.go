@@ -40,7 +40,7 @@ type Options struct {
 	// in a temporary directory until it is shut down.
 	Dir string
 	// Keep is how long messages are stored. It is saved in Dir, and zero leaves the stored setting, which is
-	// 30 days at first.
+	// 30 days at first. A shorter time deletes older messages immediately.
 	Keep time.Duration
 }
 
@@ -65,9 +65,6 @@ type Chat struct {
 // read any. The chat is in cfg.Groups and in the rooms that it has joined in earlier runs. If they are not set,
 // cfg.Name, cfg.ID and cfg.Security.Cert are those of the last run.
 func Start(ctx context.Context, cfg zyre.Config, opt Options) (*Chat, error) {
-	if opt.Keep < 0 {
-		return nil, fmt.Errorf("chat: Options.Keep is %v, but must not be negative: use Forever to keep all messages", opt.Keep)
-	}
 	network, _ := virtual.Choose(ctx, cfg.Network) // zyre.Start returns the same error
 	options := talk.Options{
 		Dir:        opt.Dir,

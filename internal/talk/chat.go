@@ -49,6 +49,8 @@ type Options struct {
 	// Embedded is for a chat that a program controls. Start then fails if Dir cannot be used, adds cfg.Groups to
 	// the rooms of the last run, and does not join FirstRoom. Stored messages cause no Recalled events.
 	Embedded bool
+	// ResumesRooms makes the rooms of the last run override cfg.Groups, even if the user has left them all.
+	ResumesRooms bool
 	// Mesh identifies a secure mesh, and is empty for an open one. Each mesh and cluster gets its own
 	// subdirectory of Dir, so that history never leaks from one to another.
 	Mesh        string
@@ -76,6 +78,7 @@ type Chat struct {
 	cluster     string
 	isEncrypted bool
 	isEmbedded  bool
+	resumes     bool   // Options.ResumesRooms, if there is a last run
 	serviceName string // differs between clusters
 	now         func() time.Time
 	onSend      func(to zyre.ID, canCatchUp bool)
@@ -142,7 +145,7 @@ func Start(ctx context.Context, cfg zyre.Config, opt Options) (*Chat, error) {
 			return nil, err
 		}
 	}
-	if len(c.joined) == 0 && !c.isEmbedded {
+	if len(c.joined) == 0 && !c.isEmbedded && !c.resumes {
 		c.joined = []string{FirstRoom}
 	}
 	cfg.Groups = slices.Clone(c.joined)

@@ -86,7 +86,7 @@ func (c *Chat) openState(cfg *zyre.Config, opt Options) error {
 		name = hashOf([]string{opt.Mesh, cfg.Cluster}).String()
 	}
 	st := &state{dir: filepath.Join(opt.Dir, name), savedKeep: c.keep}
-	err := c.loadState(st, cfg)
+	err := c.loadState(st, cfg, opt)
 	if err == nil {
 		c.state = st
 		return nil
@@ -109,7 +109,7 @@ func (c *Chat) openState(cfg *zyre.Config, opt Options) error {
 	return nil
 }
 
-func (c *Chat) loadState(st *state, cfg *zyre.Config) (err error) {
+func (c *Chat) loadState(st *state, cfg *zyre.Config, opt Options) (err error) {
 	if err := disk.MkdirAll(st.dir, 0o700); err != nil {
 		return err
 	}
@@ -132,6 +132,10 @@ func (c *Chat) loadState(st *state, cfg *zyre.Config) (err error) {
 	secret, err := c.readIdentity(filepath.Join(st.dir, identityFile))
 	if err != nil {
 		return err
+	}
+	c.resumes = opt.ResumesRooms && saved.Version > 0
+	if c.resumes {
+		c.joined = nil
 	}
 	c.applyProfile(saved, cfg)
 	return c.applyIdentity(secret, cfg)

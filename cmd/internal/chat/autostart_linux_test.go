@@ -1,11 +1,23 @@
 package chat
 
-import "testing"
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/zyretest"
+)
 
 func TestAutostartIsOnOnlyForItsMesh(t *testing.T) {
 	t.Setenv("XDG_CONFIG_HOME", t.TempDir())
 	state := t.TempDir()
-	inCluster := func(name string) Autostart { return Autostart{State: state, Mesh: []string{"--cluster=" + name}} }
+	inCluster := func(name string) Autostart {
+		return Autostart{State: state, Mesh: []string{"--cluster=" + name}, Program: stableProgram()}
+	}
 	must(t, inCluster("office").Set(true))
 	if (Autostart{State: state, MeshNames: []string{"cluster"}}).IsOn() {
 		t.Error("IsOn without a cluster = true")
@@ -15,4 +27,114 @@ func TestAutostartIsOnOnlyForItsMesh(t *testing.T) {
 			t.Errorf("IsOn in cluster %s = %t, want %t", name, got, want)
 		}
 	}
+}
+
+func TestAutostartIsOffWhileTheSystemHasDisabledIt(t *testing.T) {
+	t.Setenv("XDG_CONFIG_HOME", t.TempDir())
+	a := Autostart{State: t.TempDir(), Program: stableProgram()}
+	path, err := a.item().path()
+	must(t, err)
+	for line, want := range map[string]bool{
+		"Hidden=true": false, "X-GNOME-Autostart-enabled=false": false, "X-MATE-Autostart-enabled = false": false,
+		"Hidden=false": true, "X-GNOME-Autostart-enabled=true": true,
+	} {
+		must(t, a.Set(true))
+		if !a.IsOn() {
+			t.Error("IsOn = false after turning it on")
+		}
+		entry, err := a.item().content()
+		must(t, err)
+		must(t, os.WriteFile(path, []byte(entry+line+"\n"), 0o600))
+		if got := a.IsOn(); got != want {
+			t.Errorf("IsOn with %s = %t", line, got)
+		}
+	}
+	listing := []byte("disabled services = {\n\t\"new\" => disabled\n\t\"old\" => true\n\t\"on\" => enabled\n}\n")
+	for item, want := range map[LoginItem]bool{"new": true, "old": true, "on": false, "absent": false} {
+		if got := item.isListedAsDisabled(listing); got != want {
+			t.Errorf("launchd has disabled %s: got %t", item, got)
+		}
+	}
+}
+
+func TestTheLoginItemSurvivesAnUpgrade(t *testing.T) {
+	t.Setenv("XDG_CONFIG_HOME", t.TempDir())
+	bin := t.TempDir()
+	t.Setenv("PATH", bin)
+	old := filepath.Join(t.TempDir(), `zyre "1" 100% \$`)
+	must(t, os.WriteFile(old, nil, 0o700))
+	link := filepath.Join(bin, "zyre")
+	must(t, os.Symlink(old, link))
+	if got := linkTo(old, old, "zyre"); got != link {
+		t.Errorf("the program is %s, want the link on the PATH", got)
+	}
+	current := stableProgram()
+	if got := linkTo(current, "zyre"); got != current {
+		t.Errorf("the program is %s, which is another installation", got)
+	}
+
+	a := Autostart{State: t.TempDir(), Mesh: []string{"--cluster=office"}, Program: old}
+	must(t, a.Set(true))
+	before, _ := a.item().read()
+	must(t, a.item().Repair(current))
+	if after, _ := a.item().read(); after != before {
+		t.Errorf("a working item became %s", after)
+	}
+	must(t, os.Remove(old))
+	if a.IsOn() {
+		t.Error("IsOn = true without the program")
+	}
+	must(t, a.item().Repair(current))
+	if !a.IsOn() {
+		t.Error("IsOn = false after the repair")
+	}
+}
+
+func TestALoginKeepsTheNameAndRoomsThatTheUserChose(t *testing.T) {
+	t.Setenv("XDG_CONFIG_HOME", t.TempDir())
+	t.Setenv("BROWSER", "true")
+	t.Setenv("DBUS_SESSION_BUS_ADDRESS", "")
+	port := clitest.Port(t)
+	state := t.TempDir()
+	command := func(flags ...string) []string {
+		return clitest.OnLoopback(port, append([]string{"chat", "--state", state, "--wait=0"}, flags...)...)
+	}
+	start := func(input, name, rooms string, flags ...string) *clitest.Command {
+		t.Helper()
+		chat := clitest.Start(t, strings.NewReader(input), command(flags...)...)
+		chat.Want("/help lists")
+		out := chat.Stdout.String()
+		if !strings.Contains(out, "You are "+name+" ") || !strings.Contains(out, ", in "+rooms+".") {
+			t.Fatalf("want %s in %s, got %s", name, rooms, out)
+		}
+		return chat
+	}
+	login := []string{"--background", "--name=desk-4", "--group=A", "--group=B"}
+	start("", "earlier", "CHAT", "--name=earlier").Exit()
+	wantResult(t, cli.ExitOK, "now starts", command(append(login, "--autostart=on")...)...)
+
+	chat := start("/nick Daniela\n/leave A\n", "desk-4", "A, B", "--open")
+	chat.Want("You left A")
+	wantResult(t, cli.ExitOK, "keeps its name", command(append(login, "--autostart=on")...)...)
+	chat.Interrupt()
+	start("", "Daniela", "B", login...).Interrupt()
+
+	start("/leave B\n", "Daniela", "B").Exit()
+	start("", "Daniela", "no room", login...).Interrupt()
+	start("", "typed", "C", "--background", "--name=typed", "--group=C").Interrupt()
+
+	must(t, os.RemoveAll(filepath.Join(state, talk.OpenMeshDir)))
+	start("", "desk-4", "A, B", login...).Interrupt()
+}
+
+func TestATerminalChatPointsToOneOnAnotherMesh(t *testing.T) {
+	t.Setenv("NO_COLOR", "1")
+	t.Setenv(clitest.DefaultChatState, t.TempDir())
+	port := clitest.Port(t)
+	first := clitest.Start(t, nil, clitest.OnLoopback(port, "chat", "--background", "--cluster=office")...)
+	first.Want("You are")
+	zyretest.Wait(t, func() bool { return len(talk.MeshDirs(cli.DefaultChatState())) > 0 }, "the profile was not saved")
+	second := onTerminal(t, 400, clitest.OnLoopback(port, "chat", "--lines")...)
+	second.want("To reach the running chat, quit and run zyre chat --open.")
+	second.interrupt()
 }

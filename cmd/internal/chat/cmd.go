@@ -220,6 +220,7 @@ func (s *settings) run(cmd *cobra.Command) error {
 	if err != nil {
 		return err
 	}
+	started := s.followLogin(cmd, &cfg, &opt)
 	delivery := new(lifecycle.Delivery)
 	opt.OnSend = recordIn(delivery, ui.IsPiped(scr))
 	var core *talk.Chat
@@ -237,6 +238,7 @@ func (s *settings) run(cmd *cobra.Command) error {
 		return ShowWindow(links, s.sessionOptions(cmd))
 	}
 	s.keep = 0
+	started(core)
 	s.recordRun(cmd, core.Dir(), cfg.Security != nil)
 	delivery.Attach(core.Node())
 	report := zrelog.Attach(core.Node(), s.mesh.Reports())

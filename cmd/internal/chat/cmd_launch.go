@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -13,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/zyre"
 )
 
 var (
@@ -138,6 +140,10 @@ func (s *settings) recordRun(cmd *cobra.Command, dir string, isEncrypted bool) {
 	}
 	run := LastRun{Dir: cli.Absolute(dir), IsEncrypted: isEncrypted, Flags: s.flagsExcept(profileFlags, guestFlags)}
 	last, _ := ReadLastRun(root) // a damaged record is replaced
+	if !s.open && isBesideOther(dir) {
+		s.notices = append(s.notices, "You already have a chat running, with other security options or another cluster. "+
+			"This one has a different identity and history. To reach the running chat, quit and run zyre chat --open.")
+	}
 	if last.IsEncrypted && !isEncrypted && !cmd.Flags().Changed("secret-file") {
 		run.IsEncrypted, run.Flags = true, last.Flags
 		s.notices = append(s.notices, "This chat is not encrypted. To return to your encrypted chat, quit and run zyre chat --open.")
@@ -160,6 +166,7 @@ func (s *settings) loginItem(cmd *cobra.Command, omitted ...string) Autostart {
 		Other: s.flagsExcept(meshFlags, omitted),
 
 		MeshNames: meshFlags,
+		Program:   stableProgram(),
 	}
 }
 
@@ -178,11 +185,16 @@ func (s *settings) setAutostart(cmd *cobra.Command) error {
 		result = "This chat now starts at login, without a window. To open it, run zyre chat --open."
 	case s.autostart != "off":
 		return console.Usagef("--autostart %q: expected on or off", s.autostart)
-	case !item.IsOn():
+	case !item.item().Has():
 		result = "This chat was not set to start at login. For another chat, pass its --state."
 	}
 	if err := item.Set(s.autostart == "on"); err != nil {
 		return fmt.Errorf("--autostart: %w", err)
+	}
+	if s.autostart == "on" {
+		if err := s.setFirstProfile(cmd, item); err != nil {
+			return fmt.Errorf("this chat starts at login, but --name and --group were not saved: %w", err)
+		}
 	}
 	if root := cli.DefaultChatState(); isEncrypted && root != "" {
 		run := LastRun{IsEncrypted: true, Flags: s.flagsExcept(profileFlags, guestFlags)}
@@ -192,6 +204,44 @@ func (s *settings) setAutostart(cmd *cobra.Command) error {
 	}
 	cmd.PrintErrln(result)
 	return nil
+}
+
+// setFirstProfile passes --name and --group on to the next start. It does not while the chat is running, because
+// they would then undo the changes that the user makes until then.
+func (s *settings) setFirstProfile(cmd *cobra.Command, item Autostart) error {
+	hasProfile := s.mesh.Name != "" || len(s.mesh.Groups) > 0
+	if hasProfile && slices.ContainsFunc(talk.MeshDirs(item.State), talk.IsRunning) {
+		cmd.PrintErrln("The running chat keeps its name and rooms. To change them, run zyre chat --open.")
+		return item.setProfile("", nil)
+	}
+	return item.setProfile(s.mesh.Name, s.mesh.Groups)
+}
+
+// followLogin repairs the login item, and applies the rules for its name and rooms to a chat that is about to
+// start. The caller must call started once that is running.
+func (s *settings) followLogin(cmd *cobra.Command, cfg *zyre.Config, opt *talk.Options) (started func(*talk.Chat)) {
+	if !s.isPerson(cmd) || opt.Dir == "" {
+		return func(*talk.Chat) {}
+	}
+	item := s.loginItem(cmd)
+	if err := item.item().Repair(item.Program); err != nil {
+		s.notices = append(s.notices, "This chat no longer starts at login, because the program has moved: "+err.Error()+".")
+	}
+	if s.background {
+		item.yieldToProfile(cfg, opt)
+	}
+	isApplied := item.applyProfile(cfg, opt)
+	return func(core *talk.Chat) {
+		if isApplied && core.Dir() != "" && core.Save() == nil {
+			_ = item.setProfile("", nil) // Save has just written to this directory
+		}
+	}
+}
+
+// isBesideOther reports whether a chat for another mesh is running in the same state directory as the one in dir.
+func isBesideOther(dir string) bool {
+	isOther := func(other string) bool { return other != dir && talk.IsRunning(other) }
+	return dir != "" && slices.ContainsFunc(talk.MeshDirs(filepath.Dir(dir)), isOther)
 }
 
 // configureLogin validates the flags now, because nobody can correct them at login.

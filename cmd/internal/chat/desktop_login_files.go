@@ -4,8 +4,10 @@ package chat
 
 import (
 	"fmt"
+	"html"
 	"os"
 	"path/filepath"
+	"regexp"
 	"runtime"
 	"strings"
 
@@ -31,6 +33,14 @@ const launchAgent = `<?xml version="1.0" encoding="UTF-8"?>
 </dict></plist>
 `
 
+var (
+	execLine      = regexp.MustCompile(`(?m)^Exec *= *(.*)$`)
+	argumentArray = regexp.MustCompile(`(?s)<array>\s*(.*?)\s*</array>`)
+	lineBreak     = regexp.MustCompile(`\n\s*`)
+	// disablingKey matches what the settings of a desktop add to an item instead of deleting it.
+	disablingKey = regexp.MustCompile(`(?m)^Hidden *= *true|^X-\w+-Autostart-enabled *= *false|<key>Disabled</key>\s*<true/>`)
+)
+
 // quote encodes one word of a command. A desktop entry is unescaped twice: as a string, and as a command.
 func quote(word string) string {
 	if isMac {
@@ -41,6 +51,15 @@ func quote(word string) string {
 		return word
 	}
 	return `"` + strings.NewReplacer(`\`, `\\\\`, `"`, `\\"`, `$`, `\\$`, "`", "\\\\`").Replace(word) + `"`
+}
+
+// unquote reverses quote.
+func unquote(word string) string {
+	if isMac {
+		return html.UnescapeString(strings.TrimSuffix(strings.TrimPrefix(word, "<string>"), "</string>"))
+	}
+	word = strings.TrimSuffix(strings.TrimPrefix(word, `"`), `"`)
+	return strings.NewReplacer("%%", "%", `\\\\`, `\`, `\\`, "").Replace(word)
 }
 
 func (item LoginItem) path() (string, error) {
@@ -66,7 +85,34 @@ func (item LoginItem) write(command string) error {
 	return disk.SaveBytes(path, 0o600, fmt.Appendf(nil, desktopEntry, command))
 }
 
+// read returns the item's command, in the form that write accepts.
 func (item LoginItem) read() (string, error) {
+	pattern := execLine
+	if isMac {
+		pattern = argumentArray
+	}
+	text, err := item.content()
+	if match := pattern.FindStringSubmatch(text); match != nil {
+		return lineBreak.ReplaceAllString(match[1], " "), nil
+	}
+	return "", err
+}
+
+// isBlocked reports whether the user has turned the item off in the system's settings.
+func (item LoginItem) isBlocked() bool {
+	text, _ := item.content()
+	return disablingKey.MatchString(text) || (isMac && item.isDisabledInLaunchd())
+}
+
+// allow undoes what isBlocked reports, unless write has done that already.
+func (item LoginItem) allow() error {
+	if isMac {
+		return item.enableInLaunchd()
+	}
+	return nil
+}
+
+func (item LoginItem) content() (string, error) {
 	path, err := item.path()
 	if err != nil {
 		return "", err

@@ -4,7 +4,6 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -49,6 +48,7 @@ type Autostart struct {
 	Other []string // the remaining flags
 
 	MeshNames []string // the names of all flags that can select a mesh
+	Program   string   // see stableProgram
 }
 
 func (a Autostart) item() LoginItem {
@@ -62,7 +62,7 @@ func (a Autostart) IsOn() bool {
 		isInMesh := slices.ContainsFunc(a.Mesh, func(flag string) bool { return strings.HasPrefix(flag, prefix) })
 		return !isInMesh && a.item().HasValue(prefix)
 	}
-	return a.State != "" && a.item().IsEnabled(a.Mesh...) && !slices.ContainsFunc(a.MeshNames, isOnlyInItem)
+	return a.State != "" && a.item().WillRun() && a.item().Has(a.Mesh...) && !slices.ContainsFunc(a.MeshNames, isOnlyInItem)
 }
 
 // Set creates, replaces or removes the login item.
@@ -71,7 +71,7 @@ func (a Autostart) Set(on bool) error {
 		return errors.New("a chat that stores nothing cannot start at login: choose a directory with --state")
 	}
 	if !on {
-		return a.item().Disable()
+		return errors.Join(a.item().Disable(), a.setProfile("", nil))
 	}
 	flags := slices.Concat(a.Mesh, a.Other)
 	for _, flag := range flags {
@@ -81,11 +81,10 @@ func (a Autostart) Set(on bool) error {
 			return fmt.Errorf("%s will not be available at login: use a regular file", flag)
 		}
 	}
-	program, err := os.Executable()
-	if err != nil {
-		return err
+	if a.Program == "" {
+		return errors.New("the path of this program is unknown: add zyre chat --background in the system's settings")
 	}
-	return a.item().Enable(append([]string{program, "chat", "--background"}, flags...))
+	return a.item().Enable(a.Program, flags)
 }
 
 func (w *controls) Autostart() bool { return w.session.opt.Autostart.IsOn() }

@@ -1,6 +1,7 @@
 package chat
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -74,13 +75,15 @@ func NewSession(core *talk.Chat, screen ui.Screen, opt Options) *Session {
 		notifier:       NewNotifier(),
 		usesDesktop:    opt.Background,
 		isPiped:        ui.IsPiped(screen),
-		room:           core.Rooms()[0],
 		joinBurstStart: time.Now(),
 		announced:      map[zyre.ID]*announcedPeer{},
 		saved:          map[string]bool{},
 		undelivered:    map[string]bool{},
 		calls:          make(chan func()),
 		ended:          make(chan struct{}),
+	}
+	if rooms := core.Rooms(); len(rooms) > 0 {
+		c.room = rooms[0]
 	}
 	c.out.TrackKeys(c.node)
 	c.display = ui.NewDisplay(screen, c.style, c.out, opt.Stderr)
@@ -151,7 +154,8 @@ func (c *Session) begin(ctx context.Context) error {
 
 func (c *Session) welcome() {
 	self := c.seat.Self()
-	c.note("You are %s, in %s. /help lists the commands.", c.style.Name(console.NameWithID(self.Name, self.Node)), console.GroupList(c.talk.Rooms()))
+	rooms := cmp.Or(console.GroupList(c.talk.Rooms()), "no room")
+	c.note("You are %s, in %s. /help lists the commands.", c.style.Name(console.NameWithID(self.Name, self.Node)), rooms)
 	switch {
 	case c.talk.History() == talk.Private:
 		c.note("No history (--no-history): you store no messages, and others do not store yours.")

@@ -1,0 +1,70 @@
+package chat
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// The user can change the chat's name and rooms, so the login item must not set them at every login. Its
+// --name and --group therefore apply only to a state that has none. For an existing state, --autostart on
+// leaves a loginProfile, which the next start applies once.
+
+// loginProfileFile contains a loginProfile. It is in the state directory.
+const loginProfileFile = "login-profile.json"
+
+type loginProfile struct {
+	Mesh  []string `json:"mesh"` // see Autostart.Mesh
+	Name  string   `json:"name,omitempty"`
+	Rooms []string `json:"rooms,omitempty"`
+}
+
+// setProfile sets the name and rooms of the chat's next start. Empty values leave the stored ones.
+func (a Autostart) setProfile(name string, rooms []string) error {
+	if name != "" || len(rooms) > 0 {
+		if err := disk.MkdirAll(a.State, 0o700); err != nil {
+			return err
+		}
+		return writeSettings(a.State, loginProfileFile, loginProfile{Mesh: a.Mesh, Name: name, Rooms: rooms})
+	}
+	if err := os.Remove(filepath.Join(a.State, loginProfileFile)); !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	return nil
+}
+
+// yieldToProfile makes the stored name and rooms override those that come from the login item.
+func (a Autostart) yieldToProfile(cfg *zyre.Config, opt *talk.Options) {
+	if cfg.Name != "" && a.item().Has("--name="+cfg.Name) {
+		opt.DefaultName = cfg.Name
+		cfg.Name = ""
+	}
+	isTyped := func(room string) bool { return !a.item().Has("--group=" + room) }
+	opt.ResumesRooms = !slices.ContainsFunc(cfg.Groups, isTyped)
+}
+
+// applyProfile applies what setProfile has left for this mesh, unless cfg overrides it. It reports whether
+// there was anything.
+func (a Autostart) applyProfile(cfg *zyre.Config, opt *talk.Options) bool {
+	var p loginProfile
+	err := readSettings(a.State, loginProfileFile, &p)
+	isEmpty := p.Name == "" && len(p.Rooms) == 0
+	if err != nil || isEmpty || !slices.Equal(p.Mesh, a.Mesh) {
+		return false // the chat keeps its stored name and rooms
+	}
+	if cfg.Name == "" {
+		cfg.Name = p.Name
+	}
+	hasOwnRooms := len(cfg.Groups) > 0 && !opt.ResumesRooms
+	if len(p.Rooms) > 0 && !hasOwnRooms {
+		cfg.Groups = p.Rooms
+		opt.ResumesRooms = false
+	}
+	return true
+}

@@ -176,6 +176,20 @@ test("a room notifies of all messages, of mentions or of nothing, and a deletion
   await go(kim, "office");
 });
 
+test("each sender has their own notification, and reading withdraws them all", async () => {
+  await go(kim, "ann");
+  await kim.evaluate(() => notifications.splice(0));
+  await say(mia, "Kim, first");
+  await awaitNotifications(kim, 1);
+  await ann.enter("Kim, second");
+  await awaitNotifications(kim, 2);
+  await say(mia, "Kim, third");
+  await awaitNotifications(kim, 3);
+  assert.deepEqual(await kim.evaluate(() => notifications.map((n) => n.isClosed === true)), [true, false, false]);
+  await go(kim, "office");
+  await kim.waitForFunction(() => notifications.every((n) => n.isClosed));
+});
+
 test("Enter breaks the line on a phone, and never sends during composition", async () => {
   await field(mia).fill("one");
   await field(mia).press("Enter");

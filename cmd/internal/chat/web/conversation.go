@@ -20,35 +20,16 @@ const (
 	nearMessages = 2 * maxExcerpt
 )
 
-// A conversation names a room, a private conversation, or the whispers between a guest and one person. Notes
-// are the guest's conversation with themselves.
+// A conversation is the ID of a talk.Conversation.
 type conversation string
 
 func inRoom(name string) conversation { return conversation("#" + name) }
 
-// conversationWith returns the conversation with a person. It includes the member, so that another key
-// that takes over the ID cannot continue it.
 func conversationWith(who talk.Who) conversation {
-	return conversation("@" + who.Node.String() + "/" + who.Guest + "/" + who.Member)
+	return conversation(talk.Conversation{With: who}.ID())
 }
 
-func conversationOf(m talk.Message) conversation {
-	if m.Room != "" {
-		return inRoom(m.Room)
-	}
-	if m.Party != nil {
-		return inParty(m.Party)
-	}
-	return conversationWith(partnerOf(m))
-}
-
-// partnerOf returns the other person of a whisper.
-func partnerOf(m talk.Message) talk.Who {
-	if m.Own {
-		return m.To
-	}
-	return m.From
-}
+func conversationOf(m talk.Message) conversation { return conversation(m.Conversation().ID()) }
 
 func (c conversation) room() (name string, ok bool) {
 	name, ok = strings.CutPrefix(string(c), "#")
@@ -172,7 +153,7 @@ func summarize(chat *talk.Chat, seat *talk.Seat, read map[conversation]int64, no
 		if m.Party != nil {
 			summary.Party = viewParty(m.Party)
 		} else if m.Room == "" {
-			summary.With = new(viewWho(partnerOf(m)))
+			summary.With = new(viewWho(m.Conversation().With))
 		}
 		all[c] = summary
 	}

@@ -45,6 +45,44 @@ func TestARoomSurvivesACrashAndReachesLatecomers(t *testing.T) {
 	})
 }
 
+func TestHistoryPagesBackThroughKeptMessages(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		keep := Forever
+		ann := addUser(t, lan, "ann", func(_ *zyre.Config, opt *Options) { opt.Keep = keep })
+		bob := addUser(t, lan, "bob")
+		ann.awaitPresence("bob", true)
+		private := must(must(ann.chat().With("bob")).Say(t.Context(), "private"))
+		ann.awaitMessage(Changed, private.ID)
+		bob.Stop()
+		file := must(ann.room().SendFile(t.Context(), newFile(t, "old", "old content")))
+		keep = 0
+		for year := range 3 {
+			must(ann.room().Say(t.Context(), fmt.Sprint(year, "a")))
+			must(ann.room().Say(t.Context(), fmt.Sprint(year, "b")))
+			ann.Stop()
+			ann.SetClock(time.Now().AddDate(year+1, 0, 0))
+			ann.Start()
+		}
+		must(ann.room().Say(t.Context(), "recent"))
+		var all []Message
+		for page := ann.room().History("", 2); len(page) > 0; page = ann.room().History(page[0].ID, 2) {
+			all = append(page, all...)
+		}
+		wantTexts(t, all, "", "0a", "0b", "1a", "1b", "2a", "2b", "recent")
+		wantEqual(t, "attachment", ann.fetch(file.ID), "old content")
+		wantTexts(t, ann.chat().Conversations()[1].History("", 1), "private")
+		if err := ann.chat().Delete(t.Context(), all[1].ID); err != nil {
+			t.Error(err)
+		}
+		wantTexts(t, ann.room().History(all[3].ID, 2), "", "0b")
+
+		ann.Stop()
+		keep = 24 * time.Hour
+		ann.Start()
+		wantTexts(t, ann.room().History("", -1), "recent")
+	})
+}
+
 func TestAPrivateFileWaitsThroughRestartsOnBothSides(t *testing.T) {
 	path := newFile(t, "plan.txt", "the plan")
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {

@@ -49,3 +49,26 @@ func TestUnreadWhispersOfEachSenderNotifyAtLogin(t *testing.T) {
 		t.Errorf("want a notification for each sender, got:\n%s", calls)
 	}
 }
+
+func TestEachSenderKeepsTheirNotificationUntilItIsRead(t *testing.T) {
+	_, calls := startDesktop(t)
+	t.Setenv("NO_COLOR", "1")
+	port := clitest.Port(t)
+	ann := onTerminal(t, 200, clitest.OnLoopback(port, "chat", "--lines", "--name", "ann", "--state", t.TempDir())...)
+	ann.want("CHAT> ")
+	keys(t, ann.user, "hello\r")
+	ann.want("Nobody else is in CHAT") // messages from before the start cause no notification
+	for _, name := range []string{"bob", "cy"} {
+		sender := clitest.StartChat(t, port, name)
+		sender.Want("ann is here")
+		sender.Type("@ann look")
+		if replacesNothing := "0 " + name + " in CHAT: @ann look"; !calls.Await(replacesNothing) {
+			t.Fatalf("%q is missing from:\n%s", replacesNothing, calls)
+		}
+	}
+	keys(t, ann.user, "I have read that\r")
+	if !calls.Await("close 7") {
+		t.Errorf("no notification was withdrawn:\n%s", calls)
+	}
+	ann.interrupt()
+}

@@ -39,6 +39,8 @@ func (c *Session) handleEvent(ev *talk.Event) {
 	case talk.Deleted:
 		delete(c.undelivered, ev.Message.ID)
 		c.display.Deleted(ev.Message)
+	case talk.Read:
+		c.withdrawRead()
 	case talk.Recalled:
 		c.onRecalled(ev.Room, ev.Messages)
 	case talk.Notice:

@@ -51,7 +51,10 @@ func run(ctx context.Context, name, dir string, in io.Reader, out *log.Logger) e
 		return errors.Join(err, c.Shutdown(ctx))
 	}
 	go m.read(ctx, in)
-	for ev := range c.Events(ctx) { // Shutdown returns any error that matters
+	for ev, err := range c.Events(ctx) {
+		if err != nil {
+			break // Shutdown returns any error that matters
+		}
 		switch ev.Kind {
 		case chat.Said, chat.Synced, chat.Changed, chat.Deleted:
 			m.show(ev.Message, ev.Kind)

@@ -89,11 +89,6 @@ func (f *fleet) run(cfg zyre.Config, main program) error {
 	return <-done
 }
 
-func idle(ctx context.Context, _ *service.Mesh, _ string) error {
-	<-ctx.Done()
-	return nil
-}
-
 func record(ctx context.Context, m *service.Mesh, dir string) error {
 	return runRecorder(ctx, m, filepath.Join(dir, "fleet"), "", console.NewPrinter(io.Discard, false))
 }

@@ -216,7 +216,7 @@ func unique(names []string) (once []string) {
 
 // headers returns a copy of the user's headers with Header added.
 func (c *Chat) headers(own map[string]string) map[string]string {
-	words := []string{version, flagFiles, flagDelete, flagParties, flagClones}
+	words := []string{version, flagFiles, flagDelete, flagParties, flagGaps, flagClones}
 	if c.state != nil {
 		words = append(words, flagPersistent)
 	}

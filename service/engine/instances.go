@@ -15,6 +15,7 @@ import (
 type service struct {
 	name      string
 	instances []*instance
+	byID      map[zre.ID]*instance
 	waiting   list.List // calls that found no instance
 }
 
@@ -31,10 +32,11 @@ type instance struct {
 // Joined reports that a peer offers a service.
 func (e *Engine) Joined(id zre.ID, name string) {
 	s := e.service(name)
-	if slices.ContainsFunc(s.instances, func(in *instance) bool { return in.id == id }) {
+	if s.byID[id] != nil {
 		return
 	}
-	s.instances = append(s.instances, &instance{id: id, key: e.keyOf(id)})
+	s.byID[id] = &instance{id: id, key: e.keyOf(id)}
+	s.instances = append(s.instances, s.byID[id])
 	e.wakeWaiting(s)
 }
 
@@ -56,13 +58,11 @@ func (e *Engine) Stop() {
 // Left reports that a peer has left the group of a service. Its calls continue.
 func (e *Engine) Left(id zre.ID, name string) {
 	s := e.services[name]
-	if s == nil {
+	if s == nil || s.byID[id] == nil {
 		return
 	}
-	i := slices.IndexFunc(s.instances, func(in *instance) bool { return in.id == id })
-	if i < 0 {
-		return
-	}
+	i := slices.Index(s.instances, s.byID[id])
+	delete(s.byID, id)
 	s.instances = slices.Delete(s.instances, i, i+1)
 	e.forgetService(s)
 }
@@ -72,10 +72,8 @@ func (e *Engine) Left(id zre.ID, name string) {
 // there is one. So repeat the call while the silence lasts, and only when nothing has arrived from the peer.
 func (e *Engine) SetSilent(id zre.ID, silent bool) {
 	for _, s := range e.services { // in any order
-		for _, in := range s.instances {
-			if in.id == id {
-				in.silent = silent
-			}
+		if in := s.byID[id]; in != nil {
+			in.silent = silent
 		}
 	}
 	p := e.peers[id]
@@ -104,7 +102,7 @@ func (e *Engine) Instances(name string) map[zre.ID]int {
 func (e *Engine) service(name string) *service {
 	s := e.services[name]
 	if s == nil {
-		s = &service{name: name}
+		s = &service{name: name, byID: map[zre.ID]*instance{}}
 		e.services[name] = s
 	}
 	return s

@@ -110,11 +110,14 @@ func (e *Engine) dropDeniedInstance(c *Call) bool {
 
 // usable returns the instances that may serve a call. The result is valid until the next call.
 func (e *Engine) usable(c *Call, s *service) []*instance {
-	if e.cfg.Rules == nil && c.req.ToKey.IsZero() {
+	candidates := s.instances
+	if in := s.byID[c.req.To]; in != nil && !c.req.To.IsZero() {
+		candidates = []*instance{in} // Otherwise, a call to each instance would scan them all.
+	} else if e.cfg.Rules == nil && c.req.ToKey.IsZero() {
 		return s.instances
 	}
 	e.scratch = e.scratch[:0]
-	for _, in := range s.instances {
+	for _, in := range candidates {
 		if c.accepts(in) && (e.cfg.Rules == nil || e.cfg.Rules.Allows(in.key, naming.ServeVerb, c.req.Name, c.req.Body)) {
 			e.scratch = append(e.scratch, in)
 		}

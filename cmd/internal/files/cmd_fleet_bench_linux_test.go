@@ -15,7 +15,12 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+	"github.com/zyremesh/go-zyre/zyre"
 )
+
+// maxConnecting limits the leaves that start together, so that a busy machine can keep up.
+const maxConnecting = 200
 
 // A benchFleet is a number of leaves that run "zyre receive" in this process.
 type benchFleet struct {
@@ -26,22 +31,27 @@ type benchFleet struct {
 
 func startBenchFleet(b *testing.B, count int) *benchFleet {
 	dir := b.TempDir()
-	f := &benchFleet{port: clitest.Port(b), image: filepath.Join(dir, "firmware.bin")}
+	port := hosttest.FreePort(b)
+	f := &benchFleet{port: strconv.Itoa(port), image: filepath.Join(dir, "firmware.bin")}
+	// As in a real fleet, a gateway tells the leaves their number, so that they spread their dials.
+	gateway, err := zyre.Start(b.Context(), zyre.Config{Name: "gateway", Interface: "lo", BeaconPort: port, Discard: true})
+	mustSucceed(b, err)
+	b.Cleanup(func() { _ = gateway.Close(context.Background()) })
 	ctx, stop := context.WithCancel(context.Background())
 	var leaves sync.WaitGroup
 	b.Cleanup(leaves.Wait)
 	b.Cleanup(stop)
+	awaitLeaves := func(want int) {
+		mustSucceed(b, gateway.WaitFor(ctx, func() bool { return gateway.Stats().Peers >= want }))
+	}
 	for i := range count {
 		name := fmt.Sprintf("sensor-%04d", i)
 		f.names = append(f.names, name)
 		args := clitest.OnLoopback(f.port, "receive", filepath.Join(dir, name), "--leaf", "--name", name)
 		leaves.Go(func() { clitest.Run(ctx, args, nil, io.Discard, io.Discard) })
+		awaitLeaves(i - maxConnecting)
 	}
-	// As in a real fleet, a gateway tells the leaves their number, so that they spread their dials.
-	gateway := f.command(b, "publish", f.newImage(b), "--group", "NOBODY", "--stay")
-	mustSucceed(b, gateway.Start())
-	b.Cleanup(func() { interrupt(gateway) })
-	f.rollOut(b)
+	awaitLeaves(count)
 	return f
 }
 

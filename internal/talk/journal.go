@@ -202,13 +202,14 @@ func (c *Chat) cleanUpFiles() {
 // save writes all pending changes to disk. It notifies the user when saving starts to fail, and when it
 // recovers.
 func (c *Chat) save() error {
-	c.eraseFiles()
 	st := c.state
 	if st == nil {
+		c.eraseFiles()
 		return nil
 	}
 	st.saving.Lock()
 	defer st.saving.Unlock()
+	c.eraseFiles() // under the lock, so that Delete also waits for a save that has begun to erase its file
 	hasErased := c.beginErase()
 	// The letters go first: after a crash, a letter without its entry would still be delivered.
 	eraseErr := c.eraseLetters()

@@ -70,9 +70,10 @@ func submatch(pattern *regexp.Regexp, text string) string {
 // idle reports whether g lets virtual time pass.
 func (g goroutine) idle() bool { return strings.Contains(g.state, "(durable)") }
 
-// working reports whether g is running, or in a system call.
+// working reports whether g is running, waiting for the garbage collector, or in a system call.
 func (g goroutine) working() bool {
-	return strings.HasPrefix(g.state, "run") || strings.HasPrefix(g.state, "GC") || g.state == "syscall"
+	isCollecting := strings.Contains(g.state, "GC") || strings.Contains(g.stack, "\nruntime.GC(")
+	return strings.HasPrefix(g.state, "run") || isCollecting || g.state == "syscall"
 }
 
 func (g goroutine) usesSocket() bool { return strings.Contains(g.stack, "\nnet.(*netFD).") }

@@ -25,6 +25,10 @@ import (
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
+// startGap separates the starts of the sensors. Each derives a key from the code, which needs 46 MiB, and
+// so much CPU time that 50 in one virtual second could trigger the watchdog.
+const startGap = 100 * time.Millisecond
+
 // A step is the point at which a device loses power.
 type step int
 
@@ -79,7 +83,7 @@ type sensor struct {
 	machine
 	serial string // empty for the default
 	cut    step
-	retry  time.Duration // differs between sensors, because each attempt briefly needs 46 MiB
+	retry  time.Duration
 	wasCut atomic.Bool
 	joined atomic.Bool
 	isHeld bool      // its link to the owner is delayed
@@ -192,8 +196,8 @@ func TestFiftyCopiesOfAnImageJoinDespitePowerCuts(t *testing.T) {
 	mesh := meshtest.NewRoster(t, "", "gw", "desk")
 	image := t.TempDir()
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-		lan.Host("gw", func(ctx context.Context, _ string) error {
-			return runCommand(ctx, io.Discard, "listen", "--roster", mesh.Dir("gw"))
+		lan.Host("gw", func(ctx context.Context, dir string) error {
+			return runCommand(ctx, io.Discard, "inventory", "--keep", filepath.Join(dir, "fleet"), "--roster", mesh.Dir("gw"))
 		})
 		f := &factory{lan: lan, printed: clitest.NewOutput()}
 		f.owner.boot(lan, "owner", mesh.Dir("owner"), func(ctx context.Context, dir string) error {
@@ -207,11 +211,8 @@ func TestFiftyCopiesOfAnImageJoinDespitePowerCuts(t *testing.T) {
 			t.Fatal("invite has exited before all devices confirmed")
 		}
 
-		lan.Heal()
 		before := f.signed(t).Serial
-		for _, s := range f.sensors {
-			s.Start()
-		}
+		f.startTogether(func(i int) { f.sensors[i].Start() })
 		// The owner loses power between admitting a device and answering it.
 		zyretest.Wait(t, func() bool { return f.signed(t).Serial > before }, "no restarted sensor was admitted")
 		f.owner.PowerOff()
@@ -225,6 +226,9 @@ func TestFiftyCopiesOfAnImageJoinDespitePowerCuts(t *testing.T) {
 		zyretest.Wait(t, func() bool { return !slices.ContainsFunc(f.sensors, hasCode) }, "a sensor still has the code")
 		time.Sleep(30 * time.Second)
 		names := f.checkMembers(t)
+		for _, s := range f.sensors[:5] {
+			s.Stop()
+		}
 		checkInventory(t, lan, mesh.Dir("desk"), names)
 	})
 }
@@ -238,14 +242,26 @@ func (f *factory) bootSensors(t *testing.T, image string, copies int) {
 		t.Fatal(err)
 	}
 	for i := range copies {
-		s := &sensor{cut: step(i) % numSteps, retry: 10*time.Second + time.Duration(i)*time.Millisecond}
+		s := &sensor{cut: step(i) % numSteps, retry: 10*time.Second + time.Duration(i)*startGap}
 		if i%3 == 0 {
 			s.serial = fmt.Sprint("SN", i)
 		}
-		s.boot(f.lan, fmt.Sprint("sensor", i), image, s.run)
+		f.sensors = append(f.sensors, s)
+	}
+	f.startTogether(func(i int) { f.sensors[i].boot(f.lan, fmt.Sprint("sensor", i), image, f.sensors[i].run) })
+}
+
+// startTogether starts each sensor, so that all discover the owner at the same moment.
+func (f *factory) startTogether(start func(i int)) {
+	f.lan.Partition(f.owner.Host)
+	for i := range f.sensors {
+		start(i)
+		time.Sleep(startGap)
+	}
+	f.lan.Heal()
+	for _, s := range f.sensors {
 		// Each step then lasts longer than the polling interval of cutPower.
 		f.lan.SetLink(f.owner.Host, s.Host, zyretest.Link{Delay: 25 * time.Millisecond})
-		f.sensors = append(f.sensors, s)
 	}
 }
 
@@ -277,7 +293,7 @@ func (f *factory) checkMembers(t *testing.T) (names []string) {
 	return names
 }
 
-// checkInventory checks that exactly the named devices answer "zyre inventory --all".
+// checkInventory checks that "zyre inventory --all" has an answer or a record for exactly the named sensors.
 func checkInventory(t *testing.T, lan *zyretest.LAN, dir string, names []string) {
 	printed := clitest.NewOutput()
 	done := make(chan error, 1)
@@ -288,18 +304,22 @@ func checkInventory(t *testing.T, lan *zyretest.LAN, dir string, names []string)
 	if err := <-done; err != nil {
 		t.Fatal(err)
 	}
-	var answered []string
+	var known []string
 	for line := range strings.Lines(printed.String()) {
-		var row struct{ Type, Device, Error string }
+		var row struct {
+			Device, Error string
+			LastSeen      string `json:"last_seen"`
+		}
 		if err := json.Unmarshal([]byte(line), &row); err != nil {
 			t.Fatal(err)
 		}
-		if row.Type == "INVENTORY" && row.Error == "" {
-			answered = append(answered, row.Device)
+		isKnown := row.Error == "" || row.LastSeen != ""
+		if isKnown && strings.HasPrefix(row.Device, "s-") {
+			known = append(known, row.Device)
 		}
 	}
-	slices.Sort(answered)
-	if !slices.Equal(answered, names) {
-		t.Errorf("%d of %d devices have answered:\n%s", len(answered), len(names), printed)
+	slices.Sort(known)
+	if !slices.Equal(known, names) {
+		t.Errorf("%d of %d devices are in the inventory:\n%s", len(known), len(names), printed)
 	}
 }

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"golang.org/x/text/unicode/norm"
+
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
 )
@@ -126,7 +128,7 @@ type glob struct {
 
 // globsOf returns all that an object can cover: itself, the keys or topics below it, and its endpoints.
 func globsOf(object, name string) (globs []glob) {
-	object = strings.ToLower(strings.ReplaceAll(object, ownName, name))
+	object = strings.ToLower(strings.ReplaceAll(object, ownName, norm.NFC.String(name))) // as Content.Add stores it
 	for _, text := range []string{object, object + "/*", object + ".*"} {
 		globs = append(globs, glob{text, strings.Split(text, access.Any)})
 	}

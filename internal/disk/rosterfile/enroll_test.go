@@ -200,10 +200,26 @@ func TestAFleetCodeTakesNothingFromOthers(t *testing.T) {
 	wantEnroll(t, d, in, 5, "gone", "removed member")
 }
 
+// A device can search for such a key, which starts like a section of a certificate.
+func TestAKeyThatStartsWithCurveDoesNotBlockEnrollment(t *testing.T) {
+	d := initialized(t)
+	in := open(t, d, sensors(2), noon)
+	key, err := curve.ParseKey("curve" + strings.Repeat("1", 35))
+	must(t, err)
+	_, err = d.Enroll(in, key, "a", noon)
+	must(t, err)
+	wantEnroll(t, d, in, 2, "b", "s-b")
+	must(t, d.Confirm(key))
+	if progress, err := d.Progress(in); err != nil || progress.String() != "2 of 2 slots were used (not confirmed: s-b)" {
+		t.Errorf("the progress is %v, %v", progress, err)
+	}
+}
+
 func TestAFleetCodeCannotWidenARuleWithItsName(t *testing.T) {
 	for _, c := range []struct{ rules, member, refused, admitted string }{
 		{"sensor write logs/{name}*", "s-12", "s-1", "s-2"},
 		{"sensor write logs/{name}*", "s-1", "s-12", "s-21"},
+		{"sensor write logs/{name}*", "caf\u00e9-12", "cafe\u0301-1", "cafe\u0301-2"},
 		{"sensor write logs/*{name}*", "gas-12", "s-1", "s-2"},
 		{"* publish {name}-*.bin", "s-a", "s-A-b", "s-ab"},
 		{"sensor write {name}-*\nsensor write {name}-*/x", "s-a-b", "s-a", "s-b"},

@@ -142,7 +142,8 @@ func (d Dir) setUnconfirmed(key curve.Key, is bool) error {
 	}
 	var text []byte
 	for _, k := range keys {
-		text = append(text, k.String()+"\n"...)
+		// Without the indent, a key that starts with "curve" would make LoadKeys expect a certificate.
+		text = append(text, " "+k.String()+"\n"...)
 	}
 	return disk.SaveBytes(d.path(unconfirmedFile), 0o600, text)
 }

@@ -51,6 +51,7 @@ func (x *exchanger) applyReceived() {
 // apply enforces the newest roster, saves it, and then announces it. It returns the error of saving.
 func (x *exchanger) apply() error {
 	r := x.newest
+	x.enforced.Store(r) // first, so that it is never older than the policy
 	x.guard.SetPolicy(r.Policy)
 	err := x.saveOrWarn()
 	x.log.Info("the roster has changed", "serial", r.Serial, "members", len(r.Members))
@@ -72,10 +73,12 @@ func (x *exchanger) apply() error {
 	return err
 }
 
+// Enforced returns the roster that is in effect, which may not have been saved. Any goroutine may call it.
+func (x *exchanger) Enforced() *rosterfile.Roster { return x.enforced.Load() }
+
 // announce reports the newest roster to the engine and the peers. The caller must hold mu.
 func (x *exchanger) announce(saveError error) {
 	x.current = x.newest
-	x.announced.Store(x.current)
 	x.inMemory = saveError != nil
 	x.perform(x.engine.Changed(x.clock.Now(), versionOf(x.current), len(x.current.Text)))
 }

@@ -36,7 +36,7 @@ type exchanger struct {
 	senders   sync.WaitGroup
 
 	// For handshakes, which may begin before Attach.
-	announced     atomic.Pointer[rosterfile.Roster] // current; nil until Attach has finished
+	enforced      atomic.Pointer[rosterfile.Roster] // the roster in effect; nil until Attach has finished
 	isRunning     atomic.Bool                       // the node has started
 	presentations presentations
 	strangers     strangerBudget
@@ -88,7 +88,7 @@ func (x *exchanger) Attach(ref hooks.Ref[zyre.Node], guard *access.Guard) (func(
 	x.node.Observe(zyre.Observer{Event: x.observe})
 	var cancel context.CancelFunc
 	x.ctx, cancel = context.WithCancel(context.Background())
-	x.announced.Store(x.current)
+	x.enforced.Store(x.current)
 	return func(stop <-chan struct{}) {
 		x.isRunning.Store(true)
 		x.logWarnings()

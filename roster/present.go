@@ -15,7 +15,7 @@ const (
 
 // Offer implements link.Credentials: it offers the roster to a member that may not know this node yet.
 func (x *exchanger) Offer(server curve.Key) []byte {
-	r := x.announced.Load()
+	r := x.enforced.Load()
 	if r == nil {
 		return nil // a gossip hub without a node exchanges no rosters
 	}
@@ -29,7 +29,7 @@ func (x *exchanger) Offer(server curve.Key) []byte {
 
 // Presented implements link.Credentials.
 func (x *exchanger) Presented(server curve.Key) {
-	r := x.announced.Load()
+	r := x.enforced.Load()
 	x.presentations.record(server, r.Serial, time.Now())
 	m, _ := r.Policy.Member(server)
 	x.log.Info("presented the roster to a member that does not know this node", "member", m.Name, "serial", r.Serial)

@@ -37,7 +37,7 @@ func (x *exchanger) Admit(client curve.Key, local, remote netip.Addr, size int) 
 	if !x.isRunning.Load() || !x.node.Serves(local) {
 		return nil
 	}
-	own := x.announced.Load()
+	own := x.enforced.Load()
 	_, isListed := x.guard.Policy().Member(client)
 	if isListed || wasRemoved(own, client) { // removed devices keep dialing, and would use up the budget
 		return nil
@@ -78,7 +78,7 @@ func (x *exchanger) logRefusal(key curve.Key, from netip.Addr, err error) {
 
 // takePresented verifies a stranger's roster, and returns once run has applied or refused it.
 func (x *exchanger) takePresented(text []byte, key curve.Key) error {
-	if !isSignedBy(x.announced.Load().Owner, text) {
+	if !isSignedBy(x.enforced.Load().Owner, text) {
 		return errNotSigned
 	}
 	r, err := rosterfile.Parse(text)

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -141,6 +143,32 @@ func TestRecorderLosesItsRule(t *testing.T) {
 			if err := <-ended; err == nil || !strings.Contains(err.Error(), "a wildcard does not count") {
 				t.Errorf("got %v", err)
 			}
+		}
+	})
+}
+
+func TestRecorderRuleChangesOnADeviceThatCannotSaveItsRoster(t *testing.T) {
+	simulateFleet(t, "gw1 serve zyre-inventory\n", func(t *testing.T, f *fleet) {
+		lock := filepath.Join(f.Dir("lamp"), "roster.lock")
+		if err := errors.Join(os.RemoveAll(lock), os.Mkdir(lock, 0o700)); err != nil {
+			t.Fatal(err)
+		}
+		lamp := f.device("lamp")
+		if err := roster.SetRules(f.Dir(meshtest.Owner), "gw1 serve *\ngw2 serve zyre-inventory\n"); err != nil {
+			t.Fatal(err)
+		}
+		f.start(f.Config(meshtest.Owner), func(ctx context.Context, _ *service.Mesh, _ string) error {
+			<-ctx.Done()
+			return nil
+		})
+		if _, err := f.callAs("gw1", lamp, access.ResultsService, snapshotRequest); err == nil || !strings.Contains(err.Error(), "a wildcard does not count") {
+			t.Errorf("the former recorder got %v, want a refusal", err)
+		}
+		if _, err := f.callAs("gw2", lamp, access.ResultsService, snapshotRequest); err != nil {
+			t.Errorf("the new recorder got %v", err)
+		}
+		if stored := meshtest.Must(roster.Read(f.Dir("lamp"))); strings.Contains(stored.Rules, "gw2") {
+			t.Error("the device has saved the roster, so the test shows nothing")
 		}
 	})
 }

@@ -21,58 +21,46 @@ type recorderRule struct {
 	guard *access.Guard
 
 	mu     sync.Mutex
-	policy *access.Policy // guarded by mu; from which rules was derived
-	rules  []access.Rule  // guarded by mu; those that name RecorderService, without their other objects
+	roster *rosterfile.Roster // guarded by mu; from which rules was derived
+	rules  []access.Rule      // guarded by mu; those that name RecorderService, without their other objects
 }
 
 // check returns an error that matches access.ErrDenied unless the owner of key may be a recorder.
 func (r *recorderRule) check(key curve.Key) error {
-	policy := r.guard.Policy()
-	member, isListed := policy.Member(key)
-	if isListed && policy.IsRoster() && !policy.HasRules() {
+	// A Policy does not distinguish names from wildcards, and the stored roster may be outdated.
+	source, hasRoster := r.guard.Roster().(interface{ Enforced() *rosterfile.Roster })
+	if hasRoster && r.allows(source.Enforced(), key) {
 		return nil
 	}
-	if isListed && policy.HasRules() {
-		rules, err := r.literalRules(policy)
-		if err != nil {
-			return fmt.Errorf("cannot read the roster's rules: %w", err)
-		}
-		literal := access.OfRoster([]access.Member{member}, nil, rules)
-		if literal.HasRules() && literal.Allows(key, access.Serve, RecorderService) {
-			return nil
-		}
-	}
+	member, _ := r.guard.Policy().Member(key)
 	refusal := &access.Refusal{Member: member.String(), Verb: access.Serve, Object: RecorderService}
 	return fmt.Errorf(`%w; a recorder needs the rule "%s serve %s", and a wildcard does not count`, refusal, member, RecorderService)
 }
 
-// literalRules returns the rules that name RecorderService. A Policy does not distinguish them from
-// wildcards, so they are read from the stored roster, which is at least as new.
-func (r *recorderRule) literalRules(policy *access.Policy) ([]access.Rule, error) {
+func (r *recorderRule) allows(roster *rosterfile.Roster, key curve.Key) bool {
+	member, isListed := roster.Policy.Member(key)
+	if !isListed || !roster.Policy.HasRules() {
+		return isListed
+	}
+	literal := access.OfRoster([]access.Member{member}, nil, r.literalRules(roster))
+	return literal.HasRules() && literal.Allows(key, access.Serve, RecorderService)
+}
+
+// literalRules returns the rules that name RecorderService.
+func (r *recorderRule) literalRules(roster *rosterfile.Roster) []access.Rule {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if policy == r.policy {
-		return r.rules, nil
+	if roster == r.roster {
+		return r.rules
 	}
-	dir, isStored := r.guard.Roster().AddressBook().(rosterfile.Dir)
-	if !isStored {
-		return nil, nil
-	}
-	stored, err := dir.Load()
-	if err != nil {
-		return nil, err
-	}
-	all, err := access.ParseRules(stored.Rules)
-	if err != nil {
-		return nil, err
-	}
-	r.policy = policy
+	r.roster = roster
 	r.rules = nil
+	all, _ := access.ParseRules(roster.Rules) // a signed roster's rules always parse
 	for _, rule := range all {
 		if slices.Contains(rule.Objects, RecorderService) {
 			rule.Objects = []string{RecorderService}
 			r.rules = append(r.rules, rule)
 		}
 	}
-	return r.rules, nil
+	return r.rules
 }

@@ -118,7 +118,7 @@ func (c *Chat) dropArchived(matches func(*entry) bool) {
 		for _, e := range entries {
 			if matches(e) {
 				a.unindex(e)
-				c.dropAttachment(e)
+				c.dropCopies(e)
 			} else {
 				kept = append(kept, e)
 			}
@@ -128,6 +128,20 @@ func (c *Chat) dropArchived(matches func(*entry) bool) {
 		if len(kept) < len(entries) {
 			c.emit(Event{Kind: Merged, Room: name})
 		}
+	}
+	if c.historyDir() == "" { // saveSegment never runs
+		for _, s := range a.segments {
+			s.entries = slices.DeleteFunc(s.entries, func(e *entry) bool { return e.segment != s })
+		}
+		a.segments = slices.DeleteFunc(a.segments, func(s *segment) bool { return len(s.entries) == 0 })
+	}
+}
+
+// dropCopies schedules the attachment and the letter of an expired or evicted entry to be erased.
+func (c *Chat) dropCopies(e *entry) {
+	c.dropAttachment(e)
+	if e.Letter != "" && c.box != nil {
+		c.deletedLetters = append(c.deletedLetters, e.Letter)
 	}
 }
 

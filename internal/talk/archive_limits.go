@@ -51,7 +51,7 @@ func (c *Chat) limitArchive() {
 func (c *Chat) enforce(of *allowance, expected int) {
 	limit := usertext.Size(int64(of.limit))
 	if of.used+expected > of.limit/100*warningPercent {
-		c.noticeOnce(of.name, "The space for %s (%s) is more than %d%% full. When it is full, the oldest ones of those who wrote the most are deleted. "+
+		c.noticeOnce(of.name, "The space for %s (%s) is more than %d%% full. When it is full, the oldest ones of those who wrote the most are deleted, or else the newest. "+
 			"Delete some, or back up the state directory.", of.name, limit, warningPercent)
 	}
 	if of.used <= of.limit {
@@ -59,47 +59,79 @@ func (c *Chat) enforce(of *allowance, expected int) {
 	}
 	evicted := c.archive.toEvict(of)
 	c.dropArchived(func(e *entry) bool { return evicted[e] })
-	c.noticeOnce(of.name, "The space for %s (%s) is full, so the oldest ones of those who wrote the most are being deleted.", of.name, limit)
+	c.noticeOnce(of.name, "The space for %s (%s) is full, so the oldest ones of those who wrote the most are being deleted, or else the newest.", of.name, limit)
 }
 
 // toEvict selects the oldest entries of the authors who use the most, so that a flood displaces the flooder's.
+// Anybody can invent authors, so each keeps a minimum, and the remaining excess comes from the latest arrivals.
 func (a *archive) toEvict(of *allowance) map[*entry]bool {
-	var entries []*entry
+	var arrivals []*entry
 	used := map[string]int{}
-	for e := range a.all() {
-		if a.allowanceOf(e) == of {
-			entries = append(entries, e)
-			used[e.quotaKey()] += e.size()
+	for _, s := range a.segments {
+		for _, e := range s.entries {
+			if e.segment == s && e.isArchived && a.allowanceOf(e) == of {
+				arrivals = append(arrivals, e)
+				used[e.archiveAuthor()] += e.size()
+			}
 		}
 	}
 	target := of.limit / 100 * (100 - evictedPercent)
 	share := sort.Search(target, func(share int) bool {
 		total := 0
-		for _, bytes := range used {
-			total += min(bytes, share+1)
+		for author, bytes := range used {
+			total += min(bytes, max(share+1, of.minimum(author)))
 		}
 		return total > target
 	})
-	slices.SortStableFunc(entries, func(a, b *entry) int { return cmp.Compare(a.LocalTime, b.LocalTime) })
 	evicted := map[*entry]bool{}
 	excess := of.used - target
-	for _, e := range entries {
-		if author := e.quotaKey(); excess > 0 && used[author] > share {
+	for _, e := range slices.SortedStableFunc(slices.Values(arrivals), func(a, b *entry) int { return cmp.Compare(a.LocalTime, b.LocalTime) }) {
+		if author := e.archiveAuthor(); excess > 0 && used[author] > max(share, of.minimum(author)) {
 			evicted[e] = true
 			used[author] -= e.size()
+			excess -= e.size()
+		}
+	}
+	for _, e := range slices.Backward(arrivals) {
+		if excess > 0 && !evicted[e] && e.archiveAuthor() != hostAuthor {
+			evicted[e] = true
 			excess -= e.size()
 		}
 	}
 	return evicted
 }
 
-// warnOfQuota warns a user who keeps older messages before an author's quota evicts recent ones. The caller must
+// hostAuthor is the archiveAuthor of what the host has written. No peer or guest can claim it.
+const hostAuthor = "host"
+
+// archiveAuthor identifies whose share of an allowance an entry uses.
+func (e *entry) archiveAuthor() string {
+	if e.Outgoing && e.From.Guest == "" {
+		return hostAuthor
+	}
+	return e.quotaKey()
+}
+
+// minimum returns the bytes that an author may use without losing their oldest entries.
+func (of *allowance) minimum(author string) int {
+	if author == hostAuthor {
+		return of.limit / 2
+	}
+	return of.limit / 16
+}
+
+// warnOfQuota warns a user who keeps older messages before the limits of a room evict recent ones. The caller must
 // hold mu.
 func (c *Chat) warnOfQuota(e *entry) {
 	if c.keep.Keep <= retention || !e.isShared() || e.isDeletion() {
 		return
 	}
-	q := c.room(e.Room).quotas[e.quotaKey()]
+	r := c.room(e.Room)
+	if len(r.entries) > maxRoomMessages/100*warningPercent || r.bytes > maxRoomBytes/100*warningPercent {
+		c.noticeOnce(e.Room, "The last %d days of history in %s are more than %d%% full. Beyond the limit, each new message replaces its author's oldest recent one.",
+			Days, roomTitle(e.Room), warningPercent)
+	}
+	q := r.quotas[e.quotaKey()]
 	if len(q.entries) > PerPerson/100*warningPercent || q.bytes > maxPersonBytes/100*warningPercent {
 		c.noticeOnce(e.Room+e.quotaKey(), "%s is close to the per-person limit of %d messages or %s within %d days in %s. Beyond it, their oldest recent messages are deleted.",
 			QuoteName(e.Name), PerPerson, usertext.Size(maxPersonBytes), Days, roomTitle(e.Room))

@@ -60,6 +60,7 @@ type owner int
 
 const (
 	ownedByPeer  owner = iota // a cached copy, which can be downloaded again
+	keptDownload              // the user keeps its message longer than its sender may; only the quota evicts it
 	ownedByGuest              // or whispered and not opened yet: possibly the only copy
 	ownedByHost
 )
@@ -172,6 +173,8 @@ func (c *Chat) fileOwners() map[string]owner {
 			owners[sum] = ownedByHost
 		case e.Outgoing, e.PrefetchedFor != "":
 			owners[sum] = max(owners[sum], ownedByGuest)
+		case c.keep.Keep > retention && e.isShared():
+			owners[sum] = max(owners[sum], keptDownload)
 		default:
 			owners[sum] = max(owners[sum], ownedByPeer)
 		}

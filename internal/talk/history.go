@@ -140,7 +140,7 @@ func (s *Seat) view(e *entry) Message {
 		Own: s.wrote(e), PassedOn: !e.FromAuthor, Plain: e.Plain || e.Occurrence > 0,
 	}
 	m.FromDevice = e.isFromDevice()
-	m.Unreceived = e.Unreceived && m.Own
+	m.Unreceived = e.Unreceived && m.Own && !e.isArchived
 	if m.Batch = e.batch(); m.Batch != (Batch{}) {
 		m.Text = ""
 	}
@@ -151,6 +151,10 @@ func (s *Seat) view(e *entry) Message {
 	if m.Own && !e.isNote() {
 		m.State = e.shownState()
 		m.Reason = e.Reason
+	}
+	if e.Unreceived && m.Own && e.isArchived { // it is no longer offered to anybody
+		m.State = Failed
+		m.Reason = "not received by anybody"
 	}
 	if e.With != nil {
 		m.Party = s.viewParty(e.With)

@@ -1,6 +1,7 @@
 package talk
 
 import (
+	"crypto/ed25519"
 	"errors"
 	"fmt"
 	"math"
@@ -119,6 +120,9 @@ func (c *Chat) changeKeep(keep time.Duration) {
 	if keep < c.keep.Keep {
 		c.notice("This chat now keeps messages for %s instead of %s, which deletes %s here. Notes never expire.",
 			KeepText(keep), KeepText(c.keep.Keep), countOf(c.expiring(keep), "older message"))
+		if c.state != nil {
+			c.state.hasErased = true // copies of damaged files contain those messages too
+		}
 	}
 	c.keep = keepSetting{Version: archiveVersion, Keep: keep, Trusted: c.now().UnixMilli()}
 }
@@ -248,15 +252,22 @@ func (c *Chat) retire(r *room, ending []*entry, rule keepRule) {
 	}
 	var kept []*entry
 	for _, e := range ending {
+		// A forgery would use up the share of the key that it names, and so evict that author's messages.
+		isKept := rule.archives(e) && !r.isForged(e)
 		r.drop(e)
-		if rule.archives(e) {
+		if isKept {
 			kept = append(kept, e)
 			continue
 		}
 		e.leaveSegment()
-		c.dropAttachment(e)
+		c.dropCopies(e)
 	}
 	c.archive.add(kept)
+}
+
+// isForged reports whether an entry of the room has a signature that is unchecked and wrong.
+func (r *room) isForged(e *entry) bool {
+	return r.quotas[e.quotaKey()].unverified[e] && !ed25519.Verify(e.Signer, e.ID[:], e.Signature)
 }
 
 func (c *Chat) noticeSkippedClock() {

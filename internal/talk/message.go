@@ -28,7 +28,7 @@ type Message struct {
 	FromDevice bool
 	CanDelete  bool // this seat may pass it to Delete
 
-	State  State  // only set for a whisper that this seat wrote
+	State  State  // only set for this seat's whispers, and its room messages that were archived unreceived
 	Reason string // why the whisper failed, or which members of a private conversation it skipped
 	// Unreceived means that this seat wrote it to a room, and that nobody else has it yet.
 	Unreceived bool

@@ -51,7 +51,7 @@ func referencesFor(reply *entry, answered []*entry) (references []reference) {
 }
 
 // unresolved returns the references of an incoming whisper whose messages have neither arrived nor been deleted. It
-// ignores those that name no member, and those so old that this chat may have dropped the message.
+// keeps one for each member at another chat, and ignores those so old that this chat may have dropped the message.
 // The caller must hold mu.
 func (c *Chat) unresolved(e *entry, references []reference) (missing []reference) {
 	whispers := c.room(Whispers)
@@ -59,7 +59,9 @@ func (c *Chat) unresolved(e *entry, references []reference) (missing []reference
 	for _, ref := range references[:min(len(references), MaxRecipients)] {
 		_, isMember := findParticipant(e.With, ref.From)
 		hasArrived := whispers.byID[ref.ID] != nil || slices.Contains(c.recentWhispers, ref.ID)
-		if isMember && !hasArrived && ref.Age < maxAge.Milliseconds() {
+		isRepeated := slices.ContainsFunc(missing, func(other reference) bool { return other.From == ref.From })
+		isPlausible := isMember && ref.From.Node != e.To.Node && !isRepeated
+		if isPlausible && !hasArrived && ref.Age < maxAge.Milliseconds() {
 			missing = append(missing, ref)
 		}
 	}

@@ -1,0 +1,21 @@
+package talk
+
+import (
+	"os"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+func TestShorteningTheSettingErasesEveryCopy(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		ann := addDesk(t, lan, "ann")
+		addDesk(t, lan, "bob")
+		ann.whisper("bob", "secret")
+		ann.must(os.WriteFile(ann.path(historyFile+".damaged"), []byte("secret"), 0o600))
+		time.Sleep(2 * time.Minute)
+		ann.must(ann.current().SetKeep(time.Minute))
+		wantEqual(t, "files with the text", ann.filesWith("secret"), "")
+	})
+}

@@ -90,6 +90,19 @@ func TestTheLoginItemSurvivesAnUpgrade(t *testing.T) {
 	}
 }
 
+func TestARepairDoesNotMoveTheLoginItemToASharedDirectory(t *testing.T) {
+	t.Setenv("XDG_CONFIG_HOME", t.TempDir())
+	shared := t.TempDir()
+	must(t, os.Chmod(shared, 0o777|os.ModeSticky))
+	a := Autostart{State: t.TempDir(), Program: "/removed/bin/zyre"}
+	must(t, a.Set(true))
+	before, _ := a.item().read()
+	err := a.item().Repair(filepath.Join(shared, "go-build1", "zyre"))
+	if after, _ := a.item().read(); err == nil || after != before {
+		t.Errorf("the item became %s, with the error %v", after, err)
+	}
+}
+
 func TestALoginKeepsTheNameAndRoomsThatTheUserChose(t *testing.T) {
 	t.Setenv("XDG_CONFIG_HOME", t.TempDir())
 	t.Setenv("BROWSER", "true")

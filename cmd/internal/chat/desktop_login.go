@@ -76,11 +76,24 @@ func (item LoginItem) Repair(program string) error {
 	if !isOrphaned || item.isBlocked() {
 		return nil
 	}
+	command, _ := item.read()
+	// Once /tmp has been cleared, another user could put their own program at the same path.
+	if isInSharedDir(program) && !isInSharedDir(unquote(strings.TrimSuffix(command, args))) {
+		return fmt.Errorf("%s is below a directory that all users can write to: install it elsewhere, and start it once", program)
+	}
 	quoted, err := quoteAll([]string{program})
 	if err != nil {
 		return err
 	}
 	return item.write(quoted + args)
+}
+
+// isInSharedDir reports whether a path is below a directory that all users can write to. On Windows, most seem to be.
+func isInSharedDir(path string) bool {
+	dir := filepath.Dir(path)
+	info, err := os.Stat(dir)
+	isShared := err == nil && info.Mode()&0o002 != 0
+	return isShared || (dir != path && isInSharedDir(dir))
 }
 
 // orphanedArgs reports whether the item's program is missing, and returns the rest of its command.

@@ -140,8 +140,9 @@ func checkIntervalOf(isIdle bool) time.Duration {
 	return publishCheckInterval
 }
 
-// idleScanFactor is how much longer than lookup.ScanInterval an idle publisher waits between scans.
-const idleScanFactor = 4
+// idleScanFactor is how much longer than lookup.ScanInterval an idle publisher waits between scans, while
+// the transfers and the number of peers are unchanged.
+const idleScanFactor = 20
 
 // run waits until all receivers have the files.
 func (p *publishJob) run(ctx context.Context, node *zyre.Node, c *content.Content, events <-chan content.Event, out *transfer.Printer) error {
@@ -155,14 +156,15 @@ func (p *publishJob) run(ctx context.Context, node *zyre.Node, c *content.Conten
 	tick := time.NewTicker(publishCheckInterval)
 	defer tick.Stop()
 	state := publicationState{began: time.Now(), since: time.Now(), has: map[string]map[netip.AddrPort]bool{}}
-	var nextScan time.Time
+	var nextScan, idleUntil time.Time
 	for {
 		var err error
 		select {
 		case ev := <-events:
 			err = p.noteEvent(&state, &ev, out)
 		case <-tick.C:
-			if time.Now().Before(nextScan) {
+			isStillIdle := time.Now().Before(idleUntil) && c.Stats() == state.last && node.Stats().Peers == state.peers
+			if isStillIdle || time.Now().Before(nextScan) {
 				err = p.advance(out)
 				break
 			}
@@ -176,10 +178,11 @@ func (p *publishJob) run(ctx context.Context, node *zyre.Node, c *content.Conten
 			isIdle := p.Stay && !isUpdating && isUnchanged
 			tick.Reset(checkIntervalOf(isIdle))
 			pause := lookup.ScanInterval(max(state.peers, p.tracker.Devices()))
-			if isIdle {
-				pause *= idleScanFactor
-			}
 			nextScan = time.Now().Add(pause)
+			idleUntil = nextScan
+			if isIdle {
+				idleUntil = time.Now().Add(idleScanFactor * pause)
+			}
 		case <-ctx.Done():
 			return p.interrupted(&state, c.Stats(), out)
 		}

@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"maps"
 	"slices"
 	"time"
 
@@ -79,14 +78,17 @@ func (e *Tally) Resume(now time.Time, files []File, stored Progress, isNew bool)
 	previous := e.progress
 	e.progress = next
 	e.turns = newTurnIndex()
-	for _, id := range slices.Sorted(maps.Keys(stored.Turns)) {
-		switch turn := stored.Turns[id]; {
+	for storedID, turn := range stored.Turns { // in any order
+		id := e.turnID(storedID)
+		_, isStoredByID := stored.Turns[id]
+		switch {
+		case id != storedID && isStoredByID: // that turn is newer
 		case !isNew:
-			e.setTurn(e.turnID(id), turn)
+			e.setTurn(id, turn)
 		case turn.Running:
-			e.setTurn(e.turnID(id), Turn{Running: true, Command: turn.Command})
+			e.setTurn(id, Turn{Running: true, Command: turn.Command})
 		default:
-			e.setTurn(e.turnID(id), Turn{Retry: turn.Retry || turn.Failure != "", Earlier: turn.Earlier || turn.Confirmed})
+			e.setTurn(id, Turn{Retry: turn.Retry || turn.Failure != "", Earlier: turn.Earlier || turn.Confirmed})
 		}
 	}
 	e.Inherit(previous)

@@ -2,7 +2,6 @@ package engine
 
 import (
 	"cmp"
-	"maps"
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
@@ -50,9 +49,11 @@ func (e *Tally) touch(now time.Time, id Identity) *client {
 
 func (e *Tally) pruneClients(now time.Time, connected map[Identity]*Peer) {
 	for id, byKey := range e.clients { // in any order
-		maps.DeleteFunc(byKey, func(key curve.Key, c *client) bool {
-			return connected[Identity{id, key}] == nil && now.Sub(c.lastSeen) > clientRetention
-		})
+		for key, c := range byKey { // in any order
+			if connected[Identity{id, key}] == nil && now.Sub(c.lastSeen) > clientRetention {
+				delete(byKey, key)
+			}
+		}
 		if len(byKey) == 0 {
 			delete(e.clients, id)
 		}

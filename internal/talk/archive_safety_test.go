@@ -1,0 +1,59 @@
+package talk
+
+import (
+	"os"
+	"testing"
+	"time"
+)
+
+func TestEvictingOlderMessagesSparesNotes(t *testing.T) {
+	f := newFixture(t)
+	f.must(f.SetKeep(Forever))
+	f.archive.messages.limit = 50_000
+	bob := f.enter(bobID, "bob", version)
+	const count = 7
+	for range count {
+		f.advance(time.Second)
+		f.must(f.host.Whisper(t.Context(), f.host.Self(), longText[:9500]))
+		f.merge(bob, f.roomRecord(longText[:9500]), 0)
+	}
+	f.passMonth()
+	wantEqual(t, "notes", len(f.Archived(Whispers)), count)
+	wantEqual(t, "older messages", len(f.Archived(FirstRoom)), 4)
+}
+
+// archiveRegret returns a chat whose first segment has two archived messages, and the ID of the second.
+func archiveRegret(t *testing.T) (d *diary, id string) {
+	d = newDiary(t, Forever)
+	d.say("kept")
+	d.say("regretted")
+	d.live(5)
+	d.must(d.save())
+	return d, d.want(FirstRoom, "kept", "regretted")[1].ID
+}
+
+func TestAStaleSegmentDoesNotUndoADeletion(t *testing.T) {
+	d, id := archiveRegret(t)
+	d.stop()
+	path := d.path(archiveDir, segmentName(1))
+	stale, err := os.ReadFile(path)
+	d.must(err)
+	d.start(Options{})
+	d.must(d.host.Delete(t.Context(), id))
+	d.stop()
+	d.must(os.WriteFile(path, stale, 0o600))
+	d.start(Options{})
+	d.want(FirstRoom, "kept")
+	wantEqual(t, "deleted text on disk", d.isOnDisk("regretted"), false)
+}
+
+func TestASettingWithoutAPositiveTimeErasesNothing(t *testing.T) {
+	d, _ := archiveRegret(t)
+	for _, setting := range []string{`{"version":1}`, `{"version":1,"keep":-1}`} {
+		d.stop()
+		d.must(os.WriteFile(d.path(archiveDir, keepFile), []byte(setting), 0o600))
+		d.start(Options{})
+		d.want(FirstRoom, "kept", "regretted")
+		d.wantNotice("keeps all messages until you choose again")
+	}
+}

@@ -128,7 +128,7 @@ type Chat struct {
 
 // Start starts a node with cfg, and a chat on that node. The chat joins cfg.Groups or, if that is empty,
 // the rooms of its last run or FirstRoom. A problem with opt.Dir is reported as a Notice, not as an error,
-// except as described for opt.Exclusive and opt.Embedded.
+// except with opt.Keep, and as described for opt.Exclusive and opt.Embedded.
 func Start(ctx context.Context, cfg zyre.Config, opt Options) (*Chat, error) {
 	if opt.Keep < 0 {
 		return nil, fmt.Errorf("cannot keep messages for %v: the time must not be negative", opt.Keep)

@@ -79,7 +79,7 @@ type profile struct {
 }
 
 // openState loads the state directory into the chat and cfg. If that fails, it notifies the user, and the
-// chat runs without storing anything. It returns an error only for opt.Exclusive and opt.Embedded.
+// chat runs without storing anything. It returns an error only for opt.Exclusive, opt.Embedded and opt.Keep.
 func (c *Chat) openState(cfg *zyre.Config, opt Options) error {
 	name := OpenMeshDir
 	if opt.Mesh != "" || cfg.Cluster != "" {
@@ -100,9 +100,12 @@ func (c *Chat) openState(cfg *zyre.Config, opt Options) error {
 		return &InUseError{Dir: st.dir}
 	case opt.Embedded:
 		return fmt.Errorf("cannot use the directory %s: %w", opt.Dir, err)
+	case opt.Keep != 0:
+		// Otherwise the user would rely on a setting that the stored messages do not have.
+		return fmt.Errorf("--keep was not applied: %w; quit any other chat that uses %s, or choose another directory with --state", err, opt.Dir)
 	case isInUse:
 		c.notice("Another chat is using %s. This one has a new ID and stores nothing; use --state to give it its own directory. "+
-			"To open the running chat, run zyre chat --open.", opt.Dir)
+			"To open the running chat, run zyre chat --open, with the same --state if you passed one.", opt.Dir)
 	default:
 		c.notice("This chat has a new ID and stores nothing: %v. Fix that, or choose another directory with --state.", err)
 	}

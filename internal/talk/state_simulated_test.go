@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -99,9 +100,24 @@ func TestASecondChatStoresNothing(t *testing.T) {
 			d.opt.Dir = filepath.Dir(first.current().Dir())
 		})
 		second.wantNotice("Another chat is using")
+		second.wantNotice("run zyre chat --open, with the same --state")
 		second.want(FirstRoom, "hello")
 		if c := second.current(); c.Dir() != "" || c.Node().ID() == first.current().Node().ID() {
 			t.Errorf("it has the directory %q and the ID %s", c.Dir(), c.Node().ID())
+		}
+	})
+}
+
+func TestKeepIsAnErrorIfItCannotBeSaved(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		ann := addDesk(t, lan, "ann")
+		inUse := filepath.Dir(ann.current().Dir())
+		notADirectory := ann.path(identityFile)
+		for _, dir := range []string{inUse, notADirectory} {
+			_, err := Start(t.Context(), zyre.Config{}, Options{Dir: dir, Keep: time.Hour})
+			if err == nil || !strings.Contains(err.Error(), "--keep was not applied") {
+				t.Errorf("%s: got %v, want an error about --keep", dir, err)
+			}
 		}
 	})
 }

@@ -92,7 +92,7 @@ func (m *messenger) handle(ctx context.Context, line string) (err error) {
 		err = m.save(ctx, argument)
 	case strings.HasPrefix(command, "/"):
 		err = errors.New(help)
-	default:
+	case line != "":
 		_, err = m.current.Say(ctx, line)
 	}
 	return err

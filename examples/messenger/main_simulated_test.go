@@ -77,6 +77,7 @@ func TestHistoryPrivateMessagesAndFiles(t *testing.T) {
 	t.Chdir(t.TempDir())
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		ann := addUser(t, lan, "ann")
+		ann.lines <- ""
 		ann.lines <- "tea at four"
 		bob := addUser(t, lan, "bob")
 		bob.wants(`CHAT ann: "tea at four"`)
@@ -87,7 +88,11 @@ func TestHistoryPrivateMessagesAndFiles(t *testing.T) {
 		ann.lines <- "/file " + menu
 		ann.wants(`[bob] ann: offers "menu.txt" (6 bytes) waiting`)
 
-		ann.stop()
+		ann.Stop()
+		if shown := ann.shown.String(); strings.Contains(shown, "empty") {
+			t.Errorf("an empty line was not ignored:\n%s", shown)
+		}
+		ann.shown.Reset()
 		ann.Start()
 		ann.wants(`CHAT ann: "tea at four"`)
 		ann.lines <- "/people"

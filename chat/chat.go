@@ -191,14 +191,15 @@ func (c *Chat) Fetch(ctx context.Context, id string) (io.ReadSeekCloser, error) 
 // It cancels a private message that is still waiting. Release 0.3.0 and earlier, programs that only exchange
 // plain text, and anybody who has made a copy keep theirs.
 //
-// The error matches fs.ErrNotExist if there is no such message, and fs.ErrPermission if somebody else wrote it.
+// The error matches fs.ErrNotExist if there is no such message or the chat has left its room, and
+// fs.ErrPermission if somebody else wrote it.
 func (c *Chat) Delete(ctx context.Context, id string) error {
 	if err := c.checkRunning(ctx); err != nil {
 		return err
 	}
 	switch m, exists := c.seat.Message(id); {
 	case !exists:
-		return errtext.New(fmt.Sprintf("chat: there is no message %q: it may have been deleted already", id), fs.ErrNotExist)
+		return errtext.New(fmt.Sprintf("chat: there is no message %q: it may have been deleted already, or be in a room that you must join again", id), fs.ErrNotExist)
 	case !m.Own:
 		return errtext.New("chat: only its author can delete a message", fs.ErrPermission)
 	}

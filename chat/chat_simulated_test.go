@@ -71,6 +71,7 @@ func TestHistoryPagesBackThroughKeptMessages(t *testing.T) {
 		wantTexts(t, all, "", "0a", "0b", "1a", "1b", "2a", "2b", "recent")
 		wantEqual(t, "attachment", ann.fetch(file.ID), "old content")
 		wantTexts(t, ann.chat().Conversations()[1].History("", 1), "private")
+		wantErrorText(t, errorOf(ann.chat().Conversations()[1].Say(t.Context(), "late")), "not seen for 30 days")
 		if err := ann.chat().Delete(t.Context(), all[1].ID); err != nil {
 			t.Error(err)
 		}
@@ -98,7 +99,7 @@ func TestAPrivateFileWaitsThroughRestartsOnBothSides(t *testing.T) {
 		ann.Start()
 		bob.Start()
 
-		ann.await("the delivery", func(ev Event) bool { return ev.Message.ID == sent.ID && ev.Message.Delivery == Delivered })
+		wantEqual(t, "the first change", ann.awaitMessage(Changed, sent.ID).Delivery, Delivered)
 		wantEqual(t, "conversation", must(ann.chat().With(offline.ID)).ID, sent.Conversation.ID)
 		ann.Stop()
 		got := bob.awaitMessage(Said, sent.ID)

@@ -77,6 +77,24 @@ func TestBadInput(t *testing.T) {
 	wantEqual(t, "messages", len(room.History("", -1)), 1)
 }
 
+func wantErrorText(t *testing.T, err error, text string) {
+	t.Helper()
+	if err == nil || !strings.Contains(err.Error(), text) {
+		t.Errorf("got %v, want an error with %q", err, text)
+	}
+}
+
+func TestErrorsNameTheirCause(t *testing.T) {
+	c := must(startAlone(t, Options{}))
+	wantErrorText(t, errorOf(c.With("ann")), "other than yourself")
+	room := must(c.Join("TEA"))
+	sent := must(room.Say(t.Context(), "oops"))
+	room.Leave()
+	wantErrorText(t, c.Delete(t.Context(), sent.ID), "join again")
+	must(c.Join("TEA"))
+	wantEqual(t, "deleting after joining again", c.Delete(t.Context(), sent.ID), nil)
+}
+
 func TestEveryWayToStopEndsTheChat(t *testing.T) {
 	for name, stop := range map[string]func(*Chat) error{
 		"Shutdown":      func(c *Chat) error { return c.Shutdown(t.Context()) },

@@ -116,7 +116,10 @@ func (c *Chat) translate(in []talk.Event, online map[talk.Address]bool) (out []E
 		case talk.Said:
 			add(Said, ev.Message)
 		case talk.Changed:
-			add(Changed, ev.Message)
+			// Every private message starts as Waiting, which covers several states of package talk.
+			if isStillWaiting := deliveryOf(ev.Message.State) == Waiting && ev.Message.Reason == ""; !isStillWaiting {
+				add(Changed, ev.Message)
+			}
 		case talk.Deleted:
 			ev.Message.File = talk.File{}
 			add(Deleted, ev.Message)

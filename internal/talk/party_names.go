@@ -41,6 +41,8 @@ func (s *Seat) FindParty(names []string) (Who, *Party, error) {
 	case unmetErr != nil:
 		party, err := s.findReply(known, unmet, unmetErr)
 		return Who{}, party, err
+	case len(known) == 0:
+		return Who{}, nil, errors.New("a private conversation needs somebody other than yourself")
 	case len(known) == 1:
 		return known[0].Who, nil, nil
 	}

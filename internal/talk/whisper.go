@@ -69,7 +69,7 @@ func (s *Seat) receiver(to Who) (Person, error) {
 	i := slices.IndexFunc(people, func(p Person) bool { return p.Address == to.Address })
 	switch {
 	case i < 0:
-		return Person{}, errors.New("that person has left, and cannot come back under the same ID")
+		return Person{}, errors.New("that person has left, and cannot come back under the same ID, or was not seen for 30 days")
 	case to.Member != "" && people[i].Member != to.Member:
 		return Person{}, fmt.Errorf("%s has left, and someone with another key is now using their ID", to.Member)
 	case people[i].Plain && !s.ReachesPrograms():

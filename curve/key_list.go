@@ -29,7 +29,7 @@ func ParseKeys(text []byte) ([]Listed, error) {
 	}
 	if c, err := ParseCert(text); err == nil {
 		return []Listed{{c.public, c.Metadata("name")}}, nil
-	} else if strings.Contains("\n"+decoded, "\n"+sectionCurve) {
+	} else if hasCurveSection(decoded) {
 		return nil, err
 	}
 	var list []Listed
@@ -47,6 +47,20 @@ func ParseKeys(text []byte) ([]Listed, error) {
 		}
 	}
 	return list, nil
+}
+
+// hasCurveSection reports whether text is meant as a certificate. A key may start with the same letters
+// as the section's name.
+func hasCurveSection(text string) bool {
+	for line := range strings.Lines(text) {
+		if !strings.HasPrefix(line, sectionCurve) {
+			continue
+		}
+		if _, isKey, _ := parseListed(line); !isKey {
+			return true
+		}
+	}
+	return false
 }
 
 // parseListed reads one line. ok is false if the line has no key. No key begins with #, since five

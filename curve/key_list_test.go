@@ -143,3 +143,14 @@ func FuzzKeys(f *testing.F) {
 		}
 	})
 }
+
+func TestAListedKeyMayStartLikeACertificate(t *testing.T) {
+	line := sectionCurve + vectorServer.PublicKey().String()[len(sectionCurve):] + " ann"
+	list, err := ParseKeys([]byte(line + "\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(list) != 1 || list[0].String() != line {
+		t.Errorf("got %v, want %s", list, line)
+	}
+}

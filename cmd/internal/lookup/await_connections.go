@@ -13,8 +13,9 @@ import (
 )
 
 const (
-	// slowDial is how long a secure dial may take if the round-trip time is 1 s.
-	slowDial = dialTrips * time.Second
+	// slowDial is how long a secure dial may take if the round-trip time is 1 s. The first dial to a
+	// host needs another round trip, for ARP.
+	slowDial = (dialTrips + 1) * time.Second
 	// dialTrips is the number of round trips of a secure dial, rounded up.
 	dialTrips = 5
 	// retransmitTime is enough time for a lost SYN or beacon to be sent again.

@@ -60,6 +60,27 @@ func TestTheWaitForLeavesGrowsWithTheRoundTrip(t *testing.T) {
 	}
 }
 
+// The simulator has no ARP, so a longer round trip stands in for it: the dial takes just over 5 s.
+func TestTheFirstDialOverASatelliteLinkIsAwaited(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		cfg := zyre.Config{Security: &zyre.Security{Allow: zyre.AllowAny}}
+		gateway := meshtest.AddHostWith(lan, "gateway", cfg)
+		laptop := meshtest.AddHostWith(lan, "laptop", cfg)
+		laptop.Stop()
+		link := zyretest.Link{Delay: 750 * time.Millisecond}
+		lan.SetLink(laptop.Host, gateway.Host, link)
+		lan.SetLink(gateway.Host, laptop.Host, link)
+		time.Sleep(time.Minute)
+		laptop.Start()
+		time.Sleep(time.Millisecond)
+		node := laptop.Mesh.Node()
+		isFound := func() bool { return len(node.Peers()) > 0 }
+		if err := AwaitFirst(t.Context(), node, 2*time.Second, isFound); err != nil || !isFound() {
+			t.Errorf("the wait has ended without the gateway: %v", err)
+		}
+	})
+}
+
 func TestARelayIsAdvisedOnlyIfNoLeafHearsBeacons(t *testing.T) {
 	for _, c := range []struct {
 		isRelay, wantsAdvice bool

@@ -30,12 +30,21 @@ func TestLabelsReachTheCommandAndTheOutput(t *testing.T) {
 	r.Want(`"label":"fw-1.2.bin","ok":true`)
 
 	write("two")
-	clitest.Start(t, nil, clitest.OnLoopback(port, "publish", image, "--as", "labeled", "--label", "2.0 β", "--stay")...)
+	offer := clitest.Start(t, nil, clitest.OnLoopback(port, "publish", image, "--as", "labeled", "--label", "2.0 β", "--stay")...)
 	r.Want(`"label":"2.0 β","ok":true`)
 	write("three")
 	r.Want(`8b5b9db0c13db24256c829aa364aa90c6d2eba318b9232a4ab9313b954d3555f","ok":true`)
 	if got := r.Stderr.String(); !strings.Contains(got, "<fw-1.2.bin>\n<2.0 β>\n<>\n") {
 		t.Errorf("the command printed %q", got)
+	}
+	offer.Interrupt()
+	if got := offer.Stderr.String(); strings.Count(got, "restart publish with a new --label") != 1 {
+		t.Errorf("want one warning about the label, got %q", got)
+	}
+
+	clitest.Start(t, nil, clitest.OnLoopback(port, "publish", image, "--as", "labeled", "--label", "3.0", "--stay", "--expect", "lamp")...).Want("not run again")
+	if _, got, _ := clitest.Execute(t, "", clitest.OnLoopback(port, "inventory")...); !strings.Contains(got, "labeled (3.0)") {
+		t.Errorf("after a restart with a new label, the inventory is %q", got)
 	}
 }
 

@@ -128,14 +128,22 @@ func (p *Publisher) issue(ctx context.Context, files []engine.File) {
 	if len(requests) > 0 {
 		p.ledger.update(ctx, func(l *engine.Ledger) { entries = l.Issue(requests) })
 	}
+	var unlabeled []string
 	p.mu.Lock()
-	defer p.mu.Unlock()
 	for _, e := range entries {
 		f := engine.File{Group: e.Group, Name: e.Name, SHA256: e.SHA256}
 		e.Label = p.assignLabel(f)
+		if e.Label != p.Label {
+			unlabeled = append(unlabeled, f.Name)
+		}
 		next[f] = &publication{e, time.Now()}
 	}
 	p.publications = next
+	p.mu.Unlock()
+	if len(unlabeled) > 0 {
+		p.ledger.log.Warn("a changed file is sent without a label, because --label names its earlier version; restart publish with a new --label",
+			"file", unlabeled[0], "label", p.Label)
+	}
 }
 
 // freshWindow returns how long a new standing offer is fresh. Each receiver asks for offers, so the peers

@@ -42,10 +42,10 @@ type device struct {
 	Unsupported bool   `json:"unsupported,omitempty"`
 	Error       string `json:"error,omitempty"`   // why Files is empty or incomplete
 	Missing     bool   `json:"missing,omitempty"` // it is a member without a connected receiver
+	Online      bool   `json:"online,omitempty"`  // only with --all; it is connected to this node or to a recorder
 
 	// The remaining fields are only for missing members, and come from the recorders.
 
-	Online     bool      `json:"online,omitempty"`
 	LastSeen   time.Time `json:"last_seen,omitzero"`
 	MaybeLater bool      `json:"maybe_later,omitempty"` // it may have been seen after LastSeen
 	Recorded   bool      `json:"recorded,omitempty"`    // Files is known
@@ -99,6 +99,7 @@ func runInventory(ctx context.Context, m *service.Mesh, wait time.Duration, all 
 		slots <- struct{}{}
 		work.Go(func() {
 			devices[i] = fetch(ctx, m, &receivers[i], timeout)
+			devices[i].Online = all
 			<-slots
 		})
 	}

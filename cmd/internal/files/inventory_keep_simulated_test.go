@@ -69,6 +69,17 @@ func TestLeafSeesOtherLeavesThroughTheRecorder(t *testing.T) {
 	})
 }
 
+func TestADeviceThatAnswersIsOnline(t *testing.T) {
+	simulateFleet(t, "", func(t *testing.T, f *fleet) {
+		f.device("lamp")
+		for name, want := range map[string]bool{"lamp": true, "door": false} {
+			if d := f.show(f.Config("owner"), name); d.Online != want {
+				t.Errorf("got %+v, want online to be %t", d, want)
+			}
+		}
+	})
+}
+
 func TestTwoRecordersGiveOneAnswer(t *testing.T) {
 	simulateFleet(t, fleetRules, func(t *testing.T, f *fleet) {
 		gw1 := f.recorder("gw1")

@@ -35,6 +35,8 @@ func TestRecorderServesMetricsAndLocksItsFile(t *testing.T) {
 	}
 	if code, _, stderr := clitest.Execute(t, "", args...); code != 1 || !strings.Contains(stderr, "another program is using it") {
 		t.Errorf("a second recorder exits with %d: %s", code, stderr)
+	} else if strings.Count(stderr, ".jsonl") != 1 {
+		t.Errorf("the error must name the file once: %s", stderr)
 	}
 	if code := recorder.Interrupt(); code != 0 {
 		t.Errorf("exit code %d: %s", code, recorder.Stderr)

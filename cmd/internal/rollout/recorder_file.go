@@ -79,7 +79,7 @@ func openRecorderFile(path string, log *slog.Logger) (*recorderFile, error) {
 	}
 	f := new(recorderFile)
 	if f.lock, err = disk.LockBeside(path); err != nil {
-		return nil, fmt.Errorf("%s: %w", path, err)
+		return nil, err
 	}
 	if isNew { // The head is written atomically, so that every record has one.
 		err = disk.SaveBytes(path, 0o600, append(encode(row{ID: headID}), '\n'))

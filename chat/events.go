@@ -16,8 +16,8 @@ type Kind string
 const (
 	// Said reports a new Message, including the user's own, and private ones that have waited for this chat.
 	Said Kind = "said"
-	// Synced reports a new Message that has arrived as the history of a room. It may be up to 30 days old, and
-	// may belong before other messages: History has the order.
+	// Synced reports a new Message that has arrived as the history of a room. It may be 30 days old, or more in
+	// an idle room, and may belong before other messages: History has the order.
 	Synced Kind = "synced"
 	// Changed reports that Message has a new Delivery, or is no longer Relayed.
 	Changed Kind = "changed"

@@ -19,10 +19,11 @@
 // # Delivery guarantees
 //
 // The receiver detects a duplicate, and acknowledges it without calling the handler. A letter is
-// handled again only if the receiver crashes or loses power after the handler has done its work, but
-// before the box has saved a receipt (the record that the letter was handled). For exactly-once
-// processing, have the handler write its changes to the box's own database, in the transaction that
-// [Delivery.Begin] returns. The changes and the receipt are then committed atomically.
+// handled again if the receiver crashes or loses power after the handler has done its work, but
+// before the box has saved a receipt (the record that the letter was handled), or if that receipt was
+// evicted to stay within Options.Lanes. For exactly-once processing across crashes, have the handler
+// write its changes to the box's own database, in the transaction that [Delivery.Begin] returns. The
+// changes and the receipt are then committed atomically.
 //
 // # Limitations
 //

@@ -15,7 +15,7 @@ import (
 // space or any of / \ * , { } #. Names and roles must be distinct even when case is ignored.
 func Init(dir, name string) error { return rosterfile.Dir(dir).Init(name) }
 
-// Add adds a member without an invitation, for example to provision a device image. It writes the
+// Add adds a member without an invitation, for example to provision one device. It writes the
 // member's new key and a copy of the roster to memberDir. memberDir must be new or empty. After an
 // error, it is safe to repeat the same call.
 //

@@ -68,7 +68,7 @@
 //
 // # Reserved names
 //
-// go-zyre's own services need no "call" or "serve" rule. They are the built-in endpoints of
+// These services of go-zyre need no "call" or "serve" rule: the built-in endpoints of
 // map/NAME, lease/NAME and zyre-chat/NAME, the service zyre-results, and the service "files" for
 // requests created by Content.Offer. In a mesh with a roster, "zyre serve" and "zyre inbox" refuse
 // to use these names.

@@ -16,12 +16,13 @@ func newAdd() *cobra.Command {
 	var to string
 	cmd := &cobra.Command{
 		Use:   "add NAME --out DIR",
-		Short: "Create a member's directory, to provision a device image",
+		Short: "Create a member's directory, to provision one device",
 		Long: `Prepare a device without inviting it, for example when you build its disk image.
 This command adds the member NAME, and writes its secret key and the roster to
 DIR. Move that directory to the device, preserving the file modes. Either
 install it as zyre/roster in the user's configuration directory, or pass its
-path with --roster.`,
+path with --roster. For an image that many devices share, use "zyre roster
+invite --count" instead, so that each gets its own key.`,
 		Example: "  zyre roster add s1 --role sensor --out image/root/.config/zyre/roster",
 		Args:    cli.Wants(1, 1, "a NAME for the new member"),
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -71,6 +71,8 @@ func (s Setup) Reason(k Mismatch) string {
 	switch {
 	case k == OtherPassphrase:
 		return "the passphrase differs"
+	case k == TheirPassphrase && s.Roster: // The handshake does not distinguish the two.
+		return "the other side uses an invitation code or a passphrase"
 	case k == TheirPassphrase:
 		return "the other side uses a passphrase, and this node does not"
 	case k == OurPassphrase:
@@ -114,8 +116,8 @@ var flagAdvice = map[Mismatch]string{
 }
 
 var rosterAdvice = map[Mismatch]string{
-	TheirPassphrase: "Invite that device (zyre roster invite), or give this node the same passphrase (--secret-file). " +
-		"An invitation in progress causes the same warning, and needs no action.",
+	TheirPassphrase: "An invitation in progress needs no action here: the device joins while zyre roster invite runs. " +
+		"Otherwise, invite that device, or give this node the same passphrase (--secret-file).",
 	Unlisted: "To let that device join, invite it (zyre roster invite). " +
 		"If it joined recently, start a member that has the new roster, such as the owner.",
 	RefusedKey: "This member was removed, or the other side has not yet learned that it joined. " +

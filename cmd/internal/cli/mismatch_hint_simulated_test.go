@@ -85,7 +85,7 @@ func TestACommandWithoutPeersReportsWhy(t *testing.T) {
 	}{
 		"other passphrase":      {withSecret("one"), withSecret("two"), "the passphrase differs"},
 		"passphrase and roster": {withSecret("one"), member, "its passphrase differs, or it accepts only listed keys"},
-		"roster and passphrase": {member, withSecret("two"), "the other side uses a passphrase"},
+		"roster and passphrase": {member, withSecret("two"), "uses an invitation code or a passphrase. An invitation in progress needs no action"},
 		"other roster":          {member, stranger, "not in this node's roster. To let that device join, invite it"},
 		"other keyring":         {withKeyring(t, member), stranger, "not on this node's list"},
 		"unknown there":         {member, withKeyring(t, ours.Config("gw")), "refuses this node's key. This member was removed"},

@@ -14,7 +14,7 @@ import (
 const (
 	// lostBeaconTime is how long a leaf may take to dial a new node in a small mesh.
 	lostBeaconTime = 2500 * time.Millisecond
-	// distantRTT is assumed for a node that is connecting, because its round trip is not known yet.
+	// distantRTT is assumed for a node that has not entered, because its round trip is not known yet.
 	distantRTT = time.Second
 )
 
@@ -40,11 +40,14 @@ func ExpectsLeaves(node *zyre.Node) bool {
 	for _, p := range report.Peers {
 		rtt = max(rtt, p.RTT)
 	}
+	// A leaf's dial is invisible until its handshake has ended, so a missing leaf may be distant even if
+	// all peers are near. This node then dials back.
+	leafDial := leaves.ConnectTime(max(rtt, distantRTT))
+	ownDial := leaves.ConnectTime(rtt)
 	if IsConnecting(node) {
-		rtt = max(rtt, distantRTT)
+		ownDial = leafDial
 	}
-	// A leaf may learn of this node from a relay, so two connections are made one after the other.
-	return report.Uptime < max(leaves.Window(status.Announced), lostBeaconTime)+2*leaves.ConnectTime(rtt)
+	return report.Uptime < max(leaves.Window(status.Announced), lostBeaconTime)+leafDial+ownDial
 }
 
 // warnOfMissingLeaves logs a warning if a peer has more leaves than have connected to node.

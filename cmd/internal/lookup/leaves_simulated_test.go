@@ -33,7 +33,8 @@ func TestAShortWaitFindsAllLeaves(t *testing.T) {
 }
 
 func TestTheWaitForLeavesGrowsWithTheRoundTrip(t *testing.T) {
-	for gatewayDelay, leafDelay := range map[time.Duration]time.Duration{0: 200 * time.Millisecond, 500 * time.Millisecond: 600 * time.Millisecond} {
+	const leafDelay = 600 * time.Millisecond
+	for _, gatewayDelay := range []time.Duration{0, 500 * time.Millisecond} {
 		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 			cfg := zyre.Config{Security: &zyre.Security{Allow: zyre.AllowAny}}
 			gateway := meshtest.AddHostWith(lan, "gateway", cfg)
@@ -58,6 +59,24 @@ func TestTheWaitForLeavesGrowsWithTheRoundTrip(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestTheWaitForAMissingLeafIsLimited(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		meshtest.AddHost(lan, "gateway")
+		leaf := meshtest.AddHostWith(lan, "leaf", zyre.Config{Leaf: true})
+		time.Sleep(5 * time.Second)
+		lan.Partition(leaf.Host)
+		began := time.Now()
+		node := meshtest.AddHost(lan, "laptop").Mesh.Node()
+		time.Sleep(time.Second)
+		for range 3 { // the steps of a command share the limit
+			AwaitOthers(t.Context(), node, time.Second)
+		}
+		if waited := time.Since(began); waited < 10*time.Second || waited > 11*time.Second {
+			t.Errorf("the wait has lasted %v", waited)
+		}
+	})
 }
 
 // The simulator has no ARP, so a longer round trip stands in for it: the dial takes just over 5 s.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -53,19 +54,25 @@ type fleetRun struct {
 
 func (r *fleetRun) invite(ctx context.Context, cfg zyre.Config, fleet roster.Fleet) error {
 	earlier, _ := rosterfile.Dir(r.dir).Invitation(fleet.Prefix) // InviteFleet reports the error
-	admitted := 0
-	fleet.Admitted = func(device zyre.Identity) {
-		admitted++
-		r.out.Object(memberJSON(device))
-		r.out.Linef("%s was admitted (%d of %d).", console.Escape(device.Name), admitted, fleet.Count)
-		_ = r.out.Flush() // the devices can join even if nobody reads the list
-	}
+	// The queue has room for every device, so joins never wait for the reader of the output.
+	admitted := make(chan zyre.Identity, fleet.Count)
+	fleet.Admitted = func(device zyre.Identity) { admitted <- device }
+	var printing sync.WaitGroup
 	var showErr error
 	have, err := roster.InviteFleet(ctx, r.dir, cfg, fleet, func(in roster.Invitation) {
 		if showErr = r.show(in, fleet.Prefix, earlier); showErr != nil {
 			r.cancel()
+			return
 		}
+		printing.Go(func() {
+			if showErr = r.out.Flush(); showErr != nil {
+				r.cancel() // nobody has the code
+			}
+			r.list(admitted, fleet.Count)
+		})
 	})
+	close(admitted)
+	printing.Wait()
 	if err != nil {
 		return errors.Join(showErr, withoutContext(err))
 	}
@@ -73,7 +80,18 @@ func (r *fleetRun) invite(ctx context.Context, cfg zyre.Config, fleet roster.Fle
 	return printHolders(r.out, r.dir, have)
 }
 
-// show prints the invitation. earlier is the one that was saved for prefix before this run, or nil.
+// list prints each device until admitted is closed.
+func (r *fleetRun) list(admitted <-chan zyre.Identity, count int) {
+	number := 0
+	for device := range admitted {
+		number++
+		r.out.Object(memberJSON(device))
+		r.out.Linef("%s was admitted (%d of %d).", console.Escape(device.Name), number, count)
+		_ = r.out.Flush() // the devices can join even if nobody reads the list
+	}
+}
+
+// show buffers the invitation. earlier is the one that was saved for prefix before this run, or nil.
 func (r *fleetRun) show(in roster.Invitation, prefix string, earlier *rosterfile.Invitation) error {
 	dir := rosterfile.Dir(r.dir)
 	current, err := dir.Load()
@@ -98,7 +116,7 @@ func (r *fleetRun) show(in roster.Invitation, prefix string, earlier *rosterfile
 	r.out.Object(jsonInvite{Type: "INVITE", Code: in.Code, Name: saved.Prefix, Peers: append([]string{}, in.Peers...), Count: saved.Count, Expires: expires})
 	printInvitation(r.out, in, r.port)
 	r.out.Linef("Waiting for %s as %s, until %s.", console.Count(saved.Count, "device"), withRoles(saved.Prefix+"-SERIAL", saved.Roles), expires.Local().Format(time.RFC3339))
-	return r.out.Flush()
+	return nil
 }
 
 // revoke ends the saved invitation for prefix. It needs neither the network nor the signing key.

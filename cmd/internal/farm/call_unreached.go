@@ -9,6 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -28,7 +29,8 @@ func (r *callRequest) warnOfUnreached(instances []zyre.Peer) {
 
 // unreachedMembers returns the sorted names of the members that are expected to offer the service, but
 // have none of the instances. A member is expected if a rule other than "*" lets it serve, or if it may
-// serve and resembles an instance: they share a role, or neither has one.
+// serve and resembles an instance: they share a role, or neither has one. The owner is usually
+// a workstation, so the lack of a role does not make it a device.
 func (r *callRequest) unreachedMembers(instances []zyre.Peer) (offline, idle []string) {
 	node := r.Mesh.Node()
 	guard := hooks.Guard(node)
@@ -53,6 +55,7 @@ func (r *callRequest) unreachedMembers(instances []zyre.Peer) (offline, idle []s
 			isServing[role] = true
 		}
 	}
+	owner := ownerKey(guard)
 	mayServe := func(key curve.Key) bool { return access.AllowsService(policy, key, access.Serve, r.Service, r.Body) }
 	for _, m := range policy.Members() {
 		_, isReached := reached[m.Name]
@@ -62,7 +65,7 @@ func (r *callRequest) unreachedMembers(instances []zyre.Peer) (offline, idle []s
 		_, isOnline := online[m.Name]
 		hasOwnRule := policy.HasRules() && !policy.Allows(m.Key, access.Serve, "*")
 		isExpected := hasOwnRule || slices.ContainsFunc(m.Roles, func(role string) bool { return isServing[role] })
-		mayBeDevice := servesWithoutRole && len(m.Roles) == 0
+		mayBeDevice := servesWithoutRole && len(m.Roles) == 0 && m.Key != owner
 		switch {
 		case isOnline && isExpected:
 			idle = append(idle, m.Name)
@@ -73,4 +76,13 @@ func (r *callRequest) unreachedMembers(instances []zyre.Peer) (offline, idle []s
 	slices.Sort(offline)
 	slices.Sort(idle)
 	return slices.Compact(offline), idle
+}
+
+// ownerKey returns the key of the roster's owner, or the zero key without a roster.
+func ownerKey(guard *access.Guard) curve.Key {
+	source, hasRoster := guard.Roster().(interface{ Enforced() *rosterfile.Roster })
+	if !hasRoster {
+		return curve.Key{}
+	}
+	return source.Enforced().Members[0].Key
 }

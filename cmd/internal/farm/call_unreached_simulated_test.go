@@ -21,7 +21,8 @@ func TestACallToAllNamesTheDevicesThatItMisses(t *testing.T) {
 	}{
 		"rules":   {"admin * *\nsensor serve led\nvalve serve led\n", withRoles, offline + "s3, v1\n" + idle + "s2\n"},
 		"roles":   {"", withRoles, offline + "s3\n" + idle + "s2\n"},
-		"neither": {"", []string{"office", "gw", "s1", "s2", "s3"}, offline + "owner, s3\n"},
+		"owner":   {"office * *\nowner serve led\ns1 serve led\n", []string{"office", "gw", "s1", "s2"}, offline + "owner\n"},
+		"neither": {"", []string{"office", "gw", "s1", "s2", "s3"}, offline + "s3\n"},
 	} {
 		roster := meshtest.NewRoster(t, c.rules, c.members...)
 		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {

@@ -112,11 +112,12 @@ func checkCommand(t *testing.T, at, line string) {
 
 // TestPlansAreValid parses the test plans.
 func TestPlansAreValid(t *testing.T) {
-	const homeAssistant = "mqtt:\n" // the start of the only YAML block that is not a plan
+	const homeAssistant, prometheus = "mqtt:\n", "groups:\n" // the starts of the YAML blocks that are not plans
 	found := 0
 	for _, page := range pages(t) {
 		for _, b := range blocksOf(t, page) {
-			if b.language != "yaml" || strings.HasPrefix(b.text, homeAssistant) {
+			isForOthers := strings.HasPrefix(b.text, homeAssistant) || strings.HasPrefix(b.text, prometheus)
+			if b.language != "yaml" || isForOthers {
 				continue
 			}
 			found++

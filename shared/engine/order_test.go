@@ -122,7 +122,7 @@ func TestInvalidReservationsAreRejected(t *testing.T) {
 		"stamp: junk\ntime: 1",
 		fmt.Sprintf("stamp: %v\ntime: 1", Stamp{noon << 16, zre.ID{9}}),
 		fmt.Sprintf("stamp: %v\ntime: 1", Stamp{(lastMillis + 1) << 16, script}),
-		fmt.Sprintf("stamp: %v\ntime: %d", Stamp{noon << 16, script}, noon+1),
+		fmt.Sprintf("stamp: %v\ntime: %d", Stamp{noon << 16, script}, int64(noon+1)),
 	} {
 		m := NewMap(zre.ID{1}, Limits{})
 		if err := m.WriteFor(noon, script, []byte("ZKV1 SET k\n"+lines+"\n\nv")); err == nil {

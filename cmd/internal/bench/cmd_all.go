@@ -21,7 +21,7 @@ func newBenchAll() *cobra.Command {
 of large meshes, using child processes on loopback. Throughput and latency runs
 alternate with runs of the raw TCP baseline ("floor"), so that both see the same
 conditions. Each result is the median of several rounds, and is followed by its
-median ratio to the baseline. The suite takes about four minutes and needs an
+median ratio to the baseline. The suite takes several minutes and needs an
 otherwise idle machine.
 
 Encrypted runs alternate with unencrypted runs and with the baseline over TLS.

@@ -61,8 +61,8 @@ type Chat struct {
 // Start starts a node and a chat on it. It works with every kind of cfg.Security; for a roster, use
 // roster.Security. It returns an error if opt.Dir cannot be used. Canceling ctx later does not stop the chat.
 //
-// Start sets cfg.Discard, whatever its value: the chat consumes the node's events, so the program need not
-// read any. The chat is in cfg.Groups and in the rooms that it has joined in earlier runs. If they are not set,
+// Start overrides cfg.Discard: the chat consumes the node's events itself, so the program need not read
+// any. The chat is in cfg.Groups and in the rooms that it has joined in earlier runs. If they are not set,
 // cfg.Name, cfg.ID and cfg.Security.Cert are those of the last run.
 func Start(ctx context.Context, cfg zyre.Config, opt Options) (*Chat, error) {
 	network, _ := virtual.Choose(ctx, cfg.Network) // zyre.Start returns the same error

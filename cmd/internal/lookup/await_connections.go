@@ -16,6 +16,9 @@ const (
 	// slowDial is how long a secure dial may take if the round-trip time is 1 s. The first dial to a
 	// host needs another round trip, for ARP.
 	slowDial = (dialTrips + 1) * time.Second
+	// slowPlainDial is slowDial without encryption: just over four round trips, including ARP. The margin is
+	// small, because the doctor waits this long for a dial that a firewall drops, and must end within 5 s.
+	slowPlainDial = 4200 * time.Millisecond
 	// dialTrips is the number of round trips of a secure dial, rounded up.
 	dialTrips = 5
 	// retransmitTime is enough time for a lost SYN or beacon to be sent again.
@@ -60,7 +63,7 @@ func overtimeFor(r *zyre.Report, wait time.Duration) time.Duration {
 func AwaitConnections(ctx context.Context, node *zyre.Node, wait time.Duration, isSecure bool) {
 	dialTimeout := slowDial
 	if !isSecure {
-		dialTimeout -= time.Second // The plaintext handshake is one round trip shorter.
+		dialTimeout = slowPlainDial
 	}
 	prolong(ctx, node, wait, never, func(r *zyre.Report) bool {
 		return discoveryLeft(r, wait) > 0 && isConnecting(r, dialTimeout)

@@ -134,8 +134,8 @@ func (h *host) resume() { h.signal(syscall.SIGCONT) }
 // terminate sends SIGTERM to all processes of the host. It freezes them first, so that a process that is
 // just being forked is not missed.
 func (h *host) terminate() {
-	h.current.terminated.Store(true)
 	h.freeze()
+	h.current.shutdown.begin(h.processes())
 	h.signal(syscall.SIGTERM)
 	h.resume()
 }

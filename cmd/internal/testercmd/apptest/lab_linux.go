@@ -191,6 +191,7 @@ func (l *lab) test(interrupted context.Context) *outcome {
 		l.emit(Event{Type: Note, Text: note})
 	}
 	err := l.runPhases(ctx)
+	aborted := l.programFailure.Load() != nil || l.workloadFailure.Load() != nil
 	running := slices.Clone(l.hosts)
 	if l.workload != nil {
 		running = append(running, l.workload)
@@ -205,7 +206,6 @@ func (l *lab) test(interrupted context.Context) *outcome {
 		exits = append(exits, exitCheck(workloadName, "did not fail during the faults", l.workloadFailure.Load()))
 	}
 	result.Checks = append(exits, result.Checks...)
-	aborted := l.programFailure.Load() != nil || l.workloadFailure.Load() != nil
 	switch {
 	case err == nil || aborted || errors.Is(err, errNotReady):
 	case interrupted.Err() != nil:

@@ -21,7 +21,8 @@ import (
 type process struct {
 	pid        int                // of the command, or 0 if it could not start
 	supervisor int                // process ID
-	terminated atomic.Bool        // the tester has sent SIGTERM
+	shutdown   shutdown           // begins when the tester sends SIGTERM
+	failed     atomic.Bool        // a failure has been reported
 	killed     atomic.Bool        // the tester has sent SIGKILL
 	status     syscall.WaitStatus // of the command; set before exited is closed
 	exited     chan struct{}      // closed when the command has exited
@@ -47,7 +48,10 @@ func (h *host) start(command []string, onLine func(line []byte), onExit func(*pr
 	go func() {
 		defer close(p.drained)
 		defer output.Close()
-		readLines(output, onLine)
+		readLines(output, func(line []byte) {
+			p.shutdown.onLine(line)
+			onLine(line)
+		})
 	}()
 	cmd := h.Command(context.Background(), sandboxExecutable, supervisorName)
 	cmd.Dir = h.dir
@@ -127,12 +131,10 @@ func (e exit) isFailure() bool {
 		return e.Status != 0
 	}
 	switch e.Status.Signal() {
-	case syscall.SIGSEGV, syscall.SIGABRT, syscall.SIGBUS, syscall.SIGILL, syscall.SIGFPE, syscall.SIGTRAP, syscall.SIGSYS:
-		return true
 	case syscall.SIGTERM, syscall.SIGINT, syscall.SIGHUP:
 		return false
 	}
-	return e.Detached && e.Status != 0
+	return e.hasCrashSignal() || (e.Detached && e.Status != 0)
 }
 
 func (e exit) String() string {

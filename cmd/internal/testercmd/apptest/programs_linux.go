@@ -3,6 +3,7 @@ package apptest
 import (
 	"context"
 	"fmt"
+	"slices"
 	"syscall"
 	"time"
 
@@ -14,6 +15,12 @@ const (
 	programGracePeriod = 2 * time.Second  // at the end of the test
 	stopGracePeriod    = 10 * time.Second // for the workload and a restart fault; allows for a pending request, and for saving data
 )
+
+// whileStopping ends the description of a crash after SIGTERM.
+const whileStopping = " while stopping"
+
+// stillRunning is the format of the note that a grace period has expired.
+const stillRunning = "still running %v after SIGTERM; sending SIGKILL"
 
 // startPrograms starts the commands of hosts concurrently.
 func (l *lab) startPrograms(hosts ...*host) error {
@@ -32,30 +39,51 @@ func (l *lab) startPrograms(hosts ...*host) error {
 
 // handleExit reports an exit on a host, and aborts the test if it is a failure.
 func (l *lab) handleExit(h *host, p *process, e exit) {
-	killed := p.killed.Load() && (e.Orphan || p.wasKilled())
-	if killed || p.terminated.Load() {
-		return
-	}
-	if e.Orphan && !e.isFailure() {
-		if e.Status != 0 {
-			h.output.note(e.String())
+	killed := p.killed.Load()
+	switch {
+	case killed && e.Status.Signal() == syscall.SIGKILL:
+	case p.shutdown.hasBegun():
+		if e.Status.ExitStatus() == 1 { // The last lines decide whether code 1 is a crash.
+			closesWithin(p.drained, drainTimeout)
 		}
-		return
-	}
-	event := Event{Type: Note, Source: h.name, Text: e.String()}
-	if e.isFailure() {
-		event.Type = Failed
-		failure := fmt.Sprintf("%s %s after %.1f s", h.name, e, time.Since(l.began).Seconds())
-		first := &l.programFailure
-		if h == l.workload {
-			first = &l.workloadFailure
+		if crash := p.shutdown.crashOf(e); crash != "" {
+			l.fail(h, p, crash+whileStopping)
 		}
-		first.CompareAndSwap(nil, &failure)
-		defer l.abort()
+	case killed && e.Orphan && !e.hasCrashSignal():
+		// Its frozen parent may have been about to handle the exit code.
+	case e.isFailure():
+		l.fail(h, p, e.String())
+	case !e.Orphan:
+		closesWithin(p.drained, drainTimeout)
+		h.output.flush()
+		l.emit(Event{Type: Note, Source: h.name, Text: e.String()})
+	case e.Status != 0:
+		h.output.note(e.String())
 	}
+}
+
+// fail reports the failure of a program or the workload after its last output, and aborts the test.
+func (l *lab) fail(h *host, p *process, what string) {
+	failure := fmt.Sprintf("%s %s after %.1f s", h.name, what, time.Since(l.began).Seconds())
+	first := &l.programFailure
+	if h == l.workload {
+		first = &l.workloadFailure
+	}
+	first.CompareAndSwap(nil, &failure)
+	p.failed.Store(true)
 	closesWithin(p.drained, drainTimeout)
 	h.output.flush()
-	l.emit(event)
+	l.emit(Event{Type: Failed, Source: h.name, Text: what})
+	l.abort()
+}
+
+// finishStop kills what remains of a host after SIGTERM, and reports a crash that a parent process has
+// hidden.
+func (l *lab) finishStop(h *host) {
+	h.kill()
+	if crash := h.current.shutdown.end(); crash != "" && !h.current.failed.Swap(true) {
+		l.fail(h, h.current, crash+whileStopping)
+	}
 }
 
 // stopWorkload stops the workload and waits for all its processes, so that the check sees complete
@@ -74,20 +102,22 @@ func (l *lab) stopHost(ctx context.Context, h *host) {
 	h.terminate()
 	p.stopping = make(chan struct{})
 	go func() {
+		code := 0
 		select {
 		case <-ctx.Done():
 			return // stopPrograms takes over.
 		case <-p.reaped:
-			const shellTerminated = 128 + int(syscall.SIGTERM)
-			if code := p.status.ExitStatus(); code > 0 && code != shellTerminated {
-				h.output.note(fmt.Sprintf("ignoring exit code %d after SIGTERM", code))
-			}
+			code = p.status.ExitStatus()
 		case <-time.After(stopGracePeriod):
-			h.output.note(fmt.Sprintf("still running %v after SIGTERM; sending SIGKILL", stopGracePeriod))
+			h.output.note(fmt.Sprintf(stillRunning, stopGracePeriod))
 		}
 		l.faultMu.Lock()
 		defer l.faultMu.Unlock()
-		h.kill()
+		l.finishStop(h)
+		const shellTerminated = signalCode + int(syscall.SIGTERM)
+		if code > 0 && code != shellTerminated && !p.failed.Load() {
+			h.output.note(fmt.Sprintf("ignoring exit code %d after SIGTERM", code))
+		}
 		close(p.stopping)
 	}()
 }
@@ -118,20 +148,24 @@ func awaitStopped(ctx context.Context, processes []*process) error {
 // stopPrograms stops all processes of hosts, and emits their remaining output.
 func (l *lab) stopPrograms(hosts []*host) {
 	l.emit(Event{Type: Note, Text: "stopping the programs"})
-	// A program may fail as soon as one of its peers stops, so excuse all of them first.
-	var started []*host
-	for _, h := range hosts {
-		if h.current != nil {
-			h.current.terminated.Store(true)
-			started = append(started, h)
-		}
+	// A program may fail as soon as one of its peers stops, so none may run until it has its own SIGTERM.
+	started := slices.DeleteFunc(slices.Clone(hosts), func(h *host) bool { return h.current == nil })
+	for _, h := range started {
+		h.freeze()
 	}
 	for _, h := range started {
 		h.terminate()
 	}
 	deadline := time.Now().Add(programGracePeriod)
 	for _, h := range started {
-		closesWithin(h.current.reaped, time.Until(deadline))
-		h.kill()
+		if !closesWithin(h.current.reaped, max(time.Until(deadline), pollInterval)) {
+			h.output.note(fmt.Sprintf(stillRunning, programGracePeriod))
+		}
+	}
+	for _, h := range started {
+		h.freeze()
+	}
+	for _, h := range started {
+		l.finishStop(h)
 	}
 }

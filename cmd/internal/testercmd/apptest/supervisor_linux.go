@@ -31,6 +31,7 @@ type startRequest struct {
 // An exit is a supervisor's report of a process that has terminated.
 type exit struct {
 	Status   syscall.WaitStatus
+	PID      int    // of the orphan
 	Orphan   bool   // the process is not the command, but a descendant that outlived its parent
 	Detached bool   // the orphan left the command's session, or outlived the command
 	Name     string // the name of the orphan's executable
@@ -109,10 +110,9 @@ func reportExits(command int, replies *gob.Encoder) error {
 		if pid == command && !commandExited {
 			commandExited = true
 		} else {
-			// Both are available until the zombie is reaped.
-			name, _ := os.ReadFile(fmt.Sprintf("/proc/%d/comm", pid))
+			// The session and the name are available until the zombie is reaped.
 			session, _ := unix.Getsid(pid)
-			e = exit{Orphan: true, Detached: commandExited || session != command, Name: strings.TrimSpace(string(name))}
+			e = exit{PID: pid, Orphan: true, Detached: commandExited || session != command, Name: processName(pid)}
 		}
 		if _, err := syscall.Wait4(pid, &e.Status, 0, nil); err != nil {
 			return err
@@ -121,6 +121,12 @@ func reportExits(command int, replies *gob.Encoder) error {
 			return err
 		}
 	}
+}
+
+// processName returns the name of a process's executable, or "" if it has been reaped.
+func processName(pid int) string {
+	name, _ := os.ReadFile(fmt.Sprintf("/proc/%d/comm", pid))
+	return strings.TrimSpace(string(name))
 }
 
 // awaitZombie waits until a child has terminated, and returns its ID without reaping it.

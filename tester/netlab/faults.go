@@ -23,8 +23,9 @@ const (
 // faults describes what the bridges do to packets.
 type faults struct {
 	cut          map[portPair]bool
-	loss         int // packets lost of 1000, at each bridge
-	datagramLoss int // UDP datagrams lost of 1000, in addition
+	loss         int            // packets lost of 1000, at each bridge
+	datagramLoss int            // UDP datagrams lost of 1000, in addition
+	portLoss     map[string]int // packets lost of 1000 to and from each port, in addition
 }
 
 // portPair is one direction through a bridge, between two ports. An empty name is any
@@ -88,20 +89,35 @@ func (h *Host) Mend(ctx context.Context, iface string) error {
 // Lose makes bridges and radios drop of1000 out of every 1000 packets at random. Passing 0 disables
 // the loss.
 func (l *Lab) Lose(ctx context.Context, of1000 int) error {
-	return l.setLoss(ctx, &l.faults.loss, of1000)
+	return l.setLoss(ctx, of1000, func(f *faults) { f.loss = of1000 })
+}
+
+// Lose is like [Lab.Lose], and in addition to it, but drops only packets that one interface of the
+// host sends or receives.
+func (h *Host) Lose(ctx context.Context, iface string, of1000 int) error {
+	port := h.port(iface)
+	if port == "" {
+		return fmt.Errorf("netlab: cannot drop the packets of %s: the interface is not attached to a network", iface)
+	}
+	return h.lab.setLoss(ctx, of1000, func(f *faults) {
+		if f.portLoss == nil {
+			f.portLoss = map[string]int{}
+		}
+		f.portLoss[port] = of1000
+	})
 }
 
 // LoseDatagrams is like Lose, but drops only UDP datagrams, such as beacons.
 func (l *Lab) LoseDatagrams(ctx context.Context, of1000 int) error {
-	return l.setLoss(ctx, &l.faults.datagramLoss, of1000)
+	return l.setLoss(ctx, of1000, func(f *faults) { f.datagramLoss = of1000 })
 }
 
-// setLoss sets a field of l.faults.
-func (l *Lab) setLoss(ctx context.Context, field *int, of1000 int) error {
+// setLoss validates a loss rate, and then applies the change that sets it.
+func (l *Lab) setLoss(ctx context.Context, of1000 int, set func(*faults)) error {
 	if of1000 < 0 || of1000 > 1000 {
 		return fmt.Errorf("netlab: invalid loss of %d in 1000 packets: must be between 0 and 1000", of1000)
 	}
-	return l.change(ctx, func(*faults) { *field = of1000 })
+	return l.change(ctx, set)
 }
 
 // Limit caps an interface's outgoing traffic at rate bits per second. It queues up to 100 ms of
@@ -178,8 +194,10 @@ func (f *faults) isOneWay(p portPair) bool {
 func (f *faults) drops(p portPair, frame []byte) bool {
 	isExempt := f.isOneWay(p) && isAddressResolution(frame)
 	isCut := f.cut[p] && !isExempt || f.cut[portPair{from: p.from}] || f.cut[portPair{to: p.to}]
-	return isCut || f.loss > 0 && rand.IntN(1000) < f.loss
+	return isCut || isLost(f.loss) || isLost(f.portLoss[p.from]) || isLost(f.portLoss[p.to])
 }
+
+func isLost(of1000 int) bool { return of1000 > 0 && rand.IntN(1000) < of1000 }
 
 // rules returns a transaction that replaces the whole table. It first adds the table, so
 // that there is one to delete.
@@ -206,6 +224,12 @@ func (f *faults) rules() string {
 	}
 	if f.loss > 0 {
 		fmt.Fprintf(&b, "  numgen random mod 1000 <= %d drop\n", f.loss-1)
+	}
+	for _, port := range slices.Sorted(maps.Keys(f.portLoss)) {
+		if loss := f.portLoss[port]; loss > 0 {
+			fmt.Fprintf(&b, "  iifname %q numgen random mod 1000 <= %d drop\n", port, loss-1)
+			fmt.Fprintf(&b, "  oifname %q numgen random mod 1000 <= %d drop\n", port, loss-1)
+		}
 	}
 	if f.datagramLoss > 0 {
 		fmt.Fprintf(&b, "  meta l4proto udp numgen random mod 1000 <= %d drop\n", f.datagramLoss-1)

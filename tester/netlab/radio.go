@@ -84,6 +84,7 @@ func senderOf(frame []byte) (addr hardwareAddr) {
 // obey makes the relay drop frames as the bridges do.
 func (r *relay) obey(f faults) {
 	f.cut = maps.Clone(f.cut)
+	f.portLoss = maps.Clone(f.portLoss)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.faults = f

@@ -56,6 +56,8 @@ func TestFaultsOnEachMedium(t *testing.T) {
 			check("all lost", false)
 			must(t, lab.MendAll(ctx))
 			check("mended", true, true)
+			must(t, all[2].Lose(ctx, "eth0", 1000))
+			check("all of one host lost", true, false)
 		})
 	}
 }

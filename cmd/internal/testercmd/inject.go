@@ -18,6 +18,7 @@ func newTesterInject() *cobra.Command {
 		Long: `Start a fault from the --workload of "zyre tester app", for example to kill the
 current leader. FAULT has the syntax of a plan. The command returns once the
 fault is in effect. The fault ends after DURATION, or with the test.
+In split, cut, loss, slow and delay, "workload" names the workload's own host.
 
 The exit code is 1 if the fault conflicts with one that is active or scheduled,
 such as a second kill of the same host. Run the test with --faults none to have
@@ -25,6 +26,8 @@ only injected faults. If a script injects power or delay, also list them in the
 test's --inject flag.`,
 		Example: `  zyre tester app --faults none \
     --workload 'zyre tester inject 2s kill host-2' -- ./myapp
+  zyre tester app --faults none \
+    --workload 'zyre tester inject 5s cut workload host-1' -- ./myapp
   zyre tester app --faults none --inject power \
     --workload ./client.sh -- ./myapp`,
 		Args: cli.Wants(1, -1, "DURATION FAULT..."),

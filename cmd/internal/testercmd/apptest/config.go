@@ -59,12 +59,14 @@ const (
 
 // An Event is one entry in the timeline of a test.
 type Event struct {
-	Type   EventType     `json:"type"`
-	At     time.Duration `json:"at_ns"`            // since the start of the programs
-	Source string        `json:"source,omitempty"` // the name of a host, "ready", "workload" or "check"
-	Kind   Kind          `json:"fault,omitempty"`
-	Hosts  []int         `json:"hosts,omitempty"` // the hosts that a fault affects
-	Text   string        `json:"text"`            // contains no control characters except tabs
+	Type      EventType     `json:"type"`
+	At        time.Duration `json:"at_ns"`            // since the start of the programs
+	Source    string        `json:"source,omitempty"` // the name of a host, "ready", "workload" or "check"
+	Kind      Kind          `json:"fault,omitempty"`
+	Hosts     []int         `json:"hosts,omitempty"`    // the numbered hosts that a fault affects
+	Workload  bool          `json:"workload,omitempty"` // the fault names the workload's host
+	Text      string        `json:"text"`               // contains no control characters except tabs
+	Arguments string        `json:"-"`                  // the fault's arguments in a plan, which tell overlapping faults apart
 }
 
 // Label returns the prefix that is printed before the text of e.

@@ -9,19 +9,14 @@ import (
 
 // applyStep adds a step to the timeline and performs it.
 func (l *lab) applyStep(ctx context.Context, s step) error {
-	f := s.fault
-	begins, ends := f.describe()
-	event := Event{Type: Fault, Kind: f.Kind, Hosts: f.Hosts, Text: begins}
 	perform := l.inject
 	if s.ends {
-		event.Type = Healed
-		event.Text = ends
 		perform = l.heal
 	}
-	l.emit(event)
+	l.emit(s.event())
 	l.faultMu.Lock()
 	defer l.faultMu.Unlock()
-	return perform(ctx, f)
+	return perform(ctx, s.fault)
 }
 
 // stopping returns the processes that a restart fault has asked to stop. f must be active.
@@ -40,10 +35,9 @@ func (l *lab) inject(ctx context.Context, f *fault) error {
 	targets := l.hostsByNumber(f.Hosts)
 	switch f.Kind {
 	case Split, Cut:
-		l.partitions = append(l.partitions, f)
-		return l.applyPartitions(ctx)
+		return l.addPartition(ctx, f)
 	case Loss:
-		return l.network.Lose(ctx, f.Percent*10)
+		return l.setLoss(ctx, f, f.Percent)
 	case Slow:
 		return forEach(targets, func(h *host) error { return h.Throttle(ctx, iface, f.Kbits*1000) })
 	case Delay:
@@ -62,13 +56,13 @@ func (l *lab) inject(ctx context.Context, f *fault) error {
 	for _, h := range targets {
 		h.freeze()
 	}
-	if f.Kind.stopsProgram() {
+	switch f.Kind {
+	case Power:
+		return l.powerOff(ctx, f)
+	case Kill:
 		for _, h := range targets {
 			h.kill()
 		}
-	}
-	if f.Kind == Power {
-		return forEach(targets, func(h *host) error { return h.disk.cutPower() })
 	}
 	return nil
 }
@@ -77,17 +71,18 @@ func (l *lab) heal(ctx context.Context, f *fault) error {
 	targets := l.hostsByNumber(f.Hosts)
 	switch f.Kind {
 	case Split, Cut:
-		l.partitions = slices.DeleteFunc(l.partitions, func(active *fault) bool { return active == f })
-		return l.applyPartitions(ctx)
+		return l.removePartition(ctx, f)
 	case Loss:
-		return l.network.Lose(ctx, 0)
+		return l.setLoss(ctx, f, 0)
 	case Slow:
 		return forEach(targets, func(h *host) error { return h.Throttle(ctx, iface, 0) })
 	case Delay:
 		return forEach(targets, func(h *host) error { return h.Delay(iface, 0, 0) })
 	case Address:
 		return forEach(targets, func(h *host) error { return l.changeAddress(ctx, h, 0) })
-	case Kill, Restart, Power:
+	case Power:
+		return l.powerOn(ctx, f)
+	case Kill, Restart:
 		return l.startPrograms(targets...)
 	case Freeze:
 		for _, h := range targets {
@@ -97,19 +92,44 @@ func (l *lab) heal(ctx context.Context, f *fault) error {
 	return nil
 }
 
-// applyPartitions blocks exactly the paths that the active splits and cuts cover.
+// setLoss sets the packet loss that f controls: that of the workload's link, or of the whole network.
+func (l *lab) setLoss(ctx context.Context, f *fault, percent int) error {
+	if f.namesWorkload() {
+		return l.workload.Lose(ctx, iface, percent*10)
+	}
+	return l.network.Lose(ctx, percent*10)
+}
+
+func (l *lab) addPartition(ctx context.Context, f *fault) error {
+	l.partitions = append(l.partitions, f)
+	return l.applyPartitions(ctx)
+}
+
+func (l *lab) removePartition(ctx context.Context, f *fault) error {
+	l.partitions = slices.DeleteFunc(l.partitions, func(active *fault) bool { return active == f })
+	return l.applyPartitions(ctx)
+}
+
+// applyPartitions blocks exactly the paths that the active splits, cuts and power faults cover.
 func (l *lab) applyPartitions(ctx context.Context) error {
 	var pairs [][2]*netlab.Host
-	block := func(from, to int) {
-		pairs = append(pairs, [2]*netlab.Host{l.hosts[from-1].Host, l.hosts[to-1].Host})
+	block := func(from, to *host) {
+		pairs = append(pairs, [2]*netlab.Host{from.Host, to.Host})
 	}
 	for _, f := range l.partitions {
-		if f.Kind == Cut {
-			block(f.Hosts[0], f.Hosts[1])
-			continue
+		targets := l.hostsByNumber(f.Hosts)
+		others := l.hostsByNumber(f.Others)
+		switch f.Kind {
+		case Cut:
+			block(targets[0], targets[1])
+		case Power:
+			others = append(slices.Clone(l.hosts), l.checker)
+			if l.workload != nil {
+				others = append(others, l.workload)
+			}
 		}
-		for _, a := range f.Hosts {
-			for _, b := range f.Others {
+		for _, a := range targets {
+			for _, b := range others {
 				block(a, b)
 				block(b, a)
 			}
@@ -135,7 +155,11 @@ func (l *lab) changeAddress(ctx context.Context, h *host, offset int) error {
 func (l *lab) hostsByNumber(numbers []int) []*host {
 	var hosts []*host
 	for _, n := range numbers {
-		hosts = append(hosts, l.hosts[n-1])
+		if n == workloadHost {
+			hosts = append(hosts, l.workload)
+		} else {
+			hosts = append(hosts, l.hosts[n-1])
+		}
 	}
 	return hosts
 }

@@ -60,7 +60,7 @@ func TestTheGuidesServers(t *testing.T) {
 		name, needs, script, want string
 		exitCode                  int
 	}{
-		{"etcd", "etcdctl", etcd, `(?s)ready +passed.*FAULT +kill: .*check +\| all [1-9]\d* acknowledged writes`, 0},
+		{"etcd", "etcdctl", etcd, `(?s)ready +passed.*FAULT +split: workload \| host-\d.*FAULT +kill: .*check +\| all [1-9]\d* acknowledged writes`, 0},
 		{"etcd with data loss", "etcdctl", lossyEtcd, `(?s)check +\| key-\d+.*ok +programs.*FAILED check`, 1},
 		{"PostgreSQL", "pg_config", postgres, `(?s)FAULT +power: .*automatic recovery.*all [1-9]\d* acknowledged writes`, 0},
 		{"PostgreSQL without fsync", "pg_config", lossyPostgres, `(?s)FAILED check.*\| \d+\n +\| these writes are lost`, 1},

@@ -41,8 +41,9 @@ type host struct {
 	env          []string
 	unprivileged bool
 	output       *throttle
-	disk         *hostDisk // nil unless the test may use power faults
-	current      *process  // the most recently started process, or nil
+	disk         *hostDisk    // nil unless the test may use power faults
+	current      *process     // the most recently started process, or nil
+	lost         []connection // those that the latest power fault has dropped
 }
 
 // newHost adds a host to a network.

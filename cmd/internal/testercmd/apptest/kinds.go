@@ -51,6 +51,9 @@ var wordSeparators = strings.NewReplacer("-", "", "_", "", " ", "")
 // needsTwoHosts reports whether the fault separates hosts from each other.
 func (k Kind) needsTwoHosts() bool { return k == Split || k == Cut }
 
+// canAffectWorkload reports whether the fault may name the workload's host.
+func (k Kind) canAffectWorkload() bool { return k == Delay || slices.Contains(networkKinds, k) }
+
 // canExpirePeers reports whether the fault makes nodes expire their peers if it lasts long enough.
 func (k Kind) canExpirePeers() bool { return k == Split || k == Cut || k == Freeze }
 

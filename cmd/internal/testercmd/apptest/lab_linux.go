@@ -38,7 +38,7 @@ type lab struct {
 	checker    *host
 	began      time.Time
 	abort      context.CancelFunc // ends the test early
-	partitions []*fault           // the active splits and cuts
+	partitions []*fault           // the active splits, cuts and power faults
 	hasRadio   bool               // the network can delay packets
 	timetable  *timetable
 	injections chan *injection

@@ -2,10 +2,14 @@ package apptest
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"os"
+	"runtime"
 	"strings"
+	"sync"
+	"syscall"
 	"testing"
 	"time"
 
@@ -14,11 +18,13 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
-// These arguments make the test binary run probe, unicastProbe or tcpProbe.
+// These arguments make the test binary run probe, unicastProbe, tcpProbe, hangProbe, or dial a host once.
 const (
 	probeArg   = "probe"
 	unicastArg = "unicast"
 	tcpArg     = "tcp"
+	hangArg    = "hang"
+	dialArg    = "dial"
 )
 
 func TestMain(m *testing.M) {
@@ -33,6 +39,16 @@ func TestMain(m *testing.M) {
 	if len(os.Args) == 2 && os.Args[1] == tcpArg {
 		fmt.Println(tcpProbe())
 		os.Exit(1)
+	}
+	if len(os.Args) == 2 && os.Args[1] == hangArg {
+		fmt.Println(hangProbe())
+		os.Exit(1)
+	}
+	if len(os.Args) == 3 && os.Args[1] == dialArg {
+		if _, err := net.DialTimeout("tcp", os.Args[2]+":7000", 500*time.Millisecond); err != nil {
+			os.Exit(1)
+		}
+		return
 	}
 	if len(os.Args) > 2 && os.Args[1] == "tester" && os.Args[2] == "inject" {
 		if err := Inject(context.Background(), strings.Join(os.Args[3:], " ")); err != nil {
@@ -142,6 +158,74 @@ func tcpProbe() error {
 			fmt.Fprintln(log, "connected")
 			_, err = conn.Read(make([]byte, 1))
 			fmt.Fprintln(log, err)
+		}
+	}
+	return nil
+}
+
+// hangProbe is a server on host-1 that only greets its clients. On other hosts, it waits without a timeout on
+// an idle connection, and on one with a request that the server has not read. It also keeps making new
+// connections. It prints the failures, and creates the files "connected" and "failed".
+func hangProbe() error {
+	if os.Getenv(hostVariable) == "1" {
+		return greetClients()
+	}
+	var connected, failed sync.WaitGroup
+	for name, request := range map[string]string{"idle": "", "unread": "request"} {
+		connected.Add(1)
+		failed.Go(func() {
+			conn := dialGreeter(request)
+			connected.Done()
+			_, err := conn.Read(make([]byte, 1))
+			fmt.Printf("%s: %v\n", name, err)
+		})
+	}
+	connected.Wait()
+	if err := os.WriteFile("connected", nil, 0o644); err != nil {
+		return err
+	}
+	go func() {
+		failed.Wait()
+		_ = os.WriteFile("failed", nil, 0o644) // The test times out without it.
+	}()
+	for range time.Tick(300 * time.Millisecond) {
+		conn, err := net.DialTimeout("tcp", "host-1:7000", 300*time.Millisecond)
+		if err == nil {
+			conn.Close()
+		} else if errors.Is(err, syscall.ECONNREFUSED) {
+			fmt.Println(err)
+		}
+	}
+	return nil
+}
+
+func greetClients() error {
+	listener, err := net.Listen("tcp", ":7000")
+	if err != nil {
+		return err
+	}
+	var open []net.Conn // The garbage collector would close them.
+	defer func() { runtime.KeepAlive(open) }()
+	for {
+		conn, err := listener.Accept()
+		if err != nil {
+			return err
+		}
+		fmt.Fprint(conn, "!")
+		open = append(open, conn)
+	}
+}
+
+// dialGreeter retries until host-1 has accepted a connection. Keep-alive probes are off, because they would
+// detect a half-open connection.
+func dialGreeter(request string) net.Conn {
+	dialer := net.Dialer{KeepAlive: -1}
+	for range time.Tick(100 * time.Millisecond) {
+		if conn, err := dialer.Dial("tcp", "host-1:7000"); err == nil {
+			fmt.Fprint(conn, request)
+			if _, err := conn.Read(make([]byte, 1)); err == nil {
+				return conn
+			}
 		}
 	}
 	return nil

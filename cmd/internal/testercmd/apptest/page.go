@@ -108,15 +108,17 @@ func (c *chart) addFault(events []Event, row int) {
 	}
 	until := c.total
 	heals := func(later Event) bool {
-		return later.Type == Healed && later.Kind == e.Kind && slices.Equal(later.Hosts, e.Hosts)
+		return later.Type == Healed && later.Kind == e.Kind && later.Arguments == e.Arguments
 	}
 	if i := slices.IndexFunc(events[row:], heals); i >= 0 {
 		until = events[row+i].At
 	}
 	m.Width = c.percent(until - e.At)
-	for _, number := range e.Hosts {
-		l := c.Lanes[number-1]
-		l.Marks = append(l.Marks, m)
+	for i, l := range c.Lanes {
+		isNamedWorkload := e.Workload && l.Name == workloadName
+		if isNamedWorkload || slices.Contains(e.Hosts, i+1) {
+			l.Marks = append(l.Marks, m)
+		}
 	}
 }
 

@@ -1,6 +1,7 @@
 package apptest
 
 import (
+	"encoding/json"
 	"fmt"
 	"strings"
 	"testing"
@@ -41,6 +42,31 @@ check: 9=failure@100+0
 	}
 	if empty := newChart(&Config{Hosts: 1}, nil); len(empty.Lanes) != 1 || len(empty.Axis) != 1 {
 		t.Errorf("without events or a check: %+v", empty)
+	}
+}
+
+func TestTheChartAndJSONShowFaultsOfTheWorkload(t *testing.T) {
+	var events []Event
+	for _, s := range steps(mustParsePlan(t, "0 10 cut workload host-1\n1 2 cut host-1 workload\n3 4 loss workload 5%").Faults) {
+		e := s.event()
+		e.At = s.at
+		events = append(events, e)
+	}
+	var got strings.Builder
+	for _, l := range newChart(&Config{Hosts: 2, Ready: "true", Workload: "true"}, events).Lanes {
+		fmt.Fprint(&got, " ", l.Name, ":")
+		for _, m := range l.Marks {
+			fmt.Fprintf(&got, " %s@%v+%v", m.Label, m.Left, m.Width)
+		}
+	}
+	if want := " host-1: cut@0+100 cut@10+10 host-2: ready: workload: cut@0+100 cut@10+10 loss@30+10"; got.String() != want {
+		t.Errorf("got\n%s\nwant\n%s", &got, want)
+	}
+	encoded, err := json.Marshal(events[0])
+	must(t, err)
+	const want = `{"type":"FAULT","at_ns":0,"fault":"cut","hosts":[1],"workload":true,"text":"cut: nothing passes from workload to host-1"}`
+	if string(encoded) != want {
+		t.Errorf("got %s", encoded)
 	}
 }
 

@@ -2,6 +2,7 @@ package apptest
 
 import (
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -13,12 +14,13 @@ import (
 )
 
 const (
-	planMagic        = "zyre-plan"
-	firstPlanVersion = 1
-	planVersion      = 2 // adds injectOff, and the faults reset, restart and power
-	injectOff        = "inject off"
-	planFileName     = "faults.plan" // in Config.Dir
-	maxCachedPlans   = 100
+	planMagic         = "zyre-plan"
+	firstPlanVersion  = 1
+	injectPlanVersion = 2 // adds injectOff, and the faults reset, restart and power
+	planVersion       = 3 // adds the workload's host
+	injectOff         = "inject off"
+	planFileName      = "faults.plan" // in Config.Dir
+	maxCachedPlans    = 100
 )
 
 // A Plan is a schedule of faults. docs/guide/tester-app.md describes its file format.
@@ -53,12 +55,28 @@ func (p *Plan) kinds() []Kind {
 	})
 }
 
+// namesWorkload reports whether a fault of p names the workload's host.
+func (p *Plan) namesWorkload() bool {
+	return slices.ContainsFunc(p.Faults, func(f fault) bool { return f.namesWorkload() })
+}
+
+// checkPlan returns an error if the plan needs a workload, and the test has none.
+func (c *Config) checkPlan() error {
+	if c.Plan != nil && c.Workload == "" && c.Plan.namesWorkload() {
+		return errors.New("the plan names the workload, but the test has none: pass --workload")
+	}
+	return nil
+}
+
 // version returns the oldest version of the format that can express p, so that older releases read what
 // they can.
 func (p *Plan) version() int {
 	isNew := func(f fault) bool { return f.Kind == Reset || f.Kind == Restart || f.Kind == Power }
-	if p.IgnoreInject || slices.ContainsFunc(p.Faults, isNew) {
+	switch {
+	case p.namesWorkload():
 		return planVersion
+	case p.IgnoreInject || slices.ContainsFunc(p.Faults, isNew):
+		return injectPlanVersion
 	}
 	return firstPlanVersion
 }
@@ -86,6 +104,9 @@ func (f *fault) arguments() string {
 	case Split:
 		return hosts + " | " + hostNames(f.Others)
 	case Loss:
+		if f.namesWorkload() {
+			return fmt.Sprintf("%s %d%%", hosts, f.Percent)
+		}
 		return fmt.Sprintf("%d%%", f.Percent)
 	case Slow:
 		return fmt.Sprintf("%s %dkbit/s", hosts, f.Kbits)

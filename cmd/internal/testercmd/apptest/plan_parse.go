@@ -39,7 +39,7 @@ var exampleArguments = map[Kind]string{
 }
 
 // separators lets hosts be separated by commas, and makes the spaces around a bar optional.
-var separators = strings.NewReplacer(", ", " ", ",host", " host", "|", " | ")
+var separators = strings.NewReplacer(", ", " ", ",host", " host", ",workload", " workload", "|", " | ")
 
 // ReadPlan reads and validates a plan. hosts and duration override the file's settings unless they are
 // 0. An error in the content includes its line number.
@@ -165,6 +165,9 @@ func (f *fault) parse(words []string, count int) error {
 	if f.Kind = kindNamed(words[0]); f.Kind == "" {
 		return fmt.Errorf("unknown fault %q: use one of %s", words[0], FormatKinds(allKinds))
 	}
+	if slices.Contains(words[1:], workloadName) && !f.Kind.canAffectWorkload() {
+		return fmt.Errorf("%s cannot be applied to the workload: only split, cut, loss, slow and delay can", f.Kind)
+	}
 	if err := f.parseArguments(words[1:], count); err != nil {
 		return fmt.Errorf("%w (example: %s %s)", err, f.Kind, exampleArguments[f.Kind])
 	}
@@ -183,12 +186,7 @@ func (f *fault) parseArguments(words []string, count int) (err error) {
 	case Split:
 		return f.parseSides(words, count)
 	case Loss:
-		if len(names) > 0 {
-			return fmt.Errorf("unexpected %q: loss applies to all hosts", names[0])
-		}
-		f.Hosts = hostsExcept(nil, count)
-		f.Percent, err = parseNumber("loss", strings.Join(values, " "), "%", 1, 100)
-		return err
+		return f.parseLoss(names, values, count)
 	case Slow:
 		f.Kbits, err = parseNumber("bandwidth", strings.Join(values, " "), "kbit/s", minKbits, maxKbits)
 	case Delay:
@@ -206,6 +204,19 @@ func (f *fault) parseArguments(words []string, count int) (err error) {
 	return err
 }
 
+func (f *fault) parseLoss(names, values []string, count int) (err error) {
+	switch {
+	case len(names) == 0:
+		f.Hosts = hostsExcept(nil, count)
+	case slices.Equal(names, []string{workloadName}):
+		f.Hosts = []int{workloadHost}
+	default:
+		return fmt.Errorf("unexpected %q: loss applies to all hosts, or to the workload alone", strings.Join(names, " "))
+	}
+	f.Percent, err = parseNumber("loss", strings.Join(values, " "), "%", 1, 100)
+	return err
+}
+
 func (f *fault) parseLatency(values []string) (err error) {
 	if len(values) == 0 || len(values) > 2 {
 		return errors.New("a delay needs a latency and, optionally, a jitter")
@@ -217,7 +228,8 @@ func (f *fault) parseLatency(values []string) (err error) {
 	return err
 }
 
-// parseSides parses the sides of a split. The second side defaults to all other hosts.
+// parseSides parses the sides of a split. The second side defaults to all other numbered hosts, so
+// a workload that is not named reaches both sides.
 func (f *fault) parseSides(words []string, count int) error {
 	bar := slices.Index(words, "|")
 	if bar >= 0 {
@@ -246,18 +258,29 @@ func parseHosts(names []string, count int) ([]int, error) {
 	}
 	var hosts []int
 	for _, name := range names {
-		number, err := strconv.Atoi(strings.TrimPrefix(name, "host-"))
-		switch {
-		case err != nil || number < 1 || number > MaxHosts || name != HostName(number):
-			return nil, fmt.Errorf("unknown host %q: the hosts are host-1 to %s", name, HostName(count))
-		case number > count:
-			return nil, fmt.Errorf("unknown host %q: the last host is %s; pass --hosts %d or more", name, HostName(count), number)
-		case slices.Contains(hosts, number):
+		number, err := parseHost(name, count)
+		if err != nil {
+			return nil, err
+		}
+		if slices.Contains(hosts, number) {
 			return nil, fmt.Errorf("%s is listed twice", name)
 		}
 		hosts = append(hosts, number)
 	}
 	return hosts, nil
+}
+
+func parseHost(name string, count int) (int, error) {
+	number, err := strconv.Atoi(strings.TrimPrefix(name, "host-"))
+	switch {
+	case name == workloadName:
+		return workloadHost, nil
+	case err != nil || number < 1 || number > MaxHosts || name != HostName(number):
+		return 0, fmt.Errorf("unknown host %q: the hosts are host-1 to %s, and %s for network faults", name, HostName(count), workloadName)
+	case number > count:
+		return 0, fmt.Errorf("unknown host %q: the last host is %s; pass --hosts %d or more", name, HostName(count), number)
+	}
+	return number, nil
 }
 
 // hostsExcept returns the numbers from 1 to count that are not in excluded.

@@ -36,6 +36,9 @@ var (
 // a typo does not waste a whole run. It runs none of them.
 func (c *Config) CheckCommands() error {
 	const advice = "(if the test creates it, quote its name inside a shell command)"
+	if err := c.checkPlan(); err != nil {
+		return err
+	}
 	if err := checkExecutable(c.Command[0]); err != nil {
 		return err
 	}

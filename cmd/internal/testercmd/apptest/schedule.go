@@ -33,6 +33,14 @@ type fault struct {
 	line            int           // in the plan file, or 0
 }
 
+// workloadHost represents the workload's host in a fault. Seeds never choose it.
+const workloadHost = -1
+
+// namesWorkload reports whether the workload's host is among the arguments of f.
+func (f *fault) namesWorkload() bool {
+	return slices.Contains(f.Hosts, workloadHost) || slices.Contains(f.Others, workloadHost)
+}
+
 // A slot is the time allotted to one fault.
 type slot struct {
 	kind   Kind
@@ -146,6 +154,9 @@ func (f *fault) describe() (begins, ends string) {
 	case Cut:
 		return fmt.Sprintf("cut: nothing passes from %s to %s", HostName(f.Hosts[0]), HostName(f.Hosts[1])), "the cut is over"
 	case Loss:
+		if f.namesWorkload() {
+			return fmt.Sprintf("loss: %d%% of the workload's packets are lost", f.Percent), "the workload's loss is over"
+		}
 		return fmt.Sprintf("loss: %d%% of all packets are lost", f.Percent), "the loss is over"
 	case Slow:
 		return fmt.Sprintf("slow: the link of %s carries %d kbit/s", names, f.Kbits), names + " is fast again"
@@ -158,7 +169,7 @@ func (f *fault) describe() (begins, ends string) {
 	case Restart:
 		return "restart: " + names + " is asked to stop", names + " restarts"
 	case Power:
-		return "power: " + names + " is killed, and loses its unflushed data", names + " restarts"
+		return "power: " + names + " goes silent, and loses its unflushed data", names + " restarts"
 	case Reset:
 		return "reset: the TCP connections of " + names + " are aborted", "the reset is over"
 	}
@@ -166,7 +177,12 @@ func (f *fault) describe() (begins, ends string) {
 }
 
 // HostName returns the name of a host and of its directory. Hosts are numbered from 1.
-func HostName(number int) string { return fmt.Sprintf("host-%d", number) }
+func HostName(number int) string {
+	if number == workloadHost {
+		return workloadName
+	}
+	return fmt.Sprintf("host-%d", number)
+}
 
 func hostNames(numbers []int) string {
 	var names []string
@@ -181,6 +197,19 @@ type step struct {
 	at    time.Duration
 	fault *fault
 	ends  bool
+}
+
+// event returns the entry of the timeline for s.
+func (s step) event() Event {
+	f := s.fault
+	begins, ends := f.describe()
+	e := Event{Type: Fault, Kind: f.Kind, Workload: f.namesWorkload(), Text: begins, Arguments: f.arguments()}
+	e.Hosts = slices.DeleteFunc(slices.Clone(f.Hosts), func(number int) bool { return number == workloadHost })
+	if s.ends {
+		e.Type = Healed
+		e.Text = ends
+	}
+	return e
 }
 
 // steps returns the starts and ends of faults in chronological order.

@@ -24,6 +24,8 @@ func newRoot() *cobra.Command {
 		Bench:  bench.NewCommand(),
 		Tester: testercmd.New(),
 		Man:    newMan(),
+
+		Charsets: lookupCharset,
 	})
 	root.Long = `Run a node in a peer-to-peer mesh. Nodes on a local network discover each other
 without a server, and exchange messages, calls, files and shared state.`

@@ -11,6 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/farm/junit"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/service"
@@ -23,6 +24,7 @@ type callFlags struct {
 	to                   string
 	wait, timeout        time.Duration
 	each                 eachFlags
+	charsets             junit.Charsets
 }
 
 const callHelp = `Send a request to one of the nodes that offer a service, and print the answer.
@@ -56,9 +58,12 @@ Ctrl-C. Both, and --env, require workers that were started with --allow-setup.
 --env, --include, --junit-from and --return may be repeated.`
 
 // NewCall returns the command "call".
-func NewCall() *cobra.Command {
+func NewCall() *cobra.Command { return NewCallWith(nil) }
+
+// NewCallWith is like NewCall, but --junit-from also reads the encodings of charsets.
+func NewCallWith(charsets junit.Charsets) *cobra.Command {
 	flags := cli.MeshFlags{Brief: true, IsClient: true}
-	var f callFlags
+	f := callFlags{charsets: charsets}
 	cmd := &cobra.Command{
 		Use:   "call NAME [TEXT...|-]",
 		Short: "Call a service, and print its answer",

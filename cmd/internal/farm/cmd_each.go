@@ -25,7 +25,7 @@ func (f *callFlags) callEach(cmd *cobra.Command, flags *cli.MeshFlags, name stri
 	output, err := openReport(reportConfig{
 		Service: name, Raw: f.raw, JUnit: e.junit, Log: e.joblog, Resume: e.resume, Idempotent: f.idempotent,
 		Secrets: secrets.RedactEnv(e.options.Env), Results: keptResults, Reports: e.reports, Live: e.live,
-		Palette: console.PaletteOf(cmd.OutOrStdout()), Stderr: cmd.ErrOrStderr(),
+		Palette: console.PaletteOf(cmd.OutOrStdout()), Stderr: cmd.ErrOrStderr(), Charsets: f.charsets,
 	})
 	if err != nil {
 		return err
@@ -34,7 +34,7 @@ func (f *callFlags) callEach(cmd *cobra.Command, flags *cli.MeshFlags, name stri
 	cfg := Config{
 		Service: name, Options: e.options, Jobs: e.jobs, Timeout: f.timeout, Wait: f.wait,
 		Idempotent: f.idempotent, Retries: e.retries, FailFast: e.failFast, Live: e.live, Reports: e.reports,
-		Estimate: output.Estimate(), Remind: !console.IsTerminal(cmd.ErrOrStderr()),
+		Estimate: output.Estimate(), Remind: !console.IsTerminal(cmd.ErrOrStderr()), Charsets: f.charsets,
 	}
 	treeID := ""
 	if e.with != "" {

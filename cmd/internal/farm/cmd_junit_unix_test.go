@@ -52,7 +52,7 @@ func (p *project) wantMerged(wantCode int, want []string, jobs string, flags ...
 		ofSuites.Add(suite.Totals)
 		for _, c := range suite.Cases {
 			counted.Count(&c)
-			marks := strings.Repeat("F", len(c.Failures)) + strings.Repeat("E", len(c.Errors)) + strings.Repeat("R", len(c.Flaky)+len(c.Reruns))
+			marks := strings.Repeat("F", len(c.Failures)) + strings.Repeat("E", len(c.Errors)) + strings.Repeat("R", len(c.FlakyFailures)+len(c.RerunFailures))
 			got = append(got, strings.TrimSpace(c.Name+" "+marks))
 		}
 	}
@@ -112,7 +112,15 @@ func TestRetriesAreAttachedToTheirTests(t *testing.T) {
 	crash := twice("exit 1", "sh run a")
 	p.wantMerged(cli.ExitOK, []string{"a", crash + " R"}, crash, "--retries=1")
 	silent := twice("sh run !a", "exit 1")
-	p.wantMerged(cli.ExitFailure, []string{silent + " FR"}, silent, "--retries=1")
+	p.wantMerged(cli.ExitFailure, []string{silent + " FRR"}, silent, "--retries=1")
+}
+
+func TestDisabledTestsAndUnreadablePartsAreInTheSummary(t *testing.T) {
+	p := newJUnitProject(t)
+	hosttest.WriteFile(t, p.path("sample"), `<testsuite><testcase name="a" time="long"/><testcase name="off" status="disabled"/></testsuite>`)
+	p.wantParts(p.wantMerged(cli.ExitOK, []string{"a", "off"}, "cp sample r.xml", "--json"),
+		`"tests":2,"tests_skipped":1`, "2 tests: 1 passed, 0 failed, 1 skipped",
+		`warning: --junit-from, job 1 (cp sample r.xml): r.xml: the duration "long" is not a number`)
 }
 
 func TestAResumedRunMergesTheEarlierReports(t *testing.T) {

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/farm/junit"
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -32,6 +33,7 @@ type Config struct {
 	Remind     bool           // periodically send the Observer a notice of what is still running
 	Live       bool           // pass each line of output to the Observer as it arrives
 	Reports    tree.Patterns  // the patterns of Options.Return that select JUnit files
+	Charsets   junit.Charsets // decodes those files; may be nil
 	Estimate   Estimate       // if set, the slowest jobs start first
 	Results    *returnDir     // receives the files of Options.Return
 	Tree       *tree.Snapshot // if set, jobs run in a copy of it

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/farm/junit"
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
 	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
 )
@@ -26,6 +27,7 @@ type reportConfig struct {
 	Live       bool             // the output arrives through Output, so do not repeat it
 	JUnit      string           // path; empty for none
 	Reports    tree.Patterns    // the patterns of the jobs' own JUnit files
+	Charsets   junit.Charsets   // decodes those files; may be nil
 	Log        string           // path; empty for none
 	Resume     bool             // skip the jobs that are already in Log
 	Idempotent bool             // with Resume, skip only those that were ok

@@ -2,7 +2,7 @@ package farm
 
 import (
 	"cmp"
-	"fmt"
+	"maps"
 	"strings"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/junit"
@@ -15,8 +15,8 @@ const firstSignalCode = 129
 
 // add writes the tests of a job. The job itself becomes a test case unless they explain its result.
 func (j *junitFile) add(result *Result, secrets secrets.Redactor) error {
+	unattached, areRetriesShown := attachRetries(result)
 	if result.Tests != nil {
-		areRetriesShown := attachRetries(result)
 		if err := j.addSuites(result); err != nil {
 			return err
 		}
@@ -27,6 +27,10 @@ func (j *junitFile) add(result *Result, secrets secrets.Redactor) error {
 	c, err := caseOfJob(result, secrets)
 	if err != nil {
 		return err
+	}
+	for _, earlier := range unattached {
+		name := strings.TrimSpace(earlier.Class + " " + earlier.Name)
+		c.AddAttempt(earlier.Case, onWorker(earlier.attempt)+name+": ")
 	}
 	return j.addJob(c)
 }
@@ -55,41 +59,34 @@ func (j *junitFile) addSuites(result *Result) error {
 	return nil
 }
 
-// attachRetries adds the failures of a job's other attempts to the same tests of its result. It reports
-// whether that accounts for all those attempts.
-func attachRetries(result *Result) (isComplete bool) {
-	if len(result.Retried) == 0 {
-		return true
-	}
-	type key struct{ suite, class, name string }
-	final := map[key]*junit.Case{}
-	for suite, c := range result.Tests.Cases() {
-		final[key{suite.Name, c.Class, c.Name}] = c
-	}
-	isComplete = true
-	for _, earlier := range result.Retried {
-		isShown := false
-		for suite, c := range earlier.Tests.Cases() {
-			same := final[key{suite.Name, c.Class, c.Name}]
-			if p := c.Problem(); p != nil && same != nil {
-				addRerun(same, earlier, *p)
-				isShown = true
-			}
-		}
-		isComplete = isComplete && isShown
-	}
-	return isComplete
+// An earlierTest is a test in the report of another attempt of a job.
+type earlierTest struct {
+	*junit.Case
+	attempt *Result
 }
 
-// addRerun records that a test had a problem in another attempt.
-func addRerun(c *junit.Case, attempt *Result, p junit.Problem) {
-	rerun := junit.Rerun{Message: fmt.Sprintf("on %s: %s", workerOf(attempt), p.Message), Type: p.Type, Output: junit.Text{Text: p.Text}}
-	if c.Problem() == nil {
-		c.Flaky = append(c.Flaky, rerun)
-	} else {
-		c.Reruns = append(c.Reruns, rerun)
+// attachRetries adds the failures of a job's other attempts to the same tests of its result. It returns the
+// failed tests that the result lacks, and reports whether the attached ones account for all those attempts.
+func attachRetries(result *Result) (unattached []earlierTest, isComplete bool) {
+	if len(result.Retried) == 0 {
+		return nil, true
 	}
+	final := maps.Collect(result.Tests.ByKey())
+	isComplete = true
+	for _, earlier := range result.Retried {
+		for key, c := range earlier.Tests.OnlyFailed().ByKey() {
+			if same := final[key]; same != nil {
+				same.AddAttempt(c, onWorker(earlier))
+			} else {
+				unattached = append(unattached, earlierTest{c, earlier})
+			}
+		}
+		isComplete = isComplete && earlier.Tests != nil && isExplainedByTests(earlier)
+	}
+	return unattached, isComplete && len(unattached) == 0
 }
+
+func onWorker(attempt *Result) string { return "on " + workerOf(attempt) + ": " }
 
 // caseOfJob returns the test case that stands for a whole job.
 func caseOfJob(result *Result, secrets secrets.Redactor) (*junit.Case, error) {
@@ -119,7 +116,8 @@ func caseOfJob(result *Result, secrets secrets.Redactor) (*junit.Case, error) {
 		if err != nil {
 			return nil, err
 		}
-		addRerun(c, earlier, problemOf(earlier, stdout+stderr))
+		attempt := junit.Case{Seconds: seconds(earlier.Took), Failures: []junit.Problem{problemOf(earlier, stdout+stderr)}}
+		c.AddAttempt(&attempt, onWorker(earlier))
 	}
 	return c, nil
 }

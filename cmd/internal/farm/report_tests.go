@@ -1,12 +1,17 @@
 package farm
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/junit"
 )
+
+// maxReportWarnings limits the warnings about JUnit files that the summary lists.
+const maxReportWarnings = 20
 
 // A testSummary counts the tests in the jobs' own JUnit reports.
 type testSummary struct {
@@ -15,9 +20,12 @@ type testSummary struct {
 	reports        int      // jobs that wrote a report
 	withoutReport  int      // jobs that passed without writing a report
 	failedInPassed int      // failed tests of jobs that passed
+	warnings       []string // about what could not be read
+	moreWarnings   int      // those beyond maxReportWarnings
 }
 
 func (s *testSummary) add(result *Result) {
+	s.addWarnings(result)
 	isOK := result.Verdict == OK
 	if result.Tests == nil {
 		if isOK {
@@ -37,6 +45,25 @@ func (s *testSummary) add(result *Result) {
 	}
 }
 
+// addWarnings collects the warnings about the reports of all attempts of a job.
+func (s *testSummary) addWarnings(result *Result) {
+	for _, attempt := range append([]*Result{result}, result.Retried...) {
+		if attempt.Tests == nil {
+			continue
+		}
+		for _, warning := range attempt.Tests.Warnings {
+			text := fmt.Sprintf("warning: --junit-from, job %d (%s): %s", result.Number, shortInput(result.Input), warning)
+			switch {
+			case slices.Contains(s.warnings, text):
+			case len(s.warnings) < maxReportWarnings:
+				s.warnings = append(s.warnings, text)
+			default:
+				s.moreWarnings++
+			}
+		}
+	}
+}
+
 // nodeClass is the class that Node gives all tests. Only their suites tell them apart.
 const nodeClass = "test"
 
@@ -50,14 +77,19 @@ func failedTestLine(input string, suite *junit.Suite, c *junit.Case) string {
 		where = shortInput(group) + ", " + where
 	}
 	line := fmt.Sprintf("FAILED test %s (%s)", shortInput(c.Name), where)
-	if reason, _, _ := strings.Cut(strings.TrimSpace(c.Problem().Message), "\n"); reason != "" {
+	p := c.Problem() // jest-junit writes only a text, and nextest only a type for a timeout.
+	if reason, _, _ := strings.Cut(strings.TrimSpace(cmp.Or(p.Message, p.Text, p.Type)), "\n"); reason != "" {
 		line += ": " + shortInput(reason)
 	}
 	return line
 }
 
 // notices returns any warnings, and the totals.
-func (s *testSummary) notices() (texts []string) {
+func (s *testSummary) notices() []string {
+	texts := slices.Clone(s.warnings)
+	if s.moreWarnings > 0 {
+		texts = append(texts, "--junit-from: "+console.Count(s.moreWarnings, "more warning"))
+	}
 	if s.withoutReport > 0 {
 		texts = append(texts, fmt.Sprintf("%s passed without writing a file that matches --junit-from; each appears as one test case",
 			console.Count(s.withoutReport, "job")))
@@ -71,7 +103,7 @@ func (s *testSummary) notices() (texts []string) {
 	}
 	if s.Tests > 0 {
 		texts = append(texts, fmt.Sprintf("%s: %d passed, %d failed, %d skipped",
-			console.Count(s.Tests, "test"), s.Tests-s.Failed()-s.Skipped, s.Failed(), s.Skipped))
+			console.Count(s.Tests, "test"), s.Passed(), s.Failed(), s.Skipped))
 	}
 	return texts
 }
@@ -80,7 +112,7 @@ func (s *testSummary) notices() (texts []string) {
 func (r *runReport) readEarlierReports(result *Result) {
 	files, _ := r.returned.Earlier(result.Number, result.Input)
 	var err error
-	result.Tests, err = junit.Read(r.returned.Select(result.Number, files, r.cfg.Reports), r.cfg.Secrets)
+	result.Tests, err = junit.Read(r.returned.Select(result.Number, files, r.cfg.Reports), r.cfg.Secrets, r.cfg.Charsets)
 	if err != nil {
 		result.Verdict = Failed
 		result.Reason = "--junit-from, in an earlier run: " + err.Error()

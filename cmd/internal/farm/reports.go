@@ -17,7 +17,7 @@ func (d *dispatcher) readReports(a *attempt) {
 		return
 	}
 	var err error
-	a.Tests, err = junit.Read(d.cfg.Results.Select(a.Number, a.Files, d.cfg.Reports), secrets.RedactEnv(d.cfg.Env))
+	a.Tests, err = junit.Read(d.cfg.Results.Select(a.Number, a.Files, d.cfg.Reports), secrets.RedactEnv(d.cfg.Env), d.cfg.Charsets)
 	d.cfg.Results.Release(a.Number)
 	if err != nil {
 		a.failForFiles("--junit-from: " + err.Error())

@@ -11,6 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/doctor"
 	"github.com/zyremesh/go-zyre/cmd/internal/farm"
+	"github.com/zyremesh/go-zyre/cmd/internal/farm/junit"
 	"github.com/zyremesh/go-zyre/cmd/internal/files"
 	"github.com/zyremesh/go-zyre/cmd/internal/leasecmd"
 	"github.com/zyremesh/go-zyre/cmd/internal/mapcmd"
@@ -23,6 +24,8 @@ import (
 // refers the user to the full program.
 type Large struct {
 	Chat, Top, Log, Bridge, MQTT, Demo, Bench, Tester, Man *cobra.Command
+
+	Charsets junit.Charsets // the encodings of "call --junit-from" that need tables
 }
 
 // New returns the root command of the program with that name.
@@ -36,7 +39,7 @@ func New(name string, large Large) *cobra.Command {
 		suggest(meshcmd.NewShout(), "send", "broadcast"),
 		suggest(meshcmd.NewPub(), "send", "topic"), suggest(meshcmd.NewSub(), "subscribe", "topic"),
 		post, inbox, letters,
-		farm.NewServe(), farm.NewCall(),
+		farm.NewServe(), farm.NewCallWith(large.Charsets),
 		suggest(pipe.NewCommand(), "rpc", "stdio"))
 	group(root, "share", "Share files and state",
 		suggest(files.NewPublish(), "send", "upload", "share"),

@@ -3,7 +3,6 @@ package junit
 import (
 	"encoding/xml"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -38,6 +37,7 @@ func (c cleaner) text(s string) string            { return clean(s, c.secrets, M
 // clean redacts before it truncates, so that a cut cannot expose part of a secret.
 func clean(s string, hidden secrets.Redactor, limit int) string {
 	s = hidden.String(s)
+	s = strings.ReplaceAll(s, "\r\n", "\n") // from &#13; in reports written on Windows
 	if len(s) > limit {
 		first := strings.ToValidUTF8(s[:limit/2], "")
 		last := strings.ToValidUTF8(s[len(s)-limit/2:], "")
@@ -46,30 +46,41 @@ func clean(s string, hidden secrets.Redactor, limit int) string {
 	return usertext.Lines(s)
 }
 
-func (c cleaner) cleanCase(test *Case) {
+func (r *reader) cleanCase(test *Case) {
 	test.XMLName = xml.Name{}
 	for _, name := range []*string{&test.Name, &test.Class, &test.File, &test.Line} {
-		*name = c.name(*name, maxLabel)
+		*name = r.name(*name, maxLabel)
 	}
-	test.Seconds = cleanSeconds(test.Seconds)
+	test.Seconds = r.seconds(test.Seconds)
+	test.Other = r.cleanAttributes(test.Other)
 	for _, problems := range [][]Problem{test.Failures, test.Errors, test.Skipped} {
 		for i, p := range problems {
-			problems[i] = Problem{Message: c.label(p.Message), Type: c.name(p.Type, maxLabel), Text: c.text(p.Text)}
+			problems[i] = Problem{Message: r.label(p.Message), Type: r.name(p.Type, maxLabel), Other: r.cleanAttributes(p.Other), Text: r.text(p.Text)}
 		}
 	}
-	for _, reruns := range [][]Rerun{test.Reruns, test.Flaky} {
-		for i, r := range reruns {
-			reruns[i] = Rerun{Message: c.label(r.Message), Type: c.name(r.Type, maxLabel), Output: Text{Text: c.text(r.Output.Text)}}
+	for _, reruns := range [][]Rerun{test.RerunFailures, test.FlakyFailures, test.RerunErrors, test.FlakyErrors} {
+		for i := range reruns {
+			r.cleanRerun(&reruns[i])
 		}
 	}
-	c.cleanCommon(test.Properties, test.Stdout, test.Stderr)
+	r.cleanCommon(test.Properties, test.Stdout, test.Stderr)
 }
 
-// cleanCommon cleans the elements that both suites and tests have.
+func (r *reader) cleanRerun(rerun *Rerun) {
+	rerun.Message = r.label(rerun.Message)
+	rerun.Type = r.name(rerun.Type, maxLabel)
+	rerun.Seconds = r.seconds(rerun.Seconds)
+	rerun.Other = r.cleanAttributes(rerun.Other)
+	// The text ends with the indentation of the child elements.
+	rerun.Text = strings.TrimRight(r.text(rerun.Text), " \t\n")
+	r.cleanCommon(nil, rerun.Traces, rerun.Stdout, rerun.Stderr)
+}
+
+// cleanCommon cleans the elements that suites, tests and reruns have.
 func (c cleaner) cleanCommon(properties *Properties, streams ...[]Text) {
 	if properties != nil {
 		for i, p := range properties.List {
-			properties.List[i] = Property{Name: c.name(p.Name, maxLabel), Value: c.label(p.Value)}
+			properties.List[i] = Property{Name: c.name(p.Name, maxLabel), Value: c.label(p.Value), Other: c.cleanAttributes(p.Other), Text: c.text(p.Text)}
 		}
 	}
 	for _, outputs := range streams {
@@ -79,12 +90,16 @@ func (c cleaner) cleanCommon(properties *Properties, streams ...[]Text) {
 	}
 }
 
-var validSeconds = regexp.MustCompile(`^[0-9]{1,9}(\.[0-9]{1,20})?$`)
-
-// cleanSeconds drops a duration that a CI server could not parse.
-func cleanSeconds(s string) string {
-	if validSeconds.MatchString(s) {
-		return s
+// cleanAttributes also drops the attributes that would make the merged report invalid: duplicates, and
+// those of namespaces, such as the location of a schema.
+func (c cleaner) cleanAttributes(all Attributes) (kept Attributes) {
+	for _, attribute := range all {
+		name := attribute.Name.Local
+		hasNamespace := attribute.Name.Space != "" || name == "xmlns" || strings.Contains(name, ":")
+		isDuplicate := slices.ContainsFunc(kept, func(other xml.Attr) bool { return other.Name == attribute.Name })
+		if !hasNamespace && !isDuplicate && c.name(name, maxLabel) == name {
+			kept = append(kept, xml.Attr{Name: attribute.Name, Value: c.label(attribute.Value)})
+		}
 	}
-	return ""
+	return kept
 }

@@ -1,11 +1,14 @@
 // Package junit reads the JUnit XML files that test runners write, and defines the elements of the
 // merged report.
 //
-// The format has no standard. These types cover what pytest, gotestsum, Node and Maven Surefire write
-// and CI servers display. Reading a file into them drops everything else.
+// The format has no standard. These types cover what the runners in testdata write. Read keeps unknown
+// attributes, and warns about unknown elements.
 package junit
 
-import "encoding/xml"
+import (
+	"encoding/xml"
+	"slices"
+)
 
 // A Suite is a group of tests. After Read, it contains no other suites, and its totals are correct.
 type Suite struct {
@@ -13,6 +16,7 @@ type Suite struct {
 	Name    string   `xml:"name,attr"`
 	Totals
 	Seconds    string      `xml:"time,attr,omitempty"`
+	Other      Attributes  `xml:",any,attr"`
 	Properties *Properties `xml:"properties"`
 	Cases      []Case      `xml:"testcase"`
 	Stdout     []Text      `xml:"system-out"`
@@ -29,20 +33,37 @@ type Totals struct {
 
 // A Case is one test.
 type Case struct {
-	XMLName    xml.Name    `xml:"testcase"`
-	Name       string      `xml:"name,attr"`
-	Class      string      `xml:"classname,attr"`
-	Seconds    string      `xml:"time,attr,omitempty"`
-	File       string      `xml:"file,attr,omitempty"`
-	Line       string      `xml:"line,attr,omitempty"`
-	Properties *Properties `xml:"properties"`
-	Skipped    []Problem   `xml:"skipped"`
-	Failures   []Problem   `xml:"failure"`
-	Reruns     []Rerun     `xml:"rerunFailure"` // other attempts of a test that never passed
-	Flaky      []Rerun     `xml:"flakyFailure"` // other attempts of a test that passed in the end
-	Errors     []Problem   `xml:"error"`
-	Stdout     []Text      `xml:"system-out"`
-	Stderr     []Text      `xml:"system-err"`
+	XMLName       xml.Name    `xml:"testcase"`
+	Name          string      `xml:"name,attr"`
+	Class         string      `xml:"classname,attr"`
+	Seconds       string      `xml:"time,attr,omitempty"`
+	File          string      `xml:"file,attr,omitempty"`
+	Line          string      `xml:"line,attr,omitempty"`
+	Other         Attributes  `xml:",any,attr"`
+	Properties    *Properties `xml:"properties"`
+	Skipped       []Problem   `xml:"skipped"`
+	Failures      []Problem   `xml:"failure"`
+	RerunFailures []Rerun     `xml:"rerunFailure"` // other attempts of a test that never passed
+	FlakyFailures []Rerun     `xml:"flakyFailure"` // other attempts of a test that passed in the end
+	Errors        []Problem   `xml:"error"`
+	RerunErrors   []Rerun     `xml:"rerunError"`
+	FlakyErrors   []Rerun     `xml:"flakyError"`
+	Stdout        []Text      `xml:"system-out"`
+	Stderr        []Text      `xml:"system-err"`
+
+	occurrence int // the number of earlier tests with the same names in its Report
+}
+
+// Attributes are those that have no field of their own, such as timestamp.
+type Attributes []xml.Attr
+
+func (a Attributes) get(name string) string {
+	for _, attribute := range a {
+		if attribute.Name.Local == name {
+			return attribute.Value
+		}
+	}
+	return ""
 }
 
 // Properties annotate a suite or a test.
@@ -52,22 +73,30 @@ type Properties struct {
 
 // A Property is one annotation.
 type Property struct {
-	Name  string `xml:"name,attr"`
-	Value string `xml:"value,attr"`
+	Name  string     `xml:"name,attr"`
+	Value string     `xml:"value,attr"`
+	Other Attributes `xml:",any,attr"`
+	Text  string     `xml:",cdata"`
 }
 
 // A Problem is the reason why a test did not pass.
 type Problem struct {
-	Message string `xml:"message,attr"`
-	Type    string `xml:"type,attr"`
-	Text    string `xml:",cdata"`
+	Message string     `xml:"message,attr"`
+	Type    string     `xml:"type,attr"`
+	Other   Attributes `xml:",any,attr"`
+	Text    string     `xml:",cdata"`
 }
 
-// A Rerun is a failed attempt of a test that was retried, in the format of Maven Surefire.
+// A Rerun is a failed attempt of a test that was retried, in the format of Maven Surefire and nextest.
 type Rerun struct {
-	Message string `xml:"message,attr"`
-	Type    string `xml:"type,attr"`
-	Output  Text   `xml:"stackTrace"`
+	Message string     `xml:"message,attr"`
+	Type    string     `xml:"type,attr"`
+	Seconds string     `xml:"time,attr,omitempty"`
+	Other   Attributes `xml:",any,attr"`
+	Text    string     `xml:",cdata"` // nextest writes the failure here, and Surefire in Traces
+	Traces  []Text     `xml:"stackTrace"`
+	Stdout  []Text     `xml:"system-out"`
+	Stderr  []Text     `xml:"system-err"`
 }
 
 // Text is the output of a test. pytest writes one for each phase.
@@ -75,17 +104,20 @@ type Text struct {
 	Text string `xml:",cdata"`
 }
 
-// Problem returns why the test failed, or nil if it passed or was skipped. Node marks a test that is
-// expected to fail as both failed and skipped.
+// Problem returns why the test failed, or nil if it passed or was skipped.
 func (c *Case) Problem() *Problem {
 	switch {
 	case len(c.Errors) > 0:
 		return &c.Errors[0]
-	case len(c.Failures) > 0 && len(c.Skipped) == 0:
+	case len(c.Failures) > 0 && !slices.ContainsFunc(c.Skipped, excusesFailure):
 		return &c.Failures[0]
 	}
 	return nil
 }
+
+// excusesFailure recognizes the skips of Node, which ignores the failure of a skipped test. In
+// GoogleTest, a test that fails and then skips has failed.
+func excusesFailure(skip Problem) bool { return skip.Type == "todo" || skip.Type == "skipped" }
 
 // Count adds a test to the totals.
 func (t *Totals) Count(c *Case) {
@@ -93,10 +125,10 @@ func (t *Totals) Count(c *Case) {
 	switch {
 	case len(c.Errors) > 0:
 		t.Errors++
+	case c.Problem() != nil:
+		t.Failures++
 	case len(c.Skipped) > 0:
 		t.Skipped++
-	case len(c.Failures) > 0:
-		t.Failures++
 	}
 }
 
@@ -110,3 +142,6 @@ func (t *Totals) Add(other Totals) {
 
 // Failed returns the number of tests with a failure or an error.
 func (t Totals) Failed() int { return t.Failures + t.Errors }
+
+// Passed returns the number of tests that ran and did not fail.
+func (t Totals) Passed() int { return t.Tests - t.Failed() - t.Skipped }

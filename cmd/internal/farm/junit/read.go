@@ -1,7 +1,6 @@
 package junit
 
 import (
-	"bytes"
 	"cmp"
 	"encoding/xml"
 	"errors"
@@ -10,31 +9,29 @@ import (
 	"iter"
 	"os"
 	"path/filepath"
-	"regexp"
+	"slices"
 	"strings"
-	"unicode/utf8"
-
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
-	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 const (
-	// maxBytes and maxElements limit all reports of one job together.
-	maxBytes    = 32 << 20
-	maxElements = 300_000
+	// maxBytes, maxElements and maxAllAttributes limit all reports of one job together.
+	maxBytes         = 32 << 20
+	maxElements      = 300_000
+	maxAllAttributes = 10 * maxElements
 	// maxDepth limits the nesting of elements.
 	maxDepth = 64
 	// maxAttributes limits the attributes of one element.
 	maxAttributes = 100
-	// maxKeptFailures limits the result of OnlyFailed.
-	maxKeptFailures = 1000
+	// maxWarnings limits the warnings about one file, and maxWarning the length of each.
+	maxWarnings = 5
+	maxWarning  = 500
 )
 
 var (
-	errTooLarge = fmt.Errorf("the job's reports exceed %d MiB or %d elements: split the job, or capture less output", maxBytes>>20, maxElements)
+	errTooLarge = fmt.Errorf("the job's reports exceed %d MiB, %d elements or %d attributes: split the job, or capture less output",
+		maxBytes>>20, maxElements, maxAllAttributes)
 	errTooDeep  = fmt.Errorf("its elements are nested more than %d deep", maxDepth)
 	errTooWide  = fmt.Errorf("an element has more than %d attributes", maxAttributes)
 	errNotJUnit = errors.New("it is not a JUnit report, which has one <testsuites> or <testsuite> element at the top")
@@ -44,6 +41,7 @@ var (
 type Report struct {
 	Suites []Suite
 	Totals
+	Warnings []string // what could not be read; each begins with the name of its file
 }
 
 // Cases returns all tests with their suites. A nil Report has none.
@@ -60,55 +58,74 @@ func (r *Report) Cases() iter.Seq2[*Suite, *Case] {
 	}
 }
 
-// OnlyFailed returns a report with only the failed tests, and without their captured output.
-func (r *Report) OnlyFailed() *Report {
-	failed := new(Report)
-	for suite, c := range r.Cases() {
-		if p := c.Problem(); p != nil && len(failed.Suites) < maxKeptFailures {
-			kept := Case{Name: c.Name, Class: c.Class, Failures: []Problem{*p}}
-			failed.Suites = append(failed.Suites, Suite{Name: suite.Name, Cases: []Case{kept}})
-		}
-	}
-	return failed
-}
-
 // A nestedSuite is a <testsuites> or <testsuite> element as it is read.
 type nestedSuite struct {
-	XMLName    xml.Name
-	Name       string        `xml:"name,attr"`
-	Seconds    string        `xml:"time,attr"`
-	Properties *Properties   `xml:"properties"`
-	Suites     []nestedSuite `xml:"testsuite"`
-	Cases      []Case        `xml:"testcase"`
-	Failures   []Problem     `xml:"failure"`
-	Errors     []Problem     `xml:"error"`
-	Stdout     []Text        `xml:"system-out"`
-	Stderr     []Text        `xml:"system-err"`
+	XMLName     xml.Name
+	Name        string        `xml:"name,attr"`
+	Seconds     string        `xml:"time,attr"`
+	Tests       string        `xml:"tests,attr"`
+	Failures    string        `xml:"failures,attr"`
+	Errors      string        `xml:"errors,attr"`
+	Skipped     string        `xml:"skipped,attr"`
+	Disabled    string        `xml:"disabled,attr"`
+	Other       Attributes    `xml:",any,attr"`
+	Properties  *Properties   `xml:"properties"`
+	Suites      []nestedSuite `xml:"testsuite"`
+	Cases       []Case        `xml:"testcase"`
+	OwnFailures []Problem     `xml:"failure"`
+	OwnErrors   []Problem     `xml:"error"`
+	Stdout      []Text        `xml:"system-out"`
+	Stderr      []Text        `xml:"system-err"`
 }
 
 // A reader holds what one job has used of the limits.
 type reader struct {
 	cleaner
-	report   Report
-	bytes    int64
-	elements int
+	charsets   Charsets
+	report     Report
+	bytes      int64
+	elements   int
+	attributes int
+
+	// The state of the current file.
+	warnings    []string
+	decimalMark string // the first decimal separator in a duration
 }
 
 // Read combines the files of one job, which are untrusted. It redacts secrets, escapes control
-// characters, and truncates long texts. It returns nil if there are no files. After an error, the
-// report still contains the tests of the other files.
-func Read(paths []string, hidden secrets.Redactor) (_ *Report, firstErr error) {
+// characters, and truncates long texts. charsets may be nil. Read returns nil if there are no files.
+// After an error, the report still contains the tests of the other files, and further errors are warnings.
+func Read(paths []string, hidden secrets.Redactor, charsets Charsets) (_ *Report, firstErr error) {
 	if len(paths) == 0 {
 		return nil, nil
 	}
-	r := &reader{cleaner: newCleaner(hidden)}
+	r := &reader{cleaner: newCleaner(hidden), charsets: charsets}
 	for _, path := range paths {
+		r.warnings = nil
+		r.decimalMark = ""
+		name := filepath.Base(path)
 		if err := r.readFile(path); err != nil && firstErr == nil {
 			// A syntax error may quote the file.
-			firstErr = errors.New(r.label(fmt.Sprintf("%s: %v", filepath.Base(path), err)))
+			firstErr = errors.New(r.label(fmt.Sprintf("%s: %v", name, err)))
+		} else if err != nil {
+			r.warnings = []string{err.Error()}
+		}
+		for _, warning := range r.warnings {
+			r.report.Warnings = append(r.report.Warnings, clean(name+": "+warning, r.secrets, maxWarning))
 		}
 	}
+	r.report.numberDuplicates()
 	return &r.report, firstErr
+}
+
+// warn records something in the current file that is not read as it was written.
+func (r *reader) warn(format string, args ...any) {
+	if len(r.warnings) == maxWarnings {
+		return
+	}
+	if text := fmt.Sprintf(format, args...); !slices.Contains(r.warnings, text) {
+		r.warnings = append(r.warnings, text)
+	}
 }
 
 func (r *reader) readFile(path string) error {
@@ -127,8 +144,8 @@ func (r *reader) readFile(path string) error {
 	if err != nil {
 		return err
 	}
-	text := repair(raw)
-	if err := r.checkLimits(text); err != nil {
+	text := r.repair(raw)
+	if err := r.scan(text); err != nil {
 		return err
 	}
 	var top nestedSuite
@@ -138,6 +155,9 @@ func (r *reader) readFile(path string) error {
 	switch top.XMLName.Local {
 	case "testsuites":
 		top.Name = ""
+		if len(top.Suites) == 1 && len(top.Cases) == 0 { // nextest writes a duration only at the top.
+			top.Suites[0].Seconds = cmp.Or(top.Suites[0].Seconds, top.Seconds)
+		}
 	case "testsuite":
 	default:
 		return errNotJUnit
@@ -153,62 +173,6 @@ func newDecoder(text string) *xml.Decoder {
 	return d
 }
 
-// checkLimits reads a document without storing it, because a few bytes of XML can decode to a large
-// struct. It also checks that there is exactly one root element.
-func (r *reader) checkLimits(text string) error {
-	d := newDecoder(text)
-	depth := 0
-	roots := 0
-	for {
-		if hasTooManyAttributes(text[d.InputOffset():]) {
-			return errTooWide
-		}
-		token, err := d.Token()
-		if errors.Is(err, io.EOF) {
-			break
-		}
-		if err != nil {
-			return err
-		}
-		switch token.(type) {
-		case xml.StartElement:
-			if depth == 0 {
-				roots++
-			}
-			depth++
-			r.elements++
-		case xml.EndElement:
-			depth--
-		}
-		if r.elements > maxElements {
-			return errTooLarge
-		}
-		if depth > maxDepth {
-			return errTooDeep
-		}
-	}
-	if roots != 1 {
-		return errNotJUnit
-	}
-	return nil
-}
-
-// hasTooManyAttributes examines a start tag at the beginning of text. The decoder would allocate all its
-// attributes before it returned any.
-func hasTooManyAttributes(text string) bool {
-	if !strings.HasPrefix(text, "<") || strings.HasPrefix(text, "<!") {
-		return false
-	}
-	for range maxAttributes + 1 {
-		at := strings.IndexAny(text, `>"'`)
-		if at < 0 || text[at] == '>' {
-			return false
-		}
-		_, text, _ = strings.Cut(text[at+1:], text[at:at+1])
-	}
-	return true
-}
-
 // flatten adds a suite and those inside it to the report, because many CI servers ignore nested ones.
 // The totals in the file are not trusted.
 func (r *reader) flatten(nested *nestedSuite, parent string) {
@@ -217,46 +181,27 @@ func (r *reader) flatten(nested *nestedSuite, parent string) {
 		name = parent + " / " + nested.Name
 	}
 	name = r.name(name, maxSuiteName)
-	if len(nested.Failures)+len(nested.Errors) > 0 { // CI servers look for problems only in test cases.
-		nested.Cases = append(nested.Cases, Case{Name: cmp.Or(name, "testsuite"), Failures: nested.Failures, Errors: nested.Errors})
+	if len(nested.OwnFailures)+len(nested.OwnErrors) > 0 { // CI servers look for problems only in test cases.
+		nested.Cases = append(nested.Cases, Case{Name: cmp.Or(name, "testsuite"), Failures: nested.OwnFailures, Errors: nested.OwnErrors})
 	}
-	if len(nested.Cases) > 0 {
-		suite := Suite{
-			Name: name, Seconds: cleanSeconds(nested.Seconds), Properties: nested.Properties,
-			Cases: nested.Cases, Stdout: nested.Stdout, Stderr: nested.Stderr,
-		}
-		r.cleanCommon(suite.Properties, suite.Stdout, suite.Stderr)
-		for i := range suite.Cases {
-			r.cleanCase(&suite.Cases[i])
-			suite.Count(&suite.Cases[i])
-		}
+	suite := Suite{
+		Name: name, Seconds: r.seconds(nested.Seconds), Other: r.cleanAttributes(nested.Other),
+		Properties: nested.Properties, Cases: nested.Cases, Stdout: nested.Stdout, Stderr: nested.Stderr,
+	}
+	r.cleanCommon(suite.Properties, suite.Stdout, suite.Stderr)
+	for i := range suite.Cases {
+		applyStatus(&suite.Cases[i])
+		r.cleanCase(&suite.Cases[i])
+		suite.Count(&suite.Cases[i])
+	}
+	r.checkTotals(nested, &suite)
+	hasContent := suite.Properties != nil || len(suite.Cases)+len(suite.Stdout)+len(suite.Stderr) > 0
+	hasOwnDuration := nested.XMLName.Local == "testsuite" && strings.Trim(suite.Seconds, "0.") != ""
+	if hasContent || hasOwnDuration {
 		r.report.Suites = append(r.report.Suites, suite)
 		r.report.Add(suite.Totals)
 	}
 	for i := range nested.Suites {
 		r.flatten(&nested.Suites[i], name)
 	}
-}
-
-var (
-	latin1Declaration = regexp.MustCompile(`(?i)^<\?xml[^>]*encoding=["'](iso-8859-1|latin-?1|windows-1252)["']`)
-	// controlReference matches the references to characters below U+0020, except tab, LF and CR.
-	controlReference = regexp.MustCompile(`&#(0*([0-8]|1[124-9]|2[0-9]|3[01])|x0*([0-8bBcCeEfF]|1[0-9a-fA-F]));`)
-)
-
-// repair converts a file to UTF-8, and escapes the characters that XML forbids. Some runners copy the
-// color codes of a test's output into their report.
-func repair(raw []byte) string {
-	raw, _, _ = transform.Bytes(unicode.BOMOverride(transform.Nop), raw) // It replaces what is invalid.
-	if !utf8.Valid(raw) && latin1Declaration.Match(raw) {
-		var converted []byte
-		for _, b := range raw {
-			converted = utf8.AppendRune(converted, rune(b))
-		}
-		raw = converted
-	}
-	raw = bytes.ReplaceAll(raw, []byte("\r\n"), []byte("\n"))
-	raw = bytes.ReplaceAll(raw, []byte("\r"), []byte("\n"))
-	raw = controlReference.ReplaceAllLiteral(raw, []byte(string(utf8.RuneError)))
-	return usertext.Lines(string(raw))
 }

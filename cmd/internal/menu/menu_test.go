@@ -12,7 +12,7 @@ import (
 
 func TestEveryCommandIsInItsGroup(t *testing.T) {
 	full := func(name string) *cobra.Command { return &cobra.Command{Use: name} }
-	root := New("zyre", Large{full("chat"), full("top"), full("log"), full("bridge"), full("mqtt"), full("demo"), full("bench"), full("tester"), full("man")})
+	root := New("zyre", Large{full("chat"), full("top"), full("log"), full("bridge"), full("mqtt"), full("demo"), full("bench"), full("tester"), full("man"), nil})
 	groups := map[string]string{}
 	for _, cmd := range root.Commands() {
 		if !cmd.Hidden {

@@ -120,12 +120,17 @@ func Read(paths []string, hidden secrets.Redactor, charsets Charsets) (_ *Report
 
 // warn records something in the current file that is not read as it was written.
 func (r *reader) warn(format string, args ...any) {
-	if len(r.warnings) == maxWarnings {
+	if len(r.warnings) > maxWarnings {
 		return
 	}
-	if text := fmt.Sprintf(format, args...); !slices.Contains(r.warnings, text) {
-		r.warnings = append(r.warnings, text)
+	text := fmt.Sprintf(format, args...)
+	if slices.Contains(r.warnings, text) {
+		return
 	}
+	if len(r.warnings) == maxWarnings {
+		text = "further warnings about this file are left out"
+	}
+	r.warnings = append(r.warnings, text)
 }
 
 func (r *reader) readFile(path string) error {

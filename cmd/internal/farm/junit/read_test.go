@@ -129,6 +129,10 @@ func TestWhatCannotBeReadIsAWarning(t *testing.T) {
 			t.Errorf("%s: got %q, %v", text, r.Warnings, err)
 		}
 	}
+	r, _ := read(t, nil, "<testsuite><a/><b/><c/><d/><e/><f/><g/></testsuite>")
+	if len(r.Warnings) != maxWarnings+1 || !strings.Contains(r.Warnings[maxWarnings], "further warnings") {
+		t.Errorf("many warnings: got %q", r.Warnings)
+	}
 	if r, err := read(t, nil, "", "<a/>"); err == nil || fmt.Sprint(r.Warnings) != "[1.xml: "+errNotJUnit.Error()+"]" {
 		t.Errorf("two bad files: got %q, %v", r.Warnings, err)
 	}

@@ -49,8 +49,8 @@ Each host has its own working directory under --dir, such as host-1, which
 persists across restarts. ZYRE_TESTER_HOST contains the host's number, and
 ZYRE_INTERFACE its network interface. The workload and the check run in --dir
 itself, each on a separate virtual host. Relative paths of programs and scripts,
-such as ./myapp, refer to your current directory. Use absolute paths for other
-files.
+such as ./myapp, refer to your current directory. For other files, use absolute
+paths, or ZYRE_TESTER_CWD in a shell command.
 
 Each run saves its faults as a plan, which you can edit and replay with --plan.
 A plan has one fault per line, with its start and end time. For example,
@@ -65,6 +65,7 @@ namespaces. See docs/guide/tester-app.md for complete examples.`,
   zyre tester app --plan faults.plan --workload ./client -- ./myapp`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o.Command = args
+			o.Program = programWords()
 			if err := o.validate(cmd); err != nil {
 				return err
 			}
@@ -201,7 +202,7 @@ func commandHint(command []string, err error) string {
 	case errors.Is(err, os.ErrPermission):
 		return "; a script needs chmod +x"
 	case !strings.Contains(name, "/") && execute.Check([]string{"./" + name}) == nil:
-		return "; did you mean ./" + name + "?"
+		return "; did you mean " + usertext.Line(apptest.Quote("./"+name)) + "?"
 	case strings.ContainsAny(name, " ="):
 		return "; to run a shell command line, use -- sh -c 'LINE'"
 	}
@@ -232,6 +233,7 @@ func (o *appOptions) run(cmd *cobra.Command) error {
 	if err := o.PrepareDir(cmd.Context()); err != nil {
 		return stopped(cmd.Context(), fmt.Errorf("--dir: %w", err))
 	}
+	defer o.FinishDir()
 	if o.Dir != "" {
 		_, _ = o.SavePlan() // This one remains only if the tester is killed. An error recurs below.
 	}
@@ -243,6 +245,11 @@ func (o *appOptions) run(cmd *cobra.Command) error {
 	planPath, saveErr := r.SavePlan()
 	if saveErr != nil {
 		cmd.PrintErrln("zyre: warning: cannot save the plan; pass a writable --dir:", usertext.Line(saveErr.Error()))
+	}
+	planWasPiped := o.Plan != nil && !disk.SaveReplaces(o.plan)
+	if planWasPiped && planPath != "" { // The repeat could not read it again.
+		r.Config.Plan.Path = planPath
+		r.Config.Duration = max(r.Config.Duration, r.Record.Duration)
 	}
 	out.report(r, planPath)
 	if o.html != "" {

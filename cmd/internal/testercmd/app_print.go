@@ -5,7 +5,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/testercmd/apptest"
-	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/tester/report"
 )
 
@@ -75,15 +74,15 @@ func (p appPrinter) report(r *apptest.Report, planPath string) {
 		p.Linef("  | %s", line)
 	}
 	if r.Config.From != "" {
-		p.Linef("\nThe files of this run are in %s", usertext.Line(apptest.Quote(r.Config.FilesDir())))
+		p.Linef("\nThe files of this run are in %s", apptest.Quote(r.Config.FilesDir()))
 	}
 	if planPath != "" {
 		flags := apptest.Quote("--plan", planPath)
 		if r.Record.Duration > r.Config.Duration { // The faults ran late, and do not fit into the original duration.
 			flags += fmt.Sprint(" --duration ", r.Record.Duration)
 		}
-		p.Linef("\nTo change the faults, edit the saved plan and add %s", usertext.Line(flags))
+		p.Linef("\nTo change the faults, edit the saved plan. Just before the -- below, add %s", flags)
 	}
 	p.Linef("\n%s after %.1f s, with %s. To repeat it:", p.colors.Strong(r.Verdict()), r.Took.Seconds(), r.Config.Origin())
-	p.Linef("  %s", usertext.Lines(repeat))
+	p.Linef("  %s", repeat)
 }

@@ -23,10 +23,6 @@ func fingerprint(t *testing.T, dir string) string {
 }
 
 func TestTesterAppRepeatsFromTheSameFiles(t *testing.T) {
-	self, err := os.Executable()
-	if err != nil {
-		t.Fatal(err)
-	}
 	dir := filepath.Join(t.TempDir(), "my run")
 	log := writeAppFile(t, filepath.Join(dir, "host-1", "log"), "mine\n", 0o644)
 	writeAppFile(t, filepath.Join(dir, "host-1", "app.sh"), "echo run >>"+apptest.Quote(log)+"; echo $(cat log); rm app.sh; exit 3", 0o644)
@@ -35,12 +31,12 @@ func TestTesterAppRepeatsFromTheSameFiles(t *testing.T) {
 		t.Fatalf("exit code %d, stdout %s, stderr %s", code, first, stderr)
 	}
 	evidence := fingerprint(t, dir)
-	_, arguments, _ := strings.Cut(first, "To repeat it:\n  zyre")
+	_, line, _ := strings.Cut(first, "To repeat it:\n  ")
 	for _, suffix := range []string{".2", ".3"} {
-		repeat := exec.CommandContext(clitest.Context(t), "sh", "-c", apptest.Quote(self)+arguments)
+		repeat := exec.CommandContext(clitest.Context(t), "sh", "-c", line)
 		repeat.Env = append(os.Environ(), clitest.AsProgram+"=yes")
 		out, _ := repeat.CombinedOutput()
-		if !strings.Contains(string(out), "| mine run\n") || !strings.Contains(string(out), arguments) {
+		if !strings.Contains(string(out), "| mine run\n") || !strings.Contains(string(out), line) {
 			t.Errorf("the repeat differs, or prints another command:\n%s", out)
 		}
 		clitest.WantFile(t, filepath.Join(dir+suffix, "host-1", "log"), "mine\nrun\n")

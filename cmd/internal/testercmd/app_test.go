@@ -66,7 +66,7 @@ func TestTesterAppReportsAFailure(t *testing.T) {
 	for _, want := range []string{
 		`s host-1  | \x1b[2Jbye` + "\n",
 		"\nFAILED programs  host-1 ended with exit code 3 after ",
-		`zyre tester app --seed 7 --hosts 1 --duration 1m --faults none --dir ` + apptest.Quote(dir) + ` --from empty -- sh -c 'printf '\''\033[2Jbye'\''; exit 3'`,
+		` tester app --seed 7 --hosts 1 --duration 1m --faults none --dir ` + apptest.Quote(dir) + ` --from empty -- sh -c 'printf '\''\033[2Jbye'\''; exit 3'`,
 	} {
 		if !strings.Contains(stdout, want) {
 			t.Errorf("stdout lacks %q:\n%s", want, stdout)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/testercmd/apptest"
 	"github.com/zyremesh/go-zyre/tester"
 	"github.com/zyremesh/go-zyre/tester/history"
 	"github.com/zyremesh/go-zyre/tester/trace"
@@ -89,7 +90,7 @@ func (o *simOptions) options() tester.Options {
 
 // replay returns the command that repeats the run of a seed.
 func (o *simOptions) replay(seed uint64) string {
-	s := fmt.Sprintf("zyre tester sim --seed %d", seed)
+	s := fmt.Sprintf("%s tester sim --seed %d", apptest.Quote(programWords()...), seed)
 	if o.nodes != 0 {
 		s += fmt.Sprintf(" --nodes %d", o.nodes)
 	}

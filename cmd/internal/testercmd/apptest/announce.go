@@ -5,7 +5,6 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strings"
 )
 
 // maxScannedScript limits the files in which AnnounceInjections searches.
@@ -13,6 +12,9 @@ const maxScannedScript = 1 << 20
 
 // pathInLine matches the words of a shell command line that may be paths.
 var pathInLine = regexp.MustCompile(`[^\s;&|()<>'"]+`)
+
+// cwdPrefix matches a variable that may stand for the user's directory at the start of a path.
+var cwdPrefix = regexp.MustCompile(`^\$\{?(PWD|` + cwdVariable + `)\}?`)
 
 // injects reports whether text runs "tester inject DURATION KIND", as shell words or as a list of strings.
 func injects(text string, kind Kind) bool {
@@ -24,7 +26,7 @@ func injects(text string, kind Kind) bool {
 // prepared for them. It finds only scripts that the command line names.
 func (c *Config) AnnounceInjections() {
 	for _, word := range pathInLine.FindAllString(c.Workload, -1) {
-		inCwd := "./" + strings.TrimPrefix(word, "$PWD")
+		inCwd := "./" + cwdPrefix.ReplaceAllString(word, "")
 		for _, path := range []string{word, inCwd, filepath.Join(c.initialDir(), word)} {
 			c.announceFrom(path)
 		}

@@ -19,6 +19,7 @@ func TestFaultsInTheWorkloadsScriptsAreAnnounced(t *testing.T) {
 		"./cut.sh; ./cut.sh":           {Power},
 		`python3 "$PWD"/lag.py`:        {Delay},
 		`sh "$PWD/cut.sh" & ./lag.py`:  {Power, Delay},
+		`"$ZYRE_TESTER_CWD/cut.sh"`:    {Power},
 		"./kill.sh . /dev/zero absent": nil,
 	} {
 		cfg := Config{Workload: workload}

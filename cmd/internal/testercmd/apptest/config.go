@@ -31,11 +31,12 @@ type Config struct {
 	Check        string        // a shell command that verifies the result, or ""
 	Dir          string        // contains the hosts' directories; if empty, a temporary directory is used
 	From         string        // a directory or FromEmpty, whose files the test uses instead of those in Dir; or ""
+	Program      []string      // the words that start this executable in CommandLine; nil means "zyre"
 
 	// PrepareDir sets these.
 	standIn  string // with From, the directory that is mounted on Dir in the sandbox
 	snapshot string // without From, its value for a repeat
-	warning  string // why a repeat starts with other files
+	warning  string // how the files of a repeat differ from the original ones
 }
 
 // An EventType classifies an Event.

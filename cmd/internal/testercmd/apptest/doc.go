@@ -32,18 +32,27 @@
 // With the power fault, each host's directory is an ext4 image. The fault shuts that file system down
 // without a flush, and mounts a copy of the image. The hosts share a kernel, so sync(2) on any of them,
 // or anywhere else on the machine, flushes all images. The kernel also writes back data after about
-// 30 s. With Config.Dir, the files are copied back when the test ends. While the host is off, the
+// 30 s. With Config.Dir, the files are copied back when the test ends, except over changes from outside. While the host is off, the
 // network drops all its frames, including ARP, and its sockets are aborted. When it is back, tickle ACKs
 // reset its peers' connections. After a real power cut, an idle peer would notice only when it next sends.
 //
 // The workload sends injected faults to a Unix socket of the lab, which identifies the caller by its
 // network namespace. Network faults do not affect that socket.
 //
+// # Repeats
+//
+// A repeat starts from a snapshot of Config.Dir. A writeLog distinguishes the files that runs have written
+// there since then from those that the user has saved, which replace their originals.
+//
 // # Processes
 //
 // Besides the variables in the guide, the tester sets PWD, PYTHONUNBUFFERED, and with --user, USER and
 // LOGNAME. XDG_CONFIG_HOME is .config in the working directory. If an HTTP proxy is in use, no_proxy
 // and NO_PROXY are extended with the host names.
+//
+// From SIGTERM on, a shutdown decides what counts as a crash. If a parent collects the status of its child,
+// the tester reads it from a pidfd on Linux 6.15 and later, and otherwise relies on the parent's exit code
+// and the output. At any other time, it sees only the exits of commands and orphans.
 //
 // The search for missing commands does not look inside scripts or nested shells, and stops at shell
 // constructs such as if, cd and ||. It accepts files in a host's directory, and files that an

@@ -23,6 +23,9 @@ const (
 	hostsVariable = "ZYRE_TESTER_HOSTS"
 )
 
+// cwdVariable contains the user's working directory.
+const cwdVariable = "ZYRE_TESTER_CWD"
+
 var (
 	// perHostVariables identify a single node or host, so the hosts must not inherit them.
 	perHostVariables = []string{"ZYRE_NAME", hostVariable}
@@ -54,6 +57,7 @@ func sharedEnvironment(inherited []string, cwd string, hosts int) []string {
 		"ZYRE_INTERFACE="+iface,
 		"ZSYS_INTERFACE="+iface,
 		hostsVariable+"="+strconv.Itoa(hosts),
+		cwdVariable+"="+cwd,
 		"PYTHONUNBUFFERED=1", // Otherwise Python's output is delayed, or lost in a kill.
 	)
 }

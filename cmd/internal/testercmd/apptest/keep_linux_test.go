@@ -5,6 +5,7 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -32,7 +33,7 @@ func TestOnlyTheInitialFilesOfTheRealDirectoryAreReplaced(t *testing.T) {
 	must(t, os.Rename("host", "moved"))
 	must(t, os.Symlink("other", "host"))
 
-	if hidden.replace(t.Context(), "absent") == nil {
+	if _, err := hidden.merge(t.Context(), "absent"); err == nil {
 		t.Error("a failed copy was not reported")
 	}
 	wantEntries(t, "moved", "added old")
@@ -41,9 +42,43 @@ func TestOnlyTheInitialFilesOfTheRealDirectoryAreReplaced(t *testing.T) {
 		t.Errorf("after a failed power cut: %v", err)
 	}
 	wantEntries(t, "moved", "added old")
-	must(t, hidden.replace(t.Context(), "disk"))
+	_, err = hidden.merge(t.Context(), "disk")
+	must(t, err)
 	wantEntries(t, "moved", "added new")
 	wantEntries(t, "other", "old")
+}
+
+func TestChangesFromOutsideSurviveTheCopyFromADisk(t *testing.T) {
+	t.Chdir(t.TempDir())
+	shell := func(script string) string {
+		t.Helper()
+		out, err := exec.Command(shellPath, "-ec", script).CombinedOutput()
+		if err != nil {
+			t.Fatalf("%v: %s", err, out)
+		}
+		return string(out)
+	}
+	shell(`mkdir -p host/conf host/gone host/emptied host/$(printf '\377'); cd host
+		for f in conf/edited conf/saved conf/deleted conf/renamed conf/both conf/same conf/kept gone/a gone/b emptied/a data; do echo old >$f; done`)
+	hidden, err := openHidden("host")
+	must(t, err)
+	defer hidden.root.Close()
+	shell(`cp -a host disk; cd disk; rm -r conf/kept emptied
+		for f in conf/both conf/twice gone/b data; do echo program >$f; done
+		cd ../host; rm -r gone conf/deleted; mv conf/renamed conf/moved
+		for f in conf/edited conf/temp conf/both conf/twice conf/kept emptied/new; do echo user >$f; done; mv conf/temp conf/saved`)
+
+	note, err := hidden.merge(t.Context(), "disk")
+	must(t, err)
+	got := shell(`cd host; grep -r . | sed 's/^from-disk-[^/]*/aside/' | LC_ALL=C sort | xargs`)
+	const want = "aside/conf/both:program aside/conf/twice:program conf/both:user conf/edited:user conf/kept:user conf/moved:old " +
+		"conf/same:old conf/saved:user conf/twice:user data:program emptied/new:user gone/b:program\n"
+	if got != want {
+		t.Errorf("got  %swant %s", got, want)
+	}
+	if !strings.Contains(note, "conf/both conf/deleted conf/edited") || !strings.Contains(note, "files are in from-disk-") {
+		t.Errorf("the note is %q", note)
+	}
 }
 
 func TestADirectoryWithAMountPointGetsNoDisk(t *testing.T) {

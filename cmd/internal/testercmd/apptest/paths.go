@@ -8,6 +8,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 // scriptExtensions identifies the files that interpreters run.
@@ -21,16 +23,35 @@ var (
 	interpreter = regexp.MustCompile(shell.String() + `|^\.$|(^|/)(source|python|pypy|pytest|uv|node|nodejs|deno|bun|tsx|ts-node|ruby|perl|php|lua|luajit|java)[\d.]*$`)
 )
 
-// Quote joins words into a command line for a POSIX shell.
+// Quote joins words into a command line for a POSIX shell. It spells out invisible characters, except
+// for line breaks and tabs, so that the line can be displayed and pasted.
 func Quote(words ...string) string {
 	var quoted []string
 	for _, word := range words {
-		if !plainWord.MatchString(word) {
-			word = "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
+		if !plainWord.MatchString(word) || word[0] == '=' { // zsh expands a leading equals sign.
+			word = "'" + quoteCharacters(word) + "'"
 		}
 		quoted = append(quoted, word)
 	}
 	return strings.Join(quoted, " ")
+}
+
+// quoteCharacters returns word as it must appear between single quotes.
+func quoteCharacters(word string) string {
+	var text strings.Builder
+	for _, character := range strings.Split(word, "") {
+		switch {
+		case character == "'":
+			text.WriteString(`'\''`)
+		case usertext.Lines(character) == character:
+			text.WriteString(character)
+		default:
+			for _, b := range []byte(character) {
+				fmt.Fprintf(&text, `'"$(printf '\%03o')"'`, b)
+			}
+		}
+	}
+	return text.String()
 }
 
 // isProgram reports whether word is a relative path to something that the command runs: an executable

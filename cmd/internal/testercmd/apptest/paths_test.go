@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 // enterProject enters a new directory with some files.
@@ -60,8 +62,8 @@ func TestLocateLine(t *testing.T) {
 }
 
 func TestAShellReadsQuotedWords(t *testing.T) {
-	words := []string{"plain", "", "a b", "it's", `"$HOME"`, "*", "~", "two\nlines", `back\slash`}
-	out, err := exec.Command("/bin/sh", "-c", "printf '<%s>' "+Quote(words...)).Output()
+	words := []string{"plain", "", "a b", "it's", `"$HOME"`, "*", "~", "two\nlines", `back\slash`, "it's\x1b\r\n\xff\u200d", "=sh"}
+	out, err := exec.Command("/bin/sh", "-c", "printf '<%s>' "+usertext.Lines(Quote(words...))).Output()
 	if want := "<" + strings.Join(words, "><") + ">"; err != nil || string(out) != want {
 		t.Errorf("got %q, %v; want %q", out, err, want)
 	}
@@ -73,7 +75,7 @@ func TestEnvironment(t *testing.T) {
 	got := (&exec.Cmd{Env: environmentIn(sharedEnvironment(inherited, "/here", 3), "/d/host-1")}).Environ()
 	want := []string{
 		"ZYRE_CERT=/here/state.db", "ZYRE_ALLOW=any", "ZYRE_INTERFACE=eth0", "ZSYS_INTERFACE=eth0", "ZYRE_TESTER_HOSTS=3",
-		"PYTHONUNBUFFERED=1", "PWD=/d/host-1", "XDG_CONFIG_HOME=/d/host-1/.config",
+		"ZYRE_TESTER_CWD=/here", "PYTHONUNBUFFERED=1", "PWD=/d/host-1", "XDG_CONFIG_HOME=/d/host-1/.config",
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)

@@ -117,23 +117,41 @@ func (f *fault) arguments() string {
 }
 
 // SavePlan saves the schedule of a test that is about to start, and returns the path.
-func (c *Config) SavePlan() (string, error) { return c.savePlan(c.effectivePlan()) }
+func (c *Config) SavePlan() (string, error) { return c.savePlan(c.effectivePlan(), false) }
 
-// SavePlan saves the faults that occurred, and returns the path.
-func (r *Report) SavePlan() (string, error) { return r.Config.savePlan(r.Record) }
+// SavePlan saves the faults that occurred, and returns the path. It must follow [Config.SavePlan], and does
+// not overwrite edits to that plan.
+func (r *Report) SavePlan() (string, error) {
+	c := &r.Config
+	return c.savePlan(r.Record, hasOtherContent(filepath.Join(c.FilesDir(), planFileName), c.effectivePlan()))
+}
+
+// hasOtherContent reports whether there is a file at path that differs from plan.
+func hasOtherContent(path string, plan *Plan) bool {
+	if !disk.SaveReplaces(path) {
+		return false // Reading a pipe could block.
+	}
+	content, err := os.ReadFile(path)
+	return err == nil && string(content) != plan.String()
+}
 
 // savePlan saves a plan in c.FilesDir. It uses the user's cache directory if there is none, or if it would
-// overwrite the file that c.Plan was read from.
-func (c *Config) savePlan(plan *Plan) (string, error) {
+// overwrite edits, or the file that c.Plan was read from.
+func (c *Config) savePlan(plan *Plan, isEdited bool) (string, error) {
 	content := []byte(plan.String())
 	path := filepath.Join(c.FilesDir(), planFileName)
-	if c.Dir == "" || isSameFile(path, c.effectivePlan().Path) {
+	if c.Dir == "" || isEdited || isSameFile(path, c.effectivePlan().Path) {
 		dir, err := cacheDir("plans")
 		if err != nil {
 			return "", err
 		}
 		defer prune(dir, "*.plan", maxCachedPlans)
-		path = filepath.Join(dir, fmt.Sprintf("%.6x.plan", sha256.Sum256(content)))
+		for hash := sha256.Sum256(content); ; hash = sha256.Sum256(hash[:]) {
+			path = filepath.Join(dir, fmt.Sprintf("%.6x.plan", hash))
+			if !hasOtherContent(path, plan) { // The user may have edited the plan of an identical run.
+				break
+			}
+		}
 		if isSameFile(path, c.effectivePlan().Path) {
 			return path, nil
 		}

@@ -103,10 +103,7 @@ func (s fileSearch) checkLine(line string) error {
 	// The paths that locateLine leaves relative do not refer to the user's directory.
 	located := locateLine(line, s.cwd, s.dir)
 	s.cwd = ""
-	if err := s.checkCommands(located); err != nil {
-		return fmt.Errorf(`%w; after a quotation mark or backslash, prefix a relative path with "$PWD"/`, err)
-	}
-	return nil
+	return s.checkCommands(located)
 }
 
 func (s fileSearch) checkCommands(line string) error {
@@ -195,6 +192,10 @@ func (s fileSearch) checkFile(path string, check func(path string) error) error 
 		if _, err := os.Stat(candidate); err == nil {
 			return check(candidate)
 		}
+	}
+	if s.cwd == "" {
+		return fmt.Errorf(`file %q not found: after a quotation mark or backslash, a relative path does not refer to your directory; `+
+			`enclose the shell command in single quotes, and write "$%s"/%s`, path, cwdVariable, filepath.Clean(path))
 	}
 	return fmt.Errorf("file %q not found: check its path", path)
 }

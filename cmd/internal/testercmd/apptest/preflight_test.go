@@ -23,7 +23,7 @@ func TestCheckCommandsFindsMistakes(t *testing.T) {
 		"sh absent.sh":                         `"absent.sh" not found`,
 		"timeout 5s ./absent":                  `"./absent" not found`,
 		"env A=b ./absent":                     `"./absent" not found`,
-		"echo 'first'; ./myapp":                `prefix a relative path with "$PWD"/`,
+		"echo 'first'; ./myapp":                `write "$ZYRE_TESTER_CWD"/myapp`,
 		"myapp":                                "did you mean ./myapp?",
 		"./app.py":                             "chmod +x",
 		"./crlf":                               "Windows line endings",

@@ -9,8 +9,6 @@ import (
 	"os"
 	"path/filepath"
 	"time"
-
-	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 // FromEmpty is the value of Config.From for a test that starts without any files.
@@ -28,7 +26,7 @@ const snapshotPrefix = "zyre-files-"
 
 // PrepareDir makes a test with a Dir repeatable, and must precede any change to that directory. Without
 // From, it saves the initial files for CommandLine. With From, it copies them into a new directory next
-// to Dir, which takes the place of Dir during the test.
+// to Dir, which takes the place of Dir during the test, and adds the user's later edits.
 func (c *Config) PrepareDir(ctx context.Context) (err error) {
 	switch {
 	case c.Dir == "":
@@ -37,11 +35,20 @@ func (c *Config) PrepareDir(ctx context.Context) (err error) {
 		if c.standIn, err = newSibling(c.Dir); err != nil || c.From == FromEmpty {
 			return err
 		}
-		return copyFiles(ctx, c.standIn, c.From+"/.")
+		if err := copyFiles(ctx, c.standIn, c.From+"/."); err != nil {
+			return err
+		}
+		return c.applyEdits(ctx)
 	}
-	if c.snapshot, err = saveSnapshot(ctx, c.Dir); err != nil {
+	c.snapshot, err = saveSnapshot(ctx, c.Dir)
+	// An older snapshot may still be repeated, so this run is logged even without one.
+	logErr := beginRun(c.Dir, c.snapshot)
+	if logErr != nil {
+		c.warning = fmt.Sprintf("a repeat will ignore your later edits in %s: %v", c.Dir, logErr)
+	}
+	if err != nil {
 		c.snapshot = c.Dir + "/." // The suffix keeps it from being FromEmpty.
-		c.warning = usertext.Line(fmt.Sprintf("cannot save the initial files, so a repeat starts with those that this run leaves: %v", err))
+		c.warning = fmt.Sprintf("cannot save the initial files, so a repeat starts with those that this run leaves: %v", err)
 	}
 	return ctx.Err()
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -20,7 +21,7 @@ func TestSnapshotsAreLimitedAndPrivate(t *testing.T) {
 	outer := filepath.Dir(cfg.snapshot)
 	info, err := os.Stat(outer)
 	must(t, err)
-	if entries, _ := os.ReadDir(filepath.Dir(outer)); len(entries) != maxSnapshots || info.Mode().Perm() != 0o700 {
+	if entries, _ := filepath.Glob(filepath.Join(filepath.Dir(outer), snapshotPrefix+"*")); len(entries) != maxSnapshots || info.Mode().Perm() != 0o700 {
 		t.Errorf("%d snapshots, with mode %v", len(entries), info.Mode())
 	}
 }
@@ -58,12 +59,68 @@ func TestSnapshotsSpareOtherFilesAndWarnAboutLinkedHosts(t *testing.T) {
 	for range maxSnapshots + 1 {
 		must(t, cfg.PrepareDir(t.Context()))
 	}
-	if left, _ := os.ReadDir(snapshots); len(left) != maxSnapshots+1 || left[0].Name() != "mine" {
+	isMine := func(e os.DirEntry) bool { return e.Name() == "mine" }
+	if left, _ := os.ReadDir(snapshots); len(left) != maxSnapshots+2 || !slices.ContainsFunc(left, isMine) {
 		t.Errorf("the cache contains %v", left)
 	}
 	must(t, os.Symlink(t.TempDir(), filepath.Join(cfg.Dir, "host-1")))
 	must(t, cfg.PrepareDir(t.Context()))
 	if !strings.Contains(cfg.warning, "host-1 is a link") {
 		t.Errorf("the warning is %q", cfg.warning)
+	}
+}
+
+func TestARepeatUsesTheUsersEditsButNotTheResultsOfRuns(t *testing.T) {
+	useNewCache(t)
+	t.Chdir(t.TempDir())
+	write := func(text string, names ...string) {
+		for _, name := range names {
+			hosttest.WriteFile(t, filepath.Join("run", name), text)
+		}
+	}
+	write("old", "host-1/app.conf", "host-1/rewritten.conf", "host-1/data", "during.sh")
+	first := Config{Dir: "run"}
+	must(t, first.PrepareDir(t.Context()))
+	write("first run", "host-1/rewritten.conf", "host-1/data", "host-1/result", "during.sh")
+	first.FinishDir()
+	write("edit", "host-1/app.conf", "host-1/rewritten.conf", "host-1/result", "lib/new.py")
+	second := Config{Dir: "run"}
+	must(t, second.PrepareDir(t.Context()))
+	write("the second run", "host-1/data", "host-1/later")
+
+	repeat := Config{Dir: "run", From: first.snapshot}
+	must(t, repeat.PrepareDir(t.Context()))
+	if !strings.Contains(repeat.warning, "a run there has not finished") {
+		t.Errorf("during a run, the warning is %q", repeat.warning)
+	}
+	second.FinishDir()
+	must(t, repeat.PrepareDir(t.Context()))
+	for name, want := range map[string]string{
+		"host-1/app.conf": "edit", "host-1/rewritten.conf": "edit", "lib/new.py": "edit",
+		"host-1/data": "old", "during.sh": "old", "host-1/result": "", "host-1/later": "",
+	} {
+		if got, _ := os.ReadFile(filepath.Join(repeat.FilesDir(), name)); string(got) != want {
+			t.Errorf("%s contains %q, want %q", name, got, want)
+		}
+	}
+	if !strings.Contains(repeat.warning, "version of host-1/app.conf ") || !strings.HasSuffix(repeat.warning, "during a run: during.sh") {
+		t.Errorf("the warning is %q", repeat.warning)
+	}
+}
+
+func TestSavingAPlanKeepsEdits(t *testing.T) {
+	useNewCache(t)
+	for _, dir := range []string{"", t.TempDir()} {
+		r := newReport(Config{Hosts: 1, Duration: MinDuration, Dir: dir})
+		edited, err := r.Config.SavePlan()
+		must(t, err)
+		hosttest.WriteFile(t, edited, "# mine")
+		saved, err := r.SavePlan()
+		must(t, err)
+		for path, want := range map[string]string{edited: "# mine", saved: r.Record.String()} {
+			if got, _ := os.ReadFile(path); string(got) != want || saved == edited {
+				t.Errorf("%s contains %q, want %q", path, got, want)
+			}
+		}
 	}
 }

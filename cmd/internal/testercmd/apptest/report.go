@@ -114,7 +114,11 @@ func (c *Config) Origin() string {
 
 // CommandLine returns the shell command that repeats this test.
 func (c *Config) CommandLine() string {
-	words := []string{"zyre", "tester", "app"}
+	words := []string{toolName}
+	if c.Program != nil {
+		words = slices.Clone(c.Program)
+	}
+	words = append(words, "tester", "app")
 	if c.Plan != nil {
 		words = append(words, "--plan", c.Plan.Path)
 	} else {

@@ -67,7 +67,7 @@ func Run(ctx context.Context, cfg Config, onEvent func(Event)) (_ *Report, err e
 		return nil, err
 	}
 	r := newReport(cfg)
-	r.Warning = strings.Trim(request.StaleFiles+"; "+cfg.warning, "; ")
+	r.Warning = strings.Trim(request.StaleFiles+"; "+usertext.Line(cfg.warning), "; ")
 	result, err := runSandbox(ctx, request, temporary, func(e Event) {
 		r.add(e)
 		onEvent(e)

@@ -1,0 +1,26 @@
+package testercmd
+
+import (
+	"os"
+	"os/exec"
+	"runtime"
+	"strings"
+)
+
+// programWords returns the words that start this program in a command that the user can paste. The
+// PATH may contain another version of zyre, or none.
+func programWords() []string {
+	words := []string{os.Args[0]}
+	inPath, _ := exec.LookPath("zyre") // Without one, Stat fails.
+	self, _ := os.Executable()
+	a, errA := os.Stat(inPath)
+	b, errB := os.Stat(self)
+	isInPath := errA == nil && errB == nil && os.SameFile(a, b)
+	if isInPath || runtime.GOOS == "windows" { // The shells of Windows have no common way to quote a path.
+		words[0] = "zyre"
+	}
+	if strings.Contains(os.Getenv("SUDO_COMMAND"), " tester ") {
+		return append([]string{"sudo"}, words...)
+	}
+	return words
+}

@@ -47,7 +47,7 @@ const (
 
 var projects = []recipeProject{
 	{
-		name: "Go", archive: "Go.txt", section: "Go",
+		name: "Go", archive: "Go.txt", section: "Go", env: "GOFLAGS=-tags=slow " + os.Getenv("GOFLAGS"),
 		local: "gotestsum --junitfile=local.xml -- -coverprofile=local.out ./...; go tool cover -func local.out",
 		total: `total:.*%`,
 		jobs:  map[string]int{"ok": 3, "FAILED": 2},
@@ -61,6 +61,19 @@ var projects = []recipeProject{
 	},
 	{
 		name: "PythonScripts", archive: "PythonScripts.txt", section: "Python",
+		local: localPython, total: `TOTAL.*%`,
+		jobs:  map[string]int{"ok": 2},
+		tests: map[string]int{"passed": 2},
+	},
+	{
+		name: "PythonOptions", archive: "PythonOptions.txt", section: "Python",
+		local: localPython, total: `TOTAL.*%`,
+		jobs:  map[string]int{"ok": 3, "FAILED": 1},
+		tests: map[string]int{"passed": 3, "failed": 1},
+	},
+	{
+		name: "PythonPathsInOptions", archive: "PythonOptions.txt", section: "Python",
+		env:   "PYTEST_ADDOPTS=--rootdir=tests tests/test_stock.py tests/test_cart.py::test_total",
 		local: localPython, total: `TOTAL.*%`,
 		jobs:  map[string]int{"ok": 2},
 		tests: map[string]int{"passed": 2},

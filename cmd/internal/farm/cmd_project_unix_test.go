@@ -84,7 +84,7 @@ func TestTheOutputOfASetupIsKept(t *testing.T) {
 	p.wantOutput("1 1", "cat deps/runs\ncat deps/runs; touch junk deps/junk ../junk", setup, "--env=N=1")
 	p.wantOutput("source", "ls")
 	os.Remove(p.path("source"))
-	p.wantOutput("1 2 deps runs my app", "cat deps/runs; ls; ls deps; ls ..", setup, "--env=N=2")
+	p.wantOutput("1 2 deps junk runs my app", "cat deps/runs; ls; ls deps; ls ..", setup, "--env=N=2")
 }
 
 func TestVariablesAreNotReported(t *testing.T) {

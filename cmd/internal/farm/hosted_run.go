@@ -6,7 +6,6 @@ import (
 	"io"
 	"net/url"
 	"os"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -108,6 +107,9 @@ func (w *Worker) hostRun(ctx context.Context, r *service.Request, run *hostedRun
 	w.register(r, run, false)
 	if err := run.syncTree(ctx, r, order, incoming); err != nil {
 		_ = incoming.CloseWithError(err) // This fails an upload in progress with the same reason.
+		if ctx.Err() == nil {
+			_ = run.checkout.Discard() // The kept files may be the cause, and would then fail every run.
+		}
 		return err
 	}
 	close(synced)
@@ -153,18 +155,7 @@ func (run *hostedRun) syncTree(ctx context.Context, r *service.Request, order []
 		return err
 	}
 	defer root.Close()
-	kept := checkout.Kept()
-	if slices.ContainsFunc(kept, manifest.Contains) { // These are source files now, and may be deleted later.
-		kept = slices.DeleteFunc(kept, manifest.Contains)
-		if err := checkout.Keep(kept); err != nil {
-			return err
-		}
-	}
-	similar := checkout.Similar()
-	wanted, err := manifest.Restore(ctx, root, similar, kept...)
-	for _, other := range similar {
-		_ = other.Close() // It was only read.
-	}
+	wanted, err := checkout.Restore(ctx, manifest, root)
 	if err != nil {
 		return err
 	}

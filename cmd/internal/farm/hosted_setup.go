@@ -1,21 +1,22 @@
 package farm
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
-	"path"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
+	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/service"
 )
 
 // teardownTimeout limits a teardown, because its caller may be gone and could not cancel it.
 const teardownTimeout = 10 * time.Minute
+
+const notKeptNotice = "the files of --setup are not kept for the next run: "
 
 var (
 	errSecondSetup     = errors.New("the run has no setup, or has run it already")
@@ -27,6 +28,7 @@ var (
 type hostedSetup struct {
 	options    Options
 	background *execute.Background // nil if it left no processes
+	output     *tree.SetupOutput   // nil if its files must not be kept
 }
 
 // runSetup runs the setup command of a run, and keeps its files and background processes.
@@ -35,12 +37,24 @@ func (w *Worker) runSetup(ctx context.Context, t *Task, run *hostedRun) (exitInf
 	if !run.hasSetup || !run.setup.CompareAndSwap(nil, setup) {
 		return exitInfo{Exit: noExit, NotStarted: true}, errSecondSetup
 	}
+	output, err := run.checkout.BeginSetup(run.manifest)
+	if err != nil {
+		return exitInfo{Exit: noExit, NotStarted: true}, err
+	}
 	t.Adopt = func(b *execute.Background) { setup.background = b }
 	end, err := w.runTask(ctx, t)
-	if setup.background != nil && err == nil {
+	if err != nil {
+		return end, err
+	}
+	if setup.background != nil {
 		run.tasks.Go(func() { run.watchBackground(setup.background) })
 	}
-	return end, cmp.Or(run.keepSetupOutput(ctx, setup, err), err)
+	if err := output.Scan(context.WithoutCancel(ctx)); err != nil {
+		run.tell(notKeptNotice + err.Error())
+	} else {
+		setup.output = output
+	}
+	return end, nil
 }
 
 // watchBackground tells the caller about the servers of the setup. If they exit early, that would explain
@@ -61,30 +75,6 @@ func (run *hostedRun) watchBackground(b *execute.Background) {
 	}
 }
 
-// keepSetupOutput records what the setup command has added to the tree, so that the next run keeps
-// it. After a failure, that run starts from scratch, because the kept files may be the cause.
-func (run *hostedRun) keepSetupOutput(ctx context.Context, setup *hostedSetup, setupErr error) error {
-	if errors.As(setupErr, new(*execute.FailedError)) {
-		return run.checkout.Keep(nil)
-	}
-	if setupErr != nil {
-		return nil // It was interrupted, so the output of the previous setup is still the best.
-	}
-	added, err := run.manifest.Extras(context.WithoutCancel(ctx), run.checkout.Tree)
-	if err != nil {
-		return err
-	}
-	if setup.background != nil {
-		// Any new directory may belong to a database, which would be corrupt without its later files.
-		for _, name := range added {
-			if parent := path.Dir(name); parent == "." || run.manifest.Contains(parent) {
-				added = append(added, name+"/")
-			}
-		}
-	}
-	return run.checkout.Keep(added)
-}
-
 // answerEnd ends a run, whose call to treeEndpoint then reports on the teardown.
 func (w *Worker) answerEnd(_ context.Context, r *service.Request) ([]byte, error) {
 	w.mu.Lock()
@@ -95,8 +85,9 @@ func (w *Worker) answerEnd(_ context.Context, r *service.Request) ([]byte, error
 	return nil, nil
 }
 
-// undoSetup waits for the jobs of a run that is ending, runs its teardown, and stops what its setup
-// left running. It continues if the caller is gone. ctx and r belong to the call to treeEndpoint.
+// undoSetup waits for the jobs of a run that is ending, runs its teardown, stops what its setup
+// left running, and keeps its files. It continues if the caller is gone. ctx and r belong to the call to
+// treeEndpoint.
 func (w *Worker) undoSetup(ctx context.Context, r *service.Request, run *hostedRun) {
 	run.tasks.Wait()
 	setup := run.setup.Load()
@@ -109,6 +100,12 @@ func (w *Worker) undoSetup(ctx context.Context, r *service.Request, run *hostedR
 	}
 	if setup.background != nil {
 		setup.background.Stop(func(warning string) { run.tell("--setup: " + warning) })
+	}
+	// A teardown that has failed may have removed only some of the files.
+	if setup.output != nil && end.Error == "" {
+		if err := setup.output.Keep(context.WithoutCancel(ctx)); err != nil {
+			run.tell(notKeptNotice + err.Error())
+		}
 	}
 	_ = r.Send(ctx, end.chunk()) // A caller that misses it warns the user.
 }

@@ -30,7 +30,7 @@
 //	zyre-NAME/size         the checkout's disk usage; its modification time is the last use
 //	zyre-NAME/size.lock    held by the run that uses the checkout
 //	zyre-NAME/tree/DIR/    the caller's files, in a directory with the same name as the original
-//	zyre-NAME/kept         the paths that a setup command added to them, separated by NUL
+//	zyre-NAME/kept         what a setup added to them, separated by NUL; absent while that may be incomplete
 //	zyre-NAME/.git         hides a repository above the workspace, if there is one
 //	zyre-NAME/cache/       files that jobs keep between runs
 package tree

@@ -9,29 +9,38 @@ import (
 	"path/filepath"
 )
 
-// MaxExtraBytes limits the total length of the paths that Extras returns.
-const MaxExtraBytes = 128 << 20
+// maxExtraBytes limits the total length of the paths that extras returns.
+const maxExtraBytes = 128 << 20
 
-// Contains reports whether the manifest lists a path.
-func (m *Manifest) Contains(name string) bool {
+func (m *Manifest) contains(name string) bool {
 	_, isListed := m.index[name]
 	return isListed
 }
 
-// Extras returns the paths below dir that the manifest does not list.
-func (m *Manifest) Extras(ctx context.Context, dir string) (extras []string, _ error) {
+func (m *Manifest) containsDir(name string) bool {
+	i, isListed := m.index[name]
+	return name == "." || (isListed && m.entries[i].kind == kindDir)
+}
+
+// extras returns the topmost paths below dir that the manifest does not list, and whether each is a
+// directory.
+func (m *Manifest) extras(ctx context.Context, dir string) (map[string]bool, error) {
+	isDir := map[string]bool{}
 	size := 0
-	err := Walk(ctx, dir, func(name string, _ fs.DirEntry) error {
-		if m.Contains(name) {
+	err := Walk(ctx, dir, func(name string, d fs.DirEntry) error {
+		if m.contains(name) {
 			return nil
 		}
-		if size += len(name) + 1; size > MaxExtraBytes {
-			return fmt.Errorf("the list of new files exceeds %d MiB: put them in $ZYRE_BUILD_CACHE", MaxExtraBytes>>20)
+		if size += len(keptMark) + len(name) + 1; size > maxExtraBytes {
+			return fmt.Errorf("the list of new files exceeds %d MiB: put them in $ZYRE_BUILD_CACHE", maxExtraBytes>>20)
 		}
-		extras = append(extras, name)
+		isDir[name] = d.IsDir()
+		if d.IsDir() {
+			return fs.SkipDir
+		}
 		return nil
 	})
-	return extras, err
+	return isDir, err
 }
 
 // Walk calls visit for everything below dir, with slash-separated relative paths. It follows no

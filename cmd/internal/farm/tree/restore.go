@@ -38,8 +38,8 @@ type restorer struct {
 // Restore removes everything in root that differs from the manifest, and creates what needs no
 // transfer: directories, links, empty files, and files that exist in one of the similar trees. It
 // returns the files that are still missing. Files are compared by content. Unchanged files keep their
-// modification times, so build caches stay valid. The paths in spared are not removed, unless the
-// manifest lists them or their directory is removed. One that ends in a slash also spares all its contents.
+// modification times, so build caches stay valid. The paths in spared, which the manifest must not list,
+// are left alone with all their contents.
 func (m *Manifest) Restore(ctx context.Context, root *os.Root, similar []*os.Root, spared ...string) (Wanted, error) {
 	r := restorer{Manifest: m, root: root, present: make([]bool, len(m.entries)), buf: make([]byte, copyBuffer)}
 	r.spared = make(map[string]bool, len(spared))
@@ -106,9 +106,7 @@ func (r *restorer) prune(ctx context.Context, dir string) error {
 		switch {
 		case ctx.Err() != nil:
 			return ctx.Err()
-		case !isListed && r.spared[name+"/"]:
 		case !isListed && r.spared[name]:
-			err = r.pruneSpared(ctx, name)
 		case !keep:
 			err = Remove(r.root, name)
 		case r.entries[i].kind == kindDir:
@@ -124,37 +122,26 @@ func (r *restorer) prune(ctx context.Context, dir string) error {
 	return nil
 }
 
-// pruneSpared removes what jobs have added to a spared directory.
-func (r *restorer) pruneSpared(ctx context.Context, name string) error {
-	info, err := r.root.Lstat(name)
-	if err != nil || !info.IsDir() {
-		return err
-	}
-	if err := r.prune(ctx, name); !errors.Is(err, fs.ErrPermission) {
-		return err
-	}
-	makeWritable(r.root, name)
-	return r.prune(ctx, name)
-}
-
 // matches reports whether what exists at the path of e can be kept. It fixes the permissions if
 // needed.
 func (r *restorer) matches(ctx context.Context, e *entry) bool {
 	info, err := r.root.Lstat(e.path)
-	switch {
-	case err != nil:
+	if err != nil || !r.hasContent(ctx, e, info) {
 		return false
+	}
+	return e.kind == kindLink || info.Mode().Perm() == e.mode() || r.root.Chmod(e.path, e.mode()) == nil
+}
+
+// hasContent reports whether what exists at the path of e equals it, except for the permissions.
+func (r *restorer) hasContent(ctx context.Context, e *entry, info fs.FileInfo) bool {
+	switch {
 	case e.kind == kindLink:
 		target, err := r.root.Readlink(e.path)
 		return err == nil && filepath.ToSlash(target) == e.target
-	case e.kind == kindDir && !info.IsDir():
-		return false
-	case e.isFile() && !e.hasSameSize(info):
-		return false
-	case info.Mode().Perm() != e.mode() && r.root.Chmod(e.path, e.mode()) != nil:
-		return false
 	case e.kind == kindDir:
-		return true
+		return info.IsDir()
+	case !e.hasSameSize(info):
+		return false
 	}
 	f, err := r.root.Open(e.path)
 	if err != nil {

@@ -188,6 +188,9 @@ func (w *Workspace) remove(name string) error {
 		return err
 	}
 	defer root.Close()
+	if err := discardKept(filepath.Join(w.dir, name)); err != nil {
+		return err
+	}
 	for _, part := range []string{treeDir, cacheDir, ""} {
 		if err := Remove(root, filepath.Join(name, part)); err != nil {
 			return err

@@ -105,6 +105,10 @@ func (c *Checkout) reserve(treeSize int64, diskHasSpace bool) error {
 	if c.reserved > c.workspace.limit || !diskHasSpace {
 		c.LostCache = c.reserved > treeSize
 		c.reserved = treeSize
+		// A setup's output may be what fills the disk, and a part of it may be in the cache.
+		if err := c.Discard(); err != nil {
+			return err
+		}
 		if err := c.removePart(cacheDir); err != nil {
 			return err
 		}

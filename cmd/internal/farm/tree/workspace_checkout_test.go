@@ -110,6 +110,7 @@ func TestWhenTheCacheIsKept(t *testing.T) {
 		w := mustOpenWorkspace(t, t.TempDir(), 64*kib)
 		first := use(t, w, "a", 4*kib)
 		fill(t, first.Cache, 32*kib)
+		must(t, first.keep([]string{"f"}))
 		must(t, first.Release())
 		var needed int64
 		w.hasFree = func(_ string, bytes int64) bool {
@@ -119,6 +120,23 @@ func TestWhenTheCacheIsKept(t *testing.T) {
 		second := use(t, w, "a", c.treeSize)
 		if exists(filepath.Join(second.Cache, "f")) != c.want || !exists(second.Cache) || needed != c.treeSize-4*kib+1<<20 {
 			t.Errorf("%+v: the cache is wrong, or %d bytes were needed on disk", c, needed)
+		}
+		if kept, err := second.kept(new(Manifest)); err != nil || (kept != nil) != c.want {
+			t.Errorf("%+v: the files of the setup must share the fate of the cache, got %q, %v", c, kept, err)
+		}
+	}
+}
+
+func TestKeptFilesMakeWayForTheSourcesOnAFullDisk(t *testing.T) {
+	for _, diskHasSpace := range []bool{true, false} {
+		w := mustOpenWorkspace(t, t.TempDir(), 64*kib)
+		c := use(t, w, "a", 4*kib)
+		must(t, c.keep([]string{"f"}))
+		w.hasFree = func(string, int64) bool { return diskHasSpace }
+		_, err := c.Restore(t.Context(), new(Manifest), open(t, c.Tree))
+		must(t, err)
+		if exists(filepath.Join(c.Tree, "f")) != diskHasSpace || exists(c.path(keptFile)) != diskHasSpace {
+			t.Errorf("want the file and its record to exist: %t", diskHasSpace)
 		}
 	}
 }

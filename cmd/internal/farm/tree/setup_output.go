@@ -1,0 +1,124 @@
+package tree
+
+import (
+	"context"
+	"fmt"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// gitIndex may change during a setup, because even "git status" rewrites it.
+const gitIndex = GitDir + "/index"
+
+// A SetupOutput tracks what a setup command creates in a checkout, so that the next run finds all of it
+// or none. Nothing is kept until Keep succeeds, so a crash at any earlier point discards everything.
+type SetupOutput struct {
+	checkout *Checkout
+	manifest *Manifest
+	modes    []fs.FileMode   // of the manifest's entries, before the setup
+	isDir    map[string]bool // for each topmost path that the setup has created
+}
+
+// BeginSetup must be called before a setup command runs in the tree of m.
+func (c *Checkout) BeginSetup(m *Manifest) (*SetupOutput, error) {
+	s := &SetupOutput{checkout: c, manifest: m, modes: make([]fs.FileMode, len(m.entries))}
+	for i := range m.entries {
+		if info, err := os.Lstat(filepath.Join(c.Tree, m.entries[i].path)); err == nil {
+			s.modes[i] = info.Mode()
+		}
+	}
+	return s, c.Discard()
+}
+
+// Scan finds what a successful setup has created. It returns an error if that cannot be kept, because the
+// next run will revert something else that the setup did.
+func (s *SetupOutput) Scan(ctx context.Context) (err error) {
+	if s.isDir, err = s.manifest.extras(ctx, s.checkout.Tree); err != nil || len(s.isDir) == 0 {
+		return err
+	}
+	neighbors, err := os.ReadDir(s.checkout.path(treeDir))
+	if err != nil {
+		return err
+	}
+	for _, neighbor := range neighbors {
+		if neighbor.Name() != filepath.Base(s.checkout.Tree) {
+			return fmt.Errorf("it created %q, which every run removes; use $ZYRE_BUILD_CACHE", "../"+neighbor.Name())
+		}
+	}
+	return s.checkSources(ctx)
+}
+
+// checkSources returns an error if the setup has changed or removed an entry of the manifest.
+func (s *SetupOutput) checkSources(ctx context.Context) error {
+	root, err := os.OpenRoot(s.checkout.Tree)
+	if err != nil {
+		return err
+	}
+	defer root.Close()
+	r := restorer{Manifest: s.manifest, root: root, buf: make([]byte, copyBuffer)}
+	for i := range r.entries {
+		e := &r.entries[i]
+		info, err := root.Lstat(e.path)
+		isUnchanged := err == nil && info.Mode() == s.modes[i] && r.hasContent(ctx, e, info)
+		if !isUnchanged && e.path != gitIndex {
+			return fmt.Errorf("it changed %q, which every run reverts", e.path)
+		}
+	}
+	return nil
+}
+
+// Keep makes the next run keep what Scan has found, with the changes that were made since. Call it
+// when nothing is running in the tree any more.
+func (s *SetupOutput) Keep(ctx context.Context) error {
+	if len(s.isDir) == 0 {
+		return nil
+	}
+	extras, err := s.manifest.extras(ctx, s.checkout.Tree)
+	if err != nil {
+		return err
+	}
+	filled := s.filledDirs()
+	var paths []string
+	for name := range extras {
+		if _, isCreated := s.isDir[name]; isCreated || filled[path.Dir(name)] || s.isSidecar(name) {
+			paths = append(paths, name)
+		}
+	}
+	slices.Sort(paths)
+	return s.checkout.keep(paths)
+}
+
+// filledDirs returns the directories that the caller has sent without real content, such as one with only
+// a .gitkeep, and in which the setup has created something. They count as the setup's own.
+func (s *SetupOutput) filledDirs() map[string]bool {
+	filled := map[string]bool{}
+	for name := range s.isDir {
+		filled[path.Dir(name)] = true
+	}
+	delete(filled, ".")
+	for i := range s.manifest.entries {
+		dir, base := path.Split(s.manifest.entries[i].path)
+		if isPlaceholder := strings.HasPrefix(base, ".") || strings.HasPrefix(base, "README"); !isPlaceholder {
+			delete(filled, path.Clean(dir))
+		}
+	}
+	return filled
+}
+
+// isSidecar reports whether name adds a suffix to a file that the setup has created, as in test.db-wal. A
+// database would lose transactions or be corrupt without such a file.
+func (s *SetupOutput) isSidecar(name string) bool {
+	for i, c := range name {
+		if c != '-' && c != '.' {
+			continue
+		}
+		if isDir, isCreated := s.isDir[name[:i]]; isCreated && !isDir && !strings.Contains(name[i:], "/") {
+			return true
+		}
+	}
+	return false
+}

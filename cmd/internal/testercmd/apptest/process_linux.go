@@ -45,6 +45,7 @@ func (h *host) start(command []string, onLine func(line []byte), onExit func(*pr
 	}
 	defer outputWriter.Close()
 	p := &process{exited: make(chan struct{}), reaped: make(chan struct{}), drained: make(chan struct{})}
+	p.shutdown.output, _ = output.Stat() // Without it, all output counts as redirected.
 	go func() {
 		defer close(p.drained)
 		defer output.Close()

@@ -43,7 +43,7 @@ func (l *lab) handleExit(h *host, p *process, e exit) {
 	switch {
 	case killed && e.Status.Signal() == syscall.SIGKILL:
 	case p.shutdown.hasBegun():
-		if e.Status.ExitStatus() == 1 { // The last lines decide whether code 1 is a crash.
+		if code := e.Status.ExitStatus(); code == 1 || code == goPanicCode { // The last lines decide whether it is a crash.
 			closesWithin(p.drained, drainTimeout)
 		}
 		if crash := p.shutdown.crashOf(e); crash != "" {

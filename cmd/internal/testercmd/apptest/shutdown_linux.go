@@ -2,8 +2,10 @@ package apptest
 
 import (
 	"cmp"
+	"debug/elf"
+	"errors"
 	"fmt"
-	"regexp"
+	"os"
 	"slices"
 	"sync"
 	"syscall"
@@ -24,27 +26,22 @@ var (
 	// stopSignals end a healthy process during a shutdown. Wrappers translate SIGTERM into the others, and
 	// SIGPIPE occurs if a log filter exits first.
 	stopSignals = []syscall.Signal{syscall.SIGTERM, syscall.SIGINT, syscall.SIGHUP, syscall.SIGQUIT, syscall.SIGPIPE}
-
-	// crashLine matches what Go, Node.js and the sanitizers print when a process crashes, and what a shell
-	// prints about such a child.
-	crashLine = regexp.MustCompile(`^(panic: |Node\.js v[\d.]+$|==\d+== ?ERROR: \w+Sanitizer)|` +
-		`(^|: +\d+ )(Segmentation fault|Aborted|Bus error|Illegal instruction|Floating point exception)($|  | ?\(core dumped\))`)
-	// tracebackLine matches the start of a Python traceback. Programs also log those of handled exceptions.
-	tracebackLine = regexp.MustCompile(`^[ +]*(Exception Group )?Traceback \(most recent call last\):`)
 )
 
 // A shutdown observes the processes of a command from SIGTERM on, to tell a crash from an ordinary exit.
 type shutdown struct {
-	mu        sync.Mutex
-	targets   map[int]target // by process ID; nil before SIGTERM
-	crashLine string         // the first line that matched, or ""
-	traceback bool
+	output os.FileInfo // of the pipe that the tester reads
+
+	mu      sync.Mutex
+	targets map[int]target // by process ID; nil before SIGTERM
+	printed crashOutput
 }
 
 // A target is a process that has received SIGTERM.
 type target struct {
-	name  string
-	pidfd int // negative if unavailable
+	name       string
+	pidfd      int  // negative if unavailable
+	hidesPanic bool // only its exit code would reveal a Go panic
 }
 
 // begin records the processes that are about to receive SIGTERM. They must be frozen.
@@ -57,9 +54,22 @@ func (s *shutdown) begin(ids []int) {
 	for _, id := range ids {
 		if _, known := s.targets[id]; !known {
 			pidfd, _ := unix.PidfdOpen(id, 0) // Without it, only the output can reveal a hidden crash.
-			s.targets[id] = target{name: processName(id), pidfd: pidfd}
+			s.targets[id] = target{name: processName(id), pidfd: pidfd, hidesPanic: hidesPanic(id, s.output)}
 		}
 	}
+}
+
+// hidesPanic reports whether a process may be a Go program whose standard error is not output.
+func hidesPanic(id int, output os.FileInfo) bool {
+	if stderr, err := os.Stat(fmt.Sprintf("/proc/%d/fd/2", id)); err == nil && os.SameFile(stderr, output) {
+		return false
+	}
+	program, err := elf.Open(fmt.Sprintf("/proc/%d/exe", id))
+	if err != nil {
+		return !errors.Is(err, os.ErrNotExist)
+	}
+	defer program.Close()
+	return program.Section(".go.buildinfo") != nil
 }
 
 func (s *shutdown) hasBegun() bool {
@@ -72,13 +82,9 @@ func (s *shutdown) hasBegun() bool {
 func (s *shutdown) onLine(line []byte) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.targets == nil || s.crashLine != "" {
-		return
+	if s.targets != nil {
+		s.printed.add(line)
 	}
-	if crashLine.Match(line) {
-		s.crashLine = lineText(line)
-	}
-	s.traceback = s.traceback || tracebackLine.Match(line)
 }
 
 // crashOf describes the crash that an exit after SIGTERM indicates, or returns "" if it is ordinary.
@@ -100,12 +106,23 @@ func (s *shutdown) crashOfLocked(e exit) string {
 		return e.String()
 	case slices.Contains(crashSignals, syscall.Signal(code-signalCode)):
 		return fmt.Sprintf("%s (a child's %s)", e, unix.SignalName(syscall.Signal(code-signalCode)))
-	case code == goPanicCode || code == rustPanicCode:
+	case code == rustPanicCode || (code == goPanicCode && s.mayBeGoPanic(e)):
 		return fmt.Sprintf("%s (the code of a panic)", e)
-	case code == 1 && s.traceback:
+	case code == 1 && s.printed.uncaughtPython:
 		return fmt.Sprintf("%s (an uncaught exception)", e)
 	}
 	return ""
+}
+
+// mayBeGoPanic reports whether Go's exit code for a panic can have that meaning here. Other programs, such
+// as PostgreSQL's workers, use the same code for an ordinary stop.
+func (s *shutdown) mayBeGoPanic(e exit) bool {
+	for id, t := range s.targets {
+		if t.hidesPanic && (id == e.PID || !e.Orphan) { // A wrapper passes on the code of its child.
+			return true
+		}
+	}
+	return s.printed.goTrace
 }
 
 // end describes a crash that the supervisor may not have seen, because the parent of the process collected
@@ -113,9 +130,7 @@ func (s *shutdown) crashOfLocked(e exit) string {
 func (s *shutdown) end() (crash string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.crashLine != "" {
-		crash = `printed "` + s.crashLine + `"`
-	}
+	crash = s.printed.crash
 	for id, t := range s.targets {
 		if t.pidfd < 0 {
 			continue
@@ -124,9 +139,7 @@ func (s *shutdown) end() (crash string) {
 		_ = unix.IoctlPidfdInfo(t.pidfd, &info) // Before Linux 6.15, the status remains 0.
 		_ = unix.Close(t.pidfd)
 		e := exit{Status: syscall.WaitStatus(info.Exit_code), PID: id, Orphan: true, Name: t.name}
-		if e.Status.ExitStatus() != goPanicCode { // PostgreSQL's workers use that code for a fast stop.
-			crash = cmp.Or(s.crashOfLocked(e), crash)
-		}
+		crash = cmp.Or(s.crashOfLocked(e), crash)
 	}
 	clear(s.targets)
 	return crash

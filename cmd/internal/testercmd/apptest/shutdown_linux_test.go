@@ -1,6 +1,7 @@
 package apptest
 
 import (
+	"os"
 	"os/exec"
 	"strings"
 	"syscall"
@@ -30,7 +31,7 @@ func TestACrashDuringARestartFailsTheTest(t *testing.T) {
 	for want, script := range map[string]string{
 		"ended with signal SIGSEGV":                       onTerm("kill -SEGV $$"),
 		"background process sh ended with signal SIGABRT": child(onTerm("kill -ABRT $$")) + " & exec sleep 3600",
-		`printed "panic: closed"`:                         onTerm("echo panic: closed; exit 0"),
+		`printed "panic: closed"`:                         onTerm(`printf 'panic: closed\n\ngoroutine 1 [running]:\n'; exit 0`),
 	} {
 		t.Run(want, func(t *testing.T) {
 			r, lines := stopOnce(t, script)
@@ -67,6 +68,21 @@ func TestAnOrdinaryExitDuringARestartIsNotAFailure(t *testing.T) {
 	wantVerdict(t, r, "not complete", "none ended with an error")
 }
 
+func TestExitCode2OfAScriptIsNotAPanic(t *testing.T) {
+	r, _ := stopOnce(t, "exec 2>/dev/null; "+onTerm("exit 2"))
+	wantVerdict(t, r, "not complete", "none ended with an error")
+}
+
+func TestOnlyAGoProgramWithRedirectedErrorsHidesAPanic(t *testing.T) {
+	stderr, err := os.Stat("/proc/self/fd/2")
+	must(t, err)
+	other, err := os.Stat(t.TempDir())
+	must(t, err)
+	if hidesPanic(os.Getpid(), stderr) || !hidesPanic(os.Getpid(), other) {
+		t.Error("want a hidden panic only if the tester does not read standard error")
+	}
+}
+
 func TestACrashAtTheEndFailsTheTest(t *testing.T) {
 	cfg := Config{Hosts: 1, Duration: MinDuration, Settle: time.Minute, Check: "test -e host-1/up"}
 	r, _ := runScript(t, cfg, onTerm("kill -SEGV $$"))
@@ -89,10 +105,12 @@ func TestAKillDoesNotHideAnEarlierCrash(t *testing.T) {
 
 func TestWhichExitsAfterSIGTERMAreCrashes(t *testing.T) {
 	const signaled, unrelated = 1, 2
+	const traceback = "Traceback (most recent call last):\n  File \"app.py\", line 3, in "
 	code := func(n int) syscall.WaitStatus { return syscall.WaitStatus(n << 8) }
 	for _, c := range []struct {
 		exit
 		output string
+		hidden bool
 		crash  bool
 	}{
 		{exit: exit{}},
@@ -104,22 +122,32 @@ func TestWhichExitsAfterSIGTERMAreCrashes(t *testing.T) {
 		{exit: exit{Status: syscall.WaitStatus(syscall.SIGPIPE)}},
 		{exit: exit{Status: syscall.WaitStatus(syscall.SIGKILL), Orphan: true, PID: signaled}},
 		{exit: exit{Status: code(2), Orphan: true, PID: unrelated}},
-		{output: "Traceback (most recent call last):"},
+		{exit: exit{Status: code(2)}},
+		{exit: exit{Status: code(2), Orphan: true, PID: signaled}},
+		{exit: exit{Status: code(1)}, output: traceback + "flush"},
+		{output: traceback + "<module>"},
+		{output: "panic: mode is off"},
+		{output: "panic: recovered\ngoroutine 1 [running]:"},
 		{output: "Aborted!"},
 		{output: "http: panic serving 10.77.0.2:4000: closed"},
 		{crash: true, exit: exit{Status: syscall.WaitStatus(syscall.SIGKILL)}},
-		{crash: true, exit: exit{Status: code(2)}},
-		{crash: true, exit: exit{Status: code(2), Orphan: true, PID: signaled}},
+		{crash: true, exit: exit{Status: code(2)}, hidden: true},
+		{crash: true, exit: exit{Status: code(2)}, output: "panic: closed"},
+		{crash: true, exit: exit{Status: code(2)}, output: "SIGABRT: abort\n\ngoroutine 0 gp=0x1 m=0 [idle]:"},
+		{crash: true, output: "fatal error: concurrent map writes\n\ngoroutine 7 [running]:"},
+		{crash: true, exit: exit{Status: code(2), Orphan: true, PID: signaled}, hidden: true},
 		{crash: true, exit: exit{Status: code(101)}},
 		{crash: true, exit: exit{Status: code(139)}},
-		{crash: true, exit: exit{Status: code(1)}, output: "Traceback (most recent call last):"},
+		{crash: true, exit: exit{Status: code(1)}, output: traceback + "<module>"},
 		{crash: true, output: "Node.js v22.1.0"},
 		{crash: true, output: "==12==ERROR: AddressSanitizer: heap-use-after-free"},
 		{crash: true, output: "Aborted (core dumped)"},
 		{crash: true, output: "run.sh: line 3:    12 Segmentation fault      ./server"},
 	} {
-		s := shutdown{targets: map[int]target{signaled: {pidfd: -1}}}
-		s.onLine([]byte(c.output))
+		s := shutdown{targets: map[int]target{signaled: {pidfd: -1, hidesPanic: c.hidden}}}
+		for line := range strings.SplitSeq(c.output, "\n") {
+			s.onLine([]byte(line))
+		}
 		if got := s.crashOf(c.exit) + s.end(); (got != "") != c.crash {
 			t.Errorf("%s after %q: got the crash %q, want one: %v", c.exit, c.output, got, c.crash)
 		}

@@ -233,7 +233,8 @@ func (o *appOptions) run(cmd *cobra.Command) error {
 	if err := o.PrepareDir(cmd.Context()); err != nil {
 		return stopped(cmd.Context(), fmt.Errorf("--dir: %w", err))
 	}
-	defer o.FinishDir()
+	var edited []string
+	defer func() { o.FinishDir(edited...) }()
 	if o.Dir != "" {
 		_, _ = o.SavePlan() // This one remains only if the tester is killed. An error recurs below.
 	}
@@ -242,6 +243,7 @@ func (o *appOptions) run(cmd *cobra.Command) error {
 	if r == nil {
 		return stopped(cmd.Context(), err)
 	}
+	edited = r.Edited
 	planPath, saveErr := r.SavePlan()
 	if saveErr != nil {
 		cmd.PrintErrln("zyre: warning: cannot save the plan; pass a writable --dir:", usertext.Line(saveErr.Error()))

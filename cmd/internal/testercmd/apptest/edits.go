@@ -102,12 +102,16 @@ func beginRun(dir, snapshot string) error {
 	return log.save()
 }
 
-// FinishDir completes PrepareDir. It must follow the tester's last change to c.Dir.
-func (c *Config) FinishDir() {
+// FinishDir completes PrepareDir. It must follow the tester's last change to c.Dir. The paths in
+// edited, from Report.Edited, count as the user's although they changed during the run.
+func (c *Config) FinishDir(edited ...string) {
 	if c.Dir == "" || c.From != "" {
 		return
 	}
 	if log, err := openWriteLog(c.Dir); err == nil { // Otherwise a repeat warns that it has no record.
+		for _, name := range edited {
+			delete(log.Written, name)
+		}
 		_ = log.save()
 	}
 }

@@ -132,7 +132,7 @@ func (m *image) clone(dir string) (*image, error) {
 			_, err = io.Copy(io.NewOffsetWriter(clone.file, start), io.NewSectionReader(m.file, start, end-start))
 		}
 		if err != nil {
-			return nil, fmt.Errorf("copying the disk image: %w", err)
+			return nil, fmt.Errorf("copying the disk image, which needs as much free space in %s as the host has written: %w", dir, err)
 		}
 	}
 }

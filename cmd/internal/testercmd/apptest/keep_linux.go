@@ -21,6 +21,7 @@ import (
 type hiddenDir struct {
 	root    *os.Root
 	initial map[string]fs.FileInfo // what was copied to the disk, by relative path
+	edited  []string               // what merge found to be changed from outside
 }
 
 // openHidden must be called before dir is covered.
@@ -76,6 +77,16 @@ func (l *lab) keepFiles(ctx context.Context) (err error) {
 	return err
 }
 
+// editedFiles returns the paths below l.Dir that keepFiles found to be changed from outside.
+func (l *lab) editedFiles() (paths []string) {
+	for _, h := range l.hosts {
+		for _, name := range h.disk.hidden.edited {
+			paths = append(paths, filepath.Join(h.name, name))
+		}
+	}
+	return paths
+}
+
 // merge replaces the initial files with those in the directory from, but keeps all changes that were made
 // from outside, and returns a note about those. It removes nothing until the copy is complete.
 func (d *hiddenDir) merge(ctx context.Context, from string) (note string, err error) {
@@ -86,15 +97,15 @@ func (d *hiddenDir) merge(ctx context.Context, from string) (note string, err er
 	if err := d.copyInto(ctx, staging, from); err != nil {
 		return "", errors.Join(err, d.root.RemoveAll(staging))
 	}
-	edited, err := d.removeOutdated(staging)
+	d.edited, err = d.removeOutdated(staging)
 	if err == nil {
 		err = d.moveOut(staging, ".")
 	}
 	if err != nil {
 		return "", fmt.Errorf("%w; the rest is in its directory %s", err, staging)
 	}
-	if len(edited) > 0 {
-		note = "kept changes from outside, which the program did not see: " + listPaths(edited)
+	if len(d.edited) > 0 {
+		note = "kept changes from outside, which the program did not see: " + listPaths(d.edited)
 	}
 	if _, err := d.root.Lstat(staging); err == nil {
 		note += "; the program's conflicting files are in " + staging
@@ -221,5 +232,9 @@ func (d *hiddenDir) copyInto(ctx context.Context, subdirectory, from string) err
 	defer to.Close()
 	cmd := exec.CommandContext(ctx, "cp", "-a", "--", from+"/.", "/proc/self/fd/3/")
 	cmd.ExtraFiles = []*os.File{to}
-	return runTool(cmd)
+	if err := runTool(cmd); err != nil {
+		first, _, _ := strings.Cut(err.Error(), "\n") // On a full disk, cp repeats the error for each file.
+		return errors.New(strings.ReplaceAll(first, "/proc/self/fd/3/./", ""))
+	}
+	return nil
 }

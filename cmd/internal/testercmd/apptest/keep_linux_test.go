@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -76,8 +77,25 @@ func TestChangesFromOutsideSurviveTheCopyFromADisk(t *testing.T) {
 	if got != want {
 		t.Errorf("got  %swant %s", got, want)
 	}
+	l := &lab{hosts: []*host{{name: "host-1", disk: &hostDisk{hidden: hidden}}}}
+	if edited := l.editedFiles(); !slices.Contains(edited, "host-1/conf/edited") || slices.Contains(edited, "host-1/data") {
+		t.Errorf("the user's edits are %q", edited)
+	}
 	if !strings.Contains(note, "conf/both conf/deleted conf/edited") || !strings.Contains(note, "files are in from-disk-") {
 		t.Errorf("the note is %q", note)
+	}
+}
+
+func TestAFailedCopyFromADiskReportsOneFileByItsName(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, name := range []string{"disk/a", "disk/b", "host/a/file", "host/b/file"} {
+		hosttest.WriteFile(t, name, "")
+	}
+	hidden, err := openHidden("host")
+	must(t, err)
+	defer hidden.root.Close()
+	if err := hidden.copyInto(t.Context(), ".", "disk"); err == nil || strings.Contains(err.Error(), "\n") || strings.Contains(err.Error(), "/proc/") {
+		t.Errorf("got %v", err)
 	}
 }
 

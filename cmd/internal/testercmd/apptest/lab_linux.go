@@ -85,6 +85,7 @@ func runAsLab(requests io.Reader, messages io.Writer) error {
 	if err := l.keepFiles(context.WithoutCancel(ctx)); err != nil {
 		result.Incomplete = strings.TrimPrefix(result.Incomplete+"; "+usertext.Line(err.Error()), "; ")
 	}
+	result.Edited = l.editedFiles()
 	return l.send(message{Outcome: result})
 }
 

@@ -82,7 +82,8 @@ func TestARepeatUsesTheUsersEditsButNotTheResultsOfRuns(t *testing.T) {
 	first := Config{Dir: "run"}
 	must(t, first.PrepareDir(t.Context()))
 	write("first run", "host-1/rewritten.conf", "host-1/data", "host-1/result", "during.sh")
-	first.FinishDir()
+	write("edit", "host-1/outside")
+	first.FinishDir("host-1/outside")
 	write("edit", "host-1/app.conf", "host-1/rewritten.conf", "host-1/result", "lib/new.py")
 	second := Config{Dir: "run"}
 	must(t, second.PrepareDir(t.Context()))
@@ -96,7 +97,7 @@ func TestARepeatUsesTheUsersEditsButNotTheResultsOfRuns(t *testing.T) {
 	second.FinishDir()
 	must(t, repeat.PrepareDir(t.Context()))
 	for name, want := range map[string]string{
-		"host-1/app.conf": "edit", "host-1/rewritten.conf": "edit", "lib/new.py": "edit",
+		"host-1/app.conf": "edit", "host-1/rewritten.conf": "edit", "lib/new.py": "edit", "host-1/outside": "edit",
 		"host-1/data": "old", "during.sh": "old", "host-1/result": "", "host-1/later": "",
 	} {
 		if got, _ := os.ReadFile(filepath.Join(repeat.FilesDir(), name)); string(got) != want {

@@ -25,6 +25,7 @@ type Report struct {
 	Checks     []report.Check // the results of the programs, and of the other commands that finished
 	Output     []Event        // the last output of the check, or of Config.Ready if that did not pass
 	Record     *Plan          // the faults that occurred, with their real times
+	Edited     []string       // the paths below Config.Dir that are known to have been changed from outside
 	Incomplete string         // why the test did not finish, or ""
 	Warning    string         // a caveat about the verdict, or ""
 

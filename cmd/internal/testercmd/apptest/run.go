@@ -41,10 +41,11 @@ type message struct {
 // An outcome is the result of a test.
 type outcome struct {
 	Checks     []report.Check
-	Output     []Event // of the last attempt of the check, or of Config.Ready if that did not pass
-	Record     *Plan   // the faults that occurred
-	Incomplete string  // why the test did not finish
-	SetupError string  // why the test could not start
+	Output     []Event  // of the last attempt of the check, or of Config.Ready if that did not pass
+	Record     *Plan    // the faults that occurred
+	Edited     []string // see Report
+	Incomplete string   // why the test did not finish
+	SetupError string   // why the test could not start
 }
 
 // Run runs a test, and passes each event to onEvent as it happens. It returns an error only if the
@@ -82,6 +83,7 @@ func Run(ctx context.Context, cfg Config, onEvent func(Event)) (_ *Report, err e
 	r.Checks = result.Checks
 	r.Output = result.Output
 	r.Record = result.Record
+	r.Edited = result.Edited
 	r.Incomplete = result.Incomplete
 	return r, nil
 }

@@ -19,8 +19,12 @@ func programWords() []string {
 	if isInPath || runtime.GOOS == "windows" { // The shells of Windows have no common way to quote a path.
 		words[0] = "zyre"
 	}
-	if strings.Contains(os.Getenv("SUDO_COMMAND"), " tester ") {
-		return append([]string{"sudo"}, words...)
+	beforeTester, _, usesSudo := strings.Cut(os.Getenv("SUDO_COMMAND"), " tester ")
+	switch {
+	case !usesSudo:
+		return words
+	case strings.Contains(beforeTester, " PATH="): // Otherwise sudo replaces it, and may not find the programs.
+		return []string{"sudo", "env", "PATH=" + os.Getenv("PATH"), words[0]}
 	}
-	return words
+	return []string{"sudo", words[0]}
 }

@@ -28,10 +28,13 @@ type hostDisk struct {
 	isCut      bool       // a power cut has not been completed, so mountPoint does not show the files
 }
 
+// errNeedsRoot keeps the PATH in its advice, because sudo would otherwise not find a zyre in ~/go/bin.
+var errNeedsRoot = errors.New(`the power fault needs root, because it mounts disk images: prefix the command with sudo env "PATH=$PATH"`)
+
 // checkDisks returns an error if this user or machine cannot create disks.
 func checkDisks() error {
 	if os.Geteuid() != 0 {
-		return errors.New("the power fault needs root, because it mounts disk images: use sudo")
+		return errNeedsRoot
 	}
 	if !hasTool("mkfs.ext4") {
 		return errors.New("the power fault needs the program mkfs.ext4: install e2fsprogs")

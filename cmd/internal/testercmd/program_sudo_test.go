@@ -1,0 +1,20 @@
+package testercmd
+
+import (
+	"slices"
+	"testing"
+)
+
+func TestARepeatUsesSudoLikeTheFirstRun(t *testing.T) {
+	t.Setenv("PATH", "/my bin")
+	for command, want := range map[string][]string{
+		"/bin/bash": nil,
+		"/opt/zyre tester app -- env PATH=/x app":      {"sudo"},
+		"/usr/bin/env PATH=/my bin zyre tester app --": {"sudo", "env", "PATH=/my bin"},
+	} {
+		t.Setenv("SUDO_COMMAND", command)
+		if got := programWords(); !slices.Equal(got[:len(got)-1], want) {
+			t.Errorf("after sudo %s: got %q, want the prefix %q", command, got, want)
+		}
+	}
+}

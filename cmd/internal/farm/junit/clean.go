@@ -97,9 +97,15 @@ func (c cleaner) cleanAttributes(all Attributes) (kept Attributes) {
 		name := attribute.Name.Local
 		hasNamespace := attribute.Name.Space != "" || name == "xmlns" || strings.Contains(name, ":")
 		isDuplicate := slices.ContainsFunc(kept, func(other xml.Attr) bool { return other.Name == attribute.Name })
-		if !hasNamespace && !isDuplicate && c.name(name, maxLabel) == name {
+		if !hasNamespace && !isDuplicate && isName(name) && c.name(name, maxLabel) == name {
 			kept = append(kept, xml.Attr{Name: attribute.Name, Value: c.label(attribute.Value)})
 		}
 	}
 	return kept
+}
+
+// isName reports whether a name is valid without its prefix. The decoder reads e:1 as 1 after xmlns:e="".
+func isName(name string) bool {
+	_, err := newDecoder("<" + name + ">").RawToken()
+	return err == nil
 }

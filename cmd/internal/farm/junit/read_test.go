@@ -147,7 +147,7 @@ func TestAnAttributeAloneCanStateTheOutcome(t *testing.T) {
 }
 
 func TestUnknownAttributesCannotMakeTheReportInvalid(t *testing.T) {
-	r, err := read(t, nil, `<testsuite><testcase xmlns="urn:x" a="" a="2" b:c="3" :d="4" name="n"/></testsuite>`)
+	r, err := read(t, nil, `<testsuite><testcase xmlns="urn:x" a="" a="2" b:c="3" :d="4" xmlns:e="" e:1="5" e:-f="6" name="n"/></testsuite>`)
 	got, _ := xml.Marshal(r.Suites[0].Cases)
 	if err != nil || string(got) != `<testcase name="n" classname="" a=""></testcase>` {
 		t.Errorf("got %s, %v", got, err)

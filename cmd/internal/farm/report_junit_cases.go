@@ -29,7 +29,7 @@ func (j *junitFile) add(result *Result, secrets secrets.Redactor) error {
 		return err
 	}
 	for _, earlier := range unattached {
-		name := strings.TrimSpace(earlier.Class + " " + earlier.Name)
+		name := strings.TrimSpace(shortInput(earlier.Class) + " " + shortInput(earlier.Name)) // Every rerun repeats it.
 		c.AddAttempt(earlier.Case, onWorker(earlier.attempt)+name+": ")
 	}
 	return j.addJob(c)

@@ -174,3 +174,15 @@ func TestEveryFailedAttemptOfARetriedJobIsMerged(t *testing.T) {
 		}
 	}
 }
+
+func TestALongTestNameIsNotRepeatedForEveryRerun(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "r.xml")
+	report := `<testsuite><testcase name="` + strings.Repeat("n", 16<<10) + `">` + strings.Repeat("<flakyError/>", 500) + `</testcase></testsuite>`
+	hosttest.WriteFile(t, path, report)
+	result := attemptWith(t, 0, "junit/testdata/pytest.xml")
+	result.Retried = []*Result{attemptWith(t, 1, path)}
+	merged, _ := mergeResult(t, result)
+	if reruns := strings.Count(merged, "<flakyError "); reruns != 500 || len(merged) > 20*len(report) {
+		t.Errorf("a report of %d bytes became %d bytes with %d reruns", len(report), len(merged), reruns)
+	}
+}

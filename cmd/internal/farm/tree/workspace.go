@@ -188,7 +188,7 @@ func (w *Workspace) remove(name string) error {
 		return err
 	}
 	defer root.Close()
-	if err := discardKept(filepath.Join(w.dir, name)); err != nil {
+	if err := discardKept(root, name); err != nil {
 		return err
 	}
 	for _, part := range []string{treeDir, cacheDir, ""} {

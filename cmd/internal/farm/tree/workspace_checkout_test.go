@@ -225,3 +225,22 @@ func TestDiskHasFree(t *testing.T) {
 		t.Error("the disk has 4 EiB free")
 	}
 }
+
+func TestDiscardHandlesWhatAJobPutsInItsWay(t *testing.T) {
+	c := use(t, mustOpenWorkspace(t, t.TempDir(), 100*kib), "a", 0)
+	defer c.lock.Close()
+	must(t, os.Mkdir(c.path(keptFile), 0o700))
+	fill(t, c.path(keptFile), 1)
+	must(t, os.Chmod(c.path(keptFile), 0o500))
+	must(t, c.Discard())
+
+	outside := t.TempDir()
+	must(t, os.WriteFile(filepath.Join(outside, keptFile), nil, 0o600))
+	if os.Rename(c.path(""), c.path("")+"-moved") != nil || os.Symlink(outside, c.path("")) != nil {
+		t.Skip("cannot replace the checkout with a link")
+	}
+	discardErr := c.Discard()
+	if _, err := os.Stat(filepath.Join(outside, keptFile)); err != nil || discardErr == nil {
+		t.Errorf("Discard returned %v, and the file outside the workspace has: %v", discardErr, err)
+	}
+}

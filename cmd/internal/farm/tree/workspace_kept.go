@@ -66,17 +66,24 @@ func (c *Checkout) kept(m *Manifest) ([]string, error) {
 
 // Discard makes the next Restore remove everything that was kept. It must precede any change that could
 // leave those files incomplete. It works on a full disk.
-func (c *Checkout) Discard() error { return discardKept(c.path("")) }
-
-func discardKept(checkoutDir string) error {
-	file := filepath.Join(checkoutDir, keptFile)
-	if _, err := os.Lstat(file); errors.Is(err, fs.ErrNotExist) {
-		return nil
-	}
-	if err := os.RemoveAll(file); err != nil {
+func (c *Checkout) Discard() error {
+	root, err := os.OpenRoot(c.workspace.dir)
+	if err != nil {
 		return err
 	}
-	return disk.FlushName(file)
+	defer root.Close()
+	return discardKept(root, c.name)
+}
+
+func discardKept(workspace *os.Root, checkout string) error {
+	file := filepath.Join(checkout, keptFile)
+	if _, err := workspace.Lstat(file); errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err := Remove(workspace, file); err != nil {
+		return err
+	}
+	return disk.FlushDirIn(workspace, checkout)
 }
 
 // keep records the paths in the tree that the next run should not remove.

@@ -158,6 +158,20 @@ func TestFailedListingStopsRecipe(t *testing.T) {
 	}
 }
 
+// Python also ends a line at CR, so a worker could otherwise choose the file that coverage overwrites.
+func TestRecipeKeepsWorkersFromConfiguringCoverage(t *testing.T) {
+	sh := newShell(t)
+	hosttest.WriteFile(t, filepath.Join(sh.dir, "zyre-results/1/.venv/out-1/root"), "/w\r[run]\rdata_file=precious\n")
+	hosttest.WriteFile(t, filepath.Join(sh.dir, "precious"), "intact")
+	hosttest.WriteFile(t, filepath.Join(sh.dir, "shop.py"), "pass\n")
+	_, call := recipe(t, "Python")
+	_, merge, _ := strings.Cut(call, "< jobs.txt\n")
+	out, err := sh.command("python3 -m coverage run -p --data-file=zyre-results/1/.venv/out-1/.coverage shop.py\n" + merge).CombinedOutput()
+	if got := readFile(t, filepath.Join(sh.dir, "precious")); got != "intact" || err != nil {
+		t.Errorf("the file contains %.20q; %v:\n%s", got, err, out)
+	}
+}
+
 // recipe returns the two blocks in a section of the guide, changed to use a private beacon port.
 func recipe(t *testing.T, section string) (serve, call string) {
 	guide, err := os.ReadFile("../../../docs/guide/farm-recipes.md")

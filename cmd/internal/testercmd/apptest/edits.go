@@ -10,6 +10,7 @@ import (
 	"io/fs"
 	"maps"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -187,46 +188,37 @@ func scanFiles(dir string) (stamps, error) {
 }
 
 // copyPaths copies files with relative paths from one directory to another, and replaces whatever is in
-// their way.
+// their way. New directories get the mode and owner of the originals.
 func copyPaths(ctx context.Context, to, from string, names []string) error {
 	const batchSize = 500 // stays below the limit on a command line
-	byParent := map[string][]string{}
-	for _, name := range names {
-		parent := filepath.Dir(name)
-		if err := forceDir(to, parent); err != nil {
-			return err
-		}
-		if err := os.RemoveAll(filepath.Join(to, name)); err != nil {
-			return err
-		}
-		byParent[parent] = append(byParent[parent], filepath.Join(from, name))
+	to, err := filepath.Abs(to)
+	if err != nil {
+		return err
 	}
-	for parent, paths := range byParent {
-		for batch := range slices.Chunk(paths, batchSize) {
-			if err := copyFiles(ctx, filepath.Join(to, parent), batch...); err != nil {
-				return err
-			}
+	for _, name := range names {
+		if err := clearPath(to, name); err != nil {
+			return err
+		}
+	}
+	for batch := range slices.Chunk(names, batchSize) {
+		cmd := exec.CommandContext(ctx, "cp", slices.Concat([]string{"-a", "--parents", "--"}, batch, []string{to})...)
+		cmd.Dir = from
+		if err := runTool(cmd); err != nil {
+			return err
 		}
 	}
 	return nil
 }
 
-// forceDir makes a relative path below root a directory. It replaces links, which could lead out of root.
-func forceDir(root, name string) error {
-	if name == "." {
-		return nil
+// clearPath removes a relative path below dir, or the first of its parents that is not a directory. A link
+// could lead out of dir.
+func clearPath(dir, name string) error {
+	first, rest, hasMore := strings.Cut(name, string(filepath.Separator))
+	path := filepath.Join(dir, first)
+	if info, err := os.Lstat(path); hasMore && err == nil && info.IsDir() {
+		return clearPath(path, rest)
 	}
-	if err := forceDir(root, filepath.Dir(name)); err != nil {
-		return err
-	}
-	path := filepath.Join(root, name)
-	if info, err := os.Lstat(path); err == nil && info.IsDir() {
-		return nil
-	}
-	if err := os.RemoveAll(path); err != nil {
-		return err
-	}
-	return os.Mkdir(path, 0o777)
+	return os.RemoveAll(path)
 }
 
 // listPaths returns the first few paths for a message.

@@ -19,12 +19,17 @@ func programWords() []string {
 	if isInPath || runtime.GOOS == "windows" { // The shells of Windows have no common way to quote a path.
 		words[0] = "zyre"
 	}
+	return append(sudoWords(os.Geteuid()), words...)
+}
+
+// sudoWords returns the words that repeat the sudo with which the tester was started, if any.
+func sudoWords(euid int) []string {
 	beforeTester, _, usesSudo := strings.Cut(os.Getenv("SUDO_COMMAND"), " tester ")
 	switch {
-	case !usesSudo:
-		return words
+	case !usesSudo || euid != 0: // After sudo -u, a plain sudo would run the programs as root.
+		return nil
 	case strings.Contains(beforeTester, " PATH="): // Otherwise sudo replaces it, and may not find the programs.
-		return []string{"sudo", "env", "PATH=" + os.Getenv("PATH"), words[0]}
+		return []string{"sudo", "env", "PATH=" + os.Getenv("PATH")}
 	}
-	return []string{"sudo", words[0]}
+	return []string{"sudo"}
 }

@@ -13,8 +13,11 @@ func TestARepeatUsesSudoLikeTheFirstRun(t *testing.T) {
 		"/usr/bin/env PATH=/my bin zyre tester app --": {"sudo", "env", "PATH=/my bin"},
 	} {
 		t.Setenv("SUDO_COMMAND", command)
-		if got := programWords(); !slices.Equal(got[:len(got)-1], want) {
+		if got := sudoWords(0); !slices.Equal(got, want) {
 			t.Errorf("after sudo %s: got %q, want the prefix %q", command, got, want)
+		}
+		if got := sudoWords(1000); got != nil {
+			t.Errorf("after sudo -u user %s: the repeat runs as root, with %q", command, got)
 		}
 	}
 }

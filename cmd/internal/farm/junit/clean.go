@@ -106,6 +106,9 @@ func (c cleaner) cleanAttributes(all Attributes) (kept Attributes) {
 
 // isName reports whether a name is valid without its prefix. The decoder reads e:1 as 1 after xmlns:e="".
 func isName(name string) bool {
+	if name != "" && name[0] >= 'a' && name[0] <= 'z' { // The rest is known to be valid, and a decoder is expensive.
+		return true
+	}
 	_, err := newDecoder("<" + name + ">").RawToken()
 	return err == nil
 }

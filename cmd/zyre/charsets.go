@@ -24,6 +24,8 @@ func lookupCharset(name string) encoding.Encoding {
 		name = "big5"
 	case "cp936", "ms936":
 		name = "gbk"
+	case "macroman", "mac-roman", "mac_roman", "x-macroman":
+		name = "macintosh"
 	}
 	for _, spelling := range []string{name, strings.ReplaceAll(name, "_", "-")} {
 		// Browsers decode some encodings as a single replacement character.

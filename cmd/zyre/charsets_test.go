@@ -27,6 +27,7 @@ func TestJUnitFilesAreReadInTheirDeclaredEncoding(t *testing.T) {
 		"MS949":       {korean.EUCKR, "시험"},
 		"GB2312":      {simplifiedchinese.GBK, "测试"},
 		"ISO-8859-15": {charmap.ISO8859_15, "5 €"},
+		"MacRoman":    {charmap.Macintosh, "café"},
 		"IBM850":      {charmap.CodePage850, "café"},
 		"UTF-32":      {utf32.UTF32(utf32.LittleEndian, utf32.UseBOM), "café"},
 		"UTF-32BE":    {utf32.UTF32(utf32.BigEndian, utf32.IgnoreBOM), "café"},

@@ -24,18 +24,23 @@ func TestTheOutputOfASetupIsKeptWholeOrNotAtAll(t *testing.T) {
 		notice     string
 		want       string // the files that the next run finds, except for the caller's
 	}{
-		"jobs change it":     {job: "rm deps/a; mv deps/b deps/c; touch junk deps.log src/junk", want: "deps/c src/generated stamp"},
-		"sidecar":            {setup: "touch src/db", job: "touch src/db-wal src/dbx", want: "deps/a deps/b src/db src/db-wal src/generated stamp"},
-		"placeholder":        {setup: "touch data/1", job: "touch data/2", want: "data/1 data/2 " + whole},
-		"unused placeholder": {job: "touch data/2", want: whole},
-		"job edits source":   {job: "echo x > source", want: whole},
-		"same content":       {setup: "touch source", want: whole},
-		"edited source":      {setup: "echo x > source", notice: `it changed "source"`},
-		"removed source":     {setup: "rm src/main", notice: `it changed "src/main"`},
-		"changed mode":       {setup: "chmod 700 data", notice: `it changed "data"`},
-		"outside the tree":   {setup: "touch ../tool", notice: `it created "../tool"`},
-		"failed setup":       {setup: "exit 1", flag: "--wait=2s"}, // It waits for another worker.
-		"failed teardown":    {flag: "--teardown=rm deps/a; exit 1"},
+		"jobs change it":       {job: "rm deps/a; mv deps/b deps/c; touch junk deps.log src/junk", want: "deps/c src/generated stamp"},
+		"sidecar":              {setup: "touch src/db", job: "touch src/db-wal src/dbx", want: "deps/a deps/b src/db src/db-wal src/generated stamp"},
+		"placeholder":          {setup: "touch data/1", job: "touch data/2", want: "data/1 data/2 " + whole},
+		"returned directory":   {job: "touch deps/c", flag: "--return=deps", want: "deps/a deps/b deps/c src/generated stamp"},
+		"returned sidecar":     {job: "touch stamp-wal", flag: "--return=stamp*", want: whole + " stamp-wal"},
+		"returned placeholder": {setup: "touch data/1", job: "touch data/2", flag: "--return=data", want: "data/1 data/2 " + whole},
+		"returned report":      {job: "touch deps/r.xml", flag: "--return=deps/*.xml", want: whole},
+		"report directory":     {setup: "mkdir data/out", job: "touch data/out/r", flag: "--return=data", want: whole},
+		"unused placeholder":   {job: "touch data/2", want: whole},
+		"job edits source":     {job: "echo x > source", want: whole},
+		"same content":         {setup: "touch source", want: whole},
+		"edited source":        {setup: "echo x > source", notice: `it changed "source"`},
+		"removed source":       {setup: "rm src/main", notice: `it changed "src/main"`},
+		"changed mode":         {setup: "chmod 700 data", notice: `it changed "data"`},
+		"outside the tree":     {setup: "touch ../tool", notice: `it created "../tool"`},
+		"failed setup":         {setup: "exit 1", flag: "--wait=2s"}, // It waits for another worker.
+		"failed teardown":      {flag: "--teardown=rm deps/a; exit 1"},
 		"path becomes source": {edit: func(p *project, _ string) {
 			hosttest.WriteFile(p.T, p.path("deps/main"), "")
 		}},
@@ -48,6 +53,9 @@ func TestTheOutputOfASetupIsKeptWholeOrNotAtAll(t *testing.T) {
 			t.Parallel()
 			p, kept := newSetupProject(t)
 			flags := strings.FieldsFunc("--setup="+createDeps+"; "+c.setup+"\n"+c.flag, func(r rune) bool { return r == '\n' })
+			if strings.HasPrefix(c.flag, "--return") {
+				flags = append(flags, "--results", t.TempDir())
+			}
 			_, _, errs := p.call("true; "+c.job, flags...)
 			p.wantParts(errs, c.notice)
 			if c.edit != nil {

@@ -88,7 +88,7 @@ func (w *Worker) runInSlot(ctx context.Context, t *Task, run *hostedRun) (exitIn
 	if len(t.Options.Return) == 0 {
 		return w.runTask(ctx, t)
 	}
-	files, err := watchReturned(ctx, t.Dir, expandPatterns(t.Options.Return, t.Job, slot))
+	files, err := watchReturned(ctx, t.Dir, expandPatterns(t.Options.Return, t.Job, slot), run.setupOutput())
 	if err != nil {
 		return exitInfo{Exit: noExit, NotStarted: true}, withReturnError(nil, err)
 	}

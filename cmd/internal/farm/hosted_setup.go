@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"sync/atomic"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
@@ -27,8 +28,8 @@ var (
 // A hostedSetup is what a run's setup leaves for the end of the run.
 type hostedSetup struct {
 	options    Options
-	background *execute.Background // nil if it left no processes
-	output     *tree.SetupOutput   // nil if its files must not be kept
+	background *execute.Background              // nil if it left no processes
+	output     atomic.Pointer[tree.SetupOutput] // nil if its files must not be kept
 }
 
 // runSetup runs the setup command of a run, and keeps its files and background processes.
@@ -52,9 +53,17 @@ func (w *Worker) runSetup(ctx context.Context, t *Task, run *hostedRun) (exitInf
 	if err := output.Scan(context.WithoutCancel(ctx)); err != nil {
 		run.tell(notKeptNotice + err.Error())
 	} else {
-		setup.output = output
+		setup.output.Store(output)
 	}
 	return end, nil
+}
+
+// setupOutput returns the files of the run's setup, or nil if none will be kept.
+func (run *hostedRun) setupOutput() *tree.SetupOutput {
+	if setup := run.setup.Load(); setup != nil {
+		return setup.output.Load()
+	}
+	return nil
 }
 
 // watchBackground tells the caller about the servers of the setup. If they exit early, that would explain
@@ -102,8 +111,8 @@ func (w *Worker) undoSetup(ctx context.Context, r *service.Request, run *hostedR
 		setup.background.Stop(func(warning string) { run.tell("--setup: " + warning) })
 	}
 	// A teardown that has failed may have removed only some of the files.
-	if setup.output != nil && end.Error == "" {
-		if err := setup.output.Keep(context.WithoutCancel(ctx)); err != nil {
+	if output := setup.output.Load(); output != nil && end.Error == "" {
+		if err := output.Keep(context.WithoutCancel(ctx)); err != nil {
 			run.tell(notKeptNotice + err.Error())
 		}
 	}

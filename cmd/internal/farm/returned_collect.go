@@ -49,14 +49,21 @@ type returnCollector struct {
 	dir      string
 	patterns tree.Patterns
 	before   map[string]fs.FileInfo
+	setup    *tree.SetupOutput // may be nil
+	// inUse contains the parts of the setup's output that had matches before the job. Those hold state, such
+	// as a database, whereas a directory that the setup has only prepared for reports has none.
+	inUse map[string]bool
 }
 
 // watchReturned records the state of the matching files in dir. Call it before the job starts.
-func watchReturned(ctx context.Context, dir string, patterns tree.Patterns) (*returnCollector, error) {
-	c := &returnCollector{dir: dir, patterns: patterns, before: map[string]fs.FileInfo{}}
+func watchReturned(ctx context.Context, dir string, patterns tree.Patterns, setup *tree.SetupOutput) (*returnCollector, error) {
+	c := &returnCollector{dir: dir, patterns: patterns, before: map[string]fs.FileInfo{}, setup: setup, inUse: map[string]bool{}}
 	isAnyFresh := false
 	err := c.walk(ctx, func(name string, info fs.FileInfo) error {
 		c.before[name] = info
+		if part := setup.PartOf(name); part != "" && !tree.IsPlaceholder(name) {
+			c.inUse[part] = true
+		}
 		isAnyFresh = isAnyFresh || time.Since(info.ModTime()) < tree.ClockTick
 		return nil
 	})
@@ -87,7 +94,7 @@ func (c *returnCollector) walk(ctx context.Context, visit func(string, fs.FileIn
 // file is unreadable or too large, Send returns an error after sending the others.
 //
 // It removes the files that the job created, so that the next job cannot append to them, and so that
-// the search does not get slower with every job.
+// the search does not get slower with every job. It spares those that the output of the setup needs.
 func (c *returnCollector) Send(ctx context.Context, send func(chunk []byte) error, notes io.Writer) error {
 	root, err := os.OpenRoot(c.dir)
 	if err != nil {
@@ -96,13 +103,15 @@ func (c *returnCollector) Send(ctx context.Context, send func(chunk []byte) erro
 	defer root.Close()
 	var spent budget
 	var firstErr error
-	err = c.walk(ctx, func(name string, info fs.FileInfo) error {
+	// The files of a canceled job are removed too. Inside the output of a setup, they would stay forever.
+	err = c.walk(context.WithoutCancel(ctx), func(name string, info fs.FileInfo) error {
 		old, existed := c.before[name]
 		if existed && isUnchanged(old, info) {
 			return nil
 		}
 		isFileOrLink := info.Mode().Type()&^fs.ModeSymlink == 0
-		if !existed && isFileOrLink { // A socket may belong to a server of the setup.
+		isNeeded := c.inUse[c.setup.PartOf(name)]
+		if !existed && !isNeeded && isFileOrLink { // A socket may belong to a server of the setup.
 			defer func() { _ = root.Remove(name) }() // If it stays, the next job sees it as unchanged.
 		}
 		if !info.Mode().IsRegular() {

@@ -1,7 +1,10 @@
 package farm
 
 import (
+	"context"
+	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -50,7 +53,7 @@ func TestOnlyTheJobsOwnFilesAreReturned(t *testing.T) {
 	write := func(name, text string) { hosttest.WriteFile(t, filepath.Join(from, name), text) }
 	write("out/source", "1")
 	write("out/edited", "1")
-	c, _ := watchReturned(t.Context(), from, tree.Patterns{"out"})
+	c, _ := watchReturned(t.Context(), from, tree.Patterns{"out"}, nil)
 	long := strings.Repeat("0123456789", chunkBytes/4)
 	for name, text := range map[string]string{"out/edited": "2", "out/empty": "", "out/huge": "", "out/sub/long": long, "other": ""} {
 		write(name, text)
@@ -223,5 +226,24 @@ func TestAmbiguousPatterns(t *testing.T) {
 		if areAmbiguous(tree.Patterns{pattern}) != want {
 			t.Errorf("%s: want %v", pattern, want)
 		}
+	}
+}
+
+func TestTheFilesOfACanceledJobAreRemoved(t *testing.T) {
+	dir := t.TempDir()
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	c, err := watchReturned(ctx, dir, tree.Patterns{"out"}, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	file := filepath.Join(dir, "out", "report")
+	hosttest.WriteFile(t, file, "text")
+	cancel()
+	if err := c.Send(ctx, func([]byte) error { return ctx.Err() }, io.Discard); !errors.Is(err, context.Canceled) {
+		t.Errorf("Send returned %v", err)
+	}
+	if _, err := os.Stat(file); !errors.Is(err, fs.ErrNotExist) {
+		t.Errorf("the file was not removed: %v", err)
 	}
 }

@@ -21,6 +21,7 @@ type SetupOutput struct {
 	manifest *Manifest
 	modes    []fs.FileMode   // of the manifest's entries, before the setup
 	isDir    map[string]bool // for each topmost path that the setup has created
+	filled   map[string]bool // the result of filledDirs
 }
 
 // BeginSetup must be called before a setup command runs in the tree of m.
@@ -40,6 +41,7 @@ func (s *SetupOutput) Scan(ctx context.Context) (err error) {
 	if s.isDir, err = s.manifest.extras(ctx, s.checkout.Tree); err != nil || len(s.isDir) == 0 {
 		return err
 	}
+	s.filled = s.filledDirs()
 	neighbors, err := os.ReadDir(s.checkout.path(treeDir))
 	if err != nil {
 		return err
@@ -81,10 +83,9 @@ func (s *SetupOutput) Keep(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	filled := s.filledDirs()
 	var paths []string
 	for name := range extras {
-		if _, isCreated := s.isDir[name]; isCreated || filled[path.Dir(name)] || s.isSidecar(name) {
+		if s.PartOf(name) != "" {
 			paths = append(paths, name)
 		}
 	}
@@ -101,24 +102,44 @@ func (s *SetupOutput) filledDirs() map[string]bool {
 	}
 	delete(filled, ".")
 	for i := range s.manifest.entries {
-		dir, base := path.Split(s.manifest.entries[i].path)
-		if isPlaceholder := strings.HasPrefix(base, ".") || strings.HasPrefix(base, "README"); !isPlaceholder {
-			delete(filled, path.Clean(dir))
+		if name := s.manifest.entries[i].path; !IsPlaceholder(name) {
+			delete(filled, path.Dir(name))
 		}
 	}
 	return filled
 }
 
-// isSidecar reports whether name adds a suffix to a file that the setup has created, as in test.db-wal. A
-// database would lose transactions or be corrupt without such a file.
-func (s *SetupOutput) isSidecar(name string) bool {
+// IsPlaceholder reports whether name is a dotfile or a README, which may exist only so that git tracks its
+// directory.
+func IsPlaceholder(name string) bool {
+	base := path.Base(name)
+	return strings.HasPrefix(base, ".") || strings.HasPrefix(base, "README")
+}
+
+// PartOf returns the file or directory of the setup to which name belongs, or "" if there is none or s is nil.
+// A name that adds a suffix to a file, as in test.db-wal, belongs to that file, because a database would
+// lose transactions or be corrupt without it.
+func (s *SetupOutput) PartOf(name string) string {
+	if s == nil {
+		return ""
+	}
 	for i, c := range name {
-		if c != '-' && c != '.' {
-			continue
-		}
-		if isDir, isCreated := s.isDir[name[:i]]; isCreated && !isDir && !strings.Contains(name[i:], "/") {
-			return true
+		prefix := name[:i]
+		isDir, isCreated := s.isDir[prefix]
+		isInside := c == '/' && (isCreated || s.filled[prefix] && !s.manifest.containsDir(firstBelow(name, i)))
+		isSidecar := (c == '-' || c == '.') && isCreated && !isDir && !strings.Contains(name[i:], "/")
+		if isInside || isSidecar {
+			return prefix
 		}
 	}
-	return false
+	if _, isCreated := s.isDir[name]; isCreated {
+		return name
+	}
+	return ""
+}
+
+// firstBelow shortens name to one element after the slash at index i.
+func firstBelow(name string, i int) string {
+	element, _, _ := strings.Cut(name[i+1:], "/")
+	return name[:i+1] + element
 }

@@ -2,6 +2,7 @@ package disk
 
 import (
 	"bufio"
+	"cmp"
 	"crypto/rand"
 	"errors"
 	"fmt"
@@ -204,7 +205,8 @@ func withPath(err error, temp, path string) error {
 // fill writes the content of f and flushes it to the disk.
 func fill(f *os.File, write func(io.Writer) error) error {
 	w := bufio.NewWriterSize(f, 64<<10)
-	if err := errors.Join(write(w), w.Flush()); err != nil {
+	// After a failed write, Flush only repeats its error.
+	if err := cmp.Or(write(w), w.Flush()); err != nil {
 		return err
 	}
 	if info, err := f.Stat(); err != nil || !info.Mode().IsRegular() {

@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 )
 
@@ -169,5 +170,22 @@ func TestErrorsContainTheOriginalPath(t *testing.T) {
 	})
 	if err == nil || err.Error() != "write "+path+": no space" {
 		t.Error(err)
+	}
+}
+
+func TestAFailedWriteIsReportedOnce(t *testing.T) {
+	closed, err := os.Create(filepath.Join(t.TempDir(), "closed"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := closed.Close(); err != nil {
+		t.Fatal(err)
+	}
+	err = fill(closed, func(w io.Writer) error {
+		_, err := w.Write(make([]byte, 1<<20))
+		return err
+	})
+	if !errors.Is(err, os.ErrClosed) || strings.Count(err.Error(), os.ErrClosed.Error()) != 1 {
+		t.Errorf("the error is %q, want %q once", err, os.ErrClosed)
 	}
 }

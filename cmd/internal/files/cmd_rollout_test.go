@@ -138,9 +138,9 @@ func TestAnInterruptedCommandRunsAfterTheRestart(t *testing.T) {
 	p := clitest.Start(t, nil, clitest.OnLoopback(port, "publish", clitest.WriteFile(t, "fw", "v1"), "--wait", "1h")...)
 	first.Want("ran\n")
 	wantEnd(t, first, first.Interrupt(), cli.ExitFailure, "stopped 1 command")
-	second := installer(t, port, in, "dev", script, "--count", "1")
-	wantEnd(t, second, second.Exit(), cli.ExitOK, "COMMAND   fw: ok")
+	second := installer(t, port, in, "dev", script)
 	wantEnd(t, p, p.Exit(), cli.ExitOK, "confirmed by 1 device")
+	wantEnd(t, second, second.Interrupt(), cli.ExitOK, "COMMAND   fw: ok")
 }
 
 func TestAFileIsReplacedWhileItsCommandRuns(t *testing.T) {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/filemq"
@@ -50,6 +51,9 @@ func (r *Receiver) restore() (err error) {
 		}
 	}
 	r.apply(func() { r.engine.Restore(delivered, r.journal.All()) })
+	if r.Queued() > 0 {
+		r.resumed = time.Now()
+	}
 	return nil
 }
 

@@ -55,6 +55,7 @@ type Receiver struct {
 	flush   func() error  // journal.Sync, except in tests
 	queued  chan struct{} // signaled when the engine has a job for Run
 	runDone chan struct{} // closed when Run has returned
+	resumed time.Time     // when unfinished commands were found in the journal; zero if there were none
 
 	mu      sync.Mutex
 	engine  *engine.Queue                   // guarded by mu; see apply
@@ -206,17 +207,16 @@ func (r *Receiver) Close(ctx context.Context) error {
 	return r.closeFiles()
 }
 
-// expectsQuery reports whether a connected publisher has not fetched its results yet.
+// expectsQuery reports whether a publisher has not fetched its results yet. That of a resumed command may
+// still be connecting.
 func (r *Receiver) expectsQuery() bool {
-	peers := r.node.Peers()
+	publishers := slices.DeleteFunc(r.node.Peers(), func(p zyre.Peer) bool { return !r.isQueriedBy(p.Headers[Header]) })
+	if len(publishers) == 0 {
+		return time.Since(r.resumed) < lingerTime
+	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for _, p := range peers {
-		if r.isQueriedBy(p.Headers[Header]) && !r.engine.IsServed(p.ID) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(publishers, func(p zyre.Peer) bool { return !r.engine.IsServed(p.ID) })
 }
 
 // isQueriedBy reports whether a peer with that value of Header may query this receiver.

@@ -66,3 +66,30 @@ func TestAnInterruptedCommandWaitsForTheCurrentRoster(t *testing.T) {
 		}
 	})
 }
+
+// With --count, the receiver can be done before it has discovered the publisher again.
+func TestAResumedCommandIsConfirmedBeforeTheReceiverExits(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		lamp := &device{}
+		lamp.command = func(context.Context, *execute.Command) error { return execute.ErrStopped }
+		lamp.start(lan)
+		gw := startPublisher(lan, zyre.Config{}, Plan{Wait: time.Minute})
+		gw.publish(t, "fw", "v1")
+		gw.run(10 * time.Second)
+		lamp.Stop()
+
+		link := zyretest.Link{Delay: 20 * time.Millisecond}
+		lan.SetLink(lamp.Host, gw.Host, link)
+		lan.SetLink(gw.Host, lamp.Host, link)
+		lamp.command = succeed
+		lamp.Start()
+		stopped := make(chan struct{})
+		time.AfterFunc(10*time.Millisecond, func() {
+			defer close(stopped)
+			lamp.Stop()
+		})
+		gw.expectVerdicts(t, "CONFIRMED lamp")
+		<-stopped
+		lamp.expectRuns(t, "v1 v1")
+	})
+}

@@ -269,7 +269,7 @@ func (e *Tally) reconnected(r *receiver) {
 // pruneReceivers forgets the receivers that are gone and do not affect any verdict.
 func (e *Tally) pruneReceivers() {
 	count := len(e.receivers)
-	isReplaced := e.findReplaced()
+	isReplaced := e.replaceRestarted()
 	e.receivers = slices.DeleteFunc(e.receivers, func(r *receiver) bool {
 		// A publisher that stays would otherwise accumulate every receiver that it has ever seen.
 		owesResult := r.isInvolved && !e.cfg.Stay
@@ -285,8 +285,8 @@ func (e *Tally) pruneReceivers() {
 	}
 }
 
-// findReplaced returns the receivers that have restarted as another one.
-func (e *Tally) findReplaced() map[*receiver]bool {
+// replaceRestarted returns the receivers that have restarted as another one, which then owes their results.
+func (e *Tally) replaceRestarted() map[*receiver]bool {
 	// The newest online receiver of each sort can replace all that an older one could.
 	type sort struct {
 		member, name          string
@@ -304,6 +304,7 @@ func (e *Tally) findReplaced() map[*receiver]bool {
 			for _, isSettled := range []bool{true, false} {
 				if next := newest[sort{r.member, r.peer.Name, hasCommand, isSettled}]; next != nil && r.isReplacedBy(next) {
 					isReplaced[r] = true
+					next.isInvolved = next.isInvolved || r.isInvolved
 				}
 			}
 		}

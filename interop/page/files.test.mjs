@@ -132,6 +132,7 @@ test("a folder is one card, whether it is picked or dropped", async () => {
   await bob.reload();
   await sees(bob, "152 files");
   await sees(bob, "Here are the papers.");
+  await sees(bob, "Move"); // The name appears once the list of files has loaded.
   assert.equal(await row(bob, "Move").count(), 1);
   const zip = await save(bob, row(bob, "Move").getByRole("link", { name: "Save all" }));
   assert.equal(zip.name, "Move.zip");

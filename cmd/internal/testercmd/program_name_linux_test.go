@@ -18,6 +18,10 @@ func TestAPrintedCommandUsesThePathOnlyIfItLeadsToThisProgram(t *testing.T) {
 	}
 	other := t.TempDir()
 	writeAppFile(t, filepath.Join(other, "zyre"), "exit 0", 0o755)
+	afterSudo := []string{"zyre"} // as with sudo -u USER
+	if os.Geteuid() == 0 {
+		afterSudo = []string{"sudo", "zyre"}
+	}
 	for name, c := range map[string]struct {
 		path, sudoCommand string
 		want              []string
@@ -25,7 +29,7 @@ func TestAPrintedCommandUsesThePathOnlyIfItLeadsToThisProgram(t *testing.T) {
 		"this program":      {same, "", []string{"zyre"}},
 		"another version":   {other, "", []string{os.Args[0]}},
 		"not installed":     {t.TempDir(), "", []string{os.Args[0]}},
-		"started by sudo":   {same, self + " tester app ./app", []string{"sudo", "zyre"}},
+		"started by sudo":   {same, self + " tester app ./app", afterSudo},
 		"in a sudo session": {same, "/bin/sh", []string{"zyre"}},
 	} {
 		t.Setenv("PATH", c.path)

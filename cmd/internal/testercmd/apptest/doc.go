@@ -32,9 +32,11 @@
 // With the power fault, each host's directory is an ext4 image. The fault shuts that file system down
 // without a flush, and mounts a copy of the image. The hosts share a kernel, so sync(2) on any of them,
 // or anywhere else on the machine, flushes all images. The kernel also writes back data after about
-// 30 s. With Config.Dir, the files are copied back when the test ends, except over changes from outside. While the host is off, the
-// network drops all its frames, including ARP, and its sockets are aborted. When it is back, tickle ACKs
-// reset its peers' connections. After a real power cut, an idle peer would notice only when it next sends.
+// 30 s. With Config.Dir, the files are copied back when the test ends. Changes from outside are kept.
+//
+// While the host is off, the network drops all its frames, including ARP, and its sockets are aborted.
+// When it is back, tickle ACKs reset its peers' connections. After a real power cut, an idle peer would
+// notice only when it next sends.
 //
 // The workload sends injected faults to a Unix socket of the lab, which identifies the caller by its
 // network namespace. Network faults do not affect that socket.

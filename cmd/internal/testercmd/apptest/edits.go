@@ -109,11 +109,11 @@ func (c *Config) FinishDir(edited ...string) {
 	if c.Dir == "" || c.From != "" {
 		return
 	}
-	if log, err := openWriteLog(c.Dir); err == nil { // Otherwise a repeat warns that it has no record.
+	if log, err := openWriteLog(c.Dir); err == nil { // Otherwise a repeat warns that it ignores edits.
 		for _, name := range edited {
 			delete(log.Written, name)
 		}
-		_ = log.save()
+		_ = log.save() // The run then counts as unfinished, and a repeat gives the same warning.
 	}
 }
 
@@ -125,7 +125,7 @@ func (c *Config) applyEdits(ctx context.Context) error {
 	}
 	log, err := openWriteLog(c.Dir)
 	if err == nil && !slices.Contains(log.Snapshots, c.From) {
-		err = errors.New("there is no record of that run")
+		err = errors.New("the original run is no longer in the tester's cache")
 	}
 	if err == nil && log.wasRunning {
 		err = errors.New("a run there has not finished")

@@ -74,13 +74,7 @@ func flooded(cfg Config) Config {
 // is over. It returns their number.
 func served(t *testing.T, alice *Node, hubs []string, over <-chan struct{}) (times int) {
 	for {
-		bob := startReal(t, flooded(Config{GossipConnect: hubs}))
-		ctx, cancel := context.WithTimeout(t.Context(), floodTimeout)
-		send(t, bob.WaitFor(ctx, func() bool { _, met := bob.Peer(alice.ID()); return met }))
-		send(t, alice.WaitFor(ctx, func() bool { _, met := alice.Peer(bob.ID()); return met }))
-		cancel()
-		roundTrip(t, bob, alice)
-		send(t, bob.Close(t.Context()))
+		visit(t, alice, hubs)
 		times++
 		select {
 		case <-over:
@@ -88,6 +82,19 @@ func served(t *testing.T, alice *Node, hubs []string, over <-chan struct{}) (tim
 		default:
 		}
 	}
+}
+
+// visit starts a node that connects to alice through the hubs, and closes it. It does not use
+// startReal, whose cleanup would keep each node's thousands of hints in memory until the test ends.
+func visit(t *testing.T, alice *Node, hubs []string) {
+	bob, err := Start(t.Context(), flooded(Config{GossipConnect: hubs}))
+	send(t, err)
+	defer func() { send(t, bob.Close(t.Context())) }()
+	ctx, cancel := context.WithTimeout(t.Context(), floodTimeout)
+	defer cancel()
+	send(t, bob.WaitFor(ctx, func() bool { _, met := bob.Peer(alice.ID()); return met }))
+	send(t, alice.WaitFor(ctx, func() bool { _, met := alice.Peer(bob.ID()); return met }))
+	roundTrip(t, bob, alice)
 }
 
 // A leaf that floods a hub costs it bounded memory and time. The other leaves do not

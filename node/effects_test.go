@@ -62,3 +62,10 @@ func TestResetReleasesAndReusesEncodedMessages(t *testing.T) {
 		t.Error("the second whisper does not reuse the memory of the first")
 	}
 }
+
+func TestStallsArePrinted(t *testing.T) {
+	fx := Effects{Stalls: []Stall{{Peer: zre.ID{0xA0}}, {Peer: zre.ID{0xB0}, Inbound: true}}}
+	if got, want := fx.String(), "stall to A0000000\nstall from B0000000\n"; got != want {
+		t.Errorf("the stalls are printed as %q, want %q", got, want)
+	}
+}

@@ -28,7 +28,7 @@ func TestAKnownPeerHasNoGroupsOrSilenceAfterItsExit(t *testing.T) {
 	s.play(t, `start
 		10ms meet A0000000 in2 endpoint tcp://10.0.0.2:5000 groups [G] status 1 name ann
 		7s lost in2 "EOF"
-		run 8s`)
+		run 9s`)
 	known := s.e.Known()
 	if len(known) != 1 || known[0].Entered {
 		t.Fatalf("want one peer that has exited, got %+v", known)

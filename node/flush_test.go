@@ -1,6 +1,11 @@
 package node
 
-import "testing"
+import (
+	"slices"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/zre"
+)
 
 func TestAFlushThatTimesOutCountsLossesAndDecidesMarks(t *testing.T) {
 	s := newScript()
@@ -13,6 +18,10 @@ func TestAFlushThatTimesOutCountsLossesAndDecidesMarks(t *testing.T) {
 		run 3s`)
 	if !s.e.Stopped() {
 		t.Fatal("the node has not stopped")
+	}
+	want := []Unconfirmed{{Peer: zre.ID{0xA0}, Name: "ann", Messages: 1}}
+	if got := s.e.Unconfirmed(); !slices.Equal(got, want) {
+		t.Errorf("Unconfirmed returns %v, want %v", got, want)
 	}
 	if _, _, lost := s.e.Totals(); lost != 1 {
 		t.Errorf("Totals counts %d lost messages, want 1", lost)

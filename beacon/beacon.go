@@ -252,7 +252,8 @@ func (b *Beacon) update(ifaces []netif.Interface, err error, now time.Time) (cha
 	if b.closed {
 		return false
 	}
-	if b.scanErr = err; err != nil {
+	b.scanErr = err
+	if err != nil {
 		// Keep the known paths: old paths are better than none.
 		b.queueLog(logEntry{slog.LevelWarn, "cannot list interfaces", "", err.Error()}, now)
 		return false

@@ -19,7 +19,7 @@ import (
 // several more times for each beacon. On 386 and s390x, old kernels lack the call.
 type datagramSource struct {
 	conn *net.UDPConn
-	raw  syscall.RawConn       // of conn
+	raw  syscall.RawConn       // gives access to conn's file descriptor
 	try  func(fd uintptr) bool // the method value, created once to avoid an allocation for each read
 
 	// Arguments and results of try.
@@ -35,7 +35,8 @@ type datagramSource struct {
 // zone of a link-local sender is the index of the interface.
 func (s *datagramSource) read(conn *net.UDPConn, data, oob []byte) (n, oobn int, from netip.AddrPort, err error) {
 	if s.conn != conn {
-		if s.raw, err = conn.SyscallConn(); err != nil {
+		s.raw, err = conn.SyscallConn()
+		if err != nil {
 			return 0, 0, from, err
 		}
 		s.conn = conn

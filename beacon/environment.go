@@ -107,7 +107,8 @@ func Multicast6() string {
 func ParseMulticast(s string) (netip.Addr, error) {
 	source := ""
 	if s == "" {
-		s, source = Multicast6(), "environment variable "+multicastVariable+": "
+		s = Multicast6()
+		source = "environment variable " + multicastVariable + ": "
 	}
 	a, err := netip.ParseAddr(s)
 	if err != nil || !isGroup(a) {

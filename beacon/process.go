@@ -32,7 +32,8 @@ func register(b *Beacon) {
 	}
 	now := time.Now()
 	if now.Sub(shared.at) > scanAge {
-		shared.first, shared.at = netif.Scanner{}, now
+		shared.first = netif.Scanner{}
+		shared.at = now
 	}
 	ifaces, err := shared.first.Scan()
 	b.update(ifaces, err, now)

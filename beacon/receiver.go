@@ -101,7 +101,8 @@ func (r *receiver) open() (*net.UDPConn, error) {
 	} else {
 		_ = ipv4.NewPacketConn(conn).SetControlMessage(ipv4.FlagInterface, true)
 	}
-	r.conn, r.err = conn, nil
+	r.conn = conn
+	r.err = nil
 	for m := range r.groups {
 		r.groups[m] = r.tryJoin(m)
 	}
@@ -197,7 +198,8 @@ func (r *receiver) run(conn *net.UDPConn, err error) {
 // failed reports an error of the socket.
 func (r *receiver) failed(err error) {
 	r.mu.Lock()
-	r.conn, r.err = nil, err
+	r.conn = nil
+	r.err = err
 	r.mu.Unlock()
 	r.owner.receiveFailed(err)
 }
@@ -235,7 +237,8 @@ func (in *recvBuffer) next(conn *net.UDPConn) (Packet, error) {
 		return Packet{}, err
 	}
 	p := Packet{Data: in.data[:n], From: netip.AddrPortFrom(from.Addr().Unmap(), from.Port())}
-	in.v4.IfIndex, in.v6.IfIndex = 0, 0
+	in.v4.IfIndex = 0
+	in.v6.IfIndex = 0
 	switch {
 	case oobn == 0:
 	case p.From.Addr().Is6():

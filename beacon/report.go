@@ -64,7 +64,8 @@ func (b *Beacon) Report() Report {
 	}
 	if b.sockets != nil && !b.closed {
 		err := b.sockets.listening()
-		rep.Listening, rep.ListenError = err == nil, errText(err)
+		rep.Listening = err == nil
+		rep.ListenError = errText(err)
 		rep.Oversize = b.sockets.oversize.Load()
 	}
 	for _, r := range b.addrs {
@@ -118,14 +119,16 @@ type addrState struct {
 func (r *addrState) countSend(now time.Time, err error) {
 	if err != nil {
 		r.failed++
-		r.lastErr, r.lastErrAt = err, now
+		r.lastErr = err
+		r.lastErrAt = now
 		if r.failingSince.IsZero() {
 			r.failingSince = now
 		}
 		return
 	}
 	r.sent++
-	r.lastSent, r.failingSince = now, time.Time{}
+	r.lastSent = now
+	r.failingSince = time.Time{}
 }
 
 // dadTimeout is how long a new IPv6 address may be unusable, while the system checks
@@ -176,7 +179,9 @@ func findAddr(rows []*addrState, index int, from netip.Addr) *addrState {
 	score := 0
 	for _, r := range rows {
 		prefix := r.Path.Prefix
-		if index != 0 && r.Path.Index != index || prefix.IsValid() && prefix.Addr().Is4() != from.Is4() {
+		isOtherInterface := index != 0 && r.Path.Index != index
+		isOtherFamily := prefix.IsValid() && prefix.Addr().Is4() != from.Is4()
+		if isOtherInterface || isOtherFamily {
 			continue
 		}
 		s := 0
@@ -190,7 +195,8 @@ func findAddr(rows []*addrState, index int, from netip.Addr) *addrState {
 			s += 2
 		}
 		if s > score {
-			best, score = r, s
+			best = r
+			score = s
 		}
 	}
 	return best

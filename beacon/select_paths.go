@@ -96,9 +96,11 @@ func preferCarrier(all []decision) {
 func decide(ifc netif.Interface, p netip.Prefix, sel Selector, group netip.Addr) decision {
 	d := decision{Path: newPath(ifc, p, group)}
 	verdict, _ := sel.Match(ifc.Name, ifc.Index, p.Addr(), ifc.Loopback())
-	d.Served = p.IsValid() && (verdict == Named || verdict == ByDefault)
+	isSelected := verdict == Named || verdict == ByDefault
+	d.Served = p.IsValid() && isSelected
 	d.Chosen, d.Why = isPath(ifc, p, sel)
-	d.Own = d.Chosen || verdict == Named && isHost(ifc, p)
+	isNamedHost := verdict == Named && isHost(ifc, p)
+	d.Own = d.Chosen || isNamedHost
 	d.NoCarrier = d.Chosen && !ifc.Loopback() && ifc.Flags&net.FlagRunning == 0
 	return d
 }
@@ -182,7 +184,8 @@ func onePathPerLink(ds []decision) {
 	speaker := -1
 	for i, d := range ds {
 		apart := d.Path.Prefix.Addr().Is4() && !d.Path.Loopback
-		if d.Chosen && !apart && (speaker < 0 || pathRank(d.Path) > pathRank(ds[speaker].Path)) {
+		isBestSoFar := speaker < 0 || pathRank(d.Path) > pathRank(ds[speaker].Path)
+		if d.Chosen && !apart && isBestSoFar {
 			speaker = i
 		}
 	}

@@ -57,10 +57,12 @@ func newSendSocket(conn *net.UDPConn, raw syscall.RawConn, index int) *sendSocke
 func (o *sendSocket) send(data []byte, to netip.AddrPort) error {
 	o.data = data
 	if to.Addr().Is4() {
-		o.to4.Port, o.to4.Addr = int(to.Port()), to.Addr().As4()
+		o.to4.Port = int(to.Port())
+		o.to4.Addr = to.Addr().As4()
 		o.to = &o.to4
 	} else {
-		o.to6.Port, o.to6.Addr = int(to.Port()), to.Addr().As16()
+		o.to6.Port = int(to.Port())
+		o.to6.Addr = to.Addr().As16()
 		o.to = &o.to6
 	}
 	if err := o.raw.Write(o.try); err != nil {

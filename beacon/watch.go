@@ -126,7 +126,8 @@ func (w *watcher) scanOnce(s *netif.Scanner) {
 	for _, b := range members {
 		b.ifacesChanged(ifaces, err)
 		b.writeLog()
-		if err != nil || b.sockets != nil && !b.sockets.joinedAll() {
+		hasFailedToJoin := err == nil && b.sockets != nil && !b.sockets.joinedAll()
+		if err != nil || hasFailedToJoin {
 			w.request()
 		}
 	}

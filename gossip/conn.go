@@ -35,7 +35,8 @@ func (e *Engine) send(now mono.Time, ln *conn, m Msg, fx *Effects) {
 	}
 	fx.Sends = append(fx.Sends, Send{Link: ln.link, Msg: m})
 	e.stats.Sent++
-	if ln.queued += m.Size(); ln.queued > e.cfg.Limits.QueueBytes {
+	ln.queued += m.Size()
+	if ln.queued > e.cfg.Limits.QueueBytes {
 		e.note("closed: the other end is not reading data", ln.name(), fx)
 		e.close(now, ln, "not reading", fx)
 	}
@@ -52,7 +53,8 @@ func (ln *conn) name() string {
 // subscribe sends ln all tuples, and all changes from now on.
 func (e *Engine) subscribe(now mono.Time, ln *conn, fx *Effects) {
 	if !ln.open {
-		ln.open, ln.since = true, now
+		ln.open = true
+		ln.since = now
 		i, _ := slices.BinarySearchFunc(e.subscribers, ln.link, compareConn)
 		e.subscribers = slices.Insert(e.subscribers, i, ln)
 	}
@@ -61,7 +63,8 @@ func (e *Engine) subscribe(now mono.Time, ln *conn, fx *Effects) {
 		e.send(now, ln, e.ownMsg(), fx)
 	}
 	for _, t := range e.table.sorted {
-		if t.visible && (t.hub == nil || t.hub != ln.hub) {
+		isFromThisHub := t.hub != nil && t.hub == ln.hub
+		if t.visible && !isFromThisHub {
 			e.send(now, ln, Msg{KindPublish, t.key, t.value}, fx)
 			e.sendObserved(now, ln, t, fx)
 		}
@@ -120,7 +123,8 @@ func (e *Engine) forgetConn(now mono.Time, ln *conn, why string, fx *Effects) {
 			t.contradicted = slices.Delete(t.contradicted, i, i+1)
 		}
 		if t.dispute == ln {
-			t.dispute, t.disputeAt = nil, mono.Never
+			t.dispute = nil
+			t.disputeAt = mono.Never
 		}
 		if t.observed.source == ln {
 			t.observed.source = nil

@@ -56,8 +56,11 @@ type Note struct {
 
 // Reset empties fx and keeps its memory.
 func (fx *Effects) Reset() {
-	fx.Dials, fx.Sends, fx.Finds = fx.Dials[:0], fx.Sends[:0], fx.Finds[:0]
-	fx.Closes, fx.Notes = fx.Closes[:0], fx.Notes[:0]
+	fx.Dials = fx.Dials[:0]
+	fx.Sends = fx.Sends[:0]
+	fx.Finds = fx.Finds[:0]
+	fx.Closes = fx.Closes[:0]
+	fx.Notes = fx.Notes[:0]
 }
 
 // String formats fx with one effect on each line, in the order in which they are

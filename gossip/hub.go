@@ -54,11 +54,13 @@ func (h *hub) silentAt() mono.Time {
 // connLost schedules the next dial. The backoff doubles each time, and is reset after a
 // connection that lasted.
 func (h *hub) connLost(e *Engine, now mono.Time, why string) {
-	h.lastErr, h.lastErrAt = why, now
+	h.lastErr = why
+	h.lastErrAt = now
 	if h.conn != nil && now.Sub(h.conn.since) > 2*dialBackoffMax {
 		h.backoff = dialBackoff
 	}
-	h.link, h.conn = 0, nil
+	h.link = 0
+	h.conn = nil
 	h.dialAt = now.Add(h.backoff - time.Duration(e.rng.Int64N(int64(h.backoff/4)+1)))
 	h.backoff = min(2*h.backoff, dialBackoffMax)
 	e.wake(h.dialAt)
@@ -97,11 +99,13 @@ func (e *Engine) keepAlive(now mono.Time, h *hub, fx *Effects) {
 		e.greet(now, h, fx)
 	case now >= h.republishAt && e.own != "":
 		e.send(now, ln, e.ownMsg(), fx)
-		h.lastSent, h.republishAt = now, now.Add(republishInterval)
+		h.lastSent = now
+		h.republishAt = now.Add(republishInterval)
 	}
 	if now >= h.pinged.Add(h.pingInterval()) && h.conn == ln {
 		e.send(now, ln, Msg{Kind: KindPing}, fx)
-		h.lastSent, h.pinged = now, now
+		h.lastSent = now
+		h.pinged = now
 	}
 	if h.conn == nil {
 		return // the connection was closed because its queue was full
@@ -126,8 +130,10 @@ func (e *Engine) relist() {
 
 // greet sends HELLO and publishes all tuples.
 func (e *Engine) greet(now mono.Time, h *hub, fx *Effects) {
-	h.greetDue, h.relistDue = false, false
-	h.lastSent, h.pinged = now, now
+	h.greetDue = false
+	h.relistDue = false
+	h.lastSent = now
+	h.pinged = now
 	h.republishAt = now.Add(republishInterval)
 	e.send(now, h.conn, e.helloMsg(h), fx)
 	if h.conn != nil {
@@ -143,14 +149,16 @@ func (e *Engine) up(now mono.Time, in *Up, fx *Effects) {
 	}
 	delete(e.dials, in.Link)
 	ln := &conn{link: in.Link, hub: h, since: now, local: in.Local}
-	e.conns[in.Link], h.conn = ln, ln
+	e.conns[in.Link] = ln
+	h.conn = ln
 	if in.Own {
 		e.note("gossip hub is this node itself", h.ep.String(), fx)
 		e.close(now, ln, ownHub, fx)
 		h.dialAt = now.Add(ownHubRetry)
 		return
 	}
-	h.sameLib, h.lastHeard = !in.Hub.IsZero(), now
+	h.sameLib = !in.Hub.IsZero()
+	h.lastHeard = now
 	h.lowPowerPings = h.sameLib && e.cfg.LowPower
 	e.greet(now, h, fx)
 	e.wake(now)

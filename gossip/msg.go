@@ -49,7 +49,8 @@ type Msg struct {
 
 // hasBody reports whether Key and Value are sent.
 func (m *Msg) hasBody() bool {
-	return m.Kind == KindPublish || m.Kind == KindHello && m.Key == observedExtension
+	announcesExtension := m.Kind == KindHello && m.Key == observedExtension
+	return m.Kind == KindPublish || announcesExtension
 }
 
 // Append appends the frame of m. It panics if Key is longer than 255 bytes.

@@ -30,7 +30,7 @@ type observation struct {
 
 // leafClaim is the identity that a leaf claims in HELLO. It is zero if the leaf is not a node.
 type leafClaim struct {
-	key   string     // of its own tuple
+	key   string     // the key of the leaf's own tuple
 	local netip.Addr // its end of the connection, before any translation
 }
 
@@ -139,7 +139,8 @@ func (e *Engine) setObserved(now mono.Time, from *conn, t *tuple, endpoint zre.E
 		e.stats.Ignored++
 		return
 	}
-	t.observed.endpoint, t.observed.source = endpoint, from
+	t.observed.endpoint = endpoint
+	t.observed.source = from
 	if !t.isObserved() {
 		t.observed.source = nil
 	}

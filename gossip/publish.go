@@ -105,7 +105,9 @@ func (e *Engine) addTuple(now mono.Time, ln *conn, t *tuple, value string, id zr
 		e.ignore(full, ln, fx)
 		return
 	}
-	t.expiresAt, t.retryAt, t.disputeAt = mono.Never, mono.Never, mono.Never
+	t.expiresAt = mono.Never
+	t.retryAt = mono.Never
+	t.disputeAt = mono.Never
 	t.set(value, id, isNode)
 	t.connected = e.sessions[id] != nil
 	e.table.add(t)
@@ -144,7 +146,10 @@ func (e *Engine) updateTuple(now mono.Time, ln *conn, t *tuple, value string, fx
 		return
 	}
 	t.set(value, t.hint.ID, t.hint.ID != zre.ID{})
-	t.visible, t.unreachable, t.publishedByUs, t.retryAt = false, false, false, mono.Never // so that setSource sends it to others
+	t.visible = false // so that setSource sends it to others
+	t.unreachable = false
+	t.publishedByUs = false
+	t.retryAt = mono.Never
 	e.setSource(now, ln, t, fx)
 	e.emitFind(t, false, fx)
 }
@@ -152,7 +157,9 @@ func (e *Engine) updateTuple(now mono.Time, ln *conn, t *tuple, value string, fx
 // setSource sets the source of t, and sends t to others.
 func (e *Engine) setSource(now mono.Time, ln *conn, t *tuple, fx *Effects) {
 	e.release(t)
-	t.conn, t.hub, t.expiresAt = ln, ln.hub, mono.Never
+	t.conn = ln
+	t.hub = ln.hub
+	t.expiresAt = mono.Never
 	ln.tuples++
 	e.shares.Add(ln.owner, 1)
 	e.updateVisibility(now, t, ln, fx)
@@ -161,13 +168,15 @@ func (e *Engine) setSource(now mono.Time, ln *conn, t *tuple, fx *Effects) {
 // refreshTuple handles a known value.
 func (e *Engine) refreshTuple(now mono.Time, ln *conn, t *tuple, fx *Effects) {
 	if t.dispute == ln {
-		t.dispute, t.disputeAt = nil, mono.Never
+		t.dispute = nil
+		t.disputeAt = mono.Never
 	}
 	switch {
 	case ln.hub == nil && !t.visible:
 		// The tuple's leaf has reconnected, or another leaf has a newer report. It can't be an
 		// echo, because hidden tuples are not sent.
-		t.unreachable, t.retryAt = false, mono.Never
+		t.unreachable = false
+		t.retryAt = mono.Never
 		e.setSource(now, ln, t, fx)
 		e.emitFind(t, false, fx)
 	case ln.hub != nil && t.hub != nil && t.conn == nil:
@@ -182,7 +191,8 @@ func (e *Engine) refreshTuple(now mono.Time, ln *conn, t *tuple, fx *Effects) {
 // retryHint passes an unreachable tuple to the node again.
 func (e *Engine) retryHint(now mono.Time, t *tuple, fx *Effects) {
 	if t.unreachable && !t.connected {
-		t.retry, t.retryAt = tupleRetry, now.Add(tupleRetry)
+		t.retry = tupleRetry
+		t.retryAt = now.Add(tupleRetry)
 		e.wakeTable(t.retryAt)
 		e.emitFind(t, false, fx)
 	}
@@ -192,8 +202,9 @@ func (e *Engine) retryHint(now mono.Time, t *tuple, fx *Effects) {
 // from the tuple's source may be wrong, or may just have arrived first. The engine therefore waits
 // before it contradicts it. The delay is random, because one node's contradiction is enough.
 func (e *Engine) handleFarewell(now mono.Time, ln *conn, t *tuple, fx *Effects) {
+	isFromOtherLeaf := t.conn != nil && t.conn.hub == nil && t.conn != ln
 	switch {
-	case t.connected || t.conn != nil && t.conn.hub == nil && t.conn != ln:
+	case t.connected || isFromOtherLeaf:
 		if t.dispute != nil {
 			e.stats.Ignored++
 			return
@@ -212,7 +223,8 @@ func (e *Engine) handleFarewell(now mono.Time, ln *conn, t *tuple, fx *Effects) 
 // contradictFarewell answers a wrong farewell with the tuple.
 func (e *Engine) contradictFarewell(now mono.Time, t *tuple, fx *Effects) {
 	ln := t.dispute
-	t.dispute, t.disputeAt = nil, mono.Never
+	t.dispute = nil
+	t.disputeAt = mono.Never
 	if ln != nil && t.visible && e.contradict(now, ln, Msg{KindPublish, t.key, t.value}, fx) {
 		e.sendObserved(now, ln, t, fx)
 	}
@@ -233,7 +245,10 @@ func (e *Engine) reviveTuple(now mono.Time, ln *conn, t *tuple, value string, fx
 	case !e.allowUpdate(now, ln, t):
 		return
 	}
-	t.dead, t.contradicted, t.expiresAt, t.visible = false, nil, mono.Never, false
+	t.dead = false
+	t.contradicted = nil
+	t.expiresAt = mono.Never
+	t.visible = false
 	t.connected = e.sessions[t.hint.ID] != nil
 	t.set(value, t.hint.ID, t.hint.ID != zre.ID{})
 	e.setSource(now, ln, t, fx)
@@ -242,5 +257,6 @@ func (e *Engine) reviveTuple(now mono.Time, ln *conn, t *tuple, value string, fx
 
 // knows reports whether a connection has been notified that t is dead.
 func (t *tuple) knows(ln *conn) bool {
-	return ln.open && ln.since <= t.changedAt || slices.Contains(t.contradicted, ln)
+	wasOpenAtChange := ln.open && ln.since <= t.changedAt
+	return wasOpenAtChange || slices.Contains(t.contradicted, ln)
 }

@@ -122,8 +122,11 @@ type KnownHub struct {
 func (e *Engine) Hubs() []KnownHub {
 	list := make([]KnownHub, len(e.hubs))
 	for i, h := range e.hubs {
-		if list[i].Connected = h.conn != nil; !list[i].Connected {
-			list[i].Own, list[i].Failed, list[i].FailedAt = h.lastErr == ownHub, h.lastErr, h.lastErrAt
+		list[i].Connected = h.conn != nil
+		if !list[i].Connected {
+			list[i].Own = h.lastErr == ownHub
+			list[i].Failed = h.lastErr
+			list[i].FailedAt = h.lastErrAt
 		}
 	}
 	return list

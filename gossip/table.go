@@ -55,11 +55,14 @@ func (t *tuple) mayShow() bool {
 
 // set sets the value of t, and discards what was observed for the previous one.
 func (t *tuple) set(value string, id zre.ID, isNode bool) {
-	t.observed.endpoint, t.observed.source = zre.Endpoint{}, nil
-	t.value, t.isHint = value, false
+	t.observed.endpoint = zre.Endpoint{}
+	t.observed.source = nil
+	t.value = value
+	t.isHint = false
 	if isNode {
 		if h, err := ParseHint(t.key, value); err == nil {
-			t.hint, t.isHint = h, true
+			t.hint = h
+			t.isHint = true
 			return
 		}
 	}

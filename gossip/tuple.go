@@ -46,7 +46,9 @@ func ParseHint(key, value string) (Hint, error) {
 	case bar && !isZ85(z85):
 		return Hint{}, fmt.Errorf("%w: %.50q is not a public key of %d Z85 digits", ErrTuple, z85, z85Bytes)
 	}
-	if addr, ok := ep.Addr(); ok && (addr.IsUnspecified() || addr.IsMulticast()) {
+	addr, isAddr := ep.Addr()
+	namesNoHost := addr.IsUnspecified() || addr.IsMulticast()
+	if isAddr && namesNoHost {
 		return Hint{}, fmt.Errorf("%w: %s cannot be dialed", ErrTuple, ep)
 	}
 	return Hint{ID: id, Endpoint: ep, Key: z85}, nil

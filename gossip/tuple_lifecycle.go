@@ -21,7 +21,8 @@ func (e *Engine) updateVisibility(now mono.Time, t *tuple, from *conn, fx *Effec
 	if show == t.visible {
 		return
 	}
-	t.visible, t.changedAt = show, now
+	t.visible = show
+	t.changedAt = now
 	if show {
 		e.broadcast(now, Msg{KindPublish, t.key, t.value}, from, fx)
 		if t.isObserved() {
@@ -43,10 +44,18 @@ func (e *Engine) markDead(now mono.Time, t *tuple, from *conn, fx *Effects) {
 	e.broadcast(now, Msg{KindPublish, t.key, farewell(t.value)}, from, fx)
 	e.emitFind(t, true, fx)
 	e.release(t)
-	t.hub, t.publishedByUs, t.connected, t.unreachable = nil, false, false, false
-	t.dispute, t.disputeAt = nil, mono.Never
-	t.dead, t.visible, t.changedAt, t.contradicted = true, false, now, nil
-	t.expiresAt, t.retryAt = now.Add(e.cfg.Dead), mono.Never
+	t.hub = nil
+	t.publishedByUs = false
+	t.connected = false
+	t.unreachable = false
+	t.dispute = nil
+	t.disputeAt = mono.Never
+	t.dead = true
+	t.visible = false
+	t.changedAt = now
+	t.contradicted = nil
+	t.expiresAt = now.Add(e.cfg.Dead)
+	t.retryAt = mono.Never
 	e.wakeTable(t.expiresAt)
 }
 
@@ -67,7 +76,9 @@ func (e *Engine) sessionStarted(now mono.Time, c *Met, fx *Effects) {
 		e.wakeTable(s.vouchAt)
 		return
 	}
-	t.connected, t.unreachable, t.retryAt = true, false, mono.Never
+	t.connected = true
+	t.unreachable = false
+	t.retryAt = mono.Never
 	if t.conn != nil {
 		t.expiresAt = mono.Never
 	}
@@ -89,9 +100,13 @@ func (e *Engine) vouch(now mono.Time, s *session, fx *Effects) {
 	case !t.dead:
 		return
 	}
-	t.dead, t.contradicted, t.expiresAt, t.retryAt = false, nil, mono.Never, mono.Never
+	t.dead = false
+	t.contradicted = nil
+	t.expiresAt = mono.Never
+	t.retryAt = mono.Never
 	t.set(s.hint.Value(), s.hint.ID, true)
-	t.connected, t.publishedByUs = true, true
+	t.connected = true
+	t.publishedByUs = true
 	e.updateVisibility(now, t, nil, fx)
 }
 
@@ -108,7 +123,8 @@ func (e *Engine) sessionEnded(now mono.Time, c *Gone, fx *Effects) {
 		return
 	}
 	if !t.unreachable {
-		t.unreachable, t.retry = true, 0
+		t.unreachable = true
+		t.retry = 0
 		t.expiresAt = t.expiresAt.Min(now.Add(unreachableTimeout))
 	}
 	if c.Untried {
@@ -168,7 +184,8 @@ func (e *Engine) remove(t *tuple) {
 
 // hasSource reports whether t has a source, so that it is not forgotten.
 func (e *Engine) hasSource(now mono.Time, t *tuple) bool {
-	if !t.dead && t.mayShow() && (t.connected || t.conn != nil) {
+	hasConnection := t.connected || t.conn != nil
+	if !t.dead && t.mayShow() && hasConnection {
 		t.expiresAt = now.Add(e.cfg.Hidden)
 		return true
 	}
@@ -236,7 +253,8 @@ func (e *Engine) stop(now mono.Time, fx *Effects) {
 	for _, link := range e.links() {
 		fx.Closes = append(fx.Closes, Close{Link: link, Flush: true, Reason: "stop"})
 	}
-	e.stopped, e.next = true, mono.Never
+	e.stopped = true
+	e.next = mono.Never
 }
 
 // links returns all connections, sorted by number.

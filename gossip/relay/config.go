@@ -98,6 +98,7 @@ func (r *Relay) leafConfig() link.Config {
 
 func (r *Relay) limits() link.Limits {
 	l := r.cfg.Link
-	l.Message, l.Frames = maxMessage, maxFrames
+	l.Message = maxMessage
+	l.Frames = maxFrames
 	return l
 }

@@ -81,7 +81,7 @@ func (r *Relay) listensAt(conn *link.Conn) bool {
 func (r *Relay) accept(conn *link.Conn) {
 	r.mu.Lock()
 	defer r.unlock()
-	if r.stopped || r.cfg.Serves != nil && !r.cfg.Serves(conn.Local().Addr()) {
+	if r.stopped || !r.servesAddrOf(conn) {
 		conn.Close()
 		return
 	}
@@ -90,6 +90,11 @@ func (r *Relay) accept(conn *link.Conn) {
 	r.conns[w.link] = w
 	r.run(w, conn)
 	r.step(&gossip.Accepted{Link: w.link, Remote: conn.Remote()})
+}
+
+// servesAddrOf reports whether the relay serves the local address of conn.
+func (r *Relay) servesAddrOf(conn *link.Conn) bool {
+	return r.cfg.Serves == nil || r.cfg.Serves(conn.Local().Addr())
 }
 
 // run starts the callbacks of a connection. They wait for mu, which the caller holds

@@ -149,6 +149,9 @@ func isBadKey(line string) bool {
 		return true
 	}
 	why, received := strings.CutPrefix(line, "failed to receive: ")
-	return received && (strings.HasPrefix(why, "encryption is configured but ") ||
-		strings.HasPrefix(why, "remote state is encrypted and ") || strings.HasPrefix(why, "no installed keys "))
+	if !received {
+		return false
+	}
+	return strings.HasPrefix(why, "encryption is configured but ") ||
+		strings.HasPrefix(why, "remote state is encrypted and ") || strings.HasPrefix(why, "no installed keys ")
 }

@@ -35,7 +35,9 @@ var errMeta = errors.New("swim: invalid node metadata")
 // memory allocated for an untrusted length.
 func handle() *codec.MsgpackHandle {
 	h := &codec.MsgpackHandle{}
-	h.RawToString, h.WriteExt, h.MaxInitLen = true, true, maxEndpoints
+	h.RawToString = true
+	h.WriteExt = true
+	h.MaxInitLen = maxEndpoints
 	return h
 }
 

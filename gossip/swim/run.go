@@ -48,10 +48,12 @@ func (s *swim) run() {
 func (s *swim) step(p *timers, now time.Time) time.Duration {
 	s.mu.Lock()
 	self, changed, lost := s.self, s.changed, s.memberLost
-	s.changed, s.memberLost = false, false
+	s.changed = false
+	s.memberLost = false
 	s.mu.Unlock()
 	if lost {
-		p.urgent, p.backoff = now.Add(rejoinWindow), firstRetry
+		p.urgent = now.Add(rejoinWindow)
+		p.backoff = firstRetry
 		p.joinAt = earlier(p.joinAt, now.Add(firstRetry))
 	}
 	if self.Local != p.local && !now.Before(p.openAt) {
@@ -100,7 +102,9 @@ func (s *swim) reopen(p *timers, self zyre.SwimSelf, now time.Time) {
 		}
 		_ = list.Shutdown() // never fails
 		s.mu.Lock()
-		s.list, s.listenAddr, s.names = nil, netip.AddrPort{}, map[string]zyre.SwimMember{}
+		s.list = nil
+		s.listenAddr = netip.AddrPort{}
+		s.names = map[string]zyre.SwimMember{}
 		s.mu.Unlock()
 		p.local = netip.Addr{}
 	}
@@ -113,7 +117,9 @@ func (s *swim) reopen(p *timers, self zyre.SwimSelf, now time.Time) {
 		p.openAt = now.Add(lastRetry)
 		return
 	}
-	p.local, p.joinAt, p.backoff = self.Local, now, firstRetry
+	p.local = self.Local
+	p.joinAt = now
+	p.backoff = firstRetry
 	if list := s.current(); len(known) > 0 {
 		_, _ = list.Join(known[:min(len(known), 8)]) // the seeds are tried next
 	}
@@ -129,7 +135,8 @@ func (s *swim) join(p *timers) {
 	s.joinSeeds(list)
 	gap := idleRetry
 	if now := time.Now(); s.Members() < 2 || now.Before(p.urgent) {
-		gap, p.backoff = p.backoff, min(2*p.backoff, lastRetry)
+		gap = p.backoff
+		p.backoff = min(2*p.backoff, lastRetry)
 	} else {
 		p.backoff = firstRetry
 	}

@@ -98,9 +98,12 @@ func (s *swim) answered(d *seed, err error) {
 		return // canceled
 	}
 	s.mu.Lock()
-	d.report.Answered, d.report.Error, d.report.ErrorAt = err == nil, "", time.Time{}
+	d.report.Answered = err == nil
+	d.report.Error = ""
+	d.report.ErrorAt = time.Time{}
 	if err != nil {
-		d.report.Error, d.report.ErrorAt = err.Error(), time.Now()
+		d.report.Error = err.Error()
+		d.report.ErrorAt = time.Now()
 	}
 	s.mu.Unlock()
 	if err != nil {

@@ -102,7 +102,8 @@ func (driver) StartSwim(cfg *zyre.SwimConfig, self zyre.SwimSelf, h zyre.SwimHan
 func (s *swim) parse() (err error) {
 	s.port = defaultPort
 	if s.cfg.Bind != "" {
-		if s.host, s.port, err = hostPort(s.cfg.Bind); err != nil {
+		s.host, s.port, err = hostPort(s.cfg.Bind)
+		if err != nil {
 			return &zyre.ConfigError{Field: "Swim.Bind", Err: fmt.Errorf("is %q: expected host:port: %w", s.cfg.Bind, err)}
 		}
 	}
@@ -172,17 +173,24 @@ func (s *swim) open(self zyre.SwimSelf) error {
 	if s.cfg.WAN {
 		conf = memberlist.DefaultWANConfig()
 	}
-	conf.Name, conf.Transport, conf.Logger = s.rename(), &transport{nt, s.dials}, logger
-	conf.BindAddr, conf.BindPort = host, port
-	conf.AdvertiseAddr, conf.AdvertisePort = self.Local.WithZone("").String(), port
+	conf.Name = s.rename()
+	conf.Transport = &transport{nt, s.dials}
+	conf.Logger = logger
+	conf.BindAddr = host
+	conf.BindPort = port
+	conf.AdvertiseAddr = self.Local.WithZone("").String()
+	conf.AdvertisePort = port
 	if out, err := netip.ParseAddrPort(s.cfg.Advertise); err == nil {
-		conf.AdvertiseAddr, conf.AdvertisePort = out.Addr().String(), int(out.Port())
+		conf.AdvertiseAddr = out.Addr().String()
+		conf.AdvertisePort = int(out.Port())
 	} else if addr, err := netip.ParseAddr(host); err == nil && !addr.IsUnspecified() {
 		conf.AdvertiseAddr = addr.String()
 	}
 	conf.SecretKey = s.cfg.Key
 	d := delegate{s}
-	conf.Delegate, conf.Events, conf.Alive = d, d, d
+	conf.Delegate = d
+	conf.Events = d
+	conf.Alive = d
 	conf.DeadNodeReclaimTime = rejoinWindow
 	list, err := memberlist.Create(conf)
 	if err != nil {
@@ -191,7 +199,8 @@ func (s *swim) open(self zyre.SwimSelf) error {
 	}
 	local, _ := netip.ParseAddr(conf.AdvertiseAddr)
 	s.mu.Lock()
-	s.list, s.port = list, port // keep the port when the address changes
+	s.list = list
+	s.port = port // keep the port when the address changes
 	s.listenAddr = netip.AddrPortFrom(local, uint16(conf.AdvertisePort))
 	s.mu.Unlock()
 	return nil
@@ -218,7 +227,8 @@ func (s *swim) isOurs(name string) bool {
 // Update announces a change of the node's metadata.
 func (s *swim) Update(self zyre.SwimSelf) {
 	s.mu.Lock()
-	s.self, s.changed = self, true
+	s.self = self
+	s.changed = true
 	s.mu.Unlock()
 	s.wakeUp()
 }

@@ -128,7 +128,8 @@ func (f *fitter) group(attrs map[string]any, depth int) map[string]any {
 	made := map[string]any{}
 	for _, name := range slices.Sorted(maps.Keys(attrs)) {
 		key, cut := trim(name, MaxKey)
-		if f.cut = f.cut || cut; !f.take(len(key)) {
+		f.cut = f.cut || cut
+		if !f.take(len(key)) {
 			f.cut = true
 			break
 		}

@@ -71,7 +71,9 @@ func (r *Reporter) senderToEvict(owner fairshare.Owner) *recordSender {
 	}
 	var latest *recordSender
 	for _, o := range r.senders {
-		if n := held[o.to.owner()]; n >= held[owner]+2 && (latest == nil || n >= held[latest.to.owner()]) {
+		n := held[o.to.owner()]
+		holdsMost := latest == nil || n >= held[latest.to.owner()]
+		if n >= held[owner]+2 && holdsMost {
 			latest = o
 		}
 	}
@@ -154,13 +156,15 @@ func (t target) equal(o target) bool { return t.key == o.key && slices.Equal(t.e
 
 // target parses a peer's header, which is untrusted input.
 func (r *Reporter) target(header string, ev *zyre.Event) (to target, err error) {
-	if to.endpoints, err = candidates(header, ev.Endpoint); err != nil {
+	to.endpoints, err = candidates(header, ev.Endpoint)
+	if err != nil {
 		return to, err
 	}
 	if r.node.Curve() == nil {
 		return to, nil
 	}
-	if to.key, err = curve.ParseKey(ev.Headers[zre.KeyHeader]); err != nil {
+	to.key, err = curve.ParseKey(ev.Headers[zre.KeyHeader])
+	if err != nil {
 		return to, fmt.Errorf("the peer has no valid key: %w", err)
 	}
 	return to, nil
@@ -181,7 +185,8 @@ func candidates(header, reached string) ([]zre.Endpoint, error) {
 	if err == nil && plausible(said, at) {
 		eps = append(eps, said)
 	}
-	if at.Port = said.Port; errAt == nil && !slices.Contains(eps, at) {
+	at.Port = said.Port
+	if errAt == nil && !slices.Contains(eps, at) {
 		eps = append(eps, at)
 	}
 	if len(eps) == 0 {

@@ -99,7 +99,8 @@ func (h *handler) Handle(_ context.Context, line slog.Record) error {
 		}
 		if s.group != "" {
 			inner := map[string]any{}
-			at[s.group], at = inner, inner
+			at[s.group] = inner
+			at = inner
 			path = append(path, s.group)
 		}
 	}

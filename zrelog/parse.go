@@ -114,7 +114,8 @@ func (c *cursor) record(r *Record) {
 	for ; n > 0 && c.Err == nil; n-- {
 		switch string(c.textBytes()) {
 		case "attrs":
-			if r.Attrs = c.group(c.head(), MaxDepth); len(r.Attrs) == 0 {
+			r.Attrs = c.group(c.head(), MaxDepth)
+			if len(r.Attrs) == 0 {
 				r.Attrs = nil
 			}
 		case "cut":

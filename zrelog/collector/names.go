@@ -28,7 +28,7 @@ const (
 // authenticated names. It is not safe for concurrent use.
 type nameAuthenticator struct {
 	guard *access.Guard // nil without security
-	key   curve.Key     // of the reporter
+	key   curve.Key     // the reporter's public key
 
 	// These fields cache the result for the reporter's own name, which rarely changes.
 	policy       *access.Policy

@@ -150,7 +150,10 @@ func (q *queue) remove(spare []zrelog.Record, batch int) (list []zrelog.Record) 
 		return list
 	}
 	n := 0
-	for len(q.adds) > 0 && (n == 0 || n+q.adds[0].records <= batch) {
+	for len(q.adds) > 0 {
+		if n != 0 && n+q.adds[0].records > batch {
+			break
+		}
 		n += q.adds[0].records
 		q.bytes -= q.adds[0].bytes
 		q.adds = q.adds[1:]

@@ -126,7 +126,8 @@ func (in *reporterConn) Receive(conn *link.Conn, b *link.Batch) {
 		bytes += len(frame) + expansion(r)
 	}
 	c.counts.received.Add(uint64(len(list)))
-	if in.list = list; cap(list) > keepRecords {
+	in.list = list
+	if cap(list) > keepRecords {
 		in.list = nil
 	}
 	if fresh := c.dedupe(c.ctx, list); len(fresh) > 0 {

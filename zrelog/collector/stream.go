@@ -37,7 +37,8 @@ func (s *streams) set(from nodeRun, last uint64) {
 		s.last = map[nodeRun]uint64{}
 	}
 	if len(s.last) >= maxStreams/2 {
-		s.last, s.before = make(map[nodeRun]uint64, maxStreams/2), s.last
+		s.before = s.last
+		s.last = make(map[nodeRun]uint64, maxStreams/2)
 	}
 	s.last[from] = last
 }

@@ -99,7 +99,8 @@ func (p *Page) about(w http.ResponseWriter, r *http.Request) {
 			Dropped   int64  `json:"dropped"`
 		}{Collector: p.opt.Name, Version: p.opt.Version, Entries: s.Records, Bytes: s.Bytes}
 		if s.Records > 0 {
-			a.First, a.Last = s.Oldest.UnixMilli(), s.Newest.UnixMilli()
+			a.First = s.Oldest.UnixMilli()
+			a.Last = s.Newest.UnixMilli()
 		}
 		if p.opt.Dropped != nil {
 			a.Dropped = p.opt.Dropped()
@@ -193,25 +194,30 @@ var nonStatusEvents = func() (all []zrelog.Event) {
 
 func filterOf(r *http.Request) (f store.Filter, err error) {
 	bad := func(err error) (store.Filter, error) { return store.Filter{}, badRequest{err} }
-	if f.Since, err = timeOf(r, "since"); err != nil {
+	f.Since, err = timeOf(r, "since")
+	if err != nil {
 		return f, err
 	}
-	if f.Until, err = timeOf(r, "until"); err != nil {
+	f.Until, err = timeOf(r, "until")
+	if err != nil {
 		return f, err
 	}
 	if !f.Until.IsZero() {
 		f.Until = f.Until.Add(time.Millisecond) // include the entries of that millisecond
 	}
-	if f.After, err = store.ParseCursor(r.FormValue("before")); err != nil {
+	f.After, err = store.ParseCursor(r.FormValue("before"))
+	if err != nil {
 		return bad(err)
 	}
 	if s := r.FormValue("limit"); s != "" {
-		if f.Limit, err = strconv.Atoi(s); err != nil || f.Limit < 1 || f.Limit > maxEntries {
+		f.Limit, err = strconv.Atoi(s)
+		if err != nil || f.Limit < 1 || f.Limit > maxEntries {
 			return bad(fmt.Errorf("limit=%.40q: expected 1 to %d", s, maxEntries))
 		}
 	}
 	if s := r.FormValue("level"); s != "" {
-		if f.Level, err = zrelog.ParseLevel(s); err != nil {
+		f.Level, err = zrelog.ParseLevel(s)
+		if err != nil {
 			return bad(err)
 		}
 	}

@@ -61,7 +61,8 @@ func (b *backlog) add(records []zrelog.Record) {
 func (b *backlog) take() (arrivals []arrival, isComplete bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	arrivals, isComplete = b.arrivals, b.isComplete
+	arrivals = b.arrivals
+	isComplete = b.isComplete
 	b.arrivals = nil
 	b.bytes = 0
 	b.isComplete = true

@@ -259,7 +259,8 @@ func (f *feed) sendUpdate(known map[string]bool) (next map[string]bool, unsettle
 	}
 	delivered, missed := int64(len(fresh)), max(0, stored-int64(len(fresh)))
 	if known == nil {
-		delivered, missed = stored, 0
+		delivered = stored
+		missed = 0
 	}
 	f.mu.Lock()
 	f.unsent -= delivered + missed
@@ -300,7 +301,8 @@ func (f *feed) send(mesh, entries []byte) {
 	f.last = mesh
 	for c, wants := range f.readers {
 		for _, b := range [][]byte{mesh, entries} {
-			if b == nil || !wants && &b[0] != &mesh[0] {
+			isUnwanted := b != nil && !wants && &b[0] != &mesh[0]
+			if b == nil || isUnwanted {
 				continue
 			}
 			select {

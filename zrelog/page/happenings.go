@@ -84,13 +84,19 @@ func (p *Page) happenings(w http.ResponseWriter, r *http.Request) {
 		err = p.history.span(ctx, from, func(s *story.Story) {
 			for _, row := range slices.Backward(s.Rows()) {
 				at := row.At / 1e6
-				if at < from.UnixMilli() || at > to.UnixMilli() || only == "problems" && !row.Problem() || only == "log" && row.Kind != story.Line {
+				if at < from.UnixMilli() || at > to.UnixMilli() {
+					continue
+				}
+				lacksProblem := only == "problems" && !row.Problem()
+				lacksLine := only == "log" && row.Kind != story.Line
+				if lacksProblem || lacksLine {
 					continue
 				}
 				if text != "" && !strings.Contains(usertext.Fold(row.Who()+row.What()+" "+strings.Join(row.Names, " ")), text) {
 					continue
 				}
-				if out.More = len(out.Happenings) == maxHappenings; out.More {
+				out.More = len(out.Happenings) == maxHappenings
+				if out.More {
 					break
 				}
 				out.Happenings = append(out.Happenings, happeningOf(row))
@@ -141,7 +147,8 @@ func (p *Page) views(w http.ResponseWriter, r *http.Request) {
 			for _, n := range s.Nodes() {
 				ids = append(ids, n.ID)
 			}
-			out.Nodes, out.Views = texts(ids), s.Views(ids)
+			out.Nodes = texts(ids)
+			out.Views = s.Views(ids)
 			if _, paused := pauseAt(pauses, now.UnixMilli()); paused {
 				out.Views = slices.Repeat([]string{strings.Repeat("-", len(ids))}, len(ids))
 			}
@@ -197,7 +204,8 @@ func (p *Page) figures(w http.ResponseWriter, r *http.Request) {
 
 // larger sets *at to v if v is known and larger.
 func larger(at **float64, v float64, known bool) {
-	if known && (*at == nil || **at < v) {
+	isLarger := *at == nil || **at < v
+	if known && isLarger {
 		*at = &v
 	}
 }

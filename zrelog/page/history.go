@@ -118,7 +118,8 @@ func (p *period) fillsPause(c *story.Change, received int64) bool {
 
 // kept reports whether a change is needed to replay the story up to an earlier time.
 func kept(c *story.Change) bool {
-	return c.Paused != 0 || c.Event != zrelog.Status && c.Event != zrelog.Text
+	isMeshEvent := c.Event != zrelog.Status && c.Event != zrelog.Text
+	return c.Paused != 0 || isMeshEvent
 }
 
 // newStory returns an empty story that knows the collector.

@@ -97,10 +97,13 @@ func Align(records []zrelog.Record, a, b zre.ID) ([]Line, Estimate) {
 func kindOf(r *zrelog.Record, a, b zre.ID) (k kind, ok bool) {
 	self, other, actor := a, b, byte('a')
 	if r.Node == b {
-		self, other, actor = b, a, 'b'
+		self = b
+		other = a
+		actor = 'b'
 	}
 	own := r.Peer.IsZero() || r.Peer == self
-	if r.Node != self || r.Node != a && r.Node != b || !own && r.Peer != other {
+	isAboutPair := own || r.Peer == other
+	if r.Node != self || !isAboutPair {
 		return k, false
 	}
 	heard := byte('a' + 'b' - actor)
@@ -108,7 +111,9 @@ func kindOf(r *zrelog.Record, a, b zre.ID) (k kind, ok bool) {
 	case zrelog.Enter, zrelog.Exit:
 		return k, !own
 	case zrelog.Join, zrelog.Leave:
-		if k.group, k.actor = r.Group, actor; !own {
+		k.group = r.Group
+		k.actor = actor
+		if !own {
 			k.actor = heard
 		}
 		return k, true
@@ -185,7 +190,12 @@ func knewEachOther(lines []Line, r *zrelog.Record) bool {
 	var last *zrelog.Record
 	for _, l := range lines {
 		for _, e := range []*zrelog.Record{l.A, l.B} {
-			if e != nil && e.Node == r.Node && (e.Event == zrelog.Enter || e.Event == zrelog.Exit) && e.Time <= r.Time && (last == nil || e.Time > last.Time) {
+			if e == nil || e.Node != r.Node || e.Time > r.Time {
+				continue
+			}
+			isPresence := e.Event == zrelog.Enter || e.Event == zrelog.Exit
+			isLatest := last == nil || e.Time > last.Time
+			if isPresence && isLatest {
 				last = e
 			}
 		}

@@ -126,7 +126,9 @@ func (f *fold) sort(facts []Fact) {
 		}
 	}
 	for p, a := range f.entered {
-		if last, ok := heard[p.peer]; a.Event == zrelog.Exit && (!ok || last < a.Received) {
+		last, ok := heard[p.peer]
+		isLatest := !ok || last < a.Received
+		if a.Event == zrelog.Exit && isLatest {
 			f.gone[p.peer] = true
 		}
 	}
@@ -178,10 +180,11 @@ func (f *fold) groups(facts []Fact) {
 			a.Peer = a.Node
 		}
 		in, met := f.entered[pair{a.Node, a.Peer}]
+		isOutsideSession := !met || in.Event != zrelog.Enter || a.Place.less(in.Place)
 		switch {
 		case a.Event != zrelog.Join && a.Event != zrelog.Leave && a.Event != zrelog.Leader:
 			continue
-		case a.Peer != a.Node && (!met || in.Event != zrelog.Enter || a.Place.less(in.Place)):
+		case a.Peer != a.Node && isOutsideSession:
 			continue // from an earlier session
 		}
 		at := membership{pair{a.Node, a.Peer}, a.Group}
@@ -196,7 +199,9 @@ func (f *fold) groups(facts []Fact) {
 			continue
 		}
 		n.Groups = append(n.Groups, at.group)
-		if l, ok := leaders[at.group]; a.Event == zrelog.Leader && (!ok || l.Place.less(a.Place)) {
+		l, ok := leaders[at.group]
+		isLatest := !ok || l.Place.less(a.Place)
+		if a.Event == zrelog.Leader && isLatest {
 			leaders[at.group] = a
 		}
 	}

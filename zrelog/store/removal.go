@@ -11,7 +11,7 @@ import (
 // Arrivals counts the records of one node that arrived in one hour.
 type Arrivals struct {
 	Node    int64 // the node's row ID in the store
-	Hour    int64 // of the arrival, since 1970-01-01 UTC
+	Hour    int64 // the arrival time, in hours since 1970-01-01 UTC
 	Records int64
 }
 

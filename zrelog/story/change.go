@@ -14,15 +14,15 @@ import (
 type Change struct {
 	At       int64  // Unix ns on the collector's clock, or on the node's for replayed records
 	Node     zre.ID // the reporting node
-	Name     string // of Node
-	Run      int64  // of Node
+	Name     string // the reporting node's name
+	Run      int64  // distinguishes the reporting node's runs; see zrelog.Record.Run
 	Peer     zre.ID // the node that it is about; zero for Node itself
 	Event    zrelog.Event
 	Level    zrelog.Level
 	Group    string
 	Text     string // the name of Peer, or a log line without its color codes
-	Reason   string // of an Exit
-	Endpoint string // of Peer, at an Enter
+	Reason   string // why Peer has exited; set only for an Exit
+	Endpoint string // Peer's endpoint; set only for an Enter
 	Lost     int64  // lost messages, or missing records of a Gap
 	RTT      int64  // Status: median and maximum round-trip time in µs; 0 if unknown
 	RTTMax   int64
@@ -52,7 +52,8 @@ func ChangeOf(r *zrelog.Record) (c Change, ok bool) {
 	at := r.Received
 	// As in a store, a time that is far off is attributed to a wrong clock.
 	older := r.Time > 0 && r.Time < at && at-r.Time <= int64(store.MaxSkew)
-	if at == 0 || r.Replayed && older {
+	happenedEarlier := r.Replayed && older
+	if at == 0 || happenedEarlier {
 		at = r.Time
 	}
 	c = Change{

@@ -57,7 +57,8 @@ func (s *Story) trusted() map[*node]bool {
 				if peer.last > v.at+int64(reportDelay) || s.now-v.at >= s.lasting(v) || s.arePartitioned(n, peer) {
 					continue
 				}
-				sure := v.at > peer.last+int64(reportDelay) || v.reason == "refused" && peer.last < v.at
+				wasRefusedSince := v.reason == "refused" && peer.last < v.at
+				sure := v.at > peer.last+int64(reportDelay) || wasRefusedSince
 				if sure || s.now-v.at > int64(nextReport) {
 					delete(trusted, peer)
 				} else {
@@ -98,7 +99,8 @@ func (s *Story) cannotReach(n, peer *node) bool {
 	if !met {
 		return n.reports && !n.partial && peer.reports && s.now-max(n.first, peer.first) > int64(expired)
 	}
-	return (v.state == Silent || v.state == Missing) && s.now-v.at < s.lasting(v)
+	isUnresponsive := v.state == Silent || v.state == Missing
+	return isUnresponsive && s.now-v.at < s.lasting(v)
 }
 
 // count counts the reports about each node, except those between nodes on opposite sides of a
@@ -192,14 +194,16 @@ func (s *Story) setState(n *node, state State, t tally) {
 	} else if k > 0 && n.past[k-1].To == 0 {
 		n.past[len(n.past)-1].To = n.since
 	}
-	if state != Connected && (state != Missing || old != Silent) {
+	continuesSilence := state == Missing && old == Silent
+	if state != Connected && !continuesSilence {
 		n.past = append(n.past, Stretch{From: n.since, State: state})
 		if len(n.past) > maxStretches {
 			n.past = slices.Delete(n.past, 0, len(n.past)-maxStretches)
 			n.known = n.past[0].From
 		}
 	}
-	if state == Silent || state == Missing && old != Silent {
+	hasVanished := state == Missing && old != Silent
+	if state == Silent || hasVanished {
 		n.heard = lastHeard(n, old, t)
 	}
 	if state == Connected && old == Unknown && n.connectedAt != 0 {
@@ -208,7 +212,8 @@ func (s *Story) setState(n *node, state State, t tally) {
 	s.stateChanged(n, old, since)
 	if state == Connected && old != Quiet && old != Silent {
 		n.connectedAt = s.now
-		if old == Left || old == Missing && s.now-since > int64(expired) {
+		wasMissingForLong := old == Missing && s.now-since > int64(expired)
+		if old == Left || wasMissingForLong {
 			n.first = s.now
 		}
 	}
@@ -256,10 +261,13 @@ func (s *Story) findPartitions(trusted map[*node]bool) {
 	// A few nodes or pairs do not make a partition. A mesh heals one pair at a time.
 	if few := len(partitioned) <= 2*(len(here)-len(partitioned)) || 3*pairs < 2*possible; !few {
 		s.healing = 0
-	} else if s.healing = cmp.Or(s.healing, s.now); s.split == 0 || pairs == 0 || s.now-s.healing > int64(discoveryTime) {
-		s.parts = [][]*node{here}
 	} else {
-		s.unsettled = true
+		s.healing = cmp.Or(s.healing, s.now)
+		if s.split == 0 || pairs == 0 || s.now-s.healing > int64(discoveryTime) {
+			s.parts = [][]*node{here}
+		} else {
+			s.unsettled = true
+		}
 	}
 	if len(s.parts) > 1 { // a node that does not report belongs to the part that sees it
 		for _, n := range s.order {
@@ -309,13 +317,14 @@ func (s *Story) doubt(trusted map[*node]bool) {
 				continue
 			}
 			d := Doubt{from.id, to.id, v.state, v.at}
+			isRecentlySilent := v.state == Silent && s.now-v.at < s.lasting(v)
 			switch {
 			case !met && from.partial:
 				continue
 			case !met:
 				d.State = Missing
 				d.Since = max(from.first, to.first)
-			case v.state != Missing && (v.state != Silent || s.now-v.at >= s.lasting(v)):
+			case v.state != Missing && !isRecentlySilent:
 				continue
 			}
 			wait := doubtAfter
@@ -366,16 +375,26 @@ func (s *Story) setHealth() {
 // retire forgets nodes that are not expected to return.
 func (s *Story) retire() {
 	for _, n := range slices.Clone(s.order) {
-		gone := time.Duration(s.now - n.since)
-		lostSight := n.state == Unknown && n.known != 0
-		if lostSight && (s.replaced(n) || s.now-s.started > int64(shortLivedRetention)) {
-			s.forget(n)
-			continue
-		}
-		if (n.state == Missing || n.state == Left) && s.replaced(n) || n.state == Missing && gone > Expected || n.state == Left && (gone > Expected || n.name == "" || gone > shortLivedRetention && n.since-n.connectedAt < int64(shortLivedLimit)) {
+		if s.isGoneForGood(n) {
 			s.forget(n)
 		}
 	}
+}
+
+// isGoneForGood reports whether n is not expected to return. Like replaced, it marks the node that replaces n.
+func (s *Story) isGoneForGood(n *node) bool {
+	gone := time.Duration(s.now - n.since)
+	lostSight := n.state == Unknown && n.known != 0
+	switch {
+	case lostSight:
+		return s.replaced(n) || s.now-s.started > int64(shortLivedRetention)
+	case n.state == Missing:
+		return s.replaced(n) || gone > Expected
+	case n.state == Left:
+		isOldVisit := gone > shortLivedRetention && n.since-n.connectedAt < int64(shortLivedLimit)
+		return s.replaced(n) || gone > Expected || n.name == "" || isOldVisit
+	}
+	return false
 }
 
 // replaced reports whether a departed node's program has restarted with another ID, which is

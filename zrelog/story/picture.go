@@ -12,7 +12,7 @@ type Node struct {
 	ID       zre.ID
 	Name     string
 	Endpoint string
-	Host     string // of Endpoint
+	Host     string // the host part of Endpoint
 	State    State
 	Since    int64 // when State began
 	Came     int64 // when it last connected
@@ -43,7 +43,8 @@ func (s *Story) Nodes() []Node {
 	}
 	list := make([]Node, 0, len(s.order))
 	for _, n := range s.order {
-		if n.known == 0 || n.state == Left && n.since-n.connectedAt < int64(shortLivedLimit) {
+		wasShortLived := n.state == Left && n.since-n.connectedAt < int64(shortLivedLimit)
+		if n.known == 0 || wasShortLived {
 			continue
 		}
 		out := Node{
@@ -86,7 +87,10 @@ func (s *Story) Views(ids []zre.ID) []string {
 		for k, other := range ids {
 			to := s.nodes[other]
 			row[k] = '-'
-			if from == nil || to == nil || from == to || !from.reports || s.unconfirmed(from) || to.state == Unknown || from.state != Connected && from.state != Quiet {
+			if from == nil || to == nil || from == to {
+				continue
+			}
+			if !from.reports || s.unconfirmed(from) || to.state == Unknown || !from.isResponding() {
 				continue
 			}
 			switch v, met := from.sees[to]; {

@@ -129,7 +129,8 @@ func (s *Story) addNode(kind Kind, n *node, away time.Duration) {
 	for i := len(s.rows) - 1; i >= 0 && i >= len(s.rows)-10; i-- {
 		row := s.rows[i]
 		if row.Kind == kind && n.since-row.At < int64(mergeWindow) && row.At-n.since < int64(mergeWindow) && !row.over && row.found == found && !slices.Contains(row.Nodes, n.id) {
-			row.Nodes, row.Names = append(row.Nodes, n.id), append(row.Names, n.title())
+			row.Nodes = append(row.Nodes, n.id)
+			row.Names = append(row.Names, n.title())
 			row.Lines += int64(max(n.stateReports, 1))
 			row.Last = max(row.Last, s.now)
 			if row.Host != hostOf(n.endpoint) {
@@ -148,10 +149,11 @@ func (s *Story) addNode(kind Kind, n *node, away time.Duration) {
 // markShortLived reclassifies the arrival of n as a short-lived connection.
 func (s *Story) markShortLived(n *node) {
 	lines := int64(2)
-	if row := n.rowOfState; row != nil && (row.Kind == Came || row.Kind == CameBack) {
+	if row := n.rowOfState; row != nil && row.isArrival() {
 		lines += row.Lines
 		if i := slices.Index(row.Nodes, n.id); i >= 0 {
-			row.Nodes, row.Names = slices.Delete(row.Nodes, i, i+1), slices.Delete(row.Names, i, i+1)
+			row.Nodes = slices.Delete(row.Nodes, i, i+1)
+			row.Names = slices.Delete(row.Names, i, i+1)
 		}
 		if len(row.Nodes) == 0 {
 			s.rows = slices.DeleteFunc(s.rows, func(r *Row) bool { return r == row })
@@ -164,7 +166,8 @@ func (s *Story) markShortLived(n *node) {
 	}
 	s.visits.Last = n.since
 	s.visits.Lines += lines
-	s.visits.Nodes, s.visits.Names = append(s.visits.Nodes, n.id), append(s.visits.Names, n.title())
+	s.visits.Nodes = append(s.visits.Nodes, n.id)
+	s.visits.Names = append(s.visits.Names, n.title())
 }
 
 // restarted adds a row about the restart of a peer.
@@ -192,7 +195,8 @@ func (s *Story) partitionsChanged(split bool) {
 		lines += int64(len(part) * (len(s.order) - len(part)))
 		if i > 0 {
 			for _, n := range part {
-				row.Nodes, row.Names = append(row.Nodes, n.id), append(row.Names, n.title())
+				row.Nodes = append(row.Nodes, n.id)
+				row.Names = append(row.Names, n.title())
 			}
 		}
 	}
@@ -205,7 +209,8 @@ func (s *Story) partitionsChanged(split bool) {
 	}
 	// Before the partition was detected, the nodes on one side appeared unresponsive.
 	s.rows = slices.DeleteFunc(s.rows, func(r *Row) bool {
-		return (r.Kind == NoAnswer || r.Kind == WentLost || r.Kind == CameBack) && s.now-r.At < int64(4*expired) &&
+		isAboutSilence := r.Kind == NoAnswer || r.Kind == WentLost || r.Kind == CameBack
+		return isAboutSilence && s.now-r.At < int64(4*expired) &&
 			!slices.ContainsFunc(r.Nodes, func(id zre.ID) bool { return s.nodes[id] == nil || s.nodes[id].state != Connected })
 	})
 	s.row(row)
@@ -255,12 +260,15 @@ func (s *Story) addOtherRows(n, about *node, c *Change) {
 			return
 		}
 	case zrelog.Gap:
-		row.Kind, row.Lasting, row.Text = Lost, 0, fmt.Sprint(c.Lost)
+		row.Kind = Lost
+		row.Lasting = 0
+		row.Text = fmt.Sprint(c.Lost)
 	case zrelog.Text:
 		row.Kind = Line
 		row.Text = c.Text
 		within = repeatWindow
-		row.Nodes, row.Names = []zre.ID{n.id}, []string{n.title()}
+		row.Nodes = []zre.ID{n.id}
+		row.Names = []string{n.title()}
 		key.node = n.id
 		key.text = strings.Map(withoutDigits, c.Text)
 	default:

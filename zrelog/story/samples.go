@@ -29,7 +29,7 @@ type Sample struct {
 // samples is the time series of statistics.
 type samples struct {
 	list []Sample
-	rtts []int64 // of the last sample
+	rtts []int64 // the round-trip times reported for the last sample, in µs, sorted
 }
 
 func (s *samples) latest(now int64) *Sample {

@@ -319,7 +319,9 @@ func (s *Story) Advance(now int64) {
 		return
 	}
 	wait := now - s.judged
-	isDue := s.dirty && wait >= judgeEvery || s.unsettled && wait >= int64(time.Second) || wait >= int64(time.Minute)
+	isChangeDue := s.dirty && wait >= judgeEvery
+	isRecheckDue := s.unsettled && wait >= int64(time.Second)
+	isDue := isChangeDue || isRecheckDue || wait >= int64(time.Minute)
 	if isDue && s.debt < maxDebt {
 		s.debt += len(s.order) * len(s.order)
 		s.judge()

@@ -49,7 +49,9 @@ func (s *Story) Verdict(past bool) Verdict {
 func (s *Story) verdict(past bool) Verdict {
 	is, are, see := "is", "are", "see"
 	if past {
-		is, are, see = "was", "were", "saw"
+		is = "was"
+		are = "were"
+		see = "saw"
 	}
 	var bad []*node
 	here := 0
@@ -127,7 +129,9 @@ func badVerdict(bad []*node, others, is, are string) Verdict {
 	for _, n := range bad {
 		v.Nodes = append(v.Nodes, n.id)
 		names = append(names, n.title())
-		first, last, silent = min(first, n.since), max(last, n.since), silent && n.state == Silent
+		first = min(first, n.since)
+		last = max(last, n.since)
+		silent = silent && n.state == Silent
 	}
 	word := map[bool]string{true: "not answering", false: "missing"}[silent]
 	switch {
@@ -165,15 +169,18 @@ func (s *Story) doubtVerdict(past bool) Verdict {
 	v := Verdict{State: Quiet, Sign: "one", Nodes: []zre.ID{d.From, d.To}}
 	v.Title = fmt.Sprintf("%s %s %s", from.title(), map[bool]string{false: "does not see", true: "did not see"}[past], to.title())
 	_, met := to.sees[from]
+	hasFullView := to.reports && !to.partial
 	switch {
 	case sees(to, from):
 		v.Detail = map[bool]string{false: "The opposite direction works.", true: "The opposite direction worked."}[past]
-	case !met && (!to.reports || to.partial):
+	case !met && !hasFullView:
 		v.Detail = "The opposite direction is unknown."
 	default:
 		v.Detail = "Both directions are affected."
 	}
-	if more := len(s.doubts) - 1; more > 0 && (more > 1 || sees(to, from)) {
+	more := len(s.doubts) - 1
+	isOnlyOppositeDirection := more == 1 && !sees(to, from)
+	if more > 0 && !isOnlyOppositeDirection {
 		v.Detail += fmt.Sprintf(" %s affected; see \"Who sees whom\".", plural(more, "more link"))
 	}
 	return v

@@ -35,13 +35,16 @@ func (r *Row) Who() string {
 		return "The log"
 	case r.Kind == Visits:
 		return plural(len(r.Nodes), "brief connection")
-	case len(r.Nodes) > 3 && r.Host != "" && (r.Kind == Came || r.Kind == CameBack):
+	case len(r.Nodes) > 3 && r.Host != "" && r.isArrival():
 		return fmt.Sprintf("%d nodes on %s", len(r.Nodes), r.Host)
 	case len(r.Nodes) > 3:
 		return fmt.Sprintf("%d nodes", len(r.Nodes))
 	}
 	return join(r.Names)
 }
+
+// isArrival reports whether the row is about nodes that have connected or reconnected.
+func (r *Row) isArrival() bool { return r.Kind == Came || r.Kind == CameBack }
 
 // What returns the rest of the row's sentence, which follows Who.
 func (r *Row) What() string {

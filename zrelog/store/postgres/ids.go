@@ -51,7 +51,8 @@ type registry struct{ s *Store }
 func (r registry) Node(ctx context.Context, id zre.ID, name string) (row tables.Node, err error) {
 	// Try SELECT first, because an INSERT consumes an ID even on conflict.
 	err = r.s.pool.QueryRow(ctx, "SELECT id, name FROM nodes WHERE uuid = $1", [16]byte(id)).Scan(&row.Number, &row.Name)
-	if errors.Is(err, pgx.ErrNoRows) || err == nil && name != "" && name != row.Name {
+	isRenamed := err == nil && name != "" && name != row.Name
+	if errors.Is(err, pgx.ErrNoRows) || isRenamed {
 		text := "UPDATE nodes SET name = $2 WHERE uuid = $1 RETURNING id, name"
 		if err != nil {
 			text = "INSERT INTO nodes AS n (uuid, name) VALUES($1, $2) ON CONFLICT (uuid) DO UPDATE " +

@@ -92,7 +92,8 @@ func openPool(ctx context.Context, cfg *pgxpool.Config, o Options) (_ *Store, er
 		cfg.ConnConfig.RuntimeParams["default_transaction_read_only"] = "on"
 	}
 	watchPool(cfg, o.Logger)
-	if s.pool, err = pgxpool.NewWithConfig(ctx, cfg); err != nil {
+	s.pool, err = pgxpool.NewWithConfig(ctx, cfg)
+	if err != nil {
 		return nil, fmt.Errorf("postgres: %w", err)
 	}
 	if err := s.migrate(ctx, o); err != nil {

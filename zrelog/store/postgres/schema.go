@@ -131,10 +131,11 @@ func (s *Store) migrate(ctx context.Context, o Options) error {
 		if err == nil && !o.ReadOnly {
 			err = checkEncoding(ctx, tx, creates, o.Logger)
 		}
+		mustExist := o.Existing || o.ReadOnly
 		switch {
 		case err != nil || version == len(steps):
 			return err
-		case version == 0 && (o.Existing || o.ReadOnly):
+		case version == 0 && mustExist:
 			return fmt.Errorf("%w: schema %q does not contain a log", store.ErrMissing, s.schema)
 		case o.ReadOnly:
 			return fmt.Errorf("%w: its schema is from an earlier version; open it for writing once to upgrade it", store.ErrReadOnly)

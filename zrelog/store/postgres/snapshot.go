@@ -69,7 +69,8 @@ func (s *Store) Stats(ctx context.Context) (store.Stats, error) {
 			return err
 		}
 		if first != nil && last != nil {
-			st.Oldest, st.Newest = time.Unix(0, *first).UTC(), time.Unix(0, *last).UTC()
+			st.Oldest = time.Unix(0, *first).UTC()
+			st.Newest = time.Unix(0, *last).UTC()
 		}
 		return tables.AddStats(ctx, reader{tx}, &st, "SELECT n.uuid, m.level, m.event, sum(m.records)::bigint, sum(m.lost)::bigint, sum(m.size)::bigint "+
 			"FROM minutes m JOIN nodes n ON n.id = m.node GROUP BY n.uuid, m.level, m.event HAVING sum(m.records) > 0")

@@ -33,9 +33,9 @@ type writer struct {
 	stmt map[string]*sql.Stmt
 	ids  *tables.Numbers
 
-	order []int           // of the records of a batch
+	order []int           // indexes into the current batch, in the order of insertion
 	next  map[int64]int64 // by microsecond, the first key that may be free
-	words []byte          // of one record
+	words []byte          // reused buffer for the search words of one record
 }
 
 const (
@@ -55,10 +55,12 @@ func newWriter(ctx context.Context, path string, o Options) (w *writer, err erro
 			return nil, err
 		}
 	}
-	if w.db, err = sql.Open("sqlite", sqlitefile.Source(path, "rw", busyTimeout)); err != nil {
+	w.db, err = sql.Open("sqlite", sqlitefile.Source(path, "rw", busyTimeout))
+	if err != nil {
 		return nil, err
 	}
-	if w.conn, err = w.db.Conn(ctx); err == nil {
+	w.conn, err = w.db.Conn(ctx)
+	if err == nil {
 		err = w.setUp(ctx, o)
 	}
 	if err == nil {

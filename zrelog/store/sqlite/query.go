@@ -69,7 +69,10 @@ const shortPrefix = 3
 // query, which is slow if most records match.
 func scanned(f *store.Filter) (scan, index []store.Term) {
 	for _, t := range store.Terms(f.Text) {
-		short := slices.ContainsFunc(t.Index()[0], func(w store.Term) bool { return w.Prefix && (len(w.Word) < shortPrefix || f.Limit == store.MaxLimit) })
+		short := slices.ContainsFunc(t.Index()[0], func(w store.Term) bool {
+			mayMatchMany := len(w.Word) < shortPrefix || f.Limit == store.MaxLimit
+			return w.Prefix && mayMatchMany
+		})
 		if short {
 			scan = append(scan, t)
 		} else {
@@ -90,19 +93,25 @@ func statement(f *store.Filter, match string, all bool) (string, []any) {
 	var where []string
 	var args []any
 	if match != "" {
-		from, key = "FROM words CROSS JOIN records r ON r.key = words.rowid", "words.rowid"
-		where, args = append(where, "words MATCH ?"), append(args, match)
+		from = "FROM words CROSS JOIN records r ON r.key = words.rowid"
+		key = "words.rowid"
+		where = append(where, "words MATCH ?")
+		args = append(args, match)
 	}
 	first, last := keys(f)
-	where, args = append(where, key+" BETWEEN ? AND ?"), append(args, first, last)
+	where = append(where, key+" BETWEEN ? AND ?")
+	args = append(args, first, last)
 	if !f.Since.IsZero() {
-		where, args = append(where, "r.filed >= ?"), append(args, f.Since.UnixNano())
+		where = append(where, "r.filed >= ?")
+		args = append(args, f.Since.UnixNano())
 	}
 	if !f.Until.IsZero() {
-		where, args = append(where, "r.filed < ?"), append(args, f.Until.UnixNano())
+		where = append(where, "r.filed < ?")
+		args = append(args, f.Until.UnixNano())
 	}
 	if f.Level >= zrelog.Info { // More severe levels are handled by match.
-		where, args = append(where, "r.level <= ?"), append(args, f.Level)
+		where = append(where, "r.level <= ?")
+		args = append(args, f.Level)
 	}
 	order := " DESC"
 	if f.Oldest {
@@ -118,7 +127,8 @@ func statement(f *store.Filter, match string, all bool) (string, []any) {
 
 // keys returns the first and the last possible key.
 func keys(f *store.Filter) (first, last int64) {
-	first, last = 0, math.MaxInt64
+	first = 0
+	last = math.MaxInt64
 	if !f.Since.IsZero() {
 		first = keyOf(f.Since)
 	}

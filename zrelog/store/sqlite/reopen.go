@@ -57,7 +57,8 @@ var errBusyReader = errors.New("another program is reading the moved file")
 // location is unknown, so a warning tells the user how to reunite the two.
 func setAside(path string, log *slog.Logger) error {
 	info, err := os.Stat(path)
-	gone := errors.Is(err, fs.ErrNotExist) || err == nil && info.Mode().IsRegular() && info.Size() == 0
+	isEmpty := err == nil && info.Mode().IsRegular() && info.Size() == 0
+	gone := errors.Is(err, fs.ErrNotExist) || isEmpty
 	if !gone || !pending(path) {
 		return nil
 	}

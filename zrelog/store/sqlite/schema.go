@@ -117,11 +117,12 @@ type state struct{ id, version, tables int }
 func versionOf(ctx context.Context, conn *sql.Conn) (v state, err error) {
 	err = conn.QueryRowContext(ctx, "SELECT (SELECT application_id FROM pragma_application_id), "+
 		"(SELECT user_version FROM pragma_user_version), (SELECT count(*) FROM sqlite_schema)").Scan(&v.id, &v.version, &v.tables)
+	isInUse := v.tables > 0 || v.version > 0 || v.id != 0
 	switch {
 	case err != nil:
 	case v.id == applicationID && v.version > len(steps):
 		err = fmt.Errorf("%w: its schema version is %d, but this program supports up to %d", store.ErrNewer, v.version, len(steps))
-	case v.id != applicationID && (v.tables > 0 || v.version > 0 || v.id != 0):
+	case v.id != applicationID && isInUse:
 		err = fmt.Errorf("%w: it contains another program's tables", store.ErrForeign)
 	}
 	return v, err

@@ -51,7 +51,8 @@ func snapshot(ctx context.Context, tx *sql.Tx, at time.Time) (snap store.Snapsho
 		var id zre.ID
 		var name string
 		err := row.Scan(&n, db.ID(&id), &name)
-		l.ids[n], names[id] = id, name
+		l.ids[n] = id
+		names[id] = name
 		return err
 	}); err != nil {
 		return snap, err
@@ -104,13 +105,15 @@ func (l *snapshotReader) witnesses(ctx context.Context, tx *sql.Tx) (found []sto
 
 // readFacts fills facts.
 func (l *snapshotReader) readFacts(ctx context.Context, tx *sql.Tx) (err error) {
-	if l.next, err = tx.PrepareContext(ctx, "SELECT node, peer, grp FROM records WHERE "+presences+
-		" AND (node, peer, grp) > (?,?,?) ORDER BY node, peer, grp LIMIT 1"); err != nil {
+	l.next, err = tx.PrepareContext(ctx, "SELECT node, peer, grp FROM records WHERE "+presences+
+		" AND (node, peer, grp) > (?,?,?) ORDER BY node, peer, grp LIMIT 1")
+	if err != nil {
 		return err
 	}
 	defer func() { _ = l.next.Close() }()
-	if l.of, err = tx.PrepareContext(ctx, "SELECT r.key, s.run, r.received FROM records r JOIN sources s ON s.id = r.source WHERE r."+presences+
-		" AND r.node = ? AND r.peer = ? AND r.grp = ? AND r.event = ? AND r.key <= ? ORDER BY r.key DESC LIMIT 1"); err != nil {
+	l.of, err = tx.PrepareContext(ctx, "SELECT r.key, s.run, r.received FROM records r JOIN sources s ON s.id = r.source WHERE r."+presences+
+		" AND r.node = ? AND r.peer = ? AND r.grp = ? AND r.event = ? AND r.key <= ? ORDER BY r.key DESC LIMIT 1")
+	if err != nil {
 		return err
 	}
 	defer func() { _ = l.of.Close() }()

@@ -81,7 +81,8 @@ func Open(ctx context.Context, path string, o Options) (_ *Store, err error) {
 		if err := setAside(path, o.Logger); err != nil {
 			return nil, err
 		}
-		if s.w, err = newWriterAfterCrash(ctx, path, o); err != nil {
+		s.w, err = newWriterAfterCrash(ctx, path, o)
+		if err != nil {
 			return nil, s.wrapError(err)
 		}
 	}
@@ -90,7 +91,9 @@ func Open(ctx context.Context, path string, o Options) (_ *Store, err error) {
 		return s, err
 	}
 	err = s.checkVersion(ctx)
-	if code := sqlitefile.Code(err); (code == sqlitefile.ReadOnly || code == sqlitefile.CannotOpen) && !pending(path) {
+	code := sqlitefile.Code(err)
+	cannotCreateFiles := code == sqlitefile.ReadOnly || code == sqlitefile.CannotOpen
+	if cannotCreateFiles && !pending(path) {
 		// SQLite cannot create its auxiliary files next to the database. No program can be writing
 		// to it then, so it is safe to read without them.
 		_ = s.read.Close()
@@ -108,7 +111,8 @@ func readSource(path string) string {
 
 // openReaders opens the connections for reading.
 func (s *Store) openReaders(source string) (err error) {
-	if s.read, err = sql.Open("sqlite", source); err == nil {
+	s.read, err = sql.Open("sqlite", source)
+	if err == nil {
 		s.read.SetMaxOpenConns(readers)
 		s.read.SetMaxIdleConns(readers)
 	}

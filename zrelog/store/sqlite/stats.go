@@ -21,7 +21,8 @@ func (s *Store) Stats(ctx context.Context) (store.Stats, error) {
 
 func fill(ctx context.Context, tx *sql.Tx, st *store.Stats) error {
 	var err error
-	if st.Bytes, err = sizeOf(ctx, tx); err != nil {
+	st.Bytes, err = sizeOf(ctx, tx)
+	if err != nil {
 		return err
 	}
 	for _, end := range []struct {

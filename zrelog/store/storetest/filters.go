@@ -77,10 +77,17 @@ func wanted(all []zrelog.Record, f store.Filter) []zrelog.Record {
 	terms := store.Terms(f.Text)
 	found := slices.DeleteFunc(slices.Clone(all), func(r zrelog.Record) bool {
 		filed := time.Unix(0, store.Filed(&r))
-		return !f.Since.IsZero() && filed.Before(f.Since) || !f.Until.IsZero() && !filed.Before(f.Until) ||
-			len(f.Nodes) > 0 && !slices.Contains(f.Nodes, r.Node) || len(f.Peers) > 0 && !slices.Contains(f.Peers, r.Peer) ||
-			len(f.Groups) > 0 && !slices.Contains(f.Groups, r.Group) || len(f.Events) > 0 && !slices.Contains(f.Events, r.Event) ||
-			f.Level > 0 && r.Level > f.Level || !hasTerms(&r, terms)
+		switch {
+		case !f.Since.IsZero() && filed.Before(f.Since),
+			!f.Until.IsZero() && !filed.Before(f.Until),
+			len(f.Nodes) > 0 && !slices.Contains(f.Nodes, r.Node),
+			len(f.Peers) > 0 && !slices.Contains(f.Peers, r.Peer),
+			len(f.Groups) > 0 && !slices.Contains(f.Groups, r.Group),
+			len(f.Events) > 0 && !slices.Contains(f.Events, r.Event),
+			f.Level > 0 && r.Level > f.Level:
+			return true
+		}
+		return !hasTerms(&r, terms)
 	})
 	if !f.Oldest {
 		slices.Reverse(found)
@@ -92,7 +99,8 @@ func hasTerms(r *zrelog.Record, terms []store.Term) bool {
 	have := strings.Fields(string(store.AppendRecord(nil, r)))
 	return !slices.ContainsFunc(terms, func(t store.Term) bool {
 		return !slices.ContainsFunc(have, func(word string) bool {
-			return word == t.Word || t.Prefix && strings.HasPrefix(word, t.Word)
+			matchesPrefix := t.Prefix && strings.HasPrefix(word, t.Word)
+			return word == t.Word || matchesPrefix
 		})
 	})
 }
@@ -151,7 +159,8 @@ func pages(t *testing.T, s store.Store) {
 				break
 			}
 			text := page.Entries[len(page.Entries)-1].Place.String()
-			if f.After, err = store.ParseCursor(text); err != nil {
+			f.After, err = store.ParseCursor(text)
+			if err != nil {
 				t.Fatal(err)
 			}
 		}

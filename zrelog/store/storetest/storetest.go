@@ -59,7 +59,9 @@ var start = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 // id returns the ID of node number n.
 func id(n int) zre.ID {
 	var id zre.ID
-	id[0], id[14], id[15] = 0xA0, byte(n>>8), byte(n)
+	id[0] = 0xA0
+	id[14] = byte(n >> 8)
+	id[15] = byte(n)
 	return id
 }
 

@@ -203,7 +203,10 @@ func last(t *testing.T, s store.Store) {
 func idleNodes(t *testing.T, s store.Store) {
 	const many = store.MaxIdle + 700
 	number := func(n int) (id zre.ID) {
-		id[0], id[1], id[2], id[3] = 0xB0, byte(n>>16), byte(n>>8), byte(n)
+		id[0] = 0xB0
+		id[1] = byte(n >> 16)
+		id[2] = byte(n >> 8)
+		id[3] = byte(n)
 		return id
 	}
 	appendAll(t, s, at(0, 1, zrelog.Record{Text: "first", Group: "LONG"}), at(24*time.Hour, 1, zrelog.Record{Text: "kept", Group: "LONG", Peer: id(2)}))

@@ -65,10 +65,12 @@ type Columns struct {
 
 // Columns returns the columns for r, and adds the rows that they refer to.
 func (n *Numbers) Columns(ctx context.Context, r *zrelog.Record) (c Columns, err error) {
-	if c.Node, err = n.node(ctx, r.Node, r.Name); err != nil {
+	c.Node, err = n.node(ctx, r.Node, r.Name)
+	if err != nil {
 		return c, err
 	}
-	if c.Source, err = cached(ctx, n.sources, Source{c.Node, r.Run, r.Name}, n.registry.Source); err != nil {
+	c.Source, err = cached(ctx, n.sources, Source{c.Node, r.Run, r.Name}, n.registry.Source)
+	if err != nil {
 		return c, err
 	}
 	if !r.Peer.IsZero() {
@@ -76,12 +78,14 @@ func (n *Numbers) Columns(ctx context.Context, r *zrelog.Record) (c Columns, err
 		if r.Event == zrelog.Enter {
 			name = r.Text
 		}
-		if c.Peer, err = n.node(ctx, r.Peer, name); err != nil {
+		c.Peer, err = n.node(ctx, r.Peer, name)
+		if err != nil {
 			return c, err
 		}
 	}
 	if r.Group != "" {
-		if c.Group, err = cached(ctx, n.groups, r.Group, n.registry.Group); err != nil {
+		c.Group, err = cached(ctx, n.groups, r.Group, n.registry.Group)
+		if err != nil {
 			return c, err
 		}
 	}
@@ -100,7 +104,8 @@ func (n *Numbers) Columns(ctx context.Context, r *zrelog.Record) (c Columns, err
 // node returns the row ID of a node, and stores its name unless that is empty.
 func (n *Numbers) node(ctx context.Context, id zre.ID, name string) (int64, error) {
 	row, ok := n.nodes[id]
-	if ok && (name == "" || name == row.Name) {
+	keepsName := name == "" || name == row.Name
+	if ok && keepsName {
 		return row.Number, nil
 	}
 	row, err := n.registry.Node(ctx, id, name)

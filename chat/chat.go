@@ -109,7 +109,8 @@ func meshOf(s *zyre.Security) string {
 	if s.Allow != "" {
 		parts = append(parts, "allow "+filepath.Base(s.Allow))
 	}
-	isListed := hooks.Of(s).OpenRoster != nil || (s.Allow != "" && s.Allow != zyre.AllowAny)
+	hasAllowList := s.Allow != "" && s.Allow != zyre.AllowAny
+	isListed := hooks.Of(s).OpenRoster != nil || hasAllowList
 	if isListed && s.Cert != nil {
 		parts = append(parts, "member "+s.Cert.PublicKey().String())
 	}

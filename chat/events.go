@@ -94,7 +94,8 @@ func presenceChanges(before, now []Person) (events []Event) {
 	for _, p := range now {
 		old, wasListed := previous[p.ID]
 		delete(previous, p.ID)
-		isRenamed := wasListed && (old.Name != p.Name || old.Member != p.Member)
+		hasOtherName := old.Name != p.Name || old.Member != p.Member
+		isRenamed := wasListed && hasOtherName
 		if old.Online != p.Online || isRenamed {
 			events = append(events, Event{Kind: Presence, Person: p})
 		}

@@ -188,7 +188,8 @@ func (b *Box) usable(ctx context.Context, need purpose) error {
 		return ctx.Err()
 	}
 	d := b.caller(ctx)
-	if b.closing && (d == nil || d.hasClosed || b.ctx.Err() != nil) {
+	mayFinish := d != nil && !d.hasClosed && b.ctx.Err() == nil
+	if b.closing && !mayFinish {
 		return zyre.ErrClosed
 	}
 	if mayDeadlock && d != nil && d.held != nil && d.held.Open() {

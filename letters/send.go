@@ -61,7 +61,8 @@ func (b *Box) try(ctx context.Context, s box.Send) func(mono.Time) {
 	waits := boxfile.Waits(l.State)
 	overdue := min(s.Wall, b.wall().UnixMilli()) - l.Expires
 	hasExpired := overdue >= 0 && overdue <= box.MaxOverdue.Milliseconds() // A misdated letter need not wait for its new date.
-	if err != nil || waits && hasExpired {
+	hasExpiredWaiting := waits && hasExpired
+	if err != nil || hasExpiredWaiting {
 		return unsent
 	}
 	if waits && l.Last != s.Peer {

@@ -35,7 +35,8 @@ func addEndpoints(endpoints []string, inbox netip.AddrPort, interfaces []netif.I
 		}
 		for _, prefix := range ifc.Addrs {
 			addr := prefix.Addr().Unmap()
-			listens := addr == bound || bound.IsUnspecified() && !netif.IsInternal(ifc.Name)
+			isCoveredByWildcard := bound.IsUnspecified() && !netif.IsInternal(ifc.Name)
+			listens := addr == bound || isCoveredByWildcard
 			endpoint := zre.Endpoint{Host: addr.String(), Port: inbox.Port()}.String()
 			if listens && addr.IsGlobalUnicast() && serves(addr) && !slices.Contains(endpoints, endpoint) {
 				more = append(more, endpoint)

@@ -59,11 +59,13 @@ type Fleet struct {
 func InviteFleet(ctx context.Context, ownerDir string, cfg zyre.Config, fleet Fleet, show func(Invitation)) (members []string, err error) {
 	f := &fleetInviter{dir: rosterfile.Dir(ownerDir), admitted: fleet.Admitted, round: make(chan struct{})}
 	f.refusals.Burst = refusalBurst
-	if f.network, err = virtual.Choose(ctx, cfg.Network); err != nil {
+	f.network, err = virtual.Choose(ctx, cfg.Network)
+	if err != nil {
 		return nil, err
 	}
 	terms := rosterfile.Terms{Prefix: fleet.Prefix, Roles: fleet.Roles, Count: fleet.Count, For: fleet.For}
-	if f.saved, err = f.dir.OpenInvitation(terms, InviteTime, virtual.Now(f.network)); err != nil {
+	f.saved, err = f.dir.OpenInvitation(terms, InviteTime, virtual.Now(f.network))
+	if err != nil {
 		return nil, err
 	}
 	f.deadline = time.Now().Add(f.saved.Expires().Sub(virtual.Now(f.network)))
@@ -76,7 +78,8 @@ func InviteFleet(ctx context.Context, ownerDir string, cfg zyre.Config, fleet Fl
 		return nil, err
 	}
 	defer closeNode(codeNode)
-	if f.node, err = startOwner(ctx, ownerDir, cfg); err != nil {
+	f.node, err = startOwner(ctx, ownerDir, cfg)
+	if err != nil {
 		return nil, err
 	}
 	defer closeNode(f.node)

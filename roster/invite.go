@@ -77,7 +77,8 @@ func Invite(ctx context.Context, ownerDir string, cfg zyre.Config, name string, 
 	withdraw := sync.OnceFunc(func() { closeNode(codeNode) })
 	defer withdraw()
 	in.codeGuard = hooks.Guard(codeNode)
-	if in.node, err = startOwner(ctx, ownerDir, cfg); err != nil {
+	in.node, err = startOwner(ctx, ownerDir, cfg)
+	if err != nil {
 		return nil, err
 	}
 	defer closeNode(in.node)

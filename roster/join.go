@@ -111,14 +111,15 @@ func sendConfirm(ctx context.Context, mesh *service.Mesh, inviter curve.Key) {
 func ask(ctx context.Context, mesh *service.Mesh, request string, inviter curve.Key) (*rosterfile.Roster, error) {
 	text, err := mesh.Call(ctx, joinService, []byte(request), service.ToKey(inviter), service.NoWait(), service.Patience(joinTimeout))
 	failure, isFailure := errors.AsType[*service.Failure](err)
+	hasCode := func(code int) bool { return isFailure && failure.Code == code }
 	switch {
-	case isFailure && failure.Code == codeUsed && inviter.IsZero():
+	case hasCode(codeUsed) && inviter.IsZero():
 		return nil, fmt.Errorf("%w is open: another device has already used the code; ask the owner for a new code", ErrNoInvitation)
-	case isFailure && (failure.Code == codeUsed || failure.Code == codeEnded):
+	case hasCode(codeUsed) || hasCode(codeEnded):
 		return nil, fmt.Errorf("%w is open: %s; ask the owner for a new code", ErrNoInvitation, failure.Text)
 	case ctx.Err() != nil && err != nil:
 		return nil, ctx.Err()
-	case isFailure && (failure.Code == codeNotSigned || failure.Code == codeRefused):
+	case hasCode(codeNotSigned) || hasCode(codeRefused):
 		return nil, fmt.Errorf("the owner's host cannot add this device: %s", failure.Text)
 	case err != nil && !inviter.IsZero():
 		return nil, fmt.Errorf("%w is open: the owner's host stopped responding while this device was joining; join again", ErrNoInvitation)

@@ -66,12 +66,13 @@ func (sm *Map) call(ctx context.Context, c *member.Call) {
 
 func resultOf(err error) member.Result {
 	failure, isFailure := errors.AsType[*service.Failure](err)
+	isNotOffered := isFailure && failure.Code == 404
 	switch {
 	case err == nil:
 		return member.Done
 	case errors.Is(err, context.DeadlineExceeded):
 		return member.Stalled
-	case errors.Is(err, service.ErrBusy) || isFailure && failure.Code == 404:
+	case errors.Is(err, service.ErrBusy) || isNotOffered:
 		return member.Refused
 	}
 	return member.Broken

@@ -147,6 +147,7 @@ func (sm *Map) receive(from zyre.ID, message []byte) {
 
 // event handles an event of the node, and must not call the node.
 func (sm *Map) event(ev *zyre.Event) {
+	hasLeftMap := ev.Kind == zyre.Leave && ev.Group == sm.group
 	switch {
 	case ev.Kind == zyre.Enter && ev.Headers[naming.LeafHeader] != "":
 		sm.input(func(mono.Time) { sm.machine.LeafEntered(ev.Peer) })
@@ -156,7 +157,7 @@ func (sm *Map) event(ev *zyre.Event) {
 			sm.readWall(sm.now())
 			sm.machine.Joined(now, sm.sender(ev.Peer))
 		})
-	case ev.Kind == zyre.Exit || ev.Kind == zyre.Leave && ev.Group == sm.group:
+	case ev.Kind == zyre.Exit || hasLeftMap:
 		sm.input(func(now mono.Time) { sm.machine.Left(now, ev.Peer, ev.Kind == zyre.Exit) })
 	case ev.Kind == zyre.Stop:
 		sm.halt()

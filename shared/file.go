@@ -244,8 +244,9 @@ func (s *file) append(w *member.Write) error {
 func (s *file) rewrite(w *member.Write) error {
 	info, err := os.Stat(s.path)
 	exists := err == nil
-	isOtherFormat := exists && (disk.StoreMoved(s.path, s.info) || info.Size() > 0 && s.seal.isBroken(s.f))
-	if isOtherFormat {
+	isReplaced := exists && disk.StoreMoved(s.path, s.info)
+	isOverwritten := exists && !isReplaced && info.Size() > 0 && s.seal.isBroken(s.f)
+	if isReplaced || isOverwritten {
 		return fmt.Errorf("%s was replaced by another file, which is left unchanged: remove it, or reopen the map to read it", s.path)
 	}
 	if exists {

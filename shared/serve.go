@@ -197,7 +197,8 @@ func (sm *Map) serveRead(ctx context.Context, r *service.Request) error {
 			release()
 			pieces = append(pieces, sm.readyFor(r))
 		}
-		if err := r.Send(ctx, pieces...); err != nil || ready && !follows {
+		isLast := ready && !follows
+		if err := r.Send(ctx, pieces...); err != nil || isLast {
 			return err
 		}
 	}

@@ -64,7 +64,7 @@ type watcher struct {
 	first []string // initial keys that have not been reported yet, sorted
 	ready bool     // the end of the initial keys has been reported
 
-	order   list.List // of *engine.Change
+	order   list.List // contains *engine.Change, oldest first
 	pending map[string]*list.Element
 	batch   []engine.Change
 	wake    chan struct{}
@@ -130,7 +130,8 @@ func (sm *Map) nextChanges(ctx context.Context, w *watcher, limit int) (changes 
 
 // add records a change. A key that is created and deleted before the watcher sees it uses no memory.
 func (w *watcher) add(c engine.Change) {
-	if !strings.HasPrefix(c.Key, w.prefix) || w.exact && c.Key != w.prefix {
+	isOtherKey := w.exact && c.Key != w.prefix
+	if !strings.HasPrefix(c.Key, w.prefix) || isOtherKey {
 		return
 	}
 	place := w.pending[c.Key]

@@ -150,7 +150,8 @@ func (e *Engine) Reported(now mono.Time, site string, report Report) {
 		}
 		news := span.Last > r.reported
 		r.reported = max(r.reported, span.Last)
-		if keeps[r] || news && r.hasGap() {
+		revealsGap := news && r.hasGap()
+		if keeps[r] || revealsGap {
 			e.gapSeenAt = e.gapSeenAt.Min(now)
 		}
 	}

@@ -298,7 +298,8 @@ func (e *Engine) noteMark(now mono.Time, s Shout) {
 		e.resolveDualActive(now)
 	}
 	r := e.runs.find(s.Site, s.Run)
-	if r == nil && (s.Number == 1 || e.acceptFrom == mono.Never) {
+	mayStartRun := s.Number == 1 || e.acceptFrom == mono.Never
+	if r == nil && mayStartRun {
 		r = e.runs.add(now, s.Site, s.Group, s.Run)
 		r.start(s.Number)
 	}
@@ -374,7 +375,10 @@ func (e *Engine) arrive(now mono.Time, s Shout) {
 
 // isLayerShout reports whether a shout belongs to services or shared maps.
 func isLayerShout(frame []byte) bool {
-	return len(frame) >= 5 && (string(frame[:5]) == "ZSV1 " || string(frame[:5]) == "ZKV1 ")
+	if len(frame) < 5 {
+		return false
+	}
+	return string(frame[:5]) == "ZSV1 " || string(frame[:5]) == "ZKV1 "
 }
 
 func numberKey(s *Shout) string { return s.ID() + " " + s.Site }

@@ -104,7 +104,8 @@ func (h *held) expire(earlyNow, now mono.Time) (dropped []*item) {
 			transfer = min(transfer+transferTime(len(it.key)), maxTransfer)
 			old = earlyNow.Sub(it.at) > h.earlyTime+transfer
 		}
-		if !it.finished && (old || h.bytes > keepBytes) {
+		exceedsLimit := old || h.bytes > keepBytes
+		if !it.finished && exceedsLimit {
 			h.end(it)
 			if !it.early {
 				dropped = append(dropped, it)

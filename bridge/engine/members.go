@@ -175,7 +175,10 @@ func (e *Engine) advance(now mono.Time) {
 		e.yielded = false
 	}
 	acted := e.acting
-	e.acting = actor == e.cfg.ID && e.link && len(e.otherSite) == 0 && (acted || e.mayTakeOver(now))
+	isEligible := actor == e.cfg.ID && e.link && len(e.otherSite) == 0
+	staysActive := isEligible && acted
+	takesOver := isEligible && !acted && e.mayTakeOver(now)
+	e.acting = staysActive || takesOver
 	if acted && !e.acting {
 		e.fx.Ping = true // The answer shows whether the next bridge has to wait.
 	}

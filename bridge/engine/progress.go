@@ -53,7 +53,8 @@ func (e *Engine) reached(now, at mono.Time) bool {
 // Carrying records that a PING is in flight on a link that seems to work. loaded means that queued
 // data is delaying the PING, not just latency. The driver calls it every TickTime while that lasts.
 func (e *Engine) Carrying(now mono.Time, loaded bool) {
-	busy := e.published > e.confirmed || e.activeID == e.cfg.ID && loaded
+	isActiveUnderLoad := e.activeID == e.cfg.ID && loaded
+	busy := e.published > e.confirmed || isActiveUnderLoad
 	if busy {
 		e.sendBusy(now)
 	}

@@ -170,7 +170,9 @@ func (rs *runs) receive(now, serverTime mono.Time, s Shout) (ready []Shout, gap 
 	// Answers come in order, so the first one starts the run, unless a report may still provide
 	// more information.
 	awaitsReport := rs.reporting[s.Site] && r.reported == 0
-	if r.next == 0 && (s.Number == 1 || s.retransmitted && !awaitsReport) {
+	isFirstAnswer := s.retransmitted && !awaitsReport
+	startsRun := s.Number == 1 || isFirstAnswer
+	if r.next == 0 && startsRun {
 		r.start(s.Number)
 	}
 	if s.Number < r.next {

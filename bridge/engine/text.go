@@ -124,5 +124,9 @@ func Decode(word string) (string, bool) {
 }
 
 func special(c rune) bool {
-	return (c < '0' || c > '9') && (c < 'A' || c > 'Z') && (c < 'a' || c > 'z') && c != '-' && c != '_'
+	switch {
+	case '0' <= c && c <= '9', 'A' <= c && c <= 'Z', 'a' <= c && c <= 'z':
+		return false
+	}
+	return c != '-' && c != '_'
 }

@@ -168,6 +168,8 @@ func (c *Candidate) Answered(now mono.Time, a Ask, sent mono.Time, s State, ok b
 		c.reported[a.Voter] = s.Highest
 	}
 	promised := ok && s.Holder == c.id && s.Epoch == a.Epoch && s.Left > 0
+	isRoundOver := a.Epoch != c.epoch || c.phase <= polling
+	asksForPromise := a.Verb == Take || a.Verb == Keep
 	switch {
 	case a.Verb == Show && c.phase == polling:
 		trip := now.Sub(sent)
@@ -193,9 +195,9 @@ func (c *Candidate) Answered(now mono.Time, a Ask, sent mono.Time, s State, ok b
 			c.next = now
 			c.losses = 0
 		}
-	case a.Verb == Take && promised && (a.Epoch != c.epoch || c.phase <= polling):
+	case a.Verb == Take && promised && isRoundOver:
 		c.asks = append(c.asks, Ask{a.Voter, Free, a.Epoch, c.roundTimeout()}) // it came too late
-	case (a.Verb == Take || a.Verb == Keep) && promised && c.phase == holding && a.Epoch == c.epoch:
+	case asksForPromise && promised && c.phase == holding && a.Epoch == c.epoch:
 		c.until[a.Voter] = max(c.until[a.Voter], sent.Add(s.Left))
 	}
 }

@@ -114,7 +114,8 @@ func (v *Voter) Take(now mono.Time, caller zre.ID, epoch uint64) State {
 
 // Keep renews the promise of a running term, or adds this voter to it.
 func (v *Voter) Keep(now mono.Time, caller zre.ID, epoch uint64) State {
-	if v.until <= now || v.kept.Holder == caller && v.kept.Epoch == epoch {
+	isPromisedTerm := v.kept.Holder == caller && v.kept.Epoch == epoch
+	if v.until <= now || isPromisedTerm {
 		v.promise(now, caller, epoch)
 	}
 	return v.Show(now)

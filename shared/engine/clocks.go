@@ -42,7 +42,8 @@ func (m *Map) TrustClocks(now int64, members []zre.ID) {
 // votes returns the offsets of the clocks that are trusted and set.
 func (m *Map) votes(now int64) (votes []int64) {
 	for id, ahead := range m.clocks { // in any order
-		if id != m.id && (m.trusted == nil || m.trusted[id]) {
+		isTrusted := m.trusted == nil || m.trusted[id]
+		if id != m.id && isTrusted {
 			votes = append(votes, ahead)
 		}
 	}

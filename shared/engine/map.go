@@ -32,7 +32,7 @@ type Map struct {
 
 	count, deleted int
 	bytes          int64
-	boundBytes     int64 // of all owners
+	boundBytes     int64 // the size of the bound entries of all owners
 	digests        [256]uint64
 	uncounted      uncounted
 

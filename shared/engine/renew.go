@@ -25,7 +25,9 @@ func (m *Map) Reconcile(now int64, from zre.ID, data []byte, left time.Duration)
 		return err
 	}
 	it := m.items[e.Key]
-	if held := it.held(e); it != nil && (held == nil || held.Stamp.Compare(e.Stamp) < 0) {
+	held := it.held(e)
+	isNewer := held == nil || held.Stamp.Compare(e.Stamp) < 0
+	if it != nil && isNewer {
 		defend := func(own *Entry) {
 			if own.mayOverrule(e) && m.isLater(now, own, e, from, left == justWritten) {
 				m.renew(now, own, e)
@@ -53,7 +55,8 @@ func (e *Entry) mayHaveSeen(other *Entry) bool {
 	// opposite order.
 	isCutOff := len(e.seen) == maxSeen && other.Stamp.Compare(e.seen[maxSeen-1]) < 0
 	mayBeOmitted := isCutOff || e.Stamp.Writer == other.Stamp.Writer
-	return slices.ContainsFunc(e.seen, covers) || (mayBeOmitted && other.time > e.time)
+	isPresumedSeen := mayBeOmitted && other.time > e.time
+	return slices.ContainsFunc(e.seen, covers) || isPresumedSeen
 }
 
 // isLater reports whether own, a write that this member has performed, was made after e. It consults
@@ -70,7 +73,10 @@ func (m *Map) isLater(now int64, own, e *Entry, holder zre.ID, isFresh bool) boo
 	hasReached := func(offset int64) bool { return now+offset+clockTolerance.Milliseconds() >= e.time }
 	// The clock that dated own counts as if it had never been changed. But now can miss a suspend, so the current
 	// clock counts too, unless the device has booted offline, and may have corrected its clock on reconnecting.
-	isPast := hasReached(m.timeOf(now, own)-own.writtenAt) || (own.hadMet && hasReached(m.writeOffset(now)))
+	isPast := hasReached(m.timeOf(now, own) - own.writtenAt)
+	if !isPast && own.hadMet {
+		isPast = hasReached(m.writeOffset(now))
+	}
 	_, isMember := m.clocks[e.Stamp.Writer]
 	// A writer that this member cannot reach shows that it is running by answering a renewal with its own.
 	isAnswer := own.renewals < maxRenewals && e.Stamp.Millis() <= own.Stamp.Millis()+1

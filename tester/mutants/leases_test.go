@@ -37,7 +37,7 @@ var leaseMutants = []scripted{
 		`return pollPause + time.Duration(c.rng.Int64N(int64(pollPause)))`, `return pollPause`, "lease/engine.TestCandidatesPollAtDifferentTimes",
 	}, {
 		"lease-keep-renews", "a voter that reconnects soon supports the holder", "lease/engine/Voter.Keep",
-		`if until <= now || kept.Holder == caller && kept.Epoch == epoch {`, `if kept.Holder == caller && kept.Epoch == epoch {`, "lease/engine.TestOneHolder",
+		`if until <= now || isPromisedTerm {`, `if isPromisedTerm {`, "lease/engine.TestOneHolder",
 	}, {
 		"lease-driver-counts-late", "a promise is timed from the request", "lease/internal/machine/Candidate.Answered",
 		`Answered(now, ask.Ask, ask.Made,`, `Answered(now, ask.Ask, max(ask.Made, now),`, "lease.TestLateAnswersDoNotLengthenATerm",

@@ -128,7 +128,10 @@ func (e *Engine) pump(now mono.Time, r *Run) {
 		m := r.message("PART")
 		room := min(e.room(&m), partSize)
 		mayBeLast := len(r.pieces) == 1 && len(r.pieces[0]) <= room
-		if mayBeLast && (r.finished && r.err == nil || !r.finished && now < r.linger) {
+		hasSucceeded := r.finished && r.err == nil
+		isLingering := !r.finished && now < r.linger
+		mayGoWithDone := hasSucceeded || isLingering
+		if mayBeLast && mayGoWithDone {
 			break
 		}
 		if room <= 0 {
@@ -165,8 +168,9 @@ func (e *Engine) sendEnd(r *Run) {
 	if len(r.pieces) > 0 {
 		size := len(r.pieces[0])
 		fits := size <= e.room(&m)
+		needsParts := len(r.pieces) > 1 || r.err != nil || !fits || size > partSize
 		switch {
-		case r.Streams && (len(r.pieces) > 1 || r.err != nil || !fits || size > partSize):
+		case r.Streams && needsParts:
 			return
 		case fits:
 			m.Data = r.pieces[0]

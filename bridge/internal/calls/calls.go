@@ -134,7 +134,7 @@ func (e *Engine) answer(now mono.Time, in *imported, c *Call, m *Message) {
 	case c == nil, verb == "CHECK":
 	case verb == "BUSY" || m.noResponders():
 		e.refused(now, c, m)
-	case verb != "PART" && (m.get(codeHeader) != "" || m.get(errorHeader) != ""):
+	case verb != "PART" && m.reportsFailure():
 		e.end(now, c, nil, failureOf(m))
 	case !c.continues(m):
 		e.failInDoubt(now, c, "a chunk of the answer was lost between the sites")
@@ -151,10 +151,14 @@ func (e *Engine) answer(now mono.Time, in *imported, c *Call, m *Message) {
 	}
 }
 
+// reportsFailure reports whether m has an error code or an error text.
+func (m *Message) reportsFailure() bool { return m.get(codeHeader) != "" || m.get(errorHeader) != "" }
+
 // continues reports whether no chunk is missing before m, according to its sender.
 func (c *Call) continues(m *Message) bool {
 	offset, err := m.number(offsetHeader)
-	return m.get(offsetHeader) == "" || err == nil && offset == c.received
+	isNext := err == nil && offset == c.received
+	return m.get(offsetHeader) == "" || isNext
 }
 
 // refused retries a refused call on another route.

@@ -161,7 +161,8 @@ func (e *Engine) Tick(now mono.Time) {
 	e.takeShoutEffects()
 	e.logLosses(now)
 	// A request that is still queued on a busy link is not repeated.
-	if now.Sub(e.lastRound) >= pollInterval && (e.answered >= e.lastRound || !e.link) {
+	mayRepeat := e.answered >= e.lastRound || !e.link
+	if now.Sub(e.lastRound) >= pollInterval && mayRepeat {
 		e.round(now)
 	}
 	for _, x := range e.exports {

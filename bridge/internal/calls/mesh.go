@@ -68,7 +68,10 @@ func (e *Engine) Exited(peer zre.ID) {
 // instances returns the peers that offer a service, may serve it, and are not bridges.
 func (m *mesh) instances(name string) (ids []zre.ID) {
 	for _, id := range m.offers[name] {
-		if len(m.bridges[id]) == 0 && (m.mayServe == nil || m.mayServe(id, name)) {
+		if len(m.bridges[id]) > 0 {
+			continue
+		}
+		if m.mayServe == nil || m.mayServe(id, name) {
 			ids = append(ids, id)
 		}
 	}

@@ -212,11 +212,12 @@ func (e *Engine) control(now mono.Time, m *Message) error {
 func (e *Engine) checkRuns(now mono.Time) {
 	var silent []*Run
 	for _, r := range e.runs.sorted() {
+		needsCaller := r.Key == "" || r.finished
 		switch {
 		case r.finished && now.Sub(r.began) >= r.Timeout:
 			e.abort(now, r, deadlinePassed())
 			e.removeRun(r)
-		case r.direct && (r.Key == "" || r.finished) && now.Sub(max(r.progressAt, r.checkedAt)) >= callerCheckDelay && e.link:
+		case r.direct && needsCaller && now.Sub(max(r.progressAt, r.checkedAt)) >= callerCheckDelay && e.link:
 			silent = append(silent, r)
 		}
 	}

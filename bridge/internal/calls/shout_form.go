@@ -63,14 +63,17 @@ func (e *Engine) tooLarge(s *engine.Shout) bool {
 
 // parseShout reads a shout. site and group are the encoded words of its subject.
 func parseShout(site, group string, m *Message) (s engine.Shout, err error) {
-	if s.Site, err = decodeName("site", site); err != nil {
+	s.Site, err = decodeName("site", site)
+	if err != nil {
 		return s, err
 	}
-	if s.Group, err = decodeName("group", group); err != nil {
+	s.Group, err = decodeName("group", group)
+	if err != nil {
 		return s, err
 	}
 	s.Peer, _ = zre.ParseID(m.get(peerHeader)) // An author need not be a node.
-	if s.Frames, err = parseFrames(m); err != nil {
+	s.Frames, err = parseFrames(m)
+	if err != nil {
 		return s, err
 	}
 	head := m.get(headHeader)
@@ -175,7 +178,8 @@ func (e *Engine) reportMessages(report *engine.Report) (all []Message) {
 
 func parseReport(m *Message) (report engine.Report, err error) {
 	_, id, state := m.head()
-	if report.Bridge, err = zre.ParseID(id); err != nil {
+	report.Bridge, err = zre.ParseID(id)
+	if err != nil {
 		return report, fmt.Errorf("header %s: %w", headHeader, err)
 	}
 	report.Key = m.get(nodeKeyHeader)
@@ -232,10 +236,12 @@ func parseSpans(data []byte) (spans []engine.Span, err error) {
 		if err != nil || first < 1 || last < 0 || len(s.Run) != 16 {
 			return nil, fmt.Errorf("line %.80q: expected a site, a group, a run and four numbers", line)
 		}
-		if s.Site, err = decodeName("site", s.Site); err != nil {
+		s.Site, err = decodeName("site", s.Site)
+		if err != nil {
 			return nil, err
 		}
-		if s.Group, err = decodeName("group", s.Group); err != nil {
+		s.Group, err = decodeName("group", s.Group)
+		if err != nil {
 			return nil, err
 		}
 		s.First = uint64(first)

@@ -133,7 +133,8 @@ func (o *Outbox) dispatch(now mono.Time, c *Chain) bool {
 	l := &c.Letter
 	here := o.receivers(l)
 	peer := o.bound(l)
-	if len(here) == 0 || !peer.IsZero() && !slices.Contains(here, peer) {
+	isBoundPeerOffline := !peer.IsZero() && !slices.Contains(here, peer)
+	if len(here) == 0 || isBoundPeerOffline {
 		o.idle(c, peer)
 		return false
 	}

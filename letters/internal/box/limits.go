@@ -58,6 +58,7 @@ type Draft struct {
 // Check returns an error if the letter is invalid, regardless of the box's limits.
 func (d *Draft) Check() error {
 	life := d.Expires.Sub(d.Now)
+	isLifeOutOfRange := life <= 0 || life > maxLife
 	switch {
 	case d.To.IsZero() && d.Service == Inbox:
 		return errors.New("letter: no receiver: expected a node ID, a member, or a service other than inbox")
@@ -65,7 +66,7 @@ func (d *Draft) Check() error {
 		return fmt.Errorf("%w: %d bytes exceed the limit of %d", ErrTooLarge, d.Size, maxBody)
 	case len(d.Lane) > maxLane:
 		return fmt.Errorf("letter: the lane name is %d bytes long, and the limit is %d", len(d.Lane), maxLane)
-	case !d.Expires.IsZero() && (life <= 0 || life > maxLife):
+	case !d.Expires.IsZero() && isLifeOutOfRange:
 		return fmt.Errorf("letter: invalid expiry time %v: expected a time in the next ten years", d.Expires.Round(0))
 	}
 	return nil

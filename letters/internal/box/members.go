@@ -117,7 +117,8 @@ func (o *Outbox) receivers(l *Letter) []zre.ID {
 // or zero.
 func (o *Outbox) unauthorizedPeer(l *Letter) zre.ID {
 	for _, id := range o.instancesOf(l.Service) {
-		isMeant := l.To == id || l.To.IsZero() && l.Member == ""
+		isForAnyInstance := l.To.IsZero() && l.Member == ""
+		isMeant := l.To == id || isForAnyInstance
 		if isMeant && !o.admits(l, id) {
 			return id
 		}

@@ -211,7 +211,8 @@ func (n *names) best(name string, old Name, claims []*claim) Name {
 		holder := n.peers[best.Peer]
 		holderIsConnected := holder != nil && holder.Name.Name == name
 		isVacant := !holderIsConnected || c.replaces == best.Peer
-		wins := c.Rank > best.Rank || c.Rank == best.Rank && isVacant
+		winsTie := c.Rank == best.Rank && isVacant
+		wins := c.Rank > best.Rank || winsTie
 		if wins && c.Peer != best.Peer {
 			best = c.Name
 		}

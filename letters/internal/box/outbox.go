@@ -167,7 +167,10 @@ func (o *Outbox) Joined(now mono.Time, id zre.ID, service string) {
 		in.ids = append(in.ids, id)
 	}
 	for _, c := range o.chains { // in any order
-		mayTake := c.Letter.Service == service && (c.Letter.To == id || c.Letter.To.IsZero())
+		if c.Letter.Service != service {
+			continue
+		}
+		mayTake := c.Letter.To == id || c.Letter.To.IsZero()
 		if mayTake && c.phase != sending {
 			o.retryNow(now, c)
 		}
@@ -327,6 +330,11 @@ func (o *Outbox) dequeue(c *Chain) {
 
 // newQueue returns a heap of chains, ordered by when they are due.
 func newQueue() *mono.Heap[Chain] {
-	sooner := func(a, b *Chain) bool { return a.at < b.at || a.at == b.at && a.Letter.Seq < b.Letter.Seq }
+	sooner := func(a, b *Chain) bool {
+		if a.at != b.at {
+			return a.at < b.at
+		}
+		return a.Letter.Seq < b.Letter.Seq
+	}
 	return mono.NewHeap(sooner, func(c *Chain) *mono.HeapPlace { return &c.inQueue })
 }

@@ -111,7 +111,8 @@ func (e *Engine) Changed(chain string) {
 func (e *Engine) Head(now mono.Time, chain string, head *Letter, last zre.ID) {
 	since := e.reading[chain]
 	delete(e.reading, chain)
-	if stale := since == changed || since == grown && head == nil; stale {
+	mayHaveMissedHead := since == grown && head == nil
+	if stale := since == changed || mayHaveMissedHead; stale {
 		e.Changed(chain)
 		return
 	}

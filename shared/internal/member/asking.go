@@ -68,9 +68,17 @@ func (c *Call) isStuck() bool { return c.silent || c.tooLong }
 func (c *Call) hasBegun() bool { return c.entries > 0 || c.state == stateComplete }
 
 // needsPoll reports whether it matters if the member has gone silent.
-func (c *Call) needsPoll() bool { return c.hasTurn() || !c.member.responds && !c.member.listens }
+func (c *Call) needsPoll() bool {
+	if c.hasTurn() {
+		return true
+	}
+	return !c.member.responds && !c.member.listens
+}
 
-func (m *Machine) mayAsk() bool { return m.started && (m.phase == Opening || m.phase == Open) }
+func (m *Machine) mayAsk() bool {
+	isActive := m.phase == Opening || m.phase == Open
+	return m.started && isActive
+}
 
 // tickAsking starts the sync calls that are due.
 func (m *Machine) tickAsking(now mono.Time) {
@@ -228,7 +236,8 @@ func (m *Machine) syncEnded(now mono.Time, c *Call, result Result) {
 	switch {
 	case result != Done:
 		p.failed = true
-		p.listens = p.listens || result == Refused && !p.responds
+		onlyListens := result == Refused && !p.responds
+		p.listens = p.listens || onlyListens
 		if !p.gone {
 			m.scheduleOf(p).Retry(now, p.id)
 		}
@@ -253,7 +262,8 @@ func (m *Machine) syncEnded(now mono.Time, c *Call, result Result) {
 		}
 		if p.rights.Keeps() {
 			m.trusted = m.trusted || c.state == stateComplete
-			m.plausible = m.plausible || c.state == "" && c.entries > 0
+			hasEntriesWithoutState := c.state == "" && c.entries > 0
+			m.plausible = m.plausible || hasEntriesWithoutState
 		}
 	}
 }

@@ -10,7 +10,7 @@ import (
 // backlog holds the entries that one member has not acknowledged: the newest of each slot, in the order
 // in which the slots were queued. The zero value is empty.
 type backlog struct {
-	order list.List // of *engine.Entry
+	order list.List // contains *engine.Entry, in queue order
 	slots map[string]*list.Element
 	bytes int
 }

@@ -139,7 +139,12 @@ func (d *disk) finish(now mono.Time) {
 }
 
 // isIdle reports whether no write or flush is in progress. d may be nil.
-func (d *disk) isIdle() bool { return d == nil || d.write == nil && !d.flushing }
+func (d *disk) isIdle() bool {
+	if d == nil {
+		return true
+	}
+	return d.write == nil && !d.flushing
+}
 
 // incompleteErr returns why the file is missing entries, or nil if it is complete. d may be nil.
 func (d *disk) incompleteErr() error {
@@ -157,8 +162,11 @@ func (m *Machine) tickDisk(now mono.Time) {
 	m.endWaits(nil)
 	live := m.content.Bytes() + m.overdue.bytes
 	d.wantsRewrite = d.wantsRewrite || d.size-live >= rewriteAbove+live
-	mayTry := d.err == nil || now >= d.retryAt || len(d.waits) > 0 && now >= d.demandAt
-	d.rewriteDue = mayTry && (d.needsRewrite || d.wantsRewrite && now >= d.rewriteAt)
+	isRetryDemanded := len(d.waits) > 0 && now >= d.demandAt
+	mayTry := d.err == nil || now >= d.retryAt || isRetryDemanded
+	isCompactionDue := d.wantsRewrite && now >= d.rewriteAt
+	shouldRewrite := d.needsRewrite || isCompactionDue
+	d.rewriteDue = mayTry && shouldRewrite
 	switch {
 	case d.write != nil:
 	case !mayTry:
@@ -190,7 +198,8 @@ func (m *Machine) beginWrite(now mono.Time, w *Write) {
 }
 
 func (d *disk) mayFlush() bool {
-	isRewriting := d.needsRewrite || d.rewriteDue || d.write != nil && d.write.Whole
+	isWritingWhole := d.write != nil && d.write.Whole
+	isRewriting := d.needsRewrite || d.rewriteDue || isWritingWhole
 	return !d.flushing && !isRewriting
 }
 
@@ -198,7 +207,13 @@ func (d *disk) mayFlush() bool {
 // flush detects whether the file was moved.
 func (d *disk) isFlushDue(now mono.Time) bool {
 	isAwaited := func(w *Wait) bool { return w.flush && w.upTo <= d.written }
-	return now >= d.flushAt || d.written > d.flushed && (d.finishing || slices.ContainsFunc(d.waits, isAwaited))
+	switch {
+	case now >= d.flushAt:
+		return true
+	case d.written <= d.flushed:
+		return false
+	}
+	return d.finishing || slices.ContainsFunc(d.waits, isAwaited)
 }
 
 func (m *Machine) beginFlush(now mono.Time) {
@@ -230,8 +245,9 @@ func (m *Machine) endWaits(err error) {
 	d := m.disk
 	d.waits = slices.DeleteFunc(d.waits, func(w *Wait) bool {
 		isWritten := w.upTo <= d.written
+		awaitsFlush := w.flush && w.upTo > d.flushed
 		switch {
-		case isWritten && (!w.flush || w.upTo <= d.flushed):
+		case isWritten && !awaitsFlush:
 		case !isWritten && err != nil:
 			w.Err = err
 		default:

@@ -231,7 +231,10 @@ func (m *Machine) take(now mono.Time, p *member, message []byte, left time.Durat
 
 // mayRepeat reports whether this member may still write the key of a message.
 func (m *Machine) mayRepeat(message []byte) bool {
-	return m.phase == Open && (m.own.Keeps() || m.own.Writes(keyOf(message)))
+	if m.phase != Open {
+		return false
+	}
+	return m.own.Keeps() || m.own.Writes(keyOf(message))
 }
 
 // report logs the first refused entry of a peer.

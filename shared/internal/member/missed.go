@@ -38,7 +38,10 @@ func (m *Machine) HasUnsent() bool { return m.missed.isFinal }
 // repeatMissed queues the missed entries that are still current for each member that accepts put.
 func (m *Machine) repeatMissed() {
 	for _, e := range m.missed.entries.first(math.MaxInt) {
-		isCurrent := m.content.Newest(e.Key) == e.Stamp && (e.Deleted() || m.content.Get(e.Key) == e)
+		if m.content.Newest(e.Key) != e.Stamp {
+			continue
+		}
+		isCurrent := e.Deleted() || m.content.Get(e.Key) == e
 		if !isCurrent || !m.own.Writes(e.Key) {
 			continue
 		}

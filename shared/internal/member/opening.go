@@ -98,8 +98,11 @@ func (m *Machine) awaited() (id zre.ID, ok bool) {
 		if p.answered {
 			continue
 		}
-		isStuck := p.failed || p.sync != nil && p.sync.isStuck()
-		isExcused := p.listens || !p.maySupply() || m.trusted && (isStuck || p.waits)
+		isSyncStuck := p.sync != nil && p.sync.isStuck()
+		isStuck := p.failed || isSyncStuck
+		isDelayed := isStuck || p.waits
+		isNotWorthWaiting := m.trusted && isDelayed
+		isExcused := p.listens || !p.maySupply() || isNotWorthWaiting
 		if !isExcused {
 			return p.id, true
 		}
@@ -125,7 +128,10 @@ func (m *Machine) adoptInterruption(now mono.Time, waited time.Duration) {
 // awaitsUnjoined reports whether a member that has not joined yet may have entries.
 func (m *Machine) awaitsUnjoined() bool {
 	isStranger := func(id zre.ID) bool { return id != m.id && m.members[id] == nil }
-	return !m.searched && (!m.trusted || slices.ContainsFunc(m.expected, isStranger))
+	if m.searched {
+		return false
+	}
+	return !m.trusted || slices.ContainsFunc(m.expected, isStranger)
 }
 
 // unheard returns members that a new member has yet to hear from. Two are enough to tell every caller

@@ -93,7 +93,8 @@ const (
 // synchronized.
 func (m *Machine) tickOverdue(now mono.Time, opens bool) {
 	endsAll := now >= m.overdue.next() || len(m.overdue.keys) > maxOverdue
-	if m.phase != Open || !endsAll && !opens {
+	isDue := endsAll || opens
+	if m.phase != Open || !isDue {
 		return
 	}
 	for _, k := range m.overdue.sorted() {
@@ -137,7 +138,8 @@ func (m *Machine) queueStored() {
 // Overdue returns the tombstones to send before the entries in the first response to a caller, which
 // may hold older values of overdue keys.
 func (m *Machine) Overdue(q *Question) (pieces [][]byte) {
-	if len(q.Digests) == 0 || q.waited || q.member != nil && q.member.served {
+	wasServed := q.member != nil && q.member.served
+	if len(q.Digests) == 0 || q.waited || wasServed {
 		return nil
 	}
 	q.Listed += len(m.overdue.keys)

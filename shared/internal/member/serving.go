@@ -75,8 +75,10 @@ func (m *Machine) holds(q *Question, unheard []zre.ID) bool {
 		return false
 	}
 	state := m.stateFor(q.Caller.ID, unheard)
-	mayLack := state == stateInterrupted || state == stateNew && !m.searched
-	return state == stateWaiting || mayLack && !q.TakesState
+	isStillSearching := state == stateNew && !m.searched
+	mayLack := state == stateInterrupted || isStillSearching
+	wouldMislead := mayLack && !q.TakesState
+	return state == stateWaiting || wouldMislead
 }
 
 // release resumes the questions that no longer need to be delayed.
@@ -132,7 +134,8 @@ func (m *Machine) Served(q *Question, complete bool) {
 	m.held = slices.DeleteFunc(m.held, func(other *Question) bool { return other == q })
 	if p := q.member; p != nil {
 		p.serving--
-		p.served = p.served || complete && !q.waited
+		isFullyServed := complete && !q.waited
+		p.served = p.served || isFullyServed
 		if complete && q.difference != nil {
 			p.sentFor = q.difference
 		}

@@ -80,7 +80,8 @@ func malformedFile(object string) string {
 
 func malformedKey(object string) string {
 	name, key, hasKey := strings.Cut(object, "/")
-	if name == "" || hasKey && key == "" {
+	hasEmptyKey := hasKey && key == ""
+	if name == "" || hasEmptyKey {
 		return "it must have the form map, map/key or map/*"
 	}
 	// A wildcard can extend into the key, which may contain any character.

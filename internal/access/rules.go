@@ -169,5 +169,6 @@ func (p *pattern) matches(name, object string) bool {
 // matchesBelow reports whether the pattern covers any object that begins with prefix.
 func (p *pattern) matchesBelow(name, prefix string) bool {
 	first := strings.ReplaceAll(p.parts[0], ownName, name)
-	return strings.HasPrefix(first, prefix) || len(p.parts) > 1 && strings.HasPrefix(prefix, first)
+	wildcardReachesPrefix := len(p.parts) > 1 && strings.HasPrefix(prefix, first)
+	return strings.HasPrefix(first, prefix) || wildcardReachesPrefix
 }

@@ -12,7 +12,7 @@ const maxVerdicts = 4096
 // call does not depend on the number of rules. It is not safe for concurrent use.
 type ServiceChecker struct {
 	guard    *Guard
-	policy   *Policy // of the verdicts
+	policy   *Policy // the rules under which the cached verdicts were made
 	verdicts map[question]bool
 }
 

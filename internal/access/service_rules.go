@@ -38,7 +38,8 @@ var systemEndpoints = []string{"$ping", "$info", "$stats"}
 func IsReservedService(name string) bool {
 	service, endpoint, _ := strings.Cut(name, ".")
 	layer, _, isLayer := strings.Cut(service, "/")
-	return name == offers || name == ResultsService || isLayer && slices.Contains(layerEndpoints[layer+"/"], endpoint)
+	isLayerEndpoint := isLayer && slices.Contains(layerEndpoints[layer+"/"], endpoint)
+	return name == offers || name == ResultsService || isLayerEndpoint
 }
 
 // isOffer reports whether body has the form of content.Content.Offer.
@@ -60,16 +61,24 @@ func AllowsService(p *Policy, key curve.Key, verb Verb, name string, body []byte
 	switch {
 	case slices.Contains(systemEndpoints, endpoint):
 		return verb == Call || MayOfferService(p, key, service)
-	case IsReservedService(name) && (name != offers || isOffer(body)):
+	case name == offers:
+		if isOffer(body) {
+			return true
+		}
+	case IsReservedService(name):
 		return true
 	}
-	return p.Allows(key, verb, service) || dotted && p.Allows(key, verb, name)
+	if p.Allows(key, verb, service) {
+		return true
+	}
+	return dotted && p.Allows(key, verb, name)
 }
 
 // MayOfferService reports whether the owner of key may serve a service, or an endpoint that a rule names.
 func MayOfferService(p *Policy, key curve.Key, service string) bool {
 	layer, _, isLayer := strings.Cut(service, "/")
-	isOwn := service == offers || service == ResultsService || isLayer && layerEndpoints[layer+"/"] != nil
+	isLayerService := isLayer && layerEndpoints[layer+"/"] != nil
+	isOwn := service == offers || service == ResultsService || isLayerService
 	return isOwn || p.Allows(key, Serve, service) || p.AllowsEndpoint(key, Serve, service)
 }
 

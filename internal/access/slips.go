@@ -101,8 +101,10 @@ func sharedPath(verb Verb, model, object string) string {
 func looksLikeExtension(object, other string) bool {
 	name, hasDot := strings.CutPrefix(object, ".")
 	hasCapitals := func(s string) bool { return s != strings.ToLower(s) }
-	isAlike := len(name) <= maxExtension && (!hasCapitals(name) || hasCapitals(other))
-	return !strings.ContainsAny(name, "."+Any) && (hasDot || isAlike)
+	hasSimilarCase := !hasCapitals(name) || hasCapitals(other)
+	isAlike := len(name) <= maxExtension && hasSimilarCase
+	mayBeExtension := hasDot || isAlike
+	return !strings.ContainsAny(name, "."+Any) && mayBeExtension
 }
 
 // meaning says what an object without a prefix covers, in words that follow it in a sentence.
@@ -175,7 +177,10 @@ func looksLikeList(name string) bool {
 		return strings.HasPrefix(word, TopicPrefix) || strings.HasPrefix(word, PortPrefix)
 	}
 	isPlain := func(word string) bool { return !strings.Contains(word, "/") && len(path.Ext(word)) < 2 }
-	return len(words) > 1 && (slices.ContainsFunc(words[1:], hasPrefix) || !slices.ContainsFunc(words, isPlain))
+	if len(words) < 2 {
+		return false
+	}
+	return slices.ContainsFunc(words[1:], hasPrefix) || !slices.ContainsFunc(words, isPlain)
 }
 
 // coversPortsByChance reports whether a pattern for services, such as p*, matches a port.

@@ -36,7 +36,7 @@ type chunk struct {
 // bodyRef attaches a Body to a message.
 type bodyRef struct {
 	body   *Body
-	number int64 // of the message
+	number int64 // the number of the message that carries body
 	end    int   // where the rest of the message ends in its chunk
 }
 

@@ -33,7 +33,8 @@ func (r *Evidence) unauthorized(p *Peer, host string) {
 	f := Finding{Code: findUnauthorized, Peer: p.ID, Advice: r.Setup.Advice(kind)}
 	f.Text = fmt.Sprintf("%s at %s cannot connect to this node: %s.", p.title(), host, r.Setup.Reason(kind))
 	severity := r.outsiderSeverity(p.ID)
-	dialsOnlyListedKeys := r.Setup.Roster || r.HasKeyList && !r.Setup.Passphrase
+	hasOnlyKeyList := r.HasKeyList && !r.Setup.Passphrase
+	dialsOnlyListedKeys := r.Setup.Roster || hasOnlyKeyList
 	if kind == RefusedKey && dialsOnlyListedKeys {
 		severity = Problem // The peer belongs to this mesh.
 	}

@@ -61,10 +61,12 @@ func DecodeView(b []byte) (peers []ViewPeer, ok bool) {
 		}
 		b = b[copy(p.ID[:], b):]
 		p.Ready = b[0] == 1
-		if p.Name, b, ok = cutText(b[1:]); !ok {
+		p.Name, b, ok = cutText(b[1:])
+		if !ok {
 			return nil, false
 		}
-		if p.Endpoint, b, ok = cutText(b); !ok {
+		p.Endpoint, b, ok = cutText(b)
+		if !ok {
 			return nil, false
 		}
 		peers = append(peers, p)

@@ -44,5 +44,6 @@ func PrepareDatabase(path string) (string, error) {
 // replaced, or another disk was mounted.
 func StoreMoved(path string, open fs.FileInfo) bool {
 	now, err := os.Stat(path)
-	return errors.Is(err, fs.ErrNotExist) || err == nil && !os.SameFile(now, open)
+	isReplaced := err == nil && !os.SameFile(now, open)
+	return errors.Is(err, fs.ErrNotExist) || isReplaced
 }

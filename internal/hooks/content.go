@@ -89,7 +89,7 @@ type Arrival struct {
 	Peer     zre.ID
 	PeerName string
 	Key      curve.Key // zero without security
-	Groups   []string  // of the peer; must not be modified
+	Groups   []string  // the groups that the peer has joined; must not be modified
 	IsCommit bool      // the file is complete
 }
 
@@ -103,7 +103,7 @@ type File struct {
 // Receipt records a file that was delivered to an inbox. It may have been modified or removed since.
 type Receipt struct {
 	File
-	Key  curve.Key // of the sender; zero without security
+	Key  curve.Key // the sender's public key; zero without security
 	Peer string    // name of the sender; only set without security
 }
 

@@ -52,7 +52,8 @@ func (l *Limiter[Kind]) Allow(kind Kind, now time.Time) (suppressed int, ok bool
 		return 0, false
 	}
 	r.remaining--
-	suppressed, r.suppressed = r.suppressed, 0
+	suppressed = r.suppressed
+	r.suppressed = 0
 	return suppressed, true
 }
 

@@ -14,7 +14,8 @@ const Never = Time(math.MaxInt64)
 
 // Add returns t+d. It returns Never if t is Never or the sum would overflow.
 func (t Time) Add(d time.Duration) Time {
-	if t == Never || (d > 0 && int64(t) > math.MaxInt64-int64(d)) {
+	overflows := d > 0 && int64(t) > math.MaxInt64-int64(d)
+	if t == Never || overflows {
 		return Never
 	}
 	return t + Time(d)

@@ -8,18 +8,24 @@ import (
 // Split returns the parts of a name of the form "service" or "service.endpoint", and reports whether it is valid.
 func Split(name string) (service, endpoint string, ok bool) {
 	service, endpoint, dotted := strings.Cut(name, ".")
-	return service, endpoint, IsService(service) && (!dotted || validPart(strings.TrimPrefix(endpoint, "$")))
+	isEndpointValid := !dotted || validPart(strings.TrimPrefix(endpoint, "$"))
+	return service, endpoint, IsService(service) && isEndpointValid
 }
 
 // IsService reports whether s is a valid service name. It also accepts names with one slash, which the map/… and lease/… layers use.
 func IsService(s string) bool {
 	layer, name, slash := strings.Cut(s, "/")
-	return validPart(layer) && (!slash || validPart(name))
+	isNameValid := !slash || validPart(name)
+	return validPart(layer) && isNameValid
 }
 
 func validPart(s string) bool {
 	return len(s) >= 1 && len(s) <= 64 && strings.IndexFunc(s, func(r rune) bool {
-		return (r < '0' || r > '9') && (r < 'A' || r > 'Z') && (r < 'a' || r > 'z') && r != '-' && r != '_'
+		switch {
+		case '0' <= r && r <= '9', 'A' <= r && r <= 'Z', 'a' <= r && r <= 'z':
+			return false
+		}
+		return r != '-' && r != '_'
 	}) < 0
 }
 

@@ -25,7 +25,8 @@ func RefusedVerb(code int, text string) string {
 	}
 	member, rest, _ := strings.Cut(text, " may not ")
 	verb, _, _ := strings.Cut(rest, ` "`)
-	if strings.Contains(member, " ") || verb != CallVerb && verb != ServeVerb {
+	isKnownVerb := verb == CallVerb || verb == ServeVerb
+	if strings.Contains(member, " ") || !isKnownVerb {
 		return ""
 	}
 	return verb

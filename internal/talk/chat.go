@@ -105,7 +105,7 @@ type Chat struct {
 	contacts   map[zyre.ID]*contact
 	guests     map[string]*Seat
 	lookalikes lookalikes
-	devices    []*linkedDevice // of all seats, oldest first
+	devices    []*linkedDevice // the devices that are linked to any seat, oldest first
 	drafts     []draft
 	syncQueue  []syncTask
 	syncing    bool                 // a task has left syncQueue, and may still be running
@@ -155,7 +155,8 @@ func Start(ctx context.Context, cfg zyre.Config, opt Options) (*Chat, error) {
 	c.files = newFileStore(c.historyDir(), opt.Files, c.fileOwners)
 
 	var err error
-	if c.node, err = zyre.Start(ctx, cfg); err != nil {
+	c.node, err = zyre.Start(ctx, cfg)
+	if err != nil {
 		return nil, errors.Join(err, c.state.close())
 	}
 	c.ctx, c.cancel = context.WithCancel(context.WithoutCancel(ctx))
@@ -234,7 +235,8 @@ const maxServed = 256
 
 // begin offers the services of the chat, and starts its goroutines.
 func (c *Chat) begin() (err error) {
-	if c.mesh, err = service.Attach(c.node, service.Options{}); err != nil {
+	c.mesh, err = service.Attach(c.node, service.Options{})
+	if err != nil {
 		return err
 	}
 	c.linkKeptFiles()

@@ -61,7 +61,7 @@ type claimPair struct{ last, other *runClaim }
 // cloneWatch is the state of clone detection. It is guarded by the chat's mu.
 type cloneWatch struct {
 	own        *runClaim             // nil without a state directory; replaced, never changed
-	latest     map[zyre.ID]claimPair // of peers, unverified; at most maxContacts
+	latest     map[zyre.ID]claimPair // each peer's latest claims, unverified; at most maxContacts
 	hasFixedID bool                  // the user has set the ID, so a new identity would not change it
 	isProven   bool
 	proven     chan struct{} // closed when isProven is set

@@ -21,7 +21,7 @@ var errNoFile = service.Fail(404, "this chat does not have the file")
 
 // A SavedFile is an attachment that an inbox has received. The user may have changed or removed it since.
 type SavedFile struct {
-	ID   string // of its message, if that is known
+	ID   string // the ID of the message that it was attached to, if known
 	Room string
 	Path string
 }
@@ -122,8 +122,13 @@ func (c *Chat) mayFetch(p *peer, sum string) bool {
 	isOwn := slices.ContainsFunc(entries, func(e *entry) bool { return e.Outgoing && e.Room == Whispers })
 	first := slices.IndexFunc(entries, func(e *entry) bool { return e.Room == Whispers })
 	grants := func(e *entry) bool {
-		isByOwner := first < 0 || (e.FromAuthor && e.From == entries[first].From && e.Member == entries[first].Member)
-		return e.wasSentTo(p) && (e.Outgoing || (isByOwner && !isOwn))
+		isByOwner := true
+		if first >= 0 {
+			isByOwner = e.FromAuthor && e.From == entries[first].From && e.Member == entries[first].Member
+		}
+		isSendersGrant := isByOwner && !isOwn
+		mayGrant := e.Outgoing || isSendersGrant
+		return e.wasSentTo(p) && mayGrant
 	}
 	isOffered := func(o offer) bool { return o.Record.File.SHA256 == sum && p.rooms[o.Record.Room] }
 	return slices.ContainsFunc(entries, grants) || slices.ContainsFunc(c.offers, isOffered)

@@ -110,7 +110,10 @@ func (s *Seat) sees(e *entry) bool {
 		return false
 	}
 	if e.Room != Whispers {
-		return slices.Contains(s.chat.joined, e.Room) && (!e.isArchived || s.seesArchive(e.Room))
+		if !slices.Contains(s.chat.joined, e.Room) {
+			return false
+		}
+		return !e.isArchived || s.seesArchive(e.Room)
 	}
 	isReceiver := e.Incoming && e.To.Guest == s.guest
 	isAuthor := s.wrote(e) && e.To == e.firstRecipient()
@@ -141,7 +144,8 @@ func (s *Seat) view(e *entry) Message {
 	}
 	m.FromDevice = e.isFromDevice()
 	m.Unreceived = e.Unreceived && m.Own && !e.isArchived
-	if m.Batch = e.batch(); m.Batch != (Batch{}) {
+	m.Batch = e.batch()
+	if m.Batch != (Batch{}) {
 		m.Text = ""
 	}
 	m.Unread = e.Unread && s.guest == "" && !m.Own

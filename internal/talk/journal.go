@@ -98,7 +98,8 @@ func (c *Chat) readHistory(st *state) error {
 		case bytes.IndexByte(text, 0) >= 0, isWhole && len(bytes.TrimSpace(text)) > 0:
 			damaged++
 		}
-		st.isFromOlderRelease = st.isFromOlderRelease || (l.Version > 0 && !l.KnowsArchive)
+		predatesArchive := l.Version > 0 && !l.KnowsArchive
+		st.isFromOlderRelease = st.isFromOlderRelease || predatesArchive
 		st.lines++
 		if l.Deletion != nil && l.Deletion.Deletes == lastDrop {
 			st.hasErased = true // a crash has prevented the rewrite
@@ -145,7 +146,8 @@ func (c *Chat) replay(l journalRecord) bool {
 
 // isConsistent reports whether an entry from the history file is valid and agrees with its record.
 func (e *entry) isConsistent() bool {
-	return e.isIntact() && (e.Room == Whispers || e.SortKey == e.Order)
+	isSortKeyValid := e.Room == Whispers || e.SortKey == e.Order
+	return e.isIntact() && isSortKeyValid
 }
 
 // isIntact is like isConsistent, but accepts any position in the room.
@@ -235,7 +237,8 @@ func (c *Chat) save() error {
 		st.rewrite = true // the file may end with a partial line
 		st.pending = nil
 	}
-	st.hasErased = st.hasErased || (hasErased && eraseErr != nil)
+	hasFailedToErase := hasErased && eraseErr != nil
+	st.hasErased = st.hasErased || hasFailedToErase
 	err := cmp.Or(historyErr, archiveErr, profileErr, eraseErr)
 	switch {
 	case err != nil && !st.failing:

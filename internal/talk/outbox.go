@@ -113,7 +113,8 @@ func (c *Chat) postLetter(ctx context.Context, e *entry, life time.Duration) {
 		letter.Expires = c.now().Add(life)
 	}
 	var err error
-	if e.Letter, err = c.box.Post(ctx, letter); err != nil {
+	e.Letter, err = c.box.Post(ctx, letter)
+	if err != nil {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		c.noticeOnce("box", "Cannot store a whisper: %v. It is sent anyway, but may be lost if you quit before it is delivered.", err)

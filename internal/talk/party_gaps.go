@@ -78,7 +78,8 @@ func (c *Chat) unresolved(e *entry, references []reference) (missing []reference
 
 // resolves reports whether the entry is the message of a reference, or its deletion.
 func (e *entry) resolves(ref reference) bool {
-	return e.From == ref.From && (e.ID == ref.ID || e.Deletes == ref.ID)
+	hasID := e.ID == ref.ID || e.Deletes == ref.ID
+	return e.From == ref.From && hasID
 }
 
 // fillGaps updates the replies that were missing a whisper, after it or its deletion has arrived. The caller must

@@ -121,7 +121,8 @@ func (s *Seat) Find(name string) ([]Person, error) {
 	isName := !isFullID(name)
 	isCalled := func(p Person) bool {
 		hasNodeName := name != "" && fold(p.nodeName) == fold(name)
-		return isName && (hasNodeName || fold(p.Name) == fold(name))
+		hasName := hasNodeName || fold(p.Name) == fold(name)
+		return isName && hasName
 	}
 	hasPrefix := func(p Person) bool { return len(digits) >= minPrefix && strings.HasPrefix(fold(p.ID()), digits) }
 	// The first rule with a match decides. Hosts come first, so that a guest cannot intercept whispers

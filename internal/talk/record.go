@@ -64,7 +64,7 @@ type record struct {
 	// Signer is the public key of the author's chat, if it has one. It authenticates no name; it only
 	// prevents others from using up that chat's quota, and from deleting its messages.
 	Signer    []byte `json:"signer,omitempty"`
-	Signature []byte `json:"signature,omitempty"` // of the ID, or of the deletionStatement
+	Signature []byte `json:"signature,omitempty"` // covers the ID, or the deletionStatement
 }
 
 // hashOf returns the digest of texts and numbers. Length prefixes keep the boundaries between texts

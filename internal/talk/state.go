@@ -116,7 +116,8 @@ func (c *Chat) loadState(st *state, cfg *zyre.Config, opt Options) (err error) {
 	if err := disk.MkdirAll(st.dir, 0o700); err != nil {
 		return err
 	}
-	if st.lock, err = disk.LockBeside(filepath.Join(st.dir, identityFile)); err != nil {
+	st.lock, err = disk.LockBeside(filepath.Join(st.dir, identityFile))
+	if err != nil {
 		return err
 	}
 	_ = st.removeCopies(tempPrefix) // the first save reports a directory that is not writable

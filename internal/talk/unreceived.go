@@ -33,7 +33,8 @@ func (c *Chat) hasAudience(e *entry) bool {
 // staysUnreceived reports whether a room message of a local seat should be marked as Unreceived. Without history,
 // only an inbox fetches a file later, and that would not clear the mark. The caller must hold mu.
 func (c *Chat) staysUnreceived(e *entry) bool {
-	return !c.hasAudience(e) && (c.hasHistory() || e.File == File{})
+	canClearMark := c.hasHistory() || e.File == File{}
+	return !c.hasAudience(e) && canClearMark
 }
 
 // markReceived clears the marks of some entries of one room. The caller must hold mu.

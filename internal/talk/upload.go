@@ -105,7 +105,8 @@ func (s *Seat) stage(path string, size int64, counted bool) (*Upload, error) {
 	}
 	sender := Address{Guest: s.guest}
 	u := &Upload{seat: s, id: rand.Text(), name: cleanPath(path), size: size, sum: sha256.New(), writing: make(semaphore, 1)}
-	if u.space, err = store.reserveFor(sender, filepath.Join(dir, u.id+uploadSuffix), size, counted); err != nil {
+	u.space, err = store.reserveFor(sender, filepath.Join(dir, u.id+uploadSuffix), size, counted)
+	if err != nil {
 		return nil, err
 	}
 	err = store.register(u)

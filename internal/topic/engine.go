@@ -20,8 +20,8 @@ type Subscriber = any
 // After any input, the driver sends what Outgoing returns, and logs what TakeNotes returns.
 type Engine struct {
 	local    Tree          // its values are of type use
-	filters  []localFilter // of all subscriptions, sorted, with repetitions
-	serial   uint64        // of the last filter that was added
+	filters  []localFilter // the filters of all subscriptions, sorted, with repetitions
+	serial   uint64        // the serial number of the last filter that was added
 	incoming routeCache    // for messages of peers; these routes contain only subscriptions
 
 	remote        Tree // its values are of type *peer
@@ -32,7 +32,7 @@ type Engine struct {
 
 	values     store
 	requesting []*peer         // members whose requests for values Tick has to answer, in the order of their turns
-	work       fairshare.Meter // of the searches for values
+	work       fairshare.Meter // charges each owner for the searches for values
 	searcher   *peer           // the member that has used most of the last slice, until ChargeOverrun; usually nil
 	paced      []*peer         // members whose room Pace has to update
 
@@ -70,15 +70,15 @@ type peer struct {
 	waiting  waitingValues
 
 	unheld       int    // messages that did not fit in its outbox while it was overdue, or in waiting
-	unheldEpoch  uint64 // of the first of them
+	unheldEpoch  uint64 // the epoch in which the first unheld message was published
 	skipped      int    // messages that exceeded maxMessage, and have not been noted yet
-	skippedTopic string // of the last one
+	skippedTopic string // the topic of the last skipped message
 
 	// The peer as a publisher.
 	isWatcher    bool
 	hasSentGap   bool
 	wantsNumbers bool     // it understands lineNumber
-	changes      []change // of this node's filters, which it has not been sent yet
+	changes      []change // changes to this node's filters that it has not been sent yet
 	maxLines     int      // in one Filters message; 0 until one has been too large
 }
 

@@ -22,7 +22,7 @@ func (e *Engine) StartEpoch() uint64 {
 type Backlog struct {
 	Peer      zre.ID
 	Name      string
-	Epoch     uint64 // of the oldest message; NoEpoch if there is none
+	Epoch     uint64 // when the oldest message was published; NoEpoch if there is none
 	IsAwaited bool   // the peer has not sent its filters, and may not want the messages
 	IsOverdue bool   // it should have sent them by now
 }

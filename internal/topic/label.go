@@ -31,7 +31,7 @@ const (
 type label struct {
 	class       class
 	after, upTo uint64
-	epoch       uint64 // of the records, at their publisher; not sent
+	epoch       uint64 // the publisher's epoch when the records were published; not sent
 }
 
 var errLabel = errors.New("invalid serial numbers in the first frame")
@@ -66,10 +66,12 @@ func parseLabel(frame []byte) (l label, err error) {
 		l.class = classValue
 		after, upTo, _ = strings.Cut(upTo, " ")
 	}
-	if l.after, err = strconv.ParseUint(after, 10, 64); err != nil {
+	l.after, err = strconv.ParseUint(after, 10, 64)
+	if err != nil {
 		return l, errLabel
 	}
-	if l.upTo, err = strconv.ParseUint(upTo, 10, 64); err != nil {
+	l.upTo, err = strconv.ParseUint(upTo, 10, 64)
+	if err != nil {
 		return l, errLabel
 	}
 	return l, nil

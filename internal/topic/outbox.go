@@ -24,17 +24,17 @@ type outbox struct {
 	batches   []batch // complete, oldest first
 	popped    int     // how many of the first batches have been removed
 	open      []byte  // the batch that is being filled
-	openTopic string  // of the last record in open
+	openTopic string  // the topic of the last record in open
 	openLabel label
 	openTally tally
-	bytes     int   // of batches and open
-	total     tally // of batches and open
+	bytes     int   // the size of batches and open together
+	total     tally // the content of batches and open together
 }
 
 // tally counts the content of batches.
 type tally struct {
 	messages   int
-	valueBytes int // of the records that are retained values
+	valueBytes int // the size of the records that are retained values
 }
 
 func (t *tally) count(m *Message) {

@@ -18,7 +18,7 @@ type Whisper struct {
 	Body []byte // the second frame
 
 	Messages int    // how many published messages Body contains
-	Epoch    uint64 // of these messages, or of the first one that a Gap stands for
+	Epoch    uint64 // the epoch of these messages, or of the first one that a Gap stands for
 	// DelaysOthers is set if Publish or Close may be waiting for this peer.
 	DelaysOthers bool
 

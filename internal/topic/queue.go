@@ -14,7 +14,7 @@ const (
 // of a run.
 type Queue[O any] struct {
 	MaxMsgs  int
-	MaxBytes int // of each message's topic and payload; the newest message is kept even if it is larger
+	MaxBytes int // limits the sum of all topics and payloads; the newest message is kept even if it is larger
 
 	ring    []entry[O] // its length is a power of two
 	head    int

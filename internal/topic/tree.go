@@ -30,7 +30,7 @@ func (t *Tree) isEmpty() bool { return len(t.edges) == 0 }
 // branch stands for one prefix of filters.
 type branch struct {
 	label    string // the levels below parent; a copy, because a substring would pin a removed filter
-	values   []any  // of the filters that end here
+	values   []any  // the values stored under the filters that end here
 	parent   *branch
 	children []*branch
 	index    int // in parent.children

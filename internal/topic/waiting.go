@@ -18,7 +18,7 @@ const (
 // waitingValues lists the topics whose current value a member has yet to be sent, because its link has
 // had no room. It contains no payloads, so a newer value replaces an older one at no cost.
 type waitingValues struct {
-	order   list.List // of *waitingValue, oldest first
+	order   list.List // contains *waitingValue, oldest first
 	byTopic map[string]*list.Element
 
 	room       int  // bytes of values that the link takes without delay

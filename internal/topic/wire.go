@@ -56,7 +56,7 @@ func appendRecord(b []byte, topic string, payload []byte) []byte {
 type Run struct {
 	Records []byte
 	Count   int
-	Bytes   int // of all payloads
+	Bytes   int // the total size of the payloads
 }
 
 // Cut removes the first record, which must exist, and returns its payload. The payload has no spare

@@ -58,7 +58,8 @@ func ReadFrame(r io.Reader, buf []byte, limit uint32) ([]byte, error) {
 	}
 	buf = buf[:size]
 	_, err := io.ReadFull(r, buf)
-	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || err == nil && !matches(head[:], buf) {
+	isCorrupt := err == nil && !matches(head[:], buf)
+	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || isCorrupt {
 		return buf, ErrDamagedFrame
 	}
 	return buf, err

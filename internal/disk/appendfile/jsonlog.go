@@ -43,7 +43,7 @@ type Seal interface {
 // the caller must ensure that no other Log has the same file open.
 type Log[R Record] struct {
 	root   *os.Root
-	name   string // of the file, relative to root
+	name   string // the file's path, relative to root
 	damage Damage
 	flush  func(*os.File) error // disk.Flush, except in tests
 

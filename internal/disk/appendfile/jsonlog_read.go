@@ -20,7 +20,7 @@ const damagedSuffix = ".damaged"
 
 // Damage describes the part of a file that Open could not read.
 type Damage struct {
-	Path  string // of the file
+	Path  string // the damaged file
 	Bytes int64  // how many bytes were skipped; zero if the file was intact
 	Copy  string // path of a copy of the damaged file, or "" if none could be written
 }

@@ -88,7 +88,10 @@ func CommitEach[T any](ctx context.Context, f *File, items []T, do func(*Tx, T) 
 	for written < len(items) {
 		var n int
 		err := f.Commit(ctx, func(t *Tx) error {
-			for n = 0; written+n < len(items) && (n == 0 || t.takesMore(n)); n++ {
+			for n = 0; written+n < len(items); n++ {
+				if n > 0 && !t.takesMore(n) {
+					break
+				}
 				if err := do(t, items[written+n]); err != nil {
 					return err
 				}
@@ -316,7 +319,8 @@ func (f *File) Hold(ctx context.Context) (*Held, error) {
 		cancel(nil)
 	}}
 	var err error
-	if h.tx, err = f.begin(ctx); err != nil {
+	h.tx, err = f.begin(ctx)
+	if err != nil {
 		if ctx.Err() == nil {
 			f.watch(err)
 		}

@@ -116,10 +116,12 @@ func openAs(ctx context.Context, path string, watch func(error), as role) (*File
 
 // find sets the file's path and identity, creating the file if necessary.
 func (f *File) find(path string) (err error) {
-	if f.path, err = disk.PrepareStore(path); err != nil {
+	f.path, err = disk.PrepareStore(path)
+	if err != nil {
 		return err
 	}
-	if f.info, err = checkPlace(f.path, f.role); err != nil || f.info != nil {
+	f.info, err = checkPlace(f.path, f.role)
+	if err != nil || f.info != nil {
 		return err
 	}
 	if _, err = disk.PrepareDatabase(f.path); err != nil {
@@ -136,11 +138,13 @@ func (f *File) open(ctx context.Context, path string) (err error) {
 	// On macOS, only fullfsync flushes the disk's cache. The writer waits for locks in whileBusy. EXTRA
 	// also flushes the deletion of a rollback journal, and costs nothing with a write-ahead log.
 	writer := sqlitefile.Source(f.path, "rw", "busy_timeout(0)", "synchronous(EXTRA)", "fullfsync(1)", checkpointPages, logLimit)
-	if f.write, err = f.pool(writer + "&_txlock=immediate"); err != nil {
+	f.write, err = f.pool(writer + "&_txlock=immediate")
+	if err != nil {
 		return err
 	}
 	f.write.SetMaxOpenConns(1)
-	if f.read, err = f.pool(readSource(f.path)); err != nil {
+	f.read, err = f.pool(readSource(f.path))
+	if err != nil {
 		return err
 	}
 	f.read.SetMaxOpenConns(readers)

@@ -44,7 +44,12 @@ func checkPlace(path string, as role) (os.FileInfo, error) {
 		if err != nil && !missing {
 			return nil, err
 		}
-		isMoved := missing && log != nil || len(owned) > 0 && (missing || inode(info) != string(owned))
+		hasOrphanedLog := missing && log != nil
+		hasLostInode := false
+		if len(owned) > 0 {
+			hasLostInode = missing || inode(info) != string(owned)
+		}
+		isMoved := hasOrphanedLog || hasLostInode
 		inUse := isMoved && as == guest && isLocked(path)
 		switch {
 		case inUse && try < placeTries:

@@ -76,7 +76,8 @@ const troubleSuffix = ".error"
 
 // report passes on the result of a change.
 func (f *File) report(err error) {
-	if errors.Is(err, ErrClosed) || err == nil && f.troubled.Load() {
+	isStillTroubled := err == nil && f.troubled.Load()
+	if errors.Is(err, ErrClosed) || isStillTroubled {
 		return // A transaction that has written nothing does not end the trouble.
 	}
 	isOfDisk := Full(err) || sqlitefile.Code(err) != 0

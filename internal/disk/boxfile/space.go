@@ -184,7 +184,8 @@ func (t *Tx) makeRoom(size, body int64, m margin) (bool, error) {
 		return false, nil
 	}
 	wouldUseLastSpace := unused < size+reserve/int64(forUpkeep) && total-current-reserve < lowSpace
-	if t.isHeld || fits && !wouldUseLastSpace {
+	hasRoomToSpare := fits && !wouldUseLastSpace
+	if t.isHeld || hasRoomToSpare {
 		return fits, nil
 	}
 	oldest, err := t.oldestSettled()

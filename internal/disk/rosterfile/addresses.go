@@ -121,7 +121,8 @@ func addAddress(list []access.Address, a access.Address, inUse []access.Address)
 		return append(list, a)
 	}
 	oldest := slices.IndexFunc(list, func(old access.Address) bool {
-		return isIdle(old) && (!memberIsFull || old.Key == a.Key)
+		mayReplace := !memberIsFull || old.Key == a.Key
+		return isIdle(old) && mayReplace
 	})
 	if oldest < 0 {
 		return list

@@ -66,10 +66,12 @@ type enrollment struct {
 // readEnrollment needs no lock, because of the order in which it reads and Enroll writes: every device
 // that it finds, except the last, is in the roster, and is listed as unconfirmed until it confirms.
 func (d Dir) readEnrollment(in *Invitation) (e enrollment, err error) {
-	if e.all, e.in, err = d.reload(in); err != nil {
+	e.all, e.in, err = d.reload(in)
+	if err != nil {
 		return e, err
 	}
-	if e.Roster, err = d.Load(); err != nil {
+	e.Roster, err = d.Load()
+	if err != nil {
 		return e, err
 	}
 	keys, err := d.unconfirmed()

@@ -30,7 +30,9 @@ func (d Dir) CheckVacant() error {
 	if err != nil {
 		return err
 	}
-	if d.has(rosterFile) || d.has(ownerFile) && d.IsOwner() {
+	hasRoster := d.has(rosterFile)
+	isOwnerWithoutRoster := !hasRoster && d.has(ownerFile) && d.IsOwner()
+	if hasRoster || isOwnerWithoutRoster {
 		text := fmt.Sprintf("%s already belongs to a member: choose another directory, or first run: zyre roster leave --roster '%[1]s'", d)
 		return errtext.New(text, fs.ErrExist)
 	}

@@ -42,7 +42,7 @@ type Content struct {
 type Roster struct {
 	Content
 	Text   []byte
-	Hash   [sha256.Size]byte // of Text
+	Hash   [sha256.Size]byte // the SHA-256 digest of Text
 	Policy *access.Policy
 }
 
@@ -163,7 +163,8 @@ func (p *parser) line(line string) (err error) {
 	case kind == "owner":
 		p.Owner, err = parseHex(rest, ed25519.PublicKeySize)
 	case kind == "serial":
-		if p.Serial, err = strconv.ParseUint(rest, 10, 64); err != nil {
+		p.Serial, err = strconv.ParseUint(rest, 10, 64)
+		if err != nil {
 			return errors.New("the serial number is damaged")
 		}
 	case kind == "member":

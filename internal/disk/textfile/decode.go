@@ -68,7 +68,8 @@ func toUTF8(data []byte) (string, error) {
 // mark is treated as UTF-16 if one byte of its first character is zero. UTF-32, which no editor writes
 // by default, is excluded by the two zero bytes that end its mark.
 func utf16Order(data []byte) binary.ByteOrder {
-	if len(data) < 2 || len(data) >= 4 && data[2] == 0 && data[3] == 0 {
+	isUTF32 := len(data) >= 4 && data[2] == 0 && data[3] == 0
+	if len(data) < 2 || isUTF32 {
 		return nil
 	}
 	switch first, second := data[0], data[1]; {

@@ -65,5 +65,6 @@ func decodeWindows1252(raw string) string {
 
 // isBinary reports whether a character indicates binary data.
 func isBinary(r rune) bool {
-	return r == unicode.ReplacementChar || unicode.IsControl(r) && !unicode.IsSpace(r)
+	isControlCode := unicode.IsControl(r) && !unicode.IsSpace(r)
+	return r == unicode.ReplacementChar || isControlCode
 }

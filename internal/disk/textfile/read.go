@@ -81,7 +81,8 @@ var leftovers = []string{"~", ".bak", ".old", ".orig", ".rej", ".swp", ".swo", "
 // it is hidden, an editor's backup, or a system file.
 func IsLeftover(name string) bool {
 	lower := strings.ToLower(name)
-	return strings.HasPrefix(name, ".") || strings.HasPrefix(name, "#") && strings.HasSuffix(name, "#") ||
+	isAutosave := strings.HasPrefix(name, "#") && strings.HasSuffix(name, "#")
+	return strings.HasPrefix(name, ".") || isAutosave ||
 		slices.ContainsFunc(leftovers, func(end string) bool { return strings.HasSuffix(lower, end) })
 }
 
@@ -90,7 +91,8 @@ func IsLeftover(name string) bool {
 // which has no such modes.
 func Check(path string, info fs.FileInfo, access Access) error {
 	open := info.Mode().Perm() & fs.FileMode(access)
-	if open == 0 || !info.Mode().IsRegular() && !info.IsDir() || runtime.GOOS == "windows" {
+	isSpecial := !info.Mode().IsRegular() && !info.IsDir()
+	if open == 0 || isSpecial || runtime.GOOS == "windows" {
 		return nil
 	}
 	if open == aclRead && isCredential(path) {

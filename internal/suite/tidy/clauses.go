@@ -94,14 +94,16 @@ func (d declarations) row(t *Tree, line string) (code, test bool, missing []stri
 		name := strings.Trim(quoted, "`")
 		ok := true
 		if bare := testName.FindString(name); bare != "" {
-			test, ok = true, d.names[bare]
+			test = true
+			ok = d.names[bare]
 		} else if pathName.MatchString(name) {
 			_, err := fs.Stat(t.files, name)
 			ok = err == nil
 			test = test || strings.Contains(name, "testdata/") || strings.HasSuffix(name, "_test.go")
 		} else if m := codeName.FindStringSubmatch(name); m != nil && d.packages[m[1]] {
 			full := m[1] + "." + strings.TrimPrefix(m[2]+"."+m[3], ".")
-			code, ok = true, d.names[full]
+			code = true
+			ok = d.names[full]
 		}
 		if !ok {
 			missing = append(missing, name)

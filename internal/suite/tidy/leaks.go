@@ -15,7 +15,9 @@ func Leaks(t *Tree) []Finding {
 			tested = tested || f.Test
 			ast.Inspect(f.AST, func(n ast.Node) bool {
 				call, ok := n.(*ast.SelectorExpr)
-				checked = checked || ok && f.Test && checksLeaks(call)
+				if ok && f.Test && checksLeaks(call) {
+					checked = true
+				}
 				return !checked
 			})
 		}
@@ -29,7 +31,8 @@ func Leaks(t *Tree) []Finding {
 // checksLeaks reports whether a name is goleak.VerifyTestMain, or clitest.Main, which calls that.
 func checksLeaks(name *ast.SelectorExpr) bool {
 	pkg, ok := name.X.(*ast.Ident)
-	return name.Sel.Name == "VerifyTestMain" || ok && pkg.Name == "clitest" && name.Sel.Name == "Main"
+	isClitestMain := ok && pkg.Name == "clitest" && name.Sel.Name == "Main"
+	return name.Sel.Name == "VerifyTestMain" || isClitestMain
 }
 
 // concurrent reports whether the code of a directory, or of one of ours that it imports, has a go statement.

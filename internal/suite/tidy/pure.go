@@ -147,7 +147,9 @@ func (t *Tree) impureImports(f *GoFile) []Finding {
 	for _, spec := range f.AST.Imports {
 		p, _ := strconv.Unquote(spec.Path.Value)
 		own, isOwn := strings.CutPrefix(p, module+"/")
-		if isOwn && !isPure(own) || !isOwn && !slices.Contains(pureImports, p) {
+		isImpureOwn := isOwn && !isPure(own)
+		isImpureOther := !isOwn && !slices.Contains(pureImports, p)
+		if isImpureOwn || isImpureOther {
 			found = append(found, t.at(spec.Pos(), "import of %s in a pure package", p))
 		}
 	}

@@ -98,7 +98,8 @@ func (t *Tree) hiddenFields(dir string) []Finding {
 			want := number.FindAllString(field.Comment.Text(), -1)
 			for _, name := range field.Names {
 				line := regexp.MustCompile(`(?m)^\t` + name.Name + ` .*`).FindString(alias.comment)
-				if name.IsExported() && (line == "" || !slices.Equal(number.FindAllString(line, -1), want)) {
+				isListed := line != "" && slices.Equal(number.FindAllString(line, -1), want)
+				if name.IsExported() && !isListed {
 					found = append(found, t.at(alias.Pos(), "list the field %s in the comment, with the numbers %v", name, want))
 				}
 			}

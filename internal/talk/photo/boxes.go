@@ -191,7 +191,9 @@ func (c *cleaner) videoTag(tag box) error {
 	if tag.kind == "----" {
 		err := eachBox(tag.body, func(field box) error {
 			name, err := field.body.from(4).head(100)
-			isLocation = isLocation || field.kind == "name" && isLocationName(name)
+			if field.kind == "name" && isLocationName(name) {
+				isLocation = true
+			}
 			return err
 		})
 		if err != nil {

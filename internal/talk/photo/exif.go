@@ -54,7 +54,7 @@ type tiff struct {
 
 type entry struct {
 	tag   uint16
-	size  int64  // of the value in bytes; -1 if its type is unknown
+	size  int64  // the value's size in bytes; -1 if its type is unknown
 	value []byte // four bytes: the value if it fits, and otherwise its offset
 }
 

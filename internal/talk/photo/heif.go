@@ -110,7 +110,8 @@ func eachItem(file region, meta map[string]region, kinds map[int64]itemKind, vis
 	offsetSize, lengthSize, baseSize, indexSize := sizes>>12, sizes>>8&15, sizes>>4&15, sizes&15
 	methodSize := 2
 	if version == 0 {
-		methodSize, indexSize = 0, 0
+		methodSize = 0
+		indexSize = 0
 	}
 	for range fields.number(fieldSize(version > 1)) {
 		kind := kinds[fields.number(fieldSize(version > 1))]
@@ -125,7 +126,8 @@ func eachItem(file region, meta map[string]region, kinds map[int64]itemKind, vis
 			fields.number(indexSize)
 			offset := base + fields.number(offsetSize)
 			extent, err := source.part(offset, fields.number(lengthSize))
-			isInvalid := kind != 0 && (err != nil || extent.size == 0)
+			isMissing := err != nil || extent.size == 0
+			isInvalid := kind != 0 && isMissing
 			if isInvalid || file.budget.spend(0) != nil {
 				return errMalformed
 			}

@@ -57,7 +57,9 @@ func indexOfAny(signatures ...string) func([]byte) int {
 	return func(block []byte) int {
 		first := -1
 		for _, signature := range signatures {
-			if i := bytes.Index(block, []byte(signature)); i >= 0 && (first < 0 || i < first) {
+			i := bytes.Index(block, []byte(signature))
+			isEarliest := first < 0 || i < first
+			if i >= 0 && isEarliest {
 				first = i
 			}
 		}

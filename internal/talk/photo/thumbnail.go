@@ -151,7 +151,8 @@ type sourceReader struct {
 }
 
 func (r *sourceReader) Read(b []byte) (int, error) {
-	if r.failure = r.ctx.Err(); r.failure != nil {
+	r.failure = r.ctx.Err()
+	if r.failure != nil {
 		return 0, r.failure
 	}
 	n, err := r.file.Read(b)

@@ -48,7 +48,10 @@ type events []event
 func (e events) Len() int { return len(e) }
 
 func (e events) Less(i, j int) bool {
-	return e[i].at < e[j].at || e[i].at == e[j].at && e[i].order < e[j].order
+	if e[i].at != e[j].at {
+		return e[i].at < e[j].at
+	}
+	return e[i].order < e[j].order
 }
 
 func (e events) Swap(i, j int) { e[i], e[j] = e[j], e[i] }

@@ -16,7 +16,7 @@ type DNSServer struct {
 	hosts map[string][]netip.Addr
 	mute  bool
 	ended bool
-	conns []net.Conn // of the resolver, which may keep waiting after its caller has given up
+	conns []net.Conn // the resolver's connections; it may keep waiting after its caller has given up
 }
 
 // StartDNS makes this process resolve names through a new server until the test ends. The test must not run in
@@ -108,7 +108,8 @@ func (s *DNSServer) answer(question []byte) []byte {
 		return nil
 	}
 	q := m.Questions[0]
-	m.Response, m.Additionals = true, nil
+	m.Response = true
+	m.Additionals = nil
 	switch addrs, known := s.hosts[q.Name.String()]; {
 	case !known:
 		m.RCode = dnsmessage.RCodeNameError

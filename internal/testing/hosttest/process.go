@@ -74,7 +74,8 @@ func (p *Process) Kill() {
 	killErr := p.Cmd.Process.Kill()
 	err := p.wait()
 	// On Windows, a killed process has an exit code like any other.
-	if killErr != nil || runtime.GOOS != "windows" && p.Cmd.ProcessState.Exited() {
+	hasExitedItself := killErr == nil && runtime.GOOS != "windows" && p.Cmd.ProcessState.Exited()
+	if killErr != nil || hasExitedItself {
 		p.t.Errorf("%v exited before it was killed: %v", p.Cmd, err)
 	}
 }

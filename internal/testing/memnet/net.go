@@ -18,7 +18,7 @@ type Net struct {
 	seed  uint64
 	hosts []*Host
 	paths map[route]*path // only those with a fault
-	sides [][]*Host       // of the partitions, for hosts that are added later
+	sides [][]*Host       // the hosts on one side of each partition, for hosts that are added later
 
 	renumbered int // addresses that Renumber has assigned
 

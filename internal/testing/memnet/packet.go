@@ -18,7 +18,7 @@ var subnetBroadcast = net.IPv4(10, 0, 255, 255)
 type datagram struct {
 	data []byte
 	from net.Addr
-	port uint16 // of the receiver
+	port uint16 // the destination port
 }
 
 type packetConn struct {

@@ -119,7 +119,8 @@ func (c *conn) close() {
 		return
 	}
 	c.closed = true
-	if c.err == nil && (c.in.Len() > 0 || c.noLinger) {
+	needsReset := c.in.Len() > 0 || c.noLinger
+	if c.err == nil && needsReset {
 		c.abort()
 	}
 	c.endStream()
@@ -165,7 +166,8 @@ func (c *conn) fail(err error) {
 
 // forgetIfDone removes a connection that no fault can change anymore.
 func (c *conn) forgetIfDone() {
-	if c.err != nil || c.closed && c.peer.eof {
+	hasEndedCleanly := c.closed && c.peer.eof
+	if c.err != nil || hasEndedCleanly {
 		c.host.conns = slices.DeleteFunc(c.host.conns, func(other *conn) bool { return other == c })
 	}
 }

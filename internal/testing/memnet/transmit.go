@@ -84,7 +84,8 @@ func (c *conn) arrive() {
 	there := c.reachesPeer()
 	back := to.reachesPeer()
 	passes := there && !c.host.loses(to.host, c.flow)
-	refused := to.err != nil || to.closed && c.flight[0].size > 0
+	sendsDataAfterClose := to.err == nil && to.closed && c.flight[0].size > 0
+	refused := to.err != nil || sendsDataAfterClose
 	switch {
 	case waited >= ackTimeout:
 		c.fail(syscall.ETIMEDOUT)

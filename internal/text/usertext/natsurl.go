@@ -34,7 +34,8 @@ func ParseNATSURLs(text string) (NATSServers, error) {
 		at := strings.LastIndexByte(one, '@')
 		address := one[max(at+1, len(prefix)):]
 		u, err := url.Parse("//" + address)
-		if err != nil || u.Host == "" && at >= 0 || hasExtraColon(prefix, address) {
+		hasUserWithoutHost := err == nil && u.Host == "" && at >= 0
+		if err != nil || hasUserWithoutHost || hasExtraColon(prefix, address) {
 			return NATSServers{}, ErrMalformedNATSURL
 		}
 		user := ""
@@ -68,7 +69,8 @@ func hasExtraColon(prefix, address string) bool {
 func split(text string) (urls []string) {
 	start := 0
 	for i, r := range text + "," {
-		if r != ',' || i < len(text) && !separates(text[start:i], strings.TrimSpace(text[i+1:])) {
+		isInPassword := r == ',' && i < len(text) && !separates(text[start:i], strings.TrimSpace(text[i+1:]))
+		if r != ',' || isInPassword {
 			continue
 		}
 		if one := strings.TrimSpace(text[start:i]); one != "" {
@@ -88,7 +90,8 @@ func separates(before, after string) bool {
 	user, _, found := strings.Cut(scheme.ReplaceAllString(before, ""), "@")
 	sameUser := strings.HasPrefix(after, user+"@")
 	sameForm := !scheme.MatchString(before) && withUser.MatchString(after)
-	return found && (sameUser || sameForm)
+	areAlike := sameUser || sameForm
+	return found && areAlike
 }
 
 // escapeCredentials encodes a token, or a user and a password, for use in a list of URLs.

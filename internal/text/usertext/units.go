@@ -35,7 +35,7 @@ func ParseDuration(text string) (time.Duration, error) {
 	sum, bare := 0.0, false
 	for rest != "" {
 		var number, unit string
-		number, rest = cutFunc(rest, func(r rune) bool { return r >= '0' && r <= '9' || r == '.' || r == ',' })
+		number, rest = cutFunc(rest, func(r rune) bool { return strings.ContainsRune("0123456789.,", r) })
 		unit, rest = cutFunc(strings.TrimLeft(rest, " "), unicode.IsLetter)
 		rest = strings.TrimLeft(rest, " ")
 		n, err := strconv.ParseFloat(strings.Replace(number, ",", ".", 1), 64)
@@ -45,7 +45,8 @@ func ParseDuration(text string) (time.Duration, error) {
 		}
 		bare = unit == "" // 1 30s could mean two things
 		sum += n * float64(of)
-		if bare && (rest != "" || sum != n*float64(of)) {
+		hasOtherParts := rest != "" || sum != n*float64(of)
+		if bare && hasOtherParts {
 			return 0, fail
 		}
 	}
@@ -64,7 +65,8 @@ func ParseSize(text string) (int64, error) {
 	shift := 0
 	for i, unit := range []string{"k", "m", "g", "t"} {
 		if rest, ok := strings.CutSuffix(digits, unit); ok {
-			digits, shift = rest, 10*(i+1)
+			digits = rest
+			shift = 10 * (i + 1)
 			break
 		}
 	}

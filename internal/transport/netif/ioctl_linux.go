@@ -37,7 +37,8 @@ func ioctlScan() ([]Interface, error) {
 			if err != nil {
 				continue // it has vanished since it was listed
 			}
-			i, infos = len(infos), append(infos, info)
+			i = len(infos)
+			infos = append(infos, info)
 		}
 		infos[i].Addrs = append(infos[i].Addrs, a.prefix)
 	}

@@ -40,7 +40,8 @@ func parseUnresolved(table string) map[netip.Addr]bool {
 			continue // the heading
 		}
 		soFar, isListed := unresolved[addr]
-		unresolved[addr] = columns[flagsColumn] == "0x0" && (soFar || !isListed)
+		hasNoResolvedEntry := soFar || !isListed
+		unresolved[addr] = columns[flagsColumn] == "0x0" && hasNoResolvedEntry
 	}
 	return unresolved
 }

@@ -60,7 +60,9 @@ func (s *Scanner) Scan() ([]Interface, error) {
 	if s.since++; same && s.since < fullEvery {
 		return s.last, nil
 	}
-	s.links, s.addrs, s.since = links, addrs, 0
+	s.links = links
+	s.addrs = addrs
+	s.since = 0
 	infos := make([]Interface, 0, len(links))
 	for i := range links {
 		info, err := readLink(&links[i])

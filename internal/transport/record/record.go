@@ -37,7 +37,7 @@ var (
 
 // Header describes a record. It is not authenticated until the record has been opened.
 type Header struct {
-	Length  int // of the header itself, in bytes; 0 if it is incomplete
+	Length  int // size of the header itself, in bytes; 0 if it is incomplete
 	Payload int // size of the plaintext, in bytes
 }
 
@@ -53,9 +53,11 @@ func ParseHeader(b []byte) (Header, error) {
 	case len(b) > 0 && b[0] != formShort && b[0] != formLong:
 		return Header{}, fmt.Errorf("%w: first byte is %#02x", ErrInvalid, b[0])
 	case len(b) >= shortHeader && b[0] == formShort:
-		length, size = shortHeader, uint64(b[1])
+		length = shortHeader
+		size = uint64(b[1])
 	case len(b) >= longHeader:
-		length, size = longHeader, binary.BigEndian.Uint64(b[1:])
+		length = longHeader
+		size = binary.BigEndian.Uint64(b[1:])
 	default:
 		return Header{}, nil
 	}

@@ -56,7 +56,8 @@ func (c *Conn) Close() error {
 	isCutOff := c.reads.drain != nil && !c.writes.ended && !isTakenOver
 	mayHaveReceipt := c.usesReceipts && c.hasPeerLeft // linger looks for it in the unread input
 	wasAborted := c.released && !c.lingering
-	hasFailed := wasAborted || (isCutOff && !mayHaveReceipt)
+	isCutOffWithoutReceipt := isCutOff && !mayHaveReceipt
+	hasFailed := wasAborted || isCutOffWithoutReceipt
 	isLost := hasFailed && c.isUnconfirmed()
 	c.hasReportedFailure = c.hasReportedFailure || isLost
 	c.closed = true
@@ -139,7 +140,8 @@ func (c *Conn) endOutput(isComplete bool) (wasCut bool) {
 	// After CloseWrite, the socket stays open for the receipt.
 	owesReceipt := c.usesReceipts && isComplete && !w.cut && !c.closed
 	if !owesReceipt {
-		c.endSocket(c.closed || c.usesReceipts && c.hasAllInput())
+		hasNothingToRead := !c.closed && c.usesReceipts && c.hasAllInput()
+		c.endSocket(c.closed || hasNothingToRead)
 	}
 	if sendsEnd && c.records != nil {
 		for deadline := time.Now().Add(endRecordWait); w.flushing && !hasPassed(deadline); {
@@ -196,8 +198,9 @@ func (c *Conn) linger() {
 		isUrgent := isLeaving || in.bytes > c.maxTrailer()
 		isSent := queued == 0 && !isFlushing
 		timeout := lingerTimeout
+		awaitsEndRecord := c.records != nil && !in.ended && !isUrgent
 		switch {
-		case isSent && !awaitsReceipt && (c.records == nil || in.ended || isUrgent):
+		case isSent && !awaitsReceipt && !awaitsEndRecord:
 			return
 		case isSent && isUrgent:
 			// The relay's progress is invisible, so the wait starts with the urgency.

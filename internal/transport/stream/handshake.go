@@ -100,7 +100,8 @@ func (x *handshake) readRequest() (key curve.Key, _ request, _ error) {
 }
 
 func (x *handshake) answerHello(hello []byte) (key curve.Key, metadata []byte, err error) {
-	if x.server, err = curve.NewServer(x.cert, rand.Reader); err != nil {
+	x.server, err = curve.NewServer(x.cert, rand.Reader)
+	if err != nil {
 		return key, nil, err
 	}
 	welcome, err := x.server.Welcome(nil, hello)

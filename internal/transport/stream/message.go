@@ -78,7 +78,8 @@ func parseRequest(b []byte) (request, error) {
 	if r.port == 0 || ciphers > len(rest) || len(rest)-ciphers > maxProofs {
 		return request{}, errMalformed
 	}
-	r.ciphers, r.proofs = rest[:ciphers], rest[ciphers:]
+	r.ciphers = rest[:ciphers]
+	r.proofs = rest[ciphers:]
 	return r, nil
 }
 

@@ -11,7 +11,7 @@ import (
 
 // readState is guarded by Conn.mu.
 type readState struct {
-	err      error // of all further reads; nil while they may succeed
+	err      error // returned by all further reads; nil while they may succeed
 	deadline time.Time
 	blocked  bool   // a read of the socket is in progress
 	drain    *drain // nil while the peer has a session

@@ -35,14 +35,14 @@ const (
 // closed. Its fields are written under Host.mu.
 type slot struct {
 	inbound bool
-	ctx     context.Context // of the handshake
+	ctx     context.Context // canceling it aborts the handshake
 	cancel  context.CancelCauseFunc
 
 	stage      stage
 	peer       Peer // an inbound slot has only the ID until the request is authenticated
 	owner      fairshare.Owner
-	port       uint16 // of the listener; 0 until then
-	sourcePort uint16 // of the client; 0 until the server has assigned it
+	port       uint16 // the listener's port; 0 until the request is authenticated
+	sourcePort uint16 // the client's port; 0 until the server has assigned it
 	exit       error  // set if the peer exits during the handshake
 	conn       *Conn  // nil before stageOpen
 
@@ -52,10 +52,10 @@ type slot struct {
 // usage counts the slots that compete with a new one.
 type usage struct {
 	total      int // in the same direction
-	ofOwner    int // of those, with the same owner
-	ofPeer     int // of those, with the same peer
-	handshakes int // of those, in their handshake
-	closed     int // of those with the same peer, closed by the application
+	ofOwner    int // the part of total with the same owner
+	ofPeer     int // the part of total with the same peer
+	handshakes int // the part of ofPeer that is still handshaking
+	closed     int // the part of ofPeer that the application has closed
 }
 
 // hasSamePeer compares the owners too, because an ID can pass to another key.
@@ -114,7 +114,11 @@ func (h *Host) reserve(ctx context.Context, s *slot) error {
 			h.slotChanged.waitContext(roomCtx, &h.mu)
 		case s.inbound && !h.hasInboundRoom(u):
 			isFull := u.total >= h.cfg.Inbound
-			if !h.evict(func(old *slot) bool { return old.inbound && (isFull || old.owner == s.owner) }) {
+			competes := func(old *slot) bool {
+				mayMakeRoom := isFull || old.owner == s.owner
+				return old.inbound && mayMakeRoom
+			}
+			if !h.evict(competes) {
 				return errTooMany
 			}
 		case s.inbound && u.handshakes >= maxHalfOpen:

@@ -25,7 +25,7 @@ var sealBuffers = sync.Pool{New: func() any { return new([sealBuffer]byte) }}
 // written, and the rest of it becomes the backlog, which a goroutine flushes without a deadline.
 // The backlog thus acts as an extension of the socket's buffer, of at most sealBuffer bytes.
 type writeState struct {
-	err      error // of all further writes; nil while they may succeed
+	err      error // returned by all further writes; nil while they may succeed
 	deadline time.Time
 	backlog  []byte
 	flushing bool // the goroutine of flush owns the sending side of the socket

@@ -12,7 +12,7 @@ import (
 
 // Ends identifies the nodes at the far side of a connection.
 type Ends struct {
-	Local, Remote netip.Addr // of the socket
+	Local, Remote netip.Addr // the socket's addresses
 	Neighbor      zre.ID     // the node at the other end of the socket; zero if it is not known
 	Beyond        zre.ID     // if the connection is relayed, the node on the relay's other side
 }

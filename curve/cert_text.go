@@ -181,9 +181,11 @@ func cutEntry(line string) (name, value string, err error) {
 		}
 		return name, "", nil
 	}
-	if rest != "" && (rest[0] == '"' || rest[0] == '\'') {
+	if strings.HasPrefix(rest, `"`) || strings.HasPrefix(rest, "'") {
 		value, after, closed := strings.Cut(rest[1:], rest[:1])
-		if after = strings.TrimSpace(after); !closed || after != "" && after[0] != '#' {
+		after = strings.TrimSpace(after)
+		hasTrailingText := after != "" && after[0] != '#'
+		if !closed || hasTrailingText {
 			return "", "", fmt.Errorf("the value of %.40q has no closing quote", name)
 		}
 		return name, value, nil

@@ -60,10 +60,12 @@ func (c *Client) Hello(dst []byte) ([]byte, error) {
 		return dst, err
 	}
 	var err error
-	if c.public, c.secret, err = generateKeyPair(c.rand); err != nil {
+	c.public, c.secret, err = generateKeyPair(c.rand)
+	if err != nil {
 		return dst, err
 	}
-	if c.hello, err = deriveSharedKey(c.secret, &c.server); err != nil {
+	c.hello, err = deriveSharedKey(c.secret, &c.server)
+	if err != nil {
 		return dst, fmt.Errorf("%w: %w", ErrKey, err)
 	}
 	const counter = 1

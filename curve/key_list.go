@@ -73,9 +73,12 @@ func parseListed(line string) (l Listed, ok bool, err error) {
 	}
 	text, name := line, ""
 	if end := strings.IndexFunc(line, unicode.IsSpace); end >= 0 {
-		text, name = line[:end], line[end:]
+		text = line[:end]
+		name = line[end:]
 	}
-	if quote := text[:1]; (quote == `"` || quote == "'") && len(text) > 1 && strings.HasSuffix(text, quote) {
+	quote := text[:1]
+	opensQuote := quote == `"` || quote == "'"
+	if opensQuote && len(text) > 1 && strings.HasSuffix(text, quote) {
 		text = text[1 : len(text)-1]
 	}
 	key, err := ParseKey(text)

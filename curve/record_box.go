@@ -55,12 +55,15 @@ func covering(n int) int {
 // overlap it.
 func (s *stream) xor(out, in []byte) {
 	n := subtle.XORBytes(out, in, s.head[tagKeySize:])
-	out, in = out[n:], in[n:]
+	out = out[n:]
+	in = in[n:]
 	next := uint64(fourBlocks / block)
 	if whole := len(in) / fourBlocks * fourBlocks; whole > 0 {
 		binary.LittleEndian.PutUint64(s.at[8:], next)
 		salsa.XORKeyStream(out[:whole], in[:whole], &s.at, (*[keySize]byte)(s.key))
-		out, in, next = out[whole:], in[whole:], next+uint64(whole/block)
+		out = out[whole:]
+		in = in[whole:]
+		next += uint64(whole / block)
 	}
 	if len(in) > 0 {
 		binary.LittleEndian.PutUint64(s.at[8:], next)

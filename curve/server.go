@@ -57,7 +57,8 @@ func (s *Server) Welcome(dst, hello []byte) ([]byte, error) {
 	if _, ok := k.open(nil, hello, &n); !ok {
 		return dst, handshakeErr(CmdHello, decryptFailed)
 	}
-	if s.public, s.secret, err = generateKeyPair(s.rand); err != nil {
+	s.public, s.secret, err = generateKeyPair(s.rand)
+	if err != nil {
 		return dst, err
 	}
 	var random [keySize + 2*longNonce]byte

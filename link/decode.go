@@ -199,7 +199,8 @@ func (d *decoder) unseal(body []byte) (flags byte, plain []byte, err error) {
 		d.decrypted = make([]byte, 0, max(len(body), d.readSize))
 		start = 0
 	}
-	if d.decrypted, err = d.boxes.open(d.decrypted, body); err != nil {
+	d.decrypted, err = d.boxes.open(d.decrypted, body)
+	if err != nil {
 		return 0, nil, fmt.Errorf("%w: %w", ErrProtocol, err)
 	}
 	flags = d.decrypted[start]

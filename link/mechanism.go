@@ -69,7 +69,8 @@ func (s *nullSession) Handshake(conn *zmq4.Conn, _ bool) error {
 	if err != nil {
 		return err
 	}
-	if s.remote, err = parseMetadata(body); err != nil {
+	s.remote, err = parseMetadata(body)
+	if err != nil {
 		return err
 	}
 	if err := s.cfg.checkPeer(&s.remote); err != nil {

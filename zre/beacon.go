@@ -52,7 +52,8 @@ func ParseBeacon(p []byte) (Beacon, error) {
 	case v == beaconPlain:
 		return b, nil
 	case v == beaconSecure && len(p) == secureBytes:
-		b.Secure, b.Key = true, [32]byte(p[keyOffset:])
+		b.Secure = true
+		b.Key = [32]byte(p[keyOffset:])
 		if b.Key[0] == 0 {
 			return Beacon{}, ErrBeaconKey
 		}

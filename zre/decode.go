@@ -20,7 +20,7 @@ var errEmptyGroup = errors.New("empty name")
 // few group names, so that a stream of SHOUTs does not allocate. Use one per connection. It is not
 // safe for concurrent use.
 type Decoder struct {
-	Limits Limits    // of each message
+	Limits Limits    // applied to each message
 	groups [8]string // for framing.Intern
 }
 
@@ -44,7 +44,8 @@ func (d *Decoder) Decode(frames [][]byte, m *Msg) error {
 	if err := d.checkSize(frames); err != nil {
 		return fmt.Errorf("%w: %v: %w", ErrMalformed, kind, err)
 	}
-	m.Kind, m.Seq = kind, binary.BigEndian.Uint16(head[4:])
+	m.Kind = kind
+	m.Seq = binary.BigEndian.Uint16(head[4:])
 	c := cursor{Cursor: framing.Cursor{Rest: head[headBytes:]}}
 	switch kind {
 	case KindHello:

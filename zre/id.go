@@ -20,7 +20,9 @@ const (
 // prefix.
 func ParseID(s string) (ID, error) {
 	u, err := uuid.Parse(s)
-	if err != nil || (len(s) == bracedBytes && (s[0] != '{' || s[bracedBytes-1] != '}')) {
+	isBraced := len(s) == bracedBytes && s[0] == '{' && s[bracedBytes-1] == '}'
+	hasWrongBraces := len(s) == bracedBytes && !isBraced
+	if err != nil || hasWrongBraces {
 		return ID{}, fmt.Errorf("zre: %.64q is not a node ID: expected 32 hex digits, with optional dashes and braces", s)
 	}
 	return ID(u), nil
@@ -31,7 +33,8 @@ func ParseID(s string) (ID, error) {
 func (id ID) String() string {
 	var text [2 * len(id)]byte
 	for i, b := range id {
-		text[2*i], text[2*i+1] = upperHex[b>>4], upperHex[b&15]
+		text[2*i] = upperHex[b>>4]
+		text[2*i+1] = upperHex[b&15]
 	}
 	return string(text[:])
 }

@@ -63,7 +63,8 @@ func (n *Node) sendView(d *doctor) bool {
 		n.mu.diag.doctors = slices.DeleteFunc(n.mu.diag.doctors, func(other *doctor) bool { return other == d })
 		return false
 	}
-	isBacklogged := info.QueuedMsgs > 0 && (d.sent != nil || d.sentDuplicates != nil)
+	hasSent := d.sent != nil || d.sentDuplicates != nil
+	isBacklogged := info.QueuedMsgs > 0 && hasSent
 	if !isBacklogged && info.Headers[diagnosis.DuplicatesHeader] == diagnosis.DuplicatesFormat {
 		n.sendDuplicates(d)
 	}

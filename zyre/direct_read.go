@@ -50,7 +50,11 @@ func (n *Node) noteRead(w *peerConn, target *eventqueue.Handoff, awaited bool) {
 		w.source.SetTarget(target)
 	}
 	isSame := w != nil && w == r.hotConn && target == r.hotTarget
-	if isSame && (awaited || w.source.IsReadByReceiver()) {
+	staysHot := isSame
+	if isSame && !awaited {
+		staysHot = w.source.IsReadByReceiver()
+	}
+	if staysHot {
 		r.hotReads++
 		if r.hotReads%directReadRetry == directReadAfter {
 			target.Nominate(&w.source)

@@ -189,7 +189,9 @@ func (t *flushTable) noteLoss(peer ID, name string, unsentEpoch uint64) {
 	for _, f := range t.calls {
 		isAffected := unsentEpoch < f.epoch
 		for _, m := range f.marks {
-			isAffected = isAffected || m.Peer == peer && m.IsLost()
+			if !isAffected && m.Peer == peer && m.IsLost() {
+				isAffected = true
+			}
 		}
 		if isAffected {
 			f.losses = append(f.losses, l)

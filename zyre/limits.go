@@ -64,7 +64,7 @@ type Limits struct {
 	// The nodes of one key (or address, without security) together get more than RelayedPerPeer
 	// only while they hold fewer connections than are still free.
 	Relayed        int // connections that are forwarded: 4096
-	RelayedPerPeer int // of those, the connections that one peer has requested: 256
+	RelayedPerPeer int // forwarded connections that one peer has requested: 256
 
 	// StreamsPerPeer limits the connections that Dial opens to one peer, and separately those that
 	// one peer opens to this node's listeners. Streams count from the start of their handshake. The

@@ -84,7 +84,8 @@ func (n *Node) repeatRace(ctx context.Context, d *mailboxDial, cfg link.Config) 
 			go race(false)
 		case r := <-results:
 			running--
-			if outcome == nil && (r.err == nil || r.isFirst) {
+			isDecisive := r.err == nil || r.isFirst
+			if outcome == nil && isDecisive {
 				outcome = &r
 				again.Stop()
 				cancel()

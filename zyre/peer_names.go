@@ -73,7 +73,8 @@ func (n *Node) resolveName(host string) {
 	defer cancel()
 	addrs, err := net.DefaultResolver.LookupNetIP(ctx, "ip", host)
 	dnsErr, isDNSErr := errors.AsType[*net.DNSError](err)
-	isAnswered := err == nil || isDNSErr && dnsErr.IsNotFound
+	isNotFound := isDNSErr && dnsErr.IsNotFound
+	isAnswered := err == nil || isNotFound
 	switch {
 	case isAnswered:
 		addrs = convert(addrs, netip.Addr.Unmap)

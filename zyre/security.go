@@ -125,7 +125,8 @@ func (s *settings) secure(cfg *Config) (err error) {
 	}
 	g := &authorizer{cert: sec.Cert, callback: sec.Authorize}
 	if g.cert == nil {
-		if g.cert, err = curve.Generate(); err != nil {
+		g.cert, err = curve.Generate()
+		if err != nil {
 			return fmt.Errorf("zyre: cannot generate a key pair for Config.Security: %w", err)
 		}
 	}
@@ -133,7 +134,8 @@ func (s *settings) secure(cfg *Config) (err error) {
 		return err
 	}
 	if sec.Known != "" {
-		if g.known, err = access.OpenKnownPeers(sec.Known); err != nil {
+		g.known, err = access.OpenKnownPeers(sec.Known)
+		if err != nil {
 			return &ConfigError{"Security.Known", fmt.Errorf("must be a known-peers file, or a path where one can be created: %w", err)}
 		}
 	}

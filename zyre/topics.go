@@ -51,7 +51,7 @@ type topicDriver struct {
 	mu            sync.Mutex
 	engine        topic.Engine
 	subscriptions map[*Subscription][]string // the open ones, with their filters
-	ownOrigin     *origin                    // of the last message that this node published to itself
+	ownOrigin     *origin                    // the origin of the last message that this node published to itself
 	progress      chan struct{}              // closed when outboxes shrink or subscribers change; nil if nobody waits
 	counts        topicCounts                // without what the queues of subscriptions have yet to report
 	lastIdleSend  mono.Time                  // when Publish last found the flusher idle

@@ -25,7 +25,8 @@ func Start(t testing.TB, cfg zyre.Config, peers ...*zyre.Node) *zyre.Node {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), connectTimeout)
 	defer cancel()
-	cfg.Interface, cfg.BeaconPort = "lo", -1
+	cfg.Interface = "lo"
+	cfg.BeaconPort = -1
 	for _, p := range peers {
 		endpoint := p.Endpoints()[0]
 		if secure := p.Curve(); secure != nil {

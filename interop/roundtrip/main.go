@@ -45,7 +45,8 @@ func main() {
 func run(args []string) error {
 	echoes := len(args) == 3 && args[1] == "echo"
 	pings := len(args) == 4 && args[1] == "ping"
-	if !echoes && !pings || transports[args[0]] == nil {
+	hasMode := echoes || pings
+	if !hasMode || transports[args[0]] == nil {
 		return errUsage
 	}
 	ctx, cancel := context.WithCancel(context.Background()) // as in applications, waits can be canceled

@@ -7,6 +7,8 @@ func TestReadingPausesWhileManyMessagesWaitForEnter(t *testing.T) {
 		accepted = "1s accepted in2 peer A0000000 remote 10.0.0.2:44000"
 		hello    = "1s read in2 | HELLO seq 1 endpoint tcp://10.0.0.2:5000 groups [] status 0 name bob"
 		many     = "1s flood in2 from 2 count 1024"
+		large    = "1s read in2 | WHISPER seq 2 <1048576 bytes>"
+		up       = "1s up out1 local 10.0.0.1:33000 remote 10.0.0.2:5000"
 	)
 	for _, c := range []struct {
 		state    string
@@ -17,9 +19,10 @@ func TestReadingPausesWhileManyMessagesWaitForEnter(t *testing.T) {
 		{"no HELLO", []string{accepted}, false},
 		{"few messages", []string{accepted, hello, "1s flood in2 from 2 count 1023"}, false},
 		{"many messages", []string{accepted, hello, many}, true},
-		{"many bytes", []string{accepted, hello, "1s read in2 | WHISPER seq 2 <1048576 bytes>"}, true},
+		{"many bytes", []string{accepted, hello, large}, true},
 		{"the dial has failed", []string{accepted, hello, many, `1s lost out1 "timeout"`}, false},
-		{"entered", []string{accepted, hello, many, "1s up out1 local 10.0.0.1:33000 remote 10.0.0.2:5000"}, false},
+		{"entered", []string{accepted, hello, many, up}, false},
+		{"a later session", []string{accepted, hello, large, up, hello}, false},
 	} {
 		s := newScript()
 		s.outputOf(t, "start")

@@ -150,11 +150,32 @@ expect: {discovery: 10s, detection: 5s, delivered: 50}
 	must(t, w.Close())
 	var text bytes.Buffer
 	must(t, r.Text(&text))
-	if !r.OK() || len(r.Agents) != 2 || r.Agents[0].Name != "lab1" || r.Agents[0].Nodes != 2 || r.Agents[1].Nodes != 3 || len(r.Seconds) < 4 {
-		t.Errorf("%s", &text)
+	if !r.OK() {
+		t.Errorf("the run failed:\n%s", &text)
 	}
-	if f := r.Figures; f.Starts != 8 || f.Crashes != 1 || f.Detection.Count < 3 {
-		t.Errorf("%+v", f)
+	if len(r.Agents) != 2 {
+		t.Fatalf("got %d agents, want 2:\n%s", len(r.Agents), &text)
+	}
+	if got := r.Agents[0].Name; got != "lab1" {
+		t.Errorf("the first agent is %q, want lab1", got)
+	}
+	if got := r.Agents[0].Nodes; got != 2 {
+		t.Errorf("the first agent ran %d nodes, want 2", got)
+	}
+	if got := r.Agents[1].Nodes; got != 3 {
+		t.Errorf("the second agent ran %d nodes, want 3", got)
+	}
+	if got := len(r.Seconds); got < 4 {
+		t.Errorf("the report covers %d seconds, want at least 4", got)
+	}
+	if got := r.Figures.Starts; got != 8 {
+		t.Errorf("got %d starts, want 8", got)
+	}
+	if got := r.Figures.Crashes; got != 1 {
+		t.Errorf("got %d crashes, want 1", got)
+	}
+	if got := r.Figures.Detection.Count; got < 3 {
+		t.Errorf("got %d detection times, want at least 3", got)
 	}
 	if len(r.Faults) != 10 { // five faults, and their ends
 		t.Errorf("%d faults: %v", len(r.Faults), r.Faults)
@@ -201,8 +222,21 @@ faults: [{at: 2s, do: stop, nodes: "*@doomed", for: 100ms}]
 		},
 	})
 	must(t, err)
-	if r.OK() || r.Count != 0 || len(r.Agents) != 2 || r.Agents[1].Lost != "" || !strings.Contains(r.Agents[0].Lost, "lost (EXIT, reason refused) with 2 nodes") {
-		t.Errorf("%+v", r.Agents)
+	if r.OK() {
+		t.Error("the run passed although an agent was lost")
+	}
+	if r.Count != 0 {
+		t.Errorf("got %d violations, want none", r.Count)
+	}
+	if len(r.Agents) != 2 {
+		t.Fatalf("got agents %+v, want 2", r.Agents)
+	}
+	if got := r.Agents[1].Lost; got != "" {
+		t.Errorf("the surviving agent is reported as lost: %s", got)
+	}
+	const want = "lost (EXIT, reason refused) with 2 nodes"
+	if got := r.Agents[0].Lost; !strings.Contains(got, want) {
+		t.Errorf("the killed agent is reported as %q, want %q", got, want)
 	}
 }
 
@@ -220,8 +254,14 @@ func TestImpossibleRunsFail(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
 		defer cancel()
 		r, err := Run(ctx, cfg)
-		if err == nil || r.OK() || r.Failed == "" {
-			t.Errorf("it runs: %v, %+v", err, r)
+		if err == nil {
+			t.Errorf("an impossible run returned no error: %+v", r)
+		}
+		if r.OK() {
+			t.Errorf("an impossible run is reported as passed: %+v", r)
+		}
+		if r.Failed == "" {
+			t.Errorf("the report gives no reason for the failure: %+v", r)
 		}
 		return err
 	}
@@ -267,8 +307,11 @@ func TestAnAgentRejectsInvalidRequests(t *testing.T) {
 	defer cancel()
 	first, second := handles[0], handles[1]
 	must(t, first.call(ctx, envelope{Kind: kindClaim}, nil, nil))
-	if err := second.call(ctx, envelope{Kind: kindClaim}, nil, nil); err == nil || !strings.Contains(err.Error(), "busy") {
-		t.Errorf("two runs at a time: %v", err)
+	switch err := second.call(ctx, envelope{Kind: kindClaim}, nil, nil); {
+	case err == nil:
+		t.Error("the agent accepted a second run")
+	case !strings.Contains(err.Error(), "busy"):
+		t.Errorf("the second run failed with %q, want it to report that the agent is busy", err)
 	}
 	for _, ask := range []actor.Ask{
 		{Do: "exec"}, {Do: actor.Waste, Within: time.Second}, {Do: actor.Close, Name: "nobody"}, {Do: doKill, Name: "nobody"}, {Do: actor.Start},
@@ -291,8 +334,18 @@ func TestEnvelopes(t *testing.T) {
 	frames, err := s.seal(a, b, envelope{Kind: kindAsk, Run: "r", N: 7, Ask: 3}, []byte("body"))
 	must(t, err)
 	e, body, err := s.open(a, b, frames)
-	if err != nil || e.Kind != kindAsk || e.N != 7 || e.Ask != 3 || string(body) != "body" {
-		t.Errorf("%+v %q %v", e, body, err)
+	must(t, err)
+	if e.Kind != kindAsk {
+		t.Errorf("got kind %v, want %v", e.Kind, kindAsk)
+	}
+	if e.N != 7 {
+		t.Errorf("got message number %d, want 7", e.N)
+	}
+	if e.Ask != 3 {
+		t.Errorf("got request number %d, want 3", e.Ask)
+	}
+	if string(body) != "body" {
+		t.Errorf("got body %q, want %q", body, "body")
 	}
 	forged := func(what string, s signer, from, to zre.ID, frames [][]byte) {
 		if _, _, err := s.open(from, to, frames); !errors.Is(err, errForged) {

@@ -107,10 +107,13 @@ func (a *app) whisper(to zre.ID) {
 	r := history.Record{Kind: history.Whispered, Node: a.id, Life: a.life, Peer: to, N: m.N, Seq: m.Seq}
 	switch err := a.do(&node.WhisperTo{Peer: to, Content: a.content(&m)}); err {
 	case nil:
-		a.sent, a.toPeer[to] = m.N, m.Seq
+		a.sent = m.N
+		a.toPeer[to] = m.Seq
 		a.report.Whispers++
 	case node.ErrUnknownPeer:
-		r.Kind, r.N, r.Seq = history.Refused, 0, 0
+		r.Kind = history.Refused
+		r.N = 0
+		r.Seq = 0
 	default:
 		a.report.Refused++
 		return
@@ -126,7 +129,8 @@ func (a *app) shout() {
 		a.report.Refused++
 		return
 	}
-	a.sent, a.toGroup[group] = m.N, m.Seq
+	a.sent = m.N
+	a.toGroup[group] = m.Seq
 	a.report.Shouts++
 	a.record(&history.Record{Kind: history.Shouted, Node: a.id, Life: a.life, Group: group, N: m.N, Seq: m.Seq})
 }
@@ -145,7 +149,8 @@ func (a *app) queueFull() bool { return !a.reading && a.unread >= a.spec.Unread 
 
 // stopReading makes the application receive nothing until a time.
 func (a *app) stopReading(until mono.Time) {
-	a.reading, a.unread = false, 0
+	a.reading = false
+	a.unread = 0
 	a.at(until, a.host, func() { a.startReading() })
 }
 

@@ -68,7 +68,8 @@ func (f *foreign) toMembers(b *cElection, but zre.ID, k zre.Kind, id zre.ID, fx 
 
 // initiate abandons the running election, at this node only.
 func (f *foreign) initiate(b *cElection, fx *node.Effects) {
-	b.running, b.leader = &cWave{challenger: f.cfg.ID}, zre.ID{}
+	b.running = &cWave{challenger: f.cfg.ID}
+	b.leader = zre.ID{}
 	f.toMembers(b, zre.ID{}, zre.KindElect, f.cfg.ID, fx)
 }
 
@@ -76,7 +77,8 @@ func (f *foreign) initiate(b *cElection, fx *node.Effects) {
 func (f *foreign) restart(b *cElection, alone bool, fx *node.Effects) {
 	b.running = nil
 	if alone {
-		b.leader, b.last = zre.ID{}, f.cfg.ID
+		b.leader = zre.ID{}
+		b.last = f.cfg.ID
 		return
 	}
 	f.initiate(b, fx)
@@ -112,7 +114,8 @@ func (f *foreign) peerLeft(p *foreignPeer, fx *node.Effects) {
 			continue
 		}
 		b, n := f.ballot(g), f.members(g)
-		if b.running != nil && b.running.leads != n || b.leader == p.id {
+		isIncomplete := b.running != nil && b.running.leads != n
+		if isIncomplete || b.leader == p.id {
 			f.restart(b, n == 1, fx)
 		}
 	}
@@ -122,7 +125,8 @@ func (f *foreign) peerLeft(p *foreignPeer, fx *node.Effects) {
 func (f *foreign) vote(p *foreignPeer, m *zre.Msg, fx *node.Effects) {
 	id, err := zre.ParseID(m.Node)
 	if err != nil {
-		f.crash, f.crashBy = fmt.Sprintf("%s for %.40q from %s", m.Kind, m.Node, p.name), p.id
+		f.crash = fmt.Sprintf("%s for %.40q from %s", m.Kind, m.Node, p.name)
+		f.crashBy = p.id
 		return
 	}
 	b := f.ballot(m.Group)
@@ -168,7 +172,8 @@ func (f *foreign) leaderSet(b *cElection, id zre.ID, fx *node.Effects) {
 	}
 	b.running = nil
 	if f.peer(id) != nil {
-		b.leader, b.last = id, id
+		b.leader = id
+		b.last = id
 	} else if id == f.cfg.ID {
 		b.last = id
 	}

@@ -72,7 +72,8 @@ func (w *checker) fail(rule, format string, args ...any) { w.h.World.fail(rule, 
 
 // beforeInput sees an input before the engine does.
 func (w *checker) beforeInput(in node.Input) {
-	w.pings, w.reader = 0, zre.ID{}
+	w.pings = 0
+	w.reader = zre.ID{}
 	w.checkRead(in)
 	w.noteInput(in)
 	switch in := in.(type) {
@@ -82,7 +83,8 @@ func (w *checker) beforeInput(in node.Input) {
 		case in.Link.Dialled():
 			w.noteReports(l, in.Msgs)
 		default:
-			w.reader, w.reads = l.conn.fromID, in.Link
+			w.reader = l.conn.fromID
+			w.reads = in.Link
 			for i := range in.Msgs {
 				if in.Msgs[i].Kind == zre.KindPing {
 					w.pings++
@@ -134,7 +136,8 @@ func (w *checker) checkCommand(c node.Command, err error) {
 	case *node.JoinGroup:
 		group = c.Group
 	case *node.LeaveGroup:
-		group, kind = c.Group, zre.KindLeave
+		group = c.Group
+		kind = zre.KindLeave
 	default:
 		return
 	}
@@ -267,7 +270,8 @@ func (w *checker) checkPingOK(fx *node.Effects) {
 		there = there && fx.Closes[i].Link != w.reads
 	}
 	for i := range fx.Events {
-		there = there && (fx.Events[i].Peer != w.reader || fx.Events[i].Kind != node.Exit)
+		hasExited := fx.Events[i].Peer == w.reader && fx.Events[i].Kind == node.Exit
+		there = there && !hasExited
 	}
 	n := 0
 	for i := range fx.Sends {
@@ -310,7 +314,8 @@ func (w *checker) beacon() {
 			w.fail("beacon", "no beacon for %s", gap)
 		}
 	}
-	w.beaconAt, w.disturbed = now, false
+	w.beaconAt = now
+	w.disturbed = false
 }
 
 // sentState describes what was sent through a mailbox.
@@ -348,15 +353,18 @@ func (w *checker) send(s *node.Send) error {
 		return fmt.Errorf("the link is not open")
 	}
 	v := &l.seen
-	switch hello := s.Msg.Kind == zre.KindHello; {
-	case !v.greeted && (!hello || s.Seq != 1):
+	hello := s.Msg.Kind == zre.KindHello
+	isValidGreeting := hello && s.Seq == 1
+	switch {
+	case !v.greeted && !isValidGreeting:
 		return fmt.Errorf("the first message must be HELLO with sequence 1")
 	case v.greeted && hello:
 		return fmt.Errorf("a second HELLO")
-	case v.greeted && s.Seq != v.seq+1 && (v.seq != lastCommon || s.Seq != 0):
+	case v.greeted && !isNextSeq(v.seq, s.Seq):
 		return fmt.Errorf("the last sequence was %d", v.seq)
 	}
-	if v.seq = s.Seq; v.queued == 0 {
+	v.seq = s.Seq
+	if v.queued == 0 {
 		v.moved = w.awakeTime()
 	}
 	v.queued++
@@ -398,7 +406,8 @@ func (w *checker) hello(s *node.Send, v *sentState) error {
 	w.h.report.Hellos++
 	w.h.greets[w.h.links[s.Link].conn.to.n]++
 	w.timeouts.greeted(w.mailboxPeer(w.h.links[s.Link]), w.awakeTime())
-	v.greeted, v.status = true, s.Msg.Status
+	v.greeted = true
+	v.status = s.Msg.Status
 	i, _ := slices.BinarySearch(w.open, s.Link)
 	w.open = slices.Insert(w.open, i, s.Link)
 	if s.Msg.Status != w.status || !slices.Equal(s.Msg.Hello.Groups, w.own) {

@@ -17,7 +17,8 @@ func (h *host) checkForeignAbort() {
 	if o := h.ours(f.strayVoter); o != nil {
 		h.fail("votes", o, "%s doesn't support elections but was sent a vote", h.spec.Kind)
 	}
-	if f.strayVoter = (zre.ID{}); f.crash == "" {
+	f.strayVoter = (zre.ID{})
+	if f.crash == "" {
 		return
 	}
 	if o := h.ours(f.crashBy); o != nil {

@@ -41,11 +41,18 @@ func (w *checker) checkRead(in node.Input) {
 			w.verdict = ignoreMessages
 		} else if l := w.ins[in.Link]; l != nil {
 			ours := l.counted && w.fromOurs(in.Link)
-			if w.verdict = w.judge(l, in.Msgs); w.verdict == anyEffect && ours {
+			w.verdict = w.judge(l, in.Msgs)
+			if w.verdict == anyEffect && ours {
 				w.verdict = inOrder
 			}
 		}
 	}
+}
+
+// isNextSeq reports whether seq may follow last. The numbers may wrap around after lastCommon.
+func isNextSeq(last, seq uint16) bool {
+	wrapsEarly := last == lastCommon && seq == 0
+	return seq == last+1 || wrapsEarly
 }
 
 // judge checks that HELLO has sequence 1, each later message has the next number, and
@@ -62,10 +69,11 @@ func (w *checker) judge(l *inboundSeq, msgs []zre.Msg) (v verdict) {
 			if k, found := slices.BinarySearchFunc(w.greetedBy, l.id, zre.ID.Compare); !found {
 				w.greetedBy = slices.Insert(w.greetedBy, k, l.id)
 			}
-			l.counted, v = true, anyEffect
+			l.counted = true
+			v = anyEffect
 		case !said:
 			v = noEffect
-		case visible && l.counted && m.Seq != l.seq+1 && (m.Seq != 0 || l.seq != lastCommon):
+		case visible && l.counted && !isNextSeq(l.seq, m.Seq):
 			return mustClose
 		case visible && l.counted && m.Kind == zre.KindGoodbye:
 			return mustClose
@@ -107,9 +115,11 @@ func (w *checker) checkVerdict(in node.Input, fx *node.Effects) {
 		}
 	case ignoreMessages:
 		for i := range fx.Events {
-			switch ev := &fx.Events[i]; {
-			case ev.Kind >= node.Join && ev.Kind <= node.Shout,
-				ev.Kind == node.Exit && (ev.Reason == node.ReasonSequence || ev.Reason == node.ReasonProtocol):
+			ev := &fx.Events[i]
+			isFromMessage := ev.Kind >= node.Join && ev.Kind <= node.Shout
+			blamesMessage := ev.Reason == node.ReasonSequence || ev.Reason == node.ReasonProtocol
+			isExitForMessage := ev.Kind == node.Exit && blamesMessage
+			if isFromMessage || isExitForMessage {
 				w.fail("dealer", "%s: messages from a mailbox must be ignored, but there is %s", in, ev)
 			}
 		}

@@ -31,7 +31,8 @@ func (w *World) expectedLeader(group, mesh string) (lowest zre.ID, hasContender 
 			continue
 		}
 		hasContender = true
-		if h.engine != nil && (lowest.IsZero() || h.id.Compare(lowest) < 0) {
+		isLowest := lowest.IsZero() || h.id.Compare(lowest) < 0
+		if h.engine != nil && isLowest {
 			lowest = h.id
 		}
 	}

@@ -86,7 +86,8 @@ func (w *checker) noteRoundTrip(id zre.ID) time.Duration {
 func (w *checker) noteInput(in node.Input) {
 	p := &w.timeouts
 	if w.h.slept != p.stalledFor {
-		p.stalls, p.stalledFor = p.stalls+1, w.h.slept
+		p.stalls = p.stalls + 1
+		p.stalledFor = w.h.slept
 	}
 	switch in := in.(type) {
 	case *node.Paused:
@@ -179,7 +180,8 @@ func (w *checker) setReading(id zre.ID, link node.Link, on bool) {
 	if l := w.h.links[link]; l != nil && l.conn != nil {
 		s.isLossless = l.conn.isLossless()
 	}
-	if s.held = 0; on {
+	s.held = 0
+	if on {
 		s.held = link
 	}
 	w.timeouts.lastHeard[id] = s
@@ -195,7 +197,8 @@ func (w *checker) noteRead(id zre.ID) {
 	if w.awakeTime().Sub(s.awake) > outageGap {
 		s.returned = w.awakeTime()
 	}
-	s.since, s.awake = w.h.clock(), w.awakeTime()
+	s.since = w.h.clock()
+	s.awake = w.awakeTime()
 	p.lastHeard[id] = s
 	if i, found := slices.BinarySearchFunc(p.due, id, byDue); found && !p.due[i].hung {
 		p.due[i].by = w.deadline(id, leaveGrace, 2)
@@ -300,14 +303,17 @@ func (w *checker) checkSilence() {
 		s := w.timeouts.lastHeard[k.id]
 		quiet := now.Sub(s.awake)
 		unanswered := now.Sub(max(s.awake, s.met, w.askedAt(k.id).Add(-spec.evasive())))
-		switch pinged, ever := w.pinged[k.id]; {
+		pinged, ever := w.pinged[k.id]
+		wasPingedLately := ever && now.Sub(pinged) <= keepAlive+tolerance
+		wasPingedInSilence := ever && pinged >= s.awake
+		switch {
 		case w.isReconnecting(k.id): // there is no connection for a PING, and checkOverdue limits the wait
-		case w.notReading(s) && quiet > keepAlive+tolerance && (!ever || now.Sub(pinged) > keepAlive+tolerance):
+		case w.notReading(s) && quiet > keepAlive+tolerance && !wasPingedLately:
 			w.fail("ping", "reading from %s has been paused for %s, but it was not sent a PING", k.name, quiet)
 		case w.notReading(s):
 		case unanswered > w.longestSilence(k.id)+tolerance:
 			w.fail("patience", "%s has been silent for %s but is still visible", k.name, quiet)
-		case quiet > spec.pingAfter(len(w.h.talkerApp.peers))+tolerance && (!ever || pinged < s.awake) && !w.pingQueued(k.id):
+		case quiet > spec.pingAfter(len(w.h.talkerApp.peers))+tolerance && !wasPingedInSilence && !w.pingQueued(k.id):
 			w.fail("ping", "%s has been silent for %s but was not sent a PING", k.name, quiet)
 		}
 	}
@@ -318,7 +324,8 @@ func (w *checker) checkSilence() {
 		}
 		limit := orDefault(spec.SlowPeer, node.DefaultSlowPeer)
 		s := w.timeouts.lastHeard[w.mailboxPeer(l)]
-		lacksReports := s.isLossless && (now.Sub(l.seen.reportedAt) > outageGap || l.seen.reportsReturned > l.seen.moved)
+		hasReportGap := now.Sub(l.seen.reportedAt) > outageGap || l.seen.reportsReturned > l.seen.moved
+		lacksReports := s.isLossless && hasReportGap
 		if now.Sub(s.awake) > outageGap || s.returned > l.seen.moved || lacksReports {
 			limit = max(limit, spec.expired()+spec.evasive()) // the network may have been down
 		}

@@ -80,10 +80,13 @@ func (c *conn) send(m *zre.Msg, seq uint16) {
 	c.pump()
 }
 
+// hasRoom reports whether the network's buffer accepts size more bytes. An empty buffer accepts any size.
+func (c *conn) hasRoom(size int) bool { return c.bytes == 0 || c.bytes+size <= c.sc.Air.Buffer }
+
 // pump moves queued messages to the network while its buffer has room.
 func (c *conn) pump() {
 	air := &c.sc.Air
-	for c.queue.len() > 0 && (c.bytes == 0 || c.bytes+c.queue.at(0).size <= air.Buffer) {
+	for c.queue.len() > 0 && c.hasRoom(c.queue.at(0).size) {
 		p := c.queue.pop()
 		c.idle = max(c.now, c.idle).Add(time.Duration(p.size) * time.Second / time.Duration(air.Rate))
 		c.last = max(c.last, c.idle.Add(between(c.rng, air.Delay[0], air.Delay[1])))
@@ -105,7 +108,8 @@ func (c *conn) pump() {
 func (c *conn) wrote() {
 	in := c.wroteSoFar
 	in.Link = c.out
-	c.wroteSoFar, c.acceptedSome = node.Wrote{}, false
+	c.wroteSoFar = node.Wrote{}
+	c.acceptedSome = false
 	if c.fromOpen {
 		c.from.step(&in)
 	}
@@ -194,7 +198,8 @@ func (c *conn) read() {
 	full := c.to.talkerApp.queueFull()
 	for n := c.flight.len(); n > 0 && len(batch) < maxBatch && c.flight.at(0).at <= c.now; n-- {
 		k := c.flight.at(0).msg.Kind
-		if full && (k == zre.KindWhisper || k == zre.KindShout) {
+		isUserMessage := k == zre.KindWhisper || k == zre.KindShout
+		if full && isUserMessage {
 			c.paused = true
 			break
 		}
@@ -206,7 +211,8 @@ func (c *conn) read() {
 	c.retry = 0
 	if len(batch) > 0 {
 		c.report.Arrived += len(batch)
-		c.to.reading.Link, c.to.reading.Msgs = c.in, batch
+		c.to.reading.Link = c.in
+		c.to.reading.Msgs = batch
 		c.to.step(&c.to.reading)
 		clear(batch)
 	}
@@ -282,7 +288,9 @@ func (c *conn) sever(quiet bool) {
 func (c *conn) notifyEnd(h *host, link node.Link, why string) {
 	other, addr, open := c.to, c.fromAddr, c.fromOpen
 	if h == c.to {
-		other, addr, open = c.from, c.toAddr, c.toOpen
+		other = c.from
+		addr = c.toAddr
+		open = c.toOpen
 	}
 	if !open {
 		return

@@ -34,7 +34,12 @@ const (
 // so a wide heap moves fewer.
 type eventQueue []simEvent
 
-func before(a, b *simEvent) bool { return a.at < b.at || a.at == b.at && a.order < b.order }
+func before(a, b *simEvent) bool {
+	if a.at != b.at {
+		return a.at < b.at
+	}
+	return a.order < b.order
+}
 
 func (a *eventQueue) push(e simEvent) {
 	h := append(*a, e)

@@ -20,16 +20,19 @@ func (f *fifo[T]) pop() T {
 	f.head++
 	switch {
 	case f.head == len(f.items):
-		f.items, f.head = f.items[:0], 0
+		f.items = f.items[:0]
+		f.head = 0
 	case f.head >= 64 && 2*f.head >= len(f.items):
 		n := copy(f.items, f.items[f.head:])
 		clear(f.items[n:])
-		f.items, f.head = f.items[:n], 0
+		f.items = f.items[:n]
+		f.head = 0
 	}
 	return v
 }
 
 func (f *fifo[T]) clear() {
 	clear(f.items)
-	f.items, f.head = f.items[:0], 0
+	f.items = f.items[:0]
+	f.head = 0
 }

@@ -147,7 +147,8 @@ func (f *foreign) peer(id zre.ID) *foreignPeer {
 
 // Start sends the first beacon.
 func (f *foreign) Start(now mono.Time, fx *node.Effects) {
-	f.beacon, f.reap = now, now.Add(time.Second)
+	f.beacon = now
+	f.reap = now.Add(time.Second)
 	f.tick(now, fx)
 }
 
@@ -264,7 +265,8 @@ func (f *foreign) meet(now mono.Time, id zre.ID, at zre.Endpoint, fx *node.Effec
 func (f *foreign) home() string { return f.cfg.Advertise[0].Host }
 
 func (f *foreign) dial(p *foreignPeer, fx *node.Effects) {
-	p.out, p.up = f.link, false
+	p.out = f.link
+	p.up = false
 	f.link += 2
 	f.outs[p.out] = p
 	fx.Dials = append(fx.Dials, node.Dial{Link: p.out, Peer: p.id, Endpoints: []zre.Endpoint{p.endpoint}})
@@ -276,7 +278,9 @@ func (f *foreign) hangUp(p *foreignPeer, fx *node.Effects) {
 		delete(f.outs, p.out)
 		fx.Closes = append(fx.Closes, node.Close{Link: p.out, Reason: "removed"})
 	}
-	p.up, p.queue, p.reconnectAt = false, nil, mono.Never
+	p.up = false
+	p.queue = nil
+	p.reconnectAt = mono.Never
 }
 
 func (f *foreign) remove(p *foreignPeer, fx *node.Effects) {
@@ -293,7 +297,8 @@ func (f *foreign) lost(now mono.Time, in *node.Lost) {
 	f.ins = slices.DeleteFunc(f.ins, func(l foreignIn) bool { return l.link == in.Link })
 	if p := f.outs[in.Link]; p != nil {
 		delete(f.outs, in.Link)
-		p.up, p.reconnectAt = false, now.Add(100*time.Millisecond)
+		p.up = false
+		p.reconnectAt = now.Add(100 * time.Millisecond)
 	}
 }
 

@@ -88,12 +88,16 @@ func (f *foreign) hello(now mono.Time, id zre.ID, m *zre.Msg, fx *node.Effects) 
 	if p == nil {
 		p = f.meet(now, id, ep, fx)
 	}
-	p.ready, p.want, p.lastHeard = true, 1, now
+	p.ready = true
+	p.want = 1
+	p.lastHeard = now
 	if m.Seq != 1 {
 		f.remove(p, fx)
 		return
 	}
-	p.name, p.groups, p.status = m.Hello.Name, slices.Clone(m.Hello.Groups), m.Status
+	p.name = m.Hello.Name
+	p.groups = slices.Clone(m.Hello.Groups)
+	p.status = m.Status
 	fx.Events = append(fx.Events, node.Event{Kind: node.Enter, Peer: id, Name: p.name, Endpoint: ep.String()})
 	for _, g := range p.groups {
 		fx.Events = append(fx.Events, node.Event{Kind: node.Join, Peer: id, Name: p.name, Group: g})

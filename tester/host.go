@@ -94,14 +94,16 @@ func (h *host) start() {
 	}
 	cfg := h.spec.config(h)
 	h.cfg = cfg
-	h.engine, h.protocol = nil, nil
+	h.engine = nil
+	h.protocol = nil
 	if h.spec.Kind == Ours {
 		e, err := node.New(cfg)
 		if err != nil {
 			h.fail("config", h, "%v", err)
 			return
 		}
-		h.engine, h.protocol = e, e
+		h.engine = e
+		h.protocol = e
 	} else {
 		h.protocol = newForeign(h.spec.Kind, &cfg)
 	}
@@ -109,9 +111,18 @@ func (h *host) start() {
 	h.lives[h.id]++
 	h.life = h.lives[h.id]
 	delete(h.ended, h.id)
-	h.alive, h.upAt, h.tickAt, h.lastIn = true, h.now, mono.Never, 0
-	h.asleepUntil, h.busyUntil, h.slowUntil, h.postponed, h.suspended = 0, 0, 0, nil, false
-	h.links, h.conns, h.talkerApp = map[node.Link]*linkState{}, nil, newApp(h)
+	h.alive = true
+	h.upAt = h.now
+	h.tickAt = mono.Never
+	h.lastIn = 0
+	h.asleepUntil = 0
+	h.busyUntil = 0
+	h.slowUntil = 0
+	h.postponed = nil
+	h.suspended = false
+	h.links = map[node.Link]*linkState{}
+	h.conns = nil
+	h.talkerApp = newApp(h)
 	h.watch = newChecker(h, &cfg)
 	h.record(&history.Record{
 		Kind: history.Up, Node: h.id, Life: h.life, Name: cfg.Name, Mesh: h.spec.Mesh, Impl: h.spec.Kind.impl(),
@@ -163,7 +174,8 @@ func (h *host) unplug() {
 	h.recordEnd(history.Crashed, "power")
 	for _, c := range h.conns {
 		if c.from == h {
-			c.fromOpen, c.closing = false, false
+			c.fromOpen = false
+			c.closing = false
 			c.queue.clear()
 			c.flight.clear()
 		}
@@ -175,7 +187,8 @@ func (h *host) unplug() {
 }
 
 func (h *host) recordEnd(how history.Kind, cause string) {
-	h.alive, h.suspended = false, false
+	h.alive = false
+	h.suspended = false
 	h.run++
 	h.ended[h.id] = ending{h.now, cause}
 	h.record(&history.Record{Kind: how, Node: h.id, Life: h.life, Reason: cause})
@@ -355,7 +368,8 @@ func (h *host) lose(link node.Link, why string) {
 		delete(h.links, link)
 		in := &node.Lost{Link: link, Broken: why == "reset", Why: why}
 		if why == "refused" {
-			in.Why, in.Refused = "", true
+			in.Why = ""
+			in.Refused = true
 		}
 		h.step(in)
 	}

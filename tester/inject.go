@@ -30,7 +30,8 @@ func (w *World) inject(f *Fault) {
 	case Suspend:
 		a.suspend(end)
 	case Slow:
-		a.slowUntil, a.cost = max(a.slowUntil, end), time.Duration(1+f.X%4)*time.Millisecond
+		a.slowUntil = max(a.slowUntil, end)
+		a.cost = time.Duration(1+f.X%4) * time.Millisecond
 		if other, isForeign := a.protocol.(*foreign); isForeign {
 			other.reader.perMessage = 100 * a.cost
 			other.reader.until = a.slowUntil - mono.Time(a.skew)
@@ -110,17 +111,23 @@ func (h *host) endNode(f *Fault) {
 
 // stop stops the node gracefully.
 func (h *host) stop() {
-	h.talkerApp.quiet, h.talkerApp.isLeaving = true, true
+	h.talkerApp.quiet = true
+	h.talkerApp.isLeaving = true
 	_ = h.do(&node.StopNode{})
 	h.awaitStop(h.now.Add(2 * flushTimeout))
 }
 
-// awaitStop ends the process when its mailboxes are empty, as Close does, or at giveUp.
-func (h *host) awaitStop(giveUp mono.Time) {
+// isStopping reports whether the node still has messages to flush, or a timer pending.
+func (h *host) isStopping() bool {
 	flushing := slices.ContainsFunc(h.conns, func(c *conn) bool {
 		return c.from == h && !c.dead && !c.silentlyDead && c.queue.len()+c.flight.len() > 0
 	})
-	if h.now < giveUp && (flushing || h.protocol.Next() != mono.Never) {
+	return flushing || h.protocol.Next() != mono.Never
+}
+
+// awaitStop ends the process when its mailboxes are empty, as Close does, or at giveUp.
+func (h *host) awaitStop(giveUp mono.Time) {
+	if h.now < giveUp && h.isStopping() {
 		h.at(h.now.Add(5*time.Millisecond), h, func() { h.awaitStop(giveUp) })
 		return
 	}
@@ -166,7 +173,9 @@ func (w *World) freshPort() uint16 {
 func (h *host) takeEndpoint(n int) {
 	n %= len(h.hosts)
 	if o := h.hosts[n]; o != h && !o.alive && !o.off && h.listener(o.inbox()) == nil {
-		h.addr, h.port, o.port = o.addr, o.port, h.freshPort()
+		h.addr = o.addr
+		h.port = o.port
+		o.port = h.freshPort()
 	}
 }
 
@@ -176,7 +185,8 @@ func (h *host) suspend(until mono.Time) {
 	if !h.alive || h.asleepUntil > h.now {
 		return
 	}
-	h.suspended, h.asleepUntil = true, until
+	h.suspended = true
+	h.asleepUntil = until
 	slept, run := until.Sub(h.now), h.run
 	h.at(until, nil, func() {
 		if h.run == run {
@@ -227,7 +237,9 @@ func (w *World) endFaults() {
 	w.loss = 0
 	w.record(&history.Record{Kind: history.Fault, Text: fmt.Sprintf("%s the faults are over", w.since())})
 	for _, h := range w.hosts {
-		h.refuseUntil, h.slowUntil, h.off = 0, 0, false
+		h.refuseUntil = 0
+		h.slowUntil = 0
+		h.off = false
 		clear(h.greets)
 		switch {
 		case !h.alive:

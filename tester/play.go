@@ -149,8 +149,11 @@ const staticRetry = 10 * time.Second
 func (w *World) checkConnected(all bool) {
 	for _, h := range w.hosts {
 		for _, o := range w.hosts {
-			if h == o || h.engine == nil || o.engine == nil || h.spec.Mesh != o.spec.Mesh ||
-				!all && (h.spec.Static || o.spec.Static) {
+			if h == o || h.engine == nil || o.engine == nil || h.spec.Mesh != o.spec.Mesh {
+				continue
+			}
+			isStatic := h.spec.Static || o.spec.Static
+			if isStatic && !all {
 				continue
 			}
 			switch info, there := h.engine.Peer(o.id); {

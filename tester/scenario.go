@@ -172,7 +172,9 @@ func (sc *Scenario) drawStrain(rng *rand.Rand) {
 		sc.Air.Buffer = 64 << rng.IntN(2)
 		for i := range sc.Nodes {
 			s := &sc.Nodes[i]
-			s.QueueMsgs, s.Unread, s.SlowPeer = 4, 1, 2*time.Second
+			s.QueueMsgs = 4
+			s.Unread = 1
+			s.SlowPeer = 2 * time.Second
 		}
 	case 2: // the mesh is partitioned until the end, and TCP notices late
 		sc.Air.Retry = 20 * time.Second
@@ -180,7 +182,9 @@ func (sc *Scenario) drawStrain(rng *rand.Rand) {
 	case 3: // one application receives nothing for longer than peers may be silent
 		for i := range sc.Nodes {
 			s := &sc.Nodes[i]
-			s.Evasive, s.Expired, s.Unread = time.Second, 3*time.Second, 1
+			s.Evasive = time.Second
+			s.Expired = 3 * time.Second
+			s.Unread = 1
 		}
 		sc.Faults = append(sc.Faults, Fault{At: sc.Span / 4, Kind: Busy, B: 1, For: sc.Span / 2})
 	}
@@ -237,7 +241,9 @@ func (sc *Scenario) drawNodes(rng *rand.Rand, p *profile, n int) {
 	static, shared := !meshes && rng.IntN(10) == 0, rng.IntN(4) == 0
 	for i := range n {
 		s := spec
-		s.N, s.Machine, s.Start = i, i, between(rng, 0, 2*time.Second)
+		s.N = i
+		s.Machine = i
+		s.Start = between(rng, 0, 2*time.Second)
 		if shared {
 			s.Machine = rng.IntN(1 + n/2)
 		}

@@ -54,7 +54,8 @@ type scripter struct {
 
 func (s *scripter) line(h *host, at time.Duration, line, effects string) {
 	if line == "start" {
-		s.began, s.config = at, h.scriptConfig()
+		s.began = at
+		s.config = h.scriptConfig()
 		s.body.Reset()
 		s.ids = nil
 		for _, o := range h.hosts {

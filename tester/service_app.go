@@ -58,7 +58,7 @@ const (
 	probeService = "probe"
 	simCredit    = 2000
 	simPart      = 700
-	maxWait      = 6 * time.Second // of a call
+	maxWait      = 6 * time.Second // the longest that a call may wait
 )
 
 // servicesSeen is what the services of all hosts have done.
@@ -416,7 +416,8 @@ func (a *app) whisperWith(to zre.ID, data []byte) error {
 	m := history.Message{Life: a.life, N: a.sent + 1, Seq: a.toPeer[to] + 1, To: to}
 	err := a.do(&node.WhisperTo{Peer: to, Content: [][]byte{data, m.Append(nil)}})
 	if err == nil {
-		a.sent, a.toPeer[to] = m.N, m.Seq
+		a.sent = m.N
+		a.toPeer[to] = m.Seq
 		a.record(&history.Record{Kind: history.Whispered, Node: a.id, Life: a.life, Peer: to, N: m.N, Seq: m.Seq})
 	}
 	return err

@@ -18,7 +18,8 @@ func shrink(sc *Scenario, plays int, play func(*Scenario) *Failure) (*Scenario, 
 	if failure == nil {
 		return sc, nil
 	}
-	s.best, s.failure = sc, failure
+	s.best = sc
+	s.failure = failure
 	for progress := true; progress && s.plays > 0; {
 		progress = s.faults()
 		progress = s.nodes() || progress
@@ -42,13 +43,15 @@ func (s *shrinker) try(change func(*Scenario)) bool {
 	}
 	s.plays--
 	c := *s.best
-	c.Nodes, c.Faults = slices.Clone(c.Nodes), slices.Clone(c.Faults)
+	c.Nodes = slices.Clone(c.Nodes)
+	c.Faults = slices.Clone(c.Faults)
 	change(&c)
 	f := s.play(&c)
 	if f == nil || f.Rule != s.failure.Rule {
 		return false
 	}
-	s.best, s.failure = &c, f
+	s.best = &c
+	s.failure = f
 	return true
 }
 

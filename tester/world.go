@@ -92,7 +92,8 @@ func (w *World) at(t mono.Time, h *host, do func()) { w.schedule(simEvent{at: t,
 
 func (w *World) schedule(e simEvent) {
 	w.order++
-	e.order, e.at = w.order, max(e.at, w.now)
+	e.order = w.order
+	e.at = max(e.at, w.now)
 	if e.host != nil {
 		e.run = e.host.run
 	}

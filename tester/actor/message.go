@@ -52,7 +52,9 @@ func parseContent(frames [][]byte) (c content) {
 		return c
 	}
 	ref, err := strconv.ParseUint(parts[1], 10, 64)
-	c.kind, c.ref = parts[0], ref
-	c.ok = err == nil && (c.kind == sayWord || c.kind == probeWord || c.kind == echoWord)
+	c.kind = parts[0]
+	c.ref = ref
+	isKnownKind := c.kind == sayWord || c.kind == probeWord || c.kind == echoWord
+	c.ok = err == nil && isKnownKind
 	return c
 }

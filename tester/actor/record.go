@@ -16,7 +16,8 @@ func IsClosing(r *history.Record) bool { return r.Kind == history.Fault && r.Tex
 
 // note records something about this actor.
 func (a *actor) note(r history.Record) {
-	r.Node, r.Life = a.id, a.spec.Life
+	r.Node = a.id
+	r.Life = a.spec.Life
 	a.rec.add(r)
 }
 

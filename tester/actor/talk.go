@@ -116,7 +116,9 @@ func (a *actor) next(m history.Message) (msg history.Message, counter *uint64) {
 			a.toGroup[m.Group] = counter
 		}
 	}
-	m.Life, m.N, m.Seq = a.spec.Life, a.number+1, *counter+1
+	m.Life = a.spec.Life
+	m.N = a.number + 1
+	m.Seq = *counter + 1
 	return m, counter
 }
 

@@ -147,7 +147,9 @@ func (s *Suite) exited(n *node, r *history.Record) {
 	f := n.flowTo(r.Peer)
 	c := exitClaim{at: r.At, reason: r.Reason, lost: r.Lost, unread: f.unread}
 	f.unread = nil
-	if peer := s.nodes[r.Peer]; f.void || peer != nil && peer.foreign {
+	peer := s.nodes[r.Peer]
+	isForeign := peer != nil && peer.foreign
+	if f.void || isForeign {
 		return
 	}
 	if !s.cfg.Sync && len(f.claims) > 0 {
@@ -165,7 +167,9 @@ func (s *Suite) exited(n *node, r *history.Record) {
 
 // forget drops a flow without missing messages and claims.
 func (s *Suite) forget(n *node, f *messageFlow) {
-	if peer := s.nodes[f.to]; len(f.claims)+len(f.early) == 0 && (peer == nil || !peer.up) {
+	peer := s.nodes[f.to]
+	isPeerDown := peer == nil || !peer.up
+	if len(f.claims)+len(f.early) == 0 && isPeerDown {
 		n.flows = slices.DeleteFunc(n.flows, func(o *messageFlow) bool { return o == f })
 	}
 }
@@ -178,7 +182,10 @@ func (s *Suite) receiverEnded(f *messageFlow, at time.Duration) {
 		s.settle(f, at)
 		return
 	}
-	f.unread, f.early, f.claims, f.void = nil, nil, nil, true
+	f.unread = nil
+	f.early = nil
+	f.claims = nil
+	f.void = true
 }
 
 // settle checks the loss counts of a flow that will receive no more messages.
@@ -191,5 +198,6 @@ func (s *Suite) settle(f *messageFlow, at time.Duration) {
 	if len(f.early) > 0 {
 		s.fail("order", &r, "message %d arrived but was never sent", f.early[0])
 	}
-	f.claims, f.early = nil, nil
+	f.claims = nil
+	f.early = nil
 }

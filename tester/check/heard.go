@@ -41,7 +41,8 @@ const maxOldChanges = 4
 // entered allows whispers and shouts of a peer to continue from any number.
 func (n *node) entered(id zre.ID) {
 	h := n.heardFromPeer(id)
-	h.newSession, h.group = true, nil
+	h.newSession = true
+	h.group = nil
 }
 
 func (n *node) heardFromPeer(id zre.ID) *heardFrom {
@@ -103,7 +104,8 @@ func (s *Suite) heard(n *node, r *history.Record) {
 		if !h.newSession && r.Seq != h.seq+1 {
 			s.fail("gap", r, "whisper %d after %d, with no EXIT in between", r.Seq, h.seq)
 		}
-		h.seq, h.newSession = r.Seq, false
+		h.seq = r.Seq
+		h.newSession = false
 	} else {
 		s.heardShout(n, h, r)
 	}

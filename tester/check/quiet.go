@@ -79,7 +79,10 @@ func (s *Suite) leads(n *node, r *history.Record) {
 // leaderless handles a peer that leaves a group, or all groups if group is empty. A group
 // without its leader has none until the next LEADER, which no event reports.
 func (n *node) leaderless(id zre.ID, group string) {
-	n.leader = slices.DeleteFunc(n.leader, func(l leaderView) bool { return l.id == id && (group == "" || l.group == group) })
+	n.leader = slices.DeleteFunc(n.leader, func(l leaderView) bool {
+		isLeftGroup := group == "" || l.group == group
+		return l.id == id && isLeftGroup
+	})
 }
 
 // checkLeader checks each group of n that has a leader: the leader runs and is a member,
@@ -92,7 +95,8 @@ func (s *Suite) checkLeader(n *node, at *history.Record) {
 		r := history.Record{At: at.At, Node: n.id, Life: n.life, Peer: l.id}
 		leader := s.nodes[l.id]
 		isStranger := leader == nil && !s.cfg.Sync // a real network may have nodes without records
-		if !isStranger && (leader == nil || !leader.up || !slices.Contains(leader.groups, l.group)) {
+		isMember := leader != nil && leader.up && slices.Contains(leader.groups, l.group)
+		if !isStranger && !isMember {
 			s.fail("leader", &r, "the leader of group %s is not a member", l.group)
 		}
 		for _, o := range s.order {

@@ -174,7 +174,13 @@ func (s *Suite) end(n *node, r *history.Record) {
 			s.dead = append(s.dead, f)
 		}
 	}
-	n.up, n.peers, n.heardFrom, n.flows, n.groups, n.toggled, n.leader = false, nil, nil, nil, nil, nil, nil
+	n.up = false
+	n.peers = nil
+	n.heardFrom = nil
+	n.flows = nil
+	n.groups = nil
+	n.toggled = nil
+	n.leader = nil
 	for _, from := range s.order {
 		if f := from.flow(n.id); f != nil {
 			s.receiverEnded(f, r.At)

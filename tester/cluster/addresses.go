@@ -6,6 +6,7 @@ import (
 	"net/netip"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -94,7 +95,7 @@ func aliasAddress(ctx context.Context, s *testbed) error {
 	if err := hosts[0].AddAddr(ctx, eth, netip.MustParsePrefix("10.1.0.201/24")); err != nil {
 		return err
 	}
-	if err := s.pause(ctx, time.Minute); err != nil {
+	if err := clock.Sleep(ctx, time.Minute); err != nil {
 		return err
 	}
 	if err := s.noExit(from); err != nil {

@@ -61,7 +61,7 @@ const (
 
 	// latencyFloor is the latency below which differences are ignored, because scheduling on a busy machine adds as much.
 	latencyFloor = 20 * time.Millisecond
-	jitter       = 100 * time.Millisecond // of beacons, at most
+	jitter       = 100 * time.Millisecond // how far the gap between beacons may exceed their interval
 	interval     = time.Second            // between beacons: the default of zyre.Config
 )
 

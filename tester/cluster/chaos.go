@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/tester/netlab"
 )
 
@@ -39,7 +40,7 @@ func chaos(ctx context.Context, s *testbed, length time.Duration) error {
 		if err := s.randomFault(ctx, h, rng.IntN(7), asleep); err != nil {
 			return err
 		}
-		if err := s.pause(ctx, time.Duration(200+rng.IntN(1800))*time.Millisecond); err != nil {
+		if err := clock.Sleep(ctx, time.Duration(200+rng.IntN(1800))*time.Millisecond); err != nil {
 			return err
 		}
 	}

@@ -12,6 +12,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/tester/actor"
 	"github.com/zyremesh/go-zyre/tester/netlab"
@@ -94,7 +95,7 @@ func TestFailures(t *testing.T) {
 			return err
 		}
 		cancel()
-		return s.pause(ctx, time.Hour)
+		return clock.Sleep(ctx, time.Hour)
 	}}
 	if _, err := Play(ctx, interrupted, cfg); !errors.Is(err, context.Canceled) {
 		t.Errorf("interrupted: %v", err)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/tester/actor"
 	"github.com/zyremesh/go-zyre/tester/netlab"
 )
@@ -67,7 +68,7 @@ func cut(ctx context.Context, s *testbed, d netlab.Direction, length time.Durati
 	if err := victim.Cut(ctx, eth, d); err != nil {
 		return err
 	}
-	if err := s.pause(ctx, length); err != nil {
+	if err := clock.Sleep(ctx, length); err != nil {
 		return err
 	}
 	if err := victim.Mend(ctx, eth); err != nil {
@@ -103,7 +104,7 @@ func partition(ctx context.Context, s *testbed) error {
 	if err := s.split(ctx, few, many); err != nil {
 		return err
 	}
-	if err := s.pause(ctx, surelyExpired); err != nil {
+	if err := clock.Sleep(ctx, surelyExpired); err != nil {
 		return err
 	}
 	side := map[string]bool{}

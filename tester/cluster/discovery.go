@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/tester/actor"
 )
 
@@ -25,17 +26,17 @@ func frozenDiscovery(ctx context.Context, s *testbed) error {
 	suspend, wake := (*actor.Process).Suspend, (*actor.Process).Wake
 	frozen, running := hosts[:s.n/2], hosts[s.n/2:]
 	err = errors.Join(s.launchAll(ctx, frozen...), signalAll(frozen, suspend))
-	err = errors.Join(err, s.launchAll(ctx, running...), s.pause(ctx, interval/2))
+	err = errors.Join(err, s.launchAll(ctx, running...), clock.Sleep(ctx, interval/2))
 	for i := 0; i < turns && err == nil; i++ {
 		frozen, running = running, frozen
-		err = errors.Join(signalAll(frozen, suspend), signalAll(running, wake), s.pause(ctx, turnLength))
+		err = errors.Join(signalAll(frozen, suspend), signalAll(running, wake), clock.Sleep(ctx, turnLength))
 	}
 	if err := errors.Join(err, signalAll(frozen, wake)); err != nil {
 		return err
 	}
 	took, err := s.reachAll(ctx, connectTimeout, hosts...)
 	s.took("all reached after", took)
-	return errors.Join(err, s.pause(ctx, recoveryTimeout), s.noExit(0))
+	return errors.Join(err, clock.Sleep(ctx, recoveryTimeout), s.noExit(0))
 }
 
 // signalAll suspends or wakes the processes of hosts.

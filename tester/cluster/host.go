@@ -36,7 +36,8 @@ type host struct {
 func (s *testbed) host(ctx context.Context, b *netlab.Bridge, addr netip.Prefix) (*host, error) {
 	h := &host{addr: addr, ids: map[string]bool{}}
 	var err error
-	if h.Host, err = s.lab.Host(ctx); err != nil {
+	h.Host, err = s.lab.Host(ctx)
+	if err != nil {
 		return nil, err
 	}
 	if s.ipv4Only {
@@ -57,7 +58,8 @@ func (s *testbed) startProcess(ctx context.Context, h *host) error {
 	cmd.Env = s.cfg.Env
 	h.source = s.ledger.Source()
 	var err error
-	if h.proc, err = actor.StartProcess(cmd, h.source); err != nil {
+	h.proc, err = actor.StartProcess(cmd, h.source)
+	if err != nil {
 		h.source.End()
 		return fmt.Errorf("starting %s on %s: %w", s.cfg.Program[0], h.spec.Name, err)
 	}
@@ -77,16 +79,20 @@ func (s *testbed) launchAll(ctx context.Context, hosts ...*host) error {
 // relaunch restarts the node of a host: with a new ID, or with the same ID and port.
 func (s *testbed) relaunch(ctx context.Context, h *host, as bool) error {
 	if as {
-		h.spec.ID, h.spec.Life = s.newID().String(), 0
+		h.spec.ID = s.newID().String()
+		h.spec.Life = 0
 	}
 	h.ids[h.spec.ID] = true
 	h.spec.Life++
-	h.spec.Mesh, h.spec.Seed, h.spec.Talk = "cluster", s.rng.Uint64(), s.talk
+	h.spec.Mesh = "cluster"
+	h.spec.Seed = s.rng.Uint64()
+	h.spec.Talk = s.talk
 	place, err := actor.Launch(ctx, h.proc, h.spec)
 	if err != nil {
 		return err
 	}
-	h.place, h.running = place, true
+	h.place = place
+	h.running = true
 	if h.spec.Listen == "" && len(place.Endpoints) > 0 {
 		h.spec.Listen = place.Endpoints[0][strings.LastIndexByte(place.Endpoints[0], ':'):]
 	}

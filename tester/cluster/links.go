@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/clock"
 )
 
 // linkDownDurations are how long an interface is down: about a beacon interval, and less and
@@ -40,7 +42,7 @@ func linkDown(ctx context.Context, s *testbed, length time.Duration) error {
 	if err := victim.Down(ctx, eth); err != nil {
 		return err
 	}
-	if err := s.pause(ctx, length); err != nil {
+	if err := clock.Sleep(ctx, length); err != nil {
 		return err
 	}
 	if err := victim.Up(ctx, eth); err != nil {

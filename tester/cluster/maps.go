@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/tester/actor"
 )
 
@@ -47,15 +48,16 @@ func sharedMap(ctx context.Context, s *testbed, writing, split time.Duration) er
 			all <- w
 		}()
 	}
-	err = s.pause(ctx, (writing-split)/3)
+	err = clock.Sleep(ctx, (writing-split)/3)
 	if err == nil {
 		err = s.split(ctx, hosts[:len(hosts)/2], hosts[len(hosts)/2:])
 	}
-	err = errors.Join(err, s.pause(ctx, split), s.lab.MendAll(ctx))
+	err = errors.Join(err, clock.Sleep(ctx, split), s.lab.MendAll(ctx))
 	writes := 0
 	for range hosts {
 		w := <-all
-		writes, err = writes+w.n, errors.Join(err, w.err)
+		writes = writes + w.n
+		err = errors.Join(err, w.err)
 	}
 	if err != nil {
 		return err
@@ -87,7 +89,7 @@ func (s *testbed) agree(ctx context.Context, hosts []*host) error {
 		case time.Since(began) > agreeTimeout:
 			return fmt.Errorf("the maps of %s and %s differ %v after the last write", hosts[0].spec.Name, differ, agreeTimeout)
 		}
-		if err := s.pause(ctx, 50*time.Millisecond); err != nil {
+		if err := clock.Sleep(ctx, 50*time.Millisecond); err != nil {
 			return err
 		}
 	}

@@ -4,6 +4,8 @@ import (
 	"context"
 	"net/netip"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/clock"
 )
 
 // moveScenarios test hosts whose addresses change while they talk. They have no IPv6, so there is no second
@@ -41,7 +43,7 @@ func moved(ctx context.Context, s *testbed, play func(context.Context, *testbed,
 	}
 	s.took("all reached after", took)
 	// Problems that no node has noticed yet show as silence: a PING is sent after 5 s.
-	if err := s.pause(ctx, 2*time.Second); err != nil {
+	if err := clock.Sleep(ctx, 2*time.Second); err != nil {
 		return err
 	}
 	return s.noExit(from)
@@ -63,7 +65,7 @@ func renumberGap(ctx context.Context, s *testbed, hosts []*host) error {
 	if err := hosts[0].DelAddr(ctx, eth, hosts[0].addr); err != nil {
 		return err
 	}
-	if err := s.pause(ctx, 2*time.Second); err != nil {
+	if err := clock.Sleep(ctx, 2*time.Second); err != nil {
 		return err
 	}
 	hosts[0].addr = netip.MustParsePrefix("10.1.0.101/24")
@@ -74,7 +76,7 @@ func renumberBack(ctx context.Context, s *testbed, hosts []*host) error {
 	if err := hosts[0].renumber(ctx, 101); err != nil {
 		return err
 	}
-	if err := s.pause(ctx, time.Second); err != nil {
+	if err := clock.Sleep(ctx, time.Second); err != nil {
 		return err
 	}
 	return hosts[0].renumber(ctx, 1)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/tester/actor"
 	"github.com/zyremesh/go-zyre/tester/history"
 )
@@ -82,13 +83,13 @@ func restartStorm(ctx context.Context, s *testbed, times int, as bool, end endFu
 		if err := end(ctx, s, restarting); err != nil {
 			return err
 		}
-		if err := s.pause(ctx, restartInterval); err != nil {
+		if err := clock.Sleep(ctx, restartInterval); err != nil {
 			return err
 		}
 		if err := s.relaunch(ctx, restarting, as); err != nil {
 			return err
 		}
-		if err := s.pause(ctx, restartInterval); err != nil {
+		if err := clock.Sleep(ctx, restartInterval); err != nil {
 			return err
 		}
 		// Keep each run alive until every other node has seen it.

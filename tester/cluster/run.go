@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/tester/actor"
 	"github.com/zyremesh/go-zyre/tester/history"
 	"github.com/zyremesh/go-zyre/tester/ledger"
@@ -84,7 +85,10 @@ func Play(ctx context.Context, sc Scenario, cfg Config) (out Outcome, err error)
 	}
 	err = errors.Join(err, s.leave(), lab.Close())
 	r := s.ledger.Finish()
-	out.Notes, out.Violations, out.Count, out.Figures = s.notes, r.Violations, r.Count, r.Figures
+	out.Notes = s.notes
+	out.Violations = r.Violations
+	out.Count = r.Count
+	out.Figures = r.Figures
 	out.Took = time.Since(began)
 	if file != nil {
 		err = errors.Join(err, file.Close())
@@ -117,11 +121,12 @@ func (s *testbed) quiesce(ctx context.Context) error {
 	last, since := s.ledger.Moment(), time.Now()
 	late := time.Now().Add(quiesceTimeout)
 	for time.Since(since) < quietTime {
-		if err := s.pause(ctx, 20*time.Millisecond); err != nil {
+		if err := clock.Sleep(ctx, 20*time.Millisecond); err != nil {
 			return err
 		}
 		if m := s.ledger.Moment(); m != last {
-			last, since = m, time.Now()
+			last = m
+			since = time.Now()
 		}
 		if time.Now().After(late) {
 			return errors.New("the nodes did not stop sending messages")

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/tester/actor"
 	"github.com/zyremesh/go-zyre/tester/history"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -85,7 +86,7 @@ func suspend(ctx context.Context, s *testbed, length time.Duration) (hosts []*ho
 	if err := hosts[0].proc.Suspend(); err != nil {
 		return nil, 0, err
 	}
-	err = s.pause(ctx, length)
+	err = clock.Sleep(ctx, length)
 	if woken := hosts[0].proc.Wake(); err == nil {
 		err = woken
 	}
@@ -103,7 +104,7 @@ func idle(ctx context.Context, s *testbed) error {
 	if err != nil {
 		return err
 	}
-	if err := s.pause(ctx, idleTime); err != nil {
+	if err := clock.Sleep(ctx, idleTime); err != nil {
 		return err
 	}
 	after, err := s.sent(ctx, hosts)
@@ -152,7 +153,7 @@ func loss(ctx context.Context, s *testbed) error {
 	if err := s.lab.Lose(ctx, 50); err != nil {
 		return err
 	}
-	if err := s.pause(ctx, 30*time.Second); err != nil {
+	if err := clock.Sleep(ctx, 30*time.Second); err != nil {
 		return err
 	}
 	if err := s.noExit(from); err != nil {
@@ -175,7 +176,7 @@ func stalledApplication(ctx context.Context, s *testbed) error {
 	if err := deaf.proc.Do(ctx, actor.Ask{Do: actor.Pause, Name: deaf.spec.Name}, nil); err != nil {
 		return err
 	}
-	if err := s.pause(ctx, 10*time.Second); err != nil {
+	if err := clock.Sleep(ctx, 10*time.Second); err != nil {
 		return err
 	}
 	if err := deaf.proc.Do(ctx, actor.Ask{Do: actor.Resume, Name: deaf.spec.Name}, nil); err != nil {

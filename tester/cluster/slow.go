@@ -5,6 +5,7 @@ import (
 	"net/netip"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/tester/internal/workload"
 	"github.com/zyremesh/go-zyre/tester/netlab"
 )
@@ -121,7 +122,7 @@ func secondAddress(ctx context.Context, m *slowMesh) {
 	began := time.Now()
 	m.check(m.lab.LoseDatagrams(ctx, 700))
 	m.do(ctx, m.client, workload.Whisper, size)
-	m.check(m.pause(ctx, 3*time.Second))
+	m.check(clock.Sleep(ctx, 3*time.Second))
 	m.check(m.server.AddAddr(ctx, eth, netip.MustParsePrefix("10.2.0.1/24")))
 	m.check(m.client.AddAddr(ctx, eth, netip.MustParsePrefix("10.2.0.2/24")))
 	m.awaitMessage(ctx, size, began)
@@ -130,9 +131,9 @@ func secondAddress(ctx context.Context, m *slowMesh) {
 func busyOutage(ctx context.Context, m *slowMesh) {
 	const size = 15_000_000 // twice what the queue holds
 	sent := m.begin(ctx, m.client, workload.Flood, size)
-	m.check(m.pause(ctx, 500*time.Millisecond))
+	m.check(clock.Sleep(ctx, 500*time.Millisecond))
 	m.check(m.server.Cut(ctx, eth, netlab.Both))
-	m.check(m.pause(ctx, 10*time.Second))
+	m.check(clock.Sleep(ctx, 10*time.Second))
 	m.check(m.lab.MendAll(ctx))
 	m.check(<-sent)
 	m.do(ctx, m.server, workload.Receive, size)

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/tester/actor"
 	"github.com/zyremesh/go-zyre/tester/internal/workload"
@@ -41,7 +42,8 @@ func (sc slowScenario) scenario() Scenario {
 
 func (sc slowScenario) play(ctx context.Context, s *testbed) (err error) {
 	if sc.cable == 0 {
-		if s.lan, err = s.lab.Radio(sc.radio); err != nil {
+		s.lan, err = s.lab.Radio(sc.radio)
+		if err != nil {
 			return err
 		}
 	}
@@ -55,7 +57,7 @@ func (sc slowScenario) play(ctx context.Context, s *testbed) (err error) {
 			m.check(h.Limit(ctx, eth, sc.cable))
 		}
 	}
-	m.check(s.pause(ctx, addressTime))
+	m.check(clock.Sleep(ctx, addressTime))
 	m.do(ctx, m.server, workload.Server, 0)
 	m.allDo(ctx, hosts[1:], workload.Client, 0)
 	m.allDo(ctx, hosts, workload.Meet, len(hosts)-1)

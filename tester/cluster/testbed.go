@@ -50,18 +50,6 @@ func (s *testbed) fault(format string, args ...any) {
 	s.ledger.Mark(history.Fault, fmt.Sprintf(format, args...))
 }
 
-// pause waits.
-func (s *testbed) pause(ctx context.Context, d time.Duration) error {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
-}
-
 // hosts adds hosts to the network, from 10.1.0.1 on.
 func (s *testbed) hosts(ctx context.Context, n int) ([]*host, error) {
 	for i := range n {
@@ -133,7 +121,9 @@ func (s *testbed) ready(ctx context.Context, a *host, hosts []*host) error {
 		state[p.ID.String()] = p.State
 	}
 	for _, b := range hosts {
-		if st, known := state[b.place.ID]; b != a && (!known || st != zyre.Ready) {
+		st, known := state[b.place.ID]
+		isReady := known && st == zyre.Ready
+		if b != a && !isReady {
 			return fmt.Errorf("%s doesn't see %s as ready (known: %v, state: %v)", a.spec.Name, b.spec.Name, known, st)
 		}
 	}

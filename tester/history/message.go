@@ -37,7 +37,9 @@ func ParseMessage(b []byte) (Message, error) {
 	life, err1 := strconv.ParseUint(f[1], 10, 32)
 	n, err2 := strconv.ParseUint(f[2], 10, 64)
 	seq, err3 := strconv.ParseUint(f[3], 10, 64)
-	m.Life, m.N, m.Seq = uint32(life), n, seq
+	m.Life = uint32(life)
+	m.N = n
+	m.Seq = seq
 	var err4 error
 	switch f[0] {
 	case "w":
@@ -70,5 +72,7 @@ func (r *Record) Heard(frame []byte) {
 	case r.Kind == Shout && m.Group != r.Group:
 		r.Reason = fmt.Sprintf("it was meant for group %.40q", m.Group)
 	}
-	r.N, r.Seq, r.From = m.N, m.Seq, m.Life
+	r.N = m.N
+	r.Seq = m.Seq
+	r.From = m.Life
 }

@@ -64,13 +64,16 @@ func sizedValue(b []byte) (size, inside int, err error) {
 	case 0xc4, 0xc5, 0xc6:
 		width = 1 << (c - 0xc4)
 	case 0xc7, 0xc8, 0xc9:
-		width, extra = 1<<(c-0xc7), 1
+		width = 1 << (c - 0xc7)
+		extra = 1
 	case 0xd9, 0xda, 0xdb:
 		width = 1 << (c - 0xd9)
 	case 0xdc, 0xdd:
-		width, each = 2<<(c-0xdc), 1
+		width = 2 << (c - 0xdc)
+		each = 1
 	default: // 0xde, 0xdf
-		width, each = 2<<(c-0xde), 2
+		width = 2 << (c - 0xde)
+		each = 2
 	}
 	if len(b) < 1+width {
 		return 0, 0, ErrCut

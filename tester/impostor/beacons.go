@@ -52,10 +52,12 @@ func (e *beaconLog) hear(b zre.Beacon, _ netip.Addr) {
 	for i := range e.list {
 		if h := &e.list[i]; h.ID == b.ID {
 			if h.Count == 1 {
-				h.Longest, h.Least = gap, gap
+				h.Longest = gap
+				h.Least = gap
 			}
 			h.Count++
-			h.Longest, h.Least = max(h.Longest, gap), min(h.Least, gap)
+			h.Longest = max(h.Longest, gap)
+			h.Least = min(h.Least, gap)
 			return
 		}
 	}

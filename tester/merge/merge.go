@@ -114,8 +114,10 @@ func (m *Merger[T]) first() *Source[T] {
 			continue
 		}
 		// An item goes before items of the same time that another source may still add.
-		if at < oldest || at == oldest && len(first.queue) == 0 && len(s.queue) > 0 {
-			first, oldest = s, at
+		winsTie := at == oldest && len(first.queue) == 0 && len(s.queue) > 0
+		if at < oldest || winsTie {
+			first = s
+			oldest = at
 		}
 	}
 	return first

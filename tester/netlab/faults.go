@@ -193,7 +193,8 @@ func (f *faults) isOneWay(p portPair) bool {
 // drops reports whether a frame between two ports of a radio is lost.
 func (f *faults) drops(p portPair, frame []byte) bool {
 	isExempt := f.isOneWay(p) && isAddressResolution(frame)
-	isCut := f.cut[p] && !isExempt || f.cut[portPair{from: p.from}] || f.cut[portPair{to: p.to}]
+	isPairCut := f.cut[p] && !isExempt
+	isCut := isPairCut || f.cut[portPair{from: p.from}] || f.cut[portPair{to: p.to}]
 	return isCut || isLost(f.loss) || isLost(f.portLoss[p.from]) || isLost(f.portLoss[p.to])
 }
 

@@ -56,7 +56,8 @@ func (m *medium) Carried() int64 { return m.carried }
 func (m *medium) Send(now time.Time, from int, data []byte) {
 	m.transmit(now)
 	s := m.stations[from]
-	if len(data) < headerSize || s.queued > minQueue && m.airTime(s.queued) > queueTime {
+	isQueueFull := s.queued > minQueue && m.airTime(s.queued) > queueTime
+	if len(data) < headerSize || isQueueFull {
 		return
 	}
 	s.address = [6]byte(data[6:])
@@ -116,7 +117,8 @@ func (m *medium) deliver(f frame) {
 		loss = m.quality.BroadcastLoss
 	}
 	for _, s := range m.stations {
-		if s != f.from && (toAll || s.address == to) && m.rng.Float64() >= loss {
+		isAddressed := toAll || s.address == to
+		if s != f.from && isAddressed && m.rng.Float64() >= loss {
 			s.receive(f.data)
 		}
 	}
@@ -146,6 +148,11 @@ func isUDP(data []byte) bool {
 	if len(data) <= protocolAt {
 		return false
 	}
-	kind := string(data[headerSize-2 : headerSize])
-	return kind == ipv4 && data[protocolAt] == udp || kind == ipv6 && data[nextHeaderAt] == udp
+	switch string(data[headerSize-2 : headerSize]) {
+	case ipv4:
+		return data[protocolAt] == udp
+	case ipv6:
+		return data[nextHeaderAt] == udp
+	}
+	return false
 }

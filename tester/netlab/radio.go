@@ -151,7 +151,8 @@ func (r *relay) run() {
 			sent = nil // a new frame cannot arrive before the next one
 			timer.Reset(time.Until(next))
 		}
-		if waiting && (!busy || due.Before(next)) {
+		isDelayedFirst := !busy || due.Before(next)
+		if waiting && isDelayedFirst {
 			timer.Reset(time.Until(due))
 		}
 		select {

@@ -113,15 +113,18 @@ func (r *rewriter) scalar(path, key string, n *yaml.Node) error {
 		if err != nil {
 			return planError(path, "%w", err)
 		}
-		old, value = source(n), strconv.FormatInt(size, 10)
+		old = source(n)
+		value = strconv.FormatInt(size, 10)
 	case slices.Contains(numbers, key):
 		var number any
 		if err := yaml.Unmarshal([]byte(n.Value), &number); err != nil || !isWhole(number) {
 			return planError(path, "%q: expected a whole number", n.Value)
 		}
-		old, value = source(n), fmt.Sprint(number)
+		old = source(n)
+		value = fmt.Sprint(number)
 	}
-	if want := noZero[key]; want != "" && (value == "0" || value == "0s") {
+	isZero := value == "0" || value == "0s"
+	if want := noZero[key]; want != "" && isZero {
 		return planError(path, "%s: expected %s", n.Value, want)
 	}
 	if old != value {

@@ -186,7 +186,8 @@ func (w *mutatedStream) change(u []byte) (end bool) {
 	k := Kind(w.rnd.IntN(int(kinds)))
 	changed, count := w.changed(k, u)
 	if w.m.Forbid != nil && w.m.Forbid(changed) {
-		w.out, w.delayed = append(w.out, u...), nil
+		w.out = append(w.out, u...)
+		w.delayed = nil
 		return false
 	}
 	w.m.count(k, count)

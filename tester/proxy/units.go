@@ -31,7 +31,10 @@ type frameSplitter struct {
 }
 
 // pairWith makes u and other the two directions of one connection.
-func (u *frameSplitter) pairWith(other *frameSplitter) { u.opposite, other.opposite = other, u }
+func (u *frameSplitter) pairWith(other *frameSplitter) {
+	u.opposite = other
+	other.opposite = u
+}
 
 // take adds received data.
 func (u *frameSplitter) take(b []byte) { u.buf = append(u.buf, b...) }

@@ -51,7 +51,8 @@ func Serve(ctx context.Context, cfg AgentConfig) error {
 	node.Headers = withHeaders(node.Headers, agentHeader, cfg.Name, nonceHeader, a.secret.nonce, wordsHeader, "1")
 	node.Groups = append([]string{groupPrefix + cfg.Team}, node.Groups...)
 	var err error
-	if a.node, err = zyre.Start(ctx, node); err != nil {
+	a.node, err = zyre.Start(ctx, node)
+	if err != nil {
 		return err
 	}
 	defer a.leave()

@@ -68,7 +68,8 @@ func (h *agentHandle) send(ctx context.Context, e envelope, body []byte) error {
 	h.sendMu.Lock()
 	defer h.sendMu.Unlock()
 	h.n++
-	e.Run, e.N = h.run, h.n
+	e.Run = h.run
+	e.N = h.n
 	frames, err := h.secret.seal(h.node.ID(), h.id, e, body)
 	if err != nil {
 		return err
@@ -142,7 +143,9 @@ func (h *agentHandle) measureClock(ctx context.Context) error {
 	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.skew, h.skewError, h.clockKnown = skew, within, true
+	h.skew = skew
+	h.skewError = within
+	h.clockKnown = true
 	return nil
 }
 

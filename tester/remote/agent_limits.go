@@ -47,8 +47,11 @@ func (cfg *AgentConfig) confine() error {
 }
 
 func isLoopback(host string) bool {
+	if host == "localhost" {
+		return true
+	}
 	addr, err := netip.ParseAddr(host)
-	return err == nil && addr.IsLoopback() || host == "localhost"
+	return err == nil && addr.IsLoopback()
 }
 
 // checkSpec rejects settings that a plan cannot express, such as an address to dial. The node
@@ -81,8 +84,9 @@ type rosterNode struct {
 // admit marks a node as starting, unless that would exceed a limit.
 func (r *roster) admit(name string, ownProcess bool) (*rosterNode, error) {
 	n := r.nodes[name]
+	mayRestart := n != nil && !n.starting && n.ownProcess == ownProcess
 	switch {
-	case n != nil && (n.starting || n.ownProcess != ownProcess):
+	case n != nil && !mayRestart:
 		return nil, fmt.Errorf("remote: node %q already exists", name)
 	case n != nil:
 	case len(r.nodes) >= MaxNodes:
@@ -91,7 +95,8 @@ func (r *roster) admit(name string, ownProcess bool) (*rosterNode, error) {
 		return nil, fmt.Errorf("remote: an agent can kill or suspend at most %d nodes, because each needs its own process: use more agents", MaxProcesses)
 	default:
 		n = &rosterNode{ownProcess: ownProcess}
-		if r.nodes[name] = n; ownProcess {
+		r.nodes[name] = n
+		if ownProcess {
 			r.processes++
 		}
 	}

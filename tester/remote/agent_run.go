@@ -65,7 +65,8 @@ func (p *agentRun) send(e envelope, body []byte) {
 	p.sendMu.Lock()
 	defer p.sendMu.Unlock()
 	p.n++
-	e.Run, e.N = p.id, p.n
+	e.Run = p.id
+	e.N = p.n
 	frames, err := p.secret.seal(p.a.node.ID(), p.controller, e, body)
 	if err == nil {
 		err = p.a.node.Whisper(p.ctx, p.controller, frames...)
@@ -166,7 +167,8 @@ func (p *agentRun) home(name string, ownProcess bool) (actor.Home, error) {
 		if err != nil {
 			return nil, err
 		}
-		p.procs[name], p.homes[name] = &nodeProcess{started, out}, started
+		p.procs[name] = &nodeProcess{started, out}
+		p.homes[name] = started
 	}
 	return p.homes[name], nil
 }

@@ -310,7 +310,8 @@ func (c *controller) quiesce(ctx context.Context) error {
 			return err
 		}
 		if m := c.ledger.Moment(); m != last {
-			last, since = m, time.Now()
+			last = m
+			since = time.Now()
 		}
 		if time.Now().After(late) {
 			return errors.New("the nodes did not stop sending messages")
@@ -325,7 +326,10 @@ func (c *controller) fill(err error) {
 	r := c.report
 	result := c.ledger.Finish()
 	r.Took = time.Since(r.Began)
-	r.Figures, r.Seconds, r.Count, r.Violations = result.Figures, result.Seconds, result.Count, result.Violations
+	r.Figures = result.Figures
+	r.Seconds = result.Seconds
+	r.Count = result.Count
+	r.Violations = result.Violations
 	if err != nil {
 		r.Failed = err.Error()
 	}

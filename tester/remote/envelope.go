@@ -94,7 +94,11 @@ func (s signer) open(from, to zre.ID, frames [][]byte) (e envelope, body []byte,
 // appears in node names, in plan patterns, and on terminals.
 func IsName(s string) bool {
 	for _, c := range s {
-		if (c < 'a' || c > 'z') && (c < 'A' || c > 'Z') && (c < '0' || c > '9') && c != '-' && c != '_' && c != '.' {
+		isLower := 'a' <= c && c <= 'z'
+		isUpper := 'A' <= c && c <= 'Z'
+		isDigit := '0' <= c && c <= '9'
+		isPunctuation := c == '-' || c == '_' || c == '.'
+		if !isLower && !isUpper && !isDigit && !isPunctuation {
 			return false
 		}
 	}

@@ -220,7 +220,8 @@ func (c *controller) undo(a *actions, f *plan.Fault, affected []*testNode, done 
 	c.sleep(f, affected, false)
 	if f.As == plan.New && word == "" {
 		for _, p := range affected {
-			p.spec.ID, p.spec.Life = c.newID().String(), 0
+			p.spec.ID = c.newID().String()
+			p.spec.Life = 0
 		}
 	}
 	a.begin(func() error {

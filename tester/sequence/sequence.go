@@ -47,8 +47,9 @@ func (d *Diagram) Take(r *history.Record) {
 			who = i
 		}
 	}
+	concernsPair := who < 2 || r.Node.IsZero()
 	switch {
-	case r.Kind == history.Fault && (who < 2 || r.Node.IsZero()):
+	case r.Kind == history.Fault && concernsPair:
 		d.add(row{at: r.At, who: 2, text: r.Text})
 	case who == 2:
 	case r.Kind == history.Up:
@@ -172,7 +173,9 @@ func (d *Diagram) SVG() string {
 		case r.arrow:
 			from, to, color, mark := x[r.who], x[1-r.who], "#000", ` marker-end="url(#a)"`
 			if r.arrived == 0 {
-				to, color, mark = (from+to)/2, "#c00", ""
+				to = (from + to) / 2
+				color = "#c00"
+				mark = ""
 			}
 			fmt.Fprintf(&b, `<line x1="%d" y1="%d" x2="%d" y2="%d" stroke="%s"%s/>`+"\n", from, y, to, y+4, color, mark)
 			fmt.Fprintf(&b, `<text x="%d" y="%d" text-anchor="middle" fill="%s">%s</text>`+"\n", (left+right)/2, y-2, color, text)

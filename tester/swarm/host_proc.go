@@ -45,7 +45,8 @@ func (s *swarm) startHosts(context.Context) error {
 		each := 2*(s.cfg.Nodes-1) + sparePerNode // a node has one end of both connections of each pair
 		most = (s.cfg.Files - spareFiles) / each
 	}
-	if most < 1 || most < sharedCount && s.cfg.Process == nil {
+	lacksProcesses := most < sharedCount && s.cfg.Process == nil
+	if most < 1 || lacksProcesses {
 		return fmt.Errorf("swarm: the limit of %d open files per process is too low for %d nodes: raise it with ulimit -n", s.cfg.Files, s.cfg.Nodes)
 	}
 	if sharedCount <= most {
@@ -89,7 +90,8 @@ func (s *swarm) startProcess() (*nodeHost, error) {
 		d.source.End()
 		return nil, fmt.Errorf("starting a process for nodes: %w", err)
 	}
-	d.process, d.Home = p, p
+	d.process = p
+	d.Home = p
 	return d, nil
 }
 

@@ -55,7 +55,8 @@ func (s *swarm) start(ctx context.Context, sl *slot) error {
 		sl.home = home
 	}
 	if sl.life == 0 || s.rng.IntN(2) == 0 {
-		sl.id, sl.life = s.newID(), 0
+		sl.id = s.newID()
+		sl.life = 0
 	}
 	sl.life++
 	spec := actor.Spec{

@@ -155,7 +155,8 @@ func (s *swarm) quiesce(ctx context.Context) error {
 	last, since := s.ledger.Moment(), time.Now()
 	_, err = s.await(ctx, askTimeout, func(m tally.Moment) bool {
 		if m != last {
-			last, since = m, time.Now()
+			last = m
+			since = time.Now()
 		}
 		return time.Since(since) >= quietTime
 	})

@@ -87,7 +87,9 @@ func (t *Tally) Figures() Figures {
 	for reason, n := range t.figures.Reasons {
 		f.Reasons[reason] = n
 	}
-	f.Discovery, f.Parting, f.Detection = t.discovery.times(), t.gracefulExits.times(), t.detection.times()
+	f.Discovery = t.discovery.times()
+	f.Parting = t.gracefulExits.times()
+	f.Detection = t.detection.times()
 	return f
 }
 
@@ -152,7 +154,8 @@ func (t *Tally) Take(r *history.Record) {
 		s.Lost += r.Lost
 		t.exit(r)
 	}
-	s.Nodes, s.Peers = t.up, t.pairs
+	s.Nodes = t.up
+	s.Peers = t.pairs
 }
 
 // second returns the entry for a time. Skipped seconds repeat the state of the one
@@ -171,14 +174,19 @@ func (t *Tally) start(r *history.Record) {
 	if !n.up {
 		t.up++
 	}
-	n.up, n.life, n.since = true, r.Life, r.At
-	n.entered, n.met = map[zre.ID]uint32{}, map[zre.ID]uint32{}
+	n.up = true
+	n.life = r.Life
+	n.since = r.At
+	n.entered = map[zre.ID]uint32{}
+	n.met = map[zre.ID]uint32{}
 }
 
 // Closing records that a node has started a graceful shutdown.
 func (t *Tally) Closing(r *history.Record) {
 	n := t.node(r.Node)
-	n.ended, n.until, n.graceful = r.Life, r.At, true
+	n.ended = r.Life
+	n.until = r.At
+	n.graceful = true
 }
 
 // Sleeps records that a node was suspended. Latencies that span a suspension are not measured.
@@ -187,7 +195,8 @@ func (t *Tally) Sleeps(id zre.ID) { t.node(id).asleep = true }
 // Wakes records that a suspended node has resumed.
 func (t *Tally) Wakes(id zre.ID, at time.Duration) {
 	n := t.node(id)
-	n.asleep, n.woke = false, at
+	n.asleep = false
+	n.woke = at
 }
 
 // awakeSince reports whether a node has been awake since a time.
@@ -202,12 +211,15 @@ func (t *Tally) end(r *history.Record) {
 		t.figures.Stops++
 	} else {
 		t.figures.Crashes++
-		n.ended, n.until, n.graceful = r.Life, r.At, false
+		n.ended = r.Life
+		n.until = r.At
+		n.graceful = false
 	}
 	n.up = false
 	t.up--
 	t.pairs -= len(n.entered)
-	n.entered, n.met = nil, nil
+	n.entered = nil
+	n.met = nil
 }
 
 func (t *Tally) enter(r *history.Record) {

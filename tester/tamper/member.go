@@ -63,13 +63,16 @@ func newMember(r *run, i int) (m *member, err error) {
 		m.id[i] = byte(r.rnd.Uint32())
 	}
 	m.id[0] |= 1 // never zero
-	if m.port, err = freePort(); err != nil {
+	m.port, err = freePort()
+	if err != nil {
 		return nil, err
 	}
-	if m.proxy, err = proxy.Listen(r.newWires); err != nil {
+	m.proxy, err = proxy.Listen(r.newWires)
+	if err != nil {
 		return nil, err
 	}
-	if m.tap, err = beacon.Open(beacon.Config{Port: m.port, Interface: "lo"}, beaconTap{&r.beacons, m}); err != nil {
+	m.tap, err = beacon.Open(beacon.Config{Port: m.port, Interface: "lo"}, beaconTap{&r.beacons, m})
+	if err != nil {
 		return nil, errors.Join(err, m.proxy.Close())
 	}
 	return m, nil

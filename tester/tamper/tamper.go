@@ -51,11 +51,13 @@ func Run(ctx context.Context, cfg Config) (Outcome, error) {
 		exits: map[string]uint64{},
 	}
 	r.beacons.rnd = rand.New(rand.NewPCG(cfg.Seed, 1))
-	r.newWires, r.meddler.Forbid = r.meddler.Hands, r.forbid()
+	r.newWires = r.meddler.Hands
+	r.meddler.Forbid = r.forbid()
 	err := r.live(ctx)
 	err = errors.Join(err, r.end())
 	out := r.out
-	r.members, r.beacons.members = nil, nil
+	r.members = nil
+	r.beacons.members = nil
 	out.More = before.since(ctx)
 	if out.More.leak() && ctx.Err() == nil {
 		out.Count++

@@ -16,6 +16,7 @@ func (t *sequenceCheck) judge(number uint64) (wrong string) {
 	case t.inSession && number != t.last+1:
 		wrong = fmt.Sprintf("number %d after %d: a message is missing", number, t.last)
 	}
-	t.last, t.inSession = number, true
+	t.last = number
+	t.inSession = true
 	return wrong
 }

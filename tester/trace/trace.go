@@ -100,7 +100,8 @@ func (r *Reader) fill() error {
 	n, err := r.from.Read(buf[len(buf):cap(buf)])
 	r.buf = buf[:len(buf)+n]
 	if errors.Is(err, io.EOF) {
-		r.done, err = true, nil
+		r.done = true
+		err = nil
 	}
 	return err
 }

@@ -142,19 +142,22 @@ func (s *Station) Do(ctx context.Context, step Step, n int) (r Result, err error
 const EncryptVariable = "ZYRE_TEST_ENCRYPT"
 
 func (s *Station) start(ctx context.Context, role Step) (err error) {
-	if s.dir, err = os.MkdirTemp("", "zyre-workload-"); err != nil {
+	s.dir, err = os.MkdirTemp("", "zyre-workload-")
+	if err != nil {
 		return err
 	}
 	cfg := zyre.Config{Name: string(role), Groups: []string{string(role)}}
 	if os.Getenv(EncryptVariable) != "" {
 		cfg.Security = &zyre.Security{Allow: zyre.AllowAny}
 	}
-	if s.node, err = zyre.Start(ctx, cfg); err != nil {
+	s.node, err = zyre.Start(ctx, cfg)
+	if err != nil {
 		return err
 	}
 	s.closers = append(s.closers, s.node.Close)
 	s.work.Go(s.readEvents)
-	if s.mesh, err = service.Attach(s.node, service.Options{}); err != nil {
+	s.mesh, err = service.Attach(s.node, service.Options{})
+	if err != nil {
 		return err
 	}
 	s.closers = append(s.closers, s.mesh.Close)

@@ -33,7 +33,8 @@ func main() {
 func play(sc *tester.Scenario) (rule, what string) {
 	defer func() {
 		if r := recover(); r != nil {
-			rule, what = "panic", fmt.Sprint(r)
+			rule = "panic"
+			what = fmt.Sprint(r)
 		}
 	}()
 	if f := tester.Play(sc, tester.Watch{}).Failure; f != nil {

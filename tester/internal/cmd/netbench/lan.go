@@ -21,7 +21,7 @@ type lan struct {
 	*netlab.Lab
 	a, b, relay *netlab.Host
 	dir         string   // home and working directory of all processes
-	env         []string // of all processes
+	env         []string // the environment of all processes
 	started     []*exec.Cmd
 }
 
@@ -30,7 +30,8 @@ func withLAN(ctx context.Context, encrypted bool, measure func(context.Context, 
 	ctx, cancel := context.WithTimeout(ctx, runTimeout)
 	defer cancel()
 	l := new(lan)
-	if l.Lab, err = netlab.New(ctx); err != nil {
+	l.Lab, err = netlab.New(ctx)
+	if err != nil {
 		return 0, err
 	}
 	defer func() {
@@ -67,7 +68,8 @@ func (l *lan) addHosts(ctx context.Context) error {
 }
 
 func (l *lan) makeHome(encrypted bool) (err error) {
-	if l.dir, err = os.MkdirTemp("", "netbench"); err != nil {
+	l.dir, err = os.MkdirTemp("", "netbench")
+	if err != nil {
 		return err
 	}
 	l.env = []string{"HOME=" + l.dir, "PATH=" + os.Getenv("PATH")}

@@ -111,11 +111,17 @@ function FileList({ files, folder }: { files: Member[]; folder?: string }) {
   );
 }
 
+// densityOf returns the CSS class that lays out an album with count photos.
+function densityOf(count: number): string {
+  if (count > 9) return "many";
+  return [1, 2, 4].includes(count) ? "few" : "some";
+}
+
 function Album({ photos, isOwn }: { photos: Member[]; isOwn?: boolean }) {
   const [opened, setOpened] = useState<number>();
   const [isExpanded, setExpanded] = useState(false);
   const shown = isExpanded || photos.length <= maxTiles ? photos : photos.slice(0, maxTiles - 1);
-  const density = photos.length > 9 ? "many" : [1, 2, 4].includes(photos.length) ? "few" : "some";
+  const density = densityOf(photos.length);
   return (
     <>
       <div class={`album ${density}`}>

@@ -179,9 +179,10 @@ function Title({ chat, presence }: Props) {
       </div>
     );
   }
+  const fallbackTitle = conversation ? "Somebody who has left" : "zyre chat";
   return (
     <div class="title">
-      <h1>{person ? <Name who={person} /> : conversation ? "Somebody who has left" : "zyre chat"}</h1>
+      <h1>{person ? <Name who={person} /> : fallbackTitle}</h1>
       {person && (
         <p>
           Whisper · {person.here ? "here" : "away"}

@@ -148,12 +148,13 @@ export function UnsentRow({ chat, item }: { chat: Chat; item: Unsent }) {
     return <SendingRow chat={chat} item={item} transfer={transfer} />;
   }
   const isOffline = chat.outage !== undefined;
+  const progress = isOffline ? "waiting for the connection" : "sending…";
   const whyGone = chat.whyGone(item.conversation);
   return (
     <article class="row own unsent">
       <div class="bubble">
         <Text text={escaped(item.text)} />
-        <p class="meta">{failure ? "not sent" : isOffline ? "waiting for the connection" : "sending…"}</p>
+        <p class="meta">{failure ? "not sent" : progress}</p>
       </div>
       {failure && (
         <p class="failure" role="alert">

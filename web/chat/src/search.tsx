@@ -18,7 +18,8 @@ export function Search({ chat, presence, onClose }: { chat: Chat; presence: Pres
       const isEmpty = words.trim() === "";
       const { messages = [] } = isEmpty ? {} : await chat.connection.ask({ do: "search", text: words });
       setFound(messages.reverse());
-      setStatus(isEmpty ? "" : messages.length > 0 ? "Newest first" : "No message has all these words.");
+      const outcome = messages.length > 0 ? "Newest first" : "No message has all these words.";
+      setStatus(isEmpty ? "" : outcome);
     };
     const fail = (error: unknown) => {
       setFound([]);

@@ -19,8 +19,8 @@ export interface MeshNode {
   known: number; // its states are unknown before this time
   status?: number; // when it reported rtt and queued
   is: State;
-  since: number; // of this state
-  connected?: number; // since when
+  since: number; // when it entered this state
+  connected?: number; // when its current connection began
   heard?: number; // approximate time of its last response, if it is unresponsive
   groups: string[];
   offers: string[]; // services, map/NAME and lease/NAME
@@ -28,14 +28,14 @@ export interface MeshNode {
   reports: boolean;
   sees: number;
   seenBy: number;
-  of: number; // nodes that could see it
+  of: number; // number of nodes that could see it
   host?: string;
   address?: string;
   rtt?: number;
   rttMax?: number;
   queued?: number;
   part: number; // index of its partition, or -1
-  past: Stretch[]; // in which it was not connected
+  past: Stretch[]; // the periods in which it was not connected
 }
 
 export interface Verdict {
@@ -52,10 +52,10 @@ export interface Mesh {
   name: string;
   verdict: Verdict;
   nodes: MeshNode[];
-  parts: number;
-  row: number;
-  lines: number;
-  lost: number;
+  parts: number; // number of network partitions
+  row: number; // ID of the latest happening
+  lines: number; // number of log lines in the latest happenings
+  lost: number; // messages lost in the last hour
   observed: number; // how much of the last hour the collector was running
   self?: string; // the ID of the collector
   stalled?: number; // since when writes to the database have been pending

@@ -1,5 +1,5 @@
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
-import type { Health, Mesh } from "./api";
+import type { Health, Mesh, MeshNode } from "./api";
 import { get } from "./api";
 import { Contact } from "./contact";
 import { Events } from "./events";
@@ -37,7 +37,7 @@ const empty: Mesh = {
   verdict: { state: "unknown", sign: "off", title: "Connecting", detail: "Waiting for the collector.", nodes: [] },
 };
 
-const leftFor = 600_000; // how long a node that said goodbye is shown
+const leftFor = 600_000; // how long a node is still shown after it has left, in ms
 
 export function App() {
   useTick();
@@ -57,10 +57,11 @@ export function App() {
   const mesh = (past ? before : current) ?? empty;
   const now = past ? mesh.at : live;
   const gone = (id: string, since: number) => forgotten.includes(`${id} ${since}`);
+  const hasLeftLongAgo = (n: MeshNode) => n.is === "left" && now - n.since > leftFor;
   const nodes = useMemo(
     () =>
       mesh.nodes
-        .filter((n) => !gone(n.id, n.since) && !(n.is === "left" && now - n.since > leftFor))
+        .filter((n) => !gone(n.id, n.since) && !hasLeftLongAgo(n))
         .map(offering)
         .sort(byName),
     [mesh, forgotten, Math.floor(now / 10_000)],
@@ -98,7 +99,10 @@ export function App() {
   const keys = useRef<(e: KeyboardEvent) => void>(() => {});
   keys.current = (e) => {
     const typing = e.target instanceof HTMLInputElement && e.target.type === "search";
-    if (e.key === "Escape") typing && find ? setFind("") : chosen && choose("");
+    if (e.key === "Escape") {
+      if (typing && find) setFind("");
+      else if (chosen) choose("");
+    }
     if (typing || e.target instanceof HTMLSelectElement || e.ctrlKey || e.metaKey || e.altKey) return;
     const act = { "/": () => document.getElementById("find")?.focus(), l: () => setAt(null), p: problem }[e.key];
     if (act) {
@@ -114,12 +118,15 @@ export function App() {
 
   const verdict = judge(page, lost && lost + offset, forgotten.length > 0, chosen, view, setView);
   useEffect(() => {
-    document.title = `${past ? "⏲" : verdict.state === "connected" ? "✓" : "!"} ${mesh.name}: ${verdict.title}`;
+    const stateIcon = verdict.state === "connected" ? "✓" : "!";
+    document.title = `${past ? "⏲" : stateIcon} ${mesh.name}: ${verdict.title}`;
   }, [verdict.title, mesh.name, past]);
   const node = nodes.find((n) => n.id === chosen);
   const wide = window.innerWidth >= 1000;
   const offers = nodes.some((n) => n.offers.length > 0);
-  const shown = (view === "events" && wide) || (view === "shared" && !offers) ? "nodes" : view;
+  const isInSidebar = view === "events" && wide;
+  const hasNothingShared = view === "shared" && !offers;
+  const shown = isInSidebar || hasNothingShared ? "nodes" : view;
   const forget = () => {
     if (!node) return;
     const next = [...forgotten, `${node.id} ${node.since}`].slice(-200);
@@ -164,7 +171,14 @@ export function App() {
 }
 
 // judge adjusts the server's verdict with state that only the page knows.
-function judge(p: Page, lost: number, some: boolean, chosen: string, view: View, setView: (v: View) => void): Answer {
+function judge(
+  p: Page,
+  lost: number,
+  hasForgotten: boolean,
+  chosen: string,
+  view: View,
+  setView: (v: View) => void,
+): Answer {
   const v: Answer = { ...p.mesh.verdict };
   if (lost && !p.past) {
     return {
@@ -176,7 +190,7 @@ function judge(p: Page, lost: number, some: boolean, chosen: string, view: View,
     };
   }
   const left = v.nodes.filter((id) => p.nodes.some((n) => n.id === id));
-  if (some && v.state === "missing" && v.sign === "one" && !left.length) {
+  if (hasForgotten && v.state === "missing" && v.sign === "one" && !left.length) {
     return {
       state: "connected",
       sign: "ok",
@@ -185,8 +199,8 @@ function judge(p: Page, lost: number, some: boolean, chosen: string, view: View,
       nodes: [],
     };
   }
-  if ((v.sign === "split" || v.state === "quiet") && view !== "contact")
-    v.act = ["Who sees whom", () => setView("contact")];
+  const isAboutLinks = v.sign === "split" || v.state === "quiet";
+  if (isAboutLinks && view !== "contact") v.act = ["Who sees whom", () => setView("contact")];
   else if (v.state === "missing" && left.length && !left.includes(chosen)) {
     const n = p.nodes.find((x) => x.id === left[0]);
     if (n) v.act = [`Show ${p.label(n)}`, () => p.choose(n.id)];

@@ -1,17 +1,16 @@
 import { useEffect, useRef, useState } from "preact/hooks";
-import type { MeshNode, Views } from "./api";
+import type { Views } from "./api";
 import { get } from "./api";
 import { useAsked, useSize } from "./hooks";
 import type { Page } from "./page";
-import { bad } from "./page";
+import { bad, someNames } from "./page";
 import { clock, count, plural } from "./words";
 
 // useViews fetches the connectivity matrix for the displayed time.
-export const useViews = (p: Page, wanted = true) =>
-  useAsked<Views>(
-    wanted ? `${p.past ? p.now : `live ${p.mesh.row} ${p.mesh.lines} ${p.nodes.map((n) => n.sees).join()}`}` : null,
-    () => get("views", { at: p.past ? p.now : null }),
-  );
+export function useViews(p: Page, wanted = true) {
+  const key = p.past ? `${p.now}` : `live ${p.mesh.row} ${p.mesh.lines} ${p.nodes.map((n) => n.sees).join()}`;
+  return useAsked<Views>(wanted ? key : null, () => get("views", { at: p.past ? p.now : null }));
+}
 
 // sight returns what one node sees of another, as a letter of Views.
 export function sight(v: Views | undefined): (from: string, to: string) => string {
@@ -39,7 +38,8 @@ export function Contact({ page: p }: { page: Page }) {
   const names = n <= 45;
   const room = narrow ? Math.min(w - 32, 620) : Math.min(h - 24, w - 330);
   let margin = names && room > 500 ? 96 : 0;
-  const cell = Math.max(narrow ? 2 : names ? 13 : 3, Math.min(46, Math.floor((room - margin) / Math.max(1, n))));
+  const minWideCell = names ? 13 : 3;
+  const cell = Math.max(narrow ? 2 : minWideCell, Math.min(46, Math.floor((room - margin) / Math.max(1, n))));
   if (cell < 12) margin = 0;
   const side = cell * n;
   useEffect(() => {
@@ -64,7 +64,7 @@ export function Contact({ page: p }: { page: Page }) {
     g.font = `12px ${getComputedStyle(document.body).fontFamily}`;
     g.textBaseline = "middle";
     g.textAlign = "right";
-    const gap = cell > 9 ? 1.5 : cell > 5 ? 1 : 0.5;
+    const gap = gapBetween(cell);
     order.forEach((from, y) => {
       if (margin) {
         g.fillStyle = ink;
@@ -96,15 +96,7 @@ export function Contact({ page: p }: { page: Page }) {
           onPointerMove={point}
         />
         <div>
-          <h3>
-            {notes.length
-              ? "Connectivity problems"
-              : !pairs
-                ? "No peers yet"
-                : seen === pairs
-                  ? "All nodes see each other"
-                  : "Some links are unknown"}
-          </h3>
+          <h3>{notes.length ? "Connectivity problems" : summary(seen, pairs)}</h3>
           {notes.length ? (
             <ul>
               {notes.map(([what, more]) => (
@@ -145,18 +137,32 @@ export function Contact({ page: p }: { page: Page }) {
   );
 }
 
-const some = (list: MeshNode[], p: Page) =>
-  list.slice(0, 4).map(p.label).join(", ") + (list.length > 4 ? ` and ${list.length - 4} more` : "");
+// gapBetween returns the space between squares of the given size, in pixels.
+function gapBetween(cell: number): number {
+  if (cell > 9) return 1.5;
+  return cell > 5 ? 1 : 0.5;
+}
+
+// summary returns the heading of a matrix without problems, in which seen of all pairs are known to work.
+function summary(seen: number, pairs: number): string {
+  if (!pairs) return "No peers yet";
+  return seen === pairs ? "All nodes see each other" : "Some links are unknown";
+}
+
+// reverseNote describes the opposite direction of broken links, given its letters in Views.
+function reverseNote(letters: string[]): string {
+  if (letters.every((letter) => letter === "1")) return "The opposite direction works.";
+  return letters.includes("-") ? "The opposite direction is unknown." : "Both directions are affected.";
+}
 
 // exceptions describes the problems in the matrix.
 function exceptions(p: Page, sees: (from: string, to: string) => string): [string, string][] {
   const out: [string, string][] = [];
   const parts = Array.from({ length: p.mesh.parts }, (_, i) => p.nodes.filter((n) => n.part === i));
   for (const part of parts.slice(1)) {
-    out.push([
-      `${parts.length > 2 ? "The others" : plural(parts[0]?.length ?? 0, "node")} and ${plural(part.length, "node")} ${p.past ? "did" : "do"} not see each other`,
-      `${some(part, p)}.`,
-    ]);
+    const others = parts.length > 2 ? "The others" : plural(parts[0]?.length ?? 0, "node");
+    const verb = p.past ? "did" : "do";
+    out.push([`${others} and ${plural(part.length, "node")} ${verb} not see each other`, `${someNames(part, p)}.`]);
   }
   for (const n of p.nodes.filter(bad))
     out.push([
@@ -165,17 +171,11 @@ function exceptions(p: Page, sees: (from: string, to: string) => string): [strin
     ]);
   if (p.mesh.parts > 1) return out;
   for (const to of p.nodes.filter((n) => n.is === "connected")) {
-    const blind = p.nodes.filter(
-      (from) => from !== to && (sees(from.id, to.id) === "0" || sees(from.id, to.id) === "w"),
-    );
+    const blind = p.nodes.filter((from) => from !== to && ["0", "w"].includes(sees(from.id, to.id)));
     if (blind.length)
       out.push([
-        `${some(blind, p)} ${blind.length === 1 ? "does" : "do"} not see ${p.label(to)}`,
-        blind.every((from) => sees(to.id, from.id) === "1")
-          ? "The opposite direction works."
-          : blind.some((from) => sees(to.id, from.id) === "-")
-            ? "The opposite direction is unknown."
-            : "Both directions are affected.",
+        `${someNames(blind, p)} ${blind.length === 1 ? "does" : "do"} not see ${p.label(to)}`,
+        reverseNote(blind.map((from) => sees(to.id, from.id))),
       ]);
   }
   return out.slice(0, 30);

@@ -24,7 +24,7 @@ export function Events({
   setKind(k: string): void;
   since: number;
 }) {
-  const step = 60_000; // the beginning moves once a minute
+  const step = 60_000; // the start of the period advances once a minute
   const from = Math.floor(Math.min(since, p.live - 86_400_000) / step) * step;
   const to = p.past ? p.now : p.live + step;
   const list = useAsked<{ happenings: Happening[]; more: boolean }>(
@@ -35,7 +35,6 @@ export function Events({
     `${Math.floor(p.live / 300_000)} ${p.mesh.self} ${p.mesh.observed < 300_000 ? p.mesh.row : ""}`,
     () => get("about", {}),
   );
-  const hot = new Set(p.mesh.verdict.state === "missing" ? p.mesh.verdict.nodes : []);
   const rows = list?.happenings ?? [];
   return (
     <aside class="side" aria-label="What happened">
@@ -52,20 +51,7 @@ export function Events({
       </div>
       <div class="pane feed">
         {rows.map((r) => (
-          <Row
-            key={r.id}
-            row={r}
-            page={p}
-            hot={
-              !!r.problem &&
-              !r.log &&
-              (r.kind === "split"
-                ? p.mesh.parts > 1 && r === rows.find((x) => x.kind === "split")
-                : r.nodes.some((id) => hot.has(id)) &&
-                  r.at > p.now - 86_400_000 &&
-                  r === rows.find((x) => x.problem && !x.log && x.nodes.some((id) => r.nodes.includes(id))))
-            }
-          />
+          <Row key={r.id} row={r} page={p} hot={isOngoing(r, rows, p)} />
         ))}
         {list && !rows.length && (
           <p class="end">{p.find || kind ? "No matches. Try another search, or select All." : "Nothing yet."}</p>
@@ -82,6 +68,19 @@ export function Events({
       </div>
     </aside>
   );
+}
+
+const isMeshProblem = (r: Happening) => !!r.problem && !r.log;
+
+// isOngoing reports whether r is the latest of rows about a problem that still exists at the displayed time.
+function isOngoing(r: Happening, rows: Happening[], p: Page): boolean {
+  if (!isMeshProblem(r)) return false;
+  if (r.kind === "split") return p.mesh.parts > 1 && r === rows.find((other) => other.kind === "split");
+  const { verdict } = p.mesh;
+  const isStillMissing = verdict.state === "missing" && r.nodes.some((id) => verdict.nodes.includes(id));
+  const isRecent = r.at > p.now - 86_400_000;
+  const sharesNode = (other: Happening) => other.nodes.some((id) => r.nodes.includes(id));
+  return isStillMissing && isRecent && r === rows.find((other) => isMeshProblem(other) && sharesNode(other));
 }
 
 function Row({ row: r, page: p, hot }: { row: Happening; page: Page; hot: boolean }) {

@@ -40,6 +40,12 @@ export interface Answer extends Verdict {
   act?: [string, () => void];
 }
 
+// timeShown describes the time that the page displays. lost is when its data became stale, or 0.
+function timeShown(p: Page, lost: number): string {
+  if (p.past) return `${when(p.now, p.live)}, ${lasting(p.live - p.now)} ago`;
+  return lost ? `not live, as of ${clock(lost)}` : `live, ${clock(p.live)}`;
+}
+
 export function Head({ page: p, verdict: v, lost }: { page: Page; verdict: Answer; lost: number }) {
   const rtts = p.nodes.flatMap((n) => (n.rtt ? [n.rtt] : [])).sort((a, b) => a - b);
   const groups = new Set(p.nodes.flatMap((n) => n.groups)).size;
@@ -49,14 +55,7 @@ export function Head({ page: p, verdict: v, lost }: { page: Page; verdict: Answe
       <Seal of={v.sign} />
       <div class="answer">
         <p class="mesh">
-          <b>{p.mesh.name}</b>{" "}
-          <span class="num">
-            {p.past
-              ? `${when(p.now, p.live)}, ${lasting(p.live - p.now)} ago`
-              : lost
-                ? `not live, as of ${clock(lost)}`
-                : `live, ${clock(p.live)}`}
-          </span>
+          <b>{p.mesh.name}</b> <span class="num">{timeShown(p, lost)}</span>
         </p>
         <h1>{v.title}</h1>
         <p>{fill(v.detail, p.now, p.past)}</p>

@@ -13,8 +13,8 @@ function state(n: MeshNode, p: Page): string {
   switch (n.is) {
     case "connected": {
       const since = Math.max(n.connected ?? n.since, ...n.past.filter((s) => s.is === "unknown").map((s) => s.to));
-      const sawItCome = since === n.connected && since > n.known;
-      return `Connected for ${sawItCome ? "" : "at least "}${lasting(p.now - since)}`;
+      const isStartKnown = since === n.connected && since > n.known;
+      return `Connected for ${isStartKnown ? "" : "at least "}${lasting(p.now - since)}`;
     }
     case "unknown":
       return `No data since ${when(n.since, p.live)}.`;
@@ -24,6 +24,34 @@ function state(n: MeshNode, p: Page): string {
       return `Missing: no answer for ${lasting(p.now - (n.heard ?? n.since))}.`;
   }
   return upper(trouble(n, p.now));
+}
+
+function sendQueue(n: MeshNode): string {
+  if (!n.status) return "unknown";
+  return n.queued ? `${n.queued} messages` : "empty";
+}
+
+type Fact = [name: string, value: preact.ComponentChildren];
+
+// factsOf returns the rows of a node's table of details.
+function factsOf(n: MeshNode, p: Page): Fact[] {
+  const chips = (names: string[]) =>
+    names.map((name) => (
+      <button type="button" key={name} class="chip" onClick={() => p.search(name)}>
+        {name}
+      </button>
+    ));
+  const roundTrip = n.rtt ? `${n.rtt.toFixed(1)} ms, slowest ${(n.rttMax ?? n.rtt).toFixed(1)} ms` : "unknown";
+  const facts: Fact[] = [];
+  if (n.collector) facts.push(["Role", `${role(n, p)}. A collector is a node that stores the mesh's log.`]);
+  if (n.member) facts.push(["Member", `${n.member}, authenticated by its key`]);
+  facts.push(["Address", n.address ?? "unknown"]);
+  facts.push(["Groups", n.groups.length ? chips(n.groups) : "none"]);
+  if (n.offers.length) facts.push(["Offers", chips(n.offers)]);
+  facts.push(["Round trip", roundTrip]);
+  facts.push(["Send queue", sendQueue(n)]);
+  facts.push(["ID", <code key="id">{n.id.slice(0, 12)}</code>]);
+  return facts;
 }
 
 export function Info({ node: n, page: p, forget }: { node: MeshNode; page: Page; forget(): void }) {
@@ -38,26 +66,6 @@ export function Info({ node: n, page: p, forget }: { node: MeshNode; page: Page;
   const by = others.filter((m) => sees(m.id, n.id) !== "-");
   const of = others.filter((m) => sees(n.id, m.id) !== "-");
   const wrong = bad(n);
-  const chips = (names: string[]) =>
-    names.length
-      ? names.map((g) => (
-          <button type="button" key={g} class="chip" onClick={() => p.search(g)}>
-            {g}
-          </button>
-        ))
-      : "none";
-  const facts: [string, preact.ComponentChildren][] = [
-    ...(n.collector
-      ? ([["Role", `${role(n, p)}. A collector is a node that stores the mesh's log.`]] as [string, string][])
-      : []),
-    ...(n.member ? ([["Member", `${n.member}, authenticated by its key`]] as [string, string][]) : []),
-    ["Address", n.address ?? "unknown"],
-    ["Groups", chips(n.groups)],
-    ...(n.offers.length ? ([["Offers", chips(n.offers)]] as [string, preact.ComponentChildren][]) : []),
-    ["Round trip", n.rtt ? `${n.rtt.toFixed(1)} ms, slowest ${(n.rttMax ?? n.rtt).toFixed(1)} ms` : "unknown"],
-    ["Send queue", !n.status ? "unknown" : n.queued ? `${n.queued} messages` : "empty"],
-    ["ID", <code key="id">{n.id.slice(0, 12)}</code>],
-  ];
   return (
     <aside class="info" aria-label={p.label(n)}>
       <div class="bar">
@@ -88,7 +96,7 @@ export function Info({ node: n, page: p, forget }: { node: MeshNode; page: Page;
         <Strip node={n} page={p} />
         <p class="soft">{story(n, p)}</p>
         <dl>
-          {facts.map(([name, value]) => (
+          {factsOf(n, p).map(([name, value]) => (
             <>
               <dt>{name}</dt>
               <dd class="num">{value}</dd>
@@ -126,11 +134,8 @@ export function Info({ node: n, page: p, forget }: { node: MeshNode; page: Page;
 
 function Dots({ title, list, page: p, ok }: { title: string; list: MeshNode[]; page: Page; ok(m: MeshNode): boolean }) {
   const good = list.filter(ok).length;
-  const text = !list.length
-    ? `${title}: unknown`
-    : good === list.length
-      ? `${title} all ${good}`
-      : `${title} ${good} of ${list.length}`;
+  const share = good === list.length ? `all ${good}` : `${good} of ${list.length}`;
+  const text = list.length ? `${title} ${share}` : `${title}: unknown`;
   return (
     <>
       <h3>{text}</h3>

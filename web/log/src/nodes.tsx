@@ -20,16 +20,17 @@ const words: Record<string, string> = {
 
 // trouble describes a node's problem; short makes it fit a tile.
 export function trouble(n: MeshNode, now: number, short = false): string {
+  const separator = short ? "," : " for";
+  const age = lasting(now - n.since, short);
   switch (n.is) {
     case "quiet":
-      return `quiet${short ? "," : " for"} ${lasting(now - n.since, short)}`;
+    case "unknown":
+      return `${n.is}${separator} ${age}`;
     case "silent":
     case "missing":
-      return `no answer${short ? "," : " for"} ${lasting(now - (n.heard ?? n.since), short)}`;
+      return `no answer${separator} ${lasting(now - (n.heard ?? n.since), short)}`;
     case "left":
-      return `left ${lasting(now - n.since, short)} ago`;
-    case "unknown":
-      return `unknown${short ? "," : " for"} ${lasting(now - n.since, short)}`;
+      return `left ${age} ago`;
   }
   return "";
 }
@@ -40,34 +41,42 @@ export const restart = () => {
   first = true;
 };
 
+// describe returns the accessible name of a node's tile.
+function describe(n: MeshNode, p: Page): string {
+  const details = [owner(n), role(n, p).toLowerCase(), words[n.is], trouble(n, p.now)];
+  return [p.label(n), ...details.filter(Boolean)].join(", ");
+}
+
+// noteOf returns the line below a tile's name: the node's problem, or else as many facts as fit.
+function noteOf(n: MeshNode, p: Page, size: Size): string | undefined {
+  const problem = trouble(n, p.now, true);
+  if (problem) return upper(problem);
+  if (size === "normal") return owner(n) || role(n, p) || n.groups[0];
+  const showsSeenBy = size === "large" && n.seenBy < n.of && p.mesh.parts < 2;
+  const seenBy = showsSeenBy ? `Seen by ${n.seenBy} of ${n.of}` : "";
+  return [owner(n), role(n, p), seenBy, n.host, n.groups.join(", ")].filter(Boolean).join(" · ");
+}
+
+// seenByText describes how many nodes see n.
+function seenByText(n: MeshNode): string {
+  if (n.of < 1) return "–";
+  return n.seenBy >= n.of ? `all ${n.of}` : `${n.seenBy} of ${n.of}`;
+}
+
 function Tile({ node: n, page: p, size, label }: { node: MeshNode; page: Page; size: Size; label?: string }) {
-  const wrong = upper(trouble(n, p.now, true));
-  const stop = p.chosen ? p.chosen === n.id : first;
+  const isTabStop = p.chosen ? p.chosen === n.id : first;
   first = false;
-  const says = `${p.label(n)}, ${owner(n) ? `${owner(n)}, ` : ""}${n.collector ? `${role(n, p).toLowerCase()}, ` : ""}${words[n.is]}${wrong ? `, ${trouble(n, p.now)}` : ""}`;
-  const all = n.seenBy >= n.of;
-  const note =
-    wrong ||
-    (size === "normal"
-      ? owner(n) || role(n, p) || n.groups[0]
-      : [
-          owner(n),
-          role(n, p),
-          size === "large" && !all && p.mesh.parts < 2 ? `Seen by ${n.seenBy} of ${n.of}` : "",
-          n.host,
-          n.groups.join(", "),
-        ]
-          .filter(Boolean)
-          .join(" · "));
+  const description = describe(n, p);
+  const hasRoomForStrip = size === "normal" || size === "large";
   return (
     <button
       type="button"
       class={`tile ${size} ${n.is} ${fits(n, p.find) ? "" : "pale"}`}
       data-id={n.id}
       aria-pressed={p.chosen === n.id}
-      aria-label={says}
-      title={says}
-      tabIndex={stop ? 0 : -1}
+      aria-label={description}
+      title={description}
+      tabIndex={isTabStop ? 0 : -1}
       onClick={() => p.choose(n.id)}
     >
       <span class="who">
@@ -76,7 +85,7 @@ function Tile({ node: n, page: p, size, label }: { node: MeshNode; page: Page; s
           <b>{label ?? p.label(n)}</b>
           {size === "large" && n.rtt ? <span class="num soft">{n.rtt.toFixed(1)} ms</span> : null}
         </span>
-        {size !== "small" && size !== "cell" && <span class="note">{note}</span>}
+        {size !== "small" && size !== "cell" && <span class="note">{noteOf(n, p, size)}</span>}
       </span>
       {size === "row" && (
         <>
@@ -89,12 +98,12 @@ function Tile({ node: n, page: p, size, label }: { node: MeshNode; page: Page; s
             <small>round trip</small>
           </span>
           <span class="value num">
-            {n.of < 1 ? "–" : all ? `all ${n.of}` : `${n.seenBy} of ${n.of}`}
+            {seenByText(n)}
             <small>see it</small>
           </span>
         </>
       )}
-      {(size === "normal" || size === "large") && interrupted(n, p) && <Strip node={n} page={p} />}
+      {hasRoomForStrip && interrupted(n, p) && <Strip node={n} page={p} />}
     </button>
   );
 }
@@ -127,7 +136,7 @@ function Hosts({ hosts, page: p, width, height }: { hosts: Host[]; page: Page; w
   const cell = Math.max(2.7, longest * 0.62 + 0.9) * r;
   const most = Math.max(1, Math.floor((room + 5) / (cell + 5)));
   const largest = Math.max(...hosts.map((h) => h.nodes.length));
-  const columns = Math.ceil(largest / Math.ceil(largest / most)); // rows of the same length
+  const columns = Math.ceil(largest / Math.ceil(largest / most)); // balances the lengths of the rows
   const rows = hosts.reduce((sum, h) => sum + Math.ceil(h.nodes.length / columns), 0);
   const high = Math.max(30, Math.min(44, (height - hosts.length * 15) / rows - 5));
   return (
@@ -164,25 +173,23 @@ function fitting(count: number, width: number, height: number): [Size, number] {
   const rows = (wide: number, gap: number) =>
     Math.ceil(count / Math.max(1, Math.floor((width + gap) / (wide * r + gap))));
   const high = Math.min(5, Math.max(3.5, (height / rows(10.6, 8) - 8) / r));
-  if (width < 640) return [count <= 8 ? "large" : count <= 60 ? "normal" : "small", 3.5];
+  const compact = count <= 60 ? "normal" : "small";
+  if (width < 640) return [count <= 8 ? "large" : compact, 3.5];
   if (count <= 8) return ["row", high];
-  if (rows(21, 12) * (5.6 * r + 12) <= height) return ["large", high];
-  return [rows(10.6, 8) * (3.5 * r + 8) <= height || count <= 60 ? "normal" : "small", high];
+  const fitsLarge = rows(21, 12) * (5.6 * r + 12) <= height;
+  if (fitsLarge) return ["large", high];
+  const fitsNormal = rows(10.6, 8) * (3.5 * r + 8) <= height;
+  return [fitsNormal ? "normal" : compact, high];
 }
 
 export function Wall({ nodes, page: p, size, high }: { nodes: MeshNode[]; page: Page; size: Size; high: number }) {
   const longest = Math.min(18, Math.max(...nodes.map((n) => p.label(n).length)) * 0.6 + 2.6);
+  const styles: Partial<Record<Size, Record<string, string>>> = {
+    small: { gridTemplateColumns: `repeat(auto-fill, minmax(min(${longest}rem, 100%), 1fr))` },
+    normal: { gridAutoRows: `${high}rem` },
+  };
   return (
-    <div
-      class={`wall ${size}`}
-      style={
-        size === "small"
-          ? { gridTemplateColumns: `repeat(auto-fill, minmax(min(${longest}rem, 100%), 1fr))` }
-          : size === "normal"
-            ? { gridAutoRows: `${high}rem` }
-            : {}
-      }
-    >
+    <div class={`wall ${size}`} style={styles[size] ?? {}}>
       {nodes.map((n) => (
         <Tile key={n.id} node={n} page={p} size={size} />
       ))}
@@ -194,8 +201,10 @@ export function Nodes({ page: p, arrange }: { page: Page; arrange: string }) {
   const [ref, w, h] = useSize();
   restart();
   const width = w - 32;
+  const defaultsToHosts = !arrange && p.nodes.length > 60;
+  const isByHost = arrange === "host" || defaultsToHosts;
   const put = (nodes: MeshNode[], wide: number, high: number, most: Size = "row"): ComponentChildren => {
-    const hosts = arrange === "host" || (!arrange && p.nodes.length > 60) ? hostsOf(nodes) : null;
+    const hosts = isByHost ? hostsOf(nodes) : null;
     if (hosts) return <Hosts hosts={hosts} page={p} width={wide} height={high} />;
     let [size, tall] = fitting(nodes.length, wide, high);
     if (most !== "row" && size === "row") size = most;
@@ -205,28 +214,34 @@ export function Nodes({ page: p, arrange }: { page: Page; arrange: string }) {
   if (w === 0) inside = null;
   else if (!p.nodes.length) inside = p.past ? null : <Start />;
   else if (p.mesh.parts > 1) inside = <Split page={p} width={width} height={h} put={put} />;
-  else if (arrange === "group") {
-    const groups = [...new Set(p.nodes.flatMap((n) => n.groups))].map(
-      (g) => [g, p.nodes.filter((n) => n.groups.includes(g))] as const,
-    );
-    const none = p.nodes.filter((n) => !n.groups.length);
-    inside = [
-      ...groups.sort((a, b) => a[1].length - b[1].length),
-      ...(none.length ? [["No group", none] as const] : []),
-    ].map(([g, list]) => (
-      <section class="group" key={g}>
-        <h3>
-          {g} <small>{list.length}</small>
-        </h3>
-        <Wall nodes={list} page={p} size={p.nodes.length > 60 ? "small" : "normal"} high={3.5} />
-      </section>
-    ));
-  } else inside = put(p.nodes, width, h - 30);
+  else if (arrange === "group") inside = <Groups page={p} />;
+  else inside = put(p.nodes, width, h - 30);
   return (
     // biome-ignore lint/a11y/noStaticElementInteractions: handles the arrow keys for the buttons inside
     <div class="pane" ref={ref} onKeyDown={walk}>
       {inside}
     </div>
+  );
+}
+
+// Groups shows the members of each group, smallest group first, and then the nodes without a group.
+function Groups({ page: p }: { page: Page }) {
+  const names = [...new Set(p.nodes.flatMap((n) => n.groups))];
+  const groups = names.map((name) => ({ name, members: p.nodes.filter((n) => n.groups.includes(name)) }));
+  groups.sort((a, b) => a.members.length - b.members.length);
+  const ungrouped = p.nodes.filter((n) => !n.groups.length);
+  if (ungrouped.length) groups.push({ name: "No group", members: ungrouped });
+  return (
+    <>
+      {groups.map(({ name, members }) => (
+        <section class="group" key={name}>
+          <h3>
+            {name} <small>{members.length}</small>
+          </h3>
+          <Wall nodes={members} page={p} size={p.nodes.length > 60 ? "small" : "normal"} high={3.5} />
+        </section>
+      ))}
+    </>
   );
 }
 

@@ -3,13 +3,13 @@ import type { Mesh, MeshNode } from "./api";
 // Page is the state that all components share.
 export interface Page {
   mesh: Mesh;
-  nodes: MeshNode[]; // those that are shown, by name
-  now: number; // the time that is shown
-  live: number; // the present
-  past: boolean;
-  span: number; // of the time strip, in ms
-  find: string;
-  chosen: string; // the ID of a node, or empty
+  nodes: MeshNode[]; // the displayed nodes, sorted by name
+  now: number; // the displayed time
+  live: number; // the current time, or when the data became stale
+  past: boolean; // the user has selected an earlier time
+  span: number; // length of the time axis, in ms
+  find: string; // the search text
+  chosen: string; // ID of the selected node, or empty
   choose(id: string): void;
   search(text: string): void;
   label(n: MeshNode): string;
@@ -21,8 +21,10 @@ export const bad = (n: MeshNode) => n.is === "silent" || n.is === "missing";
 export const owner = (n: MeshNode) => (n.member && n.member !== n.name ? `Member ${n.member}` : "");
 
 // role describes a collector.
-export const role = (n: MeshNode, p: Page) =>
-  !n.collector ? "" : n.id === p.mesh.self ? "Serves this page" : "A log collector";
+export function role(n: MeshNode, p: Page): string {
+  if (!n.collector) return "";
+  return n.id === p.mesh.self ? "Serves this page" : "A log collector";
+}
 
 // baseLetters has the letters that Unicode does not decompose, as in the server's package usertext.
 const baseLetters: Record<string, string> = {
@@ -64,8 +66,17 @@ export const offering = (n: MeshNode): MeshNode => ({
 export function labels(nodes: MeshNode[]): (n: MeshNode) => string {
   const names = new Map<string, number>();
   for (const n of nodes) names.set(n.title, (names.get(n.title) ?? 0) + 1);
-  return (n) =>
-    !n.name ? n.id.slice(0, 6) : (names.get(n.title) ?? 0) > 1 ? `${n.title} ${n.id.slice(0, 4)}` : n.title;
+  return (n) => {
+    if (!n.name) return n.id.slice(0, 6);
+    const isDuplicate = (names.get(n.title) ?? 0) > 1;
+    return isDuplicate ? `${n.title} ${n.id.slice(0, 4)}` : n.title;
+  };
+}
+
+// someNames lists the first four nodes, and counts the rest.
+export function someNames(nodes: MeshNode[], p: Page): string {
+  const names = nodes.slice(0, 4).map(p.label).join(", ");
+  return nodes.length > 4 ? `${names} and ${nodes.length - 4} more` : names;
 }
 
 const natural = new Intl.Collator("en", { numeric: true });

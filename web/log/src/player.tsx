@@ -10,6 +10,27 @@ export const spans: [number, string][] = [
   [604_800, "7 days"],
 ];
 
+// tickSteps are the possible intervals between the labels of the time axis, in seconds.
+const tickSteps = [60, 300, 600, 1800, 3600, 7200, 14_400, 43_200, 86_400, 172_800];
+
+// axisTicks returns the round local times that label the time axis, and the interval between them in ms.
+function axisTicks(p: Page): { step: number; ticks: number[] } {
+  const isNarrow = window.innerWidth < 720;
+  const maxTicks = isNarrow ? 4 : 7;
+  const step = 1000 * (tickSteps.find((s) => p.span / 1000 / s <= maxTicks) ?? 172_800);
+  const zoneOffset = new Date(p.live).getTimezoneOffset() * 60_000;
+  const from = p.live - p.span;
+  const first = Math.ceil((from - zoneOffset) / step) * step + zoneOffset;
+  // Labels stay clear of the left edge, and of the label "now" on the right.
+  const earliest = from + p.span * 0.03;
+  const latest = p.live - p.span * (isNarrow ? 0.22 : 0.06);
+  const ticks: number[] = [];
+  for (let t = first; t < latest; t += step) {
+    if (t > earliest) ticks.push(t);
+  }
+  return { step, ticks };
+}
+
 // Player shows the mesh's health over time, and lets the user jump to an earlier time.
 export function Player({
   page: p,
@@ -28,18 +49,10 @@ export function Player({
 }) {
   const from = p.live - p.span;
   const x = (t: number) => Math.min(100, Math.max(0, ((t - from) / p.span) * 100));
-  const width = window.innerWidth;
-  const steps = [60, 300, 600, 1800, 3600, 7200, 14_400, 43_200, 86_400, 172_800];
-  const step = 1000 * (steps.find((s) => p.span / 1000 / s <= (width < 720 ? 4 : 7)) ?? 172_800);
-  const shift = new Date(p.live).getTimezoneOffset() * 60_000;
-  const hours: number[] = [];
-  for (
-    let t = Math.ceil((from - shift) / step) * step + shift;
-    t < p.live - p.span * (width < 720 ? 0.22 : 0.06);
-    t += step
-  )
-    if (t > from + p.span * 0.03) hours.push(t);
+  const { step, ticks } = axisTicks(p);
   const most = Math.max(1, ...(health?.marks ?? []));
+  const markHeight = (lines: number) => 11 * (Math.log(1 + lines) / Math.log(1 + most));
+  const liveLabel = lost ? "Not live" : "Live";
   const state = p.mesh.verdict.state;
   return (
     // biome-ignore lint/a11y/useAriaPropsSupportedByRole: a top-level footer is a landmark, which may have a label
@@ -54,7 +67,7 @@ export function Player({
         title="Show the present (l)"
         onClick={() => show(null)}
       >
-        {p.past ? "Back to now" : lost ? "Not live" : "Live"}
+        {p.past ? "Back to now" : liveLabel}
       </button>
       <button
         type="button"
@@ -69,16 +82,7 @@ export function Player({
         <div>
           <svg class="marks" viewBox="0 0 240 13" preserveAspectRatio="none" aria-hidden="true">
             {health?.marks.map(
-              (n, i) =>
-                n > 0 && (
-                  <rect
-                    key={i}
-                    x={i}
-                    width="0.700"
-                    height={2 + 11 * (Math.log(1 + n) / Math.log(1 + most))}
-                    y={11 - 11 * (Math.log(1 + n) / Math.log(1 + most))}
-                  />
-                ),
+              (n, i) => n > 0 && <rect key={i} x={i} width="0.700" height={2 + markHeight(n)} y={11 - markHeight(n)} />,
             )}
           </svg>
           <svg class="ribbon" viewBox="0 0 100 12" preserveAspectRatio="none" aria-hidden="true">
@@ -94,7 +98,7 @@ export function Player({
             ))}
           </svg>
           {p.past && <i class="fog" style={{ left: `${x(p.now)}%` }} />}
-          {hours.map((t) => (
+          {ticks.map((t) => (
             <span key={t} class="hour num" style={{ left: `${x(t)}%` }}>
               {step >= 86_400_000 ? day(t) : clock(t, false)}
             </span>

@@ -3,6 +3,7 @@ import { get } from "./api";
 import { useAsked } from "./hooks";
 import { restart, Wall, walk } from "./nodes";
 import type { Page } from "./page";
+import { someNames } from "./page";
 import { count, glue, plural, when } from "./words";
 
 // Providers are derived from group membership, which the log records for any time. Call statistics
@@ -29,34 +30,9 @@ export function Offers({ page: p }: { page: Page }) {
                 {title} <small>{says}</small>
               </h3>
               <div class="hosts">
-                {own.map((name) => {
-                  const nodes = p.nodes.filter((n) => n.offers.includes(name));
-                  const map = prefix === "map/" ? told?.maps.find((m) => prefix + m.name === name) : undefined;
-                  const note = map ? changed(map, nodes, p) : prefix ? "" : figures(name, nodes, told);
-                  return (
-                    <section key={name} aria-label={name}>
-                      <h3>
-                        {name.slice(prefix.length)}
-                        <small>
-                          {map
-                            ? `${count(map.keys)}${map.more ? " keys or more" : map.keys === 1 ? " key" : " keys"}`
-                            : plural(nodes.length, "node")}
-                        </small>
-                      </h3>
-                      <div>
-                        {nodes.length > most && nodes.length === p.nodes.length ? (
-                          <p>Every node</p>
-                        ) : (
-                          <Wall nodes={nodes.slice(0, most)} page={p} size="small" high={0} />
-                        )}
-                        {nodes.length > most && nodes.length < p.nodes.length && (
-                          <p class="note">{`and ${nodes.length - most} more`}</p>
-                        )}
-                        {note && <p class={`note ${map?.behind ? "quiet" : ""}`}>{glue(note)}</p>}
-                      </div>
-                    </section>
-                  );
-                })}
+                {own.map((name) => (
+                  <Offer key={name} name={name} prefix={prefix} told={told} page={p} />
+                ))}
               </div>
             </section>
           )
@@ -66,7 +42,36 @@ export function Offers({ page: p }: { page: Page }) {
   );
 }
 
-const most = 24; // nodes that are listed
+const maxTiles = 24; // how many providers are listed
+
+// Offer shows one service, shared map or lease, and the nodes that provide it.
+function Offer({ name, prefix, told, page: p }: { name: string; prefix: string; told?: Shared; page: Page }) {
+  const nodes = p.nodes.filter((n) => n.offers.includes(name));
+  const map = prefix === "map/" ? told?.maps.find((m) => prefix + m.name === name) : undefined;
+  const callNote = prefix ? "" : figures(name, nodes, told);
+  const note = map ? changed(map, nodes, p) : callNote;
+  const omitted = nodes.length - maxTiles;
+  const isOnEveryNode = nodes.length === p.nodes.length;
+  return (
+    <section aria-label={name}>
+      <h3>
+        {name.slice(prefix.length)}
+        <small>{map ? keyCount(map) : plural(nodes.length, "node")}</small>
+      </h3>
+      <div>
+        {omitted > 0 && isOnEveryNode ? (
+          <p>Every node</p>
+        ) : (
+          <Wall nodes={nodes.slice(0, maxTiles)} page={p} size="small" high={0} />
+        )}
+        {omitted > 0 && !isOnEveryNode && <p class="note">{`and ${omitted} more`}</p>}
+        {note && <p class={`note ${map?.behind ? "quiet" : ""}`}>{glue(note)}</p>}
+      </div>
+    </section>
+  );
+}
+
+const keyCount = (m: SharedMap) => (m.more ? `${count(m.keys)} keys or more` : plural(m.keys, "key"));
 
 function figures(name: string, nodes: MeshNode[], told?: Shared): string {
   const all = told?.services.filter((s) => s.service === name) ?? [];
@@ -76,14 +81,16 @@ function figures(name: string, nodes: MeshNode[], told?: Shared): string {
   const alone = nodes.length === 1 ? "No other node offers it." : "";
   if (!all.length) return alone;
   if (!calls) return `Not called yet. ${alone}`;
-  return `${plural(calls, "call")}${errors ? `, ${count(errors)} failed` : ""}, ${took < 10 ? took.toFixed(1) : Math.round(took)} ms on average. ${alone}`;
+  const failed = errors ? `, ${count(errors)} failed` : "";
+  const average = took < 10 ? took.toFixed(1) : Math.round(took);
+  return `${plural(calls, "call")}${failed}, ${average} ms on average. ${alone}`;
 }
 
 function changed(m: SharedMap, nodes: MeshNode[], p: Page): string {
   const by = p.nodes.find((n) => n.id === m.by);
-  const last = m.changed ? `Last change ${when(m.changed, p.live)}${by ? `, by ${p.label(by)}` : ""}.` : "Empty.";
+  const author = by ? `, by ${p.label(by)}` : "";
+  const last = m.changed ? `Last change ${when(m.changed, p.live)}${author}.` : "Empty.";
   const behind = nodes.filter((n) => m.behind?.includes(n.id));
-  return behind.length
-    ? `${last} ${behind.slice(0, 4).map(p.label).join(", ")}${behind.length > 4 ? ` and ${behind.length - 4} more` : ""} ${behind.length === 1 ? "has" : "have"} missed it.`
-    : last;
+  if (!behind.length) return last;
+  return `${last} ${someNames(behind, p)} ${behind.length === 1 ? "has" : "have"} missed it.`;
 }

@@ -1,61 +1,89 @@
-import type { MeshNode, Stretch } from "./api";
+import type { MeshNode, State, Stretch } from "./api";
 import type { Page } from "./page";
 import { lasting, when } from "./words";
 
-const thinnest = 5; // of 1000, so that short periods remain visible
+const fullWidth = 1000; // width of a strip, in SVG units
+const minWidth = 5; // keeps short periods visible
+const minDuration = 500; // a shorter outage, in ms, is described only while it is ongoing
+const maxOutages = 2; // how many of the latest outages are described
 
-// Strip shows the states of a node on the axis of the time strip. It is gray where they are
-// not known: before the first report, in pauses of the collector, and after the time that is shown.
+const isOutage = (s: Stretch) => s.is !== "quiet" && s.is !== "unknown";
+
+// Strip draws the states of a node on the page's time axis. It is gray where they are unknown:
+// before the first report, while the collector was not running, and after the displayed time.
 export function Strip({ node, page: p }: { node: MeshNode; page: Page }) {
   const from = p.live - p.span;
-  const x = (t: number) => ((Math.min(Math.max(t, from), p.live) - from) / p.span) * 1000;
-  const parts = node.past.filter((s) => (s.to || p.now) > from && s.is !== "quiet");
-  const known = Math.min(x(node.known), x(p.now) - thinnest);
+  const x = (time: number) => {
+    const clamped = Math.min(Math.max(time, from), p.live);
+    return ((clamped - from) / p.span) * fullWidth;
+  };
+  const end = (s: Stretch) => s.to || p.now;
+  const stretches = node.past.filter((s) => end(s) > from && s.is !== "quiet");
+  const knownFrom = Math.min(x(node.known), x(p.now) - minWidth);
   return (
-    <svg class="strip" viewBox="0 0 1000 8" preserveAspectRatio="none" role="img" aria-label={story(node, p)}>
-      <rect class="unknown" width="1000" height="8" />
-      <rect class="connected" x={known} width={x(p.now) - known} height="8" />
-      {parts.map((s) => {
-        const width = Math.max(s.is === "unknown" ? 0 : thinnest, x(s.to || p.now) - x(s.from));
-        return (
-          <rect key={`${s.from} ${s.is}`} class={s.is} x={Math.min(x(s.from), 1000 - width)} width={width} height="8" />
-        );
+    <svg class="strip" viewBox={`0 0 ${fullWidth} 8`} preserveAspectRatio="none" role="img" aria-label={story(node, p)}>
+      <rect class="unknown" width={fullWidth} height="8" />
+      <rect class="connected" x={knownFrom} width={x(p.now) - knownFrom} height="8" />
+      {stretches.map((s) => {
+        const width = Math.max(isOutage(s) ? minWidth : 0, x(end(s)) - x(s.from));
+        const left = Math.min(x(s.from), fullWidth - width);
+        return <rect key={`${s.from} ${s.is}`} class={s.is} x={left} width={width} height="8" />;
       })}
     </svg>
   );
 }
 
-export const interrupted = (n: MeshNode, p: Page) =>
-  n.past.some((s) => s.is !== "quiet" && s.is !== "unknown" && (s.to || p.live) > p.live - p.span && s.from <= p.now);
+// interrupted reports whether a node had an outage between the start of the time axis and the displayed time.
+export function interrupted(n: MeshNode, p: Page): boolean {
+  const from = p.live - p.span;
+  const end = (s: Stretch) => s.to || p.live;
+  return n.past.some((s) => isOutage(s) && end(s) > from && s.from <= p.now);
+}
 
-const spans: Record<number, string> = {
+// spanNames contains the names of the time ranges, by their length in seconds.
+const spanNames: Record<number, string> = {
   900: "Last 15 min",
   3600: "Last hour",
   21600: "Last 6 hours",
   86400: "Last 24 hours",
 };
-export const spanName = (p: Page) => spans[p.span / 1000] ?? "Last 7 days";
+export const spanName = (p: Page) => spanNames[p.span / 1000] ?? "Last 7 days";
 
-// story describes the strip in words. It names the whole span only if there is data for all of it.
+// story describes the strip in words. It uses the name of the time range only if there is data for all of it.
 export function story(n: MeshNode, p: Page): string {
   const from = Math.max(n.known, p.live - p.span);
-  const length = (s: Stretch) => Math.min(s.to || p.now, p.now) - Math.max(s.from, from);
-  const within = n.past.filter((s) => s.is !== "quiet" && (s.to || p.now) > from && s.from <= p.now);
-  const unknown = within.filter((s) => s.is === "unknown").reduce((sum, s) => sum + length(s), 0);
-  const list = within
-    .filter((s) => s.is !== "unknown" && (length(s) >= 500 || !s.to))
-    .map(
-      (s) => `${s.is === "left" ? "offline" : s.is === "silent" ? "no answer" : "missing"} for ${lasting(length(s))}`,
-    );
-  const more = list.length - 2;
-  const trouble = list.slice(-2).join(", ") + (more > 0 ? ` and ${more} more` : "");
-  const whole = n.known <= p.live - p.span && !p.past;
-  const period = whole
-    ? spanName(p)
-    : p.past
-      ? `${when(from, p.live)} to ${when(p.now, p.live)}`
-      : `Since ${when(from, p.live)}`;
-  if (unknown > 0)
-    return `${period}: ${trouble && `${trouble}, `}unknown for ${lasting(unknown)}${trouble || unknown >= p.now - from ? "" : ", otherwise connected"}`;
-  return `${period}: ${trouble || (whole ? "connected throughout" : `connected for ${lasting(p.now - from)}`)}`;
+  const end = (s: Stretch) => s.to || p.now;
+  const duration = (s: Stretch) => Math.min(end(s), p.now) - Math.max(s.from, from);
+  const isNotable = (s: Stretch) => duration(s) >= minDuration || !s.to;
+  const stretches = n.past.filter((s) => end(s) > from && s.from <= p.now);
+  const outages = stretches.filter((s) => isOutage(s) && isNotable(s));
+  const unknownTime = stretches.filter((s) => s.is === "unknown").reduce((sum, s) => sum + duration(s), 0);
+  const totalTime = p.now - from;
+  const isWholeSpan = n.known <= p.live - p.span && !p.past;
+
+  const phrases: string[] = [];
+  if (outages.length > 0) phrases.push(describeOutages(outages, duration));
+  if (unknownTime > 0) {
+    phrases.push(`unknown for ${lasting(unknownTime)}`);
+    if (outages.length === 0 && unknownTime < totalTime) phrases.push("otherwise connected");
+  }
+  if (phrases.length === 0) phrases.push(isWholeSpan ? "connected throughout" : `connected for ${lasting(totalTime)}`);
+  const period = isWholeSpan ? spanName(p) : describePeriod(from, p);
+  return `${period}: ${phrases.join(", ")}`;
+}
+
+const outageNames: Partial<Record<State, string>> = { left: "offline", silent: "no answer" };
+
+// describeOutages lists the latest outages, and counts the earlier ones.
+function describeOutages(outages: Stretch[], duration: (s: Stretch) => number): string {
+  const describe = (s: Stretch) => `${outageNames[s.is] ?? "missing"} for ${lasting(duration(s))}`;
+  const latest = outages.slice(-maxOutages).map(describe).join(", ");
+  const omitted = outages.length - maxOutages;
+  return omitted > 0 ? `${latest} and ${omitted} more` : latest;
+}
+
+// describePeriod describes the period that starts at from and ends at the displayed time.
+function describePeriod(from: number, p: Page): string {
+  const start = when(from, p.live);
+  return p.past ? `${start} to ${when(p.now, p.live)}` : `Since ${start}`;
 }

@@ -70,6 +70,7 @@ function Charts({ f, lost, span }: { f: Figures; lost: number; span: number }) {
   const messages = last(f.messages);
   const slowest = most(f.rttMax);
   const whole = f.observed >= span - 2 * f.step; // the last step is not over yet
+  const observed = f.observed ? `in ${lasting(f.observed, true)} observed` : "unknown";
   return (
     <>
       <Chart
@@ -93,10 +94,7 @@ function Charts({ f, lost, span }: { f: Figures; lost: number; span: number }) {
       <Chart
         title="Lost messages"
         now={f.observed ? count(lost) : "–"}
-        notes={[
-          whole ? "in this period" : f.observed ? `in ${lasting(f.observed, true)} observed` : "unknown",
-          lost ? `peak ${count(most(f.lost))}` : "",
-        ]}
+        notes={[whole ? "in this period" : observed, lost ? `peak ${count(most(f.lost))}` : ""]}
       >
         {f.lost.map(
           (n, i) =>
@@ -151,14 +149,17 @@ function Chart({
 // Curve draws a line, bridging up to three steps without data.
 function Curve({ values, top, class: name = "" }: { values: (number | null)[]; top: number; class?: string }) {
   let path = "";
-  let quiet = 9;
+  let emptySteps = Infinity;
   values.forEach((v, i) => {
     if (v === null) {
-      quiet++;
+      emptySteps++;
       return;
     }
-    path += `${quiet > 3 ? "M" : "L"}${((i / Math.max(1, values.length - 1)) * 1000).toFixed(1)} ${(62 - (v / (top || 1)) * 56).toFixed(1)}`;
-    quiet = 0;
+    const x = (i / Math.max(1, values.length - 1)) * 1000;
+    const y = 62 - (v / (top || 1)) * 56;
+    const command = emptySteps > 3 ? "M" : "L";
+    path += `${command}${x.toFixed(1)} ${y.toFixed(1)}`;
+    emptySteps = 0;
   });
   return <path class={`curve ${name}`} d={path || "M0 0"} />;
 }

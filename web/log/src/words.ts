@@ -17,12 +17,15 @@ export function lasting(ms: number, short = false): string {
   const s = Math.max(0, Math.round(ms / 1000));
   const unit = (n: number, u: string) => `${n}\u00a0${u}`;
   if (s < 60) return unit(s, "s");
-  if (s < 3600) return unit(Math.floor(s / 60), "min") + (!short && s < 600 && s % 60 ? ` ${unit(s % 60, "s")}` : "");
-  if (s < 172_800)
-    return (
-      unit(Math.floor(s / 3600), "h") +
-      (short || !(Math.floor(s / 60) % 60) ? "" : ` ${unit(Math.floor(s / 60) % 60, "min")}`)
-    );
+  const minutes = Math.floor(s / 60);
+  if (s < 3600) {
+    const showsSeconds = !short && s < 600 && s % 60 > 0;
+    return unit(minutes, "min") + (showsSeconds ? ` ${unit(s % 60, "s")}` : "");
+  }
+  if (s < 172_800) {
+    const showsMinutes = !short && minutes % 60 > 0;
+    return unit(Math.floor(s / 3600), "h") + (showsMinutes ? ` ${unit(minutes % 60, "min")}` : "");
+  }
   return unit(Math.floor(s / 86_400), "days");
 }
 

@@ -95,10 +95,12 @@ processes. The memory figure counts only what the nodes add to each process.`,
   zyre bench mesh 200 10 --processes 8`,
 		Args: cli.Wants(2, 2, "NODES SECONDS"),
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
-			if plan.Nodes, err = number("NODES", args[0], 2, maxNodes); err != nil {
+			plan.Nodes, err = number("NODES", args[0], 2, maxNodes)
+			if err != nil {
 				return err
 			}
-			if plan.Seconds, err = number("SECONDS", args[1], 1, maxSeconds); err != nil {
+			plan.Seconds, err = number("SECONDS", args[1], 1, maxSeconds)
+			if err != nil {
 				return err
 			}
 			if plan.Processes < 1 || plan.Processes > plan.Nodes {
@@ -132,7 +134,8 @@ func newMeshPart() *cobra.Command {
 			var numbers [3]int
 			for i, name := range []string{"NODES", "ALL", "PORT"} {
 				var err error
-				if numbers[i], err = number(name, args[i], 1, cli.MaxPort); err != nil {
+				numbers[i], err = number(name, args[i], 1, cli.MaxPort)
+				if err != nil {
 					return err
 				}
 			}

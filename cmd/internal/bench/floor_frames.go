@@ -81,7 +81,7 @@ type floorReader struct {
 	r     io.Reader
 	buf   []byte
 	kept  int    // length of the incomplete message at the start of buf
-	bytes uint64 // of all bodies
+	bytes uint64 // total size of the bodies decoded so far
 }
 
 func newFloorReader(r io.Reader, size int) *floorReader {
@@ -129,7 +129,8 @@ func floorFrame(b []byte) (flags byte, body, rest []byte, ok bool) {
 		if len(b) < maxFrameHdr {
 			return 0, nil, nil, false
 		}
-		start, size = maxFrameHdr, binary.BigEndian.Uint64(b[1:])
+		start = maxFrameHdr
+		size = binary.BigEndian.Uint64(b[1:])
 	}
 	if size > uint64(len(b)-start) {
 		return 0, nil, nil, false

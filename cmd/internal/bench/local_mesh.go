@@ -21,7 +21,7 @@ type localMesh struct {
 	received  atomic.Int64           // members that have received goal shouts
 	change    chan struct{}          // signaled when connected, received or lost changes
 	lost      atomic.Int64           // EXIT events
-	reason    atomic.Pointer[string] // of the first
+	reason    atomic.Pointer[string] // the reason for the first EXIT event; nil if there was none
 }
 
 // member is a node and what its reader has counted.

@@ -36,7 +36,8 @@ func MeshInProcesses(ctx context.Context, out *console.Printer, progress io.Writ
 		}
 		defer func() { _ = c.Wait() }()
 		defer cancel() // runs first, so that Wait cannot block forever
-		children[i], parts[i] = c, json.NewDecoder(c.Out)
+		children[i] = c
+		parts[i] = json.NewDecoder(c.Out)
 	}
 	connected, last := 0, began
 	for i, part := range parts {

@@ -94,7 +94,8 @@ func reached(ctx context.Context, report *zrelog.Reporter, want func(zrelog.Stat
 // times of each, and how many lines were logged.
 func measureStorm(ctx context.Context, node *zyre.Node, to zre.ID, report *zrelog.Reporter, lines int, length time.Duration) (
 	quiet, storm *hdrhistogram.Histogram, logged int, err error) {
-	quiet, storm = newLatencies(), newLatencies()
+	quiet = newLatencies()
+	storm = newLatencies()
 	log := slog.New(report.Handler(nil))
 	for began := time.Now(); time.Since(began) < length && err == nil; {
 		for _, h := range []*hdrhistogram.Histogram{quiet, storm} {

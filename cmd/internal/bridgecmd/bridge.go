@@ -97,7 +97,8 @@ func (c *command) run(cmd *cobra.Command, _ []string) error {
 	c.flags.Groups = nil // The bridge joins the groups once it is connected to the server.
 	c.flags.Limits.EventMsgs = maxWaiting
 	return c.flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) (err error) {
-		if c.cfg.Logger, err = cli.NewLogger(cmd.ErrOrStderr(), c.flags.LogLevel); err != nil {
+		c.cfg.Logger, err = cli.NewLogger(cmd.ErrOrStderr(), c.flags.LogLevel)
+		if err != nil {
 			return err
 		}
 		br, err := c.connect(ctx, cmd, node, out)

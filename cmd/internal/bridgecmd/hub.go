@@ -53,7 +53,8 @@ func startHub(stderr io.Writer, at string) (*natsHub, error) {
 		return nil, fmt.Errorf("--hub: %w", err)
 	}
 	setDefaults(opts)
-	if h.server, err = server.NewServer(opts); err != nil {
+	h.server, err = server.NewServer(opts)
+	if err != nil {
 		return nil, fmt.Errorf("--hub %s: %s", at, withoutValues(err.Error()))
 	}
 	if err := h.setLogger(opts); err != nil {
@@ -160,7 +161,9 @@ func (h *natsHub) reload() error {
 	if h.file == "" {
 		return errors.New("there is no configuration file to reload; start the hub with --hub FILE to use one")
 	}
-	if info, err := os.Stat(h.file); err == nil && (info.Size() == 0 || !info.Mode().IsRegular()) {
+	info, err := os.Stat(h.file)
+	hasContent := err == nil && info.Size() != 0 && info.Mode().IsRegular()
+	if err == nil && !hasContent {
 		return fmt.Errorf("%s is empty or not a regular file", h.file)
 	}
 	opts, err := readConfig(h.file)

@@ -25,7 +25,7 @@ var includeOrText = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|'[^']*'|(?:^|\s)(?:#|/
 // configText is a configuration file in UTF-8, with its includes expanded.
 type configText struct {
 	lines   []string
-	places  []string // of each line, as file:line
+	places  []string // where each line comes from, as file:line
 	altered bool     // true if the server cannot read the files itself
 }
 

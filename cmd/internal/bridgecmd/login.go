@@ -106,7 +106,8 @@ func (l *login) load(cmd *cobra.Command, urlHasUser bool) error {
 			continue
 		}
 		err := part.check()
-		if err != nil && (part.file.isFlag() || part.other.isFlag()) {
+		isFromFlag := part.file.isFlag() || part.other.isFlag()
+		if err != nil && isFromFlag {
 			return &console.UsageError{Err: err}
 		}
 		if err != nil {

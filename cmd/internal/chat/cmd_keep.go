@@ -13,7 +13,8 @@ func (s *settings) checkKeep(cmd *cobra.Command) (err error) {
 		return nil
 	}
 	s.keep, err = web.ParseKeep(s.keepFlag)
-	hasDefaultState := (s.isPerson(cmd) || s.background) && !cmd.Flags().Changed("state")
+	isForPerson := s.isPerson(cmd) || s.background
+	hasDefaultState := isForPerson && !cmd.Flags().Changed("state")
 	switch {
 	case err != nil:
 		return console.Usagef("--keep: %w", err)

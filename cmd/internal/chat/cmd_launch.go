@@ -145,7 +145,8 @@ func (s *settings) recordRun(cmd *cobra.Command, dir string, isEncrypted bool) {
 			"This one has a different identity and history. To reach the running chat, quit and run zyre chat --open.")
 	}
 	if last.IsEncrypted && !isEncrypted && !cmd.Flags().Changed("secret-file") {
-		run.IsEncrypted, run.Flags = true, last.Flags
+		run.IsEncrypted = true
+		run.Flags = last.Flags
 		s.notices = append(s.notices, "This chat is not encrypted. To return to your encrypted chat, quit and run zyre chat --open.")
 	}
 	if err := run.Save(root); err != nil {

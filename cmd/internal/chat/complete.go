@@ -150,7 +150,8 @@ func commonCompletion(choices []string, stem string) string {
 			continue
 		}
 		if !found {
-			best, found = c, true
+			best = c
+			found = true
 			continue
 		}
 		best = commonPrefix(best, c)

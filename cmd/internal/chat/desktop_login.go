@@ -92,8 +92,10 @@ func (item LoginItem) Repair(program string) error {
 func isInSharedDir(path string) bool {
 	dir := filepath.Dir(path)
 	info, err := os.Stat(dir)
-	isShared := err == nil && info.Mode()&0o002 != 0
-	return isShared || (dir != path && isInSharedDir(dir))
+	if err == nil && info.Mode()&0o002 != 0 {
+		return true
+	}
+	return dir != path && isInSharedDir(dir)
 }
 
 // orphanedArgs reports whether the item's program is missing, and returns the rest of its command.

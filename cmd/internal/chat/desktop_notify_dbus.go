@@ -34,7 +34,8 @@ func (s *system) connect(ctx context.Context) (err error) {
 	if address == "" {
 		return ErrNoDesktop
 	}
-	if s.bus, err = dbus.Connect(address, dbus.WithContext(ctx)); err != nil {
+	s.bus, err = dbus.Connect(address, dbus.WithContext(ctx))
+	if err != nil {
 		return err
 	}
 	signals := make(chan *dbus.Signal, 1) // closed with the connection

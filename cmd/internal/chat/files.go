@@ -94,7 +94,8 @@ func (f *transfers) attach() error {
 		}
 	}
 	var err error
-	if f.content, err = content.Attach(f.talk.Node(), f.options); err != nil {
+	f.content, err = content.Attach(f.talk.Node(), f.options)
+	if err != nil {
 		return err
 	}
 	close(f.attached)

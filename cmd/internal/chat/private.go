@@ -39,7 +39,9 @@ func cutNames(arguments string) (names []string, rest string, ok bool) {
 			name, rest, ok = strings.Cut(quoted, `"`)
 		} else {
 			end := strings.IndexFunc(rest+",", func(r rune) bool { return r == ',' || unicode.IsSpace(r) })
-			name, rest, ok = rest[:end], rest[end:], true
+			name = rest[:end]
+			rest = rest[end:]
+			ok = true
 		}
 		if !ok || name == "" {
 			return nil, "", false

@@ -41,7 +41,7 @@ func downloadDir(inbox string) string {
 type saver struct {
 	talk     *talk.Chat
 	dir      string
-	maxBytes int64 // of all files in dir; 0 for no limit
+	maxBytes int64 // limit on the total size of the files in dir; 0 for no limit
 
 	mu     sync.Mutex
 	active map[string]*activePart // by file name

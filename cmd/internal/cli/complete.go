@@ -107,7 +107,8 @@ func (f *MeshFlags) completion(words Words) cobra.CompletionFunc {
 		if readVariables(cmd, nil) != nil {
 			return nil, none
 		}
-		f.idFile, f.LogLevel = "", "off" // a running node may have the ID
+		f.idFile = ""
+		f.LogLevel = "off" // a running node may have the ID
 		cfg, err := f.Config(io.Discard)
 		if err != nil {
 			return nil, none

@@ -68,7 +68,8 @@ func CleanEndpoint(s string) string {
 	s, key, keyed := strings.Cut(strings.TrimSpace(s), "|")
 	scheme, address, ok := strings.Cut(s, "://")
 	if !ok {
-		scheme, address = "tcp", s
+		scheme = "tcp"
+		address = s
 	}
 	if address = strings.TrimRight(address, "/"); strings.EqualFold(scheme, "tcp") && strings.Contains(address, ":") && !strings.Contains(address, "/") {
 		s = "tcp://" + address
@@ -82,7 +83,9 @@ func CleanEndpoint(s string) string {
 // CleanAddress returns host:port from an address that people write as an endpoint or a URL.
 func CleanAddress(s string) string {
 	s = strings.TrimSpace(s)
-	if scheme, rest, ok := strings.Cut(s, "://"); ok && (strings.EqualFold(scheme, "tcp") || strings.EqualFold(scheme, "http")) {
+	scheme, rest, hasScheme := strings.Cut(s, "://")
+	isKnownScheme := strings.EqualFold(scheme, "tcp") || strings.EqualFold(scheme, "http")
+	if hasScheme && isKnownScheme {
 		s = strings.TrimRight(rest, "/")
 	}
 	return s

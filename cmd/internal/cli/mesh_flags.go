@@ -71,7 +71,7 @@ type MeshFlags struct {
 	ExtraHeaders map[string]string // headers the command itself sets
 	ExtraGroups  []string          // hidden groups the command itself joins
 	Discard      bool              // the command receives no messages itself
-	Limits       zyre.Limits       // of the node
+	Limits       zyre.Limits       // passed to the node's Config
 	Brief        bool              // sets BriefHeader
 	command      string            // the name of the command
 	flags        *pflag.FlagSet    // the flag set in which Add registered the flags
@@ -142,11 +142,13 @@ func (f *MeshFlags) Config(logs io.Writer) (zyre.Config, error) {
 	if err != nil {
 		return zyre.Config{}, err
 	}
-	if cfg.Security, err = f.security.Security(); err != nil {
+	cfg.Security, err = f.security.Security()
+	if err != nil {
 		return zyre.Config{}, err
 	}
 	f.secure = cfg.Security != nil
-	if cfg.Swim, err = f.swim.config(); err != nil {
+	cfg.Swim, err = f.swim.config()
+	if err != nil {
 		return zyre.Config{}, err
 	}
 	for _, h := range f.headers {
@@ -173,7 +175,8 @@ func (f *MeshFlags) Config(logs io.Writer) (zyre.Config, error) {
 	for key, value := range f.ExtraHeaders {
 		cfg.Headers[key] = value
 	}
-	if cfg.Logger, err = NewLogger(logs, f.LogLevel); err != nil {
+	cfg.Logger, err = NewLogger(logs, f.LogLevel)
+	if err != nil {
 		return cfg, err
 	}
 	f.warnPassphrase(&cfg)

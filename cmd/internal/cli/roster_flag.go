@@ -102,7 +102,9 @@ func (f *SecurityFlags) chooseRoster() (string, error) {
 	named := fs.Lookup("roster")
 	switch {
 	case f.roster == "":
-	case other == nil || named.Changed && !other.Changed:
+	case other == nil:
+		return f.roster, nil
+	case named.Changed && !other.Changed:
 		return f.roster, nil // the command line wins over the environment
 	case named.Changed == other.Changed:
 		return "", console.Usagef("%s and %s cannot be used together: both control who may join", Source(fs, "roster"), Source(fs, other.Name))
@@ -128,7 +130,8 @@ func (f *SecurityFlags) otherSecurity() *pflag.Flag {
 	var found *pflag.Flag
 	for _, name := range otherSecurity {
 		flag := f.cmd.Flags().Lookup(name)
-		if flag.Value.String() != "" && (found == nil || flag.Changed) {
+		isPreferred := found == nil || flag.Changed
+		if flag.Value.String() != "" && isPreferred {
 			found = flag
 		}
 	}

@@ -123,7 +123,8 @@ func NoSuchCommand(cmd *cobra.Command, args []string) error {
 // the usage line.
 func Wants(least, most int, form string) cobra.PositionalArgs {
 	return func(cmd *cobra.Command, args []string) error {
-		if len(args) >= least && (most < 0 || len(args) <= most) {
+		hasTooMany := most >= 0 && len(args) > most
+		if len(args) >= least && !hasTooMany {
 			return nil
 		}
 		if form == "" {

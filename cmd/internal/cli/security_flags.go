@@ -67,7 +67,8 @@ func (f *SecurityFlags) Security() (*zyre.Security, error) {
 		return nil, console.Usagef("%s needs --allow, --secret-file or --known to specify who may join", Source(f.flags, "cert"))
 	}
 	if f.cert != "" {
-		if s.Cert, err = curve.Load(f.cert); err != nil {
+		s.Cert, err = curve.Load(f.cert)
+		if err != nil {
 			return nil, console.Usagef("%s: %w", Source(f.flags, "cert"), err)
 		}
 		if !s.Cert.HasSecret() {
@@ -80,7 +81,8 @@ func (f *SecurityFlags) Security() (*zyre.Security, error) {
 		}
 	}
 	if f.secret != "" {
-		if s.Secret, err = readSecret(f.secret); err != nil {
+		s.Secret, err = readSecret(f.secret)
+		if err != nil {
 			return nil, console.Usagef("%s: %w", Source(f.flags, "secret-file"), err)
 		}
 	}

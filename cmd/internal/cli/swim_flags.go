@@ -48,7 +48,8 @@ func (f *swimFlags) config() (*zyre.SwimConfig, error) {
 	}
 	var err error
 	if f.key != "" {
-		if cfg.Key, err = readSwimKey(f.key); err != nil {
+		cfg.Key, err = readSwimKey(f.key)
+		if err != nil {
 			return nil, console.Usagef("--swim-key-file: %w", err)
 		}
 	}

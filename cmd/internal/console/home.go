@@ -10,7 +10,8 @@ import (
 // entry with that name.
 func ExpandHome(path string) string {
 	rest, ok := strings.CutPrefix(path, "~")
-	if !ok || rest != "" && rest[0] != '/' && rest[0] != filepath.Separator {
+	continuesName := rest != "" && rest[0] != '/' && rest[0] != filepath.Separator // as in ~user
+	if !ok || continuesName {
 		return path
 	}
 	if _, err := os.Lstat("~"); err == nil {

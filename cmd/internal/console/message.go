@@ -22,7 +22,8 @@ func Message(err error) string {
 	ours, theirs := err.Error(), ""
 	if failure := (*service.Failure)(nil); errors.As(err, &failure) {
 		if i := strings.Index(ours, failure.Error()); i >= 0 {
-			ours, theirs = ours[:i], ours[i:]
+			theirs = ours[i:]
+			ours = ours[:i]
 		}
 	}
 	ours = strings.ReplaceAll(ours, context.Canceled.Error(), "interrupted")

@@ -47,7 +47,8 @@ func (v *Value) Add(piece []byte) error {
 // End finishes the output after the last piece.
 func (v *Value) End() error {
 	v.read(v.unfinished)
-	if v.inLine && !v.raw && (v.out.terminal || !v.binary) {
+	isShownAsText := v.out.terminal || !v.binary
+	if v.inLine && !v.raw && isShownAsText {
 		_, _ = io.WriteString(v.out, "\n") // Flush reports the error.
 	}
 	return v.out.Flush()

@@ -28,12 +28,13 @@ type observation struct {
 	kind   string
 	peer   string // the peer's name
 	group  string
-	text   string // of the first frame
+	text   string // the content of the first frame
 	reason string
 }
 
 func (o *observation) at(node, kind, peer string) bool {
-	return o.node == node && o.kind == kind && (peer == "" || o.peer == peer)
+	matchesPeer := peer == "" || o.peer == peer
+	return o.node == node && o.kind == kind && matchesPeer
 }
 
 // demo holds the mesh and the events observed in it. Its methods are called from one goroutine;

@@ -40,7 +40,8 @@ func (v views) detectOwnNAT(r *zyre.Report) {
 func prefixes(r *zyre.Report, onlyLAN bool) (list []netip.Prefix) {
 	for _, i := range r.Interfaces {
 		hears := slices.ContainsFunc(i.Addresses, func(a zyre.AddressReport) bool { return a.Used && a.Heard > 0 })
-		if onlyLAN && (i.Loopback || !hears) {
+		isLAN := !i.Loopback && hears
+		if onlyLAN && !isLAN {
 			continue
 		}
 		for _, a := range i.Addresses {

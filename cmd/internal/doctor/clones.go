@@ -92,7 +92,8 @@ func addressesOf(texts ...string) (addrs []netip.Addr) {
 	for _, text := range texts {
 		addr, err := netip.ParseAddr(text)
 		if withPort, notHostPort := netip.ParseAddrPort(strings.TrimPrefix(text, "tcp://")); notHostPort == nil {
-			addr, err = withPort.Addr(), nil
+			addr = withPort.Addr()
+			err = nil
 		}
 		if err == nil {
 			addrs = append(addrs, addr.Unmap().WithZone(""))

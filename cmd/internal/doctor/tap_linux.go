@@ -77,9 +77,11 @@ func datagram(p []byte) (from netip.Addr, port int, data []byte, ok bool) {
 	const udpHeader, udp = 8, unix.IPPROTO_UDP
 	switch {
 	case len(p) >= 20 && p[0]>>4 == 4 && p[9] == udp:
-		from, p = netip.AddrFrom4([4]byte(p[12:16])), p[min(len(p), int(p[0]&15)*4):]
+		from = netip.AddrFrom4([4]byte(p[12:16]))
+		p = p[min(len(p), int(p[0]&15)*4):]
 	case len(p) >= 40 && p[0]>>4 == 6 && p[6] == udp:
-		from, p = netip.AddrFrom16([16]byte(p[8:24])), p[40:]
+		from = netip.AddrFrom16([16]byte(p[8:24]))
+		p = p[40:]
 	default:
 		return from, 0, nil, false
 	}

@@ -117,7 +117,8 @@ func startGuardProcess() (*guardProcess, error) {
 	defer parent.Close()
 	defer child.Close()
 	r := &guardProcess{mark: rand.Text()}
-	if r.channel, err = newChannel(parent); err != nil {
+	r.channel, err = newChannel(parent)
+	if err != nil {
 		return nil, err
 	}
 	r.process = exec.Command(self, r.mark)

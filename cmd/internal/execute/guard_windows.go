@@ -76,7 +76,8 @@ func startGuard(job jobObject, until time.Duration) (*guard, error) {
 		CreationFlags:              windows.CREATE_NEW_PROCESS_GROUP,
 		AdditionalInheritedHandles: []syscall.Handle{syscall.Handle(job)},
 	}
-	if g.deadlines, err = g.process.StdinPipe(); err != nil {
+	g.deadlines, err = g.process.StdinPipe()
+	if err != nil {
 		return nil, err
 	}
 	g.sendDeadline(until)

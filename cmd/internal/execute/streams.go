@@ -20,7 +20,7 @@ const (
 // streams connects a process to the streams of a Command. The arrays are indexed by file descriptor.
 type streams struct {
 	command *Command
-	input   os.FileInfo // of child[0]; nil if that is closed
+	input   os.FileInfo // identifies the file behind child[0]; nil if that is closed
 	child   [3]*os.File
 	parent  [3]*os.File // our ends of the pipes; nil where the command uses a file directly
 }

@@ -51,7 +51,10 @@ func (p *poster) follow(ctx context.Context, longRunning bool) (*os.File, error)
 			return turn, err
 		}
 		// Another post may close the box at any time, so keep waiting while the letters make progress.
-		if head != nil && !longRunning && (head.Seq != ahead || head.State == boxfile.Sent && head.Error == "") {
+		hasAdvanced := head != nil && head.Seq != ahead
+		isBeingSent := head != nil && head.State == boxfile.Sent && head.Error == ""
+		makesProgress := hasAdvanced || isBeingSent
+		if makesProgress && !longRunning {
 			ahead = head.Seq
 			p.lastProgress = time.Now()
 		}

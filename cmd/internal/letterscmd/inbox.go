@@ -51,7 +51,8 @@ signal stops the command, and its letter is delivered again later.`,
 		Example: `  zyre inbox
   zyre inbox --service print --tries 3 -- lp`,
 		Args: func(cmd *cobra.Command, args []string) error {
-			if cmd.ArgsLenAtDash() > 0 || cmd.ArgsLenAtDash() < 0 && len(args) > 0 {
+			lacksDash := cmd.ArgsLenAtDash() < 0 && len(args) > 0
+			if cmd.ArgsLenAtDash() > 0 || lacksDash {
 				return console.Usagef("the command must follow --")
 			}
 			if len(args) == 0 {

@@ -128,7 +128,8 @@ func (l *listing) read(f *boxfile.File, all bool) error {
 		l.names[n.Peer] = n.Name
 	}
 	for s, err := range f.List() {
-		isHidden := !all && (s.State == boxfile.Done || s.State == boxfile.Canceled)
+		isFinished := s.State == boxfile.Done || s.State == boxfile.Canceled
+		isHidden := !all && isFinished
 		if err == nil && !isHidden {
 			err = l.add(&s)
 		}

@@ -55,13 +55,16 @@ If "zyre inbox" already has the box open, post queues the letter and exits. Pass
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			p.cmd = cmd
 			p.typed = args[0]
-			if p.name, err = ReceiverAddress(&p.letter, p.typed); err != nil {
+			p.name, err = ReceiverAddress(&p.letter, p.typed)
+			if err != nil {
 				return err
 			}
-			if p.letter.Body, err = cli.Content(cmd, args[1:]); err != nil {
+			p.letter.Body, err = cli.Content(cmd, args[1:])
+			if err != nil {
 				return err
 			}
-			if p.path, err = BoxPath(box); err != nil {
+			p.path, err = BoxPath(box)
+			if err != nil {
 				return err
 			}
 			return p.run(cmd.Context())

@@ -175,7 +175,9 @@ func (d *Delivery) noteEvent(ev *zyre.Event) {
 			d.mu.lost += lost
 			d.mu.lastLoser = console.NameWithID(ev.Name, ev.Peer)
 		}
-		d.mu.hasMissed = d.mu.hasMissed || r.need == AtClose && ev.Lost > 0
+		if r.need == AtClose && ev.Lost > 0 {
+			d.mu.hasMissed = true
+		}
 		d.forget(ev.Peer)
 	}
 }
@@ -201,7 +203,8 @@ func (d *Delivery) Close(ctx context.Context) error {
 	err := d.node.Close(ctx)
 	unconfirmed := hooks.Of(d.node).Unconfirmed()
 	isAboutPeers := errors.Is(err, zyre.ErrUnconfirmed) && len(unconfirmed) > 0 && !errors.Is(err, ctx.Err())
-	if err == nil || isAboutPeers && !slices.ContainsFunc(unconfirmed, d.matters) {
+	isHarmless := isAboutPeers && !slices.ContainsFunc(unconfirmed, d.matters)
+	if err == nil || isHarmless {
 		return d.losses() // The node does not report messages that cross a peer's goodbye.
 	}
 	return errors.Join(earlier, err)

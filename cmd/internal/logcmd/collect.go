@@ -74,7 +74,8 @@ type logCollect struct {
 
 func (c *logCollect) check() (err error) {
 	if c.keep != "" {
-		if c.age, err = usertext.ParseDuration(c.keep); err != nil {
+		c.age, err = usertext.ParseDuration(c.keep)
+		if err != nil {
 			return console.Usagef("--keep: %w", err)
 		}
 		if c.age < time.Minute {
@@ -82,7 +83,8 @@ func (c *logCollect) check() (err error) {
 		}
 	}
 	if c.maxSize != "" && c.maxSize != "none" {
-		if c.bytes, err = usertext.ParseSize(c.maxSize); err != nil {
+		c.bytes, err = usertext.ParseSize(c.maxSize)
+		if err != nil {
 			return console.Usagef("--max-size: %w", err)
 		}
 		if c.bytes < 1<<20 {
@@ -102,10 +104,12 @@ func (c *logCollect) run(cmd *cobra.Command, flags *cli.MeshFlags, to *storeFlag
 		return err
 	}
 	cfg := collector.Config{Listen: c.listen, Report: flags.Reports()}
-	if cfg.Node, err = flags.Config(cmd.ErrOrStderr()); err != nil {
+	cfg.Node, err = flags.Config(cmd.ErrOrStderr())
+	if err != nil {
 		return err
 	}
-	if cfg.Logger = cfg.Node.Logger; cfg.Logger == nil {
+	cfg.Logger = cfg.Node.Logger
+	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
 	ctx := cmd.Context()

@@ -35,7 +35,7 @@ type holdingStore struct {
 
 	mu      sync.Mutex
 	held    []zrelog.Record
-	bytes   int         // of held
+	bytes   int         // encoded size of the held records
 	timer   *time.Timer // runs while records are held
 	file    os.FileInfo // the file at path after the last write; nil if that failed
 	encoder zrelog.Encoder

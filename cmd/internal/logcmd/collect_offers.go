@@ -122,25 +122,29 @@ func (w *watchedMap) look(ctx context.Context, m *service.Mesh, name string) pag
 	keys := w.content.Keys("")
 	out := page.SharedMap{Name: name, Keys: len(keys), More: w.full}
 	var last *engine.Entry
+	isNewer := func(e *engine.Entry) bool { return last == nil || e.Stamp.Compare(last.Stamp) > 0 }
 	for _, key := range keys {
-		if e := w.content.Get(key); last == nil || e.Stamp.Compare(last.Stamp) > 0 {
+		if e := w.content.Get(key); isNewer(e) {
 			last = e
 		}
 	}
 	changed := last
-	if all := w.content.Shared(); len(all) > 0 && (last == nil || all[len(all)-1].Stamp.Compare(last.Stamp) > 0) {
+	if all := w.content.Shared(); len(all) > 0 && isNewer(all[len(all)-1]) {
 		changed = all[len(all)-1] // a key was deleted
 	}
 	if changed == nil {
 		return out
 	}
-	out.Changed, out.By = changed.Millis(), changed.Stamp.Writer.String()
+	out.Changed = changed.Millis()
+	out.By = changed.Stamp.Writer.String()
 	if last == nil || out.More || now-last.Millis() < propagationDelay.Milliseconds() {
 		return out
 	}
 	for a, err := range m.CallAll(ctx, naming.MapService+name+".get", []byte(last.Key)) {
 		var failure *service.Failure
-		if err == nil && !bytes.Equal(a.Body, last.Value) || errors.As(err, &failure) && failure.Code == http.StatusNotFound {
+		hasOtherValue := err == nil && !bytes.Equal(a.Body, last.Value)
+		lacksKey := errors.As(err, &failure) && failure.Code == http.StatusNotFound
+		if hasOtherValue || lacksKey {
 			out.Behind = append(out.Behind, a.Peer.String())
 		}
 	}

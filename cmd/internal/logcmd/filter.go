@@ -52,10 +52,12 @@ func (f *filterFlags) filter(ctx context.Context, s store.Store) (store.Filter, 
 	filter := store.Filter{Groups: f.groups, Text: f.text}
 	now := time.Now()
 	var err error
-	if filter.Since, err = parseWhen(f.since, now); err != nil {
+	filter.Since, err = parseWhen(f.since, now)
+	if err != nil {
 		return filter, console.Usagef("--since %q: %w", f.since, err)
 	}
-	if filter.Until, err = parseWhen(f.until, now); err != nil {
+	filter.Until, err = parseWhen(f.until, now)
+	if err != nil {
 		return filter, console.Usagef("--until %q: %w", f.until, err)
 	}
 	for _, word := range f.events {
@@ -66,7 +68,8 @@ func (f *filterFlags) filter(ctx context.Context, s store.Store) (store.Filter, 
 		filter.Events = append(filter.Events, e)
 	}
 	if f.level != "" {
-		if filter.Level, err = zrelog.ParseLevel(f.level); err != nil {
+		filter.Level, err = zrelog.ParseLevel(f.level)
+		if err != nil {
 			return filter, console.Usagef("--level: %w", err)
 		}
 	}
@@ -77,7 +80,8 @@ func (f *filterFlags) filter(ctx context.Context, s store.Store) (store.Filter, 
 	if err != nil {
 		return filter, err
 	}
-	if filter.Nodes, err = findLogged(all, f.nodes); err == nil {
+	filter.Nodes, err = findLogged(all, f.nodes)
+	if err == nil {
 		filter.Peers, err = findLogged(all, f.peers)
 	}
 	return filter, err

@@ -57,9 +57,12 @@ func (p *foldPrinter) settled(s *story.Story, now time.Time) (printed int) {
 			break
 		}
 		before, wasPrinted := p.printedRows[r.ID]
-		if now := (printedRow{r.Kind, len(r.Nodes)}); r.ID > p.last || wasPrinted && before != now && r.Kind != story.Visits {
+		current := printedRow{r.Kind, len(r.Nodes)}
+		needsReprint := wasPrinted && before != current && r.Kind != story.Visits
+		if r.ID > p.last || needsReprint {
 			p.row(r)
-			p.last, p.printedRows[r.ID] = max(p.last, r.ID), now
+			p.last = max(p.last, r.ID)
+			p.printedRows[r.ID] = current
 			printed++
 		}
 	}
@@ -132,7 +135,8 @@ func (s *tailSink) fold(ctx context.Context) {
 			if s.err == nil {
 				s.err = err
 			}
-			enough := s.err != nil || s.limit > 0 && s.printed >= s.limit
+			isAtLimit := s.limit > 0 && s.printed >= s.limit
+			enough := s.err != nil || isAtLimit
 			s.hold.Unlock()
 			if enough {
 				s.stop()

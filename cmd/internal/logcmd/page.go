@@ -65,7 +65,9 @@ func (f *pageFlags) check() (addr, token string, err error) {
 		}
 	}
 	ip, err := netip.ParseAddr(host)
-	if loopback := host == "localhost" || err == nil && ip.IsLoopback(); !loopback && token == "" {
+	isLoopbackIP := err == nil && ip.IsLoopback()
+	isLocal := host == "localhost" || isLoopbackIP
+	if !isLocal && token == "" {
 		return "", "", console.Usagef("--http %s is reachable from other hosts: require a token with --http-token-file "+
 			"FILE\nto create one, run: openssl rand -hex 16 >FILE", f.addr)
 	}

@@ -74,7 +74,8 @@ can match any of its values.`,
 // eachRecord calls see for at most limit records, the first or the last ones by time, and
 // reports whether there are more.
 func eachRecord(ctx context.Context, s store.Store, f store.Filter, limit int, first bool, see func(*store.Entry)) (more bool, err error) {
-	if f.Oldest = first; !first {
+	f.Oldest = first
+	if !first {
 		var from store.Cursor
 		if from, more, err = cursorOfLast(ctx, s, f, limit); err != nil || from.IsZero() {
 			return false, err

@@ -83,7 +83,8 @@ func attributes(r *zrelog.Record, pal console.Palette) string {
 				walk(prefix+key+".", inner)
 				continue
 			}
-			if prefix == "" && (key == zrelog.AttrHash || key == zrelog.AttrMember || key == zrelog.AttrPeerMember) {
+			isIdentity := key == zrelog.AttrHash || key == zrelog.AttrMember || key == zrelog.AttrPeerMember
+			if prefix == "" && isIdentity {
 				continue // shown with the node
 			}
 			list = append(list, pal.Faint(console.Escape(prefix+key)+"=")+value(attrs[key]))

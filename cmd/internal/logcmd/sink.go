@@ -32,7 +32,8 @@ func (s *tailSink) Append(_ context.Context, records []zrelog.Record) error {
 	defer s.hold.Unlock()
 	for i := range records {
 		r := &records[i]
-		if s.err != nil || s.limit > 0 && s.printed == s.limit || !s.show.shows(r) {
+		isAtLimit := s.limit > 0 && s.printed == s.limit
+		if s.err != nil || isAtLimit || !s.show.shows(r) {
 			continue
 		}
 		if s.facts != nil {

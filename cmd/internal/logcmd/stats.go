@@ -84,7 +84,8 @@ func jsonStatsOf(st *store.Stats, nodes []store.Node) jsonStats {
 		Levels: named(st.Levels), Events: named(st.Events), Nodes: []jsonLogNode{},
 	}
 	if st.Records > 0 {
-		j.Oldest, j.Newest = st.Oldest.UTC().Format(time.RFC3339Nano), st.Newest.UTC().Format(time.RFC3339Nano)
+		j.Oldest = st.Oldest.UTC().Format(time.RFC3339Nano)
+		j.Newest = st.Newest.UTC().Format(time.RFC3339Nano)
 	}
 	if n := st.Nodes[zyre.ID{}]; n > 0 {
 		j.Nodes = append(j.Nodes, jsonLogNode{Records: n})

@@ -50,7 +50,8 @@ type openMode struct {
 func (f *storeFlags) open(ctx context.Context, h openMode) (store.Store, error) {
 	db, dsn := f.db, f.dsn
 	if db == "" && dsn == "" {
-		db, dsn = os.Getenv(envLogDB), os.Getenv(envLogDSN)
+		db = os.Getenv(envLogDB)
+		dsn = os.Getenv(envLogDSN)
 	}
 	if dirs := filepath.SplitList(os.Getenv(envState)); db == "" && dsn == "" && h.create && len(dirs) > 0 {
 		db = filepath.Join(dirs[0], "mesh.db")

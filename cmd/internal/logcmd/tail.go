@@ -91,7 +91,8 @@ func (tail *logTail) run(cmd *cobra.Command, flags *cli.MeshFlags) error {
 		return err
 	}
 	cfg := collector.Config{Listen: tail.listen, Batch: tailBatch}
-	if cfg.Node, err = flags.Config(cmd.ErrOrStderr()); err != nil {
+	cfg.Node, err = flags.Config(cmd.ErrOrStderr())
+	if err != nil {
 		return err
 	}
 	cfg.Logger = cfg.Node.Logger
@@ -144,7 +145,8 @@ func (tail *logTail) filter() (*recordFilter, error) {
 	}
 	var err error
 	if tail.level != "" {
-		if f.level, err = zrelog.ParseLevel(tail.level); err != nil {
+		f.level, err = zrelog.ParseLevel(tail.level)
+		if err != nil {
 			return nil, console.Usagef("--level: %w", err)
 		}
 	}
@@ -168,10 +170,13 @@ type recordFilter struct {
 }
 
 func (f *recordFilter) shows(r *zrelog.Record) bool {
-	return (!r.Replayed || r.Time >= f.since) &&
-		(f.level == 0 || r.Level <= f.level) &&
-		(len(f.events) == 0 || slices.Contains(f.events, r.Event)) &&
-		(len(f.nodes) == 0 || slices.ContainsFunc(f.nodes, func(who string) bool { return f.isFrom(r, who) }))
+	isRecent := !r.Replayed || r.Time >= f.since
+	matchesLevel := f.level == 0 || r.Level <= f.level
+	matchesEvent := len(f.events) == 0 || slices.Contains(f.events, r.Event)
+	if !isRecent || !matchesLevel || !matchesEvent {
+		return false
+	}
+	return len(f.nodes) == 0 || slices.ContainsFunc(f.nodes, func(who string) bool { return f.isFrom(r, who) })
 }
 
 // isFrom reports whether who refers to the reporter of r. A member's name matches only that member.

@@ -96,7 +96,8 @@ func newTrace(ctx context.Context, s store.Store, which *filterFlags, whom []str
 		{Nodes: []zyre.ID{t.b.id}, Peers: []zyre.ID{t.a.id}},
 		{Nodes: []zyre.ID{t.a.id, t.b.id}, Events: []zrelog.Event{zrelog.Join, zrelog.Leave}},
 	} {
-		f.Since, f.Until = times.Since, times.Until
+		f.Since = times.Since
+		f.Until = times.Until
 		more, err := eachRecord(ctx, s, f, traceLimit, false, func(e *store.Entry) {
 			// The other filters have already returned the records about a peer.
 			if r := &e.Record; len(f.Peers) > 0 || r.Peer.IsZero() || r.Peer == r.Node {

@@ -154,7 +154,10 @@ func mayTakeDetour(p *zyre.PeerReport, uptime, limit time.Duration) bool {
 	hasOneDirection := p.Reached || p.ReachesUs
 	mayBeIntroduced := len(p.Hinted) > 0 || len(p.Heard) == 0 // a relay may know no address for it
 	isDialing := p.Dialling > 0 && p.Dialling < limit
-	return hasOneDirection && uptime < limit || (hasOneDirection || mayBeIntroduced) && isDialing
+	if hasOneDirection {
+		return uptime < limit || isDialing
+	}
+	return mayBeIntroduced && isDialing
 }
 
 // isConnecting reports whether a peer is likely to enter soon.
@@ -162,14 +165,17 @@ func isConnecting(r *zyre.Report, timeout time.Duration) bool {
 	dialing := func(d zyre.DialReport) bool { return d.Error == "" && d.Dialling > 0 && d.Dialling < timeout }
 	detour := detourTime + detourTrips*LongestRTT(r)
 	for _, p := range r.Peers {
-		isHalfConnected := p.State == "WAITING" && (p.Reached || p.ReachesUs)
+		hasOneDirection := p.Reached || p.ReachesUs
+		isHalfConnected := p.State == "WAITING" && hasOneDirection
 		isProbed := p.Path != "" // It has entered, so a dial is only probing for a better path.
-		if isHalfConnected || !isProbed && dialing(p.DialReport) || mayTakeDetour(&p, r.Uptime, detour) {
+		isDialed := !isProbed && dialing(p.DialReport)
+		if isHalfConnected || isDialed || mayTakeDetour(&p, r.Uptime, detour) {
 			return true
 		}
 	}
 	for _, s := range r.Static {
-		if s.Greeted && r.Uptime < 2*timeout || dialing(s.DialReport) {
+		isRecentlyGreeted := s.Greeted && r.Uptime < 2*timeout
+		if isRecentlyGreeted || dialing(s.DialReport) {
 			return true
 		}
 	}

@@ -89,7 +89,9 @@ func (f *follower) follow(ctx context.Context, s snapshot) {
 	stop := f.Mesh.Node().Observe(zyre.Observer{Present: true, Event: func(ev *zyre.Event) {
 		isFollowed := slices.ContainsFunc(sources, func(p source) bool { return p.ID == ev.Peer })
 		isNew := s.writers != nil && ev.Kind == zyre.Join && ev.Group == f.group() && !s.asked[ev.Peer]
-		if ev.Kind == zyre.Silent && isFollowed || isNew && f.trusts(f.rightsOf(ev.Peer)) {
+		isSilentSource := ev.Kind == zyre.Silent && isFollowed
+		isNewSource := isNew && f.trusts(f.rightsOf(ev.Peer))
+		if isSilentSource || isNewSource {
 			cancel()
 		}
 	}})
@@ -166,7 +168,8 @@ func (f *follower) replace(entries map[string]Record, writers []source) {
 	for _, key := range slices.Sorted(maps.Keys(f.emitted)) {
 		_, stays := entries[key]
 		isKnown := writers == nil || slices.ContainsFunc(writers, func(p source) bool { return p.rights.Writes(key) })
-		if !stays && (isKnown || f.emitted[key].bound) {
+		wouldBeListed := isKnown || f.emitted[key].bound
+		if !stays && wouldBeListed {
 			f.change(Record{Key: key, Deleted: true})
 		}
 	}
@@ -181,8 +184,9 @@ func (f *follower) replace(entries map[string]Record, writers []source) {
 
 func (f *follower) change(rec Record) {
 	old, had := f.emitted[rec.Key]
-	isKnown := rec.Deleted && !had || !rec.Deleted && had && old.Stamp == rec.Stamp
-	if isKnown || f.err != nil {
+	isAlreadyDeleted := rec.Deleted && !had
+	isUnchanged := !rec.Deleted && had && old.Stamp == rec.Stamp
+	if isAlreadyDeleted || isUnchanged || f.err != nil {
 		return
 	}
 	if rec.Deleted {

@@ -232,7 +232,10 @@ func (r *Client) records(ctx context.Context, p source, endpoint string, request
 				return
 			}
 			rec, ok := parseRecord(piece)
-			isTrusted := ok && (rec.Ready || p.rights.Writes(rec.Key))
+			if !ok {
+				continue
+			}
+			isTrusted := rec.Ready || p.rights.Writes(rec.Key)
 			if isTrusted && !yield(rec, nil) {
 				return
 			}
@@ -279,7 +282,8 @@ func (r *Client) merge(ctx context.Context, timeout time.Duration) (snapshot, er
 	if r.Exact || slices.ContainsFunc(s.writers, source.keeps) {
 		s.writers = nil
 	}
-	if s.from.ID.IsZero() || s.writers != nil && stuck != nil {
+	mayLackKeys := s.writers != nil && stuck != nil
+	if s.from.ID.IsZero() || mayLackKeys {
 		return snapshot{}, cmp.Or(stuck, errNoMember)
 	}
 	maps.DeleteFunc(s.entries, func(_ string, rec Record) bool { return rec.Deleted })
@@ -294,7 +298,8 @@ func (r *Client) mergeFrom(ctx context.Context, p source, entries map[string]Rec
 		if err != nil {
 			return err
 		}
-		isWanted := rec.Key == r.Prefix || !r.Exact && strings.HasPrefix(rec.Key, r.Prefix)
+		matchesPrefix := !r.Exact && strings.HasPrefix(rec.Key, r.Prefix)
+		isWanted := rec.Key == r.Prefix || matchesPrefix
 		if isWanted && rec.Stamp > entries[rec.Key].Stamp {
 			entries[rec.Key] = rec
 		}

@@ -123,7 +123,8 @@ at least one of them has saved the value.`,
 		Example: "  zyre map set lobby color blue\n  zyre map set lobby sensor/attic 21.5 --ttl 10m",
 	}
 	c.Args = cobra.MatchAll(c.Args, func(*cobra.Command, []string) error {
-		if ttl != 0 && (ttl < time.Millisecond || ttl > maxTTL) {
+		isInRange := ttl >= time.Millisecond && ttl <= maxTTL
+		if ttl != 0 && !isInRange {
 			return console.Usagef("--ttl %v: expected 1ms to 10 years", ttl)
 		}
 		return nil

@@ -65,7 +65,8 @@ func (f *hubFlags) config(cmd *cobra.Command) (zyre.Config, error) {
 	}
 	cfg := zyre.Config{Interface: f.iface, GossipBind: f.bind, GossipConnect: f.connect}
 	var err error
-	if cfg.Security, err = f.security.Security(); err != nil {
+	cfg.Security, err = f.security.Security()
+	if err != nil {
 		return cfg, err
 	}
 	err = cmp.Or(

@@ -103,7 +103,8 @@ func (until listenEnd) listen(ctx context.Context, node *zyre.Node, out *console
 		return nil
 	}
 	err := console.Follow(ctx, node, out, show)
-	if err != nil || (until.count > 0 && seen >= until.count) {
+	hasSeenEnough := until.count > 0 && seen >= until.count
+	if err != nil || hasSeenEnough {
 		return err
 	}
 	// Print the remaining events, up to and including STOP.

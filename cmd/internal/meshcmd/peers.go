@@ -92,7 +92,8 @@ func writePeers(w io.Writer, node *zyre.Node, peers []zyre.Peer) error {
 		headers := make([]string, 0, len(p.Headers))
 		for _, k := range slices.Sorted(maps.Keys(p.Headers)) {
 			// Every roster member has these headers, so they add nothing to its name.
-			isImplied := identity.Member != "" && (k == zre.KeyHeader || k == access.RosterHeader || k == access.FixedPortHeader)
+			isRosterHeader := k == zre.KeyHeader || k == access.RosterHeader || k == access.FixedPortHeader
+			isImplied := identity.Member != "" && isRosterHeader
 			if !isImplied && k != naming.LeafHeader {
 				headers = append(headers, console.Escape(k)+"="+console.Escape(p.Headers[k]))
 			}

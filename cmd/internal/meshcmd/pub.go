@@ -80,7 +80,8 @@ func (p *publisher) parse(cmd *cobra.Command, args []string) (err error) {
 	if p.wait < 0 {
 		return console.Usagef("--wait %v: must not be negative", p.wait)
 	}
-	if p.payload, err = cli.Content(cmd, args[1:]); err != nil {
+	p.payload, err = cli.Content(cmd, args[1:])
+	if err != nil {
 		return err
 	}
 	if len(args) == 1 && isPiped(cmd.InOrStdin()) {

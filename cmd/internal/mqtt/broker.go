@@ -44,7 +44,8 @@ var schemes = map[string]bool{"mqtt": false, "tcp": false, "mqtts": true, "ssl":
 func (b *Broker) parseURL() error {
 	scheme, rest, hasScheme := strings.Cut(strings.TrimSpace(b.URL), "://")
 	if !hasScheme {
-		scheme, rest = "mqtt", scheme
+		rest = scheme
+		scheme = "mqtt"
 	}
 	if at := strings.LastIndex(rest, "@"); at >= 0 && strings.Contains(rest[:at], ":") {
 		return errors.New("--broker must not contain a password, which other users could see: use --password-file or MQTT_PASSWORD")

@@ -26,7 +26,7 @@ const Header = "X-MQTT-BRIDGE"
 type Config struct {
 	engine.Profile
 	Broker      Broker
-	Prefix      string // of the presence and status topics
+	Prefix      string // the start of every presence and status topic
 	MaxMessages int    // buffered in each direction
 	MaxBytes    int    // buffered in each direction
 }

@@ -32,7 +32,7 @@ type reporter struct {
 
 	printing  sync.Mutex
 	role      *jsonReport // the last one printed
-	waitedAt  time.Time   // of the last WAITING since the last connection
+	waitedAt  time.Time   // when WAITING was last printed since the last connection
 	isRefused bool        // that WAITING was for a refusal
 }
 

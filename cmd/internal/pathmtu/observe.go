@@ -77,7 +77,8 @@ func (w *Watch) exited(p *path, ev *zyre.Event) {
 	}
 	p.failures++
 	p.failedAt = time.Now()
-	keepsFailing := p.failures >= maxFailures || p.hasStalled && ev.Lost > 0
+	hasLostAfterStall := p.hasStalled && ev.Lost > 0
+	keepsFailing := p.failures >= maxFailures || hasLostAfterStall
 	switch {
 	case p.hasHole():
 	case p.passes >= silentPasses-1:
@@ -90,7 +91,8 @@ func (w *Watch) exited(p *path, ev *zyre.Event) {
 	if ev.Lost > 0 && ev.Reason != zyre.ReasonExpired {
 		w.measure(p)
 	}
-	if p.isCandidate && (p.hasHole() || p.measurement != nil) {
+	mayHaveHole := p.hasHole() || p.measurement != nil
+	if p.isCandidate && mayHaveHole {
 		select {
 		case w.failures <- p.peer:
 		default: // no Guard is receiving, or it will handle the next failure instead
@@ -124,8 +126,11 @@ func (w *Watch) followSilence(id zyre.ID, p *path) {
 	peer, _ := w.node.Peer(id)
 	isStillSilent := func() bool {
 		now, ok := w.node.Peer(id)
+		if !ok {
+			return false
+		}
 		isSilent := now.State == zyre.Silent && now.LastSeen.Sub(peer.LastSeen) < time.Second
-		return ok && (isSilent || w.isStalled(p))
+		return isSilent || w.isStalled(p)
 	}
 	for isStillSilent() {
 		verdict, _ := w.check(w.ctx, &peer)

@@ -64,7 +64,7 @@ type path struct {
 	interfaceName string
 
 	measurement *measurement // nil unless one is running
-	verdict     Verdict      // of the last one
+	verdict     Verdict      // the result of the last measurement
 	hole        *Hole
 	foundAt     time.Time
 	hasWarned   bool

@@ -76,7 +76,8 @@ func NewCommand() *cobra.Command {
 			conn.HasStableID = cmd.Flags().Changed("id-file")
 			if box != "" {
 				var err error
-				if flags.ID, err = conn.UseBox(cmd.Context(), box); err != nil {
+				flags.ID, err = conn.UseBox(cmd.Context(), box)
+				if err != nil {
 					return conn.Close(cmd.Context(), err)
 				}
 			}

@@ -56,7 +56,8 @@ func (c *Conn) UseBox(ctx context.Context, path string) (id zyre.ID, err error) 
 	if !sqlitefile.Available {
 		return id, sqlitefile.ErrUnavailable
 	}
-	if c.boxTurn, err = letterscmd.AwaitTurn(ctx, path, c.rawStderr); err != nil {
+	c.boxTurn, err = letterscmd.AwaitTurn(ctx, path, c.rawStderr)
+	if err != nil {
 		return id, err
 	}
 	c.box = path

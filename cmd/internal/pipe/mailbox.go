@@ -53,7 +53,8 @@ func (mb *mailbox) open(m *service.Mesh, path string) (err error) {
 	if !sqlitefile.Available {
 		return sqlitefile.ErrUnavailable
 	}
-	if mb.path, err = filepath.Abs(path); err != nil {
+	mb.path, err = filepath.Abs(path)
+	if err != nil {
 		return err
 	}
 	box, err := letters.Open(m, path, letters.Options{})

@@ -50,7 +50,7 @@ type output struct {
 	writing      bool          // writeLoop is running
 	dropped      int           // events dropped since the last DROPPED event
 	inputEnded   bool          // no more requests can arrive, so responses need no backpressure
-	err          error         // of the failed write
+	err          error         // why a write failed; nil if none has
 
 	responses     []span // the responses in the queue
 	responseBytes int    // their total size

@@ -73,7 +73,8 @@ func (b *byteSize) UnmarshalJSON(text []byte) (err error) {
 	if string(text) == "null" {
 		return nil
 	}
-	if b.bytes, err = usertext.ParseSize(strings.Trim(string(text), `"`)); err != nil {
+	b.bytes, err = usertext.ParseSize(strings.Trim(string(text), `"`))
+	if err != nil {
 		return fmt.Errorf(`%.40s is not a size: pass a number of bytes, or a string such as "500M"`, text)
 	}
 	b.isSet = true

@@ -82,7 +82,8 @@ func (s *session) post(p postParams) (task, error) {
 		if p.Expires > 0 {
 			l.Expires = time.Now().Add(time.Duration(p.Expires))
 		}
-		if result.Key, err = s.mail.box.Post(ctx, l); err != nil {
+		result.Key, err = s.mail.box.Post(ctx, l)
+		if err != nil {
 			return nil, err
 		}
 		s.mail.remember(result.Key, &l)

@@ -116,7 +116,8 @@ func (s *session) newReceiver(ctx context.Context, p *receiveParams) (_ *transfe
 	if p.Confirm {
 		r.Command.Execute = s.askToInstall
 	}
-	if r.Command.Inbox, err = filepath.Abs(p.Dir); err != nil {
+	r.Command.Inbox, err = filepath.Abs(p.Dir)
+	if err != nil {
 		return nil, "", err
 	}
 	r.Drain.Limit = time.Duration(p.Drain)

@@ -317,7 +317,9 @@ func (s *session) reserve(ctx context.Context, t task, size int) (release func()
 // reply responds to a request. A notification gets no response, so its error goes to standard error.
 func (s *session) reply(ctx context.Context, m *message, result any, err error) {
 	isCanceled := err != nil && ctx.Err() != nil
-	if isCanceled && (m.ID == nil || errors.Is(context.Cause(ctx), errOutputBroken)) {
+	isCanceledNotification := isCanceled && m.ID == nil
+	hasLostOutput := isCanceled && errors.Is(context.Cause(ctx), errOutputBroken)
+	if isCanceledNotification || hasLostOutput {
 		s.dropped.Add(1)
 	}
 	switch {

@@ -87,7 +87,8 @@ without security. The member stays in the owner's roster until the owner runs
 			}
 			isOwner := rosterfile.Dir(dir).IsOwner()
 			list, unreadable := roster.Read(dir) // leaving must work even if the directory is damaged
-			if isOwner && !force && (unreadable != nil || len(list.Members) > 1) {
+			mayHaveOtherMembers := unreadable != nil || len(list.Members) > 1
+			if isOwner && !force && mayHaveOtherMembers {
 				return fmt.Errorf("%s contains the owner's key, and the roster can never be changed again without it: add --force to delete it anyway", dir)
 			}
 			if err := roster.Leave(dir); err != nil {

@@ -31,9 +31,10 @@ func (f *fleetFlags) add(cmd *cobra.Command) {
 
 func (f *fleetFlags) check(cmd *cobra.Command) error {
 	has := cmd.Flags().Changed
+	isValidCount := f.count >= 1 && f.count < rosterfile.MaxMembers
 	switch {
 	case f.revoke: // the other flags are accepted, so that --revoke can be added to the original command
-	case has("count") && (f.count < 1 || f.count >= rosterfile.MaxMembers):
+	case has("count") && !isValidCount:
 		return console.Usagef("--count %d: must be 1 to %d", f.count, rosterfile.MaxMembers-1)
 	case has("for") && !has("count"):
 		return console.Usagef("--for requires --count: a code for one device is valid for %.0f minutes", roster.InviteTime.Minutes())

@@ -139,7 +139,9 @@ func peersToPrint(all []string) (peers []string) {
 		endpoint, _ := zre.ParseEndpoint(text) // the node has formatted it
 		addr, isLiteral := endpoint.Addr()
 		network := netip.PrefixFrom(addr, ipv6NetworkBits).Masked()
-		if isLiteral && !addr.IsGlobalUnicast() || addr.Is6() && seen[network] {
+		isLocalOnly := isLiteral && !addr.IsGlobalUnicast()
+		repeatsNetwork := addr.Is6() && seen[network]
+		if isLocalOnly || repeatsNetwork {
 			continue
 		}
 		seen[network] = true

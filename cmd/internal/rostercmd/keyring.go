@@ -101,7 +101,8 @@ peer if the peer knows that passphrase.`,
 			who, err := keyOf(args[1])
 			isKey := err == nil
 			revoked, err := keyringFile(console.ExpandHome(args[0])).revoke(func(l curve.Listed) bool {
-				return isKey && l.Key == who.Key || lookup.SameName(l.Name, args[1])
+				hasKey := isKey && l.Key == who.Key
+				return hasKey || lookup.SameName(l.Name, args[1])
 			})
 			if err == nil && len(revoked) == 0 {
 				err = fmt.Errorf("%s contains no key or name %q", args[0], args[1])

@@ -17,7 +17,7 @@ var ErrWithheld = errors.New(Kinds + " are not sent: to send one on purpose, put
 // identity, so links and other spellings of a path match too. The zero value is empty.
 type Set struct {
 	inUse      []fs.FileInfo
-	givenNames []string // of the files that the user has named
+	givenNames []string // base names of the files that the user has named
 }
 
 // InUse returns the set of those paths that exist. A roster directory also adds its key files.

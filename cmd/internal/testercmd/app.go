@@ -143,10 +143,12 @@ func (o *appOptions) validate(cmd *cobra.Command) error {
 // chooseFaults reads the plan, or else sets the seed and the kinds of faults.
 func (o *appOptions) chooseFaults(cmd *cobra.Command) (err error) {
 	isSet := cmd.Flags().Changed
-	if o.Kinds, err = apptest.ParseKinds(o.faults, o.Hosts); err != nil {
+	o.Kinds, err = apptest.ParseKinds(o.faults, o.Hosts)
+	if err != nil {
 		return console.Usagef("--faults: %w", err)
 	}
-	if o.Inject, err = apptest.ParseKinds(o.inject, o.Hosts); err != nil {
+	o.Inject, err = apptest.ParseKinds(o.inject, o.Hosts)
+	if err != nil {
 		return console.Usagef("--inject: %w", err)
 	}
 	if !isSet("plan") {
@@ -165,7 +167,8 @@ func (o *appOptions) chooseFaults(cmd *cobra.Command) (err error) {
 	if !isSet("duration") {
 		o.Duration = 0
 	}
-	if o.Plan, err = apptest.ReadPlan(o.plan, o.Hosts, o.Duration); err != nil {
+	o.Plan, err = apptest.ReadPlan(o.plan, o.Hosts, o.Duration)
+	if err != nil {
 		return console.Usagef("--plan: %w", err)
 	}
 	o.Hosts = o.Plan.Hosts

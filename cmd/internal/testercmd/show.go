@@ -93,7 +93,8 @@ func (o *showOptions) show(file string, out *console.Printer) error {
 	names := nodeNames{}
 	return trace.Each(file, func(r *history.Record) error {
 		names.note(r)
-		if len(kinds) > 0 && !kinds[r.Kind] || o.node != "" && !names.is(r.Node, o.node) || o.peer != "" && !names.is(r.Peer, o.peer) {
+		matchesKind := len(kinds) == 0 || kinds[r.Kind]
+		if !matchesKind || !names.passes(r.Node, o.node) || !names.passes(r.Peer, o.peer) {
 			return nil
 		}
 		out.Object(struct {
@@ -161,14 +162,21 @@ func (n nodeNames) note(r *history.Record) {
 
 // is reports whether who is the name or an ID prefix of id.
 func (n nodeNames) is(id zre.ID, who string) bool {
-	return !id.IsZero() && (n[id] == who || strings.HasPrefix(id.String(), strings.ToUpper(who)))
+	if id.IsZero() {
+		return false
+	}
+	return n[id] == who || strings.HasPrefix(id.String(), strings.ToUpper(who))
 }
+
+// passes reports whether id matches a filter, which is empty or names a node.
+func (n nodeNames) passes(id zre.ID, filter string) bool { return filter == "" || n.is(id, filter) }
 
 // find returns the node that matches who. If several match, it returns the one with the lowest ID.
 func (n nodeNames) find(who string) (zre.ID, error) {
 	var found zre.ID
 	for id := range n {
-		if n.is(id, who) && (found.IsZero() || id.Compare(found) < 0) {
+		isLowest := found.IsZero() || id.Compare(found) < 0
+		if n.is(id, who) && isLowest {
 			found = id
 		}
 	}

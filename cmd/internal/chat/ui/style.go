@@ -28,7 +28,7 @@ type Style struct {
 	seat *talk.Seat
 
 	mu      sync.Mutex
-	numbers recentMap[string, int] // of attachments, by message ID
+	numbers recentMap[string, int] // the number shown for each attachment, by message ID
 	ids     recentMap[int, string] // the reverse
 	batches recentMap[string, int] // the number of the first file, by batch ID
 	count   int

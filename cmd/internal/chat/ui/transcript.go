@@ -28,7 +28,7 @@ type transcript struct {
 
 	room         string
 	shown        recentMap[string, bool] // by message ID
-	day          time.Time               // of the last line with a time
+	day          time.Time               // when the last timestamped message was sent, to detect a new day
 	lastProgress time.Time
 }
 

@@ -34,7 +34,7 @@ type window struct {
 	program   *tea.Program
 	running   sync.WaitGroup
 	ended     chan struct{} // closed when the program has ended
-	err       error         // of the program; set before ended
+	err       error         // the program's result; set before ended is closed
 	closing   sync.Once
 }
 

@@ -20,7 +20,7 @@ type feed struct {
 
 	mu sync.Mutex
 	snapshot
-	count    int                          // of all items so far
+	count    int                          // number of items added so far, which gives each its key
 	arrivals recentMap[string, time.Time] // by message ID: when it appeared, if that is not its time
 }
 
@@ -28,7 +28,7 @@ type feed struct {
 type snapshot struct {
 	room       string
 	promptText string
-	status     string // of transfers
+	status     string // progress text for the running transfers, or ""
 	notices    []item
 	elsewhere  []item // messages that were not in the current room or among the whispers
 	invitation *invitation

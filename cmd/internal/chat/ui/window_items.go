@@ -65,7 +65,7 @@ func interleave(room, others []item, isComplete bool) []item {
 type layout struct {
 	style     *Style
 	room      string
-	width     int // of the conversation
+	width     int // columns available for the conversation
 	linkWidth int // a link may cover the side column, so that it can be copied; 0 hides links
 }
 

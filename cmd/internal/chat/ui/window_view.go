@@ -14,8 +14,8 @@ import (
 // Sizes of the parts of a window.
 const (
 	sideWidth    = 24 // with the line before it
-	sideMinWidth = 64 // of a window with a side column
-	minTextWidth = 24 // of the conversation beside a QR code
+	sideMinWidth = 64 // columns that a window needs to show the side column
+	minTextWidth = 24 // columns that the conversation needs beside a QR code
 	footRows     = 2  // the rule and the input line
 )
 

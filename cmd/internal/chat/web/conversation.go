@@ -98,7 +98,9 @@ func (c conversation) around(seat *talk.Seat, place talk.Message, before, after 
 			all = folded(near)
 			older := sort.Search(len(all), func(i int) bool { return all[i].Order >= place.Order })
 			newer := len(all) - sort.Search(len(all), func(i int) bool { return all[i].Order > place.Order })
-			if (older > before || !hasOlder) && (newer > after || !hasNewer) {
+			hasEnoughOlder := older > before || !hasOlder
+			hasEnoughNewer := newer > after || !hasNewer
+			if hasEnoughOlder && hasEnoughNewer {
 				break
 			}
 		}

@@ -132,7 +132,7 @@ func (w *Window) view() *ownerView {
 // A linkView is a link for another browser.
 type linkView struct {
 	URLs     []string `json:"urls"` // the best one first
-	Code     codeView `json:"code"` // of the first URL
+	Code     codeView `json:"code"` // the first URL as a QR code
 	Warnings []string `json:"warnings,omitempty"`
 	Seconds  int      `json:"seconds,omitempty"` // until it expires
 }

@@ -35,7 +35,7 @@ type Server struct {
 	mux     *http.ServeMux
 	address *net.TCPAddr
 	cert    *x509.Certificate // nil for plain HTTP
-	names   []string          // of this machine, in the form of hostName
+	names   []string          // this machine's host names, normalized by hostName
 	joins   *rate.Limiter
 	notices *rate.Limiter
 	tickets tickets
@@ -54,7 +54,8 @@ type Server struct {
 func Start(ctx context.Context, chat *talk.Chat, opt Options) (*Server, error) {
 	s := newServer(chat, opt)
 	var err error
-	if s.names, err = ownNames(opt); err != nil {
+	s.names, err = ownNames(opt)
+	if err != nil {
 		return nil, err
 	}
 	listener, err := s.listen(ctx)

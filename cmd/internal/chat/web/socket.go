@@ -78,7 +78,7 @@ type frame struct {
 type socket struct {
 	login
 	server *Server
-	origin string // of the page
+	origin string // the Origin header that the page sent
 	conn   *websocket.Conn
 	events *talk.Watcher
 

@@ -27,7 +27,7 @@ var errManyFiles = retryLater("you have sent too many files, so this upload is d
 
 // A transferView tells a page where to continue.
 type transferView struct {
-	Offsets []int64 `json:"offsets,omitempty"` // of each file
+	Offsets []int64 `json:"offsets,omitempty"` // bytes received so far, for each file
 	Sent    bool    `json:"sent,omitempty"`
 }
 
@@ -190,7 +190,8 @@ func (s *Server) serveSend(w http.ResponseWriter, r *http.Request, g *guest) err
 	if err != nil && !errors.Is(err, errLocationRemains) {
 		return err
 	}
-	if view.Sent = err == nil; view.Sent {
+	view.Sent = err == nil
+	if view.Sent {
 		g.transfers.remove(key)
 	}
 	writeJSON(w, view)

@@ -45,8 +45,8 @@ func viewWho(who talk.Who) whoView {
 type personView struct {
 	whoView
 	Here      bool           `json:"here"`
-	IsHost    bool           `json:"isHost,omitempty"`  // of this page
-	IsGuest   bool           `json:"isGuest,omitempty"` // of this page's host
+	IsHost    bool           `json:"isHost,omitempty"`  // the person hosts this page
+	IsGuest   bool           `json:"isGuest,omitempty"` // the person is a guest of this page's host
 	Rooms     []conversation `json:"rooms,omitempty"`
 	Plain     bool           `json:"plain,omitempty"`
 	Seen      int64          `json:"seen,omitempty"`      // Unix milliseconds
@@ -85,7 +85,7 @@ type presenceView struct {
 	Host    string       `json:"host"`
 	Rooms   []roomView   `json:"rooms"`
 	People  []personView `json:"people"`
-	Days    int          `json:"days"` // of history; 0 if the host keeps none
+	Days    int          `json:"days"` // days of history that the host keeps; 0 for none
 	Keep    string       `json:"keep"` // how far back the seat can read, such as "90 days" or "forever"
 	MaxText int          `json:"maxText"`
 	MaxFile int64        `json:"maxFile"`

@@ -62,7 +62,7 @@ type Window struct {
 	owner     *guest
 	keys      windowKeys
 	reopenKey string // lets a process that can read the state directory ask for a URL
-	uid       int    // of the user who runs the chat
+	uid       int    // ID of the user who runs the chat
 
 	browserTickets, privateTickets tickets // see Links
 

@@ -26,7 +26,7 @@ type windowState struct {
 	Version   int    `json:"version"`
 	Port      int    `json:"port"`
 	Key       string `json:"key,omitempty"`       // the reopenKey, while the chat runs
-	GuestPort int    `json:"guestPort,omitempty"` // of the guest page that was last started from the window
+	GuestPort int    `json:"guestPort,omitempty"` // port of the guest page last started from the window
 	GuestsOn  bool   `json:"guestsOn,omitempty"`  // the host has not stopped that page
 }
 
@@ -86,7 +86,8 @@ func Reopen(ctx context.Context, dir string) (links Links, err error) {
 	if !randomText.MatchString(st.Key) {
 		return Links{}, errors.New("that chat is not serving a browser window")
 	}
-	if links.Browser, err = st.requestURL(ctx, ""); err != nil {
+	links.Browser, err = st.requestURL(ctx, "")
+	if err != nil {
 		return Links{}, err
 	}
 	links.Private, err = st.requestURL(ctx, "&"+privateParameter)

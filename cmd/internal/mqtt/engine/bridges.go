@@ -105,7 +105,9 @@ func (e *Engine) Entered(id, key, name, header string) {
 		return
 	}
 	b := &bridge{Profile: parseProfile(header), id: id, key: key, name: name}
-	b.hasTakenID = old != nil && (old.key != key || old.hasTakenID)
+	if old != nil {
+		b.hasTakenID = old.key != key || old.hasTakenID
+	}
 	wasConfirmed := old != nil && old.sharesBroker && old.key == key
 	b.sharesBroker = wasConfirmed || e.bridges.online[id]
 	e.bridges.known[id] = b
@@ -148,7 +150,9 @@ func (e *Engine) observeStatus(in Incoming) {
 	if !e.isStarted && in.Topic == e.statusTopic() && in.Bridge != e.cfg.ID {
 		e.bridges.predecessor = in.Bridge
 	}
-	if b := e.bridges.known[in.Bridge]; b != nil && (isOnline || !b.hasTakenID) {
+	b := e.bridges.known[in.Bridge]
+	mayBeOfPredecessor := b != nil && b.hasTakenID && !isOnline
+	if b != nil && !mayBeOfPredecessor {
 		b.sharesBroker = true
 	}
 	if !isOnline {

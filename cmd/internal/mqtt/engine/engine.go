@@ -33,11 +33,11 @@ const (
 // Config configures an Engine. Its filters, names and prefix must be valid.
 type Config struct {
 	Profile
-	ID          string // of the bridge's node
-	Name        string // of the bridge's node
-	Prefix      string // of the presence and status topics
+	ID          string // the bridge's node ID
+	Name        string // the bridge's node name
+	Prefix      string // the start of every presence and status topic
 	MaxMessages int    // buffered in each direction
-	MaxBytes    int    // of the topics and payloads that are buffered in each direction
+	MaxBytes    int    // limit on the size of the buffered topics and payloads, in each direction
 }
 
 // Message is a message for the broker or for the mesh.

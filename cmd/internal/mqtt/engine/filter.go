@@ -31,7 +31,8 @@ func overlaps(a, b string) bool {
 		case !moreB:
 			return restA == "#"
 		}
-		a, b = restA, restB
+		a = restA
+		b = restB
 	}
 }
 

@@ -19,7 +19,7 @@ const (
 // outbox contains the messages that have been sent to the broker at least once.
 type outbox struct {
 	inFlight  []queued // sent on this connection, oldest first
-	bytes     int      // of inFlight
+	bytes     int      // total size of the messages in inFlight
 	retries   []queued // not acknowledged on an earlier connection, and clears for refused values
 	isRetry   bool     // inFlight is one message of retries
 	maxPacket int

@@ -22,12 +22,12 @@ const reasonTooLarge = "the message is larger than the buffer"
 // queued is a message in a buffer.
 type queued struct {
 	Message
-	exporter string // of an import: the bridge that has published it to the broker, or ""
-	failures int    // of an export: how many connections have ended while it was the oldest in flight
+	exporter string // for an import, the bridge that published it to the broker, or ""
+	failures int    // for an export, how many connections closed while it was the oldest in flight
 
-	serial    uint64 // of a value: distinguishes it from the others of its direction; otherwise 0
-	publisher string // of an exported value: the ID of its node
-	prefix    string // of an imported value: that of its exporter, or ""
+	serial    uint64 // distinguishes a value from the others in its direction; 0 for other messages
+	publisher string // for an exported value, the ID of the node that published it
+	prefix    string // for an imported value, its exporter's Config.Prefix, or ""
 }
 
 func (m queued) size() int { return len(m.Topic) + len(m.Payload) }
@@ -119,7 +119,7 @@ type Drop struct {
 	Direction Direction
 	Reason    string
 	Count     int    // since the last report
-	Topic     string // of the last message, or "" if it is unknown
+	Topic     string // the last dropped message's topic, or "" if it is unknown
 }
 
 type dropCounter struct {

@@ -42,7 +42,7 @@ func (v *value) isPending() bool { return v.stage != held && v.stage != forwarde
 type values struct {
 	byTopic  map[string]*value
 	bytes    int
-	serial   uint64   // of the newest value
+	serial   uint64   // the serial number given to the newest value
 	overdue  []string // topics whose values may be overdue, oldest first
 	isListed map[string]bool
 	wasFull  bool // a value has not been remembered since the last review

@@ -16,7 +16,7 @@ const DefaultHosts = 3
 // Config describes a test.
 type Config struct {
 	Hosts        int
-	Duration     time.Duration // of the phase in which faults are injected
+	Duration     time.Duration // how long faults are injected
 	Settle       time.Duration // how long Check may fail afterwards
 	Seed         uint64
 	Kinds        []Kind

@@ -53,7 +53,8 @@ func (l *lab) mountDisks(ctx context.Context) error {
 		return fmt.Errorf("sharing mounts with the hosts: %w", err)
 	}
 	return forEach(l.hosts, func(h *host) (err error) {
-		if h.disk, err = newDisk(ctx, h.dir); err != nil {
+		h.disk, err = newDisk(ctx, h.dir)
+		if err != nil {
 			return fmt.Errorf("the power fault needs a disk image for %s: %w", h.name, explainPermission(err))
 		}
 		return nil
@@ -70,13 +71,15 @@ func explainPermission(err error) error {
 // newDisk replaces dir with a disk that contains the same files.
 func newDisk(ctx context.Context, dir string) (d *hostDisk, err error) {
 	d = &hostDisk{dir: dir, mountPoint: filepath.Join(overlayDir, filepath.Base(dir))}
-	if d.hidden, err = openHidden(dir); err != nil {
+	d.hidden, err = openHidden(dir)
+	if err != nil {
 		return nil, err
 	}
 	if err := os.Mkdir(d.mountPoint, 0o755); err != nil {
 		return nil, err
 	}
-	if d.image, err = newImage(filepath.Dir(dir)); err != nil {
+	d.image, err = newImage(filepath.Dir(dir))
+	if err != nil {
 		return nil, err
 	}
 	if err := d.image.format(ctx); err != nil {

@@ -45,7 +45,7 @@ type writeLog struct {
 	Running   bool     // a run has not ended, or was killed
 	Before    stamps   // all files at the start of that run
 
-	path       string // of the log
+	path       string // the file that stores the log
 	wasRunning bool   // Running when the log was opened
 	current    stamps // all files when the log was opened
 }
@@ -70,7 +70,8 @@ func openWriteLog(dir string) (*writeLog, error) {
 		}
 	}
 	log.path = path
-	if log.current, err = scanFiles(dir); err != nil {
+	log.current, err = scanFiles(dir)
+	if err != nil {
 		_ = os.Remove(path) // It would miss what the next run writes.
 		return nil, err
 	}

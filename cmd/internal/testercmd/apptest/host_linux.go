@@ -49,14 +49,16 @@ type host struct {
 // newHost adds a host to a network.
 func newHost(ctx context.Context, lab *netlab.Lab, lan *netlab.Bridge, number int) (h *host, err error) {
 	h = &host{number: number}
-	if h.Host, err = lab.Host(ctx); err != nil {
+	h.Host, err = lab.Host(ctx)
+	if err != nil {
 		return nil, err
 	}
 	h.OnlyIPv4()
 	if err := h.Plug(ctx, iface, lan, h.address()); err != nil {
 		return nil, err
 	}
-	if h.namespace, err = h.tool(ctx, "readlink", "/proc/self/ns/net"); err != nil {
+	h.namespace, err = h.tool(ctx, "readlink", "/proc/self/ns/net")
+	if err != nil {
 		return nil, err
 	}
 	return h, h.addRoute(ctx)

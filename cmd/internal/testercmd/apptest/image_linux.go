@@ -48,7 +48,8 @@ func (m *image) format(ctx context.Context) error {
 
 func (m *image) mount(path string) (err error) {
 	for range loopAttempts {
-		if m.loop, err = attachLoop(m.file); !errors.Is(err, unix.EBUSY) {
+		m.loop, err = attachLoop(m.file)
+		if !errors.Is(err, unix.EBUSY) {
 			break
 		}
 	}

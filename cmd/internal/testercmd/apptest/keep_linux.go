@@ -153,7 +153,10 @@ func isSameVersion(a, b fs.FileInfo) bool {
 	if a == nil || b == nil || a.Mode() != b.Mode() {
 		return false
 	}
-	return a.IsDir() || (a.Size() == b.Size() && a.ModTime().Equal(b.ModTime()))
+	if a.IsDir() {
+		return true
+	}
+	return a.Size() == b.Size() && a.ModTime().Equal(b.ModTime())
 }
 
 // moveOut moves the entries of a directory below staging to the same path below the root. Those whose

@@ -111,7 +111,8 @@ func (l *lab) build(ctx context.Context) (err error) {
 			return fmt.Errorf("mounting %s on %s: %w", l.StandIn, l.Dir, err)
 		}
 	}
-	if l.network, err = netlab.New(ctx); err != nil {
+	l.network, err = netlab.New(ctx)
+	if err != nil {
 		return err
 	}
 	var lan *netlab.Bridge

@@ -141,10 +141,12 @@ func (p *planParser) parseFault(words []string) (err error) {
 		return fmt.Errorf("cannot parse %q: %s", strings.Join(words, " "), syntax)
 	}
 	f := fault{line: p.line}
-	if f.Start, err = parseTime("start time", words[0], 0, MaxDuration); err != nil {
+	f.Start, err = parseTime("start time", words[0], 0, MaxDuration)
+	if err != nil {
 		return fmt.Errorf("%w; %s", err, syntax)
 	}
-	if f.End, err = parseTime("end time", words[1], 0, MaxDuration); err != nil {
+	f.End, err = parseTime("end time", words[1], 0, MaxDuration)
+	if err != nil {
 		return fmt.Errorf("%w; %s", err, syntax)
 	}
 	if f.End < f.Start {
@@ -162,7 +164,8 @@ func (p *planParser) parseFault(words []string) (err error) {
 
 // parse parses the kind of a fault and its arguments. count is the number of hosts in the test.
 func (f *fault) parse(words []string, count int) error {
-	if f.Kind = kindNamed(words[0]); f.Kind == "" {
+	f.Kind = kindNamed(words[0])
+	if f.Kind == "" {
 		return fmt.Errorf("unknown fault %q: use one of %s", words[0], FormatKinds(allKinds))
 	}
 	if slices.Contains(words[1:], workloadName) && !f.Kind.canAffectWorkload() {
@@ -180,7 +183,8 @@ func (f *fault) parseArguments(words []string, count int) (err error) {
 	names := words
 	var values []string
 	if i := slices.IndexFunc(words, func(w string) bool { return w[0] >= '0' && w[0] <= '9' }); i >= 0 {
-		names, values = words[:i], words[i:]
+		names = words[:i]
+		values = words[i:]
 	}
 	switch f.Kind {
 	case Split:
@@ -242,9 +246,11 @@ func (f *fault) parseSides(words []string, count int) error {
 	if err != nil {
 		return err
 	}
-	f.Hosts, f.Others = hosts, hostsExcept(hosts, count)
+	f.Hosts = hosts
+	f.Others = hostsExcept(hosts, count)
 	if bar >= 0 {
-		f.Hosts, f.Others = hosts[:bar], hosts[bar:]
+		f.Hosts = hosts[:bar]
+		f.Others = hosts[bar:]
 	}
 	if len(f.Hosts) == 0 || len(f.Others) == 0 {
 		return errors.New("a split needs a host on each side")

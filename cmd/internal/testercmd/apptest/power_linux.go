@@ -24,7 +24,8 @@ func (l *lab) powerOff(ctx context.Context, f *fault) error {
 	}
 	return forEach(targets, func(h *host) (err error) {
 		if canAbort {
-			if h.lost, err = h.dropConnections(ctx); err != nil {
+			h.lost, err = h.dropConnections(ctx)
+			if err != nil {
 				return err
 			}
 		}

@@ -19,12 +19,12 @@ import (
 
 // A process is one run of the program, the workload or the check, including its descendants.
 type process struct {
-	pid        int                // of the command, or 0 if it could not start
+	pid        int                // the command's process ID, or 0 if it could not start
 	supervisor int                // process ID
 	shutdown   shutdown           // begins when the tester sends SIGTERM
 	failed     atomic.Bool        // a failure has been reported
 	killed     atomic.Bool        // the tester has sent SIGKILL
-	status     syscall.WaitStatus // of the command; set before exited is closed
+	status     syscall.WaitStatus // how the command exited; set before exited is closed
 	exited     chan struct{}      // closed when the command has exited
 	reaped     chan struct{}      // closed when all its descendants have exited too
 	drained    chan struct{}      // closed at the end of the output
@@ -135,7 +135,8 @@ func (e exit) isFailure() bool {
 	case syscall.SIGTERM, syscall.SIGINT, syscall.SIGHUP:
 		return false
 	}
-	return e.hasCrashSignal() || (e.Detached && e.Status != 0)
+	isFailedDaemon := e.Detached && e.Status != 0
+	return e.hasCrashSignal() || isFailedDaemon
 }
 
 func (e exit) String() string {

@@ -32,7 +32,8 @@ func (c *Config) PrepareDir(ctx context.Context) (err error) {
 	case c.Dir == "":
 		return nil
 	case c.From != "":
-		if c.standIn, err = newSibling(c.Dir); err != nil || c.From == FromEmpty {
+		c.standIn, err = newSibling(c.Dir)
+		if err != nil || c.From == FromEmpty {
 			return err
 		}
 		if err := copyFiles(ctx, c.standIn, c.From+"/."); err != nil {

@@ -21,10 +21,10 @@ var ErrUnsupported = errors.New("cannot create the virtual hosts")
 // A labRequest tells the lab what to run. Its paths are absolute.
 type labRequest struct {
 	Config
-	Env        []string // of all hosts
+	Env        []string // the environment that all hosts share
 	KeepFiles  bool     // Dir is not temporary
 	StandIn    string   // a directory to mount on Dir, or ""
-	Executable string   // of the caller of Run
+	Executable string   // path of the program that called Run
 	Notes      []string // the first entries of the timeline
 	StaleFiles string   // a warning about hosts that start with existing files, or ""
 }
@@ -41,7 +41,7 @@ type message struct {
 // An outcome is the result of a test.
 type outcome struct {
 	Checks     []report.Check
-	Output     []Event  // of the last attempt of the check, or of Config.Ready if that did not pass
+	Output     []Event  // the last output of the check, or of Config.Ready if that did not pass
 	Record     *Plan    // the faults that occurred
 	Edited     []string // see Report
 	Incomplete string   // why the test did not finish
@@ -95,13 +95,16 @@ func prepare(cfg Config, dir string) (*labRequest, error) {
 		return nil, err
 	}
 	request := &labRequest{Config: cfg, KeepFiles: cfg.Dir != "", StandIn: cfg.standIn, Env: sharedEnvironment(os.Environ(), cwd, cfg.Hosts)}
-	if request.Dir, err = filepath.Abs(dir); err != nil {
+	request.Dir, err = filepath.Abs(dir)
+	if err != nil {
 		return nil, err
 	}
-	if request.Executable, err = os.Executable(); err != nil {
+	request.Executable, err = os.Executable()
+	if err != nil {
 		return nil, err
 	}
-	if request.Command, request.Notes, err = locateCommand(cfg.Command, cwd); err != nil {
+	request.Command, request.Notes, err = locateCommand(cfg.Command, cwd)
+	if err != nil {
 		return nil, err
 	}
 	files := cmp.Or(cfg.standIn, request.Dir)

@@ -29,7 +29,7 @@ type fault struct {
 	Others          []int         // the other side of a split
 	Percent         int           // packet loss
 	Kbits           int           // bandwidth of a slow link, in kbit/s
-	Latency, Jitter time.Duration // of a delay, in each direction
+	Latency, Jitter time.Duration // what a delay fault adds, in each direction
 	line            int           // in the plan file, or 0
 }
 

@@ -25,7 +25,7 @@ type scheduler struct {
 	*lab
 	origin    time.Time     // time 0 of the plan
 	delay     time.Duration // On a busy host, a slow step postpones the later ones, so that no fault is shortened.
-	lastStart time.Time     // of a restarted program
+	lastStart time.Time     // when a program was last restarted
 }
 
 // injectFaults executes the schedule, and returns at the end of the duration with all faults healed.

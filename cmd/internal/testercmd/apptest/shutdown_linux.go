@@ -30,7 +30,7 @@ var (
 
 // A shutdown observes the processes of a command from SIGTERM on, to tell a crash from an ordinary exit.
 type shutdown struct {
-	output os.FileInfo // of the pipe that the tester reads
+	output os.FileInfo // identifies the pipe that the tester reads
 
 	mu      sync.Mutex
 	targets map[int]target // by process ID; nil before SIGTERM
@@ -97,16 +97,18 @@ func (s *shutdown) crashOf(e exit) string {
 func (s *shutdown) crashOfLocked(e exit) string {
 	_, wasSignaled := s.targets[e.PID]
 	code := e.Status.ExitStatus()
+	isGoPanic := code == goPanicCode && s.mayBeGoPanic(e)
+	mayBeParentsDoing := e.Status.Signaled() || !wasSignaled
 	switch {
 	case e.hasCrashSignal():
 		return e.String()
-	case e.Orphan && (e.Status.Signaled() || !wasSignaled):
+	case e.Orphan && mayBeParentsDoing:
 		return "" // Its parent may have stopped it, or may have been about to handle its exit code.
 	case e.Status.Signaled() && !slices.Contains(stopSignals, e.Status.Signal()):
 		return e.String()
 	case slices.Contains(crashSignals, syscall.Signal(code-signalCode)):
 		return fmt.Sprintf("%s (a child's %s)", e, unix.SignalName(syscall.Signal(code-signalCode)))
-	case code == rustPanicCode || (code == goPanicCode && s.mayBeGoPanic(e)):
+	case code == rustPanicCode || isGoPanic:
 		return fmt.Sprintf("%s (the code of a panic)", e)
 	case code == 1 && s.printed.uncaughtPython:
 		return fmt.Sprintf("%s (an uncaught exception)", e)
@@ -118,7 +120,8 @@ func (s *shutdown) crashOfLocked(e exit) string {
 // as PostgreSQL's workers, use the same code for an ordinary stop.
 func (s *shutdown) mayBeGoPanic(e exit) bool {
 	for id, t := range s.targets {
-		if t.hidesPanic && (id == e.PID || !e.Orphan) { // A wrapper passes on the code of its child.
+		mayBeItsCode := id == e.PID || !e.Orphan // A wrapper passes on the code of its child.
+		if t.hidesPanic && mayBeItsCode {
 			return true
 		}
 	}

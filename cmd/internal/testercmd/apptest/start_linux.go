@@ -79,10 +79,12 @@ func startSandbox(ctx context.Context, request *labRequest, temporary string, ne
 		attr.GidMappings = []syscall.SysProcIDMap{{HostID: os.Getegid(), Size: 1}}
 	}
 	s.cmd.SysProcAttr = attr
-	if s.requests, err = s.cmd.StdinPipe(); err != nil {
+	s.requests, err = s.cmd.StdinPipe()
+	if err != nil {
 		return nil, err
 	}
-	if s.messages, err = s.cmd.StdoutPipe(); err != nil {
+	s.messages, err = s.cmd.StdoutPipe()
+	if err != nil {
 		return nil, errors.Join(err, s.requests.Close())
 	}
 	return s, s.cmd.Start()

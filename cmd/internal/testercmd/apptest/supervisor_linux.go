@@ -31,7 +31,7 @@ type startRequest struct {
 // An exit is a supervisor's report of a process that has terminated.
 type exit struct {
 	Status   syscall.WaitStatus
-	PID      int    // of the orphan
+	PID      int    // the orphan's process ID; 0 for the command
 	Orphan   bool   // the process is not the command, but a descendant that outlived its parent
 	Detached bool   // the orphan left the command's session, or outlived the command
 	Name     string // the name of the orphan's executable

@@ -12,7 +12,7 @@ type timetable struct {
 	duration time.Duration
 	pending  []step // in chronological order
 	done     []fault
-	index    map[*fault]int // of each active fault in done
+	index    map[*fault]int // the position of each active fault in done
 }
 
 func newTimetable(plan *Plan) *timetable {

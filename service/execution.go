@@ -174,7 +174,8 @@ func (m *Mesh) pull(ctx context.Context, a *engine.Answer, more func() bool) err
 			continue
 		}
 		var err error
-		if a.Peer() == m.node.ID() || last && len(msg) <= pacer.Small {
+		isSmallEnding := last && len(msg) <= pacer.Small
+		if a.Peer() == m.node.ID() || isSmallEnding {
 			m.mu.Unlock()
 			err = m.send(ctx, engine.Message{Peer: a.Peer(), Data: msg})
 			m.mu.Lock()

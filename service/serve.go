@@ -126,7 +126,7 @@ type group struct {
 
 // CheckName returns an error if name is not a valid name for Serve.
 func CheckName(name string) error {
-	if _, endpoint, ok := engine.Split(name); !ok || endpoint != "" && endpoint[0] == '$' {
+	if _, endpoint, ok := engine.Split(name); !ok || strings.HasPrefix(endpoint, "$") {
 		return fmt.Errorf("service name %q: expected 1 to 64 letters, digits, - and _, optionally followed by a dot and an endpoint name of the same form", name)
 	}
 	return nil

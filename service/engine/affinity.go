@@ -11,7 +11,7 @@ import (
 // do not know each other's keys, so a retry has to go to the same one.
 type keyAffinities struct {
 	byKey map[string]*list.Element // by name and key
-	order list.List                // of *keyAffinity, oldest first
+	order list.List                // holds each *keyAffinity, oldest first
 }
 
 // A keyAffinity records the instance that may know a key.

@@ -95,7 +95,9 @@ func (a *Answer) Next() (msg []byte, last, over bool) {
 
 // Short reports whether Next returns the last message now, with a body of at most n bytes.
 func (a *Answer) Short(n int) bool {
-	return a.done && !a.closed && !a.hasPart && len(a.rest) <= n && (a.run.failure == nil || len(a.run.failure.Text) <= n)
+	isLastNext := a.done && !a.closed && !a.hasPart
+	isFailureShort := a.run.failure == nil || len(a.run.failure.Text) <= n
+	return isLastNext && len(a.rest) <= n && isFailureShort
 }
 
 // Pending reports whether a piece from Part is still to be sent.

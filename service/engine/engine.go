@@ -83,7 +83,7 @@ type Engine struct {
 	fx         Effects
 	idPrefix   string // begins the ids of calls
 	peers      map[zre.ID]*peer
-	owners     map[zre.ID]fairshare.Owner // of the connected peers
+	owners     map[zre.ID]fairshare.Owner // the key or address of each connected peer
 	services   map[string]*service        // services with a known instance or a waiting call
 	offers     map[string]*Offer          // by full name
 	keys       map[string]*Run            // by service, endpoint and key

@@ -17,7 +17,7 @@ type hedging struct {
 	parent  *Call   // for an earlier attempt, the call that it belongs to; otherwise nil
 	earlier []*Call // the attempts that were in flight when their instances fell silent
 
-	failure  error  // of an attempt; the result unless another one succeeds
+	failure  error  // why an attempt failed; the result unless another one succeeds
 	failedAt zre.ID // the instance of that attempt
 }
 
@@ -40,7 +40,8 @@ func (c *Call) mayHedge() bool {
 		return false
 	}
 	isAlive := func(a *Call) bool { return a.pace.parts || !a.instance.silent }
-	return !slices.ContainsFunc(c.earlier, isAlive) && (c.phase != callSent || !isAlive(c))
+	isCurrentAlive := c.phase == callSent && isAlive(c)
+	return !isCurrentAlive && !slices.ContainsFunc(c.earlier, isAlive)
 }
 
 // earlierAt returns the earlier attempt that an instance has, or nil.

@@ -126,6 +126,7 @@ func (e *Engine) choose(now mono.Time, c *Call) (Message, bool) {
 			c.service = e.service(c.name)
 			c.element = c.service.waiting.PushBack(c)
 		}
+		mayWaitForInstance := !c.req.NoWait && !e.stopped
 		switch {
 		case c.isHedged(): // The attempt in flight keeps it from failing.
 			if len(c.busy)+len(c.lacking) > 0 {
@@ -134,7 +135,7 @@ func (e *Engine) choose(now mono.Time, c *Call) (Message, bool) {
 		case e.recordDenial(now, c):
 		case len(c.busy) == 0 && len(c.lacking) > 0:
 			e.awaitEndpoint(now, c)
-		case len(c.busy) == 0 && (c.req.NoWait || e.stopped):
+		case len(c.busy) == 0 && !mayWaitForInstance:
 			e.end(c, ErrNoInstance)
 		case len(c.busy) > 0 && c.req.NoWait:
 			e.end(c, ErrBusy)
@@ -211,7 +212,8 @@ func (e *Engine) pick(now mono.Time, c *Call) *instance {
 	for wanted := range ranks {
 		fits := func(in *instance) bool {
 			addressed := to.IsZero() || to == in.id
-			isExcluded := c.hasTried(in) || avoidsSilent && in.silent
+			isAvoided := avoidsSilent && in.silent
+			isExcluded := c.hasTried(in) || isAvoided
 			return addressed && in.rank(now, c.req.Name) == wanted && !isExcluded
 		}
 		n := 0

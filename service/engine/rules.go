@@ -118,16 +118,23 @@ func (e *Engine) usable(c *Call, s *service) []*instance {
 	}
 	e.scratch = e.scratch[:0]
 	for _, in := range candidates {
-		if c.accepts(in) && (e.cfg.Rules == nil || e.cfg.Rules.Allows(in.key, naming.ServeVerb, c.req.Name, c.req.Body)) {
+		if c.accepts(in) && e.mayServe(in, c) {
 			e.scratch = append(e.scratch, in)
 		}
 	}
 	return e.scratch
 }
 
+// mayServe reports whether the rules allow an instance to serve a call.
+func (e *Engine) mayServe(in *instance, c *Call) bool {
+	return e.cfg.Rules == nil || e.cfg.Rules.Allows(in.key, naming.ServeVerb, c.req.Name, c.req.Body)
+}
+
 // accepts reports whether the request admits an instance as its receiver.
 func (c *Call) accepts(in *instance) bool {
-	return (c.req.To.IsZero() || c.req.To == in.id) && (c.req.ToKey.IsZero() || c.req.ToKey == in.key)
+	matchesID := c.req.To.IsZero() || c.req.To == in.id
+	matchesKey := c.req.ToKey.IsZero() || c.req.ToKey == in.key
+	return matchesID && matchesKey
 }
 
 // recordDenial records why a waiting call cannot use any of the available instances, and fails the call
@@ -138,10 +145,11 @@ func (e *Engine) recordDenial(now mono.Time, c *Call) bool {
 	if i := slices.IndexFunc(c.service.instances, c.accepts); i >= 0 && len(c.busy)+len(c.lacking) == 0 {
 		c.denial = e.refusal(c.service.instances[i].key, naming.ServeVerb, c.req.Name, c.req.Body)
 	}
+	hasTimedOut := wasBarred && now >= c.denialDeadline
 	switch {
 	case c.denial == nil:
 		return false
-	case c.req.NoWait || e.stopped || wasBarred && now >= c.denialDeadline:
+	case c.req.NoWait || e.stopped || hasTimedOut:
 		e.end(c, c.denial)
 	case !wasBarred:
 		c.denialDeadline = now.Add(deniedTimeout)

@@ -26,7 +26,7 @@ type Run struct {
 
 	CallerKey curve.Key // the authenticated key of Caller; zero in an open mesh
 
-	origin    fairshare.Owner // of Caller
+	origin    fairshare.Owner // the key or address whose share of the limits the run uses
 	size      int64           // bytes of Body, which is released when the handler returns
 	slot      string          // its index in Engine.keys; "" without a key
 	lines     []byte          // lines of the request's head
@@ -110,7 +110,8 @@ func (e *Engine) accept(now mono.Time, from zre.ID, m *wire.Message) error {
 		return e.refuse(from, id, &Failure{CodeTooLarge, "the request is too large"})
 	}
 	key, _ := m.Line("key")
-	if key != "" && (len(key) < 16 || len(key) > 128) {
+	hasKeyLength := len(key) >= 16 && len(key) <= 128
+	if key != "" && !hasKeyLength {
 		return e.refuse(from, id, &Failure{CodeNoName, "expected a key of 16 to 128 bytes"})
 	}
 	size := int64(len(m.Body))
@@ -168,8 +169,9 @@ func (e *Engine) newRun(o *Offer, name string, from *peer, key string, m *wire.M
 // Answer until the chunk has been sent. Without credit, or with a key, chunks are buffered and there
 // is nothing to pull.
 func (e *Engine) Part(r *Run, piece []byte) (*Answer, error) {
+	isUnwanted := r.canceled && r.Key == ""
 	switch {
-	case r.canceled && r.Key == "" || r.phase != running:
+	case isUnwanted || r.phase != running:
 		return nil, ErrCanceled
 	case len(piece) > maxPart:
 		return nil, &Failure{CodeTooLarge, "a chunk of the answer exceeds 2 MiB"}

@@ -38,7 +38,8 @@ func (e *Engine) endContention(o *Offer) {
 // not reading at all and other callers need their slots.
 func (e *Engine) evictStuck(now mono.Time, o *Offer) {
 	for _, a := range sorted(o.answers, func(a *Answer) uint64 { return a.number }) {
-		blocked := a.credit <= 0 && (a.hasPart || a.run.holdsSlot)
+		occupiesSlot := a.hasPart || a.run.holdsSlot
+		blocked := a.credit <= 0 && occupiesSlot
 		stuck := blocked && a.blocked && now.Sub(a.peer.creditAt) >= stuckTimeout
 		a.blocked = blocked
 		if stuck && o.wantedByOther(a.peer.id) {

@@ -57,7 +57,7 @@ func Parse(magic string, b []byte) (Message, error) {
 	first, rest, _ := bytes.Cut(b[len(magic)+1:end+1], []byte("\n"))
 	m.lines = rest
 	verb, words, ok := bytes.Cut(first, []byte(" "))
-	if !ok || len(verb) == 0 || len(verb) > maxVerb || !all(verb, func(c byte) bool { return c >= 'A' && c <= 'Z' }) {
+	if !ok || len(verb) == 0 || len(verb) > maxVerb || !all(verb, isUpper) {
 		return m, errVerb
 	}
 	m.Verb = verb
@@ -141,7 +141,7 @@ func (m *Message) Number(name string) (int64, bool) {
 
 // Number parses a decimal number of 1 to 15 digits.
 func Number(s string) (int64, bool) {
-	if len(s) == 0 || len(s) > maxDigit || !all([]byte(s), func(c byte) bool { return c >= '0' && c <= '9' }) {
+	if len(s) == 0 || len(s) > maxDigit || !all([]byte(s), isDigit) {
 		return 0, false
 	}
 	n, err := strconv.ParseInt(s, 10, 64)
@@ -198,7 +198,10 @@ func CheckLine(name, value string) error {
 	return nil
 }
 
-func inName(c byte) bool  { return c >= 'a' && c <= 'z' || c == '-' }
+func isDigit(c byte) bool { return c >= '0' && c <= '9' }
+func isUpper(c byte) bool { return c >= 'A' && c <= 'Z' }
+func isLower(c byte) bool { return c >= 'a' && c <= 'z' }
+func inName(c byte) bool  { return isLower(c) || c == '-' }
 func inValue(c byte) bool { return c >= ' ' && c != 0x7f }
 
 func all(b []byte, ok func(byte) bool) bool {

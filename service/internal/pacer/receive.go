@@ -56,12 +56,14 @@ func (e *Pacer) Receive(now mono.Time, from zre.ID, data []byte) []byte {
 		if !isProbe {
 			p.called = max(now, 1)
 		}
-		if isProbe || p.support != acceptsPieces && announces(data) {
+		isNewAnnouncement := p.support != acceptsPieces && announces(data)
+		if isProbe || isNewAnnouncement {
 			e.learn(p, acceptsPieces)
 			e.reply(p, control("SEEN", 0, 0))
 		}
 	case "DONE":
-		if p.support == announced || p.support == probed && p.probeEnd.Sub(now) > overtakeTime {
+		hasLongProbe := p.support == probed && p.probeEnd.Sub(now) > overtakeTime
+		if p.support == announced || hasLongProbe {
 			p.support = probed
 			p.probeEnd = now.Add(overtakeTime)
 		}

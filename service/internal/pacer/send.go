@@ -184,7 +184,8 @@ func (t *Transfer) takeTurn(now mono.Time) bool {
 func (p *peer) first() *Transfer {
 	for _, t := range p.queue {
 		size := len(t.messages[0])
-		fits := p.open == 0 || p.open < maxOpen && p.openBytes+int64(size) <= maxOpenBytes
+		isWithinLimits := p.open < maxOpen && p.openBytes+int64(size) <= maxOpenBytes
+		fits := p.open == 0 || isWithinLimits
 		if t.offset > 0 || fits || size <= p.window.piece() {
 			return t
 		}

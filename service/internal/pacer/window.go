@@ -79,7 +79,8 @@ func (w *window) piece() int {
 
 // hasRoom reports whether a piece may be sent. Before a measurement, the link must drain.
 func (w *window) hasRoom(now mono.Time) bool {
-	return len(w.marks) == 0 || w.inFlight < w.size && now < w.rebaseAt
+	isOpen := w.inFlight < w.size && now < w.rebaseAt
+	return len(w.marks) == 0 || isOpen
 }
 
 // noticePause discounts the measurements taken before a pause.

@@ -1,11 +1,12 @@
-// Package natsbench compares calls and topics with those of NATS, over loopback and in the same
-// run. It is a separate module, so that the library doesn't depend on NATS:
+// Package natsbench compares calls with those of NATS and gRPC, and topics with those of NATS, over loopback
+// and in the same run. It is a separate module, so that the library depends on neither:
 //
 //	cd service/natsbench && go test -bench .
 package natsbench
 
 import (
 	"context"
+	"runtime"
 	"testing"
 	"time"
 
@@ -84,33 +85,50 @@ func ourCall(b *testing.B) func([]byte) error {
 	}
 }
 
-func BenchmarkOne(b *testing.B) {
-	for name, start := range map[string]func(*testing.B) func([]byte) error{"ours": ourCall, "nats": natsCall} {
-		b.Run(name, func(b *testing.B) {
-			call, body := start(b), make([]byte, 64)
-			for b.Loop() {
-				if err := call(body); err != nil {
-					b.Fatal(err)
-				}
+// compare runs measure for each system, with a function that makes one call of 64 bytes.
+func compare(b *testing.B, measure func(b *testing.B, call func() error)) {
+	b.Helper()
+	systems := []struct {
+		name  string
+		start func(*testing.B) func([]byte) error
+	}{{"ours", ourCall}, {"nats", natsCall}, {"grpc", grpcCall}}
+	for _, system := range systems {
+		b.Run(system.name, func(b *testing.B) {
+			call := system.start(b)
+			body := make([]byte, 64)
+			if err := call(body); err != nil { // The first call waits for the connection.
+				b.Fatal(err)
 			}
+			b.ReportAllocs()
+			b.ResetTimer()
+			measure(b, func() error { return call(body) })
+			b.ReportMetric(float64(b.N)/b.Elapsed().Seconds(), "calls/s")
 		})
 	}
 }
 
-// BenchmarkMany keeps 64 calls in progress on two CPUs.
+// BenchmarkOne makes one call after another.
+func BenchmarkOne(b *testing.B) {
+	compare(b, func(b *testing.B, call func() error) {
+		for b.Loop() {
+			if err := call(); err != nil {
+				b.Fatal(err)
+			}
+		}
+	})
+}
+
+// BenchmarkMany keeps 64 calls in progress, if GOMAXPROCS divides 64.
 func BenchmarkMany(b *testing.B) {
-	for name, start := range map[string]func(*testing.B) func([]byte) error{"ours": ourCall, "nats": natsCall} {
-		b.Run(name, func(b *testing.B) {
-			call, body := start(b), make([]byte, 64)
-			b.SetParallelism(32)
-			b.RunParallel(func(pb *testing.PB) {
-				for pb.Next() {
-					if err := call(body); err != nil {
-						b.Error(err)
-						return
-					}
+	compare(b, func(b *testing.B, call func() error) {
+		b.SetParallelism(64 / runtime.GOMAXPROCS(0))
+		b.RunParallel(func(pb *testing.PB) {
+			for pb.Next() {
+				if err := call(); err != nil {
+					b.Error(err)
+					return
 				}
-			})
+			}
 		})
-	}
+	})
 }

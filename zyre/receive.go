@@ -60,6 +60,10 @@ func (w *peerConn) nextRun(b *link.Batch, i int) (run *eventqueue.Run, at int) {
 		}
 	}
 	for i < b.Len() {
+		if w.layers != nil && w.layers.ofFrame(b.First(i)) != nil {
+			i++ // It would make an empty run.
+			continue
+		}
 		run = w.newRun(b, i)
 		if run.Len() >= minRunMsgs || run.Bytes() >= minRunBytes {
 			return run, i

@@ -44,7 +44,6 @@ type lifecycle struct {
 	ownership ownership
 	draining  []*Service    // closed services that still have calls
 	leftAt    time.Time     // when this node last left the group of a service
-	active    int           // calls of this node
 	aborted   bool          // a call was aborted because the context of Close ended
 	changed   chan struct{} // closed when a condition of waitUntil may have changed; nil if nobody waits
 }
@@ -79,7 +78,7 @@ func (s *Service) Close(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// mayHaveAnswersIn reports whether o may contain a response of s. The caller must hold the Mesh's mu and o.mu.
+// mayHaveAnswersIn reports whether o may contain a response of s. The caller must hold the Mesh's mu.
 func (s *Service) mayHaveAnswersIn(o *outbox) bool { return o.hasAnswer && s.callers[o.peer] }
 
 // forgetCaller removes a peer that has exited from the callers of all services. The caller must hold mu.
@@ -185,7 +184,7 @@ func (m *Mesh) shutDown() {
 	m.mu.Lock()
 	m.phase = phaseClosing
 	m.mu.Unlock()
-	m.waitUntil(m.sending, func() bool { return m.active == 0 })
+	m.waitUntil(m.sending, func() bool { return m.wakers.active == 0 })
 	m.linger()
 	if !m.flushed(m.sending, func(o *outbox) bool { return o.hasAnswer }) {
 		m.mu.Lock()
@@ -254,7 +253,7 @@ const (
 // abort fails calls of the services that are closed.
 func (m *Mesh) abort(scope abortScope) {
 	m.do(func(e *engine.Engine, _ mono.Time) {
-		failed := m.active
+		failed := m.wakers.active
 		for _, s := range m.draining {
 			failed += e.Abort(s.offer, scope == allCalls)
 		}
@@ -299,12 +298,13 @@ func (m *Mesh) end() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.cancel()
+	m.wakers.wakeAll()
 	for _, x := range m.begun {
-		x.cancel()
+		x.ctx.cancel()
 	}
 	for _, c := range m.callbacks {
 		if c.running != nil {
-			c.running.cancel()
+			c.running.ctx.cancel()
 		}
 	}
 }

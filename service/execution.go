@@ -3,6 +3,7 @@ package service
 import (
 	"context"
 	"errors"
+	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/virtual"
@@ -15,10 +16,9 @@ import (
 type execution struct {
 	mesh      *Mesh
 	service   *Service
-	engineRun *engine.Run
-	ctx       context.Context
-	cancel    context.CancelFunc
-	request   Request
+	engineRun *engine.Run // nil once the engine may reuse it; guarded by the Mesh's mu
+	hasSent   bool        // Send may still refer to the run and its answer; guarded by the Mesh's mu
+	ctx       handlerContext
 	sending   virtual.Mutex // one piece at a time
 }
 
@@ -26,12 +26,10 @@ func newExecution(m *Mesh, r *engine.Run) *execution {
 	x := &execution{mesh: m, service: r.Offer.Ref.(*Service), engineRun: r}
 	// A child of m.ctx would cost two locks and a map entry, so Mesh.end cancels this one.
 	if deadline := r.Deadline(); deadline != mono.Never {
-		x.ctx, x.cancel = context.WithTimeout(context.Background(), deadline.Sub(m.clock.Now()))
-	} else {
-		x.ctx, x.cancel = context.WithCancel(context.Background())
+		x.ctx.deadline = time.Now().Add(deadline.Sub(m.clock.Now()))
 	}
 	if m.ctx.Err() != nil {
-		x.cancel()
+		x.ctx.cancel()
 	}
 	return x
 }
@@ -40,7 +38,7 @@ func newExecution(m *Mesh, r *engine.Run) *execution {
 func (x *execution) run() ([]byte, *Failure) {
 	r := x.engineRun
 	if refusal := x.mesh.engine.Admit(r); refusal != nil {
-		x.cancel()
+		x.ctx.cancel()
 		return nil, refusal
 	}
 	// After an outage or a freeze, a call can arrive together with its STOP. Its caller has moved on, and a
@@ -50,8 +48,8 @@ func (x *execution) run() ([]byte, *Failure) {
 	}
 	x.mesh.mu.Unlock()
 	defer x.mesh.mu.Lock()
-	defer x.cancel()
-	x.request = Request{Name: r.Name, Key: r.Key, Caller: r.Caller, CallerKey: r.CallerKey, Body: r.Body, exec: x}
+	defer x.ctx.cancel()
+	x.ctx.request = Request{Name: r.Name, Key: r.Key, Caller: r.Caller, CallerKey: r.CallerKey, Body: r.Body, exec: x}
 	return x.call()
 }
 
@@ -75,16 +73,28 @@ func (x *execution) finish(body []byte, failure *Failure) {
 		}
 		m.engine.Sent(a)
 		m.perform()
+		if !x.hasSent {
+			x.engineRun = nil
+			m.engine.Recycle(a)
+		}
 		hasMoreWork := len(m.begun) > 0 || len(answers) > 1
 		switch {
 		case lead && hasMoreWork:
-			go m.flush(m.sending, o)
+			go m.flushInBackground(o)
 		case lead:
-			m.mu.Unlock()
 			m.flush(m.sending, o)
-			m.mu.Lock()
 		}
 	}
+}
+
+// line implements Request.Line.
+func (x *execution) line(name string) string {
+	x.mesh.mu.Lock()
+	defer x.mesh.mu.Unlock()
+	if x.engineRun == nil {
+		return ""
+	}
+	return x.engineRun.Line(name)
 }
 
 // maxBatch is how many pieces are sent together.
@@ -120,6 +130,10 @@ func (x *execution) send(ctx context.Context, pieces [][]byte) error {
 // caller must hold mu.
 func (x *execution) take(pieces [][]byte) (n int, a *engine.Answer, batch [][]byte, err error) {
 	m := x.mesh
+	if x.engineRun == nil {
+		return 0, nil, nil, engine.ErrCanceled
+	}
+	x.hasSent = true
 	for ; n < len(pieces); n++ {
 		if a, err = m.engine.Part(x.engineRun, pieces[n]); err != nil {
 			return n, a, batch, err
@@ -176,9 +190,7 @@ func (m *Mesh) pull(ctx context.Context, a *engine.Answer, more func() bool) err
 		var err error
 		isSmallEnding := last && len(msg) <= pacer.Small
 		if a.Peer() == m.node.ID() || isSmallEnding {
-			m.mu.Unlock()
 			err = m.send(ctx, engine.Message{Peer: a.Peer(), Data: msg})
-			m.mu.Lock()
 		} else {
 			err = m.transfer(ctx, a.Peer(), msg)
 		}

@@ -28,9 +28,9 @@ func RequestOf(ctx context.Context) *Request {
 // call runs the handler, and turns any mistake in it into a failure of this call only. The methods
 // of the returned error are application code too, so they run under the same recover.
 func (x *execution) call() (body []byte, failure *Failure) {
-	r := &x.request
+	r := &x.ctx.request
 	name := r.Name
-	began := time.Now()
+	began := x.mesh.clock.Now()
 	var text string // the error for $stats
 	returned := false
 	defer func() {
@@ -39,10 +39,10 @@ func (x *execution) call() (body []byte, failure *Failure) {
 			failure = &Failure{Code: engine.CodeFailed, Text: text}
 		}
 		if failure != engine.Busy {
-			x.service.handlerStats.add(time.Since(began), failure != nil, text)
+			x.service.handlerStats.add(x.mesh.clock.Now().Sub(began), failure != nil, text)
 		}
 	}()
-	body, err := x.service.handler(context.WithValue(x.ctx, requestKey{}, r), r)
+	body, err := x.service.handler(&x.ctx, r)
 	if err != nil {
 		err = goroutine.ExplainNil(err)
 		text = err.Error()

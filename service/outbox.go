@@ -4,7 +4,6 @@ import (
 	"context"
 	"runtime"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
@@ -27,10 +26,9 @@ const (
 )
 
 // outbox batches the short messages that goroutines send to one peer concurrently, because a
-// separate write for each would cost more than the rest of the call.
+// separate write for each would cost more than the rest of the call. The Mesh's mu guards it.
 type outbox struct {
 	peer      zyre.ID
-	mu        sync.Mutex
 	batched   []engine.Message
 	waiters   []chan struct{}  // closed when the messages queued so far have been passed to the node
 	hasAnswer bool             // the last message of a response was queued since the outbox was idle
@@ -44,8 +42,6 @@ type outbox struct {
 // put adds a message. If lead is true, the caller has to flush the outbox. If ok is false,
 // the outbox has limit messages already.
 func (o *outbox) put(msg engine.Message, limit int) (lead, ok bool) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
 	if len(o.batched) >= limit {
 		return false, false
 	}
@@ -67,10 +63,12 @@ func endsCall(data []byte) bool {
 }
 
 // send whispers a message, or delivers it locally if it is for this node. A short message may still
-// be queued when send returns; the engine is notified if its peer has left by then.
+// be queued when send returns; the engine is notified if its peer has left by then. The caller must
+// hold mu, which send may release temporarily.
 func (m *Mesh) send(ctx context.Context, msg engine.Message) error {
 	if msg.Peer == m.node.ID() {
-		m.do(func(e *engine.Engine, now mono.Time) { e.Receive(now, msg.Peer, msg.Data) })
+		m.engine.Receive(m.clock.Now(), msg.Peer, msg.Data)
+		m.perform()
 		return nil
 	}
 	if len(msg.Data) <= maxBatchedSize {
@@ -82,6 +80,8 @@ func (m *Mesh) send(ctx context.Context, msg engine.Message) error {
 			return nil
 		}
 	}
+	m.mu.Unlock()
+	defer m.mu.Lock()
 	return m.node.Whisper(ctx, msg.Peer, msg.Data)
 }
 
@@ -89,13 +89,13 @@ func (m *Mesh) send(ctx context.Context, msg engine.Message) error {
 // caller must hold mu.
 func (m *Mesh) reply(msg engine.Message) {
 	if msg.Peer == m.node.ID() {
-		go func() { _ = m.send(m.sending, msg) }() // never fails
+		go m.do(func(e *engine.Engine, now mono.Time) { e.Receive(now, msg.Peer, msg.Data) })
 		return
 	}
 	o := m.outboxOf(msg.Peer)
 	lead, ok := o.put(msg, maxReplies)
 	if lead {
-		go m.flush(m.sending, o)
+		go m.flushInBackground(o)
 	}
 	if ok {
 		return
@@ -106,16 +106,18 @@ func (m *Mesh) reply(msg engine.Message) {
 }
 
 // flush sends the queued messages. Messages that are queued in the meantime are left to another goroutine.
+// The caller must hold mu, which flush releases temporarily.
 func (m *Mesh) flush(ctx context.Context, o *outbox) {
 	if o.unbatched%retryBatchingAfter == 0 {
+		m.mu.Unlock()
 		runtime.Gosched() // goroutines that are ready may have something to send too
+		m.mu.Lock()
 	}
-	o.mu.Lock()
 	batched := o.batched
 	waiters := o.waiters
 	o.batched = o.spare
 	o.waiters = nil
-	o.mu.Unlock()
+	m.mu.Unlock()
 	o.unbatched++
 	if len(batched) > 1 {
 		o.unbatched = 0
@@ -128,14 +130,14 @@ func (m *Mesh) flush(ctx context.Context, o *outbox) {
 	}
 	n, err := m.node.WhisperBatch(ctx, o.peer, o.batch...)
 	gaveUp := err != nil && ctx.Err() != nil && m.sending.Err() == nil
+	m.mu.Lock()
+	m.engine.RecycleMessages(batched[:n])
 	if err != nil && !gaveUp {
-		m.do(func(e *engine.Engine, _ mono.Time) {
-			for _, msg := range batched[n:] {
-				e.Unsent(msg)
-			}
-		})
+		for _, msg := range batched[n:] {
+			m.engine.Unsent(msg)
+		}
+		m.perform()
 	}
-	o.mu.Lock()
 	if gaveUp { // the other senders' messages must still be sent
 		o.batched = slices.Insert(o.batched, 0, batched[n:]...)
 		o.waiters = append(o.waiters, waiters...)
@@ -155,27 +157,29 @@ func (m *Mesh) flush(ctx context.Context, o *outbox) {
 	}
 	o.busy = len(o.batched)+len(o.waiters) > 0
 	o.hasAnswer = o.hasAnswer && o.busy
-	more := o.busy
-	o.mu.Unlock()
-	if more {
-		go m.flush(m.sending, o)
+	if o.busy {
+		go m.flushInBackground(o)
 	}
 }
 
+// flushInBackground is the goroutine that flushes an outbox if no sender can.
+func (m *Mesh) flushInBackground(o *outbox) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.flush(m.sending, o)
+}
+
 // flushed waits until the messages that are now in the selected outboxes have been passed to the node.
-// It reports false if ctx is done first. selects is called with mu and the outbox's lock held.
+// It reports false if ctx is done first. selects is called with mu held.
 func (m *Mesh) flushed(ctx context.Context, selects func(*outbox) bool) bool {
 	var waiters []chan struct{}
 	m.mu.Lock()
-	for _, value := range m.outboxes.Range {
-		o := value.(*outbox)
-		o.mu.Lock()
+	for _, o := range m.outboxes {
 		if o.busy && selects(o) {
 			sent := make(chan struct{})
 			o.waiters = append(o.waiters, sent)
 			waiters = append(waiters, sent)
 		}
-		o.mu.Unlock()
 	}
 	m.mu.Unlock()
 	for _, sent := range waiters {
@@ -187,11 +191,12 @@ func (m *Mesh) flushed(ctx context.Context, selects func(*outbox) bool) bool {
 	return len(waiters) == 0 || ctx.Err() == nil // A flush that ctx has ended also wakes its waiters.
 }
 
-// outboxOf returns the outbox for a peer.
+// outboxOf returns the outbox for a peer. The caller must hold mu.
 func (m *Mesh) outboxOf(id zyre.ID) *outbox {
-	if o, ok := m.outboxes.Load(id); ok {
-		return o.(*outbox)
+	o := m.outboxes[id]
+	if o == nil {
+		o = &outbox{peer: id}
+		m.outboxes[id] = o
 	}
-	o, _ := m.outboxes.LoadOrStore(id, &outbox{peer: id})
-	return o.(*outbox)
+	return o
 }

@@ -45,7 +45,7 @@ type Request struct {
 }
 
 // Line returns the value of a request header that the caller added with the [Line] option.
-func (r *Request) Line(name string) string { return r.exec.engineRun.Line(name) }
+func (r *Request) Line(name string) string { return r.exec.line(name) }
 
 // Send streams chunks of the response before the handler returns, and blocks until the caller has
 // room for them. The handler's return value is sent as the final chunk. A caller that does not use

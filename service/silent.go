@@ -57,9 +57,7 @@ func (m *Mesh) sendInterruptibly(c *call, msg engine.Message, isLarge bool) (uns
 	if isLarge {
 		unsent = m.transferRequest(ctx, c, msg)
 	} else {
-		m.mu.Unlock()
 		unsent = m.send(ctx, msg)
-		m.mu.Lock()
 	}
 	if errors.Is(unsent, context.Canceled) && c.ctx.Err() == nil {
 		return errInterrupted

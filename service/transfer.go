@@ -89,7 +89,14 @@ func (m *Mesh) awaitTurn(ctx context.Context, t *pacer.Transfer, limit time.Dura
 	defer timer.Stop()
 	m.mu.Unlock()
 	defer m.mu.Lock()
-	return await(ctx, m.sending, wake)
+	select {
+	case <-wake:
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	case <-m.sending.Done():
+		return zyre.ErrClosed
+	}
 }
 
 // performPacer performs the effects of the pacer. The caller must hold mu.

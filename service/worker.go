@@ -1,8 +1,6 @@
 package service
 
 import (
-	"slices"
-
 	"github.com/zyremesh/go-zyre/internal/goroutine"
 	"github.com/zyremesh/go-zyre/service/engine"
 )
@@ -59,8 +57,7 @@ func (m *Mesh) work() {
 	for more := true; more; more = m.awaitWork() {
 		m.starting = false
 		for len(m.begun) > 0 {
-			x := m.begun[0]
-			m.begun = slices.Delete(m.begun, 0, 1)
+			x := m.takeBegun()
 			m.startWorker()
 			self.running = x
 			body, failure := x.run()
@@ -68,6 +65,18 @@ func (m *Mesh) work() {
 			x.finish(body, failure)
 		}
 	}
+}
+
+// takeBegun removes the oldest execution from begun. The caller must hold mu.
+func (m *Mesh) takeBegun() *execution {
+	x := m.begun[0]
+	m.begun[0] = nil
+	if len(m.begun) == 1 {
+		m.begun = m.begun[:0] // This keeps the capacity.
+	} else {
+		m.begun = m.begun[1:]
+	}
+	return x
 }
 
 // awaitWork waits for more work, and reports whether there is any. The caller must hold mu, which

@@ -17,7 +17,9 @@ type Answer struct {
 	id     string
 	peer   *peer
 	run    *Run
+	spare  *spare // provides buffers
 	number uint64
+	index  int // its place in Offer.answers
 
 	streams    bool  // the caller uses flow control
 	credit     int64 // bytes of PARTs that the caller still accepts
@@ -37,18 +39,24 @@ type Answer struct {
 
 func (*Answer) owner() {}
 
-func (e *Engine) newAnswer(now mono.Time, from zre.ID, id string, r *Run, m *wire.Message) *Answer {
-	p := e.peer(from)
+func (e *Engine) newAnswer(now mono.Time, p *peer, id string, r *Run, m *wire.Message) *Answer {
 	e.calls++
-	a := &Answer{id: id, peer: p, run: r, number: e.calls, arrived: now, outcome: ErrCanceled}
+	a := takeSpare(&e.spare.answers)
+	a.id = id
+	a.peer = p
+	a.run = r
+	a.spare = &e.spare
+	a.number = e.calls
+	a.arrived = now
+	a.outcome = ErrCanceled
 	a.credit, a.streams = m.Number("credit")
 	a.timer.owner = a
 	a.deadline = timeoutOf(now, m)
 	e.timers.set(&a.timer, a.deadline)
 	p.answers[id] = a
 	r.answers = append(r.answers, a)
-	r.Offer.answers[a.number] = a
-	r.Offer.callers[from]++
+	r.Offer.addAnswer(a)
+	r.Offer.callers[p.id]++
 	r.Offer.shares.answers.Add(p.origin, 1)
 	return a
 }
@@ -82,7 +90,8 @@ func (a *Answer) Next() (msg []byte, last, over bool) {
 		return encode("FAIL", []byte(text), a.id, strconv.Itoa(f.Code)), true, false
 	case !a.streams || len(a.rest) <= partSize:
 		a.outcome = nil
-		return encode("DONE", a.rest, a.id), true, false
+		b := a.spare.buffer(len(Magic+" DONE \n\n") + len(a.id) + len(a.rest))
+		return wire.AppendBody(wire.AppendFirst(b, Magic, "DONE", a.id), a.rest), true, false
 	case a.credit > 0:
 		msg = encode("PART", a.rest[:partSize], a.id)
 		a.rest = a.rest[partSize:]
@@ -178,10 +187,11 @@ func (e *Engine) drop(a *Answer) {
 	o := r.Offer
 	e.fx.Served = append(e.fx.Served, served.Call{Name: r.Name, Arrived: a.arrived, Err: a.outcome})
 	r.answers = slices.DeleteFunc(r.answers, func(other *Answer) bool { return other == a })
-	delete(o.answers, a.number)
+	o.removeAnswer(a)
 	o.shares.answers.Add(a.peer.origin, -1)
-	o.callers[a.peer.id]--
-	if o.callers[a.peer.id] == 0 {
+	if left := o.callers[a.peer.id] - 1; left > 0 {
+		o.callers[a.peer.id] = left
+	} else {
 		delete(o.callers, a.peer.id)
 	}
 	e.fx.Wake = append(e.fx.Wake, a)

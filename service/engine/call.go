@@ -106,7 +106,10 @@ func (e *Engine) Call(req Request) (*Call, error) {
 	case len(req.Lines) > wire.MaxHead/2:
 		return nil, fmt.Errorf("the header lines of the request total %d bytes, and the limit is %d", len(req.Lines), wire.MaxHead/2)
 	}
-	c := &Call{req: req, name: name, backoff: firstBackoff}
+	c := takeSpare(&e.spare.calls)
+	c.req = req
+	c.name = name
+	c.backoff = firstBackoff
 	c.id = e.newID()
 	c.number = e.calls
 	c.timer.owner = c
@@ -180,12 +183,16 @@ func attemptOf(m Message) *Call {
 // Unsent reports that a message could not be sent. If it was the first message of a call, the call
 // may go to another instance. If it was a PART, its credit is returned.
 func (e *Engine) Unsent(m Message) {
+	head, err := wire.Parse(Magic, m.Data)
 	if c := attemptOf(m); c != nil {
-		e.refused(c)
+		// After Recycle, m.Begins can be another call, which must not be sent twice.
+		isOtherCall := err == nil && string(head.ID()) != c.id
+		if !isOtherCall {
+			e.refused(c)
+		}
 	}
-	part, err := wire.Parse(Magic, m.Data)
-	if p := e.peers[m.Peer]; p != nil && err == nil && string(part.Verb) == "PART" {
-		if a := p.answers[string(part.ID())]; a != nil {
+	if p := e.peers[m.Peer]; p != nil && err == nil && string(head.Verb) == "PART" {
+		if a := p.answers[string(head.ID())]; a != nil {
 			a.credit += int64(len(m.Data))
 		}
 	}

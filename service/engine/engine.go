@@ -92,6 +92,8 @@ type Engine struct {
 	timers     timers
 	calls      uint64      // number of calls so far
 	scratch    []*instance // memory for usable
+	spare      spare
+	lastName   string // the name in the last incoming CALL
 
 	growsCredit bool // the application has set no limit on credit
 	stopped     bool // calls do not wait for an instance to appear
@@ -180,20 +182,31 @@ func (e *Engine) Effects() Effects {
 // Reuse reclaims the memory of effects that have been performed. The engine must not have been
 // called since Effects returned them.
 func (e *Engine) Reuse(fx Effects) {
-	e.fx.Begin = emptied(fx.Begin)
-	e.fx.Cancel = emptied(fx.Cancel)
-	e.fx.Answers = emptied(fx.Answers)
-	e.fx.Wake = emptied(fx.Wake)
-	e.fx.Replies = emptied(fx.Replies)
-	e.fx.Drained = emptied(fx.Drained)
-	e.fx.Served = emptied(fx.Served)
+	e.fx = fx
+	e.fx.Reset()
 }
 
-func emptied[T any](s []T) []T {
-	if len(s) > 0 {
-		clear(s)
+// Pending returns the accumulated actions without copying them, as an alternative to Effects. The driver
+// must perform and reset them before it calls the engine again.
+func (e *Engine) Pending() *Effects { return &e.fx }
+
+// Reset removes all actions, and keeps their memory.
+func (fx *Effects) Reset() {
+	empty(&fx.Begin)
+	empty(&fx.Cancel)
+	empty(&fx.Answers)
+	empty(&fx.Wake)
+	empty(&fx.Replies)
+	empty(&fx.Drained)
+	empty(&fx.Interrupt)
+	empty(&fx.Served)
+}
+
+func empty[T any](s *[]T) {
+	if len(*s) > 0 {
+		clear(*s)
+		*s = (*s)[:0]
 	}
-	return s[:0]
 }
 
 // Group returns the group whose members offer a service.
@@ -249,7 +262,8 @@ func sorted[K comparable, T any, O cmp.Ordered](m map[K]T, by func(T) O) []T {
 // Receive handles a whisper that begins with Magic.
 func (e *Engine) Receive(now mono.Time, from zre.ID, data []byte) {
 	m, err := wire.Parse(Magic, data)
-	if err != nil || len(m.ID()) > maxID {
+	id := m.ID()
+	if err != nil || len(id) > maxID {
 		e.Dropped++
 		return
 	}
@@ -257,18 +271,26 @@ func (e *Engine) Receive(now mono.Time, from zre.ID, data []byte) {
 	case "CALL":
 		e.called(now, from, &m)
 	case "MORE", "STOP":
-		if p := e.peers[from]; p != nil && p.answers[string(m.ID())] != nil {
-			e.handleCallerControl(now, p.answers[string(m.ID())], verb, m.Word(1))
+		if p := e.peers[from]; p != nil && p.answers[string(id)] != nil {
+			e.handleCallerControl(now, p.answers[string(id)], verb, m.Word(1))
 		}
 	case "PART", "DONE", "FAIL", "BUSY":
-		if p := e.peers[from]; p != nil && p.calls[string(m.ID())] != nil {
-			e.answered(now, p.calls[string(m.ID())], verb, &m, len(data))
+		if c := e.callAt(from, id); c != nil {
+			e.answered(now, c, verb, &m, len(data))
 			return
 		}
 		e.Dropped++
 	default:
 		e.Dropped++
 	}
+}
+
+// callAt returns the attempt with that ID that is in flight to an instance, or nil.
+func (e *Engine) callAt(instance zre.ID, id []byte) *Call {
+	if p := e.peers[instance]; p != nil {
+		return p.calls[string(id)]
+	}
+	return nil
 }
 
 // reply sends a short message without waiting. Replies to a peer that is not reading do not

@@ -156,7 +156,7 @@ func (e *Engine) choose(now mono.Time, c *Call) (Message, bool) {
 	c.peer.calls[c.id] = c
 	e.affinities.sent(c, e.cfg.Limits.Keys)
 	e.open(now, c)
-	b := make([]byte, 0, 70+len(c.id)+len(c.req.Name)+len(c.req.Key)+len(c.req.Lines)+len(c.req.Body))
+	b := e.spare.buffer(70 + len(c.id) + len(c.req.Name) + len(c.req.Key) + len(c.req.Lines) + len(c.req.Body))
 	b = wire.AppendFirst(b, Magic, "CALL", c.id, c.req.Name)
 	if c.req.Timeout > 0 {
 		b = wire.AppendNumber(b, "timeout", max(1, c.deadline.Sub(now).Milliseconds()))

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
@@ -20,8 +21,8 @@ type Offer struct {
 	parallel int
 	slots    int // running and waiting
 	running  int
-	queue    []*Run             // runs that wait to begin
-	answers  map[uint64]*Answer // answers that are not yet sent, by their numbers
+	queue    []*Run    // runs that wait to begin
+	answers  []*Answer // answers that are not yet sent, in any order
 	callers  map[zre.ID]int
 	shares   offerShares
 	draining bool
@@ -44,10 +45,30 @@ func (e *Engine) Serve(name string, parallel, waiting int) *Offer {
 	if waiting == 0 {
 		waiting = e.cfg.Limits.Waiting
 	}
-	o := &Offer{Name: name, parallel: parallel, slots: parallel + max(waiting, 0), callers: map[zre.ID]int{}, answers: map[uint64]*Answer{}}
+	o := &Offer{Name: name, parallel: parallel, slots: parallel + max(waiting, 0), callers: map[zre.ID]int{}}
 	o.timer.owner = o
 	e.offers[name] = o
 	return o
+}
+
+func (o *Offer) addAnswer(a *Answer) {
+	a.index = len(o.answers)
+	o.answers = append(o.answers, a)
+}
+
+func (o *Offer) removeAnswer(a *Answer) {
+	last := len(o.answers) - 1
+	o.answers[last].index = a.index
+	o.answers[a.index] = o.answers[last]
+	o.answers[last] = nil
+	o.answers = o.answers[:last]
+}
+
+// answersByAge returns a copy of answers, oldest first.
+func (o *Offer) answersByAge() []*Answer {
+	all := slices.Clone(o.answers)
+	slices.SortFunc(all, func(a, b *Answer) int { return cmp.Compare(a.number, b.number) })
+	return all
 }
 
 // Also offers an endpoint under another name too: all its names share one queue. It returns false
@@ -91,7 +112,7 @@ func (o *Offer) expired(e *Engine, now mono.Time) {
 	if e.cfg.Patient {
 		return // Finished answers have their own timers.
 	}
-	for _, a := range sorted(o.answers, func(a *Answer) uint64 { return a.number }) {
+	for _, a := range o.answersByAge() {
 		if a.isProgressing(now, drainTimeout) {
 			e.timers.set(&o.timer, now.Add(drainTimeout))
 			continue
@@ -106,7 +127,7 @@ var serviceEnded = &Failure{CodeFailed, "the service has ended"}
 // Abort fails the calls of a draining offer whose handlers still run, and cancels the handlers.
 // If all is true, it also fails those whose answers are being sent. It returns their number.
 func (e *Engine) Abort(o *Offer, all bool) (failed int) {
-	for _, a := range sorted(o.answers, func(a *Answer) uint64 { return a.number }) {
+	for _, a := range o.answersByAge() {
 		if all || !a.done {
 			e.giveUp(a, serviceEnded)
 			failed++

@@ -80,7 +80,11 @@ func (e *Engine) refuse(from zre.ID, id string, f *Failure) error {
 // accept starts or queues a call. Otherwise it sends a refusal, and returns the reason.
 func (e *Engine) accept(now mono.Time, from zre.ID, m *wire.Message) error {
 	id := string(m.ID())
-	name := m.Word(1)
+	// Most calls use the same name as the last one, and then need no copy of it.
+	if m.Word(1) != e.lastName {
+		e.lastName = m.Word(1)
+	}
+	name := e.lastName
 	service, _, ok := Split(name)
 	if !ok {
 		return e.refuse(from, id, &Failure{CodeNoName, "the call does not specify a service"})
@@ -126,7 +130,7 @@ func (e *Engine) accept(now mono.Time, from zre.ID, m *wire.Message) error {
 	} else if *r.sum != sha256.Sum256(m.Body) {
 		return e.refuse(from, id, &Failure{CodeKeyReused, "this key was used for another request"})
 	}
-	a := e.newAnswer(now, from, id, r, m)
+	a := e.newAnswer(now, p, id, r, m)
 	switch {
 	case r.phase == finished:
 		a.finish(r)
@@ -153,7 +157,14 @@ func (e *Engine) offersAny(service string) bool {
 }
 
 func (e *Engine) newRun(o *Offer, name string, from *peer, key string, m *wire.Message) *Run {
-	r := &Run{Offer: o, Name: name, Caller: from.id, CallerKey: from.key, Key: key, Body: m.Body, lines: m.Lines()}
+	r := takeSpare(&e.spare.runs)
+	r.Offer = o
+	r.Name = name
+	r.Caller = from.id
+	r.CallerKey = from.key
+	r.Key = key
+	r.Body = m.Body
+	r.lines = m.Lines()
 	r.origin = from.origin
 	r.size = int64(len(m.Body))
 	if key != "" {

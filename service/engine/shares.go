@@ -25,6 +25,9 @@ func (e *Engine) Entered(id zre.ID, owner fairshare.Owner) { e.owners[id] = owne
 // slots, and the nodes of one owner their share.
 func (o *Offer) hasSlotFor(caller *peer) bool {
 	taken := max(len(o.answers), o.running+len(o.queue))
+	if taken < min(o.parallel, o.slots/4) && !o.Unguarded {
+		return true // No caller can have reached a limit below.
+	}
 	if taken >= o.slots || o.callers[caller.id] >= max(1, o.slots/4) {
 		return false
 	}

@@ -37,7 +37,7 @@ func (e *Engine) endContention(o *Offer) {
 // evictStuck fails the calls that have waited for credit since the last check, if their callers are
 // not reading at all and other callers need their slots.
 func (e *Engine) evictStuck(now mono.Time, o *Offer) {
-	for _, a := range sorted(o.answers, func(a *Answer) uint64 { return a.number }) {
+	for _, a := range o.answersByAge() {
 		occupiesSlot := a.hasPart || a.run.holdsSlot
 		blocked := a.credit <= 0 && occupiesSlot
 		stuck := blocked && a.blocked && now.Sub(a.peer.creditAt) >= stuckTimeout

@@ -54,20 +54,33 @@ func Parse(magic string, b []byte) (Message, error) {
 		return m, fmt.Errorf("does not begin with %q and a space", magic)
 	}
 	m.Body = b[end+2:]
-	first, rest, _ := bytes.Cut(b[len(magic)+1:end+1], []byte("\n"))
-	m.lines = rest
-	verb, words, ok := bytes.Cut(first, []byte(" "))
-	if !ok || len(verb) == 0 || len(verb) > maxVerb || !all(verb, isUpper) {
+	// The head ends with a line feed, which ends each of these loops.
+	head := b[len(magic)+1 : end+1]
+	at := 0
+	for isUpper(head[at]) {
+		at++
+	}
+	if at == 0 || at > maxVerb || head[at] != ' ' {
 		return m, errVerb
 	}
-	m.Verb = verb
-	m.words = words
-	for more := true; more; {
-		var w []byte
-		w, words, more = bytes.Cut(words, []byte(" "))
-		if !IsWord(w) {
+	m.Verb = head[:at]
+	for head[at] == ' ' {
+		at++
+		begin := at
+		for inWord(head[at]) {
+			at++
+		}
+		if at == begin || at-begin > maxWord {
 			return m, errWord
 		}
+	}
+	if head[at] != '\n' {
+		return m, errWord
+	}
+	m.words = head[len(m.Verb)+1 : at]
+	m.lines = head[at+1:]
+	if len(m.lines) == 0 {
+		return m, nil
 	}
 	return m, m.checkLines()
 }
@@ -104,18 +117,29 @@ func (m *Message) checkLines() error {
 
 // ID returns the first word after the verb. It refers to the bytes of the message.
 func (m *Message) ID() []byte {
-	id, _, _ := bytes.Cut(m.words, []byte(" "))
+	id, _ := cut(m.words, ' ')
 	return id
 }
 
 // Word returns the word at index i after the verb, or "" if there is none.
-func (m *Message) Word(i int) string {
+func (m *Message) Word(i int) string { return string(m.word(i)) }
+
+// word is separate so that Word is inlined, and allocates only if its result is kept.
+func (m *Message) word(i int) []byte {
 	words := m.words
 	for ; i > 0; i-- {
-		_, words, _ = bytes.Cut(words, []byte(" "))
+		_, words = cut(words, ' ')
 	}
-	w, _, _ := bytes.Cut(words, []byte(" "))
-	return string(w)
+	w, _ := cut(words, ' ')
+	return w
+}
+
+// cut is a faster bytes.Cut for a separator of one byte.
+func cut(b []byte, separator byte) (before, after []byte) {
+	if i := bytes.IndexByte(b, separator); i >= 0 {
+		return b[:i], b[i+1:]
+	}
+	return b, nil
 }
 
 // Line returns the value of a line, and whether there is such a line.
@@ -141,17 +165,23 @@ func (m *Message) Number(name string) (int64, bool) {
 
 // Number parses a decimal number of 1 to 15 digits.
 func Number(s string) (int64, bool) {
-	if len(s) == 0 || len(s) > maxDigit || !all([]byte(s), isDigit) {
+	if len(s) == 0 || len(s) > maxDigit {
 		return 0, false
 	}
-	n, err := strconv.ParseInt(s, 10, 64)
-	return n, err == nil
+	var n int64
+	for _, c := range []byte(s) {
+		if !isDigit(c) {
+			return 0, false
+		}
+		n = 10*n + int64(c-'0')
+	}
+	return n, true
 }
 
 func find(lines []byte, name string) ([]byte, bool) {
 	for len(lines) > 0 {
 		var line []byte
-		line, lines, _ = bytes.Cut(lines, []byte("\n"))
+		line, lines = cut(lines, '\n')
 		if len(line) >= len(name)+2 && string(line[:len(name)]) == name && line[len(name)] == ':' {
 			return line[len(name)+2:], true
 		}
@@ -184,7 +214,7 @@ func AppendBody(b, body []byte) []byte { return append(append(b, '\n'), body...)
 
 // IsWord reports whether w is valid as a word of a message's first line.
 func IsWord[T string | []byte](w T) bool {
-	return len(w) > 0 && len(w) <= maxWord && all([]byte(w), func(c byte) bool { return c > ' ' && c != 0x7f })
+	return len(w) > 0 && len(w) <= maxWord && all([]byte(w), inWord)
 }
 
 // CheckLine returns an error if the name or value of a header line is invalid.
@@ -202,6 +232,7 @@ func isDigit(c byte) bool { return c >= '0' && c <= '9' }
 func isUpper(c byte) bool { return c >= 'A' && c <= 'Z' }
 func isLower(c byte) bool { return c >= 'a' && c <= 'z' }
 func inName(c byte) bool  { return isLower(c) || c == '-' }
+func inWord(c byte) bool  { return c > ' ' && c != 0x7f }
 func inValue(c byte) bool { return c >= ' ' && c != 0x7f }
 
 func all(b []byte, ok func(byte) bool) bool {

@@ -8,7 +8,8 @@
 //	node, err := roster.Start(ctx, dir, zyre.Config{Discard: true}) // omit Discard to read events
 //
 // Such a node accepts only members, and [zyre.Node.Identity] returns a peer's authenticated name.
-// Topics, services, letters, maps, files and leases on the node enforce the rules: see [SetRules].
+// Topics, streams, services, letters, maps, files and leases on the node enforce the rules: see
+// [SetRules].
 //
 // # Propagation of changes
 //
@@ -51,8 +52,8 @@
 // A zyre command does not use the default roster directory if it is given an empty --roster=, or
 // --cert, --allow, --secret-file or their environment variables. The command then prints a notice.
 // "zyre demo", "zyre bench" and "zyre tester" ignore the roster, and "zyre filemq" has its own
-// flags. An older release without roster support can join with "--cert DIR/key --allow any", but it
-// then accepts any peer.
+// flags. A release before 0.2.0 has no roster support. It can join with "--cert DIR/key --allow any",
+// but then accepts any peer.
 //
 // "zyre serve" and "zyre inbox" normally exit with an error if the member lacks the serve
 // permission. If the member has no peers yet and is not the owner, its rules might be outdated. The

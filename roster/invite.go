@@ -17,7 +17,7 @@ import (
 )
 
 const (
-	// InviteTime is the maximum time for which an invitation code is valid.
+	// InviteTime is how long a code of [Invite] is valid. It is also the default of Fleet.For.
 	InviteTime = 10 * time.Minute
 	// propagationTimeout is how long an invitation waits for unresponsive members, both before and
 	// after signing. They receive the roster later.

@@ -30,8 +30,9 @@ type Options struct {
 	// Records is rounded up to a power of two, and to at least 64.
 	Records, Bytes int
 	// Collectors is the maximum number of collectors that receive records. Further collectors wait
-	// until one of these exits or becomes unreachable. A new collector can also replace one on a host
-	// that has at least two more collectors than its own host. The default is DefaultCollectors.
+	// until one of these exits or becomes unreachable. A new collector can also replace one whose key
+	// (or host, without security) has at least two more collectors than its own. The default is
+	// DefaultCollectors.
 	Collectors int
 
 	// Tap, if not nil, is called for each reported record, in order. It must not block, or call the

@@ -57,8 +57,9 @@
 // A node reports Enter when a peer has connected, and Exit when it is gone. Between the two, messages to
 // that peer arrive once and in order. Between go-zyre nodes, a session also survives broken connections
 // and short outages. When a session does end, Exit counts the messages that may have been lost.
-// [Node.Flush] and [Node.Close] wait until peers have acknowledged them. All queues are bounded by [Limits],
-// and a slow receiver slows down its senders. [Guarantees] has the exact promises and their limits.
+// [Node.Flush] and [Node.Close] wait until peers have acknowledged what was sent. All queues are bounded by
+// [Limits]: a slow reader of events slows down its senders, and a slow subscription drops its oldest
+// messages. [Guarantees] has the exact promises and their limits.
 //
 // # Discovery
 //
@@ -76,8 +77,9 @@
 // # Concurrency
 //
 // All methods are safe for concurrent use. The node calls the application only through Config.Logger,
-// Security.Authorize, an [Observer], [Node.Handle] and [Node.OnShutdown]. When Close returns, the node's
-// [goroutines] have exited, except for a call of Config.Logger that takes longer than a second.
+// Config.Network, Security.Authorize, an [Observer], [Node.Handle] and [Node.OnShutdown]. When Close
+// returns, the node's [goroutines] have exited, except for a call of Config.Logger that takes longer than
+// a second.
 //
 // [Guarantees]: https://github.com/zyremesh/go-zyre/blob/main/docs/reference/guarantees.md
 // [Discovery]: https://github.com/zyremesh/go-zyre/blob/main/docs/guide/discovery.md

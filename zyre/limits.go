@@ -18,8 +18,9 @@ type Limits struct {
 	Headers     int // headers of one peer: 256
 	HeaderBytes int // size of all headers of one peer: 64 KiB
 
-	// Message and Frames are announced to peers that run this library, which then
-	// refuse to send larger messages. Publish skips this node instead, and logs a warning.
+	// Message and Frames are announced to peers that run this library. For a larger message,
+	// their Whisper returns ErrTooLarge, and Publish skips this node and logs a warning. A larger
+	// shout can end the session: see [Node.Shout].
 	Message int // content of one message, all frames together: 64 MiB
 	Frames  int // content frames of one message: 1024
 

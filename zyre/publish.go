@@ -16,8 +16,9 @@ import (
 // control characters, "+" or "#", and has at most 1024 bytes and 32 levels. The caller may reuse
 // payload after the call.
 //
-// The message is sent once to each node that has a matching subscription, and to no other. Unlike with
-// [Node.PublishRetained], it is not stored. If no subscription matches, Publish does nothing and returns nil.
+// The message is sent once to each node that has a matching subscription. Another node is sent it only
+// if it has more filters than this one stores for it. Unlike with [Node.PublishRetained], the message
+// is not stored. If no subscription matches, Publish does nothing and returns nil.
 // Use [Node.WaitSubscribers] if a program publishes right after it starts. Messages from one node
 // arrive in the order in which they were published, across all topics.
 //

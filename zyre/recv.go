@@ -44,8 +44,8 @@ func (n *Node) Events(ctx context.Context) iter.Seq2[Event, error] {
 }
 
 // Borrow is like Events, but each event and its frames are valid only until the next iteration, so
-// copy the frames that you keep. Borrow neither copies nor allocates, and needs about a third of
-// the CPU time of Recv for a steady stream of messages.
+// copy the frames that you keep. Borrow does not copy them, so it receives a steady stream of
+// messages faster than Recv: see docs/reference/performance.md.
 //
 // An event counts as received even if the loop breaks on it.
 func (n *Node) Borrow(ctx context.Context) iter.Seq2[*Event, error] {

@@ -45,8 +45,9 @@ func (n *Node) Listen(network, address string) (net.Listener, error) {
 // other application has called Close or CloseWrite, unless the stream is unencrypted and the peer
 // runs release 0.3.0. A stream fails when either node closes, the peer exits or changes its
 // address, or the roster's rules no longer allow the stream. [Node.Close] and [Node.Shutdown] still
-// deliver the data that was written. If they cannot, their error matches ErrUnconfirmed, as does that
-// of the stream's Close after a failure that no other call has returned.
+// deliver the data that was written. If they cannot, and the application had closed the stream, their
+// error matches ErrUnconfirmed. So does that of the stream's Close after a failure that no other call
+// has returned.
 //
 // The error is a *net.OpError. It matches:
 //   - ErrUnknownPeer if no node matches the host, or ErrAmbiguousName if several do; an address

@@ -7,8 +7,8 @@ import (
 )
 
 // WhisperBatch sends several messages to one peer, in order. messages[i] contains the
-// frames of message i. For many single-frame messages of up to 255 bytes, it needs at
-// most half the CPU time of individual calls to Whisper.
+// frames of message i. For many single-frame messages of up to 255 bytes, it is faster
+// than individual calls to Whisper: see docs/reference/performance.md.
 //
 // It returns the number of messages that were queued. If that is less than len(messages), the error
 // explains why the first unsent message failed, and is one of the errors of Whisper.

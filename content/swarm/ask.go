@@ -68,7 +68,8 @@ func (f *Fetch) requestMore(now mono.Time, fx *Effects) {
 func (f *Fetch) ask(now mono.Time, i, p int, need Need, fx *Effects) {
 	s := &f.sources[i]
 	if len(s.asked) == 0 {
-		s.lastAnswer, s.wokenAt = now, now
+		s.lastAnswer = now
+		s.wokenAt = now
 	}
 	s.asked = append(s.asked, p)
 	f.pieces[p].requested++
@@ -98,7 +99,8 @@ func (f *Fetch) pick(s *source) (p int, need Need, ok bool) {
 	}
 	for p, ok = f.late.pop(); ok; p, ok = f.late.pop() {
 		if state := &f.pieces[p]; !state.present && f.mayAskAgain(state) && !slices.Contains(s.asked, p) {
-			state.askedAgain, state.extraRequests = true, 1
+			state.askedAgain = true
+			state.extraRequests = 1
 			state.deferred = false
 			f.pace.allowed--
 			if f.pace.insists {

@@ -132,7 +132,8 @@ type Effects struct {
 func NewFetch(present []bool, seed uint64) *Fetch {
 	f := &Fetch{pieces: make([]piece, len(present)), next: mono.Never}
 	for i, has := range present {
-		if f.pieces[i].present = has; !has {
+		f.pieces[i].present = has
+		if !has {
 			f.order = append(f.order, i)
 		}
 	}
@@ -157,7 +158,8 @@ func (f *Fetch) Publisher(now mono.Time, h Holder, fx *Effects) int {
 	f.sources = append(f.sources, source{
 		Holder: h, publishes: true, state: up, lastAnswer: now, todo: queue{list: slices.Clone(f.order)},
 	})
-	f.pace.flowedAt, f.pace.triedAt = now, now
+	f.pace.flowedAt = now
+	f.pace.triedAt = now
 	f.next = f.next.Min(now.Add(lateCheckInterval))
 	f.requestMore(now, fx)
 	return len(f.sources) - 1
@@ -166,7 +168,8 @@ func (f *Fetch) Publisher(now mono.Time, h Holder, fx *Effects) int {
 // Up reports that a dialed source is connected.
 func (f *Fetch) Up(now mono.Time, i int, fx *Effects) {
 	if s := &f.sources[i]; s.state == dialed {
-		s.state, s.lastAnswer = up, now
+		s.state = up
+		s.lastAnswer = now
 		if f.Alone() {
 			fx.Looks = append(fx.Looks, i)
 		}
@@ -186,8 +189,10 @@ func (f *Fetch) Lost(now mono.Time, i int, fx *Effects) {
 		f.progressAt = now
 		f.queryHolders(now, fx)
 	}
-	asked, todo := s.asked, s.todo
-	s.asked, s.todo = nil, queue{}
+	asked := s.asked
+	todo := s.todo
+	s.asked = nil
+	s.todo = queue{}
 	for _, p := range asked {
 		f.pieces[p].requested--
 		f.markLacking(p, i)
@@ -226,7 +231,8 @@ func (f *Fetch) Got(now mono.Time, i, p int, fx *Effects) {
 
 func (f *Fetch) arrived(now mono.Time, p int) {
 	if state := &f.pieces[p]; !state.present {
-		state.present, state.holders = true, nil
+		state.present = true
+		state.holders = nil
 		f.left--
 		f.recentPieces++
 		f.progressAt = now
@@ -252,7 +258,8 @@ func (f *Fetch) Elsewhere(now mono.Time, i, p int, holders []Holder, fx *Effects
 		return
 	}
 	state := &f.pieces[p]
-	if state.hops++; state.hops > maxHops && !f.sources[i].publishes {
+	state.hops++
+	if state.hops > maxHops && !f.sources[i].publishes {
 		state.hops = 0
 		fx.Drops = append(fx.Drops, i)
 		f.Lost(now, i, fx)

@@ -69,8 +69,10 @@ func (p *pace) tick(now mono.Time) (stopped bool) {
 
 // beginTrial allows one second copy.
 func (p *pace) beginTrial(now mono.Time) {
-	p.flowedAt, p.triedAt = now, now
-	p.firstBytes, p.secondBytes = 0, 0
+	p.flowedAt = now
+	p.triedAt = now
+	p.firstBytes = 0
+	p.secondBytes = 0
 	p.allowed = max(p.allowed, 1)
 }
 
@@ -88,7 +90,8 @@ func (p *pace) scoreSecondCopy() {
 	} else {
 		p.allowed = 0
 	}
-	p.firstBytes, p.secondBytes = 0, 0
+	p.firstBytes = 0
+	p.secondBytes = 0
 }
 
 // Arriving reports that n more bytes of the requested piece p have come from source i.
@@ -109,7 +112,8 @@ func (f *Fetch) Arriving(now mono.Time, i, p, n int) {
 	s.progress += n
 	if s.progress >= minProgress {
 		s.progress = 0
-		s.lastAnswer, f.progressAt = now, now
+		s.lastAnswer = now
+		f.progressAt = now
 	}
 }
 

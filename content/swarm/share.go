@@ -192,7 +192,8 @@ type Let struct {
 // Alone records whether no publisher is left for the missing pieces. If so, it returns
 // the connections that wait for one.
 func (s *Share) Alone(alone bool) (lets []Let) {
-	if s.noPublisher = alone; !alone {
+	s.noPublisher = alone
+	if !alone {
 		return nil
 	}
 	for _, w := range s.waiting {

@@ -41,8 +41,9 @@ const (
 	// PieceHead is the size of a Piece without its Data, in bytes.
 	PieceHead = 11
 	// maxName is the longest name of a file, and maxReason the longest Reason, in bytes.
-	maxName, maxReason = 4096, 255
-	holderBytes        = 2 + 16 + 32
+	maxName     = 4096
+	maxReason   = 255
+	holderBytes = 2 + 16 + 32
 )
 
 // Holder is a peer that serves pieces.
@@ -151,7 +152,8 @@ func Parse(b []byte) (m Msg, err error) {
 	if len(b) < 3 || binary.BigEndian.Uint16(b) != signature {
 		return m, fmt.Errorf("%w: missing signature", ErrMessage)
 	}
-	m.Kind, b = Kind(b[2]), b[3:]
+	m.Kind = Kind(b[2])
+	b = b[3:]
 	ok := false
 	switch m.Kind {
 	case Want:
@@ -167,11 +169,14 @@ func Parse(b []byte) (m Msg, err error) {
 	case Look, Cut:
 		ok = len(b) == 0
 	case Chunks, Packed:
-		m.Data, ok = b, len(b) > 0
+		m.Data = b
+		ok = len(b) > 0
 	case Has:
-		m.Have, ok = b, len(b) > 0 && len(b) <= MaxPieces/8
+		m.Have = b
+		ok = len(b) > 0 && len(b) <= MaxPieces/8
 	case Digests:
-		m.Sums, ok = b, len(b) > 0 && len(b)%32 == 0 && len(b) <= 32*MaxPieces
+		m.Sums = b
+		ok = len(b) > 0 && len(b)%32 == 0 && len(b) <= 32*MaxPieces
 	case Ask, Ranges, Piece, Elsewhere, No:
 		if len(b) >= 4 {
 			m.Piece = binary.BigEndian.Uint32(b)
@@ -189,7 +194,9 @@ func (m *Msg) parseWant(b []byte) bool {
 	if len(b) < fixed || b[0] != version || b[1] > 1 {
 		return false
 	}
-	m.Digests, m.Port, m.SHA256 = b[1] == 1, binary.BigEndian.Uint16(b[2:]), [32]byte(b[4:36])
+	m.Digests = b[1] == 1
+	m.Port = binary.BigEndian.Uint16(b[2:])
+	m.SHA256 = [32]byte(b[4:36])
 	n := binary.BigEndian.Uint32(b[36:])
 	m.Name = string(b[fixed:min(len(b), fixed+maxName)])
 	return n > 0 && n <= maxName && uint64(len(b)) == fixed+uint64(n)
@@ -199,10 +206,12 @@ func (m *Msg) parseWant(b []byte) bool {
 func (m *Msg) parsePiece(b []byte) bool {
 	switch m.Kind {
 	case Ask:
-		if len(b) != 1 && len(b) != 5 || Need(b[0]) > Must {
+		validLength := len(b) == 1 || len(b) == 5
+		if !validLength || Need(b[0]) > Must {
 			return false
 		}
-		if m.Need = Need(b[0]); len(b) == 5 {
+		m.Need = Need(b[0])
+		if len(b) == 5 {
 			m.Offset = binary.BigEndian.Uint32(b[1:])
 			return m.Offset > 0 // a request for the whole piece omits the offset
 		}
@@ -210,12 +219,14 @@ func (m *Msg) parsePiece(b []byte) bool {
 		if len(b) <= 1 || Need(b[0]) > Must {
 			return false
 		}
-		m.Need, m.Data = Need(b[0]), b[1:]
+		m.Need = Need(b[0])
+		m.Data = b[1:]
 	case Piece:
 		if len(b) <= 4 {
 			return false
 		}
-		m.Offset, m.Data = binary.BigEndian.Uint32(b), b[4:]
+		m.Offset = binary.BigEndian.Uint32(b)
+		m.Data = b[4:]
 	case Elsewhere:
 		holders, ok := parseHolders(b, MaxHolders)
 		m.Holders = holders

@@ -81,7 +81,7 @@ type source struct {
 	todo        queue // pieces that it should have
 	lastAnswer  mono.Time
 	progress    int       // bytes of pieces that have not yet counted for lastAnswer
-	wokenAt     mono.Time // when it was asked while idle; 0 once data has come
+	wokenAt     mono.Time // when it was last asked while idle
 	lowLatency  bool      // it has answered within lowLatencyLimit at least once
 	highLatency bool      // it has answered, but never within lowLatencyLimit
 }
@@ -156,7 +156,7 @@ func (f *Fetch) Next() mono.Time { return f.next }
 // Publisher adds a connected publisher, which has all pieces, and returns its number.
 func (f *Fetch) Publisher(now mono.Time, h Holder, fx *Effects) int {
 	f.sources = append(f.sources, source{
-		Holder: h, publishes: true, state: up, lastAnswer: now, todo: queue{list: slices.Clone(f.order)},
+		Holder: h, publishes: true, state: up, todo: queue{list: slices.Clone(f.order)},
 	})
 	f.pace.flowedAt = now
 	f.pace.triedAt = now
@@ -169,7 +169,6 @@ func (f *Fetch) Publisher(now mono.Time, h Holder, fx *Effects) int {
 func (f *Fetch) Up(now mono.Time, i int, fx *Effects) {
 	if s := &f.sources[i]; s.state == dialed {
 		s.state = up
-		s.lastAnswer = now
 		if f.Alone() {
 			fx.Looks = append(fx.Looks, i)
 		}
@@ -267,7 +266,7 @@ func (f *Fetch) Elsewhere(now mono.Time, i, p int, holders []Holder, fx *Effects
 	}
 	state.holders = slices.DeleteFunc(state.holders, func(at int) bool { return at == i })
 	for _, h := range holders {
-		switch at := f.addHolder(now, h, fx); {
+		switch at := f.addHolder(h, fx); {
 		case at < 0:
 			fx.Losses = append(fx.Losses, Loss{i, h})
 		case !slices.Contains(state.holders, at):
@@ -286,7 +285,7 @@ func (f *Fetch) Elsewhere(now mono.Time, i, p int, holders []Holder, fx *Effects
 }
 
 // addHolder returns the number of a holder, or -1 if the holder is unusable.
-func (f *Fetch) addHolder(now mono.Time, h Holder, fx *Effects) int {
+func (f *Fetch) addHolder(h Holder, fx *Effects) int {
 	for i := range f.sources {
 		if s := &f.sources[i]; s.Holder == h {
 			if s.state == lost {
@@ -298,7 +297,7 @@ func (f *Fetch) addHolder(now mono.Time, h Holder, fx *Effects) int {
 	if len(f.sources) >= MaxSources || h.Addr.Port() == 0 {
 		return -1
 	}
-	f.sources = append(f.sources, source{Holder: h, lastAnswer: now})
+	f.sources = append(f.sources, source{Holder: h})
 	fx.Dials = append(fx.Dials, len(f.sources)-1)
 	return len(f.sources) - 1
 }

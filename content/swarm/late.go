@@ -104,11 +104,8 @@ func (f *Fetch) Arriving(now mono.Time, i, p, n int) {
 		f.pace.firstBytes += int64(n)
 	}
 	s := &f.sources[i]
-	if s.wokenAt != 0 {
-		s.lowLatency = s.lowLatency || now.Sub(s.wokenAt) < lowLatencyLimit
-		s.highLatency = !s.lowLatency
-		s.wokenAt = 0
-	}
+	s.lowLatency = s.lowLatency || now.Sub(s.wokenAt) < lowLatencyLimit
+	s.highLatency = !s.lowLatency
 	s.progress += n
 	if s.progress >= minProgress {
 		s.progress = 0

@@ -63,7 +63,7 @@ const maxKnown = 256
 // because they may have the missing pieces.
 func (f *Fetch) Meet(now mono.Time, holders []Holder, fx *Effects) {
 	for _, h := range holders {
-		f.addHolder(now, h, fx)
+		f.addHolder(h, fx)
 	}
 }
 

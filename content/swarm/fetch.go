@@ -194,10 +194,10 @@ func (f *Fetch) Lost(now mono.Time, i int, fx *Effects) {
 	s.todo = queue{}
 	for _, p := range asked {
 		f.pieces[p].requested--
-		f.markLacking(p, i)
+		f.queue(p)
 	}
 	for p, ok := todo.pop(); ok; p, ok = todo.pop() {
-		f.markLacking(p, i)
+		f.queue(p)
 	}
 	f.requestMore(now, fx)
 }
@@ -257,14 +257,15 @@ func (f *Fetch) Elsewhere(now mono.Time, i, p int, holders []Holder, fx *Effects
 		return
 	}
 	state := &f.pieces[p]
+	state.holders = slices.DeleteFunc(state.holders, func(at int) bool { return at == i })
 	state.hops++
 	if state.hops > maxHops && !f.sources[i].publishes {
 		state.hops = 0
 		fx.Drops = append(fx.Drops, i)
+		f.queue(p) // Lost requeues only unanswered requests
 		f.Lost(now, i, fx)
 		return
 	}
-	state.holders = slices.DeleteFunc(state.holders, func(at int) bool { return at == i })
 	for _, h := range holders {
 		switch at := f.addHolder(h, fx); {
 		case at < 0:
@@ -300,13 +301,6 @@ func (f *Fetch) addHolder(h Holder, fx *Effects) int {
 	f.sources = append(f.sources, source{Holder: h})
 	fx.Dials = append(fx.Dials, len(f.sources)-1)
 	return len(f.sources) - 1
-}
-
-// markLacking records that a source does not have a piece.
-func (f *Fetch) markLacking(p, i int) {
-	state := &f.pieces[p]
-	state.holders = slices.DeleteFunc(state.holders, func(at int) bool { return at == i })
-	f.queue(p)
 }
 
 // queue queues a piece at all sources that should have it.

@@ -194,6 +194,9 @@ func (f *Fetch) Lost(now mono.Time, i int, fx *Effects) {
 	s.todo = queue{}
 	for _, p := range asked {
 		f.pieces[p].requested--
+		if s.publishes {
+			f.pieces[p].askedAgain = false // another publisher may be asked for the second copy
+		}
 		f.queue(p)
 	}
 	for p, ok := todo.pop(); ok; p, ok = todo.pop() {

@@ -3,6 +3,7 @@ package swarm
 import (
 	"bytes"
 	"encoding/hex"
+	"errors"
 	"net/netip"
 	"reflect"
 	"strings"
@@ -63,6 +64,11 @@ func TestParseRejectsMalformedFrames(t *testing.T) {
 		"aaa802" + "00000007" + "03", "aaa802" + "00000007" + "0000", "aaa802" + "00000007", "aaa802" + "00000007" + "00" + "00000000", "aaa803" + "00",
 		"aaa810", "aaa810" + "00", "aaa811" + "00000001" + "00000000", "aaa812" + "00000002",
 		"aaa812" + "00000002" + strings.Repeat("00", 150), // three holders
+		"aaa802" + "0000", "aaa806" + "00000007", // truncated
+		"aaa802" + "00000007" + "03" + "00000001", "aaa806" + "00000007" + "03" + "00", // an unknown need
+		"aaa801" + "01", // a truncated WANT
+		"aaa801" + "01" + "02" + "1627" + strings.Repeat("00", 32) + "0000000161", // digests is not 0 or 1
+		"aaa305", // a LOOK with another signature
 	} {
 		frame, err := hex.DecodeString(text)
 		if err != nil {
@@ -71,6 +77,38 @@ func TestParseRejectsMalformedFrames(t *testing.T) {
 		if m, err := Parse(frame); err == nil {
 			t.Errorf("%s is %+v", text, m)
 		}
+	}
+}
+
+func TestParseEnforcesLengthLimits(t *testing.T) {
+	for name, c := range map[string]struct {
+		limit int
+		build func(n int) Msg
+	}{
+		"name":    {4096, func(n int) Msg { return Msg{Kind: Want, Name: strings.Repeat("a", n)} }},
+		"set":     {MaxPieces / 8, func(n int) Msg { return Msg{Kind: Has, Have: make(Set, n)} }},
+		"digests": {MaxPieces, func(n int) Msg { return Msg{Kind: Digests, Sums: make([]byte, 32*n)} }},
+		"peers":   {MaxPeers, func(n int) Msg { return Msg{Kind: Peers, Holders: make([]Holder, n)} }},
+		"without": {1, func(n int) Msg { return Msg{Kind: Without, Holders: make([]Holder, n)} }},
+	} {
+		longest := c.build(c.limit)
+		if _, err := Parse(longest.Append(nil)); err != nil {
+			t.Errorf("%s at the limit: %v", name, err)
+		}
+		tooLong := c.build(c.limit + 1)
+		if _, err := Parse(tooLong.Append(nil)); !errors.Is(err, ErrMessage) {
+			t.Errorf("%s beyond the limit: the error is %v, want ErrMessage", name, err)
+		}
+	}
+}
+
+func TestLongReasonIsTruncated(t *testing.T) {
+	frame := (&Msg{Kind: No, Reason: strings.Repeat("a", 300)}).Append(nil)
+	if m, err := Parse(frame); len(m.Reason) != 255 {
+		t.Errorf("the reason has %d bytes, want 255; %v", len(m.Reason), err)
+	}
+	if _, err := Parse(append(frame, 'a')); !errors.Is(err, ErrMessage) {
+		t.Errorf("a reason of 256 bytes: the error is %v, want ErrMessage", err)
 	}
 }
 

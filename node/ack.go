@@ -20,20 +20,20 @@ const ackFormat = "%d,%d,%d"
 // sendAck acknowledges what we have received from p, if p is a go-zyre node.
 func (e *Engine) sendAck(now mono.Time, p *peer, fx *Effects) {
 	if p.canSend() && p.recv.peerMailbox != 0 {
-		e.sendControl(now, p, p.ackMsg(), fx)
+		e.sendControl(now, p, p.recv.ackMsg(), fx)
 	}
 }
 
-// ackMsg returns an acknowledgment for p. ZRE has no such message, so it is a LEADER for a group
+// ackMsg returns an acknowledgment for the peer. ZRE has no such message, so it is a LEADER for a group
 // without members.
-func (p *peer) ackMsg() *zre.Msg {
-	text := fmt.Sprintf(ackFormat, p.recv.peerMailbox, p.recv.pingsOnLink, p.recv.received)
+func (r *recvState) ackMsg() *zre.Msg {
+	text := fmt.Sprintf(ackFormat, r.peerMailbox, r.pingsOnLink, r.received)
 	return &zre.Msg{Kind: zre.KindLeader, Group: sessionHeader, Node: text}
 }
 
 // handleAck handles an acknowledgment from p. One that refers to our current mailbox also confirms that
 // p has accepted our request to resume. Any other is outdated, and is ignored.
-func (e *Engine) handleAck(now mono.Time, p *peer, text string) {
+func (p *peer) handleAck(now mono.Time, text string, cfg *Config) {
 	var link Link
 	var pingsReceived int
 	var received int64
@@ -45,7 +45,7 @@ func (e *Engine) handleAck(now mono.Time, p *peer, text string) {
 		return
 	}
 	b.awaitsResumeAck = false
-	e.acknowledged(now, p, received)
+	p.acknowledged(now, received, cfg)
 	if strings.HasSuffix(text, progressSuffix) {
 		b.progressReportedAt = now
 	}

@@ -37,18 +37,18 @@ type ackState struct {
 }
 
 // oweAck records that messages from p have arrived, and schedules their report.
-func (e *Engine) oweAck(now mono.Time, p *peer, msgs, bytes int) {
+func (p *peer) oweAck(now mono.Time, msgs, bytes int, ticks *tickSchedule) {
 	if p.isLossless() {
 		p.recv.acks.bytes += msgs*ackMsgBytes + bytes
-		e.scheduleAck(p, now.Add(ackDelay).Truncate(ackDelay))
+		p.scheduleAck(now.Add(ackDelay).Truncate(ackDelay), ticks)
 	}
 }
 
 // scheduleAck makes sure that p gets a report at the given time or earlier.
-func (e *Engine) scheduleAck(p *peer, at mono.Time) {
+func (p *peer) scheduleAck(at mono.Time, ticks *tickSchedule) {
 	if at < p.recv.acks.dueAt {
 		p.recv.acks.dueAt = at
-		e.markActive(p, at)
+		ticks.markActive(p, at)
 	}
 }
 
@@ -56,7 +56,7 @@ func (e *Engine) scheduleAck(p *peer, at mono.Time) {
 // may acknowledge them. Without it, the engine acknowledges only at its ticks, which limits throughput.
 func (e *Engine) Streamed(now mono.Time, in Link, bytes int, fx *Effects) {
 	if p := e.links.sessionPeer(in); p != nil {
-		e.oweAck(now, p, 0, bytes)
+		p.oweAck(now, 0, bytes, &e.ticks)
 		e.reportIfDue(now, p, fx)
 	}
 }
@@ -78,7 +78,7 @@ func (e *Engine) reportAck(now mono.Time, p *peer, suffix string, fx *Effects) {
 	}
 	isBlocked := l.queuedReports >= maxQueuedReports
 	if isBlocked || p.recv.paused {
-		e.scheduleAck(p, now.Add(ackRepeatInterval))
+		p.scheduleAck(now.Add(ackRepeatInterval), &e.ticks)
 	}
 	if !isBlocked {
 		l.report(ackReportPrefix+strconv.FormatInt(p.recv.received, 10)+suffix, fx)
@@ -92,7 +92,7 @@ func (l *inbound) report(text string, fx *Effects) {
 }
 
 // handleAckReport handles an acknowledgment that has arrived on p's mailbox. text follows ackReportPrefix.
-func (e *Engine) handleAckReport(now mono.Time, p *peer, text string) {
+func (p *peer) handleAckReport(now mono.Time, text string, cfg *Config) {
 	text, isMoving := strings.CutSuffix(text, progressSuffix)
 	received, err := strconv.ParseInt(text, 10, 64)
 	if err != nil || !p.isLossless() {
@@ -103,11 +103,11 @@ func (e *Engine) handleAckReport(now mono.Time, p *peer, text string) {
 	p.liveness.check.answer(now) // a peer whose application is slow does not read the PING
 	b.ackAwaitedSince = now
 	p.liveness.mailboxSuspectSince = mono.Never
-	e.acknowledged(now, p, received)
+	p.acknowledged(now, received, cfg)
 	if isMoving {
 		b.movingReportedAt = now
 		b.progressReportedAt = now
-		e.recordAlive(now, p)
+		p.recordAlive(now, cfg)
 	}
 }
 

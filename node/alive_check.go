@@ -41,7 +41,7 @@ func (e *Engine) CheckAlive(now mono.Time, id zre.ID, since mono.Time, fx *Effec
 		return Exit, true
 	}
 	check := &p.liveness.check
-	if p.recv.paused && now.Sub(check.startedAt) >= e.answerGrace(p) {
+	if p.recv.paused && now.Sub(check.startedAt) >= p.answerGrace(e.cfg) {
 		check.answer(now) // the connection was not reset, and the answer may be among the unread messages
 	}
 	switch {
@@ -68,13 +68,13 @@ func (e *Engine) startAliveCheck(now mono.Time, p *peer, fx *Effects) {
 		e.ping(now, p, fx)
 	}
 	if !p.removed {
-		e.markActive(p, e.deadline(p))
+		e.ticks.markActive(p, e.deadline(p))
 	}
 }
 
 // evasiveAt returns the time from which p's silence counts against it.
-func (e *Engine) evasiveAt(p *peer) mono.Time {
-	at := p.liveness.lastHeard.Add(e.cfg.Evasive)
+func (p *peer) evasiveAt(cfg *Config) mono.Time {
+	at := p.liveness.lastHeard.Add(cfg.Evasive)
 	if !p.liveness.check.isPending {
 		return at
 	}

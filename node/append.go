@@ -24,7 +24,8 @@ func (e *Engine) Append(id zre.ID, content [][]byte, size int) (link Link, seq u
 	}
 	b := p.mailbox
 	isAllowed := len(content) > 0 && p.profile.limits.allows(len(content), size)
-	startsTimers := b.queue.msgs == 0 || b.unacked() == 0 && p.isLossless()
+	startsAckTimer := b.unacked() == 0 && p.isLossless()
+	startsTimers := b.queue.msgs == 0 || startsAckTimer
 	needsControl := p.needsFiller(b) || p.msgsBeforePing(2) < 2
 	if startsTimers || needsControl || !isAllowed || !b.queue.hasRoom(size+headerAllowance, &e.cfg.Limits) {
 		return 0, 0, false
@@ -52,7 +53,7 @@ func (e *Engine) AppendAll(now mono.Time, id zre.ID, messages [][][]byte) (link 
 	}
 	b := p.mailbox
 	most := max(0, p.msgsBeforePing(len(messages)+1)-1) // Do sends the message that a PING follows
-	n, size := e.shortSeries(b, messages[:most])
+	n, size := b.shortSeries(messages[:most], &e.cfg.Limits)
 	if n == 0 {
 		return 0, 0, 0
 	}
@@ -64,10 +65,10 @@ func (e *Engine) AppendAll(now mono.Time, id zre.ID, messages [][][]byte) (link 
 		size = e.appended.Bytes
 	}
 	if b.queue.msgs == 0 {
-		e.markActive(p, now.Add(e.cfg.SlowPeer))
+		e.ticks.markActive(p, now.Add(e.cfg.SlowPeer))
 	}
 	b.lastSeq += uint16(n)
-	e.countSent(now, p, n)
+	p.countSent(now, n, &e.ticks)
 	b.ledger.noteOwnSeries(messages[:n])
 	b.queue.add(now, n, size)
 	return b.link, first, n
@@ -84,13 +85,13 @@ func (e *Engine) Appended() *backlog.Wire {
 
 // mayAppend reports whether messages to p, which may be nil, need no check but those of size and room.
 func (e *Engine) mayAppend(p *peer) bool {
-	return p != nil && p.session == sessionOpen && !e.closing() && !p.mailbox.credit.limited && !e.isLedgerFull(p)
+	return p != nil && p.session == sessionOpen && !e.closing() && !p.mailbox.credit.limited && !p.isLedgerFull(e.cfg)
 }
 
 // shortSeries returns how many of the first messages are short and have room in b, before the
 // sequence number at which implementations differ. size is their size with headers.
-func (e *Engine) shortSeries(b *mailbox, messages [][][]byte) (n, size int) {
-	l := &e.cfg.Limits
+func (b *mailbox) shortSeries(messages [][][]byte, limits *Limits) (n, size int) {
+	l := limits
 	most := min(len(messages), l.QueueMsgs-b.queue.msgs, maxCommonSeq-int(b.lastSeq))
 	for n < most {
 		content := messages[n]

@@ -56,13 +56,13 @@ func (e *Engine) readMailbox(now mono.Time, in *Read, fx *Effects) {
 				e.noteOwnID(at.String()+", according to peer "+d.peer.id.String()[:6], fx)
 			}
 		case wantsReverse && isCurrent:
-			e.reverseRequested(now, d.peer, request)
+			d.peer.reverseRequested(now, request, e.cfg, &e.ticks)
 		case isAck && isCurrent:
-			e.handleAckReport(now, d.peer, ack)
+			d.peer.handleAckReport(now, ack, e.cfg)
 		case d.mailbox.credit.update(m.Node) && isCurrent:
 			d.mailbox.readingReportedAt = now
 			d.mailbox.progressReportedAt = now
-			e.recordAlive(now, d.peer)
+			d.peer.recordAlive(now, e.cfg)
 		}
 	}
 	if isCurrent && d.peer.heldShouts != nil {

@@ -28,20 +28,20 @@ func (c *beaconClock) startBurst(now mono.Time, gap time.Duration) {
 
 // advertiseSoon starts a burst of beacons.
 func (e *Engine) advertiseSoon(now mono.Time) {
-	e.beaconClock.startBurst(now, e.beaconSpacing())
-	e.wake(e.beaconClock.nextAt)
+	e.beaconClock.startBurst(now, e.timing().beaconSpacing())
+	e.ticks.wake(e.beaconClock.nextAt)
 }
 
 // beaconSpacing returns the minimum time between two beacons. It grows with the mesh, because all
 // nodes receive every beacon. A new node is dialed in response to its own beacon, and does not need
 // to receive ours.
-func (e *Engine) beaconSpacing() time.Duration {
-	return max(minBeaconInterval, min(minBeaconIntervalPerPeer*time.Duration(len(e.peers.sorted)), e.cfg.Interval))
+func (t timing) beaconSpacing() time.Duration {
+	return max(minBeaconInterval, min(minBeaconIntervalPerPeer*time.Duration(t.peers), t.cfg.Interval))
 }
 
 // tickBeacons sends a beacon if one is due. RFC 36, "Node Discovery and Presence".
 func (e *Engine) tickBeacons(now mono.Time, fx *Effects) {
-	if !e.sendsBeacons() {
+	if !e.cfg.sendsBeacons() {
 		return
 	}
 	c := &e.beaconClock
@@ -50,12 +50,12 @@ func (e *Engine) tickBeacons(now mono.Time, fx *Effects) {
 		c.sentAt = now
 		gap := e.idleBeaconInterval(now)
 		if c.burstLeft > 1 {
-			gap = min(gap, e.beaconSpacing()*time.Duration(4-c.burstLeft))
+			gap = min(gap, e.timing().beaconSpacing()*time.Duration(4-c.burstLeft))
 		}
 		c.burstLeft = max(0, c.burstLeft-1)
 		c.nextAt = now.Add(gap)
 	}
-	e.wake(c.nextAt)
+	e.ticks.wake(c.nextAt)
 }
 
 // idleBeaconInterval returns the time to the next beacon while nothing changes: Interval, or

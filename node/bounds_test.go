@@ -27,11 +27,12 @@ const (
 var tableBounds = map[string]int{
 	"peerTable.byID": fewPeers, "peerTable.sorted": fewPeers, "tickSchedule.duePeers": fewPeers,
 	"Engine.ports": 1 << 16, "linkTable.outbound": 3*fewPeers + maxStatics, "linkTable.inbound": fewConns,
-	"Engine.slowPeers": fewPeers, "Engine.postponed": fewPeers, "Engine.scratchPeers": fewPeers, "flushState.unconfirmed": fewPeers,
+	"Engine.slowPeers": fewPeers, "introducer.postponed": fewPeers, "Engine.scratchPeers": fewPeers, "flushState.unconfirmed": fewPeers,
 	"linkTable.awaitingHello": 2*fewConns + maxAwaitingHello + 1,
-	"duplicateDetector.runs":  maxRuns, "duplicateDetector.rivals": maxRuns, "joinedGroups.names": 2, "Engine.hostAddrs": 1, "nameAddrs.all": maxStatics,
+	"duplicateDetector.runs":  maxRuns, "duplicateDetector.rivals": maxRuns, "joinedGroups.names": 2, "localHost.addrs": 1, "nameAddrs.all": maxStatics,
 	"Engine.statics": 1,
-	"Engine.members": memberships, "elections.byGroup": memberships + 1, "elections.sorted": memberships + 1, "elections.dirty": memberships + 1,
+	"Engine.members": memberships, "groupView.members": memberships,
+	"elections.byGroup": memberships + 1, "elections.sorted": memberships + 1, "elections.dirty": memberships + 1,
 	"election.contenders": fewPeers, "election.newMembers": fewPeers, "wave.voters": fewPeers,
 
 	"addresses.beacons": maxBeaconAddrs, "addresses.offered": 2 + maxOffered, "addresses.hints": 2 + maxDialRelays, "hint.endpoints": maxBeaconAddrs,
@@ -41,7 +42,7 @@ var tableBounds = map[string]int{
 
 	"leafState.deferred": maxDeferredBeacons, "leafState.others": fewPeers,
 
-	"Engine.featureHeaders": 2, "Engine.listenerPorts": maxListeners, "introductionIndex.relays": fewPeers, "Engine.toIntroduce": fewPeers,
+	"helloBuilder.featureHeaders": 2, "Engine.listenerPorts": maxListeners, "introductionIndex.relays": fewPeers, "introducer.queued": fewPeers,
 	"pathExtra.introductions": fewPeers, "pathExtra.listenerPorts": maxListeners, "introduction.endpoints": maxOffered,
 }
 

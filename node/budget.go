@@ -29,24 +29,30 @@ const (
 	introductionCost = 2 << 10
 )
 
+// budget tracks the memory and the work that the peers of each owner cause.
+type budget struct {
+	limit      int64            // how many bytes the announcements of one owner's nodes may use
+	ownerBytes fairshare.Ledger // sum of peer.charge for each owner
+	work       fairshare.Meter  // the CPU time for introductions and election waves
+}
+
+func newBudget(cfg *Config) budget {
+	return budget{limit: minOwnerBudget * int64(max(1, cfg.Limits.Groups/DefaultGroups))}
+}
+
 // charge is a peer's share of its owner's budget.
 type charge struct {
 	owner fairshare.Owner // the sender of the peer's last HELLO; zero before the first
-	bytes int             // included in Engine.ownerBytes
+	bytes int             // included in budget.ownerBytes
 }
 
-// ownerOf returns who runs the node that sends on l: its key in a secure mesh, and otherwise the source
+// owner returns who runs the node that sends on l: its key in a secure mesh, and otherwise the source
 // of its connection, or the relay that forwards it.
-func (e *Engine) ownerOf(l *inbound) fairshare.Owner {
-	if l.path == Relayed && !e.secure() {
+func (l *inbound) owner(cfg *Config) fairshare.Owner {
+	if l.path == Relayed && !cfg.secure() {
 		return fairshare.Owner(l.relay[:]) // no address has that length
 	}
 	return fairshare.OwnerOf(l.key, l.remote)
-}
-
-// ownerBudget returns how many bytes the announcements of one owner's nodes may use.
-func (e *Engine) ownerBudget() int64 {
-	return minOwnerBudget * int64(max(1, e.cfg.Limits.Groups/DefaultGroups))
 }
 
 // announcedBytes estimates the memory that a peer's name, headers and groups use.
@@ -61,46 +67,45 @@ func announcedBytes(name string, headers zre.Headers, groups []string) int {
 	return bytes
 }
 
-// fitsBudget reports whether the nodes of o may use that many more bytes.
-func (e *Engine) fitsBudget(o fairshare.Owner, bytes int) bool {
-	return e.ownerBytes.Held(o)+int64(bytes) <= e.ownerBudget()
+// fits reports whether the nodes of o may use that many more bytes.
+func (b *budget) fits(o fairshare.Owner, bytes int) bool {
+	return b.ownerBytes.Held(o)+int64(bytes) <= b.limit
 }
 
-// helloFitsBudget reports whether there is room for h in place of its sender's last HELLO.
-func (e *Engine) helloFitsBudget(l *inbound, h *zre.Hello) bool {
-	o := e.ownerOf(l)
+// fitsHello reports whether o has room for h in place of the last HELLO of p, which is nil for a new node.
+func (b *budget) fitsHello(o fairshare.Owner, p *peer, h *zre.Hello) bool {
 	bytes := announcedBytes(h.Name, h.Headers, h.Groups)
 	if bytes <= nodeAllowance {
 		return true
 	}
-	if p := e.peers.get(l.id); p != nil && p.charge.owner == o {
+	if p != nil && p.charge.owner == o {
 		bytes -= announcedBytes(p.profile.name, p.profile.headers, p.profile.groups)
 	}
-	return e.fitsBudget(o, bytes)
+	return b.fits(o, bytes)
 }
 
-// joinFitsBudget reports whether there is room for p's membership in another group.
-func (e *Engine) joinFitsBudget(p *peer, group string) bool {
+// fitsJoin reports whether there is room for p's membership in another group.
+func (b *budget) fitsJoin(p *peer, group string) bool {
 	bytes := groupOverhead + len(group)
-	return p.charge.bytes+bytes <= nodeAllowance || e.fitsBudget(p.charge.owner, bytes)
+	return p.charge.bytes+bytes <= nodeAllowance || b.fits(p.charge.owner, bytes)
 }
 
 // chargeTo charges o, in place of p's previous owner, for what p has announced. It must be called
 // whenever that changes.
-func (e *Engine) chargeTo(o fairshare.Owner, p *peer) {
-	e.refund(p)
+func (b *budget) chargeTo(o fairshare.Owner, p *peer) {
+	b.refund(p)
 	bytes := announcedBytes(p.profile.name, p.profile.headers, p.profile.groups)
 	bytes += introductionCost * len(p.introductions())
 	p.charge = charge{owner: o, bytes: bytes}
-	e.ownerBytes.Add(o, int64(bytes))
+	b.ownerBytes.Add(o, int64(bytes))
 }
 
 // updateCharge is chargeTo for an unchanged owner.
-func (e *Engine) updateCharge(p *peer) { e.chargeTo(p.charge.owner, p) }
+func (b *budget) updateCharge(p *peer) { b.chargeTo(p.charge.owner, p) }
 
 // refund returns p's share to the budget of its owner.
-func (e *Engine) refund(p *peer) {
-	e.ownerBytes.Add(p.charge.owner, -int64(p.charge.bytes))
+func (b *budget) refund(p *peer) {
+	b.ownerBytes.Add(p.charge.owner, -int64(p.charge.bytes))
 	p.charge.bytes = 0
 }
 
@@ -111,16 +116,16 @@ const (
 )
 
 // workDueAt returns when the owner of p may cause more work that grows with the size of the mesh.
-func (e *Engine) workDueAt(p *peer) mono.Time { return e.work.DueAt(p.charge.owner) }
+func (b *budget) workDueAt(p *peer) mono.Time { return b.work.DueAt(p.charge.owner) }
 
 // chargeWork charges the owner of p for such work.
-func (e *Engine) chargeWork(now mono.Time, p *peer, cost time.Duration, fx *Effects) {
-	if e.work.Charge(now, p.charge.owner, cost) {
-		e.note(p.id, "the nodes of one key or address cause too much work: their introductions wait, and their election waves are ignored", "", fx)
+func (b *budget) chargeWork(now mono.Time, p *peer, cost time.Duration, fx *Effects) {
+	if b.work.Charge(now, p.charge.owner, cost) {
+		fx.note(p.id, "the nodes of one key or address cause too much work: their introductions wait, and their election waves are ignored", "")
 	}
 }
 
 // overBudgetText is the text of the note about a peer that exceeds its owner's budget.
 const overBudgetText = "the nodes of one key or address have announced too many headers and groups"
 
-func (e *Engine) budgetInfo() string { return fmt.Sprintf("the limit is %d MiB", e.ownerBudget()>>20) }
+func (b *budget) limitText() string { return fmt.Sprintf("the limit is %d MiB", b.limit>>20) }

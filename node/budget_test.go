@@ -20,9 +20,9 @@ func checkCharges(e *Engine) error {
 		bytes := announcedBytes(p.profile.name, p.profile.headers, p.profile.groups) + introductionCost*len(p.introductions())
 		want.Add(p.charge.owner, int64(bytes))
 	}
-	isWrong := func(p *peer) bool { return e.ownerBytes.Held(p.charge.owner) != want.Held(p.charge.owner) }
-	if e.ownerBytes.Total() != want.Total() || slices.ContainsFunc(e.peers.sorted, isWrong) {
-		return fmt.Errorf("owners are charged %v, want %v", e.ownerBytes, want)
+	isWrong := func(p *peer) bool { return e.budget.ownerBytes.Held(p.charge.owner) != want.Held(p.charge.owner) }
+	if e.budget.ownerBytes.Total() != want.Total() || slices.ContainsFunc(e.peers.sorted, isWrong) {
+		return fmt.Errorf("owners are charged %v, want %v", e.budget.ownerBytes, want)
 	}
 	return nil
 }
@@ -67,7 +67,7 @@ func (c *crowd) greet(user byte, h zre.Hello) *Accepted {
 	high, low := byte(c.nodes>>8), byte(c.nodes)
 	in := &Accepted{Link: Link(2 * c.nodes), Peer: zre.ID{user, high, low}}
 	addr := netip.AddrFrom4([4]byte{10, user, 0, 1})
-	if c.e.secure() {
+	if c.e.cfg.secure() {
 		addr = netip.AddrFrom4([4]byte{10, user, high, low})
 		in.Key = curve.Key{user}
 		h.Headers = append(zre.Headers{{Name: zre.KeyHeader, Value: in.Key.String()}}, h.Headers...)
@@ -143,7 +143,7 @@ func TestASmallNodeFitsBesideAGreedyOneOfItsOwner(t *testing.T) {
 	for range 1000 {
 		c.greet(1, zre.Hello{Groups: largest.Groups[:2]})
 	}
-	if c.e.fitsBudget(c.e.peers.get(modest.Peer).charge.owner, 1) {
+	if c.e.budget.fits(c.e.peers.get(modest.Peer).charge.owner, 1) {
 		t.Fatal("the budget is not used up")
 	}
 	c.step(&Read{Link: modest.Link, Msgs: []zre.Msg{{Kind: zre.KindJoin, Seq: 2, Status: 1, Group: "CHAT"}}})
@@ -209,7 +209,7 @@ func TestOneOwnerCannotUseUpTheIntroductions(t *testing.T) {
 
 func TestAnIPv6NetworkIsOneOwner(t *testing.T) {
 	e := newCrowd(t, curve.Key{}).e
-	ownerAt := func(addr string) fairshare.Owner { return e.ownerOf(&inbound{remote: netip.MustParseAddr(addr)}) }
+	ownerAt := func(addr string) fairshare.Owner { return (&inbound{remote: netip.MustParseAddr(addr)}).owner(e.cfg) }
 	if ownerAt("2001:db8:0:1::1") != ownerAt("2001:db8:0:1:ffff::2") {
 		t.Error("two addresses of one /64 network have different owners")
 	}

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"math/rand/v2"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
@@ -18,14 +19,14 @@ const (
 // congestionPause returns an extra wait after a dial of p has failed. If the beacons of several
 // peers arrive while dials to them hang, the dials themselves may saturate the link. Spreading them
 // lets some through. A HELLO from the peer still triggers an immediate dial.
-func (e *Engine) congestionPause(now mono.Time, p *peer) time.Duration {
+func (t *peerTable) congestionPause(now mono.Time, p *peer, rng *rand.Rand) time.Duration {
 	took := now.Sub(p.mailbox.dialedAt)
 	p.dial.hung = took >= hungDial && !p.beaconsMissing(now, took)
 	if !p.dial.hung || p.recv.helloReceived {
 		return 0
 	}
 	hung := 0
-	for _, other := range e.peers.sorted {
+	for _, other := range t.sorted {
 		if other.dial.hung && !other.canSend() {
 			hung++
 		}
@@ -33,5 +34,5 @@ func (e *Engine) congestionPause(now mono.Time, p *peer) time.Duration {
 	if hung < congestedPeers {
 		return 0
 	}
-	return time.Duration(e.rng.Int64N(int64(min(time.Duration(hung)*took, maxCongestionPause))))
+	return time.Duration(rng.Int64N(int64(min(time.Duration(hung)*took, maxCongestionPause))))
 }

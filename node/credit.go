@@ -35,8 +35,8 @@ var noLimit = credit{refusedAt: mono.Never, shoutDeadline: mono.Never}
 
 // sendCredit sends a grant to the peer behind an inbound link. Peers that accept preambles
 // understand it.
-func (e *Engine) sendCredit(in *Credit, fx *Effects) {
-	l := e.links.inbound[in.Link]
+func (t *linkTable) sendCredit(in *Credit, fx *Effects) {
+	l := t.inbound[in.Link]
 	if l == nil {
 		return
 	}
@@ -95,7 +95,10 @@ func (e *Engine) needsCredit(b *mailbox, content [][]byte) bool {
 // lacksCredit reports whether a message has to wait for a report from p: for credit, or for an
 // acknowledgment that makes room in the ledger. Any remaining credit admits one message of any size.
 func (e *Engine) lacksCredit(p *peer, content [][]byte) bool {
-	return e.isLedgerFull(p) || e.needsCredit(p.mailbox, content) && p.mailbox.credit.isUsedUp()
+	if p.isLedgerFull(e.cfg) {
+		return true
+	}
+	return e.needsCredit(p.mailbox, content) && p.mailbox.credit.isUsedUp()
 }
 
 func (c *credit) isUsedUp() bool { return c.msgs <= 0 || c.bytes <= 0 }
@@ -114,13 +117,13 @@ func (e *Engine) refuseWithoutCredit(now mono.Time, p *peer, content [][]byte) b
 		return false
 	}
 	p.mailbox.credit.refusedAt = p.mailbox.credit.refusedAt.Min(now)
-	e.markActive(p, p.mailbox.overflowAt(&e.cfg))
+	e.ticks.markActive(p, p.mailbox.overflowAt(e.cfg))
 	return true
 }
 
 // blockShout starts the timeout for a peer whose lack of credit delays other peers.
 func (e *Engine) blockShout(now mono.Time, p *peer) {
-	timeout := e.slowPeers.timeout(now, p.id, &e.cfg)
+	timeout := e.slowPeers.timeout(now, p.id, e.cfg)
 	p.mailbox.credit.shoutDeadline = p.mailbox.credit.shoutDeadline.Min(now.Add(timeout))
-	e.markActive(p, p.mailbox.overflowAt(&e.cfg))
+	e.ticks.markActive(p, p.mailbox.overflowAt(e.cfg))
 }

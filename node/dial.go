@@ -1,6 +1,7 @@
 package node
 
 import (
+	"math/rand/v2"
 	"net/netip"
 	"slices"
 	"time"
@@ -13,9 +14,9 @@ import (
 func (p *peer) needsDial() bool { return p.mailbox == nil && p.dial.nextAt == mono.Never }
 
 // scheduleDial schedules p's next dial: now, or as soon as its backoff allows.
-func (e *Engine) scheduleDial(now mono.Time, p *peer) {
+func (p *peer) scheduleDial(now mono.Time, ticks *tickSchedule) {
 	p.requestDial(now)
-	e.markActive(p, p.dial.nextAt)
+	ticks.markActive(p, p.dial.nextAt)
 }
 
 // dialNow is like scheduleDial, but starts a dial that is due without a tick. A tick checks all peers
@@ -25,7 +26,7 @@ func (e *Engine) dialNow(now mono.Time, p *peer, fx *Effects) {
 	if now >= p.dial.nextAt {
 		e.tickDial(now, p, fx)
 	}
-	e.markActive(p, e.deadline(p))
+	e.ticks.markActive(p, e.deadline(p))
 }
 
 // requestDial is scheduleDial for callers that run in a tick, which then dials.
@@ -39,12 +40,12 @@ func (p *peer) requestDial(now mono.Time) {
 // otherwise if it has no mailbox.
 func (e *Engine) tickDial(now mono.Time, p *peer, fx *Effects) {
 	to, needsReplacement := e.redialTarget(now, p)
-	if needsReplacement && now >= p.dial.allowedAt() && !e.keepsMailbox(now, p, to) {
+	if needsReplacement && now >= p.dial.allowedAt() && !p.keepsMailbox(now, to, &e.host, e.cfg) {
 		why := "the peer's beacon announces a different endpoint: dialing that endpoint"
 		if to == p.mailbox.remote {
 			why = "the peer does not answer on its connection: dialing it again"
 		}
-		e.note(p.id, why, to.String(), fx)
+		fx.note(p.id, why, to.String())
 		e.dialReplacement(now, p, []zre.Endpoint{endpointOf(to)}, fx)
 		p.dial.nextAt = mono.Never
 		return
@@ -57,15 +58,15 @@ func (e *Engine) tickDial(now mono.Time, p *peer, fx *Effects) {
 		return
 	}
 	p.nextKey()
-	if !e.mayDialHint(now, p) { // before withoutTaken, which scans all peers
+	if !e.hintLoad.mayDial(now, p, e.peers.sorted) { // before withoutTaken, which scans all peers
 		return
 	}
-	eps := e.withoutTaken(now, p, e.endpoints(p))
-	if len(eps) == 0 && len(e.relaysTo(p)) == 0 {
+	eps := e.withoutTaken(now, p, p.endpoints(e.statics))
+	if len(eps) == 0 && len(e.introduced.relaysTo(p)) == 0 {
 		return
 	}
-	e.hintLoad.dials += p.hintDialCost()
-	e.recordDial(now, p)
+	e.hintLoad.countDial(p)
+	p.dial.record(now, e.rng)
 	p.mailbox = e.dialLink(now, eps, &outbound{peer: p}, fx)
 }
 
@@ -75,27 +76,27 @@ func (e *Engine) redialTarget(now mono.Time, p *peer) (netip.AddrPort, bool) {
 	if p.isIndirect() {
 		return netip.AddrPort{}, false
 	}
-	if to, ok := e.migrationTarget(now, p); ok {
+	if to, ok := p.migrationTarget(now, e.cfg); ok {
 		return to, true
 	}
 	if to, ok := e.migrateToHint(now, p); ok {
 		return to, true
 	}
-	return e.suspectTarget(now, p)
+	return p.suspectTarget(now, e.cfg)
 }
 
 // resetBackoff shortens the backoff of a peer whose session is stable.
-func (p *peer) resetBackoff(now mono.Time) {
-	if now.Sub(p.dial.lastAt) > 2*dialBackoffMax {
-		p.dial.backoff = dialBackoff
+func (d *dialState) resetBackoff(now mono.Time) {
+	if now.Sub(d.lastAt) > 2*dialBackoffMax {
+		d.backoff = dialBackoff
 	}
 }
 
-// recordDial lengthens the backoff. A session that lasts shortens it again, see resetBackoff.
-func (e *Engine) recordDial(now mono.Time, p *peer) {
-	p.dial.lastAt = now
-	p.dial.backoff = min(2*p.dial.backoff, dialBackoffMax)
-	p.dial.backoff -= time.Duration(e.rng.Int64N(int64(p.dial.backoff/4) + 1))
+// record lengthens the backoff. A session that lasts shortens it again, see resetBackoff.
+func (d *dialState) record(now mono.Time, rng *rand.Rand) {
+	d.lastAt = now
+	d.backoff = min(2*d.backoff, dialBackoffMax)
+	d.backoff -= time.Duration(rng.Int64N(int64(d.backoff/4) + 1))
 }
 
 // up handles a dial that has completed its handshake. What follows depends on why it was dialed.
@@ -105,8 +106,8 @@ func (e *Engine) up(now mono.Time, in *Up, fx *Effects) {
 		return // the dial was dropped, and its Close is in flight
 	}
 	d.mailbox.connected(in)
-	d.mailbox.localWasOurs = e.ownsAddr(d.mailbox.local)
-	e.notePorts(d)
+	d.mailbox.localWasOurs = e.host.ownsAddr(d.mailbox.local)
+	e.ports.noteLink(d)
 	if d.static != nil && d.peer == nil {
 		e.upStatic(now, d.static, in, fx)
 		return
@@ -148,20 +149,15 @@ func (e *Engine) up(now mono.Time, in *Up, fx *Effects) {
 // wrongPeer handles a dial that has led to another node, which uses the port now. If p's
 // mailbox broke there, p is gone. Otherwise p may be at another address.
 func (e *Engine) wrongPeer(now mono.Time, p *peer, b *mailbox, found zre.ID, fx *Effects) {
-	e.note(p.id, "another node answers at this peer's endpoint", short(found)+" at "+b.remote.String(), fx)
+	fx.note(p.id, "another node answers at this peer's endpoint", short(found)+" at "+b.remote.String())
 	if p.isResumingDirectly() && p.mailbox == b {
 		e.removePeer(now, p, ReasonReplaced, fx)
 		return
 	}
-	e.dropMailbox(b, "a different node answered at that endpoint", fx)
-	p.forgetAddr(b.remote)
-	p.dropHintsAt(b)
-	for _, s := range e.statics {
-		if s.peer == p && addrOf(s.endpoint) == b.remote {
-			s.peer = nil
-			e.retryStatic(now, s)
-		}
-	}
+	e.links.dropMailbox(b, "a different node answered at that endpoint", fx)
+	p.addrs.forgetAddr(b.remote)
+	p.addrs.dropHintsAt(b)
+	e.retryStatics(now, e.statics.releaseAt(p, b.remote)...)
 	p.addrs.offered = slices.DeleteFunc(p.addrs.offered, func(ep zre.Endpoint) bool { return addrOf(ep) == b.remote })
 	if p.replacement == b {
 		p.replacement = nil
@@ -173,7 +169,7 @@ func (e *Engine) wrongPeer(now mono.Time, p *peer, b *mailbox, found zre.ID, fx 
 	}
 	p.mailbox = nil
 	if e.canDial(p) {
-		e.scheduleDial(now, p)
+		p.scheduleDial(now, &e.ticks)
 	}
 }
 
@@ -197,9 +193,9 @@ func (e *Engine) lost(now mono.Time, in *Lost, fx *Effects) {
 		// The session stays on its mailbox. A later beacon restores the addresses that failed.
 		p.replacement = nil
 		p.dial.attempt.failed(now, d.mailbox, in)
-		e.requestReverse(p, fx)
+		e.links.requestReverse(p, fx)
 		for _, ep := range d.mailbox.endpoints {
-			p.forgetAddr(addrOf(ep))
+			p.addrs.forgetAddr(addrOf(ep))
 		}
 	case d.mailbox.open:
 		p.noteEnd(in, d.mailbox.path)
@@ -219,13 +215,13 @@ func (e *Engine) lostDial(now mono.Time, p *peer, in *Lost, fx *Effects) {
 		e.resumeDialFailed(now, p, in, fx)
 		return
 	}
-	pause := e.congestionPause(now, p) + e.crowdPause(p)
+	pause := e.peers.congestionPause(now, p, e.rng) + e.leaves.crowdPause(p)
 	p.mailbox = nil
-	e.retryStatics(now, p)
-	e.note(p.id, "cannot reach peer", in.Why, fx)
+	e.retryStatics(now, e.statics.release(p)...)
+	fx.note(p.id, "cannot reach peer", in.Why)
 	if in.Refused && !p.recv.helloReceived && len(p.addrs.hints) == 0 {
 		return // the node has exited; its next beacon causes another dial
 	}
-	p.dial.nextAt = e.retryAt(now, p).Add(pause)
-	e.markActive(p, p.dial.nextAt)
+	p.dial.nextAt = e.hintLoad.retryAt(now, p).Add(pause)
+	e.ticks.markActive(p, p.dial.nextAt)
 }

@@ -25,20 +25,20 @@ func (e *Engine) heard(now mono.Time, in *Heard, fx *Effects) {
 		return
 	}
 	var key curve.Key
-	if e.secure() {
+	if e.cfg.secure() {
 		key = b.Key
 	}
 	switch {
-	case p != nil && p.noteBeacon(addr, key, now, e.beaconTimeout()):
+	case p != nil && p.noteBeacon(addr, key, now, e.cfg.beaconTimeout()):
 		e.heardKnownAddr(now, p, addr, key, fx)
 	case b.Port == 0:
 		if p != nil {
 			e.leavingBeacon(now, p, fx)
 		}
-	case b.Secure && !e.secure():
-		e.note(b.ID, NoteSecureBeacon, addr.String(), fx)
-	case e.isOwnInbox(addr):
-		e.note(b.ID, "beacon with our own endpoint ignored", addr.String(), fx)
+	case b.Secure && !e.cfg.secure():
+		fx.note(b.ID, NoteSecureBeacon, addr.String())
+	case e.host.isOwnInbox(addr):
+		fx.note(b.ID, "beacon with our own endpoint ignored", addr.String())
 	default:
 		e.heardNewAddr(now, b.ID, addr, key, fx)
 	}
@@ -48,28 +48,28 @@ func (e *Engine) heard(now mono.Time, in *Heard, fx *Effects) {
 // nothing to do.
 func (e *Engine) heardKnownAddr(now mono.Time, p *peer, addr netip.AddrPort, key curve.Key, fx *Effects) {
 	e.addDialAddr(now, p, addr, fx)
-	source := p.beaconAddr(addr, key)
+	source := p.addrs.beaconAddr(addr, key)
 	followsGap := source.since == now
 	if followsGap {
-		e.probeSoon(now, p)
+		p.probeSoon(now, &e.ticks)
 	}
-	wasSilent := now.Sub(p.liveness.lastHeard) > e.beaconTimeout()
+	wasSilent := now.Sub(p.liveness.lastHeard) > e.cfg.beaconTimeout()
 	switch {
 	case p.needsDial():
-		e.scheduleDial(now, p)
+		p.scheduleDial(now, &e.ticks)
 	case followsGap && wasSilent && p.canSend():
 		e.beaconsReturned(now, p, fx)
-	case followsGap, e.mayHaveMoved(now, p, source):
-		e.markActive(p, mono.Never) // so that migrationTarget decides
+	case followsGap, p.mayHaveMoved(now, source, e.cfg):
+		e.ticks.markActive(p, mono.Never) // so that migrationTarget decides
 	}
 }
 
 // mayHaveMoved reports whether p's beacons from source suggest that its mailbox leads to an old address.
-func (e *Engine) mayHaveMoved(now mono.Time, p *peer, source *beaconAddr) bool {
+func (p *peer) mayHaveMoved(now mono.Time, source *beaconAddr, cfg *Config) bool {
 	if !p.canSend() || p.mailbox.remote == source.addr {
 		return false
 	}
-	return p.mailbox.remote.Port() != source.addr.Port() || e.hasLeftAddr(now, p, source)
+	return p.mailbox.remote.Port() != source.addr.Port() || p.hasLeftAddr(now, source, cfg)
 }
 
 // heardNewAddr handles the first beacon of the node id from addr.
@@ -77,12 +77,12 @@ func (e *Engine) heardNewAddr(now mono.Time, id zre.ID, addr netip.AddrPort, key
 	greeted := e.evict(now, addr, id, curve.Key{}, fx)
 	p := e.peerOrNew(now, id, fx)
 	if p == nil {
-		e.dropMailbox(greeted, "too many peers", fx)
+		e.links.dropMailbox(greeted, "too many peers", fx)
 		return
 	}
 	p.addBeaconAddr(addr, key, now)
 	e.ports.note(addr.Port(), p.id)
-	e.reviseIntroduction(p, addr)
+	e.relay.revise(p, addr)
 	e.adoptGreeted(now, p, greeted, fx)
 	if e.adoptStatic(now, p, fx) {
 		return
@@ -117,14 +117,14 @@ func (e *Engine) discover(now mono.Time, id zre.ID, fx *Effects) *peer {
 // addPeer is like discover, but sends no beacon.
 func (e *Engine) addPeer(now mono.Time, id zre.ID, fx *Effects) *peer {
 	if len(e.peers.sorted) >= e.cfg.Limits.Peers {
-		e.note(id, "peer ignored: Limits.Peers is reached", "", fx)
+		fx.note(id, "peer ignored: Limits.Peers is reached", "")
 		return nil
 	}
 	p := newPeer(id)
 	p.liveness.lastHeard = now
-	e.allowForCrowd(now, p)
+	e.leaves.allowForCrowd(now, p)
 	e.peers.add(p)
-	e.wake(e.deadline(p))
+	e.ticks.wake(e.deadline(p))
 	return p
 }
 
@@ -135,8 +135,8 @@ func (e *Engine) leavingBeacon(now mono.Time, p *peer, fx *Effects) {
 		e.removePeer(now, p, ReasonGoodbye, fx)
 		return
 	}
-	p.deadlines.leave = p.deadlines.leave.Min(e.leaveDeadline(now, p))
-	e.markActive(p, p.deadlines.leave)
+	p.deadlines.leave = p.deadlines.leave.Min(p.leaveDeadline(now, e.cfg))
+	e.ticks.markActive(p, p.deadlines.leave)
 }
 
 // evict removes the peers that were previously at addr. An endpoint belongs to one node, and the
@@ -151,14 +151,14 @@ func (e *Engine) evict(now mono.Time, addr netip.AddrPort, except zre.ID, key cu
 	for i := 0; i < len(e.peers.sorted); i++ {
 		q := e.peers.sorted[i]
 		hasSameKey := q.keyBound && q.key == key
-		isProtected := e.secure() && !hasSameKey
+		isProtected := e.cfg.secure() && !hasSameKey
 		if q.id == except || !q.mayBeAt(addr) || isProtected {
 			continue
 		}
-		e.note(q.id, "another node is using this peer's endpoint", addr.String(), fx)
+		fx.note(q.id, "another node is using this peer's endpoint", addr.String())
 		isUnidentified := !q.recv.helloReceived && !q.profile.isGoZyre // so the new node may have our HELLO
 		if isUnidentified && q.canSend() && q.mailbox.remote == addr {
-			e.dropMailbox(greeted, "duplicate HELLO", fx)
+			e.links.dropMailbox(greeted, "duplicate HELLO", fx)
 			greeted = q.mailbox
 			q.mailbox = nil
 		}
@@ -173,7 +173,7 @@ func (e *Engine) adoptGreeted(now mono.Time, p *peer, b *mailbox, fx *Effects) {
 	switch {
 	case b == nil:
 	case p.mailbox != nil:
-		e.dropMailbox(b, "peer's mailbox endpoint has changed", fx)
+		e.links.dropMailbox(b, "peer's mailbox endpoint has changed", fx)
 	default:
 		p.mailbox = b
 		p.hello.sentAt = now
@@ -182,29 +182,15 @@ func (e *Engine) adoptGreeted(now mono.Time, p *peer, b *mailbox, fx *Effects) {
 	}
 }
 
-// isOwnInbox reports whether addr is our own inbox. It ignores zones, which HELLO does not
-// have.
-func (e *Engine) isOwnInbox(addr netip.AddrPort) bool {
-	if addr.Port() != e.cfg.Port {
-		return false
-	}
-	for _, own := range e.hostAddrs {
-		if own.Addr().Unmap() == addr.Addr().WithZone("") {
-			return true
-		}
-	}
-	return false
-}
-
 // endpointTaken reports whether addr belongs to this node or to a peer other than id.
 func (e *Engine) endpointTaken(addr netip.AddrPort, id zre.ID) bool {
-	if e.isOwnInbox(addr) {
+	if e.host.isOwnInbox(addr) {
 		return true
 	}
 	if !addr.IsValid() || e.ports.free(addr.Port(), id) {
 		return false
 	}
-	return slices.ContainsFunc(e.peers.sorted, func(q *peer) bool { return q.id != id && q.mayBeAt(addr) && e.isVerified(q) })
+	return slices.ContainsFunc(e.peers.sorted, func(q *peer) bool { return q.id != id && q.mayBeAt(addr) && q.isVerified(e.cfg) })
 }
 
 // addrsChanged handles a change of this host's addresses. Beacons are sent from the new ones
@@ -212,13 +198,13 @@ func (e *Engine) endpointTaken(addr netip.AddrPort, id zre.ID) bool {
 // parallel with the old ones, and pending dials restart. If the host has no address at all, nothing
 // happens, because it may get its old address back.
 func (e *Engine) addrsChanged(now mono.Time, in *Addrs, fx *Effects) {
-	if slices.Equal(e.hostAddrs, in.Own) {
+	if slices.Equal(e.host.addrs, in.Own) {
 		return
 	}
-	replaced := len(e.hostAddrs) == 0 || slices.ContainsFunc(e.hostAddrs, func(a netip.Prefix) bool { return !slices.Contains(in.Own, a) })
-	e.hostAddrs = slices.Clone(in.Own)
+	replaced := len(e.host.addrs) == 0 || slices.ContainsFunc(e.host.addrs, func(a netip.Prefix) bool { return !slices.Contains(in.Own, a) })
+	e.host.addrs = slices.Clone(in.Own)
 	e.advertiseSoon(now)
-	if len(e.hostAddrs) == 0 {
+	if len(e.host.addrs) == 0 {
 		return
 	}
 	for _, p := range e.peers.sorted {
@@ -236,25 +222,20 @@ func (e *Engine) addrsChanged(now mono.Time, in *Addrs, fx *Effects) {
 // redialIfAddrGone dials a replacement if p's mailbox uses an address that this host has lost. A relayed
 // mailbox follows its relay instead: the driver closes it when that has moved.
 func (e *Engine) redialIfAddrGone(now mono.Time, p *peer, fx *Effects) {
-	e.probeSoon(now, p)
+	p.probeSoon(now, &e.ticks)
 	b := p.mailbox
 	if b.path == Relayed {
 		return
 	}
-	if e.ownsAddr(b.local) {
+	if e.host.ownsAddr(b.local) {
 		b.localWasOurs = true
 	}
-	e.cancelTakeover(p, fx)
-	if e.hasLostLocalAddr(b) && p.replacement == nil {
-		e.note(p.id, "our address has changed: dialing again", b.local.String(), fx)
+	e.links.cancelTakeover(p, &e.host, fx)
+	if e.host.hasLostLocalAddr(b) && p.replacement == nil {
+		fx.note(p.id, "our address has changed: dialing again", b.local.String())
 		e.dialReplacement(now, p, []zre.Endpoint{endpointOf(b.remote)}, fx)
-		e.markActive(p, mono.Never)
+		e.ticks.markActive(p, mono.Never)
 	}
-}
-
-// ownsAddr reports whether addr belongs to this host.
-func (e *Engine) ownsAddr(addr netip.Addr) bool {
-	return slices.ContainsFunc(e.hostAddrs, func(p netip.Prefix) bool { return p.Addr().Unmap() == addr })
 }
 
 // endpointOf converts an address to an endpoint.

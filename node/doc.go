@@ -15,6 +15,19 @@
 // To read the code, start with session.go, which describes the states of a session (dialing, open,
 // resuming, changing paths and closed), and leads to the file for each transition.
 //
+// Engine routes the inputs, keeps the peer table, and runs the sessions. The other rules are in state
+// machines that own their state and cannot reach Engine, which acts on their results:
+//
+//	state machine      file             Engine's side   decides
+//	elections          election.go      group.go        the leader of each group
+//	introducer         relay.go         introduce.go    whom a relay introduces to whom
+//	introductionIndex  introduction.go  introduce.go    which relays lead to a peer
+//	staticTable        static.go        static_dial.go  which configured endpoints to dial
+//	hintLoad           hint_load.go     hints.go        how many unconfirmed peers to keep and dial
+//	leafState          leaf.go          leaf_dial.go    how many leaves there are, and when a leaf dials
+//
+// A rule about only one peer, mailbox or link is a method of that type.
+//
 // Append, AppendAll and Stream are faster forms of Do and Step for streams of messages. They
 // handle only the common case, and otherwise do nothing.
 //

@@ -51,30 +51,30 @@ func incarnationOf(h *zre.Hello) (uint64, bool) {
 // checkIncarnation finds two nodes with one ID. A node that is restarted never returns to an
 // earlier incarnation, so two incarnations that alternate belong to two nodes. They replace each other,
 // so each gets a report in turn.
-func (e *Engine) checkIncarnation(l *inbound, h *zre.Hello, at zre.Endpoint, fx *Effects) {
+func (d *duplicateDetector) checkIncarnation(l *inbound, h *zre.Hello, at zre.Endpoint, fx *Effects) {
 	id := l.id
 	incarnation, ok := incarnationOf(h)
 	if !ok {
 		return
 	}
-	i := slices.IndexFunc(e.duplicates.runs, func(r idRun) bool { return r.id == id && r.incarnation == incarnation })
+	i := slices.IndexFunc(d.runs, func(r idRun) bool { return r.id == id && r.incarnation == incarnation })
 	if i >= 0 {
-		for _, later := range slices.Backward(e.duplicates.runs[i+1:]) {
+		for _, later := range slices.Backward(d.runs[i+1:]) {
 			if later.id == id {
-				e.note(id, NoteDuplicateID, later.endpoint.String()+" and "+at.String(), fx)
+				fx.note(id, NoteDuplicateID, later.endpoint.String()+" and "+at.String())
 				if announcesAcks(h.Headers) {
 					l.reportDuplicate(later.endpoint.String(), fx)
 				}
 				break
 			}
 		}
-	} else if len(e.duplicates.runs) == maxRuns {
+	} else if len(d.runs) == maxRuns {
 		i = 0
 	}
 	if i >= 0 {
-		e.duplicates.runs = slices.Delete(e.duplicates.runs, i, i+1)
+		d.runs = slices.Delete(d.runs, i, i+1)
 	}
-	e.duplicates.runs = append(e.duplicates.runs, idRun{id, incarnation, at})
+	d.runs = append(d.runs, idRun{id, incarnation, at})
 }
 
 // refuseRival refuses a HELLO whose ID belongs to a peer with another key. If its sender is a clone of that
@@ -82,7 +82,7 @@ func (e *Engine) checkIncarnation(l *inbound, h *zre.Hello, at zre.Endpoint, fx 
 func (e *Engine) refuseRival(now mono.Time, l *inbound, h *zre.Hello, fx *Effects) {
 	p := e.peers.get(l.id)
 	incarnation, keepsID := incarnationOf(h)
-	offered := e.offeredOn(l, h)
+	offered := l.offered(h, &e.host)
 	mayBePreviousRun := l.link < p.recv.link
 	isRival := keepsID && len(offered) > 0 && !mayBePreviousRun && p.isConnected()
 	if !isRival || !e.duplicates.rivals.see(now, rival{l.id, l.key, incarnation}, &p.pings) {
@@ -92,7 +92,7 @@ func (e *Engine) refuseRival(now mono.Time, l *inbound, h *zre.Hello, fx *Effect
 		}
 		return
 	}
-	e.note(l.id, naming.NoteSharedID, p.profile.endpoint+" and "+offered[0].String(), fx)
+	fx.note(l.id, naming.NoteSharedID, p.profile.endpoint+" and "+offered[0].String())
 	if ofPeer := e.links.inbound[p.recv.link]; ofPeer != nil && p.isLossless() {
 		ofPeer.reportDuplicate(offered[0].String(), fx)
 	}
@@ -121,15 +121,15 @@ type ownIDHeard struct {
 // single one may be left over from before a restart, or come from an address that is new to this
 // host.
 func (e *Engine) heardOwnID(now mono.Time, from netip.AddrPort, fx *Effects) {
-	if from.Port() == 0 || len(e.hostAddrs) == 0 || e.isOwnInbox(from) {
+	if from.Port() == 0 || len(e.host.addrs) == 0 || e.host.isOwnInbox(from) {
 		return
 	}
 	h := &e.duplicates.ownIDHeard
-	if now.Sub(h.last) > e.beaconTimeout() {
+	if now.Sub(h.last) > e.cfg.beaconTimeout() {
 		h.since = now
 	}
 	h.last = now
-	if now.Sub(h.since) >= e.beaconTimeout() {
+	if now.Sub(h.since) >= e.cfg.beaconTimeout() {
 		h.since = now
 		e.noteOwnID(endpointOf(from).String(), fx)
 	}
@@ -139,7 +139,7 @@ func (e *Engine) heardOwnID(now mono.Time, from netip.AddrPort, fx *Effects) {
 // left from before a restart, so the endpoint is dialed: another node that has the ID answers
 // with it.
 func (e *Engine) foundOwnID(now mono.Time, in *Found) {
-	i := slices.IndexFunc(in.Endpoints, e.isDialable)
+	i := slices.IndexFunc(in.Endpoints, e.host.isDialable)
 	matchesSecurity := in.Key.IsZero() == e.cfg.Key.IsZero()
 	if i < 0 || now < e.duplicates.ownIDDialAt || !matchesSecurity {
 		return
@@ -150,26 +150,21 @@ func (e *Engine) foundOwnID(now mono.Time, in *Found) {
 	}
 	s := newStaticEndpoint(Target{Endpoint: in.Endpoints[i], Key: in.Key})
 	s.hasOwnID = true
-	if e.dialingPeer(s) != nil {
+	if s.dialingPeer(e.peers.sorted) != nil {
 		return
 	}
 	s.dialAt = now
 	e.duplicates.ownIDDialAt = now.Add(staticBackoffMax)
 	e.statics = append(e.statics, s)
-	e.wake(now)
+	e.ticks.wake(now)
 }
 
-// forgetStatic removes a static endpoint that foundOwnID has added.
-func (e *Engine) forgetStatic(s *staticEndpoint) {
-	e.statics = slices.DeleteFunc(e.statics, func(other *staticEndpoint) bool { return other == s })
-}
-
-// isSelfEndpoint reports whether a static endpoint where this node's ID answers is this node,
+// leadsToThisNode reports whether a static endpoint where this node's ID answers is this node,
 // and not another one that has the ID too.
-func (e *Engine) isSelfEndpoint(s *staticEndpoint, in *Up) bool {
-	sameHost := in.Local.Addr() == in.Remote.Addr() || e.ownsAddr(in.Remote.Addr().Unmap())
-	isOwnInbox := sameHost && in.Remote.Port() == e.cfg.Port
-	return isOwnInbox || slices.Contains(e.cfg.Advertise, s.endpoint)
+func (s *staticEndpoint) leadsToThisNode(in *Up, host *localHost, cfg *Config) bool {
+	sameHost := in.Local.Addr() == in.Remote.Addr() || host.ownsAddr(in.Remote.Addr().Unmap())
+	isOwnInbox := sameHost && in.Remote.Port() == cfg.Port
+	return isOwnInbox || slices.Contains(cfg.Advertise, s.endpoint)
 }
 
 func (e *Engine) noteOwnID(other string, fx *Effects) {
@@ -177,5 +172,5 @@ func (e *Engine) noteOwnID(other string, fx *Effects) {
 	if eps := e.Endpoints(); len(eps) > 0 {
 		own = eps[0].String()
 	}
-	e.note(e.cfg.ID, NoteOwnID, own+" and "+other, fx)
+	fx.note(e.cfg.ID, NoteOwnID, own+" and "+other)
 }

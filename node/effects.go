@@ -115,6 +115,16 @@ const NoteSecureBeacon = "beacon of a secure node ignored: this node has no secu
 // node without security.
 const NotePlainBeacon = "beacon without a key ignored: this node talks to secure nodes only"
 
+// note adds a log line.
+func (fx *Effects) note(id zre.ID, text, info string) {
+	fx.Notes = append(fx.Notes, Note{Peer: id, Text: text, Info: info})
+}
+
+// hintExpired notifies the driver that the hints for a peer did not lead to a connection.
+func (fx *Effects) hintExpired(id zre.ID) {
+	fx.Lapses = append(fx.Lapses, HintExpired{Peer: id})
+}
+
 // Reset empties fx and keeps its memory.
 func (fx *Effects) Reset() {
 	clear(fx.Events) // release the application's data

@@ -2,6 +2,7 @@ package node
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/zre"
@@ -16,9 +17,10 @@ import (
 // the group. Members that run other implementations need a wave.
 type election struct {
 	group    string
-	dirty    bool      // it is listed in elections.dirty, and awaits reviewElections
-	contests bool      // this node contends while it is in the group
-	since    mono.Time // when this node joined
+	view     *groupView // shared by all elections
+	dirty    bool       // it is listed in elections.dirty, and awaits review
+	contests bool       // this node contends while it is in the group
+	since    mono.Time  // when this node joined
 
 	contenders []*peer // sorted by ID, without this node
 	newMembers []*peer // members that do not know yet whether this node contends
@@ -30,11 +32,48 @@ type election struct {
 	wave wave
 }
 
-// elections holds the state of each election: in a map, and sorted by group.
+// elections is the state machine that elects the leaders of all groups. Its inputs are changes of
+// membership, votes and ticks.
 type elections struct {
+	view    groupView
 	byGroup map[string]*election
 	sorted  []*election // the same elections, so that loops have a fixed order
-	dirty   []*election // elections whose members have changed, for reviewElections
+	dirty   []*election // elections whose members have changed, for review
+}
+
+// groupView is what elections know about the groups. They only read it.
+type groupView struct {
+	self    zre.ID // this node
+	name    string // this node's name
+	joined  *joinedGroups
+	members groupMembers
+}
+
+// electionEffects lists what the engine must do after an input of elections.
+type electionEffects struct {
+	votes   []vote
+	leaders []Event // the changes of leader
+	notes   []Note
+	wakeAt  mono.Time // when tick is due at the latest; mono.Never if that has not changed
+	visits  int       // the work to charge to the sender of a vote, in units of visitTime; 0 if it is free
+}
+
+// vote is an ELECT or LEADER for one member.
+type vote struct {
+	to  *peer
+	msg *zre.Msg
+}
+
+func (out *electionEffects) send(to *peer, m *zre.Msg) { out.votes = append(out.votes, vote{to, m}) }
+
+func (out *electionEffects) wake(t mono.Time) { out.wakeAt = out.wakeAt.Min(t) }
+
+func (out *electionEffects) note(id zre.ID, text, info string) {
+	out.notes = append(out.notes, Note{Peer: id, Text: text, Info: info})
+}
+
+func newElections(view groupView) elections {
+	return elections{view: view, byGroup: map[string]*election{}}
 }
 
 func (es *elections) get(group string) *election { return es.byGroup[group] }
@@ -43,7 +82,7 @@ func (es *elections) get(group string) *election { return es.byGroup[group] }
 func (es *elections) getOrCreate(group string) *election {
 	el := es.byGroup[group]
 	if el == nil {
-		el = &election{group: group, nextLeaderAt: mono.Never, wave: idleWave()}
+		el = &election{group: group, view: &es.view, nextLeaderAt: mono.Never, wave: idleWave()}
 		es.byGroup[group] = el
 		i, _ := slices.BinarySearchFunc(es.sorted, group, compareElection)
 		es.sorted = slices.Insert(es.sorted, i, el)
@@ -51,7 +90,7 @@ func (es *elections) getOrCreate(group string) *election {
 	return el
 }
 
-// markDirty makes reviewElections check el.
+// markDirty makes review check el.
 func (es *elections) markDirty(el *election) {
 	if !el.dirty {
 		el.dirty = true
@@ -71,15 +110,13 @@ func (es *elections) prune(el *election) {
 	}
 }
 
-func compareElection(el *election, group string) int {
-	switch {
-	case el.group < group:
-		return -1
-	case el.group > group:
-		return 1
-	}
-	return 0
-}
+func compareElection(el *election, group string) int { return strings.Compare(el.group, group) }
+
+// members returns the entered peers in the group, sorted by ID.
+func (el *election) members() []*peer { return el.view.members[el.group] }
+
+// isJoined reports whether this node is in the group.
+func (el *election) isJoined() bool { return el.view.joined.contains(el.group) }
 
 // addContender adds p to the contenders.
 func (el *election) addContender(p *peer) {
@@ -96,126 +133,125 @@ func (el *election) removeContender(p *peer) {
 }
 
 // isContender reports whether id is a contender. It may be this node's.
-func (e *Engine) isContender(el *election, id zre.ID) bool {
-	if id == e.cfg.ID {
-		return e.weContend(el)
+func (el *election) isContender(id zre.ID) bool {
+	if id == el.view.self {
+		return el.weContend()
 	}
 	_, found := slices.BinarySearchFunc(el.contenders, id, comparePeer)
 	return found
 }
 
 // weContend reports whether this node is a contender.
-func (e *Engine) weContend(el *election) bool { return el.contests && e.joined.contains(el.group) }
+func (el *election) weContend() bool { return el.contests && el.isJoined() }
 
 // lowestContender returns the contender that should lead, or zero if there is none.
-func (e *Engine) lowestContender(el *election) (id zre.ID) {
+func (el *election) lowestContender() (id zre.ID) {
 	if len(el.contenders) > 0 {
 		id = el.contenders[0].id
 	}
-	weAreLowest := id.IsZero() || e.cfg.ID.Compare(id) < 0
-	if e.weContend(el) && weAreLowest {
-		id = e.cfg.ID
+	weAreLowest := id.IsZero() || el.view.self.Compare(id) < 0
+	if el.weContend() && weAreLowest {
+		id = el.view.self
 	}
 	return id
 }
 
 // memberJoined updates an election after an entered peer has joined the group.
-func (e *Engine) memberJoined(p *peer, group string) {
-	if el := e.elections.get(group); el != nil {
+func (es *elections) memberJoined(p *peer, group string) {
+	if el := es.get(group); el != nil {
 		el.newMembers = append(el.newMembers, p)
-		e.elections.markDirty(el)
+		es.markDirty(el)
 	}
 }
 
 // repeatCandidacies makes this node announce its candidacies to p again, because an ELECT may have been
 // lost with a mailbox.
-func (e *Engine) repeatCandidacies(p *peer) {
+func (es *elections) repeatCandidacies(p *peer) {
 	for _, group := range p.profile.groups {
-		if el := e.elections.get(group); el != nil && !slices.Contains(el.newMembers, p) {
+		if el := es.get(group); el != nil && !slices.Contains(el.newMembers, p) {
 			el.newMembers = append(el.newMembers, p)
-			e.elections.markDirty(el)
+			es.markDirty(el)
 		}
 	}
 }
 
 // memberLeft updates an election after a peer has left the group.
-func (e *Engine) memberLeft(p *peer, group string) {
-	el := e.elections.get(group)
+func (es *elections) memberLeft(p *peer, group string) {
+	el := es.get(group)
 	if el == nil {
 		return
 	}
 	el.removeContender(p)
 	el.wave.removeMember(p)
 	el.newMembers = slices.DeleteFunc(el.newMembers, func(q *peer) bool { return q == p })
-	e.elections.markDirty(el)
+	es.markDirty(el)
 }
 
 // joinedOwn updates an election after this node has joined the group: no member knows yet
 // whether it contends.
-func (e *Engine) joinedOwn(now mono.Time, group string) {
-	if el := e.elections.get(group); el != nil {
+func (es *elections) joinedOwn(now mono.Time, group string) {
+	if el := es.get(group); el != nil {
 		el.since = now
-		el.newMembers = slices.Clone(e.members[group])
-		e.elections.markDirty(el)
+		el.newMembers = slices.Clone(el.members())
+		es.markDirty(el)
 	}
 }
 
 // leftOwn updates an election after this node has left the group. It keeps the contenders, in
 // case this node returns.
-func (e *Engine) leftOwn(group string) {
-	if el := e.elections.get(group); el != nil {
+func (es *elections) leftOwn(group string) {
+	if el := es.get(group); el != nil {
 		el.leader = zre.ID{}
 		el.newMembers = nil
-		el.wave.removeChallenger(e.cfg.ID)
-		e.elections.markDirty(el)
+		el.wave.removeChallenger(el.view.self)
+		es.markDirty(el)
 	}
 }
 
-// reviewElections handles membership changes. It runs at the end of each call, because sending can
-// end a peer's session.
-func (e *Engine) reviewElections(now mono.Time, fx *Effects) {
-	es := &e.elections
-	for i := 0; i < len(es.dirty) && !e.stopping; i++ { // sending may add more
-		el := es.dirty[i]
+// review handles the changes of membership since its last call.
+func (es *elections) review(now mono.Time) electionEffects {
+	out := electionEffects{wakeAt: mono.Never}
+	for _, el := range es.dirty {
 		el.dirty = false
-		e.announceCandidacy(now, el, fx)
-		e.reviewWave(now, el, fx)
-		e.scheduleLeader(now, el)
+		el.announceCandidacy(now, &out)
+		el.reviewWave(now, &out)
+		el.scheduleLeader(now, &out)
 		es.prune(el)
 	}
 	clear(es.dirty)
 	es.dirty = es.dirty[:0]
+	return out
 }
 
 // announceCandidacy informs new go-zyre members that this node is a contender.
-func (e *Engine) announceCandidacy(now mono.Time, el *election, fx *Effects) {
+func (el *election) announceCandidacy(now mono.Time, out *electionEffects) {
 	newMembers := el.newMembers
 	el.newMembers = nil
-	if !e.weContend(el) || len(newMembers) == 0 {
+	if !el.weContend() || len(newMembers) == 0 {
 		return
 	}
-	m := voteMsg(zre.KindElect, el.group, e.cfg.ID)
+	m := voteMsg(zre.KindElect, el.group, el.view.self)
 	hasVoters := false
 	for _, p := range newMembers {
 		if p.profile.isGoZyre {
-			e.sendVote(now, p, m, fx)
+			out.send(p, m)
 		}
 		hasVoters = hasVoters || p.profile.votesInWaves
 	}
-	if hasVoters && e.shouldStartWave(el) {
-		e.startWave(now, el, fx)
+	if hasVoters && el.shouldStartWave() {
+		el.startWave(now, out)
 	}
 }
 
 // scheduleLeader schedules a change of leader if the wrong node leads. The change waits a
 // moment, since members often come and go together. The first node in a group waits longer, as
 // others may be about to join.
-func (e *Engine) scheduleLeader(now mono.Time, el *election) {
-	best := e.lowestContender(el)
-	if !el.leader.IsZero() && !e.isContender(el, el.leader) {
+func (el *election) scheduleLeader(now mono.Time, out *electionEffects) {
+	best := el.lowestContender()
+	if !el.leader.IsZero() && !el.isContender(el.leader) {
 		el.leader = zre.ID{}
 	}
-	if best.IsZero() || best == el.leader || !e.joined.contains(el.group) {
+	if best.IsZero() || best == el.leader || !el.isJoined() {
 		el.nextLeaderAt = mono.Never
 		return
 	}
@@ -224,60 +260,66 @@ func (e *Engine) scheduleLeader(now mono.Time, el *election) {
 	}
 	el.nextLeader = best
 	el.nextLeaderAt = now.Add(leaderSettleDelay)
-	if best == e.cfg.ID {
+	if best == el.view.self {
 		el.nextLeaderAt = max(el.nextLeaderAt, el.since.Add(loneLeaderDelay))
 	}
-	e.wake(el.nextLeaderAt)
+	out.wake(el.nextLeaderAt)
 }
 
-// tickElections announces the leaders that are due.
-func (e *Engine) tickElections(now mono.Time, fx *Effects) {
-	for _, el := range e.elections.sorted {
+// tick announces the leaders that are due, and aborts the waves that are stuck.
+func (es *elections) tick(now mono.Time) electionEffects {
+	out := electionEffects{wakeAt: mono.Never}
+	for _, el := range es.sorted {
 		if now >= el.nextLeaderAt {
 			el.nextLeaderAt = mono.Never
-			if e.lowestContender(el) != el.nextLeader {
-				continue // the contender has just left: see reviewElections
+			if el.lowestContender() != el.nextLeader {
+				continue // the contender has just left: see review
 			}
-			e.setLeader(el, el.nextLeader, fx)
-			if len(e.electorate(el)) > 0 && e.shouldStartWave(el) {
-				e.startWave(now, el, fx)
+			el.setLeader(el.nextLeader, &out)
+			if len(el.electorate()) > 0 && el.shouldStartWave() {
+				el.startWave(now, &out)
 			}
 		}
-		e.wake(el.nextLeaderAt)
-		e.tickWave(now, el, fx)
+		out.wake(el.nextLeaderAt)
+		el.tickWave(now, &out)
 	}
+	return out
 }
 
-// setLeader makes id the leader and notifies the application.
-func (e *Engine) setLeader(el *election, id zre.ID, fx *Effects) {
+// setLeader makes the contender id the leader and notifies the application.
+func (el *election) setLeader(id zre.ID, out *electionEffects) {
 	el.nextLeaderAt = mono.Never
 	if el.leader == id {
 		return
 	}
 	el.leader = id
-	ev := Event{Kind: Leader, Peer: id, Name: e.cfg.Name, Group: el.group}
-	if p := e.peers.get(id); p != nil {
-		ev.Name = p.profile.name
+	ev := Event{Kind: Leader, Peer: id, Name: el.view.name, Group: el.group}
+	if i, isPeer := slices.BinarySearchFunc(el.contenders, id, comparePeer); isPeer {
+		ev.Name = el.contenders[i].profile.name
 	}
-	fx.Events = append(fx.Events, ev)
+	out.leaders = append(out.leaders, ev)
 }
 
-// vote handles ELECT and LEADER. The sender must be in the group. This node need not be, as in
-// C.
-func (e *Engine) vote(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
+// heardVote handles ELECT and LEADER. The sender must be in the group. This node need not be, as in C.
+//
+// A vote from the electorate can restart the wave, and so cause a message to all others. The wave therefore
+// ignores it if isOverBudget is set. That cannot change the leader of a group that this node is in, and
+// tickWave ends a wave that it stalls.
+func (es *elections) heardVote(now mono.Time, p *peer, m *zre.Msg, isOverBudget bool) electionEffects {
+	out := electionEffects{wakeAt: mono.Never}
 	if _, in := slices.BinarySearch(p.profile.groups, m.Group); !in {
-		return // the sender has left meanwhile, or the message is a filler
+		return out // the sender has left meanwhile, or the message is a filler
 	}
 	id, err := zre.ParseID(m.Node)
 	if err != nil || id.IsZero() {
-		e.note(p.id, "peer announced a leader that is not a valid node ID", m.Kind.String(), fx)
-		return
+		out.note(p.id, "peer announced a leader that is not a valid node ID", m.Kind.String())
+		return out
 	}
-	if len(e.elections.sorted) >= maxElections && e.elections.get(m.Group) == nil && !e.joined.contains(m.Group) {
-		e.note(p.id, "vote ignored: too many groups have elections", "", fx)
-		return
+	if len(es.sorted) >= maxElections && es.get(m.Group) == nil && !es.view.joined.contains(m.Group) {
+		out.note(p.id, "vote ignored: too many groups have elections", "")
+		return out
 	}
-	el := e.elections.getOrCreate(m.Group)
+	el := es.getOrCreate(m.Group)
 	switch {
 	case id == p.id:
 		el.addContender(p)
@@ -286,17 +328,14 @@ func (e *Engine) vote(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
 	}
 	if !p.profile.isGoZyre {
 		p.profile.votesInWaves = true
-		e.heardWave(now, p, el, m.Kind, id, fx)
+		if !isOverBudget {
+			el.heardWave(now, p, m.Kind, id, &out)
+			out.visits = len(el.members()) + len(es.sorted) // the wave's timeout causes a tick
+		}
 	}
-	e.scheduleLeader(now, el)
-	e.elections.prune(el)
-}
-
-// sendVote sends an ELECT or LEADER if p can still receive it.
-func (e *Engine) sendVote(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
-	if p.visible() && p.canSend() {
-		e.sendControl(now, p, m, fx)
-	}
+	el.scheduleLeader(now, &out)
+	es.prune(el)
+	return out
 }
 
 // voteMsg returns a new ELECT or LEADER. The effects of one call can contain several.

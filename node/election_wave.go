@@ -3,7 +3,6 @@ package node
 import (
 	"slices"
 	"sort"
-	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/zre"
@@ -91,9 +90,9 @@ func (w *wave) end() {
 }
 
 // electorate returns the members of el's group that take part in waves.
-func (e *Engine) electorate(el *election) []*peer {
+func (el *election) electorate() []*peer {
 	var all []*peer
-	for _, p := range e.members[el.group] {
+	for _, p := range el.members() {
 		if p.profile.votesInWaves && !p.profile.isGoZyre {
 			all = append(all, p)
 		}
@@ -102,65 +101,57 @@ func (e *Engine) electorate(el *election) []*peer {
 }
 
 // mayLead reports whether id may lead: it is a member, or this node while it contends.
-func (e *Engine) mayLead(el *election, id zre.ID) bool {
-	if id == e.cfg.ID {
-		return e.weContend(el)
+func (el *election) mayLead(id zre.ID) bool {
+	if id == el.view.self {
+		return el.weContend()
 	}
-	_, found := slices.BinarySearchFunc(e.members[el.group], id, comparePeer)
+	_, found := slices.BinarySearchFunc(el.members(), id, comparePeer)
 	return found
 }
 
 // isLowest reports whether no contender is lower than id. There is no need to follow other
 // waves, because that of the lowest contender will supersede them.
-func (e *Engine) isLowest(el *election, id zre.ID) bool {
-	best := e.lowestContender(el)
+func (el *election) isLowest(id zre.ID) bool {
+	best := el.lowestContender()
 	return best.IsZero() || id.Compare(best) <= 0
 }
 
-// heardWave handles an ELECT or LEADER from a member of the electorate. Each can restart the wave, and so
-// cause a message to all others. It is therefore ignored while its sender's owner is over its work budget.
-// That cannot change the leader of a group that this node is in, and tickWave ends a wave that it stalls.
-func (e *Engine) heardWave(now mono.Time, p *peer, el *election, kind zre.Kind, id zre.ID, fx *Effects) {
-	if now < e.workDueAt(p) {
-		return
-	}
-	sends := len(fx.Sends)
+// heardWave handles an ELECT or LEADER from a member of the electorate.
+func (el *election) heardWave(now mono.Time, p *peer, kind zre.Kind, id zre.ID, out *electionEffects) {
 	if kind == zre.KindElect {
-		e.heardElect(now, p, el, id, fx)
+		el.heardElect(now, p, id, out)
 	} else {
-		e.heardLeader(now, p, el, id, fx)
+		el.heardLeader(now, p, id, out)
 	}
-	visits := len(e.members[el.group]) + len(e.elections.sorted) // the wave's timeout causes a tick
-	e.chargeWork(now, p, time.Duration(visits)*visitTime+time.Duration(len(fx.Sends)-sends)*sendTime, fx)
 }
 
 // heardElect handles an ELECT from a member of the electorate.
-func (e *Engine) heardElect(now mono.Time, p *peer, el *election, id zre.ID, fx *Effects) {
+func (el *election) heardElect(now mono.Time, p *peer, id zre.ID, out *electionEffects) {
 	w := &el.wave
 	v := w.voter(p)
 	repeats := !w.idle() && v.elect == w.challenger
 	v.elect = id
 	switch {
-	case !e.mayLead(el, id):
-		e.note(p.id, "peer nominated a node that is not a member of the group", id.String(), fx)
+	case !el.mayLead(id):
+		out.note(p.id, "peer nominated a node that is not a member of the group", id.String())
 		return
-	case !e.isLowest(el, id):
-		if e.shouldStartWave(el) {
-			e.startWave(now, el, fx)
+	case !el.isLowest(id):
+		if el.shouldStartWave() {
+			el.startWave(now, out)
 			return
 		}
 	case w.idle(), id.Compare(w.challenger) < 0, repeats && id == w.challenger && id == p.id:
-		e.follow(now, el, p, id, fx)
+		el.follow(now, p, id, out)
 	}
 	if !w.idle() {
-		e.catchUp(now, p, el, repeats, fx)
+		el.catchUp(p, repeats, out)
 	}
-	e.advance(now, el, fx)
+	el.advance(out)
 }
 
 // catchUp sends p the messages of the current wave that it is missing, either because they were not
 // sent yet or because p has restarted its election.
-func (e *Engine) catchUp(now mono.Time, p *peer, el *election, repeats bool, fx *Effects) {
+func (el *election) catchUp(p *peer, repeats bool, out *electionEffects) {
 	w := &el.wave
 	v := w.voter(p)
 	switch {
@@ -178,41 +169,41 @@ func (e *Engine) catchUp(now mono.Time, p *peer, el *election, repeats bool, fx 
 		return
 	}
 	v.sentElect = true
-	e.sendVote(now, p, voteMsg(zre.KindElect, el.group, w.challenger), fx)
+	out.send(p, voteMsg(zre.KindElect, el.group, w.challenger))
 	if w.relayed {
-		e.sendVote(now, p, voteMsg(zre.KindLeader, el.group, w.leader), fx)
+		out.send(p, voteMsg(zre.KindLeader, el.group, w.leader))
 	}
 }
 
 // shouldStartWave reports whether this node should lead, and the current wave, if any, is not
 // its own.
-func (e *Engine) shouldStartWave(el *election) bool {
-	return e.lowestContender(el) == e.cfg.ID && el.wave.challenger != e.cfg.ID
+func (el *election) shouldStartWave() bool {
+	return el.lowestContender() == el.view.self && el.wave.challenger != el.view.self
 }
 
 // follow adopts the wave of id, received from sender.
-func (e *Engine) follow(now mono.Time, el *election, sender *peer, id zre.ID, fx *Effects) {
+func (el *election) follow(now mono.Time, sender *peer, id zre.ID, out *electionEffects) {
 	w := &el.wave
 	if w.challenger == id {
 		w.end() // the same wave restarts below
 	}
-	e.sendElect(now, el, sender, id, fx)
+	el.sendElect(now, sender, id, out)
 	w.voter(sender).elect = id
 }
 
 // startWave starts a wave for this node.
-func (e *Engine) startWave(now mono.Time, el *election, fx *Effects) {
+func (el *election) startWave(now mono.Time, out *electionEffects) {
 	el.wave.end()
-	e.sendElect(now, el, nil, e.cfg.ID, fx)
+	el.sendElect(now, nil, el.view.self, out)
 }
 
 // sendElect sends ELECT to the electorate, except to the member that brought it.
-func (e *Engine) sendElect(now mono.Time, el *election, sender *peer, id zre.ID, fx *Effects) {
+func (el *election) sendElect(now mono.Time, sender *peer, id zre.ID, out *electionEffects) {
 	w := &el.wave
 	w.challenger = id
 	w.parent = sender
 	w.timeoutAt = now.Add(waveTimeout)
-	e.wake(w.timeoutAt)
+	out.wake(w.timeoutAt)
 	w.echoed = false
 	w.leader = zre.ID{}
 	w.relayed = false
@@ -222,29 +213,29 @@ func (e *Engine) sendElect(now mono.Time, el *election, sender *peer, id zre.ID,
 		w.voters[i].leader = zre.ID{}
 	}
 	m := voteMsg(zre.KindElect, el.group, id)
-	for _, p := range e.electorate(el) {
+	for _, p := range el.electorate() {
 		if p != sender {
 			w.voter(p).sentElect = true
-			e.sendVote(now, p, m, fx)
+			out.send(p, m)
 		}
 	}
 }
 
 // heardLeader handles a LEADER from a member of the electorate.
-func (e *Engine) heardLeader(now mono.Time, p *peer, el *election, id zre.ID, fx *Effects) {
+func (el *election) heardLeader(now mono.Time, p *peer, id zre.ID, out *electionEffects) {
 	w := &el.wave
-	if !e.mayLead(el, id) {
-		e.note(p.id, "peer follows a node that is not a member of the group", id.String(), fx)
+	if !el.mayLead(id) {
+		out.note(p.id, "peer follows a node that is not a member of the group", id.String())
 		return
 	}
 	switch {
-	case !e.isLowest(el, id):
-		if e.shouldStartWave(el) {
-			e.startWave(now, el, fx)
+	case !el.isLowest(id):
+		if el.shouldStartWave() {
+			el.startWave(now, out)
 		}
 		return
 	case w.idle():
-		e.waveEnded(el, id, fx)
+		el.waveEnded(id, out)
 		return
 	case id.Compare(w.challenger) > 0:
 		return // it belongs to a wave that the current one has ended
@@ -256,26 +247,26 @@ func (e *Engine) heardLeader(now mono.Time, p *peer, el *election, id zre.ID, fx
 	}
 	if !w.relayed {
 		w.relayed = true
-		e.sendLeader(now, el, id, fx)
+		el.sendLeader(id, out)
 	}
-	e.advance(now, el, fx)
+	el.advance(out)
 }
 
 // sendLeader sends LEADER to the electorate.
-func (e *Engine) sendLeader(now mono.Time, el *election, id zre.ID, fx *Effects) {
+func (el *election) sendLeader(id zre.ID, out *electionEffects) {
 	m := voteMsg(zre.KindLeader, el.group, id)
-	for _, p := range e.electorate(el) {
-		e.sendVote(now, p, m, fx)
+	for _, p := range el.electorate() {
+		out.send(p, m)
 	}
 }
 
 // advance moves the wave to its next step once the whole electorate agrees.
-func (e *Engine) advance(now mono.Time, el *election, fx *Effects) {
+func (el *election) advance(out *electionEffects) {
 	w := &el.wave
 	if w.idle() {
 		return
 	}
-	all := e.electorate(el)
+	all := el.electorate()
 	if len(all) == 0 {
 		w.end()
 		return
@@ -286,58 +277,58 @@ func (e *Engine) advance(now mono.Time, el *election, fx *Effects) {
 	if !w.echoed && agree(func(v *voter) zre.ID { return v.elect }, w.challenger) {
 		w.echoed = true
 		switch {
-		case w.challenger == e.cfg.ID:
-			w.leader = e.cfg.ID
+		case w.challenger == el.view.self:
+			w.leader = el.view.self
 			w.relayed = true
-			e.sendLeader(now, el, e.cfg.ID, fx)
+			el.sendLeader(el.view.self, out)
 		case w.parent != nil:
 			w.voter(w.parent).sentElect = true
-			e.sendVote(now, w.parent, voteMsg(zre.KindElect, el.group, w.challenger), fx)
+			out.send(w.parent, voteMsg(zre.KindElect, el.group, w.challenger))
 		}
 	}
 	if id := w.leader; !id.IsZero() && agree(func(v *voter) zre.ID { return v.leader }, id) {
 		w.end()
-		e.waveEnded(el, id, fx)
+		el.waveEnded(id, out)
 	}
 }
 
 // waveEnded sets the leader after a wave. For a group that this node has not joined, waves are its
 // only source of information.
-func (e *Engine) waveEnded(el *election, id zre.ID, fx *Effects) {
-	isOnlyEvidence := !e.joined.contains(el.group) && e.isContender(el, id)
-	if id == e.lowestContender(el) || isOnlyEvidence {
-		e.setLeader(el, id, fx)
+func (el *election) waveEnded(id zre.ID, out *electionEffects) {
+	isOnlyEvidence := !el.isJoined() && el.isContender(id)
+	if id == el.lowestContender() || isOnlyEvidence {
+		el.setLeader(id, out)
 	}
 }
 
 // reviewWave checks the wave after the electorate has changed: an unknown challenger may be a
 // member now, and members that did not answer may have left.
-func (e *Engine) reviewWave(now mono.Time, el *election, fx *Effects) {
+func (el *election) reviewWave(now mono.Time, out *electionEffects) {
 	w := &el.wave
 	for i := range w.voters {
 		v := w.voters[i]
-		if v.elect.IsZero() || !e.mayLead(el, v.elect) || !e.isLowest(el, v.elect) {
+		if v.elect.IsZero() || !el.mayLead(v.elect) || !el.isLowest(v.elect) {
 			continue
 		}
 		if w.idle() || v.elect.Compare(w.challenger) < 0 {
-			e.follow(now, el, v.peer, v.elect, fx)
+			el.follow(now, v.peer, v.elect, out)
 			break
 		}
 	}
-	e.advance(now, el, fx)
+	el.advance(out)
 }
 
 // tickWave aborts a wave that is stuck because a member has lost count. C still expects a LEADER
 // from each member, so it is sent one.
-func (e *Engine) tickWave(now mono.Time, el *election, fx *Effects) {
+func (el *election) tickWave(now mono.Time, out *electionEffects) {
 	w := &el.wave
 	if now < w.timeoutAt {
-		e.wake(w.timeoutAt)
+		out.wake(w.timeoutAt)
 		return
 	}
 	sentLeader := w.relayed
 	w.end()
 	if !sentLeader && !el.leader.IsZero() {
-		e.sendLeader(now, el, el.leader, fx)
+		el.sendLeader(el.leader, out)
 	}
 }

@@ -9,12 +9,12 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// offeredOn is like offered for a HELLO that arrived on l. Without a source address to fall back to, a
+// offered is like the function offered, for a HELLO that arrived on l. Without a source address to fall back to, a
 // relayed HELLO may name an endpoint that means something else here.
-func (e *Engine) offeredOn(l *inbound, h *zre.Hello) []zre.Endpoint {
+func (l *inbound) offered(h *zre.Hello, host *localHost) []zre.Endpoint {
 	eps := offered(h, l.remote)
 	if l.path == Relayed {
-		eps = slices.DeleteFunc(eps, func(ep zre.Endpoint) bool { return loopback.MayBe(ep) || !e.isDialable(ep) })
+		eps = slices.DeleteFunc(eps, func(ep zre.Endpoint) bool { return loopback.MayBe(ep) || !host.isDialable(ep) })
 	}
 	return eps
 }
@@ -93,9 +93,4 @@ func overlap(a, b []zre.Endpoint) bool {
 // containsAddr reports whether one of endpoints is addr.
 func containsAddr(endpoints []zre.Endpoint, addr netip.AddrPort) bool {
 	return slices.ContainsFunc(endpoints, func(ep zre.Endpoint) bool { return addrOf(ep) == addr })
-}
-
-// isThisHost reports whether a connection with the remote address addr stays on this host.
-func (e *Engine) isThisHost(addr netip.Addr) bool {
-	return addr.IsLoopback() || e.ownsAddr(addr.WithZone(""))
 }

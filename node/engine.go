@@ -3,13 +3,10 @@ package node
 import (
 	"fmt"
 	"math/rand/v2"
-	"net/netip"
 	"slices"
 	"strconv"
 
-	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/backlog"
-	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/zre"
@@ -17,47 +14,41 @@ import (
 
 // Engine is the protocol state of one node. See the package comment.
 type Engine struct {
-	cfg          Config        // with defaults applied; constant after New
+	cfg          *Config       // with defaults applied; constant after New
 	powerSavings powerSavings  // what Config.LowPower changes; constant after New
 	rng          *rand.Rand    // jitter for backoffs and beacons
 	tokenSource  *rand.ChaCha8 // session tokens; separate from rng, whose output peers can observe
-	// featureHeaders follow sessionHeader in a HELLO to a go-zyre node. They are constant after New.
-	featureHeaders zre.Headers
+	hellos       helloBuilder  // builds our HELLO
 
 	// A shutdown has three steps, in this order. The first is optional.
 	flush    flushState // waiting for peers to acknowledge our messages
 	stopping bool       // saying goodbye; stays set, and only PING-OK and Lost are handled
 	stopped  bool       // STOP was reported, and every input is ignored
 
-	peers   peerTable         // every known peer, entered or not; at most Limits.Peers
-	links   linkTable         // every open connection and pending dial
-	ports   portIndex         // which peer may be using a port; has an entry for every port in use
-	statics []*staticEndpoint // endpoints that are dialed without discovery, oldest first
+	peers peerTable // every known peer, entered or not; at most Limits.Peers
+	links linkTable // every open connection and pending dial
+	ports portIndex // which peer may be using a port; has an entry for every port in use
 
-	joined    joinedGroups // the groups that this node is in
-	members   groupMembers // the entered peers in each group; mirrors their profile.groups
-	elections elections    // the groups that have a contender or a leader
+	joined  joinedGroups // the groups that this node is in
+	members groupMembers // the entered peers in each group; mirrors their profile.groups
 
-	hostAddrs     []netip.Prefix // this host's addresses, from the last Addrs input
-	listenerPorts []uint16       // ports from the last Listening input; at most maxListeners
+	// These state machines own their state, and cannot reach the engine, which acts on their results.
+	elections  elections         // the groups that have a contender or a leader
+	introduced introductionIndex // what relays have introduced to this node
+	relay      introducer        // what this node, as a relay, has to introduce
+	statics    staticTable       // endpoints that are dialed without discovery
+	hintLoad   hintLoad          // limits the work for peers that are known only by hints
+	leaves     leafState         // how many leaves there are, and what a leaf has postponed
+	budget     budget            // limits the memory and the work that one owner's peers cause
+
+	host          localHost // this host's addresses
+	listenerPorts []uint16  // ports from the last Listening input; at most maxListeners
 	// preambleCounter is the counter in the last preamble that this node signed. It only grows, so
 	// that peers can detect replays.
 	preambleCounter uint64
 
-	introduced introductionIndex // what relays have introduced to this node
-	// toIntroduce lists the peers whose introduction this node, as a relay, must send or withdraw.
-	// Step and Do empty it before they return.
-	toIntroduce []*peer
-	// postponed lists the peers whose introduction waits for the work budget of their owner.
-	postponed []*peer
-
-	leaves leafState // how many leaves there are, and what a leaf has postponed
-
-	ownerBytes   fairshare.Ledger // sum of peer.charge for each owner
-	work         fairshare.Meter  // of introductions and election waves
-	pendingBytes int              // sum of recv.pendingBytes of all peers
-	hintLoad     hintLoad         // limits the work for peers that are known only by hints
-	slowPeers    slowPeers        // peers that were recently disconnected for not reading
+	pendingBytes int       // sum of recv.pendingBytes of all peers
+	slowPeers    slowPeers // peers that were recently disconnected for not reading
 
 	totals             deliveryTotals    // what has happened to sessions since the start
 	duplicates         duplicateDetector // evidence that two nodes share an ID
@@ -83,23 +74,28 @@ func New(cfg Config) (*Engine, error) {
 		return nil, fmt.Errorf("zyre: the node's ID is zero")
 	}
 	cfg.Headers = slices.Concat(cfg.Headers, cfg.libraryHeaders())
+	rng := rand.New(rand.NewPCG(cfg.Seed, uint64(cfg.ID[0])<<56|uint64(cfg.ID[15])))
 	e := &Engine{
-		cfg:          cfg,
+		cfg:          &cfg,
 		powerSavings: saves,
-		rng:          rand.New(rand.NewPCG(cfg.Seed, uint64(cfg.ID[0])<<56|uint64(cfg.ID[15]))),
+		rng:          rng,
 		tokenSource:  newTokenSource(&cfg),
 		peers:        peerTable{byID: map[zre.ID]*peer{}},
 		links:        newLinkTable(),
 		ports:        portIndex{},
 		members:      groupMembers{},
-		elections:    elections{byGroup: map[string]*election{}},
-		introduced:   introductionIndex{retryAt: mono.Never},
-		leaves:       leafState{others: map[zre.ID]curve.Key{}},
-		hintLoad:     hintLoad{countedAt: longAgo},
+		introduced:   newIntroductionIndex(&cfg),
+		relay:        introducer{isEnabled: cfg.Relay},
+		hintLoad:     newHintLoad(&cfg),
+		leaves:       newLeafState(&cfg, rng),
+		budget:       newBudget(&cfg),
+		host:         localHost{port: cfg.Port},
 		slowPeers:    slowPeers{},
 		duplicates:   duplicateDetector{ownIDHeard: ownIDHeard{since: longAgo, last: longAgo}},
 		ticks:        tickSchedule{next: mono.Never},
 	}
+	e.hellos = helloBuilder{cfg: &cfg, joined: &e.joined}
+	e.elections = newElections(groupView{self: cfg.ID, name: cfg.Name, joined: &e.joined, members: e.members})
 	for _, g := range cfg.Groups {
 		if err := checkGroup(g); err != nil {
 			return nil, err
@@ -113,8 +109,8 @@ func New(cfg Config) (*Engine, error) {
 		e.joined.add(g)
 		e.elections.getOrCreate(g).contests = true
 	}
-	e.featureHeaders = e.chooseFeatureHeaders()
-	if err := e.checkHello(); err != nil {
+	e.hellos.featureHeaders = e.hellos.chooseFeatureHeaders()
+	if err := e.hellos.check(); err != nil {
 		own := len(e.cfg.Headers) - given + 1 // and sessionHeader
 		return nil, fmt.Errorf("%w: the node's name, groups or headers are too large (this library adds %d headers of its own): %w", ErrTooLarge, own, err)
 	}
@@ -125,7 +121,7 @@ func New(cfg Config) (*Engine, error) {
 		if err := cfg.checkTarget(to); err != nil {
 			return nil, err
 		}
-		e.statics = append(e.statics, newStaticEndpoint(to))
+		e.statics.add(to)
 	}
 	return e, nil
 }
@@ -161,12 +157,12 @@ func checkPeriods(cfg *Config) error {
 func (e *Engine) Start(now mono.Time, fx *Effects) {
 	e.ticks.last = now
 	e.beaconClock.start(now)
-	e.startListening(now)
+	e.leaves.startListening(now)
 	for _, s := range e.statics {
 		s.dialAt = now
 	}
 	for _, g := range e.joined.names {
-		e.joinedOwn(now, g)
+		e.elections.joinedOwn(now, g)
 	}
 	e.ticks.next = now
 	e.tick(now, fx)
@@ -215,13 +211,15 @@ func (e *Engine) Step(now mono.Time, in Input, fx *Effects) {
 	case *Consumed:
 		e.consumed(now, in, fx)
 	case *Credit:
-		e.sendCredit(in, fx)
+		e.links.sendCredit(in, fx)
 	case *Addrs:
 		e.addrsChanged(now, in, fx)
 	case *Found:
 		e.found(now, in, fx)
 	case *Resolved:
-		e.resolved(now, in, fx)
+		for _, name := range e.statics.resolved(in) {
+			e.expandName(now, name, fx)
+		}
 	case *Woke:
 		e.wokeFromSuspend(now, fx)
 	case *Revoked:
@@ -237,7 +235,7 @@ func (e *Engine) Step(now mono.Time, in Input, fx *Effects) {
 	if now >= e.ticks.next {
 		e.tick(now, fx)
 	}
-	if len(e.toIntroduce) > 0 {
+	if len(e.relay.queued) > 0 {
 		e.reviewIntroductions(now, fx)
 	}
 	if len(e.elections.dirty) > 0 {
@@ -301,36 +299,35 @@ func (e *Engine) do(now mono.Time, c Command, fx *Effects) error {
 func (e *Engine) tick(now mono.Time, fx *Effects) {
 	// These come first, because they may schedule work that the rest of this tick performs.
 	e.tickIntroductions(now, fx)
-	nextBeacon := e.tickDeferredBeacons(now, fx)
+	beacons, nextBeacon := e.leaves.takeDueBeacons(now)
+	for i := range beacons {
+		e.heard(now, &beacons[i], fx)
+	}
 
 	e.appended = backlog.Wire{} // an idle node holds no buffer
-	e.ticks.begin(now, e.tickInterval(), len(e.peers.sorted))
+	e.ticks.begin(now, e.timing().tickInterval(), len(e.peers.sorted))
 	e.tickBeacons(now, fx)
 	e.tickLeafCount(now, fx)
-	e.tickAwaitingHello(now, fx)
+	e.ticks.wake(e.links.tickAwaitingHello(now, fx))
 	for _, s := range e.statics {
 		e.tickStatic(now, s, fx)
 	}
-	e.wake(e.introduced.retryAt)
-	e.wake(nextBeacon)
-	e.tickPostponed(now)
+	e.ticks.wake(e.introduced.retryAt)
+	e.ticks.wake(nextBeacon)
+	e.ticks.wake(e.relay.tick(now, &e.budget))
 	e.tickPeers(now, fx)
-	e.tickElections(now, fx)
+	e.performElections(now, e.elections.tick(now), fx)
 }
 
 // wokeFromSuspend handles the host resuming from suspend. Peers may have expired this node, so it
 // immediately sends beacons, and a PING to each peer.
 func (e *Engine) wokeFromSuspend(now mono.Time, fx *Effects) {
 	e.advertiseSoon(now)
-	e.wake(now)
+	e.ticks.wake(now)
 	for _, p := range slices.Clone(e.peers.sorted) {
 		p.liveness.lastHeard = now
 		if p.visible() && p.canSend() {
 			e.ping(now, p, fx)
 		}
 	}
-}
-
-func (e *Engine) note(id zre.ID, text, info string, fx *Effects) {
-	fx.Notes = append(fx.Notes, Note{Peer: id, Text: text, Info: info})
 }

@@ -6,22 +6,22 @@ import "github.com/zyremesh/go-zyre/internal/mono"
 // and removes p. A later beacon or HELLO adds the node again, as a new peer.
 func (e *Engine) removePeer(now mono.Time, p *peer, reason string, fx *Effects) {
 	if !p.visible() && p.addrs.hinted {
-		e.hintExpired(p.id, fx)
+		fx.hintExpired(p.id)
 	}
 	last := p.mailbox
-	e.dropMailbox(p.mailbox, reason, fx)
-	e.dropReplacement(p, reason, fx)
+	e.links.dropMailbox(p.mailbox, reason, fx)
+	e.links.dropReplacement(p, reason, fx)
 	p.mailbox = nil
 	if p.recv.link != 0 {
-		e.closeInbound(p.recv.link, reason, fx)
+		e.links.closeInbound(p.recv.link, reason, &e.ticks, fx)
 	}
 	e.endSession(now, p, reason, last, fx)
-	e.refund(p)
+	e.budget.refund(p)
 	e.peers.remove(p)
-	e.prunePorts()
-	e.retryStatics(now, p)
+	e.ports.prune(e.peers.sorted, e.statics)
+	e.retryStatics(now, e.statics.release(p)...)
 	if e.introduced.contains(p.id) {
-		e.reintroduceAfter(now.Add(reintroduceDelay))
+		e.ticks.wake(e.introduced.retryBy(now.Add(reintroduceDelay)))
 	}
 }
 
@@ -33,7 +33,7 @@ func (e *Engine) endSession(now mono.Time, p *peer, reason string, last *mailbox
 		lost := last.unacked() + last.unackedInBatches() + p.heldShouts.len()
 		e.totals.lost += uint64(lost)
 		fx.Events = append(fx.Events, Event{Kind: Exit, Peer: p.id, Name: p.profile.name, Reason: reason, Lost: lost})
-		e.exitDuringFlush(now, p, &fx.Events[len(fx.Events)-1], fx)
+		e.flush.noteExit(now, p, &fx.Events[len(fx.Events)-1], fx)
 		if p.owesConfirmation(last) {
 			fx.Unconfirmed = append(fx.Unconfirmed, p.id)
 		}
@@ -43,7 +43,7 @@ func (e *Engine) endSession(now mono.Time, p *peer, reason string, last *mailbox
 	e.endPaths(p, fx)
 	for _, g := range p.profile.groups {
 		e.members.remove(g, p)
-		e.memberLeft(p, g)
+		e.elections.memberLeft(p, g)
 	}
 	if last != nil {
 		last.ledger.writeOffUnacked()
@@ -52,12 +52,12 @@ func (e *Engine) endSession(now mono.Time, p *peer, reason string, last *mailbox
 		p.mailbox = nil // the last dial has failed, and the next is not due yet
 	}
 	p.profile.groups = nil
-	e.updateCharge(p)
+	e.budget.updateCharge(p)
 	if visible {
 		// recv.token and recv.received stay: our next HELLO quotes them, so that p can count its losses exactly.
 		p.session = sessionDialing
-		p.resetBackoff(now)
-		e.countExited(p)
+		p.dial.resetBackoff(now)
+		e.leaves.countExited(p, e.peers.sorted)
 	} else {
 		p.recv.received = 0 // the application has not received these messages
 	}
@@ -72,5 +72,5 @@ func (e *Engine) endSession(now mono.Time, p *peer, reason string, last *mailbox
 	p.deadlines.leave = mono.Never
 	p.recv.linkLostAt = mono.Never
 	p.liveness.lastHeard = now
-	e.markActive(p, mono.Never)
+	e.ticks.markActive(p, mono.Never)
 }

@@ -67,7 +67,7 @@ func (e *Engine) drained(now mono.Time, in *Drained) {
 		return
 	}
 	p := d.peer
-	if e.seemsToLackPing(now, p) && d.mailbox.queue.msgs == 0 && p.heldShouts.len() == 0 {
+	if p.seemsToLackPing(now, e.cfg) && d.mailbox.queue.msgs == 0 && p.heldShouts.len() == 0 {
 		d.mailbox.ledger.ackedByTCP = d.mailbox.ledger.sent
 	}
 }
@@ -95,11 +95,11 @@ func (e *Engine) tickFlush(now mono.Time, fx *Effects) {
 	waits := false
 	for i := len(e.peers.sorted) - 1; i >= 0; i-- { // a PING may remove its peer
 		p := e.peers.sorted[i]
-		if !p.visible() || p.isConfirmed() || now >= e.flushDeadline(p) || !e.flush.awaits(p) {
+		if !p.visible() || p.isConfirmed() || now >= e.flush.deadline(p, e.cfg) || !e.flush.awaits(p) {
 			continue
 		}
 		waits = true
-		e.wake(e.flushDeadline(p))
+		e.ticks.wake(e.flush.deadline(p, e.cfg))
 		if p.canSend() && p.pings.unanswered == 0 {
 			e.ping(now, p, fx)
 		}
@@ -109,23 +109,23 @@ func (e *Engine) tickFlush(now mono.Time, fx *Effects) {
 	}
 }
 
-// flushDeadline returns when to abandon p unless the transfer makes progress.
-func (e *Engine) flushDeadline(p *peer) mono.Time {
-	return e.giveUpAt(p, e.flush.since, p.deadlines.flushAllowance)
+// deadline returns when to abandon p unless the transfer makes progress.
+func (f *flushState) deadline(p *peer, cfg *Config) mono.Time {
+	return p.giveUpAt(f.since, p.deadlines.flushAllowance, cfg)
 }
 
 // giveUpAt returns when a wait for p's confirmation times out. Progress extends it for up to allowance.
-func (e *Engine) giveUpAt(p *peer, since mono.Time, allowance time.Duration) mono.Time {
+func (p *peer) giveUpAt(since mono.Time, allowance time.Duration, cfg *Config) mono.Time {
 	progressAt := max(since, p.mailbox.queue.bulkWrittenAt, p.mailbox.progressReportedAt, p.recv.partArrivedAt)
 	if p.isLossless() {
 		progressAt = max(progressAt, p.mailbox.ledger.progressAt)
 	}
 	progressAt = progressAt.Min(since.Add(allowance))
-	timeout := p.scaledTimeout(min(e.cfg.SlowPeer, e.cfg.Expired), dialRoundTrips)
+	timeout := p.scaledTimeout(min(cfg.SlowPeer, cfg.Expired), dialRoundTrips)
 	isTransferring := since < p.mailbox.progressReportedAt && p.mailbox.progressReportedAt <= progressAt
 	answersInBursts := p.isThirdParty() && p.mailbox.unacked() >= pingSpacing
 	if isTransferring || answersInBursts {
-		timeout = max(timeout, e.cfg.Expired) // an outage or a congested link may interrupt a transfer
+		timeout = max(timeout, cfg.Expired) // an outage or a congested link may interrupt a transfer
 	}
 	return progressAt.Add(timeout)
 }
@@ -133,7 +133,7 @@ func (e *Engine) giveUpAt(p *peer, since mono.Time, allowance time.Duration) mon
 // endFlush records the peers that have not confirmed everything.
 func (e *Engine) endFlush(fx *Effects) {
 	for _, p := range e.peers.sorted {
-		if p.visible() && e.noteUnconfirmed(p, p.unconfirmed(), fx) {
+		if p.visible() && e.flush.noteUnconfirmed(p, p.unconfirmed(), fx) {
 			e.totals.lost += uint64(p.unconfirmed())
 		}
 		p.endMarks(p.mailbox)
@@ -141,23 +141,23 @@ func (e *Engine) endFlush(fx *Effects) {
 	e.flush.active = false
 }
 
-// exitDuringFlush records the messages that an exiting peer has lost. Messages that merely cross
+// noteExit records the messages that an exiting peer has lost. Messages that merely cross
 // its GOODBYE do not count, or nodes that are closed together would all fail. Other implementations
 // may leave without GOODBYE.
-func (e *Engine) exitDuringFlush(now mono.Time, p *peer, exit *Event, fx *Effects) {
+func (f *flushState) noteExit(now mono.Time, p *peer, exit *Event, fx *Effects) {
 	leaves := exit.Reason == ReasonGoodbye || !p.profile.isGoZyre
-	crossed := leaves && now.Sub(e.flush.since) < p.scaledTimeout(stopTimeout, 2)
+	crossed := leaves && now.Sub(f.since) < p.scaledTimeout(stopTimeout, 2)
 	if !crossed {
-		e.noteUnconfirmed(p, exit.Lost, fx)
+		f.noteUnconfirmed(p, exit.Lost, fx)
 	}
 }
 
 // noteUnconfirmed records messages that p has not confirmed, and reports whether the flush covers them.
-func (e *Engine) noteUnconfirmed(p *peer, messages int, fx *Effects) bool {
-	if !e.flush.active || messages == 0 || !e.flush.awaits(p) {
+func (f *flushState) noteUnconfirmed(p *peer, messages int, fx *Effects) bool {
+	if !f.active || messages == 0 || !f.awaits(p) {
 		return false
 	}
-	e.flush.unconfirmed = append(e.flush.unconfirmed, Unconfirmed{p.id, p.profile.name, messages})
-	e.note(p.id, "the node stopped before the peer confirmed all messages", strconv.Itoa(messages), fx)
+	f.unconfirmed = append(f.unconfirmed, Unconfirmed{p.id, p.profile.name, messages})
+	fx.note(p.id, "the node stopped before the peer confirmed all messages", strconv.Itoa(messages))
 	return true
 }

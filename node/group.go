@@ -3,6 +3,7 @@ package node
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/zre"
@@ -90,25 +91,15 @@ func (e *Engine) join(now mono.Time, name string, fx *Effects) error {
 	if !e.joined.add(name) {
 		return nil
 	}
-	if err := e.checkHello(); err != nil {
+	if err := e.hellos.check(); err != nil {
 		e.joined.remove(name)
 		e.joined.status -= 2 // as if this node had never joined
 		return fmt.Errorf("%w: %w", ErrTooLarge, err)
 	}
 	e.scratchMsg = zre.Msg{Kind: zre.KindJoin, Group: name, Status: e.joined.status}
 	e.broadcast(now, fx)
-	e.joinedOwn(now, name)
+	e.elections.joinedOwn(now, name)
 	return nil
-}
-
-// checkHello returns an error if our HELLO exceeds what peers accept.
-func (e *Engine) checkHello() error {
-	return e.checkHelloWith(e.sessionHeaders(&longestSessionInfo)...)
-}
-
-// checkHelloWith is like checkHello for a HELLO with the configured headers and extra.
-func (e *Engine) checkHelloWith(extra ...zre.Header) error {
-	return zre.Validate(e.helloMsg(zre.Endpoint{Host: "255.255.255.255", Port: 65535}, extra), zre.Limits{})
 }
 
 func (e *Engine) leave(now mono.Time, name string, fx *Effects) error {
@@ -119,7 +110,7 @@ func (e *Engine) leave(now mono.Time, name string, fx *Effects) error {
 		e.releaseGroup(now, name, fx)
 		e.scratchMsg = zre.Msg{Kind: zre.KindLeave, Group: name, Status: e.joined.status}
 		e.broadcast(now, fx)
-		e.leftOwn(name)
+		e.elections.leftOwn(name)
 	}
 	return nil
 }
@@ -135,7 +126,37 @@ func (e *Engine) broadcast(now mono.Time, fx *Effects) {
 	for _, s := range e.statics {
 		if s.mailbox != nil && s.mailbox.open {
 			s.mailbox.lastSeq++
-			e.queue(now, s.mailbox, &e.scratchMsg, s.mailbox.lastSeq, fx)
+			s.mailbox.send(now, &e.scratchMsg, s.mailbox.lastSeq, fx)
 		}
 	}
+}
+
+// vote passes an ELECT or LEADER to the elections, and charges its sender's owner for the work.
+func (e *Engine) vote(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
+	sends := len(fx.Sends)
+	out := e.elections.heardVote(now, p, m, now < e.budget.workDueAt(p))
+	e.performElections(now, out, fx)
+	if out.visits > 0 {
+		e.budget.chargeWork(now, p, time.Duration(out.visits)*visitTime+time.Duration(len(fx.Sends)-sends)*sendTime, fx)
+	}
+}
+
+// reviewElections lets the elections handle changes of membership. It runs at the end of each call, and
+// repeats, because sending can end a peer's session.
+func (e *Engine) reviewElections(now mono.Time, fx *Effects) {
+	for len(e.elections.dirty) > 0 {
+		e.performElections(now, e.elections.review(now), fx)
+	}
+}
+
+// performElections performs the effects of the elections.
+func (e *Engine) performElections(now mono.Time, out electionEffects, fx *Effects) {
+	fx.Notes = append(fx.Notes, out.notes...)
+	fx.Events = append(fx.Events, out.leaders...)
+	for _, v := range out.votes {
+		if v.to.visible() && v.to.canSend() {
+			e.sendControl(now, v.to, v.msg, fx)
+		}
+	}
+	e.ticks.wake(out.wakeAt)
 }

@@ -43,8 +43,8 @@ func (p *peer) handoverCandidate() *mailbox {
 }
 
 // restartProbes schedules the first probe for a new mailbox of p.
-func (e *Engine) restartProbes(now mono.Time, p *peer, fx *Effects) {
-	e.cancelHandover(p, "the peer has a new mailbox", fx)
+func (t *linkTable) restartProbes(now mono.Time, p *peer, fx *Effects) {
+	t.cancelHandover(p, "the peer has a new mailbox", fx)
 	if p.isIndirect() {
 		p.extra().handover.backoff = 0
 		p.scheduleProbe(now)
@@ -64,11 +64,11 @@ func (p *peer) scheduleProbe(now mono.Time) {
 }
 
 // probeSoon brings the next probe forward, because there is a sign that p may now be reachable directly.
-func (e *Engine) probeSoon(now mono.Time, p *peer) {
+func (p *peer) probeSoon(now mono.Time, ticks *tickSchedule) {
 	if p.isIndirect() && p.handoverCandidate() == nil {
 		h := &p.extra().handover
 		h.dueAt = h.dueAt.Min(now.Add(firstProbeDelay))
-		e.markActive(p, h.dueAt)
+		ticks.markActive(p, h.dueAt)
 	}
 }
 
@@ -92,8 +92,8 @@ func (e *Engine) tickHandover(now mono.Time, p *peer, fx *Effects) {
 	case isChangingPaths && !isDue:
 		e.continueHandover(now, p, fx)
 	case isChangingPaths:
-		e.note(p.id, "session handover abandoned: the peer did not confirm its messages in time", "", fx)
-		e.cancelHandover(p, "the handover timed out", fx)
+		fx.note(p.id, "session handover abandoned: the peer did not confirm its messages in time", "")
+		e.links.cancelHandover(p, "the handover timed out", fx)
 		p.scheduleProbe(now)
 		e.wakeSenders(now, p, fx)
 	case isDue:
@@ -105,7 +105,7 @@ func (e *Engine) tickHandover(now mono.Time, p *peer, fx *Effects) {
 func (e *Engine) startProbe(now mono.Time, p *peer, fx *Effects) {
 	p.scheduleProbe(now)
 	isTaken := func(ep zre.Endpoint) bool { return e.endpointTaken(addrOf(ep), p.id) }
-	endpoints := slices.DeleteFunc(e.endpoints(p), isTaken)
+	endpoints := slices.DeleteFunc(p.endpoints(e.statics), isTaken)
 	if len(endpoints) > 0 {
 		p.extra().handover.candidate, _ = e.newLink(now, endpoints, &outbound{peer: p}, fx)
 	}
@@ -124,7 +124,7 @@ func (e *Engine) candidateUp(now mono.Time, p *peer, in *Up, fx *Effects) {
 	}
 	p.rtt.connected(in.RoundTrip)
 	h.dueAt = now.Add(e.cfg.Expired / 2) // the peer closes a connection without HELLO after Expired
-	e.markActive(p, h.dueAt)
+	e.ticks.markActive(p, h.dueAt)
 	if p.session == sessionResuming {
 		e.completeHandover(now, p, fx) // the old mailbox broke during the dial, so waiting gains nothing
 		return
@@ -140,9 +140,9 @@ func (e *Engine) candidateFailed(now mono.Time, p *peer, in *Lost, fx *Effects) 
 	if h.candidate.path == Direct {
 		p.dial.attempt.failed(now, h.candidate, in)
 	}
-	e.cancelHandover(p, in.Why, fx)
+	e.links.cancelHandover(p, in.Why, fx)
 	h.dueAt = now.Add(h.backoff)
-	e.markActive(p, p.handoverDue())
+	e.ticks.markActive(p, p.handoverDue())
 	if wasChangingPaths {
 		e.wakeSenders(now, p, fx)
 	}
@@ -164,19 +164,19 @@ func (e *Engine) continueHandover(now mono.Time, p *peer, fx *Effects) {
 // completeHandover resumes p's session on the candidate, which has connected.
 func (e *Engine) completeHandover(now mono.Time, p *peer, fx *Effects) {
 	h := &p.extra().handover
-	e.dropReplacement(p, "the peer has a better path", fx)
+	e.links.dropReplacement(p, "the peer has a better path", fx)
 	p.replacement = h.candidate
 	h.candidate = nil
 	e.replaceMailbox(now, p, netip.AddrPortFrom(p.replacement.local, 0), fx)
 }
 
 // cancelHandover closes p's candidate, if there is one. The session stays on its mailbox.
-func (e *Engine) cancelHandover(p *peer, why string, fx *Effects) {
+func (t *linkTable) cancelHandover(p *peer, why string, fx *Effects) {
 	if p.handoverCandidate() == nil {
 		return
 	}
 	h := &p.extra().handover
-	e.dropMailbox(h.candidate, why, fx)
+	t.dropMailbox(h.candidate, why, fx)
 	h.candidate = nil
 	if p.session == sessionChangingPaths {
 		p.session = sessionOpen

@@ -24,61 +24,28 @@ func (e *Engine) greet(now mono.Time, p *peer, b *mailbox, local netip.AddrPort,
 		return
 	}
 	b.ledger = ledger{token: max(1, e.tokenSource.Uint64())}
-	e.sendHello(now, b, local, e.sessionInfo(p), fx)
+	e.sendHello(now, b, local, p.sessionInfo(), fx)
 	e.mailboxOpened(now, p, fx)
 }
 
 // sendHello queues HELLO as the first message of b, with info if it is not nil.
 func (e *Engine) sendHello(now mono.Time, b *mailbox, local netip.AddrPort, info *sessionInfo, fx *Effects) {
-	headers := e.sessionHeaders(info)
+	headers := e.hellos.sessionHeaders(info)
 	if !b.acceptsAcks {
 		headers = slices.DeleteFunc(headers, func(h zre.Header) bool { return h.Name == acksHeader })
 	}
 	if announcesAcks(headers) {
-		headers = e.withLeafCount(now, headers)
+		headers = e.hellos.withLeafCount(headers, e.leaves.count(now))
 	}
-	m := e.helloMsg(endpointOf(netip.AddrPortFrom(local.Addr().Unmap(), e.cfg.Port)), headers)
+	m := e.hellos.msg(endpointOf(netip.AddrPortFrom(local.Addr().Unmap(), e.cfg.Port)), headers)
 	b.lastSeq = 1
-	e.queue(now, b, m, b.lastSeq, fx)
-}
-
-// sessionHeaders returns the headers that only go-zyre peers get. For others, info is nil.
-func (e *Engine) sessionHeaders(info *sessionInfo) []zre.Header {
-	if info == nil {
-		return nil
-	}
-	return append([]zre.Header{info.header()}, e.featureHeaders...)
-}
-
-// chooseFeatureHeaders returns the optional headers for go-zyre peers. It leaves some out rather than
-// refuse a HELLO that is full.
-func (e *Engine) chooseFeatureHeaders() []zre.Header {
-	headers := []zre.Header{longestSessionInfo.header(), e.messageLimits().header(), {Name: acksHeader, Value: "1"}}
-	for len(headers) > 1 && e.checkHelloWith(headers...) != nil {
-		headers = headers[:len(headers)-1]
-	}
-	return headers[1:]
+	b.send(now, m, b.lastSeq, fx)
 }
 
 // announcesAcks reports whether headers offer a lossless session.
 func announcesAcks(headers zre.Headers) bool {
 	_, ok := headers.Get(acksHeader)
 	return ok
-}
-
-// helloMsg returns our HELLO, with extra after the configured headers.
-func (e *Engine) helloMsg(ep zre.Endpoint, extra []zre.Header) *zre.Msg {
-	headers := append(slices.Clip(e.cfg.Headers), extra...)
-	if len(e.cfg.Advertise) > 0 {
-		ep = e.cfg.Advertise[0]
-	}
-	return &zre.Msg{
-		Kind: zre.KindHello, Seq: 1, Status: e.joined.status,
-		Hello: &zre.Hello{
-			Endpoint: ep.String(), Groups: slices.Clone(e.joined.names),
-			Name: e.cfg.Name, Headers: headers,
-		},
-	}
 }
 
 // peerHello is a HELLO that has passed all checks, and what we have derived from it.
@@ -94,16 +61,16 @@ func (e *Engine) hello(now mono.Time, l *inbound, m *zre.Msg, fx *Effects) {
 	if !e.admitHello(now, l, m, fx) {
 		return
 	}
-	h := &peerHello{from: l, msg: m, session: parseSessionInfo(m.Hello), offered: e.offeredOn(l, m.Hello)}
+	h := &peerHello{from: l, msg: m, session: parseSessionInfo(m.Hello), offered: l.offered(m.Hello, &e.host)}
 	p := e.identifySender(now, h, fx)
 	if p == nil {
 		return
 	}
 	h.offered = slices.DeleteFunc(h.offered, func(ep zre.Endpoint) bool { return e.endpointTaken(addrOf(ep), l.id) })
-	e.cancelRepeat(p, "the peer has answered", fx)
+	e.links.cancelRepeat(p, "the peer has answered", fx)
 	p.useToken(h.session.token)
 	if h.session.quotesOurToken(p) {
-		e.acknowledged(now, p, h.session.received) // even if the session ends now, so that EXIT counts exactly
+		p.acknowledged(now, h.session.received, e.cfg) // even if the session ends now, so that EXIT counts exactly
 	}
 	switch {
 	case h.session.resumes && !p.missedFirstHello(&h.session):
@@ -122,7 +89,8 @@ func (e *Engine) hello(now mono.Time, l *inbound, m *zre.Msg, fx *Effects) {
 
 // admitHello reports whether to process a HELLO. If not, it has closed the connection.
 func (e *Engine) admitHello(now mono.Time, l *inbound, m *zre.Msg, fx *Effects) bool {
-	switch why := e.checkHelloOrigin(l, m); why {
+	p := e.peers.get(l.id)
+	switch why := l.checkHelloOrigin(m, p, &e.host, e.cfg); why {
 	case "":
 	case otherKeyText:
 		e.refuseRival(now, l, m.Hello, fx)
@@ -132,11 +100,10 @@ func (e *Engine) admitHello(now mono.Time, l *inbound, m *zre.Msg, fx *Effects) 
 		return false
 	}
 	cluster, _ := m.Hello.Headers.Get(clusterHeader)
-	p := e.peers.get(l.id)
 	hasNewerConnection := p != nil && p.recv.helloReceived && p.recv.link > l.link
 	switch {
-	case !e.helloFitsBudget(l, m.Hello):
-		e.refuse(now, l, overBudgetText, e.budgetInfo(), fx)
+	case !e.budget.fitsHello(l.owner(e.cfg), p, m.Hello):
+		e.refuse(now, l, overBudgetText, e.budget.limitText(), fx)
 	case e.cfg.Leaf && announcesLeaf(m.Hello):
 		e.refuse(now, l, bothLeavesText, l.remote.String(), fx)
 	case !clustersMatch(cluster, e.cfg.Cluster):
@@ -144,7 +111,7 @@ func (e *Engine) admitHello(now mono.Time, l *inbound, m *zre.Msg, fx *Effects) 
 	case len(m.Hello.Groups) > e.cfg.Limits.Groups:
 		e.refuse(now, l, "HELLO with more groups than Limits.Groups allows", l.remote.String(), fx)
 	case hasNewerConnection:
-		e.closeInbound(l.link, "another connection uses the same routing identity", fx)
+		e.links.closeInbound(l.link, "another connection uses the same routing identity", &e.ticks, fx)
 	default:
 		return true
 	}
@@ -160,7 +127,7 @@ func (e *Engine) identifySender(now mono.Time, h *peerHello, fx *Effects) *peer 
 	l := h.from
 	var greeted *mailbox
 	if len(h.offered) > 0 {
-		e.checkIncarnation(l, h.msg.Hello, h.offered[0], fx)
+		e.duplicates.checkIncarnation(l, h.msg.Hello, h.offered[0], fx)
 		// A HELLO may evict only peers on the sender's own host.
 		if inbox := addrOf(h.offered[0]); inbox.Addr() == l.remote {
 			greeted = e.evict(now, inbox, l.id, l.key, fx)
@@ -175,7 +142,7 @@ func (e *Engine) identifySender(now mono.Time, h *peerHello, fx *Effects) *peer 
 		p = e.discover(now, l.id, fx)
 	}
 	if p == nil {
-		e.dropMailbox(greeted, "too many peers", fx)
+		e.links.dropMailbox(greeted, "too many peers", fx)
 		e.refuse(now, l, "HELLO refused: too many peers", l.remote.String(), fx)
 		return nil
 	}
@@ -185,8 +152,9 @@ func (e *Engine) identifySender(now mono.Time, h *peerHello, fx *Effects) *peer 
 }
 
 // checkHelloOrigin returns why a HELLO cannot be the first message of another node, or "" if it can.
-func (e *Engine) checkHelloOrigin(l *inbound, m *zre.Msg) string {
-	if l.id == e.cfg.ID || l.id.IsZero() {
+// p is the peer with the ID of l, or nil.
+func (l *inbound) checkHelloOrigin(m *zre.Msg, p *peer, host *localHost, cfg *Config) string {
+	if l.id == cfg.ID || l.id.IsZero() {
 		return "HELLO has no ID or this node's own ID"
 	}
 	if m.Seq != 1 {
@@ -194,15 +162,15 @@ func (e *Engine) checkHelloOrigin(l *inbound, m *zre.Msg) string {
 	}
 	// Containers on different hosts can have the same address and port, so the source decides.
 	ep, err := zre.ParseEndpoint(m.Hello.Endpoint)
-	if err == nil && e.isThisHost(l.remote) && e.isOwnInbox(addrOf(ep)) {
+	if err == nil && host.isThisHost(l.remote) && host.isOwnInbox(addrOf(ep)) {
 		return "HELLO announces this node's own endpoint"
 	}
-	return e.checkSender(l, m)
+	return l.checkSender(m, p, cfg)
 }
 
 // refuse closes an inbound connection, and ends the session that it carries, if any.
 func (e *Engine) refuse(now mono.Time, l *inbound, why, info string, fx *Effects) {
-	e.note(l.id, why, info, fx)
+	fx.note(l.id, why, info)
 	if p := l.peer; p != nil && p.recv.link == l.link {
 		e.removePeer(now, p, ReasonProtocol, fx)
 		return
@@ -217,27 +185,27 @@ func (e *Engine) rejectCluster(now mono.Time, l *inbound, m *zre.Msg, cluster st
 	e.otherClusterHellos++
 	p := e.peers.get(l.id)
 	if p == nil || p.session != sessionClosed {
-		e.note(l.id, "refused a peer from a different cluster", cluster, fx)
+		fx.note(l.id, "refused a peer from a different cluster", cluster)
 	}
 	if p == nil {
 		p = e.discover(now, l.id, fx)
 	}
 	if p != nil && p.recv.helloReceived {
 		last := p.mailbox
-		e.dropMailbox(p.mailbox, "another cluster", fx)
-		e.dropReplacement(p, "another cluster", fx)
+		e.links.dropMailbox(p.mailbox, "another cluster", fx)
+		e.links.dropReplacement(p, "another cluster", fx)
 		p.mailbox = nil
-		e.closeInbound(p.recv.link, "another cluster", fx)
+		e.links.closeInbound(p.recv.link, "another cluster", &e.ticks, fx)
 		e.endSession(now, p, ReasonReplaced, last, fx)
 	}
-	e.closeInbound(l.link, "another cluster", fx)
+	e.links.closeInbound(l.link, "another cluster", &e.ticks, fx)
 	if p == nil {
 		return
 	}
 	e.bind(p, l.key, fx)
 	if p.mailbox == nil && now >= p.hello.sentAt.Add(helloTimeout) {
 		p.session = sessionDialing
-		p.addrs.offered = e.offeredOn(l, m.Hello) // temporarily, so that this one dial can start
+		p.addrs.offered = l.offered(m.Hello, &e.host) // temporarily, so that this one dial can start
 		p.requestDial(now)
 		e.tickDial(now, p, fx)
 	}
@@ -247,5 +215,5 @@ func (e *Engine) rejectCluster(now mono.Time, l *inbound, m *zre.Msg, cluster st
 	p.profile.name = m.Hello.Name
 	p.profile.cluster = cluster
 	p.profile.headers = shownHeaders(m.Hello.Headers)
-	e.chargeTo(e.ownerOf(l), p)
+	e.budget.chargeTo(l.owner(e.cfg), p)
 }

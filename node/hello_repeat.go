@@ -23,15 +23,15 @@ func (p *peer) repeatsHello() bool { return p.replacement != nil && p.replacemen
 // may already have started the session. On first contact with a go-zyre node, the old mailbox
 // therefore stays open until the new one is ready, and both HELLOs have the same token.
 func (e *Engine) repeatHello(now mono.Time, p *peer, fx *Effects) {
-	e.note(p.id, "peer does not answer HELLO", p.mailbox.remote.String(), fx)
+	fx.note(p.id, "peer does not answer HELLO", p.mailbox.remote.String())
 	p.hello.backoff = min(2*p.hello.backoff, helloTimeoutMax)
-	if eps := e.endpoints(p); p.atFirstContact() && p.replacement == nil && len(eps) > 0 {
+	if eps := p.endpoints(e.statics); p.atFirstContact() && p.replacement == nil && len(eps) > 0 {
 		p.hello.sentAt = now
 		e.dialReplacement(now, p, eps, fx)
 		p.replacement.repeatsHello = true
 		return
 	}
-	e.dropMailbox(p.mailbox, "no HELLO", fx)
+	e.links.dropMailbox(p.mailbox, "no HELLO", fx)
 	p.mailbox = nil
 	p.pings.unanswered = 0
 	p.requestDial(now)
@@ -39,22 +39,22 @@ func (e *Engine) repeatHello(now mono.Time, p *peer, fx *Effects) {
 
 // greetAgain sends the repeated HELLO over the new mailbox.
 func (e *Engine) greetAgain(now mono.Time, p *peer, local netip.AddrPort, fx *Effects) {
-	e.dropMailbox(p.mailbox, "no HELLO", fx)
+	e.links.dropMailbox(p.mailbox, "no HELLO", fx)
 	p.replacement.ledger.token = p.mailbox.ledger.token
 	p.promoteReplacement()
 	p.mailbox.open = true
 	p.pings.unanswered = 0
 	p.hello.unconfirmed = false
 	p.hello.sentAt = now
-	e.sendHello(now, p.mailbox, local, e.sessionInfo(p), fx)
-	e.markActive(p, p.helloDeadline())
+	e.sendHello(now, p.mailbox, local, p.sessionInfo(), fx)
+	e.ticks.markActive(p, p.helloDeadline())
 	e.mailboxOpened(now, p, fx)
 }
 
 // cancelRepeat cancels the dial started by repeatHello, if there is one.
-func (e *Engine) cancelRepeat(p *peer, why string, fx *Effects) {
+func (t *linkTable) cancelRepeat(p *peer, why string, fx *Effects) {
 	if p.repeatsHello() {
-		e.dropReplacement(p, why, fx)
+		t.dropReplacement(p, why, fx)
 	}
 }
 

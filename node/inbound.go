@@ -45,23 +45,24 @@ func (e *Engine) accepted(now mono.Time, in *Accepted) {
 		e.links.awaitingHello = slices.DeleteFunc(e.links.awaitingHello, func(l awaitedHello) bool { return l.closed || l.peer != nil })
 	}
 	e.links.awaitingHello = append(e.links.awaitingHello, awaitedHello{l, now.Add(e.cfg.Expired)})
-	e.wake(now.Add(e.cfg.Expired))
+	e.ticks.wake(now.Add(e.cfg.Expired))
 }
 
-// tickAwaitingHello closes connections without a HELLO after Expired. Otherwise silent
-// connections could use up the inbox.
-func (e *Engine) tickAwaitingHello(now mono.Time, fx *Effects) {
-	for len(e.links.awaitingHello) > 0 {
-		l := e.links.awaitingHello[0]
+// tickAwaitingHello closes connections without a HELLO after Expired, and returns when the next one is due.
+// Otherwise silent connections could use up the inbox.
+func (t *linkTable) tickAwaitingHello(now mono.Time, fx *Effects) mono.Time {
+	for len(t.awaitingHello) > 0 {
+		l := t.awaitingHello[0]
 		if open := !l.closed && l.peer == nil; open && now < l.deadline {
-			e.wake(l.deadline)
-			return
+			return l.deadline
 		} else if open {
-			e.closeInbound(l.link, "no HELLO", fx)
+			t.forgetInbound(l.inbound)
+			fx.Closes = append(fx.Closes, Close{Link: l.link, Reason: "no HELLO"})
 		}
-		e.links.awaitingHello = e.links.awaitingHello[1:]
+		t.awaitingHello = t.awaitingHello[1:]
 	}
-	e.links.awaitingHello = nil
+	t.awaitingHello = nil
+	return mono.Never
 }
 
 // lostInbound handles the end of a peer's connection to our inbox. Repairing it is up to the peer: a
@@ -79,7 +80,7 @@ func (e *Engine) lostInbound(now mono.Time, l *inbound, in *Lost, fx *Effects) {
 		return
 	}
 	p.setInboundLink(0)
-	e.markActive(p, mono.Never)
+	e.ticks.markActive(p, mono.Never)
 	if !p.visible() && p.mailbox == nil {
 		p.recv.helloReceived = false // the peer will get no HELLO of ours either
 	}
@@ -88,7 +89,7 @@ func (e *Engine) lostInbound(now mono.Time, l *inbound, in *Lost, fx *Effects) {
 	}
 	if p.deadlines.leave != mono.Never {
 		p.deadlines.leave = now // the peer's stream has ended: there is nothing left to wait for
-		e.markActive(p, now)
+		e.ticks.markActive(p, now)
 	}
 	p.recv.linkLostAt = now
 	if p.hello.unconfirmed {
@@ -99,7 +100,7 @@ func (e *Engine) lostInbound(now mono.Time, l *inbound, in *Lost, fx *Effects) {
 		p.deadlines.mailboxLostAt = now
 	}
 	p.noteEnd(in, l.path)
-	e.markActive(p, e.deadline(p))
+	e.ticks.markActive(p, e.deadline(p))
 	if p.outlastsOutages() && p.canSend() {
 		e.suspectMailbox(now, p, fx)
 	}
@@ -113,15 +114,15 @@ func (e *Engine) lostInbound(now mono.Time, l *inbound, in *Lost, fx *Effects) {
 func (e *Engine) markHelloUnconfirmed(id zre.ID) {
 	if p := e.peers.get(id); p != nil && p.canSend() && !p.recv.helloReceived {
 		p.hello.unconfirmed = true
-		e.markActive(p, mono.Never)
+		e.ticks.markActive(p, mono.Never)
 	}
 }
 
 // inboundDeadline returns by when p must replace its broken connection to us, or mono.Never. The session
 // stays in its state meanwhile, and ends at the deadline: see restartSession.
-func (e *Engine) inboundDeadline(p *peer) mono.Time {
+func (p *peer) inboundDeadline(cfg *Config) mono.Time {
 	if p.outlastsOutages() {
-		return p.recv.linkLostAt.Add(e.outageTimeout(p))
+		return p.recv.linkLostAt.Add(p.outageTimeout(cfg))
 	}
 	if p.hello.unconfirmed {
 		return p.recv.linkLostAt.Add(inboundGrace)

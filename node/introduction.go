@@ -4,11 +4,9 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/transport/loopback"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -21,14 +19,19 @@ type introduction struct {
 	endpoints []zre.Endpoint // where it may be dialed directly; at most maxOffered, and may be empty
 }
 
-// introductionIndex finds the introductions that this node has received. Each relay's own list is in
-// its pathExtra.
+// introductionIndex is the state machine that holds the introductions that this node has received, and
+// chooses the relays for a dial. Each relay's own list is in its pathExtra.
 type introductionIndex struct {
-	relays []*peer // entered peers that have introduced others in their session, sorted by ID
-	count  int     // total length of their lists; at most maxIntroductions
+	perRelay int     // the limit for one list
+	relays   []*peer // entered peers that have introduced others in their session, sorted by ID
+	count    int     // total length of their lists; at most maxIntroductions
 	// retryAt is when to add introduced peers to the peer table again, after they have exited or found
 	// no room. It is mono.Never if there are none.
 	retryAt mono.Time
+}
+
+func newIntroductionIndex(cfg *Config) introductionIndex {
+	return introductionIndex{perRelay: cfg.Limits.Peers, retryAt: mono.Never}
 }
 
 // contains reports whether any relay has introduced the peer id.
@@ -50,17 +53,17 @@ func (p *peer) findIntroduction(id zre.ID) (int, bool) {
 }
 
 // parseIntroduction reads the arguments of verbPeer.
-func (e *Engine) parseIntroduction(text string) (in introduction, ok bool) {
+func parseIntroduction(text string, cfg *Config) (in introduction, ok bool) {
 	words := strings.Fields(text)
 	if len(words) < 2 {
 		return in, false
 	}
 	var err error
 	in.id, err = zre.ParseID(words[0])
-	if err != nil || in.id.IsZero() || in.id == e.cfg.ID {
+	if err != nil || in.id.IsZero() || in.id == cfg.ID {
 		return in, false
 	}
-	if e.secure() {
+	if cfg.secure() {
 		in.key, err = curve.ParseKey(words[1])
 		if err != nil || in.key.IsZero() {
 			return in, false
@@ -74,79 +77,22 @@ func (e *Engine) parseIntroduction(text string) (in introduction, ok bool) {
 	return in, true
 }
 
-// peerIntroduced handles verbPeer.
-func (e *Engine) peerIntroduced(now mono.Time, relay *peer, text string, fx *Effects) {
-	in, ok := e.parseIntroduction(text)
-	if !ok || in.id == relay.id {
-		e.note(relay.id, "malformed introduction ignored", "", fx)
-		return
-	}
-	if !e.isThisHost(relay.route().Remote.Addr()) {
-		in.endpoints = slices.DeleteFunc(in.endpoints, loopback.MayBe)
-	}
+// add stores in, in place of relay's previous introduction of that peer. It reports false if there is no room.
+// fitsBudget is whether the relay's owner may use more memory.
+func (x *introductionIndex) add(relay *peer, in introduction, fitsBudget bool) bool {
 	switch i, isKnown := relay.findIntroduction(in.id); {
 	case isKnown:
 		relay.extra().introductions[i] = in
-	case len(relay.introductions()) >= e.cfg.Limits.Peers || e.introduced.count >= maxIntroductions, !e.fitsBudget(relay.charge.owner, introductionCost):
-		e.note(relay.id, "introduction ignored: too many introduced peers", "", fx)
-		return
+	case len(relay.introductions()) >= x.perRelay, x.count >= maxIntroductions, !fitsBudget:
+		return false
 	default:
 		relay.extra().introductions = slices.Insert(relay.introductions(), i, in)
-		e.introduced.count++
-		e.updateCharge(relay)
+		x.count++
 	}
-	if i, isKnown := slices.BinarySearchFunc(e.introduced.relays, relay.id, comparePeer); !isKnown {
-		e.introduced.relays = slices.Insert(e.introduced.relays, i, relay)
+	if i, isKnown := slices.BinarySearchFunc(x.relays, relay.id, comparePeer); !isKnown {
+		x.relays = slices.Insert(x.relays, i, relay)
 	}
-	e.applyIntroduction(now, relay, in, fx)
-}
-
-// applyIntroduction makes an introduction a hint, and dials its peer unless that is connected.
-func (e *Engine) applyIntroduction(now mono.Time, relay *peer, in introduction, fx *Effects) {
-	if e.isKnownLeaf(in.id, in.key) {
-		return
-	}
-	p := e.peers.get(in.id)
-	if why := e.checkHint(p, &Found{Key: in.key}); why != "" {
-		e.note(in.id, why, relaySource, fx)
-		return
-	}
-	if p == nil {
-		p = e.addIntroduced(now, relay, in.id, fx)
-	}
-	if p == nil {
-		e.reintroduceAfter(now.Add(manyHintsBackoff))
-		return
-	}
-	eps := slices.DeleteFunc(slices.Clone(in.endpoints), func(ep zre.Endpoint) bool { return !e.isDialable(ep) })
-	p.addrs.addIntroduction(hint{source: relaySource, endpoints: eps, key: in.key, at: now, owner: relay.charge.owner})
-	switch {
-	case p.visible():
-		e.probeSoon(now, p)
-	case p.mailbox == nil:
-		e.scheduleHintDial(now, p)
-	case e.isDialingWithoutRelays(p.mailbox):
-		e.redial(now, p, p.mailbox, e.endpoints(p), "a relay has introduced the peer", fx)
-	}
-}
-
-// addIntroduced adds a peer that relay has introduced. It returns nil if there is no room, or if the
-// relay's owner has to wait: finding room, and removing the peer later, scan all peers.
-func (e *Engine) addIntroduced(now mono.Time, relay *peer, id zre.ID, fx *Effects) *peer {
-	const scans = 2
-	if now < e.workDueAt(relay) || now < e.hintLoad.fullUntil {
-		return nil
-	}
-	e.chargeWork(now, relay, time.Duration(scans*len(e.peers.sorted))*visitTime, fx)
-	if !e.roomForHint(now, fx) {
-		return nil
-	}
-	return e.discover(now, id, fx)
-}
-
-// isDialingWithoutRelays reports whether b is a pending direct dial of a peer, with no relay to fall back to.
-func (e *Engine) isDialingWithoutRelays(b *mailbox) bool {
-	return !b.open && !b.hasRelays && b.path == Direct && e.links.outbound[b.link].static == nil
+	return true
 }
 
 // addIntroduction stores h in place of the last introduction by the same owner. Those of a few other
@@ -166,52 +112,29 @@ func (a *addresses) addIntroduction(h hint) {
 	a.hints = append(a.hints, h)
 }
 
-// introductionWithdrawn handles verbGone, or verbUnrouted if isAlive is set. The relay's report does not
-// end a session: a peer that depended on it gets a PING to check that it is still there.
-func (e *Engine) introductionWithdrawn(now mono.Time, relay *peer, text string, isAlive bool, fx *Effects) {
-	p := e.dropIntroduction(relay, text)
-	switch {
-	case p == nil || e.introduced.contains(p.id):
-	case p.visible() && p.route().Path != Relayed:
-		p.addrs.hints = slices.DeleteFunc(p.addrs.hints, isIntroduction)
-	case isAlive && p.visible() && p.isLossless():
-		// The session lasts until a relay introduces the peer again, or until it expires.
-	default:
-		p.liveness.seemsToHaveLeft = p.visible()
-		e.markActive(p, e.deadline(p))
-		e.withdrawHint(now, p, relaySource, fx)
-	}
-}
-
-// dropIntroduction removes relay's introduction of the ID in text. It returns that peer, or nil if the
-// introduction or the peer is unknown.
-func (e *Engine) dropIntroduction(relay *peer, text string) *peer {
-	id, _ := zre.ParseID(text) // zero after an error, which nobody has introduced
+// drop removes relay's introduction of the peer id, and reports whether there was one.
+func (x *introductionIndex) drop(relay *peer, id zre.ID) bool {
 	i, isKnown := relay.findIntroduction(id)
-	if !isKnown {
-		return nil
+	if isKnown {
+		relay.extra().introductions = slices.Delete(relay.introductions(), i, i+1)
+		x.count--
 	}
-	relay.extra().introductions = slices.Delete(relay.introductions(), i, i+1)
-	e.introduced.count--
-	delete(e.leaves.others, id)
-	e.updateCharge(relay)
-	return e.peers.get(id)
+	return isKnown
 }
 
-// forgetIntroductions drops the introductions that p has made. Sessions with those peers continue.
-func (e *Engine) forgetIntroductions(p *peer) {
-	if x := p.path.extra; x != nil {
-		e.introduced.count -= len(x.introductions)
-		x.introductions = nil
-		e.updateCharge(p)
+// forget drops the introductions that p has made. Sessions with those peers continue.
+func (x *introductionIndex) forget(p *peer) {
+	if extra := p.path.extra; extra != nil {
+		x.count -= len(extra.introductions)
+		extra.introductions = nil
 	}
-	e.introduced.relays = slices.DeleteFunc(e.introduced.relays, func(relay *peer) bool { return relay == p })
+	x.relays = slices.DeleteFunc(x.relays, func(relay *peer) bool { return relay == p })
 }
 
 // relaysTo returns the relays to try for p, the most promising first.
-func (e *Engine) relaysTo(p *peer) (ids []zre.ID) {
+func (x *introductionIndex) relaysTo(p *peer) (ids []zre.ID) {
 	var usable []*peer
-	for _, relay := range e.introduced.relays {
+	for _, relay := range x.relays {
 		_, hasIntroduced := relay.findIntroduction(p.id)
 		if hasIntroduced && relay.route().Preambles && relay.route().Path != Relayed {
 			usable = append(usable, relay)
@@ -233,6 +156,20 @@ func (e *Engine) relaysTo(p *peer) (ids []zre.ID) {
 	return ids
 }
 
+// addRelays lets the dial d of p fall back to the relays that have introduced p.
+func (x *introductionIndex) addRelays(d *Dial, p *peer) {
+	d.Relays = x.relaysTo(p)
+	switch {
+	case len(d.Relays) == 0:
+	case p.route().Path == Relayed, p.path.inbound == Relayed:
+		// Direct dials have failed before. Probes find out whether that has changed.
+	case p.visible():
+		d.RelayAfter = failoverRelayDelay
+	default:
+		d.RelayAfter = p.retryTimeout(relayDelay, dialRoundTrips)
+	}
+}
+
 // firstOfEachOwner returns up to n relays. An owner's second relay is chosen only after the first of
 // all others, so that one member cannot displace the real relays by running many nodes.
 func firstOfEachOwner(relays []*peer, n int) []*peer {
@@ -251,28 +188,19 @@ func firstOfEachOwner(relays []*peer, n int) []*peer {
 	return append(first, others...)[:n]
 }
 
-// reintroduceAfter makes tickIntroductions run at t or earlier.
-func (e *Engine) reintroduceAfter(t mono.Time) {
-	e.introduced.retryAt = e.introduced.retryAt.Min(t)
-	e.wake(t)
+// retryBy makes a retry due at t or earlier, and returns t.
+func (x *introductionIndex) retryBy(t mono.Time) mono.Time {
+	x.retryAt = x.retryAt.Min(t)
+	return t
 }
 
-// tickIntroductions dials peers again that have exited while a relay still introduces them. No
-// beacon would bring them back.
-func (e *Engine) tickIntroductions(now mono.Time, fx *Effects) {
-	if now < e.introduced.retryAt {
-		return
+// takeRetry returns the relays whose introductions must be applied again. It returns none before retryAt.
+func (x *introductionIndex) takeRetry(now mono.Time) []*peer {
+	if now < x.retryAt {
+		return nil
 	}
-	e.introduced.retryAt = mono.Never
-	for _, relay := range e.introduced.relays {
-		for _, in := range relay.introductions() {
-			// An earlier relay in this loop may have just added the peer, with false details.
-			p := e.peers.get(in.id)
-			if p == nil || p.wasIntroducedAt(now) {
-				e.applyIntroduction(now, relay, in, fx)
-			}
-		}
-	}
+	x.retryAt = mono.Never
+	return x.relays
 }
 
 // wasIntroducedAt reports whether p is known only by hints, and the first is an introduction at now.

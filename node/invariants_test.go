@@ -61,7 +61,7 @@ func (o *observer) saw(fx *Effects) error {
 		if !d.Link.Dialled() || d.Link <= o.lastOut || leadsNowhere {
 			return fmt.Errorf("%s: not a new link of ours to somewhere", d)
 		}
-		if d.Key.IsZero() == o.e.secure() {
+		if d.Key.IsZero() == o.e.cfg.secure() {
 			return fmt.Errorf("%s: no key for a secure link, or one for another", d)
 		}
 		o.lastOut, o.links[d.Link] = d.Link, &seenLink{}
@@ -299,7 +299,7 @@ func (o *observer) election(el *election) error {
 	switch f := el.wave.parent; {
 	case f != nil && !slices.Contains(members, f):
 		return fmt.Errorf("the father of its wave is no member")
-	case !el.leader.IsZero() && !o.e.isContender(el, el.leader):
+	case !el.leader.IsZero() && !el.isContender(el.leader):
 		return fmt.Errorf("its leader does not stand")
 	case !el.contests && len(members) == 0:
 		return fmt.Errorf("the group has no members")
@@ -319,7 +319,7 @@ func (o *observer) peer(p *peer) error {
 		return fmt.Errorf("its session is in state %d, and its mailbox broke at %s", p.session, p.deadlines.mailboxLostAt)
 	case p.visible() && (!p.recv.helloReceived || p.mailbox == nil || !p.canSend() && p.session != sessionResuming):
 		return fmt.Errorf("it has entered and cannot be sent to")
-	case e.secure() && p.visible() && (!p.keyBound || p.mailbox.key != p.key || l != nil && l.key != p.key):
+	case e.cfg.secure() && p.visible() && (!p.keyBound || p.mailbox.key != p.key || l != nil && l.key != p.key):
 		return fmt.Errorf("it has entered, and a connection of it has another key")
 	case len(p.addrs.beacons) > maxBeaconAddrs, len(p.profile.groups) > e.cfg.Limits.Groups,
 		len(p.recv.pending) > maxPending, p.recv.pendingBytes > maxPendingBytes+e.cfg.Limits.Message+frameOverhead*e.cfg.Limits.Frames:

@@ -19,7 +19,7 @@ import (
 const otherKeyText = "HELLO uses the ID of a peer that has a different key"
 
 // secure reports whether every connection authenticates its peer's key.
-func (e *Engine) secure() bool { return !e.cfg.Key.IsZero() }
+func (c *Config) secure() bool { return !c.Key.IsZero() }
 
 // checkTarget returns an error if the key of a static endpoint does not fit the security of
 // this node.
@@ -34,7 +34,7 @@ func (c *Config) checkTarget(to Target) error {
 }
 
 // isVerified reports whether p has authenticated its key, or does not need to because the mesh is open.
-func (e *Engine) isVerified(p *peer) bool { return !e.secure() || p.keyBound }
+func (p *peer) isVerified(cfg *Config) bool { return !cfg.secure() || p.keyBound }
 
 // ownsID reports whether p's ID currently belongs to p.key: p is bound, and the session or mailbox
 // that bound it still exists.
@@ -47,13 +47,13 @@ func (p *peer) ownsID() bool {
 // PING: if the node has left, GOODBYE or its closed connections will confirm it.
 func (e *Engine) isCredible(now mono.Time, p *peer, b *zre.Beacon, from string, fx *Effects) bool {
 	switch {
-	case !e.secure():
+	case !e.cfg.secure():
 		return true
 	case !b.Secure:
-		e.note(b.ID, NotePlainBeacon, from, fx)
+		fx.note(b.ID, NotePlainBeacon, from)
 		return false
 	case p != nil && p.ownsID() && p.key != b.Key:
-		e.note(b.ID, "ignored a beacon whose key differs from the peer's key", from, fx)
+		fx.note(b.ID, "ignored a beacon whose key differs from the peer's key", from)
 		return false
 	case b.Port == 0:
 		if p != nil && p.visible() && p.canSend() && p.pings.unanswered == 0 {
@@ -65,14 +65,13 @@ func (e *Engine) isCredible(now mono.Time, p *peer, b *zre.Beacon, from string, 
 }
 
 // checkSender returns why a HELLO does not belong to its sender, or "" if it does. C does not
-// check the header.
-func (e *Engine) checkSender(l *inbound, m *zre.Msg) string {
-	if !e.secure() {
+// check the header. p is the peer with the ID of l, or nil.
+func (l *inbound) checkSender(m *zre.Msg, p *peer, cfg *Config) string {
+	if !cfg.secure() {
 		return ""
 	}
 	text, ok := m.Hello.Headers.Get(zre.KeyHeader)
 	key, err := curve.ParseKey(text)
-	p := e.peers.get(l.id)
 	switch {
 	case !ok || err != nil:
 		return "HELLO without a valid " + zre.KeyHeader
@@ -88,7 +87,7 @@ func (e *Engine) checkSender(l *inbound, m *zre.Msg) string {
 // for other keys.
 func (e *Engine) bind(p *peer, key curve.Key, fx *Effects) {
 	isAlreadyBound := p.keyBound && p.key == key
-	if !e.secure() || p.ownsID() || isAlreadyBound {
+	if !e.cfg.secure() || p.ownsID() || isAlreadyBound {
 		return
 	}
 	p.keyBound = true
@@ -97,19 +96,19 @@ func (e *Engine) bind(p *peer, key curve.Key, fx *Effects) {
 	p.addrs.hints = slices.DeleteFunc(p.addrs.hints, func(h hint) bool { return h.key != key })
 	for _, b := range []**mailbox{&p.mailbox, &p.replacement} {
 		if *b != nil && (*b).key != key {
-			e.dropMailbox(*b, "peer has a different key", fx)
+			e.links.dropMailbox(*b, "peer has a different key", fx)
 			*b = nil
 		}
 	}
 }
 
-// checkHint returns why to ignore a hint, or "".
-func (e *Engine) checkHint(p *peer, in *Found) string {
+// checkHint returns why to ignore a hint with the given key, or "". p is nil for an unknown node.
+func (c *Config) checkHint(p *peer, key curve.Key) string {
 	switch {
-	case !e.secure():
-	case in.Key.IsZero():
+	case !c.secure():
+	case key.IsZero():
 		return "ignored a hint without a key: this node connects only to secure nodes"
-	case p != nil && p.ownsID() && p.key != in.Key:
+	case p != nil && p.ownsID() && p.key != key:
 		return "ignored a hint whose key differs from the peer's key"
 	}
 	return ""
@@ -141,7 +140,7 @@ func (p *peer) nextKey() {
 func (e *Engine) revoked(now mono.Time, in *Revoked, fx *Effects) {
 	for _, p := range slices.Clone(e.peers.sorted) {
 		if p.keyBound && p.key == in.Key && e.peers.get(p.id) == p {
-			e.note(p.id, "peer is no longer allowed", in.Key.String(), fx)
+			fx.note(p.id, "peer is no longer allowed", in.Key.String())
 			e.removePeer(now, p, ReasonRevoked, fx)
 		}
 	}

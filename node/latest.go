@@ -71,14 +71,14 @@ func (e *Engine) shoutLatest(now mono.Time, c *ShoutLatest, fx *Effects) error {
 		return err
 	}
 	content := orEmptyFrame(c.Content)
-	size, err := e.checkContent(content)
+	size, err := e.cfg.checkContent(content)
 	if err == nil {
 		err = checkMembers(e.members[c.Group], len(content), size-headerAllowance)
 	}
 	if err != nil {
 		return err
 	}
-	e.noteExceededLimits(e.members[c.Group], len(content), size-headerAllowance, fx)
+	noteExceededLimits(e.members[c.Group], len(content), size-headerAllowance, fx)
 	e.scratchMsg = zre.Msg{Kind: zre.KindShout, Group: c.Group, Content: content}
 	var held *zre.Msg // one copy serves all members
 	ready := e.scratchPeers[:0]
@@ -92,7 +92,7 @@ func (e *Engine) shoutLatest(now mono.Time, c *ShoutLatest, fx *Effects) error {
 		}
 		if p.heldShouts == nil {
 			p.heldShouts = &heldShouts{byKey: map[heldKey]*zre.Msg{}}
-			e.markActive(p, mono.Never)
+			e.ticks.markActive(p, mono.Never)
 		}
 		if !p.heldShouts.put(heldKey{c.Group, c.Key}, held, &e.cfg.Limits) {
 			err = fmt.Errorf("%w: %d keys totaling %d bytes are queued for %s", ErrSlowPeer, p.heldShouts.len(), p.heldShouts.bytes, p.profile.name)
@@ -120,7 +120,7 @@ func (e *Engine) releaseHeld(now mono.Time, p *peer, fx *Effects) {
 	if !p.visible() || !p.canSend() {
 		return
 	}
-	e.updateWindow(now, p)
+	p.updateWindow(now, e.cfg)
 	for h := p.heldShouts; h.len() > 0; {
 		k := h.order[0]
 		m := h.byKey[k]

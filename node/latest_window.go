@@ -62,13 +62,13 @@ func (e *Engine) probeWindow(now mono.Time, p *peer, fx *Effects) {
 }
 
 // updateWindow frees the part of the window that has arrived.
-func (e *Engine) updateWindow(now mono.Time, p *peer) {
+func (p *peer) updateWindow(now mono.Time, cfg *Config) {
 	w := p.mailbox.latestWindow
 	if w == nil {
 		return
 	}
 	took := now.Sub(w.probedAt)
-	grace := e.answerGrace(p)
+	grace := p.answerGrace(cfg)
 	answerWaits := p.recv.paused || now.Sub(p.recv.partArrivedAt) < grace
 	switch {
 	case p.pings.unanswered == 0 && w.probed > 0:

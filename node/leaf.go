@@ -1,6 +1,7 @@
 package node
 
 import (
+	"math/rand/v2"
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
@@ -24,8 +25,11 @@ const (
 
 const bothLeavesText = "refused a peer that is also a leaf"
 
-// leafState is what a node knows about leaves.
+// leafState is the state machine that counts the leaves, and spreads the dials of a leaf.
 type leafState struct {
+	cfg *Config
+	rng *rand.Rand // shared with the engine
+
 	// For a node that is not a leaf.
 	connected int             // visible peers that are leaves
 	arrivals  leaves.Arrivals // whether more are on their way
@@ -40,6 +44,10 @@ type leafState struct {
 	others map[zre.ID]curve.Key
 }
 
+func newLeafState(cfg *Config, rng *rand.Rand) leafState {
+	return leafState{cfg: cfg, rng: rng, others: map[zre.ID]curve.Key{}}
+}
+
 // announcesLeaf reports whether h comes from a leaf.
 func announcesLeaf(h *zre.Hello) bool {
 	value, _ := h.Headers.Get(naming.LeafHeader)
@@ -47,41 +55,30 @@ func announcesLeaf(h *zre.Hello) bool {
 }
 
 // sendsBeacons reports whether this node announces itself. A leaf only listens.
-func (e *Engine) sendsBeacons() bool { return e.cfg.Beacon && !e.cfg.Leaf }
+func (c *Config) sendsBeacons() bool { return c.Beacon && !c.Leaf }
 
 // startListening starts the time in which a new leaf waits for beacons. Its peers may use low power.
-func (e *Engine) startListening(now mono.Time) {
-	e.leaves.settledAt = now.Add(max(e.cfg.Interval, LowPowerInterval) + listenSlack)
-	if e.cfg.Leaf {
-		e.leaves.meshSize = e.cfg.MeshSize
+func (l *leafState) startListening(now mono.Time) {
+	l.settledAt = now.Add(max(l.cfg.Interval, LowPowerInterval) + listenSlack)
+	if l.cfg.Leaf {
+		l.meshSize = l.cfg.MeshSize
 	}
 }
 
 // isKnownLeaf reports whether a hint leads to a leaf that this leaf has already dialed. The key must
 // match too, so that a member cannot hide another node by using its ID.
-func (e *Engine) isKnownLeaf(id zre.ID, key curve.Key) bool {
-	known, ok := e.leaves.others[id]
+func (l *leafState) isKnownLeaf(id zre.ID, key curve.Key) bool {
+	known, ok := l.others[id]
 	return ok && known == key
 }
 
-// reachedLeaf handles a dial of p at which this leaf has found another leaf.
-func (e *Engine) reachedLeaf(now mono.Time, p *peer, b *mailbox, fx *Effects) {
-	if len(e.leaves.others) >= e.cfg.Limits.Peers {
-		clear(e.leaves.others)
+// remember records a leaf that this leaf has dialed.
+func (l *leafState) remember(id zre.ID, key curve.Key) {
+	if len(l.others) >= l.cfg.Limits.Peers {
+		clear(l.others)
 	}
-	e.leaves.others[p.id] = b.key
-	e.note(p.id, bothLeavesText, b.remote.String(), fx)
-	e.removePeer(now, p, ReasonReplaced, fx) // if p is visible, it has restarted as a leaf
+	l.others[id] = key
 }
 
-// staticIsLeaf handles a static endpoint at which this leaf has found another leaf.
-func (e *Engine) staticIsLeaf(now mono.Time, s *staticEndpoint, fx *Effects) {
-	if !s.isReportedLeaf && !s.remembered {
-		e.note(zre.ID{}, leaves.StaticIsLeaf, s.endpoint.String(), fx)
-	}
-	s.isReportedLeaf = true
-	s.attempt.failed(now, s.mailbox, &Lost{Why: leaves.StaticIsLeaf})
-	e.dropMailbox(s.mailbox, bothLeavesText, fx)
-	s.mailbox = nil
-	s.dialAt = now.Add(leafRetryDelay)
-}
+// forget undoes remember, after a hint for id was withdrawn.
+func (l *leafState) forget(id zre.ID) { delete(l.others, id) }

@@ -74,12 +74,12 @@ func (b *mailbox) unacked() int {
 }
 
 // acknowledged records that p has received the first n messages.
-func (e *Engine) acknowledged(now mono.Time, p *peer, n int64) {
+func (p *peer) acknowledged(now mono.Time, n int64, cfg *Config) {
 	b := p.mailbox
 	l := &b.ledger
 	n = min(n, l.sent) // n comes from the peer
 	if n > l.acked {
-		if e.isLedgerFull(p) {
+		if p.isLedgerFull(cfg) {
 			b.credit.noteProgress()
 		}
 		l.acked = n
@@ -110,7 +110,7 @@ func (p *peer) releaseKept() {
 
 // isLedgerFull reports whether the next message to p must wait for an acknowledgment. Until then, a
 // message of any size is admitted.
-func (e *Engine) isLedgerFull(p *peer) bool {
+func (p *peer) isLedgerFull(cfg *Config) bool {
 	b := p.mailbox
 	msgs := b.unacked()
 	bytes := b.ledger.kept.Size()
@@ -118,7 +118,7 @@ func (e *Engine) isLedgerFull(p *peer) bool {
 		msgs -= maxInFlightMsgs
 		bytes -= maxInFlightBytes
 	}
-	isOverLimit := msgs >= e.cfg.Limits.QueueMsgs || bytes >= e.cfg.Limits.QueueBytes
+	isOverLimit := msgs >= cfg.Limits.QueueMsgs || bytes >= cfg.Limits.QueueBytes
 	isWaiting := b.unacked() > 0 || !b.open // without a connection, acknowledgments free nothing
 	return isOverLimit && isWaiting && p.isLossless()
 }

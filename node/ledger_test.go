@@ -24,7 +24,7 @@ func TestQueuedControlMessagesKeepNoWhispers(t *testing.T) {
 			for range pings {
 				e.Step(0, &Read{Link: 2, Msgs: []zre.Msg{{Kind: zre.KindPing, Seq: p.recv.lastSeq + 1}}}, &fx)
 			}
-			e.acknowledged(0, p, b.ledger.sent) // early, which must not free what the connection needs
+			p.acknowledged(0, b.ledger.sent, e.cfg) // early, which must not free what the connection needs
 			if b.ledger.kept.Size() < size {
 				t.Fatalf("%s: a queued whisper was freed", name)
 			}

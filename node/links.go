@@ -49,7 +49,7 @@ type outbound struct {
 func (e *Engine) dialLink(now mono.Time, eps []zre.Endpoint, d *outbound, fx *Effects) *mailbox {
 	b, dial := e.newLink(now, eps, d, fx)
 	if d.peer != nil {
-		e.addRelays(dial, d.peer)
+		e.introduced.addRelays(dial, d.peer)
 		b.hasRelays = len(dial.Relays) > 0
 	}
 	return b
@@ -65,36 +65,41 @@ func (e *Engine) newLink(now mono.Time, eps []zre.Endpoint, d *outbound, fx *Eff
 	if d.peer != nil {
 		dial.Peer = d.peer.id
 		d.mailbox.key = d.peer.key
-		dial.Guarded = e.isGuarded(d.peer)
+		dial.Guarded = e.statics.isGuarded(d.peer)
 	} else {
 		d.mailbox.key = d.static.key
 		dial.Guarded = d.static.remembered
 	}
 	dial.Key = d.mailbox.key
-	e.notePorts(d)
+	e.ports.noteLink(d)
 	fx.Dials = append(fx.Dials, dial)
 	return d.mailbox, &fx.Dials[len(fx.Dials)-1]
 }
 
 // dropMailbox closes and forgets a mailbox. It does nothing if b is nil or already lost.
-func (e *Engine) dropMailbox(b *mailbox, reason string, fx *Effects) {
-	if b == nil || !e.links.isLive(b) {
+func (t *linkTable) dropMailbox(b *mailbox, reason string, fx *Effects) {
+	if b == nil || !t.isLive(b) {
 		return
 	}
-	delete(e.links.outbound, b.link)
+	delete(t.outbound, b.link)
 	fx.Closes = append(fx.Closes, Close{Link: b.link, Reason: reason})
 }
 
 // closeInbound closes a peer's connection to our inbox.
-func (e *Engine) closeInbound(link Link, reason string, fx *Effects) {
-	l := e.links.inbound[link]
+func (t *linkTable) closeInbound(link Link, reason string, ticks *tickSchedule, fx *Effects) {
+	l := t.inbound[link]
 	if l == nil {
 		return
 	}
-	e.links.forgetInbound(l)
+	t.forgetInbound(l)
 	if l.peer != nil && l.peer.recv.link == link {
 		l.peer.setInboundLink(0)
-		e.markActive(l.peer, mono.Never)
+		ticks.markActive(l.peer, mono.Never)
 	}
 	fx.Closes = append(fx.Closes, Close{Link: link, Reason: reason})
+}
+
+// isDialingWithoutRelays reports whether b is a pending direct dial of a peer, with no relay to fall back to.
+func (t *linkTable) isDialingWithoutRelays(b *mailbox) bool {
+	return !b.open && !b.hasRelays && b.path == Direct && t.outbound[b.link].static == nil
 }

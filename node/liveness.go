@@ -11,23 +11,23 @@ func (e *Engine) tickPeer(now mono.Time, p *peer, fx *Effects) {
 	if now >= p.deadlines.goneCheck && e.tickReportedGone(now, p, fx) {
 		return
 	}
-	e.extendForOutage(now, p)
+	p.extendForOutage(now)
 	switch {
 	case now >= p.deadlines.leave:
 		if p.visible() && p.isLossless() {
 			fx.Truncated = append(fx.Truncated, p.id) // only its beacon has arrived, and not its GOODBYE
 		}
 		e.removePeer(now, p, ReasonGoodbye, fx)
-	case now >= e.resumeDeadline(p) && p.outlastsOutages():
+	case now >= p.resumeDeadline(e.timing()) && p.outlastsOutages():
 		e.removePeer(now, p, ReasonExpired, fx)
-	case now >= e.resumeDeadline(p):
+	case now >= p.resumeDeadline(e.timing()):
 		e.removePeer(now, p, ReasonClosed, fx)
-	case p.canSend() && now >= p.mailbox.overflowAt(&e.cfg):
+	case p.canSend() && now >= p.mailbox.overflowAt(e.cfg):
 		e.closeStalledPeer(now, p, fx)
 	case p.canSend() && p.mailbox.ledger.futile.exhausted:
-		e.note(p.id, "the peer can be reached, but messages to it do not arrive: the MTU may be too large", "", fx)
+		fx.note(p.id, "the peer can be reached, but messages to it do not arrive: the MTU may be too large", "")
 		e.removePeer(now, p, ReasonExpired, fx)
-	case now >= e.inboundDeadline(p):
+	case now >= p.inboundDeadline(e.cfg):
 		e.restartSession(now, p, fx)
 	case p.session == sessionResuming:
 		e.tickResuming(now, p, fx)
@@ -68,8 +68,8 @@ func (e *Engine) closeSlowPeer(now mono.Time, p *peer, fx *Effects) {
 	if !p.isConnected() || p.isUnreachable(now) {
 		why = "the queue is full, and the peer cannot be reached"
 	}
-	e.note(p.id, why, timeout.String(), fx)
-	e.slowPeers.overflowed(now, p.id, &e.cfg)
+	fx.note(p.id, why, timeout.String())
+	e.slowPeers.overflowed(now, p.id, e.cfg)
 	e.removePeer(now, p, ReasonOverflow, fx)
 }
 
@@ -77,7 +77,7 @@ func (e *Engine) closeSlowPeer(now mono.Time, p *peer, fx *Effects) {
 // and dials it again. The peer has forgotten this node, or is about to exit.
 func (e *Engine) restartSession(now mono.Time, p *peer, fx *Effects) {
 	last := p.mailbox
-	e.dropMailbox(last, "peer has stopped sending", fx)
+	e.links.dropMailbox(last, "peer has stopped sending", fx)
 	p.mailbox = nil
 	e.endSession(now, p, ReasonClosed, last, fx)
 	p.requestDial(now)
@@ -93,24 +93,24 @@ func (e *Engine) tickSilence(now mono.Time, p *peer, fx *Effects) {
 			e.keepPausedAlive(now, p, fx)
 		}
 	}
-	p.resetBackoff(now)
-	quiet := now.Sub(e.silentSince(p))
-	if now >= e.expiresAt(p) {
+	p.dial.resetBackoff(now)
+	quiet := now.Sub(p.silentSince())
+	if now >= p.expiresAt(e.timing()) {
 		e.removePeer(now, p, ReasonExpired, fx)
 		return
 	}
 	e.tickDial(now, p, fx) // before the next PING, which restarts the wait for an answer
 	e.pingIfLeftAddr(now, p, fx)
-	if e.needsPing(now, p, quiet) {
+	if p.needsPing(now, quiet, e.timing()) {
 		e.ping(now, p, fx)
 	}
-	e.reportSilence(now, p, fx)
+	p.reportSilence(now, e.cfg, fx)
 }
 
 // reportSilence reports EVASIVE and SILENT when they are due.
-func (e *Engine) reportSilence(now mono.Time, p *peer, fx *Effects) {
-	grace := e.answerGrace(p)
-	answerDueSince := e.answerDueSince(p)
+func (p *peer) reportSilence(now mono.Time, cfg *Config, fx *Effects) {
+	grace := p.answerGrace(cfg)
+	answerDueSince := p.answerDueSince(cfg)
 	if now >= answerDueSince.Add(grace/2) && p.liveness.state == StateReady {
 		p.liveness.state = StateEvasive
 		fx.Events = append(fx.Events, Event{Kind: Evasive, Peer: p.id, Name: p.profile.name})
@@ -122,20 +122,20 @@ func (e *Engine) reportSilence(now mono.Time, p *peer, fx *Effects) {
 }
 
 // needsPing reports whether a PING to p is due. quiet is how long p has been silent.
-func (e *Engine) needsPing(now mono.Time, p *peer, quiet time.Duration) bool {
-	if now >= e.keepAliveDue(p) {
+func (p *peer) needsPing(now mono.Time, quiet time.Duration, t timing) bool {
+	if now >= p.keepAliveDue(t.cfg) {
 		return true
 	}
 	if p.pings.unanswered == 0 {
-		return now >= e.pingDue(p)
+		return now >= p.pingDue(t)
 	}
-	isRepeatDue := quiet >= e.cfg.Evasive && now >= p.pings.lastAt.Add(e.cfg.Evasive)
+	isRepeatDue := quiet >= t.cfg.Evasive && now >= p.pings.lastAt.Add(t.cfg.Evasive)
 	return isRepeatDue && p.mailbox.queue.msgsUntilPing == 0
 }
 
 // silentSince returns when p's silence began. While a PING waits in the queue for the network,
 // p cannot answer it, so that time does not count.
-func (e *Engine) silentSince(p *peer) mono.Time {
+func (p *peer) silentSince() mono.Time {
 	if p.pings.unanswered == 0 || !p.canSend() {
 		return p.liveness.lastHeard
 	}
@@ -144,8 +144,8 @@ func (e *Engine) silentSince(p *peer) mono.Time {
 
 // answerDueSince returns the time since which p has owed an answer, or mono.Never if no PING is
 // outstanding.
-func (e *Engine) answerDueSince(p *peer) mono.Time {
-	at := e.evasiveAt(p)
+func (p *peer) answerDueSince(cfg *Config) mono.Time {
+	at := p.evasiveAt(cfg)
 	switch {
 	case p.session == sessionResuming:
 		return max(at, p.deadlines.mailboxLostAt) // the redial takes the place of a PING
@@ -158,14 +158,14 @@ func (e *Engine) answerDueSince(p *peer) mono.Time {
 }
 
 // answerGrace returns the time from a PING to SILENT.
-func (e *Engine) answerGrace(p *peer) time.Duration {
-	return min(p.retryTimeout(min(silentAfter, e.cfg.Evasive), 3), (e.cfg.Expired-e.cfg.Evasive)/2)
+func (p *peer) answerGrace(cfg *Config) time.Duration {
+	return min(p.retryTimeout(min(silentAfter, cfg.Evasive), 3), (cfg.Expired-cfg.Evasive)/2)
 }
 
 // tickNotEntered handles a peer that has not entered. It sends HELLO again if the peer does not
 // answer, and forgets the peer if nothing is received from it.
 func (e *Engine) tickNotEntered(now mono.Time, p *peer, fx *Effects) {
-	if now >= max(p.liveness.lastHeard, p.lastSeen()).Add(e.cfg.Expired) {
+	if now >= max(p.liveness.lastHeard, p.addrs.lastSeen()).Add(e.cfg.Expired) {
 		e.removePeer(now, p, ReasonExpired, fx)
 		return
 	}
@@ -179,48 +179,48 @@ func (e *Engine) tickNotEntered(now mono.Time, p *peer, fx *Effects) {
 func (e *Engine) deadline(p *peer) mono.Time {
 	at := p.deadlines.leave.Min(p.deadlines.goneCheck).Min(p.recv.acks.dueAt)
 	if p.session == sessionResuming {
-		return at.Min(e.resumingDeadline(p))
+		return at.Min(p.resumingDeadline(e.timing()))
 	}
-	at = at.Min(p.dial.nextAt).Min(e.inboundDeadline(p)).Min(p.ackDeadline())
+	at = at.Min(p.dial.nextAt).Min(p.inboundDeadline(e.cfg)).Min(p.ackDeadline())
 	if p.canSend() {
-		at = at.Min(p.mailbox.overflowAt(&e.cfg)).Min(e.pathDeadline(p))
+		at = at.Min(p.mailbox.overflowAt(e.cfg)).Min(p.pathDeadline(e.cfg))
 	}
 	switch {
 	case !p.visible():
-		at = at.Min(max(p.liveness.lastHeard, p.lastSeen()).Add(e.cfg.Expired))
+		at = at.Min(max(p.liveness.lastHeard, p.addrs.lastSeen()).Add(e.cfg.Expired))
 		at = at.Min(p.helloDeadline())
 	case p.recv.paused:
 		at = at.Min(p.liveness.keepAliveAt)
 	default:
-		at = at.Min(e.silenceDeadline(p))
+		at = at.Min(p.silenceDeadline(e.timing()))
 	}
 	return at
 }
 
 // silenceDeadline returns when the next step of tickSilence is due.
-func (e *Engine) silenceDeadline(p *peer) mono.Time {
-	since := e.silentSince(p)
-	at := e.expiresAt(p).Min(e.keepAliveDue(p))
+func (p *peer) silenceDeadline(t timing) mono.Time {
+	since := p.silentSince()
+	at := p.expiresAt(t).Min(p.keepAliveDue(t.cfg))
 	switch {
 	case p.pings.unanswered == 0:
-		at = at.Min(e.pingDue(p))
+		at = at.Min(p.pingDue(t))
 	case p.mailbox.queue.msgsUntilPing == 0:
-		at = at.Min(max(p.pings.lastAt, since).Add(e.cfg.Evasive))
+		at = at.Min(max(p.pings.lastAt, since).Add(t.cfg.Evasive))
 	}
-	at = at.Min(e.migrateDeadline(p)).Min(e.addrCheckDeadline(p))
-	if redialAt := e.redialSuspectAt(p); redialAt > e.ticks.last {
+	at = at.Min(p.migrateDeadline(t)).Min(p.addrCheckDeadline(t))
+	if redialAt := p.redialSuspectAt(t.cfg); redialAt > t.lastTick {
 		at = at.Min(redialAt)
 	}
-	return at.Min(e.silenceReportDue(p))
+	return at.Min(p.silenceReportDue(t.cfg))
 }
 
 // silenceReportDue returns when reportSilence has something to do, or mono.Never.
-func (e *Engine) silenceReportDue(p *peer) mono.Time {
+func (p *peer) silenceReportDue(cfg *Config) mono.Time {
 	switch p.liveness.state {
 	case StateReady:
-		return e.answerDueSince(p).Add(e.answerGrace(p) / 2)
+		return p.answerDueSince(cfg).Add(p.answerGrace(cfg) / 2)
 	case StateEvasive:
-		return e.answerDueSince(p).Add(e.answerGrace(p))
+		return p.answerDueSince(cfg).Add(p.answerGrace(cfg))
 	}
 	return mono.Never
 }
@@ -236,7 +236,7 @@ func (e *Engine) paused(now mono.Time, in *Paused) {
 	p.liveness.keepAliveAt = mono.Never
 	if in.On {
 		p.liveness.keepAliveAt = now.Add(keepAliveInterval)
-		e.markActive(p, p.liveness.keepAliveAt)
-		e.oweAck(now, p, 0, 0) // and more of them while the pause lasts
+		e.ticks.markActive(p, p.liveness.keepAliveAt)
+		p.oweAck(now, 0, 0, &e.ticks) // and more of them while the pause lasts
 	}
 }

@@ -40,8 +40,8 @@ func (e *Engine) beaconInterval() time.Duration {
 }
 
 // tickInterval returns the longest time between two ticks.
-func (e *Engine) tickInterval() time.Duration {
-	if e.powerSavings.pings {
+func (t timing) tickInterval() time.Duration {
+	if t.savings.pings {
 		return LowPowerInterval
 	}
 	return maxTickInterval
@@ -49,7 +49,7 @@ func (e *Engine) tickInterval() time.Duration {
 
 // seemsPresent reports whether p may be spared PINGs, because its beacons arrive. With low
 // power, that also holds for a peer that was found in another way. A leaf never sends beacons.
-func (e *Engine) seemsPresent(p *peer) bool {
-	needsNoBeacons := e.powerSavings.pings && len(p.addrs.beacons) == 0
-	return !p.beaconsMissing(e.ticks.last, e.beaconTimeout()) || needsNoBeacons || p.profile.isLeaf
+func (p *peer) seemsPresent(t timing) bool {
+	needsNoBeacons := t.savings.pings && len(p.addrs.beacons) == 0
+	return !p.beaconsMissing(t.lastTick, t.cfg.beaconTimeout()) || needsNoBeacons || p.profile.isLeaf
 }

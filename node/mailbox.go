@@ -29,7 +29,7 @@ type mailbox struct {
 	relay            zre.ID         // the node that forwards it; zero unless path is Relayed
 	remote           netip.AddrPort // the peer's inbox, or a synthetic address if path is Relayed
 	local            netip.Addr     // this node's address
-	localWasOurs     bool           // local has been in Engine.hostAddrs, so its absence means that we have lost it
+	localWasOurs     bool           // local has been in localHost.addrs, so its absence means that we have lost it
 	acceptsPreambles bool           // the peer's inbox supports reverse connections and relays
 	acceptsAcks      bool           // the peer knows acksHeader, and so hides it from its application
 

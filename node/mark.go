@@ -152,16 +152,16 @@ func (e *Engine) Confirm(now mono.Time, m *Mark, unconfirmed func(Link) int, fx 
 		m.held = nil
 		m.number = l.lastOwn
 	}
-	if m.held == nil && unconfirmed != nil && e.seemsToLackPing(now, p) && m.hasReachedHost(unconfirmed) {
+	if m.held == nil && unconfirmed != nil && p.seemsToLackPing(now, e.cfg) && m.hasReachedHost(unconfirmed) {
 		l.ackedByTCP = max(l.ackedByTCP, m.number)
 	}
 	if m.held == nil && !p.profile.isGoZyre && m.isPingAnswered() {
-		e.acknowledged(now, p, m.number)
+		p.acknowledged(now, m.number, e.cfg)
 	}
 	switch {
 	case m.held == nil && l.confirmed() >= m.number:
 		return true, false
-	case !p.isLossless() && now >= e.giveUpAt(p, m.since, m.allowance), e.hasStoppedReading(now, p, m.since):
+	case !p.isLossless() && now >= p.giveUpAt(m.since, m.allowance, e.cfg), p.hasStoppedReading(now, m.since, e.cfg):
 		return true, true
 	case m.held != nil || !p.canSend():
 	case p.profile.isGoZyre:
@@ -188,10 +188,10 @@ func (m *Mark) isPingAnswered() bool {
 // notice outages, HasStoppedReading must be called several times a second.
 func (e *Engine) HasStoppedReading(now mono.Time, id zre.ID, since mono.Time) bool {
 	p := e.peers.get(id)
-	return p != nil && p.visible() && e.hasStoppedReading(now, p, since)
+	return p != nil && p.visible() && p.hasStoppedReading(now, since, e.cfg)
 }
 
-func (e *Engine) hasStoppedReading(now mono.Time, p *peer, since mono.Time) bool {
+func (p *peer) hasStoppedReading(now mono.Time, since mono.Time, cfg *Config) bool {
 	b := p.mailbox
 	if !p.isLossless() {
 		return false
@@ -206,7 +206,7 @@ func (e *Engine) hasStoppedReading(now mono.Time, p *peer, since mono.Time) bool
 		b.ledger.outageSeenAt = now
 	}
 	progressAt := max(since, b.ledger.outageSeenAt, b.ledger.progressAt, b.progressReportedAt, b.readingReportedAt)
-	return reachedAt >= progressAt.Add(e.cfg.SlowPeer)
+	return reachedAt >= progressAt.Add(cfg.SlowPeer)
 }
 
 // hasReachedHost reports whether TCP has acknowledged the messages up to m. Later ones may be in flight.

@@ -21,8 +21,8 @@ type messageLimits struct {
 	frames int // number of content frames
 }
 
-func (e *Engine) messageLimits() messageLimits {
-	return messageLimits{e.cfg.Limits.Message, e.cfg.Limits.Frames}
+func (c *Config) messageLimits() messageLimits {
+	return messageLimits{c.Limits.Message, c.Limits.Frames}
 }
 
 func (l messageLimits) header() zre.Header {
@@ -66,13 +66,13 @@ func checkMembers(members []*peer, frames, bytes int) error {
 }
 
 // noteExceededLimits logs the members for which a SHOUT that checkMembers has allowed is too large.
-func (e *Engine) noteExceededLimits(members []*peer, frames, bytes int, fx *Effects) {
+func noteExceededLimits(members []*peer, frames, bytes int, fx *Effects) {
 	if minShoutLimits.allows(frames, bytes) {
 		return
 	}
 	for _, p := range members {
 		if err := p.profile.limits.check(p.profile.name, frames, bytes); err != nil {
-			e.note(p.id, "a shout exceeds the limits of this member, which will end its session", err.Error(), fx)
+			fx.note(p.id, "a shout exceeds the limits of this member, which will end its session", err.Error())
 		}
 	}
 }

@@ -14,19 +14,20 @@ import (
 // the peer's second interface, or the peer may have moved: a PING on the current connection decides
 // which. See migrationTarget.
 func (e *Engine) considerMigration(now mono.Time, p *peer, addr netip.AddrPort, fx *Effects) {
+	distrustsPort := e.cfg.secure() || !p.profile.isGoZyre
 	switch {
 	case p.mailbox.path != Direct:
-		e.probeSoon(now, p)
+		p.probeSoon(now, &e.ticks)
 	case !p.mailbox.remote.IsValid(), p.mailbox.remote == addr:
 		// It is still dialing, or already connected there.
-	case p.mailbox.remote.Port() != addr.Port() && (e.secure() || !p.profile.isGoZyre) && p.canSend():
+	case p.mailbox.remote.Port() != addr.Port() && distrustsPort && p.canSend():
 		// Anyone can replay a beacon with a different port and proxy the traffic, and both ports may
 		// lead to one third-party inbox. So check the current connection first.
 		e.pingOnce(now, p, fx)
-		p.dial.nextAt = p.dial.nextAt.Min(now.Add(e.answerGrace(p))) // see migrationTarget
-		e.markActive(p, p.dial.nextAt)
+		p.dial.nextAt = p.dial.nextAt.Min(now.Add(p.answerGrace(e.cfg))) // see migrationTarget
+		e.ticks.markActive(p, p.dial.nextAt)
 	case p.mailbox.remote.Port() != addr.Port():
-		e.scheduleDial(now, p) // migrationTarget then returns the new address
+		p.scheduleDial(now, &e.ticks) // migrationTarget then returns the new address
 	default:
 		e.beaconsReturned(now, p, fx)
 	}
@@ -49,7 +50,7 @@ func (e *Engine) addDialEndpoint(now mono.Time, p *peer, ep zre.Endpoint, fx *Ef
 	if b == nil {
 		b = p.mailbox
 	}
-	if b == nil || b.remote.IsValid() || b.port() != ep.Port || slices.Contains(b.endpoints, ep) || !e.isVerified(p) {
+	if b == nil || b.remote.IsValid() || b.port() != ep.Port || slices.Contains(b.endpoints, ep) || !p.isVerified(e.cfg) {
 		return
 	}
 	eps := append([]zre.Endpoint{ep}, b.endpoints...)
@@ -58,7 +59,7 @@ func (e *Engine) addDialEndpoint(now mono.Time, p *peer, ep zre.Endpoint, fx *Ef
 
 // redial restarts b, a pending dial to p, with the endpoints eps.
 func (e *Engine) redial(now mono.Time, p *peer, b *mailbox, eps []zre.Endpoint, why string, fx *Effects) {
-	e.dropMailbox(b, why, fx)
+	e.links.dropMailbox(b, why, fx)
 	switch {
 	case b == p.replacement:
 		p.replacement = e.dialLink(now, eps, &outbound{peer: p}, fx)
@@ -77,22 +78,22 @@ func (e *Engine) beaconsReturned(now mono.Time, p *peer, fx *Effects) {
 		return
 	}
 	e.pingOnce(now, p, fx)
-	e.markActive(p, e.migrateDeadline(p))
+	e.ticks.markActive(p, p.migrateDeadline(e.timing()))
 }
 
 // migrationTarget returns the address of p's latest beacon, and whether to dial a replacement there. Another
 // port means that p has restarted, which is enough in an open mesh. In all other cases, a PING must
 // stay unanswered, and there must be another sign that the mailbox is dead.
-func (e *Engine) migrationTarget(now mono.Time, p *peer) (netip.AddrPort, bool) {
-	if !p.canSend() || p.replacement != nil || len(p.addrs.beacons) == 0 || !e.isVerified(p) {
+func (p *peer) migrationTarget(now mono.Time, cfg *Config) (netip.AddrPort, bool) {
+	if !p.canSend() || p.replacement != nil || len(p.addrs.beacons) == 0 || !p.isVerified(cfg) {
 		return netip.AddrPort{}, false
 	}
-	latest := p.latestBeacon()
+	latest := p.addrs.latestBeacon()
 	hasOtherPort := latest.addr.Port() != p.mailbox.remote.Port()
-	if hasOtherPort && !e.secure() {
+	if hasOtherPort && !cfg.secure() {
 		return latest.addr, true
 	}
-	grace := e.answerGrace(p)
+	grace := p.answerGrace(cfg)
 	if p.pings.unanswered == 0 || p.mailbox.queue.isPingQueued(now, grace) {
 		return netip.AddrPort{}, false // there is no evidence that the mailbox is dead
 	}
@@ -105,12 +106,12 @@ func (e *Engine) migrationTarget(now mono.Time, p *peer) (netip.AddrPort, bool) 
 		return latest.addr, false
 	case !isSilent:
 		// p's messages arrive, but if it has left the address of our mailbox, it may not receive ours.
-		return latest.addr, now >= e.leftAddrDeadline(p) && e.hasLeftAddr(now, p, &latest)
+		return latest.addr, now >= p.leftAddrDeadline(cfg) && p.hasLeftAddr(now, &latest, cfg)
 	case p.wasOffline(&latest):
 		// p's beacons have returned after an outage. TCP gets a moment to recover without loss, but
 		// after a long outage it retransmits too rarely.
 		hasSecondBeacon := latest.lastAt > latest.since
-		return latest.addr, hasSecondBeacon && now >= e.recoveryDeadline(p, &latest)
+		return latest.addr, hasSecondBeacon && now >= p.recoveryDeadline(&latest, cfg)
 	case latest.addr != p.mailbox.remote:
 		// p is silent, and its beacons come from another address.
 		hasBeaconSincePing := latest.lastAt > p.pings.lastAt
@@ -133,15 +134,15 @@ const leftAddrGrace = 2
 
 // hasLeftAddr reports whether p's beacons come from best, an address with the same port, and no
 // longer from the address in use.
-func (e *Engine) hasLeftAddr(now mono.Time, p *peer, best *beaconAddr) bool {
+func (p *peer) hasLeftAddr(now mono.Time, best *beaconAddr, cfg *Config) bool {
 	return p.visible() && best.addr != p.mailbox.remote &&
-		now.Sub(best.lastAt) <= e.beaconTimeout() && now.Sub(p.lastSeenInUse(best)) > e.beaconTimeout()
+		now.Sub(best.lastAt) <= cfg.beaconTimeout() && now.Sub(p.lastSeenInUse(best)) > cfg.beaconTimeout()
 }
 
 // lastSeenInUse returns when p was last known to be at the address in use: by its last beacon
 // from there or, if there was none, by our HELLO to it.
 func (p *peer) lastSeenInUse(best *beaconAddr) mono.Time {
-	if c := p.beaconAddr(p.mailbox.remote, best.key); c != nil {
+	if c := p.addrs.beaconAddr(p.mailbox.remote, best.key); c != nil {
 		return c.lastAt
 	}
 	return p.hello.sentAt
@@ -153,8 +154,8 @@ func (e *Engine) pingIfLeftAddr(now mono.Time, p *peer, fx *Effects) {
 	if p.pings.unanswered > 0 || !p.canSend() || p.replacement != nil || len(p.addrs.beacons) == 0 {
 		return
 	}
-	best := p.latestBeacon()
-	if e.hasLeftAddr(now, p, &best) && p.pings.allAnsweredAt <= p.lastSeenInUse(&best) {
+	best := p.addrs.latestBeacon()
+	if p.hasLeftAddr(now, &best, e.cfg) && p.pings.allAnsweredAt <= p.lastSeenInUse(&best) {
 		e.ping(now, p, fx)
 	}
 }
@@ -162,17 +163,17 @@ func (e *Engine) pingIfLeftAddr(now mono.Time, p *peer, fx *Effects) {
 // addrCheckDeadline returns when pingIfLeftAddr must check a peer with several addresses, if no more
 // beacons arrive from the one in use. By then it is also clear whether the beacons from all its
 // addresses have stopped.
-func (e *Engine) addrCheckDeadline(p *peer) mono.Time {
+func (p *peer) addrCheckDeadline(t timing) mono.Time {
 	if p.pings.unanswered > 0 || !p.canSend() || len(p.addrs.beacons) < 2 {
 		return mono.Never
 	}
-	best := p.latestBeacon()
-	c := p.beaconAddr(p.mailbox.remote, best.key)
+	best := p.addrs.latestBeacon()
+	c := p.addrs.beaconAddr(p.mailbox.remote, best.key)
 	if c == nil {
 		return mono.Never
 	}
-	at := c.lastAt.Add(e.beaconTimeout() + e.cfg.Interval/4)
-	if at <= e.ticks.last {
+	at := c.lastAt.Add(t.cfg.beaconTimeout() + t.cfg.Interval/4)
+	if at <= t.lastTick {
 		return mono.Never
 	}
 	return at
@@ -180,19 +181,19 @@ func (e *Engine) addrCheckDeadline(p *peer) mono.Time {
 
 // migrateDeadline returns when migrationTarget must check a peer whose beacons have resumed, or
 // mono.Never if no check is pending.
-func (e *Engine) migrateDeadline(p *peer) mono.Time {
+func (p *peer) migrateDeadline(t timing) mono.Time {
 	if p.pings.unanswered == 0 || len(p.addrs.beacons) == 0 {
 		return mono.Never
 	}
 	at := mono.Never
-	c := p.latestBeacon()
+	c := p.addrs.latestBeacon()
 	switch {
 	case p.wasOffline(&c):
-		at = e.recoveryDeadline(p, &c)
-	case p.canSend() && e.hasLeftAddr(e.ticks.last, p, &c):
-		at = e.leftAddrDeadline(p)
+		at = p.recoveryDeadline(&c, t.cfg)
+	case p.canSend() && p.hasLeftAddr(t.lastTick, &c, t.cfg):
+		at = p.leftAddrDeadline(t.cfg)
 	}
-	if at <= e.ticks.last {
+	if at <= t.lastTick {
 		return mono.Never
 	}
 	return at
@@ -200,19 +201,19 @@ func (e *Engine) migrateDeadline(p *peer) mono.Time {
 
 // leftAddrDeadline returns the PING deadline for a peer that still sends messages, but seems to
 // have left the address in use.
-func (e *Engine) leftAddrDeadline(p *peer) mono.Time {
-	return p.pings.oldestAt().Add(leftAddrGrace * e.answerGrace(p))
+func (p *peer) leftAddrDeadline(cfg *Config) mono.Time {
+	return p.pings.oldestAt().Add(leftAddrGrace * p.answerGrace(cfg))
 }
 
 // recoveryDeadline returns the time by which TCP should have recovered. The time counts from the
 // return of the beacons, or from the PING if that was later.
-func (e *Engine) recoveryDeadline(p *peer, c *beaconAddr) mono.Time {
-	return max(c.since, p.pings.oldestAt()).Add(p.scaledTimeout(e.recoveryTime(), 3))
+func (p *peer) recoveryDeadline(c *beaconAddr, cfg *Config) mono.Time {
+	return max(c.since, p.pings.oldestAt()).Add(p.scaledTimeout(cfg.recoveryTime(), 3))
 }
 
 // beaconTimeout returns the gap between beacons that a single lost beacon cannot explain.
-func (e *Engine) beaconTimeout() time.Duration { return e.cfg.Interval * 5 / 2 }
+func (c *Config) beaconTimeout() time.Duration { return c.Interval * 5 / 2 }
 
 // recoveryTime is how long TCP is given to recover once beacons resume, so that the peer is reconnected
 // within three intervals.
-func (e *Engine) recoveryTime() time.Duration { return e.cfg.Interval * 7 / 4 }
+func (c *Config) recoveryTime() time.Duration { return c.Interval * 7 / 4 }

@@ -14,15 +14,15 @@ import (
 const outageGap = keepAliveInterval * 5 / 4
 
 // outageTimeout returns how long after the start of an outage p's lossless session ends.
-func (e *Engine) outageTimeout(p *peer) time.Duration {
-	recovery := min(2*e.answerGrace(p), e.cfg.Expired/3)
-	return e.cfg.Expired + recovery
+func (p *peer) outageTimeout(cfg *Config) time.Duration {
+	recovery := min(2*p.answerGrace(cfg), cfg.Expired/3)
+	return cfg.Expired + recovery
 }
 
 // outageBeganBy returns when the first beacon or PING that is missing after lastHeard was due.
-func (e *Engine) outageBeganBy(p *peer, lastHeard mono.Time) mono.Time {
-	pingAt := lastHeard.Add(e.quietBeforePing(p))
-	beaconAt := p.liveness.lastBeacon.Add(max(e.cfg.Interval, p.liveness.beaconGap))
+func (p *peer) outageBeganBy(lastHeard mono.Time, t timing) mono.Time {
+	pingAt := lastHeard.Add(p.quietBeforePing(t))
+	beaconAt := p.liveness.lastBeacon.Add(max(t.cfg.Interval, p.liveness.beaconGap))
 	if beaconAt < lastHeard {
 		return pingAt // the beacons stopped while the connections worked
 	}
@@ -30,8 +30,8 @@ func (e *Engine) outageBeganBy(p *peer, lastHeard mono.Time) mono.Time {
 }
 
 // quietBeforePing returns the longest silence of a healthy session with p.
-func (e *Engine) quietBeforePing(p *peer) time.Duration {
-	longest := e.pingIntervalTo(p)
+func (p *peer) quietBeforePing(t timing) time.Duration {
+	longest := p.pingInterval(t)
 	if p.pings.unanswered > 0 {
 		return min(p.pings.silenceBefore, longest)
 	}
@@ -39,17 +39,17 @@ func (e *Engine) quietBeforePing(p *peer) time.Duration {
 }
 
 // expiresAt returns when the session of the connected peer p ends, unless something arrives from it.
-func (e *Engine) expiresAt(p *peer) mono.Time {
-	since := e.silentSince(p)
+func (p *peer) expiresAt(t timing) mono.Time {
+	since := p.silentSince()
 	if !p.isLossless() {
-		return since.Add(e.cfg.Expired)
+		return since.Add(t.cfg.Expired)
 	}
-	return e.outageBeganBy(p, since).Add(e.outageTimeout(p))
+	return p.outageBeganBy(since, t).Add(p.outageTimeout(t.cfg))
 }
 
 // extendForOutage gives p more time to accept data while the path to it seems to drop packets. Expired
 // then applies instead of SlowPeer.
-func (e *Engine) extendForOutage(now mono.Time, p *peer) {
+func (p *peer) extendForOutage(now mono.Time) {
 	if p.isConnected() && now.Sub(p.pathWorkedAt(now)) > outageGap {
 		p.mailbox.outageExtendedAt = now
 	}

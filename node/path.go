@@ -92,20 +92,20 @@ func (e *Engine) mailboxOpened(now mono.Time, p *peer, fx *Effects) {
 		fx.Moves = append(fx.Moves, Move{Peer: p.id, From: before, To: p.route()})
 	}
 	if b.path != before.Path {
-		e.note(p.id, "the path to the peer has changed", p.route().text(), fx)
+		fx.note(p.id, "the path to the peer has changed", p.route().text())
 	}
-	e.restartProbes(now, p, fx)
+	e.links.restartProbes(now, p, fx)
 	if !b.acceptsPreambles {
 		return
 	}
-	e.markActive(p, max(e.pathDeadline(p), now.Add(dialBackoff)))
+	e.ticks.markActive(p, max(p.pathDeadline(e.cfg), now.Add(dialBackoff)))
 	if len(e.listenerPorts) > 0 {
 		e.sendPorts(now, p, fx)
 	}
 }
 
 // inboundOpened makes l the connection on which p sends.
-func (e *Engine) inboundOpened(p *peer, l *inbound) {
+func (p *peer) inboundOpened(l *inbound, cfg *Config, ticks *tickSchedule) {
 	l.peer = p
 	p.setInboundLink(l.link)
 	p.path.inbound = l.path
@@ -115,14 +115,14 @@ func (e *Engine) inboundOpened(p *peer, l *inbound) {
 	} else {
 		p.path.reverse.backoff = 0
 	}
-	e.markActive(p, e.reverseDue(p))
+	ticks.markActive(p, p.reverseDue(cfg))
 }
 
-// endPaths discards the path state of p's session, which has just ended.
+// endPaths discards the path state of p's session, which has just ended. The caller updates p's charge.
 func (e *Engine) endPaths(p *peer, fx *Effects) {
-	e.cancelHandover(p, "the session has ended", fx)
-	e.forgetIntroductions(p)
-	e.queueIntroduction(p)
+	e.links.cancelHandover(p, "the session has ended", fx)
+	e.introduced.forget(p)
+	e.relay.queue(p)
 	if x := p.path.extra; x != nil {
 		x.listenerPorts = nil
 	}
@@ -136,36 +136,13 @@ func (e *Engine) tickPaths(now mono.Time, p *peer, fx *Effects) {
 }
 
 // pathDeadline returns when tickPaths has something to do for p.
-func (e *Engine) pathDeadline(p *peer) mono.Time {
-	return e.reverseDue(p).Min(p.reverseRequestDue()).Min(p.handoverDue())
-}
-
-// addRelays lets the dial d of p fall back to the relays that have introduced p.
-func (e *Engine) addRelays(d *Dial, p *peer) {
-	d.Relays = e.relaysTo(p)
-	switch {
-	case len(d.Relays) == 0:
-	case p.route().Path == Relayed, p.path.inbound == Relayed:
-		// Direct dials have failed before. Probes find out whether that has changed.
-	case p.visible():
-		d.RelayAfter = failoverRelayDelay
-	default:
-		d.RelayAfter = p.retryTimeout(relayDelay, dialRoundTrips)
-	}
-}
-
-// isGuarded reports whether p's addresses may come from a relay or from an earlier run. No user
-// has chosen such an address, so it must not lead a restricted node out of its networks.
-func (e *Engine) isGuarded(p *peer) bool {
-	if i := slices.IndexFunc(e.statics, func(s *staticEndpoint) bool { return s.peer == p }); i >= 0 {
-		return e.statics[i].remembered
-	}
-	return slices.ContainsFunc(p.addrs.hints, isIntroduction)
+func (p *peer) pathDeadline(cfg *Config) mono.Time {
+	return p.reverseDue(cfg).Min(p.reverseRequestDue()).Min(p.handoverDue())
 }
 
 // canDial reports whether there is an address or a relay for a dial of p.
 func (e *Engine) canDial(p *peer) bool {
-	return len(e.endpoints(p)) > 0 || len(e.relaysTo(p)) > 0
+	return len(p.endpoints(e.statics)) > 0 || len(e.introduced.relaysTo(p)) > 0
 }
 
 // shownEndpoint returns the endpoint that the application sees for p, whose mailbox is open. A
@@ -174,7 +151,7 @@ func (e *Engine) shownEndpoint(p *peer) string {
 	if p.mailbox.path != Relayed {
 		return endpointOf(p.mailbox.remote).String()
 	}
-	if eps := slices.Concat(p.addrs.offered, e.endpoints(p)); len(eps) > 0 {
+	if eps := slices.Concat(p.addrs.offered, p.endpoints(e.statics)); len(eps) > 0 {
 		return eps[0].String()
 	}
 	return endpointOf(netip.AddrPortFrom(p.mailbox.remote.Addr(), e.cfg.Port)).String()

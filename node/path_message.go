@@ -46,15 +46,16 @@ func (e *Engine) pathMsg(now mono.Time, p *peer, text string, fx *Effects) {
 	case verbPorts:
 		p.extra().listenerPorts = parsePorts(args)
 	case verbCallback:
-		e.callbackRequested(p, args, fx)
+		p.callbackRequested(args, e.cfg, fx)
 	case verbPeer:
 		e.peerIntroduced(now, p, args, fx)
 	case verbGone, verbUnrouted:
 		e.introductionWithdrawn(now, p, args, verb == verbUnrouted, fx)
 	case verbReset:
-		e.forgetIntroductions(p)
+		e.introduced.forget(p)
+		e.budget.updateCharge(p)
 	case verbLeaves:
-		e.noteLeafCount(now, p, leaves.ParseCount(args))
+		e.leaves.noteCount(now, p, leaves.ParseCount(args), e.peers.sorted)
 	}
 }
 
@@ -107,7 +108,7 @@ func (e *Engine) ListenerAt(addr netip.AddrPort) (zre.ID, bool) {
 		case !hasPort || !p.visible():
 		case p.route().Remote.Addr().WithZone("") == host, preamble.RelayedAddr(p.id) == host:
 			connected = append(connected, p.id)
-		case e.claimsAddr(p, host):
+		case p.claimsAddr(host, e.statics):
 			claiming = append(claiming, p.id)
 		}
 	}
@@ -119,9 +120,4 @@ func (e *Engine) ListenerAt(addr netip.AddrPort) (zre.ID, bool) {
 		return zre.ID{}, false
 	}
 	return matches[0], true
-}
-
-// claimsAddr reports whether a beacon, hint or HELLO places p at host, which has no zone.
-func (e *Engine) claimsAddr(p *peer, host netip.Addr) bool {
-	return slices.ContainsFunc(e.endpoints(p), func(ep zre.Endpoint) bool { return addrOf(ep).Addr().WithZone("") == host })
 }

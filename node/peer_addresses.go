@@ -28,14 +28,14 @@ type beaconAddr struct {
 	returned bool      // beacons have resumed after a gap
 }
 
-// lastSeen returns when the last beacon or hint of p arrived.
-func (p *peer) lastSeen() mono.Time {
+// lastSeen returns when the last beacon or hint of the peer arrived.
+func (a *addresses) lastSeen() mono.Time {
 	last := longAgo
-	for i := range p.addrs.beacons {
-		last = max(last, p.addrs.beacons[i].lastAt)
+	for i := range a.beacons {
+		last = max(last, a.beacons[i].lastAt)
 	}
-	for i := range p.addrs.hints {
-		last = max(last, p.addrs.hints[i].at)
+	for i := range a.hints {
+		last = max(last, a.hints[i].at)
 	}
 	return last
 }
@@ -43,7 +43,7 @@ func (p *peer) lastSeen() mono.Time {
 // noteBeacon records a beacon from addr with that key, and reports whether the address was
 // known. After a pause longer than gap, the beacons count as returned.
 func (p *peer) noteBeacon(addr netip.AddrPort, key curve.Key, now mono.Time, gap time.Duration) bool {
-	c := p.beaconAddr(addr, key)
+	c := p.addrs.beaconAddr(addr, key)
 	if c == nil {
 		return false
 	}
@@ -57,10 +57,10 @@ func (p *peer) noteBeacon(addr netip.AddrPort, key curve.Key, now mono.Time, gap
 	return true
 }
 
-// latestBeacon returns the address of p's last beacon. There must be one.
-func (p *peer) latestBeacon() beaconAddr {
-	best := p.addrs.beacons[0]
-	for _, c := range p.addrs.beacons {
+// latestBeacon returns the address of the peer's last beacon. There must be one.
+func (a *addresses) latestBeacon() beaconAddr {
+	best := a.beacons[0]
+	for _, c := range a.beacons {
 		if c.lastAt > best.lastAt {
 			best = c
 		}
@@ -69,10 +69,10 @@ func (p *peer) latestBeacon() beaconAddr {
 }
 
 // beaconAddr returns the record for addr, or nil if no beacon with that key came from that address.
-func (p *peer) beaconAddr(addr netip.AddrPort, key curve.Key) *beaconAddr {
-	for i := range p.addrs.beacons {
-		if p.addrs.beacons[i].addr == addr && p.addrs.beacons[i].key == key {
-			return &p.addrs.beacons[i]
+func (a *addresses) beaconAddr(addr netip.AddrPort, key curve.Key) *beaconAddr {
+	for i := range a.beacons {
+		if a.beacons[i].addr == addr && a.beacons[i].key == key {
+			return &a.beacons[i]
 		}
 	}
 	return nil
@@ -95,10 +95,10 @@ func (p *peer) addBeaconAddr(addr netip.AddrPort, key curve.Key, now mono.Time) 
 	})
 }
 
-// forgetAddr removes an address where p could not be reached. Its next beacon from there
+// forgetAddr removes an address where the peer could not be reached. Its next beacon from there
 // restores it.
-func (p *peer) forgetAddr(addr netip.AddrPort) {
-	p.addrs.beacons = slices.DeleteFunc(p.addrs.beacons, func(c beaconAddr) bool { return c.addr == addr })
+func (a *addresses) forgetAddr(addr netip.AddrPort) {
+	a.beacons = slices.DeleteFunc(a.beacons, func(c beaconAddr) bool { return c.addr == addr })
 }
 
 // beaconEndpoints returns where p's beacons with the key in use came from, latest first.
@@ -127,5 +127,38 @@ func (p *peer) mayBeAt(addr netip.AddrPort) bool {
 	if p.isResumingDirectly() && p.mailbox != nil && containsAddr(p.mailbox.endpoints, addr) {
 		return true
 	}
-	return p.beaconAddr(addr, p.key) != nil
+	return p.addrs.beaconAddr(addr, p.key) != nil
+}
+
+// endpoints returns the endpoints at which p can be dialed, best first: the addresses of its
+// beacons, latest first, then static endpoints that led to it, hints, and the endpoints from its
+// HELLO.
+func (p *peer) endpoints(statics staticTable) []zre.Endpoint {
+	eps := p.beaconEndpoints()
+	for _, s := range statics {
+		if s.peer == p && s.key == p.key && !s.addrs.isExpanded {
+			eps = append(eps, s.endpoint)
+		}
+	}
+	for _, ep := range slices.Concat(p.hintEndpoints(), p.addrs.offered) {
+		if !slices.Contains(eps, ep) {
+			eps = append(eps, ep)
+		}
+	}
+	return eps
+}
+
+// withKnownEndpoints appends the endpoints at which p has been discovered, without duplicates.
+func (p *peer) withKnownEndpoints(endpoints []zre.Endpoint, statics staticTable) []zre.Endpoint {
+	for _, ep := range p.endpoints(statics) {
+		if !slices.Contains(endpoints, ep) {
+			endpoints = append(endpoints, ep)
+		}
+	}
+	return endpoints
+}
+
+// claimsAddr reports whether a beacon, hint or HELLO places p at host, which has no zone.
+func (p *peer) claimsAddr(host netip.Addr, statics staticTable) bool {
+	return slices.ContainsFunc(p.endpoints(statics), func(ep zre.Endpoint) bool { return addrOf(ep).Addr().WithZone("") == host })
 }

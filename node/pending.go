@@ -39,17 +39,17 @@ func (e *Engine) keepPending(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
 	if e.pendingBytes <= maxPendingTotal {
 		return
 	}
-	e.closeUnreachable(now, e.largestPendingSender(), fx)
+	e.closeUnreachable(now, e.peers.largestPendingSender(), fx)
 }
 
 // largestPendingSender returns the peer with the most pending bytes, among those of the owner with
 // the most. Spreading messages over many nodes thus cannot get another owner's peer closed.
-func (e *Engine) largestPendingSender() *peer {
+func (t *peerTable) largestPendingSender() *peer {
 	byOwner := map[fairshare.Owner]int{}
-	for _, p := range e.peers.sorted {
+	for _, p := range t.sorted {
 		byOwner[p.charge.owner] += p.recv.pendingBytes
 	}
-	return slices.MaxFunc(e.peers.sorted, func(a, b *peer) int {
+	return slices.MaxFunc(t.sorted, func(a, b *peer) int {
 		return cmp.Or(
 			cmp.Compare(byOwner[a.charge.owner], byOwner[b.charge.owner]),
 			cmp.Compare(a.recv.pendingBytes, b.recv.pendingBytes),
@@ -58,7 +58,7 @@ func (e *Engine) largestPendingSender() *peer {
 }
 
 func (e *Engine) closeUnreachable(now mono.Time, p *peer, fx *Effects) {
-	e.note(p.id, "peer is sending messages, but this node cannot connect to it", "", fx)
+	fx.note(p.id, "peer is sending messages, but this node cannot connect to it", "")
 	e.removePeer(now, p, ReasonProtocol, fx)
 }
 

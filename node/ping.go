@@ -52,14 +52,14 @@ func (e *Engine) ping(now mono.Time, p *peer, fx *Effects) {
 	first := p.pings.unanswered == 0
 	if first {
 		p.pings.firstAt = now
-		p.pings.silenceBefore = max(e.cfg.Evasive, min(now.Sub(p.liveness.lastHeard), e.pingIntervalTo(p)))
+		p.pings.silenceBefore = max(e.cfg.Evasive, min(now.Sub(p.liveness.lastHeard), p.pingInterval(e.timing())))
 		b.ledger.sentAtPing = b.ledger.sent
 	}
 	b.pingsSent++
 	b.ledger.sentAtLastPing = b.ledger.sent
 	p.pings.unanswered++
 	p.pings.lastAt = now
-	e.markActive(p, mono.Never)
+	e.ticks.markActive(p, mono.Never)
 	e.sendControl(now, p, &pingMsg, fx)
 	if first {
 		b.queue.msgsUntilPing = b.queue.msgs
@@ -74,7 +74,7 @@ func (e *Engine) pingOK(now mono.Time, p *peer) {
 	}
 	if p.pings.firstAt != mono.Never {
 		p.rtt.measured(now.Sub(p.pings.firstAt))
-		e.acknowledged(now, p, p.mailbox.ledger.sentAtPing)
+		p.acknowledged(now, p.mailbox.ledger.sentAtPing, e.cfg)
 		p.pings.firstAt = mono.Never
 	}
 	p.pings.unanswered--
@@ -85,6 +85,6 @@ func (e *Engine) pingOK(now mono.Time, p *peer) {
 		p.pings.allAnsweredAt = now
 		p.liveness.mailboxSuspectSince = mono.Never
 		p.liveness.seemsToHaveLeft = p.liveness.seemsToHaveLeft && !p.canSend()
-		e.wake(e.deadline(p))
+		e.ticks.wake(e.deadline(p))
 	}
 }

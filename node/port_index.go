@@ -29,21 +29,21 @@ func (t portIndex) free(port uint16, id zre.ID) bool {
 // maxStalePorts is how many outdated entries may remain.
 const maxStalePorts = 256
 
-// prunePorts removes the ports of peers that have left, once there are many.
-func (e *Engine) prunePorts() {
-	if len(e.ports) < maxStalePorts+4*len(e.peers.sorted) {
+// prune removes the ports of peers that have left, once there are many.
+func (t portIndex) prune(peers []*peer, statics staticTable) {
+	if len(t) < maxStalePorts+4*len(peers) {
 		return
 	}
-	clear(e.ports)
-	for _, p := range e.peers.sorted {
+	clear(t)
+	for _, p := range peers {
 		for i := range p.addrs.beacons {
-			e.ports.note(p.addrs.beacons[i].addr.Port(), p.id)
+			t.note(p.addrs.beacons[i].addr.Port(), p.id)
 		}
-		e.ports.noteMailbox(p.mailbox, p.id)
-		e.ports.noteMailbox(p.replacement, p.id)
+		t.noteMailbox(p.mailbox, p.id)
+		t.noteMailbox(p.replacement, p.id)
 	}
-	for _, s := range e.statics {
-		e.ports.noteMailbox(s.mailbox, zre.ID{})
+	for _, s := range statics {
+		t.noteMailbox(s.mailbox, zre.ID{})
 	}
 }
 
@@ -60,11 +60,11 @@ func (t portIndex) noteMailbox(b *mailbox, id zre.ID) {
 	}
 }
 
-// notePorts records where d leads.
-func (e *Engine) notePorts(d *outbound) {
+// noteLink records where d leads.
+func (t portIndex) noteLink(d *outbound) {
 	var id zre.ID
 	if d.peer != nil {
 		id = d.peer.id
 	}
-	e.ports.noteMailbox(d.mailbox, id)
+	t.noteMailbox(d.mailbox, id)
 }

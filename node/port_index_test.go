@@ -24,7 +24,7 @@ func TestStalePortsAreForgotten(t *testing.T) {
 		for port := range uint16(1000) {
 			e.ports.note(10_000+port, other)
 		}
-		e.prunePorts()
+		e.ports.prune(e.peers.sorted, e.statics)
 		if n := len(e.ports); n > 2 {
 			t.Errorf("%d ports are known of one peer", n)
 		}

@@ -43,8 +43,8 @@ func (l *roundTrips) connected(rtt time.Duration) {
 }
 
 // leaveDeadline returns how long to wait for the rest of the stream of a peer that is leaving.
-func (e *Engine) leaveDeadline(now mono.Time, p *peer) mono.Time {
-	return max(now.Add(p.scaledTimeout(leaveGrace, 2)), p.recv.partArrivedAt.Add(e.cfg.Evasive))
+func (p *peer) leaveDeadline(now mono.Time, cfg *Config) mono.Time {
+	return max(now.Add(p.scaledTimeout(leaveGrace, 2)), p.recv.partArrivedAt.Add(cfg.Evasive))
 }
 
 // receiving handles a part of a message, which is a sign of life. The peer's PING waits behind that
@@ -56,7 +56,7 @@ func (e *Engine) receiving(now mono.Time, in *Receiving, fx *Effects) {
 	}
 	p.recv.partArrivedAt = now
 	p.recv.resumes.partArrived = true
-	e.recordAlive(now, p)
+	p.recordAlive(now, e.cfg)
 	e.acknowledgeProgress(now, p, fx)
 }
 
@@ -76,7 +76,7 @@ func (e *Engine) acknowledgeProgress(now mono.Time, p *peer, fx *Effects) {
 		}
 	case isDue:
 		p.recv.progressAckedAt = now
-		ack := p.ackMsg()
+		ack := p.recv.ackMsg()
 		ack.Node += progressSuffix
 		e.sendControl(now, p, ack, fx)
 	}

@@ -63,8 +63,8 @@ func (e *Engine) Endpoints() []zre.Endpoint {
 	if len(e.cfg.Advertise) > 0 {
 		return slices.Clone(e.cfg.Advertise)
 	}
-	addrs := make([]netip.Addr, 0, len(e.hostAddrs))
-	for _, a := range e.hostAddrs {
+	addrs := make([]netip.Addr, 0, len(e.host.addrs))
+	for _, a := range e.host.addrs {
 		addrs = append(addrs, a.Addr().Unmap())
 	}
 	slices.SortStableFunc(addrs, func(a, b netip.Addr) int { return cmp.Compare(scopeRank(a), scopeRank(b)) })

@@ -45,17 +45,17 @@ func (e *Engine) senderOf(now mono.Time, l *inbound, fx *Effects) *peer {
 		return nil
 	case p.recv.link == l.link:
 		return p
-	case e.secure() && p.key != l.key:
+	case e.cfg.secure() && p.key != l.key:
 		e.refuse(now, l, "received messages that use the ID of a peer with a different key", l.remote.String(), fx)
 		return nil
 	case p.recv.link > l.link, l.resumeDeclined:
-		e.closeInbound(l.link, "another connection uses the same routing identity", fx)
+		e.links.closeInbound(l.link, "another connection uses the same routing identity", &e.ticks, fx)
 		return nil
 	case p.recv.link != 0:
 		// A DEALER that reconnects continues its sequence on the new link.
-		e.closeInbound(p.recv.link, "identity handed over to "+l.link.String(), fx)
+		e.links.closeInbound(p.recv.link, "identity handed over to "+l.link.String(), &e.ticks, fx)
 	}
-	e.inboundOpened(p, l)
+	p.inboundOpened(l, e.cfg, &e.ticks)
 	return p
 }
 
@@ -65,14 +65,14 @@ func (e *Engine) receive(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
 	if m.Seq != want {
 		// RFC 36, "ZRE Commands": a message is missing, so the ones that follow may be out
 		// of order.
-		e.note(p.id, "messages from the peer were lost", fmt.Sprintf("%s has sequence %d, expected %d", m.Kind, m.Seq, want), fx)
+		fx.note(p.id, "messages from the peer were lost", fmt.Sprintf("%s has sequence %d, expected %d", m.Kind, m.Seq, want))
 		e.removePeer(now, p, ReasonSequence, fx)
 		return
 	}
 	p.recv.lastSeq = want
-	e.recordAlive(now, p)
+	p.recordAlive(now, e.cfg)
 	if m.Kind == zre.KindWhisper || m.Kind == zre.KindShout {
-		e.oweAck(now, p, 1, framing.Size(m.Content))
+		p.oweAck(now, 1, framing.Size(m.Content), &e.ticks)
 		if p.recv.duplicatesLeft > 0 {
 			p.recv.duplicatesLeft-- // resent after a resume, but already delivered
 			return
@@ -119,18 +119,18 @@ func (e *Engine) Stream(now mono.Time, in Link, first uint16, n int) (id zre.ID,
 	}
 	p.recv.lastSeq += uint16(n)
 	p.recv.received += int64(n)
-	e.oweAck(now, p, n, 0)
-	e.recordAlive(now, p)
+	p.oweAck(now, n, 0, &e.ticks)
+	p.recordAlive(now, e.cfg)
 	return p.id, p.profile.name, true
 }
 
 // recordAlive records that p has sent a message, or a part of one.
-func (e *Engine) recordAlive(now mono.Time, p *peer) {
+func (p *peer) recordAlive(now mono.Time, cfg *Config) {
 	p.liveness.lastHeard = now
 	p.liveness.state = StateReady
 	p.liveness.check.answer(now)
 	if p.deadlines.leave != mono.Never {
-		p.deadlines.leave = e.leaveDeadline(now, p) // its stream has not ended yet
+		p.deadlines.leave = p.leaveDeadline(now, cfg) // its stream has not ended yet
 	}
 }
 
@@ -150,7 +150,7 @@ func (e *Engine) message(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
 		}
 	case zre.KindPingOK:
 		e.pingOK(now, p)
-		e.cancelTakeover(p, fx)
+		e.links.cancelTakeover(p, &e.host, fx)
 		e.continueHandover(now, p, fx)
 		e.releaseHeld(now, p, fx)
 	case zre.KindGoodbye:
@@ -158,7 +158,7 @@ func (e *Engine) message(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
 	case zre.KindElect, zre.KindLeader:
 		switch m.Group {
 		case sessionHeader:
-			e.handleAck(now, p, m.Node)
+			p.handleAck(now, m.Node, e.cfg)
 			e.continueHandover(now, p, fx)
 		case pathGroup:
 			e.pathMsg(now, p, m.Node, fx)
@@ -173,22 +173,22 @@ func (e *Engine) message(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
 func (e *Engine) membership(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
 	p.profile.status++
 	if p.profile.status != m.Status {
-		e.note(p.id, "wrong group status from peer", fmt.Sprintf("got %d, expected %d", m.Status, p.profile.status), fx)
+		fx.note(p.id, "wrong group status from peer", fmt.Sprintf("got %d, expected %d", m.Status, p.profile.status))
 		p.profile.status = m.Status
 	}
 	switch {
 	case m.Kind == zre.KindLeave:
 		e.removeFromGroup(p, m.Group, fx)
-	case !e.joinFitsBudget(p, m.Group):
-		e.note(p.id, overBudgetText, e.budgetInfo(), fx)
+	case !e.budget.fitsJoin(p, m.Group):
+		fx.note(p.id, overBudgetText, e.budget.limitText())
 		e.removePeer(now, p, ReasonProtocol, fx)
 		return
 	case !e.addToGroup(p, m.Group, fx):
-		e.note(p.id, "peer joined more groups than Limits.Groups allows", "", fx)
+		fx.note(p.id, "peer joined more groups than Limits.Groups allows", "")
 		e.removePeer(now, p, ReasonProtocol, fx)
 		return
 	}
-	e.updateCharge(p)
+	e.budget.updateCharge(p)
 }
 
 // addToGroup adds p to a group. It reports false if p is in too many groups.
@@ -199,7 +199,7 @@ func (e *Engine) addToGroup(p *peer, group string, fx *Effects) bool {
 	}
 	p.profile.groups = slices.Insert(p.profile.groups, i, group)
 	e.members.add(group, p)
-	e.memberJoined(p, group)
+	e.elections.memberJoined(p, group)
 	fx.Events = append(fx.Events, Event{Kind: Join, Peer: p.id, Name: p.profile.name, Group: group})
 	return true
 }
@@ -212,7 +212,7 @@ func (e *Engine) removeFromGroup(p *peer, group string, fx *Effects) {
 	}
 	p.profile.groups = slices.Delete(p.profile.groups, i, i+1)
 	e.members.remove(group, p)
-	e.memberLeft(p, group)
+	e.elections.memberLeft(p, group)
 	fx.Events = append(fx.Events, Event{Kind: Leave, Peer: p.id, Name: p.profile.name, Group: group})
 }
 

@@ -30,28 +30,28 @@ func (p *peer) noteEnd(in *Lost, path Path) {
 }
 
 // resumeDeadline returns when p exits unless a new mailbox connects, or mono.Never outside sessionResuming.
-func (e *Engine) resumeDeadline(p *peer) mono.Time {
+func (p *peer) resumeDeadline(t timing) mono.Time {
 	lostAt := p.deadlines.mailboxLostAt
 	soonest := lostAt.Add(p.scaledTimeout(resumeTimeout, dialRoundTrips))
 	if !p.outlastsOutages() {
 		return soonest
 	}
-	return max(soonest, lostAt.Min(e.outageBeganBy(p, p.liveness.lastHeard)).Add(e.outageTimeout(p)))
+	return max(soonest, lostAt.Min(p.outageBeganBy(p.liveness.lastHeard, t)).Add(p.outageTimeout(t.cfg)))
 }
 
 // lostMailbox handles the loss of p's open mailbox.
 func (e *Engine) lostMailbox(now mono.Time, p *peer, fx *Effects) {
 	broken := p.mailbox
 	if !p.visible() {
-		e.cancelRepeat(p, "the first connection was closed", fx)
+		e.links.cancelRepeat(p, "the first connection was closed", fx)
 		p.mailbox = nil
-		e.scheduleDial(now.Add(e.crowdPause(p)), p)
+		p.scheduleDial(now.Add(e.leaves.crowdPause(p)), &e.ticks)
 		return
 	}
 	wasChangingPaths := p.session == sessionChangingPaths
 	p.session = sessionResuming
 	p.deadlines.mailboxLostAt = now
-	e.markActive(p, e.resumeDeadline(p))
+	e.ticks.markActive(p, p.resumeDeadline(e.timing()))
 	if wasChangingPaths {
 		// Another connection is ready, and no more acknowledgments can be requested. The session
 		// is in sessionResuming only during this call, while it has no open mailbox.
@@ -70,18 +70,8 @@ func (e *Engine) resumeEndpoints(p *peer, broken *mailbox) (endpoints []zre.Endp
 	}
 	// In a secure mesh, a false beacon may have led us to a proxy, so a refusal at that address alone
 	// is not evidence that the peer is gone.
-	if e.secure() || broken.path != Direct {
-		return e.withKnownEndpoints(p, endpoints)
-	}
-	return endpoints
-}
-
-// withKnownEndpoints appends the endpoints at which p has been discovered, without duplicates.
-func (e *Engine) withKnownEndpoints(p *peer, endpoints []zre.Endpoint) []zre.Endpoint {
-	for _, ep := range e.endpoints(p) {
-		if !slices.Contains(endpoints, ep) {
-			endpoints = append(endpoints, ep)
-		}
+	if e.cfg.secure() || broken.path != Direct {
+		return p.withKnownEndpoints(endpoints, e.statics)
 	}
 	return endpoints
 }
@@ -111,7 +101,7 @@ func (e *Engine) resumeDialFailed(now mono.Time, p *peer, in *Lost, fx *Effects)
 	// An exiting process closes its sockets one by one, so it may accept the first dial and then close it.
 	overtime := now.Sub(p.deadlines.mailboxLostAt) - resumeTimeout
 	p.dial.nextAt = now.Add(min(max(resumeRedialDelay, overtime/4), resumeRedialDelayMax))
-	e.markActive(p, p.dial.nextAt)
+	e.ticks.markActive(p, p.dial.nextAt)
 }
 
 // tickResuming repeats a failed dial in sessionResuming, and reports the silence of a long outage.
@@ -124,26 +114,26 @@ func (e *Engine) tickResuming(now mono.Time, p *peer, fx *Effects) {
 		p.liveness.lastHeard = now // this node does not read the peer's messages
 	}
 	if p.isLossless() {
-		e.reportSilence(now, p, fx)
+		p.reportSilence(now, e.cfg, fx)
 	}
 	if now < p.dial.nextAt {
 		return
 	}
 	endpoints := p.mailbox.endpoints
 	if now.Sub(p.deadlines.mailboxLostAt) > resumeTimeout && p.isLossless() {
-		endpoints = e.withKnownEndpoints(p, slices.Clone(endpoints[:min(len(endpoints), maxBeaconAddrs)]))
+		endpoints = p.withKnownEndpoints(slices.Clone(endpoints[:min(len(endpoints), maxBeaconAddrs)]), e.statics)
 	}
 	e.dialToResume(now, p, p.mailbox, endpoints, fx)
 	if p.outlastsOutages() {
-		e.requestReverse(p, fx)
+		e.links.requestReverse(p, fx)
 	}
 }
 
 // resumingDeadline returns when tickPeer must check p in sessionResuming.
-func (e *Engine) resumingDeadline(p *peer) mono.Time {
-	at := e.resumeDeadline(p).Min(p.dial.nextAt).Min(p.mailbox.credit.shoutDeadline)
+func (p *peer) resumingDeadline(t timing) mono.Time {
+	at := p.resumeDeadline(t).Min(p.dial.nextAt).Min(p.mailbox.credit.shoutDeadline)
 	if p.isLossless() {
-		at = at.Min(e.silenceReportDue(p))
+		at = at.Min(p.silenceReportDue(t.cfg))
 	}
 	return at
 }
@@ -155,7 +145,7 @@ func (e *Engine) resumeOrRestart(now mono.Time, p *peer, local netip.AddrPort, f
 	// ports here: if another process has answered, it rejects our token instead.
 	dialed := p.mailbox
 	if p.canResume(dialed) {
-		e.dropReplacement(p, "the peer answers at its earlier endpoint", fx)
+		e.links.dropReplacement(p, "the peer answers at its earlier endpoint", fx)
 		e.requestResume(now, p, dialed, local, fx)
 		return
 	}

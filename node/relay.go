@@ -21,115 +21,110 @@ const noKey = "-"
 // the other peers of a small mesh read introductions, and dial.
 const introductionTime = 500 * time.Microsecond
 
-// Forwards reports whether this node is a relay for the peer id.
-func (e *Engine) Forwards(id zre.ID) bool {
-	p := e.peers.get(id)
-	return p != nil && e.forwards(p)
+// introducer is the state machine of a relay: it decides whom to introduce to whom, and when.
+type introducer struct {
+	isEnabled bool // Config.Relay
+	// queued lists the peers whose introduction must be sent or withdrawn. Step and Do empty it before
+	// they return.
+	queued []*peer
+	// postponed lists the peers whose introduction waits for the work budget of their owner.
+	postponed []*peer
 }
 
-func (e *Engine) forwards(p *peer) bool {
-	return e.cfg.Relay && p.visible() && p.route().Preambles && p.route().Path != Relayed
+// pathMessage is a message about paths for one peer.
+type pathMessage struct {
+	to   *peer
+	text string
 }
 
-// queueIntroduction makes reviewIntroductions check p, whose session or route has changed.
-func (e *Engine) queueIntroduction(p *peer) {
-	if e.cfg.Relay && !p.path.isToIntroduce {
+// forwards reports whether this node is a relay for p.
+func (r *introducer) forwards(p *peer) bool {
+	return r.isEnabled && p.visible() && p.route().Preambles && p.route().Path != Relayed
+}
+
+// queue makes next return p, whose session or route has changed.
+func (r *introducer) queue(p *peer) {
+	if r.isEnabled && !p.path.isToIntroduce {
 		p.path.isToIntroduce = true
-		e.toIntroduce = append(e.toIntroduce, p)
+		r.queued = append(r.queued, p)
 	}
 }
 
-// reviseIntroduction introduces p again if the beacon from addr shows its first address that others
+// revise introduces p again if the beacon from addr shows its first address that others
 // can dial. Later ones change nothing, so forged beacons cannot make a relay flood its peers.
-func (e *Engine) reviseIntroduction(p *peer, addr netip.AddrPort) {
+func (r *introducer) revise(p *peer, addr netip.AddrPort) {
 	if p.path.introduced && !p.path.introductionRevised && isLinkLocal(p.route().Remote) && !isLinkLocal(addr) {
 		p.path.introductionRevised = true
-		e.queueIntroduction(p)
+		r.queue(p)
 	}
 }
 
 func isLinkLocal(addr netip.AddrPort) bool { return addr.Addr().Zone() != "" }
 
-// reviewIntroductions sends peers the changes to their introductions. It runs at the end of each
-// call, because sending can end a peer's session.
-func (e *Engine) reviewIntroductions(now mono.Time, fx *Effects) {
-	for len(e.toIntroduce) > 0 && !e.stopping {
-		p := e.toIntroduce[0]
-		e.toIntroduce[0] = nil
-		e.toIntroduce = e.toIntroduce[1:]
-		p.path.isToIntroduce = false
-		switch {
-		case e.forwards(p) && now < e.workDueAt(p):
-			e.postpone(p)
-		case e.forwards(p):
-			e.introduce(now, p, fx)
-		case p.path.introduced:
-			e.withdraw(now, p, fx)
-		}
-	}
+// next removes and returns the oldest queued peer. There must be one.
+func (r *introducer) next() *peer {
+	p := r.queued[0]
+	r.queued[0] = nil
+	r.queued = r.queued[1:]
+	p.path.isToIntroduce = false
+	return p
 }
 
 // postpone delays the introduction of p. Each HELLO of a peer could otherwise cost messages to all others.
-func (e *Engine) postpone(p *peer) {
+func (r *introducer) postpone(p *peer) {
 	if !p.path.isPostponed {
 		p.path.isPostponed = true
-		e.postponed = append(e.postponed, p)
+		r.postponed = append(r.postponed, p)
 	}
-	e.wake(e.workDueAt(p))
 }
 
-// tickPostponed queues the postponed introductions that are due, oldest first.
-func (e *Engine) tickPostponed(now mono.Time) {
-	e.postponed = slices.DeleteFunc(e.postponed, func(p *peer) bool {
-		if dueAt := e.workDueAt(p); now < dueAt && !p.removed {
-			e.wake(dueAt)
+// tick queues the postponed introductions that b allows, oldest first, and returns when the next one is due.
+func (r *introducer) tick(now mono.Time, b *budget) mono.Time {
+	next := mono.Never
+	r.postponed = slices.DeleteFunc(r.postponed, func(p *peer) bool {
+		if dueAt := b.workDueAt(p); now < dueAt && !p.removed {
+			next = next.Min(dueAt)
 			return false
 		}
 		p.path.isPostponed = false
-		e.queueIntroduction(p)
+		r.queue(p)
 		return true
 	})
+	return next
 }
 
-// introduce introduces p and all other peers to each other. The charge includes withdrawing that, which
-// never waits.
-func (e *Engine) introduce(now mono.Time, p *peer, fx *Effects) {
-	if p.path.introduced {
-		e.sendPathMsg(now, p, verbReset, fx) // a "gone" may have been lost with its last mailbox
-	}
+// introduce returns the messages that introduce p and the other peers to each other, and the work to charge
+// for them. That includes withdrawing them, which never waits.
+func (r *introducer) introduce(p *peer, peers []*peer) (msgs []pathMessage, cost time.Duration) {
 	p.path.introduced = true
-	const messages = 3 // for each target
-	targets := e.introductionTargets(p)
-	visits := time.Duration(len(e.peers.sorted)) * visitTime
-	e.chargeWork(now, p, introductionTime+visits+time.Duration(messages*len(targets))*sendTime, fx)
+	targets := r.targets(p, peers)
 	for _, other := range targets {
-		e.sendPathMsg(now, p, introductionText(other, p), fx)
-		e.sendPathMsg(now, other, introductionText(p, other), fx)
+		msgs = append(msgs, pathMessage{p, introductionText(other, p)}, pathMessage{other, introductionText(p, other)})
 	}
+	const messages = 3 // for each target
+	return msgs, introductionTime + time.Duration(len(peers))*visitTime + time.Duration(messages*len(targets))*sendTime
 }
 
-// withdraw notifies the other peers that this node no longer relays to p.
-func (e *Engine) withdraw(now mono.Time, p *peer, fx *Effects) {
+// withdraw returns the messages that notify the other peers that this node no longer relays to p.
+func (r *introducer) withdraw(p *peer, peers []*peer) (msgs []pathMessage) {
 	p.path.introduced = false
-	if p.visible() {
-		e.sendPathMsg(now, p, verbReset, fx)
-	}
-	for _, other := range e.introductionTargets(p) {
+	for _, other := range r.targets(p, peers) {
 		verb := verbGone
 		if p.visible() && other.isLossless() {
 			verb = verbUnrouted // "gone" would make other give up on p before a path is back
 		}
-		e.sendPathMsg(now, other, verb+" "+p.id.String(), fx)
+		msgs = append(msgs, pathMessage{other, verb + " " + p.id.String()})
 	}
+	return msgs
 }
 
-// introductionTargets returns the introduced peers that may connect with p. A relay without a
+// targets returns the introduced peers that may connect with p. A relay without a
 // cluster has peers of all clusters.
-func (e *Engine) introductionTargets(p *peer) (others []*peer) {
-	for _, other := range e.peers.sorted {
+func (r *introducer) targets(p *peer, peers []*peer) (others []*peer) {
+	for _, other := range peers {
 		isSameCluster := clustersMatch(p.profile.cluster, other.profile.cluster)
 		areBothLeaves := p.profile.isLeaf && other.profile.isLeaf
-		if !areBothLeaves && other.id != p.id && other.path.introduced && e.forwards(other) && isSameCluster {
+		if !areBothLeaves && other.id != p.id && other.path.introduced && r.forwards(other) && isSameCluster {
 			others = append(others, other)
 		}
 	}

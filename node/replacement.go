@@ -22,14 +22,14 @@ import (
 
 // dialReplacement starts a dial to p beside its mailbox. p must have no replacement yet.
 func (e *Engine) dialReplacement(now mono.Time, p *peer, endpoints []zre.Endpoint, fx *Effects) {
-	e.recordDial(now, p)
+	p.dial.record(now, e.rng)
 	p.replacement = e.dialLink(now, endpoints, &outbound{peer: p}, fx)
-	e.markActive(p, p.reverseRequestDue())
+	e.ticks.markActive(p, p.reverseRequestDue())
 }
 
 // dropReplacement closes p's replacement, if there is one.
-func (e *Engine) dropReplacement(p *peer, why string, fx *Effects) {
-	e.dropMailbox(p.replacement, why, fx)
+func (t *linkTable) dropReplacement(p *peer, why string, fx *Effects) {
+	t.dropMailbox(p.replacement, why, fx)
 	p.replacement = nil
 }
 
@@ -48,9 +48,9 @@ func (e *Engine) replacementUp(now mono.Time, p *peer, local netip.AddrPort, fx 
 	}
 	// The inbox of another implementation has already closed our old connection in favor of the new one.
 	canGoBack := p.profile.isGoZyre
-	isUnnecessary := e.replacementObsolete(p) || e.keepsMailbox(now, p, p.replacementAddr())
+	isUnnecessary := p.replacementObsolete(e.cfg) || p.keepsMailbox(now, p.replacementAddr(), &e.host, e.cfg)
 	if canGoBack && isUnnecessary {
-		e.dropReplacement(p, "the current connection has recovered", fx)
+		e.links.dropReplacement(p, "the current connection has recovered", fx)
 		return
 	}
 	e.replaceMailbox(now, p, local, fx)
@@ -61,7 +61,7 @@ func (e *Engine) replacementUp(now mono.Time, p *peer, local netip.AddrPort, fx 
 func (e *Engine) replaceMailbox(now mono.Time, p *peer, local netip.AddrPort, fx *Effects) {
 	previous := p.mailbox
 	p.promoteReplacement()
-	e.dropMailbox(previous, "moved to "+p.mailbox.remote.String(), fx)
+	e.links.dropMailbox(previous, "moved to "+p.mailbox.remote.String(), fx)
 	if p.canResume(previous) {
 		e.requestResume(now, p, previous, local, fx)
 		return
@@ -85,12 +85,12 @@ func (p *peer) replacementAddr() netip.AddrPort {
 
 // replacementObsolete reports whether p has answered our PINGs on the current mailbox since its
 // replacement was dialed. In an open mesh, another port still wins, because it means a restart.
-func (e *Engine) replacementObsolete(p *peer) bool {
+func (p *peer) replacementObsolete(cfg *Config) bool {
 	hasAnswered := p.canSend() && p.pings.allAnsweredAt > p.dial.lastAt
 	if !hasAnswered {
 		return false
 	}
-	return e.secure() || p.replacementAddr().Port() == p.mailbox.remote.Port()
+	return cfg.secure() || p.replacementAddr().Port() == p.mailbox.remote.Port()
 }
 
 // keepsMailbox reports whether to keep p's mailbox despite an unanswered PING, instead of replacing it
@@ -104,17 +104,17 @@ func (e *Engine) replacementObsolete(p *peer) bool {
 //	replace  if the peer has moved
 //	keep     for a peer that cannot resume, while we have written bulk data within Config.Evasive
 //	keep     for any other peer, until Config.Expired or until the peer has left this path
-func (e *Engine) keepsMailbox(now mono.Time, p *peer, to netip.AddrPort) bool {
+func (p *peer) keepsMailbox(now mono.Time, to netip.AddrPort, host *localHost, cfg *Config) bool {
 	b := p.mailbox
 	switch {
-	case !p.isConnected() || e.hasLostLocalAddr(b):
+	case !p.isConnected() || host.hasLostLocalAddr(b):
 		return false
 	case !p.profile.isGoZyre:
-		return !e.isThirdPartyMailboxDead(now, p, to)
+		return !p.isThirdPartyMailboxDead(now, to, cfg)
 	case to.Port() != b.remote.Port():
 		return false
 	case p.isLossless():
-		return e.keepsLosslessMailbox(now, p, to)
+		return p.keepsLosslessMailbox(now, to, cfg)
 	}
 	progressAt := b.progressReportedAt
 	if !p.isMailboxSuspect() {
@@ -123,25 +123,25 @@ func (e *Engine) keepsMailbox(now mono.Time, p *peer, to netip.AddrPort) bool {
 	stalledFor := now.Sub(progressAt)
 	cannotResume := p.recv.token == 0
 	switch {
-	case stalledFor < leftAddrGrace*e.answerGrace(p):
+	case stalledFor < leftAddrGrace*p.answerGrace(cfg):
 		return true
-	case now.Sub(b.readingReportedAt) < e.cfg.SlowPeer:
+	case now.Sub(b.readingReportedAt) < cfg.SlowPeer:
 		return true // the connection works, and the PING waits for a slow application
 	case b.canResendAll() && b.ledger.kept.Size() <= bestEffortBytes:
 		return false // replacing it loses nothing, and costs little
-	case stalledFor < e.cfg.Evasive:
+	case stalledFor < cfg.Evasive:
 		return true
-	case e.hasMoved(now, p, to):
+	case p.hasMoved(now, to, cfg):
 		return false // it will not recover
 	case cannotResume:
-		return now.Sub(b.queue.bulkWrittenAt) < e.cfg.Evasive
+		return now.Sub(b.queue.bulkWrittenAt) < cfg.Evasive
 	}
-	return now.Sub(p.pings.oldestAt()) < e.cfg.Expired && !p.hasLeftPath()
+	return now.Sub(p.pings.oldestAt()) < cfg.Expired && !p.hasLeftPath()
 }
 
 // keepsLosslessMailbox is keepsMailbox for a lossless session. A replacement then loses nothing, but has
 // to send a partly transferred message again. So TCP gets about as long to recover as that would take.
-func (e *Engine) keepsLosslessMailbox(now mono.Time, p *peer, to netip.AddrPort) bool {
+func (p *peer) keepsLosslessMailbox(now mono.Time, to netip.AddrPort, cfg *Config) bool {
 	b := p.mailbox
 	progressAt := b.ackReportedAt
 	switch {
@@ -150,7 +150,7 @@ func (e *Engine) keepsLosslessMailbox(now mono.Time, p *peer, to netip.AddrPort)
 	case !p.isMailboxSuspect():
 		progressAt = max(progressAt, p.recv.partArrivedAt) // the answer may be behind that long message
 	}
-	hasMoved := e.hasMoved(now, p, to)
+	hasMoved := p.hasMoved(now, to, cfg)
 	testedAt := p.pings.oldestAt()
 	if p.replacement != nil {
 		testedAt = max(testedAt, p.dial.lastAt)
@@ -158,26 +158,23 @@ func (e *Engine) keepsLosslessMailbox(now mono.Time, p *peer, to netip.AddrPort)
 	if hasMoved && progressAt <= testedAt {
 		return false
 	}
-	patience := leftAddrGrace * e.answerGrace(p)
+	patience := leftAddrGrace * p.answerGrace(cfg)
 	isInMidMessage := b.movingReportedAt > b.ledger.progressAt
 	if mayRecover := !p.isIndirect() && !hasMoved; mayRecover && isInMidMessage {
-		limit := min(e.cfg.Evasive+patience, e.cfg.Expired/2)
+		limit := min(cfg.Evasive+patience, cfg.Expired/2)
 		if wasOutage := b.outageExtendedAt > progressAt; wasOutage {
-			limit = e.cfg.Expired / 2
+			limit = cfg.Expired / 2
 		}
 		patience = max(patience, min(b.movingReportedAt.Sub(b.ledger.progressAt), limit))
 	}
 	return now.Sub(progressAt) < patience
 }
 
-// hasLostLocalAddr reports whether b is connected from an address that this host no longer has.
-func (e *Engine) hasLostLocalAddr(b *mailbox) bool { return b.localWasOurs && !e.ownsAddr(b.local) }
-
 // hasMoved reports whether p has left the address of its mailbox for the address to. A second
 // address, whose beacons are lost less often, does not count as a move.
-func (e *Engine) hasMoved(now mono.Time, p *peer, to netip.AddrPort) bool {
-	used := p.beaconAddr(p.mailbox.remote, p.key)
-	other := p.beaconAddr(to, p.key)
+func (p *peer) hasMoved(now mono.Time, to netip.AddrPort, cfg *Config) bool {
+	used := p.addrs.beaconAddr(p.mailbox.remote, p.key)
+	other := p.addrs.beaconAddr(to, p.key)
 	switch {
 	case to == p.mailbox.remote:
 		return false
@@ -186,7 +183,7 @@ func (e *Engine) hasMoved(now mono.Time, p *peer, to netip.AddrPort) bool {
 	case !other.returned && other.since > used.lastAt:
 		return true // it has appeared in place of the used one
 	}
-	return now.Sub(max(used.lastAt, other.since)) > 2*e.beaconTimeout()
+	return now.Sub(max(used.lastAt, other.since)) > 2*cfg.beaconTimeout()
 }
 
 // hasLeftPath reports whether p has just failed over to a relay that our mailbox does not use. Then
@@ -202,19 +199,19 @@ func (e *Engine) tickFailover(now mono.Time, p *peer, fx *Effects) {
 	if !p.isConnected() || p.pings.unanswered == 0 || p.replacement != nil || answerMayBeUnread {
 		return
 	}
-	hasOtherPaths := p.isIndirect() || len(e.relaysTo(p)) > 0
+	hasOtherPaths := p.isIndirect() || len(e.introduced.relaysTo(p)) > 0
 	if !hasOtherPaths {
 		return
 	}
-	grace := e.answerGrace(p)
+	grace := p.answerGrace(e.cfg)
 	queue := &p.mailbox.queue
 	isOverdue := now.Sub(max(queue.pingSentAt(), p.pings.oldestAt())) >= grace && !queue.isPingQueued(now, grace)
 	seemsDead := p.isSilentFor(now, grace) || p.isMailboxSuspect()
-	if !isOverdue || !seemsDead || now < p.dial.allowedAt() || e.keepsMailbox(now, p, p.mailbox.remote) {
+	if !isOverdue || !seemsDead || now < p.dial.allowedAt() || p.keepsMailbox(now, p.mailbox.remote, &e.host, e.cfg) {
 		return
 	}
 	if e.canDial(p) {
-		e.note(p.id, "the peer does not answer: trying its other paths", "", fx)
-		e.dialReplacement(now, p, e.endpoints(p), fx)
+		fx.note(p.id, "the peer does not answer: trying its other paths", "")
+		e.dialReplacement(now, p, p.endpoints(e.statics), fx)
 	}
 }

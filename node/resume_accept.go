@@ -25,7 +25,7 @@ func (e *Engine) handleResumeRequest(now mono.Time, p *peer, h *peerHello, fx *E
 		e.rejectResume(now, p, h, ReasonReplaced, fx)
 	case !nothingIsMissing:
 		counts := fmt.Sprintf("%d sent, %d of them resent, %d read", info.sent, info.resent, p.recv.received)
-		e.note(p.id, "messages from the peer were lost", counts, fx)
+		fx.note(p.id, "messages from the peer were lost", counts)
 		e.rejectResume(now, p, h, ReasonSequence, fx)
 	case !info.quotesOurToken(p):
 		e.rejectResume(now, p, h, ReasonReplaced, fx)
@@ -39,9 +39,9 @@ func (e *Engine) handleResumeRequest(now mono.Time, p *peer, h *peerHello, fx *E
 // our own mailbox, does not change.
 func (e *Engine) acceptResume(now mono.Time, p *peer, h *peerHello, fx *Effects) {
 	if p.recv.link != 0 && p.recv.link != h.from.link {
-		e.closeInbound(p.recv.link, "session resumed on "+h.from.link.String(), fx)
+		e.links.closeInbound(p.recv.link, "session resumed on "+h.from.link.String(), &e.ticks, fx)
 	}
-	e.inboundOpened(p, h.from)
+	p.inboundOpened(h.from, e.cfg, &e.ticks)
 	p.recv.lastSeq = 1
 	p.recv.pingsOnLink = 0
 	p.recv.peerMailbox = h.session.mailbox
@@ -54,18 +54,18 @@ func (e *Engine) acceptResume(now mono.Time, p *peer, h *peerHello, fx *Effects)
 	p.addrs.offered = h.offered
 	p.profile.headers = shownHeaders(h.msg.Hello.Headers)
 	p.liveness.seemsToHaveLeft = false
-	e.recordAlive(now, p)
-	e.noteLeafCount(now, p, parseLeafCount(h.msg.Hello))
+	p.recordAlive(now, e.cfg)
+	e.leaves.noteCount(now, p, parseLeafCount(h.msg.Hello), e.peers.sorted)
 	e.syncGroups(p, h.msg, fx)
-	e.chargeTo(e.ownerOf(h.from), p)
-	e.markActive(p, mono.Never)
+	e.budget.chargeTo(h.from.owner(e.cfg), p)
+	e.ticks.markActive(p, mono.Never)
 
 	e.checkOwnMailbox(now, p, h, fx)
 	e.sendAck(now, p, fx)
 	e.reportAck(now, p, "", fx)
 	if p.replacement != nil {
 		p.replacement.hasRequestedReverse = false // that may have been lost with p's previous mailbox
-		e.markActive(p, max(now, p.reverseRequestDue()))
+		e.ticks.markActive(p, max(now, p.reverseRequestDue()))
 	}
 }
 
@@ -80,17 +80,17 @@ func (e *Engine) rejectResume(now mono.Time, p *peer, h *peerHello, reason strin
 	if p.canSend() {
 		belongsToEndedSession := h.session.quotesOurToken(p) || p.mailbox.ledger.sent > 0
 		if belongsToEndedSession {
-			e.dropMailbox(p.mailbox, why, fx)
+			e.links.dropMailbox(p.mailbox, why, fx)
 			p.promoteReplacement()
 		}
 	}
 	if p.recv.link != 0 {
-		e.closeInbound(p.recv.link, why, fx)
+		e.links.closeInbound(p.recv.link, why, &e.ticks, fx)
 	}
 	e.endSession(now, p, reason, ended, fx)
 	p.addrs.offered = h.offered
 	if p.mailbox == nil {
-		e.scheduleDial(now, p)
+		p.scheduleDial(now, &e.ticks)
 	}
 }
 

@@ -35,7 +35,7 @@ func (e *Engine) requestResume(now mono.Time, p *peer, previous *mailbox, local 
 	b.takeLedger(previous)
 	b.credit = noLimit
 	b.ackAwaitedSince = now
-	b.countResume(now, previous, &e.cfg)
+	b.countResume(now, previous, e.cfg)
 	if p.isLossless() && b.ledger.futile.count >= stallResumes {
 		fx.Stalls = append(fx.Stalls, Stall{Peer: p.id})
 	}
@@ -51,20 +51,20 @@ func (e *Engine) requestResume(now mono.Time, p *peer, previous *mailbox, local 
 
 	e.sendResumeHello(now, p, local, fx)
 	p.pings.setUnanswered(0) // they were sent on the previous mailbox
-	e.markActive(p, p.ackDeadline())
+	e.ticks.markActive(p, p.ackDeadline())
 
 	// Only whispers and shouts are resent. HELLO replaces lost JOINs and LEAVEs, and the rest of the
 	// engine's messages are repeated from their current state.
-	e.repeatCandidacies(p)
+	e.elections.repeatCandidacies(p)
 	e.mailboxOpened(now, p, fx)
-	e.queueIntroduction(p)
+	e.relay.queue(p)
 	e.sendAck(now, p, fx) // p may have asked to resume its own direction while we could not answer
 	if !p.canSend() {
 		return
 	}
 	// No PING could be sent or scheduled while the mailbox was broken.
-	if pingDue := e.pingDue(p); !wasAwaitingPingOK && now < pingDue {
-		e.markActive(p, pingDue)
+	if pingDue := p.pingDue(e.timing()); !wasAwaitingPingOK && now < pingDue {
+		e.ticks.markActive(p, pingDue)
 		return
 	}
 	e.ping(now, p, fx)
@@ -80,9 +80,9 @@ func (e *Engine) sendResumeHello(now mono.Time, p *peer, local netip.AddrPort, f
 	b := p.mailbox
 	kept := b.ledger.kept
 	resent := min(kept.Len(), b.unacked())
-	grace := e.answerGrace(p)
+	grace := p.answerGrace(e.cfg)
 
-	info := e.sessionInfo(p)
+	info := p.sessionInfo()
 	info.resumes = true
 	info.sent = b.ledger.sent
 	info.resent = int64(resent)
@@ -93,7 +93,7 @@ func (e *Engine) sendResumeHello(now mono.Time, p *peer, local netip.AddrPort, f
 	b.ledger.kept = nil
 	fx.reserve(resent)
 	for m, body := range kept.Last(resent) {
-		e.keepAndSend(now, p, m, body, fx)
+		p.keepAndSend(now, m, body, e.cfg, &e.ticks, fx)
 	}
 	b.queue.resentMsgs = b.queue.msgs
 	b.queue.resentBytes = b.queue.bytes

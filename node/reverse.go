@@ -83,49 +83,51 @@ func (p *peer) reverseRequestDue() mono.Time {
 
 // requestReverse tells p that our mailbox seems dead, and that we cannot dial it. p cannot see that if its own
 // mailbox works, and a firewall that is younger than the session may block our dial.
-func (e *Engine) requestReverse(p *peer, fx *Effects) {
-	l := e.links.inbound[p.recv.link]
+func (t *linkTable) requestReverse(p *peer, fx *Effects) {
+	l := t.inbound[p.recv.link]
 	if l == nil || l.path != Direct || l.queuedReports >= maxQueuedReports || !p.visible() || !p.isLossless() {
 		return
 	}
-	if (p.isMailboxSuspect() || p.session == sessionResuming) && !p.isReversing() {
+	seemsDead := p.isMailboxSuspect() || p.session == sessionResuming
+	if seemsDead && !p.isReversing() {
 		l.report(reverseRequestPrefix+strconv.FormatUint(uint64(p.mailbox.link), 10), fx)
 	}
 }
 
 // reverseRequested handles the report of requestReverse. text follows reverseRequestPrefix.
-func (e *Engine) reverseRequested(now mono.Time, p *peer, text string) {
+func (p *peer) reverseRequested(now mono.Time, text string, cfg *Config, ticks *tickSchedule) {
 	link, err := strconv.ParseUint(text, 10, 64)
 	if err != nil || !p.isLossless() {
 		return
 	}
 	p.path.reverse.requestedAt = now
 	p.path.reverse.requestedFor = Link(link)
-	e.markActive(p, e.reverseDue(p))
+	ticks.markActive(p, p.reverseDue(cfg))
 }
 
 // mayCallBack reports whether this node may open connections on behalf of p. It does so only
 // toward an address that it has dialed itself, never one that it was given.
-func (e *Engine) mayCallBack(p *peer) bool {
-	return !e.cfg.NoReverse && p.canSend() && p.mailbox.acceptsPreambles && p.mailbox.path == Direct && p.session != sessionClosed
+func (p *peer) mayCallBack(cfg *Config) bool {
+	return !cfg.NoReverse && p.canSend() && p.mailbox.acceptsPreambles && p.mailbox.path == Direct && p.session != sessionClosed
 }
 
 // reverseDue returns when to offer p a reverse connection, or mono.Never.
-func (e *Engine) reverseDue(p *peer) mono.Time {
-	if !e.mayCallBack(p) {
+func (p *peer) reverseDue(cfg *Config) mono.Time {
+	if !p.mayCallBack(cfg) {
 		return mono.Never
 	}
 	r := &p.path.reverse
 	backoff := max(dialBackoff, r.backoff)
-	sessionDependsOnIt := p.visible() && p.isLossless() && (p.recv.link == 0 || p.path.inbound == Reverse || r.requestedFor != 0)
+	mayBeUnableToDial := p.recv.link == 0 || p.path.inbound == Reverse || r.requestedFor != 0
+	sessionDependsOnIt := p.visible() && p.isLossless() && mayBeUnableToDial
 	if sessionDependsOnIt {
 		backoff = min(backoff, p.scaledTimeout(dialBackoffMax, dialRoundTrips))
 	}
-	return max(e.reverseNeededAt(p), r.offeredAt.Add(backoff))
+	return max(p.reverseNeededAt(cfg), r.offeredAt.Add(backoff))
 }
 
 // reverseNeededAt returns the time by which p should have connected on its own.
-func (e *Engine) reverseNeededAt(p *peer) mono.Time {
+func (p *peer) reverseNeededAt(cfg *Config) mono.Time {
 	delay := p.retryTimeout(reverseDelay, dialRoundTrips)
 	wasReverse := p.path.inbound == Reverse
 	wasLost := p.recv.linkLostAt != mono.Never
@@ -145,7 +147,7 @@ func (e *Engine) reverseNeededAt(p *peer) mono.Time {
 	case p.mailbox.awaitsResumeAck && p.liveness.lastHeard <= p.hello.sentAt:
 		return p.hello.sentAt.Add(delay) // what broke our mailbox seems to have broken its own
 	case wasReverse && p.pings.unanswered > 0:
-		return max(p.liveness.lastHeard, p.pings.lastAt, p.mailbox.queue.pingSentAt()).Add(e.answerGrace(p))
+		return max(p.liveness.lastHeard, p.pings.lastAt, p.mailbox.queue.pingSentAt()).Add(p.answerGrace(cfg))
 	}
 	return mono.Never
 }
@@ -154,9 +156,9 @@ func (e *Engine) reverseNeededAt(p *peer) mono.Time {
 func (e *Engine) tickReverse(now mono.Time, p *peer, fx *Effects) {
 	if now >= p.reverseRequestDue() {
 		p.replacement.hasRequestedReverse = true
-		e.requestReverse(p, fx)
+		e.links.requestReverse(p, fx)
 	}
-	if now < e.reverseDue(p) {
+	if now < p.reverseDue(e.cfg) {
 		return
 	}
 	r := &p.path.reverse
@@ -179,7 +181,7 @@ func (e *Engine) reversed(now mono.Time, in *Reversed, fx *Effects) {
 		// An earlier offer is still in its handshake.
 	case !p.canSend():
 		// The offer takes the place of our own dial.
-		e.dropMailbox(b, why, fx)
+		e.links.dropMailbox(b, why, fx)
 		p.mailbox = e.takeReverse(now, p, in, fx)
 		p.dial.nextAt = mono.Never
 		if p.session == sessionResuming {
@@ -189,15 +191,15 @@ func (e *Engine) reversed(now mono.Time, in *Reversed, fx *Effects) {
 		// The offer has crossed our HELLO, so the peer did not know of this mailbox yet.
 	case b.path == Relayed:
 		// The mailbox may well work, so switch with a handover.
-		e.cancelHandover(p, why, fx)
+		e.links.cancelHandover(p, why, fx)
 		p.extra().handover.candidate = e.takeReverse(now, p, in, fx)
 	case b.path == Reverse, p.isMailboxSuspect():
 		// The mailbox is probably dead, so replace it.
-		e.dropMailbox(p.replacement, why, fx)
-		e.recordDial(now, p)
+		e.links.dropMailbox(p.replacement, why, fx)
+		p.dial.record(now, e.rng)
 		p.replacement = e.takeReverse(now, p, in, fx)
 	}
-	e.markActive(p, mono.Never)
+	e.ticks.markActive(p, mono.Never)
 }
 
 // isReversing reports whether a reverse connection of p is in its handshake.
@@ -227,9 +229,9 @@ func (e *Engine) callbackWanted(now mono.Time, in *CallbackWanted, fx *Effects) 
 }
 
 // callbackRequested handles a request sent by the peer's callbackWanted.
-func (e *Engine) callbackRequested(p *peer, text string, fx *Effects) {
+func (p *peer) callbackRequested(text string, cfg *Config, fx *Effects) {
 	nonce, err := strconv.ParseUint(text, 10, 64)
-	if err == nil && nonce != 0 && e.mayCallBack(p) {
+	if err == nil && nonce != 0 && p.mayCallBack(cfg) {
 		fx.Callbacks = append(fx.Callbacks, Callback{Peer: p.id, Remote: p.mailbox.remote, Nonce: nonce})
 	}
 }

@@ -33,18 +33,18 @@ func (s *tickSchedule) begin(now mono.Time, interval time.Duration, peers int) {
 }
 
 // wake makes sure that tick runs at t or earlier, or as soon after t as minGap allows.
-func (e *Engine) wake(t mono.Time) {
-	if e.ticks.minGap > 0 {
-		t = max(t, e.ticks.last.Add(e.ticks.minGap))
+func (s *tickSchedule) wake(t mono.Time) {
+	if s.minGap > 0 {
+		t = max(t, s.last.Add(s.minGap))
 	}
-	e.ticks.next = e.ticks.next.Min(t)
+	s.next = s.next.Min(t)
 }
 
 // markActive makes every tick check p until it is idle again. The next tick comes at t or
 // earlier.
-func (e *Engine) markActive(p *peer, t mono.Time) {
+func (s *tickSchedule) markActive(p *peer, t mono.Time) {
 	p.deadlines.nextCheck = longAgo
-	e.wake(t)
+	s.wake(t)
 }
 
 // tickPeers handles the peers that are active or due. Those are few: for each of the others, a
@@ -52,8 +52,8 @@ func (e *Engine) markActive(p *peer, t mono.Time) {
 func (e *Engine) tickPeers(now mono.Time, fx *Effects) {
 	// Collect them first, because a peer may leave the table during the loop. A silent peer may be
 	// due before its nextCheck, because pingDue depends on the number of peers and on beacons.
-	longestSilence := e.pingInterval() + e.cfg.Evasive/5
-	beaconTimeout := e.beaconTimeout()
+	longestSilence := e.timing().pingInterval() + e.cfg.Evasive/5
+	beaconTimeout := e.cfg.beaconTimeout()
 	for _, p := range e.peers.sorted {
 		quiet := now.Sub(p.liveness.lastHeard)
 		lacksBeacons := !p.profile.isLeaf && p.beaconsMissing(now, beaconTimeout)
@@ -67,7 +67,7 @@ func (e *Engine) tickPeers(now mono.Time, fx *Effects) {
 			// needless tick every few beacons.
 			e.scheduleCheck(p)
 		default:
-			e.wake(p.deadlines.nextCheck)
+			e.ticks.wake(p.deadlines.nextCheck)
 		}
 	}
 	for _, p := range e.ticks.duePeers {
@@ -85,7 +85,7 @@ func (e *Engine) tickPeers(now mono.Time, fx *Effects) {
 // scheduleCheck sets when to check p next.
 func (e *Engine) scheduleCheck(p *peer) {
 	at := e.deadline(p)
-	e.wake(at)
+	e.ticks.wake(at)
 	p.deadlines.nextCheck = longAgo
 	if p.isIdle() {
 		p.deadlines.nextCheck = at
@@ -111,56 +111,56 @@ func (p *peer) isIdle() bool {
 // pingInterval if it has acknowledged all our messages. Between two go-zyre nodes, one
 // pings slightly earlier, at aligned times that cover several peers. The other node then
 // need not send a PING of its own.
-func (e *Engine) pingDue(p *peer) mono.Time {
-	gap := e.cfg.Evasive
+func (p *peer) pingDue(t timing) mono.Time {
+	gap := t.cfg.Evasive
 	if !p.profile.isGoZyre {
 		return p.liveness.lastHeard.Add(gap)
 	}
-	spared := p.canSend() && p.mailbox.ledger.acked == p.mailbox.ledger.sent && e.seemsPresent(p)
+	spared := p.canSend() && p.mailbox.ledger.acked == p.mailbox.ledger.sent && p.seemsPresent(t)
 	if spared {
-		gap = e.pingIntervalTo(p)
+		gap = p.pingInterval(t)
 	}
-	if !e.pingsFirst(p) {
-		if spared && gap > e.cfg.Evasive {
-			gap += e.cfg.Evasive / 5 // it may know a few more peers than this node
+	if !p.pingsFirst(t.cfg) {
+		if spared && gap > t.cfg.Evasive {
+			gap += t.cfg.Evasive / 5 // it may know a few more peers than this node
 		}
 		return p.liveness.lastHeard.Add(gap)
 	}
-	grid := min(pingAlign, e.cfg.Evasive/20)
+	grid := min(pingAlign, t.cfg.Evasive/20)
 	return p.liveness.lastHeard.Add(gap - grid/2).Truncate(grid)
 }
 
 // pingsFirst reports whether this node, and not p, sends the PINGs of an idle session. That is the node
 // with the lower ID, but never a leaf: its peer can serve many leaves in one wake-up.
-func (e *Engine) pingsFirst(p *peer) bool {
-	if e.cfg.Leaf != p.profile.isLeaf && p.isLossless() {
+func (p *peer) pingsFirst(cfg *Config) bool {
+	if cfg.Leaf != p.profile.isLeaf && p.isLossless() {
 		return p.profile.isLeaf
 	}
-	return e.cfg.ID.Compare(p.id) < 0
+	return cfg.ID.Compare(p.id) < 0
 }
 
-// pingIntervalTo is pingInterval, except that a leaf follows the pace of a peer that has many leaves.
-func (e *Engine) pingIntervalTo(p *peer) time.Duration {
-	if e.cfg.Leaf {
-		return e.pingIntervalAmong(len(e.peers.sorted) + p.profile.leafCount)
+// pingInterval is timing.pingInterval, except that a leaf follows the pace of a peer that has many leaves.
+func (p *peer) pingInterval(t timing) time.Duration {
+	if t.cfg.Leaf {
+		return t.pingIntervalAmong(t.peers + p.profile.leafCount)
 	}
-	return e.pingInterval()
+	return t.pingInterval()
 }
 
 // pingInterval returns how long a peer may be silent while its beacons arrive. Above manyPeers
 // peers it grows with their number, so a node sends no more PINGs in a large mesh than in a
 // small one. It leaves half of Expired to find out whether the peer answers.
-func (e *Engine) pingInterval() time.Duration { return e.pingIntervalAmong(len(e.peers.sorted)) }
+func (t timing) pingInterval() time.Duration { return t.pingIntervalAmong(t.peers) }
 
-func (e *Engine) pingIntervalAmong(n int) time.Duration {
-	quiet := e.cfg.Evasive
+func (t timing) pingIntervalAmong(n int) time.Duration {
+	quiet := t.cfg.Evasive
 	if n > manyPeers {
-		quiet = e.cfg.Evasive * time.Duration(n) / manyPeers
+		quiet = t.cfg.Evasive * time.Duration(n) / manyPeers
 	}
-	if e.powerSavings.pings {
+	if t.savings.pings {
 		quiet = max(quiet, lowPowerQuiet)
 	}
-	return max(e.cfg.Evasive, min(quiet, e.cfg.Expired/2))
+	return max(t.cfg.Evasive, min(quiet, t.cfg.Expired/2))
 }
 
 // beaconsMissing reports whether p's beacons have stopped, or never arrived.
@@ -171,9 +171,9 @@ func (p *peer) beaconsMissing(now mono.Time, gap time.Duration) bool {
 // keepAliveDue returns when to send a PING to a third-party peer because this node is
 // silent. The peer's own PING may wait behind everything that it sends us, and it would consider
 // this node dead.
-func (e *Engine) keepAliveDue(p *peer) mono.Time {
+func (p *peer) keepAliveDue(cfg *Config) mono.Time {
 	if p.profile.isGoZyre || !p.canSend() || p.mailbox.queue.msgs > 0 {
 		return mono.Never
 	}
-	return p.mailbox.queue.lastAddedAt.Add(2 * e.cfg.Evasive)
+	return p.mailbox.queue.lastAddedAt.Add(2 * cfg.Evasive)
 }

@@ -133,7 +133,7 @@ func TestTicksAreBatchedInACrowd(t *testing.T) {
 		e, _ := engineWithPeers(t, peers)
 		now := e.Next()
 		e.Step(now, &Tick{}, new(Effects))
-		e.markActive(e.peers.sorted[0], now)
+		e.ticks.markActive(e.peers.sorted[0], now)
 		if got := e.Next().Sub(now); got != want {
 			t.Errorf("with %d peers, the next tick comes after %v, want %v", peers, got, want)
 		}

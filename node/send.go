@@ -23,7 +23,7 @@ func (e *Engine) whisper(now mono.Time, c *WhisperTo, fx *Effects) error {
 		return ErrUnknownPeer
 	}
 	content := orEmptyFrame(c.Content)
-	size, err := e.checkContent(content)
+	size, err := e.cfg.checkContent(content)
 	if err == nil {
 		err = p.profile.limits.check(p.profile.name, len(content), size-headerAllowance)
 	}
@@ -59,7 +59,7 @@ func (e *Engine) shout(now mono.Time, c *ShoutTo, fx *Effects) error {
 		return err
 	}
 	content := orEmptyFrame(c.Content)
-	size, err := e.checkContent(content)
+	size, err := e.cfg.checkContent(content)
 	if err != nil {
 		return err
 	}
@@ -75,7 +75,7 @@ func (e *Engine) shout(now mono.Time, c *ShoutTo, fx *Effects) error {
 		if e.awaitRoom(now, members, content, size) {
 			return ErrSlowPeer
 		}
-		e.noteExceededLimits(members, len(content), bytes, fx)
+		noteExceededLimits(members, len(content), bytes, fx)
 	}
 	e.scratchMsg = zre.Msg{Kind: zre.KindShout, Group: c.Group, Content: content}
 	e.sendContent(now, members, &e.scratchMsg, fx)
@@ -89,13 +89,13 @@ func (e *Engine) sendContent(now mono.Time, to []*peer, m *zre.Msg, fx *Effects)
 		body = backlog.NewBody(m.Content, framing.Size(m.Content))
 	}
 	for _, p := range to {
-		e.countSent(now, p, 1)
+		p.countSent(now, 1, &e.ticks)
 		p.mailbox.ledger.noteOwn(m.Content)
 		e.spendCredit(p.mailbox, m.Content)
 		if p.keepsMessages() {
-			e.keepAndSend(now, p, m, body, fx)
+			p.keepAndSend(now, m, body, e.cfg, &e.ticks, fx)
 		} else {
-			e.send(now, p, m, fx)
+			p.send(now, m, e.cfg, &e.ticks, fx)
 		}
 		if p.msgsBeforePing(1) == 0 && !p.mailbox.queue.isOverLimit(&e.cfg.Limits) {
 			e.ping(now, p, fx) // over the limit, that would remove p
@@ -104,27 +104,27 @@ func (e *Engine) sendContent(now mono.Time, to []*peer, m *zre.Msg, fx *Effects)
 }
 
 // countSent adds n messages to p's ledger.
-func (e *Engine) countSent(now mono.Time, p *peer, n int) {
+func (p *peer) countSent(now mono.Time, n int, ticks *tickSchedule) {
 	b := p.mailbox
 	wasIdle := b.unacked() == 0
 	b.ledger.sent += int64(n)
 	if wasIdle && p.isLossless() {
 		b.ledger.progressAt = now
 		b.ackAwaitedSince = now
-		e.markActive(p, p.ackDeadline())
+		ticks.markActive(p, p.ackDeadline())
 	}
 }
 
 // keepAndSend keeps m in p's ledger, and queues it unless the session is resuming. body is the result of
 // backlog.NewBody for m.
-func (e *Engine) keepAndSend(now mono.Time, p *peer, m *zre.Msg, body *backlog.Body, fx *Effects) {
+func (p *peer) keepAndSend(now mono.Time, m *zre.Msg, body *backlog.Body, cfg *Config, ticks *tickSchedule, fx *Effects) {
 	b := p.mailbox
 	wire := fx.newWire()
 	if !b.open {
 		b.ledger.log().Add(m, 0, body, wire)
 		return
 	}
-	e.send(now, p, m, fx)
+	p.send(now, m, cfg, ticks, fx)
 	sent := &fx.Sends[len(fx.Sends)-1]
 	b.ledger.log().Add(m, sent.Seq, body, wire)
 	sent.Wire = wire
@@ -142,8 +142,8 @@ func (e *Engine) awaitRoom(now mono.Time, members []*peer, content [][]byte, siz
 			if b.queue.blocked.since == mono.Never {
 				b.queue.blocked.since = now
 				b.queue.blocked.bytes = size
-				b.queue.blocked.timeout = e.slowPeers.timeout(now, p.id, &e.cfg)
-				e.markActive(p, b.overflowAt(&e.cfg))
+				b.queue.blocked.timeout = e.slowPeers.timeout(now, p.id, e.cfg)
+				e.ticks.markActive(p, b.overflowAt(e.cfg))
 			}
 		} else if e.refuseWithoutCredit(now, p, content) {
 			full = true
@@ -192,36 +192,36 @@ const headerAllowance = 8
 
 // checkContent returns the size of a message with headerAllowance, or ErrTooLarge if the
 // message exceeds a limit of this node.
-func (e *Engine) checkContent(content [][]byte) (size int, err error) {
+func (c *Config) checkContent(content [][]byte) (size int, err error) {
 	size = framing.Size(content)
-	return size + headerAllowance, e.messageLimits().check("this node", len(content), size)
+	return size + headerAllowance, c.messageLimits().check("this node", len(content), size)
 }
 
 // send queues m for p with the next sequence number. The caller has checked that there is
 // room.
-func (e *Engine) send(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
+func (p *peer) send(now mono.Time, m *zre.Msg, cfg *Config, ticks *tickSchedule, fx *Effects) {
 	if p.mailbox.queue.msgs == 0 {
-		e.markActive(p, now.Add(e.cfg.SlowPeer))
+		ticks.markActive(p, now.Add(cfg.SlowPeer))
 	}
 	if p.needsFiller(p.mailbox) {
-		e.queue(now, p.mailbox, &wrapFiller, p.nextSeq(p.mailbox), fx)
+		p.mailbox.send(now, &wrapFiller, p.nextSeq(p.mailbox), fx)
 	}
-	e.queue(now, p.mailbox, m, p.nextSeq(p.mailbox), fx)
+	p.mailbox.send(now, m, p.nextSeq(p.mailbox), fx)
 }
 
 // sendControl queues a message of the engine. It may exceed the limits of the queue, and a
 // peer that does not even accept those is closed.
 func (e *Engine) sendControl(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
 	if p.mailbox.queue.isOverLimit(&e.cfg.Limits) {
-		e.note(p.id, "peer is not reading, and its queue of control messages is full", "", fx)
+		fx.note(p.id, "peer is not reading, and its queue of control messages is full", "")
 		e.removePeer(now, p, ReasonOverflow, fx)
 		return
 	}
-	e.send(now, p, m, fx)
+	p.send(now, m, e.cfg, &e.ticks, fx)
 }
 
-// queue adds m to the queue of b and requests that it is sent.
-func (e *Engine) queue(now mono.Time, b *mailbox, m *zre.Msg, seq uint16, fx *Effects) {
+// send adds m to the queue of b and requests that it is sent.
+func (b *mailbox) send(now mono.Time, m *zre.Msg, seq uint16, fx *Effects) {
 	b.queue.add(now, 1, zre.HeadSize(m)+framing.Size(m.Content))
 	if m.Kind != zre.KindWhisper && m.Kind != zre.KindShout {
 		b.queue.markControl()

@@ -78,7 +78,10 @@ func (p *peer) isLossless() bool { return p.profile.acknowledges }
 // acceptsMessages reports whether Whisper and Shout may proceed. While a lossless session is resuming,
 // their messages wait in the ledger.
 func (p *peer) acceptsMessages() bool {
-	return p.session == sessionOpen || p.session == sessionResuming && p.isLossless()
+	if p.session == sessionResuming {
+		return p.isLossless()
+	}
+	return p.session == sessionOpen
 }
 
 // canSend reports whether p's mailbox is open, so that the engine may send its own messages. That is

@@ -43,7 +43,7 @@ var longestSessionInfo = sessionInfo{
 }
 
 // sessionInfo returns the session information for our next HELLO to p.
-func (e *Engine) sessionInfo(p *peer) *sessionInfo {
+func (p *peer) sessionInfo() *sessionInfo {
 	info := &sessionInfo{token: p.mailbox.ledger.token, mailbox: p.mailbox.link}
 	if p.recv.token != 0 {
 		info.peerToken = p.recv.token

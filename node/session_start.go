@@ -15,19 +15,20 @@ func (e *Engine) acceptNewHello(now mono.Time, p *peer, h *peerHello, fx *Effect
 	if p.recv.helloReceived {
 		e.endReplacedSession(now, p, h.msg.Hello, fx)
 	}
-	p.profile.acknowledges = h.session.token != 0 && announcesAcks(h.msg.Hello.Headers) && announcesAcks(e.featureHeaders)
+	bothAnnounceAcks := announcesAcks(h.msg.Hello.Headers) && announcesAcks(e.hellos.featureHeaders)
+	p.profile.acknowledges = h.session.token != 0 && bothAnnounceAcks
 	p.hello.unanswered = max(0, p.hello.unanswered-1)
 	if p.recv.link != 0 && p.recv.link != h.from.link {
-		e.closeInbound(p.recv.link, "peer started a new session", fx)
+		e.links.closeInbound(p.recv.link, "peer started a new session", &e.ticks, fx)
 	}
 	p.session = sessionDialing
-	e.inboundOpened(p, h.from)
+	p.inboundOpened(h.from, e.cfg, &e.ticks)
 	e.takePending(p)
 	p.recv.start()
 	p.liveness.lastHeard = now
 	p.addrs.offered = h.offered
-	p.profile.update(h.msg, e.messageLimits())
-	e.chargeTo(e.ownerOf(h.from), p)
+	p.profile.update(h.msg, e.cfg.messageLimits())
+	e.budget.chargeTo(h.from.owner(e.cfg), p)
 
 	if p.mailbox == nil && !e.adoptStatic(now, p, fx) {
 		e.dialBack(now, p, h, fx)
@@ -38,7 +39,7 @@ func (e *Engine) acceptNewHello(now mono.Time, p *peer, h *peerHello, fx *Effect
 	if p.hello.unconfirmed && p.canSend() {
 		e.ping(now, p, fx)
 	}
-	e.markActive(p, mono.Never)
+	e.ticks.markActive(p, mono.Never)
 	e.enter(now, p, fx)
 }
 
@@ -57,7 +58,7 @@ func (e *Engine) endReplacedSession(now mono.Time, p *peer, hello *zre.Hello, fx
 	previous := p.mailbox
 	switch {
 	case p.canSend() && !mayBeAnswer:
-		e.dropMailbox(previous, "peer started a new session", fx)
+		e.links.dropMailbox(previous, "peer started a new session", fx)
 		p.promoteReplacement()
 	case p.hello.unanswered == 0:
 		p.hello.unconfirmed = p.canSend()
@@ -73,10 +74,10 @@ func (e *Engine) endReplacedSession(now mono.Time, p *peer, hello *zre.Hello, fx
 // dialBack schedules the dial to a peer whose HELLO has arrived before we had a mailbox.
 func (e *Engine) dialBack(now mono.Time, p *peer, h *peerHello, fx *Effects) {
 	if !e.canDial(p) {
-		e.note(p.id, "HELLO has no dialable endpoint", h.msg.Hello.Endpoint, fx)
+		fx.note(p.id, "HELLO has no dialable endpoint", h.msg.Hello.Endpoint)
 	}
-	e.scheduleDial(now, p)
-	if e.awaitingStatic() {
+	p.scheduleDial(now, &e.ticks)
+	if e.statics.awaitingHello() {
 		// That static endpoint may turn out to be this peer's: see adoptAnswered.
 		p.dial.nextAt = max(p.dial.nextAt, now.Add(staticAnswerTimeout))
 	}
@@ -93,8 +94,8 @@ func (e *Engine) enter(now mono.Time, p *peer, fx *Effects) {
 		p.liveness.keepAliveAt = now.Add(keepAliveInterval)
 	}
 	e.emitEnter(now, p, e.shownEndpoint(p), fx)
-	e.queueIntroduction(p)
-	e.wake(e.deadline(p))
+	e.relay.queue(p)
+	e.ticks.wake(e.deadline(p))
 }
 
 // enterBriefly delivers the messages of a peer that has left before this node could reach it,
@@ -103,7 +104,7 @@ func (e *Engine) enterBriefly(now mono.Time, p *peer, fx *Effects) {
 	hasMessages := slices.ContainsFunc(p.recv.pending, func(m zre.Msg) bool {
 		return m.Kind == zre.KindWhisper || m.Kind == zre.KindShout
 	})
-	eps := e.endpoints(p)
+	eps := p.endpoints(e.statics)
 	if hasMessages && len(eps) > 0 {
 		e.emitEnter(now, p, eps[0].String(), fx)
 	}
@@ -115,17 +116,17 @@ func (e *Engine) emitEnter(now mono.Time, p *peer, endpoint string, fx *Effects)
 	p.liveness.state = StateReady
 	p.liveness.lastHeard = now
 	p.profile.endpoint = endpoint
-	e.countEntered(now, p)
+	e.leaves.countEntered(now, p, e.peers.sorted)
 	fx.Events = append(fx.Events, Event{
 		Kind: Enter, Peer: p.id, Name: p.profile.name, Headers: headerMap(p.profile.headers), Endpoint: p.profile.endpoint,
 	})
 	for _, g := range p.profile.groups {
 		e.members.add(g, p)
-		e.memberJoined(p, g)
+		e.elections.memberJoined(p, g)
 		fx.Events = append(fx.Events, Event{Kind: Join, Peer: p.id, Name: p.profile.name, Group: g})
 	}
 	if p.recv.received > 0 {
-		e.oweAck(now, p, 0, 0)
+		p.oweAck(now, 0, 0, &e.ticks)
 	}
 	pending := e.takePending(p)
 	for i := range pending {

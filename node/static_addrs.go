@@ -5,7 +5,6 @@ import (
 	"net/netip"
 	"slices"
 
-	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -42,22 +41,23 @@ type nameAddrs struct {
 	isExpanded bool         // its addresses have static endpoints of their own
 }
 
-func (e *Engine) resolved(now mono.Time, in *Resolved, fx *Effects) {
-	for _, s := range slices.Clone(e.statics) {
+// resolved stores the addresses of a host name, and returns the endpoints that have that name.
+func (t staticTable) resolved(in *Resolved) (names []*staticEndpoint) {
+	for _, s := range t {
 		if s.endpoint.Host == in.Host {
 			s.addrs.all = in.Addrs[:min(len(in.Addrs), maxStatics)]
-			e.expandName(now, s, fx)
+			names = append(names, s)
 		}
 	}
+	return names
 }
 
-// nameAnswered handles a dial of the host name s that has reached a go-zyre node.
-func (e *Engine) nameAnswered(now mono.Time, s *staticEndpoint, fx *Effects) {
+// nameAnswered records a dial of the host name s that has reached a go-zyre node.
+func (s *staticEndpoint) nameAnswered() {
 	s.addrs.answered = s.mailbox.remote.Addr()
 	if len(s.addrs.all) == 1 {
 		s.addrs.all = nil // the dial has resolved the name more recently
 	}
-	e.expandName(now, s, fx)
 }
 
 // addrEndpoints returns the endpoints to dial in addition to the host name s.
@@ -73,33 +73,32 @@ func (s *staticEndpoint) addrEndpoints() (eps []zre.Endpoint) {
 	return eps
 }
 
-// expandName adds and removes the static endpoints for the addresses of name. It ends no session.
-func (e *Engine) expandName(now mono.Time, name *staticEndpoint, fx *Effects) {
+// expand adds and removes the static endpoints for the addresses of name, and returns them.
+func (t *staticTable) expand(name *staticEndpoint, host *localHost, fx *Effects) (added, removed []*staticEndpoint) {
 	wanted := name.addrEndpoints()
 	if len(wanted) > maxNameAddrs {
-		e.note(zre.ID{}, "addresses ignored: a host name has too many addresses", name.endpoint.String(), fx)
+		fx.note(zre.ID{}, "addresses ignored: a host name has too many addresses", name.endpoint.String())
 		wanted = wanted[:maxNameAddrs]
 	}
 	name.addrs.isExpanded = len(wanted) > 0
-	for _, s := range slices.Clone(e.statics) {
+	for _, s := range slices.Clone(*t) {
 		if s.ofName == name && !slices.Contains(wanted, s.endpoint) {
-			e.dropMailbox(s.mailbox, "the host name no longer has this address", fx)
-			e.forgetStatic(s)
+			t.forget(s)
+			removed = append(removed, s)
 		}
 	}
 	for _, ep := range wanted {
-		isSame := func(s *staticEndpoint) bool { return s.endpoint == ep && s.key == name.key }
-		if e.isOwnInbox(addrOf(ep)) || slices.ContainsFunc(e.statics, isSame) {
+		to := Target{Endpoint: ep, Key: name.key}
+		if host.isOwnInbox(addrOf(ep)) || t.find(to) != nil {
 			continue
 		}
-		if len(e.statics) >= maxStatics {
-			e.note(zre.ID{}, "addresses ignored: the static peers have too many addresses", name.endpoint.String(), fx)
-			return
+		if len(*t) >= maxStatics {
+			fx.note(zre.ID{}, "addresses ignored: the static peers have too many addresses", name.endpoint.String())
+			break
 		}
-		s := newStaticEndpoint(Target{Endpoint: ep, Key: name.key})
+		s := t.add(to)
 		s.ofName = name
-		s.dialAt = now.Add(e.spreadDelay(now))
-		e.statics = append(e.statics, s)
-		e.wake(s.dialAt)
+		added = append(added, s)
 	}
+	return added, removed
 }

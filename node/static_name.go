@@ -1,9 +1,6 @@
 package node
 
-import (
-	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/zre"
-)
+import "github.com/zyremesh/go-zyre/internal/mono"
 
 // A static endpoint with a host name may lead elsewhere at any time. When the connection to its peer
 // fails, the endpoint is therefore dialed on its own, beside the redials of the peer's last address. It
@@ -17,32 +14,18 @@ func (s *staticEndpoint) isName() bool {
 }
 
 // isFailing reports whether p's mailbox is broken, or its PING is overdue.
-func (e *Engine) isFailing(now mono.Time, p *peer) bool {
-	isSuspectOverdue := p.isMailboxSuspect() && p.pings.isOverdue(now, e.answerGrace(p))
+func (p *peer) isFailing(now mono.Time, cfg *Config) bool {
+	isSuspectOverdue := p.isMailboxSuspect() && p.pings.isOverdue(now, p.answerGrace(cfg))
 	return p.session == sessionResuming || p.liveness.state != StateReady || isSuspectOverdue
 }
 
-// resolveAgain schedules a dial of the host names that have led to p, if its connection is failing. It
-// skips other implementations, whose inbox would close our mailbox in favor of a second connection.
-func (e *Engine) resolveAgain(now mono.Time, p *peer) {
-	if !p.profile.isGoZyre || !e.isFailing(now, p) {
-		return
-	}
-	for _, s := range e.statics {
-		if s.peer == p && s.isName() {
-			s.peer = nil
-			if isNewFailure := now.Sub(s.dialAt) > staticBackoffMax; isNewFailure {
-				s.backoff = dialBackoff
-			}
-			e.retryStatic(now, s)
+// releaseNames is like release for the host names that have led to p, whose connection is failing.
+func (t staticTable) releaseNames(now mono.Time, p *peer) []*staticEndpoint {
+	names := t.releaseIf(p, (*staticEndpoint).isName)
+	for _, s := range names {
+		if isNewFailure := now.Sub(s.dialAt) > staticBackoffMax; isNewFailure {
+			s.backoff = dialBackoff
 		}
 	}
-}
-
-// followName moves p's failing session to the address at which the dial b of a host name has found it.
-func (e *Engine) followName(now mono.Time, p *peer, b *mailbox, fx *Effects) {
-	hasMoved := b.remote != p.mailbox.remote
-	if hasMoved && b.key == p.key {
-		e.followPeer(now, p, []zre.Endpoint{endpointOf(b.remote)}, fx)
-	}
+	return names
 }

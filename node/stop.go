@@ -27,22 +27,22 @@ func (e *Engine) startStopping(now mono.Time, fx *Effects) {
 	e.stopping = true
 	e.ticks.next = now.Add(stopTimeout)
 	for _, p := range slices.Clone(e.peers.sorted) { // a PING may close a peer whose queue is full
-		e.closeAfterFlush(p.replacement, fx)
+		e.links.closeAfterFlush(p.replacement, fx)
 		p.replacement = nil
-		e.cancelHandover(p, "stop", fx)
+		e.links.cancelHandover(p, "stop", fx)
 		if e.cfg.Beacon && !p.profile.isGoZyre && p.visible() && p.canSend() && p.mailbox.unacked() > 0 {
 			e.ping(now, p, fx)
 			continue
 		}
 		p.pings.unanswered = 0
-		e.sayGoodbye(p, fx)
+		e.links.sayGoodbye(p, fx)
 	}
 	for _, s := range e.statics {
 		if s.awaitingHello() {
 			s.mailbox.lastSeq++
 			fx.Sends = append(fx.Sends, Send{Link: s.mailbox.link, Seq: s.mailbox.lastSeq, Msg: &goodbyeMsg})
 		}
-		e.closeAfterFlush(s.mailbox, fx)
+		e.links.closeAfterFlush(s.mailbox, fx)
 	}
 }
 
@@ -78,9 +78,9 @@ func (e *Engine) tickStopping(now mono.Time, fx *Effects) {
 		return
 	}
 	for _, p := range e.peers.sorted {
-		e.sayGoodbye(p, fx)
+		e.links.sayGoodbye(p, fx)
 	}
-	if e.sendsBeacons() {
+	if e.cfg.sendsBeacons() {
 		fx.Beacons = append(fx.Beacons, Beacon{}, Beacon{}, Beacon{})
 	}
 	fx.Events = append(fx.Events, Event{Kind: Stop, Peer: e.cfg.ID, Name: e.cfg.Name})
@@ -91,22 +91,22 @@ func (e *Engine) tickStopping(now mono.Time, fx *Effects) {
 // sayGoodbye sends GOODBYE to p, if it was sent HELLO, and closes its mailbox. NetMQ gets none, as
 // it fails on messages that it does not recognize. go-zyre peers are first sent an
 // acknowledgment, so that their EXIT counts only the other messages as lost.
-func (e *Engine) sayGoodbye(p *peer, fx *Effects) {
+func (t *linkTable) sayGoodbye(p *peer, fx *Effects) {
 	mayBeNetMQ := !p.profile.isGoZyre && isSwappedUUID(p.id)
-	if p.canSend() && e.links.isLive(p.mailbox) && !mayBeNetMQ {
+	if p.canSend() && t.isLive(p.mailbox) && !mayBeNetMQ {
 		if p.recv.peerMailbox != 0 && p.recv.received > 0 {
-			fx.Sends = append(fx.Sends, Send{Link: p.mailbox.link, Seq: p.nextSeq(p.mailbox), Msg: p.ackMsg()})
+			fx.Sends = append(fx.Sends, Send{Link: p.mailbox.link, Seq: p.nextSeq(p.mailbox), Msg: p.recv.ackMsg()})
 		}
 		fx.Sends = append(fx.Sends, Send{Link: p.mailbox.link, Seq: p.nextSeq(p.mailbox), Msg: &goodbyeMsg})
 	}
-	e.closeAfterFlush(p.mailbox, fx)
+	t.closeAfterFlush(p.mailbox, fx)
 	p.mailbox = nil
 }
 
 // closeAfterFlush closes a mailbox once its queue is sent.
-func (e *Engine) closeAfterFlush(b *mailbox, fx *Effects) {
-	if b != nil && e.links.isLive(b) {
-		delete(e.links.outbound, b.link)
+func (t *linkTable) closeAfterFlush(b *mailbox, fx *Effects) {
+	if b != nil && t.isLive(b) {
+		delete(t.outbound, b.link)
 		fx.Closes = append(fx.Closes, Close{Link: b.link, Flush: b.open, Reason: "stop"})
 	}
 }

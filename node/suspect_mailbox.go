@@ -42,7 +42,7 @@ func (e *Engine) checkOwnMailbox(now mono.Time, p *peer, h *peerHello, fx *Effec
 		e.suspectMailbox(now, p, fx)
 	}
 	if p.isIndirect() {
-		e.probeSoon(now, p) // tickFailover and reversed replace a dead indirect mailbox
+		p.probeSoon(now, &e.ticks) // tickFailover and reversed replace a dead indirect mailbox
 		return
 	}
 	if p.mailbox == nil || len(p.addrs.offered) == 0 || h.from.path == Relayed {
@@ -64,29 +64,29 @@ func (e *Engine) followPeer(now mono.Time, p *peer, endpoints []zre.Endpoint, fx
 	if p.session == sessionResuming {
 		dial := p.mailbox
 		if !overlap(endpoints, dial.endpoints) && !p.isReversing() {
-			e.dropMailbox(dial, why, fx)
+			e.links.dropMailbox(dial, why, fx)
 			e.dialToResume(now, p, dial, endpoints, fx)
 		}
 		return
 	}
 	if p.replacement == nil || !overlap(endpoints, p.replacement.endpoints) {
-		e.dropReplacement(p, why, fx)
+		e.links.dropReplacement(p, why, fx)
 		e.dialReplacement(now, p, endpoints, fx)
 	}
 }
 
 // suspectTarget returns the address of p's suspect mailbox, and true, if its PING is overdue.
-func (e *Engine) suspectTarget(now mono.Time, p *peer) (netip.AddrPort, bool) {
-	if now < e.redialSuspectAt(p) || p.mailbox.queue.isPingQueued(now, e.answerGrace(p)) {
+func (p *peer) suspectTarget(now mono.Time, cfg *Config) (netip.AddrPort, bool) {
+	if now < p.redialSuspectAt(cfg) || p.mailbox.queue.isPingQueued(now, p.answerGrace(cfg)) {
 		return netip.AddrPort{}, false
 	}
 	return p.mailbox.remote, true
 }
 
 // redialSuspectAt returns when suspectTarget will report true, or mono.Never.
-func (e *Engine) redialSuspectAt(p *peer) mono.Time {
+func (p *peer) redialSuspectAt(cfg *Config) mono.Time {
 	if !p.isMailboxSuspect() || !p.canSend() || p.replacement != nil {
 		return mono.Never
 	}
-	return max(p.liveness.mailboxSuspectSince, p.mailbox.queue.pingSentAt()).Add(e.answerGrace(p))
+	return max(p.liveness.mailboxSuspectSince, p.mailbox.queue.pingSentAt()).Add(p.answerGrace(cfg))
 }

@@ -43,30 +43,30 @@ func (p *peer) thirdPartyAnswered(now mono.Time) {
 
 // seemsToLackPing reports whether p has never answered a PING, although a slow reader would have reached
 // the first one by now.
-func (e *Engine) seemsToLackPing(now mono.Time, p *peer) bool {
+func (p *peer) seemsToLackPing(now mono.Time, cfg *Config) bool {
 	b := p.mailbox
 	hasAnswered := b.pingsSent > p.pings.unanswered
 	if p.profile.isGoZyre || hasAnswered || p.pings.unanswered == 0 {
 		return false
 	}
-	longest := min(e.cfg.SlowPeer, e.cfg.Expired) / 2 // before the flush gives up
-	wait := min(longest, e.answerGrace(p)/2+longest/pingSpacing*time.Duration(min(b.unacked(), pingSpacing)))
+	longest := min(cfg.SlowPeer, cfg.Expired) / 2 // before the flush gives up
+	wait := min(longest, p.answerGrace(cfg)/2+longest/pingSpacing*time.Duration(min(b.unacked(), pingSpacing)))
 	return now.Sub(b.queue.pingSentAt()) >= wait
 }
 
 // isThirdPartyMailboxDead reports whether there is evidence that p's mailbox leads to an address that p
 // has left for the address to. An outage is not evidence, because TCP recovers from it or reports an
 // error. Neither is a PING that may wait behind messages.
-func (e *Engine) isThirdPartyMailboxDead(now mono.Time, p *peer, to netip.AddrPort) bool {
-	ignoresPing := p.mailbox.unacked() == 0 && p.pings.isOverdue(now, e.cfg.Evasive)
-	return ignoresPing && e.hasMoved(now, p, to)
+func (p *peer) isThirdPartyMailboxDead(now mono.Time, to netip.AddrPort, cfg *Config) bool {
+	ignoresPing := p.mailbox.unacked() == 0 && p.pings.isOverdue(now, cfg.Evasive)
+	return ignoresPing && p.hasMoved(now, to, cfg)
 }
 
 // cancelTakeover cancels the replacement of a third-party peer's mailbox, which seems to work again. Once
 // the replacement has connected, it is too late.
-func (e *Engine) cancelTakeover(p *peer, fx *Effects) {
-	if p.isThirdParty() && !e.hasLostLocalAddr(p.mailbox) {
-		e.dropReplacement(p, "the current connection has recovered", fx)
+func (t *linkTable) cancelTakeover(p *peer, host *localHost, fx *Effects) {
+	if p.isThirdParty() && !host.hasLostLocalAddr(p.mailbox) {
+		t.dropReplacement(p, "the current connection has recovered", fx)
 	}
 }
 

@@ -1,6 +1,10 @@
 package node
 
-import "time"
+import (
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/mono"
+)
 
 // Durations that are not configurable. Timeouts that wait for a peer grow with its round-trip
 // latency: see peer.scaledTimeout.
@@ -148,6 +152,19 @@ const (
 	leafCountHeader   = "X-ZYRE-LEAVES"      // the number in leaf_count.go, only together with acksHeader
 	sessionHeader     = "X-ZYRE-SESSION"     // sessionInfo, only for go-zyre nodes
 )
+
+// timing is a snapshot of what the deadlines of a peer depend on, besides its own state.
+type timing struct {
+	cfg      *Config
+	savings  powerSavings
+	peers    int       // the size of the peer table
+	lastTick mono.Time // when the last tick ran
+}
+
+// timing returns the current snapshot.
+func (e *Engine) timing() timing {
+	return timing{cfg: e.cfg, savings: e.powerSavings, peers: len(e.peers.sorted), lastTick: e.ticks.last}
+}
 
 // scaledTimeout returns least, or the duration of the given number of round trips if that is longer.
 func (p *peer) scaledTimeout(least time.Duration, trips int) time.Duration {

@@ -54,7 +54,7 @@ func TestRepeatedSessionsCannotMakeARelayFloodItsPeers(t *testing.T) {
 	if got := c.countSends(verbPeer); got != 2*crowdSize {
 		t.Errorf("a node of another owner has caused %d introductions, want %d", got, 2*crowdSize)
 	}
-	dueAt := c.e.workDueAt(c.e.peers.get(late.Peer))
+	dueAt := c.e.budget.workDueAt(c.e.peers.get(late.Peer))
 	if c.e.Next() > dueAt {
 		t.Errorf("the next tick is at %v, but the introduction is due at %v", c.e.Next(), dueAt)
 	}
@@ -97,7 +97,7 @@ func TestIntroducedPeersWaitForTheBudgetOfTheirRelay(t *testing.T) {
 	c := newCrowdAround(t, Config{})
 	relay := c.enter(greedyUser, zre.Hello{})
 	id := zre.ID{0xAA}
-	c.e.work.Charge(c.now, c.e.peers.get(relay.Peer).charge.owner, fairshare.WorkBurst+time.Millisecond)
+	c.e.budget.work.Charge(c.now, c.e.peers.get(relay.Peer).charge.owner, fairshare.WorkBurst+time.Millisecond)
 	text := fmt.Sprintf("%s %s - tcp://10.9.9.9:9", verbPeer, id)
 	c.step(&Read{Link: relay.Link, Msgs: []zre.Msg{{Kind: zre.KindLeader, Seq: 2, Group: pathGroup, Node: text}}})
 	if c.e.peers.get(id) != nil {

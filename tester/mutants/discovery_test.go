@@ -27,9 +27,9 @@ var discovery = []mutant{
 		case p != nil:`,
 	}, {
 		"leaving-ignored", "a beacon with port 0 disconnects its sender", "Engine.leavingBeacon",
-		`deadline = deadline.Min(until(now, p))`, ``,
+		`deadline = deadline.Min(until(now, cfg))`, ``,
 	}, {
-		"leaving-late", "a beacon with port 0 disconnects its sender", "Engine.leaveDeadline",
+		"leaving-late", "a beacon with port 0 disconnects its sender", "peer.leaveDeadline",
 		`scaledTimeout(grace, 2)`, `scaledTimeout(20*grace, 2)`,
 	}, {
 		"never-dead", "a silent peer expires on time", "Engine.tickSilence",
@@ -41,7 +41,7 @@ var discovery = []mutant{
 		heard = now`,
 	}, {
 		"dead-too-soon", "a silent peer expires on time", "Engine.tickSilence",
-		`if now >= expiresAt(p) {`, `if now >= expiresAt(p).Add(-e.cfg.Expired/2) {`,
+		`if now >= expiresAt(timing()) {`, `if now >= expiresAt(timing()).Add(-e.cfg.Expired/2) {`,
 	}, {
 		"beacons-are-life", "only messages count as a sign of life, not beacons", "Engine.heardKnownAddr",
 		`silent := now.Sub(heard) >`, `heard = now
@@ -68,11 +68,12 @@ var interconnection = []mutant{
 		eps[len(eps)-1].Port++`,
 	}, {
 		"anothers-dealer", "each peer's messages use its own DEALER", "Engine.sendContent",
-		`range members {
+		`p := range members {
 		…
-		keep(now, p, m, body, fx)`, `range members {
+		keep(now, m, body, cfg, &ticks, fx)`, `p := range members {
 		…
-		keep(now, members[0], m, body, fx)`,
+		p := members[0]
+		keep(now, m, body, cfg, &ticks, fx)`,
 	}, {
 		"link-twice", "a DEALER is connected to at most one peer", "Engine.newLink",
 		`next += 2`, ``,

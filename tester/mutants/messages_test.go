@@ -9,9 +9,9 @@ var commands = []mutant{
 		"sequence-skips", "each message increments the sequence number", "peer.nextSeq",
 		`seq++`, `seq += 2`,
 	}, {
-		"sequence-shared", "each message increments the sequence number", "Engine.send",
-		`queue(now, box, m, next(box), fx)`, `m.Seq = max(m.Seq, next(box))
-		queue(now, box, m, m.Seq, fx)`,
+		"sequence-shared", "each message increments the sequence number", "peer.send",
+		`queue(now, m, next(box), fx)`, `m.Seq = max(m.Seq, next(box))
+		queue(now, m, m.Seq, fx)`,
 	}, {
 		"wraps-at-65534", "sequence numbers have 16 bits", "peer.expects",
 		`return 0
@@ -28,9 +28,9 @@ var commands = []mutant{
 	}, {
 		"hello-not-first", "HELLO is the first command on a connection", "Engine.sendHello",
 		`seq = 1
-		queue(now, b, m, seq, fx)`, `queue(now, b, &zre.Msg{Kind: zre.KindPing}, 1, fx)
+		queue(now, m, seq, fx)`, `queue(now, &zre.Msg{Kind: zre.KindPing}, 1, fx)
 		seq = 2
-		queue(now, b, m, seq, fx)`,
+		queue(now, m, seq, fx)`,
 	}, {
 		"join-before-hello", "HELLO is the first command on a connection", "Engine.broadcast",
 		`if box != nil && up {`, `if box != nil {`,
@@ -42,20 +42,20 @@ var commands = []mutant{
 		`case p == nil || !helloed:
 		…
 		case … > …:
-			closeLink(link, …, fx)`, `case p == nil || !helloed:
-			closeLink(link, "not HELLO", fx)
+			closeLink(link, …, &ticks, fx)`, `case p == nil || !helloed:
+			closeLink(link, "not HELLO", &ticks, fx)
 		…
 		case … > …:
-			closeLink(link, …, fx)`,
+			closeLink(link, …, &ticks, fx)`,
 	}, {
-		"hello-any-sequence", "HELLO with a sequence other than 1 is rejected", "Engine.checkHelloOrigin",
+		"hello-any-sequence", "HELLO with a sequence other than 1 is rejected", "inbound.checkHelloOrigin",
 		`if m.Seq != 1 {`, `if m.Seq == 0 {`,
 	}, {
 		"hello-not-dialled", "a node dials the endpoint in a new peer's HELLO", "Engine.dialBack",
-		`dial(now, p)
+		`dial(now, &ticks)
 		if waiting() {`, `if waiting() {`,
 	}, {
-		"hello-stale", "HELLO carries the current groups and status", "Engine.helloMsg",
+		"hello-stale", "HELLO carries the current groups and status", "helloBuilder.msg",
 		`Groups: slices.Clone(groups),
 		Name: cfg.Name,`, `Groups: cfg.Groups,
 		Name: cfg.Name,`,
@@ -93,7 +93,7 @@ var messages = []mutant{
 		`status++`, ``,
 	}, {
 		"never-pings", "a silent peer is sent PING", "Engine.tickSilence",
-		`if needed(now, p, quiet) {`, `if needed(now, p, quiet) && false {`,
+		`if needed(now, quiet, timing()) {`, `if needed(now, quiet, timing()) && false {`,
 	}, {
 		"ping-unanswered", "PING is answered with PING-OK", "Engine.message",
 		`pings++

@@ -7,11 +7,11 @@ var sessions = []mutant{
 		`end(now, p, ReasonReplaced, box, fx)`, ``,
 	}, {
 		"no-handover", "a reconnecting DEALER continues its sequence", "Engine.senderOf",
-		`carry(p, l)
+		`carry(l, cfg, &ticks)
 		return p`, `return nil`,
 	}, {
-		"third-party-taken-over", "a working connection to a third-party peer is never replaced", "Engine.keepsMailbox",
-		`return !isDead(now, p, to)`, `return false`,
+		"third-party-taken-over", "a working connection to a third-party peer is never replaced", "peer.keepsMailbox",
+		`return !isDead(now, to, cfg)`, `return false`,
 	}, {
 		"not-evicted", "a new node on a known endpoint replaces the old peer", "Engine.evict",
 		`if id == except ||`, `if id != except ||`,
@@ -26,10 +26,10 @@ var sessions = []mutant{
 		`if resent > 0 {
 		resent--`, `if false {`,
 	}, {
-		"acknowledged-unread", "a resumed session loses and repeats nothing", "Engine.handleAck",
+		"acknowledged-unread", "a resumed session loses and repeats nothing", "peer.handleAck",
 		`awaits = false
-		ack(now, p, read)`, `awaits = false
-		ack(now, p, read+1<<20)`,
+		ack(now, read, cfg)`, `awaits = false
+		ack(now, read+1<<20, cfg)`,
 	}, {
 		"keeps-only-queued", "a lossless session keeps every unacknowledged message", "peer.releaseKept",
 		`max(unacked(), queued)`, `queued`,
@@ -40,13 +40,13 @@ var sessions = []mutant{
 		"reports-too-many", "a report counts the delivered messages", "Engine.reportAck",
 		`strconv.FormatInt(received, 10)`, `strconv.FormatInt(received+1, 10)`,
 	}, {
-		"reports-late", "messages are acknowledged promptly", "Engine.oweAck",
+		"reports-late", "messages are acknowledged promptly", "peer.oweAck",
 		`now.Add(delay).Truncate(delay)`, `now.Add(50*delay)`,
 	}, {
-		"reports-ignored", "acknowledged messages are not kept", "Engine.handleAckReport",
-		`ack(now, p, received)`, `ack(now, p, received-1)`,
+		"reports-ignored", "acknowledged messages are not kept", "peer.handleAckReport",
+		`ack(now, received, cfg)`, `ack(now, received-1, cfg)`,
 	}, {
-		"waiting-unbounded", "the messages that wait for a connection are limited", "Engine.isLedgerFull",
+		"waiting-unbounded", "the messages that wait for a connection are limited", "peer.isLedgerFull",
 		`if open {`, `if true {`,
 	},
 }
@@ -54,20 +54,20 @@ var sessions = []mutant{
 // elections are about the leaders in that section.
 var elections = []mutant{
 	{
-		"votes-unheard", "each group has one leader", "Engine.vote",
+		"votes-unheard", "each group has one leader", "elections.heardVote",
 		`case id == own:
 		add(p)`, `case id == own:`,
 	}, {
-		"rivals-unmet", "each group has one leader", "Engine.reviewElections",
-		`announce(now, el, fx)
-		review(now, el, fx)`, `review(now, el, fx)`,
+		"rivals-unmet", "each group has one leader", "elections.review",
+		`announce(now, &out)
+		review(now, &out)`, `review(now, &out)`,
 	}, {
-		"we-lead", "the contender with the lowest ID leads", "Engine.lowestContender",
+		"we-lead", "the contender with the lowest ID leads", "election.lowestContender",
 		`lowest := id.IsZero() || …
 		if`, `lowest := true
 		if`,
 	}, {
-		"strangers-told", "ELECT and LEADER go only to peers that support them", "Engine.announceCandidacy",
+		"strangers-told", "ELECT and LEADER go only to peers that support them", "election.announceCandidacy",
 		`range unmet {
 		if same {`, `range unmet {
 		if true {`,
@@ -96,8 +96,8 @@ var promises = []mutant{
 	}, {
 		"acked-too-much", "EXIT counts the messages that may be lost", "Engine.pingOK",
 		`measured(now.Sub(first))
-		ack(now, p, sent)`, `measured(now.Sub(first))
-		ack(now, p, sent+1<<20)`,
+		ack(now, sent, cfg)`, `measured(now.Sub(first))
+		ack(now, sent+1<<20, cfg)`,
 	}, {
 		"reconnect-forgets", "EXIT counts the messages that may be lost", "mailbox.takeOver",
 		`take(previous)`, ``,
@@ -138,16 +138,16 @@ var promises = []mutant{
 		if … {`, `pings++
 		if true {`,
 	}, {
-		"goes-without-a-word", "a stopping node notifies all peers", "Engine.sayGoodbye",
+		"goes-without-a-word", "a stopping node notifies all peers", "linkTable.sayGoodbye",
 		`&& live(box) &&`, `&& !live(box) &&`,
 	}, {
 		"goes-without-a-beacon", "a stopping node notifies all peers", "Engine.tickStopping",
 		`fx.Beacons = append(fx.Beacons, Beacon{}, Beacon{}, Beacon{})`, ``,
 	}, {
-		"never-dials-again", "all nodes reconnect after the faults", "Engine.recordDial",
+		"never-dials-again", "all nodes reconnect after the faults", "dialState.record",
 		`backoff = min(2*backoff, longest)`, `backoff = 8 * backoff`,
 	}, {
-		"waits-for-tcp", "all nodes reconnect after the faults", "Engine.migrationTarget",
+		"waits-for-tcp", "all nodes reconnect after the faults", "peer.migrationTarget",
 		`case away(&best):`, `case away(&best) && false:`,
 	},
 }

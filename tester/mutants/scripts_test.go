@@ -74,30 +74,30 @@ var scripts = []scripted{
 		"status-stays-wrong", statuses, "Engine.membership",
 		`status = m.Status`, ``, "status-wrong",
 	}, {
-		"pings-early", silence, "Engine.pingDue",
+		"pings-early", silence, "peer.pingDue",
 		`gap := cfg.Evasive`, `gap := cfg.Evasive / 2`, "quiet",
 	}, {
 		"asks-for-ever", silence, "Engine.pingIfLeftAddr",
 		`&& answered <= seen(&best) {`, `{`, "address-left-answers",
 	}, {
-		"wave-not-followed", waves, "Engine.heardElect",
+		"wave-not-followed", waves, "election.heardElect",
 		`case idle(), …:`, `case false:`, "election-c-follow",
 	}, {
 		"votes-uncounted", waves, "Engine.receive",
 		`m.Seq != want {
 		…
 		seq = want
-		alive(now, p)`, `m.Seq != want {
+		alive(now, cfg)`, `m.Seq != want {
 		…
 		if m.Kind != zre.KindElect && m.Kind != zre.KindLeader {
 			seq = want
 		}
-		alive(now, p)`, "election-counted",
+		alive(now, cfg)`, "election-counted",
 	}, {
-		"wave-for-ever", waves, "Engine.sendElect",
+		"wave-for-ever", waves, "election.sendElect",
 		`now.Add(timeout)`, `now.Add(1000 * timeout)`, "election-c-hangs",
 	}, {
-		"other-port-ignored", otherPort, "Engine.migrationTarget",
+		"other-port-ignored", otherPort, "peer.migrationTarget",
 		`return addr, true`, `return addr, false`, "known-id-other-port",
 	}, {
 		"left-unasked", otherPort, "Engine.tickSilence",
@@ -121,12 +121,12 @@ var scripts = []scripted{
 		`m.Seq != want {
 		…
 		seq = want
-		alive(now, p)`, `m.Seq != want {
+		alive(now, cfg)`, `m.Seq != want {
 		…
 		if m.Kind <= zre.KindGoodbye {
 			seq = want
 		}
-		alive(now, p)`, "unknown-messages",
+		alive(now, cfg)`, "unknown-messages",
 	}, {
 		"unknown-refused", unknownIDs, "zre/Decoder.Decode",
 		`if c.Err != nil {
@@ -144,22 +144,22 @@ var scripts = []scripted{
 		"groups-unbounded", limits, "Engine.addToGroup",
 		`if in || len(groups) >= cfg.Limits.Groups {`, `if in {`, "groups-limit",
 	}, {
-		"mute-stay", limits, "Engine.tickAwaitingHello",
+		"mute-stay", limits, "linkTable.tickAwaitingHello",
 		`} else if open {`, `} else if false {`, "mute-inbound",
 	}, {
 		"peers-unbounded", limits, "Engine.addPeer",
 		`if len(peers) >= cfg.Limits.Peers {`, `if false {`, "peers-limit",
 	}, {
-		"unacknowledged-unbounded", limits, "Engine.isLedgerFull",
+		"unacknowledged-unbounded", limits, "peer.isLedgerFull",
 		`|| bytes >= cfg.Limits.QueueBytes`, ``, "lossless-no-acks",
 	}, {
-		"reconnects-for-long", halfClosed, "Engine.resumeDeadline",
+		"reconnects-for-long", halfClosed, "peer.resumeDeadline",
 		`lost.Add(scaledTimeout(timeout, trips))`, `lost.Add(scaledTimeout(5*timeout, trips))`, "lossless-crash",
 	}, {
 		"resumes-with-a-gap", bestEffort, "Engine.handleResumeRequest",
 		`whole := … && received <= sent`, `whole := received <= sent`, "session-messages-missing",
 	}, {
-		"any-key", secrecy, "Engine.checkSender",
+		"any-key", secrecy, "inbound.checkSender",
 		`case key != own:`, `case key != key:`, "secure-impostor",
 	}, {
 		"plain-beacons-heeded", secrecy, "Engine.isCredible",

@@ -77,8 +77,7 @@ func (e *Engine) heardNewAddr(now mono.Time, id zre.ID, addr netip.AddrPort, key
 	greeted := e.evict(now, addr, id, curve.Key{}, fx)
 	p := e.peerOrNew(now, id, fx)
 	if p == nil {
-		e.links.dropMailbox(greeted, "too many peers", fx)
-		return
+		return // the table is full, so nothing was evicted
 	}
 	p.addBeaconAddr(addr, key, now)
 	e.ports.note(addr.Port(), p.id)

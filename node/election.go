@@ -202,7 +202,6 @@ func (es *elections) joinedOwn(now mono.Time, group string) {
 func (es *elections) leftOwn(group string) {
 	if el := es.get(group); el != nil {
 		el.leader = zre.ID{}
-		el.newMembers = nil
 		el.wave.removeChallenger(el.view.self)
 		es.markDirty(el)
 	}
@@ -288,7 +287,6 @@ func (es *elections) tick(now mono.Time) electionEffects {
 
 // setLeader makes the contender id the leader and notifies the application.
 func (el *election) setLeader(id zre.ID, out *electionEffects) {
-	el.nextLeaderAt = mono.Never
 	if el.leader == id {
 		return
 	}

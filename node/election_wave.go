@@ -76,13 +76,8 @@ func (w *wave) removeChallenger(id zre.ID) {
 
 // end ends the wave. Other contenders that members have nominated may start the next one.
 func (w *wave) end() {
-	over := w.challenger
 	for i := range w.voters {
-		v := &w.voters[i]
-		v.leader = zre.ID{}
-		v.sentElect = false
-		v.resentElect = false
-		if v.elect == over {
+		if v := &w.voters[i]; v.elect == w.challenger {
 			v.elect = zre.ID{}
 		}
 	}

@@ -142,7 +142,6 @@ func (e *Engine) identifySender(now mono.Time, h *peerHello, fx *Effects) *peer 
 		p = e.discover(now, l.id, fx)
 	}
 	if p == nil {
-		e.links.dropMailbox(greeted, "too many peers", fx)
 		e.refuse(now, l, "HELLO refused: too many peers", l.remote.String(), fx)
 		return nil
 	}

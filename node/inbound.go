@@ -89,7 +89,6 @@ func (e *Engine) lostInbound(now mono.Time, l *inbound, in *Lost, fx *Effects) {
 	}
 	if p.deadlines.leave != mono.Never {
 		p.deadlines.leave = now // the peer's stream has ended: there is nothing left to wait for
-		e.ticks.markActive(p, now)
 	}
 	p.recv.linkLostAt = now
 	if p.hello.unconfirmed {

@@ -59,7 +59,6 @@ func (b *mailbox) takeLedger(previous *mailbox) {
 // writeOffUnacked forgets the unacknowledged messages, after EXIT has reported them as lost.
 func (l *ledger) writeOffUnacked() {
 	l.acked = l.sent
-	l.sentAtPing = l.sent
 	l.kept = nil
 	l.batches = nil
 	l.futile = futileResumes{}

@@ -39,9 +39,7 @@ func (b *mailbox) unackedInBatches() (extra int) {
 		return 0
 	}
 	for _, mark := range b.ledger.batches {
-		if mark.number > b.ledger.acked {
-			extra += mark.extra
-		}
+		extra += mark.extra
 	}
 	return extra
 }

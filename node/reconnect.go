@@ -151,5 +151,4 @@ func (e *Engine) resumeOrRestart(now mono.Time, p *peer, local netip.AddrPort, f
 	}
 	e.endSession(now, p, ReasonClosed, dialed, fx)
 	e.greet(now, p, dialed, local, fx)
-	e.enter(now, p, fx)
 }

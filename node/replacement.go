@@ -68,7 +68,6 @@ func (e *Engine) replaceMailbox(now mono.Time, p *peer, local netip.AddrPort, fx
 	}
 	e.endSession(now, p, ReasonReplaced, previous, fx)
 	e.greet(now, p, p.mailbox, local, fx)
-	e.enter(now, p, fx)
 }
 
 // replacementAddr returns the address of p's replacement. A relay does not reveal p's location, so

@@ -58,7 +58,6 @@ func (e *Engine) acceptResume(now mono.Time, p *peer, h *peerHello, fx *Effects)
 	e.leaves.noteCount(now, p, parseLeafCount(h.msg.Hello), e.peers.sorted)
 	e.syncGroups(p, h.msg, fx)
 	e.budget.chargeTo(h.from.owner(e.cfg), p)
-	e.ticks.markActive(p, mono.Never)
 
 	e.checkOwnMailbox(now, p, h, fx)
 	e.sendAck(now, p, fx)

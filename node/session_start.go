@@ -39,7 +39,6 @@ func (e *Engine) acceptNewHello(now mono.Time, p *peer, h *peerHello, fx *Effect
 	if p.hello.unconfirmed && p.canSend() {
 		e.ping(now, p, fx)
 	}
-	e.ticks.markActive(p, mono.Never)
 	e.enter(now, p, fx)
 }
 
@@ -113,7 +112,6 @@ func (e *Engine) enterBriefly(now mono.Time, p *peer, fx *Effects) {
 // emitEnter reports ENTER to the application, followed by the messages that p has sent so far.
 func (e *Engine) emitEnter(now mono.Time, p *peer, endpoint string, fx *Effects) {
 	p.session = sessionOpen
-	p.liveness.state = StateReady
 	p.liveness.lastHeard = now
 	p.profile.endpoint = endpoint
 	e.leaves.countEntered(now, p, e.peers.sorted)

@@ -1,6 +1,11 @@
 package node
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/zre"
+)
 
 func TestReadingPausesWhileManyMessagesWaitForEnter(t *testing.T) {
 	const (
@@ -29,6 +34,18 @@ func TestReadingPausesWhileManyMessagesWaitForEnter(t *testing.T) {
 		s.outputOf(t, c.commands...)
 		if got := s.e.ShouldPauseReading(2); got != c.want {
 			t.Errorf("%s: ShouldPauseReading reports %v", c.state, got)
+		}
+	}
+}
+
+func TestAllWaitingMessagesTogetherAreLimitedTo64MiB(t *testing.T) {
+	c := newCrowd(t, curve.Key{})
+	content := [][]byte{make([]byte, 3<<20)}
+	for peers := 1; peers <= 22; peers++ {
+		in := c.greet(byte(peers), zre.Hello{})
+		c.step(&Read{Link: in.Link, Msgs: []zre.Msg{{Kind: zre.KindWhisper, Seq: 2, Content: content}}})
+		if got, want := len(c.fx.Closes) > 0, peers == 22; got != want {
+			t.Errorf("with %d MiB waiting, a peer is closed: %v, want %v", 3*peers, got, want)
 		}
 	}
 }

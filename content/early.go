@@ -35,7 +35,8 @@ func (c *Content) readFile(is filemq.Entry) (ended func(filemq.SHA256)) {
 			c.host.Identify(is.Path, e.SHA256, sha256)
 		}
 		c.mu.Lock()
-		c.early, c.readsLarge = nil, make(chan struct{})
+		c.early = nil
+		c.readsLarge = make(chan struct{})
 		server := c.serverOf(is.Path)
 		c.mu.Unlock()
 		if server != nil {
@@ -139,7 +140,10 @@ func (a *incomingFile) is(want *filemq.Entry, mine bool) (same bool, known <-cha
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.early && mine && a.want.Size == want.Size && a.ctx.Err() == nil {
-		a.want.SHA256, a.want.SHA1, a.want.ModTime, a.early = want.SHA256, want.SHA1, want.ModTime, false
+		a.want.SHA256 = want.SHA256
+		a.want.SHA1 = want.SHA1
+		a.want.ModTime = want.ModTime
+		a.early = false
 		a.want.Modes = want.Modes
 		a.digest <- want.SHA256
 		close(a.known)

@@ -72,5 +72,8 @@ func normalizeName(name string) string {
 
 // accepts reports whether Options.From and Options.Accept allow a peer.
 func (c *Content) accepts(p *zyre.Peer) bool {
-	return c.from.matches(p, c.keyOf(p)) && (c.opt.Accept == nil || c.opt.Accept(*p))
+	if !c.from.matches(p, c.keyOf(p)) {
+		return false
+	}
+	return c.opt.Accept == nil || c.opt.Accept(*p)
 }

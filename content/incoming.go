@@ -86,7 +86,8 @@ func (c *incomingFiles) find(in *inbox, name string, want *filemq.Entry, from fi
 	}
 	a = &incomingFile{in: in, name: name, want: *want, early: early, id: want.SHA256, started: make(chan struct{}), ended: make(chan struct{})}
 	if early {
-		a.digest, a.known = make(chan filemq.SHA256, 1), make(chan struct{})
+		a.digest = make(chan filemq.SHA256, 1)
+		a.known = make(chan struct{})
 	}
 	a.ctx, a.stop = context.WithCancelCause(c.ctx)
 	c.files[name] = a
@@ -99,7 +100,8 @@ func (c *incomingFiles) run(a *incomingFile, from filemq.Origin) {
 	err := a.arrive(c.host, from)
 	a.stop(nil)
 	a.mu.Lock()
-	a.err, a.done = err, true
+	a.err = err
+	a.done = true
 	alone := a.waiting == 0
 	a.mu.Unlock()
 	if a.get == nil {
@@ -185,7 +187,9 @@ func (a *incomingFile) notifyEnd() {
 		if a.isEarly() || errors.Is(context.Cause(a.ctx), errNotWanted) || errors.Is(context.Cause(a.ctx), filemq.ErrRetracted) {
 			return
 		}
-		ev.Kind, ev.Entry, ev.Reason = filemq.Failed, a.wanted(), a.err.Error()
+		ev.Kind = filemq.Failed
+		ev.Entry = a.wanted()
+		ev.Reason = a.err.Error()
 	}
 	a.in.notify(ev)
 }

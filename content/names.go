@@ -36,7 +36,10 @@ func groupDirOf(group string) (string, error) {
 	b.WriteByte('@')
 	for i := range len(group) {
 		c := group[i]
-		if c >= '0' && c <= '9' || c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c == '-' || c == '_' {
+		isDigit := c >= '0' && c <= '9'
+		isLower := c >= 'a' && c <= 'z'
+		isUpper := c >= 'A' && c <= 'Z'
+		if isDigit || isLower || isUpper || c == '-' || c == '_' {
 			b.WriteByte(c)
 		} else {
 			fmt.Fprintf(&b, "%%%02X", c)
@@ -122,11 +125,13 @@ func groupOf(groupDir string) string {
 	for s := strings.TrimPrefix(groupDir, "@"); s != ""; {
 		if s[0] == '%' && len(s) > 2 {
 			if c, err := strconv.ParseUint(s[1:3], 16, 8); err == nil {
-				b, s = append(b, byte(c)), s[3:]
+				b = append(b, byte(c))
+				s = s[3:]
 				continue
 			}
 		}
-		b, s = append(b, s[0]), s[1:]
+		b = append(b, s[0])
+		s = s[1:]
 	}
 	return string(b)
 }

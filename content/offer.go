@@ -120,7 +120,9 @@ func (c *Content) Take(ctx context.Context, from zyre.ID, text []byte) error {
 	if err != nil || hexErr != nil || len(digest) != len(want.SHA256) || o.Size < 0 || o.Port == 0 {
 		return fmt.Errorf("%w: malformed offer", ErrNotTaken)
 	}
-	want.Path, want.Size, want.SHA256 = path.Base(o.File), o.Size, filemq.SHA256(digest)
+	want.Path = path.Base(o.File)
+	want.Size = o.Size
+	want.SHA256 = filemq.SHA256(digest)
 	want.Modes = o.Modes
 	p, connected := c.node.Peer(from)
 	switch {

@@ -27,7 +27,8 @@ func (b *inbox) openOld(ctx context.Context, name string) (filemq.Content, error
 		return nil, err
 	}
 	r := b.senders.Get(name)
-	if !r.Covers(f.Entry().SHA256) || b.senders.secure && r.Sender != b.sender {
+	isFromOtherKey := b.senders.secure && r.Sender != b.sender
+	if !r.Covers(f.Entry().SHA256) || isFromOtherKey {
 		return nil, errors.Join(errNotReusable, f.Close())
 	}
 	return f, nil

@@ -40,7 +40,8 @@ func (c *incomingFiles) versions() map[string]filemq.SHA256 {
 func (b *inbox) hideContested(entries []filemq.Entry, arriving map[string]filemq.SHA256) []filemq.Entry {
 	for name, next := range arriving {
 		path, ok := b.localName(name)
-		if !ok || b.offered != "" && name != b.offered || !b.maySupersede(name) {
+		isOutsideOffer := b.offered != "" && name != b.offered
+		if !ok || isOutsideOffer || !b.maySupersede(name) {
 			continue
 		}
 		i, isThere := slices.BinarySearchFunc(entries, path, comparePath)
@@ -59,7 +60,9 @@ func (b *inbox) maySupersede(name string) bool {
 	if b.rights.refusal(name) != nil {
 		return false
 	}
-	if a := b.incoming.get(name); b.owns(name) || a != nil && a.in.sender == b.sender {
+	a := b.incoming.get(name)
+	isOwnDownload := a != nil && a.in.sender == b.sender
+	if b.owns(name) || isOwnDownload {
 		return true
 	}
 	if !b.senders.Missing(name) {
@@ -67,7 +70,10 @@ func (b *inbox) maySupersede(name string) bool {
 	}
 	policy := b.rights.c.guard.Policy()
 	_, published := splitPath(name)
-	return !b.senders.secure || policy.IsRoster() && policy.Allows(b.rights.key, access.Publish, published)
+	if !b.senders.secure {
+		return true
+	}
+	return policy.IsRoster() && policy.Allows(b.rights.key, access.Publish, published)
 }
 
 // supersede cancels the download a: immediately if it is from the same sender, and otherwise once its
@@ -101,9 +107,10 @@ func (b *inbox) clear(ctx context.Context, name string) {
 func (a *incomingFile) isAbandoned() bool {
 	r := a.in.rights
 	p, isHere := r.c.node.Peer(r.peer.ID)
+	hasLeft := !isHere || r.c.keyOf(&p) != r.key
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return a.waiting == 0 && (!isHere || r.c.keyOf(&p) != r.key)
+	return a.waiting == 0 && hasLeft
 }
 
 // stopSuperseded stops the superseded downloads whose publishers have since left.

@@ -52,5 +52,6 @@ func (s *senders) owns(name, sender string) bool {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return owner == sender || owner != "" && !s.secure && !s.present[owner]
+	mayTakeOver := owner != "" && !s.secure && !s.present[owner]
+	return owner == sender || mayTakeOver
 }

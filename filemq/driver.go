@@ -59,7 +59,9 @@ type driver struct {
 }
 
 func (c *driver) init(e stateMachine, notify func(Event), log *slog.Logger) {
-	c.engine, c.notify, c.log = e, notify, log
+	c.engine = e
+	c.notify = notify
+	c.log = log
 	c.log = cmp.Or(c.log, slog.New(slog.DiscardHandler))
 	c.clock = clock.Start()
 	c.done = make(chan struct{})
@@ -128,7 +130,9 @@ func (c *driver) unlock() {
 	c.notifying = true
 	for len(c.flush)+len(c.events)+len(c.notes) > 0 {
 		flush, events, notes := c.flush, c.events, c.notes
-		c.flush, c.events, c.notes = nil, nil, nil
+		c.flush = nil
+		c.events = nil
+		c.notes = nil
 		c.room.Broadcast()
 		c.mu.Unlock()
 		for _, conn := range flush {

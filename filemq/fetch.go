@@ -116,7 +116,9 @@ func (f *fetch) run(ctx context.Context, inbox Fetcher, from Origin) {
 	}
 	in := &engine.Kept{Serial: f.op.Serial, Entry: got, From: had, Ended: f.ended && err != nil}
 	if err != nil {
-		in.Err, in.Never, in.Plain = err.Error(), isFinal(err), errors.Is(err, ErrPieces)
+		in.Err = err.Error()
+		in.Never = isFinal(err)
+		in.Plain = errors.Is(err, ErrPieces)
 	}
 	k.c.step(in)
 	k.cond.Broadcast()
@@ -142,7 +144,8 @@ func (k *inboxWriter) endFetch(op *engine.Keep) {
 			if f.op.Sub != op.Sub || f.op.Entry.Path != op.Entry.Path {
 				continue
 			}
-			found, f.ended = true, true
+			found = true
+			f.ended = true
 			if op.Op == engine.KeepDelete {
 				f.cancel(ErrRetracted)
 			} else {

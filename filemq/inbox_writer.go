@@ -45,8 +45,10 @@ type commit struct {
 }
 
 func (k *inboxWriter) init(c *Client) {
-	k.c, k.cond = c, sync.NewCond(&c.mu)
-	k.partials, k.failed = map[uint64]Partial{}, map[uint64]bool{}
+	k.c = c
+	k.cond = sync.NewCond(&c.mu)
+	k.partials = map[uint64]Partial{}
+	k.failed = map[uint64]bool{}
 }
 
 // working reports whether the inboxes are busy. The caller must hold mu.
@@ -189,7 +191,8 @@ func isFinal(err error) bool { return errors.Is(err, engine.ErrName) || errors.I
 func (k *inboxWriter) report(serial uint64, e Entry, err error) {
 	in := &engine.Kept{Serial: serial, Entry: e}
 	if err != nil {
-		in.Err, in.Never = err.Error(), isFinal(err)
+		in.Err = err.Error()
+		in.Never = isFinal(err)
 	}
 	k.c.step(in)
 }
@@ -200,7 +203,8 @@ func (k *inboxWriter) await(sub int, path string) {
 	for {
 		found := false
 		for _, c := range k.commits {
-			found = found || c.sub == sub && c.path == path
+			isSameFile := c.sub == sub && c.path == path
+			found = found || isSameFile
 		}
 		if !found {
 			return
@@ -218,7 +222,8 @@ func (k *inboxWriter) commit(op *engine.Keep, part Partial) {
 	}
 	full := func() bool {
 		ahead := k.c.client.Ahead() // doubling this may overflow an int64
-		return len(k.commits) >= maxCommits || k.small > 0 && k.small+small-ahead > ahead
+		isTooMuch := k.small > 0 && k.small+small-ahead > ahead
+		return len(k.commits) >= maxCommits || isTooMuch
 	}
 	if full() {
 		// The server can send more meanwhile.
@@ -263,8 +268,9 @@ type prepare struct {
 // run waits for the Keeps that were queued before it, so that nothing is sent again.
 func (p *prepare) run() {
 	c, k := p.c, &p.c.writer
+	mustWait := func() bool { return k.doneTicket < p.tickets || k.anyActive(p.commits) }
 	c.mu.Lock()
-	for !c.stopped && (k.doneTicket < p.tickets || k.anyActive(p.commits)) {
+	for !c.stopped && mustWait() {
 		k.cond.Wait()
 	}
 	inbox, stopped := c.inboxes[p.Sub], c.stopped

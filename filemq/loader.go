@@ -46,13 +46,15 @@ func (ln *serverConn) requestLoad(l *engine.Load) {
 		return
 	}
 	if l.N == 0 {
-		if ln.idle = true; !ln.running {
+		ln.idle = true
+		if !ln.running {
 			ln.closeContent()
 		}
 		return
 	}
 	load := *l
-	ln.next, ln.idle = &load, false
+	ln.next = &load
+	ln.idle = false
 	if !ln.running {
 		ln.running = true
 		ln.s.work.Go(ln.load)
@@ -62,7 +64,8 @@ func (ln *serverConn) requestLoad(l *engine.Load) {
 // end ends the loader when the connection has ended. The caller must hold the server's
 // mu.
 func (ln *serverConn) end() {
-	ln.ended, ln.next = true, nil
+	ln.ended = true
+	ln.next = nil
 	if !ln.running {
 		ln.closeContent()
 	}
@@ -125,7 +128,8 @@ func (ln *serverConn) read(ctx context.Context, l *engine.Load) ([]byte, error) 
 		if err != nil {
 			return nil, err
 		}
-		ln.content, ln.entry = c, l.Entry
+		ln.content = c
+		ln.entry = l.Entry
 		if is := c.Entry(); !is.SameContent(&l.Entry) {
 			return nil, ErrChanged
 		}

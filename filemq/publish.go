@@ -40,7 +40,8 @@ func (s *Server) watchSource(mount int) {
 			continue
 		}
 		s.publish(mount, &st, !known)
-		known, rev = true, st.Revision
+		known = true
+		rev = st.Revision
 	}
 }
 

@@ -36,7 +36,8 @@ func Serve(ctx context.Context, cfg ServerConfig) (*Server, error) {
 	s := &Server{cfg: cfg, conns: map[engine.Link]*serverConn{}}
 	s.server = engine.NewServer(engine.ServerConfig{Timeout: cfg.Timeout, Pieces: cfg.Pieces, PiecesFrom: cfg.PiecesFrom, Limits: cfg.Limits})
 	s.init(s.server, cfg.Notify, cfg.Logger)
-	s.driver.perform, s.describeEvent = s.applyEffects, s.describe
+	s.driver.perform = s.applyEffects
+	s.describeEvent = s.describe
 	hooks.Of(s).Restrict = s.restrict
 	l, err := link.Listen(ctx, cfg.Listen, cfg.link(), s.accept)
 	if err != nil {
@@ -148,7 +149,8 @@ func (s *Server) applyEffects() {
 // describe adds the client to an event.
 func (s *Server) describe(ev *Event, l engine.Link) {
 	if ln := s.conns[l]; ln != nil {
-		ev.Remote, ev.Key = ln.conn.Remote(), ln.conn.PeerKey()
+		ev.Remote = ln.conn.Remote()
+		ev.Key = ln.conn.PeerKey()
 	}
 }
 

@@ -147,7 +147,8 @@ func (g *Get) prepare(ctx context.Context, s *source, announced []byte) error {
 	g.mu.Lock()
 	hasOtherReceivers := len(s.peers) > 0
 	g.mu.Unlock()
-	if sums == nil && (hasOtherReceivers || len(have) > 0) {
+	needsDigests := hasOtherReceivers || len(have) > 0
+	if sums == nil && needsDigests {
 		if sums, err = g.fetchDigests(ctx, s.holder); err != nil {
 			return err
 		}
@@ -167,7 +168,8 @@ func (g *Get) prepare(ctx context.Context, s *source, announced []byte) error {
 	}
 	fetch := swarm.NewFetch(g.have, seed)
 	g.mu.Lock()
-	g.fetch, g.sums = fetch, sums
+	g.fetch = fetch
+	g.sums = sums
 	g.mu.Unlock()
 	return nil
 }

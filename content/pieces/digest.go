@@ -30,7 +30,8 @@ func (s *pieceDigest) read(readAt func(b []byte, off int64) error, off, n int64)
 			return err
 		}
 		_, _ = s.Write(b) // never fails
-		off, n = off+int64(len(b)), n-int64(len(b))
+		off = off + int64(len(b))
+		n = n - int64(len(b))
 	}
 	return nil
 }

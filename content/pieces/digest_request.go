@@ -80,7 +80,9 @@ func (q *digestRequest) run(ctx context.Context, who swarm.Holder) error {
 func (q *digestRequest) Receive(_ *link.Conn, b *link.Batch) {
 	for i := 0; i < b.Len() && !q.answered; i++ {
 		err := q.g.h.parse(b.Head(i), q.handle)
-		if err != nil || q.sums != nil && (!q.wantsChunks || q.chunks != nil) {
+		lacksChunks := q.wantsChunks && q.chunks == nil
+		isComplete := q.sums != nil && !lacksChunks
+		if err != nil || isComplete {
 			q.reply(err)
 		}
 	}

@@ -101,7 +101,9 @@ func (f *file) open() error {
 		return errors.Join(errSize, c.Close())
 	}
 	f.layout = swarm.LayoutOf(size)
-	f.content, f.closer, f.publishes = c, c, publishes
+	f.content = c
+	f.closer = c
+	f.publishes = publishes
 	if f.share == nil {
 		f.share = swarm.NewShare(f.layout.Count(), publishes)
 		f.share.All()
@@ -131,7 +133,8 @@ func (f *file) closeIfIdle() {
 	if f.closer != nil {
 		_ = f.closer.Close() // opened read-only
 	}
-	f.content, f.closer = nil, nil
+	f.content = nil
+	f.closer = nil
 }
 
 // read reads a part of an existing piece.
@@ -191,7 +194,10 @@ func (f *file) serveWhileIncoming(part io.ReaderAt, layout swarm.Layout, present
 	if f.content != nil || f.arriving || f.removed {
 		return false, !f.removed
 	}
-	f.layout, f.content, f.arriving, f.sums = layout, part, true, sums
+	f.layout = layout
+	f.content = part
+	f.arriving = true
+	f.sums = sums
 	f.share = swarm.NewShare(layout.Count(), false)
 	for i, is := range present {
 		if is {
@@ -257,7 +263,8 @@ func (f *file) commitName(commit func() error) error {
 	f.mu.Unlock()
 	err := commit()
 	f.mu.Lock()
-	f.content, f.arriving = nil, false
+	f.content = nil
+	f.arriving = false
 	if err == nil && len(f.uploaders) > 0 && f.open() != nil {
 		f.dropRequests()
 	}
@@ -275,7 +282,8 @@ func (f *file) commitName(commit func() error) error {
 func (f *file) stop() {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.content, f.arriving = nil, false
+	f.content = nil
+	f.arriving = false
 	f.dropRequests()
 }
 

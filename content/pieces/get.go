@@ -202,7 +202,8 @@ func (g *Get) identify(sha256 filemq.SHA256) {
 	g.h.Identify(g.job.Name, g.job.Want.SHA256, sha256)
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.id, g.early = sha256, false
+	g.id = sha256
+	g.early = false
 }
 
 // stopIfDone ends the transfer if all pieces have arrived. The caller must hold mu.
@@ -218,7 +219,8 @@ func (g *Get) step(do func(*swarm.Effects)) {
 	fx := &swarm.Effects{}
 	do(fx)
 	if alone := g.fetch.Alone(); alone != g.noPublisher {
-		if g.noPublisher = alone; g.servesIncoming {
+		g.noPublisher = alone
+		if g.servesIncoming {
 			g.queue = append(g.queue, g.file.setPublisherGone(alone)...)
 		}
 	}
@@ -263,7 +265,9 @@ func (g *Get) send(to int, m *swarm.Msg) {
 // was not requested.
 func (g *Get) begin(s *source, piece int) (sums []byte, rest int64, gaps []deltaRange, asked bool) {
 	g.mu.Lock()
-	asked, sums, rest = g.fetch.Asked(s.number, piece), g.sums, s.resumeOffsets[piece]
+	asked = g.fetch.Asked(s.number, piece)
+	sums = g.sums
+	rest = s.resumeOffsets[piece]
 	gaps = s.gaps[piece]
 	delete(s.resumeOffsets, piece)
 	delete(s.gaps, piece)

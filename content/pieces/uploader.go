@@ -317,7 +317,8 @@ func (g *uploader) Wrote(*link.Conn, int, int) {
 // Closed is the last callback.
 func (g *uploader) Closed(conn *link.Conn, _ error) {
 	g.mu.Lock()
-	g.closed, g.todo = true, nil
+	g.closed = true
+	g.todo = nil
 	g.progress.Broadcast()
 	g.mu.Unlock()
 	if g.file != nil {

@@ -80,7 +80,8 @@ func (s *Store) commitFile(ctx context.Context, p *partial, entry *filemq.Entry)
 // example, exFAT rejects x:y.txt on every operating system. FUSE drivers return ENOENT in that
 // case.
 func nameRefused(name string, err error) error {
-	if errors.Is(err, syscall.EINVAL) || errors.Is(err, fs.ErrNotExist) && strings.ContainsAny(path.Base(name), reserved) {
+	isRefusedByFUSE := errors.Is(err, fs.ErrNotExist) && strings.ContainsAny(path.Base(name), reserved)
+	if errors.Is(err, syscall.EINVAL) || isRefusedByFUSE {
 		return errtext.New("this file system does not accept the name", engine.ErrName, err)
 	}
 	return err

@@ -29,7 +29,8 @@ type readingFile struct {
 // isCurrent reports whether a file with the stamp st still has the published content. For a growing
 // file, the receiver's digest check is the final test.
 func isCurrent(st, published stamp, growing bool) bool {
-	return st.sameContent(published) || growing && st.continues(published)
+	hasOnlyGrown := growing && st.continues(published)
+	return st.sameContent(published) || hasOnlyGrown
 }
 
 // Open implements filemq.Source. The error matches filemq.ErrChanged if the file has changed and
@@ -63,7 +64,9 @@ func (s *Store) OpenReading(name string) (filemq.Content, error) {
 func (s *Store) openRecord(r *record, shared *sharedRead) (filemq.Content, error) {
 	name := r.entry.Path
 	file, st, err := s.open(name, r.at)
-	if errors.Is(err, errNotFile) || err == nil && (!isCurrent(st, r.at.stamp, r.growing) || st.inode != r.at.stamp.inode) {
+	isPublished := isCurrent(st, r.at.stamp, r.growing) && st.inode == r.at.stamp.inode
+	hasChanged := err == nil && !isPublished
+	if errors.Is(err, errNotFile) || hasChanged {
 		if file != nil {
 			file.Close() // opened read-only
 		}

@@ -69,7 +69,8 @@ func (f *incrementalHash) wrote(file io.ReaderAt, contiguous int64) {
 	defer f.mu.Unlock()
 	f.contiguous = contiguous
 	if !f.running && !f.changed && contiguous-f.upTo >= minParallelHash {
-		f.running, f.upTo = true, contiguous
+		f.running = true
+		f.upTo = contiguous
 		f.work.Go(func() { f.read(file) })
 	}
 }

@@ -92,7 +92,8 @@ func (x *index) notSeenSince(scan uint64, linked bool) (paths []string) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	for path, r := range x.records {
-		if !r.entry.Deleted && r.lastScan != scan && (linked || r.at.link == "") {
+		isIncluded := linked || r.at.link == ""
+		if !r.entry.Deleted && r.lastScan != scan && isIncluded {
 			paths = append(paths, path)
 		}
 	}
@@ -196,7 +197,8 @@ func (x *index) set(r *record) {
 	x.size += r.size() - old.size()
 	x.records[path] = r
 	if old != nil && sameEntry(&old.entry, &r.entry) {
-		r.rev, r.lastScan = old.rev, old.lastScan
+		r.rev = old.rev
+		r.lastScan = old.lastScan
 		return
 	}
 	x.rev++

@@ -157,7 +157,9 @@ func (j *journal) rewrite(all map[string]*record) error {
 	if err = errors.Join(renamed, err); err != nil {
 		return err
 	}
-	j.size, j.frames, j.missed = size, len(all), 0
+	j.size = size
+	j.frames = len(all)
+	j.missed = 0
 	return nil
 }
 

@@ -90,7 +90,8 @@ type input struct {
 
 func (in *input) take(n int) []byte {
 	if n < 0 || n > len(in.b) {
-		in.b, in.bad = nil, true
+		in.b = nil
+		in.bad = true
 		return nil
 	}
 	p := in.b[:n]

@@ -105,5 +105,7 @@ func isDeviceName(base string) bool {
 	if !ok {
 		port, ok = strings.CutPrefix(base, "LPT")
 	}
-	return ok && (len(port) == 1 && port[0] >= '0' && port[0] <= '9' || port == "¹" || port == "²" || port == "³")
+	isDigit := len(port) == 1 && port[0] >= '0' && port[0] <= '9'
+	isNumber := isDigit || port == "¹" || port == "²" || port == "³"
+	return ok && isNumber
 }

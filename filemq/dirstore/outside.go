@@ -172,8 +172,9 @@ func (o *linkedFiles) take(ev fsnotify.Event) {
 	defer o.mu.Unlock()
 	names, watched := o.names[changed]
 	isDirectory := watched && names == nil
+	isGone := ev.Has(fsnotify.Remove) || ev.Has(fsnotify.Rename)
 	switch {
-	case isDirectory && (ev.Has(fsnotify.Remove) || ev.Has(fsnotify.Rename)):
+	case isDirectory && isGone:
 		o.lost = true
 	case watched:
 		o.dirty[changed] = true

@@ -45,7 +45,8 @@ func isResumable(want *filemq.Entry) bool { return want.Size >= 0 && !want.SHA25
 
 // mayMatch reports whether a partial file could belong to want, because one of the digests is unknown.
 func (p *part) mayMatch(want *filemq.Entry) bool {
-	return p.want.Size == want.Size && (p.want.SHA256.IsZero() || want.SHA256.IsZero())
+	lacksDigest := p.want.SHA256.IsZero() || want.SHA256.IsZero()
+	return p.want.Size == want.Size && lacksDigest
 }
 
 // loadParts finds the incomplete files of an earlier Store, and removes unusable ones.
@@ -163,8 +164,12 @@ func (s *Store) create(want filemq.Entry, verified bool) (filemq.Partial, error)
 	p.hash.singleThreaded = fewCPUs && verified && want.SHA256.IsZero() // the sender is hashing too
 	p.data, p.name = partNames(want.Path)
 	flag := os.O_RDWR | os.O_CREATE | nonblock
-	if old != nil && (old.want.SameContent(&want) || verified && old.mayMatch(&want)) {
-		p.have, p.unsaved, p.exists = old.have, slices.Clone(old.have), true
+	isSame := old != nil && old.want.SameContent(&want)
+	mayBeSame := old != nil && verified && old.mayMatch(&want)
+	if isSame || mayBeSame {
+		p.have = old.have
+		p.unsaved = slices.Clone(old.have)
+		p.exists = true
 	} else {
 		if old != nil {
 			if err := s.dropPart(want.Path); err != nil {
@@ -190,7 +195,8 @@ func (s *Store) create(want filemq.Entry, verified bool) (filemq.Partial, error)
 	}
 	p.sequential = err == nil && info.Size() == filemq.Within(p.have, 0) && len(p.have) <= 1
 	s.partCount++
-	p.part.order, p.part.writer = s.partCount, p
+	p.part.order = s.partCount
+	p.part.writer = p
 	s.parts[want.Path] = p.part
 	s.dropOldest()
 	return p, nil
@@ -199,7 +205,8 @@ func (s *Store) create(want filemq.Entry, verified bool) (filemq.Partial, error)
 // lacksSHA1 reports whether a file's SHA-1 must be computed during the download. A server that
 // sends no SHA-256 may expect it in the cache list.
 func lacksSHA1(want *filemq.Entry) bool {
-	return want.SHA1.IsZero() && (want.SHA256.IsZero() || want.Size < sha1Below)
+	needsSHA1 := want.SHA256.IsZero() || want.Size < sha1Below
+	return want.SHA1.IsZero() && needsSHA1
 }
 
 // mayCreate returns an error if the store refuses a file.
@@ -238,7 +245,8 @@ func (s *Store) dropOldest() {
 	}
 	var oldest *part
 	for _, p := range s.parts {
-		if p.writer == nil && (oldest == nil || p.order < oldest.order) {
+		isOlder := oldest == nil || p.order < oldest.order
+		if p.writer == nil && isOlder {
 			oldest = p
 		}
 	}

@@ -48,7 +48,8 @@ func (p *partial) beforeWrite(off int64) error {
 	if !p.exists {
 		return nil
 	}
-	p.unsaved, p.marked = slices.Clone(p.have), false
+	p.unsaved = slices.Clone(p.have)
+	p.marked = false
 	return p.saveMeta()
 }
 
@@ -60,7 +61,8 @@ func (p *partial) wrote(s filemq.Span) error {
 	}
 	p.unsaved = filemq.AddSpan(p.unsaved, s)
 	p.unsavedBytes += s.End - s.Start
-	if size <= minMetaSize || !p.sequential && p.unsavedBytes < metaInterval(size) {
+	canWait := !p.sequential && p.unsavedBytes < metaInterval(size)
+	if size <= minMetaSize || canWait {
 		return nil
 	}
 	return p.saveMeta()
@@ -69,7 +71,8 @@ func (p *partial) wrote(s filemq.Span) error {
 // saveMeta persists the ranges received since the last call, if the file is resumable.
 func (p *partial) saveMeta() error {
 	if !p.resumable || len(p.unsaved) == 0 {
-		p.unsaved, p.unsavedBytes = nil, 0
+		p.unsaved = nil
+		p.unsavedBytes = 0
 		return nil
 	}
 	flag := os.O_WRONLY | os.O_CREATE | nonblock
@@ -97,7 +100,10 @@ func (p *partial) saveMeta() error {
 		err = file.Truncate(int64(len(b)))
 	}
 	if err = errors.Join(err, file.Close()); err == nil {
-		p.hasEntry, p.marked, p.unsaved, p.unsavedBytes = true, p.sequential, p.unsaved[:0], 0
+		p.hasEntry = true
+		p.marked = p.sequential
+		p.unsaved = p.unsaved[:0]
+		p.unsavedBytes = 0
 	}
 	return err
 }
@@ -128,7 +134,8 @@ func (f directory) readMeta(name string) *part {
 		if !ok || len(p.have) > maxSpans {
 			return p
 		}
-		if p.sequential = span == sequentialMark; !p.sequential {
+		p.sequential = span == sequentialMark
+		if !p.sequential {
 			p.have = filemq.AddSpan(p.have, span)
 		}
 	}
@@ -146,6 +153,8 @@ func parseSpan(b []byte, size int64) (filemq.Span, bool) {
 	in := input{b: b}
 	start, end := in.uvarint(), in.uvarint()
 	span := filemq.Span{Start: int64(start), End: int64(end)}
-	ok := !in.bad && len(in.b) == 0 && (start < end && end <= uint64(size) || span == sequentialMark)
+	isInFile := start < end && end <= uint64(size)
+	isValid := isInFile || span == sequentialMark
+	ok := !in.bad && len(in.b) == 0 && isValid
 	return span, ok
 }

@@ -64,7 +64,8 @@ func (p *partial) WriteAt(b []byte, off int64) (int, error) {
 		return 0, wrap(want.Path, err)
 	}
 	n, err := p.hash.write(b, off, func() (int, error) { return p.file.WriteAt(b, off) })
-	if p.dirty += n; p.dirty >= writebackEvery {
+	p.dirty += n
+	if p.dirty >= writebackEvery {
 		p.dirty = 0
 		startWriteback(p.file)
 	}
@@ -138,7 +139,8 @@ func (p *partial) keep() error {
 	err := errors.Join(p.saveMeta(), p.file.Close())
 	p.s.mu.Lock()
 	defer p.s.mu.Unlock()
-	p.part.have, p.part.writer = p.have, nil
+	p.part.have = p.have
+	p.part.writer = nil
 	p.s.dropOldest()
 	return wrap(p.part.want.Path, err)
 }

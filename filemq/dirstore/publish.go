@@ -118,10 +118,12 @@ func (l *scanner) publishOne(ctx context.Context, name string, w pendingFile) {
 	}
 	now := time.Now()
 	r := l.s.index.get(name)
+	isChanging := at != w.at || now.Before(w.due)
+	isNew := r == nil || r.entry.Deleted
 	switch {
 	case !ok:
 		delete(l.pending, name)
-	case at != missing && l.snapshotDue(w, now) && (at != w.at || now.Before(w.due)):
+	case at != missing && l.snapshotDue(w, now) && isChanging:
 		l.readSnapshot(ctx, name, at, r)
 	case at != w.at:
 		l.postpone(name, pendingFile{at: at, due: l.quietAt(at, now)}, now)
@@ -130,7 +132,7 @@ func (l *scanner) publishOne(ctx context.Context, name string, w pendingFile) {
 		l.replace(name, r, &record{entry: filemq.Entry{Path: name, Deleted: true, ModTime: now}})
 	case r != nil && r.at == at && r.exact:
 		delete(l.pending, name)
-	case (r == nil || r.entry.Deleted) && l.s.index.count() >= l.s.cfg.Files:
+	case isNew && l.s.index.count() >= l.s.cfg.Files:
 		delete(l.pending, name)
 		l.logProblem(name, "cannot publish file", fmt.Errorf("%w: the limit of %d files has been reached", filemq.ErrFull, l.s.cfg.Files))
 	case l.isIncomplete(at):
@@ -195,7 +197,8 @@ func (l *scanner) read(ctx context.Context, name string, at fileState, r *record
 // digestAndAnnounce is like digest, but calls Config.Reading for a new large file. r is the previously
 // published record.
 func (l *scanner) digestAndAnnounce(ctx context.Context, next, r *record) error {
-	if l.s.cfg.Reading == nil || next.at.stamp.size < ReadingFrom || r != nil && r.at == next.at {
+	isPublished := r != nil && r.at == next.at
+	if l.s.cfg.Reading == nil || next.at.stamp.size < ReadingFrom || isPublished {
 		return l.digest(ctx, next, nil)
 	}
 	is := next.entry
@@ -225,7 +228,8 @@ func (l *scanner) digest(ctx context.Context, r *record, shared *sharedRead) err
 	}
 	defer file.Close() // opened read-only
 	if r.growing {
-		r.at.stamp, r.entry.ModTime = st, time.Unix(0, st.mtime)
+		r.at.stamp = st
+		r.entry.ModTime = time.Unix(0, st.mtime)
 	}
 	if st != r.at.stamp {
 		return errFileChanged
@@ -244,7 +248,10 @@ func (l *scanner) digest(ctx context.Context, r *record, shared *sharedRead) err
 	if err != nil {
 		return err
 	}
-	if now := stampOf(info); d.size != st.size || now != st && !(r.growing && now.continues(st)) {
+	now := stampOf(info)
+	hasOnlyGrown := r.growing && now.continues(st)
+	hasChanged := now != st && !hasOnlyGrown
+	if d.size != st.size || hasChanged {
 		return errFileChanged
 	}
 	r.entry.Modes = l.s.announcedModes(info)

@@ -53,7 +53,8 @@ func (s *Store) wasRenamed(old string, want *filemq.Entry) bool {
 	if r == nil {
 		return false
 	}
-	return r.entry.Deleted || !want.SHA256.IsZero() && r.entry.SHA256 == want.SHA256
+	hasSameContent := !want.SHA256.IsZero() && r.entry.SHA256 == want.SHA256
+	return r.entry.Deleted || hasSameContent
 }
 
 // respell gives a file or a directory a name that differs only in case, and updates the index. The

@@ -132,7 +132,8 @@ func openDir(cfg *Config) (files directory, err error) {
 // load opens the store's own files.
 func (s *Store) load() error {
 	var err error
-	if s.links, err = openLinks(s.cfg.Links); err != nil || s.cfg.ReadOnly || s.memory != nil {
+	s.links, err = openLinks(s.cfg.Links)
+	if err != nil || s.cfg.ReadOnly || s.memory != nil {
 		return err
 	}
 	for _, dir := range []string{ownDir, partDirName} {
@@ -148,10 +149,12 @@ func (s *Store) load() error {
 		}
 	}
 	s.applyReserve()
-	if s.partDir.root, err = s.files.root.OpenRoot(filepath.FromSlash(partDirName)); err != nil {
+	s.partDir.root, err = s.files.root.OpenRoot(filepath.FromSlash(partDirName))
+	if err != nil {
 		return err
 	}
-	if s.lock, err = lockFile(s.files); err != nil {
+	s.lock, err = lockFile(s.files)
+	if err != nil {
 		return err
 	}
 	s.index.journal, err = openJournal(s.files, s.log, func(r *record) {

@@ -129,7 +129,8 @@ func (c *Client) Stop(fx *Effects) {
 		fx.Closes = append(fx.Closes, Close{Link: c.server.link, Flush: true, Reason: "stop"})
 	}
 	c.suspendFile(fx)
-	c.stopped, c.next = true, mono.Never
+	c.stopped = true
+	c.next = mono.Never
 }
 
 // wake makes sure that tick runs at t or earlier.

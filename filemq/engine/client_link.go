@@ -42,7 +42,8 @@ func (c *Client) tickServer(now mono.Time, busy bool, fx *Effects) {
 			c.wake(s.dialAt)
 			return
 		}
-		s.state, s.link = dialing, c.nextLink
+		s.state = dialing
+		s.link = c.nextLink
 		c.nextLink++
 		fx.Dials = append(fx.Dials, Dial{Link: s.link})
 	case greeting, open:
@@ -75,7 +76,10 @@ func (c *Client) up(now mono.Time, in *Up, fx *Effects) {
 	if s.state != dialing || in.Link != s.link {
 		return
 	}
-	s.state, s.lastHeard, s.granted, s.pendingSub = greeting, now, false, nil
+	s.state = greeting
+	s.lastHeard = now
+	s.granted = false
+	s.pendingSub = nil
 	s.flow = newFlowControl(c.cfg.Limits.Window)
 	s.flow.askedAt = now
 	c.send(now, wire.Hello(), fx)
@@ -103,16 +107,21 @@ func (c *Client) connLost(now mono.Time, why string, fx *Effects) {
 		// Report only once that a server cannot be reached.
 		fx.Events = append(fx.Events, Event{Kind: Disconnected, Link: s.link, Reason: why})
 	}
-	if s.lastErr = ""; s.state == dialing {
+	s.lastErr = ""
+	if s.state == dialing {
 		s.lastErr = why
 	}
 	c.suspendFile(fx)
 	// Add jitter, so that the clients of a restarted server do not all reconnect simultaneously.
 	wait := s.backoff/2 + time.Duration(c.rng.Int64N(int64(s.backoff/2)+1))
-	s.state, s.dialAt, s.pendingSub = offline, now.Add(wait), nil
+	s.state = offline
+	s.dialAt = now.Add(wait)
+	s.pendingSub = nil
 	s.backoff = min(2*s.backoff, max(dialBackoffMax, s.backoff))
 	for _, w := range c.subs {
-		w.state, w.repairAt, w.plain = idle, mono.Never, false
+		w.state = idle
+		w.repairAt = mono.Never
+		w.plain = false
 	}
 	c.wake(s.dialAt)
 }
@@ -122,14 +131,16 @@ func (c *Client) suspendFile(fx *Effects) {
 	if c.incoming != nil && !c.incoming.skip {
 		fx.Keeps = append(fx.Keeps, Keep{Op: KeepStop, Serial: c.incoming.serial, Sub: c.incoming.sub})
 	}
-	c.incoming, c.last = nil, finished{}
+	c.incoming = nil
+	c.last = finished{}
 }
 
 // read handles a batch of messages.
 func (c *Client) read(now mono.Time, in *Read, fx *Effects) {
 	for i := range in.Msgs {
 		s := &c.server
-		if in.Link != s.link || s.state != greeting && s.state != open {
+		isConnected := s.state == greeting || s.state == open
+		if in.Link != s.link || !isConnected {
 			return // the connection is closed, possibly by one of these messages
 		}
 		s.lastHeard = now

@@ -44,7 +44,8 @@ func (c *Client) receiveChunk(now mono.Time, m *wire.Msg, fx *Effects) {
 		// stopped this one.
 		c.suspendFile(fx)
 	}
-	if c.incoming == nil || m.Op == wire.Delete || m.Headers.Len() > 0 && !isAbort(m) {
+	announcesFile := m.Headers.Len() > 0 && !isAbort(m)
+	if c.incoming == nil || m.Op == wire.Delete || announcesFile {
 		w, name := c.inboxFor(m, fx)
 		if w == nil {
 			return
@@ -74,7 +75,8 @@ func isAbort(m *wire.Msg) bool {
 // grantMore replenishes the credit for received bytes, because a server may cap its credit. A
 // server with a very low cap is granted more when it goes silent.
 func (c *Client) grantMore(now mono.Time, n int, fx *Effects) {
-	if c.server.arrived += uint64(n); c.server.arrived >= moreCredit && !c.server.flow.windowed {
+	c.server.arrived += uint64(n)
+	if c.server.arrived >= moreCredit && !c.server.flow.windowed {
 		c.grant(now, fx)
 	}
 }
@@ -138,7 +140,8 @@ func (c *Client) startFile(now mono.Time, w *subscription, name string, m *wire.
 		c.tooLarge(w, m.Name, e, fx)
 		return
 	}
-	c.incoming.from, c.incoming.at = int64(m.Offset), int64(m.Offset)
+	c.incoming.from = int64(m.Offset)
+	c.incoming.at = int64(m.Offset)
 	c.stats.Resumed += m.Offset
 	fx.Keeps = append(fx.Keeps, Keep{Op: KeepBegin, Serial: c.incoming.serial, Sub: w.sub, Entry: e})
 }
@@ -194,7 +197,8 @@ func (c *Client) write(now mono.Time, cur *incomingFile, m *wire.Msg, fx *Effect
 		}
 		fallthrough
 	default:
-		if cur.at += n; n == 0 {
+		cur.at += n
+		if n == 0 {
 			return
 		}
 		fx.Keeps = append(fx.Keeps, Keep{Op: KeepWrite, Serial: cur.serial, Sub: cur.sub, Offset: at, Data: m.Chunk})
@@ -225,7 +229,8 @@ func (c *Client) remove(w *subscription, name, path string, fx *Effects) {
 	if c.incoming != nil && !c.incoming.skip {
 		fx.Keeps = append(fx.Keeps, Keep{Op: KeepDiscard, Serial: c.incoming.serial, Sub: c.incoming.sub})
 	}
-	c.incoming, c.last = nil, finished{}
+	c.incoming = nil
+	c.last = finished{}
 	c.serial++
 	a := &incomingFile{serial: c.serial, sub: w.sub, path: path, entry: Entry{Path: name, Deleted: true}}
 	c.ending[a.serial] = a
@@ -261,7 +266,8 @@ func (c *Client) kept(now mono.Time, in *Kept, fx *Effects) {
 		ev.Kind = Deleted
 	default:
 		c.stats.Delivered++
-		ev.Kind, ev.Entry = Delivered, in.Entry
+		ev.Kind = Delivered
+		ev.Entry = in.Entry
 	}
 	fx.Events = append(fx.Events, ev)
 }

@@ -39,7 +39,8 @@ type subscription struct {
 // prepare requests the inbox's file list, which the subscription reports to the server.
 func (c *Client) prepare(w *subscription, fx *Effects) {
 	c.serial++
-	w.state, w.serial = preparing, c.serial
+	w.state = preparing
+	w.serial = c.serial
 	fx.Prepares = append(fx.Prepares, Prepare{Sub: w.sub, Serial: w.serial})
 }
 
@@ -161,7 +162,8 @@ func (c *Client) subscribed(now mono.Time, fx *Effects) {
 	fx.Events = append(fx.Events, Event{Kind: Subscribed, Link: c.server.link, Sub: w.sub, Path: w.path})
 	c.server.backoff = dialBackoff
 	if !c.server.granted {
-		c.server.granted, c.server.arrived = true, 0
+		c.server.granted = true
+		c.server.arrived = 0
 		c.send(now, wire.Msg{Kind: wire.NOM, Credit: firstCredit}, fx)
 	}
 	c.sendSubscribe(now, fx)

@@ -97,8 +97,14 @@ type Note struct {
 func (fx *Effects) Reset() {
 	clear(fx.Keeps)
 	clear(fx.Sends)
-	fx.Dials, fx.Keeps, fx.Sends, fx.Loads = fx.Dials[:0], fx.Keeps[:0], fx.Sends[:0], fx.Loads[:0]
-	fx.Prepares, fx.Closes, fx.Events, fx.Notes = fx.Prepares[:0], fx.Closes[:0], fx.Events[:0], fx.Notes[:0]
+	fx.Dials = fx.Dials[:0]
+	fx.Keeps = fx.Keeps[:0]
+	fx.Sends = fx.Sends[:0]
+	fx.Loads = fx.Loads[:0]
+	fx.Prepares = fx.Prepares[:0]
+	fx.Closes = fx.Closes[:0]
+	fx.Events = fx.Events[:0]
+	fx.Notes = fx.Notes[:0]
 }
 
 // String formats fx with one effect on each line, in the order in which they are

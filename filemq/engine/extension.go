@@ -128,6 +128,7 @@ func parseHeldFile(b []byte) (h heldFile, rest []byte, ok bool) {
 	if size > MaxSize || uint64(n) > uint64(len(b)) || n > wire.MaxPath {
 		return heldFile{}, nil, false
 	}
-	h.bytes, h.path = int64(size), string(b[:n])
+	h.bytes = int64(size)
+	h.path = string(b[:n])
 	return h, b[n:], true
 }

@@ -83,7 +83,8 @@ func (p *flowControl) adaptWindow(now mono.Time) {
 	}
 	perRound := float64(p.received-p.roundFrom) * float64(p.rtt) / float64(elapsed)
 	p.window = max(p.window, int64(min(highRTTRounds*perRound, slowWindow)))
-	p.roundAt, p.roundFrom = now, p.received
+	p.roundAt = now
+	p.roundFrom = p.received
 }
 
 // Ahead returns how many bytes would be sent again if the client were killed now.

@@ -59,7 +59,8 @@ func (s *Server) fetched(c *client, records []byte, fx *Effects) {
 				s.sendModes(c, &f.entry, fx)
 			}
 		} else {
-			ev.Kind, ev.Reason = Failed, reasonNotStored
+			ev.Kind = Failed
+			ev.Reason = reasonNotStored
 		}
 		c.emit(ev, fx)
 	}

@@ -128,7 +128,8 @@ func (s *Server) Stop(fx *Effects) {
 		s.drop(c, fx)
 		fx.Closes = append(fx.Closes, Close{Link: c.link, Flush: true, Reason: "stop"})
 	}
-	s.clients, s.next = nil, mono.Never
+	s.clients = nil
+	s.next = mono.Never
 }
 
 func (s *Server) client(link Link) *client {

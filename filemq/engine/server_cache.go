@@ -77,7 +77,8 @@ func (sub *sub) cacheCost() (cost int64) {
 func (s *Server) takeCached(now mono.Time, sub *sub, f *file) (sha1 SHA1, held heldFile) {
 	path := f.entry.Path
 	if f.rev <= sub.cacheUntil || now < sub.cacheExpires {
-		sha1, held = sub.cache[path], sub.held[path]
+		sha1 = sub.cache[path]
+		held = sub.held[path]
 	}
 	before := len(sub.cache) + len(sub.held)
 	delete(sub.cache, path)
@@ -103,5 +104,6 @@ func (s *Server) forgetCaches(c *client, now mono.Time) {
 
 func (s *Server) forgetCache(sub *sub) {
 	s.shares.cached.Add(sub.owner, -sub.cacheCost())
-	sub.cache, sub.held = nil, nil
+	sub.cache = nil
+	sub.held = nil
 }

@@ -41,7 +41,7 @@ type client struct {
 
 // sub is a subscription. It reads the log of the tree once.
 type sub struct {
-	owner      fairshare.Owner // of the client
+	owner      fairshare.Owner // the client's identity, which is charged for the subscription
 	path       string
 	position   uint64 // changes up to this revision are done
 	cacheUntil uint64 // up to this revision, the cache is always valid
@@ -63,7 +63,8 @@ func (c *client) name() string { return c.remote.String() }
 
 // emit queues an event about c.
 func (c *client) emit(ev Event, fx *Effects) {
-	ev.Link, ev.Client = c.link, c.clientName
+	ev.Link = c.link
+	ev.Client = c.clientName
 	fx.Events = append(fx.Events, ev)
 }
 
@@ -117,7 +118,11 @@ func (s *Server) forget(c *client, why string, fx *Effects) {
 		c.emit(Event{Kind: Disconnected, Reason: why}, fx)
 	}
 	s.drop(c, fx)
-	c.clientName, c.ready, c.credit, c.minCredit, c.sequence = "", false, 0, 0, 0
+	c.clientName = ""
+	c.ready = false
+	c.credit = 0
+	c.minCredit = 0
+	c.sequence = 0
 	c.zstd = false
 	c.modes = false
 }
@@ -140,7 +145,10 @@ func (s *Server) drop(c *client, fx *Effects) {
 	if c.cur != nil {
 		fx.Loads = append(fx.Loads, Load{Link: c.link, Entry: c.cur.entry})
 	}
-	c.subs, c.cur, c.retries, c.inPieces = nil, nil, nil, nil
+	c.subs = nil
+	c.cur = nil
+	c.retries = nil
+	c.inPieces = nil
 }
 
 // subscribe handles an ICANHAZ. RFC 35, "The ICANHAZ Command".
@@ -165,7 +173,8 @@ func (s *Server) subscribe(now mono.Time, c *client, m *wire.Msg, fx *Effects) {
 	}
 	news := &sub{owner: c.owner, path: path, position: s.tree.rev, cacheUntil: s.tree.rev, until: forever}
 	pieces, ok := m.Options.Get(optionPieces)
-	news.pieces, news.early = ok, string(pieces) == piecesEarly
+	news.pieces = ok
+	news.early = string(pieces) == piecesEarly
 	_, news.delta = m.Options.Get(optionDelta)
 	_, c.zstd = m.Options.Get(optionZstd)
 	_, c.modes = m.Options.Get(optionModes)
@@ -174,7 +183,8 @@ func (s *Server) subscribe(now mono.Time, c *client, m *wire.Msg, fx *Effects) {
 		c.clientName = string(name[:min(len(name), MaxClientName)])
 	}
 	if resync {
-		news.position, news.cacheExpires = 0, now.Add(cacheTTL)
+		news.position = 0
+		news.cacheExpires = now.Add(cacheTTL)
 		s.wake(news.cacheExpires)
 		s.readCache(c, news, m, fx)
 	}
@@ -195,15 +205,18 @@ func (s *Server) subscribe(now mono.Time, c *client, m *wire.Msg, fx *Effects) {
 func (s *Server) mergeSubscription(c *client, news *sub, resync bool) {
 	kept := c.subs[:0:0]
 	for _, old := range c.subs {
-		_, covers := Below(old.path, news.path)
+		_, isBelow := Below(old.path, news.path)
+		covers := isBelow || news.path == "/"
 		switch {
-		case (covers || news.path == "/") && resync:
+		case covers && resync:
 			s.forgetCache(old) // everything is sent again
 			continue
-		case covers || news.path == "/":
+		case covers:
 			old.until = min(old.until, s.tree.rev)
 		default:
-			if _, covered := Below(news.path, old.path); (covered || old.path == "/") && old.until == forever {
+			_, isInOld := Below(news.path, old.path)
+			isCovered := isInOld || old.path == "/"
+			if isCovered && old.until == forever {
 				news.until = s.tree.rev
 			}
 		}

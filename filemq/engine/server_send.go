@@ -81,7 +81,10 @@ func (s *Server) loaded(now mono.Time, in *Loaded, fx *Effects) {
 
 // sendChunk sends a CHEEZBURGER of the current file.
 func (s *Server) sendChunk(c *client, m wire.Msg, fx *Effects) {
-	m.Kind, m.Op, m.Name, m.Sequence = wire.CHEEZBURGER, wire.Create, c.cur.entry.Path, c.sequence
+	m.Kind = wire.CHEEZBURGER
+	m.Op = wire.Create
+	m.Name = c.cur.entry.Path
+	m.Sequence = c.sequence
 	if !c.cur.started {
 		own := m.Headers
 		m.Headers = c.headersOf(&c.cur.entry)
@@ -177,7 +180,8 @@ func (s *Server) advance(now mono.Time, c *client, sub *sub, fx *Effects) bool {
 			continue
 		}
 		if !l.superseded() && s.needsDigest(now, sub, l.file) {
-			c.loading, c.digesting = true, l.file.entry
+			c.loading = true
+			c.digesting = l.file.entry
 			fx.Loads = append(fx.Loads, Load{Link: c.link, Entry: l.file.entry, N: len(SHA1{}), Digest: true})
 			return true
 		}
@@ -206,7 +210,8 @@ func (s *Server) advance(now mono.Time, c *client, sub *sub, fx *Effects) bool {
 func (s *Server) needsDigest(now mono.Time, sub *sub, f *file) bool {
 	e := &f.entry
 	_, isCached := sub.cache[e.Path]
-	return isCached && !e.Deleted && e.SHA1.IsZero() && !e.SHA256.IsZero() && (f.rev <= sub.cacheUntil || now < sub.cacheExpires)
+	isCacheValid := f.rev <= sub.cacheUntil || now < sub.cacheExpires
+	return isCached && !e.Deleted && e.SHA1.IsZero() && !e.SHA256.IsZero() && isCacheValid
 }
 
 // digested handles the computed SHA-1 of a file. Without one, the file is sent regardless of the
@@ -229,7 +234,8 @@ func (sub *sub) has(now mono.Time, f *file) bool {
 	isCached := !e.SHA1.IsZero() && sub.cache[e.Path] == e.SHA1
 	held := sub.held[e.Path]
 	isHeld := held.complete && !e.SHA256.IsZero() && held.sha256 == e.SHA256
-	return isCacheValid && (isCached || isHeld)
+	hasFile := isCached || isHeld
+	return isCacheValid && hasFile
 }
 
 // offer starts to send a file to a subscriber. It reports false if the subscriber needs
@@ -268,7 +274,8 @@ func (s *Server) offer(now mono.Time, c *client, sub *sub, f *file, fx *Effects)
 	}
 	c.cur = &outgoingFile{entry: *e}
 	if same && held.bytes <= e.Size {
-		c.cur.from, c.cur.at = held.bytes, held.bytes
+		c.cur.from = held.bytes
+		c.cur.at = held.bytes
 		s.stats.Resumed += uint64(held.bytes)
 	}
 	return true

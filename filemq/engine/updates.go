@@ -23,7 +23,8 @@ func (s *Server) inPieces(sub *sub, e *Entry, mayDelta bool) bool {
 	if !sub.pieces || s.cfg.Pieces == 0 {
 		return false
 	}
-	return e.Size >= s.cfg.PiecesFrom || sub.delta && mayDelta && e.Size >= minDeltaSize
+	isDelta := sub.delta && mayDelta && e.Size >= minDeltaSize
+	return e.Size >= s.cfg.PiecesFrom || isDelta
 }
 
 // sendWhole handles X-WHOLE: it sends a file that was announced with "delta".

@@ -157,7 +157,8 @@ func (h *openPart) Commit(_ context.Context, is filemq.Entry) (filemq.Entry, err
 	}
 	entry, err := h.verify(&is)
 	if err != nil {
-		h.ended, h.open = true, false
+		h.ended = true
+		h.open = false
 		h.drop()
 		return filemq.Entry{}, err
 	}
@@ -181,10 +182,11 @@ func (h *openPart) verify(is *filemq.Entry) (filemq.Entry, error) {
 	}
 	whole := got.Size == 0 || slices.Equal(h.have, []filemq.Span{{Start: 0, End: got.Size}})
 	for _, e := range []*filemq.Entry{&h.want, is} {
+		hasOtherSize := e.Size != filemq.Unknown && e.Size != got.Size
 		switch {
 		case e.Path != got.Path:
 			return got, fmt.Errorf("memstore: %q: %w: expected the name %q", got.Path, filemq.ErrContent, e.Path)
-		case !whole || e.Size != filemq.Unknown && e.Size != got.Size:
+		case !whole || hasOtherSize:
 			return got, fmt.Errorf("memstore: %q: %w: %d bytes in the ranges %v, expected %d", got.Path, filemq.ErrContent, got.Size, h.have, e.Size)
 		case !e.SHA256.IsZero() && e.SHA256 != got.SHA256:
 			return got, fmt.Errorf("memstore: %q: %w: SHA-256 %s, expected %s", got.Path, filemq.ErrContent, got.SHA256, e.SHA256)
@@ -206,7 +208,8 @@ func (h *openPart) end() {
 	if h.ended {
 		return
 	}
-	h.ended, h.open = true, false
+	h.ended = true
+	h.open = false
 	if h.want.Size < 0 || h.want.SHA256.IsZero() || len(h.have) == 0 {
 		h.drop()
 	}
@@ -217,7 +220,8 @@ func (h *openPart) Discard() error {
 	h.s.mu.Lock()
 	defer h.s.mu.Unlock()
 	if !h.ended {
-		h.ended, h.open = true, false
+		h.ended = true
+		h.open = false
 		h.drop()
 	}
 	return nil

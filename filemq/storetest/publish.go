@@ -130,7 +130,9 @@ func (s *suite) contentStays() {
 	if e, want := c.Entry(), entry("file", old); !e.SameContent(&want) {
 		s.Errorf("the entry has changed to %v", &e)
 	}
-	if err == nil && string(half)+string(rest) != string(old) || err != nil && !errors.Is(err, filemq.ErrChanged) {
+	hasOtherContent := err == nil && string(half)+string(rest) != string(old)
+	hasOtherError := err != nil && !errors.Is(err, filemq.ErrChanged)
+	if hasOtherContent || hasOtherError {
 		s.Errorf("the content has changed, or reading it fails with %v, want ErrChanged", err)
 	}
 	if n, err := c.ReadAt(half, int64(len(old))); n > 0 || err == nil {

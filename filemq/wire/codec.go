@@ -108,13 +108,16 @@ func Parse(frame []byte) (Msg, error) {
 	c := cursor{Cursor: framing.Cursor{Rest: frame[headBytes:]}}
 	switch m.Kind {
 	case OHAI:
-		m.Protocol, m.Version = string(c.short()), c.u16()
+		m.Protocol = string(c.short())
+		m.Version = c.u16()
 	case ICANHAZ:
 		path := c.long(MaxPath)
-		m.Options, m.Cache = c.hash(), c.hash()
+		m.Options = c.hash()
+		m.Cache = c.hash()
 		m.Path = string(path)
 	case NOM:
-		m.Credit, m.Sequence = c.u64(), c.u64()
+		m.Credit = c.u64()
+		m.Sequence = c.u64()
 	case CHEEZBURGER:
 		m.parseCheezburger(&c)
 	case SRSLY, RTFM:
@@ -130,9 +133,11 @@ func Parse(frame []byte) (Msg, error) {
 }
 
 func (m *Msg) parseCheezburger(c *cursor) {
-	m.Sequence, m.Op = c.u64(), Op(c.u8())
+	m.Sequence = c.u64()
+	m.Op = Op(c.u8())
 	name := c.long(MaxPath)
-	m.Offset, m.EOF = c.u64(), c.u8() != 0
+	m.Offset = c.u64()
+	m.EOF = c.u8() != 0
 	m.Headers = c.hash()
 	m.Chunk = c.long(len(c.Rest))
 	if m.Op != Create && m.Op != Delete {

@@ -60,7 +60,7 @@ const (
 type attempt struct {
 	Result
 	worker   *worker
-	caps     capabilities // of the worker when the attempt began
+	caps     capabilities // what the worker supported when the attempt began
 	options  Options
 	download *returnDownload // nil until the first chunk arrives, and without Options.Return
 	live     *lineSplitter   // nil without Config.Live
@@ -100,7 +100,8 @@ func (a *attempt) finishDownload() {
 		return
 	}
 	var err error
-	if a.Files, err = a.download.Finish(); err != nil {
+	a.Files, err = a.download.Finish()
+	if err != nil {
 		a.failForFiles("--return: " + err.Error())
 	}
 }

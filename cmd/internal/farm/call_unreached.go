@@ -66,10 +66,11 @@ func (r *callRequest) unreachedMembers(instances []zyre.Peer) (offline, idle []s
 		hasOwnRule := policy.HasRules() && !policy.Allows(m.Key, access.Serve, "*")
 		isExpected := hasOwnRule || slices.ContainsFunc(m.Roles, func(role string) bool { return isServing[role] })
 		mayBeDevice := servesWithoutRole && len(m.Roles) == 0 && m.Key != owner
+		mayBeMissing := isExpected || mayBeDevice
 		switch {
 		case isOnline && isExpected:
 			idle = append(idle, m.Name)
-		case !isOnline && (isExpected || mayBeDevice):
+		case !isOnline && mayBeMissing:
 			offline = append(offline, m.Name)
 		}
 	}

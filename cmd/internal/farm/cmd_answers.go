@@ -55,7 +55,8 @@ func answerOf(peer zyre.ID, name string, body []byte, err error, took time.Durat
 	if peer != (zyre.ID{}) {
 		a.Peer = peer.String()
 	}
-	if a.Text = string(body); !utf8.Valid(body) {
+	a.Text = string(body)
+	if !utf8.Valid(body) {
 		a.Text = ""
 		a.Body64 = body
 	}

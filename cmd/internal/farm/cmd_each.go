@@ -38,14 +38,16 @@ func (f *callFlags) callEach(cmd *cobra.Command, flags *cli.MeshFlags, name stri
 	}
 	treeID := ""
 	if e.with != "" {
-		if cfg.Tree, err = e.snapshot(cmd, flags, output); err != nil {
+		cfg.Tree, err = e.snapshot(cmd, flags, output)
+		if err != nil {
 			return err
 		}
 		defer cfg.Tree.Close()
 		treeID = cfg.Tree.ID()
 	}
 	if len(cfg.Return) > 0 {
-		if cfg.Results, err = e.openResults(); err != nil {
+		cfg.Results, err = e.openResults()
+		if err != nil {
 			return err
 		}
 		defer cfg.Results.Close()

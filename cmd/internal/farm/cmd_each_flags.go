@@ -110,16 +110,20 @@ func (e *eachFlags) parse() (err error) {
 	e.results = cmp.Or(e.results, defaultResults)
 	e.options.Setup = e.setup
 	e.options.Teardown = e.teardown
-	if e.include, err = tree.ParsePatterns(e.includes); err != nil {
+	e.include, err = tree.ParsePatterns(e.includes)
+	if err != nil {
 		return fmt.Errorf("--include %w", err)
 	}
-	if e.reports, err = tree.ParsePatterns(e.junitFrom); err != nil {
+	e.reports, err = tree.ParsePatterns(e.junitFrom)
+	if err != nil {
 		return fmt.Errorf("--junit-from %w", err)
 	}
-	if e.options.Return, err = tree.ParsePatterns(slices.Concat(e.returns, e.junitFrom)); err != nil {
+	e.options.Return, err = tree.ParsePatterns(slices.Concat(e.returns, e.junitFrom))
+	if err != nil {
 		return fmt.Errorf("--return %w", err)
 	}
-	if e.options.Env, err = ParseEnv(e.env); err != nil {
+	e.options.Env, err = ParseEnv(e.env)
+	if err != nil {
 		return err
 	}
 	return e.options.Check()

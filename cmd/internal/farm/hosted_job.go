@@ -70,7 +70,8 @@ func (w *Worker) newTask(ctx context.Context, r *service.Request) (*Task, error)
 		t.Hook = Setup
 		return t, nil
 	}
-	if t.Job, err = strconv.Atoi(r.Line(jobHeader)); err != nil || t.Job < 1 {
+	t.Job, err = strconv.Atoi(r.Line(jobHeader))
+	if err != nil || t.Job < 1 {
 		return nil, errors.New("this endpoint only accepts jobs from zyre call --each")
 	}
 	t.Env = []string{"ZYRE_JOB_NUMBER=" + strconv.Itoa(t.Job)}

@@ -90,7 +90,8 @@ func (w *Worker) hostRun(ctx context.Context, r *service.Request, run *hostedRun
 	if w.isUndoingSetup(run.origin) {
 		return service.ErrBusy
 	}
-	if run.checkout, err = w.cfg.Workspace.Acquire(ctx, run.origin, run.manifest.DiskUsage()); err != nil {
+	run.checkout, err = w.cfg.Workspace.Acquire(ctx, run.origin, run.manifest.DiskUsage())
+	if err != nil {
 		return err
 	}
 	incoming, files := io.Pipe()

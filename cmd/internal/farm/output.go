@@ -47,7 +47,8 @@ func (o *Output) Add(s Stream, text []byte) (err error) {
 	if len(text) == 0 {
 		return nil
 	}
-	if o.textBytes += int64(len(text)); o.textBytes > maxOutput {
+	o.textBytes += int64(len(text))
+	if o.textBytes > maxOutput {
 		return fmt.Errorf("the output exceeds %d GiB", maxOutput>>30)
 	}
 	o.buffer = append(o.buffer, byte(s))
@@ -57,7 +58,8 @@ func (o *Output) Add(s Stream, text []byte) (err error) {
 		return nil
 	}
 	if o.spill == nil {
-		if o.spill, err = tree.NewScratchFile(); err != nil {
+		o.spill, err = tree.NewScratchFile()
+		if err != nil {
 			return err
 		}
 	}

@@ -68,12 +68,14 @@ type runReport struct {
 func openReport(cfg reportConfig) (_ *runReport, err error) {
 	r := &runReport{cfg: cfg, verdicts: map[Verdict]int{}, scores: scores{}, bar: newBar(cfg.Stderr)}
 	if cfg.Log != "" {
-		if r.log, err = openLog(cfg.Log, cfg.Service, cfg.Resume, cfg.Stderr); err != nil {
+		r.log, err = openLog(cfg.Log, cfg.Service, cfg.Resume, cfg.Stderr)
+		if err != nil {
 			return nil, fmt.Errorf("--joblog: %w", err)
 		}
 	}
 	if cfg.JUnit != "" {
-		if r.junit, err = openJUnit(cfg.JUnit, cfg.Service); err != nil {
+		r.junit, err = openJUnit(cfg.JUnit, cfg.Service)
+		if err != nil {
 			return nil, errors.Join(err, r.Close())
 		}
 	}

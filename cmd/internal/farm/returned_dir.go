@@ -35,7 +35,7 @@ type returnDir struct {
 	patterns tree.Patterns
 	root     *os.Root
 	index    *os.File        // locked
-	receipts map[int]receipt // of earlier runs, by job number; read-only after openReturnDir
+	receipts map[int]receipt // what earlier runs returned, by job number; read-only after openReturnDir
 
 	isTemporary bool // Close removes it
 

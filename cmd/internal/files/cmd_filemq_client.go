@@ -79,7 +79,8 @@ func (f *filemqClient) config(cmd *cobra.Command) (filemq.ClientConfig, error) {
 	}
 	var err error
 	cfg.Endpoint = at
-	if cfg.Curve, cfg.PeerKey, err = f.keys.client(key); err != nil {
+	cfg.Curve, cfg.PeerKey, err = f.keys.client(key)
+	if err != nil {
 		return cfg, err
 	}
 	cfg.Logger, err = cli.NewLogger(cmd.ErrOrStderr(), f.logLevel)

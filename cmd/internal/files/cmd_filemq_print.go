@@ -38,7 +38,7 @@ type filePrinter struct {
 	shown        bool      // the bar is currently displayed
 	lastProgress time.Time // when progress was last printed
 
-	path  string // of the file being transferred
+	path  string // the file being transferred
 	began time.Time
 	from  int64
 }
@@ -190,7 +190,8 @@ func (f *fileFeed) follow(ctx context.Context, idle time.Duration, see func(*fil
 			}
 			// The timeout also applies to an unreachable server, so failed connection attempts do
 			// not reset it.
-			if idle > 0 && (quiet == nil || ev.Kind != filemq.Disconnected) {
+			resetsTimeout := quiet == nil || ev.Kind != filemq.Disconnected
+			if idle > 0 && resetsTimeout {
 				quiet = time.After(idle)
 				f.newlyTransferred()
 			}

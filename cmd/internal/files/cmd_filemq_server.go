@@ -79,7 +79,8 @@ func (f *filemqServer) serve(cmd *cobra.Command, _ []string) error {
 	}
 	cfg.Listen = strings.ReplaceAll(strings.Replace(strings.TrimPrefix(f.bind, "tcp://"), "*:", ":", 1), ":*", ":0")
 	var allowed *allowList
-	if cfg.Curve, allowed, err = f.keys.server(); err != nil {
+	cfg.Curve, allowed, err = f.keys.server()
+	if err != nil {
 		return err
 	}
 	switch {

@@ -20,16 +20,19 @@ import (
 // splitPublish parses DIR:/ALIAS, or DIR alone, which is published as /. The slash may be omitted
 // unless the whole string is an existing path.
 func splitPublish(s string) (dir, alias string, err error) {
-	dir, alias = s, "/"
+	dir = s
+	alias = "/"
 	least := -1
 	if runtime.GOOS == "windows" {
 		least = 1 // C:/photos has no alias
 	}
 	if i := strings.LastIndex(s, ":/"); i > least {
-		dir, alias = s[:i], s[i+1:]
+		dir = s[:i]
+		alias = s[i+1:]
 	} else if i := strings.LastIndexByte(s, ':'); i > max(least, 0) {
 		if _, err := os.Stat(s); err != nil {
-			dir, alias = s[:i], "/"+s[i+1:]
+			dir = s[:i]
+			alias = "/" + s[i+1:]
 		}
 	}
 	dir = console.ExpandHome(dir)

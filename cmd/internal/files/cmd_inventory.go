@@ -43,6 +43,7 @@ or if none of the recorders does.`,
 		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			isSet := cmd.Flags().Changed
+			asksForList := all || isSet("wait")
 			switch {
 			case wait < 0:
 				return console.Usagef("--wait %v: must not be negative", wait)
@@ -52,7 +53,7 @@ or if none of the recorders does.`,
 				return console.Usagef("--metrics needs --keep")
 			case isSet("metrics") && !strings.Contains(metrics, ":"):
 				return console.Usagef("--metrics %q: pass HOST:PORT, such as localhost:9464", metrics)
-			case keep != "" && (all || isSet("wait")):
+			case keep != "" && asksForList:
 				return console.Usagef("--keep only records, so it cannot be combined with --all or --wait")
 			}
 			flags.Brief = keep == ""

@@ -105,7 +105,8 @@ func NewPublish() *cobra.Command {
 
 // runPublish checks the flags and runs the command.
 func runPublish(cmd *cobra.Command, flags *cli.MeshFlags, opt publishOptions, args []string) (err error) {
-	if opt.Logger, err = cli.NewLogger(cmd.ErrOrStderr(), flags.LogLevel); err != nil {
+	opt.Logger, err = cli.NewLogger(cmd.ErrOrStderr(), flags.LogLevel)
+	if err != nil {
 		return err
 	}
 	role, err := checkExpect(cmd, &opt)

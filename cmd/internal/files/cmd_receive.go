@@ -95,7 +95,8 @@ func NewReceive() *cobra.Command {
 				return err
 			}
 			if ask {
-				if r.Asker, err = transfer.NewAsker(cmd.InOrStdin(), cmd.ErrOrStderr(), cmd.Context().Done()); err != nil {
+				r.Asker, err = transfer.NewAsker(cmd.InOrStdin(), cmd.ErrOrStderr(), cmd.Context().Done())
+				if err != nil {
 					return err
 				}
 				opt.Ask = r.Asker.Ask

@@ -42,7 +42,8 @@ func missingMembers(node *zyre.Node, receivers []zyre.Peer, fleet map[curve.Key]
 	self := hooks.Guard(node).Self().Key
 	for _, member := range hooks.Guard(node).Policy().Members() {
 		entry := fleet[member.Key]
-		if isListed[member.Key] || member.Key == self && !entry.Listed.HasHappened() {
+		isUnlistedSelf := member.Key == self && !entry.Listed.HasHappened()
+		if isListed[member.Key] || isUnlistedSelf {
 			continue
 		}
 		d := device{Type: "INVENTORY", Device: member.Name, Files: []file{}, Missing: true, label: console.Escape(member.Name)}

@@ -12,9 +12,9 @@ import (
 // dirModes contains the published directories, for receivers that preserve permissions.
 type dirModes struct {
 	dirs  []hooks.Dir
-	paths []string  // of each element of dirs
+	paths []string  // the local path of each element of dirs
 	next  int       // index of the next directory to check
-	last  time.Time // of the last check
+	last  time.Time // when the modes were last checked
 }
 
 // add adds a directory. It is empty if nothing in it is published.

@@ -223,7 +223,8 @@ func (d *direct) send(ctx context.Context) (peer zyre.Peer, again bool, err erro
 	for i, key := range keys {
 		_, refused := d.box.Answer(here, key)
 		isOfAnother := !d.hasItsID(&peer) // the response may come from another key that took over the ID
-		if isOfAnother || refused != nil && here.Err() != nil {
+		wasInterrupted := refused != nil && here.Err() != nil
+		if isOfAnother || wasInterrupted {
 			return peer, ctx.Err() == nil, ctx.Err()
 		}
 		var failure *service.Failure

@@ -198,7 +198,8 @@ func (p *publishJob) interrupted(s *publicationState, st content.Stats, out *tra
 	_, err := p.follow(out, &st, time.Now())
 	err = cmp.Or(err, p.verdict(out))
 	isComplete := s.sent(&st) && st.Behind == 0 && s.failed() == nil && p.missing(s, &st) == nil
-	if p.Stay || isComplete && err == nil {
+	hasSucceeded := isComplete && err == nil
+	if p.Stay || hasSucceeded {
 		return err
 	}
 	return errors.Join(fmt.Errorf("stopped before %s reached every receiver; run the command again to resume", p.title()), err)

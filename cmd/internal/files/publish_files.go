@@ -47,7 +47,8 @@ func (p *publishJob) collectFiles(args []string) error {
 		info, err := os.Stat(console.ExpandHome(args[1]))
 		switch {
 		case err != nil && !strings.HasSuffix(args[1], "/"):
-			name, args = args[1], args[:1]
+			name = args[1]
+			args = args[:1]
 		case err == nil && info.IsDir() && !strings.HasSuffix(args[1], "/"):
 			return console.Usagef("%q is a directory: write %[1]s/ to publish it too, or --as %[1]s to use it as the name", args[1])
 		}
@@ -178,7 +179,8 @@ func (p *publishJob) refusalOfAll(node *zyre.Node) (refusal error) {
 // because later rules may change again.
 func (p *publishJob) checkRules(node *zyre.Node, s *publicationState) error {
 	guard := hooks.Guard(node)
-	if guard == nil || p.Stay && s.settled {
+	isStaying := p.Stay && s.settled
+	if guard == nil || isStaying {
 		return nil
 	}
 	select {

@@ -49,7 +49,7 @@ type publishOptions struct {
 type publishJob struct {
 	publishOptions
 	files      []publishedFile
-	size       int64 // of all published files
+	size       int64 // total bytes of all published files
 	left       omissions
 	added      newNames
 	modes      dirModes
@@ -307,12 +307,15 @@ func (p *publishJob) checkDone(s *publicationState, st content.Stats, now time.T
 		}
 	}
 	s.mostClients = max(s.mostClients, st.Clients)
-	s.caughtUp = s.caughtUp || st.Files >= p.count() && st.Clients > st.Behind
+	if st.Files >= p.count() && st.Clients > st.Behind {
+		s.caughtUp = true
+	}
 	if !p.isDiscovering(s, now) {
 		s.last.Clients = st.Clients
 	}
 	if st != s.last || st.Behind > 0 || st.Files < p.count() { // files are still being read or sent
-		s.last, s.since = st, now
+		s.last = st
+		s.since = now
 		return nil
 	}
 	if p.Stay || s.connecting {

@@ -28,7 +28,7 @@ type newNames struct {
 	to   io.Writer
 	dirs []knownDir // empty once the warning was printed
 	next int        // index of the next directory to check
-	last time.Time  // of the last check
+	last time.Time  // when the names were last checked
 }
 
 // knownDir is a directory as it was when the job started.

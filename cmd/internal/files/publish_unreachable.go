@@ -32,7 +32,8 @@ func (p *publishJob) unreached(node *zyre.Node) (sentences []string) {
 	var absent []string
 	for _, peer := range node.Peers() {
 		part := rollout.PartOf(&peer)
-		takesAll := (part == rollout.Stores || part == rollout.Runs) && peer.Headers[transfer.SelectiveHeader] == ""
+		hasInbox := part == rollout.Stores || part == rollout.Runs
+		takesAll := hasInbox && peer.Headers[transfer.SelectiveHeader] == ""
 		isMeant := p.isAudience(peer.Groups) && p.tracker.IsFor(&peer)
 		if takesAll && isMeant && !p.tracker.HasConnected(&peer) {
 			absent = append(absent, console.NameWithID(peer.Name, peer.ID))

@@ -119,7 +119,8 @@ func (t *Mirror) dropCopied(ctx context.Context, pending map[string]fs.FileInfo,
 			dst.warnOnce("cannot set the permissions of a copy", name, dst.SetModes(ctx, original))
 		}
 		// The receipt stands for a copy that the user has modified since.
-		return isHashed && (copies[name].SHA256 == original.SHA256 || dst.receipts.Get(name).Digest() == original.SHA256)
+		wasCopied := copies[name].SHA256 == original.SHA256 || dst.receipts.Get(name).Digest() == original.SHA256
+		return isHashed && wasCopied
 	})
 	return nil
 }

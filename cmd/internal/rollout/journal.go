@@ -22,7 +22,8 @@ const (
 
 // restore opens the files of the receiver, and restores the engine from them.
 func (r *Receiver) restore() (err error) {
-	if r.records, err = appendfile.Open[engine.Record](r.inbox.Dir(), RecordsName, nil); err != nil {
+	r.records, err = appendfile.Open[engine.Record](r.inbox.Dir(), RecordsName, nil)
+	if err != nil {
 		return err
 	}
 	r.records.Damage().Report(r.log, "files published with --stay may report conflicts until they are published again")
@@ -35,7 +36,8 @@ func (r *Receiver) restore() (err error) {
 	if r.command == nil {
 		return nil
 	}
-	if r.journal, err = appendfile.Open(r.command.Inbox, JournalName, withDigest); err != nil {
+	r.journal, err = appendfile.Open(r.command.Inbox, JournalName, withDigest)
+	if err != nil {
 		return err
 	}
 	r.flush = r.journal.Sync
@@ -118,7 +120,7 @@ func (r *Receiver) closeFiles() (err error) {
 // the table itself.
 type unsaved[R appendfile.Record] struct {
 	records []R
-	index   map[string]int // of each key in records
+	index   map[string]int // position in records, by key
 }
 
 func (u *unsaved[R]) add(records []R) {

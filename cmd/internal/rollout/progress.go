@@ -144,7 +144,10 @@ func (t *Tracker) saveTurns() {
 			unfinished = t.unfinished()
 		}
 	})
-	if text != nil && (appendProgress(t.stored.path, text) != nil || writeProgress(t.stored.batchPath, unfinished) != nil) {
+	if text == nil {
+		return
+	}
+	if appendProgress(t.stored.path, text) != nil || writeProgress(t.stored.batchPath, unfinished) != nil {
 		t.saveProgress(false) // it creates a missing file, replaces a partial line, or reports the error
 		signal(t.looked)
 		return

@@ -78,7 +78,8 @@ func NewPublisher(m *service.Mesh, c *content.Content, how Publishing) (p *Publi
 	if how.Stay {
 		p.ledger.level = slog.LevelWarn // a one-off publication works without the counter
 	}
-	if p.service, err = m.Serve(access.ResultsService, p.serveOffer, service.Parallel(maxQueries)); err != nil {
+	p.service, err = m.Serve(access.ResultsService, p.serveOffer, service.Parallel(maxQueries))
+	if err != nil {
 		return nil, err
 	}
 	var ctx context.Context

@@ -93,7 +93,8 @@ func NewRecorder(ctx context.Context, m *service.Mesh, path string) (r *Recorder
 	if err := r.rule.check(guard.Self().Key); err != nil {
 		return nil, err
 	}
-	if r.file, err = openRecorderFile(path, r.log); err != nil {
+	r.file, err = openRecorderFile(path, r.log)
+	if err != nil {
 		return nil, err
 	}
 	r.load()

@@ -78,7 +78,8 @@ func openRecorderFile(path string, log *slog.Logger) (*recorderFile, error) {
 		return nil, err
 	}
 	f := new(recorderFile)
-	if f.lock, err = disk.LockBeside(path); err != nil {
+	f.lock, err = disk.LockBeside(path)
+	if err != nil {
 		return nil, err
 	}
 	if isNew { // The head is written atomically, so that every record has one.
@@ -217,7 +218,8 @@ func (r *Recorder) takeUnsaved(isCheckpoint bool) (rows []row, keys []curve.Key)
 	}
 	head := row{ID: headID}
 	for _, m := range r.members {
-		if m.isCheckpointed() && (head.Checkpoint == 0 || m.seen.Unix < head.Checkpoint) {
+		isEarliest := head.Checkpoint == 0 || m.seen.Unix < head.Checkpoint
+		if m.isCheckpointed() && isEarliest {
 			head.Checkpoint = m.seen.Unix
 		}
 	}

@@ -74,7 +74,8 @@ func NewTracker(ctx context.Context, m *service.Mesh, plan Plan) (*Tracker, erro
 		QuietTime: lookup.QuietTime, MemberName: t.memberName,
 	})
 	err := t.resolveDevices()
-	isUnknown := err != nil || plan.Role != "" && !t.policy.IsRole(plan.Role)
+	isUnknownRole := plan.Role != "" && !t.policy.IsRole(plan.Role)
+	isUnknown := err != nil || isUnknownRole
 	if guard := hooks.Guard(t.node); isUnknown && guard.Policy().IsRoster() {
 		select { // a peer may have a newer roster
 		case <-guard.Settled():
@@ -170,7 +171,10 @@ func (t *Tracker) Start(ctx context.Context, p *Publisher) {
 				hooks.Of(t.content).Resume()
 			case <-t.advanced:
 				var released []zyre.ID
-				t.apply(func() { released, t.released = t.released, nil })
+				t.apply(func() {
+					released = t.released
+					t.released = nil
+				})
 				hooks.Of(t.content).Resume(released...)
 			case <-t.ctx.Done():
 				return

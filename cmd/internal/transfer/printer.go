@@ -100,7 +100,9 @@ func (p *Printer) PrintEvent(ev *content.Event) error {
 func (p *Printer) Progress(file string, at, size int64, asJSON any) error {
 	now := p.Now()
 	if file != p.file || at < p.from {
-		p.file, p.began, p.from = file, now, at
+		p.file = file
+		p.began = now
+		p.from = at
 	}
 	if now.Sub(p.lastProgress) < ProgressInterval {
 		return nil

@@ -27,7 +27,7 @@ type Receiver struct {
 	// of the node itself.
 	Embedded func()
 
-	results  *rollout.Receiver // of the open inbox
+	results  *rollout.Receiver // records the results for the open inbox
 	outcomes chan rollout.Outcome
 	seen     int // delivered files; with a Command, its completed runs
 	failures int // failed runs of the Command

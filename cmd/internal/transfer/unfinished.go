@@ -41,7 +41,8 @@ func (u *Unfinished) note(ev *content.Event) {
 	if ev.Group != "" {
 		name = "@" + ev.Group + "/" + name
 	}
-	if ev.Kind == content.Progress || ev.Kind == content.Failed && !ev.File.Deleted {
+	hasTransferFailed := ev.Kind == content.Failed && !ev.File.Deleted
+	if ev.Kind == content.Progress || hasTransferFailed {
 		u.Add(name)
 	} else {
 		u.Remove(name)

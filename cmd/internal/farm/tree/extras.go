@@ -19,7 +19,8 @@ func (m *Manifest) contains(name string) bool {
 
 func (m *Manifest) containsDir(name string) bool {
 	i, isListed := m.index[name]
-	return name == "." || (isListed && m.entries[i].kind == kindDir)
+	isListedDir := isListed && m.entries[i].kind == kindDir
+	return name == "." || isListedDir
 }
 
 // extras returns the topmost paths below dir that the manifest does not list, and whether each is a

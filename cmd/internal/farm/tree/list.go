@@ -27,8 +27,8 @@ const (
 type lister struct {
 	Filter
 	top     string          // absolute
-	skip    []fs.FileInfo   // of Filter.Skip
-	results fs.FileInfo     // of Filter.Results, or nil
+	skip    []fs.FileInfo   // the files that Filter.Skip names
+	results fs.FileInfo     // the directory that Filter.Results names, or nil
 	ignored map[string]bool // by path in NFC
 
 	entries  []entry

@@ -46,9 +46,9 @@ type entry struct {
 	path   string // slash-separated, relative to the root of the tree
 	size   int64
 	sum    [sha256.Size]byte
-	target string // of a link
+	target string // where a link points
 
-	modified int64 // of a file, in Unix nanoseconds; known only to the sender
+	modified int64 // a file's modification time, in Unix nanoseconds; known only to the sender
 }
 
 func (e *entry) isFile() bool { return e.kind == kindFile || e.kind == kindExecutable }
@@ -135,7 +135,8 @@ func Unpack(packed []byte) (*Manifest, error) {
 
 // read decodes the fields that follow the kind of an entry.
 func (e *entry) read(r *bufio.Reader) (err error) {
-	if e.path, err = readText(r); err != nil {
+	e.path, err = readText(r)
+	if err != nil {
 		return err
 	}
 	switch e.kind {

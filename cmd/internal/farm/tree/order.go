@@ -115,5 +115,6 @@ func sharedTime(root *os.Root, paths []string) (shared time.Time, ok bool) {
 // separate them, and trying again in each run would only invalidate build caches.
 func follows(t, previous time.Time) bool {
 	isCoarse := t.Nanosecond() == 0
-	return t.After(previous) || isCoarse && t.Equal(previous)
+	isCoarseTie := isCoarse && t.Equal(previous)
+	return t.After(previous) || isCoarseTie
 }

@@ -19,7 +19,7 @@ const gitIndex = GitDir + "/index"
 type SetupOutput struct {
 	checkout *Checkout
 	manifest *Manifest
-	modes    []fs.FileMode   // of the manifest's entries, before the setup
+	modes    []fs.FileMode   // the modes of the manifest's entries before the setup
 	isDir    map[string]bool // for each topmost path that the setup has created
 	filled   map[string]bool // the result of filledDirs
 }
@@ -38,7 +38,8 @@ func (c *Checkout) BeginSetup(m *Manifest) (*SetupOutput, error) {
 // Scan finds what a successful setup has created. It returns an error if that cannot be kept, because the
 // next run will revert something else that the setup did.
 func (s *SetupOutput) Scan(ctx context.Context) (err error) {
-	if s.isDir, err = s.manifest.extras(ctx, s.checkout.Tree); err != nil || len(s.isDir) == 0 {
+	s.isDir, err = s.manifest.extras(ctx, s.checkout.Tree)
+	if err != nil || len(s.isDir) == 0 {
 		return err
 	}
 	s.filled = s.filledDirs()
@@ -126,9 +127,11 @@ func (s *SetupOutput) PartOf(name string) string {
 	for i, c := range name {
 		prefix := name[:i]
 		isDir, isCreated := s.isDir[prefix]
-		isInside := c == '/' && (isCreated || s.filled[prefix] && !s.manifest.containsDir(firstBelow(name, i)))
-		isSidecar := (c == '-' || c == '.') && isCreated && !isDir && !strings.Contains(name[i:], "/")
-		if isInside || isSidecar {
+		isInFilled := c == '/' && s.filled[prefix] && !s.manifest.containsDir(firstBelow(name, i))
+		isInCreated := c == '/' && isCreated
+		isSeparator := c == '-' || c == '.'
+		isSidecar := isSeparator && isCreated && !isDir && !strings.Contains(name[i:], "/")
+		if isInFilled || isInCreated || isSidecar {
 			return prefix
 		}
 	}

@@ -31,7 +31,7 @@ type Snapshot struct {
 
 	manifest Manifest
 	content  *ScratchFile // all file contents, concatenated in manifest order
-	size     int64        // of content
+	size     int64        // length of content, in bytes
 }
 
 // A Filter changes which files a snapshot contains.
@@ -69,7 +69,8 @@ func Take(ctx context.Context, dir string, f Filter) (*Snapshot, error) {
 	depth := func(name string) int { return strings.Count(path.Clean(name), "/") }
 	slices.SortStableFunc(l.leftOut, func(a, b string) int { return depth(a) - depth(b) })
 	s := &Snapshot{Dir: top, Warnings: l.warnings, Ignored: l.leftOut, Withheld: l.withheld}
-	if s.content, err = NewScratchFile(); err != nil {
+	s.content, err = NewScratchFile()
+	if err != nil {
 		return nil, err
 	}
 	if err := s.fill(ctx, l.entries); err != nil {
@@ -136,7 +137,8 @@ func (s *Snapshot) readFile(ctx context.Context, e *entry, buf []byte) (changed 
 	if _, err := s.content.Seek(s.size, io.SeekStart); err != nil {
 		return false, err
 	}
-	if e.size, e.sum, err = copyAndSum(ctx, s.content, f, before.Size(), buf); err != nil {
+	e.size, e.sum, err = copyAndSum(ctx, s.content, f, before.Size(), buf)
+	if err != nil {
 		return false, err
 	}
 	after, err := f.Stat()

@@ -79,7 +79,8 @@ func issue(r OrderRequest, next Stamp, known []LedgerEntry) LedgerEntry {
 	if !r.IsExplicit {
 		for i, e := range slices.Backward(known) {
 			// A slot without an entry continues any offer of the same content: its file may have moved.
-			mayContinue := i == own || own < 0 && e.Role == r.Role
+			isOpenToAny := own < 0 && e.Role == r.Role
+			mayContinue := i == own || isOpenToAny
 			if mayContinue && e.SHA256 == r.SHA256 {
 				e.Slot = r.Slot
 				return e

@@ -75,8 +75,9 @@ func (r Record) Accept(digest string, offer *Offer, from Source) (Record, error)
 	} else {
 		err = r.checkUnnumbered(digest, from)
 	}
+	hasValidNumber := offer != nil && err == nil
 	switch {
-	case isSame && (err != nil || offer == nil):
+	case isSame && !hasValidNumber:
 		return r, nil
 	case err != nil:
 		return r, err

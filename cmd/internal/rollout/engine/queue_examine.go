@@ -6,7 +6,7 @@ type Check struct {
 	File File
 
 	query *Query
-	index int  // of File in the query
+	index int  // position of File in the query
 	job   *Job // the job of the path when the check began, or nil
 }
 

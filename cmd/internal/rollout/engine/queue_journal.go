@@ -32,7 +32,7 @@ type JournalEntry struct {
 	Result      State  `json:"result,omitempty"`
 	Exit        int    `json:"exit,omitempty"`
 	Reason      string `json:"reason,omitempty"`
-	Time        int64  `json:"time,omitempty"` // of the last change of the result, in Unix seconds
+	Time        int64  `json:"time,omitempty"` // when the result last changed, in Unix seconds
 	Publication Stamp  `json:"publication,omitempty"`
 	Owners      string `json:"owners,omitempty"`
 	// The publisher, whose permissions are checked again before the command runs.

@@ -60,7 +60,7 @@ func (r Result) Sanitized() Result {
 
 // Update is the result of one file of a query.
 type Update struct {
-	Index int `json:"index"` // of the file in the query
+	Index int `json:"index"` // position of the file in the query
 	Result
 	// Seen is the receiver's History of the file, if it has accepted a fresh publication.
 	Seen string `json:"seen,omitempty"`

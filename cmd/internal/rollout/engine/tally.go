@@ -80,7 +80,7 @@ type Tally struct {
 
 	began        time.Time
 	view         View      // the latest one
-	lastProgress time.Time // of any transfer
+	lastProgress time.Time // when any transfer last made progress
 
 	files   []File // nil until they have been hashed
 	version int    // counts the changes of files
@@ -94,7 +94,7 @@ type Tally struct {
 	resumed    time.Time            // when progress was loaded
 	isUnsaved  bool                 // progress has changed
 	hasRepeats bool                 // some device may have reached maxInstalls
-	holders    map[string]*receiver // of the current turns, by device ID
+	holders    map[string]*receiver // the receivers that hold the current turns, by device ID
 	turns      turnIndex
 	hasLooked  bool        // since the files or devices last changed
 	queue      []*expected // the devices that could take a turn at the last Look, in order
@@ -144,7 +144,8 @@ func (e *Tally) TakeEffects() TallyEffects {
 func (e *Tally) Look(now time.Time, view View) {
 	e.view = view
 	e.hasLooked = true
-	if view.Behind > 0 || view.Progressed && !e.isBatched() { // any client can change the statistics
+	hasProgressed := view.Progressed && !e.isBatched() // any client can change the statistics
+	if view.Behind > 0 || hasProgressed {
 		e.lastProgress = now
 	}
 	connected := make(map[Identity]*Peer, len(view.Peers))
@@ -229,7 +230,8 @@ func (e *Tally) update(now time.Time, r *receiver, p *Peer) {
 		r.version = e.version
 		r.assign(e.files)
 	}
-	if !isOnline || e.isBatched() && !r.holdsTurn {
+	awaitsTurn := e.isBatched() && !r.holdsTurn
+	if !isOnline || awaitsTurn {
 		e.stopPoll(r)
 		return
 	}
@@ -274,7 +276,8 @@ func (e *Tally) pruneReceivers() {
 		// A publisher that stays would otherwise accumulate every receiver that it has ever seen.
 		owesResult := r.isInvolved && !e.cfg.Stay
 		matters := r.isOnline || owesResult || e.isExpected(&r.peer)
-		if r.holdsTurn || matters && !isReplaced[r] {
+		stillMatters := matters && !isReplaced[r]
+		if r.holdsTurn || stillMatters {
 			return false
 		}
 		e.stopPoll(r)

@@ -209,8 +209,10 @@ func (e *Tally) followTurn(now time.Time, id string) {
 		isOverdue = e.hasTimedOut(deadline, r)
 	}
 	mayContinue := !e.progress.Stopped || turn.isCutOff()
+	isSilent := r == nil || !r.hasAnswered
+	mayStart := r != nil && mayContinue && r.isResponsive()
 	switch {
-	case turn.Inherited && isOverdue && (r == nil || !r.hasAnswered):
+	case turn.Inherited && isOverdue && isSilent:
 		e.setTurn(id, Turn{}) // The earlier version is to blame, so this is not a failure.
 		e.releaseTurn(id)
 		if r != nil {
@@ -223,7 +225,7 @@ func (e *Tally) followTurn(now time.Time, id string) {
 		}
 	case r.isSettled():
 		e.endTurn(id, r)
-	case !turn.Running && r.counts[Waiting] == 0 && (!mayContinue || !r.isResponsive()):
+	case !turn.Running && r.counts[Waiting] == 0 && !mayStart:
 		e.releaseTurn(id) // it has not been sent anything
 		r.hadTurn = false
 	case isOverdue:

@@ -164,7 +164,8 @@ func (e *Tally) Saved() (released []zre.ID) {
 func (e *Tally) MaySend(id Identity, file File) bool {
 	r, isIdentified := e.online[id]
 	if file.Name == "" {
-		return !e.isBatched() || r != nil && r.mayDownload
+		mayDownload := r != nil && r.mayDownload
+		return !e.isBatched() || mayDownload
 	}
 	if e.cfg.Stay && e.resumed.IsZero() {
 		return false // the roll-out may have been stopped
@@ -174,10 +175,12 @@ func (e *Tally) MaySend(id Identity, file File) bool {
 	}
 	switch {
 	case r == nil:
-		return !e.isBatched() && (isIdentified || id.ID.IsZero())
+		awaitsIdentity := !isIdentified && !id.ID.IsZero()
+		return !e.isBatched() && !awaitsIdentity
 	case e.mayLoop(r):
 		return false
 	}
 	_, isAssigned := r.results[file]
-	return !e.isBatched() || r.mayDownload && isAssigned
+	isItsTurn := r.mayDownload && isAssigned
+	return !e.isBatched() || isItsTurn
 }

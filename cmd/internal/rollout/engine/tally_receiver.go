@@ -55,7 +55,8 @@ func (r *receiver) isComplete() bool { return len(r.files) > 0 && r.counts[OK] =
 
 // isSettled reports whether all its results are final, or the publisher has given up on it.
 func (r *receiver) isSettled() bool {
-	return r.failure != "" || len(r.files) > 0 && r.counts[OK]+r.counts[Failed]+r.counts[Conflict] == len(r.files)
+	hasAllResults := len(r.files) > 0 && r.counts[OK]+r.counts[Failed]+r.counts[Conflict] == len(r.files)
+	return r.failure != "" || hasAllResults
 }
 
 // acceptsFiles reports whether there is a file that the receiver has not declined.

@@ -45,7 +45,8 @@ func (e *Tally) adoptInstalls(r *receiver) {
 // countInstall records that a file was sent. It does not wait for a result, which a reboot may prevent.
 func (e *Tally) countInstall(now time.Time, r *receiver, file File) {
 	installs, isKnown := e.progress.Installs[r.lasting]
-	if !isKnown || nameOf(installs.File) == nameOf(file) && installs.File != file {
+	isOtherVersion := nameOf(installs.File) == nameOf(file) && installs.File != file
+	if !isKnown || isOtherVersion {
 		installs = Installs{File: file}
 	}
 	hasRoom := isKnown || len(e.progress.Installs) < maxWatched
@@ -69,7 +70,8 @@ func (e *Tally) checkInstall(r *receiver, file File, result Result) {
 		return
 	}
 	e.index.setCopy(r, result.State == Waiting || result.State.IsFinal())
-	if r.isCounted && (!r.hasCopy || isUnused(result)) {
+	wasInstalled := r.hasCopy && !isUnused(result)
+	if r.isCounted && !wasInstalled {
 		installs.Count--
 		e.setInstalls(r, installs)
 	}

@@ -81,7 +81,10 @@ func (e *Tally) subjects() (all []subject) {
 		wasReached := r.isOnline || r.isInvolved
 		runsCommand := r.peer.Kind == Runs && r.acceptsFiles() && wasReached
 		needsVerdict := runsCommand || r.counts[Conflict] > 0
-		if needsVerdict && !isCounted[r] && (!e.isBatched() || r.isSecondNode(bestOf[e.devices.of(&r.peer)])) {
+		if !needsVerdict || isCounted[r] {
+			continue
+		}
+		if !e.isBatched() || r.isSecondNode(bestOf[e.devices.of(&r.peer)]) {
 			all = append(all, subject{receiver: r})
 		}
 	}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"path/filepath"
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
@@ -19,7 +18,7 @@ var errNameTaken = errors.New("an existing file with that name did not come from
 // for a deletion, or if the digest is unknown. It returns the digest of the existing file, if any.
 func (b *inbox) check(ctx context.Context, name string, next filemq.SHA256, digest fileguard.Digester) (present filemq.SHA256, err error) {
 	if !b.owns(name) {
-		if _, err := b.senders.Root().Lstat(filepath.FromSlash(name)); err != nil {
+		if _, err := b.senders.Lstat(name); err != nil {
 			return present, nil // the store reports names that the OS rejects
 		}
 		return present, errNameTaken

@@ -203,6 +203,7 @@ func (p *checkedPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.En
 	path := is.Path
 	is.Path = b.groupDir + path
 	is.Modes = clipModes(is.Path, is.Modes)
+	ctx = fileguard.WithPermission(ctx, func() error { return b.rights.check(is.Path) })
 	got, err := b.senders.Commit(b.asOwner(ctx), p.Partial, is, b.sender, func(next filemq.SHA256) (filemq.SHA256, error) {
 		present, err := b.lastCheck(ctx, is.Path, next)
 		if err != nil {

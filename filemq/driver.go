@@ -122,7 +122,23 @@ func (c *driver) onAlarm() {
 // unlock unlocks mu and does the deferred work: it flushes connections, calls Notify and
 // logs. Only one goroutine does so at a time, which keeps events in order; others leave
 // their work to it.
-func (c *driver) unlock() {
+func (c *driver) unlock() { c.unlockFrom(nil) }
+
+// A notifier is a goroutine that calls Notify again and again. It enters driver.callbacks only once,
+// because that costs more than sending a small file.
+type notifier struct {
+	leave func() // nil before the first call
+}
+
+// end must be called by the goroutine before it exits.
+func (n *notifier) end() {
+	if n.leave != nil {
+		n.leave()
+	}
+}
+
+// unlockFrom is like unlock. caller is the calling goroutine, or nil.
+func (c *driver) unlockFrom(caller *notifier) {
 	if c.notifying {
 		c.mu.Unlock()
 		return
@@ -138,7 +154,7 @@ func (c *driver) unlock() {
 		for _, conn := range flush {
 			conn.Flush()
 		}
-		c.notifyAll(events)
+		c.notifyAll(caller, events)
 		for i := range notes {
 			c.note(&notes[i])
 		}
@@ -150,12 +166,17 @@ func (c *driver) unlock() {
 }
 
 // notifyAll calls Notify for each event.
-func (c *driver) notifyAll(events []Event) {
+func (c *driver) notifyAll(caller *notifier, events []Event) {
 	if len(events) == 0 {
 		return
 	}
-	leave := c.callbacks.Enter()
-	defer leave()
+	if caller == nil {
+		caller = &notifier{}
+		defer caller.end()
+	}
+	if caller.leave == nil {
+		caller.leave = c.callbacks.Enter()
+	}
 	for i := range events {
 		c.notify(events[i])
 	}
@@ -166,10 +187,15 @@ func (c *driver) notifyAll(events []Event) {
 func (c *driver) unlockAndWait() {
 	c.unlock()
 	c.mu.Lock()
+	c.awaitRoom()
+	c.mu.Unlock()
+}
+
+// awaitRoom waits while too many events are queued. The caller must hold mu.
+func (c *driver) awaitRoom() {
 	for c.notifying && len(c.events) > maxEvents && !c.stopped {
 		c.room.Wait()
 	}
-	c.mu.Unlock()
 }
 
 // logInterval is the minimum interval between log lines with the same text.

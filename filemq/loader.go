@@ -75,6 +75,8 @@ func (ln *serverConn) end() {
 // than the disk delivers it.
 func (ln *serverConn) load() {
 	s := ln.s
+	var self notifier
+	defer self.end()
 	ln.buf = buffers.Get().(*[]byte)
 	s.mu.Lock()
 	for ln.next != nil && !s.stopped {
@@ -101,8 +103,9 @@ func (ln *serverConn) load() {
 			s.mu.Lock()
 			ln.large = link.LargeWrite{}
 		}
-		s.unlockAndWait()
+		s.unlockFrom(&self)
 		s.mu.Lock()
+		s.awaitRoom()
 	}
 	ln.running = false
 	if ln.idle || ln.ended || s.stopped {

@@ -6,72 +6,81 @@ import (
 	"fmt"
 	"io/fs"
 	"path"
-	"path/filepath"
 	"strings"
-	"sync"
 	"syscall"
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
 
-// commitFile gives a complete file its final name. It flushes the file first, so that a crash
-// cannot leave an incomplete file under that name. It sets entry.ModTime to the file's time, and
-// sets p.newDirs.
-func (s *Store) commitFile(ctx context.Context, p *partial, entry *filemq.Entry) error {
+// maxGroupedSize is the size, in bytes, up to which a file is flushed by its group. A larger one is
+// flushed before it joins, so that it cannot delay the other files.
+const maxGroupedSize = 64 << 10
+
+// commitFile gives a complete file its final name, and returns once it would survive a power cut. It
+// sets entry.ModTime to the file's time. isStored means that the file has its name, even after an error.
+func (s *Store) commitFile(ctx context.Context, p *partial, entry *filemq.Entry) (isStored bool, err error) {
 	if t := entry.ModTime; t.Year() >= 1970 && t.Year() < 2262 { // the range of nanoseconds since 1970
 		if err := s.partDir.root.Chtimes(p.data, time.Time{}, t); err != nil {
-			return err
+			return false, err
 		}
 	}
-	if err := disk.Flush(p.file); err != nil {
-		return err
+	c := &pendingCommit{ctx: ctx, part: p, entry: entry, isFlushed: entry.Size > maxGroupedSize}
+	if !c.isFlushed {
+		startWriteback(p.file) // the first flush of the group then covers most of the others' metadata
+	} else if err := disk.Flush(p.file); err != nil {
+		return false, err
 	}
-	recheck, err := s.askGuard(ctx, entry.Path, entry.SHA256)
+	c.recheck, err = s.askGuard(ctx, entry.Path, entry.SHA256)
 	if err != nil {
+		return false, err
+	}
+	s.commitInGroup(c)
+	return c.isStored, c.err
+}
+
+// renameFile gives a flushed file its name, and adds it to the index. The caller must hold names.
+func (s *Store) renameFile(g *group, c *pendingCommit) error {
+	p, name := c.part, c.entry.Path
+	if err := fileguard.CheckPermission(c.ctx); err != nil {
 		return err
 	}
-	s.names.Lock()
-	defer s.names.Unlock()
-	if err := s.checkOpen(); err != nil {
+	if err := s.nameConflict(name); err != nil {
 		return err
 	}
-	if err := errors.Join(s.Moved(), s.nameConflict(entry.Path)); err != nil {
-		return err
-	}
-	made, err := s.files.makeDirs(entry.Path)
-	for dir := path.Dir(entry.Path); err == nil && dir != "."; dir = path.Dir(dir) {
-		s.caseExact[dir] = true
+	dir, created, err := g.openDirOf(s.files, name)
+	for parent := path.Dir(name); err == nil && parent != "."; parent = path.Dir(parent) {
+		s.caseExact[parent] = true
 	}
 	if err == nil {
-		err = s.commitModes(ctx, p, entry.Path, len(made))
+		err = s.commitModes(c.ctx, p, name, created)
 	}
 	if err == nil {
-		err = recheck()
+		err = c.recheck()
 	}
 	if err == nil {
-		err = s.files.root.Rename(filepath.FromSlash(partDirName+"/"+p.data), filepath.FromSlash(entry.Path))
+		err = s.moveInto(dir, p, name)
 	}
 	if err != nil {
-		return nameRefused(entry.Path, err)
+		return nameRefused(name, err)
 	}
-	p.newDirs = made
-	if st, err := s.files.stamp(entry.Path); err == nil { // otherwise, the file was already removed
-		entry.ModTime = time.Unix(0, st.mtime)
-		s.index.put(&record{entry: *entry, at: fileState{stamp: st}, exact: true})
+	if st, err := s.files.stamp(name); err == nil { // otherwise, the file was already removed
+		c.entry.ModTime = time.Unix(0, st.mtime)
+		s.index.put(&record{entry: *c.entry, at: fileState{stamp: st}, exact: true})
 	}
 	s.mu.Lock()
-	delete(s.parts, entry.Path)
+	delete(s.parts, name)
 	s.mu.Unlock()
 	err = p.file.Close()
 	if p.exists {
 		err = errors.Join(err, s.partDir.discard(p.name))
 	}
 	if err != nil {
-		s.log.Warn("cannot remove partial file", "file", entry.Path, "error", err)
+		s.log.Warn("cannot remove partial file", "file", name, "error", err)
 	}
 	return nil
 }
@@ -103,55 +112,6 @@ func (s *Store) Conflict(name string) error {
 // must hold names.
 func (s *Store) nameConflict(name string) error {
 	return s.files.nameConflict(name, func(part string) bool { return s.caseExact[part] || s.index.has(part) })
-}
-
-// syncParentDirs flushes the directory of a new file, and the directories that gained a subdirectory
-// for it, so that the file survives a power cut.
-func (s *Store) syncParentDirs(name string, changed []string) error {
-	dirs := append([]string{path.Dir(name)}, changed...)
-	for _, dir := range sortUnique(dirs) {
-		if err := s.dirSyncs.do(s.files, dir); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return err
-		}
-	}
-	return nil
-}
-
-// sharedSync coalesces concurrent flushes of the same directory. The zero value is ready to use.
-type sharedSync struct {
-	flushMu sync.Mutex // locked while a directory is flushed
-	mu      sync.Mutex
-	waiting map[string]*dirSync // guarded by mu; flushes that have not begun, by directory
-}
-
-// dirSync is one flush of a directory, shared by all calls made before it started.
-type dirSync struct {
-	once sync.Once
-	err  error
-}
-
-// do flushes a directory, with a flush that begins after the call.
-func (y *sharedSync) do(files directory, dir string) error {
-	y.mu.Lock()
-	fl := y.waiting[dir]
-	if fl == nil {
-		if y.waiting == nil {
-			y.waiting = map[string]*dirSync{}
-		}
-		fl = &dirSync{}
-		y.waiting[dir] = fl
-	}
-	y.mu.Unlock()
-
-	y.flushMu.Lock()
-	defer y.flushMu.Unlock()
-	fl.once.Do(func() {
-		y.mu.Lock()
-		delete(y.waiting, dir)
-		y.mu.Unlock()
-		fl.err = files.sync(dir)
-	})
-	return fl.err
 }
 
 // wrap adds the name of the file to err, and the matching error of package filemq.

@@ -12,12 +12,16 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
 )
 
 // directory provides access to the files under a root directory. No access can escape the root, even
 // if symbolic links change concurrently. Names are slash-separated. An in-memory store has no root,
 // and finds no files.
-type directory struct{ root *os.Root }
+type directory struct {
+	root   *os.Root
+	finder *fileguard.Finder // speeds up lookups in root; may be nil
+}
 
 // errNotFile means that a name belongs to a directory, a link, a device or a pipe.
 var errNotFile = errors.New("not a regular file")
@@ -26,6 +30,9 @@ var errNotFile = errors.New("not a regular file")
 func (f directory) lstat(name string) (fs.FileInfo, error) {
 	if f.root == nil {
 		return nil, fs.ErrNotExist
+	}
+	if f.finder != nil {
+		return f.finder.Lstat(name)
 	}
 	return f.root.Lstat(filepath.FromSlash(name))
 }
@@ -157,6 +164,9 @@ var errSpelling = fmt.Errorf("this file system treats the name as identical to t
 // existing name as equal. Examples of the latter are "Readme" and "README", the two encodings of é,
 // and Windows short names. known reports whether a name was listed with exactly this spelling.
 func (f directory) nameConflict(name string, known func(string) bool) error {
+	if f.isPlainlyAvailable(name, known) {
+		return nil
+	}
 	for i := 0; i <= len(name); i++ {
 		if i < len(name) && name[i] != '/' {
 			continue
@@ -184,6 +194,23 @@ func (f directory) nameConflict(name string, known func(string) bool) error {
 		}
 	}
 	return nil
+}
+
+// isPlainlyAvailable reports whether a single lookup shows that there is no nameConflict.
+func (f directory) isPlainlyAvailable(name string, known func(string) bool) bool {
+	if f.finder == nil {
+		return false
+	}
+	for dir := path.Dir(name); dir != "."; dir = path.Dir(dir) {
+		if !known(dir) {
+			return false
+		}
+	}
+	info, ok := f.finder.Direct(name)
+	if info == nil {
+		return ok
+	}
+	return info.Mode().IsRegular() && known(name)
 }
 
 // listed reports whether a directory lists a name with exactly this spelling.

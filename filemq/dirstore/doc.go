@@ -25,14 +25,14 @@
 // # Received files
 //
 // Files are downloaded into the subdirectory .filemq, where they are verified and flushed. They are
-// then renamed, and the destination directory is flushed. Windows cannot flush directories, so a
-// system crash may undo the latest renames. The rename replaces an existing file even if it is
-// open; on Windows, this requires version 10 and NTFS.
+// then renamed, and the destination directory is flushed. Concurrent commits form groups, which flush
+// each directory once. Windows cannot flush directories, so a system crash may undo the latest renames.
+// The rename replaces an existing file even if it is open; on Windows, this requires version 10 and NTFS.
 //
 // Only its owner can read a partial file. A complete one gets the permission bits of the file that it
 // replaces, or else those that the umask allows. Its owner can always read and write it.
 //
-// All access goes through an os.Root, so no name or link can escape the directory. A Store rejects
+// All access is confined as by os.Root, so no name or link can escape the directory. A Store rejects
 // names that the operating system would alter or interpret, names with a segment that begins with a
 // dot, names that end in .ln, and names that the file system treats as equal to a different
 // existing name. As an exception, if the existing name differs only in case, and its file was
@@ -51,5 +51,6 @@
 //
 // A Store runs one goroutine that scans the directory and hashes new files, and one that receives
 // change notifications, in addition to fsnotify's own. It runs two more if there are many linked
-// files, and one while a large file is being read or written. Close stops all of them.
+// files, and one while a large file is being read or written. Close stops all of them. Commit runs a
+// few more, which flush files concurrently.
 package dirstore

@@ -55,7 +55,7 @@ func (l links) open(target string) (*os.File, stamp, error) {
 			return nil, stamp{}, err
 		}
 		defer root.Close() // the opened file stays open
-		return directory{root}.open(filepath.ToSlash(rel))
+		return directory{root: root}.open(filepath.ToSlash(rel))
 	}
 	return nil, stamp{}, errOutside
 }

@@ -2,6 +2,7 @@ package dirstore
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io/fs"
 	"path"
@@ -123,7 +124,12 @@ func (s *Store) makeEmptyDir(ctx context.Context, dir string, modes []fs.FileMod
 	if err != nil {
 		return nameRefused(dir, err)
 	}
-	return s.syncParentDirs(dir, changed)
+	for _, parent := range changed {
+		if err := s.files.sync(parent); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+	}
+	return nil
 }
 
 // checkDirRoom returns an error if a limit does not allow dir and its missing parents. The caller

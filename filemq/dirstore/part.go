@@ -189,11 +189,12 @@ func (s *Store) create(want filemq.Entry, verified bool) (filemq.Partial, error)
 		return nil, wrap(want.Path, err)
 	}
 	p.file = file
-	info, err := file.Stat()
-	if err == nil && p.exists {
+	p.sequential = true
+	if p.exists {
 		_ = file.Chmod(ownerFileBits) // release 0.4.0 made it more readable; some file systems have no modes
+		info, err := file.Stat()
+		p.sequential = err == nil && info.Size() == filemq.Within(p.have, 0) && len(p.have) <= 1
 	}
-	p.sequential = err == nil && info.Size() == filemq.Within(p.have, 0) && len(p.have) <= 1
 	s.partCount++
 	p.part.order = s.partCount
 	p.part.writer = p

@@ -17,10 +17,9 @@ import (
 // partial is an incomplete file that is being written. It implements filemq.Partial.
 type partial struct {
 	s         *Store
-	data      string   // name of the data file
-	newDirs   []string // directories that were created for its path
-	modes     string   // Entry.Modes, set by Commit
-	resumable bool     // a later Create or Resume can resume it
+	data      string // name of the data file
+	modes     string // Entry.Modes, set by Commit
+	resumable bool   // a later Create or Resume can resume it
 	file      *os.File
 
 	mu    sync.Mutex
@@ -160,7 +159,7 @@ func (p *partial) discard() error {
 	return wrap(p.part.want.Path, errors.Join(err, p.s.dropPart(p.part.want.Path)))
 }
 
-// Commit implements filemq.Partial. Concurrent calls share directory flushes.
+// Commit implements filemq.Partial. Concurrent calls are committed in groups, which share flushes.
 func (p *partial) Commit(ctx context.Context, is filemq.Entry) (filemq.Entry, error) {
 	if !p.end() {
 		return filemq.Entry{}, filemq.ErrEnded
@@ -170,16 +169,14 @@ func (p *partial) Commit(ctx context.Context, is filemq.Entry) (filemq.Entry, er
 	if errors.Is(err, filemq.ErrContent) {
 		return filemq.Entry{}, errors.Join(err, p.discard())
 	}
+	isStored := false
 	if err == nil {
-		err = p.s.commitFile(ctx, p, &entry)
+		isStored, err = p.s.commitFile(ctx, p, &entry)
 	}
-	if err != nil {
+	if !isStored {
 		return filemq.Entry{}, errors.Join(wrap(is.Path, err), p.keep())
 	}
-	if err := p.s.syncParentDirs(entry.Path, p.newDirs); err != nil {
-		return entry, fmt.Errorf("dirstore: %q was stored, but may not survive a crash: %w", entry.Path, err)
-	}
-	return entry, nil
+	return entry, wrap(is.Path, err)
 }
 
 // verify computes the digests of the file, and checks them and the ranges.

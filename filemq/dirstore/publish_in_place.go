@@ -77,6 +77,18 @@ func openDirect(path string) (*os.File, stamp, error) {
 	return file, stampOf(info), nil
 }
 
+// statDirect returns the stamp of a regular file at any path.
+func statDirect(path string) (stamp, error) {
+	info, err := os.Stat(path)
+	if err != nil {
+		return stamp{}, err
+	}
+	if !info.Mode().IsRegular() {
+		return stamp{}, &fs.PathError{Op: "publish", Path: path, Err: errNotFile}
+	}
+	return stampOf(info), nil
+}
+
 // linkOf returns the path that Link has set for a name, or "".
 func (s *Store) linkOf(name string) string {
 	s.mu.Lock()

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/disk"
@@ -37,6 +38,13 @@ func (s *Store) applyReserve() {
 // the free space of the disk.
 const minSpaceCheck = 64 << 10
 
+// With ampleSpace bytes above the reserve, the free space is not checked again for such files for
+// ampleTime. They cannot use that much so quickly.
+const (
+	ampleSpace = 1 << 30
+	ampleTime  = 50 * time.Millisecond
+)
+
 // checkSpace returns an error if there is not enough space for a file, given the ranges in have
 // that are already present. It evicts idle partial files if that frees enough space. A file of
 // unknown size is checked during the download instead: see checkEnd. The caller must hold mu.
@@ -56,12 +64,16 @@ func (s *Store) checkSpace(want *filemq.Entry, have []filemq.Span) error {
 			return fmt.Errorf("dirstore: %w: the directory uses %d of the %d bytes allowed, and the file needs %d", filemq.ErrFull, used, room.Folder, size)
 		}
 	}
-	if size <= minSpaceCheck && room.Reserve == 0 {
+	isSafe := room.Reserve == 0 || time.Since(s.wasAmpleAt) < ampleTime
+	if size <= minSpaceCheck && isSafe {
 		return nil
 	}
 	free, ok := disk.FreeBytes(s.files.root)
 	if !ok {
 		return nil
+	}
+	if free-room.Reserve-size >= ampleSpace {
+		s.wasAmpleAt = time.Now()
 	}
 	for _, span := range have {
 		size -= span.End - span.Start

@@ -29,11 +29,12 @@ type Store struct {
 	log      *slog.Logger
 	files    directory
 	partDir  directory       // partDirName, kept open to avoid looking up its path
+	partFile *os.File        // the same directory, for renameAt; may be nil
 	memory   *memstore.Store // stores received files if there is no directory; otherwise nil
 	links    links
 	lock     *os.File // nil if read-only
 	index    *index
-	dirSyncs sharedSync
+	commits  commitQueue
 
 	ready   chan struct{} // closed after the first scan
 	closed  <-chan struct{}
@@ -52,14 +53,15 @@ type Store struct {
 	allowedBits      fs.FileMode                        // guarded by names; 0 until defaultBits has found them
 	hasWarnedOfChmod bool                               // guarded by names
 
-	mu        sync.Mutex
-	parts     map[string]*part  // guarded by mu; by path
-	partCount uint64            // guarded by mu; number of parts so far
-	direct    map[string]string // guarded by mu; the paths that Link has set, by name
-	toCheck   map[string]bool   // guarded by mu; names to check
-	wake      chan struct{}     // holds one token: toCheck has names
-	idle      chan struct{}     // guarded by mu; closed when isIdle becomes true
-	isIdle    bool              // guarded by mu; all known files are published
+	mu         sync.Mutex
+	parts      map[string]*part  // guarded by mu; by path
+	partCount  uint64            // guarded by mu; number of parts so far
+	wasAmpleAt time.Time         // guarded by mu; when the disk last had ampleSpace
+	direct     map[string]string // guarded by mu; the paths that Link has set, by name
+	toCheck    map[string]bool   // guarded by mu; names to check
+	wake       chan struct{}     // holds one token: toCheck has names
+	idle       chan struct{}     // guarded by mu; closed when isIdle becomes true
+	isIdle     bool              // guarded by mu; all known files are published
 }
 
 var _ filemq.Store = (*Store)(nil)
@@ -126,6 +128,9 @@ func openDir(cfg *Config) (files directory, err error) {
 	if err == nil {
 		files.root, err = os.OpenRoot(cfg.Dir)
 	}
+	if err == nil {
+		files.finder = fileguard.NewFinder(files.root)
+	}
 	return files, err
 }
 
@@ -153,6 +158,7 @@ func (s *Store) load() error {
 	if err != nil {
 		return err
 	}
+	s.partFile = s.partDir.openForRenames(".")
 	s.lock, err = lockFile(s.files)
 	if err != nil {
 		return err
@@ -185,7 +191,11 @@ func (s *Store) release() error {
 	if s.partDir.root != nil {
 		err = errors.Join(err, s.partDir.root.Close())
 	}
+	if s.partFile != nil {
+		err = errors.Join(err, s.partFile.Close())
+	}
 	if s.files.root != nil {
+		s.files.finder.Close()
 		err = errors.Join(err, s.files.root.Close())
 	}
 	return err

@@ -34,7 +34,12 @@ func NotDeleted(declined error) error {
 // meanwhile, the store leaves it alone and returns an error.
 type Guard func(next engine.SHA256) error
 
-type key struct{}
+// The keys of context values.
+type (
+	key           struct{}
+	receiptsKey   struct{}
+	permissionKey struct{}
+)
 
 // With returns a context with which Commit and Delete of a store call guard first.
 func With(ctx context.Context, guard Guard) context.Context {
@@ -47,12 +52,34 @@ func From(ctx context.Context) Guard {
 	return guard
 }
 
+// ReceiptsFrom returns the Receipts to which the Guard of a context writes, or nil. The store must flush
+// them after it has called the Guard, and before the file gets its name, so that a power cut leaves no
+// file without a receipt. One flush can serve many files.
+func ReceiptsFrom(ctx context.Context) *Receipts {
+	receipts, _ := ctx.Value(receiptsKey{}).(*Receipts)
+	return receipts
+}
+
+// WithPermission returns a context with which Commit of a store calls check after all flushes,
+// immediately before the file gets its name. The store holds a lock, so check must not block.
+func WithPermission(ctx context.Context, check func() error) context.Context {
+	return context.WithValue(ctx, permissionKey{}, check)
+}
+
+// CheckPermission calls the function of WithPermission, if the context has one.
+func CheckPermission(ctx context.Context) error {
+	if check, ok := ctx.Value(permissionKey{}).(func() error); ok {
+		return check()
+	}
+	return nil
+}
+
 // A Digester returns the SHA-256 of a regular file in the directory.
 type Digester func(ctx context.Context, name string) (engine.SHA256, error)
 
 // Missing reports whether the directory has no entry with that name.
 func (s *Receipts) Missing(name string) bool {
-	_, err := s.root.Lstat(filepath.FromSlash(name))
+	_, err := s.Lstat(name)
 	return isMissing(err)
 }
 
@@ -63,7 +90,7 @@ func isMissing(err error) bool {
 // Check returns the digest of a file, or zero if there is none. The error is ErrChanged if the
 // content is neither the delivered version nor next, because replacing the file would then lose it.
 func (s *Receipts) Check(ctx context.Context, name string, next engine.SHA256, digest Digester) (present engine.SHA256, err error) {
-	info, err := s.root.Lstat(filepath.FromSlash(name))
+	info, err := s.Lstat(name)
 	switch {
 	case isMissing(err):
 		return present, nil
@@ -111,16 +138,15 @@ func (s *Receipts) Commit(ctx context.Context, p Partial, is engine.Entry, sende
 		if err != nil {
 			return err
 		}
-		// Flush the receipt before the file gets its name, so that a power cut leaves no file
-		// without one.
 		before = s.Get(is.Path)
 		after = Receipt{Name: is.Path, Sender: sender, SHA256: next.String()}
 		during := after
 		if !present.IsZero() {
 			during.Before = present.String()
 		}
-		return s.Put(during)
+		return notSaved(s.log.Put(during)) // the store flushes it: see ReceiptsFrom
 	}
+	ctx = context.WithValue(ctx, receiptsKey{}, s)
 	got, err := p.Commit(With(ctx, guard), is)
 	if err != nil && got.Path == "" {
 		return engine.Entry{}, errors.Join(err, s.Put(before))

@@ -3,6 +3,7 @@ package fileguard
 import (
 	"encoding/hex"
 	"fmt"
+	"io/fs"
 	"os"
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
@@ -43,8 +44,9 @@ func (r Receipt) Digest() (digest engine.SHA256) {
 // Receipts record who delivered each file of a directory, and with which content. They are safe
 // for concurrent use.
 type Receipts struct {
-	log  *appendfile.Log[Receipt]
-	root *os.Root // the directory; log owns it
+	log    *appendfile.Log[Receipt]
+	root   *os.Root // the directory; log owns it
+	finder *Finder
 }
 
 // Open reads the receipts file with the given name in dir, or creates it.
@@ -62,11 +64,14 @@ func Open(dir, name string, first map[string]engine.SHA256) (*Receipts, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Receipts{log: log, root: log.Root()}, nil
+	return &Receipts{log: log, root: log.Root(), finder: NewFinder(log.Root())}, nil
 }
 
 // Root returns the directory. Close closes it.
 func (s *Receipts) Root() *os.Root { return s.root }
+
+// Lstat is like os.Root.Lstat for a slash-separated name in the directory.
+func (s *Receipts) Lstat(name string) (fs.FileInfo, error) { return s.finder.Lstat(name) }
 
 // Get returns the receipt of a name, or a tombstone if the name is free.
 func (s *Receipts) Get(name string) Receipt {
@@ -83,17 +88,27 @@ func (s *Receipts) All() []Receipt { return s.log.All() }
 func (s *Receipts) Put(receipts ...Receipt) error {
 	for _, r := range receipts {
 		if err := s.log.Put(r); err != nil {
-			return fmt.Errorf("cannot save the sender's identity: %w", err)
+			return notSaved(err)
 		}
 	}
-	if err := s.log.Sync(); err != nil {
-		return fmt.Errorf("cannot save the sender's identity: %w", err)
+	return s.Flush()
+}
+
+// Flush returns once all receipts would survive a power cut.
+func (s *Receipts) Flush() error { return notSaved(s.log.Sync()) }
+
+func notSaved(err error) error {
+	if err == nil {
+		return nil
 	}
-	return nil
+	return fmt.Errorf("cannot save the sender's identity: %w", err)
 }
 
 // Damage returns the damage that Open found and repaired.
 func (s *Receipts) Damage() appendfile.Damage { return s.log.Damage() }
 
 // Close closes the file and the directory.
-func (s *Receipts) Close() error { return s.log.Close() }
+func (s *Receipts) Close() error {
+	s.finder.Close()
+	return s.log.Close()
+}

@@ -8,7 +8,8 @@
 // The image is mounted with a commit interval of five minutes, and is copied as soon as a command
 // has succeeded, so a missing fsync loses data.
 //
-// The tests cover received files and their receipts, maps, keys, rosters, voters, letters, job logs
-// and the collector's log. They do not model other file systems, or storage that ignores flushes. A
-// plain "go test ./..." covers files that a power cut has filled with zeros.
+// The tests cover received files and their receipts, even in the middle of a group commit, as well as
+// maps, keys, rosters, voters, letters, job logs and the collector's log. They do not model other file
+// systems, or storage that ignores flushes. A plain "go test ./..." covers files that a power cut has
+// filled with zeros.
 package powercut

@@ -146,9 +146,19 @@ type card struct {
 }
 
 func (l *lab) card(name, options string) *card {
+	l.run("mkfs.ext4 -q -b 4096 -E lazy_itable_init=0,lazy_journal_init=0 " + name + ".img 64M")
+	return l.mountImage(name, options)
+}
+
+// copyTo returns a new card with what a power cut would leave of c.
+func (c *card) copyTo(name string) *card {
+	c.run("cp --sparse=always " + c.name + ".img " + name + ".img")
+	return c.mountImage(name, c.options)
+}
+
+func (l *lab) mountImage(name, options string) *card {
 	c := &card{l, name, options}
 	l.must(os.Mkdir(l.path(name), 0o700))
-	l.run("mkfs.ext4 -q -b 4096 -E lazy_itable_init=0,lazy_journal_init=0 " + name + ".img 64M")
 	c.mount()
 	l.Cleanup(func() { l.must(unix.Unmount(l.path(name), unix.MNT_DETACH)) })
 	return c

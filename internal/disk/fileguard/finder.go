@@ -1,0 +1,48 @@
+package fileguard
+
+import (
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+)
+
+// A Finder looks up slash-separated names below a root. os.Root opens and closes each directory of a
+// name, whereas a Finder lets the kernel resolve the whole name, if the system can confine that to the
+// root. Nothing is cached, so a directory that is renamed or replaced needs no special care. A Finder is
+// safe for concurrent use.
+type Finder struct {
+	root *os.Root
+	dir  *os.File // the directory of root; nil if the system cannot confine a lookup
+}
+
+// NewFinder returns a Finder for root. Close does not close root.
+func NewFinder(root *os.Root) *Finder { return &Finder{root: root, dir: openForLookups(root)} }
+
+// Lstat is like os.Root.Lstat.
+func (f *Finder) Lstat(name string) (fs.FileInfo, error) {
+	info, isDirect := f.Direct(name)
+	switch {
+	case !isDirect:
+		return f.root.Lstat(filepath.FromSlash(name))
+	case info == nil:
+		return nil, &fs.PathError{Op: "lstat", Path: name, Err: fs.ErrNotExist}
+	}
+	return info, nil
+}
+
+// Direct describes a name in a subdirectory, or returns nil if it does not exist. ok means that those
+// of its parents that exist are directories, not links. If ok is false, nothing is known about the name.
+func (f *Finder) Direct(name string) (info fs.FileInfo, ok bool) {
+	if f.dir == nil || !strings.Contains(name, "/") {
+		return nil, false
+	}
+	return lstatBeneath(f.dir, name)
+}
+
+// Close releases the Finder.
+func (f *Finder) Close() {
+	if f.dir != nil {
+		_ = f.dir.Close() // opened read-only
+	}
+}

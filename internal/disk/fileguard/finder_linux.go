@@ -1,0 +1,48 @@
+//go:build !android
+
+package fileguard
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+
+	"golang.org/x/sys/unix"
+)
+
+// openForLookups opens the directory of root, or returns nil if openat2 is unavailable, as it is before
+// Linux 5.6 and in some sandboxes.
+func openForLookups(root *os.Root) *os.File {
+	dir, err := root.Open(".")
+	if err != nil {
+		return nil
+	}
+	if info, _ := lstatBeneath(dir, "."); info == nil {
+		_ = dir.Close() // opened read-only
+		return nil
+	}
+	return dir
+}
+
+// lstatBeneath implements Finder.Direct.
+func lstatBeneath(dir *os.File, name string) (info fs.FileInfo, ok bool) {
+	raw, err := dir.SyscallConn()
+	if err != nil {
+		return nil, false
+	}
+	how := unix.OpenHow{
+		Flags:   unix.O_PATH | unix.O_NOFOLLOW | unix.O_CLOEXEC,
+		Resolve: unix.RESOLVE_BENEATH | unix.RESOLVE_NO_SYMLINKS,
+	}
+	var fd int
+	if raw.Control(func(at uintptr) { fd, err = unix.Openat2(int(at), name, &how) }) != nil {
+		return nil, false
+	}
+	if err != nil {
+		return nil, errors.Is(err, unix.ENOENT)
+	}
+	file := os.NewFile(uintptr(fd), name)
+	defer file.Close() // it can be neither read nor written
+	info, err = file.Stat()
+	return info, err == nil
+}

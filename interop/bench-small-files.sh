@@ -1,0 +1,81 @@
+#!/usr/bin/env bash
+# Compares zyre with rsync -a --fsync. They take turns to send a tree of 1 KiB files, 100 in each
+# directory, to one receiver on loopback. Measures the time from the start of the sending program
+# until it has exited and the receiver has flushed every file.
+#   interop/bench-small-files.sh [ROUNDS [FILES...]]      3 rounds of 10000 and 100000 files by default
+# The files are in a directory under TMPDIR, by default /var/tmp, which must be on a disk. ZYRE is the
+# program to measure; if it is unset, the script builds one.
+set -euo pipefail
+rounds=${1:-3} counts=("${@:2}")
+((${#counts[@]} > 0)) || counts=(10000 100000)
+export ZYRE_INTERFACE=lo TMPDIR=${TMPDIR:-/var/tmp}
+
+command -v rsync >/dev/null || {
+	echo "bench-small-files: rsync is missing: install it first" >&2
+	exit 1
+}
+dir=$(mktemp -d)
+trap 'rm -rf "$dir"' EXIT
+zyre=${ZYRE:-$dir/zyre}
+[[ -n ${ZYRE:-} ]] || (cd "$(dirname "$0")/.." && go build -o "$zyre" ./cmd/zyre)
+port=$((20000 + $$ % 10000))
+
+# await waits for a line of the receiving program's log.
+await() { until grep -q "$1" "$in.log" 2>/dev/null; do sleep 0.05; done; }
+
+# timed prints a label, the number of files, and the seconds that a command takes.
+timed() {
+	sync # so that neither program flushes what the other has written
+	local begin=$EPOCHREALTIME
+	"${@:2}" >"$in.sent" 2>&1 || { tail "$in.sent" >&2 && exit 1; }
+	awk -v label="$1 $count" -v begin="$begin" -v end="$EPOCHREALTIME" 'BEGIN { printf "%s %.2f\n", label, end - begin }'
+}
+
+# publish also waits for the receiver, which prints DELIVERED once a file would survive a power cut.
+publish() {
+	"$zyre" publish "$tree" --cluster bench-small-files --wait 20s || return
+	for _ in {1..1000}; do
+		(($(grep -c DELIVERED "$in.log") < count)) || return 0
+		sleep 0.01
+	done
+	echo "bench-small-files: some files were not delivered"
+	return 1
+}
+
+by_zyre() (
+	"$zyre" receive "$in" --cluster bench-small-files >"$in.log" 2>&1 &
+	trap 'kill $! && wait' EXIT
+	await READY
+	timed zyre publish
+)
+
+by_rsync() (
+	mkdir "$in"
+	printf 'use chroot = no\n[in]\npath = %s\nread only = no\nuid = %s\ngid = %s\n' "$in" "$(id -u)" "$(id -g)" >"$in.conf"
+	rsync --daemon --no-detach --address 127.0.0.1 --port "$port" --config "$in.conf" --log-file "$in.log" &
+	trap 'kill $! && wait' EXIT
+	await listening
+	timed rsync rsync -a --fsync "$tree" "rsync://127.0.0.1:$port/in/"
+)
+
+for count in "${counts[@]}"; do
+	tree=$dir/$count/tree
+	for ((i = 0; i < count; i += 100)); do
+		mkdir -p "$tree/$i"
+		head -c $((1024 * (count - i < 100 ? count - i : 100))) /dev/urandom | split -b 1024 - "$tree/$i/"
+	done
+	for ((i = 1; i <= rounds; i++)); do
+		for program in zyre rsync; do
+			in=$dir/$count/$program$i # kept until the end: ext4 is slow to create files after it has deleted many
+			"by_$program"
+			diff -r "$tree" "$in/tree"
+		done
+	done
+done | tee "$dir/times" >&2
+
+median() { awk -v p="$1" -v n="$2" '$1 == p && $2 == n { print $3 }' "$dir/times" | sort -n | sed -n "$(((rounds + 1) / 2))p"; }
+for count in "${counts[@]}"; do
+	awk -v n="$count" -v z="$(median zyre "$count")" -v r="$(median rsync "$count")" -v first="$(median zyre "${counts[0]}")" 'BEGIN {
+		printf "files %d zyre_seconds %s rsync_seconds %s zyre_to_rsync %.2f zyre_to_first %.1f\n", n, z, r, z / r, z / first
+	}'
+done

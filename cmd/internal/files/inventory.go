@@ -122,7 +122,7 @@ func fetch(ctx context.Context, m *service.Mesh, p *zyre.Peer, timeout time.Dura
 	d.label = console.NameWithID(d.Device, p.ID)
 	if !rollout.KeepsOrder(p) {
 		d.Unsupported = true
-		d.Error = "cannot list its files: it is an older release of zyre, or another program"
+		d.Error = "cannot list its files: it is a release of zyre before 0.3.0, or another program"
 		return d
 	}
 	ctx, cancel := context.WithCancelCause(ctx)

@@ -73,7 +73,7 @@ func TestRun(t *testing.T) {
 			`{"file":"fw","sha256":"0123456789abcdef","time":"1970-01-02T00:00:00Z","result":"failed","exit":3,"reason":"no\nroom"},` +
 			`{"group":"G","file":"cfg","sha256":"ab","result":"stored"}],"hidden":2}
 {"type":"INVENTORY","device":"old","peer":"ID","command":false,"files":[],"unsupported":true,` +
-			`"error":"cannot list its files: it is an older release of zyre, or another program"}
+			`"error":"cannot list its files: it is a release of zyre before 0.3.0, or another program"}
 `
 		if text, failure := run(t, desk, true); text != wantJSON || failure != "" {
 			t.Errorf("got %q and\n%s", failure, text)
@@ -89,7 +89,7 @@ lamp ID
   ab            -                     stored   @G/cfg
   2 files hidden: you are not allowed to publish them to this receiver
 old ID
-  cannot list its files: it is an older release of zyre, or another program
+  cannot list its files: it is a release of zyre before 0.3.0, or another program
 secret ID
   1 file hidden: you are not allowed to publish it to this receiver
 stuck ID

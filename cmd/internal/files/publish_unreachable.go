@@ -41,7 +41,7 @@ func (p *publishJob) unreached(node *zyre.Node) (sentences []string) {
 	}
 	if len(absent) > 0 {
 		sentences = append(sentences, fmt.Sprintf("%s (running zyre receive) did not connect to fetch the files; %s. "+
-			"Receivers that run an older release need all TCP ports on this host to be open", lookup.ListNodes(absent), lookup.RunDoctor))
+			"Receivers that run a release before 0.3.0 need all TCP ports on this host to be open", lookup.ListNodes(absent), lookup.RunDoctor))
 	}
 	return sentences
 }

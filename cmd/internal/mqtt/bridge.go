@@ -63,6 +63,7 @@ func Run(ctx context.Context, mesh *service.Mesh, delivery *lifecycle.Delivery, 
 	b := newBridge(mesh, cfg, out, notes)
 	// An observer learns of a bridge before any of its messages can arrive.
 	defer b.node.Observe(zyre.Observer{Present: true, Event: b.observe})()
+	b.learnFilters(ctx)
 	sub, err := b.subscribe()
 	if err != nil {
 		return err

@@ -163,6 +163,22 @@ func TestPartlyOverlappingImportsAndMissingSubscribers(t *testing.T) {
 	equal(t, []any{report.Direction, report.Count, report.Topic}, any(engine.Import), 1, "attic/set")
 }
 
+func TestTheFirstImportIsNotReportedAsDropped(t *testing.T) {
+	t.Parallel()
+	broker := newMosquitto(t).start()
+	m := newMesh(t)
+	d := m.device(zyre.Config{}, "t/#")
+	app := broker.client("app", "t/#")
+	bridge := m.bridge("gateway", configFor(broker.url(), everything))
+	bridge.want("ACTING", "")
+	// The device sends its filters before this message. Asking the bridge would make it a publisher.
+	awaitSubscribers(t, d.Node, "t/a", 2)
+	exchange(t, d, app, "1")
+	app.publish("unwanted", "on")
+	report := bridge.want("DROPPED", "no subscriber")
+	equal(t, []any{report.Count, report.Topic}, any(1), "unwanted")
+}
+
 func TestImportsHaveTheBridgesPermissions(t *testing.T) {
 	t.Parallel()
 	broker := newMosquitto(t).start()

@@ -151,6 +151,14 @@ func (b *bridge) publish(ctx context.Context, m engine.Message) string {
 	return ""
 }
 
+// learnFilters makes a bridge that imports ask its peers for their filters now. A node otherwise does
+// that at its first Publish, which is too late for hasReceiver.
+func (b *bridge) learnFilters(ctx context.Context) {
+	if len(b.cfg.Import)+len(b.cfg.ImportRetained) > 0 {
+		_ = b.node.WaitSubscribers(ctx, "any", 0) // It fails only if the node is closed.
+	}
+}
+
 // hasReceiver reports whether a node other than a bridge subscribes to topic. It does not wait.
 func (b *bridge) hasReceiver(ctx context.Context, topic string) bool {
 	b.mu.Lock()

@@ -57,8 +57,12 @@ func (e *Engine) addDialEndpoint(now mono.Time, p *peer, ep zre.Endpoint, fx *Ef
 	e.redial(now, p, b, eps, "peer has moved to another endpoint", fx)
 }
 
-// redial restarts b, a pending dial to p, with the endpoints eps.
+// redial restarts b, a pending dial to p, with the endpoints eps. It keeps b if the new dial would have
+// neither an endpoint nor a relay.
 func (e *Engine) redial(now mono.Time, p *peer, b *mailbox, eps []zre.Endpoint, why string, fx *Effects) {
+	if len(eps) == 0 && len(e.introduced.relaysTo(p)) == 0 {
+		return
+	}
 	e.links.dropMailbox(b, why, fx)
 	switch {
 	case b == p.replacement:

@@ -13,6 +13,7 @@ import (
 func (e *Engine) shiftDeadlines(late time.Duration) {
 	for _, p := range e.peers.sorted {
 		p.shift(late)
+		p.deadlines.nextCheck = p.deadlines.nextCheck.Min(e.deadline(p)) // pingDue is aligned, so it may move less
 	}
 	for i := range e.links.awaitingHello {
 		shift(late, &e.links.awaitingHello[i].deadline)

@@ -2,6 +2,7 @@ package node
 
 import (
 	"fmt"
+	"time"
 
 	"github.com/zyremesh/go-zyre/internal/framing"
 	"github.com/zyremesh/go-zyre/internal/mono"
@@ -29,6 +30,8 @@ type credit struct {
 	// Both are mono.Never unless a message was refused since the peer's last report.
 	refusedAt     mono.Time
 	shoutDeadline mono.Time // when to close the mailbox because it blocks a shout
+
+	shoutTimeout time.Duration // the timeout that ends at shoutDeadline
 }
 
 var noLimit = credit{refusedAt: mono.Never, shoutDeadline: mono.Never}
@@ -124,6 +127,9 @@ func (e *Engine) refuseWithoutCredit(now mono.Time, p *peer, content [][]byte) b
 // blockShout starts the timeout for a peer whose lack of credit delays other peers.
 func (e *Engine) blockShout(now mono.Time, p *peer) {
 	timeout := e.slowPeers.timeout(now, p.id, e.cfg)
-	p.mailbox.credit.shoutDeadline = p.mailbox.credit.shoutDeadline.Min(now.Add(timeout))
+	if c := &p.mailbox.credit; now.Add(timeout) < c.shoutDeadline {
+		c.shoutDeadline = now.Add(timeout)
+		c.shoutTimeout = timeout
+	}
 	e.ticks.markActive(p, p.mailbox.overflowAt(e.cfg))
 }

@@ -61,8 +61,11 @@ func (e *Engine) closeStalledPeer(now mono.Time, p *peer, fx *Effects) {
 // closeSlowPeer disconnects a peer that has accepted no data for too long.
 func (e *Engine) closeSlowPeer(now mono.Time, p *peer, fx *Effects) {
 	timeout := e.cfg.SlowPeer
-	if blocked := &p.mailbox.queue.blocked; now >= blocked.deadline() {
-		timeout = blocked.timeout
+	switch b := p.mailbox; {
+	case now >= b.queue.blocked.deadline():
+		timeout = b.queue.blocked.timeout
+	case now >= b.credit.shoutDeadline:
+		timeout = b.credit.shoutTimeout
 	}
 	why := "peer is not reading data"
 	if !p.isConnected() || p.isUnreachable(now) {

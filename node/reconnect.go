@@ -90,6 +90,7 @@ func (e *Engine) dialToResume(now mono.Time, p *peer, previous *mailbox, endpoin
 func (b *mailbox) takeOver(previous *mailbox) {
 	b.takeLedger(previous)
 	b.credit.shoutDeadline = previous.credit.shoutDeadline
+	b.credit.shoutTimeout = previous.credit.shoutTimeout
 }
 
 // resumeDialFailed handles a failed dial in sessionResuming.

@@ -136,7 +136,7 @@ func (p *peer) mayBeAt(addr netip.AddrPort) bool {
 func (p *peer) endpoints(statics staticTable) []zre.Endpoint {
 	eps := p.beaconEndpoints()
 	for _, s := range statics {
-		if s.peer == p && s.key == p.key && !s.addrs.isExpanded {
+		if s.peer == p && s.key == p.key && !s.addrs.isExpanded && !slices.Contains(eps, s.endpoint) {
 			eps = append(eps, s.endpoint)
 		}
 	}

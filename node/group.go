@@ -146,10 +146,12 @@ func (e *Engine) vote(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
 func (e *Engine) reviewElections(now mono.Time, fx *Effects) {
 	for len(e.elections.dirty) > 0 {
 		e.performElections(now, e.elections.review(now), fx)
+		e.reviewIntroductions(now, fx) // for a peer that a vote has removed
 	}
 }
 
-// performElections performs the effects of the elections.
+// performElections reports the new leaders, and sends the votes. A vote can overflow a queue and so remove
+// its peer, whose remaining votes are skipped.
 func (e *Engine) performElections(now mono.Time, out electionEffects, fx *Effects) {
 	fx.Notes = append(fx.Notes, out.notes...)
 	fx.Events = append(fx.Events, out.leaders...)

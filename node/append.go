@@ -91,11 +91,10 @@ func (e *Engine) mayAppend(p *peer) bool {
 // shortSeries returns how many of the first messages are short and have room in b, before the
 // sequence number at which implementations differ. size is their size with headers.
 func (b *mailbox) shortSeries(messages [][][]byte, limits *Limits) (n, size int) {
-	l := limits
-	most := min(len(messages), l.QueueMsgs-b.queue.msgs, maxCommonSeq-int(b.lastSeq))
+	most := min(len(messages), limits.QueueMsgs-b.queue.msgs, maxCommonSeq-int(b.lastSeq))
 	for n < most {
 		content := messages[n]
-		if len(content) != 1 || len(content[0]) > shortContent || b.queue.bytes+size+len(content[0])+headerAllowance > l.QueueBytes {
+		if len(content) != 1 || len(content[0]) > shortContent || b.queue.bytes+size+len(content[0])+headerAllowance > limits.QueueBytes {
 			break
 		}
 		size += whisperHead + len(content[0])

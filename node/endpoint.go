@@ -9,8 +9,8 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// offered is like the function offered, for a HELLO that arrived on l. Without a source address to fall back to, a
-// relayed HELLO may name an endpoint that means something else here.
+// offered returns the endpoints to dial for a HELLO that arrived on l. A relayed HELLO has no source address
+// to fall back to, so its endpoints that mean something else on this host are dropped.
 func (l *inbound) offered(h *zre.Hello, host *localHost) []zre.Endpoint {
 	eps := offered(h, l.remote)
 	if l.path == Relayed {

@@ -80,5 +80,5 @@ func (l *leafState) remember(id zre.ID, key curve.Key) {
 	l.others[id] = key
 }
 
-// forget undoes remember, after a hint for id was withdrawn.
+// forget undoes remember, after a hint or an introduction for id was withdrawn.
 func (l *leafState) forget(id zre.ID) { delete(l.others, id) }

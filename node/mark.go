@@ -191,7 +191,7 @@ func (e *Engine) HasStoppedReading(now mono.Time, id zre.ID, since mono.Time) bo
 	return p != nil && p.visible() && p.hasStoppedReading(now, since, e.cfg)
 }
 
-func (p *peer) hasStoppedReading(now mono.Time, since mono.Time, cfg *Config) bool {
+func (p *peer) hasStoppedReading(now, since mono.Time, cfg *Config) bool {
 	b := p.mailbox
 	if !p.isLossless() {
 		return false

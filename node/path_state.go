@@ -15,7 +15,7 @@ type pathState struct {
 	extra         *pathExtra   // nil until it is needed
 
 	introduced          bool // this node is a relay, and has introduced the peer to others
-	isToIntroduce       bool // the peer is in introducer.queued
+	isQueued            bool // the peer is in introducer.queued
 	isPostponed         bool // the peer is in introducer.postponed
 	introductionRevised bool // this node has repeated the introduction with a better address, which it does only once
 }

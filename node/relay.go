@@ -24,8 +24,8 @@ const introductionTime = 500 * time.Microsecond
 // introducer is the state machine of a relay: it decides whom to introduce to whom, and when.
 type introducer struct {
 	isEnabled bool // Config.Relay
-	// queued lists the peers whose introduction must be sent or withdrawn. Step and Do empty it before
-	// they return.
+	// queued lists the peers whose introduction must be sent or withdrawn. reviewIntroductions
+	// empties it.
 	queued []*peer
 	// postponed lists the peers whose introduction waits for the work budget of their owner.
 	postponed []*peer
@@ -44,8 +44,8 @@ func (r *introducer) forwards(p *peer) bool {
 
 // queue makes next return p, whose session or route has changed.
 func (r *introducer) queue(p *peer) {
-	if r.isEnabled && !p.path.isToIntroduce {
-		p.path.isToIntroduce = true
+	if r.isEnabled && !p.path.isQueued {
+		p.path.isQueued = true
 		r.queued = append(r.queued, p)
 	}
 }
@@ -66,7 +66,7 @@ func (r *introducer) next() *peer {
 	p := r.queued[0]
 	r.queued[0] = nil
 	r.queued = r.queued[1:]
-	p.path.isToIntroduce = false
+	p.path.isQueued = false
 	return p
 }
 

@@ -33,7 +33,8 @@ func (c *Callback) String() string {
 }
 
 // Reversed is an authenticated connection that a peer offers as our mailbox. The engine accepts it
-// by returning a Dial with Reverse from the same Step; otherwise the driver closes it.
+// by returning a Dial with Reverse from the same Step; otherwise the driver closes it. Its preamble must
+// have passed VerifyPreamble, so the peer has sent a HELLO, and in a secure mesh its key is known.
 type Reversed struct {
 	Peer     zre.ID
 	Remote   netip.AddrPort // its source address, with the port of the peer's inbox

@@ -131,8 +131,8 @@ func (s *staticEndpoint) dialingPeer(peers []*peer) *peer {
 	return nil
 }
 
-// mailboxFor returns the endpoint whose mailbox leads to an address of p, or nil.
-func (t staticTable) mailboxFor(p *peer) *staticEndpoint {
+// endpointFor returns the endpoint whose mailbox leads to an address of p, or nil.
+func (t staticTable) endpointFor(p *peer) *staticEndpoint {
 	eps := p.endpoints(t)
 	for _, s := range t {
 		if s.mailbox != nil && s.key == p.key && slices.ContainsFunc(eps, s.connectsTo) {
@@ -176,7 +176,8 @@ func (t staticTable) awaitingHello() bool {
 	return slices.ContainsFunc(t, (*staticEndpoint).awaitingHello)
 }
 
-// release returns the endpoints that have led to p, which has left, so that they are dialed again.
+// release detaches the endpoints that have led to p, which has left or cannot be reached. It returns them,
+// and the caller must schedule their next dial.
 func (t staticTable) release(p *peer) []*staticEndpoint {
 	return t.releaseIf(p, func(*staticEndpoint) bool { return true })
 }

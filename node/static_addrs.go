@@ -73,7 +73,8 @@ func (s *staticEndpoint) addrEndpoints() (eps []zre.Endpoint) {
 	return eps
 }
 
-// expand adds and removes the static endpoints for the addresses of name, and returns them.
+// expand adds and removes the static endpoints for the addresses of name. The caller must schedule the dials
+// of the added ones, and close the mailboxes of the removed ones.
 func (t *staticTable) expand(name *staticEndpoint, host *localHost, fx *Effects) (added, removed []*staticEndpoint) {
 	wanted := name.addrEndpoints()
 	if len(wanted) > maxNameAddrs {

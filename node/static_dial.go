@@ -144,7 +144,7 @@ func (e *Engine) adoptStatic(now mono.Time, p *peer, fx *Effects) bool {
 	if p.mailbox != nil || p.session == sessionClosed {
 		return false
 	}
-	s := e.statics.mailboxFor(p)
+	s := e.statics.endpointFor(p)
 	if s != nil {
 		e.takeStaticMailbox(now, p, s, fx)
 	}

@@ -33,3 +33,33 @@ func TestStalePortsAreForgotten(t *testing.T) {
 		}
 	}
 }
+
+func TestRemovingAPeerForgetsStalePorts(t *testing.T) {
+	c := newCrowdAround(t, Config{})
+	const visitors = 2 * maxStalePorts
+	for range visitors {
+		in := c.enter(honestUser, zre.Hello{})
+		c.step(&Read{Link: in.Link, Msgs: []zre.Msg{{Kind: zre.KindGoodbye, Seq: 2}}})
+	}
+	if n := len(c.e.ports); n > maxStalePorts {
+		t.Errorf("%d ports are kept after %d peers have left, want at most %d", n, visitors, maxStalePorts)
+	}
+}
+
+// A missing entry would let this node dial an address that it already has a connection to.
+func TestPruningKeepsThePortsOfAllConnections(t *testing.T) {
+	p := directPeer(1) // connected to port 7, which is not among its endpoints
+	p.replacement = &mailbox{endpoints: []zre.Endpoint{{Host: "10.0.0.1", Port: 8}}}
+	static := &staticEndpoint{mailbox: &mailbox{endpoints: []zre.Endpoint{{Host: "10.0.0.2", Port: 9}}}}
+	other := zre.ID{7}
+	ports := portIndex{}
+	for port := range uint16(1000) {
+		ports.note(10_000+port, other)
+	}
+	ports.prune([]*peer{p}, staticTable{static})
+	for port, user := range map[uint16]string{7: "an open mailbox", 8: "a replacement", 9: "a static endpoint"} {
+		if ports.free(port, other) {
+			t.Errorf("the port of %s is forgotten", user)
+		}
+	}
+}

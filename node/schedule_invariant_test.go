@@ -1,0 +1,27 @@
+package node
+
+import (
+	"fmt"
+
+	"github.com/zyremesh/go-zyre/internal/mono"
+)
+
+// checkSchedule checks that no deadline of a peer can pass without a tick that checks that peer.
+func checkSchedule(e *Engine, now mono.Time) error {
+	if e.stopping {
+		return nil
+	}
+	for _, p := range e.peers.sorted {
+		at := e.deadline(p)
+		isPingNext := at == p.pingDue(e.timing()) // tickPeers finds a silent peer without nextCheck
+		switch nextCheck := p.deadlines.nextCheck; {
+		case nextCheck > at && !isPingNext:
+			return fmt.Errorf("%s is due at %s, but ticks skip it until %s", short(p.id), at, nextCheck)
+		case nextCheck > longAgo && !p.isIdle():
+			return fmt.Errorf("%s is not idle, but ticks skip it until %s", short(p.id), nextCheck)
+		case e.ticks.minGap == 0 && at > now && e.Next() > at:
+			return fmt.Errorf("%s is due at %s, but the next tick is at %s", short(p.id), at, e.Next())
+		}
+	}
+	return nil
+}

@@ -102,3 +102,34 @@ func TestElectionsReportAVoteForAnInvalidID(t *testing.T) {
 		t.Errorf("the notes are %v", out.notes)
 	}
 }
+
+func TestElectionsForgetAGroupWhoseLastContenderHasLeft(t *testing.T) {
+	p := memberOfG(0x40, true)
+	p.profile.groups = []string{"G", "H"}
+	es := electionsIn(p)
+	es.heardVote(0, p, voteMsg(zre.KindElect, "H", p.id), false)
+	if es.get("H") == nil {
+		t.Fatal("a candidacy starts no election")
+	}
+	es.memberLeft(p, "H")
+	es.review(1)
+	if es.get("H") != nil {
+		t.Error("the empty election still counts toward maxElections")
+	}
+}
+
+func TestElectionsChargeAWaveAndWakeForItsTimeout(t *testing.T) {
+	low := memberOfG(0x40, false)
+	es := electionsIn(low, memberOfG(0x60, false))
+	es.review(0)
+	vote := voteMsg(zre.KindElect, "G", low.id)
+	es.tick(es.heardVote(0, low, vote, false).wakeAt) // no change of leader is pending after this
+
+	out := es.heardVote(settled, low, vote, false)
+	if want := settled.Add(waveTimeout); out.wakeAt != want {
+		t.Errorf("the next tick is due at %s, want %s", out.wakeAt, want)
+	}
+	if out.visits != 3 {
+		t.Errorf("the vote is charged %d visits, want one for each of 2 members and 1 election", out.visits)
+	}
+}

@@ -58,3 +58,33 @@ func TestHintLoadLimitsOnlyTheDialsOfUnconfirmedPeers(t *testing.T) {
 		t.Error("a peer that has sent HELLO must wait for hints")
 	}
 }
+
+func TestHintLoadCountsTheDialsInProgressAtEachInstant(t *testing.T) {
+	h := newHintLoad(&Config{})
+	peers := hintedPeers(maxHintDials + 1)
+	waiting := peers[maxHintDials]
+	for _, p := range peers[:maxHintDials] {
+		p.mailbox = &mailbox{}
+	}
+	if h.mayDial(1, waiting, peers) {
+		t.Error("dials that have started earlier do not count")
+	}
+	peers[0].mailbox.open = true
+	if !h.mayDial(2, waiting, peers) {
+		t.Error("a dial that has connected still counts")
+	}
+}
+
+func TestHintLoadRetriesSlowlyOnlyWhileThereAreManyHints(t *testing.T) {
+	h := newHintLoad(&Config{})
+	peers := hintedPeers(manyHints + 1)
+	p := peers[0]
+	h.mayDial(0, p, peers)
+	if at := h.retryAt(0, p); at <= mono.Time(manyHintsBackoff-hintDialDelay) {
+		t.Errorf("among many hints, the retry is already at %s", at)
+	}
+	h.mayDial(1, p, peers[:manyHints])
+	if at := h.retryAt(0, p); at != mono.Time(p.dial.backoff) {
+		t.Errorf("among fewer hints, the retry is at %s, want %s", at, p.dial.backoff)
+	}
+}

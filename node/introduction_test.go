@@ -42,6 +42,16 @@ func TestIntroductionIndexKeepsAPeerUntilItsLastRelayWithdrawsIt(t *testing.T) {
 	if x.contains(id) {
 		t.Error("the introduction outlasts its relay")
 	}
+	if x.count != 0 {
+		t.Errorf("%d introductions still count toward maxIntroductions", x.count)
+	}
+	if slices.Contains(x.relays, relays[1]) {
+		t.Error("a relay that has exited is kept")
+	}
+	x.add(relays[1], introduction{id: zre.ID{11}}, true)
+	if x.contains(id) {
+		t.Error("the introduction returns with the relay's next session")
+	}
 }
 
 func TestIntroductionIndexPrefersRelaysThatAnswerAndHaveDifferentOwners(t *testing.T) {

@@ -139,3 +139,13 @@ func TestTicksAreBatchedInACrowd(t *testing.T) {
 		}
 	}
 }
+
+// A tick in a large mesh is cheap only because it skips most peers.
+func TestTicksSkipAnIdlePeerUntilItsDeadline(t *testing.T) {
+	s := losslessScript(t)
+	s.outputOf(t, "run 2s")
+	p := s.e.peers.get(losslessPeer)
+	if got, want := p.deadlines.nextCheck, s.e.deadline(p); got != want {
+		t.Errorf("the next check is at %s, want %s", got, want)
+	}
+}

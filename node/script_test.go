@@ -182,7 +182,7 @@ func (s *script) effects(prefix string) string {
 		s.dialled = s.fx.Dials[i].Link
 	}
 	var b strings.Builder
-	if err := checkSchedule(s.e, s.now); err != nil {
+	if err := checkState(s.e, s.now); err != nil {
 		fmt.Fprintln(&b, "broken invariant:", err)
 	}
 	for line := range strings.Lines(s.fx.String()) {

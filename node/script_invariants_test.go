@@ -1,16 +1,22 @@
 package node
 
 import (
+	"errors"
 	"fmt"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
+// checkState checks the invariants that must hold after each input of a script.
+func checkState(e *Engine, now mono.Time) error {
+	if e.stopping {
+		return nil // a stopped engine is not reused
+	}
+	return errors.Join(checkSchedule(e, now), checkCharges(e))
+}
+
 // checkSchedule checks that no deadline of a peer can pass without a tick that checks that peer.
 func checkSchedule(e *Engine, now mono.Time) error {
-	if e.stopping {
-		return nil
-	}
 	for _, p := range e.peers.sorted {
 		at := e.deadline(p)
 		isPingNext := at == p.pingDue(e.timing()) // tickPeers finds a silent peer without nextCheck

@@ -144,7 +144,11 @@ func (g *group) dir(name string) *groupDir {
 func (g *group) openDirOf(files directory, name string) (dir *groupDir, created int, err error) {
 	dir = g.dirs[path.Dir(name)]
 	if dir != nil && dir.file != nil {
-		return dir, 0, nil
+		if dir.hasItsName(files) {
+			return dir, 0, nil
+		}
+		// It may be outside the store by now, but it contains earlier files of the group.
+		dir.flush(files)
 	}
 	changed, err := files.makeDirs(name)
 	for _, parent := range changed {
@@ -158,13 +162,23 @@ func (g *group) openDirOf(files directory, name string) (dir *groupDir, created 
 	return dir, len(changed), nil
 }
 
+// hasItsName reports whether the open directory has not been moved or removed.
+func (d *groupDir) hasItsName(files directory) bool {
+	opened, err := d.file.Stat()
+	if err != nil {
+		return false
+	}
+	named, err := files.lstat(d.name)
+	return err == nil && os.SameFile(opened, named)
+}
+
 // flushDirs flushes and closes the directories, and fails the files that depend on a failed flush.
 func (g *group) flushDirs(files directory) {
 	var dirs []*groupDir
 	for _, dir := range g.dirs {
 		dirs = append(dirs, dir)
 	}
-	flushEach(dirs, func(dir *groupDir) { dir.err = dir.flush(files) })
+	flushEach(dirs, func(dir *groupDir) { dir.flush(files) })
 	for _, dir := range dirs {
 		if dir.err == nil {
 			continue
@@ -177,14 +191,14 @@ func (g *group) flushDirs(files directory) {
 	}
 }
 
-func (d *groupDir) flush(files directory) error {
+// flush flushes and closes the directory, and adds any error to d.err.
+func (d *groupDir) flush(files directory) {
 	if d.file != nil {
-		return errors.Join(disk.Flush(d.file), d.file.Close())
+		d.err = errors.Join(d.err, disk.Flush(d.file), d.file.Close())
+		d.file = nil
+	} else if err := files.sync(d.name); !errors.Is(err, fs.ErrNotExist) {
+		d.err = errors.Join(d.err, err)
 	}
-	if err := files.sync(d.name); !errors.Is(err, fs.ErrNotExist) {
-		return err
-	}
-	return nil
 }
 
 // leadsTo reports whether a file may be lost unless the directory is flushed.

@@ -132,25 +132,61 @@ type Partial interface {
 func (s *Receipts) Commit(ctx context.Context, p Partial, is engine.Entry, sender string,
 	check func(next engine.SHA256) (present engine.SHA256, err error),
 ) (engine.Entry, error) {
-	var before, after Receipt // both remain zero if check rejects the file
+	var c *commit // remains nil if check rejects the file
 	guard := func(next engine.SHA256) error {
 		present, err := check(next)
 		if err != nil {
 			return err
 		}
-		before = s.Get(is.Path)
-		after = Receipt{Name: is.Path, Sender: sender, SHA256: next.String()}
-		during := after
+		c = &commit{during: Receipt{Name: is.Path, Sender: sender, SHA256: next.String()}}
 		if !present.IsZero() {
-			during.Before = present.String()
+			c.during.Before = present.String()
 		}
-		return notSaved(s.log.Put(during)) // the store flushes it: see ReceiptsFrom
+		return s.begin(c)
 	}
 	ctx = context.WithValue(ctx, receiptsKey{}, s)
 	got, err := p.Commit(With(ctx, guard), is)
-	if err != nil && got.Path == "" {
-		return engine.Entry{}, errors.Join(err, s.Put(before))
+	isStored := err == nil || got.Path != ""
+	if c == nil {
+		return got, err
 	}
-	_ = s.log.Put(after) // needs no flush: the receipt that the guard stored covers the file too
+	mustFlush, endErr := s.end(c, isStored)
+	if mustFlush {
+		err = errors.Join(err, cmp.Or(notSaved(endErr), s.Flush()))
+	}
 	return got, err
+}
+
+// A commit is a change of a receipt that waits for its file to get its name.
+type commit struct {
+	before Receipt
+	during Receipt // covers both the old and the new content
+}
+
+// begin stores c.during. The store flushes it: see ReceiptsFrom.
+func (s *Receipts) begin(c *commit) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	c.before = s.Get(c.during.Name)
+	s.commits[c.during.Name] = c
+	return notSaved(s.log.Put(c.during))
+}
+
+// end stores the final receipt, unless the commit of a later version has begun. mustFlush is false if the
+// receipt that the store has flushed still covers the file, so that an error does no harm.
+func (s *Receipts) end(c *commit, isStored bool) (mustFlush bool, err error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	name := c.during.Name
+	if s.commits[name] != c {
+		return false, nil
+	}
+	delete(s.commits, name)
+	if !isStored {
+		return true, s.log.Put(c.before)
+	}
+	wasReplaced := s.Get(name) != c.during // for example, by the deletion of the old version
+	after := c.during
+	after.Before = ""
+	return wasReplaced, s.log.Put(after)
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"sync"
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
@@ -47,6 +48,9 @@ type Receipts struct {
 	log    *appendfile.Log[Receipt]
 	root   *os.Root // the directory; log owns it
 	finder *Finder
+
+	mu      sync.Mutex
+	commits map[string]*commit // guarded by mu; the latest commit in progress for each name
 }
 
 // Open reads the receipts file with the given name in dir, or creates it.
@@ -64,7 +68,7 @@ func Open(dir, name string, first map[string]engine.SHA256) (*Receipts, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Receipts{log: log, root: log.Root(), finder: NewFinder(log.Root())}, nil
+	return &Receipts{log: log, root: log.Root(), finder: NewFinder(log.Root()), commits: map[string]*commit{}}, nil
 }
 
 // Root returns the directory. Close closes it.

@@ -80,6 +80,7 @@ type killWorld struct {
 	history        map[string]bool // name and digest of every published file
 	published      int64           // bytes
 	round          int
+	sendDelay      time.Duration // how long after an edit the transfer can begin
 }
 
 func newKillWorld(t *testing.T) *killWorld {

@@ -26,6 +26,7 @@ func TestTrackSurvivesKills(t *testing.T) {
 func TestPublishSurvivesKills(t *testing.T) {
 	long.Only(t)
 	w := newKillWorld(t)
+	w.sendDelay = time.Second       // publish --stay waits until a changed file is stable
 	t.Setenv("TMPDIR", t.TempDir()) // killed publishers leave files there
 	port := clitest.Port(t)
 	roles := [][]string{clitest.OnLoopback(port, "receive", w.inbox, "--json", "--name", "r", "--log-level", "off")}
@@ -75,7 +76,7 @@ func (w *killWorld) survives(kills int, edit func(), roles [][]string) {
 // awaitArrival waits until the inbox has grown by this many bytes. It gives up after a few seconds,
 // because there may be less to send.
 func (w *killWorld) awaitArrival(bytes int64) {
-	timer := time.NewTimer(time.Duration(w.rng.IntN(4000)) * time.Millisecond)
+	timer := time.NewTimer(w.sendDelay + time.Duration(w.rng.IntN(4000))*time.Millisecond)
 	defer timer.Stop()
 	tick := time.NewTicker(10 * time.Millisecond)
 	defer tick.Stop()

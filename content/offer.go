@@ -45,8 +45,8 @@ type offeredDir struct {
 // Options.Unlisted to keep the file from being announced to other peers.
 //
 // An offer is valid only until Close, because it refers to this Content's server. Do not store it, for
-// example in a letter that may be delivered after a restart: Take would wait for that server without
-// reporting an error. After a restart, publish the file again, and send a new offer.
+// example in a letter that may be delivered after a restart: Take would wait for that server until its
+// context ends or the peer leaves. After a restart, publish the file again, and send a new offer.
 func (c *Content) Offer(ctx context.Context, name string) ([]byte, error) {
 	return c.offer(ctx, name, nil)
 }

@@ -65,7 +65,12 @@ export const isPhone = (page) => page.viewportSize().width === phone.viewport.wi
 export const button = (page, name) => page.getByRole("button", { name });
 export const field = (page) => page.getByRole("textbox", { name: "Message" });
 export const row = (page, text) => page.locator(".row:not(.unsent)", { hasText: text });
-export const sees = (page, text) => row(page, text).waitFor();
+
+// sees waits for a message. The sender's page can show it before it has removed its unsent copy.
+export async function sees(page, text) {
+  await row(page, text).waitFor();
+  await page.locator(".unsent", { hasText: text }).first().waitFor({ state: "detached" });
+}
 
 export async function join(page, name) {
   await page.getByLabel("Your name").fill(name);

@@ -93,14 +93,16 @@ func (m *Mesh) release(ctx context.Context) error {
 
 // attach connects the Mesh to its node.
 func (m *Mesh) attach() (*Mesh, error) {
-	for prefix, f := range map[string]func(*zyre.Event){engine.Magic + " ": m.receive, mapMagic + " ": m.receiveMap} {
-		stop, err := m.node.Handle(prefix, f)
-		if err != nil {
-			m.detach()
-			return nil, cmp.Or(m.checkNode(), err) // The Mesh of a closed node keeps its prefixes.
-		}
+	stop, err := hooks.Of(m.node).HandleAll(engine.Magic+" ", m.receive)
+	if err == nil {
 		m.stop = append(m.stop, stop)
+		stop, err = m.node.Handle(mapMagic+" ", m.receiveMap)
 	}
+	if err != nil {
+		m.detach()
+		return nil, cmp.Or(m.checkNode(), err) // The Mesh of a closed node keeps its prefixes.
+	}
+	m.stop = append(m.stop, stop)
 	m.stop = append(m.stop, m.node.Observe(zyre.Observer{Event: m.event, Present: true}), m.guard.OnChange(m.rulesChanged))
 	// A node that is already closed sends no Stop to the observer.
 	if err := m.checkNode(); err != nil {

@@ -14,7 +14,8 @@ import (
 type layer struct {
 	prefix  string
 	take    func(*Event)
-	stopped atomic.Bool // set by stop, which cannot change the list if a callback calls it
+	takeAll func([]Event) // set instead of take by a layer that handles consecutive messages together
+	stopped atomic.Bool   // set by stop, which cannot change the list if a callback calls it
 }
 
 // layerList has the layers of a node. It is never changed, so that it can be read without
@@ -33,9 +34,19 @@ type layerList []*layer
 // After stop returns, f is not called again. stop may be called more than once, and from f. Handle
 // returns an error if prefix is empty, or if it overlaps with a prefix that is already handled.
 func (n *Node) Handle(prefix string, f func(ev *Event)) (stop func(), err error) {
+	return n.addLayer(&layer{prefix: prefix, take: f})
+}
+
+// handleAll implements hooks.Node.HandleAll.
+func (n *Node) handleAll(prefix string, f func([]Event)) (stop func(), err error) {
+	return n.addLayer(&layer{prefix: prefix, takeAll: f})
+}
+
+func (n *Node) addLayer(mine *layer) (stop func(), err error) {
 	if n.mu.Reentered() {
 		return nil, ErrInCallback
 	}
+	prefix := mine.prefix
 	if prefix == "" {
 		return nil, errors.New("zyre: Handle needs a prefix of at least one byte")
 	}
@@ -47,10 +58,32 @@ func (n *Node) Handle(prefix string, f func(ev *Event)) (stop func(), err error)
 			return nil, fmt.Errorf("zyre: cannot handle messages that begin with %q: another layer handles %q", prefix, l.prefix)
 		}
 	}
-	mine := &layer{prefix: prefix, take: f}
 	all = append(all, mine)
 	n.layers.Store(&all)
 	return func() { n.removeLayer(mine) }, nil
+}
+
+// pass gives a layer the first of events, which is its message, and possibly those that follow. It
+// returns their number. The caller must hold mu, and have notified the observers of the first.
+func (n *Node) pass(l *layer, events []Event) int {
+	if l.takeAll == nil {
+		taken := events[0]
+		n.mu.Call(func() { l.take(&taken) })
+		return 1
+	}
+	count := 1
+	for count < len(events) && len(events[count].Frames) > 0 && l.matches(events[count].Frames[0]) {
+		n.notifyEvent(&events[count])
+		count++
+	}
+	n.mu.Call(func() { l.takeAll(events[:count]) })
+	return count
+}
+
+// matches reports whether the first frame of a message begins with the layer's prefix.
+func (l *layer) matches(first []byte) bool {
+	n := len(l.prefix)
+	return len(first) >= n && string(first[:n]) == l.prefix
 }
 
 // activeLayers returns a new list of the layers that were not stopped.
@@ -88,7 +121,7 @@ func (all *layerList) of(content [][]byte) *layer {
 // ofFrame returns the layer that handles a message with this first frame, or nil.
 func (all *layerList) ofFrame(first []byte) *layer {
 	for _, l := range *all {
-		if n := len(l.prefix); len(first) >= n && string(first[:n]) == l.prefix && !l.stopped.Load() {
+		if l.matches(first) && !l.stopped.Load() {
 			return l
 		}
 	}

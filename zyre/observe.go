@@ -130,19 +130,19 @@ func (n *Node) pruneObservers() {
 func (n *Node) dispatch(events []Event) []Event {
 	layers := n.layers.Load()
 	left := 0
-	for i := range events {
+	for i := 0; i < len(events); {
 		ev := &events[i]
 		n.auth.trackPeer(ev)
 		n.notifyEvent(ev)
 		if l := layers.of(ev.Frames); l != nil {
-			taken := *ev
-			n.mu.Call(func() { l.take(&taken) })
+			i += n.pass(l, events[i:])
 			continue
 		}
 		if left < i {
 			events[left] = *ev
 		}
 		left++
+		i++
 	}
 	return events[:left]
 }

@@ -47,6 +47,9 @@ type Node struct {
 	// OnStall sets the function that receives the node's stalls, or removes it if f is nil. The node calls it
 	// while it holds its lock.
 	OnStall func(f func(node.Stall))
+	// HandleAll is like Node.Handle, but passes consecutive messages that arrived together in one call.
+	// f may keep their frames, but not the events.
+	HandleAll func(prefix string, f func([]node.Event)) (stop func(), err error)
 	// Withdraw stops retaining the value of a topic. Unlike a clear, it sends nothing to the subscribers
 	// that already have the value.
 	Withdraw func(topic string)

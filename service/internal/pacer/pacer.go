@@ -114,6 +114,11 @@ func (e *Pacer) Effects() Effects {
 	return fx
 }
 
+// HasEffects reports whether Effects would return any action.
+func (e *Pacer) HasEffects() bool {
+	return len(e.fx.Replies)+len(e.fx.Wake)+len(e.fx.Failures) > 0 || e.fx.Synced
+}
+
 // Entered adds a peer. The peers of one owner share one part of the memory.
 func (e *Pacer) Entered(id zre.ID, owner fairshare.Owner) {
 	e.Exited(id)

@@ -58,14 +58,13 @@ func (x *execution) run() ([]byte, *Failure) {
 func (x *execution) finish(body []byte, failure *Failure) {
 	m := x.mesh
 	answers := m.engine.Finish(m.clock.Now(), x.engineRun, body, failure)
-	m.perform()
 	for _, a := range answers {
 		x.service.callers[a.Peer()] = true
 		o := m.outboxOf(a.Peer())
 		var lead, put bool
 		if a.Short(maxBatchedSize) && a.Peer() != m.node.ID() {
 			msg, _, _ := a.Next()
-			lead, put = o.put(engine.Message{Peer: a.Peer(), Data: msg}, maxBatched)
+			lead, put = m.put(o, engine.Message{Peer: a.Peer(), Data: msg}, maxBatched)
 		}
 		if !put {
 			go m.answer(a)
@@ -77,14 +76,14 @@ func (x *execution) finish(body []byte, failure *Failure) {
 			x.engineRun = nil
 			m.engine.Recycle(a)
 		}
-		hasMoreWork := len(m.begun) > 0 || len(answers) > 1
 		switch {
-		case lead && hasMoreWork:
+		case lead && len(answers) > 1: // A caller that does not read must not delay the others.
 			go m.flushInBackground(o)
 		case lead:
 			m.flush(m.sending, o)
 		}
 	}
+	m.perform()
 }
 
 // line implements Request.Line.

@@ -2,7 +2,6 @@ package service
 
 import (
 	"context"
-	"runtime"
 	"slices"
 	"time"
 
@@ -20,9 +19,6 @@ const (
 	// maxReplies is the queue limit including replies, whose senders cannot block. Each call of a
 	// peer has at most one.
 	maxReplies = 1 << 17
-	// retryBatchingAfter is the number of unbatched messages after which a sender tries batching again. For a
-	// single caller, trying costs more than the write that it might save.
-	retryBatchingAfter = 16
 )
 
 // outbox batches the short messages that goroutines send to one peer concurrently, because a
@@ -32,24 +28,26 @@ type outbox struct {
 	batched   []engine.Message
 	waiters   []chan struct{}  // closed when the messages queued so far have been passed to the node
 	hasAnswer bool             // the last message of a response was queued since the outbox was idle
-	busy      bool             // a goroutine is sending, and owns the fields below
-	unbatched int              // messages in a row that were sent without others
+	busy      bool             // it is held, or a goroutine is sending and owns the last three fields
+	heldUntil uint64           // the value of batching.resumed at which it is flushed; 0 unless it is held
 	spare     []engine.Message // memory for the next batch
 	frames    [][]byte         // the messages that are being sent
 	batch     [][][]byte       // the same frames, one per message
 }
 
-// put adds a message. If lead is true, the caller has to flush the outbox. If ok is false,
-// the outbox has limit messages already.
-func (o *outbox) put(msg engine.Message, limit int) (lead, ok bool) {
+func (o *outbox) isHeld() bool { return o.heldUntil != 0 }
+
+// put adds a message to o. If lead is true, the caller has to flush the outbox. If ok is false,
+// the outbox has limit messages already. The caller must hold mu.
+func (m *Mesh) put(o *outbox, msg engine.Message, limit int) (lead, ok bool) {
 	if len(o.batched) >= limit {
 		return false, false
 	}
 	o.batched = append(o.batched, msg)
 	o.hasAnswer = o.hasAnswer || endsCall(msg.Data)
-	lead = !o.busy
+	isBeingFlushed := o.busy && !o.isHeld()
 	o.busy = true
-	return lead, true
+	return !isBeingFlushed && !m.batching.hold(o), true
 }
 
 // endsCall reports whether a message, which this node has encoded, is the last one of a response.
@@ -73,7 +71,7 @@ func (m *Mesh) send(ctx context.Context, msg engine.Message) error {
 	}
 	if len(msg.Data) <= maxBatchedSize {
 		o := m.outboxOf(msg.Peer)
-		if lead, ok := o.put(msg, maxBatched); ok {
+		if lead, ok := m.put(o, msg, maxBatched); ok {
 			if lead {
 				m.flush(ctx, o)
 			}
@@ -93,7 +91,7 @@ func (m *Mesh) reply(msg engine.Message) {
 		return
 	}
 	o := m.outboxOf(msg.Peer)
-	lead, ok := o.put(msg, maxReplies)
+	lead, ok := m.put(o, msg, maxReplies)
 	if lead {
 		go m.flushInBackground(o)
 	}
@@ -108,20 +106,11 @@ func (m *Mesh) reply(msg engine.Message) {
 // flush sends the queued messages. Messages that are queued in the meantime are left to another goroutine.
 // The caller must hold mu, which flush releases temporarily.
 func (m *Mesh) flush(ctx context.Context, o *outbox) {
-	if o.unbatched%retryBatchingAfter == 0 {
-		m.mu.Unlock()
-		runtime.Gosched() // goroutines that are ready may have something to send too
-		m.mu.Lock()
-	}
 	batched := o.batched
 	waiters := o.waiters
 	o.batched = o.spare
 	o.waiters = nil
 	m.mu.Unlock()
-	o.unbatched++
-	if len(batched) > 1 {
-		o.unbatched = 0
-	}
 	o.frames = slices.Grow(o.frames, len(batched))
 	o.batch = o.batch[:0]
 	for _, msg := range batched {
@@ -157,7 +146,7 @@ func (m *Mesh) flush(ctx context.Context, o *outbox) {
 	}
 	o.busy = len(o.batched)+len(o.waiters) > 0
 	o.hasAnswer = o.hasAnswer && o.busy
-	if o.busy {
+	if o.busy && !m.batching.hold(o) {
 		go m.flushInBackground(o)
 	}
 }

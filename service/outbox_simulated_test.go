@@ -62,7 +62,7 @@ func TestAMessageThatIsQueuedAgainKeepsItsBuffer(t *testing.T) {
 		o := m.outboxOf(zyre.ID{1})
 		msg := firstMessage(t, m, o.peer, "to bob")
 		want := string(msg.Data)
-		o.put(msg, maxBatched)
+		m.put(o, msg, maxBatched)
 		flushAndGiveUp(m, o)
 		firstMessage(t, m, o.peer, "to eve")
 		if len(o.batched) != 1 {
@@ -79,7 +79,7 @@ func TestAWaiterIsWokenByTheFlushAfterOneThatGaveUp(t *testing.T) {
 	withLoneMesh(t, func(t *testing.T, m *Mesh) {
 		m.mu.Lock()
 		o := m.outboxOf(zyre.ID{1})
-		o.put(firstMessage(t, m, o.peer, ""), maxBatched)
+		m.put(o, firstMessage(t, m, o.peer, ""), maxBatched)
 		m.mu.Unlock()
 		flushed := make(chan bool, 1)
 		go func() { flushed <- m.flushed(t.Context(), func(*outbox) bool { return true }) }()

@@ -1,12 +1,38 @@
 package service
 
+import "context"
+
 // maxSpareWakers limits how many wakers a Mesh keeps for later calls.
 const maxSpareWakers = 64
 
 // A waker wakes the goroutine of one call.
 type waker struct {
-	wake  chan struct{} // signaled when the call's state may have changed, or the Mesh has ended
-	index int           // its place in wakers.all
+	wake     chan struct{} // signaled when the call's state may have changed, or the Mesh has ended
+	index    int           // its place in wakers.all
+	isAsleep bool          // its goroutine is in Mesh.await, and signal has not been called since
+}
+
+// signal wakes the goroutine, and reports whether that has made it ready to run.
+func (w *waker) signal() bool {
+	signal(w.wake)
+	wasAsleep := w.isAsleep
+	w.isAsleep = false
+	return wasAsleep
+}
+
+// wait blocks until the waker is signaled, or ctx is done.
+func (w *waker) wait(ctx context.Context) error {
+	done := ctx.Done()
+	if done == nil {
+		<-w.wake // This costs much less than a select.
+		return nil
+	}
+	select {
+	case <-w.wake:
+		return nil
+	case <-done:
+		return ctx.Err()
+	}
 }
 
 // wakers tracks the calls of this node. Mesh.end wakes each of them, which costs less than if all calls

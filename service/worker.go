@@ -58,6 +58,7 @@ func (m *Mesh) work() {
 		m.starting = false
 		for len(m.begun) > 0 {
 			x := m.takeBegun()
+			m.noteResumed()
 			m.startWorker()
 			self.running = x
 			body, failure := x.run()

@@ -20,13 +20,17 @@ func IsService(s string) bool {
 }
 
 func validPart(s string) bool {
-	return len(s) >= 1 && len(s) <= 64 && strings.IndexFunc(s, func(r rune) bool {
+	if len(s) < 1 || len(s) > 64 {
+		return false
+	}
+	for _, c := range []byte(s) {
 		switch {
-		case '0' <= r && r <= '9', 'A' <= r && r <= 'Z', 'a' <= r && r <= 'z':
+		case 'a' <= c && c <= 'z', 'A' <= c && c <= 'Z', '0' <= c && c <= '9', c == '-', c == '_':
+		default:
 			return false
 		}
-		return r != '-' && r != '_'
-	}) < 0
+	}
+	return true
 }
 
 // CheckLease returns an error if name is not a valid lease name.

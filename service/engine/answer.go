@@ -56,8 +56,6 @@ func (e *Engine) newAnswer(now mono.Time, p *peer, id string, r *Run, m *wire.Me
 	p.answers[id] = a
 	r.answers = append(r.answers, a)
 	r.Offer.addAnswer(a)
-	r.Offer.callers[p.id]++
-	r.Offer.shares.answers.Add(p.origin, 1)
 	return a
 }
 
@@ -180,7 +178,7 @@ func (e *Engine) drop(a *Answer) {
 	}
 	a.closed = true
 	e.timers.set(&a.timer, mono.Never)
-	if a.peer.answers[a.id] == a {
+	if !a.callerGone {
 		delete(a.peer.answers, a.id)
 	}
 	r := a.run
@@ -188,12 +186,6 @@ func (e *Engine) drop(a *Answer) {
 	e.fx.Served = append(e.fx.Served, served.Call{Name: r.Name, Arrived: a.arrived, Err: a.outcome})
 	r.answers = slices.DeleteFunc(r.answers, func(other *Answer) bool { return other == a })
 	o.removeAnswer(a)
-	o.shares.answers.Add(a.peer.origin, -1)
-	if left := o.callers[a.peer.id] - 1; left > 0 {
-		o.callers[a.peer.id] = left
-	} else {
-		delete(o.callers, a.peer.id)
-	}
 	e.fx.Wake = append(e.fx.Wake, a)
 	switch {
 	case len(r.answers) > 0:

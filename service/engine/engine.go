@@ -93,6 +93,7 @@ type Engine struct {
 	calls      uint64      // number of calls so far
 	scratch    []*instance // memory for usable
 	spare      spare
+	lastPeer   *peer  // the result of the last lookup in peers, which the next one usually repeats
 	lastName   string // the name in the last incoming CALL
 
 	growsCredit bool // the application has set no limit on credit
@@ -221,8 +222,17 @@ func ServiceOf(group string) (string, bool) {
 // Split separates a full name into service and endpoint, and reports whether the name is valid.
 func Split(name string) (service, endpoint string, ok bool) { return naming.Split(name) }
 
+// knownPeer returns the state of a peer, or nil if there is none.
+func (e *Engine) knownPeer(id zre.ID) *peer {
+	if e.lastPeer == nil || e.lastPeer.id != id {
+		e.lastPeer = e.peers[id]
+	}
+	return e.lastPeer
+}
+
+// peer returns the state of a peer, which it creates if necessary.
 func (e *Engine) peer(id zre.ID) *peer {
-	p := e.peers[id]
+	p := e.knownPeer(id)
 	if p == nil {
 		p = &peer{id: id, key: e.keyOf(id), origin: e.owners[id], answers: map[string]*Answer{}, calls: map[string]*Call{}}
 		e.peers[id] = p
@@ -247,6 +257,7 @@ func (e *Engine) Exited(now mono.Time, id zre.ID) {
 		e.instanceExited(now, c)
 	}
 	delete(e.peers, id)
+	e.lastPeer = nil
 }
 
 // sorted returns the values of a map in the order of by.
@@ -287,7 +298,7 @@ func (e *Engine) Receive(now mono.Time, from zre.ID, data []byte) {
 
 // callAt returns the attempt with that ID that is in flight to an instance, or nil.
 func (e *Engine) callAt(instance zre.ID, id []byte) *Call {
-	if p := e.peers[instance]; p != nil {
+	if p := e.knownPeer(instance); p != nil {
 		return p.calls[string(id)]
 	}
 	return nil
@@ -327,7 +338,7 @@ func (e *Engine) Idle() bool {
 		}
 	}
 	for _, o := range e.offers { // in any order
-		if o.running+len(o.queue)+len(o.answers)+len(o.callers) > 0 || o.shares.answers.Total() != 0 {
+		if o.running+len(o.queue)+len(o.answers)+len(o.shares.callers) > 0 || o.shares.answers.Total() != 0 {
 			return false
 		}
 	}

@@ -23,7 +23,6 @@ type Offer struct {
 	running  int
 	queue    []*Run    // runs that wait to begin
 	answers  []*Answer // answers that are not yet sent, in any order
-	callers  map[zre.ID]int
 	shares   offerShares
 	draining bool
 	drained  bool
@@ -45,7 +44,7 @@ func (e *Engine) Serve(name string, parallel, waiting int) *Offer {
 	if waiting == 0 {
 		waiting = e.cfg.Limits.Waiting
 	}
-	o := &Offer{Name: name, parallel: parallel, slots: parallel + max(waiting, 0), callers: map[zre.ID]int{}}
+	o := &Offer{Name: name, parallel: parallel, slots: parallel + max(waiting, 0)}
 	o.timer.owner = o
 	e.offers[name] = o
 	return o
@@ -54,6 +53,7 @@ func (e *Engine) Serve(name string, parallel, waiting int) *Offer {
 func (o *Offer) addAnswer(a *Answer) {
 	a.index = len(o.answers)
 	o.answers = append(o.answers, a)
+	o.shares.countAnswer(a.peer, 1)
 }
 
 func (o *Offer) removeAnswer(a *Answer) {
@@ -62,6 +62,7 @@ func (o *Offer) removeAnswer(a *Answer) {
 	o.answers[a.index] = o.answers[last]
 	o.answers[last] = nil
 	o.answers = o.answers[:last]
+	o.shares.countAnswer(a.peer, -1)
 }
 
 // answersByAge returns a copy of answers, oldest first.

@@ -111,8 +111,8 @@ func (e *Engine) dropDeniedInstance(c *Call) bool {
 // usable returns the instances that may serve a call. The result is valid until the next call.
 func (e *Engine) usable(c *Call, s *service) []*instance {
 	candidates := s.instances
-	if in := s.byID[c.req.To]; in != nil && !c.req.To.IsZero() {
-		candidates = []*instance{in} // Otherwise, a call to each instance would scan them all.
+	if !c.req.To.IsZero() && s.byID[c.req.To] != nil {
+		candidates = []*instance{s.byID[c.req.To]} // Otherwise, a call to each instance would scan them all.
 	} else if e.cfg.Rules == nil && c.req.ToKey.IsZero() {
 		return s.instances
 	}

@@ -36,6 +36,7 @@ type Run struct {
 	holdsSlot bool               // occupies its slot until its response is sent
 	sum       *[sha256.Size]byte // digest of Body; nil without a key
 	answers   []*Answer
+	ready     [1]*Answer // memory for the result of Finish
 	result    []byte
 	failure   *Failure
 	timer     timer // with a key: when the result is forgotten
@@ -85,9 +86,13 @@ func (e *Engine) accept(now mono.Time, from zre.ID, m *wire.Message) error {
 		e.lastName = m.Word(1)
 	}
 	name := e.lastName
-	service, _, ok := Split(name)
-	if !ok {
-		return e.refuse(from, id, &Failure{CodeNoName, "the call does not specify a service"})
+	o := e.offers[name]
+	var service string // needed only if there is no offer
+	if o == nil {
+		var ok bool
+		if service, _, ok = Split(name); !ok {
+			return e.refuse(from, id, &Failure{CodeNoName, "the call does not specify a service"})
+		}
 	}
 	p := e.peer(from)
 	if p.answers[id] != nil {
@@ -96,7 +101,6 @@ func (e *Engine) accept(now mono.Time, from zre.ID, m *wire.Message) error {
 	if f := e.admission(p.key, name, m.Body); f != nil {
 		return e.refuse(from, id, f)
 	}
-	o := e.offers[name]
 	if o != nil && o.running >= o.parallel {
 		e.recordContention(now, o, from)
 	}
@@ -219,7 +223,7 @@ func (e *Engine) Finish(now mono.Time, r *Run, body []byte, failure *Failure) []
 	if r.Key != "" {
 		e.keep(now, r)
 	}
-	answers := slices.Clone(r.answers)
+	answers := append(r.ready[:0], r.answers...)
 	for _, a := range answers {
 		if a.callerGone {
 			e.drop(a)

@@ -11,6 +11,9 @@ const maxRunningBytes = 64 << 20
 
 // offerShares counts what each key or address uses of one offer.
 type offerShares struct {
+	// Answers are counted only from when a limit is near until there are none, which saves most calls
+	// the cost. Until then, callers is nil.
+	callers map[zre.ID]int
 	answers fairshare.Ledger
 
 	// These are counted only if the offer is unguarded.
@@ -28,12 +31,39 @@ func (o *Offer) hasSlotFor(caller *peer) bool {
 	if taken < min(o.parallel, o.slots/4) && !o.Unguarded {
 		return true // No caller can have reached a limit below.
 	}
-	if taken >= o.slots || o.callers[caller.id] >= max(1, o.slots/4) {
+	o.startCounting()
+	if taken >= o.slots || o.shares.callers[caller.id] >= max(1, o.slots/4) {
 		return false
 	}
 	// The callers of a worker are often on one host, and must be able to keep it busy.
 	mayUseAllHandlers := !o.Unguarded && o.shares.answers.Held(caller.origin) < int64(o.parallel)
 	return mayUseAllHandlers || o.shares.answers.Allows(caller.origin, 1, int64(o.slots))
+}
+
+// startCounting counts the answers of each caller and owner, unless that is being done already.
+func (o *Offer) startCounting() {
+	if o.shares.callers != nil || len(o.answers) == 0 {
+		return
+	}
+	o.shares.callers = map[zre.ID]int{}
+	for _, a := range o.answers {
+		o.shares.countAnswer(a.peer, 1)
+	}
+}
+
+// countAnswer records that an answer to a caller is added if n is 1, or removed if n is -1.
+func (s *offerShares) countAnswer(caller *peer, n int) {
+	if s.callers == nil {
+		return
+	}
+	s.answers.Add(caller.origin, int64(n))
+	s.callers[caller.id] += n
+	if s.callers[caller.id] == 0 {
+		delete(s.callers, caller.id)
+	}
+	if len(s.callers) == 0 {
+		s.callers = nil
+	}
 }
 
 // mayStart reports whether a handler is available for an owner's request of size bytes.

@@ -74,7 +74,7 @@ func (c *Content) watchCallbacks(opt Options) Options {
 		}
 	}
 	watched := opt
-	if opt.Notify != nil {
+	if opt.Notify != nil && !hooks.Of(&opt).IsNotifySafe {
 		watched.Notify = func(ev Event) { run("Notify", func() { opt.Notify(ev) }) }
 	}
 	if opt.Accept != nil {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -204,6 +205,7 @@ func (c *Content) connect(p *zyre.Peer, endpoint string, notify func(filemq.Even
 		Endpoint: endpoint, Name: c.node.ID().String(), Notify: notify, Logger: c.log,
 		Curve: c.node.Curve(), Network: c.node.PeerNetwork(p.ID),
 	}
+	hooks.Of(&cfg).IsNotifySafe = true // see watchCallbacks
 	if cfg.Curve != nil {
 		key, err := curve.ParseKey(p.Headers[zre.KeyHeader])
 		if err != nil {

@@ -10,6 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/goroutine"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/loglimit"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/transport/linkdriver"
@@ -23,6 +24,8 @@ type stateMachine interface {
 	Next() mono.Time
 }
 
+type configHooks = hooks.Slot[hooks.FileConfig]
+
 // driver is the state that Server and Client share for driving an engine: a mutex, a timer, and work
 // that is deferred until the mutex is released.
 type driver struct {
@@ -32,6 +35,7 @@ type driver struct {
 	describeEvent func(*Event, engine.Link)
 	notify        func(Event)
 	callbacks     goroutine.Callbacks // tracks the calls of notify
+	isNotifySafe  bool                // callbacks is not needed
 	log           *slog.Logger
 	codec         packing.Codec
 	clock         clock.Clock
@@ -58,7 +62,8 @@ type driver struct {
 	logLimit  loglimit.Limiter[string] // keyed by the text of a note
 }
 
-func (c *driver) init(e stateMachine, notify func(Event), log *slog.Logger) {
+func (c *driver) init(e stateMachine, notify func(Event), log *slog.Logger, opt *hooks.FileConfig) {
+	c.isNotifySafe = opt.IsNotifySafe
 	c.engine = e
 	c.notify = notify
 	c.log = log
@@ -174,7 +179,7 @@ func (c *driver) notifyAll(caller *notifier, events []Event) {
 		caller = &notifier{}
 		defer caller.end()
 	}
-	if caller.leave == nil {
+	if caller.leave == nil && !c.isNotifySafe {
 		caller.leave = c.callbacks.Enter()
 	}
 	for i := range events {

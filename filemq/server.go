@@ -35,7 +35,7 @@ func Serve(ctx context.Context, cfg ServerConfig) (*Server, error) {
 	}
 	s := &Server{cfg: cfg, conns: map[engine.Link]*serverConn{}}
 	s.server = engine.NewServer(engine.ServerConfig{Timeout: cfg.Timeout, Pieces: cfg.Pieces, PiecesFrom: cfg.PiecesFrom, Limits: cfg.Limits})
-	s.init(s.server, cfg.Notify, cfg.Logger)
+	s.init(s.server, cfg.Notify, cfg.Logger, hooks.Of(&cfg))
 	s.driver.perform = s.applyEffects
 	s.describeEvent = s.describe
 	hooks.Of(s).Restrict = s.restrict

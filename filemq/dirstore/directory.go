@@ -201,9 +201,10 @@ func (f directory) isPlainlyAvailable(name string, known func(string) bool) bool
 	if f.finder == nil {
 		return false
 	}
-	for dir := path.Dir(name); dir != "."; dir = path.Dir(dir) {
-		if !known(dir) {
-			return false
+	for i := range len(name) {
+		if name[i] == '/' && !known(name[:i]) {
+			info, ok := f.finder.Direct(name[:i])
+			return ok && info == nil
 		}
 	}
 	info, ok := f.finder.Direct(name)

@@ -150,9 +150,12 @@ func (s *Store) checkDirRoom(dir string) error {
 
 // releaseDir implements hooks.Store.ReleaseDir.
 func (s *Store) releaseDir(ctx context.Context, dir string) {
+	if s.ownedDirs == nil {
+		return
+	}
 	s.names.Lock()
 	defer s.names.Unlock()
-	if s.ownedDirs != nil && s.ownerOf(dir) == disk.OwnerMode(ctx) {
+	if s.ownerOf(dir) == disk.OwnerMode(ctx) {
 		s.removeDir(dir)
 	}
 }

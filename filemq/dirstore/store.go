@@ -28,6 +28,7 @@ type Store struct {
 	rules    nameRules
 	log      *slog.Logger
 	files    directory
+	rootInfo fs.FileInfo     // identifies the directory of files
 	partDir  directory       // partDirName, kept open to avoid looking up its path
 	partFile *os.File        // the same directory, for renameAt; may be nil
 	memory   *memstore.Store // stores received files if there is no directory; otherwise nil
@@ -137,6 +138,11 @@ func openDir(cfg *Config) (files directory, err error) {
 // load opens the store's own files.
 func (s *Store) load() error {
 	var err error
+	if s.files.root != nil {
+		if s.rootInfo, err = s.files.root.Stat("."); err != nil {
+			return err
+		}
+	}
 	s.links, err = openLinks(s.cfg.Links)
 	if err != nil || s.cfg.ReadOnly || s.memory != nil {
 		return err
@@ -241,15 +247,11 @@ func (s *Store) Moved() error {
 	if s.files.root == nil {
 		return nil
 	}
-	have, err := s.files.root.Stat(".")
-	if err != nil {
-		return fmt.Errorf("dirstore: %w", err)
-	}
 	now, err := os.Stat(s.cfg.Dir)
 	switch {
 	case err != nil:
 		return fmt.Errorf("%w: %w", ErrMoved, err)
-	case !os.SameFile(have, now):
+	case !os.SameFile(s.rootInfo, now):
 		return fmt.Errorf("%w: %s is now a different directory", ErrMoved, s.cfg.Dir)
 	}
 	return nil

@@ -55,6 +55,15 @@ type ContentOptions struct {
 	HasGate bool
 	// Preserve makes the inbox apply the senders' permission bits, and create empty directories.
 	Preserve bool
+	// IsNotifySafe declares that Options.Notify neither panics nor calls Close. Guarding against that
+	// takes a goroutine and a stack trace for each event.
+	IsNotifySafe bool
+}
+
+// FileConfig contains the hooks of a filemq.ClientConfig or ServerConfig.
+type FileConfig struct {
+	// IsNotifySafe declares that Notify does not call Close, which saves the cost of detecting that.
+	IsNotifySafe bool
 }
 
 // Dir is a published directory.

@@ -10,6 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -46,6 +47,7 @@ func WithContent(ctx context.Context, node *zyre.Node, opt content.Options, work
 func withContent(ctx context.Context, node *zyre.Node, opt content.Options, work func(context.Context, *content.Content, <-chan content.Event) error) error {
 	t := NewQueue()
 	opt.Notify = t.Notify
+	hooks.Of(&opt).IsNotifySafe = true
 	c, err := content.Attach(node, opt)
 	if err != nil {
 		return err

@@ -96,6 +96,7 @@ func (b *inbox) candidates(ctx context.Context) (st filemq.State, err error) {
 	if f, err := b.Store.Open(ctx, b.offered); err == nil { // otherwise, it has to be sent
 		st.Entries = append(st.Entries, f.Entry())
 		_ = f.Close() // opened read-only
+		hooks.Of(b.Store).AwaitFlushed()
 	}
 	return st, nil
 }

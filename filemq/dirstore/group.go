@@ -90,6 +90,12 @@ func (s *Store) commitInGroup(c *pendingCommit) {
 	g.flushDirs(s.files)
 }
 
+// awaitFlushed implements hooks.Store.AwaitFlushed.
+func (s *Store) awaitFlushed() {
+	s.commits.naming.Lock()
+	defer s.commits.naming.Unlock()
+}
+
 // flushContent flushes the files and their receipts, so that a power cut cannot leave a name with
 // incomplete content, or without a receipt.
 func (g *group) flushContent() {

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"runtime"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/filemq"
@@ -155,4 +156,31 @@ func TestAFailedDirectoryFlushFailsTheFilesThatDependOnIt(t *testing.T) {
 			t.Errorf("%s: got %v", c.entry.Path, c.err)
 		}
 	}
+}
+
+// A second sender of the same content takes the listing as its confirmation.
+func TestAFileIsListedOnlyOnceItsDirectoryIsFlushed(t *testing.T) {
+	s := open(t, scanOnceConfig(t.TempDir()))
+	g := newTestGroup(t, s)
+	g.add(t.Context(), "first", nil)
+	var listing sync.WaitGroup
+	var hasReturned atomic.Bool
+	afterFirstRename := func() error {
+		listing.Go(func() {
+			if _, err := s.Snapshot(t.Context()); err != nil {
+				t.Error(err)
+			}
+			hasReturned.Store(true)
+		})
+		for range 1000 {
+			runtime.Gosched()
+		}
+		if hasReturned.Load() {
+			t.Error("Snapshot returned between the rename of a file and the flush of its directory")
+		}
+		return nil
+	}
+	g.add(fileguard.WithPermission(t.Context(), afterFirstRename), "second", nil)
+	g.commit(nil)
+	listing.Wait()
 }

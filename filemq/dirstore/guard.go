@@ -20,6 +20,7 @@ type (
 func (s *Store) setHooks() {
 	h := hooks.Of(s)
 	h.FollowRename = s.followRename
+	h.AwaitFlushed = s.awaitFlushed
 	h.MarkDeleted = s.markDeleted
 	h.Forget = s.forgetLink
 	h.OpenParts = s.openParts

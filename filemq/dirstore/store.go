@@ -273,6 +273,7 @@ func (s *Store) Snapshot(ctx context.Context) (filemq.State, error) {
 	if err := s.wait(ctx); err != nil {
 		return filemq.State{}, err
 	}
+	defer s.awaitFlushed() // A client reports these files to its server as stored.
 	return s.index.snapshot(), nil
 }
 

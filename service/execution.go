@@ -57,6 +57,7 @@ func (x *execution) run() ([]byte, *Failure) {
 // which finish unlocks while it sends.
 func (x *execution) finish(body []byte, failure *Failure) {
 	m := x.mesh
+	x.engineRun.Ref = nil // A run with a key is stored, and must not keep the request in memory.
 	answers := m.engine.Finish(m.clock.Now(), x.engineRun, body, failure)
 	for _, a := range answers {
 		x.service.callers[a.Peer()] = true

@@ -220,10 +220,12 @@ func (e *Engine) Finish(now mono.Time, r *Run, body []byte, failure *Failure) []
 	r.phase = finished
 	r.Body = nil
 	r.lines = nil
+	answers := r.ready[:0]
 	if r.Key != "" {
 		e.keep(now, r)
+		answers = nil // A stored run must not keep an answer, and with it the caller's state, in memory.
 	}
-	answers := append(r.ready[:0], r.answers...)
+	answers = append(answers, r.answers...)
 	for _, a := range answers {
 		if a.callerGone {
 			e.drop(a)

@@ -1,0 +1,19 @@
+package engine
+
+import (
+	"testing"
+
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+// An answer refers to the tables of its caller, which no limit covers once the caller has exited.
+func TestAStoredRunDoesNotKeepItsAnswer(t *testing.T) {
+	e := New(Config{ID: zre.ID{1}})
+	e.Serve("pay", 0, 0)
+	e.Receive(1, zre.ID{2}, []byte("ZSV1 CALL a pay\nkey: 0123456789abcdef\n\n"))
+	r := e.Effects().Begin[0]
+	e.Sent(e.Finish(1, r, nil, nil)[0])
+	if r.ready[0] != nil {
+		t.Error("the stored run refers to an answer that has been sent")
+	}
+}

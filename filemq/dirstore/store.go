@@ -139,7 +139,8 @@ func openDir(cfg *Config) (files directory, err error) {
 func (s *Store) load() error {
 	var err error
 	if s.files.root != nil {
-		if s.rootInfo, err = s.files.root.Stat("."); err != nil {
+		s.rootInfo, err = s.files.root.Stat(".")
+		if err != nil {
 			return err
 		}
 	}

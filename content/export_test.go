@@ -3,6 +3,7 @@ package content
 import (
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -23,3 +24,13 @@ func OpenOutbox(c *Content, hold func(ended func(filemq.SHA256)) func(filemq.SHA
 		Reading: func(is filemq.Entry) func(filemq.SHA256) { return hold(c.readFile(is)) }})
 	return err
 }
+
+// InboxForOffer returns the store that an offered file of a peer goes to.
+func InboxForOffer(c *Content, p zyre.Peer, name string) filemq.Store {
+	in := c.inboxOf(c.rightsOf(&p))
+	in.offered = name
+	return in
+}
+
+// SetAwaitFlushed replaces the function that waits until the names in the inbox are flushed.
+func SetAwaitFlushed(c *Content, f func()) { hooks.Of(c.in).AwaitFlushed = f }

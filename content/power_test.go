@@ -5,10 +5,13 @@ import (
 	"fmt"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // Earlier releases flushed the results of a roll-out, but not the receipts.
@@ -41,5 +44,35 @@ func TestAnInboxThatLostItsReceiptsInAPowerCut(t *testing.T) {
 			lamp.until(content.Failed, "mine")
 			lamp.has("mine", "v1")
 		})
+	}
+}
+
+// A file is visible a moment before its name would survive a power cut.
+func TestTheInboxAwaitsTheFlushBeforeItConfirmsAPresentFile(t *testing.T) {
+	m := &mesh{t: t}
+	lamp := m.attach(m.node("lamp"), content.Options{})
+	var waits atomic.Int32
+	content.SetAwaitFlushed(lamp.Content, func() { waits.Add(1) })
+	in := content.InboxForOffer(lamp.Content, zyre.Peer{Name: "office"}, "firmware")
+	entry := filemq.Entry{Path: "firmware", Size: 2, SHA256: sha256.Sum256([]byte("v1"))}
+	part, err := in.Create(t.Context(), entry)
+	lamp.must(err)
+	defer part.Close()
+	_, err = part.WriteAt([]byte("v1"), 0)
+	lamp.must(err)
+	_, err = part.Commit(t.Context(), entry)
+	lamp.must(err)
+
+	waits.Store(0)
+	_, err = in.Snapshot(t.Context())
+	lamp.must(err)
+	if waits.Swap(0) == 0 {
+		t.Error("Snapshot lists the offered file without waiting for the flush")
+	}
+	again, err := in.Create(t.Context(), entry)
+	lamp.must(err)
+	defer again.Close()
+	if waits.Load() == 0 {
+		t.Error("Create accepts the present content without waiting for the flush")
 	}
 }

@@ -67,3 +67,27 @@ func TestAStreamWhoseLoopIsBusyDoesNotCountAsReady(t *testing.T) {
 		}
 	})
 }
+
+func TestAShoutAmongCallsIsSkipped(t *testing.T) {
+	withLoneMesh(t, func(t *testing.T, m *Mesh) {
+		bodies := make(chan string, 2)
+		_, err := m.Serve("pay", func(_ context.Context, r *Request) ([]byte, error) {
+			bodies <- string(r.Body)
+			return nil, nil
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		m.receive([]zyre.Event{
+			{Kind: zyre.Shout, Peer: zyre.ID{1}, Frames: [][]byte{[]byte("ZSV1 CALL c-1 pay\n\nshouted")}},
+			{Kind: zyre.Whisper, Peer: zyre.ID{1}, Frames: [][]byte{[]byte("ZSV1 CALL c-2 pay\n\nwhispered")}},
+		})
+		synctest.Wait()
+		if len(bodies) != 1 {
+			t.Fatalf("%d calls have run, want 1", len(bodies))
+		}
+		if got := <-bodies; got != "whispered" {
+			t.Errorf("the %s call has run, want the whispered one", got)
+		}
+	})
+}

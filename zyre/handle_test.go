@@ -5,11 +5,13 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 	"testing"
 	"testing/synctest"
 
 	"github.com/zyremesh/go-zyre/internal/eventqueue"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
@@ -172,4 +174,40 @@ func TestDiscard(t *testing.T) {
 	if _, err := bob.Recv(t.Context()); !errors.Is(err, ErrClosed) {
 		t.Errorf("Recv gives %v after Close", err)
 	}
+}
+
+// One read can contain messages for several layers and for the application, and other events.
+func TestHandleAllKeepsTheOrderOfInterleavedEvents(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := newLAN().start(t, Config{})
+		var notes recordingObserver
+		n.Observe(Observer{
+			Event:   func(ev *Event) { notes.write("%s", ev.Kind) },
+			Message: func(m Message) { notes.write("%d bytes", m.Bytes) },
+		})
+		for _, prefix := range []string{"A", "B"} {
+			_, err := hooks.Of(n).HandleAll(prefix, func(events []Event) {
+				var frames [][]byte
+				for _, ev := range events {
+					frames = append(frames, ev.Frames...)
+				}
+				notes.write("%s got %s", prefix, frames)
+			})
+			send(t, err)
+		}
+		whisper := func(text string) Event { return Event{Kind: Whisper, Frames: [][]byte{[]byte(text)}} }
+		n.mu.Lock()
+		left := n.dispatch([]Event{whisper("A"), whisper("A2"), whisper("app"), whisper("A..4"), {Kind: Join}, whisper("A...5"), whisper("B")})
+		n.mu.Unlock()
+		want := []string{
+			"1 bytes", "2 bytes", "A got [A A2]", "3 bytes", "4 bytes", "A got [A..4]", "JOIN",
+			"5 bytes", "A got [A...5]", "1 bytes", "B got [B]",
+		}
+		if got := notes.take(); !slices.Equal(got, want) {
+			t.Errorf("the observer and the layers got %q, want %q", got, want)
+		}
+		if want := []Event{whisper("app"), {Kind: Join}}; !reflect.DeepEqual(left, want) {
+			t.Errorf("the application got %v, want %v", left, want)
+		}
+	})
 }

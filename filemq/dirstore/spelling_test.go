@@ -1,6 +1,8 @@
 package dirstore
 
 import (
+	"errors"
+	"io/fs"
 	"testing"
 	"time"
 )
@@ -29,5 +31,20 @@ func TestTheOldSpellingIsDeletedFirst(t *testing.T) {
 	l.awaitOldSpellings()
 	if !l.pending["Dir/a"].due.Equal(later) || !l.pending["Dir/b"].due.Equal(now) || missing.rank() >= there.rank() {
 		t.Errorf("pending: %+v", l.pending)
+	}
+}
+
+// The lookup of a name ends early only at a directory that does not exist.
+func TestANameConflictIsFoundBelowAnUnknownDirectory(t *testing.T) {
+	cfg := quick(t.TempDir())
+	write(t, cfg.Dir, "known/dir/file", "text")
+	write(t, cfg.Dir, "known/file", "text")
+	files := open(t, cfg).files
+	for name, want := range map[string]error{
+		"known/new/x": nil, "known/dir/x": nil, "known/file/x": fs.ErrExist, "known/dir/file/x": fs.ErrExist,
+	} {
+		if err := files.nameConflict(name, func(name string) bool { return name == "known" }); !errors.Is(err, want) {
+			t.Errorf("%s: got %v, want %v", name, err, want)
+		}
 	}
 }

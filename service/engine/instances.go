@@ -20,11 +20,12 @@ type service struct {
 }
 
 type instance struct {
-	id     zre.ID
-	key    curve.Key
-	calls  int  // calls of this node that are in progress there
-	late   bool // a call timed out here, and the instance has not responded since
-	silent bool // its node does not answer PINGs
+	service *service
+	id      zre.ID
+	key     curve.Key
+	calls   int  // calls of this node that are in progress there
+	late    bool // a call timed out here, and the instance has not responded since
+	silent  bool // its node does not answer PINGs
 
 	missing map[string]mono.Time // endpoints that it lacked, and until when to avoid it for them
 }
@@ -35,7 +36,7 @@ func (e *Engine) Joined(id zre.ID, name string) {
 	if s.byID[id] != nil {
 		return
 	}
-	s.byID[id] = &instance{id: id, key: e.keyOf(id)}
+	s.byID[id] = &instance{service: s, id: id, key: e.keyOf(id)}
 	s.instances = append(s.instances, s.byID[id])
 	e.wakeWaiting(s)
 }
@@ -173,6 +174,25 @@ func (e *Engine) backOff(now mono.Time, c *Call) {
 	if !c.timer.isSet() {
 		e.timers.set(&c.timer, now.Add(c.backoff))
 		c.backoff = min(2*c.backoff, longerBackoff)
+	}
+}
+
+// maxSlotSearch limits how many waiting calls passSlot examines.
+const maxSlotSearch = 16
+
+// passSlot lets the oldest call that the instance of a finished one has refused try again now. A burst of
+// calls would otherwise back off together, and leave the instance idle most of the time.
+func (e *Engine) passSlot(finished *Call) {
+	s := finished.instance.service
+	el := s.waiting.Front()
+	for searched := 0; el != nil && searched < maxSlotSearch; searched++ {
+		c := el.Value.(*Call)
+		if i := slices.Index(c.busy, finished.peer.id); i >= 0 && c.req.Name == finished.req.Name {
+			c.busy = slices.Delete(c.busy, i, i+1)
+			e.wake(c)
+			return
+		}
+		el = el.Next()
 	}
 }
 

@@ -58,6 +58,7 @@ func (e *Engine) answered(now mono.Time, c *Call, verb string, m *wire.Message, 
 		e.take(c, m.Body, size)
 	case "DONE":
 		c = e.commit(c)
+		e.passSlot(c)
 		e.take(c, m.Body, size)
 		if c.output.repeating() {
 			e.end(c, errOtherAnswer)

@@ -20,7 +20,7 @@ var serviceMutants = []scripted{
 		`instances = slices.Delete(instances, i, i+1)`, `instances = nil`, "service/engine.TestScripts",
 	}, {
 		"service-answer-kept", "an idle engine holds no state", "service/engine/Engine.drop",
-		`if answers[id] == a {
+		`if !a.callerGone {
 		delete(answers, id)
 		}`, ``, "tester.TestServiceWorlds",
 	}, {

@@ -2,12 +2,15 @@
 # Builds the smallest zyre-device for both byte orders of MIPS, checks its size, and runs it in an
 # emulator, in a secure mesh with the native program. Needs Debian's qemu-user, iproute2 and xz-utils,
 # and Linux 6.7 or later, where a user namespace can register emulators without affecting the host.
+# Arguments select the byte orders:  interop/mips/run.sh mipsle
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 if [[ ${1:-} != --inside ]]; then
 	go list -deps ./cmd/zyre >/dev/null # downloads the modules while there is a network
-	exec unshare --map-root-user --net --mount interop/mips/run.sh --inside
+	exec unshare --map-root-user --net --mount interop/mips/run.sh --inside "$@"
 fi
+shift
+(($#)) || set -- mipsle mips
 
 max_bytes=18000000
 max_compressed=4200000
@@ -111,8 +114,8 @@ mount -t binfmt_misc none /proc/sys/fs/binfmt_misc
 register mipsel '\x02\x00\x08\x00'
 register mips '\x00\x02\x00\x08'
 
-go build -o "$dir/zyre" ./cmd/zyre
-for arch in mipsle mips; do
+go build -ldflags=-w -o "$dir/zyre" ./cmd/zyre
+for arch; do
 	CGO_ENABLED=0 GOOS=linux GOARCH=$arch GOMIPS=softfloat \
 		go build -trimpath -tags noswim -ldflags='-s -w' -o "$dir/$arch" ./cmd/zyre-device
 	[[ $arch != mipsle ]] || check_size

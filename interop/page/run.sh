@@ -34,14 +34,14 @@ command -v unzip >/dev/null || install unzip || fail "unzip is missing: install 
 
 bin=$(mktemp -d)
 trap 'rm -r "$bin"' EXIT
-go build -o "$bin/zyre" ../../cmd/zyre
+go build -ldflags=-w -o "$bin/zyre" ../../cmd/zyre
 unset DBUS_SESSION_BUS_ADDRESS # keeps notifications off the desktop
 export ZYRE=$bin/zyre SCENE=$bin/scene CHROMIUM
 node --test --test-concurrency=2 --test-timeout=900000 absence.test.mjs chat.test.mjs keep.test.mjs privacy.test.mjs reading.test.mjs window.test.mjs
 node --test --test-timeout=900000 files.test.mjs
 (($# == 0)) || exit 0
 
-go test -c -o "$bin/scene" ../../zrelog/page
+go test -vet=off -ldflags=-w -c -o "$bin/scene" ../../zrelog/page
 node --test --test-concurrency=1 --test-timeout=900000 page.test.mjs scenes.test.mjs
 if [[ $(id -u) == 0 ]] && command -v unshare >/dev/null && command -v bridge >/dev/null; then
 	unshare --net node --test --test-timeout=900000 mesh.test.mjs

@@ -24,11 +24,11 @@ interop/windows/overlay.sh "$dir"
 printf 'LIBRARY bcryptprimitives.dll\nEXPORTS\nProcessPrng = advapi32.SystemFunction036\n' >"$dir/random.def"
 x86_64-w64-mingw32-ld -shared -e 0 -o "$dir/bcryptprimitives.dll" "$dir/random.def"
 
-# The compiler's flags and the overlay are those of the step cross in .ci/run, whose cached packages this build reuses.
+# The compiler's flags and the overlay are those of the step cross in .ci/steps/platforms.sh, whose cached packages this build reuses.
 for_windows=(env CGO_ENABLED=0 GOOS=windows GOARCH=amd64 go)
 flags=(-gcflags="all=-N -l" -ldflags=-w -overlay "$dir/overlay.json")
 "${for_windows[@]}" build "${flags[@]}" -o "$dir/" ./cmd/zyre ./interop/windows/testdata/job
-go build -o "$dir/" ./cmd/zyre
+go build -ldflags=-w -o "$dir/" ./cmd/zyre
 
 # Wine's server and services stay for the whole run. Otherwise, a test would start them, and they
 # would keep its pipes open.
@@ -37,4 +37,4 @@ wineserver -p300
 timeout 10m wine wineboot -i >"$dir/boot.log" 2>&1 </dev/null || { cat "$dir/boot.log" >&2 && exit 1; }
 cp -n "$dir/bcryptprimitives.dll" "$WINEPREFIX/drive_c/windows/system32/" || true # later versions have their own
 
-go test -count=1 -parallel 3 ./interop/windows "$@" -programs "$dir"
+go test -vet=off -count=1 -parallel 3 ./interop/windows "$@" -programs "$dir"

@@ -2,7 +2,6 @@ package tidy
 
 import (
 	"fmt"
-	"io/fs"
 	"iter"
 	"path"
 	"regexp"
@@ -65,9 +64,10 @@ func (t *Tree) missingInCommands(line string) []string {
 		}
 		switch words[0] {
 		case "make":
-			faults = append(faults, t.undefined("Makefile", "\n%s:", words[1:])...)
+			faults = append(faults, t.undefined("Makefile", "Makefile", "\n%s:", words[1:])...)
 		case ".ci/run":
-			faults = append(faults, t.undefined(".ci/run", "\nstep_%s()", words[1:])...)
+			steps := slices.DeleteFunc(words[1:], func(word string) bool { return word == "all" })
+			faults = append(faults, t.undefined(".ci/run", ".ci/steps/*.sh", "\nstep_%s()", steps)...)
 		case "go":
 			faults = append(faults, t.missingInGo(words[1], words[2:])...)
 		}
@@ -75,14 +75,17 @@ func (t *Tree) missingInCommands(line string) []string {
 	return faults
 }
 
-// undefined checks that a file has a definition of this form for each name. Words with
-// capitals are variables, or stand for any name.
-func (t *Tree) undefined(file, form string, names []string) []string {
+// undefined checks that the files that match a pattern have a definition of this form for each name that is
+// passed to a program. Words with capitals are variables, or stand for any name.
+func (t *Tree) undefined(program, files, form string, names []string) []string {
 	var faults []string
-	body, _ := fs.ReadFile(t.files, file) // a missing file defines nothing
 	for _, name := range names {
-		if name == strings.ToLower(name) && !strings.Contains(string(body), fmt.Sprintf(form, name)) {
-			faults = append(faults, file+" has no "+name)
+		defines := func(text *Text) bool {
+			isMatch, _ := path.Match(files, text.Path) // the patterns are valid
+			return isMatch && strings.Contains(text.Body, fmt.Sprintf(form, name))
+		}
+		if name == strings.ToLower(name) && !slices.ContainsFunc(t.Texts, defines) {
+			faults = append(faults, program+" has no "+name)
 		}
 	}
 	return faults

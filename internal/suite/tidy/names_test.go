@@ -9,14 +9,15 @@ import (
 func pageTree(t *testing.T, lines ...string) *Tree {
 	t.Helper()
 	return treeOf(t, map[string]string{
-		"README.md":     strings.ReplaceAll(strings.Join(lines, "\n"), "´", "`"),
-		"Makefile":      "# Targets.\nlint: ## style\n",
-		".ci/run":       "# Steps.\nstep_race() {\n}\n",
-		"a/a.go":        "package a\n\nfunc (t *T) Here() {}\n",
-		"a/c.tsx":       "export function Shown({ a }) {}\n",
-		"a/b/other.go":  "package b\n\nfunc gone() {}\n",
-		"a/b/b_test.go": "package b\n\nfunc TestOther() {}\n",
-		"a/a_test.go":   "package a\n\nvar n = flag.Int(\"kills\", 1, \"\")\n\nfunc TestOne() {}\nfunc BenchmarkFast() {}\nfunc FuzzRead() {}\n",
+		"README.md":      strings.ReplaceAll(strings.Join(lines, "\n"), "´", "`"),
+		"Makefile":       "# Targets.\nlint: ## style\n",
+		".ci/run":        "",
+		".ci/steps/a.sh": "# Steps.\nstep_race() {\n}\n",
+		"a/a.go":         "package a\n\nfunc (t *T) Here() {}\n",
+		"a/c.tsx":        "export function Shown({ a }) {}\n",
+		"a/b/other.go":   "package b\n\nfunc gone() {}\n",
+		"a/b/b_test.go":  "package b\n\nfunc TestOther() {}\n",
+		"a/a_test.go":    "package a\n\nvar n = flag.Int(\"kills\", 1, \"\")\n\nfunc TestOne() {}\nfunc BenchmarkFast() {}\nfunc FuzzRead() {}\n",
 	})
 }
 

@@ -1,0 +1,52 @@
+# shellcheck shell=bash
+# The program on hostile networks and disks: network namespaces, file system images and killed processes.
+
+# chaos: tests many nodes on loopback, nodes with tampered connections, and hosts that lose their network, in
+# namespaces. It also runs the faults and the examples of "zyre tester app".
+step_chaos() {
+	build_zyre
+	"$scratch/zyre" tester swarm --nodes 20 --duration 30s
+	"$scratch/zyre" tester mutate --duration 10s --settle 60s
+	"$scratch/zyre" tester mutate --duration 20s --settle 60s --secure
+	need_namespaces || return 0
+	twice "$scratch/zyre" tester cluster --quick
+	# Without one of these, only the example or the fault that uses it is skipped.
+	need etcd etcd-server || true
+	need etcdctl etcd-client || true
+	need_postgres || true
+	need mkfs.ext4 e2fsprogs || true
+	[[ -w /dev/loop-control ]] || cannot "needs loop devices for the power fault" || true
+	twice run_tests -parallel 8 ./cmd/internal/testercmd/apptest -namespaces
+}
+
+# networks: runs the program in each situation that docs/guide/discovery.md lists, such as behind a firewall
+# or NAT, in network namespaces. The tests mostly wait, so many run concurrently.
+step_networks() {
+	need_namespaces || return 0
+	build_zyre
+	run_tests -parallel 16 ./cmd/internal/suite/networks -program "$scratch/zyre"
+}
+
+# powercut: copies mounted file system images, and checks that what was acknowledged is in the copy.
+step_powercut() {
+	need_root && need ip iproute2 && need mkfs.ext4 e2fsprogs || return 0
+	if ! losetup --find >/dev/null; then
+		skip "this system has no loop devices" # most containers, where nothing can be installed to fix it
+		return
+	fi
+	build_zyre
+	run_tests -parallel 16 ./cmd/internal/suite/powercut -program "$scratch/zyre"
+}
+
+# kills: kills programs that transfer files at random points. They run in a separate network namespace, so
+# that the bytes on loopback can be counted. Runs only on request, because it takes twenty minutes; step long
+# kills them a few times.
+step_kills() {
+	need_root && need ip iproute2 || return 0
+	go test -c -o "$scratch/files.test" ./cmd/internal/files
+	(
+		cd cmd/internal/files
+		ZYRE_TEST_LONG=1 ZYRE_KILLS=${KILLS:-200} unshare --net sh -c 'ip link set lo up && exec "$@"' sh \
+			"$scratch/files.test" -test.v -test.timeout 2h -test.run SurvivesKills
+	)
+}

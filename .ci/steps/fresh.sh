@@ -1,0 +1,90 @@
+# shellcheck shell=bash
+# The commands of the README, on what looks like a fresh machine.
+
+# base_tools are the programs, besides Go, that tests may expect on every Unix system.
+base_tools=(
+	awk basename bash cat chmod cksum cmp cp cut date dd diff dirname du echo env expr false find grep gzip head
+	id kill ln ls mkdir mkfifo mktemp mv nice nohup od printf ps pwd readlink rm rmdir sed seq setsid sh sha256sum
+	sleep sort stat stty sync tail tar tee test timeout touch tr true truncate uname uniq wc xargs yes
+)
+
+# test: runs the first commands of the README as printed: the demo, go install and go test.
+step_test() { on_fresh_machine "$PWD"; }
+
+# elsewhere: the same in a directory with a space in its name, for which Go compiles our packages again.
+step_elsewhere() { on_fresh_machine "/My Projects/go zyre"; }
+
+# on_fresh_machine DIR runs the README's commands in a copy of the tree that appears as DIR. They run as an
+# unprivileged user, with only loopback, an empty home, empty temporary directories, and an unusual time
+# zone. Of the host, they see only the system's files, Go and its caches.
+on_fresh_machine() {
+	need_linux && need bwrap bubblewrap || return 0
+	local box commands tool goroot modules as_user=()
+	box=$(mktemp -d "$scratch/fresh.XXXXXX")
+	goroot=$(go env GOROOT)
+	modules=$(go env GOMODCACHE)
+	commands=$(sed -n '/^```sh$/,/^```$/p' README.md | sed '1d; /^```$/,$d')
+	[[ $commands == *"go run "*"go test ./..."* ]] || die "the first commands of README.md lack the demo or the tests"
+
+	go mod download
+	go clean -testcache
+	copy_tree "$box/tree"
+	mkdir "$box"/{home,tools,temporary,var-temporary}
+	chmod 1777 "$box"/*temporary
+	for tool in "${base_tools[@]}"; do
+		! type -P "$tool" >/dev/null || ln -s "$(type -P "$tool")" "$box/tools"
+	done
+	if [[ $(id -u) == 0 ]]; then
+		chown -R 65534:65534 "$box"/{tree,home} "$GOCACHE"
+		as_user=("$(type -P setpriv)" --reuid 65534 --regid 65534 --clear-groups --inh-caps -all)
+	fi
+
+	local machine=(
+		--unshare-net --unshare-pid --unshare-ipc --die-with-parent --proc /proc --dev /dev --perms 1777 --tmpfs /dev/shm
+		--bind "$box/temporary" /tmp --bind "$box/var-temporary" /var/tmp --bind "$box/home" /user --ro-bind "$box/tools" /tools
+	)
+	share_system
+	share --ro-bind "$goroot" "$goroot"
+	share --ro-bind "$modules" "$modules"
+	share --bind "$GOCACHE" /build-cache
+	share --bind "$box/tree" "$1"
+	env -i HOME=/user PATH="$goroot/bin:/tools" TZ=Pacific/Chatham GOCACHE=/build-cache GOMODCACHE="$modules" \
+		"$(type -P bwrap)" "${machine[@]}" --chdir "$1" "${as_user[@]}" /bin/sh -exc "$commands" </dev/null
+
+	check_leftovers "$box"
+	rm -rf "$box"
+}
+
+share_system() {
+	local dir
+	for dir in /usr /etc /sys /bin /sbin /lib*; do
+		machine+=(--ro-bind "$dir" "$dir")
+	done
+}
+
+# share OPTION SOURCE TARGET adds a directory to the array machine, with parents that every user may enter.
+share() {
+	machine+=(--perms 755 --dir "$(dirname "$3")" "$@")
+}
+
+# check_leftovers DIR fails if the commands have written to the home directory, apart from Go's own files.
+check_leftovers() {
+	local written
+	written=$(cd "$1/home" && find . -mindepth 1 \( -path ./go -o -path ./.config/go \) -prune -o ! -path ./.config -print)
+	[[ -z $written ]] || die "tests have written to the user's home directory; use hosttest.Main:"$'\n'"$written"
+}
+
+# later: the tests with stored samples still pass in five years. The step compiles them with a copy of
+# package time whose clock is ahead.
+step_later() {
+	local source packages
+	source=$(go env GOROOT)/src/time/time.go
+	sed 's/^\tsec += unixToInternal - minWall$/& + 5*366*secondsPerDay/' "$source" >"$scratch/time.txt"
+	! cmp -s "$source" "$scratch/time.txt" || die "time.Now has changed in this version of Go: adapt step later"
+	echo "{\"Replace\": {\"$source\": \"$scratch/time.txt\"}}" >"$scratch/later.json"
+	mapfile -t packages < <(packages_with '^func Test.*('"$sample_tests"')' '*_test.go')
+	run_tests "$no_dwarf" -overlay "$scratch/later.json" -run "$sample_tests" "${packages[@]}"
+}
+
+# sample_tests matches the names of the tests that open what a release has stored.
+sample_tests='Stored|Version[0-9]|Release|Sample'

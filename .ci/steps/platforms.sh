@@ -1,0 +1,80 @@
+# shellcheck shell=bash
+# Other operating systems and processors.
+
+targets=(windows/amd64 darwin/arm64 linux/arm)
+library_targets=(linux/riscv64 freebsd/amd64 android/arm64) # without the programs and databases
+packages_32bit=(./zre ./node ./link ./curve ./beacon ./gossip ./filemq ./filemq/engine ./content/pieces)
+packages_big_endian=(./zre ./link ./curve ./internal/transport/record ./filemq/wire)
+engines_big_endian=(./{filemq,service,shared,letters,lease}/engine)
+
+# cross: everything compiles and links without a C compiler, and so do the tests on systems with code of
+# their own. The builds are not optimized, which halves their time.
+step_cross() {
+	local -x GOGC=$tool_gogc
+	local target
+	for target in "${targets[@]}"; do
+		echo "$target"
+		cross_go "$target" build ./...
+	done
+	for target in "${library_targets[@]}"; do
+		echo "$target, libraries"
+		cross_go "$target" build ./zyre/... ./gossip/... ./filemq/... ./content/... ./cmd/internal/execute
+	done
+	for target in windows/amd64 darwin/arm64; do
+		echo "$target, tests"
+		cross_go "$target" vet ./...
+	done
+}
+
+# cross_go OS/ARCH COMMAND PACKAGE… runs go build or go vet for another platform.
+cross_go() {
+	local flags=(-gcflags="all=-N -l -dwarf=false")
+	if [[ $1 == windows/* ]] && interop/windows/overlay.sh "$scratch" 2>/dev/null; then
+		flags=(-gcflags="all=-N -l" -overlay "$scratch/overlay.json") # as in step windows, to share its cache
+	fi
+	GOARM=6 GOOS=${1%/*} GOARCH=${1#*/} go "$2" -ldflags=-w "${flags[@]}" "${@:3}"
+}
+
+# narrow: tests with a 32-bit int, for packages that start no processes, and in big-endian byte order, for
+# packages that read and write numbers. If the kernel cannot run such programs, an emulator does, but it
+# cannot run their child processes. As a shortcut, the step runs only quick tests, and emulates no engines.
+step_narrow() {
+	need_linux && need qemu-s390x qemu-user || return 0
+	local -x GOARCH=386 GOARM=6 ZYRE_TEST_LONG=1
+	local run=(run_tests "$no_dwarf")
+	! takes_shortcuts || ZYRE_TEST_LONG=0
+	if ! "${run[@]}" -run '^$' ./zre >/dev/null 2>&1; then
+		GOARCH=arm
+		run+=(-exec qemu-arm)
+	fi
+	"${run[@]}" "${packages_32bit[@]}"
+	"${run[@]}" -run 'TestWorlds$' ./tester
+	"${run[@]}" -run 'Loopback$|Receiver|Order|Frames|Borrow' ./zyre
+
+	GOARCH=s390x
+	ZYRE_TEST_LONG=0
+	run=(run_tests "$no_dwarf" -exec qemu-s390x)
+	"${run[@]}" "${packages_big_endian[@]}"
+	"${run[@]}" -run 'Selector|Choose|Journal|ArrivalF' ./beacon # the emulator swaps the bytes of a datagram's interface
+	takes_shortcuts || "${run[@]}" "${engines_big_endian[@]}"
+}
+
+# mips: the smallest build for routers keeps its size, and works in an emulator. As a shortcut, the step
+# builds it for only one byte order.
+step_mips() {
+	need_linux && need qemu-mips qemu-user && need xz xz-utils && need ip iproute2 || return 0
+	if ! unshare --map-root-user --mount mount -t binfmt_misc none /proc/sys/fs/binfmt_misc; then
+		skip "this kernel has no binfmt_misc in user namespaces" # nothing can be installed to fix it
+		return
+	fi
+	local arches=(mipsle mips)
+	! takes_shortcuts || arches=(mipsle)
+	twice interop/mips/run.sh "${arches[@]}"
+}
+
+# windows: the program for Windows works under Wine, in one mesh with the one for Linux.
+step_windows() {
+	[[ $(uname -sm) == "Linux x86_64" ]] || cannot "needs Linux on amd64" || return 0
+	need wine wine wine64 && need x86_64-w64-mingw32-ld binutils-mingw-w64-x86-64 || return 0
+	twice interop/windows/run.sh
+}

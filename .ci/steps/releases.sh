@@ -1,0 +1,90 @@
+# shellcheck shell=bash
+# Compatibility with earlier releases.
+
+apidiff=golang.org/x/exp/cmd/apidiff@v0.0.0-20261211212107-2c960c75c82f
+released=( # the commits of all releases, oldest first
+	b68ff69a0671c5126176e49c18737bacaf87e023
+	9dde00a9cef830a6243ca058831c0a5094ae038b
+	310ecf177903df69dbde9e83ba1aa1bdd4e8fed7
+	ad58f38d1952c9f34d75c9319484cfa2ca678fc4
+	866fb6c23785d3cdf946a113f6d0b1dcc3957c6d
+	7eb1d0ef848bef239d37d4b235096d23a4ae9f88
+)
+
+# api: every exported name of every release still compiles in a user's program. As a shortcut, it compares
+# with only the newest release, which has passed this check with all others. Tests do the same for commands,
+# flags, environment variables and JSON fields (TestReleased).
+step_api() {
+	local -x GOGC=$tool_gogc
+	local module commit changes commits=("${released[@]}")
+	! takes_shortcuts || commits=("${released[-1]}")
+	module=$(go list -m)
+	install_tool "$apidiff"
+	for commit in "${commits[@]}"; do
+		extract_release "$commit" || continue
+		echo "${commit:0:7}"
+		(cd "$CI_CACHE/$commit" && "$CI_CACHE/bin/apidiff" -m -w "$scratch/api" "$module")
+		changes=$("$CI_CACHE/bin/apidiff" -m -incompatible "$scratch/api" "$module" 2>"$scratch/api.log") || die "$(cat "$scratch/api.log")"
+		[[ -z $changes ]] || die "names of release ${commit:0:7} have changed: keep the old ones in the package's deprecated.go"$'\n'"$changes"
+	done
+}
+
+# releases: the program of every release works in one mesh with the current one, on loopback. With root,
+# hosts in namespaces follow the roster guide and the farm guide, and one runs the second release. As a
+# shortcut, the step builds only the first two releases and the newest.
+step_releases() {
+	if takes_shortcuts; then
+		build_releases "${released[@]:0:2}" "${released[-1]}"
+		test_releases -parallel 4 -oldest-and-newest
+	else
+		build_releases "${released[@]}"
+		test_releases -parallel 4
+	fi
+}
+
+# farm: all quick tests get the same verdicts on three workers, of which one is killed, as on one host. Runs
+# only on request, because it runs them twice; step releases does it with a few packages.
+step_farm() {
+	build_releases "${released[1]}"
+	test_releases -timeout 2h -v -run Farm -farm ./...
+}
+
+# roster: prints how long roster changes take in one test of step releases. Runs only on request.
+step_roster() {
+	build_releases "${released[1]}"
+	test_releases -v -run RosterOnEightHosts | grep -E ' time: |^(ok|FAIL|skipped|---)'
+}
+
+test_releases() {
+	need_namespaces || true # most of the tests run without them
+	[[ ! -d $scratch/releases ]] || run_tests ./cmd/internal/suite/releases -programs "$scratch/releases" "$@"
+}
+
+# build_releases COMMIT… puts the programs of releases in $scratch/releases. If a release has streams, which
+# no command offers, it also builds the test peer with the release's packages.
+build_releases() {
+	local -x GOGC=$tool_gogc
+	local commit program
+	for commit; do
+		extract_release "$commit" || continue
+		program=$scratch/releases/${commit:0:7}
+		go build -C "$CI_CACHE/$commit" -buildvcs=false -ldflags=-w -o "$program" ./cmd/zyre
+		if [[ -d $CI_CACHE/$commit/internal/transport/stream ]]; then
+			go build -C "$CI_CACHE/$commit" -ldflags=-w -o "$program-peer" "$PWD/cmd/internal/suite/releases/testdata/peer/main.go"
+		fi
+	done
+}
+
+# extract_release COMMIT puts the source of a release in $CI_CACHE/COMMIT. If the clone lacks the commit and
+# cannot fetch it, it reports a skip and fails. Concurrent calls are safe, because ln is atomic.
+extract_release() {
+	[[ ! -d $CI_CACHE/$1 ]] || return 0
+	if ! git cat-file -e "$1" 2>/dev/null && ! git fetch -q --depth 1 origin "$1"; then
+		skip "this clone has no history, and its origin does not have $1"
+		return 1
+	fi
+	local tree
+	tree=$(mktemp -d "$CI_CACHE/tree.XXXXXX")
+	git archive "$1" | tar -x -C "$tree" || die "cannot extract $1"
+	ln -sn "$tree" "$CI_CACHE/$1" || [[ -d $CI_CACHE/$1 ]] || die "cannot store $1"
+}

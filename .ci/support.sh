@@ -1,0 +1,138 @@
+# shellcheck shell=bash
+# What the steps share: the environment, and how to run a step, skip it, and install what it needs.
+
+export ZYRE_INTERFACE=lo       # keeps all traffic on this host
+unset DBUS_SESSION_BUS_ADDRESS # keeps the notifications of chats off the desktop
+
+# Step test has no C compiler and no flags. The other steps build in the same way, so that they share its
+# compiled packages. The build cache is a separate one, because step test gives it to another user.
+export CI_CACHE=${CI_CACHE:-$(go env GOCACHE)/zyre-ci} # also has tools, and the sources of releases
+export GOCACHE=$CI_CACHE/build CGO_ENABLED=0
+mkdir -p "$GOCACHE"
+
+scratch=${CI_PARENT_SCRATCH:-$(mktemp -d)} # shared with the steps in the background
+current_step=
+background_pid=
+trap finish EXIT
+
+# Builds that cannot share those packages anyway save time by omitting debug information.
+no_dwarf=-gcflags=all=-dwarf=false
+# Compilers and linters trade memory for CPU time with this value of GOGC. Tests keep the default.
+tool_gogc=400
+
+check_steps() {
+	local step
+	for step; do
+		declare -F "step_$step" >/dev/null || die "no step called $step; the steps are: $(declare -F | sed -n 's/.* step_//p' | xargs)"
+	done
+}
+
+run_steps() {
+	local began
+	for current_step; do
+		kill -0 "$background_pid" 2>/dev/null || join_background # so that a failure there ends the run early
+		echo "== $current_step (at $SECONDS s)"
+		began=$SECONDS
+		"step_$current_step"
+		printf '%6d s  %s\n' $((SECONDS - began)) "$current_step${CI_PARENT_SCRATCH:+ (in the background)}" >>"$scratch/times"
+	done
+	current_step=
+}
+
+# start_background STEP… runs steps at the lowest priority, in a process group of their own.
+start_background() {
+	(($#)) || return 0
+	set -m
+	CI_PARENT_SCRATCH=$scratch nice -n 19 .ci/run "$@" </dev/null >"$scratch/background.log" 2>&1 &
+	background_pid=$!
+	set +m
+}
+
+# join_background waits for those steps, prints their output, and exits if they have failed.
+join_background() {
+	[[ -n $background_pid ]] || return 0
+	local code=0
+	wait "$background_pid" || code=$?
+	background_pid=
+	cat "$scratch/background.log"
+	((code == 0)) || die "a step in the background has failed"
+}
+
+finish() {
+	local status=$?
+	[[ -z $background_pid ]] || kill -- "-$background_pid" 2>/dev/null || true
+	if [[ -z ${CI_PARENT_SCRATCH:-} ]]; then
+		cat "$scratch/times" "$scratch/remarks" 2>/dev/null || true
+		rm -rf "$scratch" || true
+	fi
+	((status == 0)) || echo "FAIL: .ci/run $current_step (exit code $status, after $SECONDS s)" >&2
+}
+
+# takes_shortcuts reports whether a step may run only a sample of its checks.
+takes_shortcuts() { [[ ${CI_SHORTCUTS:-0} == 1 ]]; }
+
+die() {
+	echo "$*" >&2
+	exit 1
+}
+
+# remark TEXT prints a line now, and again in the summary.
+remark() { echo "$*" | tee -a "$scratch/remarks"; }
+
+# skip REASON reports that a step, or a part of it, is skipped.
+skip() { remark "not run in step $current_step: $*"; }
+
+# cannot REASON is like skip, but returns failure, and ends the run if CI=true.
+cannot() {
+	[[ ${CI:-} != true ]] || die "step $current_step $*"
+	skip "$*"
+	return 1
+}
+
+# twice COMMAND… repeats a command that fails, and reports that in the summary. It is only for tests that
+# measure real time across processes, because a shared machine may suspend one of them for a second.
+twice() {
+	"$@" && return
+	remark "failed once in step $current_step: $*"
+	"$@"
+}
+
+need_linux() { [[ $(uname -s) == Linux ]] || cannot "needs Linux"; }
+
+need_root() { [[ $(id -u) == 0 && $(uname -s) == Linux ]] || cannot "needs root on Linux"; }
+
+need_npm() { command -v npm >/dev/null || cannot "needs Node.js and npm"; }
+
+# need FILE PACKAGE… installs Debian packages, unless FILE is a program on the path, or matches a file.
+need() {
+	PATH=$PATH:/usr/sbin:/sbin command -v "$1" >/dev/null || compgen -G "$1" >/dev/null || install_packages "${@:2}" ||
+		cannot "needs ${*:2}"
+}
+
+need_namespaces() { need_root && need ip iproute2 && need nft nftables; }
+
+install_packages() {
+	[[ $(id -u) == 0 ]] && command -v apt-get >/dev/null || return 1
+	[[ -e $scratch/apt-updated ]] || { apt-get update -qq && touch "$scratch/apt-updated"; } || return
+	DEBIAN_FRONTEND=noninteractive apt-get -o DPkg::Lock::Timeout=600 install -y -qq --no-install-recommends "$@" >/dev/null
+}
+
+# install_tool PACKAGE@VERSION builds a Go program into $CI_CACHE/bin.
+install_tool() { GOGC=$tool_gogc GOBIN=$CI_CACHE/bin go install -ldflags=-w "$1"; }
+
+# build_zyre builds the program as $scratch/zyre. Go links it only the first time.
+build_zyre() { go build -ldflags=-w -o "$scratch/zyre" ./cmd/zyre; }
+
+# run_tests ARGUMENT… runs go test without cached results, and without vet, which step test has run.
+run_tests() { go test -vet=off -count=1 "$@"; }
+
+# packages_with PATTERN FILES prints the directories in which one of these files matches, in sorted order.
+packages_with() { git grep -lE --untracked "$1" -- "$2" | sed 's#^#./#; s#/[^/]*$##' | sort -u; }
+
+# copy_tree DIR copies the work tree without .git and ignored files, as Git would check it out on Windows.
+copy_tree() {
+	local -x GIT_INDEX_FILE=$scratch/index
+	git read-tree HEAD
+	git add --all
+	git -c core.autocrlf=true checkout-index --all --prefix="$1/"
+}

@@ -9,14 +9,14 @@ import (
 	"testing"
 	"time"
 
-	"go.uber.org/goleak"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 func TestMain(m *testing.M) {
 	if port := os.Getenv("BEACON_TEST_ECHO"); port != "" {
 		os.Exit(echoProcess(port))
 	}
-	goleak.VerifyTestMain(m)
+	hosttest.Main(m)
 }
 
 // waitTimeout is the timeout for events that should take milliseconds.

@@ -10,14 +10,13 @@ import (
 	"testing"
 	"time"
 
-	"go.uber.org/goleak"
-
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) { hosttest.Main(m) }
 
 func must[T any](v T, err error) T { return meshtest.Must(v, err) }
 

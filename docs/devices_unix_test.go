@@ -39,8 +39,9 @@ func runTour(t *testing.T, dir, script string) string {
 	const end = "trap 'code=$?; trap \"\" TERM; kill 0; exit $code' EXIT\n"
 	cmd := exec.CommandContext(ctx, "sh", "-e", "-c", end+script)
 	cmd.Dir = dir
-	cmd.Env = append(os.Environ(), "ZYRE_INTERFACE=lo", fmt.Sprint("ZYRE_PORT=", hosttest.FreePort(t)),
-		"XDG_CONFIG_HOME="+dir, "HOME="+dir, "PATH="+bin+string(os.PathListSeparator)+os.Getenv("PATH"))
+	cmd.Env = append(os.Environ(), fmt.Sprint("ZYRE_PORT=", hosttest.FreePort(t)),
+		"PATH="+bin+string(os.PathListSeparator)+os.Getenv("PATH"))
+	cmd.Env = append(cmd.Env, hosttest.HomeEnv(dir)...)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
 	var out bytes.Buffer

@@ -13,6 +13,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
@@ -117,7 +118,7 @@ func zyreDir(t *testing.T) string {
 
 func TestMain(m *testing.M) {
 	long.Overlap()
-	code := m.Run()
+	code := hosttest.Isolate(m.Run)
 	_ = os.RemoveAll(binDir)
 	os.Exit(code)
 }

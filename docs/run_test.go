@@ -32,7 +32,7 @@ func program(t *testing.T, page string) *exec.Cmd {
 			t.Fatalf("%v\n%s", err, out)
 		}
 		cmd := exec.CommandContext(t.Context(), binary)
-		cmd.Dir, cmd.Env = dir, append(os.Environ(), "ZYRE_INTERFACE=lo")
+		cmd.Dir = dir
 		return cmd
 	}
 	t.Fatalf("%s has no program", page)
@@ -43,7 +43,7 @@ func program(t *testing.T, page string) *exec.Cmd {
 func zyre(t *testing.T, dir string, args ...string) {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), filepath.Join(zyreDir(t), "zyre"), args...)
-	cmd.Dir, cmd.Env = dir, append(os.Environ(), "ZYRE_INTERFACE=lo")
+	cmd.Dir = dir
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("zyre %v: %v\n%s", args, err, out)
 	}
@@ -60,7 +60,7 @@ func TestReadmeProgramRuns(t *testing.T) {
 	var outputs []io.Reader
 	for range 2 {
 		cmd := exec.CommandContext(ctx, built.Path)
-		cmd.Dir, cmd.Env = built.Dir, built.Env
+		cmd.Dir = built.Dir
 		out, err := cmd.StdoutPipe()
 		if err != nil {
 			t.Fatal(err)

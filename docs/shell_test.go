@@ -95,8 +95,8 @@ func run(t *testing.T, bin string, b *block, script string) {
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "sh", "-e", "-c", prelude+script)
 	cmd.Dir = t.TempDir()
-	cmd.Env = append(os.Environ(), "ZYRE_INTERFACE=lo", "HOME="+cmd.Dir, "XDG_CONFIG_HOME="+cmd.Dir, "PATH="+bin+string(os.PathListSeparator)+os.Getenv("PATH"))
-	cmd.Env = append(cmd.Env, "DBUS_SESSION_BUS_ADDRESS=") // keeps notifications off the desktop
+	cmd.Env = append(os.Environ(), "PATH="+bin+string(os.PathListSeparator)+os.Getenv("PATH"))
+	cmd.Env = append(cmd.Env, hosttest.HomeEnv(cmd.Dir)...)
 	var out bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &out
 	if err := cmd.Run(); err != nil {

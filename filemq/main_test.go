@@ -3,12 +3,11 @@ package filemq_test
 import (
 	"testing"
 
-	"go.uber.org/goleak"
-
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 func TestMain(m *testing.M) {
 	long.Overlap()
-	goleak.VerifyTestMain(m)
+	hosttest.Main(m)
 }

@@ -17,6 +17,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/tester/netlab"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -124,7 +125,10 @@ func TestMain(m *testing.M) {
 		}
 		return
 	}
-	code := m.Run()
+	code := hosttest.Isolate(func() int {
+		os.Unsetenv("ZYRE_INTERFACE") // the peers are in another network namespace
+		return m.Run()
+	})
 	_ = os.Remove(filepath.Join(os.TempDir(), fmt.Sprintf("zyre-interop-%d", os.Getpid())))
 	os.Exit(code)
 }

@@ -32,7 +32,7 @@ func TestMain(m *testing.M) {
 		return
 	}
 	long.Overlap()
-	goleak.VerifyTestMain(m, goleak.IgnoreTopFunction("database/sql.(*DB).connectionOpener"))
+	hosttest.Main(m, goleak.IgnoreTopFunction("database/sql.(*DB).connectionOpener"))
 }
 
 // play runs the "sender" or the "receiver" until it is killed. box is its database, to the ID of

@@ -12,8 +12,6 @@ import (
 	"testing"
 	"time"
 
-	"go.uber.org/goleak"
-
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
@@ -29,7 +27,7 @@ func TestMain(m *testing.M) {
 		return
 	}
 	long.Overlap()
-	goleak.VerifyTestMain(m)
+	hosttest.Main(m)
 }
 
 // work offers a service to the nodes at these endpoints until the process is killed. It prints

@@ -12,8 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"go.uber.org/goleak"
-
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/shared"
@@ -24,7 +23,7 @@ import (
 
 func TestMain(m *testing.M) {
 	long.Overlap()
-	goleak.VerifyTestMain(m)
+	hosttest.Main(m)
 }
 
 func open(t testing.TB, node *zyre.Node, name string, opts shared.Options) *shared.Map {

@@ -22,7 +22,7 @@ jobs:
       - uses: actions/setup-node@v4
         with:
           node-version: 20
-      - run: git config --global --add safe.directory "$PWD"
+      - run: git config --system --add safe.directory "$PWD" # tests ignore the user's configuration
       - run: .ci/run
 
   # The other systems build everything, run the demo, and test the packages that need no Unix tools.
@@ -40,7 +40,6 @@ jobs:
       CGO_ENABLED: "0"
       ZYRE_INTERFACE: lo
     steps:
-      - run: git config --global core.autocrlf false # tests compare files byte for byte
       - uses: actions/checkout@v4
       - uses: actions/setup-go@v5
         with:

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"go.uber.org/goleak"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 // asProgram is set in the environment to make the test binary run main.
@@ -17,7 +17,7 @@ func TestMain(m *testing.M) {
 		main()
 		return
 	}
-	goleak.VerifyTestMain(m)
+	hosttest.Main(m)
 }
 
 func TestExitCodes(t *testing.T) {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
@@ -20,7 +21,7 @@ import (
 // runNearGateway runs a command on the owner's host. The member gw is near it, and the leaf s1 is a round
 // trip of 1.2 s from both. For "call", gw and s1 offer the service "led". Otherwise, s1 receives files.
 func runNearGateway(t *testing.T, args ...string) (code int, output string) {
-	t.Setenv("XDG_CONFIG_HOME", t.TempDir())
+	hosttest.NewHome(t)
 	mesh := meshtest.NewRoster(t, "", "gw", "s1 sensor")
 	printed := clitest.NewOutput()
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {

@@ -22,7 +22,7 @@ import (
 func TestMain(m *testing.M) {
 	// A running probe can't be canceled: see the package comment.
 	long.Overlap()
-	goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction("github.com/hashicorp/memberlist.(*Memberlist).probeNode"))
+	hosttest.Main(m, goleak.IgnoreAnyFunction("github.com/hashicorp/memberlist.(*Memberlist).probeNode"))
 }
 
 // waitTimeout is a generous timeout for waits that normally end quickly.

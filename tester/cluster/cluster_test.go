@@ -10,9 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"go.uber.org/goleak"
-
 	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/tester/actor"
 	"github.com/zyremesh/go-zyre/tester/netlab"
@@ -30,7 +29,7 @@ func TestMain(m *testing.M) {
 		return
 	}
 	long.Overlap()
-	goleak.VerifyTestMain(m)
+	hosttest.Main(m)
 }
 
 // three returns a configuration of three hosts that run this test binary.

@@ -7,14 +7,13 @@ import (
 	"testing"
 	"time"
 
-	"go.uber.org/goleak"
-
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) { hosttest.Main(m) }
 
 func must(t *testing.T, err error) {
 	t.Helper()

@@ -6,15 +6,14 @@ import (
 	"testing"
 	"time"
 
-	"go.uber.org/goleak"
-
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/tester/actor"
 	"github.com/zyremesh/go-zyre/tester/history"
 	"github.com/zyremesh/go-zyre/tester/trace"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) { hosttest.Main(m) }
 
 var alice, bob = zre.ID{0xa1}, zre.ID{0xb0}
 

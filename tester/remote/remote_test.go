@@ -15,8 +15,6 @@ import (
 	"testing"
 	"time"
 
-	"go.uber.org/goleak"
-
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/tester/actor"
@@ -55,7 +53,7 @@ func TestMain(m *testing.M) {
 		}
 	default:
 		long.Overlap()
-		goleak.VerifyTestMain(m)
+		hosttest.Main(m)
 	}
 }
 

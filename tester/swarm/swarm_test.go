@@ -10,8 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"go.uber.org/goleak"
-
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/tester/actor"
 	"github.com/zyremesh/go-zyre/tester/history"
@@ -30,7 +29,7 @@ func TestMain(m *testing.M) {
 		return
 	}
 	long.Overlap()
-	goleak.VerifyTestMain(m)
+	hosttest.Main(m)
 }
 
 func must(t *testing.T, err error) {

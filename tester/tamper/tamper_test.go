@@ -7,15 +7,14 @@ import (
 	"testing"
 	"time"
 
-	"go.uber.org/goleak"
-
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
 func TestMain(m *testing.M) {
 	long.Overlap()
-	goleak.VerifyTestMain(m)
+	hosttest.Main(m)
 }
 
 func TestTampering(t *testing.T) {

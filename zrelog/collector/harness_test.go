@@ -10,8 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"go.uber.org/goleak"
-
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
@@ -20,7 +19,7 @@ import (
 
 func TestMain(m *testing.M) {
 	long.Overlap()
-	goleak.VerifyTestMain(m)
+	hosttest.Main(m)
 }
 
 // waitTimeout limits a wait that should end much sooner.

@@ -6,14 +6,13 @@ import (
 	"testing"
 	"time"
 
-	"go.uber.org/goleak"
-
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/skew"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) { hosttest.Main(m) }
 
 var a, b, c = zre.ID{1}, zre.ID{2}, zre.ID{3}
 

@@ -13,13 +13,13 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/testutil"
-	"go.uber.org/goleak"
 
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyre/metrics"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) { hosttest.Main(m) }
 
 // pair starts two connected nodes, and measures the first.
 func pair(t *testing.T, o metrics.Options) (a, b *zyre.Node, m *metrics.Metrics, r *prometheus.Registry) {

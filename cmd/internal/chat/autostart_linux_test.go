@@ -9,11 +9,12 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
 func TestAutostartIsOnOnlyForItsMesh(t *testing.T) {
-	t.Setenv("XDG_CONFIG_HOME", t.TempDir())
+	hosttest.NewHome(t)
 	state := t.TempDir()
 	inCluster := func(name string) Autostart {
 		return Autostart{State: state, Mesh: []string{"--cluster=" + name}, Program: stableProgram()}
@@ -30,7 +31,7 @@ func TestAutostartIsOnOnlyForItsMesh(t *testing.T) {
 }
 
 func TestAutostartIsOffWhileTheSystemHasDisabledIt(t *testing.T) {
-	t.Setenv("XDG_CONFIG_HOME", t.TempDir())
+	hosttest.NewHome(t)
 	a := Autostart{State: t.TempDir(), Program: stableProgram()}
 	path, err := a.item().path()
 	must(t, err)
@@ -58,7 +59,7 @@ func TestAutostartIsOffWhileTheSystemHasDisabledIt(t *testing.T) {
 }
 
 func TestTheLoginItemSurvivesAnUpgrade(t *testing.T) {
-	t.Setenv("XDG_CONFIG_HOME", t.TempDir())
+	hosttest.NewHome(t)
 	bin := t.TempDir()
 	t.Setenv("PATH", bin)
 	old := filepath.Join(t.TempDir(), `zyre "1" 100% \$`)
@@ -91,7 +92,7 @@ func TestTheLoginItemSurvivesAnUpgrade(t *testing.T) {
 }
 
 func TestARepairDoesNotMoveTheLoginItemToASharedDirectory(t *testing.T) {
-	t.Setenv("XDG_CONFIG_HOME", t.TempDir())
+	hosttest.NewHome(t)
 	shared := t.TempDir()
 	must(t, os.Chmod(shared, 0o777|os.ModeSticky))
 	a := Autostart{State: t.TempDir(), Program: "/removed/bin/zyre"}
@@ -104,7 +105,7 @@ func TestARepairDoesNotMoveTheLoginItemToASharedDirectory(t *testing.T) {
 }
 
 func TestALoginKeepsTheNameAndRoomsThatTheUserChose(t *testing.T) {
-	t.Setenv("XDG_CONFIG_HOME", t.TempDir())
+	hosttest.NewHome(t)
 	t.Setenv("BROWSER", "true")
 	t.Setenv("DBUS_SESSION_BUS_ADDRESS", "")
 	port := clitest.Port(t)

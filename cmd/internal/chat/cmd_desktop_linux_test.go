@@ -18,6 +18,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 const (
@@ -126,7 +127,7 @@ func TestAChatWithoutAWindowNotifiesOnTheDesktop(t *testing.T) {
 func TestAutostartRepeatsTheSettings(t *testing.T) {
 	home := t.TempDir()
 	t.Chdir(home)
-	t.Setenv("XDG_CONFIG_HOME", home)
+	hosttest.SetHome(t, home)
 	t.Setenv(clitest.DefaultChatState, home+"/chat")
 	t.Setenv("ZYRE_INTERFACE", "lo")
 	t.Setenv("ZYRE_SECRET_FILE", "secret")
@@ -136,7 +137,7 @@ func TestAutostartRepeatsTheSettings(t *testing.T) {
 	wantResult(t, 1, "stores nothing", "chat", "--autostart", "on", "--state=")
 	wantResult(t, 1, "cannot store", "chat", "--autostart", "on", "--inbox", "two\nlines")
 	wantResult(t, cli.ExitOK, "now starts", "chat", "--autostart", "on", "--open", "-n", `Ann "$5" 1%\`, "-g", "a,b", "-g", "c")
-	entries, _ := filepath.Glob("autostart/*.desktop")
+	entries, _ := filepath.Glob(".config/autostart/*.desktop")
 	if len(entries) != 1 {
 		t.Fatalf("entries: %q", entries)
 	}
@@ -152,7 +153,7 @@ func TestAutostartRepeatsTheSettings(t *testing.T) {
 }
 
 func TestEncryptionIsRememberedFromAutostart(t *testing.T) {
-	t.Setenv("XDG_CONFIG_HOME", t.TempDir())
+	hosttest.NewHome(t)
 	t.Setenv(clitest.DefaultChatState, t.TempDir())
 	port := clitest.Port(t)
 	secret := filepath.Join(t.TempDir(), "secret")

@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 func TestChatSendsFiles(t *testing.T) {
@@ -30,10 +31,7 @@ func TestChatSendsFiles(t *testing.T) {
 	clitest.WantFile(t, at, "first")
 
 	// A file for bob alone.
-	own := t.TempDir()
-	t.Setenv("XDG_CONFIG_HOME", own)
-	t.Setenv("HOME", own)
-	t.Setenv("APPDATA", own)
+	hosttest.NewHome(t)
 	code, _, stderr := clitest.Execute(t, "", clitest.OnLoopback(port, "publish", path, "--as", "secret.txt", "--to", "bob")...)
 	if code != cli.ExitOK {
 		t.Errorf("publish --to bob: exit code %d, stderr %q", code, stderr)

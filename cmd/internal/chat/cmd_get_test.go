@@ -8,12 +8,11 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 func TestTwoFilesWithTheSameNameAreBothKept(t *testing.T) {
-	home := t.TempDir()
-	t.Setenv("HOME", home)
-	t.Setenv("USERPROFILE", home)
+	home := hosttest.NewHome(t)
 	downloads := filepath.Join(home, "Downloads")
 	if err := os.Mkdir(downloads, 0o700); err != nil {
 		t.Fatal(err)

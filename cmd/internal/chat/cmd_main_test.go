@@ -1,7 +1,6 @@
 package chat
 
 import (
-	"os"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
@@ -10,6 +9,5 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	os.Unsetenv("DBUS_SESSION_BUS_ADDRESS") // keeps notifications off the developer's desktop
 	clitest.Main(m, clitest.Root(NewCommand, meshcmd.NewListen, meshcmd.NewWhisper, files.NewPublish), clitest.IgnoreProbe())
 }

@@ -10,6 +10,8 @@ import (
 	"regexp"
 	"sync"
 	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 )
 
 // launchdTimeout limits a call of launchctl, and the age of its cached answer.
@@ -23,6 +25,9 @@ var disabledAgents struct {
 }
 
 func launchctl(verb, suffix string) ([]byte, error) {
+	if !cli.MayUseDesktop {
+		return nil, ErrNoDesktop
+	}
 	ctx, cancel := context.WithTimeout(context.Background(), launchdTimeout)
 	defer cancel()
 	return exec.CommandContext(ctx, "/bin/launchctl", verb, fmt.Sprintf("gui/%d%s", os.Getuid(), suffix)).Output()

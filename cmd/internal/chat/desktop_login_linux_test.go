@@ -4,10 +4,12 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 func TestARepairDoesNotEnableADisabledLoginItem(t *testing.T) {
-	t.Setenv("XDG_CONFIG_HOME", t.TempDir())
+	hosttest.NewHome(t)
 	item := LoginItem("chat")
 	must(t, item.Enable(filepath.Join(t.TempDir(), "removed"), nil))
 	path, err := item.path()

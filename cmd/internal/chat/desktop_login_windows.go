@@ -7,6 +7,8 @@ import (
 
 	"golang.org/x/sys/windows"
 	"golang.org/x/sys/windows/registry"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 )
 
 const (
@@ -42,6 +44,9 @@ func (item LoginItem) allow() error {
 }
 
 func withKey(path string, use func(registry.Key) error) error {
+	if !cli.MayUseDesktop {
+		return registry.ErrNotExist
+	}
 	key, _, err := registry.CreateKey(registry.CURRENT_USER, path, registry.QUERY_VALUE|registry.SET_VALUE)
 	if err != nil {
 		return err

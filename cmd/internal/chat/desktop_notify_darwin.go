@@ -4,6 +4,8 @@ import (
 	"context"
 	"os"
 	"os/exec"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 )
 
 // appleScript reads the text from the environment, where it is neither code nor visible to other users.
@@ -16,6 +18,9 @@ app.displayNotification(text("CHAT_BODY"), {withTitle: text("CHAT_TITLE")});`
 type system struct{ onClick func(id uint32) }
 
 func (*system) show(ctx context.Context, note *Notification) error {
+	if !cli.MayUseDesktop {
+		return ErrNoDesktop
+	}
 	ctx, cancel := context.WithTimeout(ctx, showTimeout)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "/usr/bin/osascript", "-l", "JavaScript", "-e", appleScript)

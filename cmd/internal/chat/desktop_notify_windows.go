@@ -8,6 +8,7 @@ import (
 
 	"git.sr.ht/~jackmordaunt/go-toast/wintoast"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
@@ -24,6 +25,9 @@ type system struct {
 }
 
 func (s *system) show(_ context.Context, note *Notification) error {
+	if !cli.MayUseDesktop {
+		return ErrNoDesktop
+	}
 	if !s.isRegistered {
 		if err := wintoast.SetAppData(wintoast.AppData{AppID: appName, GUID: activatorClass}); err != nil {
 			return err

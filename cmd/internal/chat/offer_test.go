@@ -16,9 +16,7 @@ import (
 )
 
 func TestTypedPath(t *testing.T) {
-	home := t.TempDir()
-	t.Setenv("HOME", home)
-	t.Setenv("USERPROFILE", home)
+	home := hosttest.NewHome(t)
 	t.Chdir(t.TempDir())
 	if err := os.WriteFile("'quoted'", nil, 0o600); err != nil {
 		t.Fatal(err)

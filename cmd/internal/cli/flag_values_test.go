@@ -10,12 +10,11 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 func TestFlagsAcceptCommonFormats(t *testing.T) {
-	home := t.TempDir()
-	t.Setenv("HOME", home)
-	t.Setenv("USERPROFILE", home) // Windows
+	home := hosttest.NewHome(t)
 	t.Chdir(t.TempDir())
 	var wait, never time.Duration
 	var inbox string

@@ -22,6 +22,10 @@ var DefaultChatState = func() string {
 	return filepath.Join(dir, "zyre", "chat")
 }
 
+// MayUseDesktop allows the chat to use the registry of Windows, launchd on macOS, and the notifications of
+// both. Tests turn it off, because no environment variable redirects those.
+var MayUseDesktop = true
+
 // MeshID returns a string that identifies a secure mesh, or "" for an open mesh. It stays the same when
 // members come and go. s is the security that Config has returned.
 func (f *MeshFlags) MeshID(s *zyre.Security) (string, error) {

@@ -4,13 +4,13 @@ import (
 	"os"
 	"testing"
 	"testing/fstest"
+
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 // "zyre publish" wrote the sample, whose key protects nothing. Never rewrite it.
 func TestVersion1OfThePublisherKeyOpens(t *testing.T) {
-	for _, name := range []string{"XDG_CONFIG_HOME", "HOME", "AppData"} {
-		t.Setenv(name, t.TempDir())
-	}
+	hosttest.NewHome(t)
 	dir, err := os.UserConfigDir()
 	if err != nil {
 		t.Fatal(err)

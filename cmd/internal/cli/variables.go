@@ -57,10 +57,3 @@ func Source(fs *pflag.FlagSet, name string) string {
 	}
 	return "--" + name
 }
-
-// UnsetVariables removes the variables that set flags from the environment.
-func UnsetVariables() {
-	for _, v := range lifecycle.FlagVariables {
-		_ = os.Unsetenv(v) // fails only for invalid names
-	}
-}

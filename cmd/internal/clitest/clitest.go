@@ -41,9 +41,9 @@ func Program(newRoot func() *cobra.Command) (code int, ran bool) {
 	newTestRoot = newRoot
 	cli.DefaultRoster = func() string { return os.Getenv(DefaultRoster) }
 	cli.DefaultChatState = func() string { return os.Getenv(DefaultChatState) }
+	cli.MayUseDesktop = false
 	switch os.Getenv(AsProgram) {
 	case "":
-		cli.UnsetVariables()
 		return 0, false
 	case Mute:
 		return 0, true
@@ -51,14 +51,14 @@ func Program(newRoot func() *cobra.Command) (code int, ran bool) {
 	return cli.Main(newRoot()), true
 }
 
-// Main is the TestMain of a package with commands. It calls Program, runs the tests unless the
-// process is that program, and looks for leaked goroutines. Parallel tests overlap, as in long.Overlap.
+// Main is the TestMain of a package with commands. It calls Program, and then hosttest.Main unless the
+// process is that program. Parallel tests overlap, as in long.Overlap.
 func Main(m *testing.M, newRoot func() *cobra.Command, ignored ...goleak.Option) {
 	if code, ran := Program(newRoot); ran {
 		os.Exit(code)
 	}
 	long.Overlap()
-	goleak.VerifyTestMain(m, ignored...)
+	hosttest.Main(m, ignored...)
 }
 
 // IgnoreProbe makes goleak ignore SWIM probes, which cannot be canceled once started.

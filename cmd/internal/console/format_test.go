@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -128,8 +129,7 @@ func TestUsageErrors(t *testing.T) {
 
 func TestExpandHome(t *testing.T) {
 	t.Chdir(t.TempDir())
-	t.Setenv("HOME", "ann")
-	t.Setenv("USERPROFILE", "ann")
+	hosttest.SetHome(t, "ann")
 	for path, want := range map[string]string{"~": "ann", "~/a": "ann/a", "~ann/a": "~ann/a", "a/~": "a/~", "/a": "/a", "": ""} {
 		if got := ExpandHome(path); got != want {
 			t.Errorf("%q: got %q, want %q", path, got, want)

@@ -16,13 +16,12 @@ import (
 	"testing"
 	"time"
 
-	"go.uber.org/goleak"
-
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/cmd/internal/farm"
 	"github.com/zyremesh/go-zyre/cmd/internal/leasecmd"
 	"github.com/zyremesh/go-zyre/cmd/internal/letterscmd"
 	"github.com/zyremesh/go-zyre/cmd/internal/meshcmd"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
@@ -32,7 +31,7 @@ func TestMain(m *testing.M) {
 		syscall.Exit(code) // Under the race detector, os.Exit takes a second.
 	}
 	long.Overlap()
-	goleak.VerifyTestMain(m, clitest.IgnoreProbe())
+	hosttest.Main(m, clitest.IgnoreProbe())
 }
 
 // A user is a zyre command that uses the supervisor to run other programs.

@@ -9,12 +9,13 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 func TestReceivePromptsWithAsk(t *testing.T) {
 	long.Only(t)
-	ownConfig(t)
+	hosttest.NewHome(t)
 	port, dir := clitest.Port(t), t.TempDir()
 	in, keys := io.Pipe()
 	t.Cleanup(func() { _ = keys.Close() }) // ends the reader

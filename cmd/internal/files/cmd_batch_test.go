@@ -10,6 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 )
 
@@ -25,7 +26,7 @@ func TestBatchFlagsAreChecked(t *testing.T) {
 }
 
 func TestAStoppedRollOutAndItsInventory(t *testing.T) {
-	ownConfig(t)
+	hosttest.NewHome(t)
 	r := meshtest.NewRoster(t, "gw publish fw", "gw", "s1 sensor", "s2 sensor", "eve")
 	port := clitest.Port(t)
 	installer(t, port, t.TempDir(), "s1", "exit 3", "--roster", r.Dir("s1"))
@@ -38,7 +39,7 @@ func TestAStoppedRollOutAndItsInventory(t *testing.T) {
 }
 
 func TestADeletedImageIsNotDownloadedAgain(t *testing.T) {
-	ownConfig(t)
+	hosttest.NewHome(t)
 	port, inbox := clitest.Port(t), t.TempDir()
 	r := installer(t, port, inbox, "dev", `echo ran; rm "$ZYRE_FILE"`, "--overwrite")
 	image := clitest.WriteFile(t, "fw", "v1")
@@ -65,7 +66,7 @@ func TestAnInboxInRAMCausesAWarning(t *testing.T) {
 }
 
 func TestAStandingOfferToARoleStops(t *testing.T) {
-	ownConfig(t)
+	hosttest.NewHome(t)
 	r := meshtest.NewRoster(t, "gw publish fw", "gw", "s1 sensor", "s2 sensor", "s3 sensor")
 	port := clitest.Port(t)
 	installer(t, port, t.TempDir(), "s1", "exit 3", "--roster", r.Dir("s1"))

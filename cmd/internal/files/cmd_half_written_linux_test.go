@@ -6,12 +6,13 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 func TestAStandingOfferDoesNotInstallAFileThatIsBeingWritten(t *testing.T) {
 	long.Only(t)
-	ownConfig(t)
+	hosttest.NewHome(t)
 	port := clitest.Port(t)
 	lamp := installer(t, port, t.TempDir(), "lamp", `echo "installed <$(cat)>"`)
 	image := clitest.WriteFile(t, "fw", "v1")

@@ -36,9 +36,7 @@ func TestReceiveEnforcesSizeLimits(t *testing.T) {
 }
 
 func TestTildeIsExpanded(t *testing.T) {
-	home := t.TempDir()
-	t.Setenv("HOME", home)
-	t.Setenv("USERPROFILE", home)
+	home := hosttest.NewHome(t)
 	t.Chdir(t.TempDir())
 	clitest.Execute(t, "", clitest.OnLoopback(clitest.Port(t), "receive", "~/in", "--for", "1ms")...)
 	clitest.Execute(t, "", "track", "~/in", "~/copy", "--for", "1ms")

@@ -17,7 +17,7 @@ import (
 // privateTree returns a directory, and the modes that its copy should have. It sets the umask, so the
 // test must not be parallel.
 func privateTree(t *testing.T) (dir string, want map[string]string) {
-	ownConfig(t)
+	hosttest.NewHome(t)
 	old := syscall.Umask(0o022)
 	t.Cleanup(func() { syscall.Umask(old) })
 	dir = filepath.Join(t.TempDir(), "tree")

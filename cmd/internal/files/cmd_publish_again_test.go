@@ -13,7 +13,7 @@ import (
 
 func TestOnlyTheSameUserPublishesANewVersionWithAPassphrase(t *testing.T) {
 	long.Only(t)
-	ownConfig(t)
+	hosttest.NewHome(t)
 	port := clitest.Port(t)
 	in := t.TempDir()
 	secret := filepath.Join(t.TempDir(), "secret")
@@ -33,9 +33,7 @@ func TestOnlyTheSameUserPublishesANewVersionWithAPassphrase(t *testing.T) {
 	}
 
 	// Another user has no directory for a key.
-	for _, name := range []string{"XDG_CONFIG_HOME", "HOME", "AppData"} {
-		t.Setenv(name, secret)
-	}
+	hosttest.SetHome(t, secret)
 	other := publish("3", "--stay")
 	other.Want("did not store the file")
 	if !strings.Contains(other.Stderr.String(), "using a temporary key") {

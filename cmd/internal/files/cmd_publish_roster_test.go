@@ -8,12 +8,13 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 )
 
 func TestPublishToAMemberSendsWhatTheRulesAllow(t *testing.T) {
-	ownConfig(t)
+	hosttest.NewHome(t)
 	r := meshtest.NewRoster(t, "s1 publish logs/{name}*", "cafe", "s1", "eve")
 	port := clitest.Port(t)
 	in := t.TempDir()
@@ -42,7 +43,7 @@ func TestPublishToAMemberSendsWhatTheRulesAllow(t *testing.T) {
 
 func TestAWaitingPublisherExitsWhenItLosesPermission(t *testing.T) {
 	long.Only(t)
-	ownConfig(t)
+	hosttest.NewHome(t)
 	r := meshtest.NewRoster(t, "", "away")
 	args := []string{"publish", clitest.WriteFile(t, "fw", "x"), "--roster", r.Dir(meshtest.Owner), "--json"}
 	toAll := clitest.Start(t, nil, clitest.OnLoopback(clitest.Port(t), append(args, "--wait", "1h")...)...)

@@ -10,6 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
@@ -26,7 +27,7 @@ func startNonReceiver(t *testing.T, port string) *zyre.Node {
 
 func TestPublishToSelectsTheNodeThatReceives(t *testing.T) {
 	long.Only(t)
-	ownConfig(t)
+	hosttest.NewHome(t)
 	port := clitest.Port(t)
 	startNonReceiver(t, port)
 	publish := clitest.OnLoopback(port, "publish", clitest.WriteFile(t, "plan", "north"), "--to", "ann")
@@ -47,7 +48,7 @@ func TestPublishToSelectsTheNodeThatReceives(t *testing.T) {
 
 func TestPublishToReportsAChangedID(t *testing.T) {
 	long.Only(t)
-	ownConfig(t)
+	hosttest.NewHome(t)
 	port := clitest.Port(t)
 	first := startNonReceiver(t, port)
 	offered := make(chan struct{}, 1)

@@ -8,20 +8,13 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
-
-// ownConfig keeps the outbox of a test out of the user's configuration.
-func ownConfig(t *testing.T) {
-	t.Helper()
-	for _, name := range []string{"XDG_CONFIG_HOME", "HOME", "AppData"} {
-		t.Setenv(name, t.TempDir())
-	}
-}
 
 // A file waits for its receiver, even if the sender is stopped and started again. No other peer
 // gets it.
 func TestPublishToWaitsForThePeer(t *testing.T) {
-	ownConfig(t)
+	hosttest.NewHome(t)
 	port, dir, other := clitest.Port(t), t.TempDir(), t.TempDir()
 	bob := receiver(t, port, other, "bob")
 	small, large := clitest.WriteFile(t, "plan", "north"), clitest.WriteFile(t, "film", strings.Repeat("holiday ", 1<<20))
@@ -50,7 +43,7 @@ func TestPublishToWaitsForThePeer(t *testing.T) {
 }
 
 func TestPublishToReportsRefusedFiles(t *testing.T) {
-	ownConfig(t)
+	hosttest.NewHome(t)
 	port, dir := clitest.Port(t), t.TempDir()
 	if err := os.WriteFile(filepath.Join(dir, "plan"), []byte("mine"), 0o666); err != nil {
 		t.Fatal(err)
@@ -75,7 +68,7 @@ func TestPublishToReportsRefusedFiles(t *testing.T) {
 }
 
 func TestPublishToWithAnIDFileLogsNoWarning(t *testing.T) {
-	ownConfig(t)
+	hosttest.NewHome(t)
 	port, dir := clitest.Port(t), t.TempDir()
 	receiver(t, port, dir, "ann")
 	file, id := clitest.WriteFile(t, "plan", "north"), filepath.Join(t.TempDir(), "id")

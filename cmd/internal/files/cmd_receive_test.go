@@ -15,8 +15,7 @@ func TestReceiveOpensAMovedInboxAgain(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("Windows moves no folder that is open")
 	}
-	t.Setenv("HOME", t.TempDir())
-	t.Setenv("XDG_CONFIG_HOME", t.TempDir())
+	hosttest.NewHome(t)
 	port := clitest.Port(t)
 	in := filepath.Join(t.TempDir(), "in")
 	r := receiver(t, port, in, "bob", "--count", "2")

@@ -21,6 +21,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 )
@@ -73,7 +74,7 @@ func gate(t *testing.T) (script string, open func()) {
 }
 
 func TestACommandRunsAgainOnlyAfterAFailure(t *testing.T) {
-	ownConfig(t)
+	hosttest.NewHome(t)
 	port := clitest.Port(t)
 	work := t.TempDir()
 	const name = "fw $(x) 'a';.bin"

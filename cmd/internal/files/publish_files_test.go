@@ -120,9 +120,7 @@ func TestPublishNames(t *testing.T) {
 }
 
 func TestATildeIsExpandedInPathsButNotInNames(t *testing.T) {
-	home := t.TempDir()
-	t.Setenv("HOME", home)
-	t.Setenv("USERPROFILE", home)
+	home := hosttest.NewHome(t)
 	if err := os.WriteFile(filepath.Join(home, "a"), nil, 0o600); err != nil {
 		t.Fatal(err)
 	}

@@ -3,7 +3,7 @@ package lookup
 import (
 	"testing"
 
-	"go.uber.org/goleak"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) { hosttest.Main(m) }

@@ -3,7 +3,6 @@ package mqtt
 import (
 	"fmt"
 	"net"
-	"os"
 	"strings"
 	"testing"
 
@@ -16,8 +15,6 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	os.Unsetenv("MQTT_USER")
-	os.Unsetenv("MQTT_PASSWORD")
 	clitest.Main(m, clitest.Root(NewCommand, meshcmd.NewListen))
 }
 

@@ -7,12 +7,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
 func TestDevicesJoinWhileNobodyReadsTheOutput(t *testing.T) {
-	t.Setenv("XDG_CONFIG_HOME", t.TempDir())
+	hosttest.NewHome(t)
 	mesh := meshtest.NewRoster(t, "")
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		stdout, w := io.Pipe()

@@ -19,6 +19,7 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/roster"
@@ -192,7 +193,7 @@ func (f *factory) cutPower(t *testing.T) {
 func TestFiftyCopiesOfAnImageJoinDespitePowerCuts(t *testing.T) {
 	long.Only(t)
 	const copies = 50
-	t.Setenv("XDG_CONFIG_HOME", t.TempDir())
+	hosttest.NewHome(t)
 	mesh := meshtest.NewRoster(t, "", "gw", "desk")
 	image := t.TempDir()
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {

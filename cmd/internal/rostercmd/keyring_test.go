@@ -12,6 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 // keyPairs generates a certificate for each name in a new directory.
@@ -253,8 +254,7 @@ func TestKeygenMakesPassphrases(t *testing.T) {
 
 func TestTildeIsExpandedExceptInNames(t *testing.T) {
 	home, _ := keyPairs(t, "bob")
-	t.Setenv("HOME", home)
-	t.Setenv("USERPROFILE", home)
+	hosttest.SetHome(t, home)
 	must(t, "keyring", "allow", "~/friends", "~/bob", "~")
 	if list := must(t, "keyring", "list", filepath.Join(home, "friends")); !strings.Contains(list, "~") {
 		t.Errorf("the keyring has %q", list)

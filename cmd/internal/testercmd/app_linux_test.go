@@ -13,6 +13,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/cmd/internal/testercmd/apptest"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 // killTesterApp starts a long test, and kills it when its program has started.
@@ -25,7 +26,8 @@ func killTesterApp(t *testing.T, temporary string, flags ...string) {
 	args := slices.Concat([]string{"tester", "app", "--hosts", "1", "--faults", "none", "--duration", "1h"}, flags,
 		[]string{"sh", "-c", "touch file; echo started; exec sleep 3600"})
 	cmd := exec.CommandContext(clitest.Context(t), self, args...)
-	cmd.Env = append(os.Environ(), clitest.AsProgram+"=yes", "TMPDIR="+temporary, "XDG_CACHE_HOME="+t.TempDir())
+	cmd.Env = append(os.Environ(), clitest.AsProgram+"=yes", "TMPDIR="+temporary)
+	cmd.Env = append(cmd.Env, hosttest.HomeEnv(t.TempDir())...)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	var stderr strings.Builder
 	cmd.Stderr = &stderr

@@ -12,6 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/cmd/internal/testercmd/apptest"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 // testerApp runs the command, and skips the test if this machine cannot make hosts.
@@ -20,7 +21,7 @@ func testerApp(t *testing.T, args ...string) (code int, stdout, stderr string) {
 	if err := new(apptest.Config).CheckSupport(); err != nil {
 		t.Skip(err)
 	}
-	t.Setenv("XDG_CACHE_HOME", t.TempDir())
+	hosttest.NewHome(t)
 	code, stdout, stderr = clitest.Execute(t, "", append([]string{"tester", "app"}, args...)...)
 	if strings.Contains(stderr, apptest.ErrUnsupported.Error()) {
 		t.Skip(stderr)

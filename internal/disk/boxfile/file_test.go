@@ -5,12 +5,11 @@ import (
 	"sync"
 	"testing"
 
-	"go.uber.org/goleak"
-
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) { hosttest.Main(m) }
 
 // Only a power cut would reveal an unflushed commit, so the test checks SQLite's settings instead.
 func TestCommitsAreFlushed(t *testing.T) {

@@ -5,12 +5,11 @@ import (
 	"path/filepath"
 	"testing"
 
-	"go.uber.org/goleak"
-
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) { hosttest.Main(m) }
 
 // A crash or a full disk may cut a line, and may come between a receipt and its file.
 func TestReceiptsAfterACrash(t *testing.T) {

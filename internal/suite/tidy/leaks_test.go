@@ -3,7 +3,7 @@ package tidy
 import "testing"
 
 func TestLeaksFindsTestsThatDoNotLookForLeaks(t *testing.T) {
-	check := "import \"go.uber.org/goleak\"\nfunc TestMain(m *testing.M) { goleak.VerifyTestMain(m) }\n"
+	check := "func TestMain(m *testing.M) { hosttest.Main(m) }\n"
 	finds(t, Leaks(treeOf(t, map[string]string{
 		"spawns/a.go":        "package a\nfunc f() { go f() }\n",
 		"spawns/a_test.go":   "package a\n",

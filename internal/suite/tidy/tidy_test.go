@@ -25,7 +25,7 @@ func TestRepository(t *testing.T) {
 		name string
 		find func(*Tree) []Finding
 	}{
-		{"words", Words}, {"names", Names}, {"leaks", Leaks}, {"links", Links}, {"reference", Reference}, {"style", Style},
+		{"words", Words}, {"names", Names}, {"leaks", Leaks}, {"home", Home}, {"links", Links}, {"reference", Reference}, {"style", Style},
 	} {
 		t.Run(rule.name, func(t *testing.T) { report(t, rule.find(tree)) })
 	}

@@ -4,12 +4,13 @@ import (
 	"net"
 	"testing"
 
-	"go.uber.org/goleak"
 	"golang.org/x/net/nettest"
+
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 // Package zyretest tests the faults, as its users see them.
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) { hosttest.Main(m) }
 
 func TestConn(t *testing.T) {
 	nettest.TestConn(t, func() (a, b net.Conn, stop func(), err error) {

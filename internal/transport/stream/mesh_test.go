@@ -12,17 +12,16 @@ import (
 	"testing/synctest"
 	"time"
 
-	"go.uber.org/goleak"
-
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/transport/budget"
 	"github.com/zyremesh/go-zyre/internal/transport/preamble"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) { hosttest.Main(m) }
 
 const timeout = 5 * time.Second
 

@@ -5,8 +5,6 @@ import (
 	"runtime"
 	"testing"
 
-	"go.uber.org/goleak"
-
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 	"github.com/zyremesh/go-zyre/zrelog/store/sqlite"
@@ -17,7 +15,7 @@ func TestMain(m *testing.M) {
 	if hosttest.Play("victim", victim) {
 		return
 	}
-	goleak.VerifyTestMain(m)
+	hosttest.Main(m)
 }
 
 // open makes a log in a new file, closed with the test.

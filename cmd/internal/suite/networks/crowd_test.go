@@ -14,6 +14,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/pipe"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/roster"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zrelog"
@@ -31,7 +32,7 @@ func TestMain(m *testing.M) {
 		runCrowd(os.Args[2:])
 		return
 	}
-	os.Exit(m.Run())
+	os.Exit(hosttest.Isolate(m.Run))
 }
 
 // runCrowd prints READY and the topic messages of all leaves, and runs until its input is closed.

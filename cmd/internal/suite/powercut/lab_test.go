@@ -35,7 +35,7 @@ const (
 func TestMain(m *testing.M) {
 	flag.Parse()
 	if *program == "" || os.Getenv(isolatedVariable) != "" {
-		os.Exit(m.Run())
+		os.Exit(hosttest.Isolate(m.Run))
 	}
 	cmd := exec.Command("sh", append([]string{"-c", `ip link set lo up && exec "$@"`, "sh"}, os.Args...)...)
 	cmd.Env = append(os.Environ(), isolatedVariable+"=1")
@@ -96,7 +96,8 @@ func (l *lab) command(line string) *exec.Cmd {
 	}
 	cmd := exec.CommandContext(l.ctx, words[0], words[1:]...)
 	cmd.Dir = l.dir
-	cmd.Env = append(os.Environ(), "HOME="+l.dir, "XDG_CONFIG_HOME="+l.dir, "ZYRE_INTERFACE=lo", "ZYRE_CLUSTER="+l.Name())
+	cmd.Env = append(os.Environ(), "ZYRE_INTERFACE=lo", "ZYRE_CLUSTER="+l.Name())
+	cmd.Env = append(cmd.Env, hosttest.HomeEnv(l.dir)...)
 	return cmd
 }
 

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 func mustParsePlan(t *testing.T, text string) *Plan {
@@ -140,7 +142,7 @@ func TestBadPlansAreRejected(t *testing.T) {
 }
 
 func TestSavePlanKeepsTheEditedFile(t *testing.T) {
-	useNewCache(t)
+	hosttest.NewHome(t)
 	cfg := Config{Hosts: 1, Duration: MinDuration, Dir: t.TempDir()}
 	path, err := cfg.SavePlan()
 	must(t, err)
@@ -169,15 +171,8 @@ func TestAPlanUsesTheOldestPossibleVersion(t *testing.T) {
 	}
 }
 
-func useNewCache(t *testing.T) {
-	t.Helper()
-	for _, name := range []string{"XDG_CACHE_HOME", "HOME", "LocalAppData"} {
-		t.Setenv(name, t.TempDir())
-	}
-}
-
 func TestThePlanCacheIsLimited(t *testing.T) {
-	useNewCache(t)
+	hosttest.NewHome(t)
 	cfg := Config{Hosts: 1, Duration: MinDuration}
 	path, err := cfg.SavePlan()
 	must(t, err)

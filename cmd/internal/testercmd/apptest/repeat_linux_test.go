@@ -12,7 +12,7 @@ import (
 )
 
 func TestSnapshotsAreLimitedAndPrivate(t *testing.T) {
-	useNewCache(t)
+	hosttest.NewHome(t)
 	cfg := Config{Dir: t.TempDir()}
 	must(t, os.WriteFile(filepath.Join(cfg.Dir, "secret"), nil, 0o644))
 	for range maxSnapshots + 1 {
@@ -27,7 +27,7 @@ func TestSnapshotsAreLimitedAndPrivate(t *testing.T) {
 }
 
 func TestARepeatWarnsIfTheFilesCannotBeSaved(t *testing.T) {
-	useNewCache(t)
+	hosttest.NewHome(t)
 	large := t.TempDir()
 	must(t, os.WriteFile(filepath.Join(large, "data"), nil, 0o644))
 	must(t, os.Truncate(filepath.Join(large, "data"), maxSnapshotSize+1))
@@ -50,7 +50,7 @@ func TestARepeatIsAsPrivateAsTheFirstRun(t *testing.T) {
 }
 
 func TestSnapshotsSpareOtherFilesAndWarnAboutLinkedHosts(t *testing.T) {
-	useNewCache(t)
+	hosttest.NewHome(t)
 	snapshots, err := cacheDir("snapshots")
 	must(t, err)
 	hosttest.WriteFile(t, filepath.Join(snapshots, "mine"), "")
@@ -71,7 +71,7 @@ func TestSnapshotsSpareOtherFilesAndWarnAboutLinkedHosts(t *testing.T) {
 }
 
 func TestARepeatUsesTheUsersEditsButNotTheResultsOfRuns(t *testing.T) {
-	useNewCache(t)
+	hosttest.NewHome(t)
 	t.Chdir(t.TempDir())
 	write := func(text string, names ...string) {
 		for _, name := range names {
@@ -110,7 +110,7 @@ func TestARepeatUsesTheUsersEditsButNotTheResultsOfRuns(t *testing.T) {
 }
 
 func TestSavingAPlanKeepsEdits(t *testing.T) {
-	useNewCache(t)
+	hosttest.NewHome(t)
 	for _, dir := range []string{"", t.TempDir()} {
 		r := newReport(Config{Hosts: 1, Duration: MinDuration, Dir: dir})
 		edited, err := r.Config.SavePlan()

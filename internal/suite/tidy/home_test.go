@@ -1,0 +1,20 @@
+package tidy
+
+import "testing"
+
+func TestHomeFindsTestsThatCanReachTheUsersDirectories(t *testing.T) {
+	finds(t, Home(treeOf(t, map[string]string{
+		"config/a.go":        "package a\nvar dir, _ = os.UserConfigDir()\n",
+		"config/a_test.go":   "package a\nfunc TestMain(m *testing.M) { goleak.VerifyTestMain(m) }\n",
+		"cache/a.go":         "package a\nvar dir, _ = os.UserCacheDir()\n",
+		"importer/a.go":      "package a\nimport _ \"" + module + "/cache\"\n",
+		"importer/a_test.go": "package a\n",
+		"isolated/a.go":      "package a\nvar dir, _ = os.UserHomeDir()\n",
+		"isolated/a_test.go": "package a\nfunc TestMain(m *testing.M) { hosttest.Main(m) }\n",
+		"sets/a_test.go":     "package a\nfunc f() {\nt.Setenv(\"XDG_CONFIG_HOME\", dir)\nt.Setenv(\"PATH\", dir)\nos.Setenv(\"APPDATA\", dir)\n}\n",
+	})),
+		"config: uses the user's directories",
+		"importer: uses the user's directories",
+		"sets/a_test.go:3: only some systems",
+		"sets/a_test.go:5: only some systems")
+}

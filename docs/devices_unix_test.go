@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 // need skips a test that needs a missing program, unless CI is set.
@@ -63,6 +64,7 @@ func wantAll(t *testing.T, output string, patterns ...string) {
 
 // TestDevicesGuide follows the guide in one shell, without changing a line.
 func TestDevicesGuide(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	need(t, "python3")
 	dir := t.TempDir()
@@ -112,6 +114,7 @@ until grep 'new settings.*every=2' log; do sleep 1; done
 
 // TestDeviceInNode runs the example for Node in a mesh with a passphrase.
 func TestDeviceInNode(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	need(t, "node")
 	example, err := filepath.Abs(filepath.Join(repository, "examples", "devices", "sensor.mjs"))

@@ -75,6 +75,7 @@ func TestExamplesOfTheCTableCompile(t *testing.T) {
 
 // TestNamesInTheCTableExist checks that package zyre has every name in the table.
 func TestNamesInTheCTableExist(t *testing.T) {
+	t.Parallel()
 	doc, err := exec.Command("go", "doc", "-all", "github.com/zyremesh/go-zyre/zyre").CombinedOutput()
 	if err != nil {
 		t.Skipf("needs the go tool: %v", err)

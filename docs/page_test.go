@@ -95,10 +95,13 @@ func goTool(t *testing.T) string {
 // binDir contains the zyre executable that the tests of this package build.
 var binDir = filepath.Join(os.TempDir(), "zyre-docs-"+strconv.Itoa(os.Getpid()))
 
+// quickLink omits the debug information, which takes half of the time of linking.
+const quickLink = "-ldflags=-s"
+
 // build builds zyre once for all tests.
 var build = sync.OnceValue(func() error {
 	program := filepath.Join(binDir, "zyre")
-	cmd := exec.Command("go", "build", "-o", program, "./cmd/zyre")
+	cmd := exec.Command("go", "build", quickLink, "-buildvcs=false", "-o", program, "./cmd/zyre")
 	cmd.Dir = repository
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return fmt.Errorf("%w\n%s", err, out)

@@ -28,8 +28,8 @@ var packages = map[string]string{
 
 const module = "github.com/zyremesh/go-zyre/"
 
-// TestProgramsCompile compiles every program, and all fragments together as functions of one
-// program.
+// TestProgramsCompile compiles all fragments together as functions of one program. A long run also
+// compiles each complete program.
 func TestProgramsCompile(t *testing.T) {
 	t.Parallel()
 	programs, fragments := 0, 0
@@ -44,10 +44,12 @@ func TestProgramsCompile(t *testing.T) {
 			}
 			if regexp.MustCompile(`(?m)^package `).MatchString(b.text) {
 				programs++
-				if b.copyOf != "" {
-					continue // go vet checks the file itself
+				if b.copyOf == "" { // go vet checks the original of a copy
+					t.Run(fmt.Sprint(b.page, ":", b.line), func(t *testing.T) {
+						long.Only(t)
+						vet(t, filepath.Join(t.TempDir(), "main.go"), b.text)
+					})
 				}
-				vet(t, filepath.Join(t.TempDir(), "main.go"), b.text)
 				continue
 			}
 			fragments++

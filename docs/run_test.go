@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 // program builds the first program of a page and returns a command that runs it on
@@ -26,7 +28,7 @@ func program(t *testing.T, page string) *exec.Cmd {
 		if err := os.WriteFile(file, []byte(b.text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		build := exec.Command(goTool(t), "build", "-o", binary, file)
+		build := exec.Command(goTool(t), "build", quickLink, "-o", binary, file)
 		build.Dir = repository
 		if out, err := build.CombinedOutput(); err != nil {
 			t.Fatalf("%v\n%s", err, out)
@@ -87,6 +89,8 @@ func TestReadmeProgramRuns(t *testing.T) {
 
 // TestSecurityProgramRuns runs the program that decides which nodes may join.
 func TestSecurityProgramRuns(t *testing.T) {
+	long.Only(t)
+	t.Parallel()
 	cmd := program(t, "docs/guide/security.md")
 	zyre(t, cmd.Dir, "keygen", "alice")
 	if out, err := cmd.CombinedOutput(); err != nil {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 // userPages lists the pages whose sh blocks run as printed. Blocks on other pages, and blocks
@@ -23,6 +24,9 @@ var userPages = []string{
 	"docs/guide/services.md", "docs/guide/shared.md", "docs/guide/letters.md", "docs/guide/roster.md", "docs/guide/farm.md", "docs/reference/pipe.md",
 	"docs/guide/rollouts.md", "docs/guide/filemq.md",
 }
+
+// quickPages lists those of userPages that a quick run tests. Their recipes hardly wait.
+var quickPages = []string{"docs/guide/files.md", "docs/guide/topics.md", "docs/guide/farm.md", "docs/reference/cli.md"}
 
 var (
 	// joins matches commands that join a mesh. The tests give them another port.
@@ -69,7 +73,7 @@ func TestRecipesRun(t *testing.T) {
 		t.Skip("needs a shell")
 	}
 	bin := zyreDir(t)
-	for _, page := range userPages {
+	for _, page := range long.Pick(quickPages, userPages) {
 		t.Run(page, func(t *testing.T) {
 			t.Parallel()
 			ran := 0
@@ -79,7 +83,10 @@ func TestRecipesRun(t *testing.T) {
 				}
 				if script := scriptOf(t, b.text); script != "" {
 					ran++
-					run(t, bin, &b, script)
+					t.Run(fmt.Sprint("line ", b.line), func(t *testing.T) {
+						t.Parallel()
+						run(t, bin, &b, script)
+					})
 				}
 			}
 			if ran == 0 {

@@ -7,13 +7,18 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 // root is the path from this directory to the root of the repository.
 const root = "../../.."
 
+func TestMain(m *testing.M) { hosttest.Main(m) }
+
 // TestRepository applies every rule to the repository itself.
 func TestRepository(t *testing.T) {
+	t.Parallel()
 	tree, err := Load(os.DirFS(root))
 	if err != nil {
 		t.Fatal(err)
@@ -27,7 +32,10 @@ func TestRepository(t *testing.T) {
 	}{
 		{"words", Words}, {"names", Names}, {"leaks", Leaks}, {"home", Home}, {"links", Links}, {"reference", Reference}, {"style", Style},
 	} {
-		t.Run(rule.name, func(t *testing.T) { report(t, rule.find(tree)) })
+		t.Run(rule.name, func(t *testing.T) {
+			t.Parallel()
+			report(t, rule.find(tree))
+		})
 	}
 	t.Run("clauses", func(t *testing.T) {
 		findings, found := Clauses(tree)
@@ -37,6 +45,7 @@ func TestRepository(t *testing.T) {
 		report(t, findings)
 	})
 	t.Run("pure", func(t *testing.T) {
+		t.Parallel()
 		from, err := tree.importFrom(root, tree.pureDirs()...)
 		needGo(t, err)
 		findings, err := Pure(tree, from)
@@ -49,6 +58,7 @@ func TestRepository(t *testing.T) {
 
 // TestZyreHasFewDependencies checks the dependencies of package zyre on each system.
 func TestZyreHasFewDependencies(t *testing.T) {
+	t.Parallel()
 	for _, system := range []string{"linux", "windows", "darwin"} {
 		t.Run(system, func(t *testing.T) {
 			listing, err := goList(root, []string{"GOOS=" + system, "CGO_ENABLED=0"},

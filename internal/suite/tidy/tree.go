@@ -22,6 +22,7 @@ type Tree struct {
 	Texts []*Text // every text file, Go files too
 
 	files fs.FS
+	byDir map[string][]*GoFile
 }
 
 // GoFile is one Go source file, whatever its build constraints.
@@ -58,7 +59,7 @@ func (f Finding) String() string {
 // Load reads and parses the repository whose root is files. A Go file that does
 // not parse is an error.
 func Load(files fs.FS) (*Tree, error) {
-	t := &Tree{Fset: token.NewFileSet(), files: files}
+	t := &Tree{Fset: token.NewFileSet(), files: files, byDir: map[string][]*GoFile{}}
 	err := fs.WalkDir(files, ".", func(p string, d fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
@@ -103,7 +104,9 @@ func (t *Tree) addSource(p, body string) error {
 	if err != nil {
 		return err
 	}
-	t.Go = append(t.Go, &GoFile{Path: p, Test: strings.HasSuffix(p, "_test.go"), AST: file})
+	f := &GoFile{Path: p, Test: strings.HasSuffix(p, "_test.go"), AST: file}
+	t.Go = append(t.Go, f)
+	t.byDir[f.Dir()] = append(t.byDir[f.Dir()], f)
 	return nil
 }
 
@@ -132,12 +135,4 @@ func (t *Tree) dirs() []string {
 }
 
 // in returns the Go files of one directory.
-func (t *Tree) in(dir string) []*GoFile {
-	var files []*GoFile
-	for _, f := range t.Go {
-		if f.Dir() == dir {
-			files = append(files, f)
-		}
-	}
-	return files
-}
+func (t *Tree) in(dir string) []*GoFile { return t.byDir[dir] }

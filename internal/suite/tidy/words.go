@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"path"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -17,6 +18,9 @@ var planned = regexp.MustCompile(`\bTO` + `DO\(\w+\): \w+ \w+`)
 // directory of one machine.
 var elsewhere = regexp.MustCompile(`\.\./sha` + `red\b|(^|[^\w./])/(ho` + `me|ro` + `ot|wo` + `rk|tm` + `p)/\w`)
 
+// hints has a part of every text that those patterns match. Searching for them first is many times as fast.
+var hints = []string{"TO" + "DO", "FIX" + "ME", "X" + "XX", "../sha", "/home", "/root", "/wo" + "rk", "/tmp"}
+
 // Words reports markers of unfinished work, and paths outside the repository.
 func Words(t *Tree) []Finding {
 	var found []Finding
@@ -27,6 +31,9 @@ func Words(t *Tree) []Finding {
 		n := 0
 		for line := range strings.Lines(text.Body) {
 			n++
+			if !slices.ContainsFunc(hints, func(hint string) bool { return strings.Contains(line, hint) }) {
+				continue
+			}
 			line = planned.ReplaceAllString(line, "")
 			for _, rule := range []struct {
 				re   *regexp.Regexp

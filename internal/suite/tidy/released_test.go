@@ -45,6 +45,16 @@ func TestSurfaceHasVariablesOfChildrenAndOfC(t *testing.T) {
 	}
 }
 
+func TestSurfaceHasTheFilesOfARosterDirectory(t *testing.T) {
+	tree := treeOf(t, map[string]string{
+		"internal/disk/rosterfile/a.go": "package rosterfile\n\ntype Terms struct {\n\tCount int `json:\"count\"`\n}\n",
+	})
+	want := []string{"json roster: count"}
+	if got := Surface(tree); !slices.Equal(got, want) {
+		t.Errorf("surface: %q, want %q", got, want)
+	}
+}
+
 func TestLostFindsVariablesAndFields(t *testing.T) {
 	then := map[string]string{
 		"zyre/a.go":      "package zyre\n\ntype Report struct {\n\tID string `json:\"id\"`\n\tPeers int `json:\"peers,omitempty\"`\n}\n",

@@ -106,7 +106,7 @@ bench-roster: ## time roster changes on eight hosts (root, Linux)
 	.ci/run roster
 
 bench-release: ## compare direct paths with the last release, or with RELEASE (four minutes; Linux)
-	interop/bench-release.sh $(or $(RELEASE),866fb6c)
+	interop/bench-release.sh $(or $(RELEASE),7eb1d0e)
 
 page: ## rebuild the pages of zyre log collect and zyre chat --web (npm)
 	cd web && npm ci --no-progress --loglevel=error && npm run --silent lint -- --write && npm run --silent build

@@ -18,7 +18,7 @@
 // [Sync] reports which members have received it. A member that was offline receives the change when it
 // connects to a member that is in both the old and the new roster. Until then, the outdated member
 // still trusts removed members. It accepts a new member that dials it and presents the newer roster, if
-// both run a release after 0.4.0.
+// both run release 0.5.0 or later.
 //
 // If a node cannot save a new roster, it still enforces that roster, reports the error in its log
 // and to the owner, and retries every second.

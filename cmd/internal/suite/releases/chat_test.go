@@ -6,9 +6,11 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
@@ -50,6 +52,36 @@ func TestChatHistoryBetweenReleases(t *testing.T) {
 		upgraded.Expect(before)
 		if upgraded.ID != bob.ID {
 			m.Errorf("the ID has changed from %s to %s", bob.ID, upgraded.ID)
+		}
+	})
+}
+
+// TestReplyReferencesBetweenReleases has a chat that replies with a, and one that reads the reply with b. The reader
+// was offline for the first message, whose author has left since.
+func TestReplyReferencesBetweenReleases(t *testing.T) {
+	bothWays(t, "reply references", func(m *mesh, a, b string) {
+		bob := m.join(a, "chat", "--name=bob", "--state=bob", wait)
+		toBob := slices.Clone(m.flags)
+		carl := m.join(b, "chat", "--name=carl", "--state=carl", wait)
+		ann := m.keep(b, "chat", "--name=ann", "--state=ann", wait)
+		fmt.Fprintln(ann.In, "/with bob,carl hello")
+		for _, chat := range []*hosttest.Process{bob, carl} {
+			chat.Expect(fields{"frames": []string{"hello"}})
+		}
+		m.endInput(carl)
+		ann.Expect(fields{"type": "EXIT", "peer": carl.ID})
+		fmt.Fprintln(ann.In, "/with bob,carl lunch?")
+		bob.Expect(fields{"frames": []string{"lunch?"}})
+		ann.Kill()
+		fmt.Fprintln(bob.In, "/with ann,carl gladly")
+
+		// Only the output for people shows the gap.
+		carl = hosttest.StartWithInput(m.T, m.command(b, append([]string{"chat", "--state=carl", "--port=-1", wait}, toBob...)...))
+		for carl.Lines.Scan() && !strings.Contains(carl.Lines.Text(), "gladly") {
+			m.Log(carl.Lines.Text())
+		}
+		if line := carl.Lines.Text(); !strings.Contains(line, "after a message from ann") {
+			m.Errorf("the reply is shown as %q, without the missing message", line)
 		}
 	})
 }

@@ -42,7 +42,7 @@ func TestMain(m *testing.M) {
 		build(current, "../../../../cmd/zyre")
 		build(current+peerSuffix, "./testdata/peer")
 	}
-	m.Run()
+	hosttest.Isolate(m.Run)
 }
 
 func build(program, source string) {

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
@@ -99,6 +100,28 @@ func TestMapsBetweenReleases(t *testing.T) {
 		second.Expect(fields{"key": "color", "value": "blue"})
 		m.start(a, "map", "del", "lobby", "color").Finish()
 		second.Expect(fields{"type": "DELETE", "key": "color"})
+	})
+}
+
+// TestReservedStampsBetweenReleases has a replica that runs a, and commands that run b. A call stands in for an
+// attempt that a frozen replica executes late, with the stamp that was reserved a minute ago.
+func TestReservedStampsBetweenReleases(t *testing.T) {
+	bothWays(t, "reserved stamps", func(m *mesh, a, b string) {
+		m.join(a, "map", "keep", "lobby")
+		watcher := m.keep(b, "map", "watch", "lobby")
+		watcher.Expect(fields{"type": "READY"}) // the map is open
+		m.start(b, "map", "set", "lobby", "color", "blue").Finish()
+		watcher.Expect(fields{"type": "SET", "key": "color", "value": "blue"})
+		reserved := time.Now().Add(-time.Minute).UnixMilli()
+		for i, key := range []string{"color", "size"} {
+			caller := fmt.Sprintf("%032d", i+1) // a stamp is valid only for the caller that it names
+			m.write(key+".id", []byte(caller+"\n"))
+			request := fmt.Sprintf("ZKV1 SET %s\nstamp: %012x0000-%s\ntime: %d\n\nlate", key, reserved, caller, reserved)
+			m.start(b, "call", "map/lobby.write", request, "--id-file="+key+".id", wait).Finish()
+		}
+		if got := watcher.Expect(fields{"type": "SET"}); !got.Has(fields{"key": "size", "value": "late"}) {
+			m.Errorf("got %v, want only the late write to a key without a newer value", got)
+		}
 	})
 }
 

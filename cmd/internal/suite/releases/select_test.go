@@ -26,6 +26,7 @@ var releases = []release{
 	{"310ecf1", []string{"roster", "chat history", "farm", "roll-out", "same headers"}},
 	{"ad58f38", []string{"topics", "streams", "relay", "records", "job options"}},
 	{"866fb6c", []string{"acknowledgments", "retained values", "leaves", "teardown", "chat deletion"}},
+	{"7eb1d0e", []string{"fleet codes", "presented rosters", "recorders", "file modes", "reserved stamps", "reply references", "verified bridges"}},
 }
 
 // firstWith returns the index of the release that added a feature.

@@ -1,0 +1,123 @@
+//go:build unix
+
+package releases
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+// createRoster creates a roster whose owner is "office", and adds members. Each has a directory of its own name,
+// with a roster that lacks the later members.
+func (m *mesh) createRoster(program string, members ...string) {
+	m.Helper()
+	hosttest.Start(m.T, m.command(program, "roster", "init", "office", "--roster=office")).Finish()
+	for _, name := range members {
+		hosttest.Start(m.T, m.command(program, "roster", "add", name, "--out="+name, "--roster=office")).Finish()
+	}
+}
+
+// TestFleetCodesBetweenReleases has an owner that starts with a, and devices that run b.
+func TestFleetCodesBetweenReleases(t *testing.T) {
+	bothWays(t, "fleet codes", func(m *mesh, a, b string) {
+		m.useBeacons()
+		m.createRoster(a)
+		invite := []string{"roster", "invite", "lamp", "--count=2", "--role=sensor", "--roster=office"}
+		inviter := m.start(a, invite...)
+		code := fmt.Sprint(inviter.Expect(fields{"type": "INVITE"})["code"])
+		join := func(serial string) {
+			member := fields{"type": "MEMBER", "name": "lamp-" + serial, "roles": []string{"sensor"}}
+			m.start(b, "roster", "join", code, "--serial="+serial, "--roster="+serial).Finish(member)
+			inviter.Expect(member)
+		}
+		join("A1")
+		if err := m.start(b, "roster", "join", code, "--serial=a1", "--roster=twin").Wait(); err == nil {
+			m.Error("a second device has joined with the same serial")
+		}
+
+		// The other program resumes the invitation with the same code, and ends it after the last slot.
+		inviter.Kill()
+		inviter = m.start(b, invite...)
+		inviter.Expect(fields{"type": "INVITE", "code": code})
+		join("B2")
+		inviter.Finish()
+	})
+}
+
+// TestPresentedRostersBetweenReleases has a gateway that runs a, and a device that runs b. The device was added after
+// the gateway, and the owner runs no node.
+func TestPresentedRostersBetweenReleases(t *testing.T) {
+	bothWays(t, "presented rosters", func(m *mesh, a, b string) {
+		m.useBeacons()
+		m.createRoster(a, "gateway", "lamp")
+		gateway := m.keep(a, "listen", "--roster=gateway")
+		lamp := m.keep(b, "listen", "--roster=lamp")
+		gateway.Expect(fields{"type": "ENTER", "peer": lamp.ID, "member": "lamp"})
+		m.awaitSameRoster("office", "gateway")
+	})
+}
+
+// TestRecordersBetweenReleases has a recorder and a publisher that run a, and a device and a reader that run b.
+func TestRecordersBetweenReleases(t *testing.T) {
+	bothWays(t, "recorders", func(m *mesh, a, b string) {
+		m.useBeacons()
+		m.createRoster(a, "lamp")
+		recorder := m.keep(a, "inventory", "--keep=fleet.jsonl", "--roster=office")
+		lamp := m.keep(b, "receive", "inbox", "--roster=lamp", "--", "sh", "-c", `test "$ZYRE_FILE_LABEL" = 1.1`)
+		publish := func(label string) *hosttest.Process {
+			m.write("fw", []byte("version "+label))
+			return m.start(a, "publish", "fw", "--label="+label, "--expect=lamp", "--roster=office", wait)
+		}
+		publish("1.1").Finish(fields{"type": "CONFIRMED", "device": "lamp"})
+		if err := publish("1.2").Wait(fields{"type": "FAILED", "device": "lamp"}); err == nil {
+			m.Error("a roll-out whose command failed has succeeded")
+		}
+		m.awaitText("fleet.jsonl", `"failed"`)
+		lamp.Signal(os.Interrupt)
+		lamp.Finish()
+		m.expectRecordedLamp(b)
+
+		// The recorder switches to the other program, and keeps its file.
+		recorder.Signal(os.Interrupt)
+		recorder.Finish()
+		m.keep(b, "inventory", "--keep=fleet.jsonl", "--roster=office")
+		m.expectRecordedLamp(a)
+	})
+}
+
+// expectRecordedLamp checks what a recorder reports about the offline lamp: 1.2 has failed after 1.1.
+func (m *mesh) expectRecordedLamp(program string) {
+	m.Helper()
+	reader := m.start(program, "inventory", "--all", "--wait=3s", "--roster=office")
+	lamp := reader.Expect(fields{"type": "INVENTORY", "device": "lamp", "missing": true, "recorded": true})
+	reader.Finish()
+	if lamp["last_seen"] == nil {
+		m.Errorf("the record lacks the time at which the lamp was last seen: %v", lamp)
+	}
+	files, _ := lamp["files"].([]any)
+	if len(files) != 1 {
+		m.Fatalf("got the files %v, want one", files)
+	}
+	file, _ := files[0].(map[string]any)
+	if !fields(file).Has(fields{"file": "fw", "label": "1.2", "result": "failed"}) {
+		m.Errorf("got %v, want the failed version 1.2", file)
+	}
+	if installed, _ := file["installed"].(map[string]any); installed["label"] != "1.1" {
+		m.Errorf("the last installed version is %v, want 1.1", installed)
+	}
+}
+
+// awaitText waits until a file in the working directory contains a text.
+func (m *mesh) awaitText(name, text string) {
+	m.Helper()
+	zyretest.Wait(m, func() bool {
+		content, _ := os.ReadFile(filepath.Join(m.dir, name)) // it may not exist yet
+		return strings.Contains(string(content), text)
+	}, "%s does not contain %s", name, text)
+}

@@ -1,0 +1,31 @@
+//go:build unix
+
+package releases
+
+import (
+	"io/fs"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+// TestFileModesBetweenReleases has a receiver that runs a, and a publisher that runs b. Only the owner has permissions,
+// so the umask does not matter.
+func TestFileModesBetweenReleases(t *testing.T) {
+	bothWays(t, "file modes", func(m *mesh, a, b string) {
+		check(m.T, os.MkdirAll(filepath.Join(m.dir, "app/empty"), 0o700))
+		m.write("app/key", []byte("private"))
+		m.write("app/run", []byte("program"))
+		check(m.T, os.Chmod(filepath.Join(m.dir, "app/run"), 0o700))
+		m.join(a, "receive", "inbox", "--preserve")
+		m.keep(b, "publish", "app", "--stay")
+		for name, want := range map[string]fs.FileMode{"key": 0o600, "run": 0o700, "empty": fs.ModeDir | 0o700} {
+			zyretest.Wait(m, func() bool {
+				info, err := os.Stat(filepath.Join(m.dir, "inbox/app", name))
+				return err == nil && info.Mode()&(fs.ModeDir|fs.ModePerm) == want
+			}, "%s does not arrive with the mode %v", name, want)
+		}
+	})
+}

@@ -8,6 +8,7 @@ import (
 )
 
 func TestFileNamesAreCompletedOnlyForPaths(t *testing.T) {
+	t.Parallel()
 	for line, isPath := range map[string]bool{
 		"listen --roster": true, "listen --secret-file": true, "call --with": true, "bridge --hub": true,
 		"filemq client --inbox": true, "filemq server --publish": true,

@@ -74,6 +74,7 @@ var wrongUsage = []struct {
 }
 
 func TestWrongUsageIsExitCode2(t *testing.T) {
+	t.Parallel()
 	for _, tt := range wrongUsage {
 		t.Run(tt.line, func(t *testing.T) {
 			code, stdout, stderr := clitest.Execute(t, "", strings.Fields(tt.line)...)
@@ -91,6 +92,7 @@ func TestWrongUsageIsExitCode2(t *testing.T) {
 }
 
 func TestLongNamesAreRefused(t *testing.T) {
+	t.Parallel()
 	long := strings.Repeat("n", 256)
 	for _, flag := range []string{"--name", "--cluster", "--group"} {
 		if code, _, stderr := clitest.Execute(t, "", "listen", flag, long); code != cli.ExitUsage {
@@ -103,6 +105,7 @@ func TestLongNamesAreRefused(t *testing.T) {
 }
 
 func TestEveryCommandHasHelp(t *testing.T) {
+	t.Parallel()
 	var check func(cmd *cobra.Command)
 	check = func(cmd *cobra.Command) {
 		if cmd.Hidden {
@@ -132,6 +135,7 @@ func TestEveryCommandHasHelp(t *testing.T) {
 
 // The help of zyre leads with the main commands. The help of a command lists its own flags first.
 func TestHelpIsInOrder(t *testing.T) {
+	t.Parallel()
 	for _, c := range []struct {
 		line  string
 		parts []string
@@ -156,6 +160,7 @@ func TestHelpIsInOrder(t *testing.T) {
 }
 
 func TestHelpOmitsRareFlagsUnlessItMentionsThem(t *testing.T) {
+	t.Parallel()
 	if _, help, _ := clitest.Execute(t, "", "shout", "--help"); strings.Contains(help, "--swim") {
 		t.Errorf("the help of shout lists --swim:\n%s", help)
 	}
@@ -165,6 +170,7 @@ func TestHelpOmitsRareFlagsUnlessItMentionsThem(t *testing.T) {
 }
 
 func TestVersionNamesThePlatform(t *testing.T) {
+	t.Parallel()
 	for _, arg := range []string{"version", "--version"} {
 		code, stdout, _ := clitest.Execute(t, "", arg)
 		if code != cli.ExitOK || !strings.HasPrefix(stdout, "zyre ") || !strings.Contains(stdout, "go1.") {
@@ -175,6 +181,7 @@ func TestVersionNamesThePlatform(t *testing.T) {
 
 // The commands that cobra adds are as strict as zyre's own.
 func TestWrongUsageOfHelpAndCompletion(t *testing.T) {
+	t.Parallel()
 	for _, args := range [][]string{
 		{"help", "nosuch"}, {"help", "bench", "nosuch"}, {"completion", "nosuch"}, {"completion", "bash", "nosuch"},
 	} {
@@ -190,6 +197,7 @@ func TestWrongUsageOfHelpAndCompletion(t *testing.T) {
 }
 
 func TestCompletionScripts(t *testing.T) {
+	t.Parallel()
 	for _, shell := range []string{"bash", "zsh", "fish", "powershell"} {
 		if code, stdout, _ := clitest.Execute(t, "", "completion", shell); code != cli.ExitOK || !strings.Contains(stdout, "zyre") {
 			t.Errorf("completion %s: exit code %d, %d bytes", shell, code, len(stdout))

@@ -5,19 +5,22 @@ package main
 import (
 	"crypto/sha256"
 	"encoding/json"
+	"errors"
 	"fmt"
-	"net"
-	"net/url"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
+	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // wantLastRecord checks that a journal's last line, which is the final record of a file, is read without losing a field.
@@ -43,14 +46,15 @@ func wantLastRecord[R appendfile.Record](s *sample, name string) {
 
 // The device accepts the next version only from the same key, and only if it knows the receipt of the last.
 func TestStoredRollOutContinues(t *testing.T) {
-	eachSample(t, func(s *sample) {
+	eachInOwnProcess(t, newestUnlessLong(archivesWith(t, "inbox")), func(s *sample) {
+		s.unpack("inbox", "firmware", "secret", ".config")
 		wantLastRecord[engine.Record](s, "inbox/.publications-1")
 		wantLastRecord[engine.JournalEntry](s, "inbox/.results-1")
 		wantLastRecord[fileguard.Receipt](s, "inbox/.senders")
 
 		const ledger = ".config/zyre/publications-1.json"
 		before := s.objects(s.read(ledger), "")[0]
-		s.Setenv("XDG_CONFIG_HOME", s.path(".config"))
+		hosttest.SetHome(s, s.dir)
 		s.start(nil, "receive", s.path("inbox"), "--name", "lamp", "--secret-file", s.path("secret"), "--", "tee", "-a", s.path("installed"))
 		s.write("firmware/fw", "v3\n")
 		publisher := s.run("", s.inMesh("publish", s.path("firmware/fw"), "--expect", "lamp", "--wait", "1m", "--secret-file", s.path("secret"))...)
@@ -68,8 +72,10 @@ func TestStoredRollOutContinues(t *testing.T) {
 
 // The first bulb failed in its turn and is now offline, so only the stored turns can keep the image from the second.
 func TestStoredBatchesStayStopped(t *testing.T) {
-	eachSampleWith(t, "batches/config/zyre/rollouts-1", func(s *sample) {
-		s.Setenv("XDG_CONFIG_HOME", s.path("batches/config"))
+	eachInOwnProcess(t, newestUnlessLong(archivesWith(t, "batches/config/zyre/rollouts-1")), func(s *sample) {
+		s.unpack("batches")
+		s.check(os.Rename(s.path("batches/config"), s.path("batches/.config")))
+		hosttest.SetHome(s, s.path("batches"))
 		s.start(nil, "receive", s.path("batches/bulb-2"), "--name", "bulb-2", "--", "true")
 		publisher := s.start(nil, "publish", s.path("batches/fw"), "--stay", "--batch", "1", "--expect", "bulb-1,bulb-2")
 		publisher.Want(`"type":"RESULTS"`)
@@ -83,7 +89,8 @@ func TestStoredBatchesStayStopped(t *testing.T) {
 // A file in the copy is kept only if it was modified after its delivery.
 func TestStoredMirrorContinues(t *testing.T) {
 	t.Parallel()
-	eachSample(t, func(s *sample) {
+	eachSlowSample(t, func(s *sample) {
+		s.unpack("photos", "mirror")
 		wantLastRecord[fileguard.Receipt](s, "mirror/.filemq/receipts")
 		s.write("mirror/edited", "mine")
 		s.write("photos/edited", "the second version")
@@ -103,7 +110,8 @@ func TestStoredMirrorContinues(t *testing.T) {
 // The job log says that jobs 1 and 2 have passed, and the index of returned files that job 2 had a file.
 func TestStoredFarmRunResumes(t *testing.T) {
 	t.Parallel()
-	eachSample(t, func(s *sample) {
+	eachSlowSample(t, func(s *sample) {
+		s.unpack("src", "zyre-results", "jobs.tsv")
 		s.start(nil, "serve", "build", "--workspace", s.path("jobs"), "--", "sh", "-c", "{ cat; printf ' again'; } >out")
 		call := s.inMesh("call", "build", "--each", "--with", s.path("src"), "--return", "out", "--results", s.path("zyre-results"), "--wait", "1m")
 		s.check(os.Remove(s.path("zyre-results/2/out")))
@@ -117,9 +125,8 @@ func TestStoredFarmRunResumes(t *testing.T) {
 func TestStoredChatOpens(t *testing.T) {
 	t.Parallel()
 	eachSample(t, func(s *sample) {
-		window, err := url.Parse(fmt.Sprint(s.printed("chat-ann", "WINDOW")[0]["url"]))
-		s.check(err)
-		isWindowPortFree := canListen(window.Host)
+		s.unpack("chat")
+		port := s.moveWindow("chat/open", "chat-ann")
 		_, token, _ := strings.Cut(fmt.Sprint(s.printed("chat-ann", "PAGE")[0]["url"]), "?")
 
 		ann := s.start(strings.NewReader(""), "chat", "--state", s.path("chat"), "--open", "--web", "127.0.0.1:0", "--wait", "1ms")
@@ -127,11 +134,10 @@ func TestStoredChatOpens(t *testing.T) {
 		ann.Want(token)
 		ann.Want(`"name":"plan.txt"`)
 		ann.Want(`"name":"notes.txt"`)
-		output := ann.Stdout.String()
-		output = output[:strings.LastIndex(output, "\n")+1]
+		output := completeLines(ann)
 		s.wantSameNode(output, "chat-ann", "peer", "name")
-		if got := fmt.Sprint(s.objects(output, "WINDOW")[0]["url"]); isWindowPortFree && !strings.Contains(got, window.Host) {
-			s.Errorf("the window has moved from %s to %s", window.Host, got)
+		if got := fmt.Sprint(s.objects(output, "WINDOW")[0]["url"]); !strings.Contains(got, ":"+port+"/") {
+			s.Errorf("the window has moved from port %s to %s", port, got)
 		}
 		var history []string
 		for _, message := range s.objects(output, "HISTORY") {
@@ -147,7 +153,33 @@ func TestStoredChatOpens(t *testing.T) {
 	})
 }
 
-func canListen(address string) bool {
-	listener, err := net.Listen("tcp", address)
-	return err == nil && listener.Close() == nil
+// Messages leave the history file when they expire, so the test empties it. All that remains is in the archive.
+func TestStoredChatArchiveOpens(t *testing.T) {
+	t.Parallel()
+	eachSampleWith(t, "chat-dave/open/archive", func(s *sample) {
+		s.unpack("chat-dave")
+		const history = "chat-dave/open/history.jsonl"
+		written, err := os.Stat(s.path(history))
+		s.check(err)
+		header, _, _ := strings.Cut(s.read(history), "\n")
+		s.write(history, header+"\n")
+		s.check(os.RemoveAll(s.path("chat-dave/open/files")))
+
+		const day = 24 * time.Hour
+		options := talk.Options{Dir: s.path("chat-dave"), Now: func() time.Time { return written.ModTime().Add(60 * day) }}
+		dave, err := talk.Start(s.Context(), zyre.Config{Interface: "lo", BeaconPort: -1}, options)
+		s.check(err)
+		defer func() { s.check(errors.Join(dave.Close(s.Context()), dave.Node().Close(s.Context()))) }()
+		if keep := dave.Keep(); keep != 90*day {
+			s.Errorf("the chat keeps messages for %v, want 90 days", keep)
+		}
+		var archived []string
+		for _, m := range slices.Concat(dave.Archived(talk.FirstRoom), dave.Archived(talk.Whispers)) {
+			archived = append(archived, m.From.Name+": "+m.Text+m.File.Name)
+		}
+		if want := []string{"dave: for the record", "dave: agenda.txt", "dave: buy milk"}; !slices.Equal(archived, want) {
+			s.Errorf("the archive contains %q, want %q", archived, want)
+		}
+		clitest.WantFile(s.T, s.path(fmt.Sprintf("chat-dave/open/files/%x", sha256.Sum256([]byte("agenda\n")))), "agenda\n")
+	})
 }

@@ -3,20 +3,29 @@
 package main
 
 import (
+	"crypto/sha256"
+	"database/sql"
+	"errors"
 	"fmt"
+	"io/fs"
 	"os"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/cmd/internal/testercmd/apptest"
 	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/lease/engine"
 )
 
 func TestStoredKeysOpen(t *testing.T) {
 	t.Parallel()
 	eachSample(t, func(s *sample) {
+		s.unpack("ann*", "bob*", "keyring", "known")
 		listen := func(name string, more ...string) []string {
 			args := []string{"listen", "--name", name, "--id-file", s.path(name + ".id"), "--cert", s.path(name), "--allow", s.path("keyring")}
 			return append(args, more...)
@@ -36,7 +45,8 @@ func TestStoredKeysOpen(t *testing.T) {
 
 func TestStoredRosterOpens(t *testing.T) {
 	t.Parallel()
-	eachSample(t, func(s *sample) {
+	eachSlowSample(t, func(s *sample) {
+		s.unpack("office", "gw")
 		gateway := s.printed("gateway", "READY")[0]
 		addresses, err := rosterfile.Dir(s.path("office")).Addresses()
 		s.check(err)
@@ -52,7 +62,7 @@ func TestStoredRosterOpens(t *testing.T) {
 		member := s.start(nil, "listen", "--roster", s.path("gw"))
 		s.wantSameNode(member.Stdout.String(), "gateway", "key", "member", "roles")
 		member.Interrupt()
-		rules := s.run("", s.inMesh("roster", "rules", "--roster", s.path("office"))...)
+		rules := s.run("", s.inMesh("roster", "rules", "--wait", "1ms", "--roster", s.path("office"))...)
 		s.wantSame(s.objects(rules, "RULES"), s.printed("rules", "RULES"))
 		s.run("", s.inMesh("roster", "roles", "gw", "relay", "--wait", "1ms", "--roster", s.path("office"))...) // needs the signing key
 	})
@@ -61,13 +71,15 @@ func TestStoredRosterOpens(t *testing.T) {
 func TestStoredLogOpens(t *testing.T) {
 	t.Parallel()
 	eachSample(t, func(s *sample) {
+		s.unpack("mesh.db*")
 		s.wantSame(s.objects(s.run("", "log", "query", "--db", s.path("mesh.db")), "LOG"), s.printed("log", "LOG"))
 	})
 }
 
 func TestStoredMapOpens(t *testing.T) {
 	t.Parallel()
-	eachSample(t, func(s *sample) {
+	eachSlowSample(t, func(s *sample) {
+		s.unpack("lobby.map*")
 		s.start(nil, "map", "keep", "lobby", "--file", s.path("lobby.map"))
 		watcher := s.start(nil, "map", "watch", "lobby")
 		watcher.Want(`"key":"color","value":"blue"`)
@@ -81,19 +93,39 @@ func TestStoredMapOpens(t *testing.T) {
 func TestStoredLetterBoxesOpen(t *testing.T) {
 	t.Parallel()
 	eachSample(t, func(s *sample) {
+		s.unpack("sender.db*", "printer.db*", "chat")
 		for box, command := range map[string]string{"sender.db": "letters", "chat/open/letters.db": "whispers"} {
+			released := s.printed(command, "LETTER")
+			s.redateLetters(box, released)
 			letters := s.run("", "letters", "ls", "--all", "--box", s.path(box))
-			s.wantSame(s.objects(letters, "LETTER"), s.printed(command, "LETTER"), "reason") // which changes when a letter is overdue
+			s.wantSame(s.objects(letters, "LETTER"), released, "reason") // which changes when a letter is overdue
 		}
 		printer := s.start(nil, "inbox", "--service", "print", "--box", s.path("printer.db"))
 		s.wantSameNode(printer.Stdout.String(), "printer", "peer")
 	})
 }
 
+// redateLetters moves the times in a box, and in the release's list of its letters, as if the first letter had been
+// posted a day ago. Otherwise, the letters would expire 30 days after the release.
+func (s *sample) redateLetters(box string, listed []object) {
+	s.Helper()
+	shift := (time.Since(s.timeOf(listed[0]["posted"])) - 24*time.Hour).Truncate(time.Millisecond)
+	db, err := sql.Open("sqlite", s.path(box))
+	s.check(err)
+	_, err = db.ExecContext(s.Context(), "UPDATE letters SET posted = posted + ?1, expires = expires + ?1", shift.Milliseconds())
+	s.check(errors.Join(err, db.Close()))
+	for _, letter := range listed {
+		for _, name := range []string{"posted", "expires"} {
+			letter[name] = s.timeOf(letter[name]).Add(shift).UTC().Format(time.RFC3339Nano)
+		}
+	}
+}
+
 // The last holder got its promise from at least two of the three voters.
 func TestStoredVotersOpen(t *testing.T) {
 	t.Parallel()
-	eachSample(t, func(s *sample) {
+	eachSlowSample(t, func(s *sample) {
+		s.unpack("?.lease*")
 		epoch := s.printed("lease", "HOLD")[0]["epoch"]
 		holder := s.printed("lease", "READY")[0]["peer"]
 		promises := 0
@@ -116,8 +148,9 @@ func TestStoredVotersOpen(t *testing.T) {
 
 func TestStoredPlanOpens(t *testing.T) {
 	t.Parallel()
-	for _, name := range []string{"faults.plan", "version-2.plan"} {
+	for _, name := range []string{"faults.plan", "version-2.plan", "version-3.plan"} {
 		eachSampleWith(t, name, func(s *sample) {
+			s.unpack(name)
 			plan, err := apptest.ReadPlan(s.path(name), 0, 0)
 			s.check(err)
 			if want := s.read(name); plan.String() != want {
@@ -127,11 +160,44 @@ func TestStoredPlanOpens(t *testing.T) {
 	}
 }
 
+// Only the write log tells a repeat which of the changed files the run has written, and which the user.
+func TestStoredWriteLogSeparatesEditsFromResults(t *testing.T) {
+	const snapshots = "repeat/.cache/zyre/snapshots"
+	eachInOwnProcess(t, archivesWith(t, snapshots), func(s *sample) {
+		s.unpack("repeat")
+		// The log's name depends on the directory of the test, and its content on the path of the snapshot. That path
+		// has a length prefix, so it is replaced with a relative one of the same length.
+		logOf := func(home string) string {
+			return fmt.Sprintf("%s/%.8x.writes-1", snapshots, sha256.Sum256([]byte(home+"/repeat/app")))
+		}
+		s.check(os.Rename(s.path(logOf(s.home())), s.path(logOf(s.dir))))
+		here := "." + strings.Repeat("/", len(s.home())-1)
+		s.replace(logOf(s.dir), s.home(), here)
+		s.Chdir(s.dir)
+		hosttest.SetHome(s, s.path("repeat"))
+		found, err := filepath.Glob(snapshots + "/*/files")
+		if len(found) != 1 {
+			s.Fatalf("got the snapshots %q, want one: %v", found, err)
+		}
+
+		s.write("repeat/app/host-1/app.conf", "edited")
+		repeat := apptest.Config{Dir: s.path("repeat/app"), From: here + "/" + found[0]}
+		s.check(repeat.PrepareDir(s.Context()))
+		host := filepath.Join(repeat.FilesDir(), "host-1")
+		clitest.WantFile(s.T, filepath.Join(host, "app.conf"), "edited")
+		clitest.WantFile(s.T, filepath.Join(host, "data"), "old\n")
+		if _, err := os.Stat(filepath.Join(host, "result")); !errors.Is(err, fs.ErrNotExist) {
+			s.Errorf("the repeat starts with a result of the first run: %v", err)
+		}
+	})
+}
+
 func TestStoredTraceOpens(t *testing.T) {
 	t.Parallel()
-	eachSample(t, func(s *sample) {
+	eachSlowSample(t, func(s *sample) {
+		s.unpack("sim.trace")
 		lines := strings.Count(s.run("", "tester", "show", s.path("sim.trace")), "\n")
-		if want := strings.TrimSpace(s.read("output/trace-lines")); strconv.Itoa(lines) != want {
+		if want := strings.TrimSpace(s.output("trace-lines")); strconv.Itoa(lines) != want {
 			s.Errorf("got %d records, want %s", lines, want)
 		}
 	})

@@ -5,8 +5,12 @@ package main
 import (
 	"encoding/json"
 	"fmt"
+	"io/fs"
 	"net/http"
 	"net/url"
+	"os"
+	"path"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -14,31 +18,81 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/chat"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 // The menu entry names no mesh, so the chat must find its passphrase in the record of the last run.
 func TestStoredChatSettingsApply(t *testing.T) {
 	const lastRun = ".config/zyre/chat/last-run.json"
-	eachSampleWith(t, lastRun, func(s *sample) {
-		home := strings.TrimSpace(s.read("output/home"))
-		s.Setenv("XDG_CONFIG_HOME", s.path(".config"))
+	eachInOwnProcess(t, archivesWith(t, lastRun), func(s *sample) {
+		s.unpack(".config", "secret")
+		home := s.home()
+		hosttest.SetHome(s, s.dir)
+		s.replaceLoginProgram()
 		login := chat.Autostart{State: home + "/.config/zyre/chat", Mesh: []string{"--secret-file=" + home + "/secret"}}
 		if !login.IsOn() {
 			s.Error("the login item is not recognized")
 		}
 
 		s.Setenv(clitest.DefaultChatState, s.path(".config/zyre/chat"))
-		s.write(lastRun, strings.ReplaceAll(s.read(lastRun), home, s.dir))
+		s.replace(lastRun, home, s.dir)
+		s.moveWindow(".config/zyre/chat/"+path.Base(fmt.Sprint(s.objects(s.read(lastRun), "")[0]["dir"])), "chat-carol")
 		carol := s.start(strings.NewReader(""), "chat", "--open", "--wait", "1ms")
 		carol.Want(`"type":"WINDOW"`)
-		output := carol.Stdout.String()
-		output = output[:strings.LastIndex(output, "\n")+1]
+		output := completeLines(carol)
 		s.wantSameNode(output, "chat-carol", "peer", "name", "key")
 		presence := s.firstFrame(fmt.Sprint(s.objects(output, "WINDOW")[0]["url"]))
 		if !strings.Contains(presence, `"levels":{"#CHAT":"all"}`) {
 			s.Errorf("the window lacks the room's notification level: %s", presence)
 		}
 	})
+}
+
+// The name and the rooms of --autostart on apply to the next start of the chat in that cluster, and only once.
+func TestStoredLoginProfileApplies(t *testing.T) {
+	t.Parallel()
+	const profile = "login/zyre/chat/login-profile.json"
+	eachSampleWith(t, profile, func(s *sample) {
+		s.unpack("login")
+		erin := s.start(strings.NewReader(""), "chat", "--state", s.path("login/zyre/chat"), "--cluster", "plant", "--open", "--wait", "1ms")
+		erin.Want(`"type":"WINDOW"`)
+		output := completeLines(erin)
+		if name := s.objects(output, "READY")[0]["name"]; name != "erin" {
+			s.Errorf("the chat has the name %v, want erin", name)
+		}
+		presence := s.firstFrame(fmt.Sprint(s.objects(output, "WINDOW")[0]["url"]))
+		for _, room := range []string{"ops", "lunch"} {
+			if !strings.Contains(presence, `"conversation":"#`+room+`"`) {
+				s.Errorf("the window lacks the room %s: %s", room, presence)
+			}
+		}
+		if _, err := os.Stat(s.path(profile)); err == nil {
+			s.Error("the profile remains, so it would apply again")
+		}
+	})
+}
+
+// replaceLoginProgram makes the copy's login item start a program that exists. The item counts as off
+// otherwise, and the release's program was only on the machine that wrote the sample.
+func (s *sample) replaceLoginProgram() {
+	s.Helper()
+	items, err := fs.Glob(os.DirFS(s.dir), ".config/autostart/*.desktop")
+	if len(items) != 1 {
+		s.Fatalf("got the login items %q, want one: %v", items, err)
+	}
+	program := regexp.MustCompile(`(?m)^Exec=\S+`)
+	s.write(items[0], program.ReplaceAllString(s.read(items[0]), "Exec=/bin/sh"))
+}
+
+// moveWindow replaces the port that a chat command has stored in its state directory, because it may be in use on
+// this machine. It returns the new port.
+func (s *sample) moveWindow(state, command string) string {
+	s.Helper()
+	window, err := url.Parse(fmt.Sprint(s.printed(command, "WINDOW")[0]["url"]))
+	s.check(err)
+	port := clitest.Port(s)
+	s.replace(state+"/window.json", window.Port(), port)
+	return port
 }
 
 // firstFrame opens a chat window like a browser, and returns the first frame that it receives.

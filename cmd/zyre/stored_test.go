@@ -3,13 +3,11 @@
 package main
 
 import (
-	"archive/tar"
-	"compress/gzip"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"reflect"
 	"slices"
@@ -19,68 +17,69 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 // A sample is a copy of the files that a release wrote. See testdata/stored/README.md.
 type sample struct {
 	*testing.T
-	dir  string
-	port string // of the beacons of all its commands
+	release archive
+	dir     string // empty until the test calls unpack
+	port    string // of the beacons of all its commands
 }
 
-// eachSample runs test with a copy of the files of each release.
-func eachSample(t *testing.T, test func(s *sample)) {
-	archives, err := filepath.Glob("testdata/stored/*.tar.gz")
-	if len(archives) == 0 {
-		t.Fatalf("no samples: %v", err)
-	}
-	for _, archive := range archives {
-		t.Run(strings.TrimSuffix(filepath.Base(archive), ".tar.gz"), func(t *testing.T) {
-			s := &sample{T: t, dir: t.TempDir(), port: clitest.Port(t)}
-			s.unpack(archive)
-			test(s)
-		})
-	}
+// eachSample runs test in parallel with the sample of each release.
+func eachSample(t *testing.T, test func(s *sample)) { eachSampleWith(t, ".", test) }
+
+// eachSlowSample is like eachSample, but a quick run opens only the newest sample.
+func eachSlowSample(t *testing.T, test func(s *sample)) {
+	eachOf(t, newestUnlessLong(archivesWith(t, ".")), test)
 }
 
 // eachSampleWith is like eachSample, but leaves out the releases that did not write a file yet.
 func eachSampleWith(t *testing.T, name string, test func(s *sample)) {
-	isFound := false
-	eachSample(t, func(s *sample) {
-		if _, err := os.Stat(s.path(name)); err == nil {
-			isFound = true
-			test(s)
-		}
-	})
-	if !isFound {
-		t.Errorf("no sample contains %s", name)
+	eachOf(t, archivesWith(t, name), test)
+}
+
+func eachOf(t *testing.T, releases []archive, test func(s *sample)) {
+	for _, release := range releases {
+		t.Run(release.commit, func(t *testing.T) {
+			t.Parallel()
+			test(&sample{T: t, release: release, dir: t.TempDir(), port: clitest.Port(t)})
+		})
 	}
 }
 
-// unpack keeps modes and times, because programs check the former and journals record the latter.
-func (s *sample) unpack(archive string) {
-	file, err := os.Open(archive)
-	s.check(err)
-	defer file.Close()
-	unzipped, err := gzip.NewReader(file)
-	s.check(err)
-	files := tar.NewReader(unzipped)
-	for {
-		header, err := files.Next()
-		if errors.Is(err, io.EOF) {
-			return
-		}
-		s.check(err)
-		path := s.path(header.Name)
-		mode := header.FileInfo().Mode()
-		if mode.IsDir() {
-			s.check(os.MkdirAll(path, mode.Perm()))
-			continue
-		}
-		content, err := io.ReadAll(files)
-		s.check(err)
-		s.check(os.WriteFile(path, content, mode.Perm()))
-		s.check(os.Chtimes(path, header.ModTime, header.ModTime))
+// newestUnlessLong keeps only the newest release in a quick run. It is for the slowest tests.
+func newestUnlessLong(releases []archive) []archive {
+	return long.Pick(releases[len(releases)-1:], releases)
+}
+
+// portVariable passes the beacon port to a copy of the test program that runs a single test. Only the parent knows
+// which ports the other tests use.
+const portVariable = "ZYRE_TEST_SAMPLE_PORT"
+
+// eachInOwnProcess is like eachOf, but each release gets its own copy of the test program. The test may then change
+// the environment, and still waits in parallel with the others.
+func eachInOwnProcess(t *testing.T, releases []archive, test func(s *sample)) {
+	port, isChild := os.LookupEnv(portVariable)
+	if !isChild {
+		t.Parallel()
+	}
+	for _, release := range releases {
+		t.Run(release.commit, func(t *testing.T) {
+			if isChild {
+				test(&sample{T: t, release: release, dir: t.TempDir(), port: port})
+				return
+			}
+			t.Parallel()
+			child := exec.CommandContext(t.Context(), os.Args[0], "-test.v", "-test.run=^"+strings.ReplaceAll(t.Name(), "/", "$/^")+"$")
+			child.Env = append(os.Environ(), portVariable+"="+clitest.Port(t))
+			output, err := child.CombinedOutput()
+			if err != nil || !strings.Contains(string(output), "--- PASS: "+t.Name()+" ") {
+				t.Errorf("the test did not pass in its own process: %v\n%s", err, output)
+			}
+		})
 	}
 }
 
@@ -105,6 +104,37 @@ func (s *sample) write(name, content string) {
 	s.check(os.WriteFile(s.path(name), []byte(content), 0o600))
 }
 
+// replace replaces a text that a file must contain.
+func (s *sample) replace(name, old, replacement string) {
+	s.Helper()
+	content := s.read(name)
+	if !strings.Contains(content, old) {
+		s.Fatalf("%s does not contain %q:\n%s", name, old, content)
+	}
+	s.write(name, strings.ReplaceAll(content, old, replacement))
+}
+
+// output returns a file of the directory in which the release's commands left their output.
+func (s *sample) output(name string) string {
+	s.Helper()
+	i := s.release.index("output/" + name)
+	if i < 0 {
+		s.Fatalf("the sample has no output of %s", name)
+	}
+	return string(s.release.entries[i].content)
+}
+
+// home returns the directory in which the release wrote the files. Some of them contain absolute paths.
+func (s *sample) home() string { return strings.TrimSpace(s.output("home")) }
+
+// timeOf parses a JSON value that is a time.
+func (s *sample) timeOf(value any) time.Time {
+	s.Helper()
+	parsed, err := time.Parse(time.RFC3339, fmt.Sprint(value))
+	s.check(err)
+	return parsed
+}
+
 // run runs a command that must succeed, and returns its JSON output.
 func (s *sample) run(input string, args ...string) string {
 	s.Helper()
@@ -121,7 +151,7 @@ func (s *sample) inMesh(args ...string) []string {
 	if end < 0 {
 		end = len(args)
 	}
-	return slices.Concat(args[:end], clitest.OnLoopback(s.port), args[end:])
+	return slices.Concat(args[:end], clitest.OnLoopback(s.port, "--interval", "100ms"), args[end:])
 }
 
 // start starts a command with JSON output in the sample's mesh, and waits until it is ready.
@@ -153,10 +183,16 @@ func (s *sample) objects(text, kind string) (found []object) {
 	return found
 }
 
+// completeLines returns the output of a running command without an unfinished last line.
+func completeLines(c *clitest.Command) string {
+	output := c.Stdout.String()
+	return output[:strings.LastIndex(output, "\n")+1]
+}
+
 // printed returns the objects of a type that a command of the release printed.
 func (s *sample) printed(command, kind string) []object {
 	s.Helper()
-	return s.objects(s.read("output/"+command), kind)
+	return s.objects(s.output(command), kind)
 }
 
 // wantSame checks that each object still has the fields that it had in the release. New fields are allowed.

@@ -46,10 +46,10 @@ stop() {
 	done
 }
 
-# await FILE TEXT waits until a file contains a text.
+# await PATH TEXT waits until a file, or any file in a directory, contains a text.
 await() {
 	for _ in {1..600}; do
-		! grep -qs "$2" "$1" || return 0
+		! grep -qrs "$2" "$1" || return 0
 		sleep 0.1
 	done
 	echo "$1 does not contain $2" >&2
@@ -141,8 +141,36 @@ write_batches() {
 	start bulb-1 receive batches/bulb-1 --name bulb-1 -- false
 	start batches publish batches/fw --stay --batch 1 --expect bulb-1,bulb-2
 	await output/batches FAILED
-	await "$XDG_CONFIG_HOME"/zyre/rollouts-1/*.json stopped
+	await "$XDG_CONFIG_HOME/zyre/rollouts-1" stopped
 	stop batches bulb-1
+}
+
+# One of two lamps joins with a fleet code. It installs version 1.1, and fails to install 1.2, which stops that
+# roll-out. A recorder then sees it go offline.
+write_fleet() {
+	local -x XDG_CONFIG_HOME=$dir/fleet/config
+	mkdir fleet
+	run fleet roster init depot --roster fleet/depot
+	become roster invite lamp --count 2 --for 48h --role sensor --roster fleet/depot >output/invitation &
+	pids[invitation]=$!
+	await output/invitation INVITE
+	run fleet-join roster join "$(grep -o '"code":"[^"]*' output/invitation | cut -d'"' -f4)" --serial A17 --roster fleet/lamp
+	await output/invitation lamp-A17
+	stop invitation
+
+	start recorder inventory --keep fleet/record.jsonl --roster fleet/depot
+	start fleet-lamp receive fleet/inbox --roster fleet/lamp -- grep -q v1
+	echo v1 >fleet/fw
+	run fleet-installed publish fleet/fw --label 1.1 --role sensor --wait 1m --roster fleet/depot
+	echo v2 >fleet/fw
+	start fleet-failed publish fleet/fw --label 1.2 --role sensor --stay --batch 1 --roster fleet/depot
+	await output/fleet-failed FAILED
+	await "$XDG_CONFIG_HOME/zyre/rollouts-1" stopped
+	await fleet/record.jsonl failed
+	run inventory inventory --roster fleet/depot
+	stop fleet-failed fleet-lamp
+	run inventory-all inventory --all --roster fleet/depot
+	stop recorder
 }
 
 write_track() {
@@ -187,6 +215,25 @@ write_chat() {
 	run whispers letters ls --all --box chat/open/letters.db
 }
 
+# Dave keeps messages for 90 days, so his message, attachment and note are also in the archive.
+write_archive() {
+	mkfifo dave.in
+	exec 3<>dave.in
+	start chat-dave chat --name dave --state chat-dave --keep 90d --wait 1ms <dave.in
+	echo agenda >agenda.txt
+	printf 'for the record\n/file agenda.txt\n/note buy milk\n' >&3
+	await chat-dave/open/history.jsonl agenda.txt
+	await chat-dave/open/history.jsonl 'buy milk'
+	stop chat-dave
+	exec 3>&-
+	rm dave.in agenda.txt
+}
+
+# Erin's chat has not started since she chose its name and rooms.
+write_login() {
+	XDG_CONFIG_HOME=$dir/login "$program" chat --autostart on --cluster plant --name erin --group ops --group lunch
+}
+
 # Carol's encrypted chat starts at login, and notifies her of all messages in its room.
 write_settings() {
 	local url host key request='{"id":1,"do":"notify","conversation":"#CHAT","text":"all"}'
@@ -225,7 +272,21 @@ write_testers() {
 	rm -r app input.plan
 }
 
-for part in keys roster log map letters lease rollout batches track farm chat settings testers; do
+# The plan names the workload's host. The program changes one file and creates another, which the write log records.
+# The times are whole seconds, so that a copy has the same ones on any file system.
+write_repeat() {
+	local -x XDG_CACHE_HOME=$dir/repeat/.cache
+	mkdir -p repeat/app/host-1
+	echo old | tee repeat/app/host-1/data >repeat/app/host-1/app.conf
+	touch -d "@$((EPOCHSECONDS - 60))" repeat/app/host-1/*
+	printf '%s\n' 'hosts 1' '1s 2s split workload | host-1' '2s 3s loss workload 50%' >input.plan
+	run plan-3 tester app --plan input.plan --dir repeat/app --workload 'sleep 600' -- \
+		sh -c "echo written | tee data >result && touch -d @$EPOCHSECONDS data result && exec sleep 600"
+	cp repeat/app/faults.plan version-3.plan
+	rm input.plan
+}
+
+for part in keys roster log map letters lease rollout batches fleet track farm chat archive login settings testers repeat; do
 	echo "$part"
 	"write_$part"
 done

@@ -11,7 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-var schedules = flag.Int("schedules", long.Pick(5, 20), "number of random schedules")
+var schedules = flag.Int("schedules", long.Pick(2, 20), "number of random schedules")
 
 // runSchedule makes all sites send shouts while bridges fail, and returns what went
 // wrong.
@@ -160,6 +160,7 @@ func TestBridgeWithWrongSiteNameStopsForwarding(t *testing.T) {
 }
 
 func TestBrokenBridgesAreCaught(t *testing.T) {
+	long.Only(t)
 	for name, f := range map[string]fault{
 		"every bridge acts": {allAct: true}, "the mark is ignored": {noMark: true}, "nothing is asked for": {noAsk: true},
 		"standing still is not noticed": {noStill: true},

@@ -11,7 +11,7 @@ import (
 
 func TestThePublisherSendsAFileOnce(t *testing.T) {
 	const count = 300
-	for _, n := range []int{1, 2, 3, 10, 60} {
+	for _, n := range []int{1, 2, 3, 10, long.Pick(20, 60)} {
 		w := newWorld(t, uint64(n), count)
 		for range n {
 			w.join(time.Duration(w.rng.IntN(50)) * time.Millisecond)
@@ -68,7 +68,7 @@ func TestSlowReceiverDoesNotDelayOthers(t *testing.T) {
 func TestMisbehavingReceivers(t *testing.T) {
 	const count = 200
 	most := 0
-	for seed := range uint64(100) {
+	for seed := range long.Pick[uint64](15, 100) {
 		w := newWorld(t, seed, count)
 		w.trouble()
 		w.run()
@@ -83,7 +83,7 @@ func TestMisbehavingReceivers(t *testing.T) {
 // The publisher leaves as soon as it has sent each piece once.
 func TestAFileOutlivesItsPublisher(t *testing.T) {
 	const count = 200
-	for seed := range uint64(100) {
+	for seed := range long.Pick[uint64](15, 100) {
 		w := newWorld(t, seed, count)
 		for range 2 + w.rng.IntN(9) {
 			w.join(time.Duration(w.rng.IntN(1000)) * time.Millisecond)

@@ -9,6 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/wire"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 // TestScripts plays testdata/*.txt against a server or a client. A script says
@@ -113,14 +114,21 @@ func (s *script) act(l *enginetest.Line) string {
 			return "error: " + err.Error()
 		}
 	case l.Accept("hugz"):
-		s.m.Step(s.now, &Read{Link: parseLink(l), Msgs: slices.Repeat([]wire.Msg{{Kind: wire.HUGZ}}, l.Number())}, &s.fx)
-		if n := len(s.fx.Sends); n > 1 {
-			s.fx.Sends = s.fx.Sends[n-1:]
-		}
+		s.readHugz(parseLink(l), l.Number())
 	default:
 		s.m.Step(s.now, parseInput(l), &s.fx)
 	}
 	return s.effects("")
+}
+
+// readHugz delivers count HUGZ messages, and keeps only the last reply. A quick run uses small batches, which
+// need far less memory.
+func (s *script) readHugz(link Link, count int) {
+	batch := slices.Repeat([]wire.Msg{{Kind: wire.HUGZ}}, long.Pick(1000, count))
+	for ; count > 0; count -= len(batch) {
+		s.m.Step(s.now, &Read{Link: link, Msgs: batch[:min(count, len(batch))]}, &s.fx)
+		s.fx.Sends = slices.Delete(s.fx.Sends, 0, max(len(s.fx.Sends)-1, 0))
+	}
 }
 
 func (s *script) tick() string {

@@ -19,6 +19,7 @@ import (
 )
 
 func TestARoomSurvivesACrashAndReachesLatecomers(t *testing.T) {
+	t.Parallel()
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		ann := addUser(t, lan, "ann")
 		first := must(ann.room().Say(t.Context(), "first"))
@@ -46,6 +47,7 @@ func TestARoomSurvivesACrashAndReachesLatecomers(t *testing.T) {
 }
 
 func TestHistoryPagesBackThroughKeptMessages(t *testing.T) {
+	t.Parallel()
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		keep := Forever
 		ann := addUser(t, lan, "ann", func(_ *zyre.Config, opt *Options) { opt.Keep = keep })
@@ -85,6 +87,7 @@ func TestHistoryPagesBackThroughKeptMessages(t *testing.T) {
 }
 
 func TestAPrivateFileWaitsThroughRestartsOnBothSides(t *testing.T) {
+	t.Parallel()
 	path := newFile(t, "plan.txt", "the plan")
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		ann := addUser(t, lan, "ann")
@@ -110,6 +113,7 @@ func TestAPrivateFileWaitsThroughRestartsOnBothSides(t *testing.T) {
 }
 
 func TestPrivateConversationsHaveSeparateHistories(t *testing.T) {
+	t.Parallel()
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		ann := addUser(t, lan, "ann", withoutDir)
 		bob := addUser(t, lan, "bob", withoutDir)
@@ -135,6 +139,7 @@ func TestPrivateConversationsHaveSeparateHistories(t *testing.T) {
 }
 
 func TestShutdownDeliversOrReportsPrivateMessages(t *testing.T) {
+	t.Parallel()
 	path := newFile(t, "big", strings.Repeat("x", 500_000))
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		bob := addUser(t, lan, "bob")
@@ -164,6 +169,7 @@ func TestShutdownDeliversOrReportsPrivateMessages(t *testing.T) {
 }
 
 func TestEveryKindOfSecurity(t *testing.T) {
+	t.Parallel()
 	members := meshtest.NewRoster(t, "", "ann", "bob")
 	certs := map[string]*curve.Cert{"ann": must(curve.Generate()), "bob": must(curve.Generate())}
 	keyring := newFile(t, "keyring", fmt.Sprintf("%s ann\n%s bob\n", certs["ann"].PublicKey(), certs["bob"].PublicKey()))
@@ -178,6 +184,7 @@ func TestEveryKindOfSecurity(t *testing.T) {
 		"roster":  func(name, _ string) *zyre.Security { return members.Config(name).Security },
 	} {
 		t.Run(kind, func(t *testing.T) {
+			t.Parallel()
 			zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 				isSecure := true
 				secure := func(cfg *zyre.Config, opt *Options) {
@@ -205,6 +212,7 @@ func TestEveryKindOfSecurity(t *testing.T) {
 }
 
 func TestAGuestDoesNotHaveTheNameOfItsHost(t *testing.T) {
+	t.Parallel()
 	members := meshtest.NewRoster(t, "", "ann", "host")
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		secure := func(cfg *zyre.Config, _ *Options) { cfg.Security = members.Config(cfg.Name).Security }
@@ -228,6 +236,7 @@ func TestAGuestDoesNotHaveTheNameOfItsHost(t *testing.T) {
 }
 
 func TestAChatThatNobodyReadsKeepsReceiving(t *testing.T) {
+	t.Parallel()
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		ann := addUser(t, lan, "ann", withoutDir)
 		ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
@@ -247,6 +256,7 @@ func TestAChatThatNobodyReadsKeepsReceiving(t *testing.T) {
 }
 
 func TestACloneStopsAndGetsANewIdentity(t *testing.T) {
+	t.Parallel()
 	original := t.TempDir()
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		ann := addUser(t, lan, "ann", func(_ *zyre.Config, opt *Options) { opt.Dir = original })

@@ -30,6 +30,7 @@ func TestStartFailsIfDirCannotBeUsed(t *testing.T) {
 }
 
 func TestRoomsLastUntilTheyAreLeft(t *testing.T) {
+	t.Parallel()
 	opt := Options{Dir: t.TempDir()}
 	c := must(startAlone(t, opt))
 	wantEqual(t, "conversations of a new chat", len(c.Conversations()), 0)
@@ -96,6 +97,7 @@ func TestErrorsNameTheirCause(t *testing.T) {
 }
 
 func TestEveryWayToStopEndsTheChat(t *testing.T) {
+	t.Parallel()
 	for name, stop := range map[string]func(*Chat) error{
 		"Shutdown":      func(c *Chat) error { return c.Shutdown(t.Context()) },
 		"Node.Shutdown": func(c *Chat) error { return c.Node().Shutdown(t.Context()) },
@@ -140,6 +142,7 @@ func TestConcurrentReadersEachGetEveryEvent(t *testing.T) {
 }
 
 func TestLinksNoTerminalOrWebCode(t *testing.T) {
+	t.Parallel()
 	listing, err := exec.Command("go", "list", "-deps", ".").Output()
 	if errors.Is(err, exec.ErrNotFound) {
 		t.Skip(err)

@@ -20,7 +20,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
-var kills = flag.Int("kills", 10, "how many workers TestKilledWorkers kills")
+var kills = flag.Int("kills", long.Pick(3, 10), "how many workers TestKilledWorkers kills")
 
 func TestMain(m *testing.M) {
 	if hosttest.Play("worker", work) {

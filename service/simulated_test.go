@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -95,6 +96,9 @@ func TestSmallCallsOvertakeLargeOnes(t *testing.T) {
 		{"64 kbit", zyretest.Link{Rate: 8000, Delay: 5 * ms}, 6 << 20, []string{"get"}, 1, 800 * ms},
 	} {
 		t.Run(c.name, func(t *testing.T) {
+			if c.size*len(c.calls) > 2<<20 {
+				long.Only(t)
+			}
 			zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 				l := link(lan, c.link, c.size)
 				meshtest.Must(l.caller.Mesh.Call(t.Context(), "data", nil))

@@ -47,6 +47,7 @@ func TestEventsBecomeRecords(t *testing.T) {
 
 // A peer that was quiet and answers again is reported once.
 func TestRecoveryIsReported(t *testing.T) {
+	t.Parallel()
 	cfg := mesh(t)
 	node, s := start(t, cfg, "node"), listen(t, all)
 	r := attach(t, node, Options{})
@@ -69,6 +70,7 @@ func TestRecoveryIsReported(t *testing.T) {
 
 // A node that is alone in an election leads, and reports it.
 func TestALeaderIsReported(t *testing.T) {
+	t.Parallel()
 	cfg := mesh(t)
 	cfg.Contest = []string{"G"}
 	node, s := start(t, cfg, "node"), listen(t, all)

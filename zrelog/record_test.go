@@ -12,6 +12,8 @@ import (
 	"testing"
 
 	"github.com/hashicorp/go-msgpack/v2/codec"
+
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 func parse(t testing.TB, frame []byte) Record {
@@ -71,8 +73,9 @@ func TestRecordVector(t *testing.T) {
 
 // Append writes the same bytes as go-msgpack.
 func TestRecordsAreWrittenAsGoMsgpackDoes(t *testing.T) {
+	t.Parallel()
 	rnd := rand.New(rand.NewPCG(3, 4))
-	for range 3000 {
+	for range long.Pick(500, 3000) {
 		r := randomRecord(rnd)
 		r.limit()
 		p := packedOf(&r)

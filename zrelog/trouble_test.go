@@ -144,6 +144,7 @@ func TestOneEndpointIsConnectedToOnce(t *testing.T) {
 }
 
 func TestCollectorsAreBounded(t *testing.T) {
+	t.Parallel()
 	cfg := mesh(t)
 	node := start(t, cfg, "node")
 	r := attach(t, node, Options{Collectors: 2})
@@ -251,6 +252,7 @@ func TestACollectorThatStalls(t *testing.T) {
 // If a connection breaks, records that may not have arrived are sent again as RECORDs,
 // whose numbers show duplicates, and not as LOGs.
 func TestAConnectionThatBreaks(t *testing.T) {
+	t.Parallel()
 	cfg := mesh(t)
 	node, records, logs := start(t, cfg, "node"), listen(t, all), listen(t, signature+"\x01")
 	r := attach(t, node, Options{})
@@ -321,6 +323,7 @@ func TestASecureReporterRequiresTheCollectorsKey(t *testing.T) {
 }
 
 func TestTheNodeMayCloseFirst(t *testing.T) {
+	t.Parallel()
 	cfg := mesh(t)
 	node, s := start(t, cfg, "node"), listen(t, all)
 	r := attach(t, node, Options{})

@@ -114,6 +114,7 @@ func TestWritesTimeOutBehindAHandlerOrAnotherProgram(t *testing.T) {
 }
 
 func TestOpenChecksTheKindAndVersionOfAFile(t *testing.T) {
+	t.Parallel()
 	for change, want := range map[string]string{
 		"PRAGMA user_version = 2":   "has version 2",
 		"PRAGMA application_id = 1": "database belongs to another program",
@@ -137,6 +138,7 @@ func TestOpenChecksTheKindAndVersionOfAFile(t *testing.T) {
 }
 
 func TestADamagedFileIsRescued(t *testing.T) {
+	t.Parallel()
 	path := filepath.Join(t.TempDir(), "box.db")
 	b := box{must(Open(t.Context(), path, nil)), t}
 	b.markSent(b.post("key", "c", 1, 2), bob, eve)

@@ -27,6 +27,7 @@ func TestCommitsAreFlushed(t *testing.T) {
 }
 
 func TestConcurrentCreationOfOneFile(t *testing.T) {
+	t.Parallel()
 	path := filepath.Join(t.TempDir(), "box.db")
 	ids := make([]zre.ID, 16)
 	var all sync.WaitGroup

@@ -40,6 +40,7 @@ func findFirst(t *testing.T, path string) error {
 }
 
 func TestPathOfAMovedBoxCannotBeOpened(t *testing.T) {
+	t.Parallel()
 	path := filepath.Join(t.TempDir(), "box.db")
 	stop := own(t, path)
 	move(t, path, path+".away")
@@ -59,6 +60,7 @@ func TestPathOfAMovedBoxCannotBeOpened(t *testing.T) {
 }
 
 func TestABoxThatClosesWithoutItsFileLeavesACopy(t *testing.T) {
+	t.Parallel()
 	path := filepath.Join(t.TempDir(), "box.db")
 	stop := own(t, path)
 	move(t, path, path+".away")

@@ -9,6 +9,7 @@ import (
 
 // Earlier releases created boxes with pages of 4 KiB.
 func TestTheLogOfABoxWithLargePagesStaysSmall(t *testing.T) {
+	t.Parallel()
 	old := newFile(t)
 	path := old.path + ".large"
 	if _, err := old.write.Exec("PRAGMA page_size = 4096; VACUUM INTO ?", path); err != nil {

@@ -206,6 +206,7 @@ func TestWithdrawAndCancel(t *testing.T) {
 }
 
 func TestTheLoadIncludesTheChangesOfOtherPrograms(t *testing.T) {
+	t.Parallel()
 	b := newBox(t)
 	guest := openBox(t, b.Path())
 	load := func() Load { return inTx(b, (*Tx).Load) }

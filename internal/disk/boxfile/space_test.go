@@ -50,6 +50,7 @@ func newFile(t *testing.T) *File {
 }
 
 func TestTheLogStaysSmall(t *testing.T) {
+	t.Parallel()
 	f := newFile(t)
 	wantAtMost := func(limit int64) {
 		t.Helper()

@@ -23,6 +23,7 @@ func (b box) sweep(step func(*Tx, *Sweep, int64) (Batch, error), s Sweep) (rows 
 
 // A power cut leaves the file as it was after some transaction, and the clock may jump again by then.
 func TestAShiftIsCorrectAfterEachBatch(t *testing.T) {
+	t.Parallel()
 	b := newBox(t)
 	var posted []int64
 	post := func(count int, wall int64) {

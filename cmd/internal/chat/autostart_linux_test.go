@@ -105,6 +105,9 @@ func TestARepairDoesNotMoveTheLoginItemToASharedDirectory(t *testing.T) {
 }
 
 func TestALoginKeepsTheNameAndRoomsThatTheUserChose(t *testing.T) {
+	if ranInChild(t) {
+		return
+	}
 	hosttest.NewHome(t)
 	t.Setenv("BROWSER", "true")
 	t.Setenv("DBUS_SESSION_BUS_ADDRESS", "")

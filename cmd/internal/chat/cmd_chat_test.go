@@ -10,6 +10,7 @@ import (
 )
 
 func TestChatBetweenTwoUsers(t *testing.T) {
+	t.Parallel()
 	port := clitest.Port(t)
 	alice := clitest.StartChat(t, port, "alice")
 	bob := clitest.StartChat(t, port, "bob")
@@ -126,6 +127,7 @@ func TestPipedChatFailsWithoutPeers(t *testing.T) {
 // A command that only sends a message reports it as sent, and a chat does not announce the
 // command's node.
 func TestChatDoesNotAnnounceCommands(t *testing.T) {
+	t.Parallel()
 	port := clitest.Port(t)
 	c := clitest.StartChat(t, port, "alice")
 	code, stdout, stderr := clitest.Execute(t, "", clitest.OnLoopback(port, "whisper", "alice", "hello", "--name", "door", "--json")...)
@@ -158,6 +160,7 @@ func TestChatDistinguishesPeersWithTheSameName(t *testing.T) {
 }
 
 func TestChatEscapesTextFromPeers(t *testing.T) {
+	t.Parallel()
 	port := clitest.Port(t)
 	c := clitest.StartChat(t, port, "alice")
 	code, _, stderr := clitest.Execute(t, "\x1b]0;owned\a\n", clitest.OnLoopback(port, "whisper", "alice", "-", "--name", "ev\x1b[2Jil", "--group", "CH\nAT")...)
@@ -172,6 +175,7 @@ func TestChatEscapesTextFromPeers(t *testing.T) {
 
 // A message may be megabytes long, so a chat shows only its beginning.
 func TestChatTruncatesLongMessages(t *testing.T) {
+	t.Parallel()
 	port := clitest.Port(t)
 	c := clitest.StartChat(t, port, "alice")
 	const maxSaid = 4096
@@ -183,6 +187,7 @@ func TestChatTruncatesLongMessages(t *testing.T) {
 }
 
 func TestPipedChatWaitsForAPeer(t *testing.T) {
+	t.Parallel()
 	port := clitest.Port(t)
 	l, _ := clitest.StartListen(t, port, "ear", "--group", "WORK")
 	code, stdout, stderr := clitest.Execute(t, "one\ntwo", clitest.OnLoopback(port, "chat", "--name", "pipe", "--group", "WORK")...)
@@ -194,6 +199,7 @@ func TestPipedChatWaitsForAPeer(t *testing.T) {
 }
 
 func TestChatAsJSON(t *testing.T) {
+	t.Parallel()
 	port := clitest.Port(t)
 	_, id := clitest.StartListen(t, port, "ear", "--group", "CHAT")
 	code, stdout, stderr := clitest.Execute(t, "hello\n/peers\n", clitest.OnLoopback(port, "chat", "--json", "--name", "pipe")...)

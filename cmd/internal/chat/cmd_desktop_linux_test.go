@@ -85,6 +85,9 @@ func openWindow(t *testing.T, output string) {
 }
 
 func TestAChatWithoutAWindowNotifiesOnTheDesktop(t *testing.T) {
+	if ranInChild(t) {
+		return
+	}
 	bus, calls := startDesktop(t)
 	want := func(call string) {
 		t.Helper()

@@ -9,10 +9,12 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
-	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 func TestChatSendsFiles(t *testing.T) {
+	if ranInChild(t) {
+		return
+	}
 	port := clitest.Port(t)
 	inbox := filepath.Join(t.TempDir(), "made")
 	alice := clitest.StartChat(t, port, "alice")
@@ -31,7 +33,6 @@ func TestChatSendsFiles(t *testing.T) {
 	clitest.WantFile(t, at, "first")
 
 	// A file for bob alone.
-	hosttest.NewHome(t)
 	code, _, stderr := clitest.Execute(t, "", clitest.OnLoopback(port, "publish", path, "--as", "secret.txt", "--to", "bob")...)
 	if code != cli.ExitOK {
 		t.Errorf("publish --to bob: exit code %d, stderr %q", code, stderr)

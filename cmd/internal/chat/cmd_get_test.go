@@ -12,6 +12,9 @@ import (
 )
 
 func TestTwoFilesWithTheSameNameAreBothKept(t *testing.T) {
+	if ranInChild(t) {
+		return
+	}
 	home := hosttest.NewHome(t)
 	downloads := filepath.Join(home, "Downloads")
 	if err := os.Mkdir(downloads, 0o700); err != nil {

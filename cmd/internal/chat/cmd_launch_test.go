@@ -21,6 +21,9 @@ func wantResult(t *testing.T, code int, text string, args ...string) {
 }
 
 func TestTheMenuEntryReturnsToAnEncryptedChat(t *testing.T) {
+	if ranInChild(t) {
+		return
+	}
 	root := t.TempDir()
 	t.Setenv(clitest.DefaultChatState, root)
 	port := clitest.Port(t)

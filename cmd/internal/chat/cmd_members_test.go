@@ -12,6 +12,7 @@ import (
 )
 
 func TestAChatShowsTheNameOfAKey(t *testing.T) {
+	t.Parallel()
 	certs := t.TempDir()
 	for _, name := range []string{"ann", "bob", "carol"} {
 		cert, err := curve.Generate()
@@ -36,6 +37,7 @@ func TestAChatShowsTheNameOfAKey(t *testing.T) {
 }
 
 func TestAChatUsesItsMemberName(t *testing.T) {
+	t.Parallel()
 	members := meshtest.NewRoster(t, "", "ann", "bob")
 	port := clitest.Port(t)
 	in, keys := io.Pipe()

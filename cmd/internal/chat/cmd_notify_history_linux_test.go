@@ -28,6 +28,9 @@ func TestReadHistoryDoesNotNotifyAtLogin(t *testing.T) {
 }
 
 func TestUnreadWhispersOfEachSenderNotifyAtLogin(t *testing.T) {
+	if ranInChild(t) {
+		return
+	}
 	port := clitest.Port(t)
 	state := t.TempDir()
 	t.Setenv("BROWSER", "true")
@@ -51,6 +54,9 @@ func TestUnreadWhispersOfEachSenderNotifyAtLogin(t *testing.T) {
 }
 
 func TestEachSenderKeepsTheirNotificationUntilItIsRead(t *testing.T) {
+	if ranInChild(t) {
+		return
+	}
 	_, calls := startDesktop(t)
 	t.Setenv("NO_COLOR", "1")
 	port := clitest.Port(t)

@@ -10,6 +10,7 @@ import (
 )
 
 func TestAChatDoesNotSendItsOwnState(t *testing.T) {
+	t.Parallel()
 	port := clitest.Port(t)
 	office := filepath.Join(t.TempDir(), "office")
 	hosttest.WriteFile(t, filepath.Join(office, "notes.txt"), "hello")

@@ -21,6 +21,9 @@ func script(t *testing.T, port, lines string, args ...string) string {
 }
 
 func TestOnlyAScriptWithStateGetsHistory(t *testing.T) {
+	if ranInChild(t) {
+		return
+	}
 	unused := t.TempDir()
 	t.Setenv(clitest.DefaultChatState, unused)
 	port := clitest.Port(t)
@@ -90,6 +93,7 @@ func TestAWhisperWaitsAndIsPrintedOnce(t *testing.T) {
 }
 
 func TestAChatWithAPageKeepsRunningAfterEOF(t *testing.T) {
+	t.Parallel()
 	port := clitest.Port(t)
 	host := clitest.Start(t, strings.NewReader(""), clitest.OnLoopback(port, "chat", "--json", "--wait", "0s", "--web", "127.0.0.1:0")...)
 	host.Want(`{"type":"PAGE","url":"http://127.0.0.1:`)

@@ -7,6 +7,9 @@ import (
 )
 
 func TestChatInAWindow(t *testing.T) {
+	if ranInChild(t) {
+		return
+	}
 	t.Setenv("NO_COLOR", "1")
 	port := clitest.Port(t)
 	alice := onTerminal(t, 100, clitest.OnLoopback(port, "chat", "--name", "alice", "--group", "CHAT", "--group", "TEA")...)

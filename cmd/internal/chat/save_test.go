@@ -104,6 +104,7 @@ func TestGetSavesADirectoryAsANewOne(t *testing.T) {
 }
 
 func TestReceiptsAreCompactedAndSurviveARestart(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	var old strings.Builder
 	for i := range 2*maxReceipts - 2 {

@@ -10,7 +10,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
-	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 )
 
@@ -26,7 +25,9 @@ func TestBatchFlagsAreChecked(t *testing.T) {
 }
 
 func TestAStoppedRollOutAndItsInventory(t *testing.T) {
-	hosttest.NewHome(t)
+	if ranInChild(t) {
+		return
+	}
 	r := meshtest.NewRoster(t, "gw publish fw", "gw", "s1 sensor", "s2 sensor", "eve")
 	port := clitest.Port(t)
 	installer(t, port, t.TempDir(), "s1", "exit 3", "--roster", r.Dir("s1"))
@@ -39,7 +40,9 @@ func TestAStoppedRollOutAndItsInventory(t *testing.T) {
 }
 
 func TestADeletedImageIsNotDownloadedAgain(t *testing.T) {
-	hosttest.NewHome(t)
+	if ranInChild(t) {
+		return
+	}
 	port, inbox := clitest.Port(t), t.TempDir()
 	r := installer(t, port, inbox, "dev", `echo ran; rm "$ZYRE_FILE"`, "--overwrite")
 	image := clitest.WriteFile(t, "fw", "v1")
@@ -66,7 +69,9 @@ func TestAnInboxInRAMCausesAWarning(t *testing.T) {
 }
 
 func TestAStandingOfferToARoleStops(t *testing.T) {
-	hosttest.NewHome(t)
+	if ranInChild(t) {
+		return
+	}
 	r := meshtest.NewRoster(t, "gw publish fw", "gw", "s1 sensor", "s2 sensor", "s3 sensor")
 	port := clitest.Port(t)
 	installer(t, port, t.TempDir(), "s1", "exit 3", "--roster", r.Dir("s1"))

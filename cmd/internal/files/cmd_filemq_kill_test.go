@@ -37,6 +37,9 @@ func killsOr(few int) int {
 // written, replaced, shortened and deleted. No incomplete file may get its final name. In the
 // end both directories must be equal, and little may have been sent twice.
 func TestFilemqSurvivesKills(t *testing.T) {
+	if ranInChild(t) {
+		return
+	}
 	kills := killsOr(long.Pick(3, 12))
 	w := newKillWorld(t)
 	w.wire = newCountingWire(t)

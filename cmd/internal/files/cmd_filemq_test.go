@@ -44,6 +44,7 @@ func filemqServe(t *testing.T, dir string, args ...string) (*clitest.Command, st
 }
 
 func TestFilemqDelivers(t *testing.T) {
+	t.Parallel()
 	source, inbox := t.TempDir(), filepath.Join(t.TempDir(), "made")
 	writeFiles(t, source, "a", "dir/b")
 	server, at := filemqServe(t, source)
@@ -129,6 +130,9 @@ func TestFilemqEncrypts(t *testing.T) {
 }
 
 func TestFilemqServerClosesARevokedClient(t *testing.T) {
+	if ranInChild(t) {
+		return
+	}
 	t.Chdir(t.TempDir())
 	for _, args := range [][]string{{"keygen", "server"}, {"keygen", "alice"}, {"keygen", "bob"}, {"keyring", "allow", "friends", "alice"}, {"keyring", "allow", "friends", "bob"}} {
 		if code, _, stderr := clitest.Execute(t, "", args...); code != cli.ExitOK {
@@ -160,6 +164,7 @@ func TestFilemqServerClosesARevokedClient(t *testing.T) {
 }
 
 func TestIdleClientTimesOutOnAnUnreachableServer(t *testing.T) {
+	t.Parallel()
 	r := clitest.Start(t, nil, "filemq", "client", "--connect", "tcp://127.0.0.1:1", "--subscribe", "/", "--inbox", t.TempDir(), "--idle", "300ms")
 	if code := r.Exit(); code != cli.ExitFailure || !strings.Contains(r.Stderr.String(), "could not subscribe at tcp://127.0.0.1:1: ") {
 		t.Errorf("exit code %d, stderr %q", code, r.Stderr)

@@ -36,6 +36,9 @@ func TestReceiveEnforcesSizeLimits(t *testing.T) {
 }
 
 func TestTildeIsExpanded(t *testing.T) {
+	if ranInChild(t) {
+		return
+	}
 	home := hosttest.NewHome(t)
 	t.Chdir(t.TempDir())
 	clitest.Execute(t, "", clitest.OnLoopback(clitest.Port(t), "receive", "~/in", "--for", "1ms")...)

@@ -12,7 +12,9 @@ import (
 )
 
 func TestLabelsReachTheCommandAndTheOutput(t *testing.T) {
-	t.Parallel()
+	if ranInChild(t) {
+		return
+	}
 	port := clitest.Port(t)
 	r := clitest.Start(t, nil, append(clitest.OnLoopback(port, "receive", t.TempDir(), "--name", "lamp", "--json"),
 		"--", "sh", "-c", `echo "<$ZYRE_FILE_LABEL>"`)...)

@@ -43,7 +43,9 @@ func TestOverwriteReplacesOnlyReceivedFiles(t *testing.T) {
 }
 
 func TestAnEarlierSuccessIsReportedOnlyForAnUnchangedFile(t *testing.T) {
-	t.Parallel()
+	if ranInChild(t) {
+		return
+	}
 	port := clitest.Port(t)
 	in := t.TempDir()
 	installer(t, port, in, "dev", "true")

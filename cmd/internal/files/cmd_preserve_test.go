@@ -33,6 +33,9 @@ func privateTree(t *testing.T) (dir string, want map[string]string) {
 }
 
 func TestReceivePreservesModesOnlyWithTheFlag(t *testing.T) {
+	if ranInChild(t) {
+		return
+	}
 	src, want := privateTree(t)
 	port, preserving, plain := clitest.Port(t), t.TempDir(), t.TempDir()
 	args := clitest.OnLoopback(port, "receive", preserving, "--json", "--name", "a", "--preserve", "--group", "G")
@@ -60,6 +63,9 @@ func TestReceivePreservesModesOnlyWithTheFlag(t *testing.T) {
 }
 
 func TestPublishToSendsModes(t *testing.T) {
+	if ranInChild(t) {
+		return
+	}
 	src, want := privateTree(t)
 	port, in := clitest.Port(t), t.TempDir()
 	receiver(t, port, in, "bob", "--preserve")

@@ -14,7 +14,9 @@ import (
 )
 
 func TestPublishToAMemberSendsWhatTheRulesAllow(t *testing.T) {
-	hosttest.NewHome(t)
+	if ranInChild(t) {
+		return
+	}
 	r := meshtest.NewRoster(t, "s1 publish logs/{name}*", "cafe", "s1", "eve")
 	port := clitest.Port(t)
 	in := t.TempDir()

@@ -134,6 +134,7 @@ func TestReceiveResumes(t *testing.T) {
 }
 
 func TestPublishRejectsBadArguments(t *testing.T) {
+	t.Parallel()
 	file := clitest.WriteFile(t, "file", "x")
 	port := clitest.Port(t)
 	for _, tt := range []struct {
@@ -166,6 +167,7 @@ func TestPublishRejectsBadArguments(t *testing.T) {
 // TestPublishIsRefused publishes a large file to a receiver that can't accept it. The receiver
 // must give the reason, and counts as a receiver nevertheless.
 func TestPublishIsRefused(t *testing.T) {
+	t.Parallel()
 	port := clitest.Port(t)
 	dir := t.TempDir()
 	if err := os.WriteFile(filepath.Join(dir, "big"), []byte("mine"), 0o600); err != nil {
@@ -182,6 +184,9 @@ func TestPublishIsRefused(t *testing.T) {
 }
 
 func TestPublishNeedsNoTemporaryDirectory(t *testing.T) {
+	if ranInChild(t) {
+		return
+	}
 	port, in := clitest.Port(t), t.TempDir()
 	path := clitest.WriteFile(t, "plan", "north")
 	none := filepath.Join(t.TempDir(), "none")

@@ -8,13 +8,14 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
-	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 // A file waits for its receiver, even if the sender is stopped and started again. No other peer
 // gets it.
 func TestPublishToWaitsForThePeer(t *testing.T) {
-	hosttest.NewHome(t)
+	if ranInChild(t) {
+		return
+	}
 	port, dir, other := clitest.Port(t), t.TempDir(), t.TempDir()
 	bob := receiver(t, port, other, "bob")
 	small, large := clitest.WriteFile(t, "plan", "north"), clitest.WriteFile(t, "film", strings.Repeat("holiday ", 1<<20))
@@ -43,7 +44,9 @@ func TestPublishToWaitsForThePeer(t *testing.T) {
 }
 
 func TestPublishToReportsRefusedFiles(t *testing.T) {
-	hosttest.NewHome(t)
+	if ranInChild(t) {
+		return
+	}
 	port, dir := clitest.Port(t), t.TempDir()
 	if err := os.WriteFile(filepath.Join(dir, "plan"), []byte("mine"), 0o666); err != nil {
 		t.Fatal(err)
@@ -68,7 +71,9 @@ func TestPublishToReportsRefusedFiles(t *testing.T) {
 }
 
 func TestPublishToWithAnIDFileLogsNoWarning(t *testing.T) {
-	hosttest.NewHome(t)
+	if ranInChild(t) {
+		return
+	}
 	port, dir := clitest.Port(t), t.TempDir()
 	receiver(t, port, dir, "ann")
 	file, id := clitest.WriteFile(t, "plan", "north"), filepath.Join(t.TempDir(), "id")

@@ -12,10 +12,12 @@ import (
 )
 
 func TestReceiveOpensAMovedInboxAgain(t *testing.T) {
+	if ranInChild(t) {
+		return
+	}
 	if runtime.GOOS == "windows" {
 		t.Skip("Windows moves no folder that is open")
 	}
-	hosttest.NewHome(t)
 	port := clitest.Port(t)
 	in := filepath.Join(t.TempDir(), "in")
 	r := receiver(t, port, in, "bob", "--count", "2")

@@ -21,7 +21,6 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
-	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 )
@@ -74,7 +73,9 @@ func gate(t *testing.T) (script string, open func()) {
 }
 
 func TestACommandRunsAgainOnlyAfterAFailure(t *testing.T) {
-	hosttest.NewHome(t)
+	if ranInChild(t) {
+		return
+	}
 	port := clitest.Port(t)
 	work := t.TempDir()
 	const name = "fw $(x) 'a';.bin"
@@ -186,7 +187,9 @@ func newEarlierReceive() *cobra.Command {
 }
 
 func TestExpectCountsEarlierReceivers(t *testing.T) {
-	t.Parallel()
+	if ranInChild(t) {
+		return
+	}
 	for _, group := range [][]string{nil, {"--group", "G"}} {
 		t.Run(fmt.Sprint(group), func(t *testing.T) {
 			t.Parallel()
@@ -223,7 +226,9 @@ func TestTheResultsOfVersion1StillOpen(t *testing.T) {
 }
 
 func TestARestartedStandingOfferReportsAConflict(t *testing.T) {
-	t.Parallel()
+	if ranInChild(t) {
+		return
+	}
 	r := meshtest.NewRoster(t, "gw publish *", "gw", "s1 sensor", "eve")
 	port := clitest.Port(t)
 	s1 := installer(t, port, t.TempDir(), "s1", "echo ran", "--roster", r.Dir("s1"))

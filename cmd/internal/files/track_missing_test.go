@@ -37,6 +37,7 @@ func openStalled(t *testing.T, m *Mirror) (*dirstore.Store, *trackedCopy) {
 }
 
 func TestFinishListsMissingAndOutdatedFiles(t *testing.T) {
+	t.Parallel()
 	m := &Mirror{Source: t.TempDir(), Dest: t.TempDir()}
 	for _, name := range []string{"sub/on its way", "copied", "outdated", ".hidden"} {
 		hosttest.WriteFile(t, filepath.Join(m.Source, name), "new")
@@ -52,6 +53,7 @@ func TestFinishListsMissingAndOutdatedFiles(t *testing.T) {
 }
 
 func TestFinishCompletesModesAndListsMissingDirectories(t *testing.T) {
+	t.Parallel()
 	m := &Mirror{Source: t.TempDir(), Dest: t.TempDir()}
 	hosttest.Mkdir(t, filepath.Join(m.Source, "empty"), 0o700)
 	hosttest.Mkdir(t, filepath.Join(m.Source, "blocked"), 0o700)

@@ -22,6 +22,9 @@ func writeAppFile(t *testing.T, path, content string, mode os.FileMode) string {
 }
 
 func TestTesterAppRunsACheckThatTheProgramCreates(t *testing.T) {
+	if ranInChild(t) {
+		return
+	}
 	dir := t.TempDir()
 	program := writeAppFile(t, filepath.Join(dir, "program"), "echo 'echo verified' >../verify; chmod +x ../verify", 0o644)
 	code, stdout, stderr := testerApp(t, "--hosts", "1", "--faults", "none", "--duration", "1s", "--dir", dir,
@@ -56,6 +59,9 @@ func TestTesterAppExplainsWhyItCannotStart(t *testing.T) {
 }
 
 func TestTesterAppSavesInjectedFaultsAfterAFailure(t *testing.T) {
+	if ranInChild(t) {
+		return
+	}
 	t.Setenv(clitest.AsProgram, "yes")
 	t.Setenv("PATH", "/bin") // Only the tester provides zyre, unless it is installed there.
 	dir := t.TempDir()

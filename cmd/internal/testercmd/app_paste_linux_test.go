@@ -13,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/cmd/internal/testercmd/apptest"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 // quickApp starts a command line for a test without faults.
@@ -92,6 +93,9 @@ func TestTheRepeatLineRunsTheFixedProgram(t *testing.T) {
 }
 
 func TestThePagesRepeatLineKeepsEveryCharacter(t *testing.T) {
+	if ranInChild(t) {
+		return
+	}
 	p := newProject(t)
 	p.write("app", `printf %s "$1" >>"$ZYRE_TESTER_CWD"/seen; exit 3`)
 	const argument = "<a> & 'b'\n\x1b\r\u00a0\xff"
@@ -105,6 +109,7 @@ func TestThePagesRepeatLineKeepsEveryCharacter(t *testing.T) {
 }
 
 func TestAPlanFromAPipeCanBeRepeatedAndEdited(t *testing.T) {
+	long.Only(t)
 	p := newProject(t)
 	first := p.paste("echo 0s 0s split host-1 | bin/zyre tester app --duration 1s --hosts 2 --plan /dev/stdin -- true", cli.ExitOK)
 	repeat := p.repeatLine(first)

@@ -15,6 +15,9 @@ import (
 // fingerprint describes the files in dir, with their times and contents.
 func fingerprint(t *testing.T, dir string) string {
 	t.Helper()
+	if _, err := exec.LookPath("find"); err != nil {
+		t.Skip(err)
+	}
 	out, err := exec.Command("find", dir, "-printf", "%p %m %T@\n", "-type", "f", "-exec", "cksum", "{}", "+").CombinedOutput()
 	if err != nil {
 		t.Fatalf("%v: %s", err, out)
@@ -23,6 +26,9 @@ func fingerprint(t *testing.T, dir string) string {
 }
 
 func TestTesterAppRepeatsFromTheSameFiles(t *testing.T) {
+	if ranInChild(t) {
+		return
+	}
 	dir := filepath.Join(t.TempDir(), "my run")
 	log := writeAppFile(t, filepath.Join(dir, "host-1", "log"), "mine\n", 0o644)
 	writeAppFile(t, filepath.Join(dir, "host-1", "app.sh"), "echo run >>"+apptest.Quote(log)+"; echo $(cat log); rm app.sh; exit 3", 0o644)

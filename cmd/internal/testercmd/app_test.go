@@ -13,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/cmd/internal/testercmd/apptest"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 // testerApp runs the command, and skips the test if this machine cannot make hosts.
@@ -79,6 +80,9 @@ func TestTesterAppReportsAFailure(t *testing.T) {
 }
 
 func TestTesterAppAsJSON(t *testing.T) {
+	if ranInChild(t) {
+		return
+	}
 	code, stdout, stderr := testerApp(t, "--hosts", "1", "--faults", "address", "--duration", "1s", "--dir", t.TempDir(), "--json", "true")
 	var types []string
 	var line struct {
@@ -99,6 +103,7 @@ func TestTesterAppAsJSON(t *testing.T) {
 }
 
 func TestTesterAppReplaysItsPlan(t *testing.T) {
+	long.Only(t)
 	dir := t.TempDir()
 	plan := filepath.Join(dir, "faults.plan")
 	faults := regexp.MustCompile(`(FAULT|HEALED) .*`)
@@ -129,6 +134,7 @@ func TestTesterAppChecksCommandsFirst(t *testing.T) {
 }
 
 func TestTesterAppShowsTheLastOutputInTheVerdict(t *testing.T) {
+	long.Only(t)
 	args := []string{"--hosts", "1", "--faults", "none", "--duration", "1s", "--dir", t.TempDir(),
 		"--settle", "2s", "--check", `printf 'lost\033\nkey-7'; exit 1`}
 	_, stdout, _ := testerApp(t, append(args, "true")...)

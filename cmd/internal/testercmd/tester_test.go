@@ -17,13 +17,17 @@ import (
 )
 
 func TestTesterSwarm(t *testing.T) {
+	if ranInChild(t) {
+		return
+	}
 	t.Setenv(clitest.AsProgram, "yes")
 	file := filepath.Join(t.TempDir(), "swarm.trace")
-	code, stdout, stderr := clitest.Execute(t, "", "tester", "swarm", "--nodes", "4", "--duration", "2s", "--settle", "10s", "--seed", "5", "--trace", file)
+	duration := long.Pick("1s", "2s")
+	code, stdout, stderr := clitest.Execute(t, "", "tester", "swarm", "--nodes", "4", "--duration", duration, "--settle", "10s", "--seed", "5", "--trace", file)
 	if code != cli.ExitOK {
 		t.Fatalf("exit code %d, stdout %s, stderr %s", code, stdout, stderr)
 	}
-	for _, want := range []string{"4 nodes for 2s, seed 5\n", " started, ", "at the end, all nodes connected within ", "\n0 violations\n"} {
+	for _, want := range []string{"4 nodes for " + duration + ", seed 5\n", " started, ", "at the end, all nodes connected within ", "\n0 violations\n"} {
 		if !strings.Contains(stdout, want) {
 			t.Errorf("stdout lacks %q:\n%s", want, stdout)
 		}
@@ -81,6 +85,9 @@ func TestTesterAgentAndRun(t *testing.T) {
 }
 
 func TestTesterCluster(t *testing.T) {
+	if ranInChild(t) {
+		return
+	}
 	if code, stdout, _ := clitest.Execute(t, "", "tester", "cluster", "--list"); code != cli.ExitOK || !strings.Contains(stdout, "cut-in-5s") {
 		t.Errorf("--list: exit code %d, %s", code, stdout)
 	}

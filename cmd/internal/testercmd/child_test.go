@@ -1,0 +1,55 @@
+package testercmd
+
+import (
+	"flag"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+)
+
+// childVariable tells a copy of the test program which test it was started for.
+const childVariable = "ZYRE_TEST_CHILD"
+
+// ranInChild runs a top-level test in a copy of the test program, which has an empty home directory. It
+// returns false in that copy, and true in the parent, whose test must then return. The test may change the
+// environment, yet it overlaps with all other tests, including the serial ones.
+func ranInChild(t *testing.T) bool {
+	t.Helper()
+	if os.Getenv(childVariable) == t.Name() {
+		return false
+	}
+	self, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+	// A pipe would need a goroutine, and simulations check for real sockets only while no other one runs.
+	output, err := os.Create(filepath.Join(t.TempDir(), "output"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer output.Close() // only the child writes
+	child := exec.Command(self, "-test.v", "-test.run=^"+t.Name()+"$")
+	for _, name := range []string{"test.timeout", "test.short", "test.gocoverdir"} {
+		child.Args = append(child.Args, "-"+name+"="+flag.Lookup(name).Value.String())
+	}
+	child.Env = append(os.Environ(), childVariable+"="+t.Name())
+	child.Env = append(child.Env, hosttest.HomeEnv(t.TempDir())...)
+	child.Stdout, child.Stderr = output, output
+	if err := child.Start(); err != nil {
+		t.Fatal(err)
+	}
+	t.Parallel()
+	err = child.Wait()
+	text, _ := os.ReadFile(output.Name()) // without it, the test fails below
+	switch {
+	case err == nil && strings.Contains(string(text), "--- SKIP: "+t.Name()+" "):
+		t.Skipf("the child process skipped the test:\n%s", text)
+	case err != nil || !strings.Contains(string(text), "--- PASS: "+t.Name()+" "):
+		t.Errorf("the test did not pass in the child process: %v\n%s", err, text)
+	}
+	return true
+}

@@ -1,14 +1,19 @@
 package execute_test
 
 import (
+	"os/exec"
 	"os/signal"
 	"syscall"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 func TestALeaseJobCanUseTheTerminal(t *testing.T) {
+	if _, err := exec.LookPath("setsid"); err != nil {
+		t.Skip("needs setsid")
+	}
 	if signal.Ignored(syscall.SIGHUP) || signal.Ignored(syscall.SIGINT) {
 		t.Skip("zyre would think that it was started by nohup")
 	}
@@ -35,6 +40,9 @@ func TestALeaseJobCanUseTheTerminal(t *testing.T) {
 }
 
 func TestALeaseJobCanCallSetsid(t *testing.T) {
+	if _, err := exec.LookPath("setsid"); err != nil {
+		t.Skip("needs setsid")
+	}
 	forEach(t, []user{hold}, func(r *trial) {
 		r.start(`exec setsid sh -c 'exit 3'`)
 		r.wantExit(3)
@@ -42,7 +50,7 @@ func TestALeaseJobCanCallSetsid(t *testing.T) {
 }
 
 func TestAFilterFinishesTheOutput(t *testing.T) {
-	forEach(t, []user{serve, inbox}, func(r *trial) {
+	forEach(t, long.Pick([]user{serve}, []user{serve, inbox}), func(r *trial) {
 		r.start(`printf 'fil%s' tered | (sleep 2; cat) &`)
 		r.wantPrinted(r.answer(), "filtered")
 	})

@@ -62,7 +62,7 @@ func TestOutputIsStreamed(t *testing.T) {
 }
 
 func TestEndlessOutputStopsTheCommand(t *testing.T) {
-	forEach(t, []user{serve, inbox}, func(r *trial) {
+	forEach(t, long.Pick([]user{inbox}, []user{serve, inbox}), func(r *trial) {
 		if r.user.name == serve.name {
 			r.user.trigger = []string{"call", "job", "--json", "--wait", "1m"}
 		}
@@ -124,7 +124,7 @@ func TestTheFirstSignalWaitsForTheCommand(t *testing.T) {
 }
 
 func TestTheSecondSignalStopsAllProcesses(t *testing.T) {
-	forEach(t, []user{serve, inbox, hold}, func(r *trial) {
+	forEach(t, long.Pick([]user{serve}, []user{serve, inbox, hold}), func(r *trial) {
 		r.start(`trap "" TERM` + runaways + `wait`)
 		r.nextLine()
 		r.signal(syscall.SIGTERM)
@@ -160,6 +160,9 @@ func TestTheFirstSignalReachesTheCommand(t *testing.T) {
 		code int
 	}{{hold, "INT\n", 5}, {listen, "TERM\n", 0}} {
 		t.Run(strings.TrimSpace(tt.got), func(t *testing.T) {
+			if tt.user.name == hold.name {
+				long.Only(t)
+			}
 			forEach(t, []user{tt.user}, func(r *trial) {
 				r.start(`for s in INT TERM; do trap "echo $s >&8; exit 5" $s; done` + runaways + `wait`)
 				r.nextLine()

@@ -9,9 +9,12 @@ import (
 	"strconv"
 	"syscall"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 func TestRunWaitsForLeftoversAndWarnsAboutThem(t *testing.T) {
+	long.Only(t)
 	s := newSupervisor(t)
 	var warnings []string
 	c := Command{Warn: func(text string) { warnings = append(warnings, text) }}

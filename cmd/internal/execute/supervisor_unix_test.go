@@ -22,6 +22,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 // A script is a shell command that runs in the background. All its processes inherit one output
@@ -155,7 +156,9 @@ func TestLeftoversAreStopped(t *testing.T) {
 	if output, _, err := run(s, "unread", "sh", "-c", `exec 3<&0; sleep 600 <&3 & echo done`); output != "done\n" || err != nil {
 		t.Errorf("with a leftover that holds the pipes: %q, %v", output, err)
 	}
-	startScript(t.Context(), t, s, Command{}, `trap '' TERM; sleep 600 &`).wantEnd("", nil)
+	if long.Pick(false, true) { // This one lasts for the whole grace period.
+		startScript(t.Context(), t, s, Command{}, `trap '' TERM; sleep 600 &`).wantEnd("", nil)
+	}
 }
 
 func TestADaemonRunsUntilClose(t *testing.T) {
@@ -275,6 +278,7 @@ func TestOnlyACommandUnderALeaseDoesNotLeadItsGroup(t *testing.T) {
 }
 
 func TestSIGTERMIsSentExactlyOnce(t *testing.T) {
+	t.Parallel()
 	for _, forwarded := range []syscall.Signal{syscall.SIGHUP, syscall.SIGTERM} {
 		t.Run(forwarded.String(), func(t *testing.T) {
 			s := newSupervisor(t)

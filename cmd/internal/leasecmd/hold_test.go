@@ -7,6 +7,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 const nobody = "0F1E2D3C4B5A69788796A5B4C3D2E1F0"
@@ -45,6 +46,7 @@ func TestHoldTimesOut(t *testing.T) {
 }
 
 func TestHoldReportsWhyItWaitsAndFailsIfStopped(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	port := clitest.Port(t)
 	file := clitest.WriteFile(t, "job.lease", "0 0 "+nobody)

@@ -12,6 +12,7 @@ import (
 )
 
 func TestACallToAllNamesTheDevicesThatItMisses(t *testing.T) {
+	overlapIfQuick(t)
 	const offline, idle = "zyre: warning: not called, because they are not connected: ", "zyre: warning: not called, because they do not offer \"led\": "
 	withRoles := []string{"office admin", "laptop admin", "gw gateway", "s1 sensor", "s2 sensor", "s3 sensor", "v1 valve"}
 	for name, c := range map[string]struct {

@@ -14,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/junit"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 // newJUnitProject returns a project in which the job "sh run A !B" reports a passed test A and a failed test B.
@@ -109,6 +110,9 @@ func TestRetriesAreAttachedToTheirTests(t *testing.T) {
 	}
 	p.wantMerged(cli.ExitOK, []string{"a", "b R"}, twice("sh run a !b", "sh run a b"), "--retries=1")
 	p.wantMerged(cli.ExitFailure, []string{"a FR"}, "sh run !a", "--retries=1")
+	if long.Pick(true, false) {
+		return
+	}
 	crash := twice("exit 1", "sh run a")
 	p.wantMerged(cli.ExitOK, []string{"a", crash + " R"}, crash, "--retries=1")
 	silent := twice("sh run !a", "exit 1")

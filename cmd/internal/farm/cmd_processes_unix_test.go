@@ -12,6 +12,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 // newServerProject returns a project in which "sh start" leaves a server in the background. It logs all
@@ -30,7 +31,7 @@ func newServerProject(t *testing.T) *project {
 func TestASlotIsFreeOnlyAfterItsProcessesHaveExited(t *testing.T) {
 	p := newServerProject(t)
 	jobs := "sh start\n"
-	if _, err := exec.LookPath("setsid"); err == nil {
+	if _, err := exec.LookPath("setsid"); err == nil && long.Pick(false, true) {
 		jobs += "sh start setsid\n"
 	}
 	code, out, errs := p.call(jobs + "test ! -e port")
@@ -41,6 +42,7 @@ func TestASlotIsFreeOnlyAfterItsProcessesHaveExited(t *testing.T) {
 }
 
 func TestAServerOfTheSetupRunsUntilAfterTheTeardown(t *testing.T) {
+	long.Only(t)
 	p := newServerProject(t)
 	const isLogging = "rm logged; until test -e logged; do kill -0 $(cat pid) || exit 1; sleep 0.1; done"
 	code, out, errs := p.call("sleep 2; "+isLogging, "--setup=sh start", "--env=A=b", "--teardown="+isLogging+"; echo $A", "--live")
@@ -77,6 +79,7 @@ func TestTheDirectoryOfAServerIsKeptWholeInsideASourceDirectory(t *testing.T) {
 }
 
 func TestTheDirectoriesOfAServerAreKeptWhole(t *testing.T) {
+	long.Only(t)
 	p := newServerProject(t)
 	const setup = "--setup=mkdir -p db/tables && sh start"
 	p.wantOutput("", "touch db/tables/new junk", setup)

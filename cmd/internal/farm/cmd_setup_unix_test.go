@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 // createDeps is a setup that creates a file, a directory, and a file among the sources.
@@ -50,6 +51,9 @@ func TestTheOutputOfASetupIsKeptWholeOrNotAtAll(t *testing.T) {
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if name == "failed setup" {
+				long.Only(t)
+			}
 			t.Parallel()
 			p, kept := newSetupProject(t)
 			flags := strings.FieldsFunc("--setup="+createDeps+"; "+c.setup+"\n"+c.flag, func(r rune) bool { return r == '\n' })

@@ -46,6 +46,7 @@ func TestFailuresHaveTheirOutputAndReason(t *testing.T) {
 }
 
 func TestTheJobsOfALostWorker(t *testing.T) {
+	overlapIfQuick(t)
 	for name, lose := range map[string]func(*zyretest.Host){"killed": (*zyretest.Host).Kill, "powered off": (*zyretest.Host).PowerOff} {
 		for idempotent, want := range map[bool]map[string]int{
 			true:  {slept: 12},

@@ -40,6 +40,7 @@ func TestARestartedWorkerGetsTheTreeAgain(t *testing.T) {
 }
 
 func TestATreeCrossesASlowLink(t *testing.T) {
+	overlapIfQuick(t)
 	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		w := addWorker(lan, "w", 1, true)
 		link := zyretest.Link{Rate: 8000, Delay: 500 * time.Millisecond}

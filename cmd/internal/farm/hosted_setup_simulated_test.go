@@ -12,6 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -77,7 +78,8 @@ func (r *run) wantNotice(t *testing.T, parts ...string) {
 }
 
 func TestARunWaitsForItsTeardown(t *testing.T) {
-	for _, setup := range []string{"sleep 1s", ""} {
+	overlapIfQuick(t)
+	for _, setup := range long.Pick([]string{"sleep 1s"}, []string{"sleep 1s", ""}) {
 		simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 			w := addHookWorker(t, lan)
 			r := start(t.Context(), caller, withHooks(t, setup, "sleep 5m"), 1, "sleep 1s")
@@ -90,10 +92,14 @@ func TestARunWaitsForItsTeardown(t *testing.T) {
 }
 
 func TestAFailedTeardownFailsTheRun(t *testing.T) {
+	overlapIfQuick(t)
 	for teardown, notices := range map[string][]string{
 		"fail":     {"--teardown on w 770000: oh no", "--teardown failed on w 770000: the command ended with exit code 3"},
 		"sleep 1h": {"--teardown failed on w 770000: the command was stopped after 10m0s"},
 	} {
+		if teardown != "fail" && long.Pick(true, false) {
+			continue
+		}
 		simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 			addHookWorker(t, lan)
 			r := start(t.Context(), caller, withHooks(t, "ok", teardown), 1, "sleep 1s")
@@ -116,6 +122,7 @@ func TestTheTeardownFollowsAFailedSetupWithoutFailingTheRun(t *testing.T) {
 }
 
 func TestAFailedSetupIsReportedEvenIfTheJobsEndBeforeItsTeardown(t *testing.T) {
+	overlapIfQuick(t)
 	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		addHookWorker(t, lan)
 		addCustom(t, lan, "good", 1, perform)
@@ -166,6 +173,7 @@ func TestAnEndingRunDelaysTheNextForALimitedTime(t *testing.T) {
 }
 
 func TestTheTeardownFollowsAnInterrupt(t *testing.T) {
+	overlapIfQuick(t)
 	for setup, events := range map[string]string{
 		"ok":       "<setup setup> <job stopped job> <teardown teardown>",
 		"sleep 1h": "<setup stopped setup> <teardown teardown>",
@@ -181,6 +189,7 @@ func TestTheTeardownFollowsAnInterrupt(t *testing.T) {
 }
 
 func TestAnInterruptEndsTheWaitForATeardown(t *testing.T) {
+	overlapIfQuick(t)
 	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		w := addHookWorker(t, lan)
 		ctx, cancel := context.WithCancel(t.Context())
@@ -194,6 +203,7 @@ func TestAnInterruptEndsTheWaitForATeardown(t *testing.T) {
 }
 
 func TestTheTeardownRunsWithoutItsCallerAndBeforeTheNextSetup(t *testing.T) {
+	overlapIfQuick(t)
 	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		w := addHookWorker(t, lan)
 		cfg := withHooks(t, "ok", "sleep 5m")

@@ -13,6 +13,7 @@ import (
 )
 
 func TestLiveOutputArrivesWhileCommandsRun(t *testing.T) {
+	overlapIfQuick(t)
 	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		addHookWorker(t, lan)
 		cfg := withHooks(t, "sleep 1m", "fail")

@@ -16,6 +16,7 @@ import (
 )
 
 func TestWorkersThatCannotSetUpGetNoJobs(t *testing.T) {
+	overlapIfQuick(t)
 	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		good := addCustom(t, lan, "good", 1, slowSetup(2*time.Minute))
 		failing := addCustom(t, lan, "failing", 1, exitWith(1, "bad token hunter2"))
@@ -51,6 +52,7 @@ func TestAWorkerValidatesOptionsItself(t *testing.T) {
 }
 
 func TestEachJobReturnsItsOwnFiles(t *testing.T) {
+	overlapIfQuick(t)
 	for pattern, took := range map[string]time.Duration{"out-*": 4 * time.Minute, "out-{slot}": 2 * time.Minute} {
 		simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 			addCustom(t, lan, "w", 2, func(ctx context.Context, task *Task) error {

@@ -45,6 +45,7 @@ func cannotStart(context.Context, *Task) error {
 const notFound = "the command ended with exit code 127"
 
 func TestOneBrokenWorker(t *testing.T) {
+	overlapIfQuick(t)
 	const flaky = slept + " it first failed on bad 626164: " + notFound
 	for name, c := range map[string]struct {
 		command func(context.Context, *Task) error

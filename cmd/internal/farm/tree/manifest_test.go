@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 func packed(plain []byte) []byte {
@@ -102,6 +104,9 @@ func TestTheLimitsOfAManifest(t *testing.T) {
 		if isAccepted(half, entry{kind: kindFile, path: "b", size: size}) != want {
 			t.Errorf("8 GiB and %d bytes: want %v", size, want)
 		}
+	}
+	if long.Pick(true, false) {
+		return
 	}
 	dirs := make([]entry, 250_001)
 	for i := range dirs {

@@ -49,7 +49,8 @@ func TestBenchAgainstAlternatesRuns(t *testing.T) {
 	if err := os.WriteFile(other, []byte(script), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	for _, what := range []struct{ name, of string }{{"whisper_rate", "rate"}, {"rtt_p50", "rtt"}} {
+	figures := []struct{ name, of string }{{"whisper_rate", "rate"}, {"rtt_p50", "rtt"}}
+	for _, what := range long.Pick(figures[:1], figures) {
 		var b, progress strings.Builder
 		out := console.NewPrinter(&b, false)
 		a, err := NewSuite(SuitePlan{Rounds: 2, Against: other}, out, &progress)

@@ -22,6 +22,7 @@ func hubOf(t *testing.T, r *clitest.Command) string {
 }
 
 func TestBridgeJoinsTwoMeshes(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	berlin, hamburg := clitest.Port(t), clitest.Port(t)
 	hub := clitest.Start(t, nil, clitest.OnLoopback(berlin, "bridge", "--site", "berlin", "--group", "CHAT", "--hub", "127.0.0.1:0")...)
@@ -39,6 +40,7 @@ func TestBridgeJoinsTwoMeshes(t *testing.T) {
 }
 
 func TestSiteClustersAreIsolated(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	url := hubOf(t, clitest.Start(t, nil, "bridge", "--hub", "127.0.0.1:0"))
 	nc, err := nats.Connect(url)

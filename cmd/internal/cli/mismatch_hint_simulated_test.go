@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -93,6 +94,9 @@ func TestACommandWithoutPeersReportsWhy(t *testing.T) {
 		"open there":            {member, zyre.Config{}, "this node is secure, and the other side is not. Invite"},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if strings.Contains(name, "passphrase") && name != "other passphrase" {
+				long.Only(t) // Each passphrase costs a key derivation.
+			}
 			other := runNodeBetween(tt.other, 0, 20*time.Second)
 			isOnce := func(s string) bool { return strings.Count(s, "\n") == 1 && strings.Contains(s, tt.want) }
 			if during, atEnd := hintsAmong(t, tt.self, 10*time.Second, other); !isOnce(during) || atEnd != "" {
@@ -118,6 +122,9 @@ func TestNoHintWithoutAReason(t *testing.T) {
 		"an invitation comes, goes": {runNodeBetween(ours.Config("gw"), 5*second, 10*second), runNodeBetween(withSecret("code"), 4900*time.Millisecond, 10100*time.Millisecond)},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if name == "strangers beside a peer" || name == "an invitation comes, goes" {
+				long.Only(t) // Each passphrase costs a key derivation.
+			}
 			if during, atEnd := hintsAmong(t, ours.Config(meshtest.Owner), 40*second, others...); during+atEnd != "" {
 				t.Errorf("the command says %q", during+atEnd)
 			}

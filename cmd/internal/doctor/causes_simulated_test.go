@@ -23,6 +23,7 @@ type obstacleScene struct {
 }
 
 func TestDoctorNamesTheObstacle(t *testing.T) {
+	overlapIfQuick(t)
 	clients := []string{"doctor", "bob"}
 	for name, s := range map[string]obstacleScene{
 		"healthy with a relay": {relay: true, prints: []string{"Nothing is wrong", "direct"}},

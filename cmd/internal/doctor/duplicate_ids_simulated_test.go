@@ -118,6 +118,7 @@ func (s cloneScene) duplicatesFound(t *testing.T, lan *zyretest.LAN, hidden ...*
 }
 
 func TestClonesTheirPeerAndTheDoctorReportOneID(t *testing.T) {
+	overlapIfQuick(t)
 	eachCloneScene(t, func(t *testing.T, lan *zyretest.LAN, s cloneScene) {
 		gateway := addLoggedHost(lan, "gateway", s.config(zyre.ID{}, false))
 		first := addLoggedHost(lan, "first", s.config(zyre.ID{1}, s.first))
@@ -138,6 +139,7 @@ func TestClonesTheirPeerAndTheDoctorReportOneID(t *testing.T) {
 }
 
 func TestARestartIsNotAClone(t *testing.T) {
+	overlapIfQuick(t)
 	eachCloneScene(t, func(t *testing.T, lan *zyretest.LAN, s cloneScene) {
 		gateway := addLoggedHost(lan, "gateway", s.config(zyre.ID{}, false))
 		first := addLoggedHost(lan, "first", s.config(zyre.ID{1}, s.first))

@@ -21,6 +21,7 @@ type leafScene struct {
 }
 
 func TestDoctorAmongLeaves(t *testing.T) {
+	overlapIfQuick(t)
 	for name, s := range map[string]leafScene{
 		"healthy":   {prints: []string{"Nothing is wrong", "Not listed: 21 connected leaves"}},
 		"as a leaf": {isLeaf: true, prints: []string{"Nothing is wrong", "1 peer met"}},

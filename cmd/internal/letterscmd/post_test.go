@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -99,7 +100,7 @@ func TestANameSelectsTheNodeThatReceivesLetters(t *testing.T) {
 	ann.Interrupt()
 
 	// Ann has a new box. One post finds that out, and another one learns it from the box.
-	for _, box := range []string{"second", "third"} {
+	for _, box := range long.Pick([]string{"second"}, []string{"second", "third"}) {
 		ann = m.inbox("ann", box)
 		if box == "third" {
 			m.inbox("bob", "bob")

@@ -13,6 +13,7 @@ import (
 )
 
 func TestRotationLosesAndRepeatsNothing(t *testing.T) {
+	t.Parallel()
 	port := clitest.Port(t)
 	dir := t.TempDir()
 	db := filepath.Join(dir, "mesh.db")

@@ -12,6 +12,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 	"github.com/zyremesh/go-zyre/zrelog/store/sqlite"
@@ -98,7 +99,8 @@ func TestWeekOfACollector(t *testing.T) {
 		}
 	}
 	c := startCollecting(t, db, port)
-	for day := range 7 {
+	days := long.Pick(2, 7)
+	for day := range days {
 		talk(100)
 		stored()
 		if day%3 == 1 {
@@ -133,7 +135,7 @@ func TestWeekOfACollector(t *testing.T) {
 	talk(1)
 	stored()
 	c.kill(t)
-	checkWeek(t, dir, nodes[0].Name(), nodes[1].Name(), said)
+	checkWeek(t, dir, nodes[0].Name(), nodes[1].Name(), days, said)
 }
 
 // restoreWAL follows the advice in the collector's warning about the last records of a moved log.
@@ -149,11 +151,11 @@ func restoreWAL(t *testing.T, c collecting, moved string) {
 }
 
 // checkWeek reads all logs in dir.
-func checkWeek(t *testing.T, dir, one, other string, said int) {
+func checkWeek(t *testing.T, dir, one, other string, days, said int) {
 	t.Helper()
 	files, err := filepath.Glob(filepath.Join(dir, "*.db"))
-	if err != nil || len(files) != 8 {
-		t.Errorf("want 8 files: %q, %v", files, err)
+	if err != nil || len(files) != days+1 {
+		t.Errorf("want %d files: %q, %v", days+1, files, err)
 	}
 	found := map[string]bool{}
 	for _, file := range files {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -41,6 +42,9 @@ func TestWaitsEndWhileUnrelatedNodesKeepAppearing(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if name != "shout" {
+				long.Only(t)
+			}
 			zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 				took := runAmongStrangers(t, lan, await)
 				if limit := wait + Overtime(wait); took < Overtime(wait) || took > limit+2*QuietTime {

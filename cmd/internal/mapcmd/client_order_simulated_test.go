@@ -272,9 +272,10 @@ func (f *fleet) check() {
 // TestTheLastWriteWins checks which write wins, with partitions, frozen gateways, reboots, wrong clocks,
 // and clocks that are stepped after a write.
 func TestTheLastWriteWins(t *testing.T) {
+	overlapIfQuick(t)
 	seeds := *orderSeeds
 	if seeds == 0 {
-		seeds = long.Pick[uint64](2, 30)
+		seeds = long.Pick[uint64](1, 30)
 	}
 	for seed := range seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
@@ -290,6 +291,7 @@ func TestTheLastWriteWins(t *testing.T) {
 }
 
 func TestARetriedWriteDoesNotReturnAfterAFreeze(t *testing.T) {
+	overlapIfQuick(t)
 	for seed := range long.Pick[uint64](1, 10) {
 		zyretest.Simulate(t, seed, func(t *testing.T, lan *zyretest.LAN) {
 			f := newFleet(t, lan, seed)

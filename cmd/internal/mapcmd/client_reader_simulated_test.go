@@ -77,6 +77,7 @@ func TestAReaderAsksAllOlderMembers(t *testing.T) {
 }
 
 func TestReaderNeverReturnsAPartialMap(t *testing.T) {
+	overlapIfQuick(t)
 	for _, members := range []int{1, 2} {
 		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 			h := meshtest.AddHost(lan, "reader")

@@ -56,6 +56,7 @@ func wantNeedsKeeper(t *testing.T, err error) {
 }
 
 func TestAWriteGoesToAMemberThatMayReplicateIt(t *testing.T) {
+	overlapIfQuick(t)
 	simulateRules(t, func(t *testing.T, lan ruledLAN) {
 		viewer := member(t, lan.host("viewer"))
 		member(t, lan.host("s2"))
@@ -75,6 +76,7 @@ func TestAWriteGoesToAMemberThatMayReplicateIt(t *testing.T) {
 }
 
 func TestAReaderTrustsOnlyMembersThatMayProvideAKey(t *testing.T) {
+	overlapIfQuick(t)
 	simulateRules(t, func(t *testing.T, lan ruledLAN) {
 		lan.forger(t)
 		member(t, lan.host("s2")).Set(t.Context(), "s2/temp", []byte("22"))
@@ -101,6 +103,7 @@ func TestAReaderTrustsOnlyMembersThatMayProvideAKey(t *testing.T) {
 }
 
 func TestAFollowerUsesWritersUntilAKeeperJoins(t *testing.T) {
+	overlapIfQuick(t)
 	simulateRules(t, func(t *testing.T, lan ruledLAN) {
 		var emitted []string
 		f := &follower{Client: *readerOn(lan.host("viewer")), emit: func(rec Record) error {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 func TestMap(t *testing.T) {
@@ -23,8 +24,10 @@ func TestMap(t *testing.T) {
 		}
 		return out + errs
 	}
-	if text := run(cli.ExitFailure, "set", "lobby", "color", "blue"); !strings.Contains(text, "no node has this map") {
-		t.Errorf("an unknown map: %s", text)
+	if long.Pick(false, true) { // The command waits 3 s for a member.
+		if text := run(cli.ExitFailure, "set", "lobby", "color", "blue"); !strings.Contains(text, "no node has this map") {
+			t.Errorf("an unknown map: %s", text)
+		}
 	}
 	keep := clitest.Start(t, nil, clitest.OnLoopback(port, "map", "keep", "lobby", "--file", file, "--flush", "1h")...)
 	keep.Want("keeps the map")
@@ -35,11 +38,13 @@ func TestMap(t *testing.T) {
 	if text := run(cli.ExitOK, "get", "lobby", "color"); text != "light blue\n" {
 		t.Errorf("get: %q", text)
 	}
-	if code := keep.Interrupt(); code != cli.ExitOK {
-		t.Errorf("keep: exit code %d", code)
+	if long.Pick(false, true) { // A restarted keeper first waits for other members.
+		if code := keep.Interrupt(); code != cli.ExitOK {
+			t.Errorf("keep: exit code %d", code)
+		}
+		keep = clitest.Start(t, nil, clitest.OnLoopback(port, "map", "keep", "lobby", "--file", file)...)
+		keep.Want("1 keys")
 	}
-	keep = clitest.Start(t, nil, clitest.OnLoopback(port, "map", "keep", "lobby", "--file", file)...)
-	keep.Want("1 keys")
 	run(cli.ExitOK, "del", "lobby", "color")
 	run(cli.ExitFailure, "get", "lobby", "color")
 }
@@ -49,7 +54,8 @@ func TestReadersAreNotMembers(t *testing.T) {
 	port := clitest.Port(t)
 	watch := clitest.Start(t, nil, clitest.OnLoopback(port, "map", "watch", "lobby", "--json")...)
 	var wait sync.WaitGroup
-	for _, args := range [][]string{{"get", "lobby", "color"}, {"ls", "lobby"}, {"set", "lobby", "color", "red"}} {
+	// Each of these commands waits 3 s for a member.
+	for _, args := range long.Pick(nil, [][]string{{"get", "lobby", "color"}, {"ls", "lobby"}, {"set", "lobby", "color", "red"}}) {
 		wait.Go(func() {
 			code, _, errs := clitest.Execute(t, "", clitest.OnLoopback(port, append([]string{"map"}, args...)...)...)
 			if code != cli.ExitFailure || !strings.Contains(errs, "no node has this map") {

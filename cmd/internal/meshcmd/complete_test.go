@@ -33,6 +33,7 @@ func awaitCompletion(t *testing.T, want []string, args ...string) {
 }
 
 func TestCompletionFromTheMesh(t *testing.T) {
+	t.Parallel()
 	port := clitest.Port(t)
 	_, id := clitest.StartListen(t, port, "$(reboot)", "--group", "CHAT", "--group", "`x`")
 	clitest.StartListen(t, port, "bob", "--group", "CHAT", "--group", "COOKS")

@@ -23,6 +23,7 @@ func gossipHub(t *testing.T, args ...string) (*clitest.Command, string) {
 }
 
 func TestNodesConnectThroughAHub(t *testing.T) {
+	t.Parallel()
 	hub, at := gossipHub(t)
 	second, also := gossipHub(t, "--connect", at)
 	gossip := []string{"--port", "-1", "--interface", "lo", "--json", "--gossip-connect"}
@@ -54,6 +55,7 @@ func TestNodesConnectThroughAHub(t *testing.T) {
 }
 
 func TestGossipShowWithoutAHub(t *testing.T) {
+	t.Parallel()
 	code, stdout, stderr := clitest.Execute(t, "", "gossip", "show", "tcp://127.0.0.1:1", "--wait", "200ms")
 	if code != cli.ExitFailure || !strings.Contains(stderr, "cannot reach tcp://127.0.0.1:1: ") || stdout != "KEY  VALUE\n" {
 		t.Errorf("exit code %d, stdout %q, stderr %q", code, stdout, stderr)

@@ -96,6 +96,7 @@ func TestWhisperToAnUnknownPeer(t *testing.T) {
 }
 
 func TestWhisperToAnAmbiguousName(t *testing.T) {
+	t.Parallel()
 	port := clitest.Port(t)
 	_, one := clitest.StartListen(t, port, "bob")
 	_, two := clitest.StartListen(t, port, "bob")
@@ -134,6 +135,7 @@ func TestShoutReachesEveryMember(t *testing.T) {
 
 // Composed and decomposed accents (NFC and NFD) must match each other.
 func TestShoutMatchesEquivalentGroupNames(t *testing.T) {
+	t.Parallel()
 	port := clitest.Port(t)
 	mac, _ := clitest.StartListen(t, port, "mac", "--group", "Cafe\u0301")
 	code, _, stderr := clitest.Execute(t, "", clitest.OnLoopback(port, "shout", "Café", "hello")...)
@@ -191,6 +193,7 @@ func TestPingAnswersPing(t *testing.T) {
 }
 
 func TestPingIsSentToPeersThatDoNotPing(t *testing.T) {
+	t.Parallel()
 	port := clitest.Port(t)
 	l, id := clitest.StartListen(t, port, "ear")
 	p := clitest.Start(t, nil, clitest.OnLoopback(port, "ping", "--name", "pinger")...)
@@ -204,6 +207,7 @@ func TestPingIsSentToPeersThatDoNotPing(t *testing.T) {
 }
 
 func TestStaticPeersConnectWithoutBeacons(t *testing.T) {
+	t.Parallel()
 	l := clitest.Start(t, nil, "listen", "--json", "--name", "fixed", "--interface", "lo", "--port", "-1")
 	l.Want(`"type":"READY"`)
 	endpoint := clitest.Events(t, l.Stdout.String())[0].Endpoint
@@ -269,6 +273,7 @@ func TestInterruptCancelsReadingStdin(t *testing.T) {
 }
 
 func TestPeersShowsTheCipher(t *testing.T) {
+	t.Parallel()
 	port := clitest.Port(t)
 	clitest.StartListen(t, port, "ann", "--allow", "any")
 	want := `"cipher":"` + record.Cipher(record.LocalOffer()[0]).String() + `"`

@@ -15,6 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/mqtt/engine"
 	"github.com/zyremesh/go-zyre/internal/naming"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -162,6 +163,7 @@ func TestLeftoverSessionAndLimitedBroker(t *testing.T) {
 }
 
 func TestStaleKeysWaitForAMemberOfTheMap(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	broker := newFakeBroker(t)
 	m := newMesh(t)
@@ -247,6 +249,7 @@ func TestAGapInAPublishersMessagesIsReported(t *testing.T) {
 }
 
 func TestStoppingReportsWhatIsStillBuffered(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	broker := newFakeBroker(t)
 	m := newMesh(t)

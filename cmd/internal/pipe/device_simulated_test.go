@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -263,7 +264,8 @@ func TestTwelveDevicesAndAGatewayAreThirteenPeers(t *testing.T) {
 		defer gateway.end()
 		gateway.ask("map.keep", `"map":"settings",`+pathParam(t, "file"), `"result":{}`)
 		gateway.ask("inbox", `"service":"history",`+pathParam(t, "box"), `"result":{}`)
-		for i := range 12 {
+		devices := long.Pick(3, 12)
+		for i := range devices {
 			device := startClient(t, lan, fmt.Sprint("s", i), zyre.Config{})
 			defer device.end()
 			device.ask("map.watch", `"map":"settings"`, `"result":{}`)
@@ -277,7 +279,7 @@ func TestTwelveDevicesAndAGatewayAreThirteenPeers(t *testing.T) {
 		observer := startClient(t, lan, "observer", zyre.Config{})
 		defer observer.end()
 		time.Sleep(5 * time.Second)
-		if peers := observer.node.Peers(); len(peers) != 13 {
+		if peers := observer.node.Peers(); len(peers) != devices+1 {
 			t.Errorf("%d peers", len(peers))
 		}
 	})

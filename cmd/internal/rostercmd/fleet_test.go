@@ -7,6 +7,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 )
 
@@ -22,7 +23,9 @@ func TestAFleetCodeCanBeRevoked(t *testing.T) {
 	}
 	n.want(cli.ExitOK, `joined as s-A1 \(sensor\)`, t.TempDir(), "join", in.Code, "--serial", "A1\n")
 	inviter.Want(`"name":"s-A1"`)
-	n.want(cli.ExitFailure, `"s-a1" belongs to another member`, t.TempDir(), "join", in.Code, "--serial", "a1")
+	if long.Pick(false, true) {
+		n.want(cli.ExitFailure, `"s-a1" belongs to another member`, t.TempDir(), "join", in.Code, "--serial", "a1")
+	}
 	n.want(cli.ExitFailure, "other terms", office, "invite", "s", "--count", "4")
 	n.want(cli.ExitOK, `(?s)revoked.*s-A1`, office, "invite", "s", "--revoke")
 	if code := inviter.Exit(); code != cli.ExitFailure {

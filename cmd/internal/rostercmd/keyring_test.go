@@ -203,6 +203,7 @@ func publicOnly(t *testing.T, cert string) string {
 }
 
 func TestSecureNodesConnectFromTheCommandLine(t *testing.T) {
+	t.Parallel()
 	dir, _ := keyPairs(t, "alice", "bob", "eve")
 	ring := filepath.Join(dir, "ring")
 	must(t, "keyring", "allow", ring, filepath.Join(dir, "alice"))
@@ -225,6 +226,7 @@ func TestSecureNodesConnectFromTheCommandLine(t *testing.T) {
 }
 
 func TestSecretFilesFromTheCommandLine(t *testing.T) {
+	t.Parallel()
 	secret := writeFile(t, "five random words or more\r\n", 0o600)
 	args := clitest.OnLoopback(clitest.Port(t), "listen", "--json")
 	one := clitest.Start(t, nil, append(args[:len(args):len(args)], "--secret-file", secret)...)
@@ -234,6 +236,7 @@ func TestSecretFilesFromTheCommandLine(t *testing.T) {
 }
 
 func TestKeygenMakesPassphrases(t *testing.T) {
+	t.Parallel()
 	file := filepath.Join(t.TempDir(), "mesh.secret")
 	if printed := must(t, "keygen", "--passphrase", file); printed != "" {
 		t.Errorf("the secret is printed too: %q", printed)

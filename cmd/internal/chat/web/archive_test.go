@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 func TestDownloadsKeepNamesAndDates(t *testing.T) {
@@ -38,6 +40,9 @@ func TestStreamingReadersExtractAnArchive(t *testing.T) {
 	archive := joined(t, s, "Mia").do("GET", lastBatch(s)+"/zip", "").body
 	for tool, flags := range map[string]string{"jar": "x", "bsdtar": "-xf-"} {
 		t.Run(tool, func(t *testing.T) {
+			if tool == "jar" {
+				long.Only(t) // Java takes long to start.
+			}
 			if exec.CommandContext(t.Context(), tool, "--version").Run() != nil {
 				t.Skip(tool + " is not installed")
 			}

@@ -22,6 +22,7 @@ func writerWithoutCollector(t *testing.T) *writer {
 }
 
 func TestWriterCountsWhatItHasNotFlushed(t *testing.T) {
+	t.Parallel()
 	w := writerWithoutCollector(t)
 	if err := w.flush(t.Context()); err != nil {
 		t.Errorf("nothing to flush: %v", err)
@@ -37,6 +38,7 @@ func TestWriterCountsWhatItHasNotFlushed(t *testing.T) {
 }
 
 func TestCopyStopConditions(t *testing.T) {
+	t.Parallel()
 	w := writerWithoutCollector(t)
 	if err := w.copy(t.Context(), strings.NewReader(" \n\n")); err != nil {
 		t.Errorf("blank input needs no collector: %v", err)

@@ -18,7 +18,7 @@ import (
 // image. The publisher is killed at random, even between a decision and storing it. A step is a second.
 func TestSimulatedBatches(t *testing.T) {
 	counts := map[string]int{}
-	seeds := long.Pick(100, 300)
+	seeds := long.Pick(20, 300)
 	for seed := range uint64(seeds) {
 		f := newFleet(newWorld(t, seed, counts))
 		for range 400 {

@@ -14,7 +14,7 @@ import (
 // after any step, their clocks are random, and stored state is sometimes lost.
 func TestSimulatedRollOuts(t *testing.T) {
 	counts := map[string]int{}
-	seeds := long.Pick(250, 1000)
+	seeds := long.Pick(80, 1000)
 	for seed := range uint64(seeds) {
 		w := newWorld(t, seed, counts)
 		for range 240 {

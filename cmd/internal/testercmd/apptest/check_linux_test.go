@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 func lastOutput(r *Report) string {
@@ -15,6 +17,7 @@ func lastOutput(r *Report) string {
 }
 
 func TestTheWorkloadAndTheFaultsWaitUntilReady(t *testing.T) {
+	long.Only(t)
 	r, lines := runScript(t, withPlan(t, Config{
 		Ready:        "echo x >>attempts; test $(wc -l <attempts) = 3 && readlink /proc/self/ns/net >net",
 		ReadyTimeout: time.Minute,
@@ -59,6 +62,7 @@ func TestProgramsThatAreNeverReadyFail(t *testing.T) {
 }
 
 func TestTheVerdictOmitsTheOutputOfReadyIfItPassed(t *testing.T) {
+	long.Only(t)
 	cfg := Config{Ready: "echo healthy", ReadyTimeout: time.Minute}
 	r, _ := runScript(t, withPlan(t, cfg, "hosts 1\nduration 1s"), "sleep 3600")
 	wantVerdict(t, r, "passed", "after the start")

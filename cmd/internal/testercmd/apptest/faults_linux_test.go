@@ -12,6 +12,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 var namespaces = flag.Bool("namespaces", false, "also run the tests that take real time, and need namespaces")
@@ -184,7 +186,7 @@ func TestWithoutRoot(t *testing.T) {
 	cmd := exec.Command(publicExecutable(t), "-test.v", "-test.run",
 		"TestHostsHave|TestAKillHits|TestAnInterrupt|TestUnprivileged|TestPowerNeedsRoot|TestBothEnds|TestOnlyTheWorkload")
 	cmd.Dir = "/"
-	cmd.Env = []string{"PATH=/usr/bin:/bin"}
+	cmd.Env = []string{"PATH=/usr/bin:/bin", long.Variable + "=1"}
 	cmd.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: nobody, Gid: nobody}}
 	out, err := cmd.CombinedOutput()
 	switch {

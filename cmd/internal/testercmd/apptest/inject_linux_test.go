@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 // injectCommand is the test binary, even if another zyre is in the PATH.
@@ -53,6 +55,7 @@ func TestOnlyTheWorkloadCanInject(t *testing.T) {
 }
 
 func TestInjectExplainsARefusal(t *testing.T) {
+	long.Only(t)
 	refusals := map[string]string{
 		"kill host-1":                 `invalid duration "kill"`,
 		"1s":                          "expected DURATION FAULT",

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 func mustParsePlan(t *testing.T, text string) *Plan {
@@ -55,7 +56,8 @@ func TestPlanVersion1Opens(t *testing.T) {
 
 func TestEveryScheduleCanBeReplayed(t *testing.T) {
 	configs := []Config{{Hosts: 1, Duration: MinDuration}, {Hosts: MaxHosts, Duration: MaxDuration, Kinds: []Kind{Loss, Kill, Delay}}}
-	for seed := range 100 {
+	configs = long.Pick(configs[:1], configs)
+	for seed := range long.Pick(20, 100) {
 		duration := time.Duration(1+seed) * time.Second
 		configs = append(configs, Config{Seed: uint64(seed), Hosts: 2 + seed%(MaxHosts-1), Duration: duration, Kinds: allKinds})
 	}

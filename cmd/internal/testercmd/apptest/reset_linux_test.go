@@ -4,9 +4,12 @@ import (
 	"os"
 	"testing"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 func TestBothEndsNoticeAResetAndReconnect(t *testing.T) {
+	long.Only(t)
 	program, err := os.Executable()
 	must(t, err)
 	r, _ := runScript(t, withPlan(t, Config{

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 // runScript runs a shell script as the program, and skips the test if this machine can't. It returns
@@ -77,6 +79,7 @@ func TestAProgramThatKillsItselfFails(t *testing.T) {
 }
 
 func TestAHangingCheckIsStopped(t *testing.T) {
+	long.Only(t)
 	r, _ := runScript(t, Config{Hosts: 1, Duration: MinDuration, Settle: time.Second / 4, Check: "trap '' TERM; sleep 3600 & wait"}, "sleep 3600")
 	wantVerdict(t, r, "failed", "attempt 1 hung")
 }
@@ -102,6 +105,7 @@ func TestAnInterruptLeavesNothing(t *testing.T) {
 
 // Each run leaves a daemon that holds a lock. The next run gets it only if a kill has hit the daemon.
 func TestAKillHitsDaemonsAndKeepsFiles(t *testing.T) {
+	long.Only(t)
 	r, lines := runScript(t, Config{Hosts: 1, Duration: 2 * time.Second, Settle: time.Minute, Kinds: []Kind{Kill}, Check: "test -f host-1/lock"},
 		`exec 9>>lock; flock -n 9 || exit 5; (setsid sleep 3600 &); sleep 3600`)
 	wantVerdict(t, r, "passed", "none ended")

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 // onTerm returns a shell script that creates the file "up", and runs action on SIGTERM.
@@ -84,6 +86,7 @@ func TestOnlyAGoProgramWithRedirectedErrorsHidesAPanic(t *testing.T) {
 }
 
 func TestACrashAtTheEndFailsTheTest(t *testing.T) {
+	long.Only(t)
 	cfg := Config{Hosts: 1, Duration: MinDuration, Settle: time.Minute, Check: "test -e host-1/up"}
 	r, _ := runScript(t, cfg, onTerm("kill -SEGV $$"))
 	wantVerdict(t, r, "failed", "host-1 ended with signal SIGSEGV while stopping")

@@ -2,6 +2,7 @@ package closing
 
 import (
 	"context"
+	"flag"
 	"reflect"
 	"runtime"
 	"slices"
@@ -17,7 +18,8 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	long.Overlap()
+	// Hundreds of cases wait for seconds, and use almost no CPU. The command line overrides this default.
+	must(0, flag.Set("test.parallel", long.Pick("64", "8")))
 	hosttest.Main(m)
 }
 
@@ -146,6 +148,7 @@ const (
 )
 
 func TestCloseIsSafe(t *testing.T) {
+	t.Parallel()
 	for _, s := range subjects {
 		for name, play := range scenarios {
 			t.Run(s.name+"/"+name, func(t *testing.T) {

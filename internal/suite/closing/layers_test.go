@@ -2,6 +2,7 @@ package closing
 
 import (
 	"context"
+	"errors"
 	"path/filepath"
 	"testing"
 
@@ -20,7 +21,18 @@ import (
 // pair returns the services of two nodes that have connected.
 func pair(t *testing.T) (own, other *service.Mesh) {
 	nodes := zyretest.Mesh(t, 2)
-	return meshtest.Attach(t, nodes[0]), meshtest.Attach(t, nodes[1])
+	own = meshtest.Attach(t, nodes[0])
+	other = meshtest.Attach(t, nodes[1])
+	// A closing Mesh waits four seconds for a peer that is still connected after its own Mesh has closed.
+	t.Cleanup(func() {
+		if err := own.Close(context.Background()); err != nil {
+			t.Error(err)
+		}
+		if err := nodes[0].Close(context.Background()); err != nil && !errors.Is(err, zyre.ErrUnconfirmed) {
+			t.Error(err)
+		}
+	})
+	return own, other
 }
 
 func echo(_ context.Context, r *service.Request) ([]byte, error) { return r.Body, nil }

@@ -57,6 +57,7 @@ var parts = map[string]func(*stage) part{
 
 // TestLayersCombineInAnyOrder opens every pair of layers in both orders, and closes either one first.
 func TestLayersCombineInAnyOrder(t *testing.T) {
+	t.Parallel()
 	for first := range parts {
 		for second := range parts {
 			if first == second {

@@ -49,6 +49,7 @@ func (tr *trial) checkErrClosed() {
 }
 
 func TestLayersCloseWithTheirMesh(t *testing.T) {
+	t.Parallel()
 	m := must(service.Of(zyretest.Start(t, zyre.Config{})))
 	defer m.Node().Shutdown(t.Context())
 	ctx := meshtest.Context(t)
@@ -127,6 +128,7 @@ func (l logLines) await(t *testing.T, text string) {
 }
 
 func TestLayersLogToTheirNode(t *testing.T) {
+	t.Parallel()
 	for want, provoke := range map[string]func(*testing.T, *service.Mesh){
 		"map=m": func(t *testing.T, m *service.Mesh) {
 			file := filepath.Join(t.TempDir(), "m.map")
@@ -161,6 +163,7 @@ func TestLayersLogToTheirNode(t *testing.T) {
 }
 
 func TestContentSurvivesItsCallbacks(t *testing.T) {
+	t.Parallel()
 	for name, opt := range map[string]content.Options{
 		"Notify": {Notify: func(content.Event) { runtime.Goexit() }},
 		"Accept": {Accept: func(zyre.Peer) bool { panic("broken") }},
@@ -185,6 +188,7 @@ func TestContentSurvivesItsCallbacks(t *testing.T) {
 }
 
 func TestCollectorRetriesAfterItsSinkPanics(t *testing.T) {
+	t.Parallel()
 	lines, log := newLog()
 	calls := 0
 	c := must(collector.Start(t.Context(), collector.Config{

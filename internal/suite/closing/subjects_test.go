@@ -50,6 +50,7 @@ var exempt = map[string]string{
 }
 
 func TestEveryTypeIsASubject(t *testing.T) {
+	t.Parallel()
 	found := 0
 	err := filepath.WalkDir("../../..", func(path string, d fs.DirEntry, err error) error {
 		if err != nil {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -37,7 +38,7 @@ type condition struct {
 	largeFiles bool
 }
 
-func chaos(w *world) { w.lan.Chaos(3*time.Minute, zyretest.AllFaults) }
+func chaos(w *world) { w.lan.Chaos(long.Pick(30*time.Second, 3*time.Minute), zyretest.AllFaults) }
 
 func TestChaos(t *testing.T) {
 	playAll(t, []condition{

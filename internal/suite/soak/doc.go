@@ -6,6 +6,8 @@
 //
 // # Conditions
 //
+// Most conditions run only with ZYRE_TEST_LONG=1. Without it, faults last for 30 seconds.
+//
 //   - TestChaos injects all kinds of faults for three minutes, in meshes with beacons, encryption,
 //     gossip or static peers.
 //   - TestLasting uses links of 64 kbit/s to 1 Mbit/s, round trips of up to 1 s, hour-long
@@ -23,9 +25,9 @@
 // addresses, each must arrive once and in order. Under long outages and crashes, each must arrive or
 // be covered by a reported loss. Short outages last up to just below Config.Expired, in one direction or both.
 // TestLedgerWithThirdParty adds a peer that behaves like C Zyre, and often reads slowly. The tests run
-// four seeds by default. To run more:
+// one seed by default, and four in a long run. To run more:
 //
-//	go test ./internal/suite/soak -run Ledger -seeds 1000 -cpu 1 -timeout 1h
+//	ZYRE_TEST_LONG=1 go test ./internal/suite/soak -run Ledger -seeds 1000 -cpu 1 -timeout 1h
 //
 // # Roster
 //
@@ -42,11 +44,11 @@
 // has a valid key and no permissions. A proxy decrypts that member's connections. It announces extreme
 // limits and headers, mutates the member's own messages, and injects mutations of messages that an honest
 // host has sent. Streams are mutated only as ciphertext. Nothing may panic, even in a callback, the heap
-// must stay small, and the layers must keep their guarantees. With odd seeds, the member then repeats searches
-// of retained values and of a map from several nodes, and the counted work must stay within the budget of its
-// key. The test runs one seed by default, and eight in a long run. To run more:
+// must stay small, and the layers must keep their guarantees. With odd seeds in a long run, the member then
+// repeats searches of retained values and of a map from several nodes, and the counted work must stay within the
+// budget of its key. The test runs one seed by default, and eight in a long run. To run more:
 //
-//	go test ./internal/suite/soak -run HostileMember -hostile-seeds 100 -cpu 1 -timeout 1h
+//	ZYRE_TEST_LONG=1 go test ./internal/suite/soak -run HostileMember -hostile-seeds 100 -cpu 1 -timeout 1h
 //
 // # Related tests in other packages
 //

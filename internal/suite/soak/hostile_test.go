@@ -64,8 +64,8 @@ type siege struct {
 
 // TestHostileMember runs all layers on three honest hosts, beside a member that has a valid key and no
 // permissions. That member announces extreme limits and headers, and sends mutations of real messages.
-// With odd seeds, it also repeats expensive searches. Nothing may panic, the heap and the work must stay
-// small, and the layers must keep the guarantees of a world without faults.
+// With odd seeds, a long run also repeats expensive searches. Nothing may panic, the heap and the work must
+// stay small, and the layers must keep the guarantees of a world without faults.
 func TestHostileMember(t *testing.T) {
 	for seed := *firstSeed; seed < *firstSeed+*hostileSeeds; seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
@@ -135,7 +135,7 @@ func (s *siege) play() {
 			host.Kill()
 		}
 	}
-	if s.seed%2 == 1 {
+	if s.seed%2 == 1 && long.Pick(false, true) { // the searches use up a budget of seconds of CPU time
 		s.checkWork()
 	}
 	s.settle()

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/memnet"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -14,7 +15,6 @@ import (
 )
 
 const (
-	ledgerSeeds  = 4 // without the flag -seeds
 	ledgerRounds = 5
 	outageRounds = 2
 	// longestOverlap limits a round of overlapping faults, each of which may delay the repair of another.
@@ -25,10 +25,13 @@ const (
 	recoveryTime = 8 * time.Second
 )
 
+// ledgerSeeds is the number of seeds without the flag -seeds.
+var ledgerSeeds = long.Pick[uint64](1, 4)
+
 // TestLedger records every message whose send has returned nil. Under faults that a session survives, each
 // must arrive once and in order. Under all others, it must arrive or be reported as lost.
 func TestLedger(t *testing.T) {
-	for _, name := range []string{"lossless", "reported"} {
+	for _, name := range long.Pick([]string{"lossless"}, []string{"lossless", "reported"}) {
 		simulateSeeds(t, name, ledgerSeeds, func(t *testing.T, lan *zyretest.LAN, seed uint64) {
 			newTrial(t, lan, seed, name == "lossless").run()
 		})
@@ -43,7 +46,7 @@ func TestAGoodbyeWithoutTheLastMessagesIsAGap(t *testing.T) {
 
 // In these seeds, a relay loses power while a redial waits for its answer, and the other relay fails once.
 func TestADeadRelayDoesNotHoldUpOtherPaths(t *testing.T) {
-	for _, seed := range []uint64{191, 413, 541} {
+	for _, seed := range long.Pick([]uint64{191}, []uint64{191, 413, 541}) {
 		zyretest.Simulate(t, seed, func(t *testing.T, lan *zyretest.LAN) { newTrial(t, lan, seed, true).run() })
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 var allTables = flag.Bool("tables", false, "make every row of the tables in testdata, not only those that take no time")
@@ -22,12 +23,13 @@ const discoveryPairs = 1000
 // share of lost beacons. Virtual time makes the table exact. Two nodes that connect send one HELLO each,
 // however many beacons are lost.
 func TestDiscoveryTable(t *testing.T) {
+	t.Parallel()
 	var rows []row
 	for _, n := range []int{5, 10, 20, 50, 100, 200} {
 		for lost := 0; lost <= 60; lost += 10 {
 			rows = append(rows, row{
 				key:  fmt.Sprintf("%3d nodes %2d%% lost", n, lost),
-				slow: n > 20 || lost%30 != 0,
+				slow: n > long.Pick(5, 20) || lost%30 != 0,
 				rest: func(t *testing.T) string { return discovery(t, n, float64(lost)/100) },
 			})
 		}

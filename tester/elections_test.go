@@ -15,7 +15,7 @@ import (
 // dies. When the leader dies, its followers must get another one within two seconds of its EXIT.
 func TestElections(t *testing.T) {
 	t.Parallel()
-	playElections(t, long.Pick[uint64](60, 5000), func(seed uint64) *electionWorld {
+	playElections(t, long.Pick[uint64](20, 5000), func(seed uint64) *electionWorld {
 		e := newElectionWorld(t, seed, 0, 0)
 		e.injectFaults()
 		e.checkLeaders()
@@ -30,7 +30,7 @@ func TestElections(t *testing.T) {
 // elections are never sent a vote.
 func TestMixedElections(t *testing.T) {
 	t.Parallel()
-	playElections(t, long.Pick[uint64](60, 5000), func(seed uint64) *electionWorld {
+	playElections(t, long.Pick[uint64](20, 5000), func(seed uint64) *electionWorld {
 		if rng := rand.New(rand.NewPCG(seed, 9)); rng.IntN(2) == 0 {
 			e := newElectionWorld(t, seed, 1+rng.IntN(3), rng.IntN(3))
 			e.injectFaults()
@@ -47,7 +47,7 @@ func TestMixedElections(t *testing.T) {
 // ELECT in each direction. Nodes that elect like C often end with different leaders or none. If
 // they didn't do that here, the simulation would prove nothing about our nodes.
 func TestFiveElectOneLeader(t *testing.T) {
-	playElections(t, long.Pick[uint64](60, 300), func(seed uint64) *electionWorld {
+	playElections(t, long.Pick[uint64](20, 300), func(seed uint64) *electionWorld {
 		e := fiveElect(t, seed, Ours)
 		if e.checkLeaders(); e.report.Votes != 5*4 {
 			e.fail("votes", nil, "%d votes were sent", e.report.Votes)

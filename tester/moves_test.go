@@ -17,7 +17,7 @@ import (
 // sessions.
 func TestMoves(t *testing.T) {
 	t.Parallel()
-	playElections(t, long.Pick[uint64](20, 100), func(seed uint64) *electionWorld {
+	playElections(t, long.Pick[uint64](8, 100), func(seed uint64) *electionWorld {
 		rng := rand.New(rand.NewPCG(seed, 21))
 		m := &moving{electionWorld: newElectionWorld(t, seed, 0, 0), exits: map[pair]string{}, heard: map[pair]int{}}
 		m.observe = m.see

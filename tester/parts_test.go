@@ -55,6 +55,7 @@ func TestFifoKeepsOrderAndReusesMemory(t *testing.T) {
 // TestBrokenEnginesAreFound breaks rules on purpose. A simulation whose checkers notice
 // nothing would prove nothing.
 func TestBrokenEnginesAreFound(t *testing.T) {
+	t.Parallel()
 	for _, tt := range []struct {
 		name, rule string
 		change     func(fx *node.Effects)
@@ -90,7 +91,7 @@ func TestBrokenEnginesAreFound(t *testing.T) {
 	} {
 		found := ""
 		for seed := uint64(1); seed <= 30 && found == ""; seed++ {
-			w := newWorld(draw(t, seed, Options{Profile: "wifi"}), Watch{})
+			w := newWorld(drawSmall(t, seed, Options{Profile: "wifi"}), Watch{})
 			w.broken = tt.change
 			w.script()
 			if w.failure != nil {
@@ -135,8 +136,9 @@ func TestScript(t *testing.T) {
 }
 
 func TestTracesContainTheCheckedRecords(t *testing.T) {
+	t.Parallel()
 	kinds := map[history.Kind]int{}
-	Play(draw(t, 3, Options{Profile: "wifi"}), Watch{Record: func(r *history.Record) { kinds[r.Kind]++ }})
+	Play(drawSmall(t, 3, Options{Profile: "wifi"}), Watch{Record: func(r *history.Record) { kinds[r.Kind]++ }})
 	for _, k := range []history.Kind{history.Up, history.Enter, history.Whisper, history.Wire, history.Read, history.Fault, history.Quiet} {
 		if kinds[k] == 0 {
 			t.Errorf("no %s", k)

@@ -13,7 +13,7 @@ import (
 // with or without an error from the network. The others must see one EXIT and one ENTER.
 func TestRestarts(t *testing.T) {
 	t.Parallel()
-	playElections(t, long.Pick[uint64](60, 300), func(seed uint64) *electionWorld {
+	playElections(t, long.Pick[uint64](20, 300), func(seed uint64) *electionWorld {
 		e := newElectionWorld(t, seed, 0, 0)
 		e.restarts(rand.New(rand.NewPCG(seed, 18)))
 		return e

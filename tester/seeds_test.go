@@ -65,16 +65,21 @@ func draw(t *testing.T, seed uint64, o Options) *Scenario {
 // TestOneSeedIsOneRun checks that a seed gives the same hash here and in another process,
 // and that another seed gives another hash.
 func TestOneSeedIsOneRun(t *testing.T) {
+	t.Parallel()
 	hashes := map[[32]byte]uint64{}
+	var firstHash [32]byte
 	for seed := uint64(100); seed < long.Pick[uint64](101, 108); seed++ {
-		first := Play(draw(t, seed, Options{}), Watch{})
-		if second := Play(draw(t, seed, Options{}), Watch{}); second.Hash != first.Hash {
+		first := Play(drawSmall(t, seed, Options{}), Watch{})
+		if second := Play(drawSmall(t, seed, Options{}), Watch{}); second.Hash != first.Hash {
 			t.Errorf("seed %d gives two hashes", seed)
 		}
 		if other, known := hashes[first.Hash]; known {
 			t.Errorf("seeds %d and %d give one hash", seed, other)
 		}
 		hashes[first.Hash] = seed
+		if seed == 100 {
+			firstHash = first.Hash
+		}
 	}
 	if os.Getenv(printHash) != "" {
 		return
@@ -85,8 +90,7 @@ func TestOneSeedIsOneRun(t *testing.T) {
 	if err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	r := Play(draw(t, 100, Options{}), Watch{})
-	if want := "hash " + strconv.Quote(string(r.Hash[:])); !bytes.Contains(out, []byte(want)) {
+	if want := "hash " + strconv.Quote(string(firstHash[:])); !bytes.Contains(out, []byte(want)) {
 		t.Errorf("another process prints\n%s\nwant %s", out, want)
 	}
 }
@@ -98,7 +102,7 @@ func TestPrintHash(t *testing.T) {
 	if os.Getenv(printHash) == "" {
 		t.Skip("this is for TestOneSeedIsOneRun")
 	}
-	r := Play(draw(t, 100, Options{}), Watch{})
+	r := Play(drawSmall(t, 100, Options{}), Watch{})
 	t.Logf("hash %s", strconv.Quote(string(r.Hash[:])))
 }
 

@@ -7,17 +7,14 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
-var serviceSeeds = flag.Uint64("services", long.Pick[uint64](1, 24), "number of worlds that TestServiceWorlds plays")
+var serviceSeeds = flag.Uint64("services", long.Pick[uint64](2, 24), "number of worlds that TestServiceWorlds plays")
 
 // TestServiceWorlds plays worlds in which nodes call each other's services.
 func TestServiceWorlds(t *testing.T) {
+	t.Parallel()
 	var calls, ended int
 	for seed := range *serviceSeeds {
-		sc, err := Draw(seed+1, Options{Services: true})
-		if err != nil {
-			t.Fatal(err)
-		}
-		w := newWorld(sc, Watch{})
+		w := newWorld(drawSmall(t, seed+1, Options{Services: true}), Watch{})
 		w.script()
 		if w.failure != nil {
 			t.Errorf("seed %d: %v", seed+1, w.failure)

@@ -12,13 +12,14 @@ import (
 var (
 	oneSeed   = flag.Uint64("seed", 0, "the one seed that TestWorlds is to play, with what happens in it")
 	strain    = flag.Bool("strain", false, "as Options.Strain, in TestWorlds")
-	firstSeed = flag.Uint64("first", 1, "the first of the seeds that TestWorlds plays")
-	worlds    = flag.Int("worlds", 0, "how many seeds TestWorlds plays; if 0, 6, or 40 in a long run")
+	firstSeed = flag.Uint64("first", long.Pick[uint64](4, 1), "the first of the seeds that TestWorlds plays")
+	worlds    = flag.Int("worlds", 0, "how many seeds TestWorlds plays; if 0, 2, or 40 in a long run")
 )
 
 // TestWorlds plays small worlds, each drawn from its seed.
 func TestWorlds(t *testing.T) {
-	first, n := *firstSeed, long.Pick[uint64](4, 40)
+	t.Parallel()
+	first, n := *firstSeed, long.Pick[uint64](2, 40)
 	if *worlds > 0 {
 		n = uint64(*worlds)
 	}

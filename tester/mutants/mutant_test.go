@@ -53,6 +53,9 @@ func (m *mutant) source() (path, text string, err error) {
 		if err != nil {
 			return "", "", err
 		}
+		if !bytes.Contains(src, []byte(name[strings.LastIndex(name, ".")+1:])) {
+			continue // parsing every file for every mutant is slow
+		}
 		fset := token.NewFileSet()
 		file, err := parser.ParseFile(fset, path, src, parser.SkipObjectResolution)
 		if err != nil {

@@ -26,6 +26,7 @@ func dial(t *testing.T, to netip.AddrPort) net.Conn {
 // TestCapturedTrafficIsReadableOnlyInPlaintext searches all TCP data and all beacons for names, headers, groups
 // and content. They are visible in a plain mesh only.
 func TestCapturedTrafficIsReadableOnlyInPlaintext(t *testing.T) {
+	t.Parallel()
 	for _, tt := range []struct {
 		name   string
 		secure func(*curve.Cert, string) *zyre.Security
@@ -72,6 +73,7 @@ func TestCapturedTrafficIsReadableOnlyInPlaintext(t *testing.T) {
 // TestReplays sends the recorded handshake and messages of a peer again, while it is
 // there and after it has left.
 func TestReplays(t *testing.T) {
+	t.Parallel()
 	for _, tt := range []struct {
 		name   string
 		secure func(*curve.Cert, string) *zyre.Security
@@ -115,6 +117,7 @@ func TestReplays(t *testing.T) {
 // connection, and the message is not delivered twice. The session ends too, unless bob
 // has resumed it on another connection before alice handles the end of the first.
 func TestAReplayedMessageIsNotDeliveredTwice(t *testing.T) {
+	t.Parallel()
 	s := newScene(t, listed)
 	s.says(t, "before")
 	connections := len(s.tape.Sessions())
@@ -181,6 +184,7 @@ func TestAnUnlistedKeyIsRejected(t *testing.T) {
 
 // TestAStolenID attacks as a member, which may connect, but cannot take bob's ID.
 func TestAStolenID(t *testing.T) {
+	t.Parallel()
 	s := newScene(t, anybody)
 	for _, key := range []curve.Key{s.eve.PublicKey(), s.bob.cert.PublicKey()} {
 		c, err := s.connects(t, s.eve, s.bob.id, s.alice.cert.PublicKey())

@@ -9,6 +9,8 @@ import (
 	"net"
 	"sync"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 func TestMessagesArriveWholeAndInOrder(t *testing.T) {
@@ -48,7 +50,7 @@ func TestQueueCopiesWhatTheCallerReuses(t *testing.T) {
 func TestBigFramesPass(t *testing.T) {
 	overBoth(t, func(t *testing.T, transport func(testing.TB) (net.Conn, net.Conn)) {
 		e := connect(t, transport, dealer, router)
-		for _, size := range []int{255, 256, 16 << 10, 65_535, 65_536, 256<<10 + 1, 10_000_000} {
+		for _, size := range []int{255, 256, 16 << 10, 65_535, 65_536, 256<<10 + 1, long.Pick(2_000_000, 10_000_000)} {
 			body := make([]byte, size)
 			for i := range body {
 				body[i] = byte(i * 7)
@@ -157,7 +159,7 @@ func TestResetIsReported(t *testing.T) {
 // callbacks.
 func TestCloseDuringEverything(t *testing.T) {
 	overBoth(t, func(t *testing.T, transport func(testing.TB) (net.Conn, net.Conn)) {
-		for round := range 40 {
+		for round := range long.Pick(10, 40) {
 			e := connect(t, transport, dealer, router)
 			stop := make(chan struct{})
 			var wg sync.WaitGroup

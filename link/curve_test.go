@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 // newCert generates a key pair.
@@ -94,7 +95,7 @@ func TestCurveBurst(t *testing.T) { overCiphers(t, carriesABurst) }
 
 func carriesABurst(t *testing.T, d, r Config) {
 	e := connect(t, tcp, d, r)
-	const count = 50_000
+	count := long.Pick(10_000, 50_000)
 	for i := range count {
 		e.d.Queue([]byte{byte(i), byte(i >> 8)}, [][]byte{nil})
 	}

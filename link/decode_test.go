@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 // feed passes the chunks to a decoder as a reader would. It returns the messages and commands
@@ -80,7 +82,7 @@ func sameConversation(t *testing.T, got, want [][][]byte) {
 func TestReadsMayEndAnywhere(t *testing.T) {
 	wire, want := conversation()
 	for cut := range wire {
-		if cut > 2000 && cut%97 != 0 {
+		if cut > 2000 && cut%long.Pick(997, 97) != 0 {
 			continue // inside large bodies, where all cuts are alike
 		}
 		msgs, commands, err := feed(new(decoder), wire[:cut], wire[cut:])

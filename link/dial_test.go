@@ -33,6 +33,7 @@ func refusingEndpoint(t *testing.T) zre.Endpoint {
 }
 
 func TestDialUsesTheFirstSuccessfulHandshake(t *testing.T) {
+	t.Parallel()
 	h := listen(t, Limits{})
 	mute, nl := silent(t)
 	d, err := Dial(within(t), []zre.Endpoint{mute, h.endpoint()}, dealer)
@@ -79,6 +80,7 @@ func TestDialResolvesNames(t *testing.T) {
 }
 
 func TestRefused(t *testing.T) {
+	t.Parallel()
 	mute, _ := silent(t)
 	short := dealer
 	short.Limits.Handshake = 500 * time.Millisecond // also limits the TCP connection attempt

@@ -17,7 +17,8 @@ func TestLargeMessagesArriveUnchanged(t *testing.T) {
 	rnd := rand.New(rand.NewPCG(1, 2))
 	body := make([]byte, 200_000)
 	direct := 0
-	for i := range 2000 {
+	count := long.Pick(300, 2000)
+	for i := range count {
 		size := rnd.IntN(len(body))
 		if i%3 == 0 {
 			size = rnd.IntN(100)
@@ -40,7 +41,7 @@ func TestLargeMessagesArriveUnchanged(t *testing.T) {
 	if direct == 0 {
 		t.Error("no message was written by its caller")
 	}
-	for i := range 2000 {
+	for i := range count {
 		m := e.aTape.message(t)
 		if len(m) != 3 || int(m[0][0])|int(m[0][1])<<8 != i {
 			t.Fatalf("message %d has %d frames and head %x", i, len(m), m[0])

@@ -11,9 +11,13 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
-func TestMain(m *testing.M) { hosttest.Main(m) }
+func TestMain(m *testing.M) {
+	long.Overlap()
+	hosttest.Main(m)
+}
 
 // soon is how long a test waits for an expected event.
 const soon = time.Minute

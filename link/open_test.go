@@ -36,6 +36,7 @@ func ready(metadata string) string {
 }
 
 func TestHandshakeOnTheWire(t *testing.T) {
+	t.Parallel()
 	client, server := tcp(t)
 	deadline(t, client)
 	opened := make(chan *Conn, 1)

@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"math/rand/v2"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 // Messages of any size stay in order, and each is counted once.
@@ -11,7 +13,7 @@ func TestOutboxKeepsTheOrder(t *testing.T) {
 	rnd := rand.New(rand.NewPCG(3, 4))
 	var o outbox
 	var segs []segment
-	for range 50 {
+	for range long.Pick(10, 50) {
 		var want []byte
 		msgs, size := rnd.IntN(3000), 0
 		for i := range msgs {

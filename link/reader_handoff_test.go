@@ -8,6 +8,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 // relay is a recorder that hands its connection to other goroutines to read.
@@ -125,7 +127,7 @@ func TestConcurrentReaderHandoff(t *testing.T) {
 	r := newRelay()
 	d.Start(newTape())
 	a.Start(r)
-	const count = 5000
+	count := long.Pick(1000, 5000)
 	stop := make(chan struct{})
 	left := make(chan struct{}, 2)
 	go func() {

@@ -12,6 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/transport/record"
 )
 
@@ -238,7 +239,7 @@ func (c *collector) Receive(_ *Conn, b *Batch) {
 // wire at one offset. The reader must deliver exactly the messages that end before the first
 // changed record.
 func FuzzRecordStream(f *testing.F) {
-	for seed := range uint64(40) {
+	for seed := range long.Pick[uint64](10, 40) {
 		f.Add(seed, uint32(0), []byte{})
 		f.Add(seed, uint32(seed*seed*97), []byte{byte(seed)})
 	}

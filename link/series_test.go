@@ -5,6 +5,8 @@ import (
 	"math/rand/v2"
 	"testing"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 // seriesOf returns the head of the first message, numbered first, and the random bodies of n
@@ -28,7 +30,7 @@ func headOf(number uint16) []byte {
 // was queued before.
 func TestSeriesIsEncodedAsItsMessages(t *testing.T) {
 	rnd := rand.New(rand.NewPCG(5, 6))
-	for range 300 {
+	for range long.Pick(40, 300) {
 		var quick, plain outbox
 		for range 1 + rnd.IntN(4) {
 			if rnd.IntN(2) == 0 {

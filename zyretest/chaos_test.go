@@ -13,10 +13,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-var talkers = flag.Int("talkers", 3, "number of nodes in TestAnHourOfChaos")
+var talkers = flag.Int("talkers", 3, "number of nodes in TestNodesRecoverFromChaos")
 
 // chaosLog returns what Chaos does to two of three hosts.
 func chaosLog(t *testing.T, seed uint64, faults Faults) (story string) {
@@ -58,7 +59,7 @@ func TestTheSeedDecidesTheFaults(t *testing.T) {
 }
 
 // Each node shouts once a second.
-func TestAnHourOfChaos(t *testing.T) {
+func TestNodesRecoverFromChaos(t *testing.T) {
 	Simulate(t, 1, func(t *testing.T, lan *LAN) {
 		nodes := make([]*zyre.Node, *talkers)
 		var heard atomic.Int64
@@ -81,12 +82,13 @@ func TestAnHourOfChaos(t *testing.T) {
 				return nil
 			})
 		}
-		lan.Chaos(time.Hour, AllFaults)
+		duration := long.Pick(10*time.Minute, time.Hour)
+		lan.Chaos(duration, AllFaults)
 		time.Sleep(time.Minute)
 		if slices.ContainsFunc(nodes, func(n *zyre.Node) bool { return len(n.Peers()) != len(nodes)-1 }) {
 			t.Error("the nodes have not all met again")
 		}
-		if all := 3600 * len(nodes) * (len(nodes) - 1); int(heard.Load()) < all/2 {
+		if all := int(duration.Seconds()) * len(nodes) * (len(nodes) - 1); int(heard.Load()) < all/2 {
 			t.Errorf("%d of %d shouts have arrived", heard.Load(), all)
 		}
 	})
@@ -98,8 +100,9 @@ func BenchmarkChaosHour(b *testing.B) {
 		b.Run(nodes+" nodes", func(b *testing.B) {
 			var used time.Duration
 			for b.Loop() {
-				cmd := exec.Command(os.Args[0], "-test.run=^TestAnHourOfChaos$", "-talkers="+nodes,
+				cmd := exec.Command(os.Args[0], "-test.run=^TestNodesRecoverFromChaos$", "-talkers="+nodes,
 					fmt.Sprint("-test.cpu=", runtime.GOMAXPROCS(0)))
+				cmd.Env = append(os.Environ(), long.Variable+"=1")
 				if out, err := cmd.CombinedOutput(); err != nil {
 					b.Fatalf("%v\n%s", err, out)
 				}

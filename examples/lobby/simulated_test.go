@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"os"
 	"strings"
 	"sync"
 	"testing"
@@ -80,9 +81,14 @@ func TestTheBoardMergesAfterAPartition(t *testing.T) {
 }
 
 func TestAllNodesRecoverAfterChaos(t *testing.T) {
+	// This does the same as long.Pick, which an example cannot import.
+	duration := 10 * time.Minute
+	if os.Getenv("ZYRE_TEST_LONG") == "1" {
+		duration = time.Hour
+	}
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		laptops := []*laptop{addLaptop(lan, "ann"), addLaptop(lan, "bob"), addLaptop(lan, "cy")}
-		lan.Chaos(time.Hour, zyretest.AllFaults)
+		lan.Chaos(duration, zyretest.AllFaults)
 		time.Sleep(2 * time.Minute)
 		for _, l := range laptops {
 			if l.people() != len(laptops) {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -121,6 +122,7 @@ func TestTheNodesOfAnOwnerShareABudget(t *testing.T) {
 
 // In a mesh with a passphrase, every node can have a key of its own.
 func TestAllOwnersShareABudget(t *testing.T) {
+	long.Only(t) // it fills the whole budget
 	p := newPublisher()
 	each := ownerBudget / filterCost(longFilter(0))
 	for i := range totalBudget/ownerBudget + 1 {

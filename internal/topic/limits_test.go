@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/node"
 )
 
@@ -175,6 +176,7 @@ func FuzzReceive(f *testing.F) {
 
 // A member that takes no values cannot make the publisher remember every topic that it has ever had.
 func TestWaitingValuesAreLimited(t *testing.T) {
+	long.Only(t) // it queues three times MaxRetained topics
 	var e Engine
 	e.Joined(bob, member("bob"))
 	nodesOf(&e, "a")

@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -178,7 +179,7 @@ func TestASearchFindsWhatItsFiltersMatch(t *testing.T) {
 
 func TestManyHonestNodesOfOneOwnerDoNotWait(t *testing.T) {
 	p := newPublisher()
-	p.retainSensors(MaxRetained)
+	p.retainSensors(long.Pick(11_000, MaxRetained))
 	for node := range 500 {
 		p.subscriber("fleet", 1, func(int) string { return fmt.Sprintf("a/a/a/a/a/a/%d/#", 10_000+node) })
 	}

@@ -56,6 +56,11 @@ func TestCallsOnBothSides(t *testing.T) {
 	meshtest.Must(own.Call(ctx, "echo", nil))
 	awaitSeries(t, r, `zyre_calls_total{outcome="ok",service="echo",side="caller"} 1`)
 	awaitSeries(t, lateRegistry, `zyre_calls_total{outcome="ok",service="echo",side="caller"} 2`)
+
+	// Otherwise own waits four seconds for a node whose Mesh has closed.
+	if err := b.Shutdown(ctx); err != nil {
+		t.Error(err)
+	}
 }
 
 func TestUnknownServicesShareOneSeries(t *testing.T) {

@@ -124,7 +124,7 @@ func TestStoredFarmRunResumes(t *testing.T) {
 
 func TestStoredChatOpens(t *testing.T) {
 	t.Parallel()
-	eachSample(t, func(s *sample) {
+	eachSlowSample(t, func(s *sample) {
 		s.unpack("chat")
 		port := s.moveWindow("chat/open", "chat-ann")
 		_, token, _ := strings.Cut(fmt.Sprint(s.printed("chat-ann", "PAGE")[0]["url"]), "?")

@@ -18,9 +18,9 @@ import (
 const invitationsFile = "fleet/depot/.invitations"
 
 // Disk images contain the code, so it must stay the same. One of its two slots is used.
+// Each key derivation from the code forces a garbage collection, which is much cheaper in a process with one test.
 func TestStoredInvitationResumes(t *testing.T) {
-	t.Parallel()
-	eachSampleWith(t, invitationsFile, func(s *sample) {
+	eachInOwnProcess(t, archivesWith(t, invitationsFile), func(s *sample) {
 		s.unpack("fleet")
 		created := s.redateInvitation()
 		released := s.printed("invitation", "INVITE")

@@ -92,7 +92,7 @@ func TestStoredMapOpens(t *testing.T) {
 
 func TestStoredLetterBoxesOpen(t *testing.T) {
 	t.Parallel()
-	eachSample(t, func(s *sample) {
+	eachSlowSample(t, func(s *sample) {
 		s.unpack("sender.db*", "printer.db*", "chat")
 		for box, command := range map[string]string{"sender.db": "letters", "chat/open/letters.db": "whispers"} {
 			released := s.printed(command, "LETTER")

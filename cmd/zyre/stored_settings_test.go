@@ -19,12 +19,15 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/chat"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 // The menu entry names no mesh, so the chat must find its passphrase in the record of the last run.
 func TestStoredChatSettingsApply(t *testing.T) {
 	const lastRun = ".config/zyre/chat/last-run.json"
-	eachInOwnProcess(t, archivesWith(t, lastRun), func(s *sample) {
+	releases := archivesWith(t, lastRun)
+	oldest := releases[:1] // enough for a quick run, because deriving the key is expensive
+	eachInOwnProcess(t, long.Pick(oldest, releases), func(s *sample) {
 		s.unpack(".config", "secret")
 		home := s.home()
 		hosttest.SetHome(s, s.dir)

@@ -41,6 +41,7 @@ func wantRemembered(t *testing.T, dir string, count int) {
 }
 
 func TestPeersAreNeededOnce(t *testing.T) {
+	t.Parallel()
 	mesh := meshtest.NewRoster(t, "", "gw", "laptop")
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		gw := addDevice(lan, "gw", withoutBeacons(mesh, "gw", "41000"))
@@ -69,6 +70,7 @@ func TestPeersAreNeededOnce(t *testing.T) {
 }
 
 func TestRemovedMembersAreForgotten(t *testing.T) {
+	t.Parallel()
 	mesh := meshtest.NewRoster(t, "", "gw")
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		gw := addDevice(lan, "gw", withoutBeacons(mesh, "gw", "41000"))
@@ -82,6 +84,7 @@ func TestRemovedMembersAreForgotten(t *testing.T) {
 }
 
 func TestABrokenAddressFileDoesNotStopTheNode(t *testing.T) {
+	t.Parallel()
 	mesh := meshtest.NewRoster(t, "", "gw", "laptop")
 	file := filepath.Join(mesh.Dir("laptop"), ".addresses")
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {

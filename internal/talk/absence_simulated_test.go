@@ -47,6 +47,7 @@ func TestAFullQueueBlocksOnlyItsRecipient(t *testing.T) {
 }
 
 func TestCancelQueue(t *testing.T) {
+	t.Parallel()
 	for _, stateless := range []bool{false, true} {
 		t.Run(fmt.Sprint("stateless=", stateless), func(t *testing.T) {
 			simulate(t, func(t *testing.T, lan *zyretest.LAN) {

@@ -33,6 +33,7 @@ func archiveRegret(t *testing.T) (d *diary, id string) {
 }
 
 func TestAStaleSegmentDoesNotUndoADeletion(t *testing.T) {
+	t.Parallel()
 	d, id := archiveRegret(t)
 	d.stop()
 	path := d.path(archiveDir, segmentName(1))
@@ -48,6 +49,7 @@ func TestAStaleSegmentDoesNotUndoADeletion(t *testing.T) {
 }
 
 func TestASettingWithoutAPositiveTimeErasesNothing(t *testing.T) {
+	t.Parallel()
 	d, _ := archiveRegret(t)
 	for _, setting := range []string{`{"version":1}`, `{"version":1,"keep":-1}`} {
 		d.stop()

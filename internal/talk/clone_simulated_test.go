@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -21,13 +22,20 @@ func (d *desk) hasYielded() bool {
 	}
 }
 
+// cloneSecurity returns the settings of an encrypted mesh. Only a long run uses a passphrase, because each
+// probe derives its key again.
+func cloneSecurity() *zyre.Security {
+	return long.Pick(&zyre.Security{Allow: zyre.AllowAny}, &zyre.Security{Secret: "seven green ladders by the river"})
+}
+
 func TestTheLaterCloneGetsANewIdentity(t *testing.T) {
+	t.Parallel()
 	for name, tt := range map[string]struct {
 		setUp         func(*desk)
 		needsATeacher bool
 	}{
 		"alone":     {setUp: func(*desk) {}},
-		"encrypted": {setUp: func(d *desk) { d.cfg.Security = &zyre.Security{Secret: "seven green ladders by the river"} }},
+		"encrypted": {setUp: func(d *desk) { d.cfg.Security = cloneSecurity() }},
 		"without beacons": {setUp: func(d *desk) {
 			d.cfg.BeaconPort = -1
 			d.cfg.Peers = []string{"tcp://10.0.0.1:4000"}
@@ -72,6 +80,7 @@ func TestTheSameIDWithAnotherKeyIsNotAClone(t *testing.T) {
 }
 
 func TestACloneIsFoundOverASlowLink(t *testing.T) {
+	long.Only(t)
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		encrypted := func(d *desk) { d.cfg.Security = &zyre.Security{Secret: "seven green ladders by the river"} }
 		lena := addDesk(t, lan, "lena", encrypted)

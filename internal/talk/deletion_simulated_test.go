@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -136,6 +137,8 @@ func TestAnUnsignedWhisperCanOnlyBeCanceled(t *testing.T) {
 }
 
 func TestChatsAgreeAfterDeletions(t *testing.T) {
+	long.Only(t)
+	t.Parallel()
 	for seed := range uint64(*daySeeds) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()

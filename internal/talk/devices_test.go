@@ -68,6 +68,7 @@ func startIn(t *testing.T, opt Options) (*Chat, func()) {
 }
 
 func TestDevicesAndRevocationsSurviveARestart(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	c, stop := startIn(t, Options{Dir: dir})
 	mia, err := c.Admit(miaID, "Mia")

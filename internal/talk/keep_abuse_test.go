@@ -9,6 +9,7 @@ import (
 )
 
 func TestNoFloodEvictsWhatOthersWroteEarlier(t *testing.T) {
+	t.Parallel()
 	for name, sign := range map[string]func(r *record, i int){
 		"many keys": func(r *record, i int) { r.sign(signingKey(byte(10 + i))) },
 		"the victim's key": func(r *record, _ int) {

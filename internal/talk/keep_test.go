@@ -137,6 +137,7 @@ func (d *diary) rewriteAsReleased(without string) {
 }
 
 func TestNotesOutliveMessages(t *testing.T) {
+	t.Parallel()
 	d := newDiary(t, 0)
 	d.say("gossip")
 	d.note("safe code")
@@ -152,6 +153,7 @@ func TestNotesOutliveMessages(t *testing.T) {
 }
 
 func TestTheSettingIsSavedAndShorteningIsCounted(t *testing.T) {
+	t.Parallel()
 	d := newDiary(t, Forever)
 	d.say("ancient")
 	d.live(10)
@@ -177,6 +179,7 @@ func TestTheSettingIsSavedAndShorteningIsCounted(t *testing.T) {
 }
 
 func TestAClockThatJumpsErasesNothingForADay(t *testing.T) {
+	t.Parallel()
 	d := newDiary(t, 90*day)
 	d.say("kept")
 	d.live(6)
@@ -238,6 +241,7 @@ func TestPagesSpanTheArchive(t *testing.T) {
 }
 
 func TestAnOlderReleaseMayRunInBetween(t *testing.T) {
+	t.Parallel()
 	d := newDiary(t, Forever)
 	d.note("regretted")
 	d.note("precious")
@@ -267,6 +271,7 @@ func TestAnOlderReleaseMayRunInBetween(t *testing.T) {
 }
 
 func TestTheHistoryFileKeepsWhatTheArchiveCannotStore(t *testing.T) {
+	t.Parallel()
 	d := newDiary(t, 0)
 	d.note("precious")
 	d.must(d.save())
@@ -280,6 +285,7 @@ func TestTheHistoryFileKeepsWhatTheArchiveCannotStore(t *testing.T) {
 }
 
 func TestACrashBetweenTheFilesDuplicatesNothing(t *testing.T) {
+	t.Parallel()
 	d := newDiary(t, Forever)
 	d.say("once")
 	d.must(d.save())
@@ -294,6 +300,7 @@ func TestACrashBetweenTheFilesDuplicatesNothing(t *testing.T) {
 }
 
 func TestADamagedArchiveLosesOnlyItsDamagedLines(t *testing.T) {
+	t.Parallel()
 	d := newDiary(t, Forever)
 	for _, text := range []string{"first", "second", "third"} {
 		d.say(text)
@@ -313,6 +320,7 @@ func TestADamagedArchiveLosesOnlyItsDamagedLines(t *testing.T) {
 }
 
 func TestWithoutHistoryTheArchiveIsNeitherReadNorWritten(t *testing.T) {
+	t.Parallel()
 	d := newDiary(t, Forever)
 	d.note("earlier")
 	d.live(5)
@@ -327,6 +335,7 @@ func TestWithoutHistoryTheArchiveIsNeitherReadNorWritten(t *testing.T) {
 }
 
 func TestADeletionRewritesOneSegment(t *testing.T) {
+	t.Parallel()
 	d := newDiary(t, Forever)
 	for range 100 {
 		d.say(longText[:MaxText])
@@ -397,6 +406,7 @@ func (f *fixture) passMonth() {
 }
 
 func TestTheQuotaOfWhispersDoesNotEvictNotes(t *testing.T) {
+	t.Parallel()
 	f := newFixture(t)
 	for range largeCount {
 		f.must(f.host.Whisper(t.Context(), f.host.Self(), longText[:MaxText]))

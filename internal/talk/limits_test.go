@@ -27,6 +27,7 @@ func TestRoomsAreLimited(t *testing.T) {
 }
 
 func TestMessagesAreLimitedByCount(t *testing.T) {
+	t.Parallel()
 	r := newRoom()
 	add := func(name string, order int) (dropped []*entry) {
 		e := &entry{record: record{Name: name, Order: int64(order)}, SortKey: int64(order)}
@@ -49,6 +50,7 @@ func TestMessagesAreLimitedByCount(t *testing.T) {
 }
 
 func TestAFloodIsReportedOnce(t *testing.T) {
+	t.Parallel()
 	f := newFixture(t)
 	bob := f.enter(bobID, "bob", version)
 	r := f.roomRecord(longText)

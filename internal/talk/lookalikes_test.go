@@ -62,6 +62,7 @@ func TestAGuestCannotTakeALookalikeName(t *testing.T) {
 }
 
 func TestLookalikesGetDistinctTags(t *testing.T) {
+	t.Parallel()
 	f := newFixture(t)
 	tags := func() string {
 		var all []string

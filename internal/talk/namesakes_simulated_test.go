@@ -9,6 +9,7 @@ import (
 )
 
 func TestANameRefersToThePersonWhoseNodeIsAlive(t *testing.T) {
+	t.Parallel()
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		ann := addDesk(t, lan, "ann")
 		first := addDesk(t, lan, "bob")

@@ -8,6 +8,7 @@ import (
 )
 
 func TestAReplyShowsThatAMessageIsMissing(t *testing.T) {
+	t.Parallel()
 	for _, ending := range []string{"arrives", "deleted", "deleted before the reply"} {
 		t.Run(ending, func(t *testing.T) {
 			simulate(t, func(t *testing.T, lan *zyretest.LAN) {

@@ -57,6 +57,7 @@ func (f *fixture) wantNoParty(names, reason string) {
 }
 
 func TestAMembersNameMeansOnlyItsKeyInAReply(t *testing.T) {
+	t.Parallel()
 	f, carolKey := newPartyFixture(t)
 	f.receiveWith(participant{Address: Address{Node: bobID, Guest: tomID}, Name: "carol"})
 	f.receiveWith(participant{Address: Address{Node: zyre.ID{0xd0}}, Name: "carol", Key: curve.Key{1}})

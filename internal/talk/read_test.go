@@ -6,6 +6,7 @@ import (
 )
 
 func TestMarkReadUpToMarksOneConversationAndIsStored(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	c, stop := startIn(t, Options{Dir: dir})
 	mia, _ := c.Admit(miaID, "Mia")

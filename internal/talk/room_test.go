@@ -33,6 +33,7 @@ func (r *room) add(e *entry) {
 }
 
 func TestAFloodEvictsOnlyItsOwnMessages(t *testing.T) {
+	t.Parallel()
 	ann := keyOf("ann")
 	for name, flood := range map[string]func(i int) *entry{
 		"with a key":       func(i int) *entry { return longEntry("ann", keyOf("flooder"), i) },
@@ -68,6 +69,7 @@ func TestAFloodEvictsOnlyItsOwnMessages(t *testing.T) {
 }
 
 func TestAQuotaKeepsTheNewestInAnyOrderOfArrival(t *testing.T) {
+	t.Parallel()
 	up := newRoom()
 	down := newRoom()
 	short := func(order int) *entry {

@@ -15,6 +15,7 @@ import (
 
 // About one secret in 85 gives a first key that package curve rejects.
 func TestEverySecretGivesAStableKey(t *testing.T) {
+	t.Parallel()
 	for i := range 256 {
 		var keys [2]string
 		for run := range keys {

@@ -32,6 +32,7 @@ func (f *fixture) historyLine(text string) []byte {
 }
 
 func TestAListOfDaysIsLimited(t *testing.T) {
+	t.Parallel()
 	for count, want := range map[int64][]string{50_000: {"hello"}, 50_001: nil} {
 		f := newFixture(t)
 		days := map[int64]digest{}
@@ -61,6 +62,7 @@ func TestTheRecordsOfOneSyncAreLimited(t *testing.T) {
 }
 
 func TestOnlyAnInterruptedSyncWithProgressIsQueuedAgain(t *testing.T) {
+	t.Parallel()
 	for _, tt := range []struct {
 		hasProgress, isInterrupted bool
 		queued                     int

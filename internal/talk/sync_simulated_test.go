@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -80,6 +81,7 @@ func TestHistoryReachesAChatThatIsNotConnectedToTheAuthor(t *testing.T) {
 }
 
 func TestHistoryCrossesBetweenGatewaysHoweverManyLeavesTheyHave(t *testing.T) {
+	long.Only(t)
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		dials := func(gateway string, isLeaf bool) func(*desk) {
 			return func(d *desk) {
@@ -120,6 +122,7 @@ func TestAttachmentsAreFetchedFromLeavesLast(t *testing.T) {
 }
 
 func TestHistoryOnASlowLink(t *testing.T) {
+	long.Only(t)
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		ann := addDesk(t, lan, "ann")
 		bob := addDesk(t, lan, "bob")

@@ -34,6 +34,7 @@ func TestOnlyJoinedRoomsWithHistoryAreServed(t *testing.T) {
 }
 
 func TestHistoryRequestsAreValidated(t *testing.T) {
+	t.Parallel()
 	f := newFixture(t)
 	const lastDay = maxOrder / dayLength
 	for _, tt := range []struct {

@@ -208,6 +208,7 @@ func TestQuotasGrowWithTheUploadLimit(t *testing.T) {
 }
 
 func TestStagedFilesAreLimitedInNumber(t *testing.T) {
+	t.Parallel()
 	f := newFixture(t)
 	for range MaxBatch {
 		_, err := f.host.Stage("a", 0)

@@ -69,6 +69,7 @@ func TestAttachmentsAreFoundUntilTheyAreDropped(t *testing.T) {
 }
 
 func TestAFullQuotaIsVerifiedInSteps(t *testing.T) {
+	t.Parallel()
 	r := newRoom()
 	ann := keyOf("ann")
 	genuine := longEntry("ann", ann, 0)

@@ -89,7 +89,8 @@ func startSite(t testing.TB, cfg bridge.Config) *site {
 		if err != nil {
 			t.Fatal(err)
 		}
-		t.Cleanup(func() { _ = br.Close(context.Background()) })
+		// A graceful Close can take seconds. The test's context has ended by then, so a quick run aborts.
+		t.Cleanup(func() { _ = br.Close(long.Pick(t.Context(), context.Background())) })
 		s.bridges = append(s.bridges, br)
 	}
 	return s
@@ -164,6 +165,9 @@ func TestShoutsCrossOnce(t *testing.T) {
 		say(fmt.Sprint("first ", i))
 	}
 	arrive("at first")
+	if long.Pick(true, false) {
+		return // the takeover and the reconnection wait for seconds
+	}
 
 	acting := slices.IndexFunc(a.bridges, (*bridge.Bridge).Acting)
 	if err := a.bridges[acting].Close(t.Context()); err != nil {
@@ -224,7 +228,7 @@ func serve(t testing.TB, node *zyre.Node, name string, h service.Handler) *servi
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { _ = m.Close(context.Background()) })
+	t.Cleanup(func() { _ = m.Close(long.Pick(t.Context(), context.Background())) }) // see startSite
 	if h != nil {
 		if _, err := m.Serve(name, h); err != nil {
 			t.Fatal(err)
@@ -236,6 +240,12 @@ func serve(t testing.TB, node *zyre.Node, name string, h service.Handler) *servi
 func TestServicesCross(t *testing.T) {
 	t.Parallel()
 	hub := startServer(t, 0)
+	isEarly := long.Pick(true, false) // a bridge takes seconds to find a NATS service that starts after it
+	if isEarly {
+		nc := connectNATS(t, hub.ClientURL())
+		addRenderService(t, nc)
+		meshtest.Must(0, nc.Flush())
+	}
 	names := []string{"print", "render"}
 	a := startSite(t, bridge.Config{URL: hub.ClientURL(), Site: "berlin", Export: names, Import: names})
 	b := startSite(t, bridge.Config{URL: hub.ClientURL(), Site: "hamburg", Export: names, Import: names})
@@ -285,6 +295,18 @@ func TestServicesCross(t *testing.T) {
 	if m, err := nc.RequestWithContext(ctx, "zyre.-.call.print", []byte("nats")); err != nil || string(m.Data) != "printed nats" {
 		t.Errorf("a NATS program got %v, %v", m, err)
 	}
+	if !isEarly {
+		addRenderService(t, nc)
+	}
+	for _, name := range []string{"render", "render.scene"} {
+		zyretest.Wait(t, func() bool {
+			out, err := caller.Call(ctx, name, nil)
+			return string(out) == "rendered" && err == nil
+		}, "%s of a NATS program does not answer", name)
+	}
+}
+
+func addRenderService(t *testing.T, nc *nats.Conn) {
 	svc, err := micro.AddService(nc, micro.Config{Name: "render", Version: "1.0.0"})
 	if err != nil {
 		t.Fatal(err)
@@ -292,12 +314,6 @@ func TestServicesCross(t *testing.T) {
 	err = svc.AddEndpoint("scene", micro.HandlerFunc(func(r micro.Request) { _ = r.Respond([]byte("rendered")) }))
 	if err != nil {
 		t.Fatal(err)
-	}
-	for _, name := range []string{"render", "render.scene"} {
-		zyretest.Wait(t, func() bool {
-			out, err := caller.Call(ctx, name, nil)
-			return string(out) == "rendered" && err == nil
-		}, "%s of a NATS program does not answer", name)
 	}
 }
 

@@ -162,6 +162,9 @@ func TestADeadBridgeEndsItsCalls(t *testing.T) {
 	t.Parallel()
 	for _, dead := range []string{"exporter", "importer", "link of the exporter", "link of the importer"} {
 		t.Run(dead, func(t *testing.T) {
+			if dead != "exporter" && dead != "importer" {
+				long.Only(t) // a dead link is noticed after a timeout
+			}
 			t.Parallel()
 			var runs atomic.Int32
 			var canceled atomic.Bool

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/bridge"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -25,6 +26,7 @@ func endedContext() context.Context {
 
 // Forty calls are running when a bridge is closed. All get their answers.
 func TestCloseLosesNoAnswer(t *testing.T) {
+	t.Parallel()
 	for _, closed := range []string{"exporter", "importer"} {
 		t.Run(closed, func(t *testing.T) {
 			t.Parallel()
@@ -149,7 +151,7 @@ func TestConnectCleansUpAfterAnError(t *testing.T) {
 
 func TestCloseForwardsTheShoutsThatItsNodeHasReceived(t *testing.T) {
 	t.Parallel()
-	const shouts = 5000
+	shouts := long.Pick(1000, 5000)
 	ctx := meshtest.Context(t)
 	hub := startServer(t, 0)
 	nc := connectNATS(t, hub.ClientURL())
@@ -167,7 +169,7 @@ func TestCloseForwardsTheShoutsThatItsNodeHasReceived(t *testing.T) {
 	for i := range shouts {
 		meshtest.Must(0, member.Shout(ctx, "CHAT", fmt.Appendf(nil, "%2000d", i)))
 	}
-	zyretest.Wait(t, func() bool { return received.Load() == shouts }, "the shouts do not arrive")
+	zyretest.Wait(t, func() bool { return int(received.Load()) == shouts }, "the shouts do not arrive")
 	meshtest.Must(0, errors.Join(br.Close(ctx), nc.Flush()))
 	if n, _, err := forwarded.Pending(); n < shouts {
 		t.Errorf("Close succeeded, but the server has %d of %d shouts: %v", n, shouts, err)

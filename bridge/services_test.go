@@ -7,6 +7,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
+
+	"github.com/nats-io/nats.go"
 
 	"github.com/zyremesh/go-zyre/bridge"
 	"github.com/zyremesh/go-zyre/internal/hooks"
@@ -79,14 +82,14 @@ func TestBridgeWithdrawsItsExportsWhenTheMeshCloses(t *testing.T) {
 	url := startServer(t, 0).ClientURL()
 	exporter := startOffice(t, bridge.Config{URL: url, Site: "a"}, says("printed"))
 	nc := connectNATS(t, url)
-	isExported := func() bool {
-		_, err := nc.RequestWithContext(ctx, "$SRV.PING.print", nil)
-		return err == nil
+	ping := func() error {
+		_, err := nc.Request("$SRV.PING.print", nil, time.Second) // a ping during the withdrawal gets no answer
+		return err
 	}
-	zyretest.Wait(t, isExported, "the service is not exported")
+	zyretest.Wait(t, func() bool { return ping() == nil }, "the service is not exported")
 	meshtest.Must(0, meshtest.Must(service.Of(exporter.node)).Close(ctx))
 	exporter.awaitLog(t, "no longer forwards calls")
-	zyretest.Wait(t, func() bool { return !isExported() }, "the service is still exported")
+	zyretest.Wait(t, func() bool { return errors.Is(ping(), nats.ErrNoResponders) }, "the service is still exported")
 }
 
 func TestAttachAfterABridgeSetsTheOptions(t *testing.T) {

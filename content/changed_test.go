@@ -46,6 +46,7 @@ func aliceAndBob(t *testing.T) (m *mesh, alice, bob *station) {
 
 // The edit keeps the size and the time. Large files arrive in pieces.
 func TestANewVersionWaitsForAChangedFile(t *testing.T) {
+	t.Parallel()
 	for name, size := range map[string]int{"small": 100, "large": 5_000_000} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -89,6 +90,7 @@ func TestOverwriteReplacesAndDeletesModifiedFiles(t *testing.T) {
 }
 
 func TestAFileIsChangedWhileItsNextVersionArrives(t *testing.T) {
+	t.Parallel()
 	for name, size := range map[string]int{"small": 1_000_000, "large": 20_000_000} {
 		t.Run(name, func(t *testing.T) {
 			m := &mesh{t: t}
@@ -111,6 +113,7 @@ func TestAFileIsChangedWhileItsNextVersionArrives(t *testing.T) {
 }
 
 func TestRenamedDirectoryKeepsModifiedFiles(t *testing.T) {
+	t.Parallel()
 	_, alice, bob := aliceAndBob(t)
 	alice.send(bob, "old/edited", "first", content.Delivered)
 	alice.send(bob, "old/same", "first", content.Delivered)
@@ -131,6 +134,7 @@ func TestRenamedDirectoryKeepsModifiedFiles(t *testing.T) {
 }
 
 func TestChangesWhileTheReceiverIsOffline(t *testing.T) {
+	t.Parallel()
 	m, alice, bob := aliceAndBob(t)
 	for _, name := range []string{"deleted", "replaced", "stays", "unchanged"} {
 		alice.send(bob, name, "first", content.Delivered)

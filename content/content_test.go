@@ -15,6 +15,7 @@ import (
 )
 
 func TestPublishedFilesReachAllPeers(t *testing.T) {
+	t.Parallel()
 	m := &mesh{t: t}
 	alice := m.attach(m.node("alice"), content.Options{})
 	bob := m.attach(m.node("bob"), content.Options{})
@@ -61,6 +62,7 @@ func TestPublishedFilesReachAllPeers(t *testing.T) {
 }
 
 func TestGroupFilesReachGroupMembers(t *testing.T) {
+	t.Parallel()
 	m := &mesh{t: t}
 	alice := m.attach(m.node("alice"), content.Options{})
 	bob := m.attach(m.node("bob", "A/B *"), content.Options{})
@@ -90,6 +92,7 @@ func TestGroupFilesReachGroupMembers(t *testing.T) {
 }
 
 func TestOutboxDirectoryIsPublished(t *testing.T) {
+	t.Parallel()
 	m := &mesh{t: t}
 	out := t.TempDir()
 	put := func(name, text string) {
@@ -121,6 +124,7 @@ func TestOutboxDirectoryIsPublished(t *testing.T) {
 }
 
 func TestASecureMesh(t *testing.T) {
+	t.Parallel()
 	m := &mesh{t: t, secret: "five words that nobody knows"}
 	alice := m.attach(m.node("alice"), content.Options{})
 	bob := m.attach(m.node("bob"), content.Options{})

@@ -13,6 +13,7 @@ import (
 )
 
 func TestOfferReachesOnePeer(t *testing.T) {
+	t.Parallel()
 	m := &mesh{t: t}
 	alice := m.attach(m.node("alice"), content.Options{Unlisted: true})
 	bob, carol := m.attach(m.node("bob"), content.Options{}), m.attach(m.node("carol"), content.Options{})
@@ -61,6 +62,7 @@ func TestTakeRefuses(t *testing.T) {
 
 // Take returns if the peer leaves before its file has arrived.
 func TestTakeReturnsWhenThePeerLeaves(t *testing.T) {
+	t.Parallel()
 	m := &mesh{t: t}
 	alice := m.attach(m.node("alice"), content.Options{Unlisted: true})
 	alice.must(alice.Publish(file(t, "north"), "plan"))

@@ -12,6 +12,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -100,6 +101,9 @@ func TestLaterPublicationCancelsAnAbortedOne(t *testing.T) {
 		"small hotfix":      {first, first[:100], "other"},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if name != "rollback" && name != "small hotfix" {
+				long.Only(t)
+			}
 			zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 				slow := abortedRollOut(t, lan, c.first, second, (*zyretest.Host).Kill)
 				next := startDevice(lan, "next", c.publisher, false)
@@ -122,6 +126,9 @@ func TestLaterPublicationCancelsAnAbortedOne(t *testing.T) {
 func TestRetractionCancelsAnAbortedPublication(t *testing.T) {
 	for name, first := range map[string][]byte{"update": noise(1, 1000), "first version": nil} {
 		t.Run(name, func(t *testing.T) {
+			if first == nil {
+				long.Only(t)
+			}
 			zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 				slow := abortedRollOut(t, lan, first, noise(2, 4<<20), (*zyretest.Host).Kill)
 				next := startDevice(lan, "next", "other", false)

@@ -16,6 +16,7 @@ import (
 
 // Earlier releases flushed the results of a roll-out, but not the receipts.
 func TestAnInboxThatLostItsReceiptsInAPowerCut(t *testing.T) {
+	t.Parallel()
 	for name, c := range map[string]struct {
 		secret, receipts string
 		overwrite        bool

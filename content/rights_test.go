@@ -55,6 +55,7 @@ func (s *station) wantRefusal(name, reason string) {
 }
 
 func TestAReceiverRefusesWhatTheRulesDoNotAllow(t *testing.T) {
+	t.Parallel()
 	for size, text := range map[string]string{"small": "bad", "in pieces": strings.Repeat("x", 4<<20)} {
 		t.Run(size, func(t *testing.T) {
 			m, r := newRoster(t, firmwareRules)

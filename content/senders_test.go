@@ -15,6 +15,7 @@ import (
 )
 
 func TestFirstSenderOwnsAName(t *testing.T) {
+	t.Parallel()
 	m := &mesh{t: t}
 	inbox := t.TempDir()
 	if err := os.WriteFile(filepath.Join(inbox, "mine"), []byte("the owner's"), 0o666); err != nil {
@@ -75,6 +76,7 @@ func TestReceiveFromZeroMQGuideServers(t *testing.T) {
 }
 
 func TestAcceptFiltersSenders(t *testing.T) {
+	t.Parallel()
 	m := &mesh{t: t}
 	alice := m.attach(m.node("alice"), content.Options{})
 	mallory := m.attach(m.node("mallory"), content.Options{})

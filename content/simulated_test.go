@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -100,6 +101,9 @@ func TestFilesCrossSlowLinksOnce(t *testing.T) {
 		{"large/rtt1s", far, 4 << 20, 4, time.Minute},
 	} {
 		t.Run(c.name, func(t *testing.T) {
+			if c.size > 2<<20 && c.name != "large/rtt1s" {
+				long.Only(t)
+			}
 			zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 				hosts := simulatedHosts(lan, c.link, names[:c.hosts]...)
 				if copies := distribute(t, hosts, c.size, c.limit); copies > 1.2 {

@@ -49,6 +49,7 @@ func TestSentFilesAreDeliveredAfterTheSenderLeaves(t *testing.T) {
 }
 
 func TestStatsCountExistingFiles(t *testing.T) {
+	t.Parallel()
 	m := &mesh{t: t}
 	a := m.node("alice")
 	bob := m.attach(m.node("bob"), content.Options{})

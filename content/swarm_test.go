@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 // random returns a new file of that size with random content.
@@ -23,6 +24,8 @@ func random(t *testing.T, size int, seed uint64) string {
 
 // Ten receivers of a file get most of it from each other.
 func TestTenReceiversCostFewUploads(t *testing.T) {
+	long.Only(t)
+	t.Parallel()
 	m := &mesh{t: t}
 	text := random(t, 5_000_000, 1)
 	alice := m.attach(m.node("alice"), content.Options{})

@@ -25,7 +25,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
-var kills = flag.Int("kills", 6, "how often TestKilledAtAnyMoment kills each side")
+var kills = flag.Int("kills", long.Pick(2, 6), "how often TestKilledAtAnyMoment kills each side")
 
 func TestMain(m *testing.M) {
 	if hosttest.Play("side", play) {

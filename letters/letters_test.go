@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
@@ -130,10 +131,11 @@ func TestConcurrentPosts(t *testing.T) {
 	if err := bob.box.Receive("inbox", got.take); err != nil {
 		t.Fatal(err)
 	}
+	each := long.Pick(10, 40)
 	var posting sync.WaitGroup
 	for g := range 16 {
 		posting.Go(func() {
-			for n := range 40 {
+			for n := range each {
 				if _, err := ann.box.Post(meshtest.Context(t), letters.Letter{To: bob.id, Body: fmt.Appendf(nil, "%d %d", g, n)}); err != nil {
 					t.Error(err)
 				}
@@ -141,7 +143,7 @@ func TestConcurrentPosts(t *testing.T) {
 		})
 	}
 	posting.Wait()
-	if _, err := ann.box.Answer(meshtest.Context(t), ann.posts(letters.Letter{To: bob.id, Body: []byte("0 40")})); err != nil {
+	if _, err := ann.box.Answer(meshtest.Context(t), ann.posts(letters.Letter{To: bob.id, Body: fmt.Append(nil, "0 ", each)})); err != nil {
 		t.Fatal(err)
 	}
 	next := map[int]int{}
@@ -152,7 +154,7 @@ func TestConcurrentPosts(t *testing.T) {
 		}
 		next[g] = n + 1
 	}
-	if all := len(got.list()); all != 16*40+1 {
+	if all := len(got.list()); all != 16*each+1 {
 		t.Errorf("%d letters have arrived", all)
 	}
 }

@@ -71,6 +71,7 @@ func (p *person) sees(group string, count int) {
 }
 
 func TestLetterWithoutARuleIsRefusedPermanently(t *testing.T) {
+	t.Parallel()
 	r := meshtest.NewRoster(t, "gw serve print\nowner call print", "gw", "s1")
 	gw := newMember(t, r.Config("gw"), "")
 	handled := gw.echoes("print")
@@ -149,6 +150,7 @@ func TestLetterForAMemberGoesOnlyToItsKey(t *testing.T) {
 }
 
 func TestMemberCannotUseUpTheKeysOfAnother(t *testing.T) {
+	t.Parallel()
 	r := meshtest.NewRoster(t, "", "gw", "s1")
 	owner := newMember(t, r.Config("owner"), "")
 	key := owner.posts(letters.Letter{Member: "gw", Body: []byte("true")})
@@ -170,6 +172,7 @@ func TestMemberCannotUseUpTheKeysOfAnother(t *testing.T) {
 }
 
 func TestReceiptFromBeforeTheRosterCounts(t *testing.T) {
+	t.Parallel()
 	ann := newMember(t, zyre.Config{Name: "ann"}, "")
 	key := ann.posts(letters.Letter{Service: "print", Body: []byte("page")})
 	ann.goes()

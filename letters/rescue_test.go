@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -15,7 +16,8 @@ import (
 // TestDamagedBox overwrites some pages of a box. When it is opened again, all intact letters
 // must be there.
 func TestDamagedBox(t *testing.T) {
-	const all = 3000
+	t.Parallel()
+	all := long.Pick(1000, 3000)
 	ann := newPerson(t, "ann")
 	done := make(chan bool)
 	for w := range 10 {

@@ -5,12 +5,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
 func TestClockJumpsDoNotChangeLetterExpiry(t *testing.T) {
-	for _, jump := range []time.Duration{time.Hour, 45 * day, 9000 * day, -time.Hour, -45 * day, -9000 * day} {
+	jumps := []time.Duration{time.Hour, 45 * day, 9000 * day, -time.Hour, -45 * day, -9000 * day}
+	for _, jump := range long.Pick(jumps[2:4], jumps) {
 		simulate(t, func(t *testing.T, _ *zyretest.LAN, ann, bob *office) {
 			short := func(now time.Time) string {
 				return ann.posts(letters.Letter{To: bob.ID(), Expires: now.Add(time.Minute)})

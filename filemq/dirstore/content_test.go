@@ -16,6 +16,7 @@ import (
 )
 
 func TestAFileThatChangesWhileItIsSent(t *testing.T) {
+	t.Parallel()
 	for name, change := range map[string]func(file string) error{
 		"grows":                func(file string) error { return appendTo(file, "more") },
 		"shrinks":              func(file string) error { return os.Truncate(file, 100) },
@@ -87,6 +88,7 @@ func TestOpenFileKeepsItsContentWhenReplaced(t *testing.T) {
 // new in between. A read that reaches the end without an error has the published digest.
 func TestSuccessfulReadMatchesThePublishedDigest(t *testing.T) {
 	both(t, func(t *testing.T, cfg Config) {
+		t.Parallel()
 		// A write sets the times before it copies the bytes. If it is interrupted in
 		// between for longer than Quiet, the store can't notice the write.
 		cfg.Quiet = 300 * time.Millisecond

@@ -91,6 +91,7 @@ func TestCrashVictim(t *testing.T) {
 }
 
 func TestKilledAtAnyTime(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	seed := rand.Uint64()
 	rng := rand.New(rand.NewPCG(seed, 3))

@@ -164,6 +164,7 @@ func hostile(rng *rand.Rand, top string) string {
 }
 
 func TestHostileNamesWriteNothingOutside(t *testing.T) {
+	t.Parallel()
 	a := newArena(t)
 	seed := rand.Uint64()
 	rng := rand.New(rand.NewPCG(seed, 2))

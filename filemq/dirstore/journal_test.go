@@ -89,6 +89,7 @@ func reload(t *testing.T, dir string) (*journal, []*record) {
 }
 
 func TestJournalIsTruncatedAtDamage(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	if err := os.Mkdir(filepath.Join(dir, ownDir), 0o700); err != nil {
 		t.Fatal(err)
@@ -139,6 +140,7 @@ func TestJournalIsTruncatedAtDamage(t *testing.T) {
 }
 
 func TestJournalIsCompacted(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	if err := os.Mkdir(filepath.Join(dir, ownDir), 0o700); err != nil {
 		t.Fatal(err)

@@ -65,6 +65,7 @@ func TestLinkFilesPublishTheirTargets(t *testing.T) {
 }
 
 func TestLinkFilesCannotEscapeAllowedDirectories(t *testing.T) {
+	t.Parallel()
 	top := t.TempDir()
 	data := filepath.Join(top, "data")
 	cfg := quick(t.TempDir())
@@ -108,6 +109,7 @@ func TestLinkFilesCannotEscapeAllowedDirectories(t *testing.T) {
 }
 
 func TestFilesArePublishedInPlace(t *testing.T) {
+	t.Parallel()
 	both(t, func(t *testing.T, cfg Config) {
 		data := t.TempDir()
 		file := filepath.Join(data, "movie")

@@ -61,6 +61,7 @@ func TestMovedDirectory(t *testing.T) {
 }
 
 func TestAllNamesArePublishedAndAccepted(t *testing.T) {
+	t.Parallel()
 	both(t, func(t *testing.T, cfg Config) {
 		cfg.AllNames = true
 		write(t, cfg.Dir, ".env", "1")

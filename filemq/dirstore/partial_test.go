@@ -110,6 +110,7 @@ func onlyPart(t *testing.T, cfg Config) []filemq.Span {
 }
 
 func TestDamagedPartialFilesAreReopened(t *testing.T) {
+	t.Parallel()
 	const piece = 256 << 10
 	cfg := scanOnceConfig(t.TempDir())
 	data := []byte(strings.Repeat("x", 3*piece))
@@ -198,6 +199,7 @@ func TestResumedPartialFileRecordsItsProgress(t *testing.T) {
 
 // A copy of the directory is what a kill would leave at that moment.
 func TestPartialFileRangesAreExactAfterAKill(t *testing.T) {
+	t.Parallel()
 	const piece = 100_000
 	data := []byte(strings.Repeat("0123456789", piece))
 	for _, c := range []struct {

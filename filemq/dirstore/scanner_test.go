@@ -114,6 +114,7 @@ func TestDirectoriesAreCreatedRemovedAndMoved(t *testing.T) {
 }
 
 func TestEditThatPreservesSizeAndTimeIsDetected(t *testing.T) {
+	t.Parallel()
 	both(t, func(t *testing.T, cfg Config) {
 		s := open(t, cfg)
 		file := filepath.Join(cfg.Dir, "f")
@@ -177,6 +178,7 @@ func TestAFileThatGrowsIsNotPublishedBeforeItIsQuiet(t *testing.T) {
 }
 
 func TestSpecialFilesAreNotPublished(t *testing.T) {
+	t.Parallel()
 	both(t, func(t *testing.T, cfg Config) {
 		outside := t.TempDir()
 		write(t, outside, "secret", "secret")
@@ -200,6 +202,7 @@ func TestSpecialFilesAreNotPublished(t *testing.T) {
 }
 
 func TestTooManyFilesAreLeftOut(t *testing.T) {
+	t.Parallel()
 	cfg := quick(t.TempDir())
 	cfg.Files = 2
 	for i := range 5 {
@@ -310,6 +313,7 @@ func TestPossiblyStaleDigestIsRecomputed(t *testing.T) {
 }
 
 func TestUnreadableDirectoryKeepsItsFiles(t *testing.T) {
+	t.Parallel()
 	both(t, func(t *testing.T, cfg Config) {
 		write(t, cfg.Dir, "dir/sub/f", "f")
 		write(t, cfg.Dir, "g", "g")

@@ -51,6 +51,7 @@ func TestIsAStore(t *testing.T) {
 	t.Parallel()
 	for name, noWatch := range map[string]bool{"watched": false, "scanned": true} {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			storetest.Run(t, func(t *testing.T) storetest.Fixture {
 				cfg := quick(t.TempDir())
 				cfg.NoWatch = noWatch

@@ -31,6 +31,7 @@ func rename(t *testing.T, dir, from, to string) {
 }
 
 func TestRenamedDirectoryKeepsItsWatches(t *testing.T) {
+	t.Parallel()
 	if runtime.GOOS == "windows" {
 		t.Skip("Windows renames no folder while one in it is watched")
 	}

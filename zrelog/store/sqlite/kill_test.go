@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 	"github.com/zyremesh/go-zyre/zrelog/store/sqlite"
@@ -42,8 +43,9 @@ func victim(args []string) error {
 // TestKillLosesNothing kills a process that appends at a random moment, and checks that
 // all acknowledged records are stored.
 func TestKillLosesNothing(t *testing.T) {
+	t.Parallel()
 	path := filepath.Join(t.TempDir(), "log.db")
-	for round := range 6 {
+	for round := range long.Pick(2, 6) {
 		acknowledged := killed(t, path)
 		s, err := sqlite.Open(t.Context(), path, sqlite.Options{})
 		if err != nil {

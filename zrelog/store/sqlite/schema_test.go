@@ -40,6 +40,7 @@ func old(t *testing.T, name string) (path string) {
 }
 
 func TestOldFileIsMigrated(t *testing.T) {
+	t.Parallel()
 	for _, name := range []string{"v1.db", "v2.db"} {
 		t.Run(name, func(t *testing.T) { upToDate(t, old(t, name)) })
 	}

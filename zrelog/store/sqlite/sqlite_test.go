@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 	"github.com/zyremesh/go-zyre/zrelog/store/sqlite"
 	"github.com/zyremesh/go-zyre/zrelog/store/storetest"
@@ -15,6 +16,7 @@ func TestMain(m *testing.M) {
 	if hosttest.Play("victim", victim) {
 		return
 	}
+	long.Overlap()
 	hosttest.Main(m)
 }
 
@@ -39,5 +41,9 @@ func openFile(t *testing.T, path string, o sqlite.Options) *sqlite.Store {
 }
 
 func TestStore(t *testing.T) {
-	storetest.Run(t, func(t *testing.T) store.Store { return open(t) })
+	t.Parallel()
+	storetest.Run(t, func(t *testing.T) store.Store {
+		t.Parallel()
+		return open(t)
+	})
 }

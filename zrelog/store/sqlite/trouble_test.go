@@ -104,6 +104,7 @@ func TestOpenRejectsADatabaseThatIsNotALog(t *testing.T) {
 }
 
 func TestCorruptionIsReported(t *testing.T) {
+	t.Parallel()
 	path := stored(t, 3000)
 	b, err := os.ReadFile(path)
 	if err != nil {
@@ -132,6 +133,7 @@ func TestCorruptionIsReported(t *testing.T) {
 }
 
 func TestFullDiskLosesNothing(t *testing.T) {
+	t.Parallel()
 	s := open(t)
 	if err := s.Append(t.Context(), lines(500)); err != nil {
 		t.Fatal(err)
@@ -192,6 +194,7 @@ func TestReaderBesideWriter(t *testing.T) {
 }
 
 func TestTwoWritersShareAFile(t *testing.T) {
+	t.Parallel()
 	path := filepath.Join(t.TempDir(), "log.db")
 	a, b := openFile(t, path, sqlite.Options{}), openFile(t, path, sqlite.Options{})
 	for i := range 20 {
@@ -211,6 +214,7 @@ func TestTwoWritersShareAFile(t *testing.T) {
 }
 
 func TestFilesAreTidiedUp(t *testing.T) {
+	t.Parallel()
 	path := stored(t, 100)
 	if left, _ := filepath.Glob(path + "-*"); len(left) > 0 {
 		t.Errorf("left over: %q", left)

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 	"github.com/zyremesh/go-zyre/zrelog/store/sqlite"
@@ -16,6 +17,7 @@ import (
 // TestWeek moves the log away each day, fills its disk, and kills or closes its writer.
 // Every acknowledged record must be in one of the files.
 func TestWeek(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	path := filepath.Join(dir, "log.db")
 	acknowledged := map[string]bool{}
@@ -48,7 +50,7 @@ func TestWeek(t *testing.T) {
 			t.Skip("an open file cannot be moved here: ", err)
 		}
 		write(5) // to the new file
-		if day%2 == 0 {
+		if day%long.Pick(6, 2) == 0 {
 			last := killed(t, path)
 			t.Logf("day %d: another writer was killed after record %d", day, last)
 		}

@@ -8,6 +8,8 @@ import (
 	"runtime"
 	"sync"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 // The race detector empties pools at random, so these tests run without it.
@@ -58,6 +60,9 @@ func TestAllocationsPerWhisper(t *testing.T) {
 		"large stream, borrowed": {60_000, 1000, borrowed, 1},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if c.size > 64 {
+				long.Only(t) // it sends 360 MB
+			}
 			if got := allocsOf(t, c.count, c.size, c.receive); got > c.budget {
 				t.Errorf("%.2f allocations a whisper, the budget is %v", got, c.budget)
 			}

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -215,8 +216,14 @@ func TestSteadyReaderAppliesBackpressure(t *testing.T) {
 			})
 		}
 		name := fmt.Sprintf("%v/%dB/%dsenders/%s", c.delay, c.size, c.senders, c.path)
-		t.Run(name+"/pause", func(t *testing.T) { run(t, false) })
-		t.Run(name+"/credit", func(t *testing.T) { run(t, true) })
+		for _, mode := range variants(name, "pause", "credit") {
+			t.Run(name+"/"+mode, func(t *testing.T) {
+				if c.delay < time.Second && c.path == "direct" {
+					long.Only(t) // a fast reader receives many messages
+				}
+				run(t, mode == "credit")
+			})
+		}
 	}
 }
 

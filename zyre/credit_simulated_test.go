@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/lease"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -112,6 +113,9 @@ func TestFloodedReaderKeepsCallsAndLeases(t *testing.T) {
 		{zyre.Shout, 50 * time.Millisecond, 100 << 10, mediumQueues},
 	} {
 		t.Run(fmt.Sprintf("%v/%v/%dB", c.kind, c.delay, c.size), func(t *testing.T) {
+			if c.delay == time.Millisecond {
+				long.Only(t) // a fast reader receives many messages
+			}
 			zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 				p := newFloodedPair(t, lan, c.limits, c.delay)
 				term := p.holdLease(t)

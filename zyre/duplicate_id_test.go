@@ -73,6 +73,7 @@ func namesPorts(t *testing.T, text string, nodes []*Node) bool {
 // A node hears its own beacons from all addresses of its host, also from those that it
 // does not listen on. It does not report a second node.
 func TestOwnBeaconsFromAnotherAddressAreNotADuplicate(t *testing.T) {
+	t.Parallel()
 	cfg := loopbackConfig(t)
 	cfg.Interval, cfg.Listen = 20*time.Millisecond, "127.0.0.1:0"
 	n := startReal(t, cfg)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net"
 	"runtime"
+	"runtime/debug"
 	"strings"
 	"sync"
 	"testing"
@@ -21,6 +22,7 @@ func TestHostileClients(t *testing.T) {
 	long.Only(t)
 	alice, bob := pair(t, loopbackConfig(t))
 	target := strings.TrimPrefix(alice.Endpoints()[0], "tcp://")
+	defer debug.SetGCPercent(debug.SetGCPercent(100)) // memory includes garbage
 	before := memory()
 
 	var silent []net.Conn

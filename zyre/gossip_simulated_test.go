@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -31,7 +32,7 @@ func TestLeavesOfOneHubReconnectAfterAnyTime(t *testing.T) {
 		}
 		ann, bob := lan.Host("ann", leaf), lan.Host("bob", leaf)
 		node := <-nodes
-		for _, apart := range []time.Duration{0, 10 * time.Minute, 16 * time.Minute, time.Hour} {
+		for _, apart := range long.Pick([]time.Duration{0, 16 * time.Minute}, []time.Duration{0, 10 * time.Minute, 16 * time.Minute, time.Hour}) {
 			lan.Cut(ann, bob)
 			lan.Cut(bob, ann)
 			time.Sleep(apart)

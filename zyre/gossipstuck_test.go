@@ -18,6 +18,7 @@ func gossipNote(i int) gossip.Note { return gossip.Note{Text: fmt.Sprint("gossip
 // The discovery callback blocks. The hub drops the oldest results, counts them, and keeps serving
 // its leaves.
 func TestGossipHubWithBlockedCallback(t *testing.T) {
+	t.Parallel()
 	stuck := make(chan struct{})
 	var calls atomic.Int32
 	log := &stopped{goOn: make(chan struct{})}

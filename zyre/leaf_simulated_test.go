@@ -12,6 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/leaves"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -54,7 +55,7 @@ func TestLeavesSpreadTheirDials(t *testing.T) {
 		gateway := meshtest.AddHost(lan, "gateway")
 		nodes := addLeaves(lan, count, zyre.Config{})
 		time.Sleep(5 * time.Second)
-		for _, crash := range []func(){gateway.Kill, gateway.PowerOff, gateway.Stop} {
+		for _, crash := range variants(t.Name(), gateway.Kill, gateway.PowerOff, gateway.Stop) {
 			crash()
 			gateway.Start()
 			wantSpreadArrivals(t, gateway.Mesh.Node(), count)
@@ -149,6 +150,7 @@ func TestALeafRejectsSettingsThatCannotWork(t *testing.T) {
 }
 
 func TestLeavesWithoutAGatewayAssumeTheSizeOfTheRoster(t *testing.T) {
+	long.Only(t) // the roster has 64 members
 	var names []string
 	for i := range 2 * leaves.Few {
 		names = append(names, fmt.Sprint("sensor", i))

@@ -64,6 +64,7 @@ func (p *resettingProxy) forward(client *net.TCPConn, to string) {
 // On real sockets, the caller of Whisper writes large messages itself. They must survive a reset
 // although the caller overwrites its buffer.
 func TestResetsLoseNothingWhileTheCallerReusesItsBuffer(t *testing.T) {
+	t.Parallel()
 	for name, security := range map[string]*Security{"plain": nil, "secure": {Allow: AllowAny}} {
 		t.Run(name, func(t *testing.T) {
 			proxy := listenForProxy(t, 8<<20)

@@ -4,6 +4,10 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
-func TestMain(m *testing.M) { hosttest.Main(m) }
+func TestMain(m *testing.M) {
+	long.Overlap()
+	hosttest.Main(m)
+}

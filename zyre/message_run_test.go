@@ -5,7 +5,12 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
+
+// mixedMessages is the length of a mixed stream. In a long run, its sequence numbers wrap around.
+var mixedMessages = long.Pick(12_000, 70_000)
 
 // Whispers, shouts to two groups and JOINs arrive in order, even when the sequence number wraps,
 // however they are divided into runs and received.
@@ -70,11 +75,10 @@ func mixedStream(t *testing.T, receive func(t *testing.T, n *Node, see func(*Eve
 	eventually(t, "bob in both groups", func() bool {
 		return len(alice.PeersByGroup("A")) == 1 && len(alice.PeersByGroup("B")) == 1
 	})
-	const count = 70_000
-	said := make(chan string, count)
+	said := make(chan string, mixedMessages)
 	go func() {
 		defer close(said)
-		for i := range count {
+		for i := range mixedMessages {
 			text, err := say(alice, bob, i)
 			if err != nil {
 				t.Error(err)
@@ -102,9 +106,9 @@ func mixedStream(t *testing.T, receive func(t *testing.T, n *Node, see func(*Eve
 // say sends message i of 70 000, and returns the text that heard makes of it.
 func say(alice, bob *Node, i int) (string, error) {
 	text, ctx := fmt.Sprint(i), context.Background()
-	long := func(n int) string { return text + strings.Repeat(".", n) }
+	padded := func(n int) string { return text + strings.Repeat(".", n) }
 	switch {
-	case i == 69_999:
+	case i == mixedMessages-1:
 		return "WHISPER last", alice.Whisper(ctx, bob.ID(), []byte("last"))
 	case i%997 == 0:
 		return "JOIN G" + text, alice.Join("G" + text)
@@ -115,11 +119,11 @@ func say(alice, bob *Node, i int) (string, error) {
 	case i%100 < 40 && i%2 == 0:
 		return "SHOUT B " + text + "  x", alice.Shout(ctx, "B", []byte(text), nil, []byte("x"))
 	case i%100 == 50:
-		return "WHISPER " + long(300), alice.Whisper(ctx, bob.ID(), []byte(long(300)))
+		return "WHISPER " + padded(300), alice.Whisper(ctx, bob.ID(), []byte(padded(300)))
 	case i%1000 == 60:
-		return "WHISPER " + long(60_000), alice.Whisper(ctx, bob.ID(), []byte(long(60_000)))
+		return "WHISPER " + padded(60_000), alice.Whisper(ctx, bob.ID(), []byte(padded(60_000)))
 	case i%10_000 == 70:
-		return "WHISPER " + long(600_000) + " y", alice.Whisper(ctx, bob.ID(), []byte(long(600_000)), []byte("y"))
+		return "WHISPER " + padded(600_000) + " y", alice.Whisper(ctx, bob.ID(), []byte(padded(600_000)), []byte("y"))
 	}
 	return "WHISPER " + text, alice.Whisper(ctx, bob.ID(), []byte(text))
 }

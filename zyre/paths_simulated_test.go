@@ -10,13 +10,16 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
-// plainAndSecure runs a simulation with and without encryption.
+// plainAndSecure runs a simulation with and without encryption. A quick run picks one of the two.
 func plainAndSecure(t *testing.T, test func(t *testing.T, lan *zyretest.LAN, cfg zyre.Config)) {
-	for name, security := range map[string]*zyre.Security{"plain": nil, "secure": {Allow: zyre.AllowAny}} {
+	securities := map[string]*zyre.Security{"plain": nil, "secure": {Allow: zyre.AllowAny}}
+	for _, name := range variants(t.Name(), "plain", "secure") {
+		security := securities[name]
 		t.Run(name, func(t *testing.T) {
 			zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) { test(t, lan, zyre.Config{Security: security}) })
 		})
@@ -300,7 +303,7 @@ func TestPathsOnSlowLinks(t *testing.T) {
 
 func TestManyIsolatedClientsConnectThroughOneRelay(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-		const clients = 20
+		clients := long.Pick(10, 20)
 		addStation(lan, "relay", zyre.Config{Relay: true})
 		var all []*station
 		for i := range clients {

@@ -53,7 +53,7 @@ func readValues(t *testing.T, s *zyre.Subscription) *valueReader {
 }
 
 func TestRetainedValuesConvergeUnderChaos(t *testing.T) {
-	for seed := range long.Pick[uint64](3, 20) {
+	for seed := range long.Pick[uint64](1, 20) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			zyretest.Simulate(t, seed, func(t *testing.T, lan *zyretest.LAN) {
 				convergeUnderChaos(t, lan, rand.New(rand.NewPCG(seed, 0)))

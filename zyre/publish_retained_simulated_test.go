@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -47,6 +48,7 @@ func TestEachNewFilterGetsTheRetainedValuesOnce(t *testing.T) {
 }
 
 func TestRetainedValuesHaveLimits(t *testing.T) {
+	long.Only(t) // it fills the limits of 64 MiB and 65,536 values
 	withTopicHosts(t, zyre.Config{}, func(t *testing.T, _ *zyretest.LAN, pub, sub *topicHost) {
 		wantError := func(topic string, size int, want error) {
 			t.Helper()

@@ -6,6 +6,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/fairshare"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 // nodeOf returns the node with that number among those of a key.
@@ -26,6 +27,9 @@ func TestRelayLimitsCountForOwners(t *testing.T) {
 		"from many keys to one node":   {func(i int) (_, _ relayedNode) { return nodeOf(byte(2+i%64), 0), nodeOf(1, 0) }, 4096},
 		"among 64 keys":                {func(i int) (_, _ relayedNode) { return nodeOf(byte(1+i/64%64), 0), nodeOf(byte(1+i%64), 0) }, 4096},
 	} {
+		if c.want > long.Pick(256, 4096) {
+			continue // filling the table takes quadratic time
+		}
 		var table relayTable
 		for {
 			origin, target := c.ends(len(table.conns))

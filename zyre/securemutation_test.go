@@ -12,6 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -74,7 +75,7 @@ func (m *tamperingNetwork) change(b, last []byte) []byte {
 
 // No changed byte reaches an application, and the nodes are connected again afterwards.
 func TestMutatedSecureConnections(t *testing.T) {
-	for seed := range uint64(20) {
+	for seed := range long.Pick[uint64](3, 20) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				l := newLAN()

@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -15,6 +16,7 @@ import (
 	"github.com/zyremesh/go-zyre/beacon"
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -55,6 +57,7 @@ func strangers(t *testing.T, nodes ...*Node) {
 func TestJoinAuthorization(t *testing.T) {
 	a, b := newCert(t), newCert(t)
 	no := errors.New("no")
+	quickSecrets := []string{"one secret", "two secrets", "one knows no secret"}
 	for _, tt := range []struct {
 		name       string
 		alice, bob *Security
@@ -87,6 +90,9 @@ func TestJoinAuthorization(t *testing.T) {
 		}}, &Security{Secret: "s"}, false},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
+			if tt.alice != nil && tt.alice.Secret != "" && !slices.Contains(quickSecrets, tt.name) {
+				long.Only(t) // each passphrase needs a slow key derivation
+			}
 			synctest.Test(t, func(t *testing.T) {
 				l := newLAN()
 				alice, bob := l.start(t, Config{Name: "alice", Security: tt.alice}), l.start(t, Config{Name: "bob", Security: tt.bob})

@@ -34,11 +34,12 @@ type pair struct {
 	exitAt map[*station]time.Time // when each has first reported the EXIT of the other
 }
 
-// withEveryPair runs test on a direct, reverse and relayed path, with each node as the victim. A long run
-// repeats that with a gossip hub in place of beacons. The faults begin at various times between two PINGs.
+// withEveryPair runs test on a direct, reverse and relayed path, with one node as the victim. A long run
+// repeats that with the other node, and with a gossip hub in place of beacons. The faults begin at various
+// times between two PINGs.
 func withEveryPair(t *testing.T, name string, cfg zyre.Config, test func(t *testing.T, p *pair)) {
 	for _, path := range []string{"direct", "reverse", "relay"} {
-		for seed := range long.Pick[uint64](2, 4) {
+		for _, seed := range variants(t.Name()+name+path, long.Pick([]uint64{0, 1}, []uint64{0, 1, 2, 3})...) {
 			t.Run(fmt.Sprintf("%s/%s/%d", name, path, seed), func(t *testing.T) {
 				zyretest.Simulate(t, seed, func(t *testing.T, lan *zyretest.LAN) {
 					p := connectPair(t, lan, cfg, path, seed >= 2)
@@ -159,9 +160,9 @@ func (f *flow) missing(t *testing.T) int {
 }
 
 // during runs fault with an idle session, and while either node sends. It then passes the flow to check.
-// An idle session gets its first message two seconds before the limit.
+// An idle session gets its first message two seconds before the limit. A quick run picks one of the three.
 func during(t *testing.T, name string, fault func(p *pair), check func(t *testing.T, p *pair, f *flow, began time.Time)) {
-	for _, traffic := range []string{"idle", "victim sends", "other sends"} {
+	for _, traffic := range variants(t.Name()+name, "idle", "victim sends", "other sends") {
 		withEveryPair(t, name+"/"+traffic, zyre.Config{}, func(t *testing.T, p *pair) {
 			from, to := p.victim, p.other
 			if traffic == "other sends" {
@@ -272,7 +273,7 @@ func TestAPeerThatCrashesExitsWithinAboutASecond(t *testing.T) {
 // The victim accepts nothing, because its application or its network stalls, while the other node shouts.
 func TestAFullQueueEndsTheSessionAtSlowPeer(t *testing.T) {
 	small := zyre.Limits{QueueBytes: 64 << 10, EventBytes: 64 << 10}
-	for _, cause := range []string{"application", "both", "incoming", "outgoing"} {
+	for _, cause := range long.Pick([]string{"application", "both"}, []string{"application", "both", "incoming", "outgoing"}) {
 		inside := node.DefaultSlowPeer - 100*time.Millisecond
 		if cause != "application" {
 			inside -= time.Second // until TCP retransmits

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -86,10 +87,10 @@ func overLink(t *testing.T, link zyretest.Link, cfg zyre.Config, test pairTest) 
 	})
 }
 
-// overSlowLinks runs a test on each slow link, with and without security.
+// overSlowLinks runs a test on each slow link, with and without security. A quick run picks one of the two.
 func overSlowLinks(t *testing.T, test pairTest) {
 	for name, link := range slowLinks {
-		for _, security := range []*zyre.Security{nil, {Allow: zyre.AllowAny}} {
+		for _, security := range variants(t.Name()+name, nil, &zyre.Security{Allow: zyre.AllowAny}) {
 			t.Run(fmt.Sprint(name, "/secure=", security != nil), func(t *testing.T) {
 				overLink(t, link, zyre.Config{Security: security}, test)
 			})
@@ -155,9 +156,9 @@ func TestASecondCloseThatDropsMessagesFails(t *testing.T) {
 
 func TestLongMessagesInBothDirections(t *testing.T) {
 	overSlowLinks(t, func(t *testing.T, _ *zyretest.LAN, ann, bob *station) {
-		ann.Whisper(t.Context(), bob.ID(), make([]byte, 5<<20))
-		bob.Whisper(t.Context(), ann.ID(), make([]byte, 2<<20))
-		time.Sleep(12 * time.Minute)
+		ann.Whisper(t.Context(), bob.ID(), make([]byte, long.Pick(1<<20, 5<<20)))
+		bob.Whisper(t.Context(), ann.ID(), make([]byte, long.Pick(1<<19, 2<<20)))
+		time.Sleep(long.Pick(3*time.Minute, 12*time.Minute))
 		for _, s := range []*station{ann, bob} {
 			s.want(t, zyre.Whisper, 1)
 			s.want(t, zyre.Evasive, 0)

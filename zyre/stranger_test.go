@@ -12,6 +12,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/beacon"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/zre"
@@ -236,7 +237,8 @@ func mutated(rnd *rand.Rand, b []byte) []byte {
 // Changed bytes on a peer's connection end that connection or make a valid message. Other
 // peers do not notice.
 func TestMutatedConnectionsDoNotAffectOthers(t *testing.T) {
-	const seed, connections = 1, 3000
+	const seed = 1
+	connections := long.Pick(500, 3000)
 	synctest.Test(t, func(t *testing.T) {
 		l := newLAN()
 		alice, bob, carol := l.three(t)

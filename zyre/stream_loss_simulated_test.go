@@ -82,7 +82,7 @@ func TestShutdownConfirmsStreamDataWhateverThePeerDoes(t *testing.T) {
 		"replies":          func(_ *station, c net.Conn) { readData(c); c.Write(sent[:1000]) },
 		"shuts down":       func(s *station, c net.Conn) { io.ReadAll(c); s.Shutdown(context.Background()) },
 	} {
-		for _, delay := range []time.Duration{0, 10 * time.Second} {
+		for _, delay := range variants(name, 0, 10*time.Second) {
 			t.Run(fmt.Sprint(name, " ", delay), func(t *testing.T) {
 				onEveryPath(t, func(t *testing.T, _ *zyretest.LAN, ann, bob *station, _ string) {
 					dialed, accepted := dialPair(t, ann.Node, bob.Node)

@@ -21,6 +21,7 @@ func loopbackPair(t testing.TB, security *zyre.Security) (client, server *zyre.N
 }
 
 func TestStreamIsANetConn(t *testing.T) {
+	t.Parallel()
 	for name, security := range map[string]*zyre.Security{"plain": nil, "secure": {Allow: zyre.AllowAny}} {
 		for _, target := range []string{"peer", "self"} {
 			t.Run(name+"/"+target, func(t *testing.T) {

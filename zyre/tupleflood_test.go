@@ -5,6 +5,7 @@ package zyre
 import (
 	"context"
 	"fmt"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"testing"
@@ -150,6 +151,7 @@ func wastedDial(n *Node) bool {
 // others.
 func watchFlood(t *testing.T, alice *Node, hubs []string, flood func(), stats func() GossipStats) {
 	t.Helper()
+	defer debug.SetGCPercent(debug.SetGCPercent(100)) // memory includes garbage
 	before, began, over := memory(), time.Now(), make(chan struct{})
 	was := stats()
 	go func() {

@@ -8,6 +8,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 // batchOf returns whispers numbered from first. One in a hundred has no short frame.
@@ -36,7 +38,7 @@ func TestWhisperBatchMatchesIndividualWhispers(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			alice, bob := pair(t, loopbackConfig(t))
-			const count = 150_000
+			count := long.Pick(20_000, 150_000)
 			go func() {
 				for sent, size := 0, 1; sent < count; size = size*5%1999 + 1 {
 					k, err := alice.WhisperBatch(t.Context(), bob.ID(), batchOf(uint64(sent), min(size, count-sent))...)
@@ -57,9 +59,9 @@ func TestWhisperBatchMatchesIndividualWhispers(t *testing.T) {
 					return false
 				}
 				next++
-				return next < count
+				return next < uint64(count)
 			})
-			if next != count {
+			if next != uint64(count) {
 				t.Errorf("%d of %d messages came", next, count)
 			}
 			if s := bob.Stats(); s.Events != 0 || s.EventBytes != 0 {

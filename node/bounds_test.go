@@ -62,7 +62,7 @@ func TestUnknownPeersCannotOverflowTables(t *testing.T) {
 	most := map[string]int{}
 	for i := range long.Pick(15_000, 40_000) {
 		s.act()
-		if i%20 == 0 {
+		if i%long.Pick(100, 20) == 0 {
 			eachField(e, func(name string, v reflect.Value) {
 				if v.Kind() == reflect.Slice || v.Kind() == reflect.Map {
 					most[name] = max(most[name], v.Len())

@@ -11,6 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/backlog"
 	"github.com/zyremesh/go-zyre/internal/framing"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -104,7 +105,7 @@ func TestAppendMatchesWhisperTo(t *testing.T) {
 // Stream changes a session as Step does with a Read of whispers and shouts. It declines if
 // more could follow from them.
 func TestStreamMatchesRead(t *testing.T) {
-	for seed := range uint64(200) {
+	for seed := range long.Pick[uint64](30, 200) {
 		rng := rand.New(rand.NewPCG(seed, 4))
 		seq := []uint16{1, 65300}[rng.IntN(2)]
 		quick, id := engineWithPeer(t, seed, Limits{}, seq)

@@ -186,6 +186,7 @@ func TestKeysAndClustersSeparateMembers(t *testing.T) {
 
 // With security, the metadata has the public key, which peers need to dial.
 func TestSecureMembersConnect(t *testing.T) {
+	long.Only(t) // key derivations are slow, and TestSecretIsTheKey also connects secure members
 	t.Parallel()
 	safe := func() zyre.Config { return zyre.Config{Security: &zyre.Security{Secret: "plant-a, 2026"}} }
 	one := start(t, safe(), zyre.SwimConfig{})

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/lease"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -61,7 +62,7 @@ func TestOneNodeHasOneTermAtATime(t *testing.T) {
 			time.Sleep(time.Second)
 		}
 		var all sync.WaitGroup
-		for range 32 {
+		for range long.Pick(6, 32) {
 			l := openJob(t, dan, opts)
 			all.Go(func() { work(l) })
 			all.Go(func() { work(l) })

@@ -136,6 +136,7 @@ func TestVoterFiles(t *testing.T) {
 
 // TestVoterKeepsItsEpochAfterARestart restarts a voter. It must remember the epoch that it has granted.
 func TestVoterKeepsItsEpochAfterARestart(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	m := meshtest.Attach(t, zyretest.Start(t, zyre.Config{}))
 	path := filepath.Join(t.TempDir(), "x.lease")

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/lease"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -20,6 +21,7 @@ func setRoundTrip(lan *zyretest.LAN, from *meshtest.Host, to []*meshtest.Host, t
 }
 
 func TestLongestRoundTrips(t *testing.T) {
+	long.Only(t)
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		voters, opts := addVoters(t, lan, "ann", "bob", "cyd", "dan", "eve")
 		far := meshtest.AddHost(lan, "far")

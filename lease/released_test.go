@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/lease"
 	"github.com/zyremesh/go-zyre/lease/engine"
@@ -34,6 +35,7 @@ func TestReleasedVoter(t *testing.T) {
 	if state, err := engine.ParseState(string(answer)); err != nil || state.Kept != want {
 		t.Errorf("the voter shows %q, want %v: %v", answer, want, err)
 	}
+	long.Only(t) // a restarted voter waits before it promises
 	term, err := open(t, candidate, []zyre.ID{node.ID()}).Hold(meshtest.Context(t))
 	if err != nil {
 		t.Fatal(err)

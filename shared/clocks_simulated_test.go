@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -180,6 +181,7 @@ func TestProxiedWriteRecordsItsCaller(t *testing.T) {
 }
 
 func TestEntryExpiredByAWrongClockIsRestored(t *testing.T) {
+	long.Only(t)
 	const ahead = 48 * time.Hour
 	simulate(t, func(s *scene) {
 		ann := s.host("ann", 0)

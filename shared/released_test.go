@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/shared/engine"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -28,6 +29,7 @@ func releasedMap(t *testing.T) string {
 }
 
 func TestReleasedMap(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	ctx, path := meshtest.Context(t), releasedMap(t)
 	want := map[string]string{"color": "blue", "empty": "", "größe": "\x00\xff\n\r\n", "guest": "bob"}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/roster"
 	"github.com/zyremesh/go-zyre/service"
@@ -152,6 +153,7 @@ func TestAnUncheckedWriterChangesNoOtherKey(t *testing.T) {
 }
 
 func TestMembersThatDifferPermanentlyStayQuiet(t *testing.T) {
+	long.Only(t)
 	// Each minute has one call in each direction, with 2 KiB of digests in it and in its answer.
 	const minutes, restBytes = 3, 10_000
 	fill := func(s *ruledScene, m *Map, prefix string) {

@@ -37,8 +37,13 @@ func open(t testing.TB, node *zyre.Node, name string, opts shared.Options) *shar
 }
 
 func maps(t *testing.T, n int) (all []*shared.Map) {
-	for _, node := range zyretest.Mesh(t, n) {
-		all = append(all, open(t, node, "lobby", shared.Options{}))
+	// The first member waits longer for others if its node has peers, so a quick run starts them afterwards.
+	nodes := zyretest.Mesh(t, long.Pick(1, n))
+	for i := range n {
+		if i == len(nodes) {
+			nodes = append(nodes, zyretest.Start(t, zyre.Config{}, nodes...))
+		}
+		all = append(all, open(t, nodes[i], "lobby", shared.Options{}))
 	}
 	return all
 }
@@ -176,6 +181,7 @@ func TestManyWritersAgree(t *testing.T) {
 }
 
 func TestFileOutlivesTheMap(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "lobby.map")
 	write := func(name string, do func(*shared.Map)) error {

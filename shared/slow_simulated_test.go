@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/shared/engine"
@@ -142,6 +143,7 @@ func TestSmallValuesOvertakeALargeOne(t *testing.T) {
 
 // A writer produces twice the link's bandwidth, for 20 s.
 func TestOnlyTheNewestValueWaits(t *testing.T) {
+	long.Only(t)
 	for size, limit := range map[int]time.Duration{2500: time.Second, 25_000: 1500 * time.Millisecond} {
 		simulatePair(t, megabit, func(p *pair) {
 			reader, writer := p.open(p.ann), p.open(p.bob)

@@ -11,6 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -29,6 +30,9 @@ func TestAnInboxThatLostItsReceiptsInAPowerCut(t *testing.T) {
 		"secure and overwrite": {"a passphrase", "", true, content.Delivered, "v2"},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if c.secret != "" && c.overwrite {
+				long.Only(t)
+			}
 			t.Parallel()
 			inbox := t.TempDir()
 			results := fmt.Sprintf(`{"file":"firmware","state":"ok","sha256":"%x"}`+"\n", sha256.Sum256([]byte("v1")))

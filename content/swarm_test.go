@@ -24,13 +24,13 @@ func random(t *testing.T, size int, seed uint64) string {
 
 // Ten receivers of a file get most of it from each other.
 func TestTenReceiversCostFewUploads(t *testing.T) {
-	long.Only(t)
 	t.Parallel()
+	receivers := long.Pick(4, 10)
 	m := &mesh{t: t}
 	text := random(t, 5_000_000, 1)
 	alice := m.attach(m.node("alice"), content.Options{})
 	var all []*station
-	for i := range 10 {
+	for i := range receivers {
 		all = append(all, m.attach(m.node(fmt.Sprint("bob", i)), content.Options{}))
 	}
 	alice.must(alice.Publish(file(t, text), "films/holiday"))
@@ -43,7 +43,7 @@ func TestTenReceiversCostFewUploads(t *testing.T) {
 			t.Errorf("%s has something else, %v", s.node.Name(), err)
 		}
 	}
-	alice.shows("sent to all", func(st content.Stats) bool { return st.Behind == 0 && st.Sent == 10 })
+	alice.shows("sent to all", func(st content.Stats) bool { return st.Behind == 0 && int(st.Sent) == receivers })
 	st := alice.Stats()
 	t.Logf("%.2f copies, %+v", float64(st.SentBytes)/float64(len(text)), st)
 	if st.SentBytes >= 3*uint64(len(text)) {
@@ -52,6 +52,7 @@ func TestTenReceiversCostFewUploads(t *testing.T) {
 }
 
 func TestASecureMeshSharesFiles(t *testing.T) {
+	long.Only(t)
 	m := &mesh{t: t, secret: "correct horse battery staple"}
 	text := random(t, 5_000_000, 3)
 	alice := m.attach(m.node("alice"), content.Options{})

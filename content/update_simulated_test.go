@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
@@ -111,6 +112,7 @@ func TestDeltaUpdateSendsOnlyNewData(t *testing.T) {
 
 // Three receivers each have one of two old versions, and two have none.
 func TestEightReceiversAreUpdated(t *testing.T) {
+	long.Only(t)
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		hosts := simulatedHosts(lan, zyretest.Link{Rate: 1_000_000}, "ann", "a", "b", "c", "d", "e", "f", "g", "h")
 		ann, all := hosts[0], hosts[1:]

@@ -66,6 +66,9 @@ func TestHandlerErrorIsNotMistakenForBoxStatus(t *testing.T) {
 		"the service has ended (500)": errors.New("the service has ended"),
 		service.ErrBusy.Error():       service.ErrBusy,
 	} {
+		if long.Pick(!strings.HasPrefix(reason, "late"), false) {
+			continue
+		}
 		simulate(t, func(t *testing.T, lan *zyretest.LAN, ann, bob *office) {
 			bob.handles("print", func(context.Context, *letters.Delivery) ([]byte, error) { return nil, failure })
 			key := ann.posts(letters.Letter{Service: "print"})
@@ -162,6 +165,7 @@ func TestStuckLargeLettersBlockOthersOnlyAtTheByteCap(t *testing.T) {
 }
 
 func TestHandlerTimesOutAfterAnHour(t *testing.T) {
+	long.Only(t)
 	simulate(t, func(t *testing.T, _ *zyretest.LAN, ann, bob *office) {
 		var runs atomic.Int32
 		bob.handles("inbox", func(ctx context.Context, d *letters.Delivery) ([]byte, error) {

@@ -68,6 +68,7 @@ func TestTheLaterCloneGetsANewIdentity(t *testing.T) {
 }
 
 func TestTheSameIDWithAnotherKeyIsNotAClone(t *testing.T) {
+	long.Only(t)
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		addDesk(t, lan, "teacher")
 		lena := addDesk(t, lan, "lena")

@@ -4,10 +4,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
 func TestADeletionReachesAChatThatWasOffForMonths(t *testing.T) {
+	long.Only(t)
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		ann := addDesk(t, lan, "ann")
 		bob := addDesk(t, lan, "bob", func(d *desk) { d.opt.Keep = Forever })

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -48,6 +49,9 @@ func TestAFloodEvictsOnlyItsOwnMessages(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if name != "without a key" {
+				long.Only(t)
+			}
 			t.Parallel()
 			r := newRoom()
 			early := []*entry{longEntry("ann", ann, 0), longEntry("bob", nil, 0)}

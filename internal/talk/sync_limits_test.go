@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/service"
 )
 
@@ -32,6 +33,7 @@ func (f *fixture) historyLine(text string) []byte {
 }
 
 func TestAListOfDaysIsLimited(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	for count, want := range map[int64][]string{50_000: {"hello"}, 50_001: nil} {
 		f := newFixture(t)

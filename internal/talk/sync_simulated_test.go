@@ -108,6 +108,7 @@ func TestHistoryCrossesBetweenGatewaysHoweverManyLeavesTheyHave(t *testing.T) {
 }
 
 func TestAttachmentsAreFetchedFromLeavesLast(t *testing.T) {
+	long.Only(t)
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		ann := addDesk(t, lan, "ann")
 		for i := range 4 {

@@ -250,6 +250,7 @@ func (s *scenario) step() {
 }
 
 func TestABoxOnASmallDiskAlwaysDrains(t *testing.T) {
+	long.Only(t)
 	for seed := range uint64(max(*seeds, long.Pick(1, 10))) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {

@@ -5,10 +5,13 @@ import (
 	"errors"
 	"os"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 // Earlier releases created boxes with pages of 4 KiB.
 func TestTheLogOfABoxWithLargePagesStaysSmall(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	old := newFile(t)
 	path := old.path + ".large"

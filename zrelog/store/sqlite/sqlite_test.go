@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
-	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 	"github.com/zyremesh/go-zyre/zrelog/store/sqlite"
 	"github.com/zyremesh/go-zyre/zrelog/store/storetest"
@@ -16,7 +15,6 @@ func TestMain(m *testing.M) {
 	if hosttest.Play("victim", victim) {
 		return
 	}
-	long.Overlap()
 	hosttest.Main(m)
 }
 

@@ -17,6 +17,7 @@ import (
 // TestWeek moves the log away each day, fills its disk, and kills or closes its writer.
 // Every acknowledged record must be in one of the files.
 func TestWeek(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	dir := t.TempDir()
 	path := filepath.Join(dir, "log.db")
@@ -50,7 +51,7 @@ func TestWeek(t *testing.T) {
 			t.Skip("an open file cannot be moved here: ", err)
 		}
 		write(5) // to the new file
-		if day%long.Pick(6, 2) == 0 {
+		if day%2 == 0 {
 			last := killed(t, path)
 			t.Logf("day %d: another writer was killed after record %d", day, last)
 		}

@@ -12,29 +12,36 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
 const invitationsFile = "fleet/depot/.invitations"
 
-// Disk images contain the code, so it must stay the same. One of its two slots is used.
-// Each key derivation from the code forces a garbage collection, which is much cheaper in a process with one test.
-func TestStoredInvitationResumes(t *testing.T) {
+// Disk images contain the code, so it must stay the same. Deriving a key from it forces a garbage collection, which is
+// much cheaper in a process with one test.
+func TestStoredInvitationKeepsItsCode(t *testing.T) {
 	eachInOwnProcess(t, archivesWith(t, invitationsFile), func(s *sample) {
 		s.unpack("fleet")
-		created := s.redateInvitation()
 		released := s.printed("invitation", "INVITE")
-		released[0]["expires"] = created.Add(48 * time.Hour).Format(time.RFC3339)
+		released[0]["expires"] = s.redateInvitation().Add(48 * time.Hour).Format(time.RFC3339)
+		s.wantSame(s.objects(completeLines(s.resumeInvitation()), "INVITE"), released, "peers")
+	})
+}
 
+// One of the two slots is used, so the next device completes the invitation.
+func TestStoredInvitationAdmitsADevice(t *testing.T) {
+	long.Only(t)
+	eachInOwnProcess(t, archivesWith(t, invitationsFile), func(s *sample) {
+		s.unpack("fleet")
+		s.redateInvitation()
 		s.start(nil, "listen", "--roster", s.path("fleet/lamp")) // the inviter would wait 2 s for a member
-		invite := s.inMesh("roster", "invite", "lamp", "--count", "2", "--for", "48h", "--role", "sensor", "--roster", s.path("fleet/depot"), "--json")
-		inviter := clitest.Start(s.T, nil, invite...)
-		inviter.Want("}\n")
-		s.wantSame(s.objects(completeLines(inviter), "INVITE"), released, "peers")
-		s.run("", s.inMesh("roster", "join", fmt.Sprint(released[0]["code"]), "--serial", "B2", "--roster", s.path("second-lamp"))...)
+		inviter := s.resumeInvitation()
+		code := fmt.Sprint(s.printed("invitation", "INVITE")[0]["code"])
+		s.run("", s.inMesh("roster", "join", code, "--serial", "B2", "--roster", s.path("second-lamp"))...)
 		inviter.Want(`"name":"lamp-B2"`)
-		if code := inviter.Interrupt(); code != cli.ExitOK {
-			s.Errorf("exit code %d, although both slots are used:\n%s", code, inviter.Stderr)
+		if exit := inviter.Interrupt(); exit != cli.ExitOK {
+			s.Errorf("exit code %d, although both slots are used:\n%s", exit, inviter.Stderr)
 		}
 		s.wantSame(s.objects(inviter.Stdout.String(), "MEMBER")[:1], s.printed("invitation", "MEMBER"))
 	})
@@ -48,6 +55,15 @@ func TestStoredInvitationCanBeRevoked(t *testing.T) {
 		revoked := s.run("", "roster", "invite", "lamp", "--revoke", "--roster", s.path("fleet/depot"))
 		s.wantSame(s.objects(revoked, "MEMBER"), s.printed("invitation", "MEMBER"))
 	})
+}
+
+// resumeInvitation repeats the release's command, and waits until it has printed the code.
+func (s *sample) resumeInvitation() *clitest.Command {
+	s.Helper()
+	args := s.inMesh("roster", "invite", "lamp", "--count", "2", "--for", "48h", "--role", "sensor", "--roster", s.path("fleet/depot"), "--json")
+	inviter := clitest.Start(s.T, nil, args...)
+	inviter.Want("}\n")
+	return inviter
 }
 
 // redateInvitation makes the invitation one hour old, because it expires after two days. It returns the new date.

@@ -24,7 +24,7 @@ import (
 
 func TestStoredKeysOpen(t *testing.T) {
 	t.Parallel()
-	eachSample(t, func(s *sample) {
+	eachSlowSample(t, func(s *sample) {
 		s.unpack("ann*", "bob*", "keyring", "known")
 		listen := func(name string, more ...string) []string {
 			args := []string{"listen", "--name", name, "--id-file", s.path(name + ".id"), "--cert", s.path(name), "--allow", s.path("keyring")}

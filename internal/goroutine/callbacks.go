@@ -10,22 +10,37 @@ import (
 // Callbacks is the set of goroutines that run callbacks of one value. The zero value is empty,
 // and safe for concurrent use.
 type Callbacks struct {
-	inside sync.Map // by ID
+	// Not a sync.Map: the compiler would instantiate its generic code again in every package that uses a
+	// type with a field of this one, such as zyre.Node.
+	mu     sync.Mutex
+	inside map[ID]bool
 }
 
 // Enter adds the calling goroutine, until leave is called.
 func (c *Callbacks) Enter() (leave func()) {
 	id := Current()
-	if _, nested := c.inside.LoadOrStore(id, nil); nested {
-		return func() {}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.inside[id] {
+		return func() {} // the outer call removes it
 	}
-	return func() { c.inside.Delete(id) }
+	if c.inside == nil {
+		c.inside = map[ID]bool{}
+	}
+	c.inside[id] = true
+	return func() {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		delete(c.inside, id)
+	}
 }
 
 // Inside reports whether the calling goroutine is running a callback.
 func (c *Callbacks) Inside() bool {
-	_, inside := c.inside.Load(Current())
-	return inside
+	id := Current()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.inside[id]
 }
 
 // Run calls f as a callback, and waits for it. f runs on its own goroutine, so that neither a panic

@@ -165,7 +165,7 @@ func TestShoutsCrossOnce(t *testing.T) {
 		say(fmt.Sprint("first ", i))
 	}
 	arrive("at first")
-	if long.Pick(true, false) {
+	if !long.Wanted() {
 		return // the takeover and the reconnection wait for seconds
 	}
 
@@ -240,7 +240,7 @@ func serve(t testing.TB, node *zyre.Node, name string, h service.Handler) *servi
 func TestServicesCross(t *testing.T) {
 	t.Parallel()
 	hub := startServer(t, 0)
-	isEarly := long.Pick(true, false) // a bridge takes seconds to find a NATS service that starts after it
+	isEarly := !long.Wanted() // a bridge takes seconds to find a NATS service that starts after it
 	if isEarly {
 		nc := connectNATS(t, hub.ClientURL())
 		addRenderService(t, nc)

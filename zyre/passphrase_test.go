@@ -38,7 +38,7 @@ func TestWeakPassphraseIsAcceptedWithOneWarning(t *testing.T) {
 	}
 	for name, start := range starters {
 		for secret, want := range map[string]int{"hunter2": 1, "gravel tulip orbit maple shiver": 0} {
-			if want == 0 && name == "hub" && long.Pick(true, false) {
+			if want == 0 && name == "hub" && !long.Wanted() {
 				continue // each passphrase needs a slow key derivation
 			}
 			var log bytes.Buffer

@@ -87,4 +87,4 @@ step_later() {
 }
 
 # sample_tests matches the names of the tests that open what a release has stored.
-sample_tests='Stored|Version[0-9]|Release|Sample'
+sample_tests='Stored|Version[0-9]|Release|Sample|FirstWindowFile|OldFile'

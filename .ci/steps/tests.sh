@@ -32,7 +32,7 @@ step_long() {
 	need_test_tools
 	local -x ZYRE_TEST_LONG=1
 	local packages
-	mapfile -t packages < <(packages_with 'long\.(Only|Pick)|exec\.LookPath|os\.Gete?uid' '*_test.go' | grep -v '^./interop')
+	mapfile -t packages < <(packages_with 'long\.(Only|Pick|Wanted)|ZYRE_TEST_LONG|exec\.LookPath|os\.Gete?uid' '*_test.go' | grep -v '^./interop')
 	run_tests -timeout 30m "${packages[@]}"
 	run_tests -run 'TestLimitOf(Entries|Bytes)$|TestAMillionLanes$' ./shared ./letters -limits
 }

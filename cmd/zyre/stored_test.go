@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"reflect"
 	"slices"
@@ -17,6 +16,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
@@ -55,29 +55,16 @@ func newestUnlessLong(releases []archive) []archive {
 	return long.Pick(releases[len(releases)-1:], releases)
 }
 
-// portVariable passes the beacon port to a copy of the test program that runs a single test. Only the parent knows
-// which ports the other tests use.
-const portVariable = "ZYRE_TEST_SAMPLE_PORT"
-
 // eachInOwnProcess is like eachOf, but each release gets its own copy of the test program. The test may then change
 // the environment, and still waits in parallel with the others.
 func eachInOwnProcess(t *testing.T, releases []archive, test func(s *sample)) {
-	port, isChild := os.LookupEnv(portVariable)
-	if !isChild {
+	if !hosttest.IsChild() {
 		t.Parallel()
 	}
 	for _, release := range releases {
 		t.Run(release.commit, func(t *testing.T) {
-			if isChild {
-				test(&sample{T: t, release: release, dir: t.TempDir(), port: port})
-				return
-			}
-			t.Parallel()
-			child := exec.CommandContext(t.Context(), os.Args[0], "-test.v", "-test.run=^"+strings.ReplaceAll(t.Name(), "/", "$/^")+"$")
-			child.Env = append(os.Environ(), portVariable+"="+clitest.Port(t))
-			output, err := child.CombinedOutput()
-			if err != nil || !strings.Contains(string(output), "--- PASS: "+t.Name()+" ") {
-				t.Errorf("the test did not pass in its own process: %v\n%s", err, output)
+			if !hosttest.RanInChild(t) {
+				test(&sample{T: t, release: release, dir: t.TempDir(), port: clitest.Port(t)})
 			}
 		})
 	}

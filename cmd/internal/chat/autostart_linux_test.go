@@ -105,7 +105,7 @@ func TestARepairDoesNotMoveTheLoginItemToASharedDirectory(t *testing.T) {
 }
 
 func TestALoginKeepsTheNameAndRoomsThatTheUserChose(t *testing.T) {
-	if ranInChild(t) {
+	if hosttest.RanInChild(t) {
 		return
 	}
 	hosttest.NewHome(t)

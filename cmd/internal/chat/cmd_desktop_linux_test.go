@@ -85,7 +85,7 @@ func openWindow(t *testing.T, output string) {
 }
 
 func TestAChatWithoutAWindowNotifiesOnTheDesktop(t *testing.T) {
-	if ranInChild(t) {
+	if hosttest.RanInChild(t) {
 		return
 	}
 	bus, calls := startDesktop(t)

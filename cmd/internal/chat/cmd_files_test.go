@@ -9,10 +9,11 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 func TestChatSendsFiles(t *testing.T) {
-	if ranInChild(t) {
+	if hosttest.RanInChild(t) {
 		return
 	}
 	port := clitest.Port(t)

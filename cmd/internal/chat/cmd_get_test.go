@@ -12,7 +12,7 @@ import (
 )
 
 func TestTwoFilesWithTheSameNameAreBothKept(t *testing.T) {
-	if ranInChild(t) {
+	if hosttest.RanInChild(t) {
 		return
 	}
 	home := hosttest.NewHome(t)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 const passphrase = "seven green ladders beside the river"
@@ -21,7 +22,7 @@ func wantResult(t *testing.T, code int, text string, args ...string) {
 }
 
 func TestTheMenuEntryReturnsToAnEncryptedChat(t *testing.T) {
-	if ranInChild(t) {
+	if hosttest.RanInChild(t) {
 		return
 	}
 	root := t.TempDir()

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 func TestReadHistoryDoesNotNotifyAtLogin(t *testing.T) {
@@ -28,7 +29,7 @@ func TestReadHistoryDoesNotNotifyAtLogin(t *testing.T) {
 }
 
 func TestUnreadWhispersOfEachSenderNotifyAtLogin(t *testing.T) {
-	if ranInChild(t) {
+	if hosttest.RanInChild(t) {
 		return
 	}
 	port := clitest.Port(t)
@@ -54,7 +55,7 @@ func TestUnreadWhispersOfEachSenderNotifyAtLogin(t *testing.T) {
 }
 
 func TestEachSenderKeepsTheirNotificationUntilItIsRead(t *testing.T) {
-	if ranInChild(t) {
+	if hosttest.RanInChild(t) {
 		return
 	}
 	_, calls := startDesktop(t)

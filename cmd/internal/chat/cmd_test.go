@@ -8,6 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 // script runs a chat to the end of its input, and returns what it has printed.
@@ -21,7 +22,7 @@ func script(t *testing.T, port, lines string, args ...string) string {
 }
 
 func TestOnlyAScriptWithStateGetsHistory(t *testing.T) {
-	if ranInChild(t) {
+	if hosttest.RanInChild(t) {
 		return
 	}
 	unused := t.TempDir()

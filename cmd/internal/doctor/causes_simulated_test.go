@@ -10,6 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/internal/diagnosis"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -23,7 +24,7 @@ type obstacleScene struct {
 }
 
 func TestDoctorNamesTheObstacle(t *testing.T) {
-	overlapIfQuick(t)
+	long.ParallelIfQuick(t)
 	clients := []string{"doctor", "bob"}
 	for name, s := range map[string]obstacleScene{
 		"healthy with a relay": {relay: true, prints: []string{"Nothing is wrong", "direct"}},

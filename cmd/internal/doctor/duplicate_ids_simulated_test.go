@@ -118,7 +118,7 @@ func (s cloneScene) duplicatesFound(t *testing.T, lan *zyretest.LAN, hidden ...*
 }
 
 func TestClonesTheirPeerAndTheDoctorReportOneID(t *testing.T) {
-	overlapIfQuick(t)
+	long.ParallelIfQuick(t)
 	eachCloneScene(t, func(t *testing.T, lan *zyretest.LAN, s cloneScene) {
 		gateway := addLoggedHost(lan, "gateway", s.config(zyre.ID{}, false))
 		first := addLoggedHost(lan, "first", s.config(zyre.ID{1}, s.first))
@@ -139,7 +139,7 @@ func TestClonesTheirPeerAndTheDoctorReportOneID(t *testing.T) {
 }
 
 func TestARestartIsNotAClone(t *testing.T) {
-	overlapIfQuick(t)
+	long.ParallelIfQuick(t)
 	eachCloneScene(t, func(t *testing.T, lan *zyretest.LAN, s cloneScene) {
 		gateway := addLoggedHost(lan, "gateway", s.config(zyre.ID{}, false))
 		first := addLoggedHost(lan, "first", s.config(zyre.ID{1}, s.first))

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -21,7 +22,7 @@ type leafScene struct {
 }
 
 func TestDoctorAmongLeaves(t *testing.T) {
-	overlapIfQuick(t)
+	long.ParallelIfQuick(t)
 	for name, s := range map[string]leafScene{
 		"healthy":   {prints: []string{"Nothing is wrong", "Not listed: 21 connected leaves"}},
 		"as a leaf": {isLeaf: true, prints: []string{"Nothing is wrong", "1 peer met"}},

@@ -11,7 +11,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"syscall"
 	"testing"
@@ -25,9 +24,6 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
-	"github.com/zyremesh/go-zyre/service"
-	"github.com/zyremesh/go-zyre/zre"
-	"github.com/zyremesh/go-zyre/zyre"
 )
 
 func TestMain(m *testing.M) {
@@ -67,15 +63,15 @@ var (
 	hold = user{
 		name: "lease hold",
 		args: func(r *trial) []string {
-			isQuick := long.Pick(true, false)
+			isQuick := !long.Wanted()
 			if isQuick {
-				hosttest.WriteFile(r.t, r.path("vote"), promisedFile)
+				hosttest.WriteFile(r.t, r.path("vote"), meshtest.PromisedFile)
 			}
 			voter := clitest.Start(r.t, nil, clitest.OnLoopback(r.port, "lease", "vote", "job", "--file", r.path("vote"))...)
 			voter.Want("\n")
 			_, id, _ := strings.Cut(strings.TrimSpace(voter.Stdout.String()), "--voter ")
 			if isQuick {
-				releasePromises(r.t, r.port, id)
+				meshtest.ReleasePromises(r.t, r.port, id)
 			}
 			return []string{"lease", "hold", "job", "--voter", id}
 		},
@@ -213,22 +209,3 @@ func (r *trial) answer() *clitest.Output {
 	}
 	return r.output
 }
-
-// releasePromises spares a test the 5 s for which a voter refuses all candidates after it starts. The voters
-// must have started with promisedFile, so the next epoch is 2.
-func releasePromises(t *testing.T, port string, voters ...string) {
-	t.Helper()
-	cfg := zyre.Config{ID: zyre.ID{1}, Interface: "lo", BeaconPort: meshtest.Must(strconv.Atoi(port)), Discard: true}
-	node := meshtest.Must(zyre.Start(t.Context(), cfg))
-	meshtest.Close(t, node)
-	mesh := meshtest.Attach(t, node)
-	for _, voter := range voters {
-		to := service.To(meshtest.Must(zre.ParseID(voter)))
-		if _, err := mesh.Call(clitest.Context(t), "lease/job.free", []byte("1"), to); err != nil {
-			t.Fatal(err)
-		}
-	}
-}
-
-// promisedFile is the file of a voter that has promised epoch 1 to the node of releasePromises.
-var promisedFile = "1 1 " + zyre.ID{1}.String()

@@ -156,7 +156,7 @@ func TestLeftoversAreStopped(t *testing.T) {
 	if output, _, err := run(s, "unread", "sh", "-c", `exec 3<&0; sleep 600 <&3 & echo done`); output != "done\n" || err != nil {
 		t.Errorf("with a leftover that holds the pipes: %q, %v", output, err)
 	}
-	if long.Pick(false, true) { // This one lasts for the whole grace period.
+	if long.Wanted() { // This one lasts for the whole grace period.
 		startScript(t.Context(), t, s, Command{}, `trap '' TERM; sleep 600 &`).wantEnd("", nil)
 	}
 }

@@ -6,13 +6,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
 func TestACallToAllNamesTheDevicesThatItMisses(t *testing.T) {
-	overlapIfQuick(t)
+	long.ParallelIfQuick(t)
 	const offline, idle = "zyre: warning: not called, because they are not connected: ", "zyre: warning: not called, because they do not offer \"led\": "
 	withRoles := []string{"office admin", "laptop admin", "gw gateway", "s1 sensor", "s2 sensor", "s3 sensor", "v1 valve"}
 	for name, c := range map[string]struct {

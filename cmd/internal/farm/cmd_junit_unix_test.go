@@ -110,7 +110,7 @@ func TestRetriesAreAttachedToTheirTests(t *testing.T) {
 	}
 	p.wantMerged(cli.ExitOK, []string{"a", "b R"}, twice("sh run a !b", "sh run a b"), "--retries=1")
 	p.wantMerged(cli.ExitFailure, []string{"a FR"}, "sh run !a", "--retries=1")
-	if long.Pick(true, false) {
+	if !long.Wanted() {
 		return
 	}
 	crash := twice("exit 1", "sh run a")

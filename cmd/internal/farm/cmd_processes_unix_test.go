@@ -31,7 +31,7 @@ func newServerProject(t *testing.T) *project {
 func TestASlotIsFreeOnlyAfterItsProcessesHaveExited(t *testing.T) {
 	p := newServerProject(t)
 	jobs := "sh start\n"
-	if _, err := exec.LookPath("setsid"); err == nil && long.Pick(false, true) {
+	if _, err := exec.LookPath("setsid"); err == nil && long.Wanted() {
 		jobs += "sh start setsid\n"
 	}
 	code, out, errs := p.call(jobs + "test ! -e port")

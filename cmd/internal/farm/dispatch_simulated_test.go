@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -46,7 +47,7 @@ func TestFailuresHaveTheirOutputAndReason(t *testing.T) {
 }
 
 func TestTheJobsOfALostWorker(t *testing.T) {
-	overlapIfQuick(t)
+	long.ParallelIfQuick(t)
 	for name, lose := range map[string]func(*zyretest.Host){"killed": (*zyretest.Host).Kill, "powered off": (*zyretest.Host).PowerOff} {
 		for idempotent, want := range map[bool]map[string]int{
 			true:  {slept: 12},

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -40,7 +41,7 @@ func TestARestartedWorkerGetsTheTreeAgain(t *testing.T) {
 }
 
 func TestATreeCrossesASlowLink(t *testing.T) {
-	overlapIfQuick(t)
+	long.ParallelIfQuick(t)
 	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		w := addWorker(lan, "w", 1, true)
 		link := zyretest.Link{Rate: 8000, Delay: 500 * time.Millisecond}

@@ -78,7 +78,7 @@ func (r *run) wantNotice(t *testing.T, parts ...string) {
 }
 
 func TestARunWaitsForItsTeardown(t *testing.T) {
-	overlapIfQuick(t)
+	long.ParallelIfQuick(t)
 	for _, setup := range long.Pick([]string{"sleep 1s"}, []string{"sleep 1s", ""}) {
 		simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 			w := addHookWorker(t, lan)
@@ -92,12 +92,12 @@ func TestARunWaitsForItsTeardown(t *testing.T) {
 }
 
 func TestAFailedTeardownFailsTheRun(t *testing.T) {
-	overlapIfQuick(t)
+	long.ParallelIfQuick(t)
 	for teardown, notices := range map[string][]string{
 		"fail":     {"--teardown on w 770000: oh no", "--teardown failed on w 770000: the command ended with exit code 3"},
 		"sleep 1h": {"--teardown failed on w 770000: the command was stopped after 10m0s"},
 	} {
-		if teardown != "fail" && long.Pick(true, false) {
+		if teardown != "fail" && !long.Wanted() {
 			continue
 		}
 		simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
@@ -122,7 +122,7 @@ func TestTheTeardownFollowsAFailedSetupWithoutFailingTheRun(t *testing.T) {
 }
 
 func TestAFailedSetupIsReportedEvenIfTheJobsEndBeforeItsTeardown(t *testing.T) {
-	overlapIfQuick(t)
+	long.ParallelIfQuick(t)
 	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		addHookWorker(t, lan)
 		addCustom(t, lan, "good", 1, perform)
@@ -173,7 +173,7 @@ func TestAnEndingRunDelaysTheNextForALimitedTime(t *testing.T) {
 }
 
 func TestTheTeardownFollowsAnInterrupt(t *testing.T) {
-	overlapIfQuick(t)
+	long.ParallelIfQuick(t)
 	for setup, events := range map[string]string{
 		"ok":       "<setup setup> <job stopped job> <teardown teardown>",
 		"sleep 1h": "<setup stopped setup> <teardown teardown>",
@@ -189,7 +189,7 @@ func TestTheTeardownFollowsAnInterrupt(t *testing.T) {
 }
 
 func TestAnInterruptEndsTheWaitForATeardown(t *testing.T) {
-	overlapIfQuick(t)
+	long.ParallelIfQuick(t)
 	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		w := addHookWorker(t, lan)
 		ctx, cancel := context.WithCancel(t.Context())
@@ -203,7 +203,7 @@ func TestAnInterruptEndsTheWaitForATeardown(t *testing.T) {
 }
 
 func TestTheTeardownRunsWithoutItsCallerAndBeforeTheNextSetup(t *testing.T) {
-	overlapIfQuick(t)
+	long.ParallelIfQuick(t)
 	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		w := addHookWorker(t, lan)
 		cfg := withHooks(t, "ok", "sleep 5m")

@@ -8,12 +8,13 @@ import (
 	"testing"
 	"unicode/utf8"
 
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
 func TestLiveOutputArrivesWhileCommandsRun(t *testing.T) {
-	overlapIfQuick(t)
+	long.ParallelIfQuick(t)
 	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		addHookWorker(t, lan)
 		cfg := withHooks(t, "sleep 1m", "fail")

@@ -11,12 +11,13 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
 func TestWorkersThatCannotSetUpGetNoJobs(t *testing.T) {
-	overlapIfQuick(t)
+	long.ParallelIfQuick(t)
 	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		good := addCustom(t, lan, "good", 1, slowSetup(2*time.Minute))
 		failing := addCustom(t, lan, "failing", 1, exitWith(1, "bad token hunter2"))
@@ -52,7 +53,7 @@ func TestAWorkerValidatesOptionsItself(t *testing.T) {
 }
 
 func TestEachJobReturnsItsOwnFiles(t *testing.T) {
-	overlapIfQuick(t)
+	long.ParallelIfQuick(t)
 	for pattern, took := range map[string]time.Duration{"out-*": 4 * time.Minute, "out-{slot}": 2 * time.Minute} {
 		simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 			addCustom(t, lan, "w", 2, func(ctx context.Context, task *Task) error {

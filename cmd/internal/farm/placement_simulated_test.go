@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -23,7 +24,7 @@ func slowSetup(d time.Duration) func(context.Context, *Task) error {
 }
 
 func TestAFewJobsAreSpreadOverAllWorkers(t *testing.T) {
-	overlapIfQuick(t)
+	long.ParallelIfQuick(t)
 	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		addCustom(t, lan, "first", 8, slowSetup(0))
 		r := start(t.Context(), caller, Config{Tree: snapshot(t, "x"), Options: Options{Setup: "x"}}, 6, "sleep 1m")
@@ -36,7 +37,7 @@ func TestAFewJobsAreSpreadOverAllWorkers(t *testing.T) {
 }
 
 func TestAHangingSetupDelaysNoJobForLong(t *testing.T) {
-	overlapIfQuick(t)
+	long.ParallelIfQuick(t)
 	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		addCustom(t, lan, "a", 8, slowSetup(0))
 		addCustom(t, lan, "b", 8, slowSetup(time.Hour))

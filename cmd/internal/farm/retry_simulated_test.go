@@ -10,6 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -45,7 +46,7 @@ func cannotStart(context.Context, *Task) error {
 const notFound = "the command ended with exit code 127"
 
 func TestOneBrokenWorker(t *testing.T) {
-	overlapIfQuick(t)
+	long.ParallelIfQuick(t)
 	const flaky = slept + " it first failed on bad 626164: " + notFound
 	for name, c := range map[string]struct {
 		command func(context.Context, *Task) error

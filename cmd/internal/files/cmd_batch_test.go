@@ -10,6 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 )
 
@@ -25,7 +26,7 @@ func TestBatchFlagsAreChecked(t *testing.T) {
 }
 
 func TestAStoppedRollOutAndItsInventory(t *testing.T) {
-	if ranInChild(t) {
+	if hosttest.RanInChild(t) {
 		return
 	}
 	r := meshtest.NewRoster(t, "gw publish fw", "gw", "s1 sensor", "s2 sensor", "eve")
@@ -40,7 +41,7 @@ func TestAStoppedRollOutAndItsInventory(t *testing.T) {
 }
 
 func TestADeletedImageIsNotDownloadedAgain(t *testing.T) {
-	if ranInChild(t) {
+	if hosttest.RanInChild(t) {
 		return
 	}
 	port, inbox := clitest.Port(t), t.TempDir()
@@ -69,7 +70,7 @@ func TestAnInboxInRAMCausesAWarning(t *testing.T) {
 }
 
 func TestAStandingOfferToARoleStops(t *testing.T) {
-	if ranInChild(t) {
+	if hosttest.RanInChild(t) {
 		return
 	}
 	r := meshtest.NewRoster(t, "gw publish fw", "gw", "s1 sensor", "s2 sensor", "s3 sensor")

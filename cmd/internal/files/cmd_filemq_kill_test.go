@@ -20,6 +20,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
@@ -37,7 +38,7 @@ func killsOr(few int) int {
 // written, replaced, shortened and deleted. No incomplete file may get its final name. In the
 // end both directories must be equal, and little may have been sent twice.
 func TestFilemqSurvivesKills(t *testing.T) {
-	if ranInChild(t) {
+	if hosttest.RanInChild(t) {
 		return
 	}
 	kills := killsOr(long.Pick(3, 12))

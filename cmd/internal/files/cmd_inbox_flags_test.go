@@ -36,7 +36,7 @@ func TestReceiveEnforcesSizeLimits(t *testing.T) {
 }
 
 func TestTildeIsExpanded(t *testing.T) {
-	if ranInChild(t) {
+	if hosttest.RanInChild(t) {
 		return
 	}
 	home := hosttest.NewHome(t)

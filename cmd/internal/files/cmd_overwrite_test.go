@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 func corrupt(t *testing.T, path string) {
@@ -43,7 +44,7 @@ func TestOverwriteReplacesOnlyReceivedFiles(t *testing.T) {
 }
 
 func TestAnEarlierSuccessIsReportedOnlyForAnUnchangedFile(t *testing.T) {
-	if ranInChild(t) {
+	if hosttest.RanInChild(t) {
 		return
 	}
 	port := clitest.Port(t)

@@ -33,7 +33,7 @@ func privateTree(t *testing.T) (dir string, want map[string]string) {
 }
 
 func TestReceivePreservesModesOnlyWithTheFlag(t *testing.T) {
-	if ranInChild(t) {
+	if hosttest.RanInChild(t) {
 		return
 	}
 	src, want := privateTree(t)
@@ -63,7 +63,7 @@ func TestReceivePreservesModesOnlyWithTheFlag(t *testing.T) {
 }
 
 func TestPublishToSendsModes(t *testing.T) {
-	if ranInChild(t) {
+	if hosttest.RanInChild(t) {
 		return
 	}
 	src, want := privateTree(t)

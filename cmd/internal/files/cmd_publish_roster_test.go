@@ -14,7 +14,7 @@ import (
 )
 
 func TestPublishToAMemberSendsWhatTheRulesAllow(t *testing.T) {
-	if ranInChild(t) {
+	if hosttest.RanInChild(t) {
 		return
 	}
 	r := meshtest.NewRoster(t, "s1 publish logs/{name}*", "cafe", "s1", "eve")

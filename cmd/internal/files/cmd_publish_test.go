@@ -184,7 +184,7 @@ func TestPublishIsRefused(t *testing.T) {
 }
 
 func TestPublishNeedsNoTemporaryDirectory(t *testing.T) {
-	if ranInChild(t) {
+	if hosttest.RanInChild(t) {
 		return
 	}
 	port, in := clitest.Port(t), t.TempDir()

@@ -8,12 +8,13 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 // A file waits for its receiver, even if the sender is stopped and started again. No other peer
 // gets it.
 func TestPublishToWaitsForThePeer(t *testing.T) {
-	if ranInChild(t) {
+	if hosttest.RanInChild(t) {
 		return
 	}
 	port, dir, other := clitest.Port(t), t.TempDir(), t.TempDir()
@@ -44,7 +45,7 @@ func TestPublishToWaitsForThePeer(t *testing.T) {
 }
 
 func TestPublishToReportsRefusedFiles(t *testing.T) {
-	if ranInChild(t) {
+	if hosttest.RanInChild(t) {
 		return
 	}
 	port, dir := clitest.Port(t), t.TempDir()
@@ -71,7 +72,7 @@ func TestPublishToReportsRefusedFiles(t *testing.T) {
 }
 
 func TestPublishToWithAnIDFileLogsNoWarning(t *testing.T) {
-	if ranInChild(t) {
+	if hosttest.RanInChild(t) {
 		return
 	}
 	port, dir := clitest.Port(t), t.TempDir()

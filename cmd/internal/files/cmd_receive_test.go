@@ -12,7 +12,7 @@ import (
 )
 
 func TestReceiveOpensAMovedInboxAgain(t *testing.T) {
-	if ranInChild(t) {
+	if hosttest.RanInChild(t) {
 		return
 	}
 	if runtime.GOOS == "windows" {

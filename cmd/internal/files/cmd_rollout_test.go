@@ -21,6 +21,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 )
@@ -73,7 +74,7 @@ func gate(t *testing.T) (script string, open func()) {
 }
 
 func TestACommandRunsAgainOnlyAfterAFailure(t *testing.T) {
-	if ranInChild(t) {
+	if hosttest.RanInChild(t) {
 		return
 	}
 	port := clitest.Port(t)
@@ -187,7 +188,7 @@ func newEarlierReceive() *cobra.Command {
 }
 
 func TestExpectCountsEarlierReceivers(t *testing.T) {
-	if ranInChild(t) {
+	if hosttest.RanInChild(t) {
 		return
 	}
 	for _, group := range [][]string{nil, {"--group", "G"}} {
@@ -226,7 +227,7 @@ func TestTheResultsOfVersion1StillOpen(t *testing.T) {
 }
 
 func TestARestartedStandingOfferReportsAConflict(t *testing.T) {
-	if ranInChild(t) {
+	if hosttest.RanInChild(t) {
 		return
 	}
 	r := meshtest.NewRoster(t, "gw publish *", "gw", "s1 sensor", "eve")

@@ -7,7 +7,6 @@ import (
 	"io"
 	"path/filepath"
 	"regexp"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -17,20 +16,17 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/lease"
-	"github.com/zyremesh/go-zyre/service"
-	"github.com/zyremesh/go-zyre/zre"
-	"github.com/zyremesh/go-zyre/zyre"
 )
 
 func TestHold(t *testing.T) {
 	t.Parallel()
 	port, dir := clitest.Port(t), t.TempDir()
 	args := []string{"lease", "hold", "job"}
-	isQuick, epoch := long.Pick(true, false), long.Pick("2", "1")
+	isQuick, epoch := !long.Wanted(), long.Pick("2", "1")
 	var voters []string
 	for _, name := range []string{"a", "b", "c"} {
 		if isQuick {
-			hosttest.WriteFile(t, filepath.Join(dir, name), promisedFile)
+			hosttest.WriteFile(t, filepath.Join(dir, name), meshtest.PromisedFile)
 		}
 		v := clitest.Start(t, nil, clitest.OnLoopback(port, "lease", "vote", "job", "--file", filepath.Join(dir, name))...)
 		v.Want("--voter ")
@@ -39,7 +35,7 @@ func TestHold(t *testing.T) {
 		voters, args = append(voters, id), append(args, "--voter", id)
 	}
 	if isQuick {
-		releasePromises(t, port, voters...)
+		meshtest.ReleasePromises(t, port, voters...)
 	}
 	h := clitest.Start(t, strings.NewReader("input, "), append(clitest.OnLoopback(port, args...), "--", "sh", "-c", "cat; echo epoch $ZYRE_LEASE_EPOCH; exit 4")...)
 	if code := h.Exit(); code != 4 || h.Stdout.String() != "input, epoch "+epoch+"\n" || !strings.Contains(h.Stderr.String(), "this node holds job, epoch "+epoch) {
@@ -67,22 +63,3 @@ func TestTheGuardOfAReleasedHolderRunsItsJob(t *testing.T) {
 		t.Errorf("exit code %d after the holder has died: %s", code, g.Stderr)
 	}
 }
-
-// releasePromises spares a test the 5 s for which a voter refuses all candidates after it starts. The voters
-// must have started with promisedFile, so the next epoch is 2.
-func releasePromises(t *testing.T, port string, voters ...string) {
-	t.Helper()
-	cfg := zyre.Config{ID: zyre.ID{1}, Interface: "lo", BeaconPort: meshtest.Must(strconv.Atoi(port)), Discard: true}
-	node := meshtest.Must(zyre.Start(t.Context(), cfg))
-	meshtest.Close(t, node)
-	mesh := meshtest.Attach(t, node)
-	for _, voter := range voters {
-		to := service.To(meshtest.Must(zre.ParseID(voter)))
-		if _, err := mesh.Call(clitest.Context(t), "lease/job.free", []byte("1"), to); err != nil {
-			t.Fatal(err)
-		}
-	}
-}
-
-// promisedFile is the file of a voter that has promised epoch 1 to the node of releasePromises.
-var promisedFile = "1 1 " + zyre.ID{1}.String()

@@ -272,7 +272,7 @@ func (f *fleet) check() {
 // TestTheLastWriteWins checks which write wins, with partitions, frozen gateways, reboots, wrong clocks,
 // and clocks that are stepped after a write.
 func TestTheLastWriteWins(t *testing.T) {
-	overlapIfQuick(t)
+	long.ParallelIfQuick(t)
 	seeds := *orderSeeds
 	if seeds == 0 {
 		seeds = long.Pick[uint64](1, 30)
@@ -291,7 +291,7 @@ func TestTheLastWriteWins(t *testing.T) {
 }
 
 func TestARetriedWriteDoesNotReturnAfterAFreeze(t *testing.T) {
-	overlapIfQuick(t)
+	long.ParallelIfQuick(t)
 	for seed := range long.Pick[uint64](1, 10) {
 		zyretest.Simulate(t, seed, func(t *testing.T, lan *zyretest.LAN) {
 			f := newFleet(t, lan, seed)

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/shared"
@@ -77,7 +78,7 @@ func TestAReaderAsksAllOlderMembers(t *testing.T) {
 }
 
 func TestReaderNeverReturnsAPartialMap(t *testing.T) {
-	overlapIfQuick(t)
+	long.ParallelIfQuick(t)
 	for _, members := range []int{1, 2} {
 		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 			h := meshtest.AddHost(lan, "reader")

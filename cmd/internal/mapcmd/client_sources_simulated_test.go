@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/roster"
 	"github.com/zyremesh/go-zyre/shared"
@@ -56,7 +57,7 @@ func wantNeedsKeeper(t *testing.T, err error) {
 }
 
 func TestAWriteGoesToAMemberThatMayReplicateIt(t *testing.T) {
-	overlapIfQuick(t)
+	long.ParallelIfQuick(t)
 	simulateRules(t, func(t *testing.T, lan ruledLAN) {
 		viewer := member(t, lan.host("viewer"))
 		member(t, lan.host("s2"))
@@ -76,7 +77,7 @@ func TestAWriteGoesToAMemberThatMayReplicateIt(t *testing.T) {
 }
 
 func TestAReaderTrustsOnlyMembersThatMayProvideAKey(t *testing.T) {
-	overlapIfQuick(t)
+	long.ParallelIfQuick(t)
 	simulateRules(t, func(t *testing.T, lan ruledLAN) {
 		lan.forger(t)
 		member(t, lan.host("s2")).Set(t.Context(), "s2/temp", []byte("22"))
@@ -103,7 +104,7 @@ func TestAReaderTrustsOnlyMembersThatMayProvideAKey(t *testing.T) {
 }
 
 func TestAFollowerUsesWritersUntilAKeeperJoins(t *testing.T) {
-	overlapIfQuick(t)
+	long.ParallelIfQuick(t)
 	simulateRules(t, func(t *testing.T, lan ruledLAN) {
 		var emitted []string
 		f := &follower{Client: *readerOn(lan.host("viewer")), emit: func(rec Record) error {

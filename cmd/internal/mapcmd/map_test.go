@@ -24,7 +24,7 @@ func TestMap(t *testing.T) {
 		}
 		return out + errs
 	}
-	if long.Pick(false, true) { // The command waits 3 s for a member.
+	if long.Wanted() { // The command waits 3 s for a member.
 		if text := run(cli.ExitFailure, "set", "lobby", "color", "blue"); !strings.Contains(text, "no node has this map") {
 			t.Errorf("an unknown map: %s", text)
 		}
@@ -38,7 +38,7 @@ func TestMap(t *testing.T) {
 	if text := run(cli.ExitOK, "get", "lobby", "color"); text != "light blue\n" {
 		t.Errorf("get: %q", text)
 	}
-	if long.Pick(false, true) { // A restarted keeper first waits for other members.
+	if long.Wanted() { // A restarted keeper first waits for other members.
 		if code := keep.Interrupt(); code != cli.ExitOK {
 			t.Errorf("keep: exit code %d", code)
 		}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 func writeAppFile(t *testing.T, path, content string, mode os.FileMode) string {
@@ -22,7 +23,7 @@ func writeAppFile(t *testing.T, path, content string, mode os.FileMode) string {
 }
 
 func TestTesterAppRunsACheckThatTheProgramCreates(t *testing.T) {
-	if ranInChild(t) {
+	if hosttest.RanInChild(t) {
 		return
 	}
 	dir := t.TempDir()
@@ -59,7 +60,7 @@ func TestTesterAppExplainsWhyItCannotStart(t *testing.T) {
 }
 
 func TestTesterAppSavesInjectedFaultsAfterAFailure(t *testing.T) {
-	if ranInChild(t) {
+	if hosttest.RanInChild(t) {
 		return
 	}
 	t.Setenv(clitest.AsProgram, "yes")

@@ -13,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/cmd/internal/testercmd/apptest"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
@@ -93,7 +94,7 @@ func TestTheRepeatLineRunsTheFixedProgram(t *testing.T) {
 }
 
 func TestThePagesRepeatLineKeepsEveryCharacter(t *testing.T) {
-	if ranInChild(t) {
+	if hosttest.RanInChild(t) {
 		return
 	}
 	p := newProject(t)

@@ -10,6 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/cmd/internal/testercmd/apptest"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 // fingerprint describes the files in dir, with their times and contents.
@@ -26,7 +27,7 @@ func fingerprint(t *testing.T, dir string) string {
 }
 
 func TestTesterAppRepeatsFromTheSameFiles(t *testing.T) {
-	if ranInChild(t) {
+	if hosttest.RanInChild(t) {
 		return
 	}
 	dir := filepath.Join(t.TempDir(), "my run")

@@ -80,7 +80,7 @@ func TestTesterAppReportsAFailure(t *testing.T) {
 }
 
 func TestTesterAppAsJSON(t *testing.T) {
-	if ranInChild(t) {
+	if hosttest.RanInChild(t) {
 		return
 	}
 	code, stdout, stderr := testerApp(t, "--hosts", "1", "--faults", "address", "--duration", "1s", "--dir", t.TempDir(), "--json", "true")

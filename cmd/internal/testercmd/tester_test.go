@@ -10,6 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/tester/history"
 	"github.com/zyremesh/go-zyre/tester/netlab"
@@ -17,7 +18,7 @@ import (
 )
 
 func TestTesterSwarm(t *testing.T) {
-	if ranInChild(t) {
+	if hosttest.RanInChild(t) {
 		return
 	}
 	t.Setenv(clitest.AsProgram, "yes")
@@ -85,7 +86,7 @@ func TestTesterAgentAndRun(t *testing.T) {
 }
 
 func TestTesterCluster(t *testing.T) {
-	if ranInChild(t) {
+	if hosttest.RanInChild(t) {
 		return
 	}
 	if code, stdout, _ := clitest.Execute(t, "", "tester", "cluster", "--list"); code != cli.ExitOK || !strings.Contains(stdout, "cut-in-5s") {

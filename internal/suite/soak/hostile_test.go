@@ -135,7 +135,7 @@ func (s *siege) play() {
 			host.Kill()
 		}
 	}
-	if s.seed%2 == 1 && long.Pick(false, true) { // the searches use up a budget of seconds of CPU time
+	if s.seed%2 == 1 && long.Wanted() { // the searches use up a budget of seconds of CPU time
 		s.checkWork()
 	}
 	s.settle()

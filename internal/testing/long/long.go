@@ -20,23 +20,31 @@ const (
 	fullWaiters  = 8
 )
 
-// wanted reports whether this is a long run.
-func wanted() bool { return os.Getenv(Variable) == "1" }
+// Wanted reports whether this is a long run.
+func Wanted() bool { return os.Getenv(Variable) == "1" }
 
 // Only skips a test unless this is a long run.
 func Only(t testing.TB) {
 	t.Helper()
-	if !wanted() {
+	if !Wanted() {
 		t.Skip("slow test: set " + Variable + "=1")
 	}
 }
 
 // Pick returns full in a long run, and quick otherwise.
 func Pick[T any](quick, full T) T {
-	if wanted() {
+	if Wanted() {
 		return full
 	}
 	return quick
+}
+
+// ParallelIfQuick lets a slow simulation run while other tests wait. In a long run it stays serial, because
+// a simulation checks for real sockets only if it runs alone.
+func ParallelIfQuick(t *testing.T) {
+	if !Wanted() {
+		t.Parallel()
+	}
 }
 
 // Overlap lets more parallel tests run concurrently than there are CPUs, unless the flag -parallel is given.

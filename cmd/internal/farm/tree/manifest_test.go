@@ -105,7 +105,7 @@ func TestTheLimitsOfAManifest(t *testing.T) {
 			t.Errorf("8 GiB and %d bytes: want %v", size, want)
 		}
 	}
-	if long.Pick(true, false) {
+	if !long.Wanted() {
 		return
 	}
 	dirs := make([]entry, 250_001)

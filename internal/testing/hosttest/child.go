@@ -1,23 +1,25 @@
-package files
+package hosttest
 
 import (
 	"flag"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
-
-	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 // childVariable tells a copy of the test program which test it was started for.
-const childVariable = "ZYRE_TEST_CHILD"
+const childVariable = "ZYRE_TEST_IN_CHILD"
 
-// ranInChild runs a top-level test in a copy of the test program, which has an empty home directory. It
+// IsChild reports whether RanInChild has started this process.
+func IsChild() bool { return os.Getenv(childVariable) != "" }
+
+// RanInChild runs a test in a copy of the test program, which has an empty home directory. It
 // returns false in that copy, and true in the parent, whose test must then return. The test may change the
 // environment, yet it overlaps with all other tests, including the serial ones.
-func ranInChild(t *testing.T) bool {
+func RanInChild(t *testing.T) bool {
 	t.Helper()
 	if os.Getenv(childVariable) == t.Name() {
 		return false
@@ -31,14 +33,16 @@ func ranInChild(t *testing.T) bool {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer output.Close() // only the child writes
-	child := exec.Command(self, "-test.v", "-test.run=^"+t.Name()+"$")
+	defer func() { _ = output.Close() }() // only the child writes
+	pattern := strings.ReplaceAll(regexp.QuoteMeta(t.Name()), "/", "$/^")
+	child := exec.Command(self, "-test.v", "-test.run=^"+pattern+"$")
 	for _, name := range []string{"test.timeout", "test.short", "test.gocoverdir"} {
 		child.Args = append(child.Args, "-"+name+"="+flag.Lookup(name).Value.String())
 	}
 	child.Env = append(os.Environ(), childVariable+"="+t.Name())
-	child.Env = append(child.Env, hosttest.HomeEnv(t.TempDir())...)
-	child.Stdout, child.Stderr = output, output
+	child.Env = append(child.Env, HomeEnv(t.TempDir())...)
+	child.Stdout = output
+	child.Stderr = output
 	if err := child.Start(); err != nil {
 		t.Fatal(err)
 	}

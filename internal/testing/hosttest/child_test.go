@@ -1,0 +1,39 @@
+package hosttest
+
+import (
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+)
+
+// outcomeVariable tells TestAChildHasItsOwnHome how to end in the child.
+const outcomeVariable = "ZYRE_TEST_OUTCOME"
+
+func TestAChildHasItsOwnHome(t *testing.T) {
+	if RanInChild(t) {
+		return
+	}
+	if home := userDirs()["home"]; !strings.Contains(home, t.Name()) {
+		t.Errorf("the home directory %s does not belong to this test", home)
+	}
+	switch os.Getenv(outcomeVariable) {
+	case "failure":
+		t.Error("failing on request")
+	case "skip":
+		t.Skip("skipping on request")
+	case "exit":
+		os.Exit(3)
+	}
+}
+
+func TestTheParentReportsTheOutcomeInTheChild(t *testing.T) {
+	for outcome, want := range map[string]string{"success": "PASS", "failure": "FAIL", "skip": "SKIP", "exit": "FAIL"} {
+		parent := exec.Command(os.Args[0], "-test.v", "-test.run=^TestAChildHasItsOwnHome$")
+		parent.Env = append(os.Environ(), outcomeVariable+"="+outcome)
+		out, _ := parent.Output() // the verdict is in the output
+		if !strings.Contains(string(out), "\n--- "+want+": TestAChildHasItsOwnHome") {
+			t.Errorf("%s in the child: want %s, got:\n%s", outcome, want, out)
+		}
+	}
+}

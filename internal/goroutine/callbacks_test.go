@@ -39,7 +39,7 @@ func TestRunForgetsItsGoroutine(t *testing.T) {
 	if err := c.Run(func() {}); err != nil {
 		t.Fatal(err)
 	}
-	for id := range c.inside.Range {
+	for id := range c.inside {
 		t.Errorf("goroutine %v is still registered", id)
 	}
 }

@@ -2,6 +2,7 @@
 # What the steps share: the environment, and how to run a step, skip it, and install what it needs.
 
 export ZYRE_INTERFACE=lo       # keeps all traffic on this host
+export TMPDIR=${TMPDIR:-/tmp}  # so that tests use a disk; only step test lets them use RAM
 unset DBUS_SESSION_BUS_ADDRESS # keeps the notifications of chats off the desktop
 
 # Step test has no C compiler and no flags. The other steps build in the same way, so that they share its

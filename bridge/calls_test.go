@@ -207,6 +207,7 @@ func TestADeadBridgeEndsItsCalls(t *testing.T) {
 
 // Callers that do not read their answers leave room for a large answer to another one.
 func TestStuckCallersDoNotBlockOthers(t *testing.T) {
+	long.Only(t)
 	hub := startServer(t, 0)
 	_, stuck := startOffices(t, hub, func(ctx context.Context, r *service.Request) ([]byte, error) {
 		for len(r.Body) > 0 {

@@ -5,12 +5,14 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/bridge"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
 func TestAMemberWithALowLimitMissesOnlyItsOwnShouts(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	hub := startServer(t, 0)
 	berlin := startSite(t, bridge.Config{URL: hub.ClientURL(), Site: "berlin", Groups: []string{"CHAT"}})

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 const cPage = "docs/guide/migrating.md"
@@ -52,6 +54,7 @@ func TestEveryCFunctionHasARow(t *testing.T) {
 
 // TestExamplesOfTheCTableCompile compiles each example as a function.
 func TestExamplesOfTheCTableCompile(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	var program strings.Builder
 	program.WriteString("package main\n\nimport (\n\t\"context\"\n\t\"fmt\"\n\t\"log/slog\"\n\t\"time\"\n\n" +

@@ -8,6 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/memstore"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 // fetcher is an inbox that copies large files from another store.
@@ -126,6 +127,7 @@ func TestFilesAreAnnouncedEarly(t *testing.T) {
 }
 
 func TestWithoutPiecesTheFileIsSent(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	source := store()
 	put(t, source, "large", random(1_000_000))

@@ -87,6 +87,7 @@ func keep(ctx context.Context, d *letters.Delivery) ([]byte, error) {
 // TestKilledAtAnyMoment kills the sender and the receiver at random moments. Each letter that
 // Post has confirmed must be handled once, and in order.
 func TestKilledAtAnyMoment(t *testing.T) {
+	long.Only(t)
 	dir := t.TempDir()
 	paths := [2]string{filepath.Join(dir, "sender.db"), filepath.Join(dir, "receiver.db")}
 	id, err := letters.NodeID(paths[1])

@@ -323,6 +323,7 @@ func TestASecureReporterRequiresTheCollectorsKey(t *testing.T) {
 }
 
 func TestTheNodeMayCloseFirst(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	cfg := mesh(t)
 	node, s := start(t, cfg, "node"), listen(t, all)

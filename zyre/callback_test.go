@@ -10,6 +10,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 // errorLog collects log lines.
@@ -188,6 +190,7 @@ func (c lineChannel) Write(line []byte) (int, error) {
 
 // This test uses real time: virtual time stands still while a goroutine waits for a mutex.
 func TestBlockedCallbackIsLoggedEvenWithoutALogger(t *testing.T) {
+	long.Only(t)
 	lines := make(lineChannel, 10)
 	defer log.SetFlags(log.Flags()) // slog.SetDefault changes package log too
 	defer log.SetOutput(log.Writer())

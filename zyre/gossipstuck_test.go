@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/gossip"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 // gossipNote returns a note that differs for each i.
@@ -18,6 +19,7 @@ func gossipNote(i int) gossip.Note { return gossip.Note{Text: fmt.Sprint("gossip
 // The discovery callback blocks. The hub drops the oldest results, counts them, and keeps serving
 // its leaves.
 func TestGossipHubWithBlockedCallback(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	stuck := make(chan struct{})
 	var calls atomic.Int32

@@ -10,12 +10,14 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/node"
 )
 
 // A host name is resolved with each dial, as it may be missing at first and change later. Diagnose
 // reports why no peer is connected there.
 func TestNamesAreResolvedAgain(t *testing.T) {
+	long.Only(t)
 	names := hosttest.StartDNS(t)
 	far := startReal(t, Config{Name: "far", Interface: "lo", BeaconPort: -1, Listen: "127.0.0.1:0", GossipBind: []string{"tcp://127.0.0.1:*"}})
 	for what, dials := range map[string]func(cfg *Config){

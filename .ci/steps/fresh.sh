@@ -41,9 +41,10 @@ on_fresh_machine() {
 
 	local machine=(
 		--unshare-net --unshare-pid --unshare-ipc --die-with-parent --proc /proc --dev /dev --perms 1777 --tmpfs /dev/shm
-		--bind "$box/temporary" /tmp --bind "$box/var-temporary" /var/tmp --bind "$box/home" /user --ro-bind "$box/tools" /tools
+		--bind "$box/temporary" /tmp --bind "$box/home" /user --ro-bind "$box/tools" /tools
 	)
 	share_system
+	share --bind "$box/var-temporary" /var/tmp
 	share --ro-bind "$goroot" "$goroot"
 	share --ro-bind "$modules" "$modules"
 	share --bind "$GOCACHE" /build-cache

@@ -155,6 +155,7 @@ func TestDiscoveryMethodsCombine(t *testing.T) {
 }
 
 func TestKeysAndClustersSeparateMembers(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	key := []byte("0123456789abcdef")
 	one := start(t, zyre.Config{Cluster: "A"}, zyre.SwimConfig{Key: key})

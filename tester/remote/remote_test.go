@@ -239,6 +239,7 @@ faults: [{at: 2s, do: stop, nodes: "*@doomed", for: 100ms}]
 }
 
 func TestImpossibleRunsFail(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	port := freePort(t)
 	var log hosttest.Buffer

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -136,6 +137,7 @@ func TestAFailingSinkIsRetried(t *testing.T) {
 
 // A Sink that blocks delays neither the mesh nor Close.
 func TestABlockedSink(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	cfg := mesh(t)
 	block := make(chan struct{})

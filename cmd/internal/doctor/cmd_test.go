@@ -8,6 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -88,6 +89,7 @@ func TestDoctorOnAHealthyMesh(t *testing.T) {
 }
 
 func TestDoctorWithoutBeacons(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	l, _ := clitest.StartListen(t, clitest.Port(t), "bob", "--port", "-1")
 	endpoint := clitest.Events(t, l.Stdout.String())[0].Endpoint

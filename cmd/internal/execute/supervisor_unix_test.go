@@ -112,6 +112,7 @@ func TestCancellationTerminatesAllProcesses(t *testing.T) {
 }
 
 func TestStopKillsAfterTheGracePeriod(t *testing.T) {
+	long.Only(t)
 	s := newSupervisor(t)
 	r := startScript(t.Context(), t, s, Command{}, `trap '' TERM; echo started; sleep 600`)
 	r.line()

@@ -70,6 +70,7 @@ func TestARunEndsOnlyAfterTheDaemonsOfItsTeardownHaveExited(t *testing.T) {
 }
 
 func TestTheDirectoryOfAServerIsKeptWholeInsideASourceDirectory(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	p := newProject(t, t.TempDir())
 	hosttest.WriteFile(t, p.path("var/source"), "")

@@ -203,7 +203,7 @@ func TestAnInterruptEndsTheWaitForATeardown(t *testing.T) {
 }
 
 func TestTheTeardownRunsWithoutItsCallerAndBeforeTheNextSetup(t *testing.T) {
-	long.ParallelIfQuick(t)
+	long.Only(t)
 	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		w := addHookWorker(t, lan)
 		cfg := withHooks(t, "ok", "sleep 5m")

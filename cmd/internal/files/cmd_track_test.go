@@ -15,6 +15,7 @@ import (
 )
 
 func TestTrackCopiesChanges(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	src, dst := t.TempDir(), filepath.Join(t.TempDir(), "made")
 	hosttest.WriteFile(t, filepath.Join(src, "a", "one"), "first")

@@ -81,6 +81,7 @@ func TestADeviceThatAnswersIsOnline(t *testing.T) {
 }
 
 func TestTwoRecordersGiveOneAnswer(t *testing.T) {
+	long.Only(t)
 	simulateFleet(t, fleetRules, func(t *testing.T, f *fleet) {
 		gw1 := f.recorder("gw1")
 		gw2 := f.recorder("gw2")

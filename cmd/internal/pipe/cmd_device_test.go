@@ -11,6 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/letters"
 )
@@ -40,6 +41,7 @@ func wantExit(t *testing.T, c *clitest.Command, want int, text string) {
 }
 
 func TestTheProgramConfirmsARollOutAcrossARestart(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	r := meshtest.NewRoster(t, "gw publish *", "gw gateway", "s1")
 	port, dir := clitest.Port(t), t.TempDir()
@@ -110,6 +112,7 @@ func TestReceiveRunsACommand(t *testing.T) {
 }
 
 func TestServeWaitsForNewerRulesWhileItIsAlone(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	r := meshtest.NewRoster(t, "owner call led", "s1")
 	self, err := os.Executable()

@@ -12,6 +12,7 @@ import (
 )
 
 func TestAFleetCodeCanBeRevoked(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	n := network{t, clitest.Port(t)}
 	office := meshtest.NewRoster(t, "").Dir("owner")

@@ -13,6 +13,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/lease"
 	"github.com/zyremesh/go-zyre/letters"
@@ -49,6 +50,7 @@ func (tr *trial) checkErrClosed() {
 }
 
 func TestLayersCloseWithTheirMesh(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	m := must(service.Of(zyretest.Start(t, zyre.Config{})))
 	defer m.Node().Shutdown(t.Context())

@@ -3,10 +3,12 @@ package soak
 import (
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
 func TestLeaves(t *testing.T) {
+	long.Only(t)
 	playAll(t, []condition{{name: "leaves", play: chaos, config: secure, leaves: 3, largeFiles: true}})
 }
 

@@ -9,7 +9,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"runtime/debug"
 	"strings"
 	"testing"
 
@@ -18,9 +17,6 @@ import (
 
 // isolatedVariable tells a copy of the test program to keep the environment that its parent has prepared.
 const isolatedVariable = "ZYRE_TEST_ISOLATED"
-
-// gcPercent trades memory for CPU time. Most tests have so small a heap that the collector would run constantly.
-const gcPercent = 400
 
 var (
 	// userSetting matches the variables with which a user configures our programs, or those that they run.
@@ -31,9 +27,7 @@ var (
 
 // Main is the TestMain of a package. It runs the tests with Isolate, fails if they leak goroutines, and exits.
 func Main(m *testing.M, ignored ...goleak.Option) {
-	if os.Getenv("GOGC") == "" {
-		debug.SetGCPercent(gcPercent)
-	}
+	speedUp()
 	goleak.VerifyTestMain(isolatedTests{m}, ignored...)
 }
 

@@ -24,6 +24,8 @@ func TestAChildHasItsOwnHome(t *testing.T) {
 		t.Skip("skipping on request")
 	case "exit":
 		os.Exit(3)
+	case "leak":
+		go func() { select {} }()
 	}
 }
 
@@ -35,5 +37,18 @@ func TestTheParentReportsTheOutcomeInTheChild(t *testing.T) {
 		if !strings.Contains(string(out), "\n--- "+want+": TestAChildHasItsOwnHome") {
 			t.Errorf("%s in the child: want %s, got:\n%s", outcome, want, out)
 		}
+	}
+}
+
+// The child reports that its test has passed before Main looks for leaks, so only its exit code shows them.
+func TestAGoroutineThatLeaksInTheChildFailsTheParent(t *testing.T) {
+	parent := exec.Command(os.Args[0], "-test.run=^TestAChildHasItsOwnHome$")
+	parent.Env = append(os.Environ(), outcomeVariable+"=leak")
+	out, err := parent.Output()
+	if err == nil {
+		t.Error("the parent passed despite the leak")
+	}
+	if !strings.Contains(string(out), "found unexpected goroutines") {
+		t.Errorf("the parent does not report the leak:\n%s", out)
 	}
 }

@@ -122,3 +122,16 @@ func TestSetHomeCoversEverySystem(t *testing.T) {
 		}
 	}
 }
+
+func TestMainKeepsTheExitCodeOfAFailedTest(t *testing.T) {
+	failing := exec.Command(os.Args[0], "-test.run=^TestAChildHasItsOwnHome$")
+	failing.Env = append(os.Environ(), isolatedVariable+"=", outcomeVariable+"=failure")
+	out, err := failing.Output()
+	if !strings.Contains(string(out), "failing on request") {
+		t.Fatalf("the test that should fail did not run: %v\n%s", err, out)
+	}
+	if err == nil {
+		// This program runs under Main too, so the same bug would hide a call of t.Error.
+		panic("a test program with a failed test exited with code 0")
+	}
+}

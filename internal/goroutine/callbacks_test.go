@@ -43,3 +43,14 @@ func TestRunForgetsItsGoroutine(t *testing.T) {
 		t.Errorf("goroutine %v is still registered", id)
 	}
 }
+
+func TestCallbacksOnTwoGoroutinesAreIndependent(t *testing.T) {
+	var c Callbacks
+	defer c.Enter()()
+	if err := c.Run(func() {}); err != nil {
+		t.Fatal(err)
+	}
+	if !c.Inside() {
+		t.Error("a callback on another goroutine has removed this one")
+	}
+}

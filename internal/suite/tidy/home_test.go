@@ -18,3 +18,14 @@ func TestHomeFindsTestsThatCanReachTheUsersDirectories(t *testing.T) {
 		"sets/a_test.go:3: only some systems",
 		"sets/a_test.go:5: only some systems")
 }
+
+func TestHomeKnowsEveryFunctionThatReturnsAUsersDirectory(t *testing.T) {
+	for _, function := range []string{"UserHomeDir", "UserConfigDir", "UserCacheDir"} {
+		t.Run(function, func(t *testing.T) {
+			finds(t, Home(treeOf(t, map[string]string{
+				"a/a.go":      "package a\nvar dir, _ = os." + function + "()\n",
+				"a/a_test.go": "package a\n",
+			})), "a: uses the user's directories")
+		})
+	}
+}

@@ -53,3 +53,10 @@ func TestNamesFindsCommandsThatCannotWork(t *testing.T) {
 		"README.md:5: the tests have no flag -lives",
 		"README.md:6: there is no package ./c")
 }
+
+func TestNamesNeedsTheWholeNameOfATargetOrStep(t *testing.T) {
+	finds(t, Names(pageTree(t, "´make lin´ ´make int´ ´.ci/run rac´")),
+		"README.md:1: Makefile has no lin",
+		"README.md:1: Makefile has no int",
+		"README.md:1: .ci/run has no rac")
+}

@@ -25,3 +25,12 @@ func TestWordsFindsUnfinishedWorkAndPathsElsewhere(t *testing.T) {
 		"c.sh:3: \" /wo"+"rk/a\" is outside",
 		"d.txt:1: \""+shared+"\"")
 }
+
+func TestWordsFindsEveryDirectoryOfOneMachine(t *testing.T) {
+	for _, dir := range []string{"home", "root", "work", "tmp"} {
+		t.Run(dir, func(t *testing.T) {
+			tree := treeOf(t, map[string]string{"a.md": "/" + dir + "/a\n"})
+			finds(t, Words(tree), `a.md:1: "/`+dir+`/a" is outside`)
+		})
+	}
+}

@@ -5,10 +5,12 @@ export ZYRE_INTERFACE=lo       # keeps all traffic on this host
 export TMPDIR=${TMPDIR:-/tmp}  # so that tests use a disk; only step test lets them use RAM
 unset DBUS_SESSION_BUS_ADDRESS # keeps the notifications of chats off the desktop
 
-# Step test has no C compiler and no flags. The other steps build in the same way, so that they share its
+# Step test has no C compiler and no compiler flags. The other steps build in the same way, so that they share its
 # compiled packages. The build cache is a separate one, because step test gives it to another user.
 export CI_CACHE=${CI_CACHE:-$(go env GOCACHE)/zyre-ci} # also has tools, and the sources of releases
 export GOCACHE=$CI_CACHE/build CGO_ENABLED=0
+GOFLAGS="$(go env GOFLAGS) -buildvcs=false" # under sudo, Git may refuse to read the repository
+export GOFLAGS
 mkdir -p "$GOCACHE"
 
 scratch=${CI_PARENT_SCRATCH:-$(mktemp -d)} # shared with the steps in the background
@@ -127,12 +129,22 @@ build_zyre() { go build -ldflags=-w -o "$scratch/zyre" ./cmd/zyre; }
 # run_tests ARGUMENT… runs go test without cached results, and without vet, which step test has run.
 run_tests() { go test -vet=off -count=1 "$@"; }
 
-# packages_with PATTERN FILES prints the directories in which one of these files matches, in sorted order.
-packages_with() { git grep -lE --untracked "$1" -- "$2" | sed 's#^#./#; s#/[^/]*$##' | sort -u; }
+# find_packages PATTERN FILES [EXCLUDED] sets the array packages to the directories in which one of these files
+# matches, except for those that match EXCLUDED.
+find_packages() {
+	local found
+	found=$(git grep -lE --untracked "$1" -- "$2" | sed 's#^#./#; s#/[^/]*$##' | sort -u | grep -Ev "${3:-^$}") ||
+		die "no package matches $1"
+	mapfile -t packages <<<"$found"
+}
 
 # copy_tree DIR copies the work tree without .git and ignored files, as Git would check it out on Windows.
+# It does not write to the repository.
 copy_tree() {
-	local -x GIT_INDEX_FILE=$scratch/index
+	local objects
+	objects=$(git rev-parse --path-format=absolute --git-path objects)
+	local -x GIT_INDEX_FILE=$scratch/index GIT_OBJECT_DIRECTORY=$scratch/objects GIT_ALTERNATE_OBJECT_DIRECTORIES=$objects
+	mkdir -p "$GIT_OBJECT_DIRECTORY"
 	git read-tree HEAD
 	git add --all
 	git -c core.autocrlf=true checkout-index --all --prefix="$1/"

@@ -13,13 +13,14 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
 func TestARoomSurvivesACrashAndReachesLatecomers(t *testing.T) {
-	t.Parallel()
+	long.ParallelIfQuick(t)
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		ann := addUser(t, lan, "ann")
 		first := must(ann.room().Say(t.Context(), "first"))
@@ -47,7 +48,7 @@ func TestARoomSurvivesACrashAndReachesLatecomers(t *testing.T) {
 }
 
 func TestHistoryPagesBackThroughKeptMessages(t *testing.T) {
-	t.Parallel()
+	long.ParallelIfQuick(t)
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		keep := Forever
 		ann := addUser(t, lan, "ann", func(_ *zyre.Config, opt *Options) { opt.Keep = keep })
@@ -87,7 +88,7 @@ func TestHistoryPagesBackThroughKeptMessages(t *testing.T) {
 }
 
 func TestAPrivateFileWaitsThroughRestartsOnBothSides(t *testing.T) {
-	t.Parallel()
+	long.ParallelIfQuick(t)
 	path := newFile(t, "plan.txt", "the plan")
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		ann := addUser(t, lan, "ann")
@@ -113,7 +114,7 @@ func TestAPrivateFileWaitsThroughRestartsOnBothSides(t *testing.T) {
 }
 
 func TestPrivateConversationsHaveSeparateHistories(t *testing.T) {
-	t.Parallel()
+	long.ParallelIfQuick(t)
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		ann := addUser(t, lan, "ann", withoutDir)
 		bob := addUser(t, lan, "bob", withoutDir)
@@ -139,7 +140,7 @@ func TestPrivateConversationsHaveSeparateHistories(t *testing.T) {
 }
 
 func TestShutdownDeliversOrReportsPrivateMessages(t *testing.T) {
-	t.Parallel()
+	long.ParallelIfQuick(t)
 	path := newFile(t, "big", strings.Repeat("x", 500_000))
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		bob := addUser(t, lan, "bob")
@@ -169,7 +170,7 @@ func TestShutdownDeliversOrReportsPrivateMessages(t *testing.T) {
 }
 
 func TestEveryKindOfSecurity(t *testing.T) {
-	t.Parallel()
+	long.ParallelIfQuick(t)
 	members := meshtest.NewRoster(t, "", "ann", "bob")
 	certs := map[string]*curve.Cert{"ann": must(curve.Generate()), "bob": must(curve.Generate())}
 	keyring := newFile(t, "keyring", fmt.Sprintf("%s ann\n%s bob\n", certs["ann"].PublicKey(), certs["bob"].PublicKey()))
@@ -212,7 +213,7 @@ func TestEveryKindOfSecurity(t *testing.T) {
 }
 
 func TestAGuestDoesNotHaveTheNameOfItsHost(t *testing.T) {
-	t.Parallel()
+	long.ParallelIfQuick(t)
 	members := meshtest.NewRoster(t, "", "ann", "host")
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		secure := func(cfg *zyre.Config, _ *Options) { cfg.Security = members.Config(cfg.Name).Security }
@@ -236,7 +237,7 @@ func TestAGuestDoesNotHaveTheNameOfItsHost(t *testing.T) {
 }
 
 func TestAChatThatNobodyReadsKeepsReceiving(t *testing.T) {
-	t.Parallel()
+	long.ParallelIfQuick(t)
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		ann := addUser(t, lan, "ann", withoutDir)
 		ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
@@ -256,7 +257,7 @@ func TestAChatThatNobodyReadsKeepsReceiving(t *testing.T) {
 }
 
 func TestACloneStopsAndGetsANewIdentity(t *testing.T) {
-	t.Parallel()
+	long.ParallelIfQuick(t)
 	original := t.TempDir()
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		ann := addUser(t, lan, "ann", func(_ *zyre.Config, opt *Options) { opt.Dir = original })

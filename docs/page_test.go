@@ -8,7 +8,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -93,7 +92,7 @@ func goTool(t *testing.T) string {
 }
 
 // binDir contains the zyre executable that the tests of this package build.
-var binDir = filepath.Join(os.TempDir(), "zyre-docs-"+strconv.Itoa(os.Getpid()))
+var binDir string
 
 // quickLink omits the debug information, which takes half of the time of linking.
 const quickLink = "-ldflags=-s"
@@ -121,7 +120,9 @@ func zyreDir(t *testing.T) string {
 
 func TestMain(m *testing.M) {
 	long.Overlap()
-	code := hosttest.Isolate(m.Run)
-	_ = os.RemoveAll(binDir)
-	os.Exit(code)
+	os.Exit(hosttest.Isolate(func() int {
+		home, _ := os.UserHomeDir() // Isolate has set it, and removes it
+		binDir = filepath.Join(home, "bin")
+		return m.Run()
+	}))
 }

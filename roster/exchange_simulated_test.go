@@ -12,6 +12,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/roster"
 	"github.com/zyremesh/go-zyre/roster/internal/exchange"
@@ -71,7 +72,7 @@ func serialOf(t *testing.T, dir string) uint64 {
 }
 
 func TestAnOfflineDeviceUpdatesFromAnyMember(t *testing.T) {
-	t.Parallel()
+	long.ParallelIfQuick(t)
 	mesh := meshtest.NewRoster(t, "", "gw", "lamp", "lost")
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		owner := addDevice(lan, "owner", mesh.Config("owner"))
@@ -105,7 +106,7 @@ func TestAnOfflineDeviceUpdatesFromAnyMember(t *testing.T) {
 }
 
 func TestANodeRepairsItsDirectory(t *testing.T) {
-	t.Parallel()
+	long.ParallelIfQuick(t)
 	mesh := meshtest.NewRoster(t, "", "gw")
 	file := filepath.Join(mesh.Dir("gw"), "roster")
 	older, err := os.ReadFile(file)
@@ -128,7 +129,7 @@ func TestANodeRepairsItsDirectory(t *testing.T) {
 }
 
 func TestARosterThatCannotBeSavedIsUsed(t *testing.T) {
-	t.Parallel()
+	long.ParallelIfQuick(t)
 	mesh := meshtest.NewRoster(t, "", "gw", "lost")
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		owner := addDevice(lan, "owner", mesh.Config("owner"))
@@ -159,7 +160,7 @@ func TestARosterThatCannotBeSavedIsUsed(t *testing.T) {
 }
 
 func TestTwoRostersWithOneNumber(t *testing.T) {
-	t.Parallel()
+	long.ParallelIfQuick(t)
 	mesh := meshtest.NewRoster(t, "", "gw")
 	backup := t.TempDir()
 	must(t, os.CopyFS(backup, os.DirFS(mesh.Dir("owner"))))
@@ -185,7 +186,7 @@ func TestTwoRostersWithOneNumber(t *testing.T) {
 }
 
 func TestAMemberCannotForgeARoster(t *testing.T) {
-	t.Parallel()
+	long.ParallelIfQuick(t)
 	mesh := meshtest.NewRoster(t, "gw call x", "gw", "s1")
 	genuine, err := rosterfile.Dir(mesh.Dir("s1")).Load()
 	must(t, err)
@@ -210,7 +211,7 @@ func TestAMemberCannotForgeARoster(t *testing.T) {
 }
 
 func TestAConnectedMemberCannotBeReplaced(t *testing.T) {
-	t.Parallel()
+	long.ParallelIfQuick(t)
 	mesh := meshtest.NewRoster(t, "")
 	owner, device := rosterfile.Dir(mesh.Dir("owner")), rosterfile.Dir(mesh.Dir("s1"))
 	cert, err := device.Prepare()
@@ -232,7 +233,7 @@ func TestAConnectedMemberCannotBeReplaced(t *testing.T) {
 }
 
 func TestANodeLosesANameAssignedToAnotherMember(t *testing.T) {
-	t.Parallel()
+	long.ParallelIfQuick(t)
 	mesh := meshtest.NewRoster(t, "", "s1")
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		owner := addDevice(lan, "owner", mesh.Config("owner"))

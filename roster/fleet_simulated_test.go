@@ -34,7 +34,6 @@ func inviteFleet(lan *zyretest.LAN, mesh *meshtest.Roster, host string, cfg zyre
 
 func TestAFleetInvitationResumesUntilItExpires(t *testing.T) {
 	long.Only(t)
-	t.Parallel()
 	mesh := meshtest.NewRoster(t, "")
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		began := time.Now()
@@ -87,7 +86,7 @@ func poseAsInviter(t *testing.T, lan *zyretest.LAN, name string, security *zyre.
 }
 
 func TestAFleetCodeDoesNotLetItsHolderPoseAsTheInviter(t *testing.T) {
-	t.Parallel()
+	long.ParallelIfQuick(t)
 	mesh := meshtest.NewRoster(t, "")
 	other := meshtest.NewRoster(t, "")
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {

@@ -52,7 +52,7 @@ func join(lan *zyretest.LAN, mesh *meshtest.Roster, host, dir, code string, cfg 
 }
 
 func TestOneCodeAdmitsOneDevice(t *testing.T) {
-	t.Parallel()
+	long.ParallelIfQuick(t)
 	mesh := meshtest.NewRoster(t, "", "gw")
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		addDevice(lan, "gw", mesh.Config("gw"))
@@ -84,7 +84,7 @@ func TestOneCodeAdmitsOneDevice(t *testing.T) {
 }
 
 func TestACodeExpiresAfterTenMinutes(t *testing.T) {
-	t.Parallel()
+	long.ParallelIfQuick(t)
 	mesh := meshtest.NewRoster(t, "")
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		began := time.Now()
@@ -97,7 +97,6 @@ func TestACodeExpiresAfterTenMinutes(t *testing.T) {
 
 func TestJoinWithoutBeaconsOnASlowLink(t *testing.T) {
 	long.Only(t)
-	t.Parallel()
 	mesh := meshtest.NewRoster(t, "")
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		in := invite(lan, mesh, "owner", zyre.Config{BeaconPort: -1, Listen: "5000"})
@@ -117,7 +116,6 @@ func TestJoinWithoutBeaconsOnASlowLink(t *testing.T) {
 
 func TestADeviceThatCannotSaveJoinsLater(t *testing.T) {
 	long.Only(t)
-	t.Parallel()
 	for _, sameCode := range []bool{true, false} {
 		mesh := meshtest.NewRoster(t, "")
 		obstacle := filepath.Join(mesh.Dir("s1"), "unconfirmed", "file") // keeps Join from clearing the directory
@@ -148,7 +146,6 @@ func TestADeviceThatCannotSaveJoinsLater(t *testing.T) {
 
 func TestTheOwnerDialsTheDevice(t *testing.T) {
 	long.Only(t)
-	t.Parallel()
 	for _, listed := range []bool{false, true} {
 		mesh := meshtest.NewRoster(t, "")
 		cert, err := rosterfile.Dir(mesh.Dir("s1")).Prepare()

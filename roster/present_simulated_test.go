@@ -42,7 +42,7 @@ func (d *device) inbox() string {
 }
 
 func TestAPreparedDeviceJoinsByItself(t *testing.T) {
-	t.Parallel()
+	long.ParallelIfQuick(t)
 	for name, configure := range map[string]func(cfg *zyre.Config, gw *device){
 		"beacons": func(*zyre.Config, *device) {},
 		"leaf":    func(cfg *zyre.Config, _ *device) { cfg.Leaf = true },
@@ -90,7 +90,6 @@ func TestAPreparedDeviceJoinsByItself(t *testing.T) {
 
 func TestManyPreparedDevicesJoinTogether(t *testing.T) {
 	long.Only(t)
-	t.Parallel()
 	const count = 12
 	mesh := meshtest.NewRoster(t, "", "gw")
 	for i := range count {
@@ -111,7 +110,7 @@ func TestManyPreparedDevicesJoinTogether(t *testing.T) {
 }
 
 func TestALargeRosterIsPresentedOnASlowLink(t *testing.T) {
-	t.Parallel()
+	long.ParallelIfQuick(t)
 	mesh := meshtest.NewRoster(t, "", "gw")
 	must(t, roster.SetRules(mesh.Dir("owner"), strings.Repeat("# "+strings.Repeat("x", 90)+"\n", 1000)))
 	prepare(t, mesh, "new")
@@ -176,7 +175,7 @@ func addStranger(lan *zyretest.LAN, name string, gw *device, cert *curve.Cert, t
 }
 
 func TestPresentedRostersAreRefused(t *testing.T) {
-	t.Parallel()
+	long.ParallelIfQuick(t)
 	mesh := meshtest.NewRoster(t, "", "gw", "lost")
 	certOf := func(m *meshtest.Roster, name string) *curve.Cert { return m.Config(name).Security.Cert }
 	backup := func() string {
@@ -241,7 +240,7 @@ func TestPresentedRostersAreRefused(t *testing.T) {
 }
 
 func TestStrangersAreLimitedInRate(t *testing.T) {
-	t.Parallel()
+	long.ParallelIfQuick(t)
 	mesh := meshtest.NewRoster(t, "", "gw")
 	valid := prepare(t, mesh, "new")
 	cert := mesh.Config("new").Security.Cert
@@ -272,7 +271,7 @@ func TestStrangersAreLimitedInRate(t *testing.T) {
 }
 
 func TestStrangersAreLimitedInNumberAndTakeNoSlots(t *testing.T) {
-	t.Parallel()
+	long.ParallelIfQuick(t)
 	mesh := meshtest.NewRoster(t, "", "gw", "lamp")
 	prepare(t, mesh, "new")
 	cert := mesh.Config("new").Security.Cert
@@ -316,7 +315,7 @@ func TestStrangersAreLimitedInNumberAndTakeNoSlots(t *testing.T) {
 }
 
 func TestARosterIsPresentedOnlyToMembersAndWithBackoff(t *testing.T) {
-	t.Parallel()
+	long.ParallelIfQuick(t)
 	mesh := meshtest.NewRoster(t, "", "gw", "lost")
 	must(t, roster.Remove(mesh.Dir("owner"), "lost"))
 	prepare(t, mesh, "new")

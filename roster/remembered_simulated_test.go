@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/roster"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -41,7 +42,7 @@ func wantRemembered(t *testing.T, dir string, count int) {
 }
 
 func TestPeersAreNeededOnce(t *testing.T) {
-	t.Parallel()
+	long.ParallelIfQuick(t)
 	mesh := meshtest.NewRoster(t, "", "gw", "laptop")
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		gw := addDevice(lan, "gw", withoutBeacons(mesh, "gw", "41000"))
@@ -70,7 +71,7 @@ func TestPeersAreNeededOnce(t *testing.T) {
 }
 
 func TestRemovedMembersAreForgotten(t *testing.T) {
-	t.Parallel()
+	long.ParallelIfQuick(t)
 	mesh := meshtest.NewRoster(t, "", "gw")
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		gw := addDevice(lan, "gw", withoutBeacons(mesh, "gw", "41000"))
@@ -84,7 +85,7 @@ func TestRemovedMembersAreForgotten(t *testing.T) {
 }
 
 func TestABrokenAddressFileDoesNotStopTheNode(t *testing.T) {
-	t.Parallel()
+	long.ParallelIfQuick(t)
 	mesh := meshtest.NewRoster(t, "", "gw", "laptop")
 	file := filepath.Join(mesh.Dir("laptop"), ".addresses")
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {

@@ -86,7 +86,7 @@ func TestStartKeepsTheApplicationsAuthorize(t *testing.T) {
 }
 
 func TestInvitationErrors(t *testing.T) {
-	t.Parallel()
+	long.ParallelIfQuick(t)
 	mesh := meshtest.NewRoster(t, "")
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		malformed := zyre.Config{Peers: []string{"no endpoint"}}
@@ -116,7 +116,7 @@ func TestInvitationErrors(t *testing.T) {
 }
 
 func TestALoneNodeWaitsTwoSecondsForANewerRoster(t *testing.T) {
-	t.Parallel()
+	long.ParallelIfQuick(t)
 	for want, mesh := range map[time.Duration]*meshtest.Roster{0: meshtest.NewRoster(t, ""), 2 * time.Second: meshtest.NewRoster(t, "", "gw")} {
 		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 			start := time.Now()
@@ -130,7 +130,7 @@ func TestALoneNodeWaitsTwoSecondsForANewerRoster(t *testing.T) {
 
 // A device that was killed before it confirmed its invitation does so by joining the mesh.
 func TestEnteringTheMeshConfirmsAnInvitation(t *testing.T) {
-	t.Parallel()
+	long.ParallelIfQuick(t)
 	mesh := meshtest.NewRoster(t, "")
 	obstacle := filepath.Join(mesh.Dir("s1"), "unconfirmed", "file") // makes Join fail before it confirms
 	must(t, os.MkdirAll(obstacle, 0o700))
@@ -150,7 +150,6 @@ func TestEnteringTheMeshConfirmsAnInvitation(t *testing.T) {
 
 func TestAnotherMemberDoesNotConfirmAnInvitation(t *testing.T) {
 	long.Only(t)
-	t.Parallel()
 	mesh := meshtest.NewRoster(t, "", "gw")
 	obstacle := filepath.Join(mesh.Dir("s1"), "unconfirmed", "file") // makes Join fail before it confirms
 	must(t, os.MkdirAll(obstacle, 0o700))

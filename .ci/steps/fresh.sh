@@ -8,6 +8,9 @@ base_tools=(
 	sleep sort stat stty sync tail tar tee test timeout touch tr true truncate uname uniq wc xargs yes
 )
 
+# sample_tests matches the names of the tests that open what a release has stored.
+sample_tests='Stored|Version[0-9]|Release|Sample|FirstWindowFile|OldFile'
+
 # test: runs the first commands of the README as printed: the demo, go install and go test.
 step_test() { on_fresh_machine "$PWD"; }
 
@@ -18,13 +21,18 @@ step_elsewhere() { on_fresh_machine "/My Projects/go zyre"; }
 # unprivileged user, with only loopback, an empty home, empty temporary directories, and an unusual time
 # zone. Of the host, they see only the system's files, Go and its caches.
 on_fresh_machine() {
-	need_linux && need bwrap bubblewrap || return 0
-	local box commands tool goroot modules as_user=()
+	if ! { need_linux && need bwrap bubblewrap; }; then
+		go test -count=1 ./... # on this machine as it is
+		return
+	fi
+	local box commands tool goroot modules as_user=() code=0
 	box=$(mktemp -d "$scratch/fresh.XXXXXX")
 	goroot=$(go env GOROOT)
 	modules=$(go env GOMODCACHE)
 	commands=$(sed -n '/^```sh$/,/^```$/p' README.md | sed '1d; /^```$/,$d')
 	[[ $commands == *"go run "*"go test ./..."* ]] || die "the first commands of README.md lack the demo or the tests"
+	# A quick run opens only some of the samples, and each may depend on the machine that wrote it.
+	commands+=$'\n'"ZYRE_TEST_LONG=1 go test -vet=off -run '$sample_tests' ./cmd/zyre ./lease ./shared"
 
 	go mod download
 	go clean -testcache
@@ -40,7 +48,8 @@ on_fresh_machine() {
 	fi
 
 	local machine=(
-		--unshare-net --unshare-pid --unshare-ipc --die-with-parent --proc /proc --dev /dev --perms 1777 --tmpfs /dev/shm
+		--unshare-net --unshare-pid --unshare-ipc --new-session --die-with-parent
+		--proc /proc --dev /dev --perms 1777 --tmpfs /dev/shm
 		--bind "$box/temporary" /tmp --bind "$box/home" /user --ro-bind "$box/tools" /tools
 	)
 	share_system
@@ -50,8 +59,9 @@ on_fresh_machine() {
 	share --bind "$GOCACHE" /build-cache
 	share --bind "$box/tree" "$1"
 	env -i HOME=/user PATH="$goroot/bin:/tools" TZ=Pacific/Chatham GOCACHE=/build-cache GOMODCACHE="$modules" \
-		"$(type -P bwrap)" "${machine[@]}" --chdir "$1" "${as_user[@]}" /bin/sh -exc "$commands" </dev/null
-
+		"$(type -P bwrap)" "${machine[@]}" --chdir "$1" "${as_user[@]}" /bin/sh -exc "$commands" </dev/null || code=$?
+	chown -R "$(id -u):$(id -g)" "$GOCACHE"
+	((code == 0)) || die "the commands of README.md fail on a fresh machine"
 	check_leftovers "$box"
 	rm -rf "$box"
 }
@@ -83,9 +93,6 @@ step_later() {
 	sed 's/^\tsec += unixToInternal - minWall$/& + 5*366*secondsPerDay/' "$source" >"$scratch/time.txt"
 	! cmp -s "$source" "$scratch/time.txt" || die "time.Now has changed in this version of Go: adapt step later"
 	echo "{\"Replace\": {\"$source\": \"$scratch/time.txt\"}}" >"$scratch/later.json"
-	mapfile -t packages < <(packages_with '^func Test.*('"$sample_tests"')' '*_test.go')
-	run_tests "$no_dwarf" -overlay "$scratch/later.json" -run "$sample_tests" "${packages[@]}"
+	find_packages "^func Test.*($sample_tests)" '*_test.go'
+	ZYRE_TEST_LONG=1 run_tests "$no_dwarf" -overlay "$scratch/later.json" -run "$sample_tests" "${packages[@]}"
 }
-
-# sample_tests matches the names of the tests that open what a release has stored.
-sample_tests='Stored|Version[0-9]|Release|Sample|FirstWindowFile|OldFile'

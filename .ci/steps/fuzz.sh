@@ -8,8 +8,8 @@ fuzz_seconds=3 # for each fuzzer
 # fuzz: runs each fuzzer for a few seconds. As a shortcut, it runs only those of fuzz_sample, for one second.
 # If FUZZ_SECONDS is set, the fuzzers share three quarters of that time, and the mutating proxy gets the rest.
 step_fuzz() {
-	local packages package name fuzzers=() each=$fuzz_seconds
-	mapfile -t packages < <(packages_with '^func Fuzz' '*_test.go')
+	local packages package names name fuzzers=() each=$fuzz_seconds
+	find_packages '^func Fuzz' '*_test.go'
 	if takes_shortcuts; then
 		packages=("${fuzz_sample[@]}")
 		each=1
@@ -17,7 +17,8 @@ step_fuzz() {
 	for package in "${packages[@]}"; do
 		# One instrumented program serves all fuzzers of a package. With go test, each would link it again.
 		GOGC=$tool_gogc go test -vet=off "$no_dwarf" -ldflags=-w -fuzz . -c -o "$scratch/fuzz/$package.test" "$package"
-		for name in $(cd "$package" && "$scratch/fuzz/$package.test" -test.list '^Fuzz'); do
+		names=$(cd "$package" && "$scratch/fuzz/$package.test" -test.list '^Fuzz')
+		for name in $names; do
 			[[ $name != Fuzz* ]] || fuzzers+=("$package $name")
 		done
 	done

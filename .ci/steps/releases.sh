@@ -31,15 +31,12 @@ step_api() {
 
 # releases: the program of every release works in one mesh with the current one, on loopback. With root,
 # hosts in namespaces follow the roster guide and the farm guide, and one runs the second release. As a
-# shortcut, the step builds only the first two releases and the newest.
+# shortcut, each test runs with only the oldest and the newest release that have its feature.
 step_releases() {
-	if takes_shortcuts; then
-		build_releases "${released[@]:0:2}" "${released[-1]}"
-		test_releases -parallel 4 -oldest-and-newest
-	else
-		build_releases "${released[@]}"
-		test_releases -parallel 4
-	fi
+	local flags=(-parallel 4)
+	! takes_shortcuts || flags+=(-oldest-and-newest)
+	build_releases "${released[@]}"
+	test_releases "${flags[@]}"
 }
 
 # farm: all quick tests get the same verdicts on three workers, of which one is killed, as on one host. Runs
@@ -68,7 +65,7 @@ build_releases() {
 	for commit; do
 		extract_release "$commit" || continue
 		program=$scratch/releases/${commit:0:7}
-		go build -C "$CI_CACHE/$commit" -buildvcs=false -ldflags=-w -o "$program" ./cmd/zyre
+		go build -C "$CI_CACHE/$commit" -ldflags=-w -o "$program" ./cmd/zyre
 		if [[ -d $CI_CACHE/$commit/internal/transport/stream ]]; then
 			go build -C "$CI_CACHE/$commit" -ldflags=-w -o "$program-peer" "$PWD/cmd/internal/suite/releases/testdata/peer/main.go"
 		fi

@@ -6,6 +6,9 @@
 # without the detector. Soak tests are several times slower with it, so step race runs only two of them.
 without_race='/(engine|internal/(box|calls|exchange|machine|member)|node|content/swarm|docs|internal/suite/tidy|tester|tester/mutants|internal/suite/soak)$'
 
+# outside_module matches the directories with Go files that are not packages of a plain build of this module.
+outside_module='/testdata/|^./interop$|^./interop/grpc|/natsbench'
+
 # concurrency matches the code of a package that uses goroutines, or unsafe pointers, which the detector
 # also checks. A package that starts goroutines through another one must check for leaks, so it matches too.
 concurrency='goleak|(cli|host)test\.Main|zyretest"|"(sync|sync/atomic|net/http|os/exec|testing/synctest|unsafe)"|^[[:space:]]*go |\.Go\(|\.Parallel\(|AfterFunc'
@@ -32,7 +35,7 @@ step_long() {
 	need_test_tools
 	local -x ZYRE_TEST_LONG=1
 	local packages
-	mapfile -t packages < <(packages_with 'long\.(Only|Pick|Wanted)|ZYRE_TEST_LONG|exec\.LookPath|os\.Gete?uid' '*_test.go' | grep -v '^./interop')
+	find_packages 'long\.(Only|Pick|Wanted)|ZYRE_TEST_LONG|exec\.LookPath|os\.Gete?uid' '*_test.go' "$outside_module"
 	run_tests -timeout 30m "${packages[@]}"
 	run_tests -run 'TestLimitOf(Entries|Bytes)$|TestAMillionLanes$' ./shared ./letters -limits
 }
@@ -45,10 +48,12 @@ step_race() {
 	local -x CGO_ENABLED=1 ZYRE_TEST_LONG=1
 	local -x GORACE="atexit_sleep_ms=50 ${GORACE:-}" # by default, every program sleeps for a second when it exits
 	local packages skipped="^TestADayInTheOffice\$|$session_limits"
-	mapfile -t packages < <(go list ./... | sed "s#^$(go list -m)#.#" | grep -Ev "$without_race" | sort)
+	local excluded="$without_race|$outside_module"
 	if takes_shortcuts; then
-		mapfile -t packages < <(comm -12 <(printf '%s\n' "${packages[@]}") <(packages_with "$concurrency" '*.go'))
+		find_packages "$concurrency" '*.go' "$excluded"
 		ZYRE_TEST_LONG=0
+	else
+		find_packages '^package ' '*.go' "$excluded"
 	fi
 	GOGC=$tool_gogc go list -export -test "${race_flags[@]}" "${packages[@]}" >/dev/null # compiles them
 	run_tests "${race_flags[@]}" -timeout 20m -skip "$skipped" "${packages[@]}"

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
@@ -47,7 +48,7 @@ func TestAFullQueueBlocksOnlyItsRecipient(t *testing.T) {
 }
 
 func TestCancelQueue(t *testing.T) {
-	t.Parallel()
+	long.ParallelIfQuick(t)
 	for _, stateless := range []bool{false, true} {
 		t.Run(fmt.Sprint("stateless=", stateless), func(t *testing.T) {
 			simulate(t, func(t *testing.T, lan *zyretest.LAN) {

@@ -29,7 +29,7 @@ func cloneSecurity() *zyre.Security {
 }
 
 func TestTheLaterCloneGetsANewIdentity(t *testing.T) {
-	t.Parallel()
+	long.ParallelIfQuick(t)
 	for name, tt := range map[string]struct {
 		setUp         func(*desk)
 		needsATeacher bool

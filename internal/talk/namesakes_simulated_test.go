@@ -5,11 +5,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
 func TestANameRefersToThePersonWhoseNodeIsAlive(t *testing.T) {
-	t.Parallel()
+	long.ParallelIfQuick(t)
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		ann := addDesk(t, lan, "ann")
 		first := addDesk(t, lan, "bob")

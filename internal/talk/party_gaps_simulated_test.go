@@ -4,11 +4,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
 func TestAReplyShowsThatAMessageIsMissing(t *testing.T) {
-	t.Parallel()
+	long.ParallelIfQuick(t)
 	for _, ending := range []string{"arrives", "deleted", "deleted before the reply"} {
 		t.Run(ending, func(t *testing.T) {
 			simulate(t, func(t *testing.T, lan *zyretest.LAN) {

@@ -9,13 +9,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
 // About one secret in 85 gives a first key that package curve rejects.
 func TestEverySecretGivesAStableKey(t *testing.T) {
-	t.Parallel()
+	long.ParallelIfQuick(t)
 	for i := range 256 {
 		var keys [2]string
 		for run := range keys {

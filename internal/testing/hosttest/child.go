@@ -24,6 +24,9 @@ func RanInChild(t *testing.T) bool {
 	if os.Getenv(childVariable) == t.Name() {
 		return false
 	}
+	if IsChild() {
+		t.Fatal("a test and its subtest both call RanInChild")
+	}
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)

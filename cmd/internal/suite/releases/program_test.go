@@ -30,7 +30,9 @@ const peerSuffix = "-peer"
 // current is the path of the program that is built from this tree.
 var current string
 
-func TestMain(m *testing.M) {
+func TestMain(m *testing.M) { os.Exit(buildAndRun(m)) }
+
+func buildAndRun(m *testing.M) int {
 	flag.Parse()
 	if *programs != "" {
 		dir, err := os.MkdirTemp("", "zyre")
@@ -42,7 +44,7 @@ func TestMain(m *testing.M) {
 		build(current, "../../../../cmd/zyre")
 		build(current+peerSuffix, "./testdata/peer")
 	}
-	hosttest.Isolate(m.Run)
+	return hosttest.Isolate(m.Run)
 }
 
 func build(program, source string) {

@@ -10,6 +10,8 @@ released=( # the commits of all releases, oldest first
 	866fb6c23785d3cdf946a113f6d0b1dcc3957c6d
 	7eb1d0ef848bef239d37d4b235096d23a4ae9f88
 )
+# released_sample has the oldest release, the last without rosters, the first with topics, and the newest.
+released_sample=("${released[0]}" "${released[1]}" "${released[3]}" "${released[-1]}")
 
 # api: every exported name of every release still compiles in a user's program. As a shortcut, it compares
 # with only the newest release, which has passed this check with all others. Tests do the same for commands,
@@ -31,12 +33,15 @@ step_api() {
 
 # releases: the program of every release works in one mesh with the current one, on loopback. With root,
 # hosts in namespaces follow the roster guide and the farm guide, and one runs the second release. As a
-# shortcut, each test runs with only the oldest and the newest release that have its feature.
+# shortcut, each test runs with only the oldest and the newest of released_sample that have its feature.
 step_releases() {
-	local flags=(-parallel 4)
-	! takes_shortcuts || flags+=(-oldest-and-newest)
-	build_releases "${released[@]}"
-	test_releases "${flags[@]}"
+	if takes_shortcuts; then
+		build_releases "${released_sample[@]}"
+		test_releases -parallel 4 -oldest-and-newest
+	else
+		build_releases "${released[@]}"
+		test_releases -parallel 4
+	fi
 }
 
 # farm: all quick tests get the same verdicts on three workers, of which one is killed, as on one host. Runs

@@ -58,7 +58,9 @@ join_background() {
 	wait "$background_pid" || code=$?
 	background_pid=
 	cat "$scratch/background.log"
-	((code == 0)) || die "a step in the background has failed"
+	((code != 0)) || return 0
+	current_step="in the background"
+	exit "$code"
 }
 
 finish() {

@@ -19,6 +19,26 @@ func must[T any](value T, err error) T {
 	return value
 }
 
+// pair is a subnet with the hosts a and b. b listens on port 1.
+type pair struct {
+	t        *testing.T
+	net      *Net
+	a, b     *Process
+	listener net.Listener
+}
+
+func newPair(t *testing.T) *pair {
+	p := &pair{t: t, net: New(1)}
+	p.a = p.net.Add("a").Boot()
+	p.b = p.net.Add("b").Boot()
+	p.listener = must(p.b.Listen("tcp", ":1"))
+	return p
+}
+
+func (p *pair) connect() (dialed, accepted net.Conn) {
+	return must(p.a.Dial(p.t.Context(), "tcp", "b:1")), must(p.listener.Accept())
+}
+
 func TestAnOutageDropsDatagramsInFlight(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := New(1)
@@ -64,6 +84,50 @@ func TestHowThePeerSeesAClose(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestHowThePeerSeesAnExit(t *testing.T) {
+	for unread, want := range map[string]error{"": io.EOF, "x": syscall.ECONNRESET} {
+		synctest.Test(t, func(t *testing.T) {
+			p := newPair(t)
+			dialed, accepted := p.connect()
+			defer accepted.Close()
+			must(accepted.Write([]byte(unread)))
+			time.Sleep(time.Second)
+			dialed.(*conn).process.Exit(func() {})
+			if _, err := accepted.Read(make([]byte, 1)); !errors.Is(err, want) {
+				t.Errorf("with %q unread: got %v, want %v", unread, err, want)
+			}
+		})
+	}
+}
+
+func TestResetOneBreaksBothEndsOfOneConnection(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := newPair(t)
+		var ends [3][2]net.Conn
+		for i := range ends {
+			ends[i][0], ends[i][1] = p.connect()
+		}
+		for want := 1; want <= len(ends); want++ {
+			if !p.net.ResetOne(p.a.host, p.b.host) {
+				t.Fatalf("reset %d finds no connection", want)
+			}
+			time.Sleep(time.Second)
+			broken := 0
+			for _, e := range ends {
+				if e[0].(*conn).HasFailed() && e[1].(*conn).HasFailed() {
+					broken++
+				}
+			}
+			if broken != want {
+				t.Errorf("%d connections are broken, want %d", broken, want)
+			}
+		}
+		if p.net.ResetOne(p.a.host, p.b.host) {
+			t.Error("a connection is reset twice")
+		}
+	})
 }
 
 func TestARenumberedHostAnswersOnlyAtItsNewAddress(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 
 // Renumber gives the host of p an address that no host has had, as a new DHCP lease does. Listeners and
 // datagram sockets continue at the new address, and the host's name resolves to it. Established
-// connections and pending dials lose all their packets, without an error.
+// IPv4 connections and pending dials lose all their packets, without an error.
 func (p *Process) Renumber() {
 	h := p.host
 	h.net.mu.Lock()
@@ -25,6 +25,9 @@ func (p *Process) Renumber() {
 // addrIn returns the IP address to which a dial of address, which resolves to h, sends its packets.
 func (h *Host) addrIn(address string) netip.Addr {
 	literal, _ := netip.ParseAddrPort(address) // zero for a name
+	if h.isLinkLocal(literal.Addr()) {
+		return h.linkLocal
+	}
 	if slices.Contains(h.formerAddrs, literal.Addr()) {
 		return literal.Addr()
 	}

@@ -1,0 +1,46 @@
+package memnet
+
+import (
+	"bytes"
+	"fmt"
+	"time"
+)
+
+// Trace makes the subnet report what happens to its connections, one line for each call of f. f runs with
+// the mutex held, so it must not use the subnet.
+func (n *Net) Trace(f func(line string)) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.trace = f
+}
+
+// note traces an event at this end of a connection. late is the delay that a Loss adds to it.
+func (c *conn) note(late time.Duration, what string, data []byte) {
+	if c.net.trace == nil {
+		return
+	}
+	arrow := "->"
+	if c.accepted {
+		arrow = "<-"
+	}
+	line := fmt.Sprintf("%s %v %s %v: %s", c.host.name, c.addr, arrow, c.peer.addr, what)
+	if len(data) > 0 {
+		line += fmt.Sprintf(" %d bytes %s", len(data), readable(data))
+	}
+	if late > 0 {
+		line += fmt.Sprintf(" (%v late)", late)
+	}
+	c.net.trace(line)
+}
+
+// readable returns the runs of text at the start of data, such as the headers of an unencrypted HELLO.
+func readable(data []byte) []byte {
+	const shown, shortestRun = 1000, 4
+	var runs [][]byte
+	for run := range bytes.FieldsFuncSeq(data[:min(len(data), shown)], func(r rune) bool { return r < ' ' || r > '~' }) {
+		if len(run) >= shortestRun {
+			runs = append(runs, run)
+		}
+	}
+	return bytes.Join(runs, []byte(" "))
+}

@@ -1,0 +1,28 @@
+package memnet
+
+import (
+	"slices"
+	"syscall"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+func TestTraceReportsTheLifeOfAConnection(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := newPair(t)
+		var got []string
+		p.net.Trace(func(line string) { got = append(got, line) })
+		dialed, accepted := p.connect()
+		must(dialed.Write([]byte("\x00HELLO\x01")))
+		dialed.Close()
+		time.Sleep(time.Second)
+		accepted.Close()
+		p.net.Trace(nil)
+		const a, b = "a 10.0.0.1:49153 -> 10.0.0.2:1: ", "b 10.0.0.2:1 <- 10.0.0.1:49153: "
+		want := []string{a + "connects", a + "sends 7 bytes HELLO", a + "sends FIN", b + syscall.ECONNRESET.Error(), b + "sends a reset"}
+		if !slices.Equal(got, want) {
+			t.Errorf("got\n%q\nwant\n%q", got, want)
+		}
+	})
+}

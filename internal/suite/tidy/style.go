@@ -35,10 +35,6 @@ func styleAdvice(n ast.Node) string {
 		if assignsField(n.Init) {
 			return "assign the field before the if statement"
 		}
-	case *ast.BinaryExpr:
-		if mixesOperators(n) {
-			return "the expression mixes && with ||: name the inner condition"
-		}
 	case *ast.Field:
 		if strings.HasPrefix(n.Comment.Text(), "of ") {
 			return `the field's comment begins with "of": state what the field means`
@@ -59,24 +55,4 @@ func assignsField(s ast.Stmt) bool {
 	}
 	_, isField := a.Lhs[0].(*ast.SelectorExpr)
 	return isField
-}
-
-// mixesOperators reports whether e is && or ||, and has an operand that is the other one.
-func mixesOperators(e *ast.BinaryExpr) bool {
-	other, isLogical := map[token.Token]token.Token{token.LAND: token.LOR, token.LOR: token.LAND}[e.Op]
-	if !isLogical {
-		return false
-	}
-	return operator(e.X) == other || operator(e.Y) == other
-}
-
-// operator returns the binary operator of e, ignoring parentheses and negations.
-func operator(e ast.Expr) token.Token {
-	switch e := ast.Unparen(e).(type) {
-	case *ast.UnaryExpr:
-		return operator(e.X)
-	case *ast.BinaryExpr:
-		return e.Op
-	}
-	return token.ILLEGAL
 }

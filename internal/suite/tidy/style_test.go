@@ -16,9 +16,7 @@ func f() {
 	c, d := 1, 2
 	if t.size = 1; a {}
 	if err = g(); err != nil {}
-	_ = a || b && c
-	_ = !(a || b) && c
-	_ = a && b && any(c || d)
+	_ = a && (b || c)
 }
 `
 	tree := treeOf(t, map[string]string{"p/p.go": source, "p/p_test.go": source, "p/testdata/p.go": source})
@@ -26,7 +24,5 @@ func f() {
 		"p/p.go:3: the field's comment begins",
 		"p/p.go:7: use one assignment",
 		"p/p.go:9: use one assignment",
-		"p/p.go:12: assign the field",
-		"p/p.go:14: the expression mixes",
-		"p/p.go:15: the expression mixes")
+		"p/p.go:12: assign the field")
 }

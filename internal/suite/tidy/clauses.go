@@ -3,6 +3,7 @@ package tidy
 import (
 	"go/ast"
 	"io/fs"
+	"iter"
 	"path"
 	"regexp"
 	"strings"
@@ -16,11 +17,15 @@ const (
 	filemqPage = "docs/protocols/filemq.md"
 	// interopPage maps the behavior of other implementations to ours, and to the test that verifies it.
 	interopPage = "docs/reference/interop.md"
-	// securityPage lists the tests for each defense.
-	securityPage = "SECURITY.md"
+	// threatPage lists attacks and their defenses. The tests for its rows are in indexPage.
+	threatPage = "docs/reference/threat-model.md"
+	// indexPage repeats the first cell of each of those rows, followed by its tests.
+	indexPage = "docs/reference/test-index.md"
 	// guaranteesPage lists the tests for each delivery promise.
 	guaranteesPage = "docs/reference/guarantees.md"
 )
+
+var clausePages = []string{clausePage, filemqPage, interopPage, threatPage, indexPage, guaranteesPage}
 
 var (
 	testName   = regexp.MustCompile(`^(Test|Fuzz|Example|Benchmark)[A-Z0-9_]\w*`)
@@ -32,7 +37,8 @@ var (
 
 // Clauses checks the tables of these pages. It reports rows that refer to something that does not
 // exist, rows without a test, and, on the two protocol pages, rows without a function. A row that
-// says "not kept" or "not implemented" needs neither. It recognizes these names in backquotes:
+// says "not kept" or "not implemented" needs neither. A row of threatPage needs a row in indexPage instead
+// of a test. Clauses recognizes these names in backquotes:
 //
 //	zre.Parse  node.Engine.Step  node.(*Engine).hello   a declaration, by package
 //	TestSequenceWraps  FuzzDecode                       a test, in any package
@@ -41,27 +47,57 @@ var (
 // found reports whether all pages exist.
 func Clauses(t *Tree) (findings []Finding, found bool) {
 	known := t.declared()
-	for _, page := range []string{clausePage, filemqPage, interopPage, securityPage, guaranteesPage} {
+	bodies := map[string]string{}
+	for _, page := range clausePages {
 		body, err := fs.ReadFile(t.files, page)
 		if err != nil {
 			return nil, false
 		}
+		bodies[page] = string(body)
 		findings = append(findings, known.page(t, page, string(body))...)
 	}
-	return findings, true
+	return append(findings, unindexed(threatPage, bodies[threatPage], bodies[indexPage])...), true
+}
+
+// unindexed reports the rows of a page whose first cell begins no row of the index.
+func unindexed(page, body, index string) (findings []Finding) {
+	isIndexed := map[string]bool{}
+	for _, line := range tableRows(index) {
+		isIndexed[firstCell(line)] = true
+	}
+	for n, line := range tableRows(body) {
+		if !isIndexed[firstCell(line)] {
+			findings = append(findings, Finding{page, n, "no row of " + indexPage + " begins like this one: add one with its tests"})
+		}
+	}
+	return findings
+}
+
+func firstCell(row string) string {
+	cell, _, _ := strings.Cut(strings.TrimPrefix(row, "|"), "|")
+	return strings.TrimSpace(cell)
+}
+
+// tableRows calls yield with the number and text of each row of a page's tables, except their headings.
+func tableRows(body string) iter.Seq2[int, string] {
+	return func(yield func(int, string) bool) {
+		row := 0 // of the table; 1 is its heading
+		for n, line := range prose(body) {
+			if !strings.HasPrefix(line, "|") {
+				row = 0
+				continue
+			}
+			row++
+			if row > 1 && !tableBreak.MatchString(line) && !yield(n, line) {
+				return
+			}
+		}
+	}
 }
 
 // page reads the tables of one page.
 func (d declarations) page(t *Tree, page, body string) (findings []Finding) {
-	row := 0 // of the table; 1 is its heading
-	for n, line := range prose(body) {
-		if !strings.HasPrefix(line, "|") {
-			row = 0
-			continue
-		}
-		if row++; row == 1 || tableBreak.MatchString(line) {
-			continue
-		}
+	for n, line := range tableRows(body) {
 		code, test, missing := d.row(t, line)
 		for _, name := range missing {
 			findings = append(findings, Finding{page, n, "cannot find " + name})
@@ -73,7 +109,7 @@ func (d declarations) page(t *Tree, page, body string) (findings []Finding) {
 		if needsFunction && !code {
 			findings = append(findings, Finding{page, n, "the row does not name a function"})
 		}
-		if !test {
+		if !test && page != threatPage {
 			findings = append(findings, Finding{page, n, "the row does not name a test"})
 		}
 	}

@@ -31,7 +31,8 @@ func TestClausesFindsBrokenReferences(t *testing.T) {
 			"| crash | go on | `TestMeets` |\n" +
 			"| lie | believe | `TestGone` |\n" +
 			"| sleep | wait | |\n",
-		securityPage:   "| attack | test |\n|---|---|\n| flood | `TestMeets` |\n| lie | |\n",
+		threatPage:     "| attack | defense |\n|---|---|\n| flood | `node.burst` |\n| lie | `node.Old` |\n| replay | a counter |\n",
+		indexPage:      "| attack | test |\n|---|---|\n| flood | `TestMeets` |\n| lie | |\n",
 		guaranteesPage: "| failure | test |\n|---|---|\n| reset | `TestMeets` |\n| outage | `Event.Lost` |\n",
 	})
 	findings, found := Clauses(tree)
@@ -47,12 +48,14 @@ func TestClausesFindsBrokenReferences(t *testing.T) {
 		filemqPage+":3: the row does not name a function",
 		interopPage+":4: cannot find TestGone",
 		interopPage+":5: the row does not name a test",
-		securityPage+":4: the row does not name a test",
-		guaranteesPage+":4: the row does not name a test")
+		threatPage+":4: cannot find node.Old",
+		indexPage+":4: the row does not name a test",
+		guaranteesPage+":4: the row does not name a test",
+		threatPage+":5: no row of "+indexPage)
 }
 
 func TestClausesNeedsAllPages(t *testing.T) {
-	for _, there := range []string{"README.md", clausePage, filemqPage, interopPage, securityPage, guaranteesPage} {
+	for _, there := range append([]string{"README.md"}, clausePages...) {
 		if _, found := Clauses(treeOf(t, map[string]string{there: ""})); found {
 			t.Errorf("with %s alone: read a page that is not there", there)
 		}

@@ -40,7 +40,7 @@ func TestRepository(t *testing.T) {
 	t.Run("clauses", func(t *testing.T) {
 		findings, found := Clauses(tree)
 		if !found {
-			t.Fatalf("one of %s, %s, %s, %s and %s is missing", clausePage, filemqPage, interopPage, securityPage, guaranteesPage)
+			t.Fatalf("one of the pages %q is missing", clausePages)
 		}
 		report(t, findings)
 	})

@@ -11,7 +11,8 @@
 //   - A supervisor is the parent of each program, workload and check. It adopts their daemons, and
 //     reports every exit to the lab.
 //
-// docs/guide/tester-app.md describes faults, plans and results. The rest is detail for maintainers.
+// docs/guide/tester-app.md and docs/reference/tester-app.md describe faults, plans and results. The rest
+// is detail for maintainers.
 //
 // # Timeline
 //
@@ -48,7 +49,7 @@
 //
 // # Processes
 //
-// Besides the variables in the guide, the tester sets PWD, PYTHONUNBUFFERED, and with --user, USER and
+// Besides the variables in the reference, the tester sets PWD, PYTHONUNBUFFERED, and with --user, USER and
 // LOGNAME. XDG_CONFIG_HOME is .config in the working directory. If an HTTP proxy is in use, no_proxy
 // and NO_PROXY are extended with the host names.
 //

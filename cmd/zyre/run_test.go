@@ -53,6 +53,7 @@ var wrongUsage = []struct {
 	{"peers --wait -1s", "--wait"},
 	{"chat --wait -1s", "--wait"},
 	{"demo --pace 1m", "--pace"},
+	{"rollout fw.bin", "is a help topic, not a command"},
 	{"demo extra", "takes no arguments"},
 	{"version extra", "takes no arguments"},
 	{"bench", "requires a subcommand: all, sink, flood"},
@@ -140,7 +141,7 @@ func TestHelpIsInOrder(t *testing.T) {
 		line  string
 		parts []string
 	}{
-		{"--help", []string{"Usage:", "Examples:", "Main commands:", "  demo ", "  pub ", "  chat ", "More commands:", "Send and", "Share", "Inspect", "Secure", "Develop", "bench", "Other", "version"}},
+		{"--help", []string{"Usage:", "Examples:", "Main commands:", "  demo ", "  pub ", "  chat ", "More commands:", "Send and", "Share", "Inspect", "Secure", "Develop", "bench", "Other", "version", "Help topics", "  farm ", "  rollout "}},
 		{"map set --help", []string{"Usage:", "Flags:", "--ttl", "--help", "Common flags", "-n, --name", "-j, --json", "zyre help flags"}},
 		{"help flags", []string{"-n, --name", "--gossip-connect", "--swim", "--roster", "--log-level"}},
 		{"bench --help", []string{"Usage:", "Commands:", "  flood ", "Flags:"}},

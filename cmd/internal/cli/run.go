@@ -88,8 +88,8 @@ func strict(root *cobra.Command) {
 		switch cmd.Name() {
 		case "help":
 			cmd.Short = "Print the help for a command"
-			cmd.Long = "Print the help for a command, or list the flags that most commands share."
-			cmd.Example = "  zyre help map set\n  zyre help flags"
+			cmd.Long = "Print the help for a command or a topic, or list the flags that most commands\nshare."
+			cmd.Example = "  zyre help map set\n  zyre help farm\n  zyre help rollout\n  zyre help flags"
 			cmd.Args = func(_ *cobra.Command, args []string) error {
 				found, rest, err := root.Find(args)
 				if err != nil {

@@ -63,6 +63,7 @@ func usage(cmd *cobra.Command) error {
 	} else {
 		listGroups(cmd, section)
 	}
+	section(fmt.Sprintf("Help topics (%s help TOPIC)", cmd.Root().Name()), describeCommands(topicsOf(cmd)))
 	own, common := splitFlags(cmd)
 	section("Flags", listFlags(own))
 	section("Common flags", listFlags(common))

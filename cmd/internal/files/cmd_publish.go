@@ -27,8 +27,8 @@ members of that group. The command exits when every receiver has the files.
 Inside a directory, publish skips hidden files, backup files, links to
 directories, device files, unreadable files and files with unsupported names,
 and lists them on standard error. It does not read .gitignore. It never sends
-secrets: roster directories, keys, the passphrase in use, the default letter
-boxes and the state of a chat.
+secrets: roster directories, keys, the passphrase in use, letter boxes and the
+state of a chat.
 
 Receivers store each file under its original name. To choose a different name,
 use --as NAME. The name can contain slashes. "zyre publish FILE NAME" is short
@@ -54,9 +54,10 @@ a newer version or continue a stopped roll-out, unless you add --force. Stopping
 publish does not withdraw a file: to do that, publish another version under the
 same name.
 
-See docs/guide/files.md for permissions and publisher keys, and
-docs/guide/rollouts.md for firmware updates and rollback. --to and --stay store
-state in the configuration directory. Byte counts are before compression.
+--to and --stay store state in the configuration directory. Byte counts are
+before compression. Run "zyre help rollout" for firmware updates and rollback.
+Permissions and publisher keys are described at
+` + cli.ManualURL + `guide/files.md
 
 The exit code is 1 in each of these cases:
 

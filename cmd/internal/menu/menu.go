@@ -61,7 +61,8 @@ func New(name string, large Large) *cobra.Command {
 		cmp.Or(large.Demo, unavailableCommand("demo")),
 		cmp.Or(large.Bench, unavailableCommand("bench")),
 		suggest(cmp.Or(large.Tester, unavailableCommand("tester")), "test"))
-	root.AddCommand(cli.NewVersion(), cli.NewFlagsTopic(), cmp.Or(large.Man, unavailableCommand("man")))
+	root.AddCommand(cli.NewVersion(), cmp.Or(large.Man, unavailableCommand("man")))
+	root.AddCommand(helpTopics()...)
 	cli.Feature(root, "demo", "peers", "pub", "sub", "serve", "call", "publish", "receive", "chat", "pipe", "roster", "doctor")
 	addConfusionHints(root)
 	return root

@@ -50,7 +50,8 @@ program. They have the same fields as the --json output of listen, sub, map
 watch and receive, respectively. The node also sends the requests "call",
 "letter" and "install", which the program must answer with a BODY or an error.
 If the program reads too slowly, events are dropped and a DROPPED event reports
-how many. See docs/reference/pipe.md for details.`
+how many. The full reference is at
+` + cli.ManualURL + `reference/pipe.md`
 
 // NewCommand returns the command "pipe".
 func NewCommand() *cobra.Command {

@@ -58,7 +58,8 @@ A plan has one fault per line, with its start and end time. For example,
 it at 10 seconds. The workload can also start faults, with "zyre tester inject".
 
 This command requires Linux with iproute2 and nftables, and either root or user
-namespaces. See docs/guide/tester-app.md for complete examples.`,
+namespaces. There are complete examples at
+` + cli.ManualURL + `guide/tester-app.md`,
 		Example: `  zyre tester app -- ./myapp
   zyre tester app --check 'cmp host-1/state host-2/state' -- python3 app.py
   zyre tester app --faults split,kill --seed 7 --html run.html -- ./myapp

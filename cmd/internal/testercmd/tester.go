@@ -27,8 +27,7 @@ program on several virtual hosts, injects network partitions and crashes, and
 checks the result. Go programs can also be tested in virtual time, with package
 zyretest.
 
-To distribute a test suite over several machines, use "zyre call --each", as
-described in docs/guide/farm.md.
+To distribute a test suite over several machines, see "zyre help farm".
 
 The other commands stress-test this library. They check its guarantees, for
 example that messages arrive in order and that any loss is reported. They print

@@ -41,6 +41,9 @@ var (
 	ErrConfig = errors.New("link: bad configuration")
 )
 
+// errReset is the error of a connection that Conn.Reset has closed.
+var errReset = errors.New("link: connection reset by this end")
+
 // PeerError is an ERROR command, with which the peer refuses the connection and gives a reason.
 type PeerError struct {
 	Reason string // as sent, up to 255 bytes, not necessarily UTF-8

@@ -41,20 +41,10 @@ func (c *Conn) unfinishedShare() *budget.Share {
 	if c.reading.budgetShare == nil {
 		pool := (*budget.Pool)(c.budget)
 		c.reading.budgetShare = pool.NewShare(fairshare.OwnerOf(c.PeerKey(), tunnel.SocketAddr(c.netConn)), func() {
-			c.fail(fmt.Errorf("%w: limit %d bytes", ErrUnfinished, pool.Limit()))
+			c.abort(fmt.Errorf("%w: limit %d bytes", ErrUnfinished, pool.Limit()))
 		})
 	}
 	return c.reading.budgetShare
-}
-
-// fail closes the connection because the peer misbehaved.
-func (c *Conn) fail(err error) {
-	c.mu.Lock()
-	if c.mu.closing.failure == nil {
-		c.mu.closing.failure = err
-	}
-	c.mu.Unlock()
-	c.closeBy(false)
 }
 
 // noteUnfinished reports the size of the reader's partial message to the Budget.

@@ -166,9 +166,7 @@ func (c *probe) close() {
 
 // reset closes the connection without leaving the kernel to retransmit a packet that cannot arrive.
 func (c *probe) reset() {
-	if tcp, ok := tunnel.Socket(c.conn).(interface{ SetLinger(int) error }); ok {
-		_ = tcp.SetLinger(0) // without it, the peer closes the connection after its timeout
-	}
+	tunnel.ResetOnClose(c.conn)
 	_ = c.conn.Close() // nothing depends on the result
 }
 

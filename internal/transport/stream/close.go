@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/transport/record"
+	"github.com/zyremesh/go-zyre/internal/transport/tunnel"
 )
 
 const (
@@ -276,9 +277,7 @@ func (c *Conn) abort(err error) {
 	}
 	c.markReleased() // from here on, Close sends no end record
 	c.mu.Unlock()
-	if socket, ok := c.socket.(interface{ SetLinger(seconds int) error }); ok {
-		_ = socket.SetLinger(0) // fails only if the connection has ended
-	}
+	tunnel.ResetOnClose(c.socket)
 	c.release()
 }
 

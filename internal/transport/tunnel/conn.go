@@ -112,6 +112,13 @@ func Socket(nc net.Conn) net.Conn {
 	}
 }
 
+// ResetOnClose makes Close abort nc with a TCP reset, if its socket supports that.
+func ResetOnClose(nc net.Conn) {
+	if socket, ok := Socket(nc).(interface{ SetLinger(seconds int) error }); ok {
+		_ = socket.SetLinger(0) // fails only if the connection has ended
+	}
+}
+
 func closeWrite(nc net.Conn) error {
 	if half, ok := Socket(nc).(interface{ CloseWrite() error }); ok {
 		return half.CloseWrite()

@@ -141,7 +141,7 @@ func (e *Engine) up(now mono.Time, in *Up, fx *Effects) {
 	case p.session == sessionResuming:
 		e.resumeOrRestart(now, p, in.Local, fx)
 	default:
-		e.greet(now, p, d.mailbox, in.Local, fx)
+		e.greet(now, p, in.Local, fx)
 		e.enter(now, p, fx)
 	}
 }
@@ -198,8 +198,7 @@ func (e *Engine) lost(now mono.Time, in *Lost, fx *Effects) {
 			p.addrs.forgetAddr(addrOf(ep))
 		}
 	case d.mailbox.open:
-		p.noteEnd(in, d.mailbox.path)
-		e.lostMailbox(now, p, fx)
+		e.lostMailbox(now, p, in, fx)
 	default:
 		e.lostDial(now, p, in, fx)
 	}

@@ -13,7 +13,7 @@ func (f *fuzzer) ticket(link Link) zre.Header {
 	if p := f.e.peers.get(f.ids[link]); p != nil {
 		t.peerToken, t.received = 1, int64(f.n(8))
 		if p.mailbox != nil {
-			t.peerToken = p.mailbox.ledger.token
+			t.peerToken = p.token
 		}
 		t.sent = max(0, p.recv.received+int64(f.n(4))-1)
 		t.resent = min(t.sent, int64(f.n(6)))

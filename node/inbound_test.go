@@ -16,7 +16,7 @@ func TestShortConnectionsDoNotHideAMuteOne(t *testing.T) {
 	if n := len(s.e.links.awaitingHello); n > 2*maxAwaitingHello {
 		t.Errorf("%d connections are kept although only one is open", n)
 	}
-	if output := s.outputOf(t, "run 32s"); !strings.Contains(output, "31s close in2: no HELLO") {
+	if output := s.outputOf(t, "run 32s"); !strings.Contains(output, "31s reset in2: no HELLO") {
 		t.Errorf("the mute connection is not closed after Expired:\n%s", output)
 	}
 }

@@ -22,10 +22,6 @@ const (
 //
 // Invariants: acked ≤ sent, sentAtPing ≤ sent, and kept.Len() ≤ sent.
 type ledger struct {
-	// token is a random number that identifies our direction of the session. A request to resume must
-	// quote it. It is 0 for a third-party peer, which cannot resume.
-	token uint64
-
 	sent           int64     // messages accepted from the application; resending one does not count again
 	acked          int64     // how many of them the peer is known to have received
 	sentAtPing     int64     // sent when the oldest unanswered PING was queued; its answer acknowledges that many

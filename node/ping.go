@@ -84,7 +84,7 @@ func (e *Engine) pingOK(now mono.Time, p *peer) {
 	if p.pings.unanswered == 0 {
 		p.pings.allAnsweredAt = now
 		p.liveness.mailboxSuspectSince = mono.Never
-		p.liveness.seemsToHaveLeft = p.liveness.seemsToHaveLeft && !p.canSend()
+		p.departure.isReportedGone = p.departure.isReportedGone && !p.canSend()
 		e.ticks.wake(e.deadline(p))
 	}
 }

@@ -1,7 +1,6 @@
 package node
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
@@ -10,29 +9,6 @@ import (
 
 // This file is the receiver's side of resuming a session. resume_request.go is the sender's side, and
 // session.go has an overview.
-
-// handleResumeRequest decides about a HELLO that asks to resume p's direction of the session. Both nodes
-// must mean the same session, and every message must either have arrived or be about to be resent.
-//
-// For example, p has sent 10 messages and resends the last 4. If we have received 8, we accept, and
-// discard 2 duplicates. If we have received 5, message 6 is lost, so we reject.
-func (e *Engine) handleResumeRequest(now mono.Time, p *peer, h *peerHello, fx *Effects) {
-	info := &h.session
-	tokenMatches := p.visible() && p.recv.token == info.token
-	nothingIsMissing := info.notResent() <= p.recv.received && p.recv.received <= info.sent
-	switch {
-	case !tokenMatches:
-		e.rejectResume(now, p, h, ReasonReplaced, fx)
-	case !nothingIsMissing:
-		counts := fmt.Sprintf("%d sent, %d of them resent, %d read", info.sent, info.resent, p.recv.received)
-		fx.note(p.id, "messages from the peer were lost", counts)
-		e.rejectResume(now, p, h, ReasonSequence, fx)
-	case !info.quotesOurToken(p):
-		e.rejectResume(now, p, h, ReasonReplaced, fx)
-	default:
-		e.acceptResume(now, p, h, fx)
-	}
-}
 
 // acceptResume moves p's direction of the session to the connection that brought h. The application
 // sees only the groups that p has joined or left meanwhile. The state of the session, which describes
@@ -53,7 +29,7 @@ func (e *Engine) acceptResume(now mono.Time, p *peer, h *peerHello, fx *Effects)
 
 	p.addrs.offered = h.offered
 	p.profile.headers = shownHeaders(h.msg.Hello.Headers)
-	p.liveness.seemsToHaveLeft = false
+	p.departure.isReportedGone = false
 	p.recordAlive(now, e.cfg)
 	e.leaves.noteCount(now, p, parseLeafCount(h.msg.Hello), e.peers.sorted)
 	e.syncGroups(p, h.msg, fx)
@@ -76,9 +52,9 @@ func (e *Engine) rejectResume(now mono.Time, p *peer, h *peerHello, reason strin
 	ended := p.mailbox
 	// A mailbox that p does not know yet can start the next session, unless it has carried messages
 	// of this one: p would see no EXIT between those and the ones after our next ENTER.
-	if p.canSend() {
-		belongsToEndedSession := h.session.quotesOurToken(p) || p.mailbox.ledger.sent > 0
-		if belongsToEndedSession {
+	if h.session.quotesOurToken(p) || (p.canSend() && p.mailbox.ledger.sent > 0) {
+		p.token = 0
+		if p.canSend() {
 			e.links.dropMailbox(p.mailbox, why, fx)
 			p.promoteReplacement()
 		}

@@ -15,8 +15,7 @@ func (p *peer) canResume(previous *mailbox) bool {
 	if !p.visible() {
 		return false // there is no session, and previous may be nil
 	}
-	bothSupportIt := previous.ledger.token != 0 && p.recv.token != 0
-	if !bothSupportIt {
+	if !p.keepsMessages() {
 		return false
 	}
 	// A process keeps its port, so another port means another process, which lacks the session's state.
@@ -44,7 +43,7 @@ func (e *Engine) requestResume(now mono.Time, p *peer, previous *mailbox, local 
 	b.awaitsResumeAck = true
 	p.session = sessionOpen
 	p.deadlines.mailboxLostAt = mono.Never
-	p.liveness.seemsToHaveLeft = false
+	p.departure.isReportedGone = false
 	p.liveness.mailboxSuspectSince = mono.Never
 	p.hello.sentAt = now
 	p.profile.endpoint = e.shownEndpoint(p)
@@ -104,4 +103,4 @@ func (e *Engine) sendResumeHello(now mono.Time, p *peer, local netip.AddrPort, f
 func (b *mailbox) canResendAll() bool { return b.ledger.kept.Len() >= b.unacked() }
 
 // keepsMessages reports whether we keep our messages to p, which is useful only if the session can resume.
-func (p *peer) keepsMessages() bool { return p.recv.token != 0 && p.mailbox.ledger.token != 0 }
+func (p *peer) keepsMessages() bool { return p.recv.token != 0 && p.token != 0 }

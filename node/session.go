@@ -18,7 +18,7 @@ package node
 //
 //  1. We send a HELLO with our ledger on the new mailbox, and resend the unacknowledged messages. The
 //     session is open again immediately: see requestResume.
-//  2. The peer compares our counts with what it has received: see handleResumeRequest.
+//  2. The peer compares our counts with what it has received: see meaningOfResume.
 //  3. If nothing is missing, it discards the duplicates and acknowledges: see acceptResume and
 //     handleAck. It also tests its own mailbox, which may have broken too: see checkOwnMailbox.
 //  4. Otherwise it reports EXIT with ReasonSequence, and sends the HELLO of a new session. That makes
@@ -30,6 +30,7 @@ package node
 // acknowledgments, the ledger keeps only the last bestEffortBytes. JOIN and LEAVE are not resent but
 // derived from the HELLO, so their events can overtake the messages that are resent.
 //
+// hello_meaning.go decides what a HELLO means, and departure.go whether a peer has left.
 // docs/design/sessions.md has a diagram of the states.
 
 // sessionState is the state of our session with a peer. It describes our direction: the peer's
@@ -70,6 +71,10 @@ func (p *peer) visible() bool { return p.isConnected() || p.session == sessionRe
 func (p *peer) isConnected() bool {
 	return p.session == sessionOpen || p.session == sessionChangingPaths
 }
+
+// mayHaveEnteredUs reports whether the go-zyre node p may have reported ENTER for this node, while we have
+// not for p. Our HELLO is enough for that, so the session must survive a broken connection from then on.
+func (p *peer) mayHaveEnteredUs() bool { return p.session == sessionDialing && p.token != 0 }
 
 // isLossless reports whether the session keeps every message until it is acknowledged, so that it can
 // resume after any failure. Both nodes must have announced acksHeader.

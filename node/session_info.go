@@ -44,7 +44,7 @@ var longestSessionInfo = sessionInfo{
 
 // sessionInfo returns the session information for our next HELLO to p.
 func (p *peer) sessionInfo() *sessionInfo {
-	info := &sessionInfo{token: p.mailbox.ledger.token, mailbox: p.mailbox.link}
+	info := &sessionInfo{token: p.token, mailbox: p.mailbox.link}
 	if p.recv.token != 0 {
 		info.peerToken = p.recv.token
 		info.received = p.recv.received
@@ -55,9 +55,9 @@ func (p *peer) sessionInfo() *sessionInfo {
 // notResent returns how many messages the receiver must already have, because they are not resent.
 func (s *sessionInfo) notResent() int64 { return s.sent - s.resent }
 
-// quotesOurToken reports whether s, which came from p, quotes the token of our current mailbox.
+// quotesOurToken reports whether s, which came from p, quotes the token of our current session.
 func (s *sessionInfo) quotesOurToken(p *peer) bool {
-	return s.peerToken != 0 && p.mailbox != nil && p.mailbox.ledger.token == s.peerToken
+	return s.peerToken != 0 && s.peerToken == p.token
 }
 
 func (s *sessionInfo) header() zre.Header {

@@ -42,6 +42,13 @@ func (e *Engine) acceptNewHello(now mono.Time, p *peer, h *peerHello, fx *Effect
 	e.enter(now, p, fx)
 }
 
+// forgetHello discards the HELLO of a peer that has not entered, and the messages that have followed it.
+func (e *Engine) forgetHello(p *peer) {
+	p.recv.helloReceived = false
+	p.recv.received = 0 // our next HELLO must not acknowledge them
+	e.takePending(p)
+}
+
 // endReplacedSession ends p's session because of a second HELLO. Normally the peer has forgotten us, so
 // we close our mailbox too, and greet it again. But if we have just sent a HELLO, this may be the answer,
 // and greeting again would start an endless exchange. If that is uncertain, a PING decides.

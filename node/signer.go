@@ -19,13 +19,13 @@ func (p *peer) useToken(token uint64) {
 // false if this node has no session with that peer.
 func (e *Engine) SignPreamble(to zre.ID, m *preamble.Preamble) bool {
 	p := e.peers.get(to)
-	if p == nil || p.mailbox == nil || p.mailbox.ledger.token == 0 {
+	if p == nil || p.token == 0 {
 		return false
 	}
 	e.preambleCounter++
 	m.From = e.cfg.ID
 	m.Counter = e.preambleCounter
-	m.Sign(p.mailbox.ledger.token)
+	m.Sign(p.token)
 	return true
 }
 

@@ -135,7 +135,7 @@ func (e *Engine) assignStatic(now mono.Time, s *staticEndpoint, p *peer, in *Up,
 		e.bind(p, box.key, fx)
 	}
 	p.rtt.connected(in.RoundTrip)
-	e.greet(now, p, box, in.Local, fx)
+	e.greet(now, p, in.Local, fx)
 	e.enter(now, p, fx)
 }
 

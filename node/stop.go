@@ -105,8 +105,7 @@ func (t *linkTable) sayGoodbye(p *peer, fx *Effects) {
 
 // closeAfterFlush closes a mailbox once its queue is sent.
 func (t *linkTable) closeAfterFlush(b *mailbox, fx *Effects) {
-	if b != nil && t.isLive(b) {
-		delete(t.outbound, b.link)
-		fx.Closes = append(fx.Closes, Close{Link: b.link, Flush: b.open, Reason: "stop"})
+	if b != nil {
+		t.closeMailbox(b, Close{Flush: b.open, Reason: "stop"}, fx)
 	}
 }

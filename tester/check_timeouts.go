@@ -38,6 +38,7 @@ type overdue struct {
 	why     string
 	timeout time.Duration // how long it has to reconnect; 0 unless hung
 	hung    bool          // its connection broke, so it must go at once if its dial is refused
+	isClean bool          // if hung, the peer has closed that connection cleanly
 	lastOut node.Link     // if hung, our last dial before that; a refusal counts only for a later one
 }
 
@@ -152,13 +153,31 @@ func (w *checker) noteLinkEnd(l *linkState, why string) {
 	case l.seen.greeted && w.peerVisible(w.mailboxPeer(l)):
 		d := overdue{id: w.mailboxPeer(l), why: "the connection to the peer broke", hung: true, timeout: reconnectTimeout}
 		d.lastOut = w.lastOut
-		if why == "reset" && l.conn.isLossless() {
+		d.isClean = why != "reset"
+		s := w.timeouts.lastHeard[d.id]
+		isReceiving := w.ins[s.by] != nil && !w.notReading(s)
+		if l.conn.isLossless() && (!d.isClean || isReceiving) {
 			d.timeout = w.longestSilence(d.id)
 		}
 		d.by = w.deadline(d.id, d.timeout, dialRoundTrips)
 		w.timeouts.require(d)
 	case why == "refused":
 		w.refused = l.seen.peer
+	case l.conn != nil && l.conn.to == w.h:
+		w.noteInboundEnd(l.conn, why)
+	}
+}
+
+// noteInboundEnd shortens the deadline of a broken mailbox if c was the other connection of its session, and the
+// peer has closed either of them cleanly.
+func (w *checker) noteInboundEnd(c *conn, why string) {
+	i, found := slices.BinarySearchFunc(w.timeouts.due, c.fromID, byDue)
+	if !found || w.timeouts.lastHeard[c.fromID].by != c.in {
+		return
+	}
+	if d := &w.timeouts.due[i]; d.hung && c.isLossless() && (d.isClean || why != "reset") {
+		d.timeout = reconnectTimeout
+		d.by = w.deadline(d.id, d.timeout, dialRoundTrips)
 	}
 }
 

@@ -354,6 +354,9 @@ func (h *host) close(c *node.Close) {
 	delete(h.links, c.Link)
 	switch {
 	case w == nil || w.conn == nil:
+	case c.Link.Dialled() && c.Reset:
+		w.conn.fromOpen = false
+		w.conn.sever(false)
 	case c.Link.Dialled():
 		w.conn.closeFrom(c.Flush)
 	default:

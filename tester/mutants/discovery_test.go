@@ -89,7 +89,9 @@ var interconnection = []mutant{
 		"queue-unbounded", "send queues have a high-water mark", "sendQueue.hasRoom",
 		`return queued == 0 ||`, `return queued >= 0 ||`,
 	}, {
-		"stranger-refused", "HELLO from an unknown node adds a peer", "Engine.admitHello",
-		`newer := p != nil && helloed && link > own`, `newer := p == nil || helloed && link > own`,
+		"stranger-refused", "HELLO from an unknown node adds a peer", "Engine.hello",
+		`meaningOf(h, get(id))
+		if meaning == outdated {`, `meaningOf(h, get(id))
+		if meaning == outdated || get(id) == nil {`,
 	},
 }

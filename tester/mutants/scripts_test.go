@@ -20,6 +20,7 @@ const (
 	bestEffort = "a session without acknowledgments ends if messages are missing"
 	halfClosed = "a closed mailbox causes EXIT within a second"
 	moves      = "sessions between go-zyre nodes survive reconnection"
+	lateness   = "a late or reset connection does not end a session between healthy nodes"
 )
 
 var scripts = []scripted{
@@ -154,10 +155,10 @@ var scripts = []scripted{
 		`|| bytes >= cfg.Limits.QueueBytes`, ``, "lossless-no-acks",
 	}, {
 		"reconnects-for-long", halfClosed, "peer.resumeDeadline",
-		`lost.Add(scaledTimeout(timeout, trips))`, `lost.Add(scaledTimeout(5*timeout, trips))`, "lossless-crash",
+		`grace := scaledTimeout(timeout, trips)`, `grace := scaledTimeout(5*timeout, trips)`, "lossless-crash",
 	}, {
-		"resumes-with-a-gap", bestEffort, "Engine.handleResumeRequest",
-		`whole := … && received <= sent`, `whole := received <= sent`, "session-messages-missing",
+		"resumes-with-a-gap", bestEffort, "peer.meaningOfResume",
+		`case received < … || received > sent:`, `case received > sent:`, "session-messages-missing",
 	}, {
 		"any-key", secrecy, "inbound.checkSender",
 		`case key != own:`, `case key != key:`, "secure-impostor",
@@ -174,10 +175,43 @@ var scripts = []scripted{
 		"revoked-stays", secrecy, "Engine.revoked",
 		`removePeer(now, p, ReasonRevoked, fx)`, ``, "secure-revoked",
 	}, {
-		"never-resumes", moves, "peer.canResume",
+		"never-resumes", moves, "peer.keepsMessages",
 		`token != 0 && mine != 0`, `token == 1 && mine != 0`, "session-own-address",
 	}, {
 		"dials-where-it-was", moves, "Engine.addDialEndpoint",
 		`eps := append([]zre.Endpoint{ep}, old...)`, `eps := old`, "session-all-addresses",
+	}, {
+		"one-close-is-an-exit", lateness, "peer.hasLeft",
+		`closed && lostBoth()`, `closed`, "lossless-inbound-closed",
+	}, {
+		"two-resets-are-an-exit", lateness, "peer.hasLeft",
+		`closed && lostBoth()`, `(closed || true) && lostBoth()`, "lossless-both-reset",
+	}, {
+		"grace-from-first-loss", lateness, "peer.graceStart",
+		`max(mailbox, link)`, `min(mailbox, link)`, "lossless-closed-then-reset",
+	}, {
+		"abandons-cleanly", lateness, "linkTable.abandonMailbox",
+		`Reset: harmless &&`, `Reset: false && harmless &&`, "lossless-handover",
+	}, {
+		"reset-not-performed", lateness, "zyre/Node.closeLink",
+		`conn.Reset()`, `conn.Close()`, "zyre.TestConnectionsOnAnOldRouteAreReset",
+	}, {
+		"reverse-closes-cleanly", lateness, "zyre/Node.callBack",
+		`conn.Reset)`, `conn.Close)`, "zyre.TestConnectionsOnAnOldRouteAreReset",
+	}, {
+		"timeout-closes-cleanly", lateness, "link/handshakeConn.fail",
+		`tunnel.ResetOnClose(g.Conn)`, `_ = tunnel.Socket(g.Conn)`, "link.TestAnAbandonedConnectionIsReset",
+	}, {
+		"hellos-in-arrival-order", lateness, "peer.hasSentLaterHello",
+		`if same(`, `if false && same(`, "hello-first-overtaken",
+	}, {
+		"token-for-each-mailbox", lateness, "Engine.greet",
+		`if !repeat {`, `if true {`, "before-enter-mailbox-reset",
+	}, {
+		"no-resume-before-enter", lateness, "peer.meaningOfResume",
+		`if entered() &&`, `if false && entered() &&`, "before-enter-resumed",
+	}, {
+		"acknowledges-forgotten", lateness, "Engine.forgetHello",
+		`received = 0`, ``, "before-enter-both-reset",
 	},
 }

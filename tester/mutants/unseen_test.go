@@ -30,6 +30,7 @@ var unseens = []unseen{
 	{halfClosed, "a simulated crash closes the peer's connection too, which ends the session as quickly"},
 	{bestEffort, "simulations rarely lose more than the 128 KiB that are kept"},
 	{moves, "an EXIT that reports the losses violates no guarantee"},
+	{lateness, "the rules overlap, so that one hides the absence of another"},
 }
 
 // declaredTests returns the names of all tests and fuzzers of the repository.

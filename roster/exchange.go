@@ -204,18 +204,10 @@ func (x *exchanger) tick() {
 	if !isDue {
 		return
 	}
-	meeting := hooks.Of(x.node).Leaves().IsIncomplete || isConnecting(x.node.Diagnose())
+	meeting := hooks.Of(x.node).IsConnecting()
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	x.perform(x.engine.Tick(x.clock.Now(), meeting))
-}
-
-// isConnecting reports whether a peer is likely to connect soon.
-func isConnecting(r zyre.Report) bool {
-	isDialing := func(d zyre.DialReport) bool { return d.Dialling > 0 && d.Error == "" }
-	isHalfMet := func(p zyre.PeerReport) bool { return p.Reached != p.ReachesUs || isDialing(p.DialReport) }
-	isHalfConnected := func(s zyre.StaticReport) bool { return s.Greeted || isDialing(s.DialReport) }
-	return slices.ContainsFunc(r.Peers, isHalfMet) || slices.ContainsFunc(r.Static, isHalfConnected)
 }
 
 func (x *exchanger) memberOf(id zyre.ID) string {

@@ -13,26 +13,6 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-func TestIsConnecting(t *testing.T) {
-	dialing := zyre.DialReport{Dialling: 1}
-	failing := zyre.DialReport{Dialling: 1, Error: "refused"}
-	for want, reports := range map[bool][]zyre.Report{
-		true: {
-			{Peers: []zyre.PeerReport{{Reached: true}}}, {Peers: []zyre.PeerReport{{ReachesUs: true}}}, {Peers: []zyre.PeerReport{{DialReport: dialing}}},
-			{Static: []zyre.StaticReport{{Greeted: true}}}, {Static: []zyre.StaticReport{{DialReport: dialing}}},
-		},
-		false: {
-			{}, {Peers: []zyre.PeerReport{{}, {Reached: true, ReachesUs: true}, {DialReport: failing}}}, {Static: []zyre.StaticReport{{}, {DialReport: failing}}},
-		},
-	} {
-		for i, r := range reports {
-			if isConnecting(r) != want {
-				t.Errorf("report %d: want %v", i, want)
-			}
-		}
-	}
-}
-
 func TestAnOutboxSendsEachMessageOnce(t *testing.T) {
 	id := zyre.ID{1}
 	box := &outbox{sendVersion: true, ask: true, sendRoster: true}

@@ -64,6 +64,18 @@ func (r *Reporter) isLastLinePending(searching bool) bool {
 	return searching || slices.ContainsFunc(r.senders, func(o *recordSender) bool { return !o.failed.Load() })
 }
 
+// unsubscribed implements hooks.Reporter.Unsubscribed.
+func (r *Reporter) unsubscribed() (list []hooks.Pending) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, o := range r.senders {
+		if !o.subscribed.Load() && len(o.peers) > 0 {
+			list = append(list, hooks.Pending{ID: o.peers[0], HasRefused: o.hasRefused.Load()})
+		}
+	}
+	return list
+}
+
 // markQueued implements hooks.Reporter.MarkQueued.
 func (r *Reporter) markQueued() (remaining func() (bytes int64, isLost bool)) {
 	type mark struct {

@@ -76,6 +76,7 @@ func Attach(n *zyre.Node, o Options) *Reporter {
 	o.Logger = cmp.Or(o.Logger, n.Logger())
 	r := &Reporter{node: n, network: n.Network(), id: n.ID(), name: n.Name(), opt: o, wantsMessages: o.Messages}
 	hooks.Of(r).MarkQueued = r.markQueued
+	hooks.Of(r).Unsubscribed = r.unsubscribed
 	r.run = r.now()
 	r.attached = time.Now()
 	r.level.Store(uint32(o.Level))

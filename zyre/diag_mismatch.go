@@ -57,8 +57,9 @@ func (n *Node) noteUnlisted(b *zre.Beacon, from netip.Addr) {
 	}
 }
 
-// noteFailedDial records a dial that has failed because of security. The caller must hold mu.
+// noteFailedDial records a failed dial, and a mismatch if the cause is security. The caller must hold mu.
 func (n *Node) noteFailedDial(peer ID, eps []zre.Endpoint, err error) {
+	n.mu.dialed.failed(eps, err)
 	kind := n.setup().OfDial(err.Error())
 	// Dialing an unlisted key fails locally, even long after the peer has gone, so only the first
 	// failure shows that the peer is online.

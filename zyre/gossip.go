@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/netip"
 	"slices"
+	"time"
 
 	"github.com/zyremesh/go-zyre/beacon"
 	"github.com/zyremesh/go-zyre/curve"
@@ -38,6 +39,8 @@ type gossipState struct {
 	relay      *relay.Relay
 	advertises bool // Config.Advertise replaces the addresses of this host
 
+	dials hubDials
+
 	// Guarded by Node.mu.
 	local     netip.Addr       // the local address of a connection to a hub or leaf
 	tunneled  bool             // local is on an interface without beacons, such as a VPN
@@ -54,7 +57,7 @@ func (n *Node) openGossip(ctx context.Context, s *settings) (err error) {
 	g := &gossipState{advertises: len(s.engine.Advertise) > 0}
 	g.relay, err = relay.Open(ctx, relay.Config{
 		ID: n.id, Bind: s.gossipBind, Hubs: s.gossipConnect, Link: n.limits.link(), Seed: s.engine.Seed,
-		Transport: gossipTransport{n.transport, n.curve, s.gossipKeys}, Handler: gossipHandler{hooks.RefTo(n)}, Serves: n.serves,
+		Transport: gossipTransport{n.transport, n.curve, s.gossipKeys, &g.dials}, Handler: gossipHandler{hooks.RefTo(n)}, Serves: n.serves,
 		Secure: n.auth != nil, LowPower: s.engine.LowPower,
 	})
 	if err != nil {
@@ -70,6 +73,7 @@ type gossipTransport struct {
 	transport
 	curve *link.Curve                // nil without security
 	keys  map[zre.Endpoint]curve.Key // the keys of hubs
+	dials *hubDials
 }
 
 func (t gossipTransport) Listen(
@@ -92,7 +96,10 @@ func (t gossipTransport) Dial(ctx context.Context, eps []zre.Endpoint, cfg link.
 	cfg.PeerKey = t.keys[eps[0]]
 	ctx, cancel := context.WithTimeout(ctx, hubDialSteps*cfg.Limits.Handshake)
 	defer cancel()
-	return t.dial(ctx, eps, cfg)
+	began := time.Now()
+	conn, err := t.dial(ctx, eps, cfg)
+	t.dials.record(eps[0], conn, err, time.Since(began))
+	return conn, err
 }
 
 // gossipHandler receives the nodes that the relay discovers.

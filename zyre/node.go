@@ -85,6 +85,7 @@ type Node struct {
 		pulses   pulses
 
 		links         linkTable
+		dialed        dialHistory
 		paths         pathTable
 		names         peerNames
 		streams       streamHost // nil until the first Listen or Dial

@@ -7,6 +7,7 @@ import (
 	"net/netip"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/leaves"
 	"github.com/zyremesh/go-zyre/internal/transport/budget"
 	"github.com/zyremesh/go-zyre/internal/transport/preamble"
@@ -166,7 +167,7 @@ func (m streamMesh) WaitFor(ctx context.Context, done func() bool) error {
 	return m.n.WaitFor(ctx, done)
 }
 
-func (m streamMesh) IsConnecting() bool { return m.n.isConnecting() }
+func (m streamMesh) IsConnecting() bool { return hooks.Of(m.n).IsConnecting() }
 
 func (m streamMesh) Open(ctx context.Context, peer ID) (net.Conn, error) {
 	if route, ok := m.n.route(peer); ok && !route.Preambles {

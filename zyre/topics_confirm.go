@@ -3,6 +3,7 @@ package zyre
 import (
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/topic"
 	"github.com/zyremesh/go-zyre/node"
@@ -41,19 +42,44 @@ func (t *topicDriver) holds(now mono.Time, f *flushCall, unconfirmed func(node.L
 			losses = append(losses, &loss{name: b.Name})
 			return
 		}
-		if r := t.requests[b.Peer]; b.IsAwaited && r != nil && r.mark != nil {
-			if isDecided, _ := t.n.mu.engine.Confirm(now, r.mark, unconfirmed, &t.n.mu.fx); isDecided {
-				r.mark = nil
-			} else {
-				r.waitEnd = now.Add(lateAnswerTimeout)
-			}
-		}
+		t.confirmRequest(now, b, unconfirmed)
 		isHolding = isHolding || !t.ignoresRequest(now, b)
 	})
 	if !isHolding {
 		f.losses = append(f.losses, losses...)
 	}
 	return isHolding
+}
+
+// confirmRequest finds out whether an awaited member has received the request for its filters. The caller must
+// hold Node.mu, and perform the effects.
+func (t *topicDriver) confirmRequest(now mono.Time, b topic.Backlog, unconfirmed func(node.Link) int) {
+	r := t.requests[b.Peer]
+	if !b.IsAwaited || r == nil || r.mark == nil {
+		return
+	}
+	if isDecided, _ := t.n.mu.engine.Confirm(now, r.mark, unconfirmed, &t.n.mu.fx); isDecided {
+		r.mark = nil
+	} else {
+		r.waitEnd = now.Add(lateAnswerTimeout)
+	}
+}
+
+// pending implements topicHooks.pending.
+func (t *topicDriver) pending(now mono.Time) (list []hooks.Pending) {
+	t.mu.Lock()
+	for _, b := range t.engine.Awaited() {
+		t.confirmRequest(now, b, nil)
+		list = append(list, hooks.Pending{
+			Kind: hooks.PendingFilters, ID: b.Peer, HasHello: true, Name: b.Name, HasRefused: t.ignoresRequest(now, b),
+		})
+	}
+	t.mu.Unlock() // The effects may cause events, which the driver observes.
+	if len(list) > 0 {
+		t.n.perform()
+		t.n.mu.alarm.Set(now, t.n.mu.engine.Next())
+	}
+	return list
 }
 
 // ignoresRequest reports whether a member could have sent its filters, and has not. The caller must hold Node.mu.

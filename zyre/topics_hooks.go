@@ -1,6 +1,7 @@
 package zyre
 
 import (
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/node"
 )
@@ -14,7 +15,8 @@ type topicHooks struct {
 	overtakes func(node.Command) bool // reports whether a command would overtake the owed filters
 	addLost   func(exit *Event) (unsentEpoch uint64)
 	count     func() topicCounts
-	withdraw  func(topic string) // must be called without Node.mu
+	withdraw  func(topic string)                  // must be called without Node.mu
+	pending   func(now mono.Time) []hooks.Pending // the members that owe their filters
 
 	// For Flush. holds reports whether a subscriber's outbox has a publication that f waits for.
 	// If not, it has added the subscribers that have stopped reading to f.losses.

@@ -4,12 +4,14 @@ import (
 	"context"
 	"net"
 	"net/netip"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/zyremesh/go-zyre/gossip/swim"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -90,6 +92,16 @@ func TestUnresponsiveSeeds(t *testing.T) {
 		r := n.Diagnose().Swim
 		return r.Seeds[2].Error != "" && r.Members == 2
 	})
+	var awaited []string
+	for _, p := range hooks.Of(n).Discovery(false).Pending {
+		if p.Kind == hooks.PendingSeed && !p.HasRefused {
+			awaited = append(awaited, p.Address)
+		}
+	}
+	seeds := n.Diagnose().Swim.Seeds
+	if !slices.Contains(awaited, seeds[0].Seed) || slices.Contains(awaited, seeds[2].Seed) {
+		t.Errorf("a command would wait for the seeds %q, want the mute one but not the one that refuses", awaited)
+	}
 	if f := finding(n, "seed-unreachable"); f.Severity != zyre.Warning || !strings.Contains(f.Text, "2 members") {
 		t.Errorf("found %+v", f)
 	}

@@ -19,9 +19,9 @@ type Node struct {
 	// process each time. Ticks that are not received are dropped, and there are none after the node
 	// has closed. The node keeps the channel for its lifetime.
 	NewPulse func() <-chan struct{}
-	// IsConnecting reports whether the node is connecting to a peer that has not entered yet, or
-	// whether Leaves is incomplete.
-	IsConnecting func() bool
+	// Discovery returns whom the node knows of, but cannot send to yet. It scans all peers. withFilters adds
+	// the peers that owe their topic filters, and may send them a PING.
+	Discovery func(withFilters bool) Discovery
 	// IsLeaf is Config.Leaf.
 	IsLeaf bool
 	// Leaves reports how far the discovery of leaves, or by a leaf, has come.

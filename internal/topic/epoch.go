@@ -36,6 +36,14 @@ func (e *Engine) Backlogs(f func(Backlog)) {
 	}
 }
 
+// Awaited returns the backlogs of the members that have not sent their filters, even if they are empty.
+func (e *Engine) Awaited() (list []Backlog) {
+	for _, p := range e.awaited {
+		list = append(list, p.backlog())
+	}
+	return list
+}
+
 // Backlog returns the backlog of one peer.
 func (e *Engine) Backlog(id zre.ID) Backlog {
 	if i, found := e.findPeer(id); found {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/talk"
 )
@@ -91,10 +92,13 @@ func (c *Session) awaitFiles(ctx context.Context) error {
 	var last content.Stats
 	taken := c.files.taken
 	stall := c.opt.MTU.NewStall(c.node.Peers)
+	audience := lookup.InGroup(rollout.OffersGroup)
+	receivers := lookup.Wait{Node: c.node, Time: c.opt.Wait, Scope: lookup.Named, Audience: audience, Unready: c.absentReceivers}
 	for changed := time.Now(); ; {
 		if !c.poll(ctx) {
 			return errors.New("interrupted before the files were delivered")
 		}
+		isAwaiting := !receivers.IsOver() // first, so that the statistics include a receiver that has ended the wait
 		st := c.files.stats()
 		if hole := stall.Check(&st); hole != nil {
 			return hole
@@ -108,7 +112,9 @@ func (c *Session) awaitFiles(ctx context.Context) error {
 		quiet := time.Since(changed) - lookup.ConnectTime(c.node) - lookup.QuietTime
 		isKept := c.talk.Dir() != "" && c.talk.History() == talk.Shared
 		switch {
+		case isAwaiting:
 		case quiet >= 0 && c.files.missing() <= int(st.Had):
+			lookup.Warn(c.opt.Stderr, lookup.Describe(c.absentReceivers(), audience, "running zyre receive"))
 			return nil
 		case quiet >= c.opt.Wait && isKept:
 			c.note("At least one of your files has not been downloaded yet. People can /get it whenever this chat is running.")

@@ -41,6 +41,8 @@ type transfers struct {
 	arrived      map[string]bool         // by published name: whether the last transfer succeeded
 	inboxOnly    map[string]bool         // by name: files that were published but not attached
 
+	subscribers subscribers
+
 	getting map[string]bool // by message ID: /get is fetching its file
 	tallies map[tally]int
 
@@ -69,6 +71,7 @@ func newTransfers(core *talk.Chat, opt Options) *transfers {
 	}
 	f.options.Notify = f.notify
 	f.options.Ask = f.wantsPublished
+	hooks.Of(&f.options).OnSubscription = f.subscribers.note
 	return f
 }
 

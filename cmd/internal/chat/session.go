@@ -287,11 +287,11 @@ func (c *Session) awaitListeners(ctx context.Context, room string) error {
 		return ctx.Err()
 	}
 	isHere := func() bool { return len(c.node.PeersByGroup(room)) > 0 }
-	if err := lookup.AwaitFirst(ctx, c.node, c.opt.Wait, isHere); err != nil || !isHere() {
-		return errors.Join(err, ctx.Err())
+	w := lookup.Wait{Node: c.node, Time: c.opt.Wait, Scope: lookup.All, Audience: lookup.InGroup(room), IsHere: isHere}
+	err := errors.Join(w.Run(ctx), ctx.Err())
+	if err == nil {
+		lookup.Warn(c.opt.Stderr, lookup.UnreachableMembers(c.node, room))
 	}
-	lookup.AwaitOthers(ctx, c.node, c.opt.Wait)
-	err := clock.Sleep(ctx, min(c.opt.Wait, lookup.QuietTime))
 	for limit := time.Now().Add(c.opt.Wait); err == nil && c.talk.IsFetchingHistory() && time.Now().Before(limit); {
 		err = clock.Sleep(ctx, pollInterval)
 	}

@@ -3,12 +3,10 @@ package cli
 import (
 	"context"
 	"errors"
-	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -58,10 +56,3 @@ func (f *MeshFlags) WithNode(cmd *cobra.Command, work func(ctx context.Context, 
 
 // Reporter returns the reporter of the node that WithNode has started.
 func (f *MeshFlags) Reporter() *zrelog.Reporter { return f.reporter }
-
-// AwaitConnections extends a wait for peers while the node is connecting to a discovered peer. It
-// does not wait for a dial that has failed, or that takes longer than a round-trip time of 1 s
-// would explain.
-func (f *MeshFlags) AwaitConnections(ctx context.Context, node *zyre.Node, wait time.Duration) {
-	lookup.AwaitConnections(ctx, node, wait, f.secure)
-}

@@ -82,13 +82,20 @@ func (r *callRequest) Candidates() []zyre.Peer {
 }
 
 // AwaitInstances waits for the first instance that is allowed to serve the request. If All is set,
-// it then waits until discovery has settled.
+// it then waits for the others.
 func (r *callRequest) AwaitInstances(ctx context.Context, out *console.Printer) error {
 	isServed := func() bool {
 		peers, _ := r.instances(r.Body)
 		return len(peers) > 0
 	}
-	err := lookup.AwaitFirst(ctx, r.Mesh.Node(), r.Wait, isServed)
+	w := lookup.Wait{Node: r.Mesh.Node(), Time: r.Wait, Scope: lookup.One, Audience: lookup.InGroup(r.group()), IsHere: isServed}
+	var err error
+	if r.All {
+		w.Scope = lookup.All
+		err = w.RunAndPrint(ctx, out)
+	} else {
+		err = w.Run(ctx)
+	}
 	peers, refusal := r.instances(r.Body)
 	switch {
 	case ctx.Err() != nil:
@@ -97,8 +104,6 @@ func (r *callRequest) AwaitInstances(ctx context.Context, out *console.Printer) 
 		return fmt.Errorf("waited %v: none of the nodes that offer %q is allowed to serve it: %w", r.Wait, r.baseName(), refusal)
 	case len(peers) == 0:
 		return fmt.Errorf("waited %v: %s", r.Wait, lookup.NoServer(r.Mesh.Node(), r.baseName()))
-	case err == nil && r.All:
-		_, _, err = lookup.AwaitMembers(ctx, r.Mesh.Node(), out, r.group(), r.Wait)
 	}
 	return err
 }

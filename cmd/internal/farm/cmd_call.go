@@ -39,6 +39,9 @@ If all nodes are busy, the call waits. Once a node has started the call, it is
 retried on another node only with --idempotent. Output that was already printed
 is not repeated; if the second node's output differs from it, the call fails.
 
+After the first node, --all waits up to 10 seconds for others that are still
+connecting, and names those that do not answer in a warning.
+
 --each runs one job for each line of standard input, spread over all workers. It
 prints each job as it finishes, or each line immediately with --live, and lists
 the failures at the end. --timeout applies to each job. A job that passes after

@@ -3,6 +3,8 @@ package farm
 import (
 	"context"
 	"fmt"
+	"slices"
+	"strings"
 	"text/tabwriter"
 	"time"
 
@@ -12,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/service"
 )
 
@@ -37,7 +40,7 @@ Nodes that the roster does not allow to serve a service are omitted.`,
 				if err := clock.Sleep(ctx, wait); err != nil {
 					return err
 				}
-				flags.AwaitConnections(ctx, m.Node(), wait)
+				lookup.AwaitListed(ctx, m.Node(), cmd.ErrOrStderr(), wait, lookup.WithGroups(offersService))
 				return printServices(out, CollectServices(ctx, m), lookup.LeafHint(m.Node()))
 			})
 		},
@@ -45,6 +48,11 @@ Nodes that the roster does not allow to serve a service are omitted.`,
 	cli.DurationVar(cmd.Flags(), &wait, "wait", 2*time.Second, "`time` to wait for nodes")
 	flags.Add(cmd)
 	return cmd
+}
+
+// offersService reports whether a node in these groups offers a service.
+func offersService(groups []string) bool {
+	return slices.ContainsFunc(groups, func(g string) bool { return strings.HasPrefix(g, naming.ServiceGroup) })
 }
 
 func printServices(out *console.Printer, all []OfferedService, hint string) error {

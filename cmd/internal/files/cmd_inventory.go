@@ -62,7 +62,7 @@ or if none of the recorders does.`,
 				if keep != "" {
 					return runRecorder(ctx, m, console.ExpandHome(keep), metrics, out)
 				}
-				return runInventory(ctx, m, wait, all, out)
+				return runInventory(ctx, m, wait, all, out, cmd.ErrOrStderr())
 			})
 		},
 	}

@@ -23,6 +23,8 @@ const expectWait = 30 * time.Second
 const publishHelp = `Send files and directories to all receivers: nodes that run zyre receive, and
 programs that use the Go package "content". With --group, send only to the
 members of that group. The command exits when every receiver has the files.
+After the first receiver, it waits up to 10 seconds for the others to connect
+and start fetching, and names those that do not in a warning.
 
 Inside a directory, publish skips hidden files, backup files, links to
 directories, device files, unreadable files and files with unsupported names,

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"sync"
 	"time"
@@ -70,7 +71,7 @@ type file struct {
 // runInventory waits for receivers to connect, and prints the files of each. The node must discard its
 // events. With all, it also lists the other members of the roster. It returns an error if there is neither
 // a receiver nor a recorder, or if a receiver that supports inventories does not answer.
-func runInventory(ctx context.Context, m *service.Mesh, wait time.Duration, all bool, out *console.Printer) error {
+func runInventory(ctx context.Context, m *service.Mesh, wait time.Duration, all bool, out *console.Printer, stderr io.Writer) error {
 	node := m.Node()
 	if all && !hooks.Guard(node).Policy().IsRoster() {
 		return console.Usagef("--all needs a roster, which lists the members: pass --roster")
@@ -78,7 +79,7 @@ func runInventory(ctx context.Context, m *service.Mesh, wait time.Duration, all 
 	if err := clock.Sleep(ctx, wait); err != nil {
 		return err
 	}
-	lookup.AwaitConnections(ctx, node, wait, node.Curve() != nil)
+	lookup.AwaitListed(ctx, node, stderr, wait, lookup.InGroup(rollout.OffersGroup))
 	receivers := lookup.FilterPeers(node.Peers(), isReceiver)
 	var missing []device
 	var fleet map[curve.Key]rollout.FleetEntry
@@ -108,9 +109,8 @@ func runInventory(ctx context.Context, m *service.Mesh, wait time.Duration, all 
 }
 
 func isReceiver(p zyre.Peer) bool {
-	part := rollout.PartOf(&p)
-	takesOffers := part == "" && slices.Contains(p.Groups, rollout.OffersGroup)
-	return part == rollout.Stores || part == rollout.Runs || takesOffers
+	takesOffers := rollout.PartOf(&p) == "" && slices.Contains(p.Groups, rollout.OffersGroup)
+	return rollout.HasInbox(&p) || takesOffers
 }
 
 func fetch(ctx context.Context, m *service.Mesh, p *zyre.Peer, timeout time.Duration) device {

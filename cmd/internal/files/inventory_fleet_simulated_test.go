@@ -154,7 +154,7 @@ func (f *fleet) publish(name, label string) {
 func (f *fleet) list(cfg zyre.Config, asJSON bool) (string, error) {
 	var b strings.Builder
 	err := f.run(cfg, func(ctx context.Context, m *service.Mesh, _ string) error {
-		return runInventory(ctx, m, 2*time.Second, true, console.NewPrinter(&b, asJSON))
+		return runInventory(ctx, m, 2*time.Second, true, console.NewPrinter(&b, asJSON), io.Discard)
 	})
 	return b.String(), err
 }

@@ -73,19 +73,16 @@ func (d *direct) awaitReceiver(ctx context.Context) (zyre.Peer, error) {
 	defer cancel()
 	warner.Go(func() { d.warnOfNamesake(ctx) })
 	for {
-		err := lookup.AwaitFirst(ctx, d.node, d.ToTimeout, d.receives)
-		if err := cmp.Or(err, ctx.Err()); err != nil {
-			return zyre.Peer{}, err
-		}
-		if !d.receives() && d.ToTimeout != forever {
-			return zyre.Peer{}, fmt.Errorf("waited %v: %w", d.ToTimeout, d.whyNobody())
-		}
-		// A second receiver may have the same name, and the first one may leave meanwhile.
-		if err := clock.Sleep(ctx, lookup.QuietTime); err != nil {
+		// Named allows for a second receiver with the same name. The first one may leave meanwhile.
+		w := lookup.Wait{Node: d.node, Time: d.ToTimeout, Scope: lookup.Named, Audience: lookup.Called(d.node, d.To), IsHere: d.receives}
+		if err := cmp.Or(w.Run(ctx), ctx.Err()); err != nil {
 			return zyre.Peer{}, err
 		}
 		if receivers := d.node.PeersByGroup(rollout.OffersGroup); d.meant(receivers) {
 			return d.resolve(ctx, receivers)
+		}
+		if d.ToTimeout != forever {
+			return zyre.Peer{}, fmt.Errorf("waited %v: %w%s", d.ToTimeout, d.whyNobody(), lookup.UnreachableHint(d.node, w.Audience))
 		}
 	}
 }

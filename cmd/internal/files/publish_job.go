@@ -146,16 +146,11 @@ const idleScanFactor = 20
 
 // run waits until all receivers have the files.
 func (p *publishJob) run(ctx context.Context, node *zyre.Node, c *content.Content, events <-chan content.Event, out *transfer.Printer) error {
-	discovery, discovered := context.WithCancel(ctx)
-	defer discovered()
-	go func() {
-		defer discovered()
-		_ = lookup.AwaitFirst(discovery, node, p.Wait, func() bool { return len(node.Peers()) > 0 }) // checkDone reports the error if no peer connects
-		lookup.AwaitIntroduced(discovery, node, p.Wait)
-	}()
 	tick := time.NewTicker(publishCheckInterval)
 	defer tick.Stop()
 	state := publicationState{began: time.Now(), since: time.Now(), has: map[string]map[netip.AddrPort]bool{}}
+	state.rejoining = map[zyre.ID]bool{}
+	state.wait = p.newWait(node, c, &state)
 	var nextScan, idleUntil time.Time
 	for {
 		var err error
@@ -168,7 +163,7 @@ func (p *publishJob) run(ctx context.Context, node *zyre.Node, c *content.Conten
 				err = p.advance(out)
 				break
 			}
-			state.connecting = discovery.Err() == nil
+			p.checkWait(&state) // first, so that the statistics include a receiver that has ended the wait
 			st := c.Stats()
 			isUnchanged := st == state.last && st.Behind == 0
 			if err = p.scan(node, c, &state, &st, events, out); errors.Is(err, console.ErrStop) {
@@ -234,16 +229,18 @@ type publicationState struct {
 	last        content.Stats // the statistics at that time
 	lastWait    time.Time     // when results were last outstanding
 	connectTime time.Duration // how long the most distant peer may take to subscribe
-	connecting  bool          // the first peers are still connecting
-	warned      bool          // see warnWhileStaying
-	settled     bool          // the node has compared its roster with those of its peers
-	peers       int           // the current number of peers
-	mostPeers   int           // the largest number of peers so far
-	mostMeant   int           // the same for the peers that the files are meant for
-	checked     int           // how many files checkPresent has examined
-	mostClients int           // the largest number of receivers so far
-	caughtUp    bool          // some receiver has been offered all files
-	sentEvents  uint64        // how many files note has seen sent
+	wait        *lookup.Wait
+	connecting  bool             // wait is not over
+	rejoining   map[zyre.ID]bool // the receivers for which wait has been restarted
+	warned      bool             // see warnWhileStaying
+	settled     bool             // the node has compared its roster with those of its peers
+	peers       int              // the current number of peers
+	mostPeers   int              // the largest number of peers so far
+	mostMeant   int              // the same for the peers that the files are meant for
+	checked     int              // how many files checkPresent has examined
+	mostClients int              // the largest number of receivers so far
+	caughtUp    bool             // some receiver has been offered all files
+	sentEvents  uint64           // how many files note has seen sent
 	// has records, for each file and receiver, whether the transfer succeeded.
 	has map[string]map[netip.AddrPort]bool
 }

@@ -25,19 +25,13 @@ func (p *publishJob) isAudience(groups []string) bool {
 // unreached returns a sentence for each kind of receiver that the files cannot reach: nodes that
 // have not entered, and peers that have not opened a file connection.
 func (p *publishJob) unreached(node *zyre.Node) (sentences []string) {
-	report := node.Diagnose()
-	if text := lookup.FindUnreachable(&report, p.isAudience).Describe("a receiver"); text != "" {
+	lookup.WarnOfMissingLeaves(node)
+	if text := lookup.Unreachable(node, p.receivers(node), "a receiver"); text != "" {
 		sentences = append(sentences, text)
 	}
 	var absent []string
-	for _, peer := range node.Peers() {
-		part := rollout.PartOf(&peer)
-		hasInbox := part == rollout.Stores || part == rollout.Runs
-		takesAll := hasInbox && peer.Headers[transfer.SelectiveHeader] == ""
-		isMeant := p.isAudience(peer.Groups) && p.tracker.IsFor(&peer)
-		if takesAll && isMeant && !p.tracker.HasConnected(&peer) {
-			absent = append(absent, console.NameWithID(peer.Name, peer.ID))
-		}
+	for _, r := range p.absentReceivers(node) {
+		absent = append(absent, console.NameWithID(r.Name, r.ID))
 	}
 	if len(absent) > 0 {
 		sentences = append(sentences, fmt.Sprintf("%s (running zyre receive) did not connect to fetch the files; %s. "+

@@ -44,7 +44,9 @@ func (s *sender) send(ctx context.Context, wait time.Duration) error {
 			return err
 		}
 	}
-	_ = lookup.AwaitFirst(ctx, s.node, wait, func() bool { return s.isConnected() || s.hasPeerWithName() }) // On a timeout, the letter stays in the box.
+	isHere := func() bool { return s.isConnected() || s.hasPeerWithName() }
+	w := lookup.Wait{Node: s.node, Time: wait, Scope: lookup.One, Audience: s.audience(), IsHere: isHere}
+	_ = w.Run(ctx) // Without a receiver, the letter stays in the box.
 	for began := time.Now(); !s.isConnected() && s.hasPeerWithName() && time.Since(began) < reassignTimeout; {
 		if clock.Sleep(ctx, PollTime) != nil {
 			break
@@ -54,6 +56,7 @@ func (s *sender) send(ctx context.Context, wait time.Duration) error {
 		}
 	}
 	if !s.isConnected() {
+		lookup.Warn(s.cmd.ErrOrStderr(), lookup.Unreachable(s.node, w.Audience, "the receiver"))
 		return s.printOutcome(s.whyUnavailable() + ": the letter stays in the box")
 	}
 	if err := s.awaitAnswer(ctx); err != nil {
@@ -103,10 +106,11 @@ func (s *sender) resolveName(ctx context.Context, wait time.Duration) error {
 		_, err := lookup.FindNode(s.node, s.inboxes(), s.name)
 		return !errors.Is(err, lookup.ErrNoPeer) // An ambiguous name also ends the wait.
 	}
-	if err := lookup.AwaitFirst(ctx, s.node, wait, isHere); err != nil {
+	w := lookup.Wait{Node: s.node, Time: wait, Scope: lookup.Named, Audience: lookup.Called(s.node, s.name), IsHere: isHere}
+	if err := w.Run(ctx); err != nil {
 		return err
 	}
-	if err := clock.Sleep(ctx, min(wait, lookup.QuietTime)); err != nil { // A second peer would make the name ambiguous.
+	if err := ctx.Err(); err != nil {
 		return fmt.Errorf("stopped while waiting for %s: %w", console.Escape(s.name), err)
 	}
 	s.addressMember(hooks.Guard(s.node).Policy()) // A peer may have sent a newer roster.
@@ -122,7 +126,21 @@ func (s *sender) resolveName(ctx context.Context, wait time.Duration) error {
 	if other, missing := lookup.FindPeer(s.node.Peers(), s.name); missing == nil {
 		return fmt.Errorf("%s is here, but does not receive letters: start \"zyre inbox\" on that host, or post to the ID %s", console.Escape(other.Name), other.ID)
 	}
-	return fmt.Errorf("waited %v for a node that can receive letters: %w; if this box has never seen the receiver, address it by ID", wait, err)
+	return fmt.Errorf("waited %v for a node that can receive letters: %w%s; if this box has never seen the receiver, address it by ID",
+		wait, err, lookup.UnreachableHint(s.node, w.Audience))
+}
+
+// audience returns the audience of a letter that is addressed.
+func (s *sender) audience() lookup.Audience {
+	switch {
+	case s.letter.Member != "":
+		return lookup.Called(s.node, s.letter.Member)
+	case s.name != "": // A new node may have taken over the name.
+		return lookup.Called(s.node, s.name)
+	case !s.letter.To.IsZero():
+		return lookup.Called(s.node, s.letter.To.String())
+	}
+	return lookup.InGroup(naming.ServiceGroup + s.service())
 }
 
 func (s *sender) isConnected() bool {

@@ -3,8 +3,8 @@ package lookup
 import (
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/leaves"
+	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -14,9 +14,6 @@ const scanTimePerPeer = 500 * time.Microsecond
 // ScanInterval returns the shortest time between two scans of that many peers or devices. Repeated scans
 // then use the same share of a core in a mesh of any size.
 func ScanInterval(count int) time.Duration { return time.Duration(count) * scanTimePerPeer }
-
-// pollInterval returns how often a wait examines that many peers.
-func pollInterval(count int) time.Duration { return max(connectPollInterval, ScanInterval(count)) }
 
 // LongestPeerRTT returns the round-trip time to the most distant peer.
 func LongestPeerRTT(node *zyre.Node) time.Duration { return longestRTTOf(node.Peers()) }
@@ -35,5 +32,14 @@ func ConnectTime(node *zyre.Node) time.Duration { return ConnectTimeOf(node.Peer
 // ConnectTimeOf is like ConnectTime, for peers that have been listed already.
 func ConnectTimeOf(peers []zyre.Peer) time.Duration { return leaves.ConnectTime(longestRTTOf(peers)) }
 
-// IsConnecting reports whether the node is connecting to a peer that has not entered yet.
-func IsConnecting(node *zyre.Node) bool { return hooks.Of(node).IsConnecting() }
+// LongestRTT returns the longest round trip to a peer that is not reached over loopback.
+func LongestRTT(r *zyre.Report) time.Duration {
+	var longest time.Duration
+	for _, p := range r.Peers {
+		endpoint, _ := zre.ParseEndpoint(p.Endpoint) // without an endpoint, there is no address
+		if addr, _ := endpoint.Addr(); !addr.IsLoopback() {
+			longest = max(longest, p.RTT)
+		}
+	}
+	return longest
+}

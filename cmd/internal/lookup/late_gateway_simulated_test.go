@@ -20,11 +20,10 @@ func TestLeavesAnnouncedDuringOvertimeAreAwaited(t *testing.T) {
 		}
 		time.Sleep(5 * time.Second)
 		node := meshtest.AddHost(lan, "laptop").Mesh.Node()
-		isAlone := func(*zyre.Report) bool { return len(node.Peers()) == 0 }
-		if !isAlone(nil) {
+		if len(node.Peers()) > 0 {
 			t.Fatal("a peer has connected before the wait")
 		}
-		prolong(t.Context(), node, time.Second, never, isAlone)
+		awaitAll(t, node, time.Second)
 		if got := len(node.Peers()); got != count+1 {
 			t.Errorf("got %d peers, want %d", got, count+1)
 		}

@@ -1,11 +1,9 @@
 package lookup
 
 import (
-	"context"
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/leaves"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -18,15 +16,6 @@ const (
 	distantRTT = time.Second
 )
 
-// AwaitLeaves waits while ExpectsLeaves returns true. It returns early once isHere does.
-func AwaitLeaves(ctx context.Context, node *zyre.Node, isHere func() bool) {
-	for ExpectsLeaves(node) && !isHere() {
-		if clock.Sleep(ctx, pollInterval(hooks.Of(node).Leaves().Connected)) != nil {
-			return
-		}
-	}
-}
-
 // ExpectsLeaves reports whether leaves are still arriving or, on a leaf, whether it has yet to listen for a
 // whole beacon interval. That time is limited, and grows with the round trip to the most distant peer.
 func ExpectsLeaves(node *zyre.Node) bool {
@@ -35,23 +24,19 @@ func ExpectsLeaves(node *zyre.Node) bool {
 		return status.IsIncomplete
 	}
 	// The node itself allows for a fast network only.
-	report := node.Diagnose()
-	var rtt time.Duration
-	for _, p := range report.Peers {
-		rtt = max(rtt, p.RTT)
-	}
+	rtt := LongestPeerRTT(node)
 	// A leaf's dial is invisible until its handshake has ended, so a missing leaf may be distant even if
 	// all peers are near. This node then dials back.
 	leafDial := leaves.ConnectTime(max(rtt, distantRTT))
 	ownDial := leaves.ConnectTime(rtt)
-	if IsConnecting(node) {
+	if hooks.Of(node).IsConnecting() {
 		ownDial = leafDial
 	}
-	return report.Uptime < max(leaves.Window(status.Announced), lostBeaconTime)+leafDial+ownDial
+	return hooks.Of(node).Discovery(false).Uptime < max(leaves.Window(status.Announced), lostBeaconTime)+leafDial+ownDial
 }
 
-// warnOfMissingLeaves logs a warning if a peer has more leaves than have connected to node.
-func warnOfMissingLeaves(node *zyre.Node) {
+// WarnOfMissingLeaves logs a warning if a peer has more leaves than have connected to node.
+func WarnOfMissingLeaves(node *zyre.Node) {
 	status := hooks.Of(node).Leaves()
 	if status.Connected >= status.Announced {
 		return

@@ -2,6 +2,7 @@ package lookup
 
 import (
 	"fmt"
+	"io"
 	"log/slog"
 	"strings"
 	"testing"
@@ -24,7 +25,7 @@ func TestAShortWaitFindsAllLeaves(t *testing.T) {
 			began := time.Now()
 			node := meshtest.AddHost(lan, "laptop").Mesh.Node()
 			time.Sleep(wait)
-			AwaitOthers(t.Context(), node, wait)
+			awaitAll(t, node, wait)
 			if got := len(node.Peers()); got != count+1 || time.Since(began) > longest {
 				t.Errorf("with %d leaves: %d peers after %v", count, got, time.Since(began))
 			}
@@ -50,10 +51,7 @@ func TestTheWaitForLeavesGrowsWithTheRoundTrip(t *testing.T) {
 			laptop.Start()
 			time.Sleep(time.Millisecond)
 			node := laptop.Mesh.Node()
-			if err := AwaitFirst(t.Context(), node, time.Second, func() bool { return len(node.Peers()) > 0 }); err != nil {
-				t.Fatal(err)
-			}
-			AwaitOthers(t.Context(), node, time.Second)
+			awaitAll(t, node, time.Second)
 			if len(node.PeersByName("leaf")) == 0 {
 				t.Errorf("with a delay of %v to the gateway, the wait has ended without the leaf", gatewayDelay)
 			}
@@ -71,7 +69,7 @@ func TestTheWaitForAMissingLeafIsLimited(t *testing.T) {
 		node := meshtest.AddHost(lan, "laptop").Mesh.Node()
 		time.Sleep(time.Second)
 		for range 3 { // the steps of a command share the limit
-			AwaitOthers(t.Context(), node, time.Second)
+			AwaitListed(t.Context(), node, io.Discard, time.Second, nil)
 		}
 		if waited := time.Since(began); waited < 10*time.Second || waited > 11*time.Second {
 			t.Errorf("the wait has lasted %v", waited)
@@ -94,7 +92,8 @@ func TestTheFirstDialOverASatelliteLinkIsAwaited(t *testing.T) {
 		time.Sleep(time.Millisecond)
 		node := laptop.Mesh.Node()
 		isFound := func() bool { return len(node.Peers()) > 0 }
-		if err := AwaitFirst(t.Context(), node, 2*time.Second, isFound); err != nil || !isFound() {
+		w := Wait{Node: node, Time: 2 * time.Second, Scope: One, IsHere: isFound}
+		if err := w.Run(t.Context()); err != nil || !isFound() {
 			t.Errorf("the wait has ended without the gateway: %v", err)
 		}
 	})
@@ -132,7 +131,7 @@ func TestALeafListensForAWholeBeaconInterval(t *testing.T) {
 		}
 		time.Sleep(10 * time.Minute) // their beacons drift apart
 		node := meshtest.AddHostWith(lan, "command", zyre.Config{Leaf: true}).Mesh.Node()
-		AwaitOthers(t.Context(), node, time.Millisecond)
+		awaitAll(t, node, time.Millisecond)
 		if got := len(node.Peers()); got != 8 {
 			t.Errorf("the leaf has found %d gateways", got)
 		}

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -25,8 +26,8 @@ func TestTheMostDistantPeerCounts(t *testing.T) {
 			return nil
 		}
 		self := lan.Host("self", run)
-		if got := ConnectTime(node); got != 0 || IsConnecting(node) {
-			t.Errorf("without peers: ConnectTime is %v, IsConnecting %v", got, IsConnecting(node))
+		if got := ConnectTime(node); got != 0 || hooks.Of(node).IsConnecting() {
+			t.Errorf("without peers: ConnectTime is %v, IsConnecting %v", got, hooks.Of(node).IsConnecting())
 		}
 		for _, c := range []struct {
 			peer                 string

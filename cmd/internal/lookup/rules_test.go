@@ -10,6 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -21,14 +22,20 @@ func TestListsOfNodesAreShort(t *testing.T) {
 	Warn(&warnings, "")
 	Warn(&warnings, "x")
 	peers := slices.Repeat([]zyre.Peer{{}}, 9)
+	pending := []hooks.Pending{
+		{HasHello: true, Name: "a\x1b", Groups: []string{"G"}},
+		{HasHello: true, Name: "not in the group"},
+		{ID: zyre.ID{1}, Address: "tcp://h:1"},
+		{Kind: hooks.PendingSeed, Address: "s"},
+		{Kind: hooks.PendingHandshake},
+	}
 	for i, c := range [][2]string{
 		{ListNodes([]string{"a", "b", "c"}), "a, b, c"},
-		{ListNodes([]string{"a", "b", "c", "d"}), "a, b, c and 1 more"},
+		{ListNodes(slices.Repeat([]string{"a"}, maxListed+1)), strings.Repeat("a, ", maxListed-1) + "a and 1 more"},
 		{listPeers(peers[:8]), "; connected peers: 000000" + strings.Repeat(", 000000", 7)},
 		{listPeers(peers), "; connected peers: " + strings.Repeat("000000, ", 8) + "1 more"},
-		{Unreachable{}.Describe("r"), ""},
-		{Unreachable{Members: []string{"a"}, Unknown: []string{"b"}}.Describe("r"), "cannot reach a (r) and b (possibly r); " + RunDoctor},
-		{nodeLabel(&zyre.PeerReport{Hinted: []string{"tcp://h:1"}}), "node 000000 at h:1"},
+		{Describe(nil, nil, "r"), ""},
+		{Describe(pending, InGroup("G"), "r"), `cannot reach a\x1b 000000 (r) and node 010000 at h:1, the nodes of the SWIM seed s (possibly r); ` + RunDoctor},
 		{warnings.String(), "zyre: warning: x\n"},
 	} {
 		if c[0] != c[1] {

@@ -28,11 +28,6 @@ func TestWaitsEndWhileUnrelatedNodesKeepAppearing(t *testing.T) {
 		"pub to nobody": func(ctx context.Context, node *zyre.Node) bool {
 			return AwaitSubscribers(ctx, node, out, "topic", wait) != nil
 		},
-		"publish": func(ctx context.Context, node *zyre.Node) bool {
-			err := AwaitFirst(ctx, node, wait, func() bool { return len(node.Peers()) > 0 })
-			AwaitIntroduced(ctx, node, wait)
-			return err == nil
-		},
 		"doctor": func(ctx context.Context, node *zyre.Node) bool {
 			time.Sleep(wait)
 			for range 3 {

@@ -7,7 +7,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -17,21 +16,20 @@ func AwaitSubscribers(ctx context.Context, node *zyre.Node, out *console.Printer
 	if err := hooks.Guard(node).CheckOwnTopic(ctx, topic); err != nil {
 		return err
 	}
-	appearsWithin := func(d time.Duration) bool {
-		waiting, cancel := context.WithTimeout(ctx, d)
-		defer cancel()
-		return node.WaitSubscribers(waiting, topic, 1) == nil
-	}
-	if err := await(ctx, node, out, wait, func() bool { return appearsWithin(0) }, true); err != nil {
+	w := Wait{Node: node, Time: wait, Scope: All, Audience: Subscribers, IsHere: func() bool { return HasSubscriber(node, topic) }}
+	if err := w.RunAndPrint(ctx, out); err != nil || w.IsHere() {
 		return err
 	}
-	// A peer that has only just connected needs another round trip to send its filters.
-	report := node.Diagnose()
-	if appearsWithin(min(ConnectTime(node), discoveryLeft(&report, wait))) {
-		return nil
-	}
-	if text := UnreachableMembers(node, naming.TopicGroup); text != "" {
+	if text := UnreachableSubscribers(node); text != "" {
 		return fmt.Errorf("waited %v: no subscriber is connected: %s", wait, text)
 	}
 	return fmt.Errorf("waited %v: %q has no subscribers%s%s", wait, topic, listPeers(node.Peers()), LeafHint(node))
+}
+
+// HasSubscriber reports whether a topic has a subscriber. The first call makes the node ask its peers for
+// their filters.
+func HasSubscriber(node *zyre.Node, topic string) bool {
+	expired, cancel := context.WithCancel(context.Background())
+	cancel()
+	return node.WaitSubscribers(expired, topic, 1) == nil
 }

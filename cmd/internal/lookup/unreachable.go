@@ -3,70 +3,49 @@ package lookup
 import (
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/internal/diagnosis"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // maxListed limits how many nodes a warning lists.
-const maxListed = 3
+const maxListed = 20
 
 // RunDoctor is the advice appended to warnings and errors about unreachable nodes.
 const RunDoctor = "run zyre doctor to find the cause"
 
-// Unreachable lists the nodes that a message would miss because the network prevents them from
-// connecting. It excludes nodes in other clusters or with different security settings.
-type Unreachable struct {
-	Members []string // their HELLO shows that the message is meant for them
-	Unknown []string // only a beacon, gossip or a relay has announced them, without their groups
+// Unreachable returns a sentence that names the pending nodes of an audience, or "" if there are none. role
+// says why they matter, as in `in group "CHAT"`, and may be empty.
+func Unreachable(node *zyre.Node, audience Audience, role string) string {
+	return Describe(hooks.Of(node).Discovery(true).Pending, audience, role)
 }
 
-// FindUnreachable returns the unreachable nodes of a report. isMember reports whether the message
-// is meant for a node that is in these groups.
-func FindUnreachable(r *zyre.Report, isMember func(groups []string) bool) Unreachable {
-	var u Unreachable
-	peers := map[zyre.ID]*zyre.PeerReport{}
-	for i := range r.Peers {
-		peers[r.Peers[i].ID] = &r.Peers[i]
-	}
-	for _, f := range r.Findings {
-		p := peers[f.Peer]
-		if p == nil || f.Severity != zyre.Problem || !slices.Contains(diagnosis.UnreachableCodes, f.Code) {
-			continue
-		}
-		hasExited := f.Code == diagnosis.Refused && len(p.Heard) == 0 // a gossip entry outlives a killed node
-		switch {
-		case p.ReachesUs && isMember(p.Groups):
-			u.Members = append(u.Members, console.NameWithID(p.Name, p.ID))
-		case !p.ReachesUs && !hasExited:
-			u.Unknown = append(u.Unknown, nodeLabel(p))
+// Describe is like Unreachable for a given list.
+func Describe(pending []hooks.Pending, audience Audience, role string) string {
+	var certain, possible []string
+	for i := range pending {
+		switch p := &pending[i]; {
+		case p.Kind == hooks.PendingHandshake: // it has no name, and may be a port scan
+		case audience.of(p) == Yes:
+			certain = append(certain, label(p))
+		case audience.of(p) == Maybe:
+			possible = append(possible, label(p))
 		}
 	}
-	return u
-}
-
-// nodeLabel describes a node whose HELLO has not arrived.
-func nodeLabel(p *zyre.PeerReport) string {
-	label := "node " + console.ShortID(p.ID)
-	if endpoints := slices.Concat(p.Targets, p.Hinted); len(endpoints) > 0 {
-		label += " at " + console.Escape(strings.TrimPrefix(endpoints[0], "tcp://"))
-	}
-	return label
-}
-
-// Describe returns a sentence about u, or "" if it is empty. role says why the nodes matter, as in
-// `in group "CHAT"`.
-func (u Unreachable) Describe(role string) string {
 	var parts []string
-	if len(u.Members) > 0 {
-		parts = append(parts, fmt.Sprintf("%s (%s)", ListNodes(u.Members), role))
+	add := func(labels []string, role string) {
+		if len(labels) > 0 {
+			parts = append(parts, ListNodes(labels)+role)
+		}
 	}
-	if len(u.Unknown) > 0 {
-		parts = append(parts, fmt.Sprintf("%s (possibly %s)", ListNodes(u.Unknown), role))
+	if role == "" {
+		add(append(certain, possible...), "")
+	} else {
+		add(certain, " ("+role+")")
+		add(possible, " (possibly "+role+")")
 	}
 	if len(parts) == 0 {
 		return ""
@@ -74,19 +53,54 @@ func (u Unreachable) Describe(role string) string {
 	return "cannot reach " + strings.Join(parts, " and ") + "; " + RunDoctor
 }
 
+// label identifies a pending node by what is known about it.
+func label(p *hooks.Pending) string {
+	address := console.Escape(strings.TrimPrefix(p.Address, "tcp://"))
+	switch {
+	case p.Kind == hooks.PendingHub:
+		return "the nodes of the gossip hub " + address
+	case p.Kind == hooks.PendingSeed:
+		return "the nodes of the SWIM seed " + address
+	case p.HasHello:
+		return console.NameWithID(p.Name, p.ID)
+	case p.ID.IsZero():
+		return "the node at " + address
+	case address == "":
+		return "node " + console.ShortID(p.ID)
+	}
+	return "node " + console.ShortID(p.ID) + " at " + address
+}
+
 // UnreachableMembers returns a sentence about the members of a group that node cannot reach, or "".
 func UnreachableMembers(node *zyre.Node, group string) string {
-	report := node.Diagnose()
-	isGroup := func(g string) bool { return g == group || SameName(g, group) }
-	u := FindUnreachable(&report, func(groups []string) bool { return slices.ContainsFunc(groups, isGroup) })
-	return u.Describe(fmt.Sprintf("in group %q", group))
+	return Unreachable(node, InGroup(group), fmt.Sprintf("in group %q", group))
+}
+
+// UnreachableNodesOf returns a sentence about the nodes that are known to match who, and that node cannot
+// reach, or "".
+func UnreachableNodesOf(node *zyre.Node, who string) string {
+	called := Called(node, who)
+	isCertain := func(p *hooks.Pending) Match { return matchIf(called(p) == Yes) }
+	return Unreachable(node, isCertain, fmt.Sprintf("also called %q", who))
+}
+
+// UnreachableSubscribers returns a sentence about the subscribers that node cannot reach, or "".
+func UnreachableSubscribers(node *zyre.Node) string {
+	return Unreachable(node, Subscribers, "a subscriber")
 }
 
 // UnreachableServers returns a sentence about the servers of a service that node cannot reach, or "".
 func UnreachableServers(node *zyre.Node, service string) string {
-	report := node.Diagnose()
-	isServer := func(groups []string) bool { return slices.Contains(groups, naming.ServiceGroup+service) }
-	return FindUnreachable(&report, isServer).Describe("a server for it")
+	return Unreachable(node, InGroup(naming.ServiceGroup+service), "a server for it")
+}
+
+// UnreachableHint returns a suffix for an error about a recipient that was not found. It names the
+// pending nodes of its audience, and is empty without any.
+func UnreachableHint(node *zyre.Node, audience Audience) string {
+	if text := Unreachable(node, audience, ""); text != "" {
+		return "; " + text
+	}
+	return ""
 }
 
 // NoServer returns a sentence that reports that no peer offers a service, with the likely cause.

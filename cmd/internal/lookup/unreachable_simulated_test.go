@@ -2,7 +2,6 @@ package lookup
 
 import (
 	"context"
-	"fmt"
 	"io"
 	"slices"
 	"strings"
@@ -105,29 +104,5 @@ func (s shoutScene) check(ctx context.Context, t *testing.T, node *zyre.Node) {
 	isKnownServer := strings.Contains(s.warning, "(in group")
 	if text := NoServer(node, "build"); strings.Contains(text, "(a server for it)") != isKnownServer {
 		t.Errorf("a service of the members is explained as %q", text)
-	}
-}
-
-func TestUnreachableLeavesOutOtherMeshes(t *testing.T) {
-	var r zyre.Report
-	add := func(code string, severity zyre.Severity, p zyre.PeerReport) {
-		p.ID = zyre.ID{byte(len(r.Peers) + 1)}
-		r.Peers = append(r.Peers, p)
-		r.Findings = append(r.Findings, zyre.Finding{Code: code, Severity: severity, Peer: p.ID})
-	}
-	member := func(name string) zyre.PeerReport {
-		return zyre.PeerReport{Name: name, ReachesUs: true, Groups: []string{"G"}}
-	}
-	add("tcp-blocked", zyre.Problem, member("ann"))
-	add("client-isolation", zyre.Problem, zyre.PeerReport{Hinted: []string{"tcp://10.0.0.2:5000"}})
-	add("tcp-blocked", zyre.Remark, member("connected"))
-	add("tcp-blocked", zyre.Problem, zyre.PeerReport{Name: "no member", ReachesUs: true})
-	add("other-cluster", zyre.Problem, member("other cluster"))
-	add("not-authorized", zyre.Problem, zyre.PeerReport{})
-	add("tcp-refused", zyre.Problem, zyre.PeerReport{Hinted: []string{"tcp://10.0.0.3:5000"}})
-	got := FindUnreachable(&r, func(groups []string) bool { return slices.Contains(groups, "G") }).Describe("in G")
-	want := fmt.Sprintf("cannot reach ann 010000 (in G) and node 020000 at 10.0.0.2:5000 (possibly in G); %s", RunDoctor)
-	if got != want {
-		t.Errorf("got  %s\nwant %s", got, want)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"time"
 
@@ -12,45 +13,42 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// QuietTime is how long the mesh must be free of events before discovery is assumed to be complete
-// in both directions. Replies to a new node's first beacon take a few milliseconds.
-const QuietTime = 300 * time.Millisecond
-
-// AwaitPeer waits up to wait for FindNode to resolve who, and then until the mesh has settled,
+// AwaitPeer waits up to wait for FindNode to resolve who, and then for QuietTime,
 // because a second peer with that name would make it ambiguous.
 func AwaitPeer(ctx context.Context, node *zyre.Node, out *console.Printer, who string, wait time.Duration) (zyre.Peer, error) {
 	find := func() (zyre.Peer, error) { return FindNode(node, node.Peers(), who) }
 	resolve := func() (zyre.Peer, error) { return ResolveNode(ctx, node, node.Peers(), who) }
-	return awaitFound(ctx, node, out, wait, find, resolve, false)
+	return awaitFound(ctx, Wait{Node: node, Time: wait, Scope: Named}, out, who, find, resolve)
 }
 
 // AwaitMember is like AwaitPeer, but only the members of a group count.
 func AwaitMember(ctx context.Context, node *zyre.Node, out *console.Printer, group, who string, wait time.Duration) (zyre.Peer, error) {
 	find := func() (zyre.Peer, error) { return FindNode(node, node.PeersByGroup(group), who) }
 	resolve := func() (zyre.Peer, error) { return ResolveNode(ctx, node, node.PeersByGroup(group), who) }
-	return awaitFound(ctx, node, out, wait, find, resolve, false)
+	return awaitFound(ctx, Wait{Node: node, Time: wait, Scope: Named}, out, who, find, resolve)
 }
 
 // AwaitReaders is like AwaitPeer, and returns the peers of FindReaders.
 func AwaitReaders(ctx context.Context, node *zyre.Node, out *console.Printer, who string, wait time.Duration) ([]zyre.Peer, error) {
 	find := func() ([]zyre.Peer, error) { return FindReaders(node, who) }
 	resolve := func() ([]zyre.Peer, error) { return ResolveReaders(ctx, node, who) }
-	return awaitFound(ctx, node, out, wait, find, resolve, hooks.Guard(node).Policy().IsReserved(who))
+	return awaitFound(ctx, Wait{Node: node, Time: wait, Scope: ScopeOf(node, who)}, out, who, find, resolve)
 }
 
-// awaitFound awaits a match of find, and then returns the result of resolve.
-func awaitFound[T any](ctx context.Context, node *zyre.Node, out *console.Printer, wait time.Duration, find, resolve func() (T, error), all bool) (found T, err error) {
-	isHere := func() bool {
+// awaitFound runs w until find has a match for who, and then returns the result of resolve.
+func awaitFound[T any](ctx context.Context, w Wait, out *console.Printer, who string, find, resolve func() (T, error)) (found T, err error) {
+	w.Audience = Called(w.Node, who)
+	w.IsHere = func() bool {
 		_, err := find()
 		return !errors.Is(err, ErrNoPeer) // one, or too many
 	}
-	if err := await(ctx, node, out, wait, isHere, all); err != nil {
+	if err := w.RunAndPrint(ctx, out); err != nil {
 		return found, err
 	}
 	found, err = resolve()
 	if errors.Is(err, ErrNoPeer) {
-		warnOfMissingLeaves(node)
-		err = fmt.Errorf("waited %v: %w", wait, err)
+		WarnOfMissingLeaves(w.Node)
+		err = fmt.Errorf("waited %v: %w%s", w.Time, err, UnreachableHint(w.Node, w.Audience))
 	}
 	return found, err
 }
@@ -72,7 +70,8 @@ func FindGroup(node *zyre.Node, name string) string {
 // has settled. It returns the group's name as its members spell it.
 func AwaitMembers(ctx context.Context, node *zyre.Node, out *console.Printer, name string, wait time.Duration) (group string, members []zyre.Peer, err error) {
 	isHere := func() bool { return len(node.PeersByGroup(FindGroup(node, name))) > 0 }
-	if err := await(ctx, node, out, wait, isHere, true); err != nil {
+	w := Wait{Node: node, Time: wait, Scope: All, Audience: InGroup(name), IsHere: isHere}
+	if err := w.RunAndPrint(ctx, out); err != nil {
 		return "", nil, err
 	}
 	group = FindGroup(node, name)
@@ -86,64 +85,58 @@ func AwaitMembers(ctx context.Context, node *zyre.Node, out *console.Printer, na
 	return group, members, nil
 }
 
-// await waits until isHere returns true, and then until there have been no events for QuietTime. It
-// waits at most for wait plus the time that pending connections need. If all is true, it also waits
-// for delayed peers. It then prints the events. It returns an error only if ctx is done or printing
-// fails.
-func await(ctx context.Context, node *zyre.Node, out *console.Printer, wait time.Duration, isHere func() bool, all bool) error {
-	began := time.Now()
-	if err := AwaitFirst(ctx, node, wait, isHere); err != nil {
-		return err
-	}
-	report := node.Diagnose()
-	waiting, cancel := context.WithTimeout(ctx, min(wait-time.Since(began), discoveryLeft(&report, wait)))
-	defer cancel()
-	if all && isHere() {
-		AwaitOthers(ctx, node, wait)
-	}
-	if err := awaitQuiet(ctx, waiting, node, out); err != nil {
-		return err
-	}
-	if all && isHere() {
-		// Introductions cause no events, so one may have arrived while the mesh seemed quiet.
-		AwaitOthers(ctx, node, wait)
-		warnOfMissingLeaves(node)
-	}
-	if node.Stats().Events > 0 {
-		if err := awaitQuiet(ctx, waiting, node, out); err != nil {
-			return err
-		}
-	}
-	if ctx.Err() != nil {
-		return fmt.Errorf("stopped while waiting: %w", ctx.Err())
-	}
-	return nil
-}
-
-// awaitQuiet receives events until none has arrived for QuietTime, or until waiting is done and it
-// has received those that were queued by then. With --json, it prints them.
-func awaitQuiet(ctx, waiting context.Context, node *zyre.Node, out *console.Printer) error {
+// RunAndPrint is like Run, and then receives the events that are queued. With --json, it prints them. It
+// also returns an error if ctx is done or printing fails.
+func (w *Wait) RunAndPrint(ctx context.Context, out *console.Printer) error {
+	err := w.Run(ctx)
 	buf := make([]zyre.Event, 64)
-	received := 0
+	left := w.Node.Stats().Events
 	show := func(ev *zyre.Event) error {
-		received++
+		left--
 		if out.JSON {
 			out.Event(ev)
 		}
 		return nil
 	}
-	receive := func(ctx context.Context) (more bool, err error) {
-		round, cancel := context.WithTimeout(ctx, QuietTime)
-		defer cancel()
-		return console.FollowBatch(round, node, out, buf, show)
+	for more := err == nil; more && left > 0; {
+		round, cancel := context.WithTimeout(context.WithoutCancel(ctx), QuietTime) // Events are queued, so this will not block.
+		more, err = console.FollowBatch(round, w.Node, out, buf, show)
+		cancel()
 	}
-	var err error
-	for more := true; more && waiting.Err() == nil; {
-		more, err = receive(waiting)
-	}
-	last := received + node.Stats().Events
-	for more := err == nil; more && received < last; {
-		more, err = receive(context.WithoutCancel(ctx)) // Events are queued, so this will not block.
+	if err == nil && ctx.Err() != nil {
+		return fmt.Errorf("stopped while waiting: %w", ctx.Err())
 	}
 	return err
+}
+
+// AwaitListed completes the wait of a command that has listened for wait, and is about to list the nodes of
+// an audience. It warns on stderr about those that the list will lack.
+func AwaitListed(ctx context.Context, node *zyre.Node, stderr io.Writer, wait time.Duration, audience Audience) {
+	w := Wait{Node: node, Time: wait, Scope: All, Audience: audience, Since: time.Now().Add(-wait)}
+	if w.Run(ctx) == nil && ctx.Err() == nil {
+		Warn(stderr, Unreachable(node, audience, ""))
+	}
+}
+
+const (
+	// slowDial is how long a secure dial may take if the round-trip time is 1 s, including one for ARP.
+	slowDial = 6 * time.Second
+	// slowPlainDial is slowDial without encryption. The margin is small, because the doctor waits this long
+	// for a dial that a firewall drops, and must end within 5 s.
+	slowPlainDial = 4200 * time.Millisecond
+	// detourTrips is the number of round trips that a reverse or relayed connection may add.
+	detourTrips = 15
+)
+
+// AwaitConnections is like AwaitListed for the doctor, whose purpose is to report nodes that do not answer.
+// It waits only for those whose silence a slow link would explain.
+func AwaitConnections(ctx context.Context, node *zyre.Node, wait time.Duration, isSecure bool) {
+	detour := detourTrips * hooks.Of(node).Discovery(false).RTT
+	timeout := slowPlainDial
+	if isSecure {
+		timeout = slowDial
+	}
+	isSlow := func(p *hooks.Pending) Match { return matchIf(p.Silence < timeout+detour) }
+	w := Wait{Node: node, Time: wait, Scope: All, Audience: isSlow, Since: StartOf(node)}
+	_ = w.Run(ctx) // The doctor's next step notices if the node has closed.
 }

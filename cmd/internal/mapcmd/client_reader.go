@@ -58,6 +58,7 @@ type Client struct {
 	writes    string // the key that Write is changing; read then also accepts a member of an older release
 	reserved  []byte // the header lines that fix the place of that write in the order
 	hasWaited bool   // the wait for a member with the keep permission is over
+	hasMerged bool   // merge has warned of the members that it cannot reach
 }
 
 // A snapshot is the content of a map at one time.
@@ -259,10 +260,18 @@ func explain(err error) error {
 // merge reads from members of an older release. They do not report whether they are synchronized, and
 // each sends only its own bound entries, so all of them are queried.
 func (r *Client) merge(ctx context.Context, timeout time.Duration) (snapshot, error) {
+	if !r.hasMerged {
+		r.hasMerged = true
+		defer r.warnOfUnreached()
+	}
 	if err := clock.Sleep(ctx, othersWait); err != nil {
 		return snapshot{}, err
 	}
-	lookup.AwaitOthers(ctx, r.Mesh.Node(), memberWait)
+	node := r.Mesh.Node()
+	w := lookup.Wait{Node: node, Time: memberWait, Scope: lookup.All, Audience: lookup.InGroup(r.group()), Since: lookup.StartOf(node)}
+	if err := w.Run(ctx); err != nil {
+		return snapshot{}, err
+	}
 	s := snapshot{entries: map[string]Record{}, merged: true}
 	var stuck error
 	for _, p := range r.members() {

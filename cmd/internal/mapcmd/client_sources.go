@@ -73,10 +73,21 @@ func (r *Client) members() (sources []source) {
 
 func (r *Client) hasMember() bool { return len(r.members()) > 0 }
 
+// await waits for a member of the map with which isHere returns true.
+func (r *Client) await(ctx context.Context, wait time.Duration, isHere func() bool) error {
+	w := lookup.Wait{Node: r.Mesh.Node(), Time: wait, Scope: lookup.One, Audience: lookup.InGroup(r.group()), IsHere: isHere}
+	return w.Run(ctx)
+}
+
+// warnOfUnreached names the nodes whose keys a read from all members would lack.
+func (r *Client) warnOfUnreached() {
+	lookup.Warn(r.Notes, lookup.Unreachable(r.Mesh.Node(), lookup.InGroup(r.group()), "a member of the map"))
+}
+
 // awaitSource waits for the first member. If that is a leaf, it briefly waits for a better one.
 func (r *Client) awaitSource(ctx context.Context) error {
 	node := r.Mesh.Node()
-	if err := lookup.AwaitFirst(ctx, node, memberWait, r.hasMember); err != nil || !r.hasMember() {
+	if err := r.await(ctx, memberWait, r.hasMember); err != nil || !r.hasMember() {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(ctx, othersWait)
@@ -121,7 +132,8 @@ func (noSource) Is(target error) bool { return target == errNoMember }
 
 // noSourceError returns the error for a map that has no source.
 func (r *Client) noSourceError() error {
-	return fmt.Errorf("%w%s", r.whyNoSource(), lookup.LeafHint(r.Mesh.Node()))
+	node := r.Mesh.Node()
+	return fmt.Errorf("%w%s%s", r.whyNoSource(), lookup.UnreachableHint(node, lookup.InGroup(r.group())), lookup.LeafHint(node))
 }
 
 func (r *Client) whyNoSource() error {
@@ -155,8 +167,11 @@ func (r *Client) gather(ctx context.Context, timeout time.Duration) (snapshot, e
 	}
 	if !r.hasWaited {
 		r.hasWaited = true
-		if err := lookup.AwaitFirst(ctx, r.Mesh.Node(), keeperWait, r.hasKeeper); err != nil {
+		if err := r.await(ctx, keeperWait, r.hasKeeper); err != nil {
 			return snapshot{}, err
+		}
+		if !r.hasKeeper() {
+			r.warnOfUnreached()
 		}
 		return r.round(ctx, timeout)
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/zre"
@@ -26,6 +27,8 @@ func NewPeers() *cobra.Command {
 		Use:   "peers",
 		Short: "List the peers in the mesh",
 		Long: `Join the mesh, discover peers for the time given by --wait, and list them.
+The command waits up to 10 seconds longer for nodes that are still connecting,
+and names those that do not answer in a warning.
 
 In the table, NAME is chosen by the peer and is not verified. In a secure mesh,
 MEMBER and ROLES show the peer's authenticated identity. RTT is the most
@@ -47,7 +50,7 @@ NAME). KIND marks leaves, which are listed after the other peers, by name.`,
 				if err != nil {
 					return err
 				}
-				flags.AwaitConnections(ctx, node, wait)
+				lookup.AwaitListed(ctx, node, cmd.ErrOrStderr(), wait, nil)
 				peers := node.Peers()
 				if out.JSON {
 					for _, p := range peers {

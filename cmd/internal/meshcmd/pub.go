@@ -14,7 +14,6 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/topic"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -39,6 +38,9 @@ func NewPub() *cobra.Command {
 The command fails if no subscriber appears within --wait. The words of TEXT are
 joined by spaces; "-" sends standard input unchanged. Without TEXT, the message
 is empty. To distribute files, use "zyre publish".
+
+After the first subscriber, the command waits up to 10 seconds for other nodes
+that it has discovered, and names those that do not answer in a warning.
 
 With --stay, the command does not wait for a subscriber. It runs until you stop
 it, and retains the message: subscribers that start later also receive it.`,
@@ -98,7 +100,7 @@ func (p *publisher) publish(ctx context.Context, node *zyre.Node, out *console.P
 	if err := lookup.AwaitSubscribers(ctx, node, out, p.topic, p.wait); err != nil {
 		return err
 	}
-	lookup.Warn(p.stderr, lookup.UnreachableMembers(node, naming.TopicGroup))
+	lookup.Warn(p.stderr, lookup.UnreachableSubscribers(node))
 	if err := node.Publish(ctx, p.topic, p.payload); err != nil {
 		return err
 	}

@@ -44,6 +44,7 @@ as "zyre serve", accept the message but discard it.`,
 				if err != nil {
 					return err
 				}
+				lookup.Warn(cmd.ErrOrStderr(), lookup.UnreachableNodesOf(node, args[0]))
 				var failures []error
 				for _, peer := range peers {
 					out.Linef("to %s", console.NameWithID(peer.Name, peer.ID))
@@ -74,8 +75,9 @@ func NewShout() *cobra.Command {
 command does not join the group. The words of TEXT are joined by spaces; "-"
 sends standard input unchanged.
 
-If the command discovers a node that it cannot connect to and that might be in
-the group, it prints a warning and still sends the message to the other members.`,
+After the first member, the command waits up to 10 seconds for other nodes that
+it has discovered and that might be in the group. It names those that do not
+answer in a warning, and still sends the message to the other members.`,
 		Example: `  zyre shout CHAT "lunch is ready"
   zyre shout SENSORS - < reading.json`,
 		Args: cli.Wants(2, -1, "GROUP TEXT..."),

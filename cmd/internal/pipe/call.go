@@ -76,7 +76,11 @@ func (s *session) findServer(ctx context.Context, p *callParams, request []byte)
 		wait = time.Duration(*p.Wait)
 	}
 	isFound := func() bool { return !errors.Is(s.checkServed(p, request), lookup.ErrNoPeer) }
-	if err := lookup.AwaitFirst(ctx, s.node, wait, isFound); err != nil {
+	w := lookup.Wait{Node: s.node, Time: wait, Scope: lookup.One, Audience: lookup.InGroup(naming.ServiceGroup + p.baseName()), IsHere: isFound}
+	if p.To != "" {
+		w.Audience = lookup.Called(s.node, p.To)
+	}
+	if err := w.Run(ctx); err != nil {
 		return nil, err
 	}
 	if p.To == "" {

@@ -39,7 +39,11 @@ func (s *session) flushLog(ctx context.Context) {
 	if !s.hasLogged.Load() {
 		return
 	}
-	if err := logwrite.Flush(ctx, s.node, s.reporter, defaultWait-time.Since(s.began)); errors.Is(err, logwrite.ErrNoCollector) {
+	err := logwrite.Flush(ctx, s.node, s.reporter, defaultWait-time.Since(s.began))
+	if err == nil {
+		err = logwrite.FlushOthers(ctx, s.node, s.reporter, s.began, defaultWait, s.rawStderr)
+	}
+	if errors.Is(err, logwrite.ErrNoCollector) {
 		warn(s.stderr, "no collector was found, so the last log lines may be lost")
 	} else if err != nil {
 		warn(s.stderr, "cannot deliver the last log lines: %s", console.Message(err))

@@ -9,53 +9,13 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
-	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-const (
-	// defaultWait is how long a call waits for its service. Other requests wait for their peers only
-	// during the first defaultWait of the session, while discovery may be incomplete.
-	defaultWait = 3 * time.Second
-	// meshLane keeps joins, leaves, subscriptions and messages in order.
-	meshLane = "mesh"
-)
-
-// awaitPeers waits until isFound returns true or the wait expires, which is not an error. The first
-// time it succeeds, it also lets initial discovery finish, so that an early shout reaches every member
-// and not only the first one discovered.
-func (s *session) awaitPeers(ctx context.Context, wait *seconds, isFound func() bool) error {
-	limit := s.waitLimit(wait)
-	if limit <= 0 {
-		return nil
-	}
-	if err := lookup.AwaitFirst(ctx, s.node, limit, isFound); err != nil || !isFound() {
-		return errors.Join(err, ctx.Err())
-	}
-	return s.awaitDiscovery(ctx, limit)
-}
-
-// waitLimit returns how long a request with that "wait" parameter waits for its receiver.
-func (s *session) waitLimit(wait *seconds) time.Duration {
-	if wait != nil {
-		return time.Duration(*wait)
-	}
-	if lookup.ExpectsLeaves(s.node) {
-		return max(defaultWait-time.Since(s.began), lookup.QuietTime) // which package lookup extends
-	}
-	return defaultWait - time.Since(s.began)
-}
-
-// awaitDiscovery waits for the initial discovery to finish, once per session.
-func (s *session) awaitDiscovery(ctx context.Context, limit time.Duration) error {
-	s.settled.Do(func() {
-		_ = clock.Sleep(ctx, lookup.QuietTime-time.Since(s.began)) // The error is returned below.
-		lookup.AwaitOthers(ctx, s.node, limit)
-	})
-	return ctx.Err()
-}
+// meshLane keeps joins, leaves, subscriptions and messages in order.
+const meshLane = "mesh"
 
 type peersParams struct {
 	Group string `json:"group"`
@@ -67,7 +27,11 @@ func (s *session) peers(p peersParams) (task, error) {
 		find = func() []zyre.Peer { return s.node.PeersByGroup(p.Group) }
 	}
 	return task{lane: "peers", run: func(ctx context.Context) (any, error) {
-		err := s.awaitPeers(ctx, nil, func() bool { return len(find()) > 0 })
+		to := recipients{role: "a peer", scope: lookup.All, isHere: func() bool { return len(find()) > 0 }}
+		if p.Group != "" {
+			to = s.membersOf(p.Group)
+		}
+		err := s.awaitPeers(ctx, nil, to)
 		peers := []console.JSONPeer{}
 		for _, peer := range find() {
 			peers = append(peers, console.JSONPeerOf(peer, console.PeerIdentity(s.node, peer)))
@@ -104,7 +68,7 @@ func (s *session) whisper(p whisperParams) (task, error) {
 		return !errors.Is(err, lookup.ErrNoPeer) // An ambiguous name also ends the wait.
 	}
 	return task{lane: meshLane, run: func(ctx context.Context) (any, error) {
-		if err := s.awaitPeers(ctx, p.Wait, isFound); err != nil {
+		if err := s.awaitPeers(ctx, p.Wait, s.called(p.Peer, lookup.ScopeOf(s.node, p.Peer), isFound)); err != nil {
 			return nil, err
 		}
 		peers, err := lookup.ResolveReaders(ctx, s.node, p.Peer)
@@ -128,9 +92,8 @@ func (s *session) shout(p shoutParams) (task, error) {
 		return task{}, errorf(codeParams, "%s", console.Message(err))
 	}
 	content, err := p.bytes()
-	isFound := func() bool { return len(s.node.PeersByGroup(p.Group)) > 0 }
 	return task{lane: meshLane, run: func(ctx context.Context) (any, error) {
-		if err := s.awaitPeers(ctx, p.Wait, isFound); err != nil {
+		if err := s.awaitPeers(ctx, p.Wait, s.membersOf(p.Group)); err != nil {
 			return nil, err
 		}
 		members := s.node.PeersByGroup(p.Group)

@@ -128,7 +128,7 @@ func (s *session) resolveReceiver(ctx context.Context, l *letters.Letter, name s
 			l.To = known.Peer
 			return nil
 		}
-		if err := s.awaitPeers(ctx, wait, isFound); err != nil {
+		if err := s.awaitPeers(ctx, wait, s.called(name, lookup.Named, isFound)); err != nil {
 			return err
 		}
 	}

@@ -113,7 +113,7 @@ type session struct {
 
 	hasLogged atomic.Bool
 	delivery  *lifecycle.Delivery
-	settled   sync.Once // the wait for initial discovery; see awaitPeers
+	awaited   awaitedRoles
 
 	callBudget  *budget
 	otherBudget *budget

@@ -2,7 +2,6 @@ package pipe
 
 import (
 	"context"
-	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
@@ -61,21 +60,10 @@ func (s *session) awaitSubscriber(ctx context.Context, p *publishParams) error {
 	if p.Retain && p.Wait == nil {
 		return nil // Subscribers that are discovered later get the value too.
 	}
-	appearsWithin := func(d time.Duration) bool {
-		waiting, cancel := context.WithTimeout(ctx, d)
-		defer cancel()
-		return s.node.WaitSubscribers(waiting, p.Topic, 1) == nil
-	}
-	isFound := func() bool { return appearsWithin(0) }
-	if !appearsWithin(limit) {
-		lookup.AwaitLeaves(ctx, s.node, isFound)
-	}
-	if isFound() {
-		return s.awaitDiscovery(ctx, limit)
-	}
-	// A peer that has only just connected needs another round trip to send its filters.
-	if p.Wait == nil || appearsWithin(lookup.ConnectTime(s.node)) || ctx.Err() != nil {
-		return ctx.Err()
+	isFound := func() bool { return lookup.HasSubscriber(s.node, p.Topic) }
+	err := s.awaitPeers(ctx, p.Wait, recipients{role: "a subscriber", scope: lookup.All, audience: lookup.Subscribers, isHere: isFound})
+	if err != nil || p.Wait == nil || isFound() {
+		return err
 	}
 	return errorf(codeNoReceiver, "waited %v: no node is subscribed to %q%s", limit, p.Topic, lookup.LeafHint(s.node))
 }

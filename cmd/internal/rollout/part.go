@@ -33,6 +33,12 @@ const Undecided = "undecided"
 // PartGroup returns the group in which an Undecided node announces Stores or Runs.
 func PartGroup(part string) string { return partPrefix + part }
 
+// HasInbox reports whether a peer has announced that it receives files, as zyre receive does.
+func HasInbox(p *zyre.Peer) bool {
+	part := PartOf(p)
+	return part == Stores || part == Runs
+}
+
 // PartOf returns the role of a peer in roll-outs, as a value of Header.
 func PartOf(p *zyre.Peer) string {
 	header := p.Headers[Header]

@@ -289,11 +289,21 @@ func (t *Tracker) Batch() (isUpdating, isStopped bool) {
 	return t.engine.IsUpdating(), t.engine.IsStopped()
 }
 
-// HasConnected reports whether a peer has subscribed to files, or has been sent one.
-func (t *Tracker) HasConnected(p *zyre.Peer) (hasConnected bool) {
+// IsAbsent reports whether a peer has neither subscribed to files nor declined them. wasConnected is true
+// if it has lost a connection for files.
+func (t *Tracker) IsAbsent(p *zyre.Peer) (isAbsent, wasConnected bool) {
 	peer := identify(t.node, p)
-	t.apply(func() { hasConnected = t.engine.HasConnected(peer) })
-	return hasConnected
+	t.apply(func() {
+		isAbsent = !t.engine.IsSubscribed(peer) && !t.engine.HasDeclined(peer)
+		wasConnected = t.engine.HasConnected(peer)
+	})
+	return isAbsent, wasConnected
+}
+
+// LacksDevice reports whether the roll-out still needs an expected device that has never connected.
+func (t *Tracker) LacksDevice() (lacksDevice bool) {
+	t.apply(func() { lacksDevice = t.engine.LacksDevice() })
+	return lacksDevice
 }
 
 // Verdicts returns a report for each expected device, and for each other receiver with a command.

@@ -201,8 +201,8 @@ func TestLegacyReceivers(t *testing.T) {
 		gw.run(5 * time.Second)
 		gw.expectVerdicts(t, "CONFIRMED accepts", "CONFIRMED library", "FAILED picky fw: the client did not store the file", "FAILED refuses fw: disk full")
 		for h, want := range map[*host]bool{library: true, accepts: false} {
-			if p, _ := gw.mesh.Node().Peer(h.mesh.Node().ID()); gw.tracker.HasConnected(&p) != want {
-				t.Errorf("HasConnected(%s) is not %v", p.Name, want)
+			if p, _ := gw.mesh.Node().Peer(h.mesh.Node().ID()); hasConnected(gw.tracker, &p) != want {
+				t.Errorf("%s has connected: want %v", p.Name, want)
 			}
 		}
 	})
@@ -284,4 +284,9 @@ func TestAwaitDoesNotWaitForAnAbsentFile(t *testing.T) {
 			t.Errorf("got %v", err)
 		}
 	})
+}
+
+func hasConnected(t *Tracker, p *zyre.Peer) bool {
+	_, wasConnected := t.IsAbsent(p)
+	return wasConnected
 }

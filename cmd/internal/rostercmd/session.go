@@ -13,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/roster"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -82,31 +83,39 @@ func (m *syncFlags) run(cmd *cobra.Command, work func(ctx context.Context, s *se
 		if ctx.Err() != nil {
 			return errors.New("the command was interrupted before it changed anything")
 		}
+		lookup.Warn(cmd.ErrOrStderr(), lookup.Unreachable(node, absentMembers(node, present(node)), "a member"))
 		return work(ctx, s)
 	})
 }
 
-// gather waits until all members are connected, or until no new ones appear.
+// gather waits until all members are connected, or until no more are expected.
 func (m *syncFlags) gather(ctx context.Context, node *zyre.Node, list *roster.List) error {
-	others := func() int { return len(present(node)) - 1 }
 	if len(list.Members) == 1 {
 		return nil
 	}
-	if err := lookup.AwaitFirst(ctx, node, m.wait, func() bool { return others() > 0 }); err != nil {
-		return err
+	w := lookup.Wait{Node: node, Time: m.wait, Scope: lookup.All}
+	w.IsHere = func() bool {
+		names := present(node)
+		w.Audience = absentMembers(node, names)
+		return len(names) > 1
 	}
-	lookup.AwaitLeaves(ctx, node, func() bool { return others() == len(list.Members)-1 })
-	for met := 0; met < others(); {
-		met = others()
-		if met == len(list.Members)-1 {
-			return nil
+	w.IsComplete = func() bool { return len(present(node)) == len(list.Members) }
+	return w.Run(ctx)
+}
+
+// absentMembers returns the audience of the members that are not among these names. A member's nodes
+// share their roster, so one of them is enough.
+func absentMembers(node *zyre.Node, isPresent map[string]bool) lookup.Audience {
+	return func(p *hooks.Pending) lookup.Match {
+		member, isMember := hooks.Guard(node).Policy().Member(p.Key)
+		switch {
+		case !isMember:
+			return lookup.Maybe
+		case isPresent[member.Name]:
+			return lookup.No
 		}
-		quiet, cancel := context.WithTimeout(ctx, lookup.QuietTime)
-		_ = node.WaitFor(quiet, func() bool { return others() > met }) // a timeout ends the loop
-		cancel()
+		return lookup.Yes
 	}
-	lookup.AwaitOthers(ctx, node, m.wait)
-	return nil
 }
 
 // present returns the names of the members that have a node in the mesh, including the node's own.

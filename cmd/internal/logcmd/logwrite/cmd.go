@@ -34,7 +34,10 @@ are truncated to 24 KiB.
 If no collector is connected, the command waits for one. It exits with code 1 if
 none appears within --wait. A slow collector slows down the reading of standard
 input. The command gives up only if a collector accepts nothing for a minute, or
-for 10 seconds if it is unreachable, and then reports how many lines it sent.`,
+for 10 seconds if it is unreachable, and then reports how many lines it sent.
+
+After the first collector, it waits up to 10 seconds for other nodes that are
+still connecting, and names those that do not answer in a warning.`,
 		Example: `  zyre log write "pump started"
   zyre log write --level error --attr bar=7.2 "pressure too high"
   journalctl -f -o cat | zyre log write --wait 1d -`,
@@ -68,7 +71,7 @@ func (f *writeFlags) run(cmd *cobra.Command, args []string) error {
 		attrs[key] = value
 	}
 	return f.mesh.WithNode(cmd, func(ctx context.Context, node *zyre.Node, _ *console.Printer) error {
-		w := &writer{node: node, reporter: f.mesh.Reporter(), level: level, attrs: attrs, wait: f.wait}
+		w := &writer{node: node, reporter: f.mesh.Reporter(), level: level, attrs: attrs, wait: f.wait, stderr: cmd.ErrOrStderr()}
 		w.reporter.SetLevel(zrelog.Debug)
 		if len(args) == 1 && args[0] == "-" {
 			return w.copy(ctx, cmd.InOrStdin())

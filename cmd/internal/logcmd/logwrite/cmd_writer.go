@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -26,6 +27,7 @@ type writer struct {
 	level    zrelog.Level
 	attrs    map[string]any
 	wait     time.Duration // timeout for finding a collector
+	stderr   io.Writer
 
 	lines, bytes int // written since the last flush
 	delivered    int // lines that were flushed successfully
@@ -91,11 +93,14 @@ func (w *writer) flush(ctx context.Context) error {
 	w.lines = 0
 	w.bytes = 0
 	err := Flush(ctx, w.node, w.reporter, w.wait)
+	if err == nil && w.delivered == 0 {
+		err = FlushOthers(ctx, w.node, w.reporter, lookup.StartOf(w.node), w.wait, w.stderr)
+	}
 	if err == nil {
 		w.delivered = w.total
 	}
 	if errors.Is(err, ErrNoCollector) {
-		return fmt.Errorf("waited %v: %w: start \"zyre log collect\", or increase --wait", w.wait, err)
+		return fmt.Errorf("waited %v: %w: start \"zyre log collect\", or increase --wait%s", w.wait, err, lookup.UnreachableHint(w.node, nil))
 	}
 	return err
 }

@@ -4,12 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/leaves"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -59,13 +59,12 @@ func Flush(ctx context.Context, node *zyre.Node, reporter *zrelog.Reporter, wait
 			}
 		}
 		idle := time.Since(lastProgress)
-		isStillConnecting := idle < wait+leaves.StartupTime && lookup.IsConnecting(node)
-		mayAppear := idle <= wait || isStillConnecting
+		search := lookup.Wait{Node: node, Time: wait, Scope: lookup.One, Since: lastProgress, IsHere: func() bool { return stats.Collectors > 0 }}
 		switch {
 		case stats.Collectors > 0 && idle > max(wait, timeoutOf(node, &stats)):
 			return fmt.Errorf("a collector has accepted no records for %v: check that it is running and that no "+
 				"firewall blocks its port", idle.Round(time.Second))
-		case stats.Collectors == 0 && !mayAppear:
+		case stats.Collectors == 0 && search.IsOver():
 			return ErrNoCollector
 		case stats.Connected > 0:
 			_ = clock.Sleep(context.Background(), pause) // Even after Ctrl-C, finish sending to a connected collector.
@@ -75,6 +74,32 @@ func Flush(ctx context.Context, node *zyre.Node, reporter *zrelog.Reporter, wait
 			}
 		}
 	}
+}
+
+// FlushOthers follows a successful Flush. It waits for the further collectors that the node knows of, or may be
+// connecting to, and flushes again. wait counts from since. It warns on stderr about those that it leaves out.
+func FlushOthers(ctx context.Context, node *zyre.Node, reporter *zrelog.Reporter, since time.Time, wait time.Duration, stderr io.Writer) error {
+	unsubscribed := func() []hooks.Pending {
+		list := hooks.Of(reporter).Unsubscribed()
+		for i := range list {
+			peer, isHere := node.Peer(list[i].ID)
+			list[i].HasHello = isHere
+			list[i].Name = peer.Name
+		}
+		return list
+	}
+	w := lookup.Wait{Node: node, Time: wait, Scope: lookup.Known, Unready: unsubscribed, Since: since}
+	if err := w.Run(ctx); err != nil {
+		return err
+	}
+	lookup.Warn(stderr, lookup.Describe(append(hooks.Of(node).Discovery(false).Pending, unsubscribed()...), nil, "a collector"))
+	if reporter.Stats().Connected == 0 {
+		return nil // The first collector has exited with the records.
+	}
+	if err := Flush(ctx, node, reporter, 0); !errors.Is(err, ErrNoCollector) {
+		return err
+	}
+	return nil
 }
 
 // timeoutOf returns how long the collectors may accept no records.

@@ -63,6 +63,26 @@ func (e *Tally) pruneClients(now time.Time, connected map[Identity]*Peer) {
 // HasConnected reports whether a peer has subscribed to files, or has been sent one.
 func (e *Tally) HasConnected(id Identity) bool { return e.client(id) != nil }
 
+// IsSubscribed reports whether a peer has an open connection on which it has subscribed to files.
+func (e *Tally) IsSubscribed(id Identity) bool { return e.client(id).isSubscribed() }
+
+// HasDeclined reports whether a connected peer has answered that it wants none of its files.
+func (e *Tally) HasDeclined(id Identity) bool {
+	r := e.online[id]
+	return r != nil && len(r.files) > 0 && !r.acceptsFiles()
+}
+
+// LacksDevice reports whether the roll-out still needs an expected device that has never connected.
+func (e *Tally) LacksDevice() bool {
+	for _, d := range e.devices.all {
+		hasHadTurn := e.isBatched() && !e.progress.Turns[d.id].isUntouched()
+		if !hasHadTurn && e.bestReceiver(d) == nil {
+			return !e.progress.Stopped
+		}
+	}
+	return false
+}
+
 // Subscribed records that a client has subscribed to the files of a group, or to those for all
 // peers if group is empty. p is the connected peer with the client's ID, or nil.
 func (e *Tally) Subscribed(now time.Time, id Identity, group string, p *Peer) {

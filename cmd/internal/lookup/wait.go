@@ -1,0 +1,264 @@
+package lookup
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/leaves"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+const (
+	// QuietTime is how long no peer must have entered before discovery is assumed to be complete in both
+	// directions. Replies to a new node's first beacon take a few milliseconds.
+	QuietTime = 300 * time.Millisecond
+	// maxOvertime limits both the extension of --wait, and the time that unnamed peers add to a command.
+	maxOvertime = 10 * time.Second
+	// wirelessRTT is the round-trip time from which a network is assumed to lose beacons. A new node
+	// then listens for lostBeaconsTime, in which every node sends another one.
+	wirelessRTT     = 2 * time.Millisecond
+	lostBeaconsTime = 1200 * time.Millisecond
+	// minPollInterval is how often pending nodes are checked in a small mesh. A refusal causes no event.
+	minPollInterval = 10 * time.Millisecond
+)
+
+// A Scope says whom a Wait still waits for once it has a recipient.
+type Scope struct {
+	certain   bool // pending nodes that are known to be recipients
+	possible  bool // pending nodes that may be recipients
+	newcomers bool // nodes that are about to answer our first beacon: see QuietTime
+	unheard   bool // leaves, and nodes whose beacons were lost
+}
+
+// The scopes.
+var (
+	// One is for a command that needs any one recipient.
+	One = Scope{}
+	// Named is for a command that names a node. A second node would make the name ambiguous.
+	Named = Scope{certain: true, newcomers: true}
+	// AllNamed is for a command that names a member or devices, and addresses all their nodes.
+	AllNamed = Scope{certain: true, newcomers: true, unheard: true}
+	// Known is like All, but does not listen for more nodes.
+	Known = Scope{certain: true, possible: true}
+	// All is for a command that addresses every recipient.
+	All = Scope{certain: true, possible: true, newcomers: true, unheard: true}
+)
+
+// A Wait is the one rule for how long a command waits for peers, as described in docs/reference/cli.md:
+//
+//   - Without a recipient, it lasts for Time. Pending nodes that may be recipients extend that by the overtime.
+//   - With a recipient, it lasts until the pending nodes of its Scope have answered or refused. That also ends
+//     with the overtime and, except for those given with --peer, maxOvertime after the first recipient.
+//   - Leaves that are known to be on their way extend it further: see ExpectsLeaves.
+//
+// Set the exported fields, and then either call Run, or poll IsOver. It is not safe for concurrent use.
+type Wait struct {
+	Node     *zyre.Node
+	Time     time.Duration // the value of --wait; if it is not positive, nothing is awaited
+	Scope    Scope
+	Audience Audience // nil if every node may be a recipient
+
+	// IsHere reports whether a recipient is connected. If it is nil, none is needed.
+	IsHere func() bool
+	// IsComplete, if not nil, reports whether there can be no further recipients.
+	IsComplete func() bool
+	// Unready, if not nil, returns the connected recipients that have yet to do their part.
+	Unready func() []hooks.Pending
+	// Since is when the node began to look for peers, if that was before this wait. Time and QuietTime
+	// then count from there.
+	Since time.Time
+
+	began     time.Time
+	foundAt   time.Time // since when IsHere has returned true; zero while it does not
+	changedAt time.Time // when the quiet time began
+	mostPeers int
+}
+
+// StartOf returns when a node was started, as a value for Wait.Since.
+func StartOf(node *zyre.Node) time.Time {
+	return time.Now().Add(-hooks.Of(node).Discovery(false).Uptime)
+}
+
+// Overtime returns how long pending nodes may extend a wait on a fast network. A short wait stays short.
+func Overtime(wait time.Duration) time.Duration { return min(3*min(wait, maxOvertime), maxOvertime) }
+
+// overtime is Overtime, extended for the round trips of a slow link. Until a peer has entered, any link
+// may be slow. A wait that is shorter than such a round trip is not extended.
+func (w *Wait) overtime(d *hooks.Discovery) time.Duration {
+	rtt := d.RTT
+	switch {
+	case w.Time < distantRTT:
+		rtt = 0
+	case !d.HasPeers:
+		rtt = distantRTT
+	}
+	return min(max(Overtime(w.Time), leaves.ConnectTime(rtt)), maxOvertime)
+}
+
+// Run blocks until the wait is over or ctx is done. It returns an error only if the node has closed, so
+// the caller must check whether it has a recipient.
+func (w *Wait) Run(ctx context.Context) error {
+	for pause := w.check(); pause > 0; pause = w.check() {
+		round, cancel := context.WithTimeout(ctx, pause)
+		err := w.Node.WaitFor(round, func() bool { return w.hasNews(round) })
+		hasClosed := err != nil && round.Err() == nil
+		cancel()
+		switch {
+		case hasClosed:
+			return err
+		case ctx.Err() != nil:
+			return nil
+		}
+	}
+	if w.Scope.unheard && w.hasRecipient() && !w.isComplete() {
+		WarnOfMissingLeaves(w.Node)
+	}
+	return nil
+}
+
+// IsOver reports whether the command should stop waiting. It does not block. A wait that is over resumes
+// if another node becomes pending before its time limit.
+func (w *Wait) IsOver() bool { return w.check() == 0 }
+
+// check returns the longest time until the next check, or 0 if the wait is over.
+func (w *Wait) check() time.Duration {
+	now := time.Now()
+	if w.began.IsZero() {
+		w.began = now
+		if !w.Since.IsZero() {
+			w.began = w.Since
+		}
+	}
+	left := w.Time - now.Sub(w.began) // negative in the overtime
+	isHere := w.IsHere == nil || w.IsHere()
+	switch {
+	case w.Time <= 0:
+		return 0
+	case isHere:
+		return w.checkOthers(now, left)
+	}
+	w.foundAt = time.Time{}
+	switch {
+	case left > 0:
+		return left
+	case ExpectsLeaves(w.Node):
+		return w.pollInterval()
+	case -left >= maxOvertime:
+		return 0
+	}
+	d := w.discovery()
+	isAwaited := func(p hooks.Pending) bool { return !p.HasRefused && w.Audience.of(&p) != No }
+	if -left < w.overtime(&d) && slices.ContainsFunc(d.Pending, isAwaited) {
+		return w.pollInterval()
+	}
+	return 0
+}
+
+// checkOthers is check for a command that has a recipient.
+func (w *Wait) checkOthers(now time.Time, left time.Duration) time.Duration {
+	if w.foundAt.IsZero() {
+		w.foundAt = now
+		w.changedAt = now
+	}
+	w.noteNewPeers(now)
+	switch {
+	case w.Scope == One || w.isComplete():
+		return 0
+	case w.Scope.unheard && ExpectsLeaves(w.Node):
+		return w.pollInterval()
+	case -left >= maxOvertime:
+		return 0
+	}
+	mayAdd := now.Sub(w.foundAt) < maxOvertime
+	if quiet := w.quietLeft(now); quiet > 0 && mayAdd && -left < Overtime(w.Time) {
+		return quiet
+	}
+	d := w.discovery()
+	if -left >= w.overtime(&d) {
+		return 0
+	}
+	isAwaited := w.Scope.unheard && d.RTT >= wirelessRTT && d.Uptime < min(w.Time, lostBeaconsTime)
+	for i := range d.Pending {
+		p := &d.Pending[i]
+		hasTime := mayAdd || p.IsConfigured
+		if p.HasRefused || !hasTime || !w.isInScope(p) {
+			continue
+		}
+		isAwaited = true
+		if p.Kind == hooks.PendingHub {
+			w.changedAt = now // Its answer is visible a moment before the nodes that it lists.
+		}
+	}
+	if isAwaited {
+		return w.pollInterval()
+	}
+	return 0
+}
+
+func (w *Wait) isInScope(p *hooks.Pending) bool {
+	match := w.Audience.of(p)
+	if match == Yes {
+		return w.Scope.certain
+	}
+	return match == Maybe && w.Scope.possible
+}
+
+// quietLeft returns how much longer the wait listens for newcomers.
+func (w *Wait) quietLeft(now time.Time) time.Duration {
+	quiet := min(QuietTime, w.Time)
+	switch {
+	case !w.Scope.newcomers:
+		return 0
+	case !w.Since.IsZero():
+		return quiet - now.Sub(w.Since)
+	}
+	// A relay that enters in the overtime still needs a moment for its introductions.
+	if left := w.Time - w.changedAt.Sub(w.began); left > 0 || !w.Scope.possible {
+		quiet = min(quiet, max(left, 0))
+	}
+	return quiet - now.Sub(w.changedAt)
+}
+
+// noteNewPeers restarts the quiet time if a peer has entered, unless the command names its recipients.
+func (w *Wait) noteNewPeers(now time.Time) {
+	if peers := w.Node.Stats().Peers; peers > w.mostPeers {
+		w.mostPeers = peers
+		if w.Scope.possible {
+			w.changedAt = now
+		}
+	}
+}
+
+// hasNews reports whether a change of the mesh calls for an early check.
+func (w *Wait) hasNews(ctx context.Context) bool {
+	if w.hasRecipient() {
+		w.noteNewPeers(time.Now())
+	}
+	isFound := !w.hasRecipient() && w.IsHere()
+	if isFound || w.isComplete() {
+		return true
+	}
+	// Otherwise, the conditions would scan all leaves for each one that arrives.
+	_ = clock.Sleep(ctx, ScanInterval(hooks.Of(w.Node).Leaves().Connected)) // WaitFor reports the error.
+	return false
+}
+
+// hasRecipient returns the result of IsHere at the last check.
+func (w *Wait) hasRecipient() bool { return !w.foundAt.IsZero() }
+
+func (w *Wait) isComplete() bool { return w.hasRecipient() && w.IsComplete != nil && w.IsComplete() }
+
+func (w *Wait) discovery() hooks.Discovery {
+	d := hooks.Of(w.Node).Discovery(true)
+	if w.Unready != nil {
+		d.Pending = append(d.Pending, w.Unready()...)
+	}
+	return d
+}
+
+func (w *Wait) pollInterval() time.Duration {
+	return max(minPollInterval, ScanInterval(w.Node.Stats().Peers))
+}

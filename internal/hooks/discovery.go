@@ -1,0 +1,61 @@
+package hooks
+
+import (
+	"time"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+// Discovery is a snapshot of how far a node has come in finding its peers.
+type Discovery struct {
+	Uptime time.Duration
+	// RTT is the longest round-trip time to a peer that is not reached over loopback.
+	RTT      time.Duration
+	HasPeers bool // a peer has entered
+	// Pending omits the nodes of other meshes, and those that have left.
+	Pending []Pending
+}
+
+// PendingKind says what has not answered.
+type PendingKind uint8
+
+// The kinds of Pending.
+const (
+	PendingNode      PendingKind = iota // a node that has not entered, or the address of one
+	PendingHub                          // a gossip hub that has not listed its nodes
+	PendingSeed                         // a SWIM seed that has not listed its members
+	PendingHandshake                    // an incoming connection that has not identified itself
+	PendingFilters                      // a peer that has not sent its topic filters
+)
+
+// Pending is something that a node knows of, and that a message sent now would miss. Fields that are not
+// known yet are zero. Name and Address come from the network, and are not escaped.
+type Pending struct {
+	Kind    PendingKind
+	ID      zre.ID
+	Key     curve.Key // the key that it is dialed with; only a claim
+	Address string
+
+	HasHello bool // Name and Groups are known
+	Name     string
+	Groups   []string
+
+	IsConfigured bool          // the address is in Config.Peers
+	HasRefused   bool          // waiting for it is pointless
+	Silence      time.Duration // how long it has owed an answer
+}
+
+// IsConnecting reports whether the node expects a peer to enter: it knows of one that has neither answered
+// nor refused, or Leaves is incomplete.
+func (n *Node) IsConnecting() bool {
+	if n.Leaves().IsIncomplete {
+		return true
+	}
+	for _, p := range n.Discovery(false).Pending {
+		if !p.HasRefused {
+			return true
+		}
+	}
+	return false
+}

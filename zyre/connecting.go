@@ -20,9 +20,11 @@ import (
 
 // This file decides whom a node knows of without having a session, and which of them have refused one.
 
-// slowHangUp is the duration from which a handshake that the peer has closed counts as timed out. A peer
-// that rejects a connection closes it within a few round trips.
-const slowHangUp = defaultHandshake - time.Second
+// A node that rejects a connection closes it within a few round trips. Later, it has timed out instead.
+const (
+	slowHangUp  = defaultHandshake - time.Second // for a handshake
+	quickHangUp = time.Second                    // for HELLO, whose timeout is 2 s
+)
 
 // dialHistory has the facts about dials that the engine does not report. Guarded by Node.mu.
 type dialHistory struct {
@@ -93,7 +95,7 @@ func hasRefused(a *node.Attempt) bool {
 	case a.Refused || isRejection(a.Err):
 		return true
 	case a.Err == nil: // the engine has ended the dial
-		return a.FailedAt.Sub(a.Since) < time.Second && !a.Dialling
+		return a.FailedAt.Sub(a.Since) < quickHangUp && !a.Dialling
 	}
 	// A reset or a closed connection may also be an accident, so a repeated dial gets its chance.
 	return isDeadEnd(a.Err) && !a.Dialling && a.FailedAt.Sub(a.Since) < slowHangUp
@@ -157,12 +159,27 @@ func newMeshView(known []node.Known, statics []node.KnownStatic) *meshView {
 		for _, target := range k.Attempt.Targets {
 			v.dialed[target] = true
 		}
-		endpoint, _ := zre.ParseEndpoint(k.Endpoint) // without an endpoint, there is no address
-		if addr, _ := endpoint.Addr(); !addr.IsLoopback() {
+		endpoint, _ := zre.ParseEndpoint(addressOf(k)) // without an endpoint, there is no address
+		if addr, _ := endpoint.Addr(); !addr.IsLoopback() && !k.Refused {
 			v.rtt = max(v.rtt, k.RTT)
 		}
 	}
 	return v
+}
+
+// addressOf returns where k was reached or is dialed, or "".
+func addressOf(k *node.Known) string {
+	switch {
+	case k.Endpoint != "":
+		return k.Endpoint
+	case len(k.Attempt.Targets) > 0:
+		return k.Attempt.Targets[0]
+	case len(k.Hinted) > 0:
+		return k.Hinted[0]
+	case len(k.Heard) > 0:
+		return "tcp://" + k.Heard[0].Addr.String()
+	}
+	return ""
 }
 
 // pendingPeer describes k, and reports whether it belongs in hooks.Discovery.Pending.
@@ -177,15 +194,17 @@ func (v *meshView) pendingPeer(now mono.Time, k *node.Known) (p hooks.Pending, i
 	if k.Connected && k.Unanswered <= 1 {
 		p.Silence = now.Sub(k.Greeted)
 	}
-	if addresses := slices.Concat(a.Targets, k.Hinted); len(addresses) > 0 {
-		p.Address = addresses[0]
-	}
+	p.Address = addressOf(k)
 	p.IsConfigured = slices.ContainsFunc(v.statics, func(s node.KnownStatic) bool {
 		leadsThere := s.Peer == k.ID || slices.Contains(a.Targets, s.Endpoint)
 		return leadsThere && s.OfName == ""
 	})
 	mayBeRelayed := v.hasRelay && a.Dialling
-	p.HasRefused = hasRefused(a) && !isHalfConnected && !mayBeRelayed
+	hangsUp := k.Unanswered > 1 && now.Sub(k.Greeted) < quickHangUp // as a node does that has reached a limit
+	p.HasRefused = hasRefused(a) || hangsUp
+	if isHalfConnected || mayBeRelayed {
+		p.HasRefused = false
+	}
 	if p.HasRefused {
 		return p, len(k.Heard) > 0 || p.IsConfigured // A hint outlives a node that was killed.
 	}

@@ -185,9 +185,7 @@ func addressOf(k *node.Known) string {
 // pendingPeer describes k, and reports whether it belongs in hooks.Discovery.Pending.
 func (v *meshView) pendingPeer(now mono.Time, k *node.Known) (p hooks.Pending, isPending bool) {
 	a := &k.Attempt
-	isHalfConnected := k.Connected || k.Helloed // after a refused dial, a reverse connection may follow
-	isRejected := isRejection(a.Err) && !k.Connected
-	if k.Entered || k.Refused || isRejected {
+	if k.Entered {
 		return p, false
 	}
 	p = hooks.Pending{ID: k.ID, HasHello: k.Helloed, Name: k.Name, Groups: k.Groups, Silence: silenceOf(now, a)}
@@ -199,12 +197,14 @@ func (v *meshView) pendingPeer(now mono.Time, k *node.Known) (p hooks.Pending, i
 		leadsThere := s.Peer == k.ID || slices.Contains(a.Targets, s.Endpoint)
 		return leadsThere && s.OfName == ""
 	})
+	if k.Refused || (isRejection(a.Err) && !k.Connected) { // It belongs to another mesh.
+		p.HasRefused = true
+		return p, p.IsConfigured
+	}
+	isHalfConnected := k.Connected || k.Helloed // after a refused dial, a reverse connection may follow
 	mayBeRelayed := v.hasRelay && a.Dialling
 	hangsUp := k.Unanswered > 1 && now.Sub(k.Greeted) < quickHangUp // as a node does that has reached a limit
-	p.HasRefused = hasRefused(a) || hangsUp
-	if isHalfConnected || mayBeRelayed {
-		p.HasRefused = false
-	}
+	p.HasRefused = (hasRefused(a) || hangsUp) && !isHalfConnected && !mayBeRelayed
 	if p.HasRefused {
 		return p, len(k.Heard) > 0 || p.IsConfigured // A hint outlives a node that was killed.
 	}

@@ -13,7 +13,7 @@ type Discovery struct {
 	// RTT is the longest round-trip time to a peer that is not reached over loopback.
 	RTT      time.Duration
 	HasPeers bool // a peer has entered
-	// Pending omits the nodes of other meshes, and those that have left.
+	// Pending omits the nodes that have left and, unless they are in Config.Peers, those of other meshes.
 	Pending []Pending
 }
 

@@ -21,7 +21,7 @@ const (
 	// then listens for lostBeaconsTime, in which every node sends another one.
 	wirelessRTT     = 2 * time.Millisecond
 	lostBeaconsTime = 1200 * time.Millisecond
-	// minPollInterval is how often pending nodes are checked in a small mesh. A refusal causes no event.
+	// minPollInterval is how often pending nodes are checked in a small mesh.
 	minPollInterval = 10 * time.Millisecond
 )
 
@@ -259,6 +259,12 @@ func (w *Wait) discovery() hooks.Discovery {
 	return d
 }
 
+// pollInterval returns the time between two checks of the pending nodes, whose refusals cause no events. Just
+// after the first recipient it is shorter, because on a healthy network the others follow within milliseconds.
 func (w *Wait) pollInterval() time.Duration {
-	return max(minPollInterval, ScanInterval(w.Node.Stats().Peers))
+	interval := max(minPollInterval, ScanInterval(w.Node.Stats().Peers))
+	if w.hasRecipient() && time.Since(w.foundAt) < QuietTime {
+		return interval / 10
+	}
+	return interval
 }

@@ -119,7 +119,7 @@ func TestARefusalEndsTheWait(t *testing.T) {
 		"other cluster":    {bob: zyre.Config{Cluster: "a"}, command: zyre.Config{Cluster: "b"}},
 		"other passphrase": {bob: zyre.Config{Security: secret("correct horse battery one")}, command: zyre.Config{Security: secret("correct horse battery two")}},
 		"not on its list":  {bob: zyre.Config{Security: &zyre.Security{Allow: t.TempDir()}}, command: zyre.Config{Security: &zyre.Security{Allow: zyre.AllowAny}}},
-		"full":             {bob: zyre.Config{Limits: zyre.Limits{Peers: 1}}, isNamed: true},
+		"full":             {bob: zyre.Config{Limits: zyre.Limits{Peers: 1}, Interval: 100 * time.Millisecond}, isNamed: true},
 		"closed port":      {command: zyre.Config{Peers: []string{"tcp://10.0.0.2:4000"}}, isKilled: true, isNamed: true},
 		"closed hub":       {command: zyre.Config{GossipConnect: []string{"tcp://10.0.0.2:4000"}}, isKilled: true, isNamed: true},
 		"secure static":    {bob: zyre.Config{Listen: ":4000", Security: secret("correct horse battery one")}, command: zyre.Config{Peers: []string{"tcp://10.0.0.2:4000"}}, isNamed: true},

@@ -16,7 +16,8 @@
 // resuming, changing paths and closed), and leads to the file for each transition.
 //
 // Engine routes the inputs, keeps the peer table, and runs the sessions. The other rules are in state
-// machines that own their state and cannot reach Engine, which acts on their results:
+// machines that cannot reach Engine, which acts on their results. They keep their own tables, and
+// the introducer also keeps a few flags in each peer:
 //
 //	state machine      file             Engine's side   decides
 //	elections          election.go      group.go        the leader of each group
@@ -44,7 +45,7 @@
 //     cannot affect a new one, and the engine can tell which of two links is newer.
 //
 // The same configuration and inputs give the same effects, byte for byte: time is an argument,
-// randomness comes from Config.Seed, and no code loops over a map.
+// randomness comes from Config.Seed, and no result depends on the order of a map.
 //
 // The sources are RFC 36 (ZRE), RFC 20 where that is silent, and the observed behavior of the C,
 // Python, JavaScript and Go implementations. docs/protocols/zre.md lists the function that

@@ -32,7 +32,7 @@ type Engine struct {
 	joined  joinedGroups // the groups that this node is in
 	members groupMembers // the entered peers in each group; mirrors their profile.groups
 
-	// These state machines own their state, and cannot reach the engine, which acts on their results.
+	// These state machines cannot reach the engine, which acts on their results.
 	elections  elections         // the groups that have a contender or a leader
 	introduced introductionIndex // what relays have introduced to this node
 	relay      introducer        // what this node, as a relay, has to introduce

@@ -136,6 +136,8 @@ func (e *Engine) up(now mono.Time, in *Up, fx *Effects) {
 	}
 	p.rtt.connected(in.RoundTrip)
 	switch {
+	case p.isOvertaken(d.mailbox):
+		e.dropOvertaken(now, p, d.mailbox, fx)
 	case d.mailbox == p.replacement:
 		e.replacementUp(now, p, in.Local, fx)
 	case p.session == sessionResuming:
@@ -144,6 +146,23 @@ func (e *Engine) up(now mono.Time, in *Up, fx *Effects) {
 		e.greet(now, p, in.Local, fx)
 		e.enter(now, p, fx)
 	}
+}
+
+// isOvertaken reports whether a dial that began after b has sent HELLO to p. A HELLO on b would then be
+// outdated: see hello_meaning.go.
+func (p *peer) isOvertaken(b *mailbox) bool {
+	return p.profile.isGoZyre && p.path.lastOpened != nil && b.link < p.path.lastOpened.link
+}
+
+// dropOvertaken closes b, which has just connected, and dials again unless p has a mailbox without it.
+func (e *Engine) dropOvertaken(now mono.Time, p *peer, b *mailbox, fx *Effects) {
+	e.links.dropMailbox(b, "a later dial was faster", fx)
+	if b == p.replacement {
+		p.replacement = nil
+		return
+	}
+	p.mailbox = nil
+	p.scheduleDial(now, &e.ticks)
 }
 
 // wrongPeer handles a dial that has led to another node, which uses the port now. If p's

@@ -114,7 +114,7 @@ func (e *Engine) assignStatic(now mono.Time, s *staticEndpoint, p *peer, in *Up,
 		return
 	}
 	s.backoff = dialBackoff
-	if p.canSend() || p.session == sessionResuming || p.session == sessionClosed {
+	if p.canSend() || p.session == sessionResuming || p.session == sessionClosed || p.isOvertaken(box) {
 		e.links.dropMailbox(box, "peer is already connected", fx)
 		p.probeSoon(now, &e.ticks)
 		return

@@ -10,6 +10,7 @@ import (
 
 // Client is the state of one client. See the package comment.
 type Client struct {
+	idleSlot
 	cfg     ClientConfig
 	rng     *rand.Rand
 	stopped bool
@@ -95,6 +96,7 @@ func (c *Client) Step(now mono.Time, in Input, fx *Effects) {
 	if now >= c.next {
 		c.tick(now, busy, fx)
 	}
+	c.stepWatch(now, busy, fx)
 }
 
 // Subscribe requests all files under a virtual path, and their later changes. sub is the

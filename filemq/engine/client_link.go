@@ -29,6 +29,7 @@ type server struct {
 	lastErr    string // why the last dial failed; empty if it succeeded
 	granted    bool   // credit was granted on this connection
 	arrived    uint64
+	unanswered int // HUGZ without an answer on this connection
 	flow       flowControl
 	pendingSub *subscription // the subscription whose ICANHAZ has not been answered
 }
@@ -55,7 +56,7 @@ func (c *Client) tickServer(now mono.Time, busy bool, fx *Effects) {
 			return
 		}
 		if s.state == open && now >= s.sent.Add(c.cfg.Interval) {
-			c.send(now, wire.Msg{Kind: wire.HUGZ}, fx)
+			c.sendHeartbeat(now, fx)
 			c.grant(now, fx)
 		}
 		c.wake(s.lastHeard.Add(silentIntervals * c.cfg.Interval))
@@ -79,6 +80,7 @@ func (c *Client) up(now mono.Time, in *Up, fx *Effects) {
 	s.state = greeting
 	s.lastHeard = now
 	s.granted = false
+	s.unanswered = 0
 	s.pendingSub = nil
 	s.flow = newFlowControl(c.cfg.Limits.Window)
 	s.flow.askedAt = now
@@ -144,6 +146,7 @@ func (c *Client) read(now mono.Time, in *Read, fx *Effects) {
 			return // the connection is closed, possibly by one of these messages
 		}
 		s.lastHeard = now
+		c.noteForWatch(now, &in.Msgs[i])
 		c.handleMessage(now, &in.Msgs[i], fx)
 	}
 }
@@ -184,6 +187,7 @@ func (c *Client) handleMessage(now mono.Time, m *wire.Msg, fx *Effects) {
 	case wire.KTHXBAI:
 		c.disconnect(now, "goodbye", fx)
 	case wire.HUGZOK:
+		s.unanswered = max(0, s.unanswered-1)
 	default:
 		fx.note("ignored a message that only clients may send", m.Kind.String())
 	}

@@ -16,6 +16,24 @@ type confirmation struct {
 // pending reports whether the last file may still be in transit.
 func (c *confirmation) pending() bool { return c.due || c.open > 0 }
 
+// answered records the answer to a HUGZ.
+func (c *confirmation) answered() {
+	c.open--
+	if !c.pending() {
+		c.last = Entry{}
+	}
+}
+
+// answerHeartbeat answers a client's HUGZ. The client may conclude from the answer that nothing is left
+// to send, so a server that is still reading a file sends a HUGZ of its own first, unless one is in flight.
+func (s *Server) answerHeartbeat(c *client, fx *Effects) {
+	if c.loading && c.minCredit > 0 && c.confirm.open == 0 {
+		c.confirm.open++
+		s.send(c, wire.Msg{Kind: wire.HUGZ}, fx)
+	}
+	s.send(c, wire.Msg{Kind: wire.HUGZOK}, fx)
+}
+
 // requestConfirmation sends HUGZ if a file has ended and no other follows it.
 func (s *Server) requestConfirmation(c *client, fx *Effects) {
 	if c.confirm.due && c.cur == nil {

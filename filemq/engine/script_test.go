@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/filemq/wire"
+	"github.com/zyremesh/go-zyre/internal/idlewatch"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
@@ -34,7 +35,7 @@ import (
 //	prepared SUB SERIAL FILE…         prepared SUB SERIAL error WHY
 //	kept SERIAL                       kept SERIAL error [forever: |no pieces: ]WHY
 //	fetching SERIAL BYTES             kept SERIAL error ended
-//	stored
+//	stored                            watch IDLE                watched    prints the result of the watch
 //
 // A FILE is PATH=SIZE@DIGEST, PATH=deleted, or PATH=SIZE@DIGEST:HELD of which HELD
 // bytes are there. A FILE of prepared may be "pieces": the inbox gets some by itself. DIGEST is the first byte of its digests; with
@@ -113,6 +114,11 @@ func (s *script) act(l *enginetest.Line) string {
 		if err := s.m.(*Client).Subscribe(s.now, l.Numbered(), l.Word(), &s.fx); err != nil {
 			return "error: " + err.Error()
 		}
+	case l.Accept("watch"):
+		idlewatch.Set(s.m.(*Client), idlewatch.New(s.now, l.Duration()))
+		s.m.Step(s.now, &Tick{}, &s.fx)
+	case l.Accept("watched"):
+		return [...]string{"pending", "complete", "unconfirmed"}[idlewatch.Of(s.m.(*Client)).Result()]
 	case l.Accept("hugz"):
 		s.readHugz(parseLink(l), l.Number())
 	default:

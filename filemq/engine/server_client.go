@@ -91,9 +91,9 @@ func (s *Server) handleMessage(now mono.Time, c *client, m *wire.Msg, fx *Effect
 		c.credit = min(c.credit+min(m.Credit, s.cfg.Limits.Credit), s.cfg.Limits.Credit)
 		s.sendMore(now, c, fx)
 	case m.Kind == wire.HUGZ:
-		s.send(c, wire.Msg{Kind: wire.HUGZOK}, fx)
+		s.answerHeartbeat(c, fx)
 	case m.Kind == wire.HUGZOK && c.confirm.open > 0:
-		c.confirm.open--
+		c.confirm.answered()
 	case m.Kind == wire.KTHXBAI:
 		s.forget(c, "goodbye", fx)
 	default:

@@ -4,6 +4,7 @@ import (
 	"context"
 	"io/fs"
 	"iter"
+	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/zre"
@@ -71,6 +72,15 @@ type Dir struct {
 	Name    string
 	Mode    fs.FileMode
 	IsEmpty bool // nothing in it is published
+}
+
+// FileClient contains the hooks of a filemq.Client.
+type FileClient struct {
+	// AwaitIdle waits until the server has had nothing to send for idle, and Notify has received all
+	// events. It returns false if the server does not confirm that in time: see package idlewatch. If ctx
+	// ends first, it reports whether the server has answered after the last file. Call it once, after
+	// Subscribe.
+	AwaitIdle func(ctx context.Context, idle time.Duration) (isConfirmed bool)
 }
 
 // FileServer contains the hooks of a filemq.Server.

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -13,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -37,7 +39,9 @@ func newFilemqClient() *cobra.Command {
 directory, including later changes and deletions. Files that are already in the
 directory are not sent again, and interrupted transfers resume. The command runs
 until interrupted, and reconnects automatically. With --for or --idle, it exits
-with code 1 if a file has failed or is incomplete at the end.`,
+with code 1 if a file has failed or is incomplete at the end. With --idle, it
+also asks the server to confirm that nothing is left. It waits up to 30 s longer
+through an outage or a restart, and exits with code 1 if there is no answer.`,
 		Example: `  zyre filemq client --connect tcp://server:5670 --subscribe / --inbox in
   zyre filemq client --connect tcp://server:5670 --subscribe /photos \
     --inbox photos --idle 2s                          # fetch, then exit
@@ -52,7 +56,7 @@ with code 1 if a file has failed or is incomplete at the end.`,
 	fs.StringArrayVar(&f.subscribe, "subscribe", nil, "receive the files under this `path`; may be repeated, with one --inbox each")
 	fs.StringArrayVar(&f.inbox, "inbox", nil, "`directory` in which to store the files from --subscribe")
 	f.keys.addCert(fs, "encrypt with the key pair in this certificate `file`, as created by zyre keygen (default: a new key pair)")
-	cli.DurationVar(fs, &f.idle, "idle", 0, "exit when nothing has arrived for this `time`")
+	cli.DurationVar(fs, &f.idle, "idle", 0, "exit when the server has had nothing to send for this `time`")
 	cli.DurationVar(fs, &f.limit, "for", 0, "stop after this `time`")
 	fs.BoolVarP(&f.json, "json", "j", false, "print one JSON object per line")
 	fs.StringVar(&f.logLevel, "log-level", "info", "log `level` for standard error: debug, info, warn, error or off")
@@ -98,11 +102,10 @@ func (f *filemqClient) run(cmd *cobra.Command, _ []string) error {
 	if err != nil {
 		return err
 	}
-	feed.client = c
 	open := storeSet{log: cfg.Logger}
 	err = f.subscribeAll(c, &open)
 	if err == nil {
-		err = f.follow(cmd, feed)
+		err = f.follow(cmd, c, feed)
 	} else {
 		feed.end()
 	}
@@ -122,9 +125,9 @@ func (f *filemqClient) subscribeAll(c *filemq.Client, open *storeSet) error {
 	return nil
 }
 
-// follow prints the events. Unless it is interrupted, it fails if the server was never reached, or a file
-// is incomplete.
-func (f *filemqClient) follow(cmd *cobra.Command, feed *fileFeed) error {
+// follow prints the events. Unless it is interrupted, it fails if the server was never reached, a file
+// is incomplete, or the server has not confirmed that it is idle.
+func (f *filemqClient) follow(cmd *cobra.Command, c *filemq.Client, feed *fileFeed) error {
 	out := newFilePrinter(cmd.OutOrStdout(), f.json, false)
 	if err := out.started(f.connect, "filemq client of "+f.connect); err != nil {
 		feed.end()
@@ -132,14 +135,25 @@ func (f *filemqClient) follow(cmd *cobra.Command, feed *fileFeed) error {
 	}
 	ctx, cancel := lifecycle.WithOptionalTimeout(cmd.Context(), f.limit)
 	defer cancel()
-	subscribed, why := false, ""
+	isConfirmed := f.idle == 0
+	var watching sync.WaitGroup
+	if f.idle > 0 {
+		watching.Go(func() {
+			isConfirmed = hooks.Of(c).AwaitIdle(ctx, f.idle)
+			cancel()
+		})
+	}
+	subscribed, why := false, "no answer"
 	unfinished := transfer.Unfinished{}
-	err := feed.follow(ctx, f.idle, func(ev *filemq.Event) error {
+	err := feed.follow(ctx, func(ev *filemq.Event) error {
 		switch ev.Kind {
 		case filemq.Subscribed:
 			subscribed = true
+			why = "no answer"
 		case filemq.Disconnected, filemq.Refused:
-			why = ev.Reason
+			if ev.Path == "" { // not a refused file
+				why = ev.Reason
+			}
 		case filemq.Progress, filemq.Failed:
 			unfinished.Add(ev.Path)
 		case filemq.Delivered, filemq.Deleted:
@@ -147,6 +161,8 @@ func (f *filemqClient) follow(cmd *cobra.Command, feed *fileFeed) error {
 		}
 		return out.file(ev)
 	})
+	cancel()
+	watching.Wait()
 	out.clear()
 	err = errors.Join(err, out.Flush())
 	if err != nil || cmd.Context().Err() != nil {
@@ -155,5 +171,9 @@ func (f *filemqClient) follow(cmd *cobra.Command, feed *fileFeed) error {
 	if !subscribed {
 		return fmt.Errorf("could not subscribe at %s: %s", f.connect, why)
 	}
-	return unfinished.Err()
+	if !isConfirmed {
+		err = fmt.Errorf("files may be missing: %s has not confirmed that it has sent everything (%s); "+
+			"check the server and the network, and run the command again to resume", f.connect, why)
+	}
+	return errors.Join(err, unfinished.Err())
 }

@@ -156,10 +156,8 @@ func (p *filePrinter) clear() {
 
 // fileFeed passes events from a server or client to the printer.
 type fileFeed struct {
-	client      *filemq.Client // nil for a server
-	transferred int64          // bytes transferred as of the last check
-	events      chan filemq.Event
-	ended       chan struct{}
+	events chan filemq.Event
+	ended  chan struct{}
 }
 
 func newFileFeed() *fileFeed {
@@ -177,29 +175,15 @@ func (f *fileFeed) notify(ev filemq.Event) {
 // end unblocks notify. The printer calls it when it stops.
 func (f *fileFeed) end() { close(f.ended) }
 
-// follow calls see for each event until ctx is done, the idle timeout expires, or see returns an
-// error.
-func (f *fileFeed) follow(ctx context.Context, idle time.Duration, see func(*filemq.Event) error) error {
+// follow calls see for each event until ctx is done, or see returns an error.
+func (f *fileFeed) follow(ctx context.Context, see func(*filemq.Event) error) error {
 	defer f.end()
-	var quiet <-chan time.Time // nil means no timeout
 	for {
 		select {
 		case ev := <-f.events:
 			if err := see(&ev); err != nil {
 				return err
 			}
-			// The timeout also applies to an unreachable server, so failed connection attempts do
-			// not reset it.
-			resetsTimeout := quiet == nil || ev.Kind != filemq.Disconnected
-			if idle > 0 && resetsTimeout {
-				quiet = time.After(idle)
-				f.newlyTransferred()
-			}
-		case <-quiet:
-			if f.newlyTransferred() < minTransferred+int64(idle/time.Second)*heartbeatRate {
-				return nil
-			}
-			quiet = time.After(idle)
 		case <-ctx.Done():
 			for range len(f.events) { // The output may be slow.
 				ev := <-f.events
@@ -210,20 +194,4 @@ func (f *fileFeed) follow(ctx context.Context, idle time.Duration, see func(*fil
 			return nil
 		}
 	}
-}
-
-// A client that is still receiving a long message is not idle. It counts as active if it
-// transferred minTransferred bytes beyond heartbeat traffic, which is under heartbeatRate bytes per
-// second.
-const (
-	minTransferred = 1 << 10
-	heartbeatRate  = 32
-)
-
-// newlyTransferred returns how many bytes the client has transferred since the last call.
-func (f *fileFeed) newlyTransferred() int64 {
-	before := f.transferred
-	in, out := f.client.Moved()
-	f.transferred = in + out
-	return f.transferred - before
 }

@@ -124,7 +124,7 @@ func (f *filemqServer) run(cmd *cobra.Command, cfg filemq.ServerConfig, feed *fi
 	ctx, cancel := lifecycle.WithOptionalTimeout(cmd.Context(), f.limit)
 	defer cancel()
 	if err == nil {
-		err = feed.follow(ctx, 0, out.file)
+		err = feed.follow(ctx, out.file)
 	}
 	if behind := s.Stats().Behind; err == nil && behind > 0 && cmd.Context().Err() == nil {
 		err = fmt.Errorf("--for ended before %s had all files; the transfers resume when the server runs again", console.Count(behind, "client"))

@@ -172,6 +172,21 @@ func TestIdleClientTimesOutOnAnUnreachableServer(t *testing.T) {
 	}
 }
 
+func TestIdleClientFailsWithoutAnAnswer(t *testing.T) {
+	long.Only(t)
+	t.Parallel()
+	server, at := filemqServe(t, t.TempDir())
+	client := clitest.Start(t, nil, "filemq", "client", "--connect", at, "--subscribe", "/", "--inbox", t.TempDir(), "--idle", "1h", "--for", "5s")
+	client.Want("SUBSCRIBED")
+	server.Interrupt()
+	if code := client.Exit(); code != cli.ExitFailure {
+		t.Errorf("exit code %d", code)
+	}
+	if want := "files may be missing: " + at; !strings.Contains(client.Stderr.String(), want) {
+		t.Errorf("stderr %q, want %q", client.Stderr, want)
+	}
+}
+
 func TestWrongUsageOfFilemq(t *testing.T) {
 	dir := t.TempDir()
 	for _, tt := range []struct{ line, says string }{

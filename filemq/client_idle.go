@@ -1,0 +1,46 @@
+package filemq
+
+import (
+	"context"
+	"time"
+
+	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/idlewatch"
+)
+
+type clientHooks = hooks.Slot[hooks.FileClient]
+
+// awaitIdle implements hooks.FileClient.AwaitIdle.
+func (c *Client) awaitIdle(ctx context.Context, idle time.Duration) (isConfirmed bool) {
+	decided := make(chan struct{})
+	c.mu.Lock()
+	watch := idlewatch.New(c.clock.Now(), idle)
+	idlewatch.Set(c.client, watch)
+	c.idleDecided = decided
+	c.step(&engine.Tick{})
+	c.unlock()
+	select {
+	case <-decided:
+	case <-ctx.Done():
+	case <-c.done:
+	}
+
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if watch.Result() == idlewatch.Pending {
+		return watch.HasAnswer(c.clock.Now())
+	}
+	for c.notifying && !c.stopped {
+		c.room.Wait()
+	}
+	return watch.Result() == idlewatch.Complete
+}
+
+// wakeIfDecided wakes awaitIdle once its watch has a result. The caller must hold mu.
+func (c *Client) wakeIfDecided() {
+	if c.idleDecided != nil && idlewatch.Of(c.client).Result() != idlewatch.Pending {
+		close(c.idleDecided)
+		c.idleDecided = nil
+	}
+}

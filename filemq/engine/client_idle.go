@@ -1,0 +1,66 @@
+package engine
+
+import (
+	"slices"
+
+	"github.com/zyremesh/go-zyre/filemq/wire"
+	"github.com/zyremesh/go-zyre/internal/idlewatch"
+	"github.com/zyremesh/go-zyre/internal/mono"
+)
+
+// idleSlot holds the watch of a client that exits once it has everything. Most clients have none.
+type idleSlot = idlewatch.Slot
+
+// sendHeartbeat sends HUGZ.
+func (c *Client) sendHeartbeat(now mono.Time, fx *Effects) {
+	c.server.unanswered++
+	c.send(now, wire.Msg{Kind: wire.HUGZ}, fx)
+}
+
+// noteForWatch reports a message of the server to the watch.
+func (c *Client) noteForWatch(now mono.Time, m *wire.Msg) {
+	w := idlewatch.Of(c)
+	if w == nil {
+		return
+	}
+	switch m.Kind {
+	case wire.HUGZOK:
+		w.Answer(now)
+	case wire.HUGZ: // see answerHeartbeat
+		w.Restart(now)
+	case wire.CHEEZBURGER:
+		w.Progress(now)
+		covers := func(sub *subscription) bool {
+			_, isBelow := Below(m.Name, sub.path)
+			return isBelow
+		}
+		if slices.ContainsFunc(c.subs, covers) { // a C server also sends other changes
+			w.Restart(now)
+		}
+	}
+}
+
+// stepWatch advances the watch, and asks its questions.
+func (c *Client) stepWatch(now mono.Time, busy bool, fx *Effects) {
+	w := idlewatch.Of(c)
+	if w == nil {
+		return
+	}
+	mustAsk, next := w.Step(now, idlewatch.Client{
+		IsOffline: c.server.state == offline, IsSettled: c.isSettled(), IsBusy: busy, Unanswered: c.server.unanswered,
+	})
+	if mustAsk {
+		c.grant(now, fx) // a server that waits for credit is silent too
+		c.sendHeartbeat(now, fx)
+	}
+	c.wake(next)
+}
+
+// isSettled reports whether the client waits neither for a subscription nor for an inbox.
+func (c *Client) isSettled() bool {
+	isSubscribing := func(w *subscription) bool { return w.state == preparing || w.state == ready }
+	if c.server.state != open || c.server.pendingSub != nil {
+		return false
+	}
+	return len(c.ending) == 0 && !slices.ContainsFunc(c.subs, isSubscribing)
+}

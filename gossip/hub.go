@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -18,6 +19,7 @@ type hub struct {
 	conn          *conn // nil until it is up
 	sameLib       bool  // it runs this library, and does not forget leaves
 	lowPowerPings bool  // sameLib, and this node has LowPower
+	awaitsList    bool  // the first PONG will end its list of tuples
 	lastHeard     mono.Time
 	lastSent      mono.Time // time of the last PING, HELLO or PUBLISH
 	pinged        mono.Time
@@ -161,6 +163,11 @@ func (e *Engine) up(now mono.Time, in *Up, fx *Effects) {
 	h.lastHeard = now
 	h.lowPowerPings = h.sameLib && e.cfg.LowPower
 	e.greet(now, h, fx)
+	// A hub does not mark the end of its list, but it answers in order. "zyre gossip show" needs that end.
+	h.awaitsList = !e.isPeer()
+	if h.awaitsList {
+		e.send(now, ln, Msg{Kind: KindPing}, fx)
+	}
 	e.wake(now)
 }
 
@@ -187,6 +194,10 @@ func (e *Engine) fromHub(now mono.Time, ln *conn, m *Msg, fx *Effects) {
 	case KindHello:
 		e.extensionAccepted(now, ln, m, fx)
 	case KindPong:
+		if h.awaitsList {
+			h.awaitsList = false
+			e.note(naming.NoteHubListed, h.ep.String(), fx)
+		}
 	default:
 		e.stats.Ignored++
 	}

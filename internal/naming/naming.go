@@ -33,6 +33,9 @@ const LeafHeader = "X-ZYRE-LEAF"
 // contains both endpoints.
 const NoteSharedID = "two nodes have this ID, and the second one is refused"
 
+// NoteHubListed is the text of a standalone gossip hub's note that another hub has sent all its tuples.
+const NoteHubListed = "received the tuples of a gossip hub"
+
 // IsLayerMessage reports whether a message with this first frame belongs to the protocol of services,
 // maps, bridges, topics or rosters. It is called for every message that is sent.
 func IsLayerMessage(frame []byte) bool {

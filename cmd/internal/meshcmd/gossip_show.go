@@ -15,13 +15,6 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-const (
-	// showQuiet is how long a hub must be silent before its list is considered complete. It must be
-	// shorter than the interval between replies to our PINGs.
-	showQuiet = 300 * time.Millisecond
-	showPoll  = 20 * time.Millisecond
-)
-
 func newGossipShow() *cobra.Command {
 	var wait time.Duration
 	var asJSON bool
@@ -31,7 +24,8 @@ func newGossipShow() *cobra.Command {
 		Short: "List the nodes that gossip hubs know about",
 		Long: `Connect to the gossip hub at each ENDPOINT and list the nodes that it knows
 about. The list might include nodes that have since stopped. This command does
-not register itself with the hub.`,
+not register itself with the hub. It exits with code 1 if a hub has not sent its
+whole list within --wait.`,
 		Example: `  zyre gossip show tcp://server.example:5670
   zyre gossip show tcp://127.0.0.1:5670 --json | jq -r .value`,
 		Args: cli.Wants(1, -1, "ENDPOINT..."),
@@ -104,37 +98,24 @@ func showGossip(ctx context.Context, out *console.Printer, hubs []string, securi
 	return nil
 }
 
-// tuplesOf reads a hub's tuples until the hub goes silent or ctx is done. If the hub was
-// unreachable, why gives the reason.
+// tuplesOf reads a hub's tuples until the hub has confirmed that it has sent all of them, or ctx is done.
+// In that case, why says what is missing.
 func tuplesOf(ctx context.Context, hub string, security *zyre.Security) (tuples []zyre.GossipTuple, why string, err error) {
-	last := &lastLogRecord{}
-	client, err := zyre.ServeGossip(ctx, zyre.Config{GossipConnect: []string{hub}, Security: security, Logger: slog.New(last)}, nil)
+	log := newHubLog()
+	client, err := zyre.ServeGossip(ctx, zyre.Config{GossipConnect: []string{hub}, Security: security, Logger: slog.New(log)}, nil)
 	if err != nil {
 		return nil, "", err
 	}
 	defer func() { _ = client.Close(context.Background()) }()
-	poll := time.NewTicker(showPoll)
-	defer poll.Stop()
-	reached, received, since := false, uint64(0), time.Now()
-	for {
-		s := client.Stats()
-		reached = reached || s.Hubs > 0
-		if s.Received != received || !reached {
-			received = s.Received
-			since = time.Now()
-		}
-		if reached && time.Since(since) >= showQuiet {
-			return client.Tuples(), "", nil
-		}
-		select {
-		case <-poll.C:
-		case <-ctx.Done():
-			if !reached {
-				return nil, "cannot reach " + hub + last.reasonSuffix(), nil
-			}
-			return client.Tuples(), "", nil
+	select {
+	case <-log.listed:
+	case <-ctx.Done():
+		why = "the list of " + hub + " may be incomplete, because the hub has not finished answering: check the network, or raise --wait"
+		if client.Stats().Sent == 0 {
+			why = "cannot reach " + hub + log.reasonSuffix()
 		}
 	}
+	return client.Tuples(), why, nil
 }
 
 func writeTuples(w io.Writer, all []shownTuple, several bool) error {

@@ -4,20 +4,31 @@ import (
 	"context"
 	"log/slog"
 	"sync"
+
+	"github.com/zyremesh/go-zyre/internal/naming"
 )
 
-// lastLogRecord is a log handler that remembers the details of the last record, which explain why a
-// hub is unreachable.
-type lastLogRecord struct {
+// hubLog is a log handler that follows the connection to a hub.
+type hubLog struct {
+	listed chan struct{} // receives a value when the hub has sent all its tuples
+
 	mu   sync.Mutex
-	info string
+	info string // the details of the last record, which explain why the hub is unreachable
 }
 
-func (l *lastLogRecord) Enabled(context.Context, slog.Level) bool { return true }
-func (l *lastLogRecord) WithAttrs([]slog.Attr) slog.Handler       { return l }
-func (l *lastLogRecord) WithGroup(string) slog.Handler            { return l }
+func newHubLog() *hubLog { return &hubLog{listed: make(chan struct{}, 1)} }
 
-func (l *lastLogRecord) Handle(_ context.Context, r slog.Record) error {
+func (l *hubLog) Enabled(context.Context, slog.Level) bool { return true }
+func (l *hubLog) WithAttrs([]slog.Attr) slog.Handler       { return l }
+func (l *hubLog) WithGroup(string) slog.Handler            { return l }
+
+func (l *hubLog) Handle(_ context.Context, r slog.Record) error {
+	if r.Message == naming.NoteHubListed {
+		select {
+		case l.listed <- struct{}{}:
+		default:
+		}
+	}
 	r.Attrs(func(a slog.Attr) bool {
 		if a.Key == "info" {
 			l.mu.Lock()
@@ -30,7 +41,7 @@ func (l *lastLogRecord) Handle(_ context.Context, r slog.Record) error {
 }
 
 // reasonSuffix returns the last reason, preceded by a colon, or "".
-func (l *lastLogRecord) reasonSuffix() string {
+func (l *hubLog) reasonSuffix() string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.info == "" {

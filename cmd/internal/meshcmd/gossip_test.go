@@ -7,6 +7,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/link"
 )
 
 // gossipHub starts "gossip serve" and returns the command and its endpoint.
@@ -59,6 +60,30 @@ func TestGossipShowWithoutAHub(t *testing.T) {
 	code, stdout, stderr := clitest.Execute(t, "", "gossip", "show", "tcp://127.0.0.1:1", "--wait", "200ms")
 	if code != cli.ExitFailure || !strings.Contains(stderr, "cannot reach tcp://127.0.0.1:1: ") || stdout != "KEY  VALUE\n" {
 		t.Errorf("exit code %d, stdout %q, stderr %q", code, stdout, stderr)
+	}
+}
+
+func TestGossipShowFailsIfTheHubDoesNotFinish(t *testing.T) {
+	t.Parallel()
+	accepted := make(chan *link.Conn, 1)
+	cfg := link.Config{Socket: link.Router, Accept: []link.SocketType{link.Dealer}}
+	hub, err := link.Listen(t.Context(), "127.0.0.1:0", cfg, func(c *link.Conn) { accepted <- c })
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer hub.Close()
+	code, _, stderr := clitest.Execute(t, "", "gossip", "show", "tcp://"+hub.Addr().String(), "--wait", "900ms")
+	if code != cli.ExitFailure {
+		t.Errorf("exit code %d", code)
+	}
+	select {
+	case c := <-accepted:
+		c.Close()
+	default:
+		t.Skip("the machine was too busy for a handshake")
+	}
+	if !strings.Contains(stderr, "may be incomplete") {
+		t.Errorf("stderr %q", stderr)
 	}
 }
 

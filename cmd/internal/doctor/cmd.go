@@ -24,8 +24,8 @@ func NewCommand() *cobra.Command {
 		Long: `Find out why nodes cannot connect to each other, and how to fix it. Run this
 command on the affected node's host, with the same flags as that node. It joins
 the mesh for the time given by --wait, and looks for firewalls, NAT, Wi-Fi
-client isolation, VPN routes, unused interfaces, and mismatched clusters, ports
-or security settings.
+client isolation, VPN routes, unused interfaces, packet loss, and mismatched
+clusters, ports or security settings.
 
 An obstacle that keeps nodes apart is reported as a PROBLEM. It is only a REMARK
 if the nodes work around it, by connecting in the other direction or through a

@@ -5,6 +5,8 @@
 // at its first full-sized TCP segment, and every retry stalls at the same point. Timeouts alone
 // cannot distinguish that from an outage, so this package probes the path, but only on demand or
 // after something has stalled. It costs a healthy node no traffic and no wake-ups.
+//
+// The doctor uses the same kind of probe to measure packet loss: see [MeasureLoss].
 package pathmtu
 
 import (

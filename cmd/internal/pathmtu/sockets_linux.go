@@ -14,27 +14,56 @@ const (
 	// hasTimestamps is TCPI_OPT_TIMESTAMPS, and timestampsSize the size of that option in a segment.
 	hasTimestamps  = 1
 	timestampsSize = 12
+	// hasSACK is TCPI_OPT_SACK, and stateOpen is TCP_CA_Open.
+	hasSACK   = 2
+	stateOpen = 0
+	// hasSendCounters is true if readSendCounters can succeed.
+	hasSendCounters = true
 	// smallSegment is the data that fits into the smallest packet that a probe tries.
 	smallSegment = 536
 )
 
-// optionsSize returns the size of the TCP options in the segments of conn.
-func optionsSize(conn net.Conn) (size int) {
+// tcpInfo returns the kernel's state of conn, or nil if it is closed or not a TCP socket.
+func tcpInfo(conn net.Conn) (info *unix.TCPInfo) {
 	tcp, ok := conn.(syscall.Conn)
 	if !ok {
-		return 0
+		return nil
 	}
 	raw, err := tcp.SyscallConn()
 	if err != nil {
-		return 0
+		return nil
 	}
 	_ = raw.Control(func(fd uintptr) { // fails only if it was closed
-		info, err := unix.GetsockoptTCPInfo(int(fd), unix.IPPROTO_TCP, unix.TCP_INFO)
-		if err == nil && info.Options&hasTimestamps != 0 {
-			size = timestampsSize
+		if result, err := unix.GetsockoptTCPInfo(int(fd), unix.IPPROTO_TCP, unix.TCP_INFO); err == nil {
+			info = result
 		}
 	})
-	return size
+	return info
+}
+
+// optionsSize returns the size of the TCP options in the segments of conn.
+func optionsSize(conn net.Conn) int {
+	if info := tcpInfo(conn); info != nil && info.Options&hasTimestamps != 0 {
+		return timestampsSize
+	}
+	return 0
+}
+
+// readSendCounters returns false if needless retransmissions cannot be told from losses. That takes
+// selective acknowledgments, and Linux 4.19, which added Dsack_dups along with Bytes_sent.
+func readSendCounters(conn net.Conn) (_ sendCounters, ok bool) {
+	info := tcpInfo(conn)
+	if info == nil || info.Options&hasSACK == 0 {
+		return sendCounters{}, false
+	}
+	isOldKernel := info.Data_segs_out > 0 && info.Bytes_sent == 0
+	return sendCounters{
+		sent:          int(info.Data_segs_out),
+		retransmitted: int(info.Total_retrans),
+		duplicates:    int(info.Dsack_dups),
+		inFlight:      int(info.Unacked),
+		isRecovering:  info.Ca_state != stateOpen || info.Retrans > 0,
+	}, !isOldKernel
 }
 
 // backloggedSockets lists the sockets of this process. Asking the kernel covers the connections of

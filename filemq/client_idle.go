@@ -12,7 +12,7 @@ import (
 type clientHooks = hooks.Slot[hooks.FileClient]
 
 // awaitIdle implements hooks.FileClient.AwaitIdle.
-func (c *Client) awaitIdle(ctx context.Context, idle time.Duration) (isConfirmed bool) {
+func (c *Client) awaitIdle(ctx context.Context, idle time.Duration) idlewatch.Result {
 	decided := make(chan struct{})
 	c.mu.Lock()
 	watch := idlewatch.New(c.clock.Now(), idle)
@@ -28,13 +28,10 @@ func (c *Client) awaitIdle(ctx context.Context, idle time.Duration) (isConfirmed
 
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if watch.Result() == idlewatch.Pending {
-		return watch.HasAnswer(c.clock.Now())
-	}
-	for c.notifying && !c.stopped {
+	for watch.Result() != idlewatch.Pending && c.notifying && !c.stopped {
 		c.room.Wait()
 	}
-	return watch.Result() == idlewatch.Complete
+	return watch.ResultAt(c.clock.Now())
 }
 
 // wakeIfDecided wakes awaitIdle once its watch has a result. The caller must hold mu.

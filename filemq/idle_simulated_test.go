@@ -66,6 +66,8 @@ func TestIdleNeedsAnAnswer(t *testing.T) {
 		"outage between the answers":  {at: 2 * time.Second, outage: 5 * time.Second, addsFile: true},
 		"last answer never arrives":   {at: 2 * time.Second, outage: forever, isHopeless: true},
 		"server restarts":             {at: 500 * ms, downtime: 5 * time.Second, addsFile: true},
+		"restart before any file":     {isEmpty: true, at: 500 * ms, downtime: time.Second, addsFile: true},
+		"restart of what may be C":    {isEmpty: true, at: 500 * ms, downtime: time.Second, isHopeless: true},
 		"server exits":                {at: 500 * ms, downtime: forever, isHopeless: true},
 		"limit after an answer":       {limit: 2 * time.Second},
 		"limit in an outage":          {limit: 2 * time.Second, at: 500 * ms, outage: forever, isHopeless: true},
@@ -137,7 +139,7 @@ func (s idleScene) fetch(t *testing.T, network link.Network) (r idleResult) {
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), cmp.Or(s.limit, time.Hour))
 	defer cancel()
-	r.isConfirmed = hooks.Of(client).AwaitIdle(ctx, idleTime)
+	r.isConfirmed = hooks.Of(client).AwaitIdle(ctx, idleTime) == idlewatch.Complete
 	r.quiet = time.Since(*last.Load())
 	r.files = int(client.Stats().Delivered)
 	return r

@@ -46,8 +46,10 @@ func (c *Client) stepWatch(now mono.Time, busy bool, fx *Effects) {
 	if w == nil {
 		return
 	}
+	s := &c.server
 	mustAsk, next := w.Step(now, idlewatch.Client{
-		IsOffline: c.server.state == offline, IsSettled: c.isSettled(), IsBusy: busy, Unanswered: c.server.unanswered,
+		IsOffline: s.state == offline, IsSettled: c.isSettled(), IsBusy: busy, Unanswered: s.unanswered,
+		MayHaveGap: s.lostSubscription && !s.resyncs && !s.flow.windowed,
 	})
 	if mustAsk {
 		c.grant(now, fx) // a server that waits for credit is silent too

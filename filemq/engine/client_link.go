@@ -32,6 +32,10 @@ type server struct {
 	unanswered int // HUGZ without an answer on this connection
 	flow       flowControl
 	pendingSub *subscription // the subscription whose ICANHAZ has not been answered
+
+	// These outlast a connection.
+	lostSubscription bool // a connection has ended after a subscription
+	resyncs          bool // the server has sent headers, so it is not a C server, which ignores RESYNC
 }
 
 // tickServer dials the server, checks that it answers, and reconnects.
@@ -109,6 +113,8 @@ func (c *Client) connLost(now mono.Time, why string, fx *Effects) {
 		// Report only once that a server cannot be reached.
 		fx.Events = append(fx.Events, Event{Kind: Disconnected, Link: s.link, Reason: why})
 	}
+	s.lostSubscription = s.lostSubscription || s.granted
+	s.resyncs = s.resyncs || s.flow.windowed
 	s.lastErr = ""
 	if s.state == dialing {
 		s.lastErr = why

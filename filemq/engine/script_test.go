@@ -118,7 +118,7 @@ func (s *script) act(l *enginetest.Line) string {
 		idlewatch.Set(s.m.(*Client), idlewatch.New(s.now, l.Duration()))
 		s.m.Step(s.now, &Tick{}, &s.fx)
 	case l.Accept("watched"):
-		return [...]string{"pending", "complete", "unconfirmed"}[idlewatch.Of(s.m.(*Client)).Result()]
+		return [...]string{"pending", "complete", "unconfirmed", "interrupted"}[idlewatch.Of(s.m.(*Client)).Result()]
 	case l.Accept("hugz"):
 		s.readHugz(parseLink(l), l.Number())
 	default:

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/idlewatch"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -76,11 +77,10 @@ type Dir struct {
 
 // FileClient contains the hooks of a filemq.Client.
 type FileClient struct {
-	// AwaitIdle waits until the server has had nothing to send for idle, and Notify has received all
-	// events. It returns false if the server does not confirm that in time: see package idlewatch. If ctx
-	// ends first, it reports whether the server has answered after the last file. Call it once, after
-	// Subscribe.
-	AwaitIdle func(ctx context.Context, idle time.Duration) (isConfirmed bool)
+	// AwaitIdle waits until the server has had nothing to send for idle, or has failed to confirm that, and
+	// until Notify has received all events. If ctx ends first, it returns the result so far, which is never
+	// Pending. Call it once, after Subscribe.
+	AwaitIdle func(ctx context.Context, idle time.Duration) idlewatch.Result
 }
 
 // FileServer contains the hooks of a filemq.Server.

@@ -38,6 +38,7 @@ const (
 	Pending     Result = iota
 	Complete           // the server has answered, and has had nothing to send for the idle time
 	Unconfirmed        // the server may have more files
+	Interrupted        // like Complete, but a connection was lost, and the server may not resend what it missed
 )
 
 // Client is the state of the client at one time.
@@ -45,6 +46,7 @@ type Client struct {
 	IsOffline  bool // it has no connection, and is not dialing
 	IsSettled  bool // the server has accepted all subscriptions, and the inboxes have stored everything
 	IsBusy     bool // see engine.Tick
+	MayHaveGap bool // it has lost a subscription, and the server is not known to support RESYNC
 	Unanswered int  // heartbeats without an answer on this connection
 }
 
@@ -53,6 +55,7 @@ type Watch struct {
 	idle       time.Duration
 	result     Result
 	wasSettled bool      // the client has been settled at some time
+	mayHaveGap bool      // see Client
 	progressAt mono.Time // when the transfer last made progress
 	heardAt    mono.Time // when the server last sent a message
 	quiet      period
@@ -77,9 +80,24 @@ func New(now mono.Time, idle time.Duration) *Watch {
 // Result returns the outcome. It changes only once.
 func (w *Watch) Result() Result { return w.result }
 
-// HasAnswer reports whether the server has answered after the last file, and no further answer is overdue.
-func (w *Watch) HasAnswer(now mono.Time) bool {
-	return w.quiet.answers > 0 && now < w.quiet.start.Add(w.idle)
+// ResultAt returns the outcome for a client that stops at now. If it is still pending, one answer after
+// the last file is enough, unless the second is overdue.
+func (w *Watch) ResultAt(now mono.Time) Result {
+	switch {
+	case w.result != Pending:
+		return w.result
+	case w.quiet.answers > 0 && now < w.quiet.start.Add(w.idle):
+		return w.answered()
+	}
+	return Unconfirmed
+}
+
+// answered returns the outcome for a server that has answered.
+func (w *Watch) answered() Result {
+	if w.mayHaveGap {
+		return Interrupted
+	}
+	return Complete
 }
 
 // Progress records that the server has sent data. It postpones the timeout.
@@ -118,6 +136,7 @@ func (w *Watch) Step(now mono.Time, c Client) (mustAsk bool, next mono.Time) {
 	if w.result != Pending {
 		return false, mono.Never
 	}
+	w.mayHaveGap = c.MayHaveGap
 	q := &w.quiet
 	if c.IsBusy && now.Sub(w.heardAt) >= stalledAfter {
 		w.progressAt = now
@@ -149,7 +168,7 @@ func (w *Watch) deadline(c Client) (mono.Time, Result) {
 	giveUpAt := w.progressAt.Add(w.idle).Add(Patience)
 	switch {
 	case q.answers == 2:
-		return q.start.Add(w.idle), Complete
+		return q.start.Add(w.idle), w.answered()
 	case c.IsOffline && !w.wasSettled:
 		return w.progressAt.Add(w.idle), Unconfirmed // an unreachable server is not an outage
 	case q.start > giveUpAt:

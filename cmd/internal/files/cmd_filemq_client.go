@@ -15,6 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/idlewatch"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -135,11 +136,11 @@ func (f *filemqClient) follow(cmd *cobra.Command, c *filemq.Client, feed *fileFe
 	}
 	ctx, cancel := lifecycle.WithOptionalTimeout(cmd.Context(), f.limit)
 	defer cancel()
-	isConfirmed := f.idle == 0
+	result := idlewatch.Complete
 	var watching sync.WaitGroup
 	if f.idle > 0 {
 		watching.Go(func() {
-			isConfirmed = hooks.Of(c).AwaitIdle(ctx, f.idle)
+			result = hooks.Of(c).AwaitIdle(ctx, f.idle)
 			cancel()
 		})
 	}
@@ -171,9 +172,18 @@ func (f *filemqClient) follow(cmd *cobra.Command, c *filemq.Client, feed *fileFe
 	if !subscribed {
 		return fmt.Errorf("could not subscribe at %s: %s", f.connect, why)
 	}
-	if !isConfirmed {
-		err = fmt.Errorf("files may be missing: %s has not confirmed that it has sent everything (%s); "+
-			"check the server and the network, and run the command again to resume", f.connect, why)
+	return errors.Join(f.idleError(result, why), unfinished.Err())
+}
+
+// idleError explains a result other than Complete. why is the last failure of the connection.
+func (f *filemqClient) idleError(result idlewatch.Result, why string) error {
+	switch result {
+	case idlewatch.Complete:
+		return nil
+	case idlewatch.Interrupted:
+		return fmt.Errorf("files may be missing: the connection to %s was interrupted, and a C server does not resend "+
+			"what a client has missed; publish those files again or, with a zyre server, run the command again", f.connect)
 	}
-	return errors.Join(err, unfinished.Err())
+	return fmt.Errorf("files may be missing: %s has not confirmed that it has sent everything (%s); "+
+		"check the server and the network, and run the command again to resume", f.connect, why)
 }

@@ -42,7 +42,7 @@ func discovery(t *testing.T, n int, lost float64) string {
 	var times Times
 	greets := 0
 	for seed := range uint64(max(1, 2*discoveryPairs/(n*(n-1)))) {
-		w := newWorld(plainScenario(seed+1, n, lost), Watch{})
+		w := forbidFalseExits(newWorld(plainScenario(seed+1, n, lost), Watch{}))
 		for _, h := range w.hosts {
 			w.at(epoch.Add(h.spec.Start), nil, h.start)
 		}

@@ -71,6 +71,7 @@ func openElectionWorld(t *testing.T, sc *Scenario, rng *rand.Rand) *electionWorl
 	}
 	e.World = newWorld(sc, watch)
 	e.observe = e.count
+	forbidFalseExits(e.World)
 	for _, h := range e.hosts {
 		h.id = zre.ID{byte(rng.Uint32()), 6: 0x40, 8: 0x80, 15: byte(h.n + 1)}
 	}
@@ -167,8 +168,8 @@ func (e *electionWorld) missing() string {
 }
 
 // hostWithID returns the host that runs a node with that ID.
-func (e *electionWorld) hostWithID(id zre.ID) *host {
-	for _, h := range e.hosts {
+func (w *World) hostWithID(id zre.ID) *host {
+	for _, h := range w.hosts {
 		if h.alive && h.id == id {
 			return h
 		}

@@ -16,6 +16,7 @@ func (w *World) inject(f *Fault) {
 		return
 	}
 	w.report.Faults[f.Kind]++
+	w.injected = append(w.injected, Fault{At: w.since(), Kind: f.Kind, A: f.A, B: f.B, For: f.For, X: f.X})
 	w.record(&history.Record{Kind: history.Fault, Node: w.hosts[f.A].id, Life: w.hosts[f.A].life, Text: f.String()})
 	a, b := w.hosts[f.A], w.hosts[f.B]
 	end := w.now.Add(f.For).Min(epoch.Add(w.sc.Span))

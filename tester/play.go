@@ -54,8 +54,9 @@ func (sc *Scenario) Together() time.Duration {
 }
 
 // Play runs a scenario until its end or the first violation.
-func Play(sc *Scenario, watch Watch) *Result {
-	w := newWorld(sc, watch)
+func Play(sc *Scenario, watch Watch) *Result { return newWorld(sc, watch).play() }
+
+func (w *World) play() *Result {
 	w.script()
 	w.report.Virtual = w.since()
 	return &Result{Failure: w.failure, Hash: w.digest.value(), Report: w.report}

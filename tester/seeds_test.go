@@ -31,8 +31,8 @@ func TestKnownSeeds(t *testing.T) {
 			t.Fatalf("%q: %v", line, err)
 		}
 		n++
-		if r := Play(draw(t, seed, optionsOf(t, f[1:])), Watch{}); r.Failure != nil {
-			t.Errorf("seed %d: %v\nto replay: zyre tester sim --seed %s", seed, r.Failure, strings.Join(f, " "))
+		if r := playStrictly(draw(t, seed, optionsOf(t, f[1:])), Watch{}); r.Failure != nil {
+			t.Errorf("seed %d: %v\nto replay, without the rule healthy: zyre tester sim --seed %s", seed, r.Failure, strings.Join(f, " "))
 		}
 	}
 	if n == 0 {

@@ -14,7 +14,7 @@ func TestServiceWorlds(t *testing.T) {
 	t.Parallel()
 	var calls, ended int
 	for seed := range *serviceSeeds {
-		w := newWorld(drawSmall(t, seed+1, Options{Services: true}), Watch{})
+		w := forbidFalseExits(newWorld(drawSmall(t, seed+1, Options{Services: true}), Watch{}))
 		w.script()
 		if w.failure != nil {
 			t.Errorf("seed %d: %v", seed+1, w.failure)

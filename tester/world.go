@@ -34,6 +34,8 @@ type World struct {
 	addrs   int
 	lives   map[zre.ID]uint32
 	ended   map[zre.ID]ending
+	// injected contains the faults so far, with the times at which they began.
+	injected []Fault
 
 	services servicesSeen
 	suite    *check.Suite

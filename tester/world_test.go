@@ -40,7 +40,7 @@ func TestWorlds(t *testing.T) {
 				t.Logf("%12s n%c %s\n%s", at, 'a'+host, line, effects)
 			}
 		}
-		r := Play(sc, watch)
+		r := playStrictly(sc, watch)
 		if testing.Verbose() {
 			t.Logf("seed %d %s nodes %d virtual %s steps %d sent %d", seed, sc.Profile, len(sc.Nodes), r.Report.Virtual, r.Report.Steps, r.Report.Sent)
 		}

@@ -32,6 +32,8 @@ type site struct {
 	mesh        *service.Mesh
 	connections atomic.Int32 // number of connections that its bridges have made to the server
 	losses      [2]losses    // the losses that each bridge has logged
+	exits       atomic.Int32 // the EXITs that its member has reported
+	mayRepeat   bool         // shouts may reach it twice, and out of order
 
 	mu    sync.Mutex
 	quiet bool
@@ -63,6 +65,9 @@ func (s *site) member(ctx context.Context, _ string) error {
 		}
 	}()
 	for ev := range node.Events(ctx) {
+		if ev.Kind == zyre.Exit {
+			s.exits.Add(1)
+		}
 		if _, crossed := bridge.Origin(ev); crossed {
 			s.mu.Lock()
 			s.heard = append(s.heard, must(strconv.Atoi(string(ev.Frames[0]))))
@@ -253,33 +258,37 @@ func TestBridges(t *testing.T) {
 			w.lan.Chaos(5*time.Minute, zyretest.AllFaults, append(slices.Concat(w.a.bridges, w.b.bridges), w.hub)...)
 		}},
 	} {
-		simulate(t, c.name, func(t *testing.T, lan *zyretest.LAN, seed uint64) {
-			// The NATS client pools timers of earlier simulations. Two collections empty a pool.
-			runtime.GC()
-			runtime.GC()
-			w := &sites{
-				t: t, lan: lan, seed: seed, hub: lan.Host("hub", natsHub),
-				a: &site{name: "a", other: "b", port: 6001},
-				b: &site{name: "b", other: "a", port: 6002},
-			}
-			for _, s := range []*site{w.a, w.b} {
-				lan.Host(s.name, s.member)
-				for i := range s.losses {
-					log := slog.New(&s.losses[i])
-					run := func(ctx context.Context, _ string) error { return s.bridge(ctx, log) }
-					s.bridges = append(s.bridges, lan.Host(fmt.Sprint(s.name, "-bridge", i), run))
-				}
-			}
-			time.Sleep(30 * time.Second)
-			c.play(w)
-			time.Sleep(90 * time.Second)
-			w.a.check(t, w.b, c.lossy)
-			w.b.check(t, w.a, c.lossy)
-			if lost := w.a.losses[0].of("a") + w.a.losses[0].of("b") + w.b.losses[0].of("a") + w.b.losses[0].of("b"); lost > 0 && !c.lossy {
-				t.Errorf("the bridges have logged %d lost shouts", lost)
-			}
-		})
+		simulate(t, c.name, func(t *testing.T, lan *zyretest.LAN, seed uint64) { playSites(t, lan, seed, c.lossy, c.play) })
 	}
+}
+
+// playSites starts two sites, calls play, and checks what has crossed the bridges.
+func playSites(t *testing.T, lan *zyretest.LAN, seed uint64, lossy bool, play func(*sites)) *sites {
+	// The NATS client pools timers of earlier simulations. Two collections empty a pool.
+	runtime.GC()
+	runtime.GC()
+	w := &sites{
+		t: t, lan: lan, seed: seed, hub: lan.Host("hub", natsHub),
+		a: &site{name: "a", other: "b", port: 6001},
+		b: &site{name: "b", other: "a", port: 6002},
+	}
+	for _, s := range []*site{w.a, w.b} {
+		lan.Host(s.name, s.member)
+		for i := range s.losses {
+			log := slog.New(&s.losses[i])
+			run := func(ctx context.Context, _ string) error { return s.bridge(ctx, log) }
+			s.bridges = append(s.bridges, lan.Host(fmt.Sprint(s.name, "-bridge", i), run))
+		}
+	}
+	time.Sleep(30 * time.Second)
+	play(w)
+	time.Sleep(90 * time.Second)
+	w.a.check(t, w.b, lossy)
+	w.b.check(t, w.a, lossy)
+	if lost := w.a.losses[0].of("a") + w.a.losses[0].of("b") + w.b.losses[0].of("a") + w.b.losses[0].of("b"); lost > 0 && !lossy {
+		t.Errorf("the bridges have logged %d lost shouts", lost)
+	}
+	return w
 }
 
 // check checks what s gets from the other site.
@@ -297,6 +306,9 @@ func (s *site) check(t *testing.T, from *site, lossy bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	heard := s.heard
+	if s.mayRepeat {
+		heard = slices.Compact(slices.Sorted(slices.Values(heard)))
+	}
 	want := 1
 	if lossy {
 		const last = 40

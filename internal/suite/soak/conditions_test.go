@@ -38,7 +38,10 @@ type condition struct {
 	largeFiles bool
 }
 
-func chaos(w *world) { w.lan.Chaos(long.Pick(30*time.Second, 3*time.Minute), zyretest.AllFaults) }
+func chaos(w *world) {
+	w.allowOutages()
+	w.lan.Chaos(long.Pick(30*time.Second, 3*time.Minute), zyretest.AllFaults)
+}
 
 func TestChaos(t *testing.T) {
 	playAll(t, []condition{
@@ -131,6 +134,7 @@ func links(link zyretest.Link) func(*world) {
 
 func hourApart(w *world) {
 	time.Sleep(time.Minute)
+	w.allowOutages()
 	w.lan.Cut(w.hosts[1], w.hosts[2])
 	w.lan.Partition(w.hosts[3])
 	w.hosts[4].PowerOff()
@@ -160,6 +164,7 @@ func clocks(wrong time.Time, hosts ...int) func(*world) {
 
 // clockIsSet runs a host offline with its clock in 1970, and then gives it a network and the correct time.
 func clockIsSet(w *world) {
+	w.allowOutages()
 	h := w.hosts[2]
 	h.PowerOff()
 	h.SetClock(time.Unix(0, 0))

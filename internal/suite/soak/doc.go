@@ -17,6 +17,8 @@
 //     path without losing messages.
 //   - TestLeaves injects the faults of TestChaos into a mesh of two gateways and three leaves.
 //   - TestBridges applies similar conditions to two sites, four bridges and a NATS server.
+//   - TestPacketLoss runs one layer at a time on the lossy network of internal/suite/lossy, where no
+//     session may end. Each seed chooses the loss, the paths, encryption and IPv6.
 //
 // # Ledger
 //

@@ -2,7 +2,6 @@ package soak
 
 import (
 	"math/rand/v2"
-	"net"
 	"slices"
 	"testing"
 	"time"
@@ -96,7 +95,7 @@ func newTrial(t *testing.T, lan *zyretest.LAN, seed uint64, lossless bool) *tria
 	t.Logf("%d senders, topology %+v, link %+v, large %v, small queues %t", tr.traffic.senders, w.topology, tr.link, tr.traffic.large, hasSmallQueues)
 
 	top := w.topology
-	w.prepare = func(m *member, cfg *zyre.Config) { cfg.Network = roaming{virtual.Owner(m.dir)} }
+	w.prepare = func(m *member, cfg *zyre.Config) { cfg.Network = memnet.Roaming{Network: virtual.Owner(m.dir)} }
 	w.config = func(host int, cfg *zyre.Config) {
 		if seed%2 == 1 {
 			secure(host, cfg)
@@ -115,27 +114,6 @@ func newTrial(t *testing.T, lan *zyretest.LAN, seed uint64, lossless bool) *tria
 	w.addHosts(hosts)
 	setLinks(lan, w.hosts, tr.link)
 	return tr
-}
-
-// roaming is the network of a host whose address may change. A node watches the addresses of such a
-// network, unlike those of a simulated host.
-type roaming struct{ virtual.Network }
-
-func (r roaming) Underlying() virtual.Network { return r.Network }
-
-func (r roaming) Listen(network, address string) (net.Listener, error) {
-	l, err := r.Network.Listen(network, address)
-	if err != nil {
-		return nil, err
-	}
-	return wildcardListener{l}, nil
-}
-
-// wildcardListener reports that it listens on all addresses.
-type wildcardListener struct{ net.Listener }
-
-func (l wildcardListener) Addr() net.Addr {
-	return &net.TCPAddr{IP: net.IPv4zero, Port: l.Listener.Addr().(*net.TCPAddr).Port}
 }
 
 // someTopology returns a topology in which all senders have a path to each other.
@@ -250,9 +228,9 @@ func (tr *trial) pullCable() {
 func (tr *trial) renumber() {
 	var m *member
 	tr.locked(func() { m = pick(tr.rng, tr.members...) })
-	if p, isRunning := virtual.Owner(m.dir).(*virtual.Process); isRunning {
+	if network := virtual.Owner(m.dir); network != nil {
 		tr.t.Logf("at %.3f s: h%d gets a new address", time.Since(tr.began).Seconds(), m.host)
-		p.Network.(*memnet.Process).Renumber()
+		simulatedProcess(network).Renumber()
 	}
 }
 

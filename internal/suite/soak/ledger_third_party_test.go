@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/memnet"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/zre"
@@ -49,7 +50,7 @@ func newThirdPartyTrial(t *testing.T, lan *zyretest.LAN, seed uint64, lossless b
 	tr.traffic = &traffic{ledger: newLedger(w, lossless), senders: senders, hasThirdParty: true, rush: make(chan struct{})}
 	tr.link = zyretest.Link{Delay: pick[time.Duration](rng, 0, 1, 5, 30) * time.Millisecond}
 	w.layers = []layer{tr.traffic}
-	w.prepare = func(m *member, cfg *zyre.Config) { cfg.Network = roaming{virtual.Owner(m.dir)} }
+	w.prepare = func(m *member, cfg *zyre.Config) { cfg.Network = memnet.Roaming{Network: virtual.Owner(m.dir)} }
 	w.config = func(_ int, cfg *zyre.Config) {
 		cfg.Groups = []string{talkGroup}
 		cfg.Contest = nil

@@ -76,6 +76,7 @@ func isolationEnds(w *world) {
 // path.
 func changeDuringChaos(w *world) {
 	rng := rand.New(rand.NewPCG(w.seed, 0))
+	w.allowOutages()
 	clients := len(w.hosts) - 1
 	someClients := func() []int { return rng.Perm(clients)[:rng.IntN(clients+1)] }
 	for range 4 {

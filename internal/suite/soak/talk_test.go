@@ -5,27 +5,32 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"strconv"
+	"time"
 
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
 const talkGroup = "G"
 
-// talk checks that shouts arrive once, in order, and without a gap between ENTER and EXIT. In
-// the end, all members see those that they can reach, and the contestants follow one leader.
+// talk checks that shouts arrive once, in order, and without a gap between ENTER and EXIT, and that a fault
+// justifies each EXIT. In the end, all members see those that they can reach, and the contestants follow one leader.
 type talk struct{ heard int }
 
 func (l *talk) start(m *member) error {
 	m.every(1, func(_ *rand.Rand, n int) { m.node.Shout(m.ctx, talkGroup, []byte(m.run), []byte(strconv.Itoa(n))) })
 	sessions := map[zyre.ID]string{} // the run that has shouted since ENTER
 	last := map[string]int{}         // by run
+	enteredAt := map[zyre.ID]time.Time{}
 	check := func(ev *zyre.Event) {
 		run, entered := sessions[ev.Peer]
 		switch {
-		case ev.Kind == zyre.Enter && entered, ev.Kind == zyre.Exit && (!entered || m.calm):
+		case ev.Kind == zyre.Enter && entered, ev.Kind == zyre.Exit && !entered:
 			m.broken("%s: unexpected %v", m.run, ev)
+		case ev.Kind == zyre.Exit && !m.justifiesExit(hostOf(zyre.Peer{ID: ev.Peer, Name: ev.Name}), enteredAt[ev.Peer]):
+			m.broken("%s: no fault justifies %v", m.run, ev)
 		case ev.Kind == zyre.Enter:
 			sessions[ev.Peer] = ""
+			enteredAt[ev.Peer] = time.Now()
 		case ev.Kind == zyre.Exit:
 			delete(sessions, ev.Peer)
 		case ev.Kind == zyre.Shout && ev.Group == talkGroup:

@@ -39,7 +39,7 @@ func must[T any](v T, err error) T {
 }
 
 // quick lists the conditions that also run in quick mode.
-var quick = []string{"secure", "outage", "lossless", "reported", "leaves"}
+var quick = []string{"secure", "outage", "lossless", "reported", "leaves", "topics", "streams", "calls", "maps", "log"}
 
 // simulate runs a test once for each seed.
 func simulate(t *testing.T, name string, test func(t *testing.T, lan *zyretest.LAN, seed uint64)) {
@@ -97,6 +97,9 @@ type world struct {
 	calm    bool          // no link is cut and no host is stopped, so nothing may fail
 	gate    chan struct{} // if not nil, programs open their layers when it is closed
 
+	hasOutages bool            // links may be down for long enough to end sessions
+	latest     map[int]*member // the last run of each host, even if it is still starting
+
 	topology        topology
 	topologyChanged bool
 }
@@ -115,12 +118,16 @@ type member struct {
 	rng     *rand.Rand
 	work    sync.WaitGroup
 	closers []func(context.Context) error
+
+	startedAt time.Time
+	isRestart bool
 }
 
 func hostID(host int) zyre.ID { return zyre.ID{byte(host), 1} }
 
 func (w *world) addHosts(count int) {
 	w.members = make([]*member, count)
+	w.latest = map[int]*member{}
 	for i := range count {
 		w.hosts = append(w.hosts, w.lan.Host(fmt.Sprint("h", i), func(ctx context.Context, dir string) error {
 			age := time.Since(w.began)
@@ -130,6 +137,11 @@ func (w *world) addHosts(count int) {
 				rng: rand.New(rand.NewPCG(w.seed, uint64(age))),
 			}
 			m.ctx, m.end = context.WithCancel(ctx)
+			m.startedAt = time.Now()
+			w.locked(func() {
+				m.isRestart = w.latest[i] != nil
+				w.latest[i] = m
+			})
 			defer m.close()
 			err := m.open()
 			if err == nil {
@@ -218,6 +230,17 @@ func (m *member) every(paces int, act func(rng *rand.Rand, n int)) {
 			}
 		}
 	})
+}
+
+// allowOutages declares that sessions may end from now on, although both hosts run.
+func (w *world) allowOutages() { w.locked(func() { w.hasOutages = true }) }
+
+// justifiesExit reports whether a fault may have ended a session with a host.
+func (w *world) justifiesExit(host int, enteredAt time.Time) bool {
+	const inFlight = 5 * time.Second // the HELLO of a program may arrive after its successor has started
+	peer := w.latest[host]
+	mayHaveRestarted := peer.isRestart && peer.startedAt.Add(inFlight).After(enteredAt)
+	return !w.calm && (w.hasOutages || peer.ctx.Err() != nil || mayHaveRestarted)
 }
 
 func (w *world) broken(format string, args ...any) {

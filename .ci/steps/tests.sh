@@ -65,18 +65,25 @@ step_race() {
 
 # sim: simulates meshes with fixed seeds and with one taken from the commit, checks that a seed gives the
 # same run in two processes, and measures the times of discovery and detection. It also runs the roster
-# seeds that follow those of step long.
+# seeds that follow those of step long, and healthy nodes and their layers on a lossy network. Each seed of
+# TestHealthyNodes is 48 runs.
 step_sim() {
-	local commit first second seeds=300 sim=(go run ./cmd/zyre tester sim)
-	! takes_shortcuts || seeds=100
+	local commit first second seeds=300 lossy_seeds=209 layer_seeds=20 sim=(go run ./cmd/zyre tester sim)
+	if takes_shortcuts; then
+		seeds=100
+		lossy_seeds=21
+		layer_seeds=4
+	fi
 	commit=$(git rev-parse HEAD 2>/dev/null || echo 1)
-	"${sim[@]}" --seed 1 --seeds "$seeds"
+	run_tests -timeout 60m -run 'TestWorlds$' ./tester -first 1 -worlds "$seeds"
 	"${sim[@]}" --seed $((16#${commit:0:12}))
 	first=$("${sim[@]}" --seed 7 --json)
 	second=$("${sim[@]}" --seed 7 --json)
 	[[ $first == "$second" ]] || die "two runs with the same seed differ:"$'\n'"$first"$'\n'"$second"
 	run_tests -timeout 60m -run 'Table$' ./tester -tables # it may get little CPU time
 	run_tests -timeout 60m -run 'Roster$' ./internal/suite/soak -first 5 -roster-seeds 24
+	run_tests -timeout 60m -run HealthyNodes ./internal/suite/lossy -seeds "$lossy_seeds"
+	ZYRE_TEST_LONG=1 run_tests -timeout 60m -cpu 1 -run PacketLoss ./internal/suite/soak -first 5 -seeds "$layer_seeds"
 }
 
 # mutants: the simulator must detect every broken engine. Runs only on request; step long tries a few of them.

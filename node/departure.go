@@ -27,13 +27,8 @@ func isCleanClose(in *Lost, path Path) bool { return !in.Broken && path != Relay
 func (p *peer) hasLeft() bool {
 	d := &p.departure
 	hasClosedOne := d.closedMailbox || d.closedInbound
-	return d.isReportedGone || (hasClosedOne && p.hasLostBothConnections())
-}
-
-// hasLostBothConnections reports whether neither connection of p's session is known to be open. While
-// reading is paused, we would not see the end of p's mailbox.
-func (p *peer) hasLostBothConnections() bool {
-	return p.session == sessionResuming && (p.recv.link == 0 || p.recv.paused)
+	hasLostBoth := p.session == sessionResuming && p.recv.link == 0
+	return d.isReportedGone || (hasClosedOne && hasLostBoth)
 }
 
 // outlastsOutages reports whether p's session waits for lost connections until it expires. Other

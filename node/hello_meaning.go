@@ -33,10 +33,11 @@ const (
 // meaningOf returns the meaning of h, whose sender is p. p is nil if the sender is unknown.
 func meaningOf(h *peerHello, p *peer) helloMeaning {
 	info := &h.session
+	isStranger := p == nil || p.tokenKey != h.from.key
 	switch {
-	case p == nil && info.resumes:
+	case isStranger && info.resumes:
 		return helloResumesUnknown
-	case p == nil:
+	case isStranger:
 		return helloStarts
 	case p.hasSentLaterHello(h):
 		return helloOutdated
@@ -62,7 +63,8 @@ func meaningOf(h *peerHello, p *peer) helloMeaning {
 // discard 2 duplicates. If we have received 5, message 6 is lost.
 func (p *peer) meaningOfResume(info *sessionInfo) helloMeaning {
 	if !p.visible() {
-		if p.mayHaveEnteredUs() && info.quotesOurToken(p) && info.notResent() == 0 {
+		hasDelivered := info.token == p.recv.token && !p.recv.helloReceived && p.recv.received > 0
+		if p.mayHaveEnteredUs() && info.quotesOurToken(p) && info.notResent() == 0 && !hasDelivered {
 			return helloResumesBeforeEnter
 		}
 		return helloResumesUnknown

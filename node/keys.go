@@ -86,8 +86,11 @@ func (l *inbound) checkSender(m *zre.Msg, p *peer, cfg *Config) string {
 // bind assigns p's ID to key, which a connection of p has authenticated. It discards state created
 // for other keys.
 func (e *Engine) bind(p *peer, key curve.Key, fx *Effects) {
-	isAlreadyBound := p.keyBound && p.key == key
-	if !e.cfg.secure() || p.ownsID() || isAlreadyBound {
+	if !e.cfg.secure() || p.ownsID() {
+		return
+	}
+	p.keepTokensFor(key)
+	if p.keyBound && p.key == key {
 		return
 	}
 	p.keyBound = true
@@ -100,6 +103,20 @@ func (e *Engine) bind(p *peer, key curve.Key, fx *Effects) {
 			*b = nil
 		}
 	}
+}
+
+// keepTokensFor forgets both tokens if they were exchanged with another key. They outlast connections, and
+// whoever knows one can sign preambles with it.
+func (p *peer) keepTokensFor(key curve.Key) {
+	if p.tokenKey == key {
+		return
+	}
+	p.tokenKey = key
+	p.token = 0
+	p.recv.token = 0
+	p.recv.peerMailbox = 0
+	p.recv.received = 0
+	p.useToken(0)
 }
 
 // checkHint returns why to ignore a hint with the given key, or "". p is nil for an unknown node.

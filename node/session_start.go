@@ -44,6 +44,9 @@ func (e *Engine) acceptNewHello(now mono.Time, p *peer, h *peerHello, fx *Effect
 
 // forgetHello discards the HELLO of a peer that has not entered, and the messages that have followed it.
 func (e *Engine) forgetHello(p *peer) {
+	if !p.recv.helloReceived {
+		return // recv.received belongs to a session that has ended
+	}
 	p.recv.helloReceived = false
 	p.recv.received = 0 // our next HELLO must not acknowledge them
 	e.takePending(p)

@@ -154,8 +154,7 @@ func (w *checker) noteLinkEnd(l *linkState, why string) {
 		d := overdue{id: w.mailboxPeer(l), why: "the connection to the peer broke", hung: true, timeout: reconnectTimeout}
 		d.lastOut = w.lastOut
 		d.isClean = why != "reset"
-		s := w.timeouts.lastHeard[d.id]
-		isReceiving := w.ins[s.by] != nil && !w.notReading(s)
+		isReceiving := w.ins[w.timeouts.lastHeard[d.id].by] != nil
 		if l.conn.isLossless() && (!d.isClean || isReceiving) {
 			d.timeout = w.longestSilence(d.id)
 		}

@@ -182,10 +182,10 @@ var scripts = []scripted{
 		`eps := append([]zre.Endpoint{ep}, old...)`, `eps := old`, "session-all-addresses",
 	}, {
 		"one-close-is-an-exit", lateness, "peer.hasLeft",
-		`closed && lostBoth()`, `closed`, "lossless-inbound-closed",
+		`(closed && both)`, `(closed && (both || true))`, "lossless-inbound-closed",
 	}, {
 		"two-resets-are-an-exit", lateness, "peer.hasLeft",
-		`closed && lostBoth()`, `(closed || true) && lostBoth()`, "lossless-both-reset",
+		`(closed && both)`, `((closed || true) && both)`, "lossless-both-reset",
 	}, {
 		"grace-from-first-loss", lateness, "peer.graceStart",
 		`max(mailbox, link)`, `min(mailbox, link)`, "lossless-closed-then-reset",

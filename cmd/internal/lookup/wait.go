@@ -75,6 +75,7 @@ type Wait struct {
 	foundAt   time.Time // since when IsHere has returned true; zero while it does not
 	changedAt time.Time // when the quiet time began
 	mostPeers int
+	pending   int // the number of pending nodes at the last check
 }
 
 // StartOf returns when a node was started, as a value for Wait.Since.
@@ -256,13 +257,14 @@ func (w *Wait) discovery() hooks.Discovery {
 	if w.Unready != nil {
 		d.Pending = append(d.Pending, w.Unready()...)
 	}
+	w.pending = len(d.Pending)
 	return d
 }
 
 // pollInterval returns the time between two checks of the pending nodes, whose refusals cause no events. Just
 // after the first recipient it is shorter, because on a healthy network the others follow within milliseconds.
 func (w *Wait) pollInterval() time.Duration {
-	interval := max(minPollInterval, ScanInterval(w.Node.Stats().Peers))
+	interval := max(minPollInterval, ScanInterval(w.Node.Stats().Peers+w.pending))
 	if w.hasRecipient() && time.Since(w.foundAt) < QuietTime {
 		return interval / 10
 	}

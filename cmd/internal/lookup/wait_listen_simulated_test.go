@@ -1,0 +1,54 @@
+package lookup
+
+import (
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
+	"github.com/zyremesh/go-zyre/zyre"
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+func TestTheQuietTimeRestartsAfterTheOnlyRecipientHasLeft(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		isHere := true
+		node := meshtest.AddHost(lan, "command").Mesh.Node()
+		w := Wait{Node: node, Time: time.Minute, Scope: Named, IsHere: func() bool { return isHere }}
+		for _, step := range []struct {
+			name           string
+			after          time.Duration
+			isHere, isOver bool
+		}{
+			{"a recipient arrives", 0, true, false},
+			{"it leaves", QuietTime / 2, false, false},
+			{"another arrives", time.Second, true, false},
+			{"the quiet time passes", QuietTime, true, true},
+		} {
+			time.Sleep(step.after)
+			isHere = step.isHere
+			if got := w.IsOver(); got != step.isOver {
+				t.Errorf("%s: IsOver returns %t", step.name, got)
+			}
+		}
+	})
+}
+
+func TestAWaitListensForLostBeaconsOnAWirelessNetwork(t *testing.T) {
+	for name, c := range map[string]struct{ rtt, wait, want time.Duration }{
+		"wired":      {0, time.Minute, QuietTime},
+		"wireless":   {2 * wirelessRTT, time.Minute, lostBeaconsTime},
+		"short wait": {2 * wirelessRTT, 600 * time.Millisecond, 600 * time.Millisecond},
+	} {
+		t.Run(name, func(t *testing.T) {
+			zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+				got := awaitBob(t, lan, zyre.Config{}, zyre.Config{}, c.wait, func(command, bob *zyretest.Host) {
+					lan.SetLink(command, bob, zyretest.Link{Delay: c.rtt / 2})
+					lan.SetLink(bob, command, zyretest.Link{Delay: c.rtt / 2})
+				})
+				if (got.took - c.want).Abs() > 50*time.Millisecond {
+					t.Errorf("the wait took %v, want about %v", got.took, c.want)
+				}
+			})
+		})
+	}
+}

@@ -1,0 +1,60 @@
+package main
+
+import (
+	"context"
+	"os"
+	"os/signal"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
+	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+func TestPublishWaitsOnlyOnceForAReceiverThatHasDisconnected(t *testing.T) {
+	// Package signal creates its channels on first use, which must happen outside a simulation.
+	_, stop := signal.NotifyContext(t.Context(), os.Interrupt)
+	stop()
+	t.Chdir(t.TempDir())
+	if err := os.WriteFile("hello", make([]byte, 4<<20), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	c := sendingCommand{command: "publish hello --wait 1s", peer: "receive DIR", proof: "hello"}
+	r := waitScene{hasAnn: true, bob: quittingReceiver}.play(t, c)
+	// The first wait and its repetition each take --wait and an overtime of 3 s.
+	r.expect(t, "ann", 8*time.Second+settled, false)
+	if r.took < 8*time.Second {
+		t.Errorf("the command took only %v, so the wait was not repeated", r.took)
+	}
+	if !strings.Contains(r.stderr, "bob") {
+		t.Errorf("want a warning about bob; standard error is %q", r.stderr)
+	}
+}
+
+// quittingReceiver announces itself like zyre receive, but closes its file connection as soon as a
+// transfer begins. Its node stays for another minute.
+func quittingReceiver(ctx context.Context, dir string) error {
+	headers := map[string]string{rollout.Header: rollout.Stores}
+	node, err := zyre.Start(ctx, zyre.Config{Name: "bob", Headers: headers, Groups: []string{rollout.OffersGroup}, Discard: true})
+	if err != nil {
+		return err
+	}
+	defer node.Shutdown(context.WithoutCancel(ctx))
+	fetching, quit := context.WithCancel(ctx)
+	defer quit()
+	c, err := content.Attach(node, content.Options{Inbox: dir, Notify: func(ev content.Event) {
+		if ev.Kind == content.Progress {
+			quit()
+		}
+	}})
+	if err != nil {
+		return err
+	}
+	<-fetching.Done()
+	_ = c.Close(fetching) // aborts, since fetching is done
+	_ = clock.Sleep(ctx, time.Minute)
+	return nil
+}

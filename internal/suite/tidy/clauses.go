@@ -6,6 +6,7 @@ import (
 	"iter"
 	"path"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -17,15 +18,17 @@ const (
 	filemqPage = "docs/protocols/filemq.md"
 	// interopPage maps the behavior of other implementations to ours, and to the test that verifies it.
 	interopPage = "docs/reference/interop.md"
-	// threatPage lists attacks and their defenses. The tests for its rows are in indexPage.
-	threatPage = "docs/reference/threat-model.md"
-	// indexPage repeats the first cell of each of those rows, followed by its tests.
-	indexPage = "docs/reference/test-index.md"
-	// guaranteesPage lists the tests for each delivery promise.
+	// threatPage lists attacks and their defenses, and guaranteesPage the delivery promises.
+	threatPage     = "docs/reference/threat-model.md"
 	guaranteesPage = "docs/reference/guarantees.md"
+	// indexPage repeats the first cell of each row of those two pages, followed by its tests.
+	indexPage = "docs/reference/test-index.md"
 )
 
 var clausePages = []string{clausePage, filemqPage, interopPage, threatPage, indexPage, guaranteesPage}
+
+// indexedPages have their tests in indexPage.
+var indexedPages = []string{threatPage, guaranteesPage}
 
 var (
 	testName   = regexp.MustCompile(`^(Test|Fuzz|Example|Benchmark)[A-Z0-9_]\w*`)
@@ -37,7 +40,7 @@ var (
 
 // Clauses checks the tables of these pages. It reports rows that refer to something that does not
 // exist, rows without a test, and, on the two protocol pages, rows without a function. A row that
-// says "not kept" or "not implemented" needs neither. A row of threatPage needs a row in indexPage instead
+// says "not kept" or "not implemented" needs neither. A row of indexedPages needs a row in indexPage instead
 // of a test. Clauses recognizes these names in backquotes:
 //
 //	zre.Parse  node.Engine.Step  node.(*Engine).hello   a declaration, by package
@@ -56,7 +59,10 @@ func Clauses(t *Tree) (findings []Finding, found bool) {
 		bodies[page] = string(body)
 		findings = append(findings, known.page(t, page, string(body))...)
 	}
-	return append(findings, unindexed(threatPage, bodies[threatPage], bodies[indexPage])...), true
+	for _, page := range indexedPages {
+		findings = append(findings, unindexed(page, bodies[page], bodies[indexPage])...)
+	}
+	return findings, true
 }
 
 // unindexed reports the rows of a page whose first cell begins no row of the index.
@@ -109,7 +115,7 @@ func (d declarations) page(t *Tree, page, body string) (findings []Finding) {
 		if needsFunction && !code {
 			findings = append(findings, Finding{page, n, "the row does not name a function"})
 		}
-		if !test && page != threatPage {
+		if !test && !slices.Contains(indexedPages, page) {
 			findings = append(findings, Finding{page, n, "the row does not name a test"})
 		}
 	}

@@ -32,8 +32,8 @@ func TestClausesFindsBrokenReferences(t *testing.T) {
 			"| lie | believe | `TestGone` |\n" +
 			"| sleep | wait | |\n",
 		threatPage:     "| attack | defense |\n|---|---|\n| flood | `node.burst` |\n| lie | `node.Old` |\n| replay | a counter |\n",
-		indexPage:      "| attack | test |\n|---|---|\n| flood | `TestMeets` |\n| lie | |\n",
-		guaranteesPage: "| failure | test |\n|---|---|\n| reset | `TestMeets` |\n| outage | `Event.Lost` |\n",
+		indexPage:      "| attack | test |\n|---|---|\n| flood | `TestMeets` |\n| lie | |\n| reset | `TestMeets` |\n",
+		guaranteesPage: "| failure | result |\n|---|---|\n| reset | resumes |\n| outage | `Event.Lost` |\n",
 	})
 	findings, found := Clauses(tree)
 	if !found {
@@ -50,8 +50,8 @@ func TestClausesFindsBrokenReferences(t *testing.T) {
 		interopPage+":5: the row does not name a test",
 		threatPage+":4: cannot find node.Old",
 		indexPage+":4: the row does not name a test",
-		guaranteesPage+":4: the row does not name a test",
-		threatPage+":5: no row of "+indexPage)
+		threatPage+":5: no row of "+indexPage,
+		guaranteesPage+":4: no row of "+indexPage)
 }
 
 func TestClausesNeedsAllPages(t *testing.T) {

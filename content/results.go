@@ -46,7 +46,7 @@ func (c *Content) notifySubscription(ev *filemq.Event) {
 	if notify == nil || !changesSubscription {
 		return
 	}
-	s := hooks.Subscription{Key: ev.Key, Ended: ev.Kind == filemq.Disconnected}
+	s := hooks.Subscription{Key: ev.Key, Ended: ev.Kind == filemq.Disconnected, IsIncomplete: ev.Behind}
 	s.Peer, _ = zyre.ParseID(ev.Client) // zero if the client does not run this library
 	group, name := splitPath(ev.Path)
 	s.Group = group

@@ -99,7 +99,10 @@ func (c *driver) event(ev *engine.Event) {
 	if c.notify == nil {
 		return
 	}
-	out := Event{Kind: ev.Kind, Client: ev.Client, Path: ev.Path, Entry: ev.Entry, Offset: ev.Offset, Files: ev.Files, Reason: ev.Reason}
+	out := Event{
+		Kind: ev.Kind, Client: ev.Client, Path: ev.Path, Entry: ev.Entry, Offset: ev.Offset, Files: ev.Files,
+		Reason: ev.Reason, Behind: ev.Behind,
+	}
 	c.describeEvent(&out, ev.Link)
 	if n := len(c.events); n > 0 && ev.Kind == Progress {
 		if last := &c.events[n-1]; last.Kind == Progress && last.Path == out.Path && last.Remote == out.Remote {

@@ -47,6 +47,8 @@ type Event struct {
 	Files int
 	// Reason explains a Failed, Refused or Disconnected event.
 	Reason string
+	// Behind is true, in a server's Disconnected event, if the client had not received everything.
+	Behind bool
 }
 
 // maxEvents limits the events queued for a slow Notify. Beyond it, connections block.

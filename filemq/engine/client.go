@@ -10,10 +10,10 @@ import (
 
 // Client is the state of one client. See the package comment.
 type Client struct {
-	idleSlot
-	cfg     ClientConfig
-	rng     *rand.Rand
-	stopped bool
+	idleSlot //nolint:unused // package idlewatch reaches it through a promoted method
+	cfg      ClientConfig
+	rng      *rand.Rand
+	stopped  bool
 
 	server   server
 	subs     []*subscription // by their number

@@ -9,7 +9,7 @@ import (
 )
 
 // idleSlot holds the watch of a client that exits once it has everything. Most clients have none.
-type idleSlot = idlewatch.Slot
+type idleSlot = idlewatch.Slot //nolint:unused // see Client
 
 // sendHeartbeat sends HUGZ.
 func (c *Client) sendHeartbeat(now mono.Time, fx *Effects) {

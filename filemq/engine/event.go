@@ -65,6 +65,8 @@ type Event struct {
 	// Files is the number of files that a new subscriber already has.
 	Files  int
 	Reason string
+	// Behind is true, for a server's Disconnected, if the client had not received everything.
+	Behind bool
 }
 
 // String formats the event for scripts and traces.

@@ -47,12 +47,17 @@ func NewServer(cfg ServerConfig) *Server {
 // Next returns the time at which the engine needs a Tick, unless another input arrives first.
 func (s *Server) Next() mono.Time { return s.next }
 
+// isOwedFiles reports whether c has yet to receive or confirm a file that it may have.
+func (s *Server) isOwedFiles(c *client) bool {
+	return c.ready && s.behind(c) && !s.withholds(c, &Entry{})
+}
+
 // Stats returns the counters.
 func (s *Server) Stats() ServerStats {
 	st := s.stats
 	for _, c := range s.clients {
 		st.Clients += int(bit(c.ready))
-		st.Behind += int(bit(c.ready && s.behind(c) && !s.withholds(c, &Entry{})))
+		st.Behind += int(bit(s.isOwedFiles(c)))
 	}
 	st.Files = s.tree.files
 	st.Deletions = s.tree.live - s.tree.files

@@ -113,9 +113,10 @@ func (s *Server) refuse(c *client, kind wire.Kind, reason string, fx *Effects) {
 
 // forget resets c to a client that has sent nothing. Its connection stays open.
 func (s *Server) forget(c *client, why string, fx *Effects) {
+	wasBehind := s.isOwedFiles(c)
 	c.failUnconfirmed(fx)
 	if c.ready {
-		c.emit(Event{Kind: Disconnected, Reason: why}, fx)
+		c.emit(Event{Kind: Disconnected, Reason: why, Behind: wasBehind}, fx)
 	}
 	s.drop(c, fx)
 	c.clientName = ""

@@ -160,4 +160,6 @@ type Subscription struct {
 	Key   curve.Key
 	Group string // empty for the files that are for all peers
 	Ended bool   // the connection has closed, which ends all its subscriptions
+	// IsIncomplete is true if it has ended before the peer had received everything.
+	IsIncomplete bool
 }

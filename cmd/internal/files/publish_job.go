@@ -56,6 +56,7 @@ type publishJob struct {
 	ignoreFile string           // the first .gitignore in a published directory
 	tracker    *rollout.Tracker // nil in RunTo
 	awaited    awaited
+	dropouts   dropouts
 	hasStopped bool // see reportStop
 	stall      *pathmtu.Stall
 }
@@ -90,6 +91,7 @@ func (p *publishJob) Run(ctx context.Context, m *service.Mesh, mtu *pathmtu.Watc
 	}
 	opt := p.contentOptions()
 	p.tracker.Watch(&opt)
+	p.dropouts.watch(node, &opt)
 	return transfer.WithContent(ctx, node, opt, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
 		publisher, err := p.newPublisher(m, c)
 		if err != nil {

@@ -43,6 +43,9 @@ func (p *publishJob) unreached(node *zyre.Node) (sentences []string) {
 // reportUnreached warns about the receivers that the files cannot reach, and returns the result
 // of the command. If nobody has subscribed, these receivers are the error.
 func (p *publishJob) reportUnreached(node *zyre.Node, result error) error {
+	if gone := p.dropouts.gone(node); len(gone) > 0 && !p.expectsDevices() { // Otherwise the verdict lists them.
+		lookup.Warn(p.Stderr, lookup.ListNodes(gone)+" disconnected before receiving all files; publish them again to resume")
+	}
 	sentences := p.unreached(node)
 	if last := len(sentences) - 1; last >= 0 && errors.Is(result, errNobody) {
 		result = fmt.Errorf("waited %v: %s", p.Wait, sentences[last])

@@ -11,6 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/diagnosis"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/link"
@@ -189,7 +190,7 @@ func (v *meshView) pendingPeer(now mono.Time, k *node.Known) (p hooks.Pending, i
 		return p, false
 	}
 	p = hooks.Pending{ID: k.ID, HasHello: k.Helloed, Name: k.Name, Groups: k.Groups, Silence: silenceOf(now, a)}
-	if k.Connected && k.Unanswered <= 1 {
+	if k.Connected && diagnosis.StateOf(now, k) == diagnosis.StateWaiting { // Later, repeated HELLOs restart Greeted.
 		p.Silence = now.Sub(k.Greeted)
 	}
 	p.Address = addressOf(k)

@@ -31,3 +31,26 @@ func TestADialThatAFirewallDropsIsNotAwaitedForLong(t *testing.T) {
 		}
 	})
 }
+
+// Each repetition of our HELLO must not restart the doctor's wait.
+func TestAPeerThatCannotDialBackIsNotAwaitedForLong(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		cfg := zyre.Config{NoReverse: true}
+		meshtest.AddHostWith(lan, "server", cfg)
+		laptop := meshtest.AddHostWith(lan, "laptop", cfg)
+		laptop.Stop()
+		laptop.BlockIncoming(true)
+		time.Sleep(time.Minute)
+		laptop.Start()
+		began := time.Now()
+		time.Sleep(2 * time.Second)
+		node := laptop.Mesh.Node()
+		AwaitConnections(t.Context(), node, 2*time.Second, false)
+		if took := time.Since(began); took > 4300*time.Millisecond {
+			t.Errorf("the wait has ended after %v, want just over 4s at most", took)
+		}
+		if peers := node.Diagnose().Peers; len(peers) != 1 || peers[0].State != "UNANSWERED" {
+			t.Errorf("the report has the peers %+v, want the server as UNANSWERED", peers)
+		}
+	})
+}

@@ -63,8 +63,7 @@ func meaningOf(h *peerHello, p *peer) helloMeaning {
 // discard 2 duplicates. If we have received 5, message 6 is lost.
 func (p *peer) meaningOfResume(info *sessionInfo) helloMeaning {
 	if !p.visible() {
-		hasDelivered := info.token == p.recv.token && !p.recv.helloReceived && p.recv.received > 0
-		if p.mayHaveEnteredUs() && info.quotesOurToken(p) && info.notResent() == 0 && !hasDelivered {
+		if p.mayHaveEnteredUs() && info.quotesOurToken(p) && info.notResent() == 0 && !p.hasEnteredWithToken {
 			return helloResumesBeforeEnter
 		}
 		return helloResumesUnknown

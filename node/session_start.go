@@ -44,9 +44,6 @@ func (e *Engine) acceptNewHello(now mono.Time, p *peer, h *peerHello, fx *Effect
 
 // forgetHello discards the HELLO of a peer that has not entered, and the messages that have followed it.
 func (e *Engine) forgetHello(p *peer) {
-	if !p.recv.helloReceived {
-		return // recv.received belongs to a session that has ended
-	}
 	p.recv.helloReceived = false
 	p.recv.received = 0 // our next HELLO must not acknowledge them
 	e.takePending(p)
@@ -122,6 +119,7 @@ func (e *Engine) enterBriefly(now mono.Time, p *peer, fx *Effects) {
 // emitEnter reports ENTER to the application, followed by the messages that p has sent so far.
 func (e *Engine) emitEnter(now mono.Time, p *peer, endpoint string, fx *Effects) {
 	p.session = sessionOpen
+	p.hasEnteredWithToken = true
 	p.liveness.lastHeard = now
 	p.profile.endpoint = endpoint
 	e.leaves.countEntered(now, p, e.peers.sorted)

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/order"
 	"github.com/zyremesh/go-zyre/service/engine"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -86,7 +87,7 @@ func (m *Mesh) instances(name string) []Instance {
 		}
 		all = append(all, in)
 	}
-	slices.SortFunc(all, func(a, b Instance) int { return cmp.Or(cmp.Compare(a.Name, b.Name), a.Peer.Compare(b.Peer)) })
+	order.Sort(all, func(a, b Instance) int { return cmp.Or(cmp.Compare(a.Name, b.Name), a.Peer.Compare(b.Peer)) })
 	return all
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/diagnosis"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/order"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
@@ -256,7 +257,7 @@ func (n *Node) pendingCallers(now mono.Time, v *meshView) (list []hooks.Pending)
 			list = append(list, hooks.Pending{ID: id, Silence: time.Duration(now)})
 		}
 	}
-	slices.SortFunc(list, func(a, b hooks.Pending) int { return a.ID.Compare(b.ID) })
+	order.Sort(list, func(a, b hooks.Pending) int { return a.ID.Compare(b.ID) })
 	return list
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/internal/diagnosis"
+	"github.com/zyremesh/go-zyre/internal/order"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -35,5 +36,7 @@ func (d duplicateIDs) conclude(r *zyre.Report) {
 		}
 	}
 	byID := func(a, b zyre.Finding) int { return slices.Compare(a.Peer[:], b.Peer[:]) }
-	r.Findings = slices.Insert(r.Findings, 0, slices.SortedFunc(maps.Values(d), byID)...)
+	found := slices.Collect(maps.Values(d))
+	order.Sort(found, byID)
+	r.Findings = slices.Insert(r.Findings, 0, found...)
 }

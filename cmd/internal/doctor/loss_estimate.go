@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/order"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -100,7 +101,8 @@ func missedBeacons(arrivals map[beaconSource][]time.Duration, pauses []time.Dura
 // independentSources returns one source for each node and address, because one pause of a host delays
 // the beacons of all its nodes, over both IPv4 and IPv6.
 func independentSources(arrivals map[beaconSource][]time.Duration) (chosen []beaconSource) {
-	sources := slices.SortedFunc(maps.Keys(arrivals), func(a, b beaconSource) int {
+	sources := slices.Collect(maps.Keys(arrivals))
+	order.Sort(sources, func(a, b beaconSource) int {
 		return cmp.Or(a.from.Compare(b.from), cmp.Compare(arrivals[a][0], arrivals[b][0]))
 	})
 	nodes := map[zyre.ID]bool{}

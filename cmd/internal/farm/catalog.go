@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -13,6 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/naming"
+	"github.com/zyremesh/go-zyre/internal/order"
 	"github.com/zyremesh/go-zyre/service"
 )
 
@@ -80,7 +80,7 @@ func CollectServices(ctx context.Context, m *service.Mesh) []OfferedService {
 		})
 	}
 	wait.Wait()
-	slices.SortFunc(all, func(a, b OfferedService) int {
+	order.Sort(all, func(a, b OfferedService) int {
 		return cmp.Or(cmp.Compare(a.Service, b.Service), cmp.Compare(a.Name, b.Name), cmp.Compare(a.Peer, b.Peer))
 	})
 	return all

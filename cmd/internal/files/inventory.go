@@ -17,6 +17,7 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/order"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -153,7 +154,7 @@ func fileOf(item *engine.Item) file {
 
 // report prints the devices by name, and returns an error if some did not answer.
 func report(out *console.Printer, devices []device) error {
-	slices.SortFunc(devices, func(a, b device) int { return cmp.Compare(a.label, b.label) })
+	order.Sort(devices, func(a, b device) int { return cmp.Compare(a.label, b.label) })
 	failures := 0
 	for i := range devices {
 		d := &devices[i]

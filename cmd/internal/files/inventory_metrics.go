@@ -10,7 +10,6 @@ import (
 	"io"
 	"net"
 	"net/textproto"
-	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -19,6 +18,7 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/order"
 )
 
 const (
@@ -43,7 +43,7 @@ func fleetMetrics(guard *access.Guard, fleet map[curve.Key]rollout.FleetEntry) [
 	seen := fmt.Appendf(nil, gauge, "last_seen_timestamp_seconds", "When the last message of the member arrived, if that is known.")
 	failed := fmt.Appendf(nil, gauge, "failed_installs", "Files for which the install command has failed or could not start.")
 	members := guard.Policy().Members()
-	slices.SortFunc(members, func(a, b access.Member) int { return cmp.Compare(a.Name, b.Name) })
+	order.Sort(members, func(a, b access.Member) int { return cmp.Compare(a.Name, b.Name) })
 	for _, member := range members {
 		entry := fleet[member.Key]
 		labels := fmt.Sprintf(`{device="%s",roles="%s"}`, labelEscaper.Replace(member.Name), labelEscaper.Replace(strings.Join(member.Roles, ",")))

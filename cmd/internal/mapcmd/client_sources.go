@@ -14,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/naming"
+	"github.com/zyremesh/go-zyre/internal/order"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -65,7 +66,7 @@ func (r *Client) members() (sources []source) {
 			sources = append(sources, source{p, rights})
 		}
 	}
-	slices.SortStableFunc(sources, func(a, b source) int {
+	order.SortStable(sources, func(a, b source) int {
 		return cmp.Or(cmp.Compare(a.State, b.State), cmp.Compare(a.rank(), b.rank()), cmp.Compare(a.RTT, b.RTT))
 	})
 	return sources

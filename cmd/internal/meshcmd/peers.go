@@ -15,6 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/naming"
+	"github.com/zyremesh/go-zyre/internal/order"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -85,7 +86,7 @@ func leavesLast(a, b zyre.Peer) int {
 
 func writePeers(w io.Writer, node *zyre.Node, peers []zyre.Peer) error {
 	rows := [][]string{{"ID", "NAME", "ENDPOINT", "GROUPS", "HEADERS", "STATE", "RTT", "PATH"}}
-	slices.SortStableFunc(peers, leavesLast)
+	order.SortStable(peers, leavesLast)
 	var members, roles, kinds []string
 	for _, p := range peers {
 		identity := console.PeerIdentity(node, p)

@@ -18,6 +18,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/naming"
+	"github.com/zyremesh/go-zyre/internal/order"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -130,7 +131,7 @@ func FetchFleet(ctx context.Context, m *service.Mesh) (fleet map[curve.Key]Fleet
 	rule := &recorderRule{guard: hooks.Guard(m.Node())}
 	recorders := m.Node().PeersByGroup(naming.ServiceGroup + RecorderService)
 	// The order breaks ties in merge, so it must be the same for every caller.
-	slices.SortFunc(recorders, func(a, b zyre.Peer) int { return strings.Compare(a.ID.String(), b.ID.String()) })
+	order.Sort(recorders, func(a, b zyre.Peer) int { return strings.Compare(a.ID.String(), b.ID.String()) })
 	for batch := range slices.Chunk(recorders, maxRecorders) {
 		tables := make([]map[curve.Key]FleetEntry, len(batch))
 		errs := make([]error, len(batch))

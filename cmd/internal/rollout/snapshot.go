@@ -13,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/order"
 	"github.com/zyremesh/go-zyre/service"
 )
 
@@ -45,7 +46,7 @@ func hasFailed(item *engine.Item) bool {
 // fit omits files until s is within its limits, and returns it as JSON. It keeps the failures, and then
 // the latest changes. The result is too large only if s has no files left.
 func (s *Snapshot) fit() []byte {
-	slices.SortStableFunc(s.Files, func(a, b engine.Item) int {
+	order.SortStable(s.Files, func(a, b engine.Item) int {
 		switch {
 		case hasFailed(&a) == hasFailed(&b):
 			return cmp.Compare(b.Time, a.Time)
@@ -66,7 +67,7 @@ func (s *Snapshot) fit() []byte {
 			s.Omitted--
 		}
 	}
-	slices.SortFunc(s.Files, func(a, b engine.Item) int { return cmp.Or(cmp.Compare(a.Group, b.Group), cmp.Compare(a.Name, b.Name)) })
+	order.Sort(s.Files, func(a, b engine.Item) int { return cmp.Or(cmp.Compare(a.Group, b.Group), cmp.Compare(a.Name, b.Name)) })
 	return encode(s)
 }
 

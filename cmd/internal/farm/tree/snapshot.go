@@ -10,10 +10,10 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
+	"github.com/zyremesh/go-zyre/internal/order"
 )
 
 // maxReadAttempts limits how often a file is reread because it changed during the read.
@@ -67,7 +67,7 @@ func Take(ctx context.Context, dir string, f Filter) (*Snapshot, error) {
 	}
 	l.warnUnmatched()
 	depth := func(name string) int { return strings.Count(path.Clean(name), "/") }
-	slices.SortStableFunc(l.leftOut, func(a, b string) int { return depth(a) - depth(b) })
+	order.SortStable(l.leftOut, func(a, b string) int { return depth(a) - depth(b) })
 	s := &Snapshot{Dir: top, Warnings: l.warnings, Ignored: l.leftOut, Withheld: l.withheld}
 	s.content, err = NewScratchFile()
 	if err != nil {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/order"
 )
 
 const (
@@ -108,7 +109,7 @@ func (w *Workspace) others(own string) ([]checkoutInfo, error) {
 		}
 		all = append(all, checkoutInfo{name, size, info.ModTime()})
 	}
-	slices.SortStableFunc(all, func(a, b checkoutInfo) int { return b.lastUsed.Compare(a.lastUsed) })
+	order.SortStable(all, func(a, b checkoutInfo) int { return b.lastUsed.Compare(a.lastUsed) })
 	return all, nil
 }
 

@@ -18,7 +18,7 @@ const (
 	stuck      = "a peer is dropped if its send queue stays full"
 	secrecy    = "a secure mesh authenticates its peers"
 	bestEffort = "a session without acknowledgments ends if messages are missing"
-	halfClosed = "a closed mailbox causes EXIT within a second"
+	halfClosed = "the close of both connections causes EXIT within a second"
 	moves      = "sessions between go-zyre nodes survive reconnection"
 	lateness   = "a late or reset connection does not end a session between healthy nodes"
 )

@@ -1,3 +1,5 @@
+//go:build !portable
+
 package link
 
 import "golang.org/x/sys/unix"

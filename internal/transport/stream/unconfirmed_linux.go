@@ -1,3 +1,5 @@
+//go:build !portable
+
 package stream
 
 import "golang.org/x/sys/unix"

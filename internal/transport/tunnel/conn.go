@@ -143,7 +143,7 @@ func abort(nc *Conn) {
 		return
 	}
 	tcp, ok := Socket(nc).(*net.TCPConn)
-	usesEpoll := runtime.GOOS == "linux" || runtime.GOOS == "android"
+	usesEpoll := (runtime.GOOS == "linux" || runtime.GOOS == "android") && !IsPortable
 	if !ok || !usesEpoll {
 		nc.Close()
 		return

@@ -3,6 +3,8 @@
 package main
 
 import (
+	"context"
+	"errors"
 	"flag"
 	"fmt"
 	"os"
@@ -22,30 +24,39 @@ Flags:
 `
 
 func main() {
+	ctx, streams := lifecycle.OwnProcess()
+	os.Exit(streams.Finish(run(ctx, streams)))
+}
+
+// run returns the exit code, and the message for standard error.
+func run(ctx context.Context, streams *lifecycle.Streams) (code int, message string) {
 	pace := flag.Duration("pace", demo.DefaultPace, "")
 	carolPort := flag.Int(demo.CarolFlag, 0, "")
-	flag.Usage = func() { fmt.Fprintf(os.Stderr, usage, demo.MaxPace, demo.DefaultPace) }
-	flag.Parse()
+	flag.CommandLine.SetOutput(streams.Stderr())
+	flag.Usage = func() { fmt.Fprintf(streams.Stderr(), usage, demo.MaxPace, demo.DefaultPace) }
+	flag.CommandLine.Init("zyre-demo", flag.ContinueOnError)
+	if err := flag.CommandLine.Parse(os.Args[1:]); errors.Is(err, flag.ErrHelp) {
+		return 0, ""
+	} else if err != nil {
+		return 2, "" // Parse has printed it.
+	}
 	if flag.NArg() > 0 {
-		exit(2, fmt.Errorf("unexpected argument %q: the only option is --pace", flag.Arg(0)))
+		return 2, describe(fmt.Errorf("unexpected argument %q: the only option is --pace", flag.Arg(0)))
 	}
 	if err := demo.CheckPace(*pace); err != nil {
-		exit(2, err)
+		return 2, describe(err)
 	}
 
-	ctx := lifecycle.UntilSignal()
 	var err error
 	if *carolPort != 0 {
-		err = demo.RunCarol(ctx, os.Stdout, *carolPort)
+		err = demo.RunCarol(ctx, streams.Stdout(), *carolPort)
 	} else {
-		err = demo.Run(ctx, os.Stdout, demo.Options{Pace: *pace})
+		err = demo.Run(ctx, streams.Stdout(), demo.Options{Pace: *pace})
 	}
 	if err != nil {
-		exit(1, err)
+		return 1, describe(err)
 	}
+	return 0, ""
 }
 
-func exit(code int, err error) {
-	fmt.Fprintln(os.Stderr, "zyre-demo:", console.Message(err))
-	os.Exit(code)
-}
+func describe(err error) string { return "zyre-demo: " + console.Message(err) + "\n" }

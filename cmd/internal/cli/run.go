@@ -36,8 +36,8 @@ func (e *ExitError) Error() string { return fmt.Sprintf("exit code %d", e.Code) 
 // command leave the mesh first. A second signal terminates it immediately, unless the command has called
 // SecondSignal.
 func Main(root *cobra.Command) int {
-	ctx := lifecycle.UntilSignal()
-	code := Run(ctx, root, os.Args[1:], os.Stdin, os.Stdout, os.Stderr)
+	ctx, streams := lifecycle.OwnProcess()
+	code := run(ctx, root, os.Args[1:], os.Stdin, streams)
 	lifecycle.EndByInterrupt(ctx, code)
 	return code
 }
@@ -45,11 +45,16 @@ func Main(root *cobra.Command) int {
 // Run executes one command line under root, without the program's name, and
 // returns the exit code. When ctx is done, the command leaves the mesh and returns.
 func Run(ctx context.Context, root *cobra.Command, args []string, stdin io.Reader, stdout, stderr io.Writer) int {
+	ctx, streams := lifecycle.OwnStreams(ctx, stdout, stderr)
+	return run(ctx, root, args, stdin, streams)
+}
+
+func run(ctx context.Context, root *cobra.Command, args []string, stdin io.Reader, streams *lifecycle.Streams) int {
 	args = append([]string{}, args...) // nil would mean os.Args
 	root.SetArgs(escapeNumbers(root, escapeKeyArgs(args)))
 	root.SetIn(stdin)
-	root.SetOut(stdout)
-	root.SetErr(stderr)
+	root.SetOut(streams.Stdout())
+	root.SetErr(streams.Stderr())
 	strict(root)
 	if len(args) > 0 && strings.HasPrefix(args[0], cobra.ShellCompRequestCmd) {
 		completeArguments(root)
@@ -57,18 +62,18 @@ func Run(ctx context.Context, root *cobra.Command, args []string, stdin io.Reade
 
 	cmd, err := root.ExecuteContextC(ctx)
 	if err == nil {
-		return ExitOK
+		return streams.Finish(ExitOK, "")
 	}
 	if exit := (*ExitError)(nil); errors.As(err, &exit) {
-		return exit.Code // the command has printed why
+		streams.Finish(exit.Code, "") // the command has printed why
+		return exit.Code
 	}
 	err = configError(cmd.Flags(), err)
-	_, _ = fmt.Fprintf(stderr, "zyre: %s\n", usertext.Lines(console.Message(err))) // the error may quote untrusted text
+	message := fmt.Sprintf("zyre: %s\n", usertext.Lines(console.Message(err))) // the error may quote untrusted text
 	if usage := (*console.UsageError)(nil); errors.As(err, &usage) {
-		_, _ = fmt.Fprintf(stderr, "See '%s --help'.\n", cmd.CommandPath())
-		return ExitUsage
+		return streams.Finish(ExitUsage, fmt.Sprintf("%sSee '%s --help'.\n", message, cmd.CommandPath()))
 	}
-	return ExitFailure
+	return streams.Finish(ExitFailure, message)
 }
 
 // strict makes every command return a UsageError for incorrect usage. Cobra's built-in commands would

@@ -1,7 +1,6 @@
 package console
 
 import (
-	"bufio"
 	"fmt"
 	"io"
 	"maps"
@@ -26,29 +25,60 @@ type Printer struct {
 
 // NewPrinter returns a printer of text, or of JSON objects.
 func NewPrinter(w io.Writer, asJSON bool) *Printer {
-	return &Printer{W: &sharedBuffer{w: bufio.NewWriter(w), columns: columnsOf(w), terminal: isAnyTerminal(w)}, JSON: asJSON, Now: time.Now}
+	return &Printer{W: &sharedBuffer{w: w, columns: columnsOf(w), terminal: isAnyTerminal(w)}, JSON: asJSON, Now: time.Now}
 }
 
-// sharedBuffer is a buffered writer that is safe for concurrent use.
+// bufferSize is the amount of output at which a Printer flushes itself.
+const bufferSize = 32 << 10
+
+// sharedBuffer is a buffered writer that is safe for concurrent use. Unlike a bufio.Writer, it never
+// splits a write, and it still passes data on after an error, so that the stream can count the lost lines.
 type sharedBuffer struct {
 	terminal bool
 	columns  int // width of the terminal, or 0
 
-	mu sync.Mutex
-	w  *bufio.Writer // guarded by mu
+	mu      sync.Mutex
+	w       io.Writer // guarded by mu
+	pending []byte    // guarded by mu
+	err     error     // guarded by mu; the first write error
 }
 
 func (b *sharedBuffer) Write(p []byte) (int, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return b.w.Write(p)
+	if len(b.pending)+len(p) > bufferSize {
+		b.flush()
+	}
+	if len(p) > bufferSize {
+		b.write(p)
+	} else {
+		b.pending = append(b.pending, p...)
+	}
+	if b.err != nil {
+		return 0, b.err
+	}
+	return len(p), nil
 }
 
 // Flush writes any buffered data and returns the first write error.
 func (b *sharedBuffer) Flush() error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return b.w.Flush()
+	b.flush()
+	return b.err
+}
+
+func (b *sharedBuffer) flush() {
+	if len(b.pending) > 0 {
+		b.write(b.pending)
+		b.pending = b.pending[:0]
+	}
+}
+
+func (b *sharedBuffer) write(p []byte) {
+	if _, err := b.w.Write(p); b.err == nil {
+		b.err = err
+	}
 }
 
 // Flush writes any buffered data and returns the first write error.

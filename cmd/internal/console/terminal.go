@@ -7,16 +7,27 @@ import (
 	"golang.org/x/term"
 )
 
+// FileOf returns the file that w writes to, or nil. A writer that wraps a file reveals it with a method
+// File. The file is for querying a terminal and for child processes; write to w itself.
+func FileOf(w io.Writer) *os.File {
+	switch w := w.(type) {
+	case *os.File:
+		return w
+	case interface{ File() *os.File }:
+		return w.File()
+	}
+	return nil
+}
+
 // IsTerminal reports whether w is a terminal that supports ANSI escape codes.
 func IsTerminal(w io.Writer) bool {
-	f, ok := w.(*os.File)
-	return ok && isAnyTerminal(w) && os.Getenv("TERM") != "dumb" && enableEscapes(f)
+	return isAnyTerminal(w) && os.Getenv("TERM") != "dumb" && enableEscapes(FileOf(w))
 }
 
 // isAnyTerminal reports whether w is a terminal, regardless of its capabilities.
 func isAnyTerminal(w io.Writer) bool {
-	f, ok := w.(*os.File)
-	return ok && term.IsTerminal(int(f.Fd()))
+	f := FileOf(w)
+	return f != nil && term.IsTerminal(int(f.Fd()))
 }
 
 // Prose is wrapped to the terminal's width, within these limits.
@@ -35,7 +46,7 @@ func PageWidthOf(w io.Writer) int {
 
 // columnsOf returns the width of w, or 0 if it is not a terminal.
 func columnsOf(w io.Writer) int {
-	if f, ok := w.(*os.File); ok {
+	if f := FileOf(w); f != nil {
 		if width, _, err := term.GetSize(int(f.Fd())); err == nil {
 			return width
 		}

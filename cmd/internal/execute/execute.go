@@ -26,8 +26,8 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 )
 
-// Command describes a command to run. All three streams must be set. A stream that is an *os.File is
-// passed to the command directly; any other is copied through a pipe.
+// Command describes a command to run. All three streams must be set. A stream that is a file (see
+// console.FileOf) is passed to the command directly; any other is copied through a pipe.
 type Command struct {
 	Args   []string
 	Script string   // if set, a line for the system's shell, which runs instead of Args

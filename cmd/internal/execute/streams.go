@@ -6,6 +6,8 @@ import (
 	"os"
 	"sync"
 	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
 )
 
 const (
@@ -27,10 +29,11 @@ type streams struct {
 
 func openStreams(c *Command) (*streams, error) {
 	s := &streams{command: c}
-	for i, stream := range []any{c.Stdin, c.Stdout, c.Stderr} {
+	stdin, _ := c.Stdin.(*os.File)
+	for i, f := range []*os.File{stdin, console.FileOf(c.Stdout), console.FileOf(c.Stderr)} {
 		var err error
-		switch f, isFile := stream.(*os.File); {
-		case isFile:
+		switch {
+		case f != nil:
 			s.child[i] = f
 		case i == 0:
 			s.child[i], s.parent[i], err = os.Pipe()

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"log"
 	"os"
 	"sync"
 	"time"
@@ -178,8 +179,9 @@ func stop(t *tree, c *Command) {
 	}
 }
 
-// warn tells the user what happened to a command's processes.
-func warn(format string, args ...any) { fmt.Fprintf(os.Stderr, "zyre: "+format+"\n", args...) }
+// warn tells the user what happened to a command's processes. The default logger writes to the
+// standard error that package lifecycle owns, so this never delays stopping them.
+func warn(format string, args ...any) { fmt.Fprintf(log.Writer(), "zyre: "+format+"\n", args...) }
 
 func isClosed(c <-chan struct{}) bool {
 	select {

@@ -14,10 +14,10 @@ import (
 // the parent process may forward the same Ctrl-C.
 const SignalGap = 200 * time.Millisecond
 
-// signals is the value of signalsKey in the context of Main.
+// signals is the value of signalsKey in the context of OwnProcess.
 type signals struct {
 	incoming     chan os.Signal
-	first        os.Signal       // set before that context is canceled
+	first        atomic.Value    // an os.Signal; set before that context is canceled
 	gapOver      chan struct{}   // closed when the next signal counts as the second
 	second       context.Context // canceled by the second signal, if secondWanted
 	secondWanted atomic.Bool
@@ -25,15 +25,15 @@ type signals struct {
 
 type signalsKey struct{}
 
-// UntilSignal returns a context that is canceled by SIGINT or SIGTERM. A second signal terminates
+// untilSignal returns a context that is canceled by SIGINT or SIGTERM. A second signal terminates
 // the process.
-func UntilSignal() context.Context {
+func untilSignal() context.Context {
 	incoming := make(chan os.Signal, 1)
 	signal.Notify(incoming, os.Interrupt, syscall.SIGTERM)
 	return watchSignals(incoming, func() { signal.Stop(incoming) })
 }
 
-// watchSignals implements UntilSignal. It calls release when the next signal should terminate the
+// watchSignals implements untilSignal. It calls release when the next signal should terminate the
 // process.
 func watchSignals(incoming chan os.Signal, release func()) context.Context {
 	second, endSecond := context.WithCancel(context.Background())
@@ -41,8 +41,9 @@ func watchSignals(incoming chan os.Signal, release func()) context.Context {
 	first, endFirst := context.WithCancel(context.WithValue(context.Background(), signalsKey{}, s))
 	go func() {
 		defer release()
-		s.first = <-incoming
-		if IsUrgent(s.first) {
+		sig := <-incoming
+		s.first.Store(sig)
+		if IsUrgent(sig) {
 			endSecond()
 		}
 		skipDuplicates(incoming, endFirst)
@@ -70,8 +71,10 @@ func skipDuplicates(incoming <-chan os.Signal, end func()) {
 
 // FirstSignal returns the signal that canceled a command's context, or SIGTERM if there was none.
 func FirstSignal(ctx context.Context) os.Signal {
-	if s, ok := ctx.Value(signalsKey{}).(*signals); ok && s.first != nil {
-		return s.first
+	if s, ok := ctx.Value(signalsKey{}).(*signals); ok {
+		if first, ok := s.first.Load().(os.Signal); ok {
+			return first
+		}
 	}
 	return syscall.SIGTERM
 }

@@ -9,6 +9,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -53,7 +54,7 @@ func Run(ctx context.Context, node *zyre.Node, out *console.Printer, opt Options
 func showScreen(ctx context.Context, t *meter, opt Options) error {
 	view := newModel(t, opt.Every, console.PaletteOf(opt.Screen.Out))
 	_, err := tea.NewProgram(view, tea.WithContext(ctx),
-		tea.WithInput(opt.Screen.In), tea.WithOutput(opt.Screen.Out), tea.WithoutSignalHandler()).Run()
+		tea.WithInput(opt.Screen.In), tea.WithOutput(lifecycle.Terminal(opt.Screen.Out)), tea.WithoutSignalHandler()).Run()
 	if ctx.Err() != nil { // a signal is not a failure
 		return nil
 	}

@@ -69,7 +69,7 @@ func OpenScreen(in io.Reader, out, errs io.Writer, lines bool) (Screen, error) {
 		return &plainScreen{in: bufio.NewReader(in), out: out, errs: errs}, nil
 	}
 	if lines {
-		return openTerminal(in.(*os.File), out.(*os.File), errs)
+		return openTerminal(in.(*os.File), out, errs)
 	}
 	return newWindow(in, out, errs), nil
 }
@@ -97,7 +97,7 @@ type plainScreen struct {
 func (s *plainScreen) print(lines ...string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	_, _ = fmt.Fprintln(s.out, strings.Join(lines, "\n")) // a closed pipe ends the process by signal
+	_, _ = fmt.Fprintln(s.out, strings.Join(lines, "\n")) // A failure cancels the command's context.
 }
 
 func (s *plainScreen) ReadLine() Input {

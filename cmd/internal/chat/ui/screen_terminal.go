@@ -26,7 +26,7 @@ type terminalScreen struct {
 	closing  sync.Once
 }
 
-func openTerminal(in, out *os.File, errs io.Writer) (*terminalScreen, error) {
+func openTerminal(in *os.File, out, errs io.Writer) (*terminalScreen, error) {
 	before, err := term.MakeRaw(int(in.Fd()))
 	if err != nil {
 		return nil, fmt.Errorf("preparing the terminal: %w", err)
@@ -39,7 +39,7 @@ func openTerminal(in, out *os.File, errs io.Writer) (*terminalScreen, error) {
 	}{newPasteReader(in, refuse), draftWriter{out}}, "")
 	s.t.SetBracketedPasteMode(true)
 	resize := func() {
-		if width, height, err := term.GetSize(int(out.Fd())); err == nil && width > 0 {
+		if width, height, err := term.GetSize(int(console.FileOf(out).Fd())); err == nil && width > 0 {
 			_ = s.t.SetSize(width, height)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/talk"
 )
 
@@ -47,7 +48,8 @@ func newWindow(in io.Reader, out, errs io.Writer) *window {
 
 func (w *window) Start(core *talk.Chat, st *Style, complete Completer) {
 	w.model = newWindowModel(core, st, w.feed, complete, w.lines)
-	w.program = tea.NewProgram(w.model, tea.WithInput(w.in), tea.WithOutput(w.out), tea.WithoutSignalHandler(), tea.WithFPS(framesPerSecond))
+	w.program = tea.NewProgram(w.model, tea.WithInput(w.in), tea.WithOutput(lifecycle.Terminal(w.out)),
+		tea.WithoutSignalHandler(), tea.WithFPS(framesPerSecond))
 	w.running.Go(func() {
 		defer close(w.ended)
 		_, w.err = w.program.Run()

@@ -1,0 +1,116 @@
+package lifecycle
+
+import (
+	"context"
+	"io"
+	"log"
+	"os"
+	"os/signal"
+	"syscall"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+)
+
+// Streams owns the standard output and standard error of one command.
+//
+// By default, standard output carries the command's results: a write applies backpressure, and its
+// failure stops the command as a signal does. Standard error carries diagnostics, which neither block
+// nor fail. [PrintsDiagnostics] and [RelaysErrors] declare the exceptions. After a signal, output that
+// makes no progress for StallTimeout is abandoned.
+type Streams struct {
+	stdout, stderr *output
+	stopping       context.Context // the command's context
+	stop           context.CancelCauseFunc
+	second         context.Context // canceled by the second signal
+}
+
+type streamsKey struct{}
+
+// OwnProcess takes over the signals and the standard streams of the process, including the default
+// logger. It returns the context for the command, which SIGINT, SIGTERM and a failed write of results
+// cancel. A second signal terminates the process.
+func OwnProcess() (context.Context, *Streams) {
+	// A write to a closed pipe must fail instead of killing the process. Unlike an ignored signal, a
+	// caught one has its default action again in child processes.
+	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE)
+	ctx, s := OwnStreams(untilSignal(), os.Stdout, os.Stderr)
+	log.SetOutput(s.stderr)
+	return ctx, s
+}
+
+// OwnStreams is like OwnProcess for a command that shares its process. The end of ctx stands for a signal.
+func OwnStreams(ctx context.Context, stdout, stderr io.Writer) (context.Context, *Streams) {
+	s := &Streams{second: context.Background()}
+	if caught, ok := ctx.Value(signalsKey{}).(*signals); ok {
+		s.second = caught.second
+	}
+	s.stopping, s.stop = context.WithCancelCause(context.WithValue(ctx, streamsKey{}, s))
+	s.stdout = newOutput(s, "standard output", stdout)
+	s.stderr = newOutput(s, "standard error", stderr)
+	s.stderr.isDiagnostics = true
+	return s.stopping, s
+}
+
+// Stdout returns standard output.
+func (s *Streams) Stdout() io.Writer { return s.stdout }
+
+// Stderr returns standard error.
+func (s *Streams) Stderr() io.Writer { return s.stderr }
+
+// PrintsDiagnostics declares that the command is a daemon whose standard output only describes its work.
+// From then on, writes to it neither block nor fail. ctx is the command's context.
+func PrintsDiagnostics(ctx context.Context) {
+	if s, ok := ctx.Value(streamsKey{}).(*Streams); ok {
+		s.stdout.setDiagnostics(true)
+	}
+}
+
+// RelaysErrors declares that the command copies another program's standard error to its own. From then
+// on, writes to it apply backpressure instead of dropping lines. ctx is the command's context.
+func RelaysErrors(ctx context.Context) {
+	if s, ok := ctx.Value(streamsKey{}).(*Streams); ok {
+		s.stderr.setDiagnostics(false)
+	}
+}
+
+// OutputError returns the error with which standard output has failed or was abandoned, or nil. It
+// matches ErrOutput. ctx is the command's context.
+func OutputError(ctx context.Context) error {
+	s, ok := ctx.Value(streamsKey{}).(*Streams)
+	if !ok {
+		return nil
+	}
+	s.stdout.mu.Lock()
+	defer s.stdout.mu.Unlock()
+	return s.stdout.err
+}
+
+// LinesLost returns how many lines of results were not written to standard output, including those
+// that the command wrote after the failure. ctx is the command's context.
+func LinesLost(ctx context.Context) int {
+	s, ok := ctx.Value(streamsKey{}).(*Streams)
+	if !ok {
+		return 0
+	}
+	s.stdout.mu.Lock()
+	defer s.stdout.mu.Unlock()
+	return s.stdout.lost
+}
+
+// Terminal returns w as a full-screen program needs it: if w has a file, the result also has the methods
+// with which the program finds and configures its terminal.
+func Terminal(w io.Writer) io.Writer {
+	if f := console.FileOf(w); f != nil {
+		return terminal{w, f}
+	}
+	return w
+}
+
+type terminal struct {
+	io.Writer
+	file *os.File
+}
+
+func (t terminal) Read(p []byte) (int, error) { return t.file.Read(p) }
+func (t terminal) Close() error               { return t.file.Close() }
+func (t terminal) Fd() uintptr                { return t.file.Fd() }

@@ -20,6 +20,9 @@ type Engine struct {
 	tokenSource  *rand.ChaCha8 // session tokens; separate from rng, whose output peers can observe
 	hellos       helloBuilder  // builds our HELLO
 
+	// skipsFirstPing is set only by tests, whose peers would otherwise all have to answer that PING.
+	skipsFirstPing bool
+
 	// A shutdown has three steps, in this order. The first is optional.
 	flush    flushState // waiting for peers to acknowledge our messages
 	stopping bool       // saying goodbye; stays set, and only PING-OK and Lost are handled

@@ -10,6 +10,8 @@ import (
 // connection together, and its answer acknowledges all messages before it.
 type pingTracker struct {
 	unanswered int // PINGs without a PING-OK
+	// hasAnswered is true once the peer has answered a PING, on any mailbox and in any session.
+	hasAnswered bool
 	// firstAt is when the oldest of them was queued. It is mono.Never if that is unknown, for example
 	// after the first of several was answered.
 	firstAt mono.Time
@@ -78,6 +80,7 @@ func (e *Engine) pingOK(now mono.Time, p *peer) {
 		p.pings.firstAt = mono.Never
 	}
 	p.pings.unanswered--
+	p.pings.hasAnswered = true
 	if !p.profile.isGoZyre {
 		p.thirdPartyAnswered(now)
 	}

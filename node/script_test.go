@@ -24,6 +24,7 @@ import (
 //	run 5s                tick whenever Next says so, until 5s
 //	wake-at 25s           this process does not run before the next input
 //	manual-writes         the network takes nothing by itself: see Wrote
+//	first-ping            before start: send the PING that follows the ENTER of a third-party peer
 //	show-beacons          print them
 //	peers                 the snapshot of those that entered
 //	known                 of all peers, for diagnosis
@@ -62,6 +63,8 @@ type script struct {
 	// manualWrites is whether the script has a Wrote for each message. Otherwise the network accepts
 	// everything immediately.
 	manualWrites bool
+	// firstPing is whether a third-party peer is sent a PING when it enters, as it is outside of scripts.
+	firstPing bool
 }
 
 func (s *script) do(l *enginetest.Line) string {
@@ -72,6 +75,8 @@ func (s *script) do(l *enginetest.Line) string {
 		s.uuid(l)
 	case l.Accept("show-beacons"):
 		s.beacons = true
+	case l.Accept("first-ping"):
+		s.firstPing = true
 	case l.Accept("manual-writes"):
 		s.manualWrites = true
 	case l.Accept("start"):
@@ -80,6 +85,7 @@ func (s *script) do(l *enginetest.Line) string {
 			return "error: " + err.Error()
 		}
 		s.e = e
+		e.skipsFirstPing = !s.firstPing
 		e.Start(s.now, &s.fx)
 		return s.effects("")
 	case l.Accept("run"):

@@ -3,7 +3,6 @@ package node
 import (
 	"net/netip"
 	"slices"
-	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/zre"
@@ -41,17 +40,21 @@ func (p *peer) thirdPartyAnswered(now mono.Time) {
 	}
 }
 
-// seemsToLackPing reports whether p has never answered a PING, although a slow reader would have reached
-// the first one by now.
+// sendFirstPing finds out whether a third-party peer that has just entered answers PING. Later, it may be
+// paused or have a backlog, and its silence would then look like that of a peer that never answers.
+func (e *Engine) sendFirstPing(now mono.Time, p *peer, fx *Effects) {
+	if p.isThirdParty() && !p.pings.hasAnswered && !e.skipsFirstPing {
+		e.pingOnce(now, p, fx)
+	}
+}
+
+// seemsToLackPing reports whether p has never answered a PING, although it has had half as long as a
+// flush would wait for it.
 func (p *peer) seemsToLackPing(now mono.Time, cfg *Config) bool {
-	b := p.mailbox
-	hasAnswered := b.pingsSent > p.pings.unanswered
-	if p.profile.isGoZyre || hasAnswered || p.pings.unanswered == 0 {
+	if p.profile.isGoZyre || p.pings.hasAnswered || p.pings.unanswered == 0 {
 		return false
 	}
-	longest := min(cfg.SlowPeer, cfg.Expired) / 2 // before the flush gives up
-	wait := min(longest, p.answerGrace(cfg)/2+longest/pingSpacing*time.Duration(min(b.unacked(), pingSpacing)))
-	return now.Sub(b.queue.pingSentAt()) >= wait
+	return now.Sub(p.mailbox.queue.pingSentAt()) >= min(cfg.SlowPeer, cfg.Expired)/2
 }
 
 // isThirdPartyMailboxDead reports whether there is evidence that p's mailbox leads to an address that p

@@ -48,7 +48,7 @@ func TestIdleConnectionHoldsNoRecordBuffers(t *testing.T) {
 	for range conns / 2 {
 		client, server := tcp(t)
 		d, a := shake(t, client, server, dialled, accepted)
-		d.records.sizer.recent = 1 << 40
+		d.records.sizer.recent.count = 1 << 40
 		d.Start(quiet{closed})
 		a.Start(receiver)
 		open = append(open, d, a)

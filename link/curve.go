@@ -231,7 +231,7 @@ func (s *curveSession) beginEncryption(sealed *curve.Session, choice []byte, ser
 	}
 	s.records = &recordLayer{
 		Session: record.NewSession(cipher, sealed.DeriveKey, server),
-		sizer:   recordSizer{halvedAt: time.Since(epoch)},
+		sizer:   recordSizer{recentBytes{halvedAt: time.Since(epoch)}},
 	}
 	return nil
 }

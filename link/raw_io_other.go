@@ -6,12 +6,7 @@ import (
 	"errors"
 	"net"
 	"syscall"
-	"time"
 )
-
-// writeStallTimeout is how long one blocking write lasts. It is longer than on Unix, because
-// Windows has to cancel the write.
-const writeStallTimeout = 2 * time.Second
 
 // rawConn returns nil: each connection reads with a buffer of its own, and a goroutine writes.
 func rawConn(net.Conn) syscall.RawConn { return nil }

@@ -7,14 +7,9 @@ import (
 	"net"
 	"os"
 	"syscall"
-	"time"
 
 	"github.com/zyremesh/go-zyre/internal/transport/tunnel"
 )
-
-// writeStallTimeout is how long one blocking write lasts before its progress is reported and the
-// next begins.
-const writeStallTimeout = 250 * time.Millisecond
 
 // rawConn returns the descriptor of a TCP connection, to read and write without blocking. It
 // returns nil for other connections.

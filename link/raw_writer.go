@@ -40,7 +40,7 @@ func (s *rawWriter) tryVector(v [][]byte) (int, error) {
 }
 
 // wait writes v, and blocks for at most timeout. It returns the number of bytes written. A timeout
-// is not an error.
+// is not an error, so the connection must have exact writes: see tunnel.HasExactWrites.
 func (s *rawWriter) wait(v *net.Buffers, timeout time.Duration) (int64, error) {
 	if err := s.netConn.SetWriteDeadline(time.Now().Add(timeout)); err != nil {
 		return 0, err

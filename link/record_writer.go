@@ -14,10 +14,9 @@ const (
 	// smallRecord is the payload limit of a record on a slow or idle connection, in bytes. Such a
 	// record fills about one TCP segment, so the receiver can decrypt data as it arrives.
 	smallRecord = 1400
-	// A record may carry 1/recordShare of the bytes sent recently, a count that halves every
-	// recentHalfLife. At a steady throughput, a record then occupies the link for 8 to 16 ms.
-	recordShare    = 64
-	recentHalfLife = 500 * time.Millisecond
+	// A record may carry 1/recordShare of the bytes sent recently. At a steady throughput, a record
+	// then occupies the link for 8 to 16 ms.
+	recordShare = 64
 	// maxSealed is the most ciphertext that one write carries, in bytes.
 	maxSealed = 256 << 10
 	// maxSealedDirect is how much the caller of Flush encrypts before it leaves the rest to the
@@ -32,18 +31,11 @@ type recordLayer struct {
 }
 
 // recordSizer adapts the size of records to the throughput of a connection.
-type recordSizer struct {
-	recent   int64         // bytes sent recently
-	halvedAt time.Duration // when recent was last halved, since epoch
-}
+type recordSizer struct{ recent recentBytes }
 
 // limit returns the largest payload for records that are sealed now.
 func (s *recordSizer) limit(now time.Duration) int {
-	if halvings := (now - s.halvedAt) / recentHalfLife; halvings > 0 {
-		s.recent >>= halvings
-		s.halvedAt = now
-	}
-	return int(min(max(s.recent/recordShare, smallRecord), record.MaxPayload))
+	return int(min(max(s.recent.at(now)/recordShare, smallRecord), record.MaxPayload))
 }
 
 // sealedRecords holds the first records of the batch until they are written.
@@ -104,7 +96,7 @@ func (l *recordLayer) seal(segs []segment) []byte {
 			}
 			buf = l.Seal(buf, plain[:n])
 			plain = plain[n:]
-			l.sizer.recent += int64(n)
+			l.sizer.recent.count += int64(n)
 		}
 	}
 	return buf
@@ -153,20 +145,15 @@ func (c *Conn) writeRecords(timeout time.Duration) (total int64, err error) {
 			c.advance(n)
 		}
 		total += int64(n)
-		// Without a descriptor, a timeout cancels a write. Returning renews the timeout, so that
-		// a long batch on a fast link never reaches it.
-		if c.descriptor == nil && total >= fastWrite {
-			break
-		}
 	}
 	return total, err
 }
 
-// awaitWrite writes b, and blocks for at most timeout.
+// awaitWrite is writeBlocking for one buffer.
 func (c *Conn) awaitWrite(b []byte, timeout time.Duration) (int, error) {
 	c.writer.vector = append(c.writer.vector[:0], b)
 	v := c.writer.vector
-	n, err := c.writer.raw.wait(&v, timeout)
+	n, err := c.writeBlocking(&v, timeout)
 	clear(c.writer.vector)
 	return int(n), err
 }

@@ -149,7 +149,7 @@ func TestRecordsAcrossRekeying(t *testing.T) {
 					sender.written(t, i)
 					size = len(bytes.Join(msg, nil))
 					d.awaitWriter()
-					d.records.sizer.recent = 1 << 40
+					d.records.sizer.recent.count = 1 << 40
 				}
 				sendSomehow(d, rnd, msg)
 			}

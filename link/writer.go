@@ -15,6 +15,9 @@ const (
 	// directWriteMsgs is the number of queued messages at which the caller of Flush writes even if
 	// the connection was not idle.
 	directWriteMsgs = 256
+	// writeStallTimeout is how long one blocking write lasts before its progress is reported and the
+	// next begins.
+	writeStallTimeout = 250 * time.Millisecond
 )
 
 // writer is the state that a Conn needs only while Conn.hasWriter is set.
@@ -228,7 +231,7 @@ func (c *Conn) writeSome() error {
 	return c.writeVector(writeStallTimeout)
 }
 
-// writeVector makes one gathering write and blocks for at most timeout.
+// writeVector makes one gathering write, which blocks as in writeBlocking.
 func (c *Conn) writeVector(timeout time.Duration) error {
 	if c.records != nil {
 		n, err := c.writeRecords(timeout)
@@ -238,7 +241,7 @@ func (c *Conn) writeVector(timeout time.Duration) error {
 		return err
 	}
 	c.writer.pending = c.vector()
-	n, err := c.writer.raw.wait(&c.writer.pending, timeout)
+	n, err := c.writeBlocking(&c.writer.pending, timeout)
 	if timeout == writeStallTimeout && err == nil {
 		c.adaptKernel(n, len(c.writer.pending) > 0)
 	}

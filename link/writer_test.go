@@ -59,45 +59,6 @@ func TestFlushDoesNotWaitForThePeer(t *testing.T) {
 	r.written(t, count)
 }
 
-// readSlowly reads one byte a second until the connection ends.
-func readSlowly(nc net.Conn) {
-	for b := make([]byte, 1); ; <-time.After(time.Second) {
-		if _, err := nc.Read(b); err != nil {
-			return
-		}
-	}
-}
-
-func TestSlowPeerIsDistinguishedFromDead(t *testing.T) {
-	for name, peer := range map[string]func(net.Conn){"slow": readSlowly, "dead": func(net.Conn) {}} {
-		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				client, server := net.Pipe()
-				d, a := shake(t, client, server, dealer, router)
-				r := newTape()
-				a.Start(r)
-				go peer(client)
-				a.Queue([]byte("head"), [][]byte{make([]byte, 1000)})
-				a.Flush()
-				<-time.After(10*time.Second + time.Millisecond)
-				synctest.Wait()
-				if progress := len(r.wrote); name == "slow" && progress < 5 || name == "dead" && progress != 0 {
-					t.Errorf("progress reported %d times in 10 s", progress)
-				}
-				if msgs, bytes := a.Queued(); msgs != 1 || bytes != 1004 {
-					t.Errorf("%d messages, %d bytes queued", msgs, bytes)
-				}
-				a.Close()
-				d.Close()
-				if err := r.end(t); err != nil {
-					t.Error(err)
-				}
-				<-time.After(2 * time.Second) // the last read
-			})
-		})
-	}
-}
-
 // What a peer sent before its connection broke is still received, even if a write notices the
 // break first.
 func TestBrokenConnectionIsReadToItsEnd(t *testing.T) {

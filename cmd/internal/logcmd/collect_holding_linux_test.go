@@ -52,7 +52,9 @@ func TestAPauseBeginsWithTheLastHeldRecord(t *testing.T) {
 	if _, err := os.Stat(killed.stamp); err != nil {
 		t.Skip(err)
 	}
-	_ = killed.readers.Close() // as a kill does
+	// A kill closes the socket and releases the lock.
+	_ = killed.readers.Close()
+	killed.Store.(*rotatingStore).unlock()
 	next, err := createLogFile(t.Context(), path, sqlite.Options{})
 	if err != nil {
 		t.Fatal(err)

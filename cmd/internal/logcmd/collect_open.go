@@ -3,7 +3,11 @@ package logcmd
 import (
 	"context"
 	"errors"
+	"fmt"
+	"io/fs"
+	"log/slog"
 
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 	"github.com/zyremesh/go-zyre/zrelog/store/sqlite"
 )
@@ -16,6 +20,28 @@ func createLogFile(ctx context.Context, path string, opt sqlite.Options) (store.
 		return s, err
 	}
 	return holdStatus(s, path, opt.Logger), nil
+}
+
+// lockLog reserves the SQLite log at path for one collector, because two would store every record twice.
+// The lock is on a file next to the log, which readers ignore, and the system releases it when the process
+// exits.
+func lockLog(path string, log *slog.Logger) (unlock func(), err error) {
+	target, err := disk.PrepareStore(path)
+	if err != nil {
+		return nil, err
+	}
+	lock, err := disk.LockBeside(target)
+	switch {
+	case errors.Is(err, disk.ErrInUse):
+		return nil, fmt.Errorf("another collector is using %s: stop it, or give this one its own --db", path)
+	case errors.Is(err, fs.ErrNotExist):
+		return func() {}, nil // Opening the log reports the missing directory.
+	case err != nil:
+		// The log may still be writable, for example if another user owns the lock file.
+		log.Warn("cannot lock the log, so a second collector would not be refused", "err", err)
+		return func() {}, nil
+	}
+	return func() { _ = lock.Close() }, nil // nothing was written
 }
 
 // openLogFile opens an existing SQLite log. If a collector is running, it first asks it to flush its

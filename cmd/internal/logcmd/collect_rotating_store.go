@@ -23,6 +23,7 @@ type rotatingStore struct {
 	path    string
 	options sqlite.Options
 	log     *slog.Logger
+	unlock  func()
 	stop    context.CancelFunc
 	done    sync.WaitGroup
 
@@ -30,15 +31,20 @@ type rotatingStore struct {
 	file *sqlite.Store // guarded by mu
 }
 
-// openRotating opens or creates a log, and serves rotation requests until it is closed.
+// openRotating opens or creates a log, and serves rotation requests until it is closed. It keeps other
+// collectors out until then, even during a rotation.
 func openRotating(ctx context.Context, path string, options sqlite.Options) (store.Store, error) {
-	file, err := sqlite.Open(ctx, path, options)
-	if err != nil {
-		return nil, err
-	}
-	s := &rotatingStore{path: path, options: options, log: options.Logger, file: file}
+	s := &rotatingStore{path: path, options: options, log: options.Logger}
 	if s.log == nil {
 		s.log = slog.New(slog.DiscardHandler)
+	}
+	var err error
+	if s.unlock, err = lockLog(path, s.log); err != nil {
+		return nil, err
+	}
+	if s.file, err = sqlite.Open(ctx, path, options); err != nil {
+		s.unlock()
+		return nil, err
 	}
 	ctx, s.stop = context.WithCancel(context.WithoutCancel(ctx))
 	s.done.Go(func() { s.watch(ctx) })
@@ -124,6 +130,7 @@ func (s *rotatingStore) awaitRotation(ctx context.Context) {
 func (s *rotatingStore) Close() error {
 	s.stop()
 	s.done.Wait()
+	defer s.unlock()
 	return s.file.Close()
 }
 

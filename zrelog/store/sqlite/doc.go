@@ -2,6 +2,9 @@
 // collectors. Other programs can read the file with standard SQLite tools; the view named log is
 // the easiest way.
 //
+// Several programs may also write to one file, for example to prune it. Do not give one file to two
+// collectors of the same mesh: each would store every record.
+//
 // # Tables
 //
 // A record's key is its time in microseconds times 1024, plus a counter for records in the same

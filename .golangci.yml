@@ -64,6 +64,7 @@ linters:
             - github.com/zyremesh/go-zyre/internal/talk/photo$
             - github.com/zyremesh/go-zyre/internal/disk$
             - github.com/zyremesh/go-zyre/internal/disk/sqlitefile$
+            - github.com/zyremesh/go-zyre/internal/disk/tempdir$
             - github.com/zyremesh/go-zyre/internal/naming$
             - github.com/zyremesh/go-zyre/internal/text/usertext$
         # The parts of the library import only what is below them: the core without package zyre, and

@@ -5,11 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"sync"
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
+	"github.com/zyremesh/go-zyre/internal/disk/tempdir"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
@@ -81,7 +81,7 @@ func (o *outbox) close() error {
 		err = o.store.Close()
 	}
 	if o.temp != "" {
-		err = errors.Join(err, os.RemoveAll(o.temp))
+		err = errors.Join(err, tempdir.Remove(o.temp))
 	}
 	return err
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
+	"github.com/zyremesh/go-zyre/internal/disk/tempdir"
 )
 
 // tempOutboxPrefix begins the names of temporary directories for nodes without
@@ -41,5 +42,5 @@ func makeTempOutbox(log *slog.Logger) (string, error) {
 			log.Info("cannot remove the temporary directory of a killed program", "folder", dir, "error", err)
 		}
 	}
-	return os.MkdirTemp("", tempOutboxPrefix)
+	return tempdir.Make("", tempOutboxPrefix)
 }

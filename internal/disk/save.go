@@ -12,6 +12,8 @@ import (
 	"path/filepath"
 	"strings"
 	"syscall"
+
+	"github.com/zyremesh/go-zyre/internal/disk/tempdir"
 )
 
 // tempPrefix begins the name of the temporary file for the new content. The leading dot makes programs
@@ -179,7 +181,11 @@ func replace(path string, old fs.FileInfo, perm fs.FileMode, write func(io.Write
 	if err != nil {
 		return &fs.PathError{Op: "write", Path: path, Err: errors.Unwrap(err)}
 	}
+	if err := tempdir.Add(temp.Name()); err != nil {
+		return errors.Join(err, temp.Close())
+	}
 	err = errors.Join(fill(temp, write), temp.Close())
+	tempdir.Keep(temp.Name()) // While copyInto overwrites path, this is the only complete copy.
 	if err != nil {
 		return errors.Join(withPath(err, temp.Name(), path), os.Remove(temp.Name()))
 	}

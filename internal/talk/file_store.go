@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/tempdir"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -92,7 +93,7 @@ func (s *fileStore) ensureDir() (dir string, err error) {
 		return "", errEnded
 	}
 	if s.dir == "" {
-		s.dir, err = os.MkdirTemp("", "zyre-chat-")
+		s.dir, err = tempdir.Make("", "zyre-chat-")
 		return s.dir, err
 	}
 	return s.dir, os.MkdirAll(s.dir, 0o700)
@@ -248,5 +249,5 @@ func (s *fileStore) close() error {
 	if !s.temporary || dir == "" {
 		return nil
 	}
-	return os.RemoveAll(dir)
+	return tempdir.Remove(dir)
 }

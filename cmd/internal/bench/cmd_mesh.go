@@ -2,12 +2,12 @@ package bench
 
 import (
 	"errors"
-	"os"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/disk/tempdir"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -60,12 +60,12 @@ every receiver has the file. The disk must have room for all copies.`,
 			if err != nil {
 				return err
 			}
-			dir, err := os.MkdirTemp(dir, "zyre-bench-")
+			dir, err := tempdir.Make(dir, "zyre-bench-")
 			if err != nil {
 				return err
 			}
 			out := console.NewPrinter(cmd.OutOrStdout(), asJSON)
-			return errors.Join(Files(cmd.Context(), out, cmd.ErrOrStderr(), dir, n, int64(size)), out.Flush(), os.RemoveAll(dir))
+			return errors.Join(Files(cmd.Context(), out, cmd.ErrOrStderr(), dir, n, int64(size)), out.Flush(), tempdir.Remove(dir))
 		},
 	}
 	cmd.Flags().BoolVarP(&asJSON, "json", "j", false, "print one JSON object per line")

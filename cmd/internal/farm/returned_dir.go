@@ -15,6 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/tempdir"
 )
 
 const (
@@ -70,13 +71,13 @@ func openReturnDir(path string, patterns tree.Patterns, resume bool) (*returnDir
 
 // openTemporaryReturnDir creates a directory that Close removes.
 func openTemporaryReturnDir(patterns tree.Patterns) (*returnDir, error) {
-	path, err := os.MkdirTemp("", "zyre-results-")
+	path, err := tempdir.Make("", "zyre-results-")
 	if err != nil {
 		return nil, err
 	}
 	d, err := openReturnDir(path, patterns, false)
 	if err != nil {
-		return nil, errors.Join(err, os.RemoveAll(path))
+		return nil, errors.Join(err, tempdir.Remove(path))
 	}
 	d.isTemporary = true
 	return d, nil
@@ -114,7 +115,7 @@ func (d *returnDir) load(resume bool) error {
 func (d *returnDir) Close() error {
 	err := errors.Join(d.root.RemoveAll(incompleteDir), d.index.Close(), d.root.Close())
 	if d.isTemporary {
-		return errors.Join(err, os.RemoveAll(d.root.Name()))
+		return errors.Join(err, tempdir.Remove(d.root.Name()))
 	}
 	return err
 }

@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/disk/tempdir"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -142,7 +143,7 @@ func (s *Station) Do(ctx context.Context, step Step, n int) (r Result, err error
 const EncryptVariable = "ZYRE_TEST_ENCRYPT"
 
 func (s *Station) start(ctx context.Context, role Step) (err error) {
-	s.dir, err = os.MkdirTemp("", "zyre-workload-")
+	s.dir, err = tempdir.Make("", "zyre-workload-")
 	if err != nil {
 		return err
 	}
@@ -188,7 +189,7 @@ func (s *Station) Close() error {
 	}
 	s.closers = nil
 	s.work.Wait()
-	return os.RemoveAll(s.dir)
+	return tempdir.Remove(s.dir)
 }
 
 // repeat calls done at intervals until it returns true or ctx ends.

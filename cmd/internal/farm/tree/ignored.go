@@ -11,6 +11,8 @@ import (
 	"strings"
 
 	"golang.org/x/text/unicode/norm"
+
+	"github.com/zyremesh/go-zyre/internal/disk/tempdir"
 )
 
 const ignoreFile = ".gitignore"
@@ -88,11 +90,11 @@ func (l *lister) ignoredInRepository(ctx context.Context, dir string) ([]string,
 // ignoredWithoutRepository evaluates the .gitignore files below dir. git needs a repository for that,
 // so it is given an empty one.
 func ignoredWithoutRepository(ctx context.Context, dir string) ([]string, error) {
-	empty, err := os.MkdirTemp("", "zyre-")
+	empty, err := tempdir.Make("", "zyre-")
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = os.RemoveAll(empty) }() // At worst, a small temporary directory remains.
+	defer func() { _ = tempdir.Remove(empty) }() // At worst, a small temporary directory remains.
 	repo := repository{dir: dir}
 	if _, err := repo.git(ctx, nil, "init", "--bare", "--template=", empty); err != nil {
 		return nil, err

@@ -4,9 +4,10 @@ import (
 	"os"
 	"os/signal"
 	"sync"
-	"syscall"
 
 	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 )
 
 // surviveHangups makes a bridge without a hub ignore SIGHUP until stop is called. It does nothing
@@ -16,7 +17,7 @@ func surviveHangups(cmd *cobra.Command) (stop func()) {
 		return func() {}
 	}
 	hangups := make(chan os.Signal, 1)
-	signal.Notify(hangups, syscall.SIGHUP)
+	lifecycle.NotifyHangups(hangups)
 	var answers sync.WaitGroup
 	answers.Go(func() {
 		for range hangups {

@@ -14,13 +14,13 @@ import (
 	"strconv"
 	"strings"
 	"sync"
-	"syscall"
 	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 )
 
 const (
@@ -60,7 +60,7 @@ func startHub(stderr io.Writer, at string) (*natsHub, error) {
 	if err := h.setLogger(opts); err != nil {
 		return nil, fmt.Errorf("--hub: %w", err)
 	}
-	signal.Notify(h.hangups, syscall.SIGHUP)
+	lifecycle.NotifyHangups(h.hangups)
 	h.server.Start()
 	if !h.server.ReadyForConnections(startTimeout) {
 		h.Close()

@@ -7,10 +7,10 @@ import (
 	"os"
 	"regexp"
 	"strings"
+	"time"
 
 	"github.com/nats-io/nats-server/v2/logger"
 	"github.com/nats-io/nats-server/v2/server"
-	"golang.org/x/term"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 )
@@ -21,7 +21,7 @@ func (h *natsHub) setLogger(opts *server.Options) error {
 	var log server.Logger = &errorLog{stderr: h.stderr}
 	if h.file != "" {
 		var err error
-		if log, err = openLog(opts); err != nil {
+		if log, err = openLog(opts, h.stderr); err != nil {
 			return err
 		}
 	}
@@ -29,7 +29,7 @@ func (h *natsHub) setLogger(opts *server.Options) error {
 	return nil
 }
 
-func openLog(opts *server.Options) (server.Logger, error) {
+func openLog(opts *server.Options, stderr io.Writer) (server.Logger, error) {
 	utc := logger.LogUTC(opts.LogtimeUTC)
 	switch {
 	case opts.LogFile != "":
@@ -52,8 +52,34 @@ func openLog(opts *server.Options) (server.Logger, error) {
 	case opts.Syslog:
 		return logger.NewSysLogger(opts.Debug, opts.Trace), nil
 	}
-	colors := term.IsTerminal(int(os.Stderr.Fd()))
-	return logger.NewStdLogger(opts.Logtime, opts.Debug, opts.Trace, colors, true, utc), nil
+	return &streamLog{stderr: stderr, colors: console.PaletteOf(stderr), hasTime: opts.Logtime, isUTC: opts.LogtimeUTC}, nil
+}
+
+// streamLog has the format of the server's own logger for standard error. That one writes to the file
+// directly, so a blocked reader would stall the server.
+type streamLog struct {
+	stderr         io.Writer
+	colors         console.Palette
+	hasTime, isUTC bool
+}
+
+func (l *streamLog) Noticef(format string, args ...any) { l.print(l.colors.Good("INF"), format, args) }
+func (l *streamLog) Warnf(format string, args ...any)   { l.print(l.colors.Alarm("WRN"), format, args) }
+func (l *streamLog) Errorf(format string, args ...any)  { l.print(l.colors.Bad("ERR"), format, args) }
+func (l *streamLog) Fatalf(format string, args ...any)  { l.print(l.colors.Bad("FTL"), format, args) }
+func (l *streamLog) Debugf(format string, args ...any)  { l.print(l.colors.Name("DBG"), format, args) }
+func (l *streamLog) Tracef(format string, args ...any)  { l.print(l.colors.Faint("TRC"), format, args) }
+
+func (l *streamLog) print(level, format string, args []any) {
+	now := time.Now()
+	if l.isUTC {
+		now = now.UTC()
+	}
+	stamp := ""
+	if l.hasTime {
+		stamp = now.Format("2006/01/02 15:04:05.000000 ")
+	}
+	fmt.Fprintf(l.stderr, "[%d] %s[%s] %s\n", os.Getpid(), stamp, level, fmt.Sprintf(format, args...))
 }
 
 // loginLine matches a client's CONNECT message in a trace. The server's own redaction stops at the

@@ -17,6 +17,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/disk/tempdir"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
@@ -38,6 +39,7 @@ func (e *ExitError) Error() string { return fmt.Sprintf("exit code %d", e.Code) 
 func Main(root *cobra.Command) int {
 	ctx, streams := lifecycle.OwnProcess()
 	code := run(ctx, root, os.Args[1:], os.Stdin, streams)
+	tempdir.RemoveAll()
 	lifecycle.EndByInterrupt(ctx, code)
 	return code
 }

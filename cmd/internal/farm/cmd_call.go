@@ -85,6 +85,7 @@ func NewCallWith(charsets junit.Charsets) *cobra.Command {
 				return err
 			}
 			if f.each.on {
+				lifecycle.RelaysErrors(cmd.Context())
 				return f.callEach(cmd, &flags, args[0])
 			}
 			body, err := cli.Content(cmd, args[1:])

@@ -1,6 +1,7 @@
 package files
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"strings"
@@ -40,9 +41,10 @@ func newFilemqClient() *cobra.Command {
 directory, including later changes and deletions. Files that are already in the
 directory are not sent again, and interrupted transfers resume. The command runs
 until interrupted, and reconnects automatically. With --for or --idle, it exits
-with code 1 if a file has failed or is incomplete at the end. With --idle, it
-also asks the server to confirm that nothing is left. It waits up to 30 s longer
-through an outage or a restart, and exits with code 1 if there is no answer.`,
+with code 1 if a file has failed or is incomplete at the end. It also asks the
+server to confirm that nothing is left, and exits with code 1 if there is no
+answer: within 3 s after --for, or within 30 s after --idle, which lets it wait
+through an outage or a restart.`,
 		Example: `  zyre filemq client --connect tcp://server:5670 --subscribe / --inbox in
   zyre filemq client --connect tcp://server:5670 --subscribe /photos \
     --inbox photos --idle 2s                          # fetch, then exit
@@ -129,21 +131,20 @@ func (f *filemqClient) subscribeAll(c *filemq.Client, open *storeSet) error {
 // follow prints the events. Unless it is interrupted, it fails if the server was never reached, a file
 // is incomplete, or the server has not confirmed that it is idle.
 func (f *filemqClient) follow(cmd *cobra.Command, c *filemq.Client, feed *fileFeed) error {
+	lifecycle.PrintsDiagnostics(cmd.Context())
 	out := newFilePrinter(cmd.OutOrStdout(), f.json, false)
 	if err := out.started(f.connect, "filemq client of "+f.connect); err != nil {
 		feed.end()
 		return err
 	}
-	ctx, cancel := lifecycle.WithOptionalTimeout(cmd.Context(), f.limit)
+	ctx, cancel := context.WithCancel(cmd.Context())
 	defer cancel()
-	result := idlewatch.Complete
+	var result idlewatch.Result
 	var watching sync.WaitGroup
-	if f.idle > 0 {
-		watching.Go(func() {
-			result = hooks.Of(c).AwaitIdle(ctx, f.idle)
-			cancel()
-		})
-	}
+	watching.Go(func() {
+		result = f.awaitEnd(ctx, c)
+		cancel()
+	})
 	subscribed, why := false, "no answer"
 	unfinished := transfer.Unfinished{}
 	err := feed.follow(ctx, func(ev *filemq.Event) error {
@@ -173,6 +174,26 @@ func (f *filemqClient) follow(cmd *cobra.Command, c *filemq.Client, feed *fileFe
 		return fmt.Errorf("could not subscribe at %s: %s", f.connect, why)
 	}
 	return errors.Join(f.idleError(result, why), unfinished.Err())
+}
+
+const (
+	// confirmTimeout is how long the server has after --for to confirm that it has sent everything.
+	confirmTimeout = 3 * time.Second
+	// confirmIdle is how long it must then have nothing to send.
+	confirmIdle = 20 * time.Millisecond
+)
+
+// awaitEnd waits until --idle or --for is over, or ctx is done. It returns whether files may be missing.
+func (f *filemqClient) awaitEnd(ctx context.Context, c *filemq.Client) idlewatch.Result {
+	limited, cancel := lifecycle.WithOptionalTimeout(ctx, f.limit)
+	defer cancel()
+	if f.idle > 0 {
+		return hooks.Of(c).AwaitIdle(limited, f.idle)
+	}
+	<-limited.Done()
+	confirming, cancel := context.WithTimeout(ctx, confirmTimeout) // An outage looks like a server without news.
+	defer cancel()
+	return hooks.Of(c).AwaitIdle(confirming, confirmIdle)
 }
 
 // idleError explains a result other than Complete. why is the last failure of the connection.

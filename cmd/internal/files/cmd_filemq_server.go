@@ -118,6 +118,7 @@ func (f *filemqServer) run(cmd *cobra.Command, cfg filemq.ServerConfig, feed *fi
 	if err != nil {
 		return err
 	}
+	lifecycle.PrintsDiagnostics(cmd.Context())
 	out := newFilePrinter(cmd.OutOrStdout(), f.json, true)
 	endpoint := "tcp://" + s.Addr().String()
 	err = out.started(endpoint, "filemq server at "+endpoint)

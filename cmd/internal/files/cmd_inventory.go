@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/service"
 )
 
@@ -55,6 +56,9 @@ or if none of the recorders does.`,
 				return console.Usagef("--metrics %q: pass HOST:PORT, such as localhost:9464", metrics)
 			case keep != "" && asksForList:
 				return console.Usagef("--keep only records, so it cannot be combined with --all or --wait")
+			}
+			if keep != "" {
+				lifecycle.PrintsDiagnostics(cmd.Context())
 			}
 			flags.Brief = keep == ""
 			flags.IsClient = keep == ""

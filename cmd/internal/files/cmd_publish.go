@@ -10,6 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
@@ -118,6 +119,9 @@ func runPublish(cmd *cobra.Command, flags *cli.MeshFlags, opt publishOptions, ar
 	}
 	flags.ExtraHeaders = map[string]string{rollout.Header: role}
 	flags.ExtraGroups = []string{rollout.NumbersGroup}
+	if opt.Stay {
+		lifecycle.PrintsDiagnostics(cmd.Context())
+	}
 	opt.Stderr = cmd.ErrOrStderr()
 	opt.Secrets = flags.Secrets()
 	opt.Groups = flags.Groups

@@ -10,6 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/content"
@@ -54,7 +55,8 @@ zyre receive next starts. ZYRE_ATTEMPT numbers these attempts, starting at 1.
 
 On Ctrl-C or SIGTERM, zyre waits for a running COMMAND to finish. With --count,
 zyre exits with code 1 if COMMAND failed. With --for, it does so if a file has
-failed, is incomplete, or is still waiting for COMMAND when the time is over.`
+failed, is incomplete, or is still waiting for COMMAND when the time is over, or
+if it has lost contact with a publisher that was sending files.`
 
 // NewReceive returns the command "receive".
 func NewReceive() *cobra.Command {
@@ -144,6 +146,7 @@ func prepareCommand(cmd *cobra.Command, r *transfer.Receiver, args []string, asJ
 		}
 		return rollout.Stores, nil
 	}
+	lifecycle.PrintsDiagnostics(cmd.Context())
 	r.Command = &rollout.Command{Args: args, Stdout: cmd.OutOrStdout(), Stderr: cmd.ErrOrStderr()}
 	if asJSON {
 		r.Command.Stdout = r.Command.Stderr

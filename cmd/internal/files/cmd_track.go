@@ -5,6 +5,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 )
 
@@ -55,6 +56,7 @@ private, encrypted loopback connection.`,
 			if err != nil {
 				return err
 			}
+			lifecycle.PrintsDiagnostics(cmd.Context())
 			out := console.NewPrinter(cmd.OutOrStdout(), asJSON)
 			return t.Run(cmd.Context(), transfer.NewPrinter(out, cmd.OutOrStdout()), log)
 		},

@@ -107,6 +107,7 @@ func (h *holder) run() error {
 	if err != nil {
 		return err
 	}
+	lifecycle.PrintsDiagnostics(h.cmd.Context())
 	lifecycle.CatchUrgentSignals(h.cmd.Context())
 	h.secondSignal = lifecycle.SecondSignal(h.cmd.Context())
 	h.jobs = execute.NewSupervisor()
@@ -196,5 +197,5 @@ func (h *holder) reportTerm(out *console.Printer, what string, term *lease.Term)
 		Lease string `json:"lease"`
 		Epoch uint64 `json:"epoch"`
 	}{what, h.name, term.Epoch()})
-	_ = out.Flush() // The final Flush reports the error.
+	_ = out.Flush() // Diagnostics do not fail.
 }

@@ -49,6 +49,7 @@ permission is restored.`,
 				cmd.PrintErrf("%s is missing, though this node has voted before: fencing tokens (epochs) might repeat. If the file is "+
 					"lost, stop all voters and holders, then copy it from the voter whose file starts with the highest number.\n", file)
 			}
+			lifecycle.PrintsDiagnostics(cmd.Context())
 			flags.Discard = true
 			flags.DefaultIDFile(file + ".id")
 			return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {

@@ -8,6 +8,8 @@ import (
 	"sync/atomic"
 	"syscall"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/disk/tempdir"
 )
 
 // SignalGap is the window within which repeated signals count as one, because both the terminal and
@@ -21,39 +23,90 @@ type signals struct {
 	gapOver      chan struct{}   // closed when the next signal counts as the second
 	second       context.Context // canceled by the second signal, if secondWanted
 	secondWanted atomic.Bool
+	urgentWanted atomic.Bool
 }
 
 type signalsKey struct{}
 
+// hangupsTaken is set by NotifyHangups. Like the handling of a signal, it applies to the whole process.
+var hangupsTaken atomic.Bool
+
 // untilSignal returns a context that is canceled by SIGINT or SIGTERM. A second signal terminates
-// the process.
+// the process, and so does SIGHUP.
 func untilSignal() context.Context {
 	incoming := make(chan os.Signal, 1)
 	signal.Notify(incoming, os.Interrupt, syscall.SIGTERM)
-	return watchSignals(incoming, func() { signal.Stop(incoming) })
+	if !signal.Ignored(syscall.SIGHUP) {
+		signal.Notify(incoming, syscall.SIGHUP)
+	}
+	return watchSignals(incoming, terminate)
 }
 
-// watchSignals implements untilSignal. It calls release when the next signal should terminate the
-// process.
-func watchSignals(incoming chan os.Signal, release func()) context.Context {
+// watchSignals implements untilSignal. It calls terminate with the signal that must end the process.
+func watchSignals(incoming chan os.Signal, terminate func(os.Signal)) context.Context {
 	second, endSecond := context.WithCancel(context.Background())
 	s := &signals{incoming: incoming, gapOver: make(chan struct{}), second: second}
 	first, endFirst := context.WithCancel(context.WithValue(context.Background(), signalsKey{}, s))
-	go func() {
-		defer release()
-		sig := <-incoming
-		s.first.Store(sig)
-		if IsUrgent(sig) {
-			endSecond()
-		}
-		skipDuplicates(incoming, endFirst)
-		close(s.gapOver)
-		if s.secondWanted.Load() {
-			<-incoming
-			skipDuplicates(incoming, endSecond)
-		}
-	}()
+	go func() { terminate(s.watch(endFirst, endSecond)) }()
 	return first
+}
+
+// watch handles signals until one must end the process, and returns that one.
+func (s *signals) watch(endFirst, endSecond func()) os.Signal {
+	sig, isFatal := s.next()
+	if isFatal {
+		return sig
+	}
+	s.first.Store(sig)
+	if IsUrgent(sig) {
+		endSecond()
+	}
+	skipDuplicates(s.incoming, endFirst)
+	close(s.gapOver)
+	sig, isFatal = s.next()
+	if isFatal || !s.secondWanted.Load() {
+		return sig
+	}
+	skipDuplicates(s.incoming, endSecond)
+	sig, _ = s.next()
+	return sig
+}
+
+// next waits for a signal that stops the command. isFatal means that the command does not handle it.
+func (s *signals) next() (sig os.Signal, isFatal bool) {
+	for {
+		sig = <-s.incoming
+		if sig != syscall.SIGHUP || !hangupsTaken.Load() {
+			return sig, IsUrgent(sig) && !s.urgentWanted.Load()
+		}
+	}
+}
+
+// signalCode plus the number of a signal is the exit code with which a shell reports that signal.
+const signalCode = 128
+
+// terminate ends the process as the default action of sig would, but removes the temporary files first.
+func terminate(sig os.Signal) {
+	tempdir.RemoveAll()
+	raise(sig)
+	// The process was started with the signal ignored, is the first of a container, or runs on Windows.
+	number, _ := sig.(syscall.Signal)
+	os.Exit(signalCode + int(number))
+}
+
+// raise sends sig to this process, with the action that it had at the start.
+func raise(sig os.Signal) {
+	signal.Reset(sig)
+	if self, err := os.FindProcess(os.Getpid()); err == nil && self.Signal(sig) == nil {
+		time.Sleep(SignalGap) // The signal may be delivered to another thread.
+	}
+}
+
+// NotifyHangups sends SIGHUP to c, for a command that reloads its configuration. From then on, that signal
+// never stops the command. Call signal.Stop before closing c.
+func NotifyHangups(c chan<- os.Signal) {
+	hangupsTaken.Store(true)
+	signal.Notify(c, syscall.SIGHUP)
 }
 
 // skipDuplicates calls end, and then discards signals for SignalGap.
@@ -113,8 +166,12 @@ func IsUrgent(sig os.Signal) bool { return slices.Contains(urgentSignals, sig) }
 // that a command can stop its programs when the terminal closes. It respects nohup.
 func CatchUrgentSignals(ctx context.Context) {
 	s, ok := ctx.Value(signalsKey{}).(*signals)
+	if !ok {
+		return
+	}
+	s.urgentWanted.Store(true)
 	for _, sig := range urgentSignals {
-		if ok && !signal.Ignored(sig) {
+		if !signal.Ignored(sig) {
 			signal.Notify(s.incoming, sig)
 		}
 	}
@@ -129,8 +186,5 @@ func EndByInterrupt(ctx context.Context, code int) {
 	if code != codeInterrupted || ctx.Err() == nil || FirstSignal(ctx) != os.Interrupt {
 		return
 	}
-	signal.Reset(os.Interrupt)
-	if self, err := os.FindProcess(os.Getpid()); err == nil && self.Signal(os.Interrupt) == nil {
-		time.Sleep(SignalGap) // The signal may be delivered to another thread.
-	}
+	raise(os.Interrupt)
 }

@@ -14,13 +14,21 @@ import (
 type fakeSignals struct {
 	ctx      context.Context
 	incoming chan os.Signal
-	released atomic.Bool
+	released atomic.Bool // a signal has terminated the process
 }
 
 func newFakeSignals() *fakeSignals {
 	s := &fakeSignals{incoming: make(chan os.Signal, 1)}
-	s.ctx = watchSignals(s.incoming, func() { s.released.Store(true) })
+	s.ctx = watchSignals(s.incoming, func(os.Signal) { s.released.Store(true) })
 	return s
+}
+
+// kill sends signals until the process is terminated.
+func (s *fakeSignals) kill() {
+	for !s.released.Load() {
+		advance(SignalGap)
+		s.send(syscall.SIGTERM)
+	}
 }
 
 func (s *fakeSignals) send(sig os.Signal) {
@@ -55,8 +63,12 @@ func TestTheSecondSignalTerminatesTheProcess(t *testing.T) {
 			t.Errorf("within the gap: %v, %v, released %t", s.ctx.Err(), FirstSignal(s.ctx), s.released.Load())
 		}
 		advance(1)
-		if !s.released.Load() || !isClosed(SignalGapOver(s.ctx)) {
-			t.Error("signals are still caught after the gap")
+		if s.released.Load() || !isClosed(SignalGapOver(s.ctx)) {
+			t.Errorf("after the gap: terminated is %t", s.released.Load())
+		}
+		s.send(os.Interrupt)
+		if !s.released.Load() {
+			t.Error("the second signal does not terminate the process")
 		}
 	})
 }
@@ -76,8 +88,9 @@ func TestACommandCanAskForASecondSignal(t *testing.T) {
 			t.Errorf("after the second signal: %v, released %t", second.Err(), s.released.Load())
 		}
 		advance(SignalGap)
+		s.send(os.Interrupt)
 		if !s.released.Load() {
-			t.Error("the third signal would be caught")
+			t.Error("the third signal does not terminate the process")
 		}
 	})
 }
@@ -87,13 +100,27 @@ func TestOnlyUrgentSignalsCountTwice(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			s := newFakeSignals()
 			second := SecondSignal(s.ctx)
+			s.ctx.Value(signalsKey{}).(*signals).urgentWanted.Store(true)
 			s.send(sig)
 			if got := second.Err() != nil; got != want || s.ctx.Err() == nil {
 				t.Errorf("%v: counts twice is %t", sig, got)
 			}
-			advance(SignalGap)
-			s.send(sig)
-			advance(SignalGap)
+			s.kill()
+		})
+	}
+}
+
+func TestAHangupTerminatesTheProcessUnlessTheCommandTakesIt(t *testing.T) {
+	t.Cleanup(func() { hangupsTaken.Store(false) })
+	for _, isTaken := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			hangupsTaken.Store(isTaken)
+			s := newFakeSignals()
+			s.send(syscall.SIGHUP)
+			if s.released.Load() == isTaken || s.ctx.Err() != nil {
+				t.Errorf("taken is %t: terminated is %t, and the context has %v", isTaken, s.released.Load(), s.ctx.Err())
+			}
+			s.kill()
 		})
 	}
 }
@@ -119,6 +146,6 @@ func TestSIGINTIsReraisedOnlyForAnInterruptedProgram(t *testing.T) {
 		s.send(os.Interrupt)
 		EndByInterrupt(s.ctx, 129)
 		EndByInterrupt(s.ctx, 0)
-		advance(SignalGap)
+		s.kill()
 	})
 }

@@ -115,6 +115,7 @@ func (f *hubFlags) serve(cmd *cobra.Command, _ []string) error {
 	if err != nil {
 		return err
 	}
+	lifecycle.PrintsDiagnostics(cmd.Context())
 	out := console.NewPrinter(cmd.OutOrStdout(), f.json)
 	for _, at := range hub.Endpoints() {
 		out.Object(jsonFind{Type: "READY", Endpoint: at})
@@ -122,29 +123,9 @@ func (f *hubFlags) serve(cmd *cobra.Command, _ []string) error {
 	}
 	ctx, cancel := lifecycle.WithOptionalTimeout(cmd.Context(), f.limit)
 	defer cancel()
-	printed := make(chan error, 1)
-	go func() { printed <- printFinds(ctx, out, finds) }()
-	err = waitPrinted(ctx, printed)
+	err = printFinds(ctx, out, finds)
 	close(ended)
 	return errors.Join(err, lifecycle.CloseInTime(hub))
-}
-
-// printTimeout limits how long a blocked standard output can delay the command's exit.
-const printTimeout = 1 * time.Second
-
-// waitPrinted waits until everything is printed, but at most printTimeout after ctx is done.
-func waitPrinted(ctx context.Context, printed <-chan error) error {
-	select {
-	case err := <-printed:
-		return err
-	case <-ctx.Done():
-	}
-	select {
-	case err := <-printed:
-		return err
-	case <-time.After(printTimeout):
-		return nil
-	}
 }
 
 // printFinds prints until ctx ends.

@@ -53,6 +53,7 @@ it, and retains the message: subscribers that start later also receive it.`,
 				return err
 			}
 			if p.stay {
+				lifecycle.PrintsDiagnostics(cmd.Context())
 				flags.Discard = true
 				flags.IsClient = true
 				return flags.WithNode(cmd, p.retain)

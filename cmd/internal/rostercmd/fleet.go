@@ -46,11 +46,10 @@ func (f *fleetFlags) check(cmd *cobra.Command) error {
 
 // fleetRun is a run of "invite --count".
 type fleetRun struct {
-	cmd    *cobra.Command
-	out    *console.Printer
-	dir    string
-	port   int
-	cancel context.CancelFunc
+	cmd  *cobra.Command
+	out  *console.Printer
+	dir  string
+	port int
 }
 
 func (r *fleetRun) invite(ctx context.Context, cfg zyre.Config, fleet roster.Fleet) error {
@@ -58,17 +57,17 @@ func (r *fleetRun) invite(ctx context.Context, cfg zyre.Config, fleet roster.Fle
 	// The queue has room for every device, so joins never wait for the reader of the output.
 	admitted := make(chan zyre.Identity, fleet.Count)
 	fleet.Admitted = func(device zyre.Identity) { admitted <- device }
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
 	var printing sync.WaitGroup
 	var showErr error
 	have, err := roster.InviteFleet(ctx, r.dir, cfg, fleet, func(in roster.Invitation) {
 		if showErr = r.show(in, fleet.Prefix, earlier); showErr != nil {
-			r.cancel()
+			cancel()
 			return
 		}
 		printing.Go(func() {
-			if showErr = r.out.Flush(); showErr != nil {
-				r.cancel() // nobody has the code
-			}
+			printCode(ctx, r.out)
 			r.list(admitted, fleet.Count)
 		})
 	})
@@ -88,7 +87,7 @@ func (r *fleetRun) list(admitted <-chan zyre.Identity, count int) {
 		number++
 		r.out.Object(memberJSON(device))
 		r.out.Linef("%s was admitted (%d of %d).", console.Escape(device.Name), number, count)
-		_ = r.out.Flush() // the devices can join even if nobody reads the list
+		_ = r.out.Flush() // see printCode
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
 	"github.com/zyremesh/go-zyre/roster"
 	"github.com/zyremesh/go-zyre/zre"
@@ -74,11 +75,10 @@ func invite(cmd *cobra.Command, flags *cli.MeshFlags, fleet fleetFlags, name str
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithCancel(cmd.Context())
-	defer cancel()
+	ctx := cmd.Context()
 	out := console.NewPrinter(cmd.OutOrStdout(), flags.JSON)
 	if fleet.count > 0 {
-		run := fleetRun{cmd: cmd, out: out, dir: dir, port: flags.Port, cancel: cancel}
+		run := fleetRun{cmd: cmd, out: out, dir: dir, port: flags.Port}
 		return run.invite(ctx, cfg, roster.Fleet{Prefix: name, Roles: roles, Count: fleet.count, For: fleet.lifetime})
 	}
 	have, err := roster.Invite(ctx, dir, cfg, name, roles, func(in roster.Invitation) {
@@ -88,15 +88,21 @@ func invite(cmd *cobra.Command, flags *cli.MeshFlags, fleet fleetFlags, name str
 		}
 		printInvitation(out, in, flags.Port)
 		out.Linef("Waiting for %s, for up to %.0f minutes.", withRoles(name, roles), roster.InviteTime.Minutes())
-		if out.Flush() != nil {
-			cancel() // the code could not be printed
-		}
+		printCode(ctx, out)
 	})
 	if err != nil {
 		return errors.Join(out.Flush(), withoutContext(err))
 	}
 	out.Linef("%s has joined.", console.Escape(name))
 	return printHolders(out, dir, have)
+}
+
+// printCode flushes an invitation. If that fails, nobody has the code, and ctx is canceled. Otherwise,
+// devices can join even if nobody reads the rest of the output.
+func printCode(ctx context.Context, out *console.Printer) {
+	if out.Flush() == nil {
+		lifecycle.PrintsDiagnostics(ctx)
+	}
 }
 
 func printInvitation(out *console.Printer, in roster.Invitation, port int) {

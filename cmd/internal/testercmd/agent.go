@@ -7,6 +7,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/tester/remote"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -50,6 +51,7 @@ only the loopback interface.`,
 			if err := console.CheckValue("--team", zyre.Config{Groups: []string{team}}); err != nil {
 				return err
 			}
+			lifecycle.PrintsDiagnostics(cmd.Context())
 			out := console.NewPrinter(cmd.OutOrStdout(), flags.JSON)
 			cfg.Name = name
 			err = remote.Serve(cmd.Context(), remote.AgentConfig{

@@ -111,9 +111,9 @@ func (o *clusterOptions) run(cmd *cobra.Command, out *console.Printer, play []cl
 		return err
 	}
 	cfg := cluster.Config{
-		Hosts: o.hosts, Seed: o.seed, Program: append([]string{self}, houseArgs...), Stderr: cmd.ErrOrStderr(),
-		Trace: o.traceOf,
+		Hosts: o.hosts, Seed: o.seed, Program: append([]string{self}, houseArgs...), Trace: o.traceOf,
 	}
+	cfg.Stderr = os.Stderr // The hosts inherit it.
 	ctx, cancel := context.WithCancel(cmd.Context())
 	defer cancel()
 	var (

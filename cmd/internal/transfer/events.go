@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"strings"
+	"sync"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
@@ -19,33 +20,58 @@ import (
 type Queue struct {
 	Events chan content.Event
 	Ended  chan struct{}
+
+	mu   sync.Mutex
+	late []content.Event // guarded by mu; the results that were reported after Ended
 }
 
 // NewQueue returns an empty queue. Close Ended when nothing receives from Events anymore.
 func NewQueue() *Queue {
-	return &Queue{make(chan content.Event, 64), make(chan struct{})}
+	return &Queue{Events: make(chan content.Event, 64), Ended: make(chan struct{})}
 }
 
 // Notify blocks until the event is queued or Ended is closed.
 func (t *Queue) Notify(ev content.Event) {
 	select {
-	case t.Events <- ev:
-	case <-t.Ended:
+	case <-t.Ended: // It has priority, which keeps the events in order.
+	default:
+		select {
+		case t.Events <- ev:
+			return
+		case <-t.Ended:
+		}
 	}
+	// A transfer that fails now was only interrupted by the shutdown.
+	if ev.Kind == content.Delivered || ev.Kind == content.Retracted {
+		t.mu.Lock()
+		defer t.mu.Unlock()
+		t.late = append(t.late, ev)
+	}
+}
+
+// rest returns the events that nobody has received. Call it once the Content is closed.
+func (t *Queue) rest() (events []content.Event) {
+	for range len(t.Events) {
+		events = append(events, <-t.Events)
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return append(events, t.late...)
 }
 
 // WithContent attaches a content.Content to node while work runs, and passes its events to work. It
 // discards the events of the node itself.
 func WithContent(ctx context.Context, node *zyre.Node, opt content.Options, work func(context.Context, *content.Content, <-chan content.Event) error) error {
-	return withContent(ctx, node, opt, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
+	return withContent(ctx, node, opt, NewQueue(), func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
 		defer lifecycle.DropEvents(node)()
 		return work(ctx, c, events)
 	})
 }
 
-// withContent is like WithContent, but leaves the events of the node to the caller.
-func withContent(ctx context.Context, node *zyre.Node, opt content.Options, work func(context.Context, *content.Content, <-chan content.Event) error) error {
-	t := NewQueue()
+// withContent is like WithContent, but uses t, and leaves the events of the node to the caller.
+func withContent(ctx context.Context, node *zyre.Node, opt content.Options, t *Queue,
+	work func(context.Context, *content.Content, <-chan content.Event) error,
+) error {
 	opt.Notify = t.Notify
 	hooks.Of(&opt).IsNotifySafe = true
 	c, err := content.Attach(node, opt)

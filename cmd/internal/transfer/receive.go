@@ -1,6 +1,7 @@
 package transfer
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // Receiver implements "zyre receive". Set the exported fields, and then call Run once.
@@ -29,6 +31,7 @@ type Receiver struct {
 
 	results  *rollout.Receiver // records the results for the open inbox
 	outcomes chan rollout.Outcome
+	senders  senders
 	seen     int // delivered files; with a Command, its completed runs
 	failures int // failed runs of the Command
 }
@@ -37,6 +40,12 @@ type Receiver struct {
 // replaced, it continues in a directory of the same name. With Count, it returns an error if the
 // Command has failed for a file. It consumes the events of the node.
 func (r *Receiver) Run(ctx context.Context, m *service.Mesh, opt content.Options, out *Printer) error {
+	if r.Embedded == nil {
+		defer lifecycle.DropEvents(m.Node())()
+	}
+	if r.Deadline.Limit > 0 {
+		defer m.Node().Observe(zyre.Observer{Event: r.senders.notePeer})()
+	}
 	err := r.receive(ctx, m, opt, out)
 	return errors.Join(err, r.failure())
 }
@@ -54,8 +63,7 @@ func (r *Receiver) receive(ctx context.Context, m *service.Mesh, opt content.Opt
 			return err != nil || !os.SameFile(opened, present)
 		})
 		err = r.receiveOnce(here, m, opt, out)
-		hasEnough := r.Count > 0 && r.seen >= r.Count
-		if !moved() || hasEnough {
+		if !moved() || r.hasEnough() {
 			return err
 		}
 		if opt.Logger != nil {
@@ -73,11 +81,8 @@ func (r *Receiver) receive(ctx context.Context, m *service.Mesh, opt content.Opt
 // receiveOnce opens the inbox, and receives files into it.
 func (r *Receiver) receiveOnce(ctx context.Context, m *service.Mesh, opt content.Options, out *Printer) error {
 	rollout.Prepare(&opt)
-	attach := WithContent
-	if r.Embedded != nil {
-		attach = withContent
-	}
-	return attach(ctx, m.Node(), opt, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
+	queue := NewQueue()
+	err := withContent(ctx, m.Node(), opt, queue, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
 		end, err := AcceptOffers(m, c)
 		if err != nil {
 			return err
@@ -85,14 +90,32 @@ func (r *Receiver) receiveOnce(ctx context.Context, m *service.Mesh, opt content
 		defer end()
 		return r.withResults(ctx, m, c, &opt, events, out)
 	})
+	// The publishers of these files were told that they have arrived.
+	for _, ev := range queue.rest() {
+		if ev.Kind != content.Progress && !r.hasEnough() {
+			ev.Reason = rollout.WithAdvice(ev.Reason)
+			err = cmp.Or(err, r.print(&ev, out))
+		}
+	}
+	return err
+}
+
+func (r *Receiver) hasEnough() bool { return r.Count > 0 && r.seen >= r.Count }
+
+// print counts and prints an event.
+func (r *Receiver) print(ev *content.Event, out *Printer) error {
+	if ev.Kind == content.Delivered && r.Command == nil {
+		r.seen++
+	}
+	return out.PrintEvent(ev)
 }
 
 // run prints the events until one of the limits is reached.
-func (r *Receiver) run(ctx context.Context, events <-chan content.Event, out *Printer) error {
+func (r *Receiver) run(ctx context.Context, node *zyre.Node, events <-chan content.Event, out *Printer) error {
 	limited, cancel := lifecycle.WithOptionalTimeout(ctx, r.Deadline.Remaining())
 	defer cancel()
 	unfinished := Unfinished{}
-	for r.Count == 0 || r.seen < r.Count {
+	for !r.hasEnough() {
 		select {
 		case o := <-r.outcomes:
 			if err := r.outcome(o, out); err != nil {
@@ -102,14 +125,14 @@ func (r *Receiver) run(ctx context.Context, events <-chan content.Event, out *Pr
 			ev.Reason = rollout.WithAdvice(ev.Reason)
 			r.results.Note(&ev)
 			unfinished.note(&ev)
+			if r.Deadline.Limit > 0 {
+				r.senders.noteFile(&ev)
+			}
 			r.Asker.hide()
-			if err := out.PrintEvent(&ev); err != nil {
+			if err := r.print(&ev, out); err != nil {
 				return err
 			}
 			r.Asker.show()
-			if ev.Kind == content.Delivered && r.Command == nil {
-				r.seen++
-			}
 		case <-limited.Done():
 			out.Clear()
 			if ctx.Err() != nil {
@@ -121,7 +144,7 @@ func (r *Receiver) run(ctx context.Context, events <-chan content.Event, out *Pr
 				unfinished.note(&ev)
 				_ = out.PrintEvent(&ev) // Flush reports the error.
 			}
-			return errors.Join(out.Flush(), unfinished.Err(), r.checkQueue())
+			return errors.Join(out.Flush(), cmp.Or(unfinished.Err(), r.senders.err(node.Peers())), r.checkQueue())
 		}
 	}
 	return nil

@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/service"
@@ -43,9 +44,13 @@ func (r *Receiver) withResults(ctx context.Context, m *service.Mesh, c *content.
 		return left != 0
 	})
 	if err == nil {
-		err = r.run(ctx, events, out)
+		err = r.run(ctx, m.Node(), events, out)
 	}
 	stop()
+	if r.Command == nil && errors.Is(err, lifecycle.ErrOutput) {
+		// The canceled context keeps Close from waiting for publishers, whose files could not be printed.
+		return errors.Join(err, results.Close(running))
+	}
 	if r.Command == nil {
 		return errors.Join(err, results.Close(context.Background()))
 	}

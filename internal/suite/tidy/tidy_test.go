@@ -31,6 +31,7 @@ func TestRepository(t *testing.T) {
 		find func(*Tree) []Finding
 	}{
 		{"words", Words}, {"names", Names}, {"leaks", Leaks}, {"home", Home}, {"links", Links}, {"reference", Reference}, {"style", Style},
+		{"streams", Streams},
 	} {
 		t.Run(rule.name, func(t *testing.T) {
 			t.Parallel()

@@ -7,6 +7,7 @@ import (
 	"net/netip"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/eventqueue"
@@ -43,6 +44,7 @@ type Node struct {
 	isLeaf      bool                  // Config.Leaf
 	isRelay     bool                  // the node forwards connections between its peers
 	limits      Limits                // Config.Limits, with defaults
+	expired     time.Duration         // Config.Expired, or its default
 	codec       zre.Limits            // the part of limits that the decoder enforces
 	transport   transport             // opens sockets
 	network     Network               // nil for the operating system
@@ -62,7 +64,7 @@ type Node struct {
 	// These synchronize themselves.
 	life     lifecycle
 	teardown teardown
-	tunnels  tunnel.Set // the relayed connections that end at this node
+	tunnels  tunnel.Set // the connections whose routes the node watches
 
 	beacon struct {
 		// sendMu is held while beacons are sent, so that they keep the order of

@@ -130,7 +130,7 @@ func (n *Node) dialOrCallBack(ctx context.Context, peer ID, route node.Route, gu
 	if err != nil {
 		return nil, err
 	}
-	return n.tunnels.Add(dialed, peer, ID{}), nil
+	return n.track(dialed, peer, ID{}), nil
 }
 
 // openRelayed returns a connection to the inbox of peer, which relay forwards.
@@ -144,7 +144,7 @@ func (n *Node) openRelayed(ctx context.Context, relay, peer ID) (net.Conn, error
 
 // asRelayed tracks a connection that relay forwards, and makes it appear to come from peer.
 func (n *Node) asRelayed(nc net.Conn, relay, peer ID) net.Conn {
-	return tunnel.Relayed(n.tunnels.Add(nc, relay, peer), relay, peer)
+	return tunnel.Relayed(n.track(nc, relay, peer), relay, peer)
 }
 
 // isRelayed reports whether nc comes from asRelayed.
@@ -161,6 +161,7 @@ func (n *Node) sendPreamble(ctx context.Context, nc net.Conn, peer ID, p preambl
 		nc.Close()
 		return ErrUnknownPeer
 	}
+	tunnel.SetKind(nc, p.Kind)
 	timeout := n.limits.Handshake
 	if p.Kind == preamble.Relay {
 		timeout *= relaySteps
@@ -183,32 +184,4 @@ func (n *Node) ownerOf(peer ID, addr netip.Addr) fairshare.Owner {
 		key = n.auth.guardOrNil().Key(peer)
 	}
 	return fairshare.OwnerOf(key, addr)
-}
-
-// abortMoved aborts the connections that were on the route that a peer's mailbox has left. Their
-// owners then reconnect on the new route, instead of waiting minutes for TCP to give up.
-func (n *Node) abortMoved(m *node.Move) {
-	from := m.From.Remote.Addr()
-	to := m.To.Remote.Addr()
-	changedRelay := m.From.Path == node.Relayed && m.To.Path == node.Relayed && m.From.Relay != m.To.Relay
-	n.tunnels.Abort(func(c tunnel.Ends) bool {
-		if c.Beyond == m.Peer && c.Neighbor == m.From.Relay {
-			return changedRelay
-		}
-		isUnidentifiedAtOldAddr := c.Neighbor.IsZero() && c.Remote == from
-		leadsToPeer := c.Neighbor == m.Peer || isUnidentifiedAtOldAddr
-		weMoved := m.From.Local != m.To.Local && c.Local == m.From.Local
-		peerMoved := from != to && c.Remote != to
-		isOnOldRoute := weMoved || peerMoved
-		return leadsToPeer && isOnOldRoute
-	})
-}
-
-// abortRelayed aborts the relayed connections that depend on a peer which has fallen silent, or is
-// no longer allowed. After other exits they may still carry last messages. The caller must hold mu.
-func (n *Node) abortRelayed(exit *Event) {
-	n.mu.paths.forwarded.peerExited(exit.Peer)
-	if exit.Reason == ReasonExpired || exit.Reason == ReasonRevoked {
-		n.tunnels.Abort(func(c tunnel.Ends) bool { return c.Neighbor == exit.Peer && !c.Beyond.IsZero() })
-	}
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/transport/preamble"
+	"github.com/zyremesh/go-zyre/internal/transport/tunnel"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
@@ -28,7 +29,7 @@ func (s *stubSocket) Close() error {
 	return nil
 }
 
-func TestOnlyConnectionsOnADeadPathAreAborted(t *testing.T) {
+func TestAMoveOrAnExitAffectsOnlyTheConnectionsOnItsPath(t *testing.T) {
 	const here, hereNew, annOld, annNew = "10.0.0.1", "10.1.0.1", "10.0.0.2", "10.1.0.2"
 	ann, bob, relay, secondRelay := ID{1}, ID{2}, ID{3}, ID{4}
 	sockets := []struct {
@@ -48,12 +49,9 @@ func TestOnlyConnectionsOnADeadPathAreAborted(t *testing.T) {
 	direct := func(local, remote string) node.Route {
 		return node.Route{Local: netip.MustParseAddr(local), Remote: netip.MustParseAddrPort(remote + ":5000")}
 	}
-	through := func(relay ID) node.Route {
-		remote := netip.AddrPortFrom(preamble.RelayedAddr(ann), 0)
-		return node.Route{Path: node.Relayed, Local: netip.MustParseAddr(here), Remote: remote, Relay: relay}
-	}
 	move := func(from, to node.Route) func(*Node) {
-		return func(n *Node) { n.abortMoved(&node.Move{Peer: ann, From: from, To: to}) }
+		m := &node.Move{Peer: ann, From: from, To: to}
+		return func(n *Node) { n.tunnels.Abort(func(c tunnel.Ends) bool { return isLeftBehind(m, c) }) }
 	}
 	relayExits := func(reason string) func(*Node) {
 		return func(n *Node) { n.abortRelayed(&Event{Kind: Exit, Peer: relay, Reason: reason}) }
@@ -66,7 +64,6 @@ func TestOnlyConnectionsOnADeadPathAreAborted(t *testing.T) {
 	}{
 		{"this node moves", move(before, direct(hereNew, annOld)), []string{"ann", "ann's own port", "ann's new address"}},
 		{"the peer moves", move(before, direct(here, annNew)), []string{"ann", "ann's own port", "our new address"}},
-		{"another relay takes over", move(through(relay), through(secondRelay)), []string{"ann relayed"}},
 		{"the relay expires", relayExits(ReasonExpired), []string{"ann relayed", "bob relayed"}},
 		{"the relay is revoked", relayExits(ReasonRevoked), []string{"ann relayed", "bob relayed"}},
 		{"the relay says goodbye", relayExits(ReasonGoodbye), nil},

@@ -67,7 +67,7 @@ func (n *Node) dialListener(ctx context.Context, peer ID, address string) (net.C
 	if err != nil {
 		return nil, err
 	}
-	return n.tunnels.Add(nc, ID{}, ID{}), nil
+	return n.track(nc, ID{}, ID{}), nil
 }
 
 // isInboxPort reports whether port is that of the endpoint of peer.
@@ -129,7 +129,7 @@ func (n *Node) listen(network, address string) (net.Listener, error) {
 		if followsInbox && !n.serves(netif.AddrPort(nc.LocalAddr()).Addr()) {
 			return nil
 		}
-		return n.tunnels.Add(nc, ID{}, ID{})
+		return n.track(nc, ID{}, ID{})
 	})
 	return l, nil
 }
@@ -171,7 +171,7 @@ func (n *Node) passToListener(nc net.Conn, port uint16, from ID) preamble.Status
 		return preamble.NoListener
 	}
 	if !isRelayed(nc) {
-		nc = n.tunnels.Add(nc, from, ID{}) // asRelayed already tracks relayed connections
+		nc = n.track(nc, from, ID{}) // asRelayed already tracks relayed connections
 	}
 	if n.answer(nc, preamble.OK) {
 		l.Deliver(nc, n.limits.Handshake)

@@ -61,7 +61,7 @@ func (n *Node) runForward(ctx context.Context, nc net.Conn, c *relayedConn) {
 		return
 	}
 	timeout := orphanSteps * n.limits.Handshake
-	origin := c.origin.side.Attach(n.tunnels.Add(nc, from, to), timeout)
-	target := c.target.side.Attach(n.tunnels.Add(onward, to, from), timeout)
+	origin := c.origin.side.Attach(n.track(nc, from, to), timeout)
+	target := c.target.side.Attach(n.track(onward, to, from), timeout)
 	tunnel.Forward(ctx, origin, target)
 }

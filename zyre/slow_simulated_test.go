@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/testing/long"
+	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -36,6 +37,14 @@ func addStation(lan *zyretest.LAN, name string, cfg zyre.Config) *station {
 	cfg.Name = name
 	cfg.Groups = []string{"G"}
 	s.host = lan.Host(name, func(ctx context.Context, _ string) error {
+		cfg := cfg
+		if wrap, ok := cfg.Network.(wrapNetwork); ok {
+			simulated, err := virtual.Choose(ctx, nil)
+			if err != nil {
+				return err
+			}
+			cfg.Network = wrap.apply(simulated)
+		}
 		node, err := zyre.Start(ctx, cfg)
 		if err != nil {
 			return err
@@ -206,4 +215,10 @@ func TestTrickledBytesDoNotKeepAPeerAlive(t *testing.T) {
 			t.Errorf("exits: %v", exits)
 		}
 	})
+}
+
+// wrapNetwork is a Config.Network that addStation replaces with a wrapper of the host's network.
+type wrapNetwork struct {
+	zyre.Network
+	apply func(simulated zyre.Network) zyre.Network
 }

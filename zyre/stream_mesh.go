@@ -42,7 +42,7 @@ func (n *Node) startStreams() streamHost {
 	}
 	cfg := stream.Config{
 		Mesh: streamMesh{n}, Self: stream.Peer{ID: n.id, Name: n.name}, Log: n.Logger(),
-		Timeout: n.limits.Handshake, PerPeer: n.limits.StreamsPerPeer, Inbound: n.limits.Conns,
+		Timeout: n.limits.Handshake, Expired: n.expired, PerPeer: n.limits.StreamsPerPeer, Inbound: n.limits.Conns,
 		Unfinished: (*budget.Pool)(n.unfinished), ErrAmbiguous: ErrAmbiguousName, ErrUnconfirmed: ErrUnconfirmed,
 		CheckAlive: n.checkAlive, NotFoundHint: leaves.Hint(n.isLeaf),
 	}
@@ -80,8 +80,9 @@ func (n *Node) acceptStream(nc net.Conn, from ID) preamble.Status {
 	}
 	tunnel.Release(nc) // streams have limits of their own, so that they cannot crowd out sessions
 	if !isRelayed(nc) {
-		nc = n.tunnels.Add(nc, from, ID{}) // asRelayed already tracks relayed connections
+		nc = n.track(nc, from, ID{}) // asRelayed already tracks relayed connections
 	}
+	tunnel.SetKind(nc, preamble.Stream)
 	n.answer(nc, preamble.OK) // if that fails, so does the handshake
 	serve(nc)
 	return preamble.OK

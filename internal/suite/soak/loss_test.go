@@ -30,8 +30,6 @@ type lossyScenario struct {
 	mayFail bool
 	// isDirect means that the layer needs direct connections. Otherwise the seed may add a firewall or a relay.
 	isDirect bool
-	// needsOneAddress rules out IPv6. A stream is reset when its session moves to the other address of a host.
-	needsOneAddress bool
 }
 
 // TestPacketLoss runs each layer on the network of internal/suite/lossy. No node may report an EXIT, and the
@@ -43,7 +41,7 @@ func TestPacketLoss(t *testing.T) {
 	}{
 		{"groups", lossyScenario{layer: func(*world) layer { return new(talk) }}.play},
 		{"topics", lossyScenario{layer: func(*world) layer { return newTopics() }}.play},
-		{"streams", lossyScenario{layer: func(*world) layer { return &streams{dialsMayFail: true} }, needsOneAddress: true}.play},
+		{"streams", lossyScenario{layer: func(*world) layer { return new(streams) }}.play},
 		{"calls", lossyScenario{layer: func(*world) layer { return newCalls() }}.play},
 		{"maps", lossyScenario{layer: func(*world) layer { return newSharedMap() }}.play},
 		{"letters", lossyScenario{layer: func(*world) layer { return newMail() }}.play},
@@ -108,7 +106,7 @@ func (s lossyScenario) play(t *testing.T, lan *zyretest.LAN, seed uint64, rng *r
 	w := &world{t: t, lan: lan, seed: seed, began: time.Now(), pace: time.Second}
 	loss := someLoss(rng)
 	isSecure := rng.IntN(2) == 0
-	hasIPv6 := rng.IntN(2) == 0 && !s.needsOneAddress
+	hasIPv6 := rng.IntN(2) == 0
 	if !s.isDirect {
 		w.topology = pick(rng, topology{}, topology{firewalled: []int{1}}, topology{isolated: []int{0, 1}, relays: []int{2}})
 	}

@@ -14,13 +14,10 @@ import (
 // streams checks that, while the world is calm, every stream between two members echoes its data, and
 // that WhoIs names a member for each stream that a listener accepts.
 type streams struct {
-	dialsMayFail bool // packets may be later than Limits.Handshake allows
-	echoed       int
+	echoed int
 }
 
 const echoPort = ":7"
-
-var errDial = errors.New("no stream")
 
 func (l *streams) start(m *member) error {
 	listener, err := m.node.Listen("tcp", echoPort)
@@ -43,10 +40,9 @@ func (l *streams) start(m *member) error {
 		data := bytes.Repeat(fmt.Appendln(nil, m.run, n), 1+rng.IntN(2000))
 		err := callEcho(m, rng.IntN(len(m.members)), data)
 		m.note(func() {
-			isExcused := l.dialsMayFail && errors.Is(err, errDial)
 			if err == nil {
 				l.echoed++
-			} else if wasCalm && !isExcused {
+			} else if wasCalm {
 				m.broken("%s: %v", m.run, err)
 			}
 		})
@@ -67,7 +63,7 @@ func serveEcho(m *member, conn net.Conn) {
 func callEcho(m *member, host int, data []byte) error {
 	conn, err := m.node.Dial(m.ctx, "tcp", hostID(host).String()+echoPort)
 	if err != nil {
-		return fmt.Errorf("%w: %w", errDial, err)
+		return err
 	}
 	defer conn.Close()
 	conn.SetDeadline(time.Now().Add(time.Minute))

@@ -91,11 +91,38 @@ func (h *Host) connect(s *slot) (*Conn, error) {
 	if err := h.checkRules(s); err != nil {
 		return nil, err
 	}
+	giveUp := time.Now().Add(h.cfg.Expired)
+	for {
+		began := time.Now()
+		c, err := h.tryConnect(s)
+		// Each step has a short timeout at both ends, which a few retransmissions can exceed. The peer
+		// then closes the connection, as it does at a limit, so only the duration shows the cause.
+		wasDelayed := time.Since(began) >= h.cfg.Timeout
+		if err == nil || !wasDelayed || isRefusal(err) || hasPassed(giveUp) || s.ctx.Err() != nil {
+			return c, err
+		}
+		if _, isHere := h.peer(s.peer.ID); !isHere {
+			return nil, err
+		}
+	}
+}
+
+func (h *Host) tryConnect(s *slot) (*Conn, error) {
 	nc, err := h.open(s.ctx, s.peer.ID)
 	if err != nil {
 		return nil, err
 	}
 	return h.runHandshake(s, nc, h.call)
+}
+
+// isRefusal reports whether err is a decision of either node, which another attempt would not change.
+func isRefusal(err error) bool {
+	_, isDenied := errors.AsType[*access.Refusal](err)
+	status, isAnswer := errors.AsType[preamble.Status](err)
+	if isDenied || isAnswer && status != preamble.Unreachable {
+		return true
+	}
+	return errors.Is(err, errNoListener) || errors.Is(err, errUnsupported) || errors.Is(err, errUnauthorized) || errors.Is(err, errNoSession)
 }
 
 // open returns a connection on which the peer expects a handshake.
@@ -202,7 +229,7 @@ func (h *Host) refusal(s *slot, why status) error {
 	case statusUnauthorized:
 		return errUnauthorized
 	case statusUnknownPeer:
-		return errors.New("the peer has no session with this node")
+		return errNoSession
 	}
 	return fmt.Errorf("the peer refused the stream with status %d", why)
 }

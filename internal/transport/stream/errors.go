@@ -24,6 +24,7 @@ var (
 
 	errTooMany      = errors.New("too many streams")
 	errUnauthorized = errors.New("the peer refused this node: not authorized")
+	errNoSession    = errors.New("the peer has no session with this node")
 	errMalformed    = errors.New("malformed stream handshake")
 )
 

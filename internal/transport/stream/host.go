@@ -67,6 +67,8 @@ type Config struct {
 	// Timeout limits each step of a handshake, the wait for a peer to enter, and the wait for
 	// more data from a peer that has exited.
 	Timeout time.Duration
+	// Expired is how long Dial repeats a handshake that the network delays or breaks.
+	Expired time.Duration
 	// PerPeer limits the streams to one peer, and separately the streams from it.
 	PerPeer int
 	// Inbound limits the streams from all peers together. At most maxInbound applies. The nodes of

@@ -25,6 +25,7 @@ type Conn struct {
 	onClose func()     // may be nil
 	once    sync.Once
 	onAbort atomic.Pointer[func()]
+	kind    atomic.Uint32 // see SetKind
 }
 
 // OnClose returns a connection that calls f once, when it is closed or released.
@@ -131,6 +132,13 @@ func closeWrite(nc net.Conn) error {
 func OnAbort(nc net.Conn, f func()) {
 	for c, ok := nc.(*Conn); ok; c, ok = c.Conn.(*Conn) {
 		c.onAbort.Store(&f)
+	}
+}
+
+// SetKind records the kind of the last preamble on nc, which shows what it carries.
+func SetKind(nc net.Conn, kind preamble.Kind) {
+	for c, ok := nc.(*Conn); ok; c, ok = c.Conn.(*Conn) {
+		c.kind.Store(uint32(kind))
 	}
 }
 

@@ -9,6 +9,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/transport/preamble"
 )
 
 // A relay reads an idle connection into a small buffer, and borrows a large one only while reads
@@ -115,8 +117,12 @@ func Forward(ctx context.Context, a, b *Side) {
 // copyBytes copies until a read or write fails, and returns that error.
 func copyBytes(dst, src *Side) error {
 	idle := make([]byte, idleBuffer)
-	for {
+	for isFirst := true; ; isFirst = false {
 		n, err := copyOnce(dst, src, idle)
+		if isFirst && opensStream(idle[:n]) {
+			SetKind(src.conn, preamble.Stream)
+			SetKind(dst.conn, preamble.Stream)
+		}
 		if err == nil && n == idleBuffer {
 			err = copyBurst(dst, src)
 		}
@@ -124,6 +130,11 @@ func copyBytes(dst, src *Side) error {
 			return err
 		}
 	}
+}
+
+// opensStream reports whether the first bytes of a relayed connection are the preamble of a stream.
+func opensStream(first []byte) bool {
+	return len(first) >= 2 && first[0] == preamble.Mark && preamble.Kind(first[1]) == preamble.Stream
 }
 
 // copyBurst copies with a large buffer until a read would have fitted into the small one.

@@ -7,6 +7,7 @@ import (
 	"net/netip"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/transport/netif"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 )
 
@@ -61,6 +62,36 @@ func DialTCP(ctx context.Context, base virtual.Network, address string, timeout 
 		return base.Dial(ctx, "tcp", address)
 	}
 	return (&net.Dialer{KeepAliveConfig: keepAlive}).DialContext(ctx, "tcp", address)
+}
+
+// DialFrom is like DialTCP, but fails unless the connection has the local address from.
+func DialFrom(ctx context.Context, base virtual.Network, from netip.Addr, to netip.AddrPort, timeout time.Duration) (net.Conn, error) {
+	if base == nil {
+		dialer := net.Dialer{Timeout: timeout, LocalAddr: net.TCPAddrFromAddrPort(netip.AddrPortFrom(from, 0))}
+		return dialer.DialContext(ctx, "tcp", to.String())
+	}
+	nc, err := DialTCP(ctx, base, to.String(), timeout)
+	if err == nil && netif.AddrPort(nc.LocalAddr()).Addr() != from {
+		nc.Close()
+		return nil, errors.New("the network uses another local address")
+	}
+	return nc, err
+}
+
+// SurviveOutages changes the keep-alives of nc, so that an outage of that length does not end it.
+// The default ones give up after 10 s if the outage begins just before the first of them.
+func SurviveOutages(nc net.Conn, outage time.Duration) {
+	const intervalsPerOutage = 6
+	config := keepAlive
+	config.Interval = max(config.Interval, outage/intervalsPerOutage)
+	config.Count = intervalsPerOutage + 2 // one at the start of the outage, and one after its end
+	if socket, ok := Socket(nc).(keepAliveSetter); ok {
+		_ = socket.SetKeepAliveConfig(config) // the connection works without it
+	}
+}
+
+type keepAliveSetter interface {
+	SetKeepAliveConfig(net.KeepAliveConfig) error
 }
 
 // ListenTCP listens at address, on base or, if that is nil, the operating system.

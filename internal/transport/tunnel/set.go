@@ -5,28 +5,39 @@ import (
 	"net/netip"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/zyremesh/go-zyre/internal/transport/netif"
+	"github.com/zyremesh/go-zyre/internal/transport/preamble"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
 // Ends identifies the nodes at the far side of a connection.
 type Ends struct {
-	Local, Remote netip.Addr // the socket's addresses
-	Neighbor      zre.ID     // the node at the other end of the socket; zero if it is not known
-	Beyond        zre.ID     // if the connection is relayed, the node on the relay's other side
+	Local, Remote netip.Addr    // the socket's addresses
+	Neighbor      zre.ID        // the node at the other end of the socket; zero if it is not known
+	Beyond        zre.ID        // if the connection is relayed, the node on the relay's other side
+	Kind          preamble.Kind // zero unless SetKind was called
 }
 
 // Set tracks open connections, so that they can be aborted when their path is known to be dead.
 // TCP would take minutes to notice. The zero value is ready, and safe for concurrent use.
 type Set struct {
-	mu    sync.Mutex
-	conns []*tracked // in the order in which they were added, which keeps simulations repeatable
+	mu      sync.Mutex
+	conns   []*tracked // in the order in which they were added, which keeps simulations repeatable
+	watched []Hop
 }
 
 type tracked struct {
-	conn *Conn
-	ends Ends
+	conn    *Conn
+	ends    Ends // without Kind
+	heardAt time.Time
+}
+
+func (t *tracked) currentEnds() Ends {
+	ends := t.ends
+	ends.Kind = preamble.Kind(t.conn.kind.Load())
+	return ends
 }
 
 // Add tracks nc until the returned connection is closed. neighbor and beyond are as in Ends.
@@ -58,7 +69,7 @@ func (s *Set) Abort(isDead func(Ends) bool) {
 	var dead []*Conn
 	s.mu.Lock()
 	for _, t := range s.conns {
-		if isDead(t.ends) {
+		if isDead(t.currentEnds()) {
 			dead = append(dead, t.conn)
 		}
 	}

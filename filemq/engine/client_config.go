@@ -9,7 +9,8 @@ import (
 // ClientConfig configures a Client. It is read only once, by [NewClient].
 type ClientConfig struct {
 	// Interval is how long the client stays idle before it sends a heartbeat. If the server is
-	// silent for four intervals, the client reconnects. The default is DefaultInterval.
+	// silent for four intervals, the client reconnects. It waits up to a minute longer for the answer
+	// to a large subscription. The default is DefaultInterval.
 	Interval time.Duration
 	// Links accepts files whose names end in ".ln". A C server that publishes the inbox would
 	// follow such files as links.

@@ -32,6 +32,7 @@ type server struct {
 	unanswered int // HUGZ without an answer on this connection
 	flow       flowControl
 	pendingSub *subscription // the subscription whose ICANHAZ has not been answered
+	pendingKiB int           // the size of that ICANHAZ
 
 	// These outlast a connection.
 	lostSubscription bool // a connection has ended after a subscription
@@ -55,7 +56,7 @@ func (c *Client) tickServer(now mono.Time, busy bool, fx *Effects) {
 		if busy {
 			s.lastHeard = now
 		}
-		if now >= s.lastHeard.Add(silentIntervals*c.cfg.Interval) {
+		if now >= c.silentAt() {
 			c.disconnect(now, "silent", fx)
 			return
 		}
@@ -63,11 +64,22 @@ func (c *Client) tickServer(now mono.Time, busy bool, fx *Effects) {
 			c.sendHeartbeat(now, fx)
 			c.grant(now, fx)
 		}
-		c.wake(s.lastHeard.Add(silentIntervals * c.cfg.Interval))
+		c.wake(c.silentAt())
 		if s.state == open {
 			c.wake(s.sent.Add(c.cfg.Interval))
 		}
 	}
+}
+
+// silentAt returns when a server that sends nothing counts as gone. A long ICANHAZ may still be in the
+// socket's buffer, whose progress not every system reports, so it gets a second for each KiB.
+func (c *Client) silentAt() mono.Time {
+	s := &c.server
+	timeout := silentIntervals * c.cfg.Interval
+	if s.pendingSub != nil {
+		timeout += min(time.Duration(s.pendingKiB)*time.Second, DefaultTimeout)
+	}
+	return s.lastHeard.Add(timeout)
 }
 
 func (c *Client) send(now mono.Time, m wire.Msg, fx *Effects) {

@@ -145,6 +145,7 @@ func (c *Client) sendSubscribe(now mono.Time, fx *Effects) {
 		if w.state == ready {
 			w.state = asked
 			c.server.pendingSub = w
+			c.server.pendingKiB = w.message.Size() >> 10
 			c.server.flow.askedAt = now
 			c.send(now, w.message, fx)
 			w.message = wire.Msg{}

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/transport/tunnel"
 )
 
 // Under the race detector, pools drop objects at random, so these tests run without it.
@@ -38,6 +39,9 @@ func (a arrivals) Receive(*Conn, *Batch) { a.arrived <- struct{}{} }
 
 // TestIdleConnectionHoldsNoRecordBuffers measures connections that have used the largest records.
 func TestIdleConnectionHoldsNoRecordBuffers(t *testing.T) {
+	if tunnel.IsPortable || runtime.GOOS == "windows" {
+		t.Skip("a connection without a descriptor keeps its read buffer")
+	}
 	const conns = 100
 	dialled, accepted := curveConfigs(t)
 	content := [][]byte{make([]byte, 100_000)}

@@ -152,8 +152,9 @@ func (c *Conn) writeRecords(timeout time.Duration) (total int64, err error) {
 // awaitWrite is writeBlocking for one buffer.
 func (c *Conn) awaitWrite(b []byte, timeout time.Duration) (int, error) {
 	c.writer.vector = append(c.writer.vector[:0], b)
-	v := c.writer.vector
-	n, err := c.writeBlocking(&v, timeout)
+	c.writer.pending = c.writer.vector
+	n, err := c.writeBlocking(&c.writer.pending, timeout)
+	c.writer.pending = nil
 	clear(c.writer.vector)
 	return int(n), err
 }

@@ -3,12 +3,14 @@ package zyre
 import (
 	"bytes"
 	"crypto/rand"
+	"errors"
 	"io"
 	"net"
 	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"testing"
 	"time"
 
@@ -49,6 +51,9 @@ func TestHalfOpenHandshakesDoNotAffectPeers(t *testing.T) {
 		attackers.Go(func() {
 			for left.Add(-1) >= 0 {
 				c, err := net.Dial("tcp", target)
+				if errors.Is(err, syscall.ECONNRESET) {
+					continue // the node has pushed it out before this goroutine ran again
+				}
 				if err != nil {
 					t.Error(err)
 					return

@@ -3,6 +3,8 @@
 
 targets=(windows/amd64 darwin/arm64 linux/arm)
 library_targets=(linux/riscv64 freebsd/amd64 android/arm64) # without the programs and databases
+packages_portable=(./link ./internal/transport/{stream,tunnel} ./zyre ./zrelog ./zrelog/collector ./filemq)
+packages_slow_links=(./zyre ./zrelog/collector ./content ./internal/suite/soak)
 packages_32bit=(./zre ./node ./link ./curve ./beacon ./gossip ./filemq ./filemq/engine ./content/pieces)
 packages_big_endian=(./zre ./link ./curve ./internal/transport/record ./filemq/wire)
 engines_big_endian=(./{filemq,service,shared,letters,lease}/engine)
@@ -33,6 +35,19 @@ cross_go() {
 		flags=(-gcflags="all=-N -l" -overlay "$scratch/overlay.json") # as in step windows, to share its cache
 	fi
 	GOARM=6 GOOS=${1%/*} GOARCH=${1#*/} go "$2" -ldflags=-w "${flags[@]}" "${@:3}"
+}
+
+# portable: sessions, streams and slow links work without anything that only Linux has. The build tag selects
+# the code that Windows runs, and hides the same information on simulated networks.
+step_portable() {
+	local -x GOFLAGS="$GOFLAGS -tags=portable"
+	run_tests "${packages_portable[@]}"
+	local -x ZYRE_TEST_LONG=1
+	if takes_shortcuts; then
+		run_tests -run 'SlowLink|TimeOut' "${packages_slow_links[@]}"
+	else
+		run_tests -timeout 30m ./zyre ./internal/suite/lossy "${packages_slow_links[@]}"
+	fi
 }
 
 # narrow: tests with a 32-bit int, for packages that start no processes, and in big-endian byte order, for

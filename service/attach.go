@@ -93,19 +93,21 @@ func (m *Mesh) release(ctx context.Context) error {
 
 // attach connects the Mesh to its node.
 func (m *Mesh) attach() (*Mesh, error) {
+	endStandIn(m.node)
 	stop, err := hooks.Of(m.node).HandleAll(engine.Magic+" ", m.receive)
 	if err == nil {
+		m.stopReceiving = stop
 		m.stop = append(m.stop, stop)
 		stop, err = m.node.Handle(mapMagic+" ", m.receiveMap)
 	}
 	if err != nil {
 		m.detach()
-		return nil, cmp.Or(m.checkNode(), err) // The Mesh of a closed node keeps its prefixes.
+		return nil, cmp.Or(checkNode(m.node), err) // The Mesh of a closed node keeps its prefixes.
 	}
 	m.stop = append(m.stop, stop)
 	m.stop = append(m.stop, m.node.Observe(zyre.Observer{Event: m.event, Present: true}), m.guard.OnChange(m.rulesChanged))
 	// A node that is already closed sends no Stop to the observer.
-	if err := m.checkNode(); err != nil {
+	if err := checkNode(m.node); err != nil {
 		m.detach()
 		return nil, err
 	}
@@ -114,8 +116,8 @@ func (m *Mesh) attach() (*Mesh, error) {
 }
 
 // checkNode returns zyre.ErrClosed if the node is closed.
-func (m *Mesh) checkNode() error {
-	return m.node.WaitFor(context.Background(), func() bool { return true })
+func checkNode(node *zyre.Node) error {
+	return node.WaitFor(context.Background(), func() bool { return true })
 }
 
 // detach disconnects the Mesh from its node.

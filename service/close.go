@@ -191,9 +191,21 @@ func (m *Mesh) shutDown() {
 		m.aborted = true
 		m.mu.Unlock()
 	}
+	m.leaveStandIn()
 	m.flushed(m.sending, func(*outbox) bool { return true })
 	m.detach()
 	close(m.done)
+}
+
+// leaveStandIn stops receiving, and starts a standIn if a peer may still probe this node.
+func (m *Mesh) leaveStandIn() {
+	m.mu.Lock()
+	mayBeProbed := m.pacer.MayBeProbed()
+	m.mu.Unlock()
+	m.stopReceiving()
+	if mayBeProbed {
+		startStandIn(m.node)
+	}
 }
 
 // linger waits for calls that were sent before their callers learned that the service had closed.

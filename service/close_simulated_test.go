@@ -233,3 +233,27 @@ func TestShutdownDrainsAServiceBeforeOlderLayers(t *testing.T) {
 		}
 	})
 }
+
+func TestCloseDoesNotWaitForACallerWhoseMeshIsClosed(t *testing.T) {
+	for name, gap := range map[string]time.Duration{"earlier": time.Second, "at the same time": 0} {
+		t.Run(name, func(t *testing.T) {
+			simulate(t, zyretest.Link{Delay: ms}, func(t *testing.T, ann, bob, _ *meshtest.Host) {
+				serve(t, bob.Mesh, "job", reverse)
+				meshtest.Must(ann.Mesh.Call(t.Context(), "job", nil))
+				time.Sleep(time.Second)
+				go ann.Mesh.Close(t.Context())
+				time.Sleep(gap)
+				began := time.Now()
+				if err := bob.Mesh.Close(t.Context()); err != nil {
+					t.Error(err)
+				}
+				if took := time.Since(began); took > 100*ms {
+					t.Errorf("Close took %v", took)
+				}
+				if _, err := service.Attach(ann.Mesh.Node(), service.Options{}); err != nil {
+					t.Errorf("the caller's node cannot get a new Mesh: %v", err)
+				}
+			})
+		})
+	}
+}

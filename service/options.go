@@ -60,7 +60,7 @@ func ToKey(key curve.Key) CallOption { return func(o *callOptions) { o.req.ToKey
 func AnsweredBy(id *zyre.ID) CallOption { return func(o *callOptions) { o.by = id } }
 
 // NoWait makes the call fail immediately if there is no instance, or if all are busy or lack the
-// endpoint. By default, the call waits for an instance.
+// endpoint. By default, the call waits for an instance. With NoWait, it can overtake those that wait.
 func NoWait() CallOption { return func(o *callOptions) { o.req.NoWait = true } }
 
 // Key sets an idempotency key: a unique string of 16 to 128 bytes, without spaces or control

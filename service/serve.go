@@ -28,14 +28,19 @@ import (
 // a Failure with code 500. The caller also receives code 500 if the handler panics, calls
 // runtime.Goexit, or returns a typed nil pointer as its error. An error returned after the deadline
 // gets code 408.
+//
+// The response is copied after the handler has returned, and before another call gets its slot. A handler
+// with [Parallel](1) can therefore build every response in the same buffer. Nothing else may change the
+// response in between: do not return a buffer that a deferred call puts back into a pool, or one that is
+// guarded by a lock that the handler releases. Pass such a buffer to [Request.Send] instead, or return a copy.
 type Handler = func(ctx context.Context, r *Request) ([]byte, error)
 
-// Request is an incoming call.
+// Request is an incoming call. Its Body can share a buffer with other messages, so copy it to keep it for long.
 type Request struct {
 	Name   string // the name that was called: service, or service.endpoint
 	Key    string // the idempotency key that the caller set with [Key], or ""
 	Caller zyre.ID
-	Body   []byte // must not be modified
+	Body   []byte // may be kept and returned, but must not be modified
 
 	// CallerKey is the authenticated key of Caller when the call arrived. It is zero in an unencrypted
 	// mesh. Node.Identity returns the caller's name and roles.
@@ -50,8 +55,8 @@ func (r *Request) Line(name string) string { return r.exec.line(name) }
 // Send streams chunks of the response before the handler returns, and blocks until the caller has
 // room for them. The handler's return value is sent as the final chunk. A caller that does not use
 // [Mesh.Stream] receives all chunks concatenated. A chunk is limited to 2 MiB, and its buffer may
-// be reused after Send returns. Passing many small chunks to one Send is more efficient than
-// sending each separately.
+// be reused after Send returns, even with an error. Passing many small chunks to one Send is more
+// efficient than sending each separately.
 //
 // If the call has a [Key], the chunks are buffered until the handler returns, and the whole response
 // is limited to Limits.Message.

@@ -8,7 +8,8 @@ import (
 
 // Func returns a Handler that decodes the request from JSON, calls f, and encodes its result as JSON.
 // A request that cannot be decoded into In fails with code 400. f can get the [Request] from
-// [RequestOf].
+// [RequestOf]. f owns its input. Its result is encoded after f has returned, and must not change before
+// that: see [Handler].
 func Func[In, Out any](f func(context.Context, In) (Out, error)) Handler {
 	if f == nil {
 		return nil // Serve reports it.

@@ -21,12 +21,13 @@ type Answer struct {
 	number uint64
 	index  int // its place in Offer.answers
 
-	streams    bool  // the caller uses flow control
-	credit     int64 // bytes of PARTs that the caller still accepts
-	part       []byte
-	hasPart    bool // part is to be sent
-	blocked    bool // it was waiting for credit at the last check for stuck calls, and has received none since
-	rest       []byte
+	streams    bool      // the caller uses flow control
+	credit     int64     // bytes of PARTs that the caller still accepts
+	part       []byte    // a PART of the running handler that is still to be sent
+	blocked    bool      // it was waiting for credit at the last check for stuck calls, and has received none since
+	rest       []byte    // the part of the result that is neither sent nor in parts
+	parts      [][]byte  // PARTs of the result that were encoded in advance
+	last       []byte    // the DONE, once it is encoded
 	done       bool      // rest or failure holds the final message
 	closed     bool      // nothing more may be sent
 	callerGone bool      // the caller has exited; the run continues for its key
@@ -65,6 +66,29 @@ func (a *Answer) finish(r *Run) {
 	a.done = true
 }
 
+// encodeAll encodes the rest of the result now, after which the answer does not refer to the memory of it.
+// Each message would need that copy anyway.
+func (a *Answer) encodeAll() {
+	for a.restNeedsPart() {
+		a.parts = append(a.parts, a.encodePart())
+	}
+	a.encodeLast()
+}
+
+func (a *Answer) restNeedsPart() bool { return a.streams && len(a.rest) > partSize }
+
+func (a *Answer) encodePart() []byte {
+	msg := encode("PART", a.rest[:partSize], a.id)
+	a.rest = a.rest[partSize:]
+	return msg
+}
+
+func (a *Answer) encodeLast() {
+	b := a.spare.buffer(len(Magic+" DONE \n\n") + len(a.id) + len(a.rest))
+	a.last = wire.AppendBody(wire.AppendFirst(b, Magic, "DONE", a.id), a.rest)
+	a.rest = a.last[len(a.last)-len(a.rest):]
+}
+
 // Next returns the next message to send to Peer. If there is none, over reports whether the answer
 // is complete; otherwise the driver calls Next again when Effects.Wake contains the answer. After
 // the last message, the driver calls Sent.
@@ -72,11 +96,10 @@ func (a *Answer) Next() (msg []byte, last, over bool) {
 	switch {
 	case a.closed:
 		return nil, true, true
-	case a.hasPart && a.credit > 0:
-		msg = encode("PART", a.part, a.id)
+	case a.part != nil && a.credit > 0:
+		msg = a.part
 		a.part = nil
-		a.hasPart = false
-	case a.hasPart || !a.done:
+	case a.part != nil || !a.done:
 		return nil, false, false
 	case a.run.failure == Busy:
 		a.outcome = ErrBusy
@@ -86,15 +109,20 @@ func (a *Answer) Next() (msg []byte, last, over bool) {
 		a.outcome = f
 		text := f.Text[:min(len(f.Text), maxText)]
 		return encode("FAIL", []byte(text), a.id, strconv.Itoa(f.Code)), true, false
-	case !a.streams || len(a.rest) <= partSize:
+	case len(a.parts) == 0 && !a.restNeedsPart():
 		a.outcome = nil
-		b := a.spare.buffer(len(Magic+" DONE \n\n") + len(a.id) + len(a.rest))
-		return wire.AppendBody(wire.AppendFirst(b, Magic, "DONE", a.id), a.rest), true, false
-	case a.credit > 0:
-		msg = encode("PART", a.rest[:partSize], a.id)
-		a.rest = a.rest[partSize:]
-	default:
+		if a.last == nil {
+			a.encodeLast()
+		}
+		return a.last, true, false
+	case a.credit <= 0:
 		return nil, false, false
+	case len(a.parts) > 0:
+		msg = a.parts[0]
+		a.parts[0] = nil
+		a.parts = a.parts[1:]
+	default:
+		msg = a.encodePart()
 	}
 	a.credit -= int64(len(msg))
 	return msg, false, false
@@ -102,13 +130,13 @@ func (a *Answer) Next() (msg []byte, last, over bool) {
 
 // Short reports whether Next returns the last message now, with a body of at most n bytes.
 func (a *Answer) Short(n int) bool {
-	isLastNext := a.done && !a.closed && !a.hasPart
+	isLastNext := a.done && !a.closed && a.part == nil && len(a.parts) == 0
 	isFailureShort := a.run.failure == nil || len(a.run.failure.Text) <= n
 	return isLastNext && len(a.rest) <= n && isFailureShort
 }
 
 // Pending reports whether a piece from Part is still to be sent.
-func (a *Answer) Pending() bool { return a.hasPart && !a.closed }
+func (a *Answer) Pending() bool { return a.part != nil && !a.closed }
 
 // Peer returns the caller.
 func (a *Answer) Peer() zre.ID { return a.peer.id }
@@ -192,7 +220,7 @@ func (e *Engine) drop(a *Answer) {
 	case r.phase != finished:
 		e.cancel(r)
 	case !a.callerGone:
-		e.unsentBytes -= int64(len(r.result))
+		e.unsentBytes -= r.resultSize
 		if r.holdsSlot {
 			e.releaseSlot(r)
 		}

@@ -39,6 +39,7 @@ type Call struct {
 
 	attempt // the current or last one
 	hedging
+	queuing
 
 	busy           []zre.ID // instances that refused it since the last pause
 	tooSmall       []zre.ID // instances whose message size limit the request exceeds
@@ -137,6 +138,7 @@ func (e *Engine) wait(c *Call) {
 
 // Pull returns the next message of a call, if there is one to be sent now.
 func (e *Engine) Pull(now mono.Time, c *Call) (m Message, ok bool) {
+	e.now = now
 	if c.deadline == 0 {
 		c.deadline = now.Add(c.req.Timeout)
 	}
@@ -145,6 +147,7 @@ func (e *Engine) Pull(now mono.Time, c *Call) (m Message, ok bool) {
 	}
 	switch {
 	case c.phase == callWaiting && c.isHedged() && !e.settleHedge(c):
+		e.leaveLines(c, nil)
 	case c.phase == callWaiting:
 		return e.choose(now, c)
 	case c.stop:
@@ -202,6 +205,9 @@ func (e *Engine) Unsent(m Message) {
 func (e *Engine) refused(c *Call) {
 	c.busy = append(c.busy, c.peer.id)
 	c.searchDeadline = 0 // A busy instance may have the endpoint.
+	if c.parent == nil {
+		e.queueRefused(c.instance, c)
+	}
 	e.retry(c)
 }
 
@@ -246,17 +252,17 @@ func (c *Call) Waits() error {
 		return nil
 	case c.denial != nil:
 		return c.denial
-	case len(c.busy) == 0 && len(c.lacking) > 0:
+	case !c.waitsForSlot() && len(c.lacking) > 0:
 		return noEndpoint()
-	case len(c.busy) > 0 || c.backoff > firstBackoff:
+	case c.waitsForSlot() || c.backoff > firstBackoff:
 		return ErrBusy
 	}
 	return ErrNoInstance
 }
 
 // GiveUp cancels a call whose caller has stopped waiting, and reports what is known about its
-// outcome. If late is set, the call timed out, and other instances are preferred until this one
-// answers.
+// outcome. If late is set, the call timed out, and its instance gets only occasional calls until it answers
+// one. Call Tick first, because that penalty starts at the latest time that the engine knows.
 func (e *Engine) GiveUp(c *Call, late bool) (stop Message, send bool, why error) {
 	why = c.Waits()
 	switch {
@@ -268,7 +274,10 @@ func (e *Engine) GiveUp(c *Call, late bool) (stop Message, send bool, why error)
 	if c.phase == callSent {
 		send = !c.lost
 		stop = Message{Peer: c.peer.id, Data: encode("STOP", nil, c.id)}
-		c.instance.late = c.instance.late || late
+		if late {
+			c.instance.penalty.timedOut(e.now)
+		}
+		e.passSlot(c)
 	}
 	e.end(c, why)
 	return stop, send, c.err
@@ -278,10 +287,12 @@ func (e *Engine) GiveUp(c *Call, late bool) (stop Message, send bool, why error)
 func (c *Call) expired(e *Engine, _ mono.Time) {
 	c.busy = c.busy[:0]
 	c.lacking = c.lacking[:0]
+	e.retryLines(c)
 	e.fx.Wake = append(e.fx.Wake, c)
 }
 
 func (e *Engine) leaveWaiting(c *Call) {
+	e.leaveLines(c, nil)
 	if c.element != nil {
 		c.service.waiting.Remove(c.element)
 		c.element = nil

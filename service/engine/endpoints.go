@@ -95,11 +95,11 @@ func (e *Engine) awaitEndpoint(now mono.Time, c *Call) {
 
 // hasTried reports whether an instance has rejected the call since its last pause, or cannot
 // receive it at all.
-func (c *Call) hasTried(in *instance) bool {
-	if c.earlierAt(in.id) != nil {
-		return true
-	}
-	return slices.Contains(c.busy, in.id) || slices.Contains(c.lacking, in.id) || slices.Contains(c.tooSmall, in.id)
+func (c *Call) hasTried(in *instance) bool { return slices.Contains(c.busy, in.id) || c.rulesOut(in) }
+
+// rulesOut reports whether a free slot at an instance would be of no use to the call.
+func (c *Call) rulesOut(in *instance) bool {
+	return c.earlierAt(in.id) != nil || slices.Contains(c.lacking, in.id) || slices.Contains(c.tooSmall, in.id)
 }
 
 func (in *instance) noteMissing(now mono.Time, name string) {

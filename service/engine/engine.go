@@ -92,6 +92,8 @@ type Engine struct {
 	timers     timers
 	calls      uint64      // number of calls so far
 	scratch    []*instance // memory for usable
+	choice     choice
+	now        mono.Time // the time of the last Pull, Receive or Tick
 	spare      spare
 	lastPeer   *peer  // the result of the last lookup in peers, which the next one usually repeats
 	lastName   string // the name in the last incoming CALL
@@ -272,6 +274,7 @@ func sorted[K comparable, T any, O cmp.Ordered](m map[K]T, by func(T) O) []T {
 
 // Receive handles a whisper that begins with Magic.
 func (e *Engine) Receive(now mono.Time, from zre.ID, data []byte) {
+	e.now = now
 	m, err := wire.Parse(Magic, data)
 	id := m.ID()
 	if err != nil || len(id) > maxID {

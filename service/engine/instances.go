@@ -24,11 +24,14 @@ type instance struct {
 	id      zre.ID
 	key     curve.Key
 	calls   int  // calls of this node that are in progress there
-	late    bool // a call timed out here, and the instance has not responded since
 	silent  bool // its node does not answer PINGs
+	penalty penalty
+	lines
 
 	missing map[string]mono.Time // endpoints that it lacked, and until when to avoid it for them
 }
+
+func (in *instance) hasID(id zre.ID) bool { return in.id == id }
 
 // Joined reports that a peer offers a service.
 func (e *Engine) Joined(id zre.ID, name string) {
@@ -36,8 +39,14 @@ func (e *Engine) Joined(id zre.ID, name string) {
 	if s.byID[id] != nil {
 		return
 	}
-	s.byID[id] = &instance{service: s, id: id, key: e.keyOf(id)}
-	s.instances = append(s.instances, s.byID[id])
+	in := &instance{service: s, id: id, key: e.keyOf(id)}
+	s.byID[id] = in
+	s.instances = append(s.instances, in)
+	for el := s.waiting.Front(); el != nil; el = el.Next() {
+		if c := el.Value.(*Call); c.accepts(in) && e.mayServe(in, c) {
+			e.queueAt(in, c) // The driver may pull them in any order.
+		}
+	}
 	e.wakeWaiting(s)
 }
 
@@ -62,6 +71,7 @@ func (e *Engine) Left(id zre.ID, name string) {
 	if s == nil || s.byID[id] == nil {
 		return
 	}
+	e.dissolveLines(s.byID[id])
 	i := slices.Index(s.instances, s.byID[id])
 	delete(s.byID, id)
 	s.instances = slices.Delete(s.instances, i, i+1)
@@ -121,31 +131,15 @@ func (e *Engine) choose(now mono.Time, c *Call) (Message, bool) {
 		e.end(c, f)
 		return Message{}, false
 	}
-	in := e.pick(now, c)
+	in, occupied := e.pick(now, c)
 	if in == nil {
-		if c.element == nil {
-			c.service = e.service(c.name)
-			c.element = c.service.waiting.PushBack(c)
-		}
-		mayWaitForInstance := !c.req.NoWait && !e.stopped
-		switch {
-		case c.isHedged(): // The attempt in flight keeps it from failing.
-			if len(c.busy)+len(c.lacking) > 0 {
-				e.backOff(now, c)
-			}
-		case e.recordDenial(now, c):
-		case len(c.busy) == 0 && len(c.lacking) > 0:
-			e.awaitEndpoint(now, c)
-		case len(c.busy) == 0 && !mayWaitForInstance:
-			e.end(c, ErrNoInstance)
-		case len(c.busy) > 0 && c.req.NoWait:
-			e.end(c, ErrBusy)
-		case len(c.busy) > 0:
-			e.backOff(now, c)
-		}
+		e.awaitInstance(now, c, occupied)
 		return Message{}, false
 	}
 	e.timers.set(&c.timer, mono.Never)
+	if len(c.queuedAt) > 0 {
+		e.leaveLine(in, c) // It uses this turn, and passes on any others.
+	}
 	e.leaveWaiting(c)
 	c.phase = callSent
 	c.denial = nil
@@ -154,6 +148,7 @@ func (e *Engine) choose(now mono.Time, c *Call) (Message, bool) {
 	c.sentTo = in.id
 	c.sentAt = now
 	in.calls++
+	in.penalty.sent(now)
 	c.peer.calls[c.id] = c
 	e.affinities.sent(c, e.cfg.Limits.Keys)
 	e.open(now, c)
@@ -169,102 +164,40 @@ func (e *Engine) choose(now mono.Time, c *Call) (Message, bool) {
 	return Message{in.id, wire.AppendBody(append(b, c.req.Lines...), c.req.Body), c}, true
 }
 
+// awaitInstance lets a call that cannot be sent now wait, or fails it.
+func (e *Engine) awaitInstance(now mono.Time, c *Call, occupied []*instance) {
+	if c.element == nil {
+		c.service = e.service(c.name)
+		c.element = c.service.waiting.PushBack(c)
+	}
+	e.leaveLines(c, occupied)
+	for _, in := range occupied {
+		e.queueAt(in, c)
+	}
+	switch isBusy := c.waitsForSlot(); {
+	case c.isHedged(): // The attempt in flight keeps it from failing.
+		if isBusy || len(c.lacking) > 0 {
+			e.backOff(now, c)
+		}
+	case e.recordDenial(now, c):
+	case isBusy && c.req.NoWait:
+		e.end(c, ErrBusy)
+	case isBusy:
+		e.backOff(now, c)
+	case len(c.lacking) > 0:
+		e.awaitEndpoint(now, c)
+	case c.req.NoWait || e.stopped:
+		e.end(c, ErrNoInstance)
+	}
+}
+
+// waitsForSlot reports whether an instance has refused the call, or older calls are ahead of it.
+func (c *Call) waitsForSlot() bool { return len(c.busy)+len(c.queuedAt) > 0 }
+
 // backOff schedules the next round of attempts, unless there is one already.
 func (e *Engine) backOff(now mono.Time, c *Call) {
 	if !c.timer.isSet() {
 		e.timers.set(&c.timer, now.Add(c.backoff))
 		c.backoff = min(2*c.backoff, longerBackoff)
 	}
-}
-
-// maxSlotSearch limits how many waiting calls passSlot examines.
-const maxSlotSearch = 16
-
-// passSlot lets the oldest call that the instance of a finished one has refused try again now. A burst of
-// calls would otherwise back off together, and leave the instance idle most of the time.
-func (e *Engine) passSlot(finished *Call) {
-	s := finished.instance.service
-	el := s.waiting.Front()
-	for searched := 0; el != nil && searched < maxSlotSearch; searched++ {
-		c := el.Value.(*Call)
-		if i := slices.Index(c.busy, finished.peer.id); i >= 0 && c.req.Name == finished.req.Name {
-			c.busy = slices.Delete(c.busy, i, i+1)
-			e.wake(c)
-			return
-		}
-		el = el.Next()
-	}
-}
-
-// rank orders the instances for a call. Lower ranks are tried first.
-type rank uint8
-
-const (
-	rankGood    rank = iota
-	rankLate         // a call timed out there
-	rankSilent       // it has failed its PING
-	rankLacking      // it recently lacked the endpoint
-	ranks
-)
-
-func (in *instance) rank(now mono.Time, name string) rank {
-	switch {
-	case in.lacks(now, name):
-		return rankLacking
-	case in.silent:
-		return rankSilent
-	case in.late:
-		return rankLate
-	}
-	return rankGood
-}
-
-// pick draws two instances of the best rank, and returns the one with fewer of our calls.
-func (e *Engine) pick(now mono.Time, c *Call) *instance {
-	s := e.services[c.name]
-	if s == nil {
-		return nil
-	}
-	usable := e.usable(c, s)
-	to := e.affinities.receiver(c, usable)
-	// A busy instance will have room long before a silent one is known to be gone.
-	avoidsSilent := len(c.busy) > 0 || c.isHedged()
-	for wanted := range ranks {
-		fits := func(in *instance) bool {
-			addressed := to.IsZero() || to == in.id
-			isAvoided := avoidsSilent && in.silent
-			isExcluded := c.hasTried(in) || isAvoided
-			return addressed && in.rank(now, c.req.Name) == wanted && !isExcluded
-		}
-		n := 0
-		for _, in := range usable {
-			if fits(in) {
-				n++
-			}
-		}
-		if n == 0 {
-			continue
-		}
-		a := nth(usable, fits, e.rng.IntN(n))
-		b := nth(usable, fits, e.rng.IntN(n))
-		if b.calls < a.calls {
-			return b
-		}
-		return a
-	}
-	return nil
-}
-
-// nth returns the matching instance with index n, counting from 0, or nil.
-func nth(all []*instance, fits func(*instance) bool, n int) *instance {
-	for _, in := range all {
-		if !fits(in) {
-			continue
-		}
-		if n == 0 {
-			return in
-		}
-		n--
-	}
-	return nil
 }

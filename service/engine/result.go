@@ -19,7 +19,11 @@ func (e *Engine) answered(now mono.Time, c *Call, verb string, m *wire.Message, 
 	if verb != "BUSY" && e.dropDeniedInstance(c) {
 		return
 	}
-	c.instance.late = false
+	if isTimeout(verb, m) {
+		c.instance.penalty.timedOut(now)
+	} else if verb != "BUSY" { // An instance whose handlers hang is busy too.
+		c.instance.penalty = penalty{}
+	}
 	if e.missedEndpoint(now, c, verb, m) {
 		return
 	}
@@ -40,7 +44,7 @@ func (e *Engine) answered(now mono.Time, c *Call, verb string, m *wire.Message, 
 			e.refused(c)
 			return
 		}
-		c.instance.late = code == CodeTimeout
+		e.passSlot(c)
 		if code >= CodeFailed && code != codeNoAnswer {
 			e.affinities.forget(c.affinityKey())
 		}
@@ -66,6 +70,10 @@ func (e *Engine) answered(now mono.Time, c *Call, verb string, m *wire.Message, 
 		}
 		e.end(c, nil)
 	}
+}
+
+func isTimeout(verb string, m *wire.Message) bool {
+	return verb == "FAIL" && m.Word(1) == strconv.Itoa(CodeTimeout)
 }
 
 // reject fails an attempt whose answer is unusable, and notifies its instance.

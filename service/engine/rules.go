@@ -142,7 +142,7 @@ func (c *Call) accepts(in *instance) bool {
 func (e *Engine) recordDenial(now mono.Time, c *Call) bool {
 	wasBarred := c.denial != nil
 	c.denial = nil
-	if i := slices.IndexFunc(c.service.instances, c.accepts); i >= 0 && len(c.busy)+len(c.lacking) == 0 {
+	if i := slices.IndexFunc(c.service.instances, c.accepts); i >= 0 && !c.waitsForSlot() && len(c.lacking) == 0 {
 		c.denial = e.refusal(c.service.instances[i].key, naming.ServeVerb, c.req.Name, c.req.Body)
 	}
 	hasTimedOut := wasBarred && now >= c.denialDeadline

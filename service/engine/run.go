@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
@@ -26,20 +27,21 @@ type Run struct {
 
 	CallerKey curve.Key // the authenticated key of Caller; zero in an open mesh
 
-	origin    fairshare.Owner // the key or address whose share of the limits the run uses
-	size      int64           // bytes of Body, which is released when the handler returns
-	slot      string          // its index in Engine.keys; "" without a key
-	lines     []byte          // lines of the request's head
-	phase     runPhase
-	canceled  bool
-	streamed  bool               // a piece of the answer has been passed on
-	holdsSlot bool               // occupies its slot until its response is sent
-	sum       *[sha256.Size]byte // digest of Body; nil without a key
-	answers   []*Answer
-	ready     [1]*Answer // memory for the result of Finish
-	result    []byte
-	failure   *Failure
-	timer     timer // with a key: when the result is forgotten
+	origin     fairshare.Owner // the key or address whose share of the limits the run uses
+	size       int64           // bytes of Body, which is released when the handler returns
+	slot       string          // its index in Engine.keys; "" without a key
+	lines      []byte          // lines of the request's head
+	phase      runPhase
+	canceled   bool
+	streamed   bool               // a piece of the answer has been passed on
+	holdsSlot  bool               // occupies its slot until its response is sent
+	sum        *[sha256.Size]byte // digest of Body; nil without a key
+	answers    []*Answer
+	ready      [1]*Answer // memory for the result of Finish
+	result     []byte     // the buffered chunks; after Finish, the whole result of a run with a key
+	resultSize int64      // bytes of the result that Finish has accepted
+	failure    *Failure
+	timer      timer // with a key: when the result is forgotten
 }
 
 type runPhase uint8
@@ -139,7 +141,7 @@ func (e *Engine) accept(now mono.Time, from zre.ID, m *wire.Message) error {
 	case r.phase == finished:
 		a.finish(r)
 		if len(r.answers) == 1 {
-			e.unsentBytes += int64(len(r.result))
+			e.unsentBytes += r.resultSize
 		}
 		e.fx.Answers = append(e.fx.Answers, a)
 	case r.phase == waiting && len(r.answers) == 1 && mayStart:
@@ -182,7 +184,7 @@ func (e *Engine) newRun(o *Offer, name string, from *peer, key string, m *wire.M
 
 // Part accepts a chunk of the answer from the handler. The driver then calls Next on the returned
 // Answer until the chunk has been sent. Without credit, or with a key, chunks are buffered and there
-// is nothing to pull.
+// is nothing to pull. Part does not retain piece.
 func (e *Engine) Part(r *Run, piece []byte) (*Answer, error) {
 	isUnwanted := r.canceled && r.Key == ""
 	switch {
@@ -192,8 +194,7 @@ func (e *Engine) Part(r *Run, piece []byte) (*Answer, error) {
 		return nil, &Failure{CodeTooLarge, "a chunk of the answer exceeds 2 MiB"}
 	case r.Key == "" && len(r.answers) == 1 && r.answers[0].streams:
 		a := r.answers[0]
-		a.part = piece
-		a.hasPart = true
+		a.part = encode("PART", piece, a.id)
 		r.streamed = true
 		return a, nil
 	case len(r.result)+len(piece) > e.cfg.Limits.Message:
@@ -206,16 +207,20 @@ func (e *Engine) Part(r *Run, piece []byte) (*Answer, error) {
 var tooLarge = &Failure{CodeTooLarge, "the answer is too large"}
 
 // Finish accepts the result of a handler that has returned, and returns the answers that are to be sent now.
+// It retains neither body nor failure, so the handler that gets the slot next may reuse both.
 func (e *Engine) Finish(now mono.Time, r *Run, body []byte, failure *Failure) []*Answer {
 	failure = r.verdict(failure, len(r.result)+len(body) > e.cfg.Limits.Message)
 	switch {
 	case failure != nil:
 		r.result = nil
+	case r.Key != "": // It is stored, and must occupy no more memory than Limits.KeyBytes counts.
+		r.result = append(append(make([]byte, 0, len(r.result)+len(body)), r.result...), body...)
 	case len(r.result) == 0:
 		r.result = body
 	default:
 		r.result = append(r.result, body...)
 	}
+	r.resultSize = int64(len(r.result))
 	r.failure = failure
 	r.phase = finished
 	r.Body = nil
@@ -234,12 +239,18 @@ func (e *Engine) Finish(now mono.Time, r *Run, body []byte, failure *Failure) []
 		a.finish(r)
 		e.timers.set(&a.timer, a.deadline.Min(now.Add(stalledTimeout)))
 	}
+	if r.Key == "" {
+		if len(r.answers) > 0 && failure == nil {
+			r.answers[0].encodeAll() // A run without a key has only one.
+		}
+		r.result = nil
+	}
 	if len(r.answers) > 0 {
-		e.unsentBytes += int64(len(r.result))
+		e.unsentBytes += r.resultSize
 	}
 	// The slot is freed immediately, unless too much data is already queued. Short answers fit
 	// anyway, and a caller that does not read them must not block an endpoint with few handlers.
-	isShort := int64(len(r.result)) <= e.cfg.Limits.WaitingBytes/int64(r.Offer.slots)
+	isShort := r.resultSize <= e.cfg.Limits.WaitingBytes/int64(r.Offer.slots)
 	r.holdsSlot = len(r.answers) > 0 && !isShort && e.unsentBytes > e.cfg.Limits.WaitingBytes
 	if !r.holdsSlot {
 		e.releaseSlot(r)
@@ -258,8 +269,10 @@ func (r *Run) verdict(failure *Failure, oversized bool) *Failure {
 		return Busy
 	case failure == Busy && r.streamed:
 		return busyTooLate
+	case failure == nil || failure == Busy || failure == tooLarge:
+		return failure
 	}
-	return failure
+	return &Failure{failure.Code, strings.Clone(failure.Text[:min(len(failure.Text), maxText)])}
 }
 
 func (e *Engine) releaseSlot(r *Run) {

@@ -170,6 +170,7 @@ func (s *script) caller(verb string, a *enginetest.Line) bool {
 		}
 		s.advance(c)
 	case "gives-up":
+		s.e.Tick(s.now)
 		stop, send, why := s.e.GiveUp(s.calls[a.Word()], a.Word() == "late")
 		s.note("why", why)
 		if send {

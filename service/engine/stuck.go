@@ -38,7 +38,7 @@ func (e *Engine) endContention(o *Offer) {
 // not reading at all and other callers need their slots.
 func (e *Engine) evictStuck(now mono.Time, o *Offer) {
 	for _, a := range o.answersByAge() {
-		occupiesSlot := a.hasPart || a.run.holdsSlot
+		occupiesSlot := a.part != nil || a.run.holdsSlot
 		blocked := a.credit <= 0 && occupiesSlot
 		stuck := blocked && a.blocked && now.Sub(a.peer.creditAt) >= stuckTimeout
 		a.blocked = blocked

@@ -43,6 +43,7 @@ func (e *Engine) Next() mono.Time {
 
 // Tick handles expired timers.
 func (e *Engine) Tick(now mono.Time) {
+	e.now = now
 	for t := e.timers.First(); t != nil && t.at <= now; t = e.timers.First() {
 		e.timers.Remove(t)
 		t.owner.expired(e, now)

@@ -33,6 +33,10 @@ const (
 	Line = "zsv-pieces"
 	// Small is the size in bytes up to which a request or a whole answer needs no Transfer.
 	Small = 2 << 10
+	// RecentTime is how long after its last call a peer is expected to make another one.
+	RecentTime = time.Minute
+	// ProbeStart begins the message of every probe.
+	ProbeStart = engine.Magic + " CALL " + probePrefix
 
 	announcement = Line + ": 1\n"
 	// probePrefix begins the id of a CALL that only asks whether a peer accepts pieces.
@@ -41,8 +45,6 @@ const (
 	// most probeTimePerByte per byte: a shorter request does less harm if it is sent in one piece.
 	probeTimeout     = 3 * time.Second
 	probeTimePerByte = 20 * time.Microsecond
-	// recentTime is how long after its last call a peer is expected to make another one.
-	recentTime = time.Minute
 	// overtakeTime is how long before the reply to an announcement a response may arrive.
 	overtakeTime = 100 * time.Millisecond
 )
@@ -181,7 +183,7 @@ func (e *Pacer) ping(p *peer, service string) {
 // this node sent before, and its earlier calls have arrived.
 func (e *Pacer) Sync(now mono.Time) {
 	for _, p := range e.peers { // in any order
-		if p.support == acceptsPieces && p.called != 0 && now.Sub(p.called) < recentTime {
+		if p.support == acceptsPieces && p.called != 0 && now.Sub(p.called) < RecentTime {
 			p.syncing = true
 			e.ping(p, "sync")
 		}
@@ -197,6 +199,19 @@ func (e *Pacer) Synced() bool {
 	}
 	return true
 }
+
+// MayBeProbed reports whether the Sync of any peer could probe this node.
+func (e *Pacer) MayBeProbed() bool {
+	for _, p := range e.peers { // in any order
+		if p.support != unknown && p.support != wholeOnly {
+			return true
+		}
+	}
+	return false
+}
+
+// ProbeAnswer returns the message with which a node that accepts pieces answers a probe.
+func ProbeAnswer() []byte { return control("SEEN", 0, 0) }
 
 // learn records whether a peer accepts pieces.
 func (e *Pacer) learn(p *peer, s support) {

@@ -59,7 +59,7 @@ func (e *Pacer) Receive(now mono.Time, from zre.ID, data []byte) []byte {
 		isNewAnnouncement := p.support != acceptsPieces && announces(data)
 		if isProbe || isNewAnnouncement {
 			e.learn(p, acceptsPieces)
-			e.reply(p, control("SEEN", 0, 0))
+			e.reply(p, ProbeAnswer())
 		}
 	case "DONE":
 		hasLongProbe := p.support == probed && p.probeEnd.Sub(now) > overtakeTime

@@ -235,7 +235,7 @@ func (d *dispatcher) finishAttempt(ctx context.Context, a *attempt) error {
 	if a.rejection != notRejected {
 		return d.handleRejection(a)
 	}
-	a.worker.isContended = false
+	a.worker.rejectedAt = time.Time{}
 	a.mustMove = false
 	d.judgeWorker(a)
 	d.readReports(a)

@@ -41,10 +41,10 @@ func TestRejectedJobsAreRequeuedInOrder(t *testing.T) {
 	if !slices.Equal(queued(d), []int{2, 5, 9}) || len(r.lines) != 0 || w.running != 0 || d.queue[0].losses != 0 {
 		t.Errorf("queue %v, results %q, %d running", queued(d), r.lines, w.running)
 	}
-	if !slices.Equal(r.notices, []string{"waiting for w AB0000, which is busy"}) || !w.isContended {
-		t.Errorf("notices %q, contended %v", r.notices, w.isContended)
+	if !slices.Equal(r.notices, []string{"waiting for w AB0000, which is busy"}) || !w.isContended() {
+		t.Errorf("notices %q, contended %v", r.notices, w.isContended())
 	}
-	if finish(t.Context(), d, w, 1, attempt{Result: Result{Verdict: OK}}); w.isContended {
+	if finish(t.Context(), d, w, 1, attempt{Result: Result{Verdict: OK}}); w.isContended() {
 		t.Error("the worker is still contended after it finished a job")
 	}
 }

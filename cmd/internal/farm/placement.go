@@ -48,6 +48,16 @@ func (d *dispatcher) isUsable(w *worker) bool {
 	return !isWorseThanOthers && !d.isDiscovering() && !slices.ContainsFunc(d.workers, (*worker).isCandidate)
 }
 
+// mayProbe reports whether a job should test if a broken worker has been repaired. If it has not, the job
+// must be able to move to a worker on which the command works.
+func (d *dispatcher) mayProbe(w *worker, job *Job) bool {
+	isDue := !w.probeAt.IsZero() && time.Now().After(w.probeAt)
+	return isDue && w.running == 0 && len(job.failures) == 0 && slices.ContainsFunc(d.workers, (*worker).isProven)
+}
+
+// isProven reports whether the command has started on a worker that is still healthy.
+func (w *worker) isProven() bool { return w.hasLaunched && w.isCandidate() }
+
 // fairShare returns how many jobs one worker may run while others are still expected.
 func (d *dispatcher) fairShare() int {
 	expected := 0
@@ -76,7 +86,10 @@ func (d *dispatcher) freeWorker(job *Job) (best *worker) {
 	share := d.fairShare()
 	for _, w := range d.workers {
 		isExcluded := needsUntried && job.wasTriedOn(w)
-		if isExcluded || !w.isFree() || w.running >= share || !d.isUsable(w) {
+		if isExcluded || !w.isFree() || w.running >= share {
+			continue
+		}
+		if !d.isUsable(w) && !d.mayProbe(w, job) {
 			continue
 		}
 		if best == nil || w.isBetterThan(best) {
@@ -88,8 +101,8 @@ func (d *dispatcher) freeWorker(job *Job) (best *worker) {
 
 // isBetterThan prefers a worker that other callers are not using, and then the less loaded one.
 func (w *worker) isBetterThan(other *worker) bool {
-	if w.isContended != other.isContended {
-		return other.isContended
+	if w.isContended() != other.isContended() {
+		return other.isContended()
 	}
 	return w.running < other.running
 }

@@ -20,6 +20,10 @@ const (
 	maxEstimatedSlots = 64
 	// unusableRetryDelay is the time until the preparation of an unusable node is retried.
 	unusableRetryDelay = 30 * time.Second
+	// brokenRetryDelay is the time until a broken worker gets one job as a probe.
+	brokenRetryDelay = time.Minute
+	// contendedTime is how long other workers are preferred to one that has rejected a job.
+	contendedTime = 10 * time.Second
 	// maxReasons limits the nodes that are listed in an error.
 	maxReasons = 5
 )
@@ -55,9 +59,14 @@ type worker struct {
 	hasLaunched  bool // the command has started there at least once
 	isPaused     bool // it gets no jobs until the next poll
 	wasEverBusy  bool // it has rejected a job as busy
-	isContended  bool // it has rejected a job since it last finished one, so other workers are preferred
 	busyReported bool // the user was told that it is busy
+
+	rejectedAt time.Time // when it last rejected a job; zero once it has finished one
+	probeAt    time.Time // when a broken worker may get one job; zero if that could make the job fail
 }
+
+// isContended reports whether the worker has recently been busy with the jobs of other callers.
+func (w *worker) isContended() bool { return time.Since(w.rejectedAt) < contendedTime }
 
 func (w *worker) label() string { return console.NameWithID(w.peer.Name, w.peer.ID) }
 
@@ -86,7 +95,7 @@ func (w *worker) raiseEstimate() {
 func (w *worker) markBusy() {
 	w.isPaused = true
 	w.wasEverBusy = true
-	w.isContended = true
+	w.rejectedAt = time.Now()
 	if !w.caps.isFarmWorker {
 		w.slots = max(w.running, 1)
 	}

@@ -35,7 +35,7 @@ func TestTheCapacityEstimate(t *testing.T) {
 		saturate(want)
 	}
 	w.running = 5
-	if w.markBusy(); w.slots != 5 || !w.isPaused || !w.isContended {
+	if w.markBusy(); w.slots != 5 || !w.isPaused || !w.isContended() {
 		t.Fatalf("after a rejection: %+v", w)
 	}
 	saturate(6)
@@ -57,7 +57,7 @@ func TestTheCapacityEstimate(t *testing.T) {
 func TestFreeWorker(t *testing.T) {
 	for name, workers := range map[string][]*worker{
 		"less loaded":    {{phase: ready, slots: 4, running: 2}, {phase: ready, slots: 4, running: 1}},
-		"not contended":  {{phase: ready, slots: 4, isContended: true}, {phase: ready, slots: 4, running: 3}},
+		"not contended":  {{phase: ready, slots: 4, rejectedAt: time.Now()}, {phase: ready, slots: 4, running: 3}},
 		"not full":       {{phase: ready, slots: 1, running: 1}, {phase: ready, slots: 4, running: 3}},
 		"not paused":     {{phase: ready, slots: 4, isPaused: true}, {phase: ready, slots: 4, running: 3}},
 		"not setting up": {{phase: preparing, slots: 4}, {phase: ready, slots: 4, running: 3}},

@@ -3,6 +3,7 @@ package farm
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 )
@@ -66,9 +67,18 @@ func (d *dispatcher) judgeWorker(a *attempt) {
 		w.hasLaunched = true
 		d.hasLaunched = true
 	}
+	w.probeAt = time.Time{}
+	isHarmless := a.launch == notLaunched || d.cfg.Idempotent && d.isExcused(a)
+	if w.isBroken() && isHarmless {
+		w.probeAt = time.Now().Add(brokenRetryDelay)
+	}
 	if w.isBroken() && !wasBroken {
 		w.lastErr = fmt.Errorf("it cannot start the command: %s", a.Reason)
-		d.observer.Notice(fmt.Sprintf("%s gets no more jobs unless all other workers fail too: %v", w.label(), w.lastErr))
+		exception := "unless all other workers fail too"
+		if isHarmless {
+			exception = "except one a minute, to see whether it has recovered"
+		}
+		d.observer.Notice(fmt.Sprintf("%s gets no more jobs %s: %v", w.label(), exception, w.lastErr))
 	}
 }
 
@@ -118,7 +128,7 @@ func (d *dispatcher) handleFailure(a *attempt) error {
 // isOwedRetry reports whether a retry that could not start should go back to a worker on which the
 // command works. Each such attempt counts against the broken worker, so this cannot repeat forever.
 func (d *dispatcher) isOwedRetry(job *Job) bool {
-	return job.retries > 0 && slices.ContainsFunc(d.workers, func(w *worker) bool { return w.hasLaunched && w.isCandidate() })
+	return job.retries > 0 && slices.ContainsFunc(d.workers, (*worker).isProven)
 }
 
 // spendRetry uses one of the job's retries, and reports whether it had one left.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
@@ -166,4 +167,39 @@ func TestABrokenWorkerDoesNotUseUpARetry(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestARepairedWorkerGetsJobsAgain(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
+		addWorker(lan, "good", 1, false)
+		repairedAt := time.Now().Add(90 * time.Second)
+		tasks := addCustom(t, lan, "bad", 1, func(ctx context.Context, task *Task) error {
+			if time.Now().Before(repairedAt) {
+				return cannotStart(ctx, task)
+			}
+			return perform(ctx, task)
+		})
+		r := start(t.Context(), caller, Config{}, 20, "sleep 10s")
+		r.want(t, "", map[string]int{slept: 20})
+		if r.byName["bad"] < 3 {
+			t.Errorf("the repaired worker ran %d jobs, want at least 3", r.byName["bad"])
+		}
+		if failed := int(tasks.Load()) - r.byName["bad"]; failed != 2 {
+			t.Errorf("%d jobs did not start, want the first and one probe", failed)
+		}
+	})
+}
+
+func TestAContendedWorkerIsAvoidedOnlyForAWhile(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		idle, loaded := new(worker), &worker{running: 3}
+		idle.markBusy()
+		if idle.isBetterThan(loaded) {
+			t.Error("a worker that has just rejected a job is preferred")
+		}
+		time.Sleep(contendedTime)
+		if !idle.isBetterThan(loaded) {
+			t.Error("an idle worker is still avoided")
+		}
+	})
 }

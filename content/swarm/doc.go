@@ -18,7 +18,7 @@
 // unconditionally, so it can always fall back to the publisher.
 //
 // A receiver reports holders that have timed out, are unreachable or send corrupt data, and is not
-// redirected to them again.
+// redirected to them again. It dials them once more when it loses its last publisher.
 //
 // After the publisher has left, the receivers request missing pieces from each other. The download
 // completes as long as the publisher has sent each piece once and its holders stay online.

@@ -186,6 +186,7 @@ func (f *Fetch) Lost(now mono.Time, i int, fx *Effects) {
 	s.state = lost
 	if s.publishes && f.Alone() {
 		f.progressAt = now
+		f.redialHolders(fx)
 		f.queryHolders(now, fx)
 	}
 	asked := s.asked
@@ -290,14 +291,28 @@ func (f *Fetch) Elsewhere(now mono.Time, i, p int, holders []Holder, fx *Effects
 
 // addHolder returns the number of a holder, or -1 if the holder is unusable.
 func (f *Fetch) addHolder(h Holder, fx *Effects) int {
-	for i := range f.sources {
-		if s := &f.sources[i]; s.Holder == h {
-			if s.state == lost {
-				return -1
-			}
+	switch i := f.latestSource(h); {
+	case i < 0:
+		return f.dial(h, fx)
+	case f.sources[i].state == lost:
+		return -1
+	default:
+		return i
+	}
+}
+
+// latestSource returns the number of the last source for a holder, or -1.
+func (f *Fetch) latestSource(h Holder) int {
+	for i := len(f.sources) - 1; i >= 0; i-- {
+		if f.sources[i].Holder == h {
 			return i
 		}
 	}
+	return -1
+}
+
+// dial adds a source for a holder, and returns its number, or -1 if it cannot be dialed.
+func (f *Fetch) dial(h Holder, fx *Effects) int {
 	if len(f.sources) >= MaxSources || h.Addr.Port() == 0 {
 		return -1
 	}

@@ -47,6 +47,15 @@ func (f *Fetch) queryHolders(now mono.Time, fx *Effects) {
 	}
 }
 
+// redialHolders gives each lost holder another try, because it may now have the only copy of a piece.
+func (f *Fetch) redialHolders(fx *Effects) {
+	for i := range len(f.sources) {
+		if s := &f.sources[i]; s.state == lost && !s.publishes && f.latestSource(s.Holder) == i {
+			f.dial(s.Holder, fx)
+		}
+	}
+}
+
 // Peers adds other receivers of the file. They are used when there is no publisher.
 func (f *Fetch) Peers(now mono.Time, holders []Holder, fx *Effects) {
 	if f.Alone() {

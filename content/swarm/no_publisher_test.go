@@ -147,3 +147,12 @@ func TestSetAnnouncesOffsets(t *testing.T) {
 		t.Errorf("the largest set has %d bytes, want %d", n, MaxPieces/8)
 	}
 }
+
+func TestALostHolderIsDialedAgainWithoutAPublisher(t *testing.T) {
+	d := newRedirected(t, 1)
+	d.lost(1)
+	d.check("the publisher is lost", d.lost(0), "dial 2")
+	d.check("the holder connects", d.up(2), "look 2")
+	d.check("it has the piece", d.has(2, 0), "ask 2:0")
+	d.check("it is lost again", d.lost(2)+d.peers(1)+d.wait(time.Second), "")
+}

@@ -117,7 +117,8 @@ func newNumbers(host virtual.Network) *box.Numbers {
 
 // Post stores a letter for delivery, and returns its unique key. On success, the letter is on disk. On
 // error, it is not in the box. A handler cannot call Post after [Delivery.Begin]. If the roster's rules
-// do not allow this node to call the service, the error matches roster.ErrDenied.
+// do not allow this node to call the service, the error matches roster.ErrDenied. The caller may reuse
+// l.Body after Post returns.
 func (b *Box) Post(ctx context.Context, l Letter) (key string, err error) {
 	if err := b.usable(ctx, forWriting); err != nil {
 		return "", err
@@ -163,7 +164,7 @@ func (b *Box) insert(tx *boxfile.Tx, p *posting, to zyre.ID) error {
 // Add posts a letter to the box at path without opening the box. If another program has it open, that
 // program sends the letter within a second. Otherwise the letter waits until the box is opened. Add
 // applies the Options with which the box was last opened. It does not check the roster: the program that
-// sends the letter does.
+// sends the letter does. The caller may reuse l.Body after Add returns.
 func Add(ctx context.Context, path string, l Letter) (key string, err error) {
 	host := virtual.Owner(path)
 	p, err := newPosting(&l, host)

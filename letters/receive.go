@@ -23,11 +23,15 @@ import (
 // the letter permanently. After any other error the letter is retried, possibly at another node if it
 // is addressed to a service. A handler may run for up to an hour, and its response is limited to 64
 // KiB.
+//
+// The box reads the response after the handler has returned, until it has written the receipt and copied
+// the response for sending. Letters of different lanes are handled concurrently, so do not return a buffer
+// that another handler may reuse, or one that a deferred call puts back into a pool.
 type Handler = func(ctx context.Context, d *Delivery) ([]byte, error)
 
 // Delivery is a received letter.
 type Delivery struct {
-	Body []byte  // must not be modified
+	Body []byte  // may be kept and returned, but must not be modified
 	From zyre.ID // the sender's node ID
 	Key  string  // the same in every retry; use it as an idempotency key
 

@@ -71,7 +71,7 @@ func (b *Box) Letters(ctx context.Context) iter.Seq2[Status, error] {
 
 // Answer waits until the letter with the given key reaches a final [State], and returns the receiver's
 // response. It also works after a restart. If there is no response, the error is [ErrExpired],
-// [ErrCanceled], or a *service.Failure if the receiver rejected the letter.
+// [ErrCanceled], or a *service.Failure if the receiver rejected the letter. The caller owns the response.
 func (b *Box) Answer(ctx context.Context, key string) ([]byte, error) {
 	if err := b.usable(ctx, forReading); err != nil {
 		return nil, err

@@ -65,7 +65,7 @@ type Options struct {
 
 // Entry is the value of a key, with its writer and timestamp.
 type Entry struct {
-	Value []byte    // must not be modified
+	Value []byte    // shared with the map: it may be kept, and never changes, but must not be modified
 	By    zyre.ID   // the writer, as claimed by the peer that sent the entry
 	Time  time.Time // the time of the write, according to the members' clocks
 }
@@ -153,7 +153,7 @@ func public(e *engine.Entry) *Entry {
 }
 
 // All iterates over the entries whose keys begin with prefix, in key order. It is not a snapshot: each
-// value is read when the loop reaches its key.
+// value is read when the loop reaches its key. The loop may keep the values, but must not modify them.
 func (sm *Map) All(prefix string) iter.Seq2[string, Entry] {
 	return func(yield func(string, Entry) bool) {
 		var keys []string

@@ -284,6 +284,7 @@ func (e *Engine) Heard(now mono.Time, s Shout) {
 		return
 	}
 	s.Site = e.cfg.Site
+	s.Frames = cloneFrames(s.Frames)
 	if it := e.out.hold(now, contentKey(&s), s); it != nil && e.acting {
 		e.publish(now, it)
 	}

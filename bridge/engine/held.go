@@ -148,3 +148,13 @@ func (h *held) waiting() []*item {
 	}
 	return all
 }
+
+// cloneFrames copies the frames of a shout from the mesh. They can share a much larger buffer with other
+// messages, which keepBytes would not count.
+func cloneFrames(frames [][]byte) [][]byte {
+	clones := make([][]byte, len(frames))
+	for i, frame := range frames {
+		clones[i] = slices.Clone(frame)
+	}
+	return clones
+}

@@ -169,7 +169,7 @@ func parse(data []byte) (*Entry, error) {
 // setMessage sets the encoding of an entry. Its last value bytes are the entry's value.
 func (e *Entry) setMessage(message []byte, value int) {
 	e.message = message
-	e.Value = message[len(message)-value:]
+	e.Value = slices.Clip(message[len(message)-value:]) // Readers share it, and may append to it.
 }
 
 func parseSeen(text []byte) (all []Stamp) {

@@ -46,3 +46,17 @@ func TestBoundEntriesOfManyNodesAreLimitedTogether(t *testing.T) {
 		t.Errorf("after others have left: %v", err)
 	}
 }
+
+func TestAppendingToAValueDoesNotAffectOtherReaders(t *testing.T) {
+	written := newEntry(update{key: "k", value: []byte("v")}, Stamp{1, zre.ID{1}}, nil)
+	received, err := parse(written.Message())
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, e := range []*Entry{written, received} {
+		first, second := append(e.Value, '1'), append(e.Value, '2')
+		if string(first) != "v1" || string(second) != "v2" {
+			t.Errorf("two readers got %q and %q", first, second)
+		}
+	}
+}

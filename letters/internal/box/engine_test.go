@@ -277,3 +277,13 @@ func TestASlowChoreIsNotAJumpOfTheClock(t *testing.T) {
 	wantEqual(t, "next look and next tidying", [2]mono.Time{e.Next(), e.upkeep.nextPurge}, [2]mono.Time{31 * second, 3630 * second})
 	wantEqual(t, "letters to move", look(t, e, 31*second, View{Newest: 9, Wall: 60_000}).Known, 7)
 }
+
+func TestAnUnsavedReceiptDoesNotKeepTheHandlersBuffer(t *testing.T) {
+	e := &Engine{receipts: receipts{unsaved: map[string]Receipt{}}}
+	answer := []byte("first")
+	e.ReceiptFailed(Receipt{Lane: "a", Number: 1, Answer: answer})
+	copy(answer, "later")
+	if got := string(e.receipts.pending()[0].Answer); got != "first" {
+		t.Errorf("the receipt has the answer %q", got)
+	}
+}

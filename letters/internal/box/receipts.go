@@ -95,8 +95,11 @@ func (e *Engine) Handled(wall Millis, last Receipt, number int64, answer []byte)
 }
 
 // ReceiptFailed reports that a letter was handled, but its receipt could not be saved. A chore
-// retries the write.
-func (e *Engine) ReceiptFailed(r Receipt) { e.receipts.unsaved[r.Lane] = r }
+// retries the write. It copies the answer, which belongs to the handler.
+func (e *Engine) ReceiptFailed(r Receipt) {
+	r.Answer = slices.Clone(r.Answer)
+	e.receipts.unsaved[r.Lane] = r
+}
 
 // RolledBack reports that the receipt after last was rolled back along with the handler's effect.
 func (e *Engine) RolledBack(last Receipt) {

@@ -30,7 +30,7 @@ type Credentials interface {
 	// Admit decides whether a Listener requests the document, of size bytes, that an authenticated client
 	// offers. If it returns nil, the handshake continues with Authorize. Otherwise, the Listener calls done
 	// once, with the document or the reason why it has not arrived. Admit must limit the size, rate and
-	// number of transfers.
+	// number of transfers. done owns the document.
 	Admit(client curve.Key, local, remote netip.Addr, size int) (done func(document []byte, err error))
 }
 

@@ -27,7 +27,8 @@ type Curve struct {
 	Authorize func(Candidate) error
 	// Properties, if set, returns the metadata to send to the peer with this key, in addition to
 	// socket type and identity. Only that peer can read the metadata, but it is sent before
-	// Authorize is called. server is true if the peer connected to us.
+	// Authorize is called. server is true if the peer connected to us. The result must not
+	// be modified afterwards.
 	Properties func(peer curve.Key, server bool) []Property
 	// Credentials, if set, lets clients that Authorize would refuse present a document first.
 	Credentials Credentials

@@ -14,7 +14,7 @@ type Opening struct {
 	// Message is the maximum message size, in bytes, until the peer has introduced itself.
 	Message int64
 	// Ends reports whether a message with this first frame introduces the peer. After that message,
-	// Limits.Message applies. If Ends is nil, no message does.
+	// Limits.Message applies. If Ends is nil, no message does. head is valid only during the call.
 	Ends func(head []byte) bool
 }
 

@@ -28,8 +28,8 @@ type layerList []*layer
 //
 // Like an [Observer], f must return quickly, and must not call the node. Calls to f and to observers
 // are made in the order of the events. To reply, pass the event to another goroutine. f may keep the
-// event. Messages passed to f do not count against Limits.EventMsgs and EventBytes, so f must limit
-// what it keeps.
+// event, and owns its frames, which can share a buffer with other messages: see [Event]. Messages passed
+// to f do not count against Limits.EventMsgs and EventBytes, so f must limit what it keeps.
 //
 // After stop returns, f is not called again. stop may be called more than once, and from f. Handle
 // returns an error if prefix is empty, or if it overlaps with a prefix that is already handled.

@@ -25,7 +25,8 @@ import (
 //     waits, until the function returns.
 type Observer struct {
 	// Event is called for every event except Whisper and Shout, when it is queued for
-	// the application. The last event is Stop. ev is valid only during the call.
+	// the application. The last event is Stop. ev is valid only during the call, and
+	// neither it nor its Headers may be modified.
 	Event func(ev *Event)
 	// Group is called when this node has joined a group (Join) or left one
 	// (Leave).

@@ -236,7 +236,8 @@ func (s *Subscription) endError() error {
 
 // Messages returns an iterator over the messages of the subscription. The loop may call any method of
 // the node. Leaving the loop does not close the subscription: the next loop continues where it ended.
-// Concurrent loops share the messages, and each message goes to one of them.
+// Concurrent loops share the messages, and each message goes to one of them. The loop owns each
+// payload: see [Publication].
 //
 // The iterator ends after it yields an error: ctx.Err(), or one that matches ErrClosed once the
 // subscription or the node is closed. If the node closes, the iterator yields the messages that

@@ -11,7 +11,8 @@ import (
 // than individual calls to Whisper: see docs/reference/performance.md.
 //
 // It returns the number of messages that were queued. If that is less than len(messages), the error
-// explains why the first unsent message failed, and is one of the errors of Whisper.
+// explains why the first unsent message failed, and is one of the errors of Whisper. The caller may
+// reuse messages and their frames after the call.
 func (n *Node) WhisperBatch(ctx context.Context, peer ID, messages ...[][]byte) (int, error) {
 	if n.mu.Reentered() {
 		return 0, ErrInCallback

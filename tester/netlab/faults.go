@@ -130,13 +130,14 @@ func (h *Host) Limit(ctx context.Context, iface string, rate int) error {
 	return shape(ctx, h.ns, iface, rate)
 }
 
-// Throttle is like Limit, but on a bridge it also limits what the interface receives. A rate
+// Throttle is like Limit, but it also limits what the interface receives. A rate
 // of 0 ends an earlier Throttle.
 func (h *Host) Throttle(ctx context.Context, iface string, rate int) error {
 	if err := h.Limit(ctx, iface, rate); err != nil {
 		return err
 	}
-	if h.radio(iface) != nil {
+	if r := h.radio(iface); r != nil {
+		r.throttle(h.port(iface), rate)
 		return nil
 	}
 	return shape(ctx, h.lab.bridgeNamespace, h.port(iface), rate)

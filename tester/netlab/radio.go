@@ -33,6 +33,7 @@ func (l *Lab) Radio(quality Radio) (*Bridge, error) {
 	r := &relay{
 		medium:  newMedium(quality, rand.Uint64()),
 		delayed: newDelayQueue(),
+		inlets:  map[string]*inlet{},
 		sent:    make(chan struct{}, 1),
 		closed:  make(chan struct{}),
 		ports:   map[hardwareAddr]string{},
@@ -67,6 +68,7 @@ type relay struct {
 	mu      sync.Mutex
 	medium  *medium                 // guarded by mu
 	delayed *delayQueue             // guarded by mu
+	inlets  map[string]*inlet       // guarded by mu; of the throttled ports
 	taps    []*os.File              // guarded by mu
 	ports   map[hardwareAddr]string // guarded by mu; the port from which each address has sent
 	faults  faults                  // guarded by mu
@@ -104,9 +106,10 @@ func (r *relay) plug(ctx context.Context, h *Host, iface string, addr netip.Pref
 		if r.faults.drops(path, frame) {
 			return
 		}
-		r.delayed.add(time.Now(), path, func() {
+		write := func() {
 			_, _ = tap.Write(frame) // an interface that is down loses the frame
-		})
+		}
+		r.delayed.add(time.Now(), path, func() { r.receive(time.Now(), port, len(frame), write) })
 	})
 	r.mu.Unlock()
 	r.work.Go(func() { r.read(tap, station, port) })
@@ -144,7 +147,7 @@ func (r *relay) run() {
 	for {
 		r.mu.Lock()
 		next, busy := r.medium.Advance(time.Now())
-		due, waiting := r.delayed.advance(time.Now())
+		due, waiting := r.advanceQueues(time.Now())
 		r.mu.Unlock()
 		sent := r.sent
 		if busy {

@@ -42,8 +42,9 @@ func newTesterApp() *cobra.Command {
 injecting network partitions, packet loss, pauses and crashes. Optionally, wait
 until --ready passes first, and run a client (--workload) during the faults.
 Then end all faults, and retry the --check command until it passes. The test
-fails if --ready or the check does not pass in time, or if COMMAND, a daemon
-that it started, or the workload fails.
+fails if --ready or the check does not pass in time, if the check exits with
+the code of --fatal-exit, or if COMMAND, a daemon that it started, or the
+workload fails.
 
 Each host has its own working directory under --dir, such as host-1, which
 persists across restarts. ZYRE_TESTER_HOST contains the host's number, and
@@ -103,6 +104,7 @@ func (o *appOptions) addFlags(cmd *cobra.Command) {
 	cli.DurationVar(fs, &o.ReadyTimeout, "ready-timeout", time.Minute, "`time` within which --ready must pass")
 	fs.StringVar(&o.Workload, "workload", "", "shell `command` to run as a client during the faults; it gets SIGTERM when they end")
 	fs.StringVar(&o.Check, "check", "", "shell `command` that must exit with code 0 after the faults")
+	fs.IntVar(&o.FatalExit, "fatal-exit", 0, "fail the test without a retry if the check exits with this `code`, as for lost data")
 	cli.DurationVar(fs, &o.Settle, "settle", 30*time.Second, "`time` within which the check must pass")
 	cli.PathVar(fs, &o.Dir, "dir", "keep the hosts' files in this `directory`\n(default: a temporary one)")
 	cli.PathVar(fs, &o.From, "from", "start with a copy of this `directory`, or \"empty\", instead of the files in --dir; "+
@@ -125,6 +127,10 @@ func (o *appOptions) validate(cmd *cobra.Command) error {
 		return console.Usagef("--duration %v: must be from 1s to 24h", o.Duration)
 	case o.Settle <= 0:
 		return console.Usagef("--settle %v: must be positive", o.Settle)
+	case cmd.Flags().Changed("fatal-exit") && (o.FatalExit < 1 || o.FatalExit > apptest.MaxExitCode):
+		return console.Usagef("--fatal-exit %d: must be from 1 to %d", o.FatalExit, apptest.MaxExitCode)
+	case o.FatalExit != 0 && o.Check == "":
+		return console.Usagef("--fatal-exit needs --check")
 	case o.From != "" && o.Dir == "":
 		return console.Usagef("--from needs --dir")
 	case o.ReadyTimeout <= 0:
@@ -213,26 +219,16 @@ func commandHint(command []string, err error) string {
 	return ""
 }
 
-// prepareFiles verifies that the test can write its files. It creates --dir first, because --html may be
-// inside it.
-func (o *appOptions) prepareFiles() error {
-	if o.Dir != "" {
-		if err := os.MkdirAll(o.Dir, 0o777); err != nil {
-			return fmt.Errorf("--dir: %w", err)
-		}
+func (o *appOptions) run(cmd *cobra.Command) error {
+	lifecycle.CatchUrgentSignals(cmd.Context()) // The plan and the report are saved even if the terminal closes.
+	if err := o.ClaimDir(); err != nil {
+		return fmt.Errorf("--dir: %w", err)
 	}
-	if o.html != "" {
+	defer o.ReleaseDir()
+	if o.html != "" { // It may be inside --dir, which exists now.
 		if err := disk.CheckSavable(o.html); err != nil {
 			return fmt.Errorf("--html: %w", err)
 		}
-	}
-	return nil
-}
-
-func (o *appOptions) run(cmd *cobra.Command) error {
-	lifecycle.CatchUrgentSignals(cmd.Context()) // The plan and the report are saved even if the terminal closes.
-	if err := o.prepareFiles(); err != nil {
-		return err
 	}
 	if err := o.PrepareDir(cmd.Context()); err != nil {
 		return stopped(cmd.Context(), fmt.Errorf("--dir: %w", err))

@@ -11,6 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/cmd/internal/testercmd/apptest"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+	"github.com/zyremesh/go-zyre/tester/netlab"
 )
 
 // fingerprint describes the files in dir, with their times and contents.
@@ -50,5 +51,36 @@ func TestTesterAppRepeatsFromTheSameFiles(t *testing.T) {
 	}
 	if now := fingerprint(t, dir); now != evidence {
 		t.Errorf("the files of the first run were\n%s\nand are now\n%s", evidence, now)
+	}
+}
+
+func TestASecondTesterInOneDirectoryIsRefused(t *testing.T) {
+	if hosttest.RanInChild(t) {
+		return
+	}
+	dir := t.TempDir()
+	first := apptest.Config{Dir: dir}
+	if err := first.ClaimDir(); err != nil {
+		t.Fatal(err)
+	}
+	defer first.ReleaseDir()
+	before := fingerprint(t, dir)
+	args := []string{"--hosts", "1", "--dir", dir + "/.", "--html", filepath.Join(dir, "run.html"), "false"}
+	code, stdout, stderr := testerApp(t, args...)
+	if code != cli.ExitFailure || stdout != "" || !strings.Contains(stderr, "--dir: another tester is using") {
+		t.Errorf("tester app: exit code %d, stdout %s, stderr %s", code, stdout, stderr)
+	}
+	if netlab.Able() == nil {
+		_, _, stderr = clitest.Execute(t, "", "tester", "cluster", "--quick", "--trace", dir)
+		if !strings.Contains(stderr, "--trace: another tester is using") {
+			t.Errorf("tester cluster: stderr %s", stderr)
+		}
+	}
+	if now := fingerprint(t, dir); now != before {
+		t.Errorf("the files were\n%s\nand are now\n%s", before, now)
+	}
+	first.ReleaseDir()
+	if _, stdout, stderr = testerApp(t, args...); !strings.Contains(stdout, "FAILED programs") {
+		t.Errorf("after the first tester has ended: stdout %s, stderr %s", stdout, stderr)
 	}
 }

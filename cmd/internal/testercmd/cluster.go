@@ -14,6 +14,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/testercmd/apptest"
 	"github.com/zyremesh/go-zyre/tester/cluster"
 	"github.com/zyremesh/go-zyre/tester/netlab"
 	"github.com/zyremesh/go-zyre/tester/trace"
@@ -105,6 +106,13 @@ func (o *clusterOptions) chosen() ([]cluster.Scenario, error) {
 func (o *clusterOptions) run(cmd *cobra.Command, out *console.Printer, play []cluster.Scenario) error {
 	if err := netlab.Able(); err != nil {
 		return fmt.Errorf("zyre tester cluster %w", err)
+	}
+	if o.trace != "" {
+		lock, err := apptest.LockDir(o.trace)
+		if err != nil {
+			return fmt.Errorf("--trace: %w", err)
+		}
+		defer lock.Close()
 	}
 	self, err := os.Executable()
 	if err != nil {

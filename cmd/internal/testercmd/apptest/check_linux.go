@@ -24,16 +24,18 @@ const (
 type attempt struct {
 	output  []Event
 	passed  bool
+	fatal   bool   // it exited with the condition's fatalExit
 	stopped bool   // it was killed at the timeout
 	status  string // its exit code or signal
 }
 
 // A condition is a shell command that is retried on the check's host until it passes.
 type condition struct {
-	name    string
-	line    string
-	timeout time.Duration
-	after   string // the event that precedes the first attempt
+	name      string
+	line      string
+	timeout   time.Duration
+	after     string // the event that precedes the first attempt
+	fatalExit int    // an exit code that ends the retries, or 0
 }
 
 // errNotReady ends a test whose programs did not become ready. Its results contain the reason.
@@ -42,7 +44,7 @@ var errNotReady = errors.New("the programs are not ready")
 // awaitReady repeats Config.Ready until it passes or Config.ReadyTimeout expires.
 func (l *lab) awaitReady(ctx context.Context) error {
 	l.emit(Event{Type: Note, Text: fmt.Sprintf("waiting up to %s until the programs are ready", shortDuration(l.ReadyTimeout))})
-	passed, err := l.await(ctx, condition{readyName, l.Ready, l.ReadyTimeout, "the start"})
+	passed, err := l.await(ctx, condition{name: readyName, line: l.Ready, timeout: l.ReadyTimeout, after: "the start"})
 	if err != nil {
 		return err
 	}
@@ -54,16 +56,16 @@ func (l *lab) awaitReady(ctx context.Context) error {
 	return nil
 }
 
-// awaitCheck repeats the check until it passes or Config.Settle expires.
+// awaitCheck repeats the check until it passes, exits with Config.FatalExit, or Config.Settle expires.
 func (l *lab) awaitCheck(ctx context.Context) error {
 	l.emit(Event{Type: Note, Text: fmt.Sprintf("all faults are over; the check has %s to pass", shortDuration(l.Settle))})
-	_, err := l.await(ctx, condition{checkName, l.Check, l.Settle, "the faults"})
+	_, err := l.await(ctx, condition{name: checkName, line: l.Check, timeout: l.Settle, after: "the faults", fatalExit: l.FatalExit})
 	return err
 }
 
-// await repeats a command until it passes or times out, and adds its result and its last output to
-// l.result. The timeline shows the first attempt, the last, and some in between, except for those
-// identical to the previous one.
+// await repeats a command until it passes, fails fatally or times out, and adds its result and its last
+// output to l.result. The timeline shows the first attempt, the last, and some in between, except for
+// those identical to the previous one.
 func (l *lab) await(ctx context.Context, c condition) (passed bool, err error) {
 	began := time.Now()
 	settling, cancel := context.WithTimeout(ctx, c.timeout)
@@ -89,7 +91,7 @@ func (l *lab) await(ctx context.Context, c condition) (passed bool, err error) {
 		count++
 		last = a
 		sometimes.Do(showIfNew)
-		if a.passed || clock.Sleep(settling, retryInterval) != nil {
+		if a.passed || a.fatal || clock.Sleep(settling, retryInterval) != nil {
 			break
 		}
 	}
@@ -100,6 +102,8 @@ func (l *lab) await(ctx context.Context, c condition) (passed bool, err error) {
 	switch {
 	case last.passed:
 		result.Got = fmt.Sprintf("passed %.1f s after %s, at attempt %d", time.Since(began).Seconds(), c.after, count)
+	case last.fatal:
+		result.Got = fmt.Sprintf("attempt %d ended with %s, which is fatal (--fatal-exit)", count, last.status)
 	case ctx.Err() != nil:
 		return false, ctx.Err()
 	case last.stopped:
@@ -132,7 +136,13 @@ func (l *lab) attempt(ctx context.Context, c condition) (attempt, error) {
 	<-p.exited
 	mu.Lock()
 	defer mu.Unlock()
-	return attempt{output: lines.drain(c.name), passed: p.status == 0, stopped: p.wasKilled(), status: describeStatus(p.status)}, nil
+	return attempt{
+		output:  lines.drain(c.name),
+		passed:  p.status == 0,
+		fatal:   c.fatalExit != 0 && p.status.ExitStatus() == c.fatalExit,
+		stopped: p.wasKilled(),
+		status:  describeStatus(p.status),
+	}, nil
 }
 
 // show adds an attempt to the timeline.

@@ -70,3 +70,17 @@ func TestTheVerdictOmitsTheOutputOfReadyIfItPassed(t *testing.T) {
 		t.Errorf("the last output is %q, want none", got)
 	}
 }
+
+// The third attempt would pass. The same exit code of Config.Ready is not fatal.
+func TestAFatalExitOfTheCheckIsNotRetried(t *testing.T) {
+	r, _ := runScript(t, withPlan(t, Config{
+		Ready:        "test -e tried || { touch tried; exit 3; }",
+		ReadyTimeout: time.Minute,
+		Check:        "echo >>attempts; case $(wc -l <attempts) in 1) exit 1;; 2) echo lost; exit 3;; esac",
+		FatalExit:    3,
+	}, "hosts 1\nduration 1s"), "sleep 3600")
+	wantVerdict(t, r, "failed", "attempt 2 ended with exit code 3, which is fatal")
+	if got := lastOutput(r); got != "check: lost\n" {
+		t.Errorf("the last output is %q", got)
+	}
+}

@@ -1,6 +1,9 @@
 package apptest
 
-import "time"
+import (
+	"os"
+	"time"
+)
 
 // The limits of a Config.
 const (
@@ -8,6 +11,7 @@ const (
 	MaxHosts    = 30
 	MinDuration = time.Second
 	MaxDuration = 24 * time.Hour
+	MaxExitCode = 255
 )
 
 // DefaultHosts is the number of hosts if neither a flag nor a plan sets it.
@@ -29,14 +33,16 @@ type Config struct {
 	ReadyTimeout time.Duration // how long Ready may fail
 	Workload     string        // a shell command that runs during the faults, or ""
 	Check        string        // a shell command that verifies the result, or ""
+	FatalExit    int           // an exit code of Check that fails the test without a retry, or 0
 	Dir          string        // contains the hosts' directories; if empty, a temporary directory is used
 	From         string        // a directory or FromEmpty, whose files the test uses instead of those in Dir; or ""
 	Program      []string      // the words that start this executable in CommandLine; nil means "zyre"
 
-	// PrepareDir sets these.
-	standIn  string // with From, the directory that is mounted on Dir in the sandbox
-	snapshot string // without From, its value for a repeat
-	warning  string // how the files of a repeat differ from the original ones
+	// ClaimDir and PrepareDir set these.
+	lock     *os.File // on the directory that the test writes to, or nil
+	standIn  string   // with From, the directory that is mounted on Dir in the sandbox
+	snapshot string   // without From, its value for a repeat
+	warning  string   // how the files of a repeat differ from the original ones
 }
 
 // An EventType classifies an Event.

@@ -57,6 +57,10 @@ func (l *lab) inject(ctx context.Context, f *fault) error {
 		h.freeze()
 	}
 	switch f.Kind {
+	case Freeze:
+		for _, h := range targets {
+			h.isPaused = true
+		}
 	case Power:
 		return l.powerOff(ctx, f)
 	case Kill:

@@ -61,9 +61,9 @@ func TestTheGuidesServers(t *testing.T) {
 		exitCode                  int
 	}{
 		{"etcd", "etcdctl", etcd, `(?s)ready +passed.*FAULT +split: workload \| host-\d.*FAULT +kill: .*check +\| all [1-9]\d* acknowledged writes`, 0},
-		{"etcd with data loss", "etcdctl", lossyEtcd, `(?s)check +\| key-\d+.*ok +programs.*FAILED check`, 1},
+		{"etcd with data loss", "etcdctl", lossyEtcd, `(?s)check +\| key-\d+.*ok +programs.*FAILED check.*which is fatal`, 1},
 		{"PostgreSQL", "pg_config", postgres, `(?s)FAULT +power: .*automatic recovery.*all [1-9]\d* acknowledged writes`, 0},
-		{"PostgreSQL without fsync", "pg_config", lossyPostgres, `(?s)FAILED check.*\| \d+\n +\| these writes are lost`, 1},
+		{"PostgreSQL without fsync", "pg_config", lossyPostgres, `(?s)FAILED check.*which is fatal.*\| \d+\n +\| these writes are lost`, 1},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			if _, err := exec.LookPath(c.needs); err != nil {

@@ -43,6 +43,8 @@ type host struct {
 	output       *throttle
 	disk         *hostDisk    // nil unless the test may use power faults
 	current      *process     // the most recently started process, or nil
+	isPaused     bool         // a freeze fault is active
+	resumedAt    time.Time    // when the latest freeze fault ended
 	lost         []connection // those that the latest power fault has dropped
 }
 
@@ -132,15 +134,10 @@ func (h *host) freeze() {
 }
 
 // resume continues the processes that freeze stopped.
-func (h *host) resume() { h.signal(syscall.SIGCONT) }
-
-// terminate sends SIGTERM to all processes of the host. It freezes them first, so that a process that is
-// just being forked is not missed.
-func (h *host) terminate() {
-	h.freeze()
-	h.current.shutdown.begin(h.processes())
-	h.signal(syscall.SIGTERM)
-	h.resume()
+func (h *host) resume() {
+	h.signal(syscall.SIGCONT)
+	h.isPaused = false
+	h.resumedAt = time.Now()
 }
 
 // kill kills all processes of the host, and emits their remaining output. It freezes them first, so that

@@ -99,7 +99,7 @@ func (l *lab) stopWorkload(ctx context.Context) error {
 // It does not wait for them, so that other faults begin and end on time.
 func (l *lab) stopHost(ctx context.Context, h *host) {
 	p := h.current
-	h.terminate()
+	terminate(h)
 	p.stopping = make(chan struct{})
 	go func() {
 		code := 0
@@ -148,14 +148,8 @@ func awaitStopped(ctx context.Context, processes []*process) error {
 // stopPrograms stops all processes of hosts, and emits their remaining output.
 func (l *lab) stopPrograms(hosts []*host) {
 	l.emit(Event{Type: Note, Text: "stopping the programs"})
-	// A program may fail as soon as one of its peers stops, so none may run until it has its own SIGTERM.
 	started := slices.DeleteFunc(slices.Clone(hosts), func(h *host) bool { return h.current == nil })
-	for _, h := range started {
-		h.freeze()
-	}
-	for _, h := range started {
-		h.terminate()
-	}
+	l.terminateTogether(started)
 	deadline := time.Now().Add(programGracePeriod)
 	for _, h := range started {
 		if !closesWithin(h.current.reaped, max(time.Until(deadline), pollInterval)) {

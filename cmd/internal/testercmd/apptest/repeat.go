@@ -33,6 +33,9 @@ func (c *Config) PrepareDir(ctx context.Context) (err error) {
 		return nil
 	case c.From != "":
 		c.standIn, err = newSibling(c.Dir)
+		if err == nil {
+			c.lock, err = LockDir(c.standIn)
+		}
 		if err != nil || c.From == FromEmpty {
 			return err
 		}

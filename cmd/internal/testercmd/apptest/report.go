@@ -153,6 +153,9 @@ func (c *Config) CommandLine() string {
 	if c.Check != "" {
 		words = append(words, "--settle", shortDuration(c.Settle), "--check", c.Check)
 	}
+	if c.FatalExit != 0 {
+		words = append(words, "--fatal-exit", strconv.Itoa(c.FatalExit))
+	}
 	return Quote(slices.Concat(words, []string{"--"}, c.Command)...)
 }
 

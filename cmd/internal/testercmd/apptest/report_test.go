@@ -37,11 +37,11 @@ func TestAReportIsBounded(t *testing.T) {
 func TestCommandLine(t *testing.T) {
 	cfg := Config{
 		Hosts: 4, Duration: time.Minute, Settle: 90 * time.Second, Seed: 7, Kinds: []Kind{Split, Kill}, WiFi: true,
-		Command: []string{"./app", "a b"}, Check: "test -f x", Dir: "d", From: "old",
+		Command: []string{"./app", "a b"}, Check: "test -f x", FatalExit: 3, Dir: "d", From: "old",
 		Ready: "up", ReadyTimeout: time.Minute, Inject: []Kind{Power},
 	}
 	const want = "zyre tester app --seed 7 --hosts 4 --duration 1m --faults split,kill --inject power --link wifi --dir d --from old " +
-		"--ready-timeout 1m --ready up --settle 1m30s --check 'test -f x' -- ./app 'a b'"
+		"--ready-timeout 1m --ready up --settle 1m30s --check 'test -f x' --fatal-exit 3 -- ./app 'a b'"
 	if got := cfg.CommandLine(); got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}

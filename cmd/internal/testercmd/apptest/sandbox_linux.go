@@ -23,6 +23,9 @@ const (
 // sandboxExecutable is the path of this executable for any process in the sandbox.
 const sandboxExecutable = "/proc/1/exe"
 
+// lockDescriptor is the sandbox's descriptor for the lock on Config.Dir, if there is one.
+const lockDescriptor = 3
+
 // hiddenRunEntries are the entries of /run that the sandbox does not inherit. nscd would resolve host
 // names outside the sandbox.
 var hiddenRunEntries = []string{"netns", "nscd", filepath.Base(overlayDir)}
@@ -51,6 +54,7 @@ func init() {
 // runAsSandbox starts the lab and reaps orphans until it exits. It then kills all remaining processes,
 // and removes the directory temporary unless that is "".
 func runAsSandbox(temporary string) (err error) {
+	syscall.CloseOnExec(lockDescriptor)
 	defer func() {
 		_ = syscall.Kill(-1, syscall.SIGKILL) // reaches only this namespace, which may be empty
 		reapUntil(0)

@@ -44,7 +44,7 @@ type target struct {
 	hidesPanic bool // only its exit code would reveal a Go panic
 }
 
-// begin records the processes that are about to receive SIGTERM. They must be frozen.
+// begin records the processes that are about to receive SIGTERM.
 func (s *shutdown) begin(ids []int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

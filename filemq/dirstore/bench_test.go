@@ -60,6 +60,9 @@ func await(b *testing.B, s *Store, rev filemq.Revision, want int) {
 // BenchmarkLargeFolder opens a directory for the first time and again, scans it, also with
 // filepath.WalkDir for comparison, notices one new file, and takes a snapshot.
 func BenchmarkLargeFolder(b *testing.B) {
+	if !canWatch {
+		b.Skip("directories are only scanned on this system")
+	}
 	for name, flat := range map[string]bool{"flat": true, "deep": false} {
 		b.Run(name, func(b *testing.B) {
 			cfg := Config{Dir: large(b, flat), Quiet: 10 * time.Millisecond, Scan: time.Hour}

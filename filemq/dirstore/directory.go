@@ -95,11 +95,11 @@ func (f directory) isDirectory(name string) bool {
 // batch is how many entries of a directory are read at a time.
 const batch = 1024
 
-// list calls visit for each entry of a directory, in any order, and returns their number.
-func (f directory) list(name string, visit func(fs.DirEntry)) (n int, err error) {
+// list calls visit for each entry of a directory, in any order.
+func (f directory) list(name string, visit func(fs.DirEntry)) error {
 	dir, err := f.root.Open(filepath.FromSlash(name))
 	if err != nil {
-		return 0, err
+		return err
 	}
 	defer dir.Close() // opened read-only
 	for {
@@ -107,12 +107,11 @@ func (f directory) list(name string, visit func(fs.DirEntry)) (n int, err error)
 		for _, e := range entries {
 			visit(e)
 		}
-		n += len(entries)
 		if errors.Is(err, io.EOF) {
-			return n, nil
+			return nil
 		}
 		if err != nil {
-			return n, err
+			return err
 		}
 	}
 }
@@ -217,7 +216,7 @@ func (f directory) isPlainlyAvailable(name string, known func(string) bool) bool
 // listed reports whether a directory lists a name with exactly this spelling.
 func (f directory) listed(name string) (yes bool, err error) {
 	base := path.Base(name)
-	_, err = f.list(path.Dir(name), func(e fs.DirEntry) { yes = yes || e.Name() == base })
+	err = f.list(path.Dir(name), func(e fs.DirEntry) { yes = yes || e.Name() == base })
 	return yes, err
 }
 

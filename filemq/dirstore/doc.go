@@ -10,10 +10,9 @@
 // be absolute, and inside one of Config.Links. A program can publish any other file with
 // [Store.Link].
 //
-// The Store uses change notifications (inotify, kqueue, ReadDirectoryChangesW), and also scans the
-// whole tree occasionally. If notifications are unavailable, or the tree is too large to watch, it
-// scans every Config.Scan. kqueue keeps every watched file open, so on macOS and the BSDs, a tree
-// of more than about 500 files is only scanned.
+// The Store uses change notifications (inotify, ReadDirectoryChangesW), and also scans the whole
+// tree occasionally. If notifications are unavailable, or the tree is too large to watch, it scans
+// every Config.Scan. It always does so on macOS and the BSDs, where kqueue would keep every file open.
 //
 // Operating systems update a file's timestamps when a write begins. If a single write takes longer
 // than Config.Quiet, the file may be published half written, and is corrected only after the next

@@ -45,8 +45,7 @@ func (l *scanner) checkLinked() {
 			o.reset()
 		}
 	}
-	mayWatch := l.watching && !watchesEachFile
-	if mayWatch && len(o.targets) > watchedPerCheck {
+	if l.watching && len(o.targets) > watchedPerCheck {
 		l.checkNames(o.watchFresh())
 	}
 	changed, lost := o.fetch()

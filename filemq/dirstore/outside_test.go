@@ -50,7 +50,7 @@ func TestManyLinkedFilesAreFollowed(t *testing.T) {
 }
 
 func TestLinkedFilesGetChangeNotifications(t *testing.T) {
-	if watchesEachFile {
+	if !canWatch {
 		t.Skipf("linked files are not watched on %s", runtime.GOOS)
 	}
 	dir := t.TempDir()

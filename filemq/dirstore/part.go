@@ -57,7 +57,7 @@ func (s *Store) loadParts() error {
 	}
 	var notes []left
 	files := map[string]int64{} // the size of each file
-	_, err := s.partDir.list(".", func(e fs.DirEntry) {
+	err := s.partDir.list(".", func(e fs.DirEntry) {
 		info, err := e.Info()
 		if err != nil || !info.Mode().IsRegular() {
 			return

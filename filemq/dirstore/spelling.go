@@ -24,7 +24,7 @@ func (s *spellings) in(dir string) map[string]bool {
 		return names
 	}
 	names = map[string]bool{}
-	if _, err := s.files.list(dir, func(e fs.DirEntry) { names[e.Name()] = true }); err != nil {
+	if err := s.files.list(dir, func(e fs.DirEntry) { names[e.Name()] = true }); err != nil {
 		names = nil
 	}
 	if s.listed == nil {

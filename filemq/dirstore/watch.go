@@ -12,27 +12,26 @@ import (
 	"github.com/fsnotify/fsnotify"
 )
 
-// canWatch is false on MIPS, where fsnotify reads its events from an unaligned buffer. That crashes the
-// program unless the kernel emulates such reads.
-var canWatch = !strings.HasPrefix(runtime.GOARCH, "mips")
+// canWatch is false where directories are only scanned.
+var canWatch = canWatchOn(runtime.GOOS, runtime.GOARCH)
+
+func canWatchOn(system, arch string) bool {
+	switch system {
+	case "darwin", "ios", "freebsd", "netbsd", "openbsd", "dragonfly":
+		// With kqueue, fsnotify opens every file of a watched directory, including those that arrive
+		// later. Counting them first would not keep the process from running out of descriptors.
+		return false
+	}
+	// On MIPS, fsnotify reads its events from an unaligned buffer. That crashes the program unless the
+	// kernel emulates such reads.
+	return !strings.HasPrefix(arch, "mips")
+}
 
 // Limits on watches. Beyond them, the directory is only scanned.
 const (
-	maxDirs   = 8192 // the per-user inotify limit on small machines
-	maxKqueue = 512  // files and directories, each of which kqueue holds open
-	maxDirty  = 4096 // names; with more, a scan is cheaper
+	maxDirs  = 8192 // the per-user inotify limit on small machines
+	maxDirty = 4096 // names; with more, a scan is cheaper
 )
-
-// watchesEachFile reports whether the system watches a directory by opening every file in it.
-var watchesEachFile = strings.Contains("darwin ios freebsd netbsd openbsd dragonfly", runtime.GOOS)
-
-// maxCost returns the maximum cost of all watches together.
-func maxCost() int {
-	if watchesEachFile {
-		return maxKqueue
-	}
-	return maxDirs
-}
 
 // watch collects change notifications for a directory tree. They are only hints about what to check
 // again. complete reports whether the whole tree is being watched.
@@ -44,10 +43,9 @@ type watch struct {
 	done    chan struct{} // closed when the goroutine has ended
 
 	mu          sync.Mutex
-	changes     changes        // guarded by mu
-	failed      error          // guarded by mu; why directories are not watched
-	directories map[string]int // guarded by mu; watched directories, with their cost
-	cost        int            // guarded by mu; total cost of all watches, up to maxCost()
+	changes     changes         // guarded by mu
+	failed      error           // guarded by mu; why directories are not watched
+	directories map[string]bool // guarded by mu; watched directories, up to maxDirs
 }
 
 // changes are what a watch has collected.
@@ -71,7 +69,7 @@ func newWatch(dir string, rules nameRules) (*watch, error) {
 	}
 	w := &watch{
 		dir: dir, rules: rules, watcher: from, wake: make(chan struct{}, 1), done: make(chan struct{}),
-		changes: noChanges(), directories: map[string]int{},
+		changes: noChanges(), directories: map[string]bool{},
 	}
 	go func() {
 		defer close(w.done)
@@ -139,13 +137,12 @@ func (w *watch) take(ev fsnotify.Event) {
 // because a later directory with that name needs a new watch. It reports whether the directory was
 // watched. The caller must hold mu.
 func (w *watch) forget(name string) bool {
-	if _, ok := w.directories[name]; !ok {
+	if !w.directories[name] {
 		return false
 	}
-	for fold, cost := range w.directories {
+	for fold := range w.directories {
 		if fold == name || strings.HasPrefix(fold, name+"/") {
 			delete(w.directories, fold)
-			w.cost -= cost
 		}
 	}
 	return true
@@ -179,12 +176,9 @@ func (w *watch) fetch() changes {
 // later changes are reported.
 func (w *watch) add(name string) {
 	w.mu.Lock()
-	_, known := w.directories[name]
-	full := w.cost >= maxCost()
-	if !known {
-		w.directories[name] = 1 // before the system can report that it was renamed
-		w.cost++
-	}
+	known := w.directories[name]
+	full := len(w.directories) >= maxDirs
+	w.directories[name] = true // before the system can report that it was renamed
 	w.mu.Unlock()
 	if known {
 		return
@@ -197,31 +191,7 @@ func (w *watch) add(name string) {
 	defer w.mu.Unlock()
 	if err != nil {
 		w.failed = nameLimit(err)
-		w.cost -= w.directories[name]
 		delete(w.directories, name)
-	}
-}
-
-// setCost sets the number of entries of a watched directory. If each entry has a cost and
-// there are too many, the directory is no longer watched.
-func (w *watch) setCost(name string, entries int) {
-	if !watchesEachFile {
-		return
-	}
-	w.mu.Lock()
-	cost, known := w.directories[name]
-	full := known && w.cost-cost+1+entries > maxCost()
-	if full {
-		delete(w.directories, name)
-		w.cost -= cost
-		w.failed = errTooMany
-	} else if known {
-		w.directories[name] = 1 + entries
-		w.cost += 1 + entries - cost
-	}
-	w.mu.Unlock()
-	if full {
-		_ = w.watcher.Remove(filepath.Join(w.dir, filepath.FromSlash(name))) // it may be gone
 	}
 }
 

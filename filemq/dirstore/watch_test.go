@@ -11,6 +11,9 @@ import (
 // unscanned opens a directory whose changes are detected only through notifications.
 func unscanned(t *testing.T, dir string) *Store {
 	t.Helper()
+	if !canWatch {
+		t.Skip("directories are only scanned on this system")
+	}
 	probe, err := newWatch(dir, nameRules{})
 	if err != nil {
 		t.Skipf("the system reports no changes: %v", err)
@@ -51,4 +54,15 @@ func TestRenamedDirectoryKeepsItsWatches(t *testing.T) {
 	write(t, dir, "new/deep/4", "4")
 	write(t, dir, "old/deep/5", "5")
 	entries(t, s, "new/deep/3", "new/deep/4", "old/deep/1", "old/deep/2", "old/deep/5")
+}
+
+func TestSystemsWithKqueueOnlyScan(t *testing.T) {
+	for system, want := range map[string]bool{
+		"linux": true, "android": true, "windows": true,
+		"darwin": false, "ios": false, "freebsd": false, "netbsd": false, "openbsd": false, "dragonfly": false,
+	} {
+		if got := canWatchOn(system, "arm64"); got != want {
+			t.Errorf("%s: watches directories: %v, want %v", system, got, want)
+		}
+	}
 }

@@ -21,5 +21,6 @@ func lockFile(f directory) (*os.File, error) {
 		}
 		return nil, errors.Join(err, file.Close())
 	}
+	disk.AllowReads(file) // A backup of the directory reads it.
 	return file, nil
 }

@@ -16,5 +16,6 @@ func LockBeside(path string) (*os.File, error) {
 	if err := Lock(f); err != nil {
 		return nil, errors.Join(fmt.Errorf("%s: %w", path, err), f.Close())
 	}
+	AllowReads(f) // A backup of the directory reads it.
 	return f, nil
 }

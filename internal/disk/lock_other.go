@@ -6,3 +6,6 @@ import "os"
 
 // Lock does nothing where there are no such locks.
 func Lock(*os.File) error { return nil }
+
+// AllowReads lets other programs read a locked file, which they always can on this system.
+func AllowReads(*os.File) {}

@@ -21,3 +21,6 @@ func Lock(file *os.File) error {
 	}
 	return err
 }
+
+// AllowReads lets other programs read a locked file, which they always can on this system.
+func AllowReads(*os.File) {}

@@ -49,8 +49,9 @@ var finalVerdicts = []Verdict{OK, Failed, InDoubt}
 // A jobLog is a tab-separated file with one line for each finished job.
 type jobLog struct {
 	file       *os.File
-	flusher    *flusher // nil for a pipe or a device
-	hasZeros   bool     // a power cut has damaged some lines
+	flusher    *flusher       // nil for a pipe or a device
+	allowReads func(*os.File) // nil for a pipe or a device
+	hasZeros   bool           // a power cut has damaged some lines
 	service    string
 	startsOver bool       // begin truncates the file instead of appending
 	earlier    []logEntry // sorted by key and rank
@@ -130,7 +131,7 @@ func openLog(path, service string, resume bool, notes io.Writer) (*jobLog, error
 	if err != nil {
 		return nil, err
 	}
-	l := &jobLog{file: file, flusher: newFlusher(file), service: service, startsOver: true}
+	l := &jobLog{file: file, flusher: newFlusher(file), allowReads: disk.AllowReads, service: service, startsOver: true}
 	if err = disk.Lock(file); !errors.Is(err, disk.ErrInUse) { // Some file systems have no locks.
 		err = l.read(resume)
 	}
@@ -196,6 +197,9 @@ func (l *jobLog) begin() error {
 	info, err := l.file.Stat()
 	if err != nil {
 		return err
+	}
+	if l.allowReads != nil {
+		defer l.allowReads(l.file) // Afterwards, the header cannot be written on Windows.
 	}
 	if !l.startsOver {
 		return l.terminateLastLine()

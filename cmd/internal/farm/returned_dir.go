@@ -39,6 +39,7 @@ type returnDir struct {
 	receipts map[int]receipt // what earlier runs returned, by job number; read-only after openReturnDir
 
 	isTemporary bool // Close removes it
+	allowReads  sync.Once
 
 	mu        sync.Mutex
 	isOwn     map[string]bool // guarded by mu; the content of the index
@@ -155,6 +156,16 @@ func (d *returnDir) Select(job int, paths []string, patterns tree.Patterns) (sel
 	return selected
 }
 
+// addToIndex appends a line to the index. Once its first byte is written, other programs may read it, as
+// they do when they copy the results.
+func (d *returnDir) addToIndex(line string) error {
+	if _, err := d.index.WriteString(line); err != nil {
+		return err
+	}
+	d.allowReads.Do(func() { disk.AllowReads(d.index) })
+	return nil
+}
+
 // create makes a subdirectory and adds it to the index, unless it exists.
 func (d *returnDir) create(name string) error {
 	err := d.root.Mkdir(name, 0o777)
@@ -164,7 +175,7 @@ func (d *returnDir) create(name string) error {
 	if err != nil {
 		return err
 	}
-	if _, err := fmt.Fprintln(d.index, name); err != nil {
+	if err := d.addToIndex(name + "\n"); err != nil {
 		return errors.Join(err, d.root.Remove(name))
 	}
 	d.mu.Lock()

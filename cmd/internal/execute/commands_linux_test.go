@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/cmd/internal/execute"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
@@ -35,6 +36,25 @@ func TestALeaseJobCanUseTheTerminal(t *testing.T) {
 		if rest := r.wantNoneLeft(); rest != "INT\n" {
 			r.t.Errorf("one Ctrl-C has arrived as %q", rest)
 		}
+		r.wantExit(3)
+	})
+}
+
+// On a terminal, the job shares zyre's process group, which cannot be signaled as a whole.
+func TestALeaseJobOnATerminalLeavesNoOrphans(t *testing.T) {
+	if signal.Ignored(syscall.SIGHUP) || signal.Ignored(syscall.SIGINT) {
+		t.Skip("zyre would think that it was started by nohup")
+	}
+	forEach(t, []user{hold}, func(r *trial) {
+		_, tty := clitest.OpenPTY(r.t)
+		r.prepare(`trap '' HUP; orphan=$(sleep 600 >/dev/null 2>&1 & echo $!); cut -d ' ' -f 4 /proc/$orphan/stat >&8; exit 3`)
+		r.zyre.Stdin = tty
+		r.zyre.SysProcAttr.Setctty = true
+		r.launch()
+		if parent := r.nextLine(); parent != "1" && !execute.GuardIsSubreaper {
+			r.t.Skipf("process %s adopts orphans here, unlike on macOS", parent)
+		}
+		r.wantNoneLeft()
 		r.wantExit(3)
 	})
 }

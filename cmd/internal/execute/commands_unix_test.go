@@ -9,15 +9,17 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/execute"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 // runaways starts processes that ignore SIGTERM, and leave the script's process group, session or
-// parentage as far as the system has the tools. It then says "up" and the number of its parent.
-const runaways = `
+// parentage as far as the system has the tools and can find them. It then says "up" and the number of
+// its parent.
+var runaways = `
 stay='trap "" TERM HUP INT; echo >>ready; exec sleep 600'
 mkfifo ready; exec 7<>ready
-for how in env nohup setsid "timeout 600"; do
+for how in env nohup ` + map[bool]string{true: `setsid "timeout 600"`}[execute.GuardIsSubreaper] + `; do
 	command -v ${how% *} >/dev/null || continue
 	($how sh -c "$stay" </dev/null >/dev/null 2>&1 &); read line <&7
 	$how sh -c "$stay" </dev/null >/dev/null 2>&1 & read line <&7

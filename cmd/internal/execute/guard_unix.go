@@ -162,6 +162,10 @@ func (g *guard) start(a incoming) response {
 	if a.Group == 0 {
 		g.members.group = group
 	}
+	if !g.isSubreaper {
+		g.members.lineage = newLineage(os.Getpid(), os.Getppid(), cmp.Or(g.members.group, process), a.Group)
+		go g.members.lineage.track()
+	}
 	return response{Group: group}
 }
 
@@ -208,6 +212,8 @@ func (g *guard) reap() (empty bool) {
 	}
 	if empty {
 		g.members.group = 0 // The ID may be reused for another process.
+		g.members.lineage.stop()
+		g.members.lineage = nil
 		g.deadline = deadline{}
 	}
 	if end != nil {

@@ -66,8 +66,14 @@ func TestAZombieIsNotAlive(t *testing.T) {
 	pid := cmd.Process.Pid
 	for unix.Waitid(unix.P_PID, pid, new(unix.Siginfo), unix.WEXITED|unix.WNOWAIT, nil) == unix.EINTR {
 	}
-	want := process{id: pid, parent: os.Getpid(), group: pid, zombie: true}
-	if got, _ := readProcess(strconv.Itoa(pid)); got != want || (processSet{group: pid}).isAlive() {
+	session, _ := unix.Getsid(0)
+	self, _ := readProcess(strconv.Itoa(os.Getpid()))
+	got, _ := readProcess(strconv.Itoa(pid))
+	if self.started == 0 || got.started < self.started {
+		t.Errorf("the process started at %d, and its parent at %d", got.started, self.started)
+	}
+	want := process{id: pid, parent: os.Getpid(), group: pid, session: session, started: got.started, zombie: true}
+	if got != want || (processSet{group: pid}).isAlive() {
 		t.Errorf("got %+v, or it counts as alive", got)
 	}
 }

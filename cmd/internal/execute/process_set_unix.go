@@ -12,31 +12,46 @@ import (
 // markVariable tags all processes of a command through their environment, unless they remove it.
 const markVariable = "ZYRE_JOB"
 
-// A processSet selects the processes of a command. Each of rootPID, group and mark that is set adds
-// some processes and their descendants. If the guard is a subreaper, rootPID alone finds them all.
+// A processSet selects the processes of a command. Each of rootPID, group, mark and lineage that is set
+// adds some processes and their descendants. If the guard is a subreaper, rootPID alone finds them all.
 type processSet struct {
 	rootPID int    // the guard, which is not a member itself
 	group   int    // the command's own process group
 	mark    string // the value of markVariable
+	lineage *lineage
 
 	excludedGroup int // a process group that signal skips
 }
 
 // process is an entry of the system's list of processes.
 type process struct {
-	id     int
-	parent int
-	group  int
-	zombie bool
+	id      int
+	parent  int
+	group   int
+	session int
+	started int64 // in a unit that depends on the system
+	zombie  bool
 }
 
 func (set processSet) members() []process {
+	if set.lineage != nil {
+		return set.lineage.members(listProcesses, set.selects)
+	}
+	return withDescendants(listProcesses(), set.selects)
+}
+
+func (set processSet) selects(p process) bool {
+	isChild := set.rootPID != 0 && p.parent == set.rootPID
+	inGroup := set.group != 0 && p.group == set.group
+	return isChild || inGroup || set.isMarked(p)
+}
+
+// withDescendants returns the selected processes and their descendants.
+func withDescendants(all []process, isSelected func(process) bool) []process {
 	children := map[int][]process{}
 	var found []process
-	for _, p := range listProcesses() {
-		isChild := set.rootPID != 0 && p.parent == set.rootPID
-		inGroup := set.group != 0 && p.group == set.group
-		if isChild || inGroup || set.isMarked(p) {
+	for _, p := range all {
+		if isSelected(p) {
 			found = append(found, p)
 		} else {
 			children[p.parent] = append(children[p.parent], p)

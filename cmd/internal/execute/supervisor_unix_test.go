@@ -11,7 +11,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -86,7 +85,7 @@ func (r *script) wantEnd(output string, want error) {
 }
 
 func needLinux(t *testing.T) {
-	if _, err := exec.LookPath("setsid"); err != nil || runtime.GOOS != "linux" {
+	if _, err := exec.LookPath("setsid"); err != nil || !guardIsSubreaper {
 		t.Skip("needs Linux and setsid")
 	}
 }

@@ -7,9 +7,6 @@ import (
 	"syscall"
 )
 
-// guardIsSubreaper is false: here, orphans are found by their process group and their environment.
-const guardIsSubreaper = false
-
 func selfPath() (string, error) { return os.Executable() }
 
 func becomeGuard() bool { return false }

@@ -12,9 +12,6 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// guardIsSubreaper is true because on Linux the guard adopts the orphans of its command.
-const guardIsSubreaper = true
-
 // selfPath returns a path to the running executable, even after an update has replaced its file.
 func selfPath() (string, error) {
 	const self = "/proc/self/exe"
@@ -29,7 +26,7 @@ func selfPath() (string, error) {
 func becomeGuard() bool {
 	_ = os.WriteFile("/proc/self/comm", []byte(guardName), 0) // The name is only cosmetic.
 	_ = unix.PthreadSigmask(unix.SIG_SETMASK, &unix.Sigset_t{}, nil)
-	return unix.Prctl(unix.PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) == nil
+	return guardIsSubreaper && unix.Prctl(unix.PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) == nil
 }
 
 func commandAttr() *syscall.SysProcAttr { return &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL} }
@@ -59,9 +56,14 @@ func readProcess(name string) (p process, ok bool) {
 		return p, false // It has exited.
 	}
 	// The name of the program is in parentheses, and may have any character.
-	fields := string(stat[bytes.LastIndexByte(stat, ')')+1:])
+	fields := strings.Fields(string(stat[bytes.LastIndexByte(stat, ')')+1:]))
+	const startTimeField = 19 // counted from the state; see proc_pid_stat(5)
+	if len(fields) <= startTimeField {
+		return p, false
+	}
 	var state string
-	_, err = fmt.Sscan(fields, &state, &p.parent, &p.group)
+	wanted := strings.Join(fields[:4], " ") + " " + fields[startTimeField]
+	_, err = fmt.Sscan(wanted, &state, &p.parent, &p.group, &p.session, &p.started)
 	p.id = id
 	p.zombie = state == "Z"
 	return p, err == nil
@@ -69,6 +71,9 @@ func readProcess(name string) (p process, ok bool) {
 
 // hasVariable reports whether a process was started with a setting in its environment.
 func hasVariable(id int, setting string) bool {
+	if !guardIsSubreaper {
+		return false // as for the system programs of macOS
+	}
 	env, _ := os.ReadFile(fmt.Sprintf("/proc/%d/environ", id)) // It may be another user's.
 	return slices.Contains(strings.Split(string(env), "\x00"), setting)
 }

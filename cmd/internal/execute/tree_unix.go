@@ -50,6 +50,7 @@ func (t *tree) follow(pool *guardPool, r *guardProcess, o request) {
 	err := r.channel.receive(&last)
 	if err == nil && last.Group != 0 {
 		t.begin(last.Group)
+		defer t.members.lineage.stop() // Only begin sets the field.
 		err = r.channel.receive(&last)
 	}
 	t.result = resultOf(last, o)
@@ -93,6 +94,10 @@ func (t *tree) begin(group int) {
 	if t.sharedGroup == 0 {
 		t.members.group = group
 	}
+	if !guardIsSubreaper {
+		t.members.lineage = newLineage(t.members.rootPID, os.Getpid(), t.members.group, t.sharedGroup)
+		go t.members.lineage.track()
+	}
 	if t.pendingSignal != 0 {
 		t.members.signal(t.pendingSignal)
 	}
@@ -113,7 +118,7 @@ func (t *tree) retire(r *guardProcess) {
 		return
 	}
 	t.mu.Lock()
-	orphans := processSet{group: t.members.group, mark: r.mark}
+	orphans := processSet{group: t.members.group, mark: r.mark, lineage: t.members.lineage}
 	t.mu.Unlock()
 	orphans.signal(syscall.SIGKILL)
 	orphans.killUntil(func() bool { return !orphans.isAlive() })

@@ -96,6 +96,9 @@ func TestNoProcessOutlivesAKill(t *testing.T) {
 }
 
 func TestADaemonRunsUntilZyreExits(t *testing.T) {
+	if !execute.GuardIsSubreaper {
+		t.Skip("the daemon may lose its parent before it is listed")
+	}
 	forEach(t, []user{serve, inbox, listen}, func(r *trial) {
 		// The first process is killed with the script's process group, and so closes the pipe.
 		r.start(`command -v setsid >/dev/null || { echo skip >&8; exit; }

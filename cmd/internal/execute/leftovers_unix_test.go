@@ -7,7 +7,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
-	"syscall"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/testing/long"
@@ -20,7 +19,7 @@ func TestRunWaitsForLeftoversAndWarnsAboutThem(t *testing.T) {
 	c := Command{Warn: func(text string) { warnings = append(warnings, text) }}
 	r := startScript(t.Context(), t, s, c, `trap '' TERM; sleep 600 & echo $!`)
 	pid, _ := strconv.Atoi(r.line())
-	if err := <-r.result; err != nil || syscall.Kill(pid, 0) == nil || !slices.Equal(warnings, []string{leftoversWarning, killedWarning}) {
+	if err := <-r.result; err != nil || isLeft(pid) || !slices.Equal(warnings, []string{leftoversWarning, killedWarning}) {
 		t.Errorf("Run returned %v, or the leftover is alive; warnings: %q", err, warnings)
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -82,6 +83,13 @@ func (r *script) wantEnd(output string, want error) {
 	if got := <-r.result; string(rest) != output || fmt.Sprint(got) != fmt.Sprint(want) {
 		r.t.Errorf("got %q and %v, want %q and %v", rest, got, output, want)
 	}
+}
+
+// isLeft reports whether a process exists. Unless the guard adopts orphans, a zombie does not count, because
+// init reaps it at any time.
+func isLeft(pid int) bool {
+	isZombie := slices.ContainsFunc(listProcesses(), func(p process) bool { return p.id == pid && p.zombie })
+	return syscall.Kill(pid, 0) == nil && (guardIsSubreaper || !isZombie)
 }
 
 func needLinux(t *testing.T) {
@@ -185,7 +193,7 @@ func TestALeaseLeavesNoProcesses(t *testing.T) {
 	until := func() time.Duration { return clock.SinceBoot() + time.Hour }
 	r := startScript(t.Context(), t, s, Command{Until: until}, `sleep 600 & echo $!`)
 	pid, _ := strconv.Atoi(r.line())
-	if err := <-r.result; err != nil || syscall.Kill(pid, 0) == nil {
+	if err := <-r.result; err != nil || isLeft(pid) {
 		t.Errorf("Run returned %v, or the leftover is alive", err)
 	}
 }

@@ -70,10 +70,10 @@ func TestShutdownIgnoresAnEmptyStreamToADeadPeer(t *testing.T) {
 	})
 }
 
-func TestShutdownConfirmsStreamDataWhateverThePeerDoes(t *testing.T) {
-	sent := randomBytes(100_000)
+// peerBehaviors returns what a healthy peer may do with a stream on which it receives sent.
+func peerBehaviors(sent []byte) map[string]func(*station, net.Conn) {
 	readData := func(c net.Conn) { io.ReadFull(c, make([]byte, len(sent))) }
-	for name, act := range map[string]func(*station, net.Conn){
+	return map[string]func(*station, net.Conn){
 		"nothing":          func(*station, net.Conn) {},
 		"reads the data":   func(_ *station, c net.Conn) { readData(c) },
 		"reads to the end": func(_ *station, c net.Conn) { io.ReadAll(c) },
@@ -81,19 +81,29 @@ func TestShutdownConfirmsStreamDataWhateverThePeerDoes(t *testing.T) {
 		"half-closes":      func(_ *station, c net.Conn) { c.(halfCloser).CloseWrite() },
 		"replies":          func(_ *station, c net.Conn) { readData(c); c.Write(sent[:1000]) },
 		"shuts down":       func(s *station, c net.Conn) { io.ReadAll(c); s.Shutdown(context.Background()) },
-	} {
+	}
+}
+
+// wantConfirmed checks that ann shuts down in time and without an error, delay after it has closed a stream.
+func wantConfirmed(t *testing.T, ann, bob *station, sent []byte, act func(*station, net.Conn), delay, limit time.Duration) {
+	dialed, accepted := dialPair(t, ann.Node, bob.Node)
+	go act(bob, accepted)
+	dialed.Write(sent)
+	dialed.Close()
+	time.Sleep(delay)
+	start := time.Now()
+	if err := ann.Shutdown(context.Background()); err != nil || time.Since(start) > limit {
+		t.Errorf("Shutdown took %s: %v", time.Since(start), err)
+	}
+}
+
+func TestShutdownConfirmsStreamDataWhateverThePeerDoes(t *testing.T) {
+	sent := randomBytes(100_000)
+	for name, act := range peerBehaviors(sent) {
 		for _, delay := range variants(name, 0, 10*time.Second) {
 			t.Run(fmt.Sprint(name, " ", delay), func(t *testing.T) {
 				onEveryPath(t, func(t *testing.T, _ *zyretest.LAN, ann, bob *station, _ string) {
-					dialed, accepted := dialPair(t, ann.Node, bob.Node)
-					go act(bob, accepted)
-					dialed.Write(sent)
-					dialed.Close()
-					time.Sleep(delay)
-					start := time.Now()
-					if err := ann.Shutdown(context.Background()); err != nil || time.Since(start) > time.Second {
-						t.Errorf("Shutdown took %s: %v", time.Since(start), err)
-					}
+					wantConfirmed(t, ann, bob, sent, act, delay, time.Second)
 				})
 			})
 		}

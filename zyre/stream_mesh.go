@@ -24,6 +24,7 @@ type streamHost interface {
 	WhoIs(remoteAddr string) (stream.Peer, bool)
 	Admit(from ID, addr netip.Addr) (serve func(net.Conn), ok bool)
 	PeerExited(id ID, reason string)
+	PeerAnswered(id ID)
 	Revoke(key curve.Key)
 	ApplyPolicy()
 	Stats() stream.Stats
@@ -92,6 +93,15 @@ func (n *Node) acceptStream(nc net.Conn, from ID) preamble.Status {
 func (n *Node) endStreams(exit *Event) {
 	if n.mu.streams != nil {
 		n.mu.streams.PeerExited(exit.Peer, exit.Reason)
+	}
+}
+
+// noteAnswerToGoodbye informs the streams if the peer has closed a mailbox that this closing node was
+// flushing. The caller must hold mu.
+func (n *Node) noteAnswerToGoodbye(w *peerConn) {
+	isClosedByPeer := w.link.Dialled() && n.clock.now() < w.flushBy
+	if isClosedByPeer && n.mu.phase != phaseRunning && n.mu.streams != nil {
+		n.mu.streams.PeerAnswered(w.peer)
 	}
 }
 

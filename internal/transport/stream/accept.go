@@ -8,6 +8,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/transport/record"
+	"github.com/zyremesh/go-zyre/internal/transport/tunnel"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -56,7 +57,9 @@ func (h *Host) answer(s *slot, x *handshake) (record.Cipher, error) {
 		return 0, errors.Join(errRefused, x.writeReply(&answer))
 	}
 	x.marksEnds = r.ciphers.Contains(endMarks)
+	x.hasReceipts = r.ciphers.Contains(knowsReceipts) && (r.ciphers.Contains(wantsReceipts) || isBlind(tunnel.Socket(x.nc)))
 	answer.marksEnds = x.marksEnds
+	answer.hasReceipts = x.hasReceipts
 	answer.sourcePort = s.sourcePort
 	if h.cfg.Cert != nil {
 		answer.cipher = cipher

@@ -1,30 +1,16 @@
 package stream
 
 import (
-	"cmp"
-	"io"
 	"net"
 	"syscall"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/transport/record"
 	"github.com/zyremesh/go-zyre/internal/transport/tunnel"
 )
 
-const (
-	// endRecordWait is how long Close and CloseWrite wait for the socket to accept the end record,
-	// so that it is not lost if the program exits next. With full buffers, it is sent later.
-	endRecordWait = 100 * time.Millisecond
-
-	// lingerTimeout is how long a closed stream keeps its socket without progress. urgentTimeout
-	// replaces it while the node closes, and once the peer has sent data that nobody will read.
-	lingerTimeout = 2 * time.Minute
-	urgentTimeout = 2 * time.Second
-
-	// A closed stream polls for progress, with exponential backoff.
-	firstLingerPoll = time.Millisecond
-	lastLingerPoll  = 100 * time.Millisecond
-)
+// endRecordWait is how long Close and CloseWrite wait for the socket to accept the end record,
+// so that it is not lost if the program exits next. With full buffers, it is sent later.
+const endRecordWait = 100 * time.Millisecond
 
 // CloseWrite ends the sending side: the peer reads io.EOF after the data that was written.
 func (c *Conn) CloseWrite() error {
@@ -114,6 +100,11 @@ func (c *Conn) stop() {
 	}
 	c.fail(errNodeClosed)
 	c.startLinger(func() {
+		if c.isBlind && c.usesReceipts {
+			c.readTurn.Lock()
+			c.peek() // the peer may be waiting for a receipt
+			c.readTurn.Unlock()
+		}
 		if wasCut := c.endOutput(false); wasCut {
 			c.abort(errNodeClosed)
 			return
@@ -158,117 +149,6 @@ func (c *Conn) closeSocketWrite() {
 	}
 }
 
-// startLinger runs f, which must release the socket, unless another goroutine does that already.
-// It requires mu.
-func (c *Conn) startLinger(f func()) {
-	if !c.lingering && !c.released {
-		c.lingering = true
-		c.host.work.Go(f)
-	}
-}
-
-// linger discards input until the output is delivered, and then closes the socket. Closing it
-// earlier could lose data: TCP resets a closed connection that receives anything, and drops what
-// it has not sent.
-//
-// On a stream with records, a peer that only reads still sends its end record. So linger also waits
-// for that, unless the peer sends data, for which a reset is the right answer.
-func (c *Conn) linger() {
-	defer c.release()
-	c.readTurn.Lock() // waits for the last Read; later ones fail without using the socket
-	c.input = recordReader{}
-	c.account.close()
-	c.readTurn.Unlock()
-	in := discarder{conn: c}
-	lastQueued, progressAt := -1, time.Now()
-	var urgentAt time.Time
-	for poll := firstLingerPoll; in.discard(poll); poll = min(2*poll, lastLingerPoll) {
-		c.mu.Lock()
-		isFlushing, isReleased := c.writes.flushing, c.released
-		awaitsReceipt := c.awaitsReceipt() && c.isFinished && !c.hasReportedFailure && !in.ended
-		isLeaving := c.host.isStopped() || c.hasPeerLeft
-		c.mu.Unlock()
-		if isReleased {
-			return
-		}
-		queued := unconfirmed(c.socket)
-		if queued != lastQueued {
-			lastQueued = queued
-			progressAt = time.Now()
-		}
-		isUrgent := isLeaving || in.bytes > c.maxTrailer()
-		isSent := queued == 0 && !isFlushing
-		timeout := lingerTimeout
-		awaitsEndRecord := c.records != nil && !in.ended && !isUrgent
-		switch {
-		case isSent && !awaitsReceipt && !awaitsEndRecord:
-			return
-		case isSent && isUrgent:
-			// The relay's progress is invisible, so the wait starts with the urgency.
-			urgentAt = cmp.Or(urgentAt, time.Now())
-			progressAt = urgentAt
-			timeout = c.host.cfg.Timeout
-		case isSent:
-			c.host.advance(c.slot, stageDelivered)
-		case isUrgent:
-			timeout = urgentTimeout
-		}
-		if time.Since(progressAt) >= timeout {
-			if !isLeaving {
-				c.waiveReceipt()
-			}
-			return
-		}
-	}
-}
-
-// maxTrailer returns how many bytes a peer sends after its data.
-func (c *Conn) maxTrailer() int {
-	if c.usesReceipts {
-		return record.EndSize + len(receipt)
-	}
-	return record.EndSize
-}
-
-// waiveReceipt stops expecting a receipt from a peer that is still in the mesh, and whose
-// application just keeps the stream open.
-func (c *Conn) waiveReceipt() {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.isReceiptWaived = true
-}
-
-// discarder reads and drops the input of a closed stream.
-type discarder struct {
-	conn  *Conn
-	bytes int
-	ended bool
-}
-
-// discard reads for d, or until the input ends. It reports false if the connection has failed.
-func (in *discarder) discard(d time.Duration) bool {
-	if in.ended {
-		time.Sleep(d)
-		return true
-	}
-	if in.conn.socket.SetReadDeadline(time.Now().Add(d)) != nil {
-		return false
-	}
-	_, err := io.Copy(io.Discard, in)
-	in.ended = err == nil
-	return in.ended || isDeadline(err)
-}
-
-func (in *discarder) Read(p []byte) (int, error) {
-	c := in.conn
-	n, err := c.socket.Read(p)
-	in.bytes += n
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.reads.tail.add(p[:n])
-	return n, err
-}
-
 // abort makes reads and writes fail with err, and resets the connection. It does not block.
 func (c *Conn) abort(err error) {
 	c.mu.Lock()
@@ -297,6 +177,10 @@ func (c *Conn) release() {
 	c.hasReportedFailure = c.hasReportedFailure || isLost
 	if d := c.reads.drain; d != nil {
 		d.timer.Stop()
+	}
+	if c.reads.hasPeekBuffer {
+		c.reads.hasPeekBuffer = false
+		c.host.readAhead.Release(c.account.owner)
 	}
 	c.mu.Unlock()
 	if isLost {

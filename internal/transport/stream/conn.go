@@ -15,18 +15,22 @@ import (
 // Conn is one end of a stream. It implements net.Conn and CloseWrite. Except for io.EOF, its
 // errors are of type *net.OpError.
 type Conn struct {
-	host          *Host
-	slot          *slot
-	local, remote *net.TCPAddr
-	nc            net.Conn        // for closing
-	socket        net.Conn        // nc without its wrappers
-	records       *record.Session // nil without security, if the peer is an older release
-	usesReceipts  bool
-	account       bufferAccount
+	host           *Host
+	slot           *slot
+	local, remote  *net.TCPAddr
+	nc             net.Conn        // for closing
+	socket         net.Conn        // nc without its wrappers
+	records        *record.Session // nil without security, if the peer is an older release
+	usesReceipts   bool
+	isRelayed      bool // TCP acknowledges only that the relay has the data
+	isBlind        bool // the socket cannot report what TCP has acknowledged
+	hasExactWrites bool // see tunnel.HasExactWrites
+	account        bufferAccount
 
 	// readTurn and writeTurn are held for a whole Read or Write. They are locked before mu.
 	readTurn, writeTurn virtual.Mutex
 	input               recordReader // guarded by readTurn
+	peeked              peekedInput
 
 	// mu guards the fields below, and the deadlines of the socket. It is not held while anything
 	// blocks.
@@ -41,9 +45,11 @@ type Conn struct {
 
 	isFinished         bool // Close or CloseWrite has accepted the written data for delivery
 	hasPeerLeft        bool // the session has ended, but the peer may still be delivering its streams
-	isReceiptWaived    bool // the lack of a receipt does not suggest a loss
+	isWaived           bool // the lack of an answer from the peer does not suggest a loss
 	hasReportedFailure bool // an error has told the application that the stream is broken
 	wasUnconfirmed     bool // the result of isUnconfirmed when the socket was closed
+
+	goodbyeAnsweredAt time.Time // see Host.PeerAnswered
 }
 
 func newConn(h *Host, s *slot, nc net.Conn, records *record.Session) *Conn {
@@ -55,6 +61,9 @@ func newConn(h *Host, s *slot, nc net.Conn, records *record.Session) *Conn {
 		host: h, slot: s, nc: nc, socket: tunnel.Socket(nc), records: records,
 		local: tcpAddr(h.cfg.Self.ID, localPort), remote: tcpAddr(s.peer.ID, remotePort),
 	}
+	c.isRelayed = tunnel.IsRelayed(nc)
+	c.isBlind = isBlind(c.socket)
+	c.hasExactWrites = tunnel.HasExactWrites(nc)
 	c.account.owner = s.owner
 	c.account.share = h.cfg.Unfinished.NewShare(s.owner, func() { c.abort(errUnfinished) })
 	c.account.readAhead = &h.readAhead
@@ -81,7 +90,7 @@ func (c *Conn) SetReadDeadline(t time.Time) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.reads.deadline = t
-	if c.reads.err == nil {
+	if c.reads.err == nil && !c.reads.isPeeking {
 		_ = c.socket.SetReadDeadline(t) // if the socket has failed, Read reports why
 	}
 	return c.deadlineError()

@@ -173,7 +173,7 @@ func (h *Host) runHandshake(s *slot, nc net.Conn, side func(*slot, *handshake) (
 		return nil, err
 	}
 	c := newConn(h, s, nc, x.records(cipher))
-	c.usesReceipts = x.marksEnds && tunnel.IsRelayed(nc)
+	c.usesReceipts = x.marksEnds && (c.isRelayed || x.hasReceipts)
 	if err := h.establish(c); err != nil {
 		nc.Close()
 		return nil, err
@@ -192,7 +192,10 @@ func (h *Host) call(s *slot, x *handshake) (record.Cipher, error) {
 		r.ciphers = record.LocalOffer()
 		r.proofs = h.cfg.Mesh.Proofs(s.peer.Key, false)
 	}
-	r.ciphers = append(r.ciphers, endMarks)
+	r.ciphers = append(r.ciphers, endMarks, knowsReceipts)
+	if isBlind(tunnel.Socket(x.nc)) {
+		r.ciphers = append(r.ciphers, wantsReceipts)
+	}
 	x.timeout *= 2 // before it replies, the server may wait one timeout for this node to enter
 	answer, err := x.call(s.peer.Key, &r)
 	switch {
@@ -211,6 +214,7 @@ func (h *Host) call(s *slot, x *handshake) (record.Cipher, error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	x.marksEnds = answer.marksEnds
+	x.hasReceipts = answer.hasReceipts
 	s.sourcePort = answer.sourcePort
 	h.remember(s, s.port)
 	return answer.cipher, nil

@@ -22,7 +22,8 @@ type handshake struct {
 	server  *curve.Server  // between readRequest and writeReply
 	session *curve.Session // after the reply
 
-	marksEnds bool // both ends have agreed on endMarks
+	marksEnds   bool // both ends have agreed on endMarks
+	hasReceipts bool // and on receipts, even without a relay
 }
 
 func (x *handshake) write(body []byte) error {

@@ -13,6 +13,7 @@ import (
 	"net"
 	"net/netip"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
@@ -87,14 +88,15 @@ type Config struct {
 }
 
 // Host manages the listeners and streams of a node. It is safe for concurrent use. PeerExited,
-// Revoke, Stop and Abort neither block nor call the Mesh, so the node may hold its lock.
+// PeerAnswered, Revoke, Stop and Abort neither block nor call the Mesh, so the node may hold its lock.
 type Host struct {
 	cfg  Config
 	ctx  context.Context // canceled by Stop
 	stop context.CancelCauseFunc
 	work sync.WaitGroup // counts slots, and the goroutines that they start
 
-	readAhead budget.Quota // see maxReadAhead
+	readAhead         budget.Quota // see maxReadAhead
+	haveSessionsEnded atomic.Bool  // Wait was called
 
 	// mu is never held while a method of a Conn is called.
 	mu          sync.Mutex
@@ -150,8 +152,21 @@ func (h *Host) PeerExited(id zre.ID, reason string) {
 			return ofPeer(s)
 		})
 		for _, c := range selected {
+			if reason == node.ReasonGoodbye && !c.usesReceipts {
+				c.waive() // its last data says nothing about ours
+			}
 			c.peerLeft(err)
 		}
+	}
+}
+
+// PeerAnswered reports that a peer has read this node's GOODBYE. For a blind socket to a peer without
+// receipts, that is the only evidence that the path works, so that the kernel will deliver the rest.
+func (h *Host) PeerAnswered(id zre.ID) {
+	for _, c := range h.interrupt(errNodeClosed, func(s *slot) bool { return s.peer.ID == id }) {
+		c.mu.Lock()
+		c.goodbyeAnsweredAt = time.Now()
+		c.mu.Unlock()
 	}
 }
 
@@ -229,8 +244,12 @@ func (h *Host) Abort() {
 	}
 }
 
-// Wait waits until no socket or goroutine is left. Call it after Stop.
-func (h *Host) Wait() { h.work.Wait() }
+// Wait waits until no socket or goroutine is left. Call it after Stop, once the peers have
+// had the time to read GOODBYE.
+func (h *Host) Wait() {
+	h.haveSessionsEnded.Store(true)
+	h.work.Wait()
+}
 
 func (h *Host) isStopped() bool { return h.ctx.Err() != nil }
 

@@ -30,12 +30,36 @@ func (c *Conn) isDataInFlight() bool {
 	if w.isSocketEnded {
 		marks++ // TCP counts FIN as a byte
 	}
-	return w.hasData && unacknowledged(c.socket)+w.unsent > marks
+	return w.total > 0 && unacknowledged(c.socket)+w.unsent > marks
 }
 
-// awaitsReceipt reports whether the data is known to have reached only a relay. It requires mu.
-func (c *Conn) awaitsReceipt() bool {
-	return c.usesReceipts && c.writes.hasData && !c.reads.tail.isReceipt() && !c.isReceiptWaived
+// awaitsPeer reports whether only the peer can show that the data has arrived, and has not done so.
+// A peer without receipts shows it by ending its direction after the last write. It requires mu.
+func (c *Conn) awaitsPeer() bool {
+	w := &c.writes
+	switch {
+	case w.total == 0 || c.isWaived:
+		return false
+	case c.usesReceipts:
+		return (c.isRelayed || c.isBlind) && !c.reads.tail.isReceipt()
+	}
+	return c.isBlind && w.beforeInputEnded < w.total
+}
+
+// waive stops expecting an answer from the peer.
+func (c *Conn) waive() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.isWaived = true
+}
+
+// waiveIfIdle calls waive for a peer that is still in the mesh, and whose application just keeps the
+// stream open. It does not if much data may still be on this host, and the peer has receipts to confirm it.
+func (c *Conn) waiveIfIdle() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	needsReceipt := c.isBlind && c.usesReceipts && c.writes.total > smallOutput
+	c.isWaived = c.isWaived || !needsReceipt
 }
 
 // isUnconfirmed reports whether written data may be lost if the socket is closed now, and no error
@@ -49,7 +73,7 @@ func (c *Conn) isUnconfirmed() bool {
 	case c.usesReceipts && c.reads.tail.isReceipt():
 		return false
 	}
-	return c.isDataInFlight() || c.awaitsReceipt()
+	return c.isDataInFlight() || c.awaitsPeer()
 }
 
 // recordLoss logs the loss of the stream of s, and remembers it for Unconfirmed. A peer can cause any

@@ -22,6 +22,11 @@ const (
 	// endMarks negotiates end records without security, and receipts on a relayed stream. The client
 	// offers it like a cipher, which released servers ignore. The server sets it as a bit in its choice.
 	endMarks = 0x80
+	// A client offers knowsReceipts if it can use receipts on any path, and also wantsReceipts if its
+	// socket is blind. The server sets withReceipts in its choice if either end needs them.
+	knowsReceipts = 0x81
+	wantsReceipts = 0x82
+	withReceipts  = 0x40
 
 	idSize      = len(zre.ID{})
 	requestSize = len(magic) + 2*idSize + 2 + 1 // without ciphers and proofs
@@ -32,7 +37,7 @@ const (
 type request struct {
 	from, to zre.ID
 	port     uint16
-	ciphers  record.Offer // only endMarks without security
+	ciphers  record.Offer // and the offers of endMarks and receipts
 	proofs   []byte
 }
 
@@ -51,11 +56,12 @@ const (
 
 // reply is the server's part of the handshake. A refusal has only a status.
 type reply struct {
-	status     status
-	sourcePort uint16
-	cipher     record.Cipher // 0 without security
-	marksEnds  bool
-	proofs     []byte
+	status      status
+	sourcePort  uint16
+	cipher      record.Cipher // 0 without security
+	marksEnds   bool
+	hasReceipts bool // on any path
+	proofs      []byte
 }
 
 func (r *request) encode() []byte {
@@ -90,6 +96,9 @@ func (r *reply) encode() []byte {
 	if r.marksEnds {
 		choice |= endMarks
 	}
+	if r.hasReceipts {
+		choice |= withReceipts
+	}
 	b = append(b, choice)
 	return append(b, r.proofs...)
 }
@@ -101,11 +110,12 @@ func parseReply(b []byte) (reply, error) {
 	}
 	b = b[len(magic):]
 	return reply{
-		status:     status(b[0]),
-		sourcePort: binary.BigEndian.Uint16(b[1:]),
-		cipher:     record.Cipher(b[3] &^ endMarks),
-		marksEnds:  b[3]&endMarks != 0,
-		proofs:     b[4:],
+		status:      status(b[0]),
+		sourcePort:  binary.BigEndian.Uint16(b[1:]),
+		cipher:      record.Cipher(b[3] &^ (endMarks | withReceipts)),
+		marksEnds:   b[3]&endMarks != 0,
+		hasReceipts: b[3]&withReceipts != 0,
+		proofs:      b[4:],
 	}, nil
 }
 

@@ -121,5 +121,17 @@ func (p *pipe) SetDeadline(t time.Time) error {
 	})
 }
 
+// A pipe is a simulatedSocket on every system. A write to it has arrived when it returns.
+
+func (*pipe) isPipe()          {}
+func (*pipe) Unconfirmed() int { return 0 }
+func (*pipe) HasFailed() bool  { return false }
+
+func (p *pipe) InputEnded() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.inputErr == io.EOF
+}
+
 func (*pipe) LocalAddr() net.Addr  { return namedAddr("pipe") }
 func (*pipe) RemoteAddr() net.Addr { return namedAddr("pipe") }

@@ -17,7 +17,11 @@ type readState struct {
 	drain    *drain // nil while the peer has a session
 
 	isComplete bool      // Read has returned io.EOF
+	hasEnded   bool      // the socket has returned io.EOF
 	tail       inputTail // only if the stream uses receipts
+
+	isPeeking     bool // the socket has the deadline of peek
+	hasPeekBuffer bool // Conn.peeked counts toward maxReadAhead
 }
 
 // drain limits how long reads wait for a peer that has exited. Only time spent waiting counts, so
@@ -56,6 +60,7 @@ func (c *Conn) readFailed(err error) {
 	isLocal := c.closed || c.lingering
 	switch {
 	case err == io.EOF:
+		c.noteEnd()
 		c.reads.isComplete = true
 	case !isDeadline(err) && !isLocal:
 		c.hasReportedFailure = true
@@ -77,8 +82,8 @@ func (c *Conn) readSocket(p []byte) (int, error) {
 	if err := c.beginRead(); err != nil {
 		return 0, err
 	}
-	n, err := c.socket.Read(p)
-	return n, c.endRead(p[:n], err)
+	n, isFresh, err := c.receive(p)
+	return n, c.endRead(p[:n], isFresh, err)
 }
 
 func (c *Conn) beginRead() error {
@@ -97,13 +102,13 @@ func (c *Conn) beginRead() error {
 }
 
 // endRead returns the error to report for a read of the socket.
-func (c *Conn) endRead(got []byte, err error) error {
+func (c *Conn) endRead(got []byte, isFresh bool, err error) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	r := &c.reads
 	r.blocked = false
-	if c.usesReceipts {
-		r.tail.add(got)
+	if isFresh {
+		c.noteInput(got, err)
 	}
 	if d := r.drain; d != nil {
 		d.timer.Stop()
@@ -121,6 +126,24 @@ func (c *Conn) endRead(got []byte, err error) error {
 		r.err = err // a socket reports a reset once, and EOF after that
 	}
 	return err
+}
+
+// noteInput records the result of a read of the socket. It requires mu.
+func (c *Conn) noteInput(got []byte, err error) {
+	if c.usesReceipts {
+		c.reads.tail.add(got)
+	}
+	if err == io.EOF {
+		c.noteEnd()
+		c.reads.hasEnded = true
+	}
+}
+
+// noteEnd records the first sign that the input has ended. It requires mu.
+func (c *Conn) noteEnd() {
+	if !c.reads.isComplete && !c.reads.hasEnded {
+		c.writes.beforeInputEnded = c.writes.total
+	}
 }
 
 // peerLeft ends the stream of a peer that has exited, and that may still be delivering its data.

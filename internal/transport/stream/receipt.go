@@ -5,9 +5,9 @@ import (
 	"time"
 )
 
-// receipt is the last thing that a node sends on a relayed stream. It means that the node needs no
-// more input: all of it has arrived, or the application has closed the stream. TCP cannot show that,
-// because the relay acknowledges data that it has only buffered. No record starts with this byte.
+// receipt is the last thing that a node sends on a stream with receipts. It means that the node needs no
+// more input: all of it has arrived, or the application has closed the stream. TCP cannot show that if a
+// relay acknowledges data that it has only buffered, or if a socket is blind. No record starts with this byte.
 const receipt = "\x01zyre stream end"
 
 // inputTail holds the last bytes that were read from a socket. A receipt follows records that a
@@ -23,7 +23,9 @@ func (t *inputTail) add(p []byte) {
 func (t *inputTail) isReceipt() bool { return bytes.Equal(t[:], []byte(receipt)) }
 
 // hasAllInput reports whether the peer's last byte has reached this host. It requires mu.
-func (c *Conn) hasAllInput() bool { return c.reads.isComplete || hasInputEnded(c.socket) }
+func (c *Conn) hasAllInput() bool {
+	return c.reads.isComplete || c.reads.hasEnded || hasInputEnded(c.socket)
+}
 
 // endSocket half-closes the socket after the backlog, and sends a receipt first if it is due and
 // the stream uses receipts. It requires writeTurn and mu.
@@ -46,6 +48,9 @@ func (c *Conn) endSocket(isReceiptDue bool) {
 func (c *Conn) confirmArrival() {
 	deadline := time.Now().Add(lingerTimeout)
 	for poll := firstLingerPoll; !hasPassed(deadline); poll = min(2*poll, lastLingerPoll) {
+		if c.isBlind {
+			c.peekUnlessReading()
+		}
 		if c.tryReceipt() {
 			return
 		}

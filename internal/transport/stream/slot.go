@@ -149,7 +149,7 @@ func (h *Host) evict(selects func(*slot) bool) bool {
 	c := h.slots[i].conn
 	h.mu.Unlock()
 	defer h.mu.Lock()
-	c.waiveReceipt()
+	c.waiveIfIdle()
 	c.release()
 	return true
 }

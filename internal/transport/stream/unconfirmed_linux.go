@@ -4,9 +4,9 @@ package stream
 
 import "golang.org/x/sys/unix"
 
-func kernelQueue(fd uintptr) int {
-	n, _ := unix.IoctlGetUint32(int(fd), unix.SIOCOUTQ) // 0 after an error
-	return int(n)
+func kernelQueue(fd uintptr) (bytes int, ok bool) {
+	n, err := unix.IoctlGetUint32(int(fd), unix.SIOCOUTQ)
+	return int(n), err == nil
 }
 
 func isConnected(fd uintptr) bool {

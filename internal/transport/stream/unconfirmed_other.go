@@ -2,6 +2,6 @@
 
 package stream
 
-func kernelQueue(uintptr) int     { return 0 }
-func isConnected(uintptr) bool    { return true }
-func hasReceivedFIN(uintptr) bool { return false }
+func kernelQueue(uintptr) (int, bool) { return 0, false }
+func isConnected(uintptr) bool        { return true }
+func hasReceivedFIN(uintptr) bool     { return false }

@@ -1,6 +1,7 @@
 package stream
 
 import (
+	"cmp"
 	"os"
 	"sync"
 	"time"
@@ -32,10 +33,12 @@ type writeState struct {
 	cut      bool // a Write was in progress when err was set, and could not finish
 	ended    bool // no data follows the backlog
 
-	isSocketEnded bool // nothing at all follows the backlog
-	hasData       bool // Write was called with data
-	unsent        int  // bytes of the backlog that the socket has not accepted, even if it has failed
-	trailer       int  // bytes of the end record and the receipt
+	isSocketEnded bool  // nothing at all follows the backlog
+	total         int64 // bytes that Write was called with
+	unsent        int   // bytes of the backlog that the socket has not accepted, even if it has failed
+	trailer       int   // bytes of the end record and the receipt
+
+	beforeInputEnded int64 // total when the peer ended its direction
 }
 
 // Write sends p to the peer. It blocks while the peer's application does not read. After a
@@ -46,10 +49,10 @@ func (c *Conn) Write(p []byte) (n int, err error) {
 	if err := c.beginWrite(len(p)); err != nil {
 		return 0, c.opError("write", err)
 	}
-	if c.records == nil {
+	if c.records == nil && c.hasExactWrites {
 		n, err = c.socket.Write(p)
 	} else {
-		n, err = c.writeRecords(p)
+		n, err = c.writeBatches(p)
 	}
 	if err != nil {
 		err = c.writeFailed(err)
@@ -68,35 +71,73 @@ func (c *Conn) beginWrite(size int) error {
 		case hasPassed(w.deadline):
 			return os.ErrDeadlineExceeded
 		case !w.flushing:
-			w.hasData = w.hasData || size > 0
+			w.total += int64(size)
 			return nil
 		}
 	}
 }
 
-// writeRecords requires writeTurn.
-func (c *Conn) writeRecords(p []byte) (n int, _ error) {
+// writeBatches requires writeTurn.
+func (c *Conn) writeBatches(p []byte) (n int, _ error) {
 	buf := sealBuffers.Get().(*[sealBuffer]byte)
 	defer sealBuffers.Put(buf)
 	for n < len(p) {
 		batch := p[n:min(len(p), n+recordsPerWrite*recordPayload)]
-		sealed := buf[:0]
-		for at := 0; at < len(batch); at += recordPayload {
-			sealed = c.records.Seal(sealed, batch[at:min(len(batch), at+recordPayload)])
+		isAccepted, err := c.send(c.seal(buf[:0], batch))
+		if isAccepted {
+			n += len(batch)
 		}
-		sent, err := c.socket.Write(sealed)
-		if err != nil && !isDeadline(err) {
-			return n, err
-		}
-		n += len(batch)
 		if err != nil {
-			c.mu.Lock()
-			c.flushLater(sealed[sent:])
-			c.mu.Unlock()
 			return n, err
 		}
 	}
 	return n, nil
+}
+
+// seal returns batch as it is sent, using buf if the stream has records.
+func (c *Conn) seal(buf, batch []byte) []byte {
+	if c.records == nil {
+		return batch
+	}
+	for at := 0; at < len(batch); at += recordPayload {
+		buf = c.records.Seal(buf, batch[at:min(len(batch), at+recordPayload)])
+	}
+	return buf
+}
+
+// send writes sealed to the socket. After a timeout, the rest of it is in the backlog, so it is accepted too.
+func (c *Conn) send(sealed []byte) (isAccepted bool, _ error) {
+	if !c.hasExactWrites {
+		return c.sendInBackground(sealed)
+	}
+	sent, err := c.socket.Write(sealed)
+	if isDeadline(err) {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.flushLater(sealed[sent:])
+		return true, err
+	}
+	return err == nil, err
+}
+
+// sendInBackground is send for a socket whose writes must never reach a deadline. Only the wait for
+// the backlog does.
+func (c *Conn) sendInBackground(sealed []byte) (isAccepted bool, _ error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	w := &c.writes
+	if w.err != nil {
+		return false, w.err
+	}
+	for c.flushLater(sealed); w.flushing; c.changed.wait(&c.mu, w.deadline) {
+		if w.err != nil || hasPassed(w.deadline) {
+			return !c.released, cmp.Or(w.err, os.ErrDeadlineExceeded)
+		}
+	}
+	if w.cut {
+		return false, w.err
+	}
+	return true, nil
 }
 
 // writeFailed returns the error to report for a failed write to the socket.

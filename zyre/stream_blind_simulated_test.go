@@ -1,0 +1,195 @@
+package zyre_test
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/virtual"
+	"github.com/zyremesh/go-zyre/zyre"
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+// blindNetwork has sockets like those of Windows. They cannot report what the peer has acknowledged,
+// and a write that reaches its deadline reports 0 bytes.
+type blindNetwork struct {
+	zyre.Network
+	hidesReceipts bool // from the handshakes of unencrypted streams, as if the peer ran release 0.5.0
+}
+
+func (b blindNetwork) Underlying() virtual.Network { return b.Network }
+
+func (b blindNetwork) Dial(ctx context.Context, network, address string) (net.Conn, error) {
+	nc, err := b.Network.Dial(ctx, network, address)
+	if err != nil {
+		return nil, err
+	}
+	return blindConn{nc, b.hidesReceipts}, nil
+}
+
+func (b blindNetwork) Listen(network, address string) (net.Listener, error) {
+	l, err := b.Network.Listen(network, address)
+	return blindListener{l, b.hidesReceipts}, err
+}
+
+type blindListener struct {
+	net.Listener
+	hidesReceipts bool
+}
+
+func (l blindListener) Accept() (net.Conn, error) {
+	nc, err := l.Listener.Accept()
+	if err != nil {
+		return nil, err
+	}
+	return blindConn{nc, l.hidesReceipts}, nil
+}
+
+type blindConn struct {
+	net.Conn
+	hidesReceipts bool
+}
+
+func (c blindConn) CloseWrite() error { return c.Conn.(halfCloser).CloseWrite() }
+
+func (c blindConn) SetLinger(seconds int) error {
+	return c.Conn.(interface{ SetLinger(int) error }).SetLinger(seconds)
+}
+
+func (c blindConn) Write(p []byte) (int, error) {
+	if request, ok := bytes.CutSuffix(p, []byte("\x03\x80\x81\x82")); ok && c.hidesReceipts {
+		p = append(bytes.Clone(request), "\x03\x80\x7e\x7f"...)
+	}
+	n, err := c.Conn.Write(p)
+	if errors.Is(err, os.ErrDeadlineExceeded) {
+		n = 0
+	}
+	return n, err
+}
+
+// withBlindSockets runs a test on each path with current peers, and with one that has only the receipts of
+// relayed streams.
+func withBlindSockets(t *testing.T, test pairTest) {
+	run := func(t *testing.T, lan *zyretest.LAN, cfg zyre.Config, path string, hidesReceipts bool) {
+		cfg.Network = wrapNetwork{apply: func(simulated zyre.Network) zyre.Network { return blindNetwork{simulated, hidesReceipts} }}
+		ann, bob := streamPaths[path](lan, cfg)
+		test(t, lan, ann, bob)
+	}
+	for path := range streamPaths {
+		t.Run(path, func(t *testing.T) {
+			plainAndSecure(t, func(t *testing.T, lan *zyretest.LAN, cfg zyre.Config) { run(t, lan, cfg, path, false) })
+		})
+	}
+	t.Run("released", func(t *testing.T) {
+		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) { run(t, lan, zyre.Config{}, "direct", true) })
+	})
+}
+
+// The replies would make a closed socket reset the connection.
+func TestAnUploadWithProgressRepliesArrives(t *testing.T) {
+	upload := func(t *testing.T, ann, bob *station, pause, beforeShutdown time.Duration) {
+		dialed, accepted := dialPair(t, ann.Node, bob.Node)
+		const size, part = 1 << 20, 32 << 10
+		received := make(chan int64, 1)
+		go func() {
+			defer accepted.Close()
+			for total := int64(0); ; time.Sleep(pause) {
+				n, err := io.CopyN(io.Discard, accepted, part)
+				if total += n; err != nil {
+					received <- total
+					return
+				}
+				accepted.Write([]byte("another part is stored"))
+			}
+		}()
+		if _, err := dialed.Write(make([]byte, size)); err != nil {
+			t.Fatal(err)
+		}
+		err := dialed.Close()
+		time.Sleep(beforeShutdown)
+		if err := errors.Join(err, ann.Shutdown(context.Background())); err != nil {
+			t.Error(err)
+		}
+		if total := <-received; total != size {
+			t.Errorf("%d of %d bytes have arrived", total, size)
+		}
+	}
+	t.Run("slowly", func(t *testing.T) {
+		withBlindSockets(t, func(t *testing.T, _ *zyretest.LAN, ann, bob *station) {
+			upload(t, ann, bob, 1500*time.Millisecond, time.Minute)
+		})
+	})
+	t.Run("before Shutdown", func(t *testing.T) {
+		withBlindSockets(t, func(t *testing.T, _ *zyretest.LAN, ann, bob *station) { upload(t, ann, bob, 100*time.Millisecond, 0) })
+	})
+}
+
+func TestBlindSocketsReportUndeliveredStreamData(t *testing.T) {
+	for _, delay := range []time.Duration{0, time.Minute} {
+		t.Run(delay.String(), func(t *testing.T) {
+			withBlindSockets(t, func(t *testing.T, lan *zyretest.LAN, ann, bob *station) {
+				dialed, _ := dialPair(t, ann.Node, bob.Node)
+				lan.Partition(bob.host)
+				dialed.Write([]byte("x"))
+				err := dialed.Close()
+				time.Sleep(delay)
+				if err := errors.Join(err, ann.Shutdown(context.Background())); !errors.Is(err, zyre.ErrUnconfirmed) {
+					t.Errorf("got %v, want ErrUnconfirmed", err)
+				}
+			})
+		})
+	}
+}
+
+func TestBlindSocketsConfirmStreamDataWhateverThePeerDoes(t *testing.T) {
+	sent := randomBytes(100_000)
+	for name, act := range peerBehaviors(sent) {
+		for _, delay := range variants(name, 0, 10*time.Second) {
+			t.Run(fmt.Sprint(name, " ", delay), func(t *testing.T) {
+				withBlindSockets(t, func(t *testing.T, _ *zyretest.LAN, ann, bob *station) {
+					wantConfirmed(t, ann, bob, sent, act, delay, 3*time.Second)
+				})
+			})
+		}
+	}
+}
+
+func TestClosingADownloadStopsItsSender(t *testing.T) {
+	withBlindSockets(t, func(t *testing.T, _ *zyretest.LAN, ann, bob *station) {
+		dialed, accepted := dialPair(t, ann.Node, bob.Node)
+		dialed.Write([]byte("get"))
+		dialed.Close()
+		if took := <-failureTime(accepted); took > 10*time.Second {
+			t.Errorf("the sender has written for %s", took)
+		}
+		if err := ann.Shutdown(context.Background()); err != nil {
+			t.Error(err)
+		}
+	})
+}
+
+func TestAStreamContinuesAfterAnInexactWriteTimeout(t *testing.T) {
+	withBlindSockets(t, func(t *testing.T, _ *zyretest.LAN, ann, bob *station) {
+		dialed, accepted := dialPair(t, ann.Node, bob.Node)
+		sent := randomBytes(1 << 20)
+		dialed.SetWriteDeadline(time.Now().Add(time.Second))
+		n, err := dialed.Write(sent)
+		if !errors.Is(err, os.ErrDeadlineExceeded) {
+			t.Fatalf("got %v, want a timeout", err)
+		}
+		go func() {
+			dialed.SetWriteDeadline(time.Time{})
+			dialed.Write(sent[n:])
+			dialed.Close()
+		}()
+		if got, err := io.ReadAll(accepted); err != nil || !bytes.Equal(got, sent) {
+			t.Errorf("got %d of %d bytes: %v", len(got), len(sent), err)
+		}
+	})
+}

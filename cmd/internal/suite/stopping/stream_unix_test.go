@@ -1,0 +1,15 @@
+//go:build unix
+
+package stopping
+
+import (
+	"os"
+
+	"golang.org/x/sys/unix"
+)
+
+// hasRoom reports whether a write to a pipe would make progress.
+func hasRoom(w *os.File) bool {
+	n, err := unix.Poll([]unix.PollFd{{Fd: int32(w.Fd()), Events: unix.POLLOUT}}, 0)
+	return n > 0 || err == unix.EINTR
+}

@@ -1,0 +1,209 @@
+package stopping
+
+import (
+	"flag"
+	"os"
+	"os/exec"
+	"os/signal"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+	"sync"
+	"syscall"
+	"testing"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/bench"
+	"github.com/zyremesh/go-zyre/cmd/internal/bridgecmd"
+	"github.com/zyremesh/go-zyre/cmd/internal/chat"
+	"github.com/zyremesh/go-zyre/cmd/internal/logcmd"
+	"github.com/zyremesh/go-zyre/cmd/internal/menu"
+	"github.com/zyremesh/go-zyre/cmd/internal/mqtt"
+	"github.com/zyremesh/go-zyre/cmd/internal/testercmd"
+	"github.com/zyremesh/go-zyre/cmd/internal/top"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
+)
+
+var (
+	concurrentCells = flag.Int("cells", 24, "run this many cells of the table concurrently")
+	builtProgram    = flag.String("zyre", "", "test this program instead of building one")
+)
+
+func TestMain(m *testing.M) {
+	// A child process inherits an ignored signal, as under nohup, but not a handler.
+	for _, sig := range []os.Signal{syscall.SIGHUP, syscall.SIGINT} {
+		if signal.Ignored(sig) {
+			signal.Notify(make(chan os.Signal, 1), sig)
+		}
+	}
+	hosttest.Main(m)
+}
+
+// A row is one form of a command. Its scripts run in the cell's directory, with the variables and functions
+// that newCell and prelude define.
+type row struct {
+	name    string   // the command, followed by what distinguishes this form
+	args    string   // the command line after "zyre", in shell syntax
+	needs   string   // script that fails if this machine cannot run the row
+	prepare string   // script that runs after the peers have started, and before the command
+	peers   []string // scripts that run until the cell ends
+	product bool     // standard output is the command's product, and not just diagnostics
+	program bool     // the command runs the handler script
+	twice   rivalry  // what happens to a second instance on the same state
+	once    string   // script that fails if two instances have harmed each other
+
+	// A daemon runs until it is stopped.
+	feed     *feeder     // gives it work
+	kept     destination // where that work ends up
+	abandons bool        // a signal stops its program, so it may report a loss even if nothing is stuck
+	confirms bool        // it acknowledges only what it has finished, so it may never report a loss
+	forwards bool        // a signal makes it exit with its program's code, or with that of unfinished work
+	greets   bool        // its first output is a product, and the rest are diagnostics
+
+	// A task exits when it has finished.
+	done   string // script that succeeds if it has; the file stdout contains its output
+	input  bool   // it reads standard input to the end
+	begun  string // script that succeeds once it is at work
+	brief  bool   // it exits at once, so only its output can hold it up
+	costly bool   // it uses much CPU time, so it is only interrupted
+	fails  bool   // it only prints an error
+
+	partOf string // the row that tests this hidden command, which runs as its child process
+}
+
+// A rivalry is the result of starting a command twice on the same state.
+type rivalry int
+
+const (
+	stateless rivalry = iota
+	refused           // the second exits with an error
+	defers            // the second leaves the work to the first, and exits with 0
+	harmless          // both may run
+)
+
+func allRows() []row { return slices.Concat(daemons, tasks, briefTasks(), childProcesses) }
+
+// sample contains the cells of a quick run.
+var sample = []string{
+	"listen/SIGTERM", "sub/flow", "pipe/flow", "chat --json/stdout closed", "inbox/stdout full", "inbox COMMAND/busy",
+	"serve/second signal", "log collect/twice", "log collect/killed", "map keep/stderr closed", "publish --stay/SIGHUP",
+	"log tail/stdout blocked", "whisper/SIGINT", "version/stdout full",
+}
+
+func TestTable(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("needs Unix signals and a shell")
+	}
+	bin := programDir(t)
+	// Cells mostly wait, so their number does not depend on the CPUs, as it would with t.Parallel.
+	slots := make(chan struct{}, *concurrentCells)
+	var rows sync.WaitGroup
+	for _, r := range allRows() {
+		wanted := slices.DeleteFunc(situationsOf(&r), func(s situation) bool {
+			return !long.Wanted() && !slices.Contains(sample, r.name+"/"+s.name)
+		})
+		if len(wanted) > 0 {
+			rows.Go(func() { t.Run(r.name, func(t *testing.T) { testRow(t, &r, wanted, bin, slots) }) })
+		}
+	}
+	rows.Wait()
+}
+
+func testRow(t *testing.T, r *row, situations []situation, bin string, slots chan struct{}) {
+	var cells sync.WaitGroup
+	for _, s := range situations {
+		cells.Go(func() {
+			slots <- struct{}{}
+			defer func() { <-slots }()
+			t.Run(s.name, func(t *testing.T) { s.run(newCell(t, r, bin)) })
+		})
+	}
+	cells.Wait()
+}
+
+// programDir returns a directory that contains zyre.
+func programDir(t *testing.T) string {
+	t.Helper()
+	program := filepath.Join(t.TempDir(), "zyre")
+	if *builtProgram != "" {
+		must(t, os.Symlink(*builtProgram, program))
+		return filepath.Dir(program)
+	}
+	if _, err := exec.LookPath("go"); err != nil {
+		t.Skip("needs the go command, or the flag -zyre")
+	}
+	build := exec.Command("go", "build", "-ldflags=-s", "-buildvcs=false", "-o", program, "github.com/zyremesh/go-zyre/cmd/zyre")
+	if out, err := build.CombinedOutput(); err != nil {
+		t.Fatalf("building zyre: %v\n%s", err, out)
+	}
+	return filepath.Dir(program)
+}
+
+// commandTree returns the commands of zyre. The menu adds a placeholder for each one that is not passed to
+// it, such as demo, which is defined in the main package.
+func commandTree() *cobra.Command {
+	root := menu.New("zyre", menu.Large{
+		Chat: chat.NewCommand(), Top: top.NewCommand(), Log: logcmd.New(), Bridge: bridgecmd.New(),
+		MQTT: mqtt.NewCommand(), Bench: bench.NewCommand(), Tester: testercmd.New(),
+	})
+	root.InitDefaultHelpCmd()
+	root.InitDefaultCompletionCmd()
+	return root
+}
+
+func TestEveryCommandHasARow(t *testing.T) {
+	root := commandTree()
+	hasRow := map[*cobra.Command]bool{}
+	for _, r := range allRows() {
+		cmd, _, err := root.Find(strings.Fields(r.args))
+		if err != nil {
+			t.Errorf("row %q runs no command: %v", r.name, err)
+		}
+		if r.partOf != "" && !cmd.Hidden {
+			t.Errorf("users can run %q, so its row needs situations of its own", cmd.CommandPath())
+		}
+		hasRow[cmd] = true
+	}
+	var walk func(*cobra.Command)
+	walk = func(cmd *cobra.Command) {
+		if !hasRow[cmd] {
+			t.Errorf("%q has no row: add one to daemons_test.go or tasks_test.go", cmd.CommandPath())
+		}
+		for _, sub := range cmd.Commands() {
+			walk(sub)
+		}
+	}
+	walk(root)
+}
+
+func TestEveryRowIsComplete(t *testing.T) {
+	exists := map[string]bool{}
+	for _, r := range allRows() {
+		if exists[r.name] {
+			t.Errorf("two rows are named %q", r.name)
+		}
+		exists[r.name] = true
+		for _, s := range situationsOf(&r) {
+			exists[r.name+"/"+s.name] = true
+		}
+		isTested := r.feed != nil || r.done != "" || r.fails
+		if !isTested && !exists[r.partOf+"/SIGTERM"] {
+			t.Errorf("row %q needs feed, done or fails, or must be part of an earlier row", r.name)
+		}
+	}
+	for _, name := range sample {
+		if !exists[name] {
+			t.Errorf("the sample names %q, which is not a cell", name)
+		}
+	}
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}

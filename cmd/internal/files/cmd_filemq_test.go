@@ -187,6 +187,22 @@ func TestIdleClientFailsWithoutAnAnswer(t *testing.T) {
 	}
 }
 
+func TestAClientWithATimeLimitFailsDuringAnOutage(t *testing.T) {
+	long.Only(t)
+	t.Parallel()
+	server, at := filemqServe(t, t.TempDir())
+	args := []string{"filemq", "client", "--connect", at, "--subscribe", "/", "--for", "2s", "--inbox"}
+	if code, _, stderr := clitest.Execute(t, "", append(args, t.TempDir())...); code != cli.ExitOK {
+		t.Errorf("with a server: exit code %d, stderr %q", code, stderr)
+	}
+	client := clitest.Start(t, nil, append(args, t.TempDir())...)
+	client.Want("SUBSCRIBED")
+	server.Interrupt()
+	if code := client.Exit(); code != cli.ExitFailure || !strings.Contains(client.Stderr.String(), "files may be missing: "+at) {
+		t.Errorf("without a server: exit code %d, stderr %q", code, client.Stderr)
+	}
+}
+
 func TestWrongUsageOfFilemq(t *testing.T) {
 	dir := t.TempDir()
 	for _, tt := range []struct{ line, says string }{

@@ -1,15 +1,51 @@
 package files
 
 import (
+	"context"
+	"fmt"
 	"os"
 	"path/filepath"
 	"runtime"
+	"strings"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/cmd/internal/execute"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
+
+func TestReceivePrintsEveryAcknowledgedFileBeforeItExits(t *testing.T) {
+	t.Parallel()
+	port, source := clitest.Port(t), t.TempDir()
+	const files = 20
+	for i := range files {
+		writeFiles(t, source, fmt.Sprint("file", i))
+	}
+	ctx, interrupt := context.WithCancel(clitest.Context(t))
+	defer interrupt()
+	stdout, stderr := clitest.NewOutput(), clitest.NewOutput()
+	behind := execute.WriterFunc(func(text []byte) error {
+		if strings.Contains(string(text), "DELIVERED") {
+			<-ctx.Done()
+		}
+		_, err := stdout.Write(text)
+		return err
+	})
+	code := make(chan int, 1)
+	args := clitest.OnLoopback(port, "receive", t.TempDir(), "--json")
+	go func() { code <- clitest.Run(ctx, args, nil, behind, stderr) }()
+	if published, _, why := clitest.Execute(t, "", clitest.OnLoopback(port, "publish", source, "--wait", "1m")...); published != cli.ExitOK {
+		t.Errorf("publish: exit code %d, stderr %q", published, why)
+	}
+	interrupt()
+	if got := <-code; got != cli.ExitOK {
+		t.Errorf("receive: exit code %d, stderr %q", got, stderr)
+	}
+	if printed := strings.Count(stdout.String(), "DELIVERED"); printed != files {
+		t.Errorf("%d of %d files were printed", printed, files)
+	}
+}
 
 func TestReceiveOpensAMovedInboxAgain(t *testing.T) {
 	if hosttest.RanInChild(t) {

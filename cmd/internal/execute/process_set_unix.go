@@ -108,7 +108,7 @@ func (set processSet) killUntil(done func() bool) {
 		refused := set.signal(syscall.SIGKILL)
 		if pause == time.Second && !warned {
 			warned = true
-			warnStuck(refused)
+			go warnStuck(refused) // A guard writes to standard error directly, which may block.
 		}
 		time.Sleep(pause)
 	}

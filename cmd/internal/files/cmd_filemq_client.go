@@ -131,7 +131,9 @@ func (f *filemqClient) subscribeAll(c *filemq.Client, open *storeSet) error {
 // follow prints the events. Unless it is interrupted, it fails if the server was never reached, a file
 // is incomplete, or the server has not confirmed that it is idle.
 func (f *filemqClient) follow(cmd *cobra.Command, c *filemq.Client, feed *fileFeed) error {
-	lifecycle.PrintsDiagnostics(cmd.Context())
+	if f.idle == 0 {
+		lifecycle.PrintsDiagnostics(cmd.Context())
+	}
 	out := newFilePrinter(cmd.OutOrStdout(), f.json, false)
 	if err := out.started(f.connect, "filemq client of "+f.connect); err != nil {
 		feed.end()

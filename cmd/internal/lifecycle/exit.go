@@ -2,9 +2,11 @@ package lifecycle
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"io"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
@@ -29,7 +31,8 @@ func (s *Streams) Finish(code int, message string) int {
 		message = ""
 	default:
 		code = cmp.Or(code, codeFailure)
-		message = withoutLine(message, err.Error()) + "zyre: " + err.Error()
+		// The failure has also canceled the command's context.
+		message = withoutLines(message, err.Error(), console.Message(context.Canceled)) + "zyre: " + err.Error()
 		if lost > 0 {
 			message += "; " + console.Count(lost, "line") + " not written"
 		}
@@ -42,11 +45,11 @@ func (s *Streams) Finish(code int, message string) int {
 	return code
 }
 
-// withoutLine removes the lines of a message that only say text.
-func withoutLine(message, text string) string {
+// withoutLines removes the lines of a message that only say one of texts.
+func withoutLines(message string, texts ...string) string {
 	var rest strings.Builder
 	for line := range strings.Lines(message) {
-		if strings.TrimPrefix(line, "zyre: ") != text+"\n" {
+		if text := strings.TrimSuffix(line, "\n"); !slices.Contains(texts, strings.TrimPrefix(text, "zyre: ")) {
 			rest.WriteString(line)
 		}
 	}
@@ -58,9 +61,6 @@ func (o *output) finish() (lost int, err error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	s := o.streams
-	if o.isDiagnostics && o == s.stdout {
-		s.stop(nil) // A daemon does not wait for a signal before it gives up on its streams.
-	}
 	o.await(s.stopping.Done())
 	if errors.Is(o.err, errStalled) && o == s.stdout && s.areSameFile() {
 		s.stderr.mu.Lock()
@@ -72,6 +72,7 @@ func (o *output) finish() (lost int, err error) {
 	}
 	if o == s.stdout {
 		o.reportDropped()
+		s.stop(nil) // A blocked log must not keep a service manager from restarting the daemon.
 	}
 	return 0, nil
 }

@@ -199,7 +199,7 @@ func TestAFailedWriteOfResultsStopsTheCommand(t *testing.T) {
 			if !errors.Is(err, tc.cause) || !errors.Is(context.Cause(c.ctx), ErrOutput) {
 				t.Fatalf("%v: the write returns %v, and the context has %v", tc.cause, err, context.Cause(c.ctx))
 			}
-			code := c.Finish(0, "zyre: another error\n"+err.Error()+"\n")
+			code := c.Finish(0, "zyre: another error\n"+err.Error()+"\ninterrupted\n")
 			if code != tc.code || c.err.String() != tc.stderr {
 				t.Errorf("%v: exit code %d, and standard error %q", tc.cause, code, &c.err)
 			}
@@ -268,13 +268,30 @@ func TestADaemonSurvivesFailedOutput(t *testing.T) {
 	})
 }
 
-func TestADaemonExitsWithBlockedOutputWithoutASignal(t *testing.T) {
+func TestADaemonExitsWithABlockedLogWithoutASignal(t *testing.T) {
+	simulate(t, func(t *testing.T, c *command) {
+		PrintsDiagnostics(c.ctx)
+		c.err.block(t)
+		if code := c.Finish(1, "zyre: failed\n"); code != 1 {
+			t.Errorf("the exit code is %d", code)
+		}
+	})
+}
+
+func TestADaemonKeepsItsQueuedOutputUntilASignal(t *testing.T) {
 	simulate(t, func(t *testing.T, c *command) {
 		PrintsDiagnostics(c.ctx)
 		c.out.block(t)
 		_, _ = io.WriteString(c.Stdout(), "a\nb\n")
-		if code := c.Finish(7, ""); code != 7 {
-			t.Errorf("the exit code is %d", code)
+		code := make(chan int, 1)
+		go func() { code <- c.Finish(0, "") }()
+		advance(time.Hour)
+		if len(code) > 0 {
+			t.Fatal("the output was abandoned without a signal")
+		}
+		c.signals.send(syscall.SIGTERM)
+		if got := <-code; got != 0 {
+			t.Errorf("the exit code is %d", got)
 		}
 		if want := "zyre: dropped 2 lines of standard output: the reader is not reading\n"; c.err.String() != want {
 			t.Errorf("standard error is %q", &c.err)

@@ -24,8 +24,9 @@ type Child struct {
 }
 
 // StartChild runs this executable with args, and without the FlagVariables. The process is killed
-// when ctx is done.
+// when ctx is done, which from then on includes SIGHUP and SIGQUIT.
 func StartChild(ctx context.Context, args ...string) (*Child, error) {
+	CatchUrgentSignals(ctx)
 	self, err := os.Executable()
 	if err != nil {
 		return nil, err

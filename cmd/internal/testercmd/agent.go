@@ -40,6 +40,7 @@ only the loopback interface.`,
   zyre tester agent --name here --interface lo --team mine`,
 		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			lifecycle.CatchUrgentSignals(cmd.Context()) // A suspended child process would not exit by itself.
 			cfg, err := flags.Config(cmd.ErrOrStderr())
 			if err != nil {
 				return err

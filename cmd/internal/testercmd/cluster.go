@@ -14,6 +14,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/testercmd/apptest"
 	"github.com/zyremesh/go-zyre/tester/cluster"
 	"github.com/zyremesh/go-zyre/tester/netlab"
@@ -57,6 +58,7 @@ is killed, the next run removes them.`,
 			if list {
 				return printScenarios(out, cluster.Scenarios())
 			}
+			lifecycle.CatchUrgentSignals(cmd.Context()) // The namespaces are removed even if the terminal closes.
 			play, err := o.chosen()
 			if err != nil {
 				return err

@@ -49,6 +49,7 @@ must connect to each other.
   zyre tester swarm --nodes 60 --duration 2m --seed 7 --trace swarm.trace`,
 		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			lifecycle.CatchUrgentSignals(cmd.Context()) // A suspended child process would not exit by itself.
 			if o.nodes < 2 || o.nodes > maxSwarmNodes {
 				return console.Usagef("--nodes %d: expected a number from 2 to %d", o.nodes, maxSwarmNodes)
 			}

@@ -48,8 +48,8 @@ exec mosquitto_sub -h 127.0.0.1 -p $SERVER_PORT -q 1 -t t >sink`
 	await grep READY voter$n
 	sed -n '1s/.*"peer":"\([0-9A-F]*\)".*/--voter \1/p' voter$n
 done >voters`
-	// leaseJob counts its seconds, to show that it still runs.
-	leaseJob = `sh -c 'trap "[ -e stall ] || exit 0" TERM INT; while :; do echo >held; sleep 0.5; done'`
+	// leaseJob keeps creating a file, to show that it still runs. It does not use the obstructed streams.
+	leaseJob = `sh -c 'exec 2>/dev/null; trap "[ -e stall ] || exit 0" TERM INT; while :; do echo >held; sleep 0.5; done'`
 )
 
 func voter(n string) string { return "exec zyre lease vote l --json --file votes" + n + " >voter" + n }

@@ -70,11 +70,22 @@ func (c *cell) interruptBehind(obstacles ...obstacle) {
 	c.wantHonest(in)
 }
 
-// finish runs a task behind obstacles that must not keep it from succeeding.
-func (c *cell) finish(obstacles ...obstacle) {
-	in := c.launchTask(obstacles...)
+func (c *cell) finishSlowly() {
+	in := c.launchTask(slowStdout)
 	if code := c.awaitExit(in, workLimit, "its start"); code != 0 {
 		c.t.Errorf("the exit code is %d, want 0", code)
+	}
+	c.wantHonest(in)
+}
+
+func (c *cell) finishWithoutStderr() {
+	in := c.launchTask(verbose, closeStderr)
+	want := 0
+	if c.row.relays {
+		want = 1
+	}
+	if code := c.awaitExit(in, workLimit, "its start"); code != want {
+		c.t.Errorf("the exit code is %d, want %d", code, want)
 	}
 	c.wantHonest(in)
 }

@@ -90,12 +90,12 @@ func taskSituations(r *row) []situation {
 		{"SIGINT", lasts && !r.costly, func(c *cell) { c.interrupt(os.Interrupt) }},
 		{"SIGHUP", lasts, func(c *cell) { c.interrupt(syscall.SIGHUP) }},
 		{"second signal", lasts && !r.costly, (*cell).interruptTwice},
-		{"slow reader", finishes, func(c *cell) { c.finish(slowStdout) }},
+		{"slow reader", finishes, (*cell).finishSlowly},
 		{"stdout blocked", !r.fails, func(c *cell) { c.interruptBehind(blockStdout) }},
 		{"stdout closed", finishes, func(c *cell) { c.finishWithoutStdout(closeStdout) }},
 		{"stdout full", finishes, func(c *cell) { c.finishWithoutStdout(onFile, fillStdout) }},
 		{"stderr blocked", !r.brief && !r.costly, func(c *cell) { c.interruptBehind(verbose, blockStderr) }},
-		{"stderr closed", lasts && finishes, func(c *cell) { c.finish(verbose, closeStderr) }},
+		{"stderr closed", lasts && finishes, (*cell).finishWithoutStderr},
 		{"twice", r.twice != stateless, (*cell).twoTasks},
 	}
 }

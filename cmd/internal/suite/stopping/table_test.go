@@ -67,6 +67,7 @@ type row struct {
 	done   string // script that succeeds if it has; the file stdout contains its output
 	input  bool   // it reads standard input to the end
 	begun  string // script that succeeds once it is at work
+	relays bool   // standard error is a product too, because it carries that of other programs
 	brief  bool   // it exits at once, so only its output can hold it up
 	costly bool   // it uses much CPU time, so it is only interrupted
 	fails  bool   // it only prints an error

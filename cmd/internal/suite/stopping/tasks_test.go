@@ -40,7 +40,7 @@ var tasks = []row{
 	{
 		name: "call --each", args: "call job --each --wait 60s --with src --joblog jobs.tsv --junit jobs.xml --junit-from '*.xml'",
 		peers: []string{echoServer}, input: true, product: true, begun: hasBegun, done: "grep END stdout && grep END jobs.xml",
-		twice: refused, once: `[ "$(grep -c END jobs.tsv)" = 1 ]`,
+		relays: true, twice: refused, once: `[ "$(grep -c END jobs.tsv)" = 1 ]`,
 	},
 	{name: "services", args: "services --wait 1s", peers: []string{echoServer}, prepare: "zyre call job x --wait 60s", product: true, done: hasOutput},
 	{name: "peers", args: "peers --wait 1s --json", peers: []string{listener}, product: true, done: hasOutput},
@@ -61,7 +61,7 @@ var tasks = []row{
 	{name: "map ls", args: "map ls m", peers: []string{keeper}, prepare: newEntry, product: true, done: "grep value stdout"},
 	{name: "map del", args: "map del m key", peers: []string{keeper}, prepare: newEntry, done: "zyre map ls m >left && ! grep value left"},
 	{
-		name: "log write", args: "log write - --wait 60s", peers: []string{"exec zyre log tail >sink"},
+		name: "log write", args: "log write - --wait 60s", peers: []string{"exec zyre log tail >sink"}, prepare: "await grep collects sink",
 		input: true, begun: "grep START sink", done: "grep START sink",
 	},
 
@@ -75,8 +75,9 @@ var tasks = []row{
 		prepare: `await grep INVITE invited; sed -n 's/.*"code":"\([^"]*\)".*/\1/p' invited >code`,
 	},
 
+	{name: "tester app", args: "tester app --hosts 1 --faults none --duration 10m -- sleep 900", needs: hasSandbox, costly: true, begun: hasTempDir, done: "false"},
 	{
-		name: "tester app", args: `tester app --hosts 1 --faults none --duration 2s --check 'touch checked' --dir run -- ` + appUnderTest,
+		name: "tester app --dir", args: `tester app --hosts 1 --faults none --duration 2s --check 'touch checked' --dir run -- ` + appUnderTest,
 		needs: hasSandbox, product: true, begun: "test -e run/host-1/begun", done: "test -e run/checked",
 		twice: refused, once: "! test -e run/host-1/shared",
 	},
@@ -124,7 +125,7 @@ func briefTasks() []row {
 		{name: "man", args: "man pages", done: "test -s pages/zyre.1"},
 	}
 	// The scenarios of tester cluster need root, so its own tests interrupt them.
-	const printers = "version, help, tester cluster --list, lease, letters, log, map, roster, " +
+	const printers = "version, help, flags, tester cluster --list, lease, letters, log, map, roster, " +
 		"completion, completion bash, completion fish, completion powershell, completion zsh"
 	for args := range strings.SplitSeq(printers, ", ") {
 		rows = append(rows, row{name: args, args: args, product: true, done: hasOutput})
@@ -134,7 +135,7 @@ func briefTasks() []row {
 		rows[i].brief = true
 	}
 	// These need a subcommand, are help topics, or work only if another command has started them.
-	const refusals = "bench, filemq, gossip, keyring, tester, flags, farm, rollout, tester inject 1s kill host-1, lease guard -- true"
+	const refusals = "bench, filemq, gossip, keyring, tester, farm, rollout, tester inject 1s kill host-1, lease guard -- true"
 	for args := range strings.SplitSeq(refusals, ", ") {
 		rows = append(rows, row{name: args, args: args, fails: true})
 	}

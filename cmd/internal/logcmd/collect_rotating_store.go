@@ -39,10 +39,12 @@ func openRotating(ctx context.Context, path string, options sqlite.Options) (sto
 		s.log = slog.New(slog.DiscardHandler)
 	}
 	var err error
-	if s.unlock, err = lockLog(path, s.log); err != nil {
+	s.unlock, err = lockLog(path, s.log)
+	if err != nil {
 		return nil, err
 	}
-	if s.file, err = sqlite.Open(ctx, path, options); err != nil {
+	s.file, err = sqlite.Open(ctx, path, options)
+	if err != nil {
 		s.unlock()
 		return nil, err
 	}

@@ -25,6 +25,9 @@ func (r *reader) setTTL(ttl time.Duration) error {
 	return r.conn.netConn.SetReadDeadline(time.Time{})
 }
 
+// pongHandler is a Handler that sends PINGs. Pong must not keep context.
+type pongHandler interface{ Pong(context []byte) }
+
 // command handles a command.
 func (r *reader) command(body []byte) error {
 	name, data, err := cutCommand(body)
@@ -47,10 +50,14 @@ func (r *reader) command(body []byte) error {
 		if r.conn.pong(context) {
 			r.pongQueued = true
 		}
+	case cmdPong:
+		if h, ok := r.conn.handler.(pongHandler); ok {
+			h.Pong(data)
+		}
 	case cmdError:
 		return peerError(data)
 	}
-	return nil // PONG, and commands of later versions
+	return nil // also for commands of later versions
 }
 
 // pong queues the answer to a PING, and reports whether it did.

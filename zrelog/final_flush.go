@@ -6,7 +6,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/leaves"
-	"github.com/zyremesh/go-zyre/link"
 )
 
 const (
@@ -74,43 +73,6 @@ func (r *Reporter) unsubscribed() (list []hooks.Pending) {
 		}
 	}
 	return list
-}
-
-// markQueued implements hooks.Reporter.MarkQueued.
-func (r *Reporter) markQueued() (remaining func() (bytes int64, isLost bool)) {
-	type mark struct {
-		sender *recordSender
-		conn   *link.Conn
-		end    int64 // what conn.Moved returns once the queued bytes have arrived
-	}
-	var marks []mark
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	for _, o := range r.senders {
-		if conn := o.conn.Load(); conn != nil && o.subscribed.Load() {
-			_, arrived := conn.Moved()
-			inSocket := conn.Unconfirmed()
-			_, queued := conn.Queued()
-			marks = append(marks, mark{o, conn, arrived + int64(inSocket+queued)})
-		}
-	}
-	hasArrived := false // at one collector at least
-	return func() (bytes int64, isLost bool) {
-		for _, m := range marks {
-			// A write in progress is counted twice in the mark, so an idle connection may never reach it.
-			_, queued := m.conn.Queued()
-			isIdle := queued == 0 && m.conn.Unconfirmed() == 0
-			_, arrived := m.conn.Moved()
-			switch {
-			case m.sender.conn.Load() != m.conn: // Closing empties the queues, so they prove nothing.
-			case isIdle || arrived >= m.end:
-				hasArrived = true
-			default:
-				bytes += m.end - arrived
-			}
-		}
-		return bytes, bytes == 0 && !hasArrived
-	}
 }
 
 // farthestConnectTime returns how long a new connection to the most distant peer may take.

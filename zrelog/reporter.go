@@ -41,6 +41,7 @@ type Reporter struct {
 	flushing context.Context
 	endFlush context.CancelFunc
 	cutShort atomic.Bool // records were dropped for that reason
+	confirms atomic.Bool // somebody waits for records to arrive: see markQueued
 
 	// switchMu is held while the observers change. Lock order: switchMu, the node's lock, mu.
 	switchMu      sync.Mutex

@@ -73,21 +73,28 @@ func (c blindConn) Write(p []byte) (int, error) {
 	return n, err
 }
 
-// withBlindSockets runs a test on each path with current peers, and with one that has only the receipts of
-// relayed streams.
+// withBlindSockets runs a test on each path with current peers, and with one that knows receipts only
+// on relayed streams.
 func withBlindSockets(t *testing.T, test pairTest) {
-	run := func(t *testing.T, lan *zyretest.LAN, cfg zyre.Config, path string, hidesReceipts bool) {
-		cfg.Network = wrapNetwork{apply: func(simulated zyre.Network) zyre.Network { return blindNetwork{simulated, hidesReceipts} }}
-		ann, bob := streamPaths[path](lan, cfg)
-		test(t, lan, ann, bob)
+	blind := func(hidesReceipts bool) zyre.Network {
+		return wrapNetwork{apply: func(simulated zyre.Network) zyre.Network { return blindNetwork{simulated, hidesReceipts} }}
 	}
-	for path := range streamPaths {
+	for path, connect := range streamPaths {
 		t.Run(path, func(t *testing.T) {
-			plainAndSecure(t, func(t *testing.T, lan *zyretest.LAN, cfg zyre.Config) { run(t, lan, cfg, path, false) })
+			plainAndSecure(t, func(t *testing.T, lan *zyretest.LAN, cfg zyre.Config) {
+				cfg.Network = blind(false)
+				ann, bob := connect(lan, cfg)
+				test(t, lan, ann, bob)
+			})
 		})
 	}
-	t.Run("released", func(t *testing.T) {
-		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) { run(t, lan, zyre.Config{}, "direct", true) })
+	t.Run("released static peer", func(t *testing.T) {
+		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+			cfg := zyre.Config{Network: blind(true), BeaconPort: -1}
+			bob := addStation(lan, "bob", cfg)
+			cfg.Peers = bob.Endpoints()[:1]
+			test(t, lan, addStation(lan, "ann", cfg), bob)
+		})
 	})
 }
 

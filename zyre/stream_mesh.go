@@ -96,11 +96,11 @@ func (n *Node) endStreams(exit *Event) {
 	}
 }
 
-// noteAnswerToGoodbye informs the streams if the peer has closed a mailbox that this closing node was
-// flushing. The caller must hold mu.
-func (n *Node) noteAnswerToGoodbye(w *peerConn) {
-	isClosedByPeer := w.link.Dialled() && n.clock.now() < w.flushBy
-	if isClosedByPeer && n.mu.phase != phaseRunning && n.mu.streams != nil {
+// noteAnswerToGoodbye informs the streams if the peer has closed a mailbox of this closing node. The
+// caller must hold mu.
+func (n *Node) noteAnswerToGoodbye(w *peerConn, isClean bool) {
+	isClosedByPeer := isClean && (!w.closed || n.clock.now() < w.flushBy)
+	if isClosedByPeer && w.link.Dialled() && n.mu.phase != phaseRunning && n.mu.streams != nil {
 		n.mu.streams.PeerAnswered(w.peer)
 	}
 }

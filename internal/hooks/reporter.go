@@ -2,10 +2,11 @@ package hooks
 
 // Reporter contains the hooks of a zrelog.Reporter.
 type Reporter struct {
-	// MarkQueued returns a function that counts how many of the bytes that are queued now have not reached
-	// the hosts of the collectors. It ignores connections that have closed, and reports isLost if
-	// all of them closed before their bytes were known to have arrived.
-	MarkQueued func() (remaining func() (bytes int64, isLost bool))
+	// MarkQueued returns a function that counts how much of what is queued now is not known to have reached
+	// the hosts of the collectors, in no particular unit. It ignores connections that have closed, and reports
+	// isLost if all of them closed before that was known. After the first call, the reporter asks collectors
+	// to confirm records where TCP cannot.
+	MarkQueued func() (remaining func() (left int64, isLost bool))
 	// Unsubscribed returns the peers whose collectors are not connected. Only ID and HasRefused are set.
 	Unsubscribed func() []Pending
 }

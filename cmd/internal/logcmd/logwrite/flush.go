@@ -32,6 +32,7 @@ var ErrNoCollector = errors.New("no collector was found")
 // host of every connected collector. wait is how long a collector may take to appear, or to be replaced
 // if the last one disconnects first.
 func Flush(ctx context.Context, node *zyre.Node, reporter *zrelog.Reporter, wait time.Duration) error {
+	hooks.Of(reporter).MarkQueued() // from here on, progress is confirmed even while records are being queued
 	lastProgress := time.Now()
 	var sent uint64
 	var remaining func() (int64, bool) // nil until all records are queued
@@ -47,14 +48,14 @@ func Flush(ctx context.Context, node *zyre.Node, reporter *zrelog.Reporter, wait
 			pause = firstPoll // A collector may exit as soon as it has the records.
 		}
 		if remaining != nil {
-			bytes, isLost := remaining()
+			now, isLost := remaining()
 			if isLost {
 				remaining = nil // The reporter sends its buffer again to the next collector.
-			} else if bytes == 0 {
+			} else if now == 0 {
 				return nil
 			}
-			if bytes != left {
-				left = bytes
+			if now != left {
+				left = now
 				lastProgress = time.Now()
 			}
 		}

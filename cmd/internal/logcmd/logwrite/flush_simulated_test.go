@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/collector"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -35,9 +36,15 @@ type flushResult struct {
 
 // addWriter adds a host that waits for 5 s, logs lines of 1 kB, and calls Flush with flushCtx.
 func addWriter(flushCtx context.Context, lan *zyretest.LAN, lines int, wait time.Duration) (*zyretest.Host, <-chan flushResult) {
+	return addWriterWith(flushCtx, lan, lines, wait, func(zyre.Network, *zyre.Config) {})
+}
+
+func addWriterWith(flushCtx context.Context, lan *zyretest.LAN, lines int, wait time.Duration, configure func(zyre.Network, *zyre.Config)) (*zyretest.Host, <-chan flushResult) {
 	result := make(chan flushResult, 1)
-	return lan.Host("writer", func(ctx context.Context, _ string) error {
-		node, err := zyre.Start(ctx, zyre.Config{Discard: true})
+	return lan.Host("writer", func(ctx context.Context, dir string) error {
+		cfg := zyre.Config{Discard: true}
+		configure(virtual.Owner(dir), &cfg)
+		node, err := zyre.Start(ctx, cfg)
 		if err != nil {
 			return err
 		}

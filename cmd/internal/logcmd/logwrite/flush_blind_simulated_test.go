@@ -1,0 +1,141 @@
+package logwrite
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/virtual"
+	"github.com/zyremesh/go-zyre/zrelog"
+	"github.com/zyremesh/go-zyre/zrelog/collector"
+	"github.com/zyremesh/go-zyre/zyre"
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+// blindNetwork dials connections that cannot report what the peer has acknowledged.
+type blindNetwork struct{ zyre.Network }
+
+func (b blindNetwork) Underlying() virtual.Network { return b.Network }
+
+func (b blindNetwork) Dial(ctx context.Context, network, address string) (net.Conn, error) {
+	nc, err := b.Network.Dial(ctx, network, address)
+	if err != nil {
+		return nil, err
+	}
+	return blindConn{nc}, nil
+}
+
+type blindConn struct{ net.Conn }
+
+func (c blindConn) CloseWrite() error { return c.Conn.(interface{ CloseWrite() error }).CloseWrite() }
+
+// withoutAcknowledgments runs a test in which the writer's TCP cannot show that lines have reached the collector.
+// lastHop is the host from which the collector receives them.
+func withoutAcknowledgments(t *testing.T, lines int, test func(t *testing.T, lan *zyretest.LAN, lastHop, sink *zyretest.Host, stored *slowSink, result <-chan flushResult)) {
+	for _, isRelayed := range []bool{false, true} {
+		for _, security := range []*zyre.Security{nil, {Allow: zyre.AllowAny}} {
+			t.Run(fmt.Sprintf("relayed %t, secure %t", isRelayed, security != nil), func(t *testing.T) {
+				zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+					stored := new(slowSink)
+					sink := lan.Host("collector", collectInto(stored, security))
+					lastHop, result := addWriterWith(t.Context(), lan, lines, time.Second, func(simulated zyre.Network, cfg *zyre.Config) {
+						cfg.Security = security
+						if !isRelayed {
+							cfg.Network = blindNetwork{simulated}
+						}
+					})
+					if isRelayed {
+						sink.Isolate(true)
+						lastHop.Isolate(true)
+						lastHop = lan.Host("relay", func(ctx context.Context, _ string) error {
+							node, err := zyre.Start(ctx, zyre.Config{Relay: true, Discard: true, Security: security})
+							if err == nil {
+								<-ctx.Done()
+								_ = node.Close(ctx) // it has sent nothing
+							}
+							return err
+						})
+					}
+					time.Sleep(4900 * time.Millisecond)
+					test(t, lan, lastHop, sink, stored, result)
+				})
+			})
+		}
+	}
+}
+
+func TestFlushFailsIfOnlyASocketHasTheLines(t *testing.T) {
+	withoutAcknowledgments(t, 1, func(t *testing.T, lan *zyretest.LAN, lastHop, sink *zyretest.Host, _ *slowSink, result <-chan flushResult) {
+		lan.Cut(lastHop, sink)
+		if got := <-result; got.err == nil {
+			t.Errorf("got %+v, want an error", got)
+		}
+	})
+}
+
+func TestFlushWaitsForTheCollectorOnASlowLink(t *testing.T) {
+	const lines = 250 // more than a minute's worth, which fit into the socket
+	withoutAcknowledgments(t, lines, func(t *testing.T, lan *zyretest.LAN, lastHop, sink *zyretest.Host, stored *slowSink, result <-chan flushResult) {
+		lan.SetLink(lastHop, sink, zyretest.Link{Rate: 3000})
+		got := <-result
+		lastHop.PowerOff()
+		time.Sleep(5 * time.Second)
+		if got.err != nil || stored.lines.Load() != lines {
+			t.Errorf("got %+v, and %d of %d lines were stored", got, stored.lines.Load(), lines)
+		}
+	})
+}
+
+func TestFlushConfirmsManyLinesQuickly(t *testing.T) {
+	withoutAcknowledgments(t, 2000, func(t *testing.T, _ *zyretest.LAN, _, _ *zyretest.Host, _ *slowSink, result <-chan flushResult) {
+		if got := <-result; got.err != nil || got.took > time.Second {
+			t.Errorf("got %+v, want success within a second", got)
+		}
+	})
+}
+
+func TestClosingTheReporterWaitsForTheCollector(t *testing.T) {
+	const lines = 100
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		stored := new(slowSink)
+		sink := lan.Host("collector", collectInto(stored, nil))
+		closed := make(chan struct{})
+		writer := lan.Host("writer", func(ctx context.Context, dir string) error {
+			node, err := zyre.Start(ctx, zyre.Config{Discard: true, Network: blindNetwork{virtual.Owner(dir)}})
+			if err != nil {
+				return err
+			}
+			defer node.Close(ctx)
+			reporter := zrelog.Attach(node, zrelog.Options{Status: -1})
+			time.Sleep(5 * time.Second)
+			for range lines {
+				reporter.Log(zrelog.Info, strings.Repeat("x", 1000), nil)
+			}
+			reporter.Close()
+			close(closed)
+			<-ctx.Done()
+			return nil
+		})
+		lan.SetLink(writer, sink, zyretest.Link{Rate: 10_000})
+		<-closed
+		writer.PowerOff()
+		time.Sleep(5 * time.Second)
+		if got := stored.lines.Load(); got != lines {
+			t.Errorf("%d of %d lines were stored", got, lines)
+		}
+	})
+}
+
+func collectInto(sink collector.Sink, security *zyre.Security) func(context.Context, string) error {
+	return func(ctx context.Context, _ string) error {
+		c, err := collector.Start(ctx, collector.Config{Sink: sink, Node: zyre.Config{Security: security}})
+		if err == nil {
+			<-ctx.Done()
+			_ = c.Close(ctx) // the writer may be unreachable
+		}
+		return err
+	}
+}

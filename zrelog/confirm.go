@@ -1,0 +1,137 @@
+package zrelog
+
+import (
+	"context"
+	"encoding/binary"
+	"net"
+
+	"github.com/zyremesh/go-zyre/internal/backlog"
+	"github.com/zyremesh/go-zyre/internal/transport/tunnel"
+	"github.com/zyremesh/go-zyre/link"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// Records have no acknowledgments. Where TCP cannot show that they have arrived, a ZMTP PING follows them,
+// whose context is the sender's cursor. RFC 37, "Connection Heartbeating": the PONG echoes it.
+//
+// A reporter does that only after a call of markQueued. A PONG that arrives after the program has exited
+// resets the connection, which drops the records that the kernel would still have delivered.
+
+// pingHead is a command frame of 15 bytes up to its context: the name, and a TTL of 0.
+const pingHead = "\x04\x0f\x04PING\x00\x00"
+
+// network returns the network on which the sender dials.
+func (o *recordSender) network() zyre.Network {
+	peers := o.r.node.PeerNetwork(o.peer())
+	o.hidesDelivery.Store(false)
+	return &tunnel.Network{Base: o.r.network, DialFunc: func(ctx context.Context, address string) (net.Conn, error) {
+		nc, err := peers.Dial(ctx, "tcp", address)
+		if err == nil && !tunnel.ShowsDelivery(nc) {
+			o.hidesDelivery.Store(true)
+		}
+		return nc, err
+	}}
+}
+
+// needsPings reports whether only a PONG can confirm records. Collectors that do not ask for RECORDs
+// are other implementations, which may not know PING. The caller must hold mu.
+func (s *collectorConn) needsPings() bool {
+	if !s.o.hidesDelivery.Load() {
+		return false
+	}
+	for _, prefix := range s.subs.Prefixes() {
+		if len(prefix) > len(signature) && prefix[len(signature)] == idRecord {
+			return true
+		}
+	}
+	return false
+}
+
+// ping queues a PING if one is due, and reports whether it did.
+func (o *recordSender) ping(conn *link.Conn, s *collectorConn, hasAdvanced bool) bool {
+	isDue := s.wantsPing.Swap(false) || hasAdvanced && o.r.confirms.Load()
+	if !isDue || !s.usesPings.Load() {
+		return false
+	}
+	o.queueMu.Lock()
+	defer o.queueMu.Unlock()
+	conn.QueueEncoded(&backlog.Wire{Inline: binary.BigEndian.AppendUint64([]byte(pingHead), o.cursor)})
+	return true
+}
+
+// Pong records that the collector has read the records before a cursor.
+func (s *collectorConn) Pong(context []byte) {
+	if len(context) == 8 {
+		s.confirmed.Store(binary.BigEndian.Uint64(context))
+	}
+}
+
+// A mark returns how much of what a connection had queued has not arrived yet. isGone means that it
+// never will be known, because the connection has closed.
+type mark func() (left int64, isGone bool)
+
+// markQueued implements hooks.Reporter.MarkQueued.
+func (r *Reporter) markQueued() (remaining func() (left int64, isLost bool)) {
+	r.confirms.Store(true)
+	var marks []mark
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, o := range r.senders {
+		switch s := o.conn.Load(); {
+		case s == nil || !o.subscribed.Load():
+		case s.usesPings.Load():
+			marks = append(marks, s.markByPing(o.sentUpTo+1))
+		default:
+			marks = append(marks, s.markByTCP())
+		}
+	}
+	hasArrived := false // at one collector at least
+	return func() (total int64, isLost bool) {
+		for _, m := range marks {
+			left, isGone := m()
+			total += left
+			hasArrived = hasArrived || left == 0 && !isGone
+		}
+		return total, total == 0 && !hasArrived
+	}
+}
+
+// markByTCP counts the bytes that the collector's host has not acknowledged.
+func (s *collectorConn) markByTCP() mark {
+	_, arrived := s.conn.Moved()
+	inSocket := s.conn.Unconfirmed()
+	_, queued := s.conn.Queued()
+	end := arrived + int64(inSocket+queued)
+	return func() (int64, bool) {
+		// A write in progress is counted twice in end, so an idle connection may never reach it.
+		_, queued := s.conn.Queued()
+		isIdle := queued == 0 && s.conn.Unconfirmed() == 0
+		_, arrived := s.conn.Moved()
+		switch {
+		case s.o.conn.Load() != s: // Closing empties the queues, so they prove nothing.
+			return 0, true
+		case isIdle:
+			return 0, false
+		}
+		return max(0, end-arrived), false
+	}
+}
+
+// markByPing counts the records before the cursor end that no PONG has confirmed, and the queued bytes.
+func (s *collectorConn) markByPing(end uint64) mark {
+	repeatedAt := end // the confirmed cursor at the last repetition
+	return func() (int64, bool) {
+		isGone := s.o.conn.Load() != s
+		confirmed := s.confirmed.Load()
+		if confirmed >= end || isGone {
+			return 0, confirmed < end
+		}
+		if confirmed != repeatedAt { // a collector answers only the first PINGs of a large batch
+			repeatedAt = confirmed
+			s.wantsPing.Store(true)
+			s.o.wakeUp()
+		}
+		_, queued := s.conn.Queued()
+		return int64(end-confirmed) + int64(queued), false
+	}
+}

@@ -31,6 +31,7 @@ func Floor(ctx context.Context, out *console.Printer, what string, count, size i
 	defer func() { _ = other.Wait() }()
 	defer cancel() // runs first, so that Wait cannot block forever
 
+	defer context.AfterFunc(ctx, func() { _ = l.Close() })()
 	_ = l.(*net.TCPListener).SetDeadline(time.Now().Add(partnerTimeout))
 	conn, err := l.Accept()
 	if err != nil {

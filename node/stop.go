@@ -94,7 +94,8 @@ func (e *Engine) tickStopping(now mono.Time, fx *Effects) {
 func (t *linkTable) sayGoodbye(p *peer, fx *Effects) {
 	mayBeNetMQ := !p.profile.isGoZyre && isSwappedUUID(p.id)
 	if p.canSend() && t.isLive(p.mailbox) && !mayBeNetMQ {
-		if p.recv.peerMailbox != 0 && p.recv.received > 0 {
+		// Messages that still wait for ENTER never reach the application.
+		if p.visible() && p.recv.peerMailbox != 0 && p.recv.received > 0 {
 			fx.Sends = append(fx.Sends, Send{Link: p.mailbox.link, Seq: p.nextSeq(p.mailbox), Msg: p.recv.ackMsg()})
 		}
 		fx.Sends = append(fx.Sends, Send{Link: p.mailbox.link, Seq: p.nextSeq(p.mailbox), Msg: &goodbyeMsg})

@@ -57,7 +57,9 @@ type lifecycle struct {
 // Limits.Handshake for the peer to confirm the data.
 //
 // After Close, no goroutine, socket or timer of the node remains, except for a blocked call
-// of Config.Logger. Recv still returns the remaining events, ending with Stop. [Node.Peers]
+// of Config.Logger. Recv still returns the remaining events, ending with Stop, and subscriptions
+// return their remaining messages. These include everything that the node has acknowledged, so
+// a program that must not lose messages keeps receiving until it gets ErrClosed. [Node.Peers]
 // and similar methods return the final state.
 //
 // If the deadline of ctx passes first, Close stops waiting. If ctx is canceled, before or

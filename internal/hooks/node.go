@@ -37,10 +37,14 @@ type Node struct {
 	Calls *CallObservers
 	// Ended is canceled when the node has stopped, before Close returns.
 	Ended context.Context
-	// AwaitOnly makes Node.Close wait only for the acknowledgments of these peers.
-	AwaitOnly func(Recipients)
-	// Unconfirmed returns the peers that Node.Close has given up on.
-	Unconfirmed func() []node.Unconfirmed
+	// AwaitOnly makes Node.Close wait only for the acknowledgments of these peers. Afterwards, unconfirmed
+	// returns the peers that it has given up on.
+	AwaitOnly func(Recipients) (unconfirmed func() []node.Unconfirmed)
+	// Barrier waits until every responsive member of a group, or every peer if that is empty, has read the
+	// node's messages so far, and everything that it sent before that has arrived. A layer that stops while
+	// its node stays open calls it after Leave, to receive the last shouts. A full event queue holds it up.
+	// The error is ctx.Err().
+	Barrier func(ctx context.Context, group string) error
 	// BeginFlush is Node.Flush in two steps: it covers the messages so far, and the result waits for them.
 	// The result must be called exactly once.
 	BeginFlush func() (await func(context.Context) error)

@@ -1,0 +1,66 @@
+package node
+
+import (
+	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/mono"
+)
+
+// barrierTimeout is how long a barrier waits for a peer that sends nothing.
+const barrierTimeout = 2 * time.Second
+
+// A barrierWait is the part of a barrier that concerns one peer.
+type barrierWait struct {
+	peer    *peer
+	mailbox *mailbox // the one that has carried the PING; nil before that
+	ping    int      // mailbox.pingsSent after the PING
+}
+
+// Barrier starts to wait until every member of a group has read this node's messages so far, and everything that it sent before
+// that has arrived. An empty group selects all peers. After a LEAVE, it thus shows when the last shout has been
+// received. It uses a PING, whose answer is in order with the peer's other messages, unlike an acknowledgment.
+//
+// Call isPassed several times a second until it returns true. It gives up on a peer that sends nothing for 2 s,
+// or no answer for Config.Expired. Neither timeout runs while isBehind reports that the application has unread
+// events, because the answer may then be held up by backpressure.
+func (e *Engine) Barrier(since mono.Time, group string) (isPassed func(now mono.Time, isBehind bool, fx *Effects) bool) {
+	var waits []*barrierWait
+	for _, p := range e.peers.sorted {
+		if group == "" || slices.Contains(p.profile.groups, group) {
+			waits = append(waits, &barrierWait{peer: p})
+		}
+	}
+	return func(now mono.Time, isBehind bool, fx *Effects) bool {
+		if isBehind {
+			since = now
+		}
+		for i := len(waits) - 1; i >= 0; i-- {
+			if e.passesBarrier(now, since, waits[i], fx) {
+				waits = slices.Delete(waits, i, i+1)
+			}
+		}
+		return len(waits) == 0
+	}
+}
+
+// passesBarrier sends the PING of w if necessary, and reports whether the wait is over.
+func (e *Engine) passesBarrier(now, since mono.Time, w *barrierWait, fx *Effects) bool {
+	p := w.peer
+	if e.stopping || p.removed || !p.visible() || p.liveness.state != StateReady {
+		return true
+	}
+	isSilent := now.Sub(max(since, p.liveness.lastHeard)) >= p.scaledTimeout(barrierTimeout, dialRoundTrips)
+	switch {
+	case isSilent || now.Sub(since) >= e.cfg.Expired:
+		return true
+	case !p.canSend():
+		return false
+	case w.mailbox != p.mailbox:
+		w.mailbox = p.mailbox
+		w.ping = p.mailbox.pingsSent + 1
+		e.ping(now, p, fx)
+		return false
+	}
+	return p.mailbox.pingsSent-p.pings.unanswered >= w.ping || p.seemsToLackPing(now, e.cfg)
+}

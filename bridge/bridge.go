@@ -47,7 +47,7 @@ type Bridge struct {
 	end   context.CancelFunc
 	tasks sync.WaitGroup
 
-	open     context.Context // ends when Close is called
+	open     context.Context // ends when Close has received the last shouts
 	endOpen  context.CancelFunc
 	caughtUp chan struct{} // closed once the events that were queued at that time are read; nil if start failed
 
@@ -119,7 +119,7 @@ func Connect(ctx context.Context, node *zyre.Node, cfg Config) (*Bridge, error) 
 		closed:     make(chan struct{}),
 		limiter:    loglimit.Limiter[string]{Burst: logBurst},
 	}
-	b.layer = &hooks.Layer{Name: fmt.Sprintf("bridge of site %q", cfg.Site), Close: b.Close}
+	b.layer = &hooks.Layer{Name: fmt.Sprintf("bridge of site %q", cfg.Site), Close: b.closeWithNode}
 	b.stepped.L = &b.mu
 	b.ctx, b.end = context.WithCancel(context.Background())
 	b.open, b.endOpen = context.WithCancel(b.ctx)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 
+	"github.com/zyremesh/go-zyre/bridge/internal/calls"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -18,14 +19,21 @@ import (
 // has ended, the dialer.
 const releaseTimeout = 500 * time.Millisecond
 
-// Close hands over to the site's other bridges, and disconnects from the server. It rejects new
+// Close leaves the groups that the bridge has joined, forwards the shouts that were sent to it until
+// then, hands over to the site's other bridges, and disconnects from the server. It rejects new
 // calls, and waits until the shouts and calls in flight have finished or ctx is done. A call that
 // makes no progress for 30 s is abandoned. The node stays open, and so does its service.Mesh if the
 // application has obtained it.
 //
 // The error matches zyre.ErrUnconfirmed if shouts or completed responses could not be sent. Further
 // calls of Close wait for the first one, and return nil. [zyre.Node.Shutdown] calls Close.
-func (b *Bridge) Close(ctx context.Context) error {
+func (b *Bridge) Close(ctx context.Context) error { return b.closeLeaving(ctx, b.joined) }
+
+// closeWithNode closes the bridge for Node.Shutdown. It also leaves the groups that the application has
+// joined, or the node would acknowledge their shouts until it is closed.
+func (b *Bridge) closeWithNode(ctx context.Context) error { return b.closeLeaving(ctx, b.cfg.Groups) }
+
+func (b *Bridge) closeLeaving(ctx context.Context, groups []string) error {
 	select {
 	case <-b.closed:
 		return nil
@@ -39,7 +47,7 @@ func (b *Bridge) Close(ctx context.Context) error {
 			defer close(b.closed)
 			defer bridged.Delete(b.node)
 			defer hooks.LayersOf(b.node).Remove(b.layer)
-			err := b.finish(ctx)
+			err := b.finish(ctx, groups)
 			b.free()
 			result <- err
 		}()
@@ -71,8 +79,8 @@ func closesInTime(done <-chan struct{}) bool {
 }
 
 // finish hands the shouts over to another bridge, and waits for the calls in flight.
-func (b *Bridge) finish(ctx context.Context) error {
-	unread := b.catchUp(ctx)
+func (b *Bridge) finish(ctx context.Context, groups []string) error {
+	unread := b.catchUp(ctx, groups)
 	b.do(func(now mono.Time) { b.engine.Close(now) })
 	// Flush first, or the next bridge would duplicate the shouts still in flight to the server.
 	err := b.flush(ctx)
@@ -95,19 +103,35 @@ func (b *Bridge) finish(ctx context.Context) error {
 	return err
 }
 
-// catchUp waits until the engine has the shouts that the node received before Close. If ctx is done
-// first, it returns the number of unread events that no other bridge has.
-func (b *Bridge) catchUp(ctx context.Context) (unread int) {
-	b.endOpen()
-	if b.caughtUp == nil || !b.isOnlyReader() {
+// catchUp leaves groups, and waits until the engine has published every shout that was sent to them. If ctx is
+// done first, it returns the number of unread events that no other bridge has.
+func (b *Bridge) catchUp(ctx context.Context, groups []string) (unread int) {
+	isAlone := len(b.otherBridges()) == 0
+	// The active bridge cannot leave its shouts to another one, which may have started only just now.
+	isResponsible := isAlone || b.Acting()
+	if b.caughtUp == nil || len(b.cfg.Groups) == 0 || !isResponsible {
 		return 0
 	}
+	for _, group := range groups {
+		if group != calls.BusyGroup {
+			_ = b.node.Leave(group) // It fails only if the node is closed.
+		}
+	}
+	_ = hooks.Of(b.node).Barrier(ctx, "") // The select below notices that ctx is done.
+	b.endOpen()
 	select {
 	case <-b.caughtUp:
-		return 0
 	case <-ctx.Done():
-		return b.node.Stats().Events
+		if isAlone {
+			return b.node.Stats().Events
+		}
 	}
+	// A new bridge holds its shouts until it becomes active. finish counts those that remain.
+	_ = b.await(ctx, func() bool {
+		isStarting := b.session != nil && !b.engine.Acting() && !b.engine.HasOtherBridge()
+		return !isStarting || !b.engine.Holds() || hooks.Of(b.node).Ended.Err() != nil
+	})
+	return 0
 }
 
 // joinNew joins two errors, unless err already matches next.

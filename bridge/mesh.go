@@ -115,7 +115,7 @@ func (b *Bridge) observe(ev *zyre.Event) {
 	})
 }
 
-// readMesh passes the node's events to the engine. When Close begins, it first catches up with the
+// readMesh passes the node's events to the engine. For Close, it catches up with the
 // events that are queued, so that their shouts are forwarded.
 func (b *Bridge) readMesh() {
 	buf := make([]zyre.Event, maxBatch)
@@ -131,11 +131,6 @@ func (b *Bridge) readMesh() {
 	for err = nil; err == nil; {
 		_, err = b.readWhenReady(b.ctx, buf)
 	}
-}
-
-// isOnlyReader reports whether the node receives shouts that no other bridge can forward.
-func (b *Bridge) isOnlyReader() bool {
-	return len(b.cfg.Groups) > 0 && len(b.otherBridges()) == 0
 }
 
 // otherBridges returns the bridges in the mesh that support BUSY. The caller must not hold mu.

@@ -12,8 +12,8 @@
 // docs/protocols/bridge.md specifies the messages. These timers prevent gaps and duplicates:
 //
 //   - A new bridge listens to the mesh for 2 s, subscribes, requests reports, and joins its site's
-//     group 500 ms later. It ignores local shouts until 250 ms after it subscribed, so that a
-//     restart causes no duplicates.
+//     group 500 ms later. It leaves the local shouts until 250 ms after it subscribed to the site's
+//     older bridges, so that a restart causes no duplicates. If it finds none, it forwards them.
 //   - If a new bridge gets a report from a group member that it has not yet discovered in the mesh,
 //     it waits for that member until 15 s after it subscribed.
 //   - In a roster mesh, a new bridge waits until 5 s after it subscribed for the report of a peer in

@@ -280,15 +280,28 @@ func (e *Engine) Heard(now mono.Time, s Shout) {
 		}
 		return
 	}
-	if e.serverTime(now) < e.acceptFrom || e.own[s.Group] == nil || len(s.Frames) == 0 || isLayerShout(s.Frames[0]) {
+	if e.own[s.Group] == nil || len(s.Frames) == 0 || isLayerShout(s.Frames[0]) {
+		return
+	}
+	// This bridge does not see the echo of a shout that another one forwards before it has subscribed.
+	isDoubtful := e.serverTime(now) < e.acceptFrom
+	if isDoubtful && e.hasSibling() {
 		return
 	}
 	s.Site = e.cfg.Site
 	s.Frames = cloneFrames(s.Frames)
-	if it := e.out.hold(now, contentKey(&s), s); it != nil && e.acting {
+	it := e.out.hold(now, contentKey(&s), s)
+	if it == nil {
+		return
+	}
+	it.isDoubtful = isDoubtful
+	if e.acting {
 		e.publish(now, it)
 	}
 }
+
+// Holds reports whether a shout of this site has not been confirmed by the server yet.
+func (e *Engine) Holds() bool { return e.out.oldest() != nil }
 
 // noteMark records that another bridge has delivered a shout.
 func (e *Engine) noteMark(now mono.Time, s Shout) {
@@ -323,6 +336,7 @@ func (e *Engine) resolveDualActive(now mono.Time) {
 // publish sends a shout to the server. A retransmission keeps its sequence number.
 func (e *Engine) publish(now mono.Time, it *item) {
 	e.published = now
+	it.isDoubtful = false
 	if it.shout.Run == "" {
 		run := e.own[it.shout.Group]
 		run.last++

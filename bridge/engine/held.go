@@ -21,11 +21,12 @@ const (
 // item is a shout that this bridge has received but no bridge has handled, or one that was handled
 // before this bridge received it.
 type item struct {
-	shout    Shout
-	key      string
-	at       mono.Time
-	early    bool // another bridge handled it before this one received it
-	finished bool // it has been both received and handled, or has expired
+	shout      Shout
+	key        string
+	at         mono.Time
+	early      bool // another bridge handled it before this one received it
+	isDoubtful bool // it arrived before this bridge had subscribed, so an earlier bridge may have handled it
+	finished   bool // it has been both received and handled, or has expired
 }
 
 // The values of item.early.
@@ -124,6 +125,18 @@ func (h *held) drop(unfit func(*Shout) bool) (dropped []*item) {
 			h.end(it)
 			dropped = append(dropped, it)
 		}
+	}
+	return dropped
+}
+
+// dropDoubtful removes and returns the waiting shouts that are doubtful, which are the oldest ones.
+func (h *held) dropDoubtful() (dropped []*item) {
+	for _, it := range h.waiting() {
+		if !it.isDoubtful {
+			break
+		}
+		h.end(it)
+		dropped = append(dropped, it)
 	}
 	return dropped
 }

@@ -68,6 +68,9 @@ func (e *Engine) addMember(now mono.Time, id zre.ID) {
 		added.senior = s.unseen
 		s.seen = true
 		s.unseen = false
+		if added.senior || e.member(e.cfg.ID) == nil {
+			e.out.dropDoubtful() // It has listened for longer.
+		}
 		// The new member may have received shouts before it could receive their marks.
 		if runs := e.delivered(now); len(runs) > 0 {
 			e.fx.Handovers = append(e.fx.Handovers, Handover{Peer: id, Runs: runs})
@@ -84,6 +87,16 @@ func (e *Engine) member(id zre.ID) *member {
 		return nil
 	}
 	return &e.members[at]
+}
+
+// hasSibling reports whether another bridge of this site is known to be a member.
+func (e *Engine) hasSibling() bool {
+	for _, s := range e.siblings { // in any order
+		if s.unseen {
+			return true
+		}
+	}
+	return slices.ContainsFunc(e.members, func(m member) bool { return m.id != e.cfg.ID })
 }
 
 // sibling returns the state of a bridge, and creates it if necessary.
@@ -111,6 +124,9 @@ func (e *Engine) siblingReports(now mono.Time, r *Report) {
 		e.fx.Unmet = append(e.fx.Unmet, r.Bridge)
 	}
 	s.unseen = unmet
+	if unmet {
+		e.out.dropDoubtful()
+	}
 }
 
 func (e *Engine) isNew(now mono.Time) bool { return now < e.acceptFrom.Add(connectTime) }
@@ -173,6 +189,9 @@ func (e *Engine) advance(now mono.Time) {
 		e.activeSince = now
 		e.handleFrom = now.Add(takeoverTime)
 		e.yielded = false
+		if !actor.IsZero() && actor != e.cfg.ID {
+			e.abandonDoubtful()
+		}
 	}
 	acted := e.acting
 	isEligible := actor == e.cfg.ID && e.link && len(e.otherSite) == 0
@@ -189,6 +208,14 @@ func (e *Engine) advance(now mono.Time) {
 		}
 	}
 	e.yield(now)
+}
+
+// abandonDoubtful reports the doubtful shouts as lost, because a bridge that started at about the same time has
+// become active. Forwarding them later would break their order.
+func (e *Engine) abandonDoubtful() {
+	if dropped := e.out.dropDoubtful(); len(dropped) > 0 {
+		e.lose(e.cfg.Site, uint64(len(dropped)), "they arrived while the bridges of this site were starting, and the active one may have missed them")
+	}
 }
 
 // yield signals to the new active bridge that it may take over, once the server has received

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/fairshare"
@@ -41,6 +42,8 @@ type reporterConn struct {
 	from  nodeRun         // the run that this connection reports for; zero before its first RECORD
 	name  string          // the name of from.node
 	list  []zrelog.Record // scratch
+
+	isReceiving atomic.Bool // Receive is running
 
 	names         nameAuthenticator
 	skipWaitUntil time.Time // see awaitPeer
@@ -84,19 +87,11 @@ func (c *Collector) prefixes() (list [][]byte) {
 	return list
 }
 
-// hangUp closes all connections.
-func (c *Collector) hangUp() {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.closing = true
-	for in := range c.conns {
-		in.conn.Close()
-	}
-}
-
 // Receive handles records. It stops reading from the reporter while the queue is full.
 func (in *reporterConn) Receive(conn *link.Conn, b *link.Batch) {
 	c := in.c
+	in.isReceiving.Store(true)
+	defer in.isReceiving.Store(false)
 	list := in.list[:0]
 	bytes, at := 0, c.now()
 	for i := range b.Len() {

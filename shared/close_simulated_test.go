@@ -11,6 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
+	"github.com/zyremesh/go-zyre/zyretest"
 )
 
 func TestSecondCloseDoesNotAffectAReopenedMap(t *testing.T) {
@@ -181,5 +182,21 @@ func TestCloseReportsWritesThatItCannotRepeat(t *testing.T) {
 		if err := writer.Close(ctx); !errors.Is(err, zyre.ErrUnconfirmed) {
 			s.Errorf("got %v, want ErrUnconfirmed", err)
 		}
+	})
+}
+
+func TestAClosingKeeperSavesTheWritesInFlight(t *testing.T) {
+	simulate(t, func(s *scene) {
+		writer := s.host("ann", 0)
+		keeper := s.host("bob", 0)
+		ann := s.open(writer)
+		bob := s.keep(keeper)
+		time.Sleep(5 * time.Second)
+		s.lan.SetLink(writer.Host, keeper.Host, zyretest.Link{Delay: 300 * time.Millisecond})
+		s.set(ann, "color", "blue")
+		s.must(bob.Close(s.Context()))
+		s.must(ann.Close(s.Context()))
+		s.must(ann.node.Close(s.Context())) // The keeper's node has acknowledged the write.
+		s.want("color", "blue", s.keep(keeper))
 	})
 }

@@ -78,6 +78,7 @@ type Map struct {
 	node     *zyre.Node
 	name     string
 	group    string
+	hasFile  bool
 	log      *slog.Logger
 	clock    clock.Clock
 	booted   time.Duration   // the boot clock at the epoch of clock

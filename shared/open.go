@@ -98,6 +98,7 @@ func newMap(m *service.Mesh, name string, opts Options) *Map {
 // join reads the file, if there is one, and joins the group.
 func (sm *Map) join(opts Options) error {
 	if opts.File != "" {
+		sm.hasFile = true
 		if err := sm.load(opts.File, opts.FlushInterval); err != nil {
 			return err
 		}
@@ -204,6 +205,9 @@ func (sm *Map) Close(ctx context.Context) error {
 	return err
 }
 
+// lastWritesTimeout limits how long a map with a file waits for the entries that were sent before it left the group.
+const lastWritesTimeout = 2 * time.Second
+
 // leave closes the services, and detaches the map from the node.
 func (sm *Map) leave(ctx context.Context) error {
 	var err error
@@ -212,6 +216,12 @@ func (sm *Map) leave(ctx context.Context) error {
 		if failed := sm.services[len(sm.services)-1-i].Close(ctx); failed != nil {
 			err = failed
 		}
+	}
+	if sm.hasFile {
+		// A writer may exit as soon as the node has acknowledged its entry.
+		limited, cancel := context.WithTimeout(ctx, lastWritesTimeout)
+		_ = hooks.Of(sm.node).Barrier(limited, sm.group) // The other members keep what arrives later.
+		cancel()
 	}
 	sm.halt()
 	if err != nil {

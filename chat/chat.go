@@ -140,10 +140,11 @@ func (c *Chat) Node() *zyre.Node { return c.core.Node() }
 // messages and their files make progress to people who are online. The next run sends those that remain. Without
 // Options.Dir, they are lost, and the error matches zyre.ErrUnconfirmed.
 //
+// Events yields every message whose sender has received an acknowledgment, before it yields the error.
 // Afterwards, methods that return an error return one that matches zyre.ErrClosed.
 func (c *Chat) Shutdown(ctx context.Context) error { return c.Node().Shutdown(ctx) }
 
-// close stops the chat, but not its node.
+// close stops the chat and its node, and passes on the last messages that the node has acknowledged.
 func (c *Chat) close(ctx context.Context) error {
 	c.closing.Lock()
 	defer c.closing.Unlock()

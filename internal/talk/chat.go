@@ -85,11 +85,13 @@ type Chat struct {
 	host        *Seat
 	events      *Watcher // the host's events; see Events
 
-	ctx     context.Context // canceled by Close
-	cancel  context.CancelFunc
-	running sync.WaitGroup
-	closing sync.Once
-	serving atomic.Int32 // number of attachments that peers are downloading
+	ctx               context.Context // canceled by Stop
+	cancel            context.CancelFunc
+	stopped           context.Context // canceled when the node has stopped
+	running           sync.WaitGroup
+	stopping, closing sync.Once
+	receiving         sync.WaitGroup // eventLoop, which outlives the other goroutines
+	serving           atomic.Int32   // number of attachments that peers are downloading
 
 	guestSearching sync.Mutex // see Seat.Search
 
@@ -160,13 +162,20 @@ func Start(ctx context.Context, cfg zyre.Config, opt Options) (*Chat, error) {
 		return nil, errors.Join(err, c.state.close())
 	}
 	c.ctx, c.cancel = context.WithCancel(context.WithoutCancel(ctx))
+	var markStopped func()
+	c.stopped, markStopped = context.WithCancel(context.WithoutCancel(ctx))
+	c.node.Observe(zyre.Observer{Event: func(ev *zyre.Event) {
+		if ev.Kind == zyre.Stop {
+			markStopped()
+		}
+	}})
 	c.host.name = validName(c.node.Name())
 	c.watchClones(cfg)
 	if opt.Keep > 0 && c.hasHistory() {
 		c.changeKeep(opt.Keep) // no other goroutine uses the archive yet
 	}
 	if err := c.begin(); err != nil {
-		return nil, errors.Join(err, c.Close(ctx), c.node.Close(ctx))
+		return nil, errors.Join(err, c.Close(ctx))
 	}
 	return c, nil
 }
@@ -262,27 +271,44 @@ func (c *Chat) begin() (err error) {
 	if _, err := c.mesh.Serve(c.serviceName, serve, service.Also("days", "fetch", "file"), service.Parallel(maxServed)); err != nil {
 		return err
 	}
-	for _, run := range []func(){c.eventLoop, c.presenceLoop, c.syncLoop, c.draftLoop, c.saveLoop} {
+	c.receiving.Go(c.eventLoop)
+	for _, run := range []func(){c.presenceLoop, c.syncLoop, c.draftLoop, c.saveLoop} {
 		c.running.Go(run)
 	}
 	return nil
 }
 
-// Close saves the state and stops the chat. Queued events can still be read with Watcher.Take. The
-// caller must close the node afterwards, which waits for sent messages to be delivered.
-func (c *Chat) Close(ctx context.Context) (err error) {
-	c.closing.Do(func() {
+// Stop ends everything that needs the node, and saves the state. The chat keeps receiving messages until the
+// node is closed, so the caller must keep taking its events. Only a caller that closes the node itself needs
+// Stop, and it must call Close afterwards.
+func (c *Chat) Stop(ctx context.Context) (err error) {
+	c.stopping.Do(func() {
 		c.mu.Lock()
 		c.cancel() // under the lock, so that trackWhisper starts no goroutine after Wait
 		c.mu.Unlock()
 		c.running.Wait()
-		c.commitDrafts(ctx, time.Now().Add(maxRecorderRank*recorderDelay))
+		c.commitAllDrafts(ctx)
+		_ = c.save() // Closing the node may take long, and be interrupted. Close reports a failure.
 		if c.box != nil {
 			err = c.box.Close(ctx)
 		}
 		if c.mesh != nil {
 			err = errors.Join(err, c.mesh.Close(ctx))
 		}
+	})
+	return err
+}
+
+// Close stops the chat, closes its node, handles every message that the node has acknowledged, and saves the
+// state. Queued events can still be read with Watcher.Take.
+func (c *Chat) Close(ctx context.Context) (err error) {
+	c.closing.Do(func() {
+		err = c.Stop(ctx)
+		if c.stopped.Err() == nil {
+			err = errors.Join(err, c.node.Close(ctx))
+		}
+		c.receiving.Wait()
+		c.commitAllDrafts(ctx)
 		c.mu.Lock()
 		c.profileChanged() // records when the people who are online were last seen
 		c.copyToArchive(c.currentRule())
@@ -294,6 +320,10 @@ func (c *Chat) Close(ctx context.Context) (err error) {
 		err = errors.Join(err, c.files.close(), c.yieldToClone(), c.state.close())
 	})
 	return err
+}
+
+func (c *Chat) commitAllDrafts(ctx context.Context) {
+	c.commitDrafts(ctx, time.Now().Add(maxRecorderRank*recorderDelay))
 }
 
 // pause waits for d, and returns false if the chat closes.

@@ -36,6 +36,7 @@ func newFixture(t *testing.T) *fixture {
 	f.node, err = zyre.Start(t.Context(), zyre.Config{Name: "ann", ID: zyre.ID{0xc0}, Interface: "lo", BeaconPort: -1})
 	f.must(err)
 	f.ctx, f.cancel = context.WithCancel(t.Context())
+	f.stopped = context.Background()
 	f.host.name = "ann"
 	f.joined = []string{FirstRoom}
 	f.files = newFileStore(t.TempDir(), Limits{}, f.fileOwners)

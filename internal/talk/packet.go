@@ -79,10 +79,12 @@ func (c *Chat) send(ctx context.Context, to zyre.ID, frames [][]byte) error {
 	return nil
 }
 
-// eventLoop handles the node's events until the chat closes.
+// eventLoop handles the node's events until the node is closed and has none left.
 func (c *Chat) eventLoop() {
-	for c.events.awaitCapacity(c.ctx) {
-		ev, err := c.node.Recv(c.ctx)
+	for {
+		// Once the node has stopped, its queue limits what is left, and Close does not depend on the host.
+		c.events.awaitCapacity(c.stopped)
+		ev, err := c.node.Recv(context.Background())
 		if err != nil {
 			return
 		}

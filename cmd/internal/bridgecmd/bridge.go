@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"os"
+	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -75,6 +77,7 @@ func noArguments(cmd *cobra.Command, args []string) error {
 }
 
 func (c *command) run(cmd *cobra.Command, _ []string) error {
+	lifecycle.PrintsDiagnostics(cmd.Context())
 	c.cfg.URL = cmp.Or(c.cfg.URL, os.Getenv("NATS_URL"))
 	c.cfg.Groups = c.flags.Groups
 	if err := c.check(cmd); err != nil {
@@ -108,7 +111,8 @@ func (c *command) run(cmd *cobra.Command, _ []string) error {
 		if err != nil {
 			return err
 		}
-		return watch(ctx, br, out, c.cfg.Site)
+		watch(ctx, br, out, c.cfg.Site)
+		return c.close(br, node)
 	})
 }
 
@@ -148,8 +152,8 @@ const maxWaiting = 2048
 // watchTime is how often the command checks whether its bridge is active.
 const watchTime = 100 * time.Millisecond
 
-// watch reports changes between active and standby until ctx is done, then closes the bridge.
-func watch(ctx context.Context, br *bridge.Bridge, out *console.Printer, site string) error {
+// watch reports changes between active and standby until ctx is done.
+func watch(ctx context.Context, br *bridge.Bridge, out *console.Printer, site string) {
 	say(out, site, "STANDBY")
 	acting := false
 	for t := time.NewTicker(watchTime); ctx.Err() == nil; {
@@ -163,9 +167,23 @@ func watch(ctx context.Context, br *bridge.Bridge, out *console.Printer, site st
 			}
 		}
 	}
-	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), lifecycle.CloseTimeout)
+}
+
+// close closes the bridge. The bridge itself gives up on shouts when their link is dead, but it would wait 30 s
+// for a call. Calls therefore get CloseTimeout, which starts again whenever the backlog of shouts shrinks.
+func (c *command) close(br *bridge.Bridge, node *zyre.Node) error {
+	if len(c.cfg.Export)+len(c.cfg.Import) == 0 {
+		return br.Close(context.Background())
+	}
+	var arrived atomic.Int64
+	defer node.Observe(zyre.Observer{Message: func(m zyre.Message) {
+		if !m.Sent && slices.Contains(c.cfg.Groups, m.Group) {
+			arrived.Add(1)
+		}
+	}})()
+	ctx, cancel := lifecycle.UntilStalled(lifecycle.CloseTimeout, func() int64 { return arrived.Load() - int64(node.Stats().Events) })
 	defer cancel()
-	return br.Close(last)
+	return br.Close(ctx)
 }
 
 func say(out *console.Printer, site, state string) {
@@ -175,5 +193,5 @@ func say(out *console.Printer, site, state string) {
 		Type string `json:"type"`
 		Site string `json:"site"`
 	}{state, site})
-	_ = out.Flush() // The final Flush reports the error.
+	_ = out.Flush() // Diagnostics never fail.
 }

@@ -248,10 +248,12 @@ func (s *settings) run(cmd *cobra.Command) error {
 	mtu := s.mesh.WatchMTU(core.Node(), scr.Logs())
 	defer mtu.Stop()
 	session := NewSession(core, scr, s.sessionOptions(cmd))
-	err = session.Run(ctx)
+	var shutdown lifecycle.Shutdown
+	err = session.Run(shutdown.Begin(ctx))
 	explained()
 	scr.Close() // Deliver may block, and Ctrl-C must be able to interrupt it
-	return errors.Join(err, session.Flush(), cli.Deliver(cmd, delivery, mtu))
+	session.ShowRest(&shutdown)
+	return errors.Join(err, shutdown.Finish(func() error { return cli.Deliver(cmd, delivery, mtu) }))
 }
 
 // recordIn returns the function for talk.Options.OnSend. Only a script fails because of a peer that

@@ -2,6 +2,7 @@ package chat
 
 import (
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
@@ -25,4 +26,15 @@ func TestAScriptWaitsForItsFiles(t *testing.T) {
 	clitest.WantFile(t, filepath.Join(inbox, "@CHAT", "plan.txt"), "draft")
 	script(cli.ExitFailure, "/file "+path+"s", "--wait", "1m")
 	script(cli.ExitFailure, "/file "+path, "--group", "TEA", "--wait", "10ms")
+}
+
+func TestAnInterruptedScriptFailsIfInputIsLeft(t *testing.T) {
+	t.Parallel()
+	for input, want := range map[string]int{"never sent\n": cli.ExitFailure, "": cli.ExitOK} {
+		script := clitest.Start(t, strings.NewReader(input), clitest.OnLoopback(clitest.Port(t), "chat", "--json", "--wait", "1m")...)
+		script.Want("READY")
+		if code := script.Interrupt(); code != want {
+			t.Errorf("input %q: exit code %d, want %d: %s", input, code, want, script.Stderr)
+		}
+	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/chat/ui"
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/talk"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -33,6 +34,7 @@ const meshAdvice = "pass that chat's options to zyre chat, or --secret-file= for
 // launch runs the command. Without a terminal, it also reports a failure on the desktop.
 func (s *settings) launch(cmd *cobra.Command) error {
 	if s.background {
+		lifecycle.PrintsDiagnostics(cmd.Context())
 		s.open = true
 		cmd.SetIn(strings.NewReader(""))
 		if CloseConsole() {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/chat/ui"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
 	"github.com/zyremesh/go-zyre/content"
@@ -15,6 +16,8 @@ import (
 const (
 	// quitTimeout limits the wait for undelivered whispers when an interactive user quits.
 	quitTimeout = 2 * time.Second
+	// nextLineTimeout is how long an interrupted script waits to see whether more input is ready.
+	nextLineTimeout = 100 * time.Millisecond
 	// pollInterval is how often the progress of transfers is checked.
 	pollInterval = 200 * time.Millisecond
 )
@@ -80,6 +83,24 @@ func (c *Session) inputEnded() error {
 		return fmt.Errorf("lines that were not sent: %d", c.unsentLines)
 	}
 	return nil
+}
+
+// interrupted returns an error if a signal has kept a script's input from being sent. Input that is open but idle
+// is not an error.
+func (c *Session) interrupted(input <-chan ui.Input) error {
+	if !c.isPiped {
+		return nil
+	}
+	hasMore := c.busy
+	select {
+	case in := <-input:
+		hasMore = hasMore || in.Err == nil
+	case <-time.After(nextLineTimeout):
+	}
+	if hasMore {
+		return errors.New("interrupted before all input was sent")
+	}
+	return c.inputEnded()
 }
 
 // awaitFiles keeps a piped session running until its files have been delivered. Receivers have

@@ -16,6 +16,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/talk"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -95,19 +96,44 @@ func NewSession(core *talk.Chat, screen ui.Screen, opt Options) *Session {
 	return c
 }
 
-// Run runs the session until the user quits, the input ends or ctx is canceled. It closes the talk.Chat;
-// the caller closes the node and the screen.
+// Run runs the session until the user quits, the input ends or ctx is canceled. It stops the talk.Chat;
+// the caller closes the screen, calls ShowRest, and closes the node.
 func (c *Session) Run(ctx context.Context) error {
-	if err := c.begin(ctx); err != nil {
-		return errors.Join(err, c.close(ctx))
+	err := c.begin(ctx)
+	if err == nil {
+		err = c.loop(ctx)
+	} else {
+		close(c.ended)
 	}
-	err := errors.Join(c.loop(ctx), c.close(ctx))
-	c.takeEvents() // senders were told that the last messages were delivered, so show them
+	err = errors.Join(err, c.stopServices(ctx))
+	if !c.isPiped {
+		c.takeEvents() // while the screen is still open
+	}
 	return err
 }
 
-// Flush writes buffered JSON output, and returns the error of any write that has failed.
-func (c *Session) Flush() error { return c.out.Flush() }
+// ShowRest makes shutdown show the messages that arrive until the node is closed, and then close the talk.Chat.
+func (c *Session) ShowRest(shutdown *lifecycle.Shutdown) {
+	if !c.isPiped && !c.opt.JSON {
+		c.display = ui.PlainDisplay(c.opt.Stdout, c.style)
+		c.display.SetRoom(c.room)
+	}
+	shutdown.Receive(func() error {
+		for {
+			select {
+			case <-c.talk.Events().Ready():
+				c.takeEvents()
+			case <-hooks.Of(c.node).Ended.Done():
+				return nil
+			}
+		}
+	})
+	shutdown.OnFlush(func() error {
+		err := c.talk.Close(context.Background()) // It only saves, because the node is closed.
+		c.takeEvents()
+		return errors.Join(err, c.out.Flush())
+	})
+}
 
 // begin starts the parts that can fail before it takes over the screen, so that errors stay readable.
 func (c *Session) begin(ctx context.Context) error {
@@ -130,7 +156,7 @@ func (c *Session) begin(ctx context.Context) error {
 	}
 	if c.out.JSON {
 		c.out.Ready(c.node)
-		_ = c.out.Flush() // a closed pipe ends the process by signal
+		_ = c.out.Flush() // a failure cancels ctx
 	}
 	c.setRoom(c.room)
 	c.welcome()
@@ -176,8 +202,8 @@ func (c *Session) welcome() {
 }
 
 // loop is the event loop. It runs until the user quits, the input ends or ctx is canceled.
-func (c *Session) loop(ctx context.Context) error {
-	ctx, cancel := context.WithCancel(ctx)
+func (c *Session) loop(signaled context.Context) error {
+	ctx, cancel := context.WithCancel(signaled)
 	defer c.running.Wait()
 	defer close(c.ended)
 	defer cancel()
@@ -185,13 +211,14 @@ func (c *Session) loop(ctx context.Context) error {
 	c.running.Go(func() { c.runNotifier(ctx) })
 	isService := c.opt.Open || c.server != nil
 
-	lines := make(chan ui.Input)
+	// Nothing interrupts a read of standard input: the reader ends with the next line, or with the process.
+	input := make(chan ui.Input)
+	go readLines(c.ended, c.screen, input)
+	var lines <-chan ui.Input // nil until the room has had time to fill
 	room := c.room
 	c.running.Go(func() {
 		if c.awaitListeners(ctx, room) == nil {
-			// Nothing interrupts a read of standard input: the reader ends with the next line, or with
-			// the process.
-			go readLines(ctx, c.screen, lines)
+			c.post(func() { lines = input })
 		}
 	})
 	for ctx.Err() == nil {
@@ -215,6 +242,9 @@ func (c *Session) loop(ctx context.Context) error {
 	case <-c.talk.Cloned(): // any delay would let it receive more of the clone's whispers
 	default:
 		c.awaitLastWhispers(ctx)
+	}
+	if signaled.Err() != nil {
+		return c.interrupted(input)
 	}
 	return nil
 }
@@ -299,12 +329,12 @@ func (c *Session) awaitListeners(ctx context.Context, room string) error {
 }
 
 // readLines passes the user's lines to the chat, and then the error that ended them.
-func readLines(ctx context.Context, scr ui.Screen, lines chan<- ui.Input) {
+func readLines(ended <-chan struct{}, scr ui.Screen, lines chan<- ui.Input) {
 	for {
 		in := scr.ReadLine()
 		select {
 		case lines <- in:
-		case <-ctx.Done():
+		case <-ended:
 			return
 		}
 		if in.Err != nil {
@@ -313,8 +343,8 @@ func readLines(ctx context.Context, scr ui.Screen, lines chan<- ui.Input) {
 	}
 }
 
-// close closes everything except the node.
-func (c *Session) close(ctx context.Context) (err error) {
+// stopServices stops everything except the node and the receiving of messages.
+func (c *Session) stopServices(ctx context.Context) (err error) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), lifecycle.CloseTimeout)
 	defer cancel()
 	if c.window != nil {
@@ -323,7 +353,7 @@ func (c *Session) close(ctx context.Context) (err error) {
 	if c.server != nil {
 		err = errors.Join(err, c.server.Close(ctx))
 	}
-	return errors.Join(err, c.files.close(ctx), c.talk.Close(ctx))
+	return errors.Join(err, c.files.close(ctx), c.talk.Stop(ctx))
 }
 
 // note shows a notice. The caller must escape the arguments.

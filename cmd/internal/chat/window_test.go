@@ -31,7 +31,7 @@ func startControls(t *testing.T) (*Session, *strings.Builder) {
 		if err := c.controls.Leave("CHAT"); err != errEnded {
 			t.Errorf("a call after the end: %v", err)
 		}
-		must(t, c.close(context.Background()))
+		must(t, c.stopServices(context.Background()))
 	})
 	return c, out
 }

@@ -39,6 +39,8 @@ type MeshFlags struct {
 	// ShowHint displays the lines of ReportMismatches, for a command that manages its own screen.
 	ShowHint func(lines []string)
 
+	// Shutdown is what WithNode ends with. The work adds its receivers and destinations to it.
+	Shutdown lifecycle.Shutdown
 	// Delivery, if not nil, makes WithNode end with Deliver. Otherwise it ends with lifecycle.Quit if
 	// IsClient is set, or else with lifecycle.Leave.
 	Delivery *lifecycle.Delivery

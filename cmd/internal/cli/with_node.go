@@ -12,7 +12,7 @@ import (
 )
 
 // WithNode starts a node, calls work with it and the command's context, and then leaves the mesh.
-// Before it returns, it flushes the messages that work has sent.
+// Before it returns, it flushes the messages that work has sent, and completes f.Shutdown.
 func (f *MeshFlags) WithNode(cmd *cobra.Command, work func(ctx context.Context, node *zyre.Node, out *console.Printer) error) error {
 	cfg, err := f.Config(cmd.ErrOrStderr())
 	if err != nil {
@@ -37,21 +37,29 @@ func (f *MeshFlags) WithNode(cmd *cobra.Command, work func(ctx context.Context, 
 	}
 	explained := f.ReportMismatches(node, cmd.ErrOrStderr())
 	defer f.WatchMTU(node, cmd.ErrOrStderr()).Stop()
+	working := f.Shutdown.Begin(ctx)
 	if err = out.Flush(); err == nil {
 		AwaitNewestRoster(ctx, node)
-		err = work(ctx, node, out)
+		err = work(working, node, out)
 	}
-	if flushed := out.Flush(); !errors.Is(err, flushed) {
-		err = errors.Join(err, flushed)
+	if !f.Shutdown.HasReceivers() { // Otherwise, a blocked reader would keep the node accepting messages.
+		_ = out.Flush() // The next call returns the same error.
 	}
 	explained()
 	if err != nil {
 		f.mtu.Finish(ctx)
 	}
-	if f.Delivery != nil {
-		return errors.Join(err, Deliver(cmd, f.Delivery, f.mtu))
+	workErr := err
+	err = errors.Join(err, f.Shutdown.Finish(func() error {
+		if f.Delivery != nil {
+			return Deliver(cmd, f.Delivery, f.mtu)
+		}
+		return f.leaveAfter(ctx, node, workErr)
+	}))
+	if flushed := out.Flush(); !errors.Is(err, flushed) {
+		err = errors.Join(err, flushed)
 	}
-	return errors.Join(err, f.leaveAfter(ctx, node, err))
+	return err
 }
 
 // Reporter returns the reporter of the node that WithNode has started.

@@ -12,6 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -108,6 +109,7 @@ func (f *serveFlags) openWorkspace(cmd *cobra.Command, name string) (*tree.Works
 }
 
 func (f *serveFlags) serve(cmd *cobra.Command, args []string) error {
+	lifecycle.PrintsDiagnostics(cmd.Context())
 	name := args[0]
 	if f.parallel < 1 {
 		return console.Usagef("--parallel %d: must be 1 or more", f.parallel)

@@ -8,6 +8,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
@@ -83,6 +84,9 @@ func (in *inbox) run(cmd *cobra.Command, args []string) error {
 	}
 	if err := in.drain.Prepare(cmd.Context(), cmd.ErrOrStderr()); err != nil {
 		return err
+	}
+	if len(args) > 0 {
+		lifecycle.PrintsDiagnostics(cmd.Context())
 	}
 	path, err := BoxPath(in.box)
 	if err != nil {

@@ -19,6 +19,7 @@ import (
 // makes no progress for StallTimeout is abandoned.
 type Streams struct {
 	stdout, stderr *output
+	signaled       context.Context // like stopping, but not canceled by a failed write
 	stopping       context.Context // the command's context
 	stop           context.CancelCauseFunc
 	second         context.Context // canceled by the second signal
@@ -44,7 +45,8 @@ func OwnStreams(ctx context.Context, stdout, stderr io.Writer) (context.Context,
 	if caught, ok := ctx.Value(signalsKey{}).(*signals); ok {
 		s.second = caught.second
 	}
-	s.stopping, s.stop = context.WithCancelCause(context.WithValue(ctx, streamsKey{}, s))
+	s.signaled = context.WithValue(ctx, streamsKey{}, s)
+	s.stopping, s.stop = context.WithCancelCause(s.signaled)
 	s.stdout = newOutput(s, "standard output", stdout)
 	s.stderr = newOutput(s, "standard error", stderr)
 	s.stderr.isDiagnostics = true
@@ -85,6 +87,25 @@ func OutputError(ctx context.Context) error {
 	return s.stdout.err
 }
 
+// OutlivingOutput returns the command's context ctx, except that only a signal cancels it. It is for a command that
+// decides itself when to stop after a write has failed.
+func OutlivingOutput(ctx context.Context) context.Context {
+	if s, ok := ctx.Value(streamsKey{}).(*Streams); ok {
+		return s.signaled
+	}
+	return ctx
+}
+
+// AbandonOutput makes the current and all later writes to standard output fail, as if a signal had been followed
+// by StallTimeout without progress. ctx is the command's context.
+func AbandonOutput(ctx context.Context) {
+	if s, ok := ctx.Value(streamsKey{}).(*Streams); ok {
+		s.stdout.mu.Lock()
+		defer s.stdout.mu.Unlock()
+		s.stdout.fail(errStalled)
+	}
+}
+
 // LinesLost returns how many lines of results were not written to standard output, including those
 // that the command wrote after the failure. ctx is the command's context.
 func LinesLost(ctx context.Context) int {
@@ -114,3 +135,6 @@ type terminal struct {
 func (t terminal) Read(p []byte) (int, error) { return t.file.Read(p) }
 func (t terminal) Close() error               { return t.file.Close() }
 func (t terminal) Fd() uintptr                { return t.file.Fd() }
+
+// IsReaderGone reports whether err is that of a write to a pipe whose reader has exited.
+func IsReaderGone(err error) bool { return isBrokenPipe(err) }

@@ -2,7 +2,6 @@ package logcmd
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -13,7 +12,6 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
-	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/zrelog/collector"
 	"github.com/zyremesh/go-zyre/zrelog/page"
@@ -99,6 +97,7 @@ func (c *logCollect) check() (err error) {
 
 // run collects until the command's context ends.
 func (c *logCollect) run(cmd *cobra.Command, flags *cli.MeshFlags, to *storeFlags) (err error) {
+	lifecycle.PrintsDiagnostics(cmd.Context())
 	addr, token, err := c.page.check()
 	if err != nil {
 		return err
@@ -170,17 +169,8 @@ func (c *logCollect) run(cmd *cobra.Command, flags *cli.MeshFlags, to *storeFlag
 // closeCollector closes the collector and prints how much it has stored. It waits for as long as the
 // database accepts records.
 func closeCollector(out *console.Printer, pal console.Palette, col *collector.Collector) error {
-	ctx, giveUp := context.WithCancel(context.Background())
-	defer giveUp()
-	go func() {
-		defer giveUp()
-		for {
-			stored := col.Stats().Stored
-			if clock.Sleep(ctx, lifecycle.CloseTimeout) != nil || col.Stats().Stored == stored {
-				return
-			}
-		}
-	}()
+	ctx, cancel := lifecycle.UntilStalled(lifecycle.CloseTimeout, func() int64 { return int64(col.Stats().Stored) })
+	defer cancel()
 	complete := col.Close(ctx) == nil
 	return printCollected(out, pal, col.Stats(), complete)
 }

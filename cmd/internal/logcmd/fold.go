@@ -128,22 +128,24 @@ func (s *tailSink) fold(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case now := <-tick.C:
-			s.hold.Lock()
-			s.timeline.Settle(now.UnixNano())
-			s.printed += s.facts.settled(s.timeline, now)
-			err := s.out.Flush()
-			if s.err == nil {
-				s.err = err
-			}
-			isAtLimit := s.limit > 0 && s.printed >= s.limit
-			enough := s.err != nil || isAtLimit
-			s.hold.Unlock()
-			if enough {
+			if isAtLimit := s.printSettled(now); isAtLimit {
 				s.stop()
 				return
 			}
 		}
 	}
+}
+
+// printSettled prints the rows that are complete at the given time, unless the limit has been reached.
+func (s *tailSink) printSettled(now time.Time) (isAtLimit bool) {
+	s.hold.Lock()
+	defer s.hold.Unlock()
+	if s.limit == 0 || s.printed < s.limit {
+		s.timeline.Settle(now.UnixNano())
+		s.printed += s.facts.settled(s.timeline, now)
+		_ = s.out.Flush() // The stream stops the command.
+	}
+	return s.limit > 0 && s.printed >= s.limit
 }
 
 // learn merges a record into the rows. The caller must hold s.hold.

@@ -22,18 +22,17 @@ type tailSink struct {
 
 	hold    sync.Mutex // serializes output
 	printed int        // records printed; guarded by hold
-	err     error      // first error from out; guarded by hold
 }
 
-// Append prints records. If printing fails, it stops the command but still returns nil, so that the
-// records are not resent.
+// Append prints records. It returns nil even if printing fails, because the stream then stops the
+// command, and counts the remaining lines.
 func (s *tailSink) Append(_ context.Context, records []zrelog.Record) error {
 	s.hold.Lock()
 	defer s.hold.Unlock()
 	for i := range records {
 		r := &records[i]
 		isAtLimit := s.limit > 0 && s.printed == s.limit
-		if s.err != nil || isAtLimit || !s.show.shows(r) {
+		if isAtLimit || !s.show.shows(r) {
 			continue
 		}
 		if s.facts != nil {
@@ -49,15 +48,6 @@ func (s *tailSink) Append(_ context.Context, records []zrelog.Record) error {
 			s.stop()
 		}
 	}
-	if err := s.out.Flush(); err != nil && s.err == nil {
-		s.err = err
-		s.stop()
-	}
+	_ = s.out.Flush()
 	return nil
-}
-
-func (s *tailSink) failure() error {
-	s.hold.Lock()
-	defer s.hold.Unlock()
-	return s.err
 }

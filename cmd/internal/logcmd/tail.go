@@ -134,7 +134,10 @@ func (tail *logTail) run(cmd *cobra.Command, flags *cli.MeshFlags) error {
 		<-ctx.Done()
 	}
 	closed := c.Close(context.Background()) // A slow reader still gets the records that have arrived.
-	return errors.Join(err, sink.failure(), closed)
+	if sink.facts != nil {
+		sink.printSettled(time.Now().Add(2 * foldDelay))
+	}
+	return errors.Join(err, closed)
 }
 
 // filter reads the flags that select records.

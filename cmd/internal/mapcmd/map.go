@@ -230,6 +230,7 @@ write itself.`,
 		if err := checkMap(args[0]); err != nil {
 			return err
 		}
+		lifecycle.PrintsDiagnostics(cmd.Context())
 		if opts.FlushInterval < 0 {
 			return console.Usagef("--flush %v: must not be negative", opts.FlushInterval)
 		}

@@ -30,9 +30,9 @@ messages) are received only for the groups given with --group.
 With --on, COMMAND runs for each event of the given type, one event at a time.
 The types are enter, exit, join, leave, whisper, shout, leader (a group has
 elected one), evasive (a peer has gone quiet) and silent (it has also failed to
-answer a ping). When --for ends, COMMAND still runs for the events that have
-arrived. If a run then takes more than 5 seconds, zyre stops it, counts the
-remaining events, and exits with code 1.
+answer a ping). When --for ends, and on Ctrl-C or SIGTERM, COMMAND still runs for
+the events that have arrived. If a run then takes more than 5 seconds, or on a
+second signal, zyre stops it, counts the remaining events, and exits with 1.
 
 The event is passed in the environment variables ZYRE_TYPE, ZYRE_PEER,
 ZYRE_PEER_NAME, ZYRE_GROUP, ZYRE_ENDPOINT, ZYRE_REASON and ZYRE_TEXT. ZYRE_TEXT
@@ -62,7 +62,8 @@ and ZYRE_PEER_ROLES contain the peer's authenticated identity, if it has one.`,
 			if err != nil {
 				return err
 			}
-			until.react = r.run
+			until.react = r
+			until.shutdown = &flags.Shutdown
 			return errors.Join(flags.WithNode(cmd, until.listen), r.close())
 		},
 	}
@@ -73,11 +74,12 @@ and ZYRE_PEER_ROLES contain the peer's authenticated identity, if it has one.`,
 	return cmd
 }
 
-// listenEnd holds the limits of "listen" (zero means none) and the callback for each event.
+// listenEnd holds the limits of "listen" (zero means none) and what it does with each event.
 type listenEnd struct {
-	time  time.Duration
-	count int
-	react func(ctx context.Context, ev *zyre.Event, identity func() []string) error
+	time     time.Duration
+	count    int
+	react    *reaction
+	shutdown *lifecycle.Shutdown
 }
 
 func (until listenEnd) listen(ctx context.Context, node *zyre.Node, out *console.Printer) error {
@@ -91,22 +93,19 @@ func (until listenEnd) listen(ctx context.Context, node *zyre.Node, out *console
 	defer cancel()
 
 	seen := 0
-	show := func(ev *zyre.Event) error {
+	until.shutdown.ReceiveEvents(node, out, func(ev *zyre.Event) error {
 		out.Event(ev)
-		identity := func() []string { return lookup.PeerVariables(node, out.KeyOf(ev.Peer)) }
-		if err := errors.Join(out.Flush(), until.react(ctx, ev, identity)); err != nil {
-			return err
+		if until.react.wants(ev) {
+			_ = out.Flush() // The event comes before the command's output. Diagnostics never fail.
+			if err := until.react.run(ctx, ev, lookup.PeerVariables(node, out.KeyOf(ev.Peer))); err != nil {
+				return err
+			}
 		}
 		if seen++; seen == until.count {
 			return console.ErrStop
 		}
 		return nil
-	}
-	err := console.Follow(ctx, node, out, show)
-	hasSeenEnough := until.count > 0 && seen >= until.count
-	if err != nil || hasSeenEnough {
-		return err
-	}
-	// Print the remaining events, up to and including STOP.
-	return errors.Join(lifecycle.Quit(node), console.Follow(context.Background(), node, out, show))
+	})
+	<-ctx.Done()
+	return nil
 }

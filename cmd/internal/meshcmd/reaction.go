@@ -24,8 +24,9 @@ type reaction struct {
 	commands *execute.Supervisor
 	kinds    []zyre.EventKind
 	args     []string
-	missed   int // events whose command was interrupted or never started
-	// lastRun limits each run of the command once the time of "listen" is over.
+	aborted  context.Context // canceled by the second signal
+	missed   int             // events whose command was interrupted or never started
+	// lastRun limits each run of the command once "listen" is stopping.
 	lastRun time.Duration
 	isStuck bool // a run has exceeded it, so no further one starts
 }
@@ -42,22 +43,24 @@ func newReaction(cmd *cobra.Command, on, args []string) (*reaction, error) {
 	}
 	if len(on) > 0 {
 		lifecycle.CatchUrgentSignals(cmd.Context())
+		lifecycle.PrintsDiagnostics(cmd.Context())
+		r.aborted = lifecycle.SecondSignal(cmd.Context())
 	}
 	r.commands = execute.NewSupervisor()
 	return r, nil
 }
 
-// run runs the command if ev is of a selected kind. identity returns the environment variables that
-// describe the peer's authenticated identity. Once listening is done, the command has lastRun to finish.
-func (r *reaction) run(listening context.Context, ev *zyre.Event, identity func() []string) error {
-	if !slices.Contains(r.kinds, ev.Kind) {
-		return nil
-	}
+// wants reports whether ev is of a selected kind.
+func (r *reaction) wants(ev *zyre.Event) bool { return slices.Contains(r.kinds, ev.Kind) }
+
+// run runs the command for ev. identity contains the environment variables that describe the peer's
+// authenticated identity. Once listening is done, the command has lastRun to finish.
+func (r *reaction) run(listening context.Context, ev *zyre.Event, identity []string) error {
 	if r.isStuck {
 		r.missed++
 		return nil
 	}
-	ctx, cancel := context.WithCancel(r.cmd.Context())
+	ctx, cancel := context.WithCancel(r.aborted)
 	defer cancel()
 	defer context.AfterFunc(listening, func() {
 		_ = clock.Sleep(ctx, r.lastRun) // It fails if the command has finished.
@@ -69,7 +72,7 @@ func (r *reaction) run(listening context.Context, ev *zyre.Event, identity func(
 	}
 	err := r.commands.Run(ctx, &execute.Command{
 		Args:   r.args,
-		Env:    append(environment(ev), identity()...),
+		Env:    append(environment(ev), identity...),
 		Stdin:  bytes.NewReader(input),
 		Stdout: r.cmd.OutOrStdout(),
 		Stderr: r.cmd.ErrOrStderr(),
@@ -86,19 +89,13 @@ func (r *reaction) run(listening context.Context, ev *zyre.Event, identity func(
 	return err
 }
 
-// close reports the events that were left unprocessed. They are an error unless the user has interrupted
-// the command.
+// close reports the events that were left unprocessed.
 func (r *reaction) close() error {
 	r.commands.Close()
 	if r.missed == 0 {
 		return nil
 	}
-	err := fmt.Errorf("%s: events left unprocessed: %d", r.args[0], r.missed)
-	if r.cmd.Context().Err() == nil {
-		return err
-	}
-	r.cmd.PrintErrln("zyre:", err)
-	return nil
+	return fmt.Errorf("%s: events left unprocessed: %d", r.args[0], r.missed)
 }
 
 var allKinds = []zyre.EventKind{

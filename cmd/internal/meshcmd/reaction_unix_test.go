@@ -5,6 +5,9 @@ package meshcmd
 import (
 	"context"
 	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -47,12 +50,33 @@ func TestEventsAreProcessedAfterTheTimeLimitUnlessTheCommandIsStuck(t *testing.T
 		}
 		r.lastRun = c.lastRun
 		for range 3 {
-			if err := r.run(over, &zyre.Event{Kind: zyre.Shout}, func() []string { return nil }); err != nil {
+			if err := r.run(over, &zyre.Event{Kind: zyre.Shout}, nil); err != nil {
 				t.Error(err)
 			}
 		}
 		if err := r.close(); fmt.Sprint(err) != c.want || stdout.String() != c.output {
 			t.Errorf("%s: got the output %q and the error %v", c.script, stdout, err)
 		}
+	}
+}
+
+func TestASignalLetsTheCommandRunForTheEventsThatHaveArrived(t *testing.T) {
+	t.Parallel()
+	port := clitest.Port(t)
+	gate := filepath.Join(t.TempDir(), "open")
+	script := `until [ -e "$0" ]; do sleep 0.01; done; echo "ran $ZYRE_TEXT"`
+	args := append(clitest.OnLoopback(port, "listen", "--name", "bob", "--on", "whisper"), "--", "sh", "-c", script, gate)
+	listen := clitest.Start(t, nil, args...)
+	for _, text := range []string{"one", "two"} {
+		if code, _, stderr := clitest.Execute(t, "", clitest.OnLoopback(port, "whisper", "bob", text, "--wait", "1m")...); code != 0 {
+			t.Fatalf("whisper exits with %d: %s", code, stderr)
+		}
+	}
+	time.AfterFunc(100*time.Millisecond, func() { _ = os.WriteFile(gate, nil, 0o600) })
+	if code := listen.Interrupt(); code != 0 {
+		t.Errorf("exit code %d: %s", code, listen.Stderr)
+	}
+	if got := strings.Count(listen.Stdout.String(), "ran "); got != 2 {
+		t.Errorf("the command ran for %d of 2 events", got)
 	}
 }

@@ -2,7 +2,6 @@ package meshcmd
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"time"
@@ -22,7 +21,7 @@ type subscriber struct {
 	duration time.Duration // zero for no limit
 	count    int           // zero for no limit
 	stderr   io.Writer
-	printed  int
+	shutdown *lifecycle.Shutdown
 }
 
 // NewSub returns the command "sub".
@@ -47,6 +46,7 @@ may be missing, a warning goes to standard error. Instead of that, --json sets
 		Args: cli.Wants(1, -1, "FILTER..., such as '#' in quotes for all topics"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			s.filters = args
+			s.shutdown = &flags.Shutdown
 			s.stderr = cmd.ErrOrStderr()
 			if err := s.check(); err != nil {
 				return err
@@ -78,7 +78,6 @@ func (s *subscriber) run(ctx context.Context, node *zyre.Node, out *console.Prin
 	if err != nil {
 		return err
 	}
-	defer sub.Close()
 	for _, filter := range s.filters[1:] {
 		if err := sub.Add(filter); err != nil {
 			return err
@@ -92,29 +91,27 @@ func (s *subscriber) run(ctx context.Context, node *zyre.Node, out *console.Prin
 	}
 	ctx, cancel := lifecycle.WithOptionalTimeout(ctx, s.duration)
 	defer cancel()
-	if isDone, err := s.follow(ctx, node, sub, out); isDone {
-		return err
-	}
-	// --for has expired, or the user has interrupted the command. Print the messages that have arrived.
-	left := lifecycle.Quit(node)
-	_, err = s.follow(context.Background(), node, sub, out)
-	return errors.Join(left, err)
+	s.shutdown.Receive(func() error {
+		s.follow(node, sub, out)
+		return nil
+	})
+	<-ctx.Done()
+	return nil
 }
 
-// follow prints messages until ctx or the subscription ends. isDone means that it has stopped earlier,
-// because of --count or an error.
-func (s *subscriber) follow(ctx context.Context, node *zyre.Node, sub *zyre.Subscription, out *console.Printer) (isDone bool, err error) {
-	for m, err := range sub.Messages(ctx) {
+// follow prints messages until the subscription ends, or --count is reached.
+func (s *subscriber) follow(node *zyre.Node, sub *zyre.Subscription, out *console.Printer) {
+	printed := 0
+	for m, err := range sub.Messages(context.Background()) {
 		if err != nil {
-			break
+			return
 		}
 		s.print(node, out, &m)
-		s.printed++
-		if err := out.Flush(); err != nil || s.printed == s.count {
-			return true, err
+		_ = out.Flush() // The stream stops the command, and counts the remaining lines.
+		if printed++; printed == s.count {
+			return
 		}
 	}
-	return false, nil
 }
 
 func (s *subscriber) print(node *zyre.Node, out *console.Printer, m *zyre.Publication) {

@@ -2,10 +2,12 @@ package meshcmd
 
 import (
 	"context"
+	"errors"
 	"strings"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -37,8 +39,9 @@ func TestSubPrintsTheMessagesThatArrivedBeforeItsEnd(t *testing.T) {
 		}
 		end()
 	}}
-	s := subscriber{filters: []string{"a"}}
-	if err := s.run(ctx, node, console.NewPrinter(stdout, false)); err != nil {
+	s := subscriber{filters: []string{"a"}, shutdown: new(lifecycle.Shutdown)}
+	err := s.run(s.shutdown.Begin(ctx), node, console.NewPrinter(stdout, false))
+	if err := errors.Join(err, s.shutdown.Finish(func() error { return lifecycle.Quit(node) })); err != nil {
 		t.Error(err)
 	}
 	if got := strings.Count(stdout.String(), " MESSAGE "); got != messages {

@@ -3,11 +3,10 @@ package mqtt
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
-	"math"
 	"math/rand/v2"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
@@ -42,6 +41,8 @@ type bridge struct {
 
 	interrupted int // imports that were being published when the bridge stopped; set by publishImports
 
+	isStopping atomic.Bool // imports are neither accepted nor acknowledged
+
 	exportReady chan struct{} // signaled when NextExport may return a message
 	importReady chan struct{} // signaled when NextImport may return a message
 
@@ -53,46 +54,51 @@ type bridge struct {
 	engine *engine.Engine
 }
 
-// Run forwards messages until ctx is done, and then drains the buffers for as long as that makes
-// progress. It waits for a broker that is unreachable, and returns an error if the broker refuses the
-// first connection, or if messages remain in the buffers.
+// Run forwards messages until ctx is done, and then publishes the buffered imports for as long as that makes
+// progress. Exports continue until shutdown is finished. Run waits for a broker that is unreachable, and returns
+// an error if the broker refuses the first connection.
 //
 // cfg must have passed Check, and the node must have Header. delivery must be attached to the node. Status
 // changes are written to out, and warnings to notes.
-func Run(ctx context.Context, mesh *service.Mesh, delivery *lifecycle.Delivery, cfg Config, out *console.Printer, notes io.Writer) error {
+func Run(ctx context.Context, mesh *service.Mesh, delivery *lifecycle.Delivery, shutdown *lifecycle.Shutdown, cfg Config, out *console.Printer, notes io.Writer) error {
 	b := newBridge(mesh, cfg, out, notes)
 	// An observer learns of a bridge before any of its messages can arrive.
-	defer b.node.Observe(zyre.Observer{Present: true, Event: b.observe})()
+	b.node.Observe(zyre.Observer{Present: true, Event: b.observe}) // It ends with the node.
 	b.learnFilters(ctx)
 	sub, err := b.subscribe()
 	if err != nil {
 		return err
 	}
+	if sub != nil {
+		shutdown.Receive(func() error { return b.readTopics(sub) })
+	}
 	intake, stopIntake := context.WithCancelCause(ctx)
 	defer stopIntake(nil)
-	output, stopOutput := context.WithCancel(context.WithoutCancel(ctx))
-	defer stopOutput()
+	toBroker, stopBroker := context.WithCancel(context.WithoutCancel(ctx))
+	toMesh, stopMesh := context.WithCancel(toBroker)
 
-	var sources, sinks sync.WaitGroup
-	if sub != nil {
-		defer sub.Close()
-		sources.Go(func() { stopIntake(b.readTopics(intake, sub)) })
-	}
+	var maps, importer, exporters sync.WaitGroup
 	for _, name := range cfg.Maps {
-		sources.Go(func() { stopIntake(b.readMap(intake, name)) })
+		maps.Go(func() { stopIntake(b.readMap(intake, name)) })
 	}
-	sinks.Go(func() { stopIntake(b.stayConnected(output)) })
-	sinks.Go(func() { b.publishImports(output) })
-	sinks.Go(func() { b.tick(output, delivery) })
+	importer.Go(func() { b.publishImports(toMesh) })
+	exporters.Go(func() { stopIntake(b.stayConnected(toBroker)) })
+	exporters.Go(func() { b.tick(toBroker, toMesh, delivery) })
+	shutdown.OnFlush(func() error {
+		b.drain(engine.Export)
+		stopBroker()
+		exporters.Wait()
+		return b.finish()
+	})
 
 	<-intake.Done()
-	sources.Wait()
-	b.drain()
-	stopOutput()
-	sinks.Wait()
-	err = b.finish()
+	b.update(func(*engine.Engine) { b.isStopping.Store(true) })
+	maps.Wait()
+	b.drain(engine.Import)
+	stopMesh()
+	importer.Wait()
 	if ctx.Err() != nil {
-		return err
+		return nil
 	}
 	return context.Cause(intake)
 }
@@ -106,10 +112,7 @@ func (b *bridge) finish() error {
 		drops = e.TakeDrops(b.now())
 	})
 	b.reportDrops(drops)
-	if count > 0 {
-		return fmt.Errorf("the bridge has stopped before it could forward %s", console.Count(count, "message"))
-	}
-	return nil
+	return lifecycle.Undelivered(count, "the bridge has stopped before it could forward them")
 }
 
 func newBridge(mesh *service.Mesh, cfg Config, out *console.Printer, notes io.Writer) *bridge {
@@ -196,15 +199,19 @@ func (b *bridge) stayConnected(ctx context.Context) error {
 	}
 }
 
-// tick drives the engine's timers and prints its reports, until ctx is done.
-func (b *bridge) tick(ctx context.Context, delivery *lifecycle.Delivery) {
+// tick drives the engine's timers and prints its reports, until ctx is done. Once importing is done, closing the
+// node reports what subscribers have missed.
+func (b *bridge) tick(ctx, importing context.Context, delivery *lifecycle.Delivery) {
 	for clock.Sleep(ctx, tickInterval) == nil {
 		var (
 			drops     []engine.Drop
 			isStarted bool
 			senior    string
 		)
-		lost := delivery.TakeLost()
+		lost := 0
+		if importing.Err() == nil {
+			lost = delivery.TakeLost()
+		}
 		b.update(func(e *engine.Engine) {
 			if lost > 0 {
 				e.Drop(engine.Import, "", "a subscriber left the mesh without acknowledging them, so it may have missed them", lost)
@@ -221,20 +228,17 @@ func (b *bridge) tick(ctx context.Context, delivery *lifecycle.Delivery) {
 	}
 }
 
-// drain waits until the buffers are empty, or have not shrunk for drainTimeout.
-func (b *bridge) drain() {
-	lowest := math.MaxInt
-	var deadline time.Time
-	for {
-		var backlog int
-		b.update(func(e *engine.Engine) { backlog = e.Deliverable() })
-		if backlog < lowest {
-			lowest = backlog
-			deadline = time.Now().Add(drainTimeout)
-		}
-		if backlog == 0 || time.Now().After(deadline) {
+// drain waits until the buffer of one direction is empty, or has not shrunk for drainTimeout.
+func (b *bridge) drain(direction engine.Direction) {
+	backlog := func() (count int64) {
+		b.update(func(e *engine.Engine) { count = int64(e.Deliverable(direction)) })
+		return count
+	}
+	ctx, cancel := lifecycle.UntilStalled(drainTimeout, func() int64 { return -backlog() })
+	defer cancel()
+	for backlog() > 0 {
+		if clock.Sleep(ctx, drainInterval) != nil {
 			return
 		}
-		time.Sleep(drainInterval)
 	}
 }

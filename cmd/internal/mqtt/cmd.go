@@ -82,6 +82,7 @@ func noArguments(cmd *cobra.Command, args []string) error {
 }
 
 func (c *command) run(cmd *cobra.Command, _ []string) error {
+	lifecycle.PrintsDiagnostics(cmd.Context())
 	if err := c.check(); err != nil {
 		return err
 	}
@@ -98,7 +99,7 @@ func (c *command) run(cmd *cobra.Command, _ []string) error {
 		if err := out.Flush(); err != nil {
 			return err
 		}
-		return Run(ctx, m, c.flags.Delivery, c.cfg, out, cmd.ErrOrStderr())
+		return Run(ctx, m, c.flags.Delivery, &c.flags.Shutdown, c.cfg, out, cmd.ErrOrStderr())
 	})
 }
 

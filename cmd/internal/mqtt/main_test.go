@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"io"
 	"os"
 	"slices"
@@ -216,11 +217,15 @@ func (m mesh) bridgeAs(nodeConfig zyre.Config, cfg Config) *running {
 	result := make(chan error, 1)
 	var delivery lifecycle.Delivery
 	delivery.Attach(r.node)
-	go func() { result <- Run(ctx, services, &delivery, cfg, console.NewPrinter(r, true), io.Discard) }()
-	r.wait = sync.OnceValue(func() error {
-		defer shutdown(r.node)
-		return <-result
-	})
+	go func() {
+		var order lifecycle.Shutdown
+		err := Run(order.Begin(ctx), services, &delivery, &order, cfg, console.NewPrinter(r, true), io.Discard)
+		result <- errors.Join(err, order.Finish(func() error {
+			shutdown(r.node)
+			return nil
+		}))
+	}()
+	r.wait = sync.OnceValue(func() error { return <-result })
 	r.stop = func() error {
 		cancel()
 		return r.wait()

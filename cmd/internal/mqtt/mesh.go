@@ -22,9 +22,6 @@ import (
 // the first one that appears.
 const mapSyncTime = 2 * time.Second
 
-// restTimeout is how long a stopping bridge waits for a message before it considers its subscription empty.
-const restTimeout = 100 * time.Millisecond
-
 // observe runs under the node's mutex.
 func (b *bridge) observe(ev *zyre.Event) {
 	switch ev.Kind {
@@ -54,35 +51,14 @@ func (b *bridge) subscribe() (*zyre.Subscription, error) {
 	return sub, nil
 }
 
-// readTopics passes the messages of the mesh to the engine, until ctx is done or the node closes. That
-// includes those which the node has acknowledged by then.
-func (b *bridge) readTopics(ctx context.Context, sub *zyre.Subscription) error {
-	for p, err := range sub.Messages(ctx) {
-		if err != nil {
-			b.readRest(ctx, sub)
-			return err
+// readTopics passes the messages of the mesh to the engine, until the node is closed and has none left.
+func (b *bridge) readTopics(sub *zyre.Subscription) error {
+	for p, err := range sub.Messages(context.Background()) {
+		if err == nil {
+			b.export(p)
 		}
-		b.export(p)
 	}
 	return nil
-}
-
-// readRest unsubscribes, and reads the messages that are still queued.
-func (b *bridge) readRest(ctx context.Context, sub *zyre.Subscription) {
-	for _, filter := range b.cfg.Export {
-		hooks.Of(sub).Remove(filter)
-	}
-	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
-	defer cancel()
-	idle := time.AfterFunc(restTimeout, cancel)
-	defer idle.Stop()
-	for p, err := range sub.Messages(ctx) {
-		if err == nil {
-			idle.Stop()
-			b.export(p)
-			idle.Reset(restTimeout)
-		}
-	}
 }
 
 func (b *bridge) export(p zyre.Publication) {

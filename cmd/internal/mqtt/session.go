@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"math"
+	"sync/atomic"
 	"time"
 
 	"github.com/eclipse/paho.golang/packets"
@@ -82,7 +83,7 @@ func (b *bridge) openSession(ctx context.Context, wantsNew bool) (*session, erro
 	s := &session{bridge: b, conn: newBrokerConn(conn), state: state.NewInMemory(), ended: make(chan error, 1), connectDone: make(chan struct{})}
 	s.client = paho.NewClient(paho.ClientConfig{
 		Conn:               s.conn,
-		Session:            s.state,
+		Session:            acknowledger{s.state, &b.isStopping},
 		PingHandler:        pinger{},
 		PacketTimeout:      connectTimeout,
 		OnPublishReceived:  []func(paho.PublishReceived) (bool, error){s.receive},
@@ -247,8 +248,25 @@ func (s *session) receive(received paho.PublishReceived) (bool, error) {
 	if !s.connack.Properties.SubIDAvailable && p.QoS == 0 {
 		in.IsImport = !p.Retain || !s.engine.IsStateTopic(p.Topic)
 	}
-	s.update(func(e *engine.Engine) { e.FromBroker(in) })
+	s.update(func(e *engine.Engine) {
+		if !in.IsImport || !s.isStopping.Load() {
+			e.FromBroker(in)
+		}
+	})
 	return true, nil
+}
+
+// An acknowledger is Paho's session state, except that it acknowledges no imports once the bridge ignores them.
+type acknowledger struct {
+	*state.State
+	isStopping *atomic.Bool
+}
+
+func (a acknowledger) Ack(p *packets.Publish) error {
+	if a.isStopping.Load() {
+		return nil
+	}
+	return a.State.Ack(p)
 }
 
 func (s *session) disconnected(d *paho.Disconnect) {

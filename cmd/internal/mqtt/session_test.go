@@ -1,7 +1,6 @@
 package mqtt
 
 import (
-	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
@@ -14,6 +13,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/mqtt/engine"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
@@ -233,10 +233,26 @@ func TestStoppingBuffersWhatTheNodeHasAcknowledged(t *testing.T) {
 		must(t, d.Publish(t.Context(), "out", nil))
 	}
 	must(t, d.Close(t.Context()))
-	stopped, stop := context.WithCancel(t.Context())
-	stop()
-	wantError(t, b.readTopics(stopped, sub), "canceled")
+	must(t, b.node.Close(t.Context()))
+	must(t, b.readTopics(sub))
 	equal(t, []int{b.engine.Stop()}, 3)
+}
+
+func TestAStoppingBridgeAcknowledgesNoImports(t *testing.T) {
+	t.Parallel()
+	broker := newFakeBroker(t)
+	m := newMesh(t)
+	bridge := m.bridge("gw", configFor(broker.url(), engine.Profile{Import: []string{"in"}}))
+	c, _ := broker.accept(packets.Connack{})
+	c.suback(0, 1)
+	status := expect[*packets.Publish](c) // The bridge stays connected until this is acknowledged.
+	stopped := make(chan error, 1)
+	go func() { stopped <- bridge.stop() }()
+	<-hooks.Of(bridge.node).Ended.Done()
+	c.send(&packets.Publish{Topic: "in", QoS: 1, PacketID: 1, Properties: &packets.Properties{}})
+	c.send(&packets.Puback{PacketID: status.PacketID, Properties: &packets.Properties{}})
+	expect[*packets.Disconnect](c)
+	must(t, <-stopped)
 }
 
 func TestAGapInAPublishersMessagesIsReported(t *testing.T) {
@@ -261,7 +277,7 @@ func TestStoppingReportsWhatIsStillBuffered(t *testing.T) {
 	c.ack(online, "zyre/nodes/d online")
 	must(t, d.Publish(t.Context(), "out", nil))
 	expect[*packets.Publish](c)
-	wantError(t, bridge.stop(), "stopped before it could forward 1 message")
+	wantError(t, bridge.stop(), "could not deliver 1 message")
 	equal(t, bridge.ofType("DROPPED"),
 		jsonReport{Type: "DROPPED", Broker: broker.url(), Direction: engine.Export, Count: 1, Topic: "out", Reason: "the bridge has stopped"})
 }

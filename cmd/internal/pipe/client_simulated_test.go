@@ -8,11 +8,11 @@ import (
 	"io"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zrelog"
@@ -50,7 +50,8 @@ func startClientOn(t *testing.T, lan *zyretest.LAN, host, name string, cfg zyre.
 		t: t, in: in, out: out, lines: bufio.NewReader(out),
 		stderr: &hosttest.Buffer{}, records: make(chan zrelog.Record, 16), ended: make(chan error, 1),
 	}
-	p.conn = NewConn(stdin, stdout, p.stderr)
+	command, streams := lifecycle.OwnStreams(context.Background(), stdout, p.stderr)
+	p.conn = NewConn(stdin, streams.Stdout(), p.stderr)
 	started := make(chan struct{})
 	p.host = lan.Host(host, func(ctx context.Context, _ string) (err error) {
 		p.node, err = zyre.Start(ctx, cfg)
@@ -58,7 +59,7 @@ func startClientOn(t *testing.T, lan *zyretest.LAN, host, name string, cfg zyre.
 		if err != nil {
 			return err
 		}
-		p.ended <- p.serve(ctx)
+		p.ended <- p.conn.Close(command, p.serve(ctx))
 		return nil
 	})
 	<-started
@@ -77,20 +78,11 @@ func (p *client) serve(ctx context.Context) error {
 		}
 	}})
 	p.conn.Delivery.Attach(p.node)
-	err = p.conn.Serve(ctx, m, reporter, console.NewPrinter(io.Discard, false))
-	var discarding sync.WaitGroup
-	discarding.Go(func() { // Unread events would keep the node from closing.
-		for {
-			if _, err := p.node.Recv(context.Background()); err != nil {
-				return
-			}
-		}
-	})
+	defer reporter.Close()
+	var shutdown lifecycle.Shutdown
+	err = p.conn.Serve(shutdown.Begin(ctx), m, &shutdown, reporter, console.NewPrinter(io.Discard, false))
 	m.Close(context.Background())
-	err = errors.Join(err, p.conn.Delivery.Close(context.Background()))
-	discarding.Wait()
-	reporter.Close()
-	return p.conn.Close(ctx, err)
+	return errors.Join(err, shutdown.Finish(func() error { return p.conn.Delivery.Close(context.Background()) }))
 }
 
 func (p *client) end() {

@@ -2,15 +2,13 @@ package pipe
 
 import (
 	"context"
-	"os"
-	"os/signal"
-	"syscall"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/service"
 )
 
@@ -65,12 +63,8 @@ func NewCommand() *cobra.Command {
   zyre pipe --name pump --box pump.db --low-power`,
 		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			// If the client dies, writes must fail instead of killing the process, so that the node
-			// can still say goodbye.
-			broken := make(chan os.Signal, 1)
-			signal.Notify(broken, syscall.SIGPIPE)
-			defer signal.Stop(broken)
-
+			// The last requests of a client that has exited still run.
+			cmd.SetContext(lifecycle.OutlivingOutput(cmd.Context()))
 			flags.JSON = false // The first line of --json output is not a JSON-RPC message.
 			conn := NewConn(cmd.InOrStdin(), cmd.OutOrStdout(), cmd.ErrOrStderr())
 			flags.Delivery = &conn.Delivery
@@ -82,17 +76,27 @@ func NewCommand() *cobra.Command {
 					return conn.Close(cmd.Context(), err)
 				}
 			}
-			stopDropping := func() {}
 			err := flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, events *console.Printer) error {
-				err := conn.Serve(ctx, m, flags.Reporter(), events)
-				stopDropping = lifecycle.DropEvents(m.Node())
-				return err
+				return conn.Serve(ctx, m, &flags.Shutdown, flags.Reporter(), events)
 			})
-			stopDropping()
-			return conn.Close(cmd.Context(), err)
+			return exitWith(cmd, conn.Close(cmd.Context(), err))
 		},
 	}
 	cli.PathVar(cmd.Flags(), &box, "box", "`file` that stores letters (store-and-forward messages) and this node's ID")
 	flags.Add(cmd)
 	return cmd
+}
+
+// exitWith lets err alone decide the exit code. A client may exit, or stop reading after its last response, so
+// lost output is not a failure in itself.
+func exitWith(cmd *cobra.Command, err error) error {
+	outputErr := lifecycle.OutputError(cmd.Context())
+	switch {
+	case outputErr != nil && err == nil:
+		return &cli.ExitError{Code: cli.ExitOK}
+	case lifecycle.IsReaderGone(outputErr):
+		cmd.PrintErrf("zyre: %s\n", usertext.Lines(console.Message(err)))
+		return &cli.ExitError{Code: cli.ExitFailure}
+	}
+	return err
 }

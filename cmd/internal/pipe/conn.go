@@ -2,6 +2,7 @@ package pipe
 
 import (
 	"context"
+	"errors"
 	"io"
 	"os"
 
@@ -27,7 +28,7 @@ func Headers() map[string]string { return map[string]string{rollout.Header: roll
 func Groups() []string { return []string{rollout.OrdersGroup, rollout.SnapshotsGroup} }
 
 // A Conn is the connection to one client program. It outlives the node: the caller runs Serve,
-// closes the node, and then calls Close, so a slow client does not delay the node's goodbye.
+// finishes the shutdown, and then calls Close, so a slow client does not delay the node's goodbye.
 type Conn struct {
 	// HasStableID means that the node keeps its ID across restarts. UseBox sets it.
 	HasStableID bool
@@ -72,10 +73,11 @@ func (c *Conn) releaseBox() {
 	}
 }
 
-// Serve handles requests until the input ends, ctx is canceled, or the output fails. It consumes
-// the node's events, and uses keys only to track the authenticated keys of peers.
-func (c *Conn) Serve(ctx context.Context, m *service.Mesh, reporter *zrelog.Reporter, keys *console.Printer) error {
+// Serve handles requests until the input ends, ctx is canceled, or the output fails. It passes the node's events
+// and publications to the client until shutdown is finished, and uses keys only to track the keys of peers.
+func (c *Conn) Serve(ctx context.Context, m *service.Mesh, shutdown *lifecycle.Shutdown, reporter *zrelog.Reporter, keys *console.Printer) error {
 	s := newSession(m, reporter, c)
+	s.shutdown = shutdown
 	if c.box != "" {
 		if err := s.mail.open(m, c.box); err != nil {
 			return err
@@ -86,8 +88,8 @@ func (c *Conn) Serve(ctx context.Context, m *service.Mesh, reporter *zrelog.Repo
 }
 
 // Close flushes the remaining output for as long as the client keeps reading. It returns serveErr,
-// joined with another error if a write failed or responses were left unread.
+// joined with another error if a write failed, or responses or messages were left unread.
 func (c *Conn) Close(ctx context.Context, serveErr error) error {
 	c.releaseBox()
-	return c.out.close(ctx, serveErr, c.stderr)
+	return errors.Join(serveErr, c.out.close(ctx))
 }

@@ -39,7 +39,7 @@ func simulateSlowPeer(t *testing.T, test func(t *testing.T, ann, bob *client)) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		ann := startClient(t, lan, "ann", zyre.Config{})
 		defer ann.end()
-		bob := startClient(t, lan, "bob", zyre.Config{Discard: true})
+		bob := startClient(t, lan, "bob", zyre.Config{})
 		defer bob.end()
 		bob.ask("map.set", `"map":"m","key":"old"`, `"result"`)
 		ann.ask("map.get", `"map":"m","key":"old"`, `"result":{`)

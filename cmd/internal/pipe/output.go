@@ -7,10 +7,10 @@ import (
 	"fmt"
 	"io"
 	"sync"
-	"syscall"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 )
 
 const (
@@ -41,19 +41,24 @@ type output struct {
 	w      io.Writer
 	failed chan struct{} // closed after a write has failed
 
-	mu           sync.Mutex
-	queue        []byte        // whole lines; the first may be partly written
-	written      int64         // bytes that have left the queue
-	lastWrite    time.Time     // when a write last completed, or the queue became nonempty
-	lastProgress time.Time     // like lastWrite, but updated only once per minProgressBytes
-	changed      chan struct{} // closed and replaced to wake the waiters
-	writing      bool          // writeLoop is running
-	dropped      int           // events dropped since the last DROPPED event
-	inputEnded   bool          // no more requests can arrive, so responses need no backpressure
-	err          error         // why a write failed; nil if none has
+	mu              sync.Mutex
+	queue           []byte        // whole lines; the first may be partly written
+	written         int64         // bytes that have left the queue
+	lastWrite       time.Time     // when a write last completed, or the queue became nonempty
+	lastProgress    time.Time     // like lastWrite, but updated only once per minProgressBytes
+	changed         chan struct{} // closed and replaced to wake the waiters
+	writing         bool          // writeLoop is running
+	dropped         int           // events dropped since the last DROPPED event
+	droppedMessages int           // the whispers and shouts among them
+	inputEnded      bool          // no more requests can arrive, so responses need no backpressure
+	err             error         // why a write failed; nil if none has
 
 	responses     []span // the responses in the queue
 	responseBytes int    // their total size
+
+	// The node has acknowledged its whispers, shouts and publications, so these must not vanish.
+	messages []span // the lines in the queue that carry or report some; size is their number
+	refused  int    // those that were not queued, and that no line reports
 }
 
 // A span locates a line in the output stream.
@@ -89,6 +94,41 @@ func (o *output) notify(ctx context.Context, line []byte) error {
 	return o.addUnlessStalled(ctx, line)
 }
 
+// sendMessage is like notify for a line that stands for count publications. It counts them if it fails.
+func (o *output) sendMessage(line []byte, count int) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	ctx := context.Background()
+	_ = o.await(ctx, nil, 0, func() bool { return o.hasSpace() || o.inputEnded }) // The wait below returns the same error.
+	if errors.Is(o.await(ctx, &o.lastWrite, stallTimeout, o.hasSpace), errStalled) {
+		o.refused += count
+		return
+	}
+	o.addMessages(line, count)
+}
+
+// addMessages is like add for a line that carries or reports count messages.
+func (o *output) addMessages(line []byte, count int) {
+	o.add(line)
+	switch {
+	case o.err != nil:
+		o.refused += count
+	case count > 0:
+		o.messages = append(o.messages, span{o.written + int64(len(o.queue)), count})
+	}
+}
+
+// undelivered returns how many messages the client has neither received nor been told about.
+func (o *output) undelivered() int {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	count := o.refused + o.droppedMessages
+	for _, m := range o.messages {
+		count += m.size
+	}
+	return count
+}
+
 // offer queues a line. If the queue is full, it waits only while the client keeps reading.
 func (o *output) offer(ctx context.Context, line []byte) error {
 	o.mu.Lock()
@@ -121,43 +161,58 @@ func (o *output) awaitEventSpace(ctx context.Context) error {
 
 // sendEvent queues an event, or drops and counts it if the client is too slow. Dropping continues
 // until the queue is half empty, so the client sees a few large gaps instead of many small ones.
-// sendEvent reports whether this event starts a gap.
-func (o *output) sendEvent(ctx context.Context, line []byte) (beginsGap bool) {
+// messages is 1 for a whisper or shout, and otherwise 0. sendEvent reports whether this event starts a gap.
+func (o *output) sendEvent(ctx context.Context, line []byte, messages int) (beginsGap bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if o.dropped == 0 && o.awaitEventSpace(ctx) == nil {
-		o.add(line)
+	isQueued := o.dropped == 0 && o.awaitEventSpace(ctx) == nil
+	if isQueued || o.err != nil {
+		o.addMessages(line, messages)
 		return false
 	}
 	o.dropped++
-	return o.dropped == 1 && ctx.Err() == nil && o.err == nil
+	o.droppedMessages += messages
+	return o.dropped == 1 && ctx.Err() == nil
 }
 
-// markInputEnded releases the goroutines that are waiting in respond and notify.
+// markInputEnded releases the goroutines that are waiting in respond and notify. The client gets a new
+// stallTimeout, because it may have been waiting for the end.
 func (o *output) markInputEnded() {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	o.inputEnded = true
+	o.lastWrite = time.Now()
 	o.wake()
 }
 
-// close waits until the queue is empty or the client has stalled. It returns serveErr, joined with
-// another error if a write failed or responses remain unread. Unread events only cause a warning.
-func (o *output) close(ctx context.Context, serveErr error, stderr *console.Printer) error {
+// close waits until the queue is empty, or the client has stalled. It returns an error if that has cost
+// responses or messages, or if a write has failed although the client is still there. ctx is the command's context.
+func (o *output) close(ctx context.Context) error {
+	err := o.flush(ctx)
+	return errors.Join(err, lifecycle.Undelivered(o.undelivered(), "the client did not read them"))
+}
+
+func (o *output) flush(ctx context.Context) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	_ = o.await(ctx, &o.lastWrite, finalFlushTimeout, func() bool { return o.responseBytes == 0 }) // The switch below examines the outcome.
-	_ = o.await(context.Background(), &o.lastWrite, stallTimeout, func() bool { return len(o.queue) == 0 })
-	switch {
-	case errors.Is(o.err, syscall.EPIPE): // The client has exited, which is a normal way to end.
-	case o.err != nil:
-		return errors.Join(serveErr, fmt.Errorf("standard output: %w", o.err))
-	case o.responseBytes > 0 && ctx.Err() == nil:
-		return errors.Join(serveErr, errors.New("the client did not read its last responses"))
-	case len(o.queue) > 0:
-		warn(stderr, "the client did not read its last events")
+	isEmpty := func() bool { return len(o.queue) == 0 }
+	err := o.await(ctx, &o.lastWrite, finalFlushTimeout, func() bool { return o.responseBytes == 0 })
+	if err == nil {
+		err = o.await(ctx, &o.lastWrite, stallTimeout, isEmpty)
 	}
-	return serveErr
+	isAbandoned := errors.Is(err, errStalled) && ctx.Err() == nil
+	if isAbandoned {
+		lifecycle.AbandonOutput(ctx)
+	}
+	// After a signal, the stream decides when the client has stalled.
+	err = o.await(context.Background(), nil, 0, isEmpty)
+	switch {
+	case isAbandoned && o.responseBytes > 0:
+		return errors.New("the client did not read its last responses")
+	case isAbandoned || lifecycle.IsReaderGone(err): // A client that exits is a normal way to end.
+		return nil
+	}
+	return err
 }
 
 func (o *output) hasSpace() bool { return len(o.queue) < maxQueued }
@@ -193,6 +248,7 @@ func (o *output) await(ctx context.Context, progress *time.Time, timeout time.Du
 // add appends a line and starts writeLoop if needed. The caller must hold mu.
 func (o *output) add(line []byte) {
 	if o.err != nil {
+		_, _ = o.w.Write(line) // It fails immediately, and the stream counts the line.
 		return
 	}
 	o.queue = append(o.queue, line...)
@@ -204,8 +260,8 @@ func (o *output) add(line []byte) {
 	}
 }
 
-// writeLoop runs until the queue is empty. If the client never reads, it blocks until the process
-// exits.
+// writeLoop runs until the queue is empty. If the client never reads, it blocks until the stream is
+// abandoned.
 func (o *output) writeLoop() {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -215,9 +271,12 @@ func (o *output) writeLoop() {
 			part = part[:end+1] // If the process exits now, the client has received only whole lines.
 		}
 		o.mu.Unlock()
-		_, err := o.w.Write(part)
+		n, err := o.w.Write(part)
 		o.mu.Lock()
-		o.afterWrite(len(part), err)
+		o.afterWrite(n, err)
+		if err != nil {
+			o.add(o.queue[len(part)-n:])
+		}
 	}
 	o.queue = nil
 	o.writing = false
@@ -229,7 +288,6 @@ func (o *output) afterWrite(n int, err error) {
 	if err != nil {
 		o.err = err
 		close(o.failed)
-		return
 	}
 	o.queue = o.queue[n:]
 	o.lastWrite = time.Now()
@@ -241,8 +299,12 @@ func (o *output) afterWrite(n int, err error) {
 		o.responseBytes -= o.responses[0].size
 		o.responses = o.responses[1:]
 	}
+	for len(o.messages) > 0 && o.messages[0].end <= o.written {
+		o.messages = o.messages[1:]
+	}
 	if o.dropped > 0 && len(o.queue) <= maxQueued/2 {
-		o.add(encodeRequest(nil, "event", droppedEvent{Type: "DROPPED", Count: o.dropped}))
+		o.addMessages(encodeRequest(nil, "event", droppedEvent{Type: "DROPPED", Count: o.dropped}), o.droppedMessages)
+		o.droppedMessages = 0
 		o.dropped = 0
 	}
 }

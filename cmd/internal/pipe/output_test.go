@@ -11,7 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 )
 
 // withOutput runs a test in virtual time, with an output whose client reads only when told to.
@@ -53,20 +53,20 @@ func TestEventsAreDroppedUntilTheQueueIsHalfEmpty(t *testing.T) {
 	withOutput(t, func(t *testing.T, o *output, client *io.PipeReader) {
 		event := lineOfSize(1)
 		wantDuration(t, 0, func() {
-			o.sendEvent(t.Context(), lineOfSize(maxQueued-1))
-			o.sendEvent(t.Context(), event)
+			o.sendEvent(t.Context(), lineOfSize(maxQueued-1), 0)
+			o.sendEvent(t.Context(), event, 0)
 		})
 		wantDuration(t, 2*time.Second, func() {
-			if !o.sendEvent(t.Context(), event) {
+			if !o.sendEvent(t.Context(), event, 0) {
 				t.Error("the start of the gap was not reported")
 			}
 		})
 		consume(client, maxQueued/2-writeSize)
-		if o.sendEvent(t.Context(), event) || o.dropped != 2 {
+		if o.sendEvent(t.Context(), event, 0) || o.dropped != 2 {
 			t.Errorf("within the gap: %d dropped", o.dropped)
 		}
 		consume(client, writeSize)
-		o.sendEvent(t.Context(), []byte("next\n"))
+		o.sendEvent(t.Context(), []byte("next\n"), 0)
 		const want = `{"jsonrpc":"2.0","method":"event","params":{"type":"DROPPED","count":2}}` + "\nnext\n"
 		if got := string(o.queue[maxQueued/2:]); got != want {
 			t.Errorf("the queue ends with %q", got)
@@ -86,7 +86,7 @@ func TestProgressKeepsAnEventWaiting(t *testing.T) {
 			for i := range time.Duration(8) {
 				defer time.AfterFunc((i+1)*900*time.Millisecond, func() { io.CopyN(io.Discard, client, bytes) }).Stop()
 			}
-			wantDuration(t, want, func() { o.sendEvent(t.Context(), lineOfSize(1)) })
+			wantDuration(t, want, func() { o.sendEvent(t.Context(), lineOfSize(1), 0) })
 			if err := o.offer(t.Context(), lineOfSize(1)); err != errStalled || time.Since(o.lastWrite) != 2*time.Second {
 				t.Errorf("offer returned %v, %v after the last write", err, time.Since(o.lastWrite))
 			}
@@ -114,11 +114,11 @@ func TestANotificationWaitsUntilTheInputEnds(t *testing.T) {
 		o.notify(t.Context(), lineOfSize(maxQueued))
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
-		if err := o.notify(ctx, lineOfSize(1)); !errors.Is(err, context.DeadlineExceeded) || o.sendEvent(ctx, lineOfSize(1)) {
+		if err := o.notify(ctx, lineOfSize(1)); !errors.Is(err, context.DeadlineExceeded) || o.sendEvent(ctx, lineOfSize(1), 0) {
 			t.Errorf("after cancellation: %v, or a gap was reported", err)
 		}
 		time.AfterFunc(time.Hour, o.markInputEnded)
-		wantDuration(t, time.Hour, func() {
+		wantDuration(t, time.Hour+stallTimeout, func() {
 			if err := o.notify(t.Context(), lineOfSize(1)); err != errStalled || len(o.queue) != maxQueued {
 				t.Errorf("%v, with %d bytes queued", err, len(o.queue))
 			}
@@ -127,39 +127,45 @@ func TestANotificationWaitsUntilTheInputEnds(t *testing.T) {
 }
 
 func TestClosingTheOutput(t *testing.T) {
+	const unread = "could not deliver 1 message: the client did not read them"
 	for name, c := range map[string]struct {
 		isResponse, isRead, isCanceled bool
+		messages                       int
 		writeErr                       error
 		took                           time.Duration
-		want                           string // the error after "first", and the warning
+		want                           string
 	}{
-		"read":            {isResponse: true, isRead: true, want: "|"},
-		"unread response": {isResponse: true, took: 30 * time.Second, want: "\nthe client did not read its last responses|"},
-		"unread event":    {took: 2 * time.Second, want: "|zyre: the client did not read its last events\n"},
-		"interrupted":     {isResponse: true, isCanceled: true, took: 2 * time.Second, want: "|zyre: the client did not read its last events\n"},
-		"client exited":   {isResponse: true, writeErr: syscall.EPIPE, want: "|"},
-		"write failed":    {writeErr: errors.New("disk full"), want: "\nstandard output: disk full|"},
+		"read":             {isResponse: true, isRead: true, want: "<nil>"},
+		"unread response":  {isResponse: true, took: 30 * time.Second, want: "the client did not read its last responses"},
+		"unread event":     {took: 2 * time.Second, want: "<nil>"},
+		"unread message":   {messages: 1, took: 2 * time.Second, want: unread},
+		"interrupted":      {isResponse: true, isCanceled: true, took: lifecycle.StallTimeout, want: "cannot write to standard output: the reader is not reading"},
+		"client exited":    {isResponse: true, writeErr: syscall.EPIPE, want: "<nil>"},
+		"exited too early": {messages: 1, writeErr: syscall.EPIPE, want: unread},
+		"write failed":     {writeErr: errors.New("disk full"), want: "cannot write to standard output: disk full"},
 	} {
-		withOutput(t, func(t *testing.T, o *output, client *io.PipeReader) {
-			ctx, cancel := context.WithCancel(t.Context())
-			defer cancel()
+		synctest.Test(t, func(t *testing.T) {
+			client, stdout := io.Pipe()
+			defer client.Close()
+			signaled, signal := context.WithCancel(t.Context())
+			defer signal()
+			ctx, streams := lifecycle.OwnStreams(signaled, stdout, io.Discard)
+			o := newOutput(streams.Stdout())
 			if c.isResponse {
 				o.respond(ctx, lineOfSize(5))
 			} else {
-				o.sendEvent(ctx, lineOfSize(5))
+				o.sendEvent(ctx, lineOfSize(5), c.messages)
 			}
 			switch {
 			case c.isRead:
 				consume(client, 5)
 			case c.isCanceled:
-				cancel()
+				signal()
 			case c.writeErr != nil:
 				client.CloseWithError(c.writeErr)
 			}
-			var stderr strings.Builder
 			wantDuration(t, c.took, func() {
-				err := o.close(ctx, errors.New("first"), console.NewPrinter(&stderr, false))
-				if got := fmt.Sprintf("%v|%s", err, &stderr); got != "first"+c.want {
+				if got := fmt.Sprint(o.close(lifecycle.OutlivingOutput(ctx))); got != c.want {
 					t.Errorf("%s: got %q", name, got)
 				}
 			})

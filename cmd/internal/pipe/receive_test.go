@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/disk"
 )
@@ -37,7 +36,7 @@ func TestFileEventsMayArriveInPieces(t *testing.T) {
 		}
 	}
 	const head = `{"jsonrpc":"2.0","method":"file","params":`
-	err := n.out.close(t.Context(), nil, console.NewPrinter(io.Discard, false))
+	err := n.out.close(t.Context())
 	if want := head + `{"a":1}}` + "\n" + head + `{"b":2}}` + "\n" + head + "{}}\n"; err != nil || got.String() != want {
 		t.Errorf("got %q, %v", &got, err)
 	}

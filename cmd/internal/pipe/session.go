@@ -35,6 +35,8 @@ const (
 	// brokenOutputGrace is how long requests continue after the output has failed. A client that exits
 	// closes both pipes, but its last messages may still be waiting for their receivers.
 	brokenOutputGrace = 5 * time.Second
+	// idleTimeout is how long no request must be pending before that grace period can be cut short.
+	idleTimeout = 100 * time.Millisecond
 )
 
 var errOutputBroken = errors.New("stopped because nothing is reading standard output")
@@ -101,6 +103,7 @@ type session struct {
 	rawStderr   io.Writer        // for commands, and for packages that format their own warnings
 	hasStableID bool
 	began       time.Time
+	shutdown    *lifecycle.Shutdown
 	abort       context.CancelCauseFunc // ends the session with an error
 
 	// inputOpen is canceled when the input has ended and its requests have finished. That stops the
@@ -108,6 +111,7 @@ type session struct {
 	inputOpen context.Context
 	workers   sync.WaitGroup
 
+	started  atomic.Int64 // requests that have begun
 	finished atomic.Int64 // requests that have ended
 	dropped  atomic.Int64 // requests that were canceled without a response that the client could read
 
@@ -152,7 +156,7 @@ func (s *session) run(ctx context.Context, in io.Reader, keys *console.Printer) 
 	_ = s.out.notify(ctx, encodeRequest(nil, "event", console.JSONReady(s.node))) // This cannot block or fail: the queue is empty.
 	s.learnFilters(ctx)
 	var background sync.WaitGroup
-	background.Go(func() { s.forwardEvents(ctx, keys) })
+	s.forwardEvents(keys)
 	background.Go(func() {
 		select {
 		case <-s.out.failed:
@@ -190,12 +194,18 @@ func (s *session) run(ctx context.Context, in io.Reader, keys *console.Printer) 
 }
 
 // awaitLastRequests waits for brokenOutputGrace and, if the input has ended, for as long as its requests
-// make progress.
+// make progress. It returns early if no request is pending, and the node is acknowledging messages in vain.
 func (s *session) awaitLastRequests(ctx context.Context) error {
 	for {
 		before := s.finished.Load()
-		if err := clock.Sleep(ctx, brokenOutputGrace); err != nil {
-			return err
+		for range brokenOutputGrace / idleTimeout {
+			finished := s.finished.Load()
+			if err := clock.Sleep(ctx, idleTimeout); err != nil {
+				return err
+			}
+			if isIdle := s.started.Load() == finished; isIdle && !s.served.hasEnded() && s.out.undelivered() > 0 {
+				return nil
+			}
 		}
 		if !s.served.hasEnded() || s.finished.Load() == before {
 			return nil
@@ -203,11 +213,18 @@ func (s *session) awaitLastRequests(ctx context.Context) error {
 	}
 }
 
-// forwardEvents sends the node's events to the client until ctx is canceled.
-func (s *session) forwardEvents(ctx context.Context, keys *console.Printer) {
-	_ = console.Follow(ctx, s.node, keys, func(ev *zyre.Event) error { // Follow fails only if this callback does.
+// forwardEvents starts to send the node's events to the client.
+func (s *session) forwardEvents(keys *console.Printer) {
+	s.shutdown.ReceiveEvents(s.node, keys, func(ev *zyre.Event) error {
+		messages := 0
+		switch ev.Kind {
+		case zyre.Stop:
+			return nil // The end of the output shows it.
+		case zyre.Whisper, zyre.Shout:
+			messages = 1
+		}
 		line := encodeRequest(nil, "event", console.JSONEventOf(ev, keys.IdentityOf(ev.Peer)))
-		if s.out.sendEvent(ctx, line) {
+		if s.out.sendEvent(context.Background(), line, messages) {
 			s.reporter.Log(zrelog.Warning, "the client of zyre pipe is too slow: dropping events", nil)
 		}
 		return nil
@@ -279,6 +296,7 @@ func (s *session) start(ctx context.Context, m *message, size int) error {
 		return err
 	}
 	awaitTurn, endTurn := s.lanes.enqueue(t.lane)
+	s.started.Add(1)
 	s.tasks.Go(func() {
 		defer release()
 		defer s.finished.Add(1)

@@ -96,7 +96,7 @@ func (s *session) addFilter(filter string) error {
 		}
 		t.subscription = sub
 		t.filters = map[string]bool{}
-		s.workers.Go(func() { s.forwardMessages(sub) })
+		s.shutdown.Receive(func() error { return s.forwardMessages(sub) })
 	}
 	t.filters[filter] = true
 	return nil
@@ -113,13 +113,13 @@ func (s *session) unsubscribe(p filterParams) (task, error) {
 	}}, invalidParams(topic.CheckFilter(p.Filter))
 }
 
-// forwardMessages sends messages to the client until its input has ended. While the client is slow,
+// forwardMessages sends messages to the client until the node is closed. While the client is slow,
 // the subscription drops the oldest ones, and counts them in the next.
-func (s *session) forwardMessages(sub *zyre.Subscription) {
-	defer sub.Close()
-	for m, err := range sub.Messages(s.inputOpen) {
-		if err != nil || s.out.notify(s.inputOpen, encodeRequest(nil, "message", console.JSONMessageOf(s.node, &m))) != nil {
-			return
+func (s *session) forwardMessages(sub *zyre.Subscription) error {
+	for m, err := range sub.Messages(context.Background()) {
+		if err == nil {
+			s.out.sendMessage(encodeRequest(nil, "message", console.JSONMessageOf(s.node, &m)), 1+m.Dropped)
 		}
 	}
+	return nil
 }

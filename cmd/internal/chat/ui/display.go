@@ -46,6 +46,11 @@ func NewDisplay(screen Screen, st *Style, out *console.Printer, errs io.Writer) 
 	return newTranscript(screen.(lineScreen), st, IsPiped(screen))
 }
 
+// PlainDisplay returns a display that prints lines for a person, for use after their screen is closed.
+func PlainDisplay(out io.Writer, st *Style) Display {
+	return newTranscript(&plainScreen{out: out}, st, false)
+}
+
 // NoticesOnly returns a display that omits the conversation.
 func NoticesOnly(d Display) Display { return noticesOnly{d} }
 

@@ -316,13 +316,13 @@ func (e *Engine) Backlog() (exports, imports int) {
 	return exports, e.imports.len() + len(e.withdrawn)
 }
 
-// Deliverable returns the part of the backlog that can be forwarded without a new connection.
-func (e *Engine) Deliverable() int {
+// Deliverable returns the part of the backlog in one direction that can be forwarded without a new connection.
+func (e *Engine) Deliverable(direction Direction) int {
 	exports, imports := e.Backlog()
 	switch {
-	case e.isConnected:
-		return exports + imports
-	case e.isStarted:
+	case direction == Export && e.isConnected:
+		return exports
+	case direction == Import && (e.isConnected || e.isStarted):
 		return imports
 	}
 	return 0

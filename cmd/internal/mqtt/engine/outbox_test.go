@@ -10,7 +10,7 @@ func TestWindow(t *testing.T) {
 	for range Window + 2 {
 		h.mesh("a=1")
 	}
-	equal(t, []int{len(h.send()), h.Deliverable()}, 64, 66)
+	equal(t, []int{len(h.send()), h.Deliverable(Export) + h.Deliverable(Import)}, 64, 66)
 	h.Acknowledged("not authorized")
 	equal(t, h.send(), "a=1")
 	h.wantDrops("export 1 a: the broker refused it: not authorized")

@@ -184,7 +184,7 @@ func TestValuesConverge(t *testing.T) {
 		}
 		w.reconnect()
 		w.pass(settleTime)
-		for w.Deliverable() > 0 {
+		for w.Deliverable(Export)+w.Deliverable(Import) > 0 {
 			w.forward()
 		}
 		if fmt.Sprint(w.arrived) != fmt.Sprint(w.sent) || t.Failed() {

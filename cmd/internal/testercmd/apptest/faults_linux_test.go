@@ -41,7 +41,7 @@ func TestEachFaultIsObserved(t *testing.T) {
 		{Cut, false, "a silence is over", 1},
 		{Loss, false, "a gap", 2},
 		{Slow, false, "a gap", 2},
-		{Slow, true, "a gap", 2},
+		{Slow, true, "a gap", 1},
 		{Freeze, false, "a silence is over", 1},
 		{Kill, false, "the other begins again", 1},
 		{Address, false, `hears 10\.77\.0\.5\d`, 1},

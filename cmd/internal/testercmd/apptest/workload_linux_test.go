@@ -61,3 +61,18 @@ func TestFaultsOfTheWorkloadEnd(t *testing.T) {
 	r, _ := runScript(t, Config{Hosts: 1, Duration: time.Hour, Workload: workload}, Quote("exec", program, hangArg))
 	wantVerdict(t, r, "not complete", "interrupted")
 }
+
+// A test that may use delays runs on a radio without loss, so only the limit causes gaps.
+func TestASlowWorkloadIsLimitedInBothDirections(t *testing.T) {
+	needFlag(t)
+	program, err := os.Executable()
+	must(t, err)
+	probe := Quote("exec", program, probeArg)
+	cfg := Config{Inject: []Kind{Delay}, Workload: "export ZYRE_TESTER_HOST=2; " + probe}
+	_, lines := runScript(t, withPlan(t, cfg, "hosts 1\nduration 5s\n0s 5s slow workload 256kbit/s"), probe)
+	for _, receiver := range []string{"host-1", workloadName} {
+		if !strings.Contains(lines, receiver+": a gap") {
+			t.Errorf("%s has received every datagram", receiver)
+		}
+	}
+}

@@ -73,16 +73,17 @@ func (c blindConn) Write(p []byte) (int, error) {
 	return n, err
 }
 
+func blindSockets(hidesReceipts bool) zyre.Network {
+	return wrapNetwork{apply: func(simulated zyre.Network) zyre.Network { return blindNetwork{simulated, hidesReceipts} }}
+}
+
 // withBlindSockets runs a test on each path with current peers, and with one that knows receipts only
 // on relayed streams.
 func withBlindSockets(t *testing.T, test pairTest) {
-	blind := func(hidesReceipts bool) zyre.Network {
-		return wrapNetwork{apply: func(simulated zyre.Network) zyre.Network { return blindNetwork{simulated, hidesReceipts} }}
-	}
 	for path, connect := range streamPaths {
 		t.Run(path, func(t *testing.T) {
 			plainAndSecure(t, func(t *testing.T, lan *zyretest.LAN, cfg zyre.Config) {
-				cfg.Network = blind(false)
+				cfg.Network = blindSockets(false)
 				ann, bob := connect(lan, cfg)
 				test(t, lan, ann, bob)
 			})
@@ -90,7 +91,7 @@ func withBlindSockets(t *testing.T, test pairTest) {
 	}
 	t.Run("released static peer", func(t *testing.T) {
 		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-			cfg := zyre.Config{Network: blind(true), BeaconPort: -1}
+			cfg := zyre.Config{Network: blindSockets(true), BeaconPort: -1}
 			bob := addStation(lan, "bob", cfg)
 			cfg.Peers = bob.Endpoints()[:1]
 			test(t, lan, addStation(lan, "ann", cfg), bob)
@@ -199,4 +200,35 @@ func TestAStreamContinuesAfterAnInexactWriteTimeout(t *testing.T) {
 			t.Errorf("got %d of %d bytes: %v", len(got), len(sent), err)
 		}
 	})
+}
+
+func TestShutdownWaitsForABlindSocketOnASlowLink(t *testing.T) {
+	for _, sender := range []string{"client", "server"} {
+		t.Run(sender, func(t *testing.T) {
+			plainAndSecure(t, func(t *testing.T, lan *zyretest.LAN, cfg zyre.Config) {
+				bob := addStation(lan, "bob", cfg)
+				cfg.Network = blindSockets(false)
+				ann := addStation(lan, "ann", cfg)
+				atAnn, atBob := dialPair(t, ann.Node, bob.Node)
+				if sender == "server" {
+					atBob, atAnn = dialPair(t, bob.Node, ann.Node)
+				}
+				lan.SetLink(ann.host, bob.host, zyretest.Link{Delay: 100 * time.Millisecond, Rate: 8000})
+				sent := randomBytes(200_000)
+				received := make(chan []byte, 1)
+				go func() {
+					got, _ := io.ReadAll(atBob)
+					received <- got
+				}()
+				atAnn.Write(sent)
+				if err := errors.Join(atAnn.Close(), ann.Shutdown(context.Background())); err != nil {
+					t.Error(err)
+				}
+				ann.host.PowerOff()
+				if got := <-received; !bytes.Equal(got, sent) {
+					t.Errorf("got %d of %d bytes", len(got), len(sent))
+				}
+			})
+		})
+	}
 }

@@ -19,6 +19,8 @@
 //   - TestBridges applies similar conditions to two sites, four bridges and a NATS server.
 //   - TestPacketLoss runs one layer at a time on the lossy network of internal/suite/lossy, where no
 //     session may end. Each seed chooses the loss, the paths, encryption and IPv6.
+//   - TestMovingSessions runs streams, files and the log through outages and new addresses, on hosts
+//     with IPv4 and IPv6.
 //
 // # Ledger
 //

@@ -30,6 +30,8 @@ type lossyScenario struct {
 	mayFail bool
 	// isDirect means that the layer needs direct connections. Otherwise the seed may add a firewall or a relay.
 	isDirect bool
+	// faults replaces the packet loss, on hosts that all have IPv4 and IPv6. It may be nil.
+	faults func(w *world, rng *rand.Rand, processes []*memnet.Process)
 }
 
 // TestPacketLoss runs each layer on the network of internal/suite/lossy. No node may report an EXIT, and the
@@ -107,16 +109,22 @@ func (s lossyScenario) play(t *testing.T, lan *zyretest.LAN, seed uint64, rng *r
 	loss := someLoss(rng)
 	isSecure := rng.IntN(2) == 0
 	hasIPv6 := rng.IntN(2) == 0
+	if s.faults != nil {
+		loss = memnet.Loss{}
+		hasIPv6 = true
+	}
 	if !s.isDirect {
 		w.topology = pick(rng, topology{}, topology{firewalled: []int{1}}, topology{isolated: []int{0, 1}, relays: []int{2}})
 	}
 	t.Logf("loss %+v, topology %+v, secure %t, IPv6 %t", loss, w.topology, isSecure, hasIPv6)
 	var networks [lossyHosts]zyre.Network
+	var processes [lossyHosts]*memnet.Process
 	w.prepare = func(m *member, _ *zyre.Config) {
 		network := virtual.Owner(m.dir)
 		networks[m.host] = memnet.Roaming{Network: network}
+		processes[m.host] = simulatedProcess(network)
 		if hasIPv6 {
-			simulatedProcess(network).Host().AddLinkLocal()
+			processes[m.host].Host().AddLinkLocal()
 		}
 	}
 	w.config = func(host int, cfg *zyre.Config) {
@@ -135,7 +143,11 @@ func (s lossyScenario) play(t *testing.T, lan *zyretest.LAN, seed uint64, rng *r
 
 	w.awaitConnections()
 	w.locked(func() { w.calm = !s.mayFail })
-	time.Sleep(lossyFor)
+	if s.faults != nil {
+		s.faults(w, rng, processes[:])
+	} else {
+		time.Sleep(lossyFor)
+	}
 	subnet.SetLoss(memnet.Loss{})
 	w.settle()
 }

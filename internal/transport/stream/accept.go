@@ -57,7 +57,11 @@ func (h *Host) answer(s *slot, x *handshake) (record.Cipher, error) {
 		return 0, errors.Join(errRefused, x.writeReply(&answer))
 	}
 	x.marksEnds = r.ciphers.Contains(endMarks)
-	x.hasReceipts = r.ciphers.Contains(knowsReceipts) && (r.ciphers.Contains(wantsReceipts) || isBlind(tunnel.Socket(x.nc)))
+	if r.ciphers.Contains(knowsReceipts) {
+		answer.isBlind = isBlind(tunnel.Socket(x.nc))
+		x.isPeerBlind = r.ciphers.Contains(wantsReceipts)
+		x.hasReceipts = answer.isBlind || x.isPeerBlind
+	}
 	answer.marksEnds = x.marksEnds
 	answer.hasReceipts = x.hasReceipts
 	answer.sourcePort = s.sourcePort

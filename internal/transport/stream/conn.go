@@ -22,6 +22,7 @@ type Conn struct {
 	socket         net.Conn        // nc without its wrappers
 	records        *record.Session // nil without security, if the peer is an older release
 	usesReceipts   bool
+	marksProgress  bool // the peer needs progressMark
 	isRelayed      bool // TCP acknowledges only that the relay has the data
 	isBlind        bool // the socket cannot report what TCP has acknowledged
 	hasExactWrites bool // see tunnel.HasExactWrites
@@ -45,6 +46,7 @@ type Conn struct {
 
 	isFinished         bool // Close or CloseWrite has accepted the written data for delivery
 	hasPeerLeft        bool // the session has ended, but the peer may still be delivering its streams
+	hasPeerSaidGoodbye bool // so it discards its input, and waits for a receipt
 	isWaived           bool // the lack of an answer from the peer does not suggest a loss
 	hasReportedFailure bool // an error has told the application that the stream is broken
 	wasUnconfirmed     bool // the result of isUnconfirmed when the socket was closed

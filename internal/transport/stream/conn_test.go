@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/transport/record"
+	"github.com/zyremesh/go-zyre/internal/transport/tunnel"
 	"github.com/zyremesh/go-zyre/node"
 )
 
@@ -292,7 +293,7 @@ func TestUnconfirmedOfASocket(t *testing.T) {
 			err = nil
 		}
 	}
-	if got := unconfirmed(client); got == 0 && runtime.GOOS == "linux" {
+	if got := unconfirmed(client); got == 0 && runtime.GOOS == "linux" && !tunnel.IsPortable {
 		t.Error("nothing is unconfirmed although the buffers are full")
 	}
 	server.Close() // with unread data, which resets the connection

@@ -174,6 +174,7 @@ func (h *Host) runHandshake(s *slot, nc net.Conn, side func(*slot, *handshake) (
 	}
 	c := newConn(h, s, nc, x.records(cipher))
 	c.usesReceipts = x.marksEnds && (c.isRelayed || x.hasReceipts)
+	c.marksProgress = c.usesReceipts && x.isPeerBlind && !c.isRelayed
 	if err := h.establish(c); err != nil {
 		nc.Close()
 		return nil, err
@@ -215,6 +216,7 @@ func (h *Host) call(s *slot, x *handshake) (record.Cipher, error) {
 	defer h.mu.Unlock()
 	x.marksEnds = answer.marksEnds
 	x.hasReceipts = answer.hasReceipts
+	x.isPeerBlind = answer.isBlind
 	s.sourcePort = answer.sourcePort
 	h.remember(s, s.port)
 	return answer.cipher, nil

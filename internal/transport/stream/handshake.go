@@ -24,6 +24,7 @@ type handshake struct {
 
 	marksEnds   bool // both ends have agreed on endMarks
 	hasReceipts bool // and on receipts, even without a relay
+	isPeerBlind bool // meaningful only with hasReceipts
 }
 
 func (x *handshake) write(body []byte) error {

@@ -152,8 +152,8 @@ func (h *Host) PeerExited(id zre.ID, reason string) {
 			return ofPeer(s)
 		})
 		for _, c := range selected {
-			if reason == node.ReasonGoodbye && !c.usesReceipts {
-				c.waive() // its last data says nothing about ours
+			if reason == node.ReasonGoodbye {
+				c.noteGoodbye()
 			}
 			c.peerLeft(err)
 		}

@@ -150,8 +150,9 @@ func (l *lingerer) awaitsLastAnswer() bool {
 	isFinished := l.isFinished
 	l.mu.Unlock()
 	// A peer cannot write after GOODBYE, so it can no longer make this host reset the connection.
-	hasNoReceiptToWaitFor := !l.usesReceipts || !isFinished
-	if hasNoReceiptToWaitFor && !answeredAt.IsZero() {
+	seesProgress := l.usesReceipts && !l.isRelayed // see progressMark
+	awaitsReceipt := seesProgress || l.usesReceipts && isFinished
+	if !awaitsReceipt && !answeredAt.IsZero() {
 		quiet := lateInput
 		if l.isPeerSending() {
 			quiet = urgentTimeout
@@ -165,7 +166,14 @@ func (l *lingerer) awaitsLastAnswer() bool {
 		return true // the peer may not have read GOODBYE yet
 	}
 	l.leftAt = cmp.Or(l.leftAt, time.Now())
-	return time.Since(l.leftAt) < l.host.cfg.Timeout
+	idle := time.Since(l.leftAt)
+	if seesProgress && idle < maxLinger {
+		idle = min(idle, time.Since(l.in.lastAt))
+	}
+	if !isFinished {
+		return idle < urgentTimeout
+	}
+	return idle < l.host.cfg.Timeout
 }
 
 // discarder reads and drops the input of a closed stream.

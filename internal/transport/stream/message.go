@@ -22,11 +22,12 @@ const (
 	// endMarks negotiates end records without security, and receipts on a relayed stream. The client
 	// offers it like a cipher, which released servers ignore. The server sets it as a bit in its choice.
 	endMarks = 0x80
-	// A client offers knowsReceipts if it can use receipts on any path, and also wantsReceipts if its
-	// socket is blind. The server sets withReceipts in its choice if either end needs them.
+	// A client offers knowsReceipts if it can use receipts without a relay, and also wantsReceipts if its
+	// socket is blind. The server sets withReceipts in its choice if either socket is, and blindServer for its own.
 	knowsReceipts = 0x81
 	wantsReceipts = 0x82
 	withReceipts  = 0x40
+	blindServer   = 0x20
 
 	idSize      = len(zre.ID{})
 	requestSize = len(magic) + 2*idSize + 2 + 1 // without ciphers and proofs
@@ -60,7 +61,8 @@ type reply struct {
 	sourcePort  uint16
 	cipher      record.Cipher // 0 without security
 	marksEnds   bool
-	hasReceipts bool // on any path
+	hasReceipts bool // even without a relay
+	isBlind     bool
 	proofs      []byte
 }
 
@@ -99,6 +101,9 @@ func (r *reply) encode() []byte {
 	if r.hasReceipts {
 		choice |= withReceipts
 	}
+	if r.isBlind {
+		choice |= blindServer
+	}
 	b = append(b, choice)
 	return append(b, r.proofs...)
 }
@@ -112,9 +117,10 @@ func parseReply(b []byte) (reply, error) {
 	return reply{
 		status:      status(b[0]),
 		sourcePort:  binary.BigEndian.Uint16(b[1:]),
-		cipher:      record.Cipher(b[3] &^ (endMarks | withReceipts)),
+		cipher:      record.Cipher(b[3] &^ (endMarks | withReceipts | blindServer)),
 		marksEnds:   b[3]&endMarks != 0,
 		hasReceipts: b[3]&withReceipts != 0,
+		isBlind:     b[3]&blindServer != 0,
 		proofs:      b[4:],
 	}, nil
 }

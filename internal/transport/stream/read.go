@@ -16,6 +16,7 @@ type readState struct {
 	blocked  bool   // a read of the socket is in progress
 	drain    *drain // nil while the peer has a session
 
+	total      int64     // bytes that the socket has returned
 	isComplete bool      // Read has returned io.EOF
 	hasEnded   bool      // the socket has returned io.EOF
 	tail       inputTail // only if the stream uses receipts
@@ -130,6 +131,7 @@ func (c *Conn) endRead(got []byte, isFresh bool, err error) error {
 
 // noteInput records the result of a read of the socket. It requires mu.
 func (c *Conn) noteInput(got []byte, err error) {
+	c.reads.total += int64(len(got))
 	if c.usesReceipts {
 		c.reads.tail.add(got)
 	}
@@ -144,6 +146,14 @@ func (c *Conn) noteEnd() {
 	if !c.reads.isComplete && !c.reads.hasEnded {
 		c.writes.beforeInputEnded = c.writes.total
 	}
+}
+
+// noteGoodbye records that the peer is closing. One without receipts will not confirm anything more.
+func (c *Conn) noteGoodbye() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.hasPeerSaidGoodbye = true
+	c.isWaived = c.isWaived || !c.usesReceipts
 }
 
 // peerLeft ends the stream of a peer that has exited, and that may still be delivering its data.

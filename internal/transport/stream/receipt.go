@@ -10,6 +10,13 @@ import (
 // relay acknowledges data that it has only buffered, or if a socket is blind. No record starts with this byte.
 const receipt = "\x01zyre stream end"
 
+const (
+	// progressMark precedes the receipt for a blind peer that has said GOODBYE, while its data is still arriving.
+	// Nobody else gets it: a socket that was closed, as a relay's may be, would answer with a reset.
+	progressMark     = "\x01"
+	progressInterval = 500 * time.Millisecond
+)
+
 // inputTail holds the last bytes that were read from a socket. A receipt follows records that a
 // closed stream no longer parses, so it is recognized by its position.
 type inputTail [len(receipt)]byte
@@ -46,30 +53,43 @@ func (c *Conn) endSocket(isReceiptDue bool) {
 // arrived. The peer waits for that before it exits, but the application may not read for a long
 // time. Writes must fail already.
 func (c *Conn) confirmArrival() {
-	deadline := time.Now().Add(lingerTimeout)
-	for poll := firstLingerPoll; !hasPassed(deadline); poll = min(2*poll, lastLingerPoll) {
-		if c.isBlind {
+	var reported int64
+	reportedAt := time.Now()
+	for poll := firstLingerPoll; time.Since(reportedAt) < lingerTimeout; poll = min(2*poll, lastLingerPoll) {
+		if c.marksProgress || c.isBlind {
 			c.peekUnlessReading()
 		}
-		if c.tryReceipt() {
+		c.mu.Lock()
+		total := c.reads.total
+		marksProgress := c.marksProgress && c.hasPeerSaidGoodbye
+		c.mu.Unlock()
+		hasNews := marksProgress && total > reported && time.Since(reportedAt) >= progressInterval
+		if c.tryReceipt(hasNews) {
 			return
+		}
+		if hasNews {
+			reported = total
+			reportedAt = time.Now()
 		}
 		time.Sleep(poll)
 	}
 }
 
-// tryReceipt sends a receipt if it is due. It reports false if it should be called again.
-func (c *Conn) tryReceipt() (isDone bool) {
+// tryReceipt sends a receipt if it is due, or else a progress mark if hasNews. It reports false if it
+// should be called again.
+func (c *Conn) tryReceipt(hasNews bool) (isDone bool) {
 	c.writeTurn.Lock()
 	defer c.writeTurn.Unlock()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.released || c.writes.isSocketEnded {
+	switch {
+	case c.released || c.writes.isSocketEnded:
 		return true
-	}
-	if c.hasAllInput() {
+	case c.hasAllInput():
 		c.endSocket(true)
 		return true
+	case hasNews && !c.writes.flushing:
+		c.flushTrailer([]byte(progressMark))
 	}
 	return false
 }

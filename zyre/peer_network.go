@@ -19,7 +19,8 @@ import (
 // PeerNetwork returns a [Network] that lets another protocol, such as file transfer, open its own
 // connections between nodes. Its connections go through each node's inbox, the TCP port on which
 // the node accepts its peers. They take the same path as messages (direct, reverse or relayed), so
-// they work wherever messages do. They fail within seconds when either node changes its address.
+// they work wherever messages do. They survive short outages, and fail within seconds when the session
+// leaves an address that is gone. If it has left that address earlier, they take about Config.Expired.
 // Each protocol still needs its own handshake and permission checks.
 //
 // The network's Dial method connects to a listener that the given peer has opened on its own

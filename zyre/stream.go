@@ -43,8 +43,9 @@ func (n *Node) Listen(network, address string) (net.Listener, error) {
 // A stream takes the same path as messages, and is encrypted if the mesh uses security. It behaves
 // like a TCP connection, and has a method CloseWrite() error. Read returns io.EOF only after the
 // other application has called Close or CloseWrite, unless the stream is unencrypted and the peer
-// runs release 0.3.0. A stream fails when either node closes, the peer exits or changes its
-// address, or the roster's rules no longer allow the stream. [Node.Close] and [Node.Shutdown] still
+// runs release 0.3.0. A stream fails when either node closes, the peer exits, the stream's
+// addresses have been unreachable for Config.Expired, or the roster's rules no longer allow the stream.
+// It survives shorter outages, and so does Dial. [Node.Close] and [Node.Shutdown] still
 // deliver the data that was written. If they cannot, and the application had closed the stream, their
 // error matches ErrUnconfirmed. So does that of the stream's Close after a failure that no other call
 // has returned.

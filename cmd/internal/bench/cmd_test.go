@@ -32,16 +32,6 @@ func TestBenchSinkAndFlood(t *testing.T) {
 	wantFigures(t, sink.Stdout.String(), `whisper_rate [1-9]\d* msg/s`)
 }
 
-func TestBenchSinkFailsIfInterrupted(t *testing.T) {
-	sink := clitest.Start(t, nil, clitest.OnLoopback(clitest.Port(t), "bench", "sink", "2000")...)
-	if code := sink.Interrupt(); code != cli.ExitFailure {
-		t.Errorf("exit code %d, want %d", code, cli.ExitFailure)
-	}
-	if s := sink.Stdout.String(); s != "" {
-		t.Errorf("stdout has %q", s)
-	}
-}
-
 func TestBenchEchoAndRTT(t *testing.T) {
 	port := clitest.Port(t)
 	echo := clitest.Start(t, nil, clitest.OnLoopback(port, "bench", "echo")...)

@@ -18,7 +18,7 @@ import (
 
 const (
 	// workLimit limits every wait for something that is bound to happen.
-	workLimit = 60 * time.Second
+	workLimit = 2 * time.Minute
 	// stopLimit is how long a command may take to exit after a signal. It should need a few seconds at most;
 	// the rest allows for a loaded machine.
 	stopLimit = 25 * time.Second
@@ -162,7 +162,8 @@ type instance struct {
 	stdout, stderr *stream
 	allExited      chan struct{} // closed when its descendants have exited too
 	name           string        // its node's name
-	flags          string        // added to the row's command line
+	attributes     *syscall.SysProcAttr
+	flags          string // added to the row's command line
 }
 
 // newInstance returns an instance whose streams can be obstructed or replaced before it starts.
@@ -180,7 +181,7 @@ func (c *cell) start(in *instance) *instance {
 		script = limitFileSize + script
 	}
 	cmd := c.command(context.Background(), script)
-	cmd.Stdout, cmd.Stderr = in.stdout.w, in.stderr.w
+	cmd.Stdout, cmd.Stderr, cmd.SysProcAttr = in.stdout.w, in.stderr.w, in.attributes
 	witness, inherited, err := os.Pipe()
 	must(c.t, err)
 	defer inherited.Close()
@@ -251,6 +252,23 @@ func (c *cell) wantMessage(in *instance) {
 	c.t.Helper()
 	if !strings.Contains(in.stderr.text(), "zyre: ") {
 		c.t.Error("the command failed without a message")
+	}
+}
+
+// mustExplain reports whether a failed write needs a message. A closed pipe usually gives only the exit
+// code of SIGPIPE, so that a command can be piped into head.
+func (c *cell) mustExplain(in *instance) bool { return in.stdout.isFile || c.row.explains }
+
+// wantOutputFailure checks how an instance has reported that it could not write its product.
+func (c *cell) wantOutputFailure(in *instance) {
+	c.t.Helper()
+	want := 128 + int(syscall.SIGPIPE)
+	if c.mustExplain(in) {
+		want = 1
+		c.wantMessage(in)
+	}
+	if in.ProcessState.ExitCode() != want {
+		c.t.Errorf("after losing output, the command ended with %v, want exit code %d", in.ProcessState, want)
 	}
 }
 

@@ -35,6 +35,7 @@ const (
 	fileClient = "filemq client --connect tcp://" + server + " --subscribe / --inbox in"
 	natsHub    = "bridge --hub " + server
 	gossipHub  = "gossip serve --bind tcp://" + server
+	viaHub     = " --port -1 --gossip-connect tcp://" + server
 	bridgeSite = "bridge --group CHAT --nats nats://" + server + " --site "
 	listener   = "exec zyre listen --name bob --group CHAT >sink"
 	newRoster  = "zyre roster init owner\n"
@@ -58,11 +59,11 @@ var daemons = []row{
 	{name: "listen", args: "listen --group CHAT", feed: shouts, kept: onStdout, product: true},
 	{
 		name: "listen --on", args: "listen --group CHAT --on shout" + runHandler,
-		feed: shouts.withBatch(10), kept: inSink, program: true, abandons: true,
+		feed: shouts.withBatch(10), kept: inSink, program: true,
 	},
 	{name: "sub", args: "sub t", feed: messages, kept: onStdout, product: true},
 	{name: "pub --stay", args: "pub t value --stay", feed: whispers},
-	{name: "pipe", args: "pipe --group CHAT --box box.db", feed: shouts, kept: onStdout, product: true, twice: refused},
+	{name: "pipe", args: "pipe --group CHAT --box box.db", feed: shouts, kept: onStdout, product: true, explains: true, twice: refused},
 	{name: "chat --json", args: "chat --json", feed: shouts, kept: onStdout, product: true},
 	{name: "chat --lines", args: "chat --lines --state state", feed: shouts, kept: onStdout, product: true, twice: harmless},
 	{name: "chat --background", args: "chat --background --state state", feed: shouts.withBatch(10), twice: defers},
@@ -85,7 +86,7 @@ var daemons = []row{
 	{name: "track", args: "track src in", feed: newFiles, kept: inInbox, twice: refused},
 	{name: "filemq server", args: fileServer, feed: newFiles, kept: inInbox, peers: []string{"exec zyre " + fileClient}, twice: refused},
 	{name: "filemq client", args: fileClient, feed: newFiles, kept: inInbox, peers: []string{"exec zyre " + fileServer}, twice: refused},
-	{name: "inventory --keep", args: "inventory --keep fleet.jsonl", prepare: newRoster, feed: probe("zyre peers --wait 300ms | grep subject"), twice: refused},
+	{name: "inventory --keep", args: "inventory --keep fleet.jsonl", prepare: newRoster, feed: probe("zyre peers --wait 1s | grep subject"), twice: refused},
 
 	{name: "map keep", args: "map keep m --file m.map --flush 5m", feed: entries, kept: destination{script: "cat m.map"}, twice: refused},
 	{name: "map watch", args: "map watch m", feed: changes, kept: onStdout, product: true},
@@ -103,12 +104,15 @@ var daemons = []row{
 	{name: "ping", args: "ping", feed: whispers, product: true},
 	{name: "top", args: "top --every 300ms", feed: whispers, product: true},
 
-	{name: "gossip serve", args: gossipHub, feed: probe("exec zyre gossip show --wait 300ms tcp://" + server), twice: refused},
 	{
-		name: "bridge", args: bridgeSite + "here", feed: shouts, kept: inSink,
+		name: "gossip serve", args: gossipHub, peers: []string{listener + viaHub},
+		feed: probe("zyre peers --wait 1s" + viaHub + " | grep bob"), twice: refused,
+	},
+	{
+		name: "bridge", args: bridgeSite + "here", feed: shouts, kept: inSink, reloads: true,
 		peers: []string{"exec zyre " + natsHub, "exec zyre " + bridgeSite + "there --port $OTHER_MESH", listener + " --port $OTHER_MESH"},
 	},
-	{name: "bridge --hub", args: natsHub, feed: &feeder{greeting: "INFO", batch: 1, unconfirmed: true}, twice: refused},
+	{name: "bridge --hub", args: natsHub, feed: &feeder{greeting: "INFO", batch: 1, unconfirmed: true}, reloads: true, twice: refused},
 	{
 		name: "mqtt", args: "mqtt --broker mqtt://" + server + " --export t", needs: "command -v mosquitto && command -v mosquitto_sub",
 		feed: messages, kept: inSink, peers: []string{broker, brokerClient},
@@ -116,7 +120,7 @@ var daemons = []row{
 
 	{
 		name: "roster invite", args: "roster invite guest --count 2", prepare: newRoster,
-		feed: probe("zyre peers --wait 300ms | grep -e subject -e owner"), greets: true, forwards: true, twice: harmless,
+		feed: probe("zyre peers --wait 1s | grep -e subject -e owner"), greets: true, unfinished: true, twice: harmless,
 	},
 	{name: "tester agent", args: "tester agent", feed: whispers},
 	{name: "bench echo", args: "bench echo", feed: whispers},

@@ -6,7 +6,8 @@
 //
 //   - the command exits, and leaves neither processes nor temporary files;
 //   - whatever it acknowledged has reached its destination, unless that is stuck, in which case the command
-//     reports a count and exits with a nonzero code;
+//     reports a count and exits with a nonzero code. There is no count after a second signal or SIGHUP, or if
+//     the reader has exited;
 //   - exit code 0 means that the command finished its work, or stopped cleanly;
 //   - a command whose product is its output exits if a write fails, and any other daemon keeps working.
 //

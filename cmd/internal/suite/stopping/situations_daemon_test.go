@@ -94,16 +94,13 @@ type leeway int
 const (
 	noLoss        leeway = iota
 	countedLoss          // what it reports with a count and a nonzero exit code
-	uncountedLoss        // anything, with a nonzero exit code: it had no chance to print a count
+	uncountedLoss        // anything, with a nonzero exit code: there can be no count
 )
 
 // audit checks what a daemon has left behind.
 func (c *cell) audit(in *instance, allowed leeway) {
 	c.t.Helper()
 	c.wantNoTemporaryFiles()
-	if c.row.abandons {
-		allowed = max(allowed, countedLoss)
-	}
 	if c.row.confirms {
 		allowed = noLoss
 	}
@@ -123,8 +120,7 @@ func (c *cell) audit(in *instance, allowed leeway) {
 // wantClean checks a daemon that nothing has kept from stopping in order.
 func (c *cell) wantClean(in *instance) {
 	c.t.Helper()
-	hasReason := c.row.forwards || c.row.abandons && reported(in) > 0
-	if !in.ProcessState.Success() && !hasReason {
+	if !in.ProcessState.Success() && !c.row.unfinished {
 		c.t.Errorf("a clean stop ended with %v", in.ProcessState)
 	}
 	c.audit(in, noLoss)
@@ -138,8 +134,13 @@ func (c *cell) stopCleanly(in *instance, sig os.Signal) {
 
 func (c *cell) idle(sig os.Signal) { c.stopCleanly(c.launchReady(), sig) }
 
-// hangUp is what happens when the daemon's terminal closes.
 func (c *cell) hangUp() {
+	if c.row.reloads {
+		in := c.launchReady(func(_ *cell, in *instance) { in.attributes = withoutTerminal() })
+		in.Process.Signal(syscall.SIGHUP)
+		c.wantUndisturbed(in)
+		return
+	}
 	in := c.launchReady()
 	c.stop(in, syscall.SIGHUP)
 	c.audit(in, uncountedLoss)
@@ -188,30 +189,29 @@ func (c *cell) slowReader() {
 	c.wantClean(in)
 }
 
-func (c *cell) blocked(in *instance, block obstacle) {
-	work := c.loadBehind(in, block)
+func (c *cell) stdoutBlocked() {
+	in := c.launchReady()
+	if !c.row.product {
+		in.stdout.block()
+		c.wantUndisturbed(in)
+		return
+	}
+	work := c.loadBehind(in, blockStdout)
 	if in.exitsWithin(stuckTime) {
 		c.t.Error("the daemon exited without a signal, although blocked output is only backpressure")
 	}
-	allowed := noLoss
-	switch {
-	case !hasRoom(in.stderr.w) && c.row.abandons:
-		allowed = uncountedLoss
-	case !hasRoom(in.stdout.w) && c.row.kept.stdout:
-		allowed = countedLoss
-	}
 	c.stop(in, syscall.SIGTERM)
 	work.end()
-	c.audit(in, allowed)
+	c.audit(in, countedLoss)
 }
 
-func (c *cell) stderrBlockedAtStart() {
-	in := c.launch(verbose, blockStderr)
+// wantUndisturbed checks that a daemon keeps working, and then stops cleanly.
+func (c *cell) wantUndisturbed(in *instance) {
+	c.awaitWorking(in)
 	if in.exitsWithin(stuckTime) {
-		c.t.Error("the daemon exited without a signal")
+		c.t.Fatal("the daemon exited before it was stopped")
 	}
-	c.stop(in, syscall.SIGTERM)
-	c.wantNoTemporaryFiles()
+	c.stopCleanly(in, syscall.SIGTERM)
 }
 
 // secondSignal signals a daemon twice while its output and its program are stuck.
@@ -239,23 +239,19 @@ func (c *cell) stdoutFailsAtStart(obstacles ...obstacle) {
 // wantExitOrWork checks a daemon that cannot write to standard output.
 func (c *cell) wantExitOrWork(in *instance, mustExit bool) {
 	if !mustExit {
-		c.awaitWorking(in)
-		if in.exitsWithin(stuckTime) {
-			c.t.Fatal("the daemon exited because it could not print diagnostics")
-		}
-		c.stopCleanly(in, syscall.SIGTERM)
+		c.wantUndisturbed(in)
 		return
 	}
 	c.startClient()
 	work := c.startLoad(true)
-	if c.awaitExit(in, workLimit, "its output has failed") == 0 {
-		c.t.Error("the exit code is 0, although output was lost")
-	}
+	c.awaitExit(in, workLimit, "its output has failed")
 	work.end()
-	if in.stdout.isFile { // It is the convention to say nothing about a closed pipe.
-		c.wantMessage(in)
+	c.wantOutputFailure(in)
+	if c.mustExplain(in) {
+		c.audit(in, countedLoss)
+	} else {
+		c.audit(in, uncountedLoss) // Nobody can count what the reader has left in the pipe.
 	}
-	c.audit(in, countedLoss)
 }
 
 func (c *cell) twoDaemons() {

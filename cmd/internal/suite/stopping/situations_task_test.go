@@ -93,11 +93,8 @@ func (c *cell) finishWithoutStderr() {
 func (c *cell) finishWithoutStdout(obstacles ...obstacle) {
 	in := c.launchTask(obstacles...)
 	code := c.awaitExit(in, workLimit, "its start")
-	if code == 0 && c.row.product {
-		c.t.Fatal("the exit code is 0, although the output was lost")
-	}
-	if code != 0 && in.stdout.isFile {
-		c.wantMessage(in)
+	if code != 0 || c.row.product {
+		c.wantOutputFailure(in)
 	}
 	c.wantHonest(in)
 }

@@ -56,12 +56,13 @@ type row struct {
 	once    string   // script that fails if two instances have harmed each other
 
 	// A daemon runs until it is stopped.
-	feed     *feeder     // gives it work
-	kept     destination // where that work ends up
-	abandons bool        // a signal stops its program, so it may report a loss even if nothing is stuck
-	confirms bool        // it acknowledges only what it has finished, so it may never report a loss
-	forwards bool        // a signal makes it exit with its program's code, or with that of unfinished work
-	greets   bool        // its first output is a product, and the rest are diagnostics
+	feed       *feeder     // gives it work
+	kept       destination // where that work ends up
+	reloads    bool        // SIGHUP does not stop it, unless it has a terminal
+	explains   bool        // it reports a closed pipe like any other failed write
+	confirms   bool        // it acknowledges only what it has finished, so it may never report a loss
+	unfinished bool        // a signal leaves its work unfinished, so it exits with an error
+	greets     bool        // its first output is a product, and the rest are diagnostics
 
 	// A task exits when it has finished.
 	done   string // script that succeeds if it has; the file stdout contains its output

@@ -47,7 +47,7 @@ var tasks = []row{
 	{name: "doctor", args: "doctor --wait 1s", product: true, done: hasOutput},
 	{
 		name: "gossip show", args: "gossip show --wait 1s tcp://" + server, product: true, done: "grep tcp:// stdout",
-		peers:   []string{"exec zyre " + gossipHub, listener + " --gossip-connect tcp://" + server},
+		peers:   []string{"exec zyre " + gossipHub, listener + viaHub},
 		prepare: "await sh -c 'zyre gossip show --wait 300ms tcp://" + server + " | grep tcp://'",
 	},
 
@@ -121,7 +121,7 @@ func briefTasks() []row {
 		{name: "keyring list", args: "keyring list ring", prepare: newKeyring, product: true, done: "grep alice stdout"},
 		{name: "keyring allow", args: "keyring allow ring alice", prepare: "zyre keygen alice", done: "zyre keyring list ring | grep alice"},
 		{name: "keyring revoke", args: "keyring revoke ring alice", prepare: newKeyring, done: "! zyre keyring list ring | grep alice"},
-		{name: "tester show", args: "tester show sim.trace", prepare: newTrace, product: true, done: hasOutput},
+		{name: "tester show", args: "tester show sim.trace --kind ENTER", prepare: newTrace, product: true, done: hasOutput},
 		{name: "man", args: "man pages", done: "test -s pages/zyre.1"},
 	}
 	// The scenarios of tester cluster need root, so its own tests interrupt them.

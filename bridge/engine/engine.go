@@ -300,8 +300,8 @@ func (e *Engine) Heard(now mono.Time, s Shout) {
 	}
 }
 
-// Holds reports whether a shout of this site has not been confirmed by the server yet.
-func (e *Engine) Holds() bool { return e.out.oldest() != nil }
+// Holds reports whether a shout in either direction has yet to be forwarded, or confirmed by the server.
+func (e *Engine) Holds() bool { return e.out.oldest() != nil || e.in.oldest() != nil }
 
 // noteMark records that another bridge has delivered a shout.
 func (e *Engine) noteMark(now mono.Time, s Shout) {

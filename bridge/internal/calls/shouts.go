@@ -26,7 +26,7 @@ func (e *Engine) Acting() bool { return e.shouts.Acting() }
 // Congested reports whether the driver should take no more shouts from the mesh.
 func (e *Engine) Congested(now mono.Time) bool { return e.shouts.Congested(now) }
 
-// Holds reports whether a shout of this site has not been confirmed by the server yet.
+// Holds reports whether a shout in either direction has yet to be forwarded, or confirmed by the server.
 func (e *Engine) Holds() bool { return e.shouts.Holds() }
 
 // Behind records whether the driver has a backlog of shouts from the server.

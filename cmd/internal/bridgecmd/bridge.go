@@ -5,6 +5,7 @@ import (
 	"context"
 	"os"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -15,6 +16,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -99,6 +101,7 @@ func (c *command) run(cmd *cobra.Command, _ []string) error {
 	}
 	c.flags.Groups = nil // The bridge joins the groups once it is connected to the server.
 	c.flags.Limits.EventMsgs = maxWaiting
+	c.flags.Delivery = new(lifecycle.Delivery)
 	return c.flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) (err error) {
 		c.cfg.Logger, err = cli.NewLogger(cmd.ErrOrStderr(), c.flags.LogLevel)
 		if err != nil {
@@ -112,6 +115,7 @@ func (c *command) run(cmd *cobra.Command, _ []string) error {
 			return err
 		}
 		watch(ctx, br, out, c.cfg.Site)
+		defer c.addRecipients(node)
 		return c.close(br, node)
 	})
 }
@@ -184,6 +188,22 @@ func (c *command) close(br *bridge.Bridge, node *zyre.Node) error {
 	ctx, cancel := lifecycle.UntilStalled(lifecycle.CloseTimeout, func() int64 { return arrived.Load() - int64(node.Stats().Events) })
 	defer cancel()
 	return br.Close(ctx)
+}
+
+// addRecipients makes the command fail if a member of the groups does not acknowledge the last shouts of other
+// sites. The remaining peers get only responses, or messages between bridges.
+func (c *command) addRecipients(node *zyre.Node) {
+	isBridged := func(group string) bool { return slices.Contains(c.cfg.Groups, group) }
+	isOfBridges := func(group string) bool { return strings.HasPrefix(group, naming.BridgeGroup) }
+	for _, p := range node.Peers() {
+		need := lifecycle.BestEffort
+		if slices.ContainsFunc(p.Groups, isBridged) && !slices.ContainsFunc(p.Groups, isOfBridges) {
+			need = lifecycle.AtClose
+		}
+		if need == lifecycle.AtClose || p.State == zyre.Ready {
+			c.flags.Delivery.Add(p.ID, need)
+		}
+	}
 }
 
 func say(out *console.Printer, site, state string) {

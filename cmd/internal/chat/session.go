@@ -104,6 +104,11 @@ func (c *Session) Run(ctx context.Context) error {
 		err = c.loop(ctx)
 	} else {
 		close(c.ended)
+		for _, ev := range c.talk.Events().Take() { // The stored history would bury the error.
+			if ev.Kind != talk.Recalled {
+				c.handleEvent(&ev)
+			}
+		}
 	}
 	err = errors.Join(err, c.stopServices(ctx))
 	if !c.isPiped {

@@ -22,7 +22,11 @@ func onlyBridge(t *testing.T, site string, port int, groups []string, stop func(
 		node := must(zyre.Start(ctx, zyre.Config{BeaconPort: port, Groups: groups}))
 		dialer := nats.SetCustomDialer(&natsDialer{network: node.Network(), connections: new(atomic.Int32)})
 		cfg := bridge.Config{URL: "nats://" + natsAddress, Site: site, Groups: []string{talkGroup}, Options: []nats.Option{dialer}}
-		b := must(bridge.Connect(ctx, node, cfg))
+		b, err := bridge.Connect(ctx, node, cfg)
+		for err != nil { // The dialer connects in the background.
+			time.Sleep(100 * time.Millisecond)
+			b, err = bridge.Connect(ctx, node, cfg)
+		}
 		<-ctx.Done()
 		if err := stop(b, node); err != nil && site == "a" {
 			t.Errorf("stopping the bridge: %v", err)
@@ -35,10 +39,10 @@ func TestARestartingBridgeForwardsWhatItHasAcknowledged(t *testing.T) {
 	forever := context.Background()
 	closeBoth := func(b *bridge.Bridge, node *zyre.Node) error { return errors.Join(b.Close(forever), node.Close(forever)) }
 	shutDown := func(_ *bridge.Bridge, node *zyre.Node) error { return node.Shutdown(forever) }
-	simulate(t, "Close", func(t *testing.T, lan *zyretest.LAN, _ uint64) {
+	simulate(t, "bridgeClose", func(t *testing.T, lan *zyretest.LAN, _ uint64) {
 		restartOnlyBridge(t, lan, onlyBridge(t, "a", 6001, nil, closeBoth), onlyBridge(t, "b", 6002, nil, closeBoth))
 	})
-	simulate(t, "Shutdown", func(t *testing.T, lan *zyretest.LAN, _ uint64) {
+	simulate(t, "bridgeShutdown", func(t *testing.T, lan *zyretest.LAN, _ uint64) {
 		restartOnlyBridge(t, lan, onlyBridge(t, "a", 6001, []string{talkGroup}, shutDown), onlyBridge(t, "b", 6002, nil, shutDown))
 	})
 }

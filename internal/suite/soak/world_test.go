@@ -39,7 +39,7 @@ func must[T any](v T, err error) T {
 }
 
 // quick lists the conditions that also run in quick mode.
-var quick = []string{"secure", "outage", "lossless", "reported", "leaves", "topics", "streams", "calls", "maps", "log"}
+var quick = []string{"secure", "outage", "lossless", "reported", "leaves", "topics", "streams", "calls", "maps", "log", "bridgeClose", "bridgeShutdown"}
 
 // simulate runs a test once for each seed.
 func simulate(t *testing.T, name string, test func(t *testing.T, lan *zyretest.LAN, seed uint64)) {

@@ -3,7 +3,6 @@ package appendfile
 import (
 	"bufio"
 	"bytes"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -33,18 +32,18 @@ func (d Damage) Report(log *slog.Logger, consequence string) {
 }
 
 // Damage returns the damage that Open found. Open repairs the file, so the next one finds none.
-func (l *Log[R]) Damage() Damage { return l.damage }
+func (l *logFile) Damage() Damage { return l.damage }
 
 // Read returns the live records of the file with the given name in root, sorted by key. It skips
 // damage, and writes nothing. A missing file has no records.
 func Read[R Record](root *os.Root, name string) ([]R, error) {
-	l := &Log[R]{root: root, name: name, records: map[string]R{}}
+	l := newLog[R](root, name)
 	err := l.read(func(*os.File, int64) {})
 	return l.sorted(), err
 }
 
 // read applies all intact lines of the file, including a last one without a newline.
-func (l *Log[R]) read(onDamage func(file *os.File, skipped int64)) error {
+func (l *logFile) read(onDamage func(file *os.File, skipped int64)) error {
 	info, err := l.root.Lstat(l.name)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
@@ -77,23 +76,19 @@ func (l *Log[R]) read(onDamage func(file *os.File, skipped int64)) error {
 
 // readLine applies the records in a line, and returns how many bytes it skipped. Zeros separate
 // records too, because a block that was lost in a power cut takes its newlines with it.
-func (l *Log[R]) readLine(line []byte) (skipped int) {
+func (l *logFile) readLine(line []byte) (skipped int) {
 	skipped = len(line)
 	for text := range bytes.FieldsFuncSeq(line, func(c rune) bool { return c == 0 }) {
-		var r R
-		if json.Unmarshal(text, &r) == nil {
-			l.apply(r)
-		} else if len(bytes.TrimSpace(text)) > 0 {
-			continue
+		if l.table.applyJSON(text) || len(bytes.TrimSpace(text)) == 0 {
+			skipped -= len(text)
 		}
-		skipped -= len(text)
 	}
 	return skipped
 }
 
 // noteDamage records the damage, and copies the file before compaction replaces it. A program must
 // start on a full disk, so a failed copy is reported only through Damage.Copy.
-func (l *Log[R]) noteDamage(file *os.File, skipped int64) {
+func (l *logFile) noteDamage(file *os.File, skipped int64) {
 	l.damage = Damage{Path: filepath.Join(l.root.Name(), l.name), Bytes: skipped}
 	aside, err := l.root.Create(l.name + damagedSuffix)
 	if err != nil {

@@ -12,7 +12,7 @@ func TestAReusedFileIsFlushed(t *testing.T) {
 	check(t, err)
 	check(t, root.WriteFile("log", []byte(`{"k":"a","v":1}`+"\n"), 0o600))
 	flushes := 0
-	l := &Log[row]{root: root, name: "log", records: map[string]row{}}
+	l := newLog[row](root, "log")
 	l.flush = func(*os.File) error { flushes++; return nil }
 	check(t, l.load(nil))
 	defer l.Close()

@@ -84,9 +84,11 @@ func (p *floodedPair) flood(kind zyre.EventKind, size int) (sent *atomic.Int64, 
 
 // holdLease makes the reader hold a lease whose only voter is the sender.
 func (p *floodedPair) holdLease(t *testing.T) *lease.Term {
-	if _, err := lease.Vote(p.senderMesh, "job", filepath.Join(t.TempDir(), "votes")); err != nil {
+	voter, err := lease.Vote(p.senderMesh, "job", filepath.Join(t.TempDir(), "votes"))
+	if err != nil {
 		t.Fatal(err)
 	}
+	t.Cleanup(func() { _ = voter.Close(context.Background()) }) // Windows cannot remove an open file
 	job, err := lease.Open(p.readerMesh, "job", lease.Options{Voters: []zyre.ID{p.sender.ID()}})
 	if err != nil {
 		t.Fatal(err)

@@ -118,6 +118,9 @@ func TestLoadIDFollowsALink(t *testing.T) {
 	if err := os.Symlink("real.id", file); err != nil {
 		t.Skip("no symbolic links here: ", err)
 	}
+	if _, err := os.Readlink(file); err != nil {
+		t.Skip("Wine reports success, but creates no symbolic link: ", err)
+	}
 	id, err := LoadID(file)
 	send(t, err)
 	if text, err := os.ReadFile(filepath.Join(dir, "real.id")); err != nil || string(text) != id.String()+"\n" {

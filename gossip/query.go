@@ -2,9 +2,9 @@ package gossip
 
 import (
 	"cmp"
-	"slices"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/order"
 )
 
 // Tuple is a snapshot of one tuple.
@@ -60,7 +60,7 @@ func (e *Engine) Tuples() []Tuple {
 			all = append(all, Tuple{Key: m.Key, Value: m.Value, State: t.state(), From: t.source()})
 		}
 	}
-	slices.SortFunc(all[own:], func(a, b Tuple) int { return cmp.Compare(a.Key, b.Key) })
+	order.Sort(all[own:], func(a, b Tuple) int { return cmp.Compare(a.Key, b.Key) })
 	return all
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/order"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -103,7 +104,7 @@ func (e *Engine) Known() []Known {
 		for _, c := range p.addrs.beacons {
 			k.Heard = append(k.Heard, Source{c.addr, c.lastAt})
 		}
-		slices.SortStableFunc(k.Heard, func(a, b Source) int { return cmp.Compare(b.Last, a.Last) })
+		order.SortStable(k.Heard, func(a, b Source) int { return cmp.Compare(b.Last, a.Last) })
 		for _, ep := range p.hintEndpoints() {
 			if text := ep.Local(); !slices.Contains(k.Hinted, text) {
 				k.Hinted = append(k.Hinted, text)

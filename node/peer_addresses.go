@@ -8,6 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/order"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -106,7 +107,7 @@ func (p *peer) beaconEndpoints() []zre.Endpoint {
 	cands := p.addrs.beacons
 	if len(cands) > 1 {
 		cands = slices.Clone(cands)
-		slices.SortStableFunc(cands, func(a, b beaconAddr) int { return cmp.Compare(b.lastAt, a.lastAt) })
+		order.SortStable(cands, func(a, b beaconAddr) int { return cmp.Compare(b.lastAt, a.lastAt) })
 	}
 	eps := make([]zre.Endpoint, 0, len(cands)+1)
 	for _, c := range cands {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/order"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -67,7 +68,7 @@ func (e *Engine) Endpoints() []zre.Endpoint {
 	for _, a := range e.host.addrs {
 		addrs = append(addrs, a.Addr().Unmap())
 	}
-	slices.SortStableFunc(addrs, func(a, b netip.Addr) int { return cmp.Compare(scopeRank(a), scopeRank(b)) })
+	order.SortStable(addrs, func(a, b netip.Addr) int { return cmp.Compare(scopeRank(a), scopeRank(b)) })
 	eps := make([]zre.Endpoint, 0, len(addrs))
 	for _, a := range addrs {
 		eps = append(eps, zre.Endpoint{Host: a.String(), Port: e.cfg.Port})

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/order"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -78,7 +79,7 @@ func (n *Node) resolveName(host string) {
 	switch {
 	case isAnswered:
 		addrs = convert(addrs, netip.Addr.Unmap)
-		slices.SortFunc(addrs, netip.Addr.Compare)
+		order.Sort(addrs, netip.Addr.Compare)
 		n.step(&node.Resolved{Host: host, Addrs: slices.Compact(addrs)})
 	case n.dials.ctx.Err() == nil:
 		n.logLimiter.write(&node.Note{Text: "cannot resolve the host name of a static peer", Info: err.Error()})

@@ -15,6 +15,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/order"
 )
 
 // part is a partial file. It is stored in the internal directory as a data file, with the bytes at
@@ -71,7 +72,7 @@ func (s *Store) loadParts() error {
 	if err != nil {
 		return err
 	}
-	slices.SortFunc(notes, func(a, b left) int { return a.info.ModTime().Compare(b.info.ModTime()) })
+	order.Sort(notes, func(a, b left) int { return a.info.ModTime().Compare(b.info.ModTime()) })
 	for _, n := range notes[max(0, len(notes)-s.cfg.Partials):] {
 		p := s.partDir.readMeta(n.name)
 		if p == nil || s.rules.check(p.want.Path) != nil {
@@ -128,7 +129,7 @@ func (s *Store) Partials(context.Context) ([]filemq.Begun, error) {
 			all = append(all, filemq.Begun{Entry: p.want, Have: slices.Clone(p.have)})
 		}
 	}
-	slices.SortFunc(all, func(a, b filemq.Begun) int { return cmp.Compare(a.Entry.Path, b.Entry.Path) })
+	order.Sort(all, func(a, b filemq.Begun) int { return cmp.Compare(a.Entry.Path, b.Entry.Path) })
 	return all, nil
 }
 

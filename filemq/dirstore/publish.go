@@ -5,12 +5,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/order"
 )
 
 // publishQuiet publishes the files that have been unchanged for long enough: first deletions, then
@@ -29,7 +29,7 @@ func (l *scanner) publishQuiet(ctx context.Context, by time.Time) time.Time {
 		}
 	}
 	l.spellings.forget()
-	slices.SortFunc(due, func(a, b ripe) int {
+	order.Sort(due, func(a, b ripe) int {
 		return cmp.Or(cmp.Compare(a.at.rank(), b.at.rank()), cmp.Compare(a.name, b.name))
 	})
 	for _, r := range due {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq/wire"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/order"
 )
 
 // subState is the state of a subscription.
@@ -60,7 +61,7 @@ func (c *Client) prepared(now mono.Time, in *Prepared, fx *Effects) {
 	}
 	w.state = ready
 	w.partials = slices.Clone(in.Begun)
-	slices.SortFunc(w.partials, func(a, b Held) int { return cmp.Compare(a.Entry.Path, b.Entry.Path) })
+	order.Sort(w.partials, func(a, b Held) int { return cmp.Compare(a.Entry.Path, b.Entry.Path) })
 	w.message = c.subscribeMsg(w, in.Files, fx)
 	switch {
 	case w.plain || !in.Pieces:

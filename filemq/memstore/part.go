@@ -10,6 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/order"
 )
 
 // part is an incomplete file.
@@ -84,7 +85,7 @@ func (s *Store) Partials(context.Context) ([]filemq.Begun, error) {
 			all = append(all, filemq.Begun{Entry: p.want, Have: slices.Clone(p.have)})
 		}
 	}
-	slices.SortFunc(all, func(a, b filemq.Begun) int { return cmp.Compare(a.Entry.Path, b.Entry.Path) })
+	order.Sort(all, func(a, b filemq.Begun) int { return cmp.Compare(a.Entry.Path, b.Entry.Path) })
 	return all, nil
 }
 

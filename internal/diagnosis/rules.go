@@ -11,6 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/leaves"
+	"github.com/zyremesh/go-zyre/internal/order"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
@@ -81,7 +82,7 @@ func (r *Evidence) evaluate() {
 	}
 	r.checkLeaf()
 	r.checkNoPeers()
-	slices.SortStableFunc(r.findings, func(a, b Finding) int { return cmp.Compare(severityRank(a.Severity), severityRank(b.Severity)) })
+	order.SortStable(r.findings, func(a, b Finding) int { return cmp.Compare(severityRank(a.Severity), severityRank(b.Severity)) })
 }
 
 func severityRank(s Severity) int { return slices.Index([]Severity{Problem, Warning, Remark}, s) }

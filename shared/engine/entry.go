@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/order"
 	"github.com/zyremesh/go-zyre/service/wire"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -235,7 +236,7 @@ func seenBy(writer zre.ID, over []*Entry) (seen []Stamp) {
 			all = append(all, e.Stamp)
 		}
 	}
-	slices.SortFunc(all, func(a, b Stamp) int { return b.Compare(a) })
+	order.Sort(all, func(a, b Stamp) int { return b.Compare(a) })
 	for _, s := range all {
 		if s.Writer != writer && len(seen) < maxSeen && !slices.ContainsFunc(seen, func(t Stamp) bool { return t.Writer == s.Writer }) {
 			seen = append(seen, s)

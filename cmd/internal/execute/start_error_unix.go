@@ -4,7 +4,7 @@ package execute
 
 import (
 	"bytes"
-	"debug/elf"
+	"cmp"
 	"encoding/binary"
 	"fmt"
 	"io"
@@ -69,17 +69,21 @@ func formatProblem(errno syscall.Errno, head []byte) string {
 	return "is not an executable: a script needs a first line such as #!/bin/sh"
 }
 
+// elfMachines names the common architectures. Package debug/elf knows all, but is too large for a router.
+var elfMachines = map[uint16]string{
+	3: "386", 8: "mips", 20: "ppc", 21: "ppc64", 22: "s390", 40: "arm", 62: "x86_64", 183: "aarch64", 243: "riscv", 258: "loongarch",
+}
+
 func binaryFormat(head []byte) string {
-	const machineOffset = 18
+	const byteOrderOffset, machineOffset, bigEndian = 5, 18, 2
 	has := func(magic string) bool { return bytes.HasPrefix(head, []byte(magic)) }
 	switch {
-	case has(elf.ELFMAG) && len(head) >= machineOffset+2:
+	case has("\x7fELF") && len(head) >= machineOffset+2:
 		var order binary.ByteOrder = binary.LittleEndian
-		if elf.Data(head[elf.EI_DATA]) == elf.ELFDATA2MSB {
+		if head[byteOrderOffset] == bigEndian {
 			order = binary.BigEndian
 		}
-		machine := elf.Machine(order.Uint16(head[machineOffset:]))
-		return "an ELF binary for " + strings.ToLower(strings.TrimPrefix(machine.String(), "EM_"))
+		return "an ELF binary for " + cmp.Or(elfMachines[order.Uint16(head[machineOffset:])], "another architecture")
 	case has("\xcf\xfa\xed\xfe"), has("\xca\xfe\xba\xbe"):
 		return "a macOS binary"
 	case has("MZ"):

@@ -17,6 +17,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/order"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
@@ -177,7 +178,7 @@ func (l *jobLog) read(resume bool) error {
 	if isOtherFile {
 		return errors.New("the file is not a zyre job log: choose another file, or remove it")
 	}
-	slices.SortFunc(l.earlier, func(a, b logEntry) int {
+	order.Sort(l.earlier, func(a, b logEntry) int {
 		return cmp.Or(bytes.Compare(a.key[:], b.key[:]), cmp.Compare(a.rank, b.rank), cmp.Compare(a.number, b.number))
 	})
 	return cmp.Or(err, l.checkEncoding(resume))

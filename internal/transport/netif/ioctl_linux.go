@@ -11,6 +11,8 @@ import (
 	"unsafe"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/zyremesh/go-zyre/internal/order"
 )
 
 // maxIoctlAddrs is how many IPv4 addresses one call can list.
@@ -42,7 +44,7 @@ func ioctlScan() ([]Interface, error) {
 		}
 		infos[i].Addrs = append(infos[i].Addrs, a.prefix)
 	}
-	slices.SortFunc(infos, func(a, b Interface) int { return a.Index - b.Index })
+	order.Sort(infos, func(a, b Interface) int { return a.Index - b.Index })
 	return infos, nil
 }
 

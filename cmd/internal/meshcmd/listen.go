@@ -30,9 +30,9 @@ messages) are received only for the groups given with --group.
 With --on, COMMAND runs for each event of the given type, one event at a time.
 The types are enter, exit, join, leave, whisper, shout, leader (a group has
 elected one), evasive (a peer has gone quiet) and silent (it has also failed to
-answer a ping). When --for ends, and on Ctrl-C or SIGTERM, COMMAND still runs for
-the events that have arrived. If a run then takes more than 5 seconds, or on a
-second signal, zyre stops it, counts the remaining events, and exits with 1.
+answer a ping). When --for ends, and on Ctrl-C or SIGTERM, COMMAND still runs
+for the events that have arrived. If a run then takes more than 5 seconds, or on
+a second signal, zyre stops it, counts the remaining events, and exits with 1.
 
 The event is passed in the environment variables ZYRE_TYPE, ZYRE_PEER,
 ZYRE_PEER_NAME, ZYRE_GROUP, ZYRE_ENDPOINT, ZYRE_REASON and ZYRE_TEXT. ZYRE_TEXT

@@ -37,7 +37,9 @@ func onlyBridge(t *testing.T, site string, port int, groups []string, stop func(
 
 func TestARestartingBridgeForwardsWhatItHasAcknowledged(t *testing.T) {
 	forever := context.Background()
-	closeBoth := func(b *bridge.Bridge, node *zyre.Node) error { return errors.Join(b.Close(forever), node.Close(forever)) }
+	closeBoth := func(b *bridge.Bridge, node *zyre.Node) error {
+		return errors.Join(b.Close(forever), node.Close(forever))
+	}
 	shutDown := func(_ *bridge.Bridge, node *zyre.Node) error { return node.Shutdown(forever) }
 	simulate(t, "bridgeClose", func(t *testing.T, lan *zyretest.LAN, _ uint64) {
 		restartOnlyBridge(t, lan, onlyBridge(t, "a", 6001, nil, closeBoth), onlyBridge(t, "b", 6002, nil, closeBoth))
@@ -62,7 +64,7 @@ func restartOnlyBridge(t *testing.T, lan *zyretest.LAN, nearBridge, farBridge zy
 		return node.Close(ctx)
 	})
 	lan.Host("far", farBridge)
-	time.Sleep(10*time.Second)
+	time.Sleep(10 * time.Second)
 	var confirmed meshtest.Confirmed
 	sender := lan.Host("sender", func(ctx context.Context, _ string) error {
 		node := must(zyre.Start(ctx, zyre.Config{BeaconPort: 6001, Discard: true}))
@@ -74,13 +76,13 @@ func restartOnlyBridge(t *testing.T, lan *zyretest.LAN, nearBridge, farBridge zy
 	setLinks(lan, []*zyretest.Host{near, sender}, zyretest.Link{Delay: 20 * time.Millisecond})
 	setLinks(lan, []*zyretest.Host{near, hub}, zyretest.Link{Delay: 100 * time.Millisecond})
 	for _, life := range []time.Duration{6000, 2500, 6030, 6060} { // The second one never becomes active before it is stopped.
-		time.Sleep(life*time.Millisecond)
+		time.Sleep(life * time.Millisecond)
 		near.Stop()
 		near.Start()
 	}
-	time.Sleep(6*time.Second)
+	time.Sleep(6 * time.Second)
 	near.Stop()
-	time.Sleep(5*time.Second)
+	time.Sleep(5 * time.Second)
 	listener.Stop()
 	if confirmed.Count() < 1000 {
 		t.Errorf("only %d shouts were acknowledged", confirmed.Count())

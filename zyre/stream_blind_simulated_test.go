@@ -101,13 +101,13 @@ func withBlindSockets(t *testing.T, test pairTest) {
 
 // The replies would make a closed socket reset the connection.
 func TestAnUploadWithProgressRepliesArrives(t *testing.T) {
-	upload := func(t *testing.T, ann, bob *station, pause, beforeShutdown time.Duration) {
+	upload := func(t *testing.T, ann, bob *station, beforeShutdown time.Duration) {
 		dialed, accepted := dialPair(t, ann.Node, bob.Node)
-		const size, part = 1 << 20, 32 << 10
+		const size, part = 200_000, 16 << 10
 		received := make(chan int64, 1)
 		go func() {
 			defer accepted.Close()
-			for total := int64(0); ; time.Sleep(pause) {
+			for total := int64(0); ; {
 				n, err := io.CopyN(io.Discard, accepted, part)
 				if total += n; err != nil {
 					received <- total
@@ -128,13 +128,25 @@ func TestAnUploadWithProgressRepliesArrives(t *testing.T) {
 			t.Errorf("%d of %d bytes have arrived", total, size)
 		}
 	}
+	slow := zyretest.Link{Rate: 20_000}
 	t.Run("slowly", func(t *testing.T) {
-		withBlindSockets(t, func(t *testing.T, _ *zyretest.LAN, ann, bob *station) {
-			upload(t, ann, bob, 1500*time.Millisecond, time.Minute)
+		withBlindSockets(t, func(t *testing.T, lan *zyretest.LAN, ann, bob *station) {
+			lan.SetLink(ann.host, bob.host, slow)
+			upload(t, ann, bob, time.Minute)
+		})
+	})
+	t.Run("slowly from a relay", func(t *testing.T) {
+		plainAndSecure(t, func(t *testing.T, lan *zyretest.LAN, cfg zyre.Config) {
+			ann, bob, relay := isolatedPair(lan, cfg)
+			lan.SetLink(relay.host, bob.host, slow)
+			upload(t, ann, bob, time.Minute)
 		})
 	})
 	t.Run("before Shutdown", func(t *testing.T) {
-		withBlindSockets(t, func(t *testing.T, _ *zyretest.LAN, ann, bob *station) { upload(t, ann, bob, 100*time.Millisecond, 0) })
+		withBlindSockets(t, func(t *testing.T, lan *zyretest.LAN, ann, bob *station) {
+			lan.SetLink(ann.host, bob.host, zyretest.Link{Rate: 200_000})
+			upload(t, ann, bob, 0)
+		})
 	})
 }
 

@@ -86,7 +86,6 @@ func TestStreamSurvivesAShortOutage(t *testing.T) {
 				dialed.Write(sent)
 				dialed.Close()
 			}()
-			time.Sleep(14 * time.Second) // until just before the first keep-alive
 			outage(lan, bob, seconds*time.Second)
 			time.Sleep(time.Minute)
 			if got, err := io.ReadAll(accepted); err != nil || !bytes.Equal(got, sent) {
@@ -101,6 +100,21 @@ func TestStreamSurvivesAShortOutage(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestKeepAlivesSpareAnIdleStreamUntilExpired(t *testing.T) {
+	for path, connect := range streamPaths {
+		t.Run(path, func(t *testing.T) {
+			zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+				ann, bob := connect(lan, zyre.Config{Network: dualStack, Expired: 2 * time.Minute})
+				dialed, accepted := dialPair(t, ann.Node, bob.Node)
+				outage(lan, bob, 100*time.Second)
+				if err := exchange(dialed, accepted); err != nil {
+					t.Error(err)
+				}
+			})
+		})
+	}
 }
 
 // failureTime writes to c until that fails, and returns a channel for how long that took.

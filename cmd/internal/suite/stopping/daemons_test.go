@@ -12,7 +12,7 @@ var (
 
 	logLines = &feeder{script: "exec zyre log write --wait 60s -", batch: 300}
 	entries  = &feeder{script: `read -r item rest; exec zyre map set m "$item" v`, batch: 1}
-	files    = &feeder{script: `cd "$(mktemp -d "$TMPDIR/XXXXXX")"` + "\n" + writeFiles + "exec zyre publish --wait 60s item*", batch: 5}
+	files    = &feeder{script: `cd "$(mktemp -d "$TMPDIR/XXXXXX")"` + "\n" + writeFiles + "exec zyre publish --wait 60s item*", batch: 5, isPaced: true}
 	newFiles = &feeder{script: "cd src\n" + writeFiles, batch: 5, unconfirmed: true}
 )
 

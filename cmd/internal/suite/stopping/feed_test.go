@@ -76,6 +76,7 @@ type feeder struct {
 	greeting string // what the daemon must send first on a connection to its port
 
 	batch       int  // the number of items that keeps the daemon busy
+	isPaced     bool // a batch takes far longer to send than a daemon needs to stop accepting
 	unconfirmed bool // success does not mean that the daemon has received the item
 }
 

@@ -247,6 +247,9 @@ func (c *cell) wantExitOrWork(in *instance, mustExit bool) {
 	c.awaitExit(in, workLimit, "its output has failed")
 	work.end()
 	c.wantOutputFailure(in)
+	if lost := c.missing(in, false); c.row.feed.isPaced && lost > c.row.feed.batch {
+		c.t.Errorf("%d unprinted items were acknowledged, want at most the batch that revealed the failure", lost)
+	}
 	if c.mustExplain(in) {
 		c.audit(in, countedLoss)
 	} else {

@@ -158,27 +158,33 @@ func TestDrainLimitsTheWait(t *testing.T) {
 }
 
 func TestTheFirstSignalReachesTheCommand(t *testing.T) {
-	t.Parallel()
-	for _, tt := range []struct {
-		user user
-		got  string
-		code int
-	}{{hold, "INT\n", 5}, {listen, "TERM\n", 0}} {
-		t.Run(strings.TrimSpace(tt.got), func(t *testing.T) {
-			if tt.user.name == hold.name {
-				long.Only(t)
-			}
-			forEach(t, []user{tt.user}, func(r *trial) {
-				r.start(`for s in INT TERM; do trap "echo $s >&8; exit 5" $s; done` + runaways + `wait`)
-				r.nextLine()
-				r.signal(syscall.SIGINT)
-				if rest := r.wantNoneLeft(); rest != tt.got {
-					r.t.Errorf("the script has got %q", rest)
-				}
-				r.wantExit(tt.code)
-			})
-		})
-	}
+	long.Only(t)
+	forEach(t, []user{hold}, func(r *trial) {
+		r.start(reportsSignals + runaways + `wait`)
+		r.nextLine()
+		r.signal(syscall.SIGINT)
+		if rest := r.wantNoneLeft(); rest != "INT\n" {
+			r.t.Errorf("the script has got %q", rest)
+		}
+		r.wantExit(5)
+	})
+}
+
+const reportsSignals = `for s in INT TERM; do trap "echo $s >&8; exit 5" $s; done`
+
+func TestTheSecondSignalStopsTheCommandOfListen(t *testing.T) {
+	forEach(t, []user{listen}, func(r *trial) {
+		r.start(reportsSignals + runaways + `wait`)
+		r.nextLine()
+		r.signal(syscall.SIGINT)
+		r.wantPrinted(r.output, "another Ctrl-C or SIGTERM")
+		r.signal(syscall.SIGINT)
+		if rest := r.wantNoneLeft(); rest != "TERM\n" {
+			r.t.Errorf("the script has got %q", rest)
+		}
+		r.wantExit(1)
+		r.wantPrinted(r.output, "events left unprocessed: 1")
+	})
 }
 
 func TestTheJobOfAFrozenHolderIsStopped(t *testing.T) {

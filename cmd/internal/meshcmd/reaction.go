@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -29,6 +30,8 @@ type reaction struct {
 	// lastRun limits each run of the command once "listen" is stopping.
 	lastRun time.Duration
 	isStuck bool // a run has exceeded it, so no further one starts
+
+	hasExplained atomic.Bool
 }
 
 // newReaction returns a reaction to the event kinds listed in on. The caller must close it.
@@ -63,6 +66,7 @@ func (r *reaction) run(listening context.Context, ev *zyre.Event, identity []str
 	ctx, cancel := context.WithCancel(r.aborted)
 	defer cancel()
 	defer context.AfterFunc(listening, func() {
+		r.explainWait(ctx)
 		_ = clock.Sleep(ctx, r.lastRun) // It fails if the command has finished.
 		cancel()
 	})()
@@ -87,6 +91,21 @@ func (r *reaction) run(listening context.Context, ev *zyre.Event, identity []str
 		return nil
 	}
 	return err
+}
+
+// explainWait tells a user who has sent a signal, once, why the command has not exited.
+func (r *reaction) explainWait(running context.Context) {
+	signaled := r.cmd.Context()
+	if signaled.Err() == nil {
+		return
+	}
+	select {
+	case <-running.Done():
+	case <-lifecycle.SignalGapOver(signaled):
+		if running.Err() == nil && !r.hasExplained.Swap(true) {
+			r.cmd.PrintErrf("zyre: running %s for the events that have arrived; another Ctrl-C or SIGTERM stops it\n", r.args[0])
+		}
+	}
 }
 
 // close reports the events that were left unprocessed.

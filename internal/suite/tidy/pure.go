@@ -27,6 +27,7 @@ var pure = map[string][]string{
 	"internal/leaves":             nil,
 	"internal/sendgate":           nil,
 	"internal/naming":             nil,
+	"internal/order":              nil,
 	"internal/preset":             nil,
 	"internal/text/errtext":       nil,
 	"internal/topic":              nil,

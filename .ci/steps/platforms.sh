@@ -3,7 +3,7 @@
 
 targets=(windows/amd64 darwin/arm64 linux/arm)
 library_targets=(linux/riscv64 freebsd/amd64 android/arm64) # without the programs and databases
-packages_portable=(./link ./internal/transport/{stream,tunnel} ./zyre ./zrelog ./zrelog/collector ./filemq)
+packages_portable=(./link ./internal/transport/{stream,tunnel} ./zyre ./zrelog ./zrelog/collector ./filemq ./cmd/internal/execute)
 packages_slow_links=(./zyre ./zrelog/collector ./content ./internal/suite/soak)
 packages_32bit=(./zre ./node ./link ./curve ./beacon ./gossip ./filemq ./filemq/engine ./content/pieces)
 packages_big_endian=(./zre ./link ./curve ./internal/transport/record ./filemq/wire)
@@ -38,7 +38,8 @@ cross_go() {
 }
 
 # portable: sessions, streams and slow links work without anything that only Linux has. The build tag selects
-# the code that Windows runs, and hides the same information on simulated networks.
+# the code that Windows runs, and hides the same information on simulated networks. In package
+# execute, it selects how macOS finds orphans.
 step_portable() {
 	local -x GOFLAGS="$GOFLAGS -tags=portable"
 	run_tests "${packages_portable[@]}"

@@ -244,3 +244,25 @@ func TestShutdownWaitsForABlindSocketOnASlowLink(t *testing.T) {
 		})
 	}
 }
+
+// A write that has timed out leaves data in the node, which the kernel cannot deliver after the exit.
+func TestShutdownWaitsForTheBacklogOfABlindSocket(t *testing.T) {
+	withBlindSockets(t, func(t *testing.T, _ *zyretest.LAN, ann, bob *station) {
+		dialed, accepted := dialPair(t, ann.Node, bob.Node)
+		sent := randomBytes(2 << 20)
+		dialed.SetWriteDeadline(time.Now().Add(time.Second))
+		n, err := dialed.Write(sent)
+		if !errors.Is(err, os.ErrDeadlineExceeded) {
+			t.Fatalf("got %v, want a timeout", err)
+		}
+		closed := make(chan error, 1)
+		go func() { closed <- errors.Join(dialed.Close(), ann.Shutdown(context.Background())) }()
+		time.Sleep(1500 * time.Millisecond)
+		if got, err := io.ReadAll(accepted); err != nil || !bytes.Equal(got, sent[:n]) {
+			t.Errorf("got %d of %d bytes: %v", len(got), n, err)
+		}
+		if err := <-closed; err != nil {
+			t.Error(err)
+		}
+	})
+}

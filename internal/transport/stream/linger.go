@@ -148,11 +148,12 @@ func (l *lingerer) awaitsLastAnswer() bool {
 	answeredAt := l.goodbyeAnsweredAt
 	hasSessionEnded := l.hasPeerLeft || l.host.haveSessionsEnded.Load()
 	isFinished := l.isFinished
+	hasBacklog := l.writes.flushing // which the kernel cannot deliver once the socket is closed
 	l.mu.Unlock()
 	// A peer cannot write after GOODBYE, so it can no longer make this host reset the connection.
 	seesProgress := l.usesReceipts && !l.isRelayed // see progressMark
 	awaitsReceipt := seesProgress || l.usesReceipts && isFinished
-	if !awaitsReceipt && !answeredAt.IsZero() {
+	if !awaitsReceipt && !hasBacklog && !answeredAt.IsZero() {
 		quiet := lateInput
 		if l.isPeerSending() {
 			quiet = urgentTimeout

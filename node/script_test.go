@@ -85,7 +85,9 @@ func (s *script) do(l *enginetest.Line) string {
 			return "error: " + err.Error()
 		}
 		s.e = e
-		e.skipsFirstPing = !s.firstPing
+		if !s.firstPing { // Otherwise the script tests the default of New.
+			e.skipsFirstPing = true
+		}
 		e.Start(s.now, &s.fx)
 		return s.effects("")
 	case l.Accept("run"):

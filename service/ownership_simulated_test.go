@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"runtime"
+	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -107,6 +108,32 @@ func TestAStoredResponseDoesNotKeepTheHandlersBuffer(t *testing.T) {
 		runtime.GC()
 		if buffer.Value() != nil {
 			t.Error("a stored response of 10 bytes keeps 1 MiB in memory")
+		}
+	})
+}
+
+// before returns an option that calls f, and then applies option.
+func before[Options any](option func(*Options), f func()) func(*Options) {
+	return func(o *Options) {
+		f()
+		option(o)
+	}
+}
+
+// A call can begin after the loop has ended, when the caller already reuses its buffer. The option makes
+// that order certain, because it runs when the call begins.
+func TestCallAllCopiesItsRequest(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		m := meshtest.AddHost(lan, "ann").Mesh
+		serve(t, m, "echo", func(_ context.Context, r *service.Request) ([]byte, error) { return r.Body, nil })
+		request := []byte("first")
+		reuseBuffer := before(service.NoWait(), func() { copy(request, "later") })
+		var responses []string
+		for answer, err := range m.CallAll(t.Context(), "echo", request, reuseBuffer) {
+			responses = append(responses, string(meshtest.Must(answer.Body, err)))
+		}
+		if want := []string{"first"}; !slices.Equal(responses, want) {
+			t.Errorf("got the responses %q, want %q", responses, want)
 		}
 	})
 }

@@ -163,6 +163,33 @@ func TestPiecesFollowTheThroughput(t *testing.T) {
 	}
 }
 
+// A link that was fast may have become slow, and a large piece would then hide its progress.
+func TestPiecesAreSmallAgainAfterAPause(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		client, server := net.Pipe()
+		watched := &largestWrite{Conn: client}
+		d, a := shake(t, watched, server, dealer, router)
+		sent, got := newTape(), newTape()
+		d.Start(sent)
+		a.Start(got)
+		defer d.Close()
+		defer a.Close()
+		d.Queue(nil, [][]byte{make([]byte, 900_000)})
+		d.Flush()
+		got.message(t)
+		<-time.After(10 * time.Second)
+		if largest := watched.size.Swap(0); largest <= minPiece {
+			t.Fatalf("the burst was written in pieces of at most %d bytes, want more than %d", largest, minPiece)
+		}
+		d.Queue(nil, [][]byte{make([]byte, 30_000)})
+		d.Flush()
+		got.message(t)
+		if largest := watched.size.Load(); largest != minPiece {
+			t.Errorf("after a pause, the connection wrote %d bytes at once, want %d", largest, minPiece)
+		}
+	})
+}
+
 func TestRecentBytesAreForgotten(t *testing.T) {
 	r := recentBytes{count: 1 << 20}
 	if got := r.at(2 * recentHalfLife); got != 1<<18 {

@@ -76,6 +76,35 @@ func TestFlushFailsIfOnlyASocketHasTheLines(t *testing.T) {
 	})
 }
 
+func TestAnEarlierConfirmationDoesNotCoverTheLastLine(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		sink := lan.Host("collector", collectInto(new(slowSink), nil))
+		flushed := make(chan error, 2)
+		writer := lan.Host("writer", func(ctx context.Context, dir string) error {
+			node, err := zyre.Start(ctx, zyre.Config{Discard: true, Network: blindNetwork{virtual.Owner(dir)}})
+			if err != nil {
+				return err
+			}
+			defer node.Close(ctx)
+			reporter := zrelog.Attach(node, zrelog.Options{Status: -1})
+			defer reporter.Close()
+			for _, line := range []string{"first", "last"} {
+				time.Sleep(time.Second)
+				reporter.Log(zrelog.Info, line, nil)
+				flushed <- Flush(ctx, node, reporter, time.Second)
+			}
+			return nil
+		})
+		if err := <-flushed; err != nil {
+			t.Fatalf("the first Flush: %v", err)
+		}
+		lan.Cut(writer, sink)
+		if err := <-flushed; err == nil {
+			t.Error("Flush has confirmed a line that was written during a network partition")
+		}
+	})
+}
+
 func TestFlushWaitsForTheCollectorOnASlowLink(t *testing.T) {
 	const lines = 250 // more than a minute's worth, which fit into the socket
 	withoutAcknowledgments(t, lines, func(t *testing.T, lan *zyretest.LAN, lastHop, sink *zyretest.Host, stored *slowSink, result <-chan flushResult) {

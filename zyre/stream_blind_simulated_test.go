@@ -167,6 +167,33 @@ func TestBlindSocketsReportUndeliveredStreamData(t *testing.T) {
 	}
 }
 
+// The peer stays in the mesh, but the upload takes longer than a closed stream waits for it.
+func TestBlindSocketsDoNotConfirmAnUnfinishedUpload(t *testing.T) {
+	plainAndSecure(t, func(t *testing.T, lan *zyretest.LAN, cfg zyre.Config) {
+		cfg.Network = blindSockets(false)
+		ann, bob := addStation(lan, "ann", cfg), addStation(lan, "bob", cfg)
+		dialed, accepted := dialPair(t, ann.Node, bob.Node)
+		lan.SetLink(ann.host, bob.host, zyretest.Link{Rate: 1000})
+		const size = 200_000
+		received := make(chan int64, 1)
+		go func() {
+			n, _ := io.Copy(io.Discard, accepted)
+			received <- n
+		}()
+		if _, err := dialed.Write(make([]byte, size)); err != nil {
+			t.Fatal(err)
+		}
+		err := dialed.Close()
+		time.Sleep(150 * time.Second)
+		bob.want(t, zyre.Exit, 0)
+		err = errors.Join(err, ann.Shutdown(context.Background()))
+		ann.host.PowerOff()
+		if n := <-received; n < size && !errors.Is(err, zyre.ErrUnconfirmed) {
+			t.Errorf("%d of %d bytes have arrived: got %v, want ErrUnconfirmed", n, size, err)
+		}
+	})
+}
+
 func TestBlindSocketsConfirmStreamDataWhateverThePeerDoes(t *testing.T) {
 	sent := randomBytes(100_000)
 	for name, act := range peerBehaviors(sent) {

@@ -7,8 +7,13 @@ import (
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
-// barrierTimeout is how long a barrier waits for a peer that sends nothing.
-const barrierTimeout = 2 * time.Second
+const (
+	// barrierTimeout is how long a barrier waits for a peer that sends nothing.
+	barrierTimeout = 2 * time.Second
+	// maxBarrierBacklog is how much time a barrier adds for an application that is behind. Without a limit, a
+	// peer that floods the node and never answers could hold it up forever.
+	maxBarrierBacklog = 5 * time.Minute
+)
 
 // A barrierWait is the part of a barrier that concerns one peer.
 type barrierWait struct {
@@ -23,7 +28,7 @@ type barrierWait struct {
 //
 // Call isPassed several times a second until it returns true. It gives up on a peer that sends nothing for 2 s,
 // or no answer for Config.Expired. Neither timeout runs while isBehind reports that the application has unread
-// events, because the answer may then be held up by backpressure.
+// events, for up to 5 minutes in total, because the answer may then be held up by backpressure.
 func (e *Engine) Barrier(since mono.Time, group string) (isPassed func(now mono.Time, isBehind bool, fx *Effects) bool) {
 	var waits []*barrierWait
 	for _, p := range e.peers.sorted {
@@ -31,12 +36,20 @@ func (e *Engine) Barrier(since mono.Time, group string) (isPassed func(now mono.
 			waits = append(waits, &barrierWait{peer: p})
 		}
 	}
+	polled := since
+	caughtUp := since
+	var backlog time.Duration
 	return func(now mono.Time, isBehind bool, fx *Effects) bool {
-		if isBehind {
-			since = now
+		if isBehind && backlog < maxBarrierBacklog {
+			backlog += now.Sub(polled)
+			caughtUp = now
+		}
+		polled = now
+		if now.Sub(since)-backlog >= e.cfg.Expired {
+			return true
 		}
 		for i := len(waits) - 1; i >= 0; i-- {
-			if e.passesBarrier(now, since, waits[i], fx) {
+			if e.passesBarrier(now, caughtUp, waits[i], fx) {
 				waits = slices.Delete(waits, i, i+1)
 			}
 		}
@@ -44,15 +57,16 @@ func (e *Engine) Barrier(since mono.Time, group string) (isPassed func(now mono.
 	}
 }
 
-// passesBarrier sends the PING of w if necessary, and reports whether the wait is over.
-func (e *Engine) passesBarrier(now, since mono.Time, w *barrierWait, fx *Effects) bool {
+// passesBarrier sends the PING of w if necessary, and reports whether the wait is over. Silence before
+// caughtUp does not count.
+func (e *Engine) passesBarrier(now, caughtUp mono.Time, w *barrierWait, fx *Effects) bool {
 	p := w.peer
 	if e.stopping || p.removed || !p.visible() || p.liveness.state != StateReady {
 		return true
 	}
-	isSilent := now.Sub(max(since, p.liveness.lastHeard)) >= p.scaledTimeout(barrierTimeout, dialRoundTrips)
+	isSilent := now.Sub(max(caughtUp, p.liveness.lastHeard)) >= p.scaledTimeout(barrierTimeout, dialRoundTrips)
 	switch {
-	case isSilent || now.Sub(since) >= e.cfg.Expired:
+	case isSilent:
 		return true
 	case !p.canSend():
 		return false

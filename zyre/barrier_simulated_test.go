@@ -45,3 +45,51 @@ func TestABarrierWaitsForShoutsInFlightButNotForADeadPeer(t *testing.T) {
 		}
 	})
 }
+
+func TestABarrierEndsAlthoughAPeerKeepsSendingAndNeverAnswers(t *testing.T) {
+	for name, c := range map[string]struct{ perEvent, limit time.Duration }{
+		"sometimes behind": {300 * time.Millisecond, time.Minute},
+		"always behind":    {2 * time.Second, 6 * time.Minute},
+	} {
+		t.Run(name, func(t *testing.T) {
+			zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+				startDeafShouter(lan, "G")
+				var receiver *zyre.Node
+				lan.Host("receiver", func(ctx context.Context, _ string) error {
+					receiver = meshtest.Must(zyre.Start(ctx, zyre.Config{Groups: []string{"G"}}))
+					for range receiver.Events(ctx) {
+						time.Sleep(c.perEvent)
+					}
+					_ = receiver.Close(ctx) // Its peer reads nothing.
+					return nil
+				})
+				time.Sleep(3 * time.Second)
+				for range 100 { // The PING gets stuck behind these.
+					meshtest.Must(0, receiver.Whisper(t.Context(), receiver.Peers()[0].ID, make([]byte, 2000)))
+					time.Sleep(10 * time.Millisecond)
+				}
+				ctx, cancel := context.WithTimeout(t.Context(), c.limit)
+				defer cancel()
+				began := time.Now()
+				if err := hooks.Of(receiver).Barrier(ctx, ""); err != nil {
+					t.Errorf("the barrier is still waiting after %v", c.limit)
+				}
+				if took := time.Since(began); took < 30*time.Second {
+					t.Errorf("the barrier gave up after only %v", took)
+				}
+			})
+		})
+	}
+}
+
+// startDeafShouter starts a node that never receives, and sends two shouts every second.
+func startDeafShouter(lan *zyretest.LAN, group string) {
+	lan.Host("deaf", func(ctx context.Context, _ string) error {
+		node := meshtest.Must(zyre.Start(ctx, zyre.Config{Limits: zyre.Limits{EventMsgs: 1}}))
+		for node.Shout(ctx, group, []byte("one")) == nil && node.Shout(ctx, group, []byte("two")) == nil && ctx.Err() == nil {
+			time.Sleep(time.Second)
+		}
+		_ = node.Close(ctx) // Its context has ended.
+		return nil
+	})
+}

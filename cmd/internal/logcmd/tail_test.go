@@ -1,8 +1,11 @@
 package logcmd
 
 import (
+	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/zre"
@@ -29,5 +32,20 @@ func TestAMembersNameSelectsOnlyItsRecords(t *testing.T) {
 		if got := f.isFrom(c.record, c.who); got != c.want {
 			t.Errorf("--node %s selects %+v: %t, want %t", c.who, c.record, got, c.want)
 		}
+	}
+}
+
+func TestTailPrintsItsLastFoldedRowsWhenItStops(t *testing.T) {
+	port := clitest.Port(t)
+	tail := clitest.Start(t, nil, clitest.OnLoopback(port, "log", "tail", "--fold")...)
+	tail.Want("collects at")
+	if code, _, stderr := clitest.Execute(t, "", clitest.OnLoopback(port, "log", "write", "pump failed")...); code != cli.ExitOK {
+		t.Fatalf("log write: exit code %d, %s", code, stderr)
+	}
+	if code := tail.Interrupt(); code != cli.ExitOK { // The row is younger than foldDelay.
+		t.Errorf("exit code %d, %s", code, tail.Stderr)
+	}
+	if out := tail.Stdout.String(); strings.Count(out, "pump failed") != 1 {
+		t.Errorf("want the last row once, got:\n%s", out)
 	}
 }

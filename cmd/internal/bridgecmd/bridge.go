@@ -6,7 +6,6 @@ import (
 	"os"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -116,7 +115,7 @@ func (c *command) run(cmd *cobra.Command, _ []string) error {
 		}
 		watch(ctx, br, out, c.cfg.Site)
 		defer c.addRecipients(node)
-		return c.close(br, node)
+		return c.closeBridge(br)
 	})
 }
 
@@ -173,19 +172,19 @@ func watch(ctx context.Context, br *bridge.Bridge, out *console.Printer, site st
 	}
 }
 
-// close closes the bridge. The bridge itself gives up on shouts when their link is dead, but it would wait 30 s
-// for a call. Calls therefore get CloseTimeout, which starts again whenever the backlog of shouts shrinks.
-func (c *command) close(br *bridge.Bridge, node *zyre.Node) error {
+// closeBridge closes the bridge. It stays active until it has forwarded the last shouts, and limits that wait itself.
+// But it would wait 30 s for a call, so calls get CloseTimeout from then on.
+func (c *command) closeBridge(br *bridge.Bridge) error {
 	if len(c.cfg.Export)+len(c.cfg.Import) == 0 {
 		return br.Close(context.Background())
 	}
-	var arrived atomic.Int64
-	defer node.Observe(zyre.Observer{Message: func(m zyre.Message) {
-		if !m.Sent && slices.Contains(c.cfg.Groups, m.Group) {
-			arrived.Add(1)
+	var activePolls int64
+	ctx, cancel := lifecycle.UntilStalled(lifecycle.CloseTimeout, func() int64 {
+		if br.Acting() {
+			activePolls++
 		}
-	}})()
-	ctx, cancel := lifecycle.UntilStalled(lifecycle.CloseTimeout, func() int64 { return arrived.Load() - int64(node.Stats().Events) })
+		return activePolls
+	})
 	defer cancel()
 	return br.Close(ctx)
 }

@@ -176,21 +176,21 @@ func (r *receiver) leave(m membership) {
 func (r *receiver) run(conn *net.UDPConn, err error) {
 	defer close(r.done)
 	in := newRecvBuffer()
-	backoff := minBackoff
+	delay := reopenBackoff.First
 	for {
 		if conn != nil {
 			var heard bool
 			heard, err = r.read(conn, in)
 			_ = conn.Close()
 			if heard {
-				backoff = minBackoff
+				delay = reopenBackoff.First
 			}
 		}
 		r.failed(err)
-		if !wait(r.ctx, backoff) {
+		if !wait(r.ctx, delay) {
 			return
 		}
-		backoff = min(2*backoff, maxBackoff)
+		delay = reopenBackoff.Next(delay)
 		conn, err = r.open()
 	}
 }

@@ -208,7 +208,7 @@ func TestBackoffIsBoundedAndResetsOnSuccess(t *testing.T) {
 		if err == nil {
 			t.Fatal("sent from an address that is not ours")
 		}
-		if pause := s.retryAt.Sub(now); pause < minBackoff || pause > maxBackoff {
+		if pause := s.retryAt.Sub(now); pause < reopenBackoff.First || pause > reopenBackoff.Max {
 			t.Fatalf("pause of %v", pause)
 		}
 		due := s.retryAt

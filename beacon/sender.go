@@ -10,18 +10,17 @@ import (
 
 	"golang.org/x/net/ipv4"
 	"golang.org/x/net/ipv6"
+
+	"github.com/zyremesh/go-zyre/internal/backoff"
 )
 
 // MaxPayload is the maximum size of datagrams, sent or received, in bytes. ZRE beacons are 22 or 54
 // bytes long.
 const MaxPayload = 512
 
-// The backoff for reopening a broken socket. The maximum is below the usual beacon interval, so
-// that every beacon triggers a new attempt.
-const (
-	minBackoff = 50 * time.Millisecond
-	maxBackoff = 500 * time.Millisecond
-)
+// reopenBackoff is the delay before a broken socket is opened again. Its maximum is below the usual
+// beacon interval, so that every beacon triggers a new attempt.
+var reopenBackoff = backoff.Policy{First: 50 * time.Millisecond, Max: 500 * time.Millisecond}
 
 // errPayload is the error in Report for a payload that Send has refused.
 var errPayload = errors.New("the payload must be 1 to 512 bytes")
@@ -140,7 +139,7 @@ func (s *sender) fail(err error, now time.Time) {
 		s.out = nil
 	}
 	s.lastErr = err
-	s.backoff = min(max(2*s.backoff, minBackoff), maxBackoff)
+	s.backoff = reopenBackoff.Next(s.backoff)
 	s.retryAt = now.Add(s.backoff)
 }
 

@@ -3,6 +3,7 @@ package gossip
 import (
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/backoff"
 	"github.com/zyremesh/go-zyre/internal/preset"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -87,11 +88,6 @@ const (
 	// helloInterval is the minimum time between two HELLOs on one connection.
 	helloInterval = 250 * time.Millisecond
 
-	// dialBackoff is the minimum time between two dials of one hub. It doubles with each failure, up
-	// to dialBackoffMax.
-	dialBackoff    = 100 * time.Millisecond
-	dialBackoffMax = 2 * time.Second
-
 	// ownHubRetry is the delay before redialing a hub that turned out to be this node itself.
 	ownHubRetry = 10 * time.Minute
 
@@ -126,6 +122,9 @@ const (
 	stallSlack      = 250 * time.Millisecond
 	maxTickInterval = 1 * time.Second
 )
+
+// dialBackoff is the minimum time between two dials of one hub. It grows with each failure.
+var dialBackoff = backoff.Policy{First: 100 * time.Millisecond, Max: 2 * time.Second}
 
 // Rate limits: the burst size, and the time until one more is allowed.
 const (

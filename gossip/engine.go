@@ -64,7 +64,7 @@ func New(cfg Config) *Engine {
 		tableAt:  mono.Never,
 	}
 	for _, ep := range cfg.Hubs {
-		e.hubs = append(e.hubs, &hub{ep: ep, backoff: dialBackoff})
+		e.hubs = append(e.hubs, &hub{ep: ep, backoff: dialBackoff.First})
 	}
 	return e
 }

@@ -58,13 +58,13 @@ func (h *hub) silentAt() mono.Time {
 func (h *hub) connLost(e *Engine, now mono.Time, why string) {
 	h.lastErr = why
 	h.lastErrAt = now
-	if h.conn != nil && now.Sub(h.conn.since) > 2*dialBackoffMax {
-		h.backoff = dialBackoff
+	if h.conn != nil && now.Sub(h.conn.since) > 2*dialBackoff.Max {
+		h.backoff = dialBackoff.First
 	}
 	h.link = 0
 	h.conn = nil
 	h.dialAt = now.Add(h.backoff - time.Duration(e.rng.Int64N(int64(h.backoff/4)+1)))
-	h.backoff = min(2*h.backoff, dialBackoffMax)
+	h.backoff = dialBackoff.Next(h.backoff)
 	e.wake(h.dialAt)
 }
 

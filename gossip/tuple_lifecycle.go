@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/backoff"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -128,11 +129,11 @@ func (e *Engine) sessionEnded(now mono.Time, c *Gone, fx *Effects) {
 		t.expiresAt = t.expiresAt.Min(now.Add(unreachableTimeout))
 	}
 	if c.Untried {
-		t.retry = min(max(2*t.retry, untriedRetry), tupleRetryMax)
+		t.retry = backoff.Policy{First: untriedRetry, Max: tupleRetryMax}.Next(t.retry)
 		t.retryAt = now.Add(t.retry + untriedStep)
 		t.retryAt -= t.retryAt % mono.Time(untriedStep)
 	} else {
-		t.retry = min(max(2*t.retry, tupleRetry), tupleRetryMax)
+		t.retry = backoff.Policy{First: tupleRetry, Max: tupleRetryMax}.Next(t.retry)
 		if e.unreachable <= fewUnreachable {
 			t.retry = tupleRetry
 		}

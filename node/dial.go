@@ -87,15 +87,15 @@ func (e *Engine) redialTarget(now mono.Time, p *peer) (netip.AddrPort, bool) {
 
 // resetBackoff shortens the backoff of a peer whose session is stable.
 func (d *dialState) resetBackoff(now mono.Time) {
-	if now.Sub(d.lastAt) > 2*dialBackoffMax {
-		d.backoff = dialBackoff
+	if now.Sub(d.lastAt) > 2*dialBackoff.Max {
+		d.backoff = dialBackoff.First
 	}
 }
 
 // record lengthens the backoff. A session that lasts shortens it again, see resetBackoff.
 func (d *dialState) record(now mono.Time, rng *rand.Rand) {
 	d.lastAt = now
-	d.backoff = min(2*d.backoff, dialBackoffMax)
+	d.backoff = dialBackoff.Next(d.backoff)
 	d.backoff -= time.Duration(rng.Int64N(int64(d.backoff/4) + 1))
 }
 

@@ -154,7 +154,7 @@ func (e *Engine) foundOwnID(now mono.Time, in *Found) {
 		return
 	}
 	s.dialAt = now
-	e.duplicates.ownIDDialAt = now.Add(staticBackoffMax)
+	e.duplicates.ownIDDialAt = now.Add(staticBackoff.Max)
 	e.statics = append(e.statics, s)
 	e.ticks.wake(now)
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/backoff"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -59,7 +60,7 @@ func (p *peer) scheduleProbe(now mono.Time) {
 		limit = relayedProbeMax
 	}
 	h := &p.extra().handover
-	h.backoff = min(max(2*h.backoff, firstProbeDelay), limit)
+	h.backoff = backoff.Policy{First: firstProbeDelay, Max: limit}.Next(h.backoff)
 	h.dueAt = now.Add(h.backoff)
 }
 

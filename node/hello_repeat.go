@@ -19,7 +19,7 @@ func (p *peer) repeatsHello() bool { return p.replacement != nil && p.replacemen
 // until the new one is ready, and both HELLOs have the same token.
 func (e *Engine) repeatHello(now mono.Time, p *peer, fx *Effects) {
 	fx.note(p.id, "peer does not answer HELLO", p.mailbox.remote.String())
-	p.hello.backoff = min(2*p.hello.backoff, helloTimeoutMax)
+	p.hello.backoff = helloBackoff.Next(p.hello.backoff)
 	if p.mayHaveEnteredUs() && p.replacement == nil && e.canDial(p) {
 		p.hello.sentAt = now
 		e.dialReplacement(now, p, p.endpoints(e.statics), fx)

@@ -143,7 +143,7 @@ func (e *Engine) withoutTaken(now mono.Time, p *peer, eps []zre.Endpoint) []zre.
 		return e.isThirdPartyInbox(addrOf(ep), p.id)
 	})
 	if len(eps) == 0 && all > 0 {
-		p.dial.nextAt = now.Add(dialBackoffMax)
+		p.dial.nextAt = now.Add(dialBackoff.Max)
 	}
 	return eps
 }

@@ -98,7 +98,7 @@ func (e *Engine) mailboxOpened(now mono.Time, p *peer, fx *Effects) {
 	if !b.acceptsPreambles {
 		return
 	}
-	e.ticks.markActive(p, max(p.pathDeadline(e.cfg), now.Add(dialBackoff)))
+	e.ticks.markActive(p, max(p.pathDeadline(e.cfg), now.Add(dialBackoff.First)))
 	if len(e.listenerPorts) > 0 {
 		e.sendPorts(now, p, fx)
 	}

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/backoff"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -118,13 +119,13 @@ func (p *peer) reverseDue(cfg *Config) mono.Time {
 		return mono.Never
 	}
 	r := &p.path.reverse
-	backoff := max(dialBackoff, r.backoff)
+	delay := max(dialBackoff.First, r.backoff)
 	mayBeUnableToDial := p.recv.link == 0 || p.path.inbound == Reverse || r.requestedFor != 0
 	sessionDependsOnIt := p.visible() && p.isLossless() && mayBeUnableToDial
 	if sessionDependsOnIt {
-		backoff = min(backoff, p.scaledTimeout(dialBackoffMax, dialRoundTrips))
+		delay = min(delay, p.scaledTimeout(dialBackoff.Max, dialRoundTrips))
 	}
-	return max(p.reverseNeededAt(cfg), r.offeredAt.Add(backoff))
+	return max(p.reverseNeededAt(cfg), r.offeredAt.Add(delay))
 }
 
 // reverseNeededAt returns the time by which p should have connected on its own.
@@ -164,7 +165,7 @@ func (e *Engine) tickReverse(now mono.Time, p *peer, fx *Effects) {
 	}
 	r := &p.path.reverse
 	r.offeredAt = now
-	r.backoff = min(max(2*r.backoff, p.retryTimeout(reverseDelay, dialRoundTrips)), reverseBackoffMax)
+	r.backoff = backoff.Policy{First: p.retryTimeout(reverseDelay, dialRoundTrips), Max: reverseBackoffMax}.Next(r.backoff)
 	replaces := cmp.Or(r.requestedFor, p.recv.peerMailbox)
 	r.requestedFor = 0
 	fx.Callbacks = append(fx.Callbacks, Callback{Peer: p.id, Remote: p.mailbox.remote, Replaces: replaces})

@@ -24,7 +24,7 @@ type staticEndpoint struct {
 	key      curve.Key // the key that the node there must authenticate with; zero unless secure
 
 	dialAt  mono.Time     // when to dial; applies only while mailbox and peer are nil
-	backoff time.Duration // doubles with each failure, up to staticBackoffMax
+	backoff time.Duration // doubles with each failure, up to staticBackoff.Max
 	attempt Attempt       // the last failure, for diagnostics
 
 	mailbox      *mailbox      // a dial, or a connection to a node that has not answered HELLO yet
@@ -46,7 +46,7 @@ type staticEndpoint struct {
 }
 
 func newStaticEndpoint(to Target) *staticEndpoint {
-	return &staticEndpoint{endpoint: to.Endpoint, key: to.Key, backoff: dialBackoff, remembered: to.Remembered}
+	return &staticEndpoint{endpoint: to.Endpoint, key: to.Key, backoff: dialBackoff.First, remembered: to.Remembered}
 }
 
 // ownEndpoint is the failure reason of a static endpoint that points to this node itself.
@@ -58,7 +58,7 @@ func (s *staticEndpoint) awaitingHello() bool { return s.mailbox != nil && s.mai
 // backOff schedules the next dial, with exponential backoff.
 func (s *staticEndpoint) backOff(now mono.Time, rng *rand.Rand) {
 	s.mailbox = nil
-	s.backoff = min(2*s.backoff, staticBackoffMax)
+	s.backoff = staticBackoff.Next(s.backoff)
 	s.dialAt = now.Add(s.backoff - time.Duration(rng.Int64N(int64(s.backoff/4)+1)))
 }
 

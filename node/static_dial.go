@@ -75,7 +75,7 @@ func (e *Engine) upStatic(now mono.Time, s *staticEndpoint, in *Up, fx *Effects)
 		}
 		s.attempt.failed(now, s.mailbox, &Lost{Why: why})
 		e.links.dropMailbox(s.mailbox, why, fx)
-		s.backoff = staticBackoffMax
+		s.backoff = staticBackoff.Max
 		e.retryStatics(now, s)
 	case in.Leaf && e.cfg.Leaf:
 		e.staticIsLeaf(now, s, fx)
@@ -113,7 +113,7 @@ func (e *Engine) assignStatic(now mono.Time, s *staticEndpoint, p *peer, in *Up,
 		e.followName(now, p, box, fx)
 		return
 	}
-	s.backoff = dialBackoff
+	s.backoff = dialBackoff.First
 	if p.canSend() || p.session == sessionResuming || p.session == sessionClosed || p.isOvertaken(box) {
 		e.links.dropMailbox(box, "peer is already connected", fx)
 		p.probeSoon(now, &e.ticks)
@@ -175,7 +175,7 @@ func (e *Engine) takeStaticMailbox(now mono.Time, p *peer, s *staticEndpoint, fx
 	}
 	p.mailbox.queue.progressAt = now // the queue counts as p's from now on
 	p.hello.sentAt = s.greetedAt
-	s.backoff = dialBackoff
+	s.backoff = dialBackoff.First
 	if !p.recv.helloReceived {
 		p.hello.countUnanswered()
 	}

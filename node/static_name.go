@@ -23,8 +23,8 @@ func (p *peer) isFailing(now mono.Time, cfg *Config) bool {
 func (t staticTable) releaseNames(now mono.Time, p *peer) []*staticEndpoint {
 	names := t.releaseIf(p, (*staticEndpoint).isName)
 	for _, s := range names {
-		if isNewFailure := now.Sub(s.dialAt) > staticBackoffMax; isNewFailure {
-			s.backoff = dialBackoff
+		if isNewFailure := now.Sub(s.dialAt) > staticBackoff.Max; isNewFailure {
+			s.backoff = dialBackoff.First
 		}
 	}
 	return names

@@ -42,9 +42,9 @@ func TestStaticTableDelaysANameThatMayLeadToAThirdPartyPeer(t *testing.T) {
 func TestStaticEndpointBacksOffExponentially(t *testing.T) {
 	s := newStaticEndpoint(targetAt("10.0.0.1", 7))
 	rng := rand.New(rand.NewPCG(1, 2))
-	longest := dialBackoff
+	longest := dialBackoff.First
 	for failures := range 12 {
-		longest = min(2*longest, staticBackoffMax)
+		longest = min(2*longest, staticBackoff.Max)
 		s.backOff(0, rng)
 		if wait := s.dialAt.Sub(0); wait < longest*3/4 || wait > longest {
 			t.Errorf("after %d failures, it waits for %s, want a little less than %s", failures+1, wait, longest)

@@ -3,6 +3,7 @@ package node
 import (
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/backoff"
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
@@ -31,9 +32,7 @@ const (
 	inboundGrace = 1 * time.Second
 
 	// helloTimeout is how long our HELLO may stay unanswered before a new session starts.
-	// It doubles with each try, up to helloTimeoutMax.
-	helloTimeout    = 2 * time.Second
-	helloTimeoutMax = 30 * time.Second
+	helloTimeout = 2 * time.Second
 
 	// answerWindow is how old our HELLO may be for a peer's second HELLO to count as its
 	// answer, and not as a new session. Without it, two nodes that lose each other at the
@@ -44,11 +43,6 @@ const (
 	// up to resumeRedialDelayMax.
 	resumeRedialDelay    = 50 * time.Millisecond
 	resumeRedialDelayMax = 500 * time.Millisecond
-
-	// dialBackoff is the minimum time between two dials of one peer. It doubles with each dial that
-	// fails, up to dialBackoffMax.
-	dialBackoff    = 50 * time.Millisecond
-	dialBackoffMax = 2 * time.Second
 
 	// dialWidenDelay is how long a first dial keeps its single address: see addDialAddr.
 	dialWidenDelay = 250 * time.Millisecond
@@ -77,9 +71,6 @@ const (
 	// reintroduceDelay is the delay before an introduced peer that has exited is redialed. If it
 	// has left permanently, the relay withdraws the introduction in the meantime.
 	reintroduceDelay = 1 * time.Second
-
-	// staticBackoffMax is the longest time between two dials of a static endpoint.
-	staticBackoffMax = 10 * time.Second
 
 	// staticAnswerTimeout is how long to wait to find out whether an unknown peer's HELLO came from
 	// a static endpoint.
@@ -127,6 +118,15 @@ const (
 	maxTickInterval = 1 * time.Second
 	stallSlack      = 250 * time.Millisecond
 )
+
+// dialBackoff is the minimum time between two dials of one peer. It grows with each dial that fails.
+var dialBackoff = backoff.Policy{First: 50 * time.Millisecond, Max: 2 * time.Second}
+
+// helloBackoff is how long each repeated HELLO may stay unanswered.
+var helloBackoff = backoff.Policy{First: helloTimeout, Max: 30 * time.Second}
+
+// staticBackoff is the time between two dials of a static endpoint.
+var staticBackoff = backoff.Policy{First: dialBackoff.First, Max: 10 * time.Second}
 
 // Limits that users do not set.
 const (

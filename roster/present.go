@@ -5,13 +5,11 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/backoff"
 )
 
-// A node presents its roster to the same member again with exponential backoff between these times.
-const (
-	firstPresentDelay = 2 * time.Second
-	maxPresentDelay   = 10 * time.Minute
-)
+// presentBackoff is the delay before a node presents its roster to the same member again.
+var presentBackoff = backoff.Policy{First: 2 * time.Second, Max: 10 * time.Minute}
 
 // Offer implements link.Credentials: it offers the roster to a member that may not know this node yet.
 func (x *exchanger) Offer(server curve.Key) []byte {
@@ -61,6 +59,6 @@ func (p *presentations) record(to curve.Key, serial uint64, now time.Time) {
 		p.serial = serial
 		p.byKey = map[curve.Key]presentation{}
 	}
-	delay := min(max(2*p.byKey[to].delay, firstPresentDelay), maxPresentDelay)
+	delay := presentBackoff.Next(p.byKey[to].delay)
 	p.byKey[to] = presentation{now, delay}
 }

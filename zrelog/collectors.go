@@ -22,7 +22,7 @@ func (r *Reporter) addPeer(ev *zyre.Event) *recordSender {
 	}
 	to, err := r.target(header, ev)
 	if err == nil && len(r.senders) >= r.opt.Collectors && r.sender(to) == nil {
-		next := waiter{ev.Peer, to, minBackoff}
+		next := waiter{ev.Peer, to, dialBackoff.First}
 		if other := r.senderToEvict(to.owner()); other != nil {
 			r.retire(other)
 			return r.serve(next)
@@ -37,7 +37,7 @@ func (r *Reporter) addPeer(ev *zyre.Event) *recordSender {
 		})
 		return nil
 	}
-	return r.serve(waiter{ev.Peer, to, minBackoff})
+	return r.serve(waiter{ev.Peer, to, dialBackoff.First})
 }
 
 // waiter is a collector that exceeds Options.Collectors, and waits for a free slot.

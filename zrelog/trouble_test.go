@@ -157,7 +157,7 @@ func TestCollectorsAreBounded(t *testing.T) {
 		}
 		r.mu.Lock()
 		defer r.mu.Unlock()
-		return len(r.waiting) == 2 && !slices.ContainsFunc(r.waiting, func(w waiter) bool { return w.retry == minBackoff })
+		return len(r.waiting) == 2 && !slices.ContainsFunc(r.waiting, func(w waiter) bool { return w.retry == dialBackoff.First })
 	})
 }
 

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/backoff"
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/order"
 	"github.com/zyremesh/go-zyre/node"
@@ -59,7 +60,8 @@ func (n *Node) watchName(ep zre.Endpoint) {
 		longest = lowPowerLookupInterval
 	}
 	n.life.work.Go(func() {
-		for interval := firstLookupInterval; ; interval = min(2*interval, longest) {
+		lookups := backoff.Policy{First: firstLookupInterval, Max: longest}
+		for interval := lookups.First; ; interval = lookups.Next(interval) {
 			n.resolveName(ep.Host)
 			if clock.Sleep(n.dials.ctx, interval) != nil {
 				return

@@ -44,7 +44,7 @@ type ClientStats struct {
 func NewClient(cfg ClientConfig) *Client {
 	cfg = cfg.withDefaults()
 	return &Client{
-		cfg: cfg, rng: rand.New(rand.NewPCG(cfg.Seed, 35)), server: server{backoff: dialBackoff},
+		cfg: cfg, rng: rand.New(rand.NewPCG(cfg.Seed, 35)), server: server{backoff: dialBackoff.First},
 		ending: map[uint64]*incomingFile{}, nextLink: 1, next: mono.Never,
 	}
 }
@@ -111,7 +111,7 @@ func (c *Client) Subscribe(now mono.Time, sub int, path string, fx *Effects) err
 			return fmt.Errorf("%w: %s and %s", ErrOverlap, w.path, path)
 		}
 	}
-	w := &subscription{sub: sub, path: path, backoff: resubscribeBackoff, repairAt: mono.Never}
+	w := &subscription{sub: sub, path: path, backoff: resubscribeBackoff.First, repairAt: mono.Never}
 	c.subs = append(c.subs, w)
 	if c.server.state == open {
 		c.prepare(w, fx)

@@ -3,6 +3,7 @@ package engine
 import (
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/backoff"
 	"github.com/zyremesh/go-zyre/internal/preset"
 )
 
@@ -61,17 +62,11 @@ const (
 	// reconnects.
 	silentIntervals = 4
 
-	// A failed dial is retried with exponential backoff from dialBackoff to dialBackoffMax.
-	// refusedBackoff applies after the server has refused the client.
-	dialBackoff    = 100 * time.Millisecond
-	dialBackoffMax = 5 * time.Second
+	// refusedBackoff replaces dialBackoff after the server has refused the client.
 	refusedBackoff = 30 * time.Second
 
-	// A failed file is requested again with exponential backoff, starting at resubscribeBackoff.
-	// Each retry sends the whole file. The backoff is reset after a period without failures.
-	resubscribeBackoff    = 2 * time.Second
-	resubscribeBackoffMax = 15 * time.Minute
-	resubscribeReset      = 1 * time.Hour
+	// resubscribeReset is the time without failures after which resubscribeBackoff starts again.
+	resubscribeReset = 1 * time.Hour
 
 	// firstCredit is the initial credit that a client grants. A C server with less credit than its
 	// next chunk needs repeats its last message forever, so its credit must never run low. Servers
@@ -81,3 +76,9 @@ const (
 	// limit the credit.
 	moreCredit = 1 << 24
 )
+
+// dialBackoff is the delay before a failed dial is retried.
+var dialBackoff = backoff.Policy{First: 100 * time.Millisecond, Max: 5 * time.Second}
+
+// resubscribeBackoff is the delay before a failed file is requested again. Each retry sends the whole file.
+var resubscribeBackoff = backoff.Policy{First: 2 * time.Second, Max: 15 * time.Minute}

@@ -137,7 +137,7 @@ func (c *Client) connLost(now mono.Time, why string, fx *Effects) {
 	s.state = offline
 	s.dialAt = now.Add(wait)
 	s.pendingSub = nil
-	s.backoff = min(2*s.backoff, max(dialBackoffMax, s.backoff))
+	s.backoff = max(s.backoff, dialBackoff.Next(s.backoff))
 	for _, w := range c.subs {
 		w.state = idle
 		w.repairAt = mono.Never

@@ -162,7 +162,7 @@ func (c *Client) subscribed(now mono.Time, fx *Effects) {
 	flow := &c.server.flow
 	flow.rtt = min(flow.rtt, now.Sub(flow.askedAt))
 	fx.Events = append(fx.Events, Event{Kind: Subscribed, Link: c.server.link, Sub: w.sub, Path: w.path})
-	c.server.backoff = dialBackoff
+	c.server.backoff = dialBackoff.First
 	if !c.server.granted {
 		c.server.granted = true
 		c.server.arrived = 0
@@ -174,12 +174,12 @@ func (c *Client) subscribed(now mono.Time, fx *Effects) {
 // repair schedules a new ICANHAZ, so that failed files are sent again.
 func (c *Client) repair(now mono.Time, w *subscription) {
 	if now.Sub(w.failed) > resubscribeReset {
-		w.backoff = resubscribeBackoff
+		w.backoff = resubscribeBackoff.First
 	}
 	w.failed = now
 	if w.repairAt == mono.Never {
 		w.repairAt = now.Add(w.backoff)
-		w.backoff = min(2*w.backoff, resubscribeBackoffMax)
+		w.backoff = resubscribeBackoff.Next(w.backoff)
 	}
 	c.wake(w.repairAt)
 }

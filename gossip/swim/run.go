@@ -24,7 +24,7 @@ type timers struct {
 func (s *swim) run() {
 	defer close(s.done)
 	now := time.Now()
-	p := &timers{joinAt: now, backoff: firstRetry, repeatAt: now.Add(repeatInterval)}
+	p := &timers{joinAt: now, backoff: seedBackoff.First, repeatAt: now.Add(repeatInterval)}
 	s.mu.Lock()
 	if s.list != nil {
 		p.local = s.self.Local
@@ -53,8 +53,8 @@ func (s *swim) step(p *timers, now time.Time) time.Duration {
 	s.mu.Unlock()
 	if lost {
 		p.urgent = now.Add(rejoinWindow)
-		p.backoff = firstRetry
-		p.joinAt = earlier(p.joinAt, now.Add(firstRetry))
+		p.backoff = seedBackoff.First
+		p.joinAt = earlier(p.joinAt, now.Add(seedBackoff.First))
 	}
 	if self.Local != p.local && !now.Before(p.openAt) {
 		s.reopen(p, self, now)
@@ -114,12 +114,12 @@ func (s *swim) reopen(p *timers, self zyre.SwimSelf, now time.Time) {
 	}
 	if err := s.open(self); err != nil {
 		s.h.Note("swim cannot listen", err.Error())
-		p.openAt = now.Add(lastRetry)
+		p.openAt = now.Add(seedBackoff.Max)
 		return
 	}
 	p.local = self.Local
 	p.joinAt = now
-	p.backoff = firstRetry
+	p.backoff = seedBackoff.First
 	if list := s.current(); len(known) > 0 {
 		_, _ = list.Join(known[:min(len(known), 8)]) // the seeds are tried next
 	}
@@ -136,9 +136,9 @@ func (s *swim) join(p *timers) {
 	gap := idleRetry
 	if now := time.Now(); s.Members() < 2 || now.Before(p.urgent) {
 		gap = p.backoff
-		p.backoff = min(2*p.backoff, lastRetry)
+		p.backoff = seedBackoff.Next(p.backoff)
 	} else {
-		p.backoff = firstRetry
+		p.backoff = seedBackoff.First
 	}
 	p.joinAt = time.Now().Add(gap - rand.N(gap/4+1))
 }

@@ -17,6 +17,7 @@ import (
 
 	"github.com/hashicorp/memberlist"
 
+	"github.com/zyremesh/go-zyre/internal/backoff"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -29,11 +30,8 @@ const (
 	defaultPort = 7946 // the default of memberlist
 	anyAddress  = "0.0.0.0"
 
-	// Seeds are retried quickly while this node is alone or has lost a member, because the network may
-	// recover. They are also retried periodically in any case, because the sides of a partition do not
-	// search for each other.
-	firstRetry   = 500 * time.Millisecond
-	lastRetry    = 5 * time.Second
+	// Seeds are retried periodically in any case, because the sides of a partition do not search for
+	// each other.
 	idleRetry    = 30 * time.Second
 	rejoinWindow = 5 * time.Minute
 	// repeatInterval is the interval at which all members are reported to the node again.
@@ -42,6 +40,10 @@ const (
 	leaveTimeout  = 500 * time.Millisecond // timeout for announcing a leave
 	updateTimeout = time.Second            // timeout for announcing other changes
 )
+
+// seedBackoff is the delay before seeds are retried while this node is alone or has lost a member, because
+// the network may recover.
+var seedBackoff = backoff.Policy{First: 500 * time.Millisecond, Max: 5 * time.Second}
 
 // swim is the membership of one node.
 type swim struct {

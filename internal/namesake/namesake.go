@@ -8,6 +8,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/backoff"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -21,11 +22,10 @@ const (
 
 	// maxWait limits the wait for a candidate whose PING is queued behind other data.
 	maxWait = 15 * time.Second
-
-	// An answer causes no event, so the candidates are polled, with exponential backoff.
-	firstPoll = time.Millisecond
-	maxPoll   = 50 * time.Millisecond
 )
+
+// pollBackoff is the interval at which candidates are polled, because an answer causes no event.
+var pollBackoff = backoff.Policy{First: time.Millisecond, Max: 50 * time.Millisecond}
 
 // A Check calls node.Engine.CheckAlive. It accepts an answer that is at most maxAge old.
 type Check func(id zre.ID, maxAge time.Duration) (state node.State, isDecided bool)
@@ -42,7 +42,7 @@ func Narrow[T any](ctx context.Context, check Check, maxAge time.Duration, candi
 		return candidates, nil
 	}
 	began := time.Now()
-	for poll := firstPoll; ; poll = min(2*poll, maxPoll) {
+	for poll := pollBackoff.First; ; poll = pollBackoff.Next(poll) {
 		var alive, silent []T
 		isComplete := true
 		for _, c := range candidates {

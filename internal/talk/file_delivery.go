@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/backoff"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -19,9 +20,10 @@ const (
 	maxPrefetchTotal = 2 << 30
 	// maxPendingFiles limits the files of one sender that an attempt considers. It prefers the latest.
 	maxPendingFiles = MaxBatch
-	// maxPrefetchPause limits the exponential backoff between attempts, which starts at retryDelay.
-	maxPrefetchPause = 5 * time.Minute
 )
+
+// prefetchBackoff is the delay between attempts to download a file automatically.
+var prefetchBackoff = backoff.Policy{First: retryDelay, Max: 5 * time.Minute}
 
 // A fileDelivery is the part of an entry that tracks a whispered file.
 type fileDelivery struct {
@@ -75,7 +77,7 @@ func (c *Chat) fetchWhispered(from zyre.ID) {
 }
 
 func (c *Chat) prefetchLoop(from zyre.ID, wake signal) {
-	for pause := retryDelay; c.ctx.Err() == nil; pause = min(2*pause, maxPrefetchPause) {
+	for pause := prefetchBackoff.First; c.ctx.Err() == nil; pause = prefetchBackoff.Next(pause) {
 		pending := c.nextPending(from)
 		if len(pending) == 0 {
 			return
@@ -85,7 +87,7 @@ func (c *Chat) prefetchLoop(from zyre.ID, wake signal) {
 		}
 		ctx, cancel := context.WithTimeout(c.ctx, pause)
 		if wake.wait(ctx) {
-			pause = retryDelay
+			pause = prefetchBackoff.First
 		}
 		cancel()
 		c.pause(minSaveInterval) // a flood of offers must not cause one pass each

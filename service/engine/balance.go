@@ -4,17 +4,16 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/backoff"
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
-const (
-	// After a timeout, an instance gets single calls as probes until it answers one. The interval between
-	// them doubles from firstProbeInterval to maxProbeInterval.
-	firstProbeInterval = time.Second
-	maxProbeInterval   = 16 * time.Second
-	// penaltyTTL is how long a penalty lasts after a probe is due, if no call is sent as that probe.
-	penaltyTTL = 30 * time.Second
-)
+// penaltyTTL is how long a penalty lasts after a probe is due, if no call is sent as that probe.
+const penaltyTTL = 30 * time.Second
+
+// After a timeout, an instance gets single calls as probes until it answers one. probeBackoff is the
+// interval between them.
+var probeBackoff = backoff.Policy{First: time.Second, Max: 16 * time.Second}
 
 // penalty makes calls prefer other instances after a timeout. The zero value is no penalty.
 type penalty struct {
@@ -29,7 +28,7 @@ func (p *penalty) isActive(now mono.Time) bool {
 // timedOut starts the penalty, or postpones its next probe.
 func (p *penalty) timedOut(now mono.Time) {
 	if !p.isActive(now) {
-		p.interval = firstProbeInterval
+		p.interval = probeBackoff.First
 	}
 	p.probeAt = now.Add(p.interval)
 }
@@ -37,7 +36,7 @@ func (p *penalty) timedOut(now mono.Time) {
 // sent records a call, which is a probe if one is due.
 func (p *penalty) sent(now mono.Time) {
 	if p.isActive(now) && now >= p.probeAt {
-		p.interval = min(2*p.interval, maxProbeInterval)
+		p.interval = probeBackoff.Next(p.interval)
 		p.probeAt = now.Add(p.interval)
 	}
 }
@@ -102,7 +101,7 @@ func (ch *choice) best(now mono.Time, c *Call) []*instance {
 	avoidsSilent := len(c.busy)+len(ch.occupied) > 0 || c.isHedged()
 	// An instance that hangs would accept, and lose, all calls that the good ones have no room for.
 	isGood := func(in *instance) bool { return in.rank(now, c.req.Name) == rankGood }
-	mayWait := !c.req.NoWait && c.backoff < longerBackoff
+	mayWait := !c.req.NoWait && c.backoff < busyBackoff.Max
 	avoidsLate := mayWait && slices.ContainsFunc(ch.occupied, isGood)
 	bestRank := ranks
 	best := ch.free[:0]

@@ -276,7 +276,7 @@ func TestSlowAndHungInstancesLoseTheirShareAndRegainIt(t *testing.T) {
 				calls.where(func(c *simCall) bool { return c.instance != odd.id }).wantWait(t, "while one hangs", 10*simWork)
 
 				odd.slowdown = 1
-				w.measure(maxProbeInterval + time.Second)
+				w.measure(probeBackoff.Max + time.Second)
 				healthy("after its recovery")
 			})
 		})

@@ -110,7 +110,7 @@ func (e *Engine) Call(req Request) (*Call, error) {
 	c := takeSpare(&e.spare.calls)
 	c.req = req
 	c.name = name
-	c.backoff = firstBackoff
+	c.backoff = busyBackoff.First
 	c.id = e.newID()
 	c.number = e.calls
 	c.timer.owner = c
@@ -254,7 +254,7 @@ func (c *Call) Waits() error {
 		return c.denial
 	case !c.waitsForSlot() && len(c.lacking) > 0:
 		return noEndpoint()
-	case c.waitsForSlot() || c.backoff > firstBackoff:
+	case c.waitsForSlot() || c.backoff > busyBackoff.First:
 		return ErrBusy
 	}
 	return ErrNoInstance

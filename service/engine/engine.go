@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/backoff"
 	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/naming"
@@ -57,9 +58,10 @@ const (
 	keyTTL         = 10 * time.Minute // how long a response is stored for its key
 	drainTimeout   = 30 * time.Second // how long running calls may continue after their service closes
 	stalledTimeout = 10 * time.Minute // idle timeout of a finished response whose caller grants no credit
-	firstBackoff   = 50 * time.Millisecond
-	longerBackoff  = time.Second
 )
+
+// busyBackoff is the delay before a call that all instances have refused is sent again.
+var busyBackoff = backoff.Policy{First: 50 * time.Millisecond, Max: time.Second}
 
 func (l Limits) withDefaults() Limits {
 	return Limits{

@@ -198,6 +198,6 @@ func (c *Call) waitsForSlot() bool { return len(c.busy)+len(c.queuedAt) > 0 }
 func (e *Engine) backOff(now mono.Time, c *Call) {
 	if !c.timer.isSet() {
 		e.timers.set(&c.timer, now.Add(c.backoff))
-		c.backoff = min(2*c.backoff, longerBackoff)
+		c.backoff = busyBackoff.Next(c.backoff)
 	}
 }

@@ -206,7 +206,7 @@ func (e *Engine) passSlot(ended *Call) {
 	in := ended.instance
 	for i := len(in.byEndpoint) - 1; i >= 0; i-- {
 		l := in.byEndpoint[i]
-		mayHaveRoom := e.now.Sub(l.refusedAt) >= firstBackoff
+		mayHaveRoom := e.now.Sub(l.refusedAt) >= busyBackoff.First
 		if l.name == ended.req.Name {
 			e.advanceLine(in, l, ended, mayHaveRoom)
 		} else if mayHaveRoom { // Endpoints can share their slots.
@@ -240,7 +240,7 @@ func (e *Engine) advanceLine(in *instance, l *line, ended *Call, mayHaveRoom boo
 // retryLines is called when the backoff of a call ends. It retries the lines of the call that have not moved.
 func (e *Engine) retryLines(c *Call) {
 	for _, in := range slices.Clone(c.queuedAt) {
-		if len(in.ready) > 0 && e.now.Sub(in.readyAt) >= longerBackoff {
+		if len(in.ready) > 0 && e.now.Sub(in.readyAt) >= busyBackoff.Max {
 			e.leaveLine(in, in.ready[0]) // Its caller is blocked in sending to another peer.
 		}
 		l := in.line(c.req.Name)
@@ -248,7 +248,7 @@ func (e *Engine) retryLines(c *Call) {
 			continue
 		}
 		// Longer lines pause longer, since the short backoff of each new call would retry all the others.
-		pause := min(time.Duration(len(l.calls))*firstBackoff, longerBackoff)
+		pause := min(time.Duration(len(l.calls))*busyBackoff.First, busyBackoff.Max)
 		if e.now.Sub(l.movedAt) >= pause {
 			for len(l.calls) > 0 {
 				e.giveTurn(in, l.calls[0], true)

@@ -3,15 +3,13 @@ package collector
 import (
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/backoff"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/zrelog"
 )
 
-const (
-	// minBackoff and maxBackoff are the limits of the exponential backoff after a Sink error.
-	minBackoff = 50 * time.Millisecond
-	maxBackoff = 5 * time.Second
-)
+// sinkBackoff is the delay after a Sink error.
+var sinkBackoff = backoff.Policy{First: 50 * time.Millisecond, Max: 5 * time.Second}
 
 // now reads the wall clock, in Unix nanoseconds.
 func (c *Collector) now() int64 { return virtual.Now(c.cfg.Node.Network).UnixNano() }
@@ -41,7 +39,7 @@ func (c *Collector) feedSink() {
 
 // storeBatch stores one batch, retrying after errors. It reports false if the Collector stops first.
 func (c *Collector) storeBatch(batch []zrelog.Record) bool {
-	retry := minBackoff
+	retry := sinkBackoff.First
 	for {
 		var err error
 		if crash := c.sinking.Run(func() { err = c.cfg.Sink.Append(c.ctx, batch) }); crash != nil {
@@ -61,6 +59,6 @@ func (c *Collector) storeBatch(batch []zrelog.Record) bool {
 		case <-c.ctx.Done():
 			return false
 		}
-		retry = min(2*retry, maxBackoff)
+		retry = sinkBackoff.Next(retry)
 	}
 }

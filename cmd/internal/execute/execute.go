@@ -24,7 +24,11 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/backoff"
 )
+
+// exitBackoff is the interval at which processes are polled until they have exited.
+var exitBackoff = backoff.Policy{First: time.Millisecond, Max: time.Second}
 
 // Command describes a command to run. All three streams must be set. A stream that is a file (see
 // console.FileOf) is passed to the command directly; any other is copied through a pipe.

@@ -104,7 +104,7 @@ func (set processSet) signal(sig syscall.Signal) (refused []int) {
 // fork between the listing and the signal.
 func (set processSet) killUntil(done func() bool) {
 	warned := false
-	for pause := time.Millisecond; !done(); pause = min(2*pause, time.Second) {
+	for pause := exitBackoff.First; !done(); pause = exitBackoff.Next(pause) {
 		refused := set.signal(syscall.SIGKILL)
 		if pause == time.Second && !warned {
 			warned = true

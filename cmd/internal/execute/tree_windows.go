@@ -84,7 +84,7 @@ func (t *tree) follow(cmd *exec.Cmd) {
 		}
 	}
 	close(t.exited)
-	for pause := time.Millisecond; t.job.hasProcesses(); pause = min(2*pause, time.Second) {
+	for pause := exitBackoff.First; t.job.hasProcesses(); pause = exitBackoff.Next(pause) {
 		select {
 		case <-time.After(pause):
 		case <-t.woken:

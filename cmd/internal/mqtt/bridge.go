@@ -12,6 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/mqtt/engine"
+	"github.com/zyremesh/go-zyre/internal/backoff"
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/service"
@@ -19,9 +20,6 @@ import (
 )
 
 const (
-	// The pause between attempts to connect doubles from minBackoff to maxBackoff.
-	minBackoff = 100 * time.Millisecond
-	maxBackoff = 5 * time.Second
 	// tickInterval is how often the engine is told the time.
 	tickInterval = 250 * time.Millisecond
 	// drainTimeout is how long a stopping bridge waits for its buffers without making progress.
@@ -29,6 +27,9 @@ const (
 	// drainInterval is how often it checks them.
 	drainInterval = 10 * time.Millisecond
 )
+
+// connectBackoff is the delay between attempts to connect.
+var connectBackoff = backoff.Policy{First: 100 * time.Millisecond, Max: 5 * time.Second}
 
 // bridge drives the engine.
 type bridge struct {
@@ -170,7 +171,7 @@ func (b *bridge) next(ctx context.Context, ready <-chan struct{}, take func(*eng
 
 // stayConnected keeps reconnecting to the broker until ctx is done.
 func (b *bridge) stayConnected(ctx context.Context) error {
-	backoff := minBackoff
+	delay := connectBackoff.First
 	for {
 		s, err := b.connect(ctx)
 		switch {
@@ -183,8 +184,8 @@ func (b *bridge) stayConnected(ctx context.Context) error {
 				b.checkClientID(err, s.wasRetrying)
 			}
 			// A broker that accepts connections and closes them must not be flooded.
-			if time.Since(began) > maxBackoff {
-				backoff = minBackoff
+			if time.Since(began) > connectBackoff.Max {
+				delay = connectBackoff.First
 			}
 		case ctx.Err() != nil:
 		case !b.wasConnected && errors.As(err, new(refusal)):
@@ -192,10 +193,10 @@ func (b *bridge) stayConnected(ctx context.Context) error {
 		default:
 			b.reportWaiting(err)
 		}
-		if clock.Sleep(ctx, backoff-rand.N(backoff/4)) != nil {
+		if clock.Sleep(ctx, delay-rand.N(delay/4)) != nil {
 			return nil
 		}
-		backoff = min(2*backoff, maxBackoff)
+		delay = connectBackoff.Next(delay)
 	}
 }
 

@@ -9,14 +9,12 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/backoff"
 	"github.com/zyremesh/go-zyre/service"
 )
 
-// A receiver without a final result is queried again with exponential backoff between these limits.
-const (
-	minBackoff = 50 * time.Millisecond
-	maxBackoff = time.Minute
-)
+// pollBackoff is the delay before a receiver without a final result is queried again.
+var pollBackoff = backoff.Policy{First: 50 * time.Millisecond, Max: time.Minute}
 
 // poller is the goroutine that performs a engine.Poll.
 type poller struct {
@@ -39,7 +37,7 @@ func (p *poller) run(ctx context.Context) {
 	if p.poll.ByOffers {
 		ask = p.offer
 	}
-	for backoff := minBackoff; ; backoff = min(2*backoff, maxBackoff) {
+	for delay := pollBackoff.First; ; delay = pollBackoff.Next(delay) {
 		var unsettled []engine.File
 		p.apply(ctx, func(e *engine.Tally) { unsettled = e.Unsettled(p.poll) })
 		if len(unsettled) == 0 {
@@ -51,7 +49,7 @@ func (p *poller) run(ctx context.Context) {
 			}
 		}
 		select {
-		case <-time.After(backoff):
+		case <-time.After(delay):
 		case <-p.wake:
 		case <-ctx.Done():
 			return

@@ -10,6 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/backoff"
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -22,12 +23,12 @@ const (
 	paceBurst = 30
 	// askInterval is the pace at which one member is asked.
 	askInterval = 10 * time.Second
-	// A receiver that does not answer is asked again with exponential backoff between these limits.
-	minRetry = time.Second
-	maxRetry = 15 * time.Minute
 	// maxCount limits the numbers of files that a peer reports, so that sums cannot overflow.
 	maxCount = 1 << 24
 )
+
+// askBackoff is the delay before a receiver that does not answer is asked again.
+var askBackoff = backoff.Policy{First: time.Second, Max: 15 * time.Minute}
 
 // resultsGroup contains the nodes that answer queries.
 const resultsGroup = naming.ServiceGroup + access.ResultsService
@@ -69,22 +70,22 @@ func (r *Recorder) watch(ctx, alive context.Context, s *session) {
 	joined := make(chan struct{}, 1)
 	r.joined.Store(s.id, joined)
 	defer r.joined.CompareAndDelete(s.id, joined)
-	for backoff := minRetry; alive.Err() == nil; backoff = min(2*backoff, maxRetry) {
+	for delay := askBackoff.First; alive.Err() == nil; delay = askBackoff.Next(delay) {
 		var retry <-chan time.Time
 		if peer, _ := r.node.Peer(s.id); slices.Contains(peer.Groups, resultsGroup) {
 			answers, err := r.follow(ctx, alive, s)
 			if answers > 0 {
-				backoff = minRetry
+				delay = askBackoff.First
 			}
-			if backoff == 16*minRetry && alive.Err() == nil { // Earlier failures may be due to a restart or an outdated roster.
+			if delay == 16*askBackoff.First && alive.Err() == nil { // Earlier failures may be due to a restart or an outdated roster.
 				r.log.Warn("cannot record the files of a device; retrying", "device", peer.Name, "error", err)
 			}
-			retry = time.After(backoff)
+			retry = time.After(delay)
 		}
 		select {
 		case <-retry:
 		case <-joined:
-			backoff = minRetry
+			delay = askBackoff.First
 		case <-alive.Done():
 		}
 	}

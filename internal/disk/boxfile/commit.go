@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/backoff"
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
 )
@@ -23,9 +24,10 @@ const (
 	heldTimeout = time.Minute
 	// slowThreshold is the duration after which a transaction is reported as slow.
 	slowThreshold = 5 * time.Second
-	// lockPoll is the maximum interval between two attempts to lock the file.
-	lockPoll = 20 * time.Millisecond
 )
+
+// lockBackoff is the interval between two attempts to lock the file.
+var lockBackoff = backoff.Policy{First: time.Millisecond, Max: 20 * time.Millisecond}
 
 var (
 	errSlow = fmt.Errorf("a transaction has been running for %v: "+
@@ -201,7 +203,7 @@ func (f *File) releaseTurn() {
 func (f *File) whileBusy(ctx context.Context, try func() error) error {
 	var commits int64
 	moved := time.Now()
-	for pause := time.Millisecond; ; pause = min(2*pause, lockPoll) {
+	for pause := lockBackoff.First; ; pause = lockBackoff.Next(pause) {
 		err := try()
 		if sqlitefile.Code(err) != sqlitefile.Busy {
 			return err

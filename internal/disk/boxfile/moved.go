@@ -53,7 +53,7 @@ func checkPlace(path string, as role) (os.FileInfo, error) {
 		inUse := isMoved && as == guest && isLocked(path)
 		switch {
 		case inUse && try < placeTries:
-			time.Sleep(lockPoll)
+			time.Sleep(lockBackoff.Max)
 		case inUse:
 			return nil, errors.New("another program has this box open, but its file was moved, removed or replaced: " +
 				"move the file back, or stop that program")

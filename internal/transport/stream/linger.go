@@ -5,6 +5,7 @@ import (
 	"io"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/backoff"
 	"github.com/zyremesh/go-zyre/internal/transport/record"
 )
 
@@ -13,10 +14,6 @@ const (
 	// replaces it while the node closes, and once the peer has sent data that nobody will read.
 	lingerTimeout = 2 * time.Minute
 	urgentTimeout = 2 * time.Second
-
-	// A closed stream polls for progress, with exponential backoff.
-	firstLingerPoll = time.Millisecond
-	lastLingerPoll  = 100 * time.Millisecond
 
 	// A stream that waits for its peer cannot see its own progress. It lets the peer keep sending
 	// for maxLinger, or up to maxDiscarded bytes.
@@ -27,6 +24,9 @@ const (
 	// lateInput is how long a peer's first data may arrive after its answer to GOODBYE.
 	lateInput = 500 * time.Millisecond
 )
+
+// lingerBackoff is the interval at which a closed stream polls for progress.
+var lingerBackoff = backoff.Policy{First: time.Millisecond, Max: 100 * time.Millisecond}
 
 // startLinger runs f, which must release the socket, unless another goroutine does that already.
 // It requires mu.
@@ -59,7 +59,7 @@ func (c *Conn) linger() {
 	c.account.close()
 	c.readTurn.Unlock()
 	l := lingerer{Conn: c, in: discarder{conn: c}, beganAt: time.Now(), lastQueued: -1}
-	for poll := firstLingerPoll; l.in.discard(poll); poll = min(2*poll, lastLingerPoll) {
+	for poll := lingerBackoff.First; l.in.discard(poll); poll = lingerBackoff.Next(poll) {
 		if !l.continues() {
 			return
 		}

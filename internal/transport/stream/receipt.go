@@ -55,7 +55,7 @@ func (c *Conn) endSocket(isReceiptDue bool) {
 func (c *Conn) confirmArrival() {
 	var reported int64
 	reportedAt := time.Now()
-	for poll := firstLingerPoll; time.Since(reportedAt) < lingerTimeout; poll = min(2*poll, lastLingerPoll) {
+	for poll := lingerBackoff.First; time.Since(reportedAt) < lingerTimeout; poll = lingerBackoff.Next(poll) {
 		if c.marksProgress || c.isBlind {
 			c.peekUnlessReading()
 		}

@@ -6,17 +6,17 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/backoff"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/lease/engine"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-const (
-	// firstReport is how long a wait lasts before its reason is reported. This gives nodes time to connect.
-	firstReport = 3 * time.Second
-	// maxReportGap is the maximum time between two reports. The gap doubles while the reason keeps changing.
-	maxReportGap = time.Minute
-)
+// firstReport is how long a wait lasts before its reason is reported. This gives nodes time to connect.
+const firstReport = 3 * time.Second
+
+// reportBackoff is the time between two reports, which grows while the reason keeps changing.
+var reportBackoff = backoff.Policy{First: firstReport, Max: time.Minute}
 
 // A Reason explains why a candidate is still waiting for the lease.
 type Reason struct {
@@ -186,6 +186,6 @@ func (t *reporter) report(now mono.Time, reason Reason) *Reason {
 	}
 	t.reported = reason
 	t.from = now.Add(t.gap)
-	t.gap = min(2*t.gap, maxReportGap)
+	t.gap = reportBackoff.Next(t.gap)
 	return &reason
 }

@@ -6,13 +6,12 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/backoff"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
 const (
-	minBackoff = time.Second
-	maxBackoff = 5 * time.Minute
 	// largeThreshold is the size above which letters in flight are also limited by their bytes,
 	// because they occupy memory on both sides.
 	largeThreshold = 64 << 10
@@ -22,6 +21,9 @@ const (
 	// Parallel is the maximum number of letters in flight to one service of one peer.
 	Parallel = 64
 )
+
+// retryBackoff is the delay before a letter is sent again.
+var retryBackoff = backoff.Policy{First: time.Second, Max: 5 * time.Minute}
 
 // A Letter is the head of a chain.
 type Letter struct {
@@ -284,7 +286,7 @@ func (o *Outbox) Again(now mono.Time, c *Chain) {
 		return
 	}
 	c.failed = nil
-	c.pause = min(max(2*c.pause, minBackoff), maxBackoff)
+	c.pause = retryBackoff.Next(c.pause)
 	o.enqueue(c, now.Add(c.pause))
 }
 

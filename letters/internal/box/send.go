@@ -240,7 +240,7 @@ func (e *Engine) Saved(now mono.Time, seq int64, ok bool, marked int64) {
 		f.unsaved = true // The letter is not sent again, and the next one waits.
 		e.upkeep.saveRetry.fail(now)
 	default:
-		e.upkeep.saveRetry = backoff{}
+		e.upkeep.saveRetry = writePause{}
 		e.Marked(f.chain.Name, marked)
 		e.Gone(seq)
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/backoff"
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
@@ -21,9 +22,10 @@ const (
 	// MaxOverdue is how long a letter may be overdue before the clock is assumed to be wrong. While
 	// a box is closed, it cannot distinguish a clock jump from elapsed time.
 	MaxOverdue = 180 * day
-	// maxWritePause limits the exponential backoff after failed writes.
-	maxWritePause = 30 * time.Second
 )
+
+// writeBackoff is the pause after failed writes.
+var writeBackoff = backoff.Policy{First: pollInterval, Max: 30 * time.Second}
 
 // A View is what the driver reads on each poll. It must read the wall clock last.
 type View struct {
@@ -92,8 +94,8 @@ type upkeep struct {
 	seen      View   // the view at the last successful scan
 	scanAll   bool
 
-	choreRetry backoff
-	saveRetry  backoff
+	choreRetry writePause
+	saveRetry  writePause
 	jumpFailed bool // the last attempt to record a jump has failed
 
 	view View      // the view of the chore in progress
@@ -101,15 +103,15 @@ type upkeep struct {
 }
 
 // A backoff delays the repetition of a write that has failed.
-type backoff struct {
+type writePause struct {
 	pause time.Duration
 	until mono.Time
 }
 
 // fail doubles the pause. Writes that fail during a pause do not extend it.
-func (b *backoff) fail(now mono.Time) {
+func (b *writePause) fail(now mono.Time) {
 	if now >= b.until {
-		b.pause = min(max(2*b.pause, pollInterval), maxWritePause)
+		b.pause = writeBackoff.Next(b.pause)
 		b.until = now.Add(b.pause)
 	}
 }
@@ -202,7 +204,7 @@ func (e *Engine) Did(now mono.Time, c *Chore, d Done) {
 	if d.Failed {
 		u.choreRetry.fail(u.at)
 	} else if c.Writes() {
-		u.choreRetry = backoff{}
+		u.choreRetry = writePause{}
 	}
 	if c.Scan {
 		e.scanned(c, d)

@@ -33,7 +33,7 @@ type asking struct {
 }
 
 func newAsking(seed uint64) asking {
-	a := asking{pollAt: mono.Never, recheckAt: mono.Never, recheckTime: firstRecheck}
+	a := asking{pollAt: mono.Never, recheckAt: mono.Never, recheckTime: recheckBackoff.First}
 	for class := range a.schedules {
 		a.schedules[class] = engine.NewSchedule(seed + uint64(class))
 	}

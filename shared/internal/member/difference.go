@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/backoff"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/service/wire"
 	"github.com/zyremesh/go-zyre/shared/engine"
@@ -20,15 +21,14 @@ const (
 	buckets    = 256
 	digestSize = 8
 
-	// A member that responded under different rules is asked again with exponential backoff.
-	firstRecheck = 250 * time.Millisecond
-	lastRecheck  = time.Minute
-
 	// deniedBackoff is the pause after a response with a denied bound entry, which every response would
 	// repeat.
 	deniedBackoff = time.Hour
 	resendTime    = 6 * time.Hour // delay before a caller without a roster is sent the same response again
 )
+
+// recheckBackoff is the delay before a member that responded under different rules is asked again.
+var recheckBackoff = backoff.Policy{First: 250 * time.Millisecond, Max: time.Minute}
 
 // digests has the format of a sync request.
 type digests [buckets * digestSize]byte
@@ -162,7 +162,7 @@ func (m *Machine) recheck(now mono.Time, p *member) {
 	p.differs = true
 	if m.recheckAt == mono.Never {
 		m.recheckAt = now.Add(m.recheckTime)
-		m.recheckTime = min(2*m.recheckTime, lastRecheck)
+		m.recheckTime = recheckBackoff.Next(m.recheckTime)
 	}
 }
 

@@ -70,9 +70,9 @@ func (m *Machine) SetRules(now mono.Time, rules Rules) {
 		const text = "this member lacks the keep permission for a shared map: other members accept from its file only the keys that it may write"
 		m.note(Note{Level: Info, Text: text})
 	}
-	m.recheckTime = firstRecheck
+	m.recheckTime = recheckBackoff.First
 	if m.recheckAt != mono.Never {
-		m.recheckAt = m.recheckAt.Min(now.Add(firstRecheck))
+		m.recheckAt = m.recheckAt.Min(now.Add(recheckBackoff.First))
 	}
 	for _, p := range m.order {
 		rights := rules(p.key)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
+	"github.com/zyremesh/go-zyre/internal/backoff"
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zrelog"
@@ -20,10 +21,10 @@ const (
 	// busyTimeout replaces it while the collectors' nodes respond. A collector with a slow database or
 	// terminal reads in bursts, and TCP reveals its progress only in large steps.
 	busyTimeout = time.Minute
-	// The reporter has no notifications, so Flush polls it with exponential backoff.
-	firstPoll = time.Millisecond
-	maxPoll   = 200 * time.Millisecond
 )
+
+// pollBackoff is the interval at which Flush polls the reporter, which has no notifications.
+var pollBackoff = backoff.Policy{First: time.Millisecond, Max: 200 * time.Millisecond}
 
 // ErrNoCollector is returned by Flush if no collector was discovered.
 var ErrNoCollector = errors.New("no collector was found")
@@ -37,7 +38,7 @@ func Flush(ctx context.Context, node *zyre.Node, reporter *zrelog.Reporter, wait
 	var sent uint64
 	var remaining func() (int64, bool) // nil until all records are queued
 	var left int64
-	for pause := firstPoll; ; pause = min(2*pause, maxPoll) {
+	for pause := pollBackoff.First; ; pause = pollBackoff.Next(pause) {
 		stats := reporter.Stats()
 		if remaining == nil && stats.Sent != sent {
 			sent = stats.Sent
@@ -45,7 +46,7 @@ func Flush(ctx context.Context, node *zyre.Node, reporter *zrelog.Reporter, wait
 		}
 		if remaining == nil && stats.Connected > 0 && stats.Behind == 0 {
 			remaining = hooks.Of(reporter).MarkQueued()
-			pause = firstPoll // A collector may exit as soon as it has the records.
+			pause = pollBackoff.First // A collector may exit as soon as it has the records.
 		}
 		if remaining != nil {
 			now, isLost := remaining()

@@ -1,0 +1,13 @@
+// Package backoff computes the delays of an exponential backoff. It reads no clock and keeps no state, so
+// engines can use it too.
+package backoff
+
+import "time"
+
+// A Policy is a delay that doubles from First up to Max.
+type Policy struct{ First, Max time.Duration }
+
+// Next returns the delay that follows previous, which is 0 if there was none.
+func (p Policy) Next(previous time.Duration) time.Duration {
+	return min(max(2*previous, p.First), p.Max)
+}

@@ -1,9 +1,11 @@
-// Package engine is part of letters: it decides when each letter is sent, and to which peer. Programs
-// that have their own storage can drive it directly. It uses no clocks, files, goroutines or locks.
+// Package engine decides when each letter is sent, and to which peer. Programs that have their own
+// storage can drive it directly. It uses no clocks, files, goroutines or locks.
 //
 // Letters that must arrive in order form a chain, and only the first letter of a chain can be in
 // flight. A letter that is not settled is retried with exponential backoff, and immediately when a
 // receiver connects.
+//
+// Deprecated: use package letters, which does not depend on this one. It keeps working, but gets no new features.
 package engine
 
 import (

@@ -111,10 +111,7 @@ func (c *Content) openWhole(name string, sha256 filemq.SHA256) (filemq.Content, 
 	}
 	out := c.outbox.get()
 	for _, store := range []*dirstore.Store{out, c.in} {
-		if store == nil {
-			continue
-		}
-		if store == c.in && c.senders.Get(name).Sender == "" {
+		if store == nil || (store == c.in && c.senders.Get(name).Sender == "") {
 			continue
 		}
 		f, err := store.Open(c.ctx, name)

@@ -72,8 +72,5 @@ func normalizeName(name string) string {
 
 // accepts reports whether Options.From and Options.Accept allow a peer.
 func (c *Content) accepts(p *zyre.Peer) bool {
-	if !c.from.matches(p, c.keyOf(p)) {
-		return false
-	}
-	return c.opt.Accept == nil || c.opt.Accept(*p)
+	return c.from.matches(p, c.keyOf(p)) && (c.opt.Accept == nil || c.opt.Accept(*p))
 }

@@ -45,10 +45,7 @@ func (b *inbox) isGated() bool { return hooks.Of(&b.rights.c.opt).HasGate }
 // mayReplace reports whether a version from the sender would currently take the name.
 func (b *inbox) mayReplace(name string) bool {
 	isFree := b.senders.Missing(name) && b.incoming.get(name) == nil
-	if isFree && b.rights.refusal(name) == nil {
-		return true
-	}
-	return b.maySupersede(name)
+	return (isFree && b.rights.refusal(name) == nil) || b.maySupersede(name)
 }
 
 // askGate returns the gate's objection to a version of a file, if there is a gate.

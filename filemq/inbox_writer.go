@@ -203,8 +203,7 @@ func (k *inboxWriter) await(sub int, path string) {
 	for {
 		found := false
 		for _, c := range k.commits {
-			isSameFile := c.sub == sub && c.path == path
-			found = found || isSameFile
+			found = found || (c.sub == sub && c.path == path)
 		}
 		if !found {
 			return

@@ -80,8 +80,7 @@ func (c *Conn) EndedCleanly(err error) bool {
 	// A write fails with EPIPE if the peer has closed the connection before it was reset.
 	isWriteClean := failure == nil || errors.Is(failure, syscall.EPIPE)
 	isReadClean := errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, syscall.EPIPE)
-	areBothClean := isWriteClean && isReadClean
-	return err == nil || areBothClean
+	return err == nil || (isWriteClean && isReadClean)
 }
 
 // readState is what one reader of a connection passes on to the next.

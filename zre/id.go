@@ -20,8 +20,7 @@ const (
 // prefix.
 func ParseID(s string) (ID, error) {
 	u, err := uuid.Parse(s)
-	isBraced := len(s) == bracedBytes && s[0] == '{' && s[bracedBytes-1] == '}'
-	hasWrongBraces := len(s) == bracedBytes && !isBraced
+	hasWrongBraces := len(s) == bracedBytes && (s[0] != '{' || s[bracedBytes-1] != '}')
 	if err != nil || hasWrongBraces {
 		return ID{}, fmt.Errorf("zre: %.64q is not a node ID: expected 32 hex digits, with optional dashes and braces", s)
 	}

@@ -46,10 +46,7 @@ func (r *Reporter) awaitDelivery() {
 // searching reports whether the node started so recently that it may still discover a collector.
 func (r *Reporter) searching() bool {
 	age := time.Since(r.attached)
-	if age < discoveryTime {
-		return true
-	}
-	return age < leaves.StartupTime && hooks.Of(r.node).IsConnecting()
+	return age < discoveryTime || (age < leaves.StartupTime && hooks.Of(r.node).IsConnecting())
 }
 
 // isLastLinePending reports whether the last application line is unsent but could still be sent. searching is

@@ -37,11 +37,7 @@ func newRing(records, bytes int) ring {
 // push adds a copy of a RECORD with the next number.
 func (g *ring) push(frame []byte) (seq uint64) {
 	size := len(frame) + frameBytes
-	for g.first < g.next {
-		isFull := int(g.next-g.first) >= g.maxFrames || g.bytes+size > g.maxBytes
-		if !isFull {
-			break
-		}
+	for g.first < g.next && (int(g.next-g.first) >= g.maxFrames || g.bytes+size > g.maxBytes) {
 		g.drop()
 	}
 	if held := int(g.next - g.first); held == len(g.frames) {

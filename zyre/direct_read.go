@@ -50,11 +50,7 @@ func (n *Node) noteRead(w *peerConn, target *eventqueue.Handoff, awaited bool) {
 		w.source.SetTarget(target)
 	}
 	isSame := w != nil && w == r.hotConn && target == r.hotTarget
-	staysHot := isSame
-	if isSame && !awaited {
-		staysHot = w.source.IsReadByReceiver()
-	}
-	if staysHot {
+	if isSame && (awaited || w.source.IsReadByReceiver()) {
 		r.hotReads++
 		if r.hotReads%directReadRetry == directReadAfter {
 			target.Nominate(&w.source)

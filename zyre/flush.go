@@ -189,9 +189,7 @@ func (t *flushTable) noteLoss(peer ID, name string, unsentEpoch uint64) {
 	for _, f := range t.calls {
 		isAffected := unsentEpoch < f.epoch
 		for _, m := range f.marks {
-			if !isAffected && m.Peer == peer && m.IsLost() {
-				isAffected = true
-			}
+			isAffected = isAffected || (m.Peer == peer && m.IsLost())
 		}
 		if isAffected {
 			f.losses = append(f.losses, l)

@@ -390,10 +390,7 @@ func (e *Engine) arrive(now mono.Time, s Shout) {
 
 // isLayerShout reports whether a shout belongs to services or shared maps.
 func isLayerShout(frame []byte) bool {
-	if len(frame) < 5 {
-		return false
-	}
-	return string(frame[:5]) == "ZSV1 " || string(frame[:5]) == "ZKV1 "
+	return len(frame) >= 5 && (string(frame[:5]) == "ZSV1 " || string(frame[:5]) == "ZKV1 ")
 }
 
 func numberKey(s *Shout) string { return s.ID() + " " + s.Site }

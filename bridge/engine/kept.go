@@ -28,11 +28,7 @@ func (k *kept) add(now mono.Time, s *Shout) {
 }
 
 func (k *kept) expire(now mono.Time) {
-	for len(k.all) > 0 {
-		exceedsLimit := k.bytes > keepBytes || now.Sub(k.all[0].at) > keepTime
-		if !exceedsLimit {
-			break
-		}
+	for len(k.all) > 0 && (k.bytes > keepBytes || now.Sub(k.all[0].at) > keepTime) {
 		k.bytes -= k.all[0].size()
 		k.all[0] = keptShout{}
 		k.all = k.all[1:]

@@ -234,8 +234,7 @@ func (sub *sub) has(now mono.Time, f *file) bool {
 	isCached := !e.SHA1.IsZero() && sub.cache[e.Path] == e.SHA1
 	held := sub.held[e.Path]
 	isHeld := held.complete && !e.SHA256.IsZero() && held.sha256 == e.SHA256
-	hasFile := isCached || isHeld
-	return isCacheValid && hasFile
+	return isCacheValid && (isCached || isHeld)
 }
 
 // offer starts to send a file to a subscriber. It reports false if the subscriber needs

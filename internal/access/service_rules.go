@@ -68,10 +68,7 @@ func AllowsService(p *Policy, key curve.Key, verb Verb, name string, body []byte
 	case IsReservedService(name):
 		return true
 	}
-	if p.Allows(key, verb, service) {
-		return true
-	}
-	return dotted && p.Allows(key, verb, name)
+	return p.Allows(key, verb, service) || (dotted && p.Allows(key, verb, name))
 }
 
 // MayOfferService reports whether the owner of key may serve a service, or an endpoint that a rule names.

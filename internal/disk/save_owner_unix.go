@@ -16,10 +16,7 @@ func takeOwner(path string, old fs.FileInfo) error {
 	}
 	want, known := old.Sys().(*syscall.Stat_t)
 	have, _ := info.Sys().(*syscall.Stat_t)
-	if !known {
-		return nil
-	}
-	if have.Uid == want.Uid && have.Gid == want.Gid {
+	if !known || (have.Uid == want.Uid && have.Gid == want.Gid) {
 		return nil
 	}
 	return os.Chown(path, int(want.Uid), int(want.Gid))

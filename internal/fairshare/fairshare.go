@@ -80,10 +80,7 @@ func (l *Ledger) Room(owner Owner, limit int64) int64 {
 // Allows reports whether an owner may take n more. An owner that holds nothing may take all that is
 // free, so that one item as large as the limit still fits.
 func (l *Ledger) Allows(owner Owner, n, limit int64) bool {
-	if n <= l.Room(owner, limit) {
-		return true
-	}
-	return l.held[owner] == 0 && n <= limit-l.total
+	return n <= l.Room(owner, limit) || (l.held[owner] == 0 && n <= limit-l.total)
 }
 
 // IsHeavy reports whether an owner holds at least the average. A full table that evicts old entries

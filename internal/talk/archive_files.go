@@ -220,10 +220,7 @@ func (c *Chat) saveArchive() error {
 	keep := c.keep
 	dirty := slices.DeleteFunc(slices.Clone(c.archive.segments), func(s *segment) bool { return !s.isDirty })
 	c.mu.Unlock()
-	if !c.hasHistory() {
-		return nil
-	}
-	if keep == st.savedKeep && len(dirty) == 0 {
+	if !c.hasHistory() || (keep == st.savedKeep && len(dirty) == 0) {
 		return nil
 	}
 	dir := filepath.Join(st.dir, archiveDir)

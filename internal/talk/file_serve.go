@@ -122,13 +122,8 @@ func (c *Chat) mayFetch(p *peer, sum string) bool {
 	isOwn := slices.ContainsFunc(entries, func(e *entry) bool { return e.Outgoing && e.Room == Whispers })
 	first := slices.IndexFunc(entries, func(e *entry) bool { return e.Room == Whispers })
 	grants := func(e *entry) bool {
-		isByOwner := true
-		if first >= 0 {
-			isByOwner = e.FromAuthor && e.From == entries[first].From && e.Member == entries[first].Member
-		}
-		isSendersGrant := isByOwner && !isOwn
-		mayGrant := e.Outgoing || isSendersGrant
-		return e.wasSentTo(p) && mayGrant
+		isByOwner := first < 0 || (e.FromAuthor && e.From == entries[first].From && e.Member == entries[first].Member)
+		return e.wasSentTo(p) && (e.Outgoing || (isByOwner && !isOwn))
 	}
 	isOffered := func(o offer) bool { return o.Record.File.SHA256 == sum && p.rooms[o.Record.Room] }
 	return slices.ContainsFunc(entries, grants) || slices.ContainsFunc(c.offers, isOffered)

@@ -110,10 +110,7 @@ func (s *Seat) sees(e *entry) bool {
 		return false
 	}
 	if e.Room != Whispers {
-		if !slices.Contains(s.chat.joined, e.Room) {
-			return false
-		}
-		return !e.isArchived || s.seesArchive(e.Room)
+		return slices.Contains(s.chat.joined, e.Room) && (!e.isArchived || s.seesArchive(e.Room))
 	}
 	isReceiver := e.Incoming && e.To.Guest == s.guest
 	isAuthor := s.wrote(e) && e.To == e.firstRecipient()

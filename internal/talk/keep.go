@@ -186,10 +186,7 @@ func (k keepRule) archives(e *entry) bool {
 	if e.Room == Whispers && !hasAuthor && !hasReceiver {
 		return false // only a former guest could read it
 	}
-	if e.isNote() {
-		return true
-	}
-	return k.keep > retention && !k.isTooOld(e)
+	return e.isNote() || (k.keep > retention && !k.isTooOld(e))
 }
 
 // endsEarly reports whether a setting below the default ends an entry before its room does.

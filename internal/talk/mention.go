@@ -22,10 +22,7 @@ const everyone = "@all"
 // IsFor reports whether the message should notify the reader with the given name: it is a whisper to them,
 // or mentions them. The page has the same rule for mentions, in web/chat/src/markup.ts.
 func (m Message) IsFor(name string) bool {
-	if m.Own {
-		return false
-	}
-	return m.Room == Whispers || Mentions(m.Text, name)
+	return !m.Own && (m.Room == Whispers || Mentions(m.Text, name))
 }
 
 // Mentions reports whether text contains name as a whole word, in any case and with or without a leading @,

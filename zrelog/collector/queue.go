@@ -150,10 +150,7 @@ func (q *queue) remove(spare []zrelog.Record, batch int) (list []zrelog.Record) 
 		return list
 	}
 	n := 0
-	for len(q.adds) > 0 {
-		if n != 0 && n+q.adds[0].records > batch {
-			break
-		}
+	for len(q.adds) > 0 && (n == 0 || n+q.adds[0].records <= batch) {
 		n += q.adds[0].records
 		q.bytes -= q.adds[0].bytes
 		q.adds = q.adds[1:]

@@ -185,10 +185,7 @@ var unspaced = []*unicode.RangeTable{
 
 func isUnspaced(r rune) bool {
 	const longVowel = 'ー' // used in both Hiragana and Katakana
-	if r < 0xE00 {
-		return false
-	}
-	return r == longVowel || unicode.In(r, unspaced...)
+	return r >= 0xE00 && (r == longVowel || unicode.In(r, unspaced...))
 }
 
 // normalize applies NFKC, which composes accents and unifies full-width and half-width forms.

@@ -46,11 +46,7 @@ func (k *keys[Place]) add(now mono.Time, endpoint, key string, place Place) {
 }
 
 func (k *keys[Place]) expire(now mono.Time) {
-	for len(k.queue) > 0 {
-		exceedsLimit := len(k.queue) > maxKeys || now.Sub(k.queue[0].at) >= keyTTL
-		if !exceedsLimit {
-			break
-		}
+	for len(k.queue) > 0 && (len(k.queue) > maxKeys || now.Sub(k.queue[0].at) >= keyTTL) {
 		if oldest := k.queue[0]; k.latest[oldest.name] == oldest {
 			delete(k.latest, oldest.name)
 		}

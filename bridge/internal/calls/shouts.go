@@ -170,8 +170,7 @@ func (e *Engine) takeShoutEffects() {
 	}
 	e.fx.Ping = e.fx.Ping || fx.Ping
 	e.fx.Leave = e.fx.Leave || fx.Leave
-	stillJoins := e.fx.Join && !fx.Leave
-	e.fx.Join = stillJoins || fx.Join
+	e.fx.Join = (e.fx.Join && !fx.Leave) || fx.Join
 	e.fx.Busy = e.fx.Busy || fx.Busy
 	if e.fx.Deliver == nil {
 		e.fx.Deliver = fx.Deliver

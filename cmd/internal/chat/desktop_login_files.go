@@ -101,10 +101,7 @@ func (item LoginItem) read() (string, error) {
 // isBlocked reports whether the user has turned the item off in the system's settings.
 func (item LoginItem) isBlocked() bool {
 	text, _ := item.content()
-	if disablingKey.MatchString(text) {
-		return true
-	}
-	return isMac && item.isDisabledInLaunchd()
+	return disablingKey.MatchString(text) || (isMac && item.isDisabledInLaunchd())
 }
 
 // allow undoes what isBlocked reports, unless write has done that already.

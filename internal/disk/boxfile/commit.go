@@ -90,10 +90,7 @@ func CommitEach[T any](ctx context.Context, f *File, items []T, do func(*Tx, T) 
 	for written < len(items) {
 		var n int
 		err := f.Commit(ctx, func(t *Tx) error {
-			for n = 0; written+n < len(items); n++ {
-				if n > 0 && !t.takesMore(n) {
-					break
-				}
+			for n = 0; written+n < len(items) && (n == 0 || t.takesMore(n)); n++ {
 				if err := do(t, items[written+n]); err != nil {
 					return err
 				}

@@ -114,11 +114,7 @@ func (h *Host) reserve(ctx context.Context, s *slot) error {
 			h.slotChanged.waitContext(roomCtx, &h.mu)
 		case s.inbound && !h.hasInboundRoom(u):
 			isFull := u.total >= h.cfg.Inbound
-			competes := func(old *slot) bool {
-				mayMakeRoom := isFull || old.owner == s.owner
-				return old.inbound && mayMakeRoom
-			}
-			if !h.evict(competes) {
+			if !h.evict(func(old *slot) bool { return old.inbound && (isFull || old.owner == s.owner) }) {
 				return errTooMany
 			}
 		case s.inbound && u.handshakes >= maxHalfOpen:

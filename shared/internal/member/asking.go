@@ -236,8 +236,7 @@ func (m *Machine) syncEnded(now mono.Time, c *Call, result Result) {
 	switch {
 	case result != Done:
 		p.failed = true
-		onlyListens := result == Refused && !p.responds
-		p.listens = p.listens || onlyListens
+		p.listens = p.listens || (result == Refused && !p.responds)
 		if !p.gone {
 			m.scheduleOf(p).Retry(now, p.id)
 		}
@@ -262,8 +261,7 @@ func (m *Machine) syncEnded(now mono.Time, c *Call, result Result) {
 		}
 		if p.rights.Keeps() {
 			m.trusted = m.trusted || c.state == stateComplete
-			hasEntriesWithoutState := c.state == "" && c.entries > 0
-			m.plausible = m.plausible || hasEntriesWithoutState
+			m.plausible = m.plausible || (c.state == "" && c.entries > 0)
 		}
 	}
 }

@@ -139,12 +139,7 @@ func (d *disk) finish(now mono.Time) {
 }
 
 // isIdle reports whether no write or flush is in progress. d may be nil.
-func (d *disk) isIdle() bool {
-	if d == nil {
-		return true
-	}
-	return d.write == nil && !d.flushing
-}
+func (d *disk) isIdle() bool { return d == nil || (d.write == nil && !d.flushing) }
 
 // incompleteErr returns why the file is missing entries, or nil if it is complete. d may be nil.
 func (d *disk) incompleteErr() error {

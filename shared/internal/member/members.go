@@ -231,10 +231,7 @@ func (m *Machine) take(now mono.Time, p *member, message []byte, left time.Durat
 
 // mayRepeat reports whether this member may still write the key of a message.
 func (m *Machine) mayRepeat(message []byte) bool {
-	if m.phase != Open {
-		return false
-	}
-	return m.own.Keeps() || m.own.Writes(keyOf(message))
+	return m.phase == Open && (m.own.Keeps() || m.own.Writes(keyOf(message)))
 }
 
 // report logs the first refused entry of a peer.

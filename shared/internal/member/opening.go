@@ -128,10 +128,7 @@ func (m *Machine) adoptInterruption(now mono.Time, waited time.Duration) {
 // awaitsUnjoined reports whether a member that has not joined yet may have entries.
 func (m *Machine) awaitsUnjoined() bool {
 	isStranger := func(id zre.ID) bool { return id != m.id && m.members[id] == nil }
-	if m.searched {
-		return false
-	}
-	return !m.trusted || slices.ContainsFunc(m.expected, isStranger)
+	return !m.searched && (!m.trusted || slices.ContainsFunc(m.expected, isStranger))
 }
 
 // unheard returns members that a new member has yet to hear from. Two are enough to tell every caller

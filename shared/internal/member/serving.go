@@ -134,8 +134,7 @@ func (m *Machine) Served(q *Question, complete bool) {
 	m.held = slices.DeleteFunc(m.held, func(other *Question) bool { return other == q })
 	if p := q.member; p != nil {
 		p.serving--
-		isFullyServed := complete && !q.waited
-		p.served = p.served || isFullyServed
+		p.served = p.served || (complete && !q.waited)
 		if complete && q.difference != nil {
 			p.sentFor = q.difference
 		}

@@ -87,10 +87,7 @@ func (e *Engine) reviewImports() {
 	table := &e.imports.values
 	for _, v := range e.imports.review() {
 		// A value stays on the mesh when its exporter goes offline, as it does at the broker.
-		isDue := e.isImported(v.queued)
-		if isDue && v.stage != forwarded {
-			isDue = !e.mayBeOwn(v.queued)
-		}
+		isDue := e.isImported(v.queued) && (v.stage == forwarded || !e.mayBeOwn(v.queued))
 		switch {
 		case isDue && v.stage == held && !v.isUnconfirmed:
 			table.schedule(v)

@@ -153,10 +153,7 @@ func isSameVersion(a, b fs.FileInfo) bool {
 	if a == nil || b == nil || a.Mode() != b.Mode() {
 		return false
 	}
-	if a.IsDir() {
-		return true
-	}
-	return a.Size() == b.Size() && a.ModTime().Equal(b.ModTime())
+	return a.IsDir() || (a.Size() == b.Size() && a.ModTime().Equal(b.ModTime()))
 }
 
 // moveOut moves the entries of a directory below staging to the same path below the root. Those whose

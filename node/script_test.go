@@ -39,6 +39,7 @@ import (
 // "meet-ours" the link up announces the peer's ID, as this library does, and with
 // "meet-paths" also preambles. And "flood in2 from 2 count 1000" is that number of whispers, read at once.
 // "check A0000000 since 1s" calls CheckAlive, "mark" calls Marks, and "confirm" calls Confirm.
+// "barrier [GROUP]" calls Barrier, and "check-barrier" calls its result.
 func TestScripts(t *testing.T) {
 	enginetest.Run(t, "testdata/*.txt", func(t *testing.T) func(string) string {
 		s := &script{ids: map[zre.ID]zre.ID{}, cfg: Config{ID: zre.ID{0xFF}, Port: 40000, Beacon: true, Seed: 1}}
@@ -54,6 +55,8 @@ type script struct {
 	fx  Effects
 	// marks are those that Confirm has not decided.
 	marks []*Mark
+	// isBarrierPassed is the result of the latest call of Barrier.
+	isBarrierPassed func(now mono.Time, isBehind bool, fx *Effects) bool
 	// dialed is the last link that was requested.
 	dialled Link
 	// asleep is true after wake-at: no tick runs before the next input.
@@ -145,6 +148,11 @@ func (s *script) act(l *enginetest.Line) string {
 		return ""
 	case l.Accept("confirm"):
 		return s.confirm(l)
+	case l.Accept("barrier"):
+		s.isBarrierPassed = s.e.Barrier(s.now, l.Rest())
+		return ""
+	case l.Accept("check-barrier"):
+		return s.checkBarrier(l)
 	case l.Accept("flood"):
 		s.e.Step(s.now, parseFlood(l), &s.fx)
 		return s.effects("")

@@ -71,15 +71,15 @@ func TestTheVerdictOmitsTheOutputOfReadyIfItPassed(t *testing.T) {
 	}
 }
 
-// The third attempt would pass. The same exit code of Config.Ready is not fatal.
+// The fourth attempt would pass. Lower and higher exit codes are not fatal, nor is the same one of Config.Ready.
 func TestAFatalExitOfTheCheckIsNotRetried(t *testing.T) {
 	r, _ := runScript(t, withPlan(t, Config{
 		Ready:        "test -e tried || { touch tried; exit 3; }",
 		ReadyTimeout: time.Minute,
-		Check:        "echo >>attempts; case $(wc -l <attempts) in 1) exit 1;; 2) echo lost; exit 3;; esac",
+		Check:        "echo >>attempts; case $(wc -l <attempts) in 1) exit 1;; 2) exit 127;; 3) echo lost; exit 3;; esac",
 		FatalExit:    3,
 	}, "hosts 1\nduration 1s"), "sleep 3600")
-	wantVerdict(t, r, "failed", "attempt 2 ended with exit code 3, which is fatal")
+	wantVerdict(t, r, "failed", "attempt 3 ended with exit code 3, which is fatal")
 	if got := lastOutput(r); got != "check: lost\n" {
 		t.Errorf("the last output is %q", got)
 	}

@@ -3,6 +3,8 @@ package bridgecmd
 import (
 	"cmp"
 	"context"
+	"errors"
+	"fmt"
 	"os"
 	"slices"
 	"strings"
@@ -186,7 +188,11 @@ func (c *command) closeBridge(br *bridge.Bridge) error {
 		return activePolls
 	})
 	defer cancel()
-	return br.Close(ctx)
+	err := br.Close(ctx)
+	if errors.Is(err, context.Canceled) {
+		return fmt.Errorf("gave up on the calls and shouts that were still in progress after %v: %w", lifecycle.CloseTimeout, err)
+	}
+	return err
 }
 
 // addRecipients makes the command fail if a member of the groups does not acknowledge the last shouts of other

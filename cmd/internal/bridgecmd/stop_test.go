@@ -1,6 +1,7 @@
 package bridgecmd
 
 import (
+	"context"
 	"strconv"
 	"strings"
 	"testing"
@@ -12,9 +13,19 @@ import (
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
+	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
+
+// startNode starts a node in the private mesh of port.
+func startNode(t *testing.T, port string, cfg zyre.Config) *zyre.Node {
+	cfg.Interface = "lo"
+	cfg.BeaconPort = meshtest.Must(strconv.Atoi(port))
+	node := meshtest.Must(zyre.Start(t.Context(), cfg))
+	t.Cleanup(func() { _ = node.Close(t.Context()) }) // That context has ended.
+	return node
+}
 
 // startWithStuckMember starts a bridge, and a member of its group CHAT that has stopped reading from it.
 func startWithStuckMember(t *testing.T, options ...string) (br *clitest.Command, stuck *zyre.Node) {
@@ -23,10 +34,7 @@ func startWithStuckMember(t *testing.T, options ...string) (br *clitest.Command,
 	hub := clitest.Start(t, nil, clitest.OnLoopback(berlin, "bridge", "--site", "berlin", "--group", "CHAT", "--hub", "127.0.0.1:0")...)
 	args := clitest.OnLoopback(hamburg, "bridge", "--name", "bridge", "--site", "hamburg", "--group", "CHAT", "--nats", hubOf(t, hub))
 	br = clitest.Start(t, nil, append(args, options...)...)
-	stuck = meshtest.Must(zyre.Start(t.Context(), zyre.Config{
-		Name: "stuck", Interface: "lo", BeaconPort: meshtest.Must(strconv.Atoi(hamburg)), Groups: []string{"CHAT"}, Limits: zyre.Limits{EventMsgs: 1},
-	}))
-	t.Cleanup(func() { _ = stuck.Close(t.Context()) }) // That context has ended.
+	stuck = startNode(t, hamburg, zyre.Config{Name: "stuck", Groups: []string{"CHAT"}, Limits: zyre.Limits{EventMsgs: 1}})
 	healthy, _ := clitest.StartListen(t, hamburg, "bob", "--group", "CHAT")
 	hub.Want("is active for site berlin")
 	br.Want("is active for site hamburg")
@@ -68,5 +76,33 @@ func TestAPeerThatDoesNotAnswerCannotFailTheStopOfABridgeWithServices(t *testing
 	}()
 	if code := br.Interrupt(); code != cli.ExitOK {
 		t.Errorf("exit code %d: %s", code, br.Stderr)
+	}
+}
+
+func TestBridgeReportsThatItHasCanceledACall(t *testing.T) {
+	long.Only(t)
+	t.Parallel()
+	berlin, hamburg := clitest.Port(t), clitest.Port(t)
+	hub := clitest.Start(t, nil, clitest.OnLoopback(berlin, "bridge", "--site", "berlin", "--import", "print", "--hub", "127.0.0.1:0")...)
+	br := clitest.Start(t, nil, clitest.OnLoopback(hamburg, "bridge", "--site", "hamburg", "--export", "print", "--nats", hubOf(t, hub))...)
+	begun := make(chan struct{}, 1)
+	printer := meshtest.Attach(t, startNode(t, hamburg, zyre.Config{Discard: true}))
+	meshtest.Must(printer.Serve("print", func(ctx context.Context, _ *service.Request) ([]byte, error) {
+		clock.Wake(begun)
+		<-ctx.Done()
+		return nil, ctx.Err()
+	}))
+	caller := meshtest.Attach(t, startNode(t, berlin, zyre.Config{Discard: true}))
+	go func() { _, _ = caller.Call(t.Context(), "print", nil) }() // It is never answered.
+	select {
+	case <-begun:
+	case <-clitest.Context(t).Done():
+		t.Fatal("the call does not arrive")
+	}
+	if code := br.Interrupt(); code != cli.ExitFailure {
+		t.Errorf("exit code %d, want %d", code, cli.ExitFailure)
+	}
+	if report := br.Stderr.String(); !strings.Contains(report, "gave up on the calls") {
+		t.Errorf("the report does not say what has failed:\n%s", report)
 	}
 }

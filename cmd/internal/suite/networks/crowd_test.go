@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/pipe"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/roster"
@@ -60,7 +61,8 @@ func startCrowdLeaf(ctx context.Context, dir string) error {
 	conn := pipe.NewConn(input, output, os.Stderr)
 	conn.Delivery.Attach(node)
 	go func() {
-		log.Fatal(conn.Serve(ctx, mesh, zrelog.Attach(node, zrelog.Options{}), console.NewPrinter(io.Discard, false)))
+		var shutdown lifecycle.Shutdown
+		log.Fatal(conn.Serve(shutdown.Begin(ctx), mesh, &shutdown, zrelog.Attach(node, zrelog.Options{}), console.NewPrinter(io.Discard, false)))
 	}()
 	encoder := json.NewEncoder(toNode)
 	d := &daemon{ready: make(chan struct{})}

@@ -251,7 +251,6 @@ func (s *settings) run(cmd *cobra.Command) error {
 	var shutdown lifecycle.Shutdown
 	err = session.Run(shutdown.Begin(ctx))
 	explained()
-	scr.Close() // Deliver may block, and Ctrl-C must be able to interrupt it
 	session.ShowRest(&shutdown)
 	return errors.Join(err, shutdown.Finish(func() error { return cli.Deliver(cmd, delivery, mtu) }))
 }

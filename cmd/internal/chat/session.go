@@ -96,8 +96,8 @@ func NewSession(core *talk.Chat, screen ui.Screen, opt Options) *Session {
 	return c
 }
 
-// Run runs the session until the user quits, the input ends or ctx is canceled. It stops the talk.Chat;
-// the caller closes the screen, calls ShowRest, and closes the node.
+// Run runs the session until the user quits, the input ends or ctx is canceled. It closes the screen and
+// stops the talk.Chat; the caller calls ShowRest, and closes the node.
 func (c *Session) Run(ctx context.Context) error {
 	err := c.begin(ctx)
 	if err == nil {
@@ -110,19 +110,26 @@ func (c *Session) Run(ctx context.Context) error {
 			}
 		}
 	}
-	err = errors.Join(err, c.stopServices(ctx))
-	if !c.isPiped {
-		c.takeEvents() // while the screen is still open
-	}
-	return err
+	// Stopping takes seconds if a peer does not answer. A signal that ends the process meanwhile must find the
+	// terminal restored, and Ctrl-C must be a signal again.
+	c.closeScreen()
+	return errors.Join(err, c.stopServices(ctx))
 }
 
-// ShowRest makes shutdown show the messages that arrive until the node is closed, and then close the talk.Chat.
-func (c *Session) ShowRest(shutdown *lifecycle.Shutdown) {
+// closeScreen restores the terminal. Later events are printed as plain lines.
+func (c *Session) closeScreen() {
+	if !c.isPiped {
+		c.takeEvents()
+	}
+	c.screen.Close()
 	if !c.isPiped && !c.opt.JSON {
 		c.display = ui.PlainDisplay(c.opt.Stdout, c.style)
 		c.display.SetRoom(c.room)
 	}
+}
+
+// ShowRest makes shutdown show the messages that arrive until the node is closed, and then close the talk.Chat.
+func (c *Session) ShowRest(shutdown *lifecycle.Shutdown) {
 	shutdown.Receive(func() error {
 		for {
 			select {

@@ -45,13 +45,17 @@ func (s *Streams) Finish(code int, message string) int {
 	return code
 }
 
-// withoutLines removes the lines of a message that only say one of texts.
+// withoutLines removes the lines of a message that only say one of texts. What remains starts with the
+// program's name, even if the first line is removed.
 func withoutLines(message string, texts ...string) string {
 	var rest strings.Builder
 	for line := range strings.Lines(message) {
 		if text := strings.TrimSuffix(line, "\n"); !slices.Contains(texts, strings.TrimPrefix(text, "zyre: ")) {
 			rest.WriteString(line)
 		}
+	}
+	if first, _, _ := strings.Cut(rest.String(), "\n"); !strings.HasPrefix(message, first) {
+		return "zyre: " + rest.String()
 	}
 	return rest.String()
 }

@@ -207,6 +207,17 @@ func TestAFailedWriteOfResultsStopsTheCommand(t *testing.T) {
 	}
 }
 
+func TestTheErrorThatFollowsAFailedWriteNamesTheProgram(t *testing.T) {
+	simulate(t, func(t *testing.T, c *command) {
+		c.out.fail(errors.New("disk full"))
+		err := <-printAsync(c.Stdout(), "a\n")
+		c.Finish(1, "zyre: "+err.Error()+"\nanother error\n")
+		if got := c.err.String(); !strings.HasPrefix(got, "zyre: another error\n") {
+			t.Errorf("standard error is %q", got)
+		}
+	})
+}
+
 func TestBlockedDiagnosticsAreDroppedAndCounted(t *testing.T) {
 	simulate(t, func(t *testing.T, c *command) {
 		resume := c.err.block(t)

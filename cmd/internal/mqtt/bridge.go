@@ -113,7 +113,7 @@ func (b *bridge) finish() error {
 		drops = e.TakeDrops(b.now())
 	})
 	b.reportDrops(drops)
-	return lifecycle.Undelivered(count, "the bridge has stopped before it could forward them")
+	return lifecycle.Undelivered(count, "the broker or the mesh did not accept them in time")
 }
 
 func newBridge(mesh *service.Mesh, cfg Config, out *console.Printer, notes io.Writer) *bridge {

@@ -277,7 +277,7 @@ func TestStoppingReportsWhatIsStillBuffered(t *testing.T) {
 	c.ack(online, "zyre/nodes/d online")
 	must(t, d.Publish(t.Context(), "out", nil))
 	expect[*packets.Publish](c)
-	wantError(t, bridge.stop(), "could not deliver 1 message")
+	wantError(t, bridge.stop(), "could not deliver 1 message: the broker")
 	equal(t, bridge.ofType("DROPPED"),
 		jsonReport{Type: "DROPPED", Broker: broker.url(), Direction: engine.Export, Count: 1, Topic: "out", Reason: "the bridge has stopped"})
 }

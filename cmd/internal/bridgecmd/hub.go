@@ -14,6 +14,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
@@ -35,6 +36,8 @@ type natsHub struct {
 	server  *server.Server
 	hangups chan os.Signal
 	reloads sync.WaitGroup
+
+	hasFailed atomic.Bool // the server has logged a fatal error
 }
 
 // startHub starts a NATS server. at is host:port or the path of a configuration file, which is
@@ -62,7 +65,7 @@ func startHub(stderr io.Writer, at string) (*natsHub, error) {
 	}
 	lifecycle.NotifyHangups(h.hangups)
 	h.server.Start()
-	if !h.server.ReadyForConnections(startTimeout) {
+	if h.hasFailed.Load() || !h.server.ReadyForConnections(startTimeout) {
 		h.Close()
 		return nil, fmt.Errorf("--hub %s: the NATS server did not start: is the port in use?", at)
 	}

@@ -7,6 +7,7 @@ import (
 	"os"
 	"regexp"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/nats-io/nats-server/v2/logger"
@@ -25,7 +26,7 @@ func (h *natsHub) setLogger(opts *server.Options) error {
 			return err
 		}
 	}
-	h.server.SetLoggerV2(filteredLog{log}, opts.Debug, opts.Trace, opts.TraceVerbose)
+	h.server.SetLoggerV2(filteredLog{log, &h.hasFailed}, opts.Debug, opts.Trace, opts.TraceVerbose)
 	return nil
 }
 
@@ -87,7 +88,16 @@ func (l *streamLog) print(level, format string, args []any) {
 var loginLine = regexp.MustCompile(`(?is)\[CONNECT\s.*`)
 
 // filteredLog removes passwords and a spurious error from a log.
-type filteredLog struct{ server.Logger }
+type filteredLog struct {
+	server.Logger
+	hasFailed *atomic.Bool
+}
+
+// Fatalf logs an error that keeps the server from starting, and records it.
+func (l filteredLog) Fatalf(format string, args ...any) {
+	l.hasFailed.Store(true)
+	l.Logger.Fatalf(format, args...)
+}
 
 // Tracef logs a protocol message, with credentials removed.
 func (l filteredLog) Tracef(format string, args ...any) {

@@ -23,6 +23,9 @@ const (
 // were lost. If the reader of the results has exited, as head does, it omits message and returns 141.
 func (s *Streams) Finish(code int, message string) int {
 	defer s.stop(nil)
+	if code != 0 && s.stdout.hasDiagnostics() {
+		s.stop(nil) // A service manager must be able to restart a daemon that has failed.
+	}
 	lost, err := s.stdout.finish()
 	switch {
 	case err == nil:

@@ -104,6 +104,12 @@ func (o *output) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
+func (o *output) hasDiagnostics() bool {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return o.isDiagnostics
+}
+
 func (o *output) setDiagnostics(isDiagnostics bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()

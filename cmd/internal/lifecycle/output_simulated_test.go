@@ -289,6 +289,20 @@ func TestADaemonExitsWithABlockedLogWithoutASignal(t *testing.T) {
 	})
 }
 
+func TestAFailedDaemonExitsWithBlockedOutputWithoutASignal(t *testing.T) {
+	simulate(t, func(t *testing.T, c *command) {
+		PrintsDiagnostics(c.ctx)
+		c.out.block(t)
+		_, _ = io.WriteString(c.Stdout(), "a\n")
+		if code := c.Finish(3, "zyre: failed\n"); code != 3 {
+			t.Errorf("the exit code is %d", code)
+		}
+		if !strings.HasSuffix(c.err.String(), "zyre: failed\n") {
+			t.Errorf("standard error is %q", &c.err)
+		}
+	})
+}
+
 func TestADaemonKeepsItsQueuedOutputUntilASignal(t *testing.T) {
 	simulate(t, func(t *testing.T, c *command) {
 		PrintsDiagnostics(c.ctx)

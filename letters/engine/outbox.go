@@ -1,5 +1,5 @@
-// Package engine decides when each letter is sent, and to which peer. Programs that have their own
-// storage can drive it directly. It uses no clocks, files, goroutines or locks.
+// Package engine is part of letters: it decides when each letter is sent, and to which peer. Programs
+// that have their own storage can drive it directly. It uses no clocks, files, goroutines or locks.
 //
 // Letters that must arrive in order form a chain, and only the first letter of a chain can be in
 // flight. A letter that is not settled is retried with exponential backoff, and immediately when a

@@ -74,7 +74,7 @@ func (l *lingerer) continues() bool {
 	l.mu.Lock()
 	isFlushing, isReleased := l.writes.flushing, l.released
 	isLeaving := l.host.isStopped() || l.hasPeerLeft
-	mayBeAnswered := !l.in.ended || l.isFinished && !l.usesReceipts
+	mayBeAnswered := !l.in.ended || l.isFinished && !l.usesReceipts && !l.writes.hasSocketFailed
 	awaitsPeer := l.awaitsPeer() && mayBeAnswered && !l.hasReportedFailure && (l.isFinished || l.isBlind)
 	l.mu.Unlock()
 	if isReleased {
@@ -119,12 +119,13 @@ func (l *lingerer) isPeerSending() bool {
 
 // awaitsAnswer reports whether to keep waiting for a peer that is still in the mesh.
 func (l *lingerer) awaitsAnswer() bool {
-	if !l.isPeerSending() {
-		l.host.advance(l.slot, stageDelivered)
-	}
 	l.mu.Lock()
 	isSmall := l.writes.total <= smallOutput
+	mayBeEvicted := !l.writes.flushing && !l.needsReceipt()
 	l.mu.Unlock()
+	if mayBeEvicted && !l.isPeerSending() {
+		l.host.advance(l.slot, stageDelivered)
+	}
 	timeout := lingerTimeout
 	if l.in.ended {
 		timeout = l.host.cfg.Expired + l.host.cfg.Timeout // only the session can still show a failure

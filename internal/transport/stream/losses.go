@@ -54,12 +54,17 @@ func (c *Conn) waive() {
 }
 
 // waiveIfIdle calls waive for a peer that is still in the mesh, and whose application just keeps the
-// stream open. It does not if much data may still be on this host, and the peer has receipts to confirm it.
+// stream open. It does not if the stream needs a receipt.
 func (c *Conn) waiveIfIdle() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	needsReceipt := c.isBlind && c.usesReceipts && c.writes.total > smallOutput
-	c.isWaived = c.isWaived || !needsReceipt
+	c.isWaived = c.isWaived || !c.needsReceipt()
+}
+
+// needsReceipt reports whether much data may still be on this host, and the peer has receipts to confirm
+// it. It requires mu.
+func (c *Conn) needsReceipt() bool {
+	return c.isBlind && c.usesReceipts && c.writes.total > smallOutput
 }
 
 // isUnconfirmed reports whether written data may be lost if the socket is closed now, and no error

@@ -143,7 +143,7 @@ func (c *Conn) noteInput(got []byte, err error) {
 
 // noteEnd records the first sign that the input has ended. It requires mu.
 func (c *Conn) noteEnd() {
-	if !c.reads.isComplete && !c.reads.hasEnded {
+	if !c.reads.isComplete && !c.reads.hasEnded && !c.writes.hasSocketFailed {
 		c.writes.beforeInputEnded = c.writes.total
 	}
 }
@@ -162,8 +162,9 @@ func (c *Conn) peerLeft(err error) {
 	c.orphan(err, c.host.cfg.Timeout)
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	isRepeated := c.hasPeerLeft // a peer can enter and exit any number of times
 	c.hasPeerLeft = true
-	if c.usesReceipts && !c.lingering && !c.released {
+	if c.usesReceipts && !isRepeated && !c.lingering && !c.released {
 		c.host.work.Go(c.confirmArrival)
 	}
 }

@@ -39,6 +39,9 @@ type writeState struct {
 	trailer       int   // bytes of the end record and the receipt
 
 	beforeInputEnded int64 // total when the peer ended its direction
+	// hasSocketFailed is true once flush has received an error. A socket reports a reset only once, so
+	// a later EOF does not show that the peer has ended its direction.
+	hasSocketFailed bool
 }
 
 // Write sends p to the peer. It blocks while the peer's application does not read. After a
@@ -204,6 +207,7 @@ func (c *Conn) flush() {
 		if err != nil {
 			w.backlog = nil
 			w.cut = true
+			w.hasSocketFailed = true
 			if w.err == nil {
 				w.err = err
 			}

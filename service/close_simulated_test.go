@@ -257,3 +257,18 @@ func TestCloseDoesNotWaitForACallerWhoseMeshIsClosed(t *testing.T) {
 		})
 	}
 }
+
+func TestANodeCanGetANewMeshJustAsItStopsAnsweringProbes(t *testing.T) {
+	simulate(t, zyretest.Link{Delay: ms}, func(t *testing.T, ann, bob, _ *meshtest.Host) {
+		serve(t, bob.Mesh, "job", reverse)
+		mesh := ann.Mesh
+		for range 20 {
+			meshtest.Must(mesh.Call(t.Context(), "job", nil))
+			time.Sleep(time.Second)
+			mesh.Close(t.Context())
+			time.Sleep(time.Minute)
+			mesh = meshtest.Must(service.Attach(mesh.Node(), service.Options{}))
+		}
+		mesh.Close(t.Context())
+	})
+}

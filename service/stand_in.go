@@ -33,9 +33,10 @@ func startStandIn(node *zyre.Node) {
 		}
 	}})
 	expiry := time.AfterFunc(pacer.RecentTime, func() {
-		if standIns.CompareAndDelete(node, s) {
-			s.stop()
-		}
+		// In this order, so that a new Mesh that finds no standIn can handle the probes.
+		stopHandling()
+		stopObserving()
+		standIns.CompareAndDelete(node, s)
 	})
 	s.stop = func() {
 		expiry.Stop()

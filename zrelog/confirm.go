@@ -59,10 +59,11 @@ func (o *recordSender) ping(conn *link.Conn, s *collectorConn, hasAdvanced bool)
 	return true
 }
 
-// Pong records that the collector has read the records before a cursor.
+// Pong records that the collector has read the records before a cursor. It ignores a cursor that goes
+// back, with which a collector could imitate progress forever.
 func (s *collectorConn) Pong(context []byte) {
 	if len(context) == 8 {
-		s.confirmed.Store(binary.BigEndian.Uint64(context))
+		s.confirmed.Store(max(s.confirmed.Load(), binary.BigEndian.Uint64(context)))
 	}
 }
 

@@ -2,6 +2,7 @@ package logwrite
 
 import (
 	"context"
+	"encoding/binary"
 	"fmt"
 	"net"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/virtual"
+	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/collector"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -122,6 +124,52 @@ func TestFlushConfirmsManyLinesQuickly(t *testing.T) {
 	withoutAcknowledgments(t, 2000, func(t *testing.T, _ *zyretest.LAN, _, _ *zyretest.Host, _ *slowSink, result <-chan flushResult) {
 		if got := <-result; got.err != nil || got.took > time.Second {
 			t.Errorf("got %+v, want success within a second", got)
+		}
+	})
+}
+
+// runWaveringCollector reads no records, and sends PONGs whose cursor goes back and forth.
+func runWaveringCollector(ctx context.Context, dir string) error {
+	l, err := virtual.Owner(dir).Listen("tcp", ":7000")
+	if err != nil {
+		return err
+	}
+	defer context.AfterFunc(ctx, func() { l.Close() })()
+	node, err := zyre.Start(ctx, zyre.Config{Discard: true, Headers: map[string]string{zrelog.Header: "tcp://0.0.0.0:7000"}})
+	if err != nil {
+		return err
+	}
+	defer node.Close(ctx)
+	nc, err := l.Accept()
+	if err != nil {
+		return err
+	}
+	conn, err := link.Open(nc, true, link.Config{Socket: link.Sub, Accept: []link.SocketType{link.Pub}})
+	if err != nil {
+		return err
+	}
+	defer conn.Close()
+	nc.Write([]byte("\x00\x04\x01\xaa\xa2\x02")) // subscribes to RECORDs
+	for i := 0; ctx.Err() == nil; i++ {
+		nc.Write(binary.BigEndian.AppendUint64([]byte("\x04\x0d\x04PONG"), uint64(i%2)))
+		time.Sleep(time.Second)
+	}
+	return nil
+}
+
+func TestRepeatedPongsAreNotProgress(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		lan.Host("collector", runWaveringCollector)
+		_, result := addWriterWith(t.Context(), lan, 1, time.Second, func(simulated zyre.Network, cfg *zyre.Config) {
+			cfg.Network = blindNetwork{simulated}
+		})
+		select {
+		case got := <-result:
+			if got.err == nil || !strings.Contains(got.err.Error(), "accepted no records for 1m") {
+				t.Errorf("got %+v, want a timeout after a minute", got)
+			}
+		case <-time.After(3 * busyTimeout):
+			t.Error("Flush is still waiting")
 		}
 	})
 }

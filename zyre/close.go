@@ -55,7 +55,7 @@ type lifecycle struct {
 // application has closed, or if such a stream has failed in the last two minutes. Close waits
 // for a stream until it makes no progress for 2 s. On a relayed path, it then waits up to
 // Limits.Handshake for the peer to confirm the data. Outside Linux and on a Config.Network, it waits
-// for that on a direct path too, with Limits.Handshake as an idle timeout.
+// for that on a direct path too, with Limits.Handshake as an idle timeout, and for at most 10 minutes.
 //
 // After Close, no goroutine, socket or timer of the node remains, except for a blocked call
 // of Config.Logger. Recv still returns the remaining events, ending with Stop, and subscriptions

@@ -47,7 +47,7 @@ linters:
             - {pkg: github.com/zyremesh/go-zyre/letters$, desc: put what layers share into internal}
             - {pkg: github.com/zyremesh/go-zyre/lease$, desc: put what layers share into internal}
             - {pkg: github.com/zyremesh/go-zyre/bridge$, desc: put what layers share into internal}
-        # The chat shows that the public packages are enough. The others only write files, fold text, or have its name.
+        # The chat shows that the public packages are enough. The others only write files, fold text, compute delays, or have its name.
         chat:
           files: ["**/internal/talk/*.go", "!$test"]
           list-mode: strict
@@ -62,6 +62,7 @@ linters:
             - github.com/zyremesh/go-zyre/letters$
             - github.com/zyremesh/go-zyre/bridge/engine$
             - github.com/zyremesh/go-zyre/internal/talk/photo$
+            - github.com/zyremesh/go-zyre/internal/backoff$
             - github.com/zyremesh/go-zyre/internal/disk$
             - github.com/zyremesh/go-zyre/internal/disk/sqlitefile$
             - github.com/zyremesh/go-zyre/internal/disk/tempdir$

@@ -91,7 +91,7 @@ func terminate(sig os.Signal) {
 	raise(sig)
 	// The process was started with the signal ignored, is the first of a container, or runs on Windows.
 	number, _ := sig.(syscall.Signal)
-	os.Exit(signalCode + int(number))
+	os.Exit(signalCode + int(number)) //nolint:forbidigo // this package owns the process
 }
 
 // raise sends sig to this process, with the action that it had at the start.

@@ -145,7 +145,7 @@ var promises = []mutant{
 		`fx.Beacons = append(fx.Beacons, Beacon{}, Beacon{}, Beacon{})`, ``,
 	}, {
 		"never-dials-again", "all nodes reconnect after the faults", "dialState.record",
-		`backoff = min(2*backoff, longest)`, `backoff = 8 * backoff`,
+		`backoff = policy.Next(backoff)`, `backoff = 8 * backoff`,
 	}, {
 		"waits-for-tcp", "all nodes reconnect after the faults", "peer.migrationTarget",
 		`case away(&best):`, `case away(&best) && false:`,

@@ -108,7 +108,7 @@ var scripts = []scripted{
 		if`, "address-left",
 	}, {
 		"greets-once", greetings, "Engine.repeatHello",
-		`backoff = min(2*backoff, longest)`, `backoff = 50 * backoff`, "hello-never",
+		`backoff = policy.Next(backoff)`, `backoff = 50 * backoff`, "hello-never",
 	}, {
 		"undoubted", doubts, "Engine.markHelloUnconfirmed",
 		`unconfirmed = true`, `unconfirmed = false`, "returned-by-old-link",

@@ -321,8 +321,10 @@ func (es *elections) heardVote(now mono.Time, p *peer, m *zre.Msg, isOverBudget 
 	switch {
 	case id == p.id:
 		el.addContender(p)
-	case !p.profile.isGoZyre && id.Compare(p.id) > 0:
-		el.removeContender(p) // a contender would not follow a higher ID
+	case !p.profile.isGoZyre && id.Compare(p.id) > 0 && el.wave.challenger != p.id:
+		// A contender would not follow a higher ID. But during p's own wave, catchUp reminds it of
+		// that wave, which it then forwards to every member except us.
+		el.removeContender(p)
 	}
 	if !p.profile.isGoZyre {
 		p.profile.votesInWaves = true

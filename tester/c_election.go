@@ -17,6 +17,10 @@ type cElection struct {
 	leader  zre.ID // zero: none, or the node itself
 	last    zre.ID // the last leader that was reported to the application
 	running *cWave // nil: none
+
+	// isMisled is true if last is the node itself only because a late beacon has added a node that had
+	// left, and its next leaving beacon was counted as the exit of the only other member.
+	isMisled bool
 }
 
 // cWave is the wave that a node follows, and what it has counted.
@@ -117,6 +121,7 @@ func (f *foreign) peerLeft(p *foreignPeer, fx *node.Effects) {
 		isIncomplete := b.running != nil && b.running.leads != n
 		if isIncomplete || b.leader == p.id {
 			f.restart(b, n == 1, fx)
+			b.isMisled = n == 1 && !p.ready
 		}
 	}
 }
@@ -171,6 +176,7 @@ func (f *foreign) leaderSet(b *cElection, id zre.ID, fx *node.Effects) {
 		return
 	}
 	b.running = nil
+	b.isMisled = false
 	if f.peer(id) != nil {
 		b.leader = id
 		b.last = id

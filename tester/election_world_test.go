@@ -147,6 +147,11 @@ func (e *electionWorld) settle() {
 			since, hellos = e.now, n
 		}
 	}
+	// Two other nodes may just have lost each other, which starts a wave. Some pairs do that forever.
+	for votes, tries := -1, 0; e.failure == nil && votes != e.report.Votes && tries < 10; tries++ {
+		votes = e.report.Votes
+		e.wait(300 * time.Millisecond)
+	}
 }
 
 // missing describes the pairs that do not see each other, or see nodes that do not run.

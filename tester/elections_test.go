@@ -185,6 +185,9 @@ func (e *electionWorld) settleVoters() {
 			continue
 		}
 		b := h.protocol.(*foreign).ballot("ALL")
+		if b.isMisled {
+			continue // by its own bug, which no message of ours can prevent
+		}
 		for _, o := range e.hosts {
 			if o.alive && o.engine != nil {
 				if led, _ := o.engine.Leader("ALL"); led != b.last {

@@ -162,13 +162,6 @@ func Start(ctx context.Context, cfg zyre.Config, opt Options) (*Chat, error) {
 		return nil, errors.Join(err, c.state.close())
 	}
 	c.ctx, c.cancel = context.WithCancel(context.WithoutCancel(ctx))
-	var markStopped func()
-	c.stopped, markStopped = context.WithCancel(context.WithoutCancel(ctx))
-	c.node.Observe(zyre.Observer{Event: func(ev *zyre.Event) {
-		if ev.Kind == zyre.Stop {
-			markStopped()
-		}
-	}})
 	c.host.name = validName(c.node.Name())
 	c.watchClones(cfg)
 	if opt.Keep > 0 && c.hasHistory() {
@@ -244,6 +237,13 @@ const maxServed = 256
 
 // begin offers the services of the chat, and starts its goroutines.
 func (c *Chat) begin() (err error) {
+	var markStopped func()
+	c.stopped, markStopped = context.WithCancel(context.WithoutCancel(c.ctx))
+	c.node.Observe(zyre.Observer{Event: func(ev *zyre.Event) {
+		if ev.Kind == zyre.Stop {
+			markStopped()
+		}
+	}})
 	c.mesh, err = service.Attach(c.node, service.Options{})
 	if err != nil {
 		return err

@@ -81,9 +81,9 @@ func TestGoodbyeDisconnectsThePeerImmediately(t *testing.T) {
 func TestPingIsAnswered(t *testing.T) {
 	us, f := meet(t, plainID, zyre.Config{})
 	ctx := within(t, stepTimeout)
-	for want := range uint16(3) {
+	for want := range uint16(3) { // after our HELLO and first PING
 		f.send(ping, nil)
-		if h := f.next(ctx, pingOK); h.seq != want+2 || len(h.body)+len(h.rest) != 0 {
+		if h := f.next(ctx, pingOK); h.seq != want+3 || len(h.body)+len(h.rest) != 0 {
 			t.Errorf("PING-OK is %+v", h)
 		}
 	}

@@ -201,6 +201,7 @@ func TestOnlyIdentitiesOf17BytesAreAccepted(t *testing.T) {
 	f.send(helloID, f.hello(0))
 	us.await(ctx, zyre.Enter, f.id)
 	f.next(ctx, helloID)
+	f.next(ctx, ping)
 	if n := f.events.count(func(e *programEvent) bool { return e.Event == "message" }); n > 0 {
 		t.Errorf("%d more messages reached the inbox\n%v", n, f.events)
 	}

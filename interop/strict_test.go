@@ -54,7 +54,7 @@ func TestStatusIsExactOverThreeHundredJoinsAndLeaves(t *testing.T) {
 		}
 	}
 	r := f.awaitReport(within(t, stepTimeout), leave, manyToggles)
-	if want := map[string]int{"1": 1, "4": manyToggles, "5": manyToggles}; !maps.Equal(r.Counts, want) {
+	if want := map[string]int{"1": 1, "4": manyToggles, "5": manyToggles, "6": 1}; !maps.Equal(r.Counts, want) {
 		t.Errorf("messages by kind: %v, not %v", r.Counts, want)
 	}
 	if want := (2 + 2*manyToggles) % 256; r.Status != want {

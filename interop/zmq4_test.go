@@ -57,6 +57,8 @@ func TestZmq4SocketsTalkWithUs(t *testing.T) {
 
 	send(helloID, f.hello(1, "CHAT"))
 	receive(helloID, 1)
+	receive(ping, 2)
+	send(pingOK, nil)
 	us.await(ctx, zyre.Enter, id)
 	us.await(ctx, zyre.Join, id, inGroup("CHAT"))
 	for _, frames := range [][][]byte{{[]byte("hello")}, {{}}, {[]byte("a"), {}, []byte("b")}, {pattern(1 << 20)}} {
@@ -64,21 +66,21 @@ func TestZmq4SocketsTalkWithUs(t *testing.T) {
 		us.await(ctx, zyre.Whisper, id, saying(frames...))
 	}
 	us.whisper(ctx, id, []byte("one"), nil, pattern(1<<20))
-	got := receive(whisper, 2)
+	got := receive(whisper, 3)
 	if !slices.EqualFunc(got, [][]byte{[]byte("one"), nil, pattern(1 << 20)}, slices.Equal) {
 		t.Errorf("our whisper arrived as %d frames %.60x", len(got), got)
 	}
 	send(ping, nil)
-	receive(pingOK, 3)
+	receive(pingOK, 4)
 	send(leave, change("CHAT", 2))
 	us.await(ctx, zyre.Leave, id, inGroup("CHAT"))
 
 	// Our node first makes sure that the peer has read everything, and then says GOODBYE.
 	closed := make(chan error)
 	go func() { closed <- us.Close(ctx) }()
-	receive(ping, 4)
+	receive(ping, 5)
 	send(pingOK, nil)
-	receive(goodbye, 5)
+	receive(goodbye, 6)
 	if err := <-closed; err != nil {
 		t.Error(err)
 	}

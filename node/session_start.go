@@ -100,6 +100,7 @@ func (e *Engine) enter(now mono.Time, p *peer, fx *Effects) {
 		p.liveness.keepAliveAt = now.Add(keepAliveInterval)
 	}
 	e.emitEnter(now, p, e.shownEndpoint(p), fx)
+	e.cancelDialsTo(now, p, fx)
 	e.sendFirstPing(now, p, fx)
 	e.relay.queue(p)
 	e.ticks.wake(e.deadline(p))

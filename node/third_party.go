@@ -3,6 +3,7 @@ package node
 import (
 	"net/netip"
 	"slices"
+	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/zre"
@@ -48,13 +49,18 @@ func (e *Engine) sendFirstPing(now mono.Time, p *peer, fx *Effects) {
 	}
 }
 
-// seemsToLackPing reports whether p has never answered a PING, although it has had half as long as a
-// flush would wait for it.
+// seemsToLackPing reports whether p has never answered a PING, although a slow reader would have reached
+// the first one by now. A peer that has sent no beacon since then may be suspended, so it gets longer.
 func (p *peer) seemsToLackPing(now mono.Time, cfg *Config) bool {
 	if p.profile.isGoZyre || p.pings.hasAnswered || p.pings.unanswered == 0 {
 		return false
 	}
-	return now.Sub(p.mailbox.queue.pingSentAt()) >= min(cfg.SlowPeer, cfg.Expired)/2
+	sentAt := p.mailbox.queue.pingSentAt()
+	longest := min(cfg.SlowPeer, cfg.Expired) / 2 // before the flush gives up
+	backlog := time.Duration(min(p.mailbox.unacked(), pingSpacing))
+	dueAt := sentAt.Add(p.answerGrace(cfg)/2 + longest/pingSpacing*backlog)
+	mayBeSuspended := len(p.addrs.beacons) > 0 && max(p.liveness.lastBeacon, p.liveness.lastHeard) < dueAt
+	return now >= sentAt.Add(longest) || (now >= dueAt && !mayBeSuspended)
 }
 
 // isThirdPartyMailboxDead reports whether there is evidence that p's mailbox leads to an address that p
@@ -91,6 +97,22 @@ func (e *Engine) isThirdPartyInbox(addr netip.AddrPort, id zre.ID) bool {
 		return false
 	}
 	return slices.ContainsFunc(e.peers.sorted, func(q *peer) bool { return q.id != id && q.isThirdParty() && q.mailbox.remote == addr })
+}
+
+// cancelDialsTo cancels the dials of other peers that may still arrive at the inbox of p, which has just
+// entered. Its predecessor at the same address, for example, is redialed until it expires.
+func (e *Engine) cancelDialsTo(now mono.Time, p *peer, fx *Effects) {
+	if !p.isThirdParty() || e.ports.free(p.mailbox.remote.Port(), p.id) {
+		return
+	}
+	const why = "another peer is at that address"
+	for _, q := range slices.Clone(e.peers.sorted) {
+		b := q.mailbox
+		if b != nil && !b.open && e.links.isLive(b) && containsAddr(b.endpoints, p.mailbox.remote) {
+			e.lost(now, &Lost{Link: b.link, Why: why}, fx)
+			fx.Closes = append(fx.Closes, Close{Link: b.link, Reason: why})
+		}
+	}
 }
 
 // mayReachThirdParty reports whether a dial of s may arrive at the inbox of p, a third-party peer.

@@ -32,7 +32,7 @@ const maxLosses = 256
 // that is reachable, but reads nothing for Config.SlowPeer. Other implementations and releases
 // before 0.4.0 are treated as by [Node.Close]: they confirm by answering a PING, and Flush gives up
 // if the transfer stalls. Such a peer gets its first PING when it enters. Only if it has never answered
-// one, and has had half of Config.SlowPeer to do so, is TCP's acknowledgment enough.
+// one, and has had 0.5 to 5 s to do so, is TCP's acknowledgment enough.
 //
 // If ctx is done first, Flush returns ctx.Err(), and leaves any loss for the next call to report. The error
 // matches ErrClosed if the node was already closed, or if Close drops messages that Flush is waiting for.

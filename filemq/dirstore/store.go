@@ -15,6 +15,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/memstore"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
 	"github.com/zyremesh/go-zyre/internal/hooks"
@@ -193,7 +194,7 @@ func (s *Store) release() error {
 		err = errors.Join(err, s.ownedDirs.Close())
 	}
 	if s.lock != nil {
-		err = errors.Join(err, s.lock.Close())
+		err = errors.Join(err, disk.CloseLocked(s.lock))
 	}
 	if s.partDir.root != nil {
 		err = errors.Join(err, s.partDir.root.Close())

@@ -9,3 +9,6 @@ func Lock(*os.File) error { return nil }
 
 // AllowReads lets other programs read a locked file, which they always can on this system.
 func AllowReads(*os.File) {}
+
+// CloseLocked releases the lock of a file, and closes it.
+func CloseLocked(file *os.File) error { return file.Close() }

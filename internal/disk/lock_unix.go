@@ -24,3 +24,10 @@ func Lock(file *os.File) error {
 
 // AllowReads lets other programs read a locked file, which they always can on this system.
 func AllowReads(*os.File) {}
+
+// CloseLocked releases the lock of a file, and closes it. After Close alone, a child process that is just
+// being started would keep the lock until it executes its program.
+func CloseLocked(file *os.File) error {
+	_ = unix.Flock(int(file.Fd()), unix.LOCK_UN) // Close releases it too, or reports the error.
+	return file.Close()
+}

@@ -35,3 +35,6 @@ func (b firstByte) lock(exclusive bool) error {
 func (b firstByte) unlock() error {
 	return windows.UnlockFileEx(windows.Handle(b.file.Fd()), 0, 1, 0, &windows.Overlapped{})
 }
+
+// CloseLocked releases the lock of a file, and closes it.
+func CloseLocked(file *os.File) error { return file.Close() }

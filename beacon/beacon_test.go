@@ -9,6 +9,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 func TestOpenRejectsOnlyAnInvalidConfig(t *testing.T) {
@@ -112,7 +114,7 @@ func TestInterfacesNotChosenAreNotHeard(t *testing.T) {
 	b := openWith(t, Config{Port: port, Interface: "no-such-interface", Rescan: time.Hour}, deaf)
 	open(t, port, e).Send([]byte("on loopback"))
 	e.expect(t, "on loopback")
-	eventually(t, "the datagram is counted where it was left out", func() bool { return heardOn(b.Report().Addresses) == 1 })
+	check.Eventually(t, "the datagram is counted where it was left out", func() bool { return heardOn(b.Report().Addresses) == 1 })
 	if len(deaf.heard) != 0 {
 		t.Error("a datagram from an interface not chosen was handed up")
 	}
@@ -130,7 +132,7 @@ func TestInterfacesNotYetSeenAreNotHeard(t *testing.T) {
 	if _, err := plainSocket(t).WriteToUDPAddrPort([]byte("hello"), broadcast(port)); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "the datagram is counted", func() bool { return b.Report().Elsewhere == 1 })
+	check.Eventually(t, "the datagram is counted", func() bool { return b.Report().Elsewhere == 1 })
 	if len(e.heard) != 0 {
 		t.Error("it was handed up")
 	}

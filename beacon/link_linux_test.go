@@ -9,6 +9,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 // envLink marks the child process of runInNamespace.
@@ -62,7 +64,7 @@ func vethPair(t *testing.T) (one, two *net.Interface) {
 	}
 	find := func(name string) *net.Interface {
 		var found *net.Interface
-		eventually(t, name+" has a link-local address", func() bool {
+		check.Eventually(t, name+" has a link-local address", func() bool {
 			found, _ = net.InterfaceByName(name)
 			addrs, err := found.Addrs()
 			return err == nil && found.Flags&net.FlagRunning != 0 && len(addrs) > 0
@@ -204,10 +206,10 @@ func TestLinkDownAndUp(t *testing.T) {
 	b := openWith(t, Config{Port: freePort(t), Interface: "two,!0.0.0.0/0", Rescan: minRescan}, e)
 	for round := range 3 {
 		ip(t, "link", "set", "two", "down")
-		eventually(t, "no path is left", func() bool { return len(b.Paths()) == 0 })
+		check.Eventually(t, "no path is left", func() bool { return len(b.Paths()) == 0 })
 		b.Send([]byte("nobody hears"))
 		ip(t, "link", "set", "two", "up")
-		eventually(t, "its beacons are heard again", func() bool {
+		check.Eventually(t, "its beacons are heard again", func() bool {
 			b.Send(fmt.Appendf(nil, "round %d", round))
 			for len(e.heard) > 0 {
 				if p := <-e.heard; string(p.Data) == fmt.Sprintf("round %d", round) {

@@ -1,7 +1,6 @@
 package beacon
 
 import (
-	"context"
 	"net"
 	"net/netip"
 	"os"
@@ -75,22 +74,6 @@ func (e *recordingHandler) expectAll(t *testing.T, data ...string) Packet {
 			}
 		case <-deadline:
 			t.Fatalf("%q was not heard", data)
-		}
-	}
-}
-
-// eventually waits until ok holds.
-func eventually(t *testing.T, what string, ok func() bool) {
-	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
-	defer cancel()
-	tick := time.NewTicker(5 * time.Millisecond)
-	defer tick.Stop()
-	for !ok() {
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			t.Fatalf("never happened: %s", what)
 		}
 	}
 }

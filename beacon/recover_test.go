@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/transport/netif"
 )
@@ -170,7 +171,7 @@ func TestReceivingSocketIsReopened(t *testing.T) {
 	broken := v4.conn
 	v4.mu.Unlock()
 	broken.Close() // as the system does after sleep
-	eventually(t, "the socket is another one", func() bool {
+	check.Eventually(t, "the socket is another one", func() bool {
 		v4.mu.Lock()
 		defer v4.mu.Unlock()
 		return v4.conn != nil && v4.conn != broken
@@ -192,7 +193,7 @@ func TestSendingSocketIsReopened(t *testing.T) {
 	if a := chosenReport(b); a.Failed != 1 {
 		t.Errorf("report %+v", a)
 	}
-	eventually(t, "a datagram goes out again", func() bool {
+	check.Eventually(t, "a datagram goes out again", func() bool {
 		b.Send([]byte("two"))
 		return chosenReport(b).Sent > 1
 	})
@@ -228,7 +229,7 @@ func TestPortHeldByAnotherProgramIsWaitedFor(t *testing.T) {
 		t.Fatalf("report %+v, want an error of listening", r)
 	}
 	pc.Close()
-	eventually(t, "it listens", func() bool { return b.Report().Listening })
+	check.Eventually(t, "it listens", func() bool { return b.Report().Listening })
 	b.Send([]byte("at last"))
 	e.expect(t, "at last")
 }

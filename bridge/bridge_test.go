@@ -16,6 +16,7 @@ import (
 	"github.com/nats-io/nats.go/micro"
 
 	"github.com/zyremesh/go-zyre/bridge"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
@@ -244,7 +245,7 @@ func TestServicesCross(t *testing.T) {
 	if isEarly {
 		nc := connectNATS(t, hub.ClientURL())
 		addRenderService(t, nc)
-		meshtest.Must(0, nc.Flush())
+		check.Must(0, nc.Flush())
 	}
 	names := []string{"print", "render"}
 	a := startSite(t, bridge.Config{URL: hub.ClientURL(), Site: "berlin", Export: names, Import: names})

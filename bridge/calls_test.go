@@ -16,6 +16,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/zyremesh/go-zyre/bridge"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
@@ -53,14 +54,14 @@ func startOffice(t *testing.T, cfg bridge.Config, h service.Handler) *office {
 	t.Helper()
 	o := &office{Mesh: meshtest.Attach(t, zyretest.Start(t, zyre.Config{Discard: true}))}
 	if h != nil {
-		meshtest.Must(o.Serve("print", h))
+		check.Must(o.Serve("print", h))
 		cfg.Export = []string{"print"}
 	} else {
 		cfg.Import = []string{"print"}
 	}
 	cfg.Logger = slog.New(slog.NewTextHandler(o, nil))
 	o.node = zyretest.Start(t, zyre.Config{}, o.Node())
-	o.bridge = meshtest.Must(bridge.Connect(t.Context(), o.node, cfg))
+	o.bridge = check.Must(bridge.Connect(t.Context(), o.node, cfg))
 	t.Cleanup(func() { _ = o.bridge.Close(t.Context()) })
 	return o
 }
@@ -124,10 +125,10 @@ func TestIdempotencyKeysWorkAcrossSites(t *testing.T) {
 		caller := startOffice(t, bridge.Config{URL: url, Site: site}, nil)
 		answers := map[string]bool{}
 		for len(answers) < 2 {
-			answers[string(meshtest.Must(caller.Call(ctx, "print", nil)))] = true
+			answers[string(check.Must(caller.Call(ctx, "print", nil)))] = true
 		}
 		for i := range keys {
-			meshtest.Must(caller.Call(ctx, "print", nil, service.Key(fmt.Sprintf("%016d", i))))
+			check.Must(caller.Call(ctx, "print", nil, service.Key(fmt.Sprintf("%016d", i))))
 		}
 	}
 	if runs.Load() != keys {

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/bridge"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
@@ -94,7 +95,7 @@ func TestCloseIsSafeAtAnyMoment(t *testing.T) {
 
 	// Each bridge needs the node's services, so the one before it must have freed them.
 	for _, closing := range []context.Context{ctx, endedContext(), ctx} {
-		br := meshtest.Must(bridge.Connect(ctx, node, cfg))
+		br := check.Must(bridge.Connect(ctx, node, cfg))
 		var all sync.WaitGroup
 		for range 4 {
 			all.Go(func() {
@@ -109,7 +110,7 @@ func TestCloseIsSafeAtAnyMoment(t *testing.T) {
 		}
 	}
 
-	log.bridge.Store(meshtest.Must(bridge.Connect(ctx, node, cfg)))
+	log.bridge.Store(check.Must(bridge.Connect(ctx, node, cfg)))
 	hub.Shutdown()
 	zyretest.Wait(t, log.returned.Load, "Close does not return in a log handler")
 }
@@ -136,8 +137,8 @@ func TestConnectCleansUpAfterAnError(t *testing.T) {
 	if _, err := bridge.Connect(endedContext(), node, cfg); !errors.Is(err, context.Canceled) {
 		t.Errorf("with an ended context: got %v", err)
 	}
-	meshtest.Must(0, meshtest.Must(bridge.Connect(t.Context(), node, cfg)).Close(t.Context()))
-	meshtest.Must(0, node.Close(t.Context()))
+	check.Must(0, check.Must(bridge.Connect(t.Context(), node, cfg)).Close(t.Context()))
+	check.Must(0, node.Close(t.Context()))
 	if _, err := bridge.Connect(t.Context(), node, cfg); !errors.Is(err, zyre.ErrClosed) {
 		t.Errorf("with a closed node: got %v", err)
 	}
@@ -155,7 +156,7 @@ func TestCloseForwardsTheShoutsThatItsNodeHasReceived(t *testing.T) {
 	ctx := meshtest.Context(t)
 	hub := startServer(t, 0)
 	nc := connectNATS(t, hub.ClientURL())
-	forwarded := meshtest.Must(nc.SubscribeSync("zyre.*.shout.>"))
+	forwarded := check.Must(nc.SubscribeSync("zyre.*.shout.>"))
 	member := zyretest.Start(t, zyre.Config{Discard: true})
 	node := zyretest.Start(t, zyre.Config{}, member)
 	var received atomic.Int32
@@ -164,13 +165,13 @@ func TestCloseForwardsTheShoutsThatItsNodeHasReceived(t *testing.T) {
 			received.Add(1)
 		}
 	}})
-	br := meshtest.Must(bridge.Connect(ctx, node, bridge.Config{URL: hub.ClientURL(), Site: "a", Groups: []string{"CHAT"}}))
+	br := check.Must(bridge.Connect(ctx, node, bridge.Config{URL: hub.ClientURL(), Site: "a", Groups: []string{"CHAT"}}))
 	zyretest.Wait(t, br.Acting, "the bridge does not act")
 	for i := range shouts {
-		meshtest.Must(0, member.Shout(ctx, "CHAT", fmt.Appendf(nil, "%2000d", i)))
+		check.Must(0, member.Shout(ctx, "CHAT", fmt.Appendf(nil, "%2000d", i)))
 	}
 	zyretest.Wait(t, func() bool { return int(received.Load()) == shouts }, "the shouts do not arrive")
-	meshtest.Must(0, errors.Join(br.Close(ctx), nc.Flush()))
+	check.Must(0, errors.Join(br.Close(ctx), nc.Flush()))
 	if n, _, err := forwarded.Pending(); n < shouts {
 		t.Errorf("Close succeeded, but the server has %d of %d shouts: %v", n, shouts, err)
 	}
@@ -184,11 +185,11 @@ func TestCloseReportsShoutsThatHaveNotReachedTheServer(t *testing.T) {
 	node := zyretest.Start(t, zyre.Config{}, member)
 	var received atomic.Bool
 	node.Observe(zyre.Observer{Message: func(m zyre.Message) { received.CompareAndSwap(false, m.Group == "CHAT") }})
-	br := meshtest.Must(bridge.Connect(ctx, node, bridge.Config{URL: hub.ClientURL(), Site: "a", Groups: []string{"CHAT"}}))
+	br := check.Must(bridge.Connect(ctx, node, bridge.Config{URL: hub.ClientURL(), Site: "a", Groups: []string{"CHAT"}}))
 	zyretest.Wait(t, br.Acting, "the bridge does not act")
 	hub.Shutdown()
 	hub.WaitForShutdown()
-	meshtest.Must(0, member.Shout(ctx, "CHAT", []byte("too late")))
+	check.Must(0, member.Shout(ctx, "CHAT", []byte("too late")))
 	zyretest.Wait(t, received.Load, "the shout does not arrive")
 	if err := br.Close(ctx); !errors.Is(err, zyre.ErrUnconfirmed) {
 		t.Errorf("got %v, want ErrUnconfirmed", err)

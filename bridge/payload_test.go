@@ -15,6 +15,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/zyremesh/go-zyre/bridge"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
@@ -60,7 +61,7 @@ func TestCallsWithinMaxPayload(t *testing.T) {
 			}
 			nc := connectNATS(t, hub.ClientURL())
 			for size, code := range map[int]string{limit: "", limit + 1: "413"} {
-				m := meshtest.Must(nc.RequestWithContext(ctx, "zyre.-.call.print", []byte(strconv.Itoa(size))))
+				m := check.Must(nc.RequestWithContext(ctx, "zyre.-.call.print", []byte(strconv.Itoa(size))))
 				if got := m.Header.Get("Nats-Service-Error-Code"); got != code || code == "" && len(m.Data) != size {
 					t.Errorf("a NATS program got %d of %d bytes and the code %q, want %q", len(m.Data), size, got, code)
 				}

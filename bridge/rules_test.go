@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/bridge"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/roster"
@@ -24,7 +25,7 @@ func startRuledOffice(t *testing.T, r *meshtest.Roster, cfg bridge.Config) *offi
 	o := &office{Mesh: meshtest.Attach(t, zyretest.Start(t, own))}
 	cfg.Logger = slog.New(slog.NewTextHandler(o, nil))
 	o.node = zyretest.Start(t, r.Config("link"), o.Node())
-	o.bridge = meshtest.Must(bridge.Connect(t.Context(), o.node, cfg))
+	o.bridge = check.Must(bridge.Connect(t.Context(), o.node, cfg))
 	t.Cleanup(func() { _ = o.bridge.Close(t.Context()) })
 	return o
 }
@@ -43,13 +44,13 @@ func TestBridgeHasTheRightsOfItsMember(t *testing.T) {
 	near := meshtest.NewRoster(t, "owner call *", "link", "s1")
 	far := meshtest.NewRoster(t, "owner serve *", "link")
 	exporter := startRuledOffice(t, far, bridge.Config{URL: hub.ClientURL(), Site: "a", Export: []string{"print"}})
-	meshtest.Must(exporter.Serve("print", answerWithCaller(exporter.Node())))
+	check.Must(exporter.Serve("print", answerWithCaller(exporter.Node())))
 	importer := startRuledOffice(t, near, bridge.Config{URL: hub.ClientURL(), Site: "b", Import: []string{"print"}})
 	importer.awaitLog(t, `link may not serve \"print\"`)
 
 	// A node that may not serve does not keep the bridge from importing.
 	poser := meshtest.Attach(t, zyretest.Start(t, near.Unchecked("s1"), importer.node))
-	meshtest.Must(poser.Serve("print", answerWithCaller(poser.Node())))
+	check.Must(poser.Serve("print", answerWithCaller(poser.Node())))
 	zyretest.Wait(t, func() bool { return len(importer.node.PeersByGroup("@print")) == 1 }, "the poser")
 	near.SetRules("owner call *\nlink serve print")
 	zyretest.Wait(t, func() bool { return len(importer.Instances("print")) > 0 }, "the service is not imported")
@@ -94,7 +95,7 @@ func TestAMemberCannotStopABridge(t *testing.T) {
 
 	// A real bridge is believed, which shows that both sides encode its key alike.
 	cfg.Site = "b"
-	rival := meshtest.Must(bridge.Connect(t.Context(), zyretest.Start(t, members.Config("standby"), o.node), cfg))
+	rival := check.Must(bridge.Connect(t.Context(), zyretest.Start(t, members.Config("standby"), o.node), cfg))
 	t.Cleanup(func() { _ = rival.Close(context.Background()) })
 	o.awaitLog(t, "two different site names")
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/bridge"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -25,7 +26,7 @@ func startSharedNode(t *testing.T, cfg bridge.Config) *office {
 	o := &office{node: zyretest.Start(t, zyre.Config{})}
 	o.Mesh = meshtest.Attach(t, o.node)
 	cfg.Logger = slog.New(slog.NewTextHandler(o, nil))
-	o.bridge = meshtest.Must(bridge.Connect(t.Context(), o.node, cfg))
+	o.bridge = check.Must(bridge.Connect(t.Context(), o.node, cfg))
 	meshtest.Close(t, o.bridge)
 	return o
 }
@@ -36,13 +37,13 @@ func TestServicesOfTheBridgesOwnNodeCross(t *testing.T) {
 	url := startServer(t, 0).ClientURL()
 	both := []string{"print"}
 	exporter := startSharedNode(t, bridge.Config{URL: url, Site: "a", Export: both, Import: both})
-	meshtest.Must(exporter.Serve("print", says("printed")))
+	check.Must(exporter.Serve("print", says("printed")))
 	importer := startSharedNode(t, bridge.Config{URL: url, Site: "b", Export: both, Import: both})
 	if answer, err := importer.Call(ctx, "print", nil); string(answer) != "printed" {
 		t.Fatalf("got %q, %v", answer, err)
 	}
 
-	meshtest.Must(0, errors.Join(importer.bridge.Close(ctx), exporter.bridge.Close(ctx)))
+	check.Must(0, errors.Join(importer.bridge.Close(ctx), exporter.bridge.Close(ctx)))
 	if _, err := importer.Call(ctx, "print", nil, service.NoWait()); !errors.Is(err, service.ErrNoInstance) {
 		t.Errorf("a call of the closed bridge's import returned %v, want ErrNoInstance", err)
 	}
@@ -87,7 +88,7 @@ func TestBridgeWithdrawsItsExportsWhenTheMeshCloses(t *testing.T) {
 		return err
 	}
 	zyretest.Wait(t, func() bool { return ping() == nil }, "the service is not exported")
-	meshtest.Must(0, meshtest.Must(service.Of(exporter.node)).Close(ctx))
+	check.Must(0, check.Must(service.Of(exporter.node)).Close(ctx))
 	exporter.awaitLog(t, "no longer forwards calls")
 	zyretest.Wait(t, func() bool { return errors.Is(ping(), nats.ErrNoResponders) }, "the service is still exported")
 }
@@ -96,8 +97,8 @@ func TestAttachAfterABridgeSetsTheOptions(t *testing.T) {
 	t.Parallel()
 	node := zyretest.Start(t, zyre.Config{})
 	cfg := bridge.Config{URL: startServer(t, 0).ClientURL(), Site: "a", Import: []string{"print"}}
-	meshtest.Close(t, meshtest.Must(bridge.Connect(t.Context(), node, cfg)))
-	m := meshtest.Must(service.Attach(node, service.Options{Limits: service.Limits{Message: 10}}))
+	meshtest.Close(t, check.Must(bridge.Connect(t.Context(), node, cfg)))
+	m := check.Must(service.Attach(node, service.Options{Limits: service.Limits{Message: 10}}))
 	meshtest.Close(t, m)
 	if _, err := m.Call(t.Context(), "print", make([]byte, 11), service.NoWait()); codeOf(err) != 413 {
 		t.Errorf("a request over the limit returned %v, want code 413", err)
@@ -112,11 +113,11 @@ func TestClosedBridgeLeavesItsNodeAsItWas(t *testing.T) {
 	node := zyretest.Start(t, zyre.Config{Groups: []string{"MINE"}})
 	cfg := bridge.Config{URL: startServer(t, 0).ClientURL(), Site: "a", Groups: []string{"MINE", "CHAT"}, Import: []string{"print"}}
 	for range 2 {
-		br := meshtest.Must(bridge.Connect(t.Context(), node, cfg))
+		br := check.Must(bridge.Connect(t.Context(), node, cfg))
 		if _, err := bridge.Connect(t.Context(), node, cfg); err == nil || !strings.Contains(err.Error(), "already has a bridge") {
 			t.Errorf("a second bridge on the node: %v", err)
 		}
-		meshtest.Must(0, br.Close(t.Context()))
+		check.Must(0, br.Close(t.Context()))
 		if groups := node.Groups(); !slices.Equal(groups, []string{"MINE"}) {
 			t.Errorf("the node is in %q", groups)
 		}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -23,26 +24,26 @@ func TestARoomSurvivesACrashAndReachesLatecomers(t *testing.T) {
 	long.ParallelIfQuick(t)
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		ann := addUser(t, lan, "ann")
-		first := must(ann.room().Say(t.Context(), "first"))
+		first := check.Must(ann.room().Say(t.Context(), "first"))
 		ann.crash()
 		ann.Start()
-		second := must(ann.room().Say(t.Context(), "second"))
+		second := check.Must(ann.room().Say(t.Context(), "second"))
 		own := ann.await("any message", func(ev Event) bool { return ev.Message.Own })
-		wantEqual(t, "the first event after a restart", own.Message.ID, second.ID)
+		check.Equal(t, "the first event after a restart", own.Message.ID, second.ID)
 
 		bob := addUser(t, lan, "bob", withoutDir)
 		got := bob.awaitMessage(Synced, first.ID)
-		wantEqual(t, "author", got.From.ID, first.From.ID)
-		wantEqual(t, "conversation", got.Conversation, bob.room())
+		check.Equal(t, "author", got.From.ID, first.From.ID)
+		check.Equal(t, "conversation", got.Conversation, bob.room())
 		if err := bob.chat().Delete(t.Context(), first.ID); !errors.Is(err, fs.ErrPermission) {
 			t.Errorf("deleting another's message: got %v", err)
 		}
-		reply := must(bob.room().Say(t.Context(), "oops"))
+		reply := check.Must(bob.room().Say(t.Context(), "oops"))
 		ann.awaitMessage(Said, reply.ID)
 		if err := bob.chat().Delete(t.Context(), reply.ID); err != nil {
 			t.Fatal(err)
 		}
-		wantEqual(t, "deleted text", ann.awaitMessage(Deleted, reply.ID).Text, "")
+		check.Equal(t, "deleted text", ann.awaitMessage(Deleted, reply.ID).Text, "")
 		wantTexts(t, ann.room().History("", 10), "first", "second")
 	})
 }
@@ -54,25 +55,25 @@ func TestHistoryPagesBackThroughKeptMessages(t *testing.T) {
 		ann := addUser(t, lan, "ann", func(_ *zyre.Config, opt *Options) { opt.Keep = keep })
 		bob := addUser(t, lan, "bob")
 		ann.awaitPresence("bob", true)
-		private := must(must(ann.chat().With("bob")).Say(t.Context(), "private"))
+		private := check.Must(check.Must(ann.chat().With("bob")).Say(t.Context(), "private"))
 		ann.awaitMessage(Changed, private.ID)
 		bob.Stop()
-		file := must(ann.room().SendFile(t.Context(), newFile(t, "old", "old content")))
+		file := check.Must(ann.room().SendFile(t.Context(), newFile(t, "old", "old content")))
 		keep = 0
 		for year := range 3 {
-			must(ann.room().Say(t.Context(), fmt.Sprint(year, "a")))
-			must(ann.room().Say(t.Context(), fmt.Sprint(year, "b")))
+			check.Must(ann.room().Say(t.Context(), fmt.Sprint(year, "a")))
+			check.Must(ann.room().Say(t.Context(), fmt.Sprint(year, "b")))
 			ann.Stop()
 			ann.SetClock(time.Now().AddDate(year+1, 0, 0))
 			ann.Start()
 		}
-		must(ann.room().Say(t.Context(), "recent"))
+		check.Must(ann.room().Say(t.Context(), "recent"))
 		var all []Message
 		for page := ann.room().History("", 2); len(page) > 0; page = ann.room().History(page[0].ID, 2) {
 			all = append(page, all...)
 		}
 		wantTexts(t, all, "", "0a", "0b", "1a", "1b", "2a", "2b", "recent")
-		wantEqual(t, "attachment", ann.fetch(file.ID), "old content")
+		check.Equal(t, "attachment", ann.fetch(file.ID), "old content")
 		wantTexts(t, ann.chat().Conversations()[1].History("", 1), "private")
 		wantErrorText(t, errorOf(ann.chat().Conversations()[1].Say(t.Context(), "late")), "not seen for 30 days")
 		if err := ann.chat().Delete(t.Context(), all[1].ID); err != nil {
@@ -96,20 +97,20 @@ func TestAPrivateFileWaitsThroughRestartsOnBothSides(t *testing.T) {
 		ann.awaitPresence("bob", true)
 		bob.Stop()
 		offline := ann.awaitPresence("bob", false)
-		sent := must(must(ann.chat().With("bob")).SendFile(t.Context(), path))
-		wantEqual(t, "delivery", sent.Delivery, Waiting)
+		sent := check.Must(check.Must(ann.chat().With("bob")).SendFile(t.Context(), path))
+		check.Equal(t, "delivery", sent.Delivery, Waiting)
 		os.Remove(path)
 		ann.crash()
 		ann.Start()
 		bob.Start()
 
-		wantEqual(t, "the first change", ann.awaitMessage(Changed, sent.ID).Delivery, Delivered)
-		wantEqual(t, "conversation", must(ann.chat().With(offline.ID)).ID, sent.Conversation.ID)
+		check.Equal(t, "the first change", ann.awaitMessage(Changed, sent.ID).Delivery, Delivered)
+		check.Equal(t, "conversation", check.Must(ann.chat().With(offline.ID)).ID, sent.Conversation.ID)
 		ann.Stop()
 		got := bob.awaitMessage(Said, sent.ID)
-		wantEqual(t, "file", *got.File, File{Name: "plan.txt", Size: 8})
-		wantEqual(t, "content", bob.fetch(sent.ID), "the plan")
-		wantEqual(t, "latest conversation", bob.chat().Conversations()[1], got.Conversation)
+		check.Equal(t, "file", *got.File, File{Name: "plan.txt", Size: 8})
+		check.Equal(t, "content", bob.fetch(sent.ID), "the plan")
+		check.Equal(t, "latest conversation", bob.chat().Conversations()[1], got.Conversation)
 	})
 }
 
@@ -120,22 +121,22 @@ func TestPrivateConversationsHaveSeparateHistories(t *testing.T) {
 		bob := addUser(t, lan, "bob", withoutDir)
 		addUser(t, lan, "carol", withoutDir)
 		zyretest.Wait(t, func() bool { return len(ann.room().People()) == 2 }, "ann is alone")
-		pair := must(ann.chat().With("bob"))
-		three := must(ann.chat().With("carol", "bob"))
-		must(pair.Say(t.Context(), "for bob"))
+		pair := check.Must(ann.chat().With("bob"))
+		three := check.Must(ann.chat().With("carol", "bob"))
+		check.Must(pair.Say(t.Context(), "for bob"))
 		var last Message
 		for i := range 300 { // more than History reads at a time
-			last = must(three.Say(t.Context(), fmt.Sprint(i)))
+			last = check.Must(three.Say(t.Context(), fmt.Sprint(i)))
 		}
 		wantTexts(t, pair.History("", 5), "for bob")
 		wantTexts(t, three.History(last.ID, 2), "297", "298")
 		wantTexts(t, pair.History(last.ID, 2))
-		wantEqual(t, "all messages", len(three.History("", -1)), 300)
+		check.Equal(t, "all messages", len(three.History("", -1)), 300)
 
 		got := bob.awaitMessage(Said, last.ID).Conversation
-		wantEqual(t, "people", fmt.Sprint(got.People()), "[ann carol]")
-		reply := must(got.Say(t.Context(), "to both"))
-		wantEqual(t, "conversation of the reply", ann.awaitMessage(Said, reply.ID).Conversation, three)
+		check.Equal(t, "people", fmt.Sprint(got.People()), "[ann carol]")
+		reply := check.Must(got.Say(t.Context(), "to both"))
+		check.Equal(t, "conversation of the reply", ann.awaitMessage(Said, reply.ID).Conversation, three)
 	})
 }
 
@@ -149,16 +150,16 @@ func TestShutdownDeliversOrReportsPrivateMessages(t *testing.T) {
 		ann.awaitPresence("bob", true)
 		carol.awaitPresence("bob", true)
 		lan.SetLink(ann.Host, bob.Host, zyretest.Link{Rate: 200_000})
-		sent := must(must(ann.chat().With("bob")).SendFile(t.Context(), path))
+		sent := check.Must(check.Must(ann.chat().With("bob")).SendFile(t.Context(), path))
 		if err := ann.chat().Shutdown(t.Context()); err != nil {
 			t.Error(err)
 		}
-		wantEqual(t, "size", len(bob.fetch(sent.ID)), 500_000)
+		check.Equal(t, "size", len(bob.fetch(sent.ID)), 500_000)
 
-		inRoom := must(carol.room().SendFile(t.Context(), newFile(t, "small", "x")))
+		inRoom := check.Must(carol.room().SendFile(t.Context(), newFile(t, "small", "x")))
 		bob.awaitMessage(Said, inRoom.ID)
 		bob.Stop()
-		must(must(carol.chat().With("bob")).Say(t.Context(), "lost"))
+		check.Must(check.Must(carol.chat().With("bob")).Say(t.Context(), "lost"))
 		if err := carol.chat().Shutdown(t.Context()); !errors.Is(err, zyre.ErrUnconfirmed) {
 			t.Errorf("got %v, want a report of the lost message", err)
 		}
@@ -172,7 +173,7 @@ func TestShutdownDeliversOrReportsPrivateMessages(t *testing.T) {
 func TestEveryKindOfSecurity(t *testing.T) {
 	long.ParallelIfQuick(t)
 	members := meshtest.NewRoster(t, "", "ann", "bob")
-	certs := map[string]*curve.Cert{"ann": must(curve.Generate()), "bob": must(curve.Generate())}
+	certs := map[string]*curve.Cert{"ann": check.Must(curve.Generate()), "bob": check.Must(curve.Generate())}
 	keyring := newFile(t, "keyring", fmt.Sprintf("%s ann\n%s bob\n", certs["ann"].PublicKey(), certs["bob"].PublicKey()))
 	for kind, security := range map[string]func(name, dir string) *zyre.Security{
 		"secret": func(_, _ string) *zyre.Security { return &zyre.Security{Secret: "five random words make passphrases"} },
@@ -198,15 +199,15 @@ func TestEveryKindOfSecurity(t *testing.T) {
 				bob := addUser(t, lan, "bob", secure)
 				ann.awaitPresence("bob", true)
 				bob.crash()
-				sent := must(must(ann.chat().With("bob")).Say(t.Context(), "confidential"))
+				sent := check.Must(check.Must(ann.chat().With("bob")).Say(t.Context(), "confidential"))
 				bob.Start()
 				member := map[string]string{"keyring": "ann", "roster": "ann"}[kind]
-				wantEqual(t, "member", bob.awaitMessage(Said, sent.ID).From.Member, member)
+				check.Equal(t, "member", bob.awaitMessage(Said, sent.ID).From.Member, member)
 
 				bob.Stop()
 				isSecure = false
 				bob.Start()
-				wantEqual(t, "conversations on an open mesh", len(bob.chat().Conversations()), 1)
+				check.Equal(t, "conversations on an open mesh", len(bob.chat().Conversations()), 1)
 			})
 		})
 	}
@@ -219,20 +220,20 @@ func TestAGuestDoesNotHaveTheNameOfItsHost(t *testing.T) {
 		secure := func(cfg *zyre.Config, _ *Options) { cfg.Security = members.Config(cfg.Name).Security }
 		ann := addUser(t, lan, "ann", withoutDir, secure)
 		host := addUser(t, lan, "host", withoutDir, secure)
-		mia := must(host.chat().core.Admit(strings.Repeat("a", 32), "Mia"))
+		mia := check.Must(host.chat().core.Admit(strings.Repeat("a", 32), "Mia"))
 		_, stop := mia.Watch()
 		defer stop()
 		guest := ann.awaitPresence("Mia", true)
-		wantEqual(t, "member", guest.Member, "")
-		wantEqual(t, "label", guest.String(), "~Mia (guest of ✓host)")
+		check.Equal(t, "member", guest.Member, "")
+		check.Equal(t, "label", guest.String(), "~Mia (guest of ✓host)")
 
-		private := must(ann.chat().With(guest.ID))
-		sent := must(private.Say(t.Context(), "hello"))
-		wantEqual(t, "delivery", ann.awaitMessage(Changed, sent.ID).Delivery, Delivered)
-		reply := must(mia.Post(t.Context(), mia.Messages(talk.Whispers, 1)[0].Conversation(), "hi"))
+		private := check.Must(ann.chat().With(guest.ID))
+		sent := check.Must(private.Say(t.Context(), "hello"))
+		check.Equal(t, "delivery", ann.awaitMessage(Changed, sent.ID).Delivery, Delivered)
+		reply := check.Must(mia.Post(t.Context(), mia.Messages(talk.Whispers, 1)[0].Conversation(), "hi"))
 		got := ann.awaitMessage(Said, reply.ID)
-		wantEqual(t, "author", got.From, guest)
-		wantEqual(t, "conversation", got.Conversation, private)
+		check.Equal(t, "author", got.From, guest)
+		check.Equal(t, "conversation", got.Conversation, private)
 	})
 }
 
@@ -243,16 +244,16 @@ func TestAChatThatNobodyReadsKeepsReceiving(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
 		defer cancel()
 		program := meshtest.AddHost(lan, "program").Mesh.Node()
-		must(program.WaitGroup(ctx, "TEA", 1))
+		check.Must(program.WaitGroup(ctx, "TEA", 1))
 		for i := range maxEvents + 1 {
 			if err := program.Shout(ctx, "TEA", fmt.Append(nil, i)); err != nil {
 				t.Fatal(err)
 			}
 		}
 		time.Sleep(time.Minute)
-		wantEqual(t, "first event", ann.await("anything", func(Event) bool { return true }).Kind, Missed)
-		wantEqual(t, "history", len(ann.room().History("", -1)), maxEvents+1)
-		ann.awaitMessage(Said, must(ann.room().Say(ctx, "caught up")).ID)
+		check.Equal(t, "first event", ann.await("anything", func(Event) bool { return true }).Kind, Missed)
+		check.Equal(t, "history", len(ann.room().History("", -1)), maxEvents+1)
+		ann.awaitMessage(Said, check.Must(ann.room().Say(ctx, "caught up")).ID)
 	})
 }
 

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -18,7 +19,7 @@ func errorOf[T any](_ T, err error) error { return err }
 
 func TestStartFailsIfDirCannotBeUsed(t *testing.T) {
 	inUse := t.TempDir()
-	must(startAlone(t, Options{Dir: inUse}))
+	check.Must(startAlone(t, Options{Dir: inUse}))
 	newer := t.TempDir()
 	os.Mkdir(filepath.Join(newer, talk.OpenMeshDir), 0o700)
 	os.WriteFile(filepath.Join(newer, talk.OpenMeshDir, "profile.json"), []byte(`{"version":1000}`), 0o600)
@@ -32,27 +33,27 @@ func TestStartFailsIfDirCannotBeUsed(t *testing.T) {
 func TestRoomsLastUntilTheyAreLeft(t *testing.T) {
 	t.Parallel()
 	opt := Options{Dir: t.TempDir()}
-	c := must(startAlone(t, opt))
-	wantEqual(t, "conversations of a new chat", len(c.Conversations()), 0)
-	must(c.Join("TEA"))
-	left := must(c.Join("WORK"))
-	must(left.Say(t.Context(), "bye"))
+	c := check.Must(startAlone(t, opt))
+	check.Equal(t, "conversations of a new chat", len(c.Conversations()), 0)
+	check.Must(c.Join("TEA"))
+	left := check.Must(c.Join("WORK"))
+	check.Must(left.Say(t.Context(), "bye"))
 	if err := errors.Join(left.Leave(), c.Shutdown(t.Context())); err != nil {
 		t.Fatal(err)
 	}
-	c = must(startAlone(t, opt))
+	c = check.Must(startAlone(t, opt))
 	if all := c.Conversations(); len(all) != 1 || all[0].Room != "TEA" {
 		t.Errorf("got %v, want only TEA", all)
 	}
-	wantTexts(t, must(c.Join("WORK")).History("", 1), "bye")
+	wantTexts(t, check.Must(c.Join("WORK")).History("", 1), "bye")
 }
 
 func TestBadInput(t *testing.T) {
 	ctx := t.Context()
-	c := must(startAlone(t, Options{}))
-	room := must(c.Join("TEA"))
-	longest := must(room.Say(ctx, strings.Repeat("x", 16_000)))
-	left := must(c.Join("WORK"))
+	c := check.Must(startAlone(t, Options{}))
+	room := check.Must(c.Join("TEA"))
+	longest := check.Must(room.Say(ctx, strings.Repeat("x", 16_000)))
+	left := check.Must(c.Join("WORK"))
 	left.Leave()
 	canceled, cancel := context.WithCancel(ctx)
 	cancel()
@@ -75,7 +76,7 @@ func TestBadInput(t *testing.T) {
 			t.Errorf("%s: got %v, want an error like %v", name, test.got, test.want)
 		}
 	}
-	wantEqual(t, "messages", len(room.History("", -1)), 1)
+	check.Equal(t, "messages", len(room.History("", -1)), 1)
 }
 
 func wantErrorText(t *testing.T, err error, text string) {
@@ -86,14 +87,14 @@ func wantErrorText(t *testing.T, err error, text string) {
 }
 
 func TestErrorsNameTheirCause(t *testing.T) {
-	c := must(startAlone(t, Options{}))
+	c := check.Must(startAlone(t, Options{}))
 	wantErrorText(t, errorOf(c.With("ann")), "other than yourself")
-	room := must(c.Join("TEA"))
-	sent := must(room.Say(t.Context(), "oops"))
+	room := check.Must(c.Join("TEA"))
+	sent := check.Must(room.Say(t.Context(), "oops"))
 	room.Leave()
 	wantErrorText(t, c.Delete(t.Context(), sent.ID), "join again")
-	must(c.Join("TEA"))
-	wantEqual(t, "deleting after joining again", c.Delete(t.Context(), sent.ID), nil)
+	check.Must(c.Join("TEA"))
+	check.Equal(t, "deleting after joining again", c.Delete(t.Context(), sent.ID), nil)
 }
 
 func TestEveryWayToStopEndsTheChat(t *testing.T) {
@@ -104,9 +105,9 @@ func TestEveryWayToStopEndsTheChat(t *testing.T) {
 		"Node.Close":    func(c *Chat) error { return c.Node().Close(t.Context()) },
 	} {
 		opt := Options{Dir: t.TempDir()}
-		c := must(startAlone(t, opt))
-		room := must(c.Join("TEA"))
-		sent := must(room.Say(t.Context(), "last"))
+		c := check.Must(startAlone(t, opt))
+		room := check.Must(c.Join("TEA"))
+		sent := check.Must(room.Say(t.Context(), "last"))
 		if err := stop(c); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
@@ -123,7 +124,7 @@ func TestEveryWayToStopEndsTheChat(t *testing.T) {
 				t.Errorf("after %s, error %d is %v", name, i, err)
 			}
 		}
-		must(startAlone(t, opt)) // the directory is free again
+		check.Must(startAlone(t, opt)) // the directory is free again
 	}
 }
 
@@ -132,13 +133,13 @@ func TestConcurrentReadersEachGetEveryEvent(t *testing.T) {
 	l.add(make([]Event, maxEvents))
 	slow := l.firstUnread()
 	fast := l.firstUnread()
-	wantEqual(t, "with a full buffer", must(l.next(t.Context(), &fast)).Kind, "")
-	wantEqual(t, "start of a later reader", l.firstUnread(), 1)
+	check.Equal(t, "with a full buffer", check.Must(l.next(t.Context(), &fast)).Kind, "")
+	check.Equal(t, "start of a later reader", l.firstUnread(), 1)
 	l.add([]Event{{Kind: Said}})
-	wantEqual(t, "just within the buffer", must(l.next(t.Context(), &fast)).Kind, "")
-	wantEqual(t, "just beyond it", must(l.next(t.Context(), &slow)).Kind, Missed)
+	check.Equal(t, "just within the buffer", check.Must(l.next(t.Context(), &fast)).Kind, "")
+	check.Equal(t, "just beyond it", check.Must(l.next(t.Context(), &slow)).Kind, Missed)
 	fast = maxEvents
-	wantEqual(t, "after another reader has skipped it", must(l.next(t.Context(), &fast)).Kind, Said)
+	check.Equal(t, "after another reader has skipped it", check.Must(l.next(t.Context(), &fast)).Kind, Said)
 }
 
 func TestLinksNoTerminalOrWebCode(t *testing.T) {

@@ -10,15 +10,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
-	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
 func TestMain(m *testing.M) { hosttest.Main(m) }
-
-func must[T any](v T, err error) T { return meshtest.Must(v, err) }
 
 // A user is a simulated host whose chat is in the room TEA.
 type user struct {
@@ -62,7 +60,7 @@ func (u *user) crash() {
 	u.running.Store(nil)
 }
 
-func (u *user) room() *Conversation { return must(u.chat().Join("TEA")) }
+func (u *user) room() *Conversation { return check.Must(u.chat().Join("TEA")) }
 
 // await returns the next event that matches.
 func (u *user) await(what string, matches func(Event) bool) Event {
@@ -89,9 +87,9 @@ func (u *user) awaitPresence(name string, isOnline bool) Person {
 }
 
 func (u *user) fetch(id string) string {
-	file := must(u.chat().Fetch(u.t.Context(), id))
+	file := check.Must(u.chat().Fetch(u.t.Context(), id))
 	defer file.Close()
-	return string(must(io.ReadAll(file)))
+	return string(check.Must(io.ReadAll(file)))
 }
 
 // startAlone starts a chat on loopback that has no peers.
@@ -120,12 +118,5 @@ func wantTexts(t *testing.T, messages []Message, want ...string) {
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("got the messages %q, want %q", got, want)
-	}
-}
-
-func wantEqual[T comparable](t *testing.T, what string, got, want T) {
-	t.Helper()
-	if got != want {
-		t.Errorf("%s: got %v, want %v", what, got, want)
 	}
 }

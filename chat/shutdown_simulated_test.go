@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -14,7 +15,7 @@ func TestShutdownYieldsAndStoresEveryAcknowledgedMessage(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		var confirmed meshtest.Confirmed
 		sender := lan.Host("sender", func(ctx context.Context, _ string) error {
-			node := must(zyre.Start(ctx, zyre.Config{Discard: true}))
+			node := check.Must(zyre.Start(ctx, zyre.Config{Discard: true}))
 			defer node.Close(ctx)
 			confirmed.Shout(ctx, node, "TEA", 50*time.Millisecond)
 			return nil
@@ -41,7 +42,7 @@ func TestShutdownYieldsAndStoresEveryAcknowledgedMessage(t *testing.T) {
 		for _, m := range ann.room().History("", -1) {
 			stored = append(stored, m.Text)
 		}
-		wantEqual(t, "acknowledged messages without an event", len(confirmed.Missing(yielded)), 0)
-		wantEqual(t, "acknowledged messages that are not stored", len(confirmed.Missing(stored)), 0)
+		check.Equal(t, "acknowledged messages without an event", len(confirmed.Missing(yielded)), 0)
+		check.Equal(t, "acknowledged messages that are not stored", len(confirmed.Missing(stored)), 0)
 	})
 }

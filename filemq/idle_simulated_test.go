@@ -11,6 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/memstore"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/idlewatch"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -86,7 +87,7 @@ func (s idleScene) play(t *testing.T, lan *zyretest.LAN) {
 		source = memstore.New(memstore.Options{})
 	}
 	serve := func() *filemq.Server {
-		return meshtest.Must(filemq.Serve(t.Context(), filemq.ServerConfig{
+		return check.Must(filemq.Serve(t.Context(), filemq.ServerConfig{
 			Listen: ":7000", Network: ann.Mesh.Node().Network(),
 			Mounts: []filemq.Mount{{Path: "/", Source: slowSource{source, s.diskDelay}}},
 		}))
@@ -125,7 +126,7 @@ type idleResult struct {
 
 func (s idleScene) fetch(t *testing.T, network link.Network) (r idleResult) {
 	var last atomic.Pointer[time.Time]
-	client := meshtest.Must(filemq.Connect(filemq.ClientConfig{
+	client := check.Must(filemq.Connect(filemq.ClientConfig{
 		Endpoint: "tcp://ann:7000", Network: network,
 		Notify: func(ev filemq.Event) {
 			if ev.Kind != filemq.Disconnected {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/memstore"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -21,9 +22,9 @@ func storeWith(prefix string, files, size int) filemq.Store {
 	rand.NewChaCha8([32]byte{}).Read(data) // so that it is not compressed
 	for i := range files {
 		entry := filemq.Entry{Path: fmt.Sprintf("%s%0200d", prefix, i), Size: int64(size)}
-		part := meshtest.Must(store.Create(ctx, entry))
-		meshtest.Must(part.WriteAt(data, 0))
-		meshtest.Must(part.Commit(ctx, entry))
+		part := check.Must(store.Create(ctx, entry))
+		check.Must(part.WriteAt(data, 0))
+		check.Must(part.Commit(ctx, entry))
 	}
 	return store
 }
@@ -34,14 +35,14 @@ func TestLongMessagesDoNotTimeOut(t *testing.T) {
 		ann, bob := meshtest.AddHost(lan, "ann"), meshtest.AddHost(lan, "bob")
 		lan.SetLink(ann.Host, bob.Host, zyretest.Link{Rate: 8000})
 		lan.SetLink(bob.Host, ann.Host, zyretest.Link{Rate: 8000})
-		server := meshtest.Must(filemq.Serve(t.Context(), filemq.ServerConfig{
+		server := check.Must(filemq.Serve(t.Context(), filemq.ServerConfig{
 			Listen: ":7000", Network: ann.Mesh.Node().Network(),
 			Mounts: []filemq.Mount{{Path: "/", Source: storeWith("new", 1, 500_000)}},
 		}))
 		defer server.Close(t.Context())
 		cfg := filemq.ClientConfig{Endpoint: "tcp://ann:7000", Network: bob.Mesh.Node().Network()}
 		cfg.Limits.Window = 1 << 20
-		client := meshtest.Must(filemq.Connect(cfg))
+		client := check.Must(filemq.Connect(cfg))
 		defer client.Close(t.Context())
 		if err := client.Subscribe("/", storeWith("old", 3000, 1)); err != nil {
 			t.Fatal(err)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/memstore"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 // needLibzmq skips the test without Debian's package python3-zmq. These tests need no
@@ -96,8 +97,8 @@ func writeIn(t *testing.T, srcDir, name string, data []byte) {
 	}
 	// Written in place, the file could be published while it is still empty.
 	complete := filepath.Join(t.TempDir(), "file")
-	check(t, os.WriteFile(complete, data, 0o644))
-	check(t, os.Rename(complete, path))
+	check.NoError(t, os.WriteFile(complete, data, 0o644))
+	check.NoError(t, os.Rename(complete, path))
 }
 
 func TestOurClientGetsTheFilesOfAServerInC(t *testing.T) {
@@ -131,7 +132,7 @@ func TestOurClientGetsTheFilesOfAServerInC(t *testing.T) {
 	}
 	await(filemq.Subscribed, "/photos")
 	write := func(name string, data []byte) { writeIn(t, srcDir, name, data) }
-	check := func(name string, data []byte) {
+	verify := func(name string, data []byte) {
 		t.Helper()
 		await(filemq.Delivered, "/photos/"+name)
 		if got, ok := inbox.Get(name); !ok || !bytes.Equal(got, data) {
@@ -140,10 +141,10 @@ func TestOurClientGetsTheFilesOfAServerInC(t *testing.T) {
 	}
 	for name, data := range published() {
 		write(name, data)
-		check(name, data)
+		verify(name, data)
 	}
 	write("dir/exact", []byte("shorter"))
-	check("dir/exact", []byte("shorter"))
+	verify("dir/exact", []byte("shorter"))
 	if err := os.Remove(filepath.Join(srcDir, "dir/exact")); err != nil {
 		t.Fatal(err)
 	}
@@ -159,7 +160,7 @@ func TestOurClientGetsTheFilesOfAServerInC(t *testing.T) {
 		t.Errorf("our ICANHAZ has the options %v and a cache of %d", e.Headers, e.Count)
 	}
 	write("again", []byte("again"))
-	check("again", []byte("again"))
+	verify("again", []byte("again"))
 	_ = c.Close(context.Background())
 	s.await(ctx, "goodbye")
 	notHalted(t, s)

@@ -17,6 +17,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/tester/netlab"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -35,16 +36,9 @@ func newLab(t *testing.T) *netlab.Lab {
 		t.Skip(err)
 	}
 	lab, err := netlab.New(t.Context())
-	check(t, err)
-	t.Cleanup(func() { check(t, lab.Close()) })
+	check.NoError(t, err)
+	t.Cleanup(func() { check.NoError(t, lab.Close()) })
 	return lab
-}
-
-func check(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
 }
 
 // newCableHost creates a host that has only a loopback interface. It turns off duplicate address
@@ -52,7 +46,7 @@ func check(t *testing.T, err error) {
 func newCableHost(t *testing.T, lab *netlab.Lab) *cableHost {
 	t.Helper()
 	host, err := lab.Host(t.Context())
-	check(t, err)
+	check.NoError(t, err)
 	h := &cableHost{host, t}
 	h.run("sh", "-c", "echo 0 > /proc/sys/net/ipv6/conf/default/accept_dad")
 	return h
@@ -92,13 +86,13 @@ func twoHosts(t *testing.T, addrs ...[2]string) (a, b *cableHost) {
 	t.Helper()
 	lab := newLab(t)
 	lan, err := lab.Bridge(t.Context())
-	check(t, err)
+	check.NoError(t, err)
 	var hosts [2]*cableHost
 	for i := range hosts {
 		h := newCableHost(t, lab)
 		h.OnlyIPv4() // the kernel adds no address by itself
 		linkLocal := netip.MustParsePrefix(fmt.Sprintf("fe80::%d/64", i+1))
-		check(t, h.Plug(t.Context(), "eth0", lan, linkLocal))
+		check.NoError(t, h.Plug(t.Context(), "eth0", lan, linkLocal))
 		for _, pair := range addrs {
 			h.ip("addr", "add", pair[i], "dev", "eth0")
 		}

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -43,7 +44,7 @@ func TestLibrariesExchangeGroupsAndMessages(t *testing.T) {
 		peer.do("join", "group", "EARLY")
 		peer.start(ctx)
 		peer.meet(ctx, us)
-		check(t, us.Join("LATE"))
+		check.NoError(t, us.Join("LATE"))
 		peer.do("join", "group", "LATE")
 
 		// The first group is announced in HELLO, and the second by JOIN.
@@ -53,7 +54,7 @@ func TestLibrariesExchangeGroupsAndMessages(t *testing.T) {
 			for _, frames := range messages {
 				peer.shoutsBothWays(ctx, us, group, frames...)
 			}
-			check(t, us.Leave(group))
+			check.NoError(t, us.Leave(group))
 			peer.await(ctx, "LEAVE", sees(us), of(group))
 			peer.do("leave", "group", group)
 			us.await(ctx, zyre.Leave, peer.id, inGroup(group))

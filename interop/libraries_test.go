@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -103,7 +104,7 @@ func (n *libraryNode) start(ctx context.Context) {
 	n.t.Helper()
 	n.do("start", "pause_ms", strconv.FormatInt(n.pause.Milliseconds(), 10))
 	id, err := zyre.ParseID(n.await(ctx, "started").Peer)
-	check(n.t, err)
+	check.NoError(n.t, err)
 	n.id = id
 }
 
@@ -126,7 +127,7 @@ func (n *libraryNode) whispersBothWays(ctx context.Context, us *ours, frames ...
 // shoutsBothWays is like whispersBothWays. Each node must know that the other is in the group.
 func (n *libraryNode) shoutsBothWays(ctx context.Context, us *ours, group string, frames ...[]byte) {
 	n.t.Helper()
-	check(n.t, us.Shout(ctx, group, frames...))
+	check.NoError(n.t, us.Shout(ctx, group, frames...))
 	n.await(ctx, "SHOUT", sees(us), of(group), hasFrames(frames))
 	n.do("shout", "group", group, "frames", hexFrames(frames))
 	us.await(ctx, zyre.Shout, n.id, inGroup(group), saying(frames...))

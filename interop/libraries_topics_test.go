@@ -5,6 +5,7 @@ package interop
 import (
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -14,7 +15,7 @@ func TestLibrariesTakePartInTopics(t *testing.T) {
 		ctx := within(t, stepTimeout)
 		us := startOurs(t, zyre.Config{})
 		sub, err := us.Subscribe("+/attic")
-		check(t, err)
+		check.NoError(t, err)
 		peer.do("join", "group", "@topics/#")
 		peer.start(ctx)
 		peer.meet(ctx, us)
@@ -25,19 +26,19 @@ func TestLibrariesTakePartInTopics(t *testing.T) {
 			peer.await(ctx, "WHISPER", sees(us), hasFrames([][]byte{[]byte(kind), []byte(body)}))
 		}
 
-		check(t, us.WaitSubscribers(ctx, "home", 0))
+		check.NoError(t, us.WaitSubscribers(ctx, "home", 0))
 		awaitWhisper("ZTOP1 WATCH", "*") // an offer of numbered filters, which the peer may ignore
 		whisper("ZTOP1 FILTERS", "+home/#\n.\n")
-		check(t, us.WaitSubscribers(ctx, "home", 1))
-		check(t, us.Publish(ctx, "garden", []byte("7")))
-		check(t, us.Publish(ctx, "home", []byte("21")))
+		check.NoError(t, us.WaitSubscribers(ctx, "home", 1))
+		check.NoError(t, us.Publish(ctx, "garden", []byte("7")))
+		check.NoError(t, us.Publish(ctx, "home", []byte("21")))
 		awaitWhisper("ZTOP1 PUB", "\x00\x04\x00\x00\x00\x02home21")
 
 		whisper("ZTOP1 WATCH", "")
 		awaitWhisper("ZTOP1 FILTERS", "++/attic\n.\n")
 		whisper("ZTOP1 PUB", "\x00\x0a\x00\x00\x00\x02home/attic17")
 		for m, err := range sub.Messages(ctx) {
-			check(t, err)
+			check.NoError(t, err)
 			if m.Topic != "home/attic" || string(m.Payload) != "17" || m.Name != libraryName {
 				t.Errorf("got %+v", m)
 			}

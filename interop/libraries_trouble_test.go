@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -68,18 +69,18 @@ func (m *busyMesh) startPeer(ctx context.Context) {
 func (m *busyMesh) awaitBeacon() {
 	m.t.Helper()
 	conn, err := net.ListenUDP("udp4", &net.UDPAddr{Port: m.port})
-	check(m.t, err)
+	check.NoError(m.t, err)
 	defer conn.Close()
-	check(m.t, conn.SetDeadline(time.Now().Add(stepTimeout)))
+	check.NoError(m.t, conn.SetDeadline(time.Now().Add(stepTimeout)))
 	_, err = conn.Read(make([]byte, 64))
-	check(m.t, err)
+	check.NoError(m.t, err)
 }
 
 // shout sends count numbered messages.
 func (m *busyMesh) shout(ctx context.Context, count int) {
 	m.t.Helper()
 	for i := range count {
-		check(m.t, m.us.Shout(ctx, busyGroup, bulk(nil, i, bulkSize)))
+		check.NoError(m.t, m.us.Shout(ctx, busyGroup, bulk(nil, i, bulkSize)))
 	}
 }
 
@@ -118,10 +119,10 @@ func TestStoppedLibrariesReceiveEverything(t *testing.T) {
 	const count = 5000
 	withEachBusyLibrary(t, zyre.Config{Expired: 12 * time.Second}, func(ctx context.Context, m *busyMesh) {
 		m.peer.await(ctx, "ENTER", sees(m.us))
-		check(m.t, m.peer.cmd.Process.Signal(syscall.SIGSTOP))
+		check.NoError(m.t, m.peer.cmd.Process.Signal(syscall.SIGSTOP))
 		m.shout(ctx, count)
 		m.us.await(ctx, zyre.Silent, m.peer.id)
-		check(m.t, m.peer.cmd.Process.Signal(syscall.SIGCONT))
+		check.NoError(m.t, m.peer.cmd.Process.Signal(syscall.SIGCONT))
 		m.awaitShouts(ctx, count)
 		m.wantSameSession(ctx)
 	})

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -20,9 +21,9 @@ func TestCZyreWithCURVE(t *testing.T) {
 	certFile := filepath.Join(t.TempDir(), "theirs")
 	admitted := t.TempDir()
 	secret, err := theirs.AppendSecret(nil)
-	check(t, err)
-	check(t, os.WriteFile(certFile, secret, 0o600))
-	check(t, own.SavePublic(filepath.Join(admitted, "ours")))
+	check.NoError(t, err)
+	check.NoError(t, os.WriteFile(certFile, secret, 0o600))
+	check.NoError(t, own.SavePublic(filepath.Join(admitted, "ours")))
 	peer.do("secure", "cert", certFile, "allow", admitted)
 	peer.do("join", "group", "CHAT")
 	peer.start(ctx)

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -22,9 +23,9 @@ func threeSubnets(t *testing.T) (hosts [3]*cableHost) {
 		h := newCableHost(t, lab)
 		subnet := fmt.Sprintf("10.98.%d.", i)
 		lan, err := lab.Bridge(t.Context())
-		check(t, err)
-		check(t, router.Plug(t.Context(), fmt.Sprint("net", i), lan, netip.MustParsePrefix(subnet+"1/24")))
-		check(t, h.Plug(t.Context(), "eth0", lan, netip.MustParsePrefix(subnet+"2/24")))
+		check.NoError(t, err)
+		check.NoError(t, router.Plug(t.Context(), fmt.Sprint("net", i), lan, netip.MustParsePrefix(subnet+"1/24")))
+		check.NoError(t, h.Plug(t.Context(), "eth0", lan, netip.MustParsePrefix(subnet+"2/24")))
 		h.ip("route", "add", "default", "via", subnet+"1")
 		hosts[i] = h
 	}

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/lease"
@@ -20,7 +21,7 @@ import (
 func addVoters(t *testing.T, lan *zyretest.LAN, names ...string) (hosts []*meshtest.Host, opts lease.Options) {
 	for _, name := range names {
 		h := meshtest.AddHost(lan, name)
-		meshtest.Close(t, meshtest.Must(lease.Vote(h.Mesh, "job", filepath.Join(h.Dir, "votes"))))
+		meshtest.Close(t, check.Must(lease.Vote(h.Mesh, "job", filepath.Join(h.Dir, "votes"))))
 		hosts = append(hosts, h)
 		opts.Voters = append(opts.Voters, h.ID())
 	}
@@ -28,7 +29,7 @@ func addVoters(t *testing.T, lan *zyretest.LAN, names ...string) (hosts []*mesht
 }
 
 func openJob(t *testing.T, h *meshtest.Host, opts lease.Options) *lease.Lease {
-	l := meshtest.Must(lease.Open(h.Mesh, "job", opts))
+	l := check.Must(lease.Open(h.Mesh, "job", opts))
 	meshtest.Close(t, l)
 	return l
 }
@@ -53,7 +54,7 @@ func TestOneNodeHasOneTermAtATime(t *testing.T) {
 		var holders atomic.Int32
 		var last atomic.Uint64
 		work := func(l *lease.Lease) {
-			term := meshtest.Must(l.Hold(within(t, 10*time.Minute)))
+			term := check.Must(l.Hold(within(t, 10*time.Minute)))
 			defer term.Close(t.Context())
 			defer holders.Add(-1)
 			if holders.Add(1) > 1 || last.Swap(term.Epoch()) >= term.Epoch() {
@@ -79,7 +80,7 @@ func TestCloseLeavesOtherTermsAlone(t *testing.T) {
 		hosts, opts := addVoters(t, lan, "ann", "bob", "cyd")
 		first := openJob(t, hosts[0], opts)
 		second := openJob(t, hosts[0], opts)
-		old := meshtest.Must(first.Hold(t.Context()))
+		old := check.Must(first.Hold(t.Context()))
 		var waiting sync.WaitGroup
 		waiting.Go(func() {
 			if _, err := first.Hold(t.Context()); !errors.Is(err, zyre.ErrClosed) {
@@ -92,7 +93,7 @@ func TestCloseLeavesOtherTermsAlone(t *testing.T) {
 		}
 		waiting.Wait()
 
-		next := meshtest.Must(second.Hold(t.Context()))
+		next := check.Must(second.Hold(t.Context()))
 		until := old.Until()
 		if err := errors.Join(old.Close(t.Context()), first.Close(t.Context())); err != nil {
 			t.Error(err)
@@ -129,8 +130,8 @@ func TestCloseAtAnyMoment(t *testing.T) {
 			}
 			// The next node does not have to wait until a promise runs out.
 			successor := openJob(t, hosts[1], opts)
-			meshtest.Must(successor.Hold(within(t, 4*time.Second)))
-			meshtest.Must(successor, successor.Close(t.Context()))
+			check.Must(successor.Hold(within(t, 4*time.Second)))
+			check.Must(successor, successor.Close(t.Context()))
 		}
 	})
 }
@@ -153,9 +154,9 @@ func TestSecondCloseLeavesTheNextVoterAlone(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		ann := meshtest.AddHost(lan, "ann")
 		file := filepath.Join(ann.Dir, "votes")
-		old := meshtest.Must(lease.Vote(ann.Mesh, "job", file))
+		old := check.Must(lease.Vote(ann.Mesh, "job", file))
 		_ = old.Close(ended())
-		meshtest.Close(t, meshtest.Must(lease.Vote(ann.Mesh, "job", file)))
+		meshtest.Close(t, check.Must(lease.Vote(ann.Mesh, "job", file)))
 		if err := old.Close(t.Context()); err != nil {
 			t.Error(err)
 		}
@@ -170,7 +171,7 @@ func TestTermEndsWithItsMesh(t *testing.T) {
 		_, opts := addVoters(t, lan, "ann")
 		bob := meshtest.AddHost(lan, "bob")
 		l := openJob(t, bob, opts)
-		term := meshtest.Must(l.Hold(within(t, time.Minute)))
+		term := check.Must(l.Hold(within(t, time.Minute)))
 		time.AfterFunc(5*time.Second, func() { _ = bob.Mesh.Close(t.Context()) })
 		began := time.Now()
 		_, err := l.Hold(within(t, time.Minute)) // waits behind the term

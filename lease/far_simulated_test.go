@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/lease"
 	"github.com/zyremesh/go-zyre/service"
@@ -20,11 +21,11 @@ import (
 func votingCandidates(t *testing.T, hosts []*meshtest.Host) (leases []*lease.Lease) {
 	var opts lease.Options
 	for _, h := range hosts {
-		meshtest.Close(t, meshtest.Must(lease.Vote(h.Mesh, "job", filepath.Join(h.Dir, "votes"))))
+		meshtest.Close(t, check.Must(lease.Vote(h.Mesh, "job", filepath.Join(h.Dir, "votes"))))
 		opts.Voters = append(opts.Voters, h.ID())
 	}
 	for _, h := range hosts {
-		l := meshtest.Must(lease.Open(h.Mesh, "job", opts))
+		l := check.Must(lease.Open(h.Mesh, "job", opts))
 		meshtest.Close(t, l)
 		leases = append(leases, l)
 	}
@@ -80,11 +81,11 @@ func TestLeaseOutlastsLargeCallsOnTheWorstLink(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		hosts := meshtest.AddLinked(lan, zyretest.Link{Delay: 500 * time.Millisecond, Rate: 8000}, "ann", "bob")
 		store := func(context.Context, *service.Request) ([]byte, error) { return nil, nil }
-		meshtest.Must(hosts[1].Mesh.Serve("store", store))
-		term := meshtest.Must(votingCandidates(t, hosts)[0].Hold(meshtest.Context(t)))
+		check.Must(hosts[1].Mesh.Serve("store", store))
+		term := check.Must(votingCandidates(t, hosts)[0].Hold(meshtest.Context(t)))
 		var all sync.WaitGroup
 		for i := range 3 {
-			all.Go(func() { meshtest.Must(hosts[0].Mesh.Call(t.Context(), "store", make([]byte, 100_000<<i))) })
+			all.Go(func() { check.Must(hosts[0].Mesh.Call(t.Context(), "store", make([]byte, 100_000<<i))) })
 		}
 		all.Wait()
 		if term.Context().Err() != nil {

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/lease"
@@ -27,7 +28,7 @@ func TestLongestRoundTrips(t *testing.T) {
 		far := meshtest.AddHost(lan, "far")
 		time.Sleep(6 * time.Second)
 		setRoundTrip(lan, far, voters, 1790*time.Millisecond)
-		term := meshtest.Must(openJob(t, far, opts).Hold(within(t, time.Minute)))
+		term := check.Must(openJob(t, far, opts).Hold(within(t, time.Minute)))
 		time.Sleep(10 * time.Second)
 		setRoundTrip(lan, far, voters, 2980*time.Millisecond)
 		time.Sleep(5 * time.Minute)
@@ -40,13 +41,13 @@ func TestLongestRoundTrips(t *testing.T) {
 func TestFailover(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		voters, opts := addVoters(t, lan, "ann", "bob", "cyd")
-		term := meshtest.Must(openJob(t, voters[0], opts).Hold(t.Context()))
+		term := check.Must(openJob(t, voters[0], opts).Hold(t.Context()))
 		time.Sleep(10*time.Second + 10*time.Millisecond) // a renewal has just been answered
 		lan.Partition(voters[0].Host)
 		cut := time.Now()
 		lost := make(chan time.Duration, 1)
 		context.AfterFunc(term.Context(), func() { lost <- time.Since(cut) })
-		meshtest.Must(openJob(t, voters[1], opts).Hold(t.Context()))
+		check.Must(openJob(t, voters[1], opts).Hold(t.Context()))
 		if began := time.Since(cut); began < 4900*time.Millisecond || began > 6*time.Second {
 			t.Errorf("the next term begins after %v", began)
 		}
@@ -70,7 +71,7 @@ func TestStuckNodesDoNotBlockOthers(t *testing.T) {
 		go openJob(t, stuck, opts).Hold(t.Context())
 		l := openJob(t, dan, opts)
 		for range 10 {
-			term := meshtest.Must(l.Hold(within(t, 3*time.Second)))
+			term := check.Must(l.Hold(within(t, 3*time.Second)))
 			time.Sleep(5 * time.Second)
 			if err := errors.Join(term.Context().Err(), term.Close(within(t, 2*time.Second))); err != nil {
 				t.Fatal(err)
@@ -85,16 +86,16 @@ func TestWallClocksDoNotMatter(t *testing.T) {
 		hosts, opts := addVoters(t, lan, "ann", "bob")
 		cyd := meshtest.AddHost(lan, "cyd")
 		file := filepath.Join(cyd.Dir, "votes")
-		voter := meshtest.Must(lease.Vote(cyd.Mesh, "job", file))
+		voter := check.Must(lease.Vote(cyd.Mesh, "job", file))
 		opts.Voters = append(opts.Voters, cyd.ID())
-		term := meshtest.Must(openJob(t, hosts[0], opts).Hold(t.Context()))
+		term := check.Must(openJob(t, hosts[0], opts).Hold(t.Context()))
 		rival := openJob(t, hosts[1], opts)
 		for _, year := range []int{1970, 2199, 1900} {
 			for i, h := range []*meshtest.Host{hosts[0], hosts[1], cyd} {
 				h.SetClock(time.Date(year, time.Month(1+i), 1, 0, 0, 0, 0, time.UTC))
 			}
-			meshtest.Must(voter, voter.Close(t.Context()))
-			voter = meshtest.Must(lease.Vote(cyd.Mesh, "job", file))
+			check.Must(voter, voter.Close(t.Context()))
+			voter = check.Must(lease.Vote(cyd.Mesh, "job", file))
 			if _, err := rival.Hold(within(t, 20*time.Second)); err == nil || term.Context().Err() != nil {
 				t.Errorf("in %d, the rival gets %v, and the term has %v", year, err, term.Context().Err())
 			}

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/lease"
@@ -26,7 +27,7 @@ func (l *logText) logger() *slog.Logger { return slog.New(slog.NewTextHandler(l,
 func wantReason(t *testing.T, h *meshtest.Host, name string, voters []zyre.ID, want string) {
 	t.Helper()
 	var log logText
-	l := meshtest.Must(lease.Open(h.Mesh, name, lease.Options{Voters: voters, Logger: log.logger()}))
+	l := check.Must(lease.Open(h.Mesh, name, lease.Options{Voters: voters, Logger: log.logger()}))
 	defer l.Close(t.Context())
 	_, err := l.Hold(within(t, time.Minute))
 	if !errors.Is(err, context.DeadlineExceeded) || !strings.Contains(err.Error(), want) {
@@ -46,14 +47,14 @@ func TestHoldReportsWhyItWaits(t *testing.T) {
 		wantReason(t, dan, "jbo", opts.Voters, "3 of 3 voters vote on a different lease name: job")
 		wantReason(t, dan, "job", []zyre.ID{dan.ID()}, "is connected but does not vote")
 
-		term := meshtest.Must(openJob(t, hosts[1], opts).Hold(t.Context()))
+		term := check.Must(openJob(t, hosts[1], opts).Hold(t.Context()))
 		wantReason(t, dan, "job", opts.Voters, "it is held by "+hosts[1].ID().String()+" (bob)")
 		wantReason(t, hosts[1], "job", opts.Voters, "this node has not closed its previous term")
-		meshtest.Must(term, term.Close(t.Context()))
+		check.Must(term, term.Close(t.Context()))
 
 		for _, h := range hosts[:2] {
 			file := filepath.Join(h.Dir, "votes")
-			meshtest.Must(file, errors.Join(os.Remove(file), os.Mkdir(file, 0o700)))
+			check.Must(file, errors.Join(os.Remove(file), os.Mkdir(file, 0o700)))
 		}
 		wantReason(t, dan, "job", opts.Voters, "1 of 3 voters fails: the promise cannot be saved: "+filepath.Join(hosts[0].Dir, "votes"))
 	})
@@ -64,7 +65,7 @@ func TestVotersThatAreNotOnTheListAreLogged(t *testing.T) {
 		hosts, opts := addVoters(t, lan, "ann", "bob")
 		var log logText
 		opts = lease.Options{Voters: opts.Voters[:1], Logger: log.logger()}
-		meshtest.Must(openJob(t, hosts[0], opts).Hold(t.Context()))
+		check.Must(openJob(t, hosts[0], opts).Hold(t.Context()))
 		time.Sleep(time.Minute)
 		if strings.Count(log.String(), "is not in the voter list") != 1 || !strings.Contains(log.String(), "name=bob") {
 			t.Errorf("the log has:\n%s", &log)
@@ -85,12 +86,12 @@ func TestNames(t *testing.T) {
 				t.Errorf("%q: Open returns %v, and Vote %v", name, opening, voting)
 			}
 		}
-		if files := meshtest.Must(os.ReadDir(dir)); len(files) > 0 {
+		if files := check.Must(os.ReadDir(dir)); len(files) > 0 {
 			t.Errorf("Vote has left %v", files)
 		}
-		meshtest.Close(t, meshtest.Must(lease.Vote(ann.Mesh, longest, filepath.Join(dir, "votes"))))
-		l := meshtest.Must(lease.Open(ann.Mesh, longest, opts))
+		meshtest.Close(t, check.Must(lease.Vote(ann.Mesh, longest, filepath.Join(dir, "votes"))))
+		l := check.Must(lease.Open(ann.Mesh, longest, opts))
 		meshtest.Close(t, l)
-		meshtest.Must(l.Hold(within(t, time.Minute)))
+		check.Must(l.Hold(within(t, time.Minute)))
 	})
 }

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/lease"
 	"github.com/zyremesh/go-zyre/roster"
@@ -45,7 +46,7 @@ func (m ruledMesh) start(name string, cfg zyre.Config) *meshtest.Host {
 		}
 		defer node.Close(ctx)
 		h.Dir = dir
-		h.Mesh = meshtest.Must(service.Attach(node, service.Options{}))
+		h.Mesh = check.Must(service.Attach(node, service.Options{}))
 		<-ctx.Done()
 		return h.Mesh.Close(ctx)
 	})
@@ -57,7 +58,7 @@ func (m ruledMesh) vote(configs ...zyre.Config) (opts lease.Options, end func())
 	var voters []*lease.Voter
 	for i, cfg := range configs {
 		h := m.start("voter"+string(rune('a'+i)), cfg)
-		voters = append(voters, meshtest.Must(lease.Vote(h.Mesh, "job", filepath.Join(h.Dir, "votes"))))
+		voters = append(voters, check.Must(lease.Vote(h.Mesh, "job", filepath.Join(h.Dir, "votes"))))
 		opts.Voters = append(opts.Voters, h.ID())
 	}
 	return opts, func() {
@@ -91,17 +92,17 @@ func TestVoterPromisesOnlyToAuthorizedHolders(t *testing.T) {
 		if _, err := lease.Vote(checked.Mesh, "job", filepath.Join(checked.Dir, "votes")); !errors.Is(err, roster.ErrDenied) {
 			t.Errorf("Vote: %v", err)
 		}
-		own := meshtest.Must(lease.Open(checked.Mesh, "job", opts))
+		own := check.Must(lease.Open(checked.Mesh, "job", opts))
 		defer own.Close(t.Context())
 		if _, err := hold(t, own); !errors.Is(err, roster.ErrDenied) {
 			t.Errorf("Hold: %v", err)
 		}
 
-		l := meshtest.Must(lease.Open(m.start("unchecked", m.Unchecked("s1")).Mesh, "job", opts))
+		l := check.Must(lease.Open(m.start("unchecked", m.Unchecked("s1")).Mesh, "job", opts))
 		defer l.Close(t.Context())
 		wantNoTerm(t, l, `s1 may not hold "job"`)
 		m.SetRules(voteRule + "s1 hold job")
-		term := meshtest.Must(hold(t, l))
+		term := check.Must(hold(t, l))
 		m.SetRules(allRules)
 		time.Sleep(7 * time.Second)
 		if cause := context.Cause(term.Context()); !errors.Is(cause, lease.ErrLost) {
@@ -114,9 +115,9 @@ func TestChangedRulesEndATermAndAWait(t *testing.T) {
 	simulateRules(t, allRules, func(t *testing.T, m ruledMesh) {
 		opts, end := m.vote(m.Config("v1"))
 		defer end()
-		l := meshtest.Must(lease.Open(m.start("gw", m.Config("gw")).Mesh, "job", opts))
+		l := check.Must(lease.Open(m.start("gw", m.Config("gw")).Mesh, "job", opts))
 		defer l.Close(t.Context())
-		term := meshtest.Must(hold(t, l))
+		term := check.Must(hold(t, l))
 		waited := make(chan error, 1)
 		go func() {
 			_, err := hold(t, l)
@@ -130,10 +131,10 @@ func TestChangedRulesEndATermAndAWait(t *testing.T) {
 		if cause := context.Cause(term.Context()); !errors.Is(cause, roster.ErrDenied) || !errors.Is(cause, lease.ErrLost) {
 			t.Errorf("the term ends with %v", cause)
 		}
-		meshtest.Must(0, term.Close(t.Context()))
+		check.Must(0, term.Close(t.Context()))
 		m.SetRules(allRules)
 		time.Sleep(2 * time.Second)
-		if next := meshtest.Must(hold(t, l)); next.Epoch() <= term.Epoch() {
+		if next := check.Must(hold(t, l)); next.Epoch() <= term.Epoch() {
 			t.Errorf("epoch %d after %d", next.Epoch(), term.Epoch())
 		}
 	})
@@ -143,11 +144,11 @@ func TestCandidateCountsOnlyAuthorizedVoters(t *testing.T) {
 	simulateRules(t, allRules, func(t *testing.T, m ruledMesh) {
 		opts, end := m.vote(m.Unchecked("s1"))
 		defer end()
-		l := meshtest.Must(lease.Open(m.start("gw", m.Config("gw")).Mesh, "job", opts))
+		l := check.Must(lease.Open(m.start("gw", m.Config("gw")).Mesh, "job", opts))
 		defer l.Close(t.Context())
 		wantNoTerm(t, l, `is not counted: s1 may not vote "job"`)
 		m.SetRules(allRules + "s1 vote job")
-		term := meshtest.Must(hold(t, l))
+		term := check.Must(hold(t, l))
 		m.SetRules(allRules)
 		time.Sleep(7 * time.Second)
 		if cause := context.Cause(term.Context()); !errors.Is(cause, lease.ErrLost) {
@@ -161,13 +162,13 @@ func TestOneMemberIsNotAQuorum(t *testing.T) {
 		opts, end := m.vote(m.Unchecked("v1"), m.Unchecked("v1"))
 		defer end()
 		opts.Voters = append(opts.Voters, zyre.ID{3})
-		l := meshtest.Must(lease.Open(m.start("gw", m.Config("gw")).Mesh, "job", opts))
+		l := check.Must(lease.Open(m.start("gw", m.Config("gw")).Mesh, "job", opts))
 		defer l.Close(t.Context())
 		wantNoTerm(t, l, "v1 counts as only 1 of the voters")
 		for _, rules := range []string{"v1 vote job\ngw hold job", ""} {
 			m.SetRules(rules)
 			time.Sleep(2 * time.Second)
-			meshtest.Must(0, meshtest.Must(hold(t, l)).Close(t.Context()))
+			check.Must(0, check.Must(hold(t, l)).Close(t.Context()))
 		}
 	})
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/lease"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -19,21 +20,21 @@ func TestLateAnswersDoNotLengthenATerm(t *testing.T) {
 		voter := meshtest.AddHost(lan, "voter")
 		ann := meshtest.AddHost(lan, "ann")
 		bob := meshtest.AddHost(lan, "bob")
-		defer meshtest.Must(lease.Vote(voter.Mesh, "job", filepath.Join(voter.Dir, "votes"))).Close(ctx)
+		defer check.Must(lease.Vote(voter.Mesh, "job", filepath.Join(voter.Dir, "votes"))).Close(ctx)
 		opts := lease.Options{Voters: []zyre.ID{voter.ID()}}
-		first := meshtest.Must(lease.Open(ann.Mesh, "job", opts))
+		first := check.Must(lease.Open(ann.Mesh, "job", opts))
 		defer first.Close(ctx)
-		second := meshtest.Must(lease.Open(bob.Mesh, "job", opts))
+		second := check.Must(lease.Open(bob.Mesh, "job", opts))
 		defer second.Close(ctx)
 
-		term := meshtest.Must(first.Hold(ctx))
+		term := check.Must(first.Hold(ctx))
 		lan.SetLink(voter.Host, ann.Host, zyretest.Link{Delay: 2500 * time.Millisecond})
 		time.Sleep(10 * time.Second)
 		if term.Context().Err() != nil {
 			t.Fatal("the term has ended though the answers come in time")
 		}
 		lan.SetLink(ann.Host, voter.Host, zyretest.Link{Delay: time.Minute})
-		meshtest.Must(second.Hold(ctx))
+		check.Must(second.Hold(ctx))
 		if term.Context().Err() == nil {
 			t.Error("two nodes hold the lease")
 		}

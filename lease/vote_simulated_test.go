@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/lease"
 	"github.com/zyremesh/go-zyre/service"
@@ -26,7 +27,7 @@ type diskWorld struct {
 
 func newDiskWorld(t *testing.T, lan *zyretest.LAN, disk func() error) *diskWorld {
 	w := &diskWorld{ann: meshtest.AddHost(lan, "ann"), bob: meshtest.AddHost(lan, "bob")}
-	w.voter = meshtest.Must(lease.VoteOnDisk(w.ann.Mesh, "job", filepath.Join(w.ann.Dir, "votes"), w.log.logger(), disk))
+	w.voter = check.Must(lease.VoteOnDisk(w.ann.Mesh, "job", filepath.Join(w.ann.Dir, "votes"), w.log.logger(), disk))
 	meshtest.Close(t, w.voter)
 	w.lease = openJob(t, w.bob, lease.Options{Voters: []zyre.ID{w.ann.ID()}})
 	return w
@@ -54,7 +55,7 @@ func TestVoterOnAFullDisk(t *testing.T) {
 		})
 		w.wantTrouble(t, "no space left")
 		room.Store(true)
-		meshtest.Must(w.lease.Hold(within(t, time.Minute)))
+		check.Must(w.lease.Hold(within(t, time.Minute)))
 		if !strings.Contains(w.log.String(), "can save its state again") {
 			t.Errorf("the log of the voter has:\n%s", &w.log)
 		}
@@ -67,7 +68,7 @@ func TestVoterOnASlowDisk(t *testing.T) {
 			time.Sleep(1700 * time.Millisecond)
 			return nil
 		})
-		term := meshtest.Must(w.lease.Hold(within(t, time.Minute)))
+		term := check.Must(w.lease.Hold(within(t, time.Minute)))
 		time.Sleep(time.Minute)
 		if term.Context().Err() != nil {
 			t.Error("the term was lost")
@@ -82,10 +83,10 @@ func TestVoterOnAStuckDisk(t *testing.T) {
 			<-moves
 			return nil
 		})
-		meshtest.Must(w.ann.Mesh.Serve("other", func(context.Context, *service.Request) ([]byte, error) { return nil, nil }))
+		check.Must(w.ann.Mesh.Serve("other", func(context.Context, *service.Request) ([]byte, error) { return nil, nil }))
 		w.wantTrouble(t, "writing to the disk takes longer than 2s")
 		for _, name := range []string{"other", "lease/job.show"} {
-			meshtest.Must(w.bob.Mesh.Call(within(t, time.Second), name, nil))
+			check.Must(w.bob.Mesh.Call(within(t, time.Second), name, nil))
 		}
 
 		// The late write must not replace the promises of the next voter.
@@ -97,7 +98,7 @@ func TestVoterOnAStuckDisk(t *testing.T) {
 			t.Fatal("a second voter starts while the first one writes")
 		}
 		close(moves)
-		meshtest.Must(w, w.voter.Close(t.Context()))
-		meshtest.Close(t, meshtest.Must(lease.Vote(w.ann.Mesh, "job", file)))
+		check.Must(w, w.voter.Close(t.Context()))
+		meshtest.Close(t, check.Must(lease.Vote(w.ann.Mesh, "job", file)))
 	})
 }

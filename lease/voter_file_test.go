@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/lease/engine"
 )
 
@@ -28,7 +28,7 @@ func TestALargeOtherFileIsNotRead(t *testing.T) {
 	if used := after.TotalAlloc - before.TotalAlloc; used > size/2 {
 		t.Errorf("opening allocates %d bytes", used)
 	}
-	if files := meshtest.Must(os.ReadDir(filepath.Dir(path))); len(files) != 1 {
+	if files := check.Must(os.ReadDir(filepath.Dir(path))); len(files) != 1 {
 		t.Errorf("the folder has %v", files)
 	}
 }
@@ -64,12 +64,12 @@ func TestAFileThatIsChangedWhileItsVoterRuns(t *testing.T) {
 		"other kind":  {write("my notes"), "not a voter state file"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			f := meshtest.Must(openVoterFile(filepath.Join(t.TempDir(), "votes")))
+			f := check.Must(openVoterFile(filepath.Join(t.TempDir(), "votes")))
 			defer f.close()
-			if meshtest.Must(f.save(kept)) {
+			if check.Must(f.save(kept)) {
 				t.Error("an unchanged file counts as restored")
 			}
-			meshtest.Must(f, c.change(f.path))
+			check.Must(f, c.change(f.path))
 			restored, err := f.save(kept)
 			found, _ := f.read()
 			if c.refusal == "" && (err != nil || !restored || found != kept) {
@@ -87,13 +87,13 @@ func TestAVoterDoesNotWriteTheFileOfAnother(t *testing.T) {
 		t.Skip("an open lock cannot be removed")
 	}
 	path := filepath.Join(t.TempDir(), "votes")
-	first := meshtest.Must(openVoterFile(path))
+	first := check.Must(openVoterFile(path))
 	defer first.close()
-	meshtest.Must(path, os.Remove(path+".lock"))
-	second := meshtest.Must(openVoterFile(path))
+	check.Must(path, os.Remove(path+".lock"))
+	second := check.Must(openVoterFile(path))
 	if _, err := first.save(engine.Kept{Highest: 1}); err == nil || !strings.Contains(err.Error(), "only one instance of a voter") {
 		t.Errorf("save returns %v", err)
 	}
-	meshtest.Must(path, second.close())
-	meshtest.Must(first.save(engine.Kept{Highest: 1}))
+	check.Must(path, second.close())
+	check.Must(first.save(engine.Kept{Highest: 1}))
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
@@ -104,13 +105,13 @@ func benchBox(b *testing.B, path string) *letters.Box {
 func BenchmarkDiskWrites(b *testing.B) {
 	sender := zyretest.Start(b, zyre.Config{})
 	receiver := meshtest.Attach(b, zyretest.Start(b, zyre.Config{}, sender))
-	meshtest.Must(receiver.Serve("history", func(context.Context, *service.Request) ([]byte, error) { return nil, nil }))
-	box := meshtest.Must(letters.Open(meshtest.Attach(b, sender), filepath.Join(b.TempDir(), "box.db"), letters.Options{}))
+	check.Must(receiver.Serve("history", func(context.Context, *service.Request) ([]byte, error) { return nil, nil }))
+	box := check.Must(letters.Open(meshtest.Attach(b, sender), filepath.Join(b.TempDir(), "box.db"), letters.Options{}))
 	meshtest.Close(b, box)
 	before := bytesWritten(b)
 	for b.Loop() {
-		key := meshtest.Must(box.Post(b.Context(), letters.Letter{Service: "history", Body: make([]byte, 17)}))
-		meshtest.Must(box.Answer(b.Context(), key))
+		key := check.Must(box.Post(b.Context(), letters.Letter{Service: "history", Body: make([]byte, 17)}))
+		check.Must(box.Answer(b.Context(), key))
 	}
 	b.ReportMetric((bytesWritten(b)-before)/1000/float64(b.N), "KB/letter")
 }

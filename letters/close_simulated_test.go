@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -120,7 +120,7 @@ func TestCloseFromAHandler(t *testing.T) {
 func TestCloseWithAnEndedContext(t *testing.T) {
 	simulate(t, func(t *testing.T, _ *zyretest.LAN, ann, bob *office) {
 		bob.handles("inbox", func(_ context.Context, d *letters.Delivery) ([]byte, error) {
-			meshtest.Must(d.Begin(context.Background()))
+			check.Must(d.Begin(context.Background()))
 			time.Sleep(10 * time.Second)
 			return nil, nil
 		})

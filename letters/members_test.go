@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/roster"
@@ -24,7 +25,7 @@ func newMember(t *testing.T, cfg zyre.Config, path string, peers ...*person) *pe
 	}
 	p := &person{t: t, path: path, id: cfg.ID}
 	if p.id.IsZero() {
-		p.id = meshtest.Must(letters.NodeID(path))
+		p.id = check.Must(letters.NodeID(path))
 	}
 	cfg.ID = p.id
 	cfg.Discard = true
@@ -33,8 +34,8 @@ func newMember(t *testing.T, cfg zyre.Config, path string, peers ...*person) *pe
 		nodes = append(nodes, peer.node)
 	}
 	p.node = zyretest.Start(t, cfg, nodes...)
-	p.mesh = meshtest.Must(service.Attach(p.node, service.Options{}))
-	p.box = meshtest.Must(letters.Open(p.mesh, path, letters.Options{}))
+	p.mesh = check.Must(service.Attach(p.node, service.Options{}))
+	p.box = check.Must(letters.Open(p.mesh, path, letters.Options{}))
 	t.Cleanup(p.goes)
 	return p
 }
@@ -81,7 +82,7 @@ func TestLetterWithoutARuleIsRefusedPermanently(t *testing.T) {
 	letter := letters.Letter{Service: "print", Body: []byte("page")}
 	_, answered := unchecked.box.Answer(ctx, unchecked.posts(letter))
 	_, posted := s1.box.Post(ctx, letter)
-	_, added := s1.box.Answer(ctx, meshtest.Must(letters.Add(ctx, s1.path, letter)))
+	_, added := s1.box.Answer(ctx, check.Must(letters.Add(ctx, s1.path, letter)))
 	for _, err := range []error{answered, posted, added} {
 		if !errors.Is(err, roster.ErrDenied) || !strings.Contains(err.Error(), `s1 may not call "print"`) {
 			t.Errorf("got %v, want a refusal", err)
@@ -177,7 +178,7 @@ func TestReceiptFromBeforeTheRosterCounts(t *testing.T) {
 	key := ann.posts(letters.Letter{Service: "print", Body: []byte("page")})
 	ann.goes()
 	backup := filepath.Join(t.TempDir(), "backup.db")
-	if err := os.WriteFile(backup, meshtest.Must(os.ReadFile(ann.path)), 0o600); err != nil {
+	if err := os.WriteFile(backup, check.Must(os.ReadFile(ann.path)), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	bob := newMember(t, zyre.Config{Name: "bob"}, "")

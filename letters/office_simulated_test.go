@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -49,7 +50,7 @@ func newOffice(t *testing.T, lan *zyretest.LAN, name string) *office {
 
 func (o *office) path() string { return filepath.Join(o.Dir, "box.db") }
 
-func (o *office) open() { o.Box = meshtest.Must(letters.Open(o.Mesh, o.path(), o.opts)) }
+func (o *office) open() { o.Box = check.Must(letters.Open(o.Mesh, o.path(), o.opts)) }
 
 // abort closes the box without waiting for handlers.
 func (o *office) abort() {
@@ -98,7 +99,7 @@ func (o *office) handles(service string, h letters.Handler) {
 }
 
 func (o *office) posts(l letters.Letter) string {
-	return meshtest.Must(o.Post(o.t.Context(), l))
+	return check.Must(o.Post(o.t.Context(), l))
 }
 
 func (o *office) writes(to *office, text string) string {
@@ -108,7 +109,7 @@ func (o *office) writes(to *office, text string) string {
 // status returns a letter. One that the box lacks has no state.
 func (o *office) status(key string) letters.Status {
 	for s, err := range o.Letters(o.t.Context()) {
-		if meshtest.Must(s, err).Key == key {
+		if check.Must(s, err).Key == key {
 			return s
 		}
 	}
@@ -126,7 +127,7 @@ func (o *office) wantState(after time.Duration, key string, want letters.State) 
 
 // connect opens the file of the box as another program would.
 func (o *office) connect() *sql.DB {
-	db := meshtest.Must(sql.Open("sqlite", o.path()+"?_pragma=busy_timeout(10000)"))
+	db := check.Must(sql.Open("sqlite", o.path()+"?_pragma=busy_timeout(10000)"))
 	db.SetMaxOpenConns(1)
 	return db
 }
@@ -134,7 +135,7 @@ func (o *office) connect() *sql.DB {
 func (o *office) edit(statement string, args ...any) {
 	db := o.connect()
 	defer db.Close()
-	meshtest.Must(db.Exec(statement, args...))
+	check.Must(db.Exec(statement, args...))
 }
 
 // age closes the box for a time.

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -20,7 +21,7 @@ import (
 var limits = flag.Bool("limits", false, "fill boxes to their default limits, which takes minutes and 5 GB of disk")
 
 func openBox(t *testing.T, m *person, path string, opts letters.Options) *letters.Box {
-	box := meshtest.Must(letters.Open(m.mesh, path, opts))
+	box := check.Must(letters.Open(m.mesh, path, opts))
 	meshtest.Close(t, box)
 	return box
 }
@@ -40,19 +41,19 @@ func TestPostAndAddShareTheLimits(t *testing.T) {
 			t.Errorf("%d bytes: Add returns %v, and Post %v", size, addErr, postErr)
 		}
 	}
-	posted := meshtest.Must(box.Post(ctx, letter(4)))
-	added := meshtest.Must(add(ctx, letter(4)))
+	posted := check.Must(box.Post(ctx, letter(4)))
+	added := check.Must(add(ctx, letter(4)))
 	wantFull(3)
-	meshtest.Must(add(ctx, letter(2)))
+	check.Must(add(ctx, letter(2)))
 	wantFull(0)
 	box.Cancel(ctx, added)
-	meshtest.Must(add(ctx, letter(4)))
+	check.Must(add(ctx, letter(4)))
 	wantFull(0)
 	boxfile.Use(ctx, path, func(f *boxfile.File) error {
 		_, err := f.Cancel(ctx, posted, time.Now().UnixMilli())
 		return err
 	})
-	meshtest.Must(box.Post(ctx, letter(4)))
+	check.Must(box.Post(ctx, letter(4)))
 	wantFull(0)
 	for s := range box.Letters(ctx) {
 		if life := s.Expires.Sub(s.Posted); life != time.Hour {
@@ -106,7 +107,7 @@ func TestDefaultLimits(t *testing.T) {
 			for poster := range full.posters {
 				all.Go(func() {
 					for i := 1 + poster; i < full.count; i += full.posters {
-						meshtest.Must(ann.box.Post(t.Context(), l))
+						check.Must(ann.box.Post(t.Context(), l))
 					}
 				})
 			}
@@ -120,8 +121,8 @@ func TestDefaultLimits(t *testing.T) {
 				t.Errorf("Post returns %v, and Add %v", postErr, addErr)
 			}
 			bob.box.Receive("inbox", func(context.Context, *letters.Delivery) ([]byte, error) { return nil, nil })
-			meshtest.Must(ann.box.Answer(t.Context(), first))
-			meshtest.Must(ann.box.Post(t.Context(), l))
+			check.Must(ann.box.Answer(t.Context(), first))
+			check.Must(ann.box.Post(t.Context(), l))
 			var stats runtime.MemStats
 			runtime.GC()
 			runtime.ReadMemStats(&stats)

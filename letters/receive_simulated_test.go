@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -25,7 +25,7 @@ func (o *office) fills(write string) (free func()) {
 // locks has another program lock the file until free is called.
 func (o *office) locks() (free func()) {
 	db := o.connect()
-	meshtest.Must(db.Exec("BEGIN IMMEDIATE"))
+	check.Must(db.Exec("BEGIN IMMEDIATE"))
 	return func() { db.Close() }
 }
 
@@ -62,9 +62,9 @@ func TestAHandlerRunsAgainIfItsTransactionIsLost(t *testing.T) {
 		bob.edit("CREATE TABLE paid(n)")
 		bob.handles("inbox", func(ctx context.Context, d *letters.Delivery) ([]byte, error) {
 			var before []byte
-			tx := meshtest.Must(d.Begin(ctx))
+			tx := check.Must(d.Begin(ctx))
 			err := tx.QueryRow("SELECT count(*) FROM paid").Scan(&before)
-			meshtest.Must(tx.Exec("INSERT INTO paid VALUES (1)"))
+			check.Must(tx.Exec("INSERT INTO paid VALUES (1)"))
 			return before, err
 		})
 		free := bob.fills("INSERT ON lanes")
@@ -139,7 +139,7 @@ func TestNoMethodWaitsForItsOwnHandler(t *testing.T) {
 		waiting := bob.posts(nobody)
 		bob.handles("inbox", func(ctx context.Context, d *letters.Delivery) ([]byte, error) {
 			bob.posts(nobody)
-			meshtest.Must(d.Begin(ctx))
+			check.Must(d.Begin(ctx))
 			errs := make([]error, 5)
 			_, errs[0] = bob.Post(context.Background(), nobody)
 			_, errs[1] = bob.Answer(context.Background(), waiting)
@@ -170,7 +170,7 @@ func TestOthersWaitForAHandlersTransaction(t *testing.T) {
 	simulate(t, func(t *testing.T, _ *zyretest.LAN, ann, bob *office) {
 		var kept atomic.Pointer[letters.Delivery]
 		bob.handles("inbox", func(ctx context.Context, d *letters.Delivery) ([]byte, error) {
-			meshtest.Must(d.Begin(ctx))
+			check.Must(d.Begin(ctx))
 			if kept.Swap(d) == nil {
 				panic("no ink")
 			}
@@ -207,7 +207,7 @@ func TestAnAnswerThatIsTooLongRepeatsNoHandler(t *testing.T) {
 			bob.handles("inbox", func(ctx context.Context, d *letters.Delivery) ([]byte, error) {
 				runs.Add(1)
 				if effect == "is undone" {
-					meshtest.Must(d.Begin(ctx))
+					check.Must(d.Begin(ctx))
 				}
 				return make([]byte, 70_000), nil
 			})

@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
-	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -191,7 +191,7 @@ func TestNameResolvesToTheNodeThatReceivesLetters(t *testing.T) {
 		}
 		namesake := func(id zyre.ID, groups ...string) {
 			lan.Host(fmt.Sprint("h", id[0]), func(ctx context.Context, _ string) error {
-				node := meshtest.Must(zyre.Start(ctx, zyre.Config{Name: "bob", ID: id, Groups: groups, Discard: true}))
+				node := check.Must(zyre.Start(ctx, zyre.Config{Name: "bob", ID: id, Groups: groups, Discard: true}))
 				<-ctx.Done()
 				return node.Close(ctx)
 			})

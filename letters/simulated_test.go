@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/letters"
@@ -16,7 +17,7 @@ import (
 
 // boxOn opens the box of a host, whose handler counts its letters and answers "thanks".
 func boxOn(t *testing.T, h *meshtest.Host, handled *atomic.Int32) *letters.Box {
-	box := meshtest.Must(letters.Open(h.Mesh, filepath.Join(h.Dir, "box.db"), letters.Options{}))
+	box := check.Must(letters.Open(h.Mesh, filepath.Join(h.Dir, "box.db"), letters.Options{}))
 	t.Cleanup(func() { box.Close(context.Background()) })
 	box.Receive("inbox", func(context.Context, *letters.Delivery) ([]byte, error) {
 		handled.Add(1)
@@ -29,8 +30,8 @@ func TestSettledLettersStayThirtyDays(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		ann := meshtest.AddHost(lan, "ann")
 		box := boxOn(t, ann, new(atomic.Int32))
-		key := meshtest.Must(box.Post(t.Context(), letters.Letter{To: ann.ID()}))
-		meshtest.Must(box.Answer(t.Context(), key))
+		key := check.Must(box.Post(t.Context(), letters.Letter{To: ann.ID()}))
+		check.Must(box.Answer(t.Context(), key))
 		answerAfter := func(days int) ([]byte, error) {
 			box.Close(t.Context())
 			ann.SetClock(time.Now().AddDate(0, 0, days))
@@ -56,7 +57,7 @@ func TestLostResponseDoesNotRerunTheHandler(t *testing.T) {
 		boxOn(t, bob, &handled)
 		time.Sleep(time.Second)
 		lan.Cut(bob.Host, ann.Host)
-		key := meshtest.Must(box.Post(t.Context(), letters.Letter{To: bob.ID()}))
+		key := check.Must(box.Post(t.Context(), letters.Letter{To: bob.ID()}))
 		zyretest.Wait(t, func() bool { return handled.Load() == 1 }, "the letter does not arrive")
 		bob.PowerOff()
 		lan.Heal()
@@ -80,7 +81,7 @@ func TestLargestLetterIsSentOnceOnASlowLink(t *testing.T) {
 		boxOn(t, hosts[1], &handled)
 		ctx, cancel := context.WithTimeout(t.Context(), size/rate*1100*time.Millisecond)
 		defer cancel()
-		key := meshtest.Must(box.Post(ctx, letters.Letter{To: hosts[1].ID(), Body: make([]byte, size)}))
+		key := check.Must(box.Post(ctx, letters.Letter{To: hosts[1].ID(), Body: make([]byte, size)}))
 		if _, err := box.Answer(ctx, key); err != nil || handled.Load() != 1 {
 			t.Errorf("the letter was handled %d times: %v", handled.Load(), err)
 		}

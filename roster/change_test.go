@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/roster"
 )
@@ -17,10 +18,10 @@ func TestChangesAreStoredInTheOwnersDirectory(t *testing.T) {
 	mesh := meshtest.NewRoster(t, "", "gw gateway")
 	owner := mesh.Dir("owner")
 	before := serialOf(t, owner)
-	must(t, roster.SetRoles(owner, "gw", "a", "b"))
-	must(t, roster.SetRules(owner, "a call door\n"))
+	check.NoError(t, roster.SetRoles(owner, "gw", "a", "b"))
+	check.NoError(t, roster.SetRules(owner, "a call door\n"))
 	list, err := roster.Read(owner)
-	must(t, err)
+	check.NoError(t, err)
 	got := fmt.Sprint(list.Serial-before, list.Members[1].Roles, list.Self, " ", list.Rules)
 	if want := "2 [a b]owner a call door\n"; got != want {
 		t.Errorf("got %q, want %q", got, want)
@@ -28,7 +29,7 @@ func TestChangesAreStoredInTheOwnersDirectory(t *testing.T) {
 	if roster.SetRoles(mesh.Dir("gw"), "gw", "admin") == nil {
 		t.Error("a member has changed the roster")
 	}
-	must(t, roster.Leave(mesh.Dir("gw")))
+	check.NoError(t, roster.Leave(mesh.Dir("gw")))
 	if _, err := roster.Read(mesh.Dir("gw")); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("after Leave: %v", err)
 	}
@@ -54,12 +55,12 @@ func TestAnInterruptedAddCanBeRepeated(t *testing.T) {
 	t.Parallel()
 	mesh := meshtest.NewRoster(t, "")
 	obstacle := filepath.Join(mesh.Dir("s1"), "unconfirmed", "file") // keeps Add from completing the directory
-	must(t, os.MkdirAll(obstacle, 0o700))
+	check.NoError(t, os.MkdirAll(obstacle, 0o700))
 	if roster.Add(mesh.Dir("owner"), mesh.Dir("s1"), "s1") == nil {
 		t.Fatal("Add has succeeded")
 	}
-	must(t, os.Remove(obstacle))
-	must(t, roster.Add(mesh.Dir("owner"), mesh.Dir("s1"), "s1"))
+	check.NoError(t, os.Remove(obstacle))
+	check.NoError(t, roster.Add(mesh.Dir("owner"), mesh.Dir("s1"), "s1"))
 	if list, err := roster.Read(mesh.Dir("s1")); err != nil || list.Self != "s1" || len(list.Members) != 2 {
 		t.Errorf("the member has %+v, %v", list, err)
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/roster"
@@ -67,7 +68,7 @@ func addDevice(lan *zyretest.LAN, name string, cfg zyre.Config) *device {
 func serialOf(t *testing.T, dir string) uint64 {
 	t.Helper()
 	list, err := roster.Read(dir)
-	must(t, err)
+	check.NoError(t, err)
 	return list.Serial
 }
 
@@ -79,8 +80,8 @@ func TestAnOfflineDeviceUpdatesFromAnyMember(t *testing.T) {
 		gw := addDevice(lan, "gw", mesh.Config("gw"))
 		lost := addDevice(lan, "lost", mesh.Unchecked("lost"))
 		time.Sleep(time.Second)
-		must(t, roster.Add(mesh.Dir("owner"), mesh.Dir("new"), "new"))
-		must(t, roster.Remove(mesh.Dir("owner"), "lost"))
+		check.NoError(t, roster.Add(mesh.Dir("owner"), mesh.Dir("new"), "new"))
+		check.NoError(t, roster.Remove(mesh.Dir("owner"), "lost"))
 		time.Sleep(1100 * time.Millisecond)
 		if gw.sees(lost) || owner.sees(lost) {
 			t.Error("the removed member is still a peer")
@@ -110,15 +111,15 @@ func TestANodeRepairsItsDirectory(t *testing.T) {
 	mesh := meshtest.NewRoster(t, "", "gw")
 	file := filepath.Join(mesh.Dir("gw"), "roster")
 	older, err := os.ReadFile(file)
-	must(t, err)
+	check.NoError(t, err)
 	foreign, err := os.ReadFile(filepath.Join(meshtest.NewRoster(t, "", "a", "b", "c").Dir("a"), "roster"))
-	must(t, err)
+	check.NoError(t, err)
 	mesh.SetRules("gw call x")
 	want := serialOf(t, mesh.Dir("gw"))
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		gw := addDevice(lan, "gw", mesh.Config("gw"))
 		for _, text := range [][]byte{older, older[:100], foreign} {
-			must(t, os.WriteFile(file, text, 0o600))
+			check.NoError(t, os.WriteFile(file, text, 0o600))
 			time.Sleep(2 * time.Second)
 			if got := serialOf(t, mesh.Dir("gw")); got != want {
 				t.Errorf("the folder has roster %d, want %d", got, want)
@@ -142,15 +143,15 @@ func TestARosterThatCannotBeSavedIsUsed(t *testing.T) {
 		}
 		lost := addDevice(lan, "lost", mesh.Config("lost"))
 		lock, err := disk.LockBeside(filepath.Join(mesh.Dir("gw"), "roster"))
-		must(t, err)
-		must(t, roster.Remove(mesh.Dir("owner"), "lost"))
+		check.NoError(t, err)
+		check.NoError(t, roster.Remove(mesh.Dir("owner"), "lost"))
 		time.Sleep(3 * time.Second)
 		if gw.sees(lost) {
 			t.Error("the removed member is still a peer")
 		}
 		gw.wantLog(t, "cannot be saved")
 		wantHolders("owner")
-		must(t, lock.Close())
+		check.NoError(t, lock.Close())
 		time.Sleep(2 * time.Second)
 		if serialOf(t, mesh.Dir("gw")) != serialOf(t, mesh.Dir("owner")) {
 			t.Error("the roster was not saved later")
@@ -163,15 +164,15 @@ func TestTwoRostersWithOneNumber(t *testing.T) {
 	long.ParallelIfQuick(t)
 	mesh := meshtest.NewRoster(t, "", "gw")
 	backup := t.TempDir()
-	must(t, os.CopyFS(backup, os.DirFS(mesh.Dir("owner"))))
+	check.NoError(t, os.CopyFS(backup, os.DirFS(mesh.Dir("owner"))))
 	for _, secret := range []string{"key_secret", "signing.key", "owner"} {
-		must(t, os.Chmod(filepath.Join(backup, secret), 0o600))
+		check.NoError(t, os.Chmod(filepath.Join(backup, secret), 0o600))
 	}
 	mesh.SetRules("gw call a")
-	must(t, roster.SetRules(backup, "gw call b"))
+	check.NoError(t, roster.SetRules(backup, "gw call b"))
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		security, err := roster.Security(backup)
-		must(t, err)
+		check.NoError(t, err)
 		owner := addDevice(lan, "owner", zyre.Config{Security: security})
 		gw := addDevice(lan, "gw", mesh.Config("gw"))
 		time.Sleep(time.Second)
@@ -189,9 +190,9 @@ func TestAMemberCannotForgeARoster(t *testing.T) {
 	long.ParallelIfQuick(t)
 	mesh := meshtest.NewRoster(t, "gw call x", "gw", "s1")
 	genuine, err := rosterfile.Dir(mesh.Dir("s1")).Load()
-	must(t, err)
+	check.NoError(t, err)
 	foreign, err := rosterfile.Dir(meshtest.NewRoster(t, "", "a", "b", "c", "d").Dir("a")).Load()
-	must(t, err)
+	check.NoError(t, err)
 	edited := strings.NewReplacer("gw call x", "s1 * *", "serial ", "serial 9").Replace(string(genuine.Text))
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		gw := addDevice(lan, "gw", mesh.Config("gw"))
@@ -199,8 +200,8 @@ func TestAMemberCannotForgeARoster(t *testing.T) {
 		time.Sleep(time.Second)
 		for i, text := range [][]byte{[]byte(edited), foreign.Text, make([]byte, rosterfile.MaxSize+1)} {
 			claim := exchange.Version{Serial: 100 + uint64(i)}
-			must(t, s1.node.Whisper(t.Context(), gw.node.ID(), []byte(exchange.Have), claim.Frame()))
-			must(t, s1.node.Whisper(t.Context(), gw.node.ID(), []byte(exchange.Text), text))
+			check.NoError(t, s1.node.Whisper(t.Context(), gw.node.ID(), []byte(exchange.Have), claim.Frame()))
+			check.NoError(t, s1.node.Whisper(t.Context(), gw.node.ID(), []byte(exchange.Text), text))
 			time.Sleep(time.Second)
 		}
 		gw.wantLog(t, "invalid roster")
@@ -215,10 +216,10 @@ func TestAConnectedMemberCannotBeReplaced(t *testing.T) {
 	mesh := meshtest.NewRoster(t, "")
 	owner, device := rosterfile.Dir(mesh.Dir("owner")), rosterfile.Dir(mesh.Dir("s1"))
 	cert, err := device.Prepare()
-	must(t, err)
+	check.NoError(t, err)
 	r, err := owner.Admit(cert.PublicKey(), "s1", nil)
-	must(t, err)
-	must(t, device.Enter(r))
+	check.NoError(t, err)
+	check.NoError(t, device.Enter(r))
 	if replaces, err := owner.CheckInvitation("s1", nil); !replaces || err != nil {
 		t.Errorf("before the meeting: %v, %v", replaces, err)
 	}
@@ -244,7 +245,7 @@ func TestANodeLosesANameAssignedToAnotherMember(t *testing.T) {
 		if len(owner.node.PeersByName("gw")) != 1 {
 			t.Fatal("a free name is not shown")
 		}
-		must(t, roster.Add(mesh.Dir("owner"), mesh.Dir("gw"), "gw"))
+		check.NoError(t, roster.Add(mesh.Dir("owner"), mesh.Dir("gw"), "gw"))
 		time.Sleep(5 * time.Second)
 		if p, _ := owner.node.Peer(s1.node.ID()); p.Name != "s1" {
 			t.Errorf("the peer is shown as %q", p.Name)

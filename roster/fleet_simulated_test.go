@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/roster"
@@ -49,7 +50,7 @@ func TestAFleetInvitationResumesUntilItExpires(t *testing.T) {
 		if second.Code != first.Code || second.Peers[0] != first.Peers[0] {
 			t.Errorf("%v was resumed as %v", first.Invitation, second.Invitation)
 		}
-		must(t, <-join(lan, mesh, "a", "a", first.Code, zyre.Config{BeaconPort: -1, Peers: first.Peers[:1]}))
+		check.NoError(t, <-join(lan, mesh, "a", "a", first.Code, zyre.Config{BeaconPort: -1, Peers: first.Peers[:1]}))
 		second.SetClock(began.Add(-time.Hour))
 		err := <-second.done
 		if !errors.Is(err, context.DeadlineExceeded) || !strings.HasSuffix(err.Error(), "1 of 2 slots were used") {
@@ -99,7 +100,7 @@ func TestAFleetCodeDoesNotLetItsHolderPoseAsTheInviter(t *testing.T) {
 			t.Errorf("without the inviter, Join gives %v", err)
 		}
 		in := inviteFleet(lan, mesh, "owner", zyre.Config{}, roster.Fleet{Prefix: "s", Count: 1})
-		must(t, errors.Join(<-join(lan, mesh, "a", "a", code, zyre.Config{}), <-in.done))
+		check.NoError(t, errors.Join(<-join(lan, mesh, "a", "a", code, zyre.Config{}), <-in.done))
 		if err := <-join(lan, other, "foreign", "owner", code, zyre.Config{}); !errors.Is(err, fs.ErrExist) {
 			t.Errorf("in the directory of another mesh, Join gives %v", err)
 		}
@@ -111,21 +112,21 @@ func TestAFleetInvitationFromABackupSignsTheNewestRoster(t *testing.T) {
 	mesh := meshtest.NewRoster(t, "", "gw", "s-stolen")
 	file := filepath.Join(mesh.Dir("owner"), "roster")
 	backup, err := os.ReadFile(file)
-	must(t, err)
-	must(t, roster.Remove(mesh.Dir("owner"), "s-stolen"))
+	check.NoError(t, err)
+	check.NoError(t, roster.Remove(mesh.Dir("owner"), "s-stolen"))
 	mesh.Distribute()
-	must(t, os.WriteFile(file, backup, 0o600))
+	check.NoError(t, os.WriteFile(file, backup, 0o600))
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		addDevice(lan, "gw", mesh.Config("gw"))
 		in := inviteFleet(lan, mesh, "owner", zyre.Config{}, roster.Fleet{Prefix: "s", Count: 1})
-		must(t, <-join(lan, mesh, "a", "a", in.Code, zyre.Config{}))
+		check.NoError(t, <-join(lan, mesh, "a", "a", in.Code, zyre.Config{}))
 		for _, dir := range []string{"a", "gw"} {
 			list, err := roster.Read(mesh.Dir(dir))
-			must(t, err)
+			check.NoError(t, err)
 			if len(list.Members) != 3 || list.Members[2].Name == "s-stolen" {
 				t.Errorf("%s has %v", dir, list.Members)
 			}
 		}
-		must(t, <-in.done)
+		check.NoError(t, <-in.done)
 	})
 }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/roster"
@@ -60,14 +61,14 @@ func TestOneCodeAdmitsOneDevice(t *testing.T) {
 		a := join(lan, mesh, "a", "a", in.Code, zyre.Config{})
 		b := join(lan, mesh, "b", "b", in.Code, zyre.Config{})
 		errs := []error{<-a, <-b}
-		must(t, <-in.done)
+		check.NoError(t, <-in.done)
 		winner := slices.Index(errs, nil)
 		if winner < 0 || !errors.Is(errs[1-winner], roster.ErrNoInvitation) {
 			t.Fatalf("the devices get %v", errs)
 		}
 		dir := []string{"a", "b"}[winner]
 		list, err := roster.Read(mesh.Dir(dir))
-		must(t, err)
+		check.NoError(t, err)
 		if list.Self != "s1" || len(list.Members) != 3 || !slices.Equal(in.members, []string{"gw", "owner", "s1"}) {
 			t.Errorf("the device has %+v, and the members %q have it", list, in.members)
 		}
@@ -110,7 +111,7 @@ func TestJoinWithoutBeaconsOnASlowLink(t *testing.T) {
 		slow := zyretest.Link{Delay: 500 * time.Millisecond, Rate: 8000}
 		lan.SetLink(far, in.Host, slow)
 		lan.SetLink(in.Host, far, slow)
-		must(t, errors.Join(<-done, <-in.done))
+		check.NoError(t, errors.Join(<-done, <-in.done))
 	})
 }
 
@@ -119,13 +120,13 @@ func TestADeviceThatCannotSaveJoinsLater(t *testing.T) {
 	for _, sameCode := range []bool{true, false} {
 		mesh := meshtest.NewRoster(t, "")
 		obstacle := filepath.Join(mesh.Dir("s1"), "unconfirmed", "file") // keeps Join from clearing the directory
-		must(t, os.MkdirAll(obstacle, 0o700))
+		check.NoError(t, os.MkdirAll(obstacle, 0o700))
 		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 			in := invite(lan, mesh, "owner", zyre.Config{})
 			if err := <-join(lan, mesh, "first", "s1", in.Code, zyre.Config{}); err == nil || !strings.Contains(err.Error(), "cannot be saved") {
 				t.Fatalf("the first attempt gives %v", err)
 			}
-			must(t, os.Remove(obstacle))
+			check.NoError(t, os.Remove(obstacle))
 			if !sameCode {
 				in.Stop()
 				if err := <-in.done; err == nil || !strings.Contains(err.Error(), "has not confirmed") {
@@ -136,7 +137,7 @@ func TestADeviceThatCannotSaveJoinsLater(t *testing.T) {
 			if in.Replaces == sameCode {
 				t.Errorf("Replaces is %v", in.Replaces)
 			}
-			must(t, errors.Join(<-join(lan, mesh, "second", "s1", in.Code, zyre.Config{}), <-in.done))
+			check.NoError(t, errors.Join(<-join(lan, mesh, "second", "s1", in.Code, zyre.Config{}), <-in.done))
 			if list, err := roster.Read(mesh.Dir("s1")); err != nil || len(list.Members) != 2 {
 				t.Errorf("the device has %+v, %v", list, err)
 			}
@@ -149,16 +150,16 @@ func TestTheOwnerDialsTheDevice(t *testing.T) {
 	for _, listed := range []bool{false, true} {
 		mesh := meshtest.NewRoster(t, "")
 		cert, err := rosterfile.Dir(mesh.Dir("s1")).Prepare()
-		must(t, err)
+		check.NoError(t, err)
 		if listed { // as after a join that has failed halfway
 			_, err = rosterfile.Dir(mesh.Dir("owner")).Admit(cert.PublicKey(), "s1", nil)
-			must(t, err)
+			check.NoError(t, err)
 		}
 		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 			in := invite(lan, mesh, "owner", zyre.Config{BeaconPort: -1, Peers: []string{"tcp://device:5000|" + cert.String()}})
 			time.Sleep(time.Minute)
 			done := join(lan, mesh, "device", "s1", in.Code, zyre.Config{BeaconPort: -1, Listen: "5000"})
-			must(t, errors.Join(<-done, <-in.done))
+			check.NoError(t, errors.Join(<-done, <-in.done))
 		})
 	}
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/link"
@@ -24,9 +25,9 @@ import (
 // prepare adds a member of which only the owner knows, and returns its roster.
 func prepare(t *testing.T, mesh *meshtest.Roster, name string) []byte {
 	t.Helper()
-	must(t, roster.Add(mesh.Dir("owner"), mesh.Dir(name), name))
+	check.NoError(t, roster.Add(mesh.Dir("owner"), mesh.Dir(name), name))
 	text, err := os.ReadFile(filepath.Join(mesh.Dir(name), "roster"))
-	must(t, err)
+	check.NoError(t, err)
 	return text
 }
 
@@ -112,7 +113,7 @@ func TestManyPreparedDevicesJoinTogether(t *testing.T) {
 func TestALargeRosterIsPresentedOnASlowLink(t *testing.T) {
 	long.ParallelIfQuick(t)
 	mesh := meshtest.NewRoster(t, "", "gw")
-	must(t, roster.SetRules(mesh.Dir("owner"), strings.Repeat("# "+strings.Repeat("x", 90)+"\n", 1000)))
+	check.NoError(t, roster.SetRules(mesh.Dir("owner"), strings.Repeat("# "+strings.Repeat("x", 90)+"\n", 1000)))
 	prepare(t, mesh, "new")
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		gw := addDevice(lan, "gw", mesh.Config("gw"))
@@ -180,21 +181,21 @@ func TestPresentedRostersAreRefused(t *testing.T) {
 	certOf := func(m *meshtest.Roster, name string) *curve.Cert { return m.Config(name).Security.Cert }
 	backup := func() string {
 		dir := filepath.Join(t.TempDir(), "backup")
-		must(t, os.CopyFS(dir, os.DirFS(mesh.Dir("owner"))))
+		check.NoError(t, os.CopyFS(dir, os.DirFS(mesh.Dir("owner"))))
 		for _, file := range rosterfile.Dir(dir).SecretFiles() {
-			must(t, os.Chmod(file, 0o600))
+			check.NoError(t, os.Chmod(file, 0o600))
 		}
 		return dir
 	}
 	addFrom := func(owner, name string) []byte {
-		must(t, roster.Add(owner, mesh.Dir(name), name))
+		check.NoError(t, roster.Add(owner, mesh.Dir(name), name))
 		text, err := os.ReadFile(filepath.Join(mesh.Dir(name), "roster"))
-		must(t, err)
+		check.NoError(t, err)
 		return text
 	}
 	restored := backup() // the owner signs a second history
 	lower, equal, higher := addFrom(restored, "lower"), addFrom(restored, "equal"), addFrom(restored, "higher")
-	must(t, roster.Remove(mesh.Dir("owner"), "lost"))
+	check.NoError(t, roster.Remove(mesh.Dir("owner"), "lost"))
 	mesh.SetRules("# the gateway's roster")
 	before := serialOf(t, mesh.Dir("gw"))
 	if got := serialOf(t, mesh.Dir("equal")); got != before {
@@ -317,7 +318,7 @@ func TestStrangersAreLimitedInNumberAndTakeNoSlots(t *testing.T) {
 func TestARosterIsPresentedOnlyToMembersAndWithBackoff(t *testing.T) {
 	long.ParallelIfQuick(t)
 	mesh := meshtest.NewRoster(t, "", "gw", "lost")
-	must(t, roster.Remove(mesh.Dir("owner"), "lost"))
+	check.NoError(t, roster.Remove(mesh.Dir("owner"), "lost"))
 	prepare(t, mesh, "new")
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		lost := addDevice(lan, "lost", mesh.Config("lost"))

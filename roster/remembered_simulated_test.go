@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/roster"
@@ -78,7 +79,7 @@ func TestRemovedMembersAreForgotten(t *testing.T) {
 		addDevice(lan, "owner", withoutBeacons(mesh, "owner", "", gw))
 		time.Sleep(3 * time.Second)
 		wantRemembered(t, mesh.Dir("owner"), 1)
-		must(t, roster.Remove(mesh.Dir("owner"), "gw"))
+		check.NoError(t, roster.Remove(mesh.Dir("owner"), "gw"))
 		time.Sleep(3 * time.Second)
 		wantRemembered(t, mesh.Dir("owner"), 0)
 	})
@@ -90,14 +91,14 @@ func TestABrokenAddressFileDoesNotStopTheNode(t *testing.T) {
 	file := filepath.Join(mesh.Dir("laptop"), ".addresses")
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		gw := addDevice(lan, "gw", withoutBeacons(mesh, "gw", "41000"))
-		must(t, os.Mkdir(file, 0o700)) // unwritable even for root
+		check.NoError(t, os.Mkdir(file, 0o700)) // unwritable even for root
 		d, connected := runBriefly(lan, "unwritable", withoutBeacons(mesh, "laptop", "", gw), gw)
 		d.wantLog(t, "cannot save the addresses")
 		if !connected {
 			t.Error("the node has not connected")
 		}
-		must(t, os.Remove(file))
-		must(t, os.WriteFile(file, make([]byte, 100), 0o600))
+		check.NoError(t, os.Remove(file))
+		check.NoError(t, os.WriteFile(file, make([]byte, 100), 0o600))
 		d, _ = runBriefly(lan, "damaged", withoutBeacons(mesh, "laptop", "", gw), gw)
 		d.wantLog(t, "damaged, and will be rewritten")
 		wantRemembered(t, mesh.Dir("laptop"), 1)

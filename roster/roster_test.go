@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/roster"
@@ -16,13 +17,6 @@ import (
 )
 
 func TestMain(m *testing.M) { hosttest.Main(m) }
-
-func must(t testing.TB, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
 
 func TestAChangeReachesRunningNodes(t *testing.T) {
 	t.Parallel()
@@ -34,9 +28,9 @@ func TestAChangeReachesRunningNodes(t *testing.T) {
 	if !ok || who.Name != "s1" || !slices.Equal(who.Roles, []string{"sensor"}) || s1.Name() != "s1" {
 		t.Fatalf("the node %q is %+v, %v", s1.Name(), who, ok)
 	}
-	must(t, roster.Remove(mesh.Dir("owner"), "S1"))
+	check.NoError(t, roster.Remove(mesh.Dir("owner"), "S1"))
 	have, err := roster.Sync(t.Context(), owner)
-	must(t, err)
+	check.NoError(t, err)
 	if !slices.Equal(have, []string{"gw", "owner"}) {
 		t.Errorf("the members %q have the change", have)
 	}
@@ -47,7 +41,7 @@ func TestAChangeReachesRunningNodes(t *testing.T) {
 		t.Errorf("the removed member is %+v", who)
 	}
 	list, err := roster.Read(mesh.Dir("gw"))
-	must(t, err)
+	check.NoError(t, err)
 	if len(list.Members) != 2 || list.Self != "gw" {
 		t.Errorf("the folder has %+v", list)
 	}

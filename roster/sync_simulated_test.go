@@ -12,6 +12,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/roster"
@@ -29,7 +30,7 @@ func TestSyncErrors(t *testing.T) {
 		gw := addDevice(lan, "gw", mesh.Config("gw"))
 		time.Sleep(time.Second)
 		lan.Partition(gw.Host)
-		must(t, roster.SetRules(mesh.Dir("owner"), "gw call x"))
+		check.NoError(t, roster.SetRules(mesh.Dir("owner"), "gw call x"))
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
 		have, err := roster.Sync(ctx, owner.node)
@@ -46,18 +47,18 @@ func TestSyncErrors(t *testing.T) {
 func TestDangerousChangesAreLogged(t *testing.T) {
 	mesh := meshtest.NewRoster(t, "", "gw", "lost")
 	backup := t.TempDir()
-	must(t, os.CopyFS(backup, os.DirFS(mesh.Dir("owner"))))
+	check.NoError(t, os.CopyFS(backup, os.DirFS(mesh.Dir("owner"))))
 	for _, secret := range []string{"key_secret", "signing.key", "owner"} {
-		must(t, os.Chmod(filepath.Join(backup, secret), 0o600))
+		check.NoError(t, os.Chmod(filepath.Join(backup, secret), 0o600))
 	}
-	must(t, roster.Remove(mesh.Dir("owner"), "lost"))
-	must(t, errors.Join(roster.SetRules(backup, "gw call a"), roster.SetRules(backup, "gw call b")))
+	check.NoError(t, roster.Remove(mesh.Dir("owner"), "lost"))
+	check.NoError(t, errors.Join(roster.SetRules(backup, "gw call a"), roster.SetRules(backup, "gw call b")))
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		lost := addDevice(lan, "lost", mesh.Config("lost"))
 		for _, step := range []struct{ from, warning string }{{mesh.Dir("owner"), "was removed"}, {backup, "undoes earlier changes"}} {
 			text, err := os.ReadFile(filepath.Join(step.from, "roster"))
-			must(t, err)
-			must(t, os.WriteFile(filepath.Join(mesh.Dir("lost"), "roster"), text, 0o600))
+			check.NoError(t, err)
+			check.NoError(t, os.WriteFile(filepath.Join(mesh.Dir("lost"), "roster"), text, 0o600))
 			time.Sleep(2 * time.Second)
 			lost.wantLog(t, step.warning)
 		}
@@ -104,7 +105,7 @@ func TestInvitationErrors(t *testing.T) {
 			t.Error("Join accepts a malformed endpoint")
 		}
 		// The name is taken while the invitation waits, so the owner cannot sign.
-		must(t, roster.Add(mesh.Dir("owner"), mesh.Dir("other"), "s1"))
+		check.NoError(t, roster.Add(mesh.Dir("owner"), mesh.Dir("other"), "s1"))
 		start := time.Now()
 		if err := <-join(lan, mesh, "c", "s1", in.Code, zyre.Config{}); err == nil {
 			t.Error("the device has joined")
@@ -133,18 +134,18 @@ func TestEnteringTheMeshConfirmsAnInvitation(t *testing.T) {
 	long.ParallelIfQuick(t)
 	mesh := meshtest.NewRoster(t, "")
 	obstacle := filepath.Join(mesh.Dir("s1"), "unconfirmed", "file") // makes Join fail before it confirms
-	must(t, os.MkdirAll(obstacle, 0o700))
+	check.NoError(t, os.MkdirAll(obstacle, 0o700))
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		in := invite(lan, mesh, "owner", zyre.Config{})
 		if <-join(lan, mesh, "first", "s1", in.Code, zyre.Config{}) == nil {
 			t.Fatal("the first attempt has succeeded")
 		}
-		must(t, os.Remove(obstacle))
+		check.NoError(t, os.Remove(obstacle))
 		r, err := rosterfile.Dir(mesh.Dir("owner")).Load()
-		must(t, err)
-		must(t, rosterfile.Dir(mesh.Dir("s1")).Enter(r))
+		check.NoError(t, err)
+		check.NoError(t, rosterfile.Dir(mesh.Dir("s1")).Enter(r))
 		addDevice(lan, "s1", mesh.Config("s1"))
-		must(t, <-in.done)
+		check.NoError(t, <-in.done)
 	})
 }
 
@@ -152,7 +153,7 @@ func TestAnotherMemberDoesNotConfirmAnInvitation(t *testing.T) {
 	long.Only(t)
 	mesh := meshtest.NewRoster(t, "", "gw")
 	obstacle := filepath.Join(mesh.Dir("s1"), "unconfirmed", "file") // makes Join fail before it confirms
-	must(t, os.MkdirAll(obstacle, 0o700))
+	check.NoError(t, os.MkdirAll(obstacle, 0o700))
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		in := invite(lan, mesh, "owner", zyre.Config{})
 		if <-join(lan, mesh, "first", "s1", in.Code, zyre.Config{}) == nil {

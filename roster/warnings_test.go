@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/roster"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -14,9 +15,9 @@ func TestSlipsAreAcceptedAndReported(t *testing.T) {
 	t.Parallel()
 	const rules = "owner call port:80,443\ngw write topic:a\n"
 	mesh := meshtest.NewRoster(t, rules, "gw")
-	must(t, roster.Remove(mesh.Dir("owner"), "gw"))
+	check.NoError(t, roster.Remove(mesh.Dir("owner"), "gw"))
 	list, err := roster.Read(mesh.Dir("owner"))
-	must(t, err)
+	check.NoError(t, err)
 	if list.Rules != rules {
 		t.Errorf("the rules are %q", list.Rules)
 	}
@@ -60,6 +61,6 @@ func TestNodesLogSlipsAtTheStartAndAfterAChange(t *testing.T) {
 	lines.await("use port:443")
 	mesh.SetRules("owner write topic:a,b\n")
 	_, err := roster.Sync(t.Context(), node)
-	must(t, err)
+	check.NoError(t, err)
 	lines.await("use topic:b")
 }

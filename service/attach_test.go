@@ -7,6 +7,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -18,7 +19,7 @@ func TestOfSharesOneMesh(t *testing.T) {
 	var all [8]*service.Mesh
 	var users sync.WaitGroup
 	for i := range all {
-		users.Go(func() { all[i] = meshtest.Must(service.Of(node)) })
+		users.Go(func() { all[i] = check.Must(service.Of(node)) })
 	}
 	users.Wait()
 	for _, m := range all {
@@ -30,13 +31,13 @@ func TestOfSharesOneMesh(t *testing.T) {
 		t.Errorf("Attach after Of: %v", err)
 	}
 
-	meshtest.Must(0, all[0].Close(t.Context()))
+	check.Must(0, all[0].Close(t.Context()))
 	second := meshtest.Attach(t, node)
 	if m, err := service.Of(node); m != second {
 		t.Errorf("Of did not return the Mesh of Attach: %v", err)
 	}
 
-	meshtest.Must(0, node.Close(t.Context()))
+	check.Must(0, node.Close(t.Context()))
 	for range 2 {
 		if m, err := service.Of(node); m != nil || !errors.Is(err, zyre.ErrClosed) {
 			t.Errorf("Of with a closed node: %v, want ErrClosed", err)

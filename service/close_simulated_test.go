@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -120,7 +121,7 @@ func TestAHandlerDoesNotWaitForItsOwnNodeThatCloses(t *testing.T) {
 			}
 			return nil, nil
 		})
-		meshtest.Must(ann.Mesh.Call(within(t, 2*time.Second), "outer", nil))
+		check.Must(ann.Mesh.Call(within(t, 2*time.Second), "outer", nil))
 	})
 }
 
@@ -181,9 +182,9 @@ func TestOnlyAPatientMeshWaitsForALongHandler(t *testing.T) {
 		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 			ann := meshtest.AddHost(lan, "ann")
 			lan.Host("bob", func(ctx context.Context, _ string) error {
-				node := meshtest.Must(zyre.Start(ctx, zyre.Config{Discard: true}))
+				node := check.Must(zyre.Start(ctx, zyre.Config{Discard: true}))
 				defer node.Close(ctx)
-				m := meshtest.Must(service.Attach(node, service.Options{Patient: patient}))
+				m := check.Must(service.Attach(node, service.Options{Patient: patient}))
 				begun := make(chan struct{})
 				serve(t, m, "job", func(ctx context.Context, _ *service.Request) ([]byte, error) {
 					close(begun)
@@ -215,7 +216,7 @@ func TestShutdownDrainsAServiceBeforeOlderLayers(t *testing.T) {
 			return nil
 		})
 		newest := hooks.LayersOf(node).Top()
-		meshtest.Must(bob.Mesh.Serve("closed", reverse)).Close(t.Context())
+		check.Must(bob.Mesh.Serve("closed", reverse)).Close(t.Context())
 		if top := hooks.LayersOf(node).Top(); top != newest {
 			t.Errorf("%s is still registered", top.Name)
 		}
@@ -239,7 +240,7 @@ func TestCloseDoesNotWaitForACallerWhoseMeshIsClosed(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			simulate(t, zyretest.Link{Delay: ms}, func(t *testing.T, ann, bob, _ *meshtest.Host) {
 				serve(t, bob.Mesh, "job", reverse)
-				meshtest.Must(ann.Mesh.Call(t.Context(), "job", nil))
+				check.Must(ann.Mesh.Call(t.Context(), "job", nil))
 				time.Sleep(time.Second)
 				go ann.Mesh.Close(t.Context())
 				time.Sleep(gap)
@@ -263,11 +264,11 @@ func TestANodeCanGetANewMeshJustAsItStopsAnsweringProbes(t *testing.T) {
 		serve(t, bob.Mesh, "job", reverse)
 		mesh := ann.Mesh
 		for range 20 {
-			meshtest.Must(mesh.Call(t.Context(), "job", nil))
+			check.Must(mesh.Call(t.Context(), "job", nil))
 			time.Sleep(time.Second)
 			mesh.Close(t.Context())
 			time.Sleep(time.Minute)
-			mesh = meshtest.Must(service.Attach(mesh.Node(), service.Options{}))
+			mesh = check.Must(service.Attach(mesh.Node(), service.Options{}))
 		}
 		mesh.Close(t.Context())
 	})

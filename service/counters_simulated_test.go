@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -92,7 +93,7 @@ func callingAll(name string) scenario {
 func count(t *testing.T, run scenario) (caller, server []hooks.Call) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		hosts := meshtest.AddLinked(lan, zyretest.Link{Delay: 50 * ms}, "ann", "bob")
-		meshtest.Must(hosts[1].Mesh.Serve("job", obey))
+		check.Must(hosts[1].Mesh.Serve("job", obey))
 		time.Sleep(time.Second)
 		made := observeCalls(t, hosts[0].Mesh)
 		served := observeCalls(t, hosts[1].Mesh)

@@ -12,6 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -116,7 +117,7 @@ func TestAnEndedContextSendsNothing(t *testing.T) {
 		})
 		time.Sleep(time.Second)
 		ctx := within(t, 0)
-		check := func(err error) {
+		verify := func(err error) {
 			t.Helper()
 			if !errors.Is(err, context.DeadlineExceeded) || errors.Is(err, service.ErrInDoubt) {
 				t.Error(err)
@@ -124,12 +125,12 @@ func TestAnEndedContextSendsNothing(t *testing.T) {
 		}
 		for _, caller := range []*service.Mesh{ann.Mesh, bob.Mesh} {
 			_, err := caller.Call(ctx, "fire", nil)
-			check(err)
+			verify(err)
 			for _, err := range caller.Stream(ctx, "fire", make([]byte, 100_000)) {
-				check(err)
+				verify(err)
 			}
 			for _, err := range caller.CallAll(ctx, "fire", nil) {
-				check(err)
+				verify(err)
 			}
 		}
 		time.Sleep(time.Second)
@@ -229,7 +230,7 @@ func TestWaitingCallLogsTheReason(t *testing.T) {
 	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *meshtest.Host) {
 		var log strings.Builder
 		ann.Mesh.Close(t.Context())
-		m := meshtest.Must(service.Attach(ann.Mesh.Node(), service.Options{Logger: slog.New(slog.NewTextHandler(&log, nil))}))
+		m := check.Must(service.Attach(ann.Mesh.Node(), service.Options{Logger: slog.New(slog.NewTextHandler(&log, nil))}))
 		defer m.Close(t.Context())
 		serve(t, bob.Mesh, "slow", hang)
 		serve(t, bob.Mesh, "full", func(context.Context, *service.Request) ([]byte, error) { return nil, service.ErrBusy })

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -58,7 +59,7 @@ func TestHandlerBugsFailOnlyTheCall(t *testing.T) {
 			_, err := caller.Call(t.Context(), "broken", []byte(want))
 			wantFailure(t, err, 500, want)
 		}
-		stats := string(meshtest.Must(caller.Call(t.Context(), "broken.$stats", nil)))
+		stats := string(check.Must(caller.Call(t.Context(), "broken.$stats", nil)))
 		if want := `"num_requests":7,"num_errors":7`; !strings.Contains(stats, want) {
 			t.Errorf("$stats is %s, want %s", stats, want)
 		}
@@ -100,19 +101,19 @@ func TestHandlerContextHasTheCallersDeadline(t *testing.T) {
 			defer time.Sleep(time.Second)
 			return []byte(time.Until(deadline).Round(time.Second).String()), nil
 		}, service.Parallel(1))
-		check := func(ctx context.Context, want string, opts ...service.CallOption) {
+		verify := func(ctx context.Context, want string, opts ...service.CallOption) {
 			if got, err := caller.Call(ctx, "left", nil, opts...); string(got) != want {
 				t.Errorf("the handler has %q left, want %q: %v", got, want, err)
 			}
 		}
 		ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 		defer cancel()
-		check(t.Context(), "none")
-		check(ctx, "none", service.Key("0123456789abcdef"))
+		verify(t.Context(), "none")
+		verify(ctx, "none", service.Key("0123456789abcdef"))
 		var first sync.WaitGroup
-		first.Go(func() { check(ctx, "30s") })
+		first.Go(func() { verify(ctx, "30s") })
 		time.Sleep(ms)
-		check(ctx, "29s") // the time in the queue counts
+		verify(ctx, "29s") // the time in the queue counts
 		first.Wait()
 	})
 }
@@ -173,7 +174,7 @@ func TestCallsFindTheirEndpoint(t *testing.T) {
 		serve(t, bob, "users.get", reverse)
 		time.AfterFunc(300*ms, func() { serve(t, bob, "users.put", reverse) })
 		for range 20 {
-			meshtest.Must(ann.Call(t.Context(), "users.put", nil))
+			check.Must(ann.Call(t.Context(), "users.put", nil))
 		}
 		for want, opts := range map[time.Duration][]service.CallOption{600 * ms: nil, 0: {service.To(bob.Node().ID())}} {
 			began := time.Now()

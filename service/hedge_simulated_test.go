@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -26,7 +27,7 @@ func withHedged(t *testing.T, first service.Handler, test func(t *testing.T, h *
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		hosts := meshtest.AddLinked(lan, zyretest.Link{Delay: ms}, "caller", "first", "second")
 		h := &hedged{lan: lan, caller: hosts[0], first: hosts[1], second: hosts[2]}
-		meshtest.Must(h.first.Mesh.Serve("test", first))
+		check.Must(h.first.Mesh.Serve("test", first))
 		time.Sleep(time.Second)
 		test(t, h)
 	})
@@ -35,7 +36,7 @@ func withHedged(t *testing.T, first service.Handler, test func(t *testing.T, h *
 // call makes a call with a deadline of 20 s. second starts to serve after delay.
 func (h *hedged) call(t *testing.T, delay time.Duration, body []byte, opts ...service.CallOption) (by zyre.ID, err error) {
 	time.AfterFunc(delay, func() {
-		meshtest.Must(h.second.Mesh.Serve("test", func(context.Context, *service.Request) ([]byte, error) {
+		check.Must(h.second.Mesh.Serve("test", func(context.Context, *service.Request) ([]byte, error) {
 			h.secondRuns.Add(1)
 			return nil, nil
 		}))
@@ -68,7 +69,7 @@ func TestAnIdempotentCallDoesNotWaitForADeadHost(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			withHedged(t, answerAfter(0), func(t *testing.T, h *hedged) {
-				meshtest.Must(h.caller.Mesh.Call(t.Context(), "test", make([]byte, 20<<10))) // Now the link is paced.
+				check.Must(h.caller.Mesh.Call(t.Context(), "test", make([]byte, 20<<10))) // Now the link is paced.
 				h.first.PowerOff()
 				began := time.Now()
 				by, err := h.call(t, c.delay, make([]byte, c.size), service.Idempotent())

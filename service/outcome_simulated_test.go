@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -36,7 +37,7 @@ func fillQueue(t *testing.T, lan *zyretest.LAN, from, to *meshtest.Host) {
 
 // serveUntil offers the service "job", whose handlers answer when release is closed.
 func serveUntil(h *meshtest.Host, release <-chan struct{}) *service.Service {
-	return meshtest.Must(h.Mesh.Serve("job", func(context.Context, *service.Request) ([]byte, error) {
+	return check.Must(h.Mesh.Serve("job", func(context.Context, *service.Request) ([]byte, error) {
 		<-release
 		return []byte("done"), nil
 	}))
@@ -48,8 +49,8 @@ func TestServiceCloseIgnoresABlockedPeerThatNeverCalledIt(t *testing.T) {
 		release := make(chan struct{})
 		serveUntil(bob, release)
 		go cat.Mesh.Call(t.Context(), "job", nil)
-		offer := meshtest.Must(bob.Mesh.Serve("print", answerNothing))
-		meshtest.Must(ann.Mesh.Call(t.Context(), "print", nil))
+		offer := check.Must(bob.Mesh.Serve("print", answerNothing))
+		check.Must(ann.Mesh.Call(t.Context(), "print", nil))
 		time.Sleep(time.Second)
 		fillQueue(t, lan, bob, cat)
 		close(release)
@@ -98,8 +99,8 @@ func TestABlockedCallerDoesNotDelayAnotherWithTheSameKey(t *testing.T) {
 func TestCallsAvoidASilentInstanceUntilItRecovers(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		ann, bob, cat := shortQueues(lan)
-		meshtest.Must(bob.Mesh.Serve("job", answerNothing))
-		meshtest.Must(cat.Mesh.Serve("job", answerNothing))
+		check.Must(bob.Mesh.Serve("job", answerNothing))
+		check.Must(cat.Mesh.Serve("job", answerNothing))
 		answeredByCat := func() (n int) {
 			for range 40 {
 				var by zyre.ID
@@ -166,7 +167,7 @@ func TestAResponseOverTheCallersMessageLimitEndsTheCall(t *testing.T) {
 	for _, size := range []int{1500, 10_000, 300_000} {
 		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 			ann := meshtest.AddHostWith(lan, "ann", zyre.Config{Limits: zyre.Limits{Message: 1000}})
-			meshtest.Must(meshtest.AddHost(lan, "bob").Mesh.Serve("get", func(context.Context, *service.Request) ([]byte, error) {
+			check.Must(meshtest.AddHost(lan, "bob").Mesh.Serve("get", func(context.Context, *service.Request) ([]byte, error) {
 				return make([]byte, size), nil
 			}))
 			_, err := ann.Mesh.Call(within(t, time.Minute), "get", nil)

@@ -12,6 +12,7 @@ import (
 	"time"
 	"weak"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -22,7 +23,7 @@ func TestAHandlerMayReuseItsResponseBuffer(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		hosts := meshtest.AddLinked(lan, quickLink, "ann", "bob")
 		var buffer []byte
-		meshtest.Must(hosts[1].Mesh.Serve("echo", func(_ context.Context, r *service.Request) ([]byte, error) {
+		check.Must(hosts[1].Mesh.Serve("echo", func(_ context.Context, r *service.Request) ([]byte, error) {
 			buffer = append(buffer[:0], r.Body...)
 			time.Sleep(10 * ms)
 			return buffer, nil
@@ -37,7 +38,7 @@ func TestAHandlerMayReuseItsResponseBuffer(t *testing.T) {
 					}
 					callers.Go(func() {
 						request := bytes.Repeat([]byte{byte('a' + i)}, size)
-						response := meshtest.Must(hosts[i%2].Mesh.Call(t.Context(), "echo", request, opts...))
+						response := check.Must(hosts[i%2].Mesh.Call(t.Context(), "echo", request, opts...))
 						if !bytes.Equal(response, request) {
 							t.Errorf("size %d, round %d: call %d got the bytes of another response", size, round, i)
 						}
@@ -53,7 +54,7 @@ func TestAHandlerMayReuseItsFailure(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		hosts := meshtest.AddLinked(lan, quickLink, "ann", "bob")
 		failure := &service.Failure{Code: 400}
-		meshtest.Must(hosts[1].Mesh.Serve("fail", func(_ context.Context, r *service.Request) ([]byte, error) {
+		check.Must(hosts[1].Mesh.Serve("fail", func(_ context.Context, r *service.Request) ([]byte, error) {
 			failure.Text = string(r.Body)
 			time.Sleep(10 * ms)
 			return nil, failure
@@ -86,7 +87,7 @@ func TestAChunkMayBeReusedAfterSendHasFailed(t *testing.T) {
 			return nil, nil
 		})
 		for chunk, err := range hosts[0].Mesh.Stream(t.Context(), "stream", nil) {
-			if bytes.IndexByte(meshtest.Must(chunk, err), 0) >= 0 {
+			if bytes.IndexByte(check.Must(chunk, err), 0) >= 0 {
 				t.Error("a chunk has bytes that were written after Send had returned")
 			}
 			time.Sleep(2 * time.Second)
@@ -103,7 +104,7 @@ func TestAStoredResponseDoesNotKeepTheHandlersBuffer(t *testing.T) {
 			buffer = weak.Make(large)
 			return large[:10], nil
 		})
-		meshtest.Must(m.Call(t.Context(), "head", nil, service.Key("0123456789abcdef")))
+		check.Must(m.Call(t.Context(), "head", nil, service.Key("0123456789abcdef")))
 		time.Sleep(time.Second)
 		runtime.GC()
 		if buffer.Value() != nil {
@@ -130,7 +131,7 @@ func TestCallAllCopiesItsRequest(t *testing.T) {
 		reuseBuffer := before(service.NoWait(), func() { copy(request, "later") })
 		var responses []string
 		for answer, err := range m.CallAll(t.Context(), "echo", request, reuseBuffer) {
-			responses = append(responses, string(meshtest.Must(answer.Body, err)))
+			responses = append(responses, string(check.Must(answer.Body, err)))
 		}
 		if want := []string{"first"}; !slices.Equal(responses, want) {
 			t.Errorf("got the responses %q, want %q", responses, want)

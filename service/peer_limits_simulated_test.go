@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -22,7 +23,7 @@ func TestAnInstanceWithALowLimitIsSkipped(t *testing.T) {
 			caller := meshtest.AddHost(lan, "caller")
 			tiny := meshtest.AddHostWith(lan, "tiny", zyre.Config{Limits: zyre.Limits{Message: limit}})
 			for _, h := range []*meshtest.Host{tiny, meshtest.AddHost(lan, "normal")} {
-				meshtest.Must(h.Mesh.Serve("store", answerNothing))
+				check.Must(h.Mesh.Serve("store", answerNothing))
 			}
 			time.Sleep(2 * time.Second)
 			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
@@ -54,7 +55,7 @@ func TestAMemberWithManyNodesCannotBlockAnUnguardedService(t *testing.T) {
 			}
 			return nil, nil
 		}
-		meshtest.Must(keeper.Mesh.Serve(name, follow, service.Parallel(4), service.Waiting(4)))
+		check.Must(keeper.Mesh.Serve(name, follow, service.Parallel(4), service.Waiting(4)))
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
 		for i := range 4 {
@@ -74,9 +75,9 @@ func TestADescriptionIsLimited(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		hosts := meshtest.AddLinked(lan, zyretest.Link{}, "ann", "bob")
 		for name, size := range map[string]int{"short": 100_000, "long": 1 << 20} {
-			meshtest.Must(hosts[1].Mesh.Serve(name, answerNothing, service.Version(strings.Repeat("1", size))))
+			check.Must(hosts[1].Mesh.Serve(name, answerNothing, service.Version(strings.Repeat("1", size))))
 		}
-		meshtest.Must(hosts[0].Mesh.Call(t.Context(), "short.$stats", nil))
+		check.Must(hosts[0].Mesh.Call(t.Context(), "short.$stats", nil))
 		_, err := hosts[0].Mesh.Call(t.Context(), "long.$stats", nil)
 		if f, ok := errors.AsType[*service.Failure](err); !ok || f.Code != 413 {
 			t.Errorf("got %v, want code 413", err)

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -22,7 +23,7 @@ func TestKeptRequestsAndResponsesSurviveLaterCalls(t *testing.T) {
 		const calls = 200
 		hosts := meshtest.AddLinked(lan, quickLink, "ann", "bob")
 		kept := make(chan context.Context, calls)
-		meshtest.Must(hosts[1].Mesh.Serve("echo", func(ctx context.Context, r *service.Request) ([]byte, error) {
+		check.Must(hosts[1].Mesh.Serve("echo", func(ctx context.Context, r *service.Request) ([]byte, error) {
 			kept <- ctx
 			return r.Body, nil
 		}))
@@ -32,7 +33,7 @@ func TestKeptRequestsAndResponsesSurviveLaterCalls(t *testing.T) {
 			callers.Go(func() {
 				for i := first; i < calls; i += 10 {
 					caller := hosts[i%2].Mesh // Half of the calls are local.
-					responses[i] = meshtest.Must(caller.Call(t.Context(), "echo", fmt.Append(nil, i)))
+					responses[i] = check.Must(caller.Call(t.Context(), "echo", fmt.Append(nil, i)))
 				}
 			})
 		}
@@ -58,11 +59,11 @@ func TestAKeptRequestCannotReachALaterCall(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		hosts := meshtest.AddLinked(lan, quickLink, "ann", "bob")
 		requests := make(chan *service.Request, 1)
-		meshtest.Must(hosts[1].Mesh.Serve("first", func(_ context.Context, r *service.Request) ([]byte, error) {
+		check.Must(hosts[1].Mesh.Serve("first", func(_ context.Context, r *service.Request) ([]byte, error) {
 			requests <- r
 			return nil, nil
 		}))
-		meshtest.Must(hosts[1].Mesh.Serve("second", func(ctx context.Context, _ *service.Request) ([]byte, error) {
+		check.Must(hosts[1].Mesh.Serve("second", func(ctx context.Context, _ *service.Request) ([]byte, error) {
 			old := <-requests
 			if line := old.Line("x-secret"); line != "" {
 				t.Errorf("the old request has the line %q of the new one", line)
@@ -72,8 +73,8 @@ func TestAKeptRequestCannotReachALaterCall(t *testing.T) {
 			}
 			return []byte("new"), nil
 		}))
-		meshtest.Must(hosts[0].Mesh.Call(t.Context(), "first", nil))
-		got := meshtest.Must(hosts[0].Mesh.Call(t.Context(), "second", nil, service.Line("x-secret", "1")))
+		check.Must(hosts[0].Mesh.Call(t.Context(), "first", nil))
+		got := check.Must(hosts[0].Mesh.Call(t.Context(), "second", nil, service.Line("x-secret", "1")))
 		if string(got) != "new" {
 			t.Errorf("the response is %q, want new", got)
 		}

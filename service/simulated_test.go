@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
@@ -31,7 +32,7 @@ func link(lan *zyretest.LAN, quality zyretest.Link, size int) *linked {
 	hosts := meshtest.AddLinked(lan, quality, "ann", "bob")
 	l := &linked{caller: hosts[0], instance: hosts[1], data: make([]byte, size)}
 	rand.NewChaCha8([32]byte{}).Read(l.data)
-	l.svc = meshtest.Must(l.instance.Mesh.Serve("data", l.handle, service.Also("put", "get", "piece", "lines", "hang", "retry")))
+	l.svc = check.Must(l.instance.Mesh.Serve("data", l.handle, service.Also("put", "get", "piece", "lines", "hang", "retry")))
 	time.Sleep(time.Second)
 	return l
 }
@@ -101,7 +102,7 @@ func TestSmallCallsOvertakeLargeOnes(t *testing.T) {
 			}
 			zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 				l := link(lan, c.link, c.size)
-				meshtest.Must(l.caller.Mesh.Call(t.Context(), "data", nil))
+				check.Must(l.caller.Mesh.Call(t.Context(), "data", nil))
 				began := time.Now()
 				var done atomic.Int32
 				for _, endpoint := range c.calls {
@@ -116,7 +117,7 @@ func TestSmallCallsOvertakeLargeOnes(t *testing.T) {
 				for int(done.Load()) < len(c.calls) {
 					time.Sleep(c.median)
 					sent := time.Now()
-					meshtest.Must(l.caller.Mesh.Call(t.Context(), "data", nil))
+					check.Must(l.caller.Mesh.Call(t.Context(), "data", nil))
 					trips = append(trips, time.Since(sent))
 				}
 				slices.Sort(trips)
@@ -137,7 +138,7 @@ func TestALargePieceArrivesAsOne(t *testing.T) {
 		for _, name := range []string{"data.piece", "data.retry"} {
 			var pieces [][]byte
 			for piece, err := range l.caller.Mesh.Stream(t.Context(), name, nil, service.Patience(time.Second)) {
-				pieces = append(pieces, meshtest.Must(piece, err))
+				pieces = append(pieces, check.Must(piece, err))
 				time.Sleep(10 * time.Second) // This does not count as idle time.
 			}
 			if len(pieces) != 2 || !bytes.Equal(pieces[0], l.data) {
@@ -196,7 +197,7 @@ func TestAnUnfinishedRequestGoesToAnotherInstance(t *testing.T) {
 		}()
 		time.Sleep(2 * time.Second)
 		l.instance.Kill()
-		meshtest.Must(meshtest.AddHost(lan, "cyd").Mesh.Serve("data.put", l.handle))
+		check.Must(meshtest.AddHost(lan, "cyd").Mesh.Serve("data.put", l.handle))
 		if err := <-result; err != nil {
 			t.Error(err)
 		}

@@ -7,18 +7,18 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 func TestABatchedKeeperWritesTheLatestValues(t *testing.T) {
 	for _, interval := range []time.Duration{time.Minute, math.MaxInt64} {
 		simulate(t, func(s *scene) {
 			h := s.host("keeper", 0)
-			keeper := meshtest.Must(s.tryOpen(h, Options{File: fileOf(h), FlushInterval: interval}))
+			keeper := check.Must(s.tryOpen(h, Options{File: fileOf(h), FlushInterval: interval}))
 			sensor := s.open(s.host("sensor", 0))
 			wantStored := func(value string, want bool) {
 				t.Helper()
-				if text := string(meshtest.Must(os.ReadFile(fileOf(h)))); strings.Contains(text, value) != want {
+				if text := string(check.Must(os.ReadFile(fileOf(h)))); strings.Contains(text, value) != want {
 					t.Errorf("%s is stored: want %v; the file contains %q", value, want, text)
 				}
 			}

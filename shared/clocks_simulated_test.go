@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
@@ -22,7 +23,7 @@ func TestAMemberAdoptsTheMajorityTime(t *testing.T) {
 				if name == "wrong" {
 					h.SetClock(time.Now().Add(skew))
 				}
-				members[name] = meshtest.Must(Open(t.Context(), h.Mesh, "m", Options{}))
+				members[name] = check.Must(Open(t.Context(), h.Mesh, "m", Options{}))
 				defer members[name].Close(t.Context())
 			}
 			time.Sleep(time.Minute)
@@ -103,7 +104,7 @@ func TestOtherClocksChangeNoTTL(t *testing.T) {
 			s.set(m, "k", "v", TTL(5*time.Minute))
 			time.Sleep(time.Minute)
 			says := strconv.FormatInt(time.Now().Add(skew).UnixMilli(), 10)
-			meshtest.Must(s.host("reader", 0).Mesh.Call(s.Context(), "map/m.sync", nil, service.Line("clock", says)))
+			check.Must(s.host("reader", 0).Mesh.Call(s.Context(), "map/m.sync", nil, service.Line("clock", says)))
 			bob := s.open(s.host("bob", skew))
 			cat := s.open(s.host("cat", skew))
 			s.wantEnd(end, m, bob, cat)
@@ -172,7 +173,7 @@ func TestProxiedWriteRecordsItsCaller(t *testing.T) {
 		m := s.open(s.host("ann", 0))
 		for i, skew := range skews {
 			h := s.host(fmt.Sprint("sensor", i), skew)
-			meshtest.Must(h.Mesh.Call(s.Context(), "map/m.write", []byte("ZKV1 SET k\n\nv")))
+			check.Must(h.Mesh.Call(s.Context(), "map/m.write", []byte("ZKV1 SET k\n\nv")))
 			if e, _ := m.Get("k"); e.By != h.ID() || time.Since(e.Time).Abs() > time.Second {
 				s.Errorf("skew %v: written by %s at %v", skew, e.By, e.Time)
 			}
@@ -269,7 +270,7 @@ func TestAProxiedWriteAtBootReplacesAnOlderValue(t *testing.T) {
 		s.set(m, "k", "old")
 		s.lan.Partition(away.Host)
 		proxy := s.open(s.host("proxy", in1970))
-		meshtest.Must(s.host("script", 0).Mesh.Call(s.Context(), "map/m.write", []byte("ZKV1 SET k\n\nnew")))
+		check.Must(s.host("script", 0).Mesh.Call(s.Context(), "map/m.write", []byte("ZKV1 SET k\n\nnew")))
 		s.lan.Heal()
 		time.Sleep(time.Minute)
 		s.want("k", "new", m, proxy)

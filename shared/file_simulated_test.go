@@ -11,6 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -171,7 +172,7 @@ func TestSlowDiskDoesNotBlockTheNode(t *testing.T) {
 			s.Errorf("after %v, Set returns %v and Close %v", time.Since(began), set, closed)
 		}
 		s.must(keeper.Close(s.Context()))
-		s.want("key", string(meshtest.Must(bob.Mesh.Call(s.Context(), "map/m.get", []byte("key")))), s.keep(ann))
+		s.want("key", string(check.Must(bob.Mesh.Call(s.Context(), "map/m.get", []byte("key")))), s.keep(ann))
 	})
 }
 
@@ -228,7 +229,7 @@ func TestAFileThatIsOverwrittenStays(t *testing.T) {
 			path := fileOf(h)
 			m := s.keep(h)
 			s.set(m, "first", "v")
-			backup := strings.Repeat("x", int(meshtest.Must(os.Stat(path)).Size()-missing))
+			backup := strings.Repeat("x", int(check.Must(os.Stat(path)).Size()-missing))
 			s.must(errors.Join(os.WriteFile(path, []byte(backup), 0o600), os.Chtimes(path, time.Now(), time.Now())))
 			if err := m.Set(s.Context(), "second", nil); !errors.Is(err, ErrNotSaved) {
 				s.Errorf("Set returns %v", err)
@@ -268,7 +269,7 @@ func TestAKeeperStartsIfItCannotCopyADamagedFile(t *testing.T) {
 		s.set(m, "whole", "v")
 		s.set(m, "cut", "v")
 		s.must(m.Close(s.Context()))
-		size := meshtest.Must(os.Stat(fileOf(h))).Size()
+		size := check.Must(os.Stat(fileOf(h))).Size()
 		s.must(errors.Join(os.Truncate(fileOf(h), size-3), os.Mkdir(fileOf(h)+damagedSuffix, 0o700)))
 		m = s.keep(h)
 		s.wantLog("cannot back up")
@@ -278,7 +279,7 @@ func TestAKeeperStartsIfItCannotCopyADamagedFile(t *testing.T) {
 		m = s.keep(h)
 		s.want("whole", "v", m)
 		s.want("later", "v", m)
-		if !meshtest.Must(os.Stat(fileOf(h) + damagedSuffix)).Mode().IsRegular() {
+		if !check.Must(os.Stat(fileOf(h) + damagedSuffix)).Mode().IsRegular() {
 			s.Error("there is no copy")
 		}
 	})

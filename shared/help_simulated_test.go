@@ -10,6 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -73,13 +74,13 @@ func (s *scene) tryOpen(h *meshtest.Host, opts Options) (*Map, error) {
 	return m, err
 }
 
-func (s *scene) open(h *meshtest.Host) *Map { return meshtest.Must(s.tryOpen(h, Options{})) }
+func (s *scene) open(h *meshtest.Host) *Map { return check.Must(s.tryOpen(h, Options{})) }
 
 func fileOf(h *meshtest.Host) string { return filepath.Join(h.Dir, "m.map") }
 
 // keep opens the map with a file.
 func (s *scene) keep(h *meshtest.Host) *Map {
-	return meshtest.Must(s.tryOpen(h, Options{File: fileOf(h)}))
+	return check.Must(s.tryOpen(h, Options{File: fileOf(h)}))
 }
 
 // restart kills a keeper, and starts it with a clock that is ahead by skew.

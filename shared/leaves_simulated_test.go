@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -158,7 +159,7 @@ func TestStuckGatewaysDoNotBlockTheSyncWithALeaf(t *testing.T) {
 				}
 				return nil, service.Fail(500, "stuck")
 			}
-			meshtest.Must(s.host(fmt.Sprint("stuck", i), 0).Mesh.Serve(gateway.endpoint("sync"), stuck))
+			check.Must(s.host(fmt.Sprint("stuck", i), 0).Mesh.Serve(gateway.endpoint("sync"), stuck))
 		}
 		s.lan.Partition(host.Host)
 		time.Sleep(40 * time.Second)

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
-	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/shared/engine"
 )
 
@@ -109,7 +109,7 @@ func TestLimitOfDeletedKeys(t *testing.T) {
 		m.Changes()
 	}
 	for _, e := range values[len(values)-100_000:] {
-		meshtest.Must(0, m.Receive(now, [16]byte{2}, e.Message()))
+		check.Must(0, m.Receive(now, [16]byte{2}, e.Message()))
 	}
 	if len(m.Keys("")) != 0 || len(m.Shared()) != 100_000 {
 		t.Errorf("%d keys have returned, and %d are remembered", len(m.Keys("")), len(m.Shared()))

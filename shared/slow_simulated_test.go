@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
@@ -49,7 +50,7 @@ func simulatePair(t *testing.T, link zyretest.Link, test func(p *pair)) {
 func (p *pair) open(h *meshtest.Host) *Map {
 	ctx, cancel := context.WithTimeout(p.Context(), 2*time.Minute)
 	defer cancel()
-	m := meshtest.Must(Open(ctx, h.Mesh, "m", Options{}))
+	m := check.Must(Open(ctx, h.Mesh, "m", Options{}))
 	p.maps = append(p.maps, m)
 	return m
 }
@@ -82,7 +83,7 @@ func TestAMemberWithoutPut(t *testing.T) {
 	simulatePair(t, megabit, func(p *pair) {
 		old := engine.NewMap(p.ann.ID(), Limits{})
 		old.Set(time.Now().UnixMilli(), "key", []byte("value"), 0, false)
-		meshtest.Must(p.ann.Mesh.Serve("map/m.sync", func(ctx context.Context, r *service.Request) ([]byte, error) {
+		check.Must(p.ann.Mesh.Serve("map/m.sync", func(ctx context.Context, r *service.Request) ([]byte, error) {
 			p.ann.Mesh.Call(ctx, "map/m.sync", nil, service.To(r.Caller))
 			time.Sleep(30 * time.Second)
 			return old.Get("key").Message(), nil
@@ -96,7 +97,7 @@ func TestAMemberWithoutPut(t *testing.T) {
 // wantShout checks that a host hears a large value as one shout.
 func (p *pair) wantShout(writer *Map, at *meshtest.Host) {
 	heard := make(chan bool, 8)
-	meshtest.Must(at.Mesh.HandleMap("@map/m", func(_ zyre.ID, message []byte) { heard <- bytes.HasSuffix(message, picture) }))
+	check.Must(at.Mesh.HandleMap("@map/m", func(_ zyre.ID, message []byte) { heard <- bytes.HasSuffix(message, picture) }))
 	writer.Set(p.Context(), "picture", picture)
 	time.Sleep(15 * time.Second)
 	if len(heard) != 1 || !<-heard {

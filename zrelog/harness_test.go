@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -168,18 +169,8 @@ func wait[T any](t testing.TB, c <-chan T, what string) T {
 	}
 }
 
-// eventually waits until holds returns true.
-func eventually(t testing.TB, what string, holds func() bool) {
-	t.Helper()
-	for end := time.Now().Add(waitTimeout); !holds(); <-time.After(time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("not within %s: %s", waitTimeout, what)
-		}
-	}
-}
-
 // entered waits until n sees a peer.
 func entered(t testing.TB, n, peer *zyre.Node) {
 	t.Helper()
-	eventually(t, peer.Name()+" enters at "+n.Name(), func() bool { _, ok := n.Peer(peer.ID()); return ok })
+	check.Eventually(t, peer.Name()+" enters at "+n.Name(), func() bool { _, ok := n.Peer(peer.ID()); return ok })
 }

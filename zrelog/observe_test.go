@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -61,7 +62,7 @@ func TestRecoveryIsReported(t *testing.T) {
 	if heard.Peer != peer.ID() || heard.Text != "collector" || heard.Level != Info {
 		t.Errorf("%+v", heard)
 	}
-	eventually(t, "nothing watches anymore", func() bool {
+	check.Eventually(t, "nothing watches anymore", func() bool {
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		return r.quiet == nil

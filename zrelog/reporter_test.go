@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -115,7 +116,7 @@ func TestReportingIsSwitchedOffAndOn(t *testing.T) {
 	node, s := start(t, cfg, "node"), listen(t, all)
 	collector := start(t, collects(cfg, s.endpoint()), "collector")
 	entered(t, node, collector)
-	eventually(t, "JOIN", func() bool { return len(node.PeersByGroup("G")) == 1 })
+	check.Eventually(t, "JOIN", func() bool { return len(node.PeersByGroup("G")) == 1 })
 	r := attach(t, node, Options{Off: true})
 	r.Log(Error, "unheard", nil)
 	if st := r.Stats(); st != (Stats{}) || r.On() {

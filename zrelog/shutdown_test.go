@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 // Close would wait for either collector, but Shutdown has a deadline.
@@ -23,7 +25,7 @@ func TestShutdownLimitsTheWaitForACollector(t *testing.T) {
 			start(t, collects(cfg, s.endpoint()), "collector")
 			n := start(t, cfg, "reporter")
 			r := attach(t, n, Options{})
-			eventually(t, "the collector is connected", func() bool {
+			check.Eventually(t, "the collector is connected", func() bool {
 				stats := r.Stats()
 				return stats.Collectors == 1 && (stats.Connected == 1) == subscribes
 			})

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/zre"
@@ -151,7 +152,7 @@ func TestCollectorsAreBounded(t *testing.T) {
 	for i := range 4 {
 		entered(t, node, start(t, collects(cfg, fmt.Sprintf("tcp://127.0.0.1:%d", 1+i)), fmt.Sprint("collector", i)))
 	}
-	eventually(t, "each has its turn", func() bool {
+	check.Eventually(t, "each has its turn", func() bool {
 		if st := r.Stats(); st.Collectors != 2 {
 			t.Fatalf("%+v", st)
 		}
@@ -218,7 +219,7 @@ func TestACollectorThatStalls(t *testing.T) {
 	entered(t, collector, node)
 	filler := strings.Repeat("x", 10_000)
 	var slowest time.Duration
-	eventually(t, "records are dropped", func() bool {
+	check.Eventually(t, "records are dropped", func() bool {
 		for range 100 {
 			began := time.Now()
 			r.Log(Info, filler, nil)

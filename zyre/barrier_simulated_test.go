@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -15,7 +15,7 @@ func TestABarrierWaitsForShoutsInFlightButNotForADeadPeer(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		start := func(name string, groups ...string) (node *zyre.Node, host *zyretest.Host) {
 			host = lan.Host(name, func(ctx context.Context, _ string) error {
-				node = meshtest.Must(zyre.Start(ctx, zyre.Config{Groups: groups, Discard: true}))
+				node = check.Must(zyre.Start(ctx, zyre.Config{Groups: groups, Discard: true}))
 				<-ctx.Done()
 				_ = node.Close(ctx) // One peer is dead.
 				return nil
@@ -30,10 +30,10 @@ func TestABarrierWaitsForShoutsInFlightButNotForADeadPeer(t *testing.T) {
 		dead.PowerOff()
 		const shouts = 50 // five seconds of data
 		for range shouts {
-			meshtest.Must(0, sender.Shout(t.Context(), "G", make([]byte, 1000)))
+			check.Must(0, sender.Shout(t.Context(), "G", make([]byte, 1000)))
 		}
 		began := time.Now()
-		meshtest.Must(0, receiver.Leave("G"))
+		check.Must(0, receiver.Leave("G"))
 		if err := hooks.Of(receiver).Barrier(t.Context(), ""); err != nil {
 			t.Fatal(err)
 		}
@@ -56,7 +56,7 @@ func TestABarrierEndsAlthoughAPeerKeepsSendingAndNeverAnswers(t *testing.T) {
 				startDeafShouter(lan, "G")
 				var receiver *zyre.Node
 				lan.Host("receiver", func(ctx context.Context, _ string) error {
-					receiver = meshtest.Must(zyre.Start(ctx, zyre.Config{Groups: []string{"G"}}))
+					receiver = check.Must(zyre.Start(ctx, zyre.Config{Groups: []string{"G"}}))
 					for range receiver.Events(ctx) {
 						time.Sleep(c.perEvent)
 					}
@@ -65,7 +65,7 @@ func TestABarrierEndsAlthoughAPeerKeepsSendingAndNeverAnswers(t *testing.T) {
 				})
 				time.Sleep(3 * time.Second)
 				for range 100 { // The PING gets stuck behind these.
-					meshtest.Must(0, receiver.Whisper(t.Context(), receiver.Peers()[0].ID, make([]byte, 2000)))
+					check.Must(0, receiver.Whisper(t.Context(), receiver.Peers()[0].ID, make([]byte, 2000)))
 					time.Sleep(10 * time.Millisecond)
 				}
 				ctx, cancel := context.WithTimeout(t.Context(), c.limit)
@@ -85,7 +85,7 @@ func TestABarrierEndsAlthoughAPeerKeepsSendingAndNeverAnswers(t *testing.T) {
 // startDeafShouter starts a node that never receives, and sends two shouts every second.
 func startDeafShouter(lan *zyretest.LAN, group string) {
 	lan.Host("deaf", func(ctx context.Context, _ string) error {
-		node := meshtest.Must(zyre.Start(ctx, zyre.Config{Limits: zyre.Limits{EventMsgs: 1}}))
+		node := check.Must(zyre.Start(ctx, zyre.Config{Limits: zyre.Limits{EventMsgs: 1}}))
 		for node.Shout(ctx, group, []byte("one")) == nil && node.Shout(ctx, group, []byte("two")) == nil && ctx.Err() == nil {
 			time.Sleep(time.Second)
 		}

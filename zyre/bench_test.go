@@ -8,6 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/beacon"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -97,7 +98,7 @@ func BenchmarkShout50(b *testing.B) {
 		nodes = append(nodes, startReal(b, cfg))
 	}
 	awaitConnected(b, nodes...)
-	eventually(b, "all JOINs", func() bool { return len(alice.PeersByGroup("G")) == members })
+	check.Eventually(b, "all JOINs", func() bool { return len(alice.PeersByGroup("G")) == members })
 	frame := make([]byte, 64)
 	b.ReportAllocs()
 	b.ResetTimer()

@@ -3,6 +3,8 @@ package zyre
 import (
 	"context"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 // Two clusters that share a hub, a UDP port or a list of peers do not connect. A node without a
@@ -43,11 +45,11 @@ func TestClustersOnOneNetwork(t *testing.T) {
 			for _, a := range all {
 				for _, b := range all {
 					if may(a, b) {
-						eventually(t, "met", func() bool { _, met := a.Peer(b.ID()); return met })
+						check.Eventually(t, "met", func() bool { _, met := a.Peer(b.ID()); return met })
 					}
 				}
 			}
-			eventually(t, "somebody of another cluster turned away", func() bool {
+			check.Eventually(t, "somebody of another cluster turned away", func() bool {
 				turned := uint64(0)
 				for _, n := range all {
 					turned += n.Stats().OtherCluster

@@ -10,6 +10,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 // echo answers whispers until ctx ends.
@@ -24,7 +26,7 @@ func echo(ctx context.Context, at *Node) {
 // talk makes alice whisper to bob, who echoes, until she reads his connection directly.
 func talk(t *testing.T, ctx context.Context, alice, bob *Node) {
 	t.Helper()
-	eventually(t, "that the receiver reads by itself", func() bool {
+	check.Eventually(t, "that the receiver reads by itself", func() bool {
 		for range 2 * directReadAfter {
 			send(t, alice.Whisper(ctx, bob.ID(), []byte("ping")))
 			for ev, err := range alice.Events(ctx) {
@@ -121,7 +123,7 @@ func TestReceiverThatReadsIsReplaced(t *testing.T) {
 	go echo(ctx, bob)
 	talk(t, ctx, alice, bob)
 	send(t, bob.Join("G"))
-	eventually(t, "JOIN", func() bool { return len(alice.PeersByGroup("G")) == 1 })
+	check.Eventually(t, "JOIN", func() bool { return len(alice.PeersByGroup("G")) == 1 })
 	if alice.events.DirectReadState().Assigned {
 		t.Error("the connection is still left to the receiver")
 	}

@@ -7,6 +7,8 @@ import (
 	"errors"
 	"testing"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 // directSubscriber is a subscription of alice to the topic "news", on which bob publishes.
@@ -38,7 +40,7 @@ func (s directSubscriber) wait(t *testing.T, ctx context.Context) (result <-chan
 		}
 		got <- string(p.Payload)
 	}()
-	eventually(t, "that the subscriber waits", func() bool {
+	check.Eventually(t, "that the subscriber waits", func() bool {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		isReading = s.handoff.DirectReadState().Reading
@@ -50,7 +52,7 @@ func (s directSubscriber) wait(t *testing.T, ctx context.Context) (result <-chan
 // reads publishes until a reader waits in a direct read of bob's connection, and returns its result.
 func (s directSubscriber) reads(t *testing.T, ctx context.Context) (result <-chan any) {
 	t.Helper()
-	eventually(t, "that the subscriber reads by itself", func() (isReading bool) {
+	check.Eventually(t, "that the subscriber reads by itself", func() (isReading bool) {
 		result, isReading = s.wait(t, ctx)
 		if !isReading {
 			send(t, s.bob.Publish(ctx, "news", []byte("again")))
@@ -137,7 +139,7 @@ func TestSubscriberThatReadsYieldsToOtherMessages(t *testing.T) {
 	} {
 		result := s.reads(t, ctx)
 		send(t, sendOther())
-		eventually(t, "that the subscriber stops reading after "+name, func() bool {
+		check.Eventually(t, "that the subscriber stops reading after "+name, func() bool {
 			return !s.handoff.IsAssigned()
 		})
 		send(t, s.bob.Publish(ctx, "news", []byte(name)))
@@ -164,7 +166,7 @@ func TestSubscriberDoesNotReadWhileTheEventQueueIsFull(t *testing.T) {
 	for range cfg.Limits.EventMsgs {
 		send(t, s.bob.Whisper(ctx, s.alice.ID(), []byte("unread")))
 	}
-	eventually(t, "a full queue", s.alice.events.IsFull)
+	check.Eventually(t, "a full queue", s.alice.events.IsFull)
 	for range 4 * directReadAfter {
 		result, _ := s.wait(t, ctx)
 		send(t, s.bob.Publish(ctx, "news", []byte("more")))

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -96,5 +97,5 @@ func TestOwnBeaconsFromAnotherAddressAreNotADuplicate(t *testing.T) {
 			t.Fatal("its own beacons were reported as another node's")
 		}
 	}
-	eventually(t, "a second node on this host", func() bool { hear(own + 1); return told() })
+	check.Eventually(t, "a second node on this host", func() bool { hear(own + 1); return told() })
 }

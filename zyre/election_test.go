@@ -7,12 +7,14 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 // leads waits until all nodes have the same leader of group, and returns it.
 func leads(t *testing.T, group string, nodes ...*Node) (leader ID) {
 	t.Helper()
-	eventually(t, "one leader of "+group, func() bool {
+	check.Eventually(t, "one leader of "+group, func() bool {
 		<-time.After(10 * time.Millisecond)
 		synctest.Wait()
 		first, ok := nodes[0].Leader(group)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/gossip"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -221,7 +222,7 @@ func TestGossipMeshSurvivesBrokenConnections(t *testing.T) {
 		for range 5 {
 			l.unplug()
 			began := time.Now()
-			eventually(t, "all connected", func() bool {
+			check.Eventually(t, "all connected", func() bool {
 				synctest.Wait()
 				for _, n := range all {
 					if s := n.Stats(); s.Peers != 2 || s.Gossip.Hubs+s.Gossip.Leaves == 0 {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/gossip"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
@@ -38,13 +39,13 @@ func TestGossipHubWithBlockedCallback(t *testing.T) {
 		l.Flush()
 		l.settle(t)
 		l.Close() // the hub may then forget its tuples in favor of others
-		eventually(t, "a leaf gone", func() bool { return h.Stats().Leaves == 0 })
+		check.Eventually(t, "a leaf gone", func() bool { return h.Stats().Leaves == 0 })
 	}
-	eventually(t, "finds dropped", func() bool { return h.Stats().Untold > 0 })
+	check.Eventually(t, "finds dropped", func() bool { return h.Stats().Untold > 0 })
 	cfg := Config{Interface: "lo", BeaconPort: -1, GossipConnect: h.Endpoints()}
 	alice, bob := startReal(t, cfg), startReal(t, cfg)
 	awaitConnected(t, alice, bob)
-	eventually(t, "a line about it", func() bool {
+	check.Eventually(t, "a line about it", func() bool {
 		return strings.Contains(log.String(), "the discovery callback is too slow: dropping the oldest results")
 	})
 	began := time.Now()

@@ -12,6 +12,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/eventqueue"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
@@ -166,7 +167,7 @@ func TestDiscard(t *testing.T) {
 	}
 	send(t, alice.Whisper(t.Context(), bob.ID(), []byte("L")))
 	send(t, alice.Join("G"))
-	eventually(t, "all discarded", func() bool { return bob.Stats().Discarded == uint64(count) && len(bob.PeersByGroup("G")) > 0 })
+	check.Eventually(t, "all discarded", func() bool { return bob.Stats().Discarded == uint64(count) && len(bob.PeersByGroup("G")) > 0 })
 	if s := bob.Stats(); s.Events != 0 || s.EventBytes != 0 || taken != 1 {
 		t.Errorf("%d events with %d bytes wait; the layer got %d messages, want 1", s.Events, s.EventBytes, taken)
 	}

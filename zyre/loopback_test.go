@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
@@ -99,19 +100,9 @@ func TestStartAndCloseOftenLeavesNothing(t *testing.T) {
 		cycle()
 	}
 	// The remaining node may still be closing the last connection.
-	eventually(t, "descriptors and goroutines as before", func() bool {
+	check.Eventually(t, "descriptors and goroutines as before", func() bool {
 		return descriptors(t) <= fds && runtime.NumGoroutine() <= goroutines
 	})
-}
-
-// eventually waits for a condition that no event reports.
-func eventually(t testing.TB, what string, ok func() bool) {
-	t.Helper()
-	for give := time.Now().Add(waitTimeout); !ok(); runtime.Gosched() {
-		if time.Now().After(give) {
-			t.Fatalf("never %s", what)
-		}
-	}
 }
 
 // descriptors returns how many file descriptors the process has open, or 0 if that is unknown.

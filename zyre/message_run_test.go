@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
@@ -72,7 +73,7 @@ func mixedStream(t *testing.T, receive func(t *testing.T, n *Node, see func(*Eve
 	cfg := loopbackConfig(t)
 	cfg.Groups = []string{"A", "B"}
 	alice, bob := pair(t, cfg)
-	eventually(t, "bob in both groups", func() bool {
+	check.Eventually(t, "bob in both groups", func() bool {
 		return len(alice.PeersByGroup("A")) == 1 && len(alice.PeersByGroup("B")) == 1
 	})
 	said := make(chan string, mixedMessages)

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/transport/netif"
 	"github.com/zyremesh/go-zyre/internal/transport/preamble"
 	"github.com/zyremesh/go-zyre/internal/transport/tunnel"
@@ -113,7 +114,7 @@ func TestABadPreambleClosesOnlyItsConnection(t *testing.T) {
 		}
 		return ev.Kind == Whisper
 	})
-	eventually(t, "only the session counts against Limits.Conns", func() bool { return bob.inbox.Stats().Conns == 1 })
+	check.Eventually(t, "only the session counts against Limits.Conns", func() bool { return bob.inbox.Stats().Conns == 1 })
 }
 
 func TestOnlyARelayForwards(t *testing.T) {
@@ -155,7 +156,7 @@ func TestPeerNetworkUsesTheInboxPortWhereItCan(t *testing.T) {
 	if got := dialedPort(bob.ID(), address); got != inbox {
 		t.Errorf("a listener of the peer is dialed at port %d, want that of the inbox, %d", got, inbox)
 	}
-	eventually(t, "the peer is found by its address", func() bool { return dialedPort(ID{}, address) == inbox })
+	check.Eventually(t, "the peer is found by its address", func() bool { return dialedPort(ID{}, address) == inbox })
 	if got, want := dialedPort(bob.ID(), outside.Addr().String()), netif.AddrPort(outside.Addr()).Port(); got != want {
 		t.Errorf("another server is dialed at port %d, want %d", got, want)
 	}

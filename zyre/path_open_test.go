@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/transport/preamble"
 	"github.com/zyremesh/go-zyre/internal/transport/tunnel"
 	"github.com/zyremesh/go-zyre/link"
@@ -97,7 +98,7 @@ func TestARelayedConnectionMustComeFromItsOrigin(t *testing.T) {
 		send(t, err)
 		t.Cleanup(conn.Close)
 		var accepted bool
-		eventually(t, "accepted or refused", func() bool {
+		check.Eventually(t, "accepted or refused", func() bool {
 			bob.mu.Lock()
 			defer bob.mu.Unlock()
 			for _, w := range bob.mu.links.byID {
@@ -139,7 +140,7 @@ func TestAPeerThatClaimsToRelayLeavesConnectionsForOthers(t *testing.T) {
 		t.Fatalf("%v, want %v", err, preamble.Full)
 	}
 	conns[0].Close()
-	eventually(t, "room for another", func() bool {
+	check.Eventually(t, "room for another", func() bool {
 		nc, err := open(11)
 		if err == nil {
 			nc.Close()

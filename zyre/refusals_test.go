@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/beacon"
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -47,7 +48,7 @@ func TestRefusalsAreCounted(t *testing.T) {
 	dial(&link.Curve{Cert: stranger}, stranger.PublicKey())
 	greet(t, ep, opening(nil)[:64])
 	greet(t, ep, []byte("GET / HTTP/1.1\r\n"))
-	eventually(t, "four refusals", func() bool { return alice.Stats().Refused >= 4 })
+	check.Eventually(t, "four refusals", func() bool { return alice.Stats().Refused >= 4 })
 	if s := alice.Stats(); s.Unauthorized != 1 || s.BadKey != 1 || s.BadMechanism != 1 || s.BadGreeting != 1 || s.Refused != 4 {
 		t.Errorf("%+v", s)
 	}
@@ -60,7 +61,7 @@ func TestCommandsHaveALimit(t *testing.T) {
 	ep, err := zre.ParseEndpoint(alice.Endpoints()[0])
 	send(t, err)
 	greet(t, ep, opening(zre.AppendIdentity(nil, ID{1})))
-	eventually(t, "a refusal", func() bool { return alice.Stats().BadCommand == 1 })
+	check.Eventually(t, "a refusal", func() bool { return alice.Stats().BadCommand == 1 })
 	cfg.Limits.Command = 58
 	bob := startReal(t, cfg)
 	ep, err = zre.ParseEndpoint(bob.Endpoints()[0])
@@ -70,7 +71,7 @@ func TestCommandsHaveALimit(t *testing.T) {
 	defer c.Close()
 	_, err = c.Write(opening(zre.AppendIdentity(nil, ID{1})))
 	send(t, err)
-	eventually(t, "a connection", func() bool { return bob.Stats().Connections > 0 })
+	check.Eventually(t, "a connection", func() bool { return bob.Stats().Connections > 0 })
 }
 
 // earlyCaller is a transport on which someone connects after the inbox is open, but before the beacon is.

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -48,7 +49,7 @@ func TestReplayedBeaconCausesNoMigration(t *testing.T) {
 		before := alice.Peers()[0].RTT
 		beaconHandler{hooks.RefTo(alice)}.Heard(packetFrom(bob, zre.Beacon{ID: bob.ID(), Port: port, Secure: true, Key: key}))
 		port++ // no node listens at the other ports, and each is new
-		eventually(t, "a PING answered", func() bool { p := alice.Peers(); return len(p) == 1 && p[0].RTT != before })
+		check.Eventually(t, "a PING answered", func() bool { p := alice.Peers(); return len(p) == 1 && p[0].RTT != before })
 		send(t, bob.Whisper(t.Context(), alice.ID(), []byte("here")))
 		for ev, err := range alice.Events(t.Context()) {
 			send(t, err)

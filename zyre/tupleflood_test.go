@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/gossip"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/node"
@@ -166,7 +167,7 @@ func watchFlood(t *testing.T, alice *Node, hubs []string, flood func(), stats fu
 			}
 		}
 	}()
-	eventually(t, "a dial of a false hint", func() bool { return wastedDial(alice) })
+	check.Eventually(t, "a dial of a false hint", func() bool { return wastedDial(alice) })
 	times := served(t, alice, hubs, over)
 	s, grown := stats(), memory()-before
 	t.Logf("%v; %d nodes met alice meanwhile; %d KiB more memory; %+v", time.Since(began).Round(time.Millisecond), times, grown>>10, s)

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -65,7 +66,7 @@ func TestNodesRecoverFromChaos(t *testing.T) {
 		var heard atomic.Int64
 		for i := range nodes {
 			lan.Host(fmt.Sprint("h", i), func(ctx context.Context, _ string) error {
-				node := must(zyre.Start(ctx, zyre.Config{Groups: []string{"G"}}))
+				node := check.Must(zyre.Start(ctx, zyre.Config{Groups: []string{"G"}}))
 				defer node.Close(ctx)
 				nodes[i] = node
 				go func() {

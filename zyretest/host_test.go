@@ -10,13 +10,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
 func TestKill(t *testing.T) {
 	withPair(t, func(t *testing.T, _ *LAN, a, b *bare) {
 		out, _ := connect(a, b)
-		must(b.Listen("tcp", ":80"))
+		check.Must(b.Listen("tcp", ":80"))
 		b.Kill()
 		if _, err := read(out, time.Millisecond); err != io.EOF {
 			t.Errorf("read: %v", err)
@@ -84,9 +85,9 @@ func TestPeersSeeHowAHostExits(t *testing.T) {
 		for i, end := range []func(){h.Stop, h.Kill, h.PowerOff} {
 			time.Sleep(5 * time.Second)
 			end()
-			ev := must(a.Recv(t.Context()))
+			ev := check.Must(a.Recv(t.Context()))
 			for ev.Kind != zyre.Exit {
-				ev = must(a.Recv(t.Context()))
+				ev = check.Must(a.Recv(t.Context()))
 			}
 			if ev.Reason != reasons[i] {
 				t.Errorf("%v, want the reason %v", &ev, reasons[i])

@@ -9,6 +9,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 func TestCable(t *testing.T) {
@@ -16,7 +18,7 @@ func TestCable(t *testing.T) {
 		out, in := connect(a, b)
 		began := time.Now()
 		io.WriteString(out, "x")
-		must(read(in, time.Second))
+		check.Must(read(in, time.Second))
 		wantTook(t, "a byte", began, 100*time.Microsecond, 200*time.Microsecond)
 		out.SetWriteDeadline(time.Now().Add(time.Second))
 		if n, err := out.Write(make([]byte, 1<<20)); n != 256<<10 || !errors.Is(err, os.ErrDeadlineExceeded) {
@@ -158,8 +160,8 @@ func TestDelayAndJitter(t *testing.T) {
 		for range 100 {
 			began := time.Now()
 			io.WriteString(out, "x")
-			io.WriteString(in, must(read(in, time.Minute)))
-			must(read(out, time.Millisecond)) // the way back stays fast
+			io.WriteString(in, check.Must(read(in, time.Minute)))
+			check.Must(read(out, time.Millisecond)) // the way back stays fast
 			wantTook(t, "a round trip", began, time.Second, 2001*time.Millisecond)
 		}
 		wantTook(t, "100 round trips", first, 140*time.Second, 160*time.Second)
@@ -175,7 +177,7 @@ func TestConnectionsShareTheRate(t *testing.T) {
 			out, in := connect(a, b)
 			both.Go(func() { out.Write(make([]byte, 500_000)) })
 			both.Go(func() {
-				must(io.CopyN(io.Discard, in, 500_000))
+				check.Must(io.CopyN(io.Discard, in, 500_000))
 				wantTook(t, "500 kB", began, 9900*time.Millisecond, 10100*time.Millisecond)
 			})
 		}
@@ -193,7 +195,7 @@ func TestLoss(t *testing.T) {
 		began := time.Now()
 		for range 100 {
 			io.WriteString(out, "x")
-			must(read(in, time.Minute))
+			check.Must(read(in, time.Minute))
 		}
 		wantTook(t, "100 writes", began, 5*time.Second, 30*time.Second)
 		lan.Heal()
@@ -215,6 +217,6 @@ func TestReset(t *testing.T) {
 		}
 		out, in = connect(a, b)
 		io.WriteString(out, "new")
-		must(read(in, time.Second))
+		check.Must(read(in, time.Second))
 	})
 }

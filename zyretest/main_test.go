@@ -6,19 +6,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
 func TestMain(m *testing.M) { hosttest.Main(m) }
-
-func must[T any](v T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return v
-}
 
 // bare is a host whose sockets and files the test uses itself.
 type bare struct {
@@ -29,7 +23,7 @@ type bare struct {
 func addBare(lan *LAN, name string) *bare {
 	b := new(bare)
 	b.Host = lan.Host(name, func(ctx context.Context, _ string) error {
-		b.Network = must(virtual.Choose(ctx, nil))
+		b.Network = check.Must(virtual.Choose(ctx, nil))
 		<-ctx.Done()
 		return nil
 	})
@@ -49,9 +43,9 @@ func (b *bare) dial(to *bare) (net.Conn, error) {
 }
 
 func connect(from, to *bare) (dialed, accepted net.Conn) {
-	l := must(to.Listen("tcp", ":80"))
+	l := check.Must(to.Listen("tcp", ":80"))
 	defer l.Close()
-	return must(from.dial(to)), must(l.Accept())
+	return check.Must(from.dial(to)), check.Must(l.Accept())
 }
 
 // read returns the first bytes that arrive within d.
@@ -64,12 +58,12 @@ func read(c net.Conn, d time.Duration) (string, error) {
 
 // broadcasts returns how many of 200 broadcasts arrive.
 func broadcasts(from, to *bare) (arrived int) {
-	out := must(from.ListenPacket("udp4", ":0"))
+	out := check.Must(from.ListenPacket("udp4", ":0"))
 	defer out.Close()
-	in := must(to.ListenPacket("udp4", ":9"))
+	in := check.Must(to.ListenPacket("udp4", ":9"))
 	defer in.Close()
 	for range 200 {
-		must(out.WriteTo([]byte("x"), &net.UDPAddr{IP: net.IPv4bcast, Port: 9}))
+		check.Must(out.WriteTo([]byte("x"), &net.UDPAddr{IP: net.IPv4bcast, Port: 9}))
 		in.SetReadDeadline(time.Now().Add(time.Millisecond))
 		if _, _, err := in.ReadFrom(make([]byte, 1)); err == nil {
 			arrived++

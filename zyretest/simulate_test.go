@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/link"
@@ -61,12 +62,12 @@ var badPrograms = map[string]struct {
 	}},
 	"unready": {"has failed but has not returned", func(context.Context) error { return errors.New("not ready") }},
 	"listen": {"by one of the hosts [culprit]", func(ctx context.Context) error {
-		l := must(net.Listen("tcp", "127.0.0.1:0"))
+		l := check.Must(net.Listen("tcp", "127.0.0.1:0"))
 		<-ctx.Done()
 		return l.Close()
 	}},
 	"accept": {"uses a real socket", func(context.Context) error {
-		_, err := must(net.Listen("tcp", "127.0.0.1:0")).Accept()
+		_, err := check.Must(net.Listen("tcp", "127.0.0.1:0")).Accept()
 		return err
 	}},
 	"mutex": {"is blocked on a mutex", func(context.Context) error {
@@ -177,8 +178,8 @@ func TestTheSeedDecidesIDs(t *testing.T) {
 	draw := func(seed uint64) (ids [2]zyre.ID) {
 		Simulate(t, seed, func(_ *testing.T, lan *LAN) {
 			lan.Host("a", func(ctx context.Context, dir string) error {
-				node := must(zyre.Start(ctx, zyre.Config{}))
-				ids = [2]zyre.ID{node.ID(), must(zyre.LoadID(filepath.Join(dir, "id")))}
+				node := check.Must(zyre.Start(ctx, zyre.Config{}))
+				ids = [2]zyre.ID{node.ID(), check.Must(zyre.LoadID(filepath.Join(dir, "id")))}
 				return node.Close(ctx)
 			})
 		})

@@ -11,6 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
@@ -29,7 +30,7 @@ func runNearGateway(t *testing.T, args ...string) (code int, output string) {
 			cfg := mesh.Config(name)
 			cfg.Leaf = isLeaf
 			host := meshtest.AddHostWith(lan, name, cfg)
-			meshtest.Must(host.Mesh.Serve("led", func(context.Context, *service.Request) ([]byte, error) { return []byte(name + " is lit"), nil }))
+			check.Must(host.Mesh.Serve("led", func(context.Context, *service.Request) ([]byte, error) { return []byte(name + " is lit"), nil }))
 			return host.Host
 		}
 		gateway := serve("gw", false)

@@ -9,6 +9,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -24,7 +25,7 @@ func start(t *testing.T, n int) (context.Context, []*service.Mesh) {
 	var all []*service.Mesh
 	for _, node := range zyretest.Mesh(t, n) {
 		m, err := service.Attach(node, service.Options{})
-		check(t, err)
+		check.NoError(t, err)
 		t.Cleanup(func() { _ = m.Close(ctx) }) // some nodes have closed already
 		all = append(all, m)
 	}
@@ -52,13 +53,6 @@ func addHost(t *testing.T, lan *zyretest.LAN, name string) (*zyretest.Host, *ser
 	return host, <-ready
 }
 
-func check(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 func want[T comparable](t *testing.T, got, want T) {
 	t.Helper()
 	if got != want {
@@ -73,14 +67,14 @@ func offer(t *testing.T, m *service.Mesh, name string, h func(r *service.Request
 		answer, err := h(r)
 		return []byte(answer), err
 	}, opts...)
-	check(t, err)
+	check.NoError(t, err)
 }
 
 // await returns the next event of a kind.
 func await(ctx context.Context, t *testing.T, node *zyre.Node, kind zyre.EventKind) zyre.Event {
 	t.Helper()
 	for ev, err := range node.Events(ctx) {
-		check(t, err)
+		check.NoError(t, err)
 		if ev.Kind == kind {
 			return ev
 		}

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/shared"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -16,7 +17,7 @@ func TestEspresso(t *testing.T) {
 	passed := make(chan zyre.Message, 1)
 	defer node.Observe(zyre.Observer{Message: func(m zyre.Message) { passed <- m }})()
 	other := zyretest.Start(t, zyre.Config{}, node)
-	check(t, other.Shout(t.Context(), "CHAT", []byte("hello")))
+	check.NoError(t, other.Shout(t.Context(), "CHAT", []byte("hello")))
 	want(t, (<-passed).Group, "CHAT")
 	want(t, string(await(t.Context(), t, node, zyre.Shout).Frames[0]), "hello")
 }
@@ -28,12 +29,12 @@ func TestLastValueCaching(t *testing.T) {
 		_, ann := addHost(t, lan, "ann")
 		_, bob := addHost(t, lan, "bob")
 		prices, err := shared.Open(ctx, ann, "prices", shared.Options{})
-		check(t, err)
+		check.NoError(t, err)
 		defer prices.Close(ctx)
-		check(t, prices.Set(ctx, "tea", []byte("3")))
-		check(t, prices.Set(ctx, "tea", []byte("4")))
+		check.NoError(t, prices.Set(ctx, "tea", []byte("3")))
+		check.NoError(t, prices.Set(ctx, "tea", []byte("4")))
 		late, err := shared.Open(ctx, bob, "prices", shared.Options{})
-		check(t, err)
+		check.NoError(t, err)
 		defer late.Close(ctx)
 		tea, _ := late.Get("tea")
 		want(t, string(tea.Value), "4")
@@ -47,7 +48,7 @@ func TestSuicidalSnail(t *testing.T) {
 	snail := zyretest.Start(t, zyre.Config{Groups: []string{"PRICES"}, Limits: zyre.Limits{EventMsgs: 10}}, node)
 	for { // snail never calls Recv
 		missed, err := node.TryShout("PRICES", make([]byte, 10_000))
-		check(t, err)
+		check.NoError(t, err)
 		if len(missed) > 0 {
 			want(t, missed[0], snail.ID())
 			return
@@ -60,12 +61,12 @@ func TestBlackBox(t *testing.T) {
 	node := zyretest.Start(t, zyre.Config{})
 	other := zyretest.Start(t, zyre.Config{}, node)
 	for range 1000 {
-		check(t, other.Whisper(t.Context(), node.ID(), []byte("tick")))
+		check.NoError(t, other.Whisper(t.Context(), node.ID(), []byte("tick")))
 	}
 	buf := make([]zyre.Event, 256)
 	for whispers := 0; whispers < 1000; {
 		n, err := node.RecvBatch(t.Context(), buf)
-		check(t, err)
+		check.NoError(t, err)
 		for _, ev := range buf[:n] {
 			if ev.Kind == zyre.Whisper {
 				whispers++
@@ -83,12 +84,12 @@ func TestClone(t *testing.T) {
 		var maps []*shared.Map
 		for _, member := range []*service.Mesh{ann, bob} {
 			lobby, err := shared.Open(ctx, member, "lobby", shared.Options{})
-			check(t, err)
+			check.NoError(t, err)
 			defer lobby.Close(ctx)
 			maps = append(maps, lobby)
 		}
-		check(t, maps[0].Set(ctx, "a1", []byte("red")))
-		check(t, maps[1].Set(ctx, "b2", []byte("blue"), shared.TTL(time.Minute)))
+		check.NoError(t, maps[0].Set(ctx, "a1", []byte("red")))
+		check.NoError(t, maps[1].Set(ctx, "b2", []byte("blue"), shared.TTL(time.Minute)))
 		for _, lobby := range maps {
 			zyretest.Wait(t, func() bool {
 				_, a1 := lobby.Get("a1")

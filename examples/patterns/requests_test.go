@@ -11,6 +11,7 @@ import (
 	"github.com/nats-io/nats-server/v2/server"
 
 	"github.com/zyremesh/go-zyre/bridge"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/lease"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
@@ -35,7 +36,7 @@ func TestLoadBalancing(t *testing.T) {
 	for range 2 {
 		go func() { _, err := m[0].Call(ctx, "job", nil); results <- err }()
 	}
-	check(t, errors.Join(<-results, <-results))
+	check.NoError(t, errors.Join(<-results, <-results))
 }
 
 // An answer arrives in pieces while the handler is still running.
@@ -46,7 +47,7 @@ func TestAsynchronousClientServer(t *testing.T) {
 	})
 	var pieces []string
 	for piece, err := range m[0].Stream(ctx, "count", nil) {
-		check(t, err)
+		check.NoError(t, err)
 		pieces = append(pieces, string(piece))
 	}
 	want(t, strings.Join(pieces, " "), "one two three")
@@ -55,7 +56,7 @@ func TestAsynchronousClientServer(t *testing.T) {
 // A call goes to another site if no node of its own site offers the service.
 func TestInterBrokerRouting(t *testing.T) {
 	hub, err := server.NewServer(&server.Options{Host: "127.0.0.1", Port: server.RANDOM_PORT, NoSigs: true, NoLog: true})
-	check(t, err)
+	check.NoError(t, err)
 	hub.Start()
 	t.Cleanup(func() { hub.Shutdown(); hub.WaitForShutdown() })
 	_, berlin := start(t, 2)
@@ -65,11 +66,11 @@ func TestInterBrokerRouting(t *testing.T) {
 		peer := map[string]*zyre.Node{"berlin": berlin[0].Node(), "hamburg": hamburg[0].Node()}[cfg.Site]
 		cfg.URL = hub.ClientURL()
 		br, err := bridge.Connect(ctx, zyretest.Start(t, zyre.Config{}, peer), cfg)
-		check(t, err)
+		check.NoError(t, err)
 		t.Cleanup(func() { _ = br.Close(context.Background()) }) // no call is in progress
 	}
 	answer, err := hamburg[0].Call(ctx, "print", nil)
-	check(t, err)
+	check.NoError(t, err)
 	want(t, string(answer), "printed in Berlin")
 }
 
@@ -83,7 +84,7 @@ func TestLazyPirate(t *testing.T) {
 		}
 		return []byte("late"), ctx.Err()
 	}, service.Parallel(1))
-	check(t, err)
+	check.NoError(t, err)
 	for tries := 1; ; tries++ {
 		short, cancel := context.WithTimeout(ctx, 200*time.Millisecond<<tries)
 		answer, err := m[0].Call(short, "slow", nil)
@@ -93,7 +94,7 @@ func TestLazyPirate(t *testing.T) {
 			want(t, tries > 1, true)
 			return
 		}
-		check(t, ctx.Err())
+		check.NoError(t, ctx.Err())
 	}
 }
 
@@ -103,9 +104,9 @@ func TestSimplePirate(t *testing.T) {
 	for _, worker := range m[1:] {
 		offer(t, worker, "upper", func(r *service.Request) (string, error) { return strings.ToUpper(string(r.Body)), nil })
 	}
-	check(t, m[1].Node().Close(ctx))
+	check.NoError(t, m[1].Node().Close(ctx))
 	answer, err := m[0].Call(ctx, "upper", []byte("hello"), service.Idempotent())
-	check(t, err)
+	check.NoError(t, err)
 	want(t, string(answer), "HELLO")
 }
 
@@ -123,7 +124,7 @@ func TestParanoidPirate(t *testing.T) {
 		})
 	}
 	answer, err := m[0].Call(ctx, "job", nil, service.Idempotent())
-	check(t, err)
+	check.NoError(t, err)
 	want(t, string(answer), "done")
 }
 
@@ -133,7 +134,7 @@ func TestMajordomo(t *testing.T) {
 	offer(t, m[1], "coffee", func(*service.Request) (string, error) { return "a cup", nil })
 	offer(t, m[2], "tea", func(*service.Request) (string, error) { return "a pot", nil })
 	answer, err := m[0].Call(ctx, "tea", nil)
-	check(t, err)
+	check.NoError(t, err)
 	want(t, string(answer), "a pot")
 }
 
@@ -152,7 +153,7 @@ func TestIdempotentServices(t *testing.T) {
 	offer(t, m[1], "deposit", func(*service.Request) (string, error) { balance += 10; return "ok", nil })
 	for range 3 {
 		_, err := m[0].Call(ctx, "deposit", nil, service.Key("4f1d0e6cba5f93e2"))
-		check(t, err)
+		check.NoError(t, err)
 	}
 	want(t, balance, 10)
 }
@@ -161,16 +162,16 @@ func TestIdempotentServices(t *testing.T) {
 func TestTitanic(t *testing.T) {
 	ctx, m := start(t, 2)
 	from, err := letters.Open(m[0], filepath.Join(t.TempDir(), "letters.db"), letters.Options{})
-	check(t, err)
+	check.NoError(t, err)
 	defer from.Close(ctx)
 	key, err := from.Post(ctx, letters.Letter{Service: "dinner", Body: []byte("at eight?")})
-	check(t, err)
+	check.NoError(t, err)
 	to, err := letters.Open(m[1], filepath.Join(t.TempDir(), "letters.db"), letters.Options{}) // much later
-	check(t, err)
+	check.NoError(t, err)
 	defer to.Close(ctx)
-	check(t, to.Receive("dinner", func(context.Context, *letters.Delivery) ([]byte, error) { return []byte("yes"), nil }))
+	check.NoError(t, to.Receive("dinner", func(context.Context, *letters.Delivery) ([]byte, error) { return []byte("yes"), nil }))
 	answer, err := from.Answer(ctx, key)
-	check(t, err)
+	check.NoError(t, err)
 	want(t, string(answer), "yes")
 }
 
@@ -183,7 +184,7 @@ func TestBinaryStar(t *testing.T) {
 		for _, name := range []string{"voter1", "voter2", "voter3"} {
 			_, voter := addHost(t, lan, name)
 			v, err := lease.Vote(voter, "primary", filepath.Join(t.TempDir(), "primary.lease"))
-			check(t, err)
+			check.NoError(t, err)
 			defer v.Close(ctx)
 			opts.Voters = append(opts.Voters, voter.Node().ID())
 		}
@@ -196,7 +197,7 @@ func TestBinaryStar(t *testing.T) {
 		for _, name := range []string{"ann", "bob"} {
 			host, m := addHost(t, lan, name)
 			l, err := lease.Open(m, "primary", opts)
-			check(t, err)
+			check.NoError(t, err)
 			defer l.Close(ctx)
 			go func() {
 				term, err := l.Hold(ctx)
@@ -204,7 +205,7 @@ func TestBinaryStar(t *testing.T) {
 			}()
 		}
 		primary := <-active
-		check(t, primary.err)
+		check.NoError(t, primary.err)
 		select {
 		case <-active:
 			t.Fatal("both nodes are active")
@@ -212,7 +213,7 @@ func TestBinaryStar(t *testing.T) {
 		}
 		lan.Partition(primary.host)
 		backup := <-active
-		check(t, backup.err)
+		check.NoError(t, backup.err)
 		want(t, primary.term.Context().Err() != nil, true) // it was told to stop first
 		want(t, backup.term.Epoch() > primary.term.Epoch(), true)
 	})
@@ -226,7 +227,7 @@ func TestFreelance(t *testing.T) {
 	}
 	zyretest.Wait(t, func() bool { return len(m[0].Instances("time")) == 2 }, "two clocks")
 	for answer, err := range m[0].CallAll(ctx, "time", nil) {
-		check(t, err)
+		check.NoError(t, err)
 		want(t, string(answer.Body), "noon")
 		return
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/gossip/swim"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -50,7 +51,7 @@ func TestSeedNamesAreResolvedAgain(t *testing.T) {
 		t.Fatal(err)
 	}
 	n := start(t, zyre.Config{}, zyre.SwimConfig{Seeds: []string{"seed.example:" + port}})
-	eventually(t, "told that there is no such host", func() bool {
+	check.Eventually(t, "told that there is no such host", func() bool {
 		s := n.Diagnose().Swim.Seeds[0]
 		return !s.Answered && strings.Contains(s.Error, "no such host") && !s.ErrorAt.IsZero()
 	})
@@ -58,10 +59,10 @@ func TestSeedNamesAreResolvedAgain(t *testing.T) {
 		t.Errorf("found %+v", f)
 	}
 	names.Set("seed.example.", netip.MustParseAddr("127.0.0.77")) // no member listens there
-	eventually(t, "refused", func() bool { return strings.Contains(n.Diagnose().Swim.Seeds[0].Error, "127.0.0.77") })
+	check.Eventually(t, "refused", func() bool { return strings.Contains(n.Diagnose().Swim.Seeds[0].Error, "127.0.0.77") })
 	names.Set("seed.example.", netip.MustParseAddr("127.0.0.1"))
 	await(t, n, zyre.Enter, member.ID())
-	eventually(t, "well", func() bool { return n.Diagnose().Swim.Seeds[0].Answered })
+	check.Eventually(t, "well", func() bool { return n.Diagnose().Swim.Seeds[0].Answered })
 	if f := finding(n, "seed-unreachable"); f.Code != "" {
 		t.Errorf("found %+v", f)
 	}
@@ -88,7 +89,7 @@ func TestUnresponsiveSeeds(t *testing.T) {
 		t.Errorf("met after %v", took)
 	}
 	// The other seed may have met this node before its answer arrived.
-	eventually(t, "told of the one that refuses, and of the other", func() bool {
+	check.Eventually(t, "told of the one that refuses, and of the other", func() bool {
 		r := n.Diagnose().Swim
 		return r.Seeds[2].Error != "" && r.Members == 2
 	})

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
-	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -14,6 +13,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/zyremesh/go-zyre/gossip/swim"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -65,16 +65,6 @@ func await(t *testing.T, n *zyre.Node, kind zyre.EventKind, id zyre.ID) zyre.Eve
 	}
 }
 
-// eventually polls for a condition that no event reports.
-func eventually(t *testing.T, what string, ok func() bool) {
-	t.Helper()
-	for give := time.Now().Add(waitTimeout); !ok(); runtime.Gosched() {
-		if time.Now().After(give) {
-			t.Fatalf("never %s", what)
-		}
-	}
-}
-
 func TestMembersConnectThroughSeeds(t *testing.T) {
 	one := start(t, zyre.Config{Name: "one"}, zyre.SwimConfig{})
 	began := time.Now()
@@ -86,7 +76,7 @@ func TestMembersConnectThroughSeeds(t *testing.T) {
 	if took := time.Since(began); took > 3*time.Second {
 		t.Errorf("met after %v", took)
 	}
-	eventually(t, "three members", func() bool { return three.Stats().SwimMembers == 3 })
+	check.Eventually(t, "three members", func() bool { return three.Stats().SwimMembers == 3 })
 	if err := two.Close(t.Context()); err != nil {
 		t.Error(err)
 	}
@@ -101,7 +91,7 @@ func TestDuplicateMemberIDIsReported(t *testing.T) {
 	one := start(t, zyre.Config{}, zyre.SwimConfig{})
 	seed, id := zyre.SwimConfig{Seeds: []string{one.SwimAddr()}}, zyre.ID{1, 2}
 	for _, n := range []*zyre.Node{one, start(t, zyre.Config{ID: id}, seed), start(t, zyre.Config{ID: id}, seed)} {
-		eventually(t, n.ID().String()+" reports it", func() bool {
+		check.Eventually(t, n.ID().String()+" reports it", func() bool {
 			return slices.ContainsFunc(n.Diagnose().Findings, func(f zyre.Finding) bool {
 				return f.Code == "duplicate-id" && f.Peer == id
 			})
@@ -137,7 +127,7 @@ func TestDiscoveryMethodsCombine(t *testing.T) {
 		zyre.SwimConfig{Seeds: []string{one.SwimAddr()}})
 	await(t, one, zyre.Enter, two.ID())
 	await(t, two, zyre.Enter, one.ID())
-	eventually(t, "found by all of them", func() bool {
+	check.Eventually(t, "found by all of them", func() bool {
 		r, s := two.Diagnose(), two.Stats()
 		return s.Beacons > 0 && s.Gossip.Tuples == 1 && s.SwimMembers == 2 && len(r.Peers) == 1 &&
 			len(r.Peers[0].Heard) > 0 && len(r.Peers[0].Hinted) == 1 && r.Static[0].Peer == one.ID()
@@ -176,7 +166,7 @@ func TestKeysAndClustersSeparateMembers(t *testing.T) {
 		t.Errorf("%d members without the key", n)
 	}
 	otherKey := start(t, zyre.Config{Cluster: "A"}, zyre.SwimConfig{Key: []byte("fedcba9876543210"), Seeds: seeds})
-	eventually(t, "all of it counted", func() bool { return one.Stats().Swim.BadKey >= 2 && one.Stats().Swim.Refused > 0 })
+	check.Eventually(t, "all of it counted", func() bool { return one.Stats().Swim.BadKey >= 2 && one.Stats().Swim.Refused > 0 })
 	if s := one.Stats().Swim; s.Found == 0 {
 		t.Errorf("one has %+v", s)
 	}

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"unicode/utf16"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -27,7 +28,7 @@ func TestKnownFileAsEditorsSaveIt(t *testing.T) {
 		"a mark and no line end at the end": "\ufeff# mine\r\n" + tabbed,
 		"UTF-16":                            utf16LE("# mine\r\n" + tabbed + "\r\n"),
 	} {
-		must(t, os.WriteFile(file, []byte(text), 0o640))
+		check.NoError(t, os.WriteFile(file, []byte(text), 0o640))
 		k, err := OpenKnownPeers(link)
 		if err != nil {
 			t.Errorf("%s: %v", name, err)
@@ -36,9 +37,9 @@ func TestKnownFileAsEditorsSaveIt(t *testing.T) {
 		if p := k.peers[zre.ID{0xB0}]; p.key != bob.PublicKey() || p.name != "bob" {
 			t.Errorf("%s: bob is %+v", name, p)
 		}
-		must(t, k.Claim(zre.ID{0xCA}, carol.PublicKey()))
+		check.NoError(t, k.Claim(zre.ID{0xCA}, carol.PublicKey()))
 		k.Entered(zre.ID{0xCA}, "carol")
-		must(t, k.Save())
+		check.NoError(t, k.Save())
 		want := "# mine\n" + tabbed + "\n" + fmt.Sprintln(zre.ID{0xCA}, carol.PublicKey(), "carol")
 		if saved, _ := os.ReadFile(file); string(saved) != want {
 			t.Errorf("%s: the file contains %q, want %q", name, saved, want)
@@ -61,8 +62,8 @@ func TestOpenRejectsUnusablePaths(t *testing.T) {
 		return // has other permissions
 	}
 	file := filepath.Join(t.TempDir(), "known")
-	must(t, os.WriteFile(file, nil, 0o600))
-	must(t, os.Chmod(file, 0o620))
+	check.NoError(t, os.WriteFile(file, nil, 0o600))
+	check.NoError(t, os.Chmod(file, 0o620))
 	if _, err := OpenKnownPeers(file); err == nil || !strings.Contains(err.Error(), "chmod 600") {
 		t.Errorf("writable by others: %v", err)
 	}

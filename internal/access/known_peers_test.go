@@ -7,25 +7,26 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
 func TestKnownPeersAreBounded(t *testing.T) {
 	k, err := OpenKnownPeers(filepath.Join(t.TempDir(), "known"))
-	must(t, err)
+	check.NoError(t, err)
 	key := newCert(t).PublicKey()
 	for i := range maxKnown {
 		id := zre.ID{byte(i), byte(i >> 8), 1}
-		must(t, k.Claim(id, key))
+		check.NoError(t, k.Claim(id, key))
 		k.Entered(id, strings.Repeat("ü", 100))
 	}
-	must(t, k.Claim(zre.ID{0, 0, 1}, key))
+	check.NoError(t, k.Claim(zre.ID{0, 0, 1}, key))
 	if err := k.Claim(zre.ID{1}, key); !errors.Is(err, errKnownFull) {
 		t.Errorf("one more: %v", err)
 	}
-	must(t, k.Save())
+	check.NoError(t, k.Save())
 	again, err := OpenKnownPeers(k.path)
-	must(t, err)
+	check.NoError(t, err)
 	if len(again.peers) != maxKnown || again.peers[zre.ID{5, 1, 1}] != (knownPeer{key: key, name: strings.Repeat("ü", maxKnownName/2)}) {
 		t.Errorf("%d peers, %v", len(again.peers), again.peers[zre.ID{5, 1, 1}])
 	}
@@ -34,18 +35,18 @@ func TestKnownPeersAreBounded(t *testing.T) {
 // The claim of a connection that never becomes a peer ends with it.
 func TestClaimsEndWithTheirConnections(t *testing.T) {
 	k, err := OpenKnownPeers(filepath.Join(t.TempDir(), "known"))
-	must(t, err)
+	check.NoError(t, err)
 	one, other := newCert(t).PublicKey(), newCert(t).PublicKey()
 	for i := range 2 * maxKnown {
 		id := zre.ID{byte(i), byte(i >> 8), 1}
-		must(t, k.Claim(id, one))
+		check.NoError(t, k.Claim(id, one))
 		k.Release(id, one)
 	}
 	if len(k.unsaved) > 0 {
 		t.Errorf("%d claims are left", len(k.unsaved))
 	}
-	must(t, k.Claim(zre.ID{1}, one))
-	must(t, k.Claim(zre.ID{1}, one))
+	check.NoError(t, k.Claim(zre.ID{1}, one))
+	check.NoError(t, k.Claim(zre.ID{1}, one))
 	k.Release(zre.ID{1}, one)
 	k.Release(zre.ID{1}, other)
 	err = k.Claim(zre.ID{1}, other)
@@ -53,7 +54,7 @@ func TestClaimsEndWithTheirConnections(t *testing.T) {
 		t.Errorf("an ID in use: %v", err)
 	}
 	k.Release(zre.ID{1}, one)
-	must(t, k.Claim(zre.ID{1}, other))
+	check.NoError(t, k.Claim(zre.ID{1}, other))
 }
 
 func newCert(t testing.TB) *curve.Cert {
@@ -63,11 +64,4 @@ func newCert(t testing.TB) *curve.Cert {
 		t.Fatal(err)
 	}
 	return c
-}
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
 }

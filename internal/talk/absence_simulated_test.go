@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -32,16 +33,16 @@ func TestAFullQueueBlocksOnlyItsRecipient(t *testing.T) {
 		ann.fillQueue(toDan.Address, maxWaiting-1)
 		ann.whisper("dan", "the last that fits")
 		err := ann.seat().Whisper(t.Context(), toDan, "too many")
-		wantEqual(t, "names dan", strings.Contains(fmt.Sprint(err), "1000 of your whispers to dan"), true)
+		check.Equal(t, "names dan", strings.Contains(fmt.Sprint(err), "1000 of your whispers to dan"), true)
 		ann.whisper("bob", "lunch")
 		ann.whisperParty("agenda", "bob", "dan")
 		bob.want(Whispers, "lunch", "agenda")
-		wantEqual(t, "state", ann.last(Whispers).State, Failed)
-		wantEqual(t, "names dan", strings.HasPrefix(ann.last(Whispers).Reason, "not delivered to dan: 1000"), true)
+		check.Equal(t, "state", ann.last(Whispers).State, Failed)
+		check.Equal(t, "names dan", strings.HasPrefix(ann.last(Whispers).Reason, "not delivered to dan: 1000"), true)
 
 		ann.fillQueue(Address{}, maxWaitingTotal-maxWaiting)
 		stranger := Who{Address: Address{Guest: miaID}}
-		wantEqual(t, "a further offline queue is refused", ann.current().checkOutbox(ann.seat().address(), stranger, 1) != nil, true)
+		check.Equal(t, "a further offline queue is refused", ann.current().checkOutbox(ann.seat().address(), stranger, 1) != nil, true)
 		ann.whisper("bob", "still here")
 		bob.want(Whispers, "lunch", "agenda", "still here")
 	})
@@ -62,18 +63,18 @@ func TestCancelQueue(t *testing.T) {
 				whisperFrom(t, mia, "dan", "of Mia")
 				ann.must(ann.seat().AttachFor(t.Context(), Who{Address: to}, "plan", strings.NewReader("x")))
 				ann.whisperParty("two", "bob", "dan")
-				wantEqual(t, "queued", ann.seat().Queues()[0].Count, 3)
+				check.Equal(t, "queued", ann.seat().Queues()[0].Count, 3)
 
 				count, err := ann.seat().CancelQueue(t.Context(), to)
 				ann.must(err)
-				wantEqual(t, "canceled", count, 3)
-				wantEqual(t, "queues", len(ann.seat().Queues()), 0)
+				check.Equal(t, "canceled", count, 3)
+				check.Equal(t, "queues", len(ann.seat().Queues()), 0)
 				if !stateless {
 					ann.restart()
 				}
 				wantStates(t, ann.seat(), Failed, Failed, Delivered)
-				wantEqual(t, "IsCanceled", ann.seat().Messages(Whispers, -1)[0].IsCanceled(), true)
-				wantEqual(t, "reason", ann.last(Whispers).Reason, "canceled for dan")
+				check.Equal(t, "IsCanceled", ann.seat().Messages(Whispers, -1)[0].IsCanceled(), true)
+				check.Equal(t, "reason", ann.last(Whispers).Reason, "canceled for dan")
 				ann.whisper("dan", "later")
 				dan.restart()
 				time.Sleep(time.Minute)
@@ -102,7 +103,7 @@ func TestADismissedGuestFailsNobodysMessages(t *testing.T) {
 			for _, m := range d.seat().Messages(Whispers, -1) {
 				if m.Own {
 					m = d.seat().BatchState(m)
-					wantEqual(t, "state", fmt.Sprintf("%s: %s", m.State, m.Reason), "delivered: Mia has left")
+					check.Equal(t, "state", fmt.Sprintf("%s: %s", m.State, m.Reason), "delivered: Mia has left")
 				}
 			}
 		}
@@ -120,7 +121,7 @@ func TestARoomMessageIsUnreceivedUntilSomebodyHasIt(t *testing.T) {
 					got = append(got, m.Text)
 				}
 			}
-			wantEqual(t, "unreceived", fmt.Sprint(got), fmt.Sprint(want))
+			check.Equal(t, "unreceived", fmt.Sprint(got), fmt.Sprint(want))
 		}
 		ann.say("alone")
 		ann.restart()

@@ -4,6 +4,8 @@ import (
 	"os"
 	"testing"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 func TestEvictingOlderMessagesSparesNotes(t *testing.T) {
@@ -18,8 +20,8 @@ func TestEvictingOlderMessagesSparesNotes(t *testing.T) {
 		f.merge(bob, f.roomRecord(longText[:9500]), 0)
 	}
 	f.passMonth()
-	wantEqual(t, "notes", len(f.Archived(Whispers)), count)
-	wantEqual(t, "older messages", len(f.Archived(FirstRoom)), 4)
+	check.Equal(t, "notes", len(f.Archived(Whispers)), count)
+	check.Equal(t, "older messages", len(f.Archived(FirstRoom)), 4)
 }
 
 // archiveRegret returns a chat whose first segment has two archived messages, and the ID of the second.
@@ -45,7 +47,7 @@ func TestAStaleSegmentDoesNotUndoADeletion(t *testing.T) {
 	d.must(os.WriteFile(path, stale, 0o600))
 	d.start(Options{})
 	d.want(FirstRoom, "kept")
-	wantEqual(t, "deleted text on disk", d.isOnDisk("regretted"), false)
+	check.Equal(t, "deleted text on disk", d.isOnDisk("regretted"), false)
 }
 
 func TestASettingWithoutAPositiveTimeErasesNothing(t *testing.T) {

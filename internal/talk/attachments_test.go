@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/service"
 )
 
@@ -58,20 +59,20 @@ func TestOneDownloadAtATime(t *testing.T) {
 	cancel()
 	release, _ := s.claim(t.Context(), "a")
 	_, err := s.claim(canceled, "a")
-	wantEqual(t, "second claim", err, context.Canceled)
+	check.Equal(t, "second claim", err, context.Canceled)
 	release()
 	_, err = s.claim(canceled, "a")
-	wantEqual(t, "claim after the release", err, nil)
+	check.Equal(t, "claim after the release", err, nil)
 }
 
 func TestOnlyATemporaryStoreIsDeleted(t *testing.T) {
 	for stateDir, isDeleted := range map[string]bool{"": true, t.TempDir(): false} {
 		s := newFileStore(stateDir, Limits{}, nil)
 		dir, err := s.ensureDir()
-		wantEqual(t, "error", errors.Join(err, s.close()), nil)
+		check.Equal(t, "error", errors.Join(err, s.close()), nil)
 		_, err = s.ensureDir()
-		wantEqual(t, "refuses files", err != nil, true)
+		check.Equal(t, "refuses files", err != nil, true)
 		_, err = os.Stat(dir)
-		wantEqual(t, "deleted", errors.Is(err, os.ErrNotExist), isDeleted)
+		check.Equal(t, "deleted", errors.Is(err, os.ErrNotExist), isDeleted)
 	}
 }

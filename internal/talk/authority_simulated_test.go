@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -54,25 +55,25 @@ func TestOnlyTheHostReachesProgramsOnAnEncryptedMesh(t *testing.T) {
 		cfg := members.Config("door")
 		cfg.Name = "door"
 		received := addListener(lan, cfg)
-		wantEqual(t, "notice without a program", slices.ContainsFunc(ann.shown(Notice), isWithheld), false)
+		check.Equal(t, "notice without a program", slices.ContainsFunc(ann.shown(Notice), isWithheld), false)
 		door, err := mia.Find("door")
 		ann.must(err)
 		for _, s := range []*Seat{mia, ann.current().DeviceSeat()} {
 			ann.must(s.Say(t.Context(), FirstRoom, "open"))
 			ann.must(s.Attach(t.Context(), FirstRoom, "a.txt", strings.NewReader("a")))
-			wantEqual(t, "whisper is refused", errors.Is(s.Whisper(t.Context(), door[0].Who, "open"), ErrProgram), true)
+			check.Equal(t, "whisper is refused", errors.Is(s.Whisper(t.Context(), door[0].Who, "open"), ErrProgram), true)
 			whisperFrom(t, s, "bob", "psst")
 		}
 		ann.say("host")
 		ann.whisper("door", "host again")
-		wantEqual(t, "received by the program", received(), "host|host again")
-		wantEqual(t, "notice", slices.ContainsFunc(ann.shown(Notice), isWithheld), true)
-		wantEqual(t, "messages at another chat", len(bob.seat().Messages(FirstRoom, -1)), 6)
+		check.Equal(t, "received by the program", received(), "host|host again")
+		check.Equal(t, "notice", slices.ContainsFunc(ann.shown(Notice), isWithheld), true)
+		check.Equal(t, "messages at another chat", len(bob.seat().Messages(FirstRoom, -1)), 6)
 		whispers := bob.want(Whispers, "psst", "psst")
-		wantEqual(t, "guest is a device", whispers[0].FromDevice, false)
-		wantEqual(t, "device", whispers[1].FromDevice, true)
-		wantEqual(t, "name of the device", whispers[1].From.String(), "✓ann")
-		wantEqual(t, "host is a device", bob.seat().Messages(FirstRoom, 1)[0].FromDevice, false)
+		check.Equal(t, "guest is a device", whispers[0].FromDevice, false)
+		check.Equal(t, "device", whispers[1].FromDevice, true)
+		check.Equal(t, "name of the device", whispers[1].From.String(), "✓ann")
+		check.Equal(t, "host is a device", bob.seat().Messages(FirstRoom, 1)[0].FromDevice, false)
 	})
 }
 
@@ -87,8 +88,8 @@ func TestGuestsButNoDevicesReachProgramsOnAnOpenMesh(t *testing.T) {
 		ann.must(phone.Say(t.Context(), FirstRoom, "open"))
 		door, err := phone.Find("door")
 		ann.must(err)
-		wantEqual(t, "whisper is refused", errors.Is(phone.Whisper(t.Context(), door[0].Who, "open"), ErrProgram), true)
-		wantEqual(t, "received", received(), "[guest Mia] hi|[guest Mia] psst")
-		wantEqual(t, "the host owns it", ann.want(FirstRoom, "hi", "open")[1].Own, true)
+		check.Equal(t, "whisper is refused", errors.Is(phone.Whisper(t.Context(), door[0].Who, "open"), ErrProgram), true)
+		check.Equal(t, "received", received(), "[guest Mia] hi|[guest Mia] psst")
+		check.Equal(t, "the host owns it", ann.want(FirstRoom, "hi", "open")[1].Own, true)
 	})
 }

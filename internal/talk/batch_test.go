@@ -3,6 +3,8 @@ package talk
 import (
 	"strings"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 func TestBatchesAreDistinguished(t *testing.T) {
@@ -12,9 +14,9 @@ func TestBatchesAreDistinguished(t *testing.T) {
 	}
 	m := f.want(FirstRoom, "", "", "", "")
 	for i := range m {
-		wantEqual(t, "batch", m[i].Batch, Batch{ID: m[i/2*2].Batch.ID, Index: i % 2, Count: 2})
+		check.Equal(t, "batch", m[i].Batch, Batch{ID: m[i/2*2].Batch.ID, Index: i % 2, Count: 2})
 	}
-	wantEqual(t, "same ID", m[0].Batch.ID == m[2].Batch.ID, false)
+	check.Equal(t, "same ID", m[0].Batch.ID == m[2].Batch.ID, false)
 
 	r := f.room(FirstRoom).entries[0].record
 	for name, change := range map[string]func(*record){
@@ -25,7 +27,7 @@ func TestBatchesAreDistinguished(t *testing.T) {
 	} {
 		other := r
 		change(&other)
-		wantEqual(t, "joins with another "+name, other.batch().ID == r.batch().ID, false)
+		check.Equal(t, "joins with another "+name, other.batch().ID == r.batch().ID, false)
 	}
 }
 
@@ -33,9 +35,9 @@ func TestOnlyAValidCaptionMakesABatch(t *testing.T) {
 	for text, count := range map[string]int{
 		"1/2": 2, "1000/1000": 1000, "1/1001": 0, "0/2": 0, "3/2": 0, "1/1": 0, "01/2": 0, "1/2 ": 0, "+1/2": 0, "": 0,
 	} {
-		wantEqual(t, text, (&record{Text: text, File: File{Name: "a"}}).batch().Count, count)
+		check.Equal(t, text, (&record{Text: text, File: File{Name: "a"}}).batch().Count, count)
 	}
-	wantEqual(t, "without a file", (&record{Text: "1/2"}).batch(), Batch{})
+	check.Equal(t, "without a file", (&record{Text: "1/2"}).batch(), Batch{})
 }
 
 func TestSafePath(t *testing.T) {
@@ -45,7 +47,7 @@ func TestSafePath(t *testing.T) {
 		"-rf": "rf", "a.txt:stream": "a.txt_stream", "a. . ": "a", "nul": "_nul", "Com1 .tar.gz": "_Com1 .tar.gz", "console": "console",
 		"a\x1b\n\u202egpj.exe": "a___gpj.exe", strings.Repeat("é", 150) + ".txt": strings.Repeat("é", 100) + ".txt",
 	} {
-		wantEqual(t, name, SafePath(name), want)
+		check.Equal(t, name, SafePath(name), want)
 	}
 }
 
@@ -54,10 +56,10 @@ func TestLegitimateNamesAreKept(t *testing.T) {
 	for _, name := range []string{
 		"Screenshot 9.41\u202fAM.png", "a\u00a0b", "会議\u3000資料", "می\u200cروم", "👩\u200d💻", "🏴\U000e0067\U000e007f", "\u200fשלום.doc", longest,
 	} {
-		wantEqual(t, "name", SafePath(name), name)
+		check.Equal(t, "name", SafePath(name), name)
 	}
-	wantEqual(t, "hidden", SafePath("\u200c.git/a"), "git/a")
-	wantEqual(t, "numbered", Numbered(longest, 2), strings.Repeat("語", 66)+" (2).md")
+	check.Equal(t, "hidden", SafePath("\u200c.git/a"), "git/a")
+	check.Equal(t, "numbered", Numbered(longest, 2), strings.Repeat("語", 66)+" (2).md")
 }
 
 func TestLongPathsKeepTheirName(t *testing.T) {
@@ -68,6 +70,6 @@ func TestLongPathsKeepTheirName(t *testing.T) {
 		"top/" + long + "/ab.jpg": "top/ab.jpg",
 		long + long + ".jpg":      long[:maxStem] + ".jpg",
 	} {
-		wantEqual(t, "path", cleanPath(name), want)
+		check.Equal(t, "path", cleanPath(name), want)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -29,7 +30,7 @@ func TestAWhisperCannotNameAnotherSender(t *testing.T) {
 		bob := addDesk(t, lan, "bob")
 		carol := addDesk(t, lan, "carol")
 		r := record{From: bob.seat().address(), Name: "bob", Text: "hello"}
-		wantEqual(t, "code for carol", codeOf(carol.callWhisper(ann, r)), 400)
+		check.Equal(t, "code for carol", codeOf(carol.callWhisper(ann, r)), 400)
 		ann.want(Whispers)
 		bob.must(bob.callWhisper(ann, r))
 		ann.want(Whispers, "hello")
@@ -45,8 +46,8 @@ func TestAMemberCannotClaimAnotherMembersName(t *testing.T) {
 			carol.must(carol.callWhisper(ann, record{From: carol.seat().address(), Name: name, Text: name}))
 		}
 		messages := ann.want(Whispers, "bob", "laptop")
-		wantEqual(t, "reserved name", messages[0].From.String(), "✓carol")
-		wantEqual(t, "other name", messages[1].From.String(), "~laptop (✓carol)")
+		check.Equal(t, "reserved name", messages[0].From.String(), "✓carol")
+		check.Equal(t, "other name", messages[1].From.String(), "~laptop (✓carol)")
 
 		// These inputs name carol's ID, but not her key.
 		c := ann.current()
@@ -54,13 +55,13 @@ func TestAMemberCannotClaimAnotherMembersName(t *testing.T) {
 		r := record{From: from, To: c.host.address(), Name: "carol", Text: "stale"}
 		_, err := c.serveWhisper(t.Context(), &service.Request{Caller: from.Node, Body: encode(r)})
 		ann.must(err)
-		wantEqual(t, "call with another key", c.host.Messages(Whispers, 1)[0].From.String(), "~carol")
+		check.Equal(t, "call with another key", c.host.Messages(Whispers, 1)[0].From.String(), "~carol")
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		p := c.entered(&zyre.Event{Peer: from.Node, Name: "stranger"})
-		wantEqual(t, "member after an event with another key", p.member, "")
+		check.Equal(t, "member after an event with another key", p.member, "")
 		c.receivePresence(p, &presence{Name: "bob"})
-		wantEqual(t, "name after claiming a reserved one", p.who().Name, "stranger")
+		check.Equal(t, "name after claiming a reserved one", p.who().Name, "stranger")
 	})
 }
 
@@ -132,7 +133,7 @@ func TestARetriedWhisperWaitsForTheRightKey(t *testing.T) {
 			e := &entry{record: record{From: ann.seat().address(), To: carol.seat().address(), Text: "for " + member}}
 			e.Receiver.Member = member
 			_, err := ann.current().callUntilAnswered(t.Context(), e, nil, time.Minute)
-			wantEqual(t, e.Text+" is delivered", err == nil, isDelivered)
+			check.Equal(t, e.Text+" is delivered", err == nil, isDelivered)
 		}
 		carol.want(Whispers, "for carol")
 	})

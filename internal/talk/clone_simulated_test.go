@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -56,11 +57,11 @@ func TestTheLaterCloneGetsANewIdentity(t *testing.T) {
 					d.opt.Dir = image
 				})
 				time.Sleep(30 * time.Second)
-				wantEqual(t, "lena has yielded", lena.hasYielded(), false)
-				wantEqual(t, "omar has yielded", omar.hasYielded(), true)
-				wantEqual(t, "Close explains it", errors.Is(omar.current().Close(context.Background()), ErrCloned), true)
+				check.Equal(t, "lena has yielded", lena.hasYielded(), false)
+				check.Equal(t, "omar has yielded", omar.hasYielded(), true)
+				check.Equal(t, "Close explains it", errors.Is(omar.current().Close(context.Background()), ErrCloned), true)
 				omar.restart()
-				wantEqual(t, "same ID", omar.current().node.ID() == lena.current().node.ID(), false)
+				check.Equal(t, "same ID", omar.current().node.ID() == lena.current().node.ID(), false)
 				omar.Stop()
 			})
 		})
@@ -75,8 +76,8 @@ func TestTheSameIDWithAnotherKeyIsNotAClone(t *testing.T) {
 		other := addDesk(t, lan, "other", func(d *desk) { d.cfg.ID = lena.current().node.ID() })
 		lena.restart()
 		time.Sleep(30 * time.Second)
-		wantEqual(t, "lena has yielded", lena.hasYielded(), false)
-		wantEqual(t, "the other has yielded", other.hasYielded(), false)
+		check.Equal(t, "lena has yielded", lena.hasYielded(), false)
+		check.Equal(t, "the other has yielded", other.hasYielded(), false)
 	})
 }
 
@@ -95,11 +96,11 @@ func TestACloneIsFoundOverASlowLink(t *testing.T) {
 		omar.stateless = true
 		omar.opt.Dir = image
 		omar.restart()
-		wantEqual(t, "same ID", omar.current().node.ID(), lena.current().node.ID())
+		check.Equal(t, "same ID", omar.current().node.ID(), lena.current().node.ID())
 		time.Sleep(2 * time.Minute)
-		wantEqual(t, "lena has yielded", lena.hasYielded(), false)
-		wantEqual(t, "omar has yielded", omar.hasYielded(), true)
-		wantEqual(t, "Close explains it", errors.Is(omar.current().Close(context.Background()), ErrCloned), true)
+		check.Equal(t, "lena has yielded", lena.hasYielded(), false)
+		check.Equal(t, "omar has yielded", omar.hasYielded(), true)
+		check.Equal(t, "Close explains it", errors.Is(omar.current().Close(context.Background()), ErrCloned), true)
 		omar.Stop()
 	})
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -31,29 +32,29 @@ func TestOnlyAFreshClaimWithTheOwnKeyProvesAClone(t *testing.T) {
 	claim("ann", own)
 	for name, in := range harmless {
 		f.receive(bobID, packet{Run: in})
-		wantEqual(t, name, f.clones.isProven, false)
+		check.Equal(t, name, f.clones.isProven, false)
 	}
-	wantEqual(t, "lists only the later run", slices.Equal(f.clones.own.Later, []digest{{9}}), true)
+	check.Equal(t, "lists only the later run", slices.Equal(f.clones.own.Later, []digest{{9}}), true)
 	f.receive(bobID, packet{Run: proof})
 	f.receive(bobID, packet{Run: proof})
-	wantEqual(t, "a proof", f.clones.isProven, true)
+	check.Equal(t, "a proof", f.clones.isProven, true)
 	f.clones.isProven = false // the fixture has no identity to delete
 
 	for i := range maxContacts + 1 {
 		f.receiveRun(f.peers[bobID], &runClaim{Node: zyre.ID{1, byte(i), byte(i >> 8)}, Signature: proof.Signature})
 	}
-	wantEqual(t, "stored claims", len(f.clones.latest), maxContacts)
+	check.Equal(t, "stored claims", len(f.clones.latest), maxContacts)
 }
 
 func TestAProbeIsNoMoreReachableThanItsChat(t *testing.T) {
 	cfg := probeConfig(zyre.Config{Interface: "lo", BeaconPort: -1, Listen: "127.0.0.1:41000-41010", NoReverse: true}, "", false)
-	wantEqual(t, "address", cfg.Listen, "127.0.0.1:0")
-	wantEqual(t, "NoReverse", cfg.NoReverse, true)
+	check.Equal(t, "address", cfg.Listen, "127.0.0.1:0")
+	check.Equal(t, "NoReverse", cfg.NoReverse, true)
 	node, err := zyre.Start(t.Context(), cfg)
 	if err != nil {
 		t.Fatal(err)
 	}
-	wantEqual(t, "closing", node.Close(t.Context()), nil)
+	check.Equal(t, "closing", node.Close(t.Context()), nil)
 }
 
 func TestAChatInAnotherClusterIsSentNoClaims(t *testing.T) {
@@ -63,6 +64,6 @@ func TestAChatInAnotherClusterIsSentNoClaims(t *testing.T) {
 	f.enter(bobID, "bob", version, flagClones)
 	f.handle(&zyre.Event{Kind: zyre.Enter, Peer: carolID, Headers: map[string]string{Header: version + " " + flagClones, clusterHeader: "other"}})
 	due := f.takeDuePackets()
-	wantEqual(t, "packets for the same cluster", len(due[bobID]), 2)
-	wantEqual(t, "packets for another cluster", len(due[carolID]), 0)
+	check.Equal(t, "packets for the same cluster", len(due[bobID]), 2)
+	check.Equal(t, "packets for another cluster", len(due[carolID]), 0)
 }

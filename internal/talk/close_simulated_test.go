@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -17,7 +17,7 @@ func TestCloseHandlesTheBacklogOfItsNode(t *testing.T) {
 		const shouts = 3 * maxQueued
 		handled := 0
 		ann := lan.Host("ann", func(ctx context.Context, _ string) error {
-			c := meshtest.Must(Start(ctx, zyre.Config{Name: "ann", Groups: []string{FirstRoom}}, Options{}))
+			c := check.Must(Start(ctx, zyre.Config{Name: "ann", Groups: []string{FirstRoom}}, Options{}))
 			<-ctx.Done()
 			if c.node.Stats().Events == 0 {
 				t.Error("the node has no backlog")
@@ -32,10 +32,10 @@ func TestCloseHandlesTheBacklogOfItsNode(t *testing.T) {
 		})
 		acknowledged := make(chan error, 1)
 		lan.Host("sender", func(ctx context.Context, _ string) error {
-			node := meshtest.Must(zyre.Start(ctx, zyre.Config{Discard: true}))
+			node := check.Must(zyre.Start(ctx, zyre.Config{Discard: true}))
 			time.Sleep(3 * time.Second)
 			for i := range shouts {
-				meshtest.Must(0, node.Shout(ctx, FirstRoom, []byte(strconv.Itoa(i))))
+				check.Must(0, node.Shout(ctx, FirstRoom, []byte(strconv.Itoa(i))))
 			}
 			acknowledged <- node.Close(ctx)
 			return nil
@@ -44,6 +44,6 @@ func TestCloseHandlesTheBacklogOfItsNode(t *testing.T) {
 			t.Fatalf("the shouts were not acknowledged: %v", err)
 		}
 		ann.Stop()
-		wantEqual(t, "messages that were handled when Close returned", handled, shouts)
+		check.Equal(t, "messages that were handled when Close returned", handled, shouts)
 	})
 }

@@ -3,6 +3,8 @@ package talk
 import (
 	"fmt"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 func TestPagingSkipsNoMessagesOfEqualOrder(t *testing.T) {
@@ -13,9 +15,9 @@ func TestPagingSkipsNoMessagesOfEqualOrder(t *testing.T) {
 	}
 	room := Conversation{Room: FirstRoom}
 	all := f.host.Page(room, nil, -1)
-	wantEqual(t, "messages", len(all), 3)
+	check.Equal(t, "messages", len(all), 3)
 	for i := range all {
 		before := f.host.Page(room, &all[i], -1)
-		wantEqual(t, "before "+all[i].Text, fmt.Sprint(texts(before)), fmt.Sprint(texts(all[:i])))
+		check.Equal(t, "before "+all[i].Text, fmt.Sprint(texts(before)), fmt.Sprint(texts(all[:i])))
 	}
 }

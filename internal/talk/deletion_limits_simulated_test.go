@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -23,22 +24,22 @@ func TestDeletionsByPeersShareARewrite(t *testing.T) {
 			bob.say(fmt.Sprint("secret", i))
 		}
 		bob.delete("secret0")
-		wantEqual(t, "after the first deletion", ann.filesWith("secret0"), "")
+		check.Equal(t, "after the first deletion", ann.filesWith("secret0"), "")
 		bob.delete("secret1")
-		wantEqual(t, "messages", len(ann.seat().Search("secret", 4)), 2)
-		wantEqual(t, "right after the second", ann.filesWith("secret1"), historyFile)
+		check.Equal(t, "messages", len(ann.seat().Search("secret", 4)), 2)
+		check.Equal(t, "right after the second", ann.filesWith("secret1"), historyFile)
 		time.Sleep(4 * time.Second)
-		wantEqual(t, "later", ann.filesWith("secret1"), "")
+		check.Equal(t, "later", ann.filesWith("secret1"), "")
 
 		bob.delete("secret2")
 		atCrash, err := os.ReadFile(ann.path(historyFile))
 		ann.must(err)
 		ann.Stop()
-		wantEqual(t, "after closing", ann.filesWith("secret2"), "")
+		check.Equal(t, "after closing", ann.filesWith("secret2"), "")
 		ann.must(os.WriteFile(ann.path(historyFile), atCrash, 0o600))
 		ann.restart()
-		wantEqual(t, "after a crash", ann.filesWith("secret2"), "")
-		wantEqual(t, "messages", len(ann.seat().Search("secret", 4)), 1)
+		check.Equal(t, "after a crash", ann.filesWith("secret2"), "")
+		check.Equal(t, "messages", len(ann.seat().Search("secret", 4)), 1)
 	})
 }
 
@@ -54,7 +55,7 @@ func TestAGuestsDeletionsCountAsWaitingWhispers(t *testing.T) {
 			ann.must(s.Whisper(t.Context(), to, "hi"))
 			ann.must(s.Delete(t.Context(), s.Messages(Whispers, 1)[0].ID))
 			time.Sleep(time.Second)
-			wantEqual(t, "the place is free", ann.current().checkOutbox(s.address(), to, maxWaiting) == nil, s != mia)
+			check.Equal(t, "the place is free", ann.current().checkOutbox(s.address(), to, maxWaiting) == nil, s != mia)
 		}
 	})
 }

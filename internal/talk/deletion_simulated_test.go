@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -91,20 +92,20 @@ func TestDeletedWhispersLeaveNoText(t *testing.T) {
 		}
 		ann.restart()
 		ann.whisper("bob", "secret logged")
-		wantEqual(t, "the log has the text", strings.Contains(ann.filesWith("secret"), boxFile+"-wal"), true)
+		check.Equal(t, "the log has the text", strings.Contains(ann.filesWith("secret"), boxFile+"-wal"), true)
 		for range 4 {
 			ann.delete("secret")
 		}
-		wantEqual(t, "ann's files", ann.filesWith("secret"), "")
-		wantEqual(t, "undelivered", ann.current().AwaitWhispers(t.Context()), 1)
+		check.Equal(t, "ann's files", ann.filesWith("secret"), "")
+		check.Equal(t, "undelivered", ann.current().AwaitWhispers(t.Context()), 1)
 		ann.Kill()
 		ann.restart()
 		bob.restart()
 		bob.want(Whispers, "kept")
 		wantStates(t, ann.seat(), Delivered)
-		wantEqual(t, "whispers shown", len(bob.shown(Said)), 3)
-		wantEqual(t, "deletions shown", len(bob.shown(Deleted)), 2)
-		wantEqual(t, "bob's files", bob.filesWith("secret"), "")
+		check.Equal(t, "whispers shown", len(bob.shown(Said)), 3)
+		check.Equal(t, "deletions shown", len(bob.shown(Deleted)), 2)
+		check.Equal(t, "bob's files", bob.filesWith("secret"), "")
 	})
 }
 
@@ -114,10 +115,10 @@ func TestDeletedLettersAreErasedAfterABoxFailure(t *testing.T) {
 		addDesk(t, lan, "bob").Stop()
 		ann.whisper("bob", "secret")
 		ann.must(ann.current().box.Close(t.Context()))
-		wantEqual(t, "failed", ann.seat().Delete(t.Context(), ann.want(Whispers, "secret")[0].ID) != nil, true)
-		wantEqual(t, "files", ann.filesWith("secret"), boxFile)
+		check.Equal(t, "failed", ann.seat().Delete(t.Context(), ann.want(Whispers, "secret")[0].ID) != nil, true)
+		check.Equal(t, "files", ann.filesWith("secret"), boxFile)
 		ann.restart()
-		wantEqual(t, "files", ann.filesWith("secret"), "")
+		check.Equal(t, "files", ann.filesWith("secret"), "")
 	})
 }
 
@@ -132,7 +133,7 @@ func TestAnUnsignedWhisperCanOnlyBeCanceled(t *testing.T) {
 		ann.delete("two")
 		bob.restart()
 		delivered := bob.want(Whispers, "one", "three")[0]
-		wantEqual(t, "refused", ann.seat().Delete(t.Context(), delivered.ID) != nil, true)
+		check.Equal(t, "refused", ann.seat().Delete(t.Context(), delivered.ID) != nil, true)
 	})
 }
 
@@ -201,7 +202,7 @@ func (o *deletingOffice) step(text string) {
 
 // tryDelete deletes a message. If it is somebody else's, the chat spreads a deletion with its own signature.
 func (o *deletingOffice) tryDelete(d *desk, m Message) {
-	wantEqual(o.t, "deleted", d.seat().Delete(o.t.Context(), m.ID) == nil, m.Own)
+	check.Equal(o.t, "deleted", d.seat().Delete(o.t.Context(), m.ID) == nil, m.Own)
 	if m.Own {
 		o.deleted = append(o.deleted, m.Text+m.File.Name)
 		return
@@ -226,20 +227,20 @@ func (o *deletingOffice) check() {
 		for _, m := range d.seat().Messages(FirstRoom, -1) {
 			got = append(got, m.Text+m.File.Name)
 			if m.Own && m.File != (File{}) {
-				wantEqual(t, "a kept file is stored", d.current().files.has(t.Context(), m.File), true)
+				check.Equal(t, "a kept file is stored", d.current().files.has(t.Context(), m.File), true)
 			}
 		}
-		wantEqual(t, d.String(), fmt.Sprint(got), fmt.Sprint(kept))
-		wantEqual(t, "files of "+d.String(), d.filesWith(o.deleted...), "")
-		wantEqual(t, "days still to fetch", d.daysToFetch(o.old)+o.old.daysToFetch(d), 0)
+		check.Equal(t, d.String(), fmt.Sprint(got), fmt.Sprint(kept))
+		check.Equal(t, "files of "+d.String(), d.filesWith(o.deleted...), "")
+		check.Equal(t, "days still to fetch", d.daysToFetch(o.old)+o.old.daysToFetch(d), 0)
 	}
 	old := o.old.current()
 	hasCopy := slices.ContainsFunc(o.deleted, func(text string) bool { return len(old.host.Search(text, 1)) > 0 })
-	wantEqual(t, "the released chat has a deleted message", hasCopy, true)
+	check.Equal(t, "the released chat has a deleted message", hasCopy, true)
 	old.mu.Lock()
 	defer old.mu.Unlock()
 	for _, e := range slices.Concat(old.room(FirstRoom).entries, old.room(Whispers).entries) {
-		wantEqual(t, "the released chat got something new", e.isDeletion() || e.With != nil, false)
+		check.Equal(t, "the released chat got something new", e.isDeletion() || e.With != nil, false)
 	}
 	t.Logf("%d kept, %d deleted", len(kept), len(o.deleted))
 }

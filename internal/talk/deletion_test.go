@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 func signingKey(seed byte) ed25519.PrivateKey {
@@ -35,8 +37,8 @@ func TestOnlyTheSignerCanDelete(t *testing.T) {
 	}
 	f.shout(bobID, FirstRoom, "signed")
 	f.want(FirstRoom, "unsigned")
-	wantEqual(t, "events", len(f.take(Deleted)), 1)
-	wantEqual(t, "unread", len(f.UnreadMessages(FirstRoom)), 1)
+	check.Equal(t, "events", len(f.take(Deleted)), 1)
+	check.Equal(t, "unread", len(f.UnreadMessages(FirstRoom)), 1)
 }
 
 func TestADeletionDoesNotSetTheRoomTimeBack(t *testing.T) {
@@ -47,7 +49,7 @@ func TestADeletionDoesNotSetTheRoomTimeBack(t *testing.T) {
 	deletion := deletionBy(signingKey(1), f.roomRecord("missed"))
 	f.advance(time.Hour)
 	f.receive(bobID, packet{Record: &deletion})
-	wantEqual(t, "order", f.room(FirstRoom).nextOrder(f.clock), f.clock.UnixMicro())
+	check.Equal(t, "order", f.room(FirstRoom).nextOrder(f.clock), f.clock.UnixMicro())
 }
 
 func TestWhichSeatsCanDelete(t *testing.T) {
@@ -64,10 +66,10 @@ func TestWhichSeatsCanDelete(t *testing.T) {
 	} {
 		f.must(tt.author.Say(t.Context(), FirstRoom, name))
 		m := tt.deleter.Messages(FirstRoom, 1)[0]
-		wantEqual(t, name, m.CanDelete, tt.isAllowed)
-		wantEqual(t, name, tt.deleter.Delete(t.Context(), m.ID) == nil, tt.isAllowed)
+		check.Equal(t, name, m.CanDelete, tt.isAllowed)
+		check.Equal(t, name, tt.deleter.Delete(t.Context(), m.ID) == nil, tt.isAllowed)
 		_, isKept := f.host.Message(m.ID)
-		wantEqual(t, name, isKept, !tt.isAllowed)
+		check.Equal(t, name, isKept, !tt.isAllowed)
 	}
 }
 
@@ -79,7 +81,7 @@ func TestDeletingACopyKeepsTheOtherAttachment(t *testing.T) {
 	}
 	for i, m := range f.want(FirstRoom, "", "") {
 		f.must(f.host.Delete(t.Context(), m.ID))
-		wantEqual(t, "stored", f.files.has(t.Context(), m.File), i == 0)
+		check.Equal(t, "stored", f.files.has(t.Context(), m.File), i == 0)
 	}
 }
 
@@ -93,7 +95,7 @@ func TestMalformedPartiesAreRejected(t *testing.T) {
 	otherKey.Key[0] = 1
 	for _, with := range [][]participant{{bob, ann}, {ann, bob, carol}, {bob, ann, ann}, {ann, carol, mia}, {bob, carol, mia}, {otherKey, ann, carol}} {
 		_, code := f.whisperFromBob(encode(envelope{record: f.whisperRecord("bad"), With: with}))
-		wantEqual(t, "code", code, 400)
+		check.Equal(t, "code", code, 400)
 	}
 	f.whisperFromBob(encode(envelope{record: f.whisperRecord("good"), With: []participant{bob, ann, carol}}))
 	f.want(Whispers, "good")

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -20,17 +21,17 @@ func TestASeatHasALimitedNumberOfDevices(t *testing.T) {
 	for n := range MaxDevices - 1 {
 		f.must(mia.AddDevice(deviceID(n), strings.Repeat("x", maxLabelBytes+1)))
 	}
-	wantEqual(t, "one too many", mia.AddDevice(deviceID(99), ""), ErrTooManyDevices)
-	wantEqual(t, "label", len(mia.Devices()[1].Label), maxLabelBytes)
+	check.Equal(t, "one too many", mia.AddDevice(deviceID(99), ""), ErrTooManyDevices)
+	check.Equal(t, "label", len(mia.Devices()[1].Label), maxLabelBytes)
 	for _, id := range []string{"short", deviceID(0), miaID} {
-		wantEqual(t, "the host adds "+id, f.host.AddDevice(id, "") != nil, true)
+		check.Equal(t, "the host adds "+id, f.host.AddDevice(id, "") != nil, true)
 	}
 	_, err := f.Admit(deviceID(0), "Tom")
-	wantEqual(t, "a device joins as a new guest", err != nil, true)
+	check.Equal(t, "a device joins as a new guest", err != nil, true)
 
 	f.events.Take()
 	f.must(f.host.AddDevice(deviceID(99), "Safari on iPhone"))
-	wantEqual(t, "notice", f.take(Notice)[0].Text, "A new device can now chat as you: Safari on iPhone.")
+	check.Equal(t, "notice", f.take(Notice)[0].Text, "A new device can now chat as you: Safari on iPhone.")
 }
 
 func TestOnlyItsOwnSeatRevokesADevice(t *testing.T) {
@@ -40,18 +41,18 @@ func TestOnlyItsOwnSeatRevokesADevice(t *testing.T) {
 	f.must(f.host.AddDevice(deviceID(2), "phone"))
 	_, first := f.SeatOfDevice(miaID)
 	seat, laptop := f.SeatOfDevice(deviceID(1))
-	wantEqual(t, "seat of the laptop", seat, mia)
-	wantEqual(t, "Mia revokes the host's phone", mia.RevokeDevice(deviceID(2)) != nil, true)
+	check.Equal(t, "seat of the laptop", seat, mia)
+	check.Equal(t, "Mia revokes the host's phone", mia.RevokeDevice(deviceID(2)) != nil, true)
 
 	f.must(mia.RevokeDevice(miaID))
-	wantEqual(t, "access of the first browser", context.Cause(first), ErrRevoked)
-	wantEqual(t, "access of the laptop", laptop.Err(), nil)
-	wantEqual(t, "Mia revokes her last device", mia.RevokeDevice(deviceID(1)) != nil, true)
+	check.Equal(t, "access of the first browser", context.Cause(first), ErrRevoked)
+	check.Equal(t, "access of the laptop", laptop.Err(), nil)
+	check.Equal(t, "Mia revokes her last device", mia.RevokeDevice(deviceID(1)) != nil, true)
 
 	f.Dismiss(miaID)
-	wantEqual(t, "access after the dismissal", context.Cause(laptop), ErrDismissed)
-	wantEqual(t, "adding after the dismissal", mia.AddDevice(deviceID(3), ""), ErrDismissed)
-	wantEqual(t, "devices that remain", len(f.devices), 1)
+	check.Equal(t, "access after the dismissal", context.Cause(laptop), ErrDismissed)
+	check.Equal(t, "adding after the dismissal", mia.AddDevice(deviceID(3), ""), ErrDismissed)
+	check.Equal(t, "devices that remain", len(f.devices), 1)
 	f.must(f.host.RevokeDevice(deviceID(2)))
 }
 
@@ -72,21 +73,21 @@ func TestDevicesAndRevocationsSurviveARestart(t *testing.T) {
 	dir := t.TempDir()
 	c, stop := startIn(t, Options{Dir: dir})
 	mia, err := c.Admit(miaID, "Mia")
-	wantEqual(t, "setup", errors.Join(err, mia.AddDevice(deviceID(1), "laptop"), c.host.AddDevice(deviceID(2), "phone"), mia.RevokeDevice(miaID)), nil)
+	check.Equal(t, "setup", errors.Join(err, mia.AddDevice(deviceID(1), "laptop"), c.host.AddDevice(deviceID(2), "phone"), mia.RevokeDevice(miaID)), nil)
 	saved, err := os.ReadFile(filepath.Join(c.Dir(), profileFile))
-	wantEqual(t, "saved before RevokeDevice returned", err == nil && strings.Count(string(saved), `"label"`) == 2, true)
+	check.Equal(t, "saved before RevokeDevice returned", err == nil && strings.Count(string(saved), `"label"`) == 2, true)
 
 	_, err = Start(t.Context(), zyre.Config{}, Options{Dir: dir, Exclusive: true})
 	inUse, ok := errors.AsType[*InUseError](err)
-	wantEqual(t, "a second exclusive chat fails", ok && inUse.Dir == c.Dir(), true)
+	check.Equal(t, "a second exclusive chat fails", ok && inUse.Dir == c.Dir(), true)
 	stop()
 
 	c, _ = startIn(t, Options{Dir: dir, Exclusive: true})
 	for id, want := range map[string]*Seat{miaID: nil, deviceID(1): c.guests[miaID], deviceID(2): c.host} {
 		seat, _ := c.SeatOfDevice(id)
-		wantEqual(t, "seat of "+id, seat, want)
+		check.Equal(t, "seat of "+id, seat, want)
 	}
-	wantEqual(t, "label", c.host.Devices()[0].Label, "phone")
+	check.Equal(t, "label", c.host.Devices()[0].Label, "phone")
 }
 
 func TestAGuestOfAnEarlierReleaseKeepsTheirBrowser(t *testing.T) {
@@ -94,8 +95,8 @@ func TestAGuestOfAnEarlierReleaseKeepsTheirBrowser(t *testing.T) {
 	invalid := []Device{{ID: "short"}, {ID: deviceID(1), Guest: tomID}}
 	f.applyProfile(profile{Guests: []guestInfo{{ID: miaID, Name: "Mia"}}, Devices: invalid}, &zyre.Config{})
 	seat, _ := f.SeatOfDevice(miaID)
-	wantEqual(t, "seat", seat.Self().Name, "Mia")
-	wantEqual(t, "devices", len(f.devices), 1)
+	check.Equal(t, "seat", seat.Self().Name, "Mia")
+	check.Equal(t, "devices", len(f.devices), 1)
 }
 
 func TestANewGuestIsRoutineButANewDeviceIsNot(t *testing.T) {
@@ -103,6 +104,6 @@ func TestANewGuestIsRoutineButANewDeviceIsNot(t *testing.T) {
 	f.admit(miaID, "Mia")
 	f.must(f.host.AddDevice(deviceID(0), "Safari on iPhone"))
 	notices := f.take(Notice)
-	wantEqual(t, "notice", notices[0].Text, "Mia has joined as your guest.")
-	wantEqual(t, "routine", [2]bool{notices[0].IsRoutine, notices[1].IsRoutine}, [2]bool{true, false})
+	check.Equal(t, "notice", notices[0].Text, "Mia has joined as your guest.")
+	check.Equal(t, "routine", [2]bool{notices[0].IsRoutine, notices[1].IsRoutine}, [2]bool{true, false})
 }

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
@@ -47,7 +48,7 @@ func (d *desk) wantRefused(by *desk, f File) {
 		for _, err := range d.current().requestFile(d.t.Context(), by.current().node.ID(), fileRequest{SHA256: f.SHA256, Preview: isPreview}) {
 			last = err
 		}
-		wantEqual(d.t, "status", codeOf(last), 404)
+		check.Equal(d.t, "status", codeOf(last), 404)
 	}
 }
 
@@ -55,17 +56,17 @@ func TestAWhisperedFileIsOfferedUntilItHasArrived(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		ann := addDesk(t, lan, "ann")
 		bob := addDesk(t, lan, "bob")
-		wantEqual(t, "empty file", ann.whisperFiles(bob, "").State, Delivered)
+		check.Equal(t, "empty file", ann.whisperFiles(bob, "").State, Delivered)
 		lan.SetLink(ann.Host, bob.Host, zyretest.Link{Rate: 20_000})
 		content := strings.Repeat("x", 8*filePiece)
 		m := ann.whisperFiles(bob, content)
-		wantEqual(t, "during the transfer", m.State, Offered)
+		check.Equal(t, "during the transfer", m.State, Offered)
 		bob.Stop()
 		ann.restart()
-		wantEqual(t, "after a restart", ann.latestWhisper().State, Offered)
+		check.Equal(t, "after a restart", ann.latestWhisper().State, Offered)
 		bob.Start()
 		time.Sleep(time.Minute)
-		wantEqual(t, "after resuming", ann.latestWhisper().State, Delivered)
+		check.Equal(t, "after resuming", ann.latestWhisper().State, Delivered)
 		ann.Stop()
 		bob.restart()
 		bob.wantFile(m, content)
@@ -79,14 +80,14 @@ func TestAutomaticDownloadsNeitherEvictNorAreEvicted(t *testing.T) {
 		cached := ann.attach("a", "1234567")
 		bob.wantFile(cached, "1234567")
 		small := ann.whisperFiles(bob, "four", "1")
-		wantEqual(t, "file that fits", small.State, Delivered)
-		wantEqual(t, "its batch", ann.seat().BatchState(small).State, Offered)
-		wantEqual(t, "cached file", bob.current().files.exists(cached.File.SHA256), true)
+		check.Equal(t, "file that fits", small.State, Delivered)
+		check.Equal(t, "its batch", ann.seat().BatchState(small).State, Offered)
+		check.Equal(t, "cached file", bob.current().files.exists(cached.File.SHA256), true)
 
 		_, err := fetch(t.Context(), bob.seat(), ann.attach("b", "0123456789"), nil)
-		wantEqual(t, "an unopened file keeps its space", errors.Is(err, ErrNoSpace), true)
+		check.Equal(t, "an unopened file keeps its space", errors.Is(err, ErrNoSpace), true)
 		bob.wantFile(bob.seat().Messages(Whispers, 2)[0], "four")
-		wantEqual(t, "batch after a manual download", ann.seat().BatchState(ann.latestWhisper()).State, Delivered)
+		check.Equal(t, "batch after a manual download", ann.seat().BatchState(ann.latestWhisper()).State, Delivered)
 	})
 }
 
@@ -104,13 +105,13 @@ func TestEachSenderHasABudgetForAutomaticDownloads(t *testing.T) {
 		_, fits := f.chargePrefetch(e)
 		return fits
 	}
-	wantEqual(t, "at the limit", fits(bob, maxPrefetch), true)
-	wantEqual(t, "over it", fits(bob, 1), false)
-	wantEqual(t, "another sender", fits(carol, 1), true)
+	check.Equal(t, "at the limit", fits(bob, maxPrefetch), true)
+	check.Equal(t, "over it", fits(bob, 1), false)
+	check.Equal(t, "another sender", fits(carol, 1), true)
 	f.host.markOpened(fileOf(maxPrefetch))
-	wantEqual(t, "after opening", fits(bob, 2), true)
+	check.Equal(t, "after opening", fits(bob, 2), true)
 	f.files.limits.Inbox = 11
-	wantEqual(t, "over half of the store", fits(carol, 3), false)
+	check.Equal(t, "over half of the store", fits(carol, 3), false)
 }
 
 func TestOnlyParticipantsGetAPrivateFile(t *testing.T) {
@@ -123,7 +124,7 @@ func TestOnlyParticipantsGetAPrivateFile(t *testing.T) {
 		ann.must(err)
 		ann.must(ann.seat().SendToParty(t.Context(), party, ann.stageFiles("plan")...))
 		m := ann.latestWhisper()
-		wantEqual(t, "while one lacks it", m.State, Offered)
+		check.Equal(t, "while one lacks it", m.State, Offered)
 		dave.wantRefused(ann, m.File)
 		dave.wantRefused(bob, m.File)
 		ann.Stop()
@@ -131,10 +132,10 @@ func TestOnlyParticipantsGetAPrivateFile(t *testing.T) {
 		carol.wantFile(m, "plan")
 		ann.Start()
 		time.Sleep(5 * time.Second)
-		wantEqual(t, "when all have it", ann.latestWhisper().State, Delivered)
+		check.Equal(t, "when all have it", ann.latestWhisper().State, Delivered)
 		ann.must(ann.seat().Delete(t.Context(), m.ID))
 		time.Sleep(3 * time.Second)
-		wantEqual(t, "files after the deletion", ann.storedFiles()+bob.storedFiles()+carol.storedFiles(), 0)
+		check.Equal(t, "files after the deletion", ann.storedFiles()+bob.storedFiles()+carol.storedFiles(), 0)
 
 		note := ann.whisperFiles(ann, "note")
 		dave.attach("same content", "note")
@@ -151,16 +152,16 @@ func TestAFileIsErasedWithItsLastMessage(t *testing.T) {
 		bob.wantPreview(m, 40)
 		bob.must(bob.seat().Delete(t.Context(), bob.attach("copy.png", pngOf(40)).ID))
 		time.Sleep(time.Second)
-		wantEqual(t, "files and previews", ann.storedFiles()+bob.storedFiles(), 4)
+		check.Equal(t, "files and previews", ann.storedFiles()+bob.storedFiles(), 4)
 		lan.SetLink(ann.Host, bob.Host, zyretest.Link{Rate: 20_000})
 		running := ann.whisperFiles(bob, strings.Repeat("x", 8*filePiece))
 		ann.must(ann.seat().Delete(t.Context(), m.ID, running.ID))
-		wantEqual(t, "at the author", ann.storedFiles(), 0)
+		check.Equal(t, "at the author", ann.storedFiles(), 0)
 		time.Sleep(time.Minute)
-		wantEqual(t, "at the recipient", bob.storedFiles(), 0)
+		check.Equal(t, "at the recipient", bob.storedFiles(), 0)
 		offers, _, err := bob.current().Offers(t.Context(), m.From.Node, FirstRoom, 0)
 		bob.must(err)
-		wantEqual(t, "offers", len(offers), 0)
+		check.Equal(t, "offers", len(offers), 0)
 	})
 }
 

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
@@ -18,12 +19,12 @@ func TestAFileInUseIsErasedAfterItsLastUse(t *testing.T) {
 		ann.delete("plan")
 		releaseFirst()
 		time.Sleep(time.Second)
-		wantEqual(t, "files while in use", ann.storedFiles(), 1)
+		check.Equal(t, "files while in use", ann.storedFiles(), 1)
 
 		// A download that was running during the deletion can still write.
 		ann.must(os.WriteFile(c.files.path(partName(m)), []byte("secret"), 0o600))
 		releaseLast()
 		time.Sleep(time.Second)
-		wantEqual(t, "files after the last use", ann.storedFiles(), 0)
+		check.Equal(t, "files after the last use", ann.storedFiles(), 0)
 	})
 }

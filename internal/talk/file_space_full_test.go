@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
@@ -18,7 +19,7 @@ func TestADownloadSurvivesAFullStore(t *testing.T) {
 			bob.attach("own", fmt.Sprint("b", i))
 		}
 		bob.wantFile(ann.attach("new", "123"), "123")
-		wantEqual(t, "stored bytes", totalSize(bob.current().files.list()), 9)
+		check.Equal(t, "stored bytes", totalSize(bob.current().files.list()), 9)
 	})
 }
 
@@ -31,9 +32,9 @@ func TestAGuestsFilesSurviveAFullStore(t *testing.T) {
 	mia := f.admit(miaID, "Mia")
 	f.must(mia.Send(t.Context(), FirstRoom, f.staged(mia, "m", "m"), f.staged(mia, "n", "n")))
 	for _, m := range f.host.Messages(FirstRoom, -1)[5:] {
-		wantEqual(t, m.File.Name+" is stored", f.files.exists(m.File.SHA256), true)
+		check.Equal(t, m.File.Name+" is stored", f.files.exists(m.File.SHA256), true)
 	}
-	wantEqual(t, "stored bytes", totalSize(f.files.list()), 10)
+	check.Equal(t, "stored bytes", totalSize(f.files.list()), 10)
 }
 
 func TestTheHostCannotStageMoreThanTheStoreKeeps(t *testing.T) {
@@ -44,8 +45,8 @@ func TestTheHostCannotStageMoreThanTheStoreKeeps(t *testing.T) {
 		f.must(err)
 	}
 	_, err := f.StageLocal("a", 1)
-	wantEqual(t, "is ErrNoSpace", errors.Is(err, ErrNoSpace), true)
-	wantEqual(t, "error", fmt.Sprint(err), "not enough space: send up to 10 bytes at a time, or use zyre publish")
+	check.Equal(t, "is ErrNoSpace", errors.Is(err, ErrNoSpace), true)
+	check.Equal(t, "error", fmt.Sprint(err), "not enough space: send up to 10 bytes at a time, or use zyre publish")
 }
 
 func TestAWhisperedBatchIsSentWholeOrNotAtAll(t *testing.T) {
@@ -66,9 +67,9 @@ func TestAWhisperedBatchIsSentWholeOrNotAtAll(t *testing.T) {
 		ann.must(err)
 		b, err := c.StageLocal("b", 0)
 		ann.must(err)
-		wantEqual(t, "error", fmt.Sprint(ann.seat().SendTo(t.Context(), to[0].Who, a, b)),
+		check.Equal(t, "error", fmt.Sprint(ann.seat().SendTo(t.Context(), to[0].Who, a, b)),
 			"999 of your whispers to bob are undelivered, and the limit is 1000: wait until some have arrived, or cancel them")
-		wantEqual(t, "both are staged", a.isStaged() && b.isStaged(), true)
+		check.Equal(t, "both are staged", a.isStaged() && b.isStaged(), true)
 		ann.must(ann.seat().SendTo(t.Context(), to[0].Who, a))
 	})
 }

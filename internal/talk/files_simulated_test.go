@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
@@ -29,7 +30,7 @@ func (d *desk) wantPreview(m Message, width int) {
 	d.must(err)
 	config, err := jpeg.DecodeConfig(bytes.NewReader(preview))
 	d.must(err)
-	wantEqual(d.t, "width", config.Width, width)
+	check.Equal(d.t, "width", config.Width, width)
 }
 
 func pngOf(width int) string {
@@ -47,10 +48,10 @@ func TestPreviewsAvoidDownloadingTheOriginal(t *testing.T) {
 		text := ann.attach("b.png", "not an image")
 		bob.wantPreview(photo, 40)
 		_, err := bob.seat().Preview(t.Context(), text.ID)
-		wantEqual(t, "text", err, ErrNoPreview)
+		check.Equal(t, "text", err, ErrNoPreview)
 		store := bob.current().files
-		wantEqual(t, "has an original", store.exists(photo.File.SHA256) || store.exists(text.File.SHA256), false)
-		wantEqual(t, "Taken events", len(ann.shown(Taken)), 0)
+		check.Equal(t, "has an original", store.exists(photo.File.SHA256) || store.exists(text.File.SHA256), false)
+		check.Equal(t, "Taken events", len(ann.shown(Taken)), 0)
 
 		second := ann.attach("c.png", pngOf(24))
 		bob.wantFile(second, pngOf(24))
@@ -58,10 +59,10 @@ func TestPreviewsAvoidDownloadingTheOriginal(t *testing.T) {
 		time.Sleep(time.Second)
 		bob.wantPreview(photo, 40) // cached
 		_, err = bob.seat().Preview(t.Context(), text.ID)
-		wantEqual(t, "text, cached", err, ErrNoPreview)
+		check.Equal(t, "text, cached", err, ErrNoPreview)
 		carol.wantPreview(second, 24) // made from bob's copy of the original
 		_, err = carol.seat().Preview(t.Context(), photo.ID)
-		wantEqual(t, "nobody has it", errors.Is(err, ErrUnavailable), true)
+		check.Equal(t, "nobody has it", errors.Is(err, ErrUnavailable), true)
 	})
 }
 
@@ -77,7 +78,7 @@ func TestInvalidPreviewsAreRejected(t *testing.T) {
 			m := ann.attach("a.jpg", fmt.Sprint(i))
 			ann.must(ann.current().files.savePreview(previewName(m.File, m.From.Node), c.preview))
 			_, err := bob.seat().Preview(t.Context(), m.ID)
-			wantEqual(t, "error", err, c.want)
+			check.Equal(t, "error", err, c.want)
 		}
 	})
 }
@@ -137,7 +138,7 @@ func TestExportResumesWithoutASecondCopy(t *testing.T) {
 		export("abX", true, errWrongContent)
 		export("abcdefg", true, errWrongContent)
 		export("abc", true, nil)
-		wantEqual(t, "stored", bob.current().files.exists(m.File.SHA256), false)
+		check.Equal(t, "stored", bob.current().files.exists(m.File.SHA256), false)
 		bob.wantFile(m, "abcdef")
 		export("other", false, nil)
 	})
@@ -160,14 +161,14 @@ func TestOffersListTheFilesOfThisRun(t *testing.T) {
 		for _, want := range []int{offersPerPage, 1, 0} {
 			page, next, err := bob.current().Offers(t.Context(), id, FirstRoom, cursor)
 			bob.must(err)
-			wantEqual(t, "page", len(page), want)
+			check.Equal(t, "page", len(page), want)
 			if want == 1 {
-				wantEqual(t, "last", page[0].ID, ann.seat().Messages(FirstRoom, 1)[0].ID)
+				check.Equal(t, "last", page[0].ID, ann.seat().Messages(FirstRoom, 1)[0].ID)
 			}
 			cursor = next
 		}
 		_, _, err := bob.current().Offers(t.Context(), id, "TEA", 0)
-		wantEqual(t, "a room that bob is not in", codeOf(err), 403)
+		check.Equal(t, "a room that bob is not in", codeOf(err), 403)
 
 		c := ann.current()
 		c.mu.Lock()
@@ -176,7 +177,7 @@ func TestOffersListTheFilesOfThisRun(t *testing.T) {
 		c.addOffer(forged)
 		c.mu.Unlock()
 		_, _, err = bob.current().Offers(t.Context(), id, FirstRoom, cursor)
-		wantEqual(t, "an offer in another's name", err != nil, true)
+		check.Equal(t, "an offer in another's name", err != nil, true)
 	})
 }
 
@@ -185,6 +186,6 @@ func TestOnlyTheLatestOffersAreRemembered(t *testing.T) {
 	for range maxOffers + 1 {
 		c.addOffer(record{})
 	}
-	wantEqual(t, "offers", len(c.offers), maxOffers)
-	wantEqual(t, "first", c.offers[0].Number, 2)
+	check.Equal(t, "offers", len(c.offers), maxOffers)
+	check.Equal(t, "first", c.offers[0].Number, 2)
 }

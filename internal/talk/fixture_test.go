@@ -120,10 +120,3 @@ func (f *fixture) take(kind Kind) []Event {
 func padded(text []byte, size int) []byte {
 	return append(text, strings.Repeat(" ", size-len(text))...)
 }
-
-func wantEqual[T comparable](t *testing.T, what string, got, want T) {
-	t.Helper()
-	if got != want {
-		t.Errorf("%s: got %v, want %v", what, got, want)
-	}
-}

@@ -3,6 +3,7 @@ package talk
 import (
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -21,14 +22,14 @@ func TestReplayRejectsInconsistentEntries(t *testing.T) {
 		"moved message":    changed(f.roomRecord("a"), func(e *entry) { e.SortKey++ }),
 		"negative arrival": changed(f.whisperRecord("a"), func(e *entry) { e.SortKey = -1 }),
 	} {
-		wantEqual(t, name, f.replay(line), false)
+		check.Equal(t, name, f.replay(line), false)
 	}
 	kept := f.newEntry(f.roomRecord("kept"), 0)
 	dropped := f.newEntry(f.roomRecord("dropped"), 0)
 	for _, line := range []journalRecord{{Entry: kept}, {Entry: dropped}, {Entry: kept}, {Room: FirstRoom, Drop: dropped.ID}, {Room: FirstRoom, Read: true}} {
-		wantEqual(t, "valid line", f.replay(line), true)
+		check.Equal(t, "valid line", f.replay(line), true)
 	}
-	wantEqual(t, "unread", f.want(FirstRoom, "kept")[0].Unread, false)
+	check.Equal(t, "unread", f.want(FirstRoom, "kept")[0].Unread, false)
 }
 
 func TestTheHistoryFileIsCompacted(t *testing.T) {
@@ -48,7 +49,7 @@ func TestTheHistoryFileIsCompacted(t *testing.T) {
 	if _, lines, whole := f.takeChanges(); !whole || len(lines) != 2 || lines[1].Entry.Text != "stored" {
 		t.Errorf("over the limit: %s", encode(lines))
 	}
-	wantEqual(t, "lines", f.state.lines, 2)
+	check.Equal(t, "lines", f.state.lines, 2)
 }
 
 func TestInvalidPartsOfAProfileAreSkipped(t *testing.T) {

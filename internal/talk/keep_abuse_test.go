@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 func TestNoFloodEvictsWhatOthersWroteEarlier(t *testing.T) {
@@ -37,8 +39,8 @@ func TestNoFloodEvictsWhatOthersWroteEarlier(t *testing.T) {
 				f.merge(bob, r, time.Duration(i%4/3)*1000*day) // some claim to be the oldest
 			}
 			f.passMonth()
-			wantEqual(t, "kept", len(f.host.Search("precious", 99)), 2*kept)
-			wantEqual(t, "within the limit", f.archive.messages.used <= f.archive.messages.limit, true)
+			check.Equal(t, "kept", len(f.host.Search("precious", 99)), 2*kept)
+			check.Equal(t, "within the limit", f.archive.messages.used <= f.archive.messages.limit, true)
 		})
 	}
 }
@@ -59,8 +61,8 @@ func TestGuestsDoNotEvictTheNotesOfTheHost(t *testing.T) {
 		write(guest, "flood", 80)
 	}
 	f.passMonth()
-	wantEqual(t, "notes", len(f.host.Search("precious", 99)), 80)
-	wantEqual(t, "within the limit", f.archive.notes.used <= f.archive.notes.limit, true)
+	check.Equal(t, "notes", len(f.host.Search("precious", 99)), 80)
+	check.Equal(t, "within the limit", f.archive.notes.used <= f.archive.notes.limit, true)
 }
 
 func TestAChatThatStoresNothingReleasesEvictedNotes(t *testing.T) {
@@ -73,9 +75,9 @@ func TestAChatThatStoresNothingReleasesEvictedNotes(t *testing.T) {
 	held := 0
 	for _, s := range f.archive.segments {
 		held += len(s.entries)
-		wantEqual(t, "an empty segment", len(s.entries) == 0, false)
+		check.Equal(t, "an empty segment", len(s.entries) == 0, false)
 	}
-	wantEqual(t, "entries in memory", held, len(f.host.Messages(Whispers, -1)))
+	check.Equal(t, "entries in memory", held, len(f.host.Messages(Whispers, -1)))
 }
 
 func TestLimitsOnSpaceEvictNoKeptDownloads(t *testing.T) {
@@ -91,7 +93,7 @@ func TestLimitsOnSpaceEvictNoKeptDownloads(t *testing.T) {
 		f.must(err)
 		f.must(os.WriteFile(f.files.path(r.File.SHA256), make([]byte, 25), 0o600))
 		f.wantLargest(f.admit(miaID, "Mia"), 75, ErrNoSpace, reason)
-		wantEqual(t, "kept", f.files.exists(r.File.SHA256), true)
+		check.Equal(t, "kept", f.files.exists(r.File.SHA256), true)
 	}
 }
 
@@ -101,8 +103,8 @@ func TestAnArchivedMessageNoLongerWaitsToBeReceived(t *testing.T) {
 	f.must(f.host.Say(t.Context(), FirstRoom, "alone"))
 	f.passMonth()
 	m := f.Archived(FirstRoom)[0]
-	wantEqual(t, "waits", m.Unreceived, false)
-	wantEqual(t, "state", m.State, Failed)
+	check.Equal(t, "waits", m.Unreceived, false)
+	check.Equal(t, "state", m.State, Failed)
 }
 
 func TestANearlyFullRoomWarnsThoseWhoKeepMessages(t *testing.T) {
@@ -111,7 +113,7 @@ func TestANearlyFullRoomWarnsThoseWhoKeepMessages(t *testing.T) {
 	f.room(FirstRoom).bytes = maxRoomBytes / 100 * warningPercent
 	f.must(f.host.Say(t.Context(), FirstRoom, "one more"))
 	notices := f.take(Notice)
-	wantEqual(t, "warns", len(notices) == 1 && strings.Contains(notices[0].Text, "more than 80% full"), true)
+	check.Equal(t, "warns", len(notices) == 1 && strings.Contains(notices[0].Text, "more than 80% full"), true)
 }
 
 func TestAReplyMissesAtMostOneMessageOfEachOtherMember(t *testing.T) {
@@ -120,5 +122,5 @@ func TestAReplyMissesAtMostOneMessageOfEachOtherMember(t *testing.T) {
 	carol := Address{Node: carolID}
 	e.With = []participant{{Address: e.From}, {Address: e.To}, {Address: carol}}
 	claimed := []reference{{ID: digest{1}, From: e.To}, {ID: digest{2}, From: carol}, {ID: digest{3}, From: carol}}
-	wantEqual(t, "missing", fmt.Sprint(f.unresolved(e, claimed)), fmt.Sprint(claimed[1:2]))
+	check.Equal(t, "missing", fmt.Sprint(f.unresolved(e, claimed)), fmt.Sprint(claimed[1:2]))
 }

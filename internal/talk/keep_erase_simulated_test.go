@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
@@ -16,6 +17,6 @@ func TestShorteningTheSettingErasesEveryCopy(t *testing.T) {
 		ann.must(os.WriteFile(ann.path(historyFile+".damaged"), []byte("secret"), 0o600))
 		time.Sleep(2 * time.Minute)
 		ann.must(ann.current().SetKeep(time.Minute))
-		wantEqual(t, "files with the text", ann.filesWith("secret"), "")
+		check.Equal(t, "files with the text", ann.filesWith("secret"), "")
 	})
 }

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -26,7 +27,7 @@ func TestADeletionReachesAChatThatWasOffForMonths(t *testing.T) {
 		bob.restart()
 		bob.restart() // archives what has expired
 		bob.want(FirstRoom, "harmless", "weekly", "weekly", "weekly", "weekly", "weekly")
-		wantEqual(t, "files with the text", bob.filesWith("secret"), "")
+		check.Equal(t, "files with the text", bob.filesWith("secret"), "")
 
 		ann.Stop()
 		carol := addDesk(t, lan, "carol", func(d *desk) {

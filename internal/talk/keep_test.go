@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -145,11 +146,11 @@ func TestNotesOutliveMessages(t *testing.T) {
 	d.restart(Options{})
 	d.want(FirstRoom)
 	note := d.want(Whispers, "safe code")[0]
-	wantEqual(t, "found", len(d.host.Search("safe", 9)), 1)
-	wantEqual(t, "expired text on disk", d.isOnDisk("gossip"), false)
+	check.Equal(t, "found", len(d.host.Search("safe", 9)), 1)
+	check.Equal(t, "expired text on disk", d.isOnDisk("gossip"), false)
 
 	d.must(d.host.Delete(t.Context(), note.ID))
-	wantEqual(t, "deleted text on disk", d.isOnDisk("safe code"), false)
+	check.Equal(t, "deleted text on disk", d.isOnDisk("safe code"), false)
 }
 
 func TestTheSettingIsSavedAndShorteningIsCounted(t *testing.T) {
@@ -160,22 +161,22 @@ func TestTheSettingIsSavedAndShorteningIsCounted(t *testing.T) {
 	d.say("old")
 	d.live(6)
 	d.restart(Options{})
-	wantEqual(t, "setting", d.Keep(), Forever)
+	check.Equal(t, "setting", d.Keep(), Forever)
 	d.want(FirstRoom, "ancient", "old")
-	wantEqual(t, "expiring at the limit", d.Expiring(112*day), 0)
-	wantEqual(t, "expiring", d.Expiring(112*day-time.Millisecond), 1)
+	check.Equal(t, "expiring at the limit", d.Expiring(112*day), 0)
+	check.Equal(t, "expiring", d.Expiring(112*day-time.Millisecond), 1)
 
 	d.restart(Options{Keep: 100 * day})
 	d.wantNotice("for 100 days instead of forever, which deletes 2 older messages")
 	d.want(FirstRoom, "old")
-	wantEqual(t, "on disk", d.isOnDisk("ancient"), false)
+	check.Equal(t, "on disk", d.isOnDisk("ancient"), false)
 
 	d.must(d.SetKeep(time.Hour))
-	wantEqual(t, "messages", len(d.host.Messages(FirstRoom, -1)), 1)
-	wantEqual(t, "notes", len(d.host.Messages(Whispers, -1)), 16)
+	check.Equal(t, "messages", len(d.host.Messages(FirstRoom, -1)), 1)
+	check.Equal(t, "notes", len(d.host.Messages(Whispers, -1)), 16)
 	d.advance(2 * time.Hour)
 	d.restart(Options{})
-	wantEqual(t, "messages in an idle room", len(d.host.Messages(FirstRoom, -1)), 0)
+	check.Equal(t, "messages in an idle room", len(d.host.Messages(FirstRoom, -1)), 0)
 }
 
 func TestAClockThatJumpsErasesNothingForADay(t *testing.T) {
@@ -229,15 +230,15 @@ func TestPagesSpanTheArchive(t *testing.T) {
 	for page := d.host.Messages(FirstRoom, 3); len(page) > 0; page = d.host.Before(FirstRoom, page[0].Order, 3) {
 		paged = append(page, paged...)
 	}
-	wantEqual(t, "pages", fmt.Sprint(texts(paged)), fmt.Sprint(want))
+	check.Equal(t, "pages", fmt.Sprint(texts(paged)), fmt.Sprint(want))
 	near, hasOlder, hasNewer := d.host.Around(FirstRoom, paged[10].Order, 2)
-	wantEqual(t, "around", fmt.Sprint(texts(near), hasOlder, hasNewer), "[8 9 10 11 12] true true")
+	check.Equal(t, "around", fmt.Sprint(texts(near), hasOlder, hasNewer), "[8 9 10 11 12] true true")
 
 	wantTexts(t, mia, FirstRoom, want[15:]...)
 	_, isVisible := mia.Message(paged[0].ID)
-	wantEqual(t, "a guest sees an archived message", isVisible, false)
-	wantEqual(t, "a guest finds", len(mia.Search("ann", 99)), 5)
-	wantEqual(t, "days offered to peers", len(d.room(FirstRoom).days()), 5)
+	check.Equal(t, "a guest sees an archived message", isVisible, false)
+	check.Equal(t, "a guest finds", len(mia.Search("ann", 99)), 5)
+	check.Equal(t, "days offered to peers", len(d.room(FirstRoom).days()), 5)
 }
 
 func TestAnOlderReleaseMayRunInBetween(t *testing.T) {
@@ -250,7 +251,7 @@ func TestAnOlderReleaseMayRunInBetween(t *testing.T) {
 	d.rewriteAsReleased("regretted") // a deletion
 	d.start(Options{})
 	d.want(Whispers, "precious")
-	wantEqual(t, "deleted text on disk", d.isOnDisk("regretted"), false)
+	check.Equal(t, "deleted text on disk", d.isOnDisk("regretted"), false)
 
 	d.stop()
 	d.advance(31 * day)
@@ -264,10 +265,10 @@ func TestAnOlderReleaseMayRunInBetween(t *testing.T) {
 	d.must(err)
 	content, _ := io.ReadAll(file)
 	d.must(file.Close())
-	wantEqual(t, "attachment", string(content), "draft")
+	check.Equal(t, "attachment", string(content), "draft")
 
 	d.must(d.host.Delete(t.Context(), m.ID))
-	wantEqual(t, "deleted attachment on disk", d.isOnDisk("draft"), false)
+	check.Equal(t, "deleted attachment on disk", d.isOnDisk("draft"), false)
 }
 
 func TestTheHistoryFileKeepsWhatTheArchiveCannotStore(t *testing.T) {
@@ -277,7 +278,7 @@ func TestTheHistoryFileKeepsWhatTheArchiveCannotStore(t *testing.T) {
 	d.must(d.save())
 	d.must(os.WriteFile(d.path(archiveDir), nil, 0o600)) // makes every write fail
 	d.live(5)
-	wantEqual(t, "saving fails", d.save() != nil, true)
+	check.Equal(t, "saving fails", d.save() != nil, true)
 	d.stop()
 	d.must(os.Remove(d.path(archiveDir)))
 	d.start(Options{})
@@ -296,7 +297,7 @@ func TestACrashBetweenTheFilesDuplicatesNothing(t *testing.T) {
 	d.must(os.WriteFile(d.path(historyFile), before, 0o600))
 	d.start(Options{})
 	d.want(FirstRoom, "once")
-	wantEqual(t, "messages", len(d.host.Messages(FirstRoom, -1)), 6)
+	check.Equal(t, "messages", len(d.host.Messages(FirstRoom, -1)), 6)
 }
 
 func TestADamagedArchiveLosesOnlyItsDamagedLines(t *testing.T) {
@@ -314,9 +315,9 @@ func TestADamagedArchiveLosesOnlyItsDamagedLines(t *testing.T) {
 	d.must(os.WriteFile(d.path(archiveDir, keepFile), make([]byte, 40), 0o600))
 	d.start(Options{})
 	d.wantNotice("some older messages or notes may be missing")
-	wantEqual(t, "setting", d.Keep(), Forever)
+	check.Equal(t, "setting", d.Keep(), Forever)
 	d.must(d.host.Delete(t.Context(), d.want(FirstRoom, "first", "third")[1].ID))
-	wantEqual(t, "deleted text in a copy", d.isOnDisk("third"), false)
+	check.Equal(t, "deleted text in a copy", d.isOnDisk("third"), false)
 }
 
 func TestWithoutHistoryTheArchiveIsNeitherReadNorWritten(t *testing.T) {
@@ -328,10 +329,10 @@ func TestWithoutHistoryTheArchiveIsNeitherReadNorWritten(t *testing.T) {
 	d.want(Whispers)
 	d.note("later")
 	d.tidy()
-	wantEqual(t, "on disk", d.isOnDisk("later"), false)
+	check.Equal(t, "on disk", d.isOnDisk("later"), false)
 	d.restart(Options{})
 	d.want(Whispers, "earlier")
-	wantEqual(t, "setting", d.Keep(), Forever)
+	check.Equal(t, "setting", d.Keep(), Forever)
 }
 
 func TestADeletionRewritesOneSegment(t *testing.T) {
@@ -344,9 +345,9 @@ func TestADeletionRewritesOneSegment(t *testing.T) {
 	d.must(d.save())
 	before := d.segmentFiles()
 	d.must(d.host.Delete(t.Context(), d.host.Messages(FirstRoom, -1)[40].ID))
-	wantEqual(t, "segments", len(before), 4)
+	check.Equal(t, "segments", len(before), 4)
 	count, _ := d.rewrittenSince(before)
-	wantEqual(t, "rewritten", count, 1)
+	check.Equal(t, "rewritten", count, 1)
 }
 
 func (d *diary) segmentFiles() map[string]os.FileInfo {
@@ -384,15 +385,15 @@ func TestAFullArchiveWarnsAndThenEvictsTheFlooder(t *testing.T) {
 		f.cleanUp()
 	}
 	flood(7)
-	wantEqual(t, "notices below 80%", len(f.take(Notice)), 0)
+	check.Equal(t, "notices below 80%", len(f.take(Notice)), 0)
 	flood(5)
-	wantEqual(t, "warns", strings.Contains(f.take(Notice)[0].Text, "more than 80% full"), true)
-	wantEqual(t, "messages", len(f.host.Messages(FirstRoom, -1)), 13)
+	check.Equal(t, "warns", strings.Contains(f.take(Notice)[0].Text, "more than 80% full"), true)
+	check.Equal(t, "messages", len(f.host.Messages(FirstRoom, -1)), 13)
 	f.passMonth()
-	wantEqual(t, "reports", strings.Contains(f.take(Notice)[0].Text, "are being deleted"), true)
+	check.Equal(t, "reports", strings.Contains(f.take(Notice)[0].Text, "are being deleted"), true)
 	archived := f.Archived(FirstRoom)
-	wantEqual(t, "archived", len(archived), 10)
-	wantEqual(t, "oldest", archived[0].Text, "mine")
+	check.Equal(t, "archived", len(archived), 10)
+	check.Equal(t, "oldest", archived[0].Text, "mine")
 }
 
 // passMonth moves the messages of FirstRoom and the whispers out of the recent history.
@@ -411,9 +412,9 @@ func TestTheQuotaOfWhispersDoesNotEvictNotes(t *testing.T) {
 	for range largeCount {
 		f.must(f.host.Whisper(t.Context(), f.host.Self(), longText[:MaxText]))
 	}
-	wantEqual(t, "notices", len(f.take(Notice)), 0)
-	wantEqual(t, "some are archived", len(f.Archived(Whispers)) > 0, true)
-	wantEqual(t, "notes", len(f.host.Messages(Whispers, -1)), largeCount)
+	check.Equal(t, "notices", len(f.take(Notice)), 0)
+	check.Equal(t, "some are archived", len(f.Archived(Whispers)) > 0, true)
+	check.Equal(t, "notes", len(f.host.Messages(Whispers, -1)), largeCount)
 }
 
 func TestDeletionsOfPeersReachTheArchive(t *testing.T) {
@@ -428,18 +429,18 @@ func TestDeletionsOfPeersReachTheArchive(t *testing.T) {
 	f.whisperFromBob(encode(whisper))
 	f.passMonth()
 	f.receive(bobID, packet{Record: new(deletionBy(signingKey(2), live))})
-	wantEqual(t, "archived", len(f.Archived(FirstRoom))+len(f.Archived(Whispers)), 3)
+	check.Equal(t, "archived", len(f.Archived(FirstRoom))+len(f.Archived(Whispers)), 3)
 
 	f.receive(bobID, packet{Record: new(deletionBy(signingKey(1), live))})
 	f.mergeAll(task, []agedRecord{{deletionBy(signingKey(1), missed), (34 * day).Milliseconds()}})
 	f.whisperFromBob(encode(envelope{Deletion: new(deletionBy(signingKey(1), whisper))}))
-	wantEqual(t, "archived", len(f.Archived(FirstRoom))+len(f.Archived(Whispers)), 0)
+	check.Equal(t, "archived", len(f.Archived(FirstRoom))+len(f.Archived(Whispers)), 0)
 
 	f.passMonth()
-	wantEqual(t, "relayed after two months", f.room(FirstRoom).deletionOf(&missed) != nil, true)
+	check.Equal(t, "relayed after two months", f.room(FirstRoom).deletionOf(&missed) != nil, true)
 	f.advance(deletionLifetime)
 	f.cleanUp()
-	wantEqual(t, "relayed after a year", f.room(FirstRoom).deletionOf(&missed) != nil, false)
+	check.Equal(t, "relayed after a year", f.room(FirstRoom).deletionOf(&missed) != nil, false)
 }
 
 func TestWhatWasArchivedOrExpiredEarlyIsNotFetchedAgain(t *testing.T) {
@@ -460,12 +461,12 @@ func TestWhatWasArchivedOrExpiredEarlyIsNotFetchedAgain(t *testing.T) {
 	f.advance(40 * day)
 	f.cleanUp()
 	f.must(f.Join(FirstRoom))
-	wantEqual(t, "fetched after rejoining", fetch(40*day), 0)
+	check.Equal(t, "fetched after rejoining", fetch(40*day), 0)
 	f.shout(f.enter(carolID, "carol").id, FirstRoom, "new")
 	f.want(FirstRoom, "said", "shout", "new")
 
 	f.must(f.SetKeep(day))
-	wantEqual(t, "fetched with a short setting", fetch(2*day), 0)
+	check.Equal(t, "fetched with a short setting", fetch(2*day), 0)
 	f.want(FirstRoom, "new")
 }
 
@@ -474,10 +475,10 @@ func TestANearlyFullStoreWarnsThoseWhoKeepMessages(t *testing.T) {
 	f.files.quota = 100
 	f.must(f.host.Attach(t.Context(), FirstRoom, "plan", strings.NewReader(longText[:76])))
 	f.cleanUpFiles()
-	wantEqual(t, "notices by default", len(f.take(Notice)), 0)
+	check.Equal(t, "notices by default", len(f.take(Notice)), 0)
 	f.must(f.SetKeep(Forever))
 	f.cleanUpFiles()
-	wantEqual(t, "notices", len(f.take(Notice)), 1)
+	check.Equal(t, "notices", len(f.take(Notice)), 1)
 }
 
 func TestPrivateConversationsAreKept(t *testing.T) {
@@ -492,8 +493,8 @@ func TestPrivateConversationsAreKept(t *testing.T) {
 	f.must(f.host.WhisperParty(t.Context(), party, "plan"))
 	f.must(tom.Whisper(t.Context(), tom.Self(), "Tom's note"))
 	f.passMonth()
-	wantEqual(t, "conversations", len(f.host.Parties()), 1)
-	wantEqual(t, "expiring", f.Expiring(DefaultKeep), 1)
+	check.Equal(t, "conversations", len(f.host.Parties()), 1)
+	check.Equal(t, "expiring", f.Expiring(DefaultKeep), 1)
 	f.must(f.host.Delete(t.Context(), wantTexts(t, tom, Whispers, "plan", "Tom's note")[0].ID))
 	wantTexts(t, tom, Whispers, "Tom's note")
 	wantTexts(t, mia, Whispers)
@@ -501,11 +502,11 @@ func TestPrivateConversationsAreKept(t *testing.T) {
 	stop()
 	f.Dismiss(tomID)
 	f.cleanUp()
-	wantEqual(t, "archived for a former guest", len(f.archive.byID), 0)
+	check.Equal(t, "archived for a former guest", len(f.archive.byID), 0)
 }
 
 func TestKeepText(t *testing.T) {
 	for keep, want := range map[time.Duration]string{math.MaxInt64: "forever", day: "1 day", 36 * time.Hour: "36 hours", 90 * time.Second: "1m30s"} {
-		wantEqual(t, "text", KeepText(keep), want)
+		check.Equal(t, "text", KeepText(keep), want)
 	}
 }

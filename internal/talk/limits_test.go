@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -17,7 +18,7 @@ func TestRoomsAreLimited(t *testing.T) {
 	for i := range 63 {
 		f.must(f.Join(fmt.Sprint(i)))
 	}
-	wantEqual(t, "a 65th room is refused", f.Join("TEA") != nil, true)
+	check.Equal(t, "a 65th room is refused", f.Join("TEA") != nil, true)
 	f.must(f.Join(FirstRoom))
 	f.must(f.Leave("0"))
 	f.must(f.Join("TEA"))
@@ -58,7 +59,7 @@ func TestAFloodIsReportedOnce(t *testing.T) {
 		r.Order++
 		f.merge(bob, r, 0)
 	}
-	wantEqual(t, "messages", len(f.room(FirstRoom).entries), (16<<20)/(500+len("CHATbob")+MaxText))
+	check.Equal(t, "messages", len(f.room(FirstRoom).entries), (16<<20)/(500+len("CHATbob")+MaxText))
 	if notices := f.take(Notice); len(notices) != 1 || !strings.HasPrefix(notices[0].Text, "bob has reached the per-person history limit in CHAT") {
 		t.Errorf("notices: %+v", notices)
 	}
@@ -69,21 +70,21 @@ func TestNoticeTopicsAreLimited(t *testing.T) {
 	for i := range 300 {
 		f.noticeOnce(fmt.Sprint(i), "notice")
 	}
-	wantEqual(t, "notices", len(f.take(Notice)), 256)
+	check.Equal(t, "notices", len(f.take(Notice)), 256)
 }
 
 func TestContactsAreLimited(t *testing.T) {
 	f := newFixture(t)
 	f.enter(bobID, "not persistent", version)
 	f.enter(carolID, "not a chat", flagPersistent)
-	wantEqual(t, "contacts", len(f.contacts), 0)
+	check.Equal(t, "contacts", len(f.contacts), 0)
 	id := func(i int) zyre.ID { return zyre.ID{1, byte(i >> 8), byte(i)} }
 	for i := range 1001 {
 		f.advance(time.Second)
 		f.enter(id(i), "bob", version, flagPersistent)
 	}
-	wantEqual(t, "contacts", len(f.contacts), 1000)
-	wantEqual(t, "oldest contact", f.contacts[id(0)], nil)
+	check.Equal(t, "contacts", len(f.contacts), 1000)
+	check.Equal(t, "oldest contact", f.contacts[id(0)], nil)
 }
 
 func TestOfflinePeopleAreForgottenAfterTheRetention(t *testing.T) {
@@ -95,7 +96,7 @@ func TestOfflinePeopleAreForgottenAfterTheRetention(t *testing.T) {
 	f.admit(tomID, "Tom")
 	f.advance(30 * 24 * time.Hour)
 	f.cleanUp()
-	wantEqual(t, "people at the limit", len(f.contacts)+len(f.guests), 4)
+	check.Equal(t, "people at the limit", len(f.contacts)+len(f.guests), 4)
 	f.advance(time.Millisecond)
 	f.cleanUp()
 	if len(f.contacts)+len(f.guests) != 2 || f.contacts[bobID] == nil || f.guests[miaID] == nil {
@@ -113,10 +114,10 @@ func TestExpiry(t *testing.T) {
 	f.addHeld("waiting").State = Waiting
 	f.must(f.Leave("TEA"))
 	f.advance(retention)
-	wantEqual(t, "expired at the limit", f.expire(), false)
+	check.Equal(t, "expired at the limit", f.expire(), false)
 	f.advance(time.Millisecond)
-	wantEqual(t, "expired", f.expire(), true)
-	wantEqual(t, "room that was left", f.rooms["TEA"], nil)
+	check.Equal(t, "expired", f.expire(), true)
+	check.Equal(t, "room that was left", f.rooms["TEA"], nil)
 	f.want(FirstRoom, "old") // nothing newer was said
 	for range 5 {
 		f.advance(maxPause)
@@ -139,7 +140,7 @@ func TestTimeOfARoom(t *testing.T) {
 		r := newRoom()
 		last := start.Add(-tt.lag).UnixMicro()
 		r.put(&entry{SortKey: last, LocalTime: start.UnixMilli()})
-		wantEqual(t, fmt.Sprint(tt), r.nextOrder(start.Add(tt.elapsed))-last, tt.want.Microseconds())
+		check.Equal(t, fmt.Sprint(tt), r.nextOrder(start.Add(tt.elapsed))-last, tt.want.Microseconds())
 	}
 }
 
@@ -158,13 +159,13 @@ func TestAFullChatReplacesTheLongestIdleGuest(t *testing.T) {
 	f.advance(time.Hour)
 	for _, invalid := range []string{"", "mia", id(2)} {
 		_, err := f.Admit(invalid, "Mia")
-		wantEqual(t, "refuses the ID "+invalid, err != nil, true)
+		check.Equal(t, "refuses the ID "+invalid, err != nil, true)
 	}
 	idlest := f.guests[id(1)]
 	f.admit(miaID, "Mia")
-	wantEqual(t, "guests", len(f.guests), MaxGuests)
-	wantEqual(t, "replaced guest", idlest.Rename("back"), ErrDismissed)
-	wantEqual(t, "second dismissal", f.Dismiss(id(1)), false)
+	check.Equal(t, "guests", len(f.guests), MaxGuests)
+	check.Equal(t, "replaced guest", idlest.Rename("back"), ErrDismissed)
+	check.Equal(t, "second dismissal", f.Dismiss(id(1)), false)
 }
 
 func TestWatcherCapacity(t *testing.T) {
@@ -174,16 +175,16 @@ func TestWatcherCapacity(t *testing.T) {
 		host.add(Event{})
 		guest.add(Event{})
 	}
-	wantEqual(t, "capacity for one more", host.awaitCapacity(t.Context()), true)
+	check.Equal(t, "capacity for one more", host.awaitCapacity(t.Context()), true)
 	host.add(Event{})
 	guest.add(Event{})
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Millisecond)
 	defer cancel()
-	wantEqual(t, "capacity when full", host.awaitCapacity(ctx), false)
-	wantEqual(t, "events of the guest when full", len(guest.events), 1024)
+	check.Equal(t, "capacity when full", host.awaitCapacity(ctx), false)
+	check.Equal(t, "events of the guest when full", len(guest.events), 1024)
 	host.add(Event{})
 	guest.add(Event{})
-	wantEqual(t, "events of the host", len(host.Take()), 1025)
+	check.Equal(t, "events of the host", len(host.Take()), 1025)
 	if events := guest.Take(); len(events) != 2 || events[0].Kind != Behind {
 		t.Errorf("the guest gets %d events", len(events))
 	}
@@ -195,7 +196,7 @@ func TestWatcherCoalescesReloads(t *testing.T) {
 		w.add(ev)
 		w.add(ev)
 	}
-	wantEqual(t, "events", len(w.Take()), 3)
+	check.Equal(t, "events", len(w.Take()), 3)
 }
 
 func TestPruningKeepsOwnAndRecentFiles(t *testing.T) {
@@ -226,7 +227,7 @@ func TestPruningKeepsOwnAndRecentFiles(t *testing.T) {
 		for _, e := range entries {
 			names = append(names, e.Name())
 		}
-		wantEqual(t, "files", strings.Join(names, " "), want)
+		check.Equal(t, "files", strings.Join(names, " "), want)
 	}
 }
 
@@ -237,7 +238,7 @@ func TestAGuestIsIdleFromWhenItsLastPageCloses(t *testing.T) {
 	f.advance(48 * time.Hour)
 	stop()
 	f.advance(24 * time.Hour)
-	wantEqual(t, "idle after a day", f.longestIdleGuest(), nil)
+	check.Equal(t, "idle after a day", f.longestIdleGuest(), nil)
 	f.advance(time.Second)
-	wantEqual(t, "idle after more than a day", f.longestIdleGuest(), mia)
+	check.Equal(t, "idle after more than a day", f.longestIdleGuest(), mia)
 }

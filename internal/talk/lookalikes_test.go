@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -28,8 +29,8 @@ func TestNamesThatAreRejectedButNeedNoQuotes(t *testing.T) {
 		"a[1]": "a[1]",
 	} {
 		_, err := cleanName(name)
-		wantEqual(t, want+" is rejected", err != nil, true)
-		wantEqual(t, "shown", QuoteName(name), want)
+		check.Equal(t, want+" is rejected", err != nil, true)
+		check.Equal(t, "shown", QuoteName(name), want)
 	}
 }
 
@@ -40,12 +41,12 @@ func TestNamesThatImitateTheTranscriptAreQuoted(t *testing.T) {
 		"* bob": "", "» ann": "", " ann": "", "ann ": "", "a  b": "", "": "",
 		`a" (✓ann): \`: `a\" (✓ann): \\`, "a” (b": `a\u201d (b`,
 	} {
-		wantEqual(t, "shown", QuoteName(name), `"`+cmp.Or(want, name)+`"`)
+		check.Equal(t, "shown", QuoteName(name), `"`+cmp.Or(want, name)+`"`)
 	}
 	guest := Who{Address: Address{Guest: miaID}, Name: "a:", Host: "b): hi"}
-	wantEqual(t, "guest", guest.String(), `"a:" (guest of "b): hi")`)
+	check.Equal(t, "guest", guest.String(), `"a:" (guest of "b): hi")`)
 	guest.Doubtful = true
-	wantEqual(t, "doubtful guest", guest.String(), `~"a:" (guest of ~"b): hi")`)
+	check.Equal(t, "doubtful guest", guest.String(), `~"a:" (guest of ~"b): hi")`)
 }
 
 func TestAGuestCannotTakeALookalikeName(t *testing.T) {
@@ -57,7 +58,7 @@ func TestAGuestCannotTakeALookalikeName(t *testing.T) {
 		"ian": false, "lan": false, "Іan": false, "аnn": false, "ＡＮＮ": false, "نگار\u200c": false,
 		"Jan": true, "Iän": true, "anne": true, "TOM": true,
 	} {
-		wantEqual(t, name+" is free", tom.Rename(name) == nil, isFree)
+		check.Equal(t, name+" is free", tom.Rename(name) == nil, isFree)
 	}
 }
 
@@ -74,19 +75,19 @@ func TestLookalikesGetDistinctTags(t *testing.T) {
 		return strings.Join(all, ",")
 	}
 	f.enter(bobID, "bob")
-	wantEqual(t, "alone", tags(), "")
+	check.Equal(t, "alone", tags(), "")
 	f.enter(carolID, "bоb")
-	wantEqual(t, "Cyrillic twin", tags(), "B00000,CA0000")
+	check.Equal(t, "Cyrillic twin", tags(), "B00000,CA0000")
 	f.enter(zyre.ID{0xb0, 0, 0, 0x01}, "Bob")
-	wantEqual(t, "similar ID", tags(), "B0000000,B0000001,CA0000")
+	check.Equal(t, "similar ID", tags(), "B0000000,B0000001,CA0000")
 	f.handle(&zyre.Event{Kind: zyre.Exit, Peer: bobID})
 	f.handle(&zyre.Event{Kind: zyre.Exit, Peer: carolID})
-	wantEqual(t, "alone again", tags(), "")
-	wantEqual(t, "namesake of the host", f.forDisplay(Who{Address: Address{Node: bobID}, Name: "ann"}).Tag, "B00000")
+	check.Equal(t, "alone again", tags(), "")
+	check.Equal(t, "namesake of the host", f.forDisplay(Who{Address: Address{Node: bobID}, Name: "ann"}).Tag, "B00000")
 	for i := range 2 * maxCachedTags {
 		f.forDisplay(Who{Name: fmt.Sprint(i)})
 	}
-	wantEqual(t, "the cache is limited", len(f.lookalikes.keys) <= maxCachedTags+1+MaxGuests, true)
+	check.Equal(t, "the cache is limited", len(f.lookalikes.keys) <= maxCachedTags+1+MaxGuests, true)
 }
 
 func TestACopiedGuestIsDistinguishedByItsNode(t *testing.T) {
@@ -94,7 +95,7 @@ func TestACopiedGuestIsDistinguishedByItsNode(t *testing.T) {
 	mia := f.admit(miaID, "Mia")
 	f.enter(bobID, "ann", version)
 	f.receive(bobID, packet{Presence: &presence{Name: "ann", Guests: []guestInfo{{ID: miaID, Name: "Mia"}}}})
-	wantEqual(t, "tag", mia.Self().Tag, strings.ToUpper(miaID)+"@C")
+	check.Equal(t, "tag", mia.Self().Tag, strings.ToUpper(miaID)+"@C")
 }
 
 func TestANameOrGuestCannotInterceptWhispersToAnID(t *testing.T) {

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -19,6 +20,6 @@ func TestAwaitOutboxKeepsAScriptBelowTheLimit(t *testing.T) {
 			ann.current().AwaitOutbox(t.Context())
 			ann.must(ann.seat().Whisper(t.Context(), to, "text"))
 		}
-		wantEqual(t, "undelivered", ann.current().AwaitWhispers(t.Context()), 0)
+		check.Equal(t, "undelivered", ann.current().AwaitWhispers(t.Context()), 0)
 	})
 }

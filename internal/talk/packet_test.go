@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -23,11 +24,11 @@ func TestALiveRecordMustComeFromItsAuthor(t *testing.T) {
 	for range 2 {
 		f.receive(bobID, packet{Record: new(f.roomRecord("valid"))})
 	}
-	wantEqual(t, "events", len(f.take(Said)), 1)
+	check.Equal(t, "events", len(f.take(Said)), 1)
 	m := f.want(FirstRoom, "valid")[0]
-	wantEqual(t, "author", m.From.String(), "✓bob")
-	wantEqual(t, "passed on", m.PassedOn, false)
-	wantEqual(t, "entries elsewhere", len(f.room("TEA").entries)+len(f.room(Whispers).entries), 0)
+	check.Equal(t, "author", m.From.String(), "✓bob")
+	check.Equal(t, "passed on", m.PassedOn, false)
+	check.Equal(t, "entries elsewhere", len(f.room("TEA").entries)+len(f.room(Whispers).entries), 0)
 }
 
 func TestARelayedRecordIsConfirmedOnlyByItsAuthor(t *testing.T) {
@@ -58,7 +59,7 @@ func TestARecordOfPlainTextIsNeverAuthenticated(t *testing.T) {
 	f.want(FirstRoom)
 	f.history = Shared
 	f.receive(bobID, packet{Record: &r})
-	wantEqual(t, "events", len(f.take(Recalled)), 1)
+	check.Equal(t, "events", len(f.take(Recalled)), 1)
 	if m := f.want(FirstRoom, "overheard")[0]; !m.PassedOn || !m.Plain || m.From.Member != "" {
 		t.Errorf("got %+v", m)
 	}
@@ -104,13 +105,13 @@ func TestPlainTextFromPeers(t *testing.T) {
 	f.shout(carolID, FirstRoom, strings.Repeat("x", maxRecordText))
 	f.shout(carolID, FirstRoom, strings.Repeat("x", maxRecordText+1))
 	f.want(FirstRoom, full, full+"… (4097 bytes)", "\xff", full+"… (16201 bytes)")
-	wantEqual(t, "drafts", len(f.drafts), 2)
-	wantEqual(t, "entries in TEA", len(f.room("TEA").entries), 0)
+	check.Equal(t, "drafts", len(f.drafts), 2)
+	check.Equal(t, "entries in TEA", len(f.room("TEA").entries), 0)
 
 	f.handle(&zyre.Event{Kind: zyre.Whisper, Peer: carolID, Frames: [][]byte{[]byte("not"), []byte("a packet")}})
 	f.peers[bobID].command = "ping"
 	f.handle(&zyre.Event{Kind: zyre.Whisper, Peer: bobID, Frames: [][]byte{[]byte("greeting")}})
-	wantEqual(t, "plain", f.want(Whispers, "not", "a packet")[0].Plain, true)
+	check.Equal(t, "plain", f.want(Whispers, "not", "a packet")[0].Plain, true)
 }
 
 func TestTheChatWithTheLowestIDRecordsPlainTextFirst(t *testing.T) {
@@ -118,10 +119,10 @@ func TestTheChatWithTheLowestIDRecordsPlainTextFirst(t *testing.T) {
 	f.enter(carolID, "higher ID", version, flagHistory)
 	f.enter(bobID, "no history", version)
 	for i, want := range []int{1, 2, 3, 4, 4} {
-		wantEqual(t, "rank", f.recorderRank(FirstRoom), want)
+		check.Equal(t, "rank", f.recorderRank(FirstRoom), want)
 		f.enter(zyre.ID{1, byte(i)}, "lower ID", version, flagHistory)
 	}
-	wantEqual(t, "rank in another room", f.recorderRank("TEA"), 1)
+	check.Equal(t, "rank in another room", f.recorderRank("TEA"), 1)
 }
 
 func TestPresenceIsValidated(t *testing.T) {
@@ -138,11 +139,11 @@ func TestPresenceIsValidated(t *testing.T) {
 		guests = append(guests, guestInfo{ID: fmt.Sprintf("%032x", i), Name: "Mia"})
 	}
 	f.receive(bobID, packet{Presence: &presence{Name: "Robert", Guests: guests}})
-	wantEqual(t, "guests", len(bob.guests), MaxGuests)
-	wantEqual(t, "name", bob.who().Name, "Robert")
+	check.Equal(t, "guests", len(bob.guests), MaxGuests)
+	check.Equal(t, "name", bob.who().Name, "Robert")
 	bob.member = "bob"
 	f.receive(bobID, packet{Presence: &presence{Name: "Robert"}})
-	wantEqual(t, "name of a member", bob.who().Name, "bob")
+	check.Equal(t, "name of a member", bob.who().Name, "bob")
 }
 
 func TestAWrongClockIsReportedOnce(t *testing.T) {
@@ -150,7 +151,7 @@ func TestAWrongClockIsReportedOnce(t *testing.T) {
 	f.enter(bobID, "bob", version)
 	for i, skew := range []time.Duration{10 * time.Minute, -10*time.Minute - time.Millisecond, time.Hour} {
 		f.receive(bobID, packet{Presence: &presence{Time: f.clock.Add(skew).UnixMilli()}})
-		wantEqual(t, fmt.Sprint("notices at ", skew), len(f.take(Notice)), i%2)
+		check.Equal(t, fmt.Sprint("notices at ", skew), len(f.take(Notice)), i%2)
 	}
 }
 
@@ -163,32 +164,32 @@ func TestAPeerOnlyAdvancesTheTimeOfARoom(t *testing.T) {
 		{orderLimit(f.clock) + 1, 2001}, {orderLimit(f.clock), orderLimit(f.clock)},
 	} {
 		f.receive(bobID, packet{Presence: &presence{Rooms: map[string]int64{FirstRoom: tt.claimed, "TEA": 1}}})
-		wantEqual(t, fmt.Sprint("time after ", tt.claimed), f.room(FirstRoom).nextOrder(f.clock), tt.want)
+		check.Equal(t, fmt.Sprint("time after ", tt.claimed), f.room(FirstRoom).nextOrder(f.clock), tt.want)
 	}
-	wantEqual(t, "room that was not joined", f.rooms["TEA"], nil)
+	check.Equal(t, "room that was not joined", f.rooms["TEA"], nil)
 }
 
 func TestPresenceIsSentAgainWhenItIsNeeded(t *testing.T) {
 	f := newFixture(t)
 	f.enter(bobID, "bob", version)
 	f.enter(carolID, "not a chat")
-	wantEqual(t, "at first", len(f.takeDuePackets()), 1)
+	check.Equal(t, "at first", len(f.takeDuePackets()), 1)
 	f.handle(&zyre.Event{Kind: zyre.Join, Peer: bobID, Group: "TEA"})
-	wantEqual(t, "after a join elsewhere", len(f.takeDuePackets()), 0)
+	check.Equal(t, "after a join elsewhere", len(f.takeDuePackets()), 0)
 	f.handle(&zyre.Event{Kind: zyre.Join, Peer: bobID, Group: FirstRoom})
-	wantEqual(t, "after a join", len(f.takeDuePackets()), 1)
+	check.Equal(t, "after a join", len(f.takeDuePackets()), 1)
 	f.admit(miaID, "Mia")
-	wantEqual(t, "guest", f.takeDuePackets()[bobID][0].Presence.Guests[0], guestInfo{ID: miaID, Name: "Mia"})
+	check.Equal(t, "guest", f.takeDuePackets()[bobID][0].Presence.Guests[0], guestInfo{ID: miaID, Name: "Mia"})
 }
 
 func TestTextIsValidatedBeforeItIsSent(t *testing.T) {
 	f := newFixture(t)
 	mia := f.admit(miaID, "Mia").Self()
 	for text, isValid := range map[string]bool{longText: true, longText + "x": false, "\xff": false} {
-		wantEqual(t, "Say", f.host.Say(t.Context(), FirstRoom, text) == nil, isValid)
-		wantEqual(t, "Whisper", f.host.Whisper(t.Context(), mia, text) == nil, isValid)
+		check.Equal(t, "Say", f.host.Say(t.Context(), FirstRoom, text) == nil, isValid)
+		check.Equal(t, "Whisper", f.host.Whisper(t.Context(), mia, text) == nil, isValid)
 		raw, err := f.WhisperRaw(t.Context(), mia, text)
-		wantEqual(t, "WhisperRaw to a guest", err == nil && !raw, isValid)
+		check.Equal(t, "WhisperRaw to a guest", err == nil && !raw, isValid)
 	}
 	if raw, err := f.SayRaw(t.Context(), FirstRoom, "\xff"); !raw || !errors.Is(err, ErrAlone) {
 		t.Errorf("SayRaw: %t, %v", raw, err)
@@ -202,12 +203,12 @@ func TestTextIsValidatedBeforeItIsSent(t *testing.T) {
 func TestAChatWithoutHistoryNeedsAnAudience(t *testing.T) {
 	f := newFixture(t)
 	f.history = Live
-	wantEqual(t, "Say", f.host.Say(t.Context(), FirstRoom, "alone"), ErrAlone)
-	wantEqual(t, "Attach", f.host.Attach(t.Context(), FirstRoom, "a", strings.NewReader("")), nil) // an inbox may join later
+	check.Equal(t, "Say", f.host.Say(t.Context(), FirstRoom, "alone"), ErrAlone)
+	check.Equal(t, "Attach", f.host.Attach(t.Context(), FirstRoom, "a", strings.NewReader("")), nil) // an inbox may join later
 	f.admit(miaID, "Mia")
 	f.must(f.host.Say(t.Context(), FirstRoom, "hello"))
-	wantEqual(t, "another room", f.host.Say(t.Context(), "TEA", "hello") != nil, true)
+	check.Equal(t, "another room", f.host.Say(t.Context(), "TEA", "hello") != nil, true)
 	f.cancel()
-	wantEqual(t, "after Close", f.host.Say(t.Context(), FirstRoom, "late") != nil, true)
+	check.Equal(t, "after Close", f.host.Say(t.Context(), FirstRoom, "late") != nil, true)
 	f.want(FirstRoom, "", "hello")
 }

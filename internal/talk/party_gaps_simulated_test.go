@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -33,7 +34,7 @@ func TestAReplyShowsThatAMessageIsMissing(t *testing.T) {
 							got += m.Text + " after " + m.Missing.Name
 						}
 					}
-					wantEqual(t, "missing", got, want)
+					check.Equal(t, "missing", got, want)
 				}
 				first, second, between := bob, ann, "answer after ann"
 				if ending == "deleted before the reply" {
@@ -47,7 +48,7 @@ func TestAReplyShowsThatAMessageIsMissing(t *testing.T) {
 				second.restart()
 				carol.restart()
 				wantMissing("")
-				wantEqual(t, "has the answer", len(carol.seat().Search("answer", 9)), 1)
+				check.Equal(t, "has the answer", len(carol.seat().Search("answer", 9)), 1)
 			})
 		})
 	}
@@ -62,6 +63,6 @@ func TestAnExpiredMessageIsNotMissing(t *testing.T) {
 		time.Sleep(2 * time.Minute)
 		carol.must(carol.current().SetKeep(time.Minute))
 		bob.whisperParty("answer", "ann", "carol")
-		wantEqual(t, "is missing", carol.want(Whispers, "answer")[0].Missing != nil, false)
+		check.Equal(t, "is missing", carol.want(Whispers, "answer")[0].Missing != nil, false)
 	})
 }

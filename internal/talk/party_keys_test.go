@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 // receiveInParty stores a file offer from bob in a private conversation with the host and carol.
@@ -23,17 +24,17 @@ func TestAnotherKeyMakesAnotherPrivateConversation(t *testing.T) {
 	f.receiveInParty(curve.Key{1})
 	id := f.host.Parties()[0].ID
 	f.receiveInParty(curve.Key{2})
-	wantEqual(t, "conversations", len(f.host.Parties()), 2)
+	check.Equal(t, "conversations", len(f.host.Parties()), 2)
 	party, err := f.host.Party(id)
 	f.must(err)
 	carol, _ := findParticipant(party.all, Address{Node: carolID})
-	wantEqual(t, "key that replies are sent to", carol.Key, curve.Key{1})
+	check.Equal(t, "key that replies are sent to", carol.Key, curve.Key{1})
 }
 
 func TestAPrivateFileRequiresTheKeyOfAParticipant(t *testing.T) {
 	f := newFixture(t)
 	sum := f.receiveInParty(curve.Key{1}).SHA256
-	wantEqual(t, "the listed key", f.mayFetch(&peer{id: carolID, key: curve.Key{1}}, sum), true)
-	wantEqual(t, "another key", f.mayFetch(&peer{id: carolID, key: curve.Key{2}}, sum), false)
-	wantEqual(t, "no key", f.mayFetch(&peer{id: carolID}, sum), false)
+	check.Equal(t, "the listed key", f.mayFetch(&peer{id: carolID, key: curve.Key{1}}, sum), true)
+	check.Equal(t, "another key", f.mayFetch(&peer{id: carolID, key: curve.Key{2}}, sum), false)
+	check.Equal(t, "no key", f.mayFetch(&peer{id: carolID}, sum), false)
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -39,31 +40,31 @@ func TestAPrivateConversationWithGuests(t *testing.T) {
 			_, stop := s.Watch()
 			defer stop()
 			m := wantTexts(t, s, Whispers, "secret")[0]
-			wantEqual(t, "IDs", m.ID+m.Party.ID, id+party.ID)
-			wantEqual(t, "found", len(s.Search("secret", 9)), 1)
+			check.Equal(t, "IDs", m.ID+m.Party.ID, id+party.ID)
+			check.Equal(t, "found", len(s.Search("secret", 9)), 1)
 		}
 		time.Sleep(time.Second)
 		wantStates(t, ann.seat(), Delivered)
-		wantEqual(t, "events: waiting, held, delivered", len(ann.shown(Said, Changed)), 3)
+		check.Equal(t, "events: waiting, held, delivered", len(ann.shown(Said, Changed)), 3)
 		bob.current().MarkReadUpTo(Whispers, ann.seat().Self(), maxOrder)
-		wantEqual(t, "unread", bob.current().Unread(Whispers), 1)
+		check.Equal(t, "unread", bob.current().Unread(Whispers), 1)
 		bob.current().MarkPartyRead(party.ID, maxOrder)
-		wantEqual(t, "unread", bob.current().Unread(Whispers), 0)
-		wantEqual(t, "outsiders' parties", len(outsider.Parties())+len(eve.seat().Parties()), 0)
-		wantEqual(t, "refused", outsider.WhisperParty(t.Context(), party, "hi") != nil, true)
+		check.Equal(t, "unread", bob.current().Unread(Whispers), 0)
+		check.Equal(t, "outsiders' parties", len(outsider.Parties())+len(eve.seat().Parties()), 0)
+		check.Equal(t, "refused", outsider.WhisperParty(t.Context(), party, "hi") != nil, true)
 
 		ann.must(seats[3].WhisperParty(t.Context(), seats[3].Parties()[0], "reply"))
 		ann.delete("secret")
 		for _, s := range seats {
 			wantTexts(t, s, Whispers, "reply")
 		}
-		wantEqual(t, "files", ann.filesWith("secret")+bob.filesWith("secret"), "")
+		check.Equal(t, "files", ann.filesWith("secret")+bob.filesWith("secret"), "")
 
 		ann.current().Dismiss(seats[2].guest)
 		ann.must(ann.seat().WhisperParty(t.Context(), party, "later"))
 		time.Sleep(time.Second)
 		bob.want(Whispers, "reply", "later")
-		wantEqual(t, "reason", ann.want(Whispers, "reply", "later")[1].Reason, "Mia has left")
+		check.Equal(t, "reason", ann.want(Whispers, "reply", "later")[1].Reason, "Mia has left")
 	})
 }
 
@@ -79,7 +80,7 @@ func TestAReplyWaitsForTheKeyOfAStranger(t *testing.T) {
 		bob := add("bob")
 		ann.whisperParty("hello", "bob", "carol")
 		party := bob.want(Whispers, "hello")[0].Party
-		wantEqual(t, "others", fmt.Sprint(party.Others), "[✓ann ~carol]")
+		check.Equal(t, "others", fmt.Sprint(party.Others), "[✓ann ~carol]")
 		bob.must(bob.seat().WhisperParty(t.Context(), party, "reply"))
 		eve := addDesk(t, lan, "eve", func(d *desk) {
 			d.cfg = members.Config("eve")
@@ -91,8 +92,8 @@ func TestAReplyWaitsForTheKeyOfAStranger(t *testing.T) {
 		eve.Stop()
 		carol.restart()
 		time.Sleep(time.Minute)
-		wantEqual(t, "received", len(carol.seat().Messages(Whispers, -1)), 2)
-		wantEqual(t, "conversations", len(carol.seat().Parties()), 1)
+		check.Equal(t, "received", len(carol.seat().Messages(Whispers, -1)), 2)
+		check.Equal(t, "conversations", len(carol.seat().Parties()), 1)
 		wantStates(t, bob.seat(), "", Delivered)
 	})
 }
@@ -105,12 +106,12 @@ func TestNotesStayInTheChat(t *testing.T) {
 		ann.must(phone.Whisper(t.Context(), phone.Self(), "secret"))
 		ann.must(phone.AttachFor(t.Context(), phone.Self(), "plan", strings.NewReader("secret")))
 		ann.restart()
-		wantEqual(t, "IsNote", ann.want(Whispers, "secret", "")[0].IsNote(), true)
+		check.Equal(t, "IsNote", ann.want(Whispers, "secret", "")[0].IsNote(), true)
 		wantTexts(t, ann.admit("Mia"), Whispers)
-		wantEqual(t, "bob's files", bob.filesWith("secret", "plan"), "")
+		check.Equal(t, "bob's files", bob.filesWith("secret", "plan"), "")
 		ann.delete("secret")
 		ann.delete("plan")
-		wantEqual(t, "ann's files", ann.filesWith("secret", "plan"), "")
+		check.Equal(t, "ann's files", ann.filesWith("secret", "plan"), "")
 	})
 }
 
@@ -119,13 +120,13 @@ func TestOnlyOfflinePeopleCanBeForgotten(t *testing.T) {
 		ann := addDesk(t, lan, "ann")
 		bob := addDesk(t, lan, "bob")
 		bob.admit("Mia")
-		wantEqual(t, "refused", ann.current().Forget(bob.seat().address()) != nil, true)
+		check.Equal(t, "refused", ann.current().Forget(bob.seat().address()) != nil, true)
 		bob.Stop()
 		time.Sleep(time.Second)
 		ann.must(ann.current().Forget(bob.seat().address()))
 		ann.restart()
-		wantEqual(t, "people", len(ann.seat().People()), 0)
+		check.Equal(t, "people", len(ann.seat().People()), 0)
 		bob.restart()
-		wantEqual(t, "people", len(ann.seat().People()), 2)
+		check.Equal(t, "people", len(ann.seat().People()), 2)
 	})
 }

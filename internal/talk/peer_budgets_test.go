@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -25,12 +26,12 @@ func TestOneKeyCannotTakeAllDownloadSlots(t *testing.T) {
 		}
 		return count
 	}
-	wantEqual(t, "bob", take(bobID), maxSenderDownloads)
-	wantEqual(t, "his second node", take(twinID), 0)
-	wantEqual(t, "carol", take(carolID), maxDownloads-maxSenderDownloads)
-	wantEqual(t, "an offline sender", take(zyre.ID{1}), 0)
+	check.Equal(t, "bob", take(bobID), maxSenderDownloads)
+	check.Equal(t, "his second node", take(twinID), 0)
+	check.Equal(t, "carol", take(carolID), maxDownloads-maxSenderDownloads)
+	check.Equal(t, "an offline sender", take(zyre.ID{1}), 0)
 	slots.release(f.budgetOf(bobID))
-	wantEqual(t, "after a release", take(zyre.ID{1}), 1)
+	check.Equal(t, "after a release", take(zyre.ID{1}), 1)
 }
 
 func TestAKeyWithManyIDsDisplacesOnlyItsOwnContacts(t *testing.T) {
@@ -40,9 +41,9 @@ func TestAKeyWithManyIDsDisplacesOnlyItsOwnContacts(t *testing.T) {
 		f.advance(time.Second)
 		f.remember(&peer{id: zyre.ID{1, byte(i >> 8), byte(i)}, key: curve.Key{1}, isPersistent: true})
 	}
-	wantEqual(t, "contacts", len(f.contacts), maxContacts)
-	wantEqual(t, "carol is known", f.contacts[carolID] != nil, true)
-	wantEqual(t, "the key's first ID is known", f.contacts[zyre.ID{1}] != nil, false)
+	check.Equal(t, "contacts", len(f.contacts), maxContacts)
+	check.Equal(t, "carol is known", f.contacts[carolID] != nil, true)
+	check.Equal(t, "the key's first ID is known", f.contacts[zyre.ID{1}] != nil, false)
 }
 
 func TestAPeerCannotSuppressOtherNotices(t *testing.T) {
@@ -50,23 +51,23 @@ func TestAPeerCannotSuppressOtherNotices(t *testing.T) {
 	for i := range 2 * maxTopics {
 		f.noticeOnce(strconv.Itoa(i), "A clock is wrong.")
 	}
-	wantEqual(t, "notices of one kind", len(f.take(Notice)), maxTopics)
+	check.Equal(t, "notices of one kind", len(f.take(Notice)), maxTopics)
 	f.noticeOnce("box", "Cannot store a whisper.")
-	wantEqual(t, "notices of another kind", len(f.take(Notice)), 1)
+	check.Equal(t, "notices of another kind", len(f.take(Notice)), 1)
 }
 
 func TestQueuedFramesApplyBackpressure(t *testing.T) {
 	f := newFixture(t)
 	f.enter(bobID, "bob")
 	f.handle(&zyre.Event{Kind: zyre.Shout, Peer: bobID, Group: "other", Frames: [][]byte{make([]byte, maxQueuedBytes)}})
-	wantEqual(t, "full", f.events.isFull(), true)
+	check.Equal(t, "full", f.events.isFull(), true)
 	f.events.Take()
-	wantEqual(t, "full after Take", f.events.isFull(), false)
+	check.Equal(t, "full after Take", f.events.isFull(), false)
 }
 
 func TestAGuestOfAPeerIsListedOnce(t *testing.T) {
 	f := newFixture(t)
 	bob := f.enter(bobID, "bob", version)
 	f.receive(bobID, packet{Presence: &presence{Guests: []guestInfo{{ID: miaID, Name: "Mia"}, {ID: miaID, Name: "Tom"}}}})
-	wantEqual(t, "guests", len(bob.guests), 1)
+	check.Equal(t, "guests", len(bob.guests), 1)
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -53,7 +54,7 @@ func TestAMembersNameMeansOnlyItsKeys(t *testing.T) {
 	others := []Person{person(1, miaID, "", key), person(3, "", "shout", key), person(4, "", "", curve.Key{2})}
 	owners := []zyre.Identity{{Key: key}}
 	found, _ := findMember(append(others, receivers...), "bob", owners)
-	wantEqual(t, "receivers", listIDs(found), listIDs(receivers))
+	check.Equal(t, "receivers", listIDs(found), listIDs(receivers))
 	if found, err := findMember(others, "bob", owners); err == nil {
 		t.Errorf("found %v", found)
 	}
@@ -70,18 +71,18 @@ func TestGuestsOfAnOfflineHostAreOffline(t *testing.T) {
 		t.Errorf("people: %+v", people)
 	}
 	stop()
-	wantEqual(t, "a guest without a page is in the room", f.host.People()[2].IsIn(FirstRoom), false)
+	check.Equal(t, "a guest without a page is in the room", f.host.People()[2].IsIn(FirstRoom), false)
 }
 
 func TestDoubtfulNames(t *testing.T) {
 	f := newFixture(t)
-	wantEqual(t, "open mesh", f.forDisplay(Who{Name: "bob"}).String(), "bob")
-	wantEqual(t, "imitated mark", f.forDisplay(Who{Name: "✓bob"}).String(), "~✓bob")
+	check.Equal(t, "open mesh", f.forDisplay(Who{Name: "bob"}).String(), "bob")
+	check.Equal(t, "imitated mark", f.forDisplay(Who{Name: "✓bob"}).String(), "~✓bob")
 	f.hasAuthenticatedNames = true
-	wantEqual(t, "claimed", f.forDisplay(Who{Name: "bob"}).String(), "~bob")
-	wantEqual(t, "authenticated", f.forDisplay(Who{Name: "Bob", Member: "bob"}).Doubtful, false)
+	check.Equal(t, "claimed", f.forDisplay(Who{Name: "bob"}).String(), "~bob")
+	check.Equal(t, "authenticated", f.forDisplay(Who{Name: "Bob", Member: "bob"}).Doubtful, false)
 	guest := Who{Address: Address{Guest: miaID}, Name: "bob", Member: "bob"}
-	wantEqual(t, "guest with the host's name", f.forDisplay(guest).String(), "~bob (guest of ✓bob)")
+	check.Equal(t, "guest with the host's name", f.forDisplay(guest).String(), "~bob (guest of ✓bob)")
 }
 
 func TestUnreadCountsOnlyWhatOthersWroteToTheHost(t *testing.T) {
@@ -91,8 +92,8 @@ func TestUnreadCountsOnlyWhatOthersWroteToTheHost(t *testing.T) {
 	f.must(f.host.Say(t.Context(), FirstRoom, "own"))
 	f.must(mia.Say(t.Context(), FirstRoom, "from Mia"))
 	f.must(mia.Whisper(t.Context(), tom.Self(), "between guests"))
-	wantEqual(t, "room", f.Unread(FirstRoom), 1)
-	wantEqual(t, "whispers", f.Unread(Whispers), 0)
-	wantEqual(t, "own message", f.host.Messages(FirstRoom, -1)[0].Unread, false)
-	wantEqual(t, "view of a guest", tom.Messages(FirstRoom, 1)[0].Unread, false)
+	check.Equal(t, "room", f.Unread(FirstRoom), 1)
+	check.Equal(t, "whispers", f.Unread(Whispers), 0)
+	check.Equal(t, "own message", f.host.Messages(FirstRoom, -1)[0].Unread, false)
+	check.Equal(t, "view of a guest", tom.Messages(FirstRoom, 1)[0].Unread, false)
 }

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
@@ -19,7 +20,7 @@ func TestCancelingForAHostSparesWhispersToItsGuest(t *testing.T) {
 		time.Sleep(time.Second)
 		count, err := ann.seat().CancelQueue(t.Context(), toDan.Address)
 		ann.must(err)
-		wantEqual(t, "canceled", count, 1)
+		check.Equal(t, "canceled", count, 1)
 		wantStates(t, ann.seat(), Failed, Waiting)
 	})
 }

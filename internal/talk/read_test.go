@@ -3,6 +3,8 @@ package talk
 import (
 	"errors"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 func TestMarkReadUpToMarksOneConversationAndIsStored(t *testing.T) {
@@ -13,7 +15,7 @@ func TestMarkReadUpToMarksOneConversationAndIsStored(t *testing.T) {
 	tom, _ := c.Admit(tomID, "Tom")
 	ctx := t.Context()
 	for _, s := range []*Seat{mia, tom, mia} {
-		wantEqual(t, "sending", errors.Join(s.Say(ctx, FirstRoom, "hello"), s.Whisper(ctx, c.host.Self(), "psst")), nil)
+		check.Equal(t, "sending", errors.Join(s.Say(ctx, FirstRoom, "hello"), s.Whisper(ctx, c.host.Self(), "psst")), nil)
 	}
 	page, unwatch := c.host.Watch()
 	defer unwatch()
@@ -28,23 +30,23 @@ func TestMarkReadUpToMarksOneConversationAndIsStored(t *testing.T) {
 		}
 		return found
 	}
-	wantEqual(t, "event without a change", hasRead(), false)
+	check.Equal(t, "event without a change", hasRead(), false)
 	c.MarkReadUpTo(FirstRoom, Who{}, room[1].Order)
-	wantEqual(t, "event", hasRead(), true)
+	check.Equal(t, "event", hasRead(), true)
 	c.MarkReadUpTo(Whispers, Who{Address: tom.address(), Member: "another key"}, maxOrder)
 	c.MarkReadUpTo(Whispers, mia.Self(), maxOrder)
 	stop()
 
 	c, stop = startIn(t, Options{Dir: dir})
-	wantEqual(t, "unread in the room", c.Unread(FirstRoom), 1)
-	wantEqual(t, "unread whispers", c.Unread(Whispers), 1)
+	check.Equal(t, "unread in the room", c.Unread(FirstRoom), 1)
+	check.Equal(t, "unread whispers", c.Unread(Whispers), 1)
 	c.MarkReadUpTo(FirstRoom, Who{}, room[2].Order)
 	stop()
 
 	c, _ = startIn(t, Options{Dir: dir})
-	wantEqual(t, "unread in the room at last", c.Unread(FirstRoom), 0)
+	check.Equal(t, "unread in the room at last", c.Unread(FirstRoom), 0)
 	page, unwatch = c.host.Watch()
 	defer unwatch()
 	c.MarkRead(Whispers)
-	wantEqual(t, "event from the terminal", hasRead(), true)
+	check.Equal(t, "event from the terminal", hasRead(), true)
 }

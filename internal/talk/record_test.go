@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -74,23 +75,23 @@ func TestQuotaKeys(t *testing.T) {
 		{Name: "bob", Signer: signer, From: Address{Guest: miaID}},
 		{Name: "bob", Signer: []byte("other")},
 	} {
-		wantEqual(t, r.quotaKey()+" is shared", seen[r.quotaKey()], false)
+		check.Equal(t, r.quotaKey()+" is shared", seen[r.quotaKey()], false)
 		seen[r.quotaKey()] = true
 	}
-	wantEqual(t, "quota after a rename", seen[(&record{Name: "robert", Signer: signer}).quotaKey()], true)
+	check.Equal(t, "quota after a rename", seen[(&record{Name: "robert", Signer: signer}).quotaKey()], true)
 	unnamed := func(id zyre.ID) string { return (&record{From: Address{Node: id}, Name: id.String()[:6]}).quotaKey() }
-	wantEqual(t, "quota of unnamed nodes", unnamed(bobID), unnamed(carolID))
+	check.Equal(t, "quota of unnamed nodes", unnamed(bobID), unnamed(carolID))
 }
 
 func TestNamesAreTruncatedBetweenCharacters(t *testing.T) {
-	wantEqual(t, "fitting", truncate("aé", 3), "aé")
-	wantEqual(t, "split", truncate("aé", 2), "a")
-	wantEqual(t, "long", validName(strings.Repeat("é", 200)), strings.Repeat("é", 127))
-	wantEqual(t, "invalid", validName("a\xff"), "a\uFFFD")
+	check.Equal(t, "fitting", truncate("aé", 3), "aé")
+	check.Equal(t, "split", truncate("aé", 2), "a")
+	check.Equal(t, "long", validName(strings.Repeat("é", 200)), strings.Repeat("é", 127))
+	check.Equal(t, "invalid", validName("a\xff"), "a\uFFFD")
 }
 
 func TestDigestNeeds32HexDigits(t *testing.T) {
 	for text, isValid := range map[string]bool{miaID: true, miaID[2:]: false, miaID + "aa": false, "x" + miaID[1:]: false} {
-		wantEqual(t, text, new(digest).UnmarshalText([]byte(text)) == nil, isValid)
+		check.Equal(t, text, new(digest).UnmarshalText([]byte(text)) == nil, isValid)
 	}
 }

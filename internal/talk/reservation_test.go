@@ -4,6 +4,8 @@ import (
 	"errors"
 	"strings"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 func TestAnAnnouncedUploadBlocksNobodyElse(t *testing.T) {
@@ -23,7 +25,7 @@ func TestAnAnnouncedUploadBlocksNobodyElse(t *testing.T) {
 		other := f.staged(tom, "other", "content")
 		rest := strings.Repeat("a", 99)
 		_, err = idle.Append(t.Context(), 1, strings.NewReader(rest))
-		wantEqual(t, "refused without space", errors.Is(err, ErrNoSpace), true)
+		check.Equal(t, "refused without space", errors.Is(err, ErrNoSpace), true)
 		other.Discard()
 		_, err = idle.Append(t.Context(), 1, strings.NewReader(rest))
 		f.must(err)

@@ -4,14 +4,16 @@ import (
 	"fmt"
 	"testing"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 func TestOrderLimit(t *testing.T) {
 	const year = 365 * 24 * time.Hour
 	for clock, want := range map[time.Duration]int64{-year: 100 * yearLength, 60 * year: 190 * yearLength, 200 * year: maxOrder - 10*yearLength} {
-		wantEqual(t, fmt.Sprint(clock), orderLimit(time.Unix(0, 0).Add(clock)), want)
+		check.Equal(t, fmt.Sprint(clock), orderLimit(time.Unix(0, 0).Add(clock)), want)
 	}
-	wantEqual(t, "first order with a wrong clock", newRoom().nextOrder(time.Unix(0, 0).Add(200*year)), 100*yearLength)
+	check.Equal(t, "first order with a wrong clock", newRoom().nextOrder(time.Unix(0, 0).Add(200*year)), 100*yearLength)
 }
 
 func TestALiveOrderCannotExhaustTheTimeOfARoom(t *testing.T) {
@@ -27,8 +29,8 @@ func TestALiveOrderCannotExhaustTheTimeOfARoom(t *testing.T) {
 			f.must(f.host.Say(t.Context(), FirstRoom, text))
 		}
 		messages := f.want(FirstRoom, "0", "far", "1", "2", "3")
-		wantEqual(t, "keeps its order", messages[1].Order == order, isPlausible)
-		wantEqual(t, "advance", messages[4].Order-messages[1].Order, 3)
+		check.Equal(t, "keeps its order", messages[1].Order == order, isPlausible)
+		check.Equal(t, "advance", messages[4].Order-messages[1].Order, 3)
 	}
 }
 
@@ -38,8 +40,8 @@ func TestAFalseAgeCannotMoveARoomPastTheLimit(t *testing.T) {
 	edge, far := f.roomRecord("edge"), f.roomRecord("far")
 	edge.Order, far.Order = orderLimit(f.clock)-5, maxOrder
 	f.mergeAll(task, []agedRecord{{edge, maxPause.Milliseconds()}})
-	wantEqual(t, "next order", f.room(FirstRoom).nextOrder(f.clock), orderLimit(f.clock))
-	wantEqual(t, "place", f.mergeAll(task, []agedRecord{{far, 1}})[0].SortKey, orderLimit(f.clock))
+	check.Equal(t, "next order", f.room(FirstRoom).nextOrder(f.clock), orderLimit(f.clock))
+	check.Equal(t, "place", f.mergeAll(task, []agedRecord{{far, 1}})[0].SortKey, orderLimit(f.clock))
 }
 
 func TestImplausibleHistoryIsSortedByAge(t *testing.T) {
@@ -53,17 +55,17 @@ func TestImplausibleHistoryIsSortedByAge(t *testing.T) {
 	}
 	f.must(f.host.Say(t.Context(), FirstRoom, "now"))
 	messages := f.want(FirstRoom, "20", "10", "9", "2", "1", "0", "now")
-	wantEqual(t, "order of the first to arrive", messages[1].Order, f.clock.UnixMicro()-10*day*1000)
+	check.Equal(t, "order of the first to arrive", messages[1].Order, f.clock.UnixMicro()-10*day*1000)
 }
 
 func TestTimeAt(t *testing.T) {
 	r := newRoom()
 	r.peerTime = timeSample{order: 9000, localTime: 100}
-	wantEqual(t, "before a peer's sample", r.timeAt(98), 7000)
+	check.Equal(t, "before a peer's sample", r.timeAt(98), 7000)
 	r.put(&entry{SortKey: 5000, LocalTime: 10})
 	r.put(&entry{ID: digest{1}, SortKey: 8000, LocalTime: 20})
 	for written, want := range map[int64]int64{0: 0, 9: 4000, 10: 5001, 12: 7000, 13: 6500, 21: 9000} {
-		wantEqual(t, fmt.Sprint("time at ", written), r.timeAt(written), want)
+		check.Equal(t, fmt.Sprint("time at ", written), r.timeAt(written), want)
 	}
 }
 
@@ -92,5 +94,5 @@ func TestAStoredRoomAtTheMaximumOrderIsRepaired(t *testing.T) {
 		f.must(f.readHistory(st))
 		f.want(FirstRoom, want...)
 	}
-	wantEqual(t, "next order", f.room(FirstRoom).nextOrder(f.clock), f.clock.UnixMicro())
+	check.Equal(t, "next order", f.room(FirstRoom).nextOrder(f.clock), f.clock.UnixMicro())
 }

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -136,7 +137,7 @@ func TestTheChatSurvivesADiskFailure(t *testing.T) {
 		bob.whisper("ann", "psst")
 		ann.wantNotice("Cannot save the chat")
 		ann.wantNotice(UnsavedWarning)
-		wantEqual(t, "IsUnsaved", ann.current().IsUnsaved(), true)
+		check.Equal(t, "IsUnsaved", ann.current().IsUnsaved(), true)
 		bob.want(FirstRoom, "one", "two")
 		bob.Stop()
 		ann.must(os.RemoveAll(ann.path(historyFile)))

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/service"
 )
@@ -54,13 +55,13 @@ func TestTheRecordsOfOneSyncAreLimited(t *testing.T) {
 		return f.historyLine("hello"), nil
 	})
 	for _, gained := range []*harvest{{entries: make([]*entry, 50_001)}, {bytes: 64<<20 + 1}} {
-		wantEqual(t, "over the limit", f.fetchDay(t.Context(), task, 0, gained), errMalformedHistory)
+		check.Equal(t, "over the limit", f.fetchDay(t.Context(), task, 0, gained), errMalformedHistory)
 	}
 	f.want(FirstRoom)
 	gained := &harvest{entries: make([]*entry, 50_000), bytes: 64 << 20}
 	f.must(f.fetchDay(t.Context(), task, 0, gained))
 	f.want(FirstRoom, "hello")
-	wantEqual(t, "the bytes are counted", gained.bytes > 64<<20, true)
+	check.Equal(t, "the bytes are counted", gained.bytes > 64<<20, true)
 }
 
 func TestOnlyAnInterruptedSyncWithProgressIsQueuedAgain(t *testing.T) {
@@ -84,6 +85,6 @@ func TestOnlyAnInterruptedSyncWithProgressIsQueuedAgain(t *testing.T) {
 			return nil, nil
 		})
 		f.syncRoom(task)
-		wantEqual(t, fmt.Sprintf("queued after %+v", tt), len(f.syncQueue), tt.queued)
+		check.Equal(t, fmt.Sprintf("queued after %+v", tt), len(f.syncQueue), tt.queued)
 	}
 }

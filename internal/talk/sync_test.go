@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -17,20 +18,20 @@ func TestOnlyJoinedRoomsWithHistoryAreServed(t *testing.T) {
 	f.must(f.Join("TEA"))
 	f.must(f.host.Say(t.Context(), "TEA", "left"))
 	f.must(f.Leave("TEA"))
-	check := func(room string, want int) {
+	verify := func(room string, want int) {
 		t.Helper()
 		_, err := f.serveDays(t.Context(), &service.Request{Body: encode(room)})
-		wantEqual(t, "days of "+room, codeOf(err), want)
+		check.Equal(t, "days of "+room, codeOf(err), want)
 		request := fetchRequest{Room: room, Day: f.clock.UnixMicro() / dayLength}
 		body, err := f.serveFetch(t.Context(), &service.Request{Body: encode(request)})
-		wantEqual(t, "fetch of "+room, codeOf(err), want)
-		wantEqual(t, "response", string(body), "")
+		check.Equal(t, "fetch of "+room, codeOf(err), want)
+		check.Equal(t, "response", string(body), "")
 	}
-	check(Whispers, 404)
-	check("TEA", 404)
-	check(FirstRoom, 0)
+	verify(Whispers, 404)
+	verify("TEA", 404)
+	verify(FirstRoom, 0)
 	f.history = Live
-	check(FirstRoom, 404)
+	verify(FirstRoom, 404)
 }
 
 func TestHistoryRequestsAreValidated(t *testing.T) {
@@ -45,7 +46,7 @@ func TestHistoryRequestsAreValidated(t *testing.T) {
 	} {
 		request := fetchRequest{Room: FirstRoom, Day: tt.day, Have: make([]byte, tt.have)}
 		_, err := f.serveFetch(t.Context(), &service.Request{Body: encode(request)})
-		wantEqual(t, fmt.Sprint(tt), codeOf(err), tt.want)
+		check.Equal(t, fmt.Sprint(tt), codeOf(err), tt.want)
 	}
 }
 
@@ -62,7 +63,7 @@ func TestAFetchReturnsOnlyMissingSharedRecords(t *testing.T) {
 	request := fetchRequest{Room: FirstRoom, Day: known.Order / dayLength, Have: known.ID[:shortIDBytes]}
 	body, err := f.serveFetch(t.Context(), &service.Request{Body: encode(request)})
 	f.must(err)
-	wantEqual(t, "response", string(body), string(encode(agedRecord{f.roomRecord("missing"), 60_000}))+"\n")
+	check.Equal(t, "response", string(body), string(encode(agedRecord{f.roomRecord("missing"), 60_000}))+"\n")
 }
 
 func TestFetchedRecordsAreValidated(t *testing.T) {
@@ -92,8 +93,8 @@ func TestClaimedAgesAreClamped(t *testing.T) {
 	if len(gained) != 2 {
 		t.Fatalf("gained %d records", len(gained))
 	}
-	wantEqual(t, "negative age", gained[0].LocalTime, f.clock.UnixMilli())
-	wantEqual(t, "huge age", gained[1].LocalTime, f.clock.Add(-100*365*24*time.Hour).UnixMilli())
+	check.Equal(t, "negative age", gained[0].LocalTime, f.clock.UnixMilli())
+	check.Equal(t, "huge age", gained[1].LocalTime, f.clock.Add(-100*365*24*time.Hour).UnixMilli())
 }
 
 func TestOnlyChangedDaysAreFetched(t *testing.T) {
@@ -113,27 +114,27 @@ func TestOnlyChangedDaysAreFetched(t *testing.T) {
 func TestSyncsAreQueuedOnceAndOnlyWhilePossible(t *testing.T) {
 	f := newFixture(t)
 	f.enter(zyre.ID{1}, "no history", version)
-	wantEqual(t, "fetching", f.IsFetchingHistory(), false)
+	check.Equal(t, "fetching", f.IsFetchingHistory(), false)
 	bob := f.enter(bobID, "bob", version, flagHistory)
 	f.enter(carolID, "carol", version, flagHistory)
 	f.queueSync(bob, FirstRoom)
 	f.handle(&zyre.Event{Kind: zyre.Join, Peer: bobID, Group: "TEA"})
-	wantEqual(t, "queued", len(f.syncQueue), 2)
+	check.Equal(t, "queued", len(f.syncQueue), 2)
 	f.must(f.Join("TEA"))
 	f.handle(&zyre.Event{Kind: zyre.Leave, Peer: bobID, Group: FirstRoom})
 	f.handle(&zyre.Event{Kind: zyre.Exit, Peer: carolID})
 	next, _ := f.nextSync()
-	wantEqual(t, "next", next, syncTask{bob, "TEA"})
-	wantEqual(t, "fetching during the last sync", f.IsFetchingHistory(), true)
+	check.Equal(t, "next", next, syncTask{bob, "TEA"})
+	check.Equal(t, "fetching during the last sync", f.IsFetchingHistory(), true)
 	f.nextSync()
-	wantEqual(t, "fetching afterwards", f.IsFetchingHistory(), false)
+	check.Equal(t, "fetching afterwards", f.IsFetchingHistory(), false)
 }
 
 func TestCatchesUp(t *testing.T) {
 	f := newFixture(t)
 	for flags, want := range map[string]bool{"1 history": true, "1": false, "history": false} {
-		wantEqual(t, flags, f.CatchesUp(map[string]string{Header: flags}), want)
+		check.Equal(t, flags, f.CatchesUp(map[string]string{Header: flags}), want)
 	}
 	f.history = Live
-	wantEqual(t, "without history", f.CatchesUp(map[string]string{Header: "1 history"}), false)
+	check.Equal(t, "without history", f.CatchesUp(map[string]string{Header: "1 history"}), false)
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -34,11 +35,11 @@ func TestAChatWithATinyLimitAffectsOnlyItself(t *testing.T) {
 		ann.must(ann.seat().Send(t.Context(), FirstRoom, first, second))
 		ann.whisper("tiny", "psst")
 		ann.whisper("bob", "psst")
-		wantEqual(t, "messages at bob", len(bob.seat().Messages(FirstRoom, -1)), 3)
-		wantEqual(t, "whispers at bob", len(bob.seat().Messages(Whispers, -1)), 1)
+		check.Equal(t, "messages at bob", len(bob.seat().Messages(FirstRoom, -1)), 3)
+		check.Equal(t, "whispers at bob", len(bob.seat().Messages(Whispers, -1)), 1)
 		ann.mu.Lock()
 		defer ann.mu.Unlock()
 		isReport := func(ev Event) bool { return strings.HasPrefix(ev.Text, "tiny misses messages") }
-		wantEqual(t, "reported", slices.ContainsFunc(ann.events, isReport), true)
+		check.Equal(t, "reported", slices.ContainsFunc(ann.events, isReport), true)
 	})
 }

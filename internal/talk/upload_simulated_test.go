@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
@@ -20,16 +21,16 @@ func TestAbandonedUploadsExpire(t *testing.T) {
 		_, err = second.Append(t.Context(), 0, strings.NewReader("a"))
 		ann.must(err)
 		time.Sleep(uploadIdleTimeout - time.Second)
-		wantEqual(t, "staged before the timeout", first.isStaged(), true)
+		check.Equal(t, "staged before the timeout", first.isStaged(), true)
 		time.Sleep(2 * time.Second)
-		wantEqual(t, "staged after the timeout", first.isStaged() || second.isStaged(), false)
+		check.Equal(t, "staged after the timeout", first.isStaged() || second.isStaged(), false)
 
 		last, err := mia.Stage("last", 1)
 		ann.must(err)
 		ann.current().Dismiss(mia.guest)
 		time.Sleep(time.Second)
-		wantEqual(t, "staged after a dismissal", last.isStaged(), false)
+		check.Equal(t, "staged after a dismissal", last.isStaged(), false)
 		_, err = mia.Stage("late", 1)
-		wantEqual(t, "staging after a dismissal", err, ErrDismissed)
+		check.Equal(t, "staging after a dismissal", err, ErrDismissed)
 	})
 }

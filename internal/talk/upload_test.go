@@ -9,6 +9,8 @@ import (
 	"testing"
 	"testing/iotest"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 // limit gives the fixture a new store on a disk of diskSize bytes that contains nothing else.
@@ -76,28 +78,28 @@ func TestUploadResumesAtItsOffset(t *testing.T) {
 		}
 	}
 	complete := f.staged(mia, "b", "b")
-	wantEqual(t, "incomplete", mia.Send(t.Context(), FirstRoom, complete, u) != nil, true)
+	check.Equal(t, "incomplete", mia.Send(t.Context(), FirstRoom, complete, u) != nil, true)
 	_, err = u.Append(t.Context(), 5, strings.NewReader("f"))
 	f.must(err)
-	wantEqual(t, "by another seat", f.host.Send(t.Context(), FirstRoom, u) != nil, true)
-	wantEqual(t, "to another room", mia.Send(t.Context(), "TEA", u) != nil, true)
-	wantEqual(t, "twice in a batch", mia.Send(t.Context(), FirstRoom, u, u) != nil, true)
-	wantEqual(t, "nothing", mia.Send(t.Context(), FirstRoom) != nil, true)
-	wantEqual(t, "still staged", u.isStaged() && complete.isStaged(), true)
+	check.Equal(t, "by another seat", f.host.Send(t.Context(), FirstRoom, u) != nil, true)
+	check.Equal(t, "to another room", mia.Send(t.Context(), "TEA", u) != nil, true)
+	check.Equal(t, "twice in a batch", mia.Send(t.Context(), FirstRoom, u, u) != nil, true)
+	check.Equal(t, "nothing", mia.Send(t.Context(), FirstRoom) != nil, true)
+	check.Equal(t, "still staged", u.isStaged() && complete.isStaged(), true)
 	_, isVisible := f.host.Upload(u.ID())
-	wantEqual(t, "visible to another seat", isVisible, false)
+	check.Equal(t, "visible to another seat", isVisible, false)
 
 	complete.Discard()
 	f.must(mia.Send(t.Context(), FirstRoom, u))
 	m := f.want(FirstRoom, "")[0]
-	wantEqual(t, "name", m.File.Name, "dir/a.txt")
-	wantEqual(t, "batch", m.Batch, Batch{})
-	wantEqual(t, "digest", m.File.Matches(t.Context(), strings.NewReader("abcdef")), true)
-	wantEqual(t, "files", strings.Join(f.storedNames(), " "), m.File.SHA256)
-	wantEqual(t, "sent again", mia.Send(t.Context(), FirstRoom, u), errUploadGone)
+	check.Equal(t, "name", m.File.Name, "dir/a.txt")
+	check.Equal(t, "batch", m.Batch, Batch{})
+	check.Equal(t, "digest", m.File.Matches(t.Context(), strings.NewReader("abcdef")), true)
+	check.Equal(t, "files", strings.Join(f.storedNames(), " "), m.File.SHA256)
+	check.Equal(t, "sent again", mia.Send(t.Context(), FirstRoom, u), errUploadGone)
 	_, err = u.Append(t.Context(), 6, strings.NewReader(""))
-	wantEqual(t, "append after sending", err, errUploadGone)
-	wantEqual(t, "reservations", len(f.files.reserved), 0)
+	check.Equal(t, "append after sending", err, errUploadGone)
+	check.Equal(t, "reservations", len(f.files.reserved), 0)
 }
 
 func TestEditHashesAgain(t *testing.T) {
@@ -105,12 +107,12 @@ func TestEditHashesAgain(t *testing.T) {
 	u := f.staged(f.host, "a", "secret")
 	f.must(u.Edit(t.Context(), func(file *os.File) (bool, error) { return true, file.Truncate(3) }))
 	f.must(f.host.Send(t.Context(), FirstRoom, u))
-	wantEqual(t, "digest", f.want(FirstRoom, "")[0].File.Matches(t.Context(), strings.NewReader("sec")), true)
+	check.Equal(t, "digest", f.want(FirstRoom, "")[0].File.Matches(t.Context(), strings.NewReader("sec")), true)
 
 	u = f.staged(f.host, "b", "secret")
 	err := u.Edit(t.Context(), func(file *os.File) (bool, error) { return true, file.Truncate(7) })
-	wantEqual(t, "grown", errors.Is(err, ErrTooLarge), true)
-	wantEqual(t, "staged", u.isStaged(), false)
+	check.Equal(t, "grown", errors.Is(err, ErrTooLarge), true)
+	check.Equal(t, "staged", u.isStaged(), false)
 }
 
 func TestSizeLimitsOfUploads(t *testing.T) {
@@ -120,15 +122,15 @@ func TestSizeLimitsOfUploads(t *testing.T) {
 	f.wantLargest(f.host, MaxFile, ErrTooLarge, "limited to 4 GiB")
 	f.wantLargest(mia, MaxFile, ErrTooLarge, "4 GiB (--max-upload)")
 	_, err := mia.Stage("a", -1)
-	wantEqual(t, "negative size", err != nil, true)
+	check.Equal(t, "negative size", err != nil, true)
 
 	f.limit(Limits{Upload: 100, File: 1536}, 1<<50)
 	f.wantLargest(mia, 100, ErrTooLarge, "100 bytes (--max-upload)")
 	f.wantLargest(f.host, 1536, ErrTooLarge, "1.5 KiB (--max-file)")
-	wantEqual(t, "guest's maximum", mia.MaxUpload(), 100)
-	wantEqual(t, "host's maximum", f.host.MaxUpload(), 1536)
+	check.Equal(t, "guest's maximum", mia.MaxUpload(), 100)
+	check.Equal(t, "host's maximum", f.host.MaxUpload(), 1536)
 	_, err = f.StageLocal("a", 2000)
-	wantEqual(t, "local file", err, nil)
+	check.Equal(t, "local file", err, nil)
 }
 
 func TestReserveCountsConcurrentUploads(t *testing.T) {
@@ -155,9 +157,9 @@ func TestAWriteStopsWhenAnotherProgramFillsTheDisk(t *testing.T) {
 	w := reservedWriter{&reservation{store: f.files, path: filepath.Join(t.TempDir(), "a"), size: 2 * recheckBytes}, io.Discard, io.Discard}
 	w.written.Store(recheckBytes - 2)
 	_, err := w.Write([]byte("a"))
-	wantEqual(t, "before the check", err, nil)
+	check.Equal(t, "before the check", err, nil)
 	_, err = w.Write([]byte("a"))
-	wantEqual(t, "at the check", errors.Is(err, ErrNoSpace), true)
+	check.Equal(t, "at the check", errors.Is(err, ErrNoSpace), true)
 }
 
 func TestInboxLimitEvictsOnlyCachedCopies(t *testing.T) {
@@ -175,20 +177,20 @@ func TestInboxLimitEvictsOnlyCachedCopies(t *testing.T) {
 	f.must(err)
 
 	_, err = mia.Stage("a", 51)
-	wantEqual(t, "too large", errors.Is(err, ErrNoSpace), true)
+	check.Equal(t, "too large", errors.Is(err, ErrNoSpace), true)
 	u, err := mia.Stage("a", 25)
 	f.must(err)
 	u.Discard()
-	wantEqual(t, "evicted needlessly", f.files.exists(r.File.SHA256), true)
+	check.Equal(t, "evicted needlessly", f.files.exists(r.File.SHA256), true)
 	f.wantLargest(mia, 50, ErrNoSpace, "100 bytes (--max-inbox)")
-	wantEqual(t, "cached", f.files.exists(r.File.SHA256), false)
-	wantEqual(t, "files", len(f.storedNames()), 3)
+	check.Equal(t, "cached", f.files.exists(r.File.SHA256), false)
+	check.Equal(t, "files", len(f.storedNames()), 3)
 }
 
 func TestQuotasGrowWithTheUploadLimit(t *testing.T) {
 	for upload, want := range map[int64][2]int64{1: {8 << 30, 1 << 30}, 0: {16 << 30, 8 << 30}, 5 << 30: {20 << 30, 10 << 30}} {
 		limits := Limits{Upload: upload}.withDefaults()
-		wantEqual(t, "quotas", [2]int64{limits.storeQuota(), limits.guestQuota()}, want)
+		check.Equal(t, "quotas", [2]int64{limits.storeQuota(), limits.guestQuota()}, want)
 	}
 	f := newFixture(t)
 	f.limit(Limits{}, 1<<50)
@@ -215,9 +217,9 @@ func TestStagedFilesAreLimitedInNumber(t *testing.T) {
 		f.must(err)
 	}
 	_, err := f.host.Stage("a", 0)
-	wantEqual(t, "refused", errors.Is(err, ErrNoSpace), true)
+	check.Equal(t, "refused", errors.Is(err, ErrNoSpace), true)
 	f.must(f.files.close())
-	wantEqual(t, "files after closing", len(f.storedNames()), 0)
+	check.Equal(t, "files after closing", len(f.storedNames()), 0)
 }
 
 func TestAStoredFileIsVerifiedOnce(t *testing.T) {
@@ -230,12 +232,12 @@ func TestAStoredFileIsVerifiedOnce(t *testing.T) {
 		f.must(errors.Join(os.WriteFile(path, []byte(content), 0o600), os.Chtimes(path, at, at)))
 	}
 	write("abc", at)
-	wantEqual(t, "touched", f.files.has(t.Context(), file), true)
-	wantEqual(t, "other size", f.files.has(t.Context(), File{Size: 4, SHA256: file.SHA256}), false)
+	check.Equal(t, "touched", f.files.has(t.Context(), file), true)
+	check.Equal(t, "other size", f.files.has(t.Context(), File{Size: 4, SHA256: file.SHA256}), false)
 	write("abd", at)
-	wantEqual(t, "not read again", f.files.has(t.Context(), file), true)
+	check.Equal(t, "not read again", f.files.has(t.Context(), file), true)
 	write("abd", at.Add(2*time.Second))
-	wantEqual(t, "modified", f.files.has(t.Context(), file), false)
+	check.Equal(t, "modified", f.files.has(t.Context(), file), false)
 }
 
 func TestPruningSparesPinnedAndStagedFiles(t *testing.T) {
@@ -247,13 +249,13 @@ func TestPruningSparesPinnedAndStagedFiles(t *testing.T) {
 	u := f.staged(f.host, "staged", "b")
 	f.must(os.WriteFile(f.files.path("left"+uploadSuffix), nil, 0o600))
 	f.files.prune()
-	wantEqual(t, "upload of an earlier run", f.files.exists("left"+uploadSuffix), false)
+	check.Equal(t, "upload of an earlier run", f.files.exists("left"+uploadSuffix), false)
 
 	f.must(f.host.Attach(t.Context(), FirstRoom, "evicted", strings.NewReader("c")))
 	f.files.quota = 0
 	f.files.prune()
-	wantEqual(t, "files", len(f.storedNames()), 2)
-	wantEqual(t, "kept", f.files.exists(pinned.SHA256) && f.files.exists(u.ID()+uploadSuffix), true)
+	check.Equal(t, "files", len(f.storedNames()), 2)
+	check.Equal(t, "kept", f.files.exists(pinned.SHA256) && f.files.exists(u.ID()+uploadSuffix), true)
 	_, err = f.Pin(f.want(FirstRoom, "", "")[1].File)
-	wantEqual(t, "pinning an evicted file", errors.Is(err, os.ErrNotExist), true)
+	check.Equal(t, "pinning an evicted file", errors.Is(err, os.ErrNotExist), true)
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -224,11 +225,11 @@ func TestAScriptAwaitsItsWhispers(t *testing.T) {
 		for _, text := range []string{"\xff", "text"} {
 			raw, err := ann.current().WhisperRaw(t.Context(), bob.seat().Self(), text)
 			ann.must(err)
-			wantEqual(t, "raw", raw, text != "text")
+			check.Equal(t, "raw", raw, text != "text")
 		}
-		wantEqual(t, "undelivered", ann.current().AwaitWhispers(t.Context()), 0)
+		check.Equal(t, "undelivered", ann.current().AwaitWhispers(t.Context()), 0)
 		wantStates(t, ann.seat(), Delivered)
 		time.Sleep(time.Second)
-		wantEqual(t, "received", len(bob.seat().Messages(Whispers, -1)), 2)
+		check.Equal(t, "received", len(bob.seat().Messages(Whispers, -1)), 2)
 	})
 }

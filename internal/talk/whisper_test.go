@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -27,13 +28,13 @@ func TestInvalidWhispersAreRefused(t *testing.T) {
 		"too large":         padded(encode(f.whisperRecord("large")), maxPacket+1),
 	} {
 		_, code := f.whisperFromBob(body)
-		wantEqual(t, name, code, 400)
+		check.Equal(t, name, code, 400)
 	}
 	_, code := f.whisperFromBob(changed(func(r *record) { r.To.Guest = miaID }))
-	wantEqual(t, "to an unknown guest", code, 410)
+	check.Equal(t, "to an unknown guest", code, 410)
 
 	state, _ := f.whisperFromBob(padded(encode(f.whisperRecord("valid")), maxPacket))
-	wantEqual(t, "largest whisper", state, Delivered)
+	check.Equal(t, "largest whisper", state, Delivered)
 	m := f.want(Whispers, "valid")[0]
 	if m.From.Node != bobID || m.To.Name != "ann" || m.Own || m.PassedOn || m.Plain || !m.Unread || m.State != "" {
 		t.Errorf("got %+v", m)
@@ -44,7 +45,7 @@ func TestAClosingChatAcceptsNoWhisper(t *testing.T) {
 	f := newFixture(t)
 	f.cancel()
 	_, err := f.serveWhisper(t.Context(), &service.Request{Caller: bobID, Body: encode(f.whisperRecord("late"))})
-	wantEqual(t, "busy", errors.Is(err, service.ErrBusy), true)
+	check.Equal(t, "busy", errors.Is(err, service.ErrBusy), true)
 	f.want(Whispers)
 }
 
@@ -55,12 +56,12 @@ func TestARepeatedWhisperReportsItsCurrentState(t *testing.T) {
 	r.To.Guest = miaID
 	for range 2 {
 		state, _ := f.whisperFromBob(encode(r))
-		wantEqual(t, "state", state, Held)
+		check.Equal(t, "state", state, Held)
 	}
 	wantTexts(t, mia, Whispers, "hello")
 	f.Dismiss(miaID)
 	_, code := f.whisperFromBob(encode(r))
-	wantEqual(t, "code after the dismissal", code, 410)
+	check.Equal(t, "code after the dismissal", code, 410)
 }
 
 func TestRecentWhispersAreRecognizedWithoutHistory(t *testing.T) {
@@ -72,7 +73,7 @@ func TestRecentWhispersAreRecognizedWithoutHistory(t *testing.T) {
 	clear(f.rooms) // as after a restart
 	for _, text := range []string{"1", "0"} {
 		state, _ := f.whisperFromBob(encode(f.whisperRecord(text)))
-		wantEqual(t, "state", state, Delivered)
+		check.Equal(t, "state", state, Delivered)
 	}
 	f.want(Whispers, "0")
 }
@@ -107,7 +108,7 @@ func TestOnlyTheReceiversNodeSettlesAWhisper(t *testing.T) {
 func TestAPeersReasonIsTruncated(t *testing.T) {
 	f := newFixture(t)
 	f.finishWhisper(f.addHeld("hello"), "", errors.New(strings.Repeat("x", 256)))
-	wantEqual(t, "length", len(f.want(Whispers, "hello")[0].Reason), 255)
+	check.Equal(t, "length", len(f.want(Whispers, "hello")[0].Reason), 255)
 }
 
 func TestAReceiptIsSentOnceForTheGuestWhoReturns(t *testing.T) {
@@ -120,12 +121,12 @@ func TestAReceiptIsSentOnceForTheGuestWhoReturns(t *testing.T) {
 		f.whisperFromBob(encode(r))
 	}
 	mia.Watch()
-	wantEqual(t, "packets while bob is offline", len(f.takeDuePackets()), 0)
+	check.Equal(t, "packets while bob is offline", len(f.takeDuePackets()), 0)
 	f.enter(bobID, "bob", version)
 	if due := f.takeDuePackets()[bobID]; len(due) != 2 || *due[1].Receipt != (receipt{r.id(), Delivered}) {
 		t.Errorf("got %s", encode(due))
 	}
-	wantEqual(t, "packets afterwards", len(f.takeDuePackets()), 0)
+	check.Equal(t, "packets afterwards", len(f.takeDuePackets()), 0)
 }
 
 func TestAWhisperNeverGoesToAnotherKey(t *testing.T) {
@@ -156,7 +157,7 @@ func TestUndeliveredWhispersAreLimitedPerSeat(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 	f.must(f.host.Whisper(t.Context(), bob, "from the host"))
-	wantEqual(t, "whispers of the host", f.AwaitWhispers(t.Context()), 1)
+	check.Equal(t, "whispers of the host", f.AwaitWhispers(t.Context()), 1)
 }
 
 func TestWhispersFailOnlyWhenTheirReceiverCannotReturn(t *testing.T) {
@@ -198,6 +199,6 @@ func TestImplausibleTimesAreReplaced(t *testing.T) {
 		{Whispers, -retention, false},
 	} {
 		e := entry{record: record{Room: tt.room, Time: now.Add(tt.offset).UnixMilli()}, LocalTime: now.UnixMilli()}
-		wantEqual(t, fmt.Sprint(tt), !e.shownTime().Equal(now), tt.isShown)
+		check.Equal(t, fmt.Sprint(tt), !e.shownTime().Equal(now), tt.isShown)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -30,12 +31,12 @@ func TestRequestsForHistoryAreChargedToTheirKey(t *testing.T) {
 		before := time.Now()
 		_, err := endpoint.serve(t.Context(), &service.Request{Body: endpoint.body, CallerKey: modest})
 		f.must(err)
-		wantEqual(t, name+" is charged", f.workPaidAt[modest.String()].After(before), true)
+		check.Equal(t, name+" is charged", f.workPaidAt[modest.String()].After(before), true)
 
 		ctx, cancel := context.WithTimeout(t.Context(), time.Millisecond)
 		_, err = endpoint.serve(ctx, &service.Request{Body: endpoint.body, CallerKey: greedy})
 		cancel()
-		wantEqual(t, name+" waits for the budget", errors.Is(err, context.DeadlineExceeded), true)
+		check.Equal(t, name+" waits for the budget", errors.Is(err, context.DeadlineExceeded), true)
 	}
 }
 
@@ -49,7 +50,7 @@ func TestAPeerDoesNotMakeAChatCompareTheNamesOfOthersAgain(t *testing.T) {
 	f.receive(bobID, packet{Presence: &presence{Name: "robert"}})
 	f.handle(&zyre.Event{Kind: zyre.Join, Peer: bobID, Group: "TEA"})
 	f.handle(&zyre.Event{Kind: zyre.Leave, Peer: bobID, Group: "TEA"})
-	wantEqual(t, "names whose skeletons were computed", len(f.lookalikes.keys), 2) // the host's and robert's
+	check.Equal(t, "names whose skeletons were computed", len(f.lookalikes.keys), 2) // the host's and robert's
 }
 
 func TestAttachmentsAreFoundUntilTheyAreDropped(t *testing.T) {
@@ -61,11 +62,11 @@ func TestAttachmentsAreFoundUntilTheyAreDropped(t *testing.T) {
 	r.put(second)
 	r.put(&entry{ID: digest{3}})
 	r.put(first)
-	wantEqual(t, "entries", len(f.withFile(file.SHA256)), 2)
-	wantEqual(t, "the oldest is first", f.withFile(file.SHA256)[0] == first, true)
+	check.Equal(t, "entries", len(f.withFile(file.SHA256)), 2)
+	check.Equal(t, "the oldest is first", f.withFile(file.SHA256)[0] == first, true)
 	r.drop(first)
 	r.drop(second)
-	wantEqual(t, "indexed files", len(r.byFile), 0)
+	check.Equal(t, "indexed files", len(r.byFile), 0)
 }
 
 func TestAFullQuotaIsVerifiedInSteps(t *testing.T) {
@@ -83,8 +84,8 @@ func TestAFullQuotaIsVerifiedInSteps(t *testing.T) {
 	for order := 1; order < PerPerson; order++ {
 		r.add(forged(order))
 	}
-	wantEqual(t, "unverified in a full quota", len(q().unverified), PerPerson)
+	check.Equal(t, "unverified in a full quota", len(q().unverified), PerPerson)
 	r.add(longEntry("ann", ann, PerPerson))
-	wantEqual(t, "verified for one message", PerPerson+1-len(q().unverified), 1+maxVerified)
-	wantEqual(t, "forgeries have made room", r.byID[genuine.ID] == genuine, true)
+	check.Equal(t, "verified for one message", PerPerson+1-len(q().unverified), 1+maxVerified)
+	check.Equal(t, "forgeries have made room", r.byID[genuine.ID] == genuine, true)
 }

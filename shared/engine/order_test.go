@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -15,13 +16,6 @@ const (
 )
 
 var script = zre.ID{0xCC}
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
 
 // wantValue checks the key "k". "" stands for no value.
 func wantValue(t *testing.T, want string, maps ...*Map) {
@@ -41,7 +35,7 @@ func wantValue(t *testing.T, want string, maps ...*Map) {
 func pull(t *testing.T, now int64, m, from *Map) {
 	t.Helper()
 	for _, e := range from.Shared() {
-		must(t, m.Reconcile(now, from.id, e.Message(), time.Hour))
+		check.NoError(t, m.Reconcile(now, from.id, e.Message(), time.Hour))
 	}
 }
 
@@ -58,18 +52,18 @@ func TestALateAttemptKeepsItsPlace(t *testing.T) {
 				t.Run(fmt.Sprint(verb, skew, knowsNewer), func(t *testing.T) {
 					frozen := NewMap(zre.ID{1}, Limits{})
 					frozen.Clock(noon, frozen.id, noon+2*minute)
-					must(t, frozen.Set(noon, "k", []byte("bound"), 0, true))
+					check.NoError(t, frozen.Set(noon, "k", []byte("bound"), 0, true))
 					other := NewMap(zre.ID{2}, Limits{})
-					must(t, other.Receive(noon, frozen.id, frozen.Get("k").Message()))
+					check.NoError(t, other.Receive(noon, frozen.id, frozen.Get("k").Message()))
 					request := reserved(frozen, noon+skew, verb, "older")
-					must(t, other.WriteFor(noon+1000, script, request))
-					must(t, other.Set(noon+2000, "k", []byte("newer"), 0, false))
+					check.NoError(t, other.WriteFor(noon+1000, script, request))
+					check.NoError(t, other.Set(noon+2000, "k", []byte("newer"), 0, false))
 
 					const wakes = noon + 30_000
 					if knowsNewer {
 						pull(t, wakes, frozen, other)
 					}
-					must(t, frozen.WriteFor(wakes, script, request))
+					check.NoError(t, frozen.WriteFor(wakes, script, request))
 					pull(t, wakes, other, frozen)
 					pull(t, wakes, frozen, other)
 					wantValue(t, "newer", frozen, other)
@@ -86,10 +80,10 @@ func TestADelayedAttemptLosesToAnUnseenNewerWrite(t *testing.T) {
 			frozen := NewMap(zre.ID{1}, Limits{})
 			request := reserved(frozen, noon, "SET", "older")
 			other := NewMap(zre.ID{2}, Limits{})
-			must(t, other.Set(noon+1000, "k", []byte("newer"), 0, false))
+			check.NoError(t, other.Set(noon+1000, "k", []byte("newer"), 0, false))
 
 			wakes := noon + delay.Milliseconds()
-			must(t, frozen.WriteFor(wakes, script, request))
+			check.NoError(t, frozen.WriteFor(wakes, script, request))
 			pull(t, wakes, frozen, other)
 			pull(t, wakes, other, frozen)
 			wantValue(t, "newer", frozen, other)
@@ -100,8 +94,8 @@ func TestADelayedAttemptLosesToAnUnseenNewerWrite(t *testing.T) {
 func TestARepeatedAttemptChangesNothing(t *testing.T) {
 	m := NewMap(zre.ID{1}, Limits{})
 	request := reserved(m, noon, "SET", "v")
-	must(t, m.WriteFor(noon, script, request))
-	must(t, m.WriteFor(noon+1000, script, request))
+	check.NoError(t, m.WriteFor(noon, script, request))
+	check.NoError(t, m.WriteFor(noon+1000, script, request))
 	if changes := m.Changes(); len(changes) != 1 {
 		t.Errorf("got %d changes", len(changes))
 	}
@@ -109,11 +103,11 @@ func TestARepeatedAttemptChangesNothing(t *testing.T) {
 
 func TestARetryReplacesAValueThatTheFirstMemberLacked(t *testing.T) {
 	ahead := NewMap(zre.ID{1}, Limits{})
-	must(t, ahead.Set(noon+hour, "k", []byte("first"), 0, false))
+	check.NoError(t, ahead.Set(noon+hour, "k", []byte("first"), 0, false))
 	m := NewMap(zre.ID{2}, Limits{})
 	pull(t, noon, m, ahead)
-	must(t, m.Set(noon-minute, "k", []byte("older"), 0, false))
-	must(t, m.WriteFor(noon, script, reserved(NewMap(zre.ID{3}, Limits{}), noon, "SET", "newer")))
+	check.NoError(t, m.Set(noon-minute, "k", []byte("older"), 0, false))
+	check.NoError(t, m.WriteFor(noon, script, reserved(NewMap(zre.ID{3}, Limits{}), noon, "SET", "newer")))
 	wantValue(t, "newer", m)
 }
 
@@ -138,11 +132,11 @@ func TestADeviceWithANewIDReplacesItsOlderValue(t *testing.T) {
 		for boot := range byte(2 * maxSeen) {
 			device := NewMap(zre.ID{2, boot}, Limits{})
 			pull(t, noon, device, keeper)
-			must(t, device.Set(noon, "k", []byte("old"), 0, false))
+			check.NoError(t, device.Set(noon, "k", []byte("old"), 0, false))
 			pull(t, noon, keeper, device)
 		}
 		device := NewMap(zre.ID{3}, Limits{})
-		must(t, device.Set(noon+minute+skew, "k", []byte("new"), 0, false))
+		check.NoError(t, device.Set(noon+minute+skew, "k", []byte("new"), 0, false))
 		device.Clock(noon+2*minute+skew, keeper.id, noon+2*minute)
 		pull(t, noon+2*minute+skew, device, keeper)
 		pull(t, noon+2*minute, keeper, device)
@@ -153,12 +147,12 @@ func TestADeviceWithANewIDReplacesItsOlderValue(t *testing.T) {
 func TestAWriteFromAFastClockStaysReplaced(t *testing.T) {
 	for _, writers := range []byte{1, 2 * maxSeen} {
 		fast := NewMap(zre.ID{1}, Limits{})
-		must(t, fast.Set(noon+hour, "k", []byte("old"), 0, false))
+		check.NoError(t, fast.Set(noon+hour, "k", []byte("old"), 0, false))
 		last := fast
 		for i := range writers {
 			m := NewMap(zre.ID{2, i}, Limits{})
 			pull(t, noon, m, last)
-			must(t, m.Set(noon+minute, "k", []byte("new"), 0, false))
+			check.NoError(t, m.Set(noon+minute, "k", []byte("new"), 0, false))
 			last = m
 		}
 		pull(t, noon+2*hour, fast, last)
@@ -170,8 +164,8 @@ func TestAWriteFromAFastClockStaysReplaced(t *testing.T) {
 func TestContradictingClocksSettleAfterOneExchange(t *testing.T) {
 	slow := NewMap(zre.ID{1}, Limits{})
 	fast := NewMap(zre.ID{2}, Limits{})
-	must(t, slow.Set(noon, "k", []byte("slow"), 0, false))
-	must(t, fast.Set(noon+hour, "k", []byte("fast"), 0, false))
+	check.NoError(t, slow.Set(noon, "k", []byte("slow"), 0, false))
+	check.NoError(t, fast.Set(noon+hour, "k", []byte("fast"), 0, false))
 	pull(t, noon, slow, fast)
 	pull(t, noon+hour, fast, slow)
 	pull(t, noon, slow, fast)
@@ -181,10 +175,10 @@ func TestContradictingClocksSettleAfterOneExchange(t *testing.T) {
 func TestAScriptReplacesItsOlderValueThroughAReplicaThatIsBehind(t *testing.T) {
 	for _, skew := range []int64{-hour, -noon} {
 		keeper := NewMap(zre.ID{1}, Limits{})
-		must(t, keeper.WriteFor(noon, script, reserved(keeper, noon, "SET", "old")))
+		check.NoError(t, keeper.WriteFor(noon, script, reserved(keeper, noon, "SET", "old")))
 		local := NewMap(zre.ID{2}, Limits{})
 		local.Clock(noon, local.id, noon+minute+skew)
-		must(t, local.WriteFor(noon, script, reserved(local, noon+minute+skew, "SET", "new")))
+		check.NoError(t, local.WriteFor(noon, script, reserved(local, noon+minute+skew, "SET", "new")))
 		local.Clock(noon, keeper.id, noon+minute)
 		pull(t, noon, local, keeper)
 		wantValue(t, "new", local)
@@ -193,10 +187,10 @@ func TestAScriptReplacesItsOlderValueThroughAReplicaThatIsBehind(t *testing.T) {
 
 func TestAJumpAtAReplicaDoesNotRestoreTheOlderValueOfAScript(t *testing.T) {
 	first := NewMap(zre.ID{1}, Limits{})
-	must(t, first.WriteFor(noon, script, reserved(first, noon, "SET", "old")))
+	check.NoError(t, first.WriteFor(noon, script, reserved(first, noon, "SET", "old")))
 	second := NewMap(zre.ID{2}, Limits{})
 	pull(t, noon, second, first)
-	must(t, second.WriteFor(noon, script, reserved(second, noon+1000, "SET", "new")))
+	check.NoError(t, second.WriteFor(noon, script, reserved(second, noon+1000, "SET", "new")))
 	first.Clock(noon, first.id, noon+hour)
 	pull(t, noon, first, second)
 	wantValue(t, "new", first)
@@ -204,9 +198,9 @@ func TestAJumpAtAReplicaDoesNotRestoreTheOlderValueOfAScript(t *testing.T) {
 
 func TestAJumpOfTheReplicasClockDoesNotRedateACallersWrite(t *testing.T) {
 	first := NewMap(zre.ID{1}, Limits{})
-	must(t, first.WriteFor(noon, script, reserved(first, noon, "SET", "older")))
+	check.NoError(t, first.WriteFor(noon, script, reserved(first, noon, "SET", "older")))
 	second := NewMap(zre.ID{2}, Limits{})
-	must(t, second.Set(noon+minute, "k", []byte("newer"), 0, false))
+	check.NoError(t, second.Set(noon+minute, "k", []byte("newer"), 0, false))
 	const later = noon + 2*minute
 	first.Clock(later, first.id, later+2*minute)
 	pull(t, later, first, second)
@@ -227,8 +221,8 @@ func TestAStepAfterAWriteDoesNotReorderIt(t *testing.T) {
 					gateway := NewMap(zre.ID{1}, Limits{})
 					laptop := NewMap(zre.ID{2}, Limits{})
 					laptop.Clock(noon, gateway.id, noon+gatewaySkew)
-					must(t, laptop.Set(noon, "k", []byte("older"), 0, false))
-					must(t, gateway.WriteFor(noon+minute, script, reserved(gateway, noon+minute, "SET", "newer")))
+					check.NoError(t, laptop.Set(noon, "k", []byte("older"), 0, false))
+					check.NoError(t, gateway.WriteFor(noon+minute, script, reserved(gateway, noon+minute, "SET", "newer")))
 					now := noon + passed
 					laptop.Clock(now, laptop.id, now+step)
 					pull(t, now, laptop, gateway)
@@ -244,10 +238,10 @@ func TestADeviceReplacesItsOlderValueAfterItsClockIsCorrected(t *testing.T) {
 	for _, skew := range []int64{-hour, -noon} {
 		keeper := NewMap(zre.ID{1}, Limits{})
 		before := NewMap(zre.ID{2}, Limits{})
-		must(t, before.Set(noon, "k", []byte("old"), 0, false))
+		check.NoError(t, before.Set(noon, "k", []byte("old"), 0, false))
 		pull(t, noon, keeper, before)
 		device := NewMap(zre.ID{3}, Limits{})
-		must(t, device.Set(noon+minute+skew, "k", []byte("new"), 0, false))
+		check.NoError(t, device.Set(noon+minute+skew, "k", []byte("new"), 0, false))
 		now := noon + 2*minute + skew
 		device.Clock(now, device.id, noon+2*minute)
 		device.Clock(now, keeper.id, noon+2*minute)
@@ -258,12 +252,12 @@ func TestADeviceReplacesItsOlderValueAfterItsClockIsCorrected(t *testing.T) {
 
 func TestOnlyAReservedDeletionAffectsAnUnseenValue(t *testing.T) {
 	other := NewMap(zre.ID{1}, Limits{})
-	must(t, other.Set(noon-minute, "k", []byte("v"), 0, false))
+	check.NoError(t, other.Set(noon-minute, "k", []byte("v"), 0, false))
 	m := NewMap(zre.ID{2}, Limits{})
-	must(t, m.Delete(noon, "k"))
+	check.NoError(t, m.Delete(noon, "k"))
 	pull(t, noon, other, m)
 	wantValue(t, "v", other)
-	must(t, m.WriteFor(noon, script, reserved(m, noon, "DEL", "")))
+	check.NoError(t, m.WriteFor(noon, script, reserved(m, noon, "DEL", "")))
 	pull(t, noon, other, m)
 	wantValue(t, "", other)
 }
@@ -273,8 +267,8 @@ func TestConsecutiveCommandsKeepTheirOrder(t *testing.T) {
 	for id := range byte(50) { // The ID of a replica determines the low bits of its stamps.
 		first := NewMap(zre.ID{1, id}, Limits{})
 		second := NewMap(zre.ID{2, id}, Limits{})
-		must(t, first.WriteFor(noon, script, reserved(first, noon, "DEL", "")))
-		must(t, second.WriteFor(noon+1, script, reserved(second, noon+1, "SET", "v")))
+		check.NoError(t, first.WriteFor(noon, script, reserved(first, noon, "DEL", "")))
+		check.NoError(t, second.WriteFor(noon+1, script, reserved(second, noon+1, "SET", "v")))
 		pull(t, noon+1, first, second)
 		pull(t, noon+1, second, first)
 		wantValue(t, "v", first, second)

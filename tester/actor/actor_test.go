@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/tester/history"
@@ -36,13 +37,6 @@ func TestMain(m *testing.M) {
 }
 
 const testTime = time.Minute
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
 
 func soon(t *testing.T) context.Context {
 	t.Helper()
@@ -137,7 +131,7 @@ type testMesh struct {
 func newTestMesh(t *testing.T) *testMesh {
 	t.Helper()
 	c, err := net.ListenPacket("udp4", ":0")
-	must(t, err)
+	check.NoError(t, err)
 	defer func() { _ = c.Close() }()
 	return &testMesh{t: t, port: c.LocalAddr().(*net.UDPAddr).Port}
 }
@@ -153,7 +147,7 @@ func (v *testMesh) spec(name string, talk Talk) Spec {
 // house returns a House in the process of the test.
 func (v *testMesh) house(sink Sink) *House {
 	h := NewHouse(NewRecorder(sink))
-	v.t.Cleanup(func() { must(v.t, h.Close()) })
+	v.t.Cleanup(func() { check.NoError(v.t, h.Close()) })
 	return h
 }
 
@@ -161,25 +155,25 @@ func (v *testMesh) house(sink Sink) *House {
 func (v *testMesh) process(sink Sink) *Process {
 	v.t.Helper()
 	self, err := os.Executable()
-	must(v.t, err)
+	check.NoError(v.t, err)
 	cmd := exec.Command(self)
 	cmd.Env = append(os.Environ(), asHouse+"=yes")
 	cmd.Stderr = os.Stderr
 	p, err := StartProcess(cmd, sink)
-	must(v.t, err)
-	v.t.Cleanup(func() { must(v.t, p.Kill()) })
+	check.NoError(v.t, err)
+	v.t.Cleanup(func() { check.NoError(v.t, p.Kill()) })
 	return p
 }
 
 func launch(t *testing.T, h Home, s Spec) zre.ID {
 	t.Helper()
 	place, err := Launch(soon(t), h, s)
-	must(t, err)
+	check.NoError(t, err)
 	if place.ID != s.ID || len(place.Endpoints) == 0 {
 		t.Errorf("%s is at %+v", s.Name, place)
 	}
 	id, err := zre.ParseID(s.ID)
-	must(t, err)
+	check.NoError(t, err)
 	return id
 }
 
@@ -200,11 +194,11 @@ func TestActorsTalk(t *testing.T) {
 		}
 	}
 	peers, err := Peers(soon(t), h, "a")
-	must(t, err)
+	check.NoError(t, err)
 	if len(peers) != 1 || peers[0].ID != b || peers[0].State != zyre.Ready {
 		t.Errorf("a's peers: %+v", peers)
 	}
-	must(t, Dismiss(soon(t), h, "b"))
+	check.NoError(t, Dismiss(soon(t), h, "b"))
 	exit := tape.await(t, "EXIT", kindOf(a, history.Exit))
 	if exit.Peer != b || exit.Reason != zyre.ReasonGoodbye {
 		t.Errorf("%s", &exit)
@@ -222,26 +216,26 @@ func TestProbes(t *testing.T) {
 	b := launch(t, h, v.spec("b", Talk{}))
 	ctx := soon(t)
 	var took time.Duration
-	must(t, h.Do(ctx, Ask{Do: Reach, Name: "a", Peer: b.String(), Within: testTime}, &took))
+	check.NoError(t, h.Do(ctx, Ask{Do: Reach, Name: "a", Peer: b.String(), Within: testTime}, &took))
 	if took <= 0 {
 		t.Errorf("reached after %v", took)
 	}
 	var each []time.Duration
-	must(t, h.Do(ctx, Ask{Do: Probe, Name: "a", Peer: b.String(), Count: 20, Within: testTime}, &each))
+	check.NoError(t, h.Do(ctx, Ask{Do: Probe, Name: "a", Peer: b.String(), Count: 20, Within: testTime}, &each))
 	if len(each) != 20 || slices.Min(each) <= 0 {
 		t.Errorf("%v", each)
 	}
 	// A node whose application is paused doesn't answer until it resumes.
-	must(t, h.Do(ctx, Ask{Do: Pause, Name: "b"}, nil))
+	check.NoError(t, h.Do(ctx, Ask{Do: Pause, Name: "b"}, nil))
 	err := h.Do(ctx, Ask{Do: Reach, Name: "a", Peer: b.String(), Within: 200 * time.Millisecond}, nil)
 	if !errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("a paused application: %v", err)
 	}
-	must(t, h.Do(ctx, Ask{Do: Resume, Name: "b"}, nil))
-	must(t, h.Do(ctx, Ask{Do: Reach, Name: "a", Peer: b.String(), Within: testTime}, nil))
-	must(t, h.Do(ctx, Ask{Do: Say, Name: "a", Peer: b.String(), Count: 3}, nil))
+	check.NoError(t, h.Do(ctx, Ask{Do: Resume, Name: "b"}, nil))
+	check.NoError(t, h.Do(ctx, Ask{Do: Reach, Name: "a", Peer: b.String(), Within: testTime}, nil))
+	check.NoError(t, h.Do(ctx, Ask{Do: Say, Name: "a", Peer: b.String(), Count: 3}, nil))
 	tape.await(t, "third whisper", func(r *history.Record) bool { return kindOf(b, history.Whisper)(r) && r.Seq >= 3 })
-	must(t, h.Do(ctx, Ask{Do: Hush, Name: "b"}, nil))
+	check.NoError(t, h.Do(ctx, Ask{Do: Hush, Name: "b"}, nil))
 }
 
 func TestKilledAndSuspendedProcesses(t *testing.T) {
@@ -252,9 +246,9 @@ func TestKilledAndSuspendedProcesses(t *testing.T) {
 	p := v.process(theirs)
 	b := launch(t, p, v.spec("b", Talk{Every: time.Millisecond}))
 	theirs.await(t, "whisper of b", kindOf(b, history.Whispered))
-	must(t, here.Do(soon(t), Ask{Do: Reach, Name: "a", Peer: b.String(), Within: testTime}, nil))
+	check.NoError(t, here.Do(soon(t), Ask{Do: Reach, Name: "a", Peer: b.String(), Within: testTime}, nil))
 	if err := p.Suspend(); !errors.Is(err, errors.ErrUnsupported) {
-		must(t, err)
+		check.NoError(t, err)
 		// The process takes a moment to stop. Then nothing answers.
 		for err, late := error(nil), soon(t); err == nil && late.Err() == nil; {
 			err = here.Do(soon(t), Ask{Do: Reach, Name: "a", Peer: b.String(), Within: 200 * time.Millisecond}, nil)
@@ -262,10 +256,10 @@ func TestKilledAndSuspendedProcesses(t *testing.T) {
 				t.Errorf("a suspended process: %v", err)
 			}
 		}
-		must(t, p.Wake())
-		must(t, here.Do(soon(t), Ask{Do: Reach, Name: "a", Peer: b.String(), Within: testTime}, nil))
+		check.NoError(t, p.Wake())
+		check.NoError(t, here.Do(soon(t), Ask{Do: Reach, Name: "a", Peer: b.String(), Within: testTime}, nil))
 	}
-	must(t, p.Kill())
+	check.NoError(t, p.Kill())
 	<-theirs.ended
 	if exit := tape.await(t, "EXIT", kindOf(a, history.Exit)); exit.Peer != b {
 		t.Errorf("%s", &exit)
@@ -273,7 +267,7 @@ func TestKilledAndSuspendedProcesses(t *testing.T) {
 	if err := p.Do(soon(t), Ask{Do: View, Name: "b"}, nil); !errors.Is(err, ErrProcess) {
 		t.Errorf("asking a dead process: %v", err)
 	}
-	must(t, p.Kill())
+	check.NoError(t, p.Kill())
 }
 
 func TestProcessesExitGracefully(t *testing.T) {
@@ -289,7 +283,7 @@ func TestProcessesExitGracefully(t *testing.T) {
 	if err := p.Do(stopped, Ask{Do: Reach, Name: "a", Peer: zre.ID{9}.String(), Within: time.Hour}, nil); !errors.Is(err, context.Canceled) {
 		t.Errorf("given up: %v", err)
 	}
-	must(t, p.End(testTime))
+	check.NoError(t, p.End(testTime))
 	if of := tape.of(a); of[len(of)-1] != history.Closed {
 		t.Errorf("%v", of)
 	}
@@ -315,11 +309,11 @@ func TestHouseRejectsInvalidRequests(t *testing.T) {
 
 func TestAProgramThatDoesNotServe(t *testing.T) {
 	self, err := os.Executable()
-	must(t, err)
+	check.NoError(t, err)
 	p, err := StartProcess(exec.Command(self, "-test.run=^$"), newTape())
-	must(t, err)
+	check.NoError(t, err)
 	if err := p.Do(soon(t), Ask{Do: View}, nil); !errors.Is(err, ErrProcess) {
 		t.Errorf("%v", err)
 	}
-	must(t, p.Kill())
+	check.NoError(t, p.Kill())
 }

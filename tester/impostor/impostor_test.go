@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zre"
@@ -15,18 +16,11 @@ import (
 
 func TestMain(m *testing.M) { hosttest.Main(m) }
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 // privatePort returns a beacon port on loopback that no other node uses.
 func privatePort(t *testing.T) Where {
 	t.Helper()
 	c, err := net.ListenPacket("udp4", ":0")
-	must(t, err)
+	check.NoError(t, err)
 	defer func() { _ = c.Close() }()
 	return Where{Interface: "lo", Port: c.LocalAddr().(*net.UDPAddr).Port}
 }
@@ -37,7 +31,7 @@ func (w Where) node(t *testing.T, name string) *zyre.Node {
 	n, err := zyre.Start(t.Context(), zyre.Config{
 		Name: name, Interface: w.Interface, BeaconPort: w.Port, Interval: 100 * time.Millisecond,
 	})
-	must(t, err)
+	check.NoError(t, err)
 	t.Cleanup(func() { _ = n.Close(context.Background()) })
 	return n
 }
@@ -53,7 +47,7 @@ func TestGreetings(t *testing.T) {
 	w := privatePort(t)
 	a, b := w.node(t, "a"), w.node(t, "b")
 	got, err := Greetings(soon(t), w, []zre.ID{a.ID(), b.ID()})
-	must(t, err)
+	check.NoError(t, err)
 	for _, n := range []*zyre.Node{a, b} {
 		found := false
 		for _, g := range got {
@@ -80,7 +74,7 @@ func TestBeacons(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Second)
 	defer cancel()
 	got, err := Beacons(ctx, w)
-	must(t, err)
+	check.NoError(t, err)
 	if len(got) != 1 || got[0].ID != n.ID() || got[0].Count < 5 || got[0].Least > got[0].Longest {
 		t.Errorf("%+v", got)
 	}
@@ -105,13 +99,13 @@ func TestWaste(t *testing.T) {
 		}
 	}
 	cancel()
-	must(t, <-done)
+	check.NoError(t, <-done)
 }
 
 func awaitEnter(t *testing.T, n *zyre.Node, peer zre.ID) {
 	t.Helper()
 	for ev, err := range n.Events(soon(t)) {
-		must(t, err)
+		check.NoError(t, err)
 		if ev.Kind == zyre.Enter && ev.Peer == peer {
 			return
 		}

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/tester/actor"
 	"github.com/zyremesh/go-zyre/tester/history"
@@ -16,13 +17,6 @@ import (
 func TestMain(m *testing.M) { hosttest.Main(m) }
 
 var alice, bob = zre.ID{0xa1}, zre.ID{0xb0}
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
 
 // fakeHome is a home whose records a test writes.
 type fakeHome struct {
@@ -46,7 +40,7 @@ func (s *fakeHome) emit(after time.Duration, r history.Record) {
 func TestAHistoryOfTwoHomes(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "trace")
 	w, err := trace.Create(file)
-	must(t, err)
+	check.NoError(t, err)
 	var seen, lines []string
 	l := New(Config{
 		Trace: w, Seen: func(r *history.Record) { seen = append(seen, r.Kind.String()) },
@@ -67,7 +61,7 @@ func TestAHistoryOfTwoHomes(t *testing.T) {
 	b.emit(time.Millisecond, history.Record{Kind: history.Closed, Node: bob})
 	b.End()
 	r := l.Finish()
-	must(t, w.Close())
+	check.NoError(t, w.Close())
 	if r.Count != 1 || len(lines) != 1 || len(r.Violations) != 1 || r.Violations[0] != lines[0] {
 		t.Fatalf("%d violations: %q, %q", r.Count, r.Violations, lines)
 	}
@@ -79,7 +73,7 @@ func TestAHistoryOfTwoHomes(t *testing.T) {
 		t.Errorf("%+v", f)
 	}
 	var order []string
-	must(t, trace.Each(file, func(r *history.Record) error {
+	check.NoError(t, trace.Each(file, func(r *history.Record) error {
 		order = append(order, r.Kind.String()+" "+history.Short(r.Node))
 		return nil
 	}))

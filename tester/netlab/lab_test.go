@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
@@ -64,13 +65,6 @@ func needLab(t *testing.T) {
 	}
 }
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 // station is a host on which the test binary runs serve.
 type station struct {
 	*Host
@@ -83,14 +77,14 @@ type station struct {
 func (s *station) start(ctx context.Context, addr string) {
 	s.t.Helper()
 	self, err := os.Executable()
-	must(s.t, err)
+	check.NoError(s.t, err)
 	s.cmd = s.Command(ctx, self)
 	s.cmd.Env = append(os.Environ(), envServe+"="+addr)
 	in, err := s.cmd.StdinPipe()
-	must(s.t, err)
+	check.NoError(s.t, err)
 	out, err := s.cmd.StdoutPipe()
-	must(s.t, err)
-	must(s.t, s.cmd.Start())
+	check.NoError(s.t, err)
+	check.NoError(s.t, s.cmd.Start())
 	s.in, s.out = in, bufio.NewScanner(out)
 	s.t.Cleanup(func() { _ = in.Close(); _ = s.cmd.Wait() })
 	if !s.out.Scan() || s.out.Text() != "ready" {
@@ -101,7 +95,7 @@ func (s *station) start(ctx context.Context, addr string) {
 func (s *station) reaches(addr string) bool {
 	s.t.Helper()
 	_, err := fmt.Fprintln(s.in, addr)
-	must(s.t, err)
+	check.NoError(s.t, err)
 	if !s.out.Scan() {
 		s.t.Fatal("the program on the host has ended")
 	}
@@ -113,52 +107,52 @@ func TestCables(t *testing.T) {
 	needLab(t)
 	ctx := t.Context()
 	lab, err := New(ctx)
-	must(t, err)
-	t.Cleanup(func() { must(t, lab.Close()) })
+	check.NoError(t, err)
+	t.Cleanup(func() { check.NoError(t, lab.Close()) })
 	lan, err := lab.Bridge(ctx)
-	must(t, err)
+	check.NoError(t, err)
 	var all []*station
 	for i := range 2 {
 		h, err := lab.Host(ctx)
-		must(t, err)
-		must(t, h.Plug(ctx, "eth0", lan, netip.MustParsePrefix(fmt.Sprintf("10.1.0.%d/24", i+1))))
+		check.NoError(t, err)
+		check.NoError(t, h.Plug(ctx, "eth0", lan, netip.MustParsePrefix(fmt.Sprintf("10.1.0.%d/24", i+1))))
 		s := &station{Host: h, t: t}
 		s.start(ctx, "0.0.0.0:7000")
 		all = append(all, s)
 	}
 	a, b := all[0], all[1]
-	check := func(what string, want bool) {
+	verify := func(what string, want bool) {
 		t.Helper()
 		if got := a.reaches("10.1.0.2:7000"); got != want {
 			t.Errorf("%s: a reaches b: %v", what, got)
 		}
 	}
-	check("at first", true)
+	verify("at first", true)
 	for _, d := range []Direction{In, Out, Both} {
-		must(t, a.Cut(ctx, "eth0", d))
-		check("cut "+string(d), false)
-		must(t, a.Mend(ctx, "eth0"))
-		check("mended", true)
+		check.NoError(t, a.Cut(ctx, "eth0", d))
+		verify("cut "+string(d), false)
+		check.NoError(t, a.Mend(ctx, "eth0"))
+		verify("mended", true)
 	}
-	must(t, a.CutFrom(ctx, "eth0", b.Host, "eth0"))
-	check("cut from b", false)
-	must(t, lab.MendAll(ctx))
-	must(t, lab.Lose(ctx, 1000))
-	check("all lost", false)
-	must(t, lab.MendAll(ctx))
-	must(t, b.Lose(ctx, "eth0", 1000))
-	check("all of b lost", false)
-	must(t, b.Lose(ctx, "eth0", 0))
-	check("none of b lost", true)
-	must(t, b.Down(ctx, "eth0"))
-	check("down", false)
-	must(t, b.Up(ctx, "eth0"))
-	check("up again", true)
-	must(t, b.AddAddr(ctx, "eth0", netip.MustParsePrefix("10.1.0.12/24")))
+	check.NoError(t, a.CutFrom(ctx, "eth0", b.Host, "eth0"))
+	verify("cut from b", false)
+	check.NoError(t, lab.MendAll(ctx))
+	check.NoError(t, lab.Lose(ctx, 1000))
+	verify("all lost", false)
+	check.NoError(t, lab.MendAll(ctx))
+	check.NoError(t, b.Lose(ctx, "eth0", 1000))
+	verify("all of b lost", false)
+	check.NoError(t, b.Lose(ctx, "eth0", 0))
+	verify("none of b lost", true)
+	check.NoError(t, b.Down(ctx, "eth0"))
+	verify("down", false)
+	check.NoError(t, b.Up(ctx, "eth0"))
+	verify("up again", true)
+	check.NoError(t, b.AddAddr(ctx, "eth0", netip.MustParsePrefix("10.1.0.12/24")))
 	if !a.reaches("10.1.0.12:7000") {
 		t.Error("b is not reached at its second address")
 	}
-	must(t, b.Renumber(ctx, "eth0", netip.MustParsePrefix("10.1.0.12/24"), netip.MustParsePrefix("10.1.0.22/24")))
+	check.NoError(t, b.Renumber(ctx, "eth0", netip.MustParsePrefix("10.1.0.12/24"), netip.MustParsePrefix("10.1.0.22/24")))
 	if a.reaches("10.1.0.12:7000") || !a.reaches("10.1.0.22:7000") {
 		t.Error("b did not change its address")
 	}
@@ -170,18 +164,18 @@ func TestSweep(t *testing.T) {
 	needLab(t)
 	ctx := t.Context()
 	self, err := thisProcess()
-	must(t, err)
+	check.NoError(t, err)
 	dead := owner{pid: self.pid, started: "1", pidSpace: self.pidSpace} // an earlier process with our number
 	foreign := owner{pid: self.pid, started: "1", pidSpace: "1"}.namespaceName(1, "h2")
-	must(t, ip(ctx, "", "netns add "+foreign))
-	defer func() { must(t, removeNamespace(ctx, foreign)) }()
-	must(t, ip(ctx, "", "netns add "+dead.namespaceName(1, "h1")))
+	check.NoError(t, ip(ctx, "", "netns add "+foreign))
+	defer func() { check.NoError(t, removeNamespace(ctx, foreign)) }()
+	check.NoError(t, ip(ctx, "", "netns add "+dead.namespaceName(1, "h1")))
 	lab, err := New(ctx) // New removes what is left
-	must(t, err)
-	t.Cleanup(func() { must(t, lab.Close()) })
-	must(t, Sweep(ctx))
+	check.NoError(t, err)
+	t.Cleanup(func() { check.NoError(t, lab.Close()) })
+	check.NoError(t, Sweep(ctx))
 	list, err := pipe(ctx, "", "ip", "netns", "list")
-	must(t, err)
+	check.NoError(t, err)
 	if strings.Contains(list, dead.namespaceName(1, "h1")) {
 		t.Error("a dead process's namespace is still there")
 	}
@@ -196,25 +190,25 @@ func TestSweep(t *testing.T) {
 func TestCloseKillsRunningProcesses(t *testing.T) {
 	needLab(t)
 	lab, err := New(t.Context())
-	must(t, err)
+	check.NoError(t, err)
 	h, err := lab.Host(t.Context())
-	must(t, err)
+	check.NoError(t, err)
 	cmd := h.Command(t.Context(), "cat") // it runs forever, as its input does not end
 	in, err := cmd.StdinPipe()
-	must(t, err)
+	check.NoError(t, err)
 	defer func() { _ = in.Close() }()
 	out, err := cmd.StdoutPipe()
-	must(t, err)
-	must(t, cmd.Start())
+	check.NoError(t, err)
+	check.NoError(t, cmd.Start())
 	_, err = in.Write([]byte("x"))
-	must(t, err)
+	check.NoError(t, err)
 	_, err = out.Read(make([]byte, 1)) // it runs inside the namespace
-	must(t, err)
-	must(t, lab.Close())
+	check.NoError(t, err)
+	check.NoError(t, lab.Close())
 	if err := cmd.Wait(); err == nil {
 		t.Error("the program ended by itself")
 	}
-	must(t, lab.Close())
+	check.NoError(t, lab.Close())
 }
 
 func TestNamespaceNamesIdentifyTheOwner(t *testing.T) {

@@ -6,6 +6,8 @@ import (
 	"os"
 	"slices"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 // A split and a loss stop packets on a bridge and on a radio alike.
@@ -16,8 +18,8 @@ func TestFaultsOnEachMedium(t *testing.T) {
 			t.Parallel()
 			ctx := t.Context()
 			lab, err := New(ctx)
-			must(t, err)
-			t.Cleanup(func() { must(t, lab.Close()) })
+			check.NoError(t, err)
+			t.Cleanup(func() { check.NoError(t, lab.Close()) })
 			lan, err := lab.Bridge(ctx)
 			if medium == "radio" {
 				if _, err := os.Stat("/dev/net/tun"); err != nil {
@@ -25,16 +27,16 @@ func TestFaultsOnEachMedium(t *testing.T) {
 				}
 				lan, err = lab.Radio(Radio{Rate: 20_000_000})
 			}
-			must(t, err)
+			check.NoError(t, err)
 			var all []*station
 			for i := range 3 {
 				h, err := lab.Host(ctx)
-				must(t, err)
-				must(t, h.Plug(ctx, "eth0", lan, netip.MustParsePrefix(fmt.Sprintf("10.1.0.%d/24", i+1))))
+				check.NoError(t, err)
+				check.NoError(t, h.Plug(ctx, "eth0", lan, netip.MustParsePrefix(fmt.Sprintf("10.1.0.%d/24", i+1))))
 				all = append(all, &station{Host: h, t: t})
 				all[i].start(ctx, "0.0.0.0:7000")
 			}
-			check := func(what string, want ...bool) {
+			verify := func(what string, want ...bool) {
 				t.Helper()
 				var got []bool
 				for i := range want {
@@ -49,15 +51,15 @@ func TestFaultsOnEachMedium(t *testing.T) {
 					t.Errorf("%s: the first host reaches the others: %v, want %v", what, got, want)
 				}
 			}
-			check("at first", true, true)
-			must(t, lab.Split(ctx, "eth0", []*Host{all[0].Host, all[1].Host}, []*Host{all[2].Host}))
-			check("split", true, false)
-			must(t, lab.Lose(ctx, 1000))
-			check("all lost", false)
-			must(t, lab.MendAll(ctx))
-			check("mended", true, true)
-			must(t, all[2].Lose(ctx, "eth0", 1000))
-			check("all of one host lost", true, false)
+			verify("at first", true, true)
+			check.NoError(t, lab.Split(ctx, "eth0", []*Host{all[0].Host, all[1].Host}, []*Host{all[2].Host}))
+			verify("split", true, false)
+			check.NoError(t, lab.Lose(ctx, 1000))
+			verify("all lost", false)
+			check.NoError(t, lab.MendAll(ctx))
+			verify("mended", true, true)
+			check.NoError(t, all[2].Lose(ctx, "eth0", 1000))
+			verify("all of one host lost", true, false)
 		})
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/transport/preamble"
 	"github.com/zyremesh/go-zyre/internal/transport/record"
@@ -18,18 +19,11 @@ import (
 
 func TestMain(m *testing.M) { hosttest.Main(m) }
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 // echo starts a server that sends everything back twice.
 func echo(t *testing.T) netip.AddrPort {
 	t.Helper()
 	l, err := net.Listen("tcp4", "127.0.0.1:0")
-	must(t, err)
+	check.NoError(t, err)
 	done := make(chan struct{})
 	t.Cleanup(func() { _ = l.Close(); <-done })
 	go func() {
@@ -52,16 +46,16 @@ func echo(t *testing.T) netip.AddrPort {
 func open(t *testing.T, hands Hands) *Proxy {
 	t.Helper()
 	p, err := Listen(hands)
-	must(t, err)
-	t.Cleanup(func() { must(t, p.Close()) })
+	check.NoError(t, err)
+	t.Cleanup(func() { check.NoError(t, p.Close()) })
 	return p
 }
 
 func dial(t *testing.T, p *Proxy) net.Conn {
 	t.Helper()
 	c, err := net.Dial("tcp4", p.Addr().String())
-	must(t, err)
-	must(t, c.SetDeadline(time.Now().Add(10*time.Second)))
+	check.NoError(t, err)
+	check.NoError(t, c.SetDeadline(time.Now().Add(10*time.Second)))
 	t.Cleanup(func() { _ = c.Close() })
 	return c
 }
@@ -76,14 +70,14 @@ func TestTapeRecordsBothDirections(t *testing.T) {
 	for _, text := range []string{"one", "two"} {
 		c := dial(t, p)
 		_, err := c.Write([]byte(text))
-		must(t, err)
+		check.NoError(t, err)
 		got := make([]byte, 2*len(text))
 		_, err = io.ReadFull(c, got)
-		must(t, err)
+		check.NoError(t, err)
 		if string(got) != text+text {
 			t.Errorf("%q came back as %q", text, got)
 		}
-		must(t, c.Close())
+		check.NoError(t, c.Close())
 	}
 	s := tape.Sessions()
 	if p.Sessions() != 2 || len(s) != 2 || string(s[0].There) != "one" || string(s[1].Back) != "twotwo" {
@@ -93,14 +87,14 @@ func TestTapeRecordsBothDirections(t *testing.T) {
 
 func TestCloseEndsConnections(t *testing.T) {
 	p, err := Listen(new(Tape).Hands)
-	must(t, err)
+	check.NoError(t, err)
 	p.To(echo(t))
 	c := dial(t, p)
 	_, err = c.Write([]byte("x"))
-	must(t, err)
+	check.NoError(t, err)
 	_, err = io.ReadFull(c, make([]byte, 2))
-	must(t, err)
-	must(t, p.Close())
+	check.NoError(t, err)
+	check.NoError(t, p.Close())
 	if _, err := c.Read(make([]byte, 1)); err == nil {
 		t.Error("still open")
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/tester/actor"
 	"github.com/zyremesh/go-zyre/zre"
@@ -37,7 +38,7 @@ func TestAWeakTokenServesLoopbackOnly(t *testing.T) {
 	}
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
-	must(t, Serve(ctx, AgentConfig{Name: "lab", Node: zyre.Config{Interface: "wlan9", BeaconPort: -1}, Ready: func(n *zyre.Node) {
+	check.NoError(t, Serve(ctx, AgentConfig{Name: "lab", Node: zyre.Config{Interface: "wlan9", BeaconPort: -1}, Ready: func(n *zyre.Node) {
 		if at := n.Endpoints(); len(at) != 1 || !strings.HasPrefix(at[0], "tcp://127.0.0.1:") {
 			t.Errorf("the agent is at %q", at)
 		}
@@ -81,7 +82,7 @@ func TestAnAgentLimitsControllers(t *testing.T) {
 	}
 	from := zre.ID{15: 1}
 	frames, err := a.secret.seal(from, a.node.ID(), envelope{Kind: kindClaim, N: 1}, nil)
-	must(t, err)
+	check.NoError(t, err)
 	a.handleEvent(&zyre.Event{Kind: zyre.Whisper, Peer: from, Frames: frames})
 	if len(a.last) != maxControllers || !strings.Contains(log.String(), "reached its limit of controllers") {
 		t.Errorf("%d controllers, and the log has %q", len(a.last), log.String())

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -27,7 +28,7 @@ nodes:
 	cfg.Groups = []string{"KITCHEN"}
 	cfg.Contest = []string{"HEAD"}
 	stranger, err := zyre.Start(t.Context(), cfg)
-	must(t, err)
+	check.NoError(t, err)
 	defer stranger.Close(context.Background())
 
 	var progress strings.Builder
@@ -40,9 +41,9 @@ nodes:
 			}
 		},
 	})
-	must(t, err)
+	check.NoError(t, err)
 	var text bytes.Buffer
-	must(t, r.Text(&text))
+	check.NoError(t, r.Text(&text))
 	if !r.OK() || r.Seconds[len(r.Seconds)-1].Peers > 2 {
 		t.Errorf("%s\n%+v", &text, r.Seconds)
 	}
@@ -58,7 +59,7 @@ func awaitWhispers(t *testing.T, node *zyre.Node, peers int) {
 	defer cancel()
 	for heard := map[zyre.ID]bool{}; len(heard) < peers; {
 		ev, err := node.Recv(ctx)
-		must(t, err)
+		check.NoError(t, err)
 		if ev.Kind == zyre.Whisper {
 			heard[ev.Peer] = true
 		}

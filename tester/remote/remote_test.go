@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/tester/actor"
@@ -57,17 +58,10 @@ func TestMain(m *testing.M) {
 	}
 }
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 func freePort(t *testing.T) int {
 	t.Helper()
 	c, err := net.ListenPacket("udp4", ":0")
-	must(t, err)
+	check.NoError(t, err)
 	defer func() { _ = c.Close() }()
 	return c.LocalAddr().(*net.UDPAddr).Port
 }
@@ -112,7 +106,7 @@ func startAgent(t *testing.T, cfg AgentConfig) {
 func fullPlan(t *testing.T, text string) *plan.Plan {
 	t.Helper()
 	p, err := plan.Parse([]byte(fmt.Sprintf("mesh: {port: %d, interval: 200ms}\n", freePort(t)) + text))
-	must(t, err)
+	check.NoError(t, err)
 	return p
 }
 
@@ -139,15 +133,15 @@ expect: {discovery: 10s, detection: 5s, delivered: 50}
 `)
 	file := filepath.Join(t.TempDir(), "trace")
 	w, err := trace.Create(file)
-	must(t, err)
+	check.NoError(t, err)
 	r, err := Run(t.Context(), Config{
 		Plan: p, Team: team, Token: token, Node: control(port), Wait: 10 * time.Second, Trace: w,
 		Violated: func(line string) { t.Error(line) }, Progress: func(line string) { t.Log(line) },
 	})
-	must(t, err)
-	must(t, w.Close())
+	check.NoError(t, err)
+	check.NoError(t, w.Close())
 	var text bytes.Buffer
-	must(t, r.Text(&text))
+	check.NoError(t, r.Text(&text))
 	if !r.OK() {
 		t.Errorf("the run failed:\n%s", &text)
 	}
@@ -179,7 +173,7 @@ expect: {discovery: 10s, detection: 5s, delivered: 50}
 		t.Errorf("%d faults: %v", len(r.Faults), r.Faults)
 	}
 	quiet := 0
-	must(t, trace.Each(file, func(r *history.Record) error {
+	check.NoError(t, trace.Each(file, func(r *history.Record) error {
 		if r.Kind == history.Quiet {
 			quiet++
 		}
@@ -198,11 +192,11 @@ func TestAnAgentDies(t *testing.T) {
 	port := freePort(t)
 	startAgent(t, agentConfig("lab1", port))
 	self, err := os.Executable()
-	must(t, err)
+	check.NoError(t, err)
 	doomed := exec.Command(self)
 	doomed.Env = append(os.Environ(), asAgent+"=doomed", fmt.Sprintf("%s=%d", envPort, port))
 	doomed.Stderr = os.Stderr
-	must(t, doomed.Start())
+	check.NoError(t, doomed.Start())
 	t.Cleanup(func() { _ = doomed.Process.Kill(); _ = doomed.Wait() })
 	p := fullPlan(t, `
 agents: 2
@@ -219,7 +213,7 @@ faults: [{at: 2s, do: stop, nodes: "*@doomed", for: 100ms}]
 			}
 		},
 	})
-	must(t, err)
+	check.NoError(t, err)
 	if r.OK() {
 		t.Error("the run passed although an agent was lost")
 	}
@@ -295,17 +289,17 @@ func TestAnAgentRejectsInvalidRequests(t *testing.T) {
 		c := &controller{cfg: Config{Team: team, Token: typed}, found: map[zre.ID]*agentHandle{}, agentsChanged: make(chan struct{}, 1)}
 		var err error
 		c.node, err = zyre.Start(t.Context(), control(port))
-		must(t, err)
+		check.NoError(t, err)
 		var listening sync.WaitGroup
 		listening.Go(func() { c.listen(context.Background()) })
-		t.Cleanup(func() { must(t, c.node.Close(context.Background())); listening.Wait() })
+		t.Cleanup(func() { check.NoError(t, c.node.Close(context.Background())); listening.Wait() })
 		<-c.agentsChanged
 		handles = append(handles, c.team()[0])
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 	defer cancel()
 	first, second := handles[0], handles[1]
-	must(t, first.call(ctx, envelope{Kind: kindClaim}, nil, nil))
+	check.NoError(t, first.call(ctx, envelope{Kind: kindClaim}, nil, nil))
 	switch err := second.call(ctx, envelope{Kind: kindClaim}, nil, nil); {
 	case err == nil:
 		t.Error("the agent accepted a second run")
@@ -321,19 +315,19 @@ func TestAnAgentRejectsInvalidRequests(t *testing.T) {
 	}
 	// A message cannot be replayed.
 	frames, err := first.secret.seal(first.node.ID(), first.id, envelope{Kind: kindRelease, Run: first.run, N: 1}, nil)
-	must(t, err)
-	must(t, first.node.Whisper(ctx, first.id, frames...))
-	must(t, first.ask(ctx, false, actor.Ask{Do: doTime}, nil))
-	must(t, first.call(ctx, envelope{Kind: kindRelease}, nil, nil))
+	check.NoError(t, err)
+	check.NoError(t, first.node.Whisper(ctx, first.id, frames...))
+	check.NoError(t, first.ask(ctx, false, actor.Ask{Do: doTime}, nil))
+	check.NoError(t, first.call(ctx, envelope{Kind: kindRelease}, nil, nil))
 }
 
 func TestEnvelopes(t *testing.T) {
 	s := signer{token: token, nonce: "n"}
 	a, b := zre.ID{1}, zre.ID{2}
 	frames, err := s.seal(a, b, envelope{Kind: kindAsk, Run: "r", N: 7, Ask: 3}, []byte("body"))
-	must(t, err)
+	check.NoError(t, err)
 	e, body, err := s.open(a, b, frames)
-	must(t, err)
+	check.NoError(t, err)
 	if e.Kind != kindAsk {
 		t.Errorf("got kind %v, want %v", e.Kind, kindAsk)
 	}

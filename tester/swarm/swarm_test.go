@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/tester/actor"
@@ -32,18 +33,11 @@ func TestMain(m *testing.M) {
 	hosttest.Main(m)
 }
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 // short returns a swarm of six nodes that ends within seconds.
 func short(t *testing.T) Config {
 	t.Helper()
 	c, err := net.ListenPacket("udp4", ":0")
-	must(t, err)
+	check.NoError(t, err)
 	defer func() { _ = c.Close() }()
 	return Config{
 		Nodes: 6, Duration: 4 * time.Second, Seed: 3, Port: c.LocalAddr().(*net.UDPAddr).Port,
@@ -66,7 +60,7 @@ func TestSwarmInThisProcess(t *testing.T) {
 	long.Only(t)
 	t.Parallel()
 	out, err := Run(t.Context(), short(t))
-	must(t, err)
+	check.NoError(t, err)
 	f := out.Figures
 	// A start at a port that another program has taken counts as a crash, but no peer detects it.
 	if out.Processes != 1 || f.Starts < 7 || f.Detection.Count != 0 || f.Sent() == 0 || f.Delivered == 0 || f.Discovery.Count < 30 || f.Changes == 0 {
@@ -82,16 +76,16 @@ func TestSwarmWithProcesses(t *testing.T) {
 	cfg.Files = spareFiles + 3*(2*(cfg.Nodes-1)+sparePerNode) // enough for three nodes in each process
 	file := filepath.Join(t.TempDir(), "trace")
 	w, err := trace.Create(file)
-	must(t, err)
+	check.NoError(t, err)
 	cfg.Trace = w
 	out, err := Run(t.Context(), cfg)
-	must(t, err)
-	must(t, w.Close())
+	check.NoError(t, err)
+	check.NoError(t, w.Close())
 	if out.Processes != 4 { // two with several nodes, one with one, and this one
 		t.Errorf("%d processes", out.Processes)
 	}
 	counts := map[history.Kind]int{}
-	must(t, trace.Each(file, func(r *history.Record) error {
+	check.NoError(t, trace.Each(file, func(r *history.Record) error {
 		counts[r.Kind]++
 		return nil
 	}))

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -19,7 +20,7 @@ func newRand() *rand.Rand { return rand.New(rand.NewPCG(1, 2)) }
 func dial(t *testing.T, to netip.AddrPort) net.Conn {
 	t.Helper()
 	c, err := net.Dial("tcp4", to.String())
-	must(t, err)
+	check.NoError(t, err)
 	return c
 }
 
@@ -35,11 +36,11 @@ func TestCapturedTrafficIsReadableOnlyInPlaintext(t *testing.T) {
 			t.Parallel()
 			s := newScene(t, tt.secure)
 			s.says(t, "content-in-clear")
-			must(t, s.alice.node.Shout(t.Context(), "GROUP-in-clear", []byte("shout-in-clear"), bytes.Repeat([]byte("long-in-clear "), 10_000)))
+			check.NoError(t, s.alice.node.Shout(t.Context(), "GROUP-in-clear", []byte("shout-in-clear"), bytes.Repeat([]byte("long-in-clear "), 10_000)))
 			s.await(t, "SHOUT", func() bool { return s.bob.saw(zyre.Shout, s.alice.id) == 1 })
-			must(t, s.bob.node.Leave("GROUP-in-clear"))
+			check.NoError(t, s.bob.node.Leave("GROUP-in-clear"))
 			s.await(t, "LEAVE", func() bool { return s.alice.saw(zyre.Leave, s.bob.id) == 1 })
-			must(t, s.bob.node.Close(t.Context()))
+			check.NoError(t, s.bob.node.Close(t.Context()))
 			s.await(t, "EXIT", func() bool { return s.alice.saw(zyre.Exit, s.bob.id) == 1 })
 
 			var capture []byte
@@ -103,7 +104,7 @@ func TestReplays(t *testing.T) {
 					t.Errorf("alice got %s", &ev)
 				}
 			}
-			must(t, s.bob.node.Close(t.Context()))
+			check.NoError(t, s.bob.node.Close(t.Context()))
 			s.await(t, "EXIT", func() bool { return s.alice.saw(zyre.Exit, s.bob.id) == 1 })
 			again()
 			if s.alice.saw(zyre.Enter, s.bob.id) != 1 || s.alice.got("still here, once") != 1 || len(s.alice.node.Peers()) > 0 {
@@ -172,8 +173,8 @@ func TestAnUnlistedKeyIsRejected(t *testing.T) {
 				Name: "eve", ID: s.bob.id, Interface: "lo", BeaconPort: s.alice.port, Interval: interval,
 				Security: &zyre.Security{Cert: s.eve, Allow: zyre.AllowAny},
 			})
-			must(t, err)
-			defer func() { must(t, eve.Close(t.Context())) }()
+			check.NoError(t, err)
+			defer func() { check.NoError(t, eve.Close(t.Context())) }()
 			s.undisturbed(t, 8)
 			if peers := eve.Peers(); len(peers) > 0 {
 				t.Errorf("eve has met %v", peers)
@@ -188,7 +189,7 @@ func TestAStolenID(t *testing.T) {
 	s := newScene(t, anybody)
 	for _, key := range []curve.Key{s.eve.PublicKey(), s.bob.cert.PublicKey()} {
 		c, err := s.connects(t, s.eve, s.bob.id, s.alice.cert.PublicKey())
-		must(t, err)
+		check.NoError(t, err)
 		gone := make(chan error, 1)
 		c.Start(silent{gone})
 		hello := zre.Msg{Kind: zre.KindHello, Seq: 1, Hello: &zre.Hello{

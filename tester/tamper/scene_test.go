@@ -15,18 +15,12 @@ import (
 
 	"github.com/zyremesh/go-zyre/beacon"
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/tester/proxy"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
 )
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
 
 // scene has alice and bob, whose connections are recorded, and an attacker that hears all
 // beacons and can send some.
@@ -68,33 +62,33 @@ func newScene(t *testing.T, secure func(own *curve.Cert, list string) *zyre.Secu
 	s.run.beacons.rnd = newRand()
 	var err error
 	s.eve, err = curve.Generate()
-	must(t, err)
+	check.NoError(t, err)
 	keyDir := t.TempDir()
 	for i, a := range []**actor{&s.alice, &s.bob} {
 		s.run.newWires = []proxy.Hands{s.repeating, s.tape.Hands}[i]
 		m, err := newMember(s.run, i)
-		must(t, err)
+		check.NoError(t, err)
 		*a = &actor{member: m}
-		t.Cleanup(func() { must(t, m.end()) })
+		t.Cleanup(func() { check.NoError(t, m.end()) })
 		(*a).beaconSocket, err = beacon.Open(beacon.Config{Port: m.port, Interface: "lo"}, *a)
-		must(t, err)
-		t.Cleanup(func() { must(t, (*a).beaconSocket.Close()) })
+		check.NoError(t, err)
+		t.Cleanup(func() { check.NoError(t, (*a).beaconSocket.Close()) })
 		(*a).cert, err = curve.Generate()
-		must(t, err)
-		must(t, (*a).cert.SavePublic(filepath.Join(keyDir, m.name)))
+		check.NoError(t, err)
+		check.NoError(t, (*a).cert.SavePublic(filepath.Join(keyDir, m.name)))
 		s.run.members = append(s.run.members, m)
 	}
 	s.run.beacons.members = s.run.members
 	for _, a := range []*actor{s.alice, s.bob} {
 		cfg, err := a.config()
-		must(t, err)
+		check.NoError(t, err)
 		cfg.Evasive, cfg.Expired = 0, 0 // the defaults, as the machine may be busy
 		cfg.Headers = map[string]string{"HEADER-in-clear": "value-in-clear"}
 		cfg.Name, cfg.Groups = a.name+"-in-clear", []string{"GROUP-in-clear"}
 		if secure != nil {
 			cfg.Security = secure(a.cert, keyDir)
 		}
-		must(t, a.start(t.Context(), cfg))
+		check.NoError(t, a.start(t.Context(), cfg))
 		a.work.Go(a.watch)
 	}
 	s.await(t, "their meeting", func() bool {
@@ -190,7 +184,7 @@ func (s *scene) await(t *testing.T, what string, there func() bool) {
 // says makes bob whisper to alice, and waits until she has received it.
 func (s *scene) says(t *testing.T, text string) {
 	t.Helper()
-	must(t, s.bob.node.Whisper(t.Context(), s.alice.id, []byte(text)))
+	check.NoError(t, s.bob.node.Whisper(t.Context(), s.alice.id, []byte(text)))
 	s.await(t, text, func() bool { return s.alice.got(text) == 1 })
 }
 
@@ -244,7 +238,7 @@ func (a *actor) inbox(t *testing.T) netip.AddrPort {
 			size = 54
 		}
 		b, err := zre.ParseBeacon(a.air[at : at+size])
-		must(t, err)
+		check.NoError(t, err)
 		if b.ID == a.id && b.Port != 0 {
 			return netip.AddrPortFrom(a.proxy.Addr().Addr(), b.Port)
 		}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -124,7 +125,7 @@ func TestAFailingSinkIsRetried(t *testing.T) {
 	for i := range 50 {
 		a.Log(zrelog.Info, fmt.Sprint(i), nil)
 	}
-	eventually(t, "two failures", func() bool { return c.Stats().Failures >= 2 })
+	check.Eventually(t, "two failures", func() bool { return c.Stats().Failures >= 2 })
 	if st := c.Stats(); st.Stored != 0 {
 		t.Errorf("%+v", st)
 	}
@@ -145,7 +146,7 @@ func TestABlockedSink(t *testing.T) {
 	c := collect(t, cfg, Config{Sink: &sink, Records: 100})
 	alice, a := node(t, cfg, "alice", zrelog.Options{Records: 1024})
 	filler := strings.Repeat("x", 20_000)
-	eventually(t, "records are dropped at the node", func() bool {
+	check.Eventually(t, "records are dropped at the node", func() bool {
 		a.Log(zrelog.Info, filler, nil)
 		return a.Stats().Dropped > 0
 	})
@@ -177,7 +178,7 @@ func TestCloseDoesNotWaitForASinkForever(t *testing.T) {
 	for i := range 5000 {
 		a.Log(zrelog.Info, fmt.Sprint(i), nil)
 	}
-	eventually(t, "a reader waits", func() bool { return c.Stats().Waiting >= 10 })
+	check.Eventually(t, "a reader waits", func() bool { return c.Stats().Waiting >= 10 })
 	ctx, cancel := context.WithTimeout(context.Background(), 100*time.Millisecond)
 	defer cancel()
 	if err := c.Close(ctx); !errors.Is(err, context.DeadlineExceeded) {

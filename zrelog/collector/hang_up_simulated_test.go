@@ -8,7 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/transport/tunnel"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/collector"
@@ -34,7 +34,7 @@ func closeWithUnreadLines(t *testing.T, lan *zyretest.LAN, sink collector.Sink, 
 	var c *collector.Collector
 	var closeErr error
 	host := lan.Host("collector", func(ctx context.Context, _ string) error {
-		c = meshtest.Must(collector.Start(ctx, collector.Config{Sink: sink, Records: 4, Batch: 4}))
+		c = check.Must(collector.Start(ctx, collector.Config{Sink: sink, Records: 4, Batch: 4}))
 		<-ctx.Done()
 		limited, cancel := context.WithTimeout(context.Background(), time.Minute)
 		defer cancel()
@@ -43,7 +43,7 @@ func closeWithUnreadLines(t *testing.T, lan *zyretest.LAN, sink collector.Sink, 
 	})
 	arrived := make(chan struct{})
 	lan.Host("program", func(ctx context.Context, _ string) error {
-		node := meshtest.Must(zyre.Start(ctx, zyre.Config{Discard: true}))
+		node := check.Must(zyre.Start(ctx, zyre.Config{Discard: true}))
 		reporter := zrelog.Attach(node, zrelog.Options{})
 		time.Sleep(3 * time.Second)
 		for range lines {

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zre"
@@ -131,20 +132,10 @@ func stop(t testing.TB, c *Collector) {
 	}
 }
 
-// eventually waits until holds returns true.
-func eventually(t testing.TB, what string, holds func() bool) {
-	t.Helper()
-	for end := time.Now().Add(waitTimeout); !holds(); <-time.After(time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("not within %s: %s", waitTimeout, what)
-		}
-	}
-}
-
 // find waits until a record of node n satisfies want, and returns it.
 func (m *memory) find(t testing.TB, what string, want func(*zrelog.Record) bool) (found zrelog.Record) {
 	t.Helper()
-	eventually(t, what+" is collected", func() bool {
+	check.Eventually(t, what+" is collected", func() bool {
 		m.mu.Lock()
 		defer m.mu.Unlock()
 		i := slices.IndexFunc(m.records, func(r zrelog.Record) bool { return want(&r) })

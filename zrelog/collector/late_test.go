@@ -3,6 +3,7 @@ package collector
 import (
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -15,10 +16,10 @@ func TestASecureNodeThatHasLeftMayStillReport(t *testing.T) {
 	var sink memory
 	c := collect(t, cfg, Config{Sink: &sink})
 	alice, _ := node(t, cfg, "alice", zrelog.Options{Off: true})
-	eventually(t, "alice enters", func() bool { return len(c.Node().Peers()) == 1 })
+	check.Eventually(t, "alice enters", func() bool { return len(c.Node().Peers()) == 1 })
 	p := dial(t, c, link.Config{Curve: alice.Curve(), PeerKey: c.Node().Curve().Cert.PublicKey()})
 	alice.Close(t.Context())
-	eventually(t, "alice exits", func() bool { return len(c.Node().Peers()) == 0 })
+	check.Eventually(t, "alice exits", func() bool { return len(c.Node().Peers()) == 0 })
 	p.send(record(zrelog.Record{Node: alice.ID(), Name: "alice", Run: 1, Seq: 1, Level: zrelog.Info, Text: "last words"}))
 	sink.text(t, alice, "last words")
 }

@@ -3,6 +3,7 @@ package collector
 import (
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/zre"
@@ -23,7 +24,7 @@ func TestAReporterCannotUseTheNameOfAnotherKey(t *testing.T) {
 	c := collect(t, with(members.Config(meshtest.Owner)), Config{Sink: &sink})
 	kitchen, honest := node(t, with(members.Config("gw")), "kitchen", zrelog.Options{})
 	liar, _ := node(t, with(members.Unchecked("s1")), "gw", zrelog.Options{Off: true})
-	eventually(t, "both enter", func() bool { return len(c.Node().Peers()) == 2 })
+	check.Eventually(t, "both enter", func() bool { return len(c.Node().Peers()) == 2 })
 
 	honest.Log(zrelog.Info, "gw", nil)
 	if r := sink.text(t, kitchen, "gw"); r.Name != "kitchen" || r.Attrs[zrelog.AttrMember] != "gw" {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
@@ -121,7 +122,7 @@ func TestMalformedMessagesCloseTheConnection(t *testing.T) {
 		if i < 4 {
 			sink.find(t, "what came before", func(r *zrelog.Record) bool { return r.Text == fmt.Sprint("before ", i) })
 		}
-		eventually(t, fmt.Sprintf("bad frame %d is counted", i), func() bool { return c.Stats().Malformed == uint64(i+1) })
+		check.Eventually(t, fmt.Sprintf("bad frame %d is counted", i), func() bool { return c.Stats().Malformed == uint64(i+1) })
 	}
 	sink.find(t, "a warning of the collector", func(r *zrelog.Record) bool { return r.Text == "reporter refused" && r.Attrs["error"] != nil })
 	for _, r := range sink.all() {
@@ -186,7 +187,7 @@ func TestLogMessagesAreParsed(t *testing.T) {
 	cfg := mesh(t)
 	c := collect(t, cfg, Config{Sink: &sink})
 	alice, _ := node(t, cfg, "alice", zrelog.Options{Off: true})
-	eventually(t, "alice enters", func() bool { _, ok := c.Node().Peer(alice.ID()); return ok })
+	check.Eventually(t, "alice enters", func() bool { _, ok := c.Node().Peer(alice.ID()); return ok })
 	p := dial(t, c, link.Config{})
 	at := time.Unix(1700000000, 5e6).UnixNano()
 	p.send(
@@ -252,10 +253,10 @@ func TestASecureMeshAuthenticatesReporters(t *testing.T) {
 	}
 	// Revoking a key also closes a connection without records.
 	quiet := dial(t, c, secure)
-	eventually(t, "both are connected", func() bool { return c.Stats().Reporters == 2 })
+	check.Eventually(t, "both are connected", func() bool { return c.Stats().Reporters == 2 })
 	c.Node().Revoke(malloryCert.PublicKey())
 	quiet.refused(t)
-	eventually(t, "alice alone is connected", func() bool { st := c.Stats(); return st.Malformed == 2 && st.Reporters == 1 })
+	check.Eventually(t, "alice alone is connected", func() bool { st := c.Stats(); return st.Malformed == 2 && st.Reporters == 1 })
 }
 
 // TestEachEntryIsChecked makes a member report for itself, and then for another node in
@@ -272,7 +273,7 @@ func TestEachEntryIsChecked(t *testing.T) {
 		c := collect(t, cfg, Config{Sink: &sink})
 		alice, _ := node(t, cfg, "alice", zrelog.Options{Off: true})
 		mallory, _ := node(t, cfg, "mallory", zrelog.Options{Off: true})
-		eventually(t, "both enter", func() bool { return len(c.Node().Peers()) == 2 })
+		check.Eventually(t, "both enter", func() bool { return len(c.Node().Peers()) == 2 })
 		of := func(n *zyre.Node, seq uint64, text string) zrelog.Record {
 			return zrelog.Record{Node: n.ID(), Name: n.Name(), Run: 1, Seq: seq, Level: zrelog.Info, Text: text}
 		}
@@ -319,7 +320,7 @@ func TestOtherSocketTypesAreRejected(t *testing.T) {
 			}
 		}
 	}
-	eventually(t, "nobody is connected", func() bool { return c.Stats().Reporters == 0 })
+	check.Eventually(t, "nobody is connected", func() bool { return c.Stats().Reporters == 0 })
 }
 
 // started starts a connection and returns a channel for its error.

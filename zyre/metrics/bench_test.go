@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre/metrics"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -20,11 +21,11 @@ func BenchmarkCall(b *testing.B) {
 				}
 			}
 			caller := meshtest.Attach(b, nodes[0])
-			meshtest.Must(meshtest.Attach(b, nodes[1]).Serve("echo", echo))
+			check.Must(meshtest.Attach(b, nodes[1]).Serve("echo", echo))
 			body := make([]byte, 64)
 			b.ReportAllocs()
 			for b.Loop() {
-				meshtest.Must(caller.Call(b.Context(), "echo", body))
+				check.Must(caller.Call(b.Context(), "echo", body))
 			}
 		})
 	}

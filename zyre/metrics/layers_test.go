@@ -9,6 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre/metrics"
@@ -30,16 +31,16 @@ func TestCallsOnBothSides(t *testing.T) {
 	ctx := meshtest.Context(t)
 	own := meshtest.Attach(t, a)
 	other := meshtest.Attach(t, b)
-	meshtest.Must(own.Serve("users.get", echo))
-	meshtest.Must(other.Serve("echo", echo))
+	check.Must(own.Serve("users.get", echo))
+	check.Must(other.Serve("echo", echo))
 	// A second collector starts after the Mesh, and outlasts the first.
 	late := metrics.New(a, metrics.Options{})
 	defer late.Close()
 	lateRegistry := prometheus.NewPedanticRegistry()
 	lateRegistry.MustRegister(late)
 
-	meshtest.Must(own.Call(ctx, "echo", nil))
-	meshtest.Must(other.Call(ctx, "users.get", nil))
+	check.Must(own.Call(ctx, "echo", nil))
+	check.Must(other.Call(ctx, "users.get", nil))
 	_, _ = other.Call(ctx, "users.put", nil, service.NoWait())
 	awaitSeries(t, r,
 		`zyre_calls_total{outcome="ok",service="echo",side="caller"} 1`,
@@ -53,7 +54,7 @@ func TestCallsOnBothSides(t *testing.T) {
 	}
 
 	m.Close()
-	meshtest.Must(own.Call(ctx, "echo", nil))
+	check.Must(own.Call(ctx, "echo", nil))
 	awaitSeries(t, r, `zyre_calls_total{outcome="ok",service="echo",side="caller"} 1`)
 	awaitSeries(t, lateRegistry, `zyre_calls_total{outcome="ok",service="echo",side="caller"} 2`)
 
@@ -99,17 +100,17 @@ func TestTheNumberOfCalledServicesIsLimited(t *testing.T) {
 func TestStreams(t *testing.T) {
 	a, b, _, r := pair(t, metrics.Options{})
 	ctx := meshtest.Context(t)
-	own := meshtest.Must(a.Listen("tcp", ":80"))
+	own := check.Must(a.Listen("tcp", ":80"))
 	defer own.Close()
-	other := meshtest.Must(b.Listen("tcp", ":80"))
+	other := check.Must(b.Listen("tcp", ":80"))
 	defer other.Close()
 	for range 2 {
-		defer meshtest.Must(a.Dial(ctx, "tcp", "b:80")).Close()
-		defer meshtest.Must(other.Accept()).Close()
+		defer check.Must(a.Dial(ctx, "tcp", "b:80")).Close()
+		defer check.Must(other.Accept()).Close()
 	}
-	incoming := meshtest.Must(b.Dial(ctx, "tcp", "a:80"))
+	incoming := check.Must(b.Dial(ctx, "tcp", "a:80"))
 	defer incoming.Close()
-	accepted := meshtest.Must(own.Accept())
+	accepted := check.Must(own.Accept())
 	for range 4 {
 		_, _ = a.Dial(ctx, "tcp", "b:81")
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre/metrics"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -24,7 +25,7 @@ func TestResumedSessionsAndLostMessages(t *testing.T) {
 			time.Sleep(10 * time.Second)
 			lan.Partition(hosts[0].Host)
 			for range n {
-				meshtest.Must(n, ann.Whisper(t.Context(), hosts[1].ID(), []byte("hello")))
+				check.Must(n, ann.Whisper(t.Context(), hosts[1].ID(), []byte("hello")))
 			}
 			time.Sleep(100 * time.Millisecond)
 		}

@@ -9,12 +9,13 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/service/engine"
 )
 
 func TestBusyIsReportedOnlyIfTheCallHasNotBegun(t *testing.T) {
 	for _, err := range []error{errors.New("closed"), errors.Join(engine.ErrBusy, engine.ErrInDoubt)} {
-		wantEqual(t, err.Error(), verdict(err, false), inDoubt("the instance was lost"))
+		check.Equal(t, err.Error(), verdict(err, false), inDoubt("the instance was lost"))
 	}
 }
 
@@ -26,15 +27,15 @@ func TestRequestHeaders(t *testing.T) {
 		{siteHeader, xs(192), true}, {siteHeader, xs(193), false}, {siteHeader, "a\x01", false},
 		{keyHeader, xs(128), true}, {keyHeader, xs(129), false}, {keyHeader, aKey + " x", false},
 	} {
-		wantEqual(t, c.name+": "+c.value, new(Run).readHeaders(message("", "", "", c.name, c.value)) == nil, c.valid)
+		check.Equal(t, c.name+": "+c.value, new(Run).readHeaders(message("", "", "", c.name, c.value)) == nil, c.valid)
 	}
 	for _, c := range []struct {
 		id, credit string
 		streams    bool
 	}{{"c", "1", true}, {"c", "0", false}, {"", "1", false}} {
 		r := &Run{id: c.id}
-		wantEqual(t, "error", r.readHeaders(message("", "", "", creditHeader, c.credit)), nil)
-		wantEqual(t, fmt.Sprint(c), r.Streams, c.streams)
+		check.Equal(t, "error", r.readHeaders(message("", "", "", creditHeader, c.credit)), nil)
+		check.Equal(t, fmt.Sprint(c), r.Streams, c.streams)
 	}
 }
 
@@ -42,14 +43,14 @@ func TestCreditIsLimited(t *testing.T) {
 	const huge = "9223372036854775807"
 	e := exporter()
 	r := begin(t, e, 0, "c", creditHeader, huge)
-	wantEqual(t, "first credit", r.credit, maxCredit)
+	check.Equal(t, "first credit", r.credit, maxCredit)
 	for _, c := range []struct {
 		argument string
 		notices  int
 	}{{"0", 0}, {"-1", 1}, {huge, 0}} {
 		e.Receive(0, message("zyre.-.ctl.print", "MORE c "+c.argument, ""))
-		wantEqual(t, "notices", len(e.Effects().Notices), c.notices)
-		wantEqual(t, "credit", r.credit, maxCredit)
+		check.Equal(t, "notices", len(e.Effects().Notices), c.notices)
+		check.Equal(t, "credit", r.credit, maxCredit)
 	}
 	e.Receive(0, message("zyre.-.ctl.print", "STOP unknown", ""))
 	wantHeads(t, e, "")
@@ -64,14 +65,14 @@ func TestOutputWaitsForCredit(t *testing.T) {
 		e.Output(0, r, []byte(xs(size)))
 	}
 	wantHeads(t, e, "PART c 10B")
-	wantEqual(t, "full with one piece", r.Full(), false)
+	check.Equal(t, "full with one piece", r.Full(), false)
 	e.Output(0, r, []byte(xs(30)))
 	e.Finish(0, r, nil)
 	e.Finish(0, r, engine.ErrBusy) // only the first result counts
-	wantEqual(t, "full with two pieces", r.Full(), true)
-	wantEqual(t, "woken", len(wantHeads(t, e, "").Wake), 0)
+	check.Equal(t, "full with two pieces", r.Full(), true)
+	check.Equal(t, "woken", len(wantHeads(t, e, "").Wake), 0)
 	more(1)
-	wantEqual(t, "woken", len(wantHeads(t, e, "PART c 20B, DONE c 30B").Wake), 1)
+	check.Equal(t, "woken", len(wantHeads(t, e, "PART c 20B, DONE c 30B").Wake), 1)
 
 	// A failure waits behind the output.
 	r = begin(t, e, second, "c", creditHeader, "1")
@@ -80,11 +81,11 @@ func TestOutputWaitsForCredit(t *testing.T) {
 	e.Finish(4*second, r, &engine.Failure{Code: 500, Text: "jam"})
 	wantHeads(t, e, "PART c 10B")
 	more(10)
-	wantEqual(t, "woken", len(wantHeads(t, e, "PART c 20B, FAIL c 500").Wake), 0)
-	wantEqual(t, "statistics", *r.endpoint, Endpoint{
+	check.Equal(t, "woken", len(wantHeads(t, e, "PART c 20B, FAIL c 500").Wake), 0)
+	check.Equal(t, "statistics", *r.endpoint, Endpoint{
 		Name: "default", Subject: "zyre.-.call.print", Requests: 2, Errors: 1, LastError: "jam (500)", Time: 3 * time.Second,
 	})
-	wantEqual(t, "counts", fmt.Sprint(e.runs.bySite, e.runs.byService["print"], len(e.runs.byID)), "map[] 0 0")
+	check.Equal(t, "counts", fmt.Sprint(e.runs.bySite, e.runs.byService["print"], len(e.runs.byID)), "map[] 0 0")
 }
 
 func TestPiecesAreSplitToFit(t *testing.T) {
@@ -121,12 +122,12 @@ func TestEachRunLingersAfterItsLatestPiece(t *testing.T) {
 	e.Output(ms/2, b, []byte("x"))
 	e.Output(ms, a, []byte("xx"))
 	wantHeads(t, e, "PART a 1B")
-	wantEqual(t, "deadline", e.Next(), 5*ms/2)
+	check.Equal(t, "deadline", e.Next(), 5*ms/2)
 	e.Tick(5 * ms / 2)
 	wantHeads(t, e, "PART b 1B")
-	wantEqual(t, "deadline", e.Next(), 3*ms)
+	check.Equal(t, "deadline", e.Next(), 3*ms)
 	e.Finish(5*ms/2, a, nil)
-	wantEqual(t, "deadline", e.Next(), e.nextTick)
+	check.Equal(t, "deadline", e.Next(), e.nextTick)
 }
 
 func TestAStoppedRunSendsNothing(t *testing.T) {
@@ -134,12 +135,12 @@ func TestAStoppedRunSendsNothing(t *testing.T) {
 	r := begin(t, e, 0, "c", creditHeader, "99")
 	e.Output(0, r, []byte("x"))
 	e.Receive(0, message("IN.caller.print.1", "", "alive"))
-	wantEqual(t, "idle", e.Idle(), false)
+	check.Equal(t, "idle", e.Idle(), false)
 	e.Receive(0, message("zyre.-.ctl.print", "STOP c", ""))
 	e.Receive(0, noResponders("IN.caller.print.1"))
-	wantEqual(t, "finished", r.finished, true)
+	check.Equal(t, "finished", r.finished, true)
 	e.Tick(second)
-	wantEqual(t, "canceled", wantHeads(t, e, "").Cancel, []*Run{r})
+	check.Equal(t, "canceled", wantHeads(t, e, "").Cancel, []*Run{r})
 }
 
 func TestAnUnsentAnswerEndsWithItsTimeout(t *testing.T) {
@@ -154,7 +155,7 @@ func TestAnUnsentAnswerEndsWithItsTimeout(t *testing.T) {
 		wantHeads(t, e, map[bool]string{true: "CHECK c"}[link])
 		e.checkRuns(15 * second)
 		wantHeads(t, e, map[bool]string{true: "FAIL c 408"}[link])
-		wantEqual(t, "idle", e.Idle(), true)
+		check.Equal(t, "idle", e.Idle(), true)
 	}
 }
 
@@ -189,22 +190,22 @@ func TestAClosingBridgeKeepsRunsThatMakeProgress(t *testing.T) {
 		e.link = false
 		progress(e, r)
 		e.cancelStalled(second, second-1)
-		wantEqual(t, name+": idle", e.Idle(), false)
+		check.Equal(t, name+": idle", e.Idle(), false)
 		e.GiveUp(second)
-		wantEqual(t, name+": idle, unanswered", fmt.Sprint(e.Idle(), e.Unanswered()), "true 0")
+		check.Equal(t, name+": idle, unanswered", fmt.Sprint(e.Idle(), e.Unanswered()), "true 0")
 	}
 	e := exporter()
 	begin(t, e, 0, "c")
 	e.GiveUp(0)
 	wantHeads(t, e, "FAIL c 502")
-	wantEqual(t, "runs of the service", e.runs.byService["print"], 0)
+	check.Equal(t, "runs of the service", e.runs.byService["print"], 0)
 }
 
 func TestCreditAddsUp(t *testing.T) {
 	e := exporter()
 	r := begin(t, e, 0, "c", creditHeader, "10")
 	e.Receive(0, message("zyre.-.ctl.print", "MORE c 5", ""))
-	wantEqual(t, "credit", r.credit, 15)
+	check.Equal(t, "credit", r.credit, 15)
 }
 
 func TestANATSProgramGetsOneMessageWhateverItsCredit(t *testing.T) {
@@ -223,7 +224,7 @@ func TestTheTimesOfAnEndpointsCallsAddUp(t *testing.T) {
 	for range 2 {
 		e.Finish(second, begin(t, e, 0, "c"), nil)
 	}
-	wantEqual(t, "time", e.exports[0].endpoints[0].Time, 2*time.Second)
+	check.Equal(t, "time", e.exports[0].endpoints[0].Time, 2*time.Second)
 }
 
 func TestALastPieceAboveThePartSizeWaitsForCredit(t *testing.T) {
@@ -239,5 +240,5 @@ func TestALastPieceAboveThePartSizeWaitsForCredit(t *testing.T) {
 func TestTheLimitOfAServiceCoversItsEndpoints(t *testing.T) {
 	rs := newRuns()
 	rs.byService["print"] = MaxCalls / 2
-	wantEqual(t, "room", rs.hasRoom(&Run{Name: "print.color", service: "print"}), false)
+	check.Equal(t, "room", rs.hasRoom(&Run{Name: "print.color", service: "print"}), false)
 }

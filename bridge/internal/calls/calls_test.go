@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/service/engine"
 )
 
@@ -48,7 +49,7 @@ func TestAnswers(t *testing.T) {
 		running := call(e, 0, "")
 		e.Receive(0, message(running.id, c.head, c.data, c.headers...))
 		wantHeads(t, e, map[bool]string{true: "STOP " + running.id}[strings.Contains(c.want, "lost")])
-		wantEqual(t, fmt.Sprint(c.head, c.headers), stateOf(running), c.want)
+		check.Equal(t, fmt.Sprint(c.head, c.headers), stateOf(running), c.want)
 	}
 }
 
@@ -59,8 +60,8 @@ func TestRepliesForUnknownCallsAreIgnored(t *testing.T) {
 	for _, subject := range []string{"IN.call.print.9", "IN.check.print.9", "IN.call.scan.1", "IN.info.print.0"} {
 		e.Receive(0, noResponders(subject))
 	}
-	wantEqual(t, "notices", wantHeads(t, e, "").Notices, nil)
-	wantEqual(t, "state", stateOf(c), "0 pieces")
+	check.Equal(t, "notices", wantHeads(t, e, "").Notices, nil)
+	check.Equal(t, "state", stateOf(c), "0 pieces")
 }
 
 func TestTakenRenewsTheCredit(t *testing.T) {
@@ -69,7 +70,7 @@ func TestTakenRenewsTheCredit(t *testing.T) {
 	e.Receive(0, message(c.id, "PART c", xs(Credit)))
 	e.Taken(0, c, 1)
 	e.Receive(0, message(c.id, "PART c", "x"))
-	wantEqual(t, "state", stateOf(c), "2 pieces")
+	check.Equal(t, "state", stateOf(c), "2 pieces")
 	e.Receive(0, message(c.id, "PART c", "x"))
 	e.Taken(0, c, 1)
 	wantHeads(t, e, "MORE IN.call.print.1 1, STOP IN.call.print.1")
@@ -79,10 +80,10 @@ func TestTheLargestRequest(t *testing.T) {
 	e := importer("X")
 	e.Call(0, Request{Name: "print", Timeout: "500"}, nil)
 	m := e.Effects().Publish[0]
-	wantEqual(t, "timeout", m.get(timeoutHeader), "500")
+	check.Equal(t, "timeout", m.get(timeoutHeader), "500")
 	for excess := range 2 {
 		c := e.Call(0, Request{Name: "print", Timeout: "500", Body: make([]byte, 1000-m.Size()+excess)}, nil)
-		wantEqual(t, "refused", c.ended, excess > 0)
+		check.Equal(t, "refused", c.ended, excess > 0)
 	}
 }
 
@@ -90,18 +91,18 @@ func TestACallIsOfferedToEightBridges(t *testing.T) {
 	e := importer(strings.Fields("A B C D E F G H I")...)
 	c := call(e, 0, "")
 	for range 8 {
-		wantEqual(t, "state", stateOf(c), "0 pieces")
+		check.Equal(t, "state", stateOf(c), "0 pieces")
 		e.Receive(0, message(c.id, "BUSY c", ""))
 	}
-	wantEqual(t, "error", c.err, engine.ErrBusy)
-	wantEqual(t, "idle", e.Idle(), true)
+	check.Equal(t, "error", c.err, engine.ErrBusy)
+	check.Equal(t, "idle", e.Idle(), true)
 }
 
 func TestARefusedKeyIsNotTiedToItsSite(t *testing.T) {
 	e := importer("X")
 	e.Abandon(0, call(e, 0, ""))
 	e.Receive(0, message(call(e, 0, aKey).id, "BUSY c", ""))
-	wantEqual(t, "keys", len(e.keySites.queue), 0)
+	check.Equal(t, "keys", len(e.keySites.queue), 0)
 }
 
 func TestAllBridgesRouteAKeyTheSameWay(t *testing.T) {
@@ -116,7 +117,7 @@ func TestAllBridgesRouteAKeyTheSameWay(t *testing.T) {
 		}
 		site := rendezvousChoice(key, []string{"a", "b"}, byName)
 		want := route{"zyre.-.call.print.$" + rendezvousChoice(key, []string{site + "1", site + "2"}, byName), site}
-		wantEqual(t, "route", call(e, 0, key).route, want)
+		check.Equal(t, "route", call(e, 0, key).route, want)
 	}
 }
 
@@ -131,7 +132,7 @@ func TestOnlyRecentlyHeardRemotesAreChosen(t *testing.T) {
 		remotes[1].round = c.round
 		remotes[1].missed = c.missed
 		_, found := e.choose(&Call{Request: Request{Name: "print"}, service: e.imports[0], refusals: []string{remotes[0].direct}})
-		wantEqual(t, fmt.Sprint(c), found, c.chosen)
+		check.Equal(t, fmt.Sprint(c), found, c.chosen)
 	}
 }
 
@@ -146,7 +147,7 @@ func TestMissRoute(t *testing.T) {
 		{remote{direct: "other", round: 9}, remote{direct: "other", round: 9}},
 	} {
 		(&imported{round: 9, remotes: []*remote{&c.before}}).missRoute("d")
-		wantEqual(t, "remote", c.before, c.after)
+		check.Equal(t, "remote", c.before, c.after)
 	}
 }
 
@@ -154,14 +155,14 @@ func TestADeniedSubjectIsAvoidedUntilTheNextLink(t *testing.T) {
 	e := importer("X")
 	e.Denied(0, "zyre.-.call.print.$X")
 	c := call(e, 0, aKey)
-	wantEqual(t, "route", c.route, route{subject: "zyre.-.call.print"})
+	check.Equal(t, "route", c.route, route{subject: "zyre.-.call.print"})
 	e.checkCalls(60 * second) // nobody would answer for this call alone
 	wantHeads(t, e, "")
 	e.LinkDown(0)
-	wantEqual(t, "keys", len(e.keySites.queue), 0)
+	check.Equal(t, "keys", len(e.keySites.queue), 0)
 	e.LinkUp(0, 1000)
 	describe(e, bridgeAt("X"))
-	wantEqual(t, "site", call(e, 0, "").route.site, "X")
+	check.Equal(t, "site", call(e, 0, "").route.site, "X")
 }
 
 func TestSilentCallsAreCheckedInTurns(t *testing.T) {
@@ -188,10 +189,10 @@ func TestADeadBridgeEndsOnlyItsEarlierCalls(t *testing.T) {
 	e.checkCalls(2 * second)
 	later := call(e, 2*second, "")
 	e.Receive(2*second, noResponders("IN.check.print.1"))
-	wantEqual(t, "ended", []bool{first.ended, elsewhere.ended, later.ended}, []bool{true, false, false})
-	wantEqual(t, "a new call", call(e, 2*second, "").err, engine.ErrBusy)
+	check.Equal(t, "ended", []bool{first.ended, elsewhere.ended, later.ended}, []bool{true, false, false})
+	check.Equal(t, "a new call", call(e, 2*second, "").err, engine.ErrBusy)
 	e.cancelStalled(2*second, 0)
-	wantEqual(t, "ended", []bool{elsewhere.ended, later.ended}, []bool{true, false})
+	check.Equal(t, "ended", []bool{elsewhere.ended, later.ended}, []bool{true, false})
 }
 
 func TestStopsWaitForTheLinkUpToALimit(t *testing.T) {
@@ -215,7 +216,7 @@ func TestCallsOfAnEndpoint(t *testing.T) {
 	for _, m := range e.Effects().Publish {
 		subjects = append(subjects, m.Subject)
 	}
-	wantEqual(t, "subjects of CALL and STOP", subjects, []string{"shared", "zyre.-.ctl.print"})
+	check.Equal(t, "subjects of CALL and STOP", subjects, []string{"shared", "zyre.-.ctl.print"})
 }
 
 func TestAKeyIsRememberedFromTheEndOfItsCall(t *testing.T) {
@@ -223,7 +224,7 @@ func TestAKeyIsRememberedFromTheEndOfItsCall(t *testing.T) {
 		e := importer("X")
 		code := map[string]string{"FAIL c": "500"}[head]
 		e.Receive(60*second, message(call(e, 0, aKey).id, head, "", codeHeader, code))
-		wantEqual(t, head, e.keySites.queue[0].at, 60*second)
+		check.Equal(t, head, e.keySites.queue[0].at, 60*second)
 	}
 }
 
@@ -234,6 +235,6 @@ func TestOffsetsAndCreditAddUp(t *testing.T) {
 		e.Receive(0, message(c.id, "PART c", "xx", offsetHeader, offset))
 	}
 	e.Taken(0, c, 2)
-	wantEqual(t, "state", stateOf(c), "3 pieces")
-	wantEqual(t, "credit", c.credit, Credit-4)
+	check.Equal(t, "state", stateOf(c), "3 pieces")
+	check.Equal(t, "credit", c.credit, Credit-4)
 }

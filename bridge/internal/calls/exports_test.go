@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -26,7 +27,7 @@ func TestRefusedRequests(t *testing.T) {
 		e := exporter()
 		c.prepare(e)
 		e.Receive(0, message(e.directSubject(c.subject), "CALL c "+c.call, ""))
-		wantEqual(t, name, heads(e.Effects()), c.want)
+		check.Equal(t, name, heads(e.Effects()), c.want)
 	}
 }
 
@@ -34,20 +35,20 @@ func TestInstancesAreInspectedInTurnsAndOneAtATime(t *testing.T) {
 	e := exporter()
 	e.Offers(zoe, "@print", true)
 	e.Tick(second)
-	wantEqual(t, "between rounds", e.Effects().Inspect, nil)
+	check.Equal(t, "between rounds", e.Effects().Inspect, nil)
 	for _, want := range []zre.ID{zoe, ann} {
 		e.round(0)
 		e.round(0)
-		wantEqual(t, "inspections", e.Effects().Inspect, []Inspection{{"print", want}})
+		check.Equal(t, "inspections", e.Effects().Inspect, []Inspection{{"print", want}})
 		e.Inspected("print", []string{"scan.glass", "print.$info", "print.a b"})
-		wantEqual(t, "subscriptions", e.Effects().Subscribe, nil)
+		check.Equal(t, "subscriptions", e.Effects().Subscribe, nil)
 	}
 	e.Close(0)
-	wantEqual(t, "subscriptions ended by Close", len(e.Effects().Unsubscribe), 10)
+	check.Equal(t, "subscriptions ended by Close", len(e.Effects().Unsubscribe), 10)
 	e.round(0)
 	e.Inspected("print", nil)
 	fx := e.Effects()
-	wantEqual(t, "effects after Close", len(fx.Inspect)+len(fx.Subscribe), 0)
+	check.Equal(t, "effects after Close", len(fx.Inspect)+len(fx.Subscribe), 0)
 }
 
 func TestAMissingServiceIsReportedAfterEachOutage(t *testing.T) {
@@ -62,7 +63,7 @@ func TestAMissingServiceIsReportedAfterEachOutage(t *testing.T) {
 			}
 		}
 		// A service that is also imported may well be missing here.
-		wantEqual(t, "notices", len(e.Effects().Notices), 2-2*len(imports))
+		check.Equal(t, "notices", len(e.Effects().Notices), 2-2*len(imports))
 	}
 }
 
@@ -74,19 +75,19 @@ func TestEndpointsAreLimitedAndDescribedAsFarAsTheyFit(t *testing.T) {
 	}
 	e.Inspected("print", names)
 	fx := e.Effects()
-	wantEqual(t, "subscriptions and notices", [2]int{len(fx.Subscribe), len(fx.Notices)}, [2]int{255, 1})
+	check.Equal(t, "subscriptions and notices", [2]int{len(fx.Subscribe), len(fx.Notices)}, [2]int{255, 1})
 	const all = 55 + 255*46 // bytes of the description in the codec of these tests
 	for maxPayload, want := range map[int]int{all: 256, all - 1: 255, 1000: 21, 1: 1} {
 		e.Limit(maxPayload)
 		e.Receive(0, message("$SRV.INFO", "", ""))
 		fx = e.Effects()
-		wantEqual(t, "answers", len(fx.Publish), 1)
-		wantEqual(t, fmt.Sprint("endpoints in ", maxPayload), strings.Count(string(fx.Publish[0].Data), "requests"), want)
-		wantEqual(t, "reported", len(fx.Notices) > 0, want < 256)
+		check.Equal(t, "answers", len(fx.Publish), 1)
+		check.Equal(t, fmt.Sprint("endpoints in ", maxPayload), strings.Count(string(fx.Publish[0].Data), "requests"), want)
+		check.Equal(t, "reported", len(fx.Notices) > 0, want < 256)
 	}
 	e.Receive(0, message("$SRV.INFO.scan", "", ""))
 	e.Receive(0, &Message{Subject: "$SRV.INFO"})
-	wantEqual(t, "answers", e.Effects().Publish, nil)
+	check.Equal(t, "answers", e.Effects().Publish, nil)
 }
 
 func TestWhichPeersCountAsInstances(t *testing.T) {
@@ -97,14 +98,14 @@ func TestWhichPeersCountAsInstances(t *testing.T) {
 		e.Offers(id, "@other", true)
 	}
 	e.Offers(zre.ID{2}, "print", true)
-	wantEqual(t, "offers", len(e.mesh.offers), 1)
-	wantEqual(t, "instances", e.mesh.instances("print"), []zre.ID{ann, zoe})
+	check.Equal(t, "offers", len(e.mesh.offers), 1)
+	check.Equal(t, "instances", e.mesh.instances("print"), []zre.ID{ann, zoe})
 	e.Offers(ann, BusyGroup, true)
 	e.Offers(zoe, BusyGroup, true)
-	wantEqual(t, "instances", e.mesh.instances("print"), nil)
+	check.Equal(t, "instances", e.mesh.instances("print"), nil)
 	e.Offers(ann, BusyGroup, false)
 	e.Exited(zoe)
-	wantEqual(t, "bridges", len(e.mesh.bridges), 0)
+	check.Equal(t, "bridges", len(e.mesh.bridges), 0)
 }
 
 func TestRendezvousChoiceDoesNotDependOnTheOrder(t *testing.T) {
@@ -112,7 +113,7 @@ func TestRendezvousChoiceDoesNotDependOnTheOrder(t *testing.T) {
 	name := func(s string) []byte { return []byte(s) }
 	first := rendezvousChoice(aKey, candidates, name)
 	slices.Reverse(candidates)
-	wantEqual(t, "keeper", rendezvousChoice(aKey, candidates, name), first)
+	check.Equal(t, "keeper", rendezvousChoice(aKey, candidates, name), first)
 }
 
 // recordingCodec keeps the last description that it has encoded.
@@ -133,7 +134,7 @@ func TestDescription(t *testing.T) {
 	e.Inspected("print", []string{"print.color"})
 	e.Receive(0, message("$SRV.INFO.print", "", ""))
 	id := e.cfg.ID.String()
-	wantEqual(t, "description", codec.last, Description{Name: "print", ID: id, Site: "here", Direct: "zyre.-.call.print.$" + id, Endpoints: []Endpoint{
+	check.Equal(t, "description", codec.last, Description{Name: "print", ID: id, Site: "here", Direct: "zyre.-.call.print.$" + id, Endpoints: []Endpoint{
 		{Name: "default", Subject: "zyre.-.call.print"}, {Name: "color", Subject: "zyre.-.call.print.color"},
 	}})
 }
@@ -147,7 +148,7 @@ func TestAKeyIsRememberedForItsEndpointFromTheStartOfItsCall(t *testing.T) {
 		e.Receive(second, message("zyre.-.call.print.color", "", "", keyHeader, key))
 		want := rendezvousChoice(key, []zre.ID{ann, zoe}, func(id zre.ID) []byte { return id[:] })
 		name := keyName{"print.color", key}
-		wantEqual(t, "use", e.keyInstances.latest[name], &keyUse[zre.ID]{name, want, second})
+		check.Equal(t, "use", e.keyInstances.latest[name], &keyUse[zre.ID]{name, want, second})
 	}
 }
 
@@ -157,5 +158,5 @@ func TestASecondCloseDoesNotExtendTheDrain(t *testing.T) {
 	e.Close(0)
 	e.Close(20 * second)
 	e.Tick(30 * second)
-	wantEqual(t, "idle", e.Idle(), true)
+	check.Equal(t, "idle", e.Idle(), true)
 }

@@ -3,12 +3,12 @@ package calls
 import (
 	"encoding/json"
 	"fmt"
-	"reflect"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 )
 
@@ -20,13 +20,6 @@ const (
 )
 
 var ann, zoe = enginetest.ID("ann"), enginetest.ID("zoe")
-
-func wantEqual[T any](t *testing.T, what string, got, want T) {
-	t.Helper()
-	if !reflect.DeepEqual(got, want) {
-		t.Errorf("%s: got %+v, want %+v", what, got, want)
-	}
-}
 
 // linked returns the bridge "me" of the site "here", connected to a server that accepts 1000 bytes.
 func linked(cfg Config) *Engine {
@@ -111,7 +104,7 @@ func heads(fx Effects) string {
 func wantHeads(t *testing.T, e *Engine, want string) Effects {
 	t.Helper()
 	fx := e.Effects()
-	wantEqual(t, "published", heads(fx), want)
+	check.Equal(t, "published", heads(fx), want)
 	return fx
 }
 

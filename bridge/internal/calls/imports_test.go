@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/service/engine"
 )
 
@@ -21,7 +22,7 @@ func TestNewRemote(t *testing.T) {
 	} {
 		e := importer()
 		r := e.newRemote(e.imports[0], &d)
-		wantEqual(t, "direct and shared subjects", fmt.Sprint(r.direct, r.subjects), want)
+		check.Equal(t, "direct and shared subjects", fmt.Sprint(r.direct, r.subjects), want)
 	}
 }
 
@@ -38,14 +39,14 @@ func TestImportedEndpointsAndRemotesAreLimited(t *testing.T) {
 		if len(fx.Serve) != 1 {
 			t.Fatalf("%d endpoints: %d offers", count, len(fx.Serve))
 		}
-		wantEqual(t, "served", len(fx.Serve[0].Names), 256)
-		wantEqual(t, "stored", len(e.imports[0].remotes[0].names), min(count, 257))
-		wantEqual(t, "reported", len(fx.Notices) > 0, count > 256)
+		check.Equal(t, "served", len(fx.Serve[0].Names), 256)
+		check.Equal(t, "stored", len(e.imports[0].remotes[0].names), min(count, 257))
+		check.Equal(t, "reported", len(fx.Notices) > 0, count > 256)
 	}
 	e.imports[0].remotes = slices.Repeat([]*remote{{}}, maxRemotes-1)
 	describe(e, bridgeAt("Y"))
 	describe(e, bridgeAt("Z"))
-	wantEqual(t, "remotes", len(e.imports[0].remotes), maxRemotes)
+	check.Equal(t, "remotes", len(e.imports[0].remotes), maxRemotes)
 }
 
 func TestAnImportEndsWhenItIsNotWanted(t *testing.T) {
@@ -56,14 +57,14 @@ func TestAnImportEndsWhenItIsNotWanted(t *testing.T) {
 	} {
 		e := importer("X")
 		end(e)
-		wantEqual(t, name+": call", call(e, 0, "").err, engine.ErrBusy)
+		check.Equal(t, name+": call", call(e, 0, "").err, engine.ErrBusy)
 		describe(e, bridgeAt("Y"))
 		e.importRound(e.imports[0])
-		wantEqual(t, name+": published", e.Effects().Publish, nil)
+		check.Equal(t, name+": published", e.Effects().Publish, nil)
 	}
 	e := importer("X")
 	e.Close(0)
-	wantEqual(t, "offers after Close", e.Effects().Serve, []Served{{Service: "print"}})
+	check.Equal(t, "offers after Close", e.Effects().Serve, []Served{{Service: "print"}})
 }
 
 func TestRecoveryIsLoggedOnlyAfterALoggedAbsence(t *testing.T) {
@@ -72,10 +73,10 @@ func TestRecoveryIsLoggedOnlyAfterALoggedAbsence(t *testing.T) {
 		e.imports[0].absent = absent
 		e.imports[0].inOtherCluster = true
 		describe(e, bridgeAt("X"))
-		wantEqual(t, "notices", len(e.Effects().Notices), notices)
-		wantEqual(t, "foreign", e.imports[0].inOtherCluster, false)
+		check.Equal(t, "notices", len(e.Effects().Notices), notices)
+		check.Equal(t, "foreign", e.imports[0].inOtherCluster, false)
 		e.Receive(0, message("IN.info.print.0", "", "not JSON"))
-		wantEqual(t, "notices of a malformed description", len(e.Effects().Notices), 1)
+		check.Equal(t, "notices of a malformed description", len(e.Effects().Notices), 1)
 	}
 }
 
@@ -85,12 +86,12 @@ func TestDiscoveryRequestsDoNotPileUpOnABusyLink(t *testing.T) {
 		e.Tick(now)
 		return slices.ContainsFunc(e.Effects().Publish, func(m Message) bool { return strings.HasPrefix(m.Subject, microPrefix) })
 	}
-	wantEqual(t, "first question", asks(2*second), true)
-	wantEqual(t, "before the server has answered", asks(4*second), false)
+	check.Equal(t, "first question", asks(2*second), true)
+	check.Equal(t, "before the server has answered", asks(4*second), false)
 	e.Answered(2 * second)
-	wantEqual(t, "before the next tick", asks(4*second), false)
-	wantEqual(t, "after the answer", asks(5*second), true)
+	check.Equal(t, "before the next tick", asks(4*second), false)
+	check.Equal(t, "after the answer", asks(5*second), true)
 	e.LinkDown(5 * second)
 	e.Tick(7 * second)
-	wantEqual(t, "last round without a link", e.lastRound, 7*second)
+	check.Equal(t, "last round without a link", e.lastRound, 7*second)
 }

@@ -3,6 +3,8 @@ package calls
 import (
 	"strconv"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 func TestKeysAreBounded(t *testing.T) {
@@ -23,5 +25,5 @@ func TestKeysExpireAfterTenMinutes(t *testing.T) {
 	k.add(0, "print", "old", 1)
 	k.add(1, "print", "new", 2)
 	k.expire(600 * second)
-	wantEqual(t, "keys", len(k.latest), 1)
+	check.Equal(t, "keys", len(k.latest), 1)
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/nats-io/nkeys"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 func TestOpenHubWarns(t *testing.T) {
@@ -42,11 +43,11 @@ func TestUserWithoutPasswordWarns(t *testing.T) {
 	t.Setenv("EMPTY", "")
 	for settings, want := range map[string]int{
 		"authorization { users: [{user: a, password: $EMPTY}, {user: b, password: c}] }": 1,
-		"authorization { user: a }":                                                             1,
-		"accounts { A { users: [{user: a}] } }":                                                 1,
-		"authorization { user: a, password: b }":                                                0,
-		"no_auth_user: a\nauthorization { users: [{user: a}] }":                                 0,
-		"authorization { users: [{nkey: " + must(must(nkeys.CreateUser()).PublicKey()) + "}] }": 0,
+		"authorization { user: a }":                             1,
+		"accounts { A { users: [{user: a}] } }":                 1,
+		"authorization { user: a, password: b }":                0,
+		"no_auth_user: a\nauthorization { users: [{user: a}] }": 0,
+		"authorization { users: [{nkey: " + check.Must(check.Must(nkeys.CreateUser()).PublicKey()) + "}] }": 0,
 	} {
 		h, _ := startHubFile(t, settings)
 		h.Interrupt()
@@ -63,7 +64,7 @@ func hangUp(t *testing.T, h *clitest.Command, want string) {
 	if runtime.GOOS == "windows" {
 		t.Skip("Windows has no SIGHUP")
 	}
-	if err := must(os.FindProcess(os.Getpid())).Signal(syscall.SIGHUP); err != nil {
+	if err := check.Must(os.FindProcess(os.Getpid())).Signal(syscall.SIGHUP); err != nil {
 		t.Fatal(err)
 	}
 	if !h.Stderr.Await(want) {

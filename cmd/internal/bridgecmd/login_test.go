@@ -20,15 +20,8 @@ import (
 	"github.com/nats-io/nkeys"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
-
-// must returns the result of a function that fails only without a source of randomness.
-func must[T any](value T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return value
-}
 
 // fileEncodings lists the ways in which editors save a text file.
 var fileEncodings = map[string]func(string) string{
@@ -36,27 +29,27 @@ var fileEncodings = map[string]func(string) string{
 	"Notepad":  func(text string) string { return "\ufeff" + strings.ReplaceAll(strings.TrimSpace(text), "\n", "\r\n") },
 	"pasted":   func(text string) string { return "  " + strings.ReplaceAll(text, "\n", " \n  ") },
 	"PowerShell": func(text string) string {
-		return string(must(binary.Append(nil, binary.LittleEndian, utf16.Encode([]rune("\ufeff"+text)))))
+		return string(check.Must(binary.Append(nil, binary.LittleEndian, utf16.Encode([]rune("\ufeff"+text)))))
 	},
 }
 
 // newCreds returns the credentials of a new user of an account.
 func newCreds(account nkeys.KeyPair) string {
-	user := must(nkeys.CreateUser())
-	token := must(jwt.NewUserClaims(must(user.PublicKey())).Encode(account))
-	return string(must(jwt.FormatUserConfig(token, must(user.Seed()))))
+	user := check.Must(nkeys.CreateUser())
+	token := check.Must(jwt.NewUserClaims(check.Must(user.PublicKey())).Encode(account))
+	return string(check.Must(jwt.FormatUserConfig(token, check.Must(user.Seed()))))
 }
 
 func TestCredentialsOfAnOperator(t *testing.T) {
-	operator := must(nkeys.CreateOperator())
-	account := must(nkeys.CreateAccount())
+	operator := check.Must(nkeys.CreateOperator())
+	account := check.Must(nkeys.CreateAccount())
 	h, address := startHubFile(t, fmt.Sprintf("operator: %q\nresolver: MEMORY\nresolver_preload { %s: %q }",
-		must(jwt.NewOperatorClaims(must(operator.PublicKey())).Encode(operator)),
-		must(account.PublicKey()), must(jwt.NewAccountClaims(must(account.PublicKey())).Encode(operator))))
+		check.Must(jwt.NewOperatorClaims(check.Must(operator.PublicKey())).Encode(operator)),
+		check.Must(account.PublicKey()), check.Must(jwt.NewAccountClaims(check.Must(account.PublicKey())).Encode(operator))))
 	for _, save := range fileEncodings {
 		wantConnection(t, "--nats", address, "--creds", clitest.WriteFile(t, "a.creds", save(newCreds(account))))
 	}
-	stranger := clitest.WriteFile(t, "b.creds", newCreds(must(nkeys.CreateAccount())))
+	stranger := clitest.WriteFile(t, "b.creds", newCreds(check.Must(nkeys.CreateAccount())))
 	wantFailure(t, 1, "rejected the user", bridgeArgs(t, "--nats", address, "--creds", stranger)...)
 	t.Setenv("NATS_CREDS", clitest.WriteFile(t, "a.creds", newCreds(account)))
 	wantConnection(t, "--nats", address)
@@ -66,12 +59,12 @@ func TestCredentialsOfAnOperator(t *testing.T) {
 }
 
 func TestNkey(t *testing.T) {
-	user := must(nkeys.CreateUser())
-	seed := string(must(user.Seed()))
-	_, address := startHubFile(t, fmt.Sprintf("authorization { users: [{nkey: %s}] }", must(user.PublicKey())))
+	user := check.Must(nkeys.CreateUser())
+	seed := string(check.Must(user.Seed()))
+	_, address := startHubFile(t, fmt.Sprintf("authorization { users: [{nkey: %s}] }", check.Must(user.PublicKey())))
 	file := clitest.WriteFile(t, "a.nk", fileEncodings["Notepad"](seed))
 	wantConnection(t, "--nats", address, "--nkey", file)
-	stranger := clitest.WriteFile(t, "b.nk", string(must(must(nkeys.CreateUser()).Seed())))
+	stranger := clitest.WriteFile(t, "b.nk", string(check.Must(check.Must(nkeys.CreateUser()).Seed())))
 	wantFailure(t, 1, "rejected the user", bridgeArgs(t, "--nats", address, "--nkey", stranger)...)
 	wantFailure(t, 2, "use --nkey", bridgeArgs(t, "--nats", address, "--creds", file)...)
 	wantFailure(t, 2, "cannot be used together", bridgeArgs(t, "--nats", address, "--creds", file, "--nkey", file)...)
@@ -83,14 +76,14 @@ func TestNkey(t *testing.T) {
 
 // newCertificate returns a certificate for 127.0.0.1 that is its own authority, and its key.
 func newCertificate(name string) (cert, key string) {
-	private := must(ecdsa.GenerateKey(elliptic.P256(), rand.Reader))
+	private := check.Must(ecdsa.GenerateKey(elliptic.P256(), rand.Reader))
 	template := &x509.Certificate{
 		SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: name}, IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)},
 		NotAfter: time.Now().Add(24 * time.Hour), IsCA: true, BasicConstraintsValid: true,
 	}
-	der := must(x509.CreateCertificate(rand.Reader, template, template, private.Public(), private))
+	der := check.Must(x509.CreateCertificate(rand.Reader, template, template, private.Public(), private))
 	cert = string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}))
-	key = string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: must(x509.MarshalPKCS8PrivateKey(private))}))
+	key = string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: check.Must(x509.MarshalPKCS8PrivateKey(private))}))
 	return cert, key
 }
 
@@ -119,7 +112,7 @@ func TestVariablesForAnotherServerAreIgnored(t *testing.T) {
 	cert, _ := newCertificate("other")
 	ca := clitest.WriteFile(t, "ca.pem", cert)
 	t.Setenv("NATS_CA", ca)
-	t.Setenv("NATS_NKEY", clitest.WriteFile(t, "a.nk", string(must(must(nkeys.CreateUser()).Seed()))))
+	t.Setenv("NATS_NKEY", clitest.WriteFile(t, "a.nk", string(check.Must(check.Must(nkeys.CreateUser()).Seed()))))
 	t.Setenv("NATS_CERT", "missing.pem")
 	if stderr := wantConnection(t, "--nats", address); strings.Count(stderr, "zyre: ignoring") != 3 {
 		t.Errorf("got %s", stderr)

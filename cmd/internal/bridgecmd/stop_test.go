@@ -11,6 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
@@ -21,8 +22,8 @@ import (
 // startNode starts a node in the private mesh of port.
 func startNode(t *testing.T, port string, cfg zyre.Config) *zyre.Node {
 	cfg.Interface = "lo"
-	cfg.BeaconPort = meshtest.Must(strconv.Atoi(port))
-	node := meshtest.Must(zyre.Start(t.Context(), cfg))
+	cfg.BeaconPort = check.Must(strconv.Atoi(port))
+	node := check.Must(zyre.Start(t.Context(), cfg))
 	t.Cleanup(func() { _ = node.Close(t.Context()) }) // That context has ended.
 	return node
 }
@@ -64,7 +65,7 @@ func TestAPeerThatDoesNotAnswerCannotFailTheStopOfABridgeWithServices(t *testing
 	long.Only(t)
 	t.Parallel()
 	br, stuck := startWithStuckMember(t, "--export", "print")
-	meshtest.Must(0, stuck.Leave("CHAT"))
+	check.Must(0, stuck.Leave("CHAT"))
 	go func() { // It stays audible for longer than a bridge waits for calls.
 		const pause = 200 * time.Millisecond
 		for range (lifecycle.CloseTimeout + 2*time.Second) / pause {
@@ -87,7 +88,7 @@ func TestBridgeReportsThatItHasCanceledACall(t *testing.T) {
 	br := clitest.Start(t, nil, clitest.OnLoopback(hamburg, "bridge", "--site", "hamburg", "--export", "print", "--nats", hubOf(t, hub))...)
 	begun := make(chan struct{}, 1)
 	printer := meshtest.Attach(t, startNode(t, hamburg, zyre.Config{Discard: true}))
-	meshtest.Must(printer.Serve("print", func(ctx context.Context, _ *service.Request) ([]byte, error) {
+	check.Must(printer.Serve("print", func(ctx context.Context, _ *service.Request) ([]byte, error) {
 		clock.Wake(begun)
 		<-ctx.Done()
 		return nil, ctx.Err()

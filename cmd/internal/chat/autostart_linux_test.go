@@ -9,6 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -19,7 +20,7 @@ func TestAutostartIsOnOnlyForItsMesh(t *testing.T) {
 	inCluster := func(name string) Autostart {
 		return Autostart{State: state, Mesh: []string{"--cluster=" + name}, Program: stableProgram()}
 	}
-	must(t, inCluster("office").Set(true))
+	check.NoError(t, inCluster("office").Set(true))
 	if (Autostart{State: state, MeshNames: []string{"cluster"}}).IsOn() {
 		t.Error("IsOn without a cluster = true")
 	}
@@ -34,18 +35,18 @@ func TestAutostartIsOffWhileTheSystemHasDisabledIt(t *testing.T) {
 	hosttest.NewHome(t)
 	a := Autostart{State: t.TempDir(), Program: stableProgram()}
 	path, err := a.item().path()
-	must(t, err)
+	check.NoError(t, err)
 	for line, want := range map[string]bool{
 		"Hidden=true": false, "X-GNOME-Autostart-enabled=false": false, "X-MATE-Autostart-enabled = false": false,
 		"Hidden=false": true, "X-GNOME-Autostart-enabled=true": true,
 	} {
-		must(t, a.Set(true))
+		check.NoError(t, a.Set(true))
 		if !a.IsOn() {
 			t.Error("IsOn = false after turning it on")
 		}
 		entry, err := a.item().content()
-		must(t, err)
-		must(t, os.WriteFile(path, []byte(entry+line+"\n"), 0o600))
+		check.NoError(t, err)
+		check.NoError(t, os.WriteFile(path, []byte(entry+line+"\n"), 0o600))
 		if got := a.IsOn(); got != want {
 			t.Errorf("IsOn with %s = %t", line, got)
 		}
@@ -63,9 +64,9 @@ func TestTheLoginItemSurvivesAnUpgrade(t *testing.T) {
 	bin := t.TempDir()
 	t.Setenv("PATH", bin)
 	old := filepath.Join(t.TempDir(), `zyre "1" 100% \$`)
-	must(t, os.WriteFile(old, nil, 0o700))
+	check.NoError(t, os.WriteFile(old, nil, 0o700))
 	link := filepath.Join(bin, "zyre")
-	must(t, os.Symlink(old, link))
+	check.NoError(t, os.Symlink(old, link))
 	if got := linkTo(old, old, "zyre"); got != link {
 		t.Errorf("the program is %s, want the link on the PATH", got)
 	}
@@ -75,17 +76,17 @@ func TestTheLoginItemSurvivesAnUpgrade(t *testing.T) {
 	}
 
 	a := Autostart{State: t.TempDir(), Mesh: []string{"--cluster=office"}, Program: old}
-	must(t, a.Set(true))
+	check.NoError(t, a.Set(true))
 	before, _ := a.item().read()
-	must(t, a.item().Repair(current))
+	check.NoError(t, a.item().Repair(current))
 	if after, _ := a.item().read(); after != before {
 		t.Errorf("a working item became %s", after)
 	}
-	must(t, os.Remove(old))
+	check.NoError(t, os.Remove(old))
 	if a.IsOn() {
 		t.Error("IsOn = true without the program")
 	}
-	must(t, a.item().Repair(current))
+	check.NoError(t, a.item().Repair(current))
 	if !a.IsOn() {
 		t.Error("IsOn = false after the repair")
 	}
@@ -94,9 +95,9 @@ func TestTheLoginItemSurvivesAnUpgrade(t *testing.T) {
 func TestARepairDoesNotMoveTheLoginItemToASharedDirectory(t *testing.T) {
 	hosttest.NewHome(t)
 	shared := t.TempDir()
-	must(t, os.Chmod(shared, 0o777|os.ModeSticky))
+	check.NoError(t, os.Chmod(shared, 0o777|os.ModeSticky))
 	a := Autostart{State: t.TempDir(), Program: "/removed/bin/zyre"}
-	must(t, a.Set(true))
+	check.NoError(t, a.Set(true))
 	before, _ := a.item().read()
 	err := a.item().Repair(filepath.Join(shared, "go-build1", "zyre"))
 	if after, _ := a.item().read(); err == nil || after != before {
@@ -140,7 +141,7 @@ func TestALoginKeepsTheNameAndRoomsThatTheUserChose(t *testing.T) {
 	start("", "Daniela", "no room", login...).Interrupt()
 	start("", "typed", "C", "--background", "--name=typed", "--group=C").Interrupt()
 
-	must(t, os.RemoveAll(filepath.Join(state, talk.OpenMeshDir)))
+	check.NoError(t, os.RemoveAll(filepath.Join(state, talk.OpenMeshDir)))
 	start("", "desk-4", "A, B", login...).Interrupt()
 }
 

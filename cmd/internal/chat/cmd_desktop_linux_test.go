@@ -18,6 +18,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
@@ -37,19 +38,19 @@ func startDesktop(t *testing.T) (*dbus.Conn, *clitest.Output) {
 	daemon := exec.Command("dbus-daemon", "--print-address", "--config-file", clitest.WriteFile(t, "bus.conf", busConfig))
 	daemon.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGTERM}
 	out, err := daemon.StdoutPipe()
-	must(t, err)
-	must(t, daemon.Start())
+	check.NoError(t, err)
+	check.NoError(t, daemon.Start())
 	t.Cleanup(func() {
-		must(t, daemon.Process.Signal(syscall.SIGTERM))
-		must(t, daemon.Wait())
+		check.NoError(t, daemon.Process.Signal(syscall.SIGTERM))
+		check.NoError(t, daemon.Wait())
 	})
 	address, _, err := bufio.NewReader(out).ReadLine()
-	must(t, err)
+	check.NoError(t, err)
 	t.Setenv("DBUS_SESSION_BUS_ADDRESS", string(address))
 	bus, err := dbus.Connect(string(address), dbus.WithContext(t.Context()))
-	must(t, err)
+	check.NoError(t, err)
 	calls := clitest.NewOutput()
-	must(t, bus.ExportMethodTable(map[string]any{
+	check.NoError(t, bus.ExportMethodTable(map[string]any{
 		"GetCapabilities": func() ([]string, *dbus.Error) { return []string{"actions", "body-markup"}, nil },
 		"Notify": func(_ string, replaces uint32, _, title, body string, _ []string, _ map[string]dbus.Variant, _ int32) (uint32, *dbus.Error) {
 			fmt.Fprintf(calls, "%d %s: %s\n", replaces, title, body)
@@ -61,7 +62,7 @@ func startDesktop(t *testing.T) (*dbus.Conn, *clitest.Output) {
 		},
 	}, notificationsPath, notifications))
 	_, err = bus.RequestName(notifications, 0)
-	must(t, err)
+	check.NoError(t, err)
 	return bus, calls
 }
 
@@ -70,18 +71,18 @@ func openWindow(t *testing.T, output string) {
 	link := regexp.MustCompile(`(http://[\d.:]+)/\?open=(\w+)`).FindStringSubmatch(output)
 	origin := link[1]
 	request, err := http.NewRequestWithContext(t.Context(), http.MethodPost, origin+"/api/window", strings.NewReader(`{"code":"`+link[2]+`"}`))
-	must(t, err)
+	check.NoError(t, err)
 	request.Header.Set("Origin", origin)
 	response, err := http.DefaultClient.Do(request)
-	must(t, err)
+	check.NoError(t, err)
 	defer response.Body.Close()
 	var keys struct{ Request string }
-	must(t, json.NewDecoder(response.Body).Decode(&keys))
+	check.NoError(t, json.NewDecoder(response.Body).Decode(&keys))
 	socket, _, err := websocket.Dial(t.Context(), origin+"/api/socket?auth="+keys.Request, &websocket.DialOptions{HTTPHeader: request.Header})
-	must(t, err)
+	check.NoError(t, err)
 	t.Cleanup(func() { socket.CloseNow() })
 	_, _, err = socket.Read(t.Context())
-	must(t, err)
+	check.NoError(t, err)
 }
 
 func TestAChatWithoutAWindowNotifiesOnTheDesktop(t *testing.T) {
@@ -98,8 +99,8 @@ func TestAChatWithoutAWindowNotifiesOnTheDesktop(t *testing.T) {
 	t.Setenv("BROWSER", filepath.Join(t.TempDir(), "missing")) // so that the chat prints the URL
 	port := clitest.Port(t)
 	state := t.TempDir()
-	must(t, os.Mkdir(state+"/open", 0o700))
-	must(t, os.WriteFile(state+"/open/notify.json", []byte(`{"CHAT":"all"}`), 0o600))
+	check.NoError(t, os.Mkdir(state+"/open", 0o700))
+	check.NoError(t, os.WriteFile(state+"/open/notify.json", []byte(`{"CHAT":"all"}`), 0o600))
 	bob := clitest.StartChat(t, port, "bob", "--state", t.TempDir())
 	bob.Type("while you were offline\n/search offline")
 	bob.Want("while you were offline")
@@ -113,7 +114,7 @@ func TestAChatWithoutAWindowNotifiesOnTheDesktop(t *testing.T) {
 	if out := ann.Stdout.String(); strings.Contains(out, "browser") || strings.Contains(out, "<b>") {
 		t.Errorf("the chat has opened a window or printed a message:\n%s", out)
 	}
-	must(t, bus.Emit(notificationsPath, notifications+".ActionInvoked", uint32(7), "default"))
+	check.NoError(t, bus.Emit(notificationsPath, notifications+".ActionInvoked", uint32(7), "default"))
 	ann.Want("/?open=")
 	openWindow(t, ann.Stdout.String())
 	bob.Type("seen in the window")
@@ -135,7 +136,7 @@ func TestAutostartRepeatsTheSettings(t *testing.T) {
 	t.Setenv("ZYRE_INTERFACE", "lo")
 	t.Setenv("ZYRE_SECRET_FILE", "secret")
 	wantResult(t, cli.ExitUsage, "ZYRE_SECRET_FILE", "chat", "--autostart", "on")
-	must(t, os.WriteFile("secret", []byte(passphrase), 0o600))
+	check.NoError(t, os.WriteFile("secret", []byte(passphrase), 0o600))
 	wantResult(t, cli.ExitUsage, "expected on or off", "chat", "--autostart", "yes")
 	wantResult(t, 1, "stores nothing", "chat", "--autostart", "on", "--state=")
 	wantResult(t, 1, "cannot store", "chat", "--autostart", "on", "--inbox", "two\nlines")
@@ -145,7 +146,7 @@ func TestAutostartRepeatsTheSettings(t *testing.T) {
 		t.Fatalf("entries: %q", entries)
 	}
 	entry, err := os.ReadFile(entries[0])
-	must(t, err)
+	check.NoError(t, err)
 	want := " chat --background --secret-file=" + home + `/secret "--name=Ann \\"\\$5\\" 1%%\\\\" --interface=lo --group=a,b --group=c` + "\n"
 	if !strings.HasSuffix(string(entry), want) {
 		t.Errorf("%s does not end with %s", entry, want)
@@ -160,12 +161,12 @@ func TestEncryptionIsRememberedFromAutostart(t *testing.T) {
 	t.Setenv(clitest.DefaultChatState, t.TempDir())
 	port := clitest.Port(t)
 	secret := filepath.Join(t.TempDir(), "secret")
-	must(t, os.WriteFile(secret, []byte(passphrase), 0o600))
+	check.NoError(t, os.WriteFile(secret, []byte(passphrase), 0o600))
 	wantResult(t, cli.ExitOK, "starts at login", clitest.OnLoopback(port, "chat", "--autostart=on", "--secret-file", secret)...)
 	plain := clitest.Start(t, strings.NewReader(""), clitest.OnLoopback(port, "chat", "--open", "--json", "--cluster=plain")...)
 	plain.Want(`"WINDOW"`)
 	plain.Interrupt()
-	must(t, os.Remove(secret))
+	check.NoError(t, os.Remove(secret))
 	for _, mode := range []string{"--open", "--background"} {
 		wantResult(t, cli.ExitUsage, "cannot start your last chat", clitest.OnLoopback(port, "chat", "--json", mode)...)
 	}

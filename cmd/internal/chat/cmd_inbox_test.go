@@ -14,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -29,9 +30,9 @@ func TestDirectoriesReachInboxesProgramsAndGet(t *testing.T) {
 	t.Parallel()
 	port := clitest.Port(t)
 	trip := filepath.Join(t.TempDir(), "trip")
-	must(t, os.MkdirAll(filepath.Join(trip, "day 1"), 0o700))
-	must(t, os.WriteFile(filepath.Join(trip, "day 1", "a.txt"), []byte("first"), 0o600))
-	must(t, os.WriteFile(filepath.Join(trip, "z.txt"), []byte("second"), 0o600))
+	check.NoError(t, os.MkdirAll(filepath.Join(trip, "day 1"), 0o700))
+	check.NoError(t, os.WriteFile(filepath.Join(trip, "day 1", "a.txt"), []byte("first"), 0o600))
+	check.NoError(t, os.WriteFile(filepath.Join(trip, "z.txt"), []byte("second"), 0o600))
 	inbox := t.TempDir()
 	received := t.TempDir()
 	ann := clitest.StartChat(t, port, "ann")
@@ -48,7 +49,7 @@ func TestDirectoriesReachInboxesProgramsAndGet(t *testing.T) {
 
 	node := startNode(t, port, zyre.Config{Name: "program"})
 	_, err := content.Attach(node, content.Options{Inbox: received})
-	must(t, err)
+	check.NoError(t, err)
 	ann.Want("* sent trip/z.txt 6 bytes to program")
 	awaitFile(t, filepath.Join(received, "@CHAT", "trip", "z.txt"))
 
@@ -81,8 +82,8 @@ func startNode(t *testing.T, port string, cfg zyre.Config) *zyre.Node {
 	t.Helper()
 	cfg.Discard = true
 	node, err := zyre.Start(t.Context(), loopback(port, cfg))
-	must(t, err)
-	t.Cleanup(func() { must(t, node.Shutdown(context.Background())) })
+	check.NoError(t, err)
+	t.Cleanup(func() { check.NoError(t, node.Shutdown(context.Background())) })
 	return node
 }
 
@@ -96,16 +97,16 @@ func TestAMovedFileIsNotDownloadedAgain(t *testing.T) {
 	ann.Type("/file " + plan)
 	// An older chat publishes its files with package content.
 	older, err := content.Attach(startNode(t, port, zyre.Config{Name: "older", Headers: map[string]string{talk.Header: "1"}}), content.Options{Quiet: -1})
-	must(t, err)
-	must(t, older.PublishTo(talk.FirstRoom, plan, "old"))
+	check.NoError(t, err)
+	check.NoError(t, older.PublishTo(talk.FirstRoom, plan, "old"))
 	for _, line := range []string{"ann sends plan", "older sends old"} {
 		bob.Want(line)
-		must(t, os.Remove(filepath.Join(inbox, "@CHAT", strings.Fields(line)[2])))
+		check.NoError(t, os.Remove(filepath.Join(inbox, "@CHAT", strings.Fields(line)[2])))
 	}
 	bob.Interrupt()
 
 	ann.Type("/file " + clitest.WriteFile(t, "notes", "new"))
-	must(t, older.PublishTo(talk.FirstRoom, plan, "second"))
+	check.NoError(t, older.PublishTo(talk.FirstRoom, plan, "second"))
 	bob = clitest.StartChat(t, port, "bob", "--inbox", inbox)
 	bob.Want("ann sends notes")
 	bob.Want("older sends second")
@@ -122,15 +123,15 @@ func TestInboxRulesApplyToAttachments(t *testing.T) {
 	t.Parallel()
 	port := clitest.Port(t)
 	ann, err := talk.Start(t.Context(), loopback(port, zyre.Config{Name: "ann"}), talk.Options{})
-	must(t, err)
+	check.NoError(t, err)
 	t.Cleanup(func() {
-		must(t, errors.Join(ann.Close(context.Background()), ann.Node().Close(context.Background())))
+		check.NoError(t, errors.Join(ann.Close(context.Background()), ann.Node().Close(context.Background())))
 	})
 	mia, err := ann.Admit(strings.Repeat("a", 32), "Mia")
-	must(t, err)
-	must(t, mia.Attach(t.Context(), talk.FirstRoom, "guest", strings.NewReader("1")))
-	must(t, ann.DeviceSeat().Attach(t.Context(), talk.FirstRoom, "device", strings.NewReader("12")))
-	must(t, ann.Host().Attach(t.Context(), talk.FirstRoom, "host", strings.NewReader("123")))
+	check.NoError(t, err)
+	check.NoError(t, mia.Attach(t.Context(), talk.FirstRoom, "guest", strings.NewReader("1")))
+	check.NoError(t, ann.DeviceSeat().Attach(t.Context(), talk.FirstRoom, "device", strings.NewReader("12")))
+	check.NoError(t, ann.Host().Attach(t.Context(), talk.FirstRoom, "host", strings.NewReader("123")))
 	for _, c := range []struct{ flag, last, files string }{
 		{"--max-inbox=6", "ann sends host", "device guest host"},
 		{"--max-inbox=5", "not received: host from ann (not enough space", "device guest"},
@@ -142,7 +143,7 @@ func TestInboxRulesApplyToAttachments(t *testing.T) {
 		bob.Want(c.last)
 		bob.Interrupt()
 		entries, err := os.ReadDir(filepath.Join(inbox, "@CHAT"))
-		must(t, err)
+		check.NoError(t, err)
 		var names []string
 		for _, entry := range entries {
 			names = append(names, entry.Name())

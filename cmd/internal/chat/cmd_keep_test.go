@@ -9,6 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -33,12 +34,12 @@ func TestKeptMessagesAreExportedUntilKeepIsShortened(t *testing.T) {
 	state := t.TempDir()
 	yearAgo := func() time.Time { return time.Now().AddDate(-1, 0, 0) }
 	old, err := talk.Start(t.Context(), zyre.Config{Name: "ann", Interface: "lo", BeaconPort: -1}, talk.Options{Dir: state, Now: yearAgo})
-	must(t, err)
-	must(t, old.Host().Say(t.Context(), talk.FirstRoom, "last year"))
-	must(t, old.AddRoom("TEA"))
-	must(t, old.Leave(talk.FirstRoom)) // so that the message is archived by the local clock alone
-	must(t, old.Close(context.Background()))
-	must(t, old.Node().Close(context.Background()))
+	check.NoError(t, err)
+	check.NoError(t, old.Host().Say(t.Context(), talk.FirstRoom, "last year"))
+	check.NoError(t, old.AddRoom("TEA"))
+	check.NoError(t, old.Leave(talk.FirstRoom)) // so that the message is archived by the local clock alone
+	check.NoError(t, old.Close(context.Background()))
+	check.NoError(t, old.Node().Close(context.Background()))
 
 	script(t, port, "/join CHAT\n", "--state", state, "--keep", "forever")
 	if out := script(t, port, "", "--state", state, "--json"); !strings.Contains(out, `"frames":["last year"]`) {

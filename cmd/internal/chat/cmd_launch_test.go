@@ -8,6 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
@@ -37,7 +38,7 @@ func TestTheMenuEntryReturnsToAnEncryptedChat(t *testing.T) {
 		return chat
 	}
 	secret := filepath.Join(t.TempDir(), "secret")
-	must(t, os.WriteFile(secret, []byte(passphrase), 0o600))
+	check.NoError(t, os.WriteFile(secret, []byte(passphrase), 0o600))
 	ann := start("--name", "ann", "--secret-file", secret)
 	wantResult(t, cli.ExitOK, "already running", menu()...)
 	ann.Interrupt()
@@ -46,12 +47,12 @@ func TestTheMenuEntryReturnsToAnEncryptedChat(t *testing.T) {
 	clitest.StartChat(t, port, "bob", "--secret-file", secret).Want("ann is here")
 	ann.Interrupt()
 
-	must(t, os.Remove(secret))
+	check.NoError(t, os.Remove(secret))
 	wantResult(t, cli.ExitUsage, "cannot start your last chat", menu()...)
 	record := filepath.Join(root, "last-run.json")
-	must(t, os.WriteFile(record, []byte("{"), 0o600))
+	check.NoError(t, os.WriteFile(record, []byte("{"), 0o600))
 	wantResult(t, 1, "is damaged", menu()...)
-	must(t, os.Remove(record))
+	check.NoError(t, os.Remove(record))
 	wantResult(t, 1, "were not recorded", menu()...)
 
 	start("--secret-file=").Interrupt()

@@ -8,6 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -16,7 +17,7 @@ func startReceiver(t *testing.T, port, name string) string {
 	t.Helper()
 	dir := t.TempDir()
 	_, err := content.Attach(startNode(t, port, zyre.Config{Name: name}), content.Options{Inbox: dir})
-	must(t, err)
+	check.NoError(t, err)
 	return filepath.Join(dir, "@CHAT")
 }
 
@@ -26,7 +27,7 @@ func TestSavedFilesKeepTheirDateAndArePassedOn(t *testing.T) {
 	date := time.Date(2019, 5, 1, 12, 0, 0, 0, time.UTC)
 	port := clitest.Port(t)
 	original := clitest.WriteFile(t, name, "draft")
-	must(t, os.Chtimes(original, date, date))
+	check.NoError(t, os.Chtimes(original, date, date))
 	inbox := t.TempDir()
 	downloads := t.TempDir()
 	received := startReceiver(t, port, "program")
@@ -43,7 +44,7 @@ func TestSavedFilesKeepTheirDateAndArePassedOn(t *testing.T) {
 	bob.Want("Saved")
 	for _, dir := range []string{received, filepath.Join(inbox, "@CHAT"), downloads} {
 		info, err := os.Stat(filepath.Join(dir, name))
-		must(t, err)
+		check.NoError(t, err)
 		if !info.ModTime().Equal(date) {
 			t.Errorf("the file in %s is from %v", dir, info.ModTime())
 		}

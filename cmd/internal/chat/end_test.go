@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/chat/ui"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	calls "github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -30,7 +31,7 @@ func TestTheTerminalIsRestoredBeforeTheServicesStop(t *testing.T) {
 	}}
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	must(t, session.Run(ctx))
+	check.NoError(t, session.Run(ctx))
 	if !isClosed {
 		t.Error("the screen is still open")
 	}

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 func wantFound(t *testing.T, c *Session, cases map[string]string) {
@@ -26,7 +27,7 @@ func TestArgumentsOfGet(t *testing.T) {
 	c, _ := newTestSession(t)
 	wantFound(t, c, map[string]string{"": "Nobody has offered", "all": "Nobody has offered"})
 	first := offerFiles(t, c, "a b.txt")[0]
-	must(t, c.seat.Attach(t.Context(), talk.FirstRoom, "own", strings.NewReader("")))
+	check.NoError(t, c.seat.Attach(t.Context(), talk.FirstRoom, "own", strings.NewReader("")))
 	offerFiles(t, c, "trip/x", "trip/y", "z")
 	wantFound(t, c, map[string]string{
 		"": "trip/x trip/y z", "all": "a b.txt trip/x trip/y z", "a b.txt": "a b.txt", "2": "own", "2-2 2": "own",

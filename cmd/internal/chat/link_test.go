@@ -4,13 +4,15 @@ import (
 	"context"
 	"strings"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 func TestAChangedLinkIsShownOnceItIsStable(t *testing.T) {
 	c, out := newTestSession(t)
 	c.checkLink() // without a server
 	c.opt.Web.Address = "127.0.0.1:0"
-	must(t, c.startPage(t.Context()))
+	check.NoError(t, c.startPage(t.Context()))
 	defer c.server.Close(context.Background())
 	c.linkWatch.shown = "http://192.0.2.7:8080/"
 	for i, want := range []int{0, 1, 1} {
@@ -27,7 +29,7 @@ func TestJoiningARoomWarnsOfGuests(t *testing.T) {
 	c.kick("Mia")
 	c.join("B")
 	c.opt.Web.Address = "127.0.0.1:0"
-	must(t, c.startPage(t.Context()))
+	check.NoError(t, c.startPage(t.Context()))
 	defer c.server.Close(context.Background())
 	c.join("C")
 	c.join("C")

@@ -8,6 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/chat/ui"
 	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -20,21 +21,14 @@ func newTestSession(t *testing.T) (*Session, *strings.Builder) {
 func newTestSessionWith(t *testing.T, opt talk.Options) (*Session, *strings.Builder) {
 	t.Helper()
 	core, err := talk.Start(t.Context(), zyre.Config{Name: "ann", Interface: "lo", BeaconPort: -1}, opt)
-	must(t, err)
+	check.NoError(t, err)
 	t.Cleanup(func() {
-		must(t, errors.Join(core.Close(context.Background()), core.Node().Close(context.Background())))
+		check.NoError(t, errors.Join(core.Close(context.Background()), core.Node().Close(context.Background())))
 	})
 	_, err = core.Admit(strings.Repeat("a", 32), "Mia")
-	must(t, err)
+	check.NoError(t, err)
 	out := &strings.Builder{}
 	screen, err := ui.OpenScreen(strings.NewReader(""), out, out, false)
-	must(t, err)
+	check.NoError(t, err)
 	return NewSession(core, screen, Options{Stdout: out, Stderr: out}), out
-}
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
 }

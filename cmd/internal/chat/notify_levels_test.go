@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 func TestEachRoomHasItsNotifyLevel(t *testing.T) {
@@ -22,7 +23,7 @@ func TestEachRoomHasItsNotifyLevel(t *testing.T) {
 		{talk.NotifyNothing, talk.Message{Room: "CHAT", Text: "@ann @all"}, false},
 		{talk.NotifyNothing, talk.Message{Room: talk.Whispers, Text: "tea?"}, true},
 	} {
-		must(t, c.controls.SetNotifyLevel("CHAT", tt.level))
+		check.NoError(t, c.controls.SetNotifyLevel("CHAT", tt.level))
 		if got := c.shouldNotify(tt.message); got != tt.want {
 			t.Errorf("with %s in CHAT, %q in %q notifies: %t", tt.level, tt.message.Text, tt.message.Room, got)
 		}

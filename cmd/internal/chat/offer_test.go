@@ -12,6 +12,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
 	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
@@ -77,7 +78,7 @@ func TestArgumentsOfFile(t *testing.T) {
 		t.Errorf("got %+v, %v", s, err)
 	}
 	full := selection{files: make([]localFile, talk.MaxBatch-1)}
-	must(t, full.addPath("a.jpg"))
+	check.NoError(t, full.addPath("a.jpg"))
 	if err := full.addPath("b.jpg"); !errors.Is(err, errTooManyFiles) {
 		t.Errorf("too many files: %v", err)
 	}
@@ -89,7 +90,7 @@ func TestASnapshotAllowsOnlyGrowth(t *testing.T) {
 	writeFiles(t, dir, "log")
 	for size, isValid := range map[int64]bool{2: true, 3: true, 4: false} {
 		u, err := c.talk.StageLocal("log", size)
-		must(t, err)
+		check.NoError(t, err)
 		if err := u.CopyFile(t.Context(), filepath.Join(dir, "log")); (err == nil) != isValid {
 			t.Errorf("%d bytes expected: %v", size, err)
 		}
@@ -109,8 +110,8 @@ func TestPublishedNamesAreNumbered(t *testing.T) {
 // Programs attribute a published file to the host.
 func TestOnlyTheHostsOwnFilesArePublished(t *testing.T) {
 	c, _ := newTestSession(t)
-	must(t, c.talk.DeviceSeat().Attach(t.Context(), talk.FirstRoom, "device's", strings.NewReader("")))
-	must(t, c.seat.Attach(t.Context(), talk.FirstRoom, "host's", strings.NewReader("")))
+	check.NoError(t, c.talk.DeviceSeat().Attach(t.Context(), talk.FirstRoom, "device's", strings.NewReader("")))
+	check.NoError(t, c.seat.Attach(t.Context(), talk.FirstRoom, "host's", strings.NewReader("")))
 	offerFiles(t, c, "guest's")
 	if waiting := c.files.unpublished[talk.FirstRoom]; len(waiting) != 1 || waiting[0].File.Name != "host's" {
 		t.Errorf("got %+v", waiting)

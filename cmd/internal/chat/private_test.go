@@ -7,6 +7,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/chat/ui"
 	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 func TestCutNames(t *testing.T) {
@@ -24,8 +25,8 @@ func TestPrivateCommands(t *testing.T) {
 	c, out := newTestSession(t)
 	defer close(c.ended)
 	tom, err := c.talk.Admit(strings.Repeat("b", 32), "Lee, Tom")
-	must(t, err)
-	must(t, tom.Say(t.Context(), "CHAT", "spam"))
+	check.NoError(t, err)
+	check.NoError(t, tom.Say(t.Context(), "CHAT", "spam"))
 	wantOutputs(t, c, out, [][2]string{
 		{`/with mia,"Lee, Tom",ann hi`, "to Lee, Tom (guest of ann), Mia (guest of ann): waiting"},
 		{"/with mia,mia hi", "to Mia (guest of ann): waiting"},
@@ -63,7 +64,7 @@ func TestBareDeleteRefusesToGuess(t *testing.T) {
 	c, out := newTestSessionWith(t, talk.Options{AlwaysSign: true})
 	defer close(c.ended)
 	tom, err := c.talk.Admit(strings.Repeat("b", 32), "Tom")
-	must(t, err)
+	check.NoError(t, err)
 	_, stop := tom.Watch() // whispers to him are delivered
 	defer stop()
 	wantOutputs(t, c, out, [][2]string{
@@ -82,8 +83,8 @@ func TestBareDeleteRefusesToGuess(t *testing.T) {
 		{"/delete", "“newest”."},
 	})
 
-	must(t, tom.Say(t.Context(), "CHAT", "spam"))
-	must(t, tom.Whisper(t.Context(), c.seat.Self(), "more spam"))
+	check.NoError(t, tom.Say(t.Context(), "CHAT", "spam"))
+	check.NoError(t, tom.Whisper(t.Context(), c.seat.Self(), "more spam"))
 	inRoom = c.seat.Messages("CHAT", 1)[0].Reference()
 	wantOutputs(t, c, out, [][2]string{
 		{"/deletefrom tom", `enter: /deletefrom "Tom" ` + inRoom},

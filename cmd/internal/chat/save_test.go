@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 // writeFiles creates files whose content is their slash-separated name.
@@ -17,8 +18,8 @@ func writeFiles(t *testing.T, dir string, names ...string) {
 	t.Helper()
 	for _, name := range names {
 		path := filepath.Join(dir, name)
-		must(t, os.MkdirAll(filepath.Dir(path), 0o700))
-		must(t, os.WriteFile(path, []byte(name), 0o600))
+		check.NoError(t, os.MkdirAll(filepath.Dir(path), 0o700))
+		check.NoError(t, os.WriteFile(path, []byte(name), 0o600))
 	}
 }
 
@@ -36,12 +37,12 @@ func offerFiles(t *testing.T, c *Session, names ...string) []talk.Message {
 	var uploads []*talk.Upload
 	for _, name := range names {
 		u, err := mia.Stage(name, int64(len(name)))
-		must(t, err)
+		check.NoError(t, err)
 		_, err = u.Append(t.Context(), 0, strings.NewReader(name))
-		must(t, err)
+		check.NoError(t, err)
 		uploads = append(uploads, u)
 	}
-	must(t, mia.Send(t.Context(), talk.FirstRoom, uploads...))
+	check.NoError(t, mia.Send(t.Context(), talk.FirstRoom, uploads...))
 	c.takeEvents()
 	return c.seat.Messages(talk.FirstRoom, len(names))
 }
@@ -80,9 +81,9 @@ func TestTheInboxLimitCountsFilesBeingWritten(t *testing.T) {
 	s := newSaver(c.talk, dir)
 	s.maxBytes = 100
 	release, err := s.claim(t.Context(), ".zyre-active", 50)
-	must(t, err)
+	check.NoError(t, err)
 	defer release()
-	must(t, s.checkSpace(30))
+	check.NoError(t, s.checkSpace(30))
 	if err := s.checkSpace(31); !errors.Is(err, talk.ErrNoSpace) {
 		t.Errorf("over the limit: %v", err)
 	}
@@ -96,7 +97,7 @@ func TestGetSavesADirectoryAsANewOne(t *testing.T) {
 	for _, top := range []string{"src (2)", "src (3)"} {
 		for _, m := range offerFiles(t, c, "src/a.go", `src/..\..\.git/hook`) {
 			_, err := c.files.get(t.Context(), m, nil)
-			must(t, err)
+			check.NoError(t, err)
 		}
 		wantFile(t, filepath.Join(dir, top, "a.go"), "src/a.go")
 		wantFile(t, filepath.Join(dir, top, "git", "hook"), `src/..\..\.git/hook`)
@@ -110,13 +111,13 @@ func TestReceiptsAreCompactedAndSurviveARestart(t *testing.T) {
 	for i := range 2*maxReceipts - 2 {
 		fmt.Fprint(&old, "\n", i)
 	}
-	must(t, os.WriteFile(filepath.Join(dir, receiptsName), []byte(old.String()), 0o600))
+	check.NoError(t, os.WriteFile(filepath.Join(dir, receiptsName), []byte(old.String()), 0o600))
 	for _, step := range []struct{ add, kept, forgotten string }{{"a", "0", "b"}, {"b", "50000", "49999"}, {"c", "b", "0"}} {
 		r, err := openReceipts(dir)
-		must(t, err)
-		must(t, r.add(step.add))
+		check.NoError(t, err)
+		check.NoError(t, r.add(step.add))
 		r, err = openReceipts(dir)
-		must(t, err)
+		check.NoError(t, err)
 		if !r.has(step.add) || !r.has(step.kept) || r.has(step.forgotten) {
 			t.Errorf("wrong receipts after %+v", step)
 		}
@@ -125,7 +126,7 @@ func TestReceiptsAreCompactedAndSurviveARestart(t *testing.T) {
 
 func TestReceiptsOfVersion1Open(t *testing.T) {
 	r, err := openReceipts(filepath.Join("testdata", "inbox-v1"))
-	must(t, err)
+	check.NoError(t, err)
 	if !r.has("5d41402abc4b2a76b9719d911017c592") || !r.has("7d793037a0760186574b0282f2f435e7") {
 		t.Errorf("got %v", r.order)
 	}
@@ -138,9 +139,9 @@ func TestOnlyStalePartsAreRemoved(t *testing.T) {
 		"old.part": 2 * partLifetime, ".zyre-other": 2 * partLifetime,
 	} {
 		writeFiles(t, dir, name)
-		must(t, os.Chtimes(filepath.Join(dir, name), time.Time{}, time.Now().Add(-age)))
+		check.NoError(t, os.Chtimes(filepath.Join(dir, name), time.Time{}, time.Now().Add(-age)))
 	}
-	must(t, removeStaleParts(dir))
+	check.NoError(t, removeStaleParts(dir))
 	if left, _ := os.ReadDir(dir); len(left) != 3 || exists(filepath.Join(dir, ".zyre-stale.part")) {
 		t.Errorf("left: %v", left)
 	}

@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 // startControls gives a test session a window, and runs the calls of its controls.
@@ -14,7 +16,7 @@ func startControls(t *testing.T) (*Session, *strings.Builder) {
 	c, out := newTestSession(t)
 	c.opt.Open = true
 	c.opt.GuestHost = "127.0.0.1"
-	must(t, c.startWindow(t.Context()))
+	check.NoError(t, c.startWindow(t.Context()))
 	c.running.Go(func() {
 		defer close(c.ended)
 		for {
@@ -31,7 +33,7 @@ func startControls(t *testing.T) (*Session, *strings.Builder) {
 		if err := c.controls.Leave("CHAT"); err != errEnded {
 			t.Errorf("a call after the end: %v", err)
 		}
-		must(t, c.stopServices(context.Background()))
+		check.NoError(t, c.stopServices(context.Background()))
 	})
 	return c, out
 }
@@ -52,7 +54,7 @@ func TestTheWindowNeverRedirectsTheTerminalToAnotherRoom(t *testing.T) {
 	if c.controls.Leave("nowhere") == nil {
 		t.Error("left a room that was never joined")
 	}
-	must(t, c.controls.Leave("CHAT"))
+	check.NoError(t, c.controls.Leave("CHAT"))
 	if rooms := strings.Join(c.talk.Rooms(), " "); rooms != "Tea" || c.room != "" {
 		t.Errorf("rooms %q; the terminal is in %q", rooms, c.room)
 	}
@@ -60,18 +62,18 @@ func TestTheWindowNeverRedirectsTheTerminalToAnotherRoom(t *testing.T) {
 
 func TestTheWindowStartsAndStopsTheGuestPage(t *testing.T) {
 	c, out := startControls(t)
-	must(t, c.controls.SetGuestPage(true))
+	check.NoError(t, c.controls.SetGuestPage(true))
 	page := c.controls.GuestPage()
-	must(t, c.controls.SetGuestPage(true))
+	check.NoError(t, c.controls.SetGuestPage(true))
 	if port, isOn := c.window.GuestPort(); port != page.Port() || !isOn || c.controls.GuestPage() != page {
 		t.Fatalf("recorded port %d, on: %t", port, isOn)
 	}
 	old := page.URLs()[0]
-	must(t, c.controls.RenewLink())
+	check.NoError(t, c.controls.RenewLink())
 	if link := page.URLs()[0]; link == old || c.linkWatch.shown != link {
 		t.Errorf("the link %s became %s, and the terminal shows %s", old, link, c.linkWatch.shown)
 	}
-	must(t, c.controls.SetGuestPage(false))
+	check.NoError(t, c.controls.SetGuestPage(false))
 	if c.controls.RenewLink() == nil {
 		t.Error("renewed the link of a stopped page")
 	}
@@ -80,11 +82,11 @@ func TestTheWindowStartsAndStopsTheGuestPage(t *testing.T) {
 	}
 
 	taken, err := net.Listen("tcp", "127.0.0.1:0")
-	must(t, err)
+	check.NoError(t, err)
 	defer taken.Close()
 	port := taken.Addr().(*net.TCPAddr).Port
 	c.window.SetGuestPort(port, false)
-	must(t, c.controls.SetGuestPage(true))
+	check.NoError(t, c.controls.SetGuestPage(true))
 	if want := "Port " + strconv.Itoa(port) + " is not available"; !strings.Contains(out.String(), want) {
 		t.Errorf("%q is missing from %q", want, out)
 	}

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
@@ -32,11 +33,11 @@ func TestACallToAllNamesTheDevicesThatItMisses(t *testing.T) {
 			for _, member := range []string{"office", "gw", "s1", "s2"} {
 				hosts[member] = meshtest.AddHostWith(lan, member, roster.Config(member))
 			}
-			meshtest.Must(hosts["s1"].Mesh.Serve("led", func(context.Context, *service.Request) ([]byte, error) { return nil, nil }))
+			check.Must(hosts["s1"].Mesh.Serve("led", func(context.Context, *service.Request) ([]byte, error) { return nil, nil }))
 			time.Sleep(5 * time.Second)
 			var stderr strings.Builder
 			req := callRequest{Mesh: hosts["office"].Mesh, Service: "led", All: true, Stderr: &stderr}
-			for answer := range meshtest.Must(req.GatherAll(t.Context(), nil)) {
+			for answer := range check.Must(req.GatherAll(t.Context(), nil)) {
 				if answer.Err != nil {
 					t.Error(answer.Err)
 				}

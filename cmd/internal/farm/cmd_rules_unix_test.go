@@ -11,6 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -76,7 +77,7 @@ func TestPoserIsNeitherListedNorCalled(t *testing.T) {
 	own := meshtest.Attach(t, zyretest.Start(t, r.Config("owner")))
 	poser := meshtest.Attach(t, zyretest.Start(t, r.Unchecked("s1"), own.Node()))
 	for _, name := range []string{"time", "time-s1"} {
-		meshtest.Must(poser.Serve(name, func(context.Context, *service.Request) ([]byte, error) { return nil, nil }))
+		check.Must(poser.Serve(name, func(context.Context, *service.Request) ([]byte, error) { return nil, nil }))
 	}
 	zyretest.Wait(t, func() bool { return len(own.Node().PeersByGroup("@time-s1")) == 1 }, "the offers")
 	if all := CollectServices(t.Context(), own); len(all) != 1 || all[0].Service != "time-s1" {

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
@@ -139,7 +140,7 @@ func TestCallersTakeTurns(t *testing.T) {
 func TestAnyInstanceTakesJobs(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		var calls atomic.Int32
-		meshtest.Must(meshtest.AddHost(lan, "plain").Mesh.Serve("test", func(_ context.Context, r *service.Request) ([]byte, error) {
+		check.Must(meshtest.AddHost(lan, "plain").Mesh.Serve("test", func(_ context.Context, r *service.Request) ([]byte, error) {
 			calls.Add(1)
 			time.Sleep(10 * time.Second)
 			return r.Body, nil

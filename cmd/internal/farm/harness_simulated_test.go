@@ -16,6 +16,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
 	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -58,7 +59,7 @@ func addWorker(lan *zyretest.LAN, name string, slots int, hasSpace bool) *zyrete
 	return addConfigured(lan, name, func(ctx context.Context, dir string) WorkerConfig {
 		wc := WorkerConfig{Slots: slots, Run: perform}
 		if hasSpace {
-			wc.Workspace = meshtest.Must(tree.OpenWorkspace(ctx, dir, spaceLimit))
+			wc.Workspace = check.Must(tree.OpenWorkspace(ctx, dir, spaceLimit))
 		}
 		return wc
 	})
@@ -68,15 +69,15 @@ func addConfigured(lan *zyretest.LAN, name string, configure func(ctx context.Co
 	return lan.Host(name, func(ctx context.Context, dir string) error {
 		cfg := zyre.Config{Name: name, Discard: true}
 		copy(cfg.ID[:], name)
-		node := meshtest.Must(zyre.Start(ctx, cfg))
+		node := check.Must(zyre.Start(ctx, cfg))
 		last := context.WithoutCancel(ctx)
 		defer node.Close(last)
-		m := meshtest.Must(service.Attach(node, service.Options{Patient: true}))
+		m := check.Must(service.Attach(node, service.Options{Patient: true}))
 		defer m.Close(last)
 		wc := configure(ctx, dir)
 		wc.Service = "test"
 		wc.Warn = func(error) {}
-		w := meshtest.Must(Serve(m, wc))
+		w := check.Must(Serve(m, wc))
 		<-ctx.Done()
 		return w.Close(last)
 	})
@@ -188,7 +189,7 @@ func (r *run) countNotices(part string) (n int) {
 func snapshot(t *testing.T, text string) *tree.Snapshot {
 	dir := t.TempDir()
 	os.WriteFile(filepath.Join(dir, "f"), []byte(text), 0o644)
-	s := meshtest.Must(tree.Take(t.Context(), dir, tree.Filter{}))
+	s := check.Must(tree.Take(t.Context(), dir, tree.Filter{}))
 	t.Cleanup(func() { s.Close() })
 	return s
 }

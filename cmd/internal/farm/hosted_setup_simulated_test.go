@@ -12,6 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
@@ -30,7 +31,7 @@ func addHookWorker(t *testing.T, lan *zyretest.LAN) *hookWorker {
 	w := new(hookWorker)
 	dir := t.TempDir()
 	w.Host = addConfigured(lan, "w", func(ctx context.Context, _ string) WorkerConfig {
-		return WorkerConfig{Slots: 2, Run: w.perform, AllowSetup: true, Workspace: meshtest.Must(tree.OpenWorkspace(ctx, dir, spaceLimit))}
+		return WorkerConfig{Slots: 2, Run: w.perform, AllowSetup: true, Workspace: check.Must(tree.OpenWorkspace(ctx, dir, spaceLimit))}
 	})
 	return w
 }
@@ -138,8 +139,8 @@ func TestAWorkerCannotHoldOrFloodItsCaller(t *testing.T) {
 			m := meshtest.AddHost(lan, "mock").Mesh
 			succeed := func(context.Context, *service.Request) ([]byte, error) { return nil, nil }
 			metadata := map[string]string{slotsKey: "1", workspaceKey: "1", optionsKey: "1", setupKey: "1", orderKey: "1", teardownKey: "1"}
-			meshtest.Must(m.Serve("test", succeed, service.Metadata(metadata), service.Also("zyre-job", "zyre-end")))
-			meshtest.Must(m.Serve("test"+treeEndpoint, func(ctx context.Context, r *service.Request) ([]byte, error) {
+			check.Must(m.Serve("test", succeed, service.Metadata(metadata), service.Also("zyre-job", "zyre-end")))
+			check.Must(m.Serve("test"+treeEndpoint, func(ctx context.Context, r *service.Request) ([]byte, error) {
 				for range notices {
 					r.Send(ctx, []byte("nhello"))
 				}
@@ -224,7 +225,7 @@ func TestTheTeardownRunsWithoutItsCallerAndBeforeTheNextSetup(t *testing.T) {
 func TestAWorkerThatShutsDownFinishesItsJobsAndReportsTheTeardown(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		hooks := new(hookWorker)
-		space := meshtest.Must(tree.OpenWorkspace(t.Context(), t.TempDir(), spaceLimit))
+		space := check.Must(tree.OpenWorkspace(t.Context(), t.TempDir(), spaceLimit))
 		w := serve(lan, WorkerConfig{Service: "test", Run: hooks.perform, AllowSetup: true, Workspace: space})
 		r := start(t.Context(), caller, withHooks(t, "ok", "fail"), 2, "sleep 20s")
 		time.Sleep(10 * time.Second)
@@ -248,7 +249,7 @@ func TestATeardownNeedsThePermissionWhenItRuns(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		hooks := new(hookWorker)
 		var warning error
-		space := meshtest.Must(tree.OpenWorkspace(t.Context(), t.TempDir(), spaceLimit))
+		space := check.Must(tree.OpenWorkspace(t.Context(), t.TempDir(), spaceLimit))
 		w := serve(lan, WorkerConfig{Service: "test", Run: hooks.perform, AllowSetup: true, Workspace: space, Warn: func(err error) { warning = err }})
 		defer w.Close(t.Context())
 		w.guard = access.NewGuard(zyre.ID{}, curve.Key{}, nil, nil)

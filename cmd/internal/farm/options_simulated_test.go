@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -63,7 +64,7 @@ func TestEachJobReturnsItsOwnFiles(t *testing.T) {
 			})
 			dir := t.TempDir()
 			cfg := Config{Tree: snapshot(t, "x"), Timeout: time.Minute, Options: Options{Return: tree.Patterns{pattern, "typo-{job}"}}}
-			cfg.Results = meshtest.Must(openReturnDir(dir, cfg.Return, false))
+			cfg.Results = check.Must(openReturnDir(dir, cfg.Return, false))
 			defer cfg.Results.Close()
 			r := start(t.Context(), caller, cfg, 4, "sleep 1h")
 			r.want(t, "", map[string]int{"failed: begun the command was stopped after --timeout 1m0s": 4})
@@ -72,7 +73,7 @@ func TestEachJobReturnsItsOwnFiles(t *testing.T) {
 				if len(files) != 1 || !slices.Equal(files, result.Files) {
 					t.Fatalf("job %d returned %q", job, result.Files)
 				}
-				wantText(t, string(meshtest.Must(os.ReadFile(files[0]))), fmt.Sprint(job))
+				wantText(t, string(check.Must(os.ReadFile(files[0]))), fmt.Sprint(job))
 			}
 			if r.took.Truncate(time.Minute) != took || r.countNotices("matched no file") != 1 {
 				t.Errorf("%s: took %v; notices %q", pattern, r.took, r.notices)

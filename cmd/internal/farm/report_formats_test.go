@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -26,7 +27,7 @@ func wantPrintedAs(t *testing.T, got any, want string) {
 func readFile(t *testing.T, path string) string {
 	t.Helper()
 	text, err := os.ReadFile(path)
-	must(t, err)
+	check.NoError(t, err)
 	return string(text)
 }
 
@@ -37,10 +38,10 @@ func reportAbortedRun(t *testing.T, cfg reportConfig, asJSON bool) *play {
 	cfg.Stderr = &p.stderr
 	synctest.Test(t, func(t *testing.T) {
 		r, err := openReport(cfg)
-		must(t, err)
+		check.NoError(t, err)
 		defer r.Close()
 		out := console.NewPrinter(&p.stdout, asJSON)
-		must(t, r.Begin(out, "t1"))
+		check.NoError(t, r.Begin(out, "t1"))
 		worker := zyre.Peer{ID: zyre.ID{0xab}, Name: "w"}
 		results := []*Result{
 			{Verdict: OK, Worker: worker, Began: time.Now().UTC(), Took: 1500 * time.Millisecond},
@@ -53,12 +54,12 @@ func reportAbortedRun(t *testing.T, cfg reportConfig, asJSON bool) *play {
 		results[1].Output.Add(Stderr, []byte("err\n"))
 		for i, result := range results {
 			result.Job = &Job{Number: i + 1, Input: "abcd"[i : i+1]}
-			must(t, r.Finished(result))
+			check.NoError(t, r.Finished(result))
 		}
 		<-time.After(3 * time.Second)
 		r.Progress(Status{Read: 6})
 		p.err = r.End(errors.New("aborted"))
-		must(t, out.Flush())
+		check.NoError(t, out.Flush())
 	})
 	return p
 }
@@ -79,7 +80,7 @@ func TestJSON(t *testing.T) {
 func TestTheFiles(t *testing.T) {
 	dir := t.TempDir()
 	cfg := reportConfig{Log: filepath.Join(dir, "log"), JUnit: filepath.Join(dir, "xml"), Raw: true}
-	must(t, os.WriteFile(cfg.Log, []byte(logHeader+"\n"+strings.Repeat("an earlier run\n", 100)), 0o644))
+	check.NoError(t, os.WriteFile(cfg.Log, []byte(logHeader+"\n"+strings.Repeat("an earlier run\n", 100)), 0o644))
 	p := reportAbortedRun(t, cfg, false)
 	if p.stdout.String() != "out\r\n\xff" || !strings.HasPrefix(p.stderr.String(), "err\n\n") {
 		t.Errorf("--raw printed %q and %q", &p.stdout, &p.stderr)
@@ -119,7 +120,7 @@ func TestLongInputsAreTruncatedInTitles(t *testing.T) {
 func TestResumePrefersSuccessesOfTheSameService(t *testing.T) {
 	cfg := reportConfig{Log: filepath.Join(t.TempDir(), "log"), Resume: true, Idempotent: true}
 	lines := logHeader + "\n1|test|a|||||||failed\n1|test|a|||||||ok\n2|other|b|||||||ok\n3|test|c||||||"
-	must(t, os.WriteFile(cfg.Log, []byte(strings.ReplaceAll(lines, "|", "\t")), 0o644))
+	check.NoError(t, os.WriteFile(cfg.Log, []byte(strings.ReplaceAll(lines, "|", "\t")), 0o644))
 	playReport(t, cfg, nil, "a", "b", "c").wantRan(t, "b", "c")
 	if text := readFile(t, cfg.Log); strings.Count(text, "\n") != 7 {
 		t.Errorf("the log is\n%s", text)
@@ -142,7 +143,7 @@ func TestUnusableFilesFailBeforeTheRun(t *testing.T) {
 	for _, b := range []byte(logHeader + "\n") {
 		utf16 = append(utf16, b, 0)
 	}
-	must(t, os.WriteFile(filepath.Join(dir, "utf16"), utf16, 0o644))
+	check.NoError(t, os.WriteFile(filepath.Join(dir, "utf16"), utf16, 0o644))
 	for want, cfg := range map[string]reportConfig{
 		"--joblog: ":         {Log: filepath.Join(dir, "missing", "log")},
 		"--junit: ":          {JUnit: filepath.Join(dir, "missing", "xml")},
@@ -160,11 +161,11 @@ func TestUnusableFilesFailBeforeTheRun(t *testing.T) {
 func TestAJobThatWasNotPrintedIsNotLogged(t *testing.T) {
 	cfg := reportConfig{Log: filepath.Join(t.TempDir(), "log")}
 	r, err := openReport(cfg)
-	must(t, err)
+	check.NoError(t, err)
 	defer r.Close()
 	_, closed := io.Pipe()
 	closed.Close()
-	must(t, r.Begin(console.NewPrinter(closed, true), ""))
+	check.NoError(t, r.Begin(console.NewPrinter(closed, true), ""))
 	if err := r.Finished(&Result{Job: &Job{}, Verdict: OK}); err == nil {
 		t.Error("the write error was lost")
 	}
@@ -175,8 +176,8 @@ func TestTheBarIsClearedBeforeOtherOutput(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var terminal bytes.Buffer
 		r, err := openReport(reportConfig{Stderr: &terminal})
-		must(t, err)
-		must(t, r.Begin(console.NewPrinter(io.Discard, false), ""))
+		check.NoError(t, err)
+		check.NoError(t, r.Begin(console.NewPrinter(io.Discard, false), ""))
 		step := func(s Status, action func(), want string) {
 			t.Helper()
 			terminal.Reset()

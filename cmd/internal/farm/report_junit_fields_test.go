@@ -14,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/junit"
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -49,7 +50,7 @@ func (e anyElement) addFields(fields map[string]string, path string) {
 func fieldsOf(t *testing.T, text string) map[string]string {
 	t.Helper()
 	var top anyElement
-	must(t, xml.Unmarshal([]byte(text), &top))
+	check.NoError(t, xml.Unmarshal([]byte(text), &top))
 	suites := anyElement{Children: top.Children}
 	if top.XMLName.Local == "testsuite" {
 		suites.Children = []anyElement{top}
@@ -63,7 +64,7 @@ func fieldsOf(t *testing.T, text string) map[string]string {
 func attemptWith(t *testing.T, code int, path string) *Result {
 	t.Helper()
 	tests, err := junit.Read([]string{path}, nil, nil)
-	must(t, err)
+	check.NoError(t, err)
 	result := &Result{Job: &Job{Number: 1, Input: "in"}, Verdict: Failed, Exit: code, Tests: tests, Took: time.Second, Worker: zyre.Peer{ID: zyre.ID{0xab}, Name: "w"}}
 	if code == 0 {
 		result.Verdict = OK
@@ -76,13 +77,13 @@ func mergeResult(t *testing.T, result *Result) (merged, summary string) {
 	t.Helper()
 	var stderr strings.Builder
 	patterns, err := tree.ParsePatterns([]string{"*.xml"})
-	must(t, err)
+	check.NoError(t, err)
 	cfg := reportConfig{JUnit: filepath.Join(t.TempDir(), "merged.xml"), Reports: patterns, Stderr: &stderr}
 	r, err := openReport(cfg)
-	must(t, err)
+	check.NoError(t, err)
 	defer r.Close()
-	must(t, r.Begin(console.NewPrinter(io.Discard, false), ""))
-	must(t, r.Finished(result))
+	check.NoError(t, r.Begin(console.NewPrinter(io.Discard, false), ""))
+	check.NoError(t, r.Finished(result))
 	if err := r.End(nil); (err == nil) != (result.Verdict == OK) {
 		t.Fatalf("the verdict is %s, and the error %v", result.Verdict, err)
 	}

@@ -9,14 +9,15 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
 	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
 func printLive(t *testing.T, to io.Writer, lines *Lines) {
 	r, err := openReport(reportConfig{Live: true, Secrets: secrets.RedactEnv([]string{"TOKEN=hunter2"}), Stderr: io.Discard})
-	must(t, err)
-	must(t, r.Begin(console.NewPrinter(to, false), ""))
-	must(t, r.Output(lines))
+	check.NoError(t, err)
+	check.NoError(t, r.Begin(console.NewPrinter(to, false), ""))
+	check.NoError(t, r.Output(lines))
 }
 
 func TestTheLiveOutputOfAHookIsRedacted(t *testing.T) {

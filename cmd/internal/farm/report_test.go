@@ -13,15 +13,9 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/junit"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 )
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
 
 // A play is a run in which each job prints its input. One that begins with "!" fails.
 type play struct {
@@ -36,13 +30,13 @@ func playReport(t *testing.T, cfg reportConfig, runErr error, inputs ...string) 
 	cfg.Service = "test"
 	cfg.Stderr = &p.stderr
 	r, err := openReport(cfg)
-	must(t, err)
+	check.NoError(t, err)
 	defer r.Close()
-	must(t, r.Begin(console.NewPrinter(&p.stdout, false), "tb7501def"))
+	check.NoError(t, r.Begin(console.NewPrinter(&p.stdout, false), "tb7501def"))
 	for i, input := range inputs {
 		job := &Job{Number: i + 1, Input: input}
 		isDone, err := r.IsDone(job)
-		must(t, err)
+		check.NoError(t, err)
 		if isDone {
 			continue
 		}
@@ -52,8 +46,8 @@ func playReport(t *testing.T, cfg reportConfig, runErr error, inputs ...string) 
 			result.Verdict = Failed
 			result.Reason = "why\n" + input
 		}
-		must(t, result.Output.Add(Stdout, []byte(input)))
-		must(t, r.Finished(result))
+		check.NoError(t, result.Output.Add(Stdout, []byte(input)))
+		check.NoError(t, r.Finished(result))
 	}
 	r.Progress(Status{Read: len(inputs), InputDone: true})
 	p.err = r.End(runErr)
@@ -85,14 +79,14 @@ func TestJUnitIsValidWhateverJobsPrint(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "junit.xml")
 	playReport(t, reportConfig{JUnit: path}, errors.New("all <lost>"), "a\x00\x1b\xff\uffff]]><&\"", "!"+strings.Repeat("x", 2*junit.MaxText)+"end")
 	text, err := os.ReadFile(path)
-	must(t, err)
+	check.NoError(t, err)
 	var got struct {
 		Tests    int          `xml:"tests,attr"`
 		Failures int          `xml:"failures,attr"`
 		Errors   int          `xml:"errors,attr"`
 		Cases    []junit.Case `xml:"testsuite>testcase"`
 	}
-	must(t, xml.Unmarshal(text, &got))
+	check.NoError(t, xml.Unmarshal(text, &got))
 	if got.Tests != 3 || got.Failures != 1 || got.Errors != 1 || len(got.Cases) != 3 {
 		t.Fatalf("%d tests, %d failures, %d errors, %d cases", got.Tests, got.Failures, got.Errors, len(got.Cases))
 	}
@@ -108,7 +102,7 @@ func TestAKilledRunLeavesNoPassedJUnit(t *testing.T) {
 	cfg := reportConfig{JUnit: filepath.Join(t.TempDir(), "junit.xml")}
 	playReport(t, cfg, nil, "a")
 	r, err := openReport(cfg)
-	must(t, err)
+	check.NoError(t, err)
 	defer r.Close()
 	if text, _ := os.ReadFile(cfg.JUnit); !bytes.Contains(text, []byte(`errors="1"`)) {
 		t.Errorf("the file has:\n%s", text)
@@ -137,7 +131,7 @@ func TestResumeSkipsWhatHasEnded(t *testing.T) {
 
 func TestVersion1OfTheLogOpens(t *testing.T) {
 	stored, err := os.ReadFile("testdata/joblog-v1.tsv")
-	must(t, err)
+	check.NoError(t, err)
 	clean := string(stored)
 	for name, text := range map[string]string{
 		"clean":      clean,
@@ -147,7 +141,7 @@ func TestVersion1OfTheLogOpens(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			cfg := reportConfig{Log: filepath.Join(t.TempDir(), "log"), Resume: true}
-			must(t, os.WriteFile(cfg.Log, []byte(text), 0o644))
+			check.NoError(t, os.WriteFile(cfg.Log, []byte(text), 0o644))
 			inputs := []string{"a", "b", `say "hi"`, "c", "d", "e"}
 			p := playReport(t, cfg, nil, inputs...)
 			p.wantRan(t, "d", "e")
@@ -162,11 +156,11 @@ func TestVersion1OfTheLogOpens(t *testing.T) {
 func TestTheLogIsNoOtherFileAndHasOneWriter(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "log")
 	first, err := openReport(reportConfig{Log: path})
-	must(t, err)
+	check.NoError(t, err)
 	if _, err := openReport(reportConfig{Log: path}); err == nil {
 		t.Error("two runs have one log")
 	}
-	must(t, errors.Join(first.Close(), os.WriteFile(path, []byte("my thesis\n"), 0o644)))
+	check.NoError(t, errors.Join(first.Close(), os.WriteFile(path, []byte("my thesis\n"), 0o644)))
 	if _, err := openReport(reportConfig{Log: path}); err == nil || !strings.Contains(err.Error(), "not a zyre job log") {
 		t.Errorf("another file: %v", err)
 	}

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -29,11 +30,11 @@ func TestAWorkerIsSuspectedOnlyIfJobsPassElsewhere(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			var stderr strings.Builder
 			r, err := openReport(reportConfig{Stderr: &stderr})
-			must(t, err)
+			check.NoError(t, err)
 			defer r.Close()
-			must(t, r.Begin(console.NewPrinter(io.Discard, false), ""))
+			check.NoError(t, r.Begin(console.NewPrinter(io.Discard, false), ""))
 			for _, result := range c.results {
-				must(t, r.Finished(result))
+				check.NoError(t, r.Finished(result))
 			}
 			err = r.End(nil)
 			isSuspected := strings.Contains(stderr.String(), "jobs on a 610000 failed, while jobs passed on other workers")

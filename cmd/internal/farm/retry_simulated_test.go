@@ -11,6 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -25,7 +26,7 @@ func addCustom(t *testing.T, lan *zyretest.LAN, name string, slots int, command 
 			tasks.Add(1)
 			return command(ctx, task)
 		}
-		return WorkerConfig{Slots: slots, Run: counted, AllowSetup: true, Workspace: meshtest.Must(tree.OpenWorkspace(ctx, dir, spaceLimit))}
+		return WorkerConfig{Slots: slots, Run: counted, AllowSetup: true, Workspace: check.Must(tree.OpenWorkspace(ctx, dir, spaceLimit))}
 	})
 	return tasks
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -64,7 +65,7 @@ func TestErrorsThatAbortARun(t *testing.T) {
 
 func TestAPlainCallTimesOutAsAFailure(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
-		meshtest.Must(meshtest.AddHost(lan, "plain").Mesh.Serve("test", func(ctx context.Context, _ *service.Request) ([]byte, error) {
+		check.Must(meshtest.AddHost(lan, "plain").Mesh.Serve("test", func(ctx context.Context, _ *service.Request) ([]byte, error) {
 			<-ctx.Done()
 			return nil, ctx.Err()
 		}))
@@ -80,9 +81,9 @@ func TestAPlainCallTimesOutAsAFailure(t *testing.T) {
 func addMock(lan *zyretest.LAN, handleTree service.Handler) *service.Mesh {
 	m := meshtest.AddHost(lan, "mock").Mesh
 	succeed := func(context.Context, *service.Request) ([]byte, error) { return nil, nil }
-	meshtest.Must(m.Serve("test", succeed, service.Metadata(map[string]string{slotsKey: "1", workspaceKey: "1", optionsKey: "1", orderKey: "1"})))
-	meshtest.Must(m.Serve("test"+jobEndpoint, succeed))
-	meshtest.Must(m.Serve("test"+treeEndpoint, handleTree))
+	check.Must(m.Serve("test", succeed, service.Metadata(map[string]string{slotsKey: "1", workspaceKey: "1", optionsKey: "1", orderKey: "1"})))
+	check.Must(m.Serve("test"+jobEndpoint, succeed))
+	check.Must(m.Serve("test"+treeEndpoint, handleTree))
 	return m
 }
 
@@ -128,7 +129,7 @@ func TestTheReasonForAFailedUpload(t *testing.T) {
 				time.Sleep(2 * time.Second)
 				return nil, errors.New("from the tree call")
 			})
-			meshtest.Must(m.Serve("test"+filesEndpoint, func(context.Context, *service.Request) ([]byte, error) {
+			check.Must(m.Serve("test"+filesEndpoint, func(context.Context, *service.Request) ([]byte, error) {
 				time.Sleep(time.Second)
 				return nil, service.Fail(code, "from the upload")
 			}))

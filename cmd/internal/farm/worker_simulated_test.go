@@ -12,6 +12,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -20,7 +21,7 @@ import (
 // serve starts a Worker with one slot on a new host, and waits until it has been discovered.
 func serve(lan *zyretest.LAN, cfg WorkerConfig) *Worker {
 	cfg.Slots = 1
-	w := meshtest.Must(Serve(meshtest.AddHost(lan, "w").Mesh, cfg))
+	w := check.Must(Serve(meshtest.AddHost(lan, "w").Mesh, cfg))
 	time.Sleep(2 * time.Second)
 	return w
 }
@@ -124,7 +125,7 @@ func TestAServiceWithAnEndpointGetsPlainCalls(t *testing.T) {
 func TestATreeBelongsToOneCallerAndRun(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		other := meshtest.AddHost(lan, "other")
-		space := meshtest.Must(tree.OpenWorkspace(t.Context(), t.TempDir(), spaceLimit))
+		space := check.Must(tree.OpenWorkspace(t.Context(), t.TempDir(), spaceLimit))
 		var last *Task
 		w := serve(lan, WorkerConfig{Service: "test", Workspace: space, Run: func(ctx context.Context, task *Task) error {
 			last = task

@@ -13,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -26,8 +27,8 @@ func TestRecorderServesMetricsAndLocksItsFile(t *testing.T) {
 	recorder.Want("/metrics\n")
 	url := regexp.MustCompile(`http://\S+`).FindString(recorder.Stdout.String())
 	for url, want := range map[string]string{url: `zyre_device_online{device="lamp",roles="sensor"} 0`, url + "/other": "use GET /metrics"} {
-		response := meshtest.Must(http.DefaultClient.Do(meshtest.Must(http.NewRequestWithContext(t.Context(), http.MethodGet, url, nil))))
-		body := string(meshtest.Must(io.ReadAll(response.Body)))
+		response := check.Must(http.DefaultClient.Do(check.Must(http.NewRequestWithContext(t.Context(), http.MethodGet, url, nil))))
+		body := string(check.Must(io.ReadAll(response.Body)))
 		response.Body.Close()
 		if !strings.Contains(body, want) {
 			t.Errorf("%s returns %q", url, body)

@@ -10,6 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
@@ -19,8 +20,8 @@ import (
 
 // startNonReceiver starts a node called ann that accepts no files.
 func startNonReceiver(t *testing.T, port string) *zyre.Node {
-	cfg := zyre.Config{Name: "ann", Interface: "lo", BeaconPort: meshtest.Must(strconv.Atoi(port)), Discard: true}
-	node := meshtest.Must(zyre.Start(t.Context(), cfg))
+	cfg := zyre.Config{Name: "ann", Interface: "lo", BeaconPort: check.Must(strconv.Atoi(port)), Discard: true}
+	node := check.Must(zyre.Start(t.Context(), cfg))
 	t.Cleanup(func() { _ = node.Close(context.Background()) })
 	return node
 }
@@ -52,7 +53,7 @@ func TestPublishToReportsAChangedID(t *testing.T) {
 	port := clitest.Port(t)
 	first := startNonReceiver(t, port)
 	offered := make(chan struct{}, 1)
-	meshtest.Must(meshtest.Attach(t, first).Serve(content.OfferService, func(ctx context.Context, _ *service.Request) ([]byte, error) {
+	check.Must(meshtest.Attach(t, first).Serve(content.OfferService, func(ctx context.Context, _ *service.Request) ([]byte, error) {
 		offered <- struct{}{}
 		<-ctx.Done()
 		return nil, ctx.Err()

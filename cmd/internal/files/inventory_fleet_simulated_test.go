@@ -21,6 +21,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -96,7 +97,7 @@ func record(ctx context.Context, m *service.Mesh, dir string) error {
 func (f *fleet) recorder(name string) *fleetHost { return f.start(f.Config(name), record) }
 
 func (h *fleetHost) record() string {
-	return string(meshtest.Must(os.ReadFile(filepath.Join(*h.dir.Load(), "fleet"))))
+	return string(check.Must(os.ReadFile(filepath.Join(*h.dir.Load(), "fleet"))))
 }
 
 func (f *fleet) deviceConfig(name string) zyre.Config {

@@ -14,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/roster"
 	"github.com/zyremesh/go-zyre/service"
@@ -167,7 +168,7 @@ func TestRecorderRuleChangesOnADeviceThatCannotSaveItsRoster(t *testing.T) {
 		if _, err := f.callAs("gw2", lamp, access.ResultsService, snapshotRequest); err != nil {
 			t.Errorf("the new recorder got %v", err)
 		}
-		if stored := meshtest.Must(roster.Read(f.Dir("lamp"))); strings.Contains(stored.Rules, "gw2") {
+		if stored := check.Must(roster.Read(f.Dir("lamp"))); strings.Contains(stored.Rules, "gw2") {
 			t.Error("the device has saved the roster, so the test shows nothing")
 		}
 	})

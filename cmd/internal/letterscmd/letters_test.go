@@ -8,7 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
-	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
@@ -74,9 +74,9 @@ func TestLanesLimitsTheReceipts(t *testing.T) {
 	t.Parallel()
 	m := newMesh(t)
 	m.want(cli.ExitUsage, "--lanes -1", "inbox", "bob", "--lanes=-1")
-	f := meshtest.Must(boxfile.Open(t.Context(), m.box("bob"), nil))
+	f := check.Must(boxfile.Open(t.Context(), m.box("bob"), nil))
 	defer f.Close()
-	meshtest.Must(boxfile.CommitEach(t.Context(), f, []boxfile.Receipt{{Lane: "a"}, {Lane: "b"}, {Lane: "c"}}, (*boxfile.Tx).PutReceipt))
+	check.Must(boxfile.CommitEach(t.Context(), f, []boxfile.Receipt{{Lane: "a"}, {Lane: "b"}, {Lane: "c"}}, (*boxfile.Tx).PutReceipt))
 	m.inbox("bob", "bob", "--lanes", "2")
 	zyretest.Wait(t, func() bool {
 		count, _, _ := f.Lanes()

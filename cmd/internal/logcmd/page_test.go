@@ -11,10 +11,10 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 func TestCollectServesThePage(t *testing.T) {
@@ -46,8 +46,8 @@ func TestCollectServesThePage(t *testing.T) {
 	}
 	bob := clitest.StartChat(t, port, "bob")
 	bob.Want("col is here")
-	eventually(t, "bob in the mesh", func() bool { return strings.Contains(get("api/v1/mesh"), `"bob"`) })
-	eventually(t, "what bob reports", func() bool { return strings.Contains(get("api/v1/entries?text=bob&event=join"), `"CHAT"`) })
+	check.Eventually(t, "bob in the mesh", func() bool { return strings.Contains(get("api/v1/mesh"), `"bob"`) })
+	check.Eventually(t, "what bob reports", func() bool { return strings.Contains(get("api/v1/entries?text=bob&event=join"), `"CHAT"`) })
 	if s := get("metrics"); !strings.Contains(s, "zyre_mesh_store_up 1") {
 		t.Errorf("the metrics are %s", s)
 	}
@@ -86,21 +86,6 @@ func TestPageFlags(t *testing.T) {
 		addr, _, err := c.flags.check()
 		if addr != c.addr || (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%+v: %q, %v; want %q, %q", c.flags, addr, err, c.addr, c.want)
-		}
-	}
-}
-
-// eventually waits until a condition is true.
-func eventually(t *testing.T, what string, holds func() bool) {
-	t.Helper()
-	ctx := clitest.Context(t)
-	tick := time.NewTicker(20 * time.Millisecond)
-	defer tick.Stop()
-	for !holds() {
-		select {
-		case <-ctx.Done():
-			t.Fatalf("%s: not in %v", what, clitest.Timeout)
-		case <-tick.C:
 		}
 	}
 }

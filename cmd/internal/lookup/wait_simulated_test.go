@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -187,9 +188,9 @@ func TestARememberedMemberIsAwaitedUnlessItsBeaconsAreMissing(t *testing.T) {
 func TestLateTopicFiltersAreAwaited(t *testing.T) {
 	for outage, wantsWarning := range map[time.Duration]bool{7 * time.Second: false, 15 * time.Second: true} {
 		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-			meshtest.Must(meshtest.AddHost(lan, "ann").Mesh.Node().Subscribe("news"))
+			check.Must(meshtest.AddHost(lan, "ann").Mesh.Node().Subscribe("news"))
 			bob := meshtest.AddHost(lan, "bob")
-			meshtest.Must(bob.Mesh.Node().Subscribe("news"))
+			check.Must(bob.Mesh.Node().Subscribe("news"))
 			node := meshtest.AddHost(lan, "command").Mesh.Node()
 			time.Sleep(time.Second)
 			lan.Partition(bob.Host)

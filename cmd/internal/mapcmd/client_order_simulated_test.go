@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/shared"
@@ -102,7 +103,7 @@ func (f *fleet) open(r *replica) {
 	if r.hasFile {
 		opts.File = filepath.Join(r.Dir, "m.map")
 	}
-	m := meshtest.Must(shared.Open(f.Context(), r.Mesh, "m", opts))
+	m := check.Must(shared.Open(f.Context(), r.Mesh, "m", opts))
 	f.Cleanup(func() { m.Close(context.Background()) })
 	r.m = m
 }
@@ -314,7 +315,7 @@ func TestAScriptWithAnyClockReplacesTheValue(t *testing.T) {
 			if err := r.Write(t.Context(), []byte("ZKV1 SET k\n\n"+h.String())); err != nil {
 				t.Fatal(err)
 			}
-			rec := meshtest.Must(r.Get(t.Context()))
+			rec := check.Must(r.Get(t.Context()))
 			if string(rec.Value) != h.String() || time.Since(rec.Time).Abs() > time.Second {
 				t.Errorf("skew %v: the value is %q, from %v", skew, rec.Value, rec.Time)
 			}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
@@ -22,7 +23,7 @@ import (
 
 // member opens the map "m" on a host, until the test ends.
 func member(t *testing.T, h *meshtest.Host) *shared.Map {
-	m := meshtest.Must(shared.Open(t.Context(), h.Mesh, "m", shared.Options{}))
+	m := check.Must(shared.Open(t.Context(), h.Mesh, "m", shared.Options{}))
 	t.Cleanup(func() { m.Close(context.Background()) })
 	return m
 }
@@ -31,7 +32,7 @@ func member(t *testing.T, h *meshtest.Host) *shared.Map {
 func oldMember(h *meshtest.Host, key, value string, bound bool) {
 	content := engine.NewMap(h.ID(), engine.Limits{})
 	content.Set(time.Now().UnixMilli(), key, []byte(value), 0, bound)
-	meshtest.Must(h.Mesh.Serve("map/m.sync", func(context.Context, *service.Request) ([]byte, error) {
+	check.Must(h.Mesh.Serve("map/m.sync", func(context.Context, *service.Request) ([]byte, error) {
 		return content.Get(key).Message(), nil
 	}))
 }
@@ -192,7 +193,7 @@ func TestAWriteWaitsForASlowReplicaButNotForAStuckOne(t *testing.T) {
 		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 			h := meshtest.AddHost(lan, "replica")
 			oldMember(h, "k", "old", false)
-			meshtest.Must(h.Mesh.Serve("map/m.write", func(ctx context.Context, _ *service.Request) ([]byte, error) {
+			check.Must(h.Mesh.Serve("map/m.write", func(ctx context.Context, _ *service.Request) ([]byte, error) {
 				return nil, clock.Sleep(ctx, delay)
 			}))
 			if err := h.Mesh.Node().Join("@map/m"); err != nil {

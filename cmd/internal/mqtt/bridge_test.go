@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/mqtt/engine"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -57,7 +58,7 @@ func TestTwoBridgesOnOneMesh(t *testing.T) {
 	awaitSubscribers(t, d.Node, "t/a", 3)
 	exchange(t, d, app, "1")
 	exchange(t, d, app, "2")
-	must(t, first.stop())
+	check.NoError(t, first.stop())
 	second.want("ACTING", "")
 	exchange(t, d, app, "3")
 	want := []string{"t/a mesh1", "t/a broker1", "t/a mesh2", "t/a broker2", "t/a mesh3", "t/a broker3"}
@@ -209,19 +210,19 @@ func TestPresenceAndMapsAreCorrected(t *testing.T) {
 	leaver := m.start(zyre.Config{Name: "a/b+#"})
 	settings := openMap(t, keeper, "cfg")
 	for i := range keys {
-		must(t, settings.Set(t.Context(), fmt.Sprint("old/", i), []byte("1")))
+		check.NoError(t, settings.Set(t.Context(), fmt.Sprint("old/", i), []byte("1")))
 	}
 	for _, key := range []string{"mode", "live", "bad+key"} {
-		must(t, settings.Set(t.Context(), key, []byte("1")))
+		check.NoError(t, settings.Set(t.Context(), key, []byte("1")))
 	}
 	cfg := configFor(broker.url(), engine.Profile{Maps: []string{"cfg"}})
 	bridge := m.bridge("gateway", cfg)
 	app.want(t, "zyre/bridges/gateway online", "zyre/nodes/a%2Fb%2B%23 online", "cfg/mode 1", "cfg/live 1")
 	app.await(t, keys, func(m string) bool { return strings.HasPrefix(m, "cfg/old/") })
 	equal(t, []string{bridge.want("DROPPED", `cannot contain "+"`).Topic}, "cfg/bad+key")
-	must(t, settings.Delete(t.Context(), "live"))
+	check.NoError(t, settings.Delete(t.Context(), "live"))
 	app.want(t, "cfg/live ")
-	must(t, bridge.stop())
+	check.NoError(t, bridge.stop())
 	app.want(t, "zyre/bridges/gateway offline")
 
 	broker.stop()
@@ -229,9 +230,9 @@ func TestPresenceAndMapsAreCorrected(t *testing.T) {
 	app.connect()
 	shutdown(leaver)
 	for i := range keys {
-		must(t, settings.Delete(t.Context(), fmt.Sprint("old/", i)))
+		check.NoError(t, settings.Delete(t.Context(), fmt.Sprint("old/", i)))
 	}
-	must(t, settings.Set(t.Context(), "mode", []byte("2")))
+	check.NoError(t, settings.Set(t.Context(), "mode", []byte("2")))
 	bridge = m.bridge("gateway", cfg)
 	app.want(t, "zyre/nodes/a%2Fb%2B%23 offline", "cfg/mode 2")
 	app.await(t, keys, func(m string) bool { return strings.HasPrefix(m, "cfg/old/") && strings.HasSuffix(m, " ") })

@@ -11,6 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/mqtt/engine"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 func TestBrokerURL(t *testing.T) {
@@ -19,7 +20,7 @@ func TestBrokerURL(t *testing.T) {
 		"MQTTS://host": "host:8883 tls", "ssl://host": "host:8883 tls", "tls://ann@host:1": "host:1 tls ann",
 	} {
 		b := Broker{URL: url}
-		must(t, b.check())
+		check.NoError(t, b.check())
 		equal(t, []string{strings.TrimSpace(b.address() + map[bool]string{true: " tls "}[b.isTLS] + b.User)}, want)
 	}
 	for url, want := range map[string]string{
@@ -41,7 +42,7 @@ func TestPasswordFile(t *testing.T) {
 	for _, text := range []string{" a b", " a b\n", "\ufeff a b\r\n\r\n", "\xff\xfe \x00a\x00 \x00b\x00\n\x00"} {
 		writeFile(t, path, text)
 		got, err := b.password()
-		must(t, err)
+		check.NoError(t, err)
 		equal(t, []string{got}, " a b")
 	}
 	for text, want := range map[string]string{"\n": "one line", "a\nb": "one line", strings.Repeat("x", 65536): "limit of 65535"} {
@@ -50,7 +51,7 @@ func TestPasswordFile(t *testing.T) {
 		wantError(t, err, want)
 	}
 	if runtime.GOOS != "windows" {
-		must(t, os.Chmod(path, 0o644))
+		check.NoError(t, os.Chmod(path, 0o644))
 		_, err := b.password()
 		wantError(t, err, "chmod")
 	}
@@ -84,7 +85,7 @@ func TestConfigCheck(t *testing.T) {
 	cfg := configFor("host", engine.Profile{Export: slices.Repeat([]string{"+/#"}, 256), Maps: []string{"b", "a", "b"}})
 	cfg.MaxMessages = 1
 	cfg.MaxBytes = 1
-	must(t, cfg.Check())
+	check.NoError(t, cfg.Check())
 	equal(t, cfg.Maps, "a", "b")
 }
 

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/eclipse/paho.golang/packets"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 // fakeBroker lets a test play the broker, packet by packet.
@@ -26,7 +28,7 @@ type fakeConn struct {
 
 func newFakeBroker(t *testing.T) *fakeBroker {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	must(t, err)
+	check.NoError(t, err)
 	f := &fakeBroker{t: t, listener: listener}
 	var accepting sync.WaitGroup
 	accepting.Go(func() {
@@ -92,7 +94,7 @@ func expect[P packets.Packet](c *fakeConn) P {
 func (c *fakeConn) send(p packets.Packet) {
 	c.t.Helper()
 	_, err := p.WriteTo(c.conn)
-	must(c.t, err)
+	check.NoError(c.t, err)
 }
 
 // suback answers one subscription for each reason code, and returns their options.

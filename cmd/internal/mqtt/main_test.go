@@ -16,6 +16,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/mqtt/engine"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/shared"
@@ -24,13 +25,6 @@ import (
 
 // waitLimit limits every wait of a test.
 const waitLimit = 2 * time.Minute
-
-func must(t testing.TB, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
 
 func equal[T comparable](t testing.TB, got []T, want ...T) {
 	t.Helper()
@@ -118,7 +112,7 @@ func (m mesh) start(cfg zyre.Config) *zyre.Node {
 	cfg.BeaconPort = m.port
 	cfg.Discard = true
 	node, err := zyre.Start(m.t.Context(), cfg)
-	must(m.t, err)
+	check.NoError(m.t, err)
 	m.t.Cleanup(func() { shutdown(node) })
 	return node
 }
@@ -140,7 +134,7 @@ func (m mesh) device(cfg zyre.Config, filter string) *device {
 	m.t.Helper()
 	d := &device{Node: m.start(cfg), t: m.t}
 	sub, err := d.Subscribe(filter)
-	must(m.t, err)
+	check.NoError(m.t, err)
 	var reader sync.WaitGroup
 	reader.Go(func() {
 		for p, err := range sub.Messages(m.t.Context()) {
@@ -155,7 +149,7 @@ func (m mesh) device(cfg zyre.Config, filter string) *device {
 
 func (d *device) publish(topic, payload string) {
 	d.t.Helper()
-	must(d.t, d.Publish(d.t.Context(), topic, []byte(payload)))
+	check.NoError(d.t, d.Publish(d.t.Context(), topic, []byte(payload)))
 }
 
 // awaitSubscribers waits until count nodes subscribe to topic, as seen from node.
@@ -163,7 +157,7 @@ func awaitSubscribers(t testing.TB, node *zyre.Node, topic string, count int) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), waitLimit)
 	defer cancel()
-	must(t, node.WaitSubscribers(ctx, topic, count))
+	check.NoError(t, node.WaitSubscribers(ctx, topic, count))
 }
 
 // running is a bridge under test.
@@ -207,12 +201,12 @@ func (m mesh) bridge(name string, cfg Config) *running {
 
 func (m mesh) bridgeAs(nodeConfig zyre.Config, cfg Config) *running {
 	m.t.Helper()
-	must(m.t, cfg.Check())
+	check.NoError(m.t, cfg.Check())
 	cfg.Started = time.Now().UnixNano()
 	nodeConfig.Headers = map[string]string{Header: cfg.Header()}
 	r := &running{t: m.t, node: m.start(nodeConfig)}
 	services, err := service.Of(r.node)
-	must(m.t, err)
+	check.NoError(m.t, err)
 	ctx, cancel := context.WithTimeout(context.Background(), 2*waitLimit)
 	result := make(chan error, 1)
 	var delivery lifecycle.Delivery
@@ -236,15 +230,15 @@ func (m mesh) bridgeAs(nodeConfig zyre.Config, cfg Config) *running {
 
 func writeFile(t testing.TB, path, text string) string {
 	t.Helper()
-	must(t, os.WriteFile(path, []byte(text), 0o600))
+	check.NoError(t, os.WriteFile(path, []byte(text), 0o600))
 	return path
 }
 
 func openMap(t testing.TB, node *zyre.Node, name string) *shared.Map {
 	t.Helper()
 	services, err := service.Of(node)
-	must(t, err)
+	check.NoError(t, err)
 	m, err := shared.Open(t.Context(), services, name, shared.Options{})
-	must(t, err)
+	check.NoError(t, err)
 	return m
 }

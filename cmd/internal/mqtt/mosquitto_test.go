@@ -20,6 +20,7 @@ import (
 	"github.com/eclipse/paho.golang/paho"
 	"github.com/eclipse/paho.golang/paho/session/state"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
@@ -42,7 +43,7 @@ func newMosquitto(t testing.TB, settings ...string) *mosquitto {
 		}
 	}
 	self, err := user.Current()
-	must(t, err)
+	check.NoError(t, err)
 	port := hosttest.FreePort(t)
 	m := &mosquitto{t: t, program: program, dir: t.TempDir(), address: fmt.Sprintf("127.0.0.1:%d", port), stop: func() {}}
 	common := fmt.Sprintf("user %s\npersistence_location %s/\nlistener %d 127.0.0.1\nallow_anonymous true\n", self.Username, m.dir, port)
@@ -58,8 +59,8 @@ func (m *mosquitto) start() *mosquitto {
 	m.t.Helper()
 	cmd := exec.Command(m.program, "-c", filepath.Join(m.dir, "mosquitto.conf"))
 	stderr, err := cmd.StderrPipe()
-	must(m.t, err)
-	must(m.t, cmd.Start())
+	check.NoError(m.t, err)
+	check.NoError(m.t, cmd.Start())
 	var log record[string]
 	done := make(chan struct{})
 	go func() {
@@ -105,7 +106,7 @@ func (c *client) connect() {
 	t := c.broker.t
 	t.Helper()
 	raw, err := net.Dial("tcp", c.broker.address)
-	must(t, err)
+	check.NoError(t, err)
 	c.conn = newBrokerConn(raw)
 	c.state = state.NewInMemory()
 	connection := paho.NewClient(paho.ClientConfig{
@@ -121,13 +122,13 @@ func (c *client) connect() {
 	c.paho = connection
 	properties := &paho.ConnectProperties{SessionExpiryInterval: new(uint32(600)), ReceiveMaximum: new(uint16(importWindow))}
 	_, err = connection.Connect(t.Context(), &paho.Connect{ClientID: c.id, Properties: properties})
-	must(t, err)
+	check.NoError(t, err)
 	t.Cleanup(func() {
 		raw.Close()
 		<-connection.Done()
 	})
 	_, err = connection.Subscribe(t.Context(), &paho.Subscribe{Subscriptions: []paho.SubscribeOptions{{Topic: c.filter, QoS: 1}}})
-	must(t, err)
+	check.NoError(t, err)
 }
 
 func (c *client) publish(topic, payload string) { c.send(topic, payload, false) }
@@ -137,7 +138,7 @@ func (c *client) send(topic, payload string, retain bool) {
 	t := c.broker.t
 	t.Helper()
 	_, err := c.paho.Publish(t.Context(), &paho.Publish{Topic: topic, Payload: []byte(payload), QoS: 1, Retain: retain})
-	must(t, err)
+	check.NoError(t, err)
 }
 
 // stream publishes the numbers from first to before end, and returns once the broker has acknowledged them.
@@ -151,9 +152,9 @@ func (c *client) stream(topic string, first, end int) {
 		p := &packets.Publish{Topic: topic, Payload: []byte(number(i)), QoS: 1}
 		var err error
 		answer, err = c.state.AddToSession(ctx, p)
-		must(t, err)
+		check.NoError(t, err)
 		_, err = p.WriteTo(c.conn)
-		must(t, err)
+		check.NoError(t, err)
 	}
 	if (<-answer).Type != packets.PUBACK {
 		t.Fatal("the broker did not acknowledge the last message")
@@ -179,7 +180,7 @@ func mosquittoPasswords(t testing.TB, name, password string) string {
 		t.Skip("needs mosquitto_passwd")
 	}
 	path := filepath.Join(t.TempDir(), "passwords")
-	must(t, os.WriteFile(path, []byte(name+":"+password+"\n"), 0o600))
-	must(t, exec.Command("mosquitto_passwd", "-U", path).Run())
+	check.NoError(t, os.WriteFile(path, []byte(name+":"+password+"\n"), 0o600))
+	check.NoError(t, exec.Command("mosquitto_passwd", "-U", path).Run())
 	return path
 }

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/mqtt/engine"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -24,7 +25,7 @@ func tallyOf(t *testing.T, messages []string, total int) (result tally) {
 	for _, m := range messages {
 		_, payload, _ := strings.Cut(m, " ")
 		n, err := strconv.Atoi(payload)
-		must(t, err)
+		check.NoError(t, err)
 		if n < next {
 			if slices.Contains(result.lost, n) {
 				t.Fatalf("message %d arrived after message %d", n, next-1)
@@ -86,7 +87,7 @@ func testBrokerRestart(t *testing.T, persistence bool) {
 	app.stream("down", beforeStart, total)
 	app.want(t, "up "+number(total-1))
 	sensor.want(t, "down "+number(total-1))
-	must(t, bridge.stop())
+	check.NoError(t, bridge.stop())
 
 	exports, imports := tallyOf(t, app.all(), total), tallyOf(t, sensor.all(), total)
 	t.Logf("exports: %d lost, %d duplicates; imports: %d lost, %d duplicates", len(exports.lost), len(exports.duplicates), len(imports.lost), len(imports.duplicates))

@@ -12,6 +12,7 @@ import (
 
 	"github.com/eclipse/paho.golang/packets"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -33,14 +34,14 @@ func BenchmarkRetained(b *testing.B) {
 func benchmarkRetainedByNode(b *testing.B) {
 	publisher := zyretest.Start(b, zyre.Config{Discard: true})
 	for i := range benchValues {
-		must(b, publisher.PublishRetained(benchTopic(i), make([]byte, benchValueSize)))
+		check.NoError(b, publisher.PublishRetained(benchTopic(i), make([]byte, benchValueSize)))
 	}
 	for b.Loop() {
 		b.StopTimer()
 		subscriber := zyretest.Start(b, zyre.Config{Discard: true}, publisher)
 		b.StartTimer()
 		s, err := subscriber.Subscribe("home/#")
-		must(b, err)
+		check.NoError(b, err)
 		received := 0
 		for _, err := range s.Messages(b.Context()) {
 			if err != nil {
@@ -51,7 +52,7 @@ func benchmarkRetainedByNode(b *testing.B) {
 			}
 		}
 		b.StopTimer()
-		must(b, subscriber.Close(b.Context()))
+		check.NoError(b, subscriber.Close(b.Context()))
 		b.StartTimer()
 	}
 }
@@ -68,16 +69,16 @@ func benchmarkRetainedByBroker(b *testing.B) {
 	for b.Loop() {
 		b.StopTimer()
 		conn, err := net.Dial("tcp", broker.address)
-		must(b, err)
-		must(b, conn.SetDeadline(time.Now().Add(waitLimit)))
+		check.NoError(b, err)
+		check.NoError(b, conn.SetDeadline(time.Now().Add(waitLimit)))
 		r := bufio.NewReaderSize(conn, 64<<10)
 		_, err = connect.WriteTo(conn)
-		must(b, err)
-		must(b, skipPackets(r, 1))
+		check.NoError(b, err)
+		check.NoError(b, skipPackets(r, 1))
 		b.StartTimer()
 		_, err = subscribe.WriteTo(conn)
-		must(b, err)
-		must(b, skipPackets(r, 1+benchValues)) // SUBACK and the values
+		check.NoError(b, err)
+		check.NoError(b, skipPackets(r, 1+benchValues)) // SUBACK and the values
 		conn.Close()
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/mqtt/engine"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/naming"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
@@ -81,7 +82,7 @@ func TestSession(t *testing.T) {
 	c.ack("zyre/nodes/d online")
 	goodbye := expect[*packets.Disconnect](c)
 	equal(t, []uint32{uint32(goodbye.ReasonCode), *goodbye.Properties.SessionExpiryInterval}, packets.DisconnectDisconnectWithWillMessage, 0)
-	must(t, bridge.wait())
+	check.NoError(t, bridge.wait())
 	equal(t, bridge.ofType("WARNING"), bridge.want("WARNING", "refused the subscription to zyre/#: not authorized; without it"))
 	equal(t, []int{len(bridge.ofType("ACTING")), len(bridge.ofType("CONNECTED"))}, 1, 2)
 }
@@ -117,7 +118,7 @@ func TestBrokerWithoutMQTT5(t *testing.T) {
 		c := broker.conns.await(t, 1, func(*fakeConn) bool { return true })
 		expect[*packets.Connect](c)
 		_, err := io.WriteString(c.conn, connack)
-		must(t, err)
+		check.NoError(t, err)
 		wantError(t, bridge.wait(), want)
 	}
 }
@@ -176,9 +177,9 @@ func TestStaleKeysWaitForAMemberOfTheMap(t *testing.T) {
 	bridge.want("ACTING", "")
 	settings := openMap(t, m.start(zyre.Config{Name: "keeper"}), "cfg")
 	c.ack("zyre/nodes/keeper online", "cfg/stale ")
-	must(t, settings.Set(t.Context(), "k", []byte("1")))
+	check.NoError(t, settings.Set(t.Context(), "k", []byte("1")))
 	c.ack("cfg/k 1")
-	must(t, settings.Delete(t.Context(), "k"))
+	check.NoError(t, settings.Delete(t.Context(), "k"))
 	c.ack("cfg/k ")
 }
 
@@ -192,9 +193,9 @@ func TestOnlyKeepersAreSourcesOfAMap(t *testing.T) {
 		if name == "other" {
 			cfg.Headers = map[string]string{Header: engine.Profile{}.Header()}
 		}
-		must(t, m.start(cfg).Join(naming.MapGroup+"cfg"))
+		check.NoError(t, m.start(cfg).Join(naming.MapGroup+"cfg"))
 		_, err := b.node.WaitGroup(t.Context(), naming.MapGroup+"cfg", i+1)
-		must(t, err)
+		check.NoError(t, err)
 		equal(t, []bool{b.hasSource("cfg")}, name == "keeper")
 	}
 }
@@ -223,18 +224,18 @@ func TestStoppingBuffersWhatTheNodeHasAcknowledged(t *testing.T) {
 	t.Parallel()
 	m := newMesh(t)
 	services, err := service.Of(m.start(zyre.Config{}))
-	must(t, err)
+	check.NoError(t, err)
 	b := newBridge(services, configFor("", engine.Profile{Export: []string{"out"}}), nil, io.Discard)
 	sub, err := b.subscribe()
-	must(t, err)
+	check.NoError(t, err)
 	d := m.start(zyre.Config{})
 	awaitSubscribers(t, d, "out", 1)
 	for range 3 {
-		must(t, d.Publish(t.Context(), "out", nil))
+		check.NoError(t, d.Publish(t.Context(), "out", nil))
 	}
-	must(t, d.Close(t.Context()))
-	must(t, b.node.Close(t.Context()))
-	must(t, b.readTopics(sub))
+	check.NoError(t, d.Close(t.Context()))
+	check.NoError(t, b.node.Close(t.Context()))
+	check.NoError(t, b.readTopics(sub))
 	equal(t, []int{b.engine.Stop()}, 3)
 }
 
@@ -252,7 +253,7 @@ func TestAStoppingBridgeAcknowledgesNoImports(t *testing.T) {
 	c.send(&packets.Publish{Topic: "in", QoS: 1, PacketID: 1, Properties: &packets.Properties{}})
 	c.send(&packets.Puback{PacketID: status.PacketID, Properties: &packets.Properties{}})
 	expect[*packets.Disconnect](c)
-	must(t, <-stopped)
+	check.NoError(t, <-stopped)
 }
 
 func TestAGapInAPublishersMessagesIsReported(t *testing.T) {
@@ -275,7 +276,7 @@ func TestStoppingReportsWhatIsStillBuffered(t *testing.T) {
 	c, _ := broker.accept(packets.Connack{})
 	c.suback(0)
 	c.ack(online, "zyre/nodes/d online")
-	must(t, d.Publish(t.Context(), "out", nil))
+	check.NoError(t, d.Publish(t.Context(), "out", nil))
 	expect[*packets.Publish](c)
 	wantError(t, bridge.stop(), "could not deliver 1 message: the broker")
 	equal(t, bridge.ofType("DROPPED"),

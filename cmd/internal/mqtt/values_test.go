@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/mqtt/engine"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -18,21 +19,21 @@ var bothWays = engine.Profile{Export: []string{"v/#"}, ImportRetained: []string{
 
 func (d *device) retain(topic, payload string) {
 	d.t.Helper()
-	must(d.t, d.PublishRetained(topic, []byte(payload)))
+	check.NoError(d.t, d.PublishRetained(topic, []byte(payload)))
 }
 
 // values returns the values that a new subscription gets from the bridge's own node, sorted.
 func (r *running) values() []string {
 	r.t.Helper()
 	sub, err := r.node.Subscribe("#")
-	must(r.t, err)
+	check.NoError(r.t, err)
 	defer sub.Close()
-	must(r.t, r.node.PublishRetained("~end", []byte("1")))
+	check.NoError(r.t, r.node.PublishRetained("~end", []byte("1")))
 	ctx, cancel := context.WithTimeout(r.t.Context(), waitLimit)
 	defer cancel()
 	var values []string
 	for p, err := range sub.Messages(ctx) {
-		must(r.t, err)
+		check.NoError(r.t, err)
 		if p.Topic == "~end" {
 			break
 		}
@@ -40,7 +41,7 @@ func (r *running) values() []string {
 			values = append(values, p.Topic+" "+string(p.Payload))
 		}
 	}
-	must(r.t, r.node.PublishRetained("~end", nil))
+	check.NoError(r.t, r.node.PublishRetained("~end", nil))
 	return sorted(values)
 }
 
@@ -72,7 +73,7 @@ func TestValuesAreRetainedAtTheBroker(t *testing.T) {
 	app.want(t, "v/ordinary 1", "v/cleared ", "v/refused ")
 	equal(t, []string{bridge.want("DROPPED", "").Topic}, "v/refused")
 	shutdown(d.Node)
-	must(t, bridge.stop())
+	check.NoError(t, bridge.stop())
 	equal(t, broker.retained("v/#"), "v/kept 1")
 }
 
@@ -118,7 +119,7 @@ func TestValuesDoNotLoopWhenTheBridgeRestarts(t *testing.T) {
 	bridge := m.bridge("", configFor(broker.url(), bothWays))
 	app.want(t, "v/device 1", "v/leaver 1")
 	d.want(t, "v/app 1", "v/leaver 1")
-	must(t, bridge.stop())
+	check.NoError(t, bridge.stop())
 	shutdown(leaver.Node)
 	d.retain("v/device", "2")
 
@@ -182,7 +183,7 @@ func TestValuesWithTwoBridgesOnOneMesh(t *testing.T) {
 	equal(t, d.below("v/app"), "v/app 1")
 	equal(t, app.below("v/device"), "v/device 1")
 
-	must(t, first.stop())
+	check.NoError(t, first.stop())
 	d.await(t, 2, func(m string) bool { return m == "v/app 1" })
 	d.retain("v/device", "2")
 	app.want(t, "v/device 2")

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -20,7 +21,7 @@ func TestTheClientGetsWhatArrivesWhileTheNodeCloses(t *testing.T) {
 		defer bob.end()
 		var confirmed meshtest.Confirmed
 		lan.Host("sender", func(ctx context.Context, _ string) error {
-			node := meshtest.Must(zyre.Start(ctx, zyre.Config{Discard: true}))
+			node := check.Must(zyre.Start(ctx, zyre.Config{Discard: true}))
 			defer node.Close(ctx)
 			confirmed.Shout(ctx, node, "G", 100*time.Millisecond)
 			return nil

@@ -15,6 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -106,7 +107,7 @@ func TestAnswers(t *testing.T) {
 		expectAnswer(t, probe, lamp, `[{"index":0,"state":"declined","reason":"it is not in the group \"red\""},{"index":1,"state":"ok","earlier":true}]`,
 			engine.File{Group: "red", Name: "fw"}, fileWith("fw", "v1"))
 
-		check(t, os.WriteFile(filepath.Join(lamp.dir, "fw"), []byte("edited"), 0o600))
+		check.NoError(t, os.WriteFile(filepath.Join(lamp.dir, "fw"), []byte("edited"), 0o600))
 		got, err := ask(t.Context(), probe, lamp, queryBody("run", fileWith("fw", "v1")))
 		if err != nil || !strings.Contains(got, `"refused"`) || !strings.HasSuffix(got, `, or use zyre receive --overwrite"}]`) {
 			t.Errorf("for a modified file: %s, %v", got, err)

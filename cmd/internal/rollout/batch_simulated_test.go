@@ -12,6 +12,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -32,7 +33,7 @@ func TestAStoppedOfferStaysStoppedUntilItIsForced(t *testing.T) {
 		a.Stop()
 		restart()
 		gw.expectVerdicts(t, "FAILED a no", "UNTOUCHED b the roll-out stopped before its turn")
-		check(t, os.WriteFile(gw.tracker.stored.path, []byte("damaged"), 0o600))
+		check.NoError(t, os.WriteFile(gw.tracker.stored.path, []byte("damaged"), 0o600))
 		restart()
 		b.expectRuns(t, "")
 		gw.how.Force = true
@@ -74,9 +75,9 @@ func TestTurnsBetweenTwoLooksAreStored(t *testing.T) {
 			gw.tracker.Advance(time.Now())
 		}
 		b.expectRuns(t, "v1")
-		check(t, appendProgress(gw.tracker.stored.path, []byte(`{"turns":{"b":{"confi`))) // as after a power cut
+		check.NoError(t, appendProgress(gw.tracker.stored.path, []byte(`{"turns":{"b":{"confi`))) // as after a power cut
 		stored, err := readProgress(gw.tracker.stored.path)
-		check(t, err)
+		check.NoError(t, err)
 		want := map[string]engine.Turn{"a": {Confirmed: true, Command: true}, "b": {Running: true, Command: true}}
 		if !maps.Equal(stored.Turns, want) {
 			t.Errorf("got %+v", stored.Turns)
@@ -103,7 +104,7 @@ func TestNoDeviceStartsUnlessItsTurnIsStored(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		lamp := (&device{command: succeed}).start(lan)
 		gw := startPublisher(lan, zyre.Config{}, Plan{Expect: []string{"lamp"}, Stay: true, Batch: 1})
-		check(t, os.WriteFile(gw.how.Dir, nil, 0o600))
+		check.NoError(t, os.WriteFile(gw.how.Dir, nil, 0o600))
 		gw.publish(t, "fw", "v1")
 		gw.run(5 * time.Second)
 		lamp.expectRuns(t, "")
@@ -124,7 +125,7 @@ func TestASecondPublisherOfOneRollOutIsRefused(t *testing.T) {
 			gw.publish(t, "fw", "v1")
 			gw.run(time.Second)
 		}
-		check(t, first.tracker.Err())
+		check.NoError(t, first.tracker.Err())
 		if second.tracker.Err() == nil {
 			t.Error("both publishers run")
 		}

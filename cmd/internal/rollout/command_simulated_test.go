@@ -16,6 +16,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -42,8 +43,8 @@ func TestCommandEnvironmentDescribesFileAndSender(t *testing.T) {
 		lamp := (&device{cfg: cfg, command: succeed}).start(lan)
 		gw := startPublisher(lan, roster.Config("gw"), Plan{})
 		source := filepath.Join(gw.dir, "source")
-		check(t, os.WriteFile(source, []byte("v1\n"), 0o600))
-		check(t, gw.content.PublishTo("red", source, "img/fw"))
+		check.NoError(t, os.WriteFile(source, []byte("v1\n"), 0o600))
+		check.NoError(t, gw.content.PublishTo("red", source, "img/fw"))
 		gw.expectVerdicts(t, "CONFIRMED lamp")
 		lamp.expectRuns(t, "v1")
 		file := fileWith("img/fw", "v1")
@@ -109,7 +110,7 @@ func TestASuccessSurvivesARestartEvenIfTheCommandMovedItsFile(t *testing.T) {
 		gw.publish(t, "fw", "v1")
 		gw.expectVerdicts(t, "CONFIRMED lamp")
 		gw.Stop()
-		check(t, os.Remove(filepath.Join(lamp.dir, "fw")))
+		check.NoError(t, os.Remove(filepath.Join(lamp.dir, "fw")))
 		lamp.Kill()
 		lamp.Start()
 		expectAnswer(t, newProbe(lan), lamp, `[{"index":0,"state":"ok","earlier":true}]`, fileWith("fw", "v1"))
@@ -131,7 +132,7 @@ func TestAReplacedFileKeepsItsContentForTheRunningCommand(t *testing.T) {
 		gw.expectVerdicts(t, "CONFIRMED lamp")
 		lamp.expectRuns(t, "v1 v2")
 
-		check(t, gw.content.Retract("fw"))
+		check.NoError(t, gw.content.Retract("fw"))
 		gw.run(5 * time.Second)
 		if journal := lamp.journal(t); !strings.HasSuffix(journal, `{"file":"fw"}`+"\n") {
 			t.Errorf("the retracted file is still in the journal:\n%s", journal)
@@ -158,7 +159,7 @@ func TestAFileThatChangesWhileQueuedIsNotUsed(t *testing.T) {
 				}
 				gw.Stop()
 				probe := newProbe(lan)
-				check(t, tc.change(filepath.Join(lamp.dir, "fw")))
+				check.NoError(t, tc.change(filepath.Join(lamp.dir, "fw")))
 				want := `[{"index":0,"state":"waiting"}]` + "\n" + `[{"index":0,"state":"refused","reason":"` + tc.want.Error() + `"}]`
 				expectAnswer(t, probe, lamp, want, fileWith("fw", "fw"))
 				lamp.expectRuns(t, "first")

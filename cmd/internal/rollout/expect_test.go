@@ -9,6 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -35,9 +36,9 @@ func TestSplitExpected(t *testing.T) {
 func TestARemovedNameDoesNotFreezeTheOthers(t *testing.T) {
 	known, words := resolver{}, []string{"door", "lamp"}
 	_, err := known.resolve(access.OfKeyring([]curve.Listed{{Key: curve.Key{1}, Name: "door"}, {Key: curve.Key{2}, Name: "lamp"}}), words, "")
-	check(t, err)
+	check.NoError(t, err)
 	got, err := known.resolve(access.OfKeyring([]curve.Listed{{Key: curve.Key{3}, Name: "lamp"}}), words, "")
-	check(t, err)
+	check.NoError(t, err)
 	if want := []engine.Device{deviceByKey("lamp", curve.Key{3}), deviceByKey("door", curve.Key{1})}; !reflect.DeepEqual(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
@@ -79,7 +80,7 @@ func TestReportFormats(t *testing.T) {
 		{Type: Failed, Device: "lamp", Peer: &zyre.ID{0xab}, HasCommand: true, Earlier: 1, File: engine.File{Group: "red", Name: "fw"}, More: 2, Exit: 3, Reason: "no"},
 	})
 	text, err := json.Marshal(reports)
-	check(t, err)
+	check.NoError(t, err)
 	const want = `[{"type":"MISSING","device":"a\nb","reason":"c\nd"},{"type":"FAILED","device":"lamp","peer":"AB000000000000000000000000000000",` +
 		`"command":true,"earlier":1,"group":"red","file":"fw","more":2,"exit":3,"reason":"no"}]`
 	if string(text) != want {

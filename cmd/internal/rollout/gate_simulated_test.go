@@ -14,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -26,7 +27,7 @@ func (d *device) expectStored(t *testing.T, line, recorded string) {
 		t.Errorf("the file contains %q, %v, want %q", got, err, line)
 	}
 	root, err := os.OpenRoot(d.dir)
-	check(t, err)
+	check.NoError(t, err)
 	defer root.Close()
 	records, err := appendfile.Read[engine.Record](root, RecordsName)
 	if err != nil || len(records) != 1 || records[0].SHA256 != fileWith("fw", recorded).SHA256 {
@@ -41,13 +42,13 @@ func TestAFileIsNotReplacedUntilItsPublicationIsStored(t *testing.T) {
 		gw.publish(t, "fw", "v1")
 		gw.expectVerdicts(t, "CONFIRMED lamp")
 
-		check(t, lamp.receiver.records.Close()) // makes every write fail
+		check.NoError(t, lamp.receiver.records.Close()) // makes every write fail
 		gw.publish(t, "fw", "v2")
 		gw.run(5 * time.Second)
 		lamp.expectStored(t, "v1", "v1")
 
 		repaired, err := appendfile.Open[engine.Record](lamp.dir, RecordsName, nil)
-		check(t, err)
+		check.NoError(t, err)
 		lamp.receiver.writing.Lock()
 		lamp.receiver.records = repaired
 		lamp.receiver.writing.Unlock()
@@ -73,7 +74,7 @@ func TestARecordFromAFailedWriteDoesNotOverwriteANewerOne(t *testing.T) {
 func TestAPublisherThatMayNotReplaceAFileDoesNotSupersedeIt(t *testing.T) {
 	withKey := func(name string) zyre.Config {
 		cert, err := curve.Generate()
-		check(t, err)
+		check.NoError(t, err)
 		return zyre.Config{Name: name, Security: &zyre.Security{Cert: cert, Allow: zyre.AllowAny}}
 	}
 	lampConfig, gwConfig, deskConfig := withKey("lamp"), withKey("gw"), withKey("desk")
@@ -104,13 +105,13 @@ func TestALedgerThatIsFarBehindCostsOnlyOneConflict(t *testing.T) {
 		gw.publish(t, "fw", "v1")
 		gw.expectVerdicts(t, "CONFIRMED lamp")
 		backup, err := os.ReadFile(path)
-		check(t, err)
+		check.NoError(t, err)
 		for _, line := range []string{"v2", "v3"} {
 			gw.publish(t, "fw", line)
 			gw.expectVerdicts(t, "CONFIRMED lamp")
 		}
 		gw.Stop()
-		check(t, os.WriteFile(path, backup, 0o600))
+		check.NoError(t, os.WriteFile(path, backup, 0o600))
 		for _, want := range []string{"FAILED lamp fw: " + engine.ErrSuperseded.Error(), "CONFIRMED lamp"} {
 			gw.Start()
 			time.Sleep(2 * time.Second)

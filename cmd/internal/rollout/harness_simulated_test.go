@@ -16,6 +16,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -23,13 +24,6 @@ import (
 )
 
 func TestMain(m *testing.M) { hosttest.Main(m) }
-
-func check(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
 
 // simulate runs a test in virtual time, in parallel with the others.
 func simulate(t *testing.T, test func(t *testing.T, lan *zyretest.LAN)) {
@@ -188,7 +182,7 @@ func (d *device) expectRuns(t *testing.T, want string) {
 func (d *device) journal(t *testing.T) string {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join(d.dir, JournalName))
-	check(t, err)
+	check.NoError(t, err)
 	return string(text)
 }
 
@@ -245,7 +239,7 @@ func startPublisher(lan *zyretest.LAN, cfg zyre.Config, plan Plan) *publisher {
 // publish publishes a file that contains one line.
 func (p *publisher) publish(t *testing.T, name, line string) {
 	t.Helper()
-	check(t, p.content.PublishReader(strings.NewReader(line+"\n"), name))
+	check.NoError(t, p.content.PublishReader(strings.NewReader(line+"\n"), name))
 }
 
 const lookInterval = 100 * time.Millisecond

@@ -7,6 +7,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -21,7 +22,7 @@ func TestInventoryPartsAreCombined(t *testing.T) {
 		peer, _ := desk.mesh.Node().Peer(lamp.mesh.Node().ID())
 		pieces := 0
 		got, err := FetchInventory(t.Context(), desk.mesh, &peer, func() { pieces++ })
-		check(t, err)
+		check.NoError(t, err)
 		want := []engine.Item{{File: engine.File{Name: "a"}}, {File: engine.File{Name: "b"}}}
 		if !slices.Equal(got.Files, want) || got.Hidden != 5 || pieces != 2 {
 			t.Errorf("got %+v in %d pieces", got, pieces)

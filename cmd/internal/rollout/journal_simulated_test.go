@@ -19,6 +19,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -26,7 +27,7 @@ import (
 func sample(t *testing.T, name string) string {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join("testdata", name))
-	check(t, err)
+	check.NoError(t, err)
 	return string(text)
 }
 
@@ -36,7 +37,7 @@ func released(t *testing.T, journal string) string {
 	table := map[string]string{}
 	for line := range strings.Lines(journal) {
 		var entry engine.JournalEntry
-		check(t, json.Unmarshal([]byte(line), &entry))
+		check.NoError(t, json.Unmarshal([]byte(line), &entry))
 		table[entry.Path] = fmt.Sprintln(entry.Path, entry.Stage, withDigest(entry).SHA256, entry.Starts)
 	}
 	return strings.Join(slices.Sorted(maps.Values(table)), "")
@@ -89,10 +90,10 @@ func TestACrashAfterTheRepairOfTheJournalDoesNotRepeatACommand(t *testing.T) {
 		gw.Stop()
 		lamp.Stop()
 		damaged := `{"file":".","state":"held"}` + "\n" + strings.Repeat("\x00", 300)
-		check(t, os.WriteFile(filepath.Join(lamp.dir, JournalName), []byte(damaged), 0o600))
+		check.NoError(t, os.WriteFile(filepath.Join(lamp.dir, JournalName), []byte(damaged), 0o600))
 		repaired, err := appendfile.Open[engine.JournalEntry](lamp.dir, JournalName, nil)
-		check(t, err)
-		check(t, repaired.Close())
+		check.NoError(t, err)
+		check.NoError(t, repaired.Close())
 		lamp.Start()
 		time.Sleep(10 * time.Second)
 		lamp.expectRuns(t, "v1")
@@ -150,18 +151,18 @@ func TestNewReceiverErrors(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		h := newProbe(lan)
 		c, err := content.Attach(h.mesh.Node(), content.Options{Inbox: h.dir})
-		check(t, err)
+		check.NoError(t, err)
 		defer c.Close(t.Context())
 		log := slog.New(slog.DiscardHandler)
 		if _, err := NewReceiver(h.mesh, c, &Command{Inbox: filepath.Join(h.dir, "missing")}, log); err == nil {
 			t.Error("a receiver started without a journal")
 		}
 		first, err := NewReceiver(h.mesh, c, nil, log)
-		check(t, err)
+		check.NoError(t, err)
 		if _, err := NewReceiver(h.mesh, c, &Command{Inbox: h.dir}, log); err == nil {
 			t.Error("two receivers share a node")
 		}
-		check(t, first.Close(t.Context()))
+		check.NoError(t, first.Close(t.Context()))
 	})
 }
 

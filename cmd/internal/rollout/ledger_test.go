@@ -10,6 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 func newLedgerFile(dir string) *ledgerFile {
@@ -39,7 +40,7 @@ func TestARunningPublisherRemembersItsPublicationsIfTheLedgerIsLost(t *testing.T
 		t.Run(name, func(t *testing.T) {
 			f := newLedgerFile(t.TempDir())
 			first, oldOrigin := issueStanding(t, f, "v1")
-			check(t, lose(filepath.Join(f.dir, LedgerName)))
+			check.NoError(t, lose(filepath.Join(f.dir, LedgerName)))
 			second, origin := issueStanding(t, f, "v2")
 			if origin == oldOrigin || len(origin) != originLength {
 				t.Errorf("the origin is %q after %q, although the counter has restarted", origin, oldOrigin)
@@ -58,7 +59,7 @@ func TestAPublisherWaitsForALockedLedger(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			_, stored := issueStanding(t, newLedgerFile(dir), "v1")
 			lock, err := disk.LockBeside(filepath.Join(dir, LedgerName))
-			check(t, err)
+			check.NoError(t, err)
 			defer lock.Close()
 			defer time.AfterFunc(held, func() { lock.Close() }).Stop()
 			if _, origin := issueStanding(t, newLedgerFile(dir), "v2"); (origin == stored) != isShared {

@@ -15,6 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -130,10 +131,10 @@ func TestARestoredLedgerCostsOneConflict(t *testing.T) {
 		gw.publish(t, "fw", "v1")
 		gw.expectVerdicts(t, "CONFIRMED lamp")
 		backup, err := os.ReadFile(path)
-		check(t, err)
+		check.NoError(t, err)
 		gw.publish(t, "fw", "v2")
 		gw.expectVerdicts(t, "CONFIRMED lamp")
-		check(t, os.WriteFile(path, backup, 0o600))
+		check.NoError(t, os.WriteFile(path, backup, 0o600))
 		for _, want := range []string{"FAILED lamp fw: " + engine.ErrSuperseded.Error(), "CONFIRMED lamp"} {
 			gw.Stop()
 			gw.Start()
@@ -152,8 +153,8 @@ func TestAnUnusableLedger(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			home := t.TempDir()
-			check(t, os.MkdirAll(filepath.Dir(filepath.Join(home, tc.file)), 0o700))
-			check(t, os.WriteFile(filepath.Join(home, tc.file), make([]byte, 100), 0o600))
+			check.NoError(t, os.MkdirAll(filepath.Dir(filepath.Join(home, tc.file)), 0o700))
+			check.NoError(t, os.WriteFile(filepath.Join(home, tc.file), make([]byte, 100), 0o600))
 			var logged strings.Builder
 			f := ledgerFile{dir: filepath.Join(home, "zyre"), log: slog.New(slog.NewTextHandler(&logged, nil))}
 			var counter uint64
@@ -176,7 +177,7 @@ func TestVersion1OfTheLedgerAndTheRecordsStillOpens(t *testing.T) {
 		lamp := &device{command: succeed, prepare: func(dir string) error { return os.CopyFS(dir, os.DirFS("testdata/ordered-1/inbox")) }}
 		lamp.start(lan)
 		gw := startPublisher(lan, zyre.Config{}, Plan{Stay: true})
-		check(t, os.CopyFS(gw.how.Dir, os.DirFS("testdata/ordered-1/config")))
+		check.NoError(t, os.CopyFS(gw.how.Dir, os.DirFS("testdata/ordered-1/config")))
 		gw.how.Sources["fw"] = "/mnt/fw"
 		gw.publish(t, "fw", "v2")
 		gw.expectVerdicts(t, "FAILED lamp fw: the command ended with exit code 1")
@@ -295,7 +296,7 @@ func TestTheInventoryListsWhatTheCallerMayPublish(t *testing.T) {
 		desk := startPublisher(lan, roster.Config("desk"), Plan{})
 		peer, _ := desk.mesh.Node().Peer(lamp.mesh.Node().ID())
 		got, err := FetchInventory(t.Context(), desk.mesh, &peer, func() {})
-		check(t, err)
+		check.NoError(t, err)
 		want := engine.Item{File: fileWith("fw", "v1"), State: engine.Failed, Exit: 3, Reason: "the command ended with exit code 3"}
 		if len(got.Files) != 1 || got.Hidden != 1 || time.Since(time.Unix(got.Files[0].Time, 0)).Abs() > time.Minute {
 			t.Fatalf("got %+v", got)

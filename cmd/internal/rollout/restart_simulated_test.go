@@ -11,6 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -28,7 +29,7 @@ func TestAFailedCommandDoesNotRunAgainIfItsResultIsZeroed(t *testing.T) {
 		// Only the first line survives, which is the marker of the baseline.
 		marker, rest, _ := strings.Cut(lamp.journal(t), "\n")
 		damaged := append([]byte(marker+"\n"), make([]byte, len(rest))...)
-		check(t, os.WriteFile(filepath.Join(lamp.dir, JournalName), damaged, 0o600))
+		check.NoError(t, os.WriteFile(filepath.Join(lamp.dir, JournalName), damaged, 0o600))
 		lamp.Start()
 		time.Sleep(10 * time.Second)
 		lamp.reboot() // the journal is no longer damaged

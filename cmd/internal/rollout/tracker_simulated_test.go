@@ -14,6 +14,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -213,7 +214,7 @@ func TestALegacyReceiverIsNotConfirmedDuringItsTransfer(t *testing.T) {
 		lamp := startLegacy(lan, "lamp", content.Options{})
 		gw := startPublisher(lan, zyre.Config{}, Plan{Expect: []string{"lamp"}, Wait: 5 * time.Second})
 		lan.SetLink(gw.Host, lamp.Host, zyretest.Link{Rate: 50_000})
-		check(t, gw.content.PublishReader(io.LimitReader(rand.Reader, 1_500_000), "fw"))
+		check.NoError(t, gw.content.PublishReader(io.LimitReader(rand.Reader, 1_500_000), "fw"))
 		if took := gw.finish(t); took < 20*time.Second {
 			t.Errorf("finished after %v", took)
 		}
@@ -271,14 +272,14 @@ func TestAwaitDoesNotWaitForAnAbsentFile(t *testing.T) {
 		lamp := (&device{command: succeed}).start(lan)
 		gw := newProbe(lan)
 		c, err := content.Attach(gw.mesh.Node(), content.Options{Unlisted: true, Quiet: -1})
-		check(t, err)
+		check.NoError(t, err)
 		defer c.Close(t.Context())
-		check(t, c.PublishReader(strings.NewReader("v1"), "fw"))
+		check.NoError(t, c.PublishReader(strings.NewReader("v1"), "fw"))
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
 		peer, _ := gw.mesh.Node().Peer(lamp.mesh.Node().ID())
 		numbers, err := NewPublisher(gw.mesh, c, Publishing{Dir: gw.dir})
-		check(t, err)
+		check.NoError(t, err)
 		defer numbers.Close()
 		if _, err := NewOne(gw.mesh, numbers).Await(ctx, &peer); err == nil || ctx.Err() != nil {
 			t.Errorf("got %v", err)

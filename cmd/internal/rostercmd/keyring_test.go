@@ -33,7 +33,7 @@ func keyPairs(t *testing.T, names ...string) (dir string, public map[string]stri
 }
 
 // must runs a command that must succeed, and returns its output.
-func must(t *testing.T, args ...string) string {
+func mustRun(t *testing.T, args ...string) string {
 	t.Helper()
 	code, stdout, stderr := clitest.Execute(t, "", args...)
 	if code != cli.ExitOK {
@@ -49,19 +49,19 @@ func TestKeyringFilesAndDirectories(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, ring := range []string{filepath.Join(dir, "file"), keyDir} {
-		must(t, "keyring", "allow", ring, filepath.Join(dir, "alice"))
-		must(t, "keyring", "allow", ring, public["bob"], "robert")
-		must(t, "keyring", "allow", ring, public["bob"], "again")
+		mustRun(t, "keyring", "allow", ring, filepath.Join(dir, "alice"))
+		mustRun(t, "keyring", "allow", ring, public["bob"], "robert")
+		mustRun(t, "keyring", "allow", ring, public["bob"], "again")
 		want := public["alice"] + " alice\n" + public["bob"] + " robert\n"
-		if got := must(t, "keyring", "list", ring); got != want {
+		if got := mustRun(t, "keyring", "list", ring); got != want {
 			t.Errorf("list\n%swant\n%s", got, want)
 		}
-		must(t, "keyring", "revoke", ring, "robert")
-		if got := must(t, "keyring", "list", "--json", ring); got != `{"type":"KEY","key":"`+public["alice"]+`","name":"alice"}`+"\n" {
+		mustRun(t, "keyring", "revoke", ring, "robert")
+		if got := mustRun(t, "keyring", "list", "--json", ring); got != `{"type":"KEY","key":"`+public["alice"]+`","name":"alice"}`+"\n" {
 			t.Errorf("after one was revoked: %s", got)
 		}
-		must(t, "keyring", "revoke", ring, public["alice"])
-		if got := must(t, "keyring", "list", ring); got != "" {
+		mustRun(t, "keyring", "revoke", ring, public["alice"])
+		if got := mustRun(t, "keyring", "list", ring); got != "" {
 			t.Errorf("after all were revoked: %s", got)
 		}
 		code, _, stderr := clitest.Execute(t, "", "keyring", "revoke", ring, public["alice"])
@@ -78,13 +78,13 @@ func TestKeyringKeepsCommentsAndReadsCertificates(t *testing.T) {
 	if err := os.WriteFile(ring, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	must(t, "keyring", "revoke", ring, filepath.Join(dir, "bob"))
+	mustRun(t, "keyring", "revoke", ring, filepath.Join(dir, "bob"))
 	if got, _ := os.ReadFile(ring); string(got) != "# friends\n"+public["alice"]+" alice\n\n# and bob\n" {
 		t.Errorf("left\n%s", got)
 	}
 	// If the keyring is a certificate, adding a key turns it into a list.
-	must(t, "keyring", "allow", filepath.Join(dir, "alice"), public["bob"])
-	if got := must(t, "keyring", "list", filepath.Join(dir, "alice")); got != public["alice"]+" alice\n"+public["bob"]+"\n" {
+	mustRun(t, "keyring", "allow", filepath.Join(dir, "alice"), public["bob"])
+	if got := mustRun(t, "keyring", "list", filepath.Join(dir, "alice")); got != public["alice"]+" alice\n"+public["bob"]+"\n" {
 		t.Errorf("a certificate and one more: %s", got)
 	}
 }
@@ -94,13 +94,13 @@ func TestKeyringKeepsCommentsAndReadsCertificates(t *testing.T) {
 func TestRevokeAcceptsANameAndAFile(t *testing.T) {
 	dir, public := keyPairs(t, "bob", "new")
 	t.Chdir(dir)
-	must(t, "keyring", "allow", "ring", "bob")
-	must(t, "keyring", "allow", "ring", "new", "bob")
+	mustRun(t, "keyring", "allow", "ring", "bob")
+	mustRun(t, "keyring", "allow", "ring", "new", "bob")
 	code, _, stderr := clitest.Execute(t, "", "keyring", "revoke", "ring", "bob")
 	if code != cli.ExitOK || !strings.Contains(stderr, public["bob"]) || !strings.Contains(stderr, public["new"]) {
 		t.Errorf("exit code %d, %s", code, stderr)
 	}
-	if got := must(t, "keyring", "list", "ring"); got != "" {
+	if got := mustRun(t, "keyring", "list", "ring"); got != "" {
 		t.Errorf("left:\n%s", got)
 	}
 }
@@ -117,8 +117,8 @@ func TestRevokeKeepsLinksAndModes(t *testing.T) {
 	if err := os.Symlink("real", "ring"); err != nil {
 		t.Skip("no symbolic links here: ", err)
 	}
-	must(t, "keyring", "revoke", "ring", "bob")
-	if got := must(t, "keyring", "list", "real"); got != public["alice"]+" alice\n" {
+	mustRun(t, "keyring", "revoke", "ring", "bob")
+	if got := mustRun(t, "keyring", "list", "real"); got != public["alice"]+" alice\n" {
 		t.Errorf("the file has\n%s", got)
 	}
 	link, err := os.Lstat("ring")
@@ -133,12 +133,12 @@ func TestRevokeKeepsLinksAndModes(t *testing.T) {
 func TestKeysThatLookLikeFlags(t *testing.T) {
 	const key = "-Gf!OSbS1^17wdHhCt:APq@x%TF.+0}S*VBXiu6["
 	ring := filepath.Join(t.TempDir(), "ring")
-	must(t, "keyring", "allow", ring, key, "dash")
-	must(t, "keyring", "allow", ring, "--", key)
-	if got := must(t, "keyring", "list", ring); got != key+" dash\n" {
+	mustRun(t, "keyring", "allow", ring, key, "dash")
+	mustRun(t, "keyring", "allow", ring, "--", key)
+	if got := mustRun(t, "keyring", "list", ring); got != key+" dash\n" {
 		t.Errorf("list %q", got)
 	}
-	must(t, "keyring", "revoke", ring, key)
+	mustRun(t, "keyring", "revoke", ring, key)
 }
 
 func TestKeyCommandErrors(t *testing.T) {
@@ -206,8 +206,8 @@ func TestSecureNodesConnectFromTheCommandLine(t *testing.T) {
 	t.Parallel()
 	dir, _ := keyPairs(t, "alice", "bob", "eve")
 	ring := filepath.Join(dir, "ring")
-	must(t, "keyring", "allow", ring, filepath.Join(dir, "alice"))
-	must(t, "keyring", "allow", ring, filepath.Join(dir, "bob"))
+	mustRun(t, "keyring", "allow", ring, filepath.Join(dir, "alice"))
+	mustRun(t, "keyring", "allow", ring, filepath.Join(dir, "bob"))
 	args := clitest.OnLoopback(clitest.Port(t), "listen", "--json", "--allow", ring)
 	as := func(name string) *clitest.Command {
 		return clitest.Start(t, nil, append(args[:len(args):len(args)], "--name", name, "--cert", filepath.Join(dir, name))...)
@@ -215,7 +215,7 @@ func TestSecureNodesConnectFromTheCommandLine(t *testing.T) {
 	alice, bob, eve := as("alice"), as("bob"), as("eve")
 	alice.Want(`"name":"bob"`)
 	bob.Want(`"name":"alice"`)
-	must(t, "keyring", "revoke", ring, "bob")
+	mustRun(t, "keyring", "revoke", ring, "bob")
 	alice.Want(`"reason":"revoked"`)
 	for who, r := range map[string]*clitest.Command{"alice": alice, "bob": bob, "eve": eve} {
 		r.Interrupt()
@@ -238,29 +238,29 @@ func TestSecretFilesFromTheCommandLine(t *testing.T) {
 func TestKeygenMakesPassphrases(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "mesh.secret")
-	if printed := must(t, "keygen", "--passphrase", file); printed != "" {
+	if printed := mustRun(t, "keygen", "--passphrase", file); printed != "" {
 		t.Errorf("the secret is printed too: %q", printed)
 	}
 	text, err := os.ReadFile(file)
 	if err != nil || len(text) != len("abcde-abcde-abcde-abcde-abcde-a\n") {
 		t.Errorf("%q, %v", text, err)
 	}
-	if printed := must(t, "keygen", "--passphrase"); len(printed) != len(text) || printed == string(text) {
+	if printed := mustRun(t, "keygen", "--passphrase"); len(printed) != len(text) || printed == string(text) {
 		t.Errorf("the next one is %q", printed)
 	}
 	code, _, stderr := clitest.Execute(t, "", "keygen", "--passphrase", file)
 	if code != cli.ExitFailure || !strings.Contains(stderr, "exists") {
 		t.Errorf("the file is there: exit code %d, %s", code, stderr)
 	}
-	must(t, "peers", "--secret-file", file, "--interface", "lo", "--port", clitest.Port(t), "--wait", "10ms")
+	mustRun(t, "peers", "--secret-file", file, "--interface", "lo", "--port", clitest.Port(t), "--wait", "10ms")
 }
 
 func TestTildeIsExpandedExceptInNames(t *testing.T) {
 	home, _ := keyPairs(t, "bob")
 	hosttest.SetHome(t, home)
-	must(t, "keyring", "allow", "~/friends", "~/bob", "~")
-	if list := must(t, "keyring", "list", filepath.Join(home, "friends")); !strings.Contains(list, "~") {
+	mustRun(t, "keyring", "allow", "~/friends", "~/bob", "~")
+	if list := mustRun(t, "keyring", "list", filepath.Join(home, "friends")); !strings.Contains(list, "~") {
 		t.Errorf("the keyring has %q", list)
 	}
-	must(t, "keyring", "revoke", "~/friends", "~")
+	mustRun(t, "keyring", "revoke", "~/friends", "~")
 }

@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 type row struct {
@@ -19,19 +21,12 @@ type row struct {
 func (r row) Key() string       { return r.K }
 func (r row) IsTombstone() bool { return r.V == 0 }
 
-func check(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 // open opens the file "log" in dir, after writing text to it.
 func open(t *testing.T, dir, text string, upgrade func(row) row) *Log[row] {
 	t.Helper()
-	check(t, os.WriteFile(filepath.Join(dir, "log"), []byte(text), 0o600))
+	check.NoError(t, os.WriteFile(filepath.Join(dir, "log"), []byte(text), 0o600))
 	l, err := Open(dir, "log", upgrade)
-	check(t, err)
+	check.NoError(t, err)
 	t.Cleanup(func() { l.Close() })
 	return l
 }
@@ -39,7 +34,7 @@ func open(t *testing.T, dir, text string, upgrade func(row) row) *Log[row] {
 func contents(t *testing.T, l *Log[row]) string {
 	t.Helper()
 	text, err := l.Root().ReadFile("log")
-	check(t, err)
+	check.NoError(t, err)
 	return string(text)
 }
 
@@ -55,12 +50,12 @@ func expect(t *testing.T, l *Log[row], text string, rows ...row) {
 
 func TestPutAppendsOnlyChanges(t *testing.T) {
 	l, err := Open[row](t.TempDir(), "log", nil)
-	check(t, err)
+	check.NoError(t, err)
 	defer l.Close()
 	for _, r := range []row{{"b", 1}, {"b", 1}, {"never", 0}, {"a", 1}, {"c", 1}, {"b", 2}, {"c", 0}, {"c", 0}} {
-		check(t, l.Put(r))
+		check.NoError(t, l.Put(r))
 	}
-	check(t, l.Sync())
+	check.NoError(t, l.Sync())
 	expect(t, l, `{"k":"b","v":1}
 {"k":"a","v":1}
 {"k":"c","v":1}
@@ -95,12 +90,12 @@ func TestCompactionThreshold(t *testing.T) {
 	const limit = 2*2 + 1000
 	for round := 1; round <= 2; round++ {
 		for v := 1; v <= limit; v++ {
-			check(t, l.Put(row{"b", v}))
+			check.NoError(t, l.Put(row{"b", v}))
 		}
 		if got := strings.Count(contents(t, l), "\n"); got != round+limit {
 			t.Fatalf("%d lines at the limit, want %d", got, round+limit)
 		}
-		check(t, l.Put(row{"b", -round}))
+		check.NoError(t, l.Put(row{"b", -round}))
 		expect(t, l, "{\"k\":\"a\",\"v\":1}\n{\"k\":\"b\",\"v\":"+strconv.Itoa(-round)+"}\n", row{"a", 1}, row{"b", -round})
 	}
 }
@@ -108,13 +103,13 @@ func TestCompactionThreshold(t *testing.T) {
 // A directory in place of the temporary file makes compaction fail, as a full disk does.
 func TestOpenContinuesTheOldFileIfCompactionFails(t *testing.T) {
 	dir := t.TempDir()
-	check(t, os.Mkdir(filepath.Join(dir, "log.new"), 0o700))
+	check.NoError(t, os.Mkdir(filepath.Join(dir, "log.new"), 0o700))
 	const old = "{\"k\":\"a\",\"v\":1}\n{\"k\":\"to"
 	l := open(t, dir, old, nil)
-	check(t, errors.Join(l.Put(row{"b", 1}), l.Put(row{"c", 1})))
+	check.NoError(t, errors.Join(l.Put(row{"b", 1}), l.Put(row{"c", 1})))
 	expect(t, l, old+"\n{\"k\":\"b\",\"v\":1}\n{\"k\":\"c\",\"v\":1}\n", row{"a", 1}, row{"b", 1}, row{"c", 1})
 	for v := range 2 * compactionSlack {
-		check(t, l.Put(row{"c", v}))
+		check.NoError(t, l.Put(row{"c", v}))
 	}
 }
 
@@ -123,14 +118,14 @@ func TestAFailedWriteChangesNothing(t *testing.T) {
 	writable := l.file
 	var err error
 	l.file, err = l.root.Open("log")
-	check(t, err)
+	check.NoError(t, err)
 	if err := l.Put(row{"a", 1}); err == nil {
 		t.Error("Put succeeded on a read-only file")
 	}
 	expect(t, l, "")
-	check(t, l.file.Close())
+	check.NoError(t, l.file.Close())
 	l.file = writable
-	check(t, l.Put(row{"a", 1}))
+	check.NoError(t, l.Put(row{"a", 1}))
 	expect(t, l, "\n{\"k\":\"a\",\"v\":1}\n", row{"a", 1})
 }
 
@@ -139,7 +134,7 @@ func TestOpenErrors(t *testing.T) {
 	if _, err := Open[row](filepath.Join(dir, "missing"), "log", nil); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("a missing directory: %v", err)
 	}
-	check(t, os.Mkdir(filepath.Join(dir, "log"), 0o700))
+	check.NoError(t, os.Mkdir(filepath.Join(dir, "log"), 0o700))
 	if _, err := Open[row](dir, "log", nil); !errors.Is(err, fs.ErrExist) || !strings.HasPrefix(err.Error(), "log in "+dir) {
 		t.Errorf("a directory in place of the file: %v", err)
 	}
@@ -147,7 +142,7 @@ func TestOpenErrors(t *testing.T) {
 
 func TestAClosedLogReturnsErrors(t *testing.T) {
 	l := open(t, t.TempDir(), "", nil)
-	check(t, l.Close())
+	check.NoError(t, l.Close())
 	_, rootErr := l.Root().Stat(".")
 	for _, err := range []error{l.Put(row{"a", 1}), l.Sync(), rootErr} {
 		if !errors.Is(err, fs.ErrClosed) {
@@ -159,11 +154,11 @@ func TestAClosedLogReturnsErrors(t *testing.T) {
 func TestOpenDoesNotRewriteACompactFile(t *testing.T) {
 	const text = `{"k":"a","v":1}` + "\n"
 	dir := t.TempDir()
-	check(t, os.WriteFile(filepath.Join(dir, "first"), []byte(text), 0o600))
-	check(t, os.Link(filepath.Join(dir, "first"), filepath.Join(dir, "log")))
+	check.NoError(t, os.WriteFile(filepath.Join(dir, "first"), []byte(text), 0o600))
+	check.NoError(t, os.Link(filepath.Join(dir, "first"), filepath.Join(dir, "log")))
 	l, err := Open[row](dir, "log", nil)
-	check(t, err)
-	check(t, errors.Join(l.Put(row{"b", 1}), l.Close()))
+	check.NoError(t, err)
+	check.NoError(t, errors.Join(l.Put(row{"b", 1}), l.Close()))
 	if got, _ := os.ReadFile(filepath.Join(dir, "first")); string(got) != text+`{"k":"b","v":1}`+"\n" {
 		t.Errorf("the original file contains %q", got)
 	}

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 func TestDamageIsSkippedCopiedAndReportedOnce(t *testing.T) {
@@ -49,9 +51,9 @@ func TestDamageIsSkippedCopiedAndReportedOnce(t *testing.T) {
 			if saved, _ := os.ReadFile(want.Copy); c.skipped > 0 && string(saved) != c.text {
 				t.Errorf("the copy contains %q", saved)
 			}
-			check(t, l.Close())
+			check.NoError(t, l.Close())
 			again, err := Open[row](dir, "log", nil)
-			check(t, err)
+			check.NoError(t, err)
 			defer again.Close()
 			if again.Damage().Bytes != 0 || !slices.Equal(again.All(), c.rows) {
 				t.Errorf("the second Open found %v with %+v", again.All(), again.Damage())
@@ -62,7 +64,7 @@ func TestDamageIsSkippedCopiedAndReportedOnce(t *testing.T) {
 
 func TestOpenSucceedsIfTheDamagedFileCannotBeCopied(t *testing.T) {
 	dir := t.TempDir()
-	check(t, os.Mkdir(filepath.Join(dir, "log.damaged"), 0o700))
+	check.NoError(t, os.Mkdir(filepath.Join(dir, "log.damaged"), 0o700))
 	if d := open(t, dir, "\x00", nil).Damage(); d.Bytes != 1 || d.Copy != "" {
 		t.Errorf("got %+v", d)
 	}
@@ -98,14 +100,14 @@ func TestRecordsPutDuringAFlushShareTheNextOne(t *testing.T) {
 			return nil
 		}
 		for v := range 10 {
-			check(t, l.Put(row{"b", v + 1}))
+			check.NoError(t, l.Put(row{"b", v + 1}))
 		}
 		for range 10 {
 			syncs.Go(func() { _ = l.Sync() })
 		}
 		return nil
 	}
-	check(t, errors.Join(l.Put(row{"a", 1}), l.Sync()))
+	check.NoError(t, errors.Join(l.Put(row{"a", 1}), l.Sync()))
 	syncs.Wait()
 	if flushes != 2 {
 		t.Errorf("%d flushes, want 2", flushes)
@@ -116,15 +118,15 @@ func TestSyncRewritesTheFileAfterAFailedFlush(t *testing.T) {
 	l := open(t, t.TempDir(), "", nil)
 	errDisk := errors.New("disk error")
 	l.flush = func(*os.File) error { return errDisk }
-	check(t, errors.Join(l.Put(row{"a", 1}), l.Put(row{"a", 2})))
+	check.NoError(t, errors.Join(l.Put(row{"a", 1}), l.Put(row{"a", 2})))
 	for range 2 {
 		if err := l.Sync(); !errors.Is(err, errDisk) {
 			t.Fatalf("got %v", err)
 		}
 	}
 	l.flush = func(*os.File) error { return nil }
-	check(t, l.Sync())
+	check.NoError(t, l.Sync())
 	expect(t, l, "{\"k\":\"a\",\"v\":2}\n", row{"a", 2})
 	l.flush = func(*os.File) error { return errDisk }
-	check(t, l.Sync()) // nothing is left to flush
+	check.NoError(t, l.Sync()) // nothing is left to flush
 }

@@ -9,6 +9,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 func insert(key string) func(*Tx) error {
@@ -26,7 +28,7 @@ func (b box) commitLater(ctx context.Context, do func(*Tx) error) <-chan error {
 func TestABadOrCanceledChangeDoesNotAffectItsBatch(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := newBox(t)
-		held := must(b.Hold(t.Context()))
+		held := check.Must(b.Hold(t.Context()))
 		first := b.commitLater(t.Context(), insert("first")) // occupies the writer, so that the rest share a batch
 		before := b.commitLater(t.Context(), insert("before"))
 		errBad := errors.New("bad")
@@ -46,7 +48,7 @@ func TestABadOrCanceledChangeDoesNotAffectItsBatch(t *testing.T) {
 func TestABadChangeDoesNotAffectABatchOfTwo(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := newBox(t)
-		held := must(b.Hold(t.Context()))
+		held := check.Must(b.Hold(t.Context()))
 		first := b.commitLater(t.Context(), insert("first")) // occupies the writer, so that the rest share a batch
 		good := b.commitLater(t.Context(), insert("good"))
 		errBad := errors.New("bad")
@@ -74,23 +76,23 @@ func TestAHeldTransactionEndsWithItsContext(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := newBox(t)
 		ctx, cancel := context.WithCancel(t.Context())
-		held := must(b.Hold(ctx))
-		must(held.SQL().Exec("INSERT INTO settings VALUES ('limit letters', 7)"))
+		held := check.Must(b.Hold(ctx))
+		check.Must(held.SQL().Exec("INSERT INTO settings VALUES ('limit letters', 7)"))
 		expect(t, []bool{held.Open(), b.InHold()}, []bool{true, true})
 		cancel()
 		synctest.Wait()
 		expect(t, []bool{held.Open(), b.InHold(), held.Commit(insert("late")) == nil}, []bool{false, false, false})
 		b.commit(insert("next"))
-		expect(t, must(b.Limits()), Limits{})
+		expect(t, check.Must(b.Limits()), Limits{})
 	})
 }
 
 func TestWritesTimeOutBehindAHandlerOrAnotherProgram(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		watched := make(chan error, 10)
-		f := must(Open(t.Context(), filepath.Join(t.TempDir(), "box.db"), func(err error) { watched <- err }))
+		f := check.Must(Open(t.Context(), filepath.Join(t.TempDir(), "box.db"), func(err error) { watched <- err }))
 		other := openBox(t, f.Path())
-		held := must(f.Hold(t.Context()))
+		held := check.Must(f.Hold(t.Context()))
 		start := time.Now()
 		expect(t, <-watched, errSlow)
 		expect(t, time.Since(start), 5*time.Second)
@@ -121,7 +123,7 @@ func TestOpenChecksTheKindAndVersionOfAFile(t *testing.T) {
 		"DROP TABLE names_ranks":    "", // is created again
 	} {
 		b := newBox(t)
-		must(b.write.Exec(change))
+		check.Must(b.write.Exec(change))
 		err := Use(t.Context(), b.Path(), func(f *File) error {
 			_, err := f.Names()
 			return err
@@ -140,27 +142,27 @@ func TestOpenChecksTheKindAndVersionOfAFile(t *testing.T) {
 func TestADamagedFileIsRescued(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "box.db")
-	b := box{must(Open(t.Context(), path, nil)), t}
+	b := box{check.Must(Open(t.Context(), path, nil)), t}
 	b.markSent(b.post("key", "c", 1, 2), bob, eve)
 	want := b.status("key")
 	receipt := Receipt{Lane: "fff0", Number: 7}
 	b.commit(func(tx *Tx) error {
 		return errors.Join(tx.PutReceipt(receipt), tx.PutName(Name{Name: "lamp", Peer: bob}))
 	})
-	must(b.NodeID(ann))
+	check.Must(b.NodeID(ann))
 	var page, size int64
 	expect(t, b.read.QueryRow("SELECT rootpage, (SELECT * FROM pragma_page_size) FROM sqlite_schema WHERE name = 'names'").Scan(&page, &size), nil)
 	expect(t, b.Close(), nil)
-	file := must(os.OpenFile(path, os.O_WRONLY, 0))
-	must(file.WriteAt(make([]byte, size), (page-1)*size))
+	file := check.Must(os.OpenFile(path, os.O_WRONLY, 0))
+	check.Must(file.WriteAt(make([]byte, size), (page-1)*size))
 	expect(t, file.Close(), nil)
 
-	b.File = must(OpenWhole(t.Context(), path, nil))
+	b.File = check.Must(OpenWhole(t.Context(), path, nil))
 	defer b.Close()
 	expect(t, b.status("key"), want)
-	expect(t, must(b.Receipt("fff0")), receipt)
-	expect(t, must(b.NodeID(eve)), ann)
-	must(os.Stat(path + ".damaged"))
+	expect(t, check.Must(b.Receipt("fff0")), receipt)
+	expect(t, check.Must(b.NodeID(eve)), ann)
+	check.Must(os.Stat(path + ".damaged"))
 	for _, want := range [][]any{{1, true, nil}, {0, false, nil}} {
 		lost, isRescued, err := b.TakeLost(t.Context())
 		expect(t, []any{lost, isRescued, err}, want)

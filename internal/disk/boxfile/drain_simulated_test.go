@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
@@ -101,7 +102,7 @@ func (d *device) post(n int, letter func() letters.Letter) (keys []string) {
 		if errors.Is(err, letters.ErrFull) {
 			break
 		}
-		check(d.t, err)
+		check.NoError(d.t, err)
 		keys = append(keys, key)
 	}
 	return keys
@@ -115,7 +116,7 @@ func ofSize(size int) func() letters.Letter {
 
 func (d *device) pending() (all []letters.Status) {
 	for s, err := range d.box.Load().Letters(d.t.Context()) {
-		check(d.t, err)
+		check.NoError(d.t, err)
 		if s.State == letters.Waiting || s.State == letters.Sent {
 			all = append(all, s)
 		}
@@ -181,7 +182,7 @@ func (s *scenario) post() {
 	cancelOneIn := pick(s.Rand, 2, 1000)
 	for _, key := range keys {
 		if s.IntN(cancelOneIn) == 0 {
-			check(s.sensor.t, s.sensor.box.Load().Cancel(s.sensor.t.Context(), key))
+			check.NoError(s.sensor.t, s.sensor.box.Load().Cancel(s.sensor.t.Context(), key))
 		} else if !isShortLived {
 			s.owed[key] = true
 		}

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -64,9 +65,9 @@ func TestAFullBoxWithLargePagesDrains(t *testing.T) {
 		sensor := newDevice(t, lan, "sensor", 500<<10, nil)
 		sensor.Stop()
 		db, err := sql.Open("sqlite", filepath.Join(sensor.disk.dir, "box.db"))
-		check(t, err)
+		check.NoError(t, err)
 		_, err = db.Exec("PRAGMA journal_mode = DELETE; PRAGMA page_size = 4096; VACUUM; PRAGMA journal_mode = WAL")
-		check(t, errors.Join(err, db.Close()))
+		check.NoError(t, errors.Join(err, db.Close()))
 		sensor.SetClock(time.Unix(1000, 0))
 		sensor.start()
 		keys := sensor.post(untilFull, ofSize(200))
@@ -147,7 +148,7 @@ func TestAFullReceiverDeclinesNewLanes(t *testing.T) {
 // overfill adds finished letters to a closed box as 0.4.0 did, until neither the database nor its log can grow.
 func overfill(t *testing.T, path string) {
 	db, err := sql.Open("sqlite", path)
-	check(t, err)
+	check.NoError(t, err)
 	_, err = db.Exec("PRAGMA wal_autocheckpoint = 400")
 	for i := 0; err == nil; i++ {
 		_, err = db.Exec("INSERT INTO letters(key, chain, peer, service, posted, expires, state, size, answer)"+
@@ -156,7 +157,7 @@ func overfill(t *testing.T, path string) {
 	if !boxfile.Full(err) {
 		t.Fatal(err)
 	}
-	check(t, db.Close())
+	check.NoError(t, db.Close())
 }
 
 func TestABoxWhoseLogDoesNotFitReportsTheSpaceThatItNeeds(t *testing.T) {
@@ -166,7 +167,7 @@ func TestABoxWhoseLogDoesNotFitReportsTheSpaceThatItNeeds(t *testing.T) {
 		keys := sensor.post(20, ofSize(1000))
 		sensor.Stop()
 		filler := filepath.Join(sensor.disk.dir, "filler")
-		check(t, os.WriteFile(filler, make([]byte, fillerSize), 0o600))
+		check.NoError(t, os.WriteFile(filler, make([]byte, fillerSize), 0o600))
 		overfill(t, filepath.Join(sensor.disk.dir, "box.db"))
 		sensor.start()
 		var handled atomic.Int64
@@ -185,7 +186,7 @@ func TestABoxWhoseLogDoesNotFitReportsTheSpaceThatItNeeds(t *testing.T) {
 				t.Errorf("want %q in the log and in the error %v", advice, err)
 			}
 		}
-		check(t, os.Truncate(filler, fillerSize-needed<<10))
+		check.NoError(t, os.Truncate(filler, fillerSize-needed<<10))
 		sensor.drain()
 		if got := int(handled.Load()); got != len(keys) {
 			t.Errorf("%d of %d letters have arrived", got, len(keys))
@@ -201,7 +202,7 @@ func TestWritesBackOffWhileAnotherProgramFillsTheDisk(t *testing.T) {
 		sensor.start() // The log is empty, so no write fits.
 		time.Sleep(time.Second)
 		filler := filepath.Join(sensor.disk.dir, "filler")
-		check(t, os.WriteFile(filler, make([]byte, sensor.disk.free()), 0o600))
+		check.NoError(t, os.WriteFile(filler, make([]byte, sensor.disk.free()), 0o600))
 		sensor.SetClock(time.Now().Add(time.Hour))
 		var handled atomic.Int64
 		newDevice(t, lan, "gateway", 1<<20, replying(0, &handled))
@@ -214,7 +215,7 @@ func TestWritesBackOffWhileAnotherProgramFillsTheDisk(t *testing.T) {
 		if why := sensor.pending()[0].Reason; !strings.Contains(why, "cannot write to its box") || !strings.Contains(why, "disk is full") {
 			t.Errorf("the reason is %q", why)
 		}
-		check(t, os.Remove(filler))
+		check.NoError(t, os.Remove(filler))
 		sensor.drain()
 		sensor.Stop()
 		if left, _ := filepath.Glob(filepath.Join(sensor.disk.dir, "*.error")); handled.Load() != 3 || len(left) > 0 {

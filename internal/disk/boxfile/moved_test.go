@@ -9,20 +9,20 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
-	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 // own opens a new box as its owner, and posts the letter "first".
 func own(t *testing.T, path string) (stop func()) {
-	lock := meshtest.Must(disk.LockBeside(path))
-	f := meshtest.Must(OpenWhole(t.Context(), path, nil))
+	lock := check.Must(disk.LockBeside(path))
+	f := check.Must(OpenWhole(t.Context(), path, nil))
 	stop = sync.OnceFunc(func() {
 		if err := errors.Join(f.Close(), lock.Close()); err != nil {
 			t.Error(err)
 		}
 	})
 	t.Cleanup(stop)
-	meshtest.Must(f, f.Commit(t.Context(), func(tx *Tx) error { return tx.Insert(&Letter{Key: "first"}) }))
+	check.Must(f, f.Commit(t.Context(), func(tx *Tx) error { return tx.Insert(&Letter{Key: "first"}) }))
 	return stop
 }
 
@@ -49,7 +49,7 @@ func TestPathOfAMovedBoxCannotBeOpened(t *testing.T) {
 			t.Errorf("the file is %s: %v", state, err)
 		}
 		if state == "missing" {
-			meshtest.Must(os.OpenFile(path, os.O_CREATE|os.O_EXCL, 0o600)).Close()
+			check.Must(os.OpenFile(path, os.O_CREATE|os.O_EXCL, 0o600)).Close()
 		}
 	}
 	move(t, path+".away", path)
@@ -88,7 +88,7 @@ func TestALogWithoutItsFileIsKept(t *testing.T) {
 
 func TestABoxOpensWhileItsOwnerStarts(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "box.db")
-	lock := meshtest.Must(disk.LockBeside(path))
+	lock := check.Must(disk.LockBeside(path))
 	defer lock.Close()
 	if err := findFirst(t, path); !errors.Is(err, ErrUnknown) {
 		t.Error(err)
@@ -97,7 +97,7 @@ func TestABoxOpensWhileItsOwnerStarts(t *testing.T) {
 
 func TestCopyIsRemovedWhenTheFileIsMovedBack(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "box.db")
-	f := meshtest.Must(OpenWhole(t.Context(), path, nil))
+	f := check.Must(OpenWhole(t.Context(), path, nil))
 	defer f.Close()
 	wantCopies := func(want int) {
 		t.Helper()

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/letters"
@@ -30,7 +31,7 @@ func TestGrowingRepliesDoNotStopAReceiver(t *testing.T) {
 		sensor.post(1, ofSize(10))
 		sensor.drain()
 		_, err := gateway.box.Load().Post(t.Context(), letters.Letter{Service: "cloud", Body: make([]byte, 2000)})
-		check(t, err)
+		check.NoError(t, err)
 		const lanes = 12
 		for _, size := range []int{0, 30 << 10} {
 			for lane := range lanes {
@@ -43,7 +44,7 @@ func TestGrowingRepliesDoNotStopAReceiver(t *testing.T) {
 		greedy.drain()
 		var handled atomic.Int64
 		cloud := newDevice(t, lan, "cloud", 1<<20, nil)
-		check(t, cloud.box.Load().Receive("cloud", replying(0, &handled)))
+		check.NoError(t, cloud.box.Load().Receive("cloud", replying(0, &handled)))
 		gateway.drain()
 		if handled.Load() != 1 {
 			t.Errorf("%d letters of the gateway have arrived, want 1", handled.Load())

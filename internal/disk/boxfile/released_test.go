@@ -10,19 +10,19 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
 // testdata/README.md describes the sample.
 func TestReleasedBoxWithMembers(t *testing.T) {
-	packed := meshtest.Must(os.ReadFile("testdata/v1-members.db.gz"))
-	data := meshtest.Must(io.ReadAll(meshtest.Must(gzip.NewReader(bytes.NewReader(packed)))))
+	packed := check.Must(os.ReadFile("testdata/v1-members.db.gz"))
+	data := check.Must(io.ReadAll(check.Must(gzip.NewReader(bytes.NewReader(packed)))))
 	path := filepath.Join(t.TempDir(), "box.db")
 	if err := os.WriteFile(path, data, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	f := meshtest.Must(Open(t.Context(), path, nil))
+	f := check.Must(Open(t.Context(), path, nil))
 	defer f.Close()
 
 	var got []string
@@ -41,11 +41,11 @@ func TestReleasedBoxWithMembers(t *testing.T) {
 		t.Errorf("letters: %q\nwant %q", got, want)
 	}
 
-	bob := meshtest.Must(zre.ParseID("C5022BFF6DCC4B69984DF58ECE65D1E9"))
-	if name := meshtest.Must(f.Find("bob")); name != (Name{Name: "bob", Peer: bob, Rank: 3}) {
+	bob := check.Must(zre.ParseID("C5022BFF6DCC4B69984DF58ECE65D1E9"))
+	if name := check.Must(f.Find("bob")); name != (Name{Name: "bob", Peer: bob, Rank: 3}) {
 		t.Errorf("the name bob is stored as %+v", name)
 	}
-	if owners := meshtest.Must(f.Owners()); !slices.Equal(owners, []Owner{{bob, "bob"}}) {
+	if owners := check.Must(f.Owners()); !slices.Equal(owners, []Owner{{bob, "bob"}}) {
 		t.Errorf("owners: %+v", owners)
 	}
 }

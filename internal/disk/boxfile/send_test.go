@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -30,14 +31,6 @@ func openBox(t *testing.T, path string) box {
 	}
 	t.Cleanup(func() { f.Close() })
 	return box{f, t}
-}
-
-// must returns v, and panics after an error, which fails the test.
-func must[T any](v T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return v
 }
 
 func expect[T any](t *testing.T, got, want T) {
@@ -73,7 +66,7 @@ func (b box) post(key, chain string, posted, expires int64) int64 {
 	return b.status(key).Seq
 }
 
-func (b box) status(key string) *Status { return new(must(b.Status(key))) }
+func (b box) status(key string) *Status { return new(check.Must(b.Status(key))) }
 
 func (b box) markSent(seq int64, to zre.ID, doubts ...zre.ID) bool {
 	return inTx(b, func(tx *Tx) (bool, error) { return tx.MarkSent(seq, to, doubts) })
@@ -86,7 +79,7 @@ func (b box) settle(seq int64, end Ending) []Ended {
 // list returns "KEY POSTED-EXPIRES" for each letter.
 func (b box) list() (all []string) {
 	for s, err := range b.List() {
-		all = append(all, fmt.Sprintf("%s %d-%d", must(s, err).Key, s.Posted, s.Expires))
+		all = append(all, fmt.Sprintf("%s %d-%d", check.Must(s, err).Key, s.Posted, s.Expires))
 	}
 	return all
 }
@@ -102,7 +95,7 @@ func TestLetterLifecycle(t *testing.T) {
 	want.Last = bob
 	want.Doubts = []zre.ID{eve}
 	expect(t, *b.status("key"), want)
-	expect(t, must(b.Content(seq)), Content{Key: "key", State: Sent, Last: bob, Expires: 20, Body: []byte("key")})
+	expect(t, check.Must(b.Content(seq)), Content{Key: "key", State: Sent, Last: bob, Expires: 20, Body: []byte("key")})
 
 	b.commit(func(tx *Tx) error {
 		return errors.Join(tx.NoteFailure(seq, "first", nil), tx.NoteFailure(seq, "second", []zre.ID{bob, eve}))
@@ -127,7 +120,7 @@ func TestLetterLifecycle(t *testing.T) {
 	want.State = Failed
 	want.Reason = "404 no paper"
 	expect(t, *b.status("key"), want)
-	expect(t, must(b.Content(seq)).Body, nil)
+	expect(t, check.Must(b.Content(seq)).Body, nil)
 	state, reason, answer, err := b.Outcome("key")
 	expect(t, []any{state, reason, string(answer), err}, []any{Failed, "404 no paper", "sorry", nil})
 }
@@ -148,9 +141,9 @@ func TestUnknownLetters(t *testing.T) {
 	_, _, _, outcomeErr := b.Outcome("none")
 	_, cancelErr := b.Cancel(t.Context(), "none", 0)
 	expect(t, []error{statusErr, outcomeErr, cancelErr}, []error{ErrUnknown, ErrUnknown, ErrUnknown})
-	expect(t, must(b.Content(1)), Content{})
-	expect(t, must(b.Head("none")), nil)
-	expect(t, must(b.View()), View{Due: math.MaxInt64})
+	expect(t, check.Must(b.Content(1)), Content{})
+	expect(t, check.Must(b.Head("none")), nil)
+	expect(t, check.Must(b.View()), View{Due: math.MaxInt64})
 }
 
 func TestAChainIsSentInOrder(t *testing.T) {
@@ -160,19 +153,19 @@ func TestAChainIsSentInOrder(t *testing.T) {
 	second := b.post("second", "c", 0, 1)
 	markNext := func(tx *Tx) (int64, error) { return tx.MarkNext("c", bob) }
 	expect(t, []bool{b.status("first").Behind, b.status("second").Behind}, []bool{false, true})
-	expect(t, must(b.Chains(other)), []string{"c"})
+	expect(t, check.Must(b.Chains(other)), []string{"c"})
 	expect(t, inTx(b, markNext), first)
 	expect(t, inTx(b, markNext), 0)
-	expect(t, must(b.Head("c")).Last, bob)
+	expect(t, check.Must(b.Head("c")).Last, bob)
 
 	b.settle(first, Ending{State: Done})
 	b.commit(func(tx *Tx) error { return tx.NoteCrowded(second) })
-	head := must(b.Head("c"))
+	head := check.Must(b.Head("c"))
 	expect(t, []any{head.Key, head.Behind, head.Crowded}, []any{"second", false, true})
 	expect(t, inTx(b, markNext), second)
 	expect(t, b.status("second").Crowded, false)
 	b.settle(second, Ending{State: Done})
-	expect(t, must(b.Chains(0)), []string{"d"})
+	expect(t, check.Must(b.Chains(0)), []string{"d"})
 }
 
 func TestExpireSettlesOnlyDueLetters(t *testing.T) {
@@ -180,7 +173,7 @@ func TestExpireSettlesOnlyDueLetters(t *testing.T) {
 	b.post("later", "c", 0, 101)
 	b.markSent(b.post("due", "c", 0, 100), bob)
 	b.post("overdue", "c", 0, 50)
-	expect(t, must(b.View()).Due, 50)
+	expect(t, check.Must(b.View()).Due, 50)
 	b.post("misdated", "c", -20, -1)
 	b.post("posted since", "c", 0, 100)
 	var reasons []string
@@ -195,13 +188,13 @@ func TestWithdrawAndCancel(t *testing.T) {
 	b := newBox(t)
 	b.post("waiting", "c", 0, 1)
 	b.markSent(b.post("sent", "c", 0, 1), bob)
-	expect(t, must(b.Withdraw(t.Context(), "sent")), false)
-	expect(t, must(b.Withdraw(t.Context(), "waiting")), true)
-	before := must(b.View()).Cancels
-	expect(t, must(b.Cancel(t.Context(), "sent", 0)).Key, "sent")
+	expect(t, check.Must(b.Withdraw(t.Context(), "sent")), false)
+	expect(t, check.Must(b.Withdraw(t.Context(), "waiting")), true)
+	before := check.Must(b.View()).Cancels
+	expect(t, check.Must(b.Cancel(t.Context(), "sent", 0)).Key, "sent")
 	_, err := b.Cancel(t.Context(), "sent", 0)
 	expect(t, err, ErrSettled)
-	expect(t, must(b.View()).Cancels, before+1)
+	expect(t, check.Must(b.View()).Cancels, before+1)
 	expect(t, []string{b.status("waiting").State, b.status("sent").State}, []string{Canceled, Canceled})
 }
 
@@ -216,19 +209,19 @@ func TestTheLoadIncludesTheChangesOfOtherPrograms(t *testing.T) {
 	guest.post("bb", "c", 0, 1)
 	guest.post("ccc", "c", 0, 1)
 	guest.commit((*Tx).MarkAdded)
-	expect(t, must(b.View()).Added, 3)
+	expect(t, check.Must(b.View()).Added, 3)
 	expect(t, load(), Load{3, 6})
-	must(guest.Cancel(t.Context(), "bb", 0))
+	check.Must(guest.Cancel(t.Context(), "bb", 0))
 	expect(t, load(), Load{2, 4})
-	must(guest.Withdraw(t.Context(), "ccc"))
+	check.Must(guest.Withdraw(t.Context(), "ccc"))
 	expect(t, load(), Load{1, 1})
 
 	// A letter that is settled before it was counted is not subtracted.
 	b.settle(guest.post("dddd", "c", 0, 1), Ending{State: Done})
 	expect(t, inTx(b, func(tx *Tx) (Load, error) {
-		must(tx.Load())
+		check.Must(tx.Load())
 		err := tx.Insert(&Letter{Key: "e", Body: []byte("eeeee")})
-		return must(tx.Load()), err
+		return check.Must(tx.Load()), err
 	}), Load{2, 6})
 	b.settle(first, Ending{State: Done})
 	expect(t, load(), Load{1, 5})

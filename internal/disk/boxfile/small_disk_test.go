@@ -17,6 +17,7 @@ import (
 	sqlite3 "modernc.org/sqlite/lib"
 
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 var useTmpfs = flag.Bool("tmpfs", false, "mount real small file systems; run the test under unshare -m")
@@ -41,10 +42,10 @@ func newSmallDisk(t *testing.T, size int64) *smallDisk {
 	}
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })
 	dir, err = filepath.EvalSymlinks(dir)
-	check(t, err)
+	check.NoError(t, err)
 	d := &smallDisk{dir: dir, size: size}
 	if *useTmpfs {
-		check(t, syscall.Mount("tmpfs", dir, "tmpfs", 0, fmt.Sprint("size=", size)))
+		check.NoError(t, syscall.Mount("tmpfs", dir, "tmpfs", 0, fmt.Sprint("size=", size)))
 		t.Cleanup(func() { _ = syscall.Unmount(dir, syscall.MNT_DETACH) })
 		return d
 	}
@@ -52,13 +53,6 @@ func newSmallDisk(t *testing.T, size int64) *smallDisk {
 	smallDisks.Store(dir, d)
 	t.Cleanup(func() { smallDisks.Delete(dir) })
 	return d
-}
-
-func check(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
 }
 
 func diskOf(path string) *smallDisk {

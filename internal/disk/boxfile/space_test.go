@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
@@ -126,7 +127,7 @@ func TestTheOldestRepliesMakeRoom(t *testing.T) {
 	put(lanes+1, 1<<20) // Dropping the others would not help.
 	var kept strings.Builder
 	for used := range int64(lanes + 2) {
-		r := must(b.Receipt(fmt.Sprint(100 - used)))
+		r := check.Must(b.Receipt(fmt.Sprint(100 - used)))
 		expect(t, []any{r.Number, r.LacksAnswer}, []any{int64(7), len(r.Answer) == 0})
 		fmt.Fprint(&kept, min(len(r.Answer), 1))
 	}

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/service/engine"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -53,11 +54,11 @@ func TestAShiftIsCorrectAfterEachBatch(t *testing.T) {
 		}
 		expect(t, b.sweep((*Tx).Expire, Sweep{Wall: wall, Misdated: 1e15}), 0)
 		for s, err := range b.List() {
-			if want := posted[s.Seq-1]; must(s, err).Posted != want || s.Expires != want+100 {
+			if want := posted[s.Seq-1]; check.Must(s, err).Posted != want || s.Expires != want+100 {
 				t.Fatalf("letter %d lives from %d to %d, want it posted at %d", s.Seq, s.Posted, s.Expires, want)
 			}
 		}
-		expect(t, must(b.Content(400)).Expires, posted[399]+100)
+		expect(t, check.Must(b.Content(400)).Expires, posted[399]+100)
 	}
 	expect(t, len(inTx(b, (*Tx).shifts)), 0)
 }
@@ -111,18 +112,18 @@ func TestReceipts(t *testing.T) {
 	})
 	count, used, err := b.Lanes()
 	expect(t, []any{count, used, err}, []any{2, int64(30), nil})
-	oldest := must(b.OldestLanes(1))
+	oldest := check.Must(b.OldestLanes(1))
 	usedSince := Receipt{Lane: "a", Used: 10}
-	expect(t, must(CommitEach(t.Context(), b.File, append(oldest, usedSince), (*Tx).ForgetLane)), 2)
-	expect(t, must(b.Receipt("a")), recent)
-	expect(t, must(b.Receipt("b")), Receipt{Lane: "b"})
+	expect(t, check.Must(CommitEach(t.Context(), b.File, append(oldest, usedSince), (*Tx).ForgetLane)), 2)
+	expect(t, check.Must(b.Receipt("a")), recent)
+	expect(t, check.Must(b.Receipt("b")), Receipt{Lane: "b"})
 }
 
 func TestLimitsAreStored(t *testing.T) {
 	b := newBox(t)
-	expect(t, must(b.Limits()), Limits{})
+	expect(t, check.Must(b.Limits()), Limits{})
 	b.commit(func(tx *Tx) error { return tx.SetLimits(Limits{1, 2, time.Hour}) })
-	expect(t, must(b.Limits()), Limits{1, 2, time.Hour})
+	expect(t, check.Must(b.Limits()), Limits{1, 2, time.Hour})
 }
 
 func TestNamesAndOwners(t *testing.T) {
@@ -134,28 +135,28 @@ func TestNamesAndOwners(t *testing.T) {
 			tx.ForgetFormer(Name{Name: "printer", Peer: eve}),
 			tx.PutOwner(Owner{ann, "ann"}), tx.PutOwner(Owner{bob, "bob"}), tx.PutOwner(Owner{eve, "eve"}))
 	})
-	expect(t, must(b.Names()), []Name{{Name: "lamp", Peer: bob, Rank: 1}, printer})
-	expect(t, must(b.Find("gone")), Name{})
+	expect(t, check.Must(b.Names()), []Name{{Name: "lamp", Peer: bob, Rank: 1}, printer})
+	expect(t, check.Must(b.Find("gone")), Name{})
 	b.commit(func(tx *Tx) error { return tx.ForgetFormer(printer) })
-	expect(t, must(b.Find("printer")), Name{Name: "printer", Peer: bob, Rank: 3})
+	expect(t, check.Must(b.Find("printer")), Name{Name: "printer", Peer: bob, Rank: 3})
 
 	// An owner stays while a name or a letter refers to its node.
 	b.post("for ann", "c", 0, 1)
-	id := must(b.NodeID(eve))
+	id := check.Must(b.NodeID(eve))
 	b.sweep((*Tx).ForgetOwners, Sweep{})
-	expect(t, must(b.Owners()), []Owner{{ann, "ann"}, {bob, "bob"}})
-	expect(t, must(b.NodeID(ann)), id)
+	expect(t, check.Must(b.Owners()), []Owner{{ann, "ann"}, {bob, "bob"}})
+	expect(t, check.Must(b.NodeID(ann)), id)
 
 	// A program that does not support ranks may change a name.
-	must(b.write.Exec("UPDATE names SET peer = ?", eve.String()))
-	expect(t, must(b.Find("printer")), Name{Name: "printer", Peer: eve, Rank: HasBox})
+	check.Must(b.write.Exec("UPDATE names SET peer = ?", eve.String()))
+	expect(t, check.Must(b.Find("printer")), Name{Name: "printer", Peer: eve, Rank: HasBox})
 }
 
 func TestALetterForAMemberHasNoPeer(t *testing.T) {
 	b := newBox(t)
 	chain := "x " + Destination("print", "a b@c") + " y"
 	b.commit(func(tx *Tx) error { return tx.Insert(&Letter{Key: "key", Chain: chain, To: AnyNode}) })
-	for _, s := range []*Status{b.status("key"), must(b.Head(chain))} {
+	for _, s := range []*Status{b.status("key"), check.Must(b.Head(chain))} {
 		expect(t, []any{s.Member, s.To}, []any{"a b@c", zre.ID{}})
 	}
 	expect(t, Destination("print", ""), "print")

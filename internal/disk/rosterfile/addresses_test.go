@@ -14,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -42,10 +43,10 @@ func wantAddresses(t *testing.T, d Dir, want ...access.Address) {
 func TestAddressesOfVersion1Open(t *testing.T) {
 	d := initialized(t)
 	sample, err := os.ReadFile("testdata/addresses-v1")
-	must(t, err)
-	must(t, os.WriteFile(d.path(addressFile), sample, 0o600))
+	check.NoError(t, err)
+	check.NoError(t, os.WriteFile(d.path(addressFile), sample, 0o600))
 	key, err := curve.ParseKey("k6xdMWjr]kas4!Zr<D:KdmEkFP54q:Z0LQeD2lCP")
-	must(t, err)
+	check.NoError(t, err)
 	want := []access.Address{
 		{Key: key, BeaconPort: 5670, Endpoint: zre.Endpoint{Host: "10.0.0.5", Port: 41000}},
 		{Key: key, BeaconPort: 5671, Endpoint: zre.Endpoint{Host: "fd00::5", Port: 41001}},
@@ -59,17 +60,17 @@ func TestAddressesOfVersion1Open(t *testing.T) {
 func TestAddressesAreWrittenOnlyOnChange(t *testing.T) {
 	d := initialized(t)
 	both := []access.Address{address(0, 1), address(1, 2)}
-	must(t, d.Remember(both, listing(2)))
+	check.NoError(t, d.Remember(both, listing(2)))
 	lock, err := disk.LockBeside(d.path(rosterFile)) // makes every write fail
-	must(t, err)
-	must(t, d.Remember(both[1:], listing(2)))
-	must(t, d.Remember(nil, listing(2)))
-	must(t, lock.Close())
+	check.NoError(t, err)
+	check.NoError(t, d.Remember(both[1:], listing(2)))
+	check.NoError(t, d.Remember(nil, listing(2)))
+	check.NoError(t, lock.Close())
 	wantAddresses(t, d, both...)
 
-	must(t, d.Remember(both, listing(1)))
+	check.NoError(t, d.Remember(both, listing(1)))
 	wantAddresses(t, d, both[0])
-	must(t, d.Remember([]access.Address{address(1, 1)}, listing(2)))
+	check.NoError(t, d.Remember([]access.Address{address(1, 1)}, listing(2)))
 	wantAddresses(t, d, address(1, 1))
 }
 
@@ -77,8 +78,8 @@ func TestAddressesAreLimited(t *testing.T) {
 	d := initialized(t)
 	policy := listing(100)
 	first := []access.Address{address(0, 1), address(1, 2), address(1, 3), address(1, 4), address(1, 5)}
-	must(t, d.Remember(first, policy))
-	must(t, d.Remember([]access.Address{address(1, 2), address(1, 6)}, policy))
+	check.NoError(t, d.Remember(first, policy))
+	check.NoError(t, d.Remember([]access.Address{address(1, 2), address(1, 6)}, policy))
 	wantAddresses(t, d, address(0, 1), address(1, 2), address(1, 4), address(1, 5), address(1, 6))
 
 	var crowd []access.Address
@@ -86,7 +87,7 @@ func TestAddressesAreLimited(t *testing.T) {
 		crowd = append(crowd, address(member, uint16(1000+member)))
 	}
 	for range 2 {
-		must(t, d.Remember(crowd, policy))
+		check.NoError(t, d.Remember(crowd, policy))
 		wantAddresses(t, d, crowd[:maxAddresses]...)
 	}
 }
@@ -126,11 +127,11 @@ func TestDamagedAddressesAreRewritten(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			d := initialized(t)
-			must(t, os.WriteFile(d.path(addressFile), []byte(c.text), 0o600))
+			check.NoError(t, os.WriteFile(d.path(addressFile), []byte(c.text), 0o600))
 			if got, err := d.Addresses(); !errors.Is(err, errDamagedAddresses) || !slices.Equal(got, c.left) {
 				t.Errorf("got %v, %v", got, err)
 			}
-			must(t, d.Remember(nil, listing(2)))
+			check.NoError(t, d.Remember(nil, listing(2)))
 			wantAddresses(t, d, c.left...)
 		})
 	}
@@ -139,8 +140,8 @@ func TestDamagedAddressesAreRewritten(t *testing.T) {
 func TestAddressesOfALaterVersionArePreserved(t *testing.T) {
 	d := initialized(t)
 	const later = "zyre-addresses 2\nunknown\n"
-	must(t, os.WriteFile(d.path(addressFile), []byte(later), 0o600))
-	must(t, d.Remember([]access.Address{address(0, 1)}, listing(1)))
+	check.NoError(t, os.WriteFile(d.path(addressFile), []byte(later), 0o600))
+	check.NoError(t, d.Remember([]access.Address{address(0, 1)}, listing(1)))
 	if got, err := d.Addresses(); !errors.Is(err, errNewerAddresses) || got != nil {
 		t.Errorf("got %v, %v", got, err)
 	}
@@ -148,9 +149,9 @@ func TestAddressesOfALaterVersionArePreserved(t *testing.T) {
 
 func TestLeaveRemovesAddresses(t *testing.T) {
 	d := initialized(t)
-	must(t, d.Remember([]access.Address{address(0, 1)}, listing(2)))
-	must(t, d.Leave())
-	must(t, d.Remember([]access.Address{address(1, 2)}, listing(2))) // by a node that still runs
+	check.NoError(t, d.Remember([]access.Address{address(0, 1)}, listing(2)))
+	check.NoError(t, d.Leave())
+	check.NoError(t, d.Remember([]access.Address{address(1, 2)}, listing(2))) // by a node that still runs
 	if _, err := os.Stat(string(d)); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("the directory is left: %v", err)
 	}
@@ -161,7 +162,7 @@ func TestLeaveRemovesAddresses(t *testing.T) {
 
 func TestADirectoryInPlaceOfTheAddressesIsReported(t *testing.T) {
 	d := initialized(t)
-	must(t, os.Mkdir(d.path(addressFile), 0o700))
+	check.NoError(t, os.Mkdir(d.path(addressFile), 0o700))
 	if _, err := d.Addresses(); err == nil || err.Error() != d.path(addressFile)+" is not a regular file: delete it" {
 		t.Errorf("got %v", err)
 	}

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 func TestNamesAndRolesShareANamespace(t *testing.T) {
@@ -33,9 +34,9 @@ func TestOnlyTheOwnerCanReuseARemovedName(t *testing.T) {
 		t.Errorf("a node that claims the name is shown as %q", shown)
 	}
 	c := r.Draft()
-	must(t, c.Add(curve.Key{9}, "old", nil))
+	check.NoError(t, c.Add(curve.Key{9}, "old", nil))
 	r, err := c.Sign(signing)
-	must(t, err)
+	check.NoError(t, err)
 	if !r.Policy.HasName(curve.Key{9}, "old") {
 		t.Error("the new member does not have the name")
 	}
@@ -43,15 +44,15 @@ func TestOnlyTheOwnerCanReuseARemovedName(t *testing.T) {
 
 func TestAKeyThatIsAddedAgainIsNoLongerAFormerMember(t *testing.T) {
 	c := sample(t).Draft()
-	must(t, c.Remove("k\u00fcche"))
-	must(t, c.Add(curve.Key{3}, "old", nil))
+	check.NoError(t, c.Remove("k\u00fcche"))
+	check.NoError(t, c.Add(curve.Key{3}, "old", nil))
 	r, err := c.Sign(signing)
-	must(t, err)
+	check.NoError(t, err)
 	if len(r.Former) != 1 || r.Former[0].Key != (curve.Key{2}) {
 		t.Errorf("former members: got %v, want only k\u00fcche", r.Former)
 	}
 	next, err := r.Draft().Sign(signing)
-	must(t, err)
+	check.NoError(t, err)
 	if back, _ := next.Undoes(r); len(back) != 0 {
 		t.Errorf("the next roster is reported to undo the removal of %q", back)
 	}
@@ -70,17 +71,17 @@ func TestRulesAsEditorsSaveThem(t *testing.T) {
 
 func TestRoles(t *testing.T) {
 	c := new(Content)
-	must(t, c.Add(curve.Key{1}, "owner", nil))
+	check.NoError(t, c.Add(curve.Key{1}, "owner", nil))
 	roles := make([]string, 33)
 	for i := range roles {
 		roles[i] = fmt.Sprint("r", i)
 	}
-	must(t, c.Add(curve.Key{2}, "lamp", roles[:32]))
+	check.NoError(t, c.Add(curve.Key{2}, "lamp", roles[:32]))
 	wantError(t, c.SetRoles("lamp", roles), "at most 32 roles")
 	wantError(t, c.SetRoles("lamp", []string{"two words"}), "the role")
 
 	// Adding a member again only sets its roles.
-	must(t, c.Add(curve.Key{2}, "lamp", []string{"light", "Light"}))
+	check.NoError(t, c.Add(curve.Key{2}, "lamp", []string{"light", "Light"}))
 	if len(c.Members) != 2 || !slices.Equal(c.Members[1].Roles, []string{"light"}) {
 		t.Errorf("the members are %v", c.Members)
 	}
@@ -93,7 +94,7 @@ func TestBadRulesChangeNothing(t *testing.T) {
 	if err := c.SetRules("* juggle *"); err == nil || c.Rules != "* publish *\n" {
 		t.Errorf("got %v, and the rules %q", err, c.Rules)
 	}
-	must(t, c.SetRules(strings.Repeat("\n", 2*MaxSize)))
+	check.NoError(t, c.SetRules(strings.Repeat("\n", 2*MaxSize)))
 }
 
 func TestTheHigherHashWinsBetweenEqualSerials(t *testing.T) {

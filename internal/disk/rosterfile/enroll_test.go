@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 var noon = time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)
@@ -19,14 +20,14 @@ func sensors(count int) Terms { return Terms{Prefix: "s", Roles: []string{"senso
 func open(t *testing.T, d Dir, terms Terms, now time.Time) *Invitation {
 	t.Helper()
 	in, err := d.OpenInvitation(terms, time.Hour, now)
-	must(t, err)
+	check.NoError(t, err)
 	return in
 }
 
 func edit(t *testing.T, d Dir, e Edit) {
 	t.Helper()
 	_, err := d.Change(e)
-	must(t, err)
+	check.NoError(t, err)
 }
 
 // wantEnroll checks the name that a key gets, or the text of its refusal.
@@ -66,7 +67,7 @@ func TestAnInvitationResumesOnlyOnItsTerms(t *testing.T) {
 	wantEnroll(t, d, second, 1, "a", "s-a")
 	other := open(t, d, Terms{Prefix: "lamp", Count: 1}, noon)
 	_, err := d.EndInvitation(second)
-	must(t, err)
+	check.NoError(t, err)
 	wantEnroll(t, d, second, 1, "a", "no longer open")
 	wantEnroll(t, d, other, 2, "a", "lamp-a")
 }
@@ -98,7 +99,7 @@ func TestADamagedInvitationAdmitsNobody(t *testing.T) {
 	for text, want := range map[string]string{
 		"": "damaged", "\x00\x00": "damaged", `{"version":1,"invitations":[null]}`: "damaged", `{"version":2,"invitations":3}`: "update the program",
 	} {
-		must(t, os.WriteFile(d.path(invitationsFile), []byte(text), 0o600))
+		check.NoError(t, os.WriteFile(d.path(invitationsFile), []byte(text), 0o600))
 		wantEnroll(t, d, in, 1, "a", want)
 	}
 }
@@ -108,7 +109,7 @@ func TestASlotBelongsToAKey(t *testing.T) {
 	in := open(t, d, sensors(2), noon)
 	wantEnroll(t, d, in, 1, "a", "s-a")
 	wantEnroll(t, d, in, 1, "new-machine-id", "s-a")
-	must(t, d.Confirm(curve.Key{1, 1}))
+	check.NoError(t, d.Confirm(curve.Key{1, 1}))
 	edit(t, d, func(c *Content) error { return c.SetRoles("s-a", nil) })
 	wantEnroll(t, d, in, 1, "a", "s-a")
 	wantEnroll(t, d, in, 1, "copy", "must not contain a roster directory")
@@ -117,7 +118,7 @@ func TestASlotBelongsToAKey(t *testing.T) {
 	wantEnroll(t, d, in, 2, "b", "s-b")
 
 	progress, err := d.Progress(in)
-	must(t, err)
+	check.NoError(t, err)
 	if progress.IsComplete() || progress.String() != "2 of 2 slots were used (not confirmed: s-b)" {
 		t.Errorf("the progress is %v", progress)
 	}
@@ -136,9 +137,9 @@ func TestAnOwnerThatIsKilledBeforeItSignsLosesNoSlot(t *testing.T) {
 		d := initialized(t)
 		in := open(t, d, sensors(1), noon)
 		before, err := os.ReadFile(d.path(rosterFile))
-		must(t, err)
+		check.NoError(t, err)
 		wantEnroll(t, d, in, 1, "a", "s-a")
-		must(t, os.WriteFile(d.path(rosterFile), before, 0o600))
+		check.NoError(t, os.WriteFile(d.path(rosterFile), before, 0o600))
 		wantEnroll(t, d, in, next, "a", "s-a")
 		wantEnroll(t, d, in, 3, "b", "all its devices")
 	}
@@ -162,7 +163,7 @@ func TestConcurrentInvitersShareTheCount(t *testing.T) {
 	}
 	all.Wait()
 	progress, err := d.Progress(in)
-	must(t, err)
+	check.NoError(t, err)
 	if len(progress.Devices) != 3 || len(progress.Roster.Members) != 1+3+6 {
 		t.Errorf("%v, and the roster has %d members", progress, len(progress.Roster.Members))
 	}
@@ -173,7 +174,7 @@ func TestAFleetCodeTakesNothingFromOthers(t *testing.T) {
 	in := open(t, d, sensors(9), noon)
 	open(t, d, Terms{Prefix: "other", Roles: []string{"s-planned"}, Count: 1}, noon)
 	_, err := d.Admit(curve.Key{9}, "s-invited", []string{"s-admin", "s-retired"})
-	must(t, err)
+	check.NoError(t, err)
 	wantEnroll(t, d, in, 1, "first", "s-first")
 	wantEnroll(t, d, in, 2, "gone", "s-gone")
 	edit(t, d, func(c *Content) error {
@@ -205,11 +206,11 @@ func TestAKeyThatStartsWithCurveDoesNotBlockEnrollment(t *testing.T) {
 	d := initialized(t)
 	in := open(t, d, sensors(2), noon)
 	key, err := curve.ParseKey("curve" + strings.Repeat("1", 35))
-	must(t, err)
+	check.NoError(t, err)
 	_, err = d.Enroll(in, key, "a", noon)
-	must(t, err)
+	check.NoError(t, err)
 	wantEnroll(t, d, in, 2, "b", "s-b")
-	must(t, d.Confirm(key))
+	check.NoError(t, d.Confirm(key))
 	if progress, err := d.Progress(in); err != nil || progress.String() != "2 of 2 slots were used (not confirmed: s-b)" {
 		t.Errorf("the progress is %v, %v", progress, err)
 	}
@@ -233,9 +234,9 @@ func TestAFleetCodeCannotWidenARuleWithItsName(t *testing.T) {
 	} {
 		t.Run(c.rules, func(t *testing.T) {
 			content := &Content{}
-			must(t, content.Add(curve.Key{1}, "office", []string{"sensor"}))
-			must(t, content.Add(curve.Key{2}, c.member, nil))
-			must(t, content.SetRules(c.rules))
+			check.NoError(t, content.Add(curve.Key{1}, "office", []string{"sensor"}))
+			check.NoError(t, content.Add(curve.Key{2}, c.member, nil))
+			check.NoError(t, content.SetRules(c.rules))
 			e := enrollment{all: &invitations{}, in: &Invitation{Terms: sensors(1)}}
 			e.in.Prefix, _, _ = strings.Cut(c.admitted, "-")
 			e.Roster = &Roster{Content: *content}

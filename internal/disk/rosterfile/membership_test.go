@@ -11,6 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 // joined returns the directory of a new member of the owner's mesh.
@@ -18,18 +19,18 @@ func joined(t *testing.T, owner Dir, name string) Dir {
 	t.Helper()
 	d := Dir(filepath.Join(t.TempDir(), "roster"))
 	cert, err := d.Prepare()
-	must(t, err)
+	check.NoError(t, err)
 	r, err := owner.Admit(cert.PublicKey(), name, nil)
-	must(t, err)
-	must(t, d.Enter(r))
+	check.NoError(t, err)
+	check.NoError(t, d.Enter(r))
 	return d
 }
 
 func copyFile(t *testing.T, from, to string) {
 	t.Helper()
 	data, err := os.ReadFile(from)
-	must(t, err)
-	must(t, os.WriteFile(to, data, 0o600))
+	check.NoError(t, err)
+	check.NoError(t, os.WriteFile(to, data, 0o600))
 }
 
 func noChange(*Content) error { return nil }
@@ -41,9 +42,9 @@ func TestJoiningAndLeaving(t *testing.T) {
 		t.Error("a missing folder has a key")
 	}
 	cert, err := d.Prepare()
-	must(t, err)
+	check.NoError(t, err)
 	again, err := d.Prepare()
-	must(t, err)
+	check.NoError(t, err)
 	if key := cert.PublicKey(); again.PublicKey() != key || d.PreparedKey() != key || d.IsMember() {
 		t.Error("a second attempt does not continue the first")
 	}
@@ -51,10 +52,10 @@ func TestJoiningAndLeaving(t *testing.T) {
 	// The leftovers of an attempt to create a mesh must not make a member an owner.
 	copyFile(t, owner.path(signingFile), d.path(signingFile))
 	r, err := owner.Admit(cert.PublicKey(), "lamp", nil)
-	must(t, err)
-	must(t, d.Enter(r))
+	check.NoError(t, err)
+	check.NoError(t, d.Enter(r))
 	got, _, err := d.Open()
-	must(t, err)
+	check.NoError(t, err)
 	if info, err := d.Stat(); err != nil || info.Size() != int64(len(r.Text)) || got.Hash != r.Hash || d.IsOwner() || !d.has(ownerFile) {
 		t.Errorf("the member has roster %d; owner: %v; %v", got.Serial, d.IsOwner(), err)
 	}
@@ -62,7 +63,7 @@ func TestJoiningAndLeaving(t *testing.T) {
 		t.Errorf("entering twice: %v", err)
 	}
 
-	must(t, d.Leave())
+	check.NoError(t, d.Leave())
 	if _, err := os.Stat(string(d)); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("the folder remains: %v", err)
 	}
@@ -95,10 +96,10 @@ func TestOnlyTheOwnersSigningKeyChangesTheRoster(t *testing.T) {
 	copyFile(t, initialized(t).path(signingFile), owner.path(signingFile))
 	_, err = owner.Change(noChange)
 	wantError(t, err, "is not the key of this roster's owner")
-	must(t, os.WriteFile(owner.path(signingFile), []byte("00ff\n"), 0o600))
+	check.NoError(t, os.WriteFile(owner.path(signingFile), []byte("00ff\n"), 0o600))
 	_, err = owner.Change(noChange)
 	wantError(t, err, "expected 64 hex digits")
-	must(t, os.Remove(owner.path(signingFile)))
+	check.NoError(t, os.Remove(owner.path(signingFile)))
 	_, err = owner.Change(noChange)
 	wantError(t, err, "is missing, and is needed to sign the roster")
 }
@@ -107,15 +108,15 @@ func TestOpenNeedsAListedKey(t *testing.T) {
 	owner := initialized(t)
 	lamp := joined(t, owner, "lamp")
 	r, err := owner.Change(func(c *Content) error { return c.Remove("lamp") })
-	must(t, err)
-	must(t, lamp.Save(r))
+	check.NoError(t, err)
+	check.NoError(t, lamp.Save(r))
 	_, _, err = lamp.Open()
 	wantError(t, err, "does not list this device")
 
 	copyFile(t, owner.path(certFile), owner.path(secretFile))
 	_, _, err = owner.Open()
 	wantError(t, err, "has no secret key")
-	must(t, os.Remove(owner.path(secretFile)))
+	check.NoError(t, os.Remove(owner.path(secretFile)))
 	if _, _, err = owner.Open(); err == nil || errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("a lost key looks like a folder without a roster: %v", err)
 	}
@@ -123,24 +124,24 @@ func TestOpenNeedsAListedKey(t *testing.T) {
 
 func TestTheOwnerFileMayBeMissingButNotDamaged(t *testing.T) {
 	d := initialized(t)
-	must(t, os.WriteFile(d.path(ownerFile), []byte("00ff\n"), 0o600))
+	check.NoError(t, os.WriteFile(d.path(ownerFile), []byte("00ff\n"), 0o600))
 	_, err := d.Load()
 	wantError(t, err, "expected 64 hex digits")
-	must(t, os.Remove(d.path(ownerFile)))
+	check.NoError(t, os.Remove(d.path(ownerFile)))
 	_, err = d.Load()
-	must(t, err)
+	check.NoError(t, err)
 }
 
 func TestUnconfirmedKeysAreTrackedSeparately(t *testing.T) {
 	owner := initialized(t)
 	lamp := joined(t, owner, "lamp").PreparedKey()
 	door := joined(t, owner, "door").PreparedKey()
-	must(t, owner.Confirm(curve.Key{1}))
-	must(t, owner.Confirm(lamp))
+	check.NoError(t, owner.Confirm(curve.Key{1}))
+	check.NoError(t, owner.Confirm(lamp))
 	if keys, err := owner.unconfirmed(); err != nil || len(keys) != 1 || keys[0] != door {
 		t.Errorf("got %v, %v", keys, err)
 	}
-	must(t, os.WriteFile(owner.path(unconfirmedFile), []byte("damaged\n"), 0o600))
+	check.NoError(t, os.WriteFile(owner.path(unconfirmedFile), []byte("damaged\n"), 0o600))
 	wantError(t, owner.Confirm(door), "delete that file")
 	_, err := owner.Admit(curve.Key{1}, "bell", nil)
 	wantError(t, err, "delete that file")
@@ -149,9 +150,9 @@ func TestUnconfirmedKeysAreTrackedSeparately(t *testing.T) {
 func TestWritersWaitForTheLock(t *testing.T) {
 	d := initialized(t)
 	r, err := d.Try(noChange)
-	must(t, err)
+	check.NoError(t, err)
 	lock, err := disk.LockBeside(d.path(rosterFile))
-	must(t, err)
+	check.NoError(t, err)
 	defer lock.Close()
 	synctest.Test(t, func(t *testing.T) {
 		for want, write := range map[time.Duration]func() error{

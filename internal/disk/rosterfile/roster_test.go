@@ -11,16 +11,10 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 var signing = ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
-
-func must(t testing.TB, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
 
 func wantError(t testing.TB, err error, text string) {
 	t.Helper()
@@ -32,13 +26,13 @@ func wantError(t testing.TB, err error, text string) {
 func sample(t testing.TB) *Roster {
 	t.Helper()
 	c := &Content{Owner: signing.Public().(ed25519.PublicKey), Serial: 3}
-	must(t, c.Add(curve.Key{1}, "office", nil))
-	must(t, c.Add(curve.Key{2}, "k\u00fcche", []string{"sensor", "Sensor", "lamp"}))
-	must(t, c.Add(curve.Key{3}, "old", []string{"retired"}))
-	must(t, c.SetRules("# who may what\n\n  sensor\twrite r/{name}/*\nretired call x"))
-	must(t, c.Remove("old"))
+	check.NoError(t, c.Add(curve.Key{1}, "office", nil))
+	check.NoError(t, c.Add(curve.Key{2}, "k\u00fcche", []string{"sensor", "Sensor", "lamp"}))
+	check.NoError(t, c.Add(curve.Key{3}, "old", []string{"retired"}))
+	check.NoError(t, c.SetRules("# who may what\n\n  sensor\twrite r/{name}/*\nretired call x"))
+	check.NoError(t, c.Remove("old"))
 	r, err := c.Sign(signing)
-	must(t, err)
+	check.NoError(t, err)
 	return r
 }
 
@@ -93,13 +87,13 @@ func TestATruncatedOrEditedRosterIsRefused(t *testing.T) {
 func TestARosterFromABackupIsNoticed(t *testing.T) {
 	sign := func(c *Content) *Roster {
 		r, err := c.Sign(signing)
-		must(t, err)
+		check.NoError(t, err)
 		return r
 	}
 	backup := sample(t)
 	c := backup.Draft()
-	must(t, c.Remove("k\u00fcche"))
-	must(t, c.Add(curve.Key{9}, "old", nil))
+	check.NoError(t, c.Remove("k\u00fcche"))
+	check.NoError(t, c.Add(curve.Key{9}, "old", nil))
 	changed := sign(c)
 	if back, gone := changed.Undoes(backup); back != nil || gone != nil {
 		t.Errorf("a true change brings back %q, and drops %q", back, gone)
@@ -115,12 +109,12 @@ func TestLimitsOfARoster(t *testing.T) {
 		c.Members = append(c.Members, access.Member{Key: curve.Key{9, byte(i), byte(i >> 8)}, Name: fmt.Sprint("m", i)})
 	}
 	full, err := c.Sign(signing)
-	must(t, err)
+	check.NoError(t, err)
 	_, err = Parse(full.Text)
-	must(t, err)
+	check.NoError(t, err)
 	wantError(t, full.Draft().Add(curve.Key{8}, "more", nil), "10000 members")
 	c = sample(t).Draft()
-	must(t, c.SetRules(strings.Repeat("# "+strings.Repeat("x", 1000)+"\n", MaxSize/1000)))
+	check.NoError(t, c.SetRules(strings.Repeat("# "+strings.Repeat("x", 1000)+"\n", MaxSize/1000)))
 	_, err = c.Sign(signing)
 	wantError(t, err, "limited to 2097152 bytes")
 }
@@ -141,7 +135,7 @@ func FuzzRoster(d *testing.F) {
 			return
 		}
 		signed, err := c.Sign(signing)
-		must(t, err)
+		check.NoError(t, err)
 		if read, err := Parse(signed.Text); err != nil || read.Hash != signed.Hash {
 			t.Errorf("%v:\n%q", err, signed.Text)
 		}

@@ -43,7 +43,7 @@ func post(t *testing.T, f *boxfile.File, key string) error {
 	return f.Commit(t.Context(), func(tx *boxfile.Tx) error { return tx.Insert(&boxfile.Letter{Key: key}) })
 }
 
-func check(t *testing.T, err error) {
+func report(t *testing.T, err error) {
 	t.Helper()
 	if err != nil {
 		t.Error(err)
@@ -72,27 +72,27 @@ func TestWithoutSharedMappings(t *testing.T) {
 		return
 	}
 	disk, flash := t.TempDir(), t.TempDir()
-	check(t, openLog(t, filepath.Join(disk, "copied.log")))
-	check(t, boxfile.Use(t.Context(), filepath.Join(disk, "copied.db"), func(f *boxfile.File) error {
+	report(t, openLog(t, filepath.Join(disk, "copied.log")))
+	report(t, boxfile.Use(t.Context(), filepath.Join(disk, "copied.db"), func(f *boxfile.File) error {
 		return errors.Join(post(t, f, "only in the log"), os.CopyFS(flash, os.DirFS(disk)))
 	}))
 	refuseSharedMappings(t)
 
-	check(t, openLog(t, filepath.Join(flash, "copied.log")))
-	check(t, openLog(t, filepath.Join(flash, "new.log")))
-	check(t, boxfile.Use(t.Context(), filepath.Join(flash, "copied.db"), func(f *boxfile.File) error {
+	report(t, openLog(t, filepath.Join(flash, "copied.log")))
+	report(t, openLog(t, filepath.Join(flash, "new.log")))
+	report(t, boxfile.Use(t.Context(), filepath.Join(flash, "copied.db"), func(f *boxfile.File) error {
 		_, err := f.Status("only in the log")
 		return errors.Join(err, post(t, f, "another"))
 	}))
 	var programs sync.WaitGroup
 	for program := range 4 {
 		programs.Go(func() {
-			check(t, boxfile.Use(t.Context(), filepath.Join(flash, "new.db"), func(f *boxfile.File) error {
+			report(t, boxfile.Use(t.Context(), filepath.Join(flash, "new.db"), func(f *boxfile.File) error {
 				for letter := range 10 {
 					key := fmt.Sprint(program, letter)
-					check(t, post(t, f, key))
+					report(t, post(t, f, key))
 					_, err := f.Status(key)
-					check(t, err)
+					report(t, err)
 				}
 				return nil
 			}))

@@ -11,15 +11,15 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
-	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
 func TestMain(m *testing.M) {
 	// Hundreds of cases wait for seconds, and use almost no CPU. The command line overrides this default.
-	must(0, flag.Set("test.parallel", long.Pick("64", "8")))
+	check.Must(0, flag.Set("test.parallel", long.Pick("64", "8")))
 	hosttest.Main(m)
 }
 
@@ -186,8 +186,6 @@ func within(t *testing.T, d time.Duration) context.Context {
 	t.Cleanup(cancel)
 	return ctx
 }
-
-func must[T any](v T, err error) T { return meshtest.Must(v, err) }
 
 // methods returns the names of all methods but Close and Shutdown.
 func (tr *trial) methods() (names []string) {

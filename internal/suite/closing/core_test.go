@@ -11,6 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/beacon"
 	"github.com/zyremesh/go-zyre/gossip"
 	"github.com/zyremesh/go-zyre/gossip/relay"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/link"
@@ -51,9 +52,9 @@ func openNode(t *testing.T, hook func()) instance {
 
 func openHub(t *testing.T, hook func()) instance {
 	cfg := zyre.Config{Interface: "lo", BeaconPort: -1, GossipBind: []string{"tcp://127.0.0.1:0"}}
-	hub := must(zyre.ServeGossip(t.Context(), cfg, func(zyre.GossipFind) { hook() }))
+	hub := check.Must(zyre.ServeGossip(t.Context(), cfg, func(zyre.GossipFind) { hook() }))
 	return instance{value: hub, provoke: func() {
-		node := must(zyre.Start(t.Context(), zyre.Config{Interface: "lo", BeaconPort: -1, GossipConnect: hub.Endpoints()}))
+		node := check.Must(zyre.Start(t.Context(), zyre.Config{Interface: "lo", BeaconPort: -1, GossipConnect: hub.Endpoints()}))
 		meshtest.Close(t, node)
 	}}
 }
@@ -79,12 +80,12 @@ func (nopHandler) Wrote(*link.Conn, int, int)            {}
 func (nopHandler) Closed(*link.Conn, error)              {}
 
 func openBeacon(t *testing.T, _ func()) instance {
-	b := must(beacon.Open(beacon.Config{Interface: "lo", Port: hosttest.FreePort(t)}, nopHandler{}))
+	b := check.Must(beacon.Open(beacon.Config{Interface: "lo", Port: hosttest.FreePort(t)}, nopHandler{}))
 	return instance{value: b, args: map[string]func() []any{"Send": fixed([]byte("hello"))}}
 }
 
 func openRelay(t *testing.T, _ func()) instance {
-	r := must(relay.Open(t.Context(), relay.Config{ID: zre.ID{1}, Bind: []string{"127.0.0.1:0"}, Handler: nopHandler{}}))
+	r := check.Must(relay.Open(t.Context(), relay.Config{ID: zre.ID{1}, Bind: []string{"127.0.0.1:0"}, Handler: nopHandler{}}))
 	r.Run()
 	return instance{value: r}
 }
@@ -92,10 +93,10 @@ func openRelay(t *testing.T, _ func()) instance {
 // dial returns a listener, and a connection to it.
 func dial(t *testing.T) (*link.Listener, *link.Conn) {
 	cfg := link.Config{Socket: link.Dealer, Accept: []link.SocketType{link.Dealer}}
-	l := must(link.Listen(t.Context(), "127.0.0.1:0", cfg, func(c *link.Conn) { c.Start(nopHandler{}) }))
+	l := check.Must(link.Listen(t.Context(), "127.0.0.1:0", cfg, func(c *link.Conn) { c.Start(nopHandler{}) }))
 	t.Cleanup(func() { l.Close() })
-	endpoint := must(zre.ParseEndpoint("tcp://" + l.Addr().String()))
-	c := must(link.Dial(context.Background(), []zre.Endpoint{endpoint}, cfg))
+	endpoint := check.Must(zre.ParseEndpoint("tcp://" + l.Addr().String()))
+	c := check.Must(link.Dial(context.Background(), []zre.Endpoint{endpoint}, cfg))
 	t.Cleanup(c.Close)
 	c.Start(nopHandler{})
 	return l, c
@@ -116,7 +117,7 @@ func openConn(t *testing.T, _ func()) instance {
 }
 
 func openProxy(*testing.T, func()) instance {
-	return instance{value: must(proxy.Listen(nil))}
+	return instance{value: check.Must(proxy.Listen(nil))}
 }
 
 func (nopHandler) Record(*history.Record) {}

@@ -12,22 +12,23 @@ import (
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/filemq/memstore"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
 func writeFile(t *testing.T) string {
 	path := filepath.Join(t.TempDir(), "plan.txt")
-	return must(path, os.WriteFile(path, []byte("draft"), 0o600))
+	return check.Must(path, os.WriteFile(path, []byte("draft"), 0o600))
 }
 
 func openContent(t *testing.T, hook func()) instance {
 	nodes := zyretest.Mesh(t, 2)
 	path := writeFile(t)
-	other := must(content.Attach(nodes[1], content.Options{}))
+	other := check.Must(content.Attach(nodes[1], content.Options{}))
 	meshtest.Close(t, other)
-	c := must(content.Attach(nodes[0], content.Options{Inbox: t.TempDir(), Notify: func(content.Event) { hook() }}))
-	provoke := func() { must(0, other.Publish(path, "new.txt")) }
+	c := check.Must(content.Attach(nodes[0], content.Options{Inbox: t.TempDir(), Notify: func(content.Event) { hook() }}))
+	provoke := func() { check.Must(0, other.Publish(path, "new.txt")) }
 	return instance{value: c, node: nodes[0], layer: "content", provoke: provoke, args: map[string]func() []any{
 		"Publish":       fixed(path, "a"),
 		"PublishTo":     fixed("TEAM", path, "b"),
@@ -42,15 +43,15 @@ func openContent(t *testing.T, hook func()) instance {
 // connect returns a server and its client. Both call hook for their events.
 func connect(t *testing.T, serverHook, clientHook func()) (s *filemq.Server, c *filemq.Client, publish func()) {
 	source := memstore.New(memstore.Options{})
-	s = must(filemq.Serve(t.Context(), filemq.ServerConfig{
+	s = check.Must(filemq.Serve(t.Context(), filemq.ServerConfig{
 		Listen: "127.0.0.1:0", Mounts: []filemq.Mount{{Path: "/", Source: source}},
 		Notify: func(filemq.Event) { serverHook() },
 	}))
 	meshtest.Close(t, s)
-	c = must(filemq.Connect(filemq.ClientConfig{Endpoint: "tcp://" + s.Addr().String(), Notify: func(filemq.Event) { clientHook() }}))
+	c = check.Must(filemq.Connect(filemq.ClientConfig{Endpoint: "tcp://" + s.Addr().String(), Notify: func(filemq.Event) { clientHook() }}))
 	meshtest.Close(t, c)
-	must(0, c.Subscribe("/", memstore.New(memstore.Options{})))
-	return s, c, func() { must(0, source.Put("plan.txt", []byte("draft"), time.Now())) }
+	check.Must(0, c.Subscribe("/", memstore.New(memstore.Options{})))
+	return s, c, func() { check.Must(0, source.Put("plan.txt", []byte("draft"), time.Now())) }
 }
 
 func openServer(t *testing.T, hook func()) instance {
@@ -70,10 +71,10 @@ func openClient(t *testing.T, hook func()) instance {
 
 func openDirStore(t *testing.T, _ func()) instance {
 	path := writeFile(t)
-	s := must(dirstore.Open(dirstore.Config{Dir: filepath.Dir(path)}))
+	s := check.Must(dirstore.Open(dirstore.Config{Dir: filepath.Dir(path)}))
 	entry := filemq.Entry{Path: "new.txt", Size: 5}
 	return instance{value: s, args: map[string]func() []any{
-		"Changes":     fixed(must(s.Snapshot(t.Context())).Revision),
+		"Changes":     fixed(check.Must(s.Snapshot(t.Context())).Revision),
 		"Conflict":    fixed("plan.txt"),
 		"Create":      fixed(entry),
 		"Resume":      fixed(entry),
@@ -86,5 +87,5 @@ func openDirStore(t *testing.T, _ func()) instance {
 }
 
 func openPieces(t *testing.T, _ func()) instance {
-	return instance{value: must(pieces.Listen(t.Context(), pieces.Config{Listen: "127.0.0.1:0"}))}
+	return instance{value: check.Must(pieces.Listen(t.Context(), pieces.Config{Listen: "127.0.0.1:0"}))}
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/nats-io/nats-server/v2/server"
 
 	"github.com/zyremesh/go-zyre/bridge"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/lease"
 	"github.com/zyremesh/go-zyre/letters"
@@ -39,17 +40,17 @@ func echo(_ context.Context, r *service.Request) ([]byte, error) { return r.Body
 
 // serveHook offers a service whose handler calls hook. provoke calls it, and expects its response.
 func serveHook(t *testing.T, own, other *service.Mesh, hook func()) (s *service.Service, provoke func()) {
-	s = must(own.Serve("hook", func(context.Context, *service.Request) ([]byte, error) {
+	s = check.Must(own.Serve("hook", func(context.Context, *service.Request) ([]byte, error) {
 		hook()
 		return nil, nil
 	}))
-	return s, func() { must(other.Call(t.Context(), "hook", nil)) }
+	return s, func() { check.Must(other.Call(t.Context(), "hook", nil)) }
 }
 
 func openMesh(t *testing.T, hook func()) instance {
 	own, other := pair(t)
-	must(other.Serve("echo", echo))
-	must(own.Call(t.Context(), "echo", nil))
+	check.Must(other.Serve("echo", echo))
+	check.Must(own.Call(t.Context(), "echo", nil))
 	_, provoke := serveHook(t, own, other, hook)
 	return instance{value: own, node: own.Node(), layer: "services", provoke: provoke, args: map[string]func() []any{
 		"Call":      fixed("echo"),
@@ -63,7 +64,7 @@ func openMesh(t *testing.T, hook func()) instance {
 
 func openSubscription(t *testing.T, hook func()) instance {
 	nodes := zyretest.Mesh(t, 2)
-	s := must(nodes[0].Subscribe("a"))
+	s := check.Must(nodes[0].Subscribe("a"))
 	provoke := func() {
 		nodes[1].WaitSubscribers(t.Context(), "a", 1)
 		nodes[1].Publish(t.Context(), "a", nil)
@@ -83,8 +84,8 @@ func openService(t *testing.T, hook func()) instance {
 
 func openMap(t *testing.T, hook func()) instance {
 	own, other := pair(t)
-	meshtest.Close(t, must(shared.Open(t.Context(), other, "m", shared.Options{})))
-	m := must(shared.Open(t.Context(), own, "m", shared.Options{File: filepath.Join(t.TempDir(), "m.map")}))
+	meshtest.Close(t, check.Must(shared.Open(t.Context(), other, "m", shared.Options{})))
+	m := check.Must(shared.Open(t.Context(), own, "m", shared.Options{File: filepath.Join(t.TempDir(), "m.map")}))
 	provoke := func() {
 		m.Set(t.Context(), "key", nil)
 		for range m.Watch(t.Context(), "") {
@@ -101,11 +102,11 @@ func openMap(t *testing.T, hook func()) instance {
 func openBox(t *testing.T, hook func()) instance {
 	own, other := pair(t)
 	open := func(m *service.Mesh) *letters.Box {
-		return must(letters.Open(m, filepath.Join(t.TempDir(), "box.db"), letters.Options{}))
+		return check.Must(letters.Open(m, filepath.Join(t.TempDir(), "box.db"), letters.Options{}))
 	}
 	box, sender := open(own), open(other)
 	meshtest.Close(t, sender)
-	must(0, box.Receive("inbox", func(ctx context.Context, d *letters.Delivery) ([]byte, error) {
+	check.Must(0, box.Receive("inbox", func(ctx context.Context, d *letters.Delivery) ([]byte, error) {
 		_, err := d.Begin(ctx)
 		hook()
 		return nil, err
@@ -115,11 +116,11 @@ func openBox(t *testing.T, hook func()) instance {
 		value:   box,
 		node:    own.Node(),
 		layer:   `letter box "`,
-		provoke: func() { must(sender.Post(t.Context(), letters.Letter{To: own.Node().ID()})) },
+		provoke: func() { check.Must(sender.Post(t.Context(), letters.Letter{To: own.Node().ID()})) },
 		args: map[string]func() []any{
 			"Post":    fixed(absent),
-			"Answer":  fixed(must(box.Post(t.Context(), absent))),
-			"Cancel":  fixed(must(box.Post(t.Context(), absent))),
+			"Answer":  fixed(check.Must(box.Post(t.Context(), absent))),
+			"Cancel":  fixed(check.Must(box.Post(t.Context(), absent))),
 			"Receive": fixed("more", func(context.Context, *letters.Delivery) ([]byte, error) { return nil, nil }),
 		},
 	}
@@ -131,11 +132,11 @@ func vote(t *testing.T) (*lease.Lease, *lease.Voter, []*zyre.Node) {
 	var voter *lease.Voter
 	var ids []zyre.ID
 	for _, node := range nodes[1:] {
-		voter = must(lease.Vote(meshtest.Attach(t, node), "job", filepath.Join(t.TempDir(), "job.lease")))
+		voter = check.Must(lease.Vote(meshtest.Attach(t, node), "job", filepath.Join(t.TempDir(), "job.lease")))
 		meshtest.Close(t, voter)
 		ids = append(ids, node.ID())
 	}
-	l := must(lease.Open(meshtest.Attach(t, nodes[0]), "job", lease.Options{Voters: ids}))
+	l := check.Must(lease.Open(meshtest.Attach(t, nodes[0]), "job", lease.Options{Voters: ids}))
 	meshtest.Close(t, l)
 	return l, voter, nodes
 }
@@ -147,7 +148,7 @@ func openLease(t *testing.T, _ func()) instance {
 
 func openTerm(t *testing.T, _ func()) instance {
 	l, _, _ := vote(t)
-	return instance{value: must(l.Hold(t.Context()))}
+	return instance{value: check.Must(l.Hold(t.Context()))}
 }
 
 func openVoter(t *testing.T, _ func()) instance {
@@ -157,11 +158,11 @@ func openVoter(t *testing.T, _ func()) instance {
 }
 
 func openBridge(t *testing.T, _ func()) instance {
-	hub := must(server.NewServer(&server.Options{Host: "127.0.0.1", Port: server.RANDOM_PORT, NoSigs: true, NoLog: true}))
+	hub := check.Must(server.NewServer(&server.Options{Host: "127.0.0.1", Port: server.RANDOM_PORT, NoSigs: true, NoLog: true}))
 	hub.Start()
 	t.Cleanup(hub.Shutdown)
 	hub.ReadyForConnections(scenarioTimeout)
 	cfg := bridge.Config{URL: hub.ClientURL(), Site: "a", Groups: []string{"CHAT"}, Export: []string{"out"}, Import: []string{"in"}}
 	node := zyretest.Start(t, zyre.Config{})
-	return instance{value: must(bridge.Connect(t.Context(), node, cfg)), node: node, layer: `bridge of site "a"`}
+	return instance{value: check.Must(bridge.Connect(t.Context(), node, cfg)), node: node, layer: `bridge of site "a"`}
 }

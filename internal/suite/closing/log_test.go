@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/collector"
 	"github.com/zyremesh/go-zyre/zrelog/page"
@@ -34,14 +35,14 @@ func (s sink) Append(context.Context, []zrelog.Record) error {
 }
 
 func openCollector(t *testing.T, hook func()) instance {
-	c := must(collector.Start(t.Context(), collector.Config{
+	c := check.Must(collector.Start(t.Context(), collector.Config{
 		Node: zyre.Config{Interface: "lo", BeaconPort: -1}, Sink: sink(hook),
 	}))
 	return instance{value: c, node: c.Node(), layer: "log collector", provoke: func() { c.Reporter().Log(zrelog.Info, "text", nil) }}
 }
 
 func newLogStore(t *testing.T) *sqlite.Store {
-	return must(sqlite.Open(t.Context(), filepath.Join(t.TempDir(), "log.db"), sqlite.Options{}))
+	return check.Must(sqlite.Open(t.Context(), filepath.Join(t.TempDir(), "log.db"), sqlite.Options{}))
 }
 
 func record() []zrelog.Record {

@@ -16,6 +16,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/bridge"
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/lease"
@@ -104,12 +105,12 @@ func (s *stage) expect(word string, got []byte, err error) {
 }
 
 func (s *stage) meshes() (own, other *service.Mesh) {
-	return must(service.Of(s.node)), must(service.Of(s.peer))
+	return check.Must(service.Of(s.node)), check.Must(service.Of(s.peer))
 }
 
 func (s *stage) services() part {
 	own, other := s.meshes()
-	offer := must(own.Serve("echo", echo))
+	offer := check.Must(own.Serve("echo", echo))
 	return part{close: offer.Close, use: func(word string) {
 		answer, err := other.Call(s.ctx, "echo", []byte(word))
 		s.expect(word, answer, err)
@@ -117,15 +118,15 @@ func (s *stage) services() part {
 }
 
 func (s *stage) bridge() part {
-	hub := must(server.NewServer(&server.Options{Host: "127.0.0.1", Port: server.RANDOM_PORT, NoSigs: true, NoLog: true}))
+	hub := check.Must(server.NewServer(&server.Options{Host: "127.0.0.1", Port: server.RANDOM_PORT, NoSigs: true, NoLog: true}))
 	hub.Start()
 	s.Cleanup(hub.Shutdown)
 	hub.ReadyForConnections(scenarioTimeout)
-	client := must(nats.Connect(hub.ClientURL()))
+	client := check.Must(nats.Connect(hub.ClientURL()))
 	s.Cleanup(client.Close)
-	must(must(service.Of(s.peer)).Serve("out", echo))
+	check.Must(check.Must(service.Of(s.peer)).Serve("out", echo))
 	cfg := bridge.Config{URL: hub.ClientURL(), Site: "a", Cluster: "c", Groups: []string{"CHAT"}, Export: []string{"out"}}
-	return part{close: must(bridge.Connect(s.ctx, s.node, cfg)).Close, use: func(word string) {
+	return part{close: check.Must(bridge.Connect(s.ctx, s.node, cfg)).Close, use: func(word string) {
 		zyretest.Wait(s, func() bool {
 			answer, err := client.RequestWithContext(s.ctx, "zyre.c.call.out", []byte(word))
 			return err == nil && string(answer.Data) == word
@@ -135,8 +136,8 @@ func (s *stage) bridge() part {
 
 func (s *stage) sharedMap() part {
 	own, other := s.meshes()
-	writer := must(shared.Open(s.ctx, other, "m", shared.Options{}))
-	reader := must(shared.Open(s.ctx, own, "m", shared.Options{}))
+	writer := check.Must(shared.Open(s.ctx, other, "m", shared.Options{}))
+	reader := check.Must(shared.Open(s.ctx, own, "m", shared.Options{}))
 	return part{close: reader.Close, use: func(word string) {
 		s.check(writer.Set(s.ctx, word, []byte(word)))
 		zyretest.Wait(s, func() bool {
@@ -148,11 +149,11 @@ func (s *stage) sharedMap() part {
 
 func (s *stage) letters() part {
 	own, other := s.meshes()
-	box := must(letters.Open(own, filepath.Join(s.TempDir(), "box.db"), letters.Options{}))
-	sender := must(letters.Open(other, filepath.Join(s.TempDir(), "box.db"), letters.Options{}))
+	box := check.Must(letters.Open(own, filepath.Join(s.TempDir(), "box.db"), letters.Options{}))
+	sender := check.Must(letters.Open(other, filepath.Join(s.TempDir(), "box.db"), letters.Options{}))
 	s.check(box.Receive("print", func(_ context.Context, d *letters.Delivery) ([]byte, error) { return d.Body, nil }))
 	return part{close: box.Close, use: func(word string) {
-		key := must(sender.Post(s.ctx, letters.Letter{Service: "print", Body: []byte(word)}))
+		key := check.Must(sender.Post(s.ctx, letters.Letter{Service: "print", Body: []byte(word)}))
 		answer, err := sender.Answer(s.ctx, key)
 		s.expect(word, answer, err)
 	}}
@@ -160,9 +161,9 @@ func (s *stage) letters() part {
 
 func (s *stage) lease() part {
 	own, other := s.meshes()
-	voter := must(lease.Vote(own, "job", filepath.Join(s.TempDir(), "job.lease")))
-	must(lease.Vote(other, "job", filepath.Join(s.TempDir(), "job.lease")))
-	l := must(lease.Open(own, "job", lease.Options{Voters: []zyre.ID{s.node.ID(), s.peer.ID()}}))
+	voter := check.Must(lease.Vote(own, "job", filepath.Join(s.TempDir(), "job.lease")))
+	check.Must(lease.Vote(other, "job", filepath.Join(s.TempDir(), "job.lease")))
+	l := check.Must(lease.Open(own, "job", lease.Options{Voters: []zyre.ID{s.node.ID(), s.peer.ID()}}))
 	return part{
 		close: func(ctx context.Context) error { return errors.Join(l.Close(ctx), voter.Close(ctx)) },
 		use: func(string) {
@@ -175,8 +176,8 @@ func (s *stage) lease() part {
 
 func (s *stage) content() part {
 	inbox := s.TempDir()
-	must(content.Attach(s.peer, content.Options{Inbox: inbox}))
-	publisher := must(content.Attach(s.node, content.Options{}))
+	check.Must(content.Attach(s.peer, content.Options{Inbox: inbox}))
+	publisher := check.Must(content.Attach(s.node, content.Options{}))
 	return part{close: publisher.Close, use: func(word string) {
 		s.check(publisher.PublishReader(strings.NewReader(word), word))
 		zyretest.Wait(s, func() bool {
@@ -199,7 +200,7 @@ func (s textSink) Append(_ context.Context, records []zrelog.Record) error {
 func (s *stage) log() part {
 	lines, _ := newLog()
 	cfg := zyre.Config{Interface: "lo", BeaconPort: -1, Peers: s.node.Endpoints()}
-	meshtest.Close(s, must(collector.Start(s.ctx, collector.Config{Node: cfg, Sink: textSink{lines}})))
+	meshtest.Close(s, check.Must(collector.Start(s.ctx, collector.Config{Node: cfg, Sink: textSink{lines}})))
 	reporter := zrelog.Attach(s.node, zrelog.Options{})
 	return part{
 		close: func(context.Context) error {
@@ -218,7 +219,7 @@ func (s *stage) metrics() part {
 	registry := prometheus.NewPedanticRegistry()
 	registry.MustRegister(m)
 	joins := func() (n float64) {
-		for _, family := range must(registry.Gather()) {
+		for _, family := range check.Must(registry.Gather()) {
 			for _, series := range family.GetMetric() {
 				if family.GetName() == "zyre_events_total" && series.GetLabel()[0].GetValue() == "JOIN" {
 					n = series.GetCounter().GetValue()
@@ -241,14 +242,14 @@ func (s *stage) metrics() part {
 }
 
 func (s *stage) streams() part {
-	listener := must(s.node.Listen("tcp", ":80"))
+	listener := check.Must(s.node.Listen("tcp", ":80"))
 	return part{
 		close: func(context.Context) error { return listener.Close() },
 		use: func(word string) {
-			client := must(s.peer.Dial(s.ctx, "tcp", s.node.ID().String()+":80"))
-			must(io.WriteString(client, word))
+			client := check.Must(s.peer.Dial(s.ctx, "tcp", s.node.ID().String()+":80"))
+			check.Must(io.WriteString(client, word))
 			s.check(client.Close())
-			accepted := must(listener.Accept())
+			accepted := check.Must(listener.Accept())
 			defer accepted.Close()
 			got, err := io.ReadAll(accepted)
 			s.expect(word, got, err)
@@ -257,7 +258,7 @@ func (s *stage) streams() part {
 }
 
 func (s *stage) topics() part {
-	sub := must(s.node.Subscribe("words"))
+	sub := check.Must(s.node.Subscribe("words"))
 	return part{
 		close: func(context.Context) error { return sub.Close() },
 		use: func(word string) {

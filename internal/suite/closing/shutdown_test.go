@@ -13,6 +13,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/lease"
@@ -52,12 +53,12 @@ func (tr *trial) checkErrClosed() {
 func TestLayersCloseWithTheirMesh(t *testing.T) {
 	long.Only(t)
 	t.Parallel()
-	m := must(service.Of(zyretest.Start(t, zyre.Config{})))
+	m := check.Must(service.Of(zyretest.Start(t, zyre.Config{})))
 	defer m.Node().Shutdown(t.Context())
 	ctx := meshtest.Context(t)
-	box := must(letters.Open(m, filepath.Join(t.TempDir(), "box.db"), letters.Options{}))
-	key := must(box.Post(ctx, letters.Letter{Service: "print"}))
-	l := must(lease.Open(m, "job", lease.Options{Voters: []zyre.ID{{1}}}))
+	box := check.Must(letters.Open(m, filepath.Join(t.TempDir(), "box.db"), letters.Options{}))
+	key := check.Must(box.Post(ctx, letters.Letter{Service: "print"}))
+	l := check.Must(lease.Open(m, "job", lease.Options{Voters: []zyre.ID{{1}}}))
 	waits := map[string]func() error{
 		"Answer": func() error { _, err := box.Answer(ctx, key); return err },
 		"Hold":   func() error { _, err := l.Hold(ctx); return err },
@@ -71,7 +72,7 @@ func TestLayersCloseWithTheirMesh(t *testing.T) {
 	for name, wait := range waits {
 		start(name, wait)
 	}
-	sm := must(shared.Open(ctx, m, "m", shared.Options{}))
+	sm := check.Must(shared.Open(ctx, m, "m", shared.Options{}))
 	watching := make(chan struct{})
 	start("Watch", func() (last error) {
 		for change, err := range sm.Watch(ctx, "") {
@@ -83,7 +84,7 @@ func TestLayersCloseWithTheirMesh(t *testing.T) {
 	})
 	<-watching
 
-	must(0, m.Close(ctx))
+	check.Must(0, m.Close(ctx))
 	start("Set", func() error { return sm.Set(ctx, "key", nil) })
 	start("Post", func() error { _, err := box.Post(ctx, letters.Letter{Service: "print"}); return err })
 	start("letters.Open", func() error {
@@ -134,23 +135,23 @@ func TestLayersLogToTheirNode(t *testing.T) {
 	for want, provoke := range map[string]func(*testing.T, *service.Mesh){
 		"map=m": func(t *testing.T, m *service.Mesh) {
 			file := filepath.Join(t.TempDir(), "m.map")
-			sm := must(shared.Open(t.Context(), m, "m", shared.Options{File: file}))
-			must(0, errors.Join(sm.Set(t.Context(), "a", []byte("first")), sm.Set(t.Context(), "b", nil), sm.Close(t.Context())))
-			damaged := strings.Replace(string(must(os.ReadFile(file))), "first", "fault", 1)
-			must(0, os.WriteFile(file, []byte(damaged), 0o600))
-			must(shared.Open(t.Context(), m, "m", shared.Options{File: file}))
+			sm := check.Must(shared.Open(t.Context(), m, "m", shared.Options{File: file}))
+			check.Must(0, errors.Join(sm.Set(t.Context(), "a", []byte("first")), sm.Set(t.Context(), "b", nil), sm.Close(t.Context())))
+			damaged := strings.Replace(string(check.Must(os.ReadFile(file))), "first", "fault", 1)
+			check.Must(0, os.WriteFile(file, []byte(damaged), 0o600))
+			check.Must(shared.Open(t.Context(), m, "m", shared.Options{File: file}))
 		},
 		"lease=job": func(t *testing.T, m *service.Mesh) {
-			go must(lease.Open(m, "job", lease.Options{Voters: []zyre.ID{{1}}})).Hold(t.Context())
+			go check.Must(lease.Open(m, "job", lease.Options{Voters: []zyre.ID{{1}}})).Hold(t.Context())
 		},
 		"cannot report to this collector": func(t *testing.T, m *service.Mesh) {
 			zrelog.Attach(m.Node(), zrelog.Options{})
 			zyretest.Start(t, zyre.Config{Headers: map[string]string{zrelog.Header: "not an endpoint"}}, m.Node())
 		},
 		"returned a nil *fs.PathError": func(t *testing.T, m *service.Mesh) {
-			box := must(letters.Open(m, filepath.Join(t.TempDir(), "box.db"), letters.Options{}))
-			must(0, box.Receive("print", func(context.Context, *letters.Delivery) ([]byte, error) { return nil, (*os.PathError)(nil) }))
-			must(box.Post(t.Context(), letters.Letter{Service: "print"}))
+			box := check.Must(letters.Open(m, filepath.Join(t.TempDir(), "box.db"), letters.Options{}))
+			check.Must(0, box.Receive("print", func(context.Context, *letters.Delivery) ([]byte, error) { return nil, (*os.PathError)(nil) }))
+			check.Must(box.Post(t.Context(), letters.Letter{Service: "print"}))
 		},
 	} {
 		t.Run(want, func(t *testing.T) {
@@ -158,7 +159,7 @@ func TestLayersLogToTheirNode(t *testing.T) {
 			lines, log := newLog()
 			node := zyretest.Start(t, zyre.Config{Logger: log})
 			defer node.Shutdown(context.Background())
-			provoke(t, must(service.Of(node)))
+			provoke(t, check.Must(service.Of(node)))
 			lines.await(t, want)
 		})
 	}
@@ -175,13 +176,13 @@ func TestContentSurvivesItsCallbacks(t *testing.T) {
 			t.Parallel()
 			lines, log := newLog()
 			receiver := zyretest.Start(t, zyre.Config{Logger: log})
-			publisher := must(content.Attach(zyretest.Start(t, zyre.Config{}, receiver), content.Options{}))
+			publisher := check.Must(content.Attach(zyretest.Start(t, zyre.Config{}, receiver), content.Options{}))
 			meshtest.Close(t, publisher)
 			opt.Inbox = t.TempDir()
-			must(content.Attach(receiver, opt))
-			must(0, publisher.Publish(writeFile(t), "a.txt"))
+			check.Must(content.Attach(receiver, opt))
+			check.Must(0, publisher.Publish(writeFile(t), "a.txt"))
 			lines.await(t, "callback="+name)
-			must(0, receiver.Shutdown(t.Context()))
+			check.Must(0, receiver.Shutdown(t.Context()))
 			if _, err := os.Stat(filepath.Join(opt.Inbox, "a.txt")); name != "Notify" && err == nil {
 				t.Error("the file was received although the callback did not allow it")
 			}
@@ -193,7 +194,7 @@ func TestCollectorRetriesAfterItsSinkPanics(t *testing.T) {
 	t.Parallel()
 	lines, log := newLog()
 	calls := 0
-	c := must(collector.Start(t.Context(), collector.Config{
+	c := check.Must(collector.Start(t.Context(), collector.Config{
 		Node: zyre.Config{Interface: "lo", BeaconPort: -1, Logger: log},
 		Sink: sink(func() {
 			if calls++; calls == 1 {
@@ -203,7 +204,7 @@ func TestCollectorRetriesAfterItsSinkPanics(t *testing.T) {
 	}))
 	c.Reporter().Log(zrelog.Info, "text", nil)
 	lines.await(t, "panicked: broken")
-	must(0, c.Node().Shutdown(t.Context()))
+	check.Must(0, c.Node().Shutdown(t.Context()))
 	if s := c.Stats(); s.Failures != 1 || s.Stored != s.Received {
 		t.Errorf("the collector ended with %+v", s)
 	}

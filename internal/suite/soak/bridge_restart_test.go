@@ -11,6 +11,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/zyremesh/go-zyre/bridge"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -19,7 +20,7 @@ import (
 // onlyBridge returns the program of a site's only bridge, whose node starts in groups.
 func onlyBridge(t *testing.T, site string, port int, groups []string, stop func(*bridge.Bridge, *zyre.Node) error) zyretest.Program {
 	return func(ctx context.Context, _ string) error {
-		node := must(zyre.Start(ctx, zyre.Config{BeaconPort: port, Groups: groups}))
+		node := check.Must(zyre.Start(ctx, zyre.Config{BeaconPort: port, Groups: groups}))
 		dialer := nats.SetCustomDialer(&natsDialer{network: node.Network(), connections: new(atomic.Int32)})
 		cfg := bridge.Config{URL: "nats://" + natsAddress, Site: site, Groups: []string{talkGroup}, Options: []nats.Option{dialer}}
 		b, err := bridge.Connect(ctx, node, cfg)
@@ -55,7 +56,7 @@ func restartOnlyBridge(t *testing.T, lan *zyretest.LAN, nearBridge, farBridge zy
 	hub := lan.Host("hub", natsHub)
 	var delivered []string
 	listener := lan.Host("listener", func(ctx context.Context, _ string) error {
-		node := must(zyre.Start(ctx, zyre.Config{BeaconPort: 6002, Groups: []string{talkGroup}}))
+		node := check.Must(zyre.Start(ctx, zyre.Config{BeaconPort: 6002, Groups: []string{talkGroup}}))
 		for ev := range node.Events(ctx) {
 			if _, hasCrossed := bridge.Origin(ev); hasCrossed {
 				delivered = append(delivered, string(ev.Frames[0]))
@@ -67,7 +68,7 @@ func restartOnlyBridge(t *testing.T, lan *zyretest.LAN, nearBridge, farBridge zy
 	time.Sleep(10 * time.Second)
 	var confirmed meshtest.Confirmed
 	sender := lan.Host("sender", func(ctx context.Context, _ string) error {
-		node := must(zyre.Start(ctx, zyre.Config{BeaconPort: 6001, Discard: true}))
+		node := check.Must(zyre.Start(ctx, zyre.Config{BeaconPort: 6001, Discard: true}))
 		defer node.Close(ctx)
 		confirmed.Shout(ctx, node, talkGroup, 30*time.Millisecond)
 		return nil

@@ -18,6 +18,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/bridge"
 	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -43,11 +44,11 @@ type site struct {
 }
 
 func (s *site) member(ctx context.Context, _ string) error {
-	node := must(zyre.Start(ctx, zyre.Config{BeaconPort: s.port, Groups: []string{talkGroup}}))
+	node := check.Must(zyre.Start(ctx, zyre.Config{BeaconPort: s.port, Groups: []string{talkGroup}}))
 	defer node.Close(ctx)
-	s.mesh = must(service.Attach(node, service.Options{}))
+	s.mesh = check.Must(service.Attach(node, service.Options{}))
 	defer s.mesh.Close(ctx)
-	must(s.mesh.Serve(s.name, func(ctx context.Context, r *service.Request) ([]byte, error) {
+	check.Must(s.mesh.Serve(s.name, func(ctx context.Context, r *service.Request) ([]byte, error) {
 		if d, err := time.ParseDuration(string(r.Body[:min(len(r.Body), 8)])); err == nil {
 			clock.Sleep(ctx, d)
 		}
@@ -70,7 +71,7 @@ func (s *site) member(ctx context.Context, _ string) error {
 		}
 		if _, crossed := bridge.Origin(ev); crossed {
 			s.mu.Lock()
-			s.heard = append(s.heard, must(strconv.Atoi(string(ev.Frames[0]))))
+			s.heard = append(s.heard, check.Must(strconv.Atoi(string(ev.Frames[0]))))
 			s.mu.Unlock()
 		}
 	}
@@ -78,7 +79,7 @@ func (s *site) member(ctx context.Context, _ string) error {
 }
 
 func (s *site) bridge(ctx context.Context, log *slog.Logger) error {
-	node := must(zyre.Start(ctx, zyre.Config{BeaconPort: s.port}))
+	node := check.Must(zyre.Start(ctx, zyre.Config{BeaconPort: s.port}))
 	defer node.Close(ctx)
 	cfg := bridge.Config{
 		URL: "nats://" + natsAddress, Site: s.name, Logger: log,

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -92,7 +93,9 @@ func secure(host int, cfg *zyre.Config) {
 	cfg.Security = &zyre.Security{Cert: hostCert(host), Allow: zyre.AllowAny}
 }
 
-func hostCert(host int) *curve.Cert { return must(curve.New(rand.NewChaCha8([32]byte{byte(host)}))) }
+func hostCert(host int) *curve.Cert {
+	return check.Must(curve.New(rand.NewChaCha8([32]byte{byte(host)})))
+}
 
 func gossip(host int, cfg *zyre.Config) {
 	cfg.BeaconPort = -1

@@ -16,6 +16,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/internal/virtual"
@@ -173,7 +174,7 @@ func (s *siege) changeRoster() {
 	owner := rosterfile.Dir(s.images.Dir(meshtest.Owner))
 	err := roster.SetRules(string(owner), honestRules+"honest call twice\n")
 	if err == nil {
-		err = rosterfile.Dir(s.images.Dir("h0")).Save(must(owner.Load()))
+		err = rosterfile.Dir(s.images.Dir("h0")).Save(check.Must(owner.Load()))
 	}
 	if err != nil {
 		s.t.Fatal(err)
@@ -203,7 +204,7 @@ func (s *siege) target(address string) (to target, isKnown bool) {
 // newProxy returns a network for m, which closes after its node.
 func (s *siege) newProxy(m *member, id zyre.ID, f filter) *proxy {
 	p := &proxy{
-		Network: must(virtual.Choose(m.ctx, nil)),
+		Network: check.Must(virtual.Choose(m.ctx, nil)),
 		siege:   s,
 		id:      id,
 		cert:    s.certs[m.host],

@@ -10,6 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/naming"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/shared"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -69,7 +70,7 @@ func (s *siege) checkWork() {
 }
 
 func (s *siege) storeState(m *member) {
-	sm := must(shared.Open(m.ctx, m.mesh, storedMap, shared.Options{Logger: m.log}))
+	sm := check.Must(shared.Open(m.ctx, m.mesh, storedMap, shared.Options{Logger: m.log}))
 	s.t.Cleanup(func() { sm.Close(m.ctx) })
 	for i := range storedKeys {
 		if err := sm.Set(m.ctx, fmt.Sprint(i), nil); err != nil {
@@ -86,7 +87,7 @@ func (s *siege) storeState(m *member) {
 func (s *siege) readStoredState(m *member) {
 	ctx, cancel := context.WithTimeout(m.ctx, time.Second)
 	defer cancel()
-	sub := must(m.node.Subscribe("a/#"))
+	sub := check.Must(m.node.Subscribe("a/#"))
 	defer sub.Close()
 	values := 0
 	for _, err := range sub.Messages(ctx) {

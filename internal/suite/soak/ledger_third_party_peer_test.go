@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/zre"
@@ -99,7 +100,7 @@ func (n *thirdParty) hearBeacons(beacons net.PacketConn) {
 		if err != nil {
 			return
 		}
-		beacon := must(zre.ParseBeacon(buf[:size]))
+		beacon := check.Must(zre.ParseBeacon(buf[:size]))
 		host := int(beacon.ID[0])
 		n.note(func() {
 			switch {
@@ -182,7 +183,7 @@ func (n *thirdParty) accept(conn *link.Conn) {
 	stop := context.AfterFunc(n.ctx, conn.Close)
 	n.work.Add(1)
 	conn.Start(connHandler{
-		receive: func(frames [][]byte) { n.read(id, conn, must(zre.Parse(frames))) },
+		receive: func(frames [][]byte) { n.read(id, conn, check.Must(zre.Parse(frames))) },
 		closed: func() {
 			stop()
 			n.work.Done()
@@ -239,7 +240,7 @@ func (n *thirdParty) hello(host int, hello *zre.Hello) {
 		n.remove(host, "it has sent another HELLO")
 	}
 	if n.peers[host] == nil {
-		n.greet(host, must(zre.ParseEndpoint(hello.Endpoint)))
+		n.greet(host, check.Must(zre.ParseEndpoint(hello.Endpoint)))
 	}
 	n.peers[host].isReady = true
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/nats-io/nats-server/v2/server"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -22,17 +23,17 @@ const natsAddress = "hub:4222"
 // natsHub is the program of a NATS server. The server has no listener: each virtual connection
 // is copied to a connection within the process.
 func natsHub(ctx context.Context, _ string) error {
-	s := must(server.NewServer(&server.Options{DontListen: true, NoSigs: true, NoLog: true, NoSystemAccount: true}))
+	s := check.Must(server.NewServer(&server.Options{DontListen: true, NoSigs: true, NoLog: true, NoSystemAccount: true}))
 	s.Start()
 	defer s.Shutdown()
-	listener := must(must(virtual.Choose(ctx, nil)).Listen("tcp", natsAddress))
+	listener := check.Must(check.Must(virtual.Choose(ctx, nil)).Listen("tcp", natsAddress))
 	context.AfterFunc(ctx, func() { listener.Close() })
 	for {
 		outer, err := listener.Accept()
 		if err != nil {
 			return err
 		}
-		inner := must(s.InProcessConn())
+		inner := check.Must(s.InProcessConn())
 		go forward(inner, outer)
 		go forward(outer, inner)
 	}

@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 
 	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/roster"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -30,7 +31,7 @@ func (l *rosterChanges) start(m *member) error {
 		owner := l.dir(meshtest.Owner)
 		err := roster.SetRules(string(owner), fmt.Sprintf("%shonest call edition%d\n", honestRules, n))
 		if err == nil {
-			err = l.dir("h0").Save(must(owner.Load()))
+			err = l.dir("h0").Save(check.Must(owner.Load()))
 		}
 		if err != nil {
 			m.broken("%s: %v", m.run, err)
@@ -40,9 +41,9 @@ func (l *rosterChanges) start(m *member) error {
 }
 
 func (l *rosterChanges) unsettled(w *world) error {
-	want := must(l.dir(meshtest.Owner).Load()).Serial
+	want := check.Must(l.dir(meshtest.Owner).Load()).Serial
 	for _, m := range w.members {
-		if got := must(l.dir(m.node.Name()).Load()).Serial; got != want {
+		if got := check.Must(l.dir(m.node.Name()).Load()).Serial; got != want {
 			return fmt.Errorf("%s has saved the roster %d, want %d", m.run, got, want)
 		}
 	}

@@ -31,13 +31,6 @@ var (
 
 func TestMain(m *testing.M) { hosttest.Main(m) }
 
-func must[T any](v T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return v
-}
-
 // quick lists the conditions that also run in quick mode.
 var quick = []string{"secure", "outage", "lossless", "reported", "leaves", "topics", "streams", "calls", "maps", "log", "bridgeClose", "bridgeShutdown"}
 

@@ -10,14 +10,9 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
-)
 
-func must[T any](value T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return value
-}
+	"github.com/zyremesh/go-zyre/internal/testing/check"
+)
 
 // pair is a subnet with the hosts a and b. b listens on port 1.
 type pair struct {
@@ -31,12 +26,12 @@ func newPair(t *testing.T) *pair {
 	p := &pair{t: t, net: New(1)}
 	p.a = p.net.Add("a").Boot()
 	p.b = p.net.Add("b").Boot()
-	p.listener = must(p.b.Listen("tcp", ":1"))
+	p.listener = check.Must(p.b.Listen("tcp", ":1"))
 	return p
 }
 
 func (p *pair) connect() (dialed, accepted net.Conn) {
-	return must(p.a.Dial(p.t.Context(), "tcp", "b:1")), must(p.listener.Accept())
+	return check.Must(p.a.Dial(p.t.Context(), "tcp", "b:1")), check.Must(p.listener.Accept())
 }
 
 func TestAnOutageDropsDatagramsInFlight(t *testing.T) {
@@ -45,10 +40,10 @@ func TestAnOutageDropsDatagramsInFlight(t *testing.T) {
 		a := n.Add("a")
 		b := n.Add("b")
 		n.SetLink(a, b, Link{Delay: time.Second})
-		sender := must(a.Boot().ListenPacket("udp", ":1"))
-		receiver := must(b.Boot().ListenPacket("udp", ":1"))
+		sender := check.Must(a.Boot().ListenPacket("udp", ":1"))
+		receiver := check.Must(b.Boot().ListenPacket("udp", ":1"))
 		for _, want := range []error{nil, os.ErrDeadlineExceeded} {
-			must(sender.WriteTo([]byte("x"), receiver.LocalAddr()))
+			check.Must(sender.WriteTo([]byte("x"), receiver.LocalAddr()))
 			if want != nil {
 				n.Cut(a, b)
 			}
@@ -68,13 +63,13 @@ func TestHowThePeerSeesAClose(t *testing.T) {
 	}{
 		{"orderly", func(_, _ net.Conn) {}, io.EOF},
 		{"without linger", func(closer, _ net.Conn) { closer.(*conn).SetLinger(0) }, syscall.ECONNRESET},
-		{"with unread data", func(_, peer net.Conn) { must(peer.Write([]byte("x"))) }, syscall.ECONNRESET},
+		{"with unread data", func(_, peer net.Conn) { check.Must(peer.Write([]byte("x"))) }, syscall.ECONNRESET},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			n := New(1)
-			l := must(n.Add("b").Boot().Listen("tcp", ":1"))
-			closer := must(n.Add("a").Boot().Dial(t.Context(), "tcp", "b:1"))
-			peer := must(l.Accept())
+			l := check.Must(n.Add("b").Boot().Listen("tcp", ":1"))
+			closer := check.Must(n.Add("a").Boot().Dial(t.Context(), "tcp", "b:1"))
+			peer := check.Must(l.Accept())
 			defer peer.Close()
 			tt.prepare(closer, peer)
 			time.Sleep(time.Second)
@@ -92,7 +87,7 @@ func TestHowThePeerSeesAnExit(t *testing.T) {
 			p := newPair(t)
 			dialed, accepted := p.connect()
 			defer accepted.Close()
-			must(accepted.Write([]byte(unread)))
+			check.Must(accepted.Write([]byte(unread)))
 			time.Sleep(time.Second)
 			dialed.(*conn).process.Exit(func() {})
 			if _, err := accepted.Read(make([]byte, 1)); !errors.Is(err, want) {
@@ -135,12 +130,12 @@ func TestARenumberedHostAnswersOnlyAtItsNewAddress(t *testing.T) {
 		n := New(1)
 		client := n.Add("a").Boot()
 		server := n.Add("b").Boot()
-		l := must(server.Listen("tcp", ":1"))
-		old := must(client.Dial(t.Context(), "tcp", "b:1"))
-		accepted := must(l.Accept())
+		l := check.Must(server.Listen("tcp", ":1"))
+		old := check.Must(client.Dial(t.Context(), "tcp", "b:1"))
+		accepted := check.Must(l.Accept())
 		server.Renumber()
 
-		must(old.Write([]byte("x")))
+		check.Must(old.Write([]byte("x")))
 		if _, err := accepted.Read(make([]byte, 1)); !errors.Is(err, syscall.ETIMEDOUT) {
 			t.Errorf("reading from an old connection: got %v, want a timeout", err)
 		}
@@ -149,7 +144,7 @@ func TestARenumberedHostAnswersOnlyAtItsNewAddress(t *testing.T) {
 		if _, err := client.Dial(ctx, "tcp", old.RemoteAddr().String()); !errors.Is(err, context.DeadlineExceeded) {
 			t.Errorf("dialing the old address: got %v, want a timeout", err)
 		}
-		got := must(client.Dial(t.Context(), "tcp", "b:1")).RemoteAddr().String()
+		got := check.Must(client.Dial(t.Context(), "tcp", "b:1")).RemoteAddr().String()
 		if want := server.Addrs()[0].Addr().String() + ":1"; got != want {
 			t.Errorf("the name leads to %s, want %s", got, want)
 		}

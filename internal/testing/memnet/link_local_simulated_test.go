@@ -9,6 +9,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 // sources returns the sorted senders of the datagrams that arrive within a second.
@@ -36,8 +38,8 @@ func TestALinkLocalConnectionOutlastsANewIPv4Address(t *testing.T) {
 			t.Errorf("dialing from a host without IPv6: got %v, want ENETUNREACH", err)
 		}
 		p.a.host.AddLinkLocal()
-		dialed := must(p.a.Dial(t.Context(), "tcp", address))
-		accepted := must(p.listener.Accept())
+		dialed := check.Must(p.a.Dial(t.Context(), "tcp", address))
+		accepted := check.Must(p.listener.Accept())
 		if got := dialed.RemoteAddr().String(); got != address {
 			t.Errorf("the connection leads to %s, want %s", got, address)
 		}
@@ -45,7 +47,7 @@ func TestALinkLocalConnectionOutlastsANewIPv4Address(t *testing.T) {
 			t.Errorf("the connection comes from %s", got)
 		}
 		p.b.Renumber()
-		must(dialed.Write([]byte("x")))
+		check.Must(dialed.Write([]byte("x")))
 		if _, err := accepted.Read(make([]byte, 1)); err != nil {
 			t.Errorf("after a new IPv4 address: %v", err)
 		}
@@ -55,8 +57,8 @@ func TestALinkLocalConnectionOutlastsANewIPv4Address(t *testing.T) {
 func TestABroadcastArrivesOverEachSharedFamily(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := newPair(t)
-		sender := must(p.a.ListenPacket("udp", ":1"))
-		receiver := must(p.b.ListenPacket("udp", ":1"))
+		sender := check.Must(p.a.ListenPacket("udp", ":1"))
+		receiver := check.Must(p.b.ListenPacket("udp", ":1"))
 		for _, step := range []struct {
 			upgraded *Process
 			want     []string
@@ -65,7 +67,7 @@ func TestABroadcastArrivesOverEachSharedFamily(t *testing.T) {
 			{p.b, []string{"10.0.0.1:1", "[fe80::1%eth0]:1"}},
 		} {
 			step.upgraded.host.AddLinkLocal()
-			must(sender.WriteTo([]byte("x"), &net.UDPAddr{IP: net.IPv4bcast, Port: 1}))
+			check.Must(sender.WriteTo([]byte("x"), &net.UDPAddr{IP: net.IPv4bcast, Port: 1}))
 			if got := sources(receiver); !slices.Equal(got, step.want) {
 				t.Errorf("the broadcast comes from %v, want %v", got, step.want)
 			}
@@ -74,7 +76,7 @@ func TestABroadcastArrivesOverEachSharedFamily(t *testing.T) {
 }
 
 func TestARoamingListenerReportsTheUnspecifiedAddress(t *testing.T) {
-	l := must(Roaming{New(1).Add("a").Boot()}.Listen("tcp", ":1"))
+	l := check.Must(Roaming{New(1).Add("a").Boot()}.Listen("tcp", ":1"))
 	if got := l.Addr().String(); got != "[::]:1" {
 		t.Errorf("got %s, want [::]:1", got)
 	}

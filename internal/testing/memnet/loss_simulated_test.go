@@ -10,6 +10,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 // latency is more than a round trip without loss takes.
@@ -21,12 +23,12 @@ var lossyPackets = []struct {
 	send func(p *pair, dialed, accepted net.Conn)
 }{
 	{"segment", func(_ *pair, dialed, accepted net.Conn) {
-		must(dialed.Write([]byte("x")))
-		must(accepted.Read(make([]byte, 1)))
+		check.Must(dialed.Write([]byte("x")))
+		check.Must(accepted.Read(make([]byte, 1)))
 	}},
 	{"FIN", func(_ *pair, dialed, accepted net.Conn) {
 		dialed.Close()
-		must(io.ReadAll(accepted))
+		check.Must(io.ReadAll(accepted))
 	}},
 	{"reset from outside", func(p *pair, _, accepted net.Conn) {
 		p.net.Reset(p.a.host, p.b.host)
@@ -70,10 +72,10 @@ func TestLossDelaysEachPacketOfTheHandshake(t *testing.T) {
 		var dials, accepts []time.Duration
 		for range 1000 {
 			began := time.Now()
-			dialed := must(p.a.Dial(t.Context(), "tcp", "b:1"))
+			dialed := check.Must(p.a.Dial(t.Context(), "tcp", "b:1"))
 			dials = append(dials, time.Since(began).Truncate(latency))
 			began = time.Now()
-			must(p.listener.Accept()).Close()
+			check.Must(p.listener.Accept()).Close()
 			accepts = append(accepts, time.Since(began))
 			dialed.Close()
 		}
@@ -101,8 +103,8 @@ func TestLossKeepsTheOrderWithinAConnectionOnly(t *testing.T) {
 		var firstLags, secondLags bool
 		for i := range byte(200) {
 			sent = append(sent, i)
-			must(first.Write([]byte{i}))
-			must(second.Write([]byte{i}))
+			check.Must(first.Write([]byte{i}))
+			check.Must(second.Write([]byte{i}))
 			time.Sleep(100 * time.Millisecond)
 			lead := first.(*conn).Unconfirmed() - second.(*conn).Unconfirmed()
 			firstLags = firstLags || lead > 0
@@ -114,7 +116,7 @@ func TestLossKeepsTheOrderWithinAConnectionOnly(t *testing.T) {
 		first.Close()
 		second.Close()
 		for _, peer := range []net.Conn{firstPeer, secondPeer} {
-			if got := must(io.ReadAll(peer)); !slices.Equal(got, sent) {
+			if got := check.Must(io.ReadAll(peer)); !slices.Equal(got, sent) {
 				t.Errorf("got %v, want the bytes in order, and before the end", got)
 			}
 		}
@@ -138,7 +140,7 @@ func TestAResetIsLateOrLostUntilThePeerSends(t *testing.T) {
 			case errors.Is(err, os.ErrDeadlineExceeded):
 				fates["lost"]++
 				dialed.SetReadDeadline(time.Now().Add(time.Minute))
-				must(dialed.Write([]byte("x")))
+				check.Must(dialed.Write([]byte("x")))
 				_, err = dialed.Read(make([]byte, 1))
 			case time.Since(began) > latency:
 				fates["late"]++
@@ -159,11 +161,11 @@ func TestLossDropsItsShareOfDatagrams(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := newPair(t)
 		p.net.SetLoss(Loss{Datagrams: 0.3})
-		sender := must(p.a.ListenPacket("udp", ":1"))
-		receiver := must(p.b.ListenPacket("udp", ":1"))
+		sender := check.Must(p.a.ListenPacket("udp", ":1"))
+		receiver := check.Must(p.b.ListenPacket("udp", ":1"))
 		lost := 0
 		for range 1000 {
-			must(sender.WriteTo([]byte("x"), receiver.LocalAddr()))
+			check.Must(sender.WriteTo([]byte("x"), receiver.LocalAddr()))
 			if len(sources(receiver)) == 0 {
 				lost++
 			}

@@ -6,6 +6,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 func TestTraceReportsTheLifeOfAConnection(t *testing.T) {
@@ -14,7 +16,7 @@ func TestTraceReportsTheLifeOfAConnection(t *testing.T) {
 		var got []string
 		p.net.Trace(func(line string) { got = append(got, line) })
 		dialed, accepted := p.connect()
-		must(dialed.Write([]byte("\x00HELLO\x01")))
+		check.Must(dialed.Write([]byte("\x00HELLO\x01")))
 		dialed.Close()
 		time.Sleep(time.Second)
 		accepted.Close()

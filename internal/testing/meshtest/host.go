@@ -54,11 +54,3 @@ func addHost(lan *zyretest.LAN, name string, cfg zyre.Config) *Host {
 
 // ID returns the ID of the node.
 func (h *Host) ID() zyre.ID { return h.Mesh.Node().ID() }
-
-// Must returns v. It panics if err is not nil, which fails a simulation with a stack trace.
-func Must[T any](v T, err error) T {
-	if err != nil {
-		panic("invariant: a step of the test succeeds: " + err.Error())
-	}
-	return v
-}

@@ -3,6 +3,7 @@ package meshtest
 import (
 	"context"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
@@ -16,7 +17,7 @@ func AddLinked(lan *zyretest.LAN, link zyretest.Link, names ...string) []*Host {
 	defer cancel()
 	for _, h := range hosts {
 		node := h.Mesh.Node()
-		Must(h, node.WaitFor(ctx, func() bool { return len(node.Peers()) == len(hosts)-1 }))
+		check.Must(h, node.WaitFor(ctx, func() bool { return len(node.Peers()) == len(hosts)-1 }))
 	}
 	for i, a := range hosts {
 		for _, b := range hosts[:i] {

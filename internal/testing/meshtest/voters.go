@@ -4,6 +4,7 @@ import (
 	"strconv"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -19,12 +20,12 @@ var PromisedFile = "1 1 " + formerHolder.String()
 // must have started with PromisedFile, for the lease "job", on this beacon port. The next epoch is then 2.
 func ReleasePromises(t *testing.T, port string, voters ...string) {
 	t.Helper()
-	cfg := zyre.Config{ID: formerHolder, Interface: "lo", BeaconPort: Must(strconv.Atoi(port)), Discard: true}
-	node := Must(zyre.Start(t.Context(), cfg))
+	cfg := zyre.Config{ID: formerHolder, Interface: "lo", BeaconPort: check.Must(strconv.Atoi(port)), Discard: true}
+	node := check.Must(zyre.Start(t.Context(), cfg))
 	Close(t, node)
 	mesh := Attach(t, node)
 	for _, voter := range voters {
-		if _, err := mesh.Call(t.Context(), "lease/job.free", []byte("1"), service.To(Must(zre.ParseID(voter)))); err != nil {
+		if _, err := mesh.Call(t.Context(), "lease/job.free", []byte("1"), service.To(check.Must(zre.ParseID(voter)))); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/fairshare"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/transport/preamble"
 	"github.com/zyremesh/go-zyre/zre"
@@ -20,25 +21,18 @@ import (
 
 func TestMain(m *testing.M) { hosttest.Main(m) }
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 // socketPair returns both ends of a TCP connection on loopback.
 func socketPair(t *testing.T) (dialed, accepted net.Conn) {
 	t.Helper()
 	l, err := ListenTCP(nil, "127.0.0.1:0")
-	must(t, err)
+	check.NoError(t, err)
 	defer l.Close()
 	dialed, err = DialTCP(t.Context(), nil, l.Addr().String(), time.Minute)
-	must(t, err)
+	check.NoError(t, err)
 	accepted, err = l.Accept()
-	must(t, err)
+	check.NoError(t, err)
 	for _, nc := range []net.Conn{dialed, accepted} {
-		must(t, nc.SetDeadline(time.Now().Add(time.Minute)))
+		check.NoError(t, nc.SetDeadline(time.Now().Add(time.Minute)))
 		t.Cleanup(func() { nc.Close() })
 	}
 	return dialed, accepted
@@ -73,7 +67,7 @@ func TestForwardPassesAHalfClose(t *testing.T) {
 // The server could otherwise use up the client's limit by never closing.
 func TestForwardEndsWhenAHalfClosedSideIsReset(t *testing.T) {
 	client, near := socketPair(t)
-	must(t, near.SetDeadline(time.Time{}))
+	check.NoError(t, near.SetDeadline(time.Time{}))
 	far, server := socketPair(t)
 	go func() {
 		closeWrite(client)
@@ -84,7 +78,7 @@ func TestForwardEndsWhenAHalfClosedSideIsReset(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	Forward(ctx, new(Side).Attach(near, time.Millisecond), new(Side).Attach(far, time.Millisecond))
-	must(t, context.Cause(ctx))
+	check.NoError(t, context.Cause(ctx))
 }
 
 func TestForwardEndsWithItsContext(t *testing.T) {
@@ -115,7 +109,7 @@ func TestAbortWakesTheOwnerOfASelectedConnection(t *testing.T) {
 	}
 	peerOfB.Write([]byte{1})
 	_, err := alive.Read(make([]byte, 1))
-	must(t, err)
+	check.NoError(t, err)
 	dead.Close()
 	alive.Close()
 	if len(set.conns) != 0 {
@@ -129,7 +123,7 @@ func TestRequestTimesOutAndCloses(t *testing.T) {
 		t.Errorf("%v, want a timeout", err)
 	}
 	_, err := io.ReadAll(silent)
-	must(t, err)
+	check.NoError(t, err)
 }
 
 func TestARelayedConnectionCountsForItsRelayAndPeer(t *testing.T) {

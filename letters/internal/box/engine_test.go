@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/service/engine"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -19,7 +20,7 @@ func sendingEngine(t *testing.T) *Engine {
 	e := New(Config{View: View{Wall: epoch}})
 	e.Joined(0, ann, "print")
 	e.Head(0, "a", &Letter{Seq: 1, Key: "k", Service: "print"}, zre.ID{})
-	wantEqual(t, "sends", e.Effects(second).Send, []Send{{Seq: 1, Service: "print", Peer: ann, Wall: epoch + 1000}})
+	check.Equal(t, "sends", e.Effects(second).Send, []Send{{Seq: 1, Service: "print", Peer: ann, Wall: epoch + 1000}})
 	return e
 }
 
@@ -41,41 +42,41 @@ func TestResultsAndReports(t *testing.T) {
 		fx := e.Effects(second)
 		c.result.Seq = 1
 		c.result.Peer = ann
-		wantEqual(t, "results", fx.Save, []Result{c.result})
+		check.Equal(t, "results", fx.Save, []Result{c.result})
 		var kinds []ReportKind
 		for _, r := range fx.Reports {
 			kinds = append(kinds, r.Kind)
 		}
-		wantEqual(t, "reports", kinds, c.reports)
+		check.Equal(t, "reports", kinds, c.reports)
 	}
 }
 
 func TestAnUnsentLetterIsRetriedAfterAPause(t *testing.T) {
 	e := sendingEngine(t)
 	e.Unsent(second, 1)
-	wantEqual(t, "sends", e.Effects(second).Send, nil)
-	wantEqual(t, "deadline during a look", e.Next(), 2*second)
+	check.Equal(t, "sends", e.Effects(second).Send, nil)
+	check.Equal(t, "deadline during a look", e.Next(), 2*second)
 	e.Close()
-	wantEqual(t, "stops", e.Effects(second).Stop, nil)
-	wantEqual(t, "deadline after Close", e.Next(), mono.Never)
+	check.Equal(t, "stops", e.Effects(second).Stop, nil)
+	check.Equal(t, "deadline after Close", e.Next(), mono.Never)
 }
 
 func TestACanceledLetterIsNotRetried(t *testing.T) {
 	e := sendingEngine(t)
 	e.Head(second, "a", nil, zre.ID{})
-	wantEqual(t, "stops", e.Effects(second).Stop, []int64{1})
+	check.Equal(t, "stops", e.Effects(second).Stop, []int64{1})
 	e.Answered(1, nil, engine.ErrBusy)
-	wantEqual(t, "results", len(e.Effects(second).Save), 1)
+	check.Equal(t, "results", len(e.Effects(second).Save), 1)
 	e.Saved(second, 1, true, 0)
-	wantEqual(t, "reads", e.Effects(second).Read, []string{"a"})
-	wantEqual(t, "the chain exists", e.outbox.Has("a"), false)
+	check.Equal(t, "reads", e.Effects(second).Read, []string{"a"})
+	check.Equal(t, "the chain exists", e.outbox.Has("a"), false)
 }
 
 func TestAnEmptyChainIsForgotten(t *testing.T) {
 	e := sendingEngine(t)
 	e.Unsent(second, 1)
 	e.Head(second, "a", nil, zre.ID{})
-	wantEqual(t, "the chain exists", e.outbox.Has("a"), false)
+	check.Equal(t, "the chain exists", e.outbox.Has("a"), false)
 }
 
 func TestAnUnsavedResultIsRepeatedOnceAtATime(t *testing.T) {
@@ -85,7 +86,7 @@ func TestAnUnsavedResultIsRepeatedOnceAtATime(t *testing.T) {
 	e.Saved(second, 1, false, 0)
 	e.Close()
 	e.Close()
-	wantEqual(t, "results", e.Effects(second).Save, results)
+	check.Equal(t, "results", e.Effects(second).Save, results)
 }
 
 func TestOnlyTheMarkedHeadIsKnownToBeUnsent(t *testing.T) {
@@ -99,8 +100,8 @@ func TestOnlyTheMarkedHeadIsKnownToBeUnsent(t *testing.T) {
 			want = Letter{Seq: 2, Doubts: []zre.ID{ann}}
 		}
 		e.Head(second, "a", &Letter{Seq: 2}, ann)
-		wantEqual(t, "head", e.outbox.chains["a"].Letter, want)
-		wantEqual(t, "marks", len(e.marked), 0)
+		check.Equal(t, "head", e.outbox.chains["a"].Letter, want)
+		check.Equal(t, "marks", len(e.marked), 0)
 	}
 }
 
@@ -124,7 +125,7 @@ func TestAStaleHeadIsReadAgain(t *testing.T) {
 			input(e, "a")
 		}
 		e.Head(0, "a", c.head, zre.ID{})
-		wantEqual(t, fmt.Sprint("reads in case ", i), len(e.Effects(0).Read), c.reads)
+		check.Equal(t, fmt.Sprint("reads in case ", i), len(e.Effects(0).Read), c.reads)
 	}
 }
 
@@ -134,15 +135,15 @@ func TestCrowdingIsRecordedOnce(t *testing.T) {
 	for seq := range int64(4) {
 		e.Head(0, fmt.Sprint(seq), &Letter{Seq: seq + 1, Service: "print", Size: maxBody}, zre.ID{})
 	}
-	wantEqual(t, "crowded", e.Effects(0).Crowded, []int64{4})
+	check.Equal(t, "crowded", e.Effects(0).Crowded, []int64{4})
 	e.Joined(0, ann, "print")
-	wantEqual(t, "crowded", e.Effects(0).Crowded, nil)
+	check.Equal(t, "crowded", e.Effects(0).Crowded, nil)
 }
 
 // look performs the poll that is due, and returns its chore.
 func look(t *testing.T, e *Engine, now mono.Time, v View) *Chore {
 	t.Helper()
-	wantEqual(t, "a look is due", e.Effects(now).Look, true)
+	check.Equal(t, "a look is due", e.Effects(now).Look, true)
 	v.Wall += millis(now)
 	if v.Due == 0 {
 		v.Due = math.MaxInt64
@@ -161,15 +162,15 @@ func idleEngine(t *testing.T, cfg Config) *Engine {
 
 func TestOnePollAtATime(t *testing.T) {
 	e := idleEngine(t, Config{})
-	wantEqual(t, "chore of an idle box", look(t, e, second, View{}), nil)
-	wantEqual(t, "first look", e.Effects(2*second).Look, true)
-	wantEqual(t, "second look", e.Effects(9*second).Look, false)
-	wantEqual(t, "deadline", e.Next(), mono.Never)
+	check.Equal(t, "chore of an idle box", look(t, e, second, View{}), nil)
+	check.Equal(t, "first look", e.Effects(2*second).Look, true)
+	check.Equal(t, "second look", e.Effects(9*second).Look, false)
+	check.Equal(t, "deadline", e.Next(), mono.Never)
 	e.LookFailed()
-	wantEqual(t, "look after a failure", e.Effects(9*second).Look, true)
+	check.Equal(t, "look after a failure", e.Effects(9*second).Look, true)
 	e.Close()
 	e.Looked(9*second, View{Cancels: 1})
-	wantEqual(t, "chore after Close", e.Effects(9*second).Chore, nil)
+	check.Equal(t, "chore after Close", e.Effects(9*second).Chore, nil)
 }
 
 func TestScans(t *testing.T) {
@@ -185,13 +186,13 @@ func TestScans(t *testing.T) {
 		}
 		d.Shifted = true
 		e.Did(now, c, d)
-		wantEqual(t, "reads", e.Effects(now).Read, reads)
+		check.Equal(t, "reads", e.Effects(now).Read, reads)
 		for _, chain := range reads {
 			delete(e.reading, chain)
 		}
 	}
 	scan(second, 5, Done{Scanned: true, Chains: []string{"a", "b"}}, "a") // a new letter does not change a head
-	wantEqual(t, "chore without news", look(t, e, 2*second, view), nil)
+	check.Equal(t, "chore without news", look(t, e, 2*second, view), nil)
 	e.Unread("a")
 	scan(3*second, 0, Done{})
 	scan(4*second, 0, Done{Scanned: true, Chains: []string{"c", "b"}}, "b", "c", "d")
@@ -214,32 +215,32 @@ func TestFailingWritesBackOff(t *testing.T) {
 		}
 		if c := fx.Chore; c != nil {
 			chores = append(chores, s)
-			wantEqual(t, "jump", c.Jump, 3600_000)
+			check.Equal(t, "jump", c.Jump, 3600_000)
 			e.Did(now, c, Done{Failed: true, Scanned: true})
 		}
 	}
-	wantEqual(t, "saves", saves, []int{2, 4, 8, 16, 32, 62, 92})
-	wantEqual(t, "chores", chores, []int{2, 3, 5, 9, 17, 33, 63, 93})
+	check.Equal(t, "saves", saves, []int{2, 4, 8, 16, 32, 62, 92})
+	check.Equal(t, "chores", chores, []int{2, 3, 5, 9, 17, 33, 63, 93})
 }
 
 func TestAClockJumpShiftsOnlyPreviouslyKnownLetters(t *testing.T) {
 	e := idleEngine(t, Config{})
 	e.Did(second, look(t, e, second, View{Newest: 3, Wall: 60_000}), Done{Shifted: true, Newest: 4})
 	c := look(t, e, 2*second, View{Newest: 5, Wall: 150_000})
-	wantEqual(t, "jump and letters", [2]int64{c.Jump, c.Known}, [2]int64{90_000, 4})
+	check.Equal(t, "jump and letters", [2]int64{c.Jump, c.Known}, [2]int64{90_000, 4})
 }
 
 func TestSurplusLanesAreForgottenByTenths(t *testing.T) {
 	e := New(Config{Lanes: 100, KeptLanes: 100})
 	e.Handled(0, Receipt{}, 1, nil)
 	e.RolledBack(Receipt{})
-	wantEqual(t, "at the limit", e.receipts.surplus(), 0)
+	check.Equal(t, "at the limit", e.receipts.surplus(), 0)
 	e.Handled(0, Receipt{}, 1, nil)
 	e.RolledBack(Receipt{Number: 1})
 	c := look(t, e, 0, View{})
-	wantEqual(t, "above the limit", c.ForgetLanes, 10)
+	check.Equal(t, "above the limit", c.ForgetLanes, 10)
 	e.Did(0, c, Done{Shifted: true, Lanes: 10})
-	wantEqual(t, "lanes", e.receipts.kept, 91)
+	check.Equal(t, "lanes", e.receipts.kept, 91)
 }
 
 func TestUnsavedReceiptsAreWrittenOldestFirst(t *testing.T) {
@@ -249,16 +250,16 @@ func TestUnsavedReceiptsAreWrittenOldestFirst(t *testing.T) {
 		want = append(want, Receipt{Lane: fmt.Sprint(i), Used: i})
 		e.ReceiptFailed(want[i])
 	}
-	wantEqual(t, "receipts", e.LastChore(0, 0).Receipts, want)
+	check.Equal(t, "receipts", e.LastChore(0, 0).Receipts, want)
 }
 
 func TestASendCarriesItsDoubts(t *testing.T) {
 	e := New(Config{})
 	e.Joined(0, ann, "print")
 	e.Head(0, "a", &Letter{Seq: 1, Key: "k", Service: "print"}, ann)
-	wantEqual(t, "doubts", e.Effects(0).Send[0].Doubts, []zre.ID{ann})
+	check.Equal(t, "doubts", e.Effects(0).Send[0].Doubts, []zre.ID{ann})
 	e.Answered(1, nil, engine.ErrBusy)
-	wantEqual(t, "reports", e.Effects(0).Reports, []Report{{Kind: TryFailed, Key: "k", Service: "print", Peer: ann, Text: engine.ErrBusy.Error()}})
+	check.Equal(t, "reports", e.Effects(0).Reports, []Report{{Kind: TryFailed, Key: "k", Service: "print", Peer: ann, Text: engine.ErrBusy.Error()}})
 }
 
 func TestANewEngineResumesFromTheFile(t *testing.T) {
@@ -266,16 +267,16 @@ func TestANewEngineResumesFromTheFile(t *testing.T) {
 	e := New(Config{View: view, LastUsed: 70})
 	view.Wall = 60_000
 	c := look(t, e, 0, view)
-	wantEqual(t, "scans everything, and moves", fmt.Sprint(c.Scan, c.After, c.Known), "true 0 5")
-	wantEqual(t, "time of a receipt", e.Handled(0, Receipt{}, 1, nil).Used, 71)
+	check.Equal(t, "scans everything, and moves", fmt.Sprint(c.Scan, c.After, c.Known), "true 0 5")
+	check.Equal(t, "time of a receipt", e.Handled(0, Receipt{}, 1, nil).Used, 71)
 }
 
 func TestASlowChoreIsNotAJumpOfTheClock(t *testing.T) {
 	e := New(Config{})
 	e.Did(30*second, look(t, e, 10*second, View{Newest: 7}), Done{Shifted: true, Aged: true, Scanned: true})
-	wantEqual(t, "chore", look(t, e, 30*second, View{Newest: 7}), nil)
-	wantEqual(t, "next look and next tidying", [2]mono.Time{e.Next(), e.upkeep.nextPurge}, [2]mono.Time{31 * second, 3630 * second})
-	wantEqual(t, "letters to move", look(t, e, 31*second, View{Newest: 9, Wall: 60_000}).Known, 7)
+	check.Equal(t, "chore", look(t, e, 30*second, View{Newest: 7}), nil)
+	check.Equal(t, "next look and next tidying", [2]mono.Time{e.Next(), e.upkeep.nextPurge}, [2]mono.Time{31 * second, 3630 * second})
+	check.Equal(t, "letters to move", look(t, e, 31*second, View{Newest: 9, Wall: 60_000}).Known, 7)
 }
 
 func TestAnUnsavedReceiptDoesNotKeepTheHandlersBuffer(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -74,12 +75,12 @@ func TestLetterReceiverAuthorization(t *testing.T) {
 		var got string
 		for _, send := range fx.Send {
 			got += "sent"
-			wantEqual(t, name, send.PeerKey, keyOf(c.key))
+			check.Equal(t, name, send.PeerKey, keyOf(c.key))
 		}
 		for _, r := range fx.Reports {
 			got += map[ReportKind]string{Barred: "barred ", NoReceiver: "no receiver "}[r.Kind] + enginetest.Name(r.Peer)
 		}
-		wantEqual(t, name, got, c.want)
+		check.Equal(t, name, got, c.want)
 	}
 }
 
@@ -87,15 +88,15 @@ func TestAnOpenMeshSendsNothingToMembers(t *testing.T) {
 	e := New(Config{Owners: map[zre.ID]string{ann: "ann"}})
 	connect(e, ann, "ann", "")
 	e.Head(0, "a", &Letter{Seq: 1, Service: "print", Member: "ann"}, zre.ID{})
-	wantEqual(t, "sends", e.Effects(0).Send, nil)
-	wantEqual(t, "names", e.LastChore(0, 0).Names, []Name{{Name: "ann", Peer: ann, Rank: Serves}})
+	check.Equal(t, "sends", e.Effects(0).Send, nil)
+	check.Equal(t, "names", e.LastChore(0, 0).Names, []Name{{Name: "ann", Peer: ann, Rank: Serves}})
 }
 
 func TestALetterInDoubtIsHeldOnlyIfAnotherInstanceExists(t *testing.T) {
 	e := New(Config{})
 	e.Entered(ann, "ann")
 	e.Head(0, "a", &Letter{Seq: 1, Service: "print"}, ann)
-	wantEqual(t, "reports", e.Effects(0).Reports, []Report{{Kind: NoReceiver, Service: "print", Peer: ann}})
+	check.Equal(t, "reports", e.Effects(0).Reports, []Report{{Kind: NoReceiver, Service: "print", Peer: ann}})
 }
 
 func TestAChangeOfTheRulesReleasesLetters(t *testing.T) {
@@ -109,10 +110,10 @@ func TestAChangeOfTheRulesReleasesLetters(t *testing.T) {
 	}{{false, 0}, {true, 1}, {true, 0}} {
 		members["ann"] = c.mayServe
 		e.MembersChanged(0)
-		wantEqual(t, "sends", len(e.Effects(0).Send), c.sends)
+		check.Equal(t, "sends", len(e.Effects(0).Send), c.sends)
 	}
 	e.Exited(0, ann)
-	wantEqual(t, "keys", len(e.identities.keys), 0)
+	check.Equal(t, "keys", len(e.identities.keys), 0)
 }
 
 func TestALetterPrefersTheNodeWithItsMembersName(t *testing.T) {
@@ -120,7 +121,7 @@ func TestALetterPrefersTheNodeWithItsMembersName(t *testing.T) {
 	connect(e, bob, "command", "ann")
 	connect(e, ann, "ann", "ann")
 	e.Head(0, "a", &Letter{Seq: 1, Service: "print", Member: "ann", Prefer: bob}, zre.ID{})
-	wantEqual(t, "receiver", e.Effects(0).Send[0].Peer, ann)
+	check.Equal(t, "receiver", e.Effects(0).Send[0].Peer, ann)
 }
 
 // flushNames returns the changed names, and treats them as written.
@@ -134,11 +135,11 @@ func TestAnIDStaysWithItsFirstMember(t *testing.T) {
 	e := New(Config{Members: fakeMembers{"ann": true, "bob": true}, Owners: map[zre.ID]string{}})
 	connect(e, ann, "one", "ann")
 	connect(e, cat, "guest", "unlisted")
-	wantEqual(t, "names", flushNames(e, 0), []Name{{Name: "guest", Peer: cat, Rank: Serves}, {Name: "one", Peer: ann, Rank: Serves, Owner: "ann"}})
+	check.Equal(t, "names", flushNames(e, 0), []Name{{Name: "guest", Peer: cat, Rank: Serves}, {Name: "one", Peer: ann, Rank: Serves, Owner: "ann"}})
 	e.Exited(0, ann)
 	connect(e, ann, "two", "bob")
-	wantEqual(t, "names", flushNames(e, second), nil)
-	wantEqual(t, "owners", e.identities.owners, map[zre.ID]string{ann: "ann"})
+	check.Equal(t, "names", flushNames(e, second), nil)
+	check.Equal(t, "owners", e.identities.owners, map[zre.ID]string{ann: "ann"})
 }
 
 func TestUnneededOwnersAreForgottenAboveTheLimit(t *testing.T) {
@@ -151,11 +152,11 @@ func TestUnneededOwnersAreForgottenAboveTheLimit(t *testing.T) {
 	e := New(Config{Owners: owners, Names: []Name{{Name: "ann", Peer: ann}}})
 	e.Head(0, "a", &Letter{Seq: 1, To: bob}, zre.ID{})
 	flushNames(e, 0)
-	wantEqual(t, "owners at the limit", len(owners), 2*maxNames+1)
+	check.Equal(t, "owners at the limit", len(owners), 2*maxNames+1)
 	owners[cat] = "cat"
 	flushNames(e, 0)
-	wantEqual(t, "owners above the limit", len(owners), 2)
-	wantEqual(t, "needed owners", owners[ann]+owners[bob], "annbob")
+	check.Equal(t, "owners above the limit", len(owners), 2)
+	check.Equal(t, "needed owners", owners[ann]+owners[bob], "annbob")
 }
 
 func TestANameMovesOnlyAfterItsPeerHadTimeToConnect(t *testing.T) {
@@ -164,23 +165,23 @@ func TestANameMovesOnlyAfterItsPeerHadTimeToConnect(t *testing.T) {
 	e.Entered(bob, "gw")
 	e.Accepts(bob)
 	e.Joined(0, bob, "print") // a lower rank does not replace a higher one
-	wantEqual(t, "names", flushNames(e, met-1), nil)
-	wantEqual(t, "deadline", e.Next(), met)
-	wantEqual(t, "names", flushNames(e, met), []Name{{Name: "gw", Peer: bob, Rank: HasBox, Former: ann}})
-	wantEqual(t, "undecided names", len(e.names.open), 0)
+	check.Equal(t, "names", flushNames(e, met-1), nil)
+	check.Equal(t, "deadline", e.Next(), met)
+	check.Equal(t, "names", flushNames(e, met), []Name{{Name: "gw", Peer: bob, Rank: HasBox, Former: ann}})
+	check.Equal(t, "undecided names", len(e.names.open), 0)
 
 	// The name keeps its rank and its history when the same node returns.
 	e.Exited(met, bob)
 	flushNames(e, met)
 	e.Entered(bob, "gw")
-	wantEqual(t, "names", flushNames(e, met), nil)
+	check.Equal(t, "names", flushNames(e, met), nil)
 }
 
 func TestARenamedPeerDoesNotKeepItsOldName(t *testing.T) {
 	e := New(Config{Names: []Name{{Name: "old", Peer: ann}}})
 	e.Entered(ann, "new")
 	e.Entered(bob, "old")
-	wantEqual(t, "names", flushNames(e, second), []Name{{Name: "new", Peer: ann}, {Name: "old", Peer: bob}})
+	check.Equal(t, "names", flushNames(e, second), []Name{{Name: "new", Peer: ann}, {Name: "old", Peer: bob}})
 }
 
 func TestADuplicateNameIsReportedOnce(t *testing.T) {
@@ -191,7 +192,7 @@ func TestADuplicateNameIsReportedOnce(t *testing.T) {
 		flushNames(e, second)
 	}
 	want := []Report{{Kind: Namesake, Text: "gw", Peer: bob, Former: ann}, {Kind: Namesake, Text: "gw", Peer: cat, Former: ann}}
-	wantEqual(t, "reports", e.Effects(0).Reports, want)
+	check.Equal(t, "reports", e.Effects(0).Reports, want)
 }
 
 // The limits apply while no poll resolves the names, because the file cannot be read.
@@ -206,15 +207,15 @@ func TestClaimsAreLimited(t *testing.T) {
 		n.claims["a"] = append(n.claims["a"], gone)
 	}
 	visit("a")
-	wantEqual(t, "claims to one name", len(n.claims["a"]), maxNames)
+	check.Equal(t, "claims to one name", len(n.claims["a"]), maxNames)
 	visit("a")
-	wantEqual(t, "claims to one name", len(n.claims["a"]), 0)
+	check.Equal(t, "claims to one name", len(n.claims["a"]), 0)
 	for i := range maxNames - 1 {
 		n.open[fmt.Sprint(i)] = true
 	}
 	visit("a")
 	visit("b")
-	wantEqual(t, "claims and open names", [3]int{len(n.claims["a"]), len(n.claims["b"]), len(n.open)}, [3]int{1, 0, maxNames})
+	check.Equal(t, "claims and open names", [3]int{len(n.claims["a"]), len(n.claims["b"]), len(n.open)}, [3]int{1, 0, maxNames})
 }
 
 func TestALetterInDoubtFailsOverWhenItsPeerLosesPermission(t *testing.T) {
@@ -222,12 +223,12 @@ func TestALetterInDoubtFailsOverWhenItsPeerLosesPermission(t *testing.T) {
 	connect(e, ann, "ann", "ann")
 	connect(e, bob, "bob", "bob")
 	e.Head(0, "a", &Letter{Seq: 1, Service: "print"}, ann)
-	wantEqual(t, "sends", len(e.Effects(0).Send), 1)
+	check.Equal(t, "sends", len(e.Effects(0).Send), 1)
 }
 
 func TestAnIDKeepsItsOwnerWhenTheKeyGetsAnotherName(t *testing.T) {
 	ids := identities{members: fakeMembers{"ann": true, "bob": true}, owners: map[zre.ID]string{ann: "ann"}}
-	wantEqual(t, "owner", ids.adopt(ann, keyOf("bob")), "ann")
+	check.Equal(t, "owner", ids.adopt(ann, keyOf("bob")), "ann")
 }
 
 func TestNamesAreTrimmedOnlyAboveTheLimit(t *testing.T) {
@@ -236,14 +237,14 @@ func TestNamesAreTrimmedOnlyAboveTheLimit(t *testing.T) {
 		n.learn(Name{Name: fmt.Sprint(i)})
 	}
 	n.trim()
-	wantEqual(t, "names at the limit", len(n.known), maxNames)
+	check.Equal(t, "names at the limit", len(n.known), maxNames)
 	for i := range 2*maxNames - 1 {
 		n.unsaved[fmt.Sprint("unsaved", i)] = Name{}
 	}
 	n.learn(Name{Name: "last"})
 	n.trim()
-	wantEqual(t, "the oldest and the newest are known", [2]bool{n.known["1000"] != nil, n.known["1001"] != nil}, [2]bool{false, true})
-	wantEqual(t, "names and unsaved changes", [2]int{len(n.known), len(n.unsaved)}, [2]int{9000, 2 * maxNames})
+	check.Equal(t, "the oldest and the newest are known", [2]bool{n.known["1000"] != nil, n.known["1001"] != nil}, [2]bool{false, true})
+	check.Equal(t, "names and unsaved changes", [2]int{len(n.known), len(n.unsaved)}, [2]int{9000, 2 * maxNames})
 }
 
 func TestChangedNamesAreSorted(t *testing.T) {
@@ -253,5 +254,5 @@ func TestChangedNamesAreSorted(t *testing.T) {
 		want = append(want, Name{Name: string('a' + i), Peer: zre.ID{1, i}})
 		e.Entered(want[i].Peer, want[i].Name)
 	}
-	wantEqual(t, "names", flushNames(e, 0), want)
+	check.Equal(t, "names", flushNames(e, 0), want)
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -36,7 +37,7 @@ func wantReady(t *testing.T, o *Outbox, now mono.Time, want string) {
 	for c := o.Ready(now); c != nil; c = o.Ready(now) {
 		got = append(got, fmt.Sprintf("%d:%s", c.Letter.Seq, enginetest.Name(c.Peer)))
 	}
-	wantEqual(t, "sent at "+now.String(), fmt.Sprint(got), want)
+	check.Equal(t, "sent at "+now.String(), fmt.Sprint(got), want)
 }
 
 func retry(o *Outbox, now mono.Time, chain string, v Verdict) {
@@ -49,9 +50,9 @@ func TestChainsLeaveByTimeAndThenByNumber(t *testing.T) {
 	for _, l := range [][2]int64{{5, 2}, {1, 3}, {6, 1}, {3, 2}, {4, 2}, {2, 3}} {
 		post(o, mono.Time(l[1]), Letter{Seq: l[0]})
 	}
-	wantEqual(t, "deadline", o.Next(), 1)
+	check.Equal(t, "deadline", o.Next(), 1)
 	wantReady(t, o, 3, "[6:ann 3:ann 4:ann 5:ann 1:ann 2:ann]")
-	wantEqual(t, "deadline", o.Next(), mono.Never)
+	check.Equal(t, "deadline", o.Next(), mono.Never)
 }
 
 func TestBackoffIsResetOnlyWhenARetryMaySucceed(t *testing.T) {
@@ -64,16 +65,16 @@ func TestBackoffIsResetOnlyWhenARetryMaySucceed(t *testing.T) {
 		post(o, now, Letter{Seq: 1}) // the same head is read again
 		o.Exited(now, bob)
 		o.Left(bob, "scan")
-		wantEqual(t, "pause", o.Next()-now, pause*second)
+		check.Equal(t, "pause", o.Next()-now, pause*second)
 	}
-	wantEqual(t, "routes in use", len(o.busy), 0)
+	check.Equal(t, "routes in use", len(o.busy), 0)
 	now := o.Next() - second
 	o.Joined(now, ann, "print")
 	wantReady(t, o, now, "[1:ann]")
 	retry(o, now, "1", NotBegun)
-	wantEqual(t, "pause", o.Next()-now, second)
+	check.Equal(t, "pause", o.Next()-now, second)
 	o.Empty("1")
-	wantEqual(t, "deadline without letters", o.Next(), mono.Never)
+	check.Equal(t, "deadline without letters", o.Next(), mono.Never)
 }
 
 func TestANewHeadMayTryEveryInstance(t *testing.T) {
@@ -88,7 +89,7 @@ func TestANewHeadMayTryEveryInstance(t *testing.T) {
 func TestRetriesPauseWhenInstancesComeAndGo(t *testing.T) {
 	for failures, want := range map[int]bool{1: true, 2: false} {
 		c := &Chain{Letter: Letter{Service: "print"}, failed: []zre.ID{bob, cat}[:failures]}
-		wantEqual(t, fmt.Sprint("after failures: ", failures), printOutbox(1, ann).hasUntriedInstance(c), want)
+		check.Equal(t, fmt.Sprint("after failures: ", failures), printOutbox(1, ann).hasUntriedInstance(c), want)
 	}
 }
 
@@ -100,7 +101,7 @@ func TestLetterInFlightIsLeftAlone(t *testing.T) {
 	o.Empty("1")
 	o.Exited(0, ann)
 	wantReady(t, o, 10*second, "[]")
-	wantEqual(t, "the chain exists", o.Has("1"), true)
+	check.Equal(t, "the chain exists", o.Has("1"), true)
 }
 
 func TestGraceBeginsAgainAfterAnOutage(t *testing.T) {
@@ -141,9 +142,9 @@ func TestLettersWaitForRoomAtAnInstanceThatMayGetThem(t *testing.T) {
 	wantReady(t, o, 0, "[1:cat]")
 	post(o, 0, Letter{Seq: 2})
 	wantReady(t, o, 0, "[]")
-	wantEqual(t, "Freed", o.Freed(), false)
+	check.Equal(t, "Freed", o.Freed(), false)
 	o.Settled(o.chains["100"])
-	wantEqual(t, "Freed", o.Freed(), true)
+	check.Equal(t, "Freed", o.Freed(), true)
 	wantReady(t, o, 0, "[2:ann]")
 }
 
@@ -158,7 +159,7 @@ func TestAWaitingLetterTakesTheFirstFreeInstance(t *testing.T) {
 	wantReady(t, o, 0, "[1:bob]")
 	o.Joined(0, cat, "print")
 	wantReady(t, o, 0, "[2:cat]")
-	wantEqual(t, "routes with waiting letters", len(o.parked), 0)
+	check.Equal(t, "routes with waiting letters", len(o.parked), 0)
 }
 
 func TestTheChoiceStandsIfSomeInstancesAreBarred(t *testing.T) {
@@ -178,7 +179,7 @@ func TestAWaitingLetterIsReportedWhenItsLastInstanceHasLeft(t *testing.T) {
 	o.Exited(0, ann)
 	o.Settled(o.chains["100"])
 	wantReady(t, o, 0, "[]")
-	wantEqual(t, "reports", reports, 1)
+	check.Equal(t, "reports", reports, 1)
 	o.Joined(0, bob, "print")
 	wantReady(t, o, 0, "[1:bob]")
 }
@@ -186,9 +187,9 @@ func TestAWaitingLetterIsReportedWhenItsLastInstanceHasLeft(t *testing.T) {
 func TestTheLeastBusyInstanceIsChosenAmongFailedOnes(t *testing.T) {
 	o := printOutbox(1, ann)
 	o.busy[route{ann, "print"}] = 3
-	wantEqual(t, "cost", o.cost(&Chain{Letter: Letter{Service: "print"}, failed: []zre.ID{ann}}, ann), Parallel+3)
+	check.Equal(t, "cost", o.cost(&Chain{Letter: Letter{Service: "print"}, failed: []zre.ID{ann}}, ann), Parallel+3)
 	o.busy[route{peer: ann}] = 1
-	wantEqual(t, "cost of a large letter", o.cost(&Chain{Letter: Letter{Service: "print", Size: largeThreshold + 1}}, ann), 2*Parallel+3)
+	check.Equal(t, "cost of a large letter", o.cost(&Chain{Letter: Letter{Service: "print", Size: largeThreshold + 1}}, ann), 2*Parallel+3)
 }
 
 func TestALetterGoesToTheLatestPeerThatMayHaveHandledIt(t *testing.T) {

@@ -3,22 +3,15 @@ package box
 import (
 	"errors"
 	"fmt"
-	"reflect"
 	"strconv"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/service/engine"
 	"github.com/zyremesh/go-zyre/zre"
 )
-
-func wantEqual[T any](t *testing.T, what string, got, want T) {
-	t.Helper()
-	if !reflect.DeepEqual(got, want) {
-		t.Errorf("%s: got %+v, want %+v", what, got, want)
-	}
-}
 
 func TestParseKey(t *testing.T) {
 	lane := strings.Repeat("af", 16)
@@ -44,7 +37,7 @@ func TestNumbersStartNewLanesAtTheirLimit(t *testing.T) {
 	for lane := range maxNumbered - 1 {
 		n.lanes[strconv.Itoa(lane)] = nil
 	}
-	wantEqual(t, "numbers", []int64{next(0), next(0), next(1), next(0)}, []int64{1, 2, 1, 1})
+	check.Equal(t, "numbers", []int64{next(0), next(0), next(1), next(0)}, []int64{1, 2, 1, 1})
 }
 
 func TestDraftLimits(t *testing.T) {
@@ -57,34 +50,34 @@ func TestDraftLimits(t *testing.T) {
 	}
 	d := Draft{Now: now, Expires: now.Add(time.Hour)}
 	for delay, want := range map[Millis]Millis{5000: 0, -5000: 0, 5001: 5001, -5001: -5001} {
-		wantEqual(t, fmt.Sprint("shift after a step of ", delay), d.End(epoch+delay, Limits{})-d.Expires.UnixMilli(), want)
+		check.Equal(t, fmt.Sprint("shift after a step of ", delay), d.End(epoch+delay, Limits{})-d.Expires.UnixMilli(), want)
 	}
 }
 
 func TestRefusalsAreFinal(t *testing.T) {
 	for code, final := range map[int]bool{399: false, 400: true, 403: true, 408: false, 499: true, 500: false} {
-		wantEqual(t, fmt.Sprint("code ", code), Refusal(&engine.Failure{Code: code}) != nil, final)
+		check.Equal(t, fmt.Sprint("code ", code), Refusal(&engine.Failure{Code: code}) != nil, final)
 	}
 	mayNotServe := &engine.Failure{Code: 403, Text: `gw may not serve "print": no rule of the roster allows it`}
-	wantEqual(t, "an inbox that may not serve", Refusal(mayNotServe), nil)
+	check.Equal(t, "an inbox that may not serve", Refusal(mayNotServe), nil)
 }
 
 func TestVerdicts(t *testing.T) {
-	wantEqual(t, "busy after an attempt in doubt", verdictOf(errors.Join(engine.ErrBusy, engine.ErrInDoubt)), InDoubt)
-	wantEqual(t, "no instance", verdictOf(engine.ErrNoInstance), NotBegun)
-	wantEqual(t, "timeout", verdictOf(&engine.Failure{Code: CodeInDoubt}), InDoubt)
-	wantEqual(t, "no storage", verdictOf(&engine.Failure{Code: CodeNoStorage}), NotBegun)
+	check.Equal(t, "busy after an attempt in doubt", verdictOf(errors.Join(engine.ErrBusy, engine.ErrInDoubt)), InDoubt)
+	check.Equal(t, "no instance", verdictOf(engine.ErrNoInstance), NotBegun)
+	check.Equal(t, "timeout", verdictOf(&engine.Failure{Code: CodeInDoubt}), InDoubt)
+	check.Equal(t, "no storage", verdictOf(&engine.Failure{Code: CodeNoStorage}), NotBegun)
 }
 
 func TestAHandlerCannotImitateTheBox(t *testing.T) {
 	for _, err := range []error{errors.New("no ink"), &engine.Failure{Code: 400, Text: "bad page"}} {
-		wantEqual(t, "an ordinary error", HandlerError(err), err)
+		check.Equal(t, "an ordinary error", HandlerError(err), err)
 	}
 	for _, err := range []error{errors.New(serviceEnded), &engine.Failure{Code: CodeInDoubt}, &engine.Failure{Code: CodeNoStorage}} {
-		wantEqual(t, err.Error(), verdictOf(HandlerError(err)), HandlerFailed)
+		check.Equal(t, err.Error(), verdictOf(HandlerError(err)), HandlerFailed)
 		f, _ := errors.AsType[*engine.Failure](HandlerError(err))
-		wantEqual(t, "code", f.Code, 500)
-		wantEqual(t, "the text is kept", strings.Contains(HandlerError(err).Error(), err.Error()), true)
+		check.Equal(t, "code", f.Code, 500)
+		check.Equal(t, "the text is kept", strings.Contains(HandlerError(err).Error(), err.Error()), true)
 	}
 }
 
@@ -93,7 +86,7 @@ func TestOnlyTheLatestDoubtsAreKept(t *testing.T) {
 	for _, id := range []byte{1, 2, 3, 4, 5, 6, 7, 8, 9, 3} {
 		l.doubt(zre.ID{id})
 	}
-	wantEqual(t, "doubts", l.Doubts, []zre.ID{{2}, {4}, {5}, {6}, {7}, {8}, {9}, {3}})
+	check.Equal(t, "doubts", l.Doubts, []zre.ID{{2}, {4}, {5}, {6}, {7}, {8}, {9}, {3}})
 }
 
 func TestLongAnswersAreLost(t *testing.T) {
@@ -107,13 +100,13 @@ func TestLongAnswersAreLost(t *testing.T) {
 		}
 	}
 	for _, f := range []*engine.Failure{{Code: engine.CodeTooLarge, Text: "the request"}, {Code: 400, Text: answerLost}} {
-		wantEqual(t, f.Error(), isLostAnswer(f), false)
+		check.Equal(t, f.Error(), isLostAnswer(f), false)
 	}
 }
 
 func TestChoreWrites(t *testing.T) {
-	wantEqual(t, "a scan", (&Chore{Scan: true}).Writes(), false)
+	check.Equal(t, "a scan", (&Chore{Scan: true}).Writes(), false)
 	for _, c := range []Chore{{Receipts: []Receipt{{}}}, {Names: []Name{{}}}, {Jump: -1}, {Expire: true}, {Tidy: true}, {ForgetLanes: 1}} {
-		wantEqual(t, fmt.Sprint(c), c.Writes(), true)
+		check.Equal(t, fmt.Sprint(c), c.Writes(), true)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/service/wire"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -14,16 +15,16 @@ import (
 func TestMalformedMessagesAreDropped(t *testing.T) {
 	e, p := withPeer(acceptsPieces)
 	for _, text := range []string{"MARK x 1\n\n", "DROP x\n\n", "SEEN 1\n\n", "SOME 1 1 0\n\nx", "SOME 1 1 0 1\n\n"} {
-		wantEqual(t, text, receive(e, second, text), nil)
+		check.Equal(t, text, receive(e, second, text), nil)
 	}
 	for _, text := range []string{"MARK", "MARKS 1\n\n", "STOP c"} {
-		wantEqual(t, "for the engine", string(receive(e, second, text)), "ZSV1 "+text)
+		check.Equal(t, "for the engine", string(receive(e, second, text)), "ZSV1 "+text)
 	}
 	wantEffects(t, e, "")
-	wantEqual(t, "progress", p.progressAt, 0)
+	check.Equal(t, "progress", p.progressAt, 0)
 	e, p = withPeer(unknown)
 	receive(e, 0, "MARK 1\nnot a header\n\n")
-	wantEqual(t, "support", p.support, unknown)
+	check.Equal(t, "support", p.support, unknown)
 }
 
 func TestOnlyABacklogCountsAsProgress(t *testing.T) {
@@ -47,7 +48,7 @@ func TestOnlyABacklogCountsAsProgress(t *testing.T) {
 		}
 		receive(e, second, c.message)
 		wantEffects(t, e, c.reply)
-		wantEqual(t, c.message, p.progressAt, c.progressAt)
+		check.Equal(t, c.message, p.progressAt, c.progressAt)
 	}
 }
 
@@ -55,7 +56,7 @@ func TestProbesAreAlwaysAnsweredAndAnnouncementsOnce(t *testing.T) {
 	e, _ := withPeer(acceptsPieces)
 	receive(e, 0, "CALL c s\n"+announcement+"\n")
 	wantEffects(t, e, "")
-	wantEqual(t, "for the engine", receive(e, 0, "CALL zsv-pieces-9-1 s.$ping\n\n"), nil)
+	check.Equal(t, "for the engine", receive(e, 0, "CALL zsv-pieces-9-1 s.$ping\n\n"), nil)
 	wantEffects(t, e, "SEEN 0 0")
 }
 
@@ -76,7 +77,7 @@ func TestSyncProbesRecentCallers(t *testing.T) {
 		receive(e, c.at, "CALL "+c.call+" s\n\n")
 		e.Effects()
 		e.Sync(c.now)
-		wantEqual(t, fmt.Sprint("case ", i), [2]bool{!e.Synced(), len(e.Effects().Replies) == 1}, [2]bool{c.probed, c.probed})
+		check.Equal(t, fmt.Sprint("case ", i), [2]bool{!e.Synced(), len(e.Effects().Replies) == 1}, [2]bool{c.probed, c.probed})
 	}
 }
 
@@ -88,7 +89,7 @@ func TestSyncEndsWithTheAnswerOrAnExit(t *testing.T) {
 		e.Sync(0)
 		receive(e, 0, "SEEN 1 0\n\n")
 		receive(e, 0, "SEEN 0 1\n\n")
-		wantEqual(t, "before", e.Synced() || e.Effects().Synced, false)
+		check.Equal(t, "before", e.Synced() || e.Effects().Synced, false)
 		if exits {
 			e.Exited(bob)
 		} else {
@@ -96,7 +97,7 @@ func TestSyncEndsWithTheAnswerOrAnExit(t *testing.T) {
 		}
 		e.Entered(zre.ID{2}, "")
 		e.Exited(zre.ID{2})
-		wantEqual(t, "after", e.Synced() && e.Effects().Synced, true)
+		check.Equal(t, "after", e.Synced() && e.Effects().Synced, true)
 	}
 }
 
@@ -120,7 +121,7 @@ func TestRefusals(t *testing.T) {
 			p.held = maxPeerHeld
 		}
 		failure := receive(e, 0, fmt.Sprintf("SOME 1 1 0 %d\n\nZSV1 %s\n\n", e.maxMessage+c.excess, c.head))
-		wantEqual(t, "for the engine", firstLines(failure), c.forEngine)
+		check.Equal(t, "for the engine", firstLines(failure), c.forEngine)
 		wantEffects(t, e, "SEEN 1 0"+c.reply)
 	}
 }
@@ -129,18 +130,18 @@ func TestMemoryGrowsOnlyWhenItIsFull(t *testing.T) {
 	e, p := withPeer(acceptsPieces)
 	receive(e, 0, "SOME 1 1 0 9000\n\nZSV1 CALL c s\n\nx")
 	receive(e, 0, "SOME 2 1 16 9000\n\n"+strings.Repeat("x", 112))
-	wantEqual(t, "held", e.held.Total(), 128)
+	check.Equal(t, "held", e.held.Total(), 128)
 	p.held = maxPeerHeld
 	receive(e, 0, "SOME 3 1 128 9000\n\nx")
 	wantEffects(t, e, "SEEN 1 0, SEEN 2 0, SEEN 3 0, BUSY c")
-	wantEqual(t, "held", e.held.Total(), 0)
+	check.Equal(t, "held", e.held.Total(), 0)
 
 	// The limits are raised if the maximum message size is larger.
-	wantEqual(t, "largest message", e.maxMessage, 100_000+wire.MaxHead)
+	check.Equal(t, "largest message", e.maxMessage, 100_000+wire.MaxHead)
 	e.maxMessage = New(1, math.MaxInt).maxMessage
 	e.held.Add(p.owner, maxHeld)
 	p.held = maxPeerHeld
-	wantEqual(t, "message", string(receive(e, 0, "SOME 4 2 0 2\n\nhi")), "hi")
+	check.Equal(t, "message", string(receive(e, 0, "SOME 4 2 0 2\n\nhi")), "hi")
 }
 
 func TestTheStalestMessageIsEvicted(t *testing.T) {
@@ -151,9 +152,9 @@ func TestTheStalestMessageIsEvicted(t *testing.T) {
 	for number := range maxPartials {
 		begin(second+mono.Time(number), number+1)
 	}
-	wantEqual(t, "without a stale one", firstLines(begin(61*second, 900)), "FAIL c900 500")
+	check.Equal(t, "without a stale one", firstLines(begin(61*second, 900)), "FAIL c900 500")
 	e.Effects()
-	wantEqual(t, "with stale ones", begin(62*second, 901), nil)
+	check.Equal(t, "with stale ones", begin(62*second, 901), nil)
 	failures := e.Effects().Failures
 	if len(failures) != 1 || failures[0].Peer != bob || firstLines(failures[0].Data) != "FAIL c1 500" {
 		t.Errorf("the engine gets %v", failures)
@@ -165,21 +166,21 @@ func TestAnExitFreesOnlyThatPeersMemory(t *testing.T) {
 	e.Entered(zre.ID{2}, "")
 	receive(e, 0, "SOME 1 1 0 9\n\nx")
 	e.Exited(zre.ID{2})
-	wantEqual(t, "held", e.held.Total(), 8)
+	check.Equal(t, "held", e.held.Total(), 8)
 }
 
 func TestTheRateComesFromThePeersClock(t *testing.T) {
 	e, p := withPeer(acceptsPieces)
 	p.window.mark(0)
 	receive(e, second, "SEEN 1 7000000\n\n")
-	wantEqual(t, "arrival", p.window.arrived, 7*second)
+	check.Equal(t, "arrival", p.window.arrived, 7*second)
 }
 
 func TestGrowthReplacesTheOldMemory(t *testing.T) {
 	e, p := withPeer(acceptsPieces)
 	receive(e, 0, "SOME 1 1 0 9000\n\nx")
 	receive(e, 0, "SOME 2 1 1 9000\n\n"+strings.Repeat("x", 9))
-	wantEqual(t, "held", [2]int64{e.held.Total(), p.held}, [2]int64{80, 80})
+	check.Equal(t, "held", [2]int64{e.held.Total(), p.held}, [2]int64{80, 80})
 }
 
 func TestTheNodesOfOneKeyShareTheirMemory(t *testing.T) {
@@ -192,6 +193,6 @@ func TestTheNodesOfOneKeyShareTheirMemory(t *testing.T) {
 	}
 	e.Entered(zre.ID{16}, "ann")
 	e.Receive(0, zre.ID{16}, start)
-	wantEqual(t, "the guest's bytes", e.held.Held("guest"), maxHeld/4*3)
-	wantEqual(t, "ann's bytes", e.held.Held("ann"), total)
+	check.Equal(t, "the guest's bytes", e.held.Held("guest"), maxHeld/4*3)
+	check.Equal(t, "ann's bytes", e.held.Held("ann"), total)
 }

@@ -2,24 +2,17 @@ package pacer
 
 import (
 	"math"
-	"reflect"
 	"testing"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 const (
 	ms     = mono.Time(time.Millisecond)
 	second = mono.Time(time.Second)
 )
-
-func wantEqual[T any](t *testing.T, what string, got, want T) {
-	t.Helper()
-	if !reflect.DeepEqual(got, want) {
-		t.Errorf("%s: got %v, want %v", what, got, want)
-	}
-}
 
 func wantNear(t *testing.T, what string, got, want float64) {
 	t.Helper()
@@ -76,56 +69,56 @@ func TestRateIgnoresIdleTimeAndFadesOldSamples(t *testing.T) {
 
 func TestPieceSize(t *testing.T) {
 	for size, want := range map[int]int{minWindow: 2 << 10, 60_000: 10_000, 60 << 20: 4 << 20} {
-		wantEqual(t, "piece", (&window{size: size, share: 0.5}).piece(), want)
+		check.Equal(t, "piece", (&window{size: size, share: 0.5}).piece(), want)
 	}
 }
 
 func TestPiecesAreSpacedByTheSpeed(t *testing.T) {
 	w := window{speed: 1000}
 	w.add(10*second, 100)
-	wantEqual(t, "after idle time", w.due, 10*second+80*ms)
+	check.Equal(t, "after idle time", w.due, 10*second+80*ms)
 	w.add(10*second+ms, 100)
-	wantEqual(t, "back to back", w.due, 10*second+180*ms)
+	check.Equal(t, "back to back", w.due, 10*second+180*ms)
 	w.add(10*second+ms, 5000)
-	wantEqual(t, "at most one second", w.due, 11*second+180*ms)
+	check.Equal(t, "at most one second", w.due, 11*second+180*ms)
 	w.mark(11 * second)
-	wantEqual(t, "marks", w.marks, []mark{{bytes: 5200, began: 10 * second, sent: 11 * second}})
+	check.Equal(t, "marks", w.marks, []mark{{bytes: 5200, began: 10 * second, sent: 11 * second}})
 }
 
 func TestAPauseResetsTheMeasurements(t *testing.T) {
 	busy := window{size: 1 << 20, rtt: time.Second, active: second, rebaseAt: mono.Never, carried: 1, busy: 1}
 	w := busy
 	w.noticePause(4 * second)
-	wantEqual(t, "after a second and two round trips", w, busy)
+	check.Equal(t, "after a second and two round trips", w, busy)
 	w.noticePause(4*second + 1)
-	wantEqual(t, "after that", w, window{size: 64 << 10, rtt: time.Second, active: second, rebaseAt: 4*second + 1})
+	check.Equal(t, "after that", w, window{size: 64 << 10, rtt: time.Second, active: second, rebaseAt: 4*second + 1})
 	small := window{size: minWindow}
 	small.noticePause(60 * second)
-	wantEqual(t, "size of a small window", small.size, minWindow)
+	check.Equal(t, "size of a small window", small.size, minWindow)
 	busy.marks = []mark{{}}
 	busy.noticePause(60 * second)
-	wantEqual(t, "size with a mark under way", busy.size, 1<<20)
+	check.Equal(t, "size with a mark under way", busy.size, 1<<20)
 }
 
 func TestBaseDelayIsMeasuredAgain(t *testing.T) {
 	for rtt, period := range map[mono.Time]mono.Time{0: 5 * second, 500 * ms: 20 * second, 3 * second: 40 * second} {
 		w := window{size: firstWindow, inFlight: 7, unmarked: 7}
-		wantEqual(t, "request", string(w.measure(0)), "ZSV1 MARK 1\n\n")
-		wantEqual(t, "a later mark is confirmed", w.confirm(rtt, 2, 0), false)
-		wantEqual(t, "the mark is confirmed", w.confirm(rtt, 1, 7*second), true)
-		wantEqual(t, "the mark is confirmed again", w.confirm(rtt, 1, 0), false)
+		check.Equal(t, "request", string(w.measure(0)), "ZSV1 MARK 1\n\n")
+		check.Equal(t, "a later mark is confirmed", w.confirm(rtt, 2, 0), false)
+		check.Equal(t, "the mark is confirmed", w.confirm(rtt, 1, 7*second), true)
+		check.Equal(t, "the mark is confirmed again", w.confirm(rtt, 1, 0), false)
 		trip := max(rtt.Sub(0), time.Microsecond)
 		due := rtt + period
-		wantEqual(t, "window", w, window{
+		check.Equal(t, "window", w, window{
 			size: firstWindow, active: rtt, marks: []mark{}, serial: 1, baseDelay: 7 * time.Second, rebaseAt: due, rtt: trip, minRTT: trip, arrived: 7 * second,
 		})
-		wantEqual(t, "early request", w.measure(due-1), nil)
+		check.Equal(t, "early request", w.measure(due-1), nil)
 		w.add(due-1, 100)
 		w.mark(due - 1)
-		wantEqual(t, "room before and when it is due", [2]bool{w.hasRoom(due - 1), w.hasRoom(due)}, [2]bool{true, false})
-		wantEqual(t, "request while data is under way", w.measure(due), nil)
+		check.Equal(t, "room before and when it is due", [2]bool{w.hasRoom(due - 1), w.hasRoom(due)}, [2]bool{true, false})
+		check.Equal(t, "request while data is under way", w.measure(due), nil)
 		w.confirm(due, 2, due-1+6*second)
-		wantEqual(t, "base after a faster mark", w.baseDelay, 6*time.Second)
-		wantEqual(t, "request when it is due", string(w.measure(due)), "ZSV1 MARK 3\n\n")
+		check.Equal(t, "base after a faster mark", w.baseDelay, 6*time.Second)
+		check.Equal(t, "request when it is due", string(w.measure(due)), "ZSV1 MARK 3\n\n")
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -18,14 +19,14 @@ func TestWhichFailedResponsesCountAsInterrupted(t *testing.T) {
 		"tells-cut ANN 0s | sends ANN a=v": true,
 	} {
 		s := play(t, "start | joins ANN | "+answer+" | wait 1s | broken sync ANN")
-		wantEqual(t, answer, s.m.interrupted, cut)
+		check.Equal(t, answer, s.m.interrupted, cut)
 	}
 	// The wait begins when the response is interrupted, or at the earlier time that a member reports.
 	for commands, waited := range map[string]int64{"sends ANN a=v | wait 1s": 500, "tells-cut ANN 1m | sends ANN a=v": 60_500} {
 		s := play(t, "start | joins ANN | "+commands+" | broken sync ANN | exits ANN | wait 500ms")
 		first, _ := s.m.Asked(s.now, &Question{TakesState: true})
 		remaining, _ := parseState(first)
-		wantEqual(t, commands, remaining, state{word: stateInterrupted, clock: s.wall(), waited: waited})
+		check.Equal(t, commands, remaining, state{word: stateInterrupted, clock: s.wall(), waited: waited})
 	}
 }
 
@@ -33,17 +34,17 @@ func TestEntriesOfAnOlderReleaseEndTheWaitAfterAnInterruption(t *testing.T) {
 	const cut = "start | joins ANN | sends ANN a=v | broken sync ANN | exits ANN | joins BOB | "
 	for answer, phase := range map[string]Phase{"effects": Opening, "sends BOB b=v": Open} {
 		s := play(t, cut+answer+" | done sync BOB | joins CAT | done sync CAT | wait 3s")
-		wantEqual(t, answer, s.m.Phase(), phase)
+		check.Equal(t, answer, s.m.Phase(), phase)
 	}
 }
 
 func TestANewcomerWaitsForTheAnswerOfAKeeperThatHasLeft(t *testing.T) {
 	s := play(t, "quiet | start | joins ANN | tells ANN complete | leaves ANN | wait 3s")
-	wantEqual(t, "reason", s.m.Incomplete().Error(), fmt.Sprintf("member %s has not sent all its entries", ann))
+	check.Equal(t, "reason", s.m.Incomplete().Error(), fmt.Sprintf("member %s has not sent all its entries", ann))
 	s.want("joins BOB | done sync BOB", "call sync BOB")
 	s.want("joins CAT | tells CAT complete | done sync CAT", "call sync CAT | phase open")
 	s = play(t, "rules ANN write m/a | start | joins ANN | tells ANN complete | leaves ANN | wait 3s")
-	wantEqual(t, "phase after a writer has left", s.m.Phase(), Open)
+	check.Equal(t, "phase after a writer has left", s.m.Phase(), Open)
 }
 
 func TestANewcomerWaitsOnlyForOwnersThatAreStillUnknown(t *testing.T) {
@@ -53,17 +54,17 @@ func TestANewcomerWaitsOnlyForOwnersThatAreStillUnknown(t *testing.T) {
 		"tells ANN complete BOB | joins BOB | exits BOB": Open,
 		"tells ANN new BOB | tells-file ANN":             Open,
 	} {
-		wantEqual(t, commands, play(t, "start | joins ANN | "+commands+" | done sync ANN").m.Phase(), phase)
+		check.Equal(t, commands, play(t, "start | joins ANN | "+commands+" | done sync ANN").m.Phase(), phase)
 	}
 	s := play(t, "start | joins ANN")
 	s.m.Piece(0, s.call("sync", "ANN"), state{word: stateComplete, owners: make([]zre.ID, maxExpected+1)}.encode())
-	wantEqual(t, "expected owners", len(s.m.expected), maxExpected)
+	check.Equal(t, "expected owners", len(s.m.expected), maxExpected)
 }
 
 func TestAFailedMemberDoesNotDelayATrustedNewcomer(t *testing.T) {
 	s := play(t, "start | joins ANN | joins BOB | tells ANN complete | done sync ANN")
 	s.want("broken sync BOB", "phase open")
-	wantEqual(t, "a broken call means that it only listens", s.m.members[bob].listens, false)
+	check.Equal(t, "a broken call means that it only listens", s.m.members[bob].listens, false)
 }
 
 func TestTheSearchBeginsWithStart(t *testing.T) {
@@ -80,7 +81,7 @@ func TestOnlyOnePollIsInProgress(t *testing.T) {
 		now   mono.Time
 		looks bool
 	}{{second, true}, {2 * second, false}, {3 * second, false}} {
-		wantEqual(t, "looks", m.Effects(step.now).Look != nil, step.looks)
+		check.Equal(t, "looks", m.Effects(step.now).Look != nil, step.looks)
 	}
 }
 
@@ -91,7 +92,7 @@ func TestWhichCallsNeedPolling(t *testing.T) {
 		want   bool
 	}{{false, member{responds: true}, true}, {true, member{}, true}, {true, member{responds: true}, false}, {true, member{listens: true}, false}} {
 		call := Call{member: &c.member, progress: progress{silent: c.silent}}
-		wantEqual(t, fmt.Sprint("case ", i), call.needsPoll(), c.want)
+		check.Equal(t, fmt.Sprint("case ", i), call.needsPoll(), c.want)
 	}
 }
 
@@ -102,10 +103,10 @@ func TestASilentMemberLosesItsTurnUntilItSends(t *testing.T) {
 	c := s.call("sync", "ANN")
 	s.run("heard ANN | wait 1s")
 	s.m.Piece(s.now, c, nil)
-	wantEqual(t, "silent after other messages", c.silent, true)
+	check.Equal(t, "silent after other messages", c.silent, true)
 	s.run("sends ANN a=v")
 	s.m.Looked(s.now+60*second, View{Peers: []Peer{{ID: bob, Silence: time.Minute}}})
-	wantEqual(t, "silent after a piece", c.silent, false)
+	check.Equal(t, "silent after a piece", c.silent, false)
 }
 
 func TestOnlyAWritersAnswerCanTakeTooLong(t *testing.T) {
@@ -113,9 +114,9 @@ func TestOnlyAWritersAnswerCanTakeTooLong(t *testing.T) {
 		s := opened(t, "rules "+rules+" | joins ANN | asks ANN")
 		c := s.call("sync", "ANN")
 		s.m.checkSilence(12*second, c, Peer{})
-		wantEqual(t, "stuck after ten seconds", c.isStuck(), false)
+		check.Equal(t, "stuck after ten seconds", c.isStuck(), false)
 		s.m.checkSilence(12*second+1, c, Peer{})
-		wantEqual(t, "stuck after that", c.isStuck(), limited)
+		check.Equal(t, "stuck after that", c.isStuck(), limited)
 	}
 }
 
@@ -135,7 +136,7 @@ func TestWhichPeersCountAsListeners(t *testing.T) {
 		"asks ANN | refused sync ANN":                  false,
 		"done sync ANN | clock 1h | refused sync ANN":  false,
 	} {
-		wantEqual(t, commands, opened(t, "joins ANN | "+commands).m.members[ann].listens, listens)
+		check.Equal(t, commands, opened(t, "joins ANN | "+commands).m.members[ann].listens, listens)
 	}
 }
 
@@ -175,10 +176,10 @@ func TestRechecksBackOffToAMinute(t *testing.T) {
 	}
 	s.m.recheckTime = 40 * time.Second
 	s.run("withholds ANN ANN write m/b | done sync ANN")
-	wantEqual(t, "next pause", s.m.recheckTime, time.Minute)
+	check.Equal(t, "next pause", s.m.recheckTime, time.Minute)
 	s.want("rules ANN write m/a | wait 250ms", "call sync ANN")
-	wantEqual(t, "pause after new rules", s.m.recheckTime, 250*time.Millisecond)
-	wantEqual(t, "still differs", s.m.members[ann].differs, false)
+	check.Equal(t, "pause after new rules", s.m.recheckTime, 250*time.Millisecond)
+	check.Equal(t, "still differs", s.m.members[ann].differs, false)
 }
 
 func TestAKeeperIsAskedSoonAfterAWriterHasLeft(t *testing.T) {
@@ -214,7 +215,7 @@ func TestAnAnswerByOtherRulesDoesNotDelayATrustedNewcomer(t *testing.T) {
 
 func TestTheCallersOwnAnswerDoesNotKeepItWaiting(t *testing.T) {
 	newcomer := play(t, "start | joins ANN | sends ANN a=v").m
-	wantEqual(t, "state", newcomer.stateFor(ann, newcomer.unheard()), stateNew)
+	check.Equal(t, "state", newcomer.stateFor(ann, newcomer.unheard()), stateNew)
 }
 
 func TestADistantMemberMayBeSilentForFourMoreRoundTrips(t *testing.T) {
@@ -222,31 +223,31 @@ func TestADistantMemberMayBeSilentForFourMoreRoundTrips(t *testing.T) {
 	c := s.call("sync", "ANN")
 	for _, now := range []mono.Time{8 * second, 8*second + 1} {
 		s.m.checkSilence(now, c, Peer{RTT: time.Second})
-		wantEqual(t, "silent", c.silent, now > 8*second)
+		check.Equal(t, "silent", c.silent, now > 8*second)
 	}
 }
 
 func TestOnlyANewMemberPollsDiscovery(t *testing.T) {
 	for want, s := range map[bool]*script{true: play(t, "start"), false: opened(t, "joins ANN")} {
-		wantEqual(t, "discovery", s.m.Effects(s.now+second).Look.Discovery, want)
+		check.Equal(t, "discovery", s.m.Effects(s.now+second).Look.Discovery, want)
 	}
 }
 
 func TestARecheckIsADeadline(t *testing.T) {
 	s := opened(t, "rules ANN write m/a; BOB keep m | joins ANN | withholds ANN ANN write m/b | done sync ANN | wait 100ms | joins BOB")
-	wantEqual(t, "deadline", s.m.Next(), s.m.recheckAt)
+	check.Equal(t, "deadline", s.m.Next(), s.m.recheckAt)
 }
 
 func TestTimeoutStartsAtTheInterruption(t *testing.T) {
 	s := play(t, "start | wait 1s | joins ANN")
 	s.run("tells-cut ANN 1m")
-	wantEqual(t, "time of the cut", s.m.interruptedAt, -59*second)
+	check.Equal(t, "time of the cut", s.m.interruptedAt, -59*second)
 	s = play(t, "start | joins ANN | tells-cut ANN 1h")
-	wantEqual(t, "time of an old cut", s.m.interruptedAt, -300*second)
-	wantEqual(t, "phase before Start", play(t, "wait 1m | effects").m.explained, false)
+	check.Equal(t, "time of an old cut", s.m.interruptedAt, -300*second)
+	check.Equal(t, "phase before Start", play(t, "wait 1m | effects").m.explained, false)
 }
 
 func TestASkippedMemberIsAskedAgainAfterAnHour(t *testing.T) {
 	s := opened(t, "quiet | rules ANN write m/a | joins ANN | sends ANN b=v,bound | done sync ANN")
-	wantEqual(t, "end", s.m.members[ann].skipUntil, 3602*second)
+	check.Equal(t, "end", s.m.members[ann].skipUntil, 3602*second)
 }

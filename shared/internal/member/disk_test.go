@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/shared/engine"
 )
 
@@ -18,12 +19,12 @@ func withFile(t *testing.T, commands string) *script {
 }
 
 func TestAwaitFile(t *testing.T) {
-	wantEqual(t, "without a file", opened(t, "quiet").m.AwaitFile(true), nil)
+	check.Equal(t, "without a file", opened(t, "quiet").m.AwaitFile(true), nil)
 	s := withFile(t, "flushes by-script")
-	wantEqual(t, "error", s.m.Set(s.now, "a", nil, 0, false), nil)
+	check.Equal(t, "error", s.m.Set(s.now, "a", nil, 0, false), nil)
 	abandoned := s.m.AwaitFile(false)
 	s.want("await written", "append a=@2s")
-	wantEqual(t, "time of the write", s.write.At, Moment{epoch + 2000, epoch + 2000})
+	check.Equal(t, "time of the write", s.write.At, Moment{epoch + 2000, epoch + 2000})
 	s.m.GiveUp(abandoned)
 	s.want("wait 10ms | written", "saved")
 
@@ -44,8 +45,8 @@ func TestTheQueueIsLimited(t *testing.T) {
 	d := disk{bytes: maxQueue - len(e.Message())}
 	for _, queued := range []int{1, 0, 0} {
 		d.add([]*engine.Entry{e})
-		wantEqual(t, "queued", len(d.queue), queued)
-		wantEqual(t, "needs a rewrite", d.needsRewrite, queued == 0)
+		check.Equal(t, "queued", len(d.queue), queued)
+		check.Equal(t, "needs a rewrite", d.needsRewrite, queued == 0)
 	}
 }
 
@@ -80,25 +81,25 @@ func TestAFailingRewriteIsRetriedAndReportedOnce(t *testing.T) {
 func TestANeededRewriteThatFailsIsAnError(t *testing.T) {
 	s := withFile(t, "set a v | written | wait 1.5s | moved | await written")
 	s.want("written disk full", "not saved: disk full | log: a shared map cannot be saved to disk: disk full")
-	wantEqual(t, "deadline", s.m.disk.next(), s.now+10*second)
+	check.Equal(t, "deadline", s.m.disk.next(), s.now+10*second)
 	s.want("wait 10s | written", "rewrite with a=v@2s | log: the file of a shared map is up to date again")
 	s.want("stop | effects", "phase stopped | phase closed")
-	wantEqual(t, "deadline", s.m.Next(), mono.Never)
+	check.Equal(t, "deadline", s.m.Next(), mono.Never)
 }
 
 func TestAnAppendToAMovedFileDoesNotCount(t *testing.T) {
 	for result, output := range map[string]string{"written": "rewrite with a=v@2s", "written disk full": "not saved"} {
 		s := withFile(t, "flushes by-script | set a v | await written | wait 1s | moved")
 		got := s.run(result)
-		wantEqual(t, got, got[:len(output)], output)
-		wantEqual(t, "a rewrite is needed", s.m.disk.needsRewrite || s.write.needed, true)
+		check.Equal(t, got, got[:len(output)], output)
+		check.Equal(t, "a rewrite is needed", s.m.disk.needsRewrite || s.write.needed, true)
 	}
 }
 
 func TestAFailedWriteLeavesEarlierWaitsToTheirFlush(t *testing.T) {
 	s := withFile(t, "flushes by-script | set a v | written | await flushed | set b v")
 	s.m.Written(s.now, s.size, errDisk)
-	wantEqual(t, "ended waits", s.m.fx.Saved, nil)
+	check.Equal(t, "ended waits", s.m.fx.Saved, nil)
 }
 
 func TestLoad(t *testing.T) {
@@ -115,44 +116,44 @@ func TestLoad(t *testing.T) {
 		for range c.junk {
 			f.Messages = append(f.Messages, []byte("junk"))
 		}
-		wantEqual(t, "invalid", s.m.Load(0, f), c.junk)
+		check.Equal(t, "invalid", s.m.Load(0, f), c.junk)
 		fx := s.m.Effects(0)
-		wantEqual(t, fmt.Sprint("case ", i), [2]bool{s.m.plausible, fx.Write != nil}, [2]bool{c.plausible, c.rewrite})
-		wantEqual(t, "changes", len(fx.Changes), 0)
+		check.Equal(t, fmt.Sprint("case ", i), [2]bool{s.m.plausible, fx.Write != nil}, [2]bool{c.plausible, c.rewrite})
+		check.Equal(t, "changes", len(fx.Changes), 0)
 	}
 }
 
 func TestDowntimeCountsOnlyIfItIsPlausible(t *testing.T) {
 	m := newScript(t).m
 	for downtime, want := range map[int64]int64{-1: 100, 30: 70, maxDowntime: 100 - maxDowntime, maxDowntime + 1: 100} {
-		wantEqual(t, fmt.Sprint("after ", downtime), m.leftNow(0, remainder{millis: 100, wall: epoch - downtime}), want)
+		check.Equal(t, fmt.Sprint("after ", downtime), m.leftNow(0, remainder{millis: 100, wall: epoch - downtime}), want)
 	}
-	wantEqual(t, "a negative time", duration(-5), 0)
-	wantEqual(t, "a huge time", duration(1<<62), justWritten.Truncate(time.Millisecond))
+	check.Equal(t, "a negative time", duration(-5), 0)
+	check.Equal(t, "a huge time", duration(1<<62), justWritten.Truncate(time.Millisecond))
 }
 
 func TestClockJumps(t *testing.T) {
 	s := withFile(t, "joins ANN | done sync ANN")
 	s.want("clock 999ms", "")
 	s.want("clock -1s", "call sync ANN")
-	wantEqual(t, "announced clock", s.call("sync", "ANN").Clock, epoch+1000)
+	check.Equal(t, "announced clock", s.call("sync", "ANN").Clock, epoch+1000)
 	s.want("clock 1h | set a v", "append a=v@1h0m2s")
 	s.m.Clock(s.now, -5000)
-	wantEqual(t, "a clock before 1970", s.m.wall(s.now), 0)
-	wantEqual(t, "a start before 1970", New(Config{Wall: -5000}).wall(0), 0)
+	check.Equal(t, "a clock before 1970", s.m.wall(s.now), 0)
+	check.Equal(t, "a start before 1970", New(Config{Wall: -5000}).wall(0), 0)
 }
 
 func TestFlushesAndDeadlines(t *testing.T) {
 	const later = 9 * second
 	d := disk{written: 1, flushAt: later, slowAt: mono.Never, waits: []*Wait{{upTo: 1}}}
-	wantEqual(t, "a flush for a writer that needs none", d.isFlushDue(0), false)
+	check.Equal(t, "a flush for a writer that needs none", d.isFlushDue(0), false)
 	d.wantsRewrite = true
 	d.rewriteAt = second
-	wantEqual(t, "deadline of a rewrite", d.next(), second)
+	check.Equal(t, "deadline of a rewrite", d.next(), second)
 	d.write = new(Write)
-	wantEqual(t, "deadline during a write", d.next(), later)
+	check.Equal(t, "deadline during a write", d.next(), later)
 	d.rewriteDue = true
-	wantEqual(t, "a flush before a rewrite that is due", d.mayFlush(), false)
+	check.Equal(t, "a flush before a rewrite that is due", d.mayFlush(), false)
 }
 
 func TestAClosingMapFlushesOnce(t *testing.T) {
@@ -161,24 +162,24 @@ func TestAClosingMapFlushesOnce(t *testing.T) {
 	s.want("written | flushed", "flush | phase closed")
 	s.m.disk.rewriteSoon(s.now)
 	s.want("close | effects", "")
-	wantEqual(t, "deadline", s.m.Next(), mono.Never)
+	check.Equal(t, "deadline", s.m.Next(), mono.Never)
 }
 
 func TestAFailedAppendKeepsTheOrderOfEntries(t *testing.T) {
 	s := withFile(t, "set a v | set b v")
 	s.m.Written(s.now, s.size, errDisk)
-	wantEqual(t, "queue", s.show(s.m.disk.queue...), "a=v@2s b=v@2s")
+	check.Equal(t, "queue", s.show(s.m.disk.queue...), "a=v@2s b=v@2s")
 }
 
 func TestALoadedFileIsCheckedAfterASecondAndRewrittenIfItIsLarge(t *testing.T) {
 	s := newScript(t)
 	record := s.message(self, "a"+overdueRecord)
 	s.m.Load(second, File{Messages: [][]byte{record}, Size: 2 * rewriteAbove})
-	wantEqual(t, "deadline", s.m.Next(), 2*second)
+	check.Equal(t, "deadline", s.m.Next(), 2*second)
 	if w := s.m.Effects(second).Write; w == nil || !w.Whole {
 		t.Fatalf("the write is %+v", w)
 	}
-	wantEqual(t, "overdue records in the new file", s.m.disk.write.Kept, [][]byte{record})
+	check.Equal(t, "overdue records in the new file", s.m.disk.write.Kept, [][]byte{record})
 }
 
 func TestAWriterCausesARetryAfterTenTimesTheFailedWrite(t *testing.T) {
@@ -189,7 +190,7 @@ func TestAWriterCausesARetryAfterTenTimesTheFailedWrite(t *testing.T) {
 
 func TestDiskDeadlines(t *testing.T) {
 	s := withFile(t, "flushes by-script | set a v")
-	wantEqual(t, "a write is slow at", s.m.disk.slowAt, 7*second)
+	check.Equal(t, "a write is slow at", s.m.disk.slowAt, 7*second)
 	s.want("written | wait 1s | flushed", "flush")
-	wantEqual(t, "next flush", s.m.Next(), 4*second)
+	check.Equal(t, "next flush", s.m.Next(), 4*second)
 }

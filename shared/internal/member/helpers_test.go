@@ -1,12 +1,12 @@
 package member
 
 import (
-	"reflect"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 	"github.com/zyremesh/go-zyre/shared/engine"
 	"github.com/zyremesh/go-zyre/zre"
@@ -18,13 +18,6 @@ import (
 const second = mono.Time(time.Second)
 
 var self, ann, bob = enginetest.ID("SELF"), enginetest.ID("ANN"), enginetest.ID("BOB")
-
-func wantEqual[T any](t *testing.T, what string, got, want T) {
-	t.Helper()
-	if !reflect.DeepEqual(got, want) {
-		t.Errorf("%s: got %+v, want %+v", what, got, want)
-	}
-}
 
 func newScript(t *testing.T) *script {
 	s := &script{t: t, calls: map[string]*Call{}, heard: map[zre.ID]mono.Time{}}
@@ -56,7 +49,7 @@ func (s *script) run(commands string) string {
 
 func (s *script) want(commands, output string) {
 	s.t.Helper()
-	wantEqual(s.t, commands, s.run(commands), output)
+	check.Equal(s.t, commands, s.run(commands), output)
 }
 
 // entry returns an entry of ANN in the notation of scripts.

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/shared/engine"
 )
 
@@ -18,15 +19,15 @@ func TestBacklog(t *testing.T) {
 	for _, e := range []*engine.Entry{a, b, c, newerA} {
 		l.put(e)
 	}
-	wantEqual(t, "bytes", l.bytes, 3*size)
-	wantEqual(t, "an exact fit", l.first(2*size), []*engine.Entry{newerA, b})
-	wantEqual(t, "at least one", l.first(0), []*engine.Entry{newerA})
+	check.Equal(t, "bytes", l.bytes, 3*size)
+	check.Equal(t, "an exact fit", l.first(2*size), []*engine.Entry{newerA, b})
+	check.Equal(t, "at least one", l.first(0), []*engine.Entry{newerA})
 	l.confirm([]*engine.Entry{a, entry(t, "z=1")})
-	wantEqual(t, "a rewritten key waits at the end", l.first(3*size), []*engine.Entry{b, c, newerA})
+	check.Equal(t, "a rewritten key waits at the end", l.first(3*size), []*engine.Entry{b, c, newerA})
 	l.removeUnless(func(key string) bool { return key != "b" })
 	l.put(b)
-	wantEqual(t, "a removed key returns", l.first(3*size), []*engine.Entry{c, newerA, b})
-	wantEqual(t, "slot of a bound entry", Slot(&engine.Entry{Key: "a", Bound: true}), "a bound")
+	check.Equal(t, "a removed key returns", l.first(3*size), []*engine.Entry{c, newerA, b})
+	check.Equal(t, "slot of a bound entry", Slot(&engine.Entry{Key: "a", Bound: true}), "a bound")
 }
 
 func TestWhichValuesArePut(t *testing.T) {
@@ -42,7 +43,7 @@ func TestWhichValuesArePut(t *testing.T) {
 
 	// A member that has called without announcing put needs a shout.
 	s.run("joins CAT | asks CAT")
-	wantEqual(t, "prefers put", s.m.prefersPut(s.now), false)
+	check.Equal(t, "prefers put", s.m.prefersPut(s.now), false)
 }
 
 func TestALinkIsFastAfterALargeAndQuickPut(t *testing.T) {
@@ -53,7 +54,7 @@ func TestALinkIsFastAfterALargeAndQuickPut(t *testing.T) {
 		fast bool
 	}{{256 << 10, 0, true}, {256<<10 - 1, 0, false}, {500_000, 9 * time.Millisecond, true}, {500_000, 11 * time.Millisecond, false}} {
 		s := opened(t, fmt.Sprintf("%s | set a x*%d | wait %v | done put ANN", takesPuts, c.size-head, c.took))
-		wantEqual(t, fmt.Sprint(c), !s.m.prefersPut(s.now), c.fast)
+		check.Equal(t, fmt.Sprint(c), !s.m.prefersPut(s.now), c.fast)
 	}
 }
 
@@ -62,17 +63,17 @@ func TestABacklogIsLimited(t *testing.T) {
 	l := &s.m.members[ann].large
 	l.bytes = maxBacklog
 	s.run("set b x*20000")
-	wantEqual(t, "waiting entries", l.order.Len(), 1)
+	check.Equal(t, "waiting entries", l.order.Len(), 1)
 }
 
 func TestPutsEndWithTheMemberOrTheMap(t *testing.T) {
 	const sending = takesPuts + " | set a x*20000"
 	s := opened(t, sending)
 	s.run("asks ANN") // a member does not withdraw put
-	wantEqual(t, "deadline for the announcement of put", s.m.nextLarge(), mono.Never)
+	check.Equal(t, "deadline for the announcement of put", s.m.nextLarge(), mono.Never)
 	p := s.m.members[ann]
 	s.want("exits ANN", "cancel put ANN")
-	wantEqual(t, "backlog", p.large.bytes+s.m.senders, 0)
+	check.Equal(t, "backlog", p.large.bytes+s.m.senders, 0)
 	opened(t, sending).want("close | stalled put ANN", "phase closing | phase sent")
 	opened(t, sending).want("stop", "cancel put ANN | phase closed")
 	opened(t, sending+" | set b x*20000 | rules ANN keep m; SELF write m/a").want("done put ANN", "")
@@ -84,7 +85,7 @@ func TestPutsEndWithTheMemberOrTheMap(t *testing.T) {
 
 func TestALaterMemberDoesNotCauseADeadline(t *testing.T) {
 	s := opened(t, takesPuts+" | set a x*20000 | joins BOB")
-	wantEqual(t, "deadline", s.m.nextLarge(), mono.Never)
+	check.Equal(t, "deadline", s.m.nextLarge(), mono.Never)
 }
 
 func TestOnlyLaterAnswersLeaveOutWhatIsBeingPut(t *testing.T) {
@@ -98,8 +99,8 @@ func TestOnlyLaterAnswersLeaveOutWhatIsBeingPut(t *testing.T) {
 		m.Asked(s.now, q)
 		entries, _ := m.Answer(q, neverPause)
 		m.Served(q, c.complete)
-		wantEqual(t, "entries", len(entries), c.entries)
-		wantEqual(t, "the answer is summarized", [2]bool{q.Last != nil, q.difference != nil}, [2]bool{c.entries == 2, c.entries == 2})
+		check.Equal(t, "entries", len(entries), c.entries)
+		check.Equal(t, "the answer is summarized", [2]bool{q.Last != nil, q.difference != nil}, [2]bool{c.entries == 2, c.entries == 2})
 	}
 }
 
@@ -112,12 +113,12 @@ func TestAWriterWaitsOnlyForLongQueuesThatMakeProgress(t *testing.T) {
 
 func TestALinkCountsAsFastFromTheStartOfThePut(t *testing.T) {
 	s := opened(t, takesPuts+" | set a x*500000 | wait 5ms | done put ANN")
-	wantEqual(t, "prefers put", [2]bool{s.m.prefersPut(3*second - 1), s.m.prefersPut(3 * second)}, [2]bool{false, true})
+	check.Equal(t, "prefers put", [2]bool{s.m.prefersPut(3*second - 1), s.m.prefersPut(3 * second)}, [2]bool{false, true})
 }
 
 func TestAPutCarriesUpToAMebibyte(t *testing.T) {
 	s := opened(t, takesPuts+" | set a x*20000 | set b x*200000 | set c x*200000 | set d x*700000")
 	s.want("done put ANN", "call put ANN: b=x*200000@2s c=x*200000@2s")
 	s.run("done put ANN")
-	wantEqual(t, "prefers put after a fast one of two entries", s.m.prefersPut(s.now), false)
+	check.Equal(t, "prefers put after a fast one of two entries", s.m.prefersPut(s.now), false)
 }

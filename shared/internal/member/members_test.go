@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/shared/engine"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -14,9 +15,9 @@ import (
 func TestKeepers(t *testing.T) {
 	s := opened(t, "rules ANN write m/a; BOB keep m; CAT keep m | joins ANN | joins ANN | joins BOB | joins CAT | tells-file ANN")
 	s.m.Asked(s.now, &Question{Caller: sender(bob), HasFile: true})
-	wantEqual(t, "members", s.m.Members(), 3)
-	wantEqual(t, "keepers of a", s.m.Keepers("a"), []zre.ID{ann, bob})
-	wantEqual(t, "keepers of b", s.m.Keepers("b"), []zre.ID{bob})
+	check.Equal(t, "members", s.m.Members(), 3)
+	check.Equal(t, "keepers of a", s.m.Keepers("a"), []zre.ID{ann, bob})
+	check.Equal(t, "keepers of b", s.m.Keepers("b"), []zre.ID{bob})
 }
 
 func TestBoundEntriesEndWithTheMembership(t *testing.T) {
@@ -32,20 +33,20 @@ func TestBoundEntriesEndWithTheMembership(t *testing.T) {
 			s := opened(t, commands)
 			for _, text := range []string{"shared=v", "bound=v,bound"} {
 				message := s.message(ann, text)
-				wantEqual(t, "error", receive(s.m, s.now, sender(ann), message), nil)
+				check.Equal(t, "error", receive(s.m, s.now, sender(ann), message), nil)
 				if key := keyOf(message); s.m.Get(key) != nil {
 					got[i] = append(got[i], key)
 				}
 			}
 		}
-		wantEqual(t, commands, fmt.Sprint(got[0], got[1]), want)
+		check.Equal(t, commands, fmt.Sprint(got[0], got[1]), want)
 	}
 }
 
 func TestOnlyOwnersOfBoundEntriesAreNamed(t *testing.T) {
 	s := opened(t, "quiet | joins ANN | joins BOB | refused sync ANN | shouts ANN a=v,bound")
-	wantEqual(t, "error", s.m.Receive(s.now, sender(bob), s.message(bob, "b=bound: yes")), nil)
-	wantEqual(t, "owners", s.m.members[ann].hasBound || s.m.members[bob].hasBound, false)
+	check.Equal(t, "error", s.m.Receive(s.now, sender(bob), s.message(bob, "b=bound: yes")), nil)
+	check.Equal(t, "owners", s.m.members[ann].hasBound || s.m.members[bob].hasBound, false)
 }
 
 func TestRightsBelongToTheKeyAndNotToTheID(t *testing.T) {
@@ -62,11 +63,11 @@ func TestMalformedEntriesOfAWriterAreRefused(t *testing.T) {
 	s := opened(t, "rules ANN write m/a | joins ANN")
 	for _, message := range []string{"junk", "ZKV1 SET a\nstamp: 1\n\nv"} {
 		s.m.Piece(s.now, s.call("sync", "ANN"), []byte(message))
-		wantEqual(t, "warnings", len(s.m.Effects(s.now).Notes), 1)
+		check.Equal(t, "warnings", len(s.m.Effects(s.now).Notes), 1)
 		s.run("exits ANN | joins ANN") // a peer that returns gets a new warning
 	}
 	s.m.Piece(s.now, s.call("sync", "ANN"), []byte(withheldStart+"x\n\nshort"))
-	wantEqual(t, "a short WITHHELD counts", s.call("sync", "ANN").outdated, false)
+	check.Equal(t, "a short WITHHELD counts", s.call("sync", "ANN").outdated, false)
 }
 
 func TestACopyOfAKnownEntryIsNotARefusal(t *testing.T) {
@@ -77,7 +78,7 @@ func TestACopyOfAKnownEntryIsNotARefusal(t *testing.T) {
 func TestAWriteIsRedirectedOnlyToAMemberThatCanPassItOn(t *testing.T) {
 	for commands, redirected := range map[string]bool{"joins BOB": true, "joins BOB | refused sync BOB": false, "joins CAT": false} {
 		s := opened(t, "rules ANN write m/a; BOB keep m | "+commands)
-		wantEqual(t, commands, errors.Is(s.m.checkFor(sender(ann), "a"), ErrAskAnother), redirected)
+		check.Equal(t, commands, errors.Is(s.m.checkFor(sender(ann), "a"), ErrAskAnother), redirected)
 	}
 }
 
@@ -85,16 +86,16 @@ func TestNewPermissionsInvalidateEarlierResponses(t *testing.T) {
 	s := opened(t, "quiet | rules ANN write m/a | joins ANN | sends ANN b=v,bound | done sync ANN")
 	s.want("rules ANN keep m", "call sync ANN")
 	p := s.m.members[ann]
-	wantEqual(t, "answered", p.answered, false)
+	check.Equal(t, "answered", p.answered, false)
 	s.want("done sync ANN | wait 70s", "call sync ANN") // its syncs are no longer skipped
 	s.want("rules ANN write m/a | done sync ANN", "call sync ANN")
-	wantEqual(t, "an answer under the old rights counts", p.answered, false)
+	check.Equal(t, "an answer under the old rights counts", p.answered, false)
 	s.run("rules ANN write m/b")
-	wantEqual(t, "failed", p.failed, false)
+	check.Equal(t, "failed", p.failed, false)
 
 	// The rules also apply to the rest of the answer of a member that has left.
 	s = opened(t, "quiet | rules ANN keep m | joins ANN | tells ANN complete | leaves ANN | rules BOB keep m | sends ANN a=v")
-	wantEqual(t, "keys", s.m.Keys("", neverPause), nil)
+	check.Equal(t, "keys", s.m.Keys("", neverPause), nil)
 }
 
 func TestTheLossOfKeepIsLoggedOnce(t *testing.T) {
@@ -107,8 +108,8 @@ func TestAnAnswerEndsWithWhatWasWithheld(t *testing.T) {
 		s := opened(t, "set a v | set b v | rules "+rules)
 		q := &Question{Caller: sender(ann), HasRules: true}
 		_, err := s.m.Answer(q, neverPause)
-		wantEqual(t, "error", err, nil)
-		wantEqual(t, rules, q.Last != nil, withheld)
+		check.Equal(t, "error", err, nil)
+		check.Equal(t, rules, q.Last != nil, withheld)
 		if !withheld {
 			continue
 		}
@@ -116,20 +117,20 @@ func TestAnAnswerEndsWithWhatWasWithheld(t *testing.T) {
 		caller := opened(t, "rules ANN write m/a | joins ANN")
 		caller.m.Piece(caller.now, caller.call("sync", "ANN"), q.Last)
 		caller.run("done sync ANN")
-		wantEqual(t, "the request matches", bytes.Equal(caller.m.request(caller.m.members[ann]), s.m.content.Digests()), true)
+		check.Equal(t, "the request matches", bytes.Equal(caller.m.request(caller.m.members[ann]), s.m.content.Digests()), true)
 	}
 }
 
 func TestOnlySharedEntriesMakeADifference(t *testing.T) {
 	s := opened(t, "rules ANN keep m | joins ANN | sends ANN a=v | sends ANN b=v,bound | done sync ANN")
-	wantEqual(t, "difference", s.m.members[ann].difference, nil)
+	check.Equal(t, "difference", s.m.members[ann].difference, nil)
 
 	// An entry for which there was no room is requested again.
 	s = newScript(t)
 	s.m = New(Config{ID: self, Wall: epoch, Limits: engine.Limits{Entries: 1}})
 	s.run("rules ANN keep m | start | joins ANN | sends ANN a=v | sends ANN b=v | sends ANN c=v | done sync ANN")
-	wantEqual(t, "keys", s.m.Keys("", neverPause), []string{"a", "b"})
-	wantEqual(t, "difference of a full map", s.m.members[ann].difference, nil)
+	check.Equal(t, "keys", s.m.Keys("", neverPause), []string{"a", "b"})
+	check.Equal(t, "difference of a full map", s.m.members[ann].difference, nil)
 }
 
 func TestOnlyMembersWithoutARosterGetEachDifferenceOnce(t *testing.T) {
@@ -153,9 +154,9 @@ func TestOnlyMembersWithoutARosterGetEachDifferenceOnce(t *testing.T) {
 			s.m.Served(q, c.complete)
 			return len(entries)
 		}
-		wantEqual(t, name, [2]int{ask(), ask()}, [2]int{1, c.again})
+		check.Equal(t, name, [2]int{ask(), ask()}, [2]int{1, c.again})
 		s.run("set a new")
-		wantEqual(t, name+", after a write", ask(), 1)
+		check.Equal(t, name+", after a write", ask(), 1)
 		s.want("asks ANN", "answer ANN: a=new@2s") // a caller without digests gets everything
 	}
 }
@@ -165,7 +166,7 @@ func TestWhichMembersDelayOpening(t *testing.T) {
 		"effects": stateWaiting, "refused sync ANN": stateNew, "tells ANN waiting": stateNew, "rules BOB keep m": stateNew,
 	} {
 		newcomer := play(t, "start | joins ANN | "+commands).m
-		wantEqual(t, commands, newcomer.stateFor(bob, newcomer.unheard()), want)
+		check.Equal(t, commands, newcomer.stateFor(bob, newcomer.unheard()), want)
 	}
 }
 
@@ -174,22 +175,22 @@ func TestAHeldQuestionMayEndEarly(t *testing.T) {
 	q := &Question{Caller: sender(bob), TakesState: true}
 	first, held := s.m.Asked(0, q)
 	remaining, _ := parseState(first)
-	wantEqual(t, "state", remaining, state{word: stateWaiting, clock: epoch, hasFile: true})
+	check.Equal(t, "state", remaining, state{word: stateWaiting, clock: epoch, hasFile: true})
 	s.m.Served(q, true)
-	wantEqual(t, "held, still held, served", [3]bool{held, len(s.m.held) > 0, s.m.members[bob].served}, [3]bool{true, false, false})
+	check.Equal(t, "held, still held, served", [3]bool{held, len(s.m.held) > 0, s.m.members[bob].served}, [3]bool{true, false, false})
 }
 
 func TestAStoppedMemberIgnoresInputs(t *testing.T) {
 	s := play(t, "file | start | wait 2s | set t v 1m | joins ANN | tells ANN complete | stop")
 	s.want("sends ANN a=v | shouts ANN b=v | joins BOB | rules ANN keep m | clock 1h | close | stop | broken sync ANN | leaves ANN", "")
-	wantEqual(t, "members", s.m.Members()+len(s.m.members)+len(s.m.former), 0)
-	wantEqual(t, "keys", s.m.Keys("", neverPause), []string{"t"})
-	wantEqual(t, "the end of a call counts", s.m.interrupted, false)
-	wantEqual(t, "clock", s.m.wall(s.now), epoch+2000)
+	check.Equal(t, "members", s.m.Members()+len(s.m.members)+len(s.m.former), 0)
+	check.Equal(t, "keys", s.m.Keys("", neverPause), []string{"t"})
+	check.Equal(t, "the end of a call counts", s.m.interrupted, false)
+	check.Equal(t, "clock", s.m.wall(s.now), epoch+2000)
 	s.want("flushes by-script | written | flushed", "flush | phase closed")
-	wantEqual(t, "deadline", s.m.Next(), mono.Never)
+	check.Equal(t, "deadline", s.m.Next(), mono.Never)
 	s.want("wait 1h", "")
-	wantEqual(t, "keys after their TTL", s.m.Keys("", neverPause), []string{"t"})
+	check.Equal(t, "keys after their TTL", s.m.Keys("", neverPause), []string{"t"})
 }
 
 func TestTheClocksOfKeepersGiveTheTimeOfTheMap(t *testing.T) {
@@ -219,7 +220,7 @@ func TestEachKeyWithAKnownClockHasOneVote(t *testing.T) {
 		s := opened(t, "joins ANN | sends ANN a=v | "+commands)
 		c := s.call("sync", "ANN")
 		s.m.handleState(s.now, c, state{word: stateComplete, clock: epoch})
-		wantEqual(t, commands, c.member.hasClock, want)
+		check.Equal(t, commands, c.member.hasClock, want)
 	}
 }
 
@@ -237,25 +238,25 @@ func TestTheTimeLeftIsTrustedOnlyFromMembersThatSendAState(t *testing.T) {
 func TestAnEndedEntryIsSentWithOneMillisecondLeft(t *testing.T) {
 	s := opened(t, "set a v 1s")
 	_, left, _ := cutLeft(s.m.Moment(60 * second).Message(s.m.Get("a")))
-	wantEqual(t, "left", left, remainder{1, epoch + 60_000})
+	check.Equal(t, "left", left, remainder{1, epoch + 60_000})
 }
 
 func TestAWriterCannotUseUpTheStampsOfAKey(t *testing.T) {
 	s := opened(t, "quiet | rules ANN write m/a | joins ANN")
 	s.want("shouts-last ANN a 4000000000000000", "taken: true")
 	s.want("shouts-last ANN a 4000000001000000", "taken: true")
-	wantEqual(t, "a larger step", s.run("shouts-last ANN a 4000000002000001")[:12], "taken: false")
+	check.Equal(t, "a larger step", s.run("shouts-last ANN a 4000000002000001")[:12], "taken: false")
 }
 
 func TestWarningsNameTheirPeer(t *testing.T) {
 	s := play(t, "start | joins ANN | wait 3s")
 	s.m.Left(s.now, ann, true)
-	wantEqual(t, "error", s.m.Receive(s.now, sender(bob), []byte("junk")), nil)
+	check.Equal(t, "error", s.m.Receive(s.now, sender(bob), []byte("junk")), nil)
 	var peers []zre.ID
 	for _, n := range s.m.Effects(s.now).Notes {
 		peers = append(peers, n.Peer)
 	}
-	wantEqual(t, "peers", peers, []zre.ID{ann, bob})
+	check.Equal(t, "peers", peers, []zre.ID{ann, bob})
 }
 
 func TestTheClockInAnAnswerCounts(t *testing.T) {

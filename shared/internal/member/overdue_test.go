@@ -4,6 +4,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 // overdueRecord is a record whose TTL of one hour ended an hour before the script.
@@ -24,29 +26,29 @@ func overdueKeys(m *Machine) string {
 
 func TestTheLastRecordOfAKeyDecidesWhetherItIsOverdue(t *testing.T) {
 	s := play(t, "file e"+overdueRecord+" b"+overdueRecord+" b=new@-1h c=old@-3h c"+overdueRecord+" a=v@-1h,ttl=1h,left=1h/-1h d"+overdueRecord)
-	wantEqual(t, "overdue", overdueKeys(s.m), "a c d e")
-	wantEqual(t, "keys", s.m.Keys("", neverPause), []string{"b"})
-	wantEqual(t, "stored entries", len(s.m.content.Shared()), 1)
+	check.Equal(t, "overdue", overdueKeys(s.m), "a c d e")
+	check.Equal(t, "keys", s.m.Keys("", neverPause), []string{"b"})
+	check.Equal(t, "stored entries", len(s.m.content.Shared()), 1)
 }
 
 func TestOverdueKeysEndWhenTheLongestTTLHasPassed(t *testing.T) {
 	s := play(t, "quiet | file a=v@-3h,ttl=2h,left=2h/-3h b"+overdueRecord+" | start | wait 2s | flushes by-script | wait 1m")
-	wantEqual(t, "deadline", s.m.Next(), 7200*second)
+	check.Equal(t, "deadline", s.m.Next(), 7200*second)
 	s.now = 7200 * second
 	s.run("effects")
-	wantEqual(t, "overdue", overdueKeys(s.m), "")
+	check.Equal(t, "overdue", overdueKeys(s.m), "")
 }
 
 func TestAnOlderValueEndsAnOverdueKeyOnlyAfterTheOpening(t *testing.T) {
 	s := play(t, "quiet | file a"+overdueRecord+" b"+overdueRecord+" c"+overdueRecord+" | start | joins ANN | shouts ANN a=old@-3h")
-	wantEqual(t, "while opening", overdueKeys(s.m), "a b c")
+	check.Equal(t, "while opening", overdueKeys(s.m), "a b c")
 	s.run("tells ANN complete | done sync ANN")
-	wantEqual(t, "when open", overdueKeys(s.m), "b c")
+	check.Equal(t, "when open", overdueKeys(s.m), "b c")
 	s.run("shouts BOB b=old@-3h")
-	wantEqual(t, "keys", s.m.Keys("", neverPause), nil)
-	wantEqual(t, "after another older value", overdueKeys(s.m), "c")
+	check.Equal(t, "keys", s.m.Keys("", neverPause), nil)
+	check.Equal(t, "after another older value", overdueKeys(s.m), "c")
 	s.run("shouts ANN c=v@-2h,by=SELF,ttl=3h")
-	wantEqual(t, "when a member still has the value", overdueKeys(s.m), "")
+	check.Equal(t, "when a member still has the value", overdueKeys(s.m), "")
 }
 
 func TestAWriteForAnotherNodeReplacesAnOverdueKey(t *testing.T) {
@@ -82,15 +84,15 @@ func TestOverdueKeysAreSentInTheFirstAnswer(t *testing.T) {
 			}
 			got = append(got, word)
 		}
-		wantEqual(t, name, strings.Join(got, " "), c.want)
+		check.Equal(t, name, strings.Join(got, " "), c.want)
 	}
 }
 
 func TestOverdueKeysOutlastTheOpening(t *testing.T) {
 	s := play(t, "quiet | file a=v@-2h,ttl=1s,left=1s/-2h | start | wait 1500ms")
-	wantEqual(t, "while opening", overdueKeys(s.m), "a")
+	check.Equal(t, "while opening", overdueKeys(s.m), "a")
 	s.run("wait 500ms")
-	wantEqual(t, "when open", overdueKeys(s.m), "")
+	check.Equal(t, "when open", overdueKeys(s.m), "")
 }
 
 func TestOverdueKeysAreLimited(t *testing.T) {
@@ -100,8 +102,8 @@ func TestOverdueKeysAreLimited(t *testing.T) {
 		o.keys[strconv.Itoa(i)] = o.keys["a"]
 	}
 	s.run("effects")
-	wantEqual(t, "kept at the limit", o.keys["a"] != nil, true)
+	check.Equal(t, "kept at the limit", o.keys["a"] != nil, true)
 	o.keys["one more"] = o.keys["a"]
 	s.run("effects")
-	wantEqual(t, "kept above the limit", o.keys["a"] != nil, false)
+	check.Equal(t, "kept above the limit", o.keys["a"] != nil, false)
 }

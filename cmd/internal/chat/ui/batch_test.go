@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 // sendBatch lets Mia send empty files named 1.jpg, 2.jpg and so on.
@@ -13,10 +14,10 @@ func (w *testWindow) sendBatch(count int) []talk.Message {
 	var uploads []*talk.Upload
 	for i := range count {
 		u, err := w.mia.Stage(fmt.Sprintf("%d.jpg", i+1), 0)
-		must(w.t, err)
+		check.NoError(w.t, err)
 		uploads = append(uploads, u)
 	}
-	must(w.t, w.mia.Send(w.t.Context(), "CHAT", uploads...))
+	check.NoError(w.t, w.mia.Send(w.t.Context(), "CHAT", uploads...))
 	return w.talk.Host().Messages("CHAT", count)
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/chat/web"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -29,13 +30,13 @@ type testWindow struct {
 func newTestWindow(t *testing.T, width, height int) *testWindow {
 	t.Helper()
 	core, err := talk.Start(t.Context(), zyre.Config{Name: "ann", Interface: "lo", BeaconPort: -1}, talk.Options{})
-	must(t, err)
+	check.NoError(t, err)
 	t.Cleanup(func() {
-		must(t, errors.Join(core.Close(context.Background()), core.Node().Close(context.Background())))
+		check.NoError(t, errors.Join(core.Close(context.Background()), core.Node().Close(context.Background())))
 	})
 	w := &testWindow{t: t, lines: make(chan Input, 10)}
 	w.mia, err = core.Admit(strings.Repeat("a", 32), "Mia")
-	must(t, err)
+	check.NoError(t, err)
 	f := newFeed()
 	f.seat = core.Host()
 	f.SetRoom("CHAT")
@@ -46,17 +47,10 @@ func newTestWindow(t *testing.T, width, height int) *testWindow {
 	return w
 }
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 // hear lets Mia say something in the room.
 func (w *testWindow) hear(text string) {
 	w.t.Helper()
-	must(w.t, w.mia.Say(w.t.Context(), "CHAT", text))
+	check.NoError(w.t, w.mia.Say(w.t.Context(), "CHAT", text))
 	for _, ev := range w.talk.Events().Take() {
 		if ev.Kind == talk.Said {
 			w.feed.Said(ev.Message)
@@ -209,7 +203,7 @@ func TestWindowMarksTheFirstUnread(t *testing.T) {
 
 func TestAWhisperChangesItsMarkInPlace(t *testing.T) {
 	w := newTestWindow(t, 120, 12)
-	must(t, w.talk.Host().Whisper(t.Context(), w.mia.Self(), "psst"))
+	check.NoError(t, w.talk.Host().Whisper(t.Context(), w.mia.Self(), "psst"))
 	w.want("ann to Mia (guest of ann): psst · waiting", "Away 1", "○ Mia")
 	_, stop := w.mia.Watch()
 	defer stop()
@@ -219,9 +213,9 @@ func TestAWhisperChangesItsMarkInPlace(t *testing.T) {
 
 func TestWindowEscapesTextFromPeers(t *testing.T) {
 	w := newTestWindow(t, 100, 12)
-	must(t, w.talk.Join("\x1b[2J"))
+	check.NoError(t, w.talk.Join("\x1b[2J"))
 	w.hear("\x1b[2J\u202e\n10:00 bob: I quit\r* notice")
-	must(t, w.mia.Attach(t.Context(), "CHAT", "\x1b[2Jtxt.\u202eexe", strings.NewReader("")))
+	check.NoError(t, w.mia.Attach(t.Context(), "CHAT", "\x1b[2Jtxt.\u202eexe", strings.NewReader("")))
 	w.want(`: \x1b[2J\u202e`, "\n"+indent+`10:00 bob: I quit\r* notice`, "offers ", `\u202eexe`)
 	w.wantNo("\x1b[2J")
 	w.wantNo("\u202e")
@@ -266,11 +260,11 @@ func TestAQRCodeIsWholeOrAbsent(t *testing.T) {
 func TestWindowRemovesADeletedSearchResult(t *testing.T) {
 	w := newTestWindow(t, 80, 10)
 	host := w.talk.Host()
-	must(t, host.Whisper(t.Context(), host.Self(), "milk"))
+	check.NoError(t, host.Whisper(t.Context(), host.Self(), "milk"))
 	found := host.Search("milk", 1)
 	w.feed.Found(found)
 	w.want("ann to self: milk", "found")
-	must(t, host.Delete(t.Context(), found[0].ID))
+	check.NoError(t, host.Delete(t.Context(), found[0].ID))
 	w.feed.Deleted(found[0])
 	w.wantNo("milk")
 }

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
@@ -24,14 +25,14 @@ func TestDownloadsKeepNamesAndDates(t *testing.T) {
 	m := s.chat.Host().Messages("office", 1)[0]
 	header := b.do("GET", "/api/files/"+m.ID, "").Header
 	_, disposition, _ := mime.ParseMediaType(header.Get("Content-Disposition"))
-	wantEqual(t, "name", disposition["filename"], name)
-	wantEqual(t, "date", header.Get("Last-Modified"), date.Format(http.TimeFormat))
+	check.Equal(t, "name", disposition["filename"], name)
+	check.Equal(t, "date", header.Get("Last-Modified"), date.Format(http.TimeFormat))
 
 	archive := b.do("GET", lastBatch(s)+"/zip", "").body
-	files := must(zip.NewReader(strings.NewReader(archive), int64(len(archive)))).File
-	wantEqual(t, "absurd date", files[0].Modified.Unix(), m.Time.Unix())
-	wantEqual(t, "name in the archive", files[1].Name, name)
-	wantEqual(t, "date in the archive", files[1].Modified.Unix(), date.Unix())
+	files := check.Must(zip.NewReader(strings.NewReader(archive), int64(len(archive)))).File
+	check.Equal(t, "absurd date", files[0].Modified.Unix(), m.Time.Unix())
+	check.Equal(t, "name in the archive", files[1].Name, name)
+	check.Equal(t, "date in the archive", files[1].Modified.Unix(), date.Unix())
 }
 
 func TestStreamingReadersExtractAnArchive(t *testing.T) {
@@ -52,7 +53,7 @@ func TestStreamingReadersExtractAnArchive(t *testing.T) {
 			if out, err := extract.CombinedOutput(); err != nil {
 				t.Fatalf("%v: %s", err, out)
 			}
-			wantEqual(t, "content", string(must(os.ReadFile(filepath.Join(extract.Dir, "trip", "b")))), "trip/b")
+			check.Equal(t, "content", string(check.Must(os.ReadFile(filepath.Join(extract.Dir, "trip", "b")))), "trip/b")
 		})
 	}
 }

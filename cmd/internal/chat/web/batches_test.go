@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
@@ -21,8 +22,8 @@ func sendBatch(t *testing.T, seat *talk.Seat, names ...string) {
 	t.Helper()
 	var uploads []*talk.Upload
 	for _, name := range names {
-		u := must(seat.Stage(name, int64(len(name))))
-		must(u.Append(t.Context(), 0, strings.NewReader(name)))
+		u := check.Must(seat.Stage(name, int64(len(name))))
+		check.Must(u.Append(t.Context(), 0, strings.NewReader(name)))
 		uploads = append(uploads, u)
 	}
 	if err := seat.Send(t.Context(), "office", uploads...); err != nil {
@@ -45,16 +46,16 @@ func TestBatchIsOneRowAndOneUnreadMessage(t *testing.T) {
 	mia := b.open()
 	rows := mia.ask(request{Do: "read", Conversation: office, Order: 1 << 53, Before: 3, Fold: true})
 	wantTexts(t, "rows", rows.Messages, "before, b, 100")
-	wantEqual(t, "count", rows.Messages[2].Batch.Count, len(names))
-	wantEqual(t, "messages without folding", len(mia.read(office)), 3+len(names))
+	check.Equal(t, "count", rows.Messages[2].Batch.Count, len(names))
+	check.Equal(t, "messages without folding", len(mia.read(office)), 3+len(names))
 	summary := mia.ask(request{Do: "summarize", Read: map[conversation]int64{office: 0}}).Summaries[office]
-	wantEqual(t, "unread", summary.Unread, 3)
-	wantEqual(t, "last batch", summary.Batch, rows.Messages[2].Batch.ID)
+	check.Equal(t, "unread", summary.Unread, 3)
+	check.Equal(t, "last batch", summary.Batch, rows.Messages[2].Batch.ID)
 
 	var members []memberView
 	json.Unmarshal([]byte(b.do("GET", lastBatch(s), "").body), &members)
-	wantEqual(t, "members", len(members), len(names))
-	wantEqual(t, "last member", members[100], memberView{ID: rows.Messages[2].ID, Name: "100", Path: "trip/100", Size: 8})
+	check.Equal(t, "members", len(members), len(names))
+	check.Equal(t, "last member", members[100], memberView{ID: rows.Messages[2].ID, Name: "100", Path: "trip/100", Size: 8})
 }
 
 func TestSaveAll(t *testing.T) {
@@ -72,13 +73,13 @@ func TestSaveAll(t *testing.T) {
 	b.do("GET", lastBatch(s)+"/zip", "").want(http.StatusNotFound, "bob")
 
 	archive := b.do("GET", trip+"/zip", "").want(http.StatusOK, "")
-	wantEqual(t, "name", archive.Header.Get("Content-Disposition"), "attachment; filename=trip.zip")
+	check.Equal(t, "name", archive.Header.Get("Content-Disposition"), "attachment; filename=trip.zip")
 	var entries []string
-	for _, f := range must(zip.NewReader(strings.NewReader(archive.body), int64(len(archive.body)))).File {
-		wantEqual(t, "method", f.Method, zip.Deflate)
-		entries = append(entries, f.Name+"="+string(must(io.ReadAll(must(f.Open())))))
+	for _, f := range check.Must(zip.NewReader(strings.NewReader(archive.body), int64(len(archive.body)))).File {
+		check.Equal(t, "method", f.Method, zip.Deflate)
+		entries = append(entries, f.Name+"="+string(check.Must(io.ReadAll(check.Must(f.Open())))))
 	}
-	wantEqual(t, "entries", strings.Join(entries, ", "), "trip/a.txt=trip/a.txt, trip/day 1/ü.txt=trip/day 1/ü.txt, trip/A (2).txt=trip/A.txt")
+	check.Equal(t, "entries", strings.Join(entries, ", "), "trip/a.txt=trip/a.txt, trip/day 1/ü.txt=trip/day 1/ü.txt, trip/A (2).txt=trip/A.txt")
 	allowOnly(onlyGuest(s).archives, 0)
 	b.do("GET", trip+"/zip", "").want(http.StatusTooManyRequests, "many files")
 }
@@ -90,10 +91,10 @@ func TestArchiveNames(t *testing.T) {
 		{"d/x", "d/x"}, {"d/y", "d/y"}, {"d", "d (2)"}, {"a.txt/z", "a (4).txt/z"}, {"a.txt/y", "a (4).txt/y"},
 		{"\u00fc", "\u00fc"}, {"u\u0308", "u\u0308 (2)"},
 	} {
-		wantEqual(t, c[0], names.unique(c[0]), c[1])
+		check.Equal(t, c[0], names.unique(c[0]), c[1])
 	}
 	loose := archiveName([]talk.Message{{File: talk.File{Name: "trip/a"}}, {File: talk.File{Name: "trip2/b"}}})
-	wantEqual(t, loose, strings.HasPrefix(loose, "files-"), true)
+	check.Equal(t, loose, strings.HasPrefix(loose, "files-"), true)
 }
 
 func TestWhisperedBatchIsOnlyForItsReceiver(t *testing.T) {
@@ -112,8 +113,8 @@ func TestWhisperedBatchIsOnlyForItsReceiver(t *testing.T) {
 		eve.do("GET", path, "").want(http.StatusNotFound, "no such file")
 	}
 	preview := bob.do("GET", "/api/files/"+id+"/preview", "")
-	wantEqual(t, "type", preview.Header.Get("Content-Type"), "image/jpeg")
-	wantEqual(t, "width", must(jpeg.DecodeConfig(strings.NewReader(preview.body))).Width, 480)
+	check.Equal(t, "type", preview.Header.Get("Content-Type"), "image/jpeg")
+	check.Equal(t, "width", check.Must(jpeg.DecodeConfig(strings.NewReader(preview.body))).Width, 480)
 	text := page.ask(request{Do: "search", Text: "a.txt"}).Messages[0].ID
 	bob.do("GET", "/api/files/"+text+"/preview", "").want(http.StatusNotFound, "no preview")
 }

@@ -4,6 +4,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 func TestHistoryIsReadAroundAnyPosition(t *testing.T) {
@@ -63,23 +65,23 @@ func TestAllUnreadMessagesAreCounted(t *testing.T) {
 	const count = 250
 	s := startServer(t)
 	w, _ := startWindow(t, s)
-	tom := must(s.chat.Admit(strings.Repeat("a", 32), "Tom"))
+	tom := check.Must(s.chat.Admit(strings.Repeat("a", 32), "Tom"))
 	tom.Say(t.Context(), "office", "ann and Mia, this is the only mention")
 	for i := range count - 1 {
 		tom.Say(t.Context(), "office", strconv.Itoa(i))
 	}
 	first := tom.Messages("office", -1)[0]
-	wantEqual(t, "the window is open before a tab connects", w.Announces(), false)
+	check.Equal(t, "the window is open before a tab connects", w.Announces(), false)
 	ann := openWindow(t, w)
-	wantEqual(t, "the window is open", w.Announces(), true)
+	check.Equal(t, "the window is open", w.Announces(), true)
 	for _, isSilent := range []bool{true, true, false} {
 		ann.ask(request{Do: "locate", Silent: isSilent})
-		wantEqual(t, "the window announces messages", w.Announces(), !isSilent)
+		check.Equal(t, "the window announces messages", w.Announces(), !isSilent)
 	}
 	for _, p := range []*page{ann, joined(t, s, "Mia").open()} {
 		summary := p.ask(request{Do: "summarize", Read: map[conversation]int64{office: 0}}).Summaries[office]
-		wantEqual(t, p.self.Name+": unread", summary.Unread, count)
-		wantEqual(t, p.self.Name+": is alerted", summary.Alert != nil, true)
+		check.Equal(t, p.self.Name+": unread", summary.Unread, count)
+		check.Equal(t, p.self.Name+": is alerted", summary.Alert != nil, true)
 	}
-	wantEqual(t, "mark", *ann.ask(request{Do: "summarize"}).Summaries[office].Read, first.Order-1)
+	check.Equal(t, "mark", *ann.ask(request{Do: "summarize"}).Summaries[office].Read, first.Order-1)
 }

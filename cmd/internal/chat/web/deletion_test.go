@@ -3,6 +3,8 @@ package web
 import (
 	"net/http"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 func TestOnlyTheAuthorAndTheHostDelete(t *testing.T) {
@@ -29,13 +31,13 @@ func TestOnlyTheAuthorAndTheHostDelete(t *testing.T) {
 		c.author.say(office, c.name)
 		id := s.chat.Host().Messages("office", 1)[0].ID
 		c.deleter.read(office)
-		wantEqual(t, c.name+": is offered", c.deleter.pushed[len(c.deleter.pushed)-1].CanDelete, c.isAllowed)
-		wantEqual(t, c.name+": succeeds", c.deleter.ask(request{Do: "delete", Message: id}).Error == "", c.isAllowed)
+		check.Equal(t, c.name+": is offered", c.deleter.pushed[len(c.deleter.pushed)-1].CanDelete, c.isAllowed)
+		check.Equal(t, c.name+": succeeds", c.deleter.ask(request{Do: "delete", Message: id}).Error == "", c.isAllowed)
 		for _, p := range []*page{ann, phone, mia, tom} {
-			wantEqual(t, c.name+": is gone", len(p.ask(request{Do: "locate", Message: id}).Messages) == 0, c.isAllowed)
+			check.Equal(t, c.name+": is gone", len(p.ask(request{Do: "locate", Message: id}).Messages) == 0, c.isAllowed)
 		}
 	}
-	wantEqual(t, "unknown ID", mia.ask(request{Do: "delete", Message: "x"}).Error, "That message no longer exists.")
+	check.Equal(t, "unknown ID", mia.ask(request{Do: "delete", Message: "x"}).Error, "That message no longer exists.")
 }
 
 func TestDeletingABatchLeavesNoFileForBrowsers(t *testing.T) {
@@ -48,8 +50,8 @@ func TestDeletingABatchLeavesNoFileForBrowsers(t *testing.T) {
 	sendBatch(t, s.chat.Host(), "d", "e")
 	files := mia.read(office)
 	path := "/api/files/" + files[0].ID
-	wantEqual(t, "caching", b.do("GET", path, "").want(http.StatusOK, "").Header.Get("Cache-Control"), "no-store")
-	wantEqual(t, "error", openWindow(t, w).ask(request{Do: "delete", Message: files[1].ID}).Error, "")
+	check.Equal(t, "caching", b.do("GET", path, "").want(http.StatusOK, "").Header.Get("Cache-Control"), "no-store")
+	check.Equal(t, "error", openWindow(t, w).ask(request{Do: "delete", Message: files[1].ID}).Error, "")
 	mia.await(func(f frame) bool { return f.Purge && f.Stale })
 	wantTexts(t, "remaining", mia.read(office), "d, e")
 	b.do("GET", path, "").want(http.StatusNotFound, "no such file")

@@ -10,12 +10,13 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 // devicePath asks for a device link, and returns its path and query.
 func (p *page) devicePath() string {
 	p.t.Helper()
-	return must(url.Parse(p.must("deviceLink", "").Link.URLs[0])).RequestURI()
+	return check.Must(url.Parse(p.must("deviceLink", "").Link.URLs[0])).RequestURI()
 }
 
 // offered returns a browser that has opened a device link, but has not confirmed it.
@@ -45,11 +46,11 @@ func TestADeviceLinkAddsOneBrowserToTheSeat(t *testing.T) {
 	}
 	browsers[0].do("GET", "/api/seat", "").want(http.StatusOK, `"offer":"Mia"`)
 	browsers[0].join("Eve").want(http.StatusForbidden, "does not admit new guests")
-	wantEqual(t, "socket before the confirmation", browsers[0].dialWith(""), nil)
+	check.Equal(t, "socket before the confirmation", browsers[0].dialWith(""), nil)
 	invited(t, s).do("POST", "/api/device", "").want(http.StatusForbidden, "expired or was already used")
 
 	var laptop *browser
-	wantEqual(t, "added browsers", successes(len(browsers), func(i int) bool {
+	check.Equal(t, "added browsers", successes(len(browsers), func(i int) bool {
 		isAdded := browsers[i].do("POST", "/api/device", "").StatusCode == http.StatusOK
 		if isAdded {
 			laptop = browsers[i]
@@ -60,8 +61,8 @@ func TestADeviceLinkAddsOneBrowserToTheSeat(t *testing.T) {
 	laptop.do("GET", path, "").want(http.StatusOK, "<title>")
 	laptop.do("GET", "/api/seat", "").want(http.StatusOK, `"guest":"`+mia.self.ID)
 	presence := laptop.dialWith("").next().Presence
-	wantEqual(t, "person", presence.Self, mia.self)
-	wantEqual(t, "the second device is the current one", !presence.Devices[0].Current && presence.Devices[1].Current, true)
+	check.Equal(t, "person", presence.Self, mia.self)
+	check.Equal(t, "the second device is the current one", !presence.Devices[0].Current && presence.Devices[1].Current, true)
 }
 
 func TestASeatedBrowserChangesItsSeatOnlyAfterConfirming(t *testing.T) {
@@ -69,7 +70,7 @@ func TestASeatedBrowserChangesItsSeatOnlyAfterConfirming(t *testing.T) {
 	w, _ := startWindow(t, s)
 	b := joined(t, s, "Mia")
 	b.do("GET", b.open().devicePath(), "")
-	wantEqual(t, "offer of its own seat", strings.Contains(b.do("GET", "/api/seat", "").body, "offer"), false)
+	check.Equal(t, "offer of its own seat", strings.Contains(b.do("GET", "/api/seat", "").body, "offer"), false)
 
 	path := openWindow(t, w).devicePath()
 	b.do("GET", path, "")
@@ -85,17 +86,17 @@ func TestTheHostsDeviceChatsAsTheHostWithoutTheirAuthority(t *testing.T) {
 	w, _ := startWindow(t, s)
 	ann := openWindow(t, w)
 	phone := linked(t, s, ann).open()
-	wantEqual(t, "person", phone.self, ann.self)
+	check.Equal(t, "person", phone.self, ann.self)
 	phone.say(office, "from the phone")
 	ann.say(office, "from the window")
 	messages := s.chat.Host().Messages("office", -1)
-	wantEqual(t, "the phone sends as a device", messages[0].Own && messages[0].FromDevice, true)
-	wantEqual(t, "the window sends as the host", messages[1].Own && !messages[1].FromDevice, true)
+	check.Equal(t, "the phone sends as a device", messages[0].Own && messages[0].FromDevice, true)
+	check.Equal(t, "the window sends as the host", messages[1].Own && !messages[1].FromDevice, true)
 	phone.read(office)
 	wantTexts(t, "pushed to the phone", phone.pushed, "from the phone, from the window")
 
 	device := s.chat.Host().Devices()[0]
-	wantEqual(t, "label", device.Label, "Firefox on Android")
+	check.Equal(t, "label", device.Label, "Firefox on Android")
 	ann.must("revoke", device.ID)
 	phone.await(func(f frame) bool { return f.Revoked })
 }
@@ -119,13 +120,13 @@ func TestRevokingADeviceEndsItsConnectionsAndItsLink(t *testing.T) {
 	})
 	near, far := net.Pipe()
 	defer far.Close()
-	r := must(http.NewRequestWithContext(withConn(context.Background(), near), "POST", lost.origin, near))
+	r := check.Must(http.NewRequestWithContext(withConn(context.Background(), near), "POST", lost.origin, near))
 	r.AddCookie(lost.client.Jar.Cookies(r.URL)[0])
 	go transfer(nil, r)
 	<-started
 
 	laptop.must("revoke", lostPage.self.ID)
-	wantEqual(t, "end of the transfer", <-ended, io.ErrClosedPipe)
+	check.Equal(t, "end of the transfer", <-ended, io.ErrClosedPipe)
 	lostPage.await(func(f frame) bool { return f.Revoked })
 	lost.do("GET", "/api/seat", "").want(http.StatusForbidden, "invitation")
 	pending.do("POST", "/api/device", "").want(http.StatusForbidden, "expired")
@@ -138,13 +139,13 @@ func TestDeviceLimits(t *testing.T) {
 	for range talk.MaxDevices - 1 {
 		linked(t, s, mia)
 	}
-	wantEqual(t, "link at the limit", mia.ask(request{Do: "deviceLink"}).Error, sentence(talk.ErrTooManyDevices))
+	check.Equal(t, "link at the limit", mia.ask(request{Do: "deviceLink"}).Error, sentence(talk.ErrTooManyDevices))
 	seat, _ := s.chat.Guest(mia.self.ID)
 	changes := s.guestOn(seat).deviceChanges
 	changes.SetLimit(0)
 	for changes.Allow() {
 	}
-	wantEqual(t, "retry when too fast", mia.ask(request{Do: "revoke"}).Retry, true)
+	check.Equal(t, "retry when too fast", mia.ask(request{Do: "revoke"}).Retry, true)
 }
 
 func TestADeviceLinkUsesTheAddressOfThePage(t *testing.T) {
@@ -152,10 +153,10 @@ func TestADeviceLinkUsesTheAddressOfThePage(t *testing.T) {
 	l := login{guest: newGuest(s.chat.Host()), access: t.Context()}
 	for origin, want := range map[string]string{"https://chat.test": "https://chat.test", "http://localhost:1": originOf(s), "": originOf(s)} {
 		base, _, _ := strings.Cut(s.deviceLink(l, origin), "/?device=")
-		wantEqual(t, origin, base, want)
+		check.Equal(t, origin, base, want)
 	}
 	proxied := serve(t, s.chat, Options{Hosts: []string{"chat.test"}})
-	wantEqual(t, "behind a proxy", strings.HasPrefix(proxied.deviceLink(l, ""), "https://chat.test/?device="), true)
+	check.Equal(t, "behind a proxy", strings.HasPrefix(proxied.deviceLink(l, ""), "https://chat.test/?device="), true)
 }
 
 func TestDeviceLabels(t *testing.T) {
@@ -165,7 +166,7 @@ func TestDeviceLabels(t *testing.T) {
 		"(Windows NT 10.0) Chrome/130 Safari/537 Edg/130":                "Edge on Windows",
 		"<script>": "Browser",
 	} {
-		wantEqual(t, agent, deviceLabel(agent), want)
+		check.Equal(t, agent, deviceLabel(agent), want)
 	}
 }
 

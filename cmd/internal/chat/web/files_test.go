@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
@@ -85,6 +86,6 @@ func TestUploadedNamesLoseTheirDirectories(t *testing.T) {
 	b := joined(t, s, "Mia")
 	for name, want := range map[string]string{"../a": "a", `C:\b`: "b", "c/": "file"} {
 		b.upload(office, name, name, "").want(http.StatusOK, "")
-		wantEqual(t, name, s.chat.Host().Messages("office", 1)[0].File.Name, want)
+		check.Equal(t, name, s.chat.Host().Messages("office", 1)[0].File.Name, want)
 	}
 }

@@ -8,6 +8,8 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 func TestNothingIsServedWithoutToken(t *testing.T) {
@@ -101,22 +103,22 @@ func TestOnlyPlainReadsMayOmitTheOrigin(t *testing.T) {
 		{"POST", "", "http://%", false},
 	} {
 		r := &http.Request{Method: tt.method, Host: "chat.example", Header: http.Header{"Upgrade": {tt.upgrade}, "Origin": {tt.origin}}}
-		wantEqual(t, fmt.Sprint(tt), hasOwnOrigin(r), tt.want)
+		check.Equal(t, fmt.Sprint(tt), hasOwnOrigin(r), tt.want)
 	}
 }
 
 func TestAHostCannotExtendThePolicy(t *testing.T) {
 	for host, want := range map[string]string{"a.example:80": " ws://a.example:80", "a; script-src *": "", "a_b": "", "[::1]:80": ""} {
-		wantEqual(t, host, new(Server).socketSource(host), want)
+		check.Equal(t, host, new(Server).socketSource(host), want)
 	}
-	wantEqual(t, "HTTPS", (&Server{cert: &x509.Certificate{}}).socketSource("a"), " wss://a")
+	check.Equal(t, "HTTPS", (&Server{cert: &x509.Certificate{}}).socketSource("a"), " wss://a")
 }
 
 func TestResponsesAreNotCachedOrEmbedded(t *testing.T) {
 	s := startServer(t)
 	header := invited(t, s).do("GET", "/api/seat", "").Header
 	for name, want := range map[string]string{"Cache-Control": "no-store", "X-Frame-Options": "DENY", "Cross-Origin-Resource-Policy": "same-origin"} {
-		wantEqual(t, name, header.Get(name), want)
+		check.Equal(t, name, header.Get(name), want)
 	}
 }
 
@@ -125,5 +127,5 @@ func TestAClosedServerRefusesRequests(t *testing.T) {
 	s.Close(t.Context())
 	w := httptest.NewRecorder()
 	s.http.Handler.ServeHTTP(w, httptest.NewRequest("GET", s.URLs()[0], nil))
-	wantEqual(t, "status", w.Code, http.StatusServiceUnavailable)
+	check.Equal(t, "status", w.Code, http.StatusServiceUnavailable)
 }

@@ -12,14 +12,8 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
-
-func wantEqual[T comparable](t *testing.T, what string, got, want T) {
-	t.Helper()
-	if got != want {
-		t.Errorf("%s: got %v, want %v", what, got, want)
-	}
-}
 
 // onlyGuest returns the state of the one guest who has sent a request.
 func onlyGuest(s *Server) *guest {
@@ -40,7 +34,7 @@ func allowOnly(l *rate.Limiter, n int) {
 func TestOnceValidatesKeys(t *testing.T) {
 	g := newGuest(nil)
 	for size, want := range map[int]error{0: errUnreadable, 1: nil, 64: nil, 65: errUnreadable} {
-		wantEqual(t, fmt.Sprint(size, " bytes"), g.once(strings.Repeat("k", size), func() error { return nil }), want)
+		check.Equal(t, fmt.Sprint(size, " bytes"), g.once(strings.Repeat("k", size), func() error { return nil }), want)
 	}
 }
 
@@ -53,18 +47,18 @@ func TestOnceRetriesOnlyFailuresAndForgottenKeys(t *testing.T) {
 	}
 	failure := errors.New("failure")
 	err := g.once("0", func() error {
-		wantEqual(t, "status during the first attempt", g.once("0", count).(refusal).status, http.StatusTooManyRequests)
+		check.Equal(t, "status during the first attempt", g.once("0", count).(refusal).status, http.StatusTooManyRequests)
 		return failure
 	})
-	wantEqual(t, "first attempt", err, failure)
+	check.Equal(t, "first attempt", err, failure)
 	for i := range 501 {
 		g.once(strconv.Itoa(i), count)
 	}
 	g.once("1", count)
-	wantEqual(t, "calls after a remembered key", calls, 501)
+	check.Equal(t, "calls after a remembered key", calls, 501)
 	g.once("0", count)
-	wantEqual(t, "calls after a forgotten key", calls, 502)
-	wantEqual(t, "keys in progress", len(g.sending), 0)
+	check.Equal(t, "calls after a forgotten key", calls, 502)
+	check.Equal(t, "keys in progress", len(g.sending), 0)
 }
 
 func TestRateLimitsOfAGuest(t *testing.T) {
@@ -108,17 +102,17 @@ func TestRateLimitsApplyAcrossPagesAndRequests(t *testing.T) {
 	b.do("POST", "/api/files/0", "").want(http.StatusTooManyRequests, "many files")
 	mebibyte := strings.Repeat("x", 1<<20)
 	b.upload(office, "first", "a", mebibyte).want(http.StatusOK, "")
-	wantEqual(t, "volume was used up", g.volume.Allow(), false)
-	wantEqual(t, "status over the volume", s.explain(s.serveUpload(nil, uploadRequest(1<<20), g)).status, http.StatusTooManyRequests)
+	check.Equal(t, "volume was used up", g.volume.Allow(), false)
+	check.Equal(t, "status over the volume", s.explain(s.serveUpload(nil, uploadRequest(1<<20), g)).status, http.StatusTooManyRequests)
 	mia.say(office, "allowed")
-	wantEqual(t, "second message is retried", mia.ask(request{Do: "say", Conversation: office, Key: "2"}).Retry, true)
-	wantEqual(t, "first query is retried", mia.ask(request{Do: "read"}).Retry, false)
-	wantEqual(t, "second query is retried", mia.ask(request{Do: "summarize"}).Retry, true)
+	check.Equal(t, "second message is retried", mia.ask(request{Do: "say", Conversation: office, Key: "2"}).Retry, true)
+	check.Equal(t, "first query is retried", mia.ask(request{Do: "read"}).Retry, false)
+	check.Equal(t, "second query is retried", mia.ask(request{Do: "summarize"}).Retry, true)
 }
 
 // uploadRequest returns an upload that claims a length.
 func uploadRequest(length int64) *http.Request {
-	r := must(http.NewRequest("POST", "/api/files?key=claimed", nil))
+	r := check.Must(http.NewRequest("POST", "/api/files?key=claimed", nil))
 	r.ContentLength = length
 	return r
 }
@@ -132,7 +126,7 @@ func TestAnUploadMustStateAnAllowedLength(t *testing.T) {
 		-1: http.StatusLengthRequired, 0: http.StatusTooManyRequests,
 		4 << 30: http.StatusTooManyRequests, 4<<30 + 1: http.StatusRequestEntityTooLarge,
 	} {
-		wantEqual(t, fmt.Sprint(length), s.explain(s.serveUpload(nil, uploadRequest(length), g)).status, want)
+		check.Equal(t, fmt.Sprint(length), s.explain(s.serveUpload(nil, uploadRequest(length), g)).status, want)
 	}
 }
 
@@ -153,11 +147,11 @@ func TestAGuestWhoRejoinsGetsANewSeat(t *testing.T) {
 	joined(t, s, "Tom")
 	s.chat.Dismiss(onlyGuest(s).seat.Self().Guest)
 	b := joined(t, s, "Mia")
-	wantEqual(t, "guests that the server remembers", len(s.guests), 1)
+	check.Equal(t, "guests that the server remembers", len(s.guests), 1)
 	id := onlyGuest(s).seat.Self().Guest
 	s.chat.Dismiss(id)
-	must(s.chat.Admit(id, "Mia again"))
-	wantEqual(t, "name", b.open().self.Name, "Mia again")
+	check.Must(s.chat.Admit(id, "Mia again"))
+	check.Equal(t, "name", b.open().self.Name, "Mia again")
 }
 
 func TestAConversationNamesTheKeyOfItsPartner(t *testing.T) {
@@ -167,10 +161,10 @@ func TestAConversationNamesTheKeyOfItsPartner(t *testing.T) {
 	other.Member = "boss"
 	mia := b.open()
 	for _, c := range []conversation{conversationWith(other), mia.self.Conversation + "boss", "#", ""} {
-		wantEqual(t, string(c), mia.ask(request{Do: "say", Conversation: c, Key: "1", Text: "a"}).Error, "That person has left the chat.")
+		check.Equal(t, string(c), mia.ask(request{Do: "say", Conversation: c, Key: "1", Text: "a"}).Error, "That person has left the chat.")
 		b.upload(c, "1", "a", "a").want(http.StatusUnprocessableEntity, "has left")
 	}
-	wantEqual(t, "whispers to the host", len(s.chat.Host().Messages(talk.Whispers, -1)), 0)
+	check.Equal(t, "whispers to the host", len(s.chat.Host().Messages(talk.Whispers, -1)), 0)
 }
 
 func TestErrorsHaveTheirStatus(t *testing.T) {
@@ -180,10 +174,10 @@ func TestErrorsHaveTheirStatus(t *testing.T) {
 		talk.ErrUnavailable:    {http.StatusNotFound, "Nobody who is online has the file."},
 		errors.New("é\u202e."): {http.StatusUnprocessableEntity, `É\u202e.`},
 	} {
-		wantEqual(t, err.Error(), s.explain(err), want)
+		check.Equal(t, err.Error(), s.explain(err), want)
 	}
 	s.Close(t.Context())
-	wantEqual(t, "after Close", s.explain(talk.ErrAlone), retryLater("The chat has ended."))
+	check.Equal(t, "after Close", s.explain(talk.ErrAlone), retryLater("The chat has ended."))
 }
 
 func TestNoticesAreRateLimited(t *testing.T) {
@@ -192,5 +186,5 @@ func TestNoticesAreRateLimited(t *testing.T) {
 	for range 10 {
 		s.notice("notice")
 	}
-	wantEqual(t, "notices", notices, 5)
+	check.Equal(t, "notices", notices, 5)
 }

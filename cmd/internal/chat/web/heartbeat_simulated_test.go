@@ -13,6 +13,7 @@ import (
 	"github.com/coder/websocket"
 
 	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 // A pipeUpgrader performs a WebSocket handshake in memory, so that the connection works in virtual time.
@@ -27,7 +28,7 @@ func (u *pipeUpgrader) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 }
 
 func (u *pipeUpgrader) RoundTrip(r *http.Request) (*http.Response, error) {
-	u.accepted = must(websocket.Accept(u, r, nil))
+	u.accepted = check.Must(websocket.Accept(u, r, nil))
 	return &http.Response{StatusCode: u.Code, Header: u.Header(), Body: u.far}, nil
 }
 
@@ -62,7 +63,7 @@ func TestHeartbeatsKeepAPageConnectedUntilTheyStop(t *testing.T) {
 		}()
 		began := time.Now()
 		c.readRequests(ctx)
-		wantEqual(t, "connected for", time.Since(began), (3*24+25)*time.Second)
+		check.Equal(t, "connected for", time.Since(began), (3*24+25)*time.Second)
 	})
 }
 
@@ -75,12 +76,12 @@ func TestHeartbeatsAreSentUntilThePageStopsReading(t *testing.T) {
 		go func() {
 			for i := range time.Duration(3) {
 				_, data, err := conn.Read(ctx)
-				wantEqual(t, "error", err, nil)
-				wantEqual(t, "heartbeat", string(data), "{}\n")
-				wantEqual(t, "sent after", time.Since(began), (i+1)*8*time.Second)
+				check.Equal(t, "error", err, nil)
+				check.Equal(t, "heartbeat", string(data), "{}\n")
+				check.Equal(t, "sent after", time.Since(began), (i+1)*8*time.Second)
 			}
 		}()
 		c.pushEvents(ctx)
-		wantEqual(t, "connected for", time.Since(began), (4*8+30)*time.Second)
+		check.Equal(t, "connected for", time.Since(began), (4*8+30)*time.Second)
 	})
 }

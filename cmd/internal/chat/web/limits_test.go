@@ -17,6 +17,7 @@ import (
 	"github.com/coder/websocket"
 
 	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
@@ -26,7 +27,7 @@ const enough = 2000
 func TestGuestsAreLimited(t *testing.T) {
 	s := startServer(t)
 	for i := range talk.MaxGuests {
-		must(s.chat.Admit(fmt.Sprintf("%032x", i), strconv.Itoa(i)))
+		check.Must(s.chat.Admit(fmt.Sprintf("%032x", i), strconv.Itoa(i)))
 	}
 	invited(t, s).join("Mia").want(http.StatusUnprocessableEntity, "limit of 50 guests")
 }
@@ -66,12 +67,12 @@ func TestSizesAreLimited(t *testing.T) {
 		t.Errorf("reply: %+v", reply)
 	}
 
-	conn := must(net.Dial("tcp", s.address.String()))
+	conn := check.Must(net.Dial("tcp", s.address.String()))
 	defer conn.Close()
-	cookie := b.client.Jar.Cookies(must(url.Parse(b.origin)))[0]
+	cookie := b.client.Jar.Cookies(check.Must(url.Parse(b.origin)))[0]
 	fmt.Fprintf(conn, "POST /api/files HTTP/1.1\r\nHost: %s\r\nOrigin: %s\r\nCookie: %s\r\nContent-Length: %d\r\n\r\n",
 		s.address, b.origin, cookie, s.chat.Limits().Upload+1)
-	if status := must(http.ReadResponse(bufio.NewReader(conn), nil)).StatusCode; status != http.StatusRequestEntityTooLarge {
+	if status := check.Must(http.ReadResponse(bufio.NewReader(conn), nil)).StatusCode; status != http.StatusRequestEntityTooLarge {
 		t.Errorf("a large upload gets %d", status)
 	}
 }
@@ -143,7 +144,7 @@ func TestStrangersCannotLockOutGuests(t *testing.T) {
 	mia := joined(t, s, "Mia").open()
 	var strangers []net.Conn
 	for range connectionLimits.Anonymous + 1 {
-		conn := must(net.Dial("tcp", s.address.String()))
+		conn := check.Must(net.Dial("tcp", s.address.String()))
 		defer conn.Close()
 		strangers = append(strangers, conn)
 	}
@@ -152,13 +153,13 @@ func TestStrangersCannotLockOutGuests(t *testing.T) {
 		t.Errorf("the oldest anonymous connection was not closed: %v", err)
 	}
 	joined(t, s, "Tom").open()
-	wantEqual(t, "error on the earlier page", mia.ask(request{Do: "read"}).Error, "")
+	check.Equal(t, "error on the earlier page", mia.ask(request{Do: "read"}).Error, "")
 }
 
 func TestWordsOfASearchAreLimited(t *testing.T) {
 	mia := joined(t, startServer(t), "Mia").open()
-	wantEqual(t, "at the limit", mia.ask(request{Do: "search", Text: strings.Repeat("a ", 32)}).Error, "")
-	wantEqual(t, "above it", mia.ask(request{Do: "search", Text: strings.Repeat("a ", 33)}).Error, "The query is too long: search for fewer words.")
+	check.Equal(t, "at the limit", mia.ask(request{Do: "search", Text: strings.Repeat("a ", 32)}).Error, "")
+	check.Equal(t, "above it", mia.ask(request{Do: "search", Text: strings.Repeat("a ", 33)}).Error, "The query is too long: search for fewer words.")
 }
 
 // A deadlineRecorder counts the deadlines that are at least half of idleTimeout away.
@@ -181,11 +182,11 @@ func TestProgressRenewsTheDeadline(t *testing.T) {
 	w := idleTimeoutWriter{recorder}
 	w.WriteHeader(http.StatusOK)
 	w.Write(nil)
-	wantEqual(t, "renewals by writing", recorder.renewals, 2)
+	check.Equal(t, "renewals by writing", recorder.renewals, 2)
 	body := io.MultiReader(strings.NewReader("a"), iotest.ErrReader(io.ErrUnexpectedEOF))
 	_, err := io.ReadAll(idleTimeoutReader{body: body, control: http.NewResponseController(w)})
-	wantEqual(t, "renewals after reading", recorder.renewals, 4)
-	wantEqual[error](t, "error", err, errInterrupted)
+	check.Equal(t, "renewals after reading", recorder.renewals, 4)
+	check.Equal[error](t, "error", err, errInterrupted)
 }
 
 func TestAClosedPageFreesItsSlot(t *testing.T) {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/transport/netif"
 )
 
@@ -49,15 +50,15 @@ func TestLinkForAllAddressesNamesOne(t *testing.T) {
 
 func TestWebHostComesFirst(t *testing.T) {
 	s := &Server{address: &net.TCPAddr{IP: net.ParseIP("192.0.2.7"), Port: 8080}, opt: Options{Hosts: []string{"Chat.lan", "b.lan"}}}
-	wantEqual(t, "hosts", strings.Join(s.linkHosts(), " "), "chat.lan b.lan 192.0.2.7")
+	check.Equal(t, "hosts", strings.Join(s.linkHosts(), " "), "chat.lan b.lan 192.0.2.7")
 	s.cert = &x509.Certificate{DNSNames: []string{"a.lan", "b.lan"}}
-	wantEqual(t, "with a certificate", s.linkHosts()[0], "b.lan")
+	check.Equal(t, "with a certificate", s.linkHosts()[0], "b.lan")
 }
 
 func TestTheNameInTheAddressIsAllowed(t *testing.T) {
-	s := &Server{names: must(ownNames(Options{Address: "Chat.lan:80"}))}
-	wantEqual(t, "that name", s.isOwnHost("chat.lan:80"), true)
-	wantEqual(t, "another", s.isOwnHost("other.lan:80"), false)
+	s := &Server{names: check.Must(ownNames(Options{Address: "Chat.lan:80"}))}
+	check.Equal(t, "that name", s.isOwnHost("chat.lan:80"), true)
+	check.Equal(t, "another", s.isOwnHost("other.lan:80"), false)
 }
 
 func TestTheDefaultRouteComesFirst(t *testing.T) {
@@ -76,7 +77,7 @@ func TestTheDefaultRouteComesFirst(t *testing.T) {
 		{"", "10.0.1.1", "10.0.2.1 10.0.3.1 10.0.1.1"},
 	} {
 		got := reachableHosts(strings.Fields(c.endpoints), interfaces, []netip.Addr{netip.MustParseAddr(c.route)})
-		wantEqual(t, c.endpoints+" via "+c.route, strings.Join(got, " "), c.want)
+		check.Equal(t, c.endpoints+" via "+c.route, strings.Join(got, " "), c.want)
 	}
-	wantEqual(t, "no network", reachableHosts(nil, nil, nil)[0], "127.0.0.1")
+	check.Equal(t, "no network", reachableHosts(nil, nil, nil)[0], "127.0.0.1")
 }

@@ -4,6 +4,8 @@ import (
 	"net/http"
 	"os"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 func TestARepeatedSendDoesNotCheckTheFilesAgain(t *testing.T) {
@@ -21,7 +23,7 @@ func TestARepeatedSendDoesNotCheckTheFilesAgain(t *testing.T) {
 			return true, err
 		})
 	})
-	wantEqual(t, "error of the edit", err, nil)
+	check.Equal(t, "error of the edit", err, nil)
 	b.finish("k", office, "").want(http.StatusOK, warning)
 	b.finish("k", office, keepLocation).want(http.StatusOK, `{"sent":true}`)
 }

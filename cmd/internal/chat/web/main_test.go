@@ -15,6 +15,7 @@ import (
 	"github.com/coder/websocket/wsjson"
 
 	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -26,18 +27,11 @@ const testTimeout = 2 * time.Minute
 
 var office = inRoom("office")
 
-func must[T any](value T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return value
-}
-
 // startChat starts a chat in the room office. Its events are dropped, so that it never blocks.
 func startChat(t *testing.T, name, dir string, peers ...string) (chat *talk.Chat, stop func()) {
 	t.Helper()
 	cfg := zyre.Config{Name: name, Groups: []string{"office"}, Interface: "lo", BeaconPort: -1, Peers: peers}
-	chat = must(talk.Start(t.Context(), cfg, talk.Options{Dir: dir}))
+	chat = check.Must(talk.Start(t.Context(), cfg, talk.Options{Dir: dir}))
 	go func() {
 		for {
 			select {
@@ -59,7 +53,7 @@ func startChat(t *testing.T, name, dir string, peers ...string) (chat *talk.Chat
 func serve(t *testing.T, chat *talk.Chat, opt Options) *Server {
 	t.Helper()
 	opt.Address = "127.0.0.1:0"
-	s := must(Start(t.Context(), chat, opt))
+	s := check.Must(Start(t.Context(), chat, opt))
 	t.Cleanup(func() { s.Close(context.Background()) })
 	return s
 }
@@ -80,7 +74,7 @@ type browser struct {
 
 func newBrowser(t *testing.T, s *Server) *browser {
 	transport := &http.Transport{DisableKeepAlives: true}
-	client := &http.Client{Jar: must(cookiejar.New(nil)), Transport: transport}
+	client := &http.Client{Jar: check.Must(cookiejar.New(nil)), Transport: transport}
 	return &browser{t: t, client: client, origin: originOf(s)}
 }
 
@@ -115,7 +109,7 @@ type answer struct {
 // do sends a request. headers are pairs of a name and a value.
 func (b *browser) do(method, path, body string, headers ...string) answer {
 	b.t.Helper()
-	r := must(http.NewRequestWithContext(b.t.Context(), method, b.origin+path, strings.NewReader(body)))
+	r := check.Must(http.NewRequestWithContext(b.t.Context(), method, b.origin+path, strings.NewReader(body)))
 	if method == "POST" {
 		r.Header.Set("Origin", b.origin)
 	}
@@ -123,9 +117,9 @@ func (b *browser) do(method, path, body string, headers ...string) answer {
 		r.Header.Set(headers[i], headers[i+1])
 	}
 	r.Host = r.Header.Get("Host")
-	response := must(b.client.Do(r))
+	response := check.Must(b.client.Do(r))
 	defer response.Body.Close()
-	return answer{Response: response, t: b.t, body: string(must(io.ReadAll(response.Body)))}
+	return answer{Response: response, t: b.t, body: string(check.Must(io.ReadAll(response.Body)))}
 }
 
 func (a answer) want(status int, text string) answer {
@@ -137,7 +131,7 @@ func (a answer) want(status int, text string) answer {
 }
 
 func (b *browser) join(name string) answer {
-	return b.do("POST", "/api/seat", string(must(json.Marshal(map[string]string{"name": name}))))
+	return b.do("POST", "/api/seat", string(check.Must(json.Marshal(map[string]string{"name": name}))))
 }
 
 func (b *browser) upload(to conversation, key, name, content string) answer {

@@ -4,6 +4,8 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 func TestOnlyTheWindowManagesTheChat(t *testing.T) {
@@ -14,52 +16,52 @@ func TestOnlyTheWindowManagesTheChat(t *testing.T) {
 	token := s.currentToken()
 	for do := range ownerActions {
 		for _, p := range []*page{mia, phone} {
-			wantEqual(t, p.self.Name+": "+do, p.ask(request{Do: do, Text: mia.self.ID}).Error, sentence(errOwnerOnly))
+			check.Equal(t, p.self.Name+": "+do, p.ask(request{Do: do, Text: mia.self.ID}).Error, sentence(errOwnerOnly))
 		}
 	}
 	for _, do := range []string{"deviceLink", "revoke", "rename"} {
-		wantEqual(t, "phone: "+do, phone.ask(request{Do: do, Text: "x"}).Error, sentence(errOwnerOnly))
+		check.Equal(t, "phone: "+do, phone.ask(request{Do: do, Text: "x"}).Error, sentence(errOwnerOnly))
 	}
-	wantEqual(t, "nothing has changed", s.currentToken() == token && !controls.hasQuit.Load() && len(s.chat.Rooms()) == 1, true)
+	check.Equal(t, "nothing has changed", s.currentToken() == token && !controls.hasQuit.Load() && len(s.chat.Rooms()) == 1, true)
 
 	s.chat.Host().Refresh()
 	presence := phone.await(func(f frame) bool { return f.Presence != nil }).Presence
-	wantEqual(t, "role of the phone", presence.Role, roleDevice)
-	wantEqual(t, "the phone sees no link and no devices", presence.Owner == nil && presence.Devices == nil, true)
+	check.Equal(t, "role of the phone", presence.Role, roleDevice)
+	check.Equal(t, "the phone sees no link and no devices", presence.Owner == nil && presence.Devices == nil, true)
 }
 
 func TestTheWindowManagesRoomsAndGuests(t *testing.T) {
 	s := startServer(t)
 	w, controls := startWindow(t, s)
 	ann := openWindow(t, w)
-	wantEqual(t, "other rooms", ann.must("otherRooms", "").Rooms[0].Name, "tea")
-	wantEqual(t, "no name", ann.ask(request{Do: "join", Text: " "}).Error, "Enter the name of a room.")
-	wantEqual(t, "long name", ann.ask(request{Do: "join", Text: strings.Repeat("x", 256)}).Error != "", true)
-	wantEqual(t, "joined", ann.must("join", "tea").Rooms[0].Conversation, inRoom("tea"))
+	check.Equal(t, "other rooms", ann.must("otherRooms", "").Rooms[0].Name, "tea")
+	check.Equal(t, "no name", ann.ask(request{Do: "join", Text: " "}).Error, "Enter the name of a room.")
+	check.Equal(t, "long name", ann.ask(request{Do: "join", Text: strings.Repeat("x", 256)}).Error != "", true)
+	check.Equal(t, "joined", ann.must("join", "tea").Rooms[0].Conversation, inRoom("tea"))
 	ann.must("leave", "office")
-	wantEqual(t, "rooms", strings.Join(s.chat.Rooms(), " "), "tea")
+	check.Equal(t, "rooms", strings.Join(s.chat.Rooms(), " "), "tea")
 
 	mia := joined(t, s, "Mia").open()
 	old := pathOfLink(s)
 	ann.must("renewLink", "")
 	newBrowser(t, s).do("GET", old, "").want(http.StatusForbidden, "outdated")
 	link := ann.must("guestLink", "").Link
-	wantEqual(t, "link", link.URLs[0], s.URLs()[0])
-	wantEqual(t, "the code starts with a finder pattern", strings.HasPrefix(link.Code.Path, "M0 0h1v1h-1zM1 0h1"), true)
-	wantEqual(t, "warnings", len(link.Warnings), len(s.Warnings()))
+	check.Equal(t, "link", link.URLs[0], s.URLs()[0])
+	check.Equal(t, "the code starts with a finder pattern", strings.HasPrefix(link.Code.Path, "M0 0h1v1h-1zM1 0h1"), true)
+	check.Equal(t, "warnings", len(link.Warnings), len(s.Warnings()))
 	ann.must("kick", mia.self.ID)
 	mia.await(func(f frame) bool { return f.Dismissed })
-	wantEqual(t, "second kick", ann.ask(request{Do: "kick", Text: mia.self.ID}).Error, "That person is not one of your guests.")
+	check.Equal(t, "second kick", ann.ask(request{Do: "kick", Text: mia.self.ID}).Error, "That person is not one of your guests.")
 
 	ann.must("stopGuests", "")
 	for _, do := range []string{"guestLink", "renewLink", "deviceLink"} {
-		wantEqual(t, do, ann.ask(request{Do: do}).Error, sentence(ErrNoGuestPage))
+		check.Equal(t, do, ann.ask(request{Do: do}).Error, sentence(ErrNoGuestPage))
 	}
-	wantEqual(t, "link while stopped", w.view().GuestLink, "")
+	check.Equal(t, "link while stopped", w.view().GuestLink, "")
 	ann.must("startGuests", "")
-	wantEqual(t, "link after the start", w.view().GuestLink, s.URLs()[0])
+	check.Equal(t, "link after the start", w.view().GuestLink, s.URLs()[0])
 	ann.must("quit", "")
-	wantEqual(t, "has quit", controls.hasQuit.Load(), true)
+	check.Equal(t, "has quit", controls.hasQuit.Load(), true)
 }
 
 func TestTheWindowShowsTheLatestNotices(t *testing.T) {
@@ -72,7 +74,7 @@ func TestTheWindowShowsTheLatestNotices(t *testing.T) {
 		return f.Presence != nil && strings.Join(f.Presence.Owner.Notices, " ") == `b c d\x1b`
 	})
 	ann.must("dismissNotice", "c")
-	wantEqual(t, "notices", strings.Join(w.view().Notices, " "), `b d\x1b`)
+	check.Equal(t, "notices", strings.Join(w.view().Notices, " "), `b d\x1b`)
 }
 
 func TestReadingInTheWindowClearsTheHostsMarks(t *testing.T) {
@@ -90,18 +92,18 @@ func TestReadingInTheWindowClearsTheHostsMarks(t *testing.T) {
 	summary := func() summaryView { return ann.ask(request{Do: "summarize"}).Summaries[office] }
 
 	mia.ask(request{Do: "seen", Conversation: office, Order: messages[1].Order})
-	wantEqual(t, "unread after a guest has read", summary().Unread, 2)
+	check.Equal(t, "unread after a guest has read", summary().Unread, 2)
 	ann.ask(request{Do: "seen", Conversation: office, Order: messages[0].Order})
 	otherTab.await(func(f frame) bool { return f.Recount })
-	wantEqual(t, "unread", summary().Unread, 1)
-	wantEqual(t, "mark", *summary().Read, messages[1].Order-1)
+	check.Equal(t, "unread", summary().Unread, 1)
+	check.Equal(t, "mark", *summary().Read, messages[1].Order-1)
 	s.chat.MarkRead("office")
-	wantEqual(t, "mark after reading in the terminal", *summary().Read, messages[1].Order)
+	check.Equal(t, "mark after reading in the terminal", *summary().Read, messages[1].Order)
 
 	ann.ask(request{Do: "seen", Conversation: tom.self.Conversation, Order: 1 << 53})
 	summaries := ann.ask(request{Do: "summarize"}).Summaries
-	wantEqual(t, "unread from Tom", summaries[tom.self.Conversation].Unread, 0)
-	wantEqual(t, "unread from Mia", summaries[mia.self.Conversation].Unread, 1)
+	check.Equal(t, "unread from Tom", summaries[tom.self.Conversation].Unread, 0)
+	check.Equal(t, "unread from Mia", summaries[mia.self.Conversation].Unread, 1)
 }
 
 func TestRoutineNoticesDisplaceNoWarning(t *testing.T) {
@@ -115,7 +117,7 @@ func TestRoutineNoticesDisplaceNoWarning(t *testing.T) {
 		return f.Presence != nil && strings.Join(f.Presence.Owner.Notices, " ") == `a b c c\x1b`
 	})
 	ann.must("dismissNotice", "b")
-	wantEqual(t, "notices", strings.Join(w.view().Notices, " "), `a c c\x1b`)
+	check.Equal(t, "notices", strings.Join(w.view().Notices, " "), `a c c\x1b`)
 	ann.must("dismissNotice", `c\x1b`)
-	wantEqual(t, "notices", strings.Join(w.view().Notices, " "), "a c")
+	check.Equal(t, "notices", strings.Join(w.view().Notices, " "), "a c")
 }

@@ -4,6 +4,8 @@ import (
 	"net/http"
 	"slices"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 func TestOnlyMembersUseAPrivateConversation(t *testing.T) {
@@ -23,18 +25,18 @@ func TestOnlyMembersUseAPrivateConversation(t *testing.T) {
 	party := mia.ask(request{Do: "party", With: with}).Party.Conversation
 	b.upload(party, "k", "plan.txt", "cake").want(http.StatusOK, "")
 	tom.say(party, "yes")
-	wantEqual(t, "Eve is refused", eve.ask(request{Do: "say", Conversation: party, Key: "k", Text: "hi"}).Error != "", true)
+	check.Equal(t, "Eve is refused", eve.ask(request{Do: "say", Conversation: party, Key: "k", Text: "hi"}).Error != "", true)
 	wantTexts(t, "ann", ann.read(party), "plan.txt, yes")
 	wantTexts(t, "ann's whispers with Tom", ann.read(tom.self.Conversation), "")
 	wantTexts(t, "Eve", eve.read(party), "")
 	wantTexts(t, "Eve by ID", eve.ask(request{Do: "locate", Message: ann.read(party)[0].ID}).Messages, "")
-	wantEqual(t, "Eve's conversations", len(eve.ask(request{Do: "summarize"}).Summaries), 0)
+	check.Equal(t, "Eve's conversations", len(eve.ask(request{Do: "summarize"}).Summaries), 0)
 
 	summary := ann.ask(request{Do: "summarize"}).Summaries[party]
-	wantEqual(t, "unread", summary.Unread, 2)
-	wantEqual(t, "other members", len(summary.Party.Others), 2)
+	check.Equal(t, "unread", summary.Unread, 2)
+	check.Equal(t, "other members", len(summary.Party.Others), 2)
 	ann.ask(request{Do: "seen", Conversation: party, Order: summary.Last})
-	wantEqual(t, "unread after reading", ann.ask(request{Do: "summarize"}).Summaries[party].Unread, 0)
+	check.Equal(t, "unread after reading", ann.ask(request{Do: "summarize"}).Summaries[party].Unread, 0)
 }
 
 func TestNotesReachOnlyTheOwnDevices(t *testing.T) {

@@ -4,6 +4,8 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 // Behind a proxy, the warnings contain the guest link. A guest who got them could invite others even after the
@@ -13,11 +15,11 @@ func TestOnlyTheHostGetsWarningsWithADeviceLink(t *testing.T) {
 	s := serve(t, chat, Options{Hosts: []string{"chat.test"}})
 	w, _ := startWindow(t, s)
 	forHost := openWindow(t, w).must("deviceLink", "").Link.Warnings
-	wantEqual(t, "warnings for the host", strings.Join(forHost, "\n"), strings.Join(s.Warnings(), "\n"))
-	wantEqual(t, "they contain the token", strings.Contains(strings.Join(forHost, "\n"), s.currentToken()), true)
+	check.Equal(t, "warnings for the host", strings.Join(forHost, "\n"), strings.Join(s.Warnings(), "\n"))
+	check.Equal(t, "they contain the token", strings.Contains(strings.Join(forHost, "\n"), s.currentToken()), true)
 
 	forGuest := joined(t, s, "Mia").open().must("deviceLink", "").Link.Warnings
-	wantEqual(t, "warnings for a guest", strings.Join(forGuest, "\n"), "")
+	check.Equal(t, "warnings for a guest", strings.Join(forGuest, "\n"), "")
 }
 
 // With the digest of the original, nobody else could download the file.
@@ -27,7 +29,7 @@ func TestAPartlyCleanedFileIsSentWithItsNewDigest(t *testing.T) {
 	b := joined(t, s, "Mia")
 	b.stageAll("k", "a.mp4", locatedVideo+gpsTrack)
 	b.finish("k", office, tryRemoving).want(http.StatusOK, `{"sent":true,"located":["a.mp4"]}`)
-	wantEqual(t, "content", b.lastFile(s), cleanVideo+gpsTrack)
+	check.Equal(t, "content", b.lastFile(s), cleanVideo+gpsTrack)
 	sent := s.chat.Host().Messages("office", 1)[0].File
-	wantEqual(t, "the digest matches", sent.Matches(t.Context(), strings.NewReader(cleanVideo+gpsTrack)), true)
+	check.Equal(t, "the digest matches", sent.Matches(t.Context(), strings.NewReader(cleanVideo+gpsTrack)), true)
 }

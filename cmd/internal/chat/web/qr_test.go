@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"rsc.io/qr"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 func TestQRShowsEachModuleAndFitsATerminal(t *testing.T) {
@@ -14,7 +16,7 @@ func TestQRShowsEachModuleAndFitsATerminal(t *testing.T) {
 	if len(lines) > 19 {
 		t.Errorf("the code has %d lines", len(lines))
 	}
-	code := must(qr.Encode(link, qr.L))
+	code := check.Must(qr.Encode(link, qr.L))
 	for y := range code.Size + 2*quietZone {
 		light := []string{"█▀", "█▄"}[y%2]
 		for x := range code.Size + 2*quietZone {

@@ -13,6 +13,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 func TestBadOptionsAreExplained(t *testing.T) {
@@ -36,8 +38,8 @@ func TestCertificateGivesHTTPS(t *testing.T) {
 	template := &x509.Certificate{
 		DNSNames: []string{"chat.example"}, IPAddresses: []net.IP{{127, 0, 0, 1}}, NotAfter: time.Now().Add(time.Hour),
 	}
-	cert := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: must(x509.CreateCertificate(rand.Reader, template, template, public, private))})
-	key := pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: must(x509.MarshalPKCS8PrivateKey(private))})
+	cert := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: check.Must(x509.CreateCertificate(rand.Reader, template, template, public, private))})
+	key := pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: check.Must(x509.MarshalPKCS8PrivateKey(private))})
 	both := filepath.Join(t.TempDir(), "both.pem")
 	os.WriteFile(both, append(cert, key...), 0o600)
 	chat, _ := startChat(t, "ann", "")

@@ -11,6 +11,7 @@ import (
 	"github.com/coder/websocket"
 
 	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
@@ -22,7 +23,7 @@ func TestGuestsSeeOnlyTheirOwnWhispers(t *testing.T) {
 	eve := joined(t, s, "Eve").open()
 	mia.say(bob.self.Conversation, "secret one")
 	mia.say(conversationWith(host.Self()), "secret two")
-	host.Whisper(t.Context(), must(host.Find("bob"))[0].Who, "secret three")
+	host.Whisper(t.Context(), check.Must(host.Find("bob"))[0].Who, "secret three")
 	mia.say(office, "no secret")
 
 	for _, c := range []conversation{mia.self.Conversation, bob.self.Conversation, conversationWith(host.Self()), "", "#"} {
@@ -102,7 +103,7 @@ func TestInvalidFramesCloseTheSocket(t *testing.T) {
 	for text, want := range map[string]websocket.StatusCode{"{": websocket.StatusUnsupportedData, largest + " ": websocket.StatusMessageTooBig} {
 		mia := b.open()
 		mia.conn.Write(t.Context(), websocket.MessageText, []byte(largest))
-		wantEqual(t, "unknown action", mia.ask(request{Do: "dismiss"}).Error, sentence(errUnreadable))
+		check.Equal(t, "unknown action", mia.ask(request{Do: "dismiss"}).Error, sentence(errUnreadable))
 		mia.conn.Write(t.Context(), websocket.MessageText, []byte(text))
 		ctx, cancel := context.WithTimeout(t.Context(), testTimeout)
 		defer cancel()
@@ -110,7 +111,7 @@ func TestInvalidFramesCloseTheSocket(t *testing.T) {
 		for err == nil {
 			_, _, err = mia.conn.Read(ctx)
 		}
-		wantEqual(t, "close status", websocket.CloseStatus(err), want)
+		check.Equal(t, "close status", websocket.CloseStatus(err), want)
 	}
 }
 
@@ -121,7 +122,7 @@ func TestSearchesAreLimitedButUnreadCountsAreNot(t *testing.T) {
 	}
 	mia := joined(t, s, "Mia").open()
 	longest := "hello" + strings.Repeat(" ", 995)
-	wantEqual(t, "results", len(mia.ask(request{Do: "search", Text: longest}).Messages), 50)
+	check.Equal(t, "results", len(mia.ask(request{Do: "search", Text: longest}).Messages), 50)
 	refused := mia.ask(request{Do: "search", Text: longest + " "})
 	if refused.Error != "The query is too long: search for fewer words." || len(refused.Messages) > 0 {
 		t.Errorf("reply: %+v", refused)
@@ -129,21 +130,21 @@ func TestSearchesAreLimitedButUnreadCountsAreNot(t *testing.T) {
 	unread := func(read map[conversation]int64) int {
 		return mia.ask(request{Do: "summarize", Read: read}).Summaries[office].Unread
 	}
-	wantEqual(t, "unread in a new room", unread(nil), 0)
-	wantEqual(t, "unread", unread(map[conversation]int64{office: 0}), 101)
+	check.Equal(t, "unread in a new room", unread(nil), 0)
+	check.Equal(t, "unread", unread(map[conversation]int64{office: 0}), 101)
 	mia.say(office, "own")
-	wantEqual(t, "unread with an own message", unread(map[conversation]int64{office: 0}), 101)
+	check.Equal(t, "unread with an own message", unread(map[conversation]int64{office: 0}), 101)
 }
 
 // connect returns a socket whose events are only written when the test asks, and its page.
 func connect(t *testing.T, s *Server) (*socket, *page) {
-	seat := must(s.chat.Admit(strings.Repeat("a", 32), "Mia"))
+	seat := check.Must(s.chat.Admit(strings.Repeat("a", 32), "Mia"))
 	events, stop := seat.Watch()
 	t.Cleanup(stop)
 	events.Take()
 	accepted := make(chan *websocket.Conn, 1)
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		accepted <- must(websocket.Accept(w, r, nil))
+		accepted <- check.Must(websocket.Accept(w, r, nil))
 	}))
 	t.Cleanup(server.Close)
 	conn, _, err := (&browser{t: t, client: server.Client(), origin: server.URL}).dial(server.URL)

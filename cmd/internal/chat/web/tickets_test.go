@@ -5,6 +5,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 func (ts *tickets) has(code string) bool {
@@ -17,9 +19,9 @@ func TestATicketExpires(t *testing.T) {
 		var ts tickets
 		code := ts.issue(context.Background(), nil)
 		<-time.After(10*time.Minute - time.Nanosecond)
-		wantEqual(t, "just in time", ts.has(code), true)
+		check.Equal(t, "just in time", ts.has(code), true)
 		<-time.After(time.Nanosecond)
-		wantEqual(t, "too late", ts.has(code), false)
+		check.Equal(t, "too late", ts.has(code), false)
 	})
 }
 
@@ -30,9 +32,9 @@ func TestANewTicketReplacesTheOldestAtTheLimit(t *testing.T) {
 	for range maxTickets - 2 {
 		ts.issue(t.Context(), nil)
 	}
-	wantEqual(t, "the first at the limit", ts.has(first), true)
+	check.Equal(t, "the first at the limit", ts.has(first), true)
 	ts.issue(t.Context(), nil)
-	wantEqual(t, "the first", ts.has(first), false)
-	wantEqual(t, "the second", ts.has(second), true)
-	wantEqual(t, "no code", ts.has(""), false)
+	check.Equal(t, "the first", ts.has(first), false)
+	check.Equal(t, "the second", ts.has(second), true)
+	check.Equal(t, "no code", ts.has(""), false)
 }

@@ -7,6 +7,8 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 func TestLinkAndSeatSurviveARestart(t *testing.T) {
@@ -23,7 +25,7 @@ func TestLinkAndSeatSurviveARestart(t *testing.T) {
 	if pathOfLink(second) != pathOfLink(first) || b.open().self.Name != "Mia" {
 		t.Errorf("the link was %s and is %s", pathOfLink(first), pathOfLink(second))
 	}
-	mode := must(os.Stat(filepath.Join(chat.Dir(), tokenFile))).Mode()
+	mode := check.Must(os.Stat(filepath.Join(chat.Dir(), tokenFile))).Mode()
 	if runtime.GOOS != "windows" && mode.Perm() != 0o600 {
 		t.Errorf("the token has the mode %v", mode)
 	}
@@ -83,7 +85,7 @@ func TestTwoChatsOnOneHostUseDifferentCookies(t *testing.T) {
 // "zyre chat --web" wrote the sample, whose token grants no access. Never rewrite it.
 func TestVersion1OfTheTokenOpens(t *testing.T) {
 	chat, _ := startChat(t, "ann", t.TempDir())
-	os.WriteFile(filepath.Join(chat.Dir(), tokenFile), must(os.ReadFile("testdata/v1-web-token")), 0o600)
+	os.WriteFile(filepath.Join(chat.Dir(), tokenFile), check.Must(os.ReadFile("testdata/v1-web-token")), 0o600)
 	if token := serve(t, chat, Options{}).currentToken(); token != "QIBOJ4DD4MSU23YBLX6N57VEQC" {
 		t.Errorf("the token is %s", token)
 	}
@@ -92,8 +94,8 @@ func TestVersion1OfTheTokenOpens(t *testing.T) {
 func TestAStampIsValidOnlyWithItsSecret(t *testing.T) {
 	s := startServer(t)
 	p := stamped("secret", s.currentToken())
-	wantEqual(t, "own secret", s.isInvited(p), true)
-	wantEqual(t, "other secret", s.isInvited(pass{secret: "other", stamp: p.stamp}), false)
+	check.Equal(t, "own secret", s.isInvited(p), true)
+	check.Equal(t, "other secret", s.isInvited(pass{secret: "other", stamp: p.stamp}), false)
 }
 
 func TestTheTokenOpensOnlyThePage(t *testing.T) {

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
@@ -30,7 +31,7 @@ func (b *browser) change(method, path, body string) answer {
 
 func (b *browser) announce(key string, files ...fileSpec) answer {
 	b.t.Helper()
-	return b.change("PUT", "/api/uploads/"+key, string(must(json.Marshal(map[string][]fileSpec{"files": files}))))
+	return b.change("PUT", "/api/uploads/"+key, string(check.Must(json.Marshal(map[string][]fileSpec{"files": files}))))
 }
 
 func (b *browser) appendTo(key string, index, offset int, content string) answer {
@@ -64,9 +65,9 @@ func (b *browser) lastFile(s *Server) string {
 
 // startAppend sends the start of a request for the first file, and leaves its connection open.
 func (b *browser) startAppend(s *Server, key string, length int, start string) net.Conn {
-	conn := must(net.Dial("tcp", s.address.String()))
+	conn := check.Must(net.Dial("tcp", s.address.String()))
 	b.t.Cleanup(func() { conn.Close() })
-	cookie := b.client.Jar.Cookies(must(url.Parse(b.origin)))[0]
+	cookie := b.client.Jar.Cookies(check.Must(url.Parse(b.origin)))[0]
 	fmt.Fprintf(conn, "PATCH /api/uploads/%s/0?offset=0 HTTP/1.1\r\nHost: %s\r\nOrigin: %s\r\nCookie: %s\r\nContent-Length: %d\r\n\r\n%s",
 		key, s.address, b.origin, cookie, length, start)
 	return conn
@@ -95,9 +96,9 @@ func TestUploadResumesAndIsSentOnce(t *testing.T) {
 	}
 	b.announce("k", files...).want(http.StatusOK, `{"sent":true}`)
 	sent := s.chat.Host().Messages("office", -1)
-	wantEqual(t, "messages", len(sent), 2)
-	wantEqual(t, "path", sent[1].File.Name, "trip/a.txt")
-	wantEqual(t, "content", b.lastFile(s), "abcdef")
+	check.Equal(t, "messages", len(sent), 2)
+	check.Equal(t, "path", sent[1].File.Name, "trip/a.txt")
+	check.Equal(t, "content", b.lastFile(s), "abcdef")
 }
 
 func TestResumingInterruptsAStalledRequest(t *testing.T) {
@@ -108,9 +109,9 @@ func TestResumingInterruptsAStalledRequest(t *testing.T) {
 	zyretest.Wait(t, func() bool { return strings.Contains(b.announce("k", fileSpec{Name: "a", Size: 6}).body, "[3]") }, "nothing has arrived")
 	stalled.SetReadDeadline(time.Now().Add(idleTimeout / 2))
 	b.appendTo("k", 0, 3, "def").want(http.StatusOK, "")
-	wantEqual(t, "stalled request", must(http.ReadResponse(bufio.NewReader(stalled), nil)).StatusCode, http.StatusTooManyRequests)
+	check.Equal(t, "stalled request", check.Must(http.ReadResponse(bufio.NewReader(stalled), nil)).StatusCode, http.StatusTooManyRequests)
 	b.finish("k", office, "").want(http.StatusOK, "true")
-	wantEqual(t, "content", b.lastFile(s), "abcdef")
+	check.Equal(t, "content", b.lastFile(s), "abcdef")
 }
 
 func TestAnnouncementsAreChecked(t *testing.T) {
@@ -133,7 +134,7 @@ func TestAnnouncementsAreChecked(t *testing.T) {
 	}
 	ts.mu.Unlock()
 	b.announce("next", fileSpec{Name: "a", Size: 1}).want(http.StatusOK, "[0]")
-	wantEqual(t, "a transfer with a request is abandoned", isAbandoned("", &transfer{requests: 1}), false)
+	check.Equal(t, "a transfer with a request is abandoned", isAbandoned("", &transfer{requests: 1}), false)
 }
 
 func TestCanceledUploadReleasesItsFiles(t *testing.T) {
@@ -149,7 +150,7 @@ func TestCanceledUploadReleasesItsFiles(t *testing.T) {
 	})
 	b.change("DELETE", "/api/uploads/k", "").want(http.StatusOK, "")
 	_, isStaged := g.seat.Upload(id)
-	wantEqual(t, "is staged", isStaged, false)
+	check.Equal(t, "is staged", isStaged, false)
 	b.finish("k", office, "").want(http.StatusNotFound, "canceled")
 	b.finish("other", office, "").want(http.StatusOK, "true")
 }
@@ -173,7 +174,7 @@ func TestUploadRateLimits(t *testing.T) {
 	host := newGuest(s.chat.Host())
 	allowOnly(host.uploads, 0)
 	allowOnly(host.volume, 0)
-	wantEqual(t, "the host is limited", host.admit([]fileSpec{{Name: "a", Size: 1}}) != nil || !host.hasVolume(), false)
+	check.Equal(t, "the host is limited", host.admit([]fileSpec{{Name: "a", Size: 1}}) != nil || !host.hasVolume(), false)
 }
 
 func TestLocationIsRemovedUnlessKept(t *testing.T) {
@@ -183,9 +184,9 @@ func TestLocationIsRemovedUnlessKept(t *testing.T) {
 		key := "k" + string(policy)
 		b.stageAll(key, "a.mp4", locatedVideo)
 		b.finish(key, office, policy).want(http.StatusOK, `{"sent":true}`)
-		wantEqual(t, key, b.lastFile(s), want)
+		check.Equal(t, key, b.lastFile(s), want)
 		b.do("POST", "/api/files?conversation=%23office&key=once"+key+"&location="+string(policy), locatedVideo).want(http.StatusOK, "")
-		wantEqual(t, key+" in one request", b.lastFile(s), want)
+		check.Equal(t, key+" in one request", b.lastFile(s), want)
 	}
 }
 
@@ -194,19 +195,19 @@ func TestRemainingLocationIsReported(t *testing.T) {
 	b := joined(t, s, "Mia")
 	b.stageAll("k", "a.raf", rawPhoto, "b.mp4", locatedVideo)
 	b.finish("k", office, "").want(http.StatusOK, `{"sent":false,"located":["a.raf"]}`)
-	wantEqual(t, "messages", len(s.chat.Host().Messages("office", -1)), 0)
+	check.Equal(t, "messages", len(s.chat.Host().Messages("office", -1)), 0)
 	b.finish("k", office, tryRemoving).want(http.StatusOK, `"sent":true`)
-	wantEqual(t, "the other file", b.lastFile(s), cleanVideo)
-	wantEqual(t, "header", b.upload(office, "1", "a.raf", rawPhoto).Header.Get("Zyre-Location"), "may-remain")
-	wantEqual(t, "header for a video", b.upload(office, "2", "b.mp4", locatedVideo).Header.Get("Zyre-Location"), "")
+	check.Equal(t, "the other file", b.lastFile(s), cleanVideo)
+	check.Equal(t, "header", b.upload(office, "1", "a.raf", rawPhoto).Header.Get("Zyre-Location"), "may-remain")
+	check.Equal(t, "header for a video", b.upload(office, "2", "b.mp4", locatedVideo).Header.Get("Zyre-Location"), "")
 }
 
 func TestOversizedAppendIsRejectedBeforeItsBody(t *testing.T) {
 	s := startServer(t)
 	b := joined(t, s, "Mia")
 	b.announce("k", fileSpec{Name: "a", Size: 1 << 20})
-	response := must(http.ReadResponse(bufio.NewReader(b.startAppend(s, "k", 1<<20+1, "")), nil))
-	wantEqual(t, string(must(io.ReadAll(response.Body))), response.StatusCode, http.StatusRequestEntityTooLarge)
+	response := check.Must(http.ReadResponse(bufio.NewReader(b.startAppend(s, "k", 1<<20+1, "")), nil))
+	check.Equal(t, string(check.Must(io.ReadAll(response.Body))), response.StatusCode, http.StatusRequestEntityTooLarge)
 }
 
 func TestRetriesDoNotRestartATransfer(t *testing.T) {
@@ -214,7 +215,7 @@ func TestRetriesDoNotRestartATransfer(t *testing.T) {
 	b := joined(t, s, "Mia")
 	g := onlyGuest(s)
 	b.stageAll("k", "a", "content")
-	wantEqual(t, "error of a concurrent start", g.transfers.start(g.seat, "k", []fileSpec{{Name: "a", Size: 7}}), nil)
+	check.Equal(t, "error of a concurrent start", g.transfers.start(g.seat, "k", []fileSpec{{Name: "a", Size: 7}}), nil)
 	b.do("GET", "/api/uploads/k", "").want(http.StatusOK, "[7]")
 	g.once("k", func() error {
 		b.announce("k", fileSpec{Name: "a", Size: 7}).want(http.StatusTooManyRequests, "still being sent")

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 func TestNamesHaveTheMarksOfTheTerminal(t *testing.T) {
@@ -41,14 +42,14 @@ func TestEveryTextFromAPeerIsEscaped(t *testing.T) {
 	who := talk.Who{Address: talk.Address{Guest: "1"}, Name: override, Host: override}
 	v := viewMessage(talk.Message{From: who, To: who, Text: override, Reason: override, File: talk.File{Name: "../" + override}})
 	for i, got := range []string{v.From.Name, v.To.Name, strings.TrimPrefix(v.From.Note, "guest of "), v.Text, v.Reason, v.File.Name} {
-		wantEqual(t, fmt.Sprint("field ", i), got, `\u202e`)
+		check.Equal(t, fmt.Sprint("field ", i), got, `\u202e`)
 	}
 }
 
 func TestPresenceIdentifiesTheHost(t *testing.T) {
 	s := startServer(t)
-	must(s.chat.Admit(strings.Repeat("b", 32), "Tom"))
-	v := viewPresence(s.chat, must(s.chat.Admit(strings.Repeat("a", 32), "Mia")))
+	check.Must(s.chat.Admit(strings.Repeat("b", 32), "Tom"))
+	v := viewPresence(s.chat, check.Must(s.chat.Admit(strings.Repeat("a", 32), "Mia")))
 	if len(v.People) != 2 || !v.People[0].IsHost || !v.People[0].Here || v.People[1].IsHost || v.People[1].Here || v.Days != 30 {
 		t.Errorf("presence: %+v", v)
 	}
@@ -56,8 +57,8 @@ func TestPresenceIdentifiesTheHost(t *testing.T) {
 
 func TestImitationsAreQuotedAndTagged(t *testing.T) {
 	v := viewWho(talk.Who{Name: "x (✓ann)", Member: "eve", Tag: "3F2A1B"})
-	wantEqual(t, "name", v.Name, `"x (✓ann)"`)
-	wantEqual(t, "note", v.Note, "✓eve 3F2A1B")
+	check.Equal(t, "name", v.Name, `"x (✓ann)"`)
+	check.Equal(t, "note", v.Note, "✓eve 3F2A1B")
 	s := startServer(t)
-	wantEqual(t, "own name", viewPresence(s.chat, must(s.chat.Admit(strings.Repeat("a", 32), "Mia in HR"))).Self.Name, "Mia in HR")
+	check.Equal(t, "own name", viewPresence(s.chat, check.Must(s.chat.Admit(strings.Repeat("a", 32), "Mia in HR"))).Self.Name, "Mia in HR")
 }

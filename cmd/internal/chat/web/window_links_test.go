@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 func TestAnotherUserCannotRedeemTheBrowsersURL(t *testing.T) {
@@ -24,7 +26,7 @@ func TestAnotherUserCannotRedeemTheBrowsersURL(t *testing.T) {
 		w.uid = uid
 	}
 	b := visitWindow(t, w)
-	for _, links := range []Links{w.Links(), must(Reopen(t.Context(), chat.Dir()))} {
+	for _, links := range []Links{w.Links(), check.Must(Reopen(t.Context(), chat.Dir()))} {
 		setUser(os.Geteuid() + 1)
 		b.redeem(links.Browser).want(http.StatusForbidden, "different users")
 		b.redeem(links.Private).want(http.StatusOK, w.keys.Request)
@@ -38,17 +40,17 @@ func TestLsofFindsTheUserOfAConnection(t *testing.T) {
 	if _, err := exec.LookPath("lsof"); err != nil {
 		t.Skip(err)
 	}
-	listener := must(listenOnLoopback(t.Context(), 0))
+	listener := check.Must(listenOnLoopback(t.Context(), 0))
 	defer listener.Close()
-	client := must(net.Dial("tcp", listener.Addr().String()))
+	client := check.Must(net.Dial("tcp", listener.Addr().String()))
 	defer client.Close()
-	accepted := must(listener.Accept())
+	accepted := check.Must(listener.Accept())
 	defer accepted.Close()
 	conn := loopbackConn{netip.MustParseAddrPort(client.LocalAddr().String()), netip.MustParseAddrPort(listener.Addr().String())}
-	wantEqual(t, "own user", must(conn.isListedByLsof(t.Context(), os.Geteuid())), true)
-	wantEqual(t, "another user", must(conn.isListedByLsof(t.Context(), os.Geteuid()+1)), false)
+	check.Equal(t, "own user", check.Must(conn.isListedByLsof(t.Context(), os.Geteuid())), true)
+	check.Equal(t, "another user", check.Must(conn.isListedByLsof(t.Context(), os.Geteuid()+1)), false)
 	client.Close()
-	wantEqual(t, "only the server's end", must(conn.isListedByLsof(t.Context(), os.Geteuid())), false)
+	check.Equal(t, "only the server's end", check.Must(conn.isListedByLsof(t.Context(), os.Geteuid())), false)
 }
 
 func TestOnlyTheClientsOpenSocketHasAnOwner(t *testing.T) {
@@ -62,14 +64,14 @@ func TestOnlyTheClientsOpenSocketHasAnOwner(t *testing.T) {
 		"sl local_address rem_address st":                        "",
 	} {
 		got, _ := conn.ownerIn(row)
-		wantEqual(t, row, got, want)
+		check.Equal(t, row, got, want)
 	}
 }
 
 func TestTheLinkKeyOnlyDownloads(t *testing.T) {
 	w, _ := startWindow(t, startServer(t))
 	b := visitWindow(t, w)
-	wantEqual(t, "attaching", w.owner.seat.Attach(t.Context(), "office", "a.txt", strings.NewReader("content")), nil)
+	check.Equal(t, "attaching", w.owner.seat.Attach(t.Context(), "office", "a.txt", strings.NewReader("content")), nil)
 	id := w.owner.seat.Messages("office", 1)[0].ID
 	key := "?auth=" + w.keys.Link
 	b.do("GET", "/api/files/"+id+key, "").want(http.StatusOK, "content")
@@ -82,15 +84,15 @@ func TestTheLinkKeyOnlyDownloads(t *testing.T) {
 
 func TestAnyUpgradeHeaderNeedsAnOrigin(t *testing.T) {
 	r := &http.Request{Method: http.MethodGet, Header: http.Header{"Upgrade": {"", "websocket"}}}
-	wantEqual(t, "accepted", hasOwnOrigin(r), false)
+	check.Equal(t, "accepted", hasOwnOrigin(r), false)
 }
 
 func TestOnlyTheOwnerLearnsTheNamesOfGivenSecrets(t *testing.T) {
 	s := startServer(t)
 	w, _ := startWindow(t, s)
 	own := visitWindow(t, w).dialWith("?auth=" + w.keys.Request).next().Presence.SecretNames
-	wantEqual(t, "the owner's names", strings.Join(own, " "), "tls.pem")
+	check.Equal(t, "the owner's names", strings.Join(own, " "), "tls.pem")
 	mia := joined(t, s, "Mia")
 	guests := mia.dialWith("").next().Presence.SecretNames
-	wantEqual(t, "a guest's names", slices.Contains(guests, "signing.key") && !slices.Contains(guests, "tls.pem"), true)
+	check.Equal(t, "a guest's names", slices.Contains(guests, "signing.key") && !slices.Contains(guests, "tls.pem"), true)
 }

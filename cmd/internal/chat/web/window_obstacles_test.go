@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/diagnosis"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -40,14 +41,14 @@ func TestFindingsInPlainWords(t *testing.T) {
 		for _, o := range viewObstacles(&c.report) {
 			got += o.Title
 		}
-		wantEqual(t, name, got, c.want.Title)
+		check.Equal(t, name, got, c.want.Title)
 	}
 }
 
 func TestExplainedCodesExist(t *testing.T) {
-	doc := string(must(os.ReadFile("../../../../docs/reference/findings.md")))
+	doc := string(check.Must(os.ReadFile("../../../../docs/reference/findings.md")))
 	for code := range explanations {
-		wantEqual(t, code+" is documented", strings.Contains(doc, "| `"+code+"` |"), true)
+		check.Equal(t, code+" is documented", strings.Contains(doc, "| `"+code+"` |"), true)
 	}
 }
 
@@ -58,7 +59,7 @@ func TestFindingsAreEscapedAndLimited(t *testing.T) {
 		report.Findings = append(report.Findings, zyre.Finding{Severity: zyre.Problem, Code: diagnosis.Blocked, Text: text})
 	}
 	findings := viewObstacles(&report)[0].Findings
-	wantEqual(t, "findings", len(findings), maxFindings)
-	wantEqual(t, "has control characters", strings.ContainsAny(findings[0].Text, "\u202e\n"), false)
-	wantEqual(t, "is shortened", len(findings[0].Text) < 2*maxFindingText, true)
+	check.Equal(t, "findings", len(findings), maxFindings)
+	check.Equal(t, "has control characters", strings.ContainsAny(findings[0].Text, "\u202e\n"), false)
+	check.Equal(t, "is shortened", len(findings[0].Text) < 2*maxFindingText, true)
 }

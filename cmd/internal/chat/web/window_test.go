@@ -16,6 +16,7 @@ import (
 	"github.com/coder/websocket"
 
 	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 // fakeControls apply changes directly to the chat, and record the others.
@@ -62,18 +63,18 @@ func (c *fakeControls) GuestPage() *Server {
 func startWindow(t *testing.T, s *Server) (*Window, *fakeControls) {
 	t.Helper()
 	controls := &fakeControls{Chat: s.chat, page: s}
-	w := must(StartWindow(t.Context(), s.chat, controls, nil))
+	w := check.Must(StartWindow(t.Context(), s.chat, controls, nil))
 	t.Cleanup(func() { w.Close(context.Background()) })
 	return w, controls
 }
 
 func visitWindow(t *testing.T, w *Window) *browser {
-	client := &http.Client{Jar: must(cookiejar.New(nil)), Transport: &http.Transport{DisableKeepAlives: true}}
+	client := &http.Client{Jar: check.Must(cookiejar.New(nil)), Transport: &http.Transport{DisableKeepAlives: true}}
 	return &browser{t: t, client: client, origin: "http://" + w.server.address.String()}
 }
 
 func (b *browser) redeem(link string) answer {
-	return b.do("POST", "/api/window", `{"code":"`+must(url.Parse(link)).Query().Get("open")+`"}`)
+	return b.do("POST", "/api/window", `{"code":"`+check.Must(url.Parse(link)).Query().Get("open")+`"}`)
 }
 
 // dialWith opens the WebSocket with a query, and returns nil if that is refused.
@@ -103,7 +104,7 @@ func openWindow(t *testing.T, w *Window) *page {
 func (p *page) must(do, text string) frame {
 	p.t.Helper()
 	reply := p.ask(request{Do: do, Text: text})
-	wantEqual(p.t, do, reply.Error, "")
+	check.Equal(p.t, do, reply.Error, "")
 	return reply
 }
 
@@ -136,10 +137,10 @@ func TestTheURLOfTheWindowWorksOnce(t *testing.T) {
 	w, _ := startWindow(t, startServer(t))
 	link := w.Links().Browser
 	b := visitWindow(t, w)
-	wantEqual(t, "listens on loopback", w.server.address.IP.IsLoopback(), true)
-	wantEqual(t, "cookies", len(b.do("GET", strings.TrimPrefix(link, b.origin), "").want(http.StatusOK, "<title>").Cookies()), 0)
+	check.Equal(t, "listens on loopback", w.server.address.IP.IsLoopback(), true)
+	check.Equal(t, "cookies", len(b.do("GET", strings.TrimPrefix(link, b.origin), "").want(http.StatusOK, "<title>").Cookies()), 0)
 	b.do("POST", "/api/window", "{").want(http.StatusBadRequest, "cannot read")
-	wantEqual(t, "sign-ins", successes(16, func(int) bool { return b.redeem(link).StatusCode == http.StatusOK }), 1)
+	check.Equal(t, "sign-ins", successes(16, func(int) bool { return b.redeem(link).StatusCode == http.StatusOK }), 1)
 	b.redeem(link).want(http.StatusForbidden, "already used")
 	b.do("GET", "/api/seat?auth="+w.keys.Request, "").want(http.StatusOK, `"role":"owner"`)
 }
@@ -149,7 +150,7 @@ func TestAGuestCannotReachTheWindow(t *testing.T) {
 	w, _ := startWindow(t, s)
 	w.Links()
 	mia := joined(t, s, "Mia")
-	deviceCode := must(url.Parse(mia.open().must("deviceLink", "").Link.URLs[0])).Query().Get("device")
+	deviceCode := check.Must(url.Parse(mia.open().must("deviceLink", "").Link.URLs[0])).Query().Get("device")
 	atWindow := visitWindow(t, w)
 	atWindow.client = mia.client // its cookie goes to every port
 	routes := []string{
@@ -162,9 +163,9 @@ func TestAGuestCannotReachTheWindow(t *testing.T) {
 			for _, route := range routes {
 				method, path, _ := strings.Cut(route, " ")
 				status := b.do(method, path+query, `{"code":"`+secret+`"}`).StatusCode
-				wantEqual(t, route+" is refused", status == http.StatusForbidden || status == http.StatusNotFound, true)
+				check.Equal(t, route+" is refused", status == http.StatusForbidden || status == http.StatusNotFound, true)
 			}
-			wantEqual(t, "socket", b.dialWith(query), nil)
+			check.Equal(t, "socket", b.dialWith(query), nil)
 		}
 	}
 
@@ -185,9 +186,9 @@ func TestTheWindowChecksHostOriginAndKey(t *testing.T) {
 	b.do("POST", "/api/files?conversation=%23office&key=k&name=a.txt&auth="+w.keys.Link, "a").want(http.StatusForbidden, "not signed in")
 	b.do("POST", reopenPath+"?auth="+w.keys.Request, "").want(http.StatusMethodNotAllowed, "")
 	b.do("GET", "/api/seat?auth="+w.reopenKey, "").want(http.StatusForbidden, "not signed in")
-	wantEqual(t, "socket with the link key", b.dialWith("?auth="+w.keys.Link), nil)
+	check.Equal(t, "socket with the link key", b.dialWith("?auth="+w.keys.Link), nil)
 
-	wantEqual(t, "attaching", w.owner.seat.Attach(t.Context(), "office", "a.txt", strings.NewReader("content")), nil)
+	check.Equal(t, "attaching", w.owner.seat.Attach(t.Context(), "office", "a.txt", strings.NewReader("content")), nil)
 	b.do("GET", "/api/files/"+w.owner.seat.Messages("office", 1)[0].ID+"?auth="+w.keys.Link, "").want(http.StatusOK, "content")
 }
 
@@ -202,7 +203,7 @@ func TestReopenFindsOnlyARunningWindow(t *testing.T) {
 	}
 	fails(windowFile)
 	w, _ := startWindow(t, s)
-	visitWindow(t, w).redeem(must(Reopen(t.Context(), chat.Dir())).Browser).want(http.StatusOK, w.keys.Request)
+	visitWindow(t, w).redeem(check.Must(Reopen(t.Context(), chat.Dir())).Browser).want(http.StatusOK, w.keys.Request)
 	w.store(func(st *windowState) { st.Key = strings.Repeat("A", 26) })
 	fails("HTTP status 403")
 	w.SetGuestPort(8080, true)
@@ -211,10 +212,10 @@ func TestReopenFindsOnlyARunningWindow(t *testing.T) {
 
 	again, _ := startWindow(t, s)
 	port, isOn := again.GuestPort()
-	wantEqual(t, "remembers the guest page", port == 8080 && isOn, true)
+	check.Equal(t, "remembers the guest page", port == 8080 && isOn, true)
 	visitWindow(t, again).do("GET", "/api/seat?auth="+w.keys.Request, "").want(http.StatusForbidden, "not signed in")
 	other, _ := startWindow(t, s)
-	wantEqual(t, "uses another port if the last one is taken", other.server.Port() != again.server.Port(), true)
+	check.Equal(t, "uses another port if the last one is taken", other.server.Port() != again.server.Port(), true)
 
 	os.WriteFile(filepath.Join(chat.Dir(), windowFile), []byte(`{"version":2}`), 0o600)
 	fails("another version")
@@ -222,5 +223,5 @@ func TestReopenFindsOnlyARunningWindow(t *testing.T) {
 
 func TestTheFirstWindowFileOpens(t *testing.T) {
 	want := windowState{Version: 1, Port: 40123, GuestPort: 40124, GuestsOn: true}
-	wantEqual(t, "state", must(readWindowState("testdata/v1")), want)
+	check.Equal(t, "state", check.Must(readWindowState("testdata/v1")), want)
 }

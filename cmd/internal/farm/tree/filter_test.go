@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 func newRepository(t *testing.T, all files) string {
@@ -17,7 +18,7 @@ func newRepository(t *testing.T, all files) string {
 		t.Skip("needs git")
 	}
 	dir := write(t, t.TempDir(), all)
-	must(t, exec.Command("git", "init", "--template=", dir).Run())
+	check.NoError(t, exec.Command("git", "init", "--template=", dir).Run())
 	return dir
 }
 
@@ -25,8 +26,8 @@ func newRepository(t *testing.T, all files) string {
 func wantSent(t *testing.T, dir string, f Filter, want string) *Snapshot {
 	t.Helper()
 	s, err := Take(t.Context(), dir, f)
-	must(t, err)
-	must(t, s.Close())
+	check.NoError(t, err)
+	check.NoError(t, s.Close())
 	var sent []string
 	for _, e := range s.manifest.entries {
 		if path.Base(e.path) != ignoreFile {
@@ -91,7 +92,7 @@ func TestSecretsAndResultsAreLeftOut(t *testing.T) {
 		"mesh/roster": "", "mesh/signing.key": "", "other/owner": "", "other/key_secret": "", "pass": "", "team/roster": "",
 		"old/" + ResultsIndexFile: "",
 	})
-	must(t, os.Link(filepath.Join(dir, "mesh/signing.key"), filepath.Join(dir, "twin")))
+	check.NoError(t, os.Link(filepath.Join(dir, "mesh/signing.key"), filepath.Join(dir, "twin")))
 	f := Filter{Secrets: secrets.InUse(filepath.Join(dir, "mesh"), filepath.Join(dir, "pass"), ""), Include: []string{"**"}}
 	wantList(t, wantSent(t, dir, f, "team team/roster").Withheld, "mesh/ other/ pass twin")
 	f.Include = []string{"mesh", "other", "pass"}

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
@@ -73,12 +74,12 @@ func TestTheManifestFormat(t *testing.T) {
 	}}
 	want := "dd\x00" + "fd/f\x00\xac\x02" + string(sum[:]) + "xx\x00\x81\x20" + string(sum[:]) + "ll\x00d/f\x00"
 	compressed, err := m.pack()
-	must(t, err)
+	check.NoError(t, err)
 	if got, err := io.ReadAll(flate.NewReader(bytes.NewReader(compressed))); string(got) != want || err != nil {
 		t.Errorf("got %q, %v", got, err)
 	}
 	decoded, err := Unpack(compressed)
-	must(t, err)
+	check.NoError(t, err)
 	if !slices.Equal(decoded.entries, m.entries) || decoded.DiskUsage() != 5*4096 {
 		t.Errorf("got %v, using %d bytes", decoded.entries, decoded.DiskUsage())
 	}
@@ -95,7 +96,7 @@ func TestDiskUsage(t *testing.T) {
 func TestTheLimitsOfAManifest(t *testing.T) {
 	isAccepted := func(entries ...entry) bool {
 		compressed, err := (&Manifest{entries: entries}).pack()
-		must(t, err)
+		check.NoError(t, err)
 		_, err = Unpack(compressed)
 		return err == nil
 	}

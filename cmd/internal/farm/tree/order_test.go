@@ -7,20 +7,22 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 // setOrder dates files in the given order, starting at first. "=" joins files with the same time.
 func setOrder(t *testing.T, dir string, first time.Time, order string) {
 	for i, group := range strings.Fields(order) {
 		for name := range strings.SplitSeq(group, "=") {
-			must(t, os.Chtimes(filepath.Join(dir, name), time.Time{}, first.Add(time.Duration(i)*time.Hour)))
+			check.NoError(t, os.Chtimes(filepath.Join(dir, name), time.Time{}, first.Add(time.Duration(i)*time.Hour)))
 		}
 	}
 }
 
 func modTime(t *testing.T, dir, name string) time.Time {
 	info, err := os.Stat(filepath.Join(dir, name))
-	must(t, err)
+	check.NoError(t, err)
 	return info.ModTime()
 }
 
@@ -31,7 +33,7 @@ func copyInOrder(t *testing.T, from, to, order string) (touched string) {
 	s := take(t, from)
 	copyTo(t, s, to)
 	m, err := Unpack(s.Packed)
-	must(t, err)
+	check.NoError(t, err)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	if err := m.ApplyOrder(ctx, open(t, to), s.Order); err != nil {
@@ -100,7 +102,7 @@ func TestTheOrderIsNotPartOfATreesID(t *testing.T) {
 func TestAMalformedOrderIsRejected(t *testing.T) {
 	dir := write(t, t.TempDir(), files{"a": "", "b": ""})
 	m, err := Unpack(take(t, dir).Packed)
-	must(t, err)
+	check.NoError(t, err)
 	for _, order := range []string{"\x00", "\x00\x01\x02", "\x00\xff", strings.Repeat("\xff", 11)} {
 		if err := m.ApplyOrder(t.Context(), open(t, dir), []byte(order)); err != errMalformedOrder {
 			t.Errorf("%q: got %v", order, err)

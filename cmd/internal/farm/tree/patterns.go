@@ -33,7 +33,7 @@ func ParsePatterns(patterns []string) (Patterns, error) {
 	var list Patterns
 	for _, given := range patterns {
 		pattern := filepath.ToSlash(given)
-		if err := check(pattern); err != nil {
+		if err := checkPattern(pattern); err != nil {
 			return nil, fmt.Errorf("%.200q: %w", given, err)
 		}
 		pattern = path.Clean(pattern)
@@ -45,7 +45,7 @@ func ParsePatterns(patterns []string) (Patterns, error) {
 	return list, nil
 }
 
-func check(pattern string) error {
+func checkPattern(pattern string) error {
 	isAbsolute := path.IsAbs(pattern) || filepath.IsAbs(pattern)
 	switch {
 	case pattern == "":

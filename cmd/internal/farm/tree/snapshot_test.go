@@ -12,6 +12,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 func TestTheIDDependsOnlyOnTheContent(t *testing.T) {
@@ -29,9 +31,9 @@ func TestOnlyWantedFilesAreSent(t *testing.T) {
 	s := take(t, write(t, t.TempDir(), all))
 	to := write(t, write(t, t.TempDir(), all), files{"1": "no", "8": "no"})
 	m, err := Unpack(s.Packed)
-	must(t, err)
+	check.NoError(t, err)
 	wanted, err := m.Restore(t.Context(), open(t, to), nil)
-	must(t, err)
+	check.NoError(t, err)
 	if count, size := s.Count(wanted); string(wanted) != "\x02\x01" || count != 2 || size != 11 {
 		t.Errorf("bitmap %x: %d files, %d bytes", wanted, count, size)
 	}
@@ -109,10 +111,10 @@ func TestAFileThatChangesIsReread(t *testing.T) {
 		left := changes
 		grow := hookContext{t.Context(), func() {
 			if left--; left >= 0 {
-				must(t, os.WriteFile(filepath.Join(dir, "a"), []byte(strings.Repeat("x", 1+changes-left)), 0o644))
+				check.NoError(t, os.WriteFile(filepath.Join(dir, "a"), []byte(strings.Repeat("x", 1+changes-left)), 0o644))
 			}
 		}}
-		must(t, s.fill(grow, []entry{{kind: kindFile, path: "a"}, {kind: kindFile, path: "deleted"}, {kind: kindFile, path: "b"}}))
+		check.NoError(t, s.fill(grow, []entry{{kind: kindFile, path: "a"}, {kind: kindFile, path: "deleted"}, {kind: kindFile, path: "b"}}))
 		to := t.TempDir()
 		copyTo(t, s, to)
 		wantFiles(t, to, files{"a": "xxx", "b": "next"})
@@ -126,7 +128,7 @@ func TestCancellationAndErrors(t *testing.T) {
 	dir := write(t, t.TempDir(), files{"a": "abc"})
 	s := take(t, dir)
 	m, err := Unpack(s.Packed)
-	must(t, err)
+	check.NoError(t, err)
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	if _, err := Take(ctx, dir, Filter{}); !errors.Is(err, context.Canceled) {
@@ -150,7 +152,7 @@ func TestMakeWritableDoesNotFollowLinks(t *testing.T) {
 	needUnix(t)
 	dir := write(t, t.TempDir(), files{"a/b": "dir", "a/link": "link:../other", "other": "dir"})
 	for _, name := range []string{"a/b", "a", "other"} {
-		must(t, os.Chmod(filepath.Join(dir, name), 0o500))
+		check.NoError(t, os.Chmod(filepath.Join(dir, name), 0o500))
 	}
 	makeWritable(open(t, dir), "a")
 	for name, want := range map[string]fs.FileMode{"a": 0o700, "a/b": 0o700, "other": 0o500} {
@@ -167,7 +169,7 @@ func TestGitVariablesAreIgnoredAndItsErrorsReported(t *testing.T) {
 	dir := write(t, t.TempDir(), files{".gitignore": "*.log", "ignored.log": "", "tracked.log": ""})
 	for _, args := range []string{"init", "add -f tracked.log"} {
 		_, err := repository{dir: dir}.git(t.Context(), nil, strings.Fields(args)...)
-		must(t, err)
+		check.NoError(t, err)
 	}
 	for _, name := range []string{"GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE"} {
 		t.Setenv(name, filepath.Join(t.TempDir(), "outer"))

@@ -12,17 +12,12 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 // files describes a tree. A text may begin with "link:" or "program:", and "dir" is a folder.
 type files map[string]string
-
-func must(t testing.TB, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
 
 func needUnix(t *testing.T) {
 	if runtime.GOOS == "windows" {
@@ -34,17 +29,17 @@ func write(t testing.TB, dir string, all files) string {
 	t.Helper()
 	for name, text := range all {
 		name = filepath.Join(dir, name)
-		must(t, os.MkdirAll(filepath.Dir(name), 0o755))
-		must(t, os.RemoveAll(name))
+		check.NoError(t, os.MkdirAll(filepath.Dir(name), 0o755))
+		check.NoError(t, os.RemoveAll(name))
 		switch {
 		case text == "dir":
-			must(t, os.Mkdir(name, 0o755))
+			check.NoError(t, os.Mkdir(name, 0o755))
 		case strings.HasPrefix(text, "link:"):
-			must(t, os.Symlink(strings.TrimPrefix(text, "link:"), name))
+			check.NoError(t, os.Symlink(strings.TrimPrefix(text, "link:"), name))
 		case strings.HasPrefix(text, "program:"):
-			must(t, os.WriteFile(name, []byte(strings.TrimPrefix(text, "program:")), 0o755))
+			check.NoError(t, os.WriteFile(name, []byte(strings.TrimPrefix(text, "program:")), 0o755))
 		default:
-			must(t, os.WriteFile(name, []byte(text), 0o644))
+			check.NoError(t, os.WriteFile(name, []byte(text), 0o644))
 		}
 	}
 	return dir
@@ -54,8 +49,8 @@ func write(t testing.TB, dir string, all files) string {
 func wantFiles(t *testing.T, dir string, want files) {
 	t.Helper()
 	got := files{}
-	must(t, filepath.Walk(dir, func(name string, info fs.FileInfo, err error) error {
-		must(t, err)
+	check.NoError(t, filepath.Walk(dir, func(name string, info fs.FileInfo, err error) error {
+		check.NoError(t, err)
 		rel := filepath.ToSlash(strings.TrimPrefix(name, dir+string(filepath.Separator)))
 		text, _ := os.ReadFile(name)
 		children, _ := os.ReadDir(name)
@@ -80,14 +75,14 @@ func wantFiles(t *testing.T, dir string, want files) {
 func take(t testing.TB, dir string, skip ...string) *Snapshot {
 	t.Helper()
 	s, err := Take(t.Context(), dir, Filter{Skip: skip})
-	must(t, err)
+	check.NoError(t, err)
 	t.Cleanup(func() { s.Close() })
 	return s
 }
 
 func open(t *testing.T, dir string) *os.Root {
 	root, err := os.OpenRoot(dir)
-	must(t, err)
+	check.NoError(t, err)
 	t.Cleanup(func() { root.Close() })
 	return root
 }
@@ -96,13 +91,13 @@ func open(t *testing.T, dir string) *os.Root {
 func copyTo(t *testing.T, s *Snapshot, dir string, similar ...*os.Root) int {
 	t.Helper()
 	m, err := Unpack(s.Packed)
-	must(t, err)
+	check.NoError(t, err)
 	root := open(t, dir)
 	wanted, err := m.Restore(t.Context(), root, similar)
-	must(t, err)
+	check.NoError(t, err)
 	var wire bytes.Buffer
-	must(t, s.Send(&wire, wanted))
-	must(t, m.Receive(t.Context(), root, wanted, &wire))
+	check.NoError(t, s.Send(&wire, wanted))
+	check.NoError(t, m.Receive(t.Context(), root, wanted, &wire))
 	if wire.Len() > 0 {
 		t.Errorf("%d bytes were not read", wire.Len())
 	}
@@ -138,10 +133,10 @@ func TestWhatARunHasChangedIsRestored(t *testing.T) {
 	write(t, to, files{
 		"edited": "xyz", "run": "x", "plain": "program:p", "d": "link:" + outside, "file": "dir", "l": "link:/", "junk/deep/j": "j",
 	})
-	must(t, os.Remove(filepath.Join(to, "gone")))
-	must(t, os.Chmod(filepath.Join(to, "junk/deep"), 0o500))
+	check.NoError(t, os.Remove(filepath.Join(to, "gone")))
+	check.NoError(t, os.Chmod(filepath.Join(to, "junk/deep"), 0o500))
 	old := time.Unix(1e9, 0)
-	must(t, os.Chtimes(filepath.Join(to, "same"), old, old))
+	check.NoError(t, os.Chtimes(filepath.Join(to, "same"), old, old))
 	if n := copyTo(t, s, to); n != 4 {
 		t.Errorf("%d files were sent, want edited, d/f, file and gone", n)
 	}
@@ -174,7 +169,7 @@ func TestASnapshotOutlastsChanges(t *testing.T) {
 func TestLinksThatLeadOutAreNamed(t *testing.T) {
 	needUnix(t)
 	from, err := filepath.EvalSymlinks(t.TempDir())
-	must(t, err)
+	check.NoError(t, err)
 	write(t, from, files{
 		"f": "f", "absolute": "link:/etc", "up": "link:..", "d/up": "link:../../x", "self": "link:.", "twisted": "link:self/..",
 		"d/inner": "link:" + from + "/f",
@@ -192,10 +187,10 @@ func TestOtherContentIsRefused(t *testing.T) {
 	announced := take(t, write(t, t.TempDir(), files{"a": "abc"}))
 	for _, text := range []string{"xyz", "a"} {
 		m, err := Unpack(announced.Packed)
-		must(t, err)
+		check.NoError(t, err)
 		to := t.TempDir()
 		var wire bytes.Buffer
-		must(t, take(t, write(t, t.TempDir(), files{"a": text})).Send(&wire, Wanted{1}))
+		check.NoError(t, take(t, write(t, t.TempDir(), files{"a": text})).Send(&wire, Wanted{1}))
 		if err := m.Receive(t.Context(), open(t, to), Wanted{1}, &wire); err == nil {
 			t.Errorf("%q was taken", text)
 		}
@@ -212,7 +207,7 @@ func TestGitDecidesWhatIsIgnored(t *testing.T) {
 		"build/o.log": "", "build/deep/o": "", "sub/b.log": "", "sub/b": "",
 		"inner/.gitignore": "secret\n", "inner/secret": "", "inner/i.log": "",
 	})
-	check := func(dir, want string) {
+	verify := func(dir, want string) {
 		t.Helper()
 		var got []string
 		for _, e := range take(t, filepath.Join(top, dir)).manifest.entries {
@@ -224,15 +219,15 @@ func TestGitDecidesWhatIsIgnored(t *testing.T) {
 			t.Errorf("%s: got %q, want %s", dir, got, want)
 		}
 	}
-	check(".", ".gitignore inner/.gitignore keep.log new sub/b") // without a repository
+	verify(".", ".gitignore inner/.gitignore keep.log new sub/b") // without a repository
 	for _, args := range []string{"init", "init inner", "add -f tracked.log"} {
 		_, err := repository{dir: top}.git(t.Context(), nil, strings.Fields(args)...)
-		must(t, err)
+		check.NoError(t, err)
 	}
-	check(".", ".gitignore inner/.gitignore inner/i.log keep.log new sub/b tracked.log")
-	check("sub", "b")
-	check("build", "deep/o o.log")
-	check("build/deep", "o")
+	verify(".", ".gitignore inner/.gitignore inner/i.log keep.log new sub/b tracked.log")
+	verify("sub", "b")
+	verify("build", "deep/o o.log")
+	verify("build/deep", "o")
 	t.Setenv("PATH", "")
 	if _, err := Take(t.Context(), top, Filter{}); err == nil || !strings.Contains(err.Error(), "install git") {
 		t.Errorf("without git: %v", err)

@@ -12,19 +12,21 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 func fill(t *testing.T, dir string, size int64) {
 	t.Helper()
-	must(t, os.WriteFile(filepath.Join(dir, "f"), make([]byte, size), 0o644))
+	check.NoError(t, os.WriteFile(filepath.Join(dir, "f"), make([]byte, size), 0o644))
 }
 
 // idle leaves a released checkout that was last used at the given second.
 func idle(t *testing.T, w *Workspace, origin string, size, second int64) *Checkout {
 	t.Helper()
 	c := use(t, w, origin, size)
-	must(t, c.Release())
-	must(t, os.Chtimes(filepath.Join(w.dir, c.name, sizeFile), time.Time{}, time.Unix(1e9+second, 0)))
+	check.NoError(t, c.Release())
+	check.NoError(t, os.Chtimes(filepath.Join(w.dir, c.name, sizeFile), time.Time{}, time.Unix(1e9+second, 0)))
 	return c
 }
 
@@ -72,7 +74,7 @@ func TestAnExactFitEvictsNothing(t *testing.T) {
 		t.Error("a lower limit did not evict exactly the older checkout")
 	}
 	whole := use(t, w, "whole", 64*kib)
-	must(t, whole.Check(t.Context()))
+	check.NoError(t, whole.Check(t.Context()))
 	if _, err := w.Acquire(t.Context(), "more", 1); !errors.Is(err, ErrWorkspaceFull) {
 		t.Errorf("next to a reservation of everything: %v", err)
 	}
@@ -86,8 +88,8 @@ func TestTheNumberOfCheckoutsIsLimited(t *testing.T) {
 	for i := range 63 {
 		dir := filepath.Join(w.dir, fmt.Sprint("zyre-", i))
 		size := filepath.Join(dir, sizeFile)
-		must(t, errors.Join(os.MkdirAll(filepath.Join(dir, treeDir), 0o700), os.WriteFile(size, []byte("0\n"), 0o600), os.WriteFile(size+".lock", nil, 0o600)))
-		must(t, os.Chtimes(size, time.Time{}, time.Unix(1e9+int64(i), 0)))
+		check.NoError(t, errors.Join(os.MkdirAll(filepath.Join(dir, treeDir), 0o700), os.WriteFile(size, []byte("0\n"), 0o600), os.WriteFile(size+".lock", nil, 0o600)))
+		check.NoError(t, os.Chtimes(size, time.Time{}, time.Unix(1e9+int64(i), 0)))
 	}
 	c := use(t, w, "last that fits", 0)
 	similar := c.Similar()
@@ -110,8 +112,8 @@ func TestWhenTheCacheIsKept(t *testing.T) {
 		w := mustOpenWorkspace(t, t.TempDir(), 64*kib)
 		first := use(t, w, "a", 4*kib)
 		fill(t, first.Cache, 32*kib)
-		must(t, first.keep([]string{"f"}))
-		must(t, first.Release())
+		check.NoError(t, first.keep([]string{"f"}))
+		check.NoError(t, first.Release())
 		var needed int64
 		w.hasFree = func(_ string, bytes int64) bool {
 			needed = bytes
@@ -131,10 +133,10 @@ func TestKeptFilesMakeWayForTheSourcesOnAFullDisk(t *testing.T) {
 	for _, diskHasSpace := range []bool{true, false} {
 		w := mustOpenWorkspace(t, t.TempDir(), 64*kib)
 		c := use(t, w, "a", 4*kib)
-		must(t, c.keep([]string{"f"}))
+		check.NoError(t, c.keep([]string{"f"}))
 		w.hasFree = func(string, int64) bool { return diskHasSpace }
 		_, err := c.Restore(t.Context(), new(Manifest), open(t, c.Tree))
-		must(t, err)
+		check.NoError(t, err)
 		if exists(filepath.Join(c.Tree, "f")) != diskHasSpace || exists(c.path(keptFile)) != diskHasSpace {
 			t.Errorf("want the file and its record to exist: %t", diskHasSpace)
 		}
@@ -145,7 +147,7 @@ func TestARunMayUseItsShareOfAFullWorkspace(t *testing.T) {
 	w := mustOpenWorkspace(t, t.TempDir(), 96*kib)
 	large, small := use(t, w, "large", 80*kib), use(t, w, "small", 4*kib)
 	fill(t, small.Cache, 44*kib) // half of the workspace, with its tree
-	must(t, errors.Join(small.Check(t.Context()), large.Check(t.Context())))
+	check.NoError(t, errors.Join(small.Check(t.Context()), large.Check(t.Context())))
 	fill(t, small.Cache, 44*kib+1)
 	fill(t, large.Cache, 1)
 	if small.Check(t.Context()) == nil || large.Check(t.Context()) == nil {
@@ -172,12 +174,12 @@ func TestADamagedSizeIsMeasured(t *testing.T) {
 	c := idle(t, w, "a", 8*kib, 0)
 	const measured = (8 + 5*4) * kib // the file, three directories, the size file and its lock
 	for text, want := range map[string]int64{"": measured, "-1\n": measured, "7\n": 7} {
-		must(t, os.WriteFile(filepath.Join(w.dir, c.name, sizeFile), []byte(text), 0o600))
+		check.NoError(t, os.WriteFile(filepath.Join(w.dir, c.name, sizeFile), []byte(text), 0o600))
 		if others, err := w.others(""); err != nil || others[0].size != want {
 			t.Errorf("%q: %v, %v", text, others, err)
 		}
 	}
-	must(t, os.Rename(filepath.Join(w.dir, c.name), filepath.Join(w.dir, "backup")))
+	check.NoError(t, os.Rename(filepath.Join(w.dir, c.name), filepath.Join(w.dir, "backup")))
 	if others, _ := w.others(""); len(others) != 0 {
 		t.Errorf("a directory without the prefix counts: %v", others)
 	}
@@ -189,7 +191,7 @@ func TestALinkInPlaceOfTheTreeIsReplaced(t *testing.T) {
 	}
 	w, outside := mustOpenWorkspace(t, t.TempDir(), 100*kib), t.TempDir()
 	c := idle(t, w, "a", 4*kib, 0)
-	must(t, errors.Join(os.RemoveAll(c.Tree), os.Symlink(outside, c.Tree), os.Chmod(c.Cache, 0o500)))
+	check.NoError(t, errors.Join(os.RemoveAll(c.Tree), os.Symlink(outside, c.Tree), os.Chmod(c.Cache, 0o500)))
 	use(t, w, "a", 4*kib)
 	if info, _ := os.Stat(c.Cache); exists(filepath.Join(outside, "f")) || info.Mode().Perm() != 0o755 {
 		t.Errorf("the run wrote outside the workspace, or its cache has mode %v", info.Mode())
@@ -229,13 +231,13 @@ func TestDiskHasFree(t *testing.T) {
 func TestDiscardHandlesWhatAJobPutsInItsWay(t *testing.T) {
 	c := use(t, mustOpenWorkspace(t, t.TempDir(), 100*kib), "a", 0)
 	defer c.lock.Close()
-	must(t, os.Mkdir(c.path(keptFile), 0o700))
+	check.NoError(t, os.Mkdir(c.path(keptFile), 0o700))
 	fill(t, c.path(keptFile), 1)
-	must(t, os.Chmod(c.path(keptFile), 0o500))
-	must(t, c.Discard())
+	check.NoError(t, os.Chmod(c.path(keptFile), 0o500))
+	check.NoError(t, c.Discard())
 
 	outside := t.TempDir()
-	must(t, os.WriteFile(filepath.Join(outside, keptFile), nil, 0o600))
+	check.NoError(t, os.WriteFile(filepath.Join(outside, keptFile), nil, 0o600))
 	if os.Rename(c.path(""), c.path("")+"-moved") != nil || os.Symlink(outside, c.path("")) != nil {
 		t.Skip("cannot replace the checkout with a link")
 	}

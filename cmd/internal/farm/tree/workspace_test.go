@@ -8,13 +8,15 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 const kib = 1 << 10
 
 func mustOpenWorkspace(t *testing.T, dir string, limit int64) *Workspace {
 	w, err := OpenWorkspace(t.Context(), dir, limit)
-	must(t, err)
+	check.NoError(t, err)
 	return w
 }
 
@@ -22,9 +24,9 @@ func mustOpenWorkspace(t *testing.T, dir string, limit int64) *Workspace {
 func use(t *testing.T, w *Workspace, origin string, size int64) *Checkout {
 	t.Helper()
 	c, err := w.Acquire(t.Context(), origin, size)
-	must(t, err)
+	check.NoError(t, err)
 	t.Cleanup(func() { c.lock.Close() })
-	must(t, os.WriteFile(filepath.Join(c.Tree, "f"), make([]byte, size), 0o644))
+	check.NoError(t, os.WriteFile(filepath.Join(c.Tree, "f"), make([]byte, size), 0o644))
 	return c
 }
 
@@ -50,12 +52,12 @@ func TestAnOriginKeepsItsFolderUnlessRunsOverlap(t *testing.T) {
 func TestIdleCheckoutsMakeRoom(t *testing.T) {
 	dir := t.TempDir()
 	foreign := filepath.Join(dir, "zyre-notes", sizeFile)
-	must(t, os.Mkdir(filepath.Dir(foreign), 0o755))
-	must(t, os.WriteFile(foreign, []byte("999999999"), 0o644))
+	check.NoError(t, os.Mkdir(filepath.Dir(foreign), 0o755))
+	check.NoError(t, os.WriteFile(foreign, []byte("999999999"), 0o644))
 	w := mustOpenWorkspace(t, dir, 100*kib)
 	old, recent, busy := use(t, w, "old", 32*kib), use(t, w, "recent", 32*kib), use(t, w, "busy", 32*kib)
-	must(t, errors.Join(old.Release(), recent.Release()))
-	must(t, os.Chtimes(filepath.Join(dir, old.name, sizeFile), time.Time{}, time.Unix(1e9, 0)))
+	check.NoError(t, errors.Join(old.Release(), recent.Release()))
+	check.NoError(t, os.Chtimes(filepath.Join(dir, old.name, sizeFile), time.Time{}, time.Unix(1e9, 0)))
 	use(t, w, "new", 32*kib)
 	if exists(old.Tree) || !exists(recent.Tree) || !exists(busy.Tree) {
 		t.Errorf("old %v, recent %v, busy %v", exists(old.Tree), exists(recent.Tree), exists(busy.Tree))
@@ -74,9 +76,9 @@ func TestIdleCheckoutsMakeRoom(t *testing.T) {
 func TestAFullDiskCostsIdleCheckouts(t *testing.T) {
 	w := mustOpenWorkspace(t, t.TempDir(), 1<<30)
 	old, recent := use(t, w, "old", 4*kib), use(t, w, "recent", 4*kib)
-	must(t, os.Chmod(old.path(""), 0o500)) // as a job might
-	must(t, errors.Join(old.Release(), recent.Release()))
-	must(t, os.Chtimes(filepath.Join(w.dir, old.name, sizeFile), time.Time{}, time.Unix(1e9, 0)))
+	check.NoError(t, os.Chmod(old.path(""), 0o500)) // as a job might
+	check.NoError(t, errors.Join(old.Release(), recent.Release()))
+	check.NoError(t, os.Chtimes(filepath.Join(w.dir, old.name, sizeFile), time.Time{}, time.Unix(1e9, 0)))
 	w.hasFree = func(string, int64) bool { return !exists(old.Tree) }
 	use(t, w, "new", 4*kib)
 	if exists(old.Tree) || !exists(recent.Tree) {
@@ -87,11 +89,11 @@ func TestAFullDiskCostsIdleCheckouts(t *testing.T) {
 func TestOnlyTheRunThatGrowsIsStopped(t *testing.T) {
 	w := mustOpenWorkspace(t, t.TempDir(), 100*kib)
 	modest, greedy := use(t, w, "modest", 32*kib), use(t, w, "greedy", 4*kib)
-	must(t, os.WriteFile(filepath.Join(greedy.Cache, "c"), make([]byte, 80*kib), 0o644))
+	check.NoError(t, os.WriteFile(filepath.Join(greedy.Cache, "c"), make([]byte, 80*kib), 0o644))
 	if err := greedy.Check(t.Context()); err == nil {
 		t.Error("the greedy run continues")
 	}
-	must(t, errors.Join(modest.Check(t.Context()), greedy.Release(), modest.Release()))
+	check.NoError(t, errors.Join(modest.Check(t.Context()), greedy.Release(), modest.Release()))
 	if exists(greedy.Cache) || !exists(modest.Tree) {
 		t.Errorf("greedy %v, modest %v", exists(greedy.Cache), exists(modest.Tree))
 	}

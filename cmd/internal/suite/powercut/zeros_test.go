@@ -10,28 +10,22 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/zyre"
 )
-
-func check(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
 
 // A file that establishes trust is never replaced or set aside, so every start fails the same way.
 func TestDamagedCredentialsFailClosed(t *testing.T) {
 	dir := t.TempDir()
 	path := func(name string) string { return filepath.Join(dir, name) }
 	memberDir := rosterfile.Dir(path("member"))
-	check(t, memberDir.Init("owner"))
+	check.NoError(t, memberDir.Init("owner"))
 	cert, err := curve.Generate()
-	check(t, err)
-	check(t, cert.Save(path("key")))
+	check.NoError(t, err)
+	check.NoError(t, cert.Save(path("key")))
 	_, err = zyre.LoadID(path("id"))
-	check(t, err)
+	check.NoError(t, err)
 	hosttest.WriteFile(t, path("keyring"), cert.PublicKey().String()+" ann\n")
 	hosttest.WriteFile(t, path("known"), strings.Repeat("A", 32)+" "+cert.PublicKey().String()+" ann\n")
 
@@ -54,7 +48,7 @@ func TestDamagedCredentialsFailClosed(t *testing.T) {
 		}},
 	} {
 		intact, err := os.ReadFile(path(c.file))
-		check(t, err)
+		check.NoError(t, err)
 		half := len(intact) / 2
 		zeroTail := append(bytes.Clone(intact[:half]), make([]byte, len(intact)-half)...)
 		for _, damaged := range [][]byte{make([]byte, len(intact)), zeroTail, nil} {
@@ -71,7 +65,7 @@ func TestDamagedCredentialsFailClosed(t *testing.T) {
 			hosttest.AwaitFile(t, path(c.file), string(damaged))
 		}
 		hosttest.WriteFile(t, path(c.file), string(intact))
-		check(t, c.open())
+		check.NoError(t, c.open())
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
@@ -74,7 +75,7 @@ func request(pipe *hosttest.Process, method string, params fields) {
 // many, and is then reset at both ends.
 func (m *mesh) startLossyProxy(target string) (address string, wasReset <-chan struct{}) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	check(m.T, err)
+	check.NoError(m.T, err)
 	m.Cleanup(func() { listener.Close() })
 	reset := make(chan struct{})
 	var once sync.Once

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -25,7 +26,7 @@ func TestChatHistoryBetweenReleases(t *testing.T) {
 		m.endInput(witness)
 
 		// A latecomer gets the history and the attachment from the other program.
-		check(m.T, os.Mkdir(filepath.Join(m.dir, "Downloads"), 0o700))
+		check.NoError(m.T, os.Mkdir(filepath.Join(m.dir, "Downloads"), 0o700))
 		bob := m.keep(b, "chat", "--name=bob", "--state=bob", wait)
 		before := fields{"type": "HISTORY", "name": "ann", "frames": []string{"before"}}
 		bob.Expect(before)

@@ -13,6 +13,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 var farmPackages = flag.String("farm", "./zre ./internal/mono ./internal/text/usertext ./internal/disk/textfile ./service/wire ./filemq/wire",
@@ -53,31 +55,31 @@ func TestFarmOnFiveHosts(t *testing.T) {
 	workers := map[string]*exec.Cmd{}
 	for _, name := range []string{"w1", "w2", "w3"} {
 		workers[name] = hosts[name].withGo(append([]string{current, "serve", "test", "--name", name, "--workspace", "jobs", "--"}, goTest...)...)
-		check(t, workers[name].Start())
+		check.NoError(t, workers[name].Start())
 		t.Cleanup(func() { workers[name].Wait() })
 	}
 	if old := filepath.Join(*programs, lastWithoutRoster); exists(old) {
 		hosts["old"].keep(old, "serve", "test", "--json", "--", "touch", "ran")
 	}
-	check(t, os.WriteFile(filepath.Join(src, "internal/text/usertext/broken_test.go"), []byte(brokenTest), 0o600))
+	check.NoError(t, os.WriteFile(filepath.Join(src, "internal/text/usertext/broken_test.go"), []byte(brokenTest), 0o600))
 
 	call := desk.withGo(current, "call", "test", "--each", "--with", src, "--include", sampleRoster, "--idempotent", "--json", wait)
 	call.Stdin = strings.NewReader(packages)
 	out, err := call.StdoutPipe()
-	check(t, err)
-	check(t, call.Start())
+	check.NoError(t, err)
+	check.NoError(t, call.Start())
 	got := map[string]string{}
 	lines := bufio.NewScanner(out)
 	lines.Buffer(nil, 64<<20)
 	for lines.Scan() {
 		var job jobLine
-		check(t, json.Unmarshal(lines.Bytes(), &job))
+		check.NoError(t, json.Unmarshal(lines.Bytes(), &job))
 		if job.Result == "" {
 			continue
 		}
 		t.Logf("%s: %s %s", job.Name, job.Result, job.Input)
 		if len(got) == 0 {
-			check(t, workers[job.Name].Process.Kill())
+			check.NoError(t, workers[job.Name].Process.Kill())
 		}
 		got[job.Input] += job.Result
 		if job.Result != want[job.Input] || job.Input == brokenPackage && !strings.Contains(job.Text, "broken a second ago") {
@@ -129,6 +131,6 @@ func output(t *testing.T, dir string, args ...string) string {
 	cmd.Dir = dir
 	cmd.Stderr = t.Output()
 	out, err := cmd.Output()
-	check(t, err)
+	check.NoError(t, err)
 	return string(out)
 }

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/tester/netlab"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -34,18 +35,18 @@ func newHosts(t *testing.T, names ...string) map[string]*host {
 	}
 	ctx := t.Context()
 	lab, err := netlab.New(ctx)
-	check(t, err)
+	check.NoError(t, err)
 	homes := t.TempDir()
-	t.Cleanup(func() { check(t, lab.Close()) })
+	t.Cleanup(func() { check.NoError(t, lab.Close()) })
 	lan, err := lab.Bridge(ctx)
-	check(t, err)
+	check.NoError(t, err)
 	hosts := map[string]*host{}
 	for i, name := range names {
 		h := &host{t: t, name: name, home: filepath.Join(homes, name)}
-		check(t, os.Mkdir(h.home, 0o700))
+		check.NoError(t, os.Mkdir(h.home, 0o700))
 		h.Host, err = lab.Host(ctx)
-		check(t, err)
-		check(t, h.Plug(ctx, cable, lan, netip.PrefixFrom(netip.AddrFrom4([4]byte{10, 1, 0, byte(i + 1)}), 24)))
+		check.NoError(t, err)
+		check.NoError(t, h.Plug(ctx, cable, lan, netip.PrefixFrom(netip.AddrFrom4([4]byte{10, 1, 0, byte(i + 1)}), 24)))
 		hosts[name] = h
 	}
 	return hosts
@@ -78,7 +79,7 @@ func (h *host) try(program string, args ...string) (out, complaint string, err e
 func (h *host) run(program string, args ...string) {
 	h.t.Helper()
 	_, _, err := h.try(program, args...)
-	check(h.t, err)
+	check.NoError(h.t, err)
 }
 
 // succeeds repeats a command until it succeeds. On a busy machine, it may time out before it has connected to its peer.

@@ -8,12 +8,14 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 // TestFarmBetweenReleases has a worker that runs a, and a caller that runs b.
 func TestFarmBetweenReleases(t *testing.T) {
 	bothWays(t, "farm", func(m *mesh, a, b string) {
-		check(m.T, os.Mkdir(filepath.Join(m.dir, "book"), 0o700))
+		check.NoError(m.T, os.Mkdir(filepath.Join(m.dir, "book"), 0o700))
 		m.write("book/one", []byte("first"))
 		job := `cat "$(cat)" 2>/dev/null || { printf unreadable >&2; exit 3; }`
 		worker := m.join(a, "serve", "read", "--workspace=jobs", "--", "sh", "-c", job)
@@ -46,7 +48,7 @@ func TestFarmBetweenReleases(t *testing.T) {
 // TestJobOptionsBetweenReleases has a worker that runs a, and a caller that runs b.
 func TestJobOptionsBetweenReleases(t *testing.T) {
 	bothWays(t, "job options", func(m *mesh, a, b string) {
-		check(m.T, os.Mkdir(filepath.Join(m.dir, "src"), 0o700))
+		check.NoError(m.T, os.Mkdir(filepath.Join(m.dir, "src"), 0o700))
 		m.write("src/greeting", []byte("hello "))
 		m.join(a, "serve", "greet", "--workspace=jobs", "--allow-setup", "--", "sh", "-c", `{ cat prepared; printf %s "$WHO"; } > out`)
 		call := m.start(b, "call", "greet", "--each", "--with=src", "--setup=cp greeting prepared", "--env=WHO=ann", "--return=out", wait)
@@ -58,7 +60,7 @@ func TestJobOptionsBetweenReleases(t *testing.T) {
 
 func TestReleasedWorkersReturnJUnitReportsButRunNoTeardown(t *testing.T) {
 	eachReleaseWithout(t, "teardown", "job options", func(m *mesh, old string) {
-		check(m.T, os.Mkdir(filepath.Join(m.dir, "src"), 0o700))
+		check.NoError(m.T, os.Mkdir(filepath.Join(m.dir, "src"), 0o700))
 		m.write("src/template", []byte(`<testsuite><testcase name="a"/><testcase name="b"/></testsuite>`))
 		m.join(old, "serve", "test", "--workspace=jobs", "--allow-setup", "--", "sh", "-c", "cp template r.xml; echo copied")
 		call := m.start(current, "call", "test", "--each", "--with=src", "--junit=all.xml", "--junit-from=r.xml", "--live", wait)
@@ -78,7 +80,7 @@ func TestReleasedWorkersReturnJUnitReportsButRunNoTeardown(t *testing.T) {
 // An older worker would ignore the options, or pass them to its command as input.
 func TestReleasedWorkersGetNoJobsWithOptions(t *testing.T) {
 	eachReleaseWithout(t, "job options", "farm", func(m *mesh, old string) {
-		check(m.T, os.Mkdir(filepath.Join(m.dir, "src"), 0o700))
+		check.NoError(m.T, os.Mkdir(filepath.Join(m.dir, "src"), 0o700))
 		m.join(old, "serve", "test", "--workspace=jobs", "--", "true")
 		for _, option := range []string{"--env=A=1", "--setup=true", "--return=out"} {
 			call := m.start(current, "call", "test", "--each", "--with=src", option, "--wait=5s")
@@ -106,7 +108,7 @@ func TestRollOutBetweenReleases(t *testing.T) {
 		if err := m.start(b, publish...).Wait(failure, fields{"type": "RESULTS", "ok": false}); err == nil {
 			m.Error("a roll-out whose command failed has succeeded")
 		}
-		check(m.T, os.Remove(filepath.Join(m.dir, "locked")))
+		check.NoError(m.T, os.Remove(filepath.Join(m.dir, "locked")))
 		m.start(b, publish...).Finish(fields{"type": "CONFIRMED", "peer": device.ID, "command": true})
 		m.expectFile("installed", "version 1;")
 

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -55,7 +56,7 @@ func TestRosterBetweenReleases(t *testing.T) {
 func (m *mesh) awaitSameRoster(owner, member string) {
 	m.Helper()
 	want, err := os.ReadFile(filepath.Join(m.dir, owner, "roster"))
-	check(m.T, err)
+	check.NoError(m.T, err)
 	zyretest.Wait(m, func() bool {
 		got, _ := os.ReadFile(filepath.Join(m.dir, member, "roster"))
 		return string(got) == string(want)

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
@@ -15,10 +16,10 @@ import (
 // so the umask does not matter.
 func TestFileModesBetweenReleases(t *testing.T) {
 	bothWays(t, "file modes", func(m *mesh, a, b string) {
-		check(m.T, os.MkdirAll(filepath.Join(m.dir, "app/empty"), 0o700))
+		check.NoError(m.T, os.MkdirAll(filepath.Join(m.dir, "app/empty"), 0o700))
 		m.write("app/key", []byte("private"))
 		m.write("app/run", []byte("program"))
-		check(m.T, os.Chmod(filepath.Join(m.dir, "app/run"), 0o700))
+		check.NoError(m.T, os.Chmod(filepath.Join(m.dir, "app/run"), 0o700))
 		m.join(a, "receive", "inbox", "--preserve")
 		m.keep(b, "publish", "app", "--stay")
 		for name, want := range map[string]fs.FileMode{"key": 0o600, "run": 0o700, "empty": fs.ModeDir | 0o700} {

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/transport/record"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -108,7 +109,7 @@ func TestReleasesWithoutRecordsGetStandardCURVE(t *testing.T) {
 		m.encrypt()
 		m.join(old, "listen", "--name=released")
 		secret, err := os.ReadFile(filepath.Join(m.dir, "secret"))
-		check(m.T, err)
+		check.NoError(m.T, err)
 		endpoint := strings.TrimPrefix(m.flags[len(m.flags)-1], "--peer=")
 		node := zyretest.Start(m.T, zyre.Config{Discard: true, Peers: []string{endpoint}, Security: &zyre.Security{Secret: string(secret)}})
 		zyretest.Wait(m.T, func() bool {

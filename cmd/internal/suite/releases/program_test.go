@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
@@ -149,7 +150,7 @@ func (m *mesh) join(program string, args ...string) *hosttest.Process {
 // closeInput closes the standard input of a chat, or of a call with --each.
 func (m *mesh) closeInput(p *hosttest.Process) {
 	m.Helper()
-	check(m.T, p.In.(io.Closer).Close())
+	check.NoError(m.T, p.In.(io.Closer).Close())
 }
 
 // endInput is like closeInput, but also expects the lines and exit code 0.
@@ -157,13 +158,6 @@ func (m *mesh) endInput(p *hosttest.Process, lines ...fields) {
 	m.Helper()
 	m.closeInput(p)
 	p.Finish(lines...)
-}
-
-func check(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
 }
 
 func exists(path string) bool {

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -86,7 +87,7 @@ func (o *office) found() {
 
 func rulesOfGuide(t *testing.T) string {
 	guide, err := os.ReadFile("../../../../docs/guide/roster.md")
-	check(t, err)
+	check.NoError(t, err)
 	_, rest, _ := strings.Cut(string(guide), "cat > rules.txt <<'END'\n")
 	rules, _, isFound := strings.Cut(rest, "END\n")
 	if !isFound {
@@ -98,7 +99,7 @@ func rulesOfGuide(t *testing.T) string {
 // setRules returns when all hosts have the rules in their directories.
 func (o *office) setRules(rules string) {
 	owner := o.hosts["office"]
-	check(o.T, os.WriteFile(owner.path("rules.txt"), []byte(rules), 0o600))
+	check.NoError(o.T, os.WriteFile(owner.path("rules.txt"), []byte(rules), 0o600))
 	owner.run(current, "roster", "rules", "rules.txt")
 	const file = ".config/zyre/roster/roster"
 	want := owner.read(file)
@@ -131,7 +132,7 @@ type action struct {
 
 // actionsOf returns actions whose effects name the host.
 func actionsOf(h *host) []action {
-	check(h.t, os.WriteFile(h.path("image"), []byte(h.name), 0o600))
+	check.NoError(h.t, os.WriteFile(h.path("image"), []byte(h.name), 0o600))
 	return []action{
 		{refusal: `s1 may not call "reboot"`, args: []string{"call", "reboot"}},
 		{refusal: `s1 may not write "settings/s1"`, args: []string{"map", "set", "settings", h.name, "on"}},
@@ -164,7 +165,7 @@ func (o *office) trySensor() {
 	}
 	receiver.Expect(fields{"type": "DELIVERED", "member": "gw"})
 	firmware, err := filepath.Glob(door.path("inbox/firmware/*"))
-	check(o.T, err)
+	check.NoError(o.T, err)
 	o.expectWords("firmware", strings.Join(firmware, " "), door.path("inbox/firmware/gw"))
 	o.expectWords("reboots", door.read("reboots"), "gw")
 	door.prints("gw = on\n", current, "map", "ls", "settings")
@@ -219,12 +220,12 @@ func (o *office) removeSensor() {
 	lamp := o.hosts["lamp"]
 	for name, other := range o.hosts {
 		if name != "lamp" && name != "s1" {
-			check(o.T, lamp.CutFrom(o.Context(), cable, other.Host, cable))
+			check.NoError(o.T, lamp.CutFrom(o.Context(), cable, other.Host, cable))
 		}
 	}
 	listener := lamp.keep(current, "listen", "--json")
 	listener.Expect(enters)
-	check(o.T, lamp.Mend(o.Context(), cable))
+	check.NoError(o.T, lamp.Mend(o.Context(), cable))
 	for listener.Expect(fields{"type": "ENTER"})["name"] == "s1" {
 		o.Log("another node of the removed member has entered")
 	}

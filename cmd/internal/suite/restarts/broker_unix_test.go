@@ -11,12 +11,12 @@ import (
 
 	"github.com/eclipse/paho.golang/packets"
 
-	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 // startBroker starts an MQTT broker that accepts everything, and writes each payload to out. It returns its URL.
 func startBroker(t *testing.T, out io.Writer) string {
-	listener := meshtest.Must(net.Listen("tcp", "127.0.0.1:0"))
+	listener := check.Must(net.Listen("tcp", "127.0.0.1:0"))
 	var running sync.WaitGroup
 	t.Cleanup(func() {
 		listener.Close()

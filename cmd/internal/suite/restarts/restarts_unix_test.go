@@ -22,6 +22,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/meshcmd"
 	"github.com/zyremesh/go-zyre/cmd/internal/mqtt"
 	"github.com/zyremesh/go-zyre/cmd/internal/pipe"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -41,22 +42,22 @@ type process struct {
 }
 
 func start(t *testing.T, input string, stdout io.Writer, args ...string) *process {
-	p := &process{Cmd: exec.Command(meshtest.Must(os.Executable()), args...)}
+	p := &process{Cmd: exec.Command(check.Must(os.Executable()), args...)}
 	p.Env = append(os.Environ(), clitest.AsProgram+"=1")
 	p.Stdout = stdout
 	p.Stderr = &p.stderr
-	stdin := meshtest.Must(p.StdinPipe())
-	meshtest.Must(0, p.Start())
+	stdin := check.Must(p.StdinPipe())
+	check.Must(0, p.Start())
 	t.Cleanup(func() {
 		_ = p.Process.Kill() // Both fail if it was stopped.
 		_ = p.Wait()
 	})
-	meshtest.Must(io.WriteString(stdin, input))
+	check.Must(io.WriteString(stdin, input))
 	return p
 }
 
 func (p *process) stop() error {
-	meshtest.Must(0, p.Process.Signal(syscall.SIGTERM))
+	check.Must(0, p.Process.Signal(syscall.SIGTERM))
 	defer time.AfterFunc(clitest.Timeout, func() { _ = p.Process.Kill() }).Stop()
 	return p.Wait()
 }
@@ -98,7 +99,7 @@ func startFarSite(t *testing.T, delivered io.Writer) []string {
 
 // send sends a steady stream of messages until stop is called.
 func (r receiver) send(t *testing.T, port int, confirmed *meshtest.Confirmed) (stop func()) {
-	node := meshtest.Must(zyre.Start(t.Context(), zyre.Config{Interface: "lo", BeaconPort: port, Discard: true}))
+	node := check.Must(zyre.Start(t.Context(), zyre.Config{Interface: "lo", BeaconPort: port, Discard: true}))
 	ctx, cancel := context.WithCancel(t.Context())
 	ended, end := context.WithCancel(ctx)
 	end()

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
@@ -51,7 +52,7 @@ type cell struct {
 func newCell(t *testing.T, r *row, bin string) *cell {
 	c := &cell{t: t, row: r, dir: t.TempDir(), serverPort: hosttest.FreePort(t)}
 	for _, dir := range []string{"src", "tmp", "peer-tmp"} {
-		must(t, os.Mkdir(c.path(dir), 0o700))
+		check.NoError(t, os.Mkdir(c.path(dir), 0o700))
 	}
 	c.write("src/first", "first\n")
 	c.write("handler", handler)
@@ -118,7 +119,7 @@ type process struct {
 }
 
 func (c *cell) startProcess(cmd *exec.Cmd) process {
-	must(c.t, cmd.Start())
+	check.NoError(c.t, cmd.Start())
 	p := process{cmd, make(chan struct{})}
 	go func() {
 		defer close(p.exited)
@@ -143,7 +144,7 @@ func (p process) end() {
 // startPeer starts a process that runs until the cell ends.
 func (c *cell) startPeer(cmd *exec.Cmd) {
 	log, err := os.CreateTemp(c.path("peer-tmp"), "stderr")
-	must(c.t, err)
+	check.NoError(c.t, err)
 	defer log.Close()
 	cmd.Stderr = log
 	p := c.startProcess(cmd)
@@ -183,11 +184,11 @@ func (c *cell) start(in *instance) *instance {
 	cmd := c.command(context.Background(), script)
 	cmd.Stdout, cmd.Stderr, cmd.SysProcAttr = in.stdout.w, in.stderr.w, in.attributes
 	witness, inherited, err := os.Pipe()
-	must(c.t, err)
+	check.NoError(c.t, err)
 	defer inherited.Close()
 	cmd.ExtraFiles = append(make([]*os.File, witnessFD-3), inherited)
 	in.stdin, err = cmd.StdinPipe()
-	must(c.t, err)
+	check.NoError(c.t, err)
 	in.process = c.startProcess(cmd)
 	var watching sync.WaitGroup
 	watching.Go(func() {
@@ -241,7 +242,7 @@ func (c *cell) stopTwice(in *instance) int {
 func (c *cell) wantNoTemporaryFiles() {
 	c.t.Helper()
 	left, err := os.ReadDir(c.path("tmp"))
-	must(c.t, err)
+	check.NoError(c.t, err)
 	if len(left) > 0 {
 		c.t.Errorf("temporary files remain: %v", left)
 	}
@@ -286,7 +287,7 @@ func closesWithin(done <-chan struct{}, limit time.Duration) bool {
 }
 
 // eventually polls a condition, and reports whether it has come true within limit.
-func eventually(limit time.Duration, condition func() bool) bool {
+func holdsWithin(limit time.Duration, condition func() bool) bool {
 	deadline := time.Now().Add(limit)
 	for pause := 5 * time.Millisecond; !condition(); pause = min(2*pause, 250*time.Millisecond) {
 		if time.Now().After(deadline) {

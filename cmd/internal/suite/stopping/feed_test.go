@@ -12,6 +12,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 // An item is a unit of work with a unique name, such as item7x, that can be recognized wherever it ends up.
@@ -182,9 +184,9 @@ func (c *cell) startClient() {
 	}
 	cmd := c.command(context.Background(), "exec zyre pipe --name client --report=false")
 	requests, err := cmd.StdinPipe()
-	must(c.t, err)
+	check.NoError(c.t, err)
 	r, w, err := os.Pipe()
-	must(c.t, err)
+	check.NoError(c.t, err)
 	defer w.Close()
 	cmd.Stdout = w
 	c.client = &client{requests, make(chan response)}

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 // launchReady starts a daemon, and waits until it works.
@@ -33,13 +35,13 @@ func (c *cell) awaitWorking(in *instance) {
 		}
 	}()
 	wait := time.Second
-	works := eventually(workLimit, func() bool {
+	works := holdsWithin(workLimit, func() bool {
 		items := c.send(ctx, 1)
 		if len(items) == 0 {
 			return ctx.Err() != nil
 		}
 		hasArrived := func() bool { return !c.row.kept.isVisible() || strings.Contains(c.delivered(in), items[0]) }
-		if !eventually(wait, hasArrived) {
+		if !holdsWithin(wait, hasArrived) {
 			wait += time.Second
 			return false
 		}
@@ -64,7 +66,7 @@ func (c *cell) missing(in *instance, areExpected bool) (count int) {
 	if areExpected && len(c.row.peers) > 0 {
 		limit = stopLimit
 	}
-	eventually(limit, func() bool {
+	holdsWithin(limit, func() bool {
 		count = c.missingFrom(c.delivered(in))
 		return count == 0
 	})
@@ -152,7 +154,7 @@ func (c *cell) busy() {
 	before := len(c.delivered(in))
 	work := c.startLoad(false)
 	isBusy := func() bool { return closesWithin(work.done, 0) || c.row.program && len(c.delivered(in)) > before }
-	if !eventually(workLimit, isBusy) {
+	if !holdsWithin(workLimit, isBusy) {
 		c.t.Fatal("the daemon did not accept the batch")
 	}
 	c.stop(in, syscall.SIGTERM)
@@ -164,7 +166,7 @@ func (c *cell) busy() {
 func (c *cell) flow() {
 	in := c.launchReady()
 	work := c.startLoad(true)
-	if !eventually(workLimit, func() bool { return c.total() > c.row.feed.batch }) {
+	if !holdsWithin(workLimit, func() bool { return c.total() > c.row.feed.batch }) {
 		c.t.Fatal("the flow did not start")
 	}
 	c.stop(in, syscall.SIGTERM)
@@ -219,7 +221,7 @@ func (c *cell) secondSignal() {
 	in := c.launchReady()
 	c.write("stall", "")
 	work := c.loadBehind(in, blockStdout)
-	if c.row.program && !eventually(workLimit, func() bool { return c.exists("stalled") }) {
+	if c.row.program && !holdsWithin(workLimit, func() bool { return c.exists("stalled") }) {
 		c.t.Fatal("the program did not start")
 	}
 	c.stopTwice(in)
@@ -293,8 +295,8 @@ func (c *cell) wantUnharmed() {
 func (c *cell) restartAfterKill() {
 	c.stop(c.launchReady(), syscall.SIGKILL)
 	// A kill may leave temporary files, and lose what was not saved yet.
-	must(c.t, os.RemoveAll(c.path("tmp")))
-	must(c.t, os.Mkdir(c.path("tmp"), 0o700))
+	check.NoError(c.t, os.RemoveAll(c.path("tmp")))
+	check.NoError(c.t, os.Mkdir(c.path("tmp"), 0o700))
 	c.ledger.acknowledged = nil
 	c.stopCleanly(c.launchReady(), syscall.SIGTERM)
 }

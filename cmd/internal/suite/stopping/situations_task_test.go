@@ -27,7 +27,7 @@ func (c *cell) launchTask(obstacles ...obstacle) *instance {
 func (c *cell) awaitBegun(in *instance, otherwise time.Duration) {
 	if c.row.begun == "" {
 		in.exitsWithin(otherwise)
-	} else if !eventually(workLimit, func() bool { return !in.isRunning() || c.holds(c.row.begun) }) {
+	} else if !holdsWithin(workLimit, func() bool { return !in.isRunning() || c.holds(c.row.begun) }) {
 		c.t.Fatalf("the task has not begun: %q failed", c.row.begun)
 	}
 }
@@ -43,7 +43,7 @@ func (c *cell) wantHonest(in *instance) {
 		c.t.Fatal("the exit code is 0, want a failure")
 	}
 	c.write("stdout", in.stdout.text())
-	if !eventually(stopLimit, func() bool { return c.holds(c.row.done) }) {
+	if !holdsWithin(stopLimit, func() bool { return c.holds(c.row.done) }) {
 		c.t.Errorf("the exit code is 0, but the work is not done: %q failed", c.row.done)
 	}
 }

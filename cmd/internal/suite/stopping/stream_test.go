@@ -7,6 +7,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 const (
@@ -38,7 +40,7 @@ type stream struct {
 
 func newPipe(t *testing.T) *stream {
 	r, w, err := os.Pipe()
-	must(t, err)
+	check.NoError(t, err)
 	w.Fd() // makes it blocking, as a shell's pipe is
 	s := &stream{t: t, r: r, w: w}
 	s.resume(0)
@@ -52,14 +54,14 @@ func newPipe(t *testing.T) *stream {
 
 func newFile(t *testing.T, path string) *stream {
 	w, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o600)
-	must(t, err)
+	check.NoError(t, err)
 	t.Cleanup(func() { w.Close() })
 	return &stream{t: t, w: w, isFile: true}
 }
 
 // resume starts reading, with this interval between reads.
 func (s *stream) resume(interval time.Duration) {
-	must(s.t, s.r.SetReadDeadline(time.Time{}))
+	check.NoError(s.t, s.r.SetReadDeadline(time.Time{}))
 	s.reading.Go(func() {
 		chunk := make([]byte, slowChunk)
 		for {
@@ -77,7 +79,7 @@ func (s *stream) resume(interval time.Duration) {
 
 // pause stops reading.
 func (s *stream) pause() {
-	must(s.t, s.r.SetReadDeadline(time.Unix(1, 0)))
+	check.NoError(s.t, s.r.SetReadDeadline(time.Unix(1, 0)))
 	s.reading.Wait()
 }
 
@@ -92,7 +94,7 @@ func (s *stream) block() {
 			}
 		}
 	})
-	if !eventually(workLimit, func() bool { return !hasRoom(s.w) }) {
+	if !holdsWithin(workLimit, func() bool { return !hasRoom(s.w) }) {
 		s.t.Fatal("the pipe did not fill up")
 	}
 }
@@ -113,7 +115,7 @@ func (s *stream) hangUp() {
 }
 
 // fillUp extends the file with zeros, so that the next write fails.
-func (s *stream) fillUp() { must(s.t, s.w.Truncate(fullSize)) }
+func (s *stream) fillUp() { check.NoError(s.t, s.w.Truncate(fullSize)) }
 
 // drain reads what is left after all writers have exited.
 func (s *stream) drain() {

@@ -23,6 +23,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/mqtt"
 	"github.com/zyremesh/go-zyre/cmd/internal/testercmd"
 	"github.com/zyremesh/go-zyre/cmd/internal/top"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
@@ -131,7 +132,7 @@ func programDir(t *testing.T) string {
 	t.Helper()
 	program := filepath.Join(t.TempDir(), "zyre")
 	if *builtProgram != "" {
-		must(t, os.Symlink(*builtProgram, program))
+		check.NoError(t, os.Symlink(*builtProgram, program))
 		return filepath.Dir(program)
 	}
 	if _, err := exec.LookPath("go"); err != nil {
@@ -200,12 +201,5 @@ func TestEveryRowIsComplete(t *testing.T) {
 		if !exists[name] {
 			t.Errorf("the sample names %q, which is not a cell", name)
 		}
-	}
-}
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"os"
 	"slices"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 func TestFaultsInTheWorkloadsScriptsAreAnnounced(t *testing.T) {
@@ -13,7 +15,7 @@ func TestFaultsInTheWorkloadsScriptsAreAnnounced(t *testing.T) {
 		"lag.py":  `subprocess.run(["zyre", "tester", "inject", "2s", "delay", host, "1s"])`,
 		"kill.sh": "# needs no power\nzyre tester inject 2s kill host-1",
 	} {
-		must(t, os.WriteFile(name, []byte(text), 0o755))
+		check.NoError(t, os.WriteFile(name, []byte(text), 0o755))
 	}
 	for workload, want := range map[string][]Kind{
 		"./cut.sh; ./cut.sh":           {Power},

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 // writeOnce is a program that writes one file with a flush and one without, on its first start only.
@@ -17,9 +19,9 @@ func TestPowerLosesOnlyUnflushedData(t *testing.T) {
 	for kind, wantCached := range map[Kind]string{Power: "", Kill: "data\n"} {
 		t.Run(string(kind), func(t *testing.T) {
 			dir := t.TempDir()
-			must(t, os.Mkdir(filepath.Join(dir, "host-1"), 0o777))
+			check.NoError(t, os.Mkdir(filepath.Join(dir, "host-1"), 0o777))
 			for _, name := range []string{"own", "obsolete"} {
-				must(t, os.WriteFile(filepath.Join(dir, "host-1", name), []byte("mine\n"), 0o644))
+				check.NoError(t, os.WriteFile(filepath.Join(dir, "host-1", name), []byte("mine\n"), 0o644))
 			}
 			r, _ := runScript(t, withPlan(t, Config{
 				Dir:          dir,
@@ -45,12 +47,12 @@ func TestTheShutdownGuardRejectsOtherFileSystems(t *testing.T) {
 		t.Skip(err)
 	}
 	m, err := newImage(t.TempDir())
-	must(t, err)
+	check.NoError(t, err)
 	m.loop, err = attachLoop(m.file)
-	must(t, err)
+	check.NoError(t, err)
 	defer m.close()
 	other, err := os.Open(t.TempDir())
-	must(t, err)
+	check.NoError(t, err)
 	defer other.Close()
 	if err := m.checkContains(other); err == nil || !strings.Contains(err.Error(), "not on the tester's loop device") {
 		t.Errorf("got %v", err)

@@ -4,6 +4,7 @@ import (
 	"os"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
@@ -13,12 +14,12 @@ func TestCopiedEditsStayPrivateAndFollowNoLinks(t *testing.T) {
 		hosttest.WriteFile(t, name, "")
 	}
 	hosttest.WriteFile(t, "from/-link/new", "")
-	must(t, os.Chmod("from/private", 0o700))
-	must(t, os.Symlink("../outside", "to/-link"))
+	check.NoError(t, os.Chmod("from/private", 0o700))
+	check.NoError(t, os.Symlink("../outside", "to/-link"))
 
-	must(t, copyPaths(t.Context(), "to", "from", []string{"-link/deep/old", "-link/new", "private/keys/key"}))
+	check.NoError(t, copyPaths(t.Context(), "to", "from", []string{"-link/deep/old", "-link/new", "private/keys/key"}))
 	info, err := os.Stat("to/private")
-	must(t, err)
+	check.NoError(t, err)
 	if info.Mode().Perm() != 0o700 {
 		t.Errorf("the copy of a private directory has the mode %v", info.Mode())
 	}

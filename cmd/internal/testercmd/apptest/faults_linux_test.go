@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
@@ -29,7 +30,7 @@ func TestEachFaultIsObserved(t *testing.T) {
 	needFlag(t)
 	t.Parallel()
 	program, err := os.Executable()
-	must(t, err)
+	check.NoError(t, err)
 	for _, c := range []struct {
 		kind    Kind
 		wifi    bool
@@ -67,7 +68,7 @@ func TestEachFaultIsObserved(t *testing.T) {
 func runUnicastProbes(t *testing.T, wifi bool, faults string) string {
 	t.Helper()
 	program, err := os.Executable()
-	must(t, err)
+	check.NoError(t, err)
 	cfg := withPlan(t, Config{WiFi: wifi}, "hosts 2\n0s 0.1s kill host-1 host-2\n"+faults)
 	r, lines := runScript(t, cfg, "/sbin/ip neigh flush all; "+Quote("exec", program, unicastArg))
 	wantVerdict(t, r, "passed", "none ended")
@@ -112,7 +113,7 @@ func TestADelayAffectsBothDirections(t *testing.T) {
 		var latencies []time.Duration
 		for _, match := range regexp.MustCompile(host+`: received after (.*)`).FindAllStringSubmatch(lines, -1) {
 			latency, err := time.ParseDuration(match[1])
-			must(t, err)
+			check.NoError(t, err)
 			latencies = append(latencies, latency)
 		}
 		if len(latencies) == 0 {
@@ -132,7 +133,7 @@ func TestTheExamples(t *testing.T) {
 	needFlag(t)
 	t.Parallel()
 	examples, err := filepath.Abs("../../../../examples/notes")
-	must(t, err)
+	check.NoError(t, err)
 	bin := t.TempDir()
 	if out, err := exec.Command("go", "build", "-o", bin, examples+"/...").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
@@ -166,11 +167,11 @@ func publicExecutable(t *testing.T) string {
 	dir := t.TempDir()
 	path := filepath.Join(dir, "apptest.test")
 	original, err := os.Executable()
-	must(t, err)
+	check.NoError(t, err)
 	// Another process writes the copy, because a concurrent fork would inherit the open file and cause ETXTBSY.
-	must(t, copyFiles(t.Context(), path, original))
+	check.NoError(t, copyFiles(t.Context(), path, original))
 	for _, name := range []string{filepath.Dir(dir), dir, path} {
-		must(t, os.Chmod(name, 0o755))
+		check.NoError(t, os.Chmod(name, 0o755))
 	}
 	return path
 }

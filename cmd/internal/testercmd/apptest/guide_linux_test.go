@@ -9,13 +9,15 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 // guideBlocks returns the code blocks that follow a heading of the guide.
 func guideBlocks(t *testing.T, heading string) []string {
 	t.Helper()
 	page, err := os.ReadFile("../../../../docs/guide/tester-app.md")
-	must(t, err)
+	check.NoError(t, err)
 	_, section, found := strings.Cut(string(page), "# "+heading+"\n")
 	if !found {
 		t.Fatalf("the guide has no heading %q", heading)

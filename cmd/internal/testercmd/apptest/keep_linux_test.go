@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
@@ -28,11 +29,11 @@ func TestOnlyTheInitialFilesOfTheRealDirectoryAreReplaced(t *testing.T) {
 		hosttest.WriteFile(t, name, "")
 	}
 	hidden, err := openHidden("host")
-	must(t, err)
+	check.NoError(t, err)
 	defer hidden.root.Close()
 	hosttest.WriteFile(t, "host/added", "")
-	must(t, os.Rename("host", "moved"))
-	must(t, os.Symlink("other", "host"))
+	check.NoError(t, os.Rename("host", "moved"))
+	check.NoError(t, os.Symlink("other", "host"))
 
 	if _, err := hidden.merge(t.Context(), "absent"); err == nil {
 		t.Error("a failed copy was not reported")
@@ -44,7 +45,7 @@ func TestOnlyTheInitialFilesOfTheRealDirectoryAreReplaced(t *testing.T) {
 	}
 	wantEntries(t, "moved", "added old")
 	_, err = hidden.merge(t.Context(), "disk")
-	must(t, err)
+	check.NoError(t, err)
 	wantEntries(t, "moved", "added new")
 	wantEntries(t, "other", "old")
 }
@@ -62,7 +63,7 @@ func TestChangesFromOutsideSurviveTheCopyFromADisk(t *testing.T) {
 	shell(`mkdir -p host/conf host/gone host/emptied host/$(printf '\377'); cd host
 		for f in conf/edited conf/saved conf/deleted conf/renamed conf/both conf/same conf/kept gone/a gone/b emptied/a data; do echo old >$f; done`)
 	hidden, err := openHidden("host")
-	must(t, err)
+	check.NoError(t, err)
 	defer hidden.root.Close()
 	shell(`cp -a host disk; cd disk; rm -r conf/kept emptied
 		for f in conf/both conf/twice gone/b data; do echo program >$f; done
@@ -70,7 +71,7 @@ func TestChangesFromOutsideSurviveTheCopyFromADisk(t *testing.T) {
 		for f in conf/edited conf/temp conf/both conf/twice conf/kept emptied/new; do echo user >$f; done; mv conf/temp conf/saved`)
 
 	note, err := hidden.merge(t.Context(), "disk")
-	must(t, err)
+	check.NoError(t, err)
 	got := shell(`cd host; grep -r . | sed 's/^from-disk-[^/]*/aside/' | LC_ALL=C sort | xargs`)
 	const want = "aside/conf/both:program aside/conf/twice:program conf/both:user conf/edited:user conf/kept:user conf/moved:old " +
 		"conf/same:old conf/saved:user conf/twice:user data:program emptied/new:user gone/b:program\n"
@@ -92,7 +93,7 @@ func TestAFailedCopyFromADiskReportsOneFileByItsName(t *testing.T) {
 		hosttest.WriteFile(t, name, "")
 	}
 	hidden, err := openHidden("host")
-	must(t, err)
+	check.NoError(t, err)
 	defer hidden.root.Close()
 	if err := hidden.copyInto(t.Context(), ".", "disk"); err == nil || strings.Contains(err.Error(), "\n") || strings.Contains(err.Error(), "/proc/") {
 		t.Errorf("got %v", err)

@@ -4,6 +4,8 @@ import (
 	"os"
 	"os/exec"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 func TestAChangeThatKeepsTheSizeSurvivesTheCopyFromADisk(t *testing.T) {
@@ -14,14 +16,14 @@ func TestAChangeThatKeepsTheSizeSurvivesTheCopyFromADisk(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Chdir(t.TempDir())
-			must(t, runTool(exec.Command(shellPath, "-ec", "mkdir host; printf old >host/file; touch -t 200001010000 host/file")))
+			check.NoError(t, runTool(exec.Command(shellPath, "-ec", "mkdir host; printf old >host/file; touch -t 200001010000 host/file")))
 			hidden, err := openHidden("host")
-			must(t, err)
+			check.NoError(t, err)
 			defer hidden.root.Close()
-			must(t, runTool(exec.Command(shellPath, "-ec", "cp -a host disk; "+change)))
+			check.NoError(t, runTool(exec.Command(shellPath, "-ec", "cp -a host disk; "+change)))
 
 			_, err = hidden.merge(t.Context(), "disk")
-			must(t, err)
+			check.NoError(t, err)
 			wantEntries(t, "host", "file")
 			if got, err := os.ReadFile("host/file"); string(got) != "new" {
 				t.Errorf("the file contains %q, want the new version: %v", got, err)

@@ -10,6 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/tester/report"
 )
 
@@ -91,16 +92,16 @@ func TestVerdicts(t *testing.T) {
 func TestPrepareWarnsAboutExistingFiles(t *testing.T) {
 	dir := t.TempDir()
 	self, err := os.Executable()
-	must(t, err)
+	check.NoError(t, err)
 	cfg := Config{Hosts: 3, Command: []string{self}}
 	request, err := prepare(cfg, dir)
-	must(t, err)
+	check.NoError(t, err)
 	if entries, _ := os.ReadDir(dir); len(entries) != 3 || request.StaleFiles != "" || request.Dir != dir {
 		t.Errorf("directories %v, request %+v", entries, request.Config)
 	}
-	must(t, os.WriteFile(filepath.Join(dir, "host-3", "state"), nil, 0o644))
+	check.NoError(t, os.WriteFile(filepath.Join(dir, "host-3", "state"), nil, 0o644))
 	request, err = prepare(cfg, dir)
-	must(t, err)
+	check.NoError(t, err)
 	if !strings.Contains(request.StaleFiles, "files in host-3,") || !slices.Equal(request.Notes, []string{request.StaleFiles}) {
 		t.Errorf("warning %q, notes %q", request.StaleFiles, request.Notes)
 	}

@@ -60,13 +60,6 @@ func TestMain(m *testing.M) {
 	hosttest.Main(m)
 }
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 // probe broadcasts about 1 Mbit/s of numbered datagrams, and prints what happens to those of
 // the one other host.
 func probe() error {

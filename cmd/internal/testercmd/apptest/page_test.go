@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 func TestTheChart(t *testing.T) {
@@ -63,7 +65,7 @@ func TestTheChartAndJSONShowFaultsOfTheWorkload(t *testing.T) {
 		t.Errorf("got\n%s\nwant\n%s", &got, want)
 	}
 	encoded, err := json.Marshal(events[0])
-	must(t, err)
+	check.NoError(t, err)
 	const want = `{"type":"FAULT","at_ns":0,"fault":"cut","hosts":[1],"workload":true,"text":"cut: nothing passes from workload to host-1"}`
 	if string(encoded) != want {
 		t.Errorf("got %s", encoded)

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
@@ -18,14 +19,14 @@ func enterProject(t *testing.T) {
 	t.Helper()
 	t.Chdir(t.TempDir())
 	for name, mode := range map[string]os.FileMode{"myapp": 0o755, "app.py": 0o644, "state.db": 0o644} {
-		must(t, os.WriteFile(name, nil, mode))
+		check.NoError(t, os.WriteFile(name, nil, mode))
 	}
 }
 
 func TestLocateCommand(t *testing.T) {
 	enterProject(t)
 	got, advice, err := locateCommand([]string{"./myapp", "python3", "-u", "app.py", "./myapp", "myapp", "state.db", "new.py", "."}, "/here")
-	must(t, err)
+	check.NoError(t, err)
 	want := []string{"/here/myapp", "python3", "-u", "/here/app.py", "/here/myapp", "myapp", "state.db", "new.py", "."}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
@@ -55,7 +56,7 @@ func TestLocateLine(t *testing.T) {
 	if got, want := locateLine(line, "/a b", dir), `'/a b/myapp' state.db&&python3 '/a b/app.py'; grep "a app.py b" log`; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
-	must(t, os.WriteFile(filepath.Join(dir, "myapp"), nil, 0o755))
+	check.NoError(t, os.WriteFile(filepath.Join(dir, "myapp"), nil, 0o755))
 	if got := locateLine("./myapp", "/here", dir); got != "./myapp" {
 		t.Errorf("the program in the directory of the check became %s", got)
 	}
@@ -99,10 +100,10 @@ func TestThePathContainsRelativeEntriesAndTheTester(t *testing.T) {
 func TestEveryShellCommandFindsTheUsersPrograms(t *testing.T) {
 	enterProject(t)
 	program, err := filepath.Abs("myapp")
-	must(t, err)
+	check.NoError(t, err)
 	cfg := Config{Command: []string{"sh"}, Ready: "./myapp --ready", Workload: "./myapp --workload", Check: "./myapp --check"}
 	request, err := prepare(cfg, t.TempDir())
-	must(t, err)
+	check.NoError(t, err)
 	for flag, got := range map[string]string{"--ready": request.Ready, "--workload": request.Workload, "--check": request.Check} {
 		if want := Quote(program, flag); got != want {
 			t.Errorf("%s runs %s, want %s", flag, got, want)

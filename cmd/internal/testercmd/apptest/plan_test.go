@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
@@ -16,7 +17,7 @@ import (
 func mustParsePlan(t *testing.T, text string) *Plan {
 	t.Helper()
 	plan, err := parsePlan(text, 0, 0)
-	must(t, err)
+	check.NoError(t, err)
 	return plan
 }
 
@@ -36,7 +37,7 @@ func wantSamePlan(t *testing.T, got, want *Plan) {
 // The sample was saved by "zyre tester app --seed 1 --duration 10s --faults all,delay". Never rewrite it.
 func TestPlanVersion1Opens(t *testing.T) {
 	sample, err := os.ReadFile("testdata/version-1.plan")
-	must(t, err)
+	check.NoError(t, err)
 	utf16 := []byte{0xff, 0xfe}
 	for _, b := range sample {
 		utf16 = append(utf16, b, 0)
@@ -44,12 +45,12 @@ func TestPlanVersion1Opens(t *testing.T) {
 	windows := "\ufeff" + strings.ReplaceAll(string(sample), "\n", "\r\n")
 	cfg := Config{Seed: 1, Hosts: 3, Duration: 10 * time.Second}
 	cfg.Kinds, err = ParseKinds("all,delay", cfg.Hosts)
-	must(t, err)
+	check.NoError(t, err)
 	for _, content := range [][]byte{sample, utf16, []byte(windows)} {
 		path := filepath.Join(t.TempDir(), "copy.plan")
-		must(t, os.WriteFile(path, content, 0o644))
+		check.NoError(t, os.WriteFile(path, content, 0o644))
 		plan, err := ReadPlan(path, 0, 0)
-		must(t, err)
+		check.NoError(t, err)
 		wantSamePlan(t, plan, cfg.effectivePlan())
 	}
 }
@@ -147,13 +148,13 @@ func TestSavePlanKeepsTheEditedFile(t *testing.T) {
 	hosttest.NewHome(t)
 	cfg := Config{Hosts: 1, Duration: MinDuration, Dir: t.TempDir()}
 	path, err := cfg.SavePlan()
-	must(t, err)
+	check.NoError(t, err)
 	const edited = "1s 2s kill host-1 # my comment\n"
-	must(t, os.WriteFile(path, []byte(edited), 0o644))
+	check.NoError(t, os.WriteFile(path, []byte(edited), 0o644))
 	cfg.Plan, err = ReadPlan(path, 0, 0)
-	must(t, err)
+	check.NoError(t, err)
 	again, err := cfg.SavePlan()
-	must(t, err)
+	check.NoError(t, err)
 	if content, _ := os.ReadFile(path); string(content) != edited || again == path {
 		t.Errorf("saved in %s, and %s contains %q", again, path, content)
 	}
@@ -177,16 +178,16 @@ func TestThePlanCacheIsLimited(t *testing.T) {
 	hosttest.NewHome(t)
 	cfg := Config{Hosts: 1, Duration: MinDuration}
 	path, err := cfg.SavePlan()
-	must(t, err)
+	check.NoError(t, err)
 	for i := range maxCachedPlans {
 		old := filepath.Join(filepath.Dir(path), fmt.Sprint(i, ".plan"))
-		must(t, os.WriteFile(old, nil, 0o644))
-		must(t, os.Chtimes(old, time.Time{}, time.Now().Add(-time.Hour)))
+		check.NoError(t, os.WriteFile(old, nil, 0o644))
+		check.NoError(t, os.Chtimes(old, time.Time{}, time.Now().Add(-time.Hour)))
 	}
 	_, err = cfg.SavePlan()
-	must(t, err)
+	check.NoError(t, err)
 	_, err = ReadPlan(path, 0, 0)
-	must(t, err)
+	check.NoError(t, err)
 	if entries, _ := os.ReadDir(filepath.Dir(path)); len(entries) != maxCachedPlans {
 		t.Errorf("the cache contains %d plans", len(entries))
 	}

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 // runClients connects clients without a timeout, on host-2 and in the workload, to host-1. It then injects
@@ -15,7 +17,7 @@ import (
 func runClients(t *testing.T, cfg Config, faults ...string) string {
 	t.Helper()
 	program, err := os.Executable()
-	must(t, err)
+	check.NoError(t, err)
 	const await = "until test -f %[1]s -a -f host-2/%[1]s; do sleep 0.1; done\n"
 	cfg.Hosts = 2
 	cfg.Duration = time.Hour

@@ -6,12 +6,14 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 func TestCheckCommandsFindsMistakes(t *testing.T) {
 	enterProject(t)
-	must(t, os.WriteFile("crlf", []byte("#!/bin/sh\r\n"), 0o755))
-	must(t, os.WriteFile("exotic", []byte("#!/usr/bin/env absent\n"), 0o755))
+	check.NoError(t, os.WriteFile("crlf", []byte("#!/bin/sh\r\n"), 0o755))
+	check.NoError(t, os.WriteFile("exotic", []byte("#!/usr/bin/env absent\n"), 0o755))
 	for line, want := range map[string]string{
 		"absent x":                             `"absent" not found`,
 		`A="b c" absent`:                       `"absent" not found`,
@@ -63,8 +65,8 @@ func TestCheckCommandsAcceptsWhatMayWork(t *testing.T) {
 
 func TestCheckCommandsLooksInTheHostsDirectory(t *testing.T) {
 	enterProject(t)
-	must(t, os.MkdirAll("run/host-1", 0o777))
-	must(t, os.WriteFile("run/host-1/own.sh", nil, 0o755))
+	check.NoError(t, os.MkdirAll("run/host-1", 0o777))
+	check.NoError(t, os.WriteFile("run/host-1/own.sh", nil, 0o755))
 	for _, command := range [][]string{{"sh", "own.sh"}, {"sh", "-c", "./own.sh"}} {
 		if err := (&Config{Command: command, Dir: "run"}).CheckCommands(); err != nil {
 			t.Errorf("%q with the file: %v", command, err)

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 // withPlan returns cfg with the hosts, duration and faults of a plan.
@@ -163,5 +165,5 @@ func TestAProgramMayUseTheBuiltinsOfItsShell(t *testing.T) {
 	if !hasTool("bash") {
 		t.Skip("needs bash")
 	}
-	must(t, cfg.CheckCommands())
+	check.NoError(t, cfg.CheckCommands())
 }

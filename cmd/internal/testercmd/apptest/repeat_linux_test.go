@@ -8,19 +8,20 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 func TestSnapshotsAreLimitedAndPrivate(t *testing.T) {
 	hosttest.NewHome(t)
 	cfg := Config{Dir: t.TempDir()}
-	must(t, os.WriteFile(filepath.Join(cfg.Dir, "secret"), nil, 0o644))
+	check.NoError(t, os.WriteFile(filepath.Join(cfg.Dir, "secret"), nil, 0o644))
 	for range maxSnapshots + 1 {
-		must(t, cfg.PrepareDir(t.Context()))
+		check.NoError(t, cfg.PrepareDir(t.Context()))
 	}
 	outer := filepath.Dir(cfg.snapshot)
 	info, err := os.Stat(outer)
-	must(t, err)
+	check.NoError(t, err)
 	if entries, _ := filepath.Glob(filepath.Join(filepath.Dir(outer), snapshotPrefix+"*")); len(entries) != maxSnapshots || info.Mode().Perm() != 0o700 {
 		t.Errorf("%d snapshots, with mode %v", len(entries), info.Mode())
 	}
@@ -29,11 +30,11 @@ func TestSnapshotsAreLimitedAndPrivate(t *testing.T) {
 func TestARepeatWarnsIfTheFilesCannotBeSaved(t *testing.T) {
 	hosttest.NewHome(t)
 	large := t.TempDir()
-	must(t, os.WriteFile(filepath.Join(large, "data"), nil, 0o644))
-	must(t, os.Truncate(filepath.Join(large, "data"), maxSnapshotSize+1))
+	check.NoError(t, os.WriteFile(filepath.Join(large, "data"), nil, 0o644))
+	check.NoError(t, os.Truncate(filepath.Join(large, "data"), maxSnapshotSize+1))
 	for _, c := range []struct{ dir, want string }{{large, "more than 256 MiB"}, {os.Getenv("XDG_CACHE_HOME"), "the cache directory"}} {
 		cfg := Config{Dir: c.dir}
-		must(t, cfg.PrepareDir(t.Context()))
+		check.NoError(t, cfg.PrepareDir(t.Context()))
 		if line := cfg.CommandLine(); !strings.Contains(cfg.warning, c.want) || !strings.Contains(line, fmt.Sprint("--from ", Quote(c.dir+"/."))) {
 			t.Errorf("warning %q, want %q; command %s", cfg.warning, c.want, line)
 		}
@@ -42,8 +43,8 @@ func TestARepeatWarnsIfTheFilesCannotBeSaved(t *testing.T) {
 
 func TestARepeatIsAsPrivateAsTheFirstRun(t *testing.T) {
 	cfg := Config{Dir: filepath.Join(t.TempDir(), "run"), From: FromEmpty}
-	must(t, os.Mkdir(cfg.Dir, 0o700))
-	must(t, cfg.PrepareDir(t.Context()))
+	check.NoError(t, os.Mkdir(cfg.Dir, 0o700))
+	check.NoError(t, cfg.PrepareDir(t.Context()))
 	if info, err := os.Stat(cfg.FilesDir()); err != nil || info.Mode().Perm() != 0o700 {
 		t.Errorf("got %v, %v", info, err)
 	}
@@ -52,19 +53,19 @@ func TestARepeatIsAsPrivateAsTheFirstRun(t *testing.T) {
 func TestSnapshotsSpareOtherFilesAndWarnAboutLinkedHosts(t *testing.T) {
 	hosttest.NewHome(t)
 	snapshots, err := cacheDir("snapshots")
-	must(t, err)
+	check.NoError(t, err)
 	hosttest.WriteFile(t, filepath.Join(snapshots, "mine"), "")
 	cfg := Config{Dir: t.TempDir()}
 	hosttest.WriteFile(t, filepath.Join(cfg.Dir, "file"), "")
 	for range maxSnapshots + 1 {
-		must(t, cfg.PrepareDir(t.Context()))
+		check.NoError(t, cfg.PrepareDir(t.Context()))
 	}
 	isMine := func(e os.DirEntry) bool { return e.Name() == "mine" }
 	if left, _ := os.ReadDir(snapshots); len(left) != maxSnapshots+2 || !slices.ContainsFunc(left, isMine) {
 		t.Errorf("the cache contains %v", left)
 	}
-	must(t, os.Symlink(t.TempDir(), filepath.Join(cfg.Dir, "host-1")))
-	must(t, cfg.PrepareDir(t.Context()))
+	check.NoError(t, os.Symlink(t.TempDir(), filepath.Join(cfg.Dir, "host-1")))
+	check.NoError(t, cfg.PrepareDir(t.Context()))
 	if !strings.Contains(cfg.warning, "host-1 is a link") {
 		t.Errorf("the warning is %q", cfg.warning)
 	}
@@ -80,22 +81,22 @@ func TestARepeatUsesTheUsersEditsButNotTheResultsOfRuns(t *testing.T) {
 	}
 	write("old", "host-1/app.conf", "host-1/rewritten.conf", "host-1/data", "during.sh")
 	first := Config{Dir: "run"}
-	must(t, first.PrepareDir(t.Context()))
+	check.NoError(t, first.PrepareDir(t.Context()))
 	write("first run", "host-1/rewritten.conf", "host-1/data", "host-1/result", "during.sh")
 	write("edit", "host-1/outside")
 	first.FinishDir("host-1/outside")
 	write("edit", "host-1/app.conf", "host-1/rewritten.conf", "host-1/result", "lib/new.py")
 	second := Config{Dir: "run"}
-	must(t, second.PrepareDir(t.Context()))
+	check.NoError(t, second.PrepareDir(t.Context()))
 	write("the second run", "host-1/data", "host-1/later")
 
 	repeat := Config{Dir: "run", From: first.snapshot}
-	must(t, repeat.PrepareDir(t.Context()))
+	check.NoError(t, repeat.PrepareDir(t.Context()))
 	if !strings.Contains(repeat.warning, "a run there has not finished") {
 		t.Errorf("during a run, the warning is %q", repeat.warning)
 	}
 	second.FinishDir()
-	must(t, repeat.PrepareDir(t.Context()))
+	check.NoError(t, repeat.PrepareDir(t.Context()))
 	for name, want := range map[string]string{
 		"host-1/app.conf": "edit", "host-1/rewritten.conf": "edit", "lib/new.py": "edit", "host-1/outside": "edit",
 		"host-1/data": "old", "during.sh": "old", "host-1/result": "", "host-1/later": "",
@@ -114,10 +115,10 @@ func TestSavingAPlanKeepsEdits(t *testing.T) {
 	for _, dir := range []string{"", t.TempDir()} {
 		r := newReport(Config{Hosts: 1, Duration: MinDuration, Dir: dir})
 		edited, err := r.Config.SavePlan()
-		must(t, err)
+		check.NoError(t, err)
 		hosttest.WriteFile(t, edited, "# mine")
 		saved, err := r.SavePlan()
-		must(t, err)
+		check.NoError(t, err)
 		for path, want := range map[string]string{edited: "# mine", saved: r.Record.String()} {
 			if got, _ := os.ReadFile(path); string(got) != want || saved == edited {
 				t.Errorf("%s contains %q, want %q", path, got, want)

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/tester/report"
 )
 
@@ -57,7 +58,7 @@ func TestThePage(t *testing.T) {
 	r.add(Event{Type: Healed, At: 5 * time.Second, Kind: Freeze, Hosts: []int{2}, Text: "runs again"})
 	r.add(Event{Type: Failed, At: 10 * time.Second, Source: checkName, Text: "ended"})
 	var page strings.Builder
-	must(t, r.HTML(&page))
+	check.NoError(t, r.HTML(&page))
 	if found := regexp.MustCompile(`<script|url\(|https?:|ZgotmplZ`).FindAllString(page.String(), -1); found != nil {
 		t.Errorf("the page has %q", found)
 	}

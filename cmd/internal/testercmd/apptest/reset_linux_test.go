@@ -5,13 +5,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 func TestBothEndsNoticeAResetAndReconnect(t *testing.T) {
 	long.Only(t)
 	program, err := os.Executable()
-	must(t, err)
+	check.NoError(t, err)
 	r, _ := runScript(t, withPlan(t, Config{
 		Ready:        "grep connected host-1/log && grep connected host-2/log",
 		ReadyTimeout: time.Minute,

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
@@ -31,7 +32,7 @@ func runScript(t *testing.T, cfg Config, script string) (*Report, string) {
 	if errors.Is(err, ErrUnsupported) {
 		t.Skip(err)
 	}
-	must(t, err)
+	check.NoError(t, err)
 	t.Log("\n" + lines.String())
 	return r, lines.String()
 }
@@ -94,7 +95,7 @@ func TestAnInterruptLeavesNothing(t *testing.T) {
 		t.Errorf("the directory %q: %v", dir, err)
 	}
 	links, err := filepath.Glob("/proc/[0-9]*/cwd")
-	must(t, err)
+	check.NoError(t, err)
 	if i := slices.IndexFunc(links, func(link string) bool {
 		cwd, _ := os.Readlink(link)
 		return strings.HasPrefix(cwd, dir+"/")

@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
@@ -51,7 +52,7 @@ func recordsExits(t *testing.T) bool {
 	pidfd := -1
 	cmd := exec.Command("true")
 	cmd.SysProcAttr = &syscall.SysProcAttr{PidFD: &pidfd}
-	must(t, cmd.Run())
+	check.NoError(t, cmd.Run())
 	defer unix.Close(pidfd)
 	info := unix.PidfdInfo{Mask: unix.PIDFD_INFO_EXIT}
 	return unix.IoctlPidfdInfo(pidfd, &info) == nil && info.Mask&unix.PIDFD_INFO_EXIT != 0
@@ -77,9 +78,9 @@ func TestExitCode2OfAScriptIsNotAPanic(t *testing.T) {
 
 func TestOnlyAGoProgramWithRedirectedErrorsHidesAPanic(t *testing.T) {
 	stderr, err := os.Stat("/proc/self/fd/2")
-	must(t, err)
+	check.NoError(t, err)
 	other, err := os.Stat(t.TempDir())
-	must(t, err)
+	check.NoError(t, err)
 	if hidesPanic(os.Getpid(), stderr) || !hidesPanic(os.Getpid(), other) {
 		t.Error("want a hidden panic only if the tester does not read standard error")
 	}

@@ -5,6 +5,8 @@ import (
 	"os/exec"
 	"syscall"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 // A server may log a panic or an exception, recover, and then stop normally much later.
@@ -25,7 +27,7 @@ func TestWhichExitCodesOfAReapedChildAreCrashes(t *testing.T) {
 	}
 	for code, isCrash := range map[int]bool{goPanicCode: false, rustPanicCode: true} {
 		cmd := exec.Command(shellPath, "-c", fmt.Sprint("exit ", code))
-		must(t, cmd.Start())
+		check.NoError(t, cmd.Start())
 		var s shutdown
 		s.begin([]int{cmd.Process.Pid})
 		if err := cmd.Wait(); cmd.ProcessState.ExitCode() != code {

@@ -9,6 +9,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 func TestProgramsAreNotSuspendedForSIGTERM(t *testing.T) {
@@ -53,7 +55,7 @@ func TestAThreadedProgramHandlesSIGTERMRightAfterAFreeze(t *testing.T) {
 		t.Skip(err)
 	}
 	program := filepath.Join(t.TempDir(), "threads.py")
-	must(t, os.WriteFile(program, []byte(`import signal, threading
+	check.NoError(t, os.WriteFile(program, []byte(`import signal, threading
 done = threading.Event()
 signal.signal(signal.SIGTERM, lambda number, frame: done.set())
 workers = [threading.Thread(target=done.wait) for n in range(16)]
@@ -73,7 +75,7 @@ func TestKillTargetsNeverIncludeTheTestersOwnGroup(t *testing.T) {
 	start := func(attr *syscall.SysProcAttr) int {
 		cmd := exec.CommandContext(t.Context(), "sleep", "3600")
 		cmd.SysProcAttr = attr
-		must(t, cmd.Start())
+		check.NoError(t, cmd.Start())
 		t.Cleanup(func() { _ = cmd.Wait() })
 		return cmd.Process.Pid
 	}

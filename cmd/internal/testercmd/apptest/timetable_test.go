@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 // advance takes the steps that are due at now, as if each happened 105 ms late.
@@ -16,7 +18,7 @@ func advance(table *timetable, now time.Duration) {
 func addLine(t *testing.T, table *timetable, now time.Duration, line string) error {
 	t.Helper()
 	f, length, err := parseInjection(line, DefaultHosts)
-	must(t, err)
+	check.NoError(t, err)
 	advance(table, now)
 	return table.add(f, now, length)
 }
@@ -46,8 +48,8 @@ func TestInjectionsMustNotConflict(t *testing.T) {
 
 func TestTheRecordHasRealTimes(t *testing.T) {
 	table := newTimetable(mustParsePlan(t, "duration 10s\n1 2 kill host-1\n8 9 kill host-3"))
-	must(t, addLine(t, table, 3*time.Second, "1s kill host-1"))
-	must(t, addLine(t, table, 5*time.Second, "1h freeze host-2"))
+	check.NoError(t, addLine(t, table, 3*time.Second, "1s kill host-1"))
+	check.NoError(t, addLine(t, table, 5*time.Second, "1h freeze host-2"))
 	advance(table, 6*time.Second)
 	const early = "duration 10.1s\n1.1 2.1 kill host-1\n3.1 4.1 kill host-1\n5.1 10.1 freeze host-2\n"
 	wantSamePlan(t, table.record(DefaultHosts), mustParsePlan(t, early))

@@ -6,13 +6,15 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 // The workload injects faults one after another, so all but the first are injected while it is affected.
 func TestFaultsOfTheWorkload(t *testing.T) {
 	t.Parallel()
 	program, err := os.Executable()
-	must(t, err)
+	check.NoError(t, err)
 	for i, c := range []struct {
 		faults           []string
 		reaches, blocked string
@@ -52,7 +54,7 @@ func TestFaultsOfTheWorkload(t *testing.T) {
 func TestFaultsOfTheWorkloadEnd(t *testing.T) {
 	needFlag(t)
 	program, err := os.Executable()
-	must(t, err)
+	check.NoError(t, err)
 	var workload string
 	for _, line := range []string{"loss workload 100%", "split workload", "slow workload 8kbit/s", "delay workload 1s"} {
 		workload += injectCommand + "1s " + line + " || exit\n"
@@ -66,7 +68,7 @@ func TestFaultsOfTheWorkloadEnd(t *testing.T) {
 func TestASlowWorkloadIsLimitedInBothDirections(t *testing.T) {
 	needFlag(t)
 	program, err := os.Executable()
-	must(t, err)
+	check.NoError(t, err)
 	probe := Quote("exec", program, probeArg)
 	cfg := Config{Inject: []Kind{Delay}, Workload: "export ZYRE_TESTER_HOST=2; " + probe}
 	_, lines := runScript(t, withPlan(t, cfg, "hosts 1\nduration 5s\n0s 5s slow workload 256kbit/s"), probe)

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 
@@ -15,11 +16,11 @@ func TestBeforeReturnsTheLaterLimit(t *testing.T) {
 		before, want int64
 	}{{0, 50, 50}, {2 * time.Hour, 50, 98}, {2 * time.Hour, 99, 99}} {
 		got, err := Before(t.Context(), db, store.Retention{Now: hour(100), Keep: c.keep, Before: hour(c.before)})
-		wantEqual(t, err, nil)
-		wantEqual(t, got, hour(c.want))
+		check.Equal(t, "the error", err, nil)
+		check.Equal(t, "the cutoff", got, hour(c.want))
 	}
 	_, err := Before(t.Context(), reader("", nil), store.Retention{Now: hour(100), Keep: time.Hour})
-	wantEqual(t, err, errDatabase)
+	check.Equal(t, "the error of a failed query", err, errDatabase)
 }
 
 func TestRemoveTakesLimitedSteps(t *testing.T) {
@@ -37,9 +38,9 @@ func TestRemoveTakesLimitedSteps(t *testing.T) {
 			left -= n
 			return n, nil
 		}, c.most)
-		wantEqual(t, err, nil)
-		wantEqual(t, removed, min(c.stored, c.most))
-		wantEqual(t, steps, c.steps)
+		check.Equal(t, "the error", err, nil)
+		check.Equal(t, "records removed", removed, min(c.stored, c.most))
+		check.Equal(t, "steps", steps, c.steps)
 	}
 }
 
@@ -55,7 +56,7 @@ func TestRemoveExcess(t *testing.T) {
 				return most, nil
 			}
 		})
-		wantEqual(t, removed, want)
-		wantEqual(t, err != nil, failingNode != 0)
+		check.Equal(t, "records removed", removed, want)
+		check.Equal(t, "whether it failed", err != nil, failingNode != 0)
 	}
 }

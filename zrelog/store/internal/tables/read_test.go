@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
@@ -57,43 +58,43 @@ func TestScanEntry(t *testing.T) {
 	for flags := range 4 {
 		var e store.Entry
 		row := fakeRow{1, 2, 3, 4, flags, 5, 6, "text", `{"a":true}`, zre.ID{7}, "ann", 8, zre.ID{9}, "g"}
-		wantEqual(t, ScanEntry(reader(""), row, &e, &e.Place.At), nil)
-		wantEqual(t, e, store.Entry{Place: store.Cursor{At: 1}, Record: zrelog.Record{
+		check.Equal(t, "the error", ScanEntry(reader(""), row, &e, &e.Place.At), nil)
+		check.Equal(t, "the entry", e, store.Entry{Place: store.Cursor{At: 1}, Record: zrelog.Record{
 			Time: 2, Received: 3, Seq: 4, Cut: flags%2 == 1, Replayed: flags >= 2, Level: 5, Event: 6, Text: "text",
 			Attrs: map[string]any{"a": true}, Node: zre.ID{7}, Name: "ann", Run: 8, Peer: zre.ID{9}, Group: "g",
 		}})
 	}
-	wantEqual(t, ScanEntry(reader(""), fakeRow{}, new(store.Entry)), errDatabase)
+	check.Equal(t, "the error of a failed scan", ScanEntry(reader(""), fakeRow{}, new(store.Entry)), errDatabase)
 }
 
 func TestGroupsPreferTheExactName(t *testing.T) {
 	db := reader("SELECT id", fakeRow{1, "Big Room"}, fakeRow{2, "big-room"}, fakeRow{3, "hall"}, fakeRow{4, "+++"})
 	db.rows["by name"] = []fakeRow{{1, "Big Room"}}
 	found, err := Groups(t.Context(), db, []string{"Big Room", "HALL", "+++", "none"}, "by name")
-	wantEqual(t, err, nil)
-	wantEqual(t, found, []int64{1, 3, 4})
+	check.Equal(t, "the error", err, nil)
+	check.Equal(t, "the groups", found, []int64{1, 3, 4})
 	for _, failing := range []string{"by name", "SELECT id"} {
 		_, err = Groups(t.Context(), reader(failing, nil), []string{"hall"}, "by name")
-		wantEqual(t, err, errDatabase)
+		check.Equal(t, "the error of a failed query", err, errDatabase)
 	}
 }
 
 func TestNodesAndArrivals(t *testing.T) {
 	nodes, _ := Nodes(t.Context(), reader("SELECT uuid, name,", fakeRow{zre.ID{1}, "ann", true}), "0")
-	wantEqual(t, nodes, []store.Node{{ID: zre.ID{1}, Name: "ann", Reporter: true}})
+	check.Equal(t, "the nodes", nodes, []store.Node{{ID: zre.ID{1}, Name: "ann", Reporter: true}})
 	arrivals, _ := Arrivals(t.Context(), reader("SELECT hour, node, records", fakeRow{1, 2, 3}))
-	wantEqual(t, arrivals, []store.Arrivals{{Hour: 1, Node: 2, Records: 3}})
+	check.Equal(t, "the arrivals", arrivals, []store.Arrivals{{Hour: 1, Node: 2, Records: 3}})
 }
 
 func TestAddStatsSkipsEmptyMinutes(t *testing.T) {
 	st := NewStats()
 	db := reader("", fakeRow{zre.ID{1}, 1, 2, 3, 4, 5}, fakeRow{zre.ID{1}, 1, 2, 30, 40, 50}, fakeRow{zre.ID{2}, 2, 3, 0, 0, 9})
-	wantEqual(t, AddStats(t.Context(), db, &st, ""), nil)
-	wantEqual(t, st, store.Stats{
+	check.Equal(t, "the error", AddStats(t.Context(), db, &st, ""), nil)
+	check.Equal(t, "the statistics", st, store.Stats{
 		Records: 33, Lost: 44, Bytes: 55,
 		Levels: map[zrelog.Level]int64{1: 33}, Events: map[zrelog.Event]int64{2: 33}, Nodes: map[zre.ID]int64{{1}: 33},
 	})
-	wantEqual(t, AddStats(t.Context(), reader("", nil), &st, ""), errDatabase)
+	check.Equal(t, "the error of a failed query", AddStats(t.Context(), reader("", nil), &st, ""), errDatabase)
 }
 
 func TestCountsReadsRecordsOnlyForFewRecordsAndShortSteps(t *testing.T) {
@@ -116,12 +117,12 @@ func TestCountsReadsRecordsOnlyForFewRecordsAndShortSteps(t *testing.T) {
 			args = append(args, []any{since.UnixNano(), int64(c.step), int64(1), until.UnixNano(), "more"})
 		}
 		bins, err := Counts(t.Context(), db, counting, since, until, 2)
-		wantEqual(t, err, nil)
-		wantEqual(t, bins, want)
-		wantEqual(t, db.args, args)
+		check.Equal(t, "the error", err, nil)
+		check.Equal(t, "the bins", bins, want)
+		check.Equal(t, "the arguments", db.args, args)
 	}
 	for _, failing := range []string{"minutes", "records"} {
 		_, err := Counts(t.Context(), reader(failing, nil), counting, since, since.Add(time.Second), 1)
-		wantEqual(t, err, errDatabase)
+		check.Equal(t, "the error of a failed query", err, errDatabase)
 	}
 }

@@ -5,23 +5,16 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"reflect"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
 )
 
 var errDatabase = errors.New("database failed")
-
-func wantEqual[T any](t *testing.T, got, want T) {
-	t.Helper()
-	if !reflect.DeepEqual(got, want) {
-		t.Errorf("got %+v, want %+v", got, want)
-	}
-}
 
 // fakeRegistry records its calls, and fails the one that is written as failing.
 type fakeRegistry struct {
@@ -53,25 +46,25 @@ func (r *fakeRegistry) Group(_ context.Context, name string) (int64, error) {
 func TestColumnsUseTheCache(t *testing.T) {
 	registry := new(fakeRegistry)
 	n := NewNumbers(registry)
-	check := func(r zrelog.Record, want Columns, calls string) {
+	verify := func(r zrelog.Record, want Columns, calls string) {
 		t.Helper()
 		registry.calls = nil
 		r.Node = zre.ID{1}
 		got, err := n.Columns(t.Context(), &r)
-		wantEqual(t, err, nil)
-		wantEqual(t, got, want)
-		wantEqual(t, strings.Join(registry.calls, ", "), calls)
+		check.Equal(t, "the error", err, nil)
+		check.Equal(t, "the columns", got, want)
+		check.Equal(t, "calls to the registry", strings.Join(registry.calls, ", "), calls)
 	}
 	full := zrelog.Record{Name: "ann", Run: 5, Peer: zre.ID{2}, Group: "g", Text: "not a name", Cut: true}
 	fullColumns := Columns{Source: 15, Node: 1, Peer: 2, Group: 100, Flags: 1}
-	check(full, fullColumns, "node 1=ann, source {1 5 ann}, node 2=, group g")
-	check(full, fullColumns, "")
-	check(zrelog.Record{Replayed: true}, Columns{Source: 10, Node: 1, Flags: 2}, "source {1 0 }")
-	check(zrelog.Record{Peer: zre.ID{2}, Event: zrelog.Enter, Text: "bob"}, Columns{Source: 10, Node: 1, Peer: 2}, "node 2=bob")
-	check(zrelog.Record{Attrs: map[string]any{"a": true}}, Columns{Source: 10, Node: 1, Attrs: new(`{"a":true}`)}, "")
-	check(zrelog.Record{Name: "eve", Cut: true, Replayed: true}, Columns{Source: 10, Node: 1, Flags: 3}, "node 1=eve, source {1 0 eve}")
+	verify(full, fullColumns, "node 1=ann, source {1 5 ann}, node 2=, group g")
+	verify(full, fullColumns, "")
+	verify(zrelog.Record{Replayed: true}, Columns{Source: 10, Node: 1, Flags: 2}, "source {1 0 }")
+	verify(zrelog.Record{Peer: zre.ID{2}, Event: zrelog.Enter, Text: "bob"}, Columns{Source: 10, Node: 1, Peer: 2}, "node 2=bob")
+	verify(zrelog.Record{Attrs: map[string]any{"a": true}}, Columns{Source: 10, Node: 1, Attrs: new(`{"a":true}`)}, "")
+	verify(zrelog.Record{Name: "eve", Cut: true, Replayed: true}, Columns{Source: 10, Node: 1, Flags: 3}, "node 1=eve, source {1 0 eve}")
 	n.Forget()
-	check(full, fullColumns, "node 1=ann, source {1 5 ann}, node 2=, group g")
+	verify(full, fullColumns, "node 1=ann, source {1 5 ann}, node 2=, group g")
 }
 
 func TestFailedLookupsAreNotCached(t *testing.T) {
@@ -91,18 +84,18 @@ func TestAFullCacheIsEmptied(t *testing.T) {
 	for i := range MaxCached {
 		put(cache, i, true)
 	}
-	wantEqual(t, len(cache), MaxCached)
+	check.Equal(t, "entries in a full cache", len(cache), MaxCached)
 	put(cache, -1, true)
-	wantEqual(t, len(cache), 1)
+	check.Equal(t, "entries after one more", len(cache), 1)
 }
 
 func TestRowOrder(t *testing.T) {
 	minutes := []Minute{{1, 9, 9, 9}, {2, 1, 9, 9}, {2, 2, 1, 9}, {2, 2, 2, 1}, {2, 2, 2, 2}}
 	for i := range len(minutes) - 1 {
-		wantEqual(t, minutes[i].Compare(minutes[i+1]), -1)
+		check.Equal(t, "a minute against the next", minutes[i].Compare(minutes[i+1]), -1)
 	}
-	wantEqual(t, Hour{1, 9}.Compare(Hour{2, 1}), -1)
-	wantEqual(t, Hour{2, 2}.Compare(Hour{2, 1}), 1)
+	check.Equal(t, "an earlier hour", Hour{1, 9}.Compare(Hour{2, 1}), -1)
+	check.Equal(t, "a later node", Hour{2, 2}.Compare(Hour{2, 1}), 1)
 }
 
 func TestTally(t *testing.T) {
@@ -115,7 +108,7 @@ func TestTally(t *testing.T) {
 	tally.Remove(&gap, 1, 60)
 	gap.Seq = math.MaxUint64
 	tally.Add(&gap, &Columns{Source: 6, Node: 2}, 61, 10)
-	wantEqual(t, tally, Tally{
+	check.Equal(t, "the tally", tally, Tally{
 		Minutes:  map[Minute]Sums{{60, 1, 2, zrelog.Gap}: {2, 10, 300}, {61, 2, 2, zrelog.Gap}: {1, 5, 10}},
 		Arrivals: map[Hour]int64{{3, 1}: 2, {3, 2}: 1},
 		Last:     map[int64]int64{4: 9, 6: math.MaxInt64},

@@ -1,7 +1,6 @@
 package talk
 
 import (
-	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
@@ -16,6 +15,7 @@ import (
 	"sync"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
 )
 
 // archiveVersion is the version of the files in archiveDir.
@@ -171,7 +171,7 @@ func (c *Chat) readSegment(path string, s *segment) (lines []archiveLine, _ erro
 		return nil, err
 	}
 	s.isDirty = len(text) == 0
-	for text := range bytes.Lines(trimBOM(text)) {
+	for text := range appendfile.Lines(text) {
 		var l archiveLine
 		err := json.Unmarshal(text, &l)
 		switch {
@@ -179,7 +179,7 @@ func (c *Chat) readSegment(path string, s *segment) (lines []archiveLine, _ erro
 			return nil, fmt.Errorf("%s: %w", path, errNewer)
 		case err == nil && l.Entry != nil && l.Entry.isIntact():
 			lines = append(lines, l)
-		case l.Version == 0 && len(bytes.TrimSpace(text)) > 0:
+		case l.Version == 0:
 			s.isDirty = true
 		}
 	}

@@ -1,7 +1,6 @@
 package talk
 
 import (
-	"bufio"
 	"bytes"
 	"cmp"
 	"encoding/json"
@@ -15,6 +14,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
 )
 
 const (
@@ -87,7 +87,7 @@ func (c *Chat) readHistory(st *state) error {
 	if len(text) == 0 {
 		damaged++ // the line with the version is missing
 	}
-	for text := range bytes.Lines(trimBOM(text)) {
+	for text := range appendfile.Lines(text) {
 		var l journalRecord
 		err := json.Unmarshal(text, &l)
 		isWhole := text[len(text)-1] == '\n' // a crash can cut off the last line
@@ -95,7 +95,7 @@ func (c *Chat) readHistory(st *state) error {
 		case st.lines == 0 && l.Version > stateVersion:
 			return fmt.Errorf("%s: %w", path, errNewer)
 		case err == nil && c.replay(l):
-		case bytes.IndexByte(text, 0) >= 0, isWhole && len(bytes.TrimSpace(text)) > 0:
+		case isWhole, text[0] == 0:
 			damaged++
 		}
 		predatesArchive := l.Version > 0 && !l.KnowsArchive
@@ -298,14 +298,15 @@ func (c *Chat) takeChanges() (profileText []byte, lines []journalRecord, whole b
 // writeHistory appends lines to the history file, or replaces it.
 func writeHistory(path string, lines []journalRecord, whole bool) error {
 	write := func(w io.Writer) error {
-		buffered := bufio.NewWriter(w)
 		for _, l := range lines {
 			if e := l.Entry; e != nil && e.isDeletion() {
 				l = journalRecord{Room: e.Room, Drop: e.ID, Deletion: e}
 			}
-			_, _ = buffered.Write(append(encode(l), '\n')) // Flush returns the error
+			if _, err := w.Write(append(encode(l), '\n')); err != nil {
+				return err
+			}
 		}
-		return buffered.Flush()
+		return nil
 	}
 	if whole {
 		return disk.Save(path, 0o600, write)
@@ -313,12 +314,7 @@ func writeHistory(path string, lines []journalRecord, whole bool) error {
 	if len(lines) == 0 {
 		return nil
 	}
-	file, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND, 0)
-	if err != nil {
-		return err
-	}
-	if err = write(file); err == nil {
-		err = file.Sync()
-	}
-	return errors.Join(err, file.Close())
+	var text bytes.Buffer
+	_ = write(&text) // cannot fail
+	return appendfile.Append(path, 0, text.Bytes())
 }

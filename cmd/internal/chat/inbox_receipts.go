@@ -1,7 +1,6 @@
 package chat
 
 import (
-	"cmp"
 	"errors"
 	"io/fs"
 	"net/url"
@@ -12,6 +11,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
 	"github.com/zyremesh/go-zyre/internal/talk"
 )
 
@@ -43,7 +43,13 @@ func openReceipts(inbox string) (*receipts, error) {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
-	r.set(strings.FieldsFunc(string(text), func(r rune) bool { return r == '\n' || r == '\r' }))
+	var lines []string
+	for line := range appendfile.Lines(text) {
+		if line[0] != 0 {
+			lines = append(lines, strings.TrimSpace(string(line)))
+		}
+	}
+	r.set(lines)
 	return r, nil
 }
 
@@ -100,12 +106,7 @@ func (r *receipts) add(line string) error {
 		r.set(order)
 		return disk.SaveBytes(r.path, 0o600, []byte(strings.Join(order, "\n")))
 	}
-	f, err := os.OpenFile(r.path, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
-	if err != nil {
-		return err
-	}
-	_, err = f.WriteString("\n" + line) // the line break comes first, to end a line that a power failure has truncated
-	return cmp.Or(err, f.Sync(), f.Close())
+	return appendfile.Append(r.path, os.O_CREATE, []byte(line+"\n"))
 }
 
 // removeStaleParts deletes the incomplete files in an inbox that have outlived partLifetime.

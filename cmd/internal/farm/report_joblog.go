@@ -17,6 +17,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
 	"github.com/zyremesh/go-zyre/internal/order"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
@@ -44,15 +45,19 @@ const flakyPrefix = "flaky: "
 // maxLogLine limits a line of a job log. Escaping expands one input byte to at most four.
 const maxLogLine = 5 * console.MaxLine
 
+// flushDelay is how long a line of the job log may stay unflushed. A flush for every line would
+// limit the rate of short jobs.
+const flushDelay = time.Second
+
 // finalVerdicts lists the verdicts that a resumed run accepts as finished, best first.
 var finalVerdicts = []Verdict{OK, Failed, InDoubt}
 
 // A jobLog is a tab-separated file with one line for each finished job.
 type jobLog struct {
 	file       *os.File
-	flusher    *flusher       // nil for a pipe or a device
-	allowReads func(*os.File) // nil for a pipe or a device
-	hasZeros   bool           // a power cut has damaged some lines
+	lines      *appendfile.Writer // nil before begin
+	allowReads func(*os.File)     // nil for a pipe or a device
+	hasZeros   bool               // a power cut has damaged some lines
 	service    string
 	startsOver bool       // begin truncates the file instead of appending
 	earlier    []logEntry // sorted by key and rank
@@ -117,6 +122,14 @@ func unquote(text string) string {
 	return strings.ReplaceAll(text[1:len(text)-1], `""`, `"`)
 }
 
+func splitCells(line []byte) []string {
+	cells := strings.Split(string(line), "\t")
+	for i := range cells {
+		cells[i] = unquote(cells[i])
+	}
+	return cells
+}
+
 func openLog(path, service string, resume bool, notes io.Writer) (*jobLog, error) {
 	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() {
 		if resume {
@@ -132,7 +145,7 @@ func openLog(path, service string, resume bool, notes io.Writer) (*jobLog, error
 	if err != nil {
 		return nil, err
 	}
-	l := &jobLog{file: file, flusher: newFlusher(file), allowReads: disk.AllowReads, service: service, startsOver: true}
+	l := &jobLog{file: file, allowReads: disk.AllowReads, service: service, startsOver: true}
 	if err = disk.Lock(file); !errors.Is(err, disk.ErrInUse) { // Some file systems have no locks.
 		err = l.read(resume)
 	}
@@ -145,7 +158,12 @@ func openLog(path, service string, resume bool, notes io.Writer) (*jobLog, error
 	return l, nil
 }
 
-func (l *jobLog) close() error { return errors.Join(l.flusher.finish(), l.file.Close()) }
+func (l *jobLog) close() error {
+	if l.lines == nil {
+		return l.file.Close()
+	}
+	return errors.Join(l.lines.Sync(), l.file.Close())
+}
 
 // read checks that the file is empty or a job log, so that no other file is overwritten, and loads
 // its entries.
@@ -153,27 +171,22 @@ func (l *jobLog) read(resume bool) error {
 	isFirst := true
 	isOtherFile := false
 	err := console.EachLine(l.file, maxLogLine, func(line []byte, _ bool) bool {
-		if lastZero := bytes.LastIndexByte(line, 0); lastZero >= 0 && !isFirst {
-			l.hasZeros = true
-			line = line[lastZero+1:] // what precedes the zeros is a part of another line
-		}
-		fields := strings.Split(string(line), "\t")
-		for i := range fields {
-			fields[i] = unquote(fields[i])
-		}
 		if isFirst {
 			isFirst = false
-			isOtherFile = !strings.HasPrefix(strings.Join(fields, "\t"), logHeader)
+			isOtherFile = !strings.HasPrefix(strings.Join(splitCells(line), "\t"), logHeader)
 			l.startsOver = !resume
-			return !isOtherFile
 		}
-		if len(fields) < columns {
-			return true
+		for line := range appendfile.Lines(line) {
+			l.hasZeros = l.hasZeros || line[0] == 0
+			fields := splitCells(line)
+			if len(fields) < columns {
+				continue
+			}
+			if rank := slices.Index(finalVerdicts, Verdict(strings.TrimSpace(fields[resultColumn]))); rank >= 0 {
+				l.earlier = append(l.earlier, parseEntry(fields, rank))
+			}
 		}
-		if rank := slices.Index(finalVerdicts, Verdict(strings.TrimSpace(fields[resultColumn]))); rank >= 0 {
-			l.earlier = append(l.earlier, parseEntry(fields, rank))
-		}
-		return true
+		return !isOtherFile
 	})
 	if isOtherFile {
 		return errors.New("the file is not a zyre job log: choose another file, or remove it")
@@ -202,30 +215,16 @@ func (l *jobLog) begin() error {
 	if l.allowReads != nil {
 		defer l.allowReads(l.file) // Afterwards, the header cannot be written on Windows.
 	}
-	if !l.startsOver {
-		return l.terminateLastLine()
-	}
-	if info.Mode().IsRegular() { // A pipe or a terminal cannot be truncated.
+	if l.startsOver && info.Mode().IsRegular() { // A pipe or a terminal cannot be truncated.
 		if err := l.file.Truncate(0); err != nil {
 			return err
 		}
-		if _, err := l.file.Seek(0, io.SeekStart); err != nil {
-			return err
-		}
+	}
+	l.lines = appendfile.NewWriter(l.file)
+	if !l.startsOver {
+		return nil
 	}
 	return l.write(logHeader)
-}
-
-// terminateLastLine moves to the end of the file, and adds the newline that a crash may have lost.
-func (l *jobLog) terminateLastLine() error {
-	if _, err := l.file.Seek(-1, io.SeekEnd); err != nil {
-		return err
-	}
-	var last [1]byte
-	if _, err := l.file.Read(last[:]); err != nil || last[0] == '\n' {
-		return err
-	}
-	return l.write("")
 }
 
 // claim returns the best unclaimed entry for an input, or nil. Each entry matches one job, so
@@ -277,8 +276,8 @@ func (l *jobLog) add(result *Result, tree string) error {
 }
 
 func (l *jobLog) write(line string) error {
-	_, err := l.file.WriteString(line + "\n")
-	if err := cmp.Or(err, l.flusher.schedule()); err != nil {
+	err := l.lines.Append([]byte(line + "\n"))
+	if err := cmp.Or(err, l.lines.SyncAfter(flushDelay)); err != nil {
 		return fmt.Errorf("--joblog: %w", err)
 	}
 	return nil

@@ -5,10 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"sync/atomic"
 	"testing"
-	"testing/synctest"
-	"time"
 
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
@@ -18,9 +15,10 @@ func TestAJobLogWithZeros(t *testing.T) {
 	zeros := strings.Repeat("\x00", 600)
 	head := logHeader + "\n"
 	for name, c := range map[string]struct{ text, done, note string }{
-		"intact":     {head + line("a"), "a", ""},
-		"only zeros": {zeros, "", "was renamed"},
-		"zero tail":  {head + line("a") + zeros, "a", "contains zeros"},
+		"intact":              {head + line("a"), "a", ""},
+		"only zeros":          {zeros, "", "was renamed"},
+		"zero tail":           {head + line("a") + zeros, "a", "contains zeros"},
+		"zeros for a newline": {head + strings.TrimSpace(line("a")) + zeros + line("b"), "ab", "contains zeros"},
 		// The halves of two lines must not combine into a result for b.
 		"spliced": {head + line("b")[:8] + zeros + line("c")[8:] + zeros + line("a"), "a", "contains zeros"},
 	} {
@@ -47,30 +45,4 @@ func TestAJobLogWithZeros(t *testing.T) {
 			t.Errorf("%s: %d bytes were set aside", name, len(aside))
 		}
 	}
-}
-
-func TestTheJobLogIsFlushedOnceASecondAndAtTheEnd(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		var flushes atomic.Int32
-		errDisk := errors.New("disk error")
-		f := &flusher{flush: func() error { flushes.Add(1); return errDisk }}
-		expect := func(after time.Duration, want int32) {
-			t.Helper()
-			<-time.After(after)
-			synctest.Wait()
-			if flushes.Load() != want {
-				t.Fatalf("%d flushes, want %d", flushes.Load(), want)
-			}
-		}
-		if err := errors.Join(f.schedule(), f.schedule()); err != nil {
-			t.Fatal(err)
-		}
-		expect(time.Second-1, 0)
-		expect(1, 1)
-		expect(time.Hour, 1)
-		if !errors.Is(f.schedule(), errDisk) || !errors.Is(f.finish(), errDisk) {
-			t.Error("the error of a flush was dropped")
-		}
-		expect(0, 2)
-	})
 }

@@ -3,7 +3,6 @@ package farm
 import (
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -15,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
 	"github.com/zyremesh/go-zyre/internal/disk/tempdir"
 )
 
@@ -35,8 +35,9 @@ var ownName = regexp.MustCompile(`^([0-9]+|` + retriedDir + `)$`)
 type returnDir struct {
 	patterns tree.Patterns
 	root     *os.Root
-	index    *os.File        // locked
-	receipts map[int]receipt // what earlier runs returned, by job number; read-only after openReturnDir
+	index    *os.File           // locked
+	lines    *appendfile.Writer // appends to index
+	receipts map[int]receipt    // what earlier runs returned, by job number; read-only after openReturnDir
 
 	isTemporary bool // Close removes it
 	allowReads  sync.Once
@@ -67,6 +68,7 @@ func openReturnDir(path string, patterns tree.Patterns, resume bool) (*returnDir
 	if err := d.load(resume); err != nil {
 		return nil, errors.Join(err, index.Close(), root.Close())
 	}
+	d.lines = appendfile.NewWriter(index)
 	return d, nil
 }
 
@@ -108,8 +110,7 @@ func (d *returnDir) load(resume bool) error {
 		}
 	}
 	clear(d.isOwn)
-	_, err = d.index.Seek(0, io.SeekStart)
-	return errors.Join(err, d.index.Truncate(0))
+	return d.index.Truncate(0)
 }
 
 // Close releases the directory.
@@ -159,7 +160,7 @@ func (d *returnDir) Select(job int, paths []string, patterns tree.Patterns) (sel
 // addToIndex appends a line to the index. Once its first byte is written, other programs may read it, as
 // they do when they copy the results.
 func (d *returnDir) addToIndex(line string) error {
-	if _, err := d.index.WriteString(line); err != nil {
+	if err := d.lines.Append([]byte(line)); err != nil {
 		return err
 	}
 	d.allowReads.Do(func() { disk.AllowReads(d.index) })

@@ -12,6 +12,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
+	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -75,7 +76,7 @@ func TestTurnsBetweenTwoLooksAreStored(t *testing.T) {
 			gw.tracker.Advance(time.Now())
 		}
 		b.expectRuns(t, "v1")
-		check.NoError(t, appendProgress(gw.tracker.stored.path, []byte(`{"turns":{"b":{"confi`))) // as after a power cut
+		check.NoError(t, appendfile.Append(gw.tracker.stored.path, 0, []byte(`{"turns":{"b":{"confi`))) // as after a power cut
 		stored, err := readProgress(gw.tracker.stored.path)
 		check.NoError(t, err)
 		want := map[string]engine.Turn{"a": {Confirmed: true, Command: true}, "b": {Running: true, Command: true}}

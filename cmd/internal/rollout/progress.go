@@ -14,6 +14,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
 )
 
 const (
@@ -147,7 +148,7 @@ func (t *Tracker) saveTurns() {
 	if text == nil {
 		return
 	}
-	if appendProgress(t.stored.path, text) != nil || writeProgress(t.stored.batchPath, unfinished) != nil {
+	if appendfile.Append(t.stored.path, 0, append(text, '\n')) != nil || writeProgress(t.stored.batchPath, unfinished) != nil {
 		t.saveProgress(false) // it creates a missing file, replaces a partial line, or reports the error
 		signal(t.looked)
 		return
@@ -201,16 +202,6 @@ func readProgress(path string) (progress engine.Progress, err error) {
 		}
 	}
 	return progress, nil
-}
-
-// appendProgress adds a line to an existing file, and flushes it.
-func appendProgress(path string, text []byte) error {
-	file, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND, 0)
-	if err != nil {
-		return err
-	}
-	_, err = file.Write(append(text, '\n'))
-	return errors.Join(err, disk.Flush(file), file.Close())
 }
 
 // writeProgress replaces the file, unless text is nil. It creates none for a roll-out without progress.

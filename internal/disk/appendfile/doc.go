@@ -1,4 +1,9 @@
-// Package appendfile implements two formats for append-only files that a crash may cut off.
+// Package appendfile implements append-only files that a crash may cut off.
+//
+// # Lines
+//
+// [Append] and [Writer] add lines to a file, and [Lines] splits it again. A line that a crash or a
+// full disk has cut off never corrupts the next one.
 //
 // # JSON lines
 //

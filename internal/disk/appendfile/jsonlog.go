@@ -36,8 +36,9 @@ type Log[R Record] struct {
 }
 
 func newLog[R Record](root *os.Root, name string) *Log[R] {
-	l := &Log[R]{logFile: logFile{root: root, name: name, flush: disk.Flush}, records: map[string]R{}}
+	l := &Log[R]{logFile: logFile{root: root, name: name}, records: map[string]R{}}
 	l.table = l
+	l.flush = disk.Flush
 	return l
 }
 
@@ -128,8 +129,6 @@ func (l *Log[R]) All() []R {
 func (l *Log[R]) Put(r R) error {
 	mustCompact, err := l.append(r)
 	if mustCompact {
-		l.fileMu.Lock()
-		defer l.fileMu.Unlock()
 		_ = l.rewrite() // the old file contains the record too
 	}
 	return err
@@ -147,10 +146,11 @@ func (l *Log[R]) append(r R) (mustCompact bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	if err := l.appendLine(line); err != nil {
+	if err := l.write(append(line, '\n')); err != nil {
 		return false, err
 	}
 	l.apply(r)
+	l.appended++
 	if l.appended <= 2*len(l.records)+compactionSlack {
 		return false, nil
 	}

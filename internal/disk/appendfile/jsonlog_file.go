@@ -7,7 +7,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"sync"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
 )
@@ -29,25 +28,12 @@ type table interface {
 
 // logFile is the part of a Log that does not depend on the type of its records.
 type logFile struct {
-	root   *os.Root
-	name   string // the file's path, relative to root
-	damage Damage
-	flush  func(*os.File) error // disk.Flush, except in tests
-
-	// fileMu is held while the file is flushed, replaced or closed. It is locked before mu, so that
-	// Get and Put do not wait for a flush.
-	fileMu sync.Mutex
-
-	mu        sync.Mutex
-	table     table    // guarded by mu
-	file      *os.File // guarded by mu; replaced only with fileMu held too
-	appended  int      // guarded by mu; lines since the last compaction
-	mayBeTorn bool     // guarded by mu; the file may end in the middle of a line
-	written   uint64   // guarded by mu; number of writes since Open
-	flushed   uint64   // guarded by mu; how many of them are durable
-	// mustRewrite is set after a failed flush, and guarded by mu. The kernel may have dropped the
-	// data, so a second flush could succeed without storing it.
-	mustRewrite bool
+	lineFile
+	root     *os.Root
+	name     string // the file's path, relative to root
+	damage   Damage
+	table    table // guarded by mu
+	appended int   // guarded by mu; lines since the last compaction
 }
 
 // openForAppending continues or compacts the file, after it has been read.
@@ -106,12 +92,9 @@ func (l *logFile) compact() error {
 		return err
 	}
 	// Until the name is flushed, a power cut may bring back the old file without later records.
-	err = l.flushDir()
-	l.mustRewrite = err != nil
-	if err == nil {
-		l.flushed = l.written
-	}
-	return err
+	l.flushErr = l.flushDir()
+	l.flushed = l.written
+	return l.flushErr
 }
 
 func (l *logFile) flushDir() error { return disk.FlushDirIn(l.root, filepath.Dir(l.name)) }
@@ -119,22 +102,10 @@ func (l *logFile) flushDir() error { return disk.FlushDirIn(l.root, filepath.Dir
 // Root returns the directory that was passed to Open. Close closes it.
 func (l *logFile) Root() *os.Root { return l.root }
 
-// appendLine writes a record. The caller must hold mu.
-func (l *logFile) appendLine(line []byte) error {
-	if l.mayBeTorn {
-		line = append([]byte{'\n'}, line...) // otherwise the fragment would corrupt this line too
-	}
-	_, err := l.file.Write(append(line, '\n'))
-	l.mayBeTorn = err != nil
-	if err == nil {
-		l.written++
-		l.appended++
-	}
-	return err
-}
-
-// rewrite compacts the file. The caller must hold fileMu.
+// rewrite compacts the file.
 func (l *logFile) rewrite() error {
+	l.fileMu.Lock()
+	defer l.fileMu.Unlock()
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.compact()
@@ -145,28 +116,12 @@ func (l *logFile) rewrite() error {
 // records stay in the table, and the next call tries again by rewriting the file.
 func (l *logFile) Sync() error {
 	l.mu.Lock()
-	needed := l.written
+	hasFailed := l.flushErr != nil
 	l.mu.Unlock()
-
-	l.fileMu.Lock()
-	defer l.fileMu.Unlock()
-	l.mu.Lock()
-	isDone, mustRewrite, covered := l.flushed >= needed, l.mustRewrite, l.written
-	l.mu.Unlock()
-	if mustRewrite {
+	if hasFailed {
 		return l.rewrite()
 	}
-	if isDone {
-		return nil
-	}
-	err := l.flush(l.file)
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.mustRewrite = err != nil
-	if err == nil {
-		l.flushed = covered
-	}
-	return err
+	return l.lineFile.Sync()
 }
 
 // Close flushes the records, and closes the file and its directory.
@@ -176,6 +131,6 @@ func (l *logFile) Close() error {
 	defer l.fileMu.Unlock()
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.mustRewrite = true // makes Sync fail from now on
+	l.flushErr = os.ErrClosed // makes Sync fail from now on
 	return errors.Join(err, l.file.Close(), l.root.Close())
 }

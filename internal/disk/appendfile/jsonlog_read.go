@@ -2,7 +2,6 @@ package appendfile
 
 import (
 	"bufio"
-	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -63,7 +62,11 @@ func (l *logFile) read(onDamage func(file *os.File, skipped int64)) error {
 	for err == nil {
 		var line []byte
 		line, err = lines.ReadBytes('\n')
-		skipped += int64(l.readLine(line))
+		for text := range Lines(line) {
+			if !l.table.applyJSON(text) {
+				skipped += int64(len(text))
+			}
+		}
 	}
 	if !errors.Is(err, io.EOF) {
 		return err
@@ -72,18 +75,6 @@ func (l *logFile) read(onDamage func(file *os.File, skipped int64)) error {
 		onDamage(file, skipped)
 	}
 	return nil
-}
-
-// readLine applies the records in a line, and returns how many bytes it skipped. Zeros separate
-// records too, because a block that was lost in a power cut takes its newlines with it.
-func (l *logFile) readLine(line []byte) (skipped int) {
-	skipped = len(line)
-	for text := range bytes.FieldsFuncSeq(line, func(c rune) bool { return c == 0 }) {
-		if l.table.applyJSON(text) || len(bytes.TrimSpace(text)) == 0 {
-			skipped -= len(text)
-		}
-	}
-	return skipped
 }
 
 // noteDamage records the damage, and copies the file before compaction replaces it. A program must

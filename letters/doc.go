@@ -18,12 +18,14 @@
 //
 // # Delivery guarantees
 //
-// The receiver detects a duplicate, and acknowledges it without calling the handler. A letter is
-// handled again if the receiver crashes or loses power after the handler has done its work, but
-// before the box has saved a receipt (the record that the letter was handled), or if that receipt was
-// evicted to stay within Options.Lanes. For exactly-once processing across crashes, have the handler
-// write its changes to the box's own database, in the transaction that [Delivery.Begin] returns. The
-// changes and the receipt are then committed atomically.
+// A receiver detects a letter that it has already handled, and does not call the handler again. The
+// instances of a service do not share that knowledge, so each of them may handle the same letter. One
+// receiver handles a letter again if it crashes or loses power after the handler has done its work, but
+// before the box has saved a receipt (the record that the letter was handled). It also does if that
+// receipt was evicted to stay within Options.Lanes, or was lost when its box was damaged or restored.
+// For exactly-once processing at one receiver across crashes, have the handler write its changes to the
+// box's own database, in the transaction that [Delivery.Begin] returns. The changes and the receipt are
+// then committed atomically.
 //
 // # Limitations
 //
@@ -57,9 +59,13 @@
 //     exponential backoff from 1 s to 30 s. Until that succeeds, it handles no other letters, and
 //     reports the error to their senders.
 //
-// A box restored from a backup resends the letters that were queued at backup time, and receivers
-// discard the duplicates. If a box is moved without its write-ahead log, NAME-wal, no new box can
-// be created under that name.
+// If a box is moved without its write-ahead log, NAME-wal, no new box can be created under that name.
+//
+// # Backups
+//
+// A box restored from a backup resends the letters that were queued at backup time. A receiver that has
+// handled one of them does not handle it again, but another instance of its service may. A receiver
+// keeps only the last outcome of each lane, so for earlier letters, [Box.Answer] returns [ErrUnknown].
 //
 // # Clock changes
 //

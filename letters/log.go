@@ -94,6 +94,8 @@ func (l *logger) report(r box.Report) func() {
 		return l.line(slog.LevelWarn, about("a letter was refused"), "key", r.Key, "error", r.Text)
 	case box.AnswerLost:
 		return l.line(slog.LevelWarn, about(answerLost), "key", r.Key, "error", r.Text)
+	case box.OutcomeLost:
+		return l.line(slog.LevelWarn, about("the receiver no longer knows the outcome of a letter: this box may have been restored from a backup"), "key", r.Key)
 	case box.NewID:
 		return l.line(slog.LevelWarn, about("a name now refers to a new ID: pending letters remain addressed to the old ID"),
 			"name", r.Text, "old", r.Former)

@@ -41,7 +41,8 @@ var (
 	ErrFull = box.ErrFull
 	// ErrTooLarge means that the body of a letter exceeds 16 MiB.
 	ErrTooLarge = box.ErrTooLarge
-	// ErrUnknown means that the box contains no letter with the given key.
+	// ErrUnknown means that the box contains no letter with the given key. From [Box.Answer], it can also
+	// mean that the receiver no longer knows the outcome. Either way, the letter may have been handled.
 	ErrUnknown = boxfile.ErrUnknown
 	// ErrExpired means that the letter expired before a response arrived.
 	ErrExpired = errors.New("the letter has expired")

@@ -178,13 +178,14 @@ func (b *Box) deliver(ctx context.Context, r *service.Request, h Handler) ([]byt
 	if err != nil {
 		return nil, err
 	}
-	if number == last.Number && last.LacksAnswer {
+	switch {
+	case number < last.Number:
+		return nil, box.Forgotten()
+	case number == last.Number && last.LacksAnswer:
 		return nil, errAnswerUnsaved
-	}
-	if answer, repeats := last.Repeats(number); repeats {
-		return box.Reply(answer)
-	}
-	if last.Number == 0 {
+	case number == last.Number:
+		return box.Reply(last.Answer)
+	case last.Number == 0:
 		if err := b.file.RoomForReceipt(ctx); err != nil {
 			return nil, errNoStorage(err)
 		}

@@ -10,6 +10,8 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/text/errtext"
+	"github.com/zyremesh/go-zyre/letters/internal/box"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -21,7 +23,7 @@ const (
 	Waiting  State = "waiting"  // waiting for its receiver
 	Sent     State = "sent"     // sent, but not yet acknowledged
 	Done     State = "done"     // acknowledged by the receiver
-	Failed   State = "failed"   // rejected by the receiver
+	Failed   State = "failed"   // rejected by the receiver, or it no longer knows the outcome; see Status.Reason
 	Expired  State = "expired"  // expired before it was acknowledged
 	Canceled State = "canceled" // stopped by Cancel
 )
@@ -72,6 +74,8 @@ func (b *Box) Letters(ctx context.Context) iter.Seq2[Status, error] {
 // Answer waits until the letter with the given key reaches a final [State], and returns the receiver's
 // response. It also works after a restart. If there is no response, the error is [ErrExpired],
 // [ErrCanceled], or a *service.Failure if the receiver rejected the letter. The caller owns the response.
+// The error matches [ErrUnknown] if the outcome is no longer known. If it is the receiver that has
+// forgotten it, the error is also a *service.Failure with code 410.
 func (b *Box) Answer(ctx context.Context, key string) ([]byte, error) {
 	if err := b.usable(ctx, forReading); err != nil {
 		return nil, err
@@ -135,7 +139,11 @@ func (b *Box) settled(l boxfile.Ended) {
 func outcome(state State, reason string) error {
 	switch state {
 	case Failed:
-		return boxfile.Refusal(reason)
+		failure := boxfile.Refusal(reason)
+		if box.IsForgotten(failure) {
+			return errtext.New(failure.Error(), failure, ErrUnknown)
+		}
+		return failure
 	case Expired:
 		return fmt.Errorf("%w: %s", ErrExpired, reason)
 	case Canceled:

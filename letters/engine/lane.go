@@ -19,7 +19,8 @@ type Lane struct {
 }
 
 // Repeats reports whether a letter is a duplicate, and returns the response to send. Only the last
-// letter's response is kept, because the sender has settled all earlier ones.
+// letter's response is kept, so the outcome of an earlier one is unknown: respond to it with a failure with
+// code 410, not with success.
 func (l *Lane) Repeats(number int64) (answer []byte, repeats bool) {
 	last := box.Receipt{Number: l.Number, Answer: l.Answer}
 	return last.Repeats(number)

@@ -59,14 +59,15 @@ type ReportKind uint8
 
 // Kinds of reports.
 const (
-	NoReceiver ReportKind = iota // the receiver of a letter is not connected
-	Held                         // Peer may have handled a letter, but no longer accepts letters
-	TryFailed                    // a letter will be retried
-	Refused                      // Peer rejected a letter
-	NewID                        // a name has moved from Former to Peer
-	Namesake                     // Peer accepts letters under the name of Former, which is also connected
-	AnswerLost                   // Peer handled a letter, but the response was too long
-	Barred                       // Peer offers a letter's service, but is not authorized to receive it
+	NoReceiver  ReportKind = iota // the receiver of a letter is not connected
+	Held                          // Peer may have handled a letter, but no longer accepts letters
+	TryFailed                     // a letter will be retried
+	Refused                       // Peer rejected a letter
+	NewID                         // a name has moved from Former to Peer
+	Namesake                      // Peer accepts letters under the name of Former, which is also connected
+	AnswerLost                    // Peer handled a letter, but the response was too long
+	Barred                        // Peer offers a letter's service, but is not authorized to receive it
+	OutcomeLost                   // Peer no longer knows whether it has handled a letter
 )
 
 // Engine is the state of an open box. It is not safe for concurrent use.

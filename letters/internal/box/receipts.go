@@ -17,6 +17,12 @@ const MaxAnswer = 64 << 10
 // so it must not change.
 const answerLost = "the handler has run, but its answer is over 64 KiB and is lost"
 
+// The failure that Forgotten returns. Senders match both, so they must not change.
+const (
+	codeGone  = 410
+	forgotten = "the outcome of this letter is no longer known: it may have been handled"
+)
+
 // LostAnswer returns what a receipt stores in place of an oversized response: the text of a failure,
 // padded to a length that no real response can have. undone reports that the handler's transaction was
 // rolled back.
@@ -42,6 +48,14 @@ func isLostAnswer(f *engine.Failure) bool {
 	return f.Code == engine.CodeTooLarge && strings.HasPrefix(f.Text, answerLost)
 }
 
+// Forgotten returns the response to a letter that is older than the last one of its lane, as a box that
+// was restored from a backup sends. That letter may have been handled, rejected or skipped. The code is
+// one that settles the letter at every sender, so that later letters do not wait.
+func Forgotten() *engine.Failure { return &engine.Failure{Code: codeGone, Text: forgotten} }
+
+// IsForgotten reports whether f is the result of Forgotten.
+func IsForgotten(f *engine.Failure) bool { return f.Code == codeGone && f.Text == forgotten }
+
 // A Receipt is the receiver's state for one lane: the number of the last letter, and its response.
 type Receipt struct {
 	Lane   string
@@ -53,7 +67,7 @@ type Receipt struct {
 }
 
 // Repeats reports whether a letter is a duplicate, and returns the response to send. Only the last
-// letter's response is kept, because the sender has settled all earlier ones.
+// letter's response is kept; see Forgotten for earlier ones.
 func (r *Receipt) Repeats(number int64) (answer []byte, repeats bool) {
 	if number == r.Number {
 		return r.Answer, true

@@ -202,6 +202,8 @@ func (e *Engine) Answered(seq int64, answer []byte, err error) {
 		report.Kind = Refused
 		if isLostAnswer(refusal) {
 			report.Kind = AnswerLost
+		} else if IsForgotten(refusal) {
+			report.Kind = OutcomeLost
 		}
 	case f.stopped && verdictOf(err) == InDoubt:
 		e.Gone(seq)

@@ -52,7 +52,10 @@ func TestARestoredSenderInventsNoOutcome(t *testing.T) {
 		bob.takesOrders(got)
 		ann.wantAnswer(last, "got two")
 
-		bob.reopen(func() {}) // A running service still has the responses in memory.
+		bob.reopen(func() { // A running node still has the responses in memory.
+			bob.Stop()
+			bob.Start()
+		})
 		bob.takesOrders(got)
 		restore()
 		for _, key := range []string{rejected, handled} {

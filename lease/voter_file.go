@@ -22,7 +22,7 @@ var errEmpty = errors.New("it is empty")
 // A voterFile is the locked file of a voter. It is not safe for concurrent use.
 type voterFile struct {
 	path string
-	lock *os.File
+	lock *disk.Locked
 	last engine.Kept // what was last read or written
 }
 

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
@@ -42,7 +41,7 @@ func nodeID(path string, open func(context.Context, string, func(error)) (*boxfi
 }
 
 // lockBox locks a box. Closing the returned file releases the lock.
-func lockBox(path string) (*os.File, error) {
+func lockBox(path string) (*disk.Locked, error) {
 	path, err := disk.PrepareStore(path)
 	if err != nil {
 		return nil, err

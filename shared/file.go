@@ -46,7 +46,7 @@ type handle interface {
 type file struct {
 	path    string
 	head    []byte
-	lock    *os.File // a separate file: Windows cannot read a locked file or replace an open one
+	lock    *disk.Locked // a separate file: Windows cannot read a locked file or replace an open one
 	f       handle
 	info    fs.FileInfo // describes f as it was opened
 	size    int64

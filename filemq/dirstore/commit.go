@@ -119,7 +119,7 @@ func wrap(name string, err error) error {
 	switch {
 	case err == nil:
 		return nil
-	case isFull(err):
+	case disk.IsFull(err):
 		return fmt.Errorf("dirstore: %q: %w: %w", name, filemq.ErrFull, err)
 	}
 	return fmt.Errorf("dirstore: %q: %w", name, err)

@@ -21,7 +21,6 @@ import (
 const (
 	ownDir      = ".filemq"
 	journalName = ownDir + "/journal"
-	journalTemp = ownDir + "/journal.new"
 	lockName    = ownDir + "/lock"
 	partDirName = ownDir + "/part"
 )
@@ -45,7 +44,7 @@ type journal struct {
 // openJournal passes the records of the file to each, in order, and then appends to it.
 // It drops records that it cannot read, so that their digests are computed again.
 func openJournal(in directory, log *slog.Logger, each func(*record)) (*journal, error) {
-	file, err := in.root.OpenFile(filepath.FromSlash(journalName), os.O_RDWR|os.O_CREATE|nonblock, 0o600)
+	file, err := disk.OpenFile(in.root, filepath.FromSlash(journalName), os.O_RDWR|os.O_CREATE|nonblock, 0o600)
 	if err != nil {
 		return nil, err
 	}
@@ -129,32 +128,24 @@ func (j *journal) append(r *record, all map[string]*record) {
 	j.frames++
 }
 
-// rewrite replaces the file with one that contains exactly the given records. It closes both files
-// before the rename, because some file systems, such as exFAT on Windows, cannot replace an open
-// file.
+// rewrite replaces the file with one that contains exactly the given records. It closes the file first,
+// because some file systems, such as exFAT on Windows, cannot replace an open file.
 func (j *journal) rewrite(all map[string]*record) error {
-	file, err := j.in.root.OpenFile(filepath.FromSlash(journalTemp), os.O_RDWR|os.O_CREATE|os.O_TRUNC|nonblock, 0o600)
-	if err != nil {
-		return err
-	}
-	w := bufio.NewWriterSize(file, 1<<16)
-	_, err = w.Write(journalMagic)
+	name := filepath.FromSlash(journalName)
 	size := int64(len(journalMagic))
-	for _, r := range slices.SortedFunc(maps.Values(all), func(a, b *record) int { return cmp.Compare(a.rev, b.rev) }) {
-		j.buf = appendfile.AppendFrame(j.buf[:0], func(b []byte) []byte { return appendRecord(b, r) })
-		_, err = w.Write(j.buf)
-		size += int64(len(j.buf))
-	}
-	if err = errors.Join(err, w.Flush(), disk.Flush(file), file.Close()); err != nil {
-		return errors.Join(err, j.in.root.Remove(filepath.FromSlash(journalTemp)))
-	}
-	_ = j.file.Close() // the new file has all its records
-	renamed := j.in.root.Rename(filepath.FromSlash(journalTemp), filepath.FromSlash(journalName))
-	if renamed != nil {
-		renamed = errors.Join(renamed, j.in.root.Remove(filepath.FromSlash(journalTemp)))
-	}
-	j.file, err = j.in.root.OpenFile(filepath.FromSlash(journalName), os.O_RDWR|nonblock, 0)
-	if err = errors.Join(renamed, err); err != nil {
+	_ = j.file.Close() // all contains its records
+	err := disk.Replace(j.in.root, name, 0o600, func(w io.Writer) error {
+		_, err := w.Write(journalMagic)
+		for _, r := range slices.SortedFunc(maps.Values(all), func(a, b *record) int { return cmp.Compare(a.rev, b.rev) }) {
+			j.buf = appendfile.AppendFrame(j.buf[:0], func(b []byte) []byte { return appendRecord(b, r) })
+			_, err = w.Write(j.buf) // an earlier error is repeated
+			size += int64(len(j.buf))
+		}
+		return err
+	})
+	var openErr error
+	j.file, openErr = j.in.root.OpenFile(name, os.O_RDWR|nonblock, 0)
+	if err = errors.Join(err, openErr); err != nil {
 		return err
 	}
 	j.size = size

@@ -10,17 +10,13 @@ import (
 
 // lockFile keeps other stores, in this process or another, from opening the directory until
 // the file is closed. The error matches filemq.ErrBusy if one has it open.
-func lockFile(f directory) (*os.File, error) {
-	file, err := f.root.OpenFile(filepath.FromSlash(lockName), os.O_RDWR|os.O_CREATE|nonblock, 0o600)
-	if err != nil {
-		return nil, err
+func lockFile(f directory) (*disk.Locked, error) {
+	lock, err := disk.OpenLocked(f.root, filepath.FromSlash(lockName), os.O_RDWR|os.O_CREATE|nonblock, 0o600)
+	if errors.Is(err, disk.ErrInUse) {
+		return nil, errInUse
 	}
-	if err := disk.Lock(file); err != nil {
-		if errors.Is(err, disk.ErrInUse) {
-			err = errInUse
-		}
-		return nil, errors.Join(err, file.Close())
+	if err == nil {
+		disk.AllowReads(lock.File) // A backup of the directory reads it.
 	}
-	disk.AllowReads(file) // A backup of the directory reads it.
-	return file, nil
+	return lock, err
 }

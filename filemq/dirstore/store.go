@@ -34,7 +34,7 @@ type Store struct {
 	partFile *os.File        // the same directory, for renameAt; may be nil
 	memory   *memstore.Store // stores received files if there is no directory; otherwise nil
 	links    links
-	lock     *os.File // nil if read-only
+	lock     *disk.Locked // nil if read-only
 	index    *index
 	commits  commitQueue
 
@@ -150,7 +150,7 @@ func (s *Store) load() error {
 		return err
 	}
 	for _, dir := range []string{ownDir, partDirName} {
-		err := s.files.root.Mkdir(filepath.FromSlash(dir), 0o700)
+		err := disk.Mkdir(s.files.root, filepath.FromSlash(dir), 0o700)
 		if err != nil && !errors.Is(err, fs.ErrExist) {
 			return fmt.Errorf("the directory is not writable (open it read-only if you only publish): %w", err)
 		}
@@ -193,9 +193,7 @@ func (s *Store) release() error {
 	if s.ownedDirs != nil {
 		err = errors.Join(err, s.ownedDirs.Close())
 	}
-	if s.lock != nil {
-		err = errors.Join(err, disk.CloseLocked(s.lock))
-	}
+	err = errors.Join(err, s.lock.Close())
 	if s.partDir.root != nil {
 		err = errors.Join(err, s.partDir.root.Close())
 	}

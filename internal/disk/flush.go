@@ -20,16 +20,14 @@ func unlessUnsupported(err error) error {
 }
 
 // FlushDir flushes the names in the directory dir.
-func FlushDir(dir string) error { return flushDir(os.Open, dir) }
+func FlushDir(dir string) error { return FlushDirIn(OS, dir) }
 
 // FlushDirIn is like FlushDir for a directory below root.
-func FlushDirIn(root *os.Root, dir string) error { return flushDir(root.Open, dir) }
-
-func flushDir(open func(string) (*os.File, error), dir string) error {
+func FlushDirIn(root Dir, dir string) error {
 	if runtime.GOOS == "windows" {
 		return nil
 	}
-	file, err := open(dir)
+	file, err := root.OpenFile(dir, os.O_RDONLY, 0)
 	if errors.Is(err, fs.ErrPermission) {
 		return nil // a directory that is writable but not readable cannot be flushed
 	}
@@ -39,27 +37,27 @@ func flushDir(open func(string) (*os.File, error), dir string) error {
 	return errors.Join(Flush(file), file.Close())
 }
 
-// MkdirAll is like os.MkdirAll, and flushes the name of each directory that it creates.
+// MkdirAll is like os.MkdirAll, and flushes the name of each directory that it creates. Their owner is
+// chosen as in [OpenFile].
 func MkdirAll(dir string, perm fs.FileMode) error {
-	parents := parentsOfMissing(dir)
+	missing := missingDirs(dir)
 	if err := os.MkdirAll(dir, perm); err != nil {
-		return err
+		return Explain(dir, err)
 	}
-	for _, parent := range parents {
-		if err := FlushDir(parent); err != nil {
+	for _, created := range missing {
+		giveDirToOwner(OS, created)
+		if err := FlushDir(filepath.Dir(created)); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// parentsOfMissing returns the directories that gain an entry when dir is created.
-func parentsOfMissing(dir string) (parents []string) {
-	for dir = filepath.Clean(dir); dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
-		if _, err := os.Lstat(dir); !errors.Is(err, fs.ErrNotExist) {
-			break
-		}
-		parents = append(parents, filepath.Dir(dir))
+// missingDirs returns those of dir and its parents that do not exist, starting with the outermost.
+func missingDirs(dir string) []string {
+	dir = filepath.Clean(dir)
+	if _, err := os.Lstat(dir); !errors.Is(err, fs.ErrNotExist) || dir == filepath.Dir(dir) {
+		return nil
 	}
-	return parents
+	return append(missingDirs(filepath.Dir(dir)), dir)
 }

@@ -2,7 +2,6 @@ package disk
 
 import (
 	"errors"
-	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -24,6 +23,12 @@ func TestFlushIgnoresOnlyUnsupportedOperations(t *testing.T) {
 	}
 }
 
+type unreadableDir struct{ Dir }
+
+func (unreadableDir) OpenFile(string, int, fs.FileMode) (*os.File, error) {
+	return nil, fs.ErrPermission
+}
+
 func TestFlushDirErrors(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("Windows cannot flush directories")
@@ -31,7 +36,7 @@ func TestFlushDirErrors(t *testing.T) {
 	if err := FlushDir(filepath.Join(t.TempDir(), "missing")); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("a missing directory: %v", err)
 	}
-	if err := flushDir(func(string) (*os.File, error) { return nil, fs.ErrPermission }, "."); err != nil {
+	if err := FlushDirIn(unreadableDir{}, "."); err != nil {
 		t.Errorf("an unreadable directory: %v", err)
 	}
 }
@@ -39,11 +44,11 @@ func TestFlushDirErrors(t *testing.T) {
 func TestMkdirAllFlushesEveryParentOfANewDirectory(t *testing.T) {
 	base := t.TempDir()
 	dir := filepath.Join(base, "a", "b")
-	if got, want := parentsOfMissing(dir+"/"), []string{filepath.Join(base, "a"), base}; !slices.Equal(got, want) {
+	if got, want := missingDirs(dir+"/"), []string{filepath.Join(base, "a"), dir}; !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
-	if err := MkdirAll(dir, 0o700); err != nil || parentsOfMissing(dir) != nil {
-		t.Errorf("%v are left; error %v", parentsOfMissing(dir), err)
+	if err := MkdirAll(dir, 0o700); err != nil || missingDirs(dir) != nil {
+		t.Errorf("%v are left; error %v", missingDirs(dir), err)
 	}
 	hosttest.WriteFile(t, filepath.Join(dir, "file"), "")
 	if MkdirAll(filepath.Join(dir, "file"), 0o700) == nil {
@@ -69,20 +74,5 @@ func TestZeroSectors(t *testing.T) {
 		if EndsWithZeros(path) != want {
 			t.Errorf("%d bytes, reversed: want %v", len(text), want)
 		}
-	}
-}
-
-func TestAsideNameNeverReturnsAUsedName(t *testing.T) {
-	path := filepath.Join(t.TempDir(), "file")
-	want := path + ".damaged"
-	for n := 2; n <= 101; n++ {
-		if got, err := AsideName(path); got != want || err != nil {
-			t.Fatalf("got %s, %v, want %s", got, err, want)
-		}
-		hosttest.WriteFile(t, want, "")
-		want = fmt.Sprint(path, ".damaged-", n)
-	}
-	if got, err := AsideName(path); err == nil {
-		t.Errorf("got %s beyond the limit", got)
 	}
 }

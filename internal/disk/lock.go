@@ -1,7 +1,51 @@
 package disk
 
-import "errors"
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+)
 
-// ErrInUse is returned by Lock if another open file has the lock, in this process or in
-// another one.
+// ErrInUse means that another open file has the lock, in this process or in another one.
 var ErrInUse = errors.New("another program is using it")
+
+// A Locked is an open file that holds an exclusive lock, if its file system has locks.
+type Locked struct{ *os.File }
+
+// Close releases the lock and closes the file. After closing alone, a child process that is just being
+// started would keep the lock until it executes its program. Close does nothing if l is nil.
+func (l *Locked) Close() error {
+	if l == nil {
+		return nil
+	}
+	unlock(l.File)
+	return l.File.Close()
+}
+
+// OpenLocked is like [OpenFile], and locks the file. The error matches ErrInUse if it is already locked. On
+// Windows, other programs cannot read the file until [AllowReads] is called.
+func OpenLocked(dir Dir, name string, flag int, perm fs.FileMode) (*Locked, error) {
+	file, err := OpenFile(dir, name, flag, perm)
+	if err != nil {
+		return nil, err
+	}
+	if isInUse(file) {
+		return nil, errors.Join(fmt.Errorf("%s: %w", filepath.Join(dir.Name(), name), ErrInUse), file.Close())
+	}
+	return &Locked{file}, nil
+}
+
+// LockBeside locks the file path.lock, which it creates if necessary, so that the file at path can
+// be replaced.
+func LockBeside(path string) (*Locked, error) {
+	lock, err := OpenLocked(OS, path+".lock", os.O_RDWR|os.O_CREATE, 0o600)
+	if errors.Is(err, ErrInUse) {
+		return nil, fmt.Errorf("%s: %w", path, ErrInUse)
+	}
+	if err == nil {
+		AllowReads(lock.File) // A backup of the directory reads it.
+	}
+	return lock, err
+}

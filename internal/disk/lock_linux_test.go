@@ -1,21 +1,17 @@
 package disk
 
 import (
-	"os"
 	"path/filepath"
 	"syscall"
 	"testing"
 )
 
 // A child process has a copy of every descriptor between fork and exec.
-func TestCloseLockedReleasesTheLockOfACopiedDescriptor(t *testing.T) {
+func TestCloseReleasesTheLockOfACopiedDescriptor(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "lock")
 	for attempt := range 2 {
-		file, err := os.Create(path)
+		file, err := LockBeside(path)
 		if err != nil {
-			t.Fatal(err)
-		}
-		if err := Lock(file); err != nil {
 			t.Fatalf("lock %d: %v", attempt+1, err)
 		}
 		copied, err := syscall.Dup(int(file.Fd()))
@@ -23,7 +19,7 @@ func TestCloseLockedReleasesTheLockOfACopiedDescriptor(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer syscall.Close(copied)
-		if err := CloseLocked(file); err != nil {
+		if err := file.Close(); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -7,11 +7,15 @@ import (
 	"golang.org/x/sys/windows"
 )
 
-// Lock locks an open file. Closing the file releases the lock. Other programs cannot read the file until
-// AllowReads is called.
-func Lock(file *os.File) error { return firstByte{file}.lock(true) }
+// isInUse tries to lock a file.
+func isInUse(file *os.File) bool {
+	return errors.Is(firstByte{file}.lock(true), windows.ERROR_LOCK_VIOLATION)
+}
 
-// AllowReads lets other programs read a locked file, while Lock still fails for them in every release. The
+// unlock leaves the work to Close, because child processes do not inherit the handle.
+func unlock(*os.File) {}
+
+// AllowReads lets other programs read a locked file, while no release can lock it. The
 // caller can no longer write the file's first byte. It must be called at most once.
 func AllowReads(file *os.File) {
 	_ = downgrade(firstByte{file}) // The file then stays locked, and only its readers are affected.
@@ -25,16 +29,9 @@ func (b firstByte) lock(exclusive bool) error {
 	if exclusive {
 		flags |= windows.LOCKFILE_EXCLUSIVE_LOCK
 	}
-	err := windows.LockFileEx(windows.Handle(b.file.Fd()), flags, 0, 1, 0, &windows.Overlapped{})
-	if errors.Is(err, windows.ERROR_LOCK_VIOLATION) {
-		return ErrInUse
-	}
-	return err
+	return windows.LockFileEx(windows.Handle(b.file.Fd()), flags, 0, 1, 0, &windows.Overlapped{})
 }
 
 func (b firstByte) unlock() error {
 	return windows.UnlockFileEx(windows.Handle(b.file.Fd()), 0, 1, 0, &windows.Overlapped{})
 }
-
-// CloseLocked releases the lock of a file, and closes it.
-func CloseLocked(file *os.File) error { return file.Close() }

@@ -32,7 +32,7 @@ const maxLinks = 40
 //     another user or it is a mount point, it is overwritten in place.
 //   - A device, a named pipe or a descriptor such as /dev/stdout receives the content
 //     as it is produced.
-//   - A new file gets the mode perm before umask.
+//   - A new file gets the mode perm before umask, and its owner as in [OpenFile].
 //
 // Access control lists are not copied.
 func Save(path string, perm fs.FileMode, write func(io.Writer) error) error {
@@ -43,16 +43,16 @@ func Save(path string, perm fs.FileMode, write func(io.Writer) error) error {
 	case err == nil && !info.Mode().IsRegular():
 		return stream(path, os.O_WRONLY, write)
 	case err != nil && !errors.Is(err, fs.ErrNotExist):
-		return err
+		return Explain(path, err)
 	}
-	target, err := follow(path)
+	target, err := follow(OS, path)
 	if err != nil {
 		return err
 	}
 	if isDescriptor(target) {
 		return stream(path, os.O_WRONLY|os.O_APPEND, write)
 	}
-	return replace(target, info, perm, write)
+	return Explain(path, replace(target, info, perm, write))
 }
 
 // SaveBytes is like Save for content that is in memory.
@@ -67,17 +67,17 @@ func SaveBytes(path string, perm fs.FileMode, content []byte) error {
 // succeeds. An existing file is left unchanged, and the error matches fs.ErrExist. If path is a
 // dangling symbolic link, Create creates its target.
 func Create(path string, perm fs.FileMode, content []byte) error {
-	target, err := follow(path)
+	target, err := follow(OS, path)
 	if err != nil {
 		return err
 	}
 	temp, err := createTemp(filepath.Dir(target), perm)
 	if err != nil {
-		return &fs.PathError{Op: "create", Path: path, Err: errors.Unwrap(err)}
+		return Explain(path, &fs.PathError{Op: "create", Path: path, Err: errors.Unwrap(err)})
 	}
 	defer os.Remove(temp.Name()) // on success, the content is linked under its final name
 	if err := finish(temp, content); err != nil {
-		return withPath(err, temp.Name(), path)
+		return Explain(path, withPath(err, temp.Name(), path))
 	}
 	err = os.Link(temp.Name(), target)
 	if errors.Is(err, fs.ErrExist) {
@@ -88,7 +88,7 @@ func Create(path string, perm fs.FileMode, content []byte) error {
 	}
 	// The file system has no hard links. A rename is not safe, because it would replace a file that
 	// another process has just created.
-	f, err := os.OpenFile(target, os.O_WRONLY|os.O_CREATE|os.O_EXCL, perm)
+	f, err := OpenFile(OS, target, os.O_WRONLY|os.O_CREATE|os.O_EXCL, perm)
 	if err != nil {
 		return err
 	}
@@ -101,7 +101,7 @@ func Create(path string, perm fs.FileMode, content []byte) error {
 // finish writes, syncs and closes a new file.
 func finish(f *os.File, content []byte) error {
 	_, err := f.Write(content)
-	return errors.Join(err, f.Sync(), f.Close())
+	return cmp.Or(err, f.Sync(), f.Close())
 }
 
 // CheckSavable returns an error if Save would fail for path. It lets a program fail early, before it has
@@ -118,7 +118,7 @@ func CheckSavable(path string) error {
 		}
 		return f.Close()
 	}
-	target, err := follow(path)
+	target, err := follow(OS, path)
 	if err != nil {
 		return err
 	}
@@ -140,9 +140,9 @@ func stream(path string, flag int, write func(io.Writer) error) error {
 
 // follow resolves symbolic links, even if the final target does not exist. It does not follow the links
 // that represent a process's file descriptors.
-func follow(path string) (string, error) {
+func follow(dir Dir, path string) (string, error) {
 	for range maxLinks {
-		to, err := os.Readlink(path)
+		to, err := dir.Readlink(path)
 		if err != nil || isDescriptor(path) {
 			return path, nil // not a link, or missing
 		}
@@ -184,12 +184,13 @@ func replace(path string, old fs.FileInfo, perm fs.FileMode, write func(io.Write
 	if err := tempdir.Add(temp.Name()); err != nil {
 		return errors.Join(err, temp.Close())
 	}
+	canRename := beside && copyOwnerAndMode(temp, old) == nil
 	err = errors.Join(fill(temp, write), temp.Close())
 	tempdir.Keep(temp.Name()) // While copyInto overwrites path, this is the only complete copy.
 	if err != nil {
 		return errors.Join(withPath(err, temp.Name(), path), os.Remove(temp.Name()))
 	}
-	if beside && copyOwnerAndMode(temp.Name(), old) == nil && os.Rename(temp.Name(), path) == nil {
+	if canRename && os.Rename(temp.Name(), path) == nil {
 		return FlushName(path)
 	}
 	return copyInto(path, temp.Name())
@@ -197,7 +198,12 @@ func replace(path string, old fs.FileInfo, perm fs.FileMode, write func(io.Write
 
 // createTemp creates a file with a random name. Its errors are *fs.PathError.
 func createTemp(dir string, perm fs.FileMode) (*os.File, error) {
-	return os.OpenFile(filepath.Join(dir, tempPrefix+rand.Text()), os.O_WRONLY|os.O_CREATE|os.O_EXCL, perm)
+	name := filepath.Join(dir, tempPrefix+rand.Text())
+	file, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, perm)
+	if err == nil {
+		giveToDirOwner(OS, name, file)
+	}
+	return file, err
 }
 
 // withPath replaces the temporary file's name in an error with path, which the user knows.
@@ -218,19 +224,28 @@ func fill(f *os.File, write func(io.Writer) error) error {
 	if info, err := f.Stat(); err != nil || !info.Mode().IsRegular() {
 		return err
 	}
-	return f.Sync()
+	return Flush(f)
 }
 
-// copyOwnerAndMode gives a new file the owner and mode of old. It does nothing if old is nil.
-func copyOwnerAndMode(path string, old fs.FileInfo) error {
-	if old == nil {
-		return nil
-	}
-	// Set the owner first, because chown clears mode bits.
-	if err := takeOwner(path, old); err != nil {
+// copyOwnerAndMode gives a new file the group, mode and owner of old, and stops at the first that is not
+// permitted: the mode must not grant access to another group. It does nothing if old is nil.
+func copyOwnerAndMode(file *os.File, old fs.FileInfo) error {
+	info, err := file.Stat()
+	if err != nil || old == nil {
 		return err
 	}
-	return os.Chmod(path, old.Mode())
+	user, group := ownerOf(info)
+	oldUser, oldGroup := ownerOf(old)
+	if group != oldGroup {
+		err = file.Chown(-1, oldGroup)
+	}
+	if err == nil {
+		err = file.Chmod(old.Mode())
+	}
+	if err == nil && user != oldUser {
+		err = file.Chown(oldUser, -1)
+	}
+	return err
 }
 
 // copyInto overwrites the file at path with the content of temp, and removes temp. If the copy fails
@@ -256,9 +271,11 @@ func copyInto(path, temp string) error {
 
 // FlushName syncs the directory entry of a file, so that it survives a power failure. It reports only
 // I/O errors, because network and FUSE file systems reject a directory sync with all kinds of errors.
-func FlushName(path string) error {
-	if err := FlushDir(filepath.Dir(path)); errors.Is(err, syscall.EIO) {
-		return fmt.Errorf("%s was written, but may be lost in a power cut: %w", path, err)
+func FlushName(path string) error { return flushName(OS, path) }
+
+func flushName(dir Dir, name string) error {
+	if err := FlushDirIn(dir, filepath.Dir(name)); errors.Is(err, syscall.EIO) {
+		return fmt.Errorf("%s was written, but may be lost in a power cut: %w", filepath.Join(dir.Name(), name), err)
 	}
 	return nil
 }

@@ -10,7 +10,7 @@ import (
 
 // PrepareStore returns the absolute path of a program's state file, with symbolic links followed, so that
 // related files such as a lock can be placed next to it. The file need not exist, but if it does, it
-// must be a regular file.
+// must be a regular file. A link may lead to a missing file, but not into a missing directory.
 func PrepareStore(path string) (string, error) {
 	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() {
 		return "", fmt.Errorf("%s is not a regular file: expected an existing file or the name of a new one", path)
@@ -19,7 +19,11 @@ func PrepareStore(path string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return follow(path)
+	target, err := follow(OS, path)
+	if _, missing := os.Stat(filepath.Dir(target)); errors.Is(missing, fs.ErrNotExist) {
+		err = orDanglingLink(path, err)
+	}
+	return target, err
 }
 
 // PrepareDatabase is like PrepareStore, and creates a missing file that only its owner can read. SQLite gives
@@ -30,7 +34,7 @@ func PrepareDatabase(path string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_EXCL, 0o600)
+	f, err := OpenFile(OS, path, os.O_RDWR|os.O_CREATE|os.O_EXCL, 0o600)
 	if errors.Is(err, fs.ErrExist) {
 		return path, nil
 	}

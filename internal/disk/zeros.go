@@ -2,14 +2,8 @@ package disk
 
 import (
 	"bytes"
-	"errors"
-	"fmt"
-	"io/fs"
 	"os"
 )
-
-// maxAside limits the damaged copies of one file.
-const maxAside = 100
 
 // sectorSize is the smallest unit that a disk loses.
 const sectorSize = 512
@@ -33,16 +27,4 @@ func isZeroSector(path string, offset int64) bool {
 	sector := make([]byte, sectorSize)
 	n, _ := file.ReadAt(sector, offset) // the file may be shorter
 	return n > 0 && len(bytes.TrimLeft(sector[:n], "\x00")) == 0
-}
-
-// AsideName returns the first unused name among PATH.damaged, PATH.damaged-2 and so on.
-func AsideName(path string) (string, error) {
-	aside := path + ".damaged"
-	for n := 2; n <= maxAside+1; n++ {
-		if _, err := os.Lstat(aside); errors.Is(err, fs.ErrNotExist) {
-			return aside, nil
-		}
-		aside = fmt.Sprintf("%s.damaged-%d", path, n)
-	}
-	return "", fmt.Errorf("%s already has %d damaged copies next to it: remove them, and check the disk", path, maxAside)
 }

@@ -49,7 +49,7 @@ func (e *InUseError) Error() string { return "another chat is using " + e.Dir }
 // A state is the state directory of one mesh, locked by this chat.
 type state struct {
 	dir  string
-	lock *os.File
+	lock *disk.Locked
 
 	saving    sync.Mutex  // held while files are written, and taken before the chat's mu
 	savedKeep keepSetting // guarded by saving

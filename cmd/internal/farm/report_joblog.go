@@ -54,7 +54,7 @@ var finalVerdicts = []Verdict{OK, Failed, InDoubt}
 
 // A jobLog is a tab-separated file with one line for each finished job.
 type jobLog struct {
-	file       *os.File
+	file       *disk.Locked
 	lines      *appendfile.Writer // nil before begin
 	allowReads func(*os.File)     // nil for a pipe or a device
 	hasZeros   bool               // a power cut has damaged some lines
@@ -136,20 +136,17 @@ func openLog(path, service string, resume bool, notes io.Writer) (*jobLog, error
 			return nil, fmt.Errorf("%s is not a regular file, so --resume cannot read it", path)
 		}
 		file, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND, 0)
-		return &jobLog{file: file, service: service, startsOver: true}, err
+		return &jobLog{file: &disk.Locked{File: file}, service: service, startsOver: true}, err
 	}
 	if err := setAsideIfZeroed(path, notes); err != nil {
 		return nil, err
 	}
-	file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o666)
+	file, err := disk.OpenLocked(disk.OS, path, os.O_RDWR|os.O_CREATE, 0o666)
 	if err != nil {
 		return nil, err
 	}
 	l := &jobLog{file: file, allowReads: disk.AllowReads, service: service, startsOver: true}
-	if err = disk.Lock(file); !errors.Is(err, disk.ErrInUse) { // Some file systems have no locks.
-		err = l.read(resume)
-	}
-	if err != nil {
+	if err := l.read(resume); err != nil {
 		return nil, errors.Join(fmt.Errorf("%s: %w", path, err), file.Close())
 	}
 	if l.hasZeros && resume {
@@ -213,14 +210,14 @@ func (l *jobLog) begin() error {
 		return err
 	}
 	if l.allowReads != nil {
-		defer l.allowReads(l.file) // Afterwards, the header cannot be written on Windows.
+		defer l.allowReads(l.file.File) // Afterwards, the header cannot be written on Windows.
 	}
 	if l.startsOver && info.Mode().IsRegular() { // A pipe or a terminal cannot be truncated.
 		if err := l.file.Truncate(0); err != nil {
 			return err
 		}
 	}
-	l.lines = appendfile.NewWriter(l.file)
+	l.lines = appendfile.NewWriter(l.file.File)
 	if !l.startsOver {
 		return nil
 	}

@@ -3,7 +3,6 @@ package farm
 import (
 	"fmt"
 	"io"
-	"os"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
 )
@@ -17,11 +16,8 @@ func setAsideIfZeroed(path string, notes io.Writer) error {
 	if err != nil {
 		return err
 	}
-	aside, err := disk.AsideName(path)
+	aside, err := disk.SetAside(disk.OS, path)
 	if err != nil {
-		return err
-	}
-	if err := os.Rename(path, aside); err != nil {
 		return err
 	}
 	fmt.Fprintf(notes, "zyre: the job log is damaged, as after a power cut, and was renamed to %s: all jobs will run\n", aside)

@@ -35,7 +35,7 @@ var ownName = regexp.MustCompile(`^([0-9]+|` + retriedDir + `)$`)
 type returnDir struct {
 	patterns tree.Patterns
 	root     *os.Root
-	index    *os.File           // locked
+	index    *disk.Locked
 	lines    *appendfile.Writer // appends to index
 	receipts map[int]receipt    // what earlier runs returned, by job number; read-only after openReturnDir
 
@@ -50,14 +50,17 @@ type returnDir struct {
 // openReturnDir creates or opens a directory for the files that match patterns. Unless resume is true, it
 // removes the results of earlier runs. The directory must be closed.
 func openReturnDir(path string, patterns tree.Patterns, resume bool) (*returnDir, error) {
-	if err := os.MkdirAll(path, 0o777); err != nil {
+	if err := disk.MkdirAll(path, 0o777); err != nil {
 		return nil, err
 	}
 	root, err := os.OpenRoot(path)
 	if err != nil {
 		return nil, err
 	}
-	index, err := root.OpenFile(tree.ResultsIndexFile, os.O_RDWR|os.O_CREATE, 0o666)
+	index, err := disk.OpenLocked(root, tree.ResultsIndexFile, os.O_RDWR|os.O_CREATE, 0o666)
+	if errors.Is(err, disk.ErrInUse) {
+		err = errors.New("another run is using the directory: choose a different one")
+	}
 	if err != nil {
 		return nil, errors.Join(err, root.Close())
 	}
@@ -68,7 +71,7 @@ func openReturnDir(path string, patterns tree.Patterns, resume bool) (*returnDir
 	if err := d.load(resume); err != nil {
 		return nil, errors.Join(err, index.Close(), root.Close())
 	}
-	d.lines = appendfile.NewWriter(index)
+	d.lines = appendfile.NewWriter(index.File)
 	return d, nil
 }
 
@@ -87,9 +90,6 @@ func openTemporaryReturnDir(patterns tree.Patterns) (*returnDir, error) {
 }
 
 func (d *returnDir) load(resume bool) error {
-	if errors.Is(disk.Lock(d.index), disk.ErrInUse) { // Some file systems have no locks.
-		return errors.New("another run is using the directory: choose a different one")
-	}
 	err := console.EachLine(d.index, console.MaxLine, func(line []byte, _ bool) bool {
 		if ownName.Match(line) {
 			d.isOwn[string(line)] = true
@@ -163,13 +163,13 @@ func (d *returnDir) addToIndex(line string) error {
 	if err := d.lines.Append([]byte(line)); err != nil {
 		return err
 	}
-	d.allowReads.Do(func() { disk.AllowReads(d.index) })
+	d.allowReads.Do(func() { disk.AllowReads(d.index.File) })
 	return nil
 }
 
 // create makes a subdirectory and adds it to the index, unless it exists.
 func (d *returnDir) create(name string) error {
-	err := d.root.Mkdir(name, 0o777)
+	err := disk.Mkdir(d.root, name, 0o777)
 	if errors.Is(err, fs.ErrExist) {
 		return nil
 	}

@@ -39,7 +39,7 @@ func BoxPath(path string) (string, error) {
 // lock while its node runs. A long-running program holds it only until it has opened the box. If the
 // box is busy, the error is ErrPosting, or it matches letters.ErrInUse if a long-running program has
 // the box open.
-func TakeTurn(path string) (*os.File, error) {
+func TakeTurn(path string) (*disk.Locked, error) {
 	target, err := disk.PrepareStore(path)
 	if err != nil {
 		return nil, err
@@ -63,7 +63,7 @@ func TakeTurn(path string) (*os.File, error) {
 
 // AwaitTurn is like TakeTurn, but waits for running posts to finish. After a second, it writes a notice
 // to stderr.
-func AwaitTurn(ctx context.Context, path string, stderr io.Writer) (*os.File, error) {
+func AwaitTurn(ctx context.Context, path string, stderr io.Writer) (*disk.Locked, error) {
 	for polls := 1; ; polls++ {
 		turn, err := TakeTurn(path)
 		if !errors.Is(err, ErrPosting) {

@@ -4,11 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
 	"github.com/zyremesh/go-zyre/letters"
 )
@@ -18,7 +18,7 @@ const unacknowledged = "the receiver has not acknowledged the letter yet: it sta
 // follow adds the letter to a box that another program has open, and waits for its outcome. If the box
 // becomes free first, follow returns the turn lock. longRunning is true if the other program is not a
 // "zyre post".
-func (p *poster) follow(ctx context.Context, longRunning bool) (*os.File, error) {
+func (p *poster) follow(ctx context.Context, longRunning bool) (*disk.Locked, error) {
 	p.out = console.NewPrinter(p.cmd.OutOrStdout(), p.flags.JSON)
 	if p.key == "" {
 		if err := p.applyPolicy(); err != nil {

@@ -4,12 +4,12 @@ import (
 	"context"
 	"errors"
 	"io"
-	"os"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/letterscmd"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
@@ -41,8 +41,8 @@ type Conn struct {
 	stderr *console.Printer
 
 	rawStderr io.Writer
-	box       string   // from UseBox
-	boxTurn   *os.File // from UseBox; see letterscmd.TakeTurn
+	box       string       // from UseBox
+	boxTurn   *disk.Locked // from UseBox; see letterscmd.TakeTurn
 }
 
 // NewConn returns a connection that reads requests from in and writes responses and notifications
@@ -67,10 +67,8 @@ func (c *Conn) UseBox(ctx context.Context, path string) (id zyre.ID, err error) 
 }
 
 func (c *Conn) releaseBox() {
-	if c.boxTurn != nil {
-		_ = c.boxTurn.Close() // Nothing was written to it.
-		c.boxTurn = nil
-	}
+	_ = c.boxTurn.Close() // It may be nil, and nothing was written to it.
+	c.boxTurn = nil
 }
 
 // Serve handles requests until the input ends, ctx is canceled, or the output fails. It passes the node's events

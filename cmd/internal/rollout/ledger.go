@@ -96,7 +96,7 @@ func (f *ledgerFile) updateFile(ctx context.Context, change func(*engine.Ledger)
 	return nil
 }
 
-func lockLedger(ctx context.Context, path string) (*os.File, error) {
+func lockLedger(ctx context.Context, path string) (*disk.Locked, error) {
 	ctx, cancel := context.WithTimeout(ctx, ledgerTimeout)
 	defer cancel()
 	for {

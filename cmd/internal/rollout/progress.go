@@ -31,11 +31,11 @@ const (
 type progressFile struct {
 	files     []engine.File
 	path      string
-	batchPath string   // stores the unfinished turns for the next version; only for a standing offer with batches
-	hasTurns  bool     // it must be kept, in case these files return
-	hasFailed bool     // a warning has been logged
-	lock      *os.File // may be nil
-	err       error    // why no further device may start
+	batchPath string       // stores the unfinished turns for the next version; only for a standing offer with batches
+	hasTurns  bool         // it must be kept, in case these files return
+	hasFailed bool         // a warning has been logged
+	lock      *disk.Locked // may be nil
+	err       error        // why no further device may start
 }
 
 // tag identifies the roll-out of files to some devices, in any order.

@@ -60,7 +60,7 @@ func (i *inline) UnmarshalJSON(text []byte) error {
 // recorderFile is the open file of a Recorder.
 type recorderFile struct {
 	rows         *appendfile.Log[row]
-	lock         *os.File
+	lock         *disk.Locked
 	checkpointed time.Time // zero before the first checkpoint
 	flushed      time.Time
 	isFailing    bool // the last write failed, and was logged

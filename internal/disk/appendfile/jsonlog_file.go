@@ -47,7 +47,7 @@ func (l *logFile) openForAppending() error {
 		// start on a full disk and free some space.
 		l.mayBeTorn = true
 		l.written++ // an earlier process may not have flushed its records
-		l.file, err = l.root.OpenFile(l.name, os.O_WRONLY|os.O_APPEND|os.O_CREATE, fileMode)
+		l.file, err = disk.OpenFile(l.root, l.name, os.O_WRONLY|os.O_APPEND|os.O_CREATE, fileMode)
 		if err == nil {
 			err = l.flushDir()
 		}
@@ -77,7 +77,7 @@ func (l *logFile) reuse() bool {
 // file from then on. The caller must hold fileMu and mu, except during Open.
 func (l *logFile) compact() error {
 	temp := l.name + ".new"
-	file, err := l.root.OpenFile(temp, os.O_RDWR|os.O_CREATE|os.O_TRUNC, fileMode)
+	file, err := disk.OpenFile(l.root, temp, os.O_RDWR|os.O_CREATE|os.O_TRUNC, fileMode)
 	if err != nil {
 		return err
 	}

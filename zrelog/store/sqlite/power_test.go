@@ -15,7 +15,7 @@ import (
 func TestOnlyTheCollectorSetsALogOfZerosAside(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "log.db")
 	zeros := strings.Repeat("\x00", 8192)
-	for _, aside := range []string{".damaged", ".damaged-2"} {
+	for _, aside := range []string{".damaged", ".damaged-latest"} {
 		hosttest.WriteFile(t, path, zeros)
 		for _, o := range []Options{{ReadOnly: true}, {Existing: true}} {
 			if _, err := Open(t.Context(), path, o); !errors.Is(err, store.ErrForeign) {

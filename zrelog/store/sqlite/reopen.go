@@ -88,7 +88,7 @@ func newWriterAfterCrash(ctx context.Context, path string, o Options) (*writer, 
 	if !isZeroed || o.Existing {
 		return w, err
 	}
-	aside, err := renameDamaged(path)
+	aside, err := disk.SetAside(disk.OS, path)
 	if err != nil {
 		return nil, fmt.Errorf("%w, and cannot be moved aside: %w", store.ErrCorrupt, err)
 	}
@@ -96,22 +96,4 @@ func newWriterAfterCrash(ctx context.Context, path string, o Options) (*writer, 
 		o.Logger.Warn("the log is damaged, probably by a power failure: it was set aside, and a new one was started", "file", path, "copy", aside)
 	}
 	return newWriter(ctx, path, o)
-}
-
-// renameDamaged moves a database and the files next to it to an unused name, which it returns.
-func renameDamaged(path string) (string, error) {
-	path, err := disk.PrepareStore(path)
-	if err != nil {
-		return "", err
-	}
-	aside, err := disk.AsideName(path)
-	if err != nil {
-		return "", err
-	}
-	for _, suffix := range []string{"-shm", "-wal", "-journal", ""} {
-		if err := os.Rename(path+suffix, aside+suffix); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return "", err
-		}
-	}
-	return aside, disk.FlushName(path)
 }

@@ -37,7 +37,7 @@ type Checkout struct {
 
 	workspace *Workspace
 	name      string
-	lock      *os.File
+	lock      *disk.Locked
 	reserved  int64 // bytes granted when the run started; it may always use that much
 }
 

@@ -1,8 +1,9 @@
 package apptest
 
 import (
-	"os"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/disk"
 )
 
 // The limits of a Config.
@@ -39,10 +40,10 @@ type Config struct {
 	Program      []string      // the words that start this executable in CommandLine; nil means "zyre"
 
 	// ClaimDir and PrepareDir set these.
-	lock     *os.File // on the directory that the test writes to, or nil
-	standIn  string   // with From, the directory that is mounted on Dir in the sandbox
-	snapshot string   // without From, its value for a repeat
-	warning  string   // how the files of a repeat differ from the original ones
+	lock     *disk.Locked // on the directory that the test writes to, or nil
+	standIn  string       // with From, the directory that is mounted on Dir in the sandbox
+	snapshot string       // without From, its value for a repeat
+	warning  string       // how the files of a repeat differ from the original ones
 }
 
 // An EventType classifies an Event.

@@ -17,18 +17,14 @@ const (
 
 // LockDir keeps other testers out of an existing directory until the result is closed. It locks the
 // directory itself, because a lock file would become one of the test's files.
-func LockDir(path string) (*os.File, error) {
-	dir, err := os.Open(path)
-	if err != nil {
-		return nil, err
-	}
+func LockDir(path string) (*disk.Locked, error) {
 	for range lockAttempts {
-		if !errors.Is(disk.Lock(dir), disk.ErrInUse) { // Some file systems cannot lock a directory.
-			return dir, nil
+		if dir, err := disk.OpenLocked(disk.OS, path, os.O_RDONLY, 0); !errors.Is(err, disk.ErrInUse) {
+			return dir, err
 		}
 		time.Sleep(lockRetryInterval)
 	}
-	return nil, errors.Join(fmt.Errorf("another tester is using %s: wait for it, or choose another directory", path), dir.Close())
+	return nil, fmt.Errorf("another tester is using %s: wait for it, or choose another directory", path)
 }
 
 // ClaimDir creates and locks Dir. A test with From leaves Dir unchanged, so PrepareDir locks its stand-in
@@ -48,7 +44,5 @@ func (c *Config) ClaimDir() (err error) {
 
 // ReleaseDir lets other testers use the test's directory.
 func (c *Config) ReleaseDir() {
-	if c.lock != nil {
-		_ = c.lock.Close() // It was not written to.
-	}
+	_ = c.lock.Close() // It may be nil, and was not written to.
 }

@@ -67,7 +67,7 @@ func startSandbox(ctx context.Context, request *labRequest, temporary string, ne
 	s.cmd.Env = append(os.Environ(), "PATH="+toolPath())
 	s.cmd.Stderr = &s.stderr
 	if request.lock != nil { // The sandbox outlives a killed caller.
-		s.cmd.ExtraFiles = []*os.File{request.lock}
+		s.cmd.ExtraFiles = []*os.File{request.lock.File}
 	}
 	s.cmd.Cancel = func() error { return s.requests.Close() }
 	if !request.copiesFromDisks() { // That takes as long as the files are large, and must not be cut short.

@@ -1,0 +1,89 @@
+package disk
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+)
+
+// A Dir resolves file names. It is either an *os.Root or [OS].
+type Dir interface {
+	Name() string
+	OpenFile(name string, flag int, perm fs.FileMode) (*os.File, error)
+	OpenRoot(name string) (*os.Root, error)
+	Lstat(name string) (fs.FileInfo, error)
+	Readlink(name string) (string, error)
+	Mkdir(name string, perm fs.FileMode) error
+	Rename(from, to string) error
+	Remove(name string) error
+}
+
+// OS is the Dir whose names are ordinary paths.
+var OS paths
+
+type paths struct{}
+
+func (paths) Name() string                              { return "" }
+func (paths) OpenRoot(name string) (*os.Root, error)    { return os.OpenRoot(name) }
+func (paths) Lstat(name string) (fs.FileInfo, error)    { return os.Lstat(name) }
+func (paths) Readlink(name string) (string, error)      { return os.Readlink(name) }
+func (paths) Mkdir(name string, perm fs.FileMode) error { return os.Mkdir(name, perm) }
+func (paths) Rename(from, to string) error              { return os.Rename(from, to) }
+func (paths) Remove(name string) error                  { return os.Remove(name) }
+func (paths) OpenFile(name string, flag int, perm fs.FileMode) (*os.File, error) {
+	return os.OpenFile(name, flag, perm)
+}
+
+// OpenFile is like os.OpenFile for a program's state. A file that root creates belongs to the owner of its
+// directory, who would otherwise be locked out by a single run under sudo. Errors are passed to [Explain].
+func OpenFile(dir Dir, name string, flag int, perm fs.FileMode) (*os.File, error) {
+	if flag&os.O_CREATE != 0 {
+		if file, err := dir.OpenFile(name, flag|os.O_EXCL, perm); err == nil {
+			giveToDirOwner(dir, name, file)
+			return file, nil
+		}
+	}
+	file, err := dir.OpenFile(name, flag, perm)
+	return file, Explain(filepath.Join(dir.Name(), name), err)
+}
+
+// Mkdir is like OpenFile for a new directory.
+func Mkdir(dir Dir, name string, perm fs.FileMode) error {
+	err := dir.Mkdir(name, perm)
+	if err == nil {
+		giveDirToOwner(dir, name)
+	}
+	return Explain(filepath.Join(dir.Name(), name), err)
+}
+
+func giveDirToOwner(dir Dir, name string) {
+	// The final slash makes this fail if the name no longer refers to a directory.
+	if created, err := dir.OpenFile(name+"/", os.O_RDONLY, 0); err == nil {
+		giveToDirOwner(dir, name, created)
+		_ = created.Close()
+	}
+}
+
+// giveToDirOwner gives a new file to the owner of its directory, unless that is root. That user can change
+// the path meanwhile, so the file must be an entry of the very directory whose owner gets it. If the file
+// system has no owners, nothing happens.
+func giveToDirOwner(dir Dir, name string, file *os.File) {
+	if os.Geteuid() != 0 {
+		return
+	}
+	parent, err := dir.OpenRoot(filepath.Dir(name))
+	if err != nil {
+		return
+	}
+	defer parent.Close()
+	home, homeErr := parent.Lstat(".")
+	entry, entryErr := parent.Lstat(filepath.Base(name))
+	created, err := file.Stat()
+	if errors.Join(homeErr, entryErr, err) != nil || !os.SameFile(entry, created) {
+		return
+	}
+	if user, group := ownerOf(home); user != 0 {
+		_ = file.Chown(user, group)
+	}
+}

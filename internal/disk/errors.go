@@ -1,0 +1,77 @@
+package disk
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"syscall"
+
+	"github.com/zyremesh/go-zyre/internal/text/errtext"
+)
+
+var (
+	// ErrDamaged means that the content of a file was read and found invalid. No other error allows a
+	// program to repair the file or to set it aside.
+	ErrDamaged = errors.New("damaged")
+	// ErrNewer means that a later release has written the file.
+	ErrNewer = errors.New("written by a newer version of zyre")
+	// ErrDanglingLink means that a symbolic link leads nowhere. It does not match fs.ErrNotExist, because
+	// the file may be on a disk that is not mounted.
+	ErrDanglingLink = errors.New("dangling symbolic link")
+
+	errExplained = errors.New("the error already has a remedy")
+)
+
+// Newer returns the error for a file whose format version is too high. It matches ErrNewer.
+func Newer(path string, found, supported int) error {
+	return errtext.New(fmt.Sprintf("%s has version %d, but this program supports only up to %d: use a newer go-zyre", path, found, supported), ErrNewer)
+}
+
+// Explain adds the path and a remedy to an error of the operating system that the user can resolve. The
+// result matches err, unless it matches ErrDanglingLink. Other errors, and nil, are returned unchanged.
+func Explain(path string, err error) error {
+	var remedy string
+	switch {
+	case errors.Is(err, errExplained):
+		return err
+	case errors.Is(err, fs.ErrNotExist), errors.Is(err, fs.ErrExist):
+		return orDanglingLink(path, err)
+	case errors.Is(err, fs.ErrPermission):
+		remedy = "check the owner and mode of the file and its directory, or run as their owner"
+	case errors.Is(err, syscall.EROFS):
+		remedy = "remount it for writing, or choose another location"
+	case errors.Is(err, syscall.EMFILE), errors.Is(err, syscall.ENFILE):
+		remedy = "raise the limit (ulimit -n)"
+	case IsFull(err):
+		remedy = "free some space on that disk"
+	default:
+		return err
+	}
+	text := path + ": " + err.Error()
+	if failed, ok := err.(*fs.PathError); ok { //nolint:errorlint // a wrapper's text must be kept
+		text = failed.Op + " " + path + ": " + failed.Err.Error()
+	}
+	return errtext.New(text+": "+remedy, err, errExplained)
+}
+
+// orDanglingLink returns an error that matches ErrDanglingLink if path or one of its directories is a
+// dangling link, and otherwise err.
+func orDanglingLink(path string, err error) error {
+	for ; path != filepath.Dir(path); path = filepath.Dir(path) {
+		if _, statErr := os.Stat(path); !errors.Is(statErr, fs.ErrNotExist) {
+			break
+		}
+		if to, linkErr := os.Readlink(path); linkErr == nil {
+			return fmt.Errorf("%s is a %w to %s: mount or restore its target, or remove the link", path, ErrDanglingLink, to)
+		}
+	}
+	return err
+}
+
+// ReadFile is like os.ReadFile, and passes errors to [Explain].
+func ReadFile(path string) ([]byte, error) {
+	content, err := os.ReadFile(path)
+	return content, Explain(path, err)
+}

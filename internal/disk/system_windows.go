@@ -1,0 +1,16 @@
+package disk
+
+import (
+	"errors"
+	"io/fs"
+
+	"golang.org/x/sys/windows"
+)
+
+// IsFull reports whether err means that a disk is full.
+func IsFull(err error) bool {
+	return errors.Is(err, windows.ERROR_DISK_FULL) || errors.Is(err, windows.ERROR_HANDLE_DISK_FULL)
+}
+
+// ownerOf returns the same IDs for all files, so that none is ever given away.
+func ownerOf(fs.FileInfo) (user, group int) { return 0, 0 }

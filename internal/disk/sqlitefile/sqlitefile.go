@@ -38,8 +38,7 @@ func tempStore() string {
 	if err != nil {
 		return "temp_store(MEMORY)"
 	}
-	_ = probe.Close()           // nothing was written
-	_ = os.Remove(probe.Name()) // an empty file does no harm
+	discard(probe)
 	return "temp_store(DEFAULT)"
 }
 

@@ -3,3 +3,5 @@
 package sqlitefile
 
 func refusesMappings(string) bool { return false }
+
+func checkAccess(string) error { return nil }

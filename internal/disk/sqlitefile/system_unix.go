@@ -6,6 +6,8 @@ import (
 	"errors"
 	"os"
 	"syscall"
+
+	"golang.org/x/sys/unix"
 )
 
 // refusesMappings reports whether the file system of dir is known to lack writable shared mappings. It
@@ -15,11 +17,13 @@ func refusesMappings(dir string) bool {
 	if err != nil {
 		return false
 	}
-	defer func() { _ = probe.Close() }() // nothing was written
-	_ = os.Remove(probe.Name())          // an empty file does no harm
+	defer discard(probe)
 	page, err := syscall.Mmap(int(probe.Fd()), 0, 1, syscall.PROT_READ|syscall.PROT_WRITE, syscall.MAP_SHARED)
 	if err == nil {
 		_ = syscall.Munmap(page) // cannot fail for a whole mapping
 	}
 	return err != nil && !errors.Is(err, syscall.ENOMEM)
 }
+
+// checkAccess returns an error unless this user may read and write a file.
+func checkAccess(path string) error { return unix.Access(path, unix.R_OK|unix.W_OK) }

@@ -24,8 +24,8 @@ func (b *inbox) check(ctx context.Context, name string, next filemq.SHA256, dige
 		return present, errNameTaken
 	}
 	present, err = b.senders.Check(ctx, name, next, digest)
-	if !present.IsZero() && present == next { // The caller may confirm a file that is still being committed.
-		hooks.Of(b.Store).AwaitFlushed()
+	if err == nil && !present.IsZero() && present == next { // The caller may confirm the file.
+		err = hooks.Of(b.Store).AwaitFlushed(name)
 	}
 	if errors.Is(err, fileguard.ErrChanged) {
 		if b.rights.c.opt.Overwrite && !present.IsZero() { // a link or directory has no digest

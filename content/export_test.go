@@ -33,4 +33,4 @@ func InboxForOffer(c *Content, p zyre.Peer, name string) filemq.Store {
 }
 
 // SetAwaitFlushed replaces the function that waits until the names in the inbox are flushed.
-func SetAwaitFlushed(c *Content, f func()) { hooks.Of(c.in).AwaitFlushed = f }
+func SetAwaitFlushed(c *Content, f func(...string) error) { hooks.Of(c.in).AwaitFlushed = f }

@@ -64,12 +64,14 @@ func (b *inbox) Snapshot(ctx context.Context) (filemq.State, error) {
 		st.Entries = nil // the transfers then fail, which informs both ends
 	}
 	kept := st.Entries[:0]
+	var names []string
 	for _, e := range st.Entries {
 		path, ok := b.localName(e.Path)
 		// The store may not have noticed yet that a file was removed.
 		if !ok || e.Deleted || !b.owns(e.Path) || b.senders.Missing(e.Path) {
 			continue
 		}
+		names = append(names, e.Path)
 		if r := b.senders.Get(e.Path); !r.Covers(e.SHA256) {
 			e = filemq.Entry{SHA256: r.Digest()}
 		}
@@ -78,6 +80,9 @@ func (b *inbox) Snapshot(ctx context.Context) (filemq.State, error) {
 		}
 		e.Path = path
 		kept = append(kept, e)
+	}
+	if hooks.Of(b.Store).AwaitFlushed(names...) != nil {
+		kept = nil // as above
 	}
 	kept = append(kept, b.consumed(ctx)...)
 	slices.SortFunc(kept, func(a, b filemq.Entry) int { return comparePath(a, b.Path) })
@@ -96,7 +101,6 @@ func (b *inbox) candidates(ctx context.Context) (st filemq.State, err error) {
 	if f, err := b.Store.Open(ctx, b.offered); err == nil { // otherwise, it has to be sent
 		st.Entries = append(st.Entries, f.Entry())
 		_ = f.Close() // opened read-only
-		hooks.Of(b.Store).AwaitFlushed()
 	}
 	return st, nil
 }

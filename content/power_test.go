@@ -57,7 +57,10 @@ func TestTheInboxAwaitsTheFlushBeforeItConfirmsAPresentFile(t *testing.T) {
 	m := &mesh{t: t}
 	lamp := m.attach(m.node("lamp"), content.Options{})
 	var waits atomic.Int32
-	content.SetAwaitFlushed(lamp.Content, func() { waits.Add(1) })
+	content.SetAwaitFlushed(lamp.Content, func(...string) error {
+		waits.Add(1)
+		return nil
+	})
 	in := content.InboxForOffer(lamp.Content, zyre.Peer{Name: "office"}, "firmware")
 	entry := filemq.Entry{Path: "firmware", Size: 2, SHA256: sha256.Sum256([]byte("v1"))}
 	part, err := in.Create(t.Context(), entry)

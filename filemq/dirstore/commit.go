@@ -52,7 +52,7 @@ func (s *Store) renameFile(g *group, c *pendingCommit) error {
 	if err := s.nameConflict(name); err != nil {
 		return err
 	}
-	dir, created, err := g.openDirOf(s.files, name)
+	dir, created, err := s.openDirOf(g, name)
 	for parent := path.Dir(name); err == nil && parent != "."; parent = path.Dir(parent) {
 		s.caseExact[parent] = true
 	}
@@ -68,9 +68,11 @@ func (s *Store) renameFile(g *group, c *pendingCommit) error {
 	if err != nil {
 		return nameRefused(name, err)
 	}
+	c.dir = dir
 	if st, err := s.files.stamp(name); err == nil { // otherwise, the file was already removed
 		c.entry.ModTime = time.Unix(0, st.mtime)
-		s.index.put(&record{entry: *c.entry, at: fileState{stamp: st}, exact: true})
+		c.record = &record{entry: *c.entry, at: fileState{stamp: st}, exact: true}
+		s.index.put(c.record)
 	}
 	s.mu.Lock()
 	delete(s.parts, name)

@@ -116,25 +116,25 @@ func (f directory) list(name string, visit func(fs.DirEntry)) error {
 	}
 }
 
-// makeDirs creates the missing parent directories of a file. It returns the directories that
-// gained a subdirectory, which need to be flushed.
-func (f directory) makeDirs(name string) (changed []string, err error) {
+// makeDirs creates the missing parent directories of a file, and returns how many it has created.
+func (s *Store) makeDirs(name string) (created int, err error) {
 	for i, r := range name {
 		if r != '/' {
 			continue
 		}
 		dir := name[:i]
-		err := f.root.Mkdir(filepath.FromSlash(dir), 0o777)
+		err := s.files.root.Mkdir(filepath.FromSlash(dir), 0o777)
 		switch {
 		case err == nil:
-			changed = append(changed, path.Dir(dir))
+			created++
+			s.flushed.forget(dir, 1)
 		case !errors.Is(err, fs.ErrExist):
-			return changed, err
-		case !f.isDirectory(dir):
-			return changed, fmt.Errorf("%q exists and is not a directory: %w", dir, fs.ErrExist)
+			return created, err
+		case !s.files.isDirectory(dir):
+			return created, fmt.Errorf("%q exists and is not a directory: %w", dir, fs.ErrExist)
 		}
 	}
-	return changed, nil
+	return created, nil
 }
 
 // prune removes the empty parent directories of a deleted file, and returns them. It keeps a file

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path"
 	"path/filepath"
@@ -21,15 +20,18 @@ import (
 // share commits of the file system's journal, and flushes of the disk's cache.
 const maxFlushes = 8
 
-// A pendingCommit is a verified file that waits for its name.
+// A pendingCommit is a verified file that waits for its name. Without a part, it is a name that only waits
+// for the flush of its directories.
 type pendingCommit struct {
-	ctx       context.Context
+	ctx       context.Context // nil without a part
 	part      *partial
 	entry     *filemq.Entry
 	recheck   func() error // see askGuard
 	isFlushed bool         // the content was flushed before the file joined its group
 
-	isStored bool // the file has its name, even if err is set
+	record   *record   // becomes durable with the group; may be nil
+	dir      *groupDir // contains the name
+	isStored bool      // the file has its name, even if err is set
 	err      error
 }
 
@@ -54,23 +56,23 @@ type group struct {
 // A groupDir is a directory that a group has changed. It stays open until the group has flushed it, so
 // the flush reaches it even if it is renamed meanwhile. The next group looks it up again.
 type groupDir struct {
-	name         string
-	file         *os.File // nil if the group has stored no file in it, or cannot open it
-	hasNewSubdir bool     // files further down depend on its flush too
-	err          error    // why it could not be flushed
+	name   string
+	file   *os.File  // nil if the group has stored no file in it, or cannot open it
+	parent *groupDir // nil unless the name of this directory has to be flushed too
+	err    error     // why it could not be flushed
 }
 
-// commitInGroup adds c to the next group, and returns when that has been committed. The first member
+// commitInGroup adds files to the next group, and returns when that has been committed. The first member
 // of a group does the work.
-func (s *Store) commitInGroup(c *pendingCommit) {
+func (s *Store) commitInGroup(files ...*pendingCommit) {
 	q := &s.commits
 	q.mu.Lock()
-	isFirst := q.next == nil
-	if isFirst {
+	if q.next == nil {
 		q.next = &group{dirs: map[string]*groupDir{}, done: make(chan struct{})}
 	}
 	g := q.next
-	g.files = append(g.files, c)
+	isFirst := len(g.files) == 0
+	g.files = append(g.files, files...)
 	q.mu.Unlock()
 	if !isFirst {
 		<-g.done
@@ -87,11 +89,11 @@ func (s *Store) commitInGroup(c *pendingCommit) {
 	defer q.naming.Unlock()
 	q.flushing.Unlock()
 	s.renameFiles(g)
-	g.flushDirs(s.files)
+	s.flushDirs(g)
 }
 
-// awaitFlushed implements hooks.Store.AwaitFlushed.
-func (s *Store) awaitFlushed() {
+// awaitGroup waits for the group that is giving files their names, if there is one.
+func (s *Store) awaitGroup() {
 	s.commits.naming.Lock()
 	defer s.commits.naming.Unlock()
 }
@@ -103,7 +105,7 @@ func (g *group) flushContent() {
 	var flushed sync.WaitGroup
 	flushed.Go(func() {
 		for _, c := range g.files {
-			receipts := fileguard.ReceiptsFrom(c.ctx)
+			receipts := c.receipts()
 			if _, isFlushed := results[receipts]; !isFlushed {
 				results[receipts] = receipts.Flush()
 			}
@@ -116,8 +118,16 @@ func (g *group) flushContent() {
 	})
 	flushed.Wait()
 	for _, c := range g.files {
-		c.err = cmp.Or(c.err, results[fileguard.ReceiptsFrom(c.ctx)])
+		c.err = cmp.Or(c.err, results[c.receipts()])
 	}
+}
+
+// receipts returns the Receipts that must be flushed before the file gets its name, or nil.
+func (c *pendingCommit) receipts() *fileguard.Receipts {
+	if c.part == nil {
+		return nil
+	}
+	return fileguard.ReceiptsFrom(c.ctx)
 }
 
 // renameFiles gives the files of a group their names, except those that have failed.
@@ -129,8 +139,13 @@ func (s *Store) renameFiles(g *group) {
 		err = s.Moved()
 	}
 	for _, c := range g.files {
-		c.err = cmp.Or(c.err, err)
-		if c.err == nil {
+		switch {
+		case c.err != nil:
+		case c.part == nil:
+			c.dir = g.nearestDir(s.files, path.Dir(c.entry.Path))
+		case err != nil:
+			c.err = err
+		default:
 			c.err = s.renameFile(g, c)
 			c.isStored = c.err == nil
 		}
@@ -145,9 +160,18 @@ func (g *group) dir(name string) *groupDir {
 	return g.dirs[name]
 }
 
+// nearestDir is like dir, but returns a parent if the directory no longer exists.
+func (g *group) nearestDir(files directory, name string) *groupDir {
+	for name != "." && g.dirs[name] == nil && !files.isDirectory(name) {
+		name = path.Dir(name)
+	}
+	return g.dir(name)
+}
+
 // openDirOf creates and opens the directory of a file, unless the group has it open. It also returns
 // how many directories it has created.
-func (g *group) openDirOf(files directory, name string) (dir *groupDir, created int, err error) {
+func (s *Store) openDirOf(g *group, name string) (dir *groupDir, created int, err error) {
+	files := s.files
 	dir = g.dirs[path.Dir(name)]
 	if dir != nil && dir.file != nil {
 		if dir.hasItsName(files) {
@@ -156,16 +180,13 @@ func (g *group) openDirOf(files directory, name string) (dir *groupDir, created 
 		// It may be outside the store by now, but it contains earlier files of the group.
 		dir.flush(files)
 	}
-	changed, err := files.makeDirs(name)
-	for _, parent := range changed {
-		g.dir(parent).hasNewSubdir = true
-	}
+	created, err = s.makeDirs(name)
 	if err != nil {
 		return nil, 0, err
 	}
 	dir = g.dir(path.Dir(name))
 	dir.file = files.openForRenames(dir.name)
-	return dir, len(changed), nil
+	return dir, created, nil
 }
 
 // hasItsName reports whether the open directory has not been moved or removed.
@@ -178,39 +199,58 @@ func (d *groupDir) hasItsName(files directory) bool {
 	return err == nil && os.SameFile(opened, named)
 }
 
-// flushDirs flushes and closes the directories, and fails the files that depend on a failed flush.
-func (g *group) flushDirs(files directory) {
+// flushDirs flushes and closes the directories, and fails the files that depend on a failed flush. It also
+// flushes the parents of a directory that is new, or that an earlier process may have left unflushed.
+func (s *Store) flushDirs(g *group) {
+	for _, c := range g.files {
+		for dir := c.dir; dir != nil && dir.name != "." && !s.flushed.has(dir.name); dir = dir.parent {
+			dir.parent = g.dir(path.Dir(dir.name))
+		}
+	}
 	var dirs []*groupDir
 	for _, dir := range g.dirs {
 		dirs = append(dirs, dir)
 	}
-	flushEach(dirs, func(dir *groupDir) { dir.flush(files) })
-	for _, dir := range dirs {
-		if dir.err == nil {
+	flushEach(dirs, func(dir *groupDir) { dir.flush(s.files) })
+	for _, c := range g.files {
+		if c.err != nil {
 			continue
 		}
-		for _, c := range g.files {
-			if c.err == nil && dir.leadsTo(c.entry.Path) {
-				c.err = fmt.Errorf("it was stored, but may not survive a crash: %w", dir.err)
-			}
+		if err := c.dir.pathError(); err != nil {
+			c.err = fmt.Errorf("the change may not survive a crash: %w", err)
+			continue
 		}
+		for dir := c.dir; dir != nil; dir = dir.parent {
+			s.flushed.add(dir.name)
+		}
+		s.index.markFlushed(c.record)
 	}
 }
 
-// flush flushes and closes the directory, and adds any error to d.err.
+// flush flushes and closes the directory, and adds any error to d.err. If the directory has been removed,
+// it flushes that removal.
 func (d *groupDir) flush(files directory) {
 	if d.file != nil {
 		d.err = errors.Join(d.err, disk.Flush(d.file), d.file.Close())
 		d.file = nil
-	} else if err := files.sync(d.name); !errors.Is(err, fs.ErrNotExist) {
-		d.err = errors.Join(d.err, err)
+		return
+	}
+	for name := d.name; ; name = path.Dir(name) {
+		if err := files.sync(name); err == nil || name == "." || files.isDirectory(name) {
+			d.err = errors.Join(d.err, err)
+			return
+		}
 	}
 }
 
-// leadsTo reports whether a file may be lost unless the directory is flushed.
-func (d *groupDir) leadsTo(name string) bool {
-	isAbove := d.hasNewSubdir && within(name, map[string]bool{d.name: true})
-	return isAbove || d.name == path.Dir(name)
+// pathError returns the first failure to flush the directory, or a parent on which it depends.
+func (d *groupDir) pathError() error {
+	for ; d != nil; d = d.parent {
+		if d.err != nil {
+			return d.err
+		}
+	}
+	return nil
 }
 
 // moveInto moves the data file of p to name, which must be in dir.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io/fs"
 	"os"
+	"path"
 	"path/filepath"
 	"runtime"
 	"sync"
@@ -142,15 +143,18 @@ func TestAFailedDirectoryFlushFailsTheFilesThatDependOnIt(t *testing.T) {
 		t.Fatal(err)
 	}
 	_ = closed.Close() // so that flushing it fails
-	g := &group{dirs: map[string]*groupDir{
-		"old":    {name: "old", file: closed},
-		"parent": {name: "parent", file: closed, hasNewSubdir: true},
-	}}
+	s := open(t, scanOnceConfig(t.TempDir()))
+	for _, name := range []string{"old/sub/first", "parent/first"} {
+		if err := deliver(t, s, name, nil); err != nil {
+			t.Fatal(err)
+		}
+	}
+	g := &group{dirs: map[string]*groupDir{"old": {name: "old", file: closed}, "parent": {name: "parent", file: closed}}}
 	mustFail := map[string]bool{"old/a": true, "old/sub/a": false, "parent/new/a": true, "parents/a": false, "a": false}
 	for name := range mustFail {
-		g.files = append(g.files, &pendingCommit{entry: &filemq.Entry{Path: name}})
+		g.files = append(g.files, &pendingCommit{entry: &filemq.Entry{Path: name}, dir: g.dir(path.Dir(name))})
 	}
-	g.flushDirs(directory{})
+	s.flushDirs(g)
 	for _, c := range g.files {
 		if errors.Is(c.err, fs.ErrClosed) != mustFail[c.entry.Path] {
 			t.Errorf("%s: got %v", c.entry.Path, c.err)

@@ -77,7 +77,12 @@ func (s *Store) askGuard(ctx context.Context, name string, next filemq.SHA256) (
 	if guard == nil {
 		return func() error { return nil }, nil
 	}
-	seen, _ := s.files.stamp(name) // zero without a file
+	seen, err := s.files.stamp(name) // zero without a file
+	if err == nil && !next.IsZero() {
+		// The new receipt covers only this version and the next, so a power cut must not bring back an
+		// older one. After an error, replacing the file is the best remedy.
+		_ = s.awaitFlushed(name)
+	}
 	recheck = func() error {
 		now, err := s.files.stamp(name)
 		if now == seen || errors.Is(err, fs.ErrNotExist) {

@@ -27,6 +27,8 @@ type record struct {
 	growing  bool // entry describes the first Size bytes of a file that is still being written
 	rev      filemq.Revision
 	lastScan uint64 // number of the last scan that found it
+	// isUnflushed means that the name or the content has changed since Open, and was not flushed since.
+	isUnflushed bool
 }
 
 // size returns the bytes of the file, or 0 if r is nil or a deletion.
@@ -42,7 +44,7 @@ type index struct {
 	deletions int // maximum number of remembered deletions
 
 	mu      sync.Mutex
-	records map[string]*record // guarded by mu, like all fields below; records are replaced, and only lastScan changes
+	records map[string]*record // guarded by mu, like all fields below; records are replaced, and only lastScan and isUnflushed change
 	log     []logged           // one element for each change; later ones may supersede it
 	rev     filemq.Revision    // revision of the last change
 	oldest  filemq.Revision    // changes up to this revision were forgotten
@@ -155,9 +157,26 @@ func (x *index) bytes(except string) int64 {
 func (x *index) put(r *record) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
+	r.isUnflushed = true
 	x.set(r)
 	if x.journal != nil {
 		x.journal.append(r, x.records)
+	}
+}
+
+// isUnflushed returns the field of that name, or false if r is nil.
+func (x *index) isUnflushed(r *record) bool {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	return r != nil && r.isUnflushed
+}
+
+// markFlushed records that the state that r describes would survive a power cut. r may be nil.
+func (x *index) markFlushed(r *record) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	if r != nil {
+		r.isUnflushed = false
 	}
 }
 

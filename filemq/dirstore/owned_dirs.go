@@ -2,7 +2,6 @@ package dirstore
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io/fs"
 	"path"
@@ -110,9 +109,9 @@ func (s *Store) makeEmptyDir(ctx context.Context, dir string, modes []fs.FileMod
 			return err
 		}
 	}
-	changed, err := s.files.makeDirs(dir + "/")
+	created, err := s.makeDirs(dir + "/")
 	name := dir
-	for i := 0; i < len(changed) && err == nil; i++ {
+	for i := 0; i < created && err == nil; i++ {
 		s.forgetDir(name)
 		s.emptyDirs++
 		err = s.ownedDirs.Put(fileguard.Receipt{Name: name + emptyMark, Sender: owner})
@@ -121,15 +120,7 @@ func (s *Store) makeEmptyDir(ctx context.Context, dir string, modes []fs.FileMod
 	if err == nil {
 		err = s.setDirModes(ctx, dir, modes, 0)
 	}
-	if err != nil {
-		return nameRefused(dir, err)
-	}
-	for _, parent := range changed {
-		if err := s.files.sync(parent); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return err
-		}
-	}
-	return nil
+	return nameRefused(dir, err)
 }
 
 // checkDirRoom returns an error if a limit does not allow dir and its missing parents. The caller

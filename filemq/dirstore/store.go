@@ -37,6 +37,7 @@ type Store struct {
 	lock     *disk.Locked // nil if read-only
 	index    *index
 	commits  commitQueue
+	flushed  flushedDirs
 
 	ready   chan struct{} // closed after the first scan
 	closed  <-chan struct{}
@@ -273,7 +274,7 @@ func (s *Store) Snapshot(ctx context.Context) (filemq.State, error) {
 	if err := s.wait(ctx); err != nil {
 		return filemq.State{}, err
 	}
-	defer s.awaitFlushed() // A client reports these files to its server as stored.
+	defer s.awaitGroup() // A client reports these files to its server as stored.
 	return s.index.snapshot(), nil
 }
 
@@ -300,7 +301,8 @@ func (s *Store) wait(ctx context.Context) error {
 	}
 }
 
-// Delete implements filemq.Store. For a linked file, it removes only the link.
+// Delete implements filemq.Store. For a linked file, it removes only the link. Concurrent calls share
+// flushes.
 func (s *Store) Delete(ctx context.Context, name string, at time.Time) error {
 	if err := s.rules.check(name); err != nil {
 		return err
@@ -315,26 +317,36 @@ func (s *Store) Delete(ctx context.Context, name string, at time.Time) error {
 	if err != nil {
 		return wrap(name, err)
 	}
+	tombstone, err := s.remove(name, at, recheck)
+	if err != nil || tombstone == nil {
+		return err
+	}
+	return wrap(name, s.flushName(name, tombstone))
+}
+
+// remove is Delete without the flush. It returns the tombstone, even an earlier one, or nil for an unknown name.
+func (s *Store) remove(name string, at time.Time, recheck func() error) (*record, error) {
 	s.names.Lock()
 	defer s.names.Unlock()
 	if err := s.checkOpen(); err != nil {
-		return err
+		return nil, err
 	}
 	r := s.index.get(name)
 	if r == nil || r.entry.Deleted {
-		return nil
+		return r, nil
 	}
 	file := name
 	if r.at.link != "" {
 		file += linkSuffix
 	}
 	if err := recheck(); err != nil {
-		return wrap(name, err)
+		return nil, wrap(name, err)
 	}
 	if err := s.files.root.Remove(filepath.FromSlash(file)); err != nil && !errors.Is(err, fs.ErrNotExist) && !s.files.pathBlocked(name) {
-		return fmt.Errorf("dirstore: cannot delete %q: %w", name, err)
+		return nil, fmt.Errorf("dirstore: cannot delete %q: %w", name, err)
 	}
-	s.index.put(&record{entry: filemq.Entry{Path: name, Deleted: true, ModTime: at}})
+	r = &record{entry: filemq.Entry{Path: name, Deleted: true, ModTime: at}}
+	s.index.put(r)
 	for _, dir := range s.files.prune(name, hooks.Of(&s.cfg).KeepDir) {
 		delete(s.caseExact, dir)
 		if s.ownedDirs != nil {
@@ -342,19 +354,5 @@ func (s *Store) Delete(ctx context.Context, name string, at time.Time) error {
 		}
 	}
 	s.checkSoon(name) // the file may have hidden a link
-	return s.syncDeletion(name)
-}
-
-// syncDeletion flushes the nearest remaining parent directory of a deleted file, so that the
-// deletion survives a crash.
-func (s *Store) syncDeletion(name string) error {
-	for dir := path.Dir(name); ; dir = path.Dir(dir) {
-		if dir != "." && !s.files.isDirectory(dir) {
-			continue
-		}
-		if err := s.files.sync(dir); err != nil {
-			return fmt.Errorf("dirstore: %q was deleted, but may reappear after a crash: %w", name, err)
-		}
-		return nil
-	}
+	return r, nil
 }

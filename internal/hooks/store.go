@@ -12,9 +12,9 @@ type Store[Entry, Digest any] struct {
 	// ignores case. It calls before first, and stops if that fails. Create performs the same rename,
 	// but cannot be vetoed.
 	FollowRename func(want Entry, before func(Rename) error) error
-	// AwaitFlushed returns when the names that commits have created so far are flushed. Call it before
-	// reporting that a file is present, because it appears a moment before it would survive a power cut.
-	AwaitFlushed func()
+	// AwaitFlushed returns when the files or deletions with these names would survive a power cut, and
+	// flushes them if necessary. Call it before confirming a state that no Commit or Delete has just returned.
+	AwaitFlushed func(names ...string) error
 	// MarkDeleted records the deletion of a name that the store has never contained. It does
 	// nothing for other names.
 	MarkDeleted func(name string, at time.Time) error

@@ -58,6 +58,22 @@ func TestManyFilesKeepTheirContentAndReceipts(t *testing.T) {
 	}
 }
 
+// The receiver finds the right content in a directory that another program has just written.
+func TestAFileThatWasNotSentIsFlushedToo(t *testing.T) {
+	c := newLab(t).card("card", onlyWhatIsFlushed)
+	c.write("tree/sub/file", "text")
+	receiver := c.start("zyre receive card/inbox --json --name lamp", "READY")
+	c.run("zyre publish tree --name office --expect lamp")
+	c.run("rm -r card/inbox/tree")
+	c.commitJournal()
+	c.write("card/inbox/tree/sub/file", "text")
+	c.run("zyre publish tree --name office --expect lamp")
+	c.cutPower(receiver)
+	if got := c.read("card/inbox/tree/sub/file"); got != "text" {
+		t.Errorf("the inbox has %q", got)
+	}
+}
+
 func TestMapSetIsSaved(t *testing.T) {
 	for _, interval := range []string{"0", "1h"} {
 		t.Run(interval, func(t *testing.T) {

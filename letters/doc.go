@@ -42,7 +42,8 @@
 //
 // # Disk failures
 //
-// Opening a file that is not a box fails. A box logs transactions that take over 5 s, and the
+// Opening a file that is not a box fails. Opening a damaged box moves its intact data to a new file, and
+// keeps the original as NAME.damaged. A box logs that, transactions that take over 5 s, and the
 // following problems:
 //
 //   - Post returns ErrFull while there is still room to send the pending letters. If another program

@@ -31,7 +31,7 @@ func Replace(dir Dir, name string, perm fs.FileMode, write func(io.Writer) error
 	if err != nil {
 		return err
 	}
-	_ = copyOwnerAndMode(file, old)
+	_ = CopyOwnerAndMode(file, old)
 	if err = cmp.Or(fill(file, write), file.Close()); err == nil {
 		err = dir.Rename(temp, name)
 	}

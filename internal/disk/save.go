@@ -171,7 +171,7 @@ func isDescriptor(path string) bool {
 // place if renaming is not possible. old is nil if the file does not exist yet.
 func replace(path string, old fs.FileInfo, perm fs.FileMode, write func(io.Writer) error) error {
 	if old != nil {
-		perm = 0o600 // until copyOwnerAndMode runs, because the content may be secret
+		perm = 0o600 // until CopyOwnerAndMode runs, because the content may be secret
 	}
 	temp, err := createTemp(filepath.Dir(path), perm)
 	beside := err == nil
@@ -184,7 +184,7 @@ func replace(path string, old fs.FileInfo, perm fs.FileMode, write func(io.Write
 	if err := tempdir.Add(temp.Name()); err != nil {
 		return errors.Join(err, temp.Close())
 	}
-	canRename := beside && copyOwnerAndMode(temp, old) == nil
+	canRename := beside && CopyOwnerAndMode(temp, old) == nil
 	err = errors.Join(fill(temp, write), temp.Close())
 	tempdir.Keep(temp.Name()) // While copyInto overwrites path, this is the only complete copy.
 	if err != nil {
@@ -227,9 +227,9 @@ func fill(f *os.File, write func(io.Writer) error) error {
 	return Flush(f)
 }
 
-// copyOwnerAndMode gives a new file the group, mode and owner of old, and stops at the first that is not
+// CopyOwnerAndMode gives a new file the group, mode and owner of old, and stops at the first that is not
 // permitted: the mode must not grant access to another group. It does nothing if old is nil.
-func copyOwnerAndMode(file *os.File, old fs.FileInfo) error {
+func CopyOwnerAndMode(file *os.File, old fs.FileInfo) error {
 	info, err := file.Stat()
 	if err != nil || old == nil {
 		return err

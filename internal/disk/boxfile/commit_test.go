@@ -163,8 +163,7 @@ func TestADamagedFileIsRescued(t *testing.T) {
 	expect(t, check.Must(b.Receipt("fff0")), receipt)
 	expect(t, check.Must(b.NodeID(eve)), ann)
 	check.Must(os.Stat(path + ".damaged"))
-	for _, want := range [][]any{{1, true, nil}, {0, false, nil}} {
-		lost, isRescued, err := b.TakeLost(t.Context())
-		expect(t, []any{lost, isRescued, err}, want)
+	for _, want := range []string{"1 pending letters were recovered, and the box has kept its ID", ""} {
+		expect(t, check.Must(b.TakeRescue(t.Context())), want)
 	}
 }

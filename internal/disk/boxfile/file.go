@@ -3,10 +3,10 @@
 package boxfile
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"errors"
-	"fmt"
 	"log/slog"
 	"os"
 	"strings"
@@ -95,14 +95,11 @@ func openAs(ctx context.Context, path string, watch func(error), as role) (*File
 	f.ctx, f.end = context.WithCancelCause(context.Background())
 	if err := f.open(ctx, path); err != nil {
 		f.end(ErrClosed)
-		isNoDatabase := errors.Is(err, errNotBox) || sqlitefile.Code(err) == sqlitefile.NotDatabase
+		isNoDatabase := errors.Is(err, ErrNotBox) || sqlitefile.Code(err) == sqlitefile.NotDatabase
 		if isNoDatabase && disk.StartsWithZeros(f.path) {
 			err = errZeroed
 		}
-		if sqlitefile.Code(err) == sqlitefile.IOFailure {
-			err = fmt.Errorf("%w: the disk may be full", err)
-		}
-		return nil, fmt.Errorf("%s: %w", path, errors.Join(err, f.closeDatabases()))
+		return nil, sqlitefile.Explain(path, errors.Join(err, f.closeDatabases()))
 	}
 	if as == owner {
 		noteInode(f.path, inode(f.info))
@@ -120,6 +117,9 @@ func (f *File) find(path string) (err error) {
 	if err != nil {
 		return err
 	}
+	if _, err := os.Lstat(f.path + rescueSuffix); err == nil {
+		return errRescuing
+	}
 	f.info, err = checkPlace(f.path, f.role)
 	if err != nil || f.info != nil {
 		return err
@@ -134,6 +134,11 @@ func (f *File) find(path string) (err error) {
 func (f *File) open(ctx context.Context, path string) (err error) {
 	if err := f.find(path); err != nil {
 		return err
+	}
+	needed, err := neededSize(f.path)
+	size := f.measure().file // only now, because a checkpoint may have emptied the log into the file
+	if err != nil || size < needed {
+		return cmp.Or(err, errShort)
 	}
 	// On macOS, only fullfsync flushes the disk's cache. The writer waits for locks in whileBusy. EXTRA
 	// also flushes the deletion of a rollback journal, and costs nothing with a write-ahead log.
@@ -154,6 +159,9 @@ func (f *File) open(ctx context.Context, path string) (err error) {
 	}
 	if err := f.readLayout(); err != nil {
 		return err
+	}
+	if needed == 0 && size%f.pageBytes != 0 { // SQLite would complete the last page with zeros.
+		return errShort
 	}
 	for _, text := range []string{
 		insertLetter, countNew, selectPages, selectOldestSettled, markSent, markLast, markNext, settleOne, noteWaited, insertReceipt,

@@ -24,8 +24,8 @@ func TestABoxOfZerosIsSetAside(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer f.Close()
-	if lost, rescued, err := f.TakeLost(t.Context()); lost == 0 || !rescued || err != nil {
-		t.Errorf("got %d, %v, %v", lost, rescued, err)
+	if report, err := f.TakeRescue(t.Context()); report != "0 pending letters were recovered, and the box has lost its ID" || err != nil {
+		t.Errorf("got %q, %v", report, err)
 	}
 	hosttest.AwaitFile(t, path+".damaged", zeros)
 }

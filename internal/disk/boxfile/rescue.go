@@ -1,36 +1,51 @@
 package boxfile
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
-	"strings"
+	"path/filepath"
+	"slices"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
 )
 
-// errZeroed means that a power cut has replaced the beginning of the file with zeros.
-var errZeroed = errors.New("the file is damaged: it begins with zeros, which can happen after a power cut")
+// rescueSuffix names the directory in which a damaged box is recovered. Other programs do not open the box
+// while it exists. Once it contains the file rescuedName, that file is the box, even after a crash.
+const (
+	rescueSuffix = ".recovering"
+	rescuedName  = "recovered"
+)
 
-// Damaged reports whether an error means that pages of a file cannot be read.
+var (
+	errZeroed   = fmt.Errorf("the file is %w: it begins with zeros, which can happen after a power cut", disk.ErrDamaged)
+	errShort    = fmt.Errorf("the file is %w: its end is missing", disk.ErrDamaged)
+	errRescuing = fmt.Errorf("the file is %w, and its recovery has not finished", disk.ErrDamaged)
+)
+
+// Damaged reports whether an error means that the content of a box is invalid.
 func Damaged(err error) bool {
-	return sqlitefile.Code(err) == sqlitefile.Corrupt || errors.Is(err, errZeroed)
+	return sqlitefile.Code(err) == sqlitefile.Corrupt || errors.Is(err, disk.ErrDamaged)
 }
 
-// readAll reads every table and index, without the content of letters.
-const readAll = "SELECT (SELECT count(size) FROM letters NOT INDEXED)" +
+// readAll reads every table and index. It reads the content of letters only if that takes little time, and
+// returns the number of rows that have become zeros.
+const readAll = "SELECT (SELECT count(*) - count(size) FROM letters NOT INDEXED)" +
+	" + 0 * ((SELECT count(substr(coalesce(body, answer), 1, 1)) FROM letters WHERE ? < 64 << 20)" +
 	" + (SELECT count(key) FROM letters INDEXED BY sqlite_autoindex_letters_1)" +
 	" + (SELECT count(chain) FROM letters INDEXED BY unsettled WHERE " + unsettled + ")" +
 	" + (SELECT count(expires) FROM letters INDEXED BY ending WHERE " + unsettled + ")" +
 	" + (SELECT count(used) FROM lanes) + (SELECT count(value) FROM settings) + (SELECT count(peer) FROM names)" +
-	" + (SELECT count(error) FROM letters_notes) + (SELECT count(rank) FROM names_ranks)"
+	" + (SELECT count(error) FROM letters_notes) + (SELECT count(rank) FROM names_ranks))"
 
 // OpenWhole is like Open, for the program that holds the box's lock. It checks the file by reading its
-// tables and indexes. If the file is damaged, it copies the intact letters to a new file, and moves the
+// tables and indexes. If the file is damaged, it copies the intact data to a new file, and sets the
 // damaged one aside.
 func OpenWhole(ctx context.Context, path string, watch func(error)) (*File, error) {
 	path, err := disk.PrepareStore(path)
@@ -38,155 +53,90 @@ func OpenWhole(ctx context.Context, path string, watch func(error)) (*File, erro
 		return nil, err
 	}
 	noteInode(path, "")
+	if err := finishRescue(path); err != nil {
+		return nil, err
+	}
 	f, err := openAs(ctx, path, watch, owner)
 	if err == nil {
-		var n int
-		if err = f.read.QueryRow(readAll).Scan(&n); err == nil {
+		var zeroed int
+		if err = f.read.QueryRow(readAll, f.info.Size()).Scan(&zeroed); err == nil && zeroed == 0 {
 			return f, nil
 		}
-		err = errors.Join(err, f.Close())
+		err = errors.Join(sqlitefile.Explain(path, cmp.Or(err, disk.ErrDamaged)), f.Close())
 	}
 	if !Damaged(err) {
 		return nil, err
 	}
-	if err := rescueFile(ctx, path); err != nil {
-		return nil, fmt.Errorf("%s is damaged, and its intact letters cannot be recovered: %w", path, err)
+	if err := cmp.Or(salvage(path), finishRescue(path)); err != nil {
+		return nil, fmt.Errorf("%s is damaged, and cannot be recovered now: %w", path, sqlitefile.Explain(path, err))
 	}
 	return openAs(ctx, path, watch, owner)
 }
 
-// rescueFile copies the intact data to a new file, and then replaces the damaged file with it.
-func rescueFile(ctx context.Context, path string) error {
-	fresh := path + ".new"
-	aside := path + ".damaged"
-	for _, end := range []string{"-wal", "-journal", ""} {
-		if err := os.Remove(fresh + end); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return err
-		}
+// finishRescue replaces the box with its recovered copy, if that is complete, and removes all else that a
+// recovery has left behind.
+func finishRescue(path string) error {
+	rescued := filepath.Join(path+rescueSuffix, rescuedName)
+	_, err := os.Lstat(rescued)
+	if errors.Is(err, fs.ErrNotExist) {
+		_ = os.RemoveAll(path + rescueSuffix) // If it remains, opening the box fails.
+		return nil
 	}
-	f, err := Open(ctx, fresh, nil)
+	if err == nil {
+		_, err = disk.SetAside(disk.OS, path)
+	}
+	if err == nil || errors.Is(err, fs.ErrNotExist) { // An earlier attempt may have set it aside.
+		err = os.Rename(rescued, path)
+	}
 	if err != nil {
-		return err
+		return disk.Explain(path, err)
 	}
-	if err := errors.Join(f.rescue(ctx, path), f.Close()); err != nil {
-		return errors.Join(err, os.Remove(fresh))
-	}
-	for _, end := range []string{"", "-wal", "-shm", "-journal"} {
-		if err := os.Rename(path+end, aside+end); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return err
-		}
-	}
-	if err := os.Rename(fresh, path); err != nil {
-		return err
-	}
-	return disk.FlushName(path)
+	return cmp.Or(disk.FlushName(path), os.RemoveAll(path+rescueSuffix))
 }
 
-// chunk is the number of letters that are copied together. If one of them is unreadable, they are
-// copied individually.
-const chunk = 1000
-
-// rescue copies the readable rows of a damaged file.
-func (f *File) rescue(ctx context.Context, path string) error {
-	old, err := sql.Open("sqlite", readSource(path))
-	if err != nil {
-		return err
+// neededSize returns the size that a database must have according to its rollback journal or write-ahead
+// log, or zero if it has neither. While it has one, SQLite does not check the size, and takes missing
+// pages for zeros. The offsets are those of https://sqlite.org/fileformat2.html.
+func neededSize(path string) (int64, error) {
+	at := func(data []byte, offset int) int64 { return int64(binary.BigEndian.Uint32(data[offset:])) }
+	const headerSize, frameHeaderSize, journalMagic, logMagic = 32, 24, 0xd9d505f9, 0x377f0682
+	if journal, _ := os.ReadFile(path + "-journal"); len(journal) >= headerSize && at(journal, 0) == journalMagic {
+		return at(journal, 16) * at(journal, 24), nil
 	}
-	defer func() { _ = old.Close() }() // read-only, so the error does not matter
-	lost := 0
-	var failed error // a write has failed, which must not count as lost letters
-	hasHeader := sqlitefile.Code(old.QueryRow("PRAGMA schema_version").Scan(new(int))) != sqlitefile.NotDatabase
-	take := func(table, where string, args ...any) bool {
-		if !hasHeader { // Thousands of queries would fail in the same way.
-			return false
+	log, err := disk.ReadFile(path + "-wal")
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return 0, err
+	}
+	if len(log) < headerSize || at(log, 0)&^1 != logMagic {
+		return 0, nil
+	}
+	pageBytes := int64(uint16(at(log, 8)-1)) + 1
+	isLogged := map[int64]bool{1<<30/pageBytes + 1: true} // SQLite never writes the page at 1 GiB.
+	var pages int64
+	for frame := range slices.Chunk(log[headerSize:], frameHeaderSize+int(pageBytes)) {
+		if len(frame) < frameHeaderSize+int(pageBytes) || at(frame, 8) != at(log, 16) {
+			break // The rest is incomplete, or left from before the log started over.
 		}
-		var unread error
-		if failed == nil {
-			failed = f.Commit(ctx, func(t *Tx) (err error) {
-				unread, err = copyRows(t.tx, old, table, where, args...)
-				return err
-			})
-		}
-		return unread == nil
+		isLogged[at(frame, 0)] = true
+		pages = cmp.Or(at(frame, 4), pages) // Only the last frame of a commit has the number of pages.
 	}
-	var last int64
-	if err := old.QueryRow("SELECT coalesce(max(seq), 0) FROM sqlite_sequence").Scan(&last); err != nil {
-		lost++
+	for pages > 1 && isLogged[pages] {
+		pages--
 	}
-	for from := int64(0); from <= last; from += chunk {
-		if take("letters", "seq >= ? AND seq < ?", from, from+chunk) {
-			continue
-		}
-		for seq := from; seq < from+chunk; seq++ {
-			if !take("letters", "seq = ?", seq) {
-				lost++
-			}
-		}
-	}
-	for prefix := range 1 << 8 {
-		if from := fmt.Sprintf("%02x", prefix); take("lanes", "lane >= ? AND lane < ?", from, from+"g") {
-			continue
-		}
-		for digit := range 1 << 4 {
-			if from := fmt.Sprintf("%02x%x", prefix, digit); !take("lanes", "lane >= ? AND lane < ?", from, from+"g") {
-				lost++
-			}
-		}
-	}
-	for _, table := range []string{"settings", "names"} {
-		if !take(table, "true") {
-			lost++
-		}
-	}
-	for from := int64(0); from <= last; from += chunk { // The side tables may be missing, and are not counted.
-		take("letters_notes", "seq >= ? AND seq < ?", from, from+chunk)
-	}
-	take("names_ranks", "true")
-	if failed != nil {
-		return failed
-	}
-	return f.Commit(ctx, func(t *Tx) error {
-		_, err := t.tx.Exec("INSERT INTO settings VALUES ('lost', ?1) ON CONFLICT DO UPDATE SET value = ?1", lost)
-		return err
-	})
+	return pages * pageBytes, nil
 }
 
-// copyRows returns an error of the old file as unread, and a full disk as err.
-func copyRows(tx *sql.Tx, old *sql.DB, table, where string, args ...any) (unread, err error) {
-	rows, err := old.Query("SELECT * FROM "+table+" WHERE "+where, args...)
-	if err != nil {
-		return err, nil
-	}
-	columns, err := rows.Columns()
-	values := make([]any, len(columns))
-	into := make([]any, len(columns))
-	for i := range values {
-		into[i] = &values[i]
-	}
-	for err == nil && rows.Next() {
-		if err = rows.Scan(into...); err == nil {
-			_, err = tx.Exec("INSERT OR IGNORE INTO "+table+" VALUES (?"+strings.Repeat(", ?", len(columns)-1)+")", values...)
-		}
-	}
-	err = errors.Join(err, rows.Err(), rows.Close())
-	if Full(err) {
-		return nil, err
-	}
-	return err, nil
-}
-
-// TakeLost reports whether the file has replaced a damaged one, and how many rows and ranges were
-// unreadable. It then clears that record.
-func (f *File) TakeLost(ctx context.Context) (lost int, rescued bool, err error) {
-	err = f.read.QueryRow("SELECT value FROM settings WHERE name = 'lost'").Scan(&lost)
+// TakeRescue describes the recovery that has produced the file, or returns "". It does so only once.
+func (f *File) TakeRescue(ctx context.Context) (report string, err error) {
+	err = f.read.QueryRow("SELECT value FROM settings WHERE name = 'rescue'").Scan(&report)
 	if errors.Is(err, sql.ErrNoRows) {
-		return 0, false, nil
+		return "", nil
 	}
 	if err != nil {
-		return 0, false, err
+		return "", err
 	}
-	return lost, true, f.Commit(ctx, func(t *Tx) error {
-		_, err := t.tx.Exec("DELETE FROM settings WHERE name = 'lost'")
+	return report, f.Commit(ctx, func(t *Tx) error {
+		_, err := t.tx.Exec("DELETE FROM settings WHERE name = 'rescue'")
 		return err
 	})
 }

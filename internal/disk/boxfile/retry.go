@@ -6,6 +6,7 @@ import (
 	"errors"
 	"os"
 
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
 )
 
@@ -91,7 +92,7 @@ func (f *File) report(err error) {
 // error is also logged.
 func (f *File) noteTrouble(why error) {
 	_ = os.Remove(f.path + troubleSuffix)
-	if file, err := os.OpenFile(f.path+troubleSuffix, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600); err == nil {
+	if file, err := disk.OpenFile(disk.OS, f.path+troubleSuffix, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600); err == nil {
 		_, _ = file.WriteString(why.Error())
 		_ = file.Close()
 	}

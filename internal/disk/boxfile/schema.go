@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
 )
 
@@ -61,7 +62,11 @@ CREATE TABLE IF NOT EXISTS names_ranks(
 ) WITHOUT ROWID;
 `
 
-var errNotBox = errors.New("this file is not a letter box: choose another file")
+// create creates a box in an empty database.
+var create = schema + sideTables + fmt.Sprintf("PRAGMA application_id = %d; PRAGMA user_version = %d", applicationID, version)
+
+// ErrNotBox means that a file is not a database. It may be any file of the user's, so it is not damaged.
+var ErrNotBox = errors.New("this file is not a letter box: choose another file")
 
 // unsettled selects the letters that are waiting or may be in flight.
 const unsettled = "state IN ('waiting', 'sent')"
@@ -76,19 +81,26 @@ func missing(row *sql.Row) (string, error) {
 	err := row.Scan(&id, &found, &tables, &sides)
 	switch {
 	case sqlitefile.Code(err) == sqlitefile.NotDatabase:
-		return "", errNotBox
+		return "", ErrNotBox
 	case err != nil:
 		return "", err
 	case tables == 0:
-		return schema + sideTables + fmt.Sprintf("PRAGMA application_id = %d; PRAGMA user_version = %d", applicationID, version), nil
-	case id != applicationID:
-		return "", errors.New("this database belongs to another program: choose another file")
-	case found > version:
-		return "", fmt.Errorf("this file has version %d, but this program supports only up to %d: use a newer go-zyre", found, version)
+		return create, nil
 	case sides < 2:
-		return sideTables, nil
+		return sideTables, identify(id, found)
 	}
-	return "", nil
+	return "", identify(id, found)
+}
+
+// identify checks the application ID and the version of a database.
+func identify(id, found int) error {
+	switch {
+	case id != applicationID:
+		return errors.New("this database belongs to another program: choose another file")
+	case found > version:
+		return disk.Newer("this file", found, version)
+	}
+	return nil
 }
 
 // prepare creates the missing tables. Other programs may be doing the same concurrently.

@@ -318,3 +318,46 @@ func TestAWriteWithAnUnsetClockIsDatedOnlyUntilARestart(t *testing.T) {
 		s.want("uncontested", "device", m, other)
 	})
 }
+
+func TestDowntimeCountsOnceTheClockIsSet(t *testing.T) {
+	const downtime = 15 * time.Minute
+	for _, behind := range []time.Duration{-downtime, -48 * time.Hour, in1970} {
+		for _, alone := range []bool{false, true} {
+			simulate(t, func(s *scene) {
+				h := s.host("device", 0)
+				m := s.keep(h)
+				if !alone {
+					s.open(s.host("server", 0))
+				}
+				end := time.Now().Add(time.Hour)
+				s.set(m, "k", "v", TTL(time.Hour))
+				s.set(m, "code", "8812", TTL(10*time.Minute))
+				time.Sleep(2 * time.Second)
+				h.Kill()
+				time.Sleep(downtime)
+				m = s.restart(h, behind)
+				time.Sleep(25 * time.Second)
+				h.SetClock(time.Now())
+				time.Sleep(11 * time.Second)
+				s.want("code", "", m)
+				m = s.restart(h, 0)
+				guest := s.open(s.host("guest", 0))
+				s.want("code", "", m, guest)
+				s.wantEnd(end, m, guest)
+			})
+		}
+	}
+}
+
+func TestAnEntryThatAWrongJumpRemovesIsRestored(t *testing.T) {
+	simulate(t, func(s *scene) {
+		h := s.host("device", 0)
+		server := s.open(s.host("server", 0))
+		end := time.Now().Add(5 * time.Minute)
+		s.set(s.keep(h), "k", "v", TTL(5*time.Minute))
+		time.Sleep(2 * time.Second)
+		m := s.restart(h, 0)
+		h.SetClock(time.Now().Add(48 * time.Hour))
+		s.wantEnd(end, m, server)
+	})
+}

@@ -49,9 +49,9 @@ type Options struct {
 	// File is the path of a file that persists the map, so that it survives when all members have
 	// stopped. Entries written with [Bound] are not saved.
 	//
-	// After a restart, TTLs depend on the wall clock. If the clock has gone back, the downtime is not
-	// counted, so entries expire late. If it is ahead, entries may disappear early, until another
-	// member supplies them again.
+	// After a restart, TTLs depend on the wall clock. While the clock is behind, the downtime is not
+	// counted, so an expired entry is visible until the clock is set. If it is ahead, entries may
+	// disappear early, until another member supplies them again.
 	File string
 	// FlushInterval batches writes to File, to reduce wear on flash storage. Entries from other
 	// members stay in memory for up to this long, and only the latest one of each key is then written

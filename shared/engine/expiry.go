@@ -26,6 +26,20 @@ func (m *Map) Tick(now int64) {
 	}
 }
 
+// Shorten makes e, a shared entry of this map with a TTL, expire in at most left milliseconds. If left
+// is not positive, e is removed without a tombstone, so that another member can supply it again.
+func (m *Map) Shorten(now int64, e *Entry, left int64) {
+	if left <= 0 {
+		m.replace(e, nil, notOverruled)
+	} else if now+left < e.expiresAt {
+		shortened := *e
+		shortened.expiresAt = now + left
+		shortened.counted = 0
+		shortened.place = mono.HeapPlace{}
+		m.replace(e, &shortened, notOverruled)
+	}
+}
+
 // ttl returns the TTL in milliseconds of an entry that has not been merged yet.
 func (e *Entry) ttl() int64 { return e.expiresAt - e.Stamp.Millis() }
 

@@ -79,5 +79,11 @@ func (m *Machine) load(now mono.Time, message []byte) error {
 	if !hasLine {
 		return m.content.Load(m.steady(now), entry)
 	}
-	return m.content.Take(m.steady(now), m.id, entry, duration(m.leftNow(now, left)))
+	if err := m.content.Take(m.steady(now), m.id, entry, duration(m.leftNow(now, left))); err != nil {
+		return err
+	}
+	key := keyOf(entry)
+	m.restored = append(m.restored, restoredEntry{key: key, stamp: m.content.Newest(key), left: left})
+	m.clockCheckAt = now.Add(clockCheckInterval)
+	return nil
 }

@@ -57,6 +57,9 @@ type Machine struct {
 	disk    *disk // nil without a file
 	overdue overdue
 	missed  missed
+
+	restored     []restoredEntry
+	clockCheckAt mono.Time
 }
 
 // New returns a member in the phase Opening.
@@ -74,7 +77,8 @@ func New(cfg Config) *Machine {
 		warned:   map[zre.ID]bool{},
 		asking:   newAsking(cfg.Seed),
 
-		forwarding: forwarding{leaves: map[zre.ID]bool{}, inviteAt: mono.Never},
+		forwarding:   forwarding{leaves: map[zre.ID]bool{}, inviteAt: mono.Never},
+		clockCheckAt: mono.Never,
 	}
 }
 
@@ -103,7 +107,7 @@ func (m *Machine) steady(now mono.Time) int64 {
 func (m *Machine) wall(now mono.Time) int64 { return m.steady(now) + m.skew }
 
 // Clock records a reading of the wall clock. Call it before a write, and at each deadline. A jump
-// affects the stamps of later writes, but not TTLs.
+// affects the stamps of later writes, and only those TTLs that were loaded from the file.
 func (m *Machine) Clock(now mono.Time, wall int64) {
 	wall = max(wall, 0)
 	jump := wall - m.wall(now)
@@ -112,6 +116,7 @@ func (m *Machine) Clock(now mono.Time, wall int64) {
 	}
 	m.skew += jump
 	m.content.Clock(m.steady(now), m.id, wall)
+	m.shortenRestored(now)
 	for _, p := range m.order {
 		m.askAgain(p) // The call reports the new clock.
 	}
@@ -128,6 +133,7 @@ func (m *Machine) Effects(now mono.Time) Effects {
 		m.content.Tick(m.steady(now) - 1)
 		m.tickOpening(now)
 		m.tickOverdue(now, atDeadline)
+		m.tickRestored(now)
 		m.release()
 		m.tickAsking(now)
 		m.tickLarge(now)
@@ -162,7 +168,7 @@ func (m *Machine) Next() mono.Time {
 	if m.phase == Open {
 		next = next.Min(m.overdue.next())
 	}
-	return next.Min(m.nextAsking()).Min(m.nextLarge()).Min(m.missed.next()).Min(m.inviteAt)
+	return next.Min(m.nextAsking()).Min(m.nextLarge()).Min(m.missed.next()).Min(m.inviteAt).Min(m.clockCheckAt)
 }
 
 func (m *Machine) enter(phase Phase) {

@@ -50,6 +50,13 @@ func happeningOf(r *story.Row) happening {
 	return h
 }
 
+// searchedText returns the text of a row that the page's search looks at. The detail of similar lines
+// has the numbers of the earlier ones.
+func searchedText(r *story.Row) string {
+	_, earlier, _ := strings.Cut(r.Detail(), "; ")
+	return usertext.Fold(r.Who() + r.What() + " " + strings.Join(r.Names, " ") + " " + earlier)
+}
+
 const (
 	// maxHappenings and maxHappeningNodes limit the size of a response.
 	maxHappenings     = 500
@@ -92,7 +99,7 @@ func (p *Page) happenings(w http.ResponseWriter, r *http.Request) {
 				if lacksProblem || lacksLine {
 					continue
 				}
-				if text != "" && !strings.Contains(usertext.Fold(row.Who()+row.What()+" "+strings.Join(row.Names, " ")), text) {
+				if text != "" && !strings.Contains(searchedText(row), text) {
 					continue
 				}
 				out.More = len(out.Happenings) == maxHappenings

@@ -35,7 +35,8 @@ type Filter struct {
 	Level zrelog.Level
 	// Text contains words that must all occur in the record's text or attributes, ignoring case,
 	// accents and color codes. A trailing * makes a word match as a prefix. In Chinese, Japanese and
-	// other scripts without spaces, parts of words also match. See Terms.
+	// other scripts without spaces, parts of words also match. See Terms. The SQLite and PostgreSQL
+	// stores match words that are joined by punctuation, such as 10.0.0.7, only in that order.
 	Text string
 
 	// Oldest sorts the oldest records first, instead of the newest. Records in the same microsecond

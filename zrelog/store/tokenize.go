@@ -194,17 +194,46 @@ func normalize(text string) string { return norm.NFKC.String(text) }
 // AppendRecord appends all words of r that Filter.Text searches: those of the text,
 // and of the names and values of attributes.
 func AppendRecord(dst []byte, r *zrelog.Record) []byte {
-	dst = AppendWords(dst, r.Text)
+	dst = appendReadings(dst, r.Text)
 	if len(r.Attrs) > 0 {
 		dst = appendWordsOf(dst, r.Attrs)
 	}
 	return dst
 }
 
+// appendReadings appends the words of text. A backslash may begin an escape sequence, as in a JSON line, or
+// separate directories, so the words of both readings are appended.
+func appendReadings(dst []byte, text string) []byte {
+	dst = AppendWords(dst, text)
+	if strings.Contains(text, `\`) {
+		dst = AppendWords(dst, unescaped(text))
+	}
+	return dst
+}
+
+// unescaped replaces the escape sequences of a quoted string with their characters.
+func unescaped(text string) string {
+	var plain []byte
+	for {
+		i := strings.IndexByte(text, '\\')
+		if i < 0 {
+			return string(append(plain, text...))
+		}
+		plain = append(plain, text[:i]...)
+		r, _, rest, err := strconv.UnquoteChar(text[i:], '"')
+		if err != nil {
+			r = ' '
+			rest = text[i+1:]
+		}
+		plain = utf8.AppendRune(plain, r)
+		text = rest
+	}
+}
+
 func appendWordsOf(dst []byte, v any) []byte {
 	switch v := v.(type) {
 	case string:
-		return AppendWords(dst, v)
+		return appendReadings(dst, v)
 	case int64:
 		return AppendWords(dst, strconv.FormatInt(v, 10))
 	case uint64:

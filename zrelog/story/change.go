@@ -38,6 +38,8 @@ type Change struct {
 
 	Member     string // the authenticated name of Node
 	PeerMember string // Enter: the authenticated name of Peer
+
+	attrs uint32 // Text: a checksum of the attributes
 }
 
 // ChangeOf converts r to a Change. ok is false for records that do not affect a Story, such as Send
@@ -80,6 +82,7 @@ func ChangeOf(r *zrelog.Record) (c Change, ok bool) {
 	}
 	if r.Event == zrelog.Text {
 		c.Text = usertext.WithoutEscapes(c.Text)
+		c.attrs = checksumOf(r.Attrs)
 	} else {
 		c.Text = shortened(c.Text)
 	}

@@ -59,6 +59,9 @@ type Row struct {
 	over    bool          // the node is responding again
 	found   bool          // the nodes connected before the log begins
 	subject *node
+
+	differences differences // of the lines that it combines
+	missing     int64       // number of missing log lines
 }
 
 // rowKey identifies the row that a report belongs to.
@@ -67,6 +70,7 @@ type rowKey struct {
 	node  zre.ID
 	group string
 	text  string
+	level zrelog.Level
 }
 
 func (s *Story) row(r Row) *Row {
@@ -263,6 +267,7 @@ func (s *Story) addOtherRows(n, about *node, c *Change) {
 		row.Kind = Lost
 		row.Lasting = 0
 		row.Text = fmt.Sprint(c.Lost)
+		row.missing = c.Lost
 	case zrelog.Text:
 		row.Kind = Line
 		row.Text = c.Text
@@ -271,6 +276,8 @@ func (s *Story) addOtherRows(n, about *node, c *Change) {
 		row.Names = []string{n.title()}
 		key.node = n.id
 		key.text = strings.Map(withoutDigits, c.Text)
+		key.level = c.Level
+		row.differences.attrs = c.attrs
 	default:
 		return
 	}
@@ -281,21 +288,18 @@ func (s *Story) addOtherRows(n, about *node, c *Change) {
 	if old := s.open[key]; old != nil && s.now-old.Last < int64(within) {
 		old.Lines++
 		old.Last = s.now
-		old.Text = row.Text
+		if old.Kind == Line {
+			old.repeat(c)
+		} else if old.Kind == Lost {
+			old.missing += c.Lost
+			old.Text = fmt.Sprint(old.missing)
+		}
 		return
 	}
 	if len(s.open) > 2*maxRows {
 		clear(s.open)
 	}
 	s.open[key] = s.row(row)
-}
-
-// withoutDigits masks digits, so that lines that differ only in their digits are merged.
-func withoutDigits(r rune) rune {
-	if '0' <= r && r <= '9' {
-		return '0'
-	}
-	return r
 }
 
 // hostOf returns the host of an endpoint.

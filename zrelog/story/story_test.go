@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
 )
@@ -302,9 +303,9 @@ func TestLinesAreFolded(t *testing.T) {
 		w.pass(40 * time.Second)
 	}
 	row := w.Rows()[len(w.Rows())-1]
-	if row.Who()+row.What() != "n1: flow is 76 °C, limit 70 °C" || row.Detail() != "6 times in 3 min 20 s" || !row.Problem() {
-		t.Errorf("%s%s, %s", row.Who(), row.What(), row.Detail())
-	}
+	check.Equal(t, "the row", row.Who()+row.What(), "n1: flow is 76 °C, limit 70 °C")
+	check.Equal(t, "its detail", row.Detail(), "Last of 6 similar lines in 3 min 20 s; earlier ones had 71, 72, 73, 74, 75")
+	check.Equal(t, "whether it is a problem", row.Problem(), true)
 }
 
 func TestNodesAreBounded(t *testing.T) {

@@ -144,7 +144,7 @@ func (r *Row) Detail() string {
 		return "After " + lasting(r.Lasting)
 	case Line:
 		if r.Lines > 1 {
-			return fmt.Sprintf("%s times in %s", grouped(r.Lines), lasting(time.Duration(r.Last-r.At)))
+			return r.repeatDetail()
 		}
 	}
 	return ""

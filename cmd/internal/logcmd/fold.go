@@ -26,13 +26,27 @@ type foldPrinter struct {
 	pal         console.Palette
 	days        recordPrinter
 	last        int64                // the ID of the latest row printed
-	printedRows map[int64]printedRow // the content of the latest rows when they were printed
+	printedRows map[int64]printedRow // the content of the rows when they were printed
 }
 
 // printedRow is the printed content of a row.
 type printedRow struct {
 	kind  story.Kind
 	nodes int
+	text  string
+	last  int64 // ns: its latest report
+}
+
+// reprintInterval is how often a row is printed again while its text keeps changing.
+const reprintInterval = 10 * time.Second
+
+// isOutdated reports whether a row that was printed as p must be printed again.
+func (p printedRow) isOutdated(current printedRow, now time.Time) bool {
+	if p.kind != current.kind || p.nodes != current.nodes {
+		return current.kind != story.Visits
+	}
+	isSettled := now.UnixNano()-current.last >= int64(foldDelay)
+	return p.text != current.text && (isSettled || current.last-p.last >= int64(reprintInterval))
 }
 
 func newFoldPrinter(out *console.Printer, pal console.Palette) *foldPrinter {
@@ -49,17 +63,17 @@ func (p *foldPrinter) row(r *story.Row) {
 	p.out.Linef("%s", line)
 }
 
-// settled prints the rows that are no longer receiving reports, and reprints those that have become
-// more severe.
+// settled prints the rows that are no longer receiving reports, and reprints those that have
+// changed.
 func (p *foldPrinter) settled(s *story.Story, now time.Time) (printed int) {
-	for _, r := range s.Rows() {
+	rows := s.Rows()
+	for _, r := range rows {
 		if r.ID > p.last && now.UnixNano()-r.Last < int64(foldDelay) {
 			break
 		}
 		before, wasPrinted := p.printedRows[r.ID]
-		current := printedRow{r.Kind, len(r.Nodes)}
-		needsReprint := wasPrinted && before != current && r.Kind != story.Visits
-		if r.ID > p.last || needsReprint {
+		current := printedRow{r.Kind, len(r.Nodes), r.Text, r.Last}
+		if r.ID > p.last || (wasPrinted && before.isOutdated(current, now)) {
 			p.row(r)
 			p.last = max(p.last, r.ID)
 			p.printedRows[r.ID] = current
@@ -67,7 +81,7 @@ func (p *foldPrinter) settled(s *story.Story, now time.Time) (printed int) {
 		}
 	}
 	for id := range p.printedRows {
-		if id < p.last-100 {
+		if len(rows) == 0 || id < rows[0].ID {
 			delete(p.printedRows, id)
 		}
 	}

@@ -1,15 +1,19 @@
 package logcmd
 
 import (
+	"fmt"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 	"github.com/zyremesh/go-zyre/zrelog/store/sqlite"
+	"github.com/zyremesh/go-zyre/zrelog/story"
 )
 
 // TestFold stops one of ten nodes. The 18 records about it must become one line.
@@ -119,4 +123,32 @@ func TestFoldAddsNoEventsToFilteredLines(t *testing.T) {
 	if err := foldLog(t.Context(), s, store.Filter{Level: zrelog.Error}, 100, false, &out); err != nil || out.String() != want {
 		t.Errorf("got %q, %v; want %q", out.String(), err, want)
 	}
+}
+
+func TestTailPrintsARowAgainWhenItsLinesDiffer(t *testing.T) {
+	var out strings.Builder
+	p := newFoldPrinter(console.NewPrinter(&out, false), console.PaletteOf(&out))
+	s := story.New()
+	now := time.Date(2026, 3, 1, 12, 0, 0, 0, time.Local)
+	// printed adds a line, lets time pass, and returns what is printed.
+	printed := func(text string, wait time.Duration) string {
+		out.Reset()
+		s.Add(&story.Change{At: now.UnixNano(), Node: zre.ID{1}, Name: "web", Run: 1, Event: zrelog.Text, Text: text})
+		now = now.Add(wait)
+		p.settled(s, now)
+		check.NoError(t, p.out.Flush())
+		return out.String()
+	}
+	printed("status 200", foldDelay)
+	if got := printed("status 200", foldDelay); strings.Contains(got, "status") {
+		t.Errorf("the output for an equal line is %q", got)
+	}
+	if got := printed("status 503", foldDelay); !strings.Contains(got, "status 503") {
+		t.Errorf("the output for a different line is %q", got)
+	}
+	reprints := 0
+	for i := range 250 {
+		reprints += strings.Count(printed(fmt.Sprint("status ", 100+i), 100*time.Millisecond), "\n")
+	}
+	check.Equal(t, "rows printed in 25 s of constant changes", reprints, 2)
 }

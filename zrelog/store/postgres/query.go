@@ -20,7 +20,7 @@ func (s *Store) Query(ctx context.Context, f store.Filter) (store.Page, error) {
 	if err := f.Check(); err != nil {
 		return store.Page{}, err
 	}
-	page, err := s.query(ctx, &f)
+	page, err := tables.QueryPhrases(ctx, f, s.query)
 	return page, s.wrapError(err)
 }
 

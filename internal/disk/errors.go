@@ -29,6 +29,16 @@ func Newer(path string, found, supported int) error {
 	return errtext.New(fmt.Sprintf("%s has version %d, but this program supports only up to %d: use a newer go-zyre", path, found, supported), ErrNewer)
 }
 
+// Damaged keeps a copy of a file whose content is invalid, with [CopyAside]. It returns an error that says so,
+// and matches ErrDamaged.
+func Damaged(path string) error {
+	aside, err := CopyAside(OS, path)
+	if err != nil {
+		return errtext.New(fmt.Sprintf("%s is damaged, and no copy could be made (%v)", path, err), ErrDamaged)
+	}
+	return fmt.Errorf("%s is %w, and is kept as %s", path, ErrDamaged, filepath.Base(aside))
+}
+
 // Explain adds the path and a remedy to an error of the operating system that the user can resolve. The
 // result matches err, unless it matches ErrDanglingLink. Other errors, and nil, are returned unchanged.
 func Explain(path string, err error) error {

@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
@@ -20,7 +21,7 @@ func (c *Chat) linkKeptFiles() {
 	kept := c.keptFiles()
 	if len(kept) > 0 {
 		_, _ = s.ensureDir()
-		_ = os.MkdirAll(s.linkDir, 0o700)
+		_ = disk.MkdirAll(s.linkDir, 0o700)
 	}
 	links, _ := os.ReadDir(s.linkDir)
 	for _, link := range links {

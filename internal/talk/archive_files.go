@@ -16,6 +16,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
+	"github.com/zyremesh/go-zyre/internal/disk/jsonfile"
 )
 
 // archiveVersion is the version of the files in archiveDir.
@@ -83,20 +84,12 @@ func segmentName(number int) string { return fmt.Sprintf("%06d%s", number, segme
 func (c *Chat) readArchive(st *state) error {
 	dir := filepath.Join(st.dir, archiveDir)
 	files, err := os.ReadDir(dir)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil
-	} else if err != nil {
+	if err := disk.Explain(dir, err); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	if err := c.readKeep(filepath.Join(dir, keepFile)); err != nil {
-		return err
-	}
-	st.savedKeep = c.keep
+	_ = removeAll(dir, isTemporary) // the first save reports a directory that is not writable
 	var segments []*segment
 	for _, file := range files {
-		if strings.HasPrefix(file.Name(), tempPrefix) {
-			_ = os.Remove(filepath.Join(dir, file.Name())) // the first save reports a directory that is not writable
-		}
 		number, err := strconv.Atoi(strings.TrimSuffix(file.Name(), segmentSuffix))
 		if err == nil && file.Name() == segmentName(number) {
 			segments = append(segments, &segment{number: number})
@@ -104,9 +97,13 @@ func (c *Chat) readArchive(st *state) error {
 	}
 	slices.SortFunc(segments, func(a, b *segment) int { return cmp.Compare(a.number, b.number) })
 	lines, err := c.readSegments(dir, segments)
+	if err == nil {
+		err = c.readKeep(dir, slices.Concat(lines...))
+	}
 	if err != nil {
 		return err
 	}
+	st.savedKeep = c.keep
 	var archived []*entry
 	for i, s := range segments {
 		archived = append(archived, c.reconcile(st, s, lines[i])...)
@@ -127,23 +124,23 @@ func (a *archive) timeOf(room string) timeSample {
 	return timeSample{}
 }
 
-func (c *Chat) readKeep(path string) error {
-	text, err := os.ReadFile(path)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil
-	} else if err != nil {
+// readKeep loads the setting. If it is lost, the chat keeps everything. Only a setting above the default
+// archives messages other than notes, so lines shows whether a missing file has ever existed.
+func (c *Chat) readKeep(dir string, lines []archiveLine) error {
+	const result = "this chat keeps all messages until you choose again with --keep or in the window's settings"
+	saved, err := jsonfile.Read(dir, keepFile, archiveVersion, func(k keepSetting) bool { return k.Keep > 0 })
+	switch {
+	case errors.Is(err, disk.ErrDamaged):
+		c.notice("%v, so %s.", err, result)
+		c.keep = lostKeep
+	case err != nil:
 		return err
+	case saved.Keep > 0:
+		c.keep = saved
+	case slices.ContainsFunc(lines, func(l archiveLine) bool { return !l.Entry.isNote() }):
+		c.notice("%s is missing, so %s.", filepath.Join(dir, keepFile), result)
+		c.keep = lostKeep
 	}
-	var saved keepSetting
-	err = json.Unmarshal(trimBOM(text), &saved)
-	if saved.Version > archiveVersion {
-		return fmt.Errorf("%s: %w", path, errNewer)
-	}
-	if err != nil || saved.Keep <= 0 {
-		c.notice("%s is damaged, so this chat keeps all messages until you choose again with --keep or in the window's settings.", path)
-		saved = keepSetting{Version: archiveVersion, Keep: Forever}
-	}
-	c.keep = saved
 	return nil
 }
 
@@ -166,7 +163,7 @@ func (c *Chat) readSegments(dir string, segments []*segment) ([][]archiveLine, e
 
 // readSegment returns the intact lines of a segment's file, and keeps a copy of a file that has others.
 func (c *Chat) readSegment(path string, s *segment) (lines []archiveLine, _ error) {
-	text, err := os.ReadFile(path)
+	text, err := disk.ReadFile(path)
 	if err != nil {
 		return nil, err
 	}
@@ -176,7 +173,7 @@ func (c *Chat) readSegment(path string, s *segment) (lines []archiveLine, _ erro
 		err := json.Unmarshal(text, &l)
 		switch {
 		case l.Version > archiveVersion:
-			return nil, fmt.Errorf("%s: %w", path, errNewer)
+			return nil, disk.Newer(path, l.Version, archiveVersion)
 		case err == nil && l.Entry != nil && l.Entry.isIntact():
 			lines = append(lines, l)
 		case l.Version == 0:
@@ -184,7 +181,7 @@ func (c *Chat) readSegment(path string, s *segment) (lines []archiveLine, _ erro
 		}
 	}
 	if s.isDirty {
-		c.notice("%s is damaged, so some older messages or notes may be missing. %s", path, keepDamaged(path, text))
+		c.notice("%v, so some older messages or notes may be missing.", disk.Damaged(path))
 	}
 	return lines, nil
 }
@@ -264,18 +261,6 @@ func (c *Chat) saveSegment(dir string, s *segment) (err error) {
 	s.isDirty = s.isDirty || err != nil
 	if !s.isDirty && len(s.entries) == 0 {
 		c.archive.segments = slices.DeleteFunc(c.archive.segments, func(other *segment) bool { return other == s })
-	}
-	return err
-}
-
-// removeDamagedSegments is like removeCopies for the archive.
-func (st *state) removeDamagedSegments() (err error) {
-	dir := filepath.Join(st.dir, archiveDir)
-	files, _ := os.ReadDir(dir) // the directory may not exist
-	for _, file := range files {
-		if strings.HasSuffix(file.Name(), ".damaged") {
-			err = errors.Join(err, os.Remove(filepath.Join(dir, file.Name())))
-		}
 	}
 	return err
 }

@@ -159,7 +159,7 @@ func (s *fileStore) claimPart(ctx context.Context, d *download) (release func(),
 
 // copyFrom completes a download from a local file.
 func (d *download) copyFrom(ctx context.Context, saved *os.File) error {
-	part, err := os.OpenFile(d.space.path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
+	part, err := disk.OpenFile(disk.OS, d.space.path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {
 		return err
 	}
@@ -302,12 +302,13 @@ func (c *Chat) fetchFile(ctx context.Context, d *download) error {
 }
 
 // downloadFrom appends the missing part of a file from one peer, and verifies the result.
-func (c *Chat) downloadFrom(ctx context.Context, from zyre.ID, d *download) error {
-	var mode os.FileMode = 0o600
+func (c *Chat) downloadFrom(ctx context.Context, from zyre.ID, d *download) (err error) {
+	var part *os.File
 	if d.forInbox {
-		mode = 0o666
+		part, err = os.OpenFile(d.space.path, os.O_RDWR|os.O_CREATE, 0o666)
+	} else {
+		part, err = disk.OpenFile(disk.OS, d.space.path, os.O_RDWR|os.O_CREATE, 0o600)
 	}
-	part, err := os.OpenFile(d.space.path, os.O_RDWR|os.O_CREATE, mode)
 	if err != nil {
 		return err
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
 	"github.com/zyremesh/go-zyre/letters"
 )
@@ -80,15 +81,32 @@ func compactBox(ctx context.Context, path string) error {
 	return err
 }
 
-// removeCopies removes the files whose names start with one of the prefixes. Copies of damaged files and the
-// temporary files of interrupted saves would otherwise keep the text of deleted messages.
-func (st *state) removeCopies(prefixes ...string) error {
-	files, err := os.ReadDir(st.dir)
+// removeDamagedCopies removes the copies of damaged files, which would keep the text of deleted messages.
+func (st *state) removeDamagedCopies() error {
+	isSegmentCopy := func(name string) bool { return strings.Contains(name, segmentSuffix+disk.AsideSuffix) }
+	err := removeAll(filepath.Join(st.dir, archiveDir), isSegmentCopy)
+	for _, name := range []string{historyFile, boxFile} {
+		// The copies are next to the target of a link. Without a target, there are none.
+		if path, linkErr := disk.PrepareStore(filepath.Join(st.dir, name)); linkErr == nil {
+			isCopy := func(name string) bool { return strings.HasPrefix(name, filepath.Base(path)+disk.AsideSuffix) }
+			err = errors.Join(err, removeAll(filepath.Dir(path), isCopy))
+		}
+	}
+	return err
+}
+
+// isTemporary reports whether a file is left over from an interrupted save. It may contain deleted messages.
+func isTemporary(name string) bool { return strings.HasPrefix(name, tempPrefix) }
+
+// removeAll removes the files in dir whose names match. dir need not exist.
+func removeAll(dir string, matches func(name string) bool) error {
+	files, err := os.ReadDir(dir)
+	if errors.Is(err, os.ErrNotExist) {
+		return nil
+	}
 	for _, f := range files {
-		for _, prefix := range prefixes {
-			if strings.HasPrefix(f.Name(), prefix) {
-				err = errors.Join(err, os.Remove(filepath.Join(st.dir, f.Name())))
-			}
+		if matches(f.Name()) {
+			err = errors.Join(err, os.Remove(filepath.Join(dir, f.Name())))
 		}
 	}
 	return err

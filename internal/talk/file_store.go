@@ -82,6 +82,10 @@ func newFileStore(stateDir string, limits Limits, owners func() map[string]owner
 		s.dir = filepath.Join(stateDir, "files")
 		s.linkDir = filepath.Join(stateDir, archiveDir, "files")
 	}
+	// The default must not evict kept attachments that an earlier run had more space for.
+	if links, _ := os.ReadDir(s.linkDir); len(links) > 0 && limits.Upload == MaxFile {
+		s.quota = max(s.quota, totalSize(s.list()))
+	}
 	return s
 }
 
@@ -96,7 +100,7 @@ func (s *fileStore) ensureDir() (dir string, err error) {
 		s.dir, err = tempdir.Make("", "zyre-chat-")
 		return s.dir, err
 	}
-	return s.dir, os.MkdirAll(s.dir, 0o700)
+	return s.dir, disk.MkdirAll(s.dir, 0o700)
 }
 
 // path returns the path for a file, or "" if the store has no directory yet.

@@ -5,10 +5,8 @@ import (
 	"cmp"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"io"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"strings"
 	"time"
@@ -68,14 +66,11 @@ func (e *entry) forJournal() *entry {
 	return &saved
 }
 
-// trimBOM removes the byte-order mark that some editors write.
-func trimBOM(text []byte) []byte { return bytes.TrimPrefix(text, []byte("\ufeff")) }
-
 // readHistory loads the history file. It skips damaged lines, and keeps a copy of a file that contains
 // any.
 func (c *Chat) readHistory(st *state) error {
 	path := filepath.Join(st.dir, historyFile)
-	text, err := os.ReadFile(path)
+	text, err := disk.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		st.rewrite = true
 		return nil
@@ -93,7 +88,7 @@ func (c *Chat) readHistory(st *state) error {
 		isWhole := text[len(text)-1] == '\n' // a crash can cut off the last line
 		switch {
 		case st.lines == 0 && l.Version > stateVersion:
-			return fmt.Errorf("%s: %w", path, errNewer)
+			return disk.Newer(path, l.Version, stateVersion)
 		case err == nil && c.replay(l):
 		case isWhole, text[0] == 0:
 			damaged++
@@ -115,7 +110,7 @@ func (c *Chat) readHistory(st *state) error {
 	st.rewrite = st.rewrite || damaged > 0 || st.lines == 0 || st.isFromOlderRelease
 	st.isFromOlderRelease = st.isFromOlderRelease && damaged == 0 // damage is no deletion
 	if damaged > 0 {
-		c.notice("Damaged lines in %s: %d. Room messages will be fetched again from other chats. %s", path, damaged, keepDamaged(path, text))
+		c.notice("%v. Damaged lines in it: %d. Room messages will be fetched again from other chats.", disk.Damaged(path), damaged)
 	}
 	return nil
 }
@@ -216,7 +211,7 @@ func (c *Chat) save() error {
 	// The letters go first: after a crash, a letter without its entry would still be delivered.
 	eraseErr := c.eraseLetters()
 	if hasErased {
-		eraseErr = cmp.Or(eraseErr, st.removeCopies(historyFile+".damaged", boxFile+".damaged"), st.removeDamagedSegments())
+		eraseErr = cmp.Or(eraseErr, st.removeDamagedCopies())
 	}
 	profileText, lines, whole := c.takeChanges()
 	var profileErr error

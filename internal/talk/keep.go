@@ -37,6 +37,9 @@ type keepSetting struct {
 
 func defaultKeepSetting() keepSetting { return keepSetting{Version: archiveVersion, Keep: DefaultKeep} }
 
+// lostKeep stands in for a setting that is lost. It differs from every choice, so that the next one is saved.
+var lostKeep = keepSetting{Keep: Forever}
+
 // observe takes a reading of the clock, and returns the time by which messages expire.
 func (k *keepSetting) observe(now time.Time) time.Time {
 	if k.Keep == DefaultKeep || k.Keep == Forever {
@@ -114,7 +117,7 @@ func (c *Chat) SetKeep(keep time.Duration) error {
 
 // changeKeep changes the setting, and reports what the next cleanUp deletes. The caller must hold mu.
 func (c *Chat) changeKeep(keep time.Duration) {
-	if keep == c.keep.Keep {
+	if keep == c.keep.Keep && c.keep != lostKeep {
 		return
 	}
 	if keep < c.keep.Keep {

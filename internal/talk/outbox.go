@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"log/slog"
-	"os"
 	"path/filepath"
 	"time"
 
@@ -53,8 +52,8 @@ func (o *outbox) count(matches func(*entry) bool) (n int) {
 	return n
 }
 
-// openBox opens the letter box, if the chat has a state directory. It replaces a damaged box; the whispers
-// in it are then sent again from the history.
+// openBox opens the letter box, if the chat has a state directory. Whispers that the box has lost are sent
+// again from the history.
 func (c *Chat) openBox() error {
 	if c.state == nil {
 		return nil
@@ -62,17 +61,8 @@ func (c *Chat) openBox() error {
 	path := filepath.Join(c.state.dir, boxFile)
 	options := letters.Options{Logger: slog.New(slog.DiscardHandler)}
 	box, err := letters.Open(c.mesh, path, options)
-	// A full disk also makes Open fail, and must not cost an intact box.
-	isDamaged := err != nil && c.state.hasFreeSpace() && os.Rename(path, path+".damaged") == nil
-	if isDamaged {
-		os.Remove(path + "-wal")
-		box, err = letters.Open(c.mesh, path, options)
-	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if isDamaged {
-		c.notice("%s could not be read, and is kept as %s.damaged.", path, boxFile)
-	}
 	if err != nil {
 		c.notice("Cannot store undelivered whispers: %v.", err)
 	}

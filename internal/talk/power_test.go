@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+	"github.com/zyremesh/go-zyre/zyre"
 )
 
 func TestFilesOfZerosAreSetAside(t *testing.T) {
@@ -18,9 +19,8 @@ func TestFilesOfZerosAreSetAside(t *testing.T) {
 		for _, name := range files {
 			hosttest.WriteFile(t, filepath.Join(st.dir, name), text)
 		}
-		_, profileErr := f.readProfile(filepath.Join(st.dir, profileFile))
-		_, identityErr := f.readIdentity(filepath.Join(st.dir, identityFile))
-		if err := errors.Join(profileErr, identityErr, f.readHistory(st)); err != nil || !st.rewrite {
+		err := f.loadState(st, new(zyre.Config), Options{})
+		if err := errors.Join(err, st.close()); err != nil || !st.rewrite {
 			t.Errorf("%q: rewrite is %v; error %v", text, st.rewrite, err)
 		}
 		for _, name := range files {

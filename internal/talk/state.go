@@ -8,12 +8,10 @@ import (
 	"crypto/sha256"
 	"crypto/sha3"
 	"encoding/hex"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -22,6 +20,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/jsonfile"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -36,8 +35,6 @@ const (
 	boxFile      = "letters.db"
 	tempPrefix   = ".zyre-save-" // of the temporary files of disk.Save
 )
-
-var errNewer = errors.New("written by a newer version of zyre")
 
 // An InUseError means that another chat has locked the state directory.
 type InUseError struct {
@@ -120,9 +117,11 @@ func (c *Chat) loadState(st *state, cfg *zyre.Config, opt Options) (err error) {
 	if err != nil {
 		return err
 	}
-	_ = st.removeCopies(tempPrefix) // the first save reports a directory that is not writable
-	saved, err := c.readProfile(filepath.Join(st.dir, profileFile))
-	if err != nil {
+	_ = removeAll(st.dir, isTemporary) // the first save reports a directory that is not writable
+	saved, err := jsonfile.Read[profile](st.dir, profileFile, stateVersion, nil)
+	if errors.Is(err, disk.ErrDamaged) {
+		c.notice("%v. Your name, your rooms and the list of offline people have been reset.", err)
+	} else if err != nil {
 		return err
 	}
 	if c.hasHistory() {
@@ -148,26 +147,18 @@ func (c *Chat) loadState(st *state, cfg *zyre.Config, opt Options) (err error) {
 // readIdentity returns the secret from which the ID and keys are derived. It creates one if the file is
 // missing or damaged.
 func (c *Chat) readIdentity(path string) ([]byte, error) {
-	text, err := os.ReadFile(path)
+	text, err := disk.ReadFile(path)
 	if err == nil {
 		if secret, err := hex.DecodeString(strings.TrimSpace(string(text))); err == nil && len(secret) == sha256.Size {
 			return secret, nil
 		}
-		c.notice("%s is damaged. You have a new ID, so whispers that are waiting for the old one will not arrive. %s", path, keepDamaged(path, text))
+		c.notice("%v. You have a new ID, so whispers that are waiting for the old one will not arrive.", disk.Damaged(path))
 	} else if !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
 	secret := make([]byte, sha256.Size)
 	_, _ = rand.Read(secret) // never fails
 	return secret, disk.SaveBytes(path, 0o600, []byte(hex.EncodeToString(secret)+"\n"))
-}
-
-// keepDamaged saves a copy of a damaged file, and returns a sentence that reports the result.
-func keepDamaged(path string, content []byte) string {
-	if err := disk.SaveBytes(path+".damaged", 0o600, content); err != nil {
-		return "No copy could be made: " + err.Error() + "."
-	}
-	return "The file is kept as " + filepath.Base(path) + ".damaged."
 }
 
 // applyIdentity derives the node's ID and key from the secret, unless cfg already sets them.
@@ -189,25 +180,6 @@ func (c *Chat) applyIdentity(secret []byte, cfg *zyre.Config) error {
 	_, _ = further.Write(derive("further curves")) // never fails
 	security.Cert, err = curve.New(io.MultiReader(bytes.NewReader(derive("curve")), further))
 	return err
-}
-
-func (c *Chat) readProfile(path string) (profile, error) {
-	text, err := os.ReadFile(path)
-	if errors.Is(err, fs.ErrNotExist) {
-		return profile{}, nil
-	} else if err != nil {
-		return profile{}, err
-	}
-	var p profile
-	err = json.Unmarshal(trimBOM(text), &p)
-	if p.Version > stateVersion {
-		return profile{}, fmt.Errorf("%s: %w", path, errNewer)
-	}
-	if err != nil {
-		c.notice("%s is damaged. Your name, your rooms and the list of offline people have been reset. %s", path, keepDamaged(path, text))
-		return profile{}, nil
-	}
-	return p, nil
 }
 
 func (c *Chat) applyProfile(p profile, cfg *zyre.Config) {
@@ -282,16 +254,9 @@ func (c *Chat) forgetAbsent() {
 	}
 }
 
-// hasFreeSpace reports whether the directory has enough space for a new letter box.
-func (st *state) hasFreeSpace() bool {
-	path := filepath.Join(st.dir, "probe")
-	defer os.Remove(path)
-	return disk.SaveBytes(path, 0o600, make([]byte, 1<<20)) == nil
-}
-
 // close releases the lock. st may be nil.
 func (st *state) close() error {
-	if st == nil || st.lock == nil {
+	if st == nil {
 		return nil
 	}
 	return st.lock.Close()

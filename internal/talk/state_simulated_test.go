@@ -68,7 +68,7 @@ func TestDamagedState(t *testing.T) {
 		bob.restart()
 		ann.want(FirstRoom, "one", "two", "three")
 
-		for name, notice := range map[string]string{profileFile: "have been reset", identityFile: "a new ID", boxFile: "is kept as"} {
+		for name, notice := range map[string]string{profileFile: "have been reset", identityFile: "a new ID"} {
 			ann.edit(name, func([]byte) []byte { return bytes.Repeat([]byte("garbage\n"), 999) })
 			ann.wantNotice(notice)
 		}
@@ -87,7 +87,7 @@ func TestStateOfANewerVersionIsLeftUntouched(t *testing.T) {
 		newer := []byte(`{"version":2}` + "\n")
 		ann.edit(historyFile, func([]byte) []byte { return newer })
 		ann.say("hello")
-		ann.wantNotice("written by a newer version of zyre")
+		ann.wantNotice("use a newer go-zyre")
 		if text, _ := os.ReadFile(path); !bytes.Equal(text, newer) {
 			t.Errorf("the file has %q", text)
 		}

@@ -111,7 +111,10 @@ func (s *Seat) stage(path string, size int64, counted bool) (*Upload, error) {
 	}
 	err = store.register(u)
 	if err == nil {
-		err = os.WriteFile(u.space.path, nil, 0o600)
+		var file *os.File
+		if file, err = disk.OpenFile(disk.OS, u.space.path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600); err == nil {
+			err = file.Close()
+		}
 	}
 	if err != nil {
 		u.Discard()

@@ -233,7 +233,10 @@ func (s *settings) followLogin(cmd *cobra.Command, cfg *zyre.Config, opt *talk.O
 	if s.background {
 		item.yieldToProfile(cfg, opt)
 	}
-	isApplied := item.applyProfile(cfg, opt)
+	isApplied, err := item.applyProfile(cfg, opt)
+	if err != nil {
+		s.notices = append(s.notices, "The name and rooms from --autostart were not applied: "+err.Error()+".")
+	}
 	return func(core *talk.Chat) {
 		if isApplied && core.Dir() != "" && core.Save() == nil {
 			_ = item.setProfile("", nil) // Save has just written to this directory

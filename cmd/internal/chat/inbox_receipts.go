@@ -6,6 +6,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -30,6 +31,7 @@ const (
 // file has one message ID per line, optionally followed by a space and the URL-encoded location of the file.
 type receipts struct {
 	path    string
+	damage  error      // what openReceipts has repaired, or nil
 	writing sync.Mutex // serializes add
 
 	mu    sync.Mutex
@@ -39,7 +41,7 @@ type receipts struct {
 
 func openReceipts(inbox string) (*receipts, error) {
 	r := &receipts{path: filepath.Join(inbox, receiptsName)}
-	text, err := os.ReadFile(r.path)
+	text, err := disk.ReadFile(r.path)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
@@ -50,6 +52,10 @@ func openReceipts(inbox string) (*receipts, error) {
 		}
 	}
 	r.set(lines)
+	if slices.Contains(text, 0) {
+		r.damage = disk.Damaged(r.path)
+		_ = r.replace(lines) // the damaged file remains usable
+	}
 	return r, nil
 }
 
@@ -102,11 +108,14 @@ func (r *receipts) add(line string) error {
 	order := r.order
 	r.mu.Unlock()
 	if len(order) >= 2*maxReceipts {
-		order = order[len(order)-maxReceipts:]
-		r.set(order)
-		return disk.SaveBytes(r.path, 0o600, []byte(strings.Join(order, "\n")))
+		return r.replace(order[len(order)-maxReceipts:])
 	}
 	return appendfile.Append(r.path, os.O_CREATE, []byte(line+"\n"))
+}
+
+func (r *receipts) replace(order []string) error {
+	r.set(order)
+	return disk.SaveBytes(r.path, 0o600, []byte(strings.Join(order, "\n")))
 }
 
 // removeStaleParts deletes the incomplete files in an inbox that have outlived partLifetime.

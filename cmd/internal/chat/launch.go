@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/jsonfile"
 	"github.com/zyremesh/go-zyre/internal/talk"
 )
 
@@ -24,7 +24,7 @@ type LastRun struct {
 
 // ReadLastRun returns the zero value if no chat has run in root.
 func ReadLastRun(root string) (last LastRun, err error) {
-	if err := readSettings(root, lastRunFile, &last); err != nil || last.Dir != "" || last.IsEncrypted {
+	if last, err = jsonfile.Read[LastRun](root, lastRunFile, 0, nil); err != nil || last.Dir != "" || last.IsEncrypted {
 		return last, err
 	}
 	if dirs := talk.MeshDirs(root); len(dirs) > 0 && filepath.Base(dirs[0]) != talk.OpenMeshDir {
@@ -34,12 +34,7 @@ func ReadLastRun(root string) (last LastRun, err error) {
 }
 
 // Save replaces the record in root.
-func (r LastRun) Save(root string) error {
-	if err := disk.MkdirAll(root, 0o700); err != nil {
-		return err
-	}
-	return writeSettings(root, lastRunFile, r)
-}
+func (r LastRun) Save(root string) error { return jsonfile.Write(root, lastRunFile, 0, r) }
 
 // Autostart starts a chat at login. Each state directory has one login item.
 type Autostart struct {

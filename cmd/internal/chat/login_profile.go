@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/jsonfile"
 	"github.com/zyremesh/go-zyre/internal/talk"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -28,10 +28,7 @@ type loginProfile struct {
 // setProfile sets the name and rooms of the chat's next start. Empty values leave the stored ones.
 func (a Autostart) setProfile(name string, rooms []string) error {
 	if name != "" || len(rooms) > 0 {
-		if err := disk.MkdirAll(a.State, 0o700); err != nil {
-			return err
-		}
-		return writeSettings(a.State, loginProfileFile, loginProfile{Mesh: a.Mesh, Name: name, Rooms: rooms})
+		return jsonfile.Write(a.State, loginProfileFile, 0, loginProfile{Mesh: a.Mesh, Name: name, Rooms: rooms})
 	}
 	if err := os.Remove(filepath.Join(a.State, loginProfileFile)); !errors.Is(err, fs.ErrNotExist) {
 		return err
@@ -50,13 +47,12 @@ func (a Autostart) yieldToProfile(cfg *zyre.Config, opt *talk.Options) {
 }
 
 // applyProfile applies what setProfile has left for this mesh, unless cfg overrides it. It reports whether
-// there was anything.
-func (a Autostart) applyProfile(cfg *zyre.Config, opt *talk.Options) bool {
-	var p loginProfile
-	err := readSettings(a.State, loginProfileFile, &p)
+// there was anything. After an error, the chat keeps its stored name and rooms.
+func (a Autostart) applyProfile(cfg *zyre.Config, opt *talk.Options) (bool, error) {
+	p, err := jsonfile.Read[loginProfile](a.State, loginProfileFile, 0, nil)
 	isEmpty := p.Name == "" && len(p.Rooms) == 0
-	if err != nil || isEmpty || !slices.Equal(p.Mesh, a.Mesh) {
-		return false // the chat keeps its stored name and rooms
+	if isEmpty || !slices.Equal(p.Mesh, a.Mesh) {
+		return false, err
 	}
 	if cfg.Name == "" {
 		cfg.Name = p.Name
@@ -66,5 +62,5 @@ func (a Autostart) applyProfile(cfg *zyre.Config, opt *talk.Options) bool {
 		cfg.Groups = p.Rooms
 		opt.ResumesRooms = false
 	}
-	return true
+	return true, nil
 }

@@ -1,15 +1,10 @@
 package chat
 
 import (
-	"encoding/json"
-	"errors"
 	"fmt"
-	"io/fs"
 	"maps"
-	"os"
-	"path/filepath"
 
-	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/jsonfile"
 	"github.com/zyremesh/go-zyre/internal/talk"
 )
 
@@ -43,36 +38,11 @@ func (w *controls) SetNotifyLevel(room string, level talk.NotifyLevel) error {
 		maps.Copy(levels, w.NotifyLevels())
 		maps.DeleteFunc(levels, func(name string, _ talk.NotifyLevel) bool { return !c.hasRoom(name) })
 		levels[room] = level
-		if err := writeSettings(c.talk.Dir(), levelsFile, levels); err != nil {
+		if err := jsonfile.Write(c.talk.Dir(), levelsFile, 0, levels); err != nil {
 			return err
 		}
 		c.levels.Store(&levels)
 		c.window.Refresh()
 		return nil
 	})
-}
-
-// readSettings decodes a JSON file into v. It does nothing if dir is empty or the file does not exist.
-func readSettings(dir, name string, v any) error {
-	if dir == "" {
-		return nil
-	}
-	path := filepath.Join(dir, name)
-	text, err := os.ReadFile(path)
-	switch {
-	case errors.Is(err, fs.ErrNotExist):
-		return nil
-	case err == nil && json.Unmarshal(text, v) != nil:
-		return fmt.Errorf("%s is damaged", path)
-	}
-	return err
-}
-
-// writeSettings replaces a JSON file that only the user can read. It does nothing if dir is empty.
-func writeSettings(dir, name string, v any) error {
-	text, err := json.Marshal(v)
-	if err != nil || dir == "" {
-		return err
-	}
-	return disk.SaveBytes(filepath.Join(dir, name), 0o600, append(text, '\n'))
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/disk/jsonfile"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/talk"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -154,14 +155,16 @@ func (c *Session) begin(ctx context.Context) error {
 			return err
 		}
 	}
-	var levels map[string]talk.NotifyLevel
-	levelsErr := readSettings(c.talk.Dir(), levelsFile, &levels)
+	levels, levelsErr := jsonfile.Read[map[string]talk.NotifyLevel](c.talk.Dir(), levelsFile, 0, nil)
 	c.levels.Store(&levels)
 	if err := c.startWindow(ctx); err != nil {
 		return err
 	}
 	if levelsErr != nil {
 		c.notify("All rooms now notify you of mentions: " + levelsErr.Error() + ".")
+	}
+	if b := c.files.inbox; b != nil && b.received.damage != nil {
+		c.notify(b.received.damage.Error() + ", so some files may be downloaded again.")
 	}
 	if err := c.startPage(ctx); err != nil {
 		return err

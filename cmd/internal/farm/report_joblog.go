@@ -138,8 +138,12 @@ func openLog(path, service string, resume bool, notes io.Writer) (*jobLog, error
 		file, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND, 0)
 		return &jobLog{file: &disk.Locked{File: file}, service: service, startsOver: true}, err
 	}
-	if err := setAsideIfZeroed(path, notes); err != nil {
-		return nil, err
+	if disk.StartsWithZeros(path) {
+		aside, err := disk.SetAside(disk.OS, path)
+		if err != nil {
+			return nil, err
+		}
+		fmt.Fprintf(notes, "zyre: the job log is damaged, as after a power cut, and was renamed to %s: all jobs will run\n", aside)
 	}
 	file, err := disk.OpenLocked(disk.OS, path, os.O_RDWR|os.O_CREATE, 0o666)
 	if err != nil {

@@ -3,10 +3,7 @@ package rollout
 import (
 	"context"
 	"crypto/rand"
-	"encoding/json"
 	"errors"
-	"fmt"
-	"io/fs"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -15,6 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/jsonfile"
 )
 
 // LedgerName is the file, in the user's configuration directory, that stores the publication
@@ -74,22 +72,22 @@ func (f *ledgerFile) updateFile(ctx context.Context, change func(*engine.Ledger)
 	if err := disk.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}
-	path := filepath.Join(dir, LedgerName)
-	lock, err := lockLedger(ctx, path)
+	lock, err := lockLedger(ctx, filepath.Join(dir, LedgerName))
 	if err != nil {
 		return err
 	}
 	defer lock.Close() // it was not written
-	ledger, err := f.read(path)
-	if err != nil {
+	ledger, err := jsonfile.Read(dir, LedgerName, 0, func(l engine.Ledger) bool { return len(l.Origin) == originLength })
+	if errors.Is(err, disk.ErrDamaged) {
+		f.log.Warn("the publication counter is damaged, so files published with --stay may need --force once", "error", err)
+	} else if err != nil {
 		return err
+	}
+	if ledger.Origin == "" {
+		ledger = engine.Ledger{Origin: newOrigin(), Entries: f.last.Entries} // this process still knows its own publications
 	}
 	change(&ledger)
-	text, err := json.Marshal(ledger)
-	if err != nil {
-		return err
-	}
-	if err := disk.SaveBytes(path, 0o600, append(text, '\n')); err != nil {
+	if err := jsonfile.Write(dir, LedgerName, 0, ledger); err != nil {
 		return err
 	}
 	f.last = ledger
@@ -105,23 +103,4 @@ func lockLedger(ctx context.Context, path string) (*disk.Locked, error) {
 			return lock, err
 		}
 	}
-}
-
-// read returns the stored ledger, or a new one if the file is missing or damaged.
-func (f *ledgerFile) read(path string) (ledger engine.Ledger, err error) {
-	text, err := os.ReadFile(path)
-	switch {
-	case errors.Is(err, fs.ErrNotExist):
-	case err != nil:
-		return ledger, err
-	case json.Unmarshal(text, &ledger) == nil && len(ledger.Origin) == originLength:
-		return ledger, nil
-	default:
-		if err := os.Rename(path, path+".damaged"); err != nil {
-			return ledger, fmt.Errorf("the file is damaged: %w", err)
-		}
-		f.log.Warn("the publication counter is damaged, so files published with --stay may need --force once", "moved to", path+".damaged")
-	}
-	// This process still knows its own publications.
-	return engine.Ledger{Origin: newOrigin(), Entries: f.last.Entries}, nil
 }

@@ -1,7 +1,6 @@
 package rollout
 
 import (
-	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
@@ -80,7 +79,6 @@ func (t *Tracker) setFiles(files []engine.File) {
 	_ = t.stored.lock.Close() // it may be nil, and was not written
 	t.stored = progressFile{files: files, hasFailed: t.stored.hasFailed}
 	isNew := slices.ContainsFunc(t.publisher.offers(files), func(o *engine.Offer) bool { return o != nil && o.Fresh })
-	var progress engine.Progress
 	if dir, err := configDir(t.publisher.Dir); err != nil {
 		t.cannotStore(err)
 	} else if t.plan.Stay || t.plan.Batch > 0 {
@@ -96,17 +94,31 @@ func (t *Tracker) setFiles(files []engine.File) {
 		if t.plan.Stay && t.plan.Batch > 0 && len(files) > 0 {
 			t.stored.batchPath = filepath.Join(dir, progressDir, t.plan.batchName(files))
 		}
-		if progress, err = readProgress(t.stored.path); err != nil {
-			t.publisher.ledger.log.Warn("the progress of the roll-out is damaged, so it may need --force", "file", t.stored.path, "error", err)
-			progress = engine.Progress{Stopped: t.plan.Batch > 0}
-		}
 	}
-	unfinished, _ := readProgress(t.stored.batchPath) // If it is damaged, one batch may be too large.
+	progress := t.loadProgress(t.stored.path)
+	unfinished := t.loadProgress(t.stored.batchPath) // If it is damaged, one batch may be too large.
 	t.apply(func() {
 		t.engine.Resume(time.Now(), files, progress, isNew)
 		t.engine.Inherit(unfinished)
 	})
 	t.saveProgress(isNew)
+}
+
+// loadProgress returns what is intact in a file. If the file cannot be read, nothing is stored that could
+// replace it, and no batch starts. The caller must hold t.storing.
+func (t *Tracker) loadProgress(path string) engine.Progress {
+	progress, err := readProgress(path)
+	switch {
+	case errors.Is(err, disk.ErrDamaged):
+		t.publisher.ledger.log.Warn("the progress of the roll-out is damaged, so it may need --force", "error", disk.Damaged(path))
+		progress.Stopped = t.plan.Batch > 0
+	case err != nil && t.plan.Batch > 0:
+		t.stored = progressFile{files: t.stored.files, lock: t.stored.lock, err: fmt.Errorf("cannot read the progress of the roll-out: %w", err)}
+	case err != nil:
+		t.cannotStore(err)
+		t.stored.path = ""
+	}
+	return progress
 }
 
 // saveProgress stores the engine's progress. The caller must hold t.storing.
@@ -183,23 +195,22 @@ func (t *Tracker) cannotStore(err error) {
 	}
 }
 
+// readProgress merges the intact lines of a file. The error is disk.ErrDamaged if the first one is lost. A
+// partial line after it was never flushed, so it has released nothing.
 func readProgress(path string) (progress engine.Progress, err error) {
-	if _, err := os.Stat(path); err != nil {
+	if _, err := os.Lstat(path); err != nil {
 		return progress, nil // it is new, or writing will report why the directory is unusable
 	}
-	text, err := os.ReadFile(path)
+	text, err := disk.ReadFile(path)
 	if err != nil {
 		return progress, err
 	}
-	values := json.NewDecoder(bytes.NewReader(text))
-	if err := values.Decode(&progress); err != nil {
-		return progress, err
+	var isIntact []bool
+	for line := range appendfile.Lines(text) {
+		isIntact = append(isIntact, json.Unmarshal(line, &progress) == nil)
 	}
-	// Further lines are merged into the first. A partial one was never flushed, so it has released nothing.
-	for values.More() {
-		if values.Decode(&progress) != nil {
-			break
-		}
+	if len(isIntact) == 0 || !isIntact[0] {
+		return progress, disk.ErrDamaged
 	}
 	return progress, nil
 }

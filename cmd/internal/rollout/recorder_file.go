@@ -67,8 +67,9 @@ type recorderFile struct {
 }
 
 func openRecorderFile(path string, log *slog.Logger) (*recorderFile, error) {
-	if target, err := filepath.EvalSymlinks(path); err == nil {
-		path = target
+	path, err := disk.PrepareStore(path)
+	if err != nil {
+		return nil, err
 	}
 	isNew, err := checkRecorderFile(path)
 	if err == nil {
@@ -97,28 +98,19 @@ func openRecorderFile(path string, log *slog.Logger) (*recorderFile, error) {
 
 // checkRecorderFile returns an error if path has other content than a record, which opening would destroy.
 func checkRecorderFile(path string) (isNew bool, err error) {
-	info, err := os.Stat(path)
-	switch {
-	case errors.Is(err, fs.ErrNotExist):
+	file, err := disk.OpenFile(disk.OS, path, os.O_RDONLY, 0)
+	if errors.Is(err, fs.ErrNotExist) {
 		return true, nil
-	case err != nil:
-		return false, err
-	case !info.Mode().IsRegular():
-		return false, fmt.Errorf("%s is not a regular file: pass the name of a file, such as fleet.jsonl", path)
-	case info.Size() == 0:
-		return true, nil
-	}
-	file, err := os.Open(path)
-	if err != nil {
+	} else if err != nil {
 		return false, err
 	}
 	defer file.Close() // it was only read
 	const magic = `{"id":"` + headID + `"`
 	start, err := io.ReadAll(io.LimitReader(file, int64(len(magic))))
-	if err == nil && string(start) != magic {
-		err = fmt.Errorf("%s is not an inventory that this release can read: move it away, or choose another file", path)
+	if err == nil && len(start) > 0 && string(start) != magic {
+		err = fmt.Errorf("%s is not an inventory that this release can read: if a newer go-zyre wrote it, use that; otherwise move it away, or choose another file", path)
 	}
-	return false, err
+	return len(start) == 0, err
 }
 
 // load restores the members from the file.

@@ -1,13 +1,13 @@
 package appendfile
 
 import (
-	"bufio"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"maps"
 	"os"
+	"path/filepath"
 	"slices"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
@@ -47,7 +47,7 @@ func newLog[R Record](root *os.Root, name string) *Log[R] {
 func Open[R Record](dir, name string, upgrade func(R) R) (*Log[R], error) {
 	root, err := os.OpenRoot(dir)
 	if err != nil {
-		return nil, err
+		return nil, disk.Explain(dir, err)
 	}
 	l := newLog[R](root, name)
 	if err := l.load(upgrade); err != nil {
@@ -58,10 +58,13 @@ func Open[R Record](dir, name string, upgrade func(R) R) (*Log[R], error) {
 }
 
 func (l *Log[R]) load(upgrade func(R) R) error {
-	if err := l.read(l.noteDamage); err != nil {
+	skipped, err := l.read()
+	if err != nil {
 		return err
 	}
-	if l.damage.Bytes > 0 {
+	if skipped > 0 {
+		l.damage = Damage{Path: filepath.Join(l.root.Name(), l.name), Bytes: skipped}
+		l.damage.Copy, _ = disk.CopyAside(l.root, l.name) // a program must start on a full disk
 		maps.DeleteFunc(l.records, func(_ string, r R) bool {
 			seal, ok := any(r).(Seal)
 			return ok && seal.IsSeal()
@@ -76,12 +79,13 @@ func (l *Log[R]) load(upgrade func(R) R) error {
 }
 
 func (l *Log[R]) writeAll(to io.Writer) error {
-	w := bufio.NewWriter(to)
-	enc := json.NewEncoder(w)
+	enc := json.NewEncoder(to)
 	for _, r := range l.sorted() {
-		_ = enc.Encode(r) // Flush returns the error of a failed write
+		if err := enc.Encode(r); err != nil {
+			return err
+		}
 	}
-	return w.Flush()
+	return nil
 }
 
 func (l *Log[R]) apply(r R) {
@@ -129,7 +133,7 @@ func (l *Log[R]) All() []R {
 func (l *Log[R]) Put(r R) error {
 	mustCompact, err := l.append(r)
 	if mustCompact {
-		_ = l.rewrite() // the old file contains the record too
+		_ = l.compact() // the old file contains the record too
 	}
 	return err
 }

@@ -2,11 +2,13 @@ package appendfile
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/sha256"
 	"errors"
 	"io"
 	"os"
 	"path/filepath"
+	"syscall"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
 )
@@ -36,80 +38,52 @@ type logFile struct {
 	appended int   // guarded by mu; lines since the last compaction
 }
 
-// openForAppending continues or compacts the file, after it has been read.
+// openForAppending continues or compacts the file, after it has been read. It does not compact a
+// file if that would change nothing, which spares flash memory a rewrite at every start.
 func (l *logFile) openForAppending() error {
-	if l.reuse() {
-		return nil
+	if err := l.open(); err != nil {
+		return err
 	}
-	err := l.compact()
-	if err != nil && l.file == nil {
+	have, want := sha256.New(), sha256.New()
+	_, err := io.Copy(have, l.file)
+	isCompact := err == nil && l.table.writeAll(want) == nil && bytes.Equal(have.Sum(nil), want.Sum(nil))
+	canReuse := isCompact && l.flush(l.file) == nil // an earlier process may not have flushed its records
+	if !canReuse && l.compact() != nil {
 		// There may be no room for a second copy. Continue the old file, so that a program can
 		// start on a full disk and free some space.
 		l.mayBeTorn = true
-		l.written++ // an earlier process may not have flushed its records
-		l.file, err = disk.OpenFile(l.root, l.name, os.O_WRONLY|os.O_APPEND|os.O_CREATE, fileMode)
-		if err == nil {
-			err = l.flushDir()
-		}
+		l.written++
 	}
+	return cmp.Or(l.flushErr, disk.FlushDirIn(l.root, filepath.Dir(l.name)))
+}
+
+func (l *logFile) open() (err error) {
+	l.file, err = disk.OpenFile(l.root, l.name, os.O_RDWR|os.O_APPEND|os.O_CREATE, fileMode)
 	return err
 }
 
-// reuse continues the file if compaction would not change it, which spares flash memory a rewrite at
-// every start. It flushes the file, in case an earlier process did not.
-func (l *logFile) reuse() bool {
-	file, err := l.root.OpenFile(l.name, os.O_RDWR|os.O_APPEND, 0)
-	if err != nil {
-		return false
-	}
-	have, want := sha256.New(), sha256.New()
-	_, err = io.Copy(have, file)
-	isCompact := err == nil && l.table.writeAll(want) == nil && bytes.Equal(have.Sum(nil), want.Sum(nil))
-	if !isCompact || l.flush(file) != nil || l.flushDir() != nil {
-		_ = file.Close() // it was only read
-		return false
-	}
-	l.file = file
-	return true
-}
-
 // compact replaces the file with one that has a line for each live record, and appends to the new
-// file from then on. The caller must hold fileMu and mu, except during Open.
+// file from then on.
 func (l *logFile) compact() error {
-	temp := l.name + ".new"
-	file, err := disk.OpenFile(l.root, temp, os.O_RDWR|os.O_CREATE|os.O_TRUNC, fileMode)
-	if err != nil {
-		return err
-	}
-	if err := errors.Join(l.table.writeAll(file), l.flush(file), file.Close()); err != nil {
-		_ = l.root.Remove(temp) // if this fails, the next compaction overwrites it
-		return err
-	}
-	_ = l.file.Close() // Windows cannot replace an open file; it is nil during Open
-	renameErr := l.root.Rename(temp, l.name)
-	l.file, err = l.root.OpenFile(l.name, os.O_WRONLY|os.O_APPEND, 0)
-	if err := errors.Join(renameErr, err); err != nil {
-		return err
-	}
-	// Until the name is flushed, a power cut may bring back the old file without later records.
-	l.flushErr = l.flushDir()
-	l.flushed = l.written
-	return l.flushErr
-}
-
-func (l *logFile) flushDir() error { return disk.FlushDirIn(l.root, filepath.Dir(l.name)) }
-
-// Root returns the directory that was passed to Open. Close closes it.
-func (l *logFile) Root() *os.Root { return l.root }
-
-// rewrite compacts the file.
-func (l *logFile) rewrite() error {
 	l.fileMu.Lock()
 	defer l.fileMu.Unlock()
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.compact()
+	_ = l.file.Close() // Windows cannot replace an open file
+	err := disk.Replace(l.root, l.name, fileMode, l.table.writeAll)
+	if openErr := l.open(); openErr != nil || errors.Is(err, syscall.EIO) {
+		l.flushErr = cmp.Or(openErr, err) // a power cut may bring back the old file without later records
+		return l.flushErr
+	}
+	if err == nil {
+		l.flushErr = nil
+		l.flushed = l.written
+	}
+	return err
 }
+
+// Root returns the directory that was passed to Open. Close closes it.
+func (l *logFile) Root() *os.Root { return l.root }
 
 // Sync returns once every record that was put before the call is on stable storage. Concurrent
 // calls share one flush, and a call with nothing to flush does no I/O. After an error, the
@@ -119,7 +93,7 @@ func (l *logFile) Sync() error {
 	hasFailed := l.flushErr != nil
 	l.mu.Unlock()
 	if hasFailed {
-		return l.rewrite()
+		return l.compact()
 	}
 	return l.lineFile.Sync()
 }

@@ -3,18 +3,14 @@ package appendfile
 import (
 	"bufio"
 	"errors"
-	"fmt"
 	"io"
 	"io/fs"
 	"log/slog"
 	"os"
-	"path/filepath"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
-
-// damagedSuffix is appended to the name of the copy of a damaged file. Only the latest is kept.
-const damagedSuffix = ".damaged"
 
 // Damage describes the part of a file that Open could not read.
 type Damage struct {
@@ -37,28 +33,26 @@ func (l *logFile) Damage() Damage { return l.damage }
 // damage, and writes nothing. A missing file has no records.
 func Read[R Record](root *os.Root, name string) ([]R, error) {
 	l := newLog[R](root, name)
-	err := l.read(func(*os.File, int64) {})
+	_, err := l.read()
 	return l.sorted(), err
 }
 
-// read applies all intact lines of the file, including a last one without a newline.
-func (l *logFile) read(onDamage func(file *os.File, skipped int64)) error {
+// read applies all intact lines of the file, including a last one without a newline. It returns
+// how many bytes it has skipped.
+func (l *logFile) read() (skipped int64, err error) {
 	info, err := l.root.Lstat(l.name)
-	switch {
-	case errors.Is(err, fs.ErrNotExist):
-		return nil
-	case err != nil:
-		return err
-	case !info.Mode().IsRegular():
-		return fmt.Errorf("the path exists, but is not a regular file: %w", fs.ErrExist)
+	if errors.Is(err, fs.ErrNotExist) {
+		return 0, nil
 	}
-	file, err := l.root.Open(l.name)
+	if err == nil && !info.Mode().IsRegular() {
+		return 0, errtext.New("it is a symbolic link or another special file: replace it with a regular file, or remove it", fs.ErrExist)
+	}
+	file, err := disk.OpenFile(l.root, l.name, os.O_RDONLY, 0)
 	if err != nil {
-		return err
+		return 0, err
 	}
 	defer file.Close() // it was only read
 	lines := bufio.NewReader(file)
-	var skipped int64
 	for err == nil {
 		var line []byte
 		line, err = lines.ReadBytes('\n')
@@ -68,28 +62,8 @@ func (l *logFile) read(onDamage func(file *os.File, skipped int64)) error {
 			}
 		}
 	}
-	if !errors.Is(err, io.EOF) {
-		return err
+	if errors.Is(err, io.EOF) {
+		return skipped, nil
 	}
-	if skipped > 0 {
-		onDamage(file, skipped)
-	}
-	return nil
-}
-
-// noteDamage records the damage, and copies the file before compaction replaces it. A program must
-// start on a full disk, so a failed copy is reported only through Damage.Copy.
-func (l *logFile) noteDamage(file *os.File, skipped int64) {
-	l.damage = Damage{Path: filepath.Join(l.root.Name(), l.name), Bytes: skipped}
-	aside, err := l.root.Create(l.name + damagedSuffix)
-	if err != nil {
-		return
-	}
-	_, seekErr := file.Seek(0, io.SeekStart)
-	_, err = io.Copy(aside, file)
-	if errors.Join(seekErr, err, disk.Flush(aside), aside.Close()) != nil {
-		_ = l.root.Remove(l.name + damagedSuffix) // frees the space
-		return
-	}
-	l.damage.Copy = l.damage.Path + damagedSuffix
+	return 0, err
 }

@@ -103,7 +103,7 @@ func TestCompactionThreshold(t *testing.T) {
 // A directory in place of the temporary file makes compaction fail, as a full disk does.
 func TestOpenContinuesTheOldFileIfCompactionFails(t *testing.T) {
 	dir := t.TempDir()
-	check.NoError(t, os.Mkdir(filepath.Join(dir, "log.new"), 0o700))
+	check.NoError(t, os.MkdirAll(filepath.Join(dir, "log.new", "blocked"), 0o700))
 	const old = "{\"k\":\"a\",\"v\":1}\n{\"k\":\"to"
 	l := open(t, dir, old, nil)
 	check.NoError(t, errors.Join(l.Put(row{"b", 1}), l.Put(row{"c", 1})))

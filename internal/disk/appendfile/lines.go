@@ -37,7 +37,7 @@ func Lines(text []byte) iter.Seq[[]byte] {
 // Append adds lines to the file at path, and flushes them. flag is 0 if the file must exist, or
 // os.O_CREATE.
 func Append(path string, flag int, lines []byte) error {
-	file, err := os.OpenFile(path, os.O_RDWR|os.O_APPEND|flag, fileMode)
+	file, err := disk.OpenFile(disk.OS, path, os.O_RDWR|os.O_APPEND|flag, fileMode)
 	if err != nil {
 		return err
 	}
@@ -73,7 +73,7 @@ func NewWriter(file *os.File) *Writer {
 func (w *Writer) Append(lines []byte) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.write(lines)
+	return disk.Explain(w.file.Name(), w.write(lines))
 }
 
 // SyncAfter calls Sync in the background after delay, unless such a call is already due. It returns

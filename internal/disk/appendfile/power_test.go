@@ -64,7 +64,7 @@ func TestDamageIsSkippedCopiedAndReportedOnce(t *testing.T) {
 
 func TestOpenSucceedsIfTheDamagedFileCannotBeCopied(t *testing.T) {
 	dir := t.TempDir()
-	check.NoError(t, os.Mkdir(filepath.Join(dir, "log.damaged"), 0o700))
+	check.NoError(t, os.MkdirAll(filepath.Join(dir, "log.damaged.new", "blocked"), 0o700))
 	if d := open(t, dir, "\x00", nil).Damage(); d.Bytes != 1 || d.Copy != "" {
 		t.Errorf("got %+v", d)
 	}
@@ -119,14 +119,15 @@ func TestSyncRewritesTheFileAfterAFailedFlush(t *testing.T) {
 	errDisk := errors.New("disk error")
 	l.flush = func(*os.File) error { return errDisk }
 	check.NoError(t, errors.Join(l.Put(row{"a", 1}), l.Put(row{"a", 2})))
-	for range 2 {
-		if err := l.Sync(); !errors.Is(err, errDisk) {
-			t.Fatalf("got %v", err)
-		}
+	if err := l.Sync(); !errors.Is(err, errDisk) {
+		t.Fatalf("got %v", err)
 	}
-	l.flush = func(*os.File) error { return nil }
+	check.NoError(t, l.root.MkdirAll("log.new/blocked", 0o700))
+	if err := l.Sync(); err == nil {
+		t.Fatal("Sync succeeded without rewriting the file")
+	}
+	check.NoError(t, l.root.RemoveAll("log.new"))
 	check.NoError(t, l.Sync())
 	expect(t, l, "{\"k\":\"a\",\"v\":2}\n", row{"a", 2})
-	l.flush = func(*os.File) error { return errDisk }
 	check.NoError(t, l.Sync()) // nothing is left to flush
 }

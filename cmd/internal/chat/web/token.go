@@ -30,13 +30,19 @@ var randomText = regexp.MustCompile(`^[A-Z2-7]{26,64}$`)
 // loadToken loads the token of the last run, or creates one. A problem with its file only causes a notice.
 func (s *Server) loadToken() {
 	if dir := s.chat.Dir(); dir != "" {
-		stored, err := os.ReadFile(filepath.Join(dir, tokenFile))
+		path := filepath.Join(dir, tokenFile)
+		stored, err := disk.ReadFile(path)
 		s.token = strings.TrimSpace(string(stored))
-		if err == nil && randomText.MatchString(s.token) {
+		switch {
+		case errors.Is(err, fs.ErrNotExist):
+		case err != nil:
+			s.token = rand.Text()
+			s.notice("Cannot read the stored link for guests, so a new one works until this chat exits: %v.", err)
 			return
-		}
-		if !errors.Is(err, fs.ErrNotExist) {
-			s.notice("Could not read the stored link for guests, so a new one was created.")
+		case randomText.MatchString(s.token):
+			return
+		default:
+			s.notice("The stored link for guests is lost, so a new one was created: %v.", disk.Damaged(path))
 		}
 	}
 	if err := s.RenewLink(); err != nil {
@@ -54,8 +60,8 @@ func (s *Server) RenewLink() error {
 		return nil
 	}
 	path := filepath.Join(s.chat.Dir(), tokenFile)
-	os.Remove(path) // so that the old link stays invalid on a full disk
 	if err := disk.SaveBytes(path, 0o600, []byte(s.token+"\n")); err != nil {
+		_ = os.Remove(path) // so that the old link stays invalid on a full disk
 		return fmt.Errorf("cannot save the link for guests, so it works only until this chat exits: %w", err)
 	}
 	return nil

@@ -82,7 +82,7 @@ func StartWindow(ctx context.Context, chat *talk.Chat, controls Controls, notice
 		keys: windowKeys{Request: rand.Text(), Link: rand.Text()}, reopenKey: rand.Text(), uid: os.Geteuid(),
 	}
 	w.owner.role = roleOwner
-	w.stored, _ = readWindowState(chat.Dir()) // it only holds preferences, so a missing or damaged one is replaced
+	w.stored, _ = readWindowState(chat.Dir()) // a damaged one is replaced, and store reports other errors
 	listener, err := listenOnLoopback(ctx, w.stored.Port)
 	if err != nil {
 		listener, err = listenOnLoopback(ctx, 0)

@@ -2,15 +2,12 @@ package web
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
-	"os"
-	"path/filepath"
 
-	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/jsonfile"
 )
 
 const (
@@ -31,18 +28,7 @@ type windowState struct {
 }
 
 func readWindowState(dir string) (windowState, error) {
-	if dir == "" {
-		return windowState{}, nil
-	}
-	text, err := os.ReadFile(filepath.Join(dir, windowFile))
-	if err != nil {
-		return windowState{}, err
-	}
-	var st windowState
-	if json.Unmarshal(text, &st) != nil || st.Version != windowVersion {
-		return windowState{}, fmt.Errorf("%s is damaged, or from another version of zyre", windowFile)
-	}
-	return st, nil
+	return jsonfile.Read[windowState](dir, windowFile, windowVersion, nil)
 }
 
 // store changes the state and saves it. A failure only causes a notice.
@@ -51,12 +37,7 @@ func (w *Window) store(change func(*windowState)) {
 	defer w.saving.Unlock()
 	change(&w.stored)
 	w.stored.Version = windowVersion
-	dir := w.server.chat.Dir()
-	if dir == "" {
-		return
-	}
-	text, _ := json.Marshal(w.stored) // cannot fail for this type
-	if err := disk.SaveBytes(filepath.Join(dir, windowFile), 0o600, append(text, '\n')); err != nil {
+	if err := jsonfile.Write(w.server.chat.Dir(), windowFile, windowVersion, w.stored); err != nil {
 		w.server.notice("Cannot save the window's settings, so zyre chat --open might not find this chat: %v.", err)
 	}
 }

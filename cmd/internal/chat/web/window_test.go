@@ -201,7 +201,7 @@ func TestReopenFindsOnlyARunningWindow(t *testing.T) {
 			t.Errorf("got %v, want an error with %q", err, text)
 		}
 	}
-	fails(windowFile)
+	fails("not serving")
 	w, _ := startWindow(t, s)
 	visitWindow(t, w).redeem(check.Must(Reopen(t.Context(), chat.Dir())).Browser).want(http.StatusOK, w.keys.Request)
 	w.store(func(st *windowState) { st.Key = strings.Repeat("A", 26) })
@@ -218,7 +218,7 @@ func TestReopenFindsOnlyARunningWindow(t *testing.T) {
 	check.Equal(t, "uses another port if the last one is taken", other.server.Port() != again.server.Port(), true)
 
 	os.WriteFile(filepath.Join(chat.Dir(), windowFile), []byte(`{"version":2}`), 0o600)
-	fails("another version")
+	fails("use a newer go-zyre")
 }
 
 func TestTheFirstWindowFileOpens(t *testing.T) {

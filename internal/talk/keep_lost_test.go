@@ -1,0 +1,123 @@
+package talk
+
+import (
+	"os"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+)
+
+func TestALostFileNeverShortensTheRetention(t *testing.T) {
+	t.Parallel()
+	setting := filepath.Join(archiveDir, keepFile)
+	truncate := func(path string) error { return os.Truncate(path, 5) }
+	zero := func(path string) error { return os.WriteFile(path, make([]byte, 60), 0o600) }
+	for name, c := range map[string]struct {
+		file   string
+		lose   func(path string) error
+		notice string
+	}{
+		"missing setting":   {setting, os.Remove, "is missing, so this chat keeps all messages"},
+		"truncated setting": {setting, truncate, "so this chat keeps all messages"},
+		"zeroed setting":    {setting, zero, "so this chat keeps all messages"},
+		"missing profile":   {profileFile, os.Remove, ""},
+		"zeroed profile":    {profileFile, zero, "have been reset"},
+		"missing history":   {historyFile, os.Remove, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			d := newDiary(t, 90*day)
+			d.say("kept")
+			d.live(5)
+			d.stop()
+			check.NoError(t, c.lose(d.path(c.file)))
+			d.start(Options{})
+			d.wantNotice(c.notice)
+			d.restart(Options{})
+			d.want(FirstRoom, "kept")
+		})
+	}
+}
+
+func TestAnUnreadableSettingIsLeftAloneWithItsMessages(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{filepath.Join(archiveDir, keepFile), archiveDir, profileFile, historyFile, identityFile} {
+		d, _ := archiveRegret(t)
+		d.stop()
+		target := filepath.Join(t.TempDir(), "unmounted")
+		if err := os.Symlink(target, d.path("link")); err != nil {
+			t.Skip(err)
+		}
+		check.NoError(t, os.Rename(d.path(name), target+"-away"))
+		check.NoError(t, os.Rename(d.path("link"), d.path(name)))
+		d.start(Options{})
+		d.wantNotice("dangling symbolic link")
+		d.stop()
+		check.NoError(t, os.Rename(target+"-away", target))
+		d.start(Options{})
+		d.want(FirstRoom, "kept", "regretted")
+	}
+}
+
+func TestStateWithOnlyNotesKeepsTheDefault(t *testing.T) {
+	t.Parallel()
+	d := newDiary(t, 0)
+	d.live(6)
+	d.restart(Options{})
+	check.Equal(t, "archived notes", len(d.Archived(Whispers)) > 0, true)
+	check.Equal(t, "setting", d.Keep(), DefaultKeep)
+}
+
+func TestChoosingForeverReplacesALostSetting(t *testing.T) {
+	t.Parallel()
+	d, _ := archiveRegret(t)
+	d.stop()
+	check.NoError(t, os.Remove(d.path(archiveDir, keepFile)))
+	d.start(Options{Keep: Forever})
+	d.restart(Options{})
+	check.Equal(t, "the setting is saved", d.keep.Version, archiveVersion)
+}
+
+func TestTheDefaultQuotaSparesKeptAttachments(t *testing.T) {
+	t.Parallel()
+	if runtime.GOOS != "linux" {
+		t.Skip("needs sparse files")
+	}
+	d := newDiary(t, Forever)
+	check.NoError(t, d.host.Attach(t.Context(), FirstRoom, "video", strings.NewReader("x")))
+	path := d.files.path(d.host.Messages(FirstRoom, -1)[0].File.SHA256)
+	size := d.files.quota + 1
+	d.stop()
+	check.NoError(t, os.Truncate(path, size)) // as if a run with a larger Limits.Upload had stored it
+	d.start(Options{})
+	d.cleanUpFiles()
+	_, err := os.Stat(path)
+	check.NoError(t, err)
+}
+
+func TestErasureRemovesEveryDamagedCopy(t *testing.T) {
+	t.Parallel()
+	d, id := archiveRegret(t)
+	d.stop()
+	target := filepath.Join(d.root, "elsewhere")
+	check.NoError(t, os.Rename(d.path(historyFile), target))
+	if err := os.Symlink(target, d.path(historyFile)); err != nil {
+		t.Skip(err)
+	}
+	copies := []string{
+		target + ".damaged", target + ".damaged-latest", d.path(boxFile + ".damaged-latest-wal"),
+		d.path(archiveDir, segmentName(1)+".damaged-latest"),
+	}
+	for _, path := range copies {
+		hosttest.WriteFile(t, path, "regretted")
+	}
+	d.start(Options{})
+	check.NoError(t, d.host.Delete(t.Context(), id))
+	for _, path := range copies {
+		_, err := os.Stat(path)
+		check.Equal(t, path+" is removed", os.IsNotExist(err), true)
+	}
+}

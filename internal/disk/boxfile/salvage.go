@@ -85,15 +85,15 @@ func (s *salvager) ok(err error) bool {
 
 // readCopy copies the box with its companion files, and reads all tables of the copy.
 func (s *salvager) readCopy(path, to string, filler byte) {
-	for _, suffix := range []string{"-shm", "-wal", "-journal", ""} {
-		_ = os.Remove(to + suffix) // The first copy may have left it.
-		if err := copyFile(path, to, suffix, filler); !errors.Is(err, fs.ErrNotExist) {
+	for _, suffix := range []string{"-wal", "-journal", ""} {
+		if err := copyFile(path, to, suffix, filler); suffix == "" || !errors.Is(err, fs.ErrNotExist) {
 			s.ok(err)
 		}
 	}
 	// With writable_schema, SQLite accepts a file that is too short, or has an incomplete schema.
 	old, err := sql.Open("sqlite", sqlitefile.Source(to, "rw", "writable_schema(1)", "synchronous(OFF)"))
-	if !s.ok(err) {
+	if err != nil {
+		s.err = err
 		return
 	}
 	defer func() { _ = old.Close() }() // The copy is discarded.
@@ -125,22 +125,19 @@ func copyFile(path, to, suffix string, filler byte) error {
 		return err
 	}
 	defer func() { _ = file.Close() }() // It was only read.
-	content := io.Reader(file)
-	if suffix == "" {
-		size, err := sizeWithoutZeros(file)
-		needed, neededErr := neededSize(path)
-		if err := cmp.Or(err, neededErr); err != nil {
+	return disk.Replace(disk.OS, to+suffix, 0o600, func(w io.Writer) error {
+		if suffix != "" {
+			_, err := io.Copy(w, file)
 			return err
 		}
-		lost := max(needed-size, 0) + largestPage
-		content = io.MultiReader(io.NewSectionReader(file, 0, size), io.LimitReader(repeated(filler), lost))
-	}
-	copied, err := os.OpenFile(to+suffix, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
-	if err != nil {
-		return err
-	}
-	_, err = io.Copy(copied, content)
-	return cmp.Or(err, copied.Close())
+		size, sizeErr := sizeWithoutZeros(file)
+		needed, neededErr := neededSize(path)
+		_, err := io.Copy(w, io.NewSectionReader(file, 0, size))
+		for at := size; at <= max(size, needed) && err == nil; at += largestPage {
+			_, err = w.Write(bytes.Repeat([]byte{filler}, largestPage))
+		}
+		return cmp.Or(sizeErr, neededErr, err)
+	})
 }
 
 // sizeWithoutZeros returns the size of a file, less the zeros that a power cut may have left at its end.
@@ -154,13 +151,6 @@ func sizeWithoutZeros(file *os.File) (int64, error) {
 		isZero = len(rest) == 0
 	}
 	return size, err
-}
-
-// repeated is an endless reader of one byte.
-type repeated byte
-
-func (r repeated) Read(p []byte) (int, error) {
-	return copy(p, bytes.Repeat([]byte{byte(r)}, len(p))), nil
 }
 
 // createLike creates the old file's objects whose type matches a pattern, unless they exist.

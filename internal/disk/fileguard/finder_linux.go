@@ -1,5 +1,3 @@
-//go:build !android
-
 package fileguard
 
 import (
@@ -8,11 +6,16 @@ import (
 	"os"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/zyremesh/go-zyre/internal/disk"
 )
 
 // openForLookups opens the directory of root, or returns nil if openat2 is unavailable, as it is before
-// Linux 5.6 and in some sandboxes.
+// Linux 5.6, or if a sandbox might kill the program for calling it.
 func openForLookups(root *os.Root) *os.File {
+	if disk.HasSyscallFilter() {
+		return nil
+	}
 	dir, err := root.Open(".")
 	if err != nil {
 		return nil

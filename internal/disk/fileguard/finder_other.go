@@ -1,4 +1,4 @@
-//go:build !linux || android
+//go:build !linux
 
 package fileguard
 
@@ -7,7 +7,7 @@ import (
 	"os"
 )
 
-// openForLookups returns nil. Android has openat2, but kills a program that calls it.
+// openForLookups returns nil, because only Linux can confine a lookup.
 func openForLookups(*os.Root) *os.File { return nil }
 
 func lstatBeneath(*os.File, string) (fs.FileInfo, bool) { return nil, false }

@@ -5,6 +5,8 @@ import (
 	"io/fs"
 	"os"
 	"path"
+
+	"github.com/zyremesh/go-zyre/internal/disk"
 )
 
 // Remove removes a file or a directory tree. Unlike os.RemoveAll, it also removes directories that a
@@ -21,7 +23,7 @@ func Remove(root *os.Root, name string) error {
 // makeWritable is best effort: the removal that follows reports any remaining problem.
 func makeWritable(root *os.Root, name string) {
 	info, err := root.Lstat(name)
-	if err != nil || !info.IsDir() || root.Chmod(name, 0o700) != nil {
+	if err != nil || !info.IsDir() || disk.ChmodIn(root, name, 0o700) != nil {
 		return
 	}
 	children, _ := readDir(root, name)

@@ -12,6 +12,8 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
+
+	"github.com/zyremesh/go-zyre/internal/disk"
 )
 
 // copyBuffer is the size of one read.
@@ -129,7 +131,7 @@ func (r *restorer) matches(ctx context.Context, e *entry) bool {
 	if err != nil || !r.hasContent(ctx, e, info) {
 		return false
 	}
-	return e.kind == kindLink || info.Mode().Perm() == e.mode() || r.root.Chmod(e.path, e.mode()) == nil
+	return e.kind == kindLink || info.Mode().Perm() == e.mode() || disk.ChmodIn(r.root, e.path, e.mode()) == nil
 }
 
 // hasContent reports whether what exists at the path of e equals it, except for the permissions.

@@ -1,0 +1,30 @@
+package disk
+
+import (
+	"io/fs"
+	"os"
+	"strconv"
+
+	"golang.org/x/sys/unix"
+)
+
+// HasSyscallFilter reports whether a seccomp filter may restrict this process. Such a process must avoid
+// recent system calls, and cannot try them first: the filter of Android, for example, kills the caller.
+func HasSyscallFilter() bool {
+	mode, err := unix.PrctlRetInt(unix.PR_GET_SECCOMP, 0, 0, 0, 0)
+	return mode != 0 && err != unix.EINVAL // a kernel without seccomp returns EINVAL
+}
+
+// ChmodIn is like root.Chmod, but avoids the system call fchmodat2 if there is a filter. name must not be
+// a symbolic link.
+func ChmodIn(root *os.Root, name string, mode fs.FileMode) error {
+	if !HasSyscallFilter() {
+		return root.Chmod(name, mode)
+	}
+	file, err := root.OpenFile(name, unix.O_PATH, 0) // needs no permission on the file itself
+	if err != nil {
+		return err
+	}
+	defer file.Close() // it can be neither read nor written
+	return os.Chmod("/proc/self/fd/"+strconv.Itoa(int(file.Fd())), mode)
+}

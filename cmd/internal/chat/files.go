@@ -108,7 +108,7 @@ func (f *transfers) attach() error {
 	if err := f.openInbox(); err != nil {
 		return fmt.Errorf("inbox: %w", err)
 	}
-	f.stopOffers, err = transfer.AcceptOffers(f.talk.Mesh(), f.content)
+	f.stopOffers, err = transfer.AcceptOffers(f.talk.Mesh(), f.content, nil)
 	return err
 }
 

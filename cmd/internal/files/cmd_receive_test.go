@@ -6,12 +6,14 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
@@ -76,5 +78,31 @@ func TestReceiveOpensAMovedInboxAgain(t *testing.T) {
 	send("second")
 	if code := r.Exit(); code != cli.ExitOK {
 		t.Errorf("exit code %d, stderr %q", code, r.Stderr)
+	}
+}
+
+func TestOffersFollowAnInboxThatIsMovedMeanwhile(t *testing.T) {
+	if hosttest.RanInChild(t) {
+		return
+	}
+	if runtime.GOOS == "windows" {
+		t.Skip("Windows cannot move a directory that is open")
+	}
+	const files = 200
+	port, in, tree := clitest.Port(t), filepath.Join(t.TempDir(), "in"), filepath.Join(t.TempDir(), "tree")
+	for i := range files {
+		hosttest.WriteFile(t, filepath.Join(tree, strconv.Itoa(i)), "content")
+	}
+	r := receiver(t, port, in, "bob")
+	p := clitest.Start(t, nil, clitest.OnLoopback(port, "publish", tree, "--to", "bob")...)
+	r.Want(`"type":"DELIVERED"`)
+	check.NoError(t, os.Rename(in, in+".old"))
+	if code := p.Exit(); code != cli.ExitOK {
+		t.Fatalf("exit code %d, stderr %.500q", code, p.Stderr)
+	}
+	for i := range files {
+		if found, _ := filepath.Glob(filepath.Join(in+"*", "tree", strconv.Itoa(i))); len(found) == 0 {
+			t.Errorf("file %d is in neither inbox", i)
+		}
 	}
 }

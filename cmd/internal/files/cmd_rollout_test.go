@@ -174,7 +174,7 @@ func newEarlierReceive() *cobra.Command {
 		return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
 			opt := content.Options{Inbox: args[0], Room: dirstore.Room{File: 10}}
 			return transfer.WithContent(ctx, m.Node(), opt, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
-				end, err := transfer.AcceptOffers(m, c)
+				end, err := transfer.AcceptOffers(m, c, nil)
 				if err != nil {
 					return err
 				}

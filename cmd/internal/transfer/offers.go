@@ -12,6 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/service"
@@ -43,12 +44,14 @@ const SelectiveHeader = "X-SELECTIVE"
 const AnswerTimeout = time.Second
 
 // AcceptOffers accepts the files that peers send only to this node, as "zyre publish --to" does,
-// until end is called.
-func AcceptOffers(m *service.Mesh, c *content.Content) (end func(), err error) {
+// until end is called. isMoved is for a caller that reopens an inbox that was moved, and is otherwise nil.
+func AcceptOffers(m *service.Mesh, c *content.Content, isMoved func() bool) (end func(), err error) {
 	offers, err := m.Serve(content.OfferService, func(ctx context.Context, r *service.Request) ([]byte, error) {
 		err := c.Take(ctx, r.Caller, r.Body)
 		refusal, isRefused := errors.AsType[*access.Refusal](err)
 		switch {
+		case err != nil && isMoved != nil && (errors.Is(err, dirstore.ErrMoved) || isMoved()):
+			return nil, service.ErrBusy // the sender repeats the offer, which then reaches the new inbox
 		case isRefused:
 			return nil, service.Fail(403, refusal.Error())
 		case errors.Is(err, filemq.ErrDeclined):

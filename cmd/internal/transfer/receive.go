@@ -58,11 +58,12 @@ func (r *Receiver) receive(ctx context.Context, m *service.Mesh, opt content.Opt
 		if err != nil {
 			return fmt.Errorf("inbox: %w", err)
 		}
-		here, moved := UntilMoved(ctx, tick, func() bool {
+		isMoved := func() bool {
 			present, err := os.Stat(r.Dir)
 			return err != nil || !os.SameFile(opened, present)
-		})
-		err = r.receiveOnce(here, m, opt, out)
+		}
+		here, moved := UntilMoved(ctx, tick, isMoved)
+		err = r.receiveOnce(here, m, opt, out, isMoved)
 		if !moved() || r.hasEnough() {
 			return err
 		}
@@ -79,11 +80,11 @@ func (r *Receiver) receive(ctx context.Context, m *service.Mesh, opt content.Opt
 }
 
 // receiveOnce opens the inbox, and receives files into it.
-func (r *Receiver) receiveOnce(ctx context.Context, m *service.Mesh, opt content.Options, out *Printer) error {
+func (r *Receiver) receiveOnce(ctx context.Context, m *service.Mesh, opt content.Options, out *Printer, isMoved func() bool) error {
 	rollout.Prepare(&opt)
 	queue := NewQueue()
 	err := withContent(ctx, m.Node(), opt, queue, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
-		end, err := AcceptOffers(m, c)
+		end, err := AcceptOffers(m, c, isMoved)
 		if err != nil {
 			return err
 		}

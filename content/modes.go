@@ -3,7 +3,6 @@ package content
 import (
 	"context"
 	"fmt"
-	"io/fs"
 	"strings"
 	"sync"
 
@@ -12,22 +11,25 @@ import (
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
-// publishedDirs contains the directories of hooks.Content.PublishDirs.
+// publishedDirs contains the directories of hooks.Content.PublishDirs, and of Options.Outbox.
 type publishedDirs struct {
+	outbox outboxDirs
+
 	mu      sync.Mutex
 	current *dirList // guarded by mu; nil before the first call of get or set
 }
 
 // dirList is one version of the published directories. It is never modified.
 type dirList struct {
-	modes    map[string]fs.FileMode // by name in the outbox
+	modes    map[string]disk.Access // by name in the outbox
 	empty    []string
+	outbox   *outboxDirs     // has the directories that modes lacks
 	replaced context.Context // ends when there is a newer list
 	replace  context.CancelFunc
 }
 
-func newDirList() *dirList {
-	l := &dirList{modes: map[string]fs.FileMode{}}
+func (d *publishedDirs) newList() *dirList {
+	l := &dirList{modes: map[string]disk.Access{}, outbox: &d.outbox}
 	l.replaced, l.replace = context.WithCancel(context.Background())
 	return l
 }
@@ -36,24 +38,25 @@ func (d *publishedDirs) get() *dirList {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.current == nil {
-		d.current = newDirList()
+		d.current = d.newList()
 	}
 	return d.current
 }
 
 // set implements hooks.Content.PublishDirs.
 func (d *publishedDirs) set(groups []string, dirs []hooks.Dir) {
-	next := newDirList()
+	next := d.newList()
 	for _, group := range groups {
 		for _, dir := range dirs {
 			name, err := storeName(group, dir.Name)
 			if err != nil {
 				continue // publishing a file in it reports the error
 			}
+			access := disk.AccessOf(dir.Info)
 			if other, isMerged := next.modes[name]; isMerged {
-				dir.Mode &= other // two sources have this name
+				access.Mode &= other.ModeFor(access.Group) // two sources have this name
 			}
-			next.modes[name] = dir.Mode
+			next.modes[name] = access
 			if dir.IsEmpty {
 				next.empty = append(next.empty, name)
 			}
@@ -67,11 +70,27 @@ func (d *publishedDirs) set(groups []string, dirs []hooks.Dir) {
 	d.current = next
 }
 
+// checkOutboxDir implements hooks.StoreConfig.OnDir. A new list makes the servers send the changed modes.
+func (d *publishedDirs) checkOutboxDir(name string) {
+	if !d.outbox.check(name) {
+		return
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	next := d.newList()
+	next.modes = d.current.modes
+	next.empty = d.current.empty
+	d.current.replace()
+	d.current = next
+}
+
 // withParents adds the modes of the published directories to those of name.
 func (l *dirList) withParents(name, modes string) string {
-	return disk.WithParentModes(name, modes, func(dir string) (fs.FileMode, bool) {
-		mode, isKnown := l.modes[dir]
-		return mode, isKnown
+	return disk.WithParentModes(name, modes, func(dir string) (disk.Access, bool) {
+		if access, isKnown := l.modes[dir]; isKnown {
+			return access, true
+		}
+		return l.outbox.get(dir)
 	})
 }
 

@@ -5,6 +5,8 @@ package content_test
 import (
 	"errors"
 	"fmt"
+	"io/fs"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -12,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 )
@@ -25,8 +28,8 @@ func TestEmptyDirectoriesObeyTheRulesAndFrom(t *testing.T) {
 	selective := m.member(r.Config("gw"), opt)
 	s1 := m.member(r.Unchecked("s1"), content.Options{})
 	hooks.Of(s1.Content).PublishDirs([]string{""}, []hooks.Dir{
-		{Name: "firmware/empty", Mode: 0o700, IsEmpty: true},
-		{Name: "logs/s1/empty", Mode: 0o700, IsEmpty: true},
+		{Name: "firmware/empty", Info: privateDir(t), IsEmpty: true},
+		{Name: "logs/s1/empty", Info: privateDir(t), IsEmpty: true},
 	})
 	s1.must(s1.Publish(file(t, "fine"), "logs/s1/a"))
 	owner.wantRefusal("firmware/empty", `s1 may not publish "firmware/empty"`)
@@ -45,8 +48,9 @@ func TestAnOfferWithManyEmptyDirectoriesStaysWithinItsLimit(t *testing.T) {
 	owner := m.member(r.Config(meshtest.Owner), content.Options{})
 	gw := m.member(r.Config("gw"), content.Options{Unlisted: true})
 	var dirs []hooks.Dir
+	info := privateDir(t)
 	for i := range 5000 {
-		dirs = append(dirs, hooks.Dir{Name: fmt.Sprint("firmware/", i), Mode: 0o700, IsEmpty: true})
+		dirs = append(dirs, hooks.Dir{Name: fmt.Sprint("firmware/", i), Info: info, IsEmpty: true})
 	}
 	hooks.Of(gw.Content).PublishDirs([]string{""}, dirs)
 	gw.must(gw.offerTo(owner, "firmware/a"))
@@ -62,4 +66,26 @@ func TestAnOfferWithManyEmptyDirectoriesStaysWithinItsLimit(t *testing.T) {
 	if err := owner.Take(t.Context(), gw.node.ID(), []byte(flood)); !errors.Is(err, content.ErrNotTaken) {
 		t.Errorf("an offer of %d bytes: %v", len(flood), err)
 	}
+}
+
+func TestAnOutboxSendsTheModesOfItsDirectories(t *testing.T) {
+	m, r := newRoster(t, firmwareRules)
+	opt := content.Options{}
+	hooks.Of(&opt).Preserve = true
+	owner := m.member(r.Config(meshtest.Owner), opt)
+	outbox := t.TempDir()
+	hosttest.WriteFile(t, filepath.Join(outbox, "firmware", "private", "a"), "secret")
+	hosttest.Chmod(t, filepath.Join(outbox, "firmware"), 0o711)
+	m.member(r.Config("gw"), content.Options{Outbox: outbox, Quiet: -1})
+	owner.until(content.Delivered, "firmware/private/a")
+	hosttest.WantModes(t, owner.inbox, map[string]string{"firmware/private": "drwx------"})
+	hosttest.Chmod(t, filepath.Join(outbox, "firmware"), 0o700)
+	hosttest.AwaitMode(t, filepath.Join(owner.inbox, "firmware"), "drwx------")
+}
+
+// privateDir describes a directory with the mode 700.
+func privateDir(t *testing.T) fs.FileInfo {
+	dir := t.TempDir()
+	hosttest.Chmod(t, dir, 0o700)
+	return check.Must(os.Stat(dir))
 }

@@ -1,6 +1,7 @@
 package content
 
 import (
+	"cmp"
 	"context"
 	"encoding/hex"
 	"encoding/json"
@@ -13,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
+	"github.com/zyremesh/go-zyre/internal/framing"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -25,19 +27,34 @@ const maxOffer = 64 << 10
 
 // offer is the JSON message that offers a file to one peer.
 type offer struct {
-	File   string       `json:"file"`
-	Size   int64        `json:"size"`
-	SHA256 string       `json:"sha256"`
-	Port   uint16       `json:"port"`            // FILEMQ server port, at the node's address
-	Modes  string       `json:"modes,omitempty"` // as in filemq.Entry
-	Dirs   []offeredDir `json:"dirs,omitempty"`
+	File   string `json:"file"`
+	Size   int64  `json:"size"`
+	SHA256 string `json:"sha256"`
+	Port   uint16 `json:"port"` // FILEMQ server port, at the node's address
+	offeredModes
+	Dirs []offeredDir `json:"dirs,omitempty"`
 }
 
 // offeredDir is an empty directory that is offered with a file.
 type offeredDir struct {
-	Name  string `json:"name"`
-	Modes string `json:"modes"`
+	Name string `json:"name"`
+	offeredModes
 }
+
+// offeredModes contains filemq.Entry.Modes. Older receivers cannot parse group IDs.
+type offeredModes struct {
+	Plain      string `json:"modes,omitempty"`       // without group IDs
+	WithGroups string `json:"group_modes,omitempty"` // only if it differs
+}
+
+func offerModes(modes string) offeredModes {
+	if plain := framing.ModesWithoutGroups(modes); plain != modes {
+		return offeredModes{plain, modes}
+	}
+	return offeredModes{Plain: modes}
+}
+
+func (m offeredModes) modes() string { return cmp.Or(m.WithGroups, m.Plain) }
 
 // Offer returns a message that describes the current version of a file published with Publish. To
 // deliver the file to a single peer, send the message to that peer's [OfferService], in a service
@@ -55,7 +72,7 @@ func (c *Content) Offer(ctx context.Context, name string) ([]byte, error) {
 func (c *Content) offerWithDirs(ctx context.Context, name string) ([]byte, error) {
 	var dirs []offeredDir
 	for _, e := range c.dirs.get().emptyEntries() {
-		dirs = append(dirs, offeredDir{e.Path, e.Modes})
+		dirs = append(dirs, offeredDir{e.Path, offerModes(e.Modes)})
 	}
 	return c.offer(ctx, name, dirs)
 }
@@ -85,7 +102,7 @@ func (c *Content) offer(ctx context.Context, name string, dirs []offeredDir) ([]
 	c.mu.Lock()
 	port := c.server.Addr().Port()
 	c.mu.Unlock()
-	o := offer{name, is.Size, is.SHA256.String(), port, c.dirs.get().withParents(name, is.Modes), dirs}
+	o := offer{name, is.Size, is.SHA256.String(), port, offerModes(c.dirs.get().withParents(name, is.Modes)), dirs}
 	text, err := json.Marshal(o)
 	for err == nil && len(text) > maxOffer && len(o.Dirs) > 0 {
 		o.Dirs = o.Dirs[:int64(len(o.Dirs))*maxOffer/int64(len(text))]
@@ -123,7 +140,7 @@ func (c *Content) Take(ctx context.Context, from zyre.ID, text []byte) error {
 	want.Path = path.Base(o.File)
 	want.Size = o.Size
 	want.SHA256 = filemq.SHA256(digest)
-	want.Modes = o.Modes
+	want.Modes = o.modes()
 	p, connected := c.node.Peer(from)
 	switch {
 	case c.in == nil:
@@ -152,7 +169,7 @@ func (c *Content) Take(ctx context.Context, from zyre.ID, text []byte) error {
 // takeDirs creates the empty directories of an offer. A failure is reported, but does not affect the file.
 func (b *inbox) takeDirs(ctx context.Context, dirs []offeredDir) {
 	for i := 0; i < len(dirs) && b.PreservesModes() && ctx.Err() == nil; i++ {
-		e := filemq.Entry{Path: dirs[i].Name, Modes: dirs[i].Modes}
+		e := filemq.Entry{Path: dirs[i].Name, Modes: dirs[i].modes()}
 		if err := b.SetModes(ctx, e); err != nil {
 			b.notify(filemq.Event{Kind: filemq.Refused, Path: "/" + e.Path, Entry: e, Reason: err.Error()})
 		}

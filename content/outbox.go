@@ -40,6 +40,7 @@ func (c *Content) openOutbox() (*dirstore.Store, error) {
 	if cfg.Dir == "" {
 		err = o.openTemp(cfg)
 	} else {
+		hooks.Of(&cfg).OnDir = c.dirs.checkOutboxDir
 		o.store, err = dirstore.Open(cfg)
 	}
 	if err != nil {

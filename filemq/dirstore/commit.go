@@ -40,6 +40,9 @@ func (s *Store) commitFile(ctx context.Context, p *partial, entry *filemq.Entry)
 		return false, err
 	}
 	s.commitInGroup(c)
+	if c.needsCopy() {
+		s.commitCopy(c)
+	}
 	return c.isStored, c.err
 }
 
@@ -57,13 +60,13 @@ func (s *Store) renameFile(g *group, c *pendingCommit) error {
 		s.caseExact[parent] = true
 	}
 	if err == nil {
-		err = s.commitModes(c.ctx, p, name, created)
+		err = s.commitModes(c, dir, created)
 	}
 	if err == nil {
 		err = c.recheck()
 	}
 	if err == nil {
-		err = s.moveInto(dir, p, name)
+		err = s.moveInto(dir, c)
 	}
 	if err != nil {
 		return nameRefused(name, err)

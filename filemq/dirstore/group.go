@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path"
 	"path/filepath"
@@ -28,6 +29,7 @@ type pendingCommit struct {
 	entry     *filemq.Entry
 	recheck   func() error // see askGuard
 	isFlushed bool         // the content was flushed before the file joined its group
+	copy      *os.File     // gets the name instead of the part, if it is not nil: see commitCopy
 
 	record   *record   // becomes durable with the group; may be nil
 	dir      *groupDir // contains the name
@@ -57,9 +59,10 @@ type group struct {
 // the flush reaches it even if it is renamed meanwhile. The next group looks it up again.
 type groupDir struct {
 	name   string
-	file   *os.File  // nil if the group has stored no file in it, or cannot open it
-	parent *groupDir // nil unless the name of this directory has to be flushed too
-	err    error     // why it could not be flushed
+	file   *os.File    // nil if the group has stored no file in it, or cannot open it
+	info   fs.FileInfo // as of the time when file was opened
+	parent *groupDir   // nil unless the name of this directory has to be flushed too
+	err    error       // why it could not be flushed
 }
 
 // commitInGroup adds files to the next group, and returns when that has been committed. The first member
@@ -186,17 +189,18 @@ func (s *Store) openDirOf(g *group, name string) (dir *groupDir, created int, er
 	}
 	dir = g.dir(path.Dir(name))
 	dir.file = files.openForRenames(dir.name)
-	return dir, created, nil
+	if dir.file != nil {
+		dir.info, err = dir.file.Stat()
+	} else {
+		dir.info, err = files.lstat(dir.name)
+	}
+	return dir, created, err
 }
 
 // hasItsName reports whether the open directory has not been moved or removed.
 func (d *groupDir) hasItsName(files directory) bool {
-	opened, err := d.file.Stat()
-	if err != nil {
-		return false
-	}
 	named, err := files.lstat(d.name)
-	return err == nil && os.SameFile(opened, named)
+	return err == nil && os.SameFile(d.info, named)
 }
 
 // flushDirs flushes and closes the directories, and fails the files that depend on a failed flush. It also
@@ -253,8 +257,12 @@ func (d *groupDir) pathError() error {
 	return nil
 }
 
-// moveInto moves the data file of p to name, which must be in dir.
-func (s *Store) moveInto(dir *groupDir, p *partial, name string) error {
+// moveInto moves the file of c to its name, which must be in dir.
+func (s *Store) moveInto(dir *groupDir, c *pendingCommit) error {
+	p, name := c.part, c.entry.Path
+	if c.copy != nil {
+		return s.renameCopy(c)
+	}
 	if dir.file == nil || s.partFile == nil {
 		return s.files.root.Rename(filepath.FromSlash(partDirName+"/"+p.data), filepath.FromSlash(name))
 	}

@@ -1,6 +1,7 @@
 package dirstore
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io/fs"
@@ -24,7 +25,7 @@ func (s *Store) announcedModes(info fs.FileInfo) string {
 	if !hooks.Of(&s.cfg).AnnouncesModes {
 		return ""
 	}
-	return disk.FileModes(info.Mode())
+	return disk.FileModes(disk.AccessOf(info))
 }
 
 // loadModes adds the modes to the records from the journal, which does not store them.
@@ -45,75 +46,116 @@ func (s *Store) loadModes() {
 
 // parseModes returns the modes of an entry in the order of disk.ParseModes, or nil if the store does
 // not preserve them.
-func (s *Store) parseModes(modes string) []fs.FileMode {
+func (s *Store) parseModes(modes string) []disk.Access {
 	if hooks.Of(&s.cfg).Preserve == hooks.NoModes {
 		return nil
 	}
 	return disk.ParseModes(modes)
 }
 
-// defaultBits returns the permission bits that the umask, or a default ACL, allows for new files. It
-// creates a file to find out, because the umask cannot be read without changing it. The caller must
-// hold names.
-func (s *Store) defaultBits() (fs.FileMode, error) {
-	if s.allowedBits != 0 {
-		return s.allowedBits, nil
+// probeAccess returns the owner and group of a new partial file, and the permission bits that the umask,
+// or a default ACL, allows for it. It creates a file to find out, because the umask cannot be read
+// without changing it. The caller must hold names.
+func (s *Store) probeAccess() (disk.Access, error) {
+	if s.probed.Mode != 0 {
+		return s.probed, nil
 	}
 	const name = "umask" // if a crash leaves it behind, loadParts removes it
 	file, err := s.partDir.root.OpenFile(name, os.O_RDONLY|os.O_CREATE, fs.ModePerm)
 	if err != nil {
-		return 0, err
+		return disk.Access{}, err
 	}
 	info, err := file.Stat()
 	if err == nil {
-		s.allowedBits = info.Mode().Perm()
+		s.probed = disk.AccessOf(info)
 	}
-	return s.allowedBits, errors.Join(err, file.Close(), s.partDir.discard(name))
+	return s.probed, errors.Join(err, file.Close(), s.partDir.discard(name))
 }
 
-// limitMode returns the announced bits that a copy may have. The caller must hold names.
-func (s *Store) limitMode(announced fs.FileMode) (fs.FileMode, error) {
-	if hooks.Of(&s.cfg).Preserve == hooks.ExactModes {
-		return announced, nil
+// copyOf returns the rule for a copy with the announced access, to which it adds ownerBits. The caller
+// must hold names.
+func (s *Store) copyOf(announced disk.Access, ownerBits fs.FileMode) (rule disk.Copy, err error) {
+	rule = disk.Copy{Source: announced, IsMirror: hooks.Of(&s.cfg).Preserve == hooks.ExactModes}
+	if !rule.IsMirror {
+		if announced.GroupOnlyBits() == 0 { // before the umask takes permissions from others
+			rule.Source.Group = disk.AnyGroup
+		}
+		var allowed disk.Access
+		allowed, err = s.probeAccess()
+		rule.Source.Mode &= allowed.Mode
 	}
-	allowed, err := s.defaultBits()
-	return announced & allowed, err
+	rule.Source.Mode |= ownerBits
+	return rule, err
 }
 
-// finalMode returns the mode for a received file: the announced one, that of the file that it
+// fileRule returns the rule for a received file. Its mode is the announced one, that of the file that it
 // replaces, or that of any new file. The caller must hold names.
-func (s *Store) finalMode(name string, modes []fs.FileMode) (fs.FileMode, error) {
+func (s *Store) fileRule(name string, modes []disk.Access) (rule disk.Copy, err error) {
 	if len(modes) > 0 {
-		return s.limitMode(modes[0])
+		rule, err = s.copyOf(modes[0], ownerFileBits)
+	} else {
+		var allowed disk.Access
+		allowed, err = s.probeAccess()
+		rule.Source = disk.Access{Mode: allowed.Mode&0o666 | ownerFileBits, Group: disk.AnyGroup}
 	}
 	if old, err := s.files.lstat(name); err == nil {
-		return old.Mode().Perm(), nil
+		rule.Replaced = new(disk.AccessOf(old))
+		if len(modes) == 0 {
+			rule.Source = *rule.Replaced
+			rule.Source.Mode |= ownerFileBits
+		}
 	}
-	allowed, err := s.defaultBits()
-	return allowed & 0o666, err
+	return rule, err
 }
 
-// commitModes sets the modes of a file that is about to be renamed to name, and of its directories,
-// of which the innermost newDirs were just created. The caller must hold names.
-func (s *Store) commitModes(ctx context.Context, p *partial, name string, newDirs int) error {
+// commitModes sets the owner, group and mode of a file that is about to be renamed into dir, and those
+// of its directories, of which the innermost newDirs were just created. The caller must hold names.
+func (s *Store) commitModes(c *pendingCommit, dir *groupDir, newDirs int) error {
 	if !disk.HasModes {
 		return nil
 	}
-	modes := s.parseModes(p.modes)
+	name := c.entry.Path
+	modes := s.parseModes(c.part.modes)
 	if len(modes) > 0 {
-		if err := s.setDirModes(ctx, path.Dir(name), modes[1:], newDirs); err != nil {
+		if err := s.setDirModes(c.ctx, dir.name, modes[1:], newDirs); err != nil {
 			return err
 		}
 	}
-	mode, err := s.finalMode(name, modes)
+	rule, err := s.fileRule(name, modes)
 	if err != nil {
 		return err
 	}
-	err = p.file.Chmod(mode | ownerFileBits)
+	rule.Dir = disk.AccessOf(dir.info)
+	file, has, err := s.fileToRename(c, &rule)
+	if err != nil {
+		return err
+	}
+	has, err = rule.Apply(file, has)
 	if len(modes) > 0 {
 		s.warnOfChmod(name, err)
 	}
+	hasUsualGroup := has.Group == rule.Dir.Group || rule.Replaced != nil && has.Group == rule.Replaced.Group
+	if rule.Dir.IsSetgid() && !hasUsualGroup && c.copy == nil {
+		return errNeedsCopy
+	}
 	return nil
+}
+
+// fileToRename returns the file of a commit with its present access. It needs no system call for a
+// new file whose group does not matter. The caller must hold names.
+func (s *Store) fileToRename(c *pendingCommit, rule *disk.Copy) (*os.File, disk.Access, error) {
+	isOrdinary := rule.Replaced == nil && rule.Source.Group == disk.AnyGroup
+	if isOrdinary && c.copy == nil && !c.part.exists {
+		has, err := s.probeAccess()
+		has.Mode &= ownerFileBits
+		return c.part.file, has, err
+	}
+	file := cmp.Or(c.copy, c.part.file)
+	info, err := file.Stat()
+	if err != nil {
+		return nil, disk.Access{}, err
+	}
+	return file, disk.AccessOf(info), nil
 }
 
 // warnOfChmod logs the first failure to change a mode. It does not fail the transfer, because some
@@ -125,11 +167,23 @@ func (s *Store) warnOfChmod(name string, err error) {
 	}
 }
 
-// chmod changes the mode of a file or directory, unless it has that mode. The caller must hold names.
-func (s *Store) chmod(name string, info fs.FileInfo, mode fs.FileMode) {
-	if disk.HasModes && info.Mode().Perm() != mode.Perm() {
-		s.warnOfChmod(name, s.files.root.Chmod(filepath.FromSlash(name), mode))
+// change applies a rule to an existing file or directory. The caller must hold names.
+func (s *Store) change(name string, info fs.FileInfo, rule disk.Copy) {
+	has := disk.AccessOf(info)
+	rule.Replaced = &has
+	rule.Dir = has // a directory has inherited the setgid bit
+	if !disk.HasModes || rule.IsSetIn(has) {
+		return
 	}
+	if !info.IsDir() {
+		dir, err := s.files.lstat(path.Dir(name))
+		if err != nil {
+			return // the file is gone too
+		}
+		rule.Dir = disk.AccessOf(dir)
+	}
+	_, err := rule.Apply(disk.Named{Root: s.files.root, Name: filepath.FromSlash(name)}, has)
+	s.warnOfChmod(name, err)
 }
 
 // setModes implements hooks.Store.SetModes.
@@ -145,7 +199,7 @@ func (s *Store) setModes(ctx context.Context, e filemq.Entry) error {
 }
 
 // applyModes is setModes without the flush.
-func (s *Store) applyModes(ctx context.Context, e filemq.Entry, modes []fs.FileMode) error {
+func (s *Store) applyModes(ctx context.Context, e filemq.Entry, modes []disk.Access) error {
 	s.names.Lock()
 	defer s.names.Unlock()
 	if err := s.checkOpen(); err != nil {
@@ -161,12 +215,12 @@ func (s *Store) applyModes(ctx context.Context, e filemq.Entry, modes []fs.FileM
 	if !isSame || !info.Mode().IsRegular() || s.files.pathBlocked(e.Path) {
 		return nil
 	}
-	mode, err := s.limitMode(modes[0])
+	rule, err := s.copyOf(modes[0], ownerFileBits)
 	if err == nil {
 		err = s.setDirModes(ctx, path.Dir(e.Path), modes[1:], 0)
 	}
 	if err == nil {
-		s.chmod(e.Path, info, mode|ownerFileBits)
+		s.change(e.Path, info, rule)
 	}
 	return wrap(e.Path, err)
 }

@@ -60,7 +60,7 @@ func (s *Store) forgetDir(dir string) {
 // setDirModes applies modes to dir and its parents, of which the innermost newDirs were just created.
 // A directory of the local user or another sender can only lose group and other permissions, so that a
 // sender can protect its own files, but cannot unlock the directory. The caller must hold names.
-func (s *Store) setDirModes(ctx context.Context, dir string, modes []fs.FileMode, newDirs int) error {
+func (s *Store) setDirModes(ctx context.Context, dir string, modes []disk.Access, newDirs int) error {
 	owner := disk.OwnerMode(ctx)
 	isMirror := hooks.Of(&s.cfg).Preserve == hooks.ExactModes
 	for i := 0; i < len(modes) && dir != "."; i++ {
@@ -68,11 +68,10 @@ func (s *Store) setDirModes(ctx context.Context, dir string, modes []fs.FileMode
 		if err != nil {
 			return err
 		}
-		mode, err := s.limitMode(modes[i])
+		rule, err := s.copyOf(modes[i], ownerDirBits)
 		if err != nil {
 			return err
 		}
-		mode |= ownerDirBits
 		isOwned := s.ownerOf(dir) == owner
 		switch {
 		case isOwned:
@@ -81,18 +80,19 @@ func (s *Store) setDirModes(ctx context.Context, dir string, modes []fs.FileMode
 				return err
 			}
 		case info.Mode()&fs.ModeSticky != 0: // several users share it
-			mode = info.Mode().Perm()
+			rule.Source = disk.AccessOf(info)
 		default:
-			mode = info.Mode() & (modes[i] | ownerDirBits | fs.ModeSetgid)
+			rule.Source = disk.AccessOf(info)
+			rule.Source.Mode &= modes[i].ModeFor(rule.Source.Group) | ownerDirBits
 		}
-		s.chmod(dir, info, mode)
+		s.change(dir, info, rule)
 		dir = path.Dir(dir)
 	}
 	return nil
 }
 
 // makeEmptyDir creates a directory with its parents, and applies modes. The caller must hold names.
-func (s *Store) makeEmptyDir(ctx context.Context, dir string, modes []fs.FileMode) error {
+func (s *Store) makeEmptyDir(ctx context.Context, dir string, modes []disk.Access) error {
 	owner := disk.OwnerMode(ctx)
 	isMirror := hooks.Of(&s.cfg).Preserve == hooks.ExactModes
 	if s.files.isDirectory(dir) && !s.files.pathBlocked(dir) {

@@ -65,6 +65,7 @@ func (s *Store) loadParts() error {
 		}
 		name := e.Name()
 		files[name] = info.Size()
+		s.removeNotedCopy(info)
 		if strings.HasSuffix(name, metaSuffix) {
 			notes = append(notes, left{name, info})
 		}

@@ -25,6 +25,7 @@ type Room struct {
 func (s *Store) applyReserve() {
 	room := &s.cfg.Room
 	if room.Reserve < 0 {
+		s.hasAutoReserve = true
 		room.Reserve = disk.DefaultReserve(s.files.root)
 	}
 	free, ok := disk.FreeBytes(s.files.root)

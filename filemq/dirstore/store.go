@@ -39,6 +39,8 @@ type Store struct {
 	commits  commitQueue
 	flushed  flushedDirs
 
+	hasAutoReserve bool // cfg.Room.Reserve was computed from the size of the disk
+
 	ready   chan struct{} // closed after the first scan
 	closed  <-chan struct{}
 	stop    context.CancelFunc
@@ -53,7 +55,7 @@ type Store struct {
 
 	ownedDirs        *appendfile.Log[fileguard.Receipt] // nil unless modes are preserved; changed with names held
 	emptyDirs        int                                // guarded by names; records in ownedDirs with emptyMark
-	allowedBits      fs.FileMode                        // guarded by names; 0 until defaultBits has found them
+	probed           disk.Access                        // guarded by names; zero until probeAccess has found it
 	hasWarnedOfChmod bool                               // guarded by names
 
 	mu         sync.Mutex

@@ -74,7 +74,7 @@ func (c *Client) prepared(now mono.Time, in *Prepared, fx *Effects) {
 		w.message.Options.Add(optionDelta, "1")
 	}
 	if in.Modes {
-		w.message.Options.Add(optionModes, "1")
+		w.message.Options.Add(optionModes, modesWithGroups)
 	}
 	c.sendSubscribe(now, fx)
 }

@@ -50,6 +50,7 @@ type Entry struct {
 	SHA256 SHA256
 	// Modes contains the permission bits in octal, after those of the file's innermost directories, as
 	// in "700/644". With a trailing slash, the entry is an empty directory. It is empty if unknown.
+	// For the zyre program only, each mode may be followed by a colon and the ID of its group.
 	Modes string
 }
 

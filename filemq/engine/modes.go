@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/filemq/wire"
+	"github.com/zyremesh/go-zyre/internal/framing"
 )
 
 // A client that sends X-MODES gets Entry.Modes in the header "modes" of each file. If no content
@@ -11,15 +12,29 @@ import (
 // CHEEZBURGER that also has the header "chmod". No other client gets either header.
 
 // maxModes limits the value of the header "modes", in bytes. A longer one is ignored.
-const maxModes = 512
+const maxModes = 1024
+
+// modesWithGroups is the value of X-MODES from a client that accepts group IDs. Others send 1.
+const modesWithGroups = "2"
+
+// applyModes notes which modes a subscription asks for.
+func (c *client) applyModes(m *wire.Msg) {
+	version, wantsModes := m.Options.Get(optionModes)
+	c.modes = wantsModes
+	c.groupIDs = string(version) == modesWithGroups
+}
 
 func (e *Entry) isDir() bool { return strings.HasSuffix(e.Modes, "/") }
 
 // headersOf returns the headers with which a file is announced to c.
 func (c *client) headersOf(e *Entry) wire.Hash {
 	h := headersOf(e)
-	if c.modes && e.Modes != "" {
+	switch {
+	case !c.modes || e.Modes == "":
+	case c.groupIDs:
 		h.Add(headerModes, e.Modes)
+	default:
+		h.Add(headerModes, framing.ModesWithoutGroups(e.Modes))
 	}
 	return h
 }

@@ -216,6 +216,9 @@ func parseMessage(l *enginetest.Line) wire.Msg {
 		m = parseICANHAZ(l)
 		m.Options.Add(optionPieces, "1")
 		m.Options.Add(optionModes, "1")
+	case "ICANHAZ-GROUPS":
+		m = parseICANHAZ(l)
+		m.Options.Add(optionModes, modesWithGroups)
 	case "ICANHAZ-ZSTD":
 		m = parseICANHAZ(l)
 		m.Options.Add(optionZstd, "1")

@@ -30,6 +30,7 @@ type client struct {
 	minCredit int64  // credit to wait for before sending; 0 without X-CREDIT
 	zstd      bool   // it accepts compressed chunks
 	modes     bool   // it preserves modes
+	groupIDs  bool   // it accepts modes with group IDs
 	sequence  uint64 // number of the next CHEEZBURGER
 	cur       *outgoingFile
 	loading   bool  // waits for a Loaded
@@ -178,7 +179,7 @@ func (s *Server) subscribe(now mono.Time, c *client, m *wire.Msg, fx *Effects) {
 	news.early = string(pieces) == piecesEarly
 	_, news.delta = m.Options.Get(optionDelta)
 	_, c.zstd = m.Options.Get(optionZstd)
-	_, c.modes = m.Options.Get(optionModes)
+	c.applyModes(m)
 	s.applyCredit(c, m)
 	if name, ok := m.Options.Get(optionName); ok {
 		c.clientName = string(name[:min(len(name), MaxClientName)])

@@ -227,23 +227,18 @@ func fill(f *os.File, write func(io.Writer) error) error {
 	return Flush(f)
 }
 
-// CopyOwnerAndMode gives a new file the group, mode and owner of old, and stops at the first that is not
-// permitted: the mode must not grant access to another group. It does nothing if old is nil.
+// CopyOwnerAndMode gives a new file the group, mode and owner of old by the rule of [Copy], and returns an
+// error if not all of that is permitted. It does nothing if old is nil.
 func CopyOwnerAndMode(file *os.File, old fs.FileInfo) error {
 	info, err := file.Stat()
 	if err != nil || old == nil {
 		return err
 	}
-	user, group := ownerOf(info)
-	oldUser, oldGroup := ownerOf(old)
-	if group != oldGroup {
-		err = file.Chown(-1, oldGroup)
-	}
-	if err == nil {
-		err = file.Chmod(old.Mode())
-	}
-	if err == nil && user != oldUser {
-		err = file.Chown(oldUser, -1)
+	was := AccessOf(old)
+	rule := Copy{Source: was, Replaced: &was}
+	now, err := rule.Apply(file, AccessOf(info))
+	if err == nil && !rule.IsSetIn(now) {
+		return fs.ErrPermission
 	}
 	return err
 }

@@ -71,7 +71,7 @@ type FileConfig struct {
 // Dir is a published directory.
 type Dir struct {
 	Name    string
-	Mode    fs.FileMode
+	Info    fs.FileInfo
 	IsEmpty bool // nothing in it is published
 }
 

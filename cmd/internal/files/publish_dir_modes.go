@@ -6,6 +6,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
@@ -23,7 +24,7 @@ func (d *dirModes) add(path, name string, isEmpty bool) {
 	if err != nil || engine.CheckName(name) != nil {
 		return // the files in it cannot be published either
 	}
-	d.dirs = append(d.dirs, hooks.Dir{Name: name, Mode: info.Mode(), IsEmpty: isEmpty})
+	d.dirs = append(d.dirs, hooks.Dir{Name: name, Info: info, IsEmpty: isEmpty})
 	d.paths = append(d.paths, path)
 }
 
@@ -36,8 +37,8 @@ func (d *dirModes) check(now time.Time, c *content.Content, groups []string) {
 	hasChanged := false
 	for range min(len(d.dirs), dirsPerCheck) {
 		dir := &d.dirs[d.next]
-		if info, err := os.Stat(d.paths[d.next]); err == nil && info.IsDir() && info.Mode() != dir.Mode {
-			dir.Mode = info.Mode()
+		if info, err := os.Stat(d.paths[d.next]); err == nil && info.IsDir() && disk.AccessOf(info) != disk.AccessOf(dir.Info) {
+			dir.Info = info
 			hasChanged = true
 		}
 		d.next = (d.next + 1) % len(d.dirs)

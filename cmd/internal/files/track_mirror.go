@@ -19,6 +19,7 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/link"
 )
@@ -43,7 +44,7 @@ func (t *Mirror) check() error {
 	if !info.IsDir() {
 		return fmt.Errorf("%s is not a directory", t.Source)
 	}
-	if err := makeDest(t.Dest, info.Mode()); err != nil {
+	if err := makeDest(t.Dest, disk.AccessOf(info)); err != nil {
 		return err
 	}
 	src, err := realPath(t.Source)

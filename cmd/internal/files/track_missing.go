@@ -115,7 +115,7 @@ func (t *Mirror) dropCopied(ctx context.Context, pending map[string]fs.FileInfo,
 		original, isKnown := originals[name]
 		isHashed := isKnown && original.Size == now.Size() && original.ModTime.Equal(now.ModTime())
 		if isHashed { // a change of mode may still be on its way
-			original.Modes = disk.FileModes(now.Mode())
+			original.Modes = disk.FileModes(disk.AccessOf(now))
 			dst.warnOnce("cannot set the permissions of a copy", name, dst.SetModes(ctx, original))
 		}
 		// The receipt stands for a copy that the user has modified since.

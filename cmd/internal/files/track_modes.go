@@ -19,20 +19,34 @@ import (
 // FILEMQ carries the mode of each file. Directories are mirrored directly, when the source's store
 // scans them.
 
-// makeDest creates the destination with the permissions of the source, unless it exists.
-func makeDest(dest string, source fs.FileMode) error {
+// makeDest creates the destination with the group and permissions of the source, unless it exists.
+func makeDest(dest string, source disk.Access) error {
 	if _, err := os.Lstat(dest); !errors.Is(err, fs.ErrNotExist) {
 		return disk.MkdirAll(dest, 0o777) // fails unless it is a directory
 	}
-	mode := source.Perm() | 0o700
 	if err := disk.MkdirAll(filepath.Dir(filepath.Clean(dest)), 0o777); err != nil {
 		return err
 	}
-	if err := disk.MkdirAll(dest, mode); err != nil {
+	if err := disk.MkdirAll(dest, 0o700); err != nil {
 		return err
 	}
-	_ = os.Chmod(dest, mode) // only adds what the umask has removed, and FAT has no modes
-	return nil
+	dir, err := os.Open(dest)
+	if err != nil {
+		return err
+	}
+	defer dir.Close() // opened read-only
+	info, err := dir.Stat()
+	if err == nil && disk.HasModes {
+		has := disk.AccessOf(info)
+		_, _ = dirRule(source, has).Apply(dir, has) // FAT has no modes
+	}
+	return err
+}
+
+// dirRule returns the rule for the existing copy of a directory.
+func dirRule(source, has disk.Access) *disk.Copy {
+	source.Mode |= 0o700
+	return &disk.Copy{Source: source, IsMirror: true, Replaced: &has, Dir: has}
 }
 
 // checkRoots follows the mode of the source, unless either directory was moved, which it reports.
@@ -53,8 +67,9 @@ func (c *trackedCopy) restrictRoot() {
 	if sourceErr != nil || destErr != nil || dest.Mode()&fs.ModeSticky != 0 {
 		return
 	}
-	if extra := dest.Mode().Perm() &^ source.Mode().Perm() &^ 0o700; extra != 0 {
-		c.warnOnce("cannot set the permissions of a directory", root.Name(), root.Chmod(".", dest.Mode()&^extra))
+	allowed := disk.AccessOf(source).ModeFor(disk.AccessOf(dest).Group) | 0o700
+	if extra := dest.Mode().Perm() &^ allowed; extra != 0 {
+		c.warnOnce("cannot set the permissions of a directory", root.Name(), disk.ChmodIn(root, ".", dest.Mode()&^extra))
 	}
 }
 
@@ -68,13 +83,13 @@ func (c *trackedCopy) warnOnce(what, name string, err error) {
 	}
 }
 
-// sourceDirMode returns the mode of a directory in the source.
-func (c *trackedCopy) sourceDirMode(name string) (_ fs.FileMode, isDir bool) {
+// sourceDirMode returns the mode and group of a directory in the source.
+func (c *trackedCopy) sourceDirMode(name string) (_ disk.Access, isDir bool) {
 	info, err := os.Lstat(filepath.Join(c.source, filepath.FromSlash(name)))
 	if err != nil {
-		return 0, false
+		return disk.Access{}, false
 	}
-	return info.Mode(), info.IsDir()
+	return disk.AccessOf(info), info.IsDir()
 }
 
 // keepsDir reports whether the source has a directory, or might have it.
@@ -89,11 +104,11 @@ func (c *trackedCopy) keepsDir(name string) bool {
 // withParents adds the current modes of the source's directories to those of a file. If a directory
 // has just disappeared, the copy of it is private.
 func (c *trackedCopy) withParents(e filemq.Entry) filemq.Entry {
-	e.Modes = disk.WithParentModes(e.Path, e.Modes, func(dir string) (fs.FileMode, bool) {
+	e.Modes = disk.WithParentModes(e.Path, e.Modes, func(dir string) (disk.Access, bool) {
 		if mode, isDir := c.sourceDirMode(dir); isDir {
 			return mode, true
 		}
-		return 0o700, true
+		return disk.Access{Mode: 0o700, Group: disk.AnyGroup}, true
 	})
 	return e
 }
@@ -118,7 +133,7 @@ func (c *trackedCopy) mirrorDir(name string) {
 	switch {
 	case !isDir:
 		return
-	case err == nil && have.IsDir() && have.Mode().Perm() == mode.Perm()|0o700:
+	case err == nil && have.IsDir() && dirRule(mode, disk.AccessOf(have)).IsSetIn(disk.AccessOf(have)):
 		return
 	case c.isBehindCopy(name):
 		return // Delete tries again

@@ -5,7 +5,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"runtime"
 	"strings"
 	"time"
 
@@ -22,7 +21,7 @@ func (p *publishJob) contentOptions() content.Options {
 		return content.Options{Quiet: -1, Logger: p.Logger}
 	}
 	opt := content.Options{Quiet: dirstore.DefaultQuiet, Logger: p.Logger}
-	if p.expectsDevices() && runtime.GOOS == "linux" {
+	if p.expectsDevices() {
 		w := &writers{notes: p.Stderr, reported: map[string]string{}}
 		hooks.Of(&opt).IsIncomplete = w.isWriting
 	}
@@ -33,33 +32,53 @@ func (p *publishJob) contentOptions() content.Options {
 // since then has also restarted the file's stable time, which is longer.
 const maxWritersAge = dirstore.DefaultQuiet / 2
 
-// writers finds the processes that have a file open for writing. Unless this process runs as root, it sees
-// only those of its own user. It is not safe for concurrent use.
+// writers finds out whether files are open for writing. It asks the kernel, and searches /proc for the name
+// of the writer, or if the kernel does not answer. It is not safe for concurrent use.
 type writers struct {
-	notes    io.Writer
-	reported map[string]string // the process that each file is waiting for
+	notes     io.Writer
+	reported  map[string]string // the process that each file is waiting for; "" if it is hidden
+	hasWarned bool              // of a file whose writers are unknown
 
 	searched    time.Time
 	descriptors map[string][]string // paths in /proc, by the base name of their file
 }
 
-// isWriting reports whether a process has the file open for writing, and says so once for each process.
+// isWriting reports whether a process has the file open for writing, and says so once for each process. If
+// that cannot be determined, it reports false, and warns the first time.
 func (w *writers) isWriting(path string) bool {
-	process := w.find(path)
-	if process == "" {
-		delete(w.reported, path)
-		return false
+	isOpen, err := hasWriter(path)
+	process := ""
+	if isOpen || err != nil {
+		process = w.find(path)
 	}
-	if w.reported[path] != process {
-		w.reported[path] = process
-		name, _ := os.ReadFile(process + "/comm") // The process may have exited.
-		fmt.Fprintf(w.notes, "zyre: waiting to publish %s, because process %s (%s) has it open for writing\n",
-			console.Escape(path), filepath.Base(process), console.Escape(strings.TrimSpace(string(name))))
+	if isOpen || process != "" {
+		w.report(path, process)
+		return true
 	}
-	return true
+	delete(w.reported, path)
+	if err != nil && !w.hasWarned {
+		w.hasWarned = true
+		fmt.Fprintf(w.notes, "zyre: warning: cannot tell whether %s is still being written (%v), so devices might install half a copy: "+
+			"write each new version under another name, and then rename it\n", console.Escape(path), err)
+	}
+	return false
 }
 
-// find returns the directory in /proc of a process that is writing to the file, or "".
+// report says that a file is waiting for the process with this directory in /proc, unless it has said so.
+func (w *writers) report(path, process string) {
+	if last, isWaiting := w.reported[path]; isWaiting && (last == process || process == "") {
+		return
+	}
+	w.reported[path] = process
+	writer := "another process"
+	if process != "" {
+		name, _ := os.ReadFile(process + "/comm") // The process may have exited.
+		writer = fmt.Sprintf("process %s (%s)", filepath.Base(process), console.Escape(strings.TrimSpace(string(name))))
+	}
+	fmt.Fprintf(w.notes, "zyre: waiting to publish %s, because %s has it open for writing\n", console.Escape(path), writer)
+}
+
+// find returns the directory in /proc of a process that is writing to the file, or "" if it sees none.
 func (w *writers) find(path string) string {
 	path, err := filepath.EvalSymlinks(path)
 	if err != nil {

@@ -5,10 +5,14 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
+	"sync/atomic"
+	"syscall"
 	"testing"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
@@ -61,7 +65,54 @@ func TestWritersAreFoundAndReportedOnce(t *testing.T) {
 		t.Errorf("the notes are %q", notes.String())
 	}
 	_ = writer.Close()
-	if w.isWriting(link) {
-		t.Error("a closed file still counts")
+	// The child of another test may hold the descriptor between its fork and exec.
+	check.Eventually(t, "a closed file no longer counts", func() bool { return !w.isWriting(link) })
+}
+
+func TestAWriterThatProcDoesNotShowIsFound(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "fw.bin")
+	hosttest.WriteFile(t, path, "half")
+	if _, err := hasWriter(path); err != nil {
+		t.Skip(err)
 	}
+	// A mapping keeps the file open without a descriptor.
+	file := check.Must(os.OpenFile(path, os.O_RDWR, 0))
+	mapping := check.Must(syscall.Mmap(int(file.Fd()), 0, 4, syscall.PROT_WRITE, syscall.MAP_SHARED))
+	check.NoError(t, file.Close())
+	var notes strings.Builder
+	w := &writers{notes: &notes, reported: map[string]string{}}
+	for range 2 {
+		check.Equal(t, "whether the mapped file is being written", w.isWriting(path), true)
+	}
+	check.NoError(t, syscall.Munmap(mapping))
+	check.Eventually(t, "the file is complete", func() bool { return !w.isWriting(path) })
+	check.Equal(t, "the notes", notes.String(), "zyre: waiting to publish "+path+", because another process has it open for writing\n")
+}
+
+func TestNotKnowingTheWritersIsReportedOnce(t *testing.T) {
+	const path = "/dev/null" // only regular files have leases
+	var notes strings.Builder
+	w := &writers{notes: &notes, reported: map[string]string{}, searched: time.Now().Add(time.Hour)}
+	for range 2 {
+		check.Equal(t, "whether the file is being written", w.isWriting(path), false)
+	}
+	check.Equal(t, "the number of warnings", strings.Count(notes.String(), "and then rename it"), 1)
+}
+
+func TestABrokenLeaseHarmsNeitherSide(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "fw.bin")
+	hosttest.WriteFile(t, path, "old")
+	var isDone atomic.Bool
+	var checker sync.WaitGroup
+	defer checker.Wait()
+	defer isDone.Store(true)
+	checker.Go(func() {
+		for !isDone.Load() {
+			_, _ = hasWriter(path)
+		}
+	})
+	for range 200 {
+		check.NoError(t, os.WriteFile(path, []byte("new"), 0))
+	}
+	check.NoError(t, syscall.Kill(os.Getpid(), syscall.SIGIO)) // in case no write has met a lease
 }

@@ -85,7 +85,8 @@ for target in "${targets[@]}"; do
 		install -D -m 644 LICENSE "$work/zyre-device_$suffix/LICENSE"
 	fi
 	if [[ $GOARCH == mips* ]]; then # Routers have little flash, so they get only the smallest build.
-		GOFLAGS="$GOFLAGS -tags=noswim" archive zyre-device "zyre-device_$suffix"
+		# The commands have no hot paths, so inlining there only takes space.
+		GOFLAGS="$GOFLAGS -tags=noswim -gcflags=./cmd/...=-l" archive zyre-device "zyre-device_$suffix"
 		continue
 	fi
 	name=zyre_$suffix

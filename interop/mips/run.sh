@@ -117,7 +117,7 @@ register mips '\x00\x02\x00\x08'
 go build -ldflags=-w -o "$dir/zyre" ./cmd/zyre
 for arch; do
 	CGO_ENABLED=0 GOOS=linux GOARCH=$arch GOMIPS=softfloat \
-		go build -trimpath -tags noswim -ldflags='-s -w' -o "$dir/$arch" ./cmd/zyre-device
+		go build -trimpath -tags noswim -gcflags=./cmd/...=-l -ldflags='-s -w' -o "$dir/$arch" ./cmd/zyre-device
 	[[ $arch != mipsle ]] || check_size
 	check_mesh
 done

@@ -47,7 +47,7 @@ func Load(path string) (*Cert, error) {
 func loadFile(path string) (*Cert, error) {
 	info, err := os.Stat(path)
 	if err != nil {
-		return nil, fmt.Errorf("curve: %w", err)
+		return nil, fmt.Errorf("curve: %w", disk.Explain(path, err))
 	}
 	if !info.Mode().IsRegular() {
 		return nil, fmt.Errorf("%w: %s is not a file", ErrCert, path)
@@ -93,7 +93,7 @@ func (c *Cert) SavePublic(path string) error { return writeNew(path, c.AppendPub
 
 // writeNew creates a file that must not exist yet. On error, it leaves no file behind.
 func writeNew(path string, text []byte, mode fs.FileMode) error {
-	if err := disk.Create(path, mode, text); err != nil {
+	if err := disk.CreateOwn(path, mode, text); err != nil {
 		return fmt.Errorf("curve: %w", err)
 	}
 	return nil
@@ -109,7 +109,7 @@ func (c *Cert) LogValue() slog.Value { return slog.StringValue(c.String()) }
 func LoadKeys(path string) ([]Listed, error) {
 	info, err := os.Stat(path)
 	if err != nil {
-		return nil, fmt.Errorf("curve: %w", err)
+		return nil, fmt.Errorf("curve: %w", disk.Explain(path, err))
 	}
 	if !info.IsDir() {
 		return loadKeys(path)
@@ -119,7 +119,7 @@ func LoadKeys(path string) ([]Listed, error) {
 	}
 	files, err := os.ReadDir(path)
 	if err != nil {
-		return nil, fmt.Errorf("curve: %w", err)
+		return nil, fmt.Errorf("curve: %w", disk.Explain(path, err))
 	}
 	var all []Listed
 	for _, f := range files {

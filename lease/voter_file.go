@@ -3,9 +3,7 @@ package lease
 import (
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
-	"os"
 	"strings"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
@@ -16,8 +14,11 @@ import (
 // maxFileSize limits how much of a voter's file is read. A valid line has at most 65 bytes.
 const maxFileSize = 4096
 
-// errEmpty is the reason reported for an empty voter file.
-var errEmpty = errors.New("it is empty")
+// The reasons why a voter file is damaged.
+var (
+	errEmpty = errors.New("it is empty")
+	errLine  = errors.New("expected a line with two numbers and an ID")
+)
 
 // A voterFile is the locked file of a voter. It is not safe for concurrent use.
 type voterFile struct {
@@ -74,12 +75,10 @@ func (f *voterFile) read() (engine.Kept, error) {
 	if _, err := disk.PrepareStore(f.path); err != nil {
 		return engine.Kept{}, err // opening a named pipe would block
 	}
-	file, err := os.Open(f.path)
-	if err != nil {
-		return engine.Kept{}, err
+	data, err := textfile.Bytes(f.path, maxFileSize, textfile.Anyone)
+	if errors.Is(err, textfile.ErrSize) {
+		return engine.Kept{}, f.damaged(errLine)
 	}
-	defer file.Close() // it was only read
-	data, err := io.ReadAll(io.LimitReader(file, maxFileSize+1))
 	if err != nil {
 		return engine.Kept{}, err
 	}
@@ -90,8 +89,8 @@ func (f *voterFile) read() (engine.Kept, error) {
 		return engine.Kept{}, f.damaged(errEmpty)
 	case errors.Is(decodeErr, textfile.ErrZeros):
 		return engine.Kept{}, f.damaged(errors.New("it contains zeros, which can happen after a power cut"))
-	case err != nil, len(data) > maxFileSize, len(strings.Fields(text)) != 3:
-		return engine.Kept{}, f.damaged(errors.New("expected a line with two numbers and an ID"))
+	case err != nil, len(strings.Fields(text)) != 3:
+		return engine.Kept{}, f.damaged(errLine)
 	}
 	return state.Kept, nil
 }

@@ -28,7 +28,6 @@ const (
 	maxFirstLine  = 100
 	maxBuffer     = 64 << 10 // maximum size of a write buffer that is reused
 	maxZeroedFile = 32 << 20 // maximum size of a file that is searched for entries if its first line is lost
-	damagedSuffix = ".damaged"
 )
 
 // handle is the subset of *os.File that is used once the file is open.
@@ -85,7 +84,7 @@ func openFile(path, name string) (*file, member.File, error) {
 }
 
 func (s *file) open(flag int) (*os.File, error) {
-	f, err := os.OpenFile(s.path, os.O_RDWR|flag, 0o600)
+	f, err := disk.OpenFile(disk.OS, s.path, os.O_RDWR|flag, 0o600)
 	if err != nil {
 		return nil, err
 	}
@@ -109,7 +108,7 @@ func (s *file) read(f *os.File) (member.File, error) {
 	case !bytes.HasPrefix(first, s.head) && !s.mayHaveLostHead(first):
 		return member.File{}, s.formatError(first)
 	}
-	data, err := os.ReadFile(s.path)
+	data, err := disk.ReadFile(s.path)
 	if err != nil {
 		return member.File{}, err
 	}
@@ -165,7 +164,7 @@ func (s *file) formatError(data []byte) error {
 	}
 	version := 0
 	if _, err := fmt.Sscanf(string(first), "zyre map %d ", &version); err == nil && version > fileVersion {
-		return fmt.Errorf("%s has version %d, but this program supports only up to %d: use a newer go-zyre", s.path, version, fileVersion)
+		return disk.Newer(s.path, version, fileVersion)
 	}
 	return fmt.Errorf("%s begins with %.30q, but this map's file must begin with %q: choose another file", s.path, first, bytes.TrimSpace(s.head))
 }
@@ -174,22 +173,13 @@ func appendRecord(b, message []byte) []byte {
 	return appendfile.AppendFrame(b, func(b []byte) []byte { return append(b, message...) })
 }
 
-// keepDamaged makes a backup of a damaged file, unless one was already made.
-func (s *file) keepDamaged() error {
-	if !s.damaged {
-		return nil
+// keepDamaged makes a backup of a damaged file, unless one was already made, and returns its path.
+func (s *file) keepDamaged() (backup string, err error) {
+	if s.damaged {
+		backup, err = disk.CopyAside(disk.OS, s.path)
+		s.damaged = err != nil
 	}
-	f, err := os.Open(s.path)
-	if err != nil {
-		return err
-	}
-	defer f.Close()
-	err = disk.Save(s.path+damagedSuffix, 0o600, func(w io.Writer) error {
-		_, err := io.Copy(w, f)
-		return err
-	})
-	s.damaged = err != nil
-	return err
+	return backup, err
 }
 
 // write performs a write of the machine, and returns the size of the file.
@@ -199,7 +189,7 @@ func (s *file) write(w *member.Write) (size int64, err error) {
 	} else {
 		err = s.append(w)
 	}
-	return s.size, err
+	return s.size, disk.Explain(s.path, err)
 }
 
 // append appends all of the records, or none.
@@ -250,7 +240,7 @@ func (s *file) rewrite(w *member.Write) error {
 		return fmt.Errorf("%s was replaced by another file, which is left unchanged: remove it, or reopen the map to read it", s.path)
 	}
 	if exists {
-		if err := s.keepDamaged(); err != nil {
+		if _, err := s.keepDamaged(); err != nil {
 			return err
 		}
 	}

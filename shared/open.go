@@ -133,8 +133,9 @@ func (sm *Map) load(path string, batchTime time.Duration) error {
 	}
 	f.damaged = true
 	log := sm.log.With("map", sm.name, "file", f.path)
-	log.Warn("the file of a shared map is damaged: its intact entries were loaded, and a copy of the file is kept", "copy", f.path+damagedSuffix)
-	if err := f.keepDamaged(); err != nil {
+	backup, err := f.keepDamaged()
+	log.Warn("the file of a shared map is damaged: its intact entries were loaded", "copy", backup)
+	if err != nil {
 		log.Error("cannot back up the damaged file of a shared map: the file stays in use", "error", err)
 	}
 	return nil

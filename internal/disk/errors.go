@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 	"syscall"
 
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
@@ -59,11 +60,15 @@ func Explain(path string, err error) error {
 	default:
 		return err
 	}
-	text := path + ": " + err.Error()
-	if failed, ok := err.(*fs.PathError); ok { //nolint:errorlint // a wrapper's text must be kept
-		text = failed.Op + " " + path + ": " + failed.Err.Error()
+	return errtext.New(Named(path, err).Error()+": "+remedy, err, errExplained)
+}
+
+// Named makes the text of an error include path. It returns nil if err is nil.
+func Named(path string, err error) error {
+	if err == nil || strings.Contains(err.Error(), path+":") || strings.Contains(err.Error(), path+" ") {
+		return err
 	}
-	return errtext.New(text+": "+remedy, err, errExplained)
+	return fmt.Errorf("%s: %w", path, err)
 }
 
 // orDanglingLink returns an error that matches ErrDanglingLink if path or one of its directories is a
@@ -78,6 +83,12 @@ func orDanglingLink(path string, err error) error {
 		}
 	}
 	return err
+}
+
+// MayCreate reports whether a read failed because the file has not been created yet. A link to a missing
+// file counts, because users make one to choose where a file will be created.
+func MayCreate(err error) bool {
+	return errors.Is(err, fs.ErrNotExist) || errors.Is(err, ErrDanglingLink)
 }
 
 // ReadFile is like os.ReadFile, and passes errors to [Explain].

@@ -63,45 +63,50 @@ func SaveBytes(path string, perm fs.FileMode, content []byte) error {
 	})
 }
 
-// Create atomically creates a file with the mode perm before umask. If several processes try, only one
-// succeeds. An existing file is left unchanged, and the error matches fs.ErrExist. If path is a
-// dangling symbolic link, Create creates its target.
+// Create atomically creates a file with the mode perm before umask, and its owner as in [OpenFile]. If
+// several processes try, only one succeeds. An existing file is left unchanged, and the error matches
+// fs.ErrExist. If path is a symbolic link to a missing file, Create creates that.
 func Create(path string, perm fs.FileMode, content []byte) error {
+	return Explain(path, create(path, perm, content, giveToDirOwner))
+}
+
+// CreateOwn is like Create, but the file always belongs to this user. It is for a secret that is not part of
+// a program's state, and that the owner of the directory may not be meant to read.
+func CreateOwn(path string, perm fs.FileMode, content []byte) error {
+	return Explain(path, create(path, perm, content, func(Dir, string, *os.File) {}))
+}
+
+func create(path string, perm fs.FileMode, content []byte, setOwner func(Dir, string, *os.File)) error {
 	target, err := follow(OS, path)
 	if err != nil {
 		return err
 	}
-	temp, err := createTemp(filepath.Dir(target), perm)
-	if err != nil {
-		return Explain(path, &fs.PathError{Op: "create", Path: path, Err: errors.Unwrap(err)})
+	writeNew := func(name string) error {
+		f, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, perm)
+		if err != nil {
+			return withPath(err, name, path)
+		}
+		setOwner(OS, name, f)
+		_, err = f.Write(content)
+		if err = cmp.Or(err, Flush(f), f.Close()); err != nil {
+			return errors.Join(withPath(err, name, path), os.Remove(name))
+		}
+		return nil
 	}
-	defer os.Remove(temp.Name()) // on success, the content is linked under its final name
-	if err := finish(temp, content); err != nil {
-		return Explain(path, withPath(err, temp.Name(), path))
+	temp := tempName(filepath.Dir(target))
+	if err := writeNew(temp); err != nil {
+		return err
 	}
-	err = os.Link(temp.Name(), target)
-	if errors.Is(err, fs.ErrExist) {
-		return &fs.PathError{Op: "create", Path: path, Err: fs.ErrExist}
+	defer os.Remove(temp) // on success, the content is linked under its final name
+	if os.Link(temp, target) != nil {
+		// The file exists, or the file system has no hard links. A rename is not safe, because it would
+		// replace a file that another process has just created.
+		err = writeNew(target)
 	}
-	if err == nil {
-		return FlushName(target)
-	}
-	// The file system has no hard links. A rename is not safe, because it would replace a file that
-	// another process has just created.
-	f, err := OpenFile(OS, target, os.O_WRONLY|os.O_CREATE|os.O_EXCL, perm)
 	if err != nil {
 		return err
 	}
-	if err := finish(f, content); err != nil {
-		return errors.Join(err, os.Remove(target))
-	}
 	return FlushName(target)
-}
-
-// finish writes, syncs and closes a new file.
-func finish(f *os.File, content []byte) error {
-	_, err := f.Write(content)
-	return cmp.Or(err, f.Sync(), f.Close())
 }
 
 // CheckSavable returns an error if Save would fail for path. It lets a program fail early, before it has
@@ -114,7 +119,7 @@ func CheckSavable(path string) error {
 	if err == nil {
 		f, err := os.OpenFile(path, os.O_WRONLY, 0)
 		if err != nil {
-			return err
+			return Explain(path, err)
 		}
 		return f.Close()
 	}
@@ -122,9 +127,9 @@ func CheckSavable(path string) error {
 	if err != nil {
 		return err
 	}
-	f, err := createTemp(filepath.Dir(target), 0o600)
+	f, err := createTemp(filepath.Dir(target), path, 0o600)
 	if err != nil {
-		return &fs.PathError{Op: "write", Path: path, Err: errors.Unwrap(err)}
+		return err
 	}
 	return errors.Join(f.Close(), os.Remove(f.Name()))
 }
@@ -173,16 +178,19 @@ func replace(path string, old fs.FileInfo, perm fs.FileMode, write func(io.Write
 	if old != nil {
 		perm = 0o600 // until CopyOwnerAndMode runs, because the content may be secret
 	}
-	temp, err := createTemp(filepath.Dir(path), perm)
+	temp, err := createTemp(filepath.Dir(path), path, perm)
 	beside := err == nil
 	if !beside && old != nil {
-		temp, err = createTemp(os.TempDir(), perm)
+		temp, err = createTemp(os.TempDir(), path, perm)
 	}
 	if err != nil {
-		return &fs.PathError{Op: "write", Path: path, Err: errors.Unwrap(err)}
+		return err
 	}
 	if err := tempdir.Add(temp.Name()); err != nil {
 		return errors.Join(err, temp.Close())
+	}
+	if old == nil {
+		giveToDirOwner(OS, temp.Name(), temp)
 	}
 	canRename := beside && CopyOwnerAndMode(temp, old) == nil
 	err = errors.Join(fill(temp, write), temp.Close())
@@ -196,14 +204,13 @@ func replace(path string, old fs.FileInfo, perm fs.FileMode, write func(io.Write
 	return copyInto(path, temp.Name())
 }
 
-// createTemp creates a file with a random name. Its errors are *fs.PathError.
-func createTemp(dir string, perm fs.FileMode) (*os.File, error) {
-	name := filepath.Join(dir, tempPrefix+rand.Text())
+func tempName(dir string) string { return filepath.Join(dir, tempPrefix+rand.Text()) }
+
+// createTemp creates a file with a random name in dir. An error refers to path instead.
+func createTemp(dir, path string, perm fs.FileMode) (*os.File, error) {
+	name := tempName(dir)
 	file, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, perm)
-	if err == nil {
-		giveToDirOwner(OS, name, file)
-	}
-	return file, err
+	return file, Explain(path, withPath(err, name, path))
 }
 
 // withPath replaces the temporary file's name in an error with path, which the user knows.

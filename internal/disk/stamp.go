@@ -12,7 +12,7 @@ import (
 func ChangeStamp(path string) (string, error) {
 	info, err := os.Stat(path)
 	if err != nil {
-		return "", err
+		return "", Explain(path, err)
 	}
 	var b strings.Builder
 	add := func(i os.FileInfo) { fmt.Fprintln(&b, i.Name(), i.Size(), i.ModTime().UnixNano(), i.Mode()) }
@@ -22,7 +22,7 @@ func ChangeStamp(path string) (string, error) {
 	}
 	files, err := os.ReadDir(path)
 	if err != nil {
-		return "", err
+		return "", Explain(path, err)
 	}
 	for _, f := range files {
 		// Not f.Info: the stamp of a symbolic link must change with its target.

@@ -9,6 +9,7 @@ import (
 	"io"
 	"os"
 
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/tester/history"
 )
 
@@ -25,7 +26,7 @@ type Writer struct {
 func Create(path string) (*Writer, error) {
 	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o666) // os.Create would read from a pipe too
 	if err != nil {
-		return nil, err
+		return nil, disk.Explain(path, err)
 	}
 	w := &Writer{file: f, buf: bufio.NewWriterSize(f, 64<<10)}
 	_, w.err = w.buf.Write(history.AppendHeader(nil))
@@ -111,7 +112,7 @@ func (r *Reader) fill() error {
 func Each(path string, do func(*history.Record) error) error {
 	f, err := os.Open(path)
 	if err != nil {
-		return err
+		return disk.Explain(path, err)
 	}
 	defer f.Close()
 	r, err := NewReader(f)

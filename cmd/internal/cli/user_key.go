@@ -40,7 +40,7 @@ func publisherKey() (*curve.Cert, error) {
 		return nil, err
 	}
 	cert, err := curve.Load(path)
-	if errors.Is(err, fs.ErrNotExist) {
+	if disk.MayCreate(err) {
 		if err := createKey(path); err != nil && !errors.Is(err, fs.ErrExist) {
 			return nil, err
 		}

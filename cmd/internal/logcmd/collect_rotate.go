@@ -33,7 +33,7 @@ var errLogOpen = errors.New("another program has the log open")
 func rotateStore(ctx context.Context, db, to string) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, rotateTimeout)
 	defer cancel()
-	if _, err := os.Stat(db); errors.Is(err, fs.ErrNotExist) {
+	if _, err := os.Stat(db); errors.Is(disk.Explain(db, err), fs.ErrNotExist) {
 		return fmt.Errorf("%s: %w", db, store.ErrMissing)
 	}
 	db, err = disk.PrepareStore(db) // Keep a symlink in place, so that it points to the new log.
@@ -46,7 +46,7 @@ func rotateStore(ctx context.Context, db, to string) (err error) {
 	requestFlush(ctx, db)
 	request := db + requestSuffix
 	if err := os.WriteFile(request, nil, 0o600); err != nil {
-		return err
+		return disk.Explain(request, err)
 	}
 	defer func() {
 		if failed := os.Remove(request); !errors.Is(failed, fs.ErrNotExist) {
@@ -108,7 +108,7 @@ func moveClosedLog(ctx context.Context, db, to string) error {
 		return err
 	}
 	if err := os.Rename(db, to); err != nil {
-		return err
+		return disk.Explain(to, err)
 	}
 	return errors.Join(disk.FlushDir(filepath.Dir(to)), disk.FlushDir(filepath.Dir(db)))
 }

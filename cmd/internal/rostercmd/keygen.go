@@ -88,5 +88,5 @@ func writePassphrase(w io.Writer, files []string) error {
 		_, err := w.Write(text)
 		return err
 	}
-	return disk.Create(files[0], 0o600, text)
+	return disk.CreateOwn(files[0], 0o600, text)
 }

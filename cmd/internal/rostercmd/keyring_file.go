@@ -2,9 +2,7 @@ package rostercmd
 
 import (
 	"encoding/hex"
-	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -29,7 +27,7 @@ func (r keyringFile) allow(who curve.Listed) (added bool, err error) {
 		return false, console.Usagef("name %q: must not contain control characters", who.Name)
 	}
 	all, err := curve.LoadKeys(string(r))
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err != nil && !disk.MayCreate(err) {
 		return false, err
 	}
 	for _, l := range all {
@@ -63,7 +61,7 @@ func (r keyringFile) allow(who curve.Listed) (added bool, err error) {
 // lines returns the lines of the file. A certificate is converted to a single keyring line.
 func (r keyringFile) lines() ([]string, error) {
 	text, err := textfile.Read(string(r), maxKeyring, textfile.Anyone)
-	if errors.Is(err, fs.ErrNotExist) {
+	if disk.MayCreate(err) {
 		return nil, nil
 	}
 	if err != nil {
@@ -87,7 +85,7 @@ func (r keyringFile) revoke(is func(curve.Listed) bool) (revoked []curve.Listed,
 	}
 	files, err := os.ReadDir(string(r))
 	if err != nil {
-		return nil, err
+		return nil, disk.Explain(string(r), err)
 	}
 	for _, f := range files {
 		if f.IsDir() || !curve.IsKeyFile(f.Name()) {

@@ -33,16 +33,13 @@ const (
 	maxAddressFile = 64 << 10
 )
 
-var (
-	errDamagedAddresses = errors.New("the file is damaged, and will be rewritten")
-	errNewerAddresses   = errors.New("the file was written by a later release, and is ignored")
-)
+var errDamagedAddresses = errors.New("the file is damaged, and will be rewritten")
 
 // Addresses implements access.AddressBook. The oldest address comes first.
 func (d Dir) Addresses() ([]access.Address, error) {
 	path := d.path(addressFile)
 	info, err := os.Stat(path)
-	if errors.Is(err, fs.ErrNotExist) {
+	if errors.Is(disk.Explain(path, err), fs.ErrNotExist) {
 		return nil, nil
 	}
 	if err == nil && !info.Mode().IsRegular() {
@@ -56,10 +53,7 @@ func (d Dir) Addresses() ([]access.Address, error) {
 		return nil, err
 	}
 	list, err := parseAddresses(string(data))
-	if err != nil {
-		return list, fmt.Errorf("%s: %w", path, err)
-	}
-	return list, nil
+	return list, disk.Named(path, err)
 }
 
 // Remember implements access.AddressBook.
@@ -82,7 +76,7 @@ func (d Dir) mergeAddresses(reached []access.Address, policy *access.Policy) (me
 	stored, err := d.Addresses()
 	damaged := errors.Is(err, errDamagedAddresses)
 	switch {
-	case !d.IsMember(), errors.Is(err, errNewerAddresses):
+	case !d.IsMember(), errors.Is(err, disk.ErrNewer):
 		return nil, false, nil
 	case err != nil && !damaged:
 		return nil, false, err
@@ -145,7 +139,7 @@ func parseAddresses(text string) (list []access.Address, err error) {
 	version, _ := strconv.Atoi(number) // 0 if it is not a number
 	switch {
 	case hasMagic && version > addressVersion:
-		return nil, errNewerAddresses
+		return nil, fmt.Errorf("the file was %w, and is ignored", disk.ErrNewer)
 	case !hasMagic || !complete || version != addressVersion:
 		return nil, errDamagedAddresses
 	}

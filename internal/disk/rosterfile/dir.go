@@ -51,7 +51,22 @@ func (d Dir) path(file string) string { return filepath.Join(string(d), file) }
 // has reports whether a file exists, or might exist but is inaccessible.
 func (d Dir) has(file string) bool {
 	_, err := os.Lstat(d.path(file))
-	return err == nil || errors.Is(err, fs.ErrPermission)
+	return err == nil || errors.Is(err, fs.ErrPermission) || errors.Is(disk.Explain(string(d), err), disk.ErrDanglingLink)
+}
+
+// mayBeIntact reports whether an error from loading a file says nothing about its content. Such a file must
+// not be replaced, and the user must not be told to replace it.
+func mayBeIntact(err error) bool {
+	isUnreadable := errors.As(err, new(*fs.PathError)) && !errors.Is(err, fs.ErrNotExist)
+	return isUnreadable || errors.Is(err, disk.ErrDanglingLink) || errors.Is(err, disk.ErrNewer) || errors.Is(err, textfile.ErrMode)
+}
+
+// withAdvice adds advice on how to repair a file to an error, unless the file may be intact.
+func withAdvice(err error, advice string) error {
+	if mayBeIntact(err) {
+		return err
+	}
+	return fmt.Errorf("%w; %s", err, advice)
 }
 
 // IsMember reports whether the directory belongs to a mesh, even if it is damaged.
@@ -76,18 +91,15 @@ func (d Dir) Load() (*Roster, error) {
 		return nil, errtext.New(text, fs.ErrNotExist)
 	}
 	data, err := textfile.Bytes(d.path(rosterFile), maxFile, textfile.Anyone)
-	if errors.Is(err, fs.ErrPermission) {
-		return nil, err
-	}
 	if errors.Is(err, textfile.ErrSize) {
 		return nil, fmt.Errorf("%s exceeds the maximum size of a roster; %s", d.path(rosterFile), repairAdvice)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%w; %s", err, repairAdvice)
+		return nil, withAdvice(err, repairAdvice)
 	}
 	r, err := Parse(data)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w; %s", d.path(rosterFile), err, repairAdvice)
+		return nil, withAdvice(fmt.Errorf("%s: %w", d.path(rosterFile), err), repairAdvice)
 	}
 	owner, err := d.readKey(ownerFile, textfile.GroupWrites)
 	switch {
@@ -107,7 +119,7 @@ func (d Dir) Open() (*Roster, *curve.Cert, error) {
 		return nil, nil, err
 	}
 	cert, err := d.loadCert()
-	if errors.Is(err, textfile.ErrMode) || errors.Is(err, fs.ErrPermission) {
+	if mayBeIntact(err) {
 		return nil, nil, err
 	}
 	if err != nil {
@@ -167,6 +179,9 @@ func (d Dir) Save(r *Roster) error {
 	}
 	return d.locked(nodeLockTimeout, func() error {
 		stored, err := d.Load()
+		if mayBeIntact(err) {
+			return err
+		}
 		if err == nil && r.Owner.Equal(stored.Owner) && !r.Supersedes(stored) {
 			return nil
 		}

@@ -111,7 +111,7 @@ func (d Dir) loadInvitations() (*invitations, error) {
 	all := &invitations{}
 	err = json.Unmarshal(data, all)
 	if all.Version > invitationsVersion {
-		return nil, fmt.Errorf("%s has version %d, and this program reads version %d: update the program", path, all.Version, invitationsVersion)
+		return nil, disk.Newer(path, all.Version, invitationsVersion)
 	}
 	isDamaged := func(in *Invitation) bool { return in == nil || in.Nonce == "" }
 	if err != nil || all.Version != invitationsVersion || slices.ContainsFunc(all.Open, isDamaged) {

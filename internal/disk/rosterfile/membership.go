@@ -24,6 +24,7 @@ func (d Dir) CheckVacant() error {
 		return errNoName
 	}
 	entries, err := os.ReadDir(string(d))
+	err = disk.Explain(string(d), err)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
@@ -62,10 +63,22 @@ func (d Dir) Prepare() (cert *curve.Cert, err error) {
 		if cert, err = curve.Generate(); err != nil {
 			return err
 		}
-		os.Remove(d.path(certFile))
-		return cert.Save(d.path(certFile))
+		return d.saveCert(cert)
 	})
 	return cert, err
+}
+
+// saveCert is like cert.Save, but gives the files to the owner of the directory, like all its others.
+func (d Dir) saveCert(cert *curve.Cert) error {
+	secret, err := cert.AppendSecret(nil)
+	if err != nil {
+		return err
+	}
+	defer clear(secret)
+	if err := disk.SaveBytes(d.path(certFile), 0o644, cert.AppendPublic(nil)); err != nil {
+		return err
+	}
+	return disk.Create(d.path(secretFile), 0o600, secret)
 }
 
 // Enter stores the first roster in a prepared directory, and pins the roster's owner.

@@ -118,7 +118,7 @@ func (d Dir) Confirm(key curve.Key) error {
 func (d Dir) unconfirmed() ([]curve.Key, error) {
 	list, err := curve.LoadKeys(d.path(unconfirmedFile))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("%w; delete that file", err)
+		return nil, withAdvice(err, "delete that file")
 	}
 	keys := make([]curve.Key, len(list))
 	for i := range list {

@@ -13,7 +13,9 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
+	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
 
 // The limits of a roster.
@@ -131,7 +133,7 @@ func Parse(data []byte) (*Roster, error) {
 	case len(words) != 2 || words[0] != magic:
 		return nil, errors.New("it is not a roster")
 	case words[1] != version:
-		return nil, fmt.Errorf("it has version %.10q, and this program reads version %s: update the program", words[1], version)
+		return nil, errtext.New(fmt.Sprintf("it has version %.10q, and this program reads version %s: update the program", words[1], version), disk.ErrNewer)
 	}
 	var p parser
 	number := 1

@@ -2,11 +2,9 @@ package sqlitefile
 
 import (
 	"errors"
-	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
-	"strings"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
@@ -24,10 +22,7 @@ func Explain(path string, err error) error {
 			return errtext.New(cause.Error(), cause, err)
 		}
 	}
-	if err == nil || strings.Contains(err.Error(), path) {
-		return err
-	}
-	return fmt.Errorf("%s: %w", path, err)
+	return disk.Named(path, err)
 }
 
 // findObstacle checks everything that SQLite needs: access to its files, and descriptors and space for

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
 
@@ -39,7 +40,7 @@ func Bytes(path string, limit int, access Access) ([]byte, error) {
 	// Without O_NONBLOCK, opening a named pipe would wait for a writer.
 	f, err := os.OpenFile(path, os.O_RDONLY|syscall.O_NONBLOCK, 0)
 	if err != nil {
-		return nil, err
+		return nil, disk.Explain(path, err)
 	}
 	defer f.Close() // read-only, so the error does not matter
 	info, err := f.Stat()
@@ -67,10 +68,7 @@ func Read(path string, limit int, access Access) (string, error) {
 	}
 	defer clear(data)
 	text, err := Decode(data)
-	if err != nil {
-		return "", fmt.Errorf("%s: %w", path, err)
-	}
-	return text, nil
+	return text, disk.Named(path, err)
 }
 
 // leftovers are the suffixes of backup and metadata files that editors and systems create.

@@ -69,13 +69,15 @@ func Open(ctx context.Context, path string, o Options) (_ *Store, err error) {
 	defer func() {
 		if err != nil {
 			_ = s.Close()
-			err = fmt.Errorf("%s: %w", path, err)
+			err = sqlitefile.Explain(path, err)
 		}
 	}()
-	if o.Existing || o.ReadOnly {
-		if !exists(path) {
+	_, err = os.Stat(path)
+	if err = disk.Explain(path, err); err != nil && (o.Existing || o.ReadOnly) {
+		if errors.Is(err, fs.ErrNotExist) {
 			return nil, store.ErrMissing
 		}
+		return nil, err
 	}
 	if !o.ReadOnly {
 		if err := setAside(path, o.Logger); err != nil {
@@ -127,11 +129,6 @@ func pending(path string) bool {
 	}
 	wal, err := os.Stat(path + "-wal")
 	return err == nil && wal.Size() > 0
-}
-
-func exists(path string) bool {
-	_, err := os.Stat(path)
-	return !errors.Is(err, fs.ErrNotExist)
 }
 
 // checkVersion returns an error if the file has an earlier version, which a reader can't

@@ -13,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zre"
@@ -142,7 +143,7 @@ func TestAddressesOfALaterVersionArePreserved(t *testing.T) {
 	const later = "zyre-addresses 2\nunknown\n"
 	check.NoError(t, os.WriteFile(d.path(addressFile), []byte(later), 0o600))
 	check.NoError(t, d.Remember([]access.Address{address(0, 1)}, listing(1)))
-	if got, err := d.Addresses(); !errors.Is(err, errNewerAddresses) || got != nil {
+	if got, err := d.Addresses(); !errors.Is(err, disk.ErrNewer) || got != nil {
 		t.Errorf("got %v, %v", got, err)
 	}
 }

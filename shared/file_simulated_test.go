@@ -97,7 +97,7 @@ func TestAFailedWriteLeavesNoDamage(t *testing.T) {
 		injectDiskFault(m, &faulty{}).full.Store(true)
 		m.Set(s.Context(), "during", picture)
 		s.want("before", "v", s.restart(h, 0))
-		if _, err := os.Stat(fileOf(h) + damagedSuffix); err == nil {
+		if _, err := os.Stat(fileOf(h) + disk.AsideSuffix); err == nil {
 			s.Error("the file counts as damaged")
 		}
 	})
@@ -270,16 +270,16 @@ func TestAKeeperStartsIfItCannotCopyADamagedFile(t *testing.T) {
 		s.set(m, "cut", "v")
 		s.must(m.Close(s.Context()))
 		size := check.Must(os.Stat(fileOf(h))).Size()
-		s.must(errors.Join(os.Truncate(fileOf(h), size-3), os.Mkdir(fileOf(h)+damagedSuffix, 0o700)))
+		s.must(errors.Join(os.Truncate(fileOf(h), size-3), os.Mkdir(fileOf(h)+disk.AsideSuffix, 0o700)))
 		m = s.keep(h)
 		s.wantLog("cannot back up")
 		s.set(m, "later", "v")
 		s.must(m.Close(s.Context()))
-		s.must(os.Remove(fileOf(h) + damagedSuffix))
+		s.must(os.Remove(fileOf(h) + disk.AsideSuffix))
 		m = s.keep(h)
 		s.want("whole", "v", m)
 		s.want("later", "v", m)
-		if !check.Must(os.Stat(fileOf(h) + damagedSuffix)).Mode().IsRegular() {
+		if !check.Must(os.Stat(fileOf(h) + disk.AsideSuffix)).Mode().IsRegular() {
 			s.Error("there is no copy")
 		}
 	})

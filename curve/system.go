@@ -59,7 +59,7 @@ func loadFile(path string) (*Cert, error) {
 	defer clear(text)
 	c, err := ParseCert(text)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", path, err)
+		return nil, fmt.Errorf("%s: %w; restore the file from a backup", path, err)
 	}
 	if !c.HasSecret() {
 		return c, nil
@@ -160,7 +160,7 @@ func loadKeys(path string) ([]Listed, error) {
 	}
 	list, err := ParseKeys(text)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", path, err)
+		return nil, fmt.Errorf("%s: %w; correct the file, or restore it from a backup", path, err)
 	}
 	return list, nil
 }

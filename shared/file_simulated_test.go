@@ -11,6 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
@@ -261,7 +262,7 @@ func TestAFileThatIsEmptiedDuringAWrite(t *testing.T) {
 	})
 }
 
-// A directory in the place of the copy makes writing it fail, as a full disk does.
+// A directory in the place of the copy's temporary file makes writing it fail, as a full disk does.
 func TestAKeeperStartsIfItCannotCopyADamagedFile(t *testing.T) {
 	simulate(t, func(s *scene) {
 		h := s.host("ann", 0)
@@ -270,12 +271,13 @@ func TestAKeeperStartsIfItCannotCopyADamagedFile(t *testing.T) {
 		s.set(m, "cut", "v")
 		s.must(m.Close(s.Context()))
 		size := check.Must(os.Stat(fileOf(h))).Size()
-		s.must(errors.Join(os.Truncate(fileOf(h), size-3), os.Mkdir(fileOf(h)+disk.AsideSuffix, 0o700)))
+		obstacle := fileOf(h) + disk.AsideSuffix + ".new"
+		s.must(errors.Join(os.Truncate(fileOf(h), size-3), os.MkdirAll(obstacle+"/child", 0o700)))
 		m = s.keep(h)
 		s.wantLog("cannot back up")
 		s.set(m, "later", "v")
 		s.must(m.Close(s.Context()))
-		s.must(os.Remove(fileOf(h) + disk.AsideSuffix))
+		s.must(os.RemoveAll(obstacle))
 		m = s.keep(h)
 		s.want("whole", "v", m)
 		s.want("later", "v", m)

@@ -33,6 +33,7 @@ func (s *Store) loadOwnedDirs() (err error) {
 	}
 	s.ownedDirs, err = appendfile.Open[fileguard.Receipt](s.cfg.Dir, filepath.FromSlash(ownedDirsName), nil)
 	if err == nil {
+		s.ownedDirs.Damage().Report(s.log, "the modes of some directories may no longer follow their source")
 		s.pruneDirs()
 	}
 	return err

@@ -84,6 +84,11 @@ func (s *Store) loadParts() error {
 		if !ok || name != n.name {
 			continue
 		}
+		file, err := s.partDir.root.OpenFile(data, os.O_RDWR|nonblock, 0)
+		if errors.Is(err, fs.ErrPermission) {
+			continue // another user has left it, so it could never be completed
+		}
+		_ = file.Close() // it may be nil, and was not written
 		if p.sequential && size > 0 {
 			p.have = []filemq.Span{{Start: 0, End: size}}
 		}

@@ -57,7 +57,7 @@ func readKnown(path string) (text string, peers map[zre.ID]knownPeer, err error)
 	}
 	peers, err = parseKnown(text)
 	if err != nil {
-		return "", nil, fmt.Errorf("%s: %w", path, err)
+		return "", nil, fmt.Errorf("%s: %w; correct or remove that line", path, err)
 	}
 	return text, peers, nil
 }

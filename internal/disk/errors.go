@@ -57,14 +57,16 @@ func Explain(path string, err error) error {
 		remedy = "raise the limit (ulimit -n)"
 	case IsFull(err):
 		remedy = "free some space on that disk"
+	case err != nil && strings.HasSuffix(err.Error(), "path escapes from parent"): // os.Root does not export it
+		remedy = "replace the symbolic link with the file that it leads to"
 	default:
 		return err
 	}
-	return errtext.New(Named(path, err).Error()+": "+remedy, err, errExplained)
+	return errtext.New(InFile(path, err).Error()+": "+remedy, err, errExplained)
 }
 
-// Named makes the text of an error include path. It returns nil if err is nil.
-func Named(path string, err error) error {
+// InFile makes the text of an error include path. It returns nil if err is nil.
+func InFile(path string, err error) error {
 	if err == nil || strings.Contains(err.Error(), path+":") || strings.Contains(err.Error(), path+" ") {
 		return err
 	}

@@ -72,7 +72,7 @@ func (f *SecurityFlags) Security() (*zyre.Security, error) {
 			return nil, console.Usagef("%s: %w", Source(f.flags, "cert"), err)
 		}
 		if !s.Cert.HasSecret() {
-			return nil, console.Usagef("%s %s: the certificate has no secret key", Source(f.flags, "cert"), f.cert)
+			return nil, console.Usagef("%s %s: the certificate has no secret key: restore %[2]s_secret, or choose another certificate", Source(f.flags, "cert"), f.cert)
 		}
 	}
 	if f.allow != "" && f.allow != zyre.AllowAny {

@@ -53,7 +53,7 @@ func (d Dir) Addresses() ([]access.Address, error) {
 		return nil, err
 	}
 	list, err := parseAddresses(string(data))
-	return list, disk.Named(path, err)
+	return list, disk.InFile(path, err)
 }
 
 // Remember implements access.AddressBook.
@@ -139,7 +139,7 @@ func parseAddresses(text string) (list []access.Address, err error) {
 	version, _ := strconv.Atoi(number) // 0 if it is not a number
 	switch {
 	case hasMagic && version > addressVersion:
-		return nil, fmt.Errorf("the file was %w, and is ignored", disk.ErrNewer)
+		return nil, fmt.Errorf("the file was %w, and is ignored: use a newer go-zyre, or delete it", disk.ErrNewer)
 	case !hasMagic || !complete || version != addressVersion:
 		return nil, errDamagedAddresses
 	}

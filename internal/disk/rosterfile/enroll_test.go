@@ -97,7 +97,7 @@ func TestADamagedInvitationAdmitsNobody(t *testing.T) {
 	d := initialized(t)
 	in := open(t, d, sensors(1), noon)
 	for text, want := range map[string]string{
-		"": "damaged", "\x00\x00": "damaged", `{"version":1,"invitations":[null]}`: "damaged", `{"version":2,"invitations":3}`: "update the program",
+		"": "damaged", "\x00\x00": "damaged", `{"version":1,"invitations":[null]}`: "damaged", `{"version":2,"invitations":3}`: "use a newer go-zyre",
 	} {
 		check.NoError(t, os.WriteFile(d.path(invitationsFile), []byte(text), 0o600))
 		wantEnroll(t, d, in, 1, "a", want)

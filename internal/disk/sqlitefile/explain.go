@@ -22,7 +22,7 @@ func Explain(path string, err error) error {
 			return errtext.New(cause.Error(), cause, err)
 		}
 	}
-	return disk.Named(path, err)
+	return disk.InFile(path, err)
 }
 
 // findObstacle checks everything that SQLite needs: access to its files, and descriptors and space for

@@ -68,7 +68,7 @@ func Read(path string, limit int, access Access) (string, error) {
 	}
 	defer clear(data)
 	text, err := Decode(data)
-	return text, disk.Named(path, err)
+	return text, disk.InFile(path, err)
 }
 
 // leftovers are the suffixes of backup and metadata files that editors and systems create.

@@ -169,7 +169,7 @@ func (s *Store) Close() error {
 
 var errorsByCode = map[int]error{
 	sqlitefile.Busy: store.ErrBusy, sqlitefile.Locked: store.ErrBusy, sqlitefile.ReadOnly: store.ErrReadOnly,
-	sqlitefile.Corrupt: store.ErrCorrupt, sqlitefile.Full: store.ErrFull, sqlitefile.NotDatabase: store.ErrForeign,
+	sqlitefile.Full: store.ErrFull, sqlitefile.NotDatabase: store.ErrForeign,
 }
 
 // wrapError makes err match an error of package store.
@@ -179,6 +179,9 @@ func (s *Store) wrapError(err error) error {
 	}
 	if s.closed.Load() {
 		return store.ErrClosed
+	}
+	if sqlitefile.Code(err) == sqlitefile.Corrupt {
+		return fmt.Errorf("%w (%w): restore it from a backup, or salvage it with sqlite3 %s .recover", store.ErrCorrupt, err, s.path)
 	}
 	if meaning := errorsByCode[sqlitefile.Code(err)]; meaning != nil {
 		return fmt.Errorf("%w (%w)", meaning, err)

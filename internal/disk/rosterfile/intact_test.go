@@ -1,0 +1,41 @@
+package rosterfile
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+)
+
+func TestSaveLeavesARosterOfANewerFormat(t *testing.T) {
+	d := Dir(t.TempDir())
+	check.NoError(t, d.Init("ann"))
+	r := check.Must(d.Load())
+	const newer = "zyre-roster 2\n"
+	hosttest.WriteFile(t, d.path(rosterFile), newer)
+	if err := d.Save(r); !errors.Is(err, disk.ErrNewer) || strings.Contains(err.Error(), repairAdvice) {
+		t.Errorf("Save returns %v", err)
+	}
+	check.Equal(t, "content", string(check.Must(os.ReadFile(d.path(rosterFile)))), newer)
+}
+
+func TestADanglingLinkIsNeitherMissingNorDamaged(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("symbolic links need a privilege")
+	}
+	for _, file := range []string{"", rosterFile, ownerFile, secretFile} {
+		d := Dir(filepath.Join(t.TempDir(), "roster"))
+		check.NoError(t, d.Init("ann"))
+		check.NoError(t, errors.Join(os.RemoveAll(d.path(file)), os.Symlink("unmounted", d.path(file))))
+		if _, _, err := d.Open(); !errors.Is(err, disk.ErrDanglingLink) || strings.Contains(err.Error(), ";") {
+			t.Errorf("%q: Open returns %v", file, err)
+		}
+		check.Equal(t, file+": is a member", d.IsMember(), true)
+	}
+}

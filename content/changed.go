@@ -5,35 +5,117 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
+	"io/fs"
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
-// errNameTaken means that the name is owned by another sender or by the local user.
-var errNameTaken = errors.New("an existing file with that name did not come from this sender: remove it to receive this one")
+// rule returns the rule of ownership for this sender.
+func (b *inbox) rule() fileguard.Rule {
+	return fileguard.Rule{
+		Receipts: b.senders.Receipts, AwaitFlushed: hooks.Of(b.Store).AwaitFlushed,
+		Sender: b.sender, Owns: b.owns, Overwrite: b.rights.c.opt.Overwrite,
+	}
+}
 
 // check returns an error unless the sender may replace the file name with the content next. next is zero
-// for a deletion, or if the digest is unknown. It returns the digest of the existing file, if any.
+// if the digest is unknown. It returns the digest of the existing file, if any.
 func (b *inbox) check(ctx context.Context, name string, next filemq.SHA256, digest fileguard.Digester) (present filemq.SHA256, err error) {
-	if !b.owns(name) {
-		if _, err := b.senders.Lstat(name); err != nil {
-			return present, nil // the store reports names that the OS rejects
-		}
-		return present, errNameTaken
-	}
-	present, err = b.senders.Check(ctx, name, next, digest)
+	present, err = b.rule().Check(ctx, name, next, digest)
 	if err == nil && !present.IsZero() && present == next { // The caller may confirm the file.
 		err = hooks.Of(b.Store).AwaitFlushed(name)
 	}
 	if errors.Is(err, fileguard.ErrChanged) {
-		if b.rights.c.opt.Overwrite && !present.IsZero() { // a link or directory has no digest
-			return present, nil
-		}
 		err = fmt.Errorf("%w, so it was not replaced: rename or remove it to receive this version", err)
 	}
 	return present, err
+}
+
+// isFree reports whether there is neither an entry nor a receipt of the sender.
+func (b *inbox) isFree(name string) bool { return !b.owns(name) && b.senders.Missing(name) }
+
+// mayCompare reports whether the sender may learn if a file has some content. For a file that is not its
+// own, it must be able to publish that name without anyone's consent.
+func (b *inbox) mayCompare(name string) bool {
+	if b.rights.check(name) != nil {
+		return false
+	}
+	return b.owns(name) || (b.ask == nil && !b.rights.isAttachment(name) && b.Conflict(name) == nil)
+}
+
+// confirm reports whether a file has the given content, and would survive a power cut. If so, it counts as
+// delivered, whoever owns it.
+func (b *inbox) confirm(ctx context.Context, name string, want filemq.SHA256) (bool, error) {
+	if b.isFree(name) || !b.mayCompare(name) {
+		return false, nil
+	}
+	isThere, err := b.rule().Confirm(ctx, name, want, b.quickDigest(want))
+	if !isThere {
+		return false, err
+	}
+	if err := cmp.Or(b.Moved(), b.rights.check(name)); err != nil {
+		return false, err
+	}
+	if b.owns(name) {
+		hooks.Of(b.Store).DropPart(name)
+	}
+	b.senders.noteDelivery(name, b.sender)
+	return true, nil
+}
+
+// A presentFile stands for a file that the inbox has already, but did not list, because it is not the
+// sender's. It discards the data, so that the sender cannot keep the owner from starting an update.
+type presentFile struct {
+	in   *inbox
+	want filemq.Entry
+}
+
+func (presentFile) Have() []filemq.Span                    { return nil }
+func (presentFile) WriteAt(p []byte, _ int64) (int, error) { return len(p), nil }
+func (presentFile) ReadAt([]byte, int64) (int, error)      { return 0, io.ErrUnexpectedEOF }
+func (presentFile) Close() error                           { return nil }
+func (presentFile) Discard() error                         { return nil }
+
+// Commit implements filemq.Partial.
+func (p presentFile) Commit(ctx context.Context, _ filemq.Entry) (filemq.Entry, error) {
+	if !p.in.has(ctx, p.in.groupDir+p.want.Path, &p.want) {
+		return filemq.Entry{}, fileguard.ErrForeign
+	}
+	return p.want, nil
+}
+
+// obstacles returns what the sender must remove to create a file or directory, or an error if it may not.
+func (b *inbox) obstacles(name string, isDir bool) (fileguard.Obstacles, error) {
+	o, err := b.rule().Obstacles(name, isDir)
+	for _, file := range o.Files {
+		err = cmp.Or(err, b.rights.check(file))
+	}
+	return o, err
+}
+
+// makeWay removes the sender's own files and directories that prevent the creation of name, because
+// they are of the other kind.
+func (b *inbox) makeWay(ctx context.Context, name string, isDir bool) error {
+	o, err := b.obstacles(name, isDir)
+	if err = cmp.Or(err, b.Moved()); err != nil {
+		return err
+	}
+	release := func(dir string) { hooks.Of(b.Store).ReleaseDir(b.asOwner(ctx), dir) }
+	return b.rule().Clear(ctx, o, release, func(file string) error {
+		b.clear(ctx, file)
+		// The gate records that the file is obsolete, so that an old standing offer does not bring it back.
+		if err := b.askGate(ctx, file, filemq.SHA256{}, true); err != nil {
+			return err
+		}
+		if err := b.rule().Remove(ctx, b.Store, file); err != nil {
+			return err
+		}
+		b.notify(filemq.Event{Kind: filemq.Deleted, Path: "/" + file, Entry: filemq.Entry{Deleted: true}})
+		return nil
+	})
 }
 
 // isUnmodified reports whether the store knows that a file is unmodified since its delivery.
@@ -47,22 +129,28 @@ func (b *inbox) isUnmodified(ctx context.Context, name string) bool {
 }
 
 // lastCheck is like check, but runs immediately before the change. It checks permissions last, because
-// they may change while the existing file is being hashed.
-func (b *inbox) lastCheck(ctx context.Context, name string, next filemq.SHA256) (present filemq.SHA256, err error) {
-	present, err = b.check(ctx, name, next, b.senders.ReadDigest)
+// they may change while the existing file is being hashed. isFree is that of fileguard.Guard.
+func (b *inbox) lastCheck(ctx context.Context, name string, next filemq.SHA256, isFree bool) (present filemq.SHA256, err error) {
+	if !isFree {
+		present, err = b.check(ctx, name, next, b.senders.ReadDigest)
+	}
 	return present, cmp.Or(b.rights.check(name), err)
 }
 
 // precheck is like check, but runs before the transfer. It avoids hashing, so it may miss a change.
+// It accepts a directory that makeWay may be able to remove.
 func (b *inbox) precheck(ctx context.Context, name string, next filemq.SHA256) error {
 	_, err := b.check(ctx, name, next, b.quickDigest(next))
 	if err == nil {
 		return nil
 	}
-	if conflict := b.Conflict(name); conflict != nil {
-		return conflict // the name differs only in spelling, or is that of a directory
+	conflict := b.Conflict(name) // the name differs only in spelling, or is that of a directory
+	if errors.Is(conflict, fs.ErrExist) {
+		if o, err := b.obstacles(name, false); err == nil && len(o.Dirs) > 0 {
+			return nil
+		}
 	}
-	return fmt.Errorf("content: %q: %w", name, err)
+	return cmp.Or(conflict, fmt.Errorf("content: %q: %w", name, err))
 }
 
 // followRename renames a file or directory of the sender, if the sender changed only the case of its
@@ -70,7 +158,7 @@ func (b *inbox) precheck(ctx context.Context, name string, next filemq.SHA256) e
 func (b *inbox) followRename(want filemq.Entry) error {
 	return hooks.Of(b.Store).FollowRename(want, func(r hooks.Rename) error {
 		if !b.owns(r.Cause) && !b.senders.Missing(r.Cause) {
-			return fmt.Errorf("this file system does not distinguish the name from %q: %w", r.Cause, errNameTaken)
+			return fmt.Errorf("this file system does not distinguish the name from %q: %w", r.Cause, fileguard.ErrForeign)
 		}
 		for old := range r.Files {
 			if err := b.rights.check(old); err != nil {

@@ -8,7 +8,6 @@ import (
 	"github.com/zyremesh/go-zyre/content/pieces"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
-	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
@@ -90,18 +89,13 @@ func (a *incomingFile) join(ctx context.Context, from filemq.Origin) {
 	}
 }
 
-// has reports whether the sender's existing file already has the announced content. If so, it records
-// the file as delivered, and discards any partial download of another version.
+// has is like confirm, but reports false after an error, and while another version is being written.
 func (b *inbox) has(ctx context.Context, name string, want *filemq.Entry) bool {
 	if next, isWritten := hooks.Of(b.Store).OpenParts()[name]; isWritten && next != want.SHA256 {
 		return false
 	}
-	present, err := b.check(ctx, name, want.SHA256, b.quickDigest(want.SHA256))
-	if err != nil || present.IsZero() || present != want.SHA256 || b.Moved() != nil || b.rights.check(name) != nil {
-		return false
-	}
-	hooks.Of(b.Store).DropPart(name)
-	return b.senders.Put(fileguard.Receipt{Name: name, Sender: b.sender, SHA256: present.String()}) == nil
+	isThere, _ := b.confirm(ctx, name, want.SHA256) // the transfer reports the problem
+	return isThere
 }
 
 // openWhole opens a published or delivered file, if its digest matches.

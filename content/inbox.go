@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"slices"
 	"strings"
 	"time"
@@ -126,11 +127,17 @@ func (b *inbox) Create(ctx context.Context, want filemq.Entry) (filemq.Partial, 
 		}
 		b.clear(ctx, name)
 	}
-	return b.create(ctx, want, b.Store.Create)
+	p, err := b.create(ctx, want, b.Store.Create)
+	if errors.Is(err, fileguard.ErrForeign) && b.has(ctx, b.groupDir+want.Path, &want) {
+		return presentFile{b, want}, nil
+	}
+	return p, err
 }
 
+type createFunc = func(context.Context, filemq.Entry) (filemq.Partial, error)
+
 // create checks a file, and then starts or resumes it with the given store method.
-func (b *inbox) create(ctx context.Context, want filemq.Entry, create func(context.Context, filemq.Entry) (filemq.Partial, error)) (filemq.Partial, error) {
+func (b *inbox) create(ctx context.Context, want filemq.Entry, create createFunc) (filemq.Partial, error) {
 	name, err := b.name(want.Path)
 	if err != nil {
 		return nil, err
@@ -139,7 +146,6 @@ func (b *inbox) create(ctx context.Context, want filemq.Entry, create func(conte
 	if err := b.rights.check(name); err != nil {
 		return nil, err
 	}
-	hooks.Of(b.Store).ReleaseDir(b.asOwner(ctx), name) // the sender may have replaced it with this file
 	if err := b.followRename(want); err != nil {
 		return nil, err
 	}
@@ -156,10 +162,29 @@ func (b *inbox) create(ctx context.Context, want filemq.Entry, create func(conte
 		return nil, err
 	}
 	p, err := create(ctx, want)
+	if errors.Is(err, fs.ErrExist) {
+		p, err = b.createInstead(ctx, want, err, create)
+	}
 	if err != nil {
 		return nil, err
 	}
 	return &checkedPartial{p, b}, nil
+}
+
+// createInstead handles the conflict of a file with the sender's earlier files or directories.
+func (b *inbox) createInstead(ctx context.Context, want filemq.Entry, conflict error, create createFunc) (filemq.Partial, error) {
+	if _, err := b.obstacles(want.Path, false); err != nil {
+		return nil, conflict
+	}
+	if !want.SHA256.IsZero() { // An outdated version must not remove anything.
+		if err := b.askGate(ctx, want.Path, want.SHA256, false); err != nil {
+			return nil, err
+		}
+	}
+	if err := b.makeWay(ctx, want.Path, false); err != nil {
+		return nil, fmt.Errorf("%w: %w", conflict, err)
+	}
+	return create(ctx, want)
 }
 
 // Delete implements filemq.Store.
@@ -173,27 +198,17 @@ func (b *inbox) Delete(ctx context.Context, path string, at time.Time) error {
 	if err := b.rights.check(name); err != nil {
 		return err
 	}
-	if maySupersede && hooks.Of(b.Store).DropPart(name) && b.senders.Missing(name) && !b.owns(name) {
+	if maySupersede && hooks.Of(b.Store).DropPart(name) && b.isFree(name) {
 		return nil // the first version had not arrived yet
 	}
-	if !b.owns(name) {
+	if b.isFree(name) {
 		return fmt.Errorf("content: %q was not removed: it did not come from this sender", name)
 	}
 	if err := b.Moved(); err != nil {
 		return err
 	}
-	guard := func(next filemq.SHA256) error {
-		_, err := b.lastCheck(ctx, name, next)
-		return err
-	}
-	err = b.Store.Delete(fileguard.With(ctx, guard), name, at)
-	if errors.Is(err, fileguard.ErrChanged) {
-		err = fileguard.NotDeleted(filemq.ErrDeclined)
-	} else if err != nil {
-		return err
-	}
-	// A file that was kept is now owned by the local user.
-	return errors.Join(err, b.senders.Put(fileguard.Receipt{Name: name}))
+	ctx = fileguard.WithPermission(ctx, func() error { return b.rights.check(name) })
+	return b.rule().Delete(ctx, b.Store, name, at, filemq.ErrDeclined)
 }
 
 // checkedPartial is a partial file whose Commit checks ownership and permissions again.
@@ -209,8 +224,8 @@ func (p *checkedPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.En
 	is.Path = b.groupDir + path
 	is.Modes = clipModes(is.Path, is.Modes)
 	ctx = fileguard.WithPermission(ctx, func() error { return b.rights.check(is.Path) })
-	got, err := b.senders.Commit(b.asOwner(ctx), p.Partial, is, b.sender, func(next filemq.SHA256) (filemq.SHA256, error) {
-		present, err := b.lastCheck(ctx, is.Path, next)
+	got, err := b.senders.Commit(b.asOwner(ctx), p.Partial, is, b.sender, func(next filemq.SHA256, isFree bool) (filemq.SHA256, error) {
+		present, err := b.lastCheck(ctx, is.Path, next, isFree)
 		if err != nil {
 			return present, err
 		}
@@ -219,6 +234,7 @@ func (p *checkedPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.En
 	})
 	if got.Path != "" {
 		got.Path = path
+		b.senders.noteDelivery(is.Path, b.sender)
 	}
 	return got, err
 }

@@ -2,7 +2,9 @@ package content
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"io/fs"
 	"strings"
 	"sync"
 
@@ -157,7 +159,11 @@ func (b *inbox) SetModes(ctx context.Context, e filemq.Entry) error {
 	} else if err := b.admitDir(ctx, e); err != nil {
 		return err
 	}
-	return hooks.Of(b.Store).SetModes(b.asOwner(ctx), e)
+	err = hooks.Of(b.Store).SetModes(b.asOwner(ctx), e)
+	if errors.Is(err, fs.ErrExist) && disk.AreDirModes(e.Modes) && b.makeWay(ctx, name, true) == nil {
+		return hooks.Of(b.Store).SetModes(b.asOwner(ctx), e)
+	}
+	return err
 }
 
 // admitDir returns an error unless the sender may create an empty directory.
@@ -165,7 +171,7 @@ func (b *inbox) admitDir(ctx context.Context, e filemq.Entry) error {
 	if err := b.rights.check(e.Path); err != nil {
 		return err
 	}
-	mustAsk := b.ask != nil && b.senders.Missing(e.Path)
+	mustAsk := b.ask != nil && !b.senders.IsDir(e.Path)
 	if mustAsk && !b.ask(ctx, filemq.Entry{Path: e.Path + "/"}) {
 		return fmt.Errorf("content: %q: %w", e.Path, filemq.ErrDeclined)
 	}

@@ -229,8 +229,9 @@ func (c *Content) fetchOffer(ctx context.Context, p *zyre.Peer, in *inbox, want 
 	notify := func(ev filemq.Event) {
 		emit(ev)
 		name := in.groupDir + want.Path
+		mayHaveRival := ev.Kind == filemq.Subscribed || ev.Kind == filemq.Failed && !in.owns(name)
 		switch {
-		case ev.Kind == filemq.Delivered, ev.Kind == filemq.Subscribed && in.isDelivered(ctx, want): // another transfer delivered it
+		case ev.Kind == filemq.Delivered, mayHaveRival && in.isDelivered(ctx, want): // another transfer delivered it
 			cancel(errArrived)
 		case ev.Kind == filemq.Refused, isChangedFailure(ev), isFullFailure(ev):
 			cancel(fmt.Errorf("%w: %s", ErrNotTaken, ev.Reason))

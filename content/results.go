@@ -1,6 +1,7 @@
 package content
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -99,7 +100,9 @@ func (v inboxView) Receipts() (all []hooks.Receipt) {
 	return all
 }
 
-func (v inboxView) Receipt(f hooks.File) hooks.Receipt { return receiptOf(v.c.senders.Get(v.Path(f))) }
+func (v inboxView) Receipt(f hooks.File) hooks.Receipt {
+	return receiptOf(v.c.senders.lastDelivery(v.Path(f)))
+}
 
 func receiptOf(stored fileguard.Receipt) hooks.Receipt {
 	r := hooks.Receipt{File: hooks.File{SHA256: stored.SHA256}}
@@ -121,7 +124,13 @@ func (v inboxView) SetGate(admit hooks.Gate, isInstalled func(hooks.File) bool) 
 
 func (v inboxView) MayReplace(from zyre.ID, f hooks.File) bool {
 	p, connected := v.c.node.Peer(from)
-	return connected && v.c.inboxOf(v.c.rightsOf(&p)).mayReplace(v.Path(f))
+	if !connected {
+		return false
+	}
+	in, name := v.c.inboxOf(v.c.rightsOf(&p)), v.Path(f)
+	r := v.c.senders.Get(name)
+	isUsersCopy := r.Sender == "" && r.SHA256 == f.SHA256 // publishing it again retries its command
+	return in.mayReplace(name) || (isUsersCopy && in.mayCompare(name))
 }
 
 func (v inboxView) Allows(from zyre.ID, r hooks.Receipt) error {
@@ -164,16 +173,14 @@ func (v inboxView) Has(ctx context.Context, from zyre.ID, f hooks.File) (bool, e
 		return false, zyre.ErrUnknownPeer
 	}
 	in := v.c.inboxOf(v.c.rightsOf(&p))
+	if in.isFree(v.Path(f)) {
+		return false, in.Moved()
+	}
 	want := fileguard.Receipt{SHA256: f.SHA256}.Digest()
-	present, err := in.check(ctx, v.Path(f), want, in.quickDigest(want))
-	if err == nil {
-		err = in.Moved()
+	if has, err := in.confirm(ctx, v.Path(f), want); has || err != nil {
+		return has, err
 	}
-	has := err == nil && !present.IsZero() && present == want
-	if has {
-		hooks.Of(in.Store).DropPart(v.Path(f))
-	}
-	return has, err
+	return false, cmp.Or(in.precheck(ctx, v.Path(f), want), in.Moved())
 }
 
 func (v inboxView) CheckLatest(f hooks.File) error {

@@ -1,6 +1,7 @@
 package content
 
 import (
+	"cmp"
 	"sync"
 
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
@@ -33,6 +34,30 @@ type senders struct {
 
 	mu      sync.Mutex
 	present map[string]bool // guarded by mu; senders that are connected
+	// others contains, by name, the sender for which a file has last counted as delivered, unless that is
+	// its owner. It is guarded by mu.
+	others map[string]string
+}
+
+// noteDelivery records for which sender a file has counted as delivered.
+func (s *senders) noteDelivery(name, sender string) {
+	isOwner := s.Get(name).Sender == sender
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if isOwner {
+		delete(s.others, name)
+	} else {
+		s.others[name] = sender
+	}
+}
+
+// lastDelivery returns the receipt of a file with the sender of noteDelivery.
+func (s *senders) lastDelivery(name string) fileguard.Receipt {
+	r := s.Get(name)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	r.Sender = cmp.Or(s.others[name], r.Sender)
+	return r
 }
 
 // setPresent sets the connected senders.

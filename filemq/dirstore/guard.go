@@ -90,7 +90,7 @@ func (s *Store) askGuard(ctx context.Context, name string, next filemq.SHA256) (
 		}
 		return filemq.ErrChanged
 	}
-	return recheck, guard(next)
+	return recheck, guard(next, errors.Is(err, fs.ErrNotExist))
 }
 
 // noteFirstDigest adds a record of the journal to hooks.StoreConfig.FirstDigests, which may be nil.

@@ -21,7 +21,7 @@ func TestFileModifiedDuringTheGuardIsKept(t *testing.T) {
 	}
 	defer s.Close()
 	text := "mine"
-	guarded := fileguard.With(t.Context(), func(filemq.SHA256) error {
+	guarded := fileguard.With(t.Context(), func(filemq.SHA256, bool) error {
 		text += "!"
 		return os.WriteFile(filepath.Join(dir, "plan"), []byte(text), 0o600)
 	})

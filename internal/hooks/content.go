@@ -99,7 +99,7 @@ type PiecesConfig struct {
 // A Gate returns nil if a file may be received. It is called before the transfer if the digest is
 // known, and always just before the file gets its name. An error that matches filemq.ErrDeclined is
 // final, and any other is retried. If it also matches access.ErrDenied, the file is requested again
-// when the policy changes.
+// when the policy changes. A digest of zeros announces that the file gives way to one of another kind.
 type Gate func(context.Context, *Arrival) error
 
 // Arrival describes a file that a peer is sending.
@@ -134,7 +134,7 @@ type Inbox interface {
 	Receipts() []Receipt
 	// Expects returns nil if the node would accept f from a peer, and the reason otherwise.
 	Expects(from zre.ID, key curve.Key, f File) error
-	// Has reads the file and reports whether f was delivered and is unmodified. It returns an error
+	// Has reads the file and reports whether it has the content of f, and is flushed. It returns an error
 	// if the peer is not allowed to store that content under that name.
 	Has(ctx context.Context, from zre.ID, f File) (bool, error)
 	// CheckLatest returns an error if another version has replaced f or is being received.
@@ -144,7 +144,8 @@ type Inbox interface {
 	// SetGate sets the Gate that ContentOptions.HasGate announces. Later calls have no effect.
 	// isInstalled reports whether a delivered file need not be downloaded again once it is removed.
 	SetGate(admit Gate, isInstalled func(File) bool)
-	// Receipt returns the receipt for the path of f, which may be for another version, or empty.
+	// Receipt returns the receipt for the path of f, which may be for another version, or empty. Its
+	// sender is the last one for which the file has counted as delivered.
 	Receipt(f File) Receipt
 	// MayReplace reports whether a version of f from a peer would currently take its name.
 	MayReplace(from zre.ID, f File) bool

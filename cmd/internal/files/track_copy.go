@@ -7,13 +7,18 @@ import (
 	"io/fs"
 	"log/slog"
 	"os"
+	"path"
 	"path/filepath"
+	"slices"
+	"strings"
 	"sync"
+	"syscall"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
+	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
@@ -22,25 +27,30 @@ import (
 // sender.
 const receiptsName = ".filemq/receipts"
 
-// A trackedCopy is the destination directory. A copy that the user has modified is never lost: it
-// is kept if the source file is deleted, and renamed if the source file is replaced.
+// A trackedCopy is the destination directory. A file that the user has created or modified is never
+// lost: it is kept if the source file is deleted, and renamed if the source file is replaced.
 type trackedCopy struct {
 	*dirstore.Store
 	receipts *fileguard.Receipts
 	log      *slog.Logger
 	source   string   // the directory that is mirrored
 	warned   sync.Map // the names that warnOnce has logged
+	copied   sync.Map // for each name, the digest of the last source version that was stored or found in this run
+
+	// inherited contains the files that an early release, which wrote no receipts, may have copied.
+	inherited map[string]filemq.SHA256
+	outdated  map[string]filemq.SHA256 // see noteOutdated
 }
 
 func openCopy(dir, source string, log *slog.Logger) (*trackedCopy, error) {
-	c := &trackedCopy{log: log, source: source}
+	c := &trackedCopy{log: log, source: source, outdated: map[string]filemq.SHA256{}}
 	// Read the files immediately, so that the client knows them when it subscribes.
 	cfg := dirstore.Config{Dir: dir, AllNames: true, Quiet: -time.Nanosecond, Logger: log}
 	hooks.Of(&cfg).Preserve = hooks.ExactModes
 	hooks.Of(&cfg).KeepDir = c.keepsDir
-	first := map[string]filemq.SHA256{} // files copied by early releases, which wrote no receipts
+	c.inherited = map[string]filemq.SHA256{}
 	if _, err := os.Stat(filepath.Join(dir, receiptsName)); errors.Is(err, fs.ErrNotExist) {
-		hooks.Of(&cfg).FirstDigests = first
+		hooks.Of(&cfg).FirstDigests = c.inherited
 	}
 	store, err := dirstore.Open(cfg)
 	if err != nil {
@@ -52,9 +62,9 @@ func openCopy(dir, source string, log *slog.Logger) (*trackedCopy, error) {
 	}
 	c.Store = store
 	c.receipts = receipts
-	receipts.Damage().Report(log, "the records of some copied files were lost, so local changes to those files might be overwritten")
+	receipts.Damage().Report(log, "the records of some copied files were lost, so those files are treated as your own, and are not deleted")
 	var known []fileguard.Receipt
-	for name, digest := range first {
+	for name, digest := range c.inherited {
 		known = append(known, receiptOf(name, digest))
 	}
 	if err := receipts.Put(known...); err != nil {
@@ -70,74 +80,112 @@ func receiptOf(name string, digest filemq.SHA256) fileguard.Receipt {
 	return fileguard.Receipt{Name: name, SHA256: digest.String()}
 }
 
-// adopt writes receipts for files that are already identical in src, since they will not be copied.
-// It warns about copies of which src, the store for dir, has no record.
-func (c *trackedCopy) adopt(ctx context.Context, src filemq.Source, dir string) error {
+// rule returns the rule of ownership: a file belongs to the mirror if it has a receipt.
+func (c *trackedCopy) rule() fileguard.Rule {
+	return fileguard.Rule{Receipts: c.receipts, AwaitFlushed: hooks.Of(c.Store).AwaitFlushed}
+}
+
+// compare notes the files that are already identical in src, since they will not be copied. It warns
+// about copies of which src has no record.
+func (c *trackedCopy) compare(ctx context.Context, src filemq.Source) error {
 	theirs, err := src.Snapshot(ctx)
 	if err != nil {
 		return err
 	}
-	ours, err := c.Snapshot(ctx)
+	ours, err := entriesOf(ctx, c.Store)
 	if err != nil {
 		return err
 	}
-	digests := map[string]filemq.SHA256{}
+	var changes []fileguard.Receipt
+	var updated []string
 	for _, e := range theirs.Entries {
-		digests[e.Path] = e.SHA256
-	}
-	var orphans []string
-	var adopted []fileguard.Receipt
-	for _, e := range ours.Entries {
-		_, isKnown := digests[e.Path]
-		if !isKnown && !e.Deleted && c.isOrphan(e.Path, dir) {
-			orphans = append(orphans, e.Path)
-		}
-		if e.Deleted || e.SHA256 != digests[e.Path] {
+		have, isThere := ours[e.Path]
+		delete(ours, e.Path)
+		if !isThere || have.SHA256 != e.SHA256 {
 			continue
 		}
-		adopted = append(adopted, receiptOf(e.Path, e.SHA256))
+		c.copied.Store(e.Path, e.SHA256)
+		_, isInherited := c.inherited[e.Path]
+		old := c.receipts.Get(e.Path)
+		if isOwn := isInherited || !old.Digest().IsZero(); isOwn && old != receiptOf(e.Path, e.SHA256) {
+			changes = append(changes, receiptOf(e.Path, e.SHA256))
+			updated = append(updated, e.Path)
+		}
+	}
+	var orphans []string
+	for name := range ours {
+		if !c.isOrphan(name) {
+			continue
+		}
+		if _, isInherited := c.inherited[name]; isInherited { // The journal also lists the user's files.
+			changes = append(changes, fileguard.Receipt{Name: name})
+		} else {
+			orphans = append(orphans, name)
+		}
 	}
 	if len(orphans) > 0 {
+		slices.Sort(orphans)
 		c.log.Warn("keeping the copies of files that are missing from the source, because the source has no record of their deletion", "files", transfer.ShortList(orphans))
 	}
-	return c.receipts.Put(adopted...)
+	if err := hooks.Of(c.Store).AwaitFlushed(updated...); err != nil {
+		return err
+	}
+	return c.receipts.Put(changes...)
 }
 
-// isOrphan reports whether a file was copied earlier but is no longer in dir.
-func (c *trackedCopy) isOrphan(name, dir string) bool {
+// Snapshot implements filemq.Source. It omits the user's files, unless they need no copy, so that the
+// source sends no deletions for them.
+func (c *trackedCopy) Snapshot(ctx context.Context) (filemq.State, error) {
+	st, err := c.Store.Snapshot(ctx)
+	st.Entries = slices.DeleteFunc(st.Entries, func(e filemq.Entry) bool {
+		return c.receipts.Get(e.Path).IsTombstone() && c.lastCopied(e.Path) != e.SHA256
+	})
+	return st, err
+}
+
+// lastCopied returns the digest in c.copied, or zero.
+func (c *trackedCopy) lastCopied(name string) filemq.SHA256 {
+	value, _ := c.copied.Load(name)
+	digest, _ := value.(filemq.SHA256)
+	return digest
+}
+
+// isOrphan reports whether a file was copied earlier but is no longer in the source.
+func (c *trackedCopy) isOrphan(name string) bool {
 	if r := c.receipts.Get(name); r.Digest().IsZero() {
 		return false
 	}
-	_, err := os.Lstat(filepath.Join(dir, filepath.FromSlash(name)))
-	return errors.Is(err, fs.ErrNotExist)
+	_, err := os.Lstat(filepath.Join(c.source, filepath.FromSlash(name)))
+	return errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR)
 }
 
-// check is like Receipts.Check, but protects only files that were copied.
-func (c *trackedCopy) check(ctx context.Context, name string, next filemq.SHA256) (filemq.SHA256, error) {
-	if c.receipts.Get(name).IsTombstone() {
-		return filemq.SHA256{}, nil
-	}
-	return c.receipts.Check(ctx, name, next, c.receipts.ReadDigest)
-}
-
-// Delete implements filemq.Store. A modified file is not deleted and keeps its receipt, so it
-// remains protected.
+// Delete implements filemq.Store.
 func (c *trackedCopy) Delete(ctx context.Context, name string, at time.Time) error {
-	guard := func(next filemq.SHA256) error {
-		_, err := c.check(ctx, name, next)
-		return err
-	}
-	err := c.Store.Delete(fileguard.With(ctx, guard), name, at)
-	if errors.Is(err, fileguard.ErrChanged) {
-		return fileguard.NotDeleted(filemq.ErrDeclined)
-	}
-	if err != nil {
+	c.copied.Delete(name)
+	if err := c.rule().Delete(ctx, c.Store, name, at, filemq.ErrDeclined); err != nil {
 		return err
 	}
 	if _, isReplaced := c.sourceDirMode(name); isReplaced {
 		c.mirrorTree(name)
 	}
-	return c.receipts.Put(fileguard.Receipt{Name: name})
+	return nil
+}
+
+// makeWay removes the copies that prevent the creation of name, because they are of the other kind. The
+// source does not report their deletion if it has lost its journal, or has none.
+func (c *trackedCopy) makeWay(ctx context.Context, name string, isDir bool) error {
+	o, err := c.rule().Obstacles(name, isDir)
+	if err != nil {
+		return err
+	}
+	release := func(dir string) { hooks.Of(c.Store).ReleaseDir(ctx, dir) }
+	return c.rule().Clear(ctx, o, release, func(file string) error {
+		if info, err := os.Lstat(filepath.Join(c.source, filepath.FromSlash(file))); err == nil && info.Mode().IsRegular() {
+			return fs.ErrExist // the source has changed again, or has names that differ only in case
+		}
+		c.copied.Delete(file)
+		return c.rule().Remove(ctx, c.Store, file)
+	})
 }
 
 // Create implements filemq.Store.
@@ -146,23 +194,28 @@ func (c *trackedCopy) Create(ctx context.Context, want filemq.Entry) (filemq.Par
 		return nil, err
 	}
 	p, err := c.Store.Create(ctx, want)
+	if errors.Is(err, fs.ErrExist) && c.makeWay(ctx, want.Path, false) == nil {
+		p, err = c.Store.Create(ctx, want)
+	}
 	if err != nil {
 		return nil, err
 	}
 	return trackedPartial{p, c}, nil
 }
 
-// setAside renames a modified file to the first unused name NAME.changed-N.
+// setAside renames a file of the user to the first unused name NAME.changed-N.
 func (c *trackedCopy) setAside(name string) error {
 	root := c.receipts.Root()
 	for n := 1; ; n++ {
-		aside := fmt.Sprintf("%s.changed-%d", name, n)
+		suffix := fmt.Sprintf(".changed-%d", n)
+		excess := max(0, len(path.Base(name))+len(suffix)-engine.MaxSegment)
+		aside := strings.ToValidUTF8(name[:len(name)-excess], "") + suffix
 		_, err := root.Lstat(filepath.FromSlash(aside))
 		if err == nil {
 			continue
 		}
 		if errors.Is(err, fs.ErrNotExist) {
-			err = c.receipts.Put(receiptOf(aside, filemq.SHA256{})) // so that no file of SRC replaces it
+			err = c.receipts.Put(fileguard.Receipt{Name: aside}) // A copy may have had that name.
 		}
 		if err == nil {
 			err = root.Rename(filepath.FromSlash(name), filepath.FromSlash(aside))
@@ -170,7 +223,7 @@ func (c *trackedCopy) setAside(name string) error {
 		if err != nil {
 			return fmt.Errorf("%w, and renaming it to keep the changes failed: %w", fileguard.ErrChanged, err)
 		}
-		c.log.Warn("renamed a locally modified copy to make room for the new version", "file", name, "to", aside)
+		c.log.Warn("renamed a locally modified or created file to make room for the new version", "file", name, "to", aside)
 		return nil
 	}
 }
@@ -181,13 +234,39 @@ type trackedPartial struct {
 	to *trackedCopy
 }
 
+// errIdentical cancels a commit, because a file of the user has the same content.
+var errIdentical = errors.New("an identical file exists")
+
 // Commit implements filemq.Partial.
 func (p trackedPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.Entry, error) {
-	return p.to.receipts.Commit(ctx, p.Partial, p.to.withParents(is), "", func(next filemq.SHA256) (filemq.SHA256, error) {
-		present, err := p.to.check(ctx, is.Path, next)
-		if errors.Is(err, fileguard.ErrChanged) {
-			return filemq.SHA256{}, p.to.setAside(is.Path)
+	c := p.to
+	got, err := c.receipts.Commit(ctx, p.Partial, c.withParents(is), "", func(next filemq.SHA256, isFree bool) (filemq.SHA256, error) {
+		if isFree {
+			return filemq.SHA256{}, nil
 		}
-		return present, err
+		return c.admit(ctx, is.Path, next)
 	})
+	if errors.Is(err, errIdentical) {
+		hooks.Of(c.Store).DropPart(is.Path)
+		got = is
+		err = nil
+	}
+	if err == nil {
+		c.copied.Store(is.Path, got.SHA256)
+	}
+	return got, err
+}
+
+// admit prepares the replacement of a file, and returns its digest unless it has been set aside.
+func (c *trackedCopy) admit(ctx context.Context, name string, next filemq.SHA256) (filemq.SHA256, error) {
+	present, err := c.rule().Check(ctx, name, next, c.receipts.ReadDigest)
+	isUsers := errors.Is(err, fileguard.ErrForeign) || errors.Is(err, fileguard.ErrChanged)
+	if !isUsers {
+		return present, err
+	}
+	// A file that cannot be read is set aside too.
+	if isThere, _ := c.rule().Confirm(ctx, name, next, c.receipts.ReadDigest); isThere {
+		return next, errIdentical
+	}
+	return filemq.SHA256{}, c.setAside(name)
 }

@@ -28,8 +28,8 @@ func TestVersion1OfTheReceiptsOpens(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer c.Close()
-	for name, want := range map[string]error{"same": nil, "edited": fileguard.ErrChanged, "gone": nil} {
-		if _, err := c.check(t.Context(), name, filemq.SHA256{}); !errors.Is(err, want) {
+	for name, want := range map[string]error{"same": nil, "edited": fileguard.ErrChanged, "gone": fileguard.ErrForeign} {
+		if _, err := c.rule().Check(t.Context(), name, filemq.SHA256{}, c.receipts.ReadDigest); !errors.Is(err, want) {
 			t.Errorf("%s: %v, want %v", name, err, want)
 		}
 	}

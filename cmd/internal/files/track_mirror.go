@@ -146,8 +146,19 @@ func (t *Mirror) awaitDirs(ctx context.Context, log *slog.Logger) error {
 // not been hashed by then may be copied again.
 const scanTimeout = time.Minute
 
-// snapshotInterval is how often a file that keeps changing is copied.
-const snapshotInterval = 10 * time.Second
+// The limits of the interval at which a file that keeps changing is copied.
+const (
+	minSnapshotInterval = 2 * time.Second
+	maxSnapshotInterval = 10 * time.Second
+)
+
+// snapshotInterval returns that interval. It is short enough for one copy before Limit ends the run.
+func (t *Mirror) snapshotInterval() time.Duration {
+	if t.Limit == 0 {
+		return maxSnapshotInterval
+	}
+	return min(max(t.Limit, minSnapshotInterval), maxSnapshotInterval)
+}
 
 // track keeps Dest equal to Source while work runs. If either directory is replaced, it cancels
 // work and returns true.
@@ -175,15 +186,8 @@ func (t *Mirror) track(ctx context.Context, log *slog.Logger, out *transfer.Prin
 		return false, err
 	}
 	defer func() { err = errors.Join(err, server.Close(closeCtx)) }()
-	// The client recognizes files that DST already has when it subscribes.
-	settle, cancel := context.WithTimeout(ctx, scanTimeout)
-	if err = src.Settle(settle); err == nil {
-		err = dst.Settle(settle)
-	}
-	if cancel(); err != nil && settle.Err() == nil {
-		return false, err
-	}
-	if err := dst.adopt(ctx, src, t.Source); err != nil && ctx.Err() == nil {
+	isScanned, err := t.scan(ctx, src, dst)
+	if err != nil && ctx.Err() == nil {
 		return false, err
 	}
 	events := transfer.NewQueue()
@@ -204,14 +208,47 @@ func (t *Mirror) track(ctx context.Context, log *slog.Logger, out *transfer.Prin
 	moved = movedNow()
 	if isTimeOver := err == nil && !moved && ctx.Err() == nil; isTimeOver {
 		err = t.finish(ctx, finishTime, src, dst, events.Events, out)
+		if err == nil && !isScanned {
+			err = t.checkScanned(ctx, src)
+		}
 	}
 	return moved, err
+}
+
+// scan waits until both stores know their files, so that the client recognizes those that Dest already has
+// when it subscribes. It reports false if that takes longer than scanTimeout.
+func (t *Mirror) scan(ctx context.Context, src *dirstore.Store, dst *trackedCopy) (isComplete bool, err error) {
+	if t.Limit > 0 {
+		if err := t.noteOutdated(ctx, src, dst); err != nil {
+			return false, err
+		}
+	}
+	settle, cancel := context.WithTimeout(ctx, scanTimeout)
+	defer cancel()
+	if err = src.Settle(settle); err == nil {
+		err = dst.Settle(settle)
+	}
+	if err != nil && settle.Err() == nil {
+		return false, err
+	}
+	return err == nil, dst.compare(ctx, src)
+}
+
+// checkScanned returns an error if src has yet to read files. An edit that preserves the size and the time
+// shows only then.
+func (t *Mirror) checkScanned(ctx context.Context, src *dirstore.Store) error {
+	settle, cancel := context.WithTimeout(ctx, finishTime)
+	defer cancel()
+	if src.Settle(settle) == nil || ctx.Err() != nil {
+		return nil
+	}
+	return fmt.Errorf("the copy may be outdated, because not all of %s has been read: run the command again with a longer --for", t.Source)
 }
 
 // openSource opens the source, whose store mirrors the directories to dst as it scans them.
 func (t *Mirror) openSource(dst *trackedCopy) (*dirstore.Store, error) {
 	dst.restrictRoot()
-	cfg := dirstore.Config{Dir: t.Source, AllNames: true, Snapshot: snapshotInterval, ReadOnly: t.ReadOnly, Logger: dst.log}
+	cfg := dirstore.Config{Dir: t.Source, AllNames: true, Snapshot: t.snapshotInterval(), ReadOnly: t.ReadOnly, Logger: dst.log}
 	hooks.Of(&cfg).AnnouncesModes = true
 	hooks.Of(&cfg).OnDir = dst.mirrorDir
 	store, err := dirstore.Open(cfg)

@@ -1,17 +1,22 @@
 package files
 
 import (
+	"context"
 	"io"
 	"log/slog"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
+	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
@@ -72,28 +77,55 @@ func TestFinishCompletesModesAndListsMissingDirectories(t *testing.T) {
 	}
 }
 
-func TestChangesAfterTheLimitAreNotAwaited(t *testing.T) {
+func TestAChangingFileNeedsAVersionOfThisRun(t *testing.T) {
 	m := &Mirror{Source: t.TempDir(), Dest: t.TempDir()}
-	for _, name := range []string{"log", "log without a copy", "removed"} {
+	logs := []string{"copied", "older copy", "no copy", "changed before the start"}
+	for _, name := range append(logs, "removed") {
 		hosttest.WriteFile(t, filepath.Join(m.Source, name), "one two")
 	}
-	hosttest.WriteFile(t, filepath.Join(m.Dest, "log"), "one")
-	src, dst := openStalled(t, m)
+	hosttest.WriteFile(t, filepath.Join(m.Dest, "copied"), "one two")
+	hosttest.WriteFile(t, filepath.Join(m.Dest, "changed before the start"), "one two")
+	hosttest.WriteFile(t, filepath.Join(m.Dest, "older copy"), "one")
+	store, dst := openStalled(t, m)
+	src := frozenSource{store, check.Must(store.Snapshot(t.Context()))}
+	hosttest.WriteFile(t, filepath.Join(m.Source, "changed before the start"), "one two 3")
+	check.NoError(t, m.noteOutdated(t.Context(), src, dst))
 	pending, _, err := m.listSource(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, name := range []string{"log", "log without a copy", "new"} {
+	check.NoError(t, err)
+	for _, name := range append(logs, "new") {
 		hosttest.WriteFile(t, filepath.Join(m.Source, name), "one two three")
 	}
-	if err := os.Remove(filepath.Join(m.Source, "removed")); err != nil {
-		t.Fatal(err)
+	check.NoError(t, os.Remove(filepath.Join(m.Source, "removed")))
+	check.Must(m.dropCopied(t.Context(), pending, src, dst))
+	check.Equal(t, "pending", strings.Join(slices.Sorted(maps.Keys(pending)), ", "), "changed before the start, no copy, older copy")
+}
+
+// frozenSource is a source that has not noticed any change yet.
+type frozenSource struct {
+	filemq.Source
+	state filemq.State
+}
+
+func (s frozenSource) Snapshot(context.Context) (filemq.State, error) { return s.state, nil }
+
+func TestFinishTrustsNoReceiptAndAwaitsDeletions(t *testing.T) {
+	t.Parallel()
+	m := &Mirror{Source: t.TempDir(), Dest: t.TempDir()}
+	for _, name := range []string{"deleted", "directory", "not renamed yet"} {
+		hosttest.WriteFile(t, filepath.Join(m.Source, name), "new")
 	}
-	if err := m.dropCopied(t.Context(), pending, src, dst); err != nil {
-		t.Fatal(err)
+	hosttest.WriteFile(t, filepath.Join(m.Dest, "deleted"), "new")
+	hosttest.WriteFile(t, filepath.Join(m.Dest, "not renamed yet"), "old")
+	hosttest.Mkdir(t, filepath.Join(m.Dest, "directory"), 0o700)
+	src, dst := openStalled(t, m)
+	for name, e := range check.Must(entriesOf(t.Context(), src)) {
+		check.NoError(t, dst.receipts.Put(receiptOf(name, e.SHA256)))
 	}
-	if len(pending) != 1 || pending["log without a copy"] == nil {
-		t.Errorf("still pending: %v", pending)
+	check.NoError(t, src.Delete(t.Context(), "deleted", time.Now()))
+	out := transfer.NewPrinter(console.NewPrinter(io.Discard, false), io.Discard)
+	err := m.finish(t.Context(), 0, src, dst, nil, out)
+	if err == nil || !strings.Contains(err.Error(), ": deleted (deleted), directory, not renamed yet;") {
+		t.Errorf("got %v", err)
 	}
 }
 

@@ -116,8 +116,16 @@ func (c *trackedCopy) withParents(e filemq.Entry) filemq.Entry {
 // PreservesModes makes the FILEMQ client request modes.
 func (c *trackedCopy) PreservesModes() bool { return true }
 
-// SetModes changes the mode of a copy, unless the user has modified it.
+// SetModes changes the mode of a copy, unless the user has modified it. An identical file of the user
+// can only lose permissions.
 func (c *trackedCopy) SetModes(ctx context.Context, e filemq.Entry) error {
+	if modes := disk.ParseModes(e.Modes); modes != nil && !disk.AreDirModes(e.Modes) && c.receipts.Get(e.Path).IsTombstone() {
+		if info, err := c.receipts.Lstat(e.Path); err == nil {
+			has := disk.AccessOf(info)
+			has.Mode &= modes[0].ModeFor(has.Group)
+			e.Modes = disk.FileModes(has)
+		}
+	}
 	return hooks.Of(c.Store).SetModes(ctx, e)
 }
 
@@ -135,29 +143,19 @@ func (c *trackedCopy) mirrorDir(name string) {
 		return
 	case err == nil && have.IsDir() && dirRule(mode, disk.AccessOf(have)).IsSetIn(disk.AccessOf(have)):
 		return
-	case c.isBehindCopy(name):
-		return // Delete tries again
 	}
 	e := c.withParents(filemq.Entry{Path: name, Modes: disk.DirModes(mode)})
-	c.warnOnce("cannot copy a directory", name, c.SetModes(context.Background(), e))
-}
-
-// isBehindCopy reports whether a copied file still has the name of a directory, or of one of its parents.
-func (c *trackedCopy) isBehindCopy(name string) bool {
-	for ; name != "."; name = path.Dir(name) {
-		if c.receipts.Get(name).IsTombstone() {
-			continue
-		}
-		if info, err := c.receipts.Root().Lstat(filepath.FromSlash(name)); err == nil && !info.IsDir() {
-			return true
-		}
+	ctx := context.Background()
+	err = c.SetModes(ctx, e)
+	if errors.Is(err, fs.ErrExist) && c.makeWay(ctx, name, true) == nil {
+		err = c.SetModes(ctx, e)
 	}
-	return false
+	c.warnOnce("cannot copy a directory", name, err)
 }
 
 // mirrorTree copies a directory of the source and those below it, without their files. It returns the
-// empty ones that could not be copied.
-func (c *trackedCopy) mirrorTree(top string) (missing []string) {
+// copies, and the empty directories that could not be copied, each with a final slash.
+func (c *trackedCopy) mirrorTree(top string) (copied, missing []string) {
 	source := os.DirFS(c.source)
 	// The source's store reports the directories that cannot be read.
 	_ = fs.WalkDir(source, top, func(name string, entry fs.DirEntry, err error) error {
@@ -169,6 +167,7 @@ func (c *trackedCopy) mirrorTree(top string) (missing []string) {
 		}
 		c.mirrorDir(name)
 		if info, err := c.receipts.Root().Lstat(filepath.FromSlash(name)); err == nil && info.IsDir() {
+			copied = append(copied, name+"/")
 			return nil
 		}
 		if entries, err := fs.ReadDir(source, name); err == nil && len(entries) == 0 {
@@ -176,5 +175,5 @@ func (c *trackedCopy) mirrorTree(top string) (missing []string) {
 		}
 		return nil
 	})
-	return missing
+	return copied, missing
 }

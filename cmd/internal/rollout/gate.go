@@ -23,6 +23,11 @@ func Prepare(opt *content.Options) { hooks.Of(opt).HasGate = true }
 // admit is the hooks.Gate of the inbox. It lets a file pass if it is the newest publication.
 func (r *Receiver) admit(ctx context.Context, a *hooks.Arrival) error {
 	file := engine.File(a.File)
+	from := engine.Sender{ID: a.Peer, Name: a.PeerName, Key: a.Key}
+	if file.SHA256 == engine.NoContent {
+		r.apply(func() { r.engine.Displace(file, from) })
+		return r.persist()
+	}
 	var isAdmitted bool
 	r.apply(func() { isAdmitted = r.engine.IsAdmitted(file) })
 	if !isAdmitted {
@@ -30,7 +35,6 @@ func (r *Receiver) admit(ctx context.Context, a *hooks.Arrival) error {
 		if err != nil {
 			return err
 		}
-		from := engine.Sender{ID: a.Peer, Name: a.PeerName, Key: a.Key}
 		r.apply(func() { err = r.engine.Admit(file, from, offer) })
 		if err != nil {
 			return errtext.New(err.Error(), err, filemq.ErrDeclined)

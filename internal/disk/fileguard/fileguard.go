@@ -1,6 +1,6 @@
-// Package fileguard prevents a sender from replacing or deleting a received file that was modified locally.
-// Receipts record what was delivered, and a Guard can veto a dirstore.Store operation just before it takes
-// effect. Files are compared by content, because an edit can preserve the size and the modification time.
+// Package fileguard lets a sender replace or delete only the files that it can be shown to have delivered.
+// Receipts record the deliveries, a Rule decides, and a Guard can veto a dirstore.Store operation just before
+// it takes effect. Files are compared by content, because an edit can preserve the size and the modification time.
 package fileguard
 
 import (
@@ -8,31 +8,21 @@ import (
 	"context"
 	"crypto/sha256"
 	"errors"
-	"fmt"
 	"io"
 	"io/fs"
 	"path/filepath"
 	"syscall"
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
-	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
 
-// ErrChanged means that a file differs from what was delivered. Nodes match its text in failure reasons.
-var ErrChanged = errors.New("the file was changed here")
-
-// NotDeleted returns the error for a modified file that was not deleted. It matches ErrChanged and
-// declined, with which a store says that the deletion should not be retried.
-func NotDeleted(declined error) error {
-	return errtext.New("the file was changed here, so it stays", ErrChanged, declined)
-}
-
 // A Guard returns an error if a file must stay as it is. next is the SHA-256 of the verified
-// content that would get its name, or zero for a deletion.
+// content that would get its name, or zero for a deletion. isFree means that the store has just found
+// nothing with that name.
 //
 // The store calls a Guard without a lock, so it may read the whole file. If the file changes
 // meanwhile, the store leaves it alone and returns an error.
-type Guard func(next engine.SHA256) error
+type Guard func(next engine.SHA256, isFree bool) error
 
 // The keys of context values.
 type (
@@ -83,30 +73,14 @@ func (s *Receipts) Missing(name string) bool {
 	return isMissing(err)
 }
 
-func isMissing(err error) bool {
-	return errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR)
+// IsDir reports whether a name is that of a directory, and not of a link to one.
+func (s *Receipts) IsDir(name string) bool {
+	info, err := s.Lstat(name)
+	return err == nil && info.IsDir()
 }
 
-// Check returns the digest of a file, or zero if there is none. The error is ErrChanged if the
-// content is neither the delivered version nor next, because replacing the file would then lose it.
-func (s *Receipts) Check(ctx context.Context, name string, next engine.SHA256, digest Digester) (present engine.SHA256, err error) {
-	info, err := s.Lstat(name)
-	switch {
-	case isMissing(err):
-		return present, nil
-	case err != nil:
-		return present, err
-	case !info.Mode().IsRegular():
-		return present, ErrChanged
-	}
-	present, err = digest(ctx, name)
-	if err != nil {
-		return present, fmt.Errorf("cannot tell whether the file was changed: %w", err)
-	}
-	if present != next && !s.Get(name).Covers(present) {
-		return present, ErrChanged
-	}
-	return present, nil
+func isMissing(err error) bool {
+	return errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR)
 }
 
 // ReadDigest is a Digester that reads the file.
@@ -130,11 +104,11 @@ type Partial interface {
 // Commit commits a file that has arrived from a sender, and stores a receipt for it. is.Path is its
 // name in the directory. check is a Guard that also returns the digest of the file to replace.
 func (s *Receipts) Commit(ctx context.Context, p Partial, is engine.Entry, sender string,
-	check func(next engine.SHA256) (present engine.SHA256, err error),
+	check func(next engine.SHA256, isFree bool) (present engine.SHA256, err error),
 ) (engine.Entry, error) {
 	var c *commit // remains nil if check rejects the file
-	guard := func(next engine.SHA256) error {
-		present, err := check(next)
+	guard := func(next engine.SHA256, isFree bool) error {
+		present, err := check(next, isFree)
 		if err != nil {
 			return err
 		}

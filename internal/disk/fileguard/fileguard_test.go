@@ -36,38 +36,8 @@ func openWith(t *testing.T, files map[string]string, receipts ...Receipt) *Recei
 	return s
 }
 
-func TestCheckProtectsOnlyContentThatWouldBeLost(t *testing.T) {
-	old := digestOf("old")
-	s := openWith(t, map[string]string{"same": "old", "edited": "mine", "own": "mine", "dir/file": ""},
-		Receipt{Name: "same", SHA256: old.String()}, Receipt{Name: "edited", SHA256: old.String()})
-	for _, c := range []struct {
-		name          string
-		next, present filemq.SHA256
-		err           error
-		missing       bool
-	}{
-		{name: "same", next: digestOf("new"), present: old},
-		{name: "same", present: old},
-		{name: "edited", next: digestOf("new"), present: digestOf("mine"), err: ErrChanged},
-		{name: "edited", present: digestOf("mine"), err: ErrChanged},
-		{name: "edited", next: digestOf("mine"), present: digestOf("mine")},
-		{name: "own", next: old, present: digestOf("mine"), err: ErrChanged},
-		{name: "dir", err: ErrChanged},
-		{name: "absent", missing: true},
-		{name: "same/below", missing: true},
-	} {
-		present, err := s.Check(t.Context(), c.name, c.next, s.ReadDigest)
-		if present != c.present || !errors.Is(err, c.err) || s.Missing(c.name) != c.missing {
-			t.Errorf("%+v: got %v, %v, missing %t", c, present, err, s.Missing(c.name))
-		}
-	}
-	if err := NotDeleted(filemq.ErrDeclined); !errors.Is(err, ErrChanged) || !errors.Is(err, filemq.ErrDeclined) {
-		t.Error("NotDeleted does not return a final refusal of a modified file")
-	}
-}
-
 func TestAFileThatCannotBeCheckedIsAnError(t *testing.T) {
-	s := openWith(t, map[string]string{"file": "text"})
+	s := Rule{Receipts: openWith(t, map[string]string{"file": "text"}), Owns: func(string) bool { return true }}
 	failing := func(context.Context, string) (filemq.SHA256, error) { return filemq.SHA256{}, errTest }
 	if _, err := s.Check(t.Context(), "file", filemq.SHA256{}, failing); !errors.Is(err, errTest) {
 		t.Errorf("unreadable file: %v", err)
@@ -92,7 +62,7 @@ type fakePartial struct {
 }
 
 func (p fakePartial) Commit(ctx context.Context, _ filemq.Entry) (filemq.Entry, error) {
-	if err := From(ctx)(digestOf("new")); err != nil {
+	if err := From(ctx)(digestOf("new"), false); err != nil {
 		return filemq.Entry{}, err
 	}
 	return p.commit()
@@ -122,7 +92,7 @@ func TestCommitKeepsTheReceiptValidAtEveryStep(t *testing.T) {
 			during = s.Get("file")
 			return c.stored, c.failure
 		}}
-		got, err := s.Commit(t.Context(), p, is, "bob", func(filemq.SHA256) (filemq.SHA256, error) { return c.present, c.refusal })
+		got, err := s.Commit(t.Context(), p, is, "bob", func(filemq.SHA256, bool) (filemq.SHA256, error) { return c.present, c.refusal })
 		if got.Path != c.stored.Path || errors.Is(err, errTest) != (c.refusal != nil || c.failure != nil) {
 			t.Errorf("%s: got %+v, %v", name, got, err)
 		}

@@ -13,7 +13,7 @@ import (
 type slowPartial func() error
 
 func (meanwhile slowPartial) Commit(ctx context.Context, is engine.Entry) (engine.Entry, error) {
-	if err := From(ctx)(is.SHA256); err != nil {
+	if err := From(ctx)(is.SHA256, false); err != nil {
 		return engine.Entry{}, err
 	}
 	if err := meanwhile(); err != nil {
@@ -24,7 +24,7 @@ func (meanwhile slowPartial) Commit(ctx context.Context, is engine.Entry) (engin
 
 func commitVersion(ctx context.Context, s *Receipts, version byte, meanwhile slowPartial) error {
 	is := engine.Entry{Path: "file", SHA256: engine.SHA256{version}}
-	_, err := s.Commit(ctx, meanwhile, is, "ann", func(engine.SHA256) (engine.SHA256, error) { return engine.SHA256{}, nil })
+	_, err := s.Commit(ctx, meanwhile, is, "ann", func(engine.SHA256, bool) (engine.SHA256, error) { return engine.SHA256{}, nil })
 	return err
 }
 

@@ -15,7 +15,8 @@ import (
 // releases used only the name and the sender.
 type Receipt struct {
 	Name string `json:"name"`
-	// Sender is the key or the name of a node. It is empty in a directory with a single source.
+	// Sender is the key or the name of a node. It is empty in a directory with a single source, and for
+	// a file of the local user that a sender has published too.
 	Sender string `json:"sender,omitempty"`
 	// SHA256 is the digest of the content in hex, or all zeros if it is unknown.
 	SHA256 string `json:"sha256,omitempty"`

@@ -46,6 +46,6 @@ func (s *Receipts) Recover(ctx context.Context, results string) (names []string,
 }
 
 func (s *Receipts) hasContent(ctx context.Context, name string, digest engine.SHA256) bool {
-	present, err := s.Check(ctx, name, digest, s.ReadDigest)
+	present, err := s.digestOf(ctx, name, s.ReadDigest)
 	return err == nil && present == digest
 }

@@ -65,6 +65,18 @@ func (e *Queue) Admit(f File, from Sender, offer *Offer) error {
 	return nil
 }
 
+// NoContent is the digest in the record of a file that has given way to a directory, or the reverse.
+const NoContent = "0000000000000000000000000000000000000000000000000000000000000000"
+
+// Displace records that a file is about to be deleted, because a newer publication needs its name or that
+// of its directory. The file then counts as replaced, so that a standing offer cannot bring it back.
+func (e *Queue) Displace(f File, from Sender) {
+	if old := e.recordOf(f); !old.IsTombstone() && old.SHA256 != NoContent {
+		e.supersede(old.Path, old.SHA256)
+		e.setRecord(old.replaced(NoContent, from.source()))
+	}
+}
+
 // supersede ends the wait of the queries for a version that will no longer be received. Their
 // publishers ask again, and are then told whether it had arrived.
 func (e *Queue) supersede(path, digest string) {

@@ -19,10 +19,10 @@ import (
 )
 
 // published implements hooks.Content.Published.
-func (c *Content) published(ctx context.Context) iter.Seq[[]hooks.File] {
+func (c *Content) published(ctx context.Context, isPartial bool) iter.Seq[[]hooks.File] {
 	return func(yield func([]hooks.File) bool) {
 		out, err := c.openOutbox()
-		for err == nil && out.Settle(ctx) == nil {
+		for err == nil && (isPartial || out.Settle(ctx) == nil) {
 			var st filemq.State
 			st, err = out.Snapshot(ctx)
 			var files []hooks.File

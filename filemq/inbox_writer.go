@@ -19,7 +19,7 @@ const maxCommits = 128
 const smallFile = 64 << 10
 
 // inboxWriter performs the Keeps of the engine, in order and without the mutex. Several
-// commits run at the same time. Operations on the same file stay in order.
+// commits or deletions run at the same time. Operations on the same file stay in order.
 type inboxWriter struct {
 	c    *Client
 	cond *sync.Cond // uses c.mu
@@ -89,10 +89,15 @@ func (c *Client) write() {
 	for k.stored(); len(k.queue) > 0; k.stored() {
 		todo := k.queue
 		k.queue = nil
-		for i := range todo {
-			k.performKeep(&todo[i])
-			k.bytesLeft -= int64(len(todo[i].Data))
-			k.doneTicket++
+		for len(todo) > 0 {
+			n := k.deleteLeading(todo)
+			if n == 0 {
+				n = 1
+				k.performKeep(&todo[0])
+				k.bytesLeft -= int64(len(todo[0].Data))
+			}
+			k.doneTicket += uint64(n)
+			todo = todo[n:]
 		}
 		k.cond.Broadcast()
 	}
@@ -109,14 +114,40 @@ func (k *inboxWriter) stored() {
 	}
 }
 
-// performKeep performs one Keep. The caller must hold mu. performKeep unlocks it meanwhile.
+// deleteLeading performs the deletions at the start of todo, and returns their number. They run
+// concurrently, so that they can share flushes. The caller must hold mu. deleteLeading unlocks it meanwhile.
+func (k *inboxWriter) deleteLeading(todo []engine.Keep) (n int) {
+	var inboxes []Store
+	for ; n < min(len(todo), maxCommits) && todo[n].Op == engine.KeepDelete; n++ {
+		k.endFetch(&todo[n])
+		k.await(todo[n].Sub, todo[n].Entry.Path)
+		inboxes = append(inboxes, k.c.inboxes[todo[n].Sub])
+	}
+	if n == 0 {
+		return 0
+	}
+	k.c.mu.Unlock()
+	errs := make([]error, n)
+	var deletions sync.WaitGroup
+	for i, inbox := range inboxes {
+		deletions.Go(func() { errs[i] = inbox.Delete(k.c.ctx, todo[i].Entry.Path, virtual.Now(k.c.cfg.Network)) })
+	}
+	deletions.Wait()
+	k.c.mu.Lock()
+	for i, err := range errs {
+		k.report(todo[i].Serial, Entry{}, err)
+	}
+	return n
+}
+
+// performKeep performs one Keep other than a deletion. The caller must hold mu. performKeep unlocks it meanwhile.
 func (k *inboxWriter) performKeep(op *engine.Keep) {
 	if k.failed[op.Serial] {
 		return
 	}
 	inbox, part := k.c.inboxes[op.Sub], k.partials[op.Serial]
 	switch op.Op {
-	case engine.KeepBegin, engine.KeepDelete, engine.KeepFetch:
+	case engine.KeepBegin, engine.KeepFetch:
 		k.endFetch(op)
 		k.await(op.Sub, op.Entry.Path)
 	case engine.KeepModes:
@@ -144,16 +175,12 @@ func (k *inboxWriter) performKeep(op *engine.Keep) {
 		err = part.Close()
 	case engine.KeepDiscard:
 		err = part.Discard()
-	case engine.KeepDelete:
-		err = inbox.Delete(k.c.ctx, op.Entry.Path, virtual.Now(k.c.cfg.Network))
 	}
 	if err != nil && op.Op == engine.KeepWrite {
 		_ = part.Close() // keep the first error
 	}
 	k.c.mu.Lock()
 	switch {
-	case op.Op == engine.KeepDelete:
-		k.report(op.Serial, Entry{}, err)
 	case err != nil:
 		delete(k.partials, op.Serial)
 		k.failed[op.Serial] = op.Op == engine.KeepBegin || op.Op == engine.KeepWrite

@@ -25,7 +25,7 @@ const maxGroupedSize = 64 << 10
 // sets entry.ModTime to the file's time. isStored means that the file has its name, even after an error.
 func (s *Store) commitFile(ctx context.Context, p *partial, entry *filemq.Entry) (isStored bool, err error) {
 	if t := entry.ModTime; t.Year() >= 1970 && t.Year() < 2262 { // the range of nanoseconds since 1970
-		if err := s.partDir.root.Chtimes(p.data, time.Time{}, t); err != nil {
+		if err := s.setModTime(p, t); err != nil {
 			return false, err
 		}
 	}
@@ -46,13 +46,22 @@ func (s *Store) commitFile(ctx context.Context, p *partial, entry *filemq.Entry)
 	return c.isStored, c.err
 }
 
+// setModTime sets the modification time of a partial file.
+func (s *Store) setModTime(p *partial, t time.Time) error {
+	if s.partFile != nil && setTimeAt(s.partFile, p.data, t) {
+		return nil
+	}
+	return s.partDir.root.Chtimes(p.data, time.Time{}, t)
+}
+
 // renameFile gives a flushed file its name, and adds it to the index. The caller must hold names.
 func (s *Store) renameFile(g *group, c *pendingCommit) error {
 	p, name := c.part, c.entry.Path
 	if err := fileguard.CheckPermission(c.ctx); err != nil {
 		return err
 	}
-	if err := s.nameConflict(name); err != nil {
+	old, err := s.lookUp(name)
+	if err != nil {
 		return err
 	}
 	dir, created, err := s.openDirOf(g, name)
@@ -60,9 +69,9 @@ func (s *Store) renameFile(g *group, c *pendingCommit) error {
 		s.caseExact[parent] = true
 	}
 	if err == nil {
-		err = s.commitModes(c, dir, created)
+		err = s.commitModes(c, dir, old, created)
 	}
-	if err == nil {
+	if err == nil && old != nil {
 		err = c.recheck()
 	}
 	if err == nil {
@@ -72,7 +81,7 @@ func (s *Store) renameFile(g *group, c *pendingCommit) error {
 		return nameRefused(name, err)
 	}
 	c.dir = dir
-	if st, err := s.files.stamp(name); err == nil { // otherwise, the file was already removed
+	if st, err := s.stampAfterRename(c); err == nil { // otherwise, the file was already removed
 		c.entry.ModTime = time.Unix(0, st.mtime)
 		c.record = &record{entry: *c.entry, at: fileState{stamp: st}, exact: true}
 		s.index.put(c.record)
@@ -88,6 +97,18 @@ func (s *Store) renameFile(g *group, c *pendingCommit) error {
 		s.log.Warn("cannot remove partial file", "file", name, "error", err)
 	}
 	return nil
+}
+
+// stampAfterRename returns the stamp of a file that has just been given its name.
+func (s *Store) stampAfterRename(c *pendingCommit) (stamp, error) {
+	if c.dir.file == nil || c.copy != nil { // on Windows, an open file may have other times than its name
+		return s.files.stamp(c.entry.Path)
+	}
+	info, err := c.part.file.Stat()
+	if err != nil {
+		return stamp{}, err
+	}
+	return stampOf(info), nil
 }
 
 // nameRefused clarifies an error caused by a name that the file system does not support. For
@@ -110,12 +131,12 @@ func (s *Store) Conflict(name string) error {
 	}
 	s.names.Lock()
 	defer s.names.Unlock()
-	return wrap(name, s.nameConflict(name))
+	_, err := s.lookUp(name)
+	return wrap(name, err)
 }
 
-// nameConflict calls directory.nameConflict with the names that the store knows. The caller
-// must hold names.
-func (s *Store) nameConflict(name string) error {
+// lookUp calls directory.nameConflict with the names that the store knows. The caller must hold names.
+func (s *Store) lookUp(name string) (old fs.FileInfo, conflict error) {
 	return s.files.nameConflict(name, func(part string) bool { return s.caseExact[part] || s.index.has(part) })
 }
 

@@ -162,25 +162,26 @@ var errSpelling = fmt.Errorf("this file system treats the name as identical to t
 // something other than a file, a path component is a file, or the file system treats another
 // existing name as equal. Examples of the latter are "Readme" and "README", the two encodings of é,
 // and Windows short names. known reports whether a name was listed with exactly this spelling.
-func (f directory) nameConflict(name string, known func(string) bool) error {
-	if f.isPlainlyAvailable(name, known) {
-		return nil
+// Without a conflict, old describes the file that has the name, or is nil.
+func (f directory) nameConflict(name string, known func(string) bool) (old fs.FileInfo, err error) {
+	if old, ok := f.isPlainlyAvailable(name, known); ok {
+		return old, nil
 	}
 	for i := 0; i <= len(name); i++ {
 		if i < len(name) && name[i] != '/' {
 			continue
 		}
 		part := name[:i]
-		info, err := f.root.Lstat(filepath.FromSlash(part))
+		old, err = f.lstat(part)
 		switch {
 		case errors.Is(err, fs.ErrNotExist):
-			return nil
+			return nil, nil
 		case err != nil:
-			return err
-		case i < len(name) && !info.IsDir():
-			return fmt.Errorf("%q exists and is not a directory: %w", part, fs.ErrExist)
-		case i == len(name) && !info.Mode().IsRegular():
-			return fmt.Errorf("the name is in use by something other than a regular file: %w", fs.ErrExist)
+			return nil, err
+		case i < len(name) && !old.IsDir():
+			return nil, fmt.Errorf("%q exists and is not a directory: %w", part, fs.ErrExist)
+		case i == len(name) && !old.Mode().IsRegular():
+			return nil, fmt.Errorf("the name is in use by something other than a regular file: %w", fs.ErrExist)
 		case known(part):
 			continue
 		}
@@ -189,28 +190,28 @@ func (f directory) nameConflict(name string, known func(string) bool) error {
 			err = fmt.Errorf("%q %w", part, errSpelling)
 		}
 		if err != nil {
-			return err
+			return nil, err
 		}
 	}
-	return nil
+	return old, nil
 }
 
 // isPlainlyAvailable reports whether a single lookup shows that there is no nameConflict.
-func (f directory) isPlainlyAvailable(name string, known func(string) bool) bool {
+func (f directory) isPlainlyAvailable(name string, known func(string) bool) (old fs.FileInfo, ok bool) {
 	if f.finder == nil {
-		return false
+		return nil, false
 	}
 	for i := range len(name) {
 		if name[i] == '/' && !known(name[:i]) {
 			info, ok := f.finder.Direct(name[:i])
-			return ok && info == nil
+			return nil, ok && info == nil
 		}
 	}
-	info, ok := f.finder.Direct(name)
-	if info == nil {
-		return ok
+	old, ok = f.finder.Direct(name)
+	if old == nil {
+		return nil, ok
 	}
-	return info.Mode().IsRegular() && known(name)
+	return old, old.Mode().IsRegular() && known(name)
 }
 
 // listed reports whether a directory lists a name with exactly this spelling.

@@ -11,10 +11,12 @@ import (
 	"path/filepath"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
+	"github.com/zyremesh/go-zyre/internal/virtual"
 )
 
 // maxFlushes limits the concurrent flushes of a group. Each one occupies a thread. Concurrent flushes
@@ -37,15 +39,21 @@ type pendingCommit struct {
 	err      error
 }
 
+// gatherTime is how long a group waits for more files while commits overlap. A group costs as much CPU time
+// as several small files, even on a disk that flushes quickly.
+const gatherTime = 4 * time.Millisecond
+
 // A commitQueue collects the commits that arrive while a group is being flushed. They form the next
-// group, so a file never waits for others to arrive. The zero value is ready to use.
+// group. A caller that commits one file at a time never waits for others. The zero value is ready to use.
 type commitQueue struct {
 	// A group passes through two stages, each of which admits one group at a time.
 	flushing sync.Mutex // locked while a group flushes its content
 	naming   sync.Mutex // locked until a group has flushed its names, so the next can rely on its directories
 
-	mu   sync.Mutex
-	next *group // guarded by mu; nil if no commit is waiting
+	mu        sync.Mutex
+	next      *group // guarded by mu; nil if no commit is waiting
+	active    int    // guarded by mu; number of groups that have not ended
+	wasShared bool   // guarded by mu; the last group that ended had several files
 }
 
 // A group is a set of files that share the flushes of their receipts and directories.
@@ -75,13 +83,20 @@ func (s *Store) commitInGroup(files ...*pendingCommit) {
 	}
 	g := q.next
 	isFirst := len(g.files) == 0
+	isStream := q.active > 0 || q.wasShared
+	if isFirst {
+		q.active++
+	}
 	g.files = append(g.files, files...)
 	q.mu.Unlock()
 	if !isFirst {
 		<-g.done
 		return
 	}
-	defer close(g.done)
+	defer q.end(g)
+	if isStream && !virtual.Active() {
+		time.Sleep(gatherTime)
+	}
 	q.flushing.Lock()
 	q.mu.Lock()
 	q.next = nil
@@ -93,6 +108,15 @@ func (s *Store) commitInGroup(files ...*pendingCommit) {
 	q.flushing.Unlock()
 	s.renameFiles(g)
 	s.flushDirs(g)
+}
+
+// end reports the results of a group to its members.
+func (q *commitQueue) end(g *group) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.active--
+	q.wasShared = len(g.files) > 1
+	close(g.done)
 }
 
 // awaitGroup waits for the group that is giving files their names, if there is one.
@@ -137,6 +161,7 @@ func (c *pendingCommit) receipts() *fileguard.Receipts {
 func (s *Store) renameFiles(g *group) {
 	s.names.Lock()
 	defer s.names.Unlock()
+	defer s.index.batch()()
 	err := s.checkOpen()
 	if err == nil {
 		err = s.Moved()
@@ -174,32 +199,34 @@ func (g *group) nearestDir(files directory, name string) *groupDir {
 // openDirOf creates and opens the directory of a file, unless the group has it open. It also returns
 // how many directories it has created.
 func (s *Store) openDirOf(g *group, name string) (dir *groupDir, created int, err error) {
-	files := s.files
-	dir = g.dirs[path.Dir(name)]
-	if dir != nil && dir.file != nil {
-		if dir.hasItsName(files) {
+	dir = g.dir(path.Dir(name))
+	if dir.file != nil {
+		if s.hasItsName(dir) {
 			return dir, 0, nil
 		}
 		// It may be outside the store by now, but it contains earlier files of the group.
-		dir.flush(files)
+		dir.flush(s.files)
 	}
-	created, err = s.makeDirs(name)
-	if err != nil {
-		return nil, 0, err
+	dir.file = s.files.finder.OpenDir(dir.name)
+	if dir.file == nil {
+		created, err = s.makeDirs(name)
+		if err != nil {
+			return nil, 0, err
+		}
+		dir.file = s.files.openForRenames(dir.name)
 	}
-	dir = g.dir(path.Dir(name))
-	dir.file = files.openForRenames(dir.name)
 	if dir.file != nil {
 		dir.info, err = dir.file.Stat()
 	} else {
-		dir.info, err = files.lstat(dir.name)
+		dir.info, err = s.files.lstat(dir.name)
 	}
 	return dir, created, err
 }
 
-// hasItsName reports whether the open directory has not been moved or removed.
-func (d *groupDir) hasItsName(files directory) bool {
-	named, err := files.lstat(d.name)
+// hasItsName reports whether an open directory has not been moved or removed. The lookup need not be
+// confined, because it can only confirm the directory that was opened below the root.
+func (s *Store) hasItsName(d *groupDir) bool {
+	named, err := os.Lstat(s.pathOf(d.name))
 	return err == nil && os.SameFile(d.info, named)
 }
 

@@ -51,6 +51,7 @@ type index struct {
 	files   int                // number of records that are not deletions
 	size    int64              // bytes of all files
 	changed chan struct{}      // closed with the next change
+	isBatch bool               // see batch
 	journal *journal           // nil if the store is read-only
 }
 
@@ -162,6 +163,26 @@ func (x *index) put(r *record) {
 	if x.journal != nil {
 		x.journal.append(r, x.records)
 	}
+	x.save()
+}
+
+// save writes the journal, unless that is postponed. The caller must hold mu.
+func (x *index) save() {
+	if x.journal != nil && !x.isBatch {
+		x.journal.save()
+	}
+}
+
+// batch postpones writes to the journal until end is called. The caller must hold Store.names.
+func (x *index) batch() (end func()) {
+	set := func(isBatch bool) {
+		x.mu.Lock()
+		defer x.mu.Unlock()
+		x.isBatch = isBatch
+		x.save()
+	}
+	set(true)
+	return func() { set(false) }
 }
 
 // isUnflushed returns the field of that name, or false if r is nil.

@@ -32,13 +32,14 @@ var journalMagic = []byte("filemq dirstore 1\n")
 // not flushed after each record: after a system crash, a scan recovers the lost records, except for
 // recent deletions.
 type journal struct {
-	in     directory
-	log    *slog.Logger
-	file   *os.File
-	size   int64 // size of the valid part
-	frames int
-	missed int // number of records that could not be written
-	buf    []byte
+	in      directory
+	log     *slog.Logger
+	file    *os.File
+	size    int64 // size of the valid part
+	frames  int
+	missed  int // number of records that could not be written
+	buf     []byte
+	unsaved []byte // frames that follow the valid part, and are not written yet
 }
 
 // openJournal passes the records of the file to each, in order, and then appends to it.
@@ -101,7 +102,7 @@ func (j *journal) replay(r *bufio.Reader, each func(*record)) {
 	}
 }
 
-// append adds a record. It rewrites the file if most of it is obsolete, or if earlier records could
+// append adds a record, which the next call of save writes. It rewrites the file if most of it is obsolete, or if earlier records could
 // not be written. After an error, it retries with exponential backoff.
 func (j *journal) append(r *record, all map[string]*record) {
 	if j.missed > 0 || j.frames > 2*len(all)+4*batch {
@@ -118,14 +119,22 @@ func (j *journal) append(r *record, all map[string]*record) {
 			return
 		}
 	}
-	j.buf = appendfile.AppendFrame(j.buf[:0], func(b []byte) []byte { return appendRecord(b, r) })
-	if _, err := j.file.WriteAt(j.buf, j.size); err != nil {
-		j.missed = 1 // the incomplete record will be ignored
-		j.log.Warn("cannot write the journal: a restart would lose recent digests and deletions", "error", err)
+	j.unsaved = appendfile.AppendFrame(j.unsaved, func(b []byte) []byte { return appendRecord(b, r) })
+	j.frames++
+}
+
+// save writes the records that were appended since the last call.
+func (j *journal) save() {
+	if len(j.unsaved) == 0 {
 		return
 	}
-	j.size += int64(len(j.buf))
-	j.frames++
+	if _, err := j.file.WriteAt(j.unsaved, j.size); err != nil {
+		j.missed = 1 // the incomplete record will be ignored
+		j.log.Warn("cannot write the journal: a restart would lose recent digests and deletions", "error", err)
+	} else {
+		j.size += int64(len(j.unsaved))
+	}
+	j.unsaved = nil
 }
 
 // rewrite replaces the file with one that contains exactly the given records. It closes the file first,
@@ -151,11 +160,13 @@ func (j *journal) rewrite(all map[string]*record) error {
 	j.size = size
 	j.frames = len(all)
 	j.missed = 0
+	j.unsaved = nil
 	return nil
 }
 
 // close flushes the journal, with the records that could not be written before.
 func (j *journal) close(all map[string]*record) error {
+	j.save()
 	var err error
 	if j.missed > 0 {
 		err = j.rewrite(all)

@@ -90,7 +90,7 @@ func (s *Store) copyOf(announced disk.Access, ownerBits fs.FileMode) (rule disk.
 
 // fileRule returns the rule for a received file. Its mode is the announced one, that of the file that it
 // replaces, or that of any new file. The caller must hold names.
-func (s *Store) fileRule(name string, modes []disk.Access) (rule disk.Copy, err error) {
+func (s *Store) fileRule(old fs.FileInfo, modes []disk.Access) (rule disk.Copy, err error) {
 	if len(modes) > 0 {
 		rule, err = s.copyOf(modes[0], ownerFileBits)
 	} else {
@@ -98,7 +98,7 @@ func (s *Store) fileRule(name string, modes []disk.Access) (rule disk.Copy, err 
 		allowed, err = s.probeAccess()
 		rule.Source = disk.Access{Mode: allowed.Mode&0o666 | ownerFileBits, Group: disk.AnyGroup}
 	}
-	if old, err := s.files.lstat(name); err == nil {
+	if old != nil {
 		rule.Replaced = new(disk.AccessOf(old))
 		if len(modes) == 0 {
 			rule.Source = *rule.Replaced
@@ -109,8 +109,9 @@ func (s *Store) fileRule(name string, modes []disk.Access) (rule disk.Copy, err 
 }
 
 // commitModes sets the owner, group and mode of a file that is about to be renamed into dir, and those
-// of its directories, of which the innermost newDirs were just created. The caller must hold names.
-func (s *Store) commitModes(c *pendingCommit, dir *groupDir, newDirs int) error {
+// of its directories, of which the innermost newDirs were just created. old is the file that it replaces,
+// or nil. The caller must hold names.
+func (s *Store) commitModes(c *pendingCommit, dir *groupDir, old fs.FileInfo, newDirs int) error {
 	if !disk.HasModes {
 		return nil
 	}
@@ -121,7 +122,7 @@ func (s *Store) commitModes(c *pendingCommit, dir *groupDir, newDirs int) error 
 			return err
 		}
 	}
-	rule, err := s.fileRule(name, modes)
+	rule, err := s.fileRule(old, modes)
 	if err != nil {
 		return err
 	}

@@ -1,6 +1,7 @@
 package dirstore
 
 import (
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -46,7 +47,7 @@ func (l *scanner) checkLinked() {
 		}
 	}
 	if l.watching && len(o.targets) > watchedPerCheck {
-		l.checkNames(o.watchFresh())
+		l.checkNames(o.watchFresh(l.matches))
 	}
 	changed, lost := o.fetch()
 	l.checkNames(changed)
@@ -69,12 +70,14 @@ func (l *scanner) checkLinked() {
 // isUnchanged reports whether a file added by Link still matches the published version. It needs
 // only one system call, whereas a full check needs several.
 func (l *scanner) isUnchanged(name string) bool {
+	info, err := os.Stat(l.s.linkOf(name))
+	return err == nil && l.matches(name, info)
+}
+
+// matches reports whether info describes the published version of a file added by Link.
+func (l *scanner) matches(name string, info fs.FileInfo) bool {
 	r := l.s.index.get(name)
-	if r == nil || !r.exact || r.at.link == "" || r.at.link != l.s.linkOf(name) {
-		return false
-	}
-	info, err := os.Stat(r.at.link)
-	return err == nil && stampOf(info) == r.at.stamp
+	return r != nil && r.exact && r.at.link != "" && r.at == fileState{link: l.s.linkOf(name), stamp: stampOf(info)}
 }
 
 // note records the target path of a name, which is empty for a file that is not linked.
@@ -91,25 +94,29 @@ func (o *linkedFiles) note(name, target string) {
 	o.targets[name] = target
 }
 
-// watchFresh watches the files that are not watched yet, and returns their names. The caller must
-// check them, because only later changes are reported.
-func (o *linkedFiles) watchFresh() []string {
+// watchFresh watches the files that are not watched yet. Only later changes are reported, so it returns
+// the names that the caller must check: those for which isPublished is false.
+func (o *linkedFiles) watchFresh(isPublished func(name string, info fs.FileInfo) bool) (changed []string) {
 	if o.watcher == nil && !o.start() {
 		return nil
 	}
-	fresh := o.fresh
-	o.fresh = nil
-	for _, name := range fresh {
+	for _, name := range o.fresh {
 		target := o.targets[name]
 		o.watch(name, target)
-		if info, err := os.Lstat(target); err == nil && info.Mode().IsRegular() {
+		info, err := os.Lstat(target)
+		isFile := err == nil && info.Mode().IsRegular()
+		if !isFile || !isPublished(name, info) {
+			changed = append(changed, name)
+		}
+		if isFile {
 			continue
 		}
 		if behind, err := filepath.EvalSymlinks(target); err == nil {
 			o.watch(name, behind)
 		}
 	}
-	return fresh
+	o.fresh = nil
+	return changed
 }
 
 // start starts to receive changes, and reports whether the system allows that.

@@ -1,6 +1,7 @@
 package dirstore
 
 import (
+	"io/fs"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -58,7 +59,7 @@ func TestLinkedFilesGetChangeNotifications(t *testing.T) {
 	var o linkedFiles
 	defer o.reset()
 	o.note("name", filepath.Join(dir, "file"))
-	fresh := o.watchFresh()
+	fresh := o.watchFresh(func(string, fs.FileInfo) bool { return false })
 	if o.watcher == nil || o.failed {
 		t.Skip("the system reports no changes")
 	}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"strings"
 	"time"
 
@@ -234,6 +235,12 @@ func (l *scanner) digest(ctx context.Context, r *record, shared *sharedRead) err
 	if st != r.at.stamp {
 		return errFileChanged
 	}
+	return l.s.digestOpen(ctx, file, r, shared)
+}
+
+// digestOpen is like digest, for an open file that had the stamp of r.
+func (s *Store) digestOpen(ctx context.Context, file *os.File, r *record, shared *sharedRead) (err error) {
+	st := r.at.stamp
 	d := newDigester(st.size < sha1Below)
 	if shared != nil {
 		err = shared.read(ctx, d, file)
@@ -254,7 +261,7 @@ func (l *scanner) digest(ctx context.Context, r *record, shared *sharedRead) err
 	if d.size != st.size || hasChanged {
 		return errFileChanged
 	}
-	r.entry.Modes = l.s.announcedModes(info)
+	r.entry.Modes = s.announcedModes(info)
 	return nil
 }
 

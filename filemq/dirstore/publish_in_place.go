@@ -1,6 +1,8 @@
 package dirstore
 
 import (
+	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -8,6 +10,10 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/order"
 )
 
 // Link publishes the file at path under name, until Unlink or Close. The file is not copied, and
@@ -22,10 +28,11 @@ func (s *Store) Link(name, path string) error {
 	if err != nil {
 		return fmt.Errorf("dirstore: %w", err)
 	}
-	file, _, err := openDirect(abs)
+	file, st, err := openDirect(abs)
 	if err != nil {
 		return fmt.Errorf("dirstore: %q cannot be published as %q: %w", path, name, err)
 	}
+	hashed := s.hashSmall(name, file, fileState{link: abs, stamp: st})
 	if err := file.Close(); err != nil {
 		return fmt.Errorf("dirstore: %w", err)
 	}
@@ -35,8 +42,58 @@ func (s *Store) Link(name, path string) error {
 	s.mu.Lock()
 	s.direct[name] = abs
 	s.mu.Unlock()
-	s.checkSoon(name)
+	s.checkSoon(name, hashed)
 	return nil
+}
+
+// hashSmall returns the record of an open file that is new, small and stable, which spares the scanner
+// opening it again. Otherwise, it returns nil.
+func (s *Store) hashSmall(name string, file *os.File, at fileState) *record {
+	now := time.Now()
+	if at.stamp.size > maxGroupedSize || !at.stamp.isFinal(now) || !s.isOld(at, now) || s.index.get(name) != nil {
+		return nil
+	}
+	r := &record{entry: filemq.Entry{Path: name, ModTime: time.Unix(0, at.stamp.mtime)}, at: at, exact: true}
+	if s.digestOpen(context.Background(), file, r, nil) != nil {
+		return nil // the scanner tries again, and reports the problem
+	}
+	return r
+}
+
+// publishHashed publishes the records of hashSmall, except those that need the full checks, whose names it
+// returns.
+func (l *scanner) publishHashed(hashed []*record) (rest []string) {
+	order.Sort(hashed, func(a, b *record) int {
+		return cmp.Or(cmp.Compare(a.at.rank(), b.at.rank()), cmp.Compare(a.entry.Path, b.entry.Path))
+	})
+	isDeleting := false // deletions come first: see publishQuiet
+	for _, w := range l.pending {
+		isDeleting = isDeleting || w.at == missing
+	}
+	var ready []*record
+	for _, r := range hashed {
+		_, isPending := l.pending[r.entry.Path]
+		if isDeleting || isPending || l.isIncomplete(r.at) {
+			rest = append(rest, r.entry.Path)
+		} else {
+			ready = append(ready, r)
+		}
+	}
+	l.s.names.Lock()
+	defer l.s.names.Unlock()
+	defer l.s.index.batch()()
+	for _, r := range ready {
+		name := r.entry.Path
+		_, err := l.s.files.stamp(name)
+		isFree := errors.Is(err, fs.ErrNotExist) && l.s.index.get(name) == nil
+		if !isFree || l.s.linkOf(name) != r.at.link || l.s.index.count() >= l.s.cfg.Files {
+			rest = append(rest, name)
+			continue
+		}
+		l.linked.note(name, r.at.link)
+		l.s.index.put(r)
+	}
+	return rest
 }
 
 // Unlink stops publishing a file added by Link, without deleting it. It reports whether the link
@@ -47,7 +104,7 @@ func (s *Store) Unlink(name string) bool {
 	delete(s.direct, name)
 	s.mu.Unlock()
 	if ok {
-		s.checkSoon(name)
+		s.checkSoon(name, nil)
 	}
 	return ok
 }

@@ -5,6 +5,7 @@ package dirstore
 import (
 	"errors"
 	"os"
+	"time"
 
 	"golang.org/x/sys/unix"
 )
@@ -23,4 +24,12 @@ func renameAt(from *os.File, oldName string, to *os.File, newName string) error 
 			return err
 		}
 	}
+}
+
+// setTimeAt sets the modification time of an entry in an open directory, and reports whether it could. It
+// needs one system call fewer than os.Root.
+func setTimeAt(dir *os.File, name string, t time.Time) bool {
+	modified, err := unix.TimeToTimespec(t)
+	times := []unix.Timespec{unix.NsecToTimespec(time.Now().UnixNano()), modified}
+	return err == nil && unix.UtimesNanoAt(int(dir.Fd()), name, times, unix.AT_SYMLINK_NOFOLLOW) == nil
 }

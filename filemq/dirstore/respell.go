@@ -24,7 +24,7 @@ func (s *Store) followRename(want filemq.Entry, before func(hooks.Rename) error)
 	}
 	s.names.Lock()
 	defer s.names.Unlock()
-	if !errors.Is(s.nameConflict(want.Path), errSpelling) {
+	if _, err := s.lookUp(want.Path); !errors.Is(err, errSpelling) {
 		return nil
 	}
 	old := (&spellings{files: s.files}).actual(want.Path)

@@ -1,10 +1,6 @@
 package dirstore
 
-import (
-	"context"
-	"maps"
-	"slices"
-)
+import "context"
 
 // Settle waits until the current content of all known files is published, including those added by
 // Link. It stops waiting for a file that keeps changing after 10 s or, with Config.Snapshot, after
@@ -27,10 +23,10 @@ func (s *Store) Settle(ctx context.Context) error {
 	}
 }
 
-// checkSoon asks the scanner to check a name.
-func (s *Store) checkSoon(name string) {
+// checkSoon asks the scanner to check a name. hashed is the result of hashSmall, or nil.
+func (s *Store) checkSoon(name string, hashed *record) {
 	s.mu.Lock()
-	s.toCheck[name] = true
+	s.toCheck[name] = hashed
 	s.setIdle(false)
 	s.mu.Unlock()
 	select {
@@ -39,13 +35,19 @@ func (s *Store) checkSoon(name string) {
 	}
 }
 
-// takeToCheck returns the names to check.
-func (s *Store) takeToCheck() (names []string) {
+// takeToCheck returns the names to check, and separately those that come with a record.
+func (s *Store) takeToCheck() (names []string, hashed []*record) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	names = slices.Collect(maps.Keys(s.toCheck))
-	clear(s.toCheck)
-	return names
+	for name, r := range s.toCheck {
+		if r == nil {
+			names = append(names, name)
+		} else {
+			hashed = append(hashed, r)
+		}
+	}
+	s.toCheck = map[string]*record{}
+	return names, hashed
 }
 
 // settled records whether the scanner waits for files to stay the same.

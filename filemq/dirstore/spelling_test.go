@@ -43,7 +43,7 @@ func TestANameConflictIsFoundBelowAnUnknownDirectory(t *testing.T) {
 	for name, want := range map[string]error{
 		"known/new/x": nil, "known/dir/x": nil, "known/file/x": fs.ErrExist, "known/dir/file/x": fs.ErrExist,
 	} {
-		if err := files.nameConflict(name, func(name string) bool { return name == "known" }); !errors.Is(err, want) {
+		if _, err := files.nameConflict(name, func(name string) bool { return name == "known" }); !errors.Is(err, want) {
 			t.Errorf("%s: got %v, want %v", name, err, want)
 		}
 	}

@@ -59,14 +59,14 @@ type Store struct {
 	hasWarnedOfChmod bool                               // guarded by names
 
 	mu         sync.Mutex
-	parts      map[string]*part  // guarded by mu; by path
-	partCount  uint64            // guarded by mu; number of parts so far
-	wasAmpleAt time.Time         // guarded by mu; when the disk last had ampleSpace
-	direct     map[string]string // guarded by mu; the paths that Link has set, by name
-	toCheck    map[string]bool   // guarded by mu; names to check
-	wake       chan struct{}     // holds one token: toCheck has names
-	idle       chan struct{}     // guarded by mu; closed when isIdle becomes true
-	isIdle     bool              // guarded by mu; all known files are published
+	parts      map[string]*part   // guarded by mu; by path
+	partCount  uint64             // guarded by mu; number of parts so far
+	wasAmpleAt time.Time          // guarded by mu; when the disk last had ampleSpace
+	direct     map[string]string  // guarded by mu; the paths that Link has set, by name
+	toCheck    map[string]*record // guarded by mu; names to check: see checkSoon
+	wake       chan struct{}      // holds one token: toCheck has names
+	idle       chan struct{}      // guarded by mu; closed when isIdle becomes true
+	isIdle     bool               // guarded by mu; all known files are published
 }
 
 var _ filemq.Store = (*Store)(nil)
@@ -104,7 +104,7 @@ func Open(cfg Config) (*Store, error) {
 	s := &Store{
 		cfg: cfg, rules: cfg.rules(), log: cfg.Logger.With("folder", dir), files: files, index: newIndex(cfg.Deletions),
 		ready: make(chan struct{}), closed: ctx.Done(), stop: stop, done: make(chan struct{}), parts: map[string]*part{}, caseExact: map[string]bool{},
-		direct: map[string]string{}, toCheck: map[string]bool{}, wake: make(chan struct{}, 1), idle: make(chan struct{}),
+		direct: map[string]string{}, toCheck: map[string]*record{}, wake: make(chan struct{}, 1), idle: make(chan struct{}),
 	}
 	s.setHooks()
 	if files.root == nil {
@@ -260,6 +260,11 @@ func (s *Store) Moved() error {
 	return nil
 }
 
+// pathOf returns the path of a name, for a lookup that need not be confined to the directory.
+func (s *Store) pathOf(name string) string {
+	return s.cfg.Dir + string(filepath.Separator) + filepath.FromSlash(name)
+}
+
 // checkOpen returns an error if the store is closed.
 func (s *Store) checkOpen() error {
 	select {
@@ -355,6 +360,6 @@ func (s *Store) remove(name string, at time.Time, recheck func() error) (*record
 			s.forgetDir(dir)
 		}
 	}
-	s.checkSoon(name) // the file may have hidden a link
+	s.checkSoon(name, nil) // the file may have hidden a link
 	return r, nil
 }

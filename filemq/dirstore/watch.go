@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 	"syscall"
+	"time"
 
 	"github.com/fsnotify/fsnotify"
 )
@@ -85,9 +86,17 @@ func (w *watch) close() error {
 	return err
 }
 
+// While changes keep coming, they are read for readPeriod, and then left to accumulate for readPause, so that
+// one system call returns many. The scanner waits longer than that anyway.
+const (
+	readPeriod = 5 * time.Millisecond
+	readPause  = minCheckInterval / 2
+)
+
 // forward passes on what a watcher reports, until it is closed.
 func forward(from *fsnotify.Watcher, take func(fsnotify.Event), missed func()) {
 	events, errs := from.Events, from.Errors
+	var resumed time.Time
 	for events != nil || errs != nil {
 		select {
 		case ev, ok := <-events:
@@ -96,6 +105,10 @@ func forward(from *fsnotify.Watcher, take func(fsnotify.Event), missed func()) {
 				continue
 			}
 			take(ev)
+			if time.Since(resumed) > readPeriod {
+				time.Sleep(readPause)
+				resumed = time.Now()
+			}
 		case _, ok := <-errs:
 			if !ok {
 				errs = nil

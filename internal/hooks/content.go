@@ -28,8 +28,9 @@ type Content struct {
 	// OfferWithDirs is like Offer, but the offer also includes the empty directories of PublishDirs.
 	OfferWithDirs func(ctx context.Context, name string) ([]byte, error)
 	// Published yields all published files once they have been hashed, and again after each change.
-	// The sequence ends when ctx is done or the Content is closed.
-	Published func(ctx context.Context) iter.Seq[[]File]
+	// With isPartial, it does not wait for the files that are still being hashed. The sequence ends when
+	// ctx is done or the Content is closed.
+	Published func(ctx context.Context, isPartial bool) iter.Seq[[]File]
 	// Resume makes the servers ask ContentOptions.MaySend again about the files that it has withheld
 	// from these peers, or from any if there are none.
 	Resume func(peers ...zre.ID)

@@ -19,8 +19,9 @@ func (p *publishJob) addDir(dir, name string, entries []fs.DirEntry) error {
 		p.added.add(dir, entries)
 	}
 	before := len(p.files) + len(p.modes.dirs)
+	isSecret := p.Secrets.In(filepath.Clean(dir))
 	for _, entry := range entries {
-		if err := p.addEntry(filepath.Join(dir, entry.Name()), path.Join(name, entry.Name()), entry); err != nil {
+		if err := p.addEntry(filepath.Join(dir, entry.Name()), path.Join(name, entry.Name()), entry, isSecret); err != nil {
 			return err
 		}
 	}
@@ -29,7 +30,8 @@ func (p *publishJob) addDir(dir, name string, entries []fs.DirEntry) error {
 }
 
 // addEntry adds one entry of a directory, or records why it is omitted.
-func (p *publishJob) addEntry(at, name string, entry fs.DirEntry) error {
+func (p *publishJob) addEntry(at, name string, entry fs.DirEntry, isSecret func(string, fs.FileInfo) bool) error {
+	info, err := os.Lstat(at)
 	shown := at
 	if entry.IsDir() {
 		shown += string(filepath.Separator)
@@ -42,7 +44,9 @@ func (p *publishJob) addEntry(at, name string, entry fs.DirEntry) error {
 		p.left.add(hiddenName, shown, nil)
 	case textfile.IsLeftover(entry.Name()):
 		p.left.add(backupName, shown, nil)
-	case p.Secrets.IsSecret(at):
+	case err != nil:
+		p.left.addError(shown, err)
+	case isSecret(at, info):
 		p.left.add(secretInDir, shown, nil)
 	case entry.IsDir():
 		entries, err := os.ReadDir(at)
@@ -53,7 +57,7 @@ func (p *publishJob) addEntry(at, name string, entry fs.DirEntry) error {
 		}
 		return p.addDir(at, name, entries)
 	default:
-		p.addFile(at, name, entry)
+		p.addFile(at, name, info)
 	}
 	if max(len(p.files), len(p.modes.dirs)) > maxPublished {
 		return fmt.Errorf("cannot publish more than %d files or directories: serve the directory with zyre filemq server instead", maxPublished)
@@ -62,14 +66,16 @@ func (p *publishJob) addEntry(at, name string, entry fs.DirEntry) error {
 }
 
 // addFile adds an entry of a directory if it is a regular file, or a link to one.
-func (p *publishJob) addFile(at, name string, entry fs.DirEntry) {
-	info, err := os.Stat(at)
-	isLink := entry.Type()&fs.ModeSymlink != 0
+func (p *publishJob) addFile(at, name string, info fs.FileInfo) {
+	var err error
+	if info.Mode()&(fs.ModeSymlink|fs.ModeIrregular) != 0 { // the latter is a junction on Windows
+		info, err = os.Stat(at)
+	}
 	switch {
-	case err != nil && isLink && !errors.Is(err, fs.ErrPermission):
-		p.left.add(brokenLink, at, nil)
-	case err != nil:
+	case errors.Is(err, fs.ErrPermission):
 		p.left.addError(at, err)
+	case err != nil:
+		p.left.add(brokenLink, at, nil)
 	case info.IsDir():
 		p.left.add(dirLink, at, nil)
 	case !info.Mode().IsRegular():

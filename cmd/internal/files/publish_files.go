@@ -9,6 +9,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"runtime"
 	"strings"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
@@ -144,11 +145,23 @@ func (p *publishJob) publish(c *content.Content, w io.Writer, log *slog.Logger) 
 // publishFile publishes a file to all groups.
 func (p *publishJob) publishFile(c *content.Content, f publishedFile) error {
 	for _, group := range p.Groups {
-		if err := c.PublishTo(group, f.path, f.name); err != nil {
+		if err := c.PublishTo(group, p.absolute(f.path), f.name); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// absolute is like filepath.Abs, but looks up the working directory only once. It leaves the other forms of
+// a path on Windows, and any error, to the caller's next use of the path.
+func (p *publishJob) absolute(path string) string {
+	if p.workDir == "" {
+		p.workDir, _ = os.Getwd()
+	}
+	if filepath.IsAbs(path) || runtime.GOOS == "windows" {
+		return path
+	}
+	return filepath.Join(p.workDir, path)
 }
 
 // explain adds a note to a run's error if the roster no longer allows one of the files.

@@ -53,6 +53,7 @@ type publishJob struct {
 	left       omissions
 	added      newNames
 	modes      dirModes
+	workDir    string           // see absolute
 	ignoreFile string           // the first .gitignore in a published directory
 	tracker    *rollout.Tracker // nil in RunTo
 	awaited    awaited
@@ -118,7 +119,7 @@ func (p *publishJob) newPublisher(m *service.Mesh, c *content.Content) (*rollout
 	if p.Stay {
 		how.Sources = map[string]string{}
 		for _, f := range p.files {
-			source, err := filepath.Abs(f.path)
+			source, err := filepath.Abs(p.absolute(f.path))
 			if err != nil {
 				return nil, err
 			}

@@ -24,7 +24,7 @@ func NewOne(m *service.Mesh, p *Publisher) One {
 // Await waits until the peer's command has ended for all published files. It returns the failures, or a
 // single confirmation if there are none. An error means that some results are unknown.
 func (o One) Await(ctx context.Context, p *zyre.Peer) ([]Report, error) {
-	all, err := o.publisher.refresh(ctx)
+	all, err := o.publisher.refresh(ctx, false)
 	if len(all) == 0 {
 		return nil, errors.Join(errors.New("the files are no longer published"), err)
 	}

@@ -130,9 +130,10 @@ func onlyTo(peer engine.Identity) []service.CallOption {
 }
 
 // publishedFiles yields the files of c once they have been hashed, and again after each change.
-func publishedFiles(ctx context.Context, c *content.Content) iter.Seq[[]engine.File] {
+// With isPartial, it does not wait for the files that are still being hashed.
+func publishedFiles(ctx context.Context, c *content.Content, isPartial bool) iter.Seq[[]engine.File] {
 	return func(yield func([]engine.File) bool) {
-		for published := range hooks.Of(c).Published(ctx) {
+		for published := range hooks.Of(c).Published(ctx, isPartial) {
 			var files []engine.File
 			for _, f := range published {
 				files = append(files, engine.File(f))

@@ -98,15 +98,16 @@ func (p *Publisher) Close() {
 }
 
 // refresh assigns a publication to each new version of a file, and returns all files. It lists them
-// while holding p.turn, because an outdated list would republish an old version.
-func (p *Publisher) refresh(ctx context.Context) (files []engine.File, err error) {
+// while holding p.turn, because an outdated list would republish an old version. For isPartial, see
+// publishedFiles.
+func (p *Publisher) refresh(ctx context.Context, isPartial bool) (files []engine.File, err error) {
 	select {
 	case p.turn <- struct{}{}:
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
 	defer func() { <-p.turn }()
-	for files = range publishedFiles(ctx, p.content) {
+	for files = range publishedFiles(ctx, p.content, isPartial) {
 		p.issue(ctx, files)
 		return files, nil
 	}
@@ -197,8 +198,12 @@ func (p *Publisher) serveOffer(ctx context.Context, call *service.Request) ([]by
 	if !hasRole(p.node, call.CallerKey, p.Role) {
 		return nil, service.Fail(codeForbidden, fmt.Sprintf("the file is only for the role %q", p.Role))
 	}
-	if p.offers(files)[0] == nil {
-		if _, err := p.refresh(ctx); err != nil {
+	// A file that has been hashed does not wait for the others.
+	for _, isPartial := range []bool{true, false} {
+		if p.offers(files)[0] != nil {
+			break
+		}
+		if _, err := p.refresh(ctx, isPartial); err != nil {
 			return nil, err
 		}
 	}

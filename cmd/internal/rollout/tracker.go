@@ -154,8 +154,8 @@ func (t *Tracker) Start(ctx context.Context, p *Publisher) {
 	t.ctx, t.stop = context.WithCancel(ctx)
 	t.apply(func() { t.engine.Begin(time.Now()) })
 	t.work.Go(func() {
-		for range publishedFiles(t.ctx, t.content) {
-			files, err := p.refresh(t.ctx)
+		for range publishedFiles(t.ctx, t.content, false) {
+			files, err := p.refresh(t.ctx, false)
 			if err != nil {
 				return // the publisher is shutting down
 			}

@@ -24,31 +24,38 @@ func isBoxFile(path string, info fs.FileInfo) bool {
 		return false
 	}
 	for _, suffix := range []string{"-wal", "-shm"} {
-		if database, ok := strings.CutSuffix(path, suffix); ok && isBox(database) {
+		if database, ok := strings.CutSuffix(path, suffix); ok && isBox(database, isRegular(database)) {
 			return true
 		}
 	}
-	return isBox(path)
+	return isBox(path, true)
 }
 
-func isBox(path string) bool {
+// isBox reports whether path is a letter box. It opens only a regular file.
+func isBox(path string, isFile bool) bool {
 	// Closing any descriptor of a file releases the POSIX locks of the whole process, on which SQLite
 	// relies. So the boxes that a sending command may have open are recognized without opening them.
 	if matchesAny(boxNames, filepath.Base(path)) && exists(path+".lock") {
 		return true
 	}
+	if !isFile {
+		return false
+	}
 	id, isDatabase := applicationID(path, 0)
-	if isDatabase && id != boxID { // until the first checkpoint, only the log has the ID
+	if isDatabase && id != boxID && isRegular(path+"-wal") { // until the first checkpoint, only the log has the ID
 		id, _ = applicationID(path+"-wal", firstLogPage)
 	}
 	return id == boxID
 }
 
-// applicationID returns the ID in the SQLite header at an offset of a file, if there is such a header.
+// isRegular reports whether path is a regular file. Opening a FIFO or a device has side effects.
+func isRegular(path string) bool {
+	info, err := os.Lstat(path)
+	return err == nil && info.Mode().IsRegular()
+}
+
+// applicationID returns the ID in the SQLite header at an offset of a regular file, if there is such a header.
 func applicationID(path string, offset int64) (id string, ok bool) {
-	if info, err := os.Lstat(path); err != nil || !info.Mode().IsRegular() { // opening a FIFO would block
-		return "", false
-	}
 	f, err := os.OpenFile(path, os.O_RDONLY|syscall.O_NONBLOCK, 0) // the flag spares four system calls for each file that is sent
 	if err != nil {
 		return "", false // what cannot be read is not sent either

@@ -44,12 +44,18 @@ func (s Set) Contains(info fs.FileInfo) bool {
 // IsSecret reports whether path, after following links, is in the set or satisfies IsStored.
 func (s Set) IsSecret(path string) bool {
 	info, err := os.Lstat(path)
-	if err != nil {
-		return false
+	return err == nil && s.In(filepath.Dir(path))(path, info)
+}
+
+// In returns a function like IsSecret for the entries of dir, which examines dir only once. info must
+// come from os.Lstat.
+func (s Set) In(dir string) (isSecret func(path string, info fs.FileInfo) bool) {
+	isState := isInChatState(dir)
+	return func(path string, info fs.FileInfo) bool {
+		if info.Mode()&fs.ModeSymlink != 0 {
+			target, err := filepath.EvalSymlinks(path)
+			return err == nil && s.IsSecret(target)
+		}
+		return isState || s.Contains(info) || isStoredItself(path, info)
 	}
-	if info.Mode()&fs.ModeSymlink != 0 {
-		target, err := filepath.EvalSymlinks(path)
-		return err == nil && s.IsSecret(target)
-	}
-	return s.Contains(info) || IsStored(path, info)
 }

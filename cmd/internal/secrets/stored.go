@@ -26,11 +26,17 @@ const (
 // mesh, whether or not this command uses it. That is a roster directory or a secret key in one, a chat's
 // state or any part of it, a letter box, or a signing key or secret certificate under its usual name.
 func IsStored(path string, info fs.FileInfo) bool {
-	parent := filepath.Dir(path)
-	// Attachments are one level further down. The system resolves "..", because parent may be a link.
-	if isChatState(parent) || isChatState(parent+string(filepath.Separator)+"..") {
-		return true
-	}
+	return isInChatState(filepath.Dir(path)) || isStoredItself(path, info)
+}
+
+// isInChatState reports whether the entries of dir are part of a chat's state.
+func isInChatState(dir string) bool {
+	// Attachments are one level further down. The system resolves "..", because dir may be a link.
+	return isChatState(dir) || isChatState(dir+string(filepath.Separator)+"..")
+}
+
+// isStoredItself is the part of IsStored that differs between the entries of one directory.
+func isStoredItself(path string, info fs.FileInfo) bool {
 	if info.IsDir() {
 		return isRoster(rosterfile.Dir(path)) || isChatState(path)
 	}

@@ -40,6 +40,14 @@ func (f *Finder) Direct(name string) (info fs.FileInfo, ok bool) {
 	return lstatBeneath(f.dir, name)
 }
 
+// OpenDir opens a directory whose path contains no link. If it returns nil, nothing is known about the name.
+func (f *Finder) OpenDir(name string) *os.File {
+	if f.dir == nil {
+		return nil
+	}
+	return openDirBeneath(f.dir, name)
+}
+
 // Close releases the Finder.
 func (f *Finder) Close() {
 	if f.dir != nil {

@@ -29,23 +29,37 @@ func openForLookups(root *os.Root) *os.File {
 
 // lstatBeneath implements Finder.Direct.
 func lstatBeneath(dir *os.File, name string) (info fs.FileInfo, ok bool) {
-	raw, err := dir.SyscallConn()
-	if err != nil {
-		return nil, false
-	}
-	how := unix.OpenHow{
-		Flags:   unix.O_PATH | unix.O_NOFOLLOW | unix.O_CLOEXEC,
-		Resolve: unix.RESOLVE_BENEATH | unix.RESOLVE_NO_SYMLINKS,
-	}
-	var fd int
-	if raw.Control(func(at uintptr) { fd, err = unix.Openat2(int(at), name, &how) }) != nil {
-		return nil, false
-	}
+	file, err := openBeneath(dir, name, unix.O_PATH)
 	if err != nil {
 		return nil, errors.Is(err, unix.ENOENT)
 	}
-	file := os.NewFile(uintptr(fd), name)
 	defer file.Close() // it can be neither read nor written
 	info, err = file.Stat()
 	return info, err == nil
+}
+
+// openDirBeneath implements Finder.OpenDir.
+func openDirBeneath(dir *os.File, name string) *os.File {
+	file, _ := openBeneath(dir, name, unix.O_RDONLY|unix.O_DIRECTORY)
+	return file
+}
+
+// openBeneath opens a name below dir without following any link.
+func openBeneath(dir *os.File, name string, flags uint64) (*os.File, error) {
+	raw, err := dir.SyscallConn()
+	if err != nil {
+		return nil, err
+	}
+	how := unix.OpenHow{
+		Flags:   flags | unix.O_NOFOLLOW | unix.O_CLOEXEC,
+		Resolve: unix.RESOLVE_BENEATH | unix.RESOLVE_NO_SYMLINKS,
+	}
+	var fd int
+	if err := raw.Control(func(at uintptr) { fd, err = unix.Openat2(int(at), name, &how) }); err != nil {
+		return nil, err
+	}
+	if err != nil {
+		return nil, err
+	}
+	return os.NewFile(uintptr(fd), name), nil
 }

@@ -11,3 +11,5 @@ import (
 func openForLookups(*os.Root) *os.File { return nil }
 
 func lstatBeneath(*os.File, string) (fs.FileInfo, bool) { return nil, false }
+
+func openDirBeneath(*os.File, string) *os.File { return nil }

@@ -15,7 +15,7 @@ const penaltyTTL = 30 * time.Second
 // interval between them.
 var probeBackoff = backoff.Policy{First: time.Second, Max: 16 * time.Second}
 
-// penalty makes calls prefer other instances after a timeout. The zero value is no penalty.
+// penalty makes calls prefer other instances after a timeout. The zero value has no effect.
 type penalty struct {
 	interval time.Duration
 	probeAt  mono.Time // when the instance competes for one call again

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/backoff"
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/transport/budget"
@@ -22,10 +23,9 @@ import (
 const (
 	// A preamble can overtake the HELLO whose token signs it, and a busy inbox evicts connections
 	// whose preamble it has not read yet. The preamble is then repeated on a new connection, with
-	// jitter and exponential backoff from firstPreambleRetry. An inbox that is full also closes
+	// jitter and exponential backoff. An inbox that is full also closes
 	// connections without an answer, so all pauses together last less than a second.
-	firstPreambleRetry = 25 * time.Millisecond
-	preambleTries      = 5
+	preambleTries = 5
 
 	// A connection that another node has to open takes several steps, each of which may take
 	// Limits.Handshake. A callback needs the request, TCP and a preamble; a relay may need a
@@ -47,10 +47,11 @@ type pathTable struct {
 	listeners map[uint16]*portListener
 }
 
+var preambleBackoff = backoff.Policy{First: 25 * time.Millisecond, Max: 200 * time.Millisecond}
+
 // openInbox returns a connection to the inbox of an entered peer, on the route of its mailbox,
 // after the peer has accepted the preamble p.
 func (n *Node) openInbox(ctx context.Context, peer ID, p preamble.Preamble) (net.Conn, error) {
-	delay := firstPreambleRetry
 	for try := 1; ; try++ {
 		nc, err := n.connectInbox(ctx, peer, p.Kind)
 		if err != nil {
@@ -69,10 +70,10 @@ func (n *Node) openInbox(ctx context.Context, peer ID, p preamble.Preamble) (net
 		if !mayRetry || isLastTry {
 			return nil, err
 		}
+		delay := preambleBackoff.After(try - 1)
 		if clock.Sleep(ctx, delay+rand.N(delay)) != nil {
 			return nil, context.Cause(ctx)
 		}
-		delay *= 2
 	}
 }
 

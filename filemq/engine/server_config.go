@@ -3,6 +3,7 @@ package engine
 import (
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/backoff"
 	"github.com/zyremesh/go-zyre/internal/preset"
 )
 
@@ -71,10 +72,8 @@ const (
 	// take a while. After this time, the client may no longer have its files.
 	cacheTTL = 1 * time.Minute
 
-	// An unreadable file is retried a limited number of times, with exponential backoff starting at
-	// retryBackoff.
-	retryBackoff = 1 * time.Second
-	maxRetries   = 5
+	// maxRetries limits how often an unreadable file is retried, with the delays of retryBackoff.
+	maxRetries = 5
 
 	// maxReplies is how many bytes may be queued to a client above QueueBytes: one chunk,
 	// and answers that the client does not read.
@@ -83,3 +82,5 @@ const (
 	// maxRetryFiles is how many files of one client may wait for another try.
 	maxRetryFiles = 1024
 )
+
+var retryBackoff = backoff.Policy{First: time.Second, Max: 16 * time.Second}

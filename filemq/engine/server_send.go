@@ -127,7 +127,7 @@ func (s *Server) abort(now mono.Time, c *client, why string, fx *Effects) {
 	if f == nil || !f.entry.SameContent(&cur.entry) || cur.tries >= maxRetries || len(c.retries) >= maxRetryFiles {
 		return
 	}
-	c.addRetry(retry{at: now.Add(retryBackoff << cur.tries), path: f.entry.Path, rev: f.rev, tries: cur.tries + 1})
+	c.addRetry(retry{at: now.Add(retryBackoff.After(cur.tries)), path: f.entry.Path, rev: f.rev, tries: cur.tries + 1})
 	s.wake(c.retries[0].at)
 }
 

@@ -11,3 +11,12 @@ type Policy struct{ First, Max time.Duration }
 func (p Policy) Next(previous time.Duration) time.Duration {
 	return min(max(2*previous, p.First), p.Max)
 }
+
+// After returns the delay that follows the given number of earlier ones.
+func (p Policy) After(earlier int) time.Duration {
+	delay := p.Next(0)
+	for range earlier {
+		delay = p.Next(delay)
+	}
+	return delay
+}

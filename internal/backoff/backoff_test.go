@@ -13,3 +13,12 @@ func TestNext(t *testing.T) {
 		}
 	}
 }
+
+func TestAfter(t *testing.T) {
+	policy := Policy{First: 10, Max: 70}
+	for earlier, want := range map[int]time.Duration{0: 10, 1: 20, 2: 40, 3: 70, 100: 70} {
+		if got := policy.After(earlier); got != want {
+			t.Errorf("after %d delays, the next is %d, want %d", earlier, got, want)
+		}
+	}
+}

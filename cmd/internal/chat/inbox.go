@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/backoff"
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/talk"
@@ -17,10 +18,8 @@ import (
 )
 
 const (
-	// inboxAttempts limits the attempts to list or download files while their sender stays connected. The
-	// pause between attempts starts at inboxBackoff, and doubles.
+	// inboxAttempts limits the attempts to list or download files while their sender stays connected.
 	inboxAttempts = 5
-	inboxBackoff  = time.Second
 	// maxQueuedFiles limits the files of one sender that were announced in messages and wait for the inbox.
 	maxQueuedFiles = 2 * talk.MaxBatch
 )
@@ -203,11 +202,13 @@ func (b *inbox) receiveOffers(s *sender, room string) {
 	}
 }
 
+var inboxBackoff = backoff.Policy{First: time.Second, Max: 8 * time.Second}
+
 // retry calls attempt with exponential backoff until it succeeds, or fails with a permanent error.
 func retry(ctx context.Context, attempt func() (isTemporary bool, err error)) error {
 	for n := range inboxAttempts - 1 {
 		isTemporary, err := attempt()
-		if err == nil || !isTemporary || clock.Sleep(ctx, inboxBackoff<<n) != nil {
+		if err == nil || !isTemporary || clock.Sleep(ctx, inboxBackoff.After(n)) != nil {
 			return err
 		}
 	}

@@ -5,12 +5,13 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/execute"
 )
 
 // A LoginItem is the name of a chat that runs when the user logs in. It must be a valid file name.
@@ -127,7 +128,7 @@ func stableProgram() string {
 func linkTo(program string, commands ...string) string {
 	target, _ := filepath.EvalSymlinks(program)
 	for _, command := range commands {
-		path, lookErr := exec.LookPath(command)
+		path, lookErr := execute.LookPath(command)
 		path, absErr := filepath.Abs(path)
 		resolved, linkErr := filepath.EvalSymlinks(path)
 		if errors.Join(lookErr, absErr, linkErr) == nil && resolved == target && path != target {

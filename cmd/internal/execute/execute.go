@@ -18,7 +18,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
 	"slices"
 	"strings"
 	"time"
@@ -126,7 +125,7 @@ func Check(args []string) error {
 	if len(args) == 0 {
 		return console.Usagef("expected a command after --")
 	}
-	if _, err := exec.LookPath(args[0]); err != nil {
+	if _, err := LookPath(args[0]); err != nil {
 		return console.Usagef("command %q: %w", args[0], errors.Unwrap(err))
 	}
 	return nil

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"strings"
 	"sync"
 	"syscall"
 )
@@ -59,7 +60,10 @@ func newRequest(c *Command, mark string) (request, error) {
 	if c.Script != "" {
 		args = []string{"/bin/sh", "-c", c.Script}
 	}
-	cmd := exec.Command(args[0], args[1:]...)
+	cmd := &exec.Cmd{Path: args[0], Args: args}
+	if !strings.Contains(cmd.Path, "/") {
+		cmd.Path, cmd.Err = LookPath(cmd.Path)
+	}
 	cmd.Env = append(c.environment(), markVariable+"="+mark)
 	o := request{Path: []byte(cmd.Path), Dir: []byte(c.Dir), Args: convert[[]byte](cmd.Args), Env: convert[[]byte](cmd.Environ())}
 	if c.Until != nil {

@@ -40,7 +40,7 @@ func TestFilesAreCopiedUnderASystemCallFilter(t *testing.T) {
 	port, inbox, mirror := clitest.Port(t), t.TempDir(), t.TempDir()
 	hosttest.Chmod(t, mirror, 0o777)
 	trapRecentSyscalls(t)
-	receiver(t, port, inbox, "phone", "--preserve")
+	clitest.Start(t, nil, append(clitest.OnLoopback(port, "receive", inbox, "--name", "phone", "--preserve"), "--", "true")...)
 	clitest.Start(t, nil, "track", src, mirror, "--read-only")
 	clitest.Start(t, nil, clitest.OnLoopback(port, "publish", src, "--expect", "phone", "--stay")...).Want("CONFIRMED phone")
 	hosttest.WantModes(t, inbox, want)

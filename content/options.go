@@ -31,7 +31,8 @@ type Options struct {
 	// Outbox is a directory whose files are published to all peers for as long as they are in it.
 	// Files in its subdirectory @G are published to the group G. If Outbox is empty, files are
 	// published only by Publish and related methods. A file that the roster does not allow this node
-	// to publish causes a Failed event.
+	// to publish causes a Failed event. "zyre receive --preserve" gets the permissions of the files and
+	// their directories.
 	Outbox string
 	// Links lists the directories that link files (NAME.ln) in Outbox may point into: see
 	// [dirstore.Config]. Symbolic links in Outbox are never published.

@@ -29,7 +29,11 @@
 // The rename replaces an existing file even if it is open; on Windows, this requires version 10 and NTFS.
 //
 // Only its owner can read a partial file. A complete one gets the permission bits of the file that it
-// replaces, or else those that the umask allows. Its owner can always read and write it.
+// replaces, or else those that the umask allows. Its owner can always read and write it. It also keeps
+// the owner and group of a replaced file where that is permitted. Otherwise, the new group gets no more
+// permissions than others have. A new file in a setgid directory gets the group of that directory.
+//
+// A file whose directory is below a mount point is copied to that file system, flushed, and renamed there.
 //
 // All access is confined as by os.Root, so no name or link can escape the directory. A Store rejects
 // names that the operating system would alter or interpret, names with a segment that begins with a

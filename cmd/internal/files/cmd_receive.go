@@ -30,10 +30,11 @@ you put in DIR yourself are never replaced or deleted. Received files that you
 have modified are protected too, unless you pass --overwrite, which is useful on
 unattended devices.
 
-A new file gets the default permissions, and an update keeps those of the file
-that it replaces. With --preserve, files and directories get the publisher's
-permission bits instead, limited by the umask, and empty directories are
-created.
+A new file gets the default permissions. An update keeps the permissions of the
+file that it replaces, and its owner and group where that is permitted. With
+--preserve, files and directories get the publisher's permission bits instead,
+limited by the umask, and empty directories are created. Group permissions never
+pass to another group, which gets no more than others have.
 
 To resume an interrupted transfer, run zyre receive again. If DIR is moved,
 removed or replaced while zyre is running, new files still go to the path DIR.

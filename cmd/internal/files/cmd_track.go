@@ -25,7 +25,9 @@ constantly, such as a log, is copied in periodic snapshots.
 
 Empty directories and permission bits are copied too, except for the setuid,
 setgid and sticky bits. You can always read and write your copies. If DST
-exists, it loses the permissions that SRC lacks, but gains none.
+exists, it loses the permissions that SRC lacks, but gains none. A copy keeps
+the group of its source, unless you may not assign that group, or its directory
+is setgid. Another group gets no more permissions than others have.
 
 Other files in DST are left alone. Your own edits in DST are never lost: if you
 modify a copy and its source file then changes, your version is renamed to

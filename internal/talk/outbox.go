@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -60,9 +62,13 @@ func (c *Chat) openBox() error {
 	}
 	path := filepath.Join(c.state.dir, boxFile)
 	options := letters.Options{Logger: slog.New(slog.DiscardHandler)}
+	wasDamaged := boxfile.Reclaim(path) != ""
 	box, err := letters.Open(c.mesh, path, options)
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if wasDamaged {
+		c.notice("%s was damaged, and is kept as %s%s*. Undelivered whispers are still sent.", path, boxFile, disk.AsideSuffix)
+	}
 	if err != nil {
 		c.notice("Cannot store undelivered whispers: %v.", err)
 	}

@@ -68,7 +68,7 @@ func TestDamagedState(t *testing.T) {
 		bob.restart()
 		ann.want(FirstRoom, "one", "two", "three")
 
-		for name, notice := range map[string]string{profileFile: "have been reset", identityFile: "a new ID"} {
+		for name, notice := range map[string]string{profileFile: "have been reset", identityFile: "a new ID", boxFile: "is kept as"} {
 			ann.edit(name, func([]byte) []byte { return bytes.Repeat([]byte("garbage\n"), 999) })
 			ann.wantNotice(notice)
 		}

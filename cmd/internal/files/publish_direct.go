@@ -20,6 +20,7 @@ import (
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
@@ -58,6 +59,7 @@ func findOutbox() (publishOutbox, error) {
 	if err != nil {
 		return publishOutbox{}, fmt.Errorf("--to: cannot create the outbox database: %w; set XDG_CONFIG_HOME or HOME to a writable directory", err)
 	}
+	boxfile.Reclaim(path) // Opening the box logs the result.
 	id, err := letters.NodeID(path)
 	return publishOutbox{path: path, NodeID: id}, err
 }

@@ -95,7 +95,7 @@ func openAs(ctx context.Context, path string, watch func(error), as role) (*File
 	f.ctx, f.end = context.WithCancelCause(context.Background())
 	if err := f.open(ctx, path); err != nil {
 		f.end(ErrClosed)
-		isNoDatabase := errors.Is(err, ErrNotBox) || sqlitefile.Code(err) == sqlitefile.NotDatabase
+		isNoDatabase := errors.Is(err, errNotBox) || sqlitefile.Code(err) == sqlitefile.NotDatabase
 		if isNoDatabase && disk.StartsWithZeros(f.path) {
 			err = errZeroed
 		}

@@ -3,7 +3,6 @@ package boxfile
 import (
 	"cmp"
 	"context"
-	"database/sql"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -73,6 +72,28 @@ func OpenWhole(ctx context.Context, path string, watch func(error)) (*File, erro
 	return openAs(ctx, path, watch, owner)
 }
 
+// Reclaim recovers a box whose path the program has chosen, so that it counts as damaged even if it is not
+// a database. It returns what TakeRescue will, and leaves errors to whoever opens the box next.
+func Reclaim(path string) (report string) {
+	path, err := disk.PrepareStore(path)
+	if err != nil {
+		return ""
+	}
+	lock, err := disk.LockBeside(path)
+	if err != nil {
+		return ""
+	}
+	defer func() { _ = lock.Close() }() // Nothing was written.
+	f, err := OpenWhole(context.Background(), path, nil)
+	if errors.Is(err, errNotBox) && salvage(path) == nil {
+		f, err = OpenWhole(context.Background(), path, nil)
+	}
+	if err == nil {
+		_ = errors.Join(f.read.QueryRow(selectRescue).Scan(&report), f.Close())
+	}
+	return report
+}
+
 // finishRescue replaces the box with its recovered copy, if that is complete, and removes all else that a
 // recovery has left behind.
 func finishRescue(path string) error {
@@ -126,13 +147,11 @@ func neededSize(path string) (int64, error) {
 	return pages * pageBytes, nil
 }
 
+const selectRescue = "SELECT coalesce(max(value), '') FROM settings WHERE name = 'rescue'"
+
 // TakeRescue describes the recovery that has produced the file, or returns "". It does so only once.
 func (f *File) TakeRescue(ctx context.Context) (report string, err error) {
-	err = f.read.QueryRow("SELECT value FROM settings WHERE name = 'rescue'").Scan(&report)
-	if errors.Is(err, sql.ErrNoRows) {
-		return "", nil
-	}
-	if err != nil {
+	if err := f.read.QueryRow(selectRescue).Scan(&report); err != nil || report == "" {
 		return "", err
 	}
 	return report, f.Commit(ctx, func(t *Tx) error {

@@ -204,6 +204,19 @@ func TestAShortFileThatIsNotOursStaysUntouched(t *testing.T) {
 	}
 }
 
+func TestReclaimReplacesOnlyWhatIsNotADatabase(t *testing.T) {
+	s := takeSnapshot(t, "", 3)
+	check.Equal(t, "the report on a whole box", Reclaim(s.write(t, s.files[""])), "")
+	s.edit(t, "PRAGMA user_version = 9")
+	check.Equal(t, "the report on a newer box", Reclaim(s.write(t, s.files[""])), "")
+
+	garbage := bytes.Repeat([]byte("garbage "), 300)
+	path := s.write(t, garbage)
+	check.Equal(t, "the report on garbage", Reclaim(path), "0 pending letters were recovered, and the box has lost its ID")
+	check.Equal(t, "the damaged copy", check.Must(os.ReadFile(path+".damaged")), garbage)
+	check.Must(openBox(t, path).NodeID(ann))
+}
+
 func TestAnInterruptedRescueLosesNothing(t *testing.T) {
 	s := takeSnapshot(t, "-wal", 16)
 	short := s.files[""][:len(s.files[""])*3/4]

@@ -65,8 +65,8 @@ CREATE TABLE IF NOT EXISTS names_ranks(
 // create creates a box in an empty database.
 var create = schema + sideTables + fmt.Sprintf("PRAGMA application_id = %d; PRAGMA user_version = %d", applicationID, version)
 
-// ErrNotBox means that a file is not a database. It may be any file of the user's, so it is not damaged.
-var ErrNotBox = errors.New("this file is not a letter box: choose another file")
+// errNotBox means that a file is not a database. It may be any file of the user's, so it is not damaged.
+var errNotBox = errors.New("this file is not a letter box: choose another file")
 
 // unsettled selects the letters that are waiting or may be in flight.
 const unsettled = "state IN ('waiting', 'sent')"
@@ -81,7 +81,7 @@ func missing(row *sql.Row) (string, error) {
 	err := row.Scan(&id, &found, &tables, &sides)
 	switch {
 	case sqlitefile.Code(err) == sqlitefile.NotDatabase:
-		return "", ErrNotBox
+		return "", errNotBox
 	case err != nil:
 		return "", err
 	case tables == 0:

@@ -54,8 +54,9 @@ func TestAnOfferWithManyEmptyDirectoriesStaysWithinItsLimit(t *testing.T) {
 	}
 	hooks.Of(gw.Content).PublishDirs([]string{""}, dirs)
 	gw.must(gw.offerTo(owner, "firmware/a"))
-	offer, err := hooks.Of(gw.Content).OfferWithDirs(t.Context(), "firmware/a")
+	offers, err := hooks.Of(gw.Content).OfferWithDirs(t.Context(), "firmware/a")
 	gw.must(err)
+	offer := offers[0]
 	guard := hooks.Guard(gw.node)
 	isAllowed := access.AllowsService(guard.Policy(), guard.Self().Key, access.Call, content.OfferService, offer)
 	if !isAllowed || !strings.Contains(string(offer), `"firmware/1000"`) {

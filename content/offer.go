@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/zyremesh/go-zyre/filemq"
@@ -69,12 +70,38 @@ func (c *Content) Offer(ctx context.Context, name string) ([]byte, error) {
 }
 
 // offerWithDirs implements hooks.Content.OfferWithDirs.
-func (c *Content) offerWithDirs(ctx context.Context, name string) ([]byte, error) {
+func (c *Content) offerWithDirs(ctx context.Context, name string) (offers [][]byte, err error) {
 	var dirs []offeredDir
 	for _, e := range c.dirs.get().emptyEntries() {
 		dirs = append(dirs, offeredDir{e.Path, offerModes(e.Modes)})
 	}
-	return c.offer(ctx, name, dirs)
+	if name != "" {
+		text, err := c.offer(ctx, name, dirs)
+		return [][]byte{text}, err
+	}
+	for len(dirs) > 0 {
+		o := offer{Dirs: dirs[:min(len(dirs), dirsPerOffer)]}
+		text, err := o.fit()
+		if err != nil {
+			return nil, err
+		}
+		offers = append(offers, text)
+		dirs = dirs[max(1, len(o.Dirs)):]
+	}
+	return offers, nil
+}
+
+// dirsPerOffer limits an offer of only directories, and so the time that a receiver needs for it.
+const dirsPerOffer = 256
+
+// fit returns the text of an offer, after dropping the directories that exceed maxOffer.
+func (o *offer) fit() ([]byte, error) {
+	text, err := json.Marshal(o)
+	for err == nil && len(text) > maxOffer && len(o.Dirs) > 0 {
+		o.Dirs = o.Dirs[:int64(len(o.Dirs))*maxOffer/int64(len(text))]
+		text, err = json.Marshal(o)
+	}
+	return text, err
 }
 
 func (c *Content) offer(ctx context.Context, name string, dirs []offeredDir) ([]byte, error) {
@@ -103,11 +130,7 @@ func (c *Content) offer(ctx context.Context, name string, dirs []offeredDir) ([]
 	port := c.server.Addr().Port()
 	c.mu.Unlock()
 	o := offer{name, is.Size, is.SHA256.String(), port, offerModes(c.dirs.get().withParents(name, is.Modes)), dirs}
-	text, err := json.Marshal(o)
-	for err == nil && len(text) > maxOffer && len(o.Dirs) > 0 {
-		o.Dirs = o.Dirs[:int64(len(o.Dirs))*maxOffer/int64(len(text))]
-		text, err = json.Marshal(o)
-	}
+	text, err := o.fit()
 	if omitted := len(dirs) - len(o.Dirs); omitted > 0 {
 		c.log.Warn("too many empty directories for an offer: publish without --to to send all of them", "omitted", omitted)
 	}
@@ -134,18 +157,20 @@ func (c *Content) Take(ctx context.Context, from zyre.ID, text []byte) error {
 	want := filemq.Entry{}
 	err := json.Unmarshal(text, &o)
 	digest, hexErr := hex.DecodeString(o.SHA256)
-	if err != nil || hexErr != nil || len(digest) != len(want.SHA256) || o.Size < 0 || o.Port == 0 {
+	hasOnlyDirs := o.File == "" && len(o.Dirs) > 0
+	hasFile := hexErr == nil && len(digest) == len(want.SHA256) && o.Size >= 0 && o.Port != 0
+	if err != nil || (!hasFile && !hasOnlyDirs) {
 		return fmt.Errorf("%w: malformed offer", ErrNotTaken)
 	}
 	want.Path = path.Base(o.File)
 	want.Size = o.Size
-	want.SHA256 = filemq.SHA256(digest)
+	copy(want.SHA256[:], digest)
 	want.Modes = o.modes()
 	p, connected := c.node.Peer(from)
 	switch {
 	case c.in == nil:
 		return fmt.Errorf("%w: the receiver has no inbox", ErrNotTaken)
-	case engine.CheckName(o.File) != nil || isGroupName(o.File):
+	case !hasOnlyDirs && (engine.CheckName(o.File) != nil || isGroupName(o.File)):
 		return fmt.Errorf("%w: %w: %q", ErrNotTaken, engine.ErrName, o.File)
 	case !connected:
 		return zyre.ErrUnknownPeer
@@ -162,6 +187,9 @@ func (c *Content) Take(ctx context.Context, from zyre.ID, text []byte) error {
 	defer c.working.Done()
 
 	in := c.inboxOf(c.rightsOf(&p))
+	if hasOnlyDirs {
+		return in.confirmDirs(ctx, o.Dirs)
+	}
 	in.takeDirs(ctx, o.Dirs)
 	return c.take(ctx, &p, in, &o, want)
 }
@@ -174,6 +202,30 @@ func (b *inbox) takeDirs(ctx context.Context, dirs []offeredDir) {
 			b.notify(filemq.Event{Kind: filemq.Refused, Path: "/" + e.Path, Entry: e, Reason: err.Error()})
 		}
 	}
+}
+
+// confirmDirs creates the directories of an offer that has no file, except those of other groups, and returns
+// the first failure. It asks no questions, because the publisher repeats such an offer.
+func (b *inbox) confirmDirs(ctx context.Context, dirs []offeredDir) (first error) {
+	if b.ask != nil {
+		b.ask = func(context.Context, filemq.Entry) bool { return false }
+	}
+	joined := b.rights.c.node.Groups()
+	for i := 0; i < len(dirs) && ctx.Err() == nil; i++ {
+		group, name := splitPath(dirs[i].Name)
+		if group != "" && !slices.Contains(joined, group) {
+			continue
+		}
+		groupDir, err := storeName(group, "")
+		if err = cmp.Or(err, b.Moved()); err == nil {
+			b.groupDir = groupDir
+			err = b.SetModes(ctx, filemq.Entry{Path: name, Modes: dirs[i].modes()})
+		}
+		if err != nil && first == nil {
+			first = fmt.Errorf("the empty directory %q was not created: %w", name, err)
+		}
+	}
+	return cmp.Or(first, ctx.Err())
 }
 
 // take downloads the file of a valid offer.

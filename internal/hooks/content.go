@@ -25,8 +25,9 @@ type Content struct {
 	// PublishDirs replaces the directories whose modes are sent to receivers that preserve them. Call it
 	// before the files in them are published. It does not retain dirs.
 	PublishDirs func(groups []string, dirs []Dir)
-	// OfferWithDirs is like Offer, but the offer also includes the empty directories of PublishDirs.
-	OfferWithDirs func(ctx context.Context, name string) ([]byte, error)
+	// OfferWithDirs is like Offer, but includes as many empty directories of PublishDirs as fit. Without a
+	// name, it returns offers of only directories that cover all of them, for which Take reports failures.
+	OfferWithDirs func(ctx context.Context, name string) ([][]byte, error)
 	// Published yields all published files once they have been hashed, and again after each change.
 	// With isPartial, it does not wait for the files that are still being hashed. The sequence ends when
 	// ctx is done or the Content is closed.

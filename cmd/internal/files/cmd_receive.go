@@ -89,6 +89,9 @@ func NewReceive() *cobra.Command {
 			}
 			flags.ExtraHeaders = map[string]string{rollout.Header: part}
 			flags.ExtraGroups = []string{rollout.OrdersGroup, rollout.SnapshotsGroup}
+			if preserve {
+				flags.ExtraGroups = append(flags.ExtraGroups, rollout.DirsGroup)
+			}
 			if bounds.IsSelective() {
 				flags.ExtraHeaders[transfer.SelectiveHeader] = "1"
 			}

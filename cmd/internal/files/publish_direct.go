@@ -202,26 +202,21 @@ func (d *direct) send(ctx context.Context) (peer zyre.Peer, again bool, err erro
 	}
 	d.last = peer.ID
 	d.key.Store(new(d.keyOf(&peer)))
-	var keys []string
-	makeOffer := hooks.Of(d.content).OfferWithDirs // only for the first file
-	for _, f := range d.files {
-		offer, err := makeOffer(ctx, f.name)
-		makeOffer = d.content.Offer
-		if err != nil {
-			return peer, false, fmt.Errorf("%s: %w", f.path, err)
-		}
-		key, err := d.box.Post(ctx, letters.Letter{To: peer.ID, Service: content.OfferService, Lane: letters.Unordered, Body: offer})
-		if err != nil {
-			return peer, false, err
-		}
-		keys = append(keys, key)
-	}
 	here, cancel := context.WithCancel(ctx)
 	defer cancel()
 	go func() {
 		_ = d.node.WaitFor(here, func() bool { return d.isGone(&peer) })
 		time.AfterFunc(transfer.AnswerTimeout, cancel) // its last response may not have been stored yet
 	}()
+	hasDirs := rollout.ConfirmsDirs(&peer)
+	if hasDirs { // first, because the receiver may exit after the last file
+		refusal, err := d.results.ConfirmDirs(here, &peer)
+		hasDirs = refusal == "" && err == nil
+	}
+	keys, err := d.postOffers(ctx, &peer, !hasDirs)
+	if err != nil {
+		return peer, false, err
+	}
 	for i, key := range keys {
 		_, refused := d.box.Answer(here, key)
 		isOfAnother := !d.hasItsID(&peer) // the response may come from another key that took over the ID
@@ -237,10 +232,35 @@ func (d *direct) send(ctx context.Context) (peer zyre.Peer, again bool, err erro
 			err = errors.Join(err, fmt.Errorf("%s rejected %s: %w", d.label(&peer), console.Escape(d.files[i].name), refused))
 		}
 	}
-	if err == nil && rollout.PartOf(&peer) == rollout.Runs {
+	if err == nil && !hasDirs && rollout.ConfirmsDirs(&peer) {
+		again, err = d.awaitDirs(ctx, here, &peer)
+	}
+	if err == nil && !again && rollout.PartOf(&peer) == rollout.Runs {
 		again, err = d.awaitCommand(ctx, here, &peer)
 	}
 	return peer, again, err
+}
+
+// postOffers posts a letter for each file, and returns their keys. withDirs adds the empty directories to
+// the first one.
+func (d *direct) postOffers(ctx context.Context, peer *zyre.Peer, withDirs bool) (keys []string, err error) {
+	for i, f := range d.files {
+		offers := make([][]byte, 1)
+		if i == 0 && withDirs {
+			offers, err = hooks.Of(d.content).OfferWithDirs(ctx, f.name)
+		} else {
+			offers[0], err = d.content.Offer(ctx, f.name)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", f.path, err)
+		}
+		key, err := d.box.Post(ctx, letters.Letter{To: peer.ID, Service: content.OfferService, Lane: letters.Unordered, Body: offers[0]})
+		if err != nil {
+			return nil, err
+		}
+		keys = append(keys, key)
+	}
+	return keys, nil
 }
 
 // cancelLetters cancels offers that are out of date: those made to a peer that has left, or

@@ -126,6 +126,20 @@ func (d *direct) isGone(receiver *zyre.Peer) bool {
 	return !slices.Contains(peer.Groups, rollout.OffersGroup) && d.receives()
 }
 
+// awaitDirs returns an error unless a receiver has the empty directories. again is true if it has not answered.
+func (d *direct) awaitDirs(ctx, here context.Context, peer *zyre.Peer) (again bool, err error) {
+	refusal, err := d.results.ConfirmDirs(here, peer)
+	switch {
+	case err != nil:
+		d.log.Info("the receiver has not confirmed the empty directories", "peer", d.label(peer), "error", err)
+		err := clock.Sleep(ctx, transfer.AnswerTimeout)
+		return err == nil, err
+	case refusal != "":
+		return false, fmt.Errorf("%s: %s", d.label(peer), console.Escape(refusal))
+	}
+	return false, nil
+}
+
 // awaitCommand waits for the command of a receiver that has the files. again is true if the
 // receiver has not reported all results, for example because it restarted.
 func (d *direct) awaitCommand(ctx, here context.Context, peer *zyre.Peer) (again bool, err error) {

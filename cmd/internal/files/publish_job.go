@@ -170,6 +170,9 @@ func (p *publishJob) run(ctx context.Context, node *zyre.Node, c *content.Conten
 			st := c.Stats()
 			isUnchanged := st == state.last && st.Behind == 0
 			if err = p.scan(node, c, &state, &st, events, out); errors.Is(err, console.ErrStop) {
+				if !state.hasSeveral { // After an outage, the receiver's progress can exceed what was sent.
+					st.SharedBytes = 0
+				}
 				return p.ended(out, events, &st)
 			}
 			isUpdating, _ := p.tracker.Batch()
@@ -244,6 +247,8 @@ type publicationState struct {
 	mostClients int              // the largest number of receivers so far
 	caughtUp    bool             // some receiver has been offered all files
 	sentEvents  uint64           // how many files note has seen sent
+	receiver    zyre.ID          // the peer that was last sent a file
+	hasSeveral  bool             // files were sent to more than one peer
 	// has records, for each file and receiver, whether the transfer succeeded.
 	has map[string]map[netip.AddrPort]bool
 }
@@ -281,6 +286,8 @@ func (s *publicationState) note(ev *content.Event) {
 	s.has[ev.File.Path][ev.Remote] = ev.Kind == content.Sent
 	if ev.Kind == content.Sent && !ev.File.Deleted {
 		s.sentEvents++
+		s.hasSeveral = s.hasSeveral || (s.sentEvents > 1 && ev.Peer != s.receiver)
+		s.receiver = ev.Peer
 	}
 }
 

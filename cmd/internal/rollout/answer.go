@@ -22,6 +22,9 @@ func (r *Receiver) serveQuery(ctx context.Context, call *service.Request) ([]byt
 	if err != nil {
 		return nil, service.Fail(codeMalformed, err.Error())
 	}
+	if req.Dirs != nil {
+		return r.serveDirs(ctx, call, req.Dirs)
+	}
 	if req.Inventory && req.Snapshot {
 		return r.serveSnapshot(ctx, call, req.Known)
 	}

@@ -1,6 +1,7 @@
 package rollout
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -11,6 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/backoff"
 	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // pollBackoff is the delay before a receiver without a final result is queried again.
@@ -22,6 +24,9 @@ type poller struct {
 	poll    *engine.Poll
 	wake    chan struct{} // signaled to cut the backoff short
 	cancel  context.CancelFunc
+
+	hasDirs bool        // the receiver has confirmed the empty directories, or need not
+	held    engine.File // until then, the file whose result waits for them
 }
 
 func (t *Tracker) startPoller(poll *engine.Poll) *poller {
@@ -74,12 +79,36 @@ func (p *poller) record(ctx context.Context, file engine.File, result engine.Res
 // query sends one query, and records its results.
 func (p *poller) query(ctx context.Context, files []engine.File) error {
 	p.apply(ctx, func(e *engine.Tally) { e.QuerySent(p.poll) })
+	defer p.apply(ctx, func(e *engine.Tally) { e.QueryEnded(time.Now(), p.poll, files) })
+	refusal, err := p.checkDirs(ctx, files[0])
+	if err != nil {
+		return err
+	}
 	req := request{Files: files, OrderOnly: p.poll.OrderOnly}
-	err := p.tracker.query(ctx, p.poll.Peer, req, func(file engine.File, result engine.Result) {
+	return p.tracker.query(ctx, p.poll.Peer, req, func(file engine.File, result engine.Result) {
+		if refusal != "" && file == p.held && result.State == engine.OK {
+			result = engine.Result{State: engine.Refused, Reason: "it has arrived, but " + refusal}.Sanitized()
+		}
 		p.record(ctx, file, result)
 	})
-	p.apply(ctx, func(e *engine.Tally) { e.QueryEnded(time.Now(), p.poll, files) })
-	return err
+}
+
+// checkDirs returns why the receiver lacks an empty directory, or "". The engine knows only files, so the
+// first one stays unconfirmed meanwhile. It is then also the first file of each later round of queries.
+func (p *poller) checkDirs(ctx context.Context, first engine.File) (refusal string, err error) {
+	p.held = cmp.Or(p.held, first)
+	if p.hasDirs || first != p.held {
+		return "", nil
+	}
+	peer, isConnected := p.tracker.node.Peer(p.poll.Peer.ID)
+	if !isConnected {
+		return "", zyre.ErrUnknownPeer
+	}
+	if ConfirmsDirs(&peer) && p.tracker.expectsDevices() && !p.poll.OrderOnly {
+		refusal, err = p.tracker.confirmDirs(ctx, p.poll.Peer)
+	}
+	p.hasDirs = refusal == "" && err == nil
+	return refusal, err
 }
 
 // offer obtains the results of a receiver that answers no queries. It accepts an offer only once

@@ -34,6 +34,7 @@ const (
 	codeMalformed = 400
 	codeForbidden = 403
 	codeNotFound  = 404
+	codeConflict  = 409
 )
 
 // maxRunID is the length limit of a run ID, in bytes.
@@ -55,11 +56,14 @@ type request struct {
 
 	Snapshot bool   `json:"snapshot,omitempty"` // answer with a Snapshot
 	Known    string `json:"known,omitempty"`    // engine.Tag of the last answer; wait until there is another
+
+	// Dirs is an offer of empty directories, and replaces all other fields. Only receivers in DirsGroup get it.
+	Dirs json.RawMessage `json:"dirs,omitempty"`
 }
 
 func parseRequest(body []byte) (req request, err error) {
 	var lists struct{ Files, Offers shortList }
-	if err := unmarshalChecked(body, &lists, &req); err != nil || req.Inventory {
+	if err := unmarshalChecked(body, &lists, &req); err != nil || req.Inventory || req.Dirs != nil {
 		return req, err
 	}
 	if req.Run == "" || len(req.Run) > maxRunID {

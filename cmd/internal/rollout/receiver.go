@@ -38,6 +38,7 @@ const (
 type Receiver struct {
 	node    *zyre.Node
 	mesh    *service.Mesh
+	content *content.Content
 	inbox   hooks.Inbox
 	log     *slog.Logger
 	service *service.Service
@@ -77,6 +78,7 @@ func NewReceiver(m *service.Mesh, c *content.Content, command *Command, log *slo
 	r := &Receiver{
 		node:    m.Node(),
 		mesh:    m,
+		content: c,
 		inbox:   inbox,
 		log:     log,
 		closing: make(chan struct{}),

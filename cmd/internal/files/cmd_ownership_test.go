@@ -1,0 +1,143 @@
+package files
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+)
+
+func trackOnce(t *testing.T, want int, args ...string) {
+	t.Helper()
+	if code, stdout, stderr := clitest.Execute(t, "", append([]string{"track", "--for", "1ms"}, args...)...); code != want {
+		t.Fatalf("exit code %d, want %d\n%s%s", code, want, stdout, stderr)
+	}
+}
+
+// replaceEntry replaces whatever has a path with a file or, for the text "/", an empty directory.
+func replaceEntry(t *testing.T, path, text string) {
+	t.Helper()
+	check.NoError(t, os.RemoveAll(path))
+	if text == "/" {
+		hosttest.Mkdir(t, path, 0o700)
+	} else {
+		hosttest.WriteFile(t, path, text)
+	}
+}
+
+func wantDir(t *testing.T, path string) {
+	t.Helper()
+	if mode := hosttest.Mode(path); !strings.HasPrefix(mode, "d") {
+		t.Errorf("%s is not a directory: %s", path, mode)
+	}
+}
+
+func TestTrackRemovesOnlyWhatItHasCopied(t *testing.T) {
+	t.Parallel()
+	src, dst := t.TempDir(), t.TempDir()
+	long := strings.Repeat("é", 127)
+	for _, name := range []string{"copied", "identical", "different", long} {
+		hosttest.WriteFile(t, filepath.Join(src, name), "source")
+	}
+	hosttest.WriteFile(t, filepath.Join(dst, "identical"), "source")
+	hosttest.WriteFile(t, filepath.Join(dst, "different"), "mine")
+	hosttest.WriteFile(t, filepath.Join(dst, long), "mine")
+	trackOnce(t, cli.ExitOK, src, dst)
+	check.NoError(t, os.Remove(filepath.Join(src, "copied")))
+	check.NoError(t, os.Remove(filepath.Join(src, "identical")))
+	trackOnce(t, cli.ExitOK, src, dst)
+	check.Equal(t, "the deleted copy", hosttest.Mode(filepath.Join(dst, "copied")), hosttest.Gone)
+	hosttest.WriteFile(t, filepath.Join(dst, "copied"), "mine")
+	trackOnce(t, cli.ExitOK, src, dst)
+	for name, want := range map[string]string{
+		"copied": "mine", "identical": "source", "different": "source", "different.changed-1": "mine", long[:244] + ".changed-1": "mine",
+	} {
+		clitest.WantFile(t, filepath.Join(dst, name), want)
+	}
+}
+
+// Without a journal, the source reports no deletions.
+func TestTrackFollowsChangesOfKindWithoutAJournal(t *testing.T) {
+	t.Parallel()
+	src, dst := t.TempDir(), t.TempDir()
+	for _, name := range []string{"to empty", "to parent", "to file/sub/a"} {
+		hosttest.WriteFile(t, filepath.Join(src, name), "old")
+	}
+	replaceEntry(t, filepath.Join(src, "to file", "empty"), "/")
+	trackOnce(t, cli.ExitOK, "--read-only", src, dst)
+	replaceEntry(t, filepath.Join(src, "to empty"), "/")
+	replaceEntry(t, filepath.Join(src, "to parent"), "/")
+	replaceEntry(t, filepath.Join(src, "to parent", "a"), "new")
+	replaceEntry(t, filepath.Join(src, "to file"), "new")
+	trackOnce(t, cli.ExitOK, "--read-only", src, dst)
+	wantDir(t, filepath.Join(dst, "to empty"))
+	clitest.WantFile(t, filepath.Join(dst, "to parent", "a"), "new")
+	clitest.WantFile(t, filepath.Join(dst, "to file"), "new")
+}
+
+func TestPublishFollowsChangesOfKind(t *testing.T) {
+	t.Parallel()
+	for _, flag := range []string{"--expect", "--to"} {
+		t.Run(flag, func(t *testing.T) {
+			t.Parallel()
+			port, in, src := clitest.Port(t), t.TempDir(), filepath.Join(t.TempDir(), "site")
+			receiver(t, port, in, "dev", "--preserve")
+			in = filepath.Join(in, "site")
+			args := []string{src, "--name", "gw", flag, "dev"}
+			for _, name := range []string{"to empty", "to parent", "to file/sub/a"} {
+				hosttest.WriteFile(t, filepath.Join(src, name), "old")
+			}
+			replaceEntry(t, filepath.Join(src, "to file", "empty"), "/")
+			wantPublish(t, port, args, cli.ExitOK)
+			replaceEntry(t, filepath.Join(src, "to empty"), "/")
+			replaceEntry(t, filepath.Join(src, "to parent"), "/")
+			replaceEntry(t, filepath.Join(src, "to parent", "a"), "new")
+			replaceEntry(t, filepath.Join(src, "to file"), "new")
+			wantPublish(t, port, args, cli.ExitOK)
+			wantDir(t, filepath.Join(in, "to empty"))
+			clitest.WantFile(t, filepath.Join(in, "to parent", "a"), "new")
+			clitest.WantFile(t, filepath.Join(in, "to file"), "new")
+
+			replaceEntry(t, filepath.Join(src, "blocked"), "/")
+			replaceEntry(t, filepath.Join(in, "blocked"), "mine")
+			wantPublish(t, port, args, cli.ExitFailure, `the empty directory "site/blocked" was not created`)
+			clitest.WantFile(t, filepath.Join(in, "blocked"), "mine")
+		})
+	}
+}
+
+func TestPublishToSendsMoreEmptyDirectoriesThanFitInAnOffer(t *testing.T) {
+	t.Parallel()
+	port, in, src := clitest.Port(t), t.TempDir(), filepath.Join(t.TempDir(), "site")
+	receiver(t, port, in, "dev", "--preserve")
+	hosttest.WriteFile(t, filepath.Join(src, "file"), "x")
+	const count = 300
+	for i := range count {
+		hosttest.Mkdir(t, filepath.Join(src, fmt.Sprintf("%0250d", i)), 0o700)
+	}
+	wantPublish(t, port, []string{src, "--to", "dev"}, cli.ExitOK)
+	check.Equal(t, "entries", len(check.Must(os.ReadDir(filepath.Join(in, "site")))), count+1)
+}
+
+func TestAnIdenticalFileOfTheUserIsInstalledOnceAndStaysTheUsers(t *testing.T) {
+	t.Parallel()
+	port, in := clitest.Port(t), t.TempDir()
+	hosttest.WriteFile(t, filepath.Join(in, "fw"), "v1")
+	r := installer(t, port, in, "dev", "echo ran", "--overwrite")
+	args := []string{clitest.WriteFile(t, "fw", "v1"), "--name", "gw", "--expect", "dev"}
+	wantPublish(t, port, args, cli.ExitOK)
+	wantRuns(t, r, 1)
+	r.Interrupt()
+
+	r = installer(t, port, in, "dev", "echo ran", "--overwrite")
+	wantPublish(t, port, args, cli.ExitOK, "it was not run again")
+	clitest.Start(t, nil, clitest.OnLoopback(port, "publish", clitest.WriteFile(t, "fw", "v2"), "--name", "gw")...)
+	r.Want("did not come from this sender")
+	clitest.WantFile(t, filepath.Join(in, "fw"), "v1")
+}

@@ -1,0 +1,63 @@
+package content_test
+
+import (
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
+)
+
+func TestAnIdenticalFileCountsAsDeliveredAndKeepsItsOwner(t *testing.T) {
+	t.Parallel()
+	m := &mesh{t: t, secret: "a secret of the identical files"}
+	bob := m.attach(m.node("bob"), content.Options{})
+	ann := m.attach(m.node("ann"), content.Options{})
+	cat := m.attach(m.node("cat"), content.Options{})
+	for name, text := range map[string]string{"small": "x", "large": strings.Repeat("x", 4<<20)} {
+		ann.must(ann.Publish(file(t, text), name))
+		bob.until(content.Delivered, name)
+		cat.must(cat.Publish(file(t, text), name))
+		check.Equal(t, "the second sender", bob.until(content.Delivered, name).Name, "cat")
+		cat.must(cat.Retract(name))
+		bob.until(content.Failed, name)
+		ann.must(ann.Publish(file(t, "update"), name))
+		bob.until(content.Delivered, name)
+		bob.has(name, "update")
+	}
+}
+
+func TestOnlyASenderThatMayPublishANameCanConfirmItsContent(t *testing.T) {
+	m, r := newRoster(t, firmwareRules)
+	open := m.member(r.Config(meshtest.Owner), content.Options{})
+	asking := m.member(r.Config("gw2"), content.Options{Ask: func(context.Context, content.Event) bool { return false }})
+	gw := m.member(r.Config("gw"), content.Options{Unlisted: true})
+	for _, c := range []struct {
+		at   *station
+		name string
+		want bool
+	}{
+		{open, "firmware/a", true},
+		{open, "firmware/.hidden", false},
+		{open, "private", false},
+		{asking, "firmware/a", false},
+	} {
+		hosttest.WriteFile(t, filepath.Join(c.at.inbox, c.name), "secret")
+		check.Eventually(t, "gw is connected", func() bool { _, ok := c.at.node.Peer(gw.node.ID()); return ok })
+		guess := func(text string) (bool, error) {
+			f := hooks.File{Name: c.name, SHA256: fmt.Sprintf("%x", sha256.Sum256([]byte(text)))}
+			return hooks.Of(c.at.Content).Inbox.Has(t.Context(), gw.node.ID(), f)
+		}
+		right, rightErr := guess("secret")
+		_, wrongErr := guess("wrong")
+		check.Equal(t, c.name+" is confirmed", right, c.want)
+		check.Equal(t, c.name+" has one answer for both guesses", fmt.Sprint(rightErr) == fmt.Sprint(wrongErr), !c.want)
+	}
+}

@@ -28,7 +28,7 @@ type salvager struct {
 	old, fresh *sql.DB
 	seen       map[[sha256.Size]byte]bool // the rows of the first copy
 	isSecond   bool
-	position   int64 // the key of the latest row, as a number
+	position   int64 // the highest key read from the current table, as a number
 	err        error // the first error that is not caused by damage
 }
 
@@ -189,9 +189,9 @@ func (s *salvager) readTable(t table) (isWhole bool) {
 	if s.old.QueryRow(`SELECT min(seq, ?) FROM sqlite_sequence WHERE format('"%w"', name) = ?`, end, t.name).Scan(&end) == nil {
 		precision = 1024 // Few keys are left to try.
 	}
-	for next := s.position + 1; next <= end && s.err == nil && !s.readRows(t, from, next); {
-		next = max(next, s.position)
-		next += 1 + (next-s.position)/precision
+	for next := min(s.position, end) + 1; next <= end && s.err == nil && !s.readRows(t, from, next); {
+		next = max(next, min(s.position, end))
+		next += 1 + max(next-s.position, 0)/precision
 	}
 	return false
 }
@@ -226,11 +226,11 @@ func (s *salvager) readRows(t table, clause string, args ...any) bool {
 		into[i] = &values[i]
 	}
 	for rows.Next() && s.ok(rows.Scan(into...)) {
-		if key, isNumber := values[0].(int64); isNumber {
-			s.position = key
-		} else {
-			_, _ = fmt.Sscanf(fmt.Sprint(values[0]), "%8x", &s.position) // Other text has no position.
+		key, isNumber := values[0].(int64)
+		if !isNumber {
+			_, _ = fmt.Sscanf(fmt.Sprint(values[0]), "%8x", &key) // Other text has no position.
 		}
+		s.position = max(s.position, key) // The filler forms rows with small keys.
 		for i, value := range values {
 			if blob, isBlob := value.([]byte); isBlob && blob == nil {
 				values[i] = []byte{} // The driver would insert NULL.

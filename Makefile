@@ -78,7 +78,7 @@ bench-updates: ## compare compression and delta updates with rsync at 20 Mbit/s;
 bench-files: ## measure the CPU time of publish, receive and track for many small files (Linux)
 	interop/bench-files.sh
 
-bench-small-files: ## compare zyre publish with rsync for many small files on a disk; needs rsync
+bench-small-files: ## compare zyre publish with rsync for many small files on a disk, and count its system calls; needs rsync
 	interop/bench-small-files.sh
 
 bench-rest: ## measure the size, memory and wake-ups of idle nodes, and their collector's disk writes (19 minutes; Linux)

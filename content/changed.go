@@ -153,20 +153,18 @@ func (b *inbox) precheck(ctx context.Context, name string, next filemq.SHA256) e
 	return cmp.Or(conflict, fmt.Errorf("content: %q: %w", name, err))
 }
 
-// followRename renames a file or directory of the sender, if the sender changed only the case of its
-// name and the file system is case-insensitive.
-func (b *inbox) followRename(want filemq.Entry) error {
-	return hooks.Of(b.Store).FollowRename(want, func(r hooks.Rename) error {
-		if !b.owns(r.Cause) && !b.senders.Missing(r.Cause) {
-			return fmt.Errorf("this file system does not distinguish the name from %q: %w", r.Cause, fileguard.ErrForeign)
+// beforeRename lets the store rename a file or directory of the sender, if the sender changed only the case
+// of its name and the file system is case-insensitive.
+func (b *inbox) beforeRename(r hooks.Rename) error {
+	if !b.owns(r.Cause) && !b.senders.Missing(r.Cause) {
+		return fmt.Errorf("this file system does not distinguish the name from %q: %w", r.Cause, fileguard.ErrForeign)
+	}
+	for old := range r.Files {
+		if err := b.rights.check(old); err != nil {
+			return err
 		}
-		for old := range r.Files {
-			if err := b.rights.check(old); err != nil {
-				return err
-			}
-		}
-		return b.senders.Follow(r)
-	})
+	}
+	return b.senders.Follow(r)
 }
 
 // quickDigest returns a Digester that trusts the store's cached digest while size, time and inode are

@@ -29,7 +29,7 @@ func (b *inbox) Fetch(ctx context.Context, want filemq.Entry, from filemq.Origin
 		if err := b.rights.check(name); err != nil {
 			return got, 0, err
 		}
-		if err := b.admit(ctx, name, want.SHA256); err != nil {
+		if err := b.admit(ctx, name, want.SHA256, b.senders.Missing(name)); err != nil {
 			b.stopEarly(name)
 			return got, 0, err
 		}

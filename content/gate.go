@@ -33,8 +33,8 @@ func (g *gate) set(admit hooks.Gate, isInstalled func(hooks.File) bool) {
 
 // admit asks the gate before a transfer, so that a rejected version cannot supersede a download. If the
 // sender may not replace the file, the gate is not asked, and the transfer fails for that reason.
-func (b *inbox) admit(ctx context.Context, name string, digest filemq.SHA256) error {
-	if !b.isGated() || digest.IsZero() || !b.mayReplace(name) {
+func (b *inbox) admit(ctx context.Context, name string, digest filemq.SHA256, isMissing bool) error {
+	if !b.isGated() || digest.IsZero() || !b.mayReplace(name, isMissing) {
 		return nil
 	}
 	return b.askGate(ctx, name, digest, false)
@@ -42,9 +42,10 @@ func (b *inbox) admit(ctx context.Context, name string, digest filemq.SHA256) er
 
 func (b *inbox) isGated() bool { return hooks.Of(&b.rights.c.opt).HasGate }
 
-// mayReplace reports whether a version from the sender would currently take the name.
-func (b *inbox) mayReplace(name string) bool {
-	isFree := b.senders.Missing(name) && b.incoming.get(name) == nil
+// mayReplace reports whether a version from the sender would currently take the name. isMissing means that
+// the inbox has no entry with that name.
+func (b *inbox) mayReplace(name string, isMissing bool) bool {
+	isFree := isMissing && b.incoming.get(name) == nil
 	return (isFree && b.rights.refusal(name) == nil) || b.maySupersede(name)
 }
 

@@ -121,14 +121,17 @@ func (b *inbox) Partials(ctx context.Context) ([]filemq.Begun, error) {
 
 // Create implements filemq.Store.
 func (b *inbox) Create(ctx context.Context, want filemq.Entry) (filemq.Partial, error) {
-	if name, err := b.name(want.Path); err == nil {
-		if err := b.admit(ctx, name, want.SHA256); err != nil {
-			return nil, err
-		}
-		b.clear(ctx, name)
+	name, err := b.name(want.Path)
+	if err != nil {
+		return nil, err
 	}
-	p, err := b.create(ctx, want, b.Store.Create)
-	if errors.Is(err, fileguard.ErrForeign) && b.has(ctx, b.groupDir+want.Path, &want) {
+	isMissing := b.senders.Missing(name)
+	if err := b.admit(ctx, name, want.SHA256, isMissing); err != nil {
+		return nil, err
+	}
+	b.clear(ctx, name)
+	p, err := b.create(ctx, want, isMissing, b.Store.Create)
+	if errors.Is(err, fileguard.ErrForeign) && b.has(ctx, name, &want) {
 		return presentFile{b, want}, nil
 	}
 	return p, err
@@ -136,8 +139,9 @@ func (b *inbox) Create(ctx context.Context, want filemq.Entry) (filemq.Partial, 
 
 type createFunc = func(context.Context, filemq.Entry) (filemq.Partial, error)
 
-// create checks a file, and then starts or resumes it with the given store method.
-func (b *inbox) create(ctx context.Context, want filemq.Entry, create createFunc) (filemq.Partial, error) {
+// create checks a file, and then starts or resumes it with the given store method. isMissing means that
+// the caller has just found no entry with that name. If one appears, Commit checks it.
+func (b *inbox) create(ctx context.Context, want filemq.Entry, isMissing bool, create createFunc) (filemq.Partial, error) {
 	name, err := b.name(want.Path)
 	if err != nil {
 		return nil, err
@@ -146,11 +150,14 @@ func (b *inbox) create(ctx context.Context, want filemq.Entry, create createFunc
 	if err := b.rights.check(name); err != nil {
 		return nil, err
 	}
-	if err := b.followRename(want); err != nil {
-		return nil, err
-	}
-	if err := b.precheck(ctx, name, want.SHA256); err != nil {
-		return nil, err
+	ctx = fileguard.WithRename(ctx, b.beforeRename)
+	if !isMissing {
+		if err := hooks.Of(b.Store).FollowRename(want, b.beforeRename); err != nil {
+			return nil, err
+		}
+		if err := b.precheck(ctx, name, want.SHA256); err != nil {
+			return nil, err
+		}
 	}
 	if b.ask != nil && !b.ask(ctx, want) {
 		if ctx.Err() != nil {

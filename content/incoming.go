@@ -136,7 +136,7 @@ func (a *incomingFile) arrive(host *pieces.Host, from filemq.Origin) error {
 	if a.digest != nil {
 		want.SHA256 = filemq.SHA256{} // the partial file is verified once the digest is known
 	}
-	part, err := a.in.create(a.ctx, want, a.in.Store.Resume)
+	part, err := a.in.create(a.ctx, want, false, a.in.Store.Resume)
 	if err != nil {
 		return err
 	}

@@ -232,7 +232,7 @@ func (b *inbox) confirmDirs(ctx context.Context, dirs []offeredDir) (first error
 func (c *Content) take(ctx context.Context, p *zyre.Peer, in *inbox, o *offer, want filemq.Entry) error {
 	in.groupDir = strings.TrimSuffix(o.File, want.Path) // a subscription to one file drops the directory
 	in.offered = o.File
-	if err := in.admit(ctx, o.File, want.SHA256); errors.Is(err, filemq.ErrDeclined) {
+	if err := in.admit(ctx, o.File, want.SHA256, in.senders.Missing(o.File)); errors.Is(err, filemq.ErrDeclined) {
 		return fmt.Errorf("%w: %s", ErrNotTaken, strings.TrimPrefix(err.Error(), "content: "))
 	} else if err != nil {
 		return err
@@ -243,7 +243,7 @@ func (c *Content) take(ctx context.Context, p *zyre.Peer, in *inbox, o *offer, w
 	if !c.incoming.isContested(o.File, want.SHA256) && in.isDelivered(ctx, &want) {
 		return in.SetModes(ctx, want)
 	}
-	part, err := in.create(ctx, want, in.Store.Resume)
+	part, err := in.create(ctx, want, false, in.Store.Resume)
 	switch {
 	case err == nil: // there is room for the file, and the name is free
 		err = part.Close()

@@ -130,7 +130,7 @@ func (v inboxView) MayReplace(from zyre.ID, f hooks.File) bool {
 	in, name := v.c.inboxOf(v.c.rightsOf(&p)), v.Path(f)
 	r := v.c.senders.Get(name)
 	isUsersCopy := r.Sender == "" && r.SHA256 == f.SHA256 // publishing it again retries its command
-	return in.mayReplace(name) || (isUsersCopy && in.mayCompare(name))
+	return in.mayReplace(name, in.senders.Missing(name)) || (isUsersCopy && in.mayCompare(name))
 }
 
 func (v inboxView) Allows(from zyre.ID, r hooks.Receipt) error {

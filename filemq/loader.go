@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io"
 	"sync"
+	"time"
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/filemq/wire"
@@ -78,6 +79,7 @@ func (ln *serverConn) load() {
 	var self notifier
 	defer self.end()
 	ln.buf = buffers.Get().(*[]byte)
+	flushed := time.Now()
 	s.mu.Lock()
 	for ln.next != nil && !s.stopped {
 		l := ln.next
@@ -96,6 +98,9 @@ func (ln *serverConn) load() {
 			s.step(in)
 			ln.data = nil
 		}
+		if isBatched(l) && isBatched(ln.next) && !s.stopped && time.Since(flushed) < maxBatchTime {
+			continue
+		}
 		if ln.large != (link.LargeWrite{}) {
 			// Write before Notify is called, which may take long.
 			s.mu.Unlock()
@@ -106,6 +111,7 @@ func (ln *serverConn) load() {
 		s.unlockFrom(&self)
 		s.mu.Lock()
 		s.awaitRoom()
+		flushed = time.Now()
 	}
 	ln.running = false
 	if ln.idle || ln.ended || s.stopped {
@@ -116,6 +122,16 @@ func (ln *serverConn) load() {
 	ln.packed = nil
 	s.unlock()
 }
+
+// Consecutive files of up to maxBatchedSize bytes share one write to the connection, if they are read within
+// maxBatchTime. The connection copies messages of that size.
+const (
+	maxBatchedSize = 8 << 10
+	maxBatchTime   = 2 * time.Millisecond
+)
+
+// isBatched reports whether l, which may be nil, reads such a file.
+func isBatched(l *engine.Load) bool { return l != nil && l.Entry.Size <= maxBatchedSize }
 
 // read reads a part of a file, and checks that it is the announced file.
 func (ln *serverConn) read(ctx context.Context, l *engine.Load) ([]byte, error) {

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Compares zyre with rsync -a --fsync. They take turns to send a tree of 1 KiB files, 100 in each
 # directory, to one receiver on loopback. Measures the time from the start of the sending program
-# until it has exited and the receiver has flushed every file.
+# until it has exited and the receiver has flushed every file. With strace, it then counts the
+# system calls of both zyre programs for the first number of files, except those of Go's scheduler.
 #   interop/bench-small-files.sh [ROUNDS [FILES...]]      3 rounds of 10000 and 100000 files by default
 # The files are in a directory under TMPDIR, by default /var/tmp, which must be on a disk. ZYRE is the
 # program to measure; if it is unset, the script builds one.
@@ -19,6 +20,7 @@ trap 'rm -rf "$dir"' EXIT
 zyre=${ZYRE:-$dir/zyre}
 [[ -n ${ZYRE:-} ]] || (cd "$(dirname "$0")/.." && go build -o "$zyre" ./cmd/zyre)
 port=$((20000 + $$ % 10000))
+trace=() # the command that runs zyre publish
 
 # await waits for a line of the receiving program's log.
 await() { until grep -q "$1" "$in.log" 2>/dev/null; do sleep 0.05; done; }
@@ -33,7 +35,7 @@ timed() {
 
 # publish also waits for the receiver, which prints DELIVERED once a file would survive a power cut.
 publish() {
-	"$zyre" publish "$tree" --cluster bench-small-files --wait 20s || return
+	"${trace[@]}" "$zyre" publish "$tree" --cluster bench-small-files --wait 20s || return
 	for _ in {1..1000}; do
 		(($(grep -c DELIVERED "$in.log") < count)) || return 0
 		sleep 0.01
@@ -47,6 +49,24 @@ by_zyre() (
 	trap 'kill $! && wait' EXIT
 	await READY
 	timed zyre publish
+)
+
+# count_calls prints the system calls of publish and receive together, from their start to their exit.
+count_calls() (
+	local scheduler=futex,nanosleep,sched_yield,epoll_pwait,rt_sigreturn,tgkill,getpid
+	local strace=(strace -f -c -e "trace=!$scheduler" -o)
+	trace=("${strace[@]}" "$in.publish")
+	# The shell prints its ID, which becomes that of zyre, because strace does not pass signals on.
+	"${strace[@]}" "$in.receive" sh -c 'echo $$ && exec "$@"' sh "$zyre" receive "$in" --cluster bench-small-files >"$in.log" 2>&1 &
+	await READY
+	(
+		trap 'kill "$(head -n 1 "$in.log")"' EXIT
+		timed strace publish >/dev/null
+	)
+	wait
+	awk -v n="$count" '$NF == "total" { calls[FILENAME == ARGV[1]] = $4 } END {
+		printf "files %d syscalls_per_file %.1f publish %.1f receive %.1f\n", n, (calls[0] + calls[1]) / n, calls[1] / n, calls[0] / n
+	}' "$in.publish" "$in.receive"
 )
 
 by_rsync() (
@@ -79,3 +99,10 @@ for count in "${counts[@]}"; do
 		printf "files %d zyre_seconds %s rsync_seconds %s zyre_to_rsync %.2f zyre_to_first %.1f\n", n, z, r, z / r, z / first
 	}'
 done
+
+if command -v strace >/dev/null; then
+	count=${counts[0]} tree=$dir/${counts[0]}/tree in=$dir/traced
+	count_calls
+else
+	echo "bench-small-files: strace is missing, so system calls are not counted" >&2
+fi

@@ -15,6 +15,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
 	"github.com/zyremesh/go-zyre/internal/order"
 )
 
@@ -145,17 +146,17 @@ func (s *Store) Create(ctx context.Context, want filemq.Entry) (filemq.Partial, 
 	if s.memory != nil {
 		return s.createInMemory(ctx, want)
 	}
-	return s.create(want, false)
+	return s.create(ctx, want, false)
 }
 
 // Resume is like Create, for a caller that verifies the ranges that Have returns. It also resumes a
 // partial file of the same size if either SHA-256 is unknown, and Close keeps such a file.
-func (s *Store) Resume(_ context.Context, want filemq.Entry) (filemq.Partial, error) {
-	return s.create(want, want.Size >= 0)
+func (s *Store) Resume(ctx context.Context, want filemq.Entry) (filemq.Partial, error) {
+	return s.create(ctx, want, want.Size >= 0)
 }
 
-func (s *Store) create(want filemq.Entry, verified bool) (filemq.Partial, error) {
-	if err := s.mayCreate(&want); err != nil {
+func (s *Store) create(ctx context.Context, want filemq.Entry, verified bool) (filemq.Partial, error) {
+	if err := s.mayCreate(ctx, &want); err != nil {
 		return nil, err
 	}
 	s.mu.Lock()
@@ -218,7 +219,7 @@ func lacksSHA1(want *filemq.Entry) bool {
 }
 
 // mayCreate returns an error if the store refuses a file.
-func (s *Store) mayCreate(want *filemq.Entry) error {
+func (s *Store) mayCreate(ctx context.Context, want *filemq.Entry) error {
 	switch {
 	case s.cfg.ReadOnly:
 		return errReadOnly
@@ -233,7 +234,7 @@ func (s *Store) mayCreate(want *filemq.Entry) error {
 	if err := s.Conflict(want.Path); !errors.Is(err, errSpelling) {
 		return err
 	}
-	if err := s.followRename(*want, nil); err != nil {
+	if err := s.followRename(*want, fileguard.RenameFrom(ctx)); err != nil {
 		return err
 	}
 	return s.Conflict(want.Path)

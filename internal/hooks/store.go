@@ -9,8 +9,8 @@ import (
 // filemq.SHA256: importing them would add FILEMQ to every program that uses package zyre.
 type Store[Entry, Digest any] struct {
 	// FollowRename makes room for a file whose name changed only in case, on a file system that
-	// ignores case. It calls before first, and stops if that fails. Create performs the same rename,
-	// but cannot be vetoed.
+	// ignores case. It calls before first, and stops if that fails. Create performs the same rename:
+	// see fileguard.WithRename.
 	FollowRename func(want Entry, before func(Rename) error) error
 	// AwaitFlushed returns when the files or deletions with these names would survive a power cut, and
 	// flushes them if necessary. Call it before confirming a state that no Commit or Delete has just returned.

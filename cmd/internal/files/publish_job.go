@@ -148,7 +148,8 @@ func checkIntervalOf(isIdle bool) time.Duration {
 const idleScanFactor = 20
 
 // run waits until all receivers have the files.
-func (p *publishJob) run(ctx context.Context, node *zyre.Node, c *content.Content, events <-chan content.Event, out *transfer.Printer) error {
+func (p *publishJob) run(ctx context.Context, node *zyre.Node, c *content.Content, events <-chan content.Event, out *transfer.Printer) (err error) {
+	defer out.Batch(events)(&err)
 	tick := time.NewTicker(publishCheckInterval)
 	defer tick.Stop()
 	state := publicationState{began: time.Now(), since: time.Now(), has: map[string]map[netip.AddrPort]bool{}}

@@ -190,9 +190,7 @@ func (c *trackedCopy) makeWay(ctx context.Context, name string, isDir bool) erro
 
 // Create implements filemq.Store.
 func (c *trackedCopy) Create(ctx context.Context, want filemq.Entry) (filemq.Partial, error) {
-	if err := hooks.Of(c.Store).FollowRename(want, c.receipts.Follow); err != nil {
-		return nil, err
-	}
+	ctx = fileguard.WithRename(ctx, c.receipts.Follow)
 	p, err := c.Store.Create(ctx, want)
 	if errors.Is(err, fs.ErrExist) && c.makeWay(ctx, want.Path, false) == nil {
 		p, err = c.Store.Create(ctx, want)

@@ -89,7 +89,7 @@ func (r *Receiver) persist() error {
 
 func save[R appendfile.Record](log *appendfile.Log[R], name string, all []R, flush func() error) error {
 	for _, record := range all {
-		if err := log.Put(record); err != nil {
+		if err := log.Queue(record); err != nil {
 			return fmt.Errorf("%s: %w", name, err)
 		}
 	}

@@ -1,6 +1,7 @@
 package transfer
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -48,12 +49,13 @@ type Printer struct {
 	// LabelOf, if not nil, returns the label of the version that an event is about.
 	LabelOf func(*content.Event) string
 
-	bar          io.Writer // nil: no terminal
-	shown        bool      // the bar is on the terminal
-	lastProgress time.Time // when progress was last printed
-	file         string    // the file of that progress
-	began        time.Time // when its progress was first printed
-	from         int64     // its progress then, in bytes
+	queue        <-chan content.Event // see Batch
+	bar          io.Writer            // nil: no terminal
+	shown        bool                 // the bar is on the terminal
+	lastProgress time.Time            // when progress was last printed
+	file         string               // the file of that progress
+	began        time.Time            // when its progress was first printed
+	from         int64                // its progress then, in bytes
 }
 
 // NewPrinter returns a printer that uses out, which writes to w.
@@ -65,8 +67,29 @@ func NewPrinter(out *console.Printer, w io.Writer) *Printer {
 	return p
 }
 
+// Batch lets the lines of events share one write while more events are queued, except on a terminal. The
+// caller must keep passing the events to PrintEvent until it calls end, which sets *err unless that is set.
+func (p *Printer) Batch(events <-chan content.Event) (end func(err *error)) {
+	if p.bar == nil {
+		p.queue = events
+	}
+	return func(err *error) {
+		p.queue = nil
+		*err = cmp.Or(*err, p.Flush())
+	}
+}
+
+// flushBatch flushes the output, unless another event is about to be printed.
+func (p *Printer) flushBatch() error {
+	if len(p.queue) > 0 {
+		return nil
+	}
+	return p.Flush()
+}
+
 // Follow prints events until ctx is done or printing fails.
-func (p *Printer) Follow(ctx context.Context, events <-chan content.Event) error {
+func (p *Printer) Follow(ctx context.Context, events <-chan content.Event) (err error) {
+	defer p.Batch(events)(&err)
 	for {
 		select {
 		case ev := <-events:
@@ -92,7 +115,7 @@ func (p *Printer) PrintEvent(ev *content.Event) error {
 	p.Clear()
 	p.Object(asJSON)
 	p.Linef("%s %-9s %s", p.Clock(), ev.Kind, Describe(ev))
-	return p.Flush()
+	return p.flushBatch()
 }
 
 // Progress prints the progress of a file, at most once per ProgressInterval. at is the number of
@@ -105,7 +128,7 @@ func (p *Printer) Progress(file string, at, size int64, asJSON any) error {
 		p.from = at
 	}
 	if now.Sub(p.lastProgress) < ProgressInterval {
-		return nil
+		return p.flushBatch()
 	}
 	p.lastProgress = now
 	p.Object(asJSON)

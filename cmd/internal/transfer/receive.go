@@ -112,7 +112,8 @@ func (r *Receiver) print(ev *content.Event, out *Printer) error {
 }
 
 // run prints the events until one of the limits is reached.
-func (r *Receiver) run(ctx context.Context, node *zyre.Node, events <-chan content.Event, out *Printer) error {
+func (r *Receiver) run(ctx context.Context, node *zyre.Node, events <-chan content.Event, out *Printer) (err error) {
+	defer out.Batch(events)(&err)
 	limited, cancel := lifecycle.WithOptionalTimeout(ctx, r.Deadline.Remaining())
 	defer cancel()
 	unfinished := Unfinished{}

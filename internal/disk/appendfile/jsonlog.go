@@ -130,15 +130,20 @@ func (l *Log[R]) All() []R {
 
 // Put appends a record, unless it would change nothing. After an error the table is unchanged,
 // and the Log remains usable.
-func (l *Log[R]) Put(r R) error {
-	mustCompact, err := l.append(r)
+func (l *Log[R]) Put(r R) error { return l.put(r, 0) }
+
+// Queue is like Put, but may leave the write to the next Sync, so that many records share one.
+func (l *Log[R]) Queue(r R) error { return l.put(r, maxQueued) }
+
+func (l *Log[R]) put(r R, mayQueue int) error {
+	mustCompact, err := l.append(r, mayQueue)
 	if mustCompact {
-		_ = l.compact() // the old file contains the record too
+		_ = l.compact() // the old file gets the record too
 	}
 	return err
 }
 
-func (l *Log[R]) append(r R) (mustCompact bool, err error) {
+func (l *Log[R]) append(r R, mayQueue int) (mustCompact bool, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	old, exists := l.records[r.Key()]
@@ -150,7 +155,7 @@ func (l *Log[R]) append(r R) (mustCompact bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	if err := l.write(append(line, '\n')); err != nil {
+	if err := l.writeAfterQueue(append(line, '\n'), mayQueue); err != nil {
 		return false, err
 	}
 	l.apply(r)

@@ -34,8 +34,27 @@ type logFile struct {
 	root     *os.Root
 	name     string // the file's path, relative to root
 	damage   Damage
-	table    table // guarded by mu
-	appended int   // guarded by mu; lines since the last compaction
+	table    table  // guarded by mu
+	appended int    // guarded by mu; lines since the last compaction
+	queued   []byte // guarded by mu; lines that are in the table, but not written yet
+}
+
+// maxQueued limits the lines that wait for a Sync, in bytes.
+const maxQueued = 64 << 10
+
+// writeAfterQueue adds lines to the queue, and writes it if it then exceeds limit bytes. After an error,
+// the queue is unchanged. The caller must hold mu.
+func (l *logFile) writeAfterQueue(lines []byte, limit int) error {
+	all := append(l.queued, lines...)
+	if len(all) <= limit {
+		l.queued = all
+		return nil
+	}
+	err := l.write(all)
+	if err == nil {
+		l.queued = nil
+	}
+	return err
 }
 
 // openForAppending continues or compacts the file, after it has been read. It does not compact a
@@ -78,6 +97,7 @@ func (l *logFile) compact() error {
 	if err == nil {
 		l.flushErr = nil
 		l.flushed = l.written
+		l.queued = nil
 	}
 	return err
 }
@@ -91,9 +111,13 @@ func (l *logFile) Root() *os.Root { return l.root }
 func (l *logFile) Sync() error {
 	l.mu.Lock()
 	hasFailed := l.flushErr != nil
+	err := l.writeAfterQueue(nil, 0)
 	l.mu.Unlock()
-	if hasFailed {
+	switch {
+	case hasFailed:
 		return l.compact()
+	case err != nil:
+		return err
 	}
 	return l.lineFile.Sync()
 }

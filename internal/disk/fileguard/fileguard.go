@@ -143,7 +143,7 @@ func (s *Receipts) begin(c *commit) error {
 	defer s.mu.Unlock()
 	c.before = s.Get(c.during.Name)
 	s.commits[c.during.Name] = c
-	return notSaved(s.log.Put(c.during))
+	return notSaved(s.log.Queue(c.during))
 }
 
 // end stores the final receipt, unless the commit of a later version has begun. mustFlush is false if the
@@ -157,7 +157,7 @@ func (s *Receipts) end(c *commit, isStored bool) (mustFlush bool, err error) {
 	}
 	delete(s.commits, name)
 	if !isStored {
-		return true, s.log.Put(c.before)
+		return true, s.log.Queue(c.before)
 	}
 	wasReplaced := s.Get(name) != c.during // for example, by the deletion of the old version
 	after := c.during

@@ -92,7 +92,7 @@ func (s *Receipts) All() []Receipt { return s.log.All() }
 // flush. A receipt with only a name frees that name.
 func (s *Receipts) Put(receipts ...Receipt) error {
 	for _, r := range receipts {
-		if err := s.log.Put(r); err != nil {
+		if err := s.log.Queue(r); err != nil {
 			return notSaved(err)
 		}
 	}

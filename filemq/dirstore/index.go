@@ -212,6 +212,16 @@ func (x *index) drop(path string) {
 	}
 }
 
+// rewrite makes the journal, if any, forget the records that were dropped.
+func (x *index) rewrite() error {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	if x.journal == nil {
+		return nil
+	}
+	return x.journal.rewrite(x.records)
+}
+
 // close closes the journal.
 func (x *index) close() error {
 	x.mu.Lock()

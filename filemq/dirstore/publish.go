@@ -33,6 +33,9 @@ func (l *scanner) publishQuiet(ctx context.Context, by time.Time) time.Time {
 	order.Sort(due, func(a, b ripe) int {
 		return cmp.Or(cmp.Compare(a.at.rank(), b.at.rank()), cmp.Compare(a.name, b.name))
 	})
+	if len(due) > 0 {
+		l.checkMounts(due[0].at == missing)
+	}
 	for _, r := range due {
 		if ctx.Err() != nil {
 			return by
@@ -128,6 +131,8 @@ func (l *scanner) publishOne(ctx context.Context, name string, w pendingFile) {
 		l.readSnapshot(ctx, name, at, r)
 	case at != w.at:
 		l.postpone(name, pendingFile{at: at, due: l.quietAt(at, now)}, now)
+	case at == missing && l.isUnmounted(r):
+		delete(l.pending, name)
 	case at == missing:
 		delete(l.pending, name)
 		l.replace(name, r, &record{entry: filemq.Entry{Path: name, Deleted: true, ModTime: now}})
@@ -281,5 +286,6 @@ func (l *scanner) replace(name string, r, next *record) {
 			return
 		}
 	}
+	l.noteMount(next)
 	l.s.index.put(next)
 }

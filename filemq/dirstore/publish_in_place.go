@@ -70,6 +70,7 @@ func (l *scanner) publishHashed(hashed []*record) (rest []string) {
 	for _, w := range l.pending {
 		isDeleting = isDeleting || w.at == missing
 	}
+	l.checkMounts(false)
 	var ready []*record
 	for _, r := range hashed {
 		_, isPending := l.pending[r.entry.Path]
@@ -91,6 +92,7 @@ func (l *scanner) publishHashed(hashed []*record) (rest []string) {
 			continue
 		}
 		l.linked.note(name, r.at.link)
+		l.noteMount(r)
 		l.s.index.put(r)
 	}
 	return rest

@@ -20,6 +20,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
+	"github.com/zyremesh/go-zyre/internal/disk/mounts"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
@@ -33,9 +34,10 @@ type trackedCopy struct {
 	*dirstore.Store
 	receipts *fileguard.Receipts
 	log      *slog.Logger
-	source   string   // the directory that is mirrored
-	warned   sync.Map // the names that warnOnce has logged
-	copied   sync.Map // for each name, the digest of the last source version that was stored or found in this run
+	source   string        // the directory that is mirrored
+	mounts   *mounts.Watch // for source
+	warned   sync.Map      // the names that warnOnce has logged
+	copied   sync.Map      // for each name, the digest of the last source version that was stored or found in this run
 
 	// inherited contains the files that an early release, which wrote no receipts, may have copied.
 	inherited map[string]filemq.SHA256
@@ -43,7 +45,7 @@ type trackedCopy struct {
 }
 
 func openCopy(dir, source string, log *slog.Logger) (*trackedCopy, error) {
-	c := &trackedCopy{log: log, source: source, outdated: map[string]filemq.SHA256{}}
+	c := &trackedCopy{log: log, source: source, mounts: mounts.Open(source), outdated: map[string]filemq.SHA256{}}
 	// Read the files immediately, so that the client knows them when it subscribes.
 	cfg := dirstore.Config{Dir: dir, AllNames: true, Quiet: -time.Nanosecond, Logger: log}
 	hooks.Of(&cfg).Preserve = hooks.ExactModes

@@ -94,6 +94,9 @@ func (c *trackedCopy) sourceDirMode(name string) (_ disk.Access, isDir bool) {
 
 // keepsDir reports whether the source has a directory, or might have it.
 func (c *trackedCopy) keepsDir(name string) bool {
+	if c.mounts.Lost(name) != "" {
+		return true
+	}
 	info, err := os.Lstat(filepath.Join(c.source, filepath.FromSlash(name)))
 	if err != nil {
 		return !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, syscall.ENOTDIR)
@@ -133,6 +136,7 @@ func (c *trackedCopy) SetModes(ctx context.Context, e filemq.Entry) error {
 // itself, it removes the empty copies of the directories that are gone.
 func (c *trackedCopy) mirrorDir(name string) {
 	if name == "." {
+		c.mounts.Update()
 		hooks.Of(c.Store).PruneDirs()
 		return
 	}
@@ -140,6 +144,8 @@ func (c *trackedCopy) mirrorDir(name string) {
 	have, err := c.receipts.Root().Lstat(filepath.FromSlash(name))
 	switch {
 	case !isDir:
+		return
+	case err == nil && have.IsDir() && c.mounts.Lost(name) != "": // it keeps the mode of the file system
 		return
 	case err == nil && have.IsDir() && dirRule(mode, disk.AccessOf(have)).IsSetIn(disk.AccessOf(have)):
 		return

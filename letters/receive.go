@@ -130,31 +130,6 @@ func (b *Box) Receive(name string, h Handler) error {
 	return nil
 }
 
-// lockLane waits until no other letter of the lane is being handled.
-func (b *Box) lockLane(ctx context.Context, lane string) (done func(), err error) {
-	for {
-		b.mu.Lock()
-		busy := b.busyLanes[lane]
-		if busy == nil {
-			ended := make(chan struct{})
-			b.busyLanes[lane] = ended
-			b.mu.Unlock()
-			return func() {
-				b.mu.Lock()
-				delete(b.busyLanes, lane)
-				b.mu.Unlock()
-				close(ended)
-			}, nil
-		}
-		b.mu.Unlock()
-		select {
-		case <-busy:
-		case <-ctx.Done():
-			return nil, service.Fail(box.CodeInDoubt, "a letter of this lane is still being handled")
-		}
-	}
-}
-
 // deliver handles a letter unless it was handled before.
 func (b *Box) deliver(ctx context.Context, r *service.Request, h Handler) ([]byte, error) {
 	lane, number, ok := box.ParseKey(r.Key)
@@ -166,9 +141,9 @@ func (b *Box) deliver(ctx context.Context, r *service.Request, h Handler) ([]byt
 	defer cancel()
 	defer context.AfterFunc(b.handling, cancel)()
 	scope := access.ServiceScope(b.guard.Policy(), r.CallerKey)
-	done, err := b.lockLane(ctx, lane+scope)
+	done, err := b.busyLanes.Lock(ctx, lane+scope)
 	if err != nil {
-		return nil, err
+		return nil, service.Fail(box.CodeInDoubt, "a letter of this lane is still being handled")
 	}
 	defer done()
 	last, err := b.lastReceipt(lane, scope, number)

@@ -1,6 +1,6 @@
 // Package goroutine identifies goroutines. A Close method that waits for handlers uses it to detect
 // that it was called from a handler, in which case waiting would deadlock. Mutex does the same for
-// callbacks that run under a lock.
+// callbacks that run under a lock, and KeyedMutex lets goroutines take turns by name.
 package goroutine
 
 import (

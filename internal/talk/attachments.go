@@ -146,7 +146,7 @@ func (s *fileStore) claimPart(ctx context.Context, d *download) (release func(),
 	name := partName(d.Message)
 	for {
 		brief, cancel := context.WithTimeout(ctx, progressInterval)
-		release, err = s.claim(brief, strings.TrimSuffix(name, partSuffix))
+		release, err = s.claims.Lock(brief, strings.TrimSuffix(name, partSuffix))
 		cancel()
 		if err == nil || ctx.Err() != nil {
 			return release, err
@@ -219,7 +219,7 @@ func (s *fileStore) copyOut(content io.Reader, size int64, path string) error {
 
 // open opens a stored attachment. It returns nil if the store does not have it.
 func (s *fileStore) open(ctx context.Context, f File) (*os.File, error) {
-	release, err := s.claim(ctx, f.SHA256)
+	release, err := s.claims.Lock(ctx, f.SHA256)
 	if err != nil {
 		return nil, err
 	}

@@ -57,11 +57,11 @@ func TestOneDownloadAtATime(t *testing.T) {
 	s := newFileStore("", Limits{}, nil)
 	canceled, cancel := context.WithCancel(t.Context())
 	cancel()
-	release, _ := s.claim(t.Context(), "a")
-	_, err := s.claim(canceled, "a")
+	release, _ := s.claims.Lock(t.Context(), "a")
+	_, err := s.claims.Lock(canceled, "a")
 	check.Equal(t, "second claim", err, context.Canceled)
 	release()
-	_, err = s.claim(canceled, "a")
+	_, err = s.claims.Lock(canceled, "a")
 	check.Equal(t, "claim after the release", err, nil)
 }
 
@@ -75,4 +75,17 @@ func TestOnlyATemporaryStoreIsDeleted(t *testing.T) {
 		_, err = os.Stat(dir)
 		check.Equal(t, "deleted", errors.Is(err, os.ErrNotExist), isDeleted)
 	}
+}
+
+// AttachFor is like Attach, but whispers the offer to one person.
+func (s *Seat) AttachFor(ctx context.Context, to Who, name string, content *strings.Reader) error {
+	u, err := s.Stage(name, content.Size())
+	if err != nil {
+		return err
+	}
+	defer u.Discard()
+	if _, err := u.Append(ctx, 0, content); err != nil {
+		return err
+	}
+	return s.SendTo(ctx, to, u)
 }

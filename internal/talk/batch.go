@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"slices"
 	"strconv"
 	"strings"
@@ -160,23 +159,8 @@ func (c *Chat) nextBatchTime() int64 {
 	return at
 }
 
-// A SizedReader is content of a known size, such as a strings.Reader.
-type SizedReader interface {
-	io.Reader
-	Size() int64
-}
-
 // Attach stages one file and offers it to a room.
-func (s *Seat) Attach(ctx context.Context, room, name string, content SizedReader) error {
-	return s.attach(ctx, name, content, func(u *Upload) error { return s.Send(ctx, room, u) })
-}
-
-// AttachFor is like Attach, but whispers the offer to one person.
-func (s *Seat) AttachFor(ctx context.Context, to Who, name string, content SizedReader) error {
-	return s.attach(ctx, name, content, func(u *Upload) error { return s.SendTo(ctx, to, u) })
-}
-
-func (s *Seat) attach(ctx context.Context, name string, content SizedReader, send func(*Upload) error) error {
+func (s *Seat) Attach(ctx context.Context, room, name string, content *strings.Reader) error {
 	u, err := s.Stage(name, content.Size())
 	if err != nil {
 		return err
@@ -185,5 +169,5 @@ func (s *Seat) attach(ctx context.Context, name string, content SizedReader, sen
 	if _, err := u.Append(ctx, 0, content); err != nil {
 		return err
 	}
-	return send(u)
+	return s.Send(ctx, room, u)
 }

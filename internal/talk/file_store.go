@@ -16,6 +16,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/tempdir"
+	"github.com/zyremesh/go-zyre/internal/goroutine"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -37,6 +38,9 @@ type fileStore struct {
 	downloads *downloadSlots
 	linkDir   string // see linkKeptFiles; empty for a temporary store
 
+	// claims locks a name, so that only one goroutine at a time downloads or verifies that file.
+	claims goroutine.KeyedMutex
+
 	// The chat's mu guards these.
 	prefetching map[zyre.ID]signal           // wakes the prefetchLoop of a sender
 	inbox       func(sum string) []SavedFile // nil without an inbox
@@ -50,11 +54,10 @@ type fileStore struct {
 	dir       string // empty until a temporary directory is needed
 	temporary bool
 	closed    bool
-	used      int64                    // upper estimate of the stored bytes
-	busy      map[string]chan struct{} // by name: closed when its claim is released
-	verified  map[string]fs.FileInfo   // by digest: the file as it was when its digest last matched
-	pinned    map[string]bool          // by digest: never evicted in this run
-	dropped   map[string]bool          // by digest: see dropAttachment
+	used      int64                  // upper estimate of the stored bytes
+	verified  map[string]fs.FileInfo // by digest: the file as it was when its digest last matched
+	pinned    map[string]bool        // by digest: never evicted in this run
+	dropped   map[string]bool        // by digest: see dropAttachment
 	reserved  map[*reservation]bool
 	staging   map[string]*staging // by Seat.guest
 }
@@ -69,7 +72,6 @@ func newFileStore(stateDir string, limits Limits, owners func() map[string]owner
 		freeSpace:   diskFree,
 		downloads:   newDownloadSlots(),
 		temporary:   stateDir == "",
-		busy:        map[string]chan struct{}{},
 		verified:    map[string]fs.FileInfo{},
 		pinned:      map[string]bool{},
 		dropped:     map[string]bool{},
@@ -210,32 +212,6 @@ func (s semaphore) acquire(ctx context.Context) error {
 }
 
 func (s semaphore) release() { <-s }
-
-// claim locks a name, so that only one goroutine at a time downloads or verifies that file.
-func (s *fileStore) claim(ctx context.Context, name string) (release func(), err error) {
-	for {
-		s.mu.Lock()
-		other := s.busy[name]
-		if other == nil {
-			break
-		}
-		s.mu.Unlock()
-		select {
-		case <-other:
-		case <-ctx.Done():
-			return nil, ctx.Err()
-		}
-	}
-	defer s.mu.Unlock()
-	done := make(chan struct{})
-	s.busy[name] = done
-	return func() {
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		delete(s.busy, name)
-		close(done)
-	}, nil
-}
 
 // close discards staged files, and removes a temporary store.
 func (s *fileStore) close() error {

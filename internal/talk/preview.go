@@ -69,7 +69,7 @@ func (s *fileStore) exists(name string) bool {
 // cachedPreview returns the preview with a name, and calls get if it is not cached. An empty file records
 // ErrNoPreview, so that a damaged image is not decoded again for each request.
 func (s *fileStore) cachedPreview(ctx context.Context, name string, get func() ([]byte, error)) ([]byte, error) {
-	release, err := s.claim(ctx, name)
+	release, err := s.claims.Lock(ctx, name)
 	if err != nil {
 		return nil, err
 	}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/goroutine"
 	"github.com/zyremesh/go-zyre/internal/talk"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
@@ -43,18 +44,14 @@ type saver struct {
 	dir      string
 	maxBytes int64 // limit on the total size of the files in dir; 0 for no limit
 
-	mu     sync.Mutex
-	active map[string]*activePart // by file name
-}
+	parts goroutine.KeyedMutex // locks the name of a file while it is being written
 
-// An activePart is a file that is being written.
-type activePart struct {
-	size int64
-	done chan struct{}
+	mu     sync.Mutex
+	active map[string]int64 // the final sizes of those files
 }
 
 func newSaver(core *talk.Chat, inbox string) *saver {
-	s := &saver{talk: core, dir: downloadDir(inbox), active: map[string]*activePart{}}
+	s := &saver{talk: core, dir: downloadDir(inbox), active: map[string]int64{}}
 	if abs, err := filepath.Abs(s.dir); err == nil { // otherwise, notices show the relative path
 		s.dir = abs
 	}
@@ -97,28 +94,18 @@ func (s *saver) save(ctx context.Context, m talk.Message, name func() (string, e
 
 // claim waits until nobody else writes a part, and counts its final size towards the limit.
 func (s *saver) claim(ctx context.Context, part string, size int64) (release func(), err error) {
-	own := &activePart{size: size, done: make(chan struct{})}
-	for {
-		s.mu.Lock()
-		other := s.active[part]
-		if other == nil {
-			s.active[part] = own
-		}
-		s.mu.Unlock()
-		if other == nil {
-			break
-		}
-		select {
-		case <-other.done:
-		case <-ctx.Done():
-			return nil, ctx.Err()
-		}
+	unlock, err := s.parts.Lock(ctx, part)
+	if err != nil {
+		return nil, err
 	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.active[part] = size
 	return func() {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		delete(s.active, part)
-		close(own.done)
+		unlock()
 	}, nil
 }
 
@@ -130,9 +117,9 @@ func (s *saver) checkSpace(extra int64) error {
 	total := extra
 	isActive := map[string]bool{}
 	s.mu.Lock()
-	for name, part := range s.active {
+	for name, size := range s.active {
 		isActive[name] = true
-		total += part.size
+		total += size
 	}
 	s.mu.Unlock()
 	// The callback skips what cannot be read, so the walk does not fail.

@@ -30,12 +30,15 @@ func Newer(path string, found, supported int) error {
 	return errtext.New(fmt.Sprintf("%s has version %d, but this program supports only up to %d: use a newer go-zyre", path, found, supported), ErrNewer)
 }
 
-// Damaged keeps a copy of a file whose content is invalid, with [CopyAside]. It returns an error that says so,
-// and matches ErrDamaged.
+// Damaged keeps a copy of a file whose content is invalid, with [CopyAside], unless it already has one.
+// It returns an error that says so, and matches ErrDamaged.
 func Damaged(path string) error {
-	aside, err := CopyAside(OS, path)
-	if err != nil {
-		return errtext.New(fmt.Sprintf("%s is damaged, and no copy could be made (%v)", path, err), ErrDamaged)
+	aside := path + AsideSuffix
+	content, _ := os.ReadFile(path) // CopyAside reports an error
+	if kept, err := os.ReadFile(aside); err != nil || string(kept) != string(content) {
+		if aside, err = CopyAside(OS, path); err != nil {
+			return errtext.New(fmt.Sprintf("%s is damaged, and no copy could be made (%v)", path, err), ErrDamaged)
+		}
 	}
 	return fmt.Errorf("%s is %w, and is kept as %s", path, ErrDamaged, filepath.Base(aside))
 }

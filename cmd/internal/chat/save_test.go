@@ -146,3 +146,16 @@ func TestOnlyStalePartsAreRemoved(t *testing.T) {
 		t.Errorf("left: %v", left)
 	}
 }
+
+func TestZerosInTheReceiptsAreReportedOnce(t *testing.T) {
+	dir := t.TempDir()
+	const damaged = "a\n\x00\x00b\n"
+	path := filepath.Join(dir, receiptsName)
+	check.NoError(t, os.WriteFile(path, []byte(damaged), 0o600))
+	for _, isFirst := range []bool{true, false} {
+		r := check.Must(openReceipts(dir))
+		check.Equal(t, "both receipts are known", r.has("a") && r.has("b"), true)
+		check.Equal(t, "damage is reported", r.damage != nil, isFirst)
+	}
+	wantFile(t, path+".damaged", damaged)
+}

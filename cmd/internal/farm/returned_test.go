@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
@@ -246,4 +247,13 @@ func TestTheFilesOfACanceledJobAreRemoved(t *testing.T) {
 	if _, err := os.Stat(file); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("the file was not removed: %v", err)
 	}
+}
+
+// If the two lines were joined, the next run would remove the user's directory 12.
+func TestATornLineOfTheIndexDoesNotJoinTheNext(t *testing.T) {
+	index := filepath.Join(t.TempDir(), tree.ResultsIndexFile)
+	hosttest.WriteFile(t, index, "1")
+	d := open(t, filepath.Dir(index), true)
+	check.NoError(t, d.create("2"))
+	hosttest.AwaitFile(t, index, "1\n2\n")
 }

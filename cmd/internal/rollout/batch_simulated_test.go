@@ -12,6 +12,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -220,4 +221,30 @@ func TestANewVersionWaitsForTheDevicesOfTheCurrentBatch(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestUnreadableProgressIsLeftAloneAndStartsNoBatch(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		a := (&device{cfg: zyre.Config{Name: "a"}, command: slowly(time.Second, errors.New("no"))}).start(lan)
+		b := (&device{cfg: zyre.Config{Name: "b"}, command: succeed}).start(lan)
+		gw := startPublisher(lan, zyre.Config{}, Plan{Expect: []string{"a", "b"}, Stay: true, Batch: 1})
+		time.Sleep(2 * time.Second)
+		gw.publish(t, "fw", "v1")
+		gw.run(10 * time.Second)
+		path := gw.tracker.stored.path
+		a.Stop()
+		gw.Stop()
+		check.NoError(t, os.Remove(path))
+		if err := os.Symlink(path+".unmounted", path); err != nil {
+			t.Skip(err)
+		}
+		gw.Start()
+		time.Sleep(2 * time.Second)
+		gw.publish(t, "fw", "v1")
+		gw.run(time.Minute)
+		b.expectRuns(t, "")
+		check.Equal(t, "the link is reported", errors.Is(gw.tracker.Err(), disk.ErrDanglingLink), true)
+		_, err := os.Stat(path)
+		check.Equal(t, "the target is still missing", os.IsNotExist(err), true)
+	})
 }

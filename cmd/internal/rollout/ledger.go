@@ -81,6 +81,7 @@ func (f *ledgerFile) updateFile(ctx context.Context, change func(*engine.Ledger)
 	if errors.Is(err, disk.ErrDamaged) {
 		f.log.Warn("the publication counter is damaged, so files published with --stay may need --force once", "error", err)
 	} else if err != nil {
+		f.level = slog.LevelWarn // unlike a missing home directory, this is never intended
 		return err
 	}
 	if ledger.Origin == "" {

@@ -43,7 +43,7 @@ func (p *player) do(l *enginetest.Line) {
 		text, _ := os.ReadFile(p.path)
 		err = errors.Join(p.receipts.Close(), os.WriteFile(p.path, append(text, l.Text()...), 0o600))
 	case "block-compaction":
-		err = os.Mkdir(p.path+".new", 0o700)
+		err = os.MkdirAll(p.path+".new/blocked", 0o700)
 	case "put":
 		err = p.receipts.Put(Receipt{Name: l.Text(), Sender: l.Text(), SHA256: l.Text(), Before: l.Text()})
 	case "update": // changes the digest of a receipt many times

@@ -29,6 +29,10 @@ func TestOnlyInvalidContentIsCopiedAndReplaced(t *testing.T) {
 		if !errors.Is(err, want) || (got == setting{}) != (want != nil) {
 			t.Errorf("%q: got %v with the error %v, want the error %v", text, got, err, want)
 		}
+		_, _ = Read[setting](dir, "file", 1, nil)
+		if _, err := os.Stat(path + disk.AsideSuffix + "-latest"); err == nil {
+			t.Errorf("%q: a second Read has made another copy", text)
+		}
 		_, copyErr := os.Stat(path + disk.AsideSuffix)
 		check.Equal(t, text+" is copied", copyErr == nil, errors.Is(want, disk.ErrDamaged))
 		isNewer := errors.Is(want, disk.ErrNewer)

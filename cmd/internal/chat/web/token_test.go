@@ -112,3 +112,17 @@ func TestABrowserCannotChooseItsSecret(t *testing.T) {
 		t.Errorf("cookie: %v", cookie)
 	}
 }
+
+func TestUnreadableTokenIsLeftAlone(t *testing.T) {
+	chat, _ := startChat(t, "ann", t.TempDir())
+	path := filepath.Join(chat.Dir(), tokenFile)
+	if err := os.Symlink("unmounted", path); err != nil {
+		t.Skip(err)
+	}
+	var notices string
+	s := serve(t, chat, Options{Notice: func(text string) { notices += text }})
+	if !randomText.MatchString(s.currentToken()) || !strings.Contains(notices, "dangling symbolic link") {
+		t.Errorf("token %q, notices %q", s.currentToken(), notices)
+	}
+	check.Equal(t, "the link", check.Must(os.Readlink(path)), "unmounted")
+}

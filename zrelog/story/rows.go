@@ -60,7 +60,7 @@ type Row struct {
 	found   bool          // the nodes connected before the log begins
 	subject *node
 
-	differences differences // of the lines that it combines
+	differences differences // how the lines that it combines differ
 	missing     int64       // number of missing log lines
 }
 

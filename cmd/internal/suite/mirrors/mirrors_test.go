@@ -1,0 +1,365 @@
+//go:build unix
+
+package mirrors
+
+import (
+	"errors"
+	"flag"
+	"fmt"
+	"io/fs"
+	"maps"
+	"math"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/cmd/internal/files"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
+)
+
+var (
+	firstSeed = flag.Uint64("seed", 0, "the only seed to run, or the first one with -seeds")
+	seedCount = flag.Uint64("seeds", 0, "the number of seeds to run (default 4, or 40 in a long run)")
+	program   = flag.String("program", "", "the absolute path of the program to test (default: this source)")
+	timeout   = flag.Duration("wait", clitest.Timeout, "how long a command may take")
+)
+
+const (
+	rounds = 4
+	// poll is how often the destination is read while a command keeps running.
+	poll = 100 * time.Millisecond
+)
+
+func TestMain(m *testing.M) {
+	syscall.Umask(umask)
+	clitest.Main(m, clitest.Root(files.NewTrack, files.NewPublish, files.NewReceive))
+}
+
+func TestTrackMatchesModel(t *testing.T) {
+	eachSeed(t, func(*rand.Rand) settings { return settings{isTrack: true, preserve: true} })
+}
+
+func TestPublishMatchesModel(t *testing.T) {
+	eachSeed(t, func(rng *rand.Rand) settings { return settings{preserve: rng.IntN(3) > 0, overwrite: rng.IntN(4) == 0} })
+}
+
+func eachSeed(t *testing.T, choose func(*rand.Rand) settings) {
+	t.Parallel()
+	count := *seedCount
+	if count == 0 && *firstSeed == 0 {
+		count = long.Pick[uint64](4, 40)
+	}
+	test := t.Name()
+	for i := range max(count, 1) {
+		seed := max(*firstSeed, 1) + i
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			t.Parallel()
+			w := newWorld(t, seed, choose)
+			defer func() {
+				if t.Failed() || testing.Verbose() {
+					t.Logf("steps:\n%s\nto repeat: go test ./cmd/internal/suite/mirrors -run %s -seed %d", &w.steps, test, seed)
+				}
+			}()
+			w.play()
+		})
+	}
+}
+
+// A world is a source, a destination, their model, and the commands between them.
+type world struct {
+	*model
+	t                        *testing.T
+	home, sourceDir, destDir string
+	port                     string
+	receiver                 *process // nil if it is not running
+	steps                    hosttest.Buffer
+
+	// The user's choices depend on how far a killed command got, so they must not affect the other random numbers.
+	runRand, sourceRand, userRand *rand.Rand
+
+	versions  int
+	past      tree     // the last node that a command saw under each name of the source
+	userNames []string // the names that the user has written
+	userNodes tree     // what the user wrote there
+}
+
+func newWorld(t *testing.T, seed uint64, choose func(*rand.Rand) settings) *world {
+	stream := func(n uint64) *rand.Rand { return rand.New(rand.NewPCG(seed, n)) }
+	w := &world{t: t, home: t.TempDir(), runRand: stream(1), sourceRand: stream(2), userRand: stream(3), past: tree{}, userNodes: tree{}}
+	w.model = newModel(choose(w.runRand))
+	w.sourceDir = filepath.Join(w.home, "src")
+	w.destDir = filepath.Join(w.home, "dst")
+	if !w.isTrack {
+		w.destDir = filepath.Join(w.destDir, "src")
+		w.port = clitest.Port(t)
+	}
+	check.NoError(t, os.Mkdir(w.sourceDir, 0o755))
+	return w
+}
+
+func (w *world) logf(format string, args ...any) { fmt.Fprintf(&w.steps, format+"\n", args...) }
+
+// reject ends the seed if anything is wrong.
+func (w *world) reject(when string, wrong []string) {
+	if len(wrong) > 0 {
+		w.t.Fatalf("%s: %s", when, strings.Join(wrong, "\n"))
+	}
+}
+
+func (w *world) play() {
+	w.put(anchor, w.newFile(w.sourceRand))
+	for range 6 {
+		w.changeSource()
+	}
+	for range rounds {
+		w.change(5)
+		if w.runRand.IntN(2) == 0 {
+			w.runAndKill()
+		}
+		if w.runRand.IntN(4) == 0 {
+			w.runContinuously()
+		} else {
+			w.runUntilSuccess()
+		}
+	}
+}
+
+// change changes the source up to n times, and lets the user work in the destination.
+func (w *world) change(n int) {
+	for range 1 + w.runRand.IntN(n) {
+		w.changeSource()
+	}
+	for range w.runRand.IntN(3) {
+		w.changeDest()
+	}
+}
+
+// read returns what the destination contains, without the command's own data.
+func (w *world) read() tree {
+	seen := tree{}
+	err := fs.WalkDir(os.DirFS(w.destDir), ".", func(name string, d fs.DirEntry, err error) error {
+		if name == "." || err != nil {
+			return err
+		}
+		if name == ".filemq" {
+			return fs.SkipDir
+		}
+		info, err := d.Info()
+		content := []byte(directory)
+		if err == nil && !d.IsDir() {
+			content, err = os.ReadFile(filepath.Join(w.destDir, name))
+		}
+		if err == nil {
+			seen[name] = node{string(content), info.Mode().Perm()}
+		}
+		return err
+	})
+	if errors.Is(err, fs.ErrNotExist) && hosttest.Mode(w.destDir) == hosttest.Gone {
+		return seen
+	}
+	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR) || errors.Is(err, syscall.EISDIR) {
+		return w.read() // a command is changing it
+	}
+	check.NoError(w.t, err)
+	return seen
+}
+
+// observe checks what the commands have done to the destination, and updates the model.
+func (w *world) observe(when string) {
+	dest, wrong := w.explain(w.read())
+	w.reject(when, wrong)
+	w.dest = dest
+}
+
+// startSender starts track, or publish and if necessary receive.
+func (w *world) startSender(keepsRunning bool) *process {
+	w.offer()
+	maps.Copy(w.past, w.source)
+	if w.isTrack && keepsRunning {
+		return w.start("track", "src", "dst")
+	}
+	if w.isTrack {
+		return w.start("track", "src", "dst", "--for", "1ms")
+	}
+	w.startReceiver()
+	args := []string{"publish", "src", "--name", "p", "--wait", timeout.String(), pick(w.runRand, []string{"--expect", "--expect", "--to"}), "r"}
+	if keepsRunning {
+		args = []string{"publish", "src", "--name", "p", "--expect", "r", "--stay", "--force"}
+	}
+	return w.start(clitest.OnLoopback(w.port, args...)...)
+}
+
+func (w *world) startReceiver() {
+	if w.receiver == nil {
+		args := []string{"receive", "dst", "--name", "r", fmt.Sprint("--preserve=", w.preserve), fmt.Sprint("--overwrite=", w.overwrite)}
+		w.receiver = w.start(clitest.OnLoopback(w.port, args...)...)
+		w.await(w.receiver, w.receiver.ready)
+	}
+	if w.receiver.hasEnded() {
+		w.t.Fatalf("exited: zyre receive, with %v", w.receiver.ProcessState)
+	}
+}
+
+func (w *world) killReceiver() {
+	if w.receiver != nil {
+		w.receiver.kill()
+		w.receiver = nil
+		w.logf("killed the receiver")
+	}
+}
+
+// awaitMoment waits until a sender is probably at work: for 0.2 ms to 100 ms, usually from its first line of output.
+func (w *world) awaitMoment(p *process) {
+	if w.runRand.IntN(6) > 0 {
+		w.await(p, p.ready)
+	}
+	<-time.After(time.Duration(200e3 * math.Pow(500, w.runRand.Float64())))
+}
+
+// runAndKill starts a run, and kills the sender, the receiver or both. The source then changes again.
+func (w *world) runAndKill() {
+	isBlocked := len(w.obstacles(w.dest)) > 0
+	sender := w.startSender(false)
+	w.awaitMoment(sender)
+	switch victim := pick(w.runRand, []string{"sender", "receiver", "both"}); {
+	case victim == "receiver" && !w.isTrack:
+		w.killReceiver()
+		w.startReceiver()
+		w.checkExit(sender, w.wanted(), "", isBlocked)
+		w.changeSource()
+	case victim == "sender" && !w.isTrack:
+		sender.kill()
+		w.logf("killed the sender")
+		w.changeSource() // The receiver may still be writing, so the user waits.
+	default:
+		w.killReceiver()
+		sender.kill()
+		w.logf("killed the sender")
+		w.observe("after a kill")
+		w.change(2)
+	}
+}
+
+// checkExit waits for a sender to exit, checks the destination, and reports whether the exit code was 0.
+// want is the source at its start.
+func (w *world) checkExit(sender *process, want tree, growing string, isBlocked bool) bool {
+	w.await(sender, nil)
+	code := sender.ProcessState.ExitCode()
+	when := fmt.Sprint("after exit code ", code)
+	w.logf("exit code %d", code)
+	before := w.dest
+	w.observe(when)
+	if code != 0 && code != 1 {
+		w.t.Fatalf("crashed: zyre %s, with %v", sender.Args[1], sender.ProcessState)
+	}
+	missing := w.missing(want, w.dest, growing)
+	if code == 0 {
+		w.reject(when, missing)
+		w.succeeded(before)
+	} else if !isBlocked && growing == "" {
+		w.reject(when, append([]string{"nothing is in the way"}, missing...))
+	}
+	return code == 0
+}
+
+// runUntilSuccess runs a sender to its end. If it fails for a good reason, that is removed, and the next run must succeed.
+func (w *world) runUntilSuccess() {
+	growing := pick(w.runRand, filter(w.source, false))
+	if w.runRand.IntN(8) > 0 {
+		growing = ""
+	}
+	for {
+		want := w.wanted()
+		isBlocked := len(w.obstacles(w.dest)) > 0
+		sender := w.startSender(false)
+		if growing != "" {
+			w.grow(growing, sender)
+		}
+		if w.checkExit(sender, want, growing, isBlocked) {
+			return
+		}
+		w.removeObstacles()
+		growing = ""
+	}
+}
+
+// grow appends to a file of the source, as to a log, for three seconds or until the sender exits.
+func (w *world) grow(name string, sender *process) {
+	w.logf("source: keep appending to %s", name)
+	n := w.source[name]
+	path := filepath.Join(w.sourceDir, name)
+	check.NoError(w.t, os.Chmod(path, n.mode|0o600))
+	file := check.Must(os.OpenFile(path, os.O_WRONLY|os.O_APPEND, 0))
+	defer file.Close()
+	n.mode |= 0o600
+	for i := 0; i < 60 && !sender.hasEnded(); i++ {
+		n.content += "+"
+		w.source[name] = n
+		w.offer()
+		check.Must(file.WriteString("+"))
+		<-time.After(50 * time.Millisecond)
+	}
+}
+
+// runContinuously changes the source while track or publish --stay runs, and waits for the destination to follow.
+func (w *world) runContinuously() {
+	w.removeObstacles()
+	sender := w.startSender(true)
+	w.await(sender, sender.ready)
+	var deleted []string
+	if w.isTrack {
+		for range 4 {
+			w.awaitMoment(sender)
+			w.changeSource()
+			w.offer()
+		}
+	} else {
+		w.save(anchor, w.newFile(w.sourceRand))
+		w.offer()
+		w.awaitCopies(sender, nil)
+		deleted = w.changePublished()
+	}
+	w.awaitCopies(sender, deleted)
+	w.killReceiver()
+	sender.kill()
+	w.logf("killed the sender")
+	w.observe("after a continuous run")
+}
+
+// changePublished deletes or replaces some files, which are the changes that publish --stay follows.
+func (w *world) changePublished() (deleted []string) {
+	for _, name := range filter(w.source, false) {
+		switch w.sourceRand.IntN(4) {
+		case 0, 1:
+			w.remove(name)
+			deleted = append(deleted, name)
+		case 2:
+			w.save(name, w.newFile(w.sourceRand))
+		}
+	}
+	w.save(anchor, w.newFile(w.sourceRand))
+	w.offer()
+	return deleted
+}
+
+func (w *world) awaitCopies(sender *process, deleted []string) {
+	for deadline := time.Now().Add(*timeout); ; <-time.After(poll) {
+		// A file that is being renamed can seem lost, so the other rules are checked once the commands have exited.
+		dest, _ := w.explain(w.read())
+		behind := w.behind(dest, deleted)
+		if len(behind) == 0 {
+			return
+		}
+		if sender.hasEnded() || time.Now().After(deadline) {
+			w.observe("during a continuous run")
+			w.reject("during a continuous run", behind)
+		}
+	}
+}

@@ -1,0 +1,269 @@
+//go:build unix
+
+package mirrors
+
+import (
+	"fmt"
+	"io/fs"
+	"maps"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// umask applies to the tests and to the commands.
+const umask = 0o022
+
+// directory is the content of a node that is a directory. No file has it.
+const directory = "directory"
+
+// A node is a file or a directory.
+type node struct {
+	content string
+	mode    fs.FileMode
+}
+
+func (n node) isDir() bool { return n.content == directory }
+
+func (n node) String() string {
+	if n.isDir() {
+		return fmt.Sprintf("directory (%o)", n.mode)
+	}
+	return fmt.Sprintf("file %q (%d bytes, %o)", n.content[:min(len(n.content), labelSize)], len(n.content), n.mode)
+}
+
+// A tree contains nodes by their slash-separated names.
+type tree map[string]node
+
+func names[V any](m map[string]V) []string { return slices.Sorted(maps.Keys(m)) }
+
+// within reports whether name is top, or below it.
+func within(name, top string) bool { return name == top || strings.HasPrefix(name, top+"/") }
+
+// An owner is who may replace or delete an entry of the destination.
+type owner string
+
+const (
+	command owner = "the command's"
+	user    owner = "the user's"
+	// The user has written the entry, but a record that the command may have would make it look like a copy.
+	either owner = "the user's or the command's"
+)
+
+// An entry is a node in the destination.
+type entry struct {
+	node
+	owner   owner
+	editsOf []string // the versions that the command may have had a record of when the user wrote this
+}
+
+// settings are the differences between the commands.
+type settings struct {
+	isTrack   bool
+	preserve  bool // modes and empty directories are copied
+	overwrite bool
+}
+
+// A model knows the source, and who owns what in the destination.
+type model struct {
+	settings
+	source  tree
+	dest    map[string]entry
+	offered map[string][]string // by name, the contents that a running command could see since its last success
+	records map[string][]string // by name, the contents that the command may have recorded as written by itself
+}
+
+func newModel(s settings) *model {
+	return &model{s, tree{}, map[string]entry{}, map[string][]string{}, map[string][]string{}}
+}
+
+// offer notes that a command can see the source as it is now.
+func (m *model) offer() {
+	for name, n := range m.source {
+		if !slices.Contains(m.offered[name], n.content) {
+			m.offered[name] = append(m.offered[name], n.content)
+		}
+		// A modified copy is up to date again if the source has made the same change.
+		if e := m.dest[name]; e.owner == user && len(e.editsOf) > 0 && !e.isDir() && e.content == n.content {
+			m.dest[name] = entry{e.node, either, e.editsOf}
+		}
+	}
+}
+
+// userWrites notes that the user has created or modified an entry.
+func (m *model) userWrites(name string, n node) {
+	// A run that did not succeed may have recorded a version without giving it its name.
+	recorded := slices.Concat(m.records[name], m.offered[name])
+	versions := slices.DeleteFunc(slices.Clone(recorded), func(c string) bool { return c == directory })
+	e := entry{n, user, versions}
+	switch {
+	case m.overwrite && m.dest[name].owner == command:
+		e.owner = command
+	case slices.Contains(recorded, n.content), m.overwrite && !n.isDir() && len(versions) > 0:
+		e.owner = either
+	}
+	m.dest[name] = e
+}
+
+var asideSuffix = regexp.MustCompile(`\.changed-\d+`)
+
+// locate returns the name under which an entry of the user's is now, or "" if it is lost.
+func (m *model) locate(name string, seen tree) string {
+	want := m.dest[name].content
+	if m.isTrack {
+		for _, aside := range names(seen) {
+			_, isOld := m.dest[aside]
+			isRenamed := aside != name && asideSuffix.ReplaceAllString(aside, "") == asideSuffix.ReplaceAllString(name, "")
+			if !isOld && isRenamed && seen[aside].content == want {
+				return aside
+			}
+		}
+	}
+	if n, exists := seen[name]; exists && n.content == want {
+		return name
+	}
+	return ""
+}
+
+// explain assigns an owner to everything that is seen in the destination. It also returns the changes that no rule allows.
+func (m *model) explain(seen tree) (dest map[string]entry, wrong []string) {
+	dest = map[string]entry{}
+	for _, name := range names(m.dest) {
+		e := m.dest[name]
+		if e.owner == command {
+			continue
+		}
+		at := m.locate(name, seen)
+		switch {
+		case at == "" && e.owner == user:
+			wrong = append(wrong, fmt.Sprintf("lost: %s, the user's %v", name, e.node))
+		case at == "":
+		case e.owner == user && seen[at].mode&^e.mode != 0:
+			wrong = append(wrong, fmt.Sprintf("more accessible: %s, the user's %v, is now a %v", name, e.node, seen[at]))
+		case at == name:
+			dest[at] = entry{seen[at], e.owner, e.editsOf}
+		case len(m.offered[name]) == 0 && path.Dir(at) == path.Dir(name):
+			wrong = append(wrong, fmt.Sprintf("renamed for no reason: %s, the user's %v", name, e.node))
+		default:
+			dest[at] = entry{seen[at], user, nil}
+		}
+	}
+	for _, name := range names(seen) {
+		if _, isExplained := dest[name]; isExplained {
+			continue
+		}
+		n := seen[name]
+		old, existed := m.dest[name]
+		isUnchanged := existed && old.content == n.content
+		if !isUnchanged && !slices.Contains(m.offered[name], n.content) {
+			wrong = append(wrong, fmt.Sprintf("not from the source: %s is a %v", name, n))
+		}
+		dest[name] = entry{node: n, owner: command}
+	}
+	return dest, wrong
+}
+
+// succeeded replaces the guesses about the command's records, after it has exited with 0.
+func (m *model) succeeded(before map[string]entry) {
+	for name, contents := range m.offered {
+		// Only a run that was interrupted, or whose source changed, can have recorded what is not there.
+		if e := m.dest[name]; e.owner != user || len(contents) > 1 {
+			m.records[name] = append(m.records[name], contents...)
+		}
+	}
+	clear(m.offered)
+	for name, e := range before {
+		if _, exists := m.dest[name]; !exists && e.owner == command {
+			delete(m.records, name)
+		}
+	}
+	for name, e := range m.dest {
+		if e.owner == command && e.content == m.source[name].content {
+			m.records[name] = []string{e.content}
+		}
+	}
+}
+
+// wanted returns the part of the source that must have a copy.
+func (m *model) wanted() tree {
+	want := tree{}
+	for name, n := range m.source {
+		if n.isDir() && !m.preserve {
+			continue
+		}
+		for ; name != "."; name = path.Dir(name) {
+			want[name] = m.source[name]
+		}
+	}
+	return want
+}
+
+// obstacles returns the entries of dest that may keep a name of the source from being copied, by that name.
+func (m *model) obstacles(dest map[string]entry) map[string][]string {
+	found := map[string][]string{}
+	for name, n := range m.wanted() {
+		for _, other := range names(dest) {
+			e := dest[other]
+			isRight := other == name && e.content == n.content
+			isSetAside := other == name && m.isTrack && !e.isDir() && !n.isDir()
+			isInTheWay := other == name || within(other, name) && !n.isDir()
+			if e.owner != command && isInTheWay && !isRight && !isSetAside {
+				found[name] = append(found[name], other)
+			}
+		}
+	}
+	return found
+}
+
+// copyMode returns the mode that a copy of n must have if modes are preserved.
+func (m *model) copyMode(n node) fs.FileMode {
+	mode := n.mode
+	if !m.isTrack {
+		mode &^= umask
+	}
+	if n.isDir() {
+		return mode | 0o700
+	}
+	return mode | 0o600
+}
+
+// missing describes the names of want that have no right copy in dest. The file growing may have a later version.
+func (m *model) missing(want tree, dest map[string]entry, growing string) (wrong []string) {
+	for _, name := range names(want) {
+		n := want[name]
+		e, exists := dest[name]
+		isCurrent := e.content == n.content || name == growing && !e.isDir() && strings.HasPrefix(e.content, n.content)
+		// track leaves a modified copy alone until its source changes.
+		isEdited := m.isTrack && !e.isDir() && slices.Contains(e.editsOf, n.content)
+		switch {
+		case !exists:
+			wrong = append(wrong, fmt.Sprintf("no copy: %s, a %v", name, n))
+		case !isCurrent && !isEdited:
+			wrong = append(wrong, fmt.Sprintf("wrong copy: %s is %s %v, and the source has a %v", name, e.owner, e.node, n))
+		case m.preserve && e.owner == command && e.mode != m.copyMode(n):
+			wrong = append(wrong, fmt.Sprintf("wrong mode: %s is a %v, and the source has a %v", name, e.node, n))
+		}
+	}
+	return wrong
+}
+
+// behind describes what a command that keeps running has yet to do. For publish, deleted lists the files that it must retract.
+func (m *model) behind(dest map[string]entry, deleted []string) []string {
+	want := m.wanted()
+	for blocked := range m.obstacles(dest) {
+		maps.DeleteFunc(want, func(name string, _ node) bool { return within(name, blocked) })
+	}
+	if !m.isTrack { // it watches only files
+		maps.DeleteFunc(want, func(_ string, n node) bool { return n.isDir() })
+	}
+	wrong := m.missing(want, dest, "")
+	for _, name := range names(dest) {
+		_, isInSource := m.source[name]
+		holdsOthers := slices.ContainsFunc(names(dest), func(inner string) bool { return within(inner, name) && dest[inner].owner != command })
+		if !isInSource && !holdsOthers && (m.isTrack || slices.Contains(deleted, name)) {
+			wrong = append(wrong, fmt.Sprintf("not deleted: %s, a %v", name, dest[name].node))
+		}
+	}
+	return wrong
+}

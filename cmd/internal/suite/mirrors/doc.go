@@ -12,7 +12,5 @@
 //   - A command that keeps running copies every change and deletion.
 //
 // A seed fixes the choices, but not the timing of the processes, so a failure may need -count to appear again.
-//
-//	go test ./cmd/internal/suite/mirrors -seeds 500 -parallel 48
-//	go test ./cmd/internal/suite/mirrors -run Track -seed 17 -v -program "$(command -v zyre)"
+// The flags -seed and -seeds select the runs, and -program tests another build.
 package mirrors

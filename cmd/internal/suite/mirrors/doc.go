@@ -5,7 +5,8 @@
 // The model checks these rules:
 //
 //   - Nothing of the user's is deleted, replaced or made more accessible. The exceptions are that track renames it to
-//     NAME.changed-N, and that receive --overwrite may replace or delete a modified copy.
+//     NAME.changed-N, that receive --overwrite may replace or delete a modified copy, and that a directory is
+//     deleted with the last copy in it.
 //   - Everything else in the destination is a complete version of what the source had under that name.
 //   - Exit code 0 means that everything has a copy of the right kind and mode, at least as new as the source was at the start.
 //   - If nothing of the user's is in the way, the command exits with 0, even after a kill.

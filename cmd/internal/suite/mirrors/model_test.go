@@ -47,7 +47,7 @@ type owner string
 const (
 	command owner = "the command's"
 	user    owner = "the user's"
-	// The user has written the entry, but a record that the command may have would make it look like a copy.
+	// The user has written the entry, but the command may be unable to tell it from a copy.
 	either owner = "the user's or the command's"
 )
 
@@ -87,6 +87,20 @@ func (m *model) offer() {
 		// A modified copy is up to date again if the source has made the same change.
 		if e := m.dest[name]; e.owner == user && len(e.editsOf) > 0 && !e.isDir() && e.content == n.content {
 			m.dest[name] = entry{e.node, either, e.editsOf}
+		}
+	}
+	for _, name := range slices.Concat(names(m.offered), names(m.dest)) {
+		if _, isInSource := m.source[name]; !isInSource && m.dest[name].owner != user {
+			m.mayPrune(path.Dir(name))
+		}
+	}
+}
+
+// mayPrune notes that a copy in dir may be deleted. Directories that this leaves empty go with it, whoever created them.
+func (m *model) mayPrune(dir string) {
+	for ; dir != "."; dir = path.Dir(dir) {
+		if e := m.dest[dir]; e.owner == user && e.isDir() {
+			m.dest[dir] = entry{node: e.node, owner: either}
 		}
 	}
 }

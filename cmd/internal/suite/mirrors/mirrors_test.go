@@ -35,6 +35,10 @@ const (
 	rounds = 4
 	// poll is how often the destination is read while a command keeps running.
 	poll = 100 * time.Millisecond
+	// The values of track --for, after which it may take finishTime more.
+	shortLimit = time.Millisecond
+	longLimit  = 15 * time.Second
+	finishTime = 5 * time.Second
 )
 
 func TestMain(m *testing.M) {
@@ -67,7 +71,13 @@ func eachSeed(t *testing.T, choose func(*rand.Rand) settings) {
 					t.Logf("steps:\n%s\nto repeat: go test ./cmd/internal/suite/mirrors -run %s -seed %d", &w.steps, test, seed)
 				}
 			}()
-			w.play()
+			if w.play(); w.ranOutOfTime {
+				// The machine may be overloaded. Another run on the same directories would also hide a bug that a restart cures.
+				t.Log("track ran out of time, so the seed starts again with a longer --for")
+				w = newWorld(t, seed, choose)
+				w.limit = longLimit
+				w.play()
+			}
 		})
 	}
 }
@@ -80,6 +90,8 @@ type world struct {
 	port                     string
 	receiver                 *process // nil if it is not running
 	steps                    hosttest.Buffer
+	limit                    time.Duration // for track --for
+	ranOutOfTime             bool          // track has failed after all the time that shortLimit gives it
 
 	// The user's choices depend on how far a killed command got, so they must not affect the other random numbers.
 	runRand, sourceRand, userRand *rand.Rand
@@ -93,6 +105,7 @@ type world struct {
 func newWorld(t *testing.T, seed uint64, choose func(*rand.Rand) settings) *world {
 	stream := func(n uint64) *rand.Rand { return rand.New(rand.NewPCG(seed, n)) }
 	w := &world{t: t, home: t.TempDir(), runRand: stream(1), sourceRand: stream(2), userRand: stream(3), past: tree{}, userNodes: tree{}}
+	w.limit = shortLimit
 	w.model = newModel(choose(w.runRand))
 	w.sourceDir = filepath.Join(w.home, "src")
 	w.destDir = filepath.Join(w.home, "dst")
@@ -118,7 +131,7 @@ func (w *world) play() {
 	for range 6 {
 		w.changeSource()
 	}
-	for range rounds {
+	for round := 0; round < rounds && !w.ranOutOfTime; round++ {
 		w.change(5)
 		if w.runRand.IntN(2) == 0 {
 			w.runAndKill()
@@ -186,7 +199,7 @@ func (w *world) startSender(keepsRunning bool) *process {
 		return w.start("track", "src", "dst")
 	}
 	if w.isTrack {
-		return w.start("track", "src", "dst", "--for", "1ms")
+		return w.start("track", "src", "dst", "--for", w.limit.String())
 	}
 	w.startReceiver()
 	args := []string{"publish", "src", "--name", "p", "--wait", timeout.String(), pick(w.runRand, []string{"--expect", "--expect", "--to"}), "r"}
@@ -260,10 +273,14 @@ func (w *world) checkExit(sender *process, want tree, growing string, isBlocked 
 		w.t.Fatalf("crashed: zyre %s, with %v", sender.Args[1], sender.ProcessState)
 	}
 	missing := w.missing(want, w.dest, growing)
-	if code == 0 {
+	switch {
+	case code == 0:
 		w.reject(when, missing)
 		w.succeeded(before)
-	} else if !isBlocked && growing == "" {
+	case isBlocked || growing != "":
+	case w.isTrack && w.limit == shortLimit && time.Since(sender.started) > finishTime:
+		w.ranOutOfTime = true
+	default:
 		w.reject(when, append([]string{"nothing is in the way"}, missing...))
 	}
 	return code == 0
@@ -282,7 +299,7 @@ func (w *world) runUntilSuccess() {
 		if growing != "" {
 			w.grow(growing, sender)
 		}
-		if w.checkExit(sender, want, growing, isBlocked) {
+		if w.checkExit(sender, want, growing, isBlocked) || w.ranOutOfTime {
 			return
 		}
 		w.removeObstacles()

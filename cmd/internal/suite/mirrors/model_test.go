@@ -120,7 +120,7 @@ func (m *model) userWrites(name string, n node) {
 	m.dest[name] = e
 }
 
-var asideSuffix = regexp.MustCompile(`\.changed-\d+`)
+var asideSuffix = regexp.MustCompile(`\.changed-\d+$`)
 
 // locate returns the name under which an entry of the user's is now, or "" if it is lost.
 func (m *model) locate(name string, seen tree) string {
@@ -128,7 +128,7 @@ func (m *model) locate(name string, seen tree) string {
 	if m.isTrack {
 		for _, aside := range names(seen) {
 			_, isOld := m.dest[aside]
-			isRenamed := aside != name && asideSuffix.ReplaceAllString(aside, "") == asideSuffix.ReplaceAllString(name, "")
+			isRenamed := aside != name && asideSuffix.ReplaceAllString(aside, "") == name
 			if !isOld && isRenamed && seen[aside].content == want {
 				return aside
 			}
@@ -157,7 +157,7 @@ func (m *model) explain(seen tree) (dest map[string]entry, wrong []string) {
 			wrong = append(wrong, fmt.Sprintf("more accessible: %s, the user's %v, is now a %v", name, e.node, seen[at]))
 		case at == name:
 			dest[at] = entry{seen[at], e.owner, e.editsOf}
-		case len(m.offered[name]) == 0 && path.Dir(at) == path.Dir(name):
+		case len(m.offered[name]) == 0:
 			wrong = append(wrong, fmt.Sprintf("renamed for no reason: %s, the user's %v", name, e.node))
 		default:
 			dest[at] = entry{seen[at], user, nil}

@@ -19,8 +19,9 @@ import (
 // A process is a running command.
 type process struct {
 	*exec.Cmd
-	ended chan struct{}
-	ready chan struct{} // closed by its first line on standard output
+	started time.Time
+	ended   chan struct{}
+	ready   chan struct{} // closed by its first line on standard output
 }
 
 // A transcriber adds the output of a process to the steps.
@@ -41,7 +42,7 @@ func (t transcriber) Write(b []byte) (int, error) {
 func (w *world) start(args ...string) *process {
 	w.logf("zyre %s", strings.Join(args, " "))
 	cmd := exec.Command(cmp.Or(*program, check.Must(os.Executable())), args...)
-	p := &process{cmd, make(chan struct{}), make(chan struct{})}
+	p := &process{cmd, time.Now(), make(chan struct{}), make(chan struct{})}
 	p.Dir = w.home
 	p.Env = append(append(os.Environ(), hosttest.HomeEnv(w.home)...), clitest.AsProgram+"=1", "TMPDIR="+w.home)
 	p.Stdout = transcriber{&w.steps, args[0], sync.OnceFunc(func() { close(p.ready) })}

@@ -216,7 +216,7 @@ func (s *Store) applyModes(ctx context.Context, e filemq.Entry, modes []disk.Acc
 	if !isSame || !info.Mode().IsRegular() || s.files.pathBlocked(e.Path) {
 		return nil
 	}
-	rule, err := s.copyOf(modes[0], ownerFileBits)
+	rule, err := s.copyOf(modes[0], ownerFileBits&info.Mode()) // a copy has them, but a file of the user may not
 	if err == nil {
 		err = s.setDirModes(ctx, path.Dir(e.Path), modes[1:], 0)
 	}

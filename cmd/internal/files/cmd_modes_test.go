@@ -79,3 +79,16 @@ func TestTrackMirrorsEmptyDirectories(t *testing.T) {
 	hosttest.AwaitMode(t, filepath.Join(dst, "later"), hosttest.Gone)
 	hosttest.WantModes(t, dst, map[string]string{"emptied": "drwx------", "own": "drwx------"})
 }
+
+func TestTrackLeavesAnIdenticalFileOfTheUserReadOnly(t *testing.T) {
+	t.Parallel()
+	src, dst := t.TempDir(), t.TempDir()
+	for dir, mode := range map[string]fs.FileMode{src: 0o640, dst: 0o444} {
+		hosttest.WriteFile(t, filepath.Join(dir, "same"), "x")
+		hosttest.Chmod(t, filepath.Join(dir, "same"), mode)
+	}
+	if code, _, stderr := clitest.Execute(t, "", "track", src, dst, "--for", "1ms"); code != 0 {
+		t.Fatalf("exit code %d: %s", code, stderr)
+	}
+	hosttest.WantModes(t, dst, map[string]string{"same": "-r--r-----"})
+}

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/transport/netif"
 )
 
@@ -69,12 +70,7 @@ func (w *watcher) members() ([]*Beacon, time.Duration) {
 }
 
 // request asks for a scan soon. It never waits.
-func (w *watcher) request() {
-	select {
-	case w.wake <- struct{}{}:
-	default:
-	}
-}
+func (w *watcher) request() { clock.Wake(w.wake) }
 
 // run scans periodically. If the system reports changes, run scans after each report instead, at
 // most once per interval, and otherwise only every idleRescan. A request does not postpone the next

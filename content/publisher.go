@@ -13,6 +13,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -67,10 +68,7 @@ func (c *Content) batchChanges(peers int) {
 	if peers < manyPeers {
 		return
 	}
-	select {
-	case <-time.After(time.Duration(peers) * batchTimePerPeer):
-	case <-c.ctx.Done():
-	}
+	_ = clock.Sleep(c.ctx, time.Duration(peers)*batchTimePerPeer)
 }
 
 // syncPublishers connects to new servers, and disconnects those that are gone.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
@@ -180,12 +181,7 @@ func (in *inviter) confirmed(key curve.Key) {
 	}
 }
 
-func (in *inviter) wake() {
-	select {
-	case in.joined <- struct{}{}:
-	default:
-	}
-}
+func (in *inviter) wake() { clock.Wake(in.joined) }
 
 // await waits for the end of the invitation.
 func (in *inviter) await(ctx context.Context, withdraw func()) ([]string, error) {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/goroutine"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/service/engine"
@@ -42,10 +43,10 @@ type lifecycle struct {
 
 	phase     phase
 	ownership ownership
-	draining  []*Service    // closed services that still have calls
-	leftAt    time.Time     // when this node last left the group of a service
-	aborted   bool          // a call was aborted because the context of Close ended
-	changed   chan struct{} // closed when a condition of waitUntil may have changed; nil if nobody waits
+	draining  []*Service   // closed services that still have calls
+	leftAt    time.Time    // when this node last left the group of a service
+	aborted   bool         // a call was aborted because the context of Close ended
+	changed   clock.Signal // broadcast when a condition of waitUntil may have changed
 }
 
 // Close stops offering the service. Queued and newly arriving calls go to other instances. Close
@@ -282,10 +283,7 @@ func (m *Mesh) waitUntil(ctx context.Context, ready func() bool) bool {
 		if ctx.Err() != nil {
 			return false
 		}
-		if m.changed == nil {
-			m.changed = make(chan struct{})
-		}
-		changed := m.changed
+		changed := m.changed.Next()
 		m.mu.Unlock()
 		select {
 		case <-changed:
@@ -295,14 +293,6 @@ func (m *Mesh) waitUntil(ctx context.Context, ready func() bool) bool {
 		m.mu.Lock()
 	}
 	return true
-}
-
-// signalChange wakes the goroutines in waitUntil. The caller must hold mu.
-func (m *Mesh) signalChange() {
-	if m.changed != nil {
-		close(m.changed)
-		m.changed = nil
-	}
 }
 
 // end cancels all handlers and calls.

@@ -109,7 +109,7 @@ func (m *Mesh) performPacer() {
 		signal(t.Ref)
 	}
 	if fx.Synced {
-		m.signalChange()
+		m.changed.Broadcast()
 	}
 	for _, msg := range fx.Failures {
 		m.engine.Receive(m.clock.Now(), msg.Peer, msg.Data)

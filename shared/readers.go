@@ -4,6 +4,7 @@ import (
 	"context"
 	"sync"
 
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -26,7 +27,7 @@ type readers struct {
 	listed      fairshare.Ledger
 	unread      fairshare.Ledger
 	work        fairshare.Meter
-	released    chan struct{} // closed when a listing ends; nil unless a call waits for that
+	released    clock.Signal // broadcast when a listing ends
 }
 
 // ownerOf returns the key or address of a caller.
@@ -48,10 +49,7 @@ func (sm *Map) reserveListing(ctx context.Context, owner fairshare.Owner) (relea
 			sm.mu.Unlock()
 			return sync.OnceFunc(func() { sm.releaseListing(owner, keys) }), nil
 		}
-		if r.released == nil {
-			r.released = make(chan struct{})
-		}
-		released := r.released
+		released := r.released.Next()
 		sm.mu.Unlock()
 		select {
 		case <-released:
@@ -66,10 +64,7 @@ func (sm *Map) releaseListing(owner fairshare.Owner, keys int64) {
 	defer sm.mu.Unlock()
 	r := &sm.readers
 	r.listed.Add(owner, -keys)
-	if r.released != nil {
-		close(r.released)
-		r.released = nil
-	}
+	r.released.Broadcast()
 }
 
 // remoteReader counts the unread changes of one read call. A nil remoteReader has no limit.

@@ -5,6 +5,7 @@ import (
 	"runtime"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/fairshare"
 )
 
@@ -54,10 +55,7 @@ func (sm *Map) scanFor(ctx context.Context, owner fairshare.Owner, f func() time
 		if wait <= 0 {
 			return nil
 		}
-		select {
-		case <-time.After(wait):
-		case <-ctx.Done():
-		}
+		_ = clock.Sleep(ctx, wait)
 	}
 	return ctx.Err()
 }

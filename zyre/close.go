@@ -182,7 +182,7 @@ func (n *Node) stop(immediate bool) {
 		n.mu.phase = phaseClosing
 		close(n.life.stopping)
 		n.life.work.Go(n.reportDrained)
-		n.signalRoom()
+		n.mu.waiters.room.Broadcast()
 		if abandon := n.mu.topics.abandon; abandon != nil {
 			abandon()
 		}

@@ -92,7 +92,7 @@ func (n *Node) creditRound(idle time.Duration) bool {
 	n.mu.credit.appIsSteady = n.mu.credit.granting && idle == 0
 	// Two applications that send from their receive loops could wait for each other's credit, while
 	// their queues and the kernel's buffers still have room.
-	mayDeadlock := idle >= stuckTimeout && n.mu.waiters.room != nil
+	mayDeadlock := idle >= stuckTimeout && n.mu.waiters.room.IsAwaited()
 	switch {
 	case !n.mu.credit.granting || mayDeadlock:
 		for _, w := range n.mu.credit.limitedConns {

@@ -111,7 +111,7 @@ func (n *Node) applyPolicy() {
 	}
 	n.mu.Lock()
 	greeted := n.mu.engine.Known()
-	n.signalChange() // a condition of WaitFor may depend on the policy
+	n.mu.waiters.changed.Broadcast() // a condition of WaitFor may depend on the policy
 	n.mu.Unlock()
 	policy := n.auth.guard.Policy()
 	for _, p := range greeted {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/beacon"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/transport/netif"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 )
@@ -65,12 +66,7 @@ func openNetworkBeacon(network Network, port int, h beacon.Handler) (broadcaster
 
 // awaitRescan waits for networkRescan, and reports false if ctx ends first.
 func awaitRescan(ctx context.Context) bool {
-	select {
-	case <-time.After(networkRescan):
-		return true
-	case <-ctx.Done():
-		return false
-	}
+	return clock.Sleep(ctx, networkRescan) == nil
 }
 
 func (b *networkBeacon) receive(ctx context.Context) {

@@ -89,7 +89,7 @@ func (t *topicDriver) countSubscribers(name string) (nodes int, progress <-chan 
 	if err != nil {
 		return 0, nil, err
 	}
-	return route.Nodes, t.progressSignal(), nil
+	return route.Nodes, t.progress.Next(), nil
 }
 
 func (t *topicDriver) publish(ctx context.Context, name string, payload []byte) error {
@@ -172,7 +172,7 @@ func (t *topicDriver) tryPublish(m *topic.Message, policy *access.Policy) (next 
 	case err == nil && len(route.Local) > 0:
 		next.pause = t.deliverLocally(route, m, policy)
 	case err != nil && errors.Is(err, ErrSlowPeer):
-		next.room = t.progressSignal()
+		next.room = t.progress.Next()
 	}
 	return next, err
 }

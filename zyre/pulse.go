@@ -3,6 +3,7 @@ package zyre
 import (
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
@@ -31,9 +32,6 @@ func (p *pulses) beat(now, next mono.Time) {
 	}
 	p.last = now
 	for _, tick := range p.ticks {
-		select {
-		case tick <- struct{}{}:
-		default:
-		}
+		clock.Wake(tick)
 	}
 }

@@ -205,7 +205,7 @@ func (w *peerConn) read(msgs []zre.Msg, foreign int, malformed error) (crowded b
 		n.mu.scratch.read = node.Read{}
 		n.mu.reads.reader = nil
 		if w.link.Dialled() || n.mu.topics.awaitsWindow {
-			n.signalRoom() // the peer may have granted credit, or answered a PING
+			n.mu.waiters.room.Broadcast() // the peer may have granted credit, or answered a PING
 		}
 		if borrowed != nil {
 			*borrowed = n.mu.fx.Events
@@ -235,7 +235,7 @@ func (w *peerConn) awaitEntry() {
 	for {
 		n.mu.Lock()
 		crowded := n.mu.engine.ShouldPauseReading(w.link)
-		changed := n.changeSignal()
+		changed := n.mu.waiters.changed.Next()
 		ended := w.ended()
 		n.mu.Unlock()
 		if !crowded {

@@ -176,7 +176,7 @@ func (t *topicDriver) add(s *Subscription, filter string) error {
 		// Without a policy, the reader checks whether this node may still publish the value.
 		s.push(run, &origin{topic: m.Topic, peer: t.n.id, name: t.n.name, key: t.ownKey, isShared: isShared, isRetained: true})
 	})
-	t.signalProgress()
+	t.progress.Broadcast()
 	return nil
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/framing"
 	"github.com/zyremesh/go-zyre/internal/mono"
@@ -52,7 +53,7 @@ type topicDriver struct {
 	engine        topic.Engine
 	subscriptions map[*Subscription][]string // the open ones, with their filters
 	ownOrigin     *origin                    // the origin of the last message that this node published to itself
-	progress      chan struct{}              // closed when outboxes shrink or subscribers change; nil if nobody waits
+	progress      clock.Signal               // broadcast when outboxes shrink or subscribers change
 	counts        topicCounts                // without what the queues of subscriptions have yet to report
 	lastIdleSend  mono.Time                  // when Publish last found the flusher idle
 	hasReceived   bool                       // a message has arrived since the last Publish
@@ -125,7 +126,7 @@ func (t *topicDriver) observe(ev *Event) {
 		if ev.Reason != node.ReasonGoodbye {
 			t.gaps.add(ev.Peer)
 		}
-		t.signalProgress()
+		t.progress.Broadcast()
 	case ev.Kind == Stop:
 		t.isStopped = true
 		for s := range t.subscriptions {
@@ -158,8 +159,8 @@ func (t *topicDriver) receive(ev *Event) {
 	t.logNotes()
 	if !topic.HasRecords(ev.Frames[0]) {
 		t.kickFlusher()
-		t.signalProgress()
-		t.n.signalChange() // a condition of WaitFor may depend on the subscribers
+		t.progress.Broadcast()
+		t.n.mu.waiters.changed.Broadcast() // a condition of WaitFor may depend on the subscribers
 	}
 }
 
@@ -222,21 +223,5 @@ func (t *topicDriver) collectCounts(s *Subscription) {
 func (t *topicDriver) logNotes() {
 	for _, note := range t.engine.TakeNotes() {
 		t.warn(node.Note{Peer: note.Peer, Text: note.Text, Info: note.Info})
-	}
-}
-
-// progressSignal returns a channel that signalProgress closes. The caller must hold mu.
-func (t *topicDriver) progressSignal() <-chan struct{} {
-	if t.progress == nil {
-		t.progress = make(chan struct{})
-	}
-	return t.progress
-}
-
-// signalProgress wakes the calls that wait for room or for subscribers. The caller must hold mu.
-func (t *topicDriver) signalProgress() {
-	if t.progress != nil {
-		close(t.progress)
-		t.progress = nil
 	}
 }

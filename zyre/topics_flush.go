@@ -127,7 +127,7 @@ func (t *topicDriver) flush() (result flushResult) {
 	t.mu.Lock()
 	t.isKicked = false
 	if t.engine.Tick(now) {
-		t.signalProgress()
+		t.progress.Broadcast()
 	}
 	t.engine.ChargeOverrun(now, n.clock.now)
 	t.whispers = t.engine.Outgoing(t.whispers[:0])
@@ -177,7 +177,7 @@ func (t *topicDriver) recordResults(now mono.Time) (result flushResult) {
 	clear(t.whispers)
 	t.logNotes()
 	if result.sentAny { // otherwise, a blocked Publish and the flusher would wake each other forever
-		t.signalProgress()
+		t.progress.Broadcast()
 	}
 	return result
 }
@@ -233,12 +233,12 @@ func (t *topicDriver) drain(ctx context.Context) bool {
 	t.isClosed = true
 	t.engine.Close()
 	t.kickFlusher()
-	t.signalProgress()
+	t.progress.Broadcast()
 	t.mu.Unlock()
 	for {
 		t.mu.Lock()
 		names := t.engine.Undelivered()
-		progress := t.progressSignal()
+		progress := t.progress.Next()
 		t.mu.Unlock()
 		if len(names) == 0 {
 			return true

@@ -23,7 +23,7 @@ func (t *topicDriver) noteOwedFilters() {
 	}
 	isServed := func(peer ID) bool { return !slices.Contains(owed, peer) }
 	if slices.ContainsFunc(o.owed, isServed) {
-		t.n.signalRoom()
+		t.n.mu.waiters.room.Broadcast()
 	}
 	o.owed = owed
 	o.delaysShout = slices.DeleteFunc(o.delaysShout, isServed)

@@ -7,14 +7,15 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/leaves"
 	"github.com/zyremesh/go-zyre/internal/namesake"
 )
 
 // waiters has the signals for calls that wait. Guarded by Node.mu.
 type waiters struct {
-	room    chan struct{} // closed when there may be room for a peer; nil if no call waits
-	changed chan struct{} // closed when a peer enters, exits or changes groups; nil if no call waits
+	room    clock.Signal // broadcast when there may be room for a peer
+	changed clock.Signal // broadcast when a peer enters, exits or changes groups
 }
 
 // WaitPeer blocks until a peer with the given name is connected, and returns it. It
@@ -123,21 +124,5 @@ func (n *Node) watch() <-chan struct{} {
 	if n.mu.phase != phaseRunning {
 		return nil
 	}
-	return n.changeSignal()
-}
-
-// changeSignal is like watch, for a node that is not closed. The caller must hold mu.
-func (n *Node) changeSignal() <-chan struct{} {
-	if n.mu.waiters.changed == nil {
-		n.mu.waiters.changed = make(chan struct{})
-	}
-	return n.mu.waiters.changed
-}
-
-// signalChange wakes calls that wait for a peer or group. The caller must hold mu.
-func (n *Node) signalChange() {
-	if n.mu.waiters.changed != nil {
-		close(n.mu.waiters.changed)
-		n.mu.waiters.changed = nil
-	}
+	return n.mu.waiters.changed.Next()
 }

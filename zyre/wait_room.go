@@ -77,16 +77,5 @@ func (n *Node) roomSignal(err error) <-chan struct{} {
 	if err == nil || !errors.Is(err, node.ErrSlowPeer) {
 		return nil
 	}
-	if n.mu.waiters.room == nil {
-		n.mu.waiters.room = make(chan struct{})
-	}
-	return n.mu.waiters.room
-}
-
-// signalRoom makes calls that wait for room try again. The caller must hold mu.
-func (n *Node) signalRoom() {
-	if n.mu.waiters.room != nil {
-		close(n.mu.waiters.room)
-		n.mu.waiters.room = nil
-	}
+	return n.mu.waiters.room.Next()
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/hashicorp/memberlist"
 
 	"github.com/zyremesh/go-zyre/internal/backoff"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -236,12 +237,7 @@ func (s *swim) Update(self zyre.SwimSelf) {
 }
 
 // wakeUp wakes the goroutine.
-func (s *swim) wakeUp() {
-	select {
-	case s.wake <- struct{}{}:
-	default:
-	}
-}
+func (s *swim) wakeUp() { clock.Wake(s.wake) }
 
 // Addr returns the address at which members reach this node.
 func (s *swim) Addr() netip.AddrPort {

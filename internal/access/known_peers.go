@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -162,10 +163,7 @@ func (t *KnownPeers) Entered(id zre.ID, name string) {
 	if !fresh {
 		return
 	}
-	select {
-	case t.wake <- struct{}{}:
-	default:
-	}
+	clock.Wake(t.wake)
 }
 
 // Unsaved returns a channel that receives a value when there is a new peer for Save.

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/framing"
 	"github.com/zyremesh/go-zyre/node"
 )
@@ -72,10 +73,10 @@ type Queue struct {
 
 	mu          sync.Mutex
 	head, tail  *chunk
-	msgs, bytes int           // whispers and shouts not returned yet, and the bytes of their content and of the headers of Enter events
-	events      int           // all events not returned yet, and those that were returned from cur
-	cancelAt    int           // number of events other than messages at which cancel runs
-	room        chan struct{} // closed when full ends; nil if nobody waits
+	msgs, bytes int          // whispers and shouts not returned yet, and the bytes of their content and of the headers of Enter events
+	events      int          // all events not returned yet, and those that were returned from cur
+	cancelAt    int          // number of events other than messages at which cancel runs
+	room        clock.Signal // broadcast when full ends
 	closed      bool
 
 	msgCredit, byteCredit creditAccount
@@ -197,10 +198,7 @@ func (q *Queue) Wake() {
 	if q.waiting.Load() == 0 {
 		q.Interrupt()
 	}
-	select {
-	case q.ready <- struct{}{}:
-	default:
-	}
+	clock.Wake(q.ready)
 }
 
 // wakeSleeper is like Wake, but does nothing unless a receiver sleeps.

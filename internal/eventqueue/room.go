@@ -100,10 +100,7 @@ func (q *Queue) WaitRoom(ended, stopped <-chan struct{}, timeout <-chan time.Tim
 		q.mu.Unlock()
 		return true
 	}
-	if q.room == nil {
-		q.room = make(chan struct{})
-	}
-	room := q.room
+	room := q.room.Next()
 	q.mu.Unlock()
 	// All paused connections resume, even if the first one fills the queue again. Otherwise a busy
 	// peer could starve the others.
@@ -130,10 +127,7 @@ func (q *Queue) Reopen() {
 // resumeReaders marks the queue as not full. The caller must hold q.mu.
 func (q *Queue) resumeReaders() {
 	q.full.Store(false)
-	if q.room != nil {
-		close(q.room)
-		q.room = nil
-	}
+	q.room.Broadcast()
 }
 
 // hasReserve reports whether messages fit into the space that is reserved for quiet peers.

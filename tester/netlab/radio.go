@@ -10,6 +10,8 @@ import (
 	"os"
 	"sync"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/clock"
 )
 
 // maxFrame is more than the size of an Ethernet frame.
@@ -133,10 +135,7 @@ func (r *relay) read(tap *os.File, station int, port string) {
 		r.ports[senderOf(buf[:n])] = port
 		r.medium.Send(time.Now(), station, bytes.Clone(buf[:n]))
 		r.mu.Unlock()
-		select {
-		case r.sent <- struct{}{}:
-		default:
-		}
+		clock.Wake(r.sent)
 	}
 }
 

@@ -151,12 +151,7 @@ func (c *controller) exited(ev *zyre.Event) {
 	}
 }
 
-func (c *controller) changed() {
-	select {
-	case c.agentsChanged <- struct{}{}:
-	default:
-	}
-}
+func (c *controller) changed() { clock.Wake(c.agentsChanged) }
 
 func (c *controller) progress(format string, args ...any) {
 	if c.cfg.Progress != nil {

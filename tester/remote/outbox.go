@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/tester/actor"
 	"github.com/zyremesh/go-zyre/tester/history"
 )
@@ -80,10 +81,7 @@ func (o *outbox) add(item func(dst []byte) []byte) {
 	}
 	o.buf = item(o.buf)
 	if len(o.buf) >= flushBytes {
-		select {
-		case o.wake <- struct{}{}:
-		default:
-		}
+		clock.Wake(o.wake)
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"sync"
 
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/zrelog"
 )
 
@@ -16,8 +17,8 @@ type queue struct {
 	mu    sync.Mutex
 	list  []zrelog.Record
 	bytes int
-	adds  []queueAdd    // the parts of list
-	room  chan struct{} // closed when there is room; nil if no caller is waiting
+	adds  []queueAdd   // the parts of list
+	room  clock.Signal // broadcast when there is room
 }
 
 // queueAdd is the size of the records that one call has added.
@@ -64,10 +65,7 @@ func (q *queue) put(ctx context.Context, records []zrelog.Record, bytes int) boo
 			q.mu.Unlock()
 			return true
 		}
-		if q.room == nil {
-			q.room = make(chan struct{})
-		}
-		room := q.room
+		room := q.room.Next()
 		q.mu.Unlock()
 		select {
 		case <-room:
@@ -97,12 +95,7 @@ func (q *queue) add(records []zrelog.Record, bytes int) {
 }
 
 // signal wakes take.
-func (q *queue) signal() {
-	select {
-	case q.ready <- struct{}{}:
-	default:
-	}
-}
+func (q *queue) signal() { clock.Wake(q.ready) }
 
 // take waits for records and removes about batch of them, reusing the memory of used. It returns nil if
 // the queue is closed and empty, or if ctx is done.
@@ -120,9 +113,8 @@ func (q *queue) take(ctx context.Context, used []zrelog.Record, batch int) []zre
 		q.mu.Lock()
 		clear(used)
 		list := q.remove(used[:0], batch)
-		if len(list) > 0 && q.room != nil {
-			close(q.room)
-			q.room = nil
+		if len(list) > 0 {
+			q.room.Broadcast()
 		}
 		q.mu.Unlock()
 		if len(list) > 0 {

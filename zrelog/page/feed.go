@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
@@ -86,12 +87,7 @@ func (p *Page) Stored(records []zrelog.Record) {
 	}
 }
 
-func (f *feed) wakeUp() {
-	select {
-	case f.woken <- struct{}{}:
-	default:
-	}
-}
+func (f *feed) wakeUp() { clock.Wake(f.woken) }
 
 // advance moves the columns of rates to a second.
 func (f *feed) advance(second int64) {

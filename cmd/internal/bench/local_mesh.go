@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -108,12 +109,7 @@ func (m *localMesh) count(mb *member, ev *zyre.Event, others int) {
 	}
 }
 
-func (m *localMesh) changed() {
-	select {
-	case m.change <- struct{}{}:
-	default:
-	}
-}
+func (m *localMesh) changed() { clock.Wake(m.change) }
 
 // awaitAll waits until all nodes are connected to each other, and returns how many are.
 func (m *localMesh) awaitAll(ctx context.Context, atMost time.Duration) (int, error) {

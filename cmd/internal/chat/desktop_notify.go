@@ -6,6 +6,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/clock"
 )
 
 const (
@@ -84,10 +86,7 @@ func (n *Notifier) Subjects() (subjects []string) {
 // queue wakes Run for a notification. The caller must hold mu.
 func (n *Notifier) queue(note Notification) {
 	n.waiting = put(n.waiting, note, maxWaiting)
-	select {
-	case n.due <- struct{}{}:
-	default:
-	}
+	clock.Wake(n.due)
 }
 
 // put replaces the notification with the same topic, or appends note. At the limit, it drops the oldest
@@ -137,10 +136,7 @@ func (n *Notifier) Run(ctx context.Context, report func(error)) {
 		}
 		isFailing = err != nil
 		n.remember(note)
-		select {
-		case <-time.After(showInterval):
-		case <-ctx.Done():
-		}
+		_ = clock.Sleep(ctx, showInterval)
 	}
 }
 

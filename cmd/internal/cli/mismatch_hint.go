@@ -54,10 +54,7 @@ func (c *peerTracker) observe(ev *zyre.Event) {
 		}
 		delete(c.siblings, ev.Peer)
 		c.lastExit = time.Now()
-		select {
-		case c.exit <- struct{}{}:
-		default:
-		}
+		clock.Wake(c.exit)
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/beacon"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/pathmtu"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -105,10 +106,7 @@ func (m *lossMeter) start(ctx context.Context, node *zyre.Node) (stop func()) {
 	}
 	work.Go(func() {
 		for last := time.Now(); ctx.Err() == nil; {
-			select {
-			case <-time.After(lossTick):
-			case <-ctx.Done():
-			}
+			_ = clock.Sleep(ctx, lossTick)
 			if time.Since(last) >= pauseTime || ctx.Err() != nil {
 				m.notePause()
 			}

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/windows"
+
+	"github.com/zyremesh/go-zyre/internal/clock"
 )
 
 // guardPool is empty on Windows, where the system kills a tree when zyre exits.
@@ -114,10 +116,7 @@ func (t *tree) signal(sig os.Signal) {
 		return
 	}
 	t.job.kill(codeKilled)
-	select {
-	case t.woken <- struct{}{}:
-	default:
-	}
+	clock.Wake(t.woken)
 }
 
 // terminate kills all processes.

@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 )
@@ -42,10 +43,7 @@ func (s *prunedStore) Append(ctx context.Context, records []zrelog.Record) error
 	}
 	if s.added >= s.bytes/10 {
 		s.added = 0
-		select {
-		case s.grown <- struct{}{}:
-		default:
-		}
+		clock.Wake(s.grown)
 	}
 	return nil
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -13,10 +14,7 @@ func AwaitServeRule(ctx context.Context, node *zyre.Node, name string) error {
 	guard := hooks.Guard(node)
 	changed := make(chan struct{}, 1)
 	stop := guard.OnChange(func() {
-		select {
-		case changed <- struct{}{}:
-		default:
-		}
+		clock.Wake(changed)
 	})
 	defer stop()
 	for !access.AllowsService(guard.Policy(), guard.Self().Key, access.Serve, name, nil) {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/order"
@@ -221,10 +222,7 @@ func WarnUnlessKeeper(node *zyre.Node, name string, notes io.Writer) (stop func(
 	ctx, cancel := context.WithCancel(context.Background())
 	changed := make(chan struct{}, 1)
 	unwatch := g.OnChange(func() {
-		select {
-		case changed <- struct{}{}:
-		default:
-		}
+		clock.Wake(changed)
 	})
 	var done sync.WaitGroup
 	done.Go(func() {

@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"sync"
 
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/naming"
 )
 
@@ -24,10 +25,7 @@ func (l *hubLog) WithGroup(string) slog.Handler            { return l }
 
 func (l *hubLog) Handle(_ context.Context, r slog.Record) error {
 	if r.Message == naming.NoteHubListed {
-		select {
-		case l.listed <- struct{}{}:
-		default:
-		}
+		clock.Wake(l.listed)
 	}
 	r.Attrs(func(a slog.Attr) bool {
 		if a.Key == "info" {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
 )
@@ -162,14 +163,14 @@ func (t *Tracker) saveTurns() {
 	}
 	if appendfile.Append(t.stored.path, 0, append(text, '\n')) != nil || writeProgress(t.stored.batchPath, unfinished) != nil {
 		t.saveProgress(false) // it creates a missing file, replaces a partial line, or reports the error
-		signal(t.looked)
+		clock.Wake(t.looked)
 		return
 	}
 	if t.stored.err == nil {
 		t.apply(func() {
 			t.released = append(t.released, t.engine.Saved()...)
 			if len(t.released) > 0 {
-				signal(t.advanced)
+				clock.Wake(t.advanced)
 			}
 		})
 	}

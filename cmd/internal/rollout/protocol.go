@@ -153,11 +153,3 @@ func publishedFiles(ctx context.Context, c *content.Content, isPartial bool) ite
 func fileOf(ev *content.Event) engine.File {
 	return engine.File{Group: ev.Group, Name: ev.File.Path, SHA256: ev.File.SHA256.String()}
 }
-
-// signal wakes the goroutine that receives from c, which has a buffer of one. It never blocks.
-func signal(c chan<- struct{}) {
-	select {
-	case c <- struct{}{}:
-	default:
-	}
-}

@@ -13,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -222,11 +223,11 @@ func (p *Publisher) learn(file engine.File, u *engine.Update) {
 	switch {
 	case pub == nil:
 	case pub.Learn(engine.History(u.Seen)):
-		signal(p.learned)
+		clock.Wake(p.learned)
 	case pub.Fresh && u.State == engine.Conflict:
 		// The ledger may have been restored from a backup. A new origin lets the next attempt succeed.
 		p.isBehind = true
-		signal(p.learned)
+		clock.Wake(p.learned)
 	}
 }
 

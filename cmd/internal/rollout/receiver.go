@@ -64,7 +64,7 @@ type Receiver struct {
 
 	listings fairshare.Ledger // guarded by mu; inventories that are being sent
 	watches  fairshare.Ledger // guarded by mu; open calls of recorders
-	changed  chan struct{}    // guarded by mu; see nextChange
+	changed  clock.Signal     // guarded by mu; see nextChange
 
 	unsavedRecords unsaved[engine.Record]       // guarded by mu
 	unsavedEntries unsaved[engine.JournalEntry] // guarded by mu
@@ -130,13 +130,13 @@ func (r *Receiver) apply(input func()) {
 	r.unsavedRecords.add(effects.Records)
 	r.unsavedEntries.add(effects.Store)
 	for _, q := range effects.Updated {
-		signal(r.updated[q])
+		clock.Wake(r.updated[q])
 	}
 	if len(effects.Records) > 0 || len(effects.Store) > 0 {
-		r.noteChange()
+		r.changed.Broadcast()
 	}
 	if effects.Queued {
-		signal(r.queued)
+		clock.Wake(r.queued)
 	}
 }
 
@@ -157,10 +157,10 @@ func (r *Receiver) Note(ev *content.Event) {
 			r.engine.TransferFailed(file, ev.Peer, console.WithoutPackages(ev.Reason))
 		case ev.Kind == content.Delivered:
 			r.engine.Delivered(file, sender)
-			r.noteChange()
+			r.changed.Broadcast()
 		case ev.Kind == content.Retracted:
 			r.engine.Retracted(file)
-			r.noteChange()
+			r.changed.Broadcast()
 		default:
 			r.engine.Progressed(file)
 		}

@@ -164,7 +164,7 @@ func (r *Recorder) maintain(ctx context.Context) error {
 func (r *Recorder) markUnsaved(key curve.Key) {
 	if !r.unsaved[key] {
 		r.unsaved[key] = true
-		signal(r.dirty)
+		clock.Wake(r.dirty)
 	}
 }
 

@@ -60,7 +60,7 @@ func (r *Recorder) noteJoin(ev *zyre.Event) {
 		return
 	}
 	if joined, isWatched := r.joined.Load(ev.Peer); isWatched {
-		signal(joined.(chan struct{}))
+		clock.Wake(joined.(chan struct{}))
 	}
 }
 

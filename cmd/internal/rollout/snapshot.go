@@ -155,16 +155,5 @@ func (r *Receiver) snapshot(call *service.Request) *Snapshot {
 func (r *Receiver) nextChange() <-chan struct{} {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.changed == nil {
-		r.changed = make(chan struct{})
-	}
-	return r.changed
-}
-
-// noteChange closes the channel of nextChange. The caller must hold r.mu.
-func (r *Receiver) noteChange() {
-	if r.changed != nil {
-		close(r.changed)
-		r.changed = nil
-	}
+	return r.changed.Next()
 }

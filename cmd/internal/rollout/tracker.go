@@ -13,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/service"
@@ -115,7 +116,7 @@ func (t *Tracker) apply(input func()) {
 		t.pollers[poll] = t.startPoller(poll)
 	}
 	for _, poll := range effects.Wake {
-		signal(t.pollers[poll].wake)
+		clock.Wake(t.pollers[poll].wake)
 	}
 	for _, poll := range effects.Stop {
 		t.pollers[poll].cancel()
@@ -160,7 +161,7 @@ func (t *Tracker) Start(ctx context.Context, p *Publisher) {
 				return // the publisher is shutting down
 			}
 			t.setFiles(files)
-			signal(t.looked)
+			clock.Wake(t.looked)
 		}
 	})
 	// A server may report events while it resumes, so the goroutine that consumes them cannot do this.
@@ -230,7 +231,7 @@ func (t *Tracker) Look(now time.Time, st *content.Stats) (news []Report) {
 	if isUpdating, _ := t.Batch(); isUpdating {
 		t.publisher.prolong() // the next batch has not seen the offer yet
 	}
-	signal(t.looked)
+	clock.Wake(t.looked)
 	return t.TakeNews()
 }
 

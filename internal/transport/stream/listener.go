@@ -104,7 +104,7 @@ func (h *Host) enqueue(c *Conn) bool {
 	}
 	// Aborted streams no longer count against the limits, so they must not pile up here.
 	l.queue = slices.DeleteFunc(append(l.queue, c), func(c *Conn) bool { return c.slot.stage == stageFreed })
-	l.arrived.broadcast()
+	l.arrived.Broadcast()
 	return true
 }
 
@@ -152,7 +152,7 @@ func (l *listener) end(err error) (unaccepted []*Conn) {
 	}
 	l.err = err
 	delete(l.host.listeners, l.port)
-	l.arrived.broadcast()
+	l.arrived.Broadcast()
 	unaccepted = l.queue
 	l.queue = nil
 	return unaccepted

@@ -50,7 +50,7 @@ func (p *pipe) Read(b []byte) (int, error) {
 		case hasPassed(p.readDeadline):
 			return 0, os.ErrDeadlineExceeded
 		case p.input.Len() > 0 || len(b) == 0:
-			p.changed.broadcast()
+			p.changed.Broadcast()
 			return p.input.Read(b)
 		case p.inputErr != nil:
 			return 0, p.inputErr
@@ -73,7 +73,7 @@ func (p *pipe) Write(b []byte) (n int, _ error) {
 		if part := min(len(b)-n, pipeWindow-p.peer.input.Len()); part > 0 {
 			p.peer.input.Write(b[n : n+part])
 			n += part
-			p.changed.broadcast()
+			p.changed.Broadcast()
 		}
 		if n == len(b) {
 			return n, nil
@@ -86,7 +86,7 @@ func (p *pipe) update(change func()) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	change()
-	p.changed.broadcast()
+	p.changed.Broadcast()
 	return nil
 }
 

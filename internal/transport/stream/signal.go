@@ -4,20 +4,13 @@ import (
 	"context"
 	"sync"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/clock"
 )
 
 // signal is a condition variable whose wait can time out. Its methods require the lock that
 // guards the condition. The zero value is ready to use.
-type signal struct {
-	changed chan struct{} // nil if nobody waits
-}
-
-func (s *signal) broadcast() {
-	if s.changed != nil {
-		close(s.changed)
-		s.changed = nil
-	}
-}
+type signal struct{ clock.Signal }
 
 // wait releases mu until the next broadcast or the deadline. A zero deadline means none.
 func (s *signal) wait(mu *sync.Mutex, deadline time.Time) {
@@ -32,10 +25,7 @@ func (s *signal) wait(mu *sync.Mutex, deadline time.Time) {
 
 // waitContext releases mu until the next broadcast or the end of ctx.
 func (s *signal) waitContext(ctx context.Context, mu *sync.Mutex) {
-	if s.changed == nil {
-		s.changed = make(chan struct{})
-	}
-	changed := s.changed
+	changed := s.Next()
 	mu.Unlock()
 	defer mu.Lock()
 	select {

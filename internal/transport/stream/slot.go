@@ -155,7 +155,7 @@ func (h *Host) advance(s *slot, to stage) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	s.stage = max(s.stage, to)
-	h.slotChanged.broadcast()
+	h.slotChanged.Broadcast()
 }
 
 // establish completes the handshake of c, unless that was interrupted. From then on, c frees its slot.
@@ -172,7 +172,7 @@ func (h *Host) establish(c *Conn) error {
 	s.conn = c
 	s.stage = stageOpen
 	s.cancel(nil)
-	h.slotChanged.broadcast()
+	h.slotChanged.Broadcast()
 	return nil
 }
 
@@ -187,6 +187,6 @@ func (h *Host) free(s *slot) {
 	s.stage = stageFreed
 	h.slots = slices.DeleteFunc(h.slots, func(other *slot) bool { return other == s })
 	h.retire(s)
-	h.slotChanged.broadcast()
+	h.slotChanged.Broadcast()
 	h.work.Done()
 }

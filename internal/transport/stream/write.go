@@ -168,7 +168,7 @@ func (c *Conn) applyWriteDeadline() {
 		deadline = longAgo
 	}
 	_ = c.socket.SetWriteDeadline(deadline) // if the socket has failed, Write reports why
-	c.changed.broadcast()
+	c.changed.Broadcast()
 }
 
 // flushLater copies sealed to the backlog. It requires writeTurn and mu.

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/talk"
 )
 
@@ -57,12 +58,7 @@ func (f *feed) change(edit func()) {
 	f.Refresh()
 }
 
-func (f *feed) Refresh() {
-	select {
-	case f.changed <- struct{}{}:
-	default:
-	}
-}
+func (f *feed) Refresh() { clock.Wake(f.changed) }
 
 // add appends an item to a list. It never changes an item that read has returned. The caller must hold mu.
 func (f *feed) add(list *[]item, it item) {

@@ -12,6 +12,7 @@ import (
 	"github.com/coder/websocket"
 	"github.com/coder/websocket/wsjson"
 
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/talk"
 )
 
@@ -184,10 +185,7 @@ func (c *socket) pushEvents(ctx context.Context) {
 		if err != nil {
 			return
 		}
-		select {
-		case <-time.After(batchInterval):
-		case <-ctx.Done():
-		}
+		_ = clock.Sleep(ctx, batchInterval)
 	}
 }
 

@@ -44,6 +44,12 @@ func PrepareDatabase(path string) (string, error) {
 	return path, f.Close()
 }
 
+// Exists reports whether path is known to name anything, even a dangling link.
+func Exists(path string) bool {
+	_, err := os.Lstat(path)
+	return err == nil
+}
+
 // StoreMoved reports whether path no longer refers to an open file, because the file was moved, removed or
 // replaced, or another disk was mounted.
 func StoreMoved(path string, open fs.FileInfo) bool {

@@ -41,10 +41,10 @@ const queryTimeout = 20 * time.Second
 type badRequest struct{ error }
 
 // answer runs ask and writes the result as JSON, or the error as a line of text.
-func (p *Page) answer(w http.ResponseWriter, r *http.Request, ask func(context.Context) (any, error)) {
+func (p *Page) answer(w http.ResponseWriter, r *http.Request, ask func(context.Context, *http.Request) (any, error)) {
 	ctx, cancel := context.WithTimeout(r.Context(), queryTimeout)
 	defer cancel()
-	v, err := ask(ctx)
+	v, err := ask(ctx, r)
 	var bad badRequest
 	switch {
 	case err == nil:
@@ -83,40 +83,36 @@ func timeOf(r *http.Request, name string) (time.Time, error) {
 // milli returns the time that an entry is filed under.
 func milli(e *store.Entry) int64 { return store.Filed(&e.Record) / int64(time.Millisecond) }
 
-func (p *Page) about(w http.ResponseWriter, r *http.Request) {
-	p.answer(w, r, func(ctx context.Context) (any, error) {
-		s, err := p.opt.Store.Stats(ctx)
-		if err != nil {
-			return nil, err
-		}
-		a := struct {
-			Collector string `json:"collector"`
-			Version   string `json:"version"`
-			First     int64  `json:"first"`
-			Last      int64  `json:"last"`
-			Entries   int64  `json:"entries"`
-			Bytes     int64  `json:"bytes"`
-			Dropped   int64  `json:"dropped"`
-		}{Collector: p.opt.Name, Version: p.opt.Version, Entries: s.Records, Bytes: s.Bytes}
-		if s.Records > 0 {
-			a.First = s.Oldest.UnixMilli()
-			a.Last = s.Newest.UnixMilli()
-		}
-		if p.opt.Dropped != nil {
-			a.Dropped = p.opt.Dropped()
-		}
-		return a, nil
-	})
+func (p *Page) about(ctx context.Context, _ *http.Request) (any, error) {
+	s, err := p.opt.Store.Stats(ctx)
+	if err != nil {
+		return nil, err
+	}
+	a := struct {
+		Collector string `json:"collector"`
+		Version   string `json:"version"`
+		First     int64  `json:"first"`
+		Last      int64  `json:"last"`
+		Entries   int64  `json:"entries"`
+		Bytes     int64  `json:"bytes"`
+		Dropped   int64  `json:"dropped"`
+	}{Collector: p.opt.Name, Version: p.opt.Version, Entries: s.Records, Bytes: s.Bytes}
+	if s.Records > 0 {
+		a.First = s.Oldest.UnixMilli()
+		a.Last = s.Newest.UnixMilli()
+	}
+	if p.opt.Dropped != nil {
+		a.Dropped = p.opt.Dropped()
+	}
+	return a, nil
 }
 
-func (p *Page) mesh(w http.ResponseWriter, r *http.Request) {
-	p.answer(w, r, func(ctx context.Context) (any, error) {
-		at, err := timeOf(r, "at")
-		if err != nil {
-			return nil, err
-		}
-		return p.history.view(ctx, at)
-	})
+func (p *Page) mesh(ctx context.Context, r *http.Request) (any, error) {
+	at, err := timeOf(r, "at")
+	if err != nil {
+		return nil, err
+	}
+	return p.history.view(ctx, at)
 }
 
 // entry is a record on the page.
@@ -163,25 +159,23 @@ func withPlainReason(attrs map[string]any) map[string]any {
 const maxEntries = 1000
 
 // entries handles a search of the raw records.
-func (p *Page) entries(w http.ResponseWriter, r *http.Request) {
-	p.answer(w, r, func(ctx context.Context) (any, error) {
-		f, err := filterOf(r)
-		if err != nil {
-			return nil, err
-		}
-		page, err := p.opt.Store.Query(ctx, f)
-		if err != nil {
-			return nil, err
-		}
-		out := struct {
-			Entries []entry `json:"entries"`
-			More    bool    `json:"more"`
-		}{make([]entry, 0, len(page.Entries)), page.More}
-		for i := range page.Entries {
-			out.Entries = append(out.Entries, entryOf(&page.Entries[i]))
-		}
-		return out, nil
-	})
+func (p *Page) entries(ctx context.Context, r *http.Request) (any, error) {
+	f, err := filterOf(r)
+	if err != nil {
+		return nil, err
+	}
+	page, err := p.opt.Store.Query(ctx, f)
+	if err != nil {
+		return nil, err
+	}
+	out := struct {
+		Entries []entry `json:"entries"`
+		More    bool    `json:"more"`
+	}{make([]entry, 0, len(page.Entries)), page.More}
+	for i := range page.Entries {
+		out.Entries = append(out.Entries, entryOf(&page.Entries[i]))
+	}
+	return out, nil
 }
 
 // nonStatusEvents lists all events except Status, which makes up most of an idle mesh's log.

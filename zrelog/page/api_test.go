@@ -14,7 +14,7 @@ func TestAnswersHaveNoControlCharacters(t *testing.T) {
 	}
 	p := &Page{opt: Options{Log: slog.New(slog.DiscardHandler)}}
 	w := httptest.NewRecorder()
-	p.answer(w, httptest.NewRequest("GET", "/", nil), func(context.Context) (any, error) { return "a\u009b31mb", nil })
+	p.answer(w, httptest.NewRequest("GET", "/", nil), func(context.Context, *http.Request) (any, error) { return "a\u009b31mb", nil })
 	if got := w.Body.String(); got != `"a\u009b31mb"`+"\n" {
 		t.Errorf("%q", got)
 	}

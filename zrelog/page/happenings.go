@@ -77,136 +77,128 @@ func span(r *http.Request) (from, to time.Time, err error) {
 }
 
 // happenings serves the merged events, newest first.
-func (p *Page) happenings(w http.ResponseWriter, r *http.Request) {
-	p.answer(w, r, func(ctx context.Context) (any, error) {
-		from, to, err := span(r)
-		if err != nil {
-			return nil, err
-		}
-		only, text := r.FormValue("only"), usertext.Fold(strings.TrimSpace(r.FormValue("text")))
-		out := struct {
-			Happenings []happening `json:"happenings"`
-			More       bool        `json:"more"`
-		}{Happenings: []happening{}}
-		err = p.history.span(ctx, from, func(s *story.Story) {
-			for _, row := range slices.Backward(s.Rows()) {
-				at := row.At / 1e6
-				if at < from.UnixMilli() || at > to.UnixMilli() {
-					continue
-				}
-				lacksProblem := only == "problems" && !row.Problem()
-				lacksLine := only == "log" && row.Kind != story.Line
-				if lacksProblem || lacksLine {
-					continue
-				}
-				if text != "" && !strings.Contains(searchedText(row), text) {
-					continue
-				}
-				out.More = len(out.Happenings) == maxHappenings
-				if out.More {
-					break
-				}
-				out.Happenings = append(out.Happenings, happeningOf(row))
+func (p *Page) happenings(ctx context.Context, r *http.Request) (any, error) {
+	from, to, err := span(r)
+	if err != nil {
+		return nil, err
+	}
+	only, text := r.FormValue("only"), usertext.Fold(strings.TrimSpace(r.FormValue("text")))
+	out := struct {
+		Happenings []happening `json:"happenings"`
+		More       bool        `json:"more"`
+	}{Happenings: []happening{}}
+	err = p.history.span(ctx, from, func(s *story.Story) {
+		for _, row := range slices.Backward(s.Rows()) {
+			at := row.At / 1e6
+			if at < from.UnixMilli() || at > to.UnixMilli() {
+				continue
 			}
-		})
-		return out, err
+			lacksProblem := only == "problems" && !row.Problem()
+			lacksLine := only == "log" && row.Kind != story.Line
+			if lacksProblem || lacksLine {
+				continue
+			}
+			if text != "" && !strings.Contains(searchedText(row), text) {
+				continue
+			}
+			out.More = len(out.Happenings) == maxHappenings
+			if out.More {
+				break
+			}
+			out.Happenings = append(out.Happenings, happeningOf(row))
+		}
 	})
+	return out, err
 }
 
 // health returns the state of the mesh over time, and the number of log lines.
-func (p *Page) health(w http.ResponseWriter, r *http.Request) {
-	p.answer(w, r, func(ctx context.Context) (any, error) {
-		from, to, err := span(r)
-		if err != nil {
-			return nil, err
-		}
-		out := struct {
-			From  int64     `json:"from"`
-			To    int64     `json:"to"`
-			Mesh  []stretch `json:"mesh"`
-			Marks []int64   `json:"marks"` // number of log lines in each step
-		}{From: from.UnixMilli(), To: to.UnixMilli(), Marks: make([]int64, marks)}
-		err = p.history.span(ctx, from, func(s *story.Story) {
-			out.Mesh = stretches(withPauses(s.Health(), s.Pauses()), out.From)
-			for _, row := range s.Rows() {
-				if i := (row.At/1e6 - out.From) * marks / (out.To - out.From); i >= 0 && i < marks {
-					out.Marks[i] += row.Lines
-				}
+func (p *Page) health(ctx context.Context, r *http.Request) (any, error) {
+	from, to, err := span(r)
+	if err != nil {
+		return nil, err
+	}
+	out := struct {
+		From  int64     `json:"from"`
+		To    int64     `json:"to"`
+		Mesh  []stretch `json:"mesh"`
+		Marks []int64   `json:"marks"` // number of log lines in each step
+	}{From: from.UnixMilli(), To: to.UnixMilli(), Marks: make([]int64, marks)}
+	err = p.history.span(ctx, from, func(s *story.Story) {
+		out.Mesh = stretches(withPauses(s.Health(), s.Pauses()), out.From)
+		for _, row := range s.Rows() {
+			if i := (row.At/1e6 - out.From) * marks / (out.To - out.From); i >= 0 && i < marks {
+				out.Marks[i] += row.Lines
 			}
-		})
-		return out, err
+		}
 	})
+	return out, err
 }
 
 // views returns which nodes saw each other at a time.
-func (p *Page) views(w http.ResponseWriter, r *http.Request) {
-	p.answer(w, r, func(ctx context.Context) (any, error) {
-		at, err := timeOf(r, "at")
-		if err != nil {
-			return nil, err
+func (p *Page) views(ctx context.Context, r *http.Request) (any, error) {
+	at, err := timeOf(r, "at")
+	if err != nil {
+		return nil, err
+	}
+	out := struct {
+		Nodes []string `json:"nodes"`
+		Views []string `json:"views"` // connectivity matrix; see story.Story.Views
+	}{}
+	err = p.history.ask(ctx, at, func(s *story.Story, now time.Time, pauses []story.Stretch) {
+		var ids []zre.ID
+		for _, n := range s.Nodes() {
+			ids = append(ids, n.ID)
 		}
-		out := struct {
-			Nodes []string `json:"nodes"`
-			Views []string `json:"views"` // connectivity matrix; see story.Story.Views
-		}{}
-		err = p.history.ask(ctx, at, func(s *story.Story, now time.Time, pauses []story.Stretch) {
-			var ids []zre.ID
-			for _, n := range s.Nodes() {
-				ids = append(ids, n.ID)
-			}
-			out.Nodes = texts(ids)
-			out.Views = s.Views(ids)
-			if _, paused := pauseAt(pauses, now.UnixMilli()); paused {
-				out.Views = slices.Repeat([]string{strings.Repeat("-", len(ids))}, len(ids))
-			}
-		})
-		return out, err
+		out.Nodes = texts(ids)
+		out.Views = s.Views(ids)
+		if _, paused := pauseAt(pauses, now.UnixMilli()); paused {
+			out.Views = slices.Repeat([]string{strings.Repeat("-", len(ids))}, len(ids))
+		}
 	})
+	return out, err
 }
 
 // figures serves latency and message rates over time.
-func (p *Page) figures(w http.ResponseWriter, r *http.Request) {
-	p.answer(w, r, func(ctx context.Context) (any, error) {
-		from, to, err := span(r)
-		if err != nil {
-			return nil, err
+func (p *Page) figures(ctx context.Context, r *http.Request) (any, error) {
+	from, to, err := span(r)
+	if err != nil {
+		return nil, err
+	}
+	steps := int64(marks)
+	if s := r.FormValue("steps"); s != "" {
+		if steps, err = strconv.ParseInt(s, 10, 64); err != nil || steps < 1 || steps > maxSteps {
+			return nil, badRequest{fmt.Errorf("steps=%.40q: expected 1 to %d", s, maxSteps)}
 		}
-		steps := int64(marks)
-		if s := r.FormValue("steps"); s != "" {
-			if steps, err = strconv.ParseInt(s, 10, 64); err != nil || steps < 1 || steps > maxSteps {
-				return nil, badRequest{fmt.Errorf("steps=%.40q: expected 1 to %d", s, maxSteps)}
+	}
+	steps = max(1, min(steps, int64(to.Sub(from)/story.Step)))
+	out := struct {
+		From     int64      `json:"from"`
+		Step     float64    `json:"step"`
+		RTT      []*float64 `json:"rtt"` // ms; null if unknown
+		RTTMax   []*float64 `json:"rttMax"`
+		Messages []*float64 `json:"messages"` // per second
+		Lost     []int64    `json:"lost"`
+		Observed int64      `json:"observed"` // ms of this period during which the collector was running
+	}{
+		From: from.UnixMilli(), Step: float64(to.Sub(from).Milliseconds()) / float64(steps), RTT: make([]*float64, steps),
+		RTTMax: make([]*float64, steps), Messages: make([]*float64, steps), Lost: make([]int64, steps),
+	}
+	err = p.history.span(ctx, from, func(s *story.Story) {
+		now := p.opt.Now().UnixNano()
+		out.Observed = observed(s, from.UnixNano(), min(to.UnixNano(), now)).Milliseconds()
+		for _, a := range s.Samples() {
+			i := int64(float64(a.At/1e6-out.From) / out.Step)
+			if a.At/1e6 < out.From || i >= steps {
+				continue
 			}
+			larger(&out.RTT[i], float64(a.RTT)/1e3, a.RTT > 0)
+			larger(&out.RTTMax[i], float64(a.RTTMax)/1e3, a.RTTMax > 0)
+			complete := a.At+int64(story.Step) <= now // every node has had time to report
+			larger(&out.Messages[i], float64(a.Messages)/story.Step.Seconds(), a.Counted && complete)
+			out.Lost[i] += a.Lost
 		}
-		steps = max(1, min(steps, int64(to.Sub(from)/story.Step)))
-		out := struct {
-			From     int64      `json:"from"`
-			Step     float64    `json:"step"`
-			RTT      []*float64 `json:"rtt"` // ms; null if unknown
-			RTTMax   []*float64 `json:"rttMax"`
-			Messages []*float64 `json:"messages"` // per second
-			Lost     []int64    `json:"lost"`
-			Observed int64      `json:"observed"` // ms of this period during which the collector was running
-		}{
-			From: from.UnixMilli(), Step: float64(to.Sub(from).Milliseconds()) / float64(steps), RTT: make([]*float64, steps),
-			RTTMax: make([]*float64, steps), Messages: make([]*float64, steps), Lost: make([]int64, steps),
-		}
-		err = p.history.span(ctx, from, func(s *story.Story) {
-			now := p.opt.Now().UnixNano()
-			out.Observed = observed(s, from.UnixNano(), min(to.UnixNano(), now)).Milliseconds()
-			for _, a := range s.Samples() {
-				i := int64(float64(a.At/1e6-out.From) / out.Step)
-				if a.At/1e6 < out.From || i >= steps {
-					continue
-				}
-				larger(&out.RTT[i], float64(a.RTT)/1e3, a.RTT > 0)
-				larger(&out.RTTMax[i], float64(a.RTTMax)/1e3, a.RTTMax > 0)
-				complete := a.At+int64(story.Step) <= now // every node has had time to report
-				larger(&out.Messages[i], float64(a.Messages)/story.Step.Seconds(), a.Counted && complete)
-				out.Lost[i] += a.Lost
-			}
-		})
-		return out, err
 	})
+	return out, err
 }
 
 // larger sets *at to v if v is known and larger.

@@ -74,15 +74,18 @@ func New(opt Options) *Page {
 		opt.Log.Error("page: cannot open the embedded files", "error", err) // impossible: dist is embedded
 	}
 	mux := http.NewServeMux()
-	mux.HandleFunc("GET /api/v1/about", p.about)
-	mux.HandleFunc("GET /api/v1/mesh", p.mesh)
-	mux.HandleFunc("GET /api/v1/entries", p.entries)
-	mux.HandleFunc("GET /api/v1/series", p.series)
-	mux.HandleFunc("GET /api/v1/happenings", p.happenings)
-	mux.HandleFunc("GET /api/v1/health", p.health)
-	mux.HandleFunc("GET /api/v1/views", p.views)
-	mux.HandleFunc("GET /api/v1/figures", p.figures)
-	mux.HandleFunc("GET /api/v1/shared", p.shared)
+	api := func(pattern string, ask func(context.Context, *http.Request) (any, error)) {
+		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) { p.answer(w, r, ask) })
+	}
+	api("GET /api/v1/about", p.about)
+	api("GET /api/v1/mesh", p.mesh)
+	api("GET /api/v1/entries", p.entries)
+	api("GET /api/v1/series", p.series)
+	api("GET /api/v1/happenings", p.happenings)
+	api("GET /api/v1/health", p.health)
+	api("GET /api/v1/views", p.views)
+	api("GET /api/v1/figures", p.figures)
+	api("GET /api/v1/shared", p.shared)
 	mux.HandleFunc("GET /api/v1/live", p.feed.serve)
 	mux.Handle("GET /metrics", promhttp.HandlerFor(registry, promhttp.HandlerOpts{}))
 	mux.Handle("GET /", http.FileServerFS(files))

@@ -44,15 +44,13 @@ type sharedCache struct {
 }
 
 // shared serves the current services and shared maps.
-func (p *Page) shared(w http.ResponseWriter, r *http.Request) {
-	p.answer(w, r, func(ctx context.Context) (any, error) {
-		c := &p.offers
-		c.mu.Lock()
-		defer c.mu.Unlock()
-		if now := p.opt.Now(); p.opt.Shared != nil && now.Sub(c.asked).Abs() >= sharedInterval {
-			c.answer = p.opt.Shared(ctx)
-			c.asked = now
-		}
-		return c.answer, nil
-	})
+func (p *Page) shared(ctx context.Context, _ *http.Request) (any, error) {
+	c := &p.offers
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if now := p.opt.Now(); p.opt.Shared != nil && now.Sub(c.asked).Abs() >= sharedInterval {
+		c.answer = p.opt.Shared(ctx)
+		c.asked = now
+	}
+	return c.answer, nil
 }

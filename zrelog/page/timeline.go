@@ -31,25 +31,23 @@ type rttSeries struct {
 	Max    []*float64 `json:"max"`
 }
 
-func (p *Page) series(w http.ResponseWriter, r *http.Request) {
-	p.answer(w, r, func(ctx context.Context) (any, error) {
-		from, err := timeOf(r, "from")
-		if err != nil {
-			return nil, err
-		}
-		to, err := timeOf(r, "to")
-		if err != nil {
-			return nil, err
-		}
-		steps, err := strconv.Atoi(r.FormValue("steps"))
-		if err != nil || steps < 1 || steps > maxSteps {
-			return nil, badRequest{fmt.Errorf("steps=%.40q: expected 1 to %d", r.FormValue("steps"), maxSteps)}
-		}
-		if to.Sub(from) < time.Duration(steps)*time.Millisecond {
-			return nil, badRequest{fmt.Errorf("the from and to parameters must be at least %d ms apart", steps)}
-		}
-		return loadTimeline(ctx, p.opt.Store, from, to, steps)
-	})
+func (p *Page) series(ctx context.Context, r *http.Request) (any, error) {
+	from, err := timeOf(r, "from")
+	if err != nil {
+		return nil, err
+	}
+	to, err := timeOf(r, "to")
+	if err != nil {
+		return nil, err
+	}
+	steps, err := strconv.Atoi(r.FormValue("steps"))
+	if err != nil || steps < 1 || steps > maxSteps {
+		return nil, badRequest{fmt.Errorf("steps=%.40q: expected 1 to %d", r.FormValue("steps"), maxSteps)}
+	}
+	if to.Sub(from) < time.Duration(steps)*time.Millisecond {
+		return nil, badRequest{fmt.Errorf("the from and to parameters must be at least %d ms apart", steps)}
+	}
+	return loadTimeline(ctx, p.opt.Store, from, to, steps)
 }
 
 // loadTimeline reads the counts between two times from the store.

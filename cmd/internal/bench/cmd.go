@@ -33,12 +33,7 @@ loopback TCP. "all" runs the whole suite, including the baseline.`,
   zyre bench flood 1000000 64 --interface lo   # in another
   zyre bench floor rate 1000000 64
   zyre bench mesh 50 10`,
-		Args: func(cmd *cobra.Command, args []string) error {
-			if len(args) == 0 {
-				return console.Usagef("%s requires a subcommand: all, sink, flood, echo, rtt, floor, mesh, fan, load, storm or files", cmd.CommandPath())
-			}
-			return cli.NoSuchCommand(cmd, args)
-		},
+		Args: cli.Subcommand("all, sink, flood, echo, rtt, floor, mesh, fan, load, storm or files"),
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	cmd.AddCommand(newBenchSink(), newBenchFlood(), newBenchEcho(), newBenchRTT(),

@@ -14,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/talk"
 )
 
@@ -131,7 +132,7 @@ func (s *selection) addFile(path, name string) error {
 // not split, so that names with spaces need no quotes.
 func expandPaths(argument string) ([]string, error) {
 	whole := typedPath(argument)
-	if exists(whole) {
+	if disk.Exists(whole) {
 		return []string{whole}, nil
 	}
 	var paths, unmatched []string
@@ -154,15 +155,10 @@ func expandPaths(argument string) ([]string, error) {
 	return nil, errors.New(whole + ": there is no such file")
 }
 
-func exists(path string) bool {
-	_, err := os.Lstat(path)
-	return err == nil
-}
-
 // glob returns the file with a name, or else the files that match it as a pattern. As in a shell, a wildcard
 // does not match a leading dot.
 func glob(pattern string) []string {
-	if exists(pattern) {
+	if disk.Exists(pattern) {
 		return []string{pattern}
 	}
 	matches, _ := filepath.Glob(pattern) // a malformed pattern is reported as a missing file

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/talk"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
@@ -142,7 +143,7 @@ func TestOnlyStalePartsAreRemoved(t *testing.T) {
 		check.NoError(t, os.Chtimes(filepath.Join(dir, name), time.Time{}, time.Now().Add(-age)))
 	}
 	check.NoError(t, removeStaleParts(dir))
-	if left, _ := os.ReadDir(dir); len(left) != 3 || exists(filepath.Join(dir, ".zyre-stale.part")) {
+	if left, _ := os.ReadDir(dir); len(left) != 3 || disk.Exists(filepath.Join(dir, ".zyre-stale.part")) {
 		t.Errorf("left: %v", left)
 	}
 }

@@ -126,6 +126,16 @@ func NoSuchCommand(cmd *cobra.Command, args []string) error {
 	return console.Usagef("%s has no command %q%s", cmd.CommandPath(), args[0], hint)
 }
 
+// Subcommand is like NoSuchCommand, but also rejects the command alone, and lists the choices.
+func Subcommand(choices string) cobra.PositionalArgs {
+	return func(cmd *cobra.Command, args []string) error {
+		if len(args) == 0 {
+			return console.Usagef("%s requires a subcommand: %s", cmd.CommandPath(), choices)
+		}
+		return NoSuchCommand(cmd, args)
+	}
+}
+
 // Wants checks the number of arguments; most < 0 means any number. form is the text of
 // the usage line.
 func Wants(least, most int, form string) cobra.PositionalArgs {

@@ -24,12 +24,7 @@ changes. The client needs only the server's address, not a mesh. Both
 interoperate with the C implementation (filemq 2.0).`,
 		Example: `  zyre filemq server --publish photos:/photos
   zyre filemq client --connect tcp://server:5670 --subscribe / --inbox in`,
-		Args: func(cmd *cobra.Command, args []string) error {
-			if len(args) == 0 {
-				return console.Usagef("%s requires a subcommand: server or client", cmd.CommandPath())
-			}
-			return cli.NoSuchCommand(cmd, args)
-		},
+		Args: cli.Subcommand("server or client"),
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	cmd.AddCommand(newFilemqServer(), newFilemqClient())

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/disk"
 )
 
 // confusion describes how to recognize arguments that were meant for a command with a similar name or job.
@@ -66,4 +67,4 @@ func isTopicFilter(args []string) bool {
 	return slices.Contains(levels, "#") || slices.Contains(levels, "+")
 }
 
-func namesFiles(arg string) bool { return hasWildcard(arg) || exists(console.ExpandHome(arg)) }
+func namesFiles(arg string) bool { return hasWildcard(arg) || disk.Exists(console.ExpandHome(arg)) }

@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+
+	"github.com/zyremesh/go-zyre/internal/disk"
 )
 
 // errNoMatch is returned for a pattern that matches nothing.
@@ -19,7 +21,7 @@ var errNoMatch = errors.New("no file matches")
 // As is usual on Windows, case is ignored, brackets have no meaning, and a final ".*" also matches names
 // without a dot. Wildcards do not match hidden files, unless the pattern of the name begins with a dot.
 func glob(pattern string) ([]string, error) {
-	if !hasWildcard(pattern) || exists(pattern) {
+	if !hasWildcard(pattern) || disk.Exists(pattern) {
 		return []string{pattern}, nil
 	}
 	volume := filepath.VolumeName(pattern)
@@ -38,11 +40,6 @@ func hasWildcard(path string) bool {
 	return strings.ContainsAny(path[len(filepath.VolumeName(path)):], "*?")
 }
 
-func exists(path string) bool {
-	_, err := os.Lstat(path)
-	return err == nil
-}
-
 // separators are the characters that end the name of a directory.
 const separators = "/" + string(filepath.Separator)
 
@@ -50,7 +47,7 @@ const separators = "/" + string(filepath.Separator)
 func expandBelow(prefix, pattern string) ([]string, error) {
 	wild := strings.IndexAny(pattern, "*?")
 	if wild < 0 {
-		if !exists(prefix + pattern) {
+		if !disk.Exists(prefix + pattern) {
 			return nil, nil
 		}
 		return []string{prefix + pattern}, nil

@@ -23,12 +23,7 @@ nodes of CZMQ and C Zyre.`,
 		Example: `  zyre gossip serve                                      # on the server
   zyre chat --gossip-connect tcp://server.example:5670   # anywhere
   zyre gossip show tcp://server.example:5670             # list known nodes`,
-		Args: func(cmd *cobra.Command, args []string) error {
-			if len(args) == 0 {
-				return console.Usagef("%s requires a subcommand: serve or show", cmd.CommandPath())
-			}
-			return cli.NoSuchCommand(cmd, args)
-		},
+		Args: cli.Subcommand("serve or show"),
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	cmd.AddCommand(newGossipServe(), newGossipShow())

@@ -28,12 +28,7 @@ revoke peers without restarting them.`,
   zyre keyring allow friends 'K3HW^WVq.zo69t)(umF>:XvwTj:QGN^yKlWaVH(S' carol
   zyre keyring list friends
   zyre keyring revoke friends carol`,
-		Args: func(cmd *cobra.Command, args []string) error {
-			if len(args) == 0 {
-				return console.Usagef("%s requires a subcommand: list, allow or revoke", cmd.CommandPath())
-			}
-			return cli.NoSuchCommand(cmd, args)
-		},
+		Args: cli.Subcommand("list, allow or revoke"),
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	list := &cobra.Command{

@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"strings"
 	"syscall"
+
+	"github.com/zyremesh/go-zyre/internal/disk"
 )
 
 // The header of a letter box is read directly, so that programs that send files need not link SQLite.
@@ -35,7 +37,7 @@ func isBoxFile(path string, info fs.FileInfo) bool {
 func isBox(path string, isFile bool) bool {
 	// Closing any descriptor of a file releases the POSIX locks of the whole process, on which SQLite
 	// relies. So the boxes that a sending command may have open are recognized without opening them.
-	if matchesAny(boxNames, filepath.Base(path)) && exists(path+".lock") {
+	if matchesAny(boxNames, filepath.Base(path)) && disk.Exists(path+".lock") {
 		return true
 	}
 	if !isFile {

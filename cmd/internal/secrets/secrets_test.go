@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
@@ -25,7 +26,7 @@ func writeAll(t *testing.T, names ...string) {
 func wantSecret(t *testing.T, s Set, want bool, paths ...string) {
 	t.Helper()
 	for _, path := range paths {
-		if !exists(path) {
+		if !disk.Exists(path) {
 			t.Errorf("%s does not exist", path)
 		}
 		if got := s.IsSecret(filepath.FromSlash(path)); got != want {

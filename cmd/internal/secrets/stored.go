@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 )
@@ -44,7 +45,7 @@ func isStoredItself(path string, info fs.FileInfo) bool {
 }
 
 func isRoster(dir rosterfile.Dir) bool {
-	return slices.ContainsFunc(dir.SecretFiles(), exists) && dir.IsMember()
+	return slices.ContainsFunc(dir.SecretFiles(), disk.Exists) && dir.IsMember()
 }
 
 // isRosterKey ignores case, as the file systems of Windows and macOS do.
@@ -93,11 +94,11 @@ func isChatState(dir string) bool {
 	if err != nil || !identity.Mode().IsRegular() {
 		return false
 	}
-	if exists(prefix + chatIdentity + ".lock") {
+	if disk.Exists(prefix + chatIdentity + ".lock") {
 		return true
 	}
 	// A backup may lack the lock. Other programs use these two names too.
-	return exists(prefix+"profile.json") && containsSeed(prefix+chatIdentity)
+	return disk.Exists(prefix+"profile.json") && containsSeed(prefix+chatIdentity)
 }
 
 // chatState returns the directories that chats have created in the directory of --state, and their
@@ -105,14 +106,14 @@ func isChatState(dir string) bool {
 func chatState(state string) (paths []string) {
 	for _, dir := range children(state, isChatState) {
 		paths = append(paths, dir)
-		paths = append(paths, children(dir, exists)...)
+		paths = append(paths, children(dir, disk.Exists)...)
 	}
 	return paths
 }
 
 // secretKeyFile returns the file from which curve.Load reads the secret key of a certificate.
 func secretKeyFile(cert string) []string {
-	if exists(cert + "_secret") {
+	if disk.Exists(cert + "_secret") {
 		return []string{cert + "_secret"}
 	}
 	return []string{cert}
@@ -134,9 +135,4 @@ func matchesAny(patterns []string, name string) bool {
 		matches, _ := filepath.Match(pattern, strings.ToLower(name)) // the patterns are valid
 		return matches
 	})
-}
-
-func exists(path string) bool {
-	_, err := os.Lstat(path)
-	return err == nil
 }

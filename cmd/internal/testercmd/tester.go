@@ -38,12 +38,7 @@ they find any.`,
   zyre tester swarm --nodes 20 --duration 30s
   zyre tester mutate --secure
   zyre tester cluster --quick`,
-		Args: func(cmd *cobra.Command, args []string) error {
-			if len(args) == 0 {
-				return console.Usagef("%s requires a command: app, inject, sim, swarm, mutate, cluster, agent, run or show", cmd.CommandPath())
-			}
-			return cli.NoSuchCommand(cmd, args)
-		},
+		Args: cli.Subcommand("app, inject, sim, swarm, mutate, cluster, agent, run or show"),
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	addGroup(cmd, "Test your program", newTesterApp(), newTesterInject())

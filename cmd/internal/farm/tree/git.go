@@ -11,6 +11,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/zyremesh/go-zyre/internal/disk"
 )
 
 // GitDir marks the root of a work tree. In a submodule or a linked work tree, it is a file.
@@ -22,18 +24,13 @@ var GitVariables = []string{"GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE", "GIT_C
 
 // FindUpward returns the path of name in dir or in the nearest ancestor that contains it, or "".
 func FindUpward(dir, name string) string {
-	if found := filepath.Join(dir, name); exists(found) {
+	if found := filepath.Join(dir, name); disk.Exists(found) {
 		return found
 	}
 	if filepath.Dir(dir) == dir {
 		return ""
 	}
 	return FindUpward(filepath.Dir(dir), name)
-}
-
-func exists(name string) bool {
-	_, err := os.Lstat(name)
-	return err == nil
 }
 
 // pointsOutside reports whether the .git file at name refers to a repository outside the tree at top.

@@ -11,6 +11,7 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
+	"github.com/zyremesh/go-zyre/internal/disk"
 )
 
 // tooLargeAdvice is appended to errors about a tree that exceeds a limit.
@@ -95,7 +96,7 @@ func (l *lister) visit(ctx context.Context, name string, s scope) error {
 // checkResults returns an error if leaving out the results directory would hide source files from the
 // jobs. Once the directory has an index, every later run would leave it out too.
 func (l *lister) checkResults(ctx context.Context, name string, s scope) error {
-	if exists(filepath.Join(l.top, name, ResultsIndexFile)) {
+	if disk.Exists(filepath.Join(l.top, name, ResultsIndexFile)) {
 		return nil
 	}
 	trial := lister{Filter: l.Filter, top: l.top, skip: l.skip, ignored: l.ignored}
@@ -139,9 +140,9 @@ func (l *lister) add(ctx context.Context, name string, info fs.FileInfo, s scope
 	switch {
 	case len(l.entries) == MaxEntries:
 		return fmt.Errorf("the directory has more than %d files and directories: %s", MaxEntries, tooLargeAdvice)
-	case info.IsDir() && exists(filepath.Join(l.top, name, WorkspaceLockFile)):
+	case info.IsDir() && disk.Exists(filepath.Join(l.top, name, WorkspaceLockFile)):
 		l.warn("%s is skipped: it is a worker's workspace", name)
-	case info.IsDir() && exists(filepath.Join(l.top, name, ResultsIndexFile)):
+	case info.IsDir() && disk.Exists(filepath.Join(l.top, name, ResultsIndexFile)):
 		l.warn("%s is skipped: it is the results directory of another run; to send it, delete its file %s", name, ResultsIndexFile)
 	case info.IsDir():
 		l.entries = append(l.entries, entry{kind: kindDir, path: name})

@@ -13,6 +13,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
@@ -57,7 +58,7 @@ func TestTheWorkspaceLockIsExclusive(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
 		err := w.withLock(ctx, func() error { return w.withLock(ctx, func() error { return nil }) })
-		if !errors.Is(err, context.DeadlineExceeded) || !exists(filepath.Join(w.dir, "zyre-workspace.lock")) {
+		if !errors.Is(err, context.DeadlineExceeded) || !disk.Exists(filepath.Join(w.dir, "zyre-workspace.lock")) {
 			t.Errorf("got %v", err)
 		}
 	})
@@ -67,10 +68,10 @@ func TestAnExactFitEvictsNothing(t *testing.T) {
 	w := mustOpenWorkspace(t, t.TempDir(), 64*kib)
 	old := idle(t, w, "old", 32*kib, 0)
 	recent := idle(t, w, "recent", 32*kib, 1)
-	if mustOpenWorkspace(t, w.dir, 64*kib); !exists(old.Tree) {
+	if mustOpenWorkspace(t, w.dir, 64*kib); !disk.Exists(old.Tree) {
 		t.Error("evicted at the limit")
 	}
-	if mustOpenWorkspace(t, w.dir, 64*kib-1); exists(old.path("")) || !exists(recent.Tree) {
+	if mustOpenWorkspace(t, w.dir, 64*kib-1); disk.Exists(old.path("")) || !disk.Exists(recent.Tree) {
 		t.Error("a lower limit did not evict exactly the older checkout")
 	}
 	whole := use(t, w, "whole", 64*kib)
@@ -96,10 +97,10 @@ func TestTheNumberOfCheckoutsIsLimited(t *testing.T) {
 	for _, root := range similar {
 		root.Close()
 	}
-	if len(similar) != 8 || similar[0].Name() != filepath.Join(w.dir, "zyre-62", treeDir) || !exists(filepath.Join(w.dir, "zyre-0")) {
+	if len(similar) != 8 || similar[0].Name() != filepath.Join(w.dir, "zyre-62", treeDir) || !disk.Exists(filepath.Join(w.dir, "zyre-0")) {
 		t.Errorf("%d similar trees, starting with %s", len(similar), similar[0].Name())
 	}
-	if use(t, w, "one more", 0); exists(filepath.Join(w.dir, "zyre-0")) || !exists(filepath.Join(w.dir, "zyre-1")) {
+	if use(t, w, "one more", 0); disk.Exists(filepath.Join(w.dir, "zyre-0")) || !disk.Exists(filepath.Join(w.dir, "zyre-1")) {
 		t.Error("did not evict exactly the oldest checkout")
 	}
 }
@@ -120,7 +121,7 @@ func TestWhenTheCacheIsKept(t *testing.T) {
 			return c.diskHasSpace
 		}
 		second := use(t, w, "a", c.treeSize)
-		if exists(filepath.Join(second.Cache, "f")) != c.want || !exists(second.Cache) || needed != c.treeSize-4*kib+1<<20 {
+		if disk.Exists(filepath.Join(second.Cache, "f")) != c.want || !disk.Exists(second.Cache) || needed != c.treeSize-4*kib+1<<20 {
 			t.Errorf("%+v: the cache is wrong, or %d bytes were needed on disk", c, needed)
 		}
 		if kept, err := second.kept(new(Manifest)); err != nil || (kept != nil) != c.want {
@@ -137,7 +138,7 @@ func TestKeptFilesMakeWayForTheSourcesOnAFullDisk(t *testing.T) {
 		w.hasFree = func(string, int64) bool { return diskHasSpace }
 		_, err := c.Restore(t.Context(), new(Manifest), open(t, c.Tree))
 		check.NoError(t, err)
-		if exists(filepath.Join(c.Tree, "f")) != diskHasSpace || exists(c.path(keptFile)) != diskHasSpace {
+		if disk.Exists(filepath.Join(c.Tree, "f")) != diskHasSpace || disk.Exists(c.path(keptFile)) != diskHasSpace {
 			t.Errorf("want the file and its record to exist: %t", diskHasSpace)
 		}
 	}
@@ -160,11 +161,11 @@ func TestGrowthEvictsOnlyIfThatHelps(t *testing.T) {
 	old := idle(t, w, "old", 4*kib, 0)
 	c := use(t, w, "growing", 4*kib)
 	fill(t, c.Tree, 64*kib+1)
-	if c.Check(t.Context()) == nil || !exists(old.Tree) {
+	if c.Check(t.Context()) == nil || !disk.Exists(old.Tree) {
 		t.Error("a run over the limit continued, or caused an eviction")
 	}
 	fill(t, c.Tree, 64*kib)
-	if err := c.Check(t.Context()); err != nil || exists(old.Tree) {
+	if err := c.Check(t.Context()); err != nil || disk.Exists(old.Tree) {
 		t.Errorf("a run at the limit: %v", err)
 	}
 }
@@ -193,7 +194,7 @@ func TestALinkInPlaceOfTheTreeIsReplaced(t *testing.T) {
 	c := idle(t, w, "a", 4*kib, 0)
 	check.NoError(t, errors.Join(os.RemoveAll(c.Tree), os.Symlink(outside, c.Tree), os.Chmod(c.Cache, 0o500)))
 	use(t, w, "a", 4*kib)
-	if info, _ := os.Stat(c.Cache); exists(filepath.Join(outside, "f")) || info.Mode().Perm() != 0o755 {
+	if info, _ := os.Stat(c.Cache); disk.Exists(filepath.Join(outside, "f")) || info.Mode().Perm() != 0o755 {
 		t.Errorf("the run wrote outside the workspace, or its cache has mode %v", info.Mode())
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
@@ -59,8 +60,8 @@ func TestIdleCheckoutsMakeRoom(t *testing.T) {
 	check.NoError(t, errors.Join(old.Release(), recent.Release()))
 	check.NoError(t, os.Chtimes(filepath.Join(dir, old.name, sizeFile), time.Time{}, time.Unix(1e9, 0)))
 	use(t, w, "new", 32*kib)
-	if exists(old.Tree) || !exists(recent.Tree) || !exists(busy.Tree) {
-		t.Errorf("old %v, recent %v, busy %v", exists(old.Tree), exists(recent.Tree), exists(busy.Tree))
+	if disk.Exists(old.Tree) || !disk.Exists(recent.Tree) || !disk.Exists(busy.Tree) {
+		t.Errorf("old %v, recent %v, busy %v", disk.Exists(old.Tree), disk.Exists(recent.Tree), disk.Exists(busy.Tree))
 	}
 	if _, err := w.Acquire(t.Context(), "crowded", 40*kib); !errors.Is(err, ErrWorkspaceFull) {
 		t.Errorf("beside two runs: %v", err)
@@ -68,7 +69,7 @@ func TestIdleCheckoutsMakeRoom(t *testing.T) {
 	if _, err := w.Acquire(t.Context(), "large", 101*kib); err == nil || !strings.Contains(err.Error(), "--workspace-size") {
 		t.Errorf("a tree beyond the limit: %v", err)
 	}
-	if !exists(foreign) || !exists(busy.Tree) {
+	if !disk.Exists(foreign) || !disk.Exists(busy.Tree) {
 		t.Error("a user's folder or a busy checkout was removed")
 	}
 }
@@ -79,10 +80,10 @@ func TestAFullDiskCostsIdleCheckouts(t *testing.T) {
 	check.NoError(t, os.Chmod(old.path(""), 0o500)) // as a job might
 	check.NoError(t, errors.Join(old.Release(), recent.Release()))
 	check.NoError(t, os.Chtimes(filepath.Join(w.dir, old.name, sizeFile), time.Time{}, time.Unix(1e9, 0)))
-	w.hasFree = func(string, int64) bool { return !exists(old.Tree) }
+	w.hasFree = func(string, int64) bool { return !disk.Exists(old.Tree) }
 	use(t, w, "new", 4*kib)
-	if exists(old.Tree) || !exists(recent.Tree) {
-		t.Errorf("old %v, recent %v", exists(old.Tree), exists(recent.Tree))
+	if disk.Exists(old.Tree) || !disk.Exists(recent.Tree) {
+		t.Errorf("old %v, recent %v", disk.Exists(old.Tree), disk.Exists(recent.Tree))
 	}
 }
 
@@ -94,7 +95,7 @@ func TestOnlyTheRunThatGrowsIsStopped(t *testing.T) {
 		t.Error("the greedy run continues")
 	}
 	check.NoError(t, errors.Join(modest.Check(t.Context()), greedy.Release(), modest.Release()))
-	if exists(greedy.Cache) || !exists(modest.Tree) {
-		t.Errorf("greedy %v, modest %v", exists(greedy.Cache), exists(modest.Tree))
+	if disk.Exists(greedy.Cache) || !disk.Exists(modest.Tree) {
+		t.Errorf("greedy %v, modest %v", disk.Exists(greedy.Cache), disk.Exists(modest.Tree))
 	}
 }

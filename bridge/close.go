@@ -10,6 +10,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/zyremesh/go-zyre/bridge/internal/calls"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -34,10 +35,8 @@ func (b *Bridge) Close(ctx context.Context) error { return b.closeLeaving(ctx, b
 func (b *Bridge) closeWithNode(ctx context.Context) error { return b.closeLeaving(ctx, b.cfg.Groups) }
 
 func (b *Bridge) closeLeaving(ctx context.Context, groups []string) error {
-	select {
-	case <-b.closed:
+	if clock.IsClosed(b.closed) {
 		return nil
-	default:
 	}
 	result := make(chan error, 1)
 	first := false

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/node"
 )
 
@@ -165,12 +166,7 @@ func (n *Node) flushed(ctx context.Context) bool {
 			}
 		}
 	}
-	select {
-	case <-n.life.done:
-		return true
-	default:
-		return false
-	}
+	return clock.IsClosed(n.life.done)
 }
 
 // stop makes the engine notify peers that the node is leaving. The engine's STOP then shuts the

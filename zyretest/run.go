@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/testing/memnet"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 )
@@ -69,14 +70,7 @@ func (r *run) fail(format string, args ...any) {
 	l.t.Errorf("host %s, at %s: %s", r.host, l.faultLog.now(), fmt.Sprintf(format, args...))
 }
 
-func (r *run) returned() bool {
-	select {
-	case <-r.done:
-		return true
-	default:
-		return false
-	}
-}
+func (r *run) returned() bool { return clock.IsClosed(r.done) }
 
 // wait waits until a program whose context has ended returns.
 func (r *run) wait() {

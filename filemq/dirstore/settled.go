@@ -1,6 +1,10 @@
 package dirstore
 
-import "context"
+import (
+	"context"
+
+	"github.com/zyremesh/go-zyre/internal/clock"
+)
 
 // Settle waits until the current content of all known files is published, including those added by
 // Link. It stops waiting for a file that keeps changing after 10 s or, with Config.Snapshot, after
@@ -29,10 +33,7 @@ func (s *Store) checkSoon(name string, hashed *record) {
 	s.toCheck[name] = hashed
 	s.setIdle(false)
 	s.mu.Unlock()
-	select {
-	case s.wake <- struct{}{}:
-	default:
-	}
+	clock.Wake(s.wake)
 }
 
 // takeToCheck returns the names to check, and separately those that come with a record.

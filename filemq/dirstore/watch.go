@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/fsnotify/fsnotify"
+
+	"github.com/zyremesh/go-zyre/internal/clock"
 )
 
 // canWatch is false where directories are only scanned.
@@ -169,12 +171,7 @@ func (w *watch) markMissed() {
 	w.wakeUp()
 }
 
-func (w *watch) wakeUp() {
-	select {
-	case w.wake <- struct{}{}:
-	default:
-	}
-}
+func (w *watch) wakeUp() { clock.Wake(w.wake) }
 
 // fetch returns the collected changes.
 func (w *watch) fetch() changes {

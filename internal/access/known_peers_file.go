@@ -86,20 +86,12 @@ func parseKnown(text string) (map[zre.ID]knownPeer, error) {
 }
 
 func parseKnownLine(line string) (id zre.ID, p knownPeer, err error) {
-	text, rest := cutField(line)
-	key, name := cutField(rest)
+	text, rest := cutWord(line)
+	key, name := cutWord(rest)
 	if id, err = zre.ParseID(text); err != nil {
 		return id, p, err
 	}
 	p.name = name
 	p.key, err = curve.ParseKey(key)
 	return id, p, err
-}
-
-// cutField splits line after its first word, whatever blanks follow.
-func cutField(line string) (word, rest string) {
-	if end := strings.IndexFunc(line, unicode.IsSpace); end >= 0 {
-		return line[:end], strings.TrimSpace(line[end:])
-	}
-	return line, ""
 }

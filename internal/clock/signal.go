@@ -24,3 +24,13 @@ func (s *Signal) Broadcast() {
 		s.next = nil
 	}
 }
+
+// IsClosed reports whether a channel on which nothing is ever sent has been closed. It never blocks.
+func IsClosed(c <-chan struct{}) bool {
+	select {
+	case <-c:
+		return true
+	default:
+		return false
+	}
+}

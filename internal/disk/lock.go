@@ -1,12 +1,20 @@
 package disk
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
+
+// lockPoll is the time between two attempts to take a lock.
+const lockPoll = 10 * time.Millisecond
 
 // ErrInUse means that another open file has the lock, in this process or in another one.
 var ErrInUse = errors.New("another program is using it")
@@ -48,4 +56,25 @@ func LockBeside(path string) (*Locked, error) {
 		AllowReads(lock.File) // A backup of the directory reads it.
 	}
 	return lock, err
+}
+
+// AwaitLock is like LockBeside, but waits for the lock. If ctx ends first, the error matches both ErrInUse
+// and ctx.Err().
+func AwaitLock(ctx context.Context, path string) (*Locked, error) {
+	for {
+		lock, err := LockBeside(path)
+		if !errors.Is(err, ErrInUse) {
+			return lock, err
+		}
+		if ended := clock.Sleep(ctx, lockPoll); ended != nil {
+			return nil, errtext.New(err.Error(), err, ended)
+		}
+	}
+}
+
+// IsLocked reports whether a program holds the lock of LockBeside.
+func IsLocked(path string) bool {
+	lock, err := LockBeside(path)
+	_ = lock.Close() // it may be nil, and was not written
+	return errors.Is(err, ErrInUse)
 }

@@ -15,3 +15,14 @@ func Sort[E any](s []E, compare func(a, b E) int) {
 func SortStable[E any](s []E, compare func(a, b E) int) {
 	sort.SliceStable(s, func(i, j int) bool { return compare(s[i], s[j]) < 0 })
 }
+
+// FalseFirst compares two conditions, so that false sorts before true.
+func FalseFirst(a, b bool) int {
+	switch {
+	case a == b:
+		return 0
+	case b:
+		return -1
+	}
+	return 1
+}

@@ -13,6 +13,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
@@ -327,14 +328,7 @@ func (c *Chat) commitAllDrafts(ctx context.Context) {
 }
 
 // pause waits for d, and returns false if the chat closes.
-func (c *Chat) pause(d time.Duration) bool {
-	select {
-	case <-time.After(d):
-		return true
-	case <-c.ctx.Done():
-		return false
-	}
-}
+func (c *Chat) pause(d time.Duration) bool { return clock.Sleep(c.ctx, d) == nil }
 
 // Node returns the chat's node. The caller must not receive its events.
 func (c *Chat) Node() *zyre.Node { return c.node }

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 const (
@@ -38,7 +40,7 @@ type linkedDevice struct {
 
 // link adds a device. The caller must hold mu.
 func (c *Chat) link(d Device) {
-	d.Label = truncate(d.Label, maxLabelBytes)
+	d.Label = usertext.Truncate(d.Label, maxLabelBytes)
 	linked := &linkedDevice{Device: d}
 	linked.access, linked.revoke = context.WithCancelCause(context.Background())
 	c.devices = append(c.devices, linked)
@@ -107,7 +109,7 @@ func (c *Chat) LabelDevice(id, label string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if d := c.device(id); d != nil {
-		d.Label = truncate(label, maxLabelBytes)
+		d.Label = usertext.Truncate(label, maxLabelBytes)
 		c.profileChanged()
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -61,12 +62,7 @@ type signal chan struct{}
 
 func newSignal() signal { return make(signal, 1) }
 
-func (s signal) raise() {
-	select {
-	case s <- struct{}{}:
-	default:
-	}
-}
+func (s signal) raise() { clock.Wake(s) }
 
 // wait waits for the signal, and returns false if ctx ends.
 func (s signal) wait(ctx context.Context) bool {

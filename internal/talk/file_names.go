@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 // The lengths to which a name is cut if it exceeds maxNameBytes. They leave room for a number.
@@ -60,7 +62,7 @@ func shortName(name string) string {
 	if len(extension) > maxExtension {
 		extension = ""
 	}
-	return truncate(strings.TrimSuffix(name, extension), maxStem) + extension
+	return usertext.Truncate(strings.TrimSuffix(name, extension), maxStem) + extension
 }
 
 // SafePath converts a File.Name to a slash-separated relative path that stays inside its directory, and

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/order"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
@@ -113,7 +114,7 @@ func (s *fileStore) list() (files []storedFile) {
 		files = append(files, f)
 	}
 	slices.SortFunc(files, func(a, b storedFile) int {
-		return cmp.Or(trueFirst(a.isOrphan, b.isOrphan), cmp.Compare(a.owner, b.owner), a.ModTime().Compare(b.ModTime()))
+		return cmp.Or(order.FalseFirst(b.isOrphan, a.isOrphan), cmp.Compare(a.owner, b.owner), a.ModTime().Compare(b.ModTime()))
 	})
 	return files
 }

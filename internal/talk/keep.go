@@ -7,6 +7,8 @@ import (
 	"math"
 	"slices"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 // Values of Options.Keep.
@@ -66,20 +68,13 @@ func KeepText(keep time.Duration) string {
 	case keep == Forever:
 		return "forever"
 	case keep%day == 0:
-		return countOf(int(keep/day), "day")
+		return usertext.Count(int(keep/day), "day")
 	case keep%time.Hour == 0:
-		return countOf(int(keep/time.Hour), "hour")
+		return usertext.Count(int(keep/time.Hour), "hour")
 	case keep%time.Minute == 0:
-		return countOf(int(keep/time.Minute), "minute")
+		return usertext.Count(int(keep/time.Minute), "minute")
 	}
 	return keep.String()
-}
-
-func countOf(n int, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return fmt.Sprintf("%d %ss", n, noun)
 }
 
 // Keep returns how long the chat stores messages other than notes.
@@ -122,7 +117,7 @@ func (c *Chat) changeKeep(keep time.Duration) {
 	}
 	if keep < c.keep.Keep {
 		c.notice("This chat now keeps messages for %s instead of %s, which deletes %s here. Notes never expire.",
-			KeepText(keep), KeepText(c.keep.Keep), countOf(c.expiring(keep), "older message"))
+			KeepText(keep), KeepText(c.keep.Keep), usertext.Count(c.expiring(keep), "older message"))
 		if c.state != nil {
 			c.state.hasErased = true // copies of damaged files contain those messages too
 		}
@@ -276,7 +271,7 @@ func (r *room) isForged(e *entry) bool {
 func (c *Chat) noticeSkippedClock() {
 	if count := c.expiring(c.keep.Keep); count > 0 {
 		c.noticeOnce("clock", "By this machine's clock, more than a week has passed since the chat last ran. Within a day, it will delete %s, "+
-			"because it keeps them for %s. If the date is wrong, correct it now.", countOf(count, "message"), KeepText(c.keep.Keep))
+			"because it keeps them for %s. If the date is wrong, correct it now.", usertext.Count(count, "message"), KeepText(c.keep.Keep))
 	}
 }
 

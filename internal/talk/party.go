@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 // A message in a private conversation is an ordinary whisper to each recipient, accompanied by the list of
@@ -321,7 +322,7 @@ func (c *Chat) postCopy(ctx context.Context, e entry, all []participant, to part
 	}
 	if err := c.checkOutbox(e.From, e.Receiver, 1); err != nil {
 		e.State = Failed
-		e.Reason = truncate(err.Error(), maxReasonBytes)
+		e.Reason = usertext.Truncate(err.Error(), maxReasonBytes)
 		return &e
 	}
 	e.After = referencesFor(&e, answered)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/order"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -69,7 +70,7 @@ func (s *Seat) people() []Person {
 		all[i].Who = c.forDisplay(all[i].Who)
 	}
 	slices.SortFunc(all, func(a, b Person) int {
-		return cmp.Or(trueFirst(a.Here, b.Here), cmp.Compare(strings.ToLower(a.Name), strings.ToLower(b.Name)), cmp.Compare(a.ID(), b.ID()))
+		return cmp.Or(order.FalseFirst(b.Here, a.Here), cmp.Compare(strings.ToLower(a.Name), strings.ToLower(b.Name)), cmp.Compare(a.ID(), b.ID()))
 	})
 	return all
 }
@@ -97,16 +98,6 @@ func withGuests(list []Person, host Person, guests []guestInfo) []Person {
 		list = append(list, guest)
 	}
 	return list
-}
-
-func trueFirst(a, b bool) int {
-	switch {
-	case a == b:
-		return 0
-	case a:
-		return -1
-	}
-	return 1
 }
 
 // Find resolves a name, an ID or an ID prefix to the receivers of a whisper: one person, or all online

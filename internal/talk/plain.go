@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/zyremesh/go-zyre/bridge/engine"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -42,7 +43,7 @@ func plainText(r *record) []byte {
 
 // shownText returns the part of a frame that the chat shows.
 func shownText(frame []byte) string {
-	text := strings.TrimRight(truncate(string(frame[:min(len(frame), maxPlain+1)]), maxPlain), "\r\n")
+	text := strings.TrimRight(usertext.Truncate(string(frame[:min(len(frame), maxPlain+1)]), maxPlain), "\r\n")
 	if len(frame) > maxPlain {
 		text += fmt.Sprintf("… (%d bytes)", len(frame))
 	}

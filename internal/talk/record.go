@@ -8,8 +8,8 @@ import (
 	"errors"
 	"fmt"
 	"strings"
-	"unicode/utf8"
 
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -190,16 +190,6 @@ func isHex(s string, digits int) bool {
 }
 
 // validName returns s as valid UTF-8 of at most maxNameBytes, so that it survives JSON unchanged.
-func validName(s string) string { return truncate(strings.ToValidUTF8(s, "\uFFFD"), maxNameBytes) }
-
-// truncate shortens s to at most most bytes without splitting a character.
-func truncate(s string, most int) string {
-	if len(s) <= most {
-		return s
-	}
-	end := most
-	for end > max(0, most-utf8.UTFMax) && !utf8.RuneStart(s[end]) {
-		end--
-	}
-	return s[:end]
+func validName(s string) string {
+	return usertext.Truncate(strings.ToValidUTF8(s, "\uFFFD"), maxNameBytes)
 }

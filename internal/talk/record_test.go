@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -84,8 +85,8 @@ func TestQuotaKeys(t *testing.T) {
 }
 
 func TestNamesAreTruncatedBetweenCharacters(t *testing.T) {
-	check.Equal(t, "fitting", truncate("aé", 3), "aé")
-	check.Equal(t, "split", truncate("aé", 2), "a")
+	check.Equal(t, "fitting", usertext.Truncate("aé", 3), "aé")
+	check.Equal(t, "split", usertext.Truncate("aé", 2), "a")
 	check.Equal(t, "long", validName(strings.Repeat("é", 200)), strings.Repeat("é", 127))
 	check.Equal(t, "invalid", validName("a\xff"), "a\uFFFD")
 }

@@ -1,7 +1,6 @@
 package talk
 
 import (
-	"errors"
 	"os"
 	"path/filepath"
 	"slices"
@@ -29,10 +28,4 @@ func MeshDirs(root string) (dirs []string) {
 }
 
 // IsRunning reports whether dir is the Dir of a running chat.
-func IsRunning(dir string) bool {
-	lock, err := disk.LockBeside(filepath.Join(dir, identityFile))
-	if err == nil {
-		_ = lock.Close() // nothing was written
-	}
-	return errors.Is(err, disk.ErrInUse)
-}
+func IsRunning(dir string) bool { return disk.IsLocked(filepath.Join(dir, identityFile)) }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/service"
 )
 
@@ -259,7 +260,7 @@ func (c *Chat) settle(e *entry, state State, reason string) {
 	}
 	before, _ := c.combinedState(e)
 	e.State = state
-	e.Reason = truncate(reason, maxReasonBytes)
+	e.Reason = usertext.Truncate(reason, maxReasonBytes)
 	c.store(e)
 	if combined, _ := c.combinedState(e); combined != before || state == Failed || e.With == nil {
 		c.emitMessage(Changed, e)

@@ -120,10 +120,8 @@ func (q *queue) take(ctx context.Context, used []zrelog.Record, batch int) []zre
 		if len(list) > 0 {
 			return list
 		}
-		select {
-		case <-q.closed:
+		if clock.IsClosed(q.closed) {
 			return nil
-		default:
 		}
 	}
 }

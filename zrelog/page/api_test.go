@@ -3,6 +3,7 @@ package page
 import (
 	"context"
 	"log/slog"
+	"net/http"
 	"net/http/httptest"
 	"testing"
 )

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -110,7 +111,7 @@ func (s *Story) partitionVerdict(past bool, is string) Verdict {
 	v := Verdict{State: Missing, Sign: "split", Title: fmt.Sprintf("The network %s split in %s", is, map[bool]string{true: "two", false: fmt.Sprint(len(s.parts))}[len(s.parts) == 2])}
 	var sizes []string
 	for _, part := range s.parts {
-		sizes = append(sizes, plural(len(part), "node"))
+		sizes = append(sizes, usertext.Count(len(part), "node"))
 	}
 	v.Detail = fmt.Sprintf("%s %s not see each other. The partition began at {clock:%d}.", join(sizes), map[bool]string{false: "do", true: "did"}[past], ms(s.split))
 	if !past {
@@ -140,10 +141,10 @@ func badVerdict(bad []*node, others, is, are string) Verdict {
 		v.Title = fmt.Sprintf("%s %s %s", n.title(), is, word)
 		v.Detail = fmt.Sprintf("Last heard about {clock:%d}, {ago:%[1]d}. %s", ms(n.heard), others)
 	case !silent && last-first < int64(mergeWindow):
-		v.Title = plural(len(bad), "node") + " went missing together"
+		v.Title = usertext.Count(len(bad), "node") + " went missing together"
 		v.Detail = fmt.Sprintf("All at {clock:%d}: %s. Check for a failed switch, access point or cable.", ms(first), some(names))
 	default:
-		v.Title = fmt.Sprintf("%s %s %s", plural(len(bad), "node"), are, word)
+		v.Title = fmt.Sprintf("%s %s %s", usertext.Count(len(bad), "node"), are, word)
 		v.Detail = fmt.Sprintf("%s. %s", some(names), others)
 	}
 	return v
@@ -181,17 +182,9 @@ func (s *Story) doubtVerdict(past bool) Verdict {
 	more := len(s.doubts) - 1
 	isOnlyOppositeDirection := more == 1 && !sees(to, from)
 	if more > 0 && !isOnlyOppositeDirection {
-		v.Detail += fmt.Sprintf(" %s affected; see \"Who sees whom\".", plural(more, "more link"))
+		v.Detail += fmt.Sprintf(" %s affected; see \"Who sees whom\".", usertext.Count(more, "more link"))
 	}
 	return v
-}
-
-// plural returns a number with its noun.
-func plural(n int, what string) string {
-	if n == 1 {
-		return "1 " + what
-	}
-	return fmt.Sprintf("%d %ss", n, what)
 }
 
 // join formats a list as "a, b and c".

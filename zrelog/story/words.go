@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/naming"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/zrelog"
 )
 
@@ -34,7 +35,7 @@ func (r *Row) Who() string {
 	case r.Kind == Paused:
 		return "The log"
 	case r.Kind == Visits:
-		return plural(len(r.Nodes), "brief connection")
+		return usertext.Count(len(r.Nodes), "brief connection")
 	case len(r.Nodes) > 3 && r.Host != "" && r.isArrival():
 		return fmt.Sprintf("%d nodes on %s", len(r.Nodes), r.Host)
 	case len(r.Nodes) > 3:

@@ -8,6 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/talk"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -49,10 +50,8 @@ func (f *transfers) forget(m talk.Message) {
 // Publishing reads a file once more, so it waits until then.
 func (c *Session) publishAttachments() {
 	f := c.files
-	select {
-	case <-c.ended:
+	if clock.IsClosed(c.ended) {
 		return // the session only shows its last events
-	default:
 	}
 	needsContent := func(p zyre.Peer) bool { return !c.talk.SupportsOffers(p.ID) }
 	for room, messages := range f.unpublished {

@@ -6,7 +6,6 @@ import (
 	"strconv"
 	"strings"
 	"time"
-	"unicode/utf8"
 
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
@@ -38,19 +37,7 @@ func Quoted(frame []byte) string {
 	if len(frame) <= most {
 		return strconv.Quote(string(frame))
 	}
-	return fmt.Sprintf("%s… (%d bytes)", strconv.Quote(string(Truncate(frame, most))), len(frame))
-}
-
-// Truncate shortens text to at most the given number of bytes, without splitting a rune.
-func Truncate(text []byte, most int) []byte {
-	if len(text) <= most {
-		return text
-	}
-	cut := most
-	for cut > most-utf8.UTFMax && !utf8.RuneStart(text[cut]) {
-		cut--
-	}
-	return text[:cut]
+	return fmt.Sprintf("%s… (%d bytes)", strconv.Quote(string(usertext.Truncate(frame, most))), len(frame))
 }
 
 // FormatDuration formats a duration for display: 231 µs, 4.2 ms, 12 ms, 5.3 s.
@@ -68,12 +55,7 @@ func FormatDuration(d time.Duration) string {
 }
 
 // Count returns a number with its noun: 1 file, 2 files.
-func Count(n int, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return fmt.Sprintf("%d %ss", n, noun)
-}
+func Count(n int, noun string) string { return usertext.Count(n, noun) }
 
 // Cell returns s, or "-" if s is empty.
 func Cell(s string) string {

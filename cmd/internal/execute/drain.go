@@ -8,6 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/clock"
 )
 
 // Drain gracefully shuts down a program that runs commands for its peers, by letting running commands
@@ -48,7 +49,7 @@ func (d *Drain) Finish(s *Supervisor, closeService func(context.Context) error) 
 	defer cancel()
 	select {
 	case <-lifecycle.SignalGapOver(d.first):
-		if !isClosed(closed) && draining.Err() == nil {
+		if !clock.IsClosed(closed) && draining.Err() == nil {
 			d.reportWaiting(s.Running())
 		}
 	case <-closed:

@@ -5,6 +5,8 @@ import (
 	"os"
 	"syscall"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/clock"
 )
 
 // Leftovers are the processes that still run when a command has exited.
@@ -104,7 +106,7 @@ func (b *Background) Stop(warn func(text string)) {
 func (s *Supervisor) watchDaemons(t *tree, streams *streams, stopNow bool) {
 	defer s.work.Done()
 	defer streams.closeParentEnds()
-	if isClosed(t.empty) {
+	if clock.IsClosed(t.empty) {
 		return
 	}
 	streams.discardOutput()

@@ -141,7 +141,7 @@ func (s *Supervisor) start(c *Command) (*tree, *streams, error) {
 
 // await forwards signals until done is closed. It returns the cause if ctx is canceled first.
 func await(ctx context.Context, t *tree, signals <-chan os.Signal, done <-chan struct{}) error {
-	for !isClosed(done) {
+	for !clock.IsClosed(done) {
 		select {
 		case <-done:
 		case <-ctx.Done():
@@ -182,15 +182,6 @@ func stop(t *tree, c *Command) {
 // warn tells the user what happened to a command's processes. The default logger writes to the
 // standard error that package lifecycle owns, so this never delays stopping them.
 func warn(format string, args ...any) { fmt.Fprintf(log.Writer(), "zyre: "+format+"\n", args...) }
-
-func isClosed(c <-chan struct{}) bool {
-	select {
-	case <-c:
-		return true
-	default:
-		return false
-	}
-}
 
 // closedWithin reports whether c is closed within d, and before ctx is canceled.
 func closedWithin(ctx context.Context, c <-chan struct{}, d time.Duration) bool {

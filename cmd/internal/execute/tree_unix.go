@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/zyremesh/go-zyre/internal/clock"
 )
 
 // errGuardDied is the result of a command whose guard was killed.
@@ -68,7 +70,7 @@ func (t *tree) follow(pool *guardPool, r *guardProcess, o request) {
 		_ = r.shutDown() // It has no processes.
 	}
 	close(t.empty)
-	if !isClosed(t.exited) {
+	if !clock.IsClosed(t.exited) {
 		close(t.exited)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 // longLinePrefix is how many bytes of an overlong line are kept to identify it.
@@ -34,7 +35,7 @@ func readJobs(r io.Reader, add func(*Job) bool) error {
 		case bytes.IndexByte(line, 0) >= 0:
 			encodingErr = fmt.Errorf("job %d contains a zero byte: save the job list as UTF-8, with one job per line", number)
 		case !isWhole:
-			job.Input = string(console.Truncate(line, longLinePrefix)) + "…"
+			job.Input = string(usertext.Truncate(line, longLinePrefix)) + "…"
 			job.invalid = errLongLine
 		case raw.isMisdecoded(line):
 			encodingErr = fmt.Errorf("the job list begins in UTF-16, but job %d has another encoding: save the whole list as UTF-8", number)

@@ -3,7 +3,7 @@ package farm
 import (
 	"bytes"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -46,7 +46,7 @@ func (l *lineSplitter) add(s Stream, chunk []byte) {
 	}
 	text = append(text, chunk...)
 	if len(text) > maxLiveLine {
-		head := console.Truncate(text, maxLiveLine)
+		head := usertext.Truncate(text, maxLiveLine)
 		l.emit(s, head)
 		text = bytes.Clone(text[len(head):])
 	}

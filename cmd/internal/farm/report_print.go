@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 // maxInJSON limits each output stream of a job in a JSON line.
@@ -35,7 +36,7 @@ func titleAs(verdict string, result *Result) string {
 // shortInput returns a job's input, or another name, truncated and escaped.
 func shortInput(input string) string {
 	if len(input) > maxTitleInput {
-		input = string(console.Truncate([]byte(input), maxTitleInput)) + "…"
+		input = usertext.Truncate(input, maxTitleInput) + "…"
 	}
 	return console.Escape(input)
 }

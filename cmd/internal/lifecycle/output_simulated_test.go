@@ -162,8 +162,8 @@ func TestTheSecondSignalEndsTheWaitForASlowReader(t *testing.T) {
 			if took := time.Since(began); took > maxOvertime+stallPoll {
 				t.Errorf("delay %v: the writes took %v", delay, took)
 			}
-			if written := strings.Count(c.out.String(), "\n"); written+LinesLost(c.ctx) != 100 {
-				t.Errorf("delay %v: %d lines were written, and %d lost", delay, written, LinesLost(c.ctx))
+			if written := strings.Count(c.out.String(), "\n"); written+linesLost(c.ctx) != 100 {
+				t.Errorf("delay %v: %d lines were written, and %d lost", delay, written, linesLost(c.ctx))
 			}
 		})
 	}
@@ -177,7 +177,7 @@ func TestAbandonedResultsEndWithAWholeLine(t *testing.T) {
 		c.out.block(t)
 		c.signals.send(syscall.SIGTERM)
 		<-done
-		written := 1000 - LinesLost(c.ctx)
+		written := 1000 - linesLost(c.ctx)
 		if written == 0 || written == 1000 || c.out.String() != numberedLines(written) {
 			t.Errorf("%d lines are counted as written, and the reader has %d bytes", written, len(c.out.String()))
 		}
@@ -357,4 +357,16 @@ func TestRelayedErrorsAreNotDropped(t *testing.T) {
 			t.Errorf("the exit code is %d", code)
 		}
 	})
+}
+
+// linesLost returns how many lines of results were not written to standard output, including those
+// that the command wrote after the failure. ctx is the command's context.
+func linesLost(ctx context.Context) int {
+	s, ok := ctx.Value(streamsKey{}).(*Streams)
+	if !ok {
+		return 0
+	}
+	s.stdout.mu.Lock()
+	defer s.stdout.mu.Unlock()
+	return s.stdout.lost
 }

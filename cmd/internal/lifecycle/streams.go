@@ -106,18 +106,6 @@ func AbandonOutput(ctx context.Context) {
 	}
 }
 
-// LinesLost returns how many lines of results were not written to standard output, including those
-// that the command wrote after the failure. ctx is the command's context.
-func LinesLost(ctx context.Context) int {
-	s, ok := ctx.Value(streamsKey{}).(*Streams)
-	if !ok {
-		return 0
-	}
-	s.stdout.mu.Lock()
-	defer s.stdout.mu.Unlock()
-	return s.stdout.lost
-}
-
 // Terminal returns w as a full-screen program needs it: if w has a file, the result also has the methods
 // with which the program finds and configures its terminal.
 func Terminal(w io.Writer) io.Writer {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/order"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -45,19 +46,8 @@ func FindNode(node *zyre.Node, peers []zyre.Peer, who string) (zyre.Peer, error)
 		return []bool{p.Headers[BriefHeader] != "", p.State != zyre.Ready, !SameName(p.Name, who)}
 	}
 	return slices.MinFunc(found, func(a, b zyre.Peer) int {
-		return cmp.Or(slices.CompareFunc(drawbacks(a), drawbacks(b), FalseFirst), a.ID.Compare(b.ID))
+		return cmp.Or(slices.CompareFunc(drawbacks(a), drawbacks(b), order.FalseFirst), a.ID.Compare(b.ID))
 	}), nil
-}
-
-// FalseFirst compares two booleans for sorting.
-func FalseFirst(a, b bool) int {
-	switch {
-	case a == b:
-		return 0
-	case b:
-		return -1
-	}
-	return 1
 }
 
 // FindReaders returns the recipients of a whisper to who. If who is a member, it skips nodes run by

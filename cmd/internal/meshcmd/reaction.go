@@ -16,6 +16,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -125,7 +126,7 @@ var allKinds = []zyre.EventKind{
 func environment(ev *zyre.Event) []string {
 	text := ""
 	if len(ev.Frames) > 0 {
-		text = string(console.Truncate(ev.Frames[0], maxVariable))
+		text = string(usertext.Truncate(ev.Frames[0], maxVariable))
 	}
 	return []string{
 		"ZYRE_TYPE=" + ev.Kind.String(),

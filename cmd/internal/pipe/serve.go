@@ -10,6 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -193,11 +194,4 @@ func toFailure(e *rpcError) error {
 // end fails the calls that are waiting for the client, and makes later calls go to other instances.
 func (srv *server) end() { close(srv.ended) }
 
-func (srv *server) hasEnded() bool {
-	select {
-	case <-srv.ended:
-		return true
-	default:
-		return false
-	}
-}
+func (srv *server) hasEnded() bool { return clock.IsClosed(srv.ended) }

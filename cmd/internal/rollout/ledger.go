@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
-	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/jsonfile"
 )
@@ -22,8 +21,6 @@ const LedgerName = "publications-1.json"
 const (
 	// ledgerTimeout is how long a publisher waits for others to release the ledger.
 	ledgerTimeout = 30 * time.Second
-	// ledgerPoll is the interval at which it tries to lock the ledger.
-	ledgerPoll = 10 * time.Millisecond
 	// originLength is the number of base32 digits in the origin of a ledger.
 	originLength = 12
 )
@@ -72,7 +69,9 @@ func (f *ledgerFile) updateFile(ctx context.Context, change func(*engine.Ledger)
 	if err := disk.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}
-	lock, err := lockLedger(ctx, filepath.Join(dir, LedgerName))
+	ctx, cancel := context.WithTimeout(ctx, ledgerTimeout)
+	defer cancel()
+	lock, err := disk.AwaitLock(ctx, filepath.Join(dir, LedgerName))
 	if err != nil {
 		return err
 	}
@@ -93,15 +92,4 @@ func (f *ledgerFile) updateFile(ctx context.Context, change func(*engine.Ledger)
 	}
 	f.last = ledger
 	return nil
-}
-
-func lockLedger(ctx context.Context, path string) (*disk.Locked, error) {
-	ctx, cancel := context.WithTimeout(ctx, ledgerTimeout)
-	defer cancel()
-	for {
-		lock, err := disk.LockBeside(path)
-		if !errors.Is(err, disk.ErrInUse) || clock.Sleep(ctx, ledgerPoll) != nil {
-			return lock, err
-		}
-	}
 }

@@ -7,13 +7,14 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/order"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/service"
 )
 
@@ -60,7 +61,7 @@ func (s *Snapshot) fit() []byte {
 	s.Omitted += len(all)
 	room := maxSnapshot - len(encode(s))
 	for _, item := range all[:min(len(all), maxSnapshotFiles)] {
-		item.Reason = string(console.Truncate([]byte(item.Reason), maxSnapshotReason))
+		item.Reason = usertext.Truncate(item.Reason, maxSnapshotReason)
 		if size := len(encode(item)) + len(","); size <= room {
 			room -= size
 			s.Files = append(s.Files, item)
@@ -118,21 +119,12 @@ func (r *Receiver) serveSnapshot(ctx context.Context, call *service.Request, kno
 		select {
 		case <-changed:
 		case <-r.closing:
-			isClosing = !isDone(changed) // the last result must not be lost
+			isClosing = !clock.IsClosed(changed) // the last result must not be lost
 		case <-ctx.Done():
 			return nil, ctx.Err()
 		}
 	}
 	return nil, service.ErrBusy
-}
-
-func isDone(c <-chan struct{}) bool {
-	select {
-	case <-c:
-		return true
-	default:
-		return false
-	}
 }
 
 // snapshot lists the inbox for a recorder. Without rules, any member can be one, so it gets no more

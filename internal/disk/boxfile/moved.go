@@ -50,7 +50,7 @@ func checkPlace(path string, as role) (os.FileInfo, error) {
 			hasLostInode = missing || inode(info) != string(owned)
 		}
 		isMoved := hasOrphanedLog || hasLostInode
-		inUse := isMoved && as == guest && isLocked(path)
+		inUse := isMoved && as == guest && disk.IsLocked(path)
 		switch {
 		case inUse && try < placeTries:
 			time.Sleep(lockBackoff.Max)
@@ -64,14 +64,6 @@ func checkPlace(path string, as role) (os.FileInfo, error) {
 			return info, nil
 		}
 	}
-}
-
-func isLocked(path string) bool {
-	lock, err := disk.LockBeside(path)
-	if err == nil {
-		_ = lock.Close() // Nothing was written.
-	}
-	return errors.Is(err, disk.ErrInUse)
 }
 
 // noteInode records for other programs which file the owner has open. The empty string means none.

@@ -1,6 +1,7 @@
 package rosterfile
 
 import (
+	"context"
 	"crypto/ed25519"
 	"errors"
 	"fmt"
@@ -33,7 +34,6 @@ const (
 	ownerLockTimeout = 30 * time.Second
 	// nodeLockTimeout is the shorter timeout for a node, which retries later.
 	nodeLockTimeout = 500 * time.Millisecond
-	lockPoll        = 5 * time.Millisecond
 	// maxFile limits the size of the roster file, allowing for an editor that saved it as UTF-16.
 	maxFile = 2*MaxSize + MaxSize/4
 	// maxKeyFile limits the size of a file that contains one key.
@@ -159,16 +159,14 @@ func (d Dir) writeKey(file string, key []byte) error {
 
 // locked calls work with the directory's write lock held.
 func (d Dir) locked(timeout time.Duration, work func() error) error {
-	for end := time.Now().Add(timeout); ; time.Sleep(lockPoll) {
-		lock, err := disk.LockBeside(d.path(rosterFile))
-		if err == nil {
-			defer lock.Close()
-			return work()
-		}
-		if !errors.Is(err, disk.ErrInUse) || time.Now().After(end) {
-			return err
-		}
+	ctx, cancel := context.WithTimeout(context.Background(), timeout)
+	defer cancel()
+	lock, err := disk.AwaitLock(ctx, d.path(rosterFile))
+	if err != nil {
+		return err
 	}
+	defer lock.Close()
+	return work()
 }
 
 // Save stores r, unless the directory already contains it or a newer roster. It replaces a damaged

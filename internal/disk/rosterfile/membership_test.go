@@ -160,7 +160,7 @@ func TestWritersWaitForTheLock(t *testing.T) {
 			30 * time.Second:       d.Leave,
 		} {
 			start := time.Now()
-			if err := write(); !errors.Is(err, disk.ErrInUse) || time.Since(start) != want+lockPoll {
+			if err := write(); !errors.Is(err, disk.ErrInUse) || time.Since(start) != want {
 				t.Errorf("got %v after %v, want a timeout after %v", err, time.Since(start), want)
 			}
 		}

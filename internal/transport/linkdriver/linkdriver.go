@@ -5,6 +5,7 @@ package linkdriver
 import (
 	"context"
 
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/link"
 )
 
@@ -44,10 +45,8 @@ func Await(ctx context.Context, done <-chan struct{}, hurry func()) error {
 		return nil
 	case <-ctx.Done():
 	}
-	select {
-	case <-done:
+	if clock.IsClosed(done) {
 		return nil
-	default:
 	}
 	hurry()
 	<-done

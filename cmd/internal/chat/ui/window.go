@@ -11,6 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/talk"
 )
 
@@ -118,10 +119,8 @@ func (w *window) Close() {
 type windowLog struct{ w *window }
 
 func (l windowLog) Write(b []byte) (int, error) {
-	select {
-	case <-l.w.ended:
+	if clock.IsClosed(l.w.ended) {
 		return l.w.errs.Write(b)
-	default:
 	}
 	for line := range strings.Lines(string(b)) {
 		l.w.Note(l.w.colors.Faint(console.Escape(strings.TrimSuffix(line, "\n"))))

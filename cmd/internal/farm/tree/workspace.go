@@ -11,7 +11,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/order"
 )
@@ -64,18 +63,11 @@ func (w *Workspace) withLock(ctx context.Context, work func() error) error {
 	if err := os.MkdirAll(w.dir, 0o700); err != nil {
 		return err
 	}
-	for {
-		lock, err := disk.LockBeside(filepath.Join(w.dir, strings.TrimSuffix(WorkspaceLockFile, ".lock")))
-		if err == nil {
-			return errors.Join(work(), lock.Close())
-		}
-		if !errors.Is(err, disk.ErrInUse) {
-			return err
-		}
-		if err := clock.Sleep(ctx, lockRetryInterval); err != nil {
-			return err
-		}
+	lock, err := disk.AwaitLock(ctx, filepath.Join(w.dir, strings.TrimSuffix(WorkspaceLockFile, ".lock")))
+	if err != nil {
+		return err
 	}
+	return errors.Join(work(), lock.Close())
 }
 
 // A checkoutInfo describes a checkout, according to its size file.

@@ -11,7 +11,6 @@ import (
 
 	"golang.org/x/time/rate"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
@@ -46,7 +45,7 @@ func readLines(r io.Reader, onLine func(line []byte)) {
 
 // lineText returns a line of readLines as text that is safe to show.
 func lineText(line []byte) string {
-	text := usertext.Lines(string(console.Truncate(line, maxLine)))
+	text := usertext.Lines(string(usertext.Truncate(line, maxLine)))
 	if len(line) > maxLine {
 		text += "… (line truncated)"
 	}

@@ -14,6 +14,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
@@ -114,12 +115,7 @@ func closesWithin(done <-chan struct{}, timeout time.Duration) bool {
 
 // isRunningAs reports whether the command is still running, and has this process ID.
 func (p *process) isRunningAs(pid int) bool {
-	select {
-	case <-p.exited:
-		return false
-	default:
-		return pid == p.pid
-	}
+	return pid == p.pid && !clock.IsClosed(p.exited)
 }
 
 // wasKilled reports whether the tester killed the command, which must have exited.

@@ -10,4 +10,8 @@
 //
 // [Save] writes a file at a path that a user chose. It replaces the content, but preserves what the user
 // set up: symbolic links, mode, owner, devices and named pipes.
+//
+// All stored files share one policy. Only content that was read and found invalid is damage
+// ([ErrDamaged]), and only then may a program use [SetAside] or [CopyAside] and start over. After any other
+// error, it leaves the file untouched, and reports the result of [Explain] or [Newer].
 package disk

@@ -12,10 +12,13 @@ import (
 type clientHooks = hooks.Slot[hooks.FileClient]
 
 // awaitIdle implements hooks.FileClient.AwaitIdle.
-func (c *Client) awaitIdle(ctx context.Context, idle time.Duration) idlewatch.Result {
+func (c *Client) awaitIdle(ctx context.Context, idle, limit time.Duration) idlewatch.Result {
 	decided := make(chan struct{})
 	c.mu.Lock()
 	watch := idlewatch.New(c.clock.Now(), idle)
+	if limit > 0 {
+		watch.Limit(c.clock.Now(), limit)
+	}
 	idlewatch.Set(c.client, watch)
 	c.idleDecided = decided
 	c.step(&engine.Tick{})

@@ -117,6 +117,33 @@ func (s idleScene) play(t *testing.T, lan *zyretest.LAN) {
 	s.check(t, <-result, server.Stats().Files)
 }
 
+func TestTheLimitOfAConfirmationFollowsTheRoundTrip(t *testing.T) {
+	const delay, limit = 900 * time.Millisecond, 3 * time.Second
+	for outage, want := range map[bool]idlewatch.Result{false: idlewatch.Complete, true: idlewatch.Unconfirmed} {
+		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+			ann, bob := meshtest.AddHost(lan, "ann"), meshtest.AddHost(lan, "bob")
+			lan.SetLink(ann.Host, bob.Host, zyretest.Link{Delay: delay})
+			lan.SetLink(bob.Host, ann.Host, zyretest.Link{Delay: delay})
+			mounts := []filemq.Mount{{Path: "/", Source: storeWith("file", 1, 10)}}
+			server := check.Must(filemq.Serve(t.Context(), filemq.ServerConfig{Listen: ":7000", Network: ann.Mesh.Node().Network(), Mounts: mounts}))
+			defer server.Close(t.Context())
+			client := check.Must(filemq.Connect(filemq.ClientConfig{Endpoint: "tcp://ann:7000", Network: bob.Mesh.Node().Network()}))
+			defer client.Close(t.Context())
+			check.NoError(t, client.Subscribe("/", memstore.New(memstore.Options{})))
+			time.Sleep(time.Minute)
+			if outage {
+				lan.Partition(ann.Host)
+			}
+			began := time.Now()
+			check.Equal(t, "the result", hooks.Of(client).AwaitIdle(t.Context(), 20*time.Millisecond, limit), want)
+			if took := time.Since(began); took > limit+9*delay {
+				t.Errorf("it took %v", took)
+			}
+			lan.Heal()
+		})
+	}
+}
+
 // idleResult is what a client has when AwaitIdle returns.
 type idleResult struct {
 	isConfirmed bool
@@ -140,7 +167,7 @@ func (s idleScene) fetch(t *testing.T, network link.Network) (r idleResult) {
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), cmp.Or(s.limit, time.Hour))
 	defer cancel()
-	r.isConfirmed = hooks.Of(client).AwaitIdle(ctx, idleTime) == idlewatch.Complete
+	r.isConfirmed = hooks.Of(client).AwaitIdle(ctx, idleTime, 0) == idlewatch.Complete
 	r.quiet = time.Since(*last.Load())
 	r.files = int(client.Stats().Delivered)
 	return r

@@ -49,7 +49,7 @@ func (c *Client) stepWatch(now mono.Time, busy bool, fx *Effects) {
 	s := &c.server
 	mustAsk, next := w.Step(now, idlewatch.Client{
 		IsOffline: s.state == offline, IsSettled: c.isSettled(), IsBusy: busy, Unanswered: s.unanswered,
-		MayHaveGap: s.lostSubscription && !s.resyncs && !s.flow.windowed,
+		MayHaveGap: s.lostSubscription && !s.resyncs && !s.flow.windowed, RoundTrip: s.flow.rtt,
 	})
 	if mustAsk {
 		c.grant(now, fx) // a server that waits for credit is silent too

@@ -81,8 +81,8 @@ type Dir struct {
 type FileClient struct {
 	// AwaitIdle waits until the server has had nothing to send for idle, or has failed to confirm that, and
 	// until Notify has received all events. If ctx ends first, it returns the result so far, which is never
-	// Pending. Call it once, after Subscribe.
-	AwaitIdle func(ctx context.Context, idle time.Duration) idlewatch.Result
+	// Pending. Call it once, after Subscribe. limit is that of idlewatch.Watch.Limit, or 0.
+	AwaitIdle func(ctx context.Context, idle, limit time.Duration) idlewatch.Result
 }
 
 // FileServer contains the hooks of a filemq.Server.

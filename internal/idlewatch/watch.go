@@ -28,6 +28,8 @@ const (
 	// stalledAfter is the silence from which a busy client is taken to be receiving a long message, or
 	// to be waiting for its inbox. Before that, heartbeats alone could make it seem busy.
 	stalledAfter = 2 * time.Second
+	// limitRounds is how many round trips extend a limit: one for each question, and as many for jitter.
+	limitRounds = 4
 )
 
 // Result is the outcome of a Watch.
@@ -43,11 +45,12 @@ const (
 
 // Client is the state of the client at one time.
 type Client struct {
-	IsOffline  bool // it has no connection, and is not dialing
-	IsSettled  bool // the server has accepted all subscriptions, and the inboxes have stored everything
-	IsBusy     bool // see engine.Tick
-	MayHaveGap bool // it has lost a subscription, and the server is not known to support RESYNC
-	Unanswered int  // heartbeats without an answer on this connection
+	IsOffline  bool          // it has no connection, and is not dialing
+	IsSettled  bool          // the server has accepted all subscriptions, and the inboxes have stored everything
+	IsBusy     bool          // see engine.Tick
+	MayHaveGap bool          // it has lost a subscription, and the server is not known to support RESYNC
+	Unanswered int           // heartbeats without an answer on this connection
+	RoundTrip  time.Duration // as measured on this connection, or 0
 }
 
 // Watch follows one client. Its timeouts are checked by Step.
@@ -58,6 +61,7 @@ type Watch struct {
 	mayHaveGap bool      // see Client
 	progressAt mono.Time // when the transfer last made progress
 	heardAt    mono.Time // when the server last sent a message
+	limit      mono.Time // see Limit; mono.Never if there is none
 	quiet      period
 }
 
@@ -74,8 +78,11 @@ var noPeriod = period{start: mono.Never, askAt: mono.Never}
 
 // New returns a Watch that is complete after the server has had nothing to send for idle.
 func New(now mono.Time, idle time.Duration) *Watch {
-	return &Watch{idle: idle, progressAt: now, heardAt: now, quiet: noPeriod}
+	return &Watch{idle: idle, progressAt: now, heardAt: now, limit: mono.Never, quiet: noPeriod}
 }
+
+// Limit makes the Watch end after d and a few round trips, even if the transfer makes progress.
+func (w *Watch) Limit(now mono.Time, d time.Duration) { w.limit = now.Add(d) }
 
 // Result returns the outcome. It changes only once.
 func (w *Watch) Result() Result { return w.result }
@@ -155,6 +162,10 @@ func (w *Watch) Step(now mono.Time, c Client) (mustAsk bool, next mono.Time) {
 		q.awaited = c.Unanswered + 1
 	}
 	end, result := w.deadline(c)
+	if w.limit != mono.Never && w.limit.Add(limitRounds*c.RoundTrip) < end {
+		end = w.limit.Add(limitRounds * c.RoundTrip)
+		result = Unconfirmed
+	}
 	if now >= end {
 		w.result = result
 		return false, mono.Never

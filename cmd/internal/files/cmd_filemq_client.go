@@ -39,12 +39,15 @@ func newFilemqClient() *cobra.Command {
 		Short: "Mirror directories from a FILEMQ server",
 		Long: `Connect to a FILEMQ server and mirror the files under a path into a local
 directory, including later changes and deletions. Files that are already in the
-directory are not sent again, and interrupted transfers resume. The command runs
-until interrupted, and reconnects automatically. With --for or --idle, it exits
-with code 1 if a file has failed or is incomplete at the end. It also asks the
-server to confirm that nothing is left, and exits with code 1 if there is no
-answer: within 3 s after --for, or within 30 s after --idle, which lets it wait
-through an outage or a restart.`,
+directory are not sent again, and interrupted transfers resume. The server's
+files replace yours if they have the same name, but a deletion removes only an
+unmodified copy that this command has received.
+
+The command runs until interrupted, and reconnects automatically. With --for or
+--idle, it exits with code 1 if a file has failed or is incomplete at the end.
+It also asks the server to confirm that nothing is left, and exits with code 1
+if there is no answer: within 3 s and four round trips after --for, or within
+30 s after --idle, which lets it wait through an outage or a restart.`,
 		Example: `  zyre filemq client --connect tcp://server:5670 --subscribe / --inbox in
   zyre filemq client --connect tcp://server:5670 --subscribe /photos \
     --inbox photos --idle 2s                          # fetch, then exit
@@ -179,7 +182,8 @@ func (f *filemqClient) follow(cmd *cobra.Command, c *filemq.Client, feed *fileFe
 }
 
 const (
-	// confirmTimeout is how long the server has after --for to confirm that it has sent everything.
+	// confirmTimeout is how long the server has after --for to confirm that it has sent everything, in
+	// addition to a few round trips.
 	confirmTimeout = 3 * time.Second
 	// confirmIdle is how long it must then have nothing to send.
 	confirmIdle = 20 * time.Millisecond
@@ -190,12 +194,10 @@ func (f *filemqClient) awaitEnd(ctx context.Context, c *filemq.Client) idlewatch
 	limited, cancel := lifecycle.WithOptionalTimeout(ctx, f.limit)
 	defer cancel()
 	if f.idle > 0 {
-		return hooks.Of(c).AwaitIdle(limited, f.idle)
+		return hooks.Of(c).AwaitIdle(limited, f.idle, 0)
 	}
 	<-limited.Done()
-	confirming, cancel := context.WithTimeout(ctx, confirmTimeout) // An outage looks like a server without news.
-	defer cancel()
-	return hooks.Of(c).AwaitIdle(confirming, confirmIdle)
+	return hooks.Of(c).AwaitIdle(ctx, confirmIdle, confirmTimeout) // An outage looks like a server without news.
 }
 
 // idleError explains a result other than Complete. why is the last failure of the connection.

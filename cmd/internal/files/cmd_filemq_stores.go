@@ -9,7 +9,6 @@ import (
 	"path/filepath"
 	"runtime"
 	"strings"
-	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
@@ -44,8 +43,9 @@ func splitPublish(s string) (dir, alias string, err error) {
 
 // storeSet holds a command's open stores, keyed by directory.
 type storeSet struct {
-	log  *slog.Logger
-	open map[string]*dirstore.Store
+	log     *slog.Logger
+	open    map[string]*dirstore.Store
+	inboxes map[string]*clientInbox
 }
 
 // published opens a directory to publish.
@@ -58,12 +58,23 @@ func (f *storeSet) published(dir string, cfg dirstore.Config) (*dirstore.Store, 
 }
 
 // inbox opens a destination directory, creating it if necessary.
-func (f *storeSet) inbox(dir string) (*dirstore.Store, error) {
+func (f *storeSet) inbox(dir string) (*clientInbox, error) {
 	if err := disk.MkdirAll(dir, 0o777); err != nil && !errors.Is(err, fs.ErrExist) {
 		return nil, err
 	}
-	// Only this program writes there, so there is no need to wait for files to settle.
-	return f.get(dirstore.Config{Dir: dir, Quiet: -time.Nanosecond})
+	name, err := filepath.Abs(dir)
+	if err != nil || f.inboxes[name] != nil {
+		return f.inboxes[name], err
+	}
+	in, err := openClientInbox(dir, f.log)
+	if err != nil {
+		return nil, err
+	}
+	if f.inboxes == nil {
+		f.inboxes = map[string]*clientInbox{}
+	}
+	f.inboxes[name] = in
+	return in, nil
 }
 
 func (f *storeSet) get(cfg dirstore.Config) (*dirstore.Store, error) {
@@ -90,6 +101,9 @@ func (f *storeSet) close() error {
 	var errs []error
 	for _, s := range f.open {
 		errs = append(errs, s.Close())
+	}
+	for _, in := range f.inboxes {
+		errs = append(errs, in.Close())
 	}
 	return errors.Join(errs...)
 }

@@ -1,14 +1,19 @@
 package files
 
 import (
+	"errors"
 	"fmt"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
@@ -140,4 +145,31 @@ func TestAnIdenticalFileOfTheUserIsInstalledOnceAndStaysTheUsers(t *testing.T) {
 	clitest.Start(t, nil, clitest.OnLoopback(port, "publish", clitest.WriteFile(t, "fw", "v2"), "--name", "gw")...)
 	r.Want("did not come from this sender")
 	clitest.WantFile(t, filepath.Join(in, "fw"), "v1")
+}
+
+func TestAFilemqClientDeletesOnlyItsUnmodifiedCopies(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	log := slog.New(slog.DiscardHandler)
+	deliver := func(store filemq.Store, name string) {
+		e := filemq.Entry{Path: name, Size: 1, ModTime: time.Unix(1e9, 0)}
+		p := check.Must(store.Create(t.Context(), e))
+		check.Must(p.WriteAt([]byte("x"), 0))
+		check.Must(p.Commit(t.Context(), e))
+	}
+	earlier := check.Must(dirstore.Open(dirstore.Config{Dir: dir})) // as a release without receipts does
+	deliver(earlier, "inherited")
+	check.NoError(t, earlier.Close())
+	hosttest.WriteFile(t, filepath.Join(dir, "mine"), "x")
+	in := check.Must(openClientInbox(dir, log))
+	defer in.Close()
+	deliver(in, "copy")
+	deliver(in, "modified")
+	hosttest.WriteFile(t, filepath.Join(dir, "modified"), "y")
+	check.NoError(t, in.Settle(t.Context()))
+	for name, stays := range map[string]bool{"inherited": false, "copy": false, "mine": true, "modified": true} {
+		err := in.Delete(t.Context(), name, time.Now())
+		check.Equal(t, name+" is declined", errors.Is(err, filemq.ErrDeclined), stays)
+		check.Equal(t, name+" is gone", in.rule.Missing(name), !stays)
+	}
 }

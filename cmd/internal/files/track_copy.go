@@ -28,6 +28,9 @@ import (
 // sender.
 const receiptsName = ".filemq/receipts"
 
+// lostReceipts is the consequence of damage to that file.
+const lostReceipts = "the records of some copied files were lost, so those files are treated as your own, and are not deleted"
+
 // A trackedCopy is the destination directory. A file that the user has created or modified is never
 // lost: it is kept if the source file is deleted, and renamed if the source file is replaced.
 type trackedCopy struct {
@@ -64,7 +67,7 @@ func openCopy(dir, source string, log *slog.Logger) (*trackedCopy, error) {
 	}
 	c.Store = store
 	c.receipts = receipts
-	receipts.Damage().Report(log, "the records of some copied files were lost, so those files are treated as your own, and are not deleted")
+	receipts.Damage().Report(log, lostReceipts)
 	var known []fileguard.Receipt
 	for name, digest := range c.inherited {
 		known = append(known, receiptOf(name, digest))

@@ -59,6 +59,31 @@ func TestAnOlderStandingOfferDoesNotDowngrade(t *testing.T) {
 	}
 }
 
+func TestAnOlderStandingOfferDoesNotUndoAChangeOfKind(t *testing.T) {
+	for _, names := range [][2]string{{"fw", "fw/image"}, {"fw/image", "fw"}} {
+		roster := meshtest.NewRoster(t, "gw publish *\ndesk publish *", "gw", "desk", "lamp")
+		t.Run(names[0], func(t *testing.T) {
+			simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+				lamp := (&device{cfg: roster.Config("lamp"), command: succeed}).start(lan)
+				gw := startPublisher(lan, roster.Config("gw"), Plan{Stay: true})
+				gw.publish(t, names[0], "v1")
+				gw.expectVerdicts(t, "CONFIRMED lamp")
+				desk := startPublisher(lan, roster.Config("desk"), Plan{})
+				desk.publish(t, names[1], "v2")
+				desk.expectVerdicts(t, "CONFIRMED lamp")
+				desk.Stop()
+
+				lamp.reboot()
+				gw.reboot()
+				gw.publish(t, names[0], "v1")
+				time.Sleep(10 * time.Second)
+				lamp.expectRuns(t, "v1 v2")
+				check.Must(os.ReadFile(filepath.Join(lamp.dir, names[1])))
+			})
+		})
+	}
+}
+
 func TestAStandingOfferReplacesWhatItLearnedOfWhileItWasFresh(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		lamp, door, gate := new(device), &device{cfg: zyre.Config{Name: "door"}}, &device{cfg: zyre.Config{Name: "gate"}}

@@ -223,10 +223,10 @@ func (w *world) changeDest() {
 	fresh := randomName(rng, dest)
 	current, past := pick(rng, filter(w.source, false)), pick(rng, filter(w.past, false))
 	newFile := w.newFile(rng)
-	switch n := rng.IntN(10); {
-	case n == 0:
-		w.userWrite(fresh, node{directory, pick(rng, dirModes)})
-	case n == 1 && file != "":
+	switch n := rng.IntN(11); {
+	case n < 2:
+		w.userWrite(pick(rng, append(filter(w.source, true), fresh)), node{directory, pick(rng, dirModes)})
+	case n == 9 && file != "":
 		w.userWrite(file, node{newFile.content, dest[file].mode})
 	case n == 2 && len(dest[file].content) >= labelSize:
 		w.noteUserWrite(file, w.writeUnnoticed(filepath.Join(w.destDir, file), dest[file]))

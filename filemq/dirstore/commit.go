@@ -64,12 +64,12 @@ func (s *Store) renameFile(g *group, c *pendingCommit) error {
 	if err != nil {
 		return err
 	}
-	dir, created, err := s.openDirOf(g, name)
+	dir, err := s.openDirOf(c.ctx, g, name)
 	for parent := path.Dir(name); err == nil && parent != "."; parent = path.Dir(parent) {
 		s.caseExact[parent] = true
 	}
 	if err == nil {
-		err = s.commitModes(c, dir, old, created)
+		err = s.commitModes(c, dir, old)
 	}
 	if err == nil && old != nil {
 		err = c.recheck()

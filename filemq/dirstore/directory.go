@@ -116,27 +116,6 @@ func (f directory) list(name string, visit func(fs.DirEntry)) error {
 	}
 }
 
-// makeDirs creates the missing parent directories of a file, and returns how many it has created.
-func (s *Store) makeDirs(name string) (created int, err error) {
-	for i, r := range name {
-		if r != '/' {
-			continue
-		}
-		dir := name[:i]
-		err := s.files.root.Mkdir(filepath.FromSlash(dir), 0o777)
-		switch {
-		case err == nil:
-			created++
-			s.flushed.forget(dir, 1)
-		case !errors.Is(err, fs.ErrExist):
-			return created, err
-		case !s.files.isDirectory(dir):
-			return created, fmt.Errorf("%q exists and is not a directory: %w", dir, fs.ErrExist)
-		}
-	}
-	return created, nil
-}
-
 // prune removes the empty parent directories of a deleted file, and returns them. It keeps a file
 // or link that has replaced a directory, and a directory for which keep, if not nil, returns true.
 func (f directory) prune(name string, keep func(string) bool) (removed []string) {

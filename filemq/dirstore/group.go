@@ -196,22 +196,20 @@ func (g *group) nearestDir(files directory, name string) *groupDir {
 	return g.dir(name)
 }
 
-// openDirOf creates and opens the directory of a file, unless the group has it open. It also returns
-// how many directories it has created.
-func (s *Store) openDirOf(g *group, name string) (dir *groupDir, created int, err error) {
+// openDirOf creates and opens the directory of a file, unless the group has it open.
+func (s *Store) openDirOf(ctx context.Context, g *group, name string) (dir *groupDir, err error) {
 	dir = g.dir(path.Dir(name))
 	if dir.file != nil {
 		if s.hasItsName(dir) {
-			return dir, 0, nil
+			return dir, nil
 		}
 		// It may be outside the store by now, but it contains earlier files of the group.
 		dir.flush(s.files)
 	}
 	dir.file = s.files.finder.OpenDir(dir.name)
 	if dir.file == nil {
-		created, err = s.makeDirs(name)
-		if err != nil {
-			return nil, 0, err
+		if err := s.makeDirs(ctx, name); err != nil {
+			return nil, err
 		}
 		dir.file = s.files.openForRenames(dir.name)
 	}
@@ -220,7 +218,7 @@ func (s *Store) openDirOf(g *group, name string) (dir *groupDir, created int, er
 	} else {
 		dir.info, err = s.files.lstat(dir.name)
 	}
-	return dir, created, err
+	return dir, err
 }
 
 // hasItsName reports whether an open directory has not been moved or removed. The lookup need not be

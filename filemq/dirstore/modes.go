@@ -109,16 +109,15 @@ func (s *Store) fileRule(old fs.FileInfo, modes []disk.Access) (rule disk.Copy, 
 }
 
 // commitModes sets the owner, group and mode of a file that is about to be renamed into dir, and those
-// of its directories, of which the innermost newDirs were just created. old is the file that it replaces,
-// or nil. The caller must hold names.
-func (s *Store) commitModes(c *pendingCommit, dir *groupDir, old fs.FileInfo, newDirs int) error {
+// of its directories. old is the file that it replaces, or nil. The caller must hold names.
+func (s *Store) commitModes(c *pendingCommit, dir *groupDir, old fs.FileInfo) error {
 	if !disk.HasModes {
 		return nil
 	}
 	name := c.entry.Path
 	modes := s.parseModes(c.part.modes)
 	if len(modes) > 0 {
-		if err := s.setDirModes(c.ctx, dir.name, modes[1:], newDirs); err != nil {
+		if err := s.setDirModes(c.ctx, dir.name, modes[1:]); err != nil {
 			return err
 		}
 	}
@@ -218,7 +217,7 @@ func (s *Store) applyModes(ctx context.Context, e filemq.Entry, modes []disk.Acc
 	}
 	rule, err := s.copyOf(modes[0], ownerFileBits&info.Mode()) // a copy has them, but a file of the user may not
 	if err == nil {
-		err = s.setDirModes(ctx, path.Dir(e.Path), modes[1:], 0)
+		err = s.setDirModes(ctx, path.Dir(e.Path), modes[1:])
 	}
 	if err == nil {
 		s.change(e.Path, info, rule)

@@ -2,6 +2,7 @@ package dirstore
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io/fs"
 	"path"
@@ -31,12 +32,93 @@ func (s *Store) loadOwnedDirs() (err error) {
 	if hooks.Of(&s.cfg).Preserve == hooks.NoModes {
 		return nil
 	}
+	_, statErr := s.files.lstat(ownedDirsName)
 	s.ownedDirs, err = appendfile.Open[fileguard.Receipt](s.cfg.Dir, filepath.FromSlash(ownedDirsName), nil)
-	if err == nil {
-		s.ownedDirs.Damage().Report(s.log, "the modes of some directories may no longer follow their source")
-		s.pruneDirs()
+	if err != nil {
+		return err
+	}
+	s.ownedDirs.Damage().Report(s.log, "the modes of some directories may no longer follow their source")
+	if hooks.Of(&s.cfg).Preserve == hooks.ExactModes && errors.Is(statErr, fs.ErrNotExist) {
+		err = s.inheritDirs()
+	}
+	s.pruneDirs()
+	return err
+}
+
+// inheritDirs takes over the directories of a mirror from a release that did not record them: those that
+// contain files of the journal, and that the source has too.
+func (s *Store) inheritDirs() error {
+	keep := hooks.Of(&s.cfg).KeepDir
+	owner := disk.OwnerMode(context.Background())
+	for name := range s.index.records { // nothing else uses the index yet
+		for dir := path.Dir(name); dir != "." && s.ownerOf(dir) == ""; dir = path.Dir(dir) {
+			if keep != nil && !keep(dir) {
+				continue
+			}
+			if err := s.ownedDirs.Put(fileguard.Receipt{Name: dir, Sender: owner}); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// makeDirs creates the missing directories of a name. If the name ends in emptyMark, they count toward
+// maxEmptyDirs. The caller must hold names.
+func (s *Store) makeDirs(ctx context.Context, name string) error {
+	for i, r := range name {
+		if r != '/' || s.files.isDirectory(name[:i]) {
+			continue
+		}
+		dir := name[:i]
+		// The record comes first, or else a kill could leave a directory that seems to be the user's.
+		err := s.recordDir(ctx, dir, strings.HasSuffix(name, emptyMark))
+		if err == nil {
+			err = s.files.root.Mkdir(filepath.FromSlash(dir), 0o777)
+		}
+		if err == nil {
+			s.flushed.forget(dir, 1)
+			continue
+		}
+		s.forgetDir(dir)
+		if !errors.Is(err, fs.ErrExist) {
+			return err
+		}
+		if !s.files.isDirectory(dir) {
+			return fmt.Errorf("%q exists and is not a directory: %w", dir, fs.ErrExist)
+		}
+	}
+	return nil
+}
+
+// recordDir records for whom a directory is created, if the store preserves modes. The caller must hold names.
+func (s *Store) recordDir(ctx context.Context, dir string, isEmpty bool) error {
+	if s.ownedDirs == nil {
+		return nil
+	}
+	s.forgetDir(dir)
+	if isEmpty {
+		dir += emptyMark
+	}
+	err := s.ownedDirs.Put(fileguard.Receipt{Name: dir, Sender: disk.OwnerMode(ctx)})
+	if err == nil && isEmpty {
+		s.emptyDirs++
 	}
 	return err
+}
+
+// moveDirs renames the records of a directory, and of those below it. The caller must hold names.
+func (s *Store) moveDirs(from, to string) {
+	if s.ownedDirs == nil {
+		return
+	}
+	for _, r := range s.ownedDirs.All() {
+		if rest, ok := strings.CutPrefix(r.Name, from); ok && (rest == "" || rest[0] == '/') {
+			// See ownedDirsName for the effect of an error.
+			_ = s.ownedDirs.Put(fileguard.Receipt{Name: r.Name})
+			_ = s.ownedDirs.Put(fileguard.Receipt{Name: to + rest, Sender: r.Sender})
+		}
+	}
 }
 
 // ownerOf returns for whom a directory was created, or "".
@@ -50,6 +132,9 @@ func (s *Store) ownerOf(dir string) string {
 
 // forgetDir removes the record of a directory. The caller must hold names.
 func (s *Store) forgetDir(dir string) {
+	if s.ownedDirs == nil {
+		return
+	}
 	if _, isEmpty := s.ownedDirs.Get(dir + emptyMark); isEmpty {
 		s.emptyDirs--
 	}
@@ -58,12 +143,11 @@ func (s *Store) forgetDir(dir string) {
 	_ = s.ownedDirs.Put(fileguard.Receipt{Name: dir + emptyMark})
 }
 
-// setDirModes applies modes to dir and its parents, of which the innermost newDirs were just created.
+// setDirModes applies modes to dir and its parents.
 // A directory of the local user or another sender can only lose group and other permissions, so that a
 // sender can protect its own files, but cannot unlock the directory. The caller must hold names.
-func (s *Store) setDirModes(ctx context.Context, dir string, modes []disk.Access, newDirs int) error {
+func (s *Store) setDirModes(ctx context.Context, dir string, modes []disk.Access) error {
 	owner := disk.OwnerMode(ctx)
-	isMirror := hooks.Of(&s.cfg).Preserve == hooks.ExactModes
 	for i := 0; i < len(modes) && dir != "."; i++ {
 		info, err := s.files.lstat(dir)
 		if err != nil {
@@ -76,10 +160,6 @@ func (s *Store) setDirModes(ctx context.Context, dir string, modes []disk.Access
 		isOwned := s.ownerOf(dir) == owner
 		switch {
 		case isOwned:
-		case i < newDirs || isMirror:
-			if err := s.ownedDirs.Put(fileguard.Receipt{Name: dir, Sender: owner}); err != nil {
-				return err
-			}
 		case info.Mode()&fs.ModeSticky != 0: // several users share it
 			rule.Source = disk.AccessOf(info)
 		default:
@@ -100,7 +180,7 @@ func (s *Store) makeEmptyDir(ctx context.Context, dir string, modes []disk.Acces
 		if !isMirror && s.ownerOf(dir) != owner {
 			return nil
 		}
-		return s.setDirModes(ctx, dir, modes, 0)
+		return s.setDirModes(ctx, dir, modes)
 	}
 	if err := s.Moved(); err != nil {
 		return err
@@ -110,16 +190,9 @@ func (s *Store) makeEmptyDir(ctx context.Context, dir string, modes []disk.Acces
 			return err
 		}
 	}
-	created, err := s.makeDirs(dir + "/")
-	name := dir
-	for i := 0; i < created && err == nil; i++ {
-		s.forgetDir(name)
-		s.emptyDirs++
-		err = s.ownedDirs.Put(fileguard.Receipt{Name: name + emptyMark, Sender: owner})
-		name = path.Dir(name)
-	}
+	err := s.makeDirs(ctx, dir+emptyMark)
 	if err == nil {
-		err = s.setDirModes(ctx, dir, modes, 0)
+		err = s.setDirModes(ctx, dir, modes)
 	}
 	return nameRefused(dir, err)
 }

@@ -76,6 +76,7 @@ func (s *Store) respell(cause, from, to string, before func(hooks.Rename) error)
 		return err
 	}
 	clear(s.caseExact)
+	s.moveDirs(from, to)
 	for oldName, newName := range rename.Files {
 		r := s.index.get(oldName)
 		moved := &record{entry: r.entry, at: r.at, exact: r.exact}

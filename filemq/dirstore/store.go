@@ -356,9 +356,7 @@ func (s *Store) remove(name string, at time.Time, recheck func() error) (*record
 	s.index.put(r)
 	for _, dir := range s.files.prune(name, hooks.Of(&s.cfg).KeepDir) {
 		delete(s.caseExact, dir)
-		if s.ownedDirs != nil {
-			s.forgetDir(dir)
-		}
+		s.forgetDir(dir)
 	}
 	s.checkSoon(name, nil) // the file may have hidden a link
 	return r, nil

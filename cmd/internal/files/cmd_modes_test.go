@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
@@ -91,4 +92,29 @@ func TestTrackLeavesAnIdenticalFileOfTheUserReadOnly(t *testing.T) {
 		t.Fatalf("exit code %d: %s", code, stderr)
 	}
 	hosttest.WantModes(t, dst, map[string]string{"same": "-r--r-----"})
+}
+
+func TestTrackTakesOverNoDirectoryOfTheUser(t *testing.T) {
+	t.Parallel()
+	src, dst := t.TempDir(), t.TempDir()
+	track := func() {
+		t.Helper()
+		if code, _, stderr := clitest.Execute(t, "", "track", src, dst, "--for", "1ms"); code != 0 {
+			t.Fatalf("exit code %d: %s", code, stderr)
+		}
+	}
+	for _, name := range []string{"empty", "private"} {
+		hosttest.Mkdir(t, filepath.Join(src, name), 0o755)
+		hosttest.Mkdir(t, filepath.Join(dst, name), 0o700)
+	}
+	hosttest.WriteFile(t, filepath.Join(src, "private", "file"), "x")
+	track()
+	check.NoError(t, os.Remove(filepath.Join(src, "empty")))
+	track()
+	hosttest.WantModes(t, dst, map[string]string{"empty": "drwx------", "private": "drwx------"})
+
+	// Release 0.4.0 did not record directories, so those with copies count as the mirror's.
+	check.NoError(t, os.Remove(filepath.Join(dst, ".filemq", "directories")))
+	track()
+	hosttest.WantModes(t, dst, map[string]string{"empty": "drwx------", "private": "drwxr-xr-x"})
 }

@@ -37,7 +37,7 @@ const maxWritersAge = dirstore.DefaultQuiet / 2
 type writers struct {
 	notes     io.Writer
 	reported  map[string]string // the process that each file is waiting for; "" if it is hidden
-	hasWarned bool              // of a file whose writers are unknown
+	hasWarned bool              // the warning about unknown writers has been printed
 
 	searched    time.Time
 	descriptors map[string][]string // paths in /proc, by the base name of their file

@@ -63,7 +63,7 @@ func (s *Store) probeAccess() (disk.Access, error) {
 	const name = "umask" // if a crash leaves it behind, loadParts removes it
 	file, err := s.partDir.root.OpenFile(name, os.O_RDONLY|os.O_CREATE, fs.ModePerm)
 	if err != nil {
-		return disk.Access{}, err
+		return disk.Access{}, disk.Explain(partDirName, err)
 	}
 	info, err := file.Stat()
 	if err == nil {

@@ -73,7 +73,7 @@ func (d *Decoder) Header(b []byte) (rest []byte, err error) {
 		return b, err
 	}
 	if h.Format != format || h.Version < 1 || h.Version > version {
-		return b, fmt.Errorf("%w: format %.20q, version %d", ErrFormat, h.Format, h.Version)
+		return b, fmt.Errorf("%w: format %.20q, version %d: use the release that wrote it", ErrFormat, h.Format, h.Version)
 	}
 	return rest, nil
 }
@@ -96,7 +96,7 @@ func (d *Decoder) decode(b []byte, v any) (rest []byte, err error) {
 		d.dec.ResetBytes(b[:size])
 	}
 	if err := d.dec.Decode(v); err != nil {
-		return b, fmt.Errorf("%w: %w", ErrFormat, err)
+		return b, fmt.Errorf("%w: %w: run the test again for an intact trace", ErrFormat, err)
 	}
 	return b[size:], nil
 }

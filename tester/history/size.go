@@ -12,7 +12,7 @@ func mapSize(b []byte) (int, error) {
 		return 0, ErrCut
 	}
 	if c := b[0]; c&0xf0 != 0x80 && c != 0xde && c != 0xdf {
-		return 0, fmt.Errorf("%w: a record begins with byte %#x", ErrFormat, c)
+		return 0, fmt.Errorf("%w: a record begins with byte %#x: run the test again for an intact trace", ErrFormat, c)
 	}
 	size, left := 0, 1
 	for ; left > 0; left-- {

@@ -190,7 +190,7 @@ func (l *jobLog) read(resume bool) error {
 		return !isOtherFile
 	})
 	if isOtherFile {
-		return errors.New("the file is not a zyre job log: choose another file, or remove it")
+		return errors.New("the file is not a zyre job log, or a newer version wrote it: choose another file")
 	}
 	order.Sort(l.earlier, func(a, b logEntry) int {
 		return cmp.Or(bytes.Compare(a.key[:], b.key[:]), cmp.Compare(a.rank, b.rank), cmp.Compare(a.number, b.number))

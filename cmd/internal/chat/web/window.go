@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/hmac"
 	"crypto/rand"
+	"errors"
 	"fmt"
 	"net"
 	"net/http"
@@ -13,6 +14,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/talk"
 )
 
@@ -82,7 +84,8 @@ func StartWindow(ctx context.Context, chat *talk.Chat, controls Controls, notice
 		keys: windowKeys{Request: rand.Text(), Link: rand.Text()}, reopenKey: rand.Text(), uid: os.Geteuid(),
 	}
 	w.owner.role = roleOwner
-	w.stored, _ = readWindowState(chat.Dir()) // a damaged one is replaced, and store reports other errors
+	stored, readErr := readWindowState(chat.Dir())
+	w.stored = stored
 	listener, err := listenOnLoopback(ctx, w.stored.Port)
 	if err != nil {
 		listener, err = listenOnLoopback(ctx, 0)
@@ -92,6 +95,9 @@ func StartWindow(ctx context.Context, chat *talk.Chat, controls Controls, notice
 	}
 	w.server = newServer(chat, Options{Notice: notice})
 	w.server.window = w
+	if errors.Is(readErr, disk.ErrDamaged) { // store reports other errors
+		w.server.notice("The window's settings were reset: %v.", readErr)
+	}
 	w.server.address = listener.Addr().(*net.TCPAddr)
 	w.obstacles.Store(new([]obstacleView))
 	w.server.serve(ctx, listener)

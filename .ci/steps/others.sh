@@ -30,6 +30,8 @@ report_missing_peers() {
 step_postgres() {
 	need_postgres || return 0
 	zrelog/store/postgres/serve.sh go test -vet=off -count=1 ./zrelog/store/postgres
+	build_zyre
+	zrelog/store/postgres/serve.sh go test -vet=off -count=1 -run PostgreSQL ./cmd/internal/suite/stored -zyre "$scratch/zyre"
 }
 
 need_postgres() { command -v initdb >/dev/null || need '/usr/lib/postgresql/*/bin/initdb' postgresql; }

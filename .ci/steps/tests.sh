@@ -2,9 +2,9 @@
 # The Go tests beyond step test: in full, under the race detector, and with more seeds.
 
 # without_race matches the packages that step race leaves out. Engines, source checks and the simulator have
-# no goroutines, except for one test that compares two runs. The tests in docs and stopping run programs that are built
+# no goroutines, except for one test that compares two runs. The tests in docs, stopping and stored run programs that are built
 # without the detector. Soak tests are several times slower with it, so step race runs only two of them.
-without_race='/(engine|internal/(box|calls|exchange|machine|member)|node|content/swarm|docs|internal/suite/(tidy|stopping)|tester|tester/mutants|internal/suite/soak)$'
+without_race='/(engine|internal/(box|calls|exchange|machine|member)|node|content/swarm|docs|internal/suite/(tidy|stopping|stored)|tester|tester/mutants|internal/suite/soak)$'
 
 # outside_module matches the directories with Go files that are not packages of a plain build of this module.
 outside_module='/testdata/|^./interop$|^./interop/grpc|/natsbench'

@@ -72,7 +72,7 @@ func setAside(path string, log *slog.Logger) error {
 	if log != nil {
 		log.Warn("the log was moved and its collector was killed: to add the last records to the moved file, run mv "+aside+" MOVED-wal", "moved", path)
 	}
-	return nil
+	return disk.FlushName(aside)
 }
 
 // newWriterAfterCrash is like newWriter, but sets aside a log that cannot be opened because parts

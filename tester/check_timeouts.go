@@ -1,6 +1,7 @@
 package tester
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -340,7 +341,7 @@ func (w *checker) checkSilence() {
 		if l == nil || l.seen.queued == 0 {
 			continue
 		}
-		limit := orDefault(spec.SlowPeer, node.DefaultSlowPeer)
+		limit := cmp.Or(spec.SlowPeer, node.DefaultSlowPeer)
 		s := w.timeouts.lastHeard[w.mailboxPeer(l)]
 		hasReportGap := now.Sub(l.seen.reportedAt) > outageGap || l.seen.reportsReturned > l.seen.moved
 		lacksReports := s.isLossless && hasReportGap

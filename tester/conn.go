@@ -1,6 +1,7 @@
 package tester
 
 import (
+	"cmp"
 	"net/netip"
 	"slices"
 	"time"
@@ -143,7 +144,7 @@ func (c *conn) arrive() {
 	switch {
 	case c.dead:
 	case until > c.now:
-		c.retryAt(until.Add(between(c.rng, 0, min(orDefault(c.sc.Air.Retry, 2*time.Second), until.Sub(c.now)))))
+		c.retryAt(until.Add(between(c.rng, 0, min(cmp.Or(c.sc.Air.Retry, 2*time.Second), until.Sub(c.now)))))
 	case c.to.suspended:
 		c.retryAt(c.to.asleepUntil.Add(between(c.rng, 0, time.Second)))
 	case c.blackholed():

@@ -1,6 +1,7 @@
 package tester
 
 import (
+	"cmp"
 	"testing"
 	"time"
 
@@ -66,12 +67,12 @@ func (w *World) justifiesExit(a, b *host, enteredAt time.Duration) bool {
 		case Address: // it lasts until a beacon gets through
 			outage += staleHelloTimeout + a.spec.interval()
 		case Stall, Sleep, Suspend, Slow, Busy, Dark, OneWay, Island: // it lasts until TCP retransmits
-			outage += f.For + min(f.For, orDefault(w.sc.Air.Retry, 2*time.Second))
+			outage += f.For + min(f.For, cmp.Or(w.sc.Air.Retry, 2*time.Second))
 		default: // a dial is refused, or a peer has violated the protocol
 			return true
 		}
 	}
-	return outage >= min(a.spec.expired(), orDefault(a.spec.SlowPeer, node.DefaultSlowPeer))
+	return outage >= min(a.spec.expired(), cmp.Or(a.spec.SlowPeer, node.DefaultSlowPeer))
 }
 
 // affects reports whether a fault concerns the session between a and b.

@@ -1,6 +1,7 @@
 package tester
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"time"
@@ -300,22 +301,15 @@ func (sc *Scenario) drawVoters(rng *rand.Rand) {
 // static reports whether nodes have no beacons. Then their endpoints must stay the same.
 func (sc *Scenario) static() bool { return len(sc.Nodes) > 0 && sc.Nodes[0].Static }
 
-func (s *Spec) evasive() time.Duration  { return orDefault(s.Evasive, node.DefaultEvasive) }
-func (s *Spec) expired() time.Duration  { return orDefault(s.Expired, node.DefaultExpired) }
-func (s *Spec) interval() time.Duration { return orDefault(s.Interval, node.DefaultInterval) }
+func (s *Spec) evasive() time.Duration  { return cmp.Or(s.Evasive, node.DefaultEvasive) }
+func (s *Spec) expired() time.Duration  { return cmp.Or(s.Expired, node.DefaultExpired) }
+func (s *Spec) interval() time.Duration { return cmp.Or(s.Interval, node.DefaultInterval) }
 
 // pingAfter returns how long one of n visible peers may be silent before it gets a PING. With 20 or
 // more peers, the time grows with their number, as long as the peer's beacons arrive.
 func (s *Spec) pingAfter(n int) time.Duration {
 	longest := min(s.evasive()*time.Duration(n+2)/20, s.expired()/2) + s.evasive()/5
 	return max(s.evasive(), longest)
-}
-
-func orDefault(d, def time.Duration) time.Duration {
-	if d == 0 {
-		return def
-	}
-	return d
 }
 
 // longest returns the maximum of a duration over all nodes.
@@ -329,7 +323,7 @@ func (sc *Scenario) longest(of func(*Spec) time.Duration) (d time.Duration) {
 // maxSteps is far more than a correct run takes. It ends runs that would not end.
 func (sc *Scenario) maxSteps() int {
 	n := len(sc.Nodes)
-	perSecond := 400*n*n + 40*n*max(1, sc.Talk.Burst)*int(time.Second/orDefault(sc.Talk.Every, time.Second)+1)
+	perSecond := 400*n*n + 40*n*max(1, sc.Talk.Burst)*int(time.Second/cmp.Or(sc.Talk.Every, time.Second)+1)
 	return perSecond * int((sc.Span+2*time.Minute)/time.Second)
 }
 

@@ -90,9 +90,7 @@ func (c *cell) arrange() {
 	case readOnly:
 		c.restrict(filepath.Dir(c.file), 0o500, 0o700)
 	case usedByRoot:
-		if failure := c.as(nil, c.row.scene.use).failure; failure != "" {
-			c.t.Log("root's session has failed: " + failure)
-		}
+		c.wantData(c.as(nil, c.row.scene.use), "")
 	}
 }
 

@@ -53,6 +53,7 @@ type publishJob struct {
 	left       omissions
 	added      newNames
 	modes      dirModes
+	held       []content.Event  // see holdEvents
 	workDir    string           // see absolute
 	ignoreFile string           // the first .gitignore in a published directory
 	tracker    *rollout.Tracker // nil in RunTo
@@ -100,7 +101,9 @@ func (p *publishJob) Run(ctx context.Context, m *service.Mesh, mtu *pathmtu.Watc
 		}
 		defer publisher.Close()
 		out.LabelOf = publisher.LabelOf
-		if err := p.publish(c, p.Stderr, p.Logger); err != nil {
+		stopHolding := p.holdEvents(events)
+		err = p.publish(c, p.Stderr, p.Logger)
+		if stopHolding(); err != nil {
 			return err
 		}
 		p.tracker.Start(ctx, publisher)
@@ -111,6 +114,25 @@ func (p *publishJob) Run(ctx context.Context, m *service.Mesh, mtu *pathmtu.Watc
 		}
 		return p.explain(node, err)
 	})
+}
+
+// holdEvents collects events for run until stop is called, so that the first files can be sent while the
+// others are still being added.
+func (p *publishJob) holdEvents(events <-chan content.Event) (stop func()) {
+	stopped := make(chan struct{})
+	go func() {
+		for {
+			select {
+			case ev := <-events:
+				if ev.Kind != content.Progress {
+					p.held = append(p.held, ev)
+				}
+			case stopped <- struct{}{}:
+				return
+			}
+		}
+	}()
+	return func() { <-stopped }
 }
 
 // newPublisher returns the publisher that numbers the files of c.
@@ -155,6 +177,12 @@ func (p *publishJob) run(ctx context.Context, node *zyre.Node, c *content.Conten
 	state := publicationState{began: time.Now(), since: time.Now(), has: map[string]map[netip.AddrPort]bool{}}
 	state.rejoining = map[zyre.ID]bool{}
 	state.wait = p.newWait(node, c, &state)
+	for i := range p.held {
+		if err := p.noteEvent(&state, &p.held[i], out); err != nil {
+			return err
+		}
+	}
+	p.held = nil
 	var nextScan, idleUntil time.Time
 	for {
 		var err error
@@ -309,7 +337,8 @@ func (s *publicationState) sent(st *content.Stats) bool { return st.Sent+st.Had 
 // checkDone returns console.ErrStop if all receivers have the files, another error if nobody will
 // get them, and nil to keep waiting.
 func (p *publishJob) checkDone(s *publicationState, st content.Stats, now time.Time) error {
-	if !p.Stay {
+	// Many files are examined only if the store lacks one, because it watches them anyway.
+	if mayLackFile := len(p.files) <= filesPerCheck || st.Files < p.count(); mayLackFile && !p.Stay {
 		if err := p.checkPresent(s); err != nil {
 			return err
 		}

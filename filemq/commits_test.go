@@ -8,6 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/memstore"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 // slowDisk is a store that flushes the disk for several files at a time.
@@ -59,4 +60,28 @@ func TestSmallFilesFromACServerCommitConcurrently(t *testing.T) {
 		}
 		return done == 2
 	})
+}
+
+// Delete waits until another Delete has begun.
+func (s *slowDisk) Delete(ctx context.Context, path string, at time.Time) error {
+	select {
+	case s.begun <- struct{}{}:
+	case <-s.begun:
+	case <-time.After(waitTimeout / 6):
+		return context.DeadlineExceeded
+	}
+	return s.Store.Delete(ctx, path, at)
+}
+
+func TestConsecutiveDeletionsRunConcurrentlyAndEndInOrder(t *testing.T) {
+	source, inbox := store(), &slowDisk{store(), make(chan struct{})}
+	for _, name := range []string{"a", "b"} {
+		put(t, source, name, []byte(name))
+		put(t, inbox.Store, name, []byte(name))
+		check.NoError(t, source.Delete(t.Context(), name, then))
+	}
+	server, _ := serve(t, source, "127.0.0.1:0", nil)
+	_, w := connect(t, server.Addr().String(), inbox, nil)
+	w.kind(filemq.Deleted, "/photos/a")
+	w.kind(filemq.Deleted, "/photos/b")
 }

@@ -24,8 +24,8 @@
 // # Received files
 //
 // Files are downloaded into the subdirectory .filemq, where they are verified and flushed. They are
-// then renamed, and the destination directory is flushed. Concurrent commits form groups, which flush
-// each directory once. Windows cannot flush directories, so a system crash may undo the latest renames.
+// then renamed, and the destination directory is flushed. Concurrent commits and deletions form groups,
+// which flush each directory once. Windows cannot flush directories, so a system crash may undo the latest renames.
 // The rename replaces an existing file even if it is open; on Windows, this requires version 10 and NTFS.
 //
 // Only its owner can read a partial file. A complete one gets the permission bits of the file that it

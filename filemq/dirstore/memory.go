@@ -70,6 +70,6 @@ func (s *Store) deleteInMemory(ctx context.Context, name string, at time.Time) e
 		return s.checkOpen()
 	}
 	s.index.put(&record{entry: filemq.Entry{Path: name, Deleted: true, ModTime: at}})
-	s.checkSoon(name, nil) // the file may have hidden a link
+	s.checkSoon(name) // the file may have hidden a link
 	return s.memory.Delete(ctx, name, at)
 }

@@ -40,9 +40,9 @@ func (s *Store) Link(name, path string) error {
 		return err
 	}
 	s.mu.Lock()
+	defer s.mu.Unlock()
 	s.direct[name] = abs
-	s.mu.Unlock()
-	s.checkSoon(name, hashed)
+	s.requestCheck(name, hashed)
 	return nil
 }
 
@@ -106,7 +106,7 @@ func (s *Store) Unlink(name string) bool {
 	delete(s.direct, name)
 	s.mu.Unlock()
 	if ok {
-		s.checkSoon(name, nil)
+		s.checkSoon(name)
 	}
 	return ok
 }
@@ -155,10 +155,11 @@ func (s *Store) linkOf(name string) string {
 	return s.direct[name]
 }
 
-// linkedNames returns the names of files that are not in the directory.
+// linkedNames returns the names of files that are not in the directory, except those that wait for
+// publishHashed.
 func (s *Store) linkedNames() []string {
 	s.mu.Lock()
-	names := slices.Collect(maps.Keys(s.direct))
+	names := slices.DeleteFunc(slices.Collect(maps.Keys(s.direct)), func(name string) bool { return s.toCheck[name] != nil })
 	s.mu.Unlock()
 	if len(s.links) > 0 {
 		names = sortUnique(append(names, s.index.linked()...))

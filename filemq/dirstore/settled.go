@@ -27,12 +27,17 @@ func (s *Store) Settle(ctx context.Context) error {
 	}
 }
 
-// checkSoon asks the scanner to check a name. hashed is the result of hashSmall, or nil.
-func (s *Store) checkSoon(name string, hashed *record) {
+// checkSoon asks the scanner to check a name.
+func (s *Store) checkSoon(name string) {
 	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.requestCheck(name, nil)
+}
+
+// requestCheck is like checkSoon. hashed is the result of hashSmall, or nil. The caller must hold mu.
+func (s *Store) requestCheck(name string, hashed *record) {
 	s.toCheck[name] = hashed
 	s.setIdle(false)
-	s.mu.Unlock()
 	clock.Wake(s.wake)
 }
 

@@ -63,7 +63,7 @@ type Store struct {
 	partCount  uint64             // guarded by mu; number of parts so far
 	wasAmpleAt time.Time          // guarded by mu; when the disk last had ampleSpace
 	direct     map[string]string  // guarded by mu; the paths that Link has set, by name
-	toCheck    map[string]*record // guarded by mu; names to check: see checkSoon
+	toCheck    map[string]*record // guarded by mu; names to check: see requestCheck
 	wake       chan struct{}      // holds one token: toCheck has names
 	idle       chan struct{}      // guarded by mu; closed when isIdle becomes true
 	isIdle     bool               // guarded by mu; all known files are published
@@ -358,6 +358,6 @@ func (s *Store) remove(name string, at time.Time, recheck func() error) (*record
 		delete(s.caseExact, dir)
 		s.forgetDir(dir)
 	}
-	s.checkSoon(name, nil) // the file may have hidden a link
+	s.checkSoon(name) // the file may have hidden a link
 	return r, nil
 }

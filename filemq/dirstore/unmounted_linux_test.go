@@ -13,7 +13,7 @@ import (
 
 // describe returns what a store publishes for a name, once it has noticed all changes so far.
 func describe(t *testing.T, s *Store, name string) string {
-	s.checkSoon(name, nil)
+	s.checkSoon(name)
 	check.NoError(t, s.Settle(t.Context()))
 	switch r := s.index.get(name); {
 	case r == nil:

@@ -58,6 +58,23 @@ func TestAFileIsNotReplacedUntilItsPublicationIsStored(t *testing.T) {
 	})
 }
 
+func TestAFileDoesNotWaitUntilTheOthersAreHashed(t *testing.T) {
+	late := filepath.Join(t.TempDir(), "late")
+	check.NoError(t, os.WriteFile(late, nil, 0o600))
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		lamp := new(device).start(lan)
+		gw := startPublisher(lan, zyre.Config{}, Plan{})
+		gw.Stop()
+		gw.quiet = time.Hour
+		gw.Start()
+		time.Sleep(2 * time.Second)
+		check.NoError(t, gw.content.Publish(late, "late"))
+		gw.publish(t, "fw", "v1")
+		gw.run(5 * time.Second)
+		lamp.expectStored(t, "v1", "v1")
+	})
+}
+
 func TestARecordFromAFailedWriteDoesNotOverwriteANewerOne(t *testing.T) {
 	var u unsaved[engine.Record]
 	u.add([]engine.Record{{Path: "a", SHA256: "1"}, {Path: "b", SHA256: "1"}})

@@ -192,7 +192,8 @@ type publisher struct {
 	content *content.Content
 	tracker *Tracker
 	numbers *Publisher
-	how     Publishing // for the next start
+	how     Publishing    // for the next start
+	quiet   time.Duration // likewise
 	events  chan content.Event
 	news    []Report
 }
@@ -213,7 +214,7 @@ func startPublisher(lan *zyretest.LAN, cfg zyre.Config, plan Plan) *publisher {
 		if p.tracker, err = NewTracker(ctx, p.mesh, plan); err != nil {
 			return err
 		}
-		opt := content.Options{Quiet: -1, Notify: func(ev content.Event) {
+		opt := content.Options{Quiet: cmp.Or(p.quiet, -1), Notify: func(ev content.Event) {
 			if ev.Kind == content.Sent || ev.Kind == content.Failed {
 				p.events <- ev
 			}

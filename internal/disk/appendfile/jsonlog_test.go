@@ -163,3 +163,28 @@ func TestOpenDoesNotRewriteACompactFile(t *testing.T) {
 		t.Errorf("the original file contains %q", got)
 	}
 }
+
+func TestQueuedRecordsAreWrittenInOrderBySyncOrPut(t *testing.T) {
+	l, err := Open[row](t.TempDir(), "log", nil)
+	check.NoError(t, err)
+	defer l.Close()
+	check.NoError(t, l.Queue(row{"a", 1}))
+	expect(t, l, "", row{"a", 1})
+	check.NoError(t, l.Put(row{"a", 2}))
+	check.NoError(t, l.Queue(row{"a", 3}))
+
+	writable := l.file
+	l.file, err = l.Root().Open("log")
+	check.NoError(t, err)
+	if l.Sync() == nil {
+		t.Error("Sync succeeds although it cannot write the queue")
+	}
+	check.NoError(t, l.file.Close())
+	l.file = writable
+	check.NoError(t, l.Sync())
+	expect(t, l, `{"k":"a","v":1}
+{"k":"a","v":2}
+
+{"k":"a","v":3}
+`, row{"a", 3})
+}

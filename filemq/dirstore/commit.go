@@ -69,7 +69,7 @@ func (s *Store) renameFile(g *group, c *pendingCommit) error {
 		s.caseExact[parent] = true
 	}
 	if err == nil {
-		err = s.commitModes(c, dir, old)
+		err = s.commitModes(g, c, dir, old)
 	}
 	if err == nil && old != nil {
 		err = c.recheck()

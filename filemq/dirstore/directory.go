@@ -72,9 +72,12 @@ func (f directory) open(name string) (*os.File, stamp, error) {
 	if f.root == nil {
 		return nil, stamp{}, fs.ErrNotExist
 	}
-	file, err := f.root.OpenFile(filepath.FromSlash(name), os.O_RDONLY|nonblock, 0)
-	if err != nil {
-		return nil, stamp{}, err
+	file := f.finder.Open(name, os.O_RDONLY|nonblock)
+	if file == nil {
+		var err error
+		if file, err = f.root.OpenFile(filepath.FromSlash(name), os.O_RDONLY|nonblock, 0); err != nil {
+			return nil, stamp{}, err
+		}
 	}
 	info, err := file.Stat()
 	if err == nil && !info.Mode().IsRegular() {

@@ -61,6 +61,8 @@ type group struct {
 	files []*pendingCommit
 	dirs  map[string]*groupDir // by name
 	done  chan struct{}        // closed when all files have their results
+
+	lastModes dirModes
 }
 
 // A groupDir is a directory that a group has changed. It stays open until the group has flushed it, so
@@ -206,7 +208,7 @@ func (s *Store) openDirOf(ctx context.Context, g *group, name string) (dir *grou
 		// It may be outside the store by now, but it contains earlier files of the group.
 		dir.flush(s.files)
 	}
-	dir.file = s.files.finder.OpenDir(dir.name)
+	dir.file = s.files.finder.Open(dir.name+"/.", os.O_RDONLY) // fails unless it is a directory
 	if dir.file == nil {
 		if err := s.makeDirs(ctx, name); err != nil {
 			return nil, err

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"slices"
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/disk"
@@ -108,17 +109,33 @@ func (s *Store) fileRule(old fs.FileInfo, modes []disk.Access) (rule disk.Copy, 
 	return rule, err
 }
 
+// dirModes identifies a call of setDirModes, which the next file of a group usually need not repeat.
+type dirModes struct {
+	dir   fs.FileInfo // groupDir.info, which is new each time the directory is opened
+	owner string
+	modes []disk.Access
+}
+
+func (m *dirModes) equals(other *dirModes) bool {
+	return m.dir == other.dir && m.owner == other.owner && slices.Equal(m.modes, other.modes)
+}
+
 // commitModes sets the owner, group and mode of a file that is about to be renamed into dir, and those
 // of its directories. old is the file that it replaces, or nil. The caller must hold names.
-func (s *Store) commitModes(c *pendingCommit, dir *groupDir, old fs.FileInfo) error {
+func (s *Store) commitModes(g *group, c *pendingCommit, dir *groupDir, old fs.FileInfo) error {
 	if !disk.HasModes {
 		return nil
 	}
 	name := c.entry.Path
 	modes := s.parseModes(c.part.modes)
 	if len(modes) > 0 {
-		if err := s.setDirModes(c.ctx, dir.name, modes[1:]); err != nil {
-			return err
+		next := dirModes{dir.info, disk.OwnerMode(c.ctx), modes[1:]}
+		if !next.equals(&g.lastModes) {
+			g.lastModes = dirModes{}
+			if err := s.setDirModes(c.ctx, dir.name, next.modes); err != nil {
+				return err
+			}
+			g.lastModes = next
 		}
 	}
 	rule, err := s.fileRule(old, modes)

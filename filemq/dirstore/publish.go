@@ -116,7 +116,10 @@ func (l *scanner) isOldSpelling(name string, w pendingFile) bool {
 
 // publishOne publishes the current content of a name, if its state still matches w.
 func (l *scanner) publishOne(ctx context.Context, name string, w pendingFile) {
-	at, ok := l.stat(name)
+	at, ok := w.at, true
+	if at == missing || at.link != "" || !l.s.hasStamp(name, at.stamp) {
+		at, ok = l.stat(name)
+	}
 	if at != missing && at.link == "" && l.isOldSpelling(name, w) {
 		at = missing
 	}

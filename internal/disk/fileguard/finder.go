@@ -40,12 +40,14 @@ func (f *Finder) Direct(name string) (info fs.FileInfo, ok bool) {
 	return lstatBeneath(f.dir, name)
 }
 
-// OpenDir opens a directory whose path contains no link. If it returns nil, nothing is known about the name.
-func (f *Finder) OpenDir(name string) *os.File {
-	if f.dir == nil {
+// Open is like os.Root.OpenFile, for an existing name whose path contains no link. If it returns nil,
+// nothing is known about the name. f may be nil.
+func (f *Finder) Open(name string, flag int) *os.File {
+	if f == nil || f.dir == nil {
 		return nil
 	}
-	return openDirBeneath(f.dir, name)
+	file, _ := openBeneath(f.dir, name, flag)
+	return file
 }
 
 // Close releases the Finder.

@@ -38,20 +38,17 @@ func lstatBeneath(dir *os.File, name string) (info fs.FileInfo, ok bool) {
 	return info, err == nil
 }
 
-// openDirBeneath implements Finder.OpenDir.
-func openDirBeneath(dir *os.File, name string) *os.File {
-	file, _ := openBeneath(dir, name, unix.O_RDONLY|unix.O_DIRECTORY)
-	return file
-}
-
 // openBeneath opens a name below dir without following any link.
-func openBeneath(dir *os.File, name string, flags uint64) (*os.File, error) {
+func openBeneath(dir *os.File, name string, flag int) (*os.File, error) {
 	raw, err := dir.SyscallConn()
 	if err != nil {
 		return nil, err
 	}
+	if flag&unix.O_PATH == 0 { // openat2 rejects the combination
+		flag |= unix.O_LARGEFILE
+	}
 	how := unix.OpenHow{
-		Flags:   flags | unix.O_NOFOLLOW | unix.O_CLOEXEC,
+		Flags:   uint64(flag | unix.O_NOFOLLOW | unix.O_CLOEXEC),
 		Resolve: unix.RESOLVE_BENEATH | unix.RESOLVE_NO_SYMLINKS,
 	}
 	var fd int

@@ -3,6 +3,7 @@
 package fileguard
 
 import (
+	"errors"
 	"io/fs"
 	"os"
 )
@@ -12,4 +13,4 @@ func openForLookups(*os.Root) *os.File { return nil }
 
 func lstatBeneath(*os.File, string) (fs.FileInfo, bool) { return nil, false }
 
-func openDirBeneath(*os.File, string) *os.File { return nil }
+func openBeneath(*os.File, string, int) (*os.File, error) { return nil, errors.ErrUnsupported }

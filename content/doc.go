@@ -17,7 +17,9 @@
 // a/b, or as @G/a/b if it was published to the group G. Each file name is owned by the first sender
 // that delivered it, or by the local user if they created the file. If another sender tries to
 // replace or retract the file, the receiver rejects the attempt, and reports an [Event]. The name
-// becomes free again when the file is removed from the inbox.
+// becomes free again when the file is removed from the inbox. A file that already has the published
+// content counts as delivered, and keeps its owner. A sender can replace its file with a directory, and
+// a directory with a file if everything in it is its own.
 //
 // On a secure mesh, a sender is identified by its key. Without security, it is identified by its node
 // name, which can change when the node restarts. In that case, ownership is enforced only while the

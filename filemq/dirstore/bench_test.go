@@ -114,7 +114,7 @@ func largeFolder(b *testing.B, cfg Config) {
 		b.Fatal(err)
 	}
 	lap("walkdir")
-	l := newScanner(s)
+	l := newScanner(s, s.scanner.mounts.Watch)
 	start = time.Now()
 	l.scan(b.Context())
 	lap("scan")

@@ -18,6 +18,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
+	"github.com/zyremesh/go-zyre/internal/disk/mounts"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
@@ -111,11 +112,16 @@ func Open(cfg Config) (*Store, error) {
 		s.log = cfg.Logger
 		s.memory = newMemory()
 	}
-	if err := s.load(); err != nil {
+	points, mountErr := mounts.Open(dir)
+	err = s.load()
+	if err == nil && !cfg.ReadOnly { // Without a journal, no deletion depends on earlier mount points.
+		err = mountErr
+	}
+	if err != nil {
 		stop()
 		return nil, fmt.Errorf("dirstore: directory %s: %w", dir, errors.Join(err, s.release()))
 	}
-	s.scanner = newScanner(s)
+	s.scanner = newScanner(s, points)
 	go func() {
 		defer close(s.done)
 		s.scanner.run(ctx)

@@ -28,7 +28,8 @@ Only the peer that first published a file can replace or delete it. With a
 roster, so can any member that is allowed to publish that file name. Files that
 you put in DIR yourself are never replaced or deleted. Received files that you
 have modified are protected too, unless you pass --overwrite, which is useful on
-unattended devices.
+unattended devices. A file that already has the published content counts as
+delivered, and keeps its owner.
 
 A new file gets the default permissions. An update keeps the permissions of the
 file that it replaces, and its owner and group where that is permitted. With

@@ -29,10 +29,10 @@ exists, it loses the permissions that SRC lacks, but gains none. A copy keeps
 the group of its source, unless you may not assign that group, or its directory
 is setgid. Another group gets no more permissions than others have.
 
-Other files in DST are left alone. Your own edits in DST are never lost: if you
-modify a copy and its source file then changes, your version is renamed to
-NAME.changed-1. A copy that you delete is restored when its source changes or
-the command restarts.
+Only unmodified copies are deleted or replaced. If you create or modify a file
+in DST, and SRC has other content under that name, your version is renamed to
+NAME.changed-1. If it is identical, it counts as copied, but stays yours. A copy
+that you delete is restored when its source changes or the command restarts.
 
 After a restart, the command catches up on changes and deletions, and resumes
 interrupted transfers. To do so, it keeps a journal in a .filemq subdirectory of
@@ -40,11 +40,13 @@ both SRC and DST. With --read-only, only DST has a journal.
 
 If SRC or DST is moved, replaced or mounted over, the command continues with the
 directory that is now at that path. Replacing SRC does not delete the copies of
-files that existed only in the old SRC.
+files that existed only in the old SRC. On Linux, neither does unmounting a file
+system inside SRC.
 
-With --for, exit code 0 means that DST has every file. If files are missing or
-outdated when the time is over, copying continues for up to 5 seconds. The
-command then lists the remaining files, and exits with code 1.
+With --for, exit code 0 means that DST has every file on disk, at least as new
+as it was in SRC when the command started. If files are missing or outdated when
+the time is over, copying continues for up to 5 seconds. The command then lists
+the remaining files, and exits with code 1.
 
 Internally, the command copies the files with the FILEMQ protocol, over a
 private, encrypted loopback connection.`,

@@ -48,7 +48,8 @@ type trackedCopy struct {
 }
 
 func openCopy(dir, source string, log *slog.Logger) (*trackedCopy, error) {
-	c := &trackedCopy{log: log, source: source, mounts: mounts.Open(source), outdated: map[string]filemq.SHA256{}}
+	c := &trackedCopy{log: log, source: source, outdated: map[string]filemq.SHA256{}}
+	c.mounts, _ = mounts.Open(source) // the source's store reports the error
 	// Read the files immediately, so that the client knows them when it subscribes.
 	cfg := dirstore.Config{Dir: dir, AllNames: true, Quiet: -time.Nanosecond, Logger: log}
 	hooks.Of(&cfg).Preserve = hooks.ExactModes

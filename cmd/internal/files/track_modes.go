@@ -145,10 +145,12 @@ func (c *trackedCopy) mirrorDir(name string) {
 	switch {
 	case !isDir:
 		return
-	case err == nil && have.IsDir() && c.mounts.Lost(name) != "": // it keeps the mode of the file system
-		return
 	case err == nil && have.IsDir() && dirRule(mode, disk.AccessOf(have)).IsSetIn(disk.AccessOf(have)):
 		return
+	case err == nil && have.IsDir():
+		if c.mounts.Update(); c.mounts.Lost(name) != "" {
+			return // the copy keeps the mode of the unmounted file system
+		}
 	}
 	e := c.withParents(filemq.Entry{Path: name, Modes: disk.DirModes(mode)})
 	ctx := context.Background()

@@ -3,7 +3,10 @@
 package mounts
 
 import (
+	"errors"
+	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -16,6 +19,9 @@ import (
 // listName is the file in a watched directory that lists the mount points below it, one relative path per
 // line. It exists only if there have been any.
 const listName = ".filemq/mounts"
+
+// listEnd is the last line of that file, which shows that it is complete.
+const listEnd = "/end\n"
 
 // maxKnown limits the remembered mount points outside the watched directory, which come and go on a host
 // with containers.
@@ -31,18 +37,31 @@ type Watch struct {
 }
 
 // Open returns a Watch that also knows the mount points that Save has recorded in dir, which may be empty.
-func Open(dir string) *Watch {
-	w := &Watch{isMounted: map[string]bool{}}
-	if real, err := filepath.EvalSymlinks(dir); err == nil && dir != "" {
+// If that record cannot be read, it returns an error along with a Watch that knows only the present ones.
+func Open(dir string) (w *Watch, err error) {
+	w = &Watch{isMounted: map[string]bool{}}
+	if real, linkErr := filepath.EvalSymlinks(dir); linkErr == nil && dir != "" {
 		real, _ = filepath.Abs(real) // without a working directory, nothing else works either
 		w.dir = strings.TrimSuffix(real, "/") + "/"
-		list, _ := os.ReadFile(w.dir + listName) // usually, there is none
-		for line := range strings.Lines(string(list)) {
-			w.isMounted[w.dir+strings.TrimSuffix(line, "\n")] = false
-		}
+		err = w.load()
 	}
 	w.Update()
-	return w
+	return w, err
+}
+
+func (w *Watch) load() error {
+	text, err := disk.ReadFile(w.dir + listName)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	list, isComplete := strings.CutSuffix(string(text), listEnd)
+	if err == nil && !isComplete {
+		return fmt.Errorf("%s is %w: mount all file systems in that directory, and then remove this file", w.dir+listName, disk.ErrDamaged)
+	}
+	for line := range strings.Lines(list) {
+		w.isMounted[w.dir+strings.TrimSuffix(line, "\n")] = false
+	}
+	return err
 }
 
 // Update reads the system's mount points, and reports whether those in the directory have changed.
@@ -151,7 +170,7 @@ func (w *Watch) Save(root *os.Root) error {
 				list = append(list, point[len(w.dir):]+"\n"...)
 			}
 		}
-		_, err := to.Write(list)
+		_, err := to.Write(append(list, listEnd...))
 		return err
 	})
 	w.isUnsaved = err != nil

@@ -18,6 +18,7 @@ const pagePath = "../../../../docs/reference/stored-data.md"
 
 // pageRows maps the start of each row of the page's tables to the rows that test it.
 var pageRows = map[string]string{
+	"mount points":                   "mount points",
 	"log in SQLite":                  "SQLite log",
 	"log in PostgreSQL":              "PostgreSQL log",
 	"letter box":                     "box, default box, publisher box, chat box",

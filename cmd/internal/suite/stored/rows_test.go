@@ -115,6 +115,10 @@ var fileRows = []*row{
 		name: "source journal", scene: trackScene, file: "src/.filemq/journal", all: "kept 5 ", upgrade: newerAfter("filemq dirstore "),
 		policy: derived, except: inJournal,
 	},
+	{
+		name: "mount points", scene: mountScene, file: "src/.filemq/mounts", all: "kept 5 ", policy: trusted,
+		except: results{missing: startsEmpty, readOnly: works},
+	},
 	{name: "partial file", scene: partScene, file: "d/.filemq/part/*.data", all: "identical", consumed: true, policy: derived, except: inParts},
 	{name: "ranges of a partial file", scene: partScene, file: "d/.filemq/part/*.have", all: "identical", consumed: true, policy: derived, except: inParts},
 	{

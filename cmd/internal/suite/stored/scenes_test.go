@@ -179,6 +179,18 @@ var partScene = &scene{
 	},
 }
 
+// Mounting needs root, so the list of mount points is written here. The copies survive if it is used.
+var mountScene = &scene{
+	write: func(s *session) {
+		trackScene.write(s)
+		s.stop()
+		s.run("rm -r src/d src/e && printf 'd\\ne\\n/end\\n' >src/.filemq/mounts")
+	},
+	use: func(s *session) {
+		s.run("zyre track src d --for 1ms && echo kept $(find d -name file | wc -l) copies")
+	},
+}
+
 // An update keeps the old file beside the new one if its receipt shows that it was modified.
 var trackScene = &scene{
 	write: func(s *session) {

@@ -170,7 +170,7 @@ func (b *inbox) create(ctx context.Context, want filemq.Entry, isMissing bool, c
 	}
 	p, err := create(ctx, want)
 	if errors.Is(err, fs.ErrExist) {
-		p, err = b.createInstead(ctx, want, err, create)
+		p, err = b.createInstead(ctx, want, create)
 	}
 	if err != nil {
 		return nil, err
@@ -178,20 +178,23 @@ func (b *inbox) create(ctx context.Context, want filemq.Entry, isMissing bool, c
 	return &checkedPartial{p, b}, nil
 }
 
-// createInstead handles the conflict of a file with the sender's earlier files or directories.
-func (b *inbox) createInstead(ctx context.Context, want filemq.Entry, conflict error, create createFunc) (filemq.Partial, error) {
+// createInstead handles the conflict of a file with the sender's earlier files or directories. It
+// tries again even if it cannot remove them, because a concurrent operation may just have done so.
+func (b *inbox) createInstead(ctx context.Context, want filemq.Entry, create createFunc) (filemq.Partial, error) {
 	if _, err := b.obstacles(want.Path, false); err != nil {
-		return nil, conflict
+		return create(ctx, want)
 	}
 	if !want.SHA256.IsZero() { // An outdated version must not remove anything.
 		if err := b.askGate(ctx, want.Path, want.SHA256, false); err != nil {
 			return nil, err
 		}
 	}
-	if err := b.makeWay(ctx, want.Path, false); err != nil {
-		return nil, fmt.Errorf("%w: %w", conflict, err)
+	reason := b.makeWay(ctx, want.Path, false)
+	p, err := create(ctx, want)
+	if reason != nil && errors.Is(err, fs.ErrExist) {
+		err = fmt.Errorf("%w: %w", err, reason)
 	}
-	return create(ctx, want)
+	return p, err
 }
 
 // Delete implements filemq.Store.

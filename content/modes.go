@@ -160,7 +160,8 @@ func (b *inbox) SetModes(ctx context.Context, e filemq.Entry) error {
 		return err
 	}
 	err = hooks.Of(b.Store).SetModes(b.asOwner(ctx), e)
-	if errors.Is(err, fs.ErrExist) && disk.AreDirModes(e.Modes) && b.makeWay(ctx, name, true) == nil {
+	if errors.Is(err, fs.ErrExist) && disk.AreDirModes(e.Modes) {
+		_ = b.makeWay(ctx, name, true) // it also fails if a concurrent operation has been faster
 		return hooks.Of(b.Store).SetModes(b.asOwner(ctx), e)
 	}
 	return err

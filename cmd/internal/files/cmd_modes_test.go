@@ -88,33 +88,25 @@ func TestTrackLeavesAnIdenticalFileOfTheUserReadOnly(t *testing.T) {
 		hosttest.WriteFile(t, filepath.Join(dir, "same"), "x")
 		hosttest.Chmod(t, filepath.Join(dir, "same"), mode)
 	}
-	if code, _, stderr := clitest.Execute(t, "", "track", src, dst, "--for", "1ms"); code != 0 {
-		t.Fatalf("exit code %d: %s", code, stderr)
-	}
+	trackOnce(t, 0, src, dst)
 	hosttest.WantModes(t, dst, map[string]string{"same": "-r--r-----"})
 }
 
 func TestTrackTakesOverNoDirectoryOfTheUser(t *testing.T) {
 	t.Parallel()
 	src, dst := t.TempDir(), t.TempDir()
-	track := func() {
-		t.Helper()
-		if code, _, stderr := clitest.Execute(t, "", "track", src, dst, "--for", "1ms"); code != 0 {
-			t.Fatalf("exit code %d: %s", code, stderr)
-		}
-	}
 	for _, name := range []string{"empty", "private"} {
 		hosttest.Mkdir(t, filepath.Join(src, name), 0o755)
 		hosttest.Mkdir(t, filepath.Join(dst, name), 0o700)
 	}
 	hosttest.WriteFile(t, filepath.Join(src, "private", "file"), "x")
-	track()
+	trackOnce(t, 0, src, dst)
 	check.NoError(t, os.Remove(filepath.Join(src, "empty")))
-	track()
+	trackOnce(t, 0, src, dst)
 	hosttest.WantModes(t, dst, map[string]string{"empty": "drwx------", "private": "drwx------"})
 
 	// Release 0.4.0 did not record directories, so those with copies count as the mirror's.
 	check.NoError(t, os.Remove(filepath.Join(dst, ".filemq", "directories")))
-	track()
+	trackOnce(t, 0, src, dst)
 	hosttest.WantModes(t, dst, map[string]string{"empty": "drwx------", "private": "drwxr-xr-x"})
 }

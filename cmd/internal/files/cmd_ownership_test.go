@@ -173,3 +173,39 @@ func TestAFilemqClientDeletesOnlyItsUnmodifiedCopies(t *testing.T) {
 		check.Equal(t, name+" is gone", in.rule.Missing(name), !stays)
 	}
 }
+
+func TestSeveralFilesMakeWayForTheirDirectoryConcurrently(t *testing.T) {
+	t.Parallel()
+	port, in, src := clitest.Port(t), t.TempDir(), filepath.Join(t.TempDir(), "site")
+	receiver(t, port, in, "dev")
+	args := []string{src, "--name", "gw", "--to", "dev"}
+	const count = 20
+	for i := range count {
+		// While one file hashes this obstacle, the next one finds it too.
+		hosttest.WriteFile(t, filepath.Join(src, fmt.Sprint(i)), strings.Repeat("x", 100<<10))
+	}
+	wantPublish(t, port, args, cli.ExitOK)
+	for i := range count {
+		replaceEntry(t, filepath.Join(src, fmt.Sprint(i)), "/")
+		for _, name := range []string{"a", "b", "c", "d"} {
+			hosttest.WriteFile(t, filepath.Join(src, fmt.Sprint(i), name), "new")
+		}
+	}
+	wantPublish(t, port, args, cli.ExitOK)
+}
+
+func TestTrackDoesNotRenameADirectoryThatAppearsDuringATransfer(t *testing.T) {
+	t.Parallel()
+	m := &Mirror{Source: t.TempDir(), Dest: t.TempDir()}
+	hosttest.WriteFile(t, filepath.Join(m.Source, "name"), "old")
+	src, dst := openStalled(t, m)
+	want := check.Must(entriesOf(t.Context(), src))["name"]
+	p := check.Must(dst.Create(t.Context(), want))
+	check.Must(p.WriteAt([]byte("old"), 0))
+	replaceEntry(t, filepath.Join(m.Source, "name"), "/")
+	dst.mirrorDir("name")
+	if _, err := p.Commit(t.Context(), want); err == nil {
+		t.Error("the outdated file was stored")
+	}
+	wantDir(t, filepath.Join(m.Dest, "name"))
+}

@@ -178,14 +178,15 @@ func (c *trackedCopy) Delete(ctx context.Context, name string, at time.Time) err
 }
 
 // makeWay removes the copies that prevent the creation of name, because they are of the other kind. The
-// source does not report their deletion if it has lost its journal, or has none.
-func (c *trackedCopy) makeWay(ctx context.Context, name string, isDir bool) error {
+// source does not report their deletion if it has lost its journal, or has none. Only another attempt
+// shows whether the name is free, because a concurrent operation may remove the same copies.
+func (c *trackedCopy) makeWay(ctx context.Context, name string, isDir bool) {
 	o, err := c.rule().Obstacles(name, isDir)
 	if err != nil {
-		return err
+		return
 	}
 	release := func(dir string) { hooks.Of(c.Store).ReleaseDir(ctx, dir) }
-	return c.rule().Clear(ctx, o, release, func(file string) error {
+	_ = c.rule().Clear(ctx, o, release, func(file string) error {
 		if info, err := os.Lstat(filepath.Join(c.source, filepath.FromSlash(file))); err == nil && info.Mode().IsRegular() {
 			return fs.ErrExist // the source has changed again, or has names that differ only in case
 		}
@@ -198,7 +199,8 @@ func (c *trackedCopy) makeWay(ctx context.Context, name string, isDir bool) erro
 func (c *trackedCopy) Create(ctx context.Context, want filemq.Entry) (filemq.Partial, error) {
 	ctx = fileguard.WithRename(ctx, c.receipts.Follow)
 	p, err := c.Store.Create(ctx, want)
-	if errors.Is(err, fs.ErrExist) && c.makeWay(ctx, want.Path, false) == nil {
+	if errors.Is(err, fs.ErrExist) {
+		c.makeWay(ctx, want.Path, false)
 		p, err = c.Store.Create(ctx, want)
 	}
 	if err != nil {
@@ -267,6 +269,9 @@ func (c *trackedCopy) admit(ctx context.Context, name string, next filemq.SHA256
 	isUsers := errors.Is(err, fileguard.ErrForeign) || errors.Is(err, fileguard.ErrChanged)
 	if !isUsers {
 		return present, err
+	}
+	if c.receipts.IsDir(name) { // it has appeared since Create, and is probably a copy
+		return present, fmt.Errorf("%q has become a directory: %w", name, fs.ErrExist)
 	}
 	// A file that cannot be read is set aside too.
 	if isThere, _ := c.rule().Confirm(ctx, name, next, c.receipts.ReadDigest); isThere {

@@ -155,7 +155,8 @@ func (c *trackedCopy) mirrorDir(name string) {
 	e := c.withParents(filemq.Entry{Path: name, Modes: disk.DirModes(mode)})
 	ctx := context.Background()
 	err = c.SetModes(ctx, e)
-	if errors.Is(err, fs.ErrExist) && c.makeWay(ctx, name, true) == nil {
+	if errors.Is(err, fs.ErrExist) {
+		c.makeWay(ctx, name, true)
 		err = c.SetModes(ctx, e)
 	}
 	c.warnOnce("cannot copy a directory", name, err)

@@ -103,6 +103,11 @@ func (b *inbox) makeWay(ctx context.Context, name string, isDir bool) error {
 	if err = cmp.Or(err, b.Moved()); err != nil {
 		return err
 	}
+	if isDir && len(o.Files) > 0 { // A new file has passed the gate itself.
+		if err := b.askGate(ctx, o.Files[0], filemq.SHA256{}, false); err != nil {
+			return err
+		}
+	}
 	release := func(dir string) { hooks.Of(b.Store).ReleaseDir(b.asOwner(ctx), dir) }
 	return b.rule().Clear(ctx, o, release, func(file string) error {
 		b.clear(ctx, file)

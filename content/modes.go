@@ -160,9 +160,13 @@ func (b *inbox) SetModes(ctx context.Context, e filemq.Entry) error {
 		return err
 	}
 	err = hooks.Of(b.Store).SetModes(b.asOwner(ctx), e)
-	if errors.Is(err, fs.ErrExist) && disk.AreDirModes(e.Modes) {
-		_ = b.makeWay(ctx, name, true) // it also fails if a concurrent operation has been faster
-		return hooks.Of(b.Store).SetModes(b.asOwner(ctx), e)
+	if !errors.Is(err, fs.ErrExist) || !disk.AreDirModes(e.Modes) {
+		return err
+	}
+	refusal := b.makeWay(ctx, name, true) // it also fails if a concurrent operation has been faster
+	err = hooks.Of(b.Store).SetModes(b.asOwner(ctx), e)
+	if err != nil && refusal != nil {
+		return fmt.Errorf("%w: %w", err, refusal)
 	}
 	return err
 }

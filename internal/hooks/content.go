@@ -101,7 +101,7 @@ type PiecesConfig struct {
 // A Gate returns nil if a file may be received. It is called before the transfer if the digest is
 // known, and always just before the file gets its name. An error that matches filemq.ErrDeclined is
 // final, and any other is retried. If it also matches access.ErrDenied, the file is requested again
-// when the policy changes. A digest of zeros announces that the file gives way to one of another kind.
+// when the policy changes. A digest of zeros means that the file would give way to the other kind.
 type Gate func(context.Context, *Arrival) error
 
 // Arrival describes a file that a peer is sending.

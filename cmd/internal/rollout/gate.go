@@ -25,8 +25,7 @@ func (r *Receiver) admit(ctx context.Context, a *hooks.Arrival) error {
 	file := engine.File(a.File)
 	from := engine.Sender{ID: a.Peer, Name: a.PeerName, Key: a.Key}
 	if file.SHA256 == engine.NoContent {
-		r.apply(func() { r.engine.Displace(file, from) })
-		return r.persist()
+		return r.admitRemoval(ctx, a, from)
 	}
 	var isAdmitted bool
 	r.apply(func() { isAdmitted = r.engine.IsAdmitted(file) })
@@ -42,6 +41,28 @@ func (r *Receiver) admit(ctx context.Context, a *hooks.Arrival) error {
 	}
 	if a.IsCommit {
 		return r.persist()
+	}
+	return nil
+}
+
+// admitRemoval records that a file gives way to the other kind. Before that, it is asked whether an empty
+// directory may take its place. That has no offer, so the publisher's newest one stands for it.
+func (r *Receiver) admitRemoval(ctx context.Context, a *hooks.Arrival, from engine.Sender) error {
+	file := engine.File(a.File)
+	if a.IsCommit {
+		r.apply(func() { r.engine.Displace(file, from) })
+		return r.persist()
+	}
+	offer, err := r.fetchOffer(ctx, a)
+	if failure, ok := errors.AsType[*service.Failure](err); ok && failure.Code == codeNotFound {
+		return nil // releases up to 0.5.0 have no such offer
+	}
+	if offer == nil {
+		return err
+	}
+	r.apply(func() { err = r.engine.MayDisplace(file, *offer) })
+	if err != nil {
+		return errtext.New(err.Error(), err, filemq.ErrDeclined)
 	}
 	return nil
 }

@@ -84,6 +84,33 @@ func TestAnOlderStandingOfferDoesNotUndoAChangeOfKind(t *testing.T) {
 	}
 }
 
+func TestOnlyANewerEmptyDirectoryReplacesAFile(t *testing.T) {
+	dirs := []hooks.Dir{{Name: "cache", Info: check.Must(os.Stat(t.TempDir())), IsEmpty: true}}
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		lamp := &device{command: succeed}
+		hooks.Of(&lamp.options).Preserve = true
+		lamp.start(lan)
+		gw := startPublisher(lan, zyre.Config{}, Plan{Stay: true})
+		offerDir := func(want bool) {
+			hooks.Of(gw.content).PublishDirs([]string{""}, dirs)
+			gw.publish(t, "fw", "v1")
+			gw.expectVerdicts(t, "CONFIRMED lamp")
+			time.Sleep(10 * time.Second)
+			check.Equal(t, "it is a directory", check.Must(os.Stat(filepath.Join(lamp.dir, "cache"))).IsDir(), want)
+		}
+		offerDir(true)
+		desk := startPublisher(lan, zyre.Config{Name: "desk"}, Plan{})
+		desk.publish(t, "cache", "file")
+		desk.expectVerdicts(t, "CONFIRMED lamp")
+		desk.Stop()
+		gw.reboot()
+		offerDir(false)
+		gw.how.Force = true
+		gw.reboot()
+		offerDir(true)
+	})
+}
+
 func TestAStandingOfferReplacesWhatItLearnedOfWhileItWasFresh(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		lamp, door, gate := new(device), &device{cfg: zyre.Config{Name: "door"}}, &device{cfg: zyre.Config{Name: "gate"}}

@@ -208,11 +208,28 @@ func (p *Publisher) serveOffer(ctx context.Context, call *service.Request) ([]by
 			return nil, err
 		}
 	}
+	if files[0].SHA256 == engine.NoContent { // an empty directory
+		files[0] = p.newest()
+	}
 	offer := p.offers(files)[0]
 	if offer == nil {
 		return nil, service.Fail(codeNotFound, "this version is no longer published")
 	}
 	return json.Marshal(offer)
+}
+
+// newest returns a file with the latest publication.
+func (p *Publisher) newest() (file engine.File) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	var seen engine.History
+	for f, pub := range p.publications {
+		if !seen.Covers(pub.Stamp) {
+			seen = seen.With(pub.Stamp)
+			file = f
+		}
+	}
+	return file
 }
 
 // learn records a receiver's answer about a file.

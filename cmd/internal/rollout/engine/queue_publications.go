@@ -68,6 +68,12 @@ func (e *Queue) Admit(f File, from Sender, offer *Offer) error {
 // NoContent is the digest in the record of a file that has given way to a directory, or the reverse.
 const NoContent = "0000000000000000000000000000000000000000000000000000000000000000"
 
+// MayDisplace returns an error unless an offer is newer than the publication of a file.
+func (e *Queue) MayDisplace(f File, offer Offer) error {
+	// The other fields describe the history of another name.
+	return e.recordOf(f).checkNumbered(NoContent, &Offer{Stamp: offer.Stamp, Fresh: offer.Fresh})
+}
+
 // Displace records that a file is about to be deleted, because a newer publication needs its name or that
 // of its directory. The file then counts as replaced, so that a standing offer cannot bring it back.
 func (e *Queue) Displace(f File, from Sender) {

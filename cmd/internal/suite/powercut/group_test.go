@@ -78,7 +78,7 @@ func (d *delivery) start(c *card, store *dirstore.Store, receipts *fileguard.Rec
 		commits.Go(func() {
 			is := filemq.Entry{Path: nameInGroup(i), Size: filemq.Unknown}
 			_, err := receipts.Commit(ctx, p, is, "office", func(next filemq.SHA256, _ bool) (filemq.SHA256, error) {
-				return receipts.Check(ctx, is.Path, next, receipts.ReadDigest)
+				return fileguard.Rule{Receipts: receipts}.Check(ctx, is.Path, next, receipts.ReadDigest)
 			})
 			if err != nil {
 				c.Error(err)

@@ -123,14 +123,18 @@ func (b *inbox) makeWay(ctx context.Context, name string, isDir bool) error {
 	})
 }
 
-// isUnmodified reports whether the store knows that a file is unmodified since its delivery.
+// isUnmodified reports whether a file is known to be unmodified since its delivery.
 func (b *inbox) isUnmodified(ctx context.Context, name string) bool {
 	f, err := b.Store.Open(ctx, name)
 	if err != nil {
 		return false
 	}
 	defer f.Close() // opened read-only
-	return b.senders.Get(name).Covers(f.Entry().SHA256)
+	digest := f.Entry().SHA256
+	if t, ok := f.(interface{ IsTouched() bool }); ok && t.IsTouched() { // an edit may have kept size and time
+		digest, err = b.senders.ReadDigest(ctx, name)
+	}
+	return err == nil && b.senders.Get(name).Covers(digest)
 }
 
 // lastCheck is like check, but runs immediately before the change. It checks permissions last, because

@@ -18,7 +18,12 @@ type content struct {
 	at      stamp
 	growing bool
 	shared  *sharedRead // or nil
+	touched bool
 }
+
+// IsTouched reports whether the ctime has changed since the file was hashed. Open ignores that, because a
+// chmod or a new link changes it too.
+func (c *content) IsTouched() bool { return c.touched }
 
 // readingFile is a large file that is being hashed.
 type readingFile struct {
@@ -78,7 +83,7 @@ func (s *Store) openRecord(r *record, shared *sharedRead) (filemq.Content, error
 		}
 		return nil, fmt.Errorf("dirstore: %q: %w", name, err)
 	}
-	return &content{r.entry, file, r.at.stamp, r.growing, shared}, nil
+	return &content{r.entry, file, r.at.stamp, r.growing, shared, st != r.at.stamp}, nil
 }
 
 // Entry implements filemq.Content.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
@@ -55,4 +56,20 @@ func TestAnEarlierSuccessIsReportedOnlyForAnUnchangedFile(t *testing.T) {
 	wantPublish(t, port, args, cli.ExitOK, `"command":true,"earlier":1}`)
 	corrupt(t, filepath.Join(in, "fw"))
 	wantPublish(t, port, args, cli.ExitFailure, "the file was changed here", "zyre receive --overwrite")
+}
+
+func TestOverwriteRepairsAnEditThatKeptSizeAndTime(t *testing.T) {
+	t.Parallel()
+	port, in := clitest.Port(t), t.TempDir()
+	args := []string{clitest.WriteFile(t, "fw", "good"), "--name", "gw", "--expect", "dev"}
+	r := receiver(t, port, in, "dev", "--overwrite")
+	wantPublish(t, port, args, cli.ExitOK)
+	r.Interrupt()
+	path := filepath.Join(in, "fw")
+	delivered := check.Must(os.Stat(path)).ModTime()
+	corrupt(t, path)
+	check.NoError(t, os.Chtimes(path, delivered, delivered))
+	receiver(t, port, in, "dev", "--overwrite") // it has yet to hash the file when the publisher connects
+	wantPublish(t, port, args, cli.ExitOK)
+	clitest.WantFile(t, path, "good")
 }

@@ -282,7 +282,7 @@ func (l *scanner) replace(name string, r, next *record) {
 		return
 	}
 	if next.entry.Deleted {
-		if at, err := l.s.stat(name); err == nil && at.link == "" && l.spellings.exact(name) {
+		if at, err := l.s.stat(name); err == nil && at.link == "" && !l.s.files.pathBlocked(name) && l.spellings.exact(name) {
 			return // the file has reappeared
 		}
 		if r == nil || r.entry.Deleted {

@@ -67,6 +67,21 @@ func TestTrackRemovesOnlyWhatItHasCopied(t *testing.T) {
 	}
 }
 
+func TestTrackDeletesTheCopyOfADirectoryThatBecomesALink(t *testing.T) {
+	t.Parallel()
+	src, dst := t.TempDir(), t.TempDir()
+	hosttest.WriteFile(t, filepath.Join(src, "old", "file"), "x")
+	hosttest.Mkdir(t, filepath.Join(src, "old", "empty"), 0o700)
+	trackOnce(t, cli.ExitOK, src, dst)
+	check.NoError(t, os.Rename(filepath.Join(src, "old"), filepath.Join(src, "new")))
+	if err := os.Symlink("new", filepath.Join(src, "old")); err != nil {
+		t.Skip(err)
+	}
+	trackOnce(t, cli.ExitOK, src, dst)
+	clitest.WantFile(t, filepath.Join(dst, "new", "file"), "x")
+	check.Equal(t, "the old copy", hosttest.Mode(filepath.Join(dst, "old")), hosttest.Gone)
+}
+
 // Without a journal, the source reports no deletions.
 func TestTrackFollowsChangesOfKindWithoutAJournal(t *testing.T) {
 	t.Parallel()

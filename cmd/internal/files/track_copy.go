@@ -12,7 +12,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"syscall"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
@@ -161,8 +160,8 @@ func (c *trackedCopy) isOrphan(name string) bool {
 	if r := c.receipts.Get(name); r.Digest().IsZero() {
 		return false
 	}
-	_, err := os.Lstat(filepath.Join(c.source, filepath.FromSlash(name)))
-	return errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR)
+	_, err := c.sourceInfo(name)
+	return errors.Is(err, fs.ErrNotExist)
 }
 
 // Delete implements filemq.Store.
@@ -187,7 +186,7 @@ func (c *trackedCopy) makeWay(ctx context.Context, name string, isDir bool) {
 	}
 	release := func(dir string) { hooks.Of(c.Store).ReleaseDir(ctx, dir) }
 	_ = c.rule().Clear(ctx, o, release, func(file string) error {
-		if info, err := os.Lstat(filepath.Join(c.source, filepath.FromSlash(file))); err == nil && info.Mode().IsRegular() {
+		if info, err := c.sourceInfo(file); err == nil && info.Mode().IsRegular() {
 			return fs.ErrExist // the source has changed again, or has names that differ only in case
 		}
 		c.copied.Delete(file)

@@ -1,6 +1,7 @@
 package files
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io/fs"
@@ -8,7 +9,6 @@ import (
 	"path"
 	"path/filepath"
 	"strings"
-	"syscall"
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
@@ -97,11 +97,22 @@ func (c *trackedCopy) keepsDir(name string) bool {
 	if c.mounts.Lost(name) != "" {
 		return true
 	}
-	info, err := os.Lstat(filepath.Join(c.source, filepath.FromSlash(name)))
+	info, err := c.sourceInfo(name)
 	if err != nil {
-		return !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, syscall.ENOTDIR)
+		return !errors.Is(err, fs.ErrNotExist)
 	}
 	return info.IsDir()
+}
+
+// sourceInfo describes a name in the source. It follows no symbolic link, not even in place of a parent.
+func (c *trackedCopy) sourceInfo(name string) (fs.FileInfo, error) {
+	if dir := path.Dir(name); dir != "." {
+		parent, err := c.sourceInfo(dir)
+		if err != nil || !parent.IsDir() {
+			return nil, cmp.Or(err, fs.ErrNotExist)
+		}
+	}
+	return os.Lstat(filepath.Join(c.source, filepath.FromSlash(name)))
 }
 
 // withParents adds the current modes of the source's directories to those of a file. If a directory

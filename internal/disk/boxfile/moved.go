@@ -157,22 +157,12 @@ func (f *File) copyAside() (string, error) {
 		_, err = f.write.Exec("VACUUM INTO ?", path)
 	}
 	if err == nil {
-		err = useLog(path)
+		err = sqlitefile.Exec(path, "PRAGMA journal_mode = WAL", "synchronous(FULL)", "fullfsync(1)") // also flushes the copy
 	}
 	if err != nil {
 		return "", errors.Join(fmt.Errorf("cannot save a copy: %w", err), os.Remove(path))
 	}
 	return path, nil
-}
-
-// useLog switches a database to WAL mode, and flushes it.
-func useLog(path string) error {
-	db, err := sql.Open("sqlite", sqlitefile.Source(path, "rw", "synchronous(FULL)", "fullfsync(1)"))
-	if err != nil {
-		return err
-	}
-	_, err = db.Exec("PRAGMA journal_mode = WAL")
-	return errors.Join(err, db.Close())
 }
 
 // checkTurn is like CheckPath, for a caller that holds the write connection. It removes the spare once

@@ -28,10 +28,15 @@ func NeedsRollbackJournal(path string, err error) bool {
 // rollback journal. No other connection may be open.
 func UseRollbackJournal(path string) error {
 	// With an exclusive lock, SQLite keeps the log's index in private memory.
-	db, err := sql.Open("sqlite", Source(path, "rw", "locking_mode(EXCLUSIVE)"))
+	return Exec(path, "PRAGMA synchronous = EXTRA; PRAGMA journal_mode = DELETE", "locking_mode(EXCLUSIVE)")
+}
+
+// Exec runs a script in the database at path, on a connection of its own with the pragmas of [Source].
+func Exec(path, script string, pragmas ...string) error {
+	db, err := sql.Open("sqlite", Source(path, "rw", pragmas...))
 	if err != nil {
 		return err
 	}
-	_, err = db.Exec("PRAGMA synchronous = EXTRA; PRAGMA journal_mode = DELETE")
+	_, err = db.Exec(script)
 	return errors.Join(err, db.Close())
 }

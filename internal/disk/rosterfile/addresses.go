@@ -38,18 +38,16 @@ var errDamagedAddresses = errors.New("the file is damaged, and will be rewritten
 // Addresses implements access.AddressBook. The oldest address comes first.
 func (d Dir) Addresses() ([]access.Address, error) {
 	path := d.path(addressFile)
-	info, err := os.Stat(path)
-	if errors.Is(disk.Explain(path, err), fs.ErrNotExist) {
-		return nil, nil
-	}
-	if err == nil && !info.Mode().IsRegular() {
+	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() {
 		return nil, fmt.Errorf("%s is not a regular file: delete it", path)
 	}
 	data, err := textfile.Bytes(path, maxAddressFile, textfile.Anyone)
-	if errors.Is(err, textfile.ErrSize) {
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		return nil, nil
+	case errors.Is(err, textfile.ErrSize):
 		return nil, fmt.Errorf("%s: %w", path, errDamagedAddresses)
-	}
-	if err != nil {
+	case err != nil:
 		return nil, err
 	}
 	list, err := parseAddresses(string(data))

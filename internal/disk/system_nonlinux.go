@@ -9,3 +9,6 @@ import (
 
 // ChmodIn calls root.Chmod.
 func ChmodIn(root *os.Root, name string, mode fs.FileMode) error { return root.Chmod(name, mode) }
+
+// IsInMemory reports whether a directory is known to be on a file system that a reboot erases.
+func IsInMemory(string) bool { return false }

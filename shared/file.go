@@ -70,12 +70,11 @@ func openFile(path, name string) (*file, member.File, error) {
 	if err != nil {
 		return nil, member.File{}, err
 	}
-	f, err := s.open(os.O_CREATE)
-	if err != nil {
+	if err := s.open(os.O_CREATE); err != nil {
 		return nil, member.File{}, errors.Join(err, s.lock.Close())
 	}
 	s.seal.renew(s.info)
-	stored, err := s.read(f)
+	stored, err := s.read()
 	if err != nil {
 		s.close()
 		return nil, member.File{}, err
@@ -83,23 +82,23 @@ func openFile(path, name string) (*file, member.File, error) {
 	return s, stored, nil
 }
 
-func (s *file) open(flag int) (*os.File, error) {
+func (s *file) open(flag int) error {
 	f, err := disk.OpenFile(disk.OS, s.path, os.O_RDWR|flag, 0o600)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	info, err := f.Stat()
 	if err != nil {
-		return nil, errors.Join(err, f.Close())
+		return errors.Join(err, f.Close())
 	}
 	s.f = f
 	s.info = info
-	return f, nil
+	return nil
 }
 
 // read returns the stored records. If the file has another format, it reads only the beginning.
-func (s *file) read(f *os.File) (member.File, error) {
-	first, err := io.ReadAll(io.LimitReader(f, maxFirstLine))
+func (s *file) read() (member.File, error) {
+	first, err := io.ReadAll(io.NewSectionReader(s.f, 0, maxFirstLine))
 	switch {
 	case err != nil:
 		return member.File{}, err
@@ -247,7 +246,7 @@ func (s *file) rewrite(w *member.Write) error {
 	_ = s.f.Close() // The error does not matter: w contains every entry.
 	var fresh seal
 	err = disk.Save(s.path, 0o600, func(to io.Writer) error { return s.encode(io.MultiWriter(to, &fresh), w) })
-	if _, failed := s.open(0); failed != nil {
+	if failed := s.open(0); failed != nil {
 		return cmp.Or(err, failed)
 	}
 	if err == nil {

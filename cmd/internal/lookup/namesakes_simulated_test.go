@@ -13,7 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
-func TestAwaitPeerSkipsADeadNamesake(t *testing.T) {
+func TestAwaitReadersSkipsADeadNamesake(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		var node *zyre.Node
 		lan.Host("command", func(ctx context.Context, _ string) (err error) {
@@ -27,13 +27,13 @@ func TestAwaitPeerSkipsADeadNamesake(t *testing.T) {
 		second := meshtest.AddNamesake(lan, "second", first)
 		time.Sleep(time.Second)
 		out := console.NewPrinter(io.Discard, false)
-		if _, err := AwaitPeer(t.Context(), node, out, "kitchen", time.Second); err == nil || !strings.Contains(err.Error(), "matches 2 peers") {
+		if _, err := AwaitReaders(t.Context(), node, out, "kitchen", time.Second); err == nil || !strings.Contains(err.Error(), "matches 2 peers") {
 			t.Errorf("with two live nodes: %v", err)
 		}
 		time.Sleep(time.Second)
 		first.PowerOff()
-		if got, err := AwaitPeer(t.Context(), node, out, "kitchen", time.Second); got.ID != second.ID() {
-			t.Errorf("after a power cut: %v, %v", got.ID, err)
+		if got, err := AwaitReaders(t.Context(), node, out, "kitchen", time.Second); len(got) != 1 || got[0].ID != second.ID() {
+			t.Errorf("after a power cut: %v, %v", got, err)
 		}
 	})
 }

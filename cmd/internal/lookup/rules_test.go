@@ -135,8 +135,8 @@ func TestAwaitFindsWhatTheUserTyped(t *testing.T) {
 	ctx := t.Context()
 	var printed strings.Builder
 	out := console.NewPrinter(&printed, true)
-	if got, err := AwaitPeer(ctx, node, out, "ann", 0); err != nil || got.ID != ann.ID() || !strings.Contains(printed.String(), `"ENTER"`) {
-		t.Errorf("got %v, %v, and printed %s", got.ID, err, &printed)
+	if got, err := AwaitReaders(ctx, node, out, "ann", 0); err != nil || len(got) != 1 || got[0].ID != ann.ID() || !strings.Contains(printed.String(), `"ENTER"`) {
+		t.Errorf("got %v, %v, and printed %s", got, err, &printed)
 	}
 	for typed, want := range map[string]string{"cafe\u0301": "caf\u00e9", "a b": "a b", "a  b": "a  b"} {
 		if group, members, err := AwaitMembers(ctx, node, out, typed, 0); group != want || len(members) != 1 {

@@ -13,22 +13,15 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// AwaitPeer waits up to wait for FindNode to resolve who, and then for QuietTime,
-// because a second peer with that name would make it ambiguous.
-func AwaitPeer(ctx context.Context, node *zyre.Node, out *console.Printer, who string, wait time.Duration) (zyre.Peer, error) {
-	find := func() (zyre.Peer, error) { return FindNode(node, node.Peers(), who) }
-	resolve := func() (zyre.Peer, error) { return ResolveNode(ctx, node, node.Peers(), who) }
-	return awaitFound(ctx, Wait{Node: node, Time: wait, Scope: Named}, out, who, find, resolve)
-}
-
-// AwaitMember is like AwaitPeer, but only the members of a group count.
+// AwaitMember waits up to wait for FindNode to resolve who among the members of a group, and then for
+// QuietTime, because a second peer with that name would make it ambiguous.
 func AwaitMember(ctx context.Context, node *zyre.Node, out *console.Printer, group, who string, wait time.Duration) (zyre.Peer, error) {
 	find := func() (zyre.Peer, error) { return FindNode(node, node.PeersByGroup(group), who) }
 	resolve := func() (zyre.Peer, error) { return ResolveNode(ctx, node, node.PeersByGroup(group), who) }
 	return awaitFound(ctx, Wait{Node: node, Time: wait, Scope: Named}, out, who, find, resolve)
 }
 
-// AwaitReaders is like AwaitPeer, and returns the peers of FindReaders.
+// AwaitReaders is like AwaitMember for the whole mesh, and returns the peers of FindReaders.
 func AwaitReaders(ctx context.Context, node *zyre.Node, out *console.Printer, who string, wait time.Duration) ([]zyre.Peer, error) {
 	find := func() ([]zyre.Peer, error) { return FindReaders(node, who) }
 	resolve := func() ([]zyre.Peer, error) { return ResolveReaders(ctx, node, who) }

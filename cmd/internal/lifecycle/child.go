@@ -46,9 +46,6 @@ func StartChild(ctx context.Context, args ...string) (*Child, error) {
 	return c, cmd.Start()
 }
 
-// PID returns the process ID.
-func (c *Child) PID() int { return c.cmd.Process.Pid }
-
 // Kill terminates the process like kill -9. It returns nil if the process has already exited.
 func (c *Child) Kill() error {
 	err := c.cmd.Process.Kill()

@@ -16,6 +16,7 @@ func TestALostFileNeverShortensTheRetention(t *testing.T) {
 	setting := filepath.Join(archiveDir, keepFile)
 	truncate := func(path string) error { return os.Truncate(path, 5) }
 	zero := func(path string) error { return os.WriteFile(path, make([]byte, 60), 0o600) }
+	empty := func(path string) error { return os.WriteFile(path, []byte(`{"version":1}`), 0o600) }
 	for name, c := range map[string]struct {
 		file   string
 		lose   func(path string) error
@@ -24,6 +25,7 @@ func TestALostFileNeverShortensTheRetention(t *testing.T) {
 		"missing setting":   {setting, os.Remove, "is missing, so this chat keeps all messages"},
 		"truncated setting": {setting, truncate, "so this chat keeps all messages"},
 		"zeroed setting":    {setting, zero, "so this chat keeps all messages"},
+		"empty setting":     {setting, empty, "is kept as keep.json.damaged, so this chat keeps all messages"},
 		"missing profile":   {profileFile, os.Remove, ""},
 		"zeroed profile":    {profileFile, zero, "have been reset"},
 		"missing history":   {historyFile, os.Remove, ""},

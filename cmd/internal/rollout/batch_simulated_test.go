@@ -248,3 +248,25 @@ func TestUnreadableProgressIsLeftAloneAndStartsNoBatch(t *testing.T) {
 		check.Equal(t, "the target is still missing", os.IsNotExist(err), true)
 	})
 }
+
+func TestAnOfferWithoutBatchesContinuesButLeavesUnreadableProgressAlone(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		gw := startPublisher(lan, zyre.Config{}, Plan{Stay: true})
+		gw.publish(t, "fw", "v1")
+		gw.run(5 * time.Second)
+		path := gw.tracker.stored.path
+		gw.Stop()
+		check.NoError(t, os.MkdirAll(filepath.Dir(path), 0o700))
+		if err := os.Symlink(path+".unmounted", path); err != nil {
+			t.Skip(err)
+		}
+		gw.Start()
+		gw.publish(t, "fw", "v1")
+		lamp := (&device{command: succeed}).start(lan)
+		gw.run(10 * time.Second)
+		lamp.expectRuns(t, "v1")
+		check.NoError(t, gw.tracker.Err())
+		_, err := os.Stat(path)
+		check.Equal(t, "the target is still missing", os.IsNotExist(err), true)
+	})
+}

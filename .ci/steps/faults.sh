@@ -46,7 +46,9 @@ step_kills() {
 	go test -c -o "$scratch/files.test" ./cmd/internal/files
 	(
 		cd cmd/internal/files
-		ZYRE_TEST_LONG=1 ZYRE_KILLS=${KILLS:-200} unshare --net sh -c 'ip link set lo up && exec "$@"' sh \
-			"$scratch/files.test" -test.v -test.timeout 2h -test.run SurvivesKills
+		for name in Filemq Track Publish; do # one at a time, because they count the bytes on loopback
+			ZYRE_TEST_LONG=1 ZYRE_KILLS=${KILLS:-200} unshare --net sh -c 'ip link set lo up && exec "$@"' sh \
+				"$scratch/files.test" -test.v -test.timeout 2h -test.run "Test${name}SurvivesKills" || exit
+		done
 	)
 }

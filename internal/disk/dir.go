@@ -65,9 +65,9 @@ func giveDirToOwner(dir Dir, name string) {
 	}
 }
 
-// giveToDirOwner gives a new file to the owner of its directory, unless that is root. That user can change
-// the path meanwhile, so the file must be an entry of the very directory whose owner gets it. If the file
-// system has no owners, nothing happens.
+// giveToDirOwner gives a new file to the owner of its directory, unless that is root, or the directory is
+// sticky and therefore shared. That user can change the path meanwhile, so the file must be an entry of the
+// very directory whose owner gets it. If the file system has no owners, nothing happens.
 func giveToDirOwner(dir Dir, name string, file *os.File) {
 	if os.Geteuid() != 0 {
 		return
@@ -83,7 +83,7 @@ func giveToDirOwner(dir Dir, name string, file *os.File) {
 	if errors.Join(homeErr, entryErr, err) != nil || !os.SameFile(entry, created) {
 		return
 	}
-	if user, group := ownerOf(home); user != 0 {
+	if user, group := ownerOf(home); user != 0 && home.Mode()&fs.ModeSticky == 0 {
 		_ = file.Chown(user, group)
 	}
 }

@@ -60,8 +60,9 @@ func TestWhatRootCreatesBelongsToTheOwnerOfTheDirectory(t *testing.T) {
 		if os.Geteuid() != 0 || os.Chown(".", user, user) != nil {
 			t.Skip("only root can give files away")
 		}
+		check.NoError(t, errors.Join(os.Mkdir("sticky", 0o700), os.Chown("sticky", user, user), os.Chmod("sticky", 0o777|os.ModeSticky)))
 		link(t, "roots/target", "link")
-		for _, name := range []string{"opened", "existing", "link"} {
+		for _, name := range []string{"opened", "existing", "link", "sticky/file"} {
 			check.NoError(t, check.Must(OpenFile(dir, name, os.O_RDWR|os.O_CREATE, 0o600)).Close())
 		}
 		check.NoError(t, errors.Join(
@@ -69,9 +70,11 @@ func TestWhatRootCreatesBelongsToTheOwnerOfTheDirectory(t *testing.T) {
 			Create("created", 0o600, nil), CreateOwn("secret", 0o600, nil), SaveBytes("saved", 0o600, nil),
 			Replace(dir, "replaced", 0o600, writing("", nil)), Replace(dir, "existing", 0o600, writing("", nil)),
 		))
+		check.Must(CopyAside(dir, "existing"))
+		check.Must(CopyAside(dir, "opened"))
 		for name, want := range map[string]uint32{
 			"opened": user, "made": user, "a": user, "a/b": user, "state.lock": user, "created": user, "saved": user, "replaced": user,
-			"existing": 0, "secret": 0, "roots/target": 0,
+			"existing": 0, "secret": 0, "roots/target": 0, "sticky/file": 0, "existing.damaged": 0, "opened.damaged": user,
 		} {
 			check.Equal(t, "owner of "+name, check.Must(os.Stat(name)).Sys().(*syscall.Stat_t).Uid, want)
 		}

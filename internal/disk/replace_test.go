@@ -92,9 +92,23 @@ func TestCopiesAreKeptNextToTheTargetOfALink(t *testing.T) {
 		hosttest.WriteFile(t, "data/db", "a")
 		hosttest.WriteFile(t, "data/db-wal", "b")
 		check.Must(CopyAside(dir, "db"))
-		check.Equal(t, "after copying", listing("data"), "db=a db-wal=b db.damaged=a db.damaged-wal=b ")
+		check.Equal(t, "after copying", listing("data"), "db=a db-wal=b db.damaged=a ")
 		check.Must(SetAside(dir, "db"))
-		check.Equal(t, "after renaming", listing("data"), "db.damaged=a db.damaged-latest=a db.damaged-latest-wal=b db.damaged-wal=b ")
+		check.Equal(t, "after renaming", listing("data"), "db.damaged=a db.damaged-latest=a db.damaged-latest-wal=b ")
 		check.Equal(t, "link", check.Must(os.Readlink("db")), "data/db")
+	})
+}
+
+// Whoever owns the directory can create these links, and another user may run the program.
+func TestACopyFollowsNoLinkAtAnotherName(t *testing.T) {
+	inBothDirs(t, func(t *testing.T, dir Dir) {
+		link(t, "other/private", "state-wal")
+		link(t, "other/victim", "state.damaged-journal")
+		hosttest.WriteFile(t, "other/private", "secret")
+		hosttest.WriteFile(t, "state-journal", "planted")
+		hosttest.WriteFile(t, "state", "damaged")
+		check.Must(CopyAside(dir, "state"))
+		check.Equal(t, "the directory", listing("."), "state=damaged state-journal=planted state.damaged=damaged ")
+		check.Equal(t, "the other directory", listing("other"), "private=secret ")
 	})
 }

@@ -190,6 +190,19 @@ func TestARescueKeepsReceiptsAndTheTablesOfHandlers(t *testing.T) {
 	check.Equal(t, "the order, its audit rows and the triggers", got, "2026-01-02 03:04:05, 1, 1")
 }
 
+// A rescue runs the statements of the schema, even those that SQLite rejects when it opens the file.
+func TestAnInvalidSchemaCostsNoLettersAndCreatesNoOtherFile(t *testing.T) {
+	dir := t.TempDir()
+	s := takeSnapshot(t, "", 16)
+	s.edit(t, fmt.Sprintf(`CREATE TABLE extra(n); PRAGMA writable_schema = 1;
+		UPDATE sqlite_schema SET sql = sql || '; ATTACH ''%s'' AS other; CREATE TABLE other.planted(n)' WHERE name = 'extra';
+		INSERT INTO extra VALUES (randomblob(8000))`, filepath.Join(dir, "other")))
+	if intact, _, _ := s.recovered(t, s.writeShort(t)); intact != len(s.pending) {
+		t.Errorf("%d of %d letters are left", intact, len(s.pending))
+	}
+	check.Equal(t, "other files", len(check.Must(os.ReadDir(dir))), 0)
+}
+
 func TestAShortFileThatIsNotOursStaysUntouched(t *testing.T) {
 	for script, want := range map[string]string{"PRAGMA user_version = 9": "newer", "PRAGMA application_id = 1": "another program"} {
 		s := takeSnapshot(t, "", 16)

@@ -45,9 +45,9 @@ func salvage(path string) error {
 	if err := disk.Mkdir(disk.OS, dir, 0o700); err != nil {
 		return err
 	}
-	empty, err := disk.OpenFile(disk.OS, fresh, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	empty, err := os.OpenFile(fresh, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
-		return err
+		return disk.Explain(fresh, err)
 	}
 	old, _ := os.Stat(path) // Copying it reports an error.
 	_ = disk.CopyOwnerAndMode(empty, old)
@@ -56,9 +56,9 @@ func salvage(path string) error {
 	if err != nil {
 		return err
 	}
-	db.SetMaxOpenConns(1)
 	s := &salvager{fresh: db, seen: map[[sha256.Size]byte]bool{}}
-	_, s.err = db.Exec(smallPages + "; BEGIN; " + create)
+	_, err = db.Exec(smallPages + "; BEGIN; " + create)
+	s.err = cmp.Or(err, sqlitefile.Confine(db)) // It runs statements from the damaged file.
 	s.readCopy(path, filepath.Join(dir, "old"), 1)
 	s.isSecond = true
 	s.readCopy(path, filepath.Join(dir, "old"), 0)
@@ -87,11 +87,12 @@ func (s *salvager) ok(err error) bool {
 func (s *salvager) readCopy(path, to string, filler byte) {
 	for _, suffix := range []string{"-wal", "-journal", ""} {
 		if err := copyFile(path, to, suffix, filler); suffix == "" || !errors.Is(err, fs.ErrNotExist) {
-			s.ok(err)
+			s.ok(disk.Explain(path, err))
 		}
 	}
-	// With writable_schema, SQLite accepts a file that is too short, or has an incomplete schema.
-	old, err := sql.Open("sqlite", sqlitefile.Source(to, "rw", "writable_schema(1)", "synchronous(OFF)"))
+	// With writable_schema, SQLite accepts a file that is too short, or has an incomplete schema. The driver sorts
+	// the pragmas, and the prefix puts it before the one that reads the schema.
+	old, err := sql.Open("sqlite", sqlitefile.Source(to, "rw", "main.writable_schema(1)", "synchronous(OFF)"))
 	if err != nil {
 		s.err = err
 		return
@@ -125,19 +126,23 @@ func copyFile(path, to, suffix string, filler byte) error {
 		return err
 	}
 	defer func() { _ = file.Close() }() // It was only read.
-	return disk.Replace(disk.OS, to+suffix, 0o600, func(w io.Writer) error {
-		if suffix != "" {
-			_, err := io.Copy(w, file)
-			return err
-		}
-		size, sizeErr := sizeWithoutZeros(file)
-		needed, neededErr := neededSize(path)
-		_, err := io.Copy(w, io.NewSectionReader(file, 0, size))
-		for at := size; at <= max(size, needed) && err == nil; at += largestPage {
-			_, err = w.Write(bytes.Repeat([]byte{filler}, largestPage))
-		}
-		return cmp.Or(sizeErr, neededErr, err)
-	})
+	// The copy stays this user's, because the owner of the directory may not be allowed to read the original.
+	_ = os.Remove(to + suffix) // If it remains, it cannot be created.
+	copied, err := os.OpenFile(to+suffix, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	if err != nil {
+		return err
+	}
+	if suffix != "" {
+		_, err := io.Copy(copied, file)
+		return cmp.Or(err, copied.Close())
+	}
+	size, sizeErr := sizeWithoutZeros(file)
+	needed, neededErr := neededSize(path)
+	_, err = io.Copy(copied, io.NewSectionReader(file, 0, size))
+	for at := size; at <= max(size, needed) && err == nil; at += largestPage {
+		_, err = copied.Write(bytes.Repeat([]byte{filler}, largestPage))
+	}
+	return cmp.Or(sizeErr, neededErr, err, copied.Close())
 }
 
 // sizeWithoutZeros returns the size of a file, less the zeros that a power cut may have left at its end.

@@ -11,6 +11,7 @@ import (
 	"math"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 	"time"
 
@@ -86,7 +87,8 @@ func newFileStore(stateDir string, limits Limits, owners func() map[string]owner
 	}
 	// The default must not evict kept attachments that an earlier run had more space for.
 	if links, _ := os.ReadDir(s.linkDir); len(links) > 0 && limits.Upload == MaxFile {
-		s.quota = max(s.quota, totalSize(s.list()))
+		isScratch := func(f storedFile) bool { return filepath.Ext(f.Name()) != "" } // peers and guests can leave those behind
+		s.quota = max(s.quota, totalSize(slices.DeleteFunc(s.list(), isScratch)))
 	}
 	return s
 }

@@ -100,6 +100,25 @@ func TestTheDefaultQuotaSparesKeptAttachments(t *testing.T) {
 	check.NoError(t, err)
 }
 
+// Otherwise, each interrupted transfer could raise the quota of the next run.
+func TestIncompleteFilesDoNotRaiseTheQuota(t *testing.T) {
+	t.Parallel()
+	if runtime.GOOS != "linux" {
+		t.Skip("needs sparse files")
+	}
+	d := newDiary(t, Forever)
+	check.NoError(t, d.host.Attach(t.Context(), FirstRoom, "video", strings.NewReader("x")))
+	quota := d.files.quota
+	d.stop()
+	for _, suffix := range []string{partSuffix, uploadSuffix} {
+		path := d.path("files", "left"+suffix)
+		check.NoError(t, os.WriteFile(path, nil, 0o600))
+		check.NoError(t, os.Truncate(path, quota))
+	}
+	d.start(Options{})
+	check.Equal(t, "quota", d.files.quota, quota)
+}
+
 func TestErasureRemovesEveryDamagedCopy(t *testing.T) {
 	t.Parallel()
 	d, id := archiveRegret(t)

@@ -84,8 +84,8 @@ func (m *model) offer() {
 		if !slices.Contains(m.offered[name], n.content) {
 			m.offered[name] = append(m.offered[name], n.content)
 		}
-		// A modified copy is up to date again if the source has made the same change.
-		if e := m.dest[name]; e.owner == user && len(e.editsOf) > 0 && !e.isDir() && e.content == n.content {
+		// A modified copy is up to date again if the source has the same content. It may keep the user's mode.
+		if e := m.dest[name]; len(e.editsOf) > 0 && !e.isDir() && e.content == n.content {
 			m.dest[name] = entry{e.node, either, e.editsOf}
 		}
 	}

@@ -57,6 +57,7 @@ var notStored = map[string]string{
 	"~/.config/zyre":    "it is a directory",
 	"NAME.recovering":   "it exists only during a box's recovery, whose own tests interrupt it",
 	"NAME.error":        "only a message reads it",
+	"NAME.new":          "nothing reads it, and the next replacement removes it",
 	".zyre-incomplete/": "a run never reads what an earlier one has left there",
 	".part":             "it is temporary", ".upload": "it is temporary", ".preview": "it is made again when needed",
 	".damaged": "nothing reads it", "NAME.damaged": "nothing reads it", "NAME.damaged-latest": "nothing reads it",

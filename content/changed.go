@@ -9,6 +9,7 @@ import (
 	"io/fs"
 
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
@@ -38,12 +39,15 @@ func (b *inbox) check(ctx context.Context, name string, next filemq.SHA256, dige
 func (b *inbox) isFree(name string) bool { return !b.owns(name) && b.senders.Missing(name) }
 
 // mayCompare reports whether the sender may learn if a file has some content. For a file that is not its
-// own, it must be able to publish that name without anyone's consent.
+// own, it must be able to publish that name without anyone's consent, and no other user may have planted the file.
 func (b *inbox) mayCompare(name string) bool {
 	if b.rights.check(name) != nil {
 		return false
 	}
-	return b.owns(name) || (b.ask == nil && !b.rights.isAttachment(name) && b.Conflict(name) == nil)
+	if b.owns(name) {
+		return true
+	}
+	return b.ask == nil && !b.rights.isAttachment(name) && b.Conflict(name) == nil && !disk.IsPlanted(b.senders.Root(), name)
 }
 
 // confirm reports whether a file has the given content, and would survive a power cut. If so, it counts as

@@ -217,7 +217,7 @@ func (b *inbox) confirmDirs(ctx context.Context, dirs []offeredDir) (first error
 			continue
 		}
 		groupDir, err := storeName(group, "")
-		if err = cmp.Or(err, b.Moved()); err == nil {
+		if err = cmp.Or(err, b.rights.check(groupDir+name), b.Moved()); err == nil {
 			b.groupDir = groupDir
 			err = b.SetModes(ctx, filemq.Entry{Path: name, Modes: dirs[i].modes()})
 		}

@@ -35,7 +35,7 @@ func (s *Store) commitFile(ctx context.Context, p *partial, entry *filemq.Entry)
 	} else if err := disk.Flush(p.file); err != nil {
 		return false, err
 	}
-	c.recheck, err = s.askGuard(ctx, entry.Path, entry.SHA256)
+	c.wasSeen, err = s.askGuard(ctx, entry.Path, entry.SHA256)
 	if err != nil {
 		return false, err
 	}
@@ -64,6 +64,9 @@ func (s *Store) renameFile(g *group, c *pendingCommit) error {
 	if err != nil {
 		return err
 	}
+	if old != nil && !c.wasSeen(stampOf(old)) { // The partial file must not get its owner and mode.
+		return filemq.ErrChanged
+	}
 	dir, err := s.openDirOf(c.ctx, g, name)
 	for parent := path.Dir(name); err == nil && parent != "."; parent = path.Dir(parent) {
 		s.caseExact[parent] = true
@@ -72,7 +75,7 @@ func (s *Store) renameFile(g *group, c *pendingCommit) error {
 		err = s.commitModes(g, c, dir, old)
 	}
 	if err == nil && old != nil {
-		err = c.recheck()
+		err = s.recheck(name, c.wasSeen)
 	}
 	if err == nil {
 		err = s.moveInto(dir, c)

@@ -29,9 +29,9 @@ type pendingCommit struct {
 	ctx       context.Context // nil without a part
 	part      *partial
 	entry     *filemq.Entry
-	recheck   func() error // see askGuard
-	isFlushed bool         // the content was flushed before the file joined its group
-	copy      *os.File     // gets the name instead of the part, if it is not nil: see commitCopy
+	wasSeen   func(stamp) bool // see askGuard
+	isFlushed bool             // the content was flushed before the file joined its group
+	copy      *os.File         // gets the name instead of the part, if it is not nil: see commitCopy
 
 	record   *record   // becomes durable with the group; may be nil
 	dir      *groupDir // contains the name

@@ -70,12 +70,12 @@ func (s *Store) markDeleted(name string, at time.Time) error {
 	return nil
 }
 
-// askGuard asks the guard in ctx, if any, whether a file may be replaced or deleted. Call recheck
-// immediately before doing so: it fails if the file is not the one that the guard saw.
-func (s *Store) askGuard(ctx context.Context, name string, next filemq.SHA256) (recheck func() error, err error) {
+// askGuard asks the guard in ctx, if any, whether a file may be replaced or deleted. wasSeen reports
+// whether a stamp is that of the file that the guard saw.
+func (s *Store) askGuard(ctx context.Context, name string, next filemq.SHA256) (wasSeen func(stamp) bool, err error) {
 	guard := fileguard.From(ctx)
 	if guard == nil {
-		return func() error { return nil }, nil
+		return func(stamp) bool { return true }, nil
 	}
 	seen, err := s.files.stamp(name) // zero without a file
 	if err == nil && !next.IsZero() {
@@ -83,14 +83,16 @@ func (s *Store) askGuard(ctx context.Context, name string, next filemq.SHA256) (
 		// older one. After an error, replacing the file is the best remedy.
 		_ = s.awaitFlushed(name)
 	}
-	recheck = func() error {
-		now, err := s.files.stamp(name)
-		if now == seen || errors.Is(err, fs.ErrNotExist) {
-			return nil
-		}
-		return filemq.ErrChanged
+	return func(now stamp) bool { return now == seen }, guard(next, errors.Is(err, fs.ErrNotExist))
+}
+
+// recheck fails if a file is not the one that askGuard saw. Call it immediately before changing the file.
+func (s *Store) recheck(name string, wasSeen func(stamp) bool) error {
+	now, err := s.files.stamp(name)
+	if wasSeen(now) || errors.Is(err, fs.ErrNotExist) {
+		return nil
 	}
-	return recheck, guard(next, errors.Is(err, fs.ErrNotExist))
+	return filemq.ErrChanged
 }
 
 // noteFirstDigest adds a record of the journal to hooks.StoreConfig.FirstDigests, which may be nil.

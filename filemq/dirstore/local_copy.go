@@ -80,8 +80,10 @@ func (s *Store) createCopy(name string, size int64, note string) (*os.File, erro
 	}
 	s.removeCopy(name) // a power cut may have lost its note
 	dir := path.Join(path.Dir(name), ownDir)
-	if err := s.files.root.Mkdir(filepath.FromSlash(dir), ownerDirBits); err != nil && !s.files.isDirectory(dir) {
-		return nil, err
+	if err := s.files.root.Mkdir(filepath.FromSlash(dir), ownerDirBits); err != nil {
+		if !s.files.isDirectory(dir) || disk.IsPlanted(s.files.root, dir) {
+			return nil, err
+		}
 	}
 	return s.files.root.OpenFile(copyName(name), os.O_WRONLY|os.O_CREATE|os.O_EXCL, ownerFileBits)
 }

@@ -89,9 +89,9 @@ func (s *Store) copyOf(announced disk.Access, ownerBits fs.FileMode) (rule disk.
 	return rule, err
 }
 
-// fileRule returns the rule for a received file. Its mode is the announced one, that of the file that it
+// fileRule returns the rule for a received file in dir. Its mode is the announced one, that of the file that it
 // replaces, or that of any new file. The caller must hold names.
-func (s *Store) fileRule(old fs.FileInfo, modes []disk.Access) (rule disk.Copy, err error) {
+func (s *Store) fileRule(dir disk.Access, old fs.FileInfo, modes []disk.Access) (rule disk.Copy, err error) {
 	if len(modes) > 0 {
 		rule, err = s.copyOf(modes[0], ownerFileBits)
 	} else {
@@ -99,13 +99,22 @@ func (s *Store) fileRule(old fs.FileInfo, modes []disk.Access) (rule disk.Copy, 
 		allowed, err = s.probeAccess()
 		rule.Source = disk.Access{Mode: allowed.Mode&0o666 | ownerFileBits, Group: disk.AnyGroup}
 	}
-	if old != nil {
-		rule.Replaced = new(disk.AccessOf(old))
-		if len(modes) == 0 {
-			rule.Source = *rule.Replaced
-			rule.Source.Mode |= ownerFileBits
-		}
+	rule.Dir = dir
+	if old == nil {
+		return rule, err
 	}
+	replaced := disk.AccessOf(old)
+	if !replaced.IsPlantedIn(dir) {
+		rule.Replaced = &replaced
+	}
+	switch {
+	case len(modes) > 0:
+	case rule.Replaced != nil:
+		rule.Source = replaced
+	default: // it can only withhold permissions
+		rule.Source.Mode &= replaced.Mode &^ replaced.GroupOnlyBits()
+	}
+	rule.Source.Mode |= ownerFileBits
 	return rule, err
 }
 
@@ -138,11 +147,10 @@ func (s *Store) commitModes(g *group, c *pendingCommit, dir *groupDir, old fs.Fi
 			g.lastModes = next
 		}
 	}
-	rule, err := s.fileRule(old, modes)
+	rule, err := s.fileRule(disk.AccessOf(dir.info), old, modes)
 	if err != nil {
 		return err
 	}
-	rule.Dir = disk.AccessOf(dir.info)
 	file, has, err := s.fileToRename(c, &rule)
 	if err != nil {
 		return err

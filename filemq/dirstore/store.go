@@ -326,11 +326,11 @@ func (s *Store) Delete(ctx context.Context, name string, at time.Time) error {
 	if s.memory != nil {
 		return s.deleteInMemory(ctx, name, at)
 	}
-	recheck, err := s.askGuard(ctx, name, filemq.SHA256{})
+	wasSeen, err := s.askGuard(ctx, name, filemq.SHA256{})
 	if err != nil {
 		return wrap(name, err)
 	}
-	tombstone, err := s.remove(name, at, recheck)
+	tombstone, err := s.remove(name, at, wasSeen)
 	if err != nil || tombstone == nil {
 		return err
 	}
@@ -338,7 +338,7 @@ func (s *Store) Delete(ctx context.Context, name string, at time.Time) error {
 }
 
 // remove is Delete without the flush. It returns the tombstone, even an earlier one, or nil for an unknown name.
-func (s *Store) remove(name string, at time.Time, recheck func() error) (*record, error) {
+func (s *Store) remove(name string, at time.Time, wasSeen func(stamp) bool) (*record, error) {
 	s.names.Lock()
 	defer s.names.Unlock()
 	if err := s.checkOpen(); err != nil {
@@ -352,7 +352,7 @@ func (s *Store) remove(name string, at time.Time, recheck func() error) (*record
 	if r.at.link != "" {
 		file += linkSuffix
 	}
-	if err := recheck(); err != nil {
+	if err := s.recheck(name, wasSeen); err != nil {
 		return nil, wrap(name, err)
 	}
 	if err := s.files.root.Remove(filepath.FromSlash(file)); err != nil && !errors.Is(err, fs.ErrNotExist) && !s.files.pathBlocked(name) {

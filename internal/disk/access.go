@@ -3,6 +3,7 @@ package disk
 import (
 	"io/fs"
 	"os"
+	"path"
 	"runtime"
 	"sync"
 )
@@ -42,6 +43,20 @@ func (a Access) GroupOnlyBits() fs.FileMode { return a.Mode & groupBits &^ (a.Mo
 
 // IsSetgid reports whether a directory passes its group on to new entries.
 func (a Access) IsSetgid() bool { return a.Mode&fs.ModeSetgid != 0 }
+
+// IsPlantedIn reports whether an entry of a sticky directory belongs to neither this user, root, nor the owner
+// of that directory. Such a user may have created the entry to get at files that it could not change otherwise.
+func (a Access) IsPlantedIn(dir Access) bool {
+	return dir.Mode&fs.ModeSticky != 0 && a.User != 0 && a.User != dir.User && a.User != os.Geteuid()
+}
+
+// IsPlanted applies Access.IsPlantedIn to a slash-separated name below root. A missing one counts too,
+// because anyone may create it.
+func IsPlanted(root *os.Root, name string) bool {
+	info, err := root.Lstat(name)
+	dir, dirErr := root.Lstat(path.Dir(name))
+	return err != nil || dirErr != nil || AccessOf(info).IsPlantedIn(AccessOf(dir))
+}
 
 // A Copy describes a file or directory whose owner, group and mode are about to be set.
 type Copy struct {

@@ -170,7 +170,7 @@ func (d Dir) locked(timeout time.Duration, work func() error) error {
 }
 
 // Save stores r, unless the directory already contains it or a newer roster. It replaces a damaged
-// file.
+// file, and keeps a copy of that.
 func (d Dir) Save(r *Roster) error {
 	if !d.IsMember() {
 		return fmt.Errorf("%s has left the mesh", d)
@@ -189,6 +189,9 @@ func (d Dir) Save(r *Roster) error {
 		}
 		if !r.Owner.Equal(ed25519.PublicKey(owner)) {
 			return fmt.Errorf("%s no longer belongs to this mesh", d)
+		}
+		if err != nil {
+			_, _ = disk.CopyAside(disk.OS, d.path(rosterFile)) // it may be missing, and the repair matters more
 		}
 		return disk.SaveBytes(d.path(rosterFile), 0o600, r.Text)
 	})

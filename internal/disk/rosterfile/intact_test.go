@@ -25,6 +25,19 @@ func TestSaveLeavesARosterOfANewerFormat(t *testing.T) {
 	check.Equal(t, "content", string(check.Must(os.ReadFile(d.path(rosterFile)))), newer)
 }
 
+func TestSaveKeepsACopyOfADamagedRosterUntilLeave(t *testing.T) {
+	d := initialized(t)
+	r := check.Must(d.Load())
+	for _, damaged := range []string{"first", "second", "third"} {
+		hosttest.WriteFile(t, d.path(rosterFile), damaged)
+		check.NoError(t, d.Save(r))
+	}
+	check.Equal(t, "first copy", string(check.Must(os.ReadFile(d.path("roster.damaged")))), "first")
+	check.Equal(t, "latest copy", string(check.Must(os.ReadFile(d.path("roster.damaged-latest")))), "third")
+	check.NoError(t, d.Leave())
+	check.Equal(t, "the directory remains", disk.Exists(string(d)), false)
+}
+
 func TestADanglingLinkIsNeitherMissingNorDamaged(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("symbolic links need a privilege")

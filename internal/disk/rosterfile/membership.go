@@ -15,7 +15,8 @@ import (
 )
 
 // allFiles is in deletion order, so that the roster is removed before any key.
-var allFiles = []string{rosterFile, ownerFile, addressFile, invitationsFile, unconfirmedFile, signingFile, secretFile, certFile, lockFile}
+var allFiles = []string{rosterFile, rosterFile + disk.AsideSuffix, rosterFile + disk.AsideSuffix + "-latest",
+	ownerFile, addressFile, invitationsFile, unconfirmedFile, signingFile, secretFile, certFile, lockFile}
 
 // CheckVacant returns an error unless the directory is missing, empty, or left over from a failed join.
 // The error matches fs.ErrExist if the directory belongs to a mesh.

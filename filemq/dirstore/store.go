@@ -119,7 +119,7 @@ func Open(cfg Config) (*Store, error) {
 	}
 	if err != nil {
 		stop()
-		return nil, fmt.Errorf("dirstore: directory %s: %w", dir, errors.Join(err, s.release()))
+		return nil, disk.Explain(dir, fmt.Errorf("dirstore: directory %s: %w", dir, errors.Join(err, s.release())))
 	}
 	s.scanner = newScanner(s, points)
 	go func() {

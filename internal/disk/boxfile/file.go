@@ -99,7 +99,7 @@ func openAs(ctx context.Context, path string, watch func(error), as role) (*File
 		if isNoDatabase && disk.StartsWithZeros(f.path) {
 			err = errZeroed
 		}
-		return nil, sqlitefile.Explain(path, errors.Join(err, f.closeDatabases()))
+		return nil, errors.Join(sqlitefile.Explain(path, err), f.closeDatabases()) // Closing would hide a lack of descriptors.
 	}
 	if as == owner {
 		noteInode(f.path, inode(f.info))

@@ -68,8 +68,8 @@ func Open(ctx context.Context, path string, o Options) (_ *Store, err error) {
 	s := &Store{path: path, opt: o}
 	defer func() {
 		if err != nil {
+			err = sqlitefile.Explain(path, err) // before Close frees descriptors
 			_ = s.Close()
-			err = sqlitefile.Explain(path, err)
 		}
 	}()
 	_, err = os.Stat(path)
@@ -185,6 +185,9 @@ func (s *Store) wrapError(err error) error {
 	}
 	if meaning := errorsByCode[sqlitefile.Code(err)]; meaning != nil {
 		return fmt.Errorf("%w (%w)", meaning, err)
+	}
+	if sqlitefile.Code(err) == sqlitefile.CannotOpen { // readers connect on demand
+		return sqlitefile.Explain(s.path, err)
 	}
 	return err
 }

@@ -31,7 +31,7 @@ const maxIDFile = 256
 // one node that keeps changing its address.
 func LoadID(file string) (ID, error) {
 	id, err := readID(file)
-	if !disk.MayCreate(err) {
+	if !disk.MayCreate(file, err) {
 		return id, err
 	}
 	id = virtual.UUID(virtual.Owner(file))

@@ -45,7 +45,7 @@ func OpenKnownPeers(path string) (*KnownPeers, error) {
 	t := &KnownPeers{path: path, wake: make(chan struct{}, 1), unsaved: map[zre.ID]knownPeer{}}
 	info, err := os.Stat(path)
 	switch {
-	case errors.Is(err, fs.ErrNotExist):
+	case disk.MayCreate(path, disk.Explain(path, err)):
 		if err := writeKnown(path, ""); err != nil {
 			return nil, err
 		}

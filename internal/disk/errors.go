@@ -90,10 +90,11 @@ func orDanglingLink(path string, err error) error {
 	return err
 }
 
-// MayCreate reports whether a read failed because the file has not been created yet. A link to a missing
-// file counts, because users make one to choose where a file will be created.
-func MayCreate(err error) bool {
-	return errors.Is(err, fs.ErrNotExist) || errors.Is(err, ErrDanglingLink)
+// MayCreate reports whether reading path failed because the file has not been created yet. A link that
+// [PrepareStore] accepts counts, because users make one to choose where a file will be created.
+func MayCreate(path string, err error) bool {
+	_, unusable := PrepareStore(path)
+	return errors.Is(err, fs.ErrNotExist) || errors.Is(err, ErrDanglingLink) && unusable == nil
 }
 
 // ReadFile is like os.ReadFile, and passes errors to [Explain].

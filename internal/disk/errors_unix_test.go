@@ -52,6 +52,21 @@ func TestADanglingLinkIsNotAMissingFile(t *testing.T) {
 	}
 }
 
+func TestALinkIntoAnEmptyMountPointIsNotANewFile(t *testing.T) {
+	t.Chdir(t.TempDir())
+	check.NoError(t, os.Mkdir("disk", 0o700))
+	link(t, "disk/state", "file")
+	_, readErr := ReadFile("file")
+	_, err := PrepareDatabase("file")
+	check.Equal(t, "PrepareDatabase reports the link", errors.Is(err, ErrDanglingLink), true)
+	check.Equal(t, "MayCreate without the disk", MayCreate("file", readErr), false)
+
+	check.NoError(t, os.Mkdir("disk/lost+found", 0o700))
+	check.Equal(t, "MayCreate with the disk", MayCreate("file", readErr), true)
+	_, err = PrepareDatabase("file")
+	check.NoError(t, err)
+}
+
 func TestWhatRootCreatesBelongsToTheOwnerOfTheDirectory(t *testing.T) {
 	const user = 65534
 	inBothDirs(t, func(t *testing.T, dir Dir) {

@@ -10,7 +10,8 @@ import (
 
 // PrepareStore returns the absolute path of a program's state file, with symbolic links followed, so that
 // related files such as a lock can be placed next to it. The file need not exist, but if it does, it
-// must be a regular file. A link may lead to a missing file, but not into a missing directory.
+// must be a regular file. A link may lead to a missing file, but not into a directory that is missing or
+// empty, as a mount point is without its disk.
 func PrepareStore(path string) (string, error) {
 	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() {
 		return "", fmt.Errorf("%s is not a regular file: expected an existing file or the name of a new one", path)
@@ -20,8 +21,10 @@ func PrepareStore(path string) (string, error) {
 		return "", err
 	}
 	target, err := follow(OS, path)
-	if _, missing := os.Stat(filepath.Dir(target)); errors.Is(missing, fs.ErrNotExist) {
-		err = orDanglingLink(path, err)
+	if dangling := orDanglingLink(path, nil); dangling != nil {
+		if entries, _ := os.ReadDir(filepath.Dir(target)); len(entries) == 0 {
+			return target, dangling
+		}
 	}
 	return target, err
 }

@@ -40,7 +40,7 @@ func publisherKey() (*curve.Cert, error) {
 		return nil, err
 	}
 	cert, err := curve.Load(path)
-	if disk.MayCreate(err) {
+	if disk.MayCreate(path, err) {
 		if err := createKey(path); err != nil && !errors.Is(err, fs.ErrExist) {
 			return nil, err
 		}

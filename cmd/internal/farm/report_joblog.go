@@ -138,6 +138,9 @@ func openLog(path, service string, resume bool, notes io.Writer) (*jobLog, error
 		file, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND, 0)
 		return &jobLog{file: &disk.Locked{File: file}, service: service, startsOver: true}, err
 	}
+	if _, err := disk.PrepareStore(path); err != nil {
+		return nil, err
+	}
 	if disk.StartsWithZeros(path) {
 		aside, err := disk.SetAside(disk.OS, path)
 		if err != nil {

@@ -27,7 +27,7 @@ func (r keyringFile) allow(who curve.Listed) (added bool, err error) {
 		return false, console.Usagef("name %q: must not contain control characters", who.Name)
 	}
 	all, err := curve.LoadKeys(string(r))
-	if err != nil && !disk.MayCreate(err) {
+	if err != nil && !disk.MayCreate(string(r), err) {
 		return false, err
 	}
 	for _, l := range all {
@@ -61,7 +61,7 @@ func (r keyringFile) allow(who curve.Listed) (added bool, err error) {
 // lines returns the lines of the file. A certificate is converted to a single keyring line.
 func (r keyringFile) lines() ([]string, error) {
 	text, err := textfile.Read(string(r), maxKeyring, textfile.Anyone)
-	if disk.MayCreate(err) {
+	if disk.MayCreate(string(r), err) {
 		return nil, nil
 	}
 	if err != nil {

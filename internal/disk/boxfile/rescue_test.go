@@ -123,6 +123,20 @@ func TestATruncatedBoxKeepsItsIntactLetters(t *testing.T) {
 	}
 }
 
+// The filler that a rescue appends must not be needed to reach the size in the header.
+func TestABoxThatLostMoreThanTheLargestPageKeepsTheRest(t *testing.T) {
+	const letters = 400
+	s := takeSnapshot(t, "", letters)
+	whole := s.files[""]
+	size := len(whole) - largestPage*3/2
+	intact, invented, id := s.recovered(t, s.write(t, whole[:size]))
+	if least := letters * size / len(whole) * 3 / 4; intact < least {
+		t.Errorf("%d of %d bytes: %d letters are left, want at least %d", size, len(whole), intact, least)
+	}
+	check.Equal(t, "invented letters", invented, 0)
+	check.Equal(t, "ID", id, ann)
+}
+
 func TestAWholeBoxIsNotRescuedAfterACrash(t *testing.T) {
 	for _, companion := range []string{"-wal", "-journal"} {
 		s := takeSnapshot(t, companion, 16)

@@ -2,13 +2,19 @@ package content_test
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
+	"fmt"
+	"os"
 	"strings"
 	"sync/atomic"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
+	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -30,6 +36,28 @@ func TestOfferReachesOnePeer(t *testing.T) {
 		}
 		carol.lacks(name)
 	}
+}
+
+// Offers are not negotiated, so 0.5.0 must be able to parse "modes", and later fields must do no harm.
+func TestAnOfferIsExtendedOnlyByNewFields(t *testing.T) {
+	t.Parallel()
+	m := &mesh{t: t}
+	alice := m.attach(m.node("alice"), content.Options{Unlisted: true})
+	bob := m.attach(m.node("bob"), content.Options{})
+	check.Eventually(t, "alice is connected", func() bool { _, ok := bob.node.Peer(alice.node.ID()); return ok })
+	path := file(t, "north")
+	hosttest.Chmod(t, path, 0o640)
+	check.NoError(t, alice.Publish(path, "plan"))
+	var fields map[string]any
+	check.NoError(t, json.Unmarshal(check.Must(alice.Offer(t.Context(), "plan")), &fields))
+	if disk.HasModes {
+		group := disk.AccessOf(check.Must(os.Stat(path))).Group
+		check.Equal(t, "modes", fmt.Sprint(fields["modes"]), "640")
+		check.Equal(t, "group_modes", fmt.Sprint(fields["group_modes"]), fmt.Sprint("640:", group))
+	}
+	fields["later"] = []int{1}
+	check.NoError(t, bob.Take(t.Context(), alice.node.ID(), check.Must(json.Marshal(fields))))
+	bob.has("plan", "north")
 }
 
 func TestTakeRefuses(t *testing.T) {

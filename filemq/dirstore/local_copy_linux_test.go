@@ -7,9 +7,13 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"syscall"
 	"testing"
 	"time"
+	"unsafe"
+
+	"golang.org/x/sys/unix"
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
@@ -86,6 +90,47 @@ func TestFilesAreStoredBelowMountPoints(t *testing.T) {
 		t.Errorf("a file that does not fit on the mounted disk: %v", err)
 	}
 	hosttest.AwaitFile(t, filepath.Join(dir, "disk", "file"), string(large))
+}
+
+// withFailingFlushes calls f on a thread of its own, on which fsync returns EIO.
+func withFailingFlushes(t *testing.T, f func()) {
+	rules := []unix.SockFilter{
+		{Code: unix.BPF_LD | unix.BPF_W | unix.BPF_ABS}, // the number of the call
+		{Code: unix.BPF_JMP | unix.BPF_JEQ | unix.BPF_K, K: unix.SYS_FSYNC, Jf: 1},
+		{Code: unix.BPF_RET | unix.BPF_K, K: unix.SECCOMP_RET_ERRNO | uint32(unix.EIO)},
+		{Code: unix.BPF_RET | unix.BPF_K, K: unix.SECCOMP_RET_ALLOW},
+	}
+	program := unix.SockFprog{Len: uint16(len(rules)), Filter: &rules[0]}
+	result := make(chan error)
+	go func() {
+		runtime.LockOSThread() // never unlocked, so that the filter ends with this goroutine
+		err := unix.Prctl(unix.PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0)
+		if _, _, errno := unix.Syscall(unix.SYS_SECCOMP, unix.SECCOMP_SET_MODE_FILTER, 0, uintptr(unsafe.Pointer(&program))); errno != 0 {
+			err = errors.Join(err, errno)
+		}
+		if err == nil {
+			f()
+		}
+		result <- err
+	}()
+	if err := <-result; err != nil {
+		t.Skip("no seccomp:", err)
+	}
+}
+
+func TestACopyThatCannotBeFlushedDoesNotReplaceTheFile(t *testing.T) {
+	s := open(t, scanOnceConfig(t.TempDir()))
+	check.NoError(t, deliver(t, s, "disk/file", []byte("old")))
+	want := announced("disk/file", []byte("new"))
+	p := check.Must(s.Create(t.Context(), want))
+	defer p.Close()
+	check.Must(p.WriteAt([]byte("new"), 0))
+	c := &pendingCommit{ctx: t.Context(), part: p.(*partial), entry: &want, recheck: func() error { return nil }}
+	withFailingFlushes(t, func() { s.commitCopy(c) })
+	if !errors.Is(c.err, unix.EIO) {
+		t.Errorf("got %v, want the error of the flush", c.err)
+	}
+	check.Equal(t, "the content", string(check.Must(os.ReadFile(s.pathOf("disk/file")))), "old")
 }
 
 func TestOpenRemovesTheCopyThatACrashHasLeft(t *testing.T) {

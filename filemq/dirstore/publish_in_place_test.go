@@ -5,10 +5,12 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
@@ -42,4 +44,19 @@ func TestAFileThatLinkHasHashedFollowsTheUsualRules(t *testing.T) {
 	if _, err := c.ReadAt(make([]byte, 6), 0); !errors.Is(err, filemq.ErrChanged) {
 		t.Errorf("reading a file that has changed since Link returns %v", err)
 	}
+}
+
+func TestAFileThatLinkHasHashedWaitsForItsWriter(t *testing.T) {
+	stalled, complete := stableFile(t, "first half"), stableFile(t, "whole")
+	var isClosed atomic.Bool
+	cfg := Config{Dir: t.TempDir(), Quiet: time.Millisecond, Scan: 50 * time.Millisecond, NoWatch: true}
+	hooks.Of(&cfg).IsIncomplete = func(path string) bool { return path == stalled && !isClosed.Load() }
+	s := open(t, cfg)
+	entries(t, s)
+	check.NoError(t, s.Link("first", stalled))
+	check.NoError(t, s.Link("second", complete))
+	check.Eventually(t, "the complete file is published", func() bool { return s.index.get("second") != nil })
+	check.Equal(t, "the file of the stalled writer is published", s.index.get("first") != nil, false)
+	isClosed.Store(true)
+	entries(t, s, "first", "second")
 }

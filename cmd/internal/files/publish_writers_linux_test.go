@@ -89,6 +89,17 @@ func TestAWriterThatProcDoesNotShowIsFound(t *testing.T) {
 	check.Equal(t, "the notes", notes.String(), "zyre: waiting to publish "+path+", because another process has it open for writing\n")
 }
 
+func TestAWriterIsFoundInProcIfThereIsNoLease(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "fw.bin")
+	check.NoError(t, syscall.Mkfifo(path, 0o600)) // only regular files have leases
+	writer := check.Must(os.OpenFile(path, os.O_RDWR, 0))
+	defer writer.Close()
+	var notes strings.Builder
+	w := &writers{notes: &notes, reported: map[string]string{}}
+	check.Equal(t, "whether the file is being written", w.isWriting(path), true)
+	check.Equal(t, "whether there was a warning", w.hasWarned, false)
+}
+
 func TestNotKnowingTheWritersIsReportedOnce(t *testing.T) {
 	const path = "/dev/null" // only regular files have leases
 	var notes strings.Builder

@@ -80,6 +80,7 @@ func TestGroupPermissionsNeverPassToAnotherGroup(t *testing.T) {
 		{"mirror, setgid of the same group", inSetgid(mirror(0o660, staff)), false, fresh, with(0o660, staff)},
 		{"existing mirror", replacing(mirror(0o640, team), leaked), false, leaked, with(0o640, team)},
 		{"existing mirror, foreign group", replacing(mirror(0o660, foreign), leaked), false, leaked, with(0o600, own)},
+		{"existing mirror, setgid", inSetgid(mirror(0o660, team)), false, leaked, with(0o600, staff)},
 		{"setgid directory", inSetgid(mirror(0o750, staff)), false, setgid, with(fs.ModeDir|fs.ModeSetgid|0o750, staff)},
 	} {
 		file := &fakeFile{Access: c.has, permitted: []int{own, team, staff}, isRoot: c.isRoot}

@@ -125,7 +125,7 @@ func TestACopyThatCannotBeFlushedDoesNotReplaceTheFile(t *testing.T) {
 	p := check.Must(s.Create(t.Context(), want))
 	defer p.Close()
 	check.Must(p.WriteAt([]byte("new"), 0))
-	c := &pendingCommit{ctx: t.Context(), part: p.(*partial), entry: &want, recheck: func() error { return nil }}
+	c := &pendingCommit{ctx: t.Context(), part: p.(*partial), entry: &want, wasSeen: func(stamp) bool { return true }}
 	withFailingFlushes(t, func() { s.commitCopy(c) })
 	if !errors.Is(c.err, unix.EIO) {
 		t.Errorf("got %v, want the error of the flush", c.err)

@@ -29,6 +29,10 @@ func openClientInbox(dir string, log *slog.Logger) (*clientInbox, error) {
 	if _, err := os.Stat(filepath.Join(dir, receiptsName)); errors.Is(err, fs.ErrNotExist) {
 		hooks.Of(&cfg).FirstDigests = inherited
 	}
+	var lastRun time.Time
+	if journal, err := os.Stat(filepath.Join(dir, ".filemq", "journal")); err == nil {
+		lastRun = journal.ModTime() // before Open writes to it
+	}
 	store, err := dirstore.Open(cfg)
 	if err != nil {
 		return nil, err
@@ -39,22 +43,23 @@ func openClientInbox(dir string, log *slog.Logger) (*clientInbox, error) {
 	}
 	receipts.Damage().Report(log, lostReceipts)
 	in := &clientInbox{store, fileguard.Rule{Receipts: receipts}}
-	if err := in.inherit(inherited); err != nil {
+	if err := in.inherit(inherited, lastRun); err != nil {
 		return nil, errors.Join(err, in.Close())
 	}
 	return in, nil
 }
 
 // inherit writes receipts for the files that releases without receipts have delivered. Those never protected
-// local changes, so the latest version counts.
-func (in *clientInbox) inherit(first map[string]filemq.SHA256) error {
+// local changes, so the latest version counts, unless it was written after their last run.
+func (in *clientInbox) inherit(first map[string]filemq.SHA256, lastRun time.Time) error {
 	if len(first) == 0 {
 		return nil
 	}
 	present, err := entriesOf(context.Background(), in.Store)
 	var receipts []fileguard.Receipt
 	for name, e := range present {
-		if !first[name].IsZero() {
+		isEdited := e.SHA256 != first[name] && !e.ModTime.Before(lastRun)
+		if !first[name].IsZero() && !isEdited {
 			receipts = append(receipts, receiptOf(name, e.SHA256))
 		}
 	}

@@ -174,7 +174,14 @@ func TestAFilemqClientDeletesOnlyItsUnmodifiedCopies(t *testing.T) {
 	}
 	earlier := check.Must(dirstore.Open(dirstore.Config{Dir: dir})) // as a release without receipts does
 	deliver(earlier, "inherited")
+	deliver(earlier, "updated")
+	deliver(earlier, "edited")
+	update := filemq.Entry{Path: "updated", ModTime: time.Unix(2e8, 0)}
+	check.Must(check.Must(earlier.Create(t.Context(), update)).Commit(t.Context(), update))
 	check.NoError(t, earlier.Close())
+	hosttest.WriteFile(t, filepath.Join(dir, "edited"), "before the upgrade")
+	edited := time.Now()
+	check.Eventually(t, "the edit is old enough for the first scan", func() bool { return time.Since(edited) > 50*time.Millisecond })
 	hosttest.WriteFile(t, filepath.Join(dir, "mine"), "x")
 	in := check.Must(openClientInbox(dir, log))
 	defer in.Close()
@@ -182,7 +189,8 @@ func TestAFilemqClientDeletesOnlyItsUnmodifiedCopies(t *testing.T) {
 	deliver(in, "modified")
 	hosttest.WriteFile(t, filepath.Join(dir, "modified"), "y")
 	check.NoError(t, in.Settle(t.Context()))
-	for name, stays := range map[string]bool{"inherited": false, "copy": false, "mine": true, "modified": true} {
+	want := map[string]bool{"inherited": false, "updated": false, "copy": false, "edited": true, "mine": true, "modified": true}
+	for name, stays := range want {
 		err := in.Delete(t.Context(), name, time.Now())
 		check.Equal(t, name+" is declined", errors.Is(err, filemq.ErrDeclined), stays)
 		check.Equal(t, name+" is gone", in.rule.Missing(name), !stays)

@@ -93,6 +93,19 @@ func TestAMirrorKeepsGroupsWherePermitted(t *testing.T) {
 	awaitAccess(t, "shared", ownedEntry{"team", setgidDir | 0o770, staffGroup}, ownedEntry{"team/file", 0o640, staffGroup})
 }
 
+func TestANewMirrorStaysSetgidInAForeignGroup(t *testing.T) {
+	if hosttest.RanInChild(t) {
+		return
+	}
+	becomeTestUser(t,
+		ownedEntry{"src", fs.ModeDir | 0o755, teamGroup}, ownedEntry{"src/file", 0o644, teamGroup},
+		ownedEntry{"www", setgidDir | 0o775, foreignGroup},
+	)
+	trackOnce(t, cli.ExitOK, "src", "www/site")
+	info := check.Must(os.Stat("www/site/file"))
+	check.Equal(t, "the group of the copy", disk.AccessOf(info).Group, foreignGroup)
+}
+
 func TestAnInboxGivesGroupPermissionsToNoOtherGroup(t *testing.T) {
 	if hosttest.RanInChild(t) {
 		return

@@ -27,7 +27,8 @@ func makeDest(dest string, source disk.Access) error {
 	if err := disk.MkdirAll(filepath.Dir(filepath.Clean(dest)), 0o777); err != nil {
 		return err
 	}
-	if err := disk.MkdirAll(dest, 0o700); err != nil {
+	// Avoid a chmod, which clears an inherited setgid bit unless the user is in the directory's group.
+	if err := disk.MkdirAll(dest, source.Mode.Perm()&^source.GroupOnlyBits()|0o700); err != nil {
 		return err
 	}
 	dir, err := os.Open(dest)

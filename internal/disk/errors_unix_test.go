@@ -52,17 +52,16 @@ func TestADanglingLinkIsNotAMissingFile(t *testing.T) {
 	}
 }
 
-func TestALinkIntoAnEmptyMountPointIsNotANewFile(t *testing.T) {
+func TestALinkChoosesWhereAFileIsCreatedOnlyIfItsDirectoryExists(t *testing.T) {
 	t.Chdir(t.TempDir())
-	check.NoError(t, os.Mkdir("disk", 0o700))
 	link(t, "disk/state", "file")
 	_, readErr := ReadFile("file")
 	_, err := PrepareDatabase("file")
 	check.Equal(t, "PrepareDatabase reports the link", errors.Is(err, ErrDanglingLink), true)
-	check.Equal(t, "MayCreate without the disk", MayCreate("file", readErr), false)
+	check.Equal(t, "MayCreate without the directory", MayCreate("file", readErr), false)
 
-	check.NoError(t, os.Mkdir("disk/lost+found", 0o700))
-	check.Equal(t, "MayCreate with the disk", MayCreate("file", readErr), true)
+	check.NoError(t, os.Mkdir("disk", 0o700))
+	check.Equal(t, "MayCreate with an empty directory", MayCreate("file", readErr), true)
 	_, err = PrepareDatabase("file")
 	check.NoError(t, err)
 }

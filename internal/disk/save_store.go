@@ -10,8 +10,7 @@ import (
 
 // PrepareStore returns the absolute path of a program's state file, with symbolic links followed, so that
 // related files such as a lock can be placed next to it. The file need not exist, but if it does, it
-// must be a regular file. A link may lead to a missing file, but not into a directory that is missing or
-// empty, as a mount point is without its disk.
+// must be a regular file. A link may lead to a missing file, but not into a missing directory.
 func PrepareStore(path string) (string, error) {
 	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() {
 		return "", fmt.Errorf("%s is not a regular file: expected an existing file or the name of a new one", path)
@@ -21,10 +20,8 @@ func PrepareStore(path string) (string, error) {
 		return "", err
 	}
 	target, err := follow(OS, path)
-	if dangling := orDanglingLink(path, nil); dangling != nil {
-		if entries, _ := os.ReadDir(filepath.Dir(target)); len(entries) == 0 {
-			return target, dangling
-		}
+	if _, missing := os.Stat(filepath.Dir(target)); errors.Is(missing, fs.ErrNotExist) {
+		err = orDanglingLink(path, err)
 	}
 	return target, err
 }

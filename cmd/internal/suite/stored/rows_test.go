@@ -191,7 +191,7 @@ var chatRows = []*row{
 	// The desktop reads this file. The scene's command is the user's request to replace it.
 	{
 		name: "login item", scene: autostartScene, file: ".config/autostart/zyre-chat-*", all: "Exec=.*--name=erin",
-		policy: derived, except: results{unreadable: rebuilds, dangling: rebuilds},
+		policy: derived, except: results{unreadable: rebuilds},
 	},
 }
 

@@ -83,12 +83,7 @@ func (c *cell) arrange() {
 	case dangling:
 		unlink := c.link()
 		check.NoError(c.t, os.Rename(c.path(otherDisk), c.path("unmounted")))
-		if filepath.Ext(c.file) != ".lock" { // a lock has no content to lose, and is created again
-			hosttest.Mkdir(c.t, c.path(otherDisk), 0o700) // the mount point
-			c.giveToUser(c.path(otherDisk))
-		}
 		c.undo = func() {
-			check.NoError(c.t, os.RemoveAll(c.path(otherDisk)))
 			check.NoError(c.t, os.Rename(c.path("unmounted"), c.path(otherDisk)))
 			unlink()
 		}

@@ -120,11 +120,10 @@ func (f directory) list(name string, visit func(fs.DirEntry)) error {
 }
 
 // prune removes the empty parent directories of a deleted file, and returns them. It keeps a file
-// or link that has replaced a directory, and a directory for which keep, if not nil, returns true.
+// or link that has replaced a directory, and a directory for which keep returns true.
 func (f directory) prune(name string, keep func(string) bool) (removed []string) {
 	for dir := path.Dir(name); dir != "."; dir = path.Dir(dir) {
-		isKept := keep != nil && keep(dir)
-		if isKept || !f.isDirectory(dir) || f.root.Remove(filepath.FromSlash(dir)) != nil {
+		if keep(dir) || !f.isDirectory(dir) || f.root.Remove(filepath.FromSlash(dir)) != nil {
 			break
 		}
 		removed = append(removed, dir)

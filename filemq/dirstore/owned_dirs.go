@@ -46,13 +46,13 @@ func (s *Store) loadOwnedDirs() (err error) {
 }
 
 // inheritDirs takes over the directories of a mirror from a release that did not record them: those that
-// contain files of the journal, and that the source has too.
+// contain copies, and those that have contained some and that the source still has.
 func (s *Store) inheritDirs() error {
 	keep := hooks.Of(&s.cfg).KeepDir
 	owner := disk.OwnerMode(context.Background())
-	for name := range s.index.records { // nothing else uses the index yet
+	for name, r := range s.index.records { // nothing else uses the index yet
 		for dir := path.Dir(name); dir != "." && s.ownerOf(dir) == ""; dir = path.Dir(dir) {
-			if keep != nil && !keep(dir) {
+			if r.entry.Deleted && keep != nil && !keep(dir) {
 				continue
 			}
 			if err := s.ownedDirs.Put(fileguard.Receipt{Name: dir, Sender: owner}); err != nil {
@@ -128,6 +128,16 @@ func (s *Store) ownerOf(dir string) string {
 		r, _ = s.ownedDirs.Get(dir + emptyMark)
 	}
 	return r.Sender
+}
+
+// keepsDir reports whether a directory stays when a deletion leaves it empty. A store that records its
+// directories removes no others. The caller must hold names.
+func (s *Store) keepsDir(dir string) bool {
+	if s.ownedDirs != nil && s.ownerOf(dir) == "" {
+		return true
+	}
+	keep := hooks.Of(&s.cfg).KeepDir
+	return keep != nil && keep(dir)
 }
 
 // forgetDir removes the record of a directory. The caller must hold names.

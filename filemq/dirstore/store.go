@@ -360,7 +360,7 @@ func (s *Store) remove(name string, at time.Time, wasSeen func(stamp) bool) (*re
 	}
 	r = &record{entry: filemq.Entry{Path: name, Deleted: true, ModTime: at}}
 	s.index.put(r)
-	for _, dir := range s.files.prune(name, hooks.Of(&s.cfg).KeepDir) {
+	for _, dir := range s.files.prune(name, s.keepsDir) {
 		delete(s.caseExact, dir)
 		s.forgetDir(dir)
 	}

@@ -97,8 +97,10 @@ func (c *Chat) openState(cfg *zyre.Config, opt Options) error {
 		return &InUseError{Dir: st.dir}
 	case opt.Embedded:
 		return fmt.Errorf("cannot use the directory %s: %w", opt.Dir, err)
-	case opt.Keep != 0:
+	case opt.Keep != 0 && !isInUse:
 		// Otherwise the user would rely on a setting that the stored messages do not have.
+		return fmt.Errorf("--keep was not applied: %w", err)
+	case opt.Keep != 0:
 		return fmt.Errorf("--keep was not applied: %w; quit any other chat that uses %s, or choose another directory with --state", err, opt.Dir)
 	case isInUse:
 		c.notice("Another chat is using %s. This one has a new ID and stores nothing; use --state to give it its own directory. "+

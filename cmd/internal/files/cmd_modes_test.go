@@ -110,3 +110,29 @@ func TestTrackTakesOverNoDirectoryOfTheUser(t *testing.T) {
 	trackOnce(t, 0, src, dst)
 	hosttest.WantModes(t, dst, map[string]string{"empty": "drwx------", "private": "drwxr-xr-x"})
 }
+
+func TestTrackDeletesOnlyItsOwnDirectories(t *testing.T) {
+	t.Parallel()
+	for _, isInherited := range []bool{false, true} {
+		src, dst := t.TempDir(), t.TempDir()
+		track := func() {
+			t.Helper()
+			if code, _, stderr := clitest.Execute(t, "", "track", src, dst, "--for", "1ms"); code != 0 {
+				t.Fatalf("exit code %d: %s", code, stderr)
+			}
+		}
+		hosttest.Mkdir(t, filepath.Join(dst, "top"), 0o700)
+		hosttest.WriteFile(t, filepath.Join(src, "top", "copied", "file"), "x")
+		track()
+		if isInherited { // as in a mirror of release 0.4.0
+			check.NoError(t, os.Remove(filepath.Join(dst, ".filemq", "directories")))
+		}
+		check.NoError(t, os.RemoveAll(filepath.Join(src, "top")))
+		track()
+		for name, stays := range map[string]bool{"top": !isInherited, "top/copied": false} {
+			if _, err := os.Stat(filepath.Join(dst, name)); (err == nil) != stays {
+				t.Errorf("inherited: %v: %s should stay: %v, but Stat returns %v", isInherited, name, stays, err)
+			}
+		}
+	}
+}

@@ -96,8 +96,12 @@ func (m *model) offer() {
 	}
 }
 
-// mayPrune notes that a copy in dir may be deleted. Directories that this leaves empty go with it, whoever created them.
+// mayPrune notes that a copy in dir may be deleted. Directories that this leaves empty go with it. Only a command
+// that copies directories records which ones it has created, and keeps those of the user.
 func (m *model) mayPrune(dir string) {
+	if m.preserve {
+		return
+	}
 	for ; dir != "."; dir = path.Dir(dir) {
 		if e := m.dest[dir]; e.owner == user && e.isDir() {
 			m.dest[dir] = entry{node: e.node, owner: either}

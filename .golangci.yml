@@ -47,7 +47,7 @@ linters:
             - {pkg: github.com/zyremesh/go-zyre/letters$, desc: put what layers share into internal}
             - {pkg: github.com/zyremesh/go-zyre/lease$, desc: put what layers share into internal}
             - {pkg: github.com/zyremesh/go-zyre/bridge$, desc: put what layers share into internal}
-        # The chat shows that the public packages are enough. The others only write files, fold text, compute delays, or have its name.
+        # The chat shows that the public packages are enough. The others only store files, fold text, sort, wait, or have its name.
         chat:
           files: ["**/internal/talk/*.go", "!$test"]
           list-mode: strict
@@ -63,10 +63,16 @@ linters:
             - github.com/zyremesh/go-zyre/bridge/engine$
             - github.com/zyremesh/go-zyre/internal/talk/photo$
             - github.com/zyremesh/go-zyre/internal/backoff$
+            - github.com/zyremesh/go-zyre/internal/clock$
             - github.com/zyremesh/go-zyre/internal/disk$
+            - github.com/zyremesh/go-zyre/internal/disk/appendfile$
+            - github.com/zyremesh/go-zyre/internal/disk/boxfile$
+            - github.com/zyremesh/go-zyre/internal/disk/jsonfile$
             - github.com/zyremesh/go-zyre/internal/disk/sqlitefile$
             - github.com/zyremesh/go-zyre/internal/disk/tempdir$
+            - github.com/zyremesh/go-zyre/internal/goroutine$
             - github.com/zyremesh/go-zyre/internal/naming$
+            - github.com/zyremesh/go-zyre/internal/order$
             - github.com/zyremesh/go-zyre/internal/text/usertext$
         # The parts of the library import only what is below them: the core without package zyre, and
         # pure engines. talk is built on the layers, and tests may use anything.

@@ -22,7 +22,7 @@ func NoError(t testing.TB, err error) {
 // Must returns the result of a step that prepares a test. It panics if the step has failed.
 func Must[T any](value T, err error) T {
 	if err != nil {
-		panic(err)
+		panic("invariant: a step of the test succeeds: " + err.Error())
 	}
 	return value
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
 
 // publishedDirs contains the directories of hooks.Content.PublishDirs, and of Options.Outbox.
@@ -166,7 +167,7 @@ func (b *inbox) SetModes(ctx context.Context, e filemq.Entry) error {
 	refusal := b.makeWay(ctx, name, true) // it also fails if a concurrent operation has been faster
 	err = hooks.Of(b.Store).SetModes(b.asOwner(ctx), e)
 	if err != nil && refusal != nil {
-		return fmt.Errorf("%w: %w", err, refusal)
+		return errtext.New(refusal.Error(), err, refusal)
 	}
 	return err
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
 	"github.com/zyremesh/go-zyre/internal/framing"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -196,21 +197,28 @@ func (c *Content) Take(ctx context.Context, from zyre.ID, text []byte) error {
 
 // takeDirs creates the empty directories of an offer. A failure is reported, but does not affect the file.
 func (b *inbox) takeDirs(ctx context.Context, dirs []offeredDir) {
+	var created []string
 	for i := 0; i < len(dirs) && b.PreservesModes() && ctx.Err() == nil; i++ {
 		e := filemq.Entry{Path: dirs[i].Name, Modes: dirs[i].modes()}
 		if err := b.SetModes(ctx, e); err != nil {
 			b.notify(filemq.Event{Kind: filemq.Refused, Path: "/" + e.Path, Entry: e, Reason: err.Error()})
+		} else {
+			created = append(created, b.groupDir+e.Path+"/")
 		}
+	}
+	if len(created) > 0 {
+		_ = hooks.Of(b.Store).AwaitFlushed(created...) // A publisher that needs to know asks confirmDirs.
 	}
 }
 
-// confirmDirs creates the directories of an offer that has no file, except those of other groups, and returns
-// the first failure. It asks no questions, because the publisher repeats such an offer.
+// confirmDirs creates and flushes the directories of an offer that has no file, except those of other groups,
+// and returns the first failure. It asks no questions, because the publisher repeats such an offer.
 func (b *inbox) confirmDirs(ctx context.Context, dirs []offeredDir) (first error) {
 	if b.ask != nil {
 		b.ask = func(context.Context, filemq.Entry) bool { return false }
 	}
 	joined := b.rights.c.node.Groups()
+	var created []string
 	for i := 0; i < len(dirs) && ctx.Err() == nil; i++ {
 		group, name := splitPath(dirs[i].Name)
 		if group != "" && !slices.Contains(joined, group) {
@@ -221,9 +229,14 @@ func (b *inbox) confirmDirs(ctx context.Context, dirs []offeredDir) (first error
 			b.groupDir = groupDir
 			err = b.SetModes(ctx, filemq.Entry{Path: name, Modes: dirs[i].modes()})
 		}
-		if err != nil && first == nil {
+		if err == nil && b.PreservesModes() {
+			created = append(created, groupDir+name+"/")
+		} else if err != nil && first == nil {
 			first = fmt.Errorf("the empty directory %q was not created: %w", name, err)
 		}
+	}
+	if len(created) > 0 {
+		first = cmp.Or(first, hooks.Of(b.Store).AwaitFlushed(created...))
 	}
 	return cmp.Or(first, ctx.Err())
 }

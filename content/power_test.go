@@ -2,14 +2,18 @@ package content_test
 
 import (
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"path/filepath"
 	"strings"
 	"sync/atomic"
+	"syscall"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -83,4 +87,21 @@ func TestTheInboxAwaitsTheFlushBeforeItConfirmsAPresentFile(t *testing.T) {
 	if waits.Load() == 0 {
 		t.Error("Create accepts the present content without waiting for the flush")
 	}
+}
+
+func TestEmptyDirectoriesAreFlushedTogetherBeforeTheyAreConfirmed(t *testing.T) {
+	m := &mesh{t: t}
+	var opt content.Options
+	hooks.Of(&opt).Preserve = true
+	lamp := m.attach(m.node("lamp"), opt)
+	office := m.attach(m.node("office"), content.Options{Unlisted: true})
+	check.Eventually(t, "office is connected", func() bool { _, ok := lamp.node.Peer(office.node.ID()); return ok })
+	var flushes [][]string
+	content.SetAwaitFlushed(lamp.Content, func(names ...string) error {
+		flushes = append(flushes, names)
+		return syscall.EIO
+	})
+	err := lamp.Take(t.Context(), office.node.ID(), []byte(`{"dirs":[{"name":"a","modes":"700/"},{"name":"b","modes":"700/"}]}`))
+	check.Equal(t, "the flushes", flushes, [][]string{{"a/", "b/"}})
+	check.Equal(t, "the failed flush is reported", errors.Is(err, syscall.EIO), true)
 }

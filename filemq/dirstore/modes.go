@@ -217,14 +217,6 @@ func (s *Store) setModes(ctx context.Context, e filemq.Entry) error {
 	if err := s.rules.check(e.Path); err != nil || len(modes) == 0 {
 		return err
 	}
-	if err := s.applyModes(ctx, e, modes); err != nil || !disk.AreDirModes(e.Modes) || s.flushed.has(e.Path) {
-		return err
-	}
-	return wrap(e.Path, s.flushName(e.Path+"/", nil))
-}
-
-// applyModes is setModes without the flush.
-func (s *Store) applyModes(ctx context.Context, e filemq.Entry, modes []disk.Access) error {
 	s.names.Lock()
 	defer s.names.Unlock()
 	if err := s.checkOpen(); err != nil {

@@ -14,6 +14,7 @@ type Store[Entry, Digest any] struct {
 	FollowRename func(want Entry, before func(Rename) error) error
 	// AwaitFlushed returns when the files or deletions with these names would survive a power cut, and
 	// flushes them if necessary. Call it before confirming a state that no Commit or Delete has just returned.
+	// The name of a directory ends with a slash.
 	AwaitFlushed func(names ...string) error
 	// MarkDeleted records the deletion of a name that the store has never contained. It does
 	// nothing for other names.
@@ -30,7 +31,7 @@ type Store[Entry, Digest any] struct {
 	// directories: see disk.WithOwnerMode.
 
 	// SetModes applies the modes of an entry to the file, if it has that content, and to its
-	// directories. If the entry is an empty directory, SetModes creates it.
+	// directories. If the entry is an empty directory, SetModes creates it, but does not flush it.
 	SetModes func(ctx context.Context, e Entry) error
 	// ReleaseDir removes a directory if it is empty, and was created for the owner.
 	ReleaseDir func(ctx context.Context, name string)

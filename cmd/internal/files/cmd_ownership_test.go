@@ -145,23 +145,6 @@ func TestPublishToSendsMoreEmptyDirectoriesThanFitInAnOffer(t *testing.T) {
 	check.Equal(t, "entries", len(check.Must(os.ReadDir(filepath.Join(in, "site")))), count+1)
 }
 
-func TestAnIdenticalFileOfTheUserIsInstalledOnceAndStaysTheUsers(t *testing.T) {
-	t.Parallel()
-	port, in := clitest.Port(t), t.TempDir()
-	hosttest.WriteFile(t, filepath.Join(in, "fw"), "v1")
-	r := installer(t, port, in, "dev", "echo ran", "--overwrite")
-	args := []string{clitest.WriteFile(t, "fw", "v1"), "--name", "gw", "--expect", "dev"}
-	wantPublish(t, port, args, cli.ExitOK)
-	wantRuns(t, r, 1)
-	r.Interrupt()
-
-	r = installer(t, port, in, "dev", "echo ran", "--overwrite")
-	wantPublish(t, port, args, cli.ExitOK, "it was not run again")
-	clitest.Start(t, nil, clitest.OnLoopback(port, "publish", clitest.WriteFile(t, "fw", "v2"), "--name", "gw")...)
-	r.Want("did not come from this sender")
-	clitest.WantFile(t, filepath.Join(in, "fw"), "v1")
-}
-
 func TestAFilemqClientDeletesOnlyItsUnmodifiedCopies(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

@@ -35,26 +35,6 @@ func installer(t *testing.T, port, dir, name, script string, args ...string) *cl
 	return r
 }
 
-// wantPublish runs publish, and checks its exit code and that it has printed these texts.
-func wantPublish(t *testing.T, port string, args []string, code int, texts ...string) {
-	t.Helper()
-	p := clitest.Start(t, nil, clitest.OnLoopback(port, append([]string{"publish"}, args...)...)...)
-	wantEnd(t, p, p.Exit(), code, texts...)
-}
-
-func wantEnd(t *testing.T, c *clitest.Command, got, want int, texts ...string) {
-	t.Helper()
-	printed := c.Stdout.String() + c.Stderr.String()
-	if got != want {
-		t.Fatalf("exit code %d, want %d, after:\n%s", got, want, printed)
-	}
-	for _, text := range texts {
-		if !strings.Contains(printed, text) {
-			t.Errorf("%q is missing in:\n%s", text, printed)
-		}
-	}
-}
-
 func wantRuns(t *testing.T, r *clitest.Command, want int) {
 	t.Helper()
 	if got := strings.Count(r.Stdout.String(), "ran\n"); got != want {
@@ -269,4 +249,21 @@ func TestRollOutsRefuseBadArguments(t *testing.T) {
 			t.Errorf("%q: exit code %d, stderr %q", args, code, stderr)
 		}
 	}
+}
+
+func TestAnIdenticalFileOfTheUserIsInstalledOnceAndStaysTheUsers(t *testing.T) {
+	t.Parallel()
+	port, in := clitest.Port(t), t.TempDir()
+	hosttest.WriteFile(t, filepath.Join(in, "fw"), "v1")
+	r := installer(t, port, in, "dev", "echo ran", "--overwrite")
+	args := []string{clitest.WriteFile(t, "fw", "v1"), "--name", "gw", "--expect", "dev"}
+	wantPublish(t, port, args, cli.ExitOK)
+	wantRuns(t, r, 1)
+	r.Interrupt()
+
+	r = installer(t, port, in, "dev", "echo ran", "--overwrite")
+	wantPublish(t, port, args, cli.ExitOK, "it was not run again")
+	clitest.Start(t, nil, clitest.OnLoopback(port, "publish", clitest.WriteFile(t, "fw", "v2"), "--name", "gw")...)
+	r.Want("did not come from this sender")
+	clitest.WantFile(t, filepath.Join(in, "fw"), "v1")
 }

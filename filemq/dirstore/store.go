@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq"
@@ -138,6 +139,7 @@ func openDir(cfg *Config) (files directory, err error) {
 	cfg.Dir, err = filepath.Abs(cfg.Dir)
 	if err == nil {
 		files.root, err = os.OpenRoot(cfg.Dir)
+		err = disk.Explain(cfg.Dir, err)
 	}
 	if err == nil {
 		files.finder = fileguard.NewFinder(files.root)
@@ -160,8 +162,11 @@ func (s *Store) load() error {
 	}
 	for _, dir := range []string{ownDir, partDirName} {
 		err := disk.Mkdir(s.files.root, filepath.FromSlash(dir), 0o700)
-		if err != nil && !errors.Is(err, fs.ErrExist) {
+		if errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.EROFS) {
 			return fmt.Errorf("the directory is not writable (open it read-only if you only publish): %w", err)
+		}
+		if err != nil && !errors.Is(err, fs.ErrExist) {
+			return err
 		}
 		if !s.files.isDirectory(dir) {
 			return fmt.Errorf("%s exists and is not a directory: %w", dir, fs.ErrExist)

@@ -73,6 +73,10 @@ func InFile(path string, err error) error {
 	if err == nil || strings.Contains(err.Error(), path+":") || strings.Contains(err.Error(), path+" ") {
 		return err
 	}
+	// The error of an os.Root has only the end of the path.
+	if failed := (*fs.PathError)(nil); errors.As(err, &failed) && strings.HasSuffix(path, failed.Path) {
+		return errtext.New(strings.Replace(err.Error(), failed.Op+" "+failed.Path, path, 1), err)
+	}
 	return fmt.Errorf("%s: %w", path, err)
 }
 

@@ -94,3 +94,16 @@ func TestWhatRootCreatesBelongsToTheOwnerOfTheDirectory(t *testing.T) {
 		}
 	})
 }
+
+func TestAnErrorNamesItsFileOnce(t *testing.T) {
+	const path = "/inbox/.filemq/lock"
+	for name, want := range map[string]string{
+		path:           "openat /inbox/.filemq/lock: too many open files",
+		".filemq/lock": "/inbox/.filemq/lock: too many open files",
+		"other":        "/inbox/.filemq/lock: openat other: too many open files",
+	} {
+		err := InFile(path, &fs.PathError{Op: "openat", Path: name, Err: syscall.EMFILE})
+		check.Equal(t, "the text for "+name, err.Error(), want)
+		check.Equal(t, "whether it matches the cause", errors.Is(err, syscall.EMFILE), true)
+	}
+}

@@ -3,7 +3,6 @@ package appendfile
 import (
 	"encoding/json"
 	"errors"
-	"fmt"
 	"io"
 	"maps"
 	"os"
@@ -52,7 +51,7 @@ func Open[R Record](dir, name string, upgrade func(R) R) (*Log[R], error) {
 	l := newLog[R](root, name)
 	if err := l.load(upgrade); err != nil {
 		_ = l.file.Close() // it is usually nil
-		return nil, errors.Join(fmt.Errorf("%s in %s: %w", name, dir, err), root.Close())
+		return nil, errors.Join(disk.InFile(filepath.Join(dir, name), err), root.Close())
 	}
 	return l, nil
 }

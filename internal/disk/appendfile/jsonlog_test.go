@@ -135,7 +135,7 @@ func TestOpenErrors(t *testing.T) {
 		t.Errorf("a missing directory: %v", err)
 	}
 	check.NoError(t, os.Mkdir(filepath.Join(dir, "log"), 0o700))
-	if _, err := Open[row](dir, "log", nil); !errors.Is(err, fs.ErrExist) || !strings.HasPrefix(err.Error(), "log in "+dir) {
+	if _, err := Open[row](dir, "log", nil); !errors.Is(err, fs.ErrExist) || !strings.HasPrefix(err.Error(), filepath.Join(dir, "log")+": ") {
 		t.Errorf("a directory in place of the file: %v", err)
 	}
 }

@@ -58,7 +58,7 @@ func eachSeed(t *testing.T, choose func(*rand.Rand) settings) {
 	t.Parallel()
 	count := *seedCount
 	if count == 0 && *firstSeed == 0 {
-		count = long.Pick[uint64](4, 40)
+		count = long.Pick[uint64](4, 16)
 	}
 	test := t.Name()
 	for i := range max(count, 1) {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"path"
 	"strings"
 	"sync"
 
@@ -154,8 +155,11 @@ func (b *inbox) SetModes(ctx context.Context, e filemq.Entry) error {
 	e.Path = name
 	e.Modes = clipModes(name, e.Modes)
 	if !disk.AreDirModes(e.Modes) {
-		if !b.owns(name) || !b.senders.Get(name).Covers(e.SHA256) || b.rights.check(name) != nil {
+		if b.rights.check(name) != nil {
 			return nil // the transfer reports why the file is missing
+		}
+		if !b.owns(name) || !b.senders.Get(name).Covers(e.SHA256) {
+			return b.setParentModes(ctx, e)
 		}
 	} else if err := b.admitDir(ctx, e); err != nil {
 		return err
@@ -170,6 +174,16 @@ func (b *inbox) SetModes(ctx context.Context, e filemq.Entry) error {
 		return errtext.New(refusal.Error(), err, refusal)
 	}
 	return err
+}
+
+// setParentModes changes the modes of the directories of a file that is not the sender's, if the sender has
+// created them.
+func (b *inbox) setParentModes(ctx context.Context, e filemq.Entry) error {
+	dir := filemq.Entry{Path: path.Dir(e.Path), Modes: e.Modes[:strings.LastIndexByte(e.Modes, '/')+1]}
+	if dir.Modes == "" || !b.senders.IsDir(dir.Path) {
+		return nil
+	}
+	return hooks.Of(b.Store).SetModes(b.asOwner(ctx), dir)
 }
 
 // admitDir returns an error unless the sender may create an empty directory.

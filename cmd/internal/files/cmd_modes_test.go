@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
@@ -135,4 +136,20 @@ func TestTrackDeletesOnlyItsOwnDirectories(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestADirectoryFollowsItsSourceAlthoughItsFileIsTheUsers(t *testing.T) {
+	t.Parallel()
+	src, in := filepath.Join(t.TempDir(), "site"), t.TempDir()
+	port := clitest.Port(t)
+	receiver(t, port, in, "dev", "--preserve")
+	hosttest.Mkdir(t, filepath.Join(src, "keys"), 0o750)
+	hosttest.WriteFile(t, filepath.Join(src, "keys", "old"), "x")
+	wantPublish(t, port, []string{src, "--to", "dev"}, cli.ExitOK)
+
+	check.NoError(t, os.Rename(filepath.Join(src, "keys", "old"), filepath.Join(src, "keys", "new")))
+	check.NoError(t, os.Chmod(filepath.Join(src, "keys"), 0o700))
+	hosttest.WriteFile(t, filepath.Join(in, "site", "keys", "new"), "x")
+	wantPublish(t, port, []string{src, "--to", "dev"}, cli.ExitOK)
+	hosttest.WantModes(t, in, map[string]string{"site/keys": "drwx------"})
 }

@@ -97,16 +97,23 @@ func (m *model) offer() {
 }
 
 // mayPrune notes that a copy in dir may be deleted. Directories that this leaves empty go with it. Only a command
-// that copies directories records which ones it has created, and keeps those of the user.
+// that copies directories records which ones it has created, and keeps those of the user, unless they give way to a file.
 func (m *model) mayPrune(dir string) {
-	if m.preserve {
-		return
-	}
 	for ; dir != "."; dir = path.Dir(dir) {
-		if e := m.dest[dir]; e.owner == user && e.isDir() {
+		if e := m.dest[dir]; e.owner == user && e.isDir() && (!m.preserve || m.givesWay(dir)) {
 			m.dest[dir] = entry{node: e.node, owner: either}
 		}
 	}
+}
+
+// givesWay reports whether the source has a file in place of dir, or of a parent.
+func (m *model) givesWay(dir string) bool {
+	for ; dir != "."; dir = path.Dir(dir) {
+		if n, exists := m.source[dir]; exists && !n.isDir() {
+			return true
+		}
+	}
+	return false
 }
 
 // userWrites notes that the user has created or modified an entry.

@@ -51,7 +51,7 @@ func (b *inbox) mayCompare(name string) bool {
 }
 
 // confirm reports whether a file has the given content, and would survive a power cut. If so, it counts as
-// delivered, whoever owns it.
+// delivered, regardless of its owner.
 func (b *inbox) confirm(ctx context.Context, name string, want filemq.SHA256) (bool, error) {
 	if b.isFree(name) || !b.mayCompare(name) {
 		return false, nil

@@ -31,7 +31,7 @@ func Newer(path string, found, supported int) error {
 }
 
 // Damaged keeps a copy of a file whose content is invalid, with [CopyAside], unless it already has one.
-// It returns an error that says so, and matches ErrDamaged.
+// The returned error names the file and its copy, and matches ErrDamaged.
 func Damaged(path string) error {
 	aside := path + AsideSuffix
 	content, _ := os.ReadFile(path) // CopyAside reports an error

@@ -9,7 +9,7 @@ import (
 
 // hasWriter asks the kernel whether any process has a file open for writing, by taking a read lease and
 // releasing it. Unlike /proc, this reveals the processes of other users and containers, and those that
-// hide their descriptors, as sftp-server does. The error says why there is no answer.
+// hide their descriptors, as sftp-server does. An error means that the result is unknown.
 //
 // A writer that opens the file during the lease waits until its release, and the kernel sends SIGIO to this
 // process. The Go runtime discards that signal.

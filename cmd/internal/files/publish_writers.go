@@ -43,7 +43,7 @@ type writers struct {
 	descriptors map[string][]string // paths in /proc, by the base name of their file
 }
 
-// isWriting reports whether a process has the file open for writing, and says so once for each process. If
+// isWriting reports whether a process has the file open for writing, and prints one notice per process. If
 // that cannot be determined, it reports false, and warns the first time.
 func (w *writers) isWriting(path string) bool {
 	isOpen, err := hasWriter(path)
@@ -64,7 +64,7 @@ func (w *writers) isWriting(path string) bool {
 	return false
 }
 
-// report says that a file is waiting for the process with this directory in /proc, unless it has said so.
+// report prints, once, that a file is waiting for the process with this directory in /proc.
 func (w *writers) report(path, process string) {
 	if last, isWaiting := w.reported[path]; isWaiting && (last == process || process == "") {
 		return

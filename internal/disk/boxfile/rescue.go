@@ -73,7 +73,7 @@ func OpenWhole(ctx context.Context, path string, watch func(error)) (*File, erro
 }
 
 // Reclaim recovers a box whose path the program has chosen, so that it counts as damaged even if it is not
-// a database. It returns what TakeRescue will, and leaves errors to whoever opens the box next.
+// a database. It returns the same report as TakeRescue. The next attempt to open the box reports any error.
 func Reclaim(path string) (report string) {
 	path, err := disk.PrepareStore(path)
 	if err != nil {

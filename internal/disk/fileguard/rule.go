@@ -81,7 +81,7 @@ func (s *Receipts) digestOf(ctx context.Context, name string, digest Digester) (
 	return present, nil
 }
 
-// Confirm reports whether a file has the content want, whoever owns it. If so, the file counts as delivered,
+// Confirm reports whether a file has the content want, regardless of its owner. If so, the file counts as delivered,
 // and would survive a power cut. An error means that it has the content, but cannot be flushed.
 func (r Rule) Confirm(ctx context.Context, name string, want engine.SHA256, digest Digester) (bool, error) {
 	old := r.Get(name)

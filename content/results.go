@@ -148,6 +148,9 @@ func (v inboxView) Allows(from zyre.ID, r hooks.Receipt) error {
 func (v inboxView) Shows(to zyre.ID, key curve.Key, f hooks.File) bool {
 	p, connected := v.c.node.Peer(to)
 	isAccepted := connected && v.c.keyOf(&p) == key && v.c.accepts(&p)
+	if f.Name == "" {
+		return isAccepted && v.c.guard.Policy().AllowsBelow(key, access.Publish, "")
+	}
 	return isAccepted && v.c.guard.Allows(key, access.Publish, f.Name)
 }
 

@@ -153,7 +153,7 @@ type Inbox interface {
 	MayReplace(from zre.ID, f File) bool
 	// Allows returns nil if the sender of a file, who may have left, is still allowed to publish it.
 	Allows(from zre.ID, r Receipt) error
-	// Shows reports whether a peer would be allowed to publish f. It logs no denial.
+	// Shows reports whether a peer would be allowed to publish f, or some file if f has no name. It logs no denial.
 	Shows(to zre.ID, key curve.Key, f File) bool
 }
 

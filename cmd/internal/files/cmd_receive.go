@@ -55,6 +55,11 @@ published again. If COMMAND succeeds, it does not run again for the unchanged
 file. If COMMAND is interrupted, for example by a reboot, it runs again when
 zyre receive next starts. ZYRE_ATTEMPT numbers these attempts, starting at 1.
 
+With --version-file, zyre inventory shows which version the device is running.
+The file is read at startup, after each COMMAND, and whenever the device is
+asked. If it is missing or empty, the version is unknown. Only recorders and
+peers that may publish to this device see it.
+
 On Ctrl-C or SIGTERM, zyre waits for a running COMMAND to finish. With --count,
 zyre exits with code 1 if COMMAND failed. With --for, it does so if a file has
 failed, is incomplete, or is still waiting for COMMAND when the time is over, or
@@ -79,11 +84,15 @@ func NewReceive() *cobra.Command {
 			if r.Deadline.Limit < 0 || r.Count < 0 {
 				return console.Usagef("--for and --count must not be negative")
 			}
+			if r.VersionFile == "" && cmd.Flags().Changed("version-file") {
+				return console.Usagef("--version-file is empty: pass the name of a file")
+			}
 			log, err := cli.NewLogger(cmd.ErrOrStderr(), flags.LogLevel)
 			if err != nil {
 				return err
 			}
 			r.Dir = args[0]
+			r.VersionFile = console.ExpandHome(r.VersionFile)
 			part, err := prepareCommand(cmd, &r, args[1:], flags.JSON)
 			if err != nil {
 				return err
@@ -125,6 +134,7 @@ func NewReceive() *cobra.Command {
 	cmd.Flags().BoolVar(&ask, "ask", false, "ask about each file before it is received")
 	cmd.Flags().BoolVar(&overwrite, "overwrite", false, "let publishers replace and delete received files that\nwere modified locally")
 	cmd.Flags().BoolVar(&preserve, "preserve", false, "apply the publisher's permission bits, limited by the\numask, and create empty directories")
+	cmd.Flags().StringVar(&r.VersionFile, "version-file", "", "report the first line of this `file` to zyre inventory\nas the version that this device is running")
 	cli.DrainVar(cmd.Flags(), &r.Drain.Limit)
 	bounds.Add(cmd.Flags())
 	flags.Add(cmd)

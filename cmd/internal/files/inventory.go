@@ -40,6 +40,8 @@ type device struct {
 	Command bool   `json:"command"`
 	Files   []file `json:"files"`
 	Hidden  int    `json:"hidden,omitempty"`
+	// Running is from "zyre receive --version-file". It is empty if it is unknown or hidden.
+	Running string `json:"running,omitempty"`
 	// Unsupported means that the receiver cannot list its files.
 	Unsupported bool   `json:"unsupported,omitempty"`
 	Error       string `json:"error,omitempty"`   // why Files is empty or incomplete
@@ -135,6 +137,7 @@ func fetch(ctx context.Context, m *service.Mesh, p *zyre.Peer, timeout time.Dura
 		d.Error = "cannot list its files: " + console.WithoutPackages(cmp.Or(context.Cause(ctx), err).Error())
 	}
 	d.Hidden = inventory.Hidden
+	d.Running = inventory.Running
 	for _, item := range inventory.Files {
 		d.Files = append(d.Files, fileOf(&item))
 	}
@@ -174,6 +177,9 @@ func (d *device) print(out *console.Printer) {
 	out.Linef("%s", d.label)
 	if d.Missing {
 		out.Linef("  %s", console.Escape(d.Error)) // It comes first, because the files may be outdated.
+	}
+	if d.Running != "" {
+		out.Linef("  running %s", console.Escape(d.Running))
 	}
 	for _, f := range d.Files {
 		out.Linef("  %s", console.Escape(f.String()))

@@ -3,10 +3,12 @@ package files
 import (
 	"context"
 	"errors"
+	"strings"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/hooks"
@@ -73,11 +75,22 @@ func (d *device) addRecord(entry *rollout.FleetEntry) {
 	d.Unsupported = !d.Recorded && entry.Listed.HasHappened()
 	for _, inbox := range entry.Inboxes {
 		d.Command = d.Command || inbox.Command
+		d.addRunning(inbox.Running)
 		d.Hidden += inbox.Hidden
 		d.Omitted += inbox.Omitted
 		for i := range inbox.Files {
 			d.Files = append(d.Files, fileOf(&inbox.Files[i]))
 		}
+	}
+}
+
+// addRunning adds the version that one receiver of the device reports. Different versions are all listed.
+func (d *device) addRunning(version string) {
+	const separator = ", "
+	if d.Running == "" {
+		d.Running = engine.CleanLabel(version)
+	} else if version != "" && !strings.Contains(separator+d.Running+separator, separator+version+separator) {
+		d.Running = engine.CleanLabel(d.Running + separator + version)
 	}
 }
 

@@ -144,6 +144,7 @@ func (r *Receiver) attempt(ctx context.Context, job *engine.Job) (outcome Outcom
 		err = r.execute(context.WithoutCancel(ctx), &execute.Command{
 			Args: r.command.Args, Env: r.environment(job, number), Stdin: file, Stdout: r.command.Stdout, Stderr: stderr,
 		})
+		r.running() // the command may have changed it
 	}
 	if err == nil {
 		r.apply(func() { r.engine.Succeed(job) })

@@ -132,7 +132,7 @@ func (d *device) main(ctx context.Context) error {
 	if d.command != nil {
 		command = &Command{Args: []string{"install"}, Inbox: d.dir, Stdout: io.Discard, Stderr: io.Discard}
 	}
-	r, err := NewReceiver(d.mesh, c, command, slog.New(slog.NewTextHandler(&d.logged, nil)))
+	r, err := NewReceiver(d.mesh, c, command, slog.New(slog.NewTextHandler(&d.logged, nil)), Receiving{})
 	if err != nil {
 		return err
 	}

@@ -1,6 +1,7 @@
 package rollout
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -24,6 +25,8 @@ const (
 type Inventory struct {
 	Files  []engine.Item `json:"files"`
 	Hidden int           `json:"hidden,omitempty"` // number of files that the caller may not publish there
+	// Running is the version that the device is running, or empty if that is unknown or hidden. It is untrusted text.
+	Running string `json:"running,omitempty"`
 }
 
 // serveInventory lists the delivered files that the caller would be allowed to replace.
@@ -50,6 +53,9 @@ func (r *Receiver) serveInventory(ctx context.Context, call *service.Request) ([
 		if err := call.Send(ctx, body); err != nil {
 			return nil, err
 		}
+	}
+	if running := r.runningFor(call); running != "" {
+		return encode(Inventory{Files: []engine.Item{}, Running: running}), nil
 	}
 	return nil, nil
 }
@@ -89,6 +95,7 @@ func FetchInventory(ctx context.Context, m *service.Mesh, p *zyre.Peer, progress
 		}
 		all.Files = append(all.Files, piece.Files...)
 		all.Hidden += piece.Hidden
+		all.Running = cmp.Or(engine.CleanLabel(piece.Running), all.Running)
 		progressed()
 	}
 	return all, nil

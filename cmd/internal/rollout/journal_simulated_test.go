@@ -154,12 +154,12 @@ func TestNewReceiverErrors(t *testing.T) {
 		check.NoError(t, err)
 		defer c.Close(t.Context())
 		log := slog.New(slog.DiscardHandler)
-		if _, err := NewReceiver(h.mesh, c, &Command{Inbox: filepath.Join(h.dir, "missing")}, log); err == nil {
+		if _, err := NewReceiver(h.mesh, c, &Command{Inbox: filepath.Join(h.dir, "missing")}, log, Receiving{}); err == nil {
 			t.Error("a receiver started without a journal")
 		}
-		first, err := NewReceiver(h.mesh, c, nil, log)
+		first, err := NewReceiver(h.mesh, c, nil, log, Receiving{})
 		check.NoError(t, err)
-		if _, err := NewReceiver(h.mesh, c, &Command{Inbox: h.dir}, log); err == nil {
+		if _, err := NewReceiver(h.mesh, c, &Command{Inbox: h.dir}, log, Receiving{}); err == nil {
 			t.Error("two receivers share a node")
 		}
 		check.NoError(t, first.Close(t.Context()))

@@ -46,8 +46,9 @@ type Receiver struct {
 	records *appendfile.Log[engine.Record]
 	writing sync.Mutex // held by persist while it writes; locked before mu
 
-	recorders recorderRule
-	from      []string // content.Options.From
+	recorders   recorderRule
+	from        []string // content.Options.From
+	versionFile versionFile
 
 	// These are nil without a command.
 	command *Command
@@ -70,10 +71,16 @@ type Receiver struct {
 	unsavedEntries unsaved[engine.JournalEntry] // guarded by mu
 }
 
+// Receiving contains the optional settings of a Receiver.
+type Receiving struct {
+	From        []string // content.Options.From
+	VersionFile string   // its first line is the version that the device is running
+}
+
 // NewReceiver serves the results of the inbox of c. command may be nil. The caller must call
 // Prepare on the options of c, pass all events of c to Note,
-// start Run, and call Close before it closes c. from is the option From of c.
-func NewReceiver(m *service.Mesh, c *content.Content, command *Command, log *slog.Logger, from ...string) (*Receiver, error) {
+// start Run, and call Close before it closes c.
+func NewReceiver(m *service.Mesh, c *content.Content, command *Command, log *slog.Logger, how Receiving) (*Receiver, error) {
 	inbox := hooks.Of(c).Inbox
 	r := &Receiver{
 		node:    m.Node(),
@@ -85,9 +92,11 @@ func NewReceiver(m *service.Mesh, c *content.Content, command *Command, log *slo
 		engine:  engine.NewQueue(engineInbox{inbox}, command != nil),
 		updated: map[*engine.Query]chan struct{}{},
 
-		recorders: recorderRule{guard: hooks.Guard(m.Node())},
-		from:      from,
+		recorders:   recorderRule{guard: hooks.Guard(m.Node())},
+		from:        how.From,
+		versionFile: versionFile{path: how.VersionFile},
 	}
+	r.running() // warns about a wrong path at startup
 	if command != nil {
 		r.command = command
 		r.execute = command.Supervisor.Run

@@ -56,6 +56,7 @@ func (s *Snapshot) fit() []byte {
 		}
 		return 1
 	})
+	s.Running = engine.CleanLabel(s.Running)
 	all := s.Files
 	s.Files = nil
 	s.Omitted += len(all)
@@ -85,6 +86,9 @@ func (s Snapshot) shownTo(policy *access.Policy, key curve.Key) Snapshot {
 	all := s.Files
 	s.Files = nil
 	s.From = nil
+	if !isAccepted || !policy.AllowsBelow(key, access.Publish, "") {
+		s.Running = ""
+	}
 	for _, item := range all {
 		if isAccepted && policy.Allows(key, access.Publish, item.Name) {
 			s.Files = append(s.Files, item)
@@ -133,6 +137,11 @@ func (r *Receiver) snapshot(call *service.Request) *Snapshot {
 	dir, _ := filepath.Abs(r.inbox.Dir()) // at worst, two inboxes replace each other in the record
 	s := &Snapshot{Inbox: engine.Tag(dir), Command: r.command != nil, From: r.from}
 	seesAll := hooks.Guard(r.node).Policy().HasRules()
+	if seesAll {
+		s.Running = r.running()
+	} else {
+		s.Running = r.runningFor(call)
+	}
 	for _, receipt := range r.inbox.Receipts() {
 		if !seesAll && !r.inbox.Shows(call.Caller, call.CallerKey, receipt.File) {
 			s.Hidden++

@@ -25,6 +25,8 @@ type Receiver struct {
 	Asker    *Asker           // if not nil, its open question is redrawn after each line of output
 	Command  *rollout.Command // runs for each file; may be nil
 	Drain    execute.Drain    // how long a running Command may take after Run is canceled
+	// VersionFile, if not empty, contains the version that the device is running.
+	VersionFile string
 	// Embedded, if not nil, is called whenever the inbox is ready. The caller then consumes the events
 	// of the node itself.
 	Embedded func()

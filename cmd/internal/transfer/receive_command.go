@@ -23,7 +23,8 @@ func (r *Receiver) withResults(ctx context.Context, m *service.Mesh, c *content.
 		r.Command.Supervisor = execute.NewSupervisor()
 		defer r.Command.Supervisor.Close()
 	}
-	results, err := rollout.NewReceiver(m, c, r.Command, cmp.Or(opt.Logger, slog.New(slog.DiscardHandler)), opt.From...)
+	how := rollout.Receiving{From: opt.From, VersionFile: r.VersionFile}
+	results, err := rollout.NewReceiver(m, c, r.Command, cmp.Or(opt.Logger, slog.New(slog.DiscardHandler)), how)
 	if err != nil {
 		return fmt.Errorf("inbox: %w", err)
 	}

@@ -1,0 +1,86 @@
+package rollout
+
+import (
+	"errors"
+	"io"
+	"os"
+	"strings"
+	"sync"
+	"syscall"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
+	"github.com/zyremesh/go-zyre/internal/disk/textfile"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/service"
+)
+
+// maxVersionRead is the number of bytes that are read from the start of a version file.
+const maxVersionRead = 4096
+
+// versionFile is the file of "zyre receive --version-file".
+type versionFile struct {
+	path string // empty if there is none
+
+	mu      sync.Mutex // held while the file is read; locked before Receiver.mu
+	version string     // guarded by mu; the result of the last read
+	problem string     // guarded by mu; why the last read failed
+}
+
+// running reads the version that the device is running, or returns "" if that is unknown. It wakes the
+// recorders' calls if the version has changed.
+func (r *Receiver) running() string {
+	f := &r.versionFile
+	if f.path == "" {
+		return ""
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	version, err := readVersion(f.path)
+	if err == nil {
+		f.problem = ""
+	} else if err.Error() != f.problem {
+		f.problem = err.Error()
+		r.log.Warn("cannot read the version file, so the running version is unknown", "file", f.path, "error", err)
+	}
+	if version != f.version {
+		f.version = version
+		r.apply(r.changed.Broadcast)
+	}
+	return version
+}
+
+// runningFor is like running, but returns "" unless the caller may publish some file to this receiver.
+func (r *Receiver) runningFor(call *service.Request) string {
+	if !r.inbox.Shows(call.Caller, call.CallerKey, hooks.File{}) {
+		return ""
+	}
+	return r.running()
+}
+
+// readVersion returns the first line of a file as a label. It does not reject a file that is large or not
+// text, because the version may be the header of an image, or a string in the device tree that ends with a zero.
+func readVersion(path string) (string, error) {
+	file, err := os.OpenFile(path, os.O_RDONLY|syscall.O_NONBLOCK, 0) // a named pipe would wait for a writer
+	if err != nil {
+		return "", err
+	}
+	defer file.Close() // it was only read
+	if info, err := file.Stat(); err != nil || !info.Mode().IsRegular() {
+		return "", errors.Join(errors.New("it is not a regular file"), err)
+	}
+	head, err := io.ReadAll(io.LimitReader(file, maxVersionRead))
+	if err != nil {
+		return "", err
+	}
+	text, err := textfile.Decode(head)
+	if err != nil {
+		text = strings.TrimPrefix(string(head), "\ufeff")
+	}
+	if end := strings.IndexAny(text, "\n\r\x00"); end >= 0 {
+		text = text[:end]
+	}
+	if text = strings.TrimSpace(text); text == "" {
+		return "", errors.New("its first line is empty")
+	}
+	return engine.CleanLabel(text), nil
+}

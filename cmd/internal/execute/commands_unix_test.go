@@ -85,7 +85,7 @@ func TestNoProcessOutlivesAKill(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			forEach(t, allUsers, func(r *trial) {
-				r.start(runaways + `wait`)
+				r.start(execute.UntilReported() + runaways + `wait`)
 				guard, err := strconv.Atoi(strings.TrimPrefix(r.nextLine(), "up "))
 				r.must(err)
 				r.must(syscall.Kill(victim(r.zyre.Process.Pid, guard), syscall.SIGKILL))

@@ -128,13 +128,14 @@ func (g *guard) handle(a incoming) {
 	} else {
 		r = g.start(a)
 	}
+	// Send this first: if the guard is killed, zyre may need the group to find the command.
+	_ = g.zyre.send(r) // If zyre has died, listen notices that.
 	for _, fd := range a.files {
 		_ = syscall.Close(fd) // The command has its own copy.
 	}
 	if r.Group == 0 {
 		g.deadline = deadline{}
 	}
-	_ = g.zyre.send(r) // If zyre has died, listen notices that.
 }
 
 func (g *guard) start(a incoming) response {

@@ -224,7 +224,7 @@ func TestGuardsAreReusedAndReplaced(t *testing.T) {
 	dead := s.guards.idle[0]
 	dead.process.Process.Kill()
 	dead.channel.receive(new(response)) // waits for its exit
-	r := startScript(t.Context(), t, s, Command{}, `sleep 600 & echo $PPID; wait`)
+	r := startScript(t.Context(), t, s, Command{}, UntilReported()+`sleep 600 & echo $PPID; wait`)
 	pid, _ := strconv.Atoi(r.line())
 	if pid <= 0 || pid == dead.process.Process.Pid {
 		t.Fatalf("the new guard is %d", pid)

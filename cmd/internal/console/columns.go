@@ -5,8 +5,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/charmbracelet/x/ansi"
+	"github.com/clipperhouse/displaywidth"
 )
+
+// onScreen measures text in terminal columns. Escape sequences take none.
+var onScreen = displaywidth.Options{ControlSequences: true}
 
 // Limits on the width of a truncatable cell, in terminal columns. One peer's long text must not
 // widen every row; --json prints it in full.
@@ -24,7 +27,7 @@ func WriteTable(w io.Writer, rows [][]string, long ...int) error {
 			if i == len(widths) {
 				widths = append(widths, 0)
 			}
-			widths[i] = max(widths[i], ansi.StringWidth(cell))
+			widths[i] = max(widths[i], onScreen.String(cell))
 		}
 	}
 	for _, i := range long {
@@ -39,7 +42,7 @@ func WriteTable(w io.Writer, rows [][]string, long ...int) error {
 			cell = Fit(cell, widths[i])
 			b.WriteString(cell)
 			if i < len(row)-1 {
-				b.WriteString(strings.Repeat(" ", widths[i]-ansi.StringWidth(cell)+len(gap)))
+				b.WriteString(strings.Repeat(" ", widths[i]-onScreen.String(cell)+len(gap)))
 			}
 		}
 		b.WriteByte('\n')
@@ -99,7 +102,7 @@ func Wrap(s string, width int) []string {
 		switch {
 		case line == "":
 			line = word
-		case ansi.StringWidth(line)+1+ansi.StringWidth(word) > width:
+		case onScreen.String(line)+1+onScreen.String(word) > width:
 			lines = append(lines, line)
 			line = word
 		default:
@@ -110,12 +113,25 @@ func Wrap(s string, width int) []string {
 }
 
 // Fit truncates s to width columns.
-func Fit(s string, width int) string { return ansi.Truncate(s, width, "…") }
+func Fit(s string, width int) string {
+	if width < 1 {
+		return ""
+	}
+	return onScreen.TruncateString(s, width, "…")
+}
 
 // FitEnd is like Fit, but keeps the end of s, which is the more informative part of a path.
 func FitEnd(s string, width int) string {
-	if over := ansi.StringWidth(s) - width; over > 0 {
-		return ansi.TruncateLeft(s, over+1, "…")
+	remaining := onScreen.String(s)
+	if remaining <= width {
+		return s
 	}
-	return s
+	if width < 1 {
+		return ""
+	}
+	for clusters := onScreen.StringGraphemes(s); remaining >= width && clusters.Next(); {
+		remaining -= clusters.Width()
+		s = s[len(clusters.Value()):]
+	}
+	return "…" + s
 }

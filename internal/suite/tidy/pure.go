@@ -30,6 +30,7 @@ var pure = map[string][]string{
 	"internal/naming":             nil,
 	"internal/order":              nil,
 	"internal/preset":             nil,
+	"internal/talk/retention":     nil,
 	"internal/text/errtext":       nil,
 	"internal/topic":              nil,
 	"internal/transport/loopback": nil,

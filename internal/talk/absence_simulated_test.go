@@ -17,7 +17,7 @@ func (d *desk) fillQueue(to Address, n int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for range n {
-		c.outbox.waiting[&entry{record: record{From: c.host.address(), To: to}}] = func(error) {}
+		c.outbox.waiting[&entry{Record: record{From: c.host.address(), To: to}}] = func(error) {}
 	}
 }
 

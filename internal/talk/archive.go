@@ -3,6 +3,8 @@ package talk
 import (
 	"iter"
 	"slices"
+
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 )
 
 // The archive contains the notes and messages that a chat keeps after they have left the recent history of their
@@ -35,8 +37,8 @@ func (e *entry) archiveID() digest {
 	if e.Occurrence == 0 {
 		return e.ID
 	}
-	text := e.textID()
-	return hashOf([]string{string(text[:])}, e.Occurrence, e.SortKey/dayLength)
+	text := e.TextID()
+	return model.HashOf([]string{string(text[:])}, e.Occurrence, e.SortKey/dayLength)
 }
 
 // all yields every archived entry.

@@ -69,7 +69,7 @@ func (d *diary) fill(count int) {
 			d.say(text)
 		} else {
 			r := record{Room: FirstRoom, From: Address{Node: bobID}, Name: "bob", Order: d.clock.Load(), Time: d.clock.Load() / 1000, Text: text}
-			r.sign(signingKey(byte(i % 10)))
+			r.Sign(signingKey(byte(i % 10)))
 			d.mu.Lock()
 			d.merge(&peer{id: bobID}, r, 0)
 			d.mu.Unlock()

@@ -17,6 +17,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
 	"github.com/zyremesh/go-zyre/internal/disk/jsonfile"
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 )
 
 // archiveVersion is the version of the files in archiveDir.
@@ -137,7 +138,7 @@ func (c *Chat) readKeep(dir string, lines []archiveLine) error {
 		return err
 	case saved.Keep > 0:
 		c.keep = saved
-	case slices.ContainsFunc(lines, func(l archiveLine) bool { return !l.Entry.isNote() }):
+	case slices.ContainsFunc(lines, func(l archiveLine) bool { return !l.Entry.IsNote() }):
 		c.notice("%s is missing, so %s.", filepath.Join(dir, keepFile), result)
 		c.keep = lostKeep
 	}
@@ -199,7 +200,7 @@ func (c *Chat) reconcile(st *state, s *segment, lines []archiveLine) (archived [
 		case recent != nil && recent.segment == nil:
 			s.put(recent)
 			s.isDirty = s.isDirty || !l.IsRecent
-		case recent != nil, wasErased, r.byID[deletionID(e.Signer, e.ID)] != nil:
+		case recent != nil, wasErased, r.byID[model.DeletionID(e.Signer, e.ID)] != nil:
 			s.isDirty = true
 		default:
 			s.put(e)
@@ -223,7 +224,7 @@ func (c *Chat) saveArchive() error {
 	dir := filepath.Join(st.dir, archiveDir)
 	err := disk.MkdirAll(dir, 0o700)
 	if err == nil && keep != st.savedKeep {
-		err = disk.SaveBytes(filepath.Join(dir, keepFile), 0o600, append(encode(keep), '\n'))
+		err = disk.SaveBytes(filepath.Join(dir, keepFile), 0o600, append(model.Encode(keep), '\n'))
 	}
 	if err == nil {
 		st.savedKeep = keep
@@ -247,9 +248,9 @@ func (c *Chat) saveSegment(dir string, s *segment) (err error) {
 
 	path := filepath.Join(dir, segmentName(s.number))
 	if len(lines) > 0 {
-		text := append(encode(archiveLine{Version: archiveVersion}), '\n')
+		text := append(model.Encode(archiveLine{Version: archiveVersion}), '\n')
 		for _, l := range lines {
-			text = append(append(text, encode(l)...), '\n')
+			text = append(append(text, model.Encode(l)...), '\n')
 		}
 		err = disk.SaveBytes(path, 0o600, text)
 	} else if err = os.Remove(path); err == nil || errors.Is(err, fs.ErrNotExist) {

@@ -25,7 +25,7 @@ type allowance struct {
 }
 
 func (a *archive) allowanceOf(e *entry) *allowance {
-	if e.isNote() {
+	if e.IsNote() {
 		return &a.notes
 	}
 	return &a.messages
@@ -109,7 +109,7 @@ func (e *entry) archiveAuthor() string {
 	if e.Outgoing && e.From.Guest == "" {
 		return hostAuthor
 	}
-	return e.quotaKey()
+	return e.QuotaKey()
 }
 
 // minimum returns the bytes that an author may use without losing their oldest entries.
@@ -123,7 +123,7 @@ func (of *allowance) minimum(author string) int {
 // warnOfQuota warns a user who keeps older messages before the limits of a room evict recent ones. The caller must
 // hold mu.
 func (c *Chat) warnOfQuota(e *entry) {
-	if c.keep.Keep <= retention || !e.isShared() || e.isDeletion() {
+	if c.keep.Keep <= retention || !e.isShared() || e.IsDeletion() {
 		return
 	}
 	r := c.room(e.Room)
@@ -131,9 +131,9 @@ func (c *Chat) warnOfQuota(e *entry) {
 		c.noticeOnce(e.Room, "The last %d days of history in %s are more than %d%% full. Beyond the limit, each new message replaces its author's oldest recent one.",
 			Days, roomTitle(e.Room), warningPercent)
 	}
-	q := r.quotas[e.quotaKey()]
+	q := r.quotas[e.QuotaKey()]
 	if len(q.entries) > PerPerson/100*warningPercent || q.bytes > maxPersonBytes/100*warningPercent {
-		c.noticeOnce(e.Room+e.quotaKey(), "%s is close to the per-person limit of %d messages or %s within %d days in %s. Beyond it, their oldest recent messages are deleted.",
+		c.noticeOnce(e.Room+e.QuotaKey(), "%s is close to the per-person limit of %d messages or %s within %d days in %s. Beyond it, their oldest recent messages are deleted.",
 			QuoteName(e.Name), PerPerson, usertext.Size(maxPersonBytes), Days, roomTitle(e.Room))
 	}
 }

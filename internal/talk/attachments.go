@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -166,7 +167,7 @@ func (d *download) copyFrom(ctx context.Context, saved *os.File) error {
 	d.space.written.Store(0)
 	sum := sha256.New()
 	_, err = io.Copy(reservedWriter{d.space, part, sum}, disk.Cancelable(ctx, io.NewSectionReader(saved, 0, d.File.Size)))
-	if err == nil && hexSum(sum) != d.File.SHA256 {
+	if err == nil && model.HexSum(sum) != d.File.SHA256 {
 		err = errWrongContent
 	}
 	return cmp.Or(err, part.Sync(), part.Close())
@@ -334,7 +335,7 @@ func (c *Chat) downloadFrom(ctx context.Context, from zyre.ID, d *download) (err
 		}
 		d.report()
 	}
-	if d.space.written.Load() != d.File.Size || hexSum(sum) != d.File.SHA256 {
+	if d.space.written.Load() != d.File.Size || model.HexSum(sum) != d.File.SHA256 {
 		return errWrongContent
 	}
 	return cmp.Or(part.Sync(), part.Close())
@@ -348,7 +349,7 @@ func (d *download) report() {
 
 // requestFile sends a request to another chat, and yields the pieces of its response.
 func (c *Chat) requestFile(ctx context.Context, to zyre.ID, request fileRequest) iter.Seq2[[]byte, error] {
-	return c.mesh.Stream(ctx, c.serviceName+".file", encode(request), service.To(to), service.Patience(idleTimeout))
+	return c.mesh.Stream(ctx, c.serviceName+".file", model.Encode(request), service.To(to), service.Patience(idleTimeout))
 }
 
 // isRefusal reports whether a peer has answered a call with a definite error, so that a retry is useless.

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/service"
 )
@@ -27,7 +28,7 @@ func TestFileRequestsAreValidated(t *testing.T) {
 		{fileRequest{SHA256: "../files/" + sum, Offset: 0}, 400, ""},
 		{fileRequest{SHA256: miaID + tomID, Offset: 0}, 404, ""},
 	} {
-		body, err := f.serveFile(t.Context(), &service.Request{Caller: bobID, Body: encode(tt.request)})
+		body, err := f.serveFile(t.Context(), &service.Request{Caller: bobID, Body: model.Encode(tt.request)})
 		if codeOf(err) != tt.code || string(body) != tt.body {
 			t.Errorf("%+v: %q, %v", tt.request, body, err)
 		}

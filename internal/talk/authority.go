@@ -30,10 +30,6 @@ func (s *Seat) ReachesPrograms() bool {
 // and sees what the host sees, but does not reach programs. Use Host to watch events and to rename.
 func (c *Chat) DeviceSeat() *Seat { return &Seat{chat: c, isDevice: true} }
 
-// isFromDevice reports whether a host wrote the record on a linked device. Such a record has a Host but no
-// guest, which earlier releases show as an ordinary message of the host.
-func (r *record) isFromDevice() bool { return r.From.Guest == "" && r.Host != "" }
-
 // noticeWithheld tells the host, once per room, that programs have missed a message.
 func (c *Chat) noticeWithheld(room string) {
 	isProgram := func(p zyre.Peer) bool { return !c.isChat(p.Headers) }

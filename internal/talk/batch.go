@@ -5,42 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
+
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 )
-
-// MaxBatch limits the files that are sent together, and the files that one seat may have staged.
-const MaxBatch = 1000
-
-// A Batch identifies the position of a file among those that were sent together, such as an album or a
-// directory. Each file is a message of its own.
-type Batch struct {
-	ID    string `json:"id"`    // the same in all chats; another author cannot add files to it
-	Index int    `json:"index"` // from 0
-	Count int    `json:"count"`
-}
-
-// batchCaption returns the text of a record in a batch, such as "3/30".
-//
-// A batch adds no field to a record, because older chats drop unknown fields when they store or relay it.
-// Instead, its records have this caption and share one Time. Both are covered by the ID.
-func batchCaption(index, count int) string { return fmt.Sprintf("%d/%d", index+1, count) }
-
-// batch returns the batch of a record, or zero if it is not part of one.
-func (r *record) batch() Batch {
-	if r.File == (File{}) {
-		return Batch{}
-	}
-	first, second, _ := strings.Cut(r.Text, "/")
-	number, _ := strconv.Atoi(first) // the comparison below rejects malformed numbers
-	count, _ := strconv.Atoi(second)
-	isInRange := number >= 1 && number <= count && count >= 2 && count <= MaxBatch
-	if !isInRange || r.Text != batchCaption(number-1, count) {
-		return Batch{}
-	}
-	id := hashOf([]string{r.Room, r.To.ID(), string(r.From.Node[:]), r.From.Guest, string(r.Signer)}, r.Time, int64(count))
-	return Batch{ID: id.String(), Index: number - 1, Count: count}
-}
 
 // BatchState returns one of the seat's own messages with the least advanced state in its batch, because a
 // batch is delivered only when all its files are.
@@ -124,7 +92,7 @@ func (s *Seat) sendBatch(ctx context.Context, uploads []*Upload, send func(recor
 	}
 	at := s.chat.nextBatchTime()
 	for i, file := range files {
-		if err := send(record{File: file, Text: batchCaption(i, len(files)), Time: at}); err != nil {
+		if err := send(record{File: file, Text: model.BatchCaption(i, len(files)), Time: at}); err != nil {
 			return fmt.Errorf("file %d of %d: %w", i+1, len(files), err)
 		}
 	}

@@ -18,7 +18,7 @@ func TestBatchesAreDistinguished(t *testing.T) {
 	}
 	check.Equal(t, "same ID", m[0].Batch.ID == m[2].Batch.ID, false)
 
-	r := f.room(FirstRoom).entries[0].record
+	r := f.room(FirstRoom).entries[0].Record
 	for name, change := range map[string]func(*record){
 		"node":  func(r *record) { r.From.Node = bobID },
 		"guest": func(r *record) { r.From.Guest = miaID },
@@ -27,7 +27,7 @@ func TestBatchesAreDistinguished(t *testing.T) {
 	} {
 		other := r
 		change(&other)
-		check.Equal(t, "joins with another "+name, other.batch().ID == r.batch().ID, false)
+		check.Equal(t, "joins with another "+name, other.Batch().ID == r.Batch().ID, false)
 	}
 }
 
@@ -35,9 +35,9 @@ func TestOnlyAValidCaptionMakesABatch(t *testing.T) {
 	for text, count := range map[string]int{
 		"1/2": 2, "1000/1000": 1000, "1/1001": 0, "0/2": 0, "3/2": 0, "1/1": 0, "01/2": 0, "1/2 ": 0, "+1/2": 0, "": 0,
 	} {
-		check.Equal(t, text, (&record{Text: text, File: File{Name: "a"}}).batch().Count, count)
+		check.Equal(t, text, (&record{Text: text, File: File{Name: "a"}}).Batch().Count, count)
 	}
-	check.Equal(t, "without a file", (&record{Text: "1/2"}).batch(), Batch{})
+	check.Equal(t, "without a file", (&record{Text: "1/2"}).Batch(), Batch{})
 }
 
 func TestSafePath(t *testing.T) {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/naming"
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -163,7 +164,7 @@ func Start(ctx context.Context, cfg zyre.Config, opt Options) (*Chat, error) {
 		return nil, errors.Join(err, c.state.close())
 	}
 	c.ctx, c.cancel = context.WithCancel(context.WithoutCancel(ctx))
-	c.host.name = validName(c.node.Name())
+	c.host.name = model.ValidName(c.node.Name())
 	c.watchClones(cfg)
 	if opt.Keep > 0 && c.hasHistory() {
 		c.changeKeep(opt.Keep) // no other goroutine uses the archive yet
@@ -180,7 +181,7 @@ func newChat(cluster string, opt Options) *Chat {
 		onSend:      func(zyre.ID, bool) {},
 		cluster:     cluster,
 		isEmbedded:  opt.Embedded,
-		serviceName: naming.ChatService + hashOf([]string{cluster}).String()[:16],
+		serviceName: naming.ChatService + model.HashOf([]string{cluster}).String()[:16],
 		now:         opt.Now,
 		events:      newWatcher(false),
 		saveDue:     newSignal(),

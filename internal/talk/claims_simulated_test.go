@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
@@ -20,7 +21,7 @@ import (
 func (d *desk) callWhisper(to *desk, r record) error {
 	c := d.current()
 	r.To = to.seat().address()
-	_, err := c.mesh.Call(d.t.Context(), c.serviceName, encode(r), service.To(r.To.Node))
+	_, err := c.mesh.Call(d.t.Context(), c.serviceName, model.Encode(r), service.To(r.To.Node))
 	return err
 }
 
@@ -53,7 +54,7 @@ func TestAMemberCannotClaimAnotherMembersName(t *testing.T) {
 		c := ann.current()
 		from := carol.seat().address()
 		r := record{From: from, To: c.host.address(), Name: "carol", Text: "stale"}
-		_, err := c.serveWhisper(t.Context(), &service.Request{Caller: from.Node, Body: encode(r)})
+		_, err := c.serveWhisper(t.Context(), &service.Request{Caller: from.Node, Body: model.Encode(r)})
 		ann.must(err)
 		check.Equal(t, "call with another key", c.host.Messages(Whispers, 1)[0].From.String(), "~carol")
 		c.mu.Lock()
@@ -71,7 +72,7 @@ func addEndlessPeer(lan *zyretest.LAN, c *Chat) (*zyre.Node, *atomic.Int64) {
 	sent := new(atomic.Int64)
 	serve := func(ctx context.Context, r *service.Request) ([]byte, error) {
 		if strings.HasSuffix(r.Name, ".days") {
-			return encode(map[int64]digest{1: {1}}), nil
+			return model.Encode(map[int64]digest{1: {1}}), nil
 		}
 		for sent.Add(filePiece) < 2*endless && r.Send(ctx, make([]byte, filePiece)) == nil {
 		}
@@ -130,7 +131,7 @@ func TestARetriedWhisperWaitsForTheRightKey(t *testing.T) {
 		ann := addDesk(t, lan, "ann", func(d *desk) { d.cfg = members.Config("ann") })
 		carol := addDesk(t, lan, "carol", func(d *desk) { d.cfg = members.Config("carol") })
 		for member, isDelivered := range map[string]bool{"bob": false, "carol": true} {
-			e := &entry{record: record{From: ann.seat().address(), To: carol.seat().address(), Text: "for " + member}}
+			e := &entry{Record: record{From: ann.seat().address(), To: carol.seat().address(), Text: "for " + member}}
 			e.Receiver.Member = member
 			_, err := ann.current().callUntilAnswered(t.Context(), e, nil, time.Minute)
 			check.Equal(t, e.Text+" is delivered", err == nil, isDelivered)

@@ -17,6 +17,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -52,7 +53,7 @@ type runClaim struct {
 }
 
 func (r *runClaim) signedBytes(id zyre.ID) []byte {
-	return slices.Concat([]byte("zyre-chat clone\x00"), id[:], r.Run[:], encode(r.Later))
+	return slices.Concat([]byte("zyre-chat clone\x00"), id[:], r.Run[:], model.Encode(r.Later))
 }
 
 // A claimPair holds the last claim under an ID, and the last one from a different run.

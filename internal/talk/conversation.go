@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 )
 
 // A Conversation is a room, a private conversation, or the whispers between a seat and one person. Exactly
@@ -49,7 +51,7 @@ func (s *Seat) Page(v Conversation, end *Message, n int) (page []Message) {
 		isTooNew := end != nil && m.Compare(*end) >= 0
 		return isTooNew || m.Conversation().ID() != id
 	}
-	order := int64(maxOrder + 1)
+	order := int64(model.MaxOrder + 1)
 	if end != nil {
 		order = end.Order + 1
 	}
@@ -153,7 +155,7 @@ func (c *Chat) countUndelivered() (undelivered, inFlight int) {
 		if state := e.shownState(); state != Waiting && state != Offered {
 			continue
 		}
-		if e.Outgoing && !e.isDeletion() {
+		if e.Outgoing && !e.IsDeletion() {
 			undelivered++
 		}
 		if e.Outgoing && c.peers[e.To.Node] != nil {

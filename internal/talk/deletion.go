@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 )
 
 // A deletion is a record without content that takes the place of a message: it has the same audience, author
@@ -22,30 +24,9 @@ var ErrNotErased = errors.New("the message was removed from the conversation, bu
 
 var errCanceled = errors.New("the whisper was canceled")
 
-func (r *record) isDeletion() bool { return r.Deletes != digest{} }
-
-// deletionID returns the ID of a key's deletion of a message. Only the deletion by the message's own signer
-// is ever looked up, so that of another key has no effect.
-func deletionID(signer []byte, message digest) digest {
-	return hashOf([]string{"deletion", string(signer), string(message[:])})
-}
-
-// deletionStatement returns the bytes that a deletion's signature covers. They are longer than an ID, so the
-// signature of a message is never valid for them.
-func (r *record) deletionStatement() []byte {
-	fields := r.contentDigest()
-	return slices.Concat([]byte("zyre-chat deletion\x00"), r.Deletes[:], fields[:])
-}
-
-// isValidDeletion reports whether a deletion has no content and a correct signature.
-func (r *record) isValidDeletion() bool {
-	isEmpty := r.Text == "" && r.File == File{}
-	return isEmpty && len(r.Signer) == ed25519.PublicKeySize && ed25519.Verify(r.Signer, r.deletionStatement(), r.Signature)
-}
-
 // deletionOf returns the entry that has deleted a message, or nil.
 func (r *room) deletionOf(message *record) *entry {
-	return r.byID[deletionID(message.Signer, message.id())]
+	return r.byID[model.DeletionID(message.Signer, message.ID())]
 }
 
 // checkDeletable returns an error unless the seat may delete an entry that it sees. The caller must hold mu.
@@ -54,7 +35,7 @@ func (s *Seat) checkDeletable(e *entry) error {
 	switch {
 	case !s.wrote(e) && !isHostOfAuthor:
 		return errors.New("only its author, or the host of a guest, can delete a message")
-	case e.isNote(), s.chat.isAllWaiting(e):
+	case e.IsNote(), s.chat.isAllWaiting(e):
 		return nil
 	case len(e.Signer) == 0:
 		return errors.New("the message is not signed, because this chat runs as a script: use --state DIR to be able to delete messages")
@@ -93,7 +74,7 @@ func (s *Seat) Delete(ctx context.Context, ids ...string) error {
 	defer stop()
 	for _, deletion := range forRooms {
 		c.addressRoom(deletion.Room)
-		_ = c.pushRecord(ctx, &deletion.record) // a chat that misses it fetches it later
+		_ = c.pushRecord(ctx, &deletion.Record) // a chat that misses it fetches it later
 	}
 	if saveErr != nil { // the host has a notice with the cause, whose paths guests must not see
 		return ErrNotErased
@@ -144,7 +125,7 @@ func (c *Chat) deleteOwn(ctx context.Context, e *entry) *entry {
 		return nil
 	}
 	r := record{Room: e.Room, To: e.To, From: e.From, Order: e.Order, Ephemeral: e.Ephemeral, Deletes: e.ID}
-	r.sign(c.signer)
+	r.Sign(c.signer)
 	deletion := c.newEntry(r, 0)
 	deletion.Outgoing = true
 	deletion.Receiver = e.Receiver
@@ -177,7 +158,7 @@ func (c *Chat) applyDeletion(deletion *entry) bool {
 		last := r.entries[n-1]
 		deletion.LocalTime = min(deletion.LocalTime, last.LocalTime+(deletion.SortKey-last.SortKey)/1000)
 	}
-	if e := c.lookUp(deletion.Room, deletion.Deletes); e != nil && !e.isDeletion() && deletionID(e.Signer, e.ID) == deletion.ID {
+	if e := c.lookUp(deletion.Room, deletion.Deletes); e != nil && !e.IsDeletion() && model.DeletionID(e.Signer, e.ID) == deletion.ID {
 		deletion.Matched = true
 		c.erase(e)
 	}
@@ -213,7 +194,7 @@ func (c *Chat) erase(e *entry) {
 // A Reference in place of the words selects that message, with its batch.
 func (s *Seat) Latest(author Address, room, words string) (found []Message) {
 	entries := s.writtenBy(author)
-	wanted := strings.Fields(fold(words))
+	wanted := strings.Fields(model.Fold(words))
 	last := referredTo(entries, words)
 	switch {
 	case last != nil:
@@ -227,9 +208,9 @@ func (s *Seat) Latest(author Address, room, words string) (found []Message) {
 		return nil
 	}
 	last = cmp.Or(last, slices.MaxFunc(entries, compareAcrossRooms))
-	batch := last.batch().ID
+	batch := last.Batch().ID
 	for _, e := range entries {
-		isInBatch := len(wanted) == 0 && batch != "" && e.batch().ID == batch
+		isInBatch := len(wanted) == 0 && batch != "" && e.Batch().ID == batch
 		if e == last || isInBatch || e.isForOtherMachine(last) {
 			found = s.appendIfShown(found, e)
 		}
@@ -246,7 +227,7 @@ func (m Message) Reference() string { return "#" + m.ID[:referenceDigits] }
 // referredTo returns the one of a local author's entries that has a Reference, or nil.
 func referredTo(entries []*entry, reference string) *entry {
 	digits, ok := strings.CutPrefix(reference, "#")
-	if !ok || !isHex(digits, referenceDigits) {
+	if !ok || !model.IsHex(digits, referenceDigits) {
 		return nil
 	}
 	for _, e := range entries {
@@ -275,7 +256,7 @@ func (s *Seat) WhisperAfter(author Address, m Message) (_ Message, ok bool) {
 // writtenBy returns the messages of an author at this chat that the seat sees.
 func (s *Seat) writtenBy(author Address) []*entry {
 	return slices.DeleteFunc(slices.Concat(s.searchable()...), func(e *entry) bool {
-		return !e.Outgoing || e.From.Guest != author.Guest || e.isDeletion()
+		return !e.Outgoing || e.From.Guest != author.Guest || e.IsDeletion()
 	})
 }
 
@@ -305,7 +286,7 @@ func withWords(entries []*entry, words []string) []*entry {
 	var whole, partial []*entry
 	wanted := splitWords(strings.Join(words, " "))
 	for _, e := range entries {
-		text := fold(cmp.Or(e.File.Name, e.Text)) // the caption of a batch is not the user's text
+		text := model.Fold(cmp.Or(e.File.Name, e.Text)) // the caption of a batch is not the user's text
 		if slices.ContainsFunc(words, func(word string) bool { return !strings.Contains(text, word) }) {
 			continue
 		}

@@ -210,12 +210,12 @@ func (o *deletingOffice) tryDelete(d *desk, m Message) {
 	c := d.current()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.applyDeletion(c.newEntry(deletionBy(c.signer, c.host.entry(m.ID).record), 0))
+	c.applyDeletion(c.newEntry(deletionBy(c.signer, c.host.entry(m.ID).Record), 0))
 }
 
 func deletionBy(key ed25519.PrivateKey, message record) record {
-	r := record{Room: message.Room, To: message.To, From: message.From, Order: message.Order, Deletes: message.id()}
-	r.sign(key)
+	r := record{Room: message.Room, To: message.To, From: message.From, Order: message.Order, Deletes: message.ID()}
+	r.Sign(key)
 	return r
 }
 
@@ -240,7 +240,7 @@ func (o *deletingOffice) check() {
 	old.mu.Lock()
 	defer old.mu.Unlock()
 	for _, e := range slices.Concat(old.room(FirstRoom).entries, old.room(Whispers).entries) {
-		check.Equal(t, "the released chat got something new", e.isDeletion() || e.With != nil, false)
+		check.Equal(t, "the released chat got something new", e.IsDeletion() || e.With != nil, false)
 	}
 	t.Logf("%d kept, %d deleted", len(kept), len(o.deleted))
 }

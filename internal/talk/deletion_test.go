@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
@@ -20,7 +21,7 @@ func TestOnlyTheSignerCanDelete(t *testing.T) {
 	unsigned := f.roomRecord("unsigned")
 	f.advance(time.Second)
 	signed := f.roomRecord("signed")
-	signed.sign(signingKey(1))
+	signed.Sign(signingKey(1))
 	genuine := deletionBy(signingKey(1), signed)
 	replayed, moved, bare := genuine, genuine, genuine
 	replayed.Signature = signed.Signature
@@ -94,9 +95,9 @@ func TestMalformedPartiesAreRejected(t *testing.T) {
 	otherKey := bob
 	otherKey.Key[0] = 1
 	for _, with := range [][]participant{{bob, ann}, {ann, bob, carol}, {bob, ann, ann}, {ann, carol, mia}, {bob, carol, mia}, {otherKey, ann, carol}} {
-		_, code := f.whisperFromBob(encode(envelope{record: f.whisperRecord("bad"), With: with}))
+		_, code := f.whisperFromBob(model.Encode(envelope{Record: f.whisperRecord("bad"), With: with}))
 		check.Equal(t, "code", code, 400)
 	}
-	f.whisperFromBob(encode(envelope{record: f.whisperRecord("good"), With: []participant{bob, ann, carol}}))
+	f.whisperFromBob(model.Encode(envelope{Record: f.whisperRecord("good"), With: []participant{bob, ann, carol}}))
 	f.want(Whispers, "good")
 }

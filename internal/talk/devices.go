@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
@@ -79,7 +80,7 @@ func (c *Chat) seatOf(guest string) *Seat {
 // restoreDevices links the stored devices. Guests from a profile without devices get their first one.
 func (c *Chat) restoreDevices(stored []Device) {
 	for _, d := range stored {
-		isNew := isHex(d.ID, guestDigits) && c.device(d.ID) == nil
+		isNew := model.IsHex(d.ID, model.GuestDigits) && c.device(d.ID) == nil
 		if isNew && c.seatOf(d.Guest) != nil {
 			c.link(d)
 		}
@@ -139,7 +140,7 @@ func (s *Seat) AddDevice(id, label string) error {
 	if err := s.checkSeated(); err != nil {
 		return err
 	}
-	if !isHex(id, guestDigits) || c.device(id) != nil {
+	if !model.IsHex(id, model.GuestDigits) || c.device(id) != nil {
 		return errors.New("the ID of the device is invalid or in use")
 	}
 	if len(s.devices()) >= MaxDevices {

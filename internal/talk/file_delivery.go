@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/backoff"
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -138,7 +139,7 @@ func (c *Chat) receiveFile(e *entry) {
 // chargePrefetch charges a file to its sender's budget, and reports whether it fits.
 func (c *Chat) chargePrefetch(e *entry) (m Message, fits bool) {
 	from := c.budgetOf(e.From.Node)
-	sender := hashOf([]string{from.key.String(), from.node.String()}).String()
+	sender := model.HashOf([]string{from.key.String(), from.node.String()}).String()
 	totalLimit := int64(maxPrefetchTotal)
 	if inbox := c.files.limits.Inbox; inbox > 0 {
 		totalLimit = min(totalLimit, inbox/2) // leaves space for what the user asks for

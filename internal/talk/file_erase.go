@@ -12,7 +12,7 @@ func (c *Chat) dropAttachment(e *entry) {
 	if e.File == (File{}) {
 		return
 	}
-	c.offers = slices.DeleteFunc(c.offers, func(o offer) bool { return o.Record.File == e.File && o.Record.id() == e.ID })
+	c.offers = slices.DeleteFunc(c.offers, func(o offer) bool { return o.Record.File == e.File && o.Record.ID() == e.ID })
 	c.files.mu.Lock()
 	defer c.files.mu.Unlock()
 	c.files.dropped[e.File.SHA256] = true

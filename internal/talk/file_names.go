@@ -9,10 +9,11 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
-// The lengths to which a name is cut if it exceeds maxNameBytes. They leave room for a number.
+// The lengths to which a name is cut if it exceeds MaxNameBytes. They leave room for a number.
 const (
 	maxStem      = 200
 	maxExtension = 20
@@ -44,12 +45,12 @@ func pathElements(name, separators string) []string {
 func cleanPath(name string) string {
 	elements := pathElements(strings.ToValidUTF8(name, "\uFFFD"), "/")
 	base := elements[len(elements)-1]
-	if len(base) > maxNameBytes {
+	if len(base) > model.MaxNameBytes {
 		return shortName(base)
 	}
 	dirs := ""
 	for _, dir := range elements[:len(elements)-1] {
-		if len(dirs)+len(dir)+len("/")+len(base) > maxNameBytes {
+		if len(dirs)+len(dir)+len("/")+len(base) > model.MaxNameBytes {
 			break
 		}
 		dirs += dir + "/"
@@ -82,7 +83,7 @@ func safeElement(name string) string {
 		}
 		return r
 	}, name)
-	if name = hiddenPrefix.ReplaceAllString(name, ""); len(name) > maxNameBytes {
+	if name = hiddenPrefix.ReplaceAllString(name, ""); len(name) > model.MaxNameBytes {
 		name = shortName(name)
 	}
 	name = cmp.Or(strings.TrimRight(name, ". "), "file")
@@ -105,7 +106,7 @@ func Numbered(name string, n int) string {
 		return name
 	}
 	number := fmt.Sprintf(" (%d)", n)
-	if len(name)+len(number) > maxNameBytes {
+	if len(name)+len(number) > model.MaxNameBytes {
 		name = shortName(name)
 	}
 	extension := path.Ext(name)

@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/service"
 )
 
@@ -61,7 +62,7 @@ func openSaved(ctx context.Context, files []SavedFile, want string, call *servic
 				err = call.Send(ctx, nil)
 			}
 		}
-		if err == io.EOF && hexSum(sum) == want {
+		if err == io.EOF && model.HexSum(sum) == want {
 			return file
 		}
 		file.Close()
@@ -138,7 +139,7 @@ func (c *Chat) serveFile(ctx context.Context, call *service.Request) ([]byte, er
 	switch {
 	case isJSON && request.Offers != nil:
 		return c.serveOffers(call.Caller, *request.Offers)
-	case !isJSON || !isHex(request.SHA256, sumDigits) || request.Offset < 0:
+	case !isJSON || !model.IsHex(request.SHA256, model.SumDigits) || request.Offset < 0:
 		return nil, service.Fail(400, "malformed file request")
 	}
 	caller := c.caller(call)

@@ -58,7 +58,7 @@ func TestAWhisperedBatchIsSentWholeOrNotAtAll(t *testing.T) {
 		c := ann.current()
 		c.mu.Lock()
 		for range maxWaiting - 1 {
-			c.outbox.waiting[&entry{record: record{From: c.host.address(), To: bob.seat().address()}}] = func(error) {}
+			c.outbox.waiting[&entry{Record: record{From: c.host.address(), To: bob.seat().address()}}] = func(error) {}
 		}
 		c.mu.Unlock()
 		to, err := ann.seat().Find("bob")

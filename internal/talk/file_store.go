@@ -2,13 +2,8 @@ package talk
 
 import (
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"errors"
-	"hash"
-	"io"
 	"io/fs"
-	"math"
 	"os"
 	"path/filepath"
 	"slices"
@@ -182,24 +177,6 @@ func (s *fileStore) remove(name string) bool {
 	}
 	return os.Remove(s.path(name)) == nil
 }
-
-// ModTime returns the modification time, or the zero time if it is unknown or os.Chtimes cannot set it.
-func (f File) ModTime() time.Time {
-	const limit = math.MaxInt64 / int64(time.Millisecond)
-	if f.Modified == 0 || f.Modified < -limit || f.Modified > limit {
-		return time.Time{}
-	}
-	return time.UnixMilli(f.Modified)
-}
-
-// Matches reads content, and reports whether it has the size and digest of f.
-func (f File) Matches(ctx context.Context, content io.Reader) bool {
-	sum := sha256.New()
-	size, err := io.Copy(sum, disk.Cancelable(ctx, content))
-	return err == nil && size == f.Size && hexSum(sum) == f.SHA256
-}
-
-func hexSum(h hash.Hash) string { return hex.EncodeToString(h.Sum(nil)) }
 
 // A semaphore limits concurrency to its capacity.
 type semaphore chan struct{}

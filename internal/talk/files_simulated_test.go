@@ -90,7 +90,7 @@ func TestALargeOriginalIsNotFetchedForAPreview(t *testing.T) {
 		r := f.roomRecord("")
 		r.File = File{Name: "a.jpg", Size: size, SHA256: miaID + tomID}
 		f.receive(bobID, packet{Record: &r})
-		if _, err := f.host.Preview(t.Context(), r.id().String()); !errors.Is(err, want) {
+		if _, err := f.host.Preview(t.Context(), r.ID().String()); !errors.Is(err, want) {
 			t.Errorf("%d bytes: got %v, want %v", size, err, want)
 		}
 	}

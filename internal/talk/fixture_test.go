@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -16,8 +17,8 @@ import (
 var (
 	bobID   = zyre.ID{0xb0}
 	carolID = zyre.ID{0xca}
-	miaID   = strings.Repeat("a", guestDigits)
-	tomID   = strings.Repeat("b", guestDigits)
+	miaID   = strings.Repeat("a", model.GuestDigits)
+	tomID   = strings.Repeat("b", model.GuestDigits)
 )
 
 // A fixture is a chat of ann in FirstRoom whose goroutines do not run. Tests set its clock, and pass it

@@ -4,10 +4,9 @@ import (
 	"cmp"
 	"slices"
 	"time"
-)
 
-// Whispers is the room name under which a chat stores its whispers.
-const Whispers = ""
+	"github.com/zyremesh/go-zyre/internal/talk/model"
+)
 
 // clockTolerance is how far an author's timestamp may differ from the local clock and still be shown. As a
 // result, chats with accurate clocks show identical times.
@@ -25,7 +24,7 @@ func (c *Chat) room(name string) *room {
 // newEntry returns an unread entry for a record that was written age ago. The caller must hold mu.
 func (c *Chat) newEntry(r record, age time.Duration) *entry {
 	now := c.now()
-	e := &entry{ID: r.id(), record: r, LocalTime: now.Add(-age).UnixMilli(), Unread: true}
+	e := &entry{ID: r.ID(), Record: r, LocalTime: now.Add(-age).UnixMilli(), Unread: true}
 	if r.Room == Whispers {
 		e.SortKey = c.room(Whispers).nextOrder(now)
 	} else {
@@ -60,7 +59,7 @@ func (c *Chat) addEntry(e *entry) bool {
 	case wasOverfull:
 		c.noticeOnce("full "+e.Room, "The history of %s is full. A new message is stored only if it can replace an older one by the same author.", roomTitle(e.Room))
 	case e.FromAuthor:
-		c.noticeOnce("flood "+e.Room+e.quotaKey(), "%s has reached the per-person history limit in %s, so their oldest messages are being deleted.",
+		c.noticeOnce("flood "+e.Room+e.QuotaKey(), "%s has reached the per-person history limit in %s, so their oldest messages are being deleted.",
 			QuoteName(e.Name), roomTitle(e.Room))
 	}
 	c.store(e)
@@ -71,7 +70,7 @@ func (c *Chat) addEntry(e *entry) bool {
 // limit. It returns the other entries. The caller must hold mu.
 func (c *Chat) rescueNotes(dropped []*entry) (lost []*entry) {
 	for _, e := range dropped {
-		if !e.isNote() || !e.Outgoing {
+		if !e.IsNote() || !e.Outgoing {
 			e.leaveSegment()
 			lost = append(lost, e)
 			continue
@@ -106,7 +105,7 @@ func (c *Chat) forget(e *entry) {
 
 // sees reports whether the seat may see an entry. The caller must hold mu.
 func (s *Seat) sees(e *entry) bool {
-	if e.isDeletion() {
+	if e.IsDeletion() {
 		return false
 	}
 	if e.Room != Whispers {
@@ -139,9 +138,9 @@ func (s *Seat) view(e *entry) Message {
 		Text: e.Text, File: e.File,
 		Own: s.wrote(e), PassedOn: !e.FromAuthor, Plain: e.Plain || e.Occurrence > 0,
 	}
-	m.FromDevice = e.isFromDevice()
+	m.FromDevice = e.IsFromDevice()
 	m.Unreceived = e.Unreceived && m.Own && !e.isArchived
-	m.Batch = e.batch()
+	m.Batch = e.Batch()
 	if m.Batch != (Batch{}) {
 		m.Text = ""
 	}
@@ -149,7 +148,7 @@ func (s *Seat) view(e *entry) Message {
 	if e.Room == Whispers {
 		m.To = s.chat.forDisplay(e.Receiver)
 	}
-	if m.Own && !e.isNote() {
+	if m.Own && !e.IsNote() {
 		m.State = e.shownState()
 		m.Reason = e.Reason
 	}
@@ -189,7 +188,7 @@ func (s *Seat) newest(entries []*entry, n int, matches func(*entry) bool) []Mess
 
 // Messages returns the last n messages of a room or of Whispers, oldest first, or all of them if n is
 // negative.
-func (s *Seat) Messages(room string, n int) []Message { return s.Before(room, maxOrder+1, n) }
+func (s *Seat) Messages(room string, n int) []Message { return s.Before(room, model.MaxOrder+1, n) }
 
 // Before is like Messages, but returns only messages whose Order is less than order. It may return more
 // than n, because it never splits messages with equal Order across pages.
@@ -224,7 +223,7 @@ func (s *Seat) Around(room string, order int64, n int) (found []Message, hasOlde
 	c := s.chat
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	end := int64(maxOrder + 1)
+	end := int64(model.MaxOrder + 1)
 	archived, recent := c.between(room, order, end)
 	for _, entries := range [][]*entry{archived, recent} {
 		shown := 0
@@ -238,7 +237,7 @@ func (s *Seat) Around(room string, order int64, n int) (found []Message, hasOlde
 			}
 		}
 	}
-	return append(older, s.newestBetween(room, order, end, -1)...), len(older) >= n, end <= maxOrder
+	return append(older, s.newestBetween(room, order, end, -1)...), len(older) >= n, end <= model.MaxOrder
 }
 
 // firstFrom returns the index of the first entry whose SortKey is at least key.

@@ -13,6 +13,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 )
 
 const (
@@ -147,7 +148,7 @@ func (e *entry) isConsistent() bool {
 
 // isIntact is like isConsistent, but accepts any position in the room.
 func (e *entry) isIntact() bool {
-	return e.check() == nil && e.id() == e.ID && isValidParty(e.With, &e.record) && isOrder(e.SortKey)
+	return e.Check() == nil && e.Record.ID() == e.ID && model.IsValidParty(e.With, &e.Record) && model.IsOrder(e.SortKey)
 }
 
 // saveLoop saves changes and deletes expired data until the chat closes.
@@ -294,10 +295,10 @@ func (c *Chat) takeChanges() (profileText []byte, lines []journalRecord, whole b
 func writeHistory(path string, lines []journalRecord, whole bool) error {
 	write := func(w io.Writer) error {
 		for _, l := range lines {
-			if e := l.Entry; e != nil && e.isDeletion() {
+			if e := l.Entry; e != nil && e.IsDeletion() {
 				l = journalRecord{Room: e.Room, Drop: e.ID, Deletion: e}
 			}
-			if _, err := w.Write(append(encode(l), '\n')); err != nil {
+			if _, err := w.Write(append(model.Encode(l), '\n')); err != nil {
 				return err
 			}
 		}

@@ -3,6 +3,7 @@ package talk
 import (
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -43,11 +44,11 @@ func TestTheHistoryFileIsCompacted(t *testing.T) {
 
 	f.state.lines = 2*2 + compactionSlack - 1
 	if _, lines, whole := f.takeChanges(); whole || len(lines) != 1 {
-		t.Errorf("at the limit: %s", encode(lines))
+		t.Errorf("at the limit: %s", model.Encode(lines))
 	}
 	f.MarkRead(FirstRoom)
 	if _, lines, whole := f.takeChanges(); !whole || len(lines) != 2 || lines[1].Entry.Text != "stored" {
-		t.Errorf("over the limit: %s", encode(lines))
+		t.Errorf("over the limit: %s", model.Encode(lines))
 	}
 	check.Equal(t, "lines", f.state.lines, 2)
 }

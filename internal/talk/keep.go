@@ -137,7 +137,7 @@ func (c *Chat) expiring(keep time.Duration) (count int) {
 	rule := keepRule{c, keep, c.now()}
 	countIfLost := func(e *entry) {
 		isExtraCopy := e.Outgoing && e.To != e.firstRecipient()
-		isMessage := !e.isDeletion() && !isExtraCopy && c.room(e.Room).plain.isShown(e)
+		isMessage := !e.IsDeletion() && !isExtraCopy && c.room(e.Room).plain.isShown(e)
 		if isMessage && !rule.archives(e) {
 			count++
 		}
@@ -165,7 +165,7 @@ func (c *Chat) currentRule() keepRule { return keepRule{c, c.keep.Keep, c.keep.o
 
 // isTooOld reports whether an entry is older than the setting allows.
 func (k keepRule) isTooOld(e *entry) bool {
-	if k.keep == Forever || e.isNote() {
+	if k.keep == Forever || e.IsNote() {
 		return false
 	}
 	if e.LocalTime < unsetClock && k.chat.room(e.Room).nextOrder(k.now)-e.SortKey <= k.keep.Microseconds() {
@@ -176,7 +176,7 @@ func (k keepRule) isTooOld(e *entry) bool {
 
 // archives reports whether an entry belongs in the archive.
 func (k keepRule) archives(e *entry) bool {
-	if !e.isShared() || e.isDeletion() || e.State == Waiting {
+	if !e.isShared() || e.IsDeletion() || e.State == Waiting {
 		return false
 	}
 	hasAuthor := e.Outgoing && k.chat.seatOf(e.From.Guest) != nil
@@ -184,13 +184,13 @@ func (k keepRule) archives(e *entry) bool {
 	if e.Room == Whispers && !hasAuthor && !hasReceiver {
 		return false // only a former guest could read it
 	}
-	return e.isNote() || (k.keep > retention && !k.isTooOld(e))
+	return e.IsNote() || (k.keep > retention && !k.isTooOld(e))
 }
 
 // endsEarly reports whether a setting below the default ends an entry before its room does.
 func (k keepRule) endsEarly(e *entry) bool {
 	isInTransit := e.State == Held || e.OwesReceipt || e.FilePending
-	return k.keep < retention && !e.isDeletion() && !isInTransit && k.isTooOld(e)
+	return k.keep < retention && !e.IsDeletion() && !isInTransit && k.isTooOld(e)
 }
 
 // ending returns the entries that must leave the recent history of a room, oldest first.
@@ -217,7 +217,7 @@ func (k keepRule) ending(name string) (ending []*entry) {
 
 // isLastingDeletion reports whether an entry is a room's deletion that is within deletionLifetime.
 func (e *entry) isLastingDeletion(now time.Time) bool {
-	return e.isDeletion() && e.Room != Whispers && now.UnixMilli()-e.LocalTime <= deletionLifetime.Milliseconds()
+	return e.IsDeletion() && e.Room != Whispers && now.UnixMilli()-e.LocalTime <= deletionLifetime.Milliseconds()
 }
 
 // expire archives or drops the messages that have left the recent history, and reports whether there were any.
@@ -265,7 +265,7 @@ func (c *Chat) retire(r *room, ending []*entry, rule keepRule) {
 
 // isForged reports whether an entry of the room has a signature that is unchecked and wrong.
 func (r *room) isForged(e *entry) bool {
-	return r.quotas[e.quotaKey()].unverified[e] && !ed25519.Verify(e.Signer, e.ID[:], e.Signature)
+	return r.quotas[e.QuotaKey()].unverified[e] && !ed25519.Verify(e.Signer, e.ID[:], e.Signature)
 }
 
 func (c *Chat) noticeSkippedClock() {

@@ -13,9 +13,9 @@ import (
 func TestNoFloodEvictsWhatOthersWroteEarlier(t *testing.T) {
 	t.Parallel()
 	for name, sign := range map[string]func(r *record, i int){
-		"many keys": func(r *record, i int) { r.sign(signingKey(byte(10 + i))) },
+		"many keys": func(r *record, i int) { r.Sign(signingKey(byte(10 + i))) },
 		"the victim's key": func(r *record, _ int) {
-			r.sign(signingKey(1))
+			r.Sign(signingKey(1))
 			r.Signature[0]++
 		},
 	} {
@@ -29,7 +29,7 @@ func TestNoFloodEvictsWhatOthersWroteEarlier(t *testing.T) {
 				f.advance(time.Second)
 				f.must(f.host.Say(t.Context(), FirstRoom, "precious"))
 				r := f.roomRecord("precious")
-				r.sign(signingKey(1))
+				r.Sign(signingKey(1))
 				f.merge(bob, r, 0)
 			}
 			f.passMonth()

@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -423,17 +424,17 @@ func TestDeletionsOfPeersReachTheArchive(t *testing.T) {
 	task := syncTask{f.enter(bobID, "bob", version, flagDelete), FirstRoom}
 	live, missed, whisper := f.roomRecord("live"), f.roomRecord("missed"), f.whisperRecord("private")
 	for _, r := range []*record{&live, &missed, &whisper} {
-		r.sign(signingKey(1))
+		r.Sign(signingKey(1))
 	}
 	f.mergeAll(task, []agedRecord{{live, 0}, {missed, 0}})
-	f.whisperFromBob(encode(whisper))
+	f.whisperFromBob(model.Encode(whisper))
 	f.passMonth()
 	f.receive(bobID, packet{Record: new(deletionBy(signingKey(2), live))})
 	check.Equal(t, "archived", len(f.Archived(FirstRoom))+len(f.Archived(Whispers)), 3)
 
 	f.receive(bobID, packet{Record: new(deletionBy(signingKey(1), live))})
 	f.mergeAll(task, []agedRecord{{deletionBy(signingKey(1), missed), (34 * day).Milliseconds()}})
-	f.whisperFromBob(encode(envelope{Deletion: new(deletionBy(signingKey(1), whisper))}))
+	f.whisperFromBob(model.Encode(envelope{Deletion: new(deletionBy(signingKey(1), whisper))}))
 	check.Equal(t, "archived", len(f.Archived(FirstRoom))+len(f.Archived(Whispers)), 0)
 
 	f.passMonth()

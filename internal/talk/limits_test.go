@@ -31,8 +31,8 @@ func TestMessagesAreLimitedByCount(t *testing.T) {
 	t.Parallel()
 	r := newRoom()
 	add := func(name string, order int) (dropped []*entry) {
-		e := &entry{record: record{Name: name, Order: int64(order)}, SortKey: int64(order)}
-		e.ID = e.id()
+		e := &entry{Record: record{Name: name, Order: int64(order)}, SortKey: int64(order)}
+		e.ID = e.Record.ID()
 		r.put(e)
 		return r.trim(e)
 	}

@@ -1,7 +1,6 @@
 package talk
 
 import (
-	"cmp"
 	"fmt"
 	"strings"
 	"testing"
@@ -9,45 +8,6 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 )
-
-func TestOrdinaryNamesAreAcceptedAndShownUnchanged(t *testing.T) {
-	for _, name := range []string{
-		"Ana Cabello", "O'Brien", "O’Brien", "Zoë", "Иван", "Σοφία", "田中 太郎", "김민수", "דנה", "نگار\u200cها", "दुःख", "ශ්\u200dරී", "สมชาย",
-		"葛\U000e0100城", "Mia 👩\u200d💻", "Mia ❤\ufe0f\u200d🔥", "Tom 1\ufe0f\u20e3", "3F2A1B", "to", "ann 3F2A1", "a * b", `a\b`,
-	} {
-		cleaned, err := cleanName(name)
-		if cleaned != name || err != nil || QuoteName(name) != name {
-			t.Errorf("%q is cleaned to %q, %v, and shown as %s", name, cleaned, err, QuoteName(name))
-		}
-	}
-}
-
-func TestNamesThatAreRejectedButNeedNoQuotes(t *testing.T) {
-	for name, want := range map[string]string{
-		"Mia\u200d": `Mia\u200d`, "M\u200cia": `M\u200cia`, "Mia\ufe0f": `Mia\ufe0f`, "Mia\u034f": `Mia\u034f`, "\u200d田": `\u200d田`,
-		"Mia\u3164": `Mia\u3164`, "Mia\u2800": `Mia\u2800`, "Ян\u200d": `Ян\u200d`, "Mia\ue000": `Mia\ue000`,
-		"a[1]": "a[1]",
-	} {
-		_, err := cleanName(name)
-		check.Equal(t, want+" is rejected", err != nil, true)
-		check.Equal(t, "shown", QuoteName(name), want)
-	}
-}
-
-func TestNamesThatImitateTheTranscriptAreQuoted(t *testing.T) {
-	for name, want := range map[string]string{
-		"laptop (✓ann): ship it": "", "ann：hi": "", "ann꞉ hi": "", "annः hi": "", "Mia （guest of ann）": "", "∼ann": "",
-		"ann whispers": "", "ann whisрers": "", "ann in HR": "", "ann to bob": "", "ann offers x": "", "ann 3F0A1B": "",
-		"* bob": "", "» ann": "", " ann": "", "ann ": "", "a  b": "", "": "",
-		`a" (✓ann): \`: `a\" (✓ann): \\`, "a” (b": `a\u201d (b`,
-	} {
-		check.Equal(t, "shown", QuoteName(name), `"`+cmp.Or(want, name)+`"`)
-	}
-	guest := Who{Address: Address{Guest: miaID}, Name: "a:", Host: "b): hi"}
-	check.Equal(t, "guest", guest.String(), `"a:" (guest of "b): hi")`)
-	guest.Doubtful = true
-	check.Equal(t, "doubtful guest", guest.String(), `~"a:" (guest of ~"b): hi")`)
-}
 
 func TestAGuestCannotTakeALookalikeName(t *testing.T) {
 	f := newFixture(t)

@@ -43,26 +43,3 @@ func (m Message) IsNote() bool { return m.Own && m.Room == Whispers && m.To.Addr
 func (m Message) Compare(other Message) int {
 	return cmp.Or(cmp.Compare(m.Order, other.Order), cmp.Compare(m.ID, other.ID))
 }
-
-// A File describes an attachment.
-type File struct {
-	Name   string `json:"name"` // a relative path chosen by the sender: see SafePath
-	Size   int64  `json:"size"`
-	SHA256 string `json:"sha256"`
-	// Modified is the modification time in Unix milliseconds, or zero if it is unknown. The ID of the message
-	// does not cover it, because older chats drop it from the records that they relay.
-	Modified int64 `json:"modified,omitempty"`
-}
-
-// State is the delivery state of a whisper.
-type State string
-
-// The states of a whisper.
-const (
-	Waiting   State = "waiting"   // not delivered yet
-	Held      State = "held"      // the receiver is an offline guest, and their host stores it
-	Offered   State = "offered"   // the offer has arrived, but its file has not; never stored or sent
-	Delivered State = "delivered" // the receiver has it
-	Sent      State = "sent"      // sent to a program that does not acknowledge whispers
-	Failed    State = "failed"
-)

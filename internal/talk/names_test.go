@@ -1,24 +1,11 @@
 package talk
 
 import (
-	"strings"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
-
-func TestChosenNamesAreValidated(t *testing.T) {
-	for typed, want := range map[string]string{
-		" Ann\t Lee\r\n": "Ann Lee", "Zoe\u0308": "Zoë", "نگار\u200cها": "نگار\u200cها", "<b>x</b>": "<b>x</b>",
-		"": "", "...": "", "a\x1b[2J": "", "a\u202eb": "", "a\u200b": "", "✔ann": "", "x (guest of ann)": "", "ann: hi": "",
-		"caf\xe9": "", strings.Repeat("é", MaxName+1): "",
-	} {
-		if got, err := cleanName(typed); got != want || (err == nil) != (want != "") {
-			t.Errorf("%q is %q, %v; want %q", typed, got, err, want)
-		}
-	}
-}
 
 func TestNameMarks(t *testing.T) {
 	node := zyretest.Start(t, zyre.Config{})

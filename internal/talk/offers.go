@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -54,7 +55,7 @@ func (c *Chat) serveOffers(caller zyre.ID, request offersRequest) ([]byte, error
 		}
 	}
 	c.mu.Unlock()
-	return encode(page), nil
+	return model.Encode(page), nil
 }
 
 // SupportsOffers reports whether a peer is an online chat that serves previews and Offers. Older chats send
@@ -89,8 +90,8 @@ func (c *Chat) Offers(ctx context.Context, from zyre.ID, room string, cursor int
 	next = cursor
 	for _, o := range page {
 		r := o.Record
-		isAttachment := r.check() == nil && r.File != File{}
-		if !isAttachment || !r.isWrittenBy(from) || r.Room != room || o.Number <= next {
+		isAttachment := r.Check() == nil && r.File != File{}
+		if !isAttachment || !r.IsWrittenBy(from) || r.Room != room || o.Number <= next {
 			return nil, cursor, errMalformed
 		}
 		next = o.Number

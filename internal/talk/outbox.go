@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -211,13 +212,13 @@ func (c *Chat) callUntilAnswered(ctx context.Context, e *entry, before <-chan st
 		p, ok := c.node.Peer(e.To.Node)
 		identity, _ := c.node.Identity(e.To.Node)
 		hasRightKey := e.Receiver.Member == "" || identity.Name == e.Receiver.Member
-		if to, isParty := findParticipant(e.With, e.To); isParty {
+		if to, isParty := model.FindParticipant(e.With, e.To); isParty {
 			hasRightKey = identity.Key == to.Key
 		}
 		return ok && c.isChat(p.Headers) && hasRightKey
 	}
 	for ctx.Err() == nil && c.node.WaitFor(ctx, isHere) == nil {
-		if p, ok := c.node.Peer(e.To.Node); ok && e.isDeletion() && !hasFlag(p.Headers, flagDelete) {
+		if p, ok := c.node.Peer(e.To.Node); ok && e.IsDeletion() && !hasFlag(p.Headers, flagDelete) {
 			return nil, errors.ErrUnsupported
 		}
 		// NoWait keeps the call from waiting for a later session, whose key isHere has not checked.
@@ -244,7 +245,7 @@ func (c *Chat) AwaitOutbox(ctx context.Context) { c.awaitWhispers(ctx, maxWaitin
 func (c *Chat) awaitWhispers(ctx context.Context, most int) int {
 	for {
 		c.mu.Lock()
-		waiting := c.outbox.count(func(e *entry) bool { return c.host.wrote(e) && !e.isDeletion() })
+		waiting := c.outbox.count(func(e *entry) bool { return c.host.wrote(e) && !e.IsDeletion() })
 		inFlight := c.outbox.count(func(e *entry) bool {
 			_, isHere := c.node.Peer(e.To.Node)
 			return isHere && c.host.wrote(e)

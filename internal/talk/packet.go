@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -50,16 +51,7 @@ type receipt struct {
 	State State  `json:"state"`
 }
 
-func (p packet) frames() [][]byte { return [][]byte{[]byte(Header), encode(p)} }
-
-// encode returns the JSON of a value of this package.
-func encode(v any) []byte {
-	text, err := json.Marshal(v)
-	if err != nil {
-		panic("invariant: the chat's types can be encoded as JSON: " + err.Error())
-	}
-	return text
-}
+func (p packet) frames() [][]byte { return [][]byte{[]byte(Header), model.Encode(p)} }
 
 // isChat reports whether a node with these headers is a chat in the same cluster. All other nodes exchange
 // only plain text with this chat.

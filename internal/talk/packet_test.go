@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -17,7 +18,7 @@ func TestALiveRecordMustComeFromItsAuthor(t *testing.T) {
 	f.enter(carolID, "carol", version)
 	f.receive(carolID, packet{Record: new(f.roomRecord("sent by carol"))})
 	f.receive(bobID, packet{Record: new(f.whisperRecord("a whisper"))})
-	f.receive(bobID, packet{Record: new(f.roomRecord(strings.Repeat("x", maxRecordText+1)))})
+	f.receive(bobID, packet{Record: new(f.roomRecord(strings.Repeat("x", model.MaxRecordText+1)))})
 	elsewhere := f.roomRecord("another room")
 	elsewhere.Room = "TEA"
 	f.receive(bobID, packet{Record: &elsewhere})
@@ -78,8 +79,8 @@ func TestARecordCannotClaimToBeOurs(t *testing.T) {
 func TestPacketsAreLimitedInSize(t *testing.T) {
 	f := newFixture(t)
 	bob := f.enter(bobID, "bob", version)
-	f.receivePacket(bob, padded(encode(packet{Record: new(f.roomRecord("fits"))}), 128<<10))
-	f.receivePacket(bob, padded(encode(packet{Record: new(f.roomRecord("too large"))}), 128<<10+1))
+	f.receivePacket(bob, padded(model.Encode(packet{Record: new(f.roomRecord("fits"))}), 128<<10))
+	f.receivePacket(bob, padded(model.Encode(packet{Record: new(f.roomRecord("too large"))}), 128<<10+1))
 	f.want(FirstRoom, "fits")
 }
 
@@ -102,8 +103,8 @@ func TestPlainTextFromPeers(t *testing.T) {
 	f.shout(bobID, FirstRoom, full)
 	f.shout(bobID, FirstRoom, full+"y")
 	f.shout(bobID, FirstRoom, "\xff\r\n")
-	f.shout(carolID, FirstRoom, strings.Repeat("x", maxRecordText))
-	f.shout(carolID, FirstRoom, strings.Repeat("x", maxRecordText+1))
+	f.shout(carolID, FirstRoom, strings.Repeat("x", model.MaxRecordText))
+	f.shout(carolID, FirstRoom, strings.Repeat("x", model.MaxRecordText+1))
 	f.want(FirstRoom, full, full+"… (4097 bytes)", "\xff", full+"… (16201 bytes)")
 	check.Equal(t, "drafts", len(f.drafts), 2)
 	check.Equal(t, "entries in TEA", len(f.room("TEA").entries), 0)
@@ -160,7 +161,7 @@ func TestAPeerOnlyAdvancesTheTimeOfARoom(t *testing.T) {
 	f.enter(bobID, "bob", version)
 	now := f.clock.UnixMicro()
 	for _, tt := range []struct{ claimed, want int64 }{
-		{0, now}, {-5, now}, {maxOrder + 1, now}, {1000, 1001}, {500, 1001}, {2000, 2001}, {maxOrder, 2001},
+		{0, now}, {-5, now}, {model.MaxOrder + 1, now}, {1000, 1001}, {500, 1001}, {2000, 2001}, {model.MaxOrder, 2001},
 		{orderLimit(f.clock) + 1, 2001}, {orderLimit(f.clock), orderLimit(f.clock)},
 	} {
 		f.receive(bobID, packet{Presence: &presence{Rooms: map[string]int64{FirstRoom: tt.claimed, "TEA": 1}}})

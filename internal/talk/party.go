@@ -8,16 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
-
-// A message in a private conversation is an ordinary whisper to each recipient, accompanied by the list of
-// participants. The copy for the first recipient represents the message: the author sees only that one, and
-// all seats know the message by its ID.
-
-// MaxRecipients limits the people in a private conversation, not counting the author.
-const MaxRecipients = 20
 
 // A Party is a private conversation of three or more people, as one seat sees it.
 type Party struct {
@@ -25,50 +18,6 @@ type Party struct {
 	Others []Who  // everybody except the seat's user
 
 	all []participant
-}
-
-// A participant is a person in a private conversation. Lists of them are sorted, and include the author.
-type participant struct {
-	Address
-	Name string `json:"name"` // claimed by the author
-	Host string `json:"host,omitempty"`
-	// Key keeps replies from reaching another key that has taken over the node's ID.
-	Key          curve.Key `json:"key,omitzero"`
-	IsPersistent bool      `json:"lasting,omitempty"`
-}
-
-func (p participant) compare(other participant) int {
-	return cmp.Or(p.Node.Compare(other.Node), cmp.Compare(p.Guest, other.Guest))
-}
-
-func partyID(all []participant) string {
-	var texts []string
-	for _, p := range all {
-		texts = append(texts, string(p.Node[:]), p.Guest, string(p.Key[:]))
-	}
-	return hashOf(texts).String()
-}
-
-func findParticipant(all []participant, a Address) (participant, bool) {
-	i := slices.IndexFunc(all, func(p participant) bool { return p.Address == a })
-	if i < 0 {
-		return participant{}, false
-	}
-	return all[i], true
-}
-
-// isValidParty reports whether a list of participants is absent, or is well-formed and fits a whisper.
-func isValidParty(all []participant, r *record) bool {
-	for i, p := range all {
-		isSorted := i == 0 || all[i-1].compare(p) < 0
-		if !isSorted || p.Node.IsZero() || !isGuestID(p.Guest) || max(len(p.Name), len(p.Host)) > maxNameBytes {
-			return false
-		}
-	}
-	_, hasAuthor := findParticipant(all, r.From)
-	_, hasReceiver := findParticipant(all, r.To)
-	isComplete := hasAuthor && hasReceiver && len(all) > 2 && len(all) <= MaxRecipients+1
-	return all == nil || isComplete
 }
 
 // firstRecipient returns the receiver of the copy that represents a whisper.
@@ -85,9 +34,9 @@ func (e *entry) firstRecipient() Address {
 func (e *entry) setParty(all []participant) {
 	if all != nil {
 		e.With = all
-		first := e.record
+		first := e.Record
 		first.To = e.firstRecipient()
-		e.FirstID = first.id()
+		e.FirstID = first.ID()
 	}
 }
 
@@ -169,14 +118,14 @@ func (c *Chat) identify(p participant) (_ Who, isKnown bool) {
 
 // viewParty returns a private conversation as the seat sees it. The caller must hold mu.
 func (s *Seat) viewParty(all []participant) *Party {
-	party := &Party{ID: partyID(all), all: all}
+	party := &Party{ID: model.PartyID(all), all: all}
 	for _, p := range all {
 		if p.Address != s.address() {
 			who, _ := s.chat.identify(p)
 			party.Others = append(party.Others, s.chat.forDisplay(who))
 		}
 	}
-	slices.SortStableFunc(party.Others, func(a, b Who) int { return cmp.Compare(fold(a.Name), fold(b.Name)) })
+	slices.SortStableFunc(party.Others, func(a, b Who) int { return cmp.Compare(model.Fold(a.Name), model.Fold(b.Name)) })
 	return party
 }
 
@@ -198,14 +147,14 @@ func (s *Seat) NewParty(to []Who) (*Party, error) {
 		if p.Plain {
 			return nil, fmt.Errorf("%s is a program, and cannot join a private conversation: whisper to it separately", QuoteName(p.Name))
 		}
-		if _, isListed := findParticipant(all, p.Address); !isListed {
+		if _, isListed := model.FindParticipant(all, p.Address); !isListed {
 			all = append(all, participant{p.Address, p.Name, p.Host, p.key, p.isPersistent})
 		}
 	}
 	if len(all) <= 2 {
 		return nil, errCount
 	}
-	slices.SortFunc(all, participant.compare)
+	slices.SortFunc(all, participant.Compare)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return s.viewParty(all), nil
@@ -217,8 +166,8 @@ func (s *Seat) Parties() (parties []*Party) {
 	defer s.chat.mu.Unlock()
 	isListed := map[string]bool{}
 	for e := range s.chat.allWhispers() {
-		if e.With != nil && s.sees(e) && !isListed[partyID(e.With)] {
-			isListed[partyID(e.With)] = true
+		if e.With != nil && s.sees(e) && !isListed[model.PartyID(e.With)] {
+			isListed[model.PartyID(e.With)] = true
 			parties = append(parties, s.viewParty(e.With))
 		}
 	}
@@ -253,7 +202,7 @@ func (s *Seat) SendToParty(ctx context.Context, party *Party, uploads ...*Upload
 
 // checkParty returns an error unless the seat may send count messages to a private conversation.
 func (s *Seat) checkParty(party *Party, count int) error {
-	if _, isListed := findParticipant(party.all, s.address()); !isListed {
+	if _, isListed := model.FindParticipant(party.all, s.address()); !isListed {
 		return errors.New("you are not part of this private conversation")
 	}
 	if most := maxWaiting / (len(party.all) - 1); count > most {
@@ -292,7 +241,7 @@ func (s *Seat) whisperParty(ctx context.Context, all []participant, r record) (*
 	defer c.mu.Unlock()
 	for _, e := range copies {
 		if e.To.Node != c.node.ID() {
-			p, _ := findParticipant(all, e.To)
+			p, _ := model.FindParticipant(all, e.To)
 			c.addWhisper(e)
 			if e.State == Waiting {
 				c.trackWhisper(e, whisperLifetime(p.IsPersistent))
@@ -309,8 +258,8 @@ func (s *Seat) whisperParty(ctx context.Context, all []participant, r record) (*
 // postCopy returns the copy of a whisper for one participant, and posts its letter if it can have one.
 func (c *Chat) postCopy(ctx context.Context, e entry, all []participant, to participant, answered []*entry) *entry {
 	e.To = to.Address
-	e.sign(c.signer)
-	e.ID = e.id()
+	e.Sign(c.signer)
+	e.ID = e.Record.ID()
 	e.State = Waiting
 	e.setParty(all)
 	var isKnown bool

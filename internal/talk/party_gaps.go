@@ -3,18 +3,9 @@ package talk
 import (
 	"slices"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 )
-
-// Only its author delivers a message, so a reply can reach a member before the message that it answers. Each copy
-// of a reply therefore refers to the messages that precede it, and the receiver keeps the references that it
-// cannot resolve.
-
-// A reference identifies the receiver's copy of an earlier message in a private conversation.
-type reference struct {
-	ID   digest  `json:"id"`
-	From Address `json:"from"`
-	Age  int64   `json:"age"` // milliseconds from its arrival at the author of the reply to that reply
-}
 
 // answered returns the latest message of each member that the seat has received in a private conversation since
 // it last wrote there. An author's whispers arrive in order, so the latest stands for all of them.
@@ -42,9 +33,9 @@ func (s *Seat) answered(all []participant) (latest []*entry) {
 func referencesFor(reply *entry, answered []*entry) (references []reference) {
 	for _, e := range answered {
 		if e.From.Node != reply.To.Node {
-			theirs := e.record
+			theirs := e.Record
 			theirs.To = reply.To
-			references = append(references, reference{theirs.id(), e.From, reply.LocalTime - e.LocalTime})
+			references = append(references, reference{theirs.ID(), e.From, reply.LocalTime - e.LocalTime})
 		}
 	}
 	return references
@@ -57,7 +48,7 @@ func (c *Chat) unresolved(e *entry, references []reference) (missing []reference
 	whispers := c.room(Whispers)
 	maxAge := min(c.keep.Keep, retention) - time.UnixMilli(e.LocalTime).Sub(e.shownTime())
 	for _, ref := range references[:min(len(references), MaxRecipients)] {
-		_, isMember := findParticipant(e.With, ref.From)
+		_, isMember := model.FindParticipant(e.With, ref.From)
 		hasArrived := whispers.byID[ref.ID] != nil || slices.Contains(c.recentWhispers, ref.ID)
 		isRepeated := slices.ContainsFunc(missing, func(other reference) bool { return other.From == ref.From })
 		isPlausible := isMember && ref.From.Node != e.To.Node && !isRepeated
@@ -69,7 +60,7 @@ func (c *Chat) unresolved(e *entry, references []reference) (missing []reference
 		return nil
 	}
 	for _, other := range whispers.entries {
-		if other.isDeletion() {
+		if other.IsDeletion() {
 			missing = slices.DeleteFunc(missing, other.resolves)
 		}
 	}
@@ -85,7 +76,7 @@ func (e *entry) resolves(ref reference) bool {
 // fillGaps updates the replies that were missing a whisper, after it or its deletion has arrived. The caller must
 // hold mu.
 func (c *Chat) fillGaps(arrived *entry) {
-	if arrived.With == nil && !arrived.isDeletion() {
+	if arrived.With == nil && !arrived.IsDeletion() {
 		return
 	}
 	for _, e := range c.room(Whispers).entries {
@@ -103,7 +94,7 @@ func (c *Chat) missingAuthor(e *entry) *Who {
 	if !e.Incoming || len(e.After) == 0 {
 		return nil
 	}
-	p, _ := findParticipant(e.With, e.After[0].From)
+	p, _ := model.FindParticipant(e.With, e.After[0].From)
 	who, _ := c.identify(p)
 	return new(c.forDisplay(who))
 }

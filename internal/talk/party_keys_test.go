@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
@@ -27,7 +28,7 @@ func TestAnotherKeyMakesAnotherPrivateConversation(t *testing.T) {
 	check.Equal(t, "conversations", len(f.host.Parties()), 2)
 	party, err := f.host.Party(id)
 	f.must(err)
-	carol, _ := findParticipant(party.all, Address{Node: carolID})
+	carol, _ := model.FindParticipant(party.all, Address{Node: carolID})
 	check.Equal(t, "key that replies are sent to", carol.Key, curve.Key{1})
 }
 

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -19,7 +20,7 @@ func (s *Seat) FindParty(names []string) (Who, *Party, error) {
 	var unmetErr error
 	for _, name := range names {
 		found, err := s.Find(name)
-		isOwn := fold(name) == fold(s.Self().Name)
+		isOwn := model.Fold(name) == model.Fold(s.Self().Name)
 		switch {
 		case errors.As(err, new(ambiguousError)):
 			return Who{}, nil, err
@@ -99,7 +100,7 @@ func (c *Chat) meantBy(name string) func(participant) bool {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		who, _ := c.identify(p)
-		return fold(who.Name) == fold(name)
+		return model.Fold(who.Name) == model.Fold(name)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -79,7 +80,7 @@ func TestAnAmbiguousNameMeansNobodyInAReply(t *testing.T) {
 	f.wantNoParty("bob,zoe", "match 2 conversations")
 
 	f.receiveWith(participant{Address: Address{Node: zyre.ID{0xd2}}, Name: zoe.ID()})
-	f.admit(strings.Repeat("e", guestDigits), zoe.ID())
+	f.admit(strings.Repeat("e", model.GuestDigits), zoe.ID())
 	f.wantParty("bob,"+zoe.ID(), zoe)
 
 	// A name that spells the start of another online person's ID is ambiguous.

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -46,9 +47,9 @@ func TestAPrivateConversationWithGuests(t *testing.T) {
 		time.Sleep(time.Second)
 		wantStates(t, ann.seat(), Delivered)
 		check.Equal(t, "events: waiting, held, delivered", len(ann.shown(Said, Changed)), 3)
-		bob.current().MarkReadUpTo(Whispers, ann.seat().Self(), maxOrder)
+		bob.current().MarkReadUpTo(Whispers, ann.seat().Self(), model.MaxOrder)
 		check.Equal(t, "unread", bob.current().Unread(Whispers), 1)
-		bob.current().MarkPartyRead(party.ID, maxOrder)
+		bob.current().MarkPartyRead(party.ID, model.MaxOrder)
 		check.Equal(t, "unread", bob.current().Unread(Whispers), 0)
 		check.Equal(t, "outsiders' parties", len(outsider.Parties())+len(eve.seat().Parties()), 0)
 		check.Equal(t, "refused", outsider.WhisperParty(t.Context(), party, "hi") != nil, true)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/naming"
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -109,7 +110,7 @@ func (c *Chat) Forget(a Address) error {
 // entered records a peer. The caller must hold mu.
 func (c *Chat) entered(ev *zyre.Event) *peer {
 	p := &peer{
-		id: ev.Peer, name: validName(ev.Name), command: validName(ev.Headers[commandHeader]), enteredAt: c.now().UnixMilli(),
+		id: ev.Peer, name: model.ValidName(ev.Name), command: model.ValidName(ev.Headers[commandHeader]), enteredAt: c.now().UnixMilli(),
 		rooms: map[string]bool{}, fetched: map[string]map[int64]digest{},
 		inCluster: ev.Headers[clusterHeader] == c.cluster, isChat: c.isChat(ev.Headers),
 	}
@@ -174,16 +175,16 @@ func (c *Chat) forgetContact() {
 func (c *Chat) receivePresence(p *peer, in *presence) {
 	before := p.who().Name
 	p.nick = ""
-	if name, err := cleanName(in.Name); err == nil && p.member == "" && !c.isReserved(name) {
+	if name, err := model.CleanName(in.Name); err == nil && p.member == "" && !c.isReserved(name) {
 		p.nick = name
 	}
-	if now := p.who().Name; fold(now) != fold(before) {
+	if now := p.who().Name; model.Fold(now) != model.Fold(before) {
 		c.notice("%s is now called %s.", QuoteName(before), QuoteName(now))
 	}
 	p.guests = nil
 	for _, guest := range in.Guests[:min(len(in.Guests), MaxGuests)] {
 		isRepeated := slices.ContainsFunc(p.guests, func(other guestInfo) bool { return other.ID == guest.ID })
-		if name, err := cleanName(guest.Name); err == nil && isHex(guest.ID, guestDigits) && !isRepeated {
+		if name, err := model.CleanName(guest.Name); err == nil && model.IsHex(guest.ID, model.GuestDigits) && !isRepeated {
 			p.guests = append(p.guests, guestInfo{ID: guest.ID, Name: name, Here: guest.Here})
 		}
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/order"
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -108,14 +109,14 @@ func (s *Seat) Find(name string) ([]Person, error) {
 	if owners, reserved := s.chat.node.Owners(name); reserved {
 		return findMember(people, name, owners)
 	}
-	digits := strings.NewReplacer("-", "", "{", "", "}", "").Replace(fold(name))
+	digits := strings.NewReplacer("-", "", "{", "", "}", "").Replace(model.Fold(name))
 	isName := !isFullID(name)
 	isCalled := func(p Person) bool {
-		hasNodeName := name != "" && fold(p.nodeName) == fold(name)
-		hasName := hasNodeName || fold(p.Name) == fold(name)
+		hasNodeName := name != "" && model.Fold(p.nodeName) == model.Fold(name)
+		hasName := hasNodeName || model.Fold(p.Name) == model.Fold(name)
 		return isName && hasName
 	}
-	hasPrefix := func(p Person) bool { return len(digits) >= minPrefix && strings.HasPrefix(fold(p.ID()), digits) }
+	hasPrefix := func(p Person) bool { return len(digits) >= minPrefix && strings.HasPrefix(model.Fold(p.ID()), digits) }
 	// The first rule with a match decides. Hosts come first, so that a guest cannot intercept whispers
 	// by choosing a host's name.
 	for _, matches := range []func(Person) bool{
@@ -142,7 +143,7 @@ func (s *Seat) Find(name string) ([]Person, error) {
 			return found, nil
 		}
 	}
-	if fold(s.Self().Name) == fold(name) {
+	if model.Fold(s.Self().Name) == model.Fold(name) {
 		return nil, fmt.Errorf("you are the only user named %q", name)
 	}
 	if len(people) == 0 {

@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/zyremesh/go-zyre/bridge/engine"
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -16,8 +17,6 @@ import (
 const (
 	// maxPlain limits the text that is kept of one frame from another program, in bytes.
 	maxPlain = 4096
-	// guestPrefixBytes is an upper limit for the prefix that plainText puts before a guest's text.
-	guestPrefixBytes = 200
 
 	// recorderDelay staggers the recording of plain text: a chat waits this long for itself and for each chat
 	// with a lower ID, so that usually only one chat creates the record.
@@ -27,7 +26,7 @@ const (
 )
 
 // hasRecord reports whether a chat that shouts this plain text also sends a record of it.
-func hasRecord(shout []byte) bool { return len(shout) <= maxRecordText && utf8.Valid(shout) }
+func hasRecord(shout []byte) bool { return len(shout) <= model.MaxRecordText && utf8.Valid(shout) }
 
 // plainText returns the form of a message that other programs receive.
 func plainText(r *record) []byte {
@@ -85,7 +84,7 @@ func (c *Chat) receivePlain(p *peer, ev *zyre.Event) {
 		if ev.Kind == zyre.Whisper {
 			r.To = c.host.address()
 			r.Order = c.room(Whispers).nextOrder(c.now())
-			_, _ = c.acceptWhisper(envelope{record: r}, p.member, true) // fails only if the receiver is a guest
+			_, _ = c.acceptWhisper(envelope{Record: r}, p.member, true) // fails only if the receiver is a guest
 			continue
 		}
 		r.Room = ev.Group
@@ -101,13 +100,13 @@ func (c *Chat) receivePlain(p *peer, ev *zyre.Event) {
 func (c *Chat) addPlain(p *peer, r record) {
 	if !r.Ephemeral {
 		index := c.room(r.Room).plain
-		if e := index.arrived(r.textID(), c.now()); e != nil {
+		if e := index.arrived(r.TextID(), c.now()); e != nil {
 			c.confirm(e, p.member)
 			return
 		}
 		r.Occurrence = 1
-		if latest := index.latest[r.textID()]; latest != nil {
-			r.Occurrence = min(latest.Occurrence+1, maxOrder)
+		if latest := index.latest[r.TextID()]; latest != nil {
+			r.Occurrence = min(latest.Occurrence+1, model.MaxOrder)
 		}
 	}
 	e := c.newEntry(r, 0)
@@ -176,7 +175,7 @@ func (c *Chat) commitDrafts(ctx context.Context, at time.Time) int {
 		}
 		d.entry.provisional = false
 		c.store(d.entry)
-		written = append(written, d.entry.record)
+		written = append(written, d.entry.Record)
 		return true
 	})
 	left := len(c.drafts)

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 )
 
 // matchWindow is how long after its record a plain shout may arrive and still be matched with it.
@@ -14,18 +16,13 @@ const matchWindow = time.Minute
 // first is shown.
 type plainIndex struct {
 	duplicates map[digest][]*entry // by shownID, sorted
-	latest     map[digest]*entry   // by textID: the entry with the highest Occurrence
-	// expected contains, by textID, records from other chats whose shouts have not arrived here yet.
+	latest     map[digest]*entry   // by TextID: the entry with the highest Occurrence
+	// expected contains, by TextID, records from other chats whose shouts have not arrived here yet.
 	expected map[digest][]*entry
 }
 
 func newPlainIndex() plainIndex {
 	return plainIndex{duplicates: map[digest][]*entry{}, latest: map[digest]*entry{}, expected: map[digest][]*entry{}}
-}
-
-// textID identifies a text from one program in one room, however often it is repeated.
-func (r *record) textID() digest {
-	return hashOf([]string{r.Room, string(r.From.Node[:]), r.Name, r.Text})
 }
 
 // shownID returns the ID that seats see. Duplicate records of one shout share it, as do the
@@ -37,8 +34,8 @@ func (e *entry) shownID() digest {
 	case e.isArchived:
 		return e.archiveID()
 	}
-	text := e.textID()
-	return hashOf([]string{string(text[:])}, e.Occurrence)
+	text := e.TextID()
+	return model.HashOf([]string{string(text[:])}, e.Occurrence)
 }
 
 func (h plainIndex) add(e *entry) {
@@ -48,8 +45,8 @@ func (h plainIndex) add(e *entry) {
 	id := e.shownID()
 	h.duplicates[id] = append(h.duplicates[id], e)
 	slices.SortFunc(h.duplicates[id], (*entry).compare)
-	if latest := h.latest[e.textID()]; latest == nil || latest.Occurrence <= e.Occurrence {
-		h.latest[e.textID()] = e
+	if latest := h.latest[e.TextID()]; latest == nil || latest.Occurrence <= e.Occurrence {
+		h.latest[e.TextID()] = e
 	}
 }
 
@@ -64,18 +61,18 @@ func (h plainIndex) remove(e *entry) {
 		delete(h.duplicates, id)
 	}
 	switch {
-	case h.latest[e.textID()] != e:
+	case h.latest[e.TextID()] != e:
 	case len(left) > 0:
-		h.latest[e.textID()] = left[0]
+		h.latest[e.TextID()] = left[0]
 	default:
-		delete(h.latest, e.textID())
-		delete(h.expected, e.textID())
+		delete(h.latest, e.TextID())
+		delete(h.expected, e.TextID())
 	}
 }
 
 // expect notes that the shout of a record is still to arrive, so that it is not shown twice.
 func (h plainIndex) expect(e *entry) {
-	if text := e.textID(); h.latest[text] != nil && len(h.expected[text]) < PerPerson {
+	if text := e.TextID(); h.latest[text] != nil && len(h.expected[text]) < PerPerson {
 		h.expected[text] = append(h.expected[text], e)
 	}
 }

@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 )
 
 const (
@@ -28,7 +30,7 @@ func (c *Chat) checkOutbox(from Address, to Who, count int) error {
 	var total, waiting int
 	for e := range c.outbox.waiting {
 		// A guest's deletions count too, or whispering and deleting in turn would fill the box.
-		isCounted := from.Guest != "" || !e.isDeletion()
+		isCounted := from.Guest != "" || !e.IsDeletion()
 		if e.From != from || !isCounted {
 			continue
 		}
@@ -62,7 +64,7 @@ type Queue struct {
 // isQueued reports whether a waiting entry is a message of the seat that has not been deleted. The caller must
 // hold mu.
 func (s *Seat) isQueued(e *entry) bool {
-	return s.wrote(e) && !e.isDeletion() && s.chat.room(Whispers).byID[deletionID(e.Signer, e.ID)] == nil
+	return s.wrote(e) && !e.IsDeletion() && s.chat.room(Whispers).byID[model.DeletionID(e.Signer, e.ID)] == nil
 }
 
 // Queues returns the seat's queues that are not empty, sorted by name.
@@ -85,7 +87,7 @@ func (s *Seat) Queues() (queues []Queue) {
 		queues = append(queues, Queue{To: c.forDisplay(e.Receiver), Count: counts[to], Here: c.peers[to.Node] != nil})
 	}
 	slices.SortFunc(queues, func(a, b Queue) int {
-		return cmp.Or(cmp.Compare(fold(a.To.Name), fold(b.To.Name)), cmp.Compare(a.To.ID(), b.To.ID()))
+		return cmp.Or(cmp.Compare(model.Fold(a.To.Name), model.Fold(b.To.Name)), cmp.Compare(a.To.ID(), b.To.ID()))
 	})
 	return queues
 }

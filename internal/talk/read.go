@@ -1,6 +1,10 @@
 package talk
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/zyremesh/go-zyre/internal/talk/model"
+)
 
 // MarkReadUpTo records that the host has read the messages of a room whose Order is at most order. In
 // Whispers, it marks only those from the person with from's Address and Member.
@@ -13,7 +17,7 @@ func (c *Chat) MarkReadUpTo(room string, from Who, order int64) {
 
 // MarkPartyRead is like MarkReadUpTo for the private conversation with the given ID.
 func (c *Chat) MarkPartyRead(id string, order int64) {
-	c.markReadWhere(Whispers, order, func(e *entry) bool { return c.isUnread(e) && partyID(e.With) == id })
+	c.markReadWhere(Whispers, order, func(e *entry) bool { return c.isUnread(e) && model.PartyID(e.With) == id })
 }
 
 // UnreadMessages returns all messages in a room or in Whispers that the host has not read, oldest first.

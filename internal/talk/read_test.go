@@ -4,6 +4,7 @@ import (
 	"errors"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
@@ -23,7 +24,7 @@ func TestMarkReadUpToMarksOneConversationAndIsStored(t *testing.T) {
 
 	room := c.host.Messages(FirstRoom, -1)
 	c.MarkReadUpTo(FirstRoom, Who{}, room[0].Order-1)
-	c.MarkReadUpTo("elsewhere", Who{}, maxOrder)
+	c.MarkReadUpTo("elsewhere", Who{}, model.MaxOrder)
 	hasRead := func() (found bool) {
 		for _, ev := range page.Take() {
 			found = found || ev.Kind == Read
@@ -33,8 +34,8 @@ func TestMarkReadUpToMarksOneConversationAndIsStored(t *testing.T) {
 	check.Equal(t, "event without a change", hasRead(), false)
 	c.MarkReadUpTo(FirstRoom, Who{}, room[1].Order)
 	check.Equal(t, "event", hasRead(), true)
-	c.MarkReadUpTo(Whispers, Who{Address: tom.address(), Member: "another key"}, maxOrder)
-	c.MarkReadUpTo(Whispers, mia.Self(), maxOrder)
+	c.MarkReadUpTo(Whispers, Who{Address: tom.address(), Member: "another key"}, model.MaxOrder)
+	c.MarkReadUpTo(Whispers, mia.Self(), model.MaxOrder)
 	stop()
 
 	c, stop = startIn(t, Options{Dir: dir})

@@ -6,6 +6,8 @@ import (
 	"crypto/ed25519"
 	"slices"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 )
 
 // Limits of a room's history. Each author has a quota, so a flood displaces only the flooder's messages.
@@ -23,14 +25,14 @@ const (
 
 // An entry is a record together with what this chat knows about it. It is stored in the history file.
 type entry struct {
-	ID         digest `json:"id"`
-	record     `json:"record"`
-	LocalTime  int64  `json:"at"`               // when it was written, in Unix milliseconds by the local clock
-	SortKey    int64  `json:"place"`            // see room.sortKey; the time of arrival for a whisper
-	FromAuthor bool   `json:"direct,omitempty"` // it was received from its author, not only relayed
-	Member     string `json:"member,omitempty"` // the author's authenticated name at that time
-	Unread     bool   `json:"unread,omitempty"`
-	Plain      bool   `json:"plain,omitempty"`
+	ID           digest `json:"id"`
+	model.Record `json:"record"`
+	LocalTime    int64  `json:"at"`               // when it was written, in Unix milliseconds by the local clock
+	SortKey      int64  `json:"place"`            // see room.sortKey; the time of arrival for a whisper
+	FromAuthor   bool   `json:"direct,omitempty"` // it was received from its author, not only relayed
+	Member       string `json:"member,omitempty"` // the author's authenticated name at that time
+	Unread       bool   `json:"unread,omitempty"`
+	Plain        bool   `json:"plain,omitempty"`
 	// A local seat is the author (Outgoing) or the receiver (Incoming). A whisper between two local
 	// seats is both.
 	Outgoing bool `json:"outgoing,omitempty"`
@@ -71,7 +73,7 @@ func (e *entry) compare(other *entry) int {
 // size estimates the memory of the entry, in bytes.
 func (e *entry) size() int {
 	const perParticipant = 100
-	size := e.record.size() // without After, which changes and is shorter than With
+	size := e.Record.Size() // without After, which changes and is shorter than With
 	for _, p := range e.With {
 		size += perParticipant + len(p.Name) + len(p.Host)
 	}
@@ -129,12 +131,12 @@ func newRoom() *room {
 func (r *room) put(e *entry) {
 	r.insert(e)
 	r.byID[e.ID] = e
-	key := e.quotaKey()
+	key := e.QuotaKey()
 	if r.quotas[key] == nil {
 		r.quotas[key] = &quota{unverified: map[*entry]bool{}}
 	}
 	r.quotas[key].insert(e)
-	if len(e.Signer) > 0 && !e.Outgoing && !e.isDeletion() {
+	if len(e.Signer) > 0 && !e.Outgoing && !e.IsDeletion() {
 		r.quotas[key].unverified[e] = true
 	}
 	if sum := e.File.SHA256; sum != "" {
@@ -149,7 +151,7 @@ func (r *room) put(e *entry) {
 func (r *room) drop(e *entry) {
 	r.remove(e)
 	delete(r.byID, e.ID)
-	key := e.quotaKey()
+	key := e.QuotaKey()
 	r.quotas[key].remove(e)
 	delete(r.quotas[key].unverified, e)
 	if len(r.quotas[key].entries) == 0 {
@@ -169,7 +171,7 @@ func (r *room) isOverfull() bool { return len(r.entries) > maxRoomMessages || r.
 // trim enforces the limits after put(e), and returns the dropped entries. It drops only from e's quota:
 // first the forgeries that it finds, then the oldest entries, which may include e. A forged e evicts nothing.
 func (r *room) trim(e *entry) (dropped []*entry) {
-	q := r.quotas[e.quotaKey()]
+	q := r.quotas[e.QuotaKey()]
 	isOver := func() bool { return len(q.entries) > PerPerson || q.bytes > maxPersonBytes || r.isOverfull() }
 	if !isOver() {
 		return nil

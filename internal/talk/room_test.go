@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -22,8 +23,8 @@ func keyOf(name string) ed25519.PrivateKey {
 // longEntry returns a message of the greatest size, signed unless key is nil.
 func longEntry(name string, key ed25519.PrivateKey, order int) *entry {
 	r := record{Room: FirstRoom, From: Address{Node: zyre.ID{1}}, Name: name, Order: int64(order), Text: longText}
-	r.sign(key)
-	return &entry{ID: r.id(), record: r, SortKey: r.Order}
+	r.Sign(key)
+	return &entry{ID: r.ID(), Record: r, SortKey: r.Order}
 }
 
 var longText = strings.Repeat("x", MaxText)
@@ -44,7 +45,7 @@ func TestAFloodEvictsOnlyItsOwnMessages(t *testing.T) {
 			e := longEntry("ann", nil, i)
 			e.Signer = ann.Public().(ed25519.PublicKey)
 			e.Signature = make([]byte, ed25519.SignatureSize)
-			e.ID = e.id()
+			e.ID = e.Record.ID()
 			return e
 		},
 	} {
@@ -78,7 +79,7 @@ func TestAQuotaKeepsTheNewestInAnyOrderOfArrival(t *testing.T) {
 	down := newRoom()
 	short := func(order int) *entry {
 		r := record{Room: FirstRoom, Name: "bot", Order: int64(order)}
-		return &entry{ID: r.id(), record: r, SortKey: r.Order}
+		return &entry{ID: r.ID(), Record: r, SortKey: r.Order}
 	}
 	const count = PerPerson + 5
 	for i := range count {
@@ -97,30 +98,10 @@ func TestAForgedOrderExpiresNoMessages(t *testing.T) {
 	e.LocalTime = now.UnixMilli()
 	r.add(e)
 	far := longEntry("bob", nil, 0)
-	far.SortKey = maxOrder
+	far.SortKey = model.MaxOrder
 	r.add(far)
-	if r.hasExpired(e, now.Add(retention)) || !r.hasExpired(e, now.Add(retention+time.Second)) || r.nextOrder(now) != maxOrder {
+	if r.hasExpired(e, now.Add(retention)) || !r.hasExpired(e, now.Add(retention+time.Second)) || r.nextOrder(now) != model.MaxOrder {
 		t.Error("the order has changed the life of a message, or is out of range")
-	}
-}
-
-// No peer can replace a message, because any other content has another ID.
-func TestEveryFieldIsPartOfTheID(t *testing.T) {
-	seen := map[digest]string{}
-	node := `"` + zyre.ID{1}.String() + `"`
-	for _, text := range []string{
-		`{}`, `{"room":"a"}`, `{"name":"a"}`, `{"host":"a"}`, `{"text":"a"}`, `{"order":1}`, `{"time":1}`, `{"heard":1}`,
-		`{"to":{"guest":"a"}}`, `{"from":{"guest":"a"}}`, `{"to":{"node":` + node + `}}`, `{"from":{"node":` + node + `}}`,
-		`{"file":{"name":"a"}}`, `{"file":{"sha256":"a"}}`, `{"file":{"size":1}}`, `{"fleeting":true}`, `{"signer":"YQ=="}`,
-	} {
-		var r record
-		if err := json.Unmarshal([]byte(text), &r); err != nil {
-			t.Fatal(err)
-		}
-		if other, ok := seen[r.id()]; ok {
-			t.Errorf("%s has the ID of %s", text, other)
-		}
-		seen[r.id()] = text
 	}
 }
 
@@ -128,13 +109,13 @@ func TestEveryFieldIsPartOfTheID(t *testing.T) {
 func FuzzHistory(f *testing.F) {
 	e := longEntry("ann", keyOf("ann"), 1)
 	e.Text = "hello\n"
-	f.Add(append(encode(agedRecord{e.record, 5}), '\n'))
+	f.Add(append(model.Encode(agedRecord{e.Record, 5}), '\n'))
 	f.Fuzz(func(t *testing.T, text []byte) {
 		records, _ := decodeHistory(text, FirstRoom)
 		for _, r := range records {
 			c := newChat("", Options{})
 			var l journalRecord
-			if err := json.Unmarshal(encode(journalRecord{Entry: c.newEntry(r.record, 0)}), &l); err != nil || !c.replay(l) {
+			if err := json.Unmarshal(model.Encode(journalRecord{Entry: c.newEntry(r.Record, 0)}), &l); err != nil || !c.replay(l) {
 				t.Fatalf("%+v cannot be read again: %v", r, err)
 			}
 			if days := c.room(FirstRoom).days(); len(days) != 1 {

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"sort"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 )
 
 // Each room has a logical clock, the time of the room, that orders its messages. It starts at the first
@@ -22,7 +24,7 @@ const (
 	// baseOrderLimit is the highest order that every chat accepts, even one whose clock says 1970.
 	baseOrderLimit = 100 * yearLength
 	// topOrderLimit leaves space for further messages at a chat whose clock is far ahead.
-	topOrderLimit = maxOrder - 10*yearLength
+	topOrderLimit = model.MaxOrder - 10*yearLength
 
 	// maxPause limits how far one message advances the time of a room, so that a clock that jumps ahead does
 	// not make the other messages expire.
@@ -34,7 +36,7 @@ const (
 // orderLimit returns the highest plausible order. It rises faster than the time of a room, so that a room
 // that a peer has moved to one chat's limit is soon below the limits of chats with slower clocks too.
 func orderLimit(now time.Time) int64 {
-	clock := min(max(0, now.UnixMicro()), maxOrder)
+	clock := min(max(0, now.UnixMicro()), model.MaxOrder)
 	return min(baseOrderLimit+clock+clock/2, topOrderLimit)
 }
 
@@ -72,7 +74,7 @@ func (r *room) nextOrder(now time.Time) int64 {
 		order = clock
 	}
 	order = min(order, orderLimit(now))
-	return min(max(order, last+1), maxOrder)
+	return min(max(order, last+1), model.MaxOrder)
 }
 
 // firstOrder returns the order that starts the time of a room. It is plausible for every chat.

@@ -5,12 +5,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 func TestOrderLimit(t *testing.T) {
 	const year = 365 * 24 * time.Hour
-	for clock, want := range map[time.Duration]int64{-year: 100 * yearLength, 60 * year: 190 * yearLength, 200 * year: maxOrder - 10*yearLength} {
+	for clock, want := range map[time.Duration]int64{-year: 100 * yearLength, 60 * year: 190 * yearLength, 200 * year: model.MaxOrder - 10*yearLength} {
 		check.Equal(t, fmt.Sprint(clock), orderLimit(time.Unix(0, 0).Add(clock)), want)
 	}
 	check.Equal(t, "first order with a wrong clock", newRoom().nextOrder(time.Unix(0, 0).Add(200*year)), 100*yearLength)
@@ -18,7 +19,7 @@ func TestOrderLimit(t *testing.T) {
 
 func TestALiveOrderCannotExhaustTheTimeOfARoom(t *testing.T) {
 	limit := orderLimit(newFixture(t).clock)
-	for order, isPlausible := range map[int64]bool{limit: true, limit + 1: false, maxOrder: false} {
+	for order, isPlausible := range map[int64]bool{limit: true, limit + 1: false, model.MaxOrder: false} {
 		f := newFixture(t)
 		f.enter(bobID, "bob", version)
 		f.must(f.host.Say(t.Context(), FirstRoom, "0"))
@@ -38,7 +39,7 @@ func TestAFalseAgeCannotMoveARoomPastTheLimit(t *testing.T) {
 	f := newFixture(t)
 	task := syncTask{f.enter(bobID, "bob", version), FirstRoom}
 	edge, far := f.roomRecord("edge"), f.roomRecord("far")
-	edge.Order, far.Order = orderLimit(f.clock)-5, maxOrder
+	edge.Order, far.Order = orderLimit(f.clock)-5, model.MaxOrder
 	f.mergeAll(task, []agedRecord{{edge, maxPause.Milliseconds()}})
 	check.Equal(t, "next order", f.room(FirstRoom).nextOrder(f.clock), orderLimit(f.clock))
 	check.Equal(t, "place", f.mergeAll(task, []agedRecord{{far, 1}})[0].SortKey, orderLimit(f.clock))
@@ -50,7 +51,7 @@ func TestImplausibleHistoryIsSortedByAge(t *testing.T) {
 	task := syncTask{f.enter(bobID, "bob", version), FirstRoom}
 	for _, days := range []int64{10, 1, 20, 9, 2, 0} {
 		r := f.roomRecord(fmt.Sprint(days))
-		r.Order = maxOrder
+		r.Order = model.MaxOrder
 		f.mergeAll(task, []agedRecord{{r, days * day}})
 	}
 	f.must(f.host.Say(t.Context(), FirstRoom, "now"))
@@ -78,9 +79,9 @@ func TestAStoredRoomAtTheMaximumOrderIsRepaired(t *testing.T) {
 		want = append(want, fmt.Sprint(i))
 		stored := f.roomRecord(want[i])
 		if i > 0 {
-			stored.Order = maxOrder
+			stored.Order = model.MaxOrder
 		}
-		r.put(&entry{ID: stored.id(), record: stored, SortKey: stored.Order, LocalTime: stored.Time})
+		r.put(&entry{ID: stored.ID(), Record: stored, SortKey: stored.Order, LocalTime: stored.Time})
 		f.advance(time.Second)
 	}
 	st := &state{dir: t.TempDir()}

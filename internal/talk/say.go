@@ -9,6 +9,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -73,7 +74,7 @@ func (s *Seat) say(ctx context.Context, r record) (*entry, error) {
 	case !s.ReachesPrograms():
 		c.noticeWithheld(r.Room)
 	case r.File == (File{}) || s.guest != "": // programs get the host's own files from package content
-		if err := c.node.Shout(ctx, r.Room, plainText(&e.record)); err != nil {
+		if err := c.node.Shout(ctx, r.Room, plainText(&e.Record)); err != nil {
 			return nil, err
 		}
 	}
@@ -83,11 +84,11 @@ func (s *Seat) say(ctx context.Context, r record) (*entry, error) {
 		c.addEntry(e)
 	}
 	if r.File != (File{}) {
-		c.addOffer(e.record)
+		c.addOffer(e.Record)
 	}
 	c.emitMessage(Said, e)
 	c.mu.Unlock()
-	return e, c.pushRecord(ctx, &e.record)
+	return e, c.pushRecord(ctx, &e.Record)
 }
 
 // compose fills in the author, times and signature of a record, and returns its entry.
@@ -109,11 +110,11 @@ func (s *Seat) compose(r record) (*entry, error) {
 	r.Name = self.Name
 	r.Host = self.Host
 	if s.isDevice {
-		r.Host = self.Name // see isFromDevice
+		r.Host = self.Name // see IsFromDevice
 	}
 	r.Time = cmp.Or(r.Time, c.now().UnixMilli()) // already set for the records of a batch
 	r.Order = c.room(r.Room).nextOrder(c.now())
-	r.sign(c.signer)
+	r.Sign(c.signer)
 	e := c.newEntry(r, 0)
 	e.FromAuthor = true
 	e.Member = self.Member
@@ -149,7 +150,7 @@ func (c *Chat) pushRecord(ctx context.Context, r *record) error {
 	frames := packet{Record: r}.frames()
 	var errs []error
 	for _, p := range c.node.PeersByGroup(r.Room) {
-		isUnsupported := r.isDeletion() && !hasFlag(p.Headers, flagDelete)
+		isUnsupported := r.IsDeletion() && !hasFlag(p.Headers, flagDelete)
 		if !c.isChat(p.Headers) || isUnsupported {
 			continue
 		}
@@ -166,16 +167,16 @@ func (c *Chat) pushRecord(ctx context.Context, r *record) error {
 func (c *Chat) noticeTooLarge(p zyre.Peer) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.noticeOnce(p.ID.String(), "%s misses messages, because their node's limit on the message size is too low.", QuoteName(validName(p.Name)))
+	c.noticeOnce(p.ID.String(), "%s misses messages, because their node's limit on the message size is too low.", QuoteName(model.ValidName(p.Name)))
 }
 
 // receiveRecord handles a live record. A chat may send its own messages and its records of plain text.
 // Anything else must arrive through a sync, which marks it as relayed. The caller must hold mu.
 func (c *Chat) receiveRecord(p *peer, r record) {
-	isFromAuthor := r.isWrittenBy(p.id)
+	isFromAuthor := r.IsWrittenBy(p.id)
 	isPlainRecord := r.Occurrence > 0 && c.hasHistory()
 	isAllowed := isFromAuthor || isPlainRecord
-	if !isAllowed || r.check() != nil || !slices.Contains(c.joined, r.Room) {
+	if !isAllowed || r.Check() != nil || !slices.Contains(c.joined, r.Room) {
 		return
 	}
 	e, isNew := c.merge(p, r, 0)
@@ -193,9 +194,9 @@ func (c *Chat) receiveRecord(p *peer, r record) {
 // merge adds a record from p to its room, and reports whether it is new to the seats. It also returns
 // an entry if the limits reject the record. The caller must hold mu.
 func (c *Chat) merge(p *peer, r record, age time.Duration) (e *entry, isNew bool) {
-	isFromAuthor := r.isWrittenBy(p.id)
+	isFromAuthor := r.IsWrittenBy(p.id)
 	e = c.newEntry(r, age)
-	if r.isDeletion() {
+	if r.IsDeletion() {
 		c.applyDeletion(e)
 		return e, false
 	}

@@ -29,7 +29,7 @@ func (s *Seat) Search(words string, n int) []Message {
 			if len(found) == limit || c.ctx.Err() != nil {
 				break
 			}
-			if q.matches(&e.record) { // safe without mu: a record never changes
+			if q.matches(&e.Record) { // safe without mu: a record never changes
 				found = s.appendIfShown(found, e)
 			}
 		}

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 )
 
 const (
@@ -83,11 +85,11 @@ func (s *Seat) Rename(name string) error {
 // rename is like Rename, but the caller must hold mu.
 func (s *Seat) rename(name string) error {
 	c := s.chat
-	name, err := cleanName(name)
+	name, err := model.CleanName(name)
 	if err != nil {
 		return err
 	}
-	hasSimilarName := func(p Person) bool { return looksLike(p.Name, name) }
+	hasSimilarName := func(p Person) bool { return model.LooksLike(p.Name, name) }
 	isTakenByOther := s.guest != "" && slices.ContainsFunc(s.people(), hasSimilarName) // hosts may share a name
 	switch member := s.who().Member; {
 	case s.guest == "" && member != "":
@@ -105,7 +107,7 @@ func (s *Seat) rename(name string) error {
 func (c *Chat) Admit(id, name string) (*Seat, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if !isHex(id, guestDigits) || c.guests[id] != nil || c.device(id) != nil {
+	if !model.IsHex(id, model.GuestDigits) || c.guests[id] != nil || c.device(id) != nil {
 		return nil, errors.New("the ID of the guest is invalid or in use")
 	}
 	idlest := c.longestIdleGuest()

@@ -21,6 +21,7 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/jsonfile"
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -80,7 +81,7 @@ type profile struct {
 func (c *Chat) openState(cfg *zyre.Config, opt Options) error {
 	name := OpenMeshDir
 	if opt.Mesh != "" || cfg.Cluster != "" {
-		name = hashOf([]string{opt.Mesh, cfg.Cluster}).String()
+		name = model.HashOf([]string{opt.Mesh, cfg.Cluster}).String()
 	}
 	st := &state{dir: filepath.Join(opt.Dir, name), savedKeep: c.keep}
 	err := c.loadState(st, cfg, opt)
@@ -185,9 +186,9 @@ func (c *Chat) applyIdentity(secret []byte, cfg *zyre.Config) error {
 }
 
 func (c *Chat) applyProfile(p profile, cfg *zyre.Config) {
-	cfg.Name = cmp.Or(cfg.Name, validName(p.Name))
+	cfg.Name = cmp.Or(cfg.Name, model.ValidName(p.Name))
 	if len(c.joined) == 0 || c.isEmbedded {
-		saved := slices.DeleteFunc(p.Rooms, func(room string) bool { return room == "" || len(room) > maxNameBytes })
+		saved := slices.DeleteFunc(p.Rooms, func(room string) bool { return room == "" || len(room) > model.MaxNameBytes })
 		c.joined = unique(append(c.joined, saved...))
 	}
 	for _, a := range p.Contacts {
@@ -197,8 +198,8 @@ func (c *Chat) applyProfile(p profile, cfg *zyre.Config) {
 		}
 	}
 	for _, g := range p.Guests {
-		if isHex(g.ID, guestDigits) {
-			c.guests[g.ID] = &Seat{chat: c, guest: g.ID, name: validName(g.Name), lastSeen: g.Seen}
+		if model.IsHex(g.ID, model.GuestDigits) {
+			c.guests[g.ID] = &Seat{chat: c, guest: g.ID, name: model.ValidName(g.Name), lastSeen: g.Seen}
 		}
 	}
 	c.restoreDevices(p.Devices)
@@ -228,7 +229,7 @@ func (c *Chat) currentProfile() []byte {
 	for _, d := range c.devices {
 		p.Devices = append(p.Devices, d.Device)
 	}
-	return append(encode(p), '\n')
+	return append(model.Encode(p), '\n')
 }
 
 // profileChanged schedules the profile to be saved. The caller must hold mu.

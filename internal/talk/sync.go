@@ -11,6 +11,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -51,7 +52,7 @@ type fetchRequest struct {
 // An agedRecord is one line of the response to a fetchRequest. It carries an age instead of a time, so
 // that the two clocks need not agree.
 type agedRecord struct {
-	record
+	model.Record
 	Age int64 `json:"age"` // milliseconds
 }
 
@@ -147,7 +148,7 @@ func (c *Chat) syncRoom(w syncTask) {
 	ctx, cancel := context.WithTimeout(c.ctx, syncTurn)
 	defer cancel()
 	var theirs map[int64]digest
-	list, err := c.mesh.Call(ctx, c.serviceName+".days", encode(w.room), service.To(w.peer.id), service.Patience(idleTimeout))
+	list, err := c.mesh.Call(ctx, c.serviceName+".days", model.Encode(w.room), service.To(w.peer.id), service.Patience(idleTimeout))
 	if err != nil || len(list) > maxDaysBytes || json.Unmarshal(list, &theirs) != nil || len(theirs) > maxRoomMessages {
 		return
 	}
@@ -195,7 +196,7 @@ func (c *Chat) differingDays(w syncTask, theirs map[int64]digest) (days []int64)
 	return days
 }
 
-func isDay(day int64) bool { return day >= 0 && day <= maxOrder/dayLength }
+func isDay(day int64) bool { return day >= 0 && day <= model.MaxOrder/dayLength }
 
 // days returns a digest of the shared entries of each day.
 func (r *room) days() map[int64]digest {
@@ -251,7 +252,7 @@ func (c *Chat) fetchDay(ctx context.Context, w syncTask, day int64, gained *harv
 	}
 	c.mu.Unlock()
 	var text []byte
-	for piece, err := range c.mesh.Stream(ctx, c.serviceName+".fetch", encode(request), service.To(w.peer.id), service.Patience(idleTimeout)) {
+	for piece, err := range c.mesh.Stream(ctx, c.serviceName+".fetch", model.Encode(request), service.To(w.peer.id), service.Patience(idleTimeout)) {
 		if err != nil {
 			return err
 		}
@@ -276,7 +277,7 @@ func decodeHistory(text []byte, room string) (records []agedRecord, _ error) {
 		if err := json.Unmarshal(line, &r); err != nil {
 			return nil, err
 		}
-		if r.check() == nil && r.Room == room && !r.Ephemeral {
+		if r.Check() == nil && r.Room == room && !r.Ephemeral {
 			records = append(records, r)
 		}
 	}
@@ -308,14 +309,14 @@ func (c *Chat) mergeFetched(w syncTask, r agedRecord) *entry {
 	age := min(max(0, r.Age), maxAge)
 	now := c.now()
 	written := now.UnixMilli() - age
-	fetched := &entry{ID: r.id(), record: r.record, SortKey: room.sortKey(r.Order, written, now), LocalTime: written}
+	fetched := &entry{ID: r.ID(), Record: r.Record, SortKey: room.sortKey(r.Order, written, now), LocalTime: written}
 	hasExpired := room.hasExpired(fetched, now) && !fetched.isLastingDeletion(now)
 	// A room that the chat has left and joined again has recent messages in the archive.
 	isArchived := c.archive.byID[fetched.archiveID()] != nil
 	if hasExpired || isArchived || c.currentRule().endsEarly(fetched) {
 		return nil
 	}
-	e, isNew := c.merge(w.peer, r.record, time.Duration(age)*time.Millisecond)
+	e, isNew := c.merge(w.peer, r.Record, time.Duration(age)*time.Millisecond)
 	if !isNew {
 		return nil
 	}
@@ -350,7 +351,7 @@ func (c *Chat) serveDays(ctx context.Context, call *service.Request) ([]byte, er
 	if err != nil || refused != nil {
 		return nil, cmp.Or(err, refused)
 	}
-	return encode(days), nil
+	return model.Encode(days), nil
 }
 
 func (c *Chat) serveFetch(ctx context.Context, call *service.Request) ([]byte, error) {
@@ -372,7 +373,7 @@ func (c *Chat) serveFetch(ctx context.Context, call *service.Request) ([]byte, e
 		}
 		entries = r.ofDay(request.Day)
 		if c.lacks(call.Caller, flagDelete) {
-			entries = slices.DeleteFunc(entries, (*entry).isDeletion)
+			entries = slices.DeleteFunc(entries, (*entry).IsDeletion)
 		}
 		return time.Duration(cap(entries)) * entryTime // includes those that were left out
 	})
@@ -384,7 +385,7 @@ func (c *Chat) serveFetch(ctx context.Context, call *service.Request) ([]byte, e
 		if have[string(e.ID[:shortIDBytes])] {
 			continue
 		}
-		piece = append(piece, encode(agedRecord{e.record, c.now().UnixMilli() - e.LocalTime})...)
+		piece = append(piece, model.Encode(agedRecord{e.Record, c.now().UnixMilli() - e.LocalTime})...)
 		piece = append(piece, '\n')
 		if len(piece) >= pieceBytes {
 			if err := call.Send(ctx, piece); err != nil {

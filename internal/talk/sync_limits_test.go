@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/service"
@@ -19,7 +20,7 @@ func (f *fixture) servePeerHistory(days map[int64]digest, fetch service.Handler)
 	f.must(err)
 	_, err = f.mesh.Serve(f.serviceName, func(ctx context.Context, r *service.Request) ([]byte, error) {
 		if strings.HasSuffix(r.Name, ".days") {
-			return encode(days), nil
+			return model.Encode(days), nil
 		}
 		return fetch(ctx, r)
 	}, service.Also("days", "fetch"))
@@ -30,7 +31,7 @@ func (f *fixture) servePeerHistory(days map[int64]digest, fetch service.Handler)
 }
 
 func (f *fixture) historyLine(text string) []byte {
-	return append(encode(f.roomRecord(text)), '\n')
+	return append(model.Encode(f.roomRecord(text)), '\n')
 }
 
 func TestAListOfDaysIsLimited(t *testing.T) {

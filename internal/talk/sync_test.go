@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -14,16 +15,16 @@ import (
 
 func TestOnlyJoinedRoomsWithHistoryAreServed(t *testing.T) {
 	f := newFixture(t)
-	f.whisperFromBob(encode(f.whisperRecord("private")))
+	f.whisperFromBob(model.Encode(f.whisperRecord("private")))
 	f.must(f.Join("TEA"))
 	f.must(f.host.Say(t.Context(), "TEA", "left"))
 	f.must(f.Leave("TEA"))
 	verify := func(room string, want int) {
 		t.Helper()
-		_, err := f.serveDays(t.Context(), &service.Request{Body: encode(room)})
+		_, err := f.serveDays(t.Context(), &service.Request{Body: model.Encode(room)})
 		check.Equal(t, "days of "+room, codeOf(err), want)
 		request := fetchRequest{Room: room, Day: f.clock.UnixMicro() / dayLength}
-		body, err := f.serveFetch(t.Context(), &service.Request{Body: encode(request)})
+		body, err := f.serveFetch(t.Context(), &service.Request{Body: model.Encode(request)})
 		check.Equal(t, "fetch of "+room, codeOf(err), want)
 		check.Equal(t, "response", string(body), "")
 	}
@@ -37,7 +38,7 @@ func TestOnlyJoinedRoomsWithHistoryAreServed(t *testing.T) {
 func TestHistoryRequestsAreValidated(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	const lastDay = maxOrder / dayLength
+	const lastDay = model.MaxOrder / dayLength
 	for _, tt := range []struct {
 		day        int64
 		have, want int
@@ -45,7 +46,7 @@ func TestHistoryRequestsAreValidated(t *testing.T) {
 		{0, 0, 0}, {-1, 0, 400}, {lastDay, 0, 0}, {lastDay + 1, 0, 400}, {0, 400_000, 0}, {0, 400_001, 400},
 	} {
 		request := fetchRequest{Room: FirstRoom, Day: tt.day, Have: make([]byte, tt.have)}
-		_, err := f.serveFetch(t.Context(), &service.Request{Body: encode(request)})
+		_, err := f.serveFetch(t.Context(), &service.Request{Body: model.Encode(request)})
 		check.Equal(t, fmt.Sprint(tt), codeOf(err), tt.want)
 	}
 }
@@ -61,9 +62,9 @@ func TestAFetchReturnsOnlyMissingSharedRecords(t *testing.T) {
 	f.enter(carolID, "program")
 	f.shout(carolID, FirstRoom, "draft")
 	request := fetchRequest{Room: FirstRoom, Day: known.Order / dayLength, Have: known.ID[:shortIDBytes]}
-	body, err := f.serveFetch(t.Context(), &service.Request{Body: encode(request)})
+	body, err := f.serveFetch(t.Context(), &service.Request{Body: model.Encode(request)})
 	f.must(err)
-	check.Equal(t, "response", string(body), string(encode(agedRecord{f.roomRecord("missing"), 60_000}))+"\n")
+	check.Equal(t, "response", string(body), string(model.Encode(agedRecord{f.roomRecord("missing"), 60_000}))+"\n")
 }
 
 func TestFetchedRecordsAreValidated(t *testing.T) {
@@ -74,7 +75,7 @@ func TestFetchedRecordsAreValidated(t *testing.T) {
 	records[4].Order = -1
 	var text []byte
 	for _, r := range records {
-		text = append(append(text, encode(r)...), '\n')
+		text = append(append(text, model.Encode(r)...), '\n')
 	}
 	if got, err := decodeHistory(text, FirstRoom); err != nil || len(got) != 1 || got[0].Text != "valid" {
 		t.Errorf("got %+v, %v", got, err)

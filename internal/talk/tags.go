@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -74,8 +75,8 @@ func (c *Chat) keysOf(w Who) nameKeys {
 	if isCached {
 		return keys
 	}
-	for i, key := range skeletons(w.String()) {
-		keys[i] = hashOf([]string{key})
+	for i, key := range model.Skeletons(w.String()) {
+		keys[i] = model.HashOf([]string{key})
 	}
 	if len(cache) >= maxCachedTags+(1+MaxGuests)*(len(c.peers)+len(c.contacts)) {
 		clear(cache)
@@ -143,7 +144,7 @@ func (c *Chat) tag(w Who) string {
 			if other == own {
 				continue
 			}
-			length = max(length, minTag)
+			length = max(length, model.MinTag)
 			for length < len(own) && strings.HasPrefix(other, own[:length]) {
 				length++
 			}

@@ -22,7 +22,7 @@ func (c *Chat) hasAudience(e *entry) bool {
 		}
 	}
 	for _, p := range c.node.PeersByGroup(e.Room) {
-		isReached := c.isChat(p.Headers) || !e.isFromDevice()
+		isReached := c.isChat(p.Headers) || !e.IsFromDevice()
 		if isReached && p.Headers[commandHeader] == "" {
 			return true
 		}

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
@@ -301,7 +302,7 @@ func (u *Upload) commit(ctx context.Context, use func(sum string)) (File, error)
 		return File{}, err
 	}
 	defer u.Discard()
-	file := File{Name: u.name, Size: u.size, SHA256: hexSum(u.sum), Modified: u.modified.Load()}
+	file := File{Name: u.name, Size: u.size, SHA256: model.HexSum(u.sum), Modified: u.modified.Load()}
 	use(file.SHA256)
 	return file, u.space.store.commit(u.space.path, file)
 }

@@ -10,6 +10,7 @@ import (
 	"testing/iotest"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
@@ -201,7 +202,7 @@ func TestQuotasGrowWithTheUploadLimit(t *testing.T) {
 		f.must(err)
 	}
 	f.wantLargest(mia, 0, ErrNoSpace, "a guest can upload up to 8 GiB")
-	kim := f.admit(strings.Repeat("c", guestDigits), "Kim")
+	kim := f.admit(strings.Repeat("c", model.GuestDigits), "Kim")
 	f.wantLargest(kim, MaxFile, ErrTooLarge, "--max-upload")
 	for r := range f.files.reserved {
 		r.written.Store(r.size)

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/service"
 )
@@ -18,7 +19,7 @@ var errGuestLeft = errors.New("the guest has left")
 
 // An envelope is the body of the call that delivers a whisper, or the deletion of one.
 type envelope struct {
-	record
+	model.Record
 	With  []participant `json:"with,omitempty"`
 	After []reference   `json:"after,omitempty"`
 	// Deletion replaces the other fields. A chat that was downgraded while the call waited rejects it, instead of
@@ -31,14 +32,14 @@ func (c *Chat) envelopeOf(e *entry) []byte {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	switch {
-	case e.isDeletion():
-		return encode(map[string]record{"deletion": e.record})
+	case e.IsDeletion():
+		return model.Encode(map[string]record{"deletion": e.Record})
 	case c.lacks(e.To.Node, flagParties):
-		return encode(e.record)
+		return model.Encode(e.Record)
 	case c.lacks(e.To.Node, flagGaps):
-		return encode(envelope{record: e.record, With: e.With})
+		return model.Encode(envelope{Record: e.Record, With: e.With})
 	}
-	return encode(envelope{record: e.record, With: e.With, After: e.After})
+	return model.Encode(envelope{Record: e.Record, With: e.With, After: e.After})
 }
 
 // Whisper sends a private message to the person with to's Address and Member. It does not wait for
@@ -107,7 +108,7 @@ func (c *Chat) route(ctx context.Context, e *entry, p Person) error {
 		return c.postWhisper(ctx, e, p.isPersistent)
 	}
 	c.onSend(p.Node, false)
-	if err := c.node.Whisper(ctx, p.Node, plainText(&e.record)); err != nil {
+	if err := c.node.Whisper(ctx, p.Node, plainText(&e.Record)); err != nil {
 		return err
 	}
 	e.State = Sent
@@ -138,7 +139,7 @@ func (c *Chat) deliverLocally(e *entry) error {
 	e.Incoming = true
 	e.Receiver = seat.who()
 	e.State = Delivered
-	if len(seat.watchers) == 0 && !e.isNote() {
+	if len(seat.watchers) == 0 && !e.IsNote() {
 		e.State = Held
 	}
 	if !c.addWhisper(e) && e.State == Held {
@@ -150,8 +151,8 @@ func (c *Chat) deliverLocally(e *entry) error {
 // acceptWhisper delivers a peer's whisper. For a repeated delivery, it only returns the state. The caller
 // must hold mu.
 func (c *Chat) acceptWhisper(in envelope, member string, plain bool) (State, error) {
-	e := c.newEntry(in.record, 0)
-	if e.isDeletion() {
+	e := c.newEntry(in.Record, 0)
+	if e.IsDeletion() {
 		c.applyDeletion(e)
 		c.fillGaps(e)
 		return Delivered, nil
@@ -162,7 +163,7 @@ func (c *Chat) acceptWhisper(in envelope, member string, plain bool) (State, err
 	} else if known != nil {
 		return known.State, nil
 	}
-	if slices.Contains(c.recentWhispers, e.ID) || c.room(Whispers).deletionOf(&e.record) != nil {
+	if slices.Contains(c.recentWhispers, e.ID) || c.room(Whispers).deletionOf(&e.Record) != nil {
 		return Delivered, nil
 	}
 	e.FromAuthor = true
@@ -201,7 +202,7 @@ func (c *Chat) serveWhisper(ctx context.Context, call *service.Request) ([]byte,
 		return nil, service.Fail(410, err.Error())
 	}
 	// Save before acknowledging. If that fails, the user is notified and still sees the whisper.
-	if c.save() != nil && r.isDeletion() {
+	if c.save() != nil && r.IsDeletion() {
 		return nil, service.ErrBusy // a restart would bring the message back, so the sender must retry
 	}
 	return []byte(state), nil
@@ -214,11 +215,11 @@ func (c *Chat) parseWhisper(call *service.Request) (r envelope, ok bool) {
 		return envelope{}, false
 	}
 	if r.Deletion != nil {
-		r = envelope{record: *r.Deletion}
+		r = envelope{Record: *r.Deletion}
 	}
-	author, isParty := findParticipant(r.With, r.From)
+	author, isParty := model.FindParticipant(r.With, r.From)
 	isImpostor := isParty && author.Key != call.CallerKey
-	if r.check() != nil || !isValidParty(r.With, &r.record) || isImpostor {
+	if r.Check() != nil || !model.IsValidParty(r.With, &r.Record) || isImpostor {
 		return envelope{}, false
 	}
 	isFromCaller := r.From.Node == call.Caller

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -80,7 +81,7 @@ func TestWhispersOfAChatThatStoresNothing(t *testing.T) {
 
 func (d *desk) admit(name string) *Seat {
 	d.t.Helper()
-	s, err := d.current().Admit(hashOf([]string{name}).String(), name)
+	s, err := d.current().Admit(model.HashOf([]string{name}).String(), name)
 	d.must(err)
 	time.Sleep(time.Second)
 	return s
@@ -155,7 +156,7 @@ func TestGuestCountIsLimited(t *testing.T) {
 		for i := range MaxGuests {
 			ann.admit(fmt.Sprint("guest ", i))
 		}
-		id := hashOf(nil).String()
+		id := model.HashOf(nil).String()
 		if _, err := ann.current().Admit(id, "one more"); err == nil {
 			t.Error("one more is admitted")
 		}
@@ -186,7 +187,7 @@ func TestOnlyTheAuthorCanAuthenticateAName(t *testing.T) {
 		if err := ann.seat().Rename("queen"); err == nil {
 			t.Error("a member has changed a proved name")
 		}
-		if _, err := bob.current().Admit(hashOf(nil).String(), "Carol"); err == nil {
+		if _, err := bob.current().Admit(model.HashOf(nil).String(), "Carol"); err == nil {
 			t.Error("a guest has the name of a member")
 		}
 		ann.Stop()

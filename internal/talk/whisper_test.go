@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -17,7 +18,7 @@ func TestInvalidWhispersAreRefused(t *testing.T) {
 	changed := func(change func(*record)) []byte {
 		r := f.whisperRecord("invalid")
 		change(&r)
-		return encode(r)
+		return model.Encode(r)
 	}
 	for name, body := range map[string][]byte{
 		"from another node": changed(func(r *record) { r.From.Node = carolID }),
@@ -25,7 +26,7 @@ func TestInvalidWhispersAreRefused(t *testing.T) {
 		"to another node":   changed(func(r *record) { r.To.Node = carolID }),
 		"with a room":       changed(func(r *record) { r.Room = FirstRoom }),
 		"not JSON":          []byte("{"),
-		"too large":         padded(encode(f.whisperRecord("large")), maxPacket+1),
+		"too large":         padded(model.Encode(f.whisperRecord("large")), maxPacket+1),
 	} {
 		_, code := f.whisperFromBob(body)
 		check.Equal(t, name, code, 400)
@@ -33,7 +34,7 @@ func TestInvalidWhispersAreRefused(t *testing.T) {
 	_, code := f.whisperFromBob(changed(func(r *record) { r.To.Guest = miaID }))
 	check.Equal(t, "to an unknown guest", code, 410)
 
-	state, _ := f.whisperFromBob(padded(encode(f.whisperRecord("valid")), maxPacket))
+	state, _ := f.whisperFromBob(padded(model.Encode(f.whisperRecord("valid")), maxPacket))
 	check.Equal(t, "largest whisper", state, Delivered)
 	m := f.want(Whispers, "valid")[0]
 	if m.From.Node != bobID || m.To.Name != "ann" || m.Own || m.PassedOn || m.Plain || !m.Unread || m.State != "" {
@@ -44,7 +45,7 @@ func TestInvalidWhispersAreRefused(t *testing.T) {
 func TestAClosingChatAcceptsNoWhisper(t *testing.T) {
 	f := newFixture(t)
 	f.cancel()
-	_, err := f.serveWhisper(t.Context(), &service.Request{Caller: bobID, Body: encode(f.whisperRecord("late"))})
+	_, err := f.serveWhisper(t.Context(), &service.Request{Caller: bobID, Body: model.Encode(f.whisperRecord("late"))})
 	check.Equal(t, "busy", errors.Is(err, service.ErrBusy), true)
 	f.want(Whispers)
 }
@@ -55,24 +56,24 @@ func TestARepeatedWhisperReportsItsCurrentState(t *testing.T) {
 	r := f.whisperRecord("hello")
 	r.To.Guest = miaID
 	for range 2 {
-		state, _ := f.whisperFromBob(encode(r))
+		state, _ := f.whisperFromBob(model.Encode(r))
 		check.Equal(t, "state", state, Held)
 	}
 	wantTexts(t, mia, Whispers, "hello")
 	f.Dismiss(miaID)
-	_, code := f.whisperFromBob(encode(r))
+	_, code := f.whisperFromBob(model.Encode(r))
 	check.Equal(t, "code after the dismissal", code, 410)
 }
 
 func TestRecentWhispersAreRecognizedWithoutHistory(t *testing.T) {
 	f := newFixture(t)
 	for i := range maxRecentWhispers + 1 {
-		f.whisperFromBob(encode(f.whisperRecord(fmt.Sprint(i))))
+		f.whisperFromBob(model.Encode(f.whisperRecord(fmt.Sprint(i))))
 		f.events.Take()
 	}
 	clear(f.rooms) // as after a restart
 	for _, text := range []string{"1", "0"} {
-		state, _ := f.whisperFromBob(encode(f.whisperRecord(text)))
+		state, _ := f.whisperFromBob(model.Encode(f.whisperRecord(text)))
 		check.Equal(t, "state", state, Delivered)
 	}
 	f.want(Whispers, "0")
@@ -118,13 +119,13 @@ func TestAReceiptIsSentOnceForTheGuestWhoReturns(t *testing.T) {
 	r := f.whisperRecord("hello")
 	for _, guest := range []string{tomID, miaID} {
 		r.To.Guest = guest
-		f.whisperFromBob(encode(r))
+		f.whisperFromBob(model.Encode(r))
 	}
 	mia.Watch()
 	check.Equal(t, "packets while bob is offline", len(f.takeDuePackets()), 0)
 	f.enter(bobID, "bob", version)
-	if due := f.takeDuePackets()[bobID]; len(due) != 2 || *due[1].Receipt != (receipt{r.id(), Delivered}) {
-		t.Errorf("got %s", encode(due))
+	if due := f.takeDuePackets()[bobID]; len(due) != 2 || *due[1].Receipt != (receipt{r.ID(), Delivered}) {
+		t.Errorf("got %s", model.Encode(due))
 	}
 	check.Equal(t, "packets afterwards", len(f.takeDuePackets()), 0)
 }
@@ -150,7 +151,7 @@ func TestUndeliveredWhispersAreLimitedPerSeat(t *testing.T) {
 	bob := f.enter(bobID, "bob", version, flagPersistent).who()
 	mia := f.admit(miaID, "Mia")
 	for range 999 {
-		f.outbox.waiting[&entry{record: record{From: mia.address(), To: bob.Address}}] = func(error) {}
+		f.outbox.waiting[&entry{Record: record{From: mia.address(), To: bob.Address}}] = func(error) {}
 	}
 	f.must(mia.Whisper(t.Context(), bob, "last"))
 	if err := mia.Whisper(t.Context(), bob, "one more"); err == nil || !strings.Contains(err.Error(), "1000 of your whispers") {
@@ -174,7 +175,7 @@ func TestWhispersFailOnlyWhenTheirReceiverCannotReturn(t *testing.T) {
 		f.enter(bobID, "bob", version, tt.flag)
 		failed := map[zyre.ID]bool{}
 		for _, id := range []zyre.ID{bobID, carolID} {
-			f.outbox.waiting[&entry{record: record{To: Address{Node: id}}}] = func(error) { failed[id] = true }
+			f.outbox.waiting[&entry{Record: record{To: Address{Node: id}}}] = func(error) { failed[id] = true }
 		}
 		f.handle(&zyre.Event{Kind: zyre.Exit, Peer: bobID, Reason: tt.reason})
 		if failed[bobID] != tt.fails || failed[carolID] || f.peers[bobID] != nil {
@@ -198,7 +199,7 @@ func TestImplausibleTimesAreReplaced(t *testing.T) {
 		{Whispers, -retention + time.Millisecond, true},
 		{Whispers, -retention, false},
 	} {
-		e := entry{record: record{Room: tt.room, Time: now.Add(tt.offset).UnixMilli()}, LocalTime: now.UnixMilli()}
+		e := entry{Record: record{Room: tt.room, Time: now.Add(tt.offset).UnixMilli()}, LocalTime: now.UnixMilli()}
 		check.Equal(t, fmt.Sprint(tt), !e.shownTime().Equal(now), tt.isShown)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -23,8 +24,8 @@ func TestRequestsForHistoryAreChargedToTheirKey(t *testing.T) {
 		serve service.Handler
 		body  []byte
 	}{
-		"days":  {f.serveDays, encode(FirstRoom)},
-		"fetch": {f.serveFetch, encode(fetchRequest{Room: FirstRoom, Day: day})},
+		"days":  {f.serveDays, model.Encode(FirstRoom)},
+		"fetch": {f.serveFetch, model.Encode(fetchRequest{Room: FirstRoom, Day: day})},
 	} {
 		modest := curve.Key{2}
 		delete(f.workPaidAt, modest.String())
@@ -57,8 +58,8 @@ func TestAttachmentsAreFoundUntilTheyAreDropped(t *testing.T) {
 	f := newFixture(t)
 	r := f.room(FirstRoom)
 	file := File{Name: "a", SHA256: miaID + tomID}
-	first := &entry{ID: digest{1}, record: record{File: file}}
-	second := &entry{ID: digest{2}, record: record{File: file}}
+	first := &entry{ID: digest{1}, Record: record{File: file}}
+	second := &entry{ID: digest{2}, Record: record{File: file}}
 	r.put(second)
 	r.put(&entry{ID: digest{3}})
 	r.put(first)
@@ -74,9 +75,9 @@ func TestAFullQuotaIsVerifiedInSteps(t *testing.T) {
 	r := newRoom()
 	ann := keyOf("ann")
 	genuine := longEntry("ann", ann, 0)
-	q := func() *quota { return r.quotas[genuine.quotaKey()] }
+	q := func() *quota { return r.quotas[genuine.QuotaKey()] }
 	forged := func(order int) *entry {
-		e := &entry{record: genuine.record, ID: digest{1, byte(order >> 8), byte(order)}, SortKey: int64(order)}
+		e := &entry{Record: genuine.Record, ID: digest{1, byte(order >> 8), byte(order)}, SortKey: int64(order)}
 		e.Text = ""
 		return e
 	}

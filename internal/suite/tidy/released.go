@@ -64,7 +64,7 @@ func surfaceOwners(f *GoFile) []string {
 	switch {
 	case f.Test || f.AST.Name.Name == "clitest":
 		return nil
-	case f.Dir() == "internal/talk":
+	case strings.HasPrefix(f.Dir(), "internal/talk"):
 		return []string{"cmd"} // it writes the state and the messages of "zyre chat"
 	case f.Dir() == "internal/disk/fileguard":
 		return []string{"cmd", "content"} // it writes the receipts of "zyre track" and of an inbox

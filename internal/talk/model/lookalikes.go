@@ -1,4 +1,4 @@
-package talk
+package model
 
 import (
 	"slices"
@@ -16,9 +16,10 @@ const (
 	markPunctuation = `()"~:`
 	// linePrefixes start lines that are not live messages, such as notices and relayed history.
 	linePrefixes = "*»─●○"
-	// minTag is the minimum number of digits in Who.Tag.
-	minTag = 6
 )
+
+// MinTag is the minimum number of digits in Who.Tag.
+const MinTag = 6
 
 // isInvisible reports whether r has no glyph of its own, although it is not a space.
 func isInvisible(r rune) bool {
@@ -72,14 +73,14 @@ func outline(text string) string {
 // skeleton is like outline, but in lower case.
 func skeleton(text string) string { return confusables.Skeleton(strings.ToLower(outline(text))) }
 
-// skeletons returns the keys under which a name is compared. One key is not enough, because "Ian" must match
+// Skeletons returns the keys under which a name is compared. One key is not enough, because "Ian" must match
 // both "lan" and "ian", which do not match each other.
-func skeletons(name string) []string { return []string{skeleton(name), skeleton(fold(name))} }
+func Skeletons(name string) []string { return []string{skeleton(name), skeleton(Fold(name))} }
 
-// looksLike reports whether a reader could mistake one name for the other. It ignores case.
-func looksLike(a, b string) bool {
-	keys := skeletons(b)
-	return slices.ContainsFunc(skeletons(a), func(key string) bool { return slices.Contains(keys, key) })
+// LooksLike reports whether a reader could mistake one name for the other. It ignores case.
+func LooksLike(a, b string) bool {
+	keys := Skeletons(b)
+	return slices.ContainsFunc(Skeletons(a), func(key string) bool { return slices.Contains(keys, key) })
 }
 
 // imitatesPunctuation reports whether a name contains markPunctuation, or a character that looks like it.
@@ -101,7 +102,7 @@ func imitatesPunctuation(name string) bool {
 func imitatesTranscript(name string) bool {
 	for i, word := range strings.Fields(outline(name)) {
 		first, _ := utf8.DecodeRuneInString(word)
-		isTag := len(word) >= minTag && strings.Trim(word, "Ol23456789ABCDEF") == "" // the outline of 0 is O, and that of 1 is l
+		isTag := len(word) >= MinTag && strings.Trim(word, "Ol23456789ABCDEF") == "" // the outline of 0 is O, and that of 1 is l
 		isSuffix := isTag || slices.Contains([]string{"whispers", "in", "to", "offers"}, word)
 		if i == 0 && strings.ContainsRune(linePrefixes, first) {
 			return true

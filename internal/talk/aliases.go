@@ -1,6 +1,9 @@
 package talk
 
-import "github.com/zyremesh/go-zyre/internal/talk/model"
+import (
+	"github.com/zyremesh/go-zyre/internal/talk/attachments"
+	"github.com/zyremesh/go-zyre/internal/talk/model"
+)
 
 // Types that the parts define.
 type (
@@ -14,6 +17,10 @@ type (
 	Batch = model.Batch
 	// State is the delivery state of a whisper.
 	State = model.State
+	// Limits restrict the disk space that files may use.
+	Limits = attachments.Limits
+	// An Upload is a file that has been staged, and not sent yet.
+	Upload = attachments.Upload
 
 	digest      = model.Digest
 	record      = model.Record
@@ -36,11 +43,29 @@ const (
 
 // Limits that user interfaces show or check.
 const (
+	MaxGuests     = model.MaxGuests
 	MaxText       = model.MaxText
 	MaxFile       = model.MaxFile
 	MaxBatch      = model.MaxBatch
 	MaxRecipients = model.MaxRecipients
 )
+
+// Errors of the store of attachments.
+var (
+	ErrTooLarge  = attachments.ErrTooLarge
+	ErrNoSpace   = attachments.ErrNoSpace
+	ErrOffset    = attachments.ErrOffset
+	ErrNoPreview = attachments.ErrNoPreview
+)
+
+// SafePath converts a File.Name to a relative path that is safe to create on every system.
+func SafePath(name string) string { return attachments.SafePath(name) }
+
+// Numbered returns the name of the nth file of one name, such as "plan (2).txt".
+func Numbered(name string, n int) string { return attachments.Numbered(name, n) }
+
+// IsUnsafeInName reports whether r breaks a line, controls a terminal, or can disguise an extension.
+func IsUnsafeInName(r rune) bool { return attachments.IsUnsafeInName(r) }
 
 // QuoteName returns a claimed name in a form that cannot be confused with the text around it.
 func QuoteName(name string) string { return model.QuoteName(name) }

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/talk/attachments"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
@@ -80,9 +81,9 @@ func TestAnAttachmentIsResumedAndChecked(t *testing.T) {
 
 		lan.Heal()
 		for _, d := range []*desk{ann, bob} {
-			d.must(os.WriteFile(d.current().files.path(m.File.SHA256), []byte("something else"), 0o600))
+			d.must(os.WriteFile(d.current().files.Path(m.File.SHA256), []byte("something else"), 0o600))
 		}
-		if _, err := fetch(t.Context(), bob.seat(), m, nil); !errors.Is(err, errWrongContent) {
+		if _, err := fetch(t.Context(), bob.seat(), m, nil); !errors.Is(err, attachments.ErrWrongContent) {
 			t.Errorf("got %v", err)
 		}
 	})
@@ -97,10 +98,10 @@ func TestAFetchFallsBackWhenTheSenderHasLostTheFile(t *testing.T) {
 		time.Sleep(time.Second)
 		m := bob.want(FirstRoom, "")[0]
 		bob.wantFile(m, "draft")
-		ann.must(os.Remove(ann.current().files.path(m.File.SHA256)))
+		ann.must(os.Remove(ann.current().files.Path(m.File.SHA256)))
 		carol.wantFile(m, "draft")
 		for _, d := range []*desk{bob, carol} {
-			d.must(os.Remove(d.current().files.path(m.File.SHA256)))
+			d.must(os.Remove(d.current().files.Path(m.File.SHA256)))
 		}
 		if _, err := fetch(t.Context(), carol.seat(), m, nil); !errors.Is(err, ErrUnavailable) || !strings.Contains(err.Error(), "ask ann") {
 			t.Errorf("got %v", err)

@@ -2,13 +2,10 @@ package talk
 
 import (
 	"context"
-	"errors"
-	"os"
 	"strings"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/talk/model"
-	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/service"
 )
 
@@ -51,30 +48,6 @@ func TestTheHostIsNotifiedOnlyAboutItsOwnFiles(t *testing.T) {
 	}
 	if taken := f.take(Taken); len(taken) != 1 || taken[0].Who.Guest != miaID || taken[0].Message.File.Name != "ann's" {
 		t.Errorf("events: %+v", taken)
-	}
-}
-
-func TestOneDownloadAtATime(t *testing.T) {
-	s := newFileStore("", Limits{}, nil)
-	canceled, cancel := context.WithCancel(t.Context())
-	cancel()
-	release, _ := s.claims.Lock(t.Context(), "a")
-	_, err := s.claims.Lock(canceled, "a")
-	check.Equal(t, "second claim", err, context.Canceled)
-	release()
-	_, err = s.claims.Lock(canceled, "a")
-	check.Equal(t, "claim after the release", err, nil)
-}
-
-func TestOnlyATemporaryStoreIsDeleted(t *testing.T) {
-	for stateDir, isDeleted := range map[string]bool{"": true, t.TempDir(): false} {
-		s := newFileStore(stateDir, Limits{}, nil)
-		dir, err := s.ensureDir()
-		check.Equal(t, "error", errors.Join(err, s.close()), nil)
-		_, err = s.ensureDir()
-		check.Equal(t, "refuses files", err != nil, true)
-		_, err = os.Stat(dir)
-		check.Equal(t, "deleted", errors.Is(err, os.ErrNotExist), isDeleted)
 	}
 }
 

@@ -77,11 +77,11 @@ func (s *Seat) sendBatch(ctx context.Context, uploads []*Upload, send func(recor
 		return err
 	}
 	files := make([]File, len(uploads))
-	defer s.chat.files.pruneIfFull(files...) // the loop below fills the slice
+	defer s.chat.files.PruneIfFull(files...) // the loop below fills the slice
 	for i, u := range uploads {
 		var err error
 		release := func() {}
-		files[i], err = u.commit(ctx, func(sum string) { release = s.chat.useFile(sum) })
+		files[i], err = u.Commit(ctx, func(sum string) { release = s.chat.files.Use(sum) })
 		defer release()
 		if err != nil {
 			return err
@@ -104,10 +104,10 @@ func (s *Seat) checkBatch(uploads []*Upload) error {
 		return errors.New("there are no files to send")
 	}
 	for i, u := range uploads {
-		if u.seat.guest != s.guest || slices.Index(uploads, u) < i {
+		if u.Guest() != s.guest || slices.Index(uploads, u) < i {
 			return errors.New("an upload is listed twice, or belongs to somebody else")
 		}
-		if err := u.checkComplete(); err != nil {
+		if err := u.CheckComplete(); err != nil {
 			return err
 		}
 	}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/naming"
+	"github.com/zyremesh/go-zyre/internal/talk/attachments"
 	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
@@ -74,7 +75,7 @@ type Chat struct {
 	mesh        *service.Mesh
 	box         *letters.Box // nil if whispers cannot wait on disk
 	state       *state       // nil if nothing is stored
-	files       *fileStore
+	files       *attachments.Store
 	signer      ed25519.PrivateKey // nil without a persistent identity or Options.AlwaysSign
 	history     History
 	cluster     string
@@ -100,26 +101,28 @@ type Chat struct {
 	// Each signal wakes the loop of the same name.
 	saveDue, draftDue, syncDue, presenceDue signal
 
-	mu         sync.Mutex
-	joined     []string         // most recently joined first
-	rooms      map[string]*room // includes rooms that were left, and Whispers
-	archive    *archive
-	keep       keepSetting
-	peers      map[zyre.ID]*peer
-	contacts   map[zyre.ID]*contact
-	guests     map[string]*Seat
-	lookalikes lookalikes
-	devices    []*linkedDevice // the devices that are linked to any seat, oldest first
-	drafts     []draft
-	syncQueue  []syncTask
-	syncing    bool                 // a task has left syncQueue, and may still be running
-	workPaidAt map[string]time.Time // see workFor
-	outbox     outbox
-	clones     cloneWatch
-	noticed    map[string][]string // the topics of noticeOnce, by format
-	offers     []offer
-	lastOffer  int64 // the Number of the latest offer, which may have been deleted
-	lastSerial int   // see entry.serial
+	mu          sync.Mutex
+	joined      []string         // most recently joined first
+	rooms       map[string]*room // includes rooms that were left, and Whispers
+	archive     *archive
+	keep        keepSetting
+	peers       map[zyre.ID]*peer
+	contacts    map[zyre.ID]*contact
+	guests      map[string]*Seat
+	lookalikes  lookalikes
+	devices     []*linkedDevice // the devices that are linked to any seat, oldest first
+	drafts      []draft
+	syncQueue   []syncTask
+	syncing     bool                 // a task has left syncQueue, and may still be running
+	workPaidAt  map[string]time.Time // see workFor
+	outbox      outbox
+	clones      cloneWatch
+	noticed     map[string][]string          // the topics of noticeOnce, by format
+	prefetching map[zyre.ID]signal           // wakes the prefetchLoop of a sender
+	inbox       func(sum string) []SavedFile // nil without an inbox
+	offers      []offer
+	lastOffer   int64 // the Number of the latest offer, which may have been deleted
+	lastSerial  int   // see entry.serial
 	// lastBatchTime is the Time of the records in the latest batch that this chat has sent.
 	lastBatchTime int64
 	// recentWhispers detects repeated deliveries across restarts when there is no history file.
@@ -156,7 +159,7 @@ func Start(ctx context.Context, cfg zyre.Config, opt Options) (*Chat, error) {
 	c.joined = unique(append(c.joined, cfg.Contest...))
 	cfg.Name = cmp.Or(cfg.Name, opt.DefaultName)
 	cfg.Headers = c.headers(cfg.Headers)
-	c.files = newFileStore(c.historyDir(), opt.Files, c.fileOwners)
+	c.files = attachments.New(c.filesConfig(c.historyDir(), opt.Files))
 
 	var err error
 	c.node, err = zyre.Start(ctx, cfg)
@@ -198,6 +201,7 @@ func newChat(cluster string, opt Options) *Chat {
 		workPaidAt:  map[string]time.Time{},
 		outbox:      newOutbox(),
 		clones:      cloneWatch{latest: map[zyre.ID]claimPair{}, proven: make(chan struct{})},
+		prefetching: map[zyre.ID]signal{},
 		noticed:     map[string][]string{},
 	}
 	if opt.AlwaysSign {
@@ -319,7 +323,7 @@ func (c *Chat) Close(ctx context.Context) (err error) {
 		if saveErr := c.save(); saveErr != nil {
 			err = errors.Join(err, fmt.Errorf("the latest messages are not saved: %w", saveErr))
 		}
-		err = errors.Join(err, c.files.close(), c.yieldToClone(), c.state.close())
+		err = errors.Join(err, c.files.Close(), c.yieldToClone(), c.state.close())
 	})
 	return err
 }

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/talk/attachments"
 	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
@@ -116,10 +117,10 @@ func TestEndlessResponsesAreCutOff(t *testing.T) {
 		ann.must(node.Whisper(t.Context(), c.node.ID(), packet{Record: &r}.frames()...))
 		time.Sleep(time.Second)
 		_, err := fetch(t.Context(), c.host, ann.want(FirstRoom, "")[0], nil)
-		if !errors.Is(err, errWrongContent) || sent.Load() >= endless {
+		if !errors.Is(err, attachments.ErrWrongContent) || sent.Load() >= endless {
 			t.Errorf("got %v after %d bytes", err, sent.Load())
 		}
-		if left, _ := os.ReadDir(c.files.path("")); len(left) > 0 {
+		if left, _ := os.ReadDir(c.files.Path("")); len(left) > 0 {
 			t.Errorf("files are left: %v", left)
 		}
 	})

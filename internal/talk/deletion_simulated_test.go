@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/talk/attachments"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -28,7 +29,7 @@ func addReleased(t *testing.T, lan *zyretest.LAN) *desk {
 		c := newChat("", Options{})
 		c.joined = []string{FirstRoom}
 		c.host.name = "old"
-		c.files = newFileStore(dir, Limits{}, c.fileOwners)
+		c.files = attachments.New(c.filesConfig(dir, Limits{}))
 		headers := map[string]string{Header: "1 files lasting history"}
 		if c.node, err = zyre.Start(ctx, zyre.Config{Name: "old", Groups: c.joined, Headers: headers}); err != nil {
 			return err
@@ -227,7 +228,7 @@ func (o *deletingOffice) check() {
 		for _, m := range d.seat().Messages(FirstRoom, -1) {
 			got = append(got, m.Text+m.File.Name)
 			if m.Own && m.File != (File{}) {
-				check.Equal(t, "a kept file is stored", d.current().files.has(t.Context(), m.File), true)
+				check.Equal(t, "a kept file is stored", d.current().files.Has(t.Context(), m.File), true)
 			}
 		}
 		check.Equal(t, d.String(), fmt.Sprint(got), fmt.Sprint(kept))

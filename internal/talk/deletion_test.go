@@ -82,7 +82,7 @@ func TestDeletingACopyKeepsTheOtherAttachment(t *testing.T) {
 	}
 	for i, m := range f.want(FirstRoom, "", "") {
 		f.must(f.host.Delete(t.Context(), m.ID))
-		check.Equal(t, "stored", f.files.has(t.Context(), m.File), i == 0)
+		check.Equal(t, "stored", f.files.Has(t.Context(), m.File), i == 0)
 	}
 }
 

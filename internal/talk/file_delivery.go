@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/backoff"
+	"github.com/zyremesh/go-zyre/internal/talk/attachments"
 	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -65,7 +66,7 @@ func (c *Chat) resumeWhispered(from zyre.ID) {
 
 // fetchWhispered starts or wakes the goroutine that receives a peer's pending files. The caller must hold mu.
 func (c *Chat) fetchWhispered(from zyre.ID) {
-	if wake := c.files.prefetching[from]; wake != nil {
+	if wake := c.prefetching[from]; wake != nil {
 		wake.raise()
 		return
 	}
@@ -73,7 +74,7 @@ func (c *Chat) fetchWhispered(from zyre.ID) {
 		return
 	}
 	wake := newSignal()
-	c.files.prefetching[from] = wake
+	c.prefetching[from] = wake
 	c.running.Go(func() { c.prefetchLoop(from, wake) })
 }
 
@@ -106,7 +107,7 @@ func (c *Chat) nextPending(from zyre.ID) (pending []*entry) {
 		}
 	}
 	if len(pending) == 0 {
-		delete(c.files.prefetching, from)
+		delete(c.prefetching, from)
 	}
 	return pending[max(0, len(pending)-maxPendingFiles):]
 }
@@ -117,17 +118,19 @@ func (p *peer) isMember(name string) bool { return name == "" || p.member == nam
 // receiveFile makes one attempt to download and acknowledge a file. After a failure, it remains on offer.
 func (c *Chat) receiveFile(e *entry) {
 	m, isAllowed := c.chargePrefetch(e)
+	d := newDownload(m)
+	d.IsPrefetch = true
 	var err error
 	if isAllowed {
-		_, err = c.ensureStored(c.ctx, &download{Message: m, isPrefetch: true})
+		_, err = c.ensureStored(c.ctx, d)
 	}
-	isStored := c.files.has(c.ctx, m.File)
-	usesSpace := isStored || c.files.exists(partName(m))
+	isStored := c.files.Has(c.ctx, m.File)
+	usesSpace := isStored || c.files.HasPart(&d.Download)
 	isAcknowledged := isStored && c.Acknowledge(c.ctx, m) == nil
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	e.FilePending = !isAcknowledged
-	e.isCorrupt = e.isCorrupt || errors.Is(err, errWrongContent)
+	e.isCorrupt = e.isCorrupt || errors.Is(err, attachments.ErrWrongContent)
 	if !usesSpace {
 		e.PrefetchedFor = ""
 	}
@@ -139,9 +142,9 @@ func (c *Chat) receiveFile(e *entry) {
 // chargePrefetch charges a file to its sender's budget, and reports whether it fits.
 func (c *Chat) chargePrefetch(e *entry) (m Message, fits bool) {
 	from := c.budgetOf(e.From.Node)
-	sender := model.HashOf([]string{from.key.String(), from.node.String()}).String()
+	sender := model.HashOf([]string{from.Key.String(), from.Node.String()}).String()
 	totalLimit := int64(maxPrefetchTotal)
-	if inbox := c.files.limits.Inbox; inbox > 0 {
+	if inbox := c.files.Limits().Inbox; inbox > 0 {
 		totalLimit = min(totalLimit, inbox/2) // leaves space for what the user asks for
 	}
 	c.mu.Lock()
@@ -157,7 +160,7 @@ func (c *Chat) chargePrefetch(e *entry) (m Message, fits bool) {
 			own += other.File.Size
 		}
 	}
-	isWanted := whispers.byID[e.ID] == e && !e.isCorrupt && !e.isOpened && from != budget{}
+	isWanted := whispers.byID[e.ID] == e && !e.isCorrupt && !e.isOpened && from != attachments.Budget{}
 	if fits = isWanted && own <= maxPrefetch && total <= totalLimit; fits {
 		e.PrefetchedFor = sender
 	}

@@ -36,7 +36,7 @@ func (d *desk) latestWhisper() Message {
 }
 
 func (d *desk) storedFiles() int {
-	files, _ := os.ReadDir(d.current().files.path(""))
+	files, _ := os.ReadDir(d.current().files.Path(""))
 	return len(files)
 }
 
@@ -82,7 +82,7 @@ func TestAutomaticDownloadsNeitherEvictNorAreEvicted(t *testing.T) {
 		small := ann.whisperFiles(bob, "four", "1")
 		check.Equal(t, "file that fits", small.State, Delivered)
 		check.Equal(t, "its batch", ann.seat().BatchState(small).State, Offered)
-		check.Equal(t, "cached file", bob.current().files.exists(cached.File.SHA256), true)
+		check.Equal(t, "cached file", bob.current().files.Exists(cached.File.SHA256), true)
 
 		_, err := fetch(t.Context(), bob.seat(), ann.attach("b", "0123456789"), nil)
 		check.Equal(t, "an unopened file keeps its space", errors.Is(err, ErrNoSpace), true)
@@ -110,7 +110,7 @@ func TestEachSenderHasABudgetForAutomaticDownloads(t *testing.T) {
 	check.Equal(t, "another sender", fits(carol, 1), true)
 	f.host.markOpened(fileOf(maxPrefetch))
 	check.Equal(t, "after opening", fits(bob, 2), true)
-	f.files.limits.Inbox = 11
+	f.limit(Limits{Inbox: 11}, 1<<50)
 	check.Equal(t, "over half of the store", fits(carol, 3), false)
 }
 

@@ -31,13 +31,13 @@ type SavedFile struct {
 func (c *Chat) ServeInbox(find func(sum string) []SavedFile) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.files.inbox = find
+	c.inbox = find
 }
 
 // savedFiles returns the inbox's copies of a file that were sent to certain rooms.
 func (c *Chat) savedFiles(sum string, isInRoom func(string) bool) []SavedFile {
 	c.mu.Lock()
-	find := c.files.inbox
+	find := c.inbox
 	c.mu.Unlock()
 	if find == nil {
 		return nil
@@ -151,7 +151,7 @@ func (c *Chat) serveFile(ctx context.Context, call *service.Request) ([]byte, er
 		if request.Preview {
 			return c.servePreview(ctx, request.SHA256)
 		}
-		file, _ = os.Open(c.files.path(request.SHA256)) // the inbox may still have it
+		file, _ = os.Open(c.files.Path(request.SHA256)) // the inbox may still have it
 	}
 	c.serving.Add(1)
 	defer c.serving.Add(-1)

@@ -14,32 +14,32 @@ func TestADownloadSurvivesAFullStore(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		ann := addDesk(t, lan, "ann")
 		bob := addDesk(t, lan, "bob")
-		bob.current().files.quota = 10
+		bob.current().files.SetQuota(10)
 		for i := range 4 {
 			bob.attach("own", fmt.Sprint("b", i))
 		}
 		bob.wantFile(ann.attach("new", "123"), "123")
-		check.Equal(t, "stored bytes", totalSize(bob.current().files.list()), 9)
+		check.Equal(t, "stored bytes", storedBytes(bob.current().files), 9)
 	})
 }
 
 func TestAGuestsFilesSurviveAFullStore(t *testing.T) {
 	f := newFixture(t)
-	f.files.quota = 10
+	f.files.SetQuota(10)
 	for i := range 5 {
 		f.must(f.host.Attach(t.Context(), FirstRoom, "old", strings.NewReader(fmt.Sprint("a", i))))
 	}
 	mia := f.admit(miaID, "Mia")
 	f.must(mia.Send(t.Context(), FirstRoom, f.staged(mia, "m", "m"), f.staged(mia, "n", "n")))
 	for _, m := range f.host.Messages(FirstRoom, -1)[5:] {
-		check.Equal(t, m.File.Name+" is stored", f.files.exists(m.File.SHA256), true)
+		check.Equal(t, m.File.Name+" is stored", f.files.Exists(m.File.SHA256), true)
 	}
-	check.Equal(t, "stored bytes", totalSize(f.files.list()), 10)
+	check.Equal(t, "stored bytes", storedBytes(f.files), 10)
 }
 
 func TestTheHostCannotStageMoreThanTheStoreKeeps(t *testing.T) {
 	f := newFixture(t)
-	f.files.quota = 10
+	f.files.SetQuota(10)
 	for _, size := range []int64{6, 4} {
 		_, err := f.StageLocal("a", size)
 		f.must(err)
@@ -69,7 +69,7 @@ func TestAWhisperedBatchIsSentWholeOrNotAtAll(t *testing.T) {
 		ann.must(err)
 		check.Equal(t, "error", fmt.Sprint(ann.seat().SendTo(t.Context(), to[0].Who, a, b)),
 			"999 of your whispers to bob are undelivered, and the limit is 1000: wait until some have arrived, or cancel them")
-		check.Equal(t, "both are staged", a.isStaged() && b.isStaged(), true)
+		check.Equal(t, "both are staged", isStaged(a) && isStaged(b), true)
 		ann.must(ann.seat().SendTo(t.Context(), to[0].Who, a))
 	})
 }

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/talk/attachments"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -50,7 +51,7 @@ func TestPreviewsAvoidDownloadingTheOriginal(t *testing.T) {
 		_, err := bob.seat().Preview(t.Context(), text.ID)
 		check.Equal(t, "text", err, ErrNoPreview)
 		store := bob.current().files
-		check.Equal(t, "has an original", store.exists(photo.File.SHA256) || store.exists(text.File.SHA256), false)
+		check.Equal(t, "has an original", store.Exists(photo.File.SHA256) || store.Exists(text.File.SHA256), false)
 		check.Equal(t, "Taken events", len(ann.shown(Taken)), 0)
 
 		second := ann.attach("c.png", pngOf(24))
@@ -76,7 +77,7 @@ func TestInvalidPreviewsAreRejected(t *testing.T) {
 			want    error
 		}{{largest, nil}, {append(largest, 0), ErrNoPreview}, {[]byte("<html>"), ErrNoPreview}} {
 			m := ann.attach("a.jpg", fmt.Sprint(i))
-			ann.must(ann.current().files.savePreview(previewName(m.File, m.From.Node), c.preview))
+			ann.must(os.WriteFile(ann.current().files.Path(attachments.PreviewName(m.File, m.From.Node)), c.preview, 0o600))
 			_, err := bob.seat().Preview(t.Context(), m.ID)
 			check.Equal(t, "error", err, c.want)
 		}
@@ -106,10 +107,9 @@ func TestDownloadsAreLimitedBeforeTheyStart(t *testing.T) {
 			{Limits{File: 5, Inbox: 5}, nil, nil},
 			{Limits{File: 4}, ErrTooLarge, ErrTooLarge},
 			{Limits{Inbox: 4}, ErrNoSpace, nil}, // the caller limits its own directory
-			{Limits{Reserve: 100}, ErrNoSpace, ErrNoSpace},
+			{Limits{Reserve: 1 << 62}, ErrNoSpace, ErrNoSpace},
 		} {
 			bob := addDesk(t, lan, fmt.Sprint("bob", i), func(d *desk) { d.opt.Files = c.limits })
-			bob.current().files.freeSpace = func(string) (int64, int64, bool) { return 104, 0, true }
 			m := ann.attach("a", "12345")
 			_, exportErr := bob.current().Export(t.Context(), m, filepath.Join(t.TempDir(), "a"))
 			_, fetchErr := fetch(t.Context(), bob.seat(), m, nil)
@@ -135,10 +135,10 @@ func TestExportResumesWithoutASecondCopy(t *testing.T) {
 				t.Errorf("from %q: got %q, %v, %v", part, got, downloaded, err)
 			}
 		}
-		export("abX", true, errWrongContent)
-		export("abcdefg", true, errWrongContent)
+		export("abX", true, attachments.ErrWrongContent)
+		export("abcdefg", true, attachments.ErrWrongContent)
 		export("abc", true, nil)
-		check.Equal(t, "stored", bob.current().files.exists(m.File.SHA256), false)
+		check.Equal(t, "stored", bob.current().files.Exists(m.File.SHA256), false)
 		bob.wantFile(m, "abcdef")
 		export("other", false, nil)
 	})

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/talk/attachments"
 	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -40,7 +41,7 @@ func newFixture(t *testing.T) *fixture {
 	f.stopped = context.Background()
 	f.host.name = "ann"
 	f.joined = []string{FirstRoom}
-	f.files = newFileStore(t.TempDir(), Limits{}, f.fileOwners)
+	f.files = attachments.New(f.filesConfig(t.TempDir(), Limits{}))
 	t.Cleanup(func() { f.must(errors.Join(f.Close(context.Background()), f.node.Close(context.Background()))) })
 	return f
 }

@@ -192,7 +192,7 @@ func (c *Chat) cleanUp() {
 }
 
 func (c *Chat) cleanUpFiles() {
-	c.files.prune()
+	c.files.Prune()
 	c.linkKeptFiles()
 	c.warnOfFullStore()
 }
@@ -202,12 +202,12 @@ func (c *Chat) cleanUpFiles() {
 func (c *Chat) save() error {
 	st := c.state
 	if st == nil {
-		c.eraseFiles()
+		c.files.EraseDropped()
 		return nil
 	}
 	st.saving.Lock()
 	defer st.saving.Unlock()
-	c.eraseFiles() // under the lock, so that Delete also waits for a save that has begun to erase its file
+	c.files.EraseDropped() // under the lock, so that Delete also waits for a save that has begun to erase its file
 	hasErased := c.beginErase()
 	// The letters go first: after a crash, a letter without its entry would still be delivered.
 	eraseErr := c.eraseLetters()

@@ -89,11 +89,10 @@ func TestLimitsOnSpaceEvictNoKeptDownloads(t *testing.T) {
 		r := f.roomRecord("")
 		r.File = File{Name: "kept", Size: 25, SHA256: miaID + tomID}
 		f.receive(bobID, packet{Record: &r})
-		_, err := f.files.ensureDir()
-		f.must(err)
-		f.must(os.WriteFile(f.files.path(r.File.SHA256), make([]byte, 25), 0o600))
+		f.must(os.MkdirAll(f.files.Path(""), 0o700))
+		f.must(os.WriteFile(f.files.Path(r.File.SHA256), make([]byte, 25), 0o600))
 		f.wantLargest(f.admit(miaID, "Mia"), 75, ErrNoSpace, reason)
-		check.Equal(t, "kept", f.files.exists(r.File.SHA256), true)
+		check.Equal(t, "kept", f.files.Exists(r.File.SHA256), true)
 	}
 }
 

@@ -90,8 +90,8 @@ func TestTheDefaultQuotaSparesKeptAttachments(t *testing.T) {
 	}
 	d := newDiary(t, Forever)
 	check.NoError(t, d.host.Attach(t.Context(), FirstRoom, "video", strings.NewReader("x")))
-	path := d.files.path(d.host.Messages(FirstRoom, -1)[0].File.SHA256)
-	size := d.files.quota + 1
+	path := d.files.Path(d.host.Messages(FirstRoom, -1)[0].File.SHA256)
+	size := d.files.Quota() + 1
 	d.stop()
 	check.NoError(t, os.Truncate(path, size)) // as if a run with a larger Limits.Upload had stored it
 	d.start(Options{})
@@ -108,15 +108,15 @@ func TestIncompleteFilesDoNotRaiseTheQuota(t *testing.T) {
 	}
 	d := newDiary(t, Forever)
 	check.NoError(t, d.host.Attach(t.Context(), FirstRoom, "video", strings.NewReader("x")))
-	quota := d.files.quota
+	quota := d.files.Quota()
 	d.stop()
-	for _, suffix := range []string{partSuffix, uploadSuffix} {
+	for _, suffix := range []string{".part", ".upload"} {
 		path := d.path("files", "left"+suffix)
 		check.NoError(t, os.WriteFile(path, nil, 0o600))
 		check.NoError(t, os.Truncate(path, quota))
 	}
 	d.start(Options{})
-	check.Equal(t, "quota", d.files.quota, quota)
+	check.Equal(t, "quota", d.files.Quota(), quota)
 }
 
 func TestErasureRemovesEveryDamagedCopy(t *testing.T) {

@@ -473,7 +473,7 @@ func TestWhatWasArchivedOrExpiredEarlyIsNotFetchedAgain(t *testing.T) {
 
 func TestANearlyFullStoreWarnsThoseWhoKeepMessages(t *testing.T) {
 	f := newFixture(t)
-	f.files.quota = 100
+	f.files.SetQuota(100)
 	f.must(f.host.Attach(t.Context(), FirstRoom, "plan", strings.NewReader(longText[:76])))
 	f.cleanUpFiles()
 	check.Equal(t, "notices by default", len(f.take(Notice)), 0)

@@ -3,7 +3,6 @@ package talk
 import (
 	"context"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -197,38 +196,6 @@ func TestWatcherCoalescesReloads(t *testing.T) {
 		w.add(ev)
 	}
 	check.Equal(t, "events", len(w.Take()), 3)
-}
-
-func TestPruningKeepsOwnAndRecentFiles(t *testing.T) {
-	f := newFixture(t)
-	dir, err := f.files.ensureDir()
-	f.must(err)
-	create := func(name string, age time.Duration, size int64) {
-		path := f.files.path(name)
-		f.must(os.WriteFile(path, nil, 0o600))
-		f.must(os.Truncate(path, size))
-		f.must(os.Chtimes(path, time.Time{}, time.Now().Add(-age)))
-	}
-	f.files.owners = func() map[string]owner {
-		return map[string]owner{"own": ownedByHost, "oldest": ownedByPeer, "newer": ownedByPeer}
-	}
-	const size = 100
-	create("own", 9*time.Hour, size)
-	create("oldest", 8*time.Hour, size)
-	create("newer"+partSuffix, 7*time.Hour, size)
-	create("orphan", 61*time.Minute, size)
-	create("unannounced", 50*time.Minute, size)
-	for _, want := range []string{"newer.part oldest own unannounced", "newer.part own unannounced", "own unannounced", "own"} {
-		f.files.quota = int64(size * len(strings.Fields(want)))
-		f.files.prune()
-		entries, err := os.ReadDir(dir)
-		f.must(err)
-		var names []string
-		for _, e := range entries {
-			names = append(names, e.Name())
-		}
-		check.Equal(t, "files", strings.Join(names, " "), want)
-	}
 }
 
 func TestAGuestIsIdleFromWhenItsLastPageCloses(t *testing.T) {

@@ -4,10 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
-	"os"
 	"slices"
-	"time"
 
 	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/service"
@@ -117,17 +114,4 @@ func (c *Chat) Acknowledge(ctx context.Context, m Message) error {
 
 // Pin keeps a stored attachment from being evicted until the chat closes, and returns its path. The file gets
 // the modification time of f. The caller must not modify it.
-func (c *Chat) Pin(f File) (string, error) {
-	store := c.files
-	store.accounting.Lock()
-	defer store.accounting.Unlock()
-	path := store.path(f.SHA256)
-	if _, err := os.Stat(path); err != nil {
-		return "", fmt.Errorf("the attachment is no longer stored: %w", err)
-	}
-	_ = os.Chtimes(path, time.Time{}, f.ModTime()) // some file systems cannot set it
-	store.mu.Lock()
-	defer store.mu.Unlock()
-	store.pinned[f.SHA256] = true
-	return path, nil
-}
+func (c *Chat) Pin(f File) (string, error) { return c.files.Pin(f) }

@@ -1,37 +1,25 @@
 package talk
 
 import (
-	"context"
 	"strconv"
 	"testing"
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/talk/attachments"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-func TestOneKeyCannotTakeAllDownloadSlots(t *testing.T) {
+func TestDownloadsAreChargedToTheirKey(t *testing.T) {
 	f := newFixture(t)
 	twinID := zyre.ID{0xb1}
 	f.enter(bobID, "bob", version).key = curve.Key{1}
 	f.enter(twinID, "bob", version).key = curve.Key{1}
 	f.enter(carolID, "carol", version).key = curve.Key{2}
-	ended, cancel := context.WithCancel(t.Context())
-	cancel()
-	slots := f.files.downloads
-	take := func(id zyre.ID) (count int) {
-		for slots.acquire(ended, f.budgetOf(id)) == nil {
-			count++
-		}
-		return count
-	}
-	check.Equal(t, "bob", take(bobID), maxSenderDownloads)
-	check.Equal(t, "his second node", take(twinID), 0)
-	check.Equal(t, "carol", take(carolID), maxDownloads-maxSenderDownloads)
-	check.Equal(t, "an offline sender", take(zyre.ID{1}), 0)
-	slots.release(f.budgetOf(bobID))
-	check.Equal(t, "after a release", take(zyre.ID{1}), 1)
+	check.Equal(t, "his second node", f.budgetOf(twinID), f.budgetOf(bobID))
+	check.Equal(t, "carol shares bob's budget", f.budgetOf(carolID) == f.budgetOf(bobID), false)
+	check.Equal(t, "an offline sender", f.budgetOf(zyre.ID{1}), attachments.Budget{})
 }
 
 func TestAKeyWithManyIDsDisplacesOnlyItsOwnContacts(t *testing.T) {

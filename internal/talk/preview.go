@@ -6,9 +6,8 @@ import (
 	"errors"
 	"os"
 
-	"github.com/zyremesh/go-zyre/internal/talk/photo"
+	"github.com/zyremesh/go-zyre/internal/talk/attachments"
 	"github.com/zyremesh/go-zyre/service"
-	"github.com/zyremesh/go-zyre/zyre"
 )
 
 const (
@@ -17,9 +16,6 @@ const (
 	// maxFetchForPreview limits the size of an original that is downloaded only to make its preview.
 	maxFetchForPreview = 32 << 20
 )
-
-// ErrNoPreview means that an attachment is not an image that can be previewed.
-var ErrNoPreview = errors.New("the file has no preview")
 
 // jpegMagic starts every JPEG file.
 var jpegMagic = []byte{0xff, 0xd8, 0xff}
@@ -33,12 +29,12 @@ func (s *Seat) Preview(ctx context.Context, id string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	defer c.useFile(m.File.SHA256)()
-	own := previewName(m.File, c.node.ID())
-	if !c.files.exists(m.File.SHA256) && !c.files.exists(own) {
+	defer c.files.Use(m.File.SHA256)()
+	own := attachments.PreviewName(m.File, c.node.ID())
+	if !c.files.Exists(m.File.SHA256) && !c.files.Exists(own) {
 		// The digest cannot verify a preview. It is therefore accepted only from the sender, and cached under
 		// the sender's ID, so that nobody can replace the preview of another's file.
-		preview, err := c.files.cachedPreview(ctx, previewName(m.File, m.From.Node), func() ([]byte, error) {
+		preview, err := c.files.CachedPreview(ctx, attachments.PreviewName(m.File, m.From.Node), func() ([]byte, error) {
 			return c.requestPreview(ctx, m)
 		})
 		if err == nil || errors.Is(err, ErrNoPreview) {
@@ -48,72 +44,12 @@ func (s *Seat) Preview(ctx context.Context, id string) ([]byte, error) {
 			return nil, ErrNoPreview
 		}
 	}
-	return c.files.cachedPreview(ctx, own, func() ([]byte, error) {
-		if _, err := c.ensureStored(ctx, &download{Message: m}); err != nil {
+	return c.files.CachedPreview(ctx, own, func() ([]byte, error) {
+		if _, err := c.ensureStored(ctx, newDownload(m)); err != nil {
 			return nil, err
 		}
-		return c.makePreview(ctx, m.File)
+		return c.files.MakePreview(ctx, m.File)
 	})
-}
-
-// previewName returns the name in the store of the preview that a node has made.
-func previewName(file File, maker zyre.ID) string {
-	return file.SHA256 + "." + maker.String() + previewSuffix
-}
-
-func (s *fileStore) exists(name string) bool {
-	_, err := os.Stat(s.path(name))
-	return err == nil
-}
-
-// cachedPreview returns the preview with a name, and calls get if it is not cached. An empty file records
-// ErrNoPreview, so that a damaged image is not decoded again for each request.
-func (s *fileStore) cachedPreview(ctx context.Context, name string, get func() ([]byte, error)) ([]byte, error) {
-	release, err := s.claims.Lock(ctx, name)
-	if err != nil {
-		return nil, err
-	}
-	defer release()
-	preview, err := os.ReadFile(s.path(name))
-	if err != nil {
-		if preview, err = get(); err != nil && !errors.Is(err, ErrNoPreview) {
-			return nil, err
-		}
-		_ = s.savePreview(name, preview) // without space for the cache, the preview is still valid
-	}
-	if len(preview) == 0 {
-		return nil, ErrNoPreview
-	}
-	return preview, nil
-}
-
-func (s *fileStore) savePreview(name string, preview []byte) error {
-	if _, err := s.ensureDir(); err != nil {
-		return err
-	}
-	space, err := s.reserve(s.path(name+partSuffix), int64(len(preview)), true)
-	if err != nil {
-		return err
-	}
-	defer space.release()
-	if err := os.WriteFile(space.path, preview, 0o600); err != nil {
-		return errors.Join(err, os.Remove(space.path))
-	}
-	return os.Rename(space.path, s.path(name))
-}
-
-// makePreview decodes a stored attachment.
-func (c *Chat) makePreview(ctx context.Context, f File) ([]byte, error) {
-	file, err := os.Open(c.files.path(f.SHA256))
-	if err != nil {
-		return nil, err
-	}
-	defer file.Close()
-	preview, err := photo.Thumbnail(ctx, file, f.Size)
-	if errors.Is(err, photo.ErrNoThumbnail) {
-		return nil, ErrNoPreview
-	}
-	return preview, err
 }
 
 // requestPreview asks the sender of an attachment for its preview.
@@ -139,14 +75,14 @@ func (c *Chat) requestPreview(ctx context.Context, m Message) ([]byte, error) {
 
 // servePreview responds with the preview of a stored attachment, or with nothing if it has none.
 func (c *Chat) servePreview(ctx context.Context, sum string) ([]byte, error) {
-	defer c.useFile(sum)()
-	info, err := os.Stat(c.files.path(sum))
+	defer c.files.Use(sum)()
+	info, err := os.Stat(c.files.Path(sum))
 	if err != nil {
 		return nil, errNoFile
 	}
 	file := File{SHA256: sum, Size: info.Size()}
-	preview, err := c.files.cachedPreview(ctx, previewName(file, c.node.ID()), func() ([]byte, error) {
-		return c.makePreview(ctx, file)
+	preview, err := c.files.CachedPreview(ctx, attachments.PreviewName(file, c.node.ID()), func() ([]byte, error) {
+		return c.files.MakePreview(ctx, file)
 	})
 	if err != nil && !errors.Is(err, ErrNoPreview) {
 		return nil, service.Fail(502, "this chat cannot read the file")

@@ -32,19 +32,9 @@ func TestAnAnnouncedUploadBlocksNobodyElse(t *testing.T) {
 	}
 }
 
-func TestAPeersAnnouncedFileBlocksNoUpload(t *testing.T) {
-	f := newFixture(t)
-	f.limit(Limits{Reserve: 900}, 1000)
-	_, err := f.files.ensureDir()
-	f.must(err)
-	_, err = f.files.reserveFor(Address{Node: bobID}, f.files.path("slow"+partSuffix), 100, true)
-	f.must(err)
-	f.wantLargest(f.host, 100, ErrNoSpace, "--reserve")
-}
-
 func TestThePathOfAnUploadIsLimited(t *testing.T) {
 	mia := newFixture(t).admit(miaID, "Mia")
-	longest := strings.Repeat("a/", maxPathBytes/2-1) + "xy"
+	longest := strings.Repeat("a/", 4096/2-1) + "xy"
 	u, err := mia.Stage(longest, 0)
 	if err != nil || u.Path() != strings.Repeat("a/", 126)+"xy" {
 		t.Errorf("the longest path: %v", err)

@@ -11,8 +11,6 @@ import (
 )
 
 const (
-	// MaxGuests limits the guests of a chat.
-	MaxGuests = 50
 	// seatIdleTimeout is how long a guest must be offline before a new guest can take their seat in a full
 	// chat.
 	seatIdleTimeout = 24 * time.Hour
@@ -168,7 +166,7 @@ func (c *Chat) dismiss(s *Seat) {
 	c.unlink(func(d Device) bool { return d.Guest == s.guest }, ErrDismissed)
 	s.emit(Event{Kind: Dismissed})
 	c.releaseHeld(s, Failed)
-	c.files.expireAfter(s.guest, 0)
+	c.files.DiscardStaged(s.guest)
 	c.presenceChanged()
 }
 

@@ -1,23 +1,24 @@
 package talk
 
 import (
+	"context"
 	"errors"
 	"io"
 	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 	"testing/iotest"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/talk/attachments"
 	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 // limit gives the fixture a new store on a disk of diskSize bytes that contains nothing else.
 func (f *fixture) limit(limits Limits, diskSize int64) {
-	f.files = newFileStore(f.t.TempDir(), limits, f.fileOwners)
-	f.files.freeSpace = func(dir string) (int64, int64, bool) {
+	cfg := f.filesConfig(f.t.TempDir(), limits)
+	cfg.FreeSpace = func(dir string) (int64, int64, bool) {
 		free := diskSize
 		entries, _ := os.ReadDir(dir)
 		for _, entry := range entries {
@@ -26,6 +27,7 @@ func (f *fixture) limit(limits Limits, diskSize int64) {
 		}
 		return free, 30, true
 	}
+	f.files = attachments.New(cfg)
 }
 
 func (f *fixture) staged(s *Seat, name, content string) *Upload {
@@ -49,11 +51,24 @@ func (f *fixture) wantLargest(s *Seat, size int64, want error, reason string) {
 }
 
 func (f *fixture) storedNames() (names []string) {
-	entries, _ := os.ReadDir(f.files.path(""))
+	entries, _ := os.ReadDir(f.files.Path(""))
 	for _, entry := range entries {
 		names = append(names, entry.Name())
 	}
 	return names
+}
+
+func storedBytes(s *attachments.Store) (total int64) {
+	for _, entry := range check.Must(os.ReadDir(s.Path(""))) {
+		total += check.Must(entry.Info()).Size()
+	}
+	return total
+}
+
+// isStaged reports whether an upload still accepts content.
+func isStaged(u *Upload) bool {
+	_, err := u.Append(context.Background(), -1, nil)
+	return errors.Is(err, ErrOffset)
 }
 
 func TestUploadResumesAtItsOffset(t *testing.T) {
@@ -86,7 +101,7 @@ func TestUploadResumesAtItsOffset(t *testing.T) {
 	check.Equal(t, "to another room", mia.Send(t.Context(), "TEA", u) != nil, true)
 	check.Equal(t, "twice in a batch", mia.Send(t.Context(), FirstRoom, u, u) != nil, true)
 	check.Equal(t, "nothing", mia.Send(t.Context(), FirstRoom) != nil, true)
-	check.Equal(t, "still staged", u.isStaged() && complete.isStaged(), true)
+	check.Equal(t, "still staged", isStaged(u) && isStaged(complete), true)
 	_, isVisible := f.host.Upload(u.ID())
 	check.Equal(t, "visible to another seat", isVisible, false)
 
@@ -97,10 +112,9 @@ func TestUploadResumesAtItsOffset(t *testing.T) {
 	check.Equal(t, "batch", m.Batch, Batch{})
 	check.Equal(t, "digest", m.File.Matches(t.Context(), strings.NewReader("abcdef")), true)
 	check.Equal(t, "files", strings.Join(f.storedNames(), " "), m.File.SHA256)
-	check.Equal(t, "sent again", mia.Send(t.Context(), FirstRoom, u), errUploadGone)
+	check.Equal(t, "sent again", mia.Send(t.Context(), FirstRoom, u), attachments.ErrUploadGone)
 	_, err = u.Append(t.Context(), 6, strings.NewReader(""))
-	check.Equal(t, "append after sending", err, errUploadGone)
-	check.Equal(t, "reservations", len(f.files.reserved), 0)
+	check.Equal(t, "append after sending", err, attachments.ErrUploadGone)
 }
 
 func TestEditHashesAgain(t *testing.T) {
@@ -113,7 +127,7 @@ func TestEditHashesAgain(t *testing.T) {
 	u = f.staged(f.host, "b", "secret")
 	err := u.Edit(t.Context(), func(file *os.File) (bool, error) { return true, file.Truncate(7) })
 	check.Equal(t, "grown", errors.Is(err, ErrTooLarge), true)
-	check.Equal(t, "staged", u.isStaged(), false)
+	check.Equal(t, "staged", isStaged(u), false)
 }
 
 func TestSizeLimitsOfUploads(t *testing.T) {
@@ -152,17 +166,6 @@ func TestReserveCountsConcurrentUploads(t *testing.T) {
 	f.wantLargest(f.host, 80, ErrNoSpace, "--reserve")
 }
 
-func TestAWriteStopsWhenAnotherProgramFillsTheDisk(t *testing.T) {
-	f := newFixture(t)
-	f.limit(Limits{Reserve: 20}, 0)
-	w := reservedWriter{&reservation{store: f.files, path: filepath.Join(t.TempDir(), "a"), size: 2 * recheckBytes}, io.Discard, io.Discard}
-	w.written.Store(recheckBytes - 2)
-	_, err := w.Write([]byte("a"))
-	check.Equal(t, "before the check", err, nil)
-	_, err = w.Write([]byte("a"))
-	check.Equal(t, "at the check", errors.Is(err, ErrNoSpace), true)
-}
-
 func TestInboxLimitEvictsOnlyCachedCopies(t *testing.T) {
 	f := newFixture(t)
 	mia := f.admit(miaID, "Mia")
@@ -173,7 +176,7 @@ func TestInboxLimitEvictsOnlyCachedCopies(t *testing.T) {
 	r := f.roomRecord("")
 	r.File = File{Name: "cached", Size: 25, SHA256: miaID + tomID}
 	f.receive(bobID, packet{Record: &r})
-	f.must(os.WriteFile(f.files.path(r.File.SHA256), make([]byte, 25), 0o600))
+	f.must(os.WriteFile(f.files.Path(r.File.SHA256), make([]byte, 25), 0o600))
 	_, err := mia.Stage("pending", 10)
 	f.must(err)
 
@@ -182,17 +185,13 @@ func TestInboxLimitEvictsOnlyCachedCopies(t *testing.T) {
 	u, err := mia.Stage("a", 25)
 	f.must(err)
 	u.Discard()
-	check.Equal(t, "evicted needlessly", f.files.exists(r.File.SHA256), true)
+	check.Equal(t, "evicted needlessly", f.files.Exists(r.File.SHA256), true)
 	f.wantLargest(mia, 50, ErrNoSpace, "100 bytes (--max-inbox)")
-	check.Equal(t, "cached", f.files.exists(r.File.SHA256), false)
+	check.Equal(t, "cached", f.files.Exists(r.File.SHA256), false)
 	check.Equal(t, "files", len(f.storedNames()), 3)
 }
 
-func TestQuotasGrowWithTheUploadLimit(t *testing.T) {
-	for upload, want := range map[int64][2]int64{1: {8 << 30, 1 << 30}, 0: {16 << 30, 8 << 30}, 5 << 30: {20 << 30, 10 << 30}} {
-		limits := Limits{Upload: upload}.withDefaults()
-		check.Equal(t, "quotas", [2]int64{limits.storeQuota(), limits.guestQuota()}, want)
-	}
+func TestEachGuestHasAQuotaOfStagedFiles(t *testing.T) {
 	f := newFixture(t)
 	f.limit(Limits{}, 1<<50)
 	mia := f.admit(miaID, "Mia")
@@ -202,12 +201,7 @@ func TestQuotasGrowWithTheUploadLimit(t *testing.T) {
 		f.must(err)
 	}
 	f.wantLargest(mia, 0, ErrNoSpace, "a guest can upload up to 8 GiB")
-	kim := f.admit(strings.Repeat("c", model.GuestDigits), "Kim")
-	f.wantLargest(kim, MaxFile, ErrTooLarge, "--max-upload")
-	for r := range f.files.reserved {
-		r.written.Store(r.size)
-	}
-	f.wantLargest(kim, f.files.quota/MaxGuests, ErrNoSpace, "other guests")
+	f.wantLargest(f.admit(strings.Repeat("c", model.GuestDigits), "Kim"), MaxFile, ErrTooLarge, "--max-upload")
 }
 
 func TestStagedFilesAreLimitedInNumber(t *testing.T) {
@@ -219,7 +213,7 @@ func TestStagedFilesAreLimitedInNumber(t *testing.T) {
 	}
 	_, err := f.host.Stage("a", 0)
 	check.Equal(t, "refused", errors.Is(err, ErrNoSpace), true)
-	f.must(f.files.close())
+	f.must(f.files.Close())
 	check.Equal(t, "files after closing", len(f.storedNames()), 0)
 }
 
@@ -227,18 +221,18 @@ func TestAStoredFileIsVerifiedOnce(t *testing.T) {
 	f := newFixture(t)
 	f.must(f.host.Attach(t.Context(), FirstRoom, "a", strings.NewReader("abc")))
 	file := f.want(FirstRoom, "")[0].File
-	path := f.files.path(file.SHA256)
+	path := f.files.Path(file.SHA256)
 	at := time.Now().Add(-time.Minute)
 	write := func(content string, at time.Time) {
 		f.must(errors.Join(os.WriteFile(path, []byte(content), 0o600), os.Chtimes(path, at, at)))
 	}
 	write("abc", at)
-	check.Equal(t, "touched", f.files.has(t.Context(), file), true)
-	check.Equal(t, "other size", f.files.has(t.Context(), File{Size: 4, SHA256: file.SHA256}), false)
+	check.Equal(t, "touched", f.files.Has(t.Context(), file), true)
+	check.Equal(t, "other size", f.files.Has(t.Context(), File{Size: 4, SHA256: file.SHA256}), false)
 	write("abd", at)
-	check.Equal(t, "not read again", f.files.has(t.Context(), file), true)
+	check.Equal(t, "not read again", f.files.Has(t.Context(), file), true)
 	write("abd", at.Add(2*time.Second))
-	check.Equal(t, "modified", f.files.has(t.Context(), file), false)
+	check.Equal(t, "modified", f.files.Has(t.Context(), file), false)
 }
 
 func TestPruningSparesPinnedAndStagedFiles(t *testing.T) {
@@ -248,15 +242,15 @@ func TestPruningSparesPinnedAndStagedFiles(t *testing.T) {
 	_, err := f.Pin(pinned)
 	f.must(err)
 	u := f.staged(f.host, "staged", "b")
-	f.must(os.WriteFile(f.files.path("left"+uploadSuffix), nil, 0o600))
-	f.files.prune()
-	check.Equal(t, "upload of an earlier run", f.files.exists("left"+uploadSuffix), false)
+	f.must(os.WriteFile(f.files.Path("left.upload"), nil, 0o600))
+	f.files.Prune()
+	check.Equal(t, "upload of an earlier run", f.files.Exists("left.upload"), false)
 
 	f.must(f.host.Attach(t.Context(), FirstRoom, "evicted", strings.NewReader("c")))
-	f.files.quota = 0
-	f.files.prune()
+	f.files.SetQuota(0)
+	f.files.Prune()
 	check.Equal(t, "files", len(f.storedNames()), 2)
-	check.Equal(t, "kept", f.files.exists(pinned.SHA256) && f.files.exists(u.ID()+uploadSuffix), true)
+	check.Equal(t, "kept", f.files.Exists(pinned.SHA256) && f.files.Exists(u.ID()+".upload"), true)
 	_, err = f.Pin(f.want(FirstRoom, "", "")[1].File)
 	check.Equal(t, "pinning an evicted file", errors.Is(err, os.ErrNotExist), true)
 }

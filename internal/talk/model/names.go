@@ -15,6 +15,9 @@ import (
 // MaxName limits the length of a name that a person chooses, in characters.
 const MaxName = 32
 
+// MaxGuests limits the guests of a chat.
+const MaxGuests = 50
+
 // An Address identifies a person.
 type Address struct {
 	Node  zyre.ID `json:"node"`

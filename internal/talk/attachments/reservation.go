@@ -1,4 +1,4 @@
-package talk
+package attachments
 
 import (
 	"fmt"
@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
@@ -20,19 +21,19 @@ const recheckBytes = 16 << 20
 // The size of a file from a guest or a peer is only a claim. It has to fit, but others are denied only the
 // space that the file has used so far, and a margin. So announcing a file blocks nobody else.
 type reservation struct {
-	store      *fileStore
+	store      *Store
 	path       string
 	size       int64
 	counted    bool // it counts towards Limits.Inbox
 	isPrefetch bool // nobody has asked for the file, so it evicts nothing
 	written    atomic.Int64
-	sender     Address      // a local guest, a peer's node, or zero if the size is trusted
-	held       atomic.Int64 // the part of size that other senders cannot use
+	sender     model.Address // a local guest, a peer's node, or zero if the size is trusted
+	held       atomic.Int64  // the part of size that other senders cannot use
 }
 
 // heldAgainst returns how much of the reservation is unavailable to a sender.
-func (r *reservation) heldAgainst(sender Address) int64 {
-	if r.sender == (Address{}) || r.sender == sender {
+func (r *reservation) heldAgainst(sender model.Address) int64 {
+	if r.sender == (model.Address{}) || r.sender == sender {
 		return r.size
 	}
 	return max(r.held.Load(), r.written.Load())
@@ -40,17 +41,17 @@ func (r *reservation) heldAgainst(sender Address) int64 {
 
 // reserve reserves space for a file at path, which may be partly written already. If space is short and
 // the file is for the store, it evicts cached copies. The caller must release the reservation.
-func (s *fileStore) reserve(path string, size int64, counted bool) (*reservation, error) {
-	return s.reserveFor(Address{}, path, size, counted)
+func (s *Store) reserve(path string, size int64, counted bool) (*reservation, error) {
+	return s.reserveFor(model.Address{}, path, size, counted)
 }
 
 // reserveFor is like reserve for a file whose size a sender has announced.
-func (s *fileStore) reserveFor(sender Address, path string, size int64, counted bool) (*reservation, error) {
+func (s *Store) reserveFor(sender model.Address, path string, size int64, counted bool) (*reservation, error) {
 	return s.admit(&reservation{path: path, size: size, counted: counted, sender: sender})
 }
 
 // admit registers a new reservation, if it fits.
-func (s *fileStore) admit(r *reservation) (*reservation, error) {
+func (s *Store) admit(r *reservation) (*reservation, error) {
 	r.store = s
 	if info, err := os.Stat(r.path); err == nil {
 		r.written.Store(min(info.Size(), r.size))
@@ -70,7 +71,7 @@ func (s *fileStore) admit(r *reservation) (*reservation, error) {
 // hold makes sure that the first n bytes are held, unless the sender's files no longer fit. The margin at
 // most doubles n, so that a few bytes cannot hold much.
 func (r *reservation) hold(n int64) error {
-	if r.sender == (Address{}) || n <= r.held.Load() {
+	if r.sender == (model.Address{}) || n <= r.held.Load() {
 		return nil
 	}
 	r.store.accounting.Lock()
@@ -90,7 +91,7 @@ func (r *reservation) release() {
 
 // makeSpace returns an error unless all reservations, including r, fit within the limits. The caller must
 // hold accounting.
-func (s *fileStore) makeSpace(r *reservation) error {
+func (s *Store) makeSpace(r *reservation) error {
 	if err := s.checkGuestShare(r.sender); err != nil {
 		return err
 	}
@@ -118,12 +119,12 @@ func (s *fileStore) makeSpace(r *reservation) error {
 	if lacking <= 0 && !hasInboxLimit {
 		return nil
 	}
-	if filepath.Dir(r.path) != s.path("") {
+	if filepath.Dir(r.path) != s.Path("") {
 		return failure // the store may be on another disk, so evicting might not help
 	}
 	files := s.list()
 	for _, f := range files {
-		if f.owner != ownedByHost {
+		if f.owner != OwnedByHost {
 			counted += f.Size()
 		}
 	}
@@ -131,7 +132,7 @@ func (s *fileStore) makeSpace(r *reservation) error {
 		lacking = excess
 		failure = fmt.Errorf("%w for %s: this chat stores up to %s (--max-inbox)", ErrNoSpace, usertext.PreciseSize(r.size), usertext.PreciseSize(s.limits.Inbox))
 	}
-	cached := slices.DeleteFunc(files, func(f storedFile) bool { return r.isPrefetch || f.owner != ownedByPeer })
+	cached := slices.DeleteFunc(files, func(f storedFile) bool { return r.isPrefetch || f.owner != OwnedByPeer })
 	if totalSize(cached) < lacking || s.evict(cached, lacking) < lacking {
 		return failure
 	}
@@ -140,7 +141,7 @@ func (s *fileStore) makeSpace(r *reservation) error {
 
 // checkGuestShare returns an error if a guest's uploads do not fit in the quota next to those of the other
 // guests. Each guest can use an equal share of it, whatever the others have uploaded.
-func (s *fileStore) checkGuestShare(sender Address) error {
+func (s *Store) checkGuestShare(sender model.Address) error {
 	if sender.Guest == "" {
 		return nil
 	}
@@ -155,7 +156,7 @@ func (s *fileStore) checkGuestShare(sender Address) error {
 			others += r.heldAgainst(sender)
 		}
 	}
-	exceedsShare := own > s.quota/MaxGuests
+	exceedsShare := own > s.quota/model.MaxGuests
 	if exceedsShare && others > 0 && own+others > s.quota {
 		return fmt.Errorf("%w: other guests are uploading large files; try again later", ErrNoSpace)
 	}
@@ -167,7 +168,7 @@ func diskFull(size, reserve int64) error {
 }
 
 // spareSpace returns how much of the free space on the disk of a file exceeds the reserve.
-func (s *fileStore) spareSpace(path string) (spare, reserve int64, isKnown bool) {
+func (s *Store) spareSpace(path string) (spare, reserve int64, isKnown bool) {
 	free, reserve, isKnown := s.freeSpace(filepath.Dir(path))
 	if s.limits.Reserve >= 0 {
 		reserve = s.limits.Reserve

@@ -1,4 +1,4 @@
-package talk
+package attachments
 
 import (
 	"context"
@@ -14,40 +14,27 @@ const (
 	maxSenderDownloads = 8 // so that a sender whose files arrive slowly cannot delay everybody else's
 )
 
-// A budget identifies whom a download is charged to: a key, or a node in an open mesh. The zero value stands
+// A Budget identifies whom a download is charged to: a key, or a node in an open mesh. The zero value stands
 // for all senders who are offline, because anybody can invent such a sender in the history.
-type budget struct {
-	key  curve.Key
-	node zyre.ID
-}
-
-func (c *Chat) budgetOf(sender zyre.ID) budget {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	switch p := c.peers[sender]; {
-	case p == nil:
-		return budget{}
-	case p.key == curve.Key{}:
-		return budget{node: sender}
-	default:
-		return budget{key: p.key}
-	}
+type Budget struct {
+	Key  curve.Key
+	Node zyre.ID
 }
 
 // downloadSlots count the running downloads.
 type downloadSlots struct {
 	mu       sync.Mutex
 	total    int
-	bySender map[budget]int
+	bySender map[Budget]int
 	freed    chan struct{} // closed and replaced by release
 }
 
 func newDownloadSlots() *downloadSlots {
-	return &downloadSlots{bySender: map[budget]int{}, freed: make(chan struct{})}
+	return &downloadSlots{bySender: map[Budget]int{}, freed: make(chan struct{})}
 }
 
 // acquire waits for a slot until ctx ends.
-func (s *downloadSlots) acquire(ctx context.Context, sender budget) error {
+func (s *downloadSlots) acquire(ctx context.Context, sender Budget) error {
 	for {
 		s.mu.Lock()
 		isFree := s.total < maxDownloads && s.bySender[sender] < maxSenderDownloads
@@ -68,7 +55,7 @@ func (s *downloadSlots) acquire(ctx context.Context, sender budget) error {
 	}
 }
 
-func (s *downloadSlots) release(sender budget) {
+func (s *downloadSlots) release(sender Budget) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.total--

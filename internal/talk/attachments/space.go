@@ -1,4 +1,4 @@
-package talk
+package attachments
 
 import (
 	"cmp"
@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/order"
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
@@ -36,40 +37,42 @@ type Limits struct {
 	Reserve int64 // free space that must remain on the disk; if negative, a default for its size
 	File    int64 // size of one uploaded or downloaded file
 	Inbox   int64 // total size of the stored files, not counting those that the host has sent
-	Upload  int64 // size of one file from a guest; if zero, MaxFile
+	Upload  int64 // size of one file from a guest; if zero, model.MaxFile
 }
 
 func (l Limits) withDefaults() Limits {
 	const largest = 1 << 50 // keeps the quotas from overflowing
-	l.Upload = min(cmp.Or(l.Upload, MaxFile), largest)
+	l.Upload = min(cmp.Or(l.Upload, model.MaxFile), largest)
 	return l
 }
 
 func (l Limits) storeQuota() int64 { return max(minStoreQuota, 4*l.Upload) }
+
 func (l Limits) guestQuota() int64 { return max(minGuestQuota, 2*l.Upload) }
 
-// checkFile returns an error if a file exceeds Limits.File.
-func (l Limits) checkFile(size int64) error {
+// CheckFile returns an error if a file exceeds Limits.File.
+func (l Limits) CheckFile(size int64) error {
 	if l.File > 0 && size > l.File {
 		return fmt.Errorf("%w: this chat accepts up to %s (--max-file)", ErrTooLarge, usertext.PreciseSize(l.File))
 	}
 	return nil
 }
 
-// An owner identifies who sent a stored file. Files are evicted in this order.
-type owner int
+// An Owner identifies who sent a stored file. Files are evicted in this order.
+type Owner int
 
+// The owners.
 const (
-	ownedByPeer  owner = iota // a cached copy, which can be downloaded again
-	keptDownload              // the user keeps its message longer than its sender may; only the quota evicts it
-	ownedByGuest              // or whispered and not opened yet: possibly the only copy
-	ownedByHost
+	OwnedByPeer  Owner = iota // a cached copy, which can be downloaded again
+	KeptDownload              // the user keeps its message longer than its sender may; only the quota evicts it
+	OwnedByGuest              // or whispered and not opened yet: possibly the only copy
+	OwnedByHost
 )
 
 // A storedFile is a file in the store that may be deleted.
 type storedFile struct {
 	fs.FileInfo
-	owner    owner
+	owner    Owner
 	isOrphan bool // no message refers to it, and none will
 }
 
@@ -81,8 +84,8 @@ func totalSize(files []storedFile) (total int64) {
 }
 
 // list returns the files that are neither being written nor pinned, in the order of eviction.
-func (s *fileStore) list() (files []storedFile) {
-	entries, _ := os.ReadDir(s.path("")) // the directory may not exist yet
+func (s *Store) list() (files []storedFile) {
+	entries, _ := os.ReadDir(s.Path("")) // the directory may not exist yet
 	owners := s.owners()
 	inUse := map[string]bool{}
 	s.mu.Lock()
@@ -107,9 +110,9 @@ func (s *fileStore) list() (files []storedFile) {
 		case !isReferenced && time.Since(info.ModTime()) > orphanGrace:
 			f.isOrphan = true
 		case !isReferenced:
-			f.owner = ownedByGuest // its message may be about to be sent
+			f.owner = OwnedByGuest // its message may be about to be sent
 		case hasSuffix:
-			f.owner = ownedByPeer
+			f.owner = OwnedByPeer
 		}
 		files = append(files, f)
 	}
@@ -120,7 +123,7 @@ func (s *fileStore) list() (files []storedFile) {
 }
 
 // evict deletes orphans, and then further files until it has freed enough bytes. It returns the bytes freed.
-func (s *fileStore) evict(files []storedFile, enough int64) (freed int64) {
+func (s *Store) evict(files []storedFile, enough int64) (freed int64) {
 	for _, f := range files {
 		if freed >= enough && !f.isOrphan {
 			break
@@ -133,9 +136,9 @@ func (s *fileStore) evict(files []storedFile, enough int64) (freed int64) {
 	return freed
 }
 
-// prune deletes unreferenced files, and then the oldest files until the rest fit in the quota. It spares the
+// Prune deletes unreferenced files, and then the oldest files until the rest fit in the quota. It spares the
 // files that have just been added, which might otherwise be the first to go.
-func (s *fileStore) prune(added ...File) {
+func (s *Store) Prune(added ...model.File) {
 	s.accounting.Lock()
 	defer s.accounting.Unlock()
 	files := s.list()
@@ -145,56 +148,42 @@ func (s *fileStore) prune(added ...File) {
 		isAdded[f.SHA256] = true
 	}
 	files = slices.DeleteFunc(files, func(f storedFile) bool { return isAdded[f.Name()] })
-	total -= s.evict(files, total-s.quota)
+	total -= s.evict(files, total-s.Quota())
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.used = total
 }
 
-// pruneIfFull is like prune, but does not read the directory unless the quota may be exceeded.
-func (s *fileStore) pruneIfFull(added ...File) {
+// PruneIfFull is like prune, but does not read the directory unless the quota may be exceeded.
+func (s *Store) PruneIfFull(added ...model.File) {
 	s.mu.Lock()
 	isFull := s.used > s.quota
 	s.mu.Unlock()
 	if isFull {
-		s.prune(added...)
+		s.Prune(added...)
 	}
 }
 
-// fileOwners returns the owner of every file that a message refers to, by digest.
-func (c *Chat) fileOwners() map[string]owner {
-	owners := map[string]owner{}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	add := func(e *entry) {
-		sum := e.File.SHA256
-		switch {
-		case sum == "":
-		case c.host.wrote(e):
-			owners[sum] = ownedByHost
-		case e.Outgoing, e.PrefetchedFor != "":
-			owners[sum] = max(owners[sum], ownedByGuest)
-		case c.keep.Keep > retention && e.isShared():
-			owners[sum] = max(owners[sum], keptDownload)
-		default:
-			owners[sum] = max(owners[sum], ownedByPeer)
-		}
-	}
-	for _, r := range c.rooms {
-		for _, e := range r.entries {
-			add(e)
-		}
-	}
-	for _, entries := range c.archive.byFile {
-		for _, e := range entries {
-			add(e)
-		}
-	}
-	for _, o := range c.offers { // a full room may not have stored the message
-		owners[o.Record.File.SHA256] = max(owners[o.Record.File.SHA256], ownedByPeer)
-	}
-	return owners
+// Limits returns Config.Limits with its defaults.
+func (s *Store) Limits() Limits { return s.limits }
+
+// Quota returns the bytes to which the store is pruned. It never waits for the disk.
+func (s *Store) Quota() int64 {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.quota
 }
 
-// Limits returns Options.Files with its defaults.
-func (c *Chat) Limits() Limits { return c.files.limits }
+// SetQuota replaces the quota that follows from the limits. It takes effect at the next Prune.
+func (s *Store) SetQuota(bytes int64) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.quota = bytes
+}
+
+// IsNearlyFull reports whether more than 75% of the quota is used. One file can take the rest.
+func (s *Store) IsNearlyFull() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.used > s.quota/4*3
+}

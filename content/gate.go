@@ -19,14 +19,14 @@ type gate struct {
 	isSet chan struct{}
 
 	// These are set before isSet is closed.
-	admit       hooks.Gate
-	isInstalled func(hooks.File) bool
+	admit   hooks.Gate
+	outcome func(hooks.File) (isInstalled, hasFailed bool)
 }
 
-func (g *gate) set(admit hooks.Gate, isInstalled func(hooks.File) bool) {
+func (g *gate) set(admit hooks.Gate, outcome func(hooks.File) (isInstalled, hasFailed bool)) {
 	g.once.Do(func() {
 		g.admit = admit
-		g.isInstalled = isInstalled
+		g.outcome = outcome
 		close(g.isSet)
 	})
 }
@@ -97,7 +97,11 @@ func (b *inbox) consumed(ctx context.Context) (entries []filemq.Entry) {
 	}
 	for _, r := range receipts {
 		path, ok := b.localName(r.Name)
-		if ok && b.owns(r.Name) && b.isConsumed(ctx, r) {
+		if !ok || !b.owns(r.Name) || !b.isConsumed(ctx, r) {
+			continue
+		}
+		b.rights.consumed.Store(r.Name, true)
+		if b.isConsumed(ctx, r) { // a request for the file may have come too early to see the mark
 			entries = append(entries, filemq.Entry{Path: path, SHA256: r.Digest()})
 		}
 	}
@@ -106,8 +110,11 @@ func (b *inbox) consumed(ctx context.Context) (entries []filemq.Entry) {
 
 func (b *inbox) isConsumed(ctx context.Context, r fileguard.Receipt) bool {
 	c := b.rights.c
-	hasGate := b.isGated() && c.awaitGate(ctx) == nil
-	return hasGate && c.gate.isInstalled(receiptOf(r).File) && b.senders.Missing(r.Name)
+	if !b.isGated() || c.awaitGate(ctx) != nil {
+		return false
+	}
+	isInstalled, _ := c.gate.outcome(receiptOf(r).File)
+	return isInstalled && b.senders.Missing(r.Name)
 }
 
 // isDelivered is like has, but also accepts a file that was consumed. The inbox must be that of an offer.

@@ -171,6 +171,8 @@ func (b *inbox) create(ctx context.Context, want filemq.Entry, isMissing bool, c
 	p, err := create(ctx, want)
 	if errors.Is(err, fs.ErrExist) {
 		p, err = b.createInstead(ctx, want, create)
+	} else if err != nil && b.discardFailed(ctx, &want, err) {
+		p, err = create(ctx, want)
 	}
 	if err != nil {
 		return nil, err

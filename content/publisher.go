@@ -104,6 +104,7 @@ func (c *Content) syncPublishers(connected []zyre.Peer) {
 	c.incoming.leaveGroups(mine)
 	c.incoming.stopRefused()
 	c.incoming.stopSuperseded()
+	c.dropStaleSubscriptions()
 	for _, id := range slices.Collect(maps.Keys(c.publishers)) {
 		s := c.publishers[id]
 		isUnwanted := !subset(s.subs, current[id]) // the peer is gone, or this node has left a group

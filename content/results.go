@@ -118,8 +118,8 @@ func receiptOf(stored fileguard.Receipt) hooks.Receipt {
 
 func (v inboxView) Dir() string { return v.c.opt.Inbox }
 
-func (v inboxView) SetGate(admit hooks.Gate, isInstalled func(hooks.File) bool) {
-	v.c.gate.set(admit, isInstalled)
+func (v inboxView) SetGate(admit hooks.Gate, outcome func(hooks.File) (isInstalled, hasFailed bool)) {
+	v.c.gate.set(admit, outcome)
 }
 
 func (v inboxView) MayReplace(from zyre.ID, f hooks.File) bool {
@@ -183,6 +183,7 @@ func (v inboxView) Has(ctx context.Context, from zyre.ID, f hooks.File) (bool, e
 	if has, err := in.confirm(ctx, v.Path(f), want); has || err != nil {
 		return has, err
 	}
+	in.requestAgain(ctx, v.Path(f))
 	return false, cmp.Or(in.precheck(ctx, v.Path(f), want), in.Moved())
 }
 

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"sync"
 	"sync/atomic"
 
 	"github.com/zyremesh/go-zyre/curve"
@@ -27,6 +28,8 @@ type rights struct {
 	// refusedBy is the policy at the first rejection. When the policy changes, the sender must announce
 	// its files again.
 	refusedBy atomic.Pointer[access.Policy]
+	// consumed contains the names that the sender was told not to send, although their files were removed.
+	consumed sync.Map
 }
 
 func (c *Content) rightsOf(p *zyre.Peer) *rights {

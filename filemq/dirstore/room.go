@@ -8,6 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
 
 // Room limits the disk space that received files may use. Sizes are in bytes. A zero field means no
@@ -79,12 +80,13 @@ func (s *Store) checkSpace(want *filemq.Entry, have []filemq.Span) error {
 	for _, span := range have {
 		size -= span.End - span.Start
 	}
-	if !s.makeRoom(want.Path, size-(free-room.Reserve), (*part).presentBytes) {
+	if lacking := size - (free - room.Reserve); !s.makeRoom(want.Path, lacking, (*part).presentBytes) {
 		reserve := ""
 		if room.Reserve > 0 {
 			reserve = fmt.Sprintf(", of which %d are reserved", room.Reserve)
 		}
-		return fmt.Errorf("dirstore: %w: the disk has %d bytes free%s, and the file needs %d", filemq.ErrFull, free, reserve, size)
+		text := fmt.Sprintf("dirstore: %v: the disk has %d bytes free%s, and the file needs %d", filemq.ErrFull, free, reserve, size)
+		return errtext.New(text, filemq.ErrFull, disk.Shortage(lacking))
 	}
 	return nil
 }

@@ -28,3 +28,8 @@ func DefaultReserve(root *os.Root) int64 {
 }
 
 func reserveFor(total int64) int64 { return min(total/reserveShare, maxDefaultReserve) }
+
+// A Shortage is the number of bytes that must be freed on a disk before a file fits.
+type Shortage int64
+
+func (Shortage) Error() string { return "not enough disk space" }

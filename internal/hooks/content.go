@@ -137,15 +137,15 @@ type Inbox interface {
 	// Expects returns nil if the node would accept f from a peer, and the reason otherwise.
 	Expects(from zre.ID, key curve.Key, f File) error
 	// Has reads the file and reports whether it has the content of f, and is flushed. It returns an error
-	// if the peer is not allowed to store that content under that name.
+	// if the peer is not allowed to store that content under that name. It requests a removed file again.
 	Has(ctx context.Context, from zre.ID, f File) (bool, error)
 	// CheckLatest returns an error if another version has replaced f or is being received.
 	CheckLatest(f File) error
 	// Dir returns the directory of the inbox.
 	Dir() string
 	// SetGate sets the Gate that ContentOptions.HasGate announces. Later calls have no effect.
-	// isInstalled reports whether a delivered file need not be downloaded again once it is removed.
-	SetGate(admit Gate, isInstalled func(File) bool)
+	// An installed file is not downloaded again once it is removed. A failed one may be deleted to make room.
+	SetGate(admit Gate, outcome func(File) (isInstalled, hasFailed bool))
 	// Receipt returns the receipt for the path of f, which may be for another version, or empty. Its
 	// sender is the last one for which the file has counted as delivered.
 	Receipt(f File) Receipt

@@ -57,6 +57,11 @@ a newer version or continue a stopped roll-out, unless you add --force. Stopping
 publish does not withdraw a file: to do that, publish another version under the
 same name.
 
+A COMMAND that has succeeded does not run again for the same content. To repair
+a device that has fallen back since, pass --reinstall. Each selected device then
+runs its COMMAND once more. Devices on release 0.5.0 or earlier cannot do that,
+and are reported as failed.
+
 --to and --stay store state in the configuration directory. Byte counts are
 before compression. Run "zyre help rollout" for firmware updates and rollback.
 Permissions and publisher keys are described at
@@ -99,6 +104,7 @@ func NewPublish() *cobra.Command {
 	cmd.Flags().BoolVar(&p.Stay, "stay", false, "keep running, to send changes and serve new receivers")
 	cmd.Flags().StringVar(&p.Role, "role", "", "send only to the members with this `role`, and fail\nunless all of them confirm the files")
 	cmd.Flags().BoolVar(&p.Force, "force", false, "with --stay, replace the receivers' version and retry\nfailed commands even if your files are unchanged")
+	cmd.Flags().BoolVar(&p.Reinstall, "reinstall", false, "with --expect or --role, run the command of those\ndevices again, even where it has succeeded")
 	cmd.Flags().IntVar(&p.Batch, "batch", 0, "with --expect or --role, update at most `N` devices at a\ntime, and no other receivers (default: no limit)")
 	cmd.Flags().IntVar(&p.MaxFailures, "max-failures", 0, "with --batch, stop once more than `N` devices have failed")
 	cli.DurationVar(cmd.Flags(), &p.Wait, "wait", 3*time.Second, "`time` to wait for the first "+
@@ -171,6 +177,10 @@ func checkExpect(cmd *cobra.Command, opt *publishOptions) (role string, err erro
 		return "", console.Usagef("--max-failures needs --batch: without it, all devices start at the same time")
 	case opt.Batch > 0 && !selectsDevices:
 		return "", console.Usagef("--batch needs --expect or --role to select the devices")
+	case opt.Reinstall && opt.Stay:
+		return "", console.Usagef("--reinstall cannot be combined with --stay, because each restart of publish would install again")
+	case opt.Reinstall && !selectsDevices:
+		return "", console.Usagef("--reinstall needs --expect or --role to select the devices")
 	case !selectsDevices:
 		return rollout.AsksCommands, nil
 	case opt.To != "":

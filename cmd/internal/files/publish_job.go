@@ -41,8 +41,9 @@ type publishOptions struct {
 	Stderr    io.Writer     // receives warnings and the list of omitted files
 	Logger    *slog.Logger  // may be nil
 
-	Batch       int // how many expected devices are updated at a time; 0 means no limit
-	MaxFailures int // with Batch, how many may fail before the roll-out stops
+	Batch       int  // how many expected devices are updated at a time; 0 means no limit
+	MaxFailures int  // with Batch, how many may fail before the roll-out stops
+	Reinstall   bool // the expected devices run their commands again, even where those have succeeded
 }
 
 // publishJob is one run of "zyre publish". It is not safe for concurrent use.
@@ -87,6 +88,7 @@ func (p *publishJob) Run(ctx context.Context, m *service.Mesh, mtu *pathmtu.Watc
 	node := m.Node()
 	p.tracker, err = rollout.NewTracker(ctx, m, rollout.Plan{
 		Expect: p.Expect, Role: p.Role, Wait: p.Wait, Stay: p.Stay, Logger: p.Logger, Batch: p.Batch, MaxFailures: p.MaxFailures,
+		Reinstall: p.Reinstall,
 	})
 	if err != nil {
 		return err

@@ -25,7 +25,9 @@ func NodeLimits() zyre.Limits { return zyre.Limits{EventMsgs: 256, EventBytes: m
 func Headers() map[string]string { return map[string]string{rollout.Header: rollout.Undecided} }
 
 // Groups returns the hidden groups that this node must join at startup.
-func Groups() []string { return []string{rollout.OrdersGroup, rollout.SnapshotsGroup} }
+func Groups() []string {
+	return []string{rollout.OrdersGroup, rollout.SnapshotsGroup, rollout.ReinstallGroup}
+}
 
 // A Conn is the connection to one client program. It outlives the node: the caller runs Serve,
 // finishes the shutdown, and then calls Close, so a slow client does not delay the node's goodbye.

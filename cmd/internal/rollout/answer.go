@@ -83,6 +83,7 @@ func (r *Receiver) openQuery(call *service.Request, req request, updated chan st
 		q, err = r.engine.Open(req.Run, sender, asked)
 		if err == nil {
 			q.OrderOnly = req.OrderOnly
+			q.Reinstall = req.Reinstall
 			r.updated[q] = updated
 		}
 	})

@@ -124,7 +124,7 @@ func (r *Receiver) warnUnusable(job *engine.Job, reason error) {
 // because the command cannot start or the receiver is shutting down.
 func (r *Receiver) attempt(ctx context.Context, job *engine.Job) (outcome Outcome, ok bool) {
 	file, err := r.openVerified(job.File)
-	if errors.Is(err, errFileRemoved) && r.isInstalled(hooks.File(job.File)) {
+	if isInstalled, _ := r.outcome(hooks.File(job.File)); isInstalled && errors.Is(err, errFileRemoved) {
 		// An interrupted attempt has deleted the image. Reads must fail, so that this one cannot install an empty file.
 		file, err = os.OpenFile(os.DevNull, os.O_WRONLY, 0)
 	}

@@ -67,9 +67,13 @@ func (r *Receiver) admitRemoval(ctx context.Context, a *hooks.Arrival, from engi
 	return nil
 }
 
-func (r *Receiver) isInstalled(f hooks.File) (isInstalled bool) {
-	r.apply(func() { isInstalled = r.engine.IsInstalled(engine.File(f)) })
-	return isInstalled
+// outcome tells the inbox what the command has done with a delivered file.
+func (r *Receiver) outcome(f hooks.File) (isInstalled, hasFailed bool) {
+	r.apply(func() {
+		isInstalled = r.engine.IsInstalled(engine.File(f))
+		hasFailed = r.engine.HasCommandFailed(engine.File(f))
+	})
+	return isInstalled, hasFailed
 }
 
 // fetchOffer asks the publisher of a file for its publication. It returns nil if the publisher does

@@ -18,6 +18,8 @@ const (
 	OrdersGroup  = partPrefix + "orders"  // a node that may have a Receiver, and an inventory
 	// SnapshotsGroup is for a node whose Receiver, if it has one, answers a Recorder.
 	SnapshotsGroup = partPrefix + "snapshots"
+	// ReinstallGroup is for a node whose Receiver, if it has one, runs its command again on request.
+	ReinstallGroup = partPrefix + "reinstall"
 )
 
 // KeepsOrder reports whether a peer compares publication numbers, and so rejects outdated versions.

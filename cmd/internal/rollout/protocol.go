@@ -52,6 +52,9 @@ type request struct {
 	OrderOnly bool            `json:"order_only,omitempty"` // see engine.Query.OrderOnly
 	Inventory bool            `json:"inventory,omitempty"`  // list the inbox instead; the fields above are ignored
 
+	// Reinstall is engine.Query.Reinstall. It is sent only to receivers in ReinstallGroup.
+	Reinstall bool `json:"reinstall,omitempty"`
+
 	// These modify Inventory, and are sent only to receivers in SnapshotsGroup.
 
 	Snapshot bool   `json:"snapshot,omitempty"` // answer with a Snapshot

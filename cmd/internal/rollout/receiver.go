@@ -118,7 +118,7 @@ func NewReceiver(m *service.Mesh, c *content.Content, command *Command, log *slo
 	if err != nil {
 		return nil, errors.Join(err, r.closeFiles())
 	}
-	inbox.SetGate(r.admit, r.isInstalled)
+	inbox.SetGate(r.admit, r.outcome)
 	return r, nil
 }
 

@@ -32,7 +32,8 @@ type Plan struct {
 	Role   string
 	Logger *slog.Logger // may be nil
 
-	Batch, MaxFailures int // see engine.TallyConfig
+	Batch, MaxFailures int  // see engine.TallyConfig
+	Reinstall          bool // likewise
 }
 
 // Tracker collects the results of the published files from the expected devices, and from all
@@ -72,7 +73,7 @@ func NewTracker(ctx context.Context, m *service.Mesh, plan Plan) (*Tracker, erro
 	}
 	t.engine = engine.NewTally(engine.TallyConfig{
 		Wait: plan.Wait, Stay: plan.Stay, Batch: plan.Batch, MaxFailures: plan.MaxFailures,
-		QuietTime: lookup.QuietTime, MemberName: t.memberName,
+		Reinstall: plan.Reinstall, QuietTime: lookup.QuietTime, MemberName: t.memberName,
 	})
 	err := t.resolveDevices()
 	isUnknownRole := plan.Role != "" && !t.policy.IsRole(plan.Role)
@@ -342,13 +343,14 @@ func (t *Tracker) describe(p *zyre.Peer) engine.Peer {
 		kind = engine.Runs
 	}
 	return engine.Peer{
-		Identity:    identify(t.node, p),
-		Name:        p.Name,
-		Claim:       lookup.NormalName(p.Name),
-		Kind:        kind,
-		Groups:      p.Groups,
-		TakesOffers: slices.Contains(p.Groups, OffersGroup),
-		IsReady:     p.State == zyre.Ready,
-		KeepsOrder:  KeepsOrder(p),
+		Identity:     identify(t.node, p),
+		Name:         p.Name,
+		Claim:        lookup.NormalName(p.Name),
+		Kind:         kind,
+		Groups:       p.Groups,
+		TakesOffers:  slices.Contains(p.Groups, OffersGroup),
+		IsReady:      p.State == zyre.Ready,
+		KeepsOrder:   KeepsOrder(p),
+		CanReinstall: slices.Contains(p.Groups, ReinstallGroup),
 	}
 }

@@ -53,6 +53,9 @@ func (e *Queue) canAnswer(j *Job, q *Query, i int) bool {
 	case Waiting:
 		return true
 	case OK:
+		if q.Reinstall {
+			return !q.rejectsSuccess(j, i)
+		}
 		return j.owners.hasRun(q)
 	case Refused:
 		return false
@@ -68,12 +71,13 @@ func (e *Queue) Checked(c *Check, found Finding) {
 		return // an event arrived during the check, and is more recent than the finding
 	}
 	hasSucceeded := c.job.isFor(c.File) && c.job.result.State == OK
+	mustRerun := q.rejectsSuccess(c.job, c.index) && e.isNewest(&q.asked[c.index])
 	isUnmodified := found.Intact || found.Missing // the command may have moved or deleted its file
 	refusal, wasRefused := e.refusals[path]
 	switch {
 	case found.Intact && !e.hasCommand:
 		e.answer(q, c.index, Result{State: OK})
-	case hasSucceeded && isUnmodified:
+	case hasSucceeded && isUnmodified && !mustRerun:
 		e.answer(q, c.index, Result{State: OK, Earlier: true})
 	case q.conflicts[c.index] != nil:
 		e.set(q, c.index, Result{State: Conflict, Reason: q.conflicts[c.index].Error()})

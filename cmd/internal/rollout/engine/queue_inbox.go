@@ -28,7 +28,7 @@ func (e *Queue) Delivered(f File, from Sender) {
 	}
 	j := e.jobs[e.inbox.Path(f)]
 	switch {
-	case !j.isFor(f), j.result.State == Refused:
+	case !j.isFor(f), j.result.State == Refused, e.awaitsReinstall(j):
 		e.replace(e.newJob(f, from))
 	case j.result.State == OK:
 		e.broadcast(f, Result{State: OK, Earlier: !j.owners.hasProcess(from)})

@@ -178,5 +178,11 @@ func (e *Queue) IsInstalled(f File) bool {
 		return false
 	}
 	hasStarted := j.result.State == Waiting && j.starts > 0
-	return hasStarted || j.result.State == OK
+	return hasStarted || (j.result.State == OK && !e.awaitsReinstall(j))
+}
+
+// HasCommandFailed reports whether the command has failed for a file, or could not start.
+func (e *Queue) HasCommandFailed(f File) bool {
+	j := e.jobs[e.inbox.Path(f)]
+	return j.isFor(f) && (j.result.State == Failed || j.result.State == Refused)
 }

@@ -19,9 +19,11 @@ func (o owners) hasProcess(s Sender) bool { return strings.Contains(string(o), p
 
 // hasRun reports whether q comes from a listed run, or is the first query of a listed process.
 func (o owners) hasRun(q *Query) bool {
-	words := strings.Fields(string(o))
-	return slices.Contains(words, q.owner) || slices.Contains(words, processOf(q.sender))
+	return o.hasQueried(q) || slices.Contains(strings.Fields(string(o)), processOf(q.sender))
 }
+
+// hasQueried reports whether q comes from a listed run.
+func (o owners) hasQueried(q *Query) bool { return slices.Contains(strings.Fields(string(o)), q.owner) }
 
 // withRun returns the list with the run of q.
 func (o owners) withRun(q *Query) owners {

@@ -13,6 +13,8 @@ type Query struct {
 	// OrderOnly asks only for conflicts. All other files are OK, whether or not they have arrived.
 	// The driver may set it before it calls Examine.
 	OrderOnly bool
+	// Reinstall asks to run the command again where it has succeeded. The driver may set it likewise.
+	Reinstall bool
 
 	owner  string // identifies one run of the publisher, across all its queries
 	sender Sender
@@ -124,8 +126,14 @@ func (e *Queue) broadcast(f File, result Result) {
 	}
 }
 
-// answer is like set, but never confirms a version that another one is replacing.
+// answer is like set, but never confirms a version that another one is replacing, or that must be reinstalled.
 func (e *Queue) answer(q *Query, i int, result Result) {
+	if result.State == OK && q.rejectsSuccess(e.jobs[e.inbox.Path(q.asked[i].File)], i) {
+		if e.isNewest(&q.asked[i]) {
+			return // the check of the disk or a delivery starts the command
+		}
+		result = Result{State: Conflict, Reason: notReinstalledReason}
+	}
 	if result.State == OK {
 		if err := e.inbox.CheckLatest(q.asked[i].File); err != nil {
 			result = Result{State: Refused, Reason: err.Error()}

@@ -101,6 +101,9 @@ func (s *script) do(l *enginetest.Line) {
 	case "describe":
 		item := s.engine.Describe(parseFile(l.Word()))
 		s.printf("%s time=%d exit=%d %q", item.State, item.Time, item.Exit, item.Reason)
+	case "outcome":
+		f := parseFile(l.Word())
+		s.printf("installed=%v failed=%v", s.engine.IsInstalled(f), s.engine.HasCommandFailed(f))
 	case "versions":
 		item := s.engine.Describe(parseFile(l.Word()))
 		s.printf("label=%q installed=%s %q", item.Label, item.Installed.SHA256, item.Installed.Label)
@@ -181,6 +184,7 @@ func (s *script) query(l *enginetest.Line) {
 	offer := readOffer(l)
 	from.IsNumbered = from.IsNumbered || offer != nil
 	isOrderOnly := l.Accept("order-only")
+	isReinstall := l.Accept("reinstall")
 	var files []Asked
 	for l.More() {
 		file, declined, _ := strings.Cut(l.Word(), "!")
@@ -192,6 +196,7 @@ func (s *script) query(l *enginetest.Line) {
 		return
 	}
 	q.OrderOnly = isOrderOnly
+	q.Reinstall = isReinstall
 	s.queries[name] = q
 	s.printUpdates(name)
 	for i := range files {

@@ -15,6 +15,8 @@ type TallyConfig struct {
 	// Batch, if not zero, limits the devices that are updated at a time, and excludes unexpected receivers.
 	// No further device starts once more than MaxFailures have failed.
 	Batch, MaxFailures int
+	// Reinstall makes the expected devices run their commands again where those have succeeded.
+	Reinstall bool
 	// QuietTime is how long transfers must be idle, on a fast network, to count as finished.
 	QuietTime time.Duration
 	// MemberName returns the authenticated name of a key, or "". It must not block.
@@ -45,13 +47,14 @@ const (
 // Peer is a snapshot of a connected peer.
 type Peer struct {
 	Identity
-	Name        string // as claimed by the peer
-	Claim       string // Name in the form that a Selector has
-	Kind        Kind
-	Groups      []string
-	TakesOffers bool // it provides the service that accepts offers of single files
-	IsReady     bool // it is responsive
-	KeepsOrder  bool // it compares publication numbers, and reports conflicts
+	Name         string // as claimed by the peer
+	Claim        string // Name in the form that a Selector has
+	Kind         Kind
+	Groups       []string
+	TakesOffers  bool // it provides the service that accepts offers of single files
+	IsReady      bool // it is responsive
+	KeepsOrder   bool // it compares publication numbers, and reports conflicts
+	CanReinstall bool // it understands Query.Reinstall
 }
 
 // View is the state of the mesh and of the transfers at one moment.
@@ -89,6 +92,7 @@ type Tally struct {
 	index     receiverIndex
 	clients   map[zre.ID]map[curve.Key]*client // what the file servers have seen of each peer
 	online    map[Identity]*receiver           // the responsive peers of the view; nil for those that are not tracked
+	announced map[topic]announcement           // the reports on the current files; at most maxAnnounced
 
 	progress   Progress
 	resumed    time.Time            // when progress was loaded
@@ -105,7 +109,7 @@ func NewTally(cfg TallyConfig) *Tally {
 	progress := Progress{Turns: map[string]Turn{}, Installs: map[string]Installs{}}
 	return &Tally{
 		cfg: cfg, index: indexReceivers(nil), clients: map[zre.ID]map[curve.Key]*client{},
-		progress: progress, holders: map[string]*receiver{}, turns: newTurnIndex(),
+		progress: progress, holders: map[string]*receiver{}, turns: newTurnIndex(), announced: map[topic]announcement{},
 	}
 }
 
@@ -123,6 +127,7 @@ func (e *Tally) SetFiles(files []File) {
 	if !slices.Equal(files, e.files) {
 		e.files = files
 		e.version++
+		clear(e.announced)
 		e.hasLooked = false
 	}
 }
@@ -222,6 +227,11 @@ func (e *Tally) update(now time.Time, r *receiver, p *Peer) {
 	if isBystander := r.peer.Kind == Stores && r.peer.KeepsOrder && !e.isExpected(&r.peer); isBystander != r.isBystander {
 		r.isBystander = isBystander
 		r.results = nil // a bystander's results do not show whether it has the files
+		r.version = 0
+	}
+	if mustReinstall := e.cfg.Reinstall && e.isExpected(&r.peer); mustReinstall != r.mustReinstall {
+		r.mustReinstall = mustReinstall
+		r.results = nil // they answer another question
 		r.version = 0
 	}
 	mayJoinGroup := isOnline && len(r.files) == 0

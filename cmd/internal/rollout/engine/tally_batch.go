@@ -145,7 +145,7 @@ func (e *Tally) startTurns(now time.Time) {
 
 // awaitsTurn reports whether a receiver could take a turn. A Legacy receiver could not report its result.
 func (r *receiver) awaitsTurn() bool {
-	return !r.hadTurn && r.isResponsive() && r.peer.Kind != Legacy && len(r.files) > 0
+	return !r.hadTurn && r.isResponsive() && r.peer.Kind != Legacy && len(r.files) > 0 && !r.cannotReinstall()
 }
 
 // nextReceiver returns a receiver of a device that awaits its turn and appeared after a time, or nil.
@@ -162,7 +162,9 @@ func (e *Tally) nextReceiver(d *expected, after time.Time) *receiver {
 
 func (e *Tally) giveTurn(now time.Time, id string, r *receiver) {
 	e.releaseTurn(id)
-	if e.progress.Turns[id].Retry { // the query restarts its command, which may reboot it before it answers
+	turn := e.progress.Turns[id]
+	isReinstall := e.cfg.Reinstall && turn.isUntouched()
+	if turn.Retry || isReinstall { // the query restarts its command, which may reboot it before it answers
 		e.setTurn(id, Turn{Running: true, Command: r.peer.Kind == Runs})
 	}
 	e.holders[id] = r

@@ -14,6 +14,8 @@ type Poll struct {
 	ByOffers bool
 	// OrderOnly means that the receiver is asked only whether it has conflicting publications.
 	OrderOnly bool
+	// Reinstall means that the receiver is asked to run its command again.
+	Reinstall bool
 
 	receiver *receiver
 	// awaitsAnswer means that a query has had no reply yet. The receiver may be hashing large files.
@@ -23,7 +25,7 @@ type Poll struct {
 func (p *Poll) isStopped() bool { return p.receiver.poll != p }
 
 func (e *Tally) startPoll(r *receiver) {
-	r.poll = &Poll{Peer: r.peer.Identity, ByOffers: r.peer.Kind == Legacy, OrderOnly: r.isBystander, receiver: r}
+	r.poll = &Poll{Peer: r.peer.Identity, ByOffers: r.peer.Kind == Legacy, OrderOnly: r.isBystander, Reinstall: r.mustReinstall, receiver: r}
 	e.effects.Start = append(e.effects.Start, r.poll)
 }
 

@@ -163,6 +163,9 @@ func (e *Tally) Saved() (released []zre.ID) {
 // For a file without a name, it reports whether the client's activity counts as progress.
 func (e *Tally) MaySend(id Identity, file File) bool {
 	r, isIdentified := e.online[id]
+	if r != nil && r.cannotReinstall() {
+		return false
+	}
 	if file.Name == "" {
 		mayDownload := r != nil && r.mayDownload
 		return !e.isBatched() || mayDownload
@@ -170,7 +173,7 @@ func (e *Tally) MaySend(id Identity, file File) bool {
 	if e.cfg.Stay && e.resumed.IsZero() {
 		return false // the roll-out may have been stopped
 	}
-	if !e.isBatched() && !e.hasRepeats {
+	if !e.isBatched() && !e.hasRepeats && !e.cfg.Reinstall {
 		return true
 	}
 	switch {
@@ -179,6 +182,8 @@ func (e *Tally) MaySend(id Identity, file File) bool {
 		return !e.isBatched() && !awaitsIdentity
 	case e.mayLoop(r):
 		return false
+	case r.mustReinstall && !r.hasAnswered:
+		return false // its command could finish before it hears of the request, and would then run twice
 	}
 	_, isAssigned := r.results[file]
 	isItsTurn := r.mayDownload && isAssigned

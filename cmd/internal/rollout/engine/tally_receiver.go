@@ -16,16 +16,19 @@ type receiver struct {
 	isInvolved bool
 	// isBystander means that it has no command and is not expected, so only its conflicts matter.
 	isBystander bool
-	poll        *Poll // nil if it is not being polled
+	// mustReinstall means that it is expected in a roll-out with TallyConfig.Reinstall.
+	mustReinstall bool
+	poll          *Poll // nil if it is not being polled
 
 	discovered time.Time
 	lastAnswer time.Time // when it last sent a result, changed or not
 	lastChange time.Time // when a result last changed, or it connected or disconnected
 
-	version int    // the Tally.version that files was derived from
-	files   []File // the published files that are meant for it
-	results map[File]Result
-	counts  map[State]int // number of results in each state
+	version     int    // the Tally.version that files was derived from
+	files       []File // the published files that are meant for it
+	isWithdrawn bool   // all published files have been deleted
+	results     map[File]Result
+	counts      map[State]int // number of results in each state
 
 	holdsTurn bool // it is in Tally.holders
 	turnBegan time.Time
@@ -37,6 +40,7 @@ type attempt struct {
 	hadTurn     bool // it holds a turn, or has finished one
 	mayDownload bool // its turn has been stored
 	hasAnswered bool
+	hasWorked   bool   // it has been sent a file, or its command has been queued
 	hasCopy     bool   // it has Installs.File, and has been connected ever since
 	isCounted   bool   // its last transfer counts as an install, but has no result yet
 	failure     string // why the publisher has given up on it
@@ -56,8 +60,12 @@ func (r *receiver) isComplete() bool { return len(r.files) > 0 && r.counts[OK] =
 // isSettled reports whether all its results are final, or the publisher has given up on it.
 func (r *receiver) isSettled() bool {
 	hasAllResults := len(r.files) > 0 && r.counts[OK]+r.counts[Failed]+r.counts[Conflict] == len(r.files)
-	return r.failure != "" || hasAllResults
+	return r.failure != "" || hasAllResults || r.cannotReinstall()
 }
+
+// cannotReinstall reports whether the receiver would ignore the request, and confirm an earlier success. It is
+// neither queried nor sent the files.
+func (r *receiver) cannotReinstall() bool { return r.mustReinstall && !r.peer.CanReinstall }
 
 // acceptsFiles reports whether there is a file that the receiver has not declined.
 func (r *receiver) acceptsFiles() bool { return r.counts[Declined] < len(r.files) }
@@ -79,6 +87,7 @@ func (r *receiver) isReplacedBy(next *receiver) bool {
 func (r *receiver) assign(published []File) {
 	old := r.results
 	r.files = nil
+	r.isWithdrawn = len(published) == 0
 	r.results = map[File]Result{}
 	r.counts = map[State]int{}
 	for _, file := range published {
@@ -105,13 +114,14 @@ func (e *Tally) set(now time.Time, r *receiver, file File, result Result) {
 	r.counts[old.State]--
 	r.counts[result.State]++
 	r.lastChange = now
+	r.hasWorked = r.hasWorked || result.State == Waiting
 	if result.State != Absent && result.State != Declined {
 		r.isInvolved = true
 	}
 	switch {
 	case result.State == Failed, result.State == Conflict:
-		e.effects.Reports = append(e.effects.Reports, r.report(VerdictFailed, file, result))
+		e.announce(r, r.report(VerdictFailed, file, result))
 	case r.isComplete() && !r.isBystander:
-		e.effects.Reports = append(e.effects.Reports, r.confirmation())
+		e.announce(r, r.confirmation())
 	}
 }

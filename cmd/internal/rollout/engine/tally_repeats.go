@@ -123,5 +123,5 @@ func (e *Tally) giveUp(r *receiver, reason string) {
 	r.failure = reason
 	r.isInvolved = true
 	e.stopPoll(r)
-	e.effects.Reports = append(e.effects.Reports, r.verdict())
+	e.announce(r, r.verdict())
 }

@@ -79,6 +79,7 @@ func (s *tallyScript) do(l *enginetest.Line) {
 	case "publisher":
 		*s = tallyScript{now: epoch, disk: s.disk}
 		cfg := TallyConfig{Wait: l.After("wait").Duration(), Stay: l.Accept("stay"), QuietTime: time.Second, MemberName: memberName}
+		cfg.Reinstall = l.Accept("reinstall")
 		if l.Accept("batch") {
 			cfg.Batch = l.Number()
 			cfg.MaxFailures = l.After("failures").Number()
@@ -212,6 +213,7 @@ func (s *tallyScript) addPeer(l *enginetest.Line) {
 	p.Kind = map[string]Kind{"legacy": Legacy, "stores": Stores, "runs": Runs, "other": OtherKind}[l.Word()]
 	p.TakesOffers = l.Accept("offers")
 	p.KeepsOrder = l.Accept("orders")
+	p.CanReinstall = l.Accept("reinstalls")
 	p.IsReady = !l.Accept("silent")
 	if l.More() {
 		p.Groups = strings.Fields(l.After("in").Rest())
@@ -231,6 +233,9 @@ func (s *tallyScript) printEffects() {
 		how := map[bool]string{false: "queries", true: "offers"}[poll.ByOffers]
 		if poll.OrderOnly {
 			how = "order-only queries"
+		}
+		if poll.Reinstall {
+			how = "requests to reinstall"
 		}
 		s.printf("start poll%d: %s to %s", len(s.polls), how, enginetest.Name(poll.Peer.ID))
 	}

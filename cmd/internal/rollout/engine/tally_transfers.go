@@ -128,6 +128,7 @@ func (e *Tally) Sent(now time.Time, id Identity, file File) {
 		c.uncounted = nil
 		e.countInstall(now, r, file)
 		r.isInvolved = true
+		r.hasWorked = true
 		if r.poll != nil {
 			e.effects.Wake = append(e.effects.Wake, r.poll)
 		}

@@ -15,6 +15,8 @@ const (
 	refusalTimeout = 3 * time.Second
 )
 
+const cannotReinstallReason = "it cannot reinstall, and was left out: --reinstall needs zyre receive of a release after 0.5.0"
+
 // The types of reports.
 const (
 	VerdictConfirmed = "CONFIRMED" // the receiver has all files, and its command, if any, succeeded
@@ -194,6 +196,9 @@ func (r *receiver) verdict() Report {
 	if r.failure != "" {
 		return r.report(VerdictFailed, File{}, Result{Reason: r.failure})
 	}
+	if r.cannotReinstall() {
+		return r.report(VerdictFailed, File{}, Result{Reason: cannotReinstallReason})
+	}
 	if r.isComplete() {
 		return r.confirmation()
 	}
@@ -201,6 +206,8 @@ func (r *receiver) verdict() Report {
 		reason := "is not in any of the groups"
 		if r.version == 0 {
 			reason = "the files had not been read yet"
+		} else if r.isWithdrawn {
+			reason = "has nothing to confirm, because the published files were deleted"
 		}
 		return r.report(VerdictMissing, File{}, Result{Reason: reason})
 	}

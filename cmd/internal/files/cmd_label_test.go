@@ -45,6 +45,16 @@ func TestLabelsReachTheCommandAndTheOutput(t *testing.T) {
 		t.Errorf("want one warning about the label, got %q", got)
 	}
 
+	offer = clitest.Start(t, nil, clitest.OnLoopback(port, "publish", image, "--as", "labeled", "--label", "2.0 β", "--stay", "--expect", "lamp")...)
+	offer.Want("not run again")
+	offer.Interrupt()
+	if got := offer.Stderr.String(); strings.Count(got, "restart publish with a new --label") != 1 {
+		t.Errorf("after a restart with the old label, want one warning, got %q", got)
+	}
+	if _, got, _ := clitest.Execute(t, "", clitest.OnLoopback(port, "inventory")...); !strings.HasSuffix(got, "labeled\n") {
+		t.Errorf("after a restart with the old label, the inventory is %q", got)
+	}
+
 	clitest.Start(t, nil, clitest.OnLoopback(port, "publish", image, "--as", "labeled", "--label", "3.0", "--stay", "--expect", "lamp")...).Want("not run again")
 	if _, got, _ := clitest.Execute(t, "", clitest.OnLoopback(port, "inventory")...); !strings.Contains(got, "labeled (3.0)") {
 		t.Errorf("after a restart with a new label, the inventory is %q", got)

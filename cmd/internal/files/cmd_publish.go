@@ -98,7 +98,7 @@ func NewPublish() *cobra.Command {
 	}
 	cmd.Flags().StringVar(&p.As, "as", "", "`name` under which receivers store the file or directory")
 	cmd.Flags().StringVar(&p.Label, "label", "", "`text` that names this version, such as 1.2, in zyre inventory and "+
-		"ZYRE_FILE_LABEL; a file that changes during --stay loses it (default with --as: the file's own name)")
+		"ZYRE_FILE_LABEL; a file that changes during --stay loses it, even after a restart (default with --as: the file's own name)")
 	cmd.Flags().StringVar(&p.To, "to", "", "send only to this `peer` (a name or ID), waiting for it\nto come online")
 	cmd.Flags().StringArrayVar(&p.Expect, "expect", nil, "fail unless this `device` confirms the files; a role\nselects all of its members; may be repeated, or\nseparated by commas or line breaks")
 	cmd.Flags().BoolVar(&p.Stay, "stay", false, "keep running, to send changes and serve new receivers")

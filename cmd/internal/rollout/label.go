@@ -28,10 +28,24 @@ func (p *Publisher) label(f engine.File) string {
 	return p.Label
 }
 
-// assignLabel returns the label of a new publication. The caller must hold p.mu.
-func (p *Publisher) assignLabel(f engine.File) string {
-	if _, isKnown := p.labeled[f.Name]; !isKnown && p.LabelIsVersion {
-		p.labeled[f.Name] = f.SHA256
+// requestedLabel returns the label that the ledger is asked to give to a version, or "". The caller must hold p.mu.
+func (p *Publisher) requestedLabel(f engine.File) string {
+	owner := p.labeled[f.Name]
+	isAvailable := owner == "" || owner == f.SHA256
+	if p.LabelIsVersion && isAvailable {
+		return p.Label
 	}
-	return p.label(f)
+	return ""
+}
+
+// assignLabel completes the label of a publication that the ledger has issued. The caller must hold p.mu.
+func (p *Publisher) assignLabel(f engine.File, e *engine.LedgerEntry) {
+	switch {
+	case !p.LabelIsVersion:
+		e.Label = p.Label
+	case e.Label != "":
+		p.labeled[f.Name] = f.SHA256
+	case p.labeled[f.Name] == "":
+		p.labeled[f.Name] = ""
+	}
 }

@@ -62,7 +62,7 @@ type Publisher struct {
 	mu           sync.Mutex
 	publications map[engine.File]*publication // guarded by mu
 	isBehind     bool                         // guarded by mu; a receiver has seen a fresh number before
-	labeled      map[string]string            // guarded by mu; with LabelIsVersion, the first digest of each name
+	labeled      map[string]string            // guarded by mu; with LabelIsVersion, the digest that has Label, by name; "" if none has yet
 }
 
 type publication struct {
@@ -123,7 +123,8 @@ func (p *Publisher) issue(ctx context.Context, files []engine.File) {
 	for _, f := range files {
 		if next[f] = p.publications[f]; next[f] == nil {
 			slot := engine.Slot{Group: f.Group, Name: f.Name, Role: p.Role, Source: p.Sources[f.Name]}
-			requests = append(requests, engine.OrderRequest{Slot: slot, SHA256: f.SHA256, IsExplicit: !p.Stay || p.Force})
+			isExplicit := !p.Stay || p.Force
+			requests = append(requests, engine.OrderRequest{Slot: slot, SHA256: f.SHA256, IsExplicit: isExplicit, Label: p.requestedLabel(f)})
 		}
 	}
 	p.mu.Unlock()
@@ -131,13 +132,15 @@ func (p *Publisher) issue(ctx context.Context, files []engine.File) {
 	if len(requests) > 0 {
 		p.ledger.update(ctx, func(l *engine.Ledger) { entries = l.Issue(requests) })
 	}
-	var unlabeled []string
+	var unlabeled, reused []string
 	p.mu.Lock()
 	for _, e := range entries {
 		f := engine.File{Group: e.Group, Name: e.Name, SHA256: e.SHA256}
-		e.Label = p.assignLabel(f)
+		p.assignLabel(f, &e)
 		if e.Label != p.Label {
 			unlabeled = append(unlabeled, f.Name)
+		} else if e.IsLabelTaken {
+			reused = append(reused, f.Name)
 		}
 		next[f] = &publication{e, time.Now()}
 	}
@@ -146,6 +149,10 @@ func (p *Publisher) issue(ctx context.Context, files []engine.File) {
 	if len(unlabeled) > 0 {
 		p.ledger.log.Warn("a changed file is sent without a label, because --label names its earlier version; restart publish with a new --label",
 			"file", unlabeled[0], "label", p.Label)
+	}
+	if len(reused) > 0 {
+		p.ledger.log.Warn("--label already names other content of this file, so the inventory may show two versions with one label",
+			"file", reused[0], "label", p.Label)
 	}
 }
 

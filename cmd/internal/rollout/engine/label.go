@@ -41,12 +41,35 @@ func (l Labels) Of(digest string) string {
 	return ""
 }
 
+// namesOnlyOthers reports whether a label was given to some other content, and not to that with this digest.
+func (l Labels) namesOnlyOthers(digest, label string) bool {
+	isListed := func(line string) bool {
+		_, text, _ := strings.Cut(line, " ")
+		return text == label
+	}
+	return label != "" && l.Of(digest) != label && slices.ContainsFunc(strings.Split(string(l), "\n"), isListed)
+}
+
 // with returns l with a label for some content. An empty label leaves the content's earlier one.
 func (l Labels) with(digest, label string) Labels {
 	if label == "" {
 		return l
 	}
-	prefix := Tag(digest) + " "
+	return l.withTag(Tag(digest), label)
+}
+
+// merge returns l with the labels of later.
+func (l Labels) merge(later Labels) Labels {
+	for line := range strings.SplitSeq(string(later), "\n") {
+		if tag, label, ok := strings.Cut(line, " "); ok {
+			l = l.withTag(tag, label)
+		}
+	}
+	return l
+}
+
+func (l Labels) withTag(tag, label string) Labels {
+	prefix := tag + " "
 	lines := slices.DeleteFunc(strings.Split(string(l), "\n"), func(line string) bool { return line == "" || strings.HasPrefix(line, prefix) })
 	lines = append(lines, prefix+CleanLabel(label))
 	return Labels(strings.Join(lines[max(0, len(lines)-maxPast):], "\n"))

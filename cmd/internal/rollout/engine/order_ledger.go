@@ -31,6 +31,10 @@ type LedgerEntry struct {
 	SHA256 string `json:"sha256"`
 	Offer
 	Past string `json:"past,omitempty"` // short digests of the earlier contents, separated by spaces
+	// Labels contains the labels that the user has given to this and earlier contents.
+	Labels Labels `json:"labels,omitempty"`
+	// IsLabelTaken is set by Issue if the requested label already names other content.
+	IsLabelTaken bool `json:"-"`
 }
 
 // An OrderRequest asks for the publication of some content in a slot.
@@ -39,6 +43,9 @@ type OrderRequest struct {
 	SHA256 string
 	// IsExplicit asks for a new publication even if the content is unchanged.
 	IsExplicit bool
+	// Label is the user's name for the content, or empty. If it already names other content, only an explicit
+	// request gets it: a standing offer is restarted with the same label after its file has been replaced.
+	Label string
 }
 
 // A Ledger is the stored state of the publishers of one user on one host.
@@ -62,11 +69,13 @@ func (l *Ledger) Issue(requests []OrderRequest) []LedgerEntry {
 	isReplaced := map[Slot]bool{}
 	for i, r := range requests {
 		issued[i] = issue(r, stamp, byFile[r.file()])
+		issued[i].assignLabel(r, byFile[r.file()])
 		isReplaced[r.Slot] = true
 	}
 	l.Entries = slices.DeleteFunc(l.Entries, func(e LedgerEntry) bool { return isReplaced[e.Slot] })
 	for _, e := range issued {
 		e.Fresh = false // a restart is never fresh
+		e.Label = ""    // it has the label of its own request
 		l.Entries = append(l.Entries, e)
 	}
 	l.trim()
@@ -102,6 +111,22 @@ func issue(r OrderRequest, next Stamp, known []LedgerEntry) LedgerEntry {
 	}
 	entry.Fresh = !entry.Unordered
 	return entry
+}
+
+// assignLabel sets the labels of a publication, given the entries for the same file. Those for other roles
+// do not count, because each kind of hardware may have its own image of one version.
+func (e *LedgerEntry) assignLabel(r OrderRequest, known []LedgerEntry) {
+	e.Labels = ""
+	for _, other := range known {
+		if other.Role == r.Role {
+			e.Labels = e.Labels.merge(other.Labels)
+		}
+	}
+	e.IsLabelTaken = e.Labels.namesOnlyOthers(r.SHA256, r.Label)
+	if r.IsExplicit || !e.IsLabelTaken {
+		e.Label = r.Label
+		e.Labels = e.Labels.with(r.SHA256, r.Label)
+	}
 }
 
 func (l *Ledger) trim() {

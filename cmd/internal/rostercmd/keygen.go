@@ -1,12 +1,8 @@
 package rostercmd
 
 import (
-	"bytes"
-	"crypto/rand"
 	"fmt"
 	"io"
-	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -14,6 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 )
 
 // NewKeygen returns the command "keygen".
@@ -79,11 +76,9 @@ type jsonKey struct {
 	Name string `json:"name,omitempty"`
 }
 
-// writePassphrase writes a new passphrase to a new file, or to w if files is empty. The passphrase
-// has 130 random bits, in groups that are easy to read aloud.
+// writePassphrase writes a new passphrase to a new file, or to w if files is empty.
 func writePassphrase(w io.Writer, files []string) error {
-	groups := slices.Collect(slices.Chunk([]byte(strings.ToLower(rand.Text())), 5))
-	text := append(bytes.Join(groups, []byte("-")), '\n')
+	text := []byte(textfile.NewPassphrase() + "\n")
 	if len(files) == 0 {
 		_, err := w.Write(text)
 		return err

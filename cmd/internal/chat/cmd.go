@@ -54,6 +54,10 @@ Unless you pass security options, --open, --background and --autostart reuse the
 options of your last encrypted chat. While no window is open, whispers and
 mentions appear as desktop notifications.
 
+The window can encrypt the chat with a passphrase, which it saves in the state
+directory. Later starts use that passphrase unless you have a roster or pass
+security options; --secret-file= starts an unencrypted chat.
+
 --web prints a link and a QR code with which guests can join from a browser,
 without installing zyre.
 
@@ -82,7 +86,8 @@ type settings struct {
 	content    content.Options
 	limitFlags transfer.InboxFlags
 
-	notices []string // for Options
+	notices  []string      // for Options
+	handover *web.Handover // for Options
 }
 
 // NewCommand returns the command "chat".
@@ -204,14 +209,48 @@ func loginName() string {
 	return name[strings.LastIndexByte(name, '\\')+1:]
 }
 
-// run starts the node and the session, and closes them when the session ends.
+// run runs the chat, and starts it again whenever its window has set a passphrase.
 func (s *settings) run(cmd *cobra.Command) error {
-	ctx := cmd.Context()
+	if err := s.applySaved(cmd); err != nil {
+		return err
+	}
 	scr, err := ui.OpenScreen(cmd.InOrStdin(), cmd.OutOrStdout(), cmd.ErrOrStderr(), s.lines || s.mesh.JSON)
 	if err != nil {
 		return err
 	}
-	defer scr.Close()
+	in := newInput(scr)
+	defer func() {
+		in.close()
+		s.handover.Close()
+		s.handover = nil
+	}()
+	for {
+		previous := s.handover
+		err := s.runSession(cmd, in)
+		if s.handover == previous || cmd.Context().Err() != nil {
+			return err
+		}
+		if err != nil {
+			s.notices = append(s.notices, "Before the passphrase changed: "+err.Error()+".")
+		}
+		if err := cmd.Flags().Set(secretFlag, s.passphrases(cmd).path()); err != nil {
+			return err
+		}
+		if ui.IsWindow(in.screen) {
+			if scr, err = ui.OpenScreen(cmd.InOrStdin(), cmd.OutOrStdout(), cmd.ErrOrStderr(), false); err != nil {
+				return err
+			}
+			in.close()
+			in = newInput(scr)
+		}
+	}
+}
+
+// runSession starts the node and the session, and closes them when the session ends. It replaces s.handover if
+// another session has to follow.
+func (s *settings) runSession(cmd *cobra.Command, in *input) error {
+	ctx := cmd.Context()
+	scr := in.screen
 	cfg, err := s.mesh.Config(scr.Logs())
 	if err != nil {
 		return err
@@ -221,6 +260,7 @@ func (s *settings) run(cmd *cobra.Command) error {
 		return err
 	}
 	started := s.followLogin(cmd, &cfg, &opt)
+	opt.ResumesRooms = opt.ResumesRooms || s.handover != nil
 	delivery := new(lifecycle.Delivery)
 	opt.OnSend = recordIn(delivery, ui.IsPiped(scr))
 	var core *talk.Chat
@@ -247,10 +287,18 @@ func (s *settings) run(cmd *cobra.Command) error {
 	explained := s.mesh.ReportMismatches(core.Node(), scr.Logs())
 	mtu := s.mesh.WatchMTU(core.Node(), scr.Logs())
 	defer mtu.Stop()
-	session := NewSession(core, scr, s.sessionOptions(cmd))
+	options := s.sessionOptions(cmd)
+	options.Encryption = s.encryption(cmd, core.Dir())
+	session := NewSession(core, in, options)
 	var shutdown lifecycle.Shutdown
 	err = session.Run(shutdown.Begin(ctx))
 	explained()
+	if next := session.restart; next != nil {
+		s.handover = next.window
+		s.notices = next.notices
+		s.mesh.Name = core.Host().Self().Name // --name and --group would undo the user's later changes
+		s.mesh.Groups = core.Rooms()
+	}
 	session.ShowRest(&shutdown)
 	return errors.Join(err, shutdown.Finish(func() error { return cli.Deliver(cmd, delivery, mtu) }))
 }
@@ -279,6 +327,7 @@ func (s *settings) sessionOptions(cmd *cobra.Command) Options {
 		Background:  s.background,
 		Autostart:   s.loginItem(cmd, profileFlags...),
 		Notices:     s.notices,
+		Handover:    s.handover,
 		Content:     s.content,
 		Secrets:     s.mesh.Secrets,
 		MTU:         s.mesh.MTU(),

@@ -132,11 +132,12 @@ func (s *settings) keepEncryption(cmd *cobra.Command) error {
 	return s.check(cmd)
 }
 
-// recordRun makes the chat in dir the one that the menu entry returns to. An unencrypted chat with its own
-// --state is a second chat, unless it starts at login. Only --secret-file= makes the entry forget encryption.
+// recordRun makes the chat in dir the one that the menu entry returns to. A chat with its own --state and no
+// security options is a second chat, unless it starts at login. Only --secret-file= makes the entry forget encryption.
 func (s *settings) recordRun(cmd *cobra.Command, dir string, isEncrypted bool) {
 	root := cli.DefaultChatState()
-	isSecond := cmd.Flags().Changed("state") && !isEncrypted && !s.background
+	hasOwnSecurity := isEncrypted && !s.usesSaved(cmd)
+	isSecond := cmd.Flags().Changed("state") && !hasOwnSecurity && !s.background
 	if !s.isPerson(cmd) || isSecond || dir == "" || root == "" {
 		return
 	}
@@ -150,6 +151,9 @@ func (s *settings) recordRun(cmd *cobra.Command, dir string, isEncrypted bool) {
 		run.IsEncrypted = true
 		run.Flags = last.Flags
 		s.notices = append(s.notices, "This chat is not encrypted. To return to your encrypted chat, quit and run zyre chat --open.")
+	}
+	if last.hasOwnSecurity() && s.usesSaved(cmd) {
+		run.Flags = last.Flags
 	}
 	if err := run.Save(root); err != nil {
 		s.notices = append(s.notices, "The menu entry will not remember this chat's options: "+err.Error()+".")
@@ -253,6 +257,9 @@ func isBesideOther(dir string) bool {
 // configureLogin validates the flags now, because nobody can correct them at login.
 func (s *settings) configureLogin(cmd *cobra.Command) (isEncrypted bool, _ error) {
 	if err := s.keepEncryption(cmd); err != nil {
+		return false, err
+	}
+	if err := s.applySaved(cmd); err != nil {
 		return false, err
 	}
 	cfg, err := s.mesh.Config(cmd.ErrOrStderr())

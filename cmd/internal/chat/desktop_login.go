@@ -44,6 +44,16 @@ func quoteAll(words []string) (string, error) {
 	return strings.Join(quoted, " "), nil
 }
 
+// replaceArg removes an argument from the item's command, if it has that, and appends another.
+func (item LoginItem) replaceArg(old, arg string) error {
+	command, readErr := item.read()
+	quoted, err := quoteAll([]string{arg})
+	if err := errors.Join(readErr, err); err != nil {
+		return err
+	}
+	return item.write(strings.ReplaceAll(command+" ", " "+quote(old)+" ", " ") + quoted)
+}
+
 // Disable removes the item, if it exists.
 func (item LoginItem) Disable() error {
 	if err := item.remove(); !errors.Is(err, fs.ErrNotExist) {

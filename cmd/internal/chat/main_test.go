@@ -30,5 +30,5 @@ func newTestSessionWith(t *testing.T, opt talk.Options) (*Session, *strings.Buil
 	out := &strings.Builder{}
 	screen, err := ui.OpenScreen(strings.NewReader(""), out, out, false)
 	check.NoError(t, err)
-	return NewSession(core, screen, Options{Stdout: out, Stderr: out}), out
+	return NewSession(core, newInput(screen), Options{Stdout: out, Stderr: out}), out
 }

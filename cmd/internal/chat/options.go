@@ -28,6 +28,10 @@ type Options struct {
 	Background bool
 	// Autostart is what the window's switch turns on and off.
 	Autostart Autostart
+	// Encryption is what the window shows and may change of the passphrase.
+	Encryption Encryption
+	// Handover, if not nil, is the window of the session that this one replaces. No browser is started then.
+	Handover *web.Handover
 	// Notices are shown at the start, both in the terminal and in the window.
 	Notices []string
 	// HasNoInput means that nobody can type, as after a start from a desktop menu. With Open, the session then

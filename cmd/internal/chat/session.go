@@ -30,6 +30,7 @@ type Session struct {
 	seat           *talk.Seat
 	node           *zyre.Node
 	screen         ui.Screen
+	input          *input
 	display        ui.Display
 	style          *ui.Style
 	out            *console.Printer // for --json
@@ -37,12 +38,14 @@ type Session struct {
 	server         *web.Server // nil while there is no page for guests
 	window         *web.Window // nil without --open and a state directory
 	controls       *controls
+	restart        *restart // not nil once the window has set a passphrase
 	files          *transfers
 	levels         atomic.Pointer[map[string]talk.NotifyLevel] // by room; replaced, never changed
 	notifier       *Notifier
 	usesDesktop    bool      // messages cause desktop notifications
 	joinBurstStart time.Time // when peers last began to connect all at once
 	isPiped        bool      // input comes from a script, and the exit code reports whether it was sent
+	isService      bool      // the session outlasts the end of piped input
 
 	room            string // the current room, or "" if there is none
 	announced       map[zyre.ID]*announcedPeer
@@ -63,14 +66,16 @@ type Session struct {
 	busy    bool // the next line has to wait for a job
 }
 
-// NewSession returns a session that shows core on screen. Call Run to start it.
-func NewSession(core *talk.Chat, screen ui.Screen, opt Options) *Session {
+// NewSession returns a session that shows core on the screen of in. Call Run to start it.
+func NewSession(core *talk.Chat, in *input, opt Options) *Session {
+	screen := in.screen
 	c := &Session{
 		opt:            opt,
 		talk:           core,
 		seat:           core.Host(),
 		node:           core.Node(),
 		screen:         screen,
+		input:          in,
 		style:          ui.NewStyle(screen.Palette(), core.Host()),
 		out:            console.NewPrinter(opt.Stdout, opt.JSON),
 		files:          newTransfers(core, opt),
@@ -121,6 +126,9 @@ func (c *Session) Run(ctx context.Context) error {
 func (c *Session) closeScreen() {
 	if !c.isPiped {
 		c.takeEvents()
+	}
+	if c.restart != nil && !ui.IsWindow(c.screen) {
+		return // see input
 	}
 	c.screen.Close()
 	if !c.isPiped && !c.opt.JSON {
@@ -224,11 +232,8 @@ func (c *Session) loop(signaled context.Context) error {
 	defer cancel()
 	c.stop = cancel
 	c.running.Go(func() { c.runNotifier(ctx) })
-	isService := c.opt.Open || c.server != nil
-
-	// Nothing interrupts a read of standard input: the reader ends with the next line, or with the process.
-	input := make(chan ui.Input)
-	go readLines(c.ended, c.screen, input)
+	c.isService = c.opt.Open || c.server != nil
+	input := c.input.lines()
 	var lines <-chan ui.Input // nil until the room has had time to fill
 	room := c.room
 	c.running.Go(func() {
@@ -240,7 +245,7 @@ func (c *Session) loop(signaled context.Context) error {
 		in, ok := c.step(ctx, lines)
 		switch {
 		case !ok:
-		case in.Err != nil && isService && c.isPiped:
+		case in.Err != nil && c.isService && c.isPiped:
 			// A service has no input, and runs until it gets a signal.
 			if !errors.Is(in.Err, io.EOF) {
 				c.note("Stopped reading input: %s", console.Escape(in.Err.Error()))
@@ -341,21 +346,6 @@ func (c *Session) awaitListeners(ctx context.Context, room string) error {
 		err = clock.Sleep(ctx, pollInterval)
 	}
 	return err
-}
-
-// readLines passes the user's lines to the chat, and then the error that ended them.
-func readLines(ended <-chan struct{}, scr ui.Screen, lines chan<- ui.Input) {
-	for {
-		in := scr.ReadLine()
-		select {
-		case lines <- in:
-		case <-ended:
-			return
-		}
-		if in.Err != nil {
-			return
-		}
-	}
 }
 
 // stopServices stops everything except the node and the receiving of messages.

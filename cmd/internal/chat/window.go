@@ -21,11 +21,11 @@ var errEnded = errors.New("the chat has ended")
 // startWindow serves the user's own window. A chat with a state directory does so even without --open, so
 // that a later zyre chat --open can attach to it.
 func (c *Session) startWindow(ctx context.Context) (err error) {
-	if !c.opt.Open && c.talk.Dir() == "" {
+	if !c.opt.Open && c.talk.Dir() == "" && c.opt.Handover == nil {
 		return nil
 	}
 	c.controls = &controls{session: c, ctx: ctx, secretNames: c.opt.currentSecrets().Names()}
-	c.window, err = web.StartWindow(ctx, c.talk, c.controls, func(text string) { c.display.Note(console.Escape(text)) })
+	c.window, err = web.StartWindow(ctx, c.talk, c.controls, c.opt.Handover, func(text string) { c.display.Note(console.Escape(text)) })
 	if err != nil && !c.opt.Open {
 		c.note("zyre chat --open will not find this chat: %s", console.Escape(err.Error()))
 		return nil
@@ -40,7 +40,7 @@ func (c *Session) openWindow() {
 			c.notify("The page for guests is not running: " + err.Error() + ".")
 		}
 	}
-	if c.opt.Background {
+	if c.opt.Background || c.opt.Handover != nil {
 		return
 	}
 	links := c.window.Links()

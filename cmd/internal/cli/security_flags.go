@@ -13,8 +13,8 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// maxSecret limits a passphrase in bytes.
-const maxSecret = 4 << 10
+// MaxSecret limits a passphrase in bytes.
+const MaxSecret = 4 << 10
 
 // SecurityFlags are the flags that make a node secure.
 type SecurityFlags struct {
@@ -92,7 +92,7 @@ func (f *SecurityFlags) Security() (*zyre.Security, error) {
 // readSecret reads the passphrase in a file: all bytes except the line ending. Package zyre
 // normalizes them.
 func readSecret(path string) (string, error) {
-	text, err := textfile.Bytes(path, maxSecret, textfile.OwnerReads)
+	text, err := textfile.Bytes(path, MaxSecret, textfile.OwnerReads)
 	if err != nil {
 		return "", err
 	}

@@ -36,6 +36,12 @@ var sources = []source{
 	{flag: "tlskey", variable: "NATS_KEY"},
 }
 
+// The files in the directory of --state in which the chat's window saves passphrases.
+const (
+	ChatPassphrase  = "window.secret"     // the current one
+	ChatPassphrases = "window-all.secret" // all that were chosen
+)
+
 // The names of the files in which the program stores secrets. A * stands for any text.
 var (
 	boxNames    = []string{"letters.db*", "publish-*.db*"}
@@ -43,6 +49,8 @@ var (
 	keyNames    = []string{"*_secret", "publish.key"}          // certificates with a secret key
 	rosterNames = []string{"signing.key"}                      // in addition to the certificate
 	chatNames   = []string{chatIdentity, "history.jsonl", "web-token", "window.json"}
+	// passphraseNames include temporary files and damaged copies.
+	passphraseNames = []string{ChatPassphrase + "*", ChatPassphrases + "*"}
 	// customaryNames are those that the manual and the NATS tools suggest for files that users name.
 	customaryNames = []string{"*.secret", "*.creds", "*.nk"}
 )

@@ -102,8 +102,9 @@ func isChatState(dir string) bool {
 }
 
 // chatState returns the directories that chats have created in the directory of --state, and their
-// entries, to which there may be hard links.
-func chatState(state string) (paths []string) {
+// entries, to which there may be hard links. It also returns the passphrases that a window has saved there.
+func chatState(state string) []string {
+	paths := children(state, func(path string) bool { return matchesAny(passphraseNames, filepath.Base(path)) })
 	for _, dir := range children(state, isChatState) {
 		paths = append(paths, dir)
 		paths = append(paths, children(dir, disk.Exists)...)

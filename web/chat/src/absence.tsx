@@ -8,11 +8,19 @@ import { counted } from "./summary";
 import { Name } from "./who";
 
 /** withWholeFlags keeps a line from breaking at the hyphens of a command-line flag. */
-const withWholeFlags = (text: string) =>
-  text.split(/(--[a-z-]{1,24})/).map((part, i) => (i % 2 === 0 ? part : <code key={i}>{part}</code>));
+export const withWholeFlags = (text: string) =>
+  text.split(/(--[a-z-]{1,24}=?)/).map((part, i) => (i % 2 === 0 ? part : <code key={i}>{part}</code>));
 
 /** EmptyRoom tells the host why no other chat is in a room. */
-export function EmptyRoom({ presence, room }: { presence: Presence; room: string }) {
+export function EmptyRoom({
+  presence,
+  room,
+  onEncryption,
+}: {
+  presence: Presence;
+  room: string;
+  onEncryption(): void;
+}) {
   const [showsDetails, setShowsDetails] = useState(false);
   const obstacles = presence.owner?.obstacles ?? [];
   const hasOtherChat = presence.people.some((p) => p.here && !p.isGuest && p.rooms?.includes(room));
@@ -27,12 +35,26 @@ export function EmptyRoom({ presence, room }: { presence: Presence; room: string
           <p>{withWholeFlags(advice)}</p>
         </div>
       ))}
-      <button type="button" onClick={() => setShowsDetails(true)}>
-        Technical details
-      </button>
+      <p class="actions">
+        {obstacles.some((obstacle) => obstacle.isAboutEncryption) && (
+          <button type="button" onClick={onEncryption}>
+            {encryptionAction(presence)}
+          </button>
+        )}
+        <button type="button" onClick={() => setShowsDetails(true)}>
+          Technical details
+        </button>
+      </p>
       {showsDetails && <Findings obstacles={obstacles} onClose={() => setShowsDetails(false)} />}
     </section>
   );
+}
+
+function encryptionAction({ owner, encrypted }: Presence): string {
+  if (owner?.encryptionLock) {
+    return "About encryption";
+  }
+  return encrypted ? "Check or change the passphrase" : "Enter the passphrase";
 }
 
 /** Findings shows text that strangers can influence, so it has no links or formatting. */

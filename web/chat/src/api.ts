@@ -42,7 +42,12 @@ export const isParty = (conversation: string) => conversation.startsWith("&");
 export type Level = "all" | "mentions" | "nothing";
 
 /** An Obstacle is something that may keep people out of a room, with the doctor's findings behind it. */
-export type Obstacle = { title: string; advice: string; findings: { text: string; advice: string }[] };
+export type Obstacle = {
+  title: string;
+  advice: string;
+  findings: { text: string; advice: string }[];
+  isAboutEncryption?: boolean;
+};
 
 /** A Queue counts the messages that are waiting for somebody who is offline. */
 export type Queue = { to: Who; count: number };
@@ -55,6 +60,8 @@ export type Presence = {
     notices?: string[];
     obstacles?: Obstacle[];
     autostart?: boolean;
+    /** encryptionLock says why the window cannot set a passphrase. */
+    encryptionLock?: string;
     levels?: Record<string, Level>;
   };
   self: Who;
@@ -72,7 +79,8 @@ export type Presence = {
   warning?: string;
 };
 
-export type Attached = { name: string; size: number };
+/** notKept marks a file that a chat with a long history has not stored, and will not download automatically. */
+export type Attached = { name: string; size: number; notKept?: boolean };
 /** A Batch marks a message as one of several files that were sent together. present is how many the chat has. */
 export type Batch = { id: string; count: number; present?: number };
 export type WhisperState = "waiting" | "held" | "offered" | "delivered" | "sent" | "failed" | "canceled";
@@ -124,6 +132,8 @@ export type Request =
   | { do: "delete" | "locate"; message: string }
   | { do: "party"; with: string[] }
   | { do: "keep" | "countExpiring"; text: string }
+  | { do: "passphrases" | "createPassphrase" }
+  | { do: "enterPassphrase"; text: string; confirmed: boolean }
   | { do: "autostart"; text: "on" | "off" }
   | { do: "notify"; conversation: string; text: Level }
   | { do: "forget" | "cancel"; conversation: string }
@@ -139,6 +149,7 @@ export type Frame = {
   dismissed?: boolean;
   revoked?: boolean;
   stopped?: boolean;
+  switching?: boolean;
   reply?: number;
   more?: boolean;
   error?: string;
@@ -151,6 +162,9 @@ export type Frame = {
   link?: Link;
   count?: number;
   party?: Party;
+  warning?: string;
+  passphrase?: string;
+  earlier?: string[];
 };
 
 /** A Refusal is the server's answer. Any other error means that no answer has come. */

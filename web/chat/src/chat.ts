@@ -74,7 +74,7 @@ export class Chat {
       onOpen: (conversation) => this.open(conversation),
       onChange: () => this.onChange(),
     });
-    this.connection = new Connection(role, {
+    this.connection = new Connection(guest, role, {
       isSilent: () => this.notifier.isBlocked && !document.hasFocus(),
       onFrame: (frame) => this.receive(frame),
       onOpen: () => {
@@ -89,6 +89,9 @@ export class Chat {
       },
       onEnd: (ending) => {
         this.ending = ending;
+        if (ending === "switched") {
+          this.outbox.cancelFiles();
+        }
         this.onChange();
       },
     });

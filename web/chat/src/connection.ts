@@ -14,7 +14,7 @@ const tryAgainLater = 1013;
 const stopped = "The host’s chat has ended or is restarting. What you write is sent when it is back.";
 const ownStopped = "The chat is not running. Start it with zyre chat --open; what you write is sent then.";
 
-export type Ending = "dismissed" | "revoked" | "outdated" | "quit";
+export type Ending = "dismissed" | "revoked" | "outdated" | "quit" | "switched";
 
 type Listener = {
   /** onOpen is called before the first frame of each WebSocket. */
@@ -45,6 +45,7 @@ export class Connection {
   private isQuitting = false;
 
   constructor(
+    private guest: string,
     private role: Role,
     private listener: Listener,
   ) {
@@ -74,7 +75,9 @@ export class Connection {
     this.schedule(freshTime, () => this.retry());
     try {
       const seat = await getSeat(signal);
-      if (seat.seated) {
+      if (this.role === "owner" && seat.guest !== this.guest) {
+        this.end("switched"); // what was written for one mesh must not be sent to another
+      } else if (seat.seated) {
         this.open(signal);
       } else {
         this.end("dismissed");
@@ -142,6 +145,8 @@ export class Connection {
       this.end("dismissed");
     } else if (frame.revoked) {
       this.end("revoked");
+    } else if (frame.switching) {
+      this.end("switched");
     } else if (frame.stopped && this.isQuitting) {
       this.end("quit");
     } else if (frame.stopped) {

@@ -6,6 +6,7 @@ import type { Chat } from "./chat";
 import { Composer } from "./composer";
 import { Devices } from "./devices";
 import { Dialog } from "./dialog";
+import { Encryption, takeWishToShare, Unencrypted } from "./encryption";
 import { NameForm } from "./entrance";
 import { Guests } from "./guests";
 import { useDrop, useMedia, useSwipe } from "./hooks";
@@ -13,7 +14,7 @@ import { Brand, Icon, IconButton } from "./icon";
 import { Names, notesTitle } from "./labels";
 import { MessageList } from "./list";
 import { Notices, Quit } from "./owner";
-import { Members, NewParty, Unencrypted } from "./party";
+import { Members, NewParty } from "./party";
 import { Rooms } from "./rooms";
 import { UnsentRow } from "./rows";
 import { Search } from "./search";
@@ -26,6 +27,7 @@ type Props = { chat: Chat; presence: Presence };
 
 const dialogs = {
   devices: Devices,
+  encryption: Encryption,
   guests: Guests,
   members: Members,
   party: NewParty,
@@ -40,11 +42,15 @@ const dialogs = {
 /** Frame lays out the chat. On a narrow screen, rooms and people are in a drawer. */
 export function Frame({ chat, presence }: Props) {
   const isWide = useMedia("(min-width: 760px)");
-  const [dialog, setDialog] = useState<"menu" | keyof typeof dialogs>();
+  const [dialog, setDialog] = useState<"menu" | keyof typeof dialogs | undefined>(() =>
+    presence.encrypted && takeWishToShare() ? "encryption" : undefined,
+  );
   useShortcut(useCallback(() => setDialog("switcher"), []));
   const isDropping = useDrop(useCallback((files) => chat.attach(files), [chat]));
   const swipe = useSwipe(() => !isWide && setDialog("menu"));
   const close = () => setDialog(undefined);
+  const openEncryption = () => setDialog("encryption");
+  const notices = presence.owner?.notices ?? [];
   const Shown = dialog && dialog !== "menu" && dialogs[dialog];
   const { timeline } = chat;
   const elsewhere = chat.allUnread - chat.unread(timeline?.conversation ?? "");
@@ -78,6 +84,9 @@ export function Frame({ chat, presence }: Props) {
           {timeline && isParty(timeline.conversation) && (
             <IconButton icon="people" label="Members" onClick={() => setDialog("members")} />
           )}
+          {presence.owner && presence.encrypted && (
+            <IconButton icon="locked" label="Encryption" onClick={openEncryption} />
+          )}
           <Bell notifier={chat.notifier} />
           <IconButton icon="search" label="Search" onClick={() => setDialog("search")} />
         </header>
@@ -89,10 +98,10 @@ export function Frame({ chat, presence }: Props) {
             {presence.warning}
           </p>
         )}
-        {isExposed && <Unencrypted />}
-        {presence.owner && <Notices chat={chat} presence={presence} />}
-        <NotificationOffer notifier={chat.notifier} />
-        {timeline && <MessageList chat={chat} presence={presence} timeline={timeline} />}
+        {isExposed && <Unencrypted onEncrypt={presence.owner && openEncryption} />}
+        {presence.owner && <Notices chat={chat} notices={notices} />}
+        {notices.length === 0 && <NotificationOffer notifier={chat.notifier} />}
+        {timeline && <MessageList chat={chat} presence={presence} timeline={timeline} onEncryption={openEncryption} />}
         {isPrivate && (
           <Queues key={`queues ${timeline.conversation}`} chat={chat} conversation={timeline.conversation} />
         )}

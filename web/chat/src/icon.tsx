@@ -16,6 +16,7 @@ const paths = {
   room: "M10 4 8 20M16 4l-2 16M5 9h15M4 15h15",
   pencil: "M4 20l1-5L16 4l4 4L9 19zM14 6l4 4",
   unlocked: "M5 11h14v9H5zM8 11V7a4 4 0 0 1 7.7-1.5",
+  locked: "M5 11h14v9H5zM8 11V7a4 4 0 0 1 8 0v4",
   bell: "M4 17h16l-2-3V10a6 6 0 0 0-12 0v4zM10 20.5h4",
   muted: "M4 17h13M6 10v4l-2 3M18 13v-3a6 6 0 0 0-9.5-4.9M10 20.5h4M4 4l16 16",
   phone: "M7 3h10v18H7zM11 18h2",

@@ -12,7 +12,7 @@ const nearEnd = 24;
 const nearEdge = 600;
 const aboveTarget = 72;
 
-type Props = { chat: Chat; presence: Presence; timeline: Timeline };
+type Props = { chat: Chat; presence: Presence; timeline: Timeline; onEncryption(): void };
 
 /** deleting is the key of the row that the user is about to delete. */
 type State = { deleting?: string };
@@ -114,7 +114,7 @@ export class MessageList extends Component<Props, State> {
 
   private setDeleting = (deleting?: string) => this.setState({ deleting });
 
-  render({ chat, presence, timeline }: Props, { deleting }: State) {
+  render({ chat, presence, timeline, onEncryption }: Props, { deleting }: State) {
     const toDelete = timeline.messages.find((message) => rowKey(message) === deleting);
     // What has failed for a room that the host has left would be shown nowhere else.
     const unsent = chat.outbox.items.filter(
@@ -140,7 +140,7 @@ export class MessageList extends Component<Props, State> {
               <UnsentRow key={item.key} chat={chat} item={item} />
             ))}
             {!timeline.hasNewer && !isWhisper(timeline.conversation) && chat.outage === undefined && (
-              <EmptyRoom presence={presence} room={timeline.conversation} />
+              <EmptyRoom presence={presence} room={timeline.conversation} onEncryption={onEncryption} />
             )}
           </div>
         </div>
@@ -155,7 +155,7 @@ export class MessageList extends Component<Props, State> {
   }
 }
 
-function Beginning({ chat, presence, timeline }: Props) {
+function Beginning({ chat, presence, timeline }: Omit<Props, "onEncryption">) {
   if (!timeline.isLoaded || timeline.hasOlder) {
     return <p class="beginning">{chat.outage === undefined ? "Loading…" : "More is shown when the chat is back."}</p>;
   }

@@ -92,6 +92,15 @@ export class Outbox {
     this.wake();
   }
 
+  /** cancelFiles ends all uploads, which would otherwise continue with whichever chat answers next. */
+  cancelFiles() {
+    for (const item of this.items.filter(({ transfer }) => transfer)) {
+      item.transfer?.cancel();
+      item.failure = "Canceled.";
+    }
+    this.wake();
+  }
+
   tryAgain(item: Unsent) {
     item.failure = undefined;
     item.needsConsent = false;

@@ -1,23 +1,25 @@
 // Parts of the page that only the host's own window has.
 import { useState } from "preact/hooks";
-import { type Presence, reasonOf } from "./api";
+import { withWholeFlags } from "./absence";
+import { reasonOf } from "./api";
 import type { Chat } from "./chat";
 import { Dialog } from "./dialog";
 import { IconButton } from "./icon";
 
-/** Notices shows what the terminal would, until the host dismisses it. */
-export function Notices({ chat, presence }: { chat: Chat; presence: Presence }) {
+/** Notices shows what the terminal would, one at a time, until the host dismisses it. */
+export function Notices({ chat, notices: [text, ...later] }: { chat: Chat; notices: string[] }) {
   // Without a connection, the notice stays and the page already shows the outage.
-  const dismiss = (text: string) => chat.connection.ask({ do: "dismissNotice", text }).catch(() => {});
+  const dismiss = () => chat.connection.ask({ do: "dismissNotice", text }).catch(() => {});
   return (
-    <ul class="notices" aria-label="Notices" aria-live="polite">
-      {presence.owner?.notices?.map((text) => (
-        <li key={text}>
-          <span>{text}</span>
-          <IconButton icon="close" label="Hide this notice" onClick={() => dismiss(text)} />
-        </li>
-      ))}
-    </ul>
+    <div class="notices" aria-live="polite">
+      {text && (
+        <p>
+          <span>{withWholeFlags(text)}</span>
+          {later.length > 0 && <small>{later.length} more</small>}
+          <IconButton icon="close" label="Hide this notice" onClick={dismiss} />
+        </p>
+      )}
+    </div>
   );
 }
 

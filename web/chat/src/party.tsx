@@ -3,7 +3,6 @@ import { useState } from "preact/hooks";
 import type { Person, Presence } from "./api";
 import type { Chat } from "./chat";
 import { Dialog } from "./dialog";
-import { Icon } from "./icon";
 import { nameOf, PersonLabel } from "./labels";
 import { useRequests } from "./manage";
 import { matchesName } from "./words";
@@ -76,13 +75,5 @@ export function Members({ chat, onClose }: { chat: Chat; onClose(): void }) {
         ))}
       </ul>
     </Dialog>
-  );
-}
-
-export function Unencrypted() {
-  return (
-    <p class="outage exposed">
-      <Icon name="unlocked" /> Not encrypted: the network can read this.
-    </p>
   );
 }

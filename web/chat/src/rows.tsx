@@ -128,6 +128,14 @@ function Row({ message, mention, startsRun, remark, isFound, onDelete }: RowProp
               <time dateTime={new Date(message.time).toISOString()}>{clock(message.time)}</time>
               {state && <span class={state}> · {states[state]}</span>}
               {unreceived && <span class="waiting"> · not received yet</span>}
+              {file?.notKept && (
+                <span
+                  class="waiting"
+                  title="This chat does not keep this file automatically. Download it while somebody still has it."
+                >
+                  {" · not kept"}
+                </span>
+              )}
             </p>
           </div>
           {message.canDelete && (

@@ -16,7 +16,7 @@ import (
 
 // A Screen reads the user's input, one line at a time.
 type Screen interface {
-	// Start is called once, when the chat is ready to be shown.
+	// Start is called when a chat is ready to be shown. The full-screen window shows only one chat.
 	Start(core *talk.Chat, st *Style, complete Completer)
 	// ReadLine waits for the user to enter a line. It returns io.EOF at the end of the input.
 	ReadLine() Input

@@ -6,6 +6,7 @@ import (
 	"os"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"golang.org/x/term"
 
@@ -24,6 +25,7 @@ type terminalScreen struct {
 	before   *term.State
 	unresize func()
 	closing  sync.Once
+	complete atomic.Pointer[Completer] // Start may replace it during a read
 }
 
 func openTerminal(in *os.File, out, errs io.Writer) (*terminalScreen, error) {
@@ -38,6 +40,7 @@ func openTerminal(in *os.File, out, errs io.Writer) (*terminalScreen, error) {
 		io.Writer
 	}{newPasteReader(in, refuse), draftWriter{out}}, "")
 	s.t.SetBracketedPasteMode(true)
+	s.t.AutoCompleteCallback = s.onKey
 	resize := func() {
 		if width, height, err := term.GetSize(int(console.FileOf(out).Fd())); err == nil && width > 0 {
 			_ = s.t.SetSize(width, height)
@@ -49,13 +52,16 @@ func openTerminal(in *os.File, out, errs io.Writer) (*terminalScreen, error) {
 }
 
 func (s *terminalScreen) Start(_ *talk.Chat, _ *Style, complete Completer) {
-	s.t.AutoCompleteCallback = func(line string, pos int, key rune) (string, int, bool) {
-		if key != '\t' || pos != len(line) {
-			return "", 0, false
-		}
-		done := complete(line)
-		return done, len(done), true
+	s.complete.Store(&complete)
+}
+
+func (s *terminalScreen) onKey(line string, pos int, key rune) (string, int, bool) {
+	complete := s.complete.Load()
+	if key != '\t' || pos != len(line) || complete == nil {
+		return "", 0, false
 	}
+	done := (*complete)(line)
+	return done, len(done), true
 }
 
 func (s *terminalScreen) print(lines ...string) { _, _ = fmt.Fprintln(s.t, strings.Join(lines, "\n")) }

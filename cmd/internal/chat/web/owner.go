@@ -19,17 +19,20 @@ var ownerActions = map[string]func(w *Window, r request, reply *frame) error{
 		}
 		return nil
 	},
-	"join":          (*Window).join,
-	"leave":         func(w *Window, r request, _ *frame) error { return w.controls.Leave(r.Text) },
-	"startGuests":   func(w *Window, _ request, _ *frame) error { return w.controls.SetGuestPage(true) },
-	"stopGuests":    func(w *Window, _ request, _ *frame) error { return w.controls.SetGuestPage(false) },
-	"guestLink":     (*Window).guestLink,
-	"renewLink":     (*Window).renewLink,
-	"kick":          (*Window).dismiss,
-	"forget":        (*Window).forget,
-	"autostart":     (*Window).setAutostart,
-	"countExpiring": (*Window).countExpiring,
-	"keep":          (*Window).setKeep,
+	"join":             (*Window).join,
+	"leave":            func(w *Window, r request, _ *frame) error { return w.controls.Leave(r.Text) },
+	"startGuests":      func(w *Window, _ request, _ *frame) error { return w.controls.SetGuestPage(true) },
+	"stopGuests":       func(w *Window, _ request, _ *frame) error { return w.controls.SetGuestPage(false) },
+	"guestLink":        (*Window).guestLink,
+	"renewLink":        (*Window).renewLink,
+	"kick":             (*Window).dismiss,
+	"forget":           (*Window).forget,
+	"autostart":        (*Window).setAutostart,
+	"countExpiring":    (*Window).countExpiring,
+	"keep":             (*Window).setKeep,
+	"passphrases":      (*Window).showPassphrases,
+	"createPassphrase": (*Window).createPassphrase,
+	"enterPassphrase":  (*Window).enterPassphrase,
 	"notify": func(w *Window, r request, _ *frame) error {
 		room, _ := r.Conversation.room()
 		return w.controls.SetNotifyLevel(room, talk.NotifyLevel(r.Text))
@@ -79,10 +82,7 @@ func (w *Window) guestLink(_ request, reply *frame) error {
 }
 
 func (w *Window) renewLink(request, *frame) error {
-	if err := w.controls.RenewLink(); err != nil {
-		return refusal{http.StatusUnprocessableEntity, err.Error()} // the host may see paths, unlike guests
-	}
-	return nil
+	return forHost(w.controls.RenewLink())
 }
 
 func (w *Window) dismiss(r request, _ *frame) error {
@@ -102,7 +102,7 @@ func (w *Window) forget(r request, _ *frame) error {
 
 func (w *Window) setAutostart(r request, _ *frame) error {
 	if err := w.controls.SetAutostart(r.Text == "on"); err != nil {
-		return refusal{http.StatusUnprocessableEntity, err.Error()} // the host may see paths
+		return forHost(err)
 	}
 	w.Refresh()
 	return nil
@@ -115,10 +115,13 @@ type ownerView struct {
 	Obstacles []obstacleView                    `json:"obstacles,omitempty"`
 	Autostart bool                              `json:"autostart,omitempty"`
 	Levels    map[conversation]talk.NotifyLevel `json:"levels,omitempty"`
+
+	EncryptionLock string `json:"encryptionLock,omitempty"` // see Controls
 }
 
 func (w *Window) view() *ownerView {
 	v := &ownerView{Notices: w.notices.list(), Autostart: w.controls.Autostart(), Levels: map[conversation]talk.NotifyLevel{}}
+	v.EncryptionLock = w.controls.EncryptionLock()
 	v.Obstacles = *w.obstacles.Load()
 	for room, level := range w.controls.NotifyLevels() {
 		v.Levels[inRoom(room)] = level

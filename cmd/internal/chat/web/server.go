@@ -11,6 +11,7 @@ import (
 	"net"
 	"net/http"
 	"sync"
+	"sync/atomic"
 
 	"golang.org/x/time/rate"
 
@@ -44,6 +45,8 @@ type Server struct {
 	ctx     context.Context // canceled by Close
 	cancel  context.CancelFunc
 	running sync.WaitGroup
+
+	isSwitching atomic.Bool // see AnnounceSwitch
 
 	mu     sync.Mutex
 	token  string

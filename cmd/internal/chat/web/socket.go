@@ -45,8 +45,9 @@ type request struct {
 	Fold         bool                   `json:"fold"` // return one message for each batch
 	Read         map[conversation]int64 `json:"read"`
 	NotifyAll    []conversation         `json:"notifyAll"`
-	With         []conversation         `json:"with"`   // the people of a new private conversation
-	Silent       bool                   `json:"silent"` // in every frame: the page cannot notify the user
+	With         []conversation         `json:"with"`      // the people of a new private conversation
+	Confirmed    bool                   `json:"confirmed"` // the host has seen the Warning of an earlier reply
+	Silent       bool                   `json:"silent"`    // in every frame: the page cannot notify the user
 }
 
 // A frame is sent to the page, and contains events or part of a reply. An empty one is a heartbeat.
@@ -59,7 +60,8 @@ type frame struct {
 	Recount   bool          `json:"recount,omitempty"`  // the page must read its unread counts again
 	Revoked   bool          `json:"revoked,omitempty"`
 	Dismissed bool          `json:"dismissed,omitempty"`
-	Stopped   bool          `json:"stopped,omitempty"` // the server is shutting down
+	Stopped   bool          `json:"stopped,omitempty"`   // the server is shutting down
+	Switching bool          `json:"switching,omitempty"` // with Stopped: the chat continues in another mesh
 
 	Reply     int                          `json:"reply,omitempty"` // the ID of the request
 	More      bool                         `json:"more,omitempty"`  // further frames of the reply follow
@@ -73,6 +75,10 @@ type frame struct {
 	Link      *linkView                    `json:"link,omitempty"`
 	Count     int                          `json:"count,omitempty"`
 	Party     *partyView                   `json:"party,omitempty"`
+
+	Warning    string   `json:"warning,omitempty"` // the request was not performed, and needs Confirmed
+	Passphrase string   `json:"passphrase,omitempty"`
+	Earlier    []string `json:"earlier,omitempty"` // passphrases, the latest first
 }
 
 // A socket connects one open page with the seat of its guest.
@@ -163,6 +169,7 @@ func (c *socket) writeCloseReason(ctx context.Context) {
 	defer cancel()
 	cause := context.Cause(c.access)
 	f := frame{Stopped: cause == nil, Dismissed: errors.Is(cause, talk.ErrDismissed), Revoked: errors.Is(cause, talk.ErrRevoked)}
+	f.Switching = f.Stopped && c.server.isSwitching.Load()
 	_ = c.write(ctx, f) // if this is lost, the page reports all possible causes
 }
 

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/talk"
@@ -46,6 +47,12 @@ type Controls interface {
 	NotifyLevels() map[string]talk.NotifyLevel
 	// SetNotifyLevel validates and stores the level of a room, and refreshes the window.
 	SetNotifyLevel(room string, level talk.NotifyLevel) error
+	// EncryptionLock explains why the window cannot set a passphrase, or returns "" if it can.
+	EncryptionLock() string
+	// Passphrases returns the passphrases that were set in the window. current is "" in an unencrypted chat.
+	Passphrases() (current string, earlier []string, err error)
+	// SetPassphrase saves a passphrase and makes the chat restart with it, without waiting for that.
+	SetPassphrase(passphrase string) error
 	// Quit stops the chat, without waiting for it to exit.
 	Quit()
 }
@@ -60,6 +67,7 @@ type windowKeys struct {
 // A Window serves the page to the host, on loopback.
 type Window struct {
 	server    *Server
+	listener  *net.TCPListener
 	controls  Controls
 	owner     *guest
 	keys      windowKeys
@@ -77,8 +85,8 @@ type Window struct {
 
 // StartWindow serves the host's own window until Close is called. It prefers the port of the last run,
 // because browsers keep drafts and permissions per origin. ctx applies only to starting. notice is as in
-// Options.
-func StartWindow(ctx context.Context, chat *talk.Chat, controls Controls, notice func(string)) (*Window, error) {
+// Options. If previous is not nil, the window takes over its port and tabs.
+func StartWindow(ctx context.Context, chat *talk.Chat, controls Controls, previous *Handover, notice func(string)) (*Window, error) {
 	w := &Window{
 		controls: controls, owner: newGuest(chat.Host()),
 		keys: windowKeys{Request: rand.Text(), Link: rand.Text()}, reopenKey: rand.Text(), uid: os.Geteuid(),
@@ -86,11 +94,7 @@ func StartWindow(ctx context.Context, chat *talk.Chat, controls Controls, notice
 	w.owner.role = roleOwner
 	stored, readErr := readWindowState(chat.Dir())
 	w.stored = stored
-	listener, err := listenOnLoopback(ctx, w.stored.Port)
-	if err != nil {
-		listener, err = listenOnLoopback(ctx, 0)
-	}
-	if err != nil {
+	if err := w.listen(ctx, previous); err != nil {
 		return nil, fmt.Errorf("cannot serve the chat window: %w", err)
 	}
 	w.server = newServer(chat, Options{Notice: notice})
@@ -98,9 +102,9 @@ func StartWindow(ctx context.Context, chat *talk.Chat, controls Controls, notice
 	if errors.Is(readErr, disk.ErrDamaged) { // store reports other errors
 		w.server.notice("The window's settings were reset: %v.", readErr)
 	}
-	w.server.address = listener.Addr().(*net.TCPAddr)
+	w.server.address = w.listener.Addr().(*net.TCPAddr)
 	w.obstacles.Store(new([]obstacleView))
-	w.server.serve(ctx, listener)
+	w.server.serve(ctx, windowListener{w.listener, w.server})
 	w.server.running.Go(func() { w.watchObstacles(w.server.ctx) })
 	w.store(func(st *windowState) {
 		st.Port = w.server.address.Port
@@ -109,8 +113,18 @@ func StartWindow(ctx context.Context, chat *talk.Chat, controls Controls, notice
 	return w, nil
 }
 
-func listenOnLoopback(ctx context.Context, port int) (net.Listener, error) {
-	return new(net.ListenConfig).Listen(ctx, "tcp", windowHost(port))
+func (w *Window) listen(ctx context.Context, previous *Handover) error {
+	if previous != nil {
+		w.listener = previous.listener
+		w.keys = previous.keys
+		return w.listener.SetDeadline(time.Time{})
+	}
+	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", windowHost(w.stored.Port))
+	if err != nil {
+		listener, err = new(net.ListenConfig).Listen(ctx, "tcp", windowHost(0))
+	}
+	w.listener, _ = listener.(*net.TCPListener)
+	return err
 }
 
 func windowHost(port int) string { return "127.0.0.1:" + strconv.Itoa(port) }

@@ -33,7 +33,8 @@ type explanation struct {
 // that strangers have chosen, so only the host's own window gets them, and not guests or linked devices.
 type obstacleView struct {
 	explanation
-	Findings []findingView `json:"findings"`
+	Findings          []findingView `json:"findings"`
+	IsAboutEncryption bool          `json:"isAboutEncryption,omitempty"` // the window offers its dialog
 }
 
 type findingView struct {
@@ -43,13 +44,13 @@ type findingView struct {
 
 var (
 	otherPassphrase = explanation{"Someone nearby uses a different passphrase",
-		"If that is a colleague, you both need a copy of the same passphrase file."}
+		"If that is a colleague, one of you may have a typo. You both need exactly the same passphrase."}
 	otherKeys = explanation{"Someone nearby is in a different encrypted chat",
 		"If that is a colleague, you both need the same passphrase, or an invitation to the same roster."}
 	encryptedNearby = explanation{"There is an encrypted chat nearby",
-		"To join it, ask a colleague for the passphrase file. Then quit, and run “zyre chat --open --secret-file FILE”."}
+		"To join it, ask a colleague for the passphrase."}
 	plainNearby = explanation{"Someone nearby does not use encryption",
-		"If that is a colleague, they need your passphrase file, or an invitation to your roster."}
+		"If that is a colleague, they need your passphrase, or an invitation to your roster."}
 	otherCluster = explanation{"Someone nearby uses a different cluster name",
 		"If that is a colleague, you both need to start the chat with the same --cluster."}
 	ownFirewall = explanation{"A firewall on this computer seems to block the chat",
@@ -69,6 +70,8 @@ var (
 	otherProblem = explanation{"Something keeps chats from connecting",
 		"The details describe what is wrong."}
 )
+
+var aboutEncryption = []explanation{otherPassphrase, otherKeys, encryptedNearby, plainNearby}
 
 // explanations are indexed by the codes in docs/reference/findings.md.
 var explanations = map[string]explanation{
@@ -134,7 +137,7 @@ func viewObstacles(report *zyre.Report) (all []obstacleView) {
 		i := indexOfObstacle(all, plain)
 		if i < 0 {
 			i = len(all)
-			all = append(all, obstacleView{explanation: plain})
+			all = append(all, obstacleView{explanation: plain, IsAboutEncryption: slices.Contains(aboutEncryption, plain)})
 		}
 		if len(all[i].Findings) < maxFindings {
 			all[i].Findings = append(all[i].Findings, findingView{usertext.Line(shorten(f.Text)), usertext.Lines(shorten(f.Advice))})

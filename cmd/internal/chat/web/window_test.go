@@ -24,6 +24,7 @@ type fakeControls struct {
 	*talk.Chat
 	page                       *Server
 	isOff, hasQuit, autostarts atomic.Bool
+	passphrase                 atomic.Value
 }
 
 func (c *fakeControls) Join(room string) (string, error) { return room, c.Chat.Join(room) }
@@ -34,6 +35,18 @@ func (c *fakeControls) Quit()                            { c.hasQuit.Store(true)
 func (c *fakeControls) NotifyLevels() map[string]talk.NotifyLevel     { return nil }
 func (c *fakeControls) SetNotifyLevel(string, talk.NotifyLevel) error { return nil }
 func (c *fakeControls) Autostart() bool                               { return c.autostarts.Load() }
+
+func (c *fakeControls) EncryptionLock() string { return "" }
+
+func (c *fakeControls) Passphrases() (current string, earlier []string, err error) {
+	current, _ = c.passphrase.Load().(string)
+	return current, nil, nil
+}
+
+func (c *fakeControls) SetPassphrase(passphrase string) error {
+	c.passphrase.Store(passphrase)
+	return nil
+}
 
 func (c *fakeControls) SetAutostart(on bool) error {
 	c.autostarts.Store(on)
@@ -63,7 +76,7 @@ func (c *fakeControls) GuestPage() *Server {
 func startWindow(t *testing.T, s *Server) (*Window, *fakeControls) {
 	t.Helper()
 	controls := &fakeControls{Chat: s.chat, page: s}
-	w := check.Must(StartWindow(t.Context(), s.chat, controls, nil))
+	w := check.Must(StartWindow(t.Context(), s.chat, controls, nil, nil))
 	t.Cleanup(func() { w.Close(context.Background()) })
 	return w, controls
 }

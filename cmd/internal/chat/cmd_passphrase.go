@@ -1,0 +1,106 @@
+package chat
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
+	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
+)
+
+// The passphrase that the window has saved is the default of --secret-file for its state directory. Any security
+// that the user has set up in another way takes precedence.
+
+const secretFlag = "secret-file"
+
+// securityFlags decide who may join.
+var securityFlags = []string{"roster", secretFlag, "cert", "allow", "known"}
+
+func (s *settings) passphrases(cmd *cobra.Command) passphraseStore {
+	return passphraseStore(cli.Absolute(s.stateRoot(cmd)))
+}
+
+// usesSaved reports whether --secret-file is the passphrase that the window has saved.
+func (s *settings) usesSaved(cmd *cobra.Command) bool {
+	store := s.passphrases(cmd)
+	return store != "" && cli.Absolute(cmd.Flag(secretFlag).Value.String()) == store.path()
+}
+
+// ownSecurity returns the flag, variable or roster with which the user has secured the chat, or "".
+func (s *settings) ownSecurity(cmd *cobra.Command) string {
+	for _, name := range securityFlags {
+		isSaved := name == secretFlag && cmd.Flag(name).Changed && s.usesSaved(cmd)
+		if cmd.Flag(name).Value.String() != "" && !isSaved {
+			return cli.Source(cmd.Flags(), name)
+		}
+	}
+	if hasDefaultRoster() && !cmd.Flags().Changed("roster") {
+		return "your roster"
+	}
+	return ""
+}
+
+func hasDefaultRoster() bool {
+	return cli.DefaultRoster() != "" && rosterfile.Dir(cli.DefaultRoster()).IsMember()
+}
+
+// applySaved sets --secret-file to the saved passphrase, unless the user has chosen something else. It fails
+// if that passphrase cannot be used, so that the chat never falls back to no encryption.
+func (s *settings) applySaved(cmd *cobra.Command) error {
+	flag := cmd.Flag(secretFlag)
+	store := s.passphrases(cmd)
+	isRequired := flag.Changed && s.usesSaved(cmd)
+	if flag.Changed && !isRequired {
+		return nil
+	}
+	isCombined := slices.ContainsFunc([]string{"cert", "allow", "known"}, cmd.Flags().Changed)
+	if isRequired && s.background && !isCombined {
+		// The login item has the flag from the window, so it must not turn off a roster that was joined later.
+		flag.Changed = false
+		_ = flag.Value.Set(os.Getenv(lifecycle.FlagVariables[secretFlag])) // a path is always valid
+	}
+	if s.ownSecurity(cmd) != "" || (!isRequired && !store.isUsed()) {
+		return nil
+	}
+	if _, err := store.current(); err != nil {
+		return fmt.Errorf("cannot use the passphrase that was saved in the window: %w; restore that file, "+
+			"or run zyre chat --open --secret-file= and enter the passphrase again", err)
+	}
+	return cmd.Flags().Set(secretFlag, store.path())
+}
+
+// hasOwnSecurity reports whether the recorded chat was encrypted by the user's options, not from the window.
+func (r LastRun) hasOwnSecurity() bool {
+	isSaved := func(flag string) bool {
+		path, ok := strings.CutPrefix(flag, "--"+secretFlag+"=")
+		return ok && filepath.Base(path) == secrets.ChatPassphrase
+	}
+	return r.IsEncrypted && !slices.ContainsFunc(r.Flags, isSaved)
+}
+
+// encryption returns what the window may do about encryption in a chat whose talk.Chat.Dir is dir.
+func (s *settings) encryption(cmd *cobra.Command, dir string) Encryption {
+	e := Encryption{store: s.passphrases(cmd)}
+	if s.usesSaved(cmd) {
+		e.current, _ = e.store.current() // applySaved has reported the error
+	}
+	last, _ := ReadLastRun(cli.DefaultChatState()) // recordRun has reported the error
+	switch source := s.ownSecurity(cmd); {
+	case source != "":
+		e.current = ""
+		e.lock = "This chat is secured by " + source + ". The window never replaces that, because it could make the chat less secure."
+	case dir == "":
+		e.lock = "This chat stores nothing, so it cannot save a passphrase. Start it with a --state directory of its own, or with --secret-file."
+	case last.hasOwnSecurity() && !cmd.Flags().Changed("state"):
+		e.lock = "You have another chat that your own options encrypt, and the window never replaces those. " +
+			"To return to it, quit and run zyre chat --open. To give it up, run zyre chat --open --secret-file= instead."
+	}
+	return e
+}

@@ -1,0 +1,89 @@
+package web
+
+import (
+	"errors"
+	"net"
+	"net/http"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/disk/textfile"
+)
+
+// The warnings about a passphrase that the host has entered. Neither is an error, because the colleagues
+// may already be using that passphrase.
+const (
+	mistypedWarning = "This looks like a generated passphrase with a typo. Those have five groups of five characters and " +
+		"one more at the end, joined by hyphens. They use lowercase letters and the digits 2 to 7."
+	weakWarning = "This passphrase may be easy to guess. Use it only to join people who already have it; otherwise, create one."
+)
+
+// showPassphrases returns the passphrases only on request, so that they are not part of every presence.
+func (w *Window) showPassphrases(_ request, reply *frame) (err error) {
+	reply.Passphrase, reply.Earlier, err = w.controls.Passphrases()
+	return forHost(err)
+}
+
+func (w *Window) createPassphrase(request, *frame) error {
+	return forHost(w.controls.SetPassphrase(textfile.NewPassphrase()))
+}
+
+// enterPassphrase switches to a passphrase, unless it has a warning that the host has not confirmed.
+func (w *Window) enterPassphrase(r request, reply *frame) error {
+	passphrase := textfile.Passphrase(r.Text)
+	switch {
+	case passphrase == "":
+		return errors.New("enter a passphrase")
+	case !r.Confirmed && textfile.LooksMistyped(passphrase):
+		reply.Warning = mistypedWarning
+	case !r.Confirmed && textfile.IsWeak(passphrase):
+		reply.Warning = weakWarning
+	default:
+		return forHost(w.controls.SetPassphrase(passphrase))
+	}
+	return nil
+}
+
+// forHost returns an error that keeps its paths, which only guests may not see.
+func forHost(err error) error {
+	if err == nil {
+		return nil
+	}
+	return refusal{http.StatusUnprocessableEntity, err.Error()}
+}
+
+// A Handover passes the open tabs of a window to the chat that replaces it in the same process. It keeps the
+// port open meanwhile, because another local user could otherwise take it, and receive the tabs' keys.
+type Handover struct {
+	listener *net.TCPListener
+	keys     windowKeys
+}
+
+// HandOver prepares Close for a switch to another mesh. The caller must close the result, unless it has
+// started another window with it.
+func (w *Window) HandOver() *Handover {
+	w.server.AnnounceSwitch()
+	return &Handover{listener: w.listener, keys: w.keys}
+}
+
+// Close releases the port. It does nothing if h is nil, or the next window has closed the port.
+func (h *Handover) Close() {
+	if h != nil {
+		_ = h.listener.Close() // fails only if it is closed
+	}
+}
+
+// AnnounceSwitch makes Close tell the pages that the chat continues in another mesh.
+func (s *Server) AnnounceSwitch() { s.isSwitching.Store(true) }
+
+// A windowListener stays open if its server closes for a Handover.
+type windowListener struct {
+	*net.TCPListener
+	server *Server
+}
+
+func (l windowListener) Close() error {
+	if l.server.isSwitching.Load() {
+		return l.SetDeadline(time.Unix(1, 0)) // interrupts Accept
+	}
+	return l.TCPListener.Close()
+}

@@ -1,0 +1,138 @@
+// Tests that two people encrypt their chat from the window, and that it stays encrypted. Their chats start as from
+// the menu, without a terminal. The tests depend on each other, and run in order. run.sh sets ZYRE and CHROMIUM.
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { after, afterEach, before, test } from "node:test";
+import { freePort, until } from "./office.mjs";
+import { button, complaints, desktop, go, inspect, join, launch, openTab, phone, row, say, sees, visit } from "./visitor.mjs";
+
+const dir = mkdtempSync(path.join(tmpdir(), "zyre-encrypt-"));
+const ann = { name: "ann", output: "" };
+const bob = { name: "bob", output: "" };
+let browser, port, passphrase;
+
+// start starts the chat of a person who has a home of their own, and opens its window.
+async function start(person, ...args) {
+  const home = path.join(dir, person.name);
+  mkdirSync(home, { recursive: true });
+  const env = { HOME: home, USER: person.name, PATH: path.join(dir, "empty"), ZYRE_INTERFACE: "lo", ZYRE_PORT: port };
+  const seen = person.output.length;
+  person.chat = spawn(process.env.ZYRE, ["chat", "--open", "--json", "--log-level=debug", ...args], { env, cwd: home, stdio: ["ignore", "pipe", "pipe"] });
+  person.exited = once(person.chat, "exit");
+  for (const stream of [person.chat.stdout, person.chat.stderr]) stream.setEncoding("utf8").on("data", (text) => (person.output += text));
+  const [, url] = await until(() => /"url":"([^"]*open=\w+)"/.exec(person.output.slice(seen)), () => `a window in:\n${person.output}`);
+  person.page = await visit(browser, url, desktop);
+  await person.page.getByRole("heading", { level: 1, name: "CHAT" }).waitFor();
+}
+
+async function stop(person) {
+  await person.page?.context().close();
+  person.chat?.kill();
+  await person.exited;
+}
+
+const shows = (page, text) => page.getByText(text).waitFor();
+const isEncrypted = (page) => page.getByRole("button", { name: "Encryption", exact: true }).waitFor();
+
+async function enter(page, text) {
+  await page.getByLabel("Passphrase from a colleague").fill(text);
+  await button(page.getByRole("dialog"), "Join").click();
+}
+
+// reloads waits until an action has made a page load again.
+const reloads = (page, action) => Promise.all([page.waitForEvent("load"), action()]);
+
+async function inspectBoth(page, name) {
+  for (const { viewport } of [phone, desktop]) {
+    await page.setViewportSize(viewport);
+    await page.locator("aside").waitFor({ state: viewport === phone.viewport ? "detached" : "attached" });
+    await inspect(page, `encrypt-${name}`);
+  }
+}
+
+before(async () => {
+  port = String(await freePort());
+  browser = await launch();
+  await Promise.all([start(ann, "--web", "127.0.0.1:0"), start(bob)]);
+});
+
+afterEach(() => assert.deepEqual(complaints.splice(0), []));
+
+after(async () => {
+  await Promise.all([ann, bob].map(stop));
+  await browser?.close();
+  rmSync(dir, { recursive: true });
+});
+
+test("the host creates a passphrase, which all tabs follow and no guest does", async () => {
+  const { page } = ann;
+  await say(page, "Anybody can read this");
+  await sees(bob.page, "Anybody can read this");
+  const mia = await visit(browser, /"PAGE","url":"([^"]*)"/.exec(ann.output)[1], phone);
+  await join(mia, "Mia");
+  await shows(mia, "Not encrypted");
+  assert.equal(await button(mia, "Encrypt").count(), 0);
+  await shows(page, "Mia has joined");
+  assert.equal(await button(page, /Hide this notice|No thanks/).count(), 1, "one banner at a time");
+  await inspectBoth(page, "banner");
+
+  await button(page, "Settings").click();
+  await page.getByLabel("Start the chat when I log in").click();
+  await page.locator("input:checked").waitFor();
+  await page.keyboard.press("Escape");
+  const tab = await openTab(page.context(), page.url());
+  await shows(tab, "Not encrypted");
+  await button(page, "Encrypt").click();
+  await shows(page, "need a new link");
+  await inspectBoth(page, "offer");
+  await button(page, "Create a passphrase").click();
+  passphrase = await page.locator(".passphrase").textContent();
+  await inspectBoth(page, "created");
+  await page.keyboard.press("Escape");
+  await inspectBoth(page, "encrypted");
+  assert.equal(await row(page, "Anybody can read this").count(), 0);
+  await isEncrypted(tab);
+  await tab.close();
+  await shows(mia, "Ask for a new link");
+  await inspect(mia, "encrypt-guest");
+  await mia.close();
+});
+
+test("a colleague enters it, and recovers from typos", async () => {
+  const { page } = bob;
+  await button(page, "Enter the passphrase").click();
+  await enter(page, passphrase.slice(0, -2));
+  await shows(page, "with a typo");
+  await inspectBoth(page, "typo");
+  await reloads(page, () => button(page, "Use it anyway").click());
+  await shows(page, "uses a different passphrase");
+  await inspectBoth(page, "different");
+  await button(page, "Check or change the passphrase").click();
+  await page.getByText("Change the passphrase", { exact: true }).click();
+  await reloads(page, () => enter(page, `  ${passphrase} \n`));
+  await say(page, "Only we can read this");
+  await sees(ann.page, "Only we can read this");
+  await button(page, "Encryption").click();
+  await page.getByText("Change the passphrase", { exact: true }).click();
+  await button(page, "Use again").waitFor();
+  await inspectBoth(page, "earlier");
+});
+
+test("both stay encrypted after a restart, and the passphrase is in no output", async () => {
+  await Promise.all([ann, bob].map(stop));
+  await Promise.all([start(ann), start(bob)]);
+  await Promise.all([isEncrypted(ann.page), isEncrypted(bob.page)]);
+  await sees(ann.page, "Only we can read this");
+  await go(ann.page, "bob");
+  await say(ann.page, "Still private");
+  await row(ann.page, "Still private").getByText("delivered").waitFor();
+
+  const items = path.join(dir, "ann/.config/autostart");
+  const item = readFileSync(path.join(items, readdirSync(items)[0]), "utf8");
+  assert.match(item, /--secret-file=.*window\.secret/);
+  assert.equal([ann.output, bob.output, item].join().includes(passphrase.slice(0, 11)), false);
+});

@@ -1,0 +1,183 @@
+// Encryption of the mesh: the warning that there is none, and the dialog in which the host sets a passphrase.
+import { useEffect, useRef, useState } from "preact/hooks";
+import { withWholeFlags } from "./absence";
+import type { Frame, Presence } from "./api";
+import type { Chat } from "./chat";
+import { copyText } from "./clipboard";
+import { Dialog } from "./dialog";
+import { Icon } from "./icon";
+import { useRequests } from "./manage";
+
+type Props = { chat: Chat; presence: Presence };
+
+/** Unencrypted warns everybody. Only the host's own window has onEncrypt. */
+export function Unencrypted({ onEncrypt }: { onEncrypt?(): void }) {
+  return (
+    <p class="outage exposed">
+      <Icon name="unlocked" /> Not encrypted: the network can read this.
+      {onEncrypt && (
+        <button type="button" onClick={onEncrypt}>
+          Encrypt
+        </button>
+      )}
+    </p>
+  );
+}
+
+/** sharing is the name of this tab while it reloads after creating a passphrase. Unlike storage, that always works. */
+const sharing = "share-passphrase";
+
+/** takeWishToShare reports, once, whether this tab has just created the passphrase. */
+export function takeWishToShare(): boolean {
+  const isNew = window.name === sharing;
+  window.name = "";
+  return isNew;
+}
+
+export function Encryption({ onClose, ...props }: Props & { onClose(): void }) {
+  const lock = props.presence.owner?.encryptionLock;
+  return (
+    <Dialog title={props.presence.encrypted ? "This chat is encrypted" : "Encrypt this chat"} onClose={onClose}>
+      <div class="manage encryption">{lock ? <p>{withWholeFlags(lock)}</p> : <Passphrases {...props} />}</div>
+    </Dialog>
+  );
+}
+
+function Passphrases({ chat, presence }: Props) {
+  const { ask, failure } = useRequests(chat);
+  const [saved, setSaved] = useState<Frame>();
+  useEffect(() => {
+    ask({ do: "passphrases" }).then(setSaved);
+  }, []);
+  const ways = <Ways chat={chat} presence={presence} earlier={saved?.earlier ?? []} />;
+  if (!presence.encrypted) {
+    return (
+      <>
+        <p>Only people who have the same passphrase can then join and read the chat.</p>
+        {ways}
+      </>
+    );
+  }
+  return (
+    <>
+      <p>To let colleagues join, give them this passphrase. They choose Encrypt in their window, and enter it.</p>
+      {saved?.passphrase && <Secret text={saved.passphrase} />}
+      {failure}
+      <p class="hint">
+        Anyone who has it can read the rooms. Hand it over in person or in a private message of another app, never in an
+        unencrypted chat.
+      </p>
+      <details>
+        <summary>Change the passphrase</summary>
+        {ways}
+      </details>
+      <details>
+        <summary>Earlier history</summary>
+        <p class="hint">
+          Each passphrase has its own history, which returns when you use that passphrase again.{" "}
+          {withWholeFlags(
+            "To open your unencrypted chat beside this one, run “zyre chat --open --secret-file=”, with your --state or --cluster if you use them.",
+          )}
+        </p>
+      </details>
+    </>
+  );
+}
+
+function Secret({ text }: { text: string }) {
+  const element = useRef<HTMLElement>(null);
+  const [isCopied, setCopied] = useState(false);
+  const copy = async () => element.current && setCopied(await copyText(element.current));
+  return (
+    <div class="address">
+      <code class="passphrase" ref={element} translate={false}>
+        {text}
+      </code>
+      <button type="button" class="button" aria-live="polite" onClick={copy}>
+        {isCopied ? "Copied" : "Copy"}
+      </button>
+    </div>
+  );
+}
+
+/** Ways offers to enter a passphrase, to create one, or to return to an earlier one. Each restarts the chat. */
+function Ways({ chat, presence, earlier }: Props & { earlier: string[] }) {
+  const entering = useRequests(chat);
+  const choosing = useRequests(chat);
+  const [text, setText] = useState("");
+  const [warning, setWarning] = useState<{ about: string; text?: string }>();
+  const shownWarning = warning?.about === text ? warning.text : undefined;
+  const enter = async (event: Event) => {
+    event.preventDefault();
+    window.name = "";
+    const reply = await entering.ask({ do: "enterPassphrase", text, confirmed: false });
+    setWarning({ about: text, text: reply?.warning });
+  };
+  const create = () => {
+    window.name = sharing;
+    choosing.ask({ do: "createPassphrase" });
+  };
+  return (
+    <div class="ways">
+      <form onSubmit={enter}>
+        <label for="passphrase">Passphrase from a colleague</label>
+        <div class="address">
+          <input
+            id="passphrase"
+            class="field"
+            type="text"
+            autocomplete="off"
+            autocapitalize="off"
+            spellcheck={false}
+            value={text}
+            onInput={(event) => setText(event.currentTarget.value)}
+          />
+          <button type="submit" class="button solid">
+            Join
+          </button>
+        </div>
+        {entering.failure}
+        {shownWarning && (
+          <>
+            <p class="caution" role="alert">
+              {shownWarning}
+            </p>
+            <button
+              type="button"
+              class="button"
+              onClick={() => entering.ask({ do: "enterPassphrase", text, confirmed: true })}
+            >
+              Use it anyway
+            </button>
+          </>
+        )}
+      </form>
+      <h3>{presence.encrypted ? "Has somebody got it who should not?" : "Are you the first?"}</h3>
+      <button type="button" class="button" onClick={create}>
+        {presence.encrypted ? "Create a new passphrase" : "Create a passphrase"}
+      </button>
+      {earlier.length > 0 && <h3>Passphrases that you have used before</h3>}
+      {earlier.map((passphrase) => (
+        <div key={passphrase} class="address">
+          <code class="passphrase" translate={false}>
+            {passphrase}
+          </code>
+          <button
+            type="button"
+            class="button"
+            onClick={() => choosing.ask({ do: "enterPassphrase", text: passphrase, confirmed: true })}
+          >
+            Use again
+          </button>
+        </div>
+      ))}
+      {choosing.failure}
+      <p class="hint">
+        Your name, rooms and notes come along. Earlier messages and waiting whispers stay behind, and are not deleted.
+      </p>
+      {presence.owner?.guestLink && (
+        <p class="caution">Your guests and devices are disconnected, and need a new link.</p>
+      )}
+    </div>
+  );
+}

@@ -1,7 +1,10 @@
 package talk
 
 import (
+	"time"
+
 	"github.com/zyremesh/go-zyre/internal/talk/attachments"
+	"github.com/zyremesh/go-zyre/internal/talk/history"
 	"github.com/zyremesh/go-zyre/internal/talk/model"
 )
 
@@ -22,6 +25,7 @@ type (
 	// An Upload is a file that has been staged, and not sent yet.
 	Upload = attachments.Upload
 
+	entry       = history.Entry
 	digest      = model.Digest
 	record      = model.Record
 	participant = model.Participant
@@ -30,6 +34,12 @@ type (
 
 // Whispers is the room name under which a chat stores its whispers.
 const Whispers = model.Whispers
+
+// Values of Options.Keep.
+const (
+	DefaultKeep = history.DefaultKeep
+	Forever     = history.Forever
+)
 
 // The states of a whisper. See model.State.
 const (
@@ -43,6 +53,8 @@ const (
 
 // Limits that user interfaces show or check.
 const (
+	Days          = history.Days
+	PerPerson     = history.PerPerson
 	MaxGuests     = model.MaxGuests
 	MaxText       = model.MaxText
 	MaxFile       = model.MaxFile
@@ -66,6 +78,9 @@ func Numbered(name string, n int) string { return attachments.Numbered(name, n) 
 
 // IsUnsafeInName reports whether r breaks a line, controls a terminal, or can disguise an extension.
 func IsUnsafeInName(r rune) bool { return attachments.IsUnsafeInName(r) }
+
+// KeepText describes a value of Options.Keep, as in "90 days" or "forever".
+func KeepText(keep time.Duration) string { return history.KeepText(keep) }
 
 // QuoteName returns a claimed name in a form that cannot be confused with the text around it.
 func QuoteName(name string) string { return model.QuoteName(name) }

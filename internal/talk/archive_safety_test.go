@@ -3,26 +3,10 @@ package talk
 import (
 	"os"
 	"testing"
-	"time"
 
+	"github.com/zyremesh/go-zyre/internal/talk/history"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
-
-func TestEvictingOlderMessagesSparesNotes(t *testing.T) {
-	f := newFixture(t)
-	f.must(f.SetKeep(Forever))
-	f.archive.messages.limit = 50_000
-	bob := f.enter(bobID, "bob", version)
-	const count = 7
-	for range count {
-		f.advance(time.Second)
-		f.must(f.host.Whisper(t.Context(), f.host.Self(), longText[:9500]))
-		f.merge(bob, f.roomRecord(longText[:9500]), 0)
-	}
-	f.passMonth()
-	check.Equal(t, "notes", len(f.Archived(Whispers)), count)
-	check.Equal(t, "older messages", len(f.Archived(FirstRoom)), 4)
-}
 
 // archiveRegret returns a chat whose first segment has two archived messages, and the ID of the second.
 func archiveRegret(t *testing.T) (d *diary, id string) {
@@ -38,7 +22,7 @@ func TestAStaleSegmentDoesNotUndoADeletion(t *testing.T) {
 	t.Parallel()
 	d, id := archiveRegret(t)
 	d.stop()
-	path := d.path(archiveDir, segmentName(1))
+	path := d.path(history.ArchiveDir, firstSegment)
 	stale, err := os.ReadFile(path)
 	d.must(err)
 	d.start(Options{})
@@ -55,7 +39,7 @@ func TestASettingWithoutAPositiveTimeErasesNothing(t *testing.T) {
 	d, _ := archiveRegret(t)
 	for _, setting := range []string{`{"version":1}`, `{"version":1,"keep":-1}`} {
 		d.stop()
-		d.must(os.WriteFile(d.path(archiveDir, keepFile), []byte(setting), 0o600))
+		d.must(os.WriteFile(d.path(history.ArchiveDir, history.KeepFile), []byte(setting), 0o600))
 		d.start(Options{})
 		d.want(FirstRoom, "kept", "regretted")
 		d.wantNotice("keeps all messages until you choose again")

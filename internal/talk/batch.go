@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zyremesh/go-zyre/internal/talk/history"
 	"github.com/zyremesh/go-zyre/internal/talk/model"
 )
 
@@ -22,11 +23,11 @@ func (s *Seat) BatchState(m Message) Message {
 	if own == nil {
 		return m
 	}
-	for _, e := range s.chat.room(Whispers).entries {
+	for _, e := range s.chat.room(Whispers).Entries() {
 		isInBatch := e.Time == own.Time && e.From == own.From && e.File != File{} // see nextBatchTime
-		isSkipped := e.With != nil && e.skipNote() != ""
-		if isInBatch && !isSkipped && slices.Index(progress, e.shownState()) < slices.Index(progress, m.State) {
-			m.State = e.shownState()
+		isSkipped := e.With != nil && skipNote(e) != ""
+		if isInBatch && !isSkipped && slices.Index(progress, e.ShownState()) < slices.Index(progress, m.State) {
+			m.State = e.ShownState()
 			m.Reason = e.Reason
 		}
 	}
@@ -120,7 +121,7 @@ func (c *Chat) nextBatchTime() int64 {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	at := c.now().UnixMilli()
-	if behind := c.lastBatchTime - at; behind >= 0 && behind < clockTolerance.Milliseconds() {
+	if behind := c.lastBatchTime - at; behind >= 0 && behind < history.ClockTolerance.Milliseconds() {
 		at = c.lastBatchTime + 1
 	}
 	c.lastBatchTime = at

@@ -17,7 +17,7 @@ func TestBatchesAreDistinguished(t *testing.T) {
 	}
 	check.Equal(t, "same ID", m[0].Batch.ID == m[2].Batch.ID, false)
 
-	r := f.room(FirstRoom).entries[0].Record
+	r := f.room(FirstRoom).Entries()[0].Record
 	for name, change := range map[string]func(*record){
 		"node":  func(r *record) { r.From.Node = bobID },
 		"guest": func(r *record) { r.From.Guest = miaID },

@@ -16,6 +16,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/talk/attachments"
+	"github.com/zyremesh/go-zyre/internal/talk/history"
 	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
@@ -77,7 +78,7 @@ type Chat struct {
 	state       *state       // nil if nothing is stored
 	files       *attachments.Store
 	signer      ed25519.PrivateKey // nil without a persistent identity or Options.AlwaysSign
-	history     History
+	mode        History
 	cluster     string
 	isEncrypted bool
 	isEmbedded  bool
@@ -102,10 +103,8 @@ type Chat struct {
 	saveDue, draftDue, syncDue, presenceDue signal
 
 	mu          sync.Mutex
-	joined      []string         // most recently joined first
-	rooms       map[string]*room // includes rooms that were left, and Whispers
-	archive     *archive
-	keep        keepSetting
+	joined      []string // most recently joined first
+	history     *history.Store
 	peers       map[zyre.ID]*peer
 	contacts    map[zyre.ID]*contact
 	guests      map[string]*Seat
@@ -122,7 +121,6 @@ type Chat struct {
 	inbox       func(sum string) []SavedFile // nil without an inbox
 	offers      []offer
 	lastOffer   int64 // the Number of the latest offer, which may have been deleted
-	lastSerial  int   // see entry.serial
 	// lastBatchTime is the Time of the records in the latest batch that this chat has sent.
 	lastBatchTime int64
 	// recentWhispers detects repeated deliveries across restarts when there is no history file.
@@ -170,7 +168,7 @@ func Start(ctx context.Context, cfg zyre.Config, opt Options) (*Chat, error) {
 	c.host.name = model.ValidName(c.node.Name())
 	c.watchClones(cfg)
 	if opt.Keep > 0 && c.hasHistory() {
-		c.changeKeep(opt.Keep) // no other goroutine uses the archive yet
+		c.apply(c.history.SetKeep(opt.Keep, c.readers())) // no other goroutine uses the archive yet
 	}
 	if err := c.begin(); err != nil {
 		return nil, errors.Join(err, c.Close(ctx))
@@ -180,7 +178,7 @@ func Start(ctx context.Context, cfg zyre.Config, opt Options) (*Chat, error) {
 
 func newChat(cluster string, opt Options) *Chat {
 	c := &Chat{
-		history:     opt.History,
+		mode:        opt.History,
 		onSend:      func(zyre.ID, bool) {},
 		cluster:     cluster,
 		isEmbedded:  opt.Embedded,
@@ -191,9 +189,6 @@ func newChat(cluster string, opt Options) *Chat {
 		draftDue:    newSignal(),
 		syncDue:     newSignal(),
 		presenceDue: newSignal(),
-		rooms:       map[string]*room{},
-		archive:     newArchive(),
-		keep:        defaultKeepSetting(),
 		peers:       map[zyre.ID]*peer{},
 		contacts:    map[zyre.ID]*contact{},
 		guests:      map[string]*Seat{},
@@ -210,6 +205,7 @@ func newChat(cluster string, opt Options) *Chat {
 	if c.now == nil {
 		c.now = time.Now
 	}
+	c.history = history.New(c.now, c.saveDue)
 	c.host = &Seat{chat: c, watchers: []*Watcher{c.events}}
 	return c
 }
@@ -317,7 +313,7 @@ func (c *Chat) Close(ctx context.Context) (err error) {
 		c.commitAllDrafts(ctx)
 		c.mu.Lock()
 		c.profileChanged() // records when the people who are online were last seen
-		c.copyToArchive(c.currentRule())
+		c.history.CopyToArchive(c.readers())
 		c.mu.Unlock()
 		c.linkKeptFiles()
 		if saveErr := c.save(); saveErr != nil {
@@ -348,9 +344,9 @@ func (c *Chat) Host() *Seat { return c.host }
 func (c *Chat) IsEncrypted() bool { return c.isEncrypted }
 
 // History returns the chat's history mode.
-func (c *Chat) History() History { return c.history }
+func (c *Chat) History() History { return c.mode }
 
-func (c *Chat) hasHistory() bool { return c.history == Shared }
+func (c *Chat) hasHistory() bool { return c.mode == Shared }
 
 // Dir returns this mesh's subdirectory of Options.Dir, or "" if the chat stores nothing.
 func (c *Chat) Dir() string {
@@ -410,7 +406,7 @@ func (c *Chat) join(room string, makeFirst bool) error {
 // emitStored sends the stored messages of a room to a host who is a person. The caller must hold mu.
 func (c *Chat) emitStored(room string) {
 	if !c.isEmbedded {
-		c.emitRecalled(room, c.room(room).entries)
+		c.emitRecalled(room, c.room(room).Entries())
 	}
 }
 

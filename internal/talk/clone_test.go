@@ -12,7 +12,7 @@ func TestOnlyAFreshClaimWithTheOwnKeyProvesAClone(t *testing.T) {
 	f := newFixture(t)
 	f.enter(bobID, "bob", version, flagClones)
 	claim := func(key string, run digest, later ...digest) *runClaim {
-		f.signer = keyOf(key)
+		f.signer = signingKey(key[0])
 		f.signClaim(&runClaim{Run: run, Later: later})
 		return f.clones.own
 	}
@@ -59,7 +59,7 @@ func TestAProbeIsNoMoreReachableThanItsChat(t *testing.T) {
 
 func TestAChatInAnotherClusterIsSentNoClaims(t *testing.T) {
 	f := newFixture(t)
-	f.signer = keyOf("ann")
+	f.signer = signingKey(1)
 	f.signClaim(&runClaim{})
 	f.enter(bobID, "bob", version, flagClones)
 	f.handle(&zyre.Event{Kind: zyre.Enter, Peer: carolID, Headers: map[string]string{Header: version + " " + flagClones, clusterHeader: "other"}})

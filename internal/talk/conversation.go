@@ -151,8 +151,8 @@ func (c *Chat) Drain(ctx context.Context) int {
 func (c *Chat) countUndelivered() (undelivered, inFlight int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for _, e := range c.room(Whispers).entries {
-		if state := e.shownState(); state != Waiting && state != Offered {
+	for _, e := range c.room(Whispers).Entries() {
+		if state := e.ShownState(); state != Waiting && state != Offered {
 			continue
 		}
 		if e.Outgoing && !e.IsDeletion() {

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/zyremesh/go-zyre/internal/talk/history"
 	"github.com/zyremesh/go-zyre/internal/talk/model"
 )
 
@@ -23,11 +24,6 @@ const DeletionCaveat = "Older versions of the chat, other programs and saved fil
 var ErrNotErased = errors.New("the message was removed from the conversation, but stays on this chat's disk until saving works again")
 
 var errCanceled = errors.New("the whisper was canceled")
-
-// deletionOf returns the entry that has deleted a message, or nil.
-func (r *room) deletionOf(message *record) *entry {
-	return r.byID[model.DeletionID(message.Signer, message.ID())]
-}
 
 // checkDeletable returns an error unless the seat may delete an entry that it sees. The caller must hold mu.
 func (s *Seat) checkDeletable(e *entry) error {
@@ -126,21 +122,22 @@ func (c *Chat) deleteOwn(ctx context.Context, e *entry) *entry {
 	}
 	r := record{Room: e.Room, To: e.To, From: e.From, Order: e.Order, Ephemeral: e.Ephemeral, Deletes: e.ID}
 	r.Sign(c.signer)
-	deletion := c.newEntry(r, 0)
+	deletion := c.history.NewEntry(r, 0)
 	deletion.Outgoing = true
 	deletion.Receiver = e.Receiver
 	if e.Room == Whispers {
 		deletion.State = Waiting
 	}
+	life := c.history.DeliveryLifetime(true)
 	mayHaveLetter := !c.lacks(e.To.Node, flagDelete) // only a call can check first whether it has been upgraded
 	c.mu.Unlock()
 	if e.Room == Whispers && mayHaveLetter {
-		c.postLetter(ctx, deletion, retention)
+		c.postLetter(ctx, deletion, life)
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.applyDeletion(deletion) && e.Room == Whispers {
-		c.trackWhisper(deletion, retention)
+		c.trackWhisper(deletion, life)
 	}
 	return deletion
 }
@@ -148,18 +145,10 @@ func (c *Chat) deleteOwn(ctx context.Context, e *entry) *entry {
 // applyDeletion stores a verified deletion, erases its message, and reports whether the deletion is new. The
 // caller must hold mu.
 func (c *Chat) applyDeletion(deletion *entry) bool {
-	r := c.room(deletion.Room)
-	if r.byID[deletion.ID] != nil {
+	if c.room(deletion.Room).Get(deletion.ID) != nil {
 		return false
 	}
-	deletion.Unread = false
-	// The time of the room advances from its last entry, so an old order with the current time would set it back.
-	if n := len(r.entries); n > 0 && deletion.SortKey >= r.entries[n-1].SortKey {
-		last := r.entries[n-1]
-		deletion.LocalTime = min(deletion.LocalTime, last.LocalTime+(deletion.SortKey-last.SortKey)/1000)
-	}
-	if e := c.lookUp(deletion.Room, deletion.Deletes); e != nil && !e.IsDeletion() && model.DeletionID(e.Signer, e.ID) == deletion.ID {
-		deletion.Matched = true
+	if e := c.history.MatchDeletion(deletion); e != nil {
 		c.erase(e)
 	}
 	c.addEntry(deletion)
@@ -168,23 +157,12 @@ func (c *Chat) applyDeletion(deletion *entry) bool {
 
 // erase removes a message, and schedules its removal from the disk. The caller must hold mu.
 func (c *Chat) erase(e *entry) {
-	if !c.holds(e) {
+	if !c.history.Holds(e) {
 		return
 	}
 	c.emitMessage(Deleted, e)
-	if e.isArchived {
-		c.archive.remove(e)
-	} else {
-		c.room(e.Room).drop(e)
-		e.leaveSegment()
-	}
-	c.forget(e)
+	c.history.Erase(e)
 	c.dropAttachment(e)
-	if c.historyDir() != "" && e.isShared() {
-		c.state.rewrite = c.state.rewrite || e.Outgoing // a peer's deletion waits for nextErase
-		c.state.hasErased = true
-	}
-	c.saveDue.raise()
 }
 
 // Latest returns the latest message by an author at this chat that contains all the words in its text or file
@@ -207,11 +185,11 @@ func (s *Seat) Latest(author Address, room, words string) (found []Message) {
 	if len(entries) == 0 {
 		return nil
 	}
-	last = cmp.Or(last, slices.MaxFunc(entries, compareAcrossRooms))
+	last = cmp.Or(last, slices.MaxFunc(entries, history.CompareAcrossRooms))
 	batch := last.Batch().ID
 	for _, e := range entries {
 		isInBatch := len(wanted) == 0 && batch != "" && e.Batch().ID == batch
-		if e == last || isInBatch || e.isForOtherMachine(last) {
+		if e == last || isInBatch || isForOtherMachine(e, last) {
 			found = s.appendIfShown(found, e)
 		}
 	}
@@ -244,10 +222,10 @@ func (s *Seat) WhisperAfter(author Address, m Message) (_ Message, ok bool) {
 	if len(whispers) == 0 || m.Room == Whispers {
 		return Message{}, false
 	}
-	last := slices.MaxFunc(whispers, compareAcrossRooms)
+	last := slices.MaxFunc(whispers, history.CompareAcrossRooms)
 	s.chat.mu.Lock()
 	defer s.chat.mu.Unlock()
-	if e := s.entry(m.ID); e != nil && compareAcrossRooms(last, e) < 0 {
+	if e := s.entry(m.ID); e != nil && history.CompareAcrossRooms(last, e) < 0 {
 		return Message{}, false
 	}
 	return s.view(last), true
@@ -260,23 +238,16 @@ func (s *Seat) writtenBy(author Address) []*entry {
 	})
 }
 
-func compareAcrossRooms(a, b *entry) int {
-	if a.Room == b.Room {
-		return a.compare(b)
-	}
-	return cmp.Or(cmp.Compare(a.serial, b.serial), cmp.Compare(a.LocalTime, b.LocalTime), a.compare(b))
-}
-
 // endsWithWaiting reports whether the latest of the entries is a whisper that is waiting for a recipient.
 func (s *Seat) endsWithWaiting(entries []*entry) bool {
 	if len(entries) == 0 {
 		return false
 	}
-	last := slices.MaxFunc(entries, compareAcrossRooms)
+	last := slices.MaxFunc(entries, history.CompareAcrossRooms)
 	s.chat.mu.Lock()
 	defer s.chat.mu.Unlock()
 	isWaiting := func(e *entry) bool { return e.State == Waiting || e.State == Held }
-	isWaitingElsewhere := func(e *entry) bool { return isWaiting(e) && e.isForOtherMachine(last) }
+	isWaitingElsewhere := func(e *entry) bool { return isWaiting(e) && isForOtherMachine(e, last) }
 	return slices.ContainsFunc(s.chat.copiesOf(last), isWaiting) || slices.ContainsFunc(entries, isWaitingElsewhere)
 }
 
@@ -308,9 +279,9 @@ func splitWords(text string) []string {
 }
 
 // isForOtherMachine reports whether e is the same whisper as later, sent to another node of the same member.
-func (e *entry) isForOtherMachine(later *entry) bool {
+func isForOtherMachine(e, later *entry) bool {
 	isToMember := func(e *entry) bool { return e.With == nil && e.To.Guest == "" && e.Receiver.Member != "" }
 	isSameMember := isToMember(e) && isToMember(later) && e.Receiver.Member == later.Receiver.Member
 	isSameContent := e.Text == later.Text && e.File == later.File
-	return isSameMember && isSameContent && e.To != later.To && later.LocalTime-e.LocalTime < clockTolerance.Milliseconds()
+	return isSameMember && isSameContent && e.To != later.To && later.LocalTime-e.LocalTime < history.ClockTolerance.Milliseconds()
 }

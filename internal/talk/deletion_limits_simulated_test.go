@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/talk/history"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -27,16 +28,16 @@ func TestDeletionsByPeersShareARewrite(t *testing.T) {
 		check.Equal(t, "after the first deletion", ann.filesWith("secret0"), "")
 		bob.delete("secret1")
 		check.Equal(t, "messages", len(ann.seat().Search("secret", 4)), 2)
-		check.Equal(t, "right after the second", ann.filesWith("secret1"), historyFile)
+		check.Equal(t, "right after the second", ann.filesWith("secret1"), history.JournalFile)
 		time.Sleep(4 * time.Second)
 		check.Equal(t, "later", ann.filesWith("secret1"), "")
 
 		bob.delete("secret2")
-		atCrash, err := os.ReadFile(ann.path(historyFile))
+		atCrash, err := os.ReadFile(ann.path(history.JournalFile))
 		ann.must(err)
 		ann.Stop()
 		check.Equal(t, "after closing", ann.filesWith("secret2"), "")
-		ann.must(os.WriteFile(ann.path(historyFile), atCrash, 0o600))
+		ann.must(os.WriteFile(ann.path(history.JournalFile), atCrash, 0o600))
 		ann.restart()
 		check.Equal(t, "after a crash", ann.filesWith("secret2"), "")
 		check.Equal(t, "messages", len(ann.seat().Search("secret", 4)), 1)

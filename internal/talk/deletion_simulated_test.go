@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/talk/attachments"
+	"github.com/zyremesh/go-zyre/internal/talk/history"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -88,7 +89,7 @@ func TestDeletedWhispersLeaveNoText(t *testing.T) {
 		ann.whisper("bob", "kept")
 		ann.whisper("bob", "oops")
 		ann.delete("")
-		for _, name := range []string{historyFile + ".damaged", tempPrefix + "X"} {
+		for _, name := range []string{history.JournalFile + ".damaged", ".zyre-save-X"} {
 			ann.must(os.WriteFile(ann.path(name), []byte("secret"), 0o600))
 		}
 		ann.restart()
@@ -211,7 +212,7 @@ func (o *deletingOffice) tryDelete(d *desk, m Message) {
 	c := d.current()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.applyDeletion(c.newEntry(deletionBy(c.signer, c.host.entry(m.ID).Record), 0))
+	c.applyDeletion(c.history.NewEntry(deletionBy(c.signer, c.host.entry(m.ID).Record), 0))
 }
 
 func deletionBy(key ed25519.PrivateKey, message record) record {
@@ -240,7 +241,7 @@ func (o *deletingOffice) check() {
 	check.Equal(t, "the released chat has a deleted message", hasCopy, true)
 	old.mu.Lock()
 	defer old.mu.Unlock()
-	for _, e := range slices.Concat(old.room(FirstRoom).entries, old.room(Whispers).entries) {
+	for _, e := range slices.Concat(old.room(FirstRoom).Entries(), old.room(Whispers).Entries()) {
 		check.Equal(t, "the released chat got something new", e.IsDeletion() || e.With != nil, false)
 	}
 	t.Logf("%d kept, %d deleted", len(kept), len(o.deleted))
@@ -250,7 +251,7 @@ func (o *deletingOffice) check() {
 func (d *desk) daysToFetch(from *desk) int {
 	other := from.current()
 	other.mu.Lock()
-	theirs := other.room(FirstRoom).days()
+	theirs := other.room(FirstRoom).Days()
 	other.mu.Unlock()
 	c := d.current()
 	c.mu.Lock()

@@ -50,7 +50,7 @@ func TestADeletionDoesNotSetTheRoomTimeBack(t *testing.T) {
 	deletion := deletionBy(signingKey(1), f.roomRecord("missed"))
 	f.advance(time.Hour)
 	f.receive(bobID, packet{Record: &deletion})
-	check.Equal(t, "order", f.room(FirstRoom).nextOrder(f.clock), f.clock.UnixMicro())
+	check.Equal(t, "order", f.room(FirstRoom).NextOrder(f.clock), f.clock.UnixMicro())
 }
 
 func TestWhichSeatsCanDelete(t *testing.T) {

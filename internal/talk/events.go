@@ -192,7 +192,7 @@ func (c *Chat) emitMessage(kind Kind, e *entry) {
 		}
 	}
 	if kind == Changed && e.With != nil {
-		e = cmp.Or(c.room(Whispers).byID[e.FirstID], e) // the copy that the author sees
+		e = cmp.Or(c.room(Whispers).Get(e.FirstID), e) // the copy that the author sees
 	}
 	emitTo(c.host)
 	for _, guest := range c.guests {
@@ -207,11 +207,11 @@ func (c *Chat) emitRecalled(room string, entries []*entry) {
 	for _, e := range entries {
 		if e.With != nil {
 			kept = append(kept, e)
-		} else if shown := r.shown(e.shownID()); shown != nil {
+		} else if shown := r.Shown(e.ShownID()); shown != nil {
 			kept = append(kept, shown)
 		}
 	}
-	slices.SortFunc(kept, (*entry).compare)
+	slices.SortFunc(kept, (*entry).Compare)
 	if messages := c.host.newest(slices.Compact(kept), -1, nil); len(messages) > 0 {
 		c.emitToHost(Event{Kind: Recalled, Room: room, Messages: messages})
 	}

@@ -27,27 +27,6 @@ const (
 // prefetchBackoff is the delay between attempts to download a file automatically.
 var prefetchBackoff = backoff.Policy{First: retryDelay, Max: 5 * time.Minute}
 
-// A fileDelivery is the part of an entry that tracks a whispered file.
-type fileDelivery struct {
-	// FilePending means that the recipient's chat has not acknowledged the file yet. Both chats store it.
-	FilePending bool `json:"file_pending,omitempty"`
-	// PrefetchedFor is the budget that an automatic download is charged to, until the recipient opens the
-	// file. Meanwhile the file is not evicted like a cached copy.
-	PrefetchedFor string `json:"prefetched_for,omitempty"`
-
-	isCorrupt bool // the sender's file did not match its digest, so it is not downloaded automatically again
-	isOpened  bool // the recipient has opened the file in this run
-}
-
-// shownState returns the state of a whisper for its author.
-func (e *entry) shownState() State {
-	hasOffer := e.State == Delivered || e.State == Held
-	if hasOffer && e.FilePending {
-		return Offered
-	}
-	return e.State
-}
-
 // expectFile starts tracking the file of a new whisper between two chats. The caller must hold mu.
 func (c *Chat) expectFile(e *entry) {
 	e.FilePending = e.File != File{} && e.From.Node != e.To.Node
@@ -59,7 +38,7 @@ func (c *Chat) expectFile(e *entry) {
 // resumeWhispered fetches the files that a peer offered before it connected. The caller must hold mu.
 func (c *Chat) resumeWhispered(from zyre.ID) {
 	isPending := func(e *entry) bool { return e.FilePending && e.From.Node == from }
-	if slices.ContainsFunc(c.room(Whispers).entries, isPending) {
+	if slices.ContainsFunc(c.room(Whispers).Entries(), isPending) {
 		c.fetchWhispered(from)
 	}
 }
@@ -101,7 +80,7 @@ func (c *Chat) nextPending(from zyre.ID) (pending []*entry) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	p := c.peers[from]
-	for _, e := range c.room(Whispers).entries {
+	for _, e := range c.room(Whispers).Entries() {
 		if p != nil && e.FilePending && e.From.Node == from && p.isMember(e.Member) && e.State != Failed {
 			pending = append(pending, e)
 		}
@@ -130,12 +109,12 @@ func (c *Chat) receiveFile(e *entry) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	e.FilePending = !isAcknowledged
-	e.isCorrupt = e.isCorrupt || errors.Is(err, attachments.ErrWrongContent)
+	e.IsCorrupt = e.IsCorrupt || errors.Is(err, attachments.ErrWrongContent)
 	if !usesSpace {
 		e.PrefetchedFor = ""
 	}
 	if isStored || e.PrefetchedFor != "" {
-		c.store(e)
+		c.history.Update(e)
 	}
 }
 
@@ -151,7 +130,7 @@ func (c *Chat) chargePrefetch(e *entry) (m Message, fits bool) {
 	defer c.mu.Unlock()
 	whispers := c.room(Whispers)
 	own, total := e.File.Size, e.File.Size
-	for _, other := range whispers.entries {
+	for _, other := range whispers.Entries() {
 		if other == e || other.PrefetchedFor == "" {
 			continue
 		}
@@ -160,7 +139,7 @@ func (c *Chat) chargePrefetch(e *entry) (m Message, fits bool) {
 			own += other.File.Size
 		}
 	}
-	isWanted := whispers.byID[e.ID] == e && !e.isCorrupt && !e.isOpened && from != attachments.Budget{}
+	isWanted := whispers.Get(e.ID) == e && !e.IsCorrupt && !e.IsOpened && from != attachments.Budget{}
 	if fits = isWanted && own <= maxPrefetch && total <= totalLimit; fits {
 		e.PrefetchedFor = sender
 	}
@@ -172,12 +151,12 @@ func (s *Seat) markOpened(f File) {
 	c := s.chat
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for _, e := range c.room(Whispers).entries {
+	for _, e := range c.room(Whispers).Entries() {
 		isTracked := e.FilePending || e.PrefetchedFor != ""
 		if isTracked && e.Incoming && e.File == f && s.sees(e) {
 			e.PrefetchedFor = ""
-			e.isOpened = true
-			c.store(e)
+			e.IsOpened = true
+			c.history.Update(e)
 			c.fetchWhispered(e.From.Node)
 		}
 	}

@@ -100,7 +100,7 @@ func TestEachSenderHasABudgetForAutomaticDownloads(t *testing.T) {
 		r := f.whisperRecord("")
 		r.From.Node = from.id
 		r.File = fileOf(size)
-		e := f.newEntry(r, 0)
+		e := f.history.NewEntry(r, 0)
 		f.must(f.deliverLocally(e))
 		_, fits := f.chargePrefetch(e)
 		return fits

@@ -92,7 +92,7 @@ func (c *Chat) caller(call *service.Request) *peer {
 }
 
 // wasSentTo reports whether a peer is in the audience of an entry.
-func (e *entry) wasSentTo(p *peer) bool {
+func wasSentTo(e *entry, p *peer) bool {
 	if e.Room != Whispers {
 		return p.rooms[e.Room]
 	}
@@ -102,29 +102,18 @@ func (e *entry) wasSentTo(p *peer) bool {
 	return e.Outgoing && e.To.Node == p.id && p.isMember(e.Receiver.Member)
 }
 
-// withFile returns the entries that refer to a file. The caller must hold mu.
-func (c *Chat) withFile(sum string) (entries []*entry) {
-	entries = slices.Clone(c.archive.byFile[sum])
-	for _, r := range c.rooms {
-		if same := r.byFile[sum]; same != nil {
-			entries = append(entries, same.entries...)
-		}
-	}
-	return entries
-}
-
 // mayFetch reports whether a stored file was sent to a peer. Anybody can write a message with any digest, so
 // only this chat can grant access to a file in its own whispers and notes, and only the sender to one that was
 // whispered to it.
 func (c *Chat) mayFetch(p *peer, sum string) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	entries := c.withFile(sum)
+	entries := c.history.WithFile(sum)
 	isOwn := slices.ContainsFunc(entries, func(e *entry) bool { return e.Outgoing && e.Room == Whispers })
 	first := slices.IndexFunc(entries, func(e *entry) bool { return e.Room == Whispers })
 	grants := func(e *entry) bool {
 		isByOwner := first < 0 || (e.FromAuthor && e.From == entries[first].From && e.Member == entries[first].Member)
-		return e.wasSentTo(p) && (e.Outgoing || (isByOwner && !isOwn))
+		return wasSentTo(e, p) && (e.Outgoing || (isByOwner && !isOwn))
 	}
 	isOffered := func(o offer) bool { return o.Record.File.SHA256 == sum && p.rooms[o.Record.Room] }
 	return slices.ContainsFunc(entries, grants) || slices.ContainsFunc(c.offers, isOffered)
@@ -191,15 +180,15 @@ func (c *Chat) reportFetchedByPeer(request fileRequest, caller *peer) {
 	if p := c.peers[caller.id]; p != nil {
 		who = c.forDisplay(p.who())
 	}
-	for _, e := range c.withFile(request.SHA256) {
-		if !e.Outgoing || !e.wasSentTo(caller) {
+	for _, e := range c.history.WithFile(request.SHA256) {
+		if !e.Outgoing || !wasSentTo(e, caller) {
 			continue
 		}
 		c.reportFetched(e, who, request.Inbox)
 		isAcknowledged := request.Offset == e.File.Size && e.To.Node == caller.id
 		if isAcknowledged && e.FilePending {
 			e.FilePending = false
-			c.store(e)
+			c.history.Update(e)
 			if e.State != Waiting {
 				c.emitMessage(Changed, e)
 			}
@@ -218,11 +207,11 @@ func (c *Chat) reportFetchedByGuest(m Message, guest Who) {
 // reportFetched tells the host, once per person, that somebody has fetched one of the host's files. The
 // caller must hold mu.
 func (c *Chat) reportFetched(e *entry, by Who, toInbox bool) {
-	isOwn := c.host.wrote(e) && e.To == e.firstRecipient()
-	if !isOwn || slices.Contains(e.fetchedBy, by.Address) || len(e.fetchedBy) >= maxFetchReports {
+	isOwn := c.host.wrote(e) && e.To == e.FirstRecipient()
+	if !isOwn || slices.Contains(e.FetchedBy, by.Address) || len(e.FetchedBy) >= maxFetchReports {
 		return
 	}
-	e.fetchedBy = append(e.fetchedBy, by.Address)
+	e.FetchedBy = append(e.FetchedBy, by.Address)
 	c.emitToHost(Event{Kind: Taken, Room: e.Room, Message: c.host.view(e), Who: by, ToInbox: toInbox})
 }
 

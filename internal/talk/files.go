@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/internal/talk/attachments"
+	"github.com/zyremesh/go-zyre/internal/talk/history"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
@@ -13,7 +14,7 @@ func (c *Chat) filesConfig(stateDir string, limits Limits) attachments.Config {
 	cfg := attachments.Config{Limits: limits, Owners: c.fileOwners, EraseDue: c.saveDue}
 	if stateDir != "" {
 		cfg.Dir = filepath.Join(stateDir, "files")
-		cfg.LinkDir = filepath.Join(stateDir, archiveDir, "files")
+		cfg.LinkDir = filepath.Join(stateDir, history.ArchiveDir, "files")
 	}
 	return cfg
 }
@@ -23,28 +24,17 @@ func (c *Chat) fileOwners() map[string]attachments.Owner {
 	owners := map[string]attachments.Owner{}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	add := func(e *entry) {
+	for _, e := range c.history.Attachments() {
 		sum := e.File.SHA256
 		switch {
-		case sum == "":
 		case c.host.wrote(e):
 			owners[sum] = attachments.OwnedByHost
 		case e.Outgoing, e.PrefetchedFor != "":
 			owners[sum] = max(owners[sum], attachments.OwnedByGuest)
-		case c.keep.Keep > retention && e.isShared():
+		case c.history.KeepsLongerThanPeers(e):
 			owners[sum] = max(owners[sum], attachments.KeptDownload)
 		default:
 			owners[sum] = max(owners[sum], attachments.OwnedByPeer)
-		}
-	}
-	for _, r := range c.rooms {
-		for _, e := range r.entries {
-			add(e)
-		}
-	}
-	for _, entries := range c.archive.byFile {
-		for _, e := range entries {
-			add(e)
 		}
 	}
 	for _, o := range c.offers { // a full room may not have stored the message
@@ -70,29 +60,16 @@ func (c *Chat) dropAttachment(e *entry) {
 func (c *Chat) IsDeleted(room, id string) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	r := c.rooms[room]
-	return r != nil && slices.ContainsFunc(r.entries, func(e *entry) bool { return e.Matched && e.Deletes.String() == id })
+	return c.history.HasRoom(room) && slices.ContainsFunc(c.room(room).Entries(), func(e *entry) bool { return e.Matched && e.Deletes.String() == id })
 }
 
 // linkKeptFiles protects the attachments of kept messages from release 0.4.0.
-func (c *Chat) linkKeptFiles() { c.files.Link(c.keptFiles) }
-
-// keptFiles returns the digests of the attachments whose messages are in the archive's files.
-func (c *Chat) keptFiles() map[string]bool {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	kept := map[string]bool{}
-	for sum := range c.archive.byFile {
-		kept[sum] = true
-	}
-	for _, r := range c.rooms {
-		for _, e := range r.entries {
-			if e.segment != nil && e.File != (File{}) {
-				kept[e.File.SHA256] = true
-			}
-		}
-	}
-	return kept
+func (c *Chat) linkKeptFiles() {
+	c.files.Link(func() map[string]bool {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		return c.history.KeptFiles()
+	})
 }
 
 // warnOfFullStore warns before the quota of the store evicts attachments that the user keeps.
@@ -102,7 +79,7 @@ func (c *Chat) warnOfFullStore() {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.keep.Keep > retention || len(c.archive.segments) > 0 {
+	if c.history.UsesArchive() {
 		c.noticeOnce("store", "The space for attachments (%s) is more than 75%% full. When it is full, the oldest are deleted, even those of notes and kept messages: "+
 			"first downloads, then your guests' files, then yours. Save what you need, or raise --max-upload.", usertext.Size(c.files.Quota()))
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/talk/attachments"
+	"github.com/zyremesh/go-zyre/internal/talk/history"
 	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -21,6 +22,24 @@ var (
 	miaID   = strings.Repeat("a", model.GuestDigits)
 	tomID   = strings.Repeat("b", model.GuestDigits)
 )
+
+// The limits and file names of the history, as documented.
+const (
+	retention        = Days * day
+	maxPause         = 7 * day
+	clockGrace       = day
+	deletionLifetime = 365 * day
+	segmentSuffix    = ".jsonl"
+	firstSegment     = "000001" + segmentSuffix
+
+	// largeCount is the number of the longest messages that one person's share holds, and a few more.
+	largeCount = (16<<20)/MaxText + 10
+)
+
+var longText = strings.Repeat("x", MaxText)
+
+// orderLimit returns the highest plausible order at a time in this century.
+func orderLimit(now time.Time) int64 { return 100*365*history.DayLength + now.UnixMicro()*3/2 }
 
 // A fixture is a chat of ann in FirstRoom whose goroutines do not run. Tests set its clock, and pass it
 // the events that peers would cause.

@@ -37,7 +37,7 @@ func TestPagesOfHistory(t *testing.T) {
 	c, _ := startChat(t, "ann", Options{})
 	c.mu.Lock()
 	for i, order := range []int64{1, 2, 2, 2, 3, 4} {
-		c.addEntry(c.newEntry(record{Room: FirstRoom, Order: order, Text: fmt.Sprint(order), Time: int64(i)}, 0))
+		c.addEntry(c.history.NewEntry(record{Room: FirstRoom, Order: order, Text: fmt.Sprint(order), Time: int64(i)}, 0))
 	}
 	c.mu.Unlock()
 	last := c.Host().Messages(FirstRoom, 2)

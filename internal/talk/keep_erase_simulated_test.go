@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/talk/history"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -14,7 +15,7 @@ func TestShorteningTheSettingErasesEveryCopy(t *testing.T) {
 		ann := addDesk(t, lan, "ann")
 		addDesk(t, lan, "bob")
 		ann.whisper("bob", "secret")
-		ann.must(os.WriteFile(ann.path(historyFile+".damaged"), []byte("secret"), 0o600))
+		ann.must(os.WriteFile(ann.path(history.JournalFile+".damaged"), []byte("secret"), 0o600))
 		time.Sleep(2 * time.Minute)
 		ann.must(ann.current().SetKeep(time.Minute))
 		check.Equal(t, "files with the text", ann.filesWith("secret"), "")

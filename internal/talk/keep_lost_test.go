@@ -1,19 +1,21 @@
 package talk
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"runtime"
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/talk/history"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 func TestALostFileNeverShortensTheRetention(t *testing.T) {
 	t.Parallel()
-	setting := filepath.Join(archiveDir, keepFile)
+	setting := filepath.Join(history.ArchiveDir, history.KeepFile)
 	truncate := func(path string) error { return os.Truncate(path, 5) }
 	zero := func(path string) error { return os.WriteFile(path, make([]byte, 60), 0o600) }
 	empty := func(path string) error { return os.WriteFile(path, []byte(`{"version":1}`), 0o600) }
@@ -28,7 +30,7 @@ func TestALostFileNeverShortensTheRetention(t *testing.T) {
 		"empty setting":     {setting, empty, "is kept as keep.json.damaged, so this chat keeps all messages"},
 		"missing profile":   {profileFile, os.Remove, ""},
 		"zeroed profile":    {profileFile, zero, "have been reset"},
-		"missing history":   {historyFile, os.Remove, ""},
+		"missing history":   {history.JournalFile, os.Remove, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			d := newDiary(t, 90*day)
@@ -46,7 +48,7 @@ func TestALostFileNeverShortensTheRetention(t *testing.T) {
 
 func TestAnUnreadableSettingIsLeftAloneWithItsMessages(t *testing.T) {
 	t.Parallel()
-	for _, name := range []string{filepath.Join(archiveDir, keepFile), archiveDir, profileFile, historyFile, identityFile} {
+	for _, name := range []string{filepath.Join(history.ArchiveDir, history.KeepFile), history.ArchiveDir, profileFile, history.JournalFile, identityFile} {
 		d, _ := archiveRegret(t)
 		d.stop()
 		target := filepath.Join(t.TempDir(), "unmounted")
@@ -77,10 +79,10 @@ func TestChoosingForeverReplacesALostSetting(t *testing.T) {
 	t.Parallel()
 	d, _ := archiveRegret(t)
 	d.stop()
-	check.NoError(t, os.Remove(d.path(archiveDir, keepFile)))
+	check.NoError(t, os.Remove(d.path(history.ArchiveDir, history.KeepFile)))
 	d.start(Options{Keep: Forever})
 	d.restart(Options{})
-	check.Equal(t, "the setting is saved", d.keep.Version, archiveVersion)
+	check.Equal(t, "the setting is saved", d.isOnDisk(fmt.Sprint(`"keep":`, int64(Forever))), true)
 }
 
 func TestTheDefaultQuotaSparesKeptAttachments(t *testing.T) {
@@ -124,13 +126,13 @@ func TestErasureRemovesEveryDamagedCopy(t *testing.T) {
 	d, id := archiveRegret(t)
 	d.stop()
 	target := filepath.Join(d.root, "elsewhere")
-	check.NoError(t, os.Rename(d.path(historyFile), target))
-	if err := os.Symlink(target, d.path(historyFile)); err != nil {
+	check.NoError(t, os.Rename(d.path(history.JournalFile), target))
+	if err := os.Symlink(target, d.path(history.JournalFile)); err != nil {
 		t.Skip(err)
 	}
 	copies := []string{
 		target + ".damaged", target + ".damaged-latest", d.path(boxFile + ".damaged-latest-wal"),
-		d.path(archiveDir, segmentName(1)+".damaged-latest"),
+		d.path(history.ArchiveDir, firstSegment+".damaged-latest"),
 	}
 	for _, path := range copies {
 		hosttest.WriteFile(t, path, "regretted")

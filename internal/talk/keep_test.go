@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"math"
 	"os"
 	"path/filepath"
 	"slices"
@@ -14,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/talk/history"
 	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -130,12 +130,12 @@ func (d *diary) isOnDisk(text string) bool {
 
 // rewriteAsReleased removes the lines with a text from the history file, as release 0.4.0 would.
 func (d *diary) rewriteAsReleased(without string) {
-	text, err := os.ReadFile(d.path(historyFile))
+	text, err := os.ReadFile(d.path(history.JournalFile))
 	d.must(err)
 	lines := slices.Collect(bytes.Lines(text))
 	lines[0] = []byte(`{"version":1}` + "\n")
 	lines = slices.DeleteFunc(lines, func(line []byte) bool { return bytes.Contains(line, []byte(without)) })
-	d.must(os.WriteFile(d.path(historyFile), slices.Concat(lines...), 0o600))
+	d.must(os.WriteFile(d.path(history.JournalFile), slices.Concat(lines...), 0o600))
 }
 
 func TestNotesOutliveMessages(t *testing.T) {
@@ -239,7 +239,7 @@ func TestPagesSpanTheArchive(t *testing.T) {
 	_, isVisible := mia.Message(paged[0].ID)
 	check.Equal(t, "a guest sees an archived message", isVisible, false)
 	check.Equal(t, "a guest finds", len(mia.Search("ann", 99)), 5)
-	check.Equal(t, "days offered to peers", len(d.room(FirstRoom).days()), 5)
+	check.Equal(t, "days offered to peers", len(d.room(FirstRoom).Days()), 5)
 }
 
 func TestAnOlderReleaseMayRunInBetween(t *testing.T) {
@@ -277,11 +277,11 @@ func TestTheHistoryFileKeepsWhatTheArchiveCannotStore(t *testing.T) {
 	d := newDiary(t, 0)
 	d.note("precious")
 	d.must(d.save())
-	d.must(os.WriteFile(d.path(archiveDir), nil, 0o600)) // makes every write fail
+	d.must(os.WriteFile(d.path(history.ArchiveDir), nil, 0o600)) // makes every write fail
 	d.live(5)
 	check.Equal(t, "saving fails", d.save() != nil, true)
 	d.stop()
-	d.must(os.Remove(d.path(archiveDir)))
+	d.must(os.Remove(d.path(history.ArchiveDir)))
 	d.start(Options{})
 	d.want(Whispers, "precious")
 }
@@ -291,11 +291,11 @@ func TestACrashBetweenTheFilesDuplicatesNothing(t *testing.T) {
 	d := newDiary(t, Forever)
 	d.say("once")
 	d.must(d.save())
-	before, err := os.ReadFile(d.path(historyFile))
+	before, err := os.ReadFile(d.path(history.JournalFile))
 	d.must(err)
 	d.live(5)
 	d.stop()
-	d.must(os.WriteFile(d.path(historyFile), before, 0o600))
+	d.must(os.WriteFile(d.path(history.JournalFile), before, 0o600))
 	d.start(Options{})
 	d.want(FirstRoom, "once")
 	check.Equal(t, "messages", len(d.host.Messages(FirstRoom, -1)), 6)
@@ -309,11 +309,11 @@ func TestADamagedArchiveLosesOnlyItsDamagedLines(t *testing.T) {
 	}
 	d.live(5)
 	d.stop()
-	path := d.path(archiveDir, segmentName(1))
+	path := d.path(history.ArchiveDir, firstSegment)
 	text, err := os.ReadFile(path)
 	d.must(err)
 	d.must(os.WriteFile(path, bytes.Replace(text, []byte("second"), []byte("sec\x00nd"), 1), 0o600))
-	d.must(os.WriteFile(d.path(archiveDir, keepFile), make([]byte, 40), 0o600))
+	d.must(os.WriteFile(d.path(history.ArchiveDir, history.KeepFile), make([]byte, 40), 0o600))
 	d.start(Options{})
 	d.wantNotice("some older messages or notes may be missing")
 	check.Equal(t, "setting", d.Keep(), Forever)
@@ -353,7 +353,7 @@ func TestADeletionRewritesOneSegment(t *testing.T) {
 
 func (d *diary) segmentFiles() map[string]os.FileInfo {
 	files := map[string]os.FileInfo{}
-	paths, _ := filepath.Glob(d.path(archiveDir, "*"+segmentSuffix))
+	paths, _ := filepath.Glob(d.path(history.ArchiveDir, "*"+segmentSuffix))
 	for _, path := range paths {
 		info, err := os.Stat(path)
 		d.must(err)
@@ -370,31 +370,6 @@ func (d *diary) rewrittenSince(before map[string]os.FileInfo) (count int, size i
 		}
 	}
 	return count, size
-}
-
-func TestAFullArchiveWarnsAndThenEvictsTheFlooder(t *testing.T) {
-	f := newFixture(t)
-	f.must(f.SetKeep(Forever))
-	f.archive.messages.limit = 100_000
-	bob := f.enter(bobID, "bob", version)
-	f.must(f.host.Say(t.Context(), FirstRoom, "mine"))
-	flood := func(count int) {
-		for range count {
-			f.advance(time.Second)
-			f.merge(bob, f.roomRecord(longText[:9500]), 0)
-		}
-		f.cleanUp()
-	}
-	flood(7)
-	check.Equal(t, "notices below 80%", len(f.take(Notice)), 0)
-	flood(5)
-	check.Equal(t, "warns", strings.Contains(f.take(Notice)[0].Text, "more than 80% full"), true)
-	check.Equal(t, "messages", len(f.host.Messages(FirstRoom, -1)), 13)
-	f.passMonth()
-	check.Equal(t, "reports", strings.Contains(f.take(Notice)[0].Text, "are being deleted"), true)
-	archived := f.Archived(FirstRoom)
-	check.Equal(t, "archived", len(archived), 10)
-	check.Equal(t, "oldest", archived[0].Text, "mine")
 }
 
 // passMonth moves the messages of FirstRoom and the whispers out of the recent history.
@@ -438,10 +413,10 @@ func TestDeletionsOfPeersReachTheArchive(t *testing.T) {
 	check.Equal(t, "archived", len(f.Archived(FirstRoom))+len(f.Archived(Whispers)), 0)
 
 	f.passMonth()
-	check.Equal(t, "relayed after two months", f.room(FirstRoom).deletionOf(&missed) != nil, true)
+	check.Equal(t, "relayed after two months", f.room(FirstRoom).DeletionOf(&missed) != nil, true)
 	f.advance(deletionLifetime)
 	f.cleanUp()
-	check.Equal(t, "relayed after a year", f.room(FirstRoom).deletionOf(&missed) != nil, false)
+	check.Equal(t, "relayed after a year", f.room(FirstRoom).DeletionOf(&missed) != nil, false)
 }
 
 func TestWhatWasArchivedOrExpiredEarlyIsNotFetchedAgain(t *testing.T) {
@@ -503,11 +478,5 @@ func TestPrivateConversationsAreKept(t *testing.T) {
 	stop()
 	f.Dismiss(tomID)
 	f.cleanUp()
-	check.Equal(t, "archived for a former guest", len(f.archive.byID), 0)
-}
-
-func TestKeepText(t *testing.T) {
-	for keep, want := range map[time.Duration]string{math.MaxInt64: "forever", day: "1 day", 36 * time.Hour: "36 hours", 90 * time.Second: "1m30s"} {
-		check.Equal(t, "text", KeepText(keep), want)
-	}
+	check.Equal(t, "archived for a former guest", len(f.history.Archived(Whispers)), 0)
 }

@@ -26,29 +26,6 @@ func TestRoomsAreLimited(t *testing.T) {
 	}
 }
 
-func TestMessagesAreLimitedByCount(t *testing.T) {
-	t.Parallel()
-	r := newRoom()
-	add := func(name string, order int) (dropped []*entry) {
-		e := &entry{Record: record{Name: name, Order: int64(order)}, SortKey: int64(order)}
-		e.ID = e.Record.ID()
-		r.put(e)
-		return r.trim(e)
-	}
-	for i := range 50_000 {
-		if len(add(fmt.Sprint("person ", i/10_000), i)) > 0 {
-			t.Fatalf("message %d exceeds a limit", i)
-		}
-	}
-	if dropped := add("newcomer", 50_000); len(dropped) != 1 || dropped[0].Name != "newcomer" {
-		t.Errorf("a full room drops %+v", dropped)
-	}
-	r.drop(r.entries[0])
-	if dropped := add("person 1", 50_001); len(dropped) != 1 || dropped[0].Order != 10_000 {
-		t.Errorf("a full quota drops %+v", dropped)
-	}
-}
-
 func TestAFloodIsReportedOnce(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
@@ -58,7 +35,7 @@ func TestAFloodIsReportedOnce(t *testing.T) {
 		r.Order++
 		f.merge(bob, r, 0)
 	}
-	check.Equal(t, "messages", len(f.room(FirstRoom).entries), (16<<20)/(500+len("CHATbob")+MaxText))
+	check.Equal(t, "messages", len(f.room(FirstRoom).Entries()), (16<<20)/(500+len("CHATbob")+MaxText))
 	if notices := f.take(Notice); len(notices) != 1 || !strings.HasPrefix(notices[0].Text, "bob has reached the per-person history limit in CHAT") {
 		t.Errorf("notices: %+v", notices)
 	}
@@ -100,46 +77,6 @@ func TestOfflinePeopleAreForgottenAfterTheRetention(t *testing.T) {
 	f.cleanUp()
 	if len(f.contacts)+len(f.guests) != 2 || f.contacts[bobID] == nil || f.guests[miaID] == nil {
 		t.Errorf("contacts %v, guests %v", f.contacts, f.guests)
-	}
-}
-
-func TestExpiry(t *testing.T) {
-	f := newFixture(t)
-	f.must(f.Join("TEA"))
-	for _, room := range []string{FirstRoom, "TEA"} {
-		f.must(f.host.Say(t.Context(), room, "old"))
-	}
-	f.addHeld("held")
-	f.addHeld("waiting").State = Waiting
-	f.must(f.Leave("TEA"))
-	f.advance(retention)
-	check.Equal(t, "expired at the limit", f.expire(), false)
-	f.advance(time.Millisecond)
-	check.Equal(t, "expired", f.expire(), true)
-	check.Equal(t, "room that was left", f.rooms["TEA"], nil)
-	f.want(FirstRoom, "old") // nothing newer was said
-	for range 5 {
-		f.advance(maxPause)
-		f.addHeld("new")
-	}
-	f.expire()
-	f.want(Whispers, "waiting", "new", "new", "new", "new", "new")
-}
-
-func TestTimeOfARoom(t *testing.T) {
-	start := time.UnixMilli(1 << 40)
-	for _, tt := range []struct{ lag, elapsed, want time.Duration }{
-		{time.Hour, -time.Minute, time.Microsecond},
-		{time.Hour, time.Minute, time.Minute},
-		{time.Hour, 8 * 24 * time.Hour, 7 * 24 * time.Hour},
-		{time.Second, time.Minute, time.Minute},
-		{999 * time.Millisecond, time.Minute, time.Minute + 999*time.Millisecond},
-		{-time.Millisecond, time.Minute, time.Minute},
-	} {
-		r := newRoom()
-		last := start.Add(-tt.lag).UnixMicro()
-		r.put(&entry{SortKey: last, LocalTime: start.UnixMilli()})
-		check.Equal(t, fmt.Sprint(tt), r.nextOrder(start.Add(tt.elapsed))-last, tt.want.Microseconds())
 	}
 }
 

@@ -92,7 +92,7 @@ func (c *Chat) Offers(ctx context.Context, from zyre.ID, room string, cursor int
 			return nil, cursor, errMalformed
 		}
 		next = o.Number
-		e := c.newEntry(r, 0)
+		e := c.history.NewEntry(r, 0)
 		e.FromAuthor = true
 		e.Member = identity.Name
 		messages = append(messages, c.host.view(e))

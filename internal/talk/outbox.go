@@ -15,12 +15,8 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-const (
-	// transientLifetime is how long a whisper waits for a chat without a persistent ID.
-	transientLifetime = time.Hour
-	// retryDelay is the delay before a failed call is retried.
-	retryDelay = time.Second
-)
+// retryDelay is the delay before a failed call is retried.
+const retryDelay = time.Second
 
 var errGone = errors.New("the receiver has left permanently")
 
@@ -83,20 +79,13 @@ func (c *Chat) postWhisper(ctx context.Context, e *entry, isPersistent bool) err
 	if err := c.checkOutbox(e.From, e.Receiver, 1); err != nil {
 		return err
 	}
-	life := whisperLifetime(isPersistent)
+	life := c.history.DeliveryLifetime(isPersistent)
 	c.postLetter(ctx, e, life)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.addWhisper(e)
 	c.trackWhisper(e, life)
 	return nil
-}
-
-func whisperLifetime(isPersistent bool) time.Duration {
-	if isPersistent {
-		return retention
-	}
-	return transientLifetime
 }
 
 // postLetter marks a new entry as waiting, and stores a letter for it if the chat has a box.
@@ -106,7 +95,7 @@ func (c *Chat) postLetter(ctx context.Context, e *entry, life time.Duration) {
 		return
 	}
 	letter := letters.Letter{To: e.To.Node, Member: e.Receiver.Member, Service: c.serviceName, Body: c.envelopeOf(e)}
-	if life < retention {
+	if life < c.history.DeliveryLifetime(true) {
 		letter.Expires = c.now().Add(life)
 	}
 	var err error
@@ -120,9 +109,9 @@ func (c *Chat) postLetter(ctx context.Context, e *entry, life time.Duration) {
 
 // resumeWhispers tracks the whispers that an earlier run left undelivered. The caller must hold mu.
 func (c *Chat) resumeWhispers() {
-	for _, e := range c.room(Whispers).entries {
+	for _, e := range c.room(Whispers).Entries() {
 		if e.State == Waiting {
-			c.trackWhisper(e, min(retention, retention-c.now().Sub(time.UnixMilli(e.LocalTime))))
+			c.trackWhisper(e, c.history.RemainingDelivery(e))
 		}
 	}
 }

@@ -29,7 +29,7 @@ func TestALiveRecordMustComeFromItsAuthor(t *testing.T) {
 	m := f.want(FirstRoom, "valid")[0]
 	check.Equal(t, "author", m.From.String(), "✓bob")
 	check.Equal(t, "passed on", m.PassedOn, false)
-	check.Equal(t, "entries elsewhere", len(f.room("TEA").entries)+len(f.room(Whispers).entries), 0)
+	check.Equal(t, "entries elsewhere", len(f.room("TEA").Entries())+len(f.room(Whispers).Entries()), 0)
 }
 
 func TestARelayedRecordIsConfirmedOnlyByItsAuthor(t *testing.T) {
@@ -55,10 +55,10 @@ func TestARecordOfPlainTextIsNeverAuthenticated(t *testing.T) {
 	f.enter(bobID, "bob", version).member = "bob"
 	r := f.roomRecord("overheard")
 	r.Occurrence = 1
-	f.history = Live
+	f.mode = Live
 	f.receive(bobID, packet{Record: &r})
 	f.want(FirstRoom)
-	f.history = Shared
+	f.mode = Shared
 	f.receive(bobID, packet{Record: &r})
 	check.Equal(t, "events", len(f.take(Recalled)), 1)
 	if m := f.want(FirstRoom, "overheard")[0]; !m.PassedOn || !m.Plain || m.From.Member != "" {
@@ -107,7 +107,7 @@ func TestPlainTextFromPeers(t *testing.T) {
 	f.shout(carolID, FirstRoom, strings.Repeat("x", model.MaxRecordText+1))
 	f.want(FirstRoom, full, full+"… (4097 bytes)", "\xff", full+"… (16201 bytes)")
 	check.Equal(t, "drafts", len(f.drafts), 2)
-	check.Equal(t, "entries in TEA", len(f.room("TEA").entries), 0)
+	check.Equal(t, "entries in TEA", len(f.room("TEA").Entries()), 0)
 
 	f.handle(&zyre.Event{Kind: zyre.Whisper, Peer: carolID, Frames: [][]byte{[]byte("not"), []byte("a packet")}})
 	f.peers[bobID].command = "ping"
@@ -165,9 +165,9 @@ func TestAPeerOnlyAdvancesTheTimeOfARoom(t *testing.T) {
 		{orderLimit(f.clock) + 1, 2001}, {orderLimit(f.clock), orderLimit(f.clock)},
 	} {
 		f.receive(bobID, packet{Presence: &presence{Rooms: map[string]int64{FirstRoom: tt.claimed, "TEA": 1}}})
-		check.Equal(t, fmt.Sprint("time after ", tt.claimed), f.room(FirstRoom).nextOrder(f.clock), tt.want)
+		check.Equal(t, fmt.Sprint("time after ", tt.claimed), f.room(FirstRoom).NextOrder(f.clock), tt.want)
 	}
-	check.Equal(t, "room that was not joined", f.rooms["TEA"], nil)
+	check.Equal(t, "room that was not joined", f.history.HasRoom("TEA"), false)
 }
 
 func TestPresenceIsSentAgainWhenItIsNeeded(t *testing.T) {
@@ -203,7 +203,7 @@ func TestTextIsValidatedBeforeItIsSent(t *testing.T) {
 
 func TestAChatWithoutHistoryNeedsAnAudience(t *testing.T) {
 	f := newFixture(t)
-	f.history = Live
+	f.mode = Live
 	check.Equal(t, "Say", f.host.Say(t.Context(), FirstRoom, "alone"), ErrAlone)
 	check.Equal(t, "Attach", f.host.Attach(t.Context(), FirstRoom, "a", strings.NewReader("")), nil) // an inbox may join later
 	f.admit(miaID, "Mia")

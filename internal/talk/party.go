@@ -20,33 +20,13 @@ type Party struct {
 	all []participant
 }
 
-// firstRecipient returns the receiver of the copy that represents a whisper.
-func (e *entry) firstRecipient() Address {
-	for _, p := range e.With {
-		if p.Address != e.From {
-			return p.Address
-		}
-	}
-	return e.To
-}
-
-// setParty makes a whisper part of a private conversation, unless all is nil.
-func (e *entry) setParty(all []participant) {
-	if all != nil {
-		e.With = all
-		first := e.Record
-		first.To = e.firstRecipient()
-		e.FirstID = first.ID()
-	}
-}
-
 // copiesOf returns all entries of a local seat's message. They share a SortKey. The caller must hold mu.
 func (c *Chat) copiesOf(e *entry) []*entry {
 	copies := []*entry{e}
 	if e.With == nil {
 		return copies
 	}
-	for _, other := range slices.Concat(c.between(Whispers, e.SortKey, e.SortKey+1)) {
+	for _, other := range slices.Concat(c.history.Between(Whispers, e.SortKey, e.SortKey+1)) {
 		if other != e && other.FirstID == e.FirstID {
 			copies = append(copies, other)
 		}
@@ -63,11 +43,11 @@ func (c *Chat) combinedState(e *entry) (State, string) {
 	var ranks []int
 	var failures, notes []string
 	for _, one := range c.copiesOf(e) {
-		if note := one.skipNote(); note != "" {
+		if note := skipNote(one); note != "" {
 			notes = append(notes, note)
 			continue
 		}
-		ranks = append(ranks, max(0, slices.Index(progress, one.shownState())))
+		ranks = append(ranks, max(0, slices.Index(progress, one.ShownState())))
 		if one.State == Failed {
 			failures = append(failures, "not delivered to "+QuoteName(one.Receiver.Name)+": "+one.Reason)
 		}
@@ -82,13 +62,13 @@ func (c *Chat) combinedState(e *entry) (State, string) {
 
 // skipNote explains a copy that failed because its receiver has left for good, or because its author canceled it.
 // It returns "" for any other copy.
-func (e *entry) skipNote() string {
+func skipNote(e *entry) string {
 	// The refusal of a guest's host is known only by its text.
 	hasGuestLeft := e.To.Guest != "" && strings.HasPrefix(e.Reason, errGuestLeft.Error())
 	switch {
 	case e.State != Failed:
 		return ""
-	case e.isWithdrawn():
+	case isWithdrawn(e):
 		return "canceled for " + QuoteName(e.Receiver.Name)
 	case hasGuestLeft, e.Reason == errGone.Error():
 		return QuoteName(e.Receiver.Name) + " has left"
@@ -165,7 +145,7 @@ func (s *Seat) Parties() (parties []*Party) {
 	s.chat.mu.Lock()
 	defer s.chat.mu.Unlock()
 	isListed := map[string]bool{}
-	for e := range s.chat.allWhispers() {
+	for e := range s.chat.history.AllWhispers() {
 		if e.With != nil && s.sees(e) && !isListed[model.PartyID(e.With)] {
 			isListed[model.PartyID(e.With)] = true
 			parties = append(parties, s.viewParty(e.With))
@@ -244,7 +224,7 @@ func (s *Seat) whisperParty(ctx context.Context, all []participant, r record) (*
 			p, _ := model.FindParticipant(all, e.To)
 			c.addWhisper(e)
 			if e.State == Waiting {
-				c.trackWhisper(e, whisperLifetime(p.IsPersistent))
+				c.trackWhisper(e, c.history.DeliveryLifetime(p.IsPersistent))
 			}
 		} else if err := c.deliverLocally(e); err != nil {
 			e.State = Failed
@@ -261,7 +241,7 @@ func (c *Chat) postCopy(ctx context.Context, e entry, all []participant, to part
 	e.Sign(c.signer)
 	e.ID = e.Record.ID()
 	e.State = Waiting
-	e.setParty(all)
+	e.SetParty(all)
 	var isKnown bool
 	c.mu.Lock()
 	e.Receiver, isKnown = c.identify(to)
@@ -277,7 +257,7 @@ func (c *Chat) postCopy(ctx context.Context, e entry, all []participant, to part
 	e.After = referencesFor(&e, answered)
 	// A letter can require a member's name, but only a call can wait for a key that this chat has not met.
 	if isKnown {
-		c.postLetter(ctx, &e, whisperLifetime(to.IsPersistent))
+		c.postLetter(ctx, &e, c.history.DeliveryLifetime(to.IsPersistent))
 	}
 	return &e
 }

@@ -2,7 +2,6 @@ package talk
 
 import (
 	"slices"
-	"time"
 
 	"github.com/zyremesh/go-zyre/internal/talk/model"
 )
@@ -14,7 +13,7 @@ func (s *Seat) answered(all []participant) (latest []*entry) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	isSamePerson := func(a, b participant) bool { return a.Address == b.Address && a.Key == b.Key }
-	for _, e := range slices.Backward(c.room(Whispers).entries) {
+	for _, e := range slices.Backward(c.room(Whispers).Entries()) {
 		if !slices.EqualFunc(e.With, all, isSamePerson) || !s.sees(e) {
 			continue
 		}
@@ -46,10 +45,10 @@ func referencesFor(reply *entry, answered []*entry) (references []reference) {
 // The caller must hold mu.
 func (c *Chat) unresolved(e *entry, references []reference) (missing []reference) {
 	whispers := c.room(Whispers)
-	maxAge := min(c.keep.Keep, retention) - time.UnixMilli(e.LocalTime).Sub(e.shownTime())
+	maxAge := c.history.GapLimit(e)
 	for _, ref := range references[:min(len(references), MaxRecipients)] {
 		_, isMember := model.FindParticipant(e.With, ref.From)
-		hasArrived := whispers.byID[ref.ID] != nil || slices.Contains(c.recentWhispers, ref.ID)
+		hasArrived := whispers.Get(ref.ID) != nil || slices.Contains(c.recentWhispers, ref.ID)
 		isRepeated := slices.ContainsFunc(missing, func(other reference) bool { return other.From == ref.From })
 		isPlausible := isMember && ref.From.Node != e.To.Node && !isRepeated
 		if isPlausible && !hasArrived && ref.Age < maxAge.Milliseconds() {
@@ -59,18 +58,12 @@ func (c *Chat) unresolved(e *entry, references []reference) (missing []reference
 	if len(missing) == 0 {
 		return nil
 	}
-	for _, other := range whispers.entries {
+	for _, other := range whispers.Entries() {
 		if other.IsDeletion() {
-			missing = slices.DeleteFunc(missing, other.resolves)
+			missing = slices.DeleteFunc(missing, other.Resolves)
 		}
 	}
 	return missing
-}
-
-// resolves reports whether the entry is the message of a reference, or its deletion.
-func (e *entry) resolves(ref reference) bool {
-	hasID := e.ID == ref.ID || e.Deletes == ref.ID
-	return e.From == ref.From && hasID
 }
 
 // fillGaps updates the replies that were missing a whisper, after it or its deletion has arrived. The caller must
@@ -79,10 +72,10 @@ func (c *Chat) fillGaps(arrived *entry) {
 	if arrived.With == nil && !arrived.IsDeletion() {
 		return
 	}
-	for _, e := range c.room(Whispers).entries {
-		if e.Incoming && slices.ContainsFunc(e.After, arrived.resolves) {
-			e.After = slices.DeleteFunc(slices.Clone(e.After), arrived.resolves)
-			c.store(e)
+	for _, e := range c.room(Whispers).Entries() {
+		if e.Incoming && slices.ContainsFunc(e.After, arrived.Resolves) {
+			e.After = slices.DeleteFunc(slices.Clone(e.After), arrived.Resolves)
+			c.history.Update(e)
 			c.emit(Event{Kind: Merged, Room: Whispers})
 		}
 	}

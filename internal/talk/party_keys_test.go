@@ -13,9 +13,9 @@ func (f *fixture) receiveInParty(carolKey curve.Key) File {
 	f.t.Helper()
 	r := f.whisperRecord("for " + carolKey.String())
 	r.File = File{Name: "plan", Size: 1, SHA256: miaID + tomID}
-	e := f.newEntry(r, 0)
+	e := f.history.NewEntry(r, 0)
 	e.FromAuthor = true
-	e.setParty([]participant{{Address: r.From}, {Address: r.To}, {Address: Address{Node: carolID}, Key: carolKey}})
+	e.SetParty([]participant{{Address: r.From}, {Address: r.To}, {Address: Address{Node: carolID}, Key: carolKey}})
 	f.must(f.deliverLocally(e))
 	return r.File
 }

@@ -34,9 +34,9 @@ func newPartyFixture(t *testing.T) (_ *fixture, carolKey curve.Key) {
 func (f *fixture) receiveWith(third participant) {
 	f.t.Helper()
 	r := f.whisperRecord(fmt.Sprint(third))
-	e := f.newEntry(r, 0)
+	e := f.history.NewEntry(r, 0)
 	e.FromAuthor = true
-	e.setParty([]participant{{Address: r.From}, {Address: r.To}, third})
+	e.SetParty([]participant{{Address: r.From}, {Address: r.To}, third})
 	f.must(f.deliverLocally(e))
 }
 

@@ -194,7 +194,7 @@ func (c *Chat) receivePresence(p *peer, in *presence) {
 			QuoteName(p.who().Name), theirs.Format(layout), c.now().Format(layout))
 	}
 	for _, name := range c.joined {
-		c.room(name).learnTime(in.Rooms[name], c.now())
+		c.room(name).LearnTime(in.Rooms[name], c.now())
 	}
 	c.lookalikes.stalePeers[p.id] = true
 	c.remember(p)
@@ -231,8 +231,8 @@ func (c *Chat) takeDuePackets() map[zyre.ID][]packet {
 	defer c.mu.Unlock()
 	own := &presence{Name: c.host.name, Time: c.now().UnixMilli(), Rooms: map[string]int64{}}
 	for _, name := range c.joined {
-		if r := c.room(name); r.hasTime() {
-			own.Rooms[name] = r.nextOrder(c.now())
+		if r := c.room(name); r.HasTime() {
+			own.Rooms[name] = r.NextOrder(c.now())
 		}
 	}
 	for _, s := range c.guests {
@@ -248,11 +248,11 @@ func (c *Chat) takeDuePackets() map[zyre.ID][]packet {
 		}
 		p.hasPresence = true
 	}
-	for _, e := range c.room(Whispers).entries {
+	for _, e := range c.room(Whispers).Entries() {
 		if sender := e.From.Node; e.OwesReceipt && c.peers[sender] != nil {
 			due[sender] = append(due[sender], packet{Receipt: &receipt{e.ID, e.State}})
 			e.OwesReceipt = false
-			c.store(e)
+			c.history.Update(e)
 		}
 	}
 	return due

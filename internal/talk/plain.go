@@ -83,12 +83,12 @@ func (c *Chat) receivePlain(p *peer, ev *zyre.Event) {
 		r.Ephemeral = !p.inCluster || !utf8.ValidString(r.Text)
 		if ev.Kind == zyre.Whisper {
 			r.To = c.host.address()
-			r.Order = c.room(Whispers).nextOrder(c.now())
+			r.Order = c.room(Whispers).NextOrder(c.now())
 			_, _ = c.acceptWhisper(envelope{Record: r}, p.member, true) // fails only if the receiver is a guest
 			continue
 		}
 		r.Room = ev.Group
-		r.Order = c.room(r.Room).nextOrder(c.now())
+		r.Order = c.room(r.Room).NextOrder(c.now())
 		if p.isChat || !c.hasHistory() {
 			r.Ephemeral = true // a chat omits the record only for text that is unfit for history
 		}
@@ -99,23 +99,20 @@ func (c *Chat) receivePlain(p *peer, ev *zyre.Event) {
 // addPlain adds the plain text of a shout to its room. The caller must hold mu.
 func (c *Chat) addPlain(p *peer, r record) {
 	if !r.Ephemeral {
-		index := c.room(r.Room).plain
-		if e := index.arrived(r.TextID(), c.now()); e != nil {
-			c.confirm(e, p.member)
+		var expected *entry
+		expected, r.Occurrence = c.room(r.Room).MatchShout(&r, c.now())
+		if expected != nil {
+			c.confirm(expected, p.member)
 			return
 		}
-		r.Occurrence = 1
-		if latest := index.latest[r.TextID()]; latest != nil {
-			r.Occurrence = min(latest.Occurrence+1, model.MaxOrder)
-		}
 	}
-	e := c.newEntry(r, 0)
+	e := c.history.NewEntry(r, 0)
 	e.FromAuthor = true
 	e.Member = p.member
 	e.Plain = true
-	e.provisional = !r.Ephemeral
-	wasAdded := c.room(r.Room).byID[e.ID] == nil && c.addEntry(e)
-	if wasAdded && e.provisional {
+	e.Provisional = !r.Ephemeral
+	wasAdded := c.room(r.Room).Get(e.ID) == nil && c.addEntry(e)
+	if wasAdded && e.Provisional {
 		delay := time.Duration(c.recorderRank(r.Room)) * recorderDelay
 		c.drafts = append(c.drafts, draft{entry: e, due: time.Now().Add(delay)})
 		c.draftDue.raise()
@@ -135,23 +132,6 @@ func (c *Chat) recorderRank(room string) int {
 	return min(rank, maxRecorderRank)
 }
 
-// adoptDuplicate copies the local state of a known shout to another chat's record of it, and drops this
-// chat's draft. It reports whether the shout was known. The caller must hold mu.
-func (c *Chat) adoptDuplicate(e *entry) bool {
-	r := c.room(e.Room)
-	known := r.shown(e.shownID())
-	if e.Occurrence == 0 || known == nil {
-		return false
-	}
-	e.FromAuthor = known.FromAuthor
-	e.Member = known.Member
-	e.Unread = known.Unread
-	if known.provisional {
-		r.drop(known)
-	}
-	return true
-}
-
 // draftLoop commits drafts as they become due, until the chat closes.
 func (c *Chat) draftLoop() {
 	for c.draftDue.wait(c.ctx) {
@@ -169,12 +149,12 @@ func (c *Chat) commitDrafts(ctx context.Context, at time.Time) int {
 	var written []record
 	c.mu.Lock()
 	c.drafts = slices.DeleteFunc(c.drafts, func(d draft) bool {
-		isReplaced := c.room(d.entry.Room).byID[d.entry.ID] != d.entry
+		isReplaced := c.room(d.entry.Room).Get(d.entry.ID) != d.entry
 		if isReplaced || d.due.After(at) {
 			return isReplaced
 		}
-		d.entry.provisional = false
-		c.store(d.entry)
+		d.entry.Provisional = false
+		c.history.Update(d.entry)
 		written = append(written, d.entry.Record)
 		return true
 	})

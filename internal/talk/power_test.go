@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/talk/history"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -15,13 +16,13 @@ func TestFilesOfZerosAreSetAside(t *testing.T) {
 	for _, text := range []string{"", zeros, `{"version":1}` + "\n" + zeros} {
 		f := newFixture(t)
 		st := &state{dir: t.TempDir()}
-		files := []string{historyFile, profileFile, identityFile}
+		files := []string{history.JournalFile, profileFile, identityFile}
 		for _, name := range files {
 			hosttest.WriteFile(t, filepath.Join(st.dir, name), text)
 		}
 		err := f.loadState(st, new(zyre.Config), Options{})
-		if err := errors.Join(err, st.close()); err != nil || !st.rewrite {
-			t.Errorf("%q: rewrite is %v; error %v", text, st.rewrite, err)
+		if err := errors.Join(err, st.close()); err != nil {
+			t.Errorf("%q: %v", text, err)
 		}
 		for _, name := range files {
 			hosttest.AwaitFile(t, filepath.Join(st.dir, name+".damaged"), text)

@@ -64,7 +64,7 @@ type Queue struct {
 // isQueued reports whether a waiting entry is a message of the seat that has not been deleted. The caller must
 // hold mu.
 func (s *Seat) isQueued(e *entry) bool {
-	return s.wrote(e) && !e.IsDeletion() && s.chat.room(Whispers).byID[model.DeletionID(e.Signer, e.ID)] == nil
+	return s.wrote(e) && !e.IsDeletion() && s.chat.room(Whispers).Get(model.DeletionID(e.Signer, e.ID)) == nil
 }
 
 // Queues returns the seat's queues that are not empty, sorted by name.
@@ -79,7 +79,7 @@ func (s *Seat) Queues() (queues []Queue) {
 			continue
 		}
 		counts[e.To]++
-		if latest[e.To] == nil || e.compare(latest[e.To]) > 0 {
+		if latest[e.To] == nil || e.Compare(latest[e.To]) > 0 {
 			latest[e.To] = e
 		}
 	}
@@ -103,7 +103,7 @@ func (s *Seat) CancelQueue(ctx context.Context, to Address) (canceled int, _ err
 	for {
 		c.mu.Lock()
 		for len(entries) > 0 && c.outbox.waiting[entries[0]] == nil {
-			if entries[0].isWithdrawn() {
+			if isWithdrawn(entries[0]) {
 				canceled++
 			}
 			entries = entries[1:]
@@ -143,4 +143,4 @@ func (s *Seat) withdraw(to Address) (entries []*entry, _ error) {
 	return entries, nil
 }
 
-func (e *entry) isWithdrawn() bool { return e.State == Failed && e.Reason == errWithdrawn.Error() }
+func isWithdrawn(e *entry) bool { return e.State == Failed && e.Reason == errWithdrawn.Error() }

@@ -24,18 +24,18 @@ func (c *Chat) MarkPartyRead(id string, order int64) {
 func (c *Chat) UnreadMessages(room string) []Message {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.host.newest(c.room(room).entries, -1, c.isUnread)
+	return c.host.newest(c.room(room).Entries(), -1, c.isUnread)
 }
 
 func (c *Chat) markReadWhere(room string, order int64, isInConversation func(*entry) bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	r := c.rooms[room]
-	if r == nil {
+	if !c.history.HasRoom(room) {
 		return
 	}
+	r := c.room(room)
 	var read []*entry
-	for _, e := range r.entries {
+	for _, e := range r.Entries() {
 		if e.Unread && e.SortKey <= order && isInConversation(e) {
 			e.Unread = false
 			read = append(read, e)
@@ -45,12 +45,12 @@ func (c *Chat) markReadWhere(room string, order int64, isInConversation func(*en
 		return
 	}
 	// One line of the history file marks a whole room. Anything less needs a line per entry.
-	if slices.ContainsFunc(r.entries, c.isUnread) {
+	if slices.ContainsFunc(r.Entries(), c.isUnread) {
 		for _, e := range read {
-			c.store(e)
+			c.history.Update(e)
 		}
 	} else {
-		c.appendJournal(journalRecord{Room: room, Read: true})
+		c.history.UpdateRead(room)
 	}
 	c.host.emit(Event{Kind: Read, Room: room})
 }

@@ -80,7 +80,7 @@ func (s *Seat) say(ctx context.Context, r record) (*entry, error) {
 	}
 	c.mu.Lock()
 	e.Unreceived = c.staysUnreceived(e)
-	if c.room(e.Room).byID[e.ID] == nil {
+	if c.room(e.Room).Get(e.ID) == nil {
 		c.addEntry(e)
 	}
 	if r.File != (File{}) {
@@ -103,7 +103,7 @@ func (s *Seat) compose(r record) (*entry, error) {
 		if err := c.checkAudience(&r); err != nil {
 			return nil, err
 		}
-		r.Ephemeral = c.history == Private
+		r.Ephemeral = c.mode == Private
 	}
 	self := s.who()
 	r.From = self.Address
@@ -113,9 +113,9 @@ func (s *Seat) compose(r record) (*entry, error) {
 		r.Host = self.Name // see IsFromDevice
 	}
 	r.Time = cmp.Or(r.Time, c.now().UnixMilli()) // already set for the records of a batch
-	r.Order = c.room(r.Room).nextOrder(c.now())
+	r.Order = c.room(r.Room).NextOrder(c.now())
 	r.Sign(c.signer)
-	e := c.newEntry(r, 0)
+	e := c.history.NewEntry(r, 0)
 	e.FromAuthor = true
 	e.Member = self.Member
 	e.Outgoing = true
@@ -180,10 +180,10 @@ func (c *Chat) receiveRecord(p *peer, r record) {
 		return
 	}
 	e, isNew := c.merge(p, r, 0)
-	isUnseen := isNew || e.unannounced // a running sync may have overtaken the packet
+	isUnseen := isNew || e.Unannounced // a running sync may have overtaken the packet
 	switch {
 	case isFromAuthor && isUnseen:
-		e.unannounced = false
+		e.Unannounced = false
 		c.emitMessage(Said, e)
 	case isNew:
 		c.emitRecalled(r.Room, []*entry{e})
@@ -195,19 +195,19 @@ func (c *Chat) receiveRecord(p *peer, r record) {
 // an entry if the limits reject the record. The caller must hold mu.
 func (c *Chat) merge(p *peer, r record, age time.Duration) (e *entry, isNew bool) {
 	isFromAuthor := r.IsWrittenBy(p.id)
-	e = c.newEntry(r, age)
+	e = c.history.NewEntry(r, age)
 	if r.IsDeletion() {
 		c.applyDeletion(e)
 		return e, false
 	}
-	if deletion := c.room(r.Room).deletionOf(&r); deletion != nil {
+	if deletion := c.room(r.Room).DeletionOf(&r); deletion != nil {
 		deletion.Matched = true
 		return e, false
 	}
-	if known := c.room(r.Room).byID[e.ID]; known != nil {
-		if known.provisional {
-			known.provisional = false // both chats received the shout in the same millisecond
-			c.store(known)
+	if known := c.room(r.Room).Get(e.ID); known != nil {
+		if known.Provisional {
+			known.Provisional = false // both chats received the shout in the same millisecond
+			c.history.Update(known)
 		}
 		if isFromAuthor {
 			c.confirm(known, p.member)
@@ -218,7 +218,7 @@ func (c *Chat) merge(p *peer, r record, age time.Duration) (e *entry, isNew bool
 		e.FromAuthor = true
 		e.Member = p.member
 	}
-	wasSeen := c.adoptDuplicate(e)
+	wasSeen := c.history.AdoptDuplicate(e)
 	c.addEntry(e)
 	// If the author was already connected when it shouted, this chat will receive the shout too.
 	author := c.peers[r.From.Node]
@@ -227,7 +227,7 @@ func (c *Chat) merge(p *peer, r record, age time.Duration) (e *entry, isNew bool
 	case wasSeen:
 		c.emit(Event{Kind: Merged, Room: r.Room})
 	case isShoutInFlight:
-		c.room(r.Room).plain.expect(e)
+		c.room(r.Room).ExpectShout(e)
 	}
 	return e, !wasSeen
 }
@@ -239,6 +239,6 @@ func (c *Chat) confirm(e *entry, member string) {
 	}
 	e.FromAuthor = true
 	e.Member = member
-	c.store(e)
+	c.history.Update(e)
 	c.emitMessage(Changed, e)
 }

@@ -45,12 +45,12 @@ func (s *Seat) searchable() (rooms [][]*entry) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, name := range c.joined {
-		rooms = append(rooms, slices.Clone(c.room(name).entries))
+		rooms = append(rooms, slices.Clone(c.room(name).Entries()))
 		if s.seesArchive(name) {
-			rooms = append(rooms, slices.Clone(c.archive.rooms[name]))
+			rooms = append(rooms, slices.Clone(c.history.Archived(name)))
 		}
 	}
-	for _, whispers := range [][]*entry{c.room(Whispers).entries, c.archive.rooms[Whispers]} {
+	for _, whispers := range [][]*entry{c.room(Whispers).Entries(), c.history.Archived(Whispers)} {
 		rooms = append(rooms, slices.DeleteFunc(slices.Clone(whispers), func(e *entry) bool { return !s.sees(e) }))
 	}
 	return rooms
@@ -60,7 +60,7 @@ func (s *Seat) searchable() (rooms [][]*entry) {
 func (s *Seat) appendIfShown(found []Message, e *entry) []Message {
 	s.chat.mu.Lock()
 	defer s.chat.mu.Unlock()
-	if !s.sees(e) || !s.chat.holds(e) || !s.chat.room(e.Room).plain.isShown(e) {
+	if !s.sees(e) || !s.chat.history.Holds(e) || !s.chat.history.IsShown(e) {
 		return found
 	}
 	return append(found, s.view(e))

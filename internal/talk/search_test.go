@@ -27,8 +27,8 @@ func TestSearch(t *testing.T) {
 	check.Equal(t, "latest", search(f.host, "tea", 2), "more tea|secret tea")
 	check.Equal(t, "all words", search(f.host, "tea tom", 9), "secret tea")
 
-	dropped := f.room(FirstRoom).entries[0]
-	f.room(FirstRoom).drop(dropped)
+	dropped := f.room(FirstRoom).Entries()[0]
+	f.history.Erase(dropped)
 	check.Equal(t, "dropped during a search", len(mia.appendIfShown(nil, dropped)), 0)
 
 	f.guestSearching.Lock()

@@ -21,20 +21,19 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/jsonfile"
+	"github.com/zyremesh/go-zyre/internal/talk/history"
 	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// stateVersion is the version of the profile and of the history file.
+// stateVersion is the version of the profile.
 const stateVersion = 1
 
 // The files in the state directory of one mesh.
 const (
 	identityFile = "identity"
 	profileFile  = "profile.json"
-	historyFile  = "history.jsonl"
 	boxFile      = "letters.db"
-	tempPrefix   = ".zyre-save-" // of the temporary files of disk.Save
 )
 
 // An InUseError means that another chat has locked the state directory.
@@ -49,17 +48,9 @@ type state struct {
 	dir  string
 	lock *disk.Locked
 
-	saving    sync.Mutex  // held while files are written, and taken before the chat's mu
-	savedKeep keepSetting // guarded by saving
-
-	isFromOlderRelease bool // release 0.4.0 or earlier wrote the history file that was loaded
+	saving sync.Mutex // held while files are written, and taken before the chat's mu
 
 	// Guarded by the chat's mu.
-	pending      []journalRecord // not in the history file yet
-	lines        int             // in the history file
-	rewrite      bool            // the history file has to be replaced
-	hasErased    bool            // the files may still contain a deleted message
-	nextErase    time.Time       // see eraseRate
 	profileDirty bool
 	failing      bool // the last save has failed
 }
@@ -83,15 +74,14 @@ func (c *Chat) openState(cfg *zyre.Config, opt Options) error {
 	if opt.Mesh != "" || cfg.Cluster != "" {
 		name = model.HashOf([]string{opt.Mesh, cfg.Cluster}).String()
 	}
-	st := &state{dir: filepath.Join(opt.Dir, name), savedKeep: c.keep}
+	st := &state{dir: filepath.Join(opt.Dir, name)}
 	err := c.loadState(st, cfg, opt)
 	if err == nil {
 		c.state = st
 		return nil
 	}
 	_ = st.close() // there is only a lock to release, if anything
-	clear(c.rooms)
-	c.archive = newArchive()
+	c.history.Unload()
 	isInUse := errors.Is(err, disk.ErrInUse)
 	switch {
 	case isInUse && opt.Exclusive:
@@ -120,7 +110,7 @@ func (c *Chat) loadState(st *state, cfg *zyre.Config, opt Options) (err error) {
 	if err != nil {
 		return err
 	}
-	_ = removeAll(st.dir, isTemporary) // the first save reports a directory that is not writable
+	history.RemoveTemporary(st.dir)
 	saved, err := jsonfile.Read[profile](st.dir, profileFile, stateVersion, nil)
 	if errors.Is(err, disk.ErrDamaged) {
 		c.notice("%v. Your name, your rooms and the list of offline people have been reset.", err)
@@ -128,10 +118,9 @@ func (c *Chat) loadState(st *state, cfg *zyre.Config, opt Options) (err error) {
 		return err
 	}
 	if c.hasHistory() {
-		if err := c.readHistory(st); err != nil {
-			return err
-		}
-		if err := c.readArchive(st); err != nil {
+		effects, err := c.history.Load(st.dir)
+		c.apply(effects)
+		if err != nil {
 			return err
 		}
 	}
@@ -243,7 +232,7 @@ func (c *Chat) profileChanged() {
 // forgetAbsent removes contacts and guests who have been offline for longer than a whisper can wait. The
 // caller must hold mu.
 func (c *Chat) forgetAbsent() {
-	isGone := func(seen time.Time) bool { return c.now().Sub(seen) > retention }
+	isGone := func(seen time.Time) bool { return c.now().Sub(seen) > c.history.AbsenceLimit() }
 	for id, a := range c.contacts {
 		if c.peers[id] == nil && isGone(a.Seen) {
 			delete(c.contacts, id)

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/talk/history"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -56,13 +57,13 @@ func TestDamagedState(t *testing.T) {
 		bob := addDesk(t, lan, "bob")
 		ann.say("one", "two", "three")
 		bob.Stop()
-		ann.edit(historyFile, func(text []byte) []byte {
+		ann.edit(history.JournalFile, func(text []byte) []byte {
 			return slices.Concat([]byte("\ufeff"), bytes.ReplaceAll(text, []byte("\n"), []byte("\r\n")), []byte(`{"entry":{"id`))
 		})
 		if notices := ann.shown(Notice); len(notices) > 0 {
 			t.Errorf("an editor and a crash are no damage: %q", notices)
 		}
-		ann.edit(historyFile, func(text []byte) []byte { return bytes.Replace(text, []byte(`"two"`), []byte(`"twx"`), 1) })
+		ann.edit(history.JournalFile, func(text []byte) []byte { return bytes.Replace(text, []byte(`"two"`), []byte(`"twx"`), 1) })
 		ann.want(FirstRoom, "one", "three")
 		ann.wantNotice("Damaged lines in ")
 		bob.restart()
@@ -83,9 +84,9 @@ func TestDamagedState(t *testing.T) {
 func TestStateOfANewerVersionIsLeftUntouched(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		ann := addDesk(t, lan, "ann")
-		path := ann.path(historyFile)
+		path := ann.path(history.JournalFile)
 		newer := []byte(`{"version":2}` + "\n")
-		ann.edit(historyFile, func([]byte) []byte { return newer })
+		ann.edit(history.JournalFile, func([]byte) []byte { return newer })
 		ann.say("hello")
 		ann.wantNotice("use a newer go-zyre")
 		if text, _ := os.ReadFile(path); !bytes.Equal(text, newer) {
@@ -131,8 +132,8 @@ func TestTheChatSurvivesADiskFailure(t *testing.T) {
 		bob := addDesk(t, lan, "bob")
 		ann.say("one")
 		// A directory at that path makes every write fail.
-		ann.must(os.Remove(ann.path(historyFile)))
-		ann.must(os.MkdirAll(filepath.Join(ann.path(historyFile), "in the way"), 0o700))
+		ann.must(os.Remove(ann.path(history.JournalFile)))
+		ann.must(os.MkdirAll(filepath.Join(ann.path(history.JournalFile), "in the way"), 0o700))
 		ann.say("two")
 		bob.whisper("ann", "psst")
 		ann.wantNotice("Cannot save the chat")
@@ -140,7 +141,7 @@ func TestTheChatSurvivesADiskFailure(t *testing.T) {
 		check.Equal(t, "IsUnsaved", ann.current().IsUnsaved(), true)
 		bob.want(FirstRoom, "one", "two")
 		bob.Stop()
-		ann.must(os.RemoveAll(ann.path(historyFile)))
+		ann.must(os.RemoveAll(ann.path(history.JournalFile)))
 		time.Sleep(2 * saveRetry)
 		ann.wantNotice("Saving works again")
 		ann.Kill()
@@ -166,7 +167,7 @@ func TestWithoutHistoryNoTextIsStored(t *testing.T) {
 		ann := addDesk(t, lan, "ann")
 		bob := addDesk(t, lan, "bob")
 		ann.say("earlier")
-		before := ann.readFile(historyFile)
+		before := ann.readFile(history.JournalFile)
 		ann.opt.History = Private
 		ann.restart()
 		bob.say("later")
@@ -181,7 +182,7 @@ func TestWithoutHistoryNoTextIsStored(t *testing.T) {
 		if shown := ann.shown(Said); !slices.Equal(shown, []string{"earlier", "later", "psst"}) {
 			t.Errorf("ann was shown %q", shown)
 		}
-		if !bytes.Equal(ann.readFile(historyFile), before) || bytes.Contains(ann.readFile(profileFile), []byte("psst")) {
+		if !bytes.Equal(ann.readFile(history.JournalFile), before) || bytes.Contains(ann.readFile(profileFile), []byte("psst")) {
 			t.Error("a text was stored, or the history has changed")
 		}
 	})

@@ -4,13 +4,13 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"maps"
 	"slices"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/talk/history"
 	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -26,11 +26,10 @@ const (
 	// queued again.
 	syncTurn = 30 * time.Second
 
-	dayLength    = 24 * 60 * 60 * 1_000_000 // in units of record.Order
-	shortIDBytes = 8                        // bytes of an ID in fetchRequest.Have
+	shortIDBytes = 8 // bytes of an ID in fetchRequest.Have
 	pieceBytes   = 32 << 10
 	// maxDaysBytes limits a list of days, in which every message may have its own.
-	maxDaysBytes = 64 * maxRoomMessages
+	maxDaysBytes = 64 * history.MaxRoomMessages
 )
 
 var errMalformedHistory = errors.New("malformed history response")
@@ -149,7 +148,7 @@ func (c *Chat) syncRoom(w syncTask) {
 	defer cancel()
 	var theirs map[int64]digest
 	list, err := c.mesh.Call(ctx, c.serviceName+".days", model.Encode(w.room), service.To(w.peer.id), service.Patience(idleTimeout))
-	if err != nil || len(list) > maxDaysBytes || json.Unmarshal(list, &theirs) != nil || len(theirs) > maxRoomMessages {
+	if err != nil || len(list) > maxDaysBytes || json.Unmarshal(list, &theirs) != nil || len(theirs) > history.MaxRoomMessages {
 		return
 	}
 	var fetched harvest
@@ -163,9 +162,9 @@ func (c *Chat) syncRoom(w syncTask) {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	gained := slices.DeleteFunc(fetched.entries, func(e *entry) bool { return !e.unannounced })
+	gained := slices.DeleteFunc(fetched.entries, func(e *entry) bool { return !e.Unannounced })
 	for _, e := range gained {
-		e.unannounced = false
+		e.Unannounced = false
 	}
 	c.emitRecalled(w.room, gained)
 	if ctx.Err() != nil && len(gained) > 0 {
@@ -177,7 +176,7 @@ func (c *Chat) syncRoom(w syncTask) {
 func (c *Chat) differingDays(w syncTask, theirs map[int64]digest) (days []int64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	ours := c.room(w.room).days()
+	ours := c.room(w.room).Days()
 	// The digests of a day never match if the local limits have rejected some of its records. Skip
 	// such a day until the peer's digest changes.
 	fetched := map[int64]digest{}
@@ -196,30 +195,7 @@ func (c *Chat) differingDays(w syncTask, theirs map[int64]digest) (days []int64)
 	return days
 }
 
-func isDay(day int64) bool { return day >= 0 && day <= model.MaxOrder/dayLength }
-
-// days returns a digest of the shared entries of each day.
-func (r *room) days() map[int64]digest {
-	sums := map[int64]digest{}
-	for i := 0; i < len(r.entries); {
-		day := r.entries[i].SortKey / dayLength
-		if entries := r.ofDay(day); len(entries) > 0 {
-			hash := sha256.New()
-			for _, e := range entries {
-				hash.Write(e.ID[:])
-			}
-			sums[day] = digest(hash.Sum(nil))
-		}
-		i = r.firstFrom((day + 1) * dayLength)
-	}
-	return sums
-}
-
-// ofDay returns the shared entries of a day, in a new slice.
-func (r *room) ofDay(day int64) []*entry {
-	entries := slices.Clone(r.entries[r.firstFrom(day*dayLength):r.firstFrom((day+1)*dayLength)])
-	return slices.DeleteFunc(entries, func(e *entry) bool { return !e.isShared() })
-}
+func isDay(day int64) bool { return day >= 0 && day <= model.MaxOrder/history.DayLength }
 
 // A harvest contains the new entries of one sync. It keeps them in memory even if the room drops them.
 type harvest struct {
@@ -230,20 +206,20 @@ type harvest struct {
 func (h *harvest) add(entries []*entry) {
 	h.entries = append(h.entries, entries...)
 	for _, e := range entries {
-		h.bytes += e.size()
+		h.bytes += e.Size()
 	}
 }
 
 // exceedsRoom reports whether the peer has sent more than a room can hold.
 func (h *harvest) exceedsRoom() bool {
-	return len(h.entries) > maxRoomMessages || h.bytes > maxRoomBytes
+	return len(h.entries) > history.MaxRoomMessages || h.bytes > history.MaxRoomBytes
 }
 
 // fetchDay fetches one day, and adds the entries that are new to gained.
 func (c *Chat) fetchDay(ctx context.Context, w syncTask, day int64, gained *harvest) error {
 	request := fetchRequest{Room: w.room, Day: day}
 	c.mu.Lock()
-	for _, e := range c.room(w.room).ofDay(day) {
+	for _, e := range c.room(w.room).OfDay(day) {
 		request.Have = append(request.Have, e.ID[:shortIDBytes]...)
 		// An older chat still has the deleted message. Without Matched, anyone could hide a message from this chat.
 		if e.Matched && !slices.Contains(w.peer.flags, flagDelete) {
@@ -302,30 +278,23 @@ func (c *Chat) mergeAll(w syncTask, records []agedRecord) (gained []*entry) {
 // mergeFetched returns the entry of a record if it is new. It locks mu for one record only, because each
 // may cause signatures to be verified.
 func (c *Chat) mergeFetched(w syncTask, r agedRecord) *entry {
-	const maxAge = 100 * 365 * dayLength / 1000 // keeps the duration from overflowing
+	const maxAge = 100 * 365 * history.DayLength / 1000 // keeps the duration from overflowing
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	room := c.room(w.room)
-	age := min(max(0, r.Age), maxAge)
-	now := c.now()
-	written := now.UnixMilli() - age
-	fetched := &entry{ID: r.ID(), Record: r.Record, SortKey: room.sortKey(r.Order, written, now), LocalTime: written}
-	hasExpired := room.hasExpired(fetched, now) && !fetched.isLastingDeletion(now)
-	// A room that the chat has left and joined again has recent messages in the archive.
-	isArchived := c.archive.byID[fetched.archiveID()] != nil
-	if hasExpired || isArchived || c.currentRule().endsEarly(fetched) {
+	age := time.Duration(min(max(0, r.Age), maxAge)) * time.Millisecond
+	if !c.history.Wants(r.Record, age) {
 		return nil
 	}
-	e, isNew := c.merge(w.peer, r.Record, time.Duration(age)*time.Millisecond)
+	e, isNew := c.merge(w.peer, r.Record, age)
 	if !isNew {
 		return nil
 	}
-	e.unannounced = true
+	e.Unannounced = true
 	return e
 }
 
 // sharedRoom returns a room whose history peers may fetch. The caller must hold mu.
-func (c *Chat) sharedRoom(name string) (*room, error) {
+func (c *Chat) sharedRoom(name string) (*history.Room, error) {
 	if !c.storesRoom(name) {
 		return nil, service.Fail(404, "this chat has no history of that room")
 	}
@@ -340,13 +309,13 @@ func (c *Chat) serveDays(ctx context.Context, call *service.Request) ([]byte, er
 	var days map[int64]digest
 	var refused error
 	err := c.workFor(ctx, call, func() time.Duration {
-		var r *room
+		var r *history.Room
 		r, refused = c.sharedRoom(name)
 		if refused != nil {
 			return 0
 		}
-		days = r.days()
-		return time.Duration(len(r.entries))*entryTime + time.Duration(len(days))*dayTime
+		days = r.Days()
+		return time.Duration(len(r.Entries()))*entryTime + time.Duration(len(days))*dayTime
 	})
 	if err != nil || refused != nil {
 		return nil, cmp.Or(err, refused)
@@ -356,7 +325,7 @@ func (c *Chat) serveDays(ctx context.Context, call *service.Request) ([]byte, er
 
 func (c *Chat) serveFetch(ctx context.Context, call *service.Request) ([]byte, error) {
 	var request fetchRequest
-	if json.Unmarshal(call.Body, &request) != nil || len(request.Have) > shortIDBytes*maxRoomMessages || !isDay(request.Day) {
+	if json.Unmarshal(call.Body, &request) != nil || len(request.Have) > shortIDBytes*history.MaxRoomMessages || !isDay(request.Day) {
 		return nil, service.Fail(400, "malformed history request")
 	}
 	have := map[string]bool{}
@@ -366,12 +335,12 @@ func (c *Chat) serveFetch(ctx context.Context, call *service.Request) ([]byte, e
 	var entries []*entry
 	var refused error
 	err := c.workFor(ctx, call, func() time.Duration {
-		var r *room
+		var r *history.Room
 		r, refused = c.sharedRoom(request.Room)
 		if refused != nil {
 			return 0
 		}
-		entries = r.ofDay(request.Day)
+		entries = r.OfDay(request.Day)
 		if c.lacks(call.Caller, flagDelete) {
 			entries = slices.DeleteFunc(entries, (*entry).IsDeletion)
 		}

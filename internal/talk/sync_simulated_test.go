@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/talk/history"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -231,7 +232,7 @@ func TestOldMessagesExpire(t *testing.T) {
 		}
 		ann.restart()
 		ann.want(FirstRoom, "after a jump", "week 0", "week 1", "week 2", "week 3")
-		if text := ann.readFile(historyFile); bytes.Contains(text, []byte(`"old"`)) {
+		if text := ann.readFile(history.JournalFile); bytes.Contains(text, []byte(`"old"`)) {
 			t.Error("the text is still on the disk")
 		}
 	})

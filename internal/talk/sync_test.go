@@ -1,12 +1,14 @@
 package talk
 
 import (
+	"encoding/json"
 	"fmt"
 	"math"
 	"slices"
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/talk/history"
 	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/service"
@@ -23,7 +25,7 @@ func TestOnlyJoinedRoomsWithHistoryAreServed(t *testing.T) {
 		t.Helper()
 		_, err := f.serveDays(t.Context(), &service.Request{Body: model.Encode(room)})
 		check.Equal(t, "days of "+room, codeOf(err), want)
-		request := fetchRequest{Room: room, Day: f.clock.UnixMicro() / dayLength}
+		request := fetchRequest{Room: room, Day: f.clock.UnixMicro() / history.DayLength}
 		body, err := f.serveFetch(t.Context(), &service.Request{Body: model.Encode(request)})
 		check.Equal(t, "fetch of "+room, codeOf(err), want)
 		check.Equal(t, "response", string(body), "")
@@ -31,14 +33,14 @@ func TestOnlyJoinedRoomsWithHistoryAreServed(t *testing.T) {
 	verify(Whispers, 404)
 	verify("TEA", 404)
 	verify(FirstRoom, 0)
-	f.history = Live
+	f.mode = Live
 	verify(FirstRoom, 404)
 }
 
 func TestHistoryRequestsAreValidated(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	const lastDay = model.MaxOrder / dayLength
+	const lastDay = model.MaxOrder / history.DayLength
 	for _, tt := range []struct {
 		day        int64
 		have, want int
@@ -61,7 +63,7 @@ func TestAFetchReturnsOnlyMissingSharedRecords(t *testing.T) {
 	f.merge(bob, ephemeral, 0)
 	f.enter(carolID, "program")
 	f.shout(carolID, FirstRoom, "draft")
-	request := fetchRequest{Room: FirstRoom, Day: known.Order / dayLength, Have: known.ID[:shortIDBytes]}
+	request := fetchRequest{Room: FirstRoom, Day: known.Order / history.DayLength, Have: known.ID[:shortIDBytes]}
 	body, err := f.serveFetch(t.Context(), &service.Request{Body: model.Encode(request)})
 	f.must(err)
 	check.Equal(t, "response", string(body), string(model.Encode(agedRecord{f.roomRecord("missing"), 60_000}))+"\n")
@@ -103,7 +105,7 @@ func TestOnlyChangedDaysAreFetched(t *testing.T) {
 	task := syncTask{f.enter(bobID, "bob", version, flagHistory), FirstRoom}
 	f.merge(task.peer, f.roomRecord("hello"), 0)
 	task.peer.fetched[FirstRoom] = map[int64]digest{1: {1}, 2: {9}}
-	theirs := f.room(FirstRoom).days()
+	theirs := f.room(FirstRoom).Days()
 	for _, day := range []int64{-1, 0, 1, 2, 3, math.MaxInt64} {
 		theirs[day] = digest{1}
 	}
@@ -136,6 +138,27 @@ func TestCatchesUp(t *testing.T) {
 	for flags, want := range map[string]bool{"1 history": true, "1": false, "history": false} {
 		check.Equal(t, flags, f.CatchesUp(map[string]string{Header: flags}), want)
 	}
-	f.history = Live
+	f.mode = Live
 	check.Equal(t, "without history", f.CatchesUp(map[string]string{Header: "1 history"}), false)
+}
+
+// Whatever a peer sends as history has the same ID after it was stored and passed on.
+func FuzzHistory(f *testing.F) {
+	seed := record{Room: FirstRoom, From: Address{Node: bobID}, Name: "ann", Order: 1, Text: "hello\n"}
+	seed.Sign(signingKey(1))
+	f.Add(append(model.Encode(agedRecord{seed, 5}), '\n'))
+	f.Fuzz(func(t *testing.T, text []byte) {
+		records, _ := decodeHistory(text, FirstRoom)
+		for _, r := range records {
+			c := newChat("", Options{})
+			var e entry
+			err := json.Unmarshal(model.Encode(c.history.NewEntry(r.Record, 0)), &e)
+			if err != nil || e.Check() != nil || e.Record.ID() != e.ID || !c.addEntry(&e) {
+				t.Fatalf("%+v cannot be read again: %v", r, err)
+			}
+			if days := c.room(FirstRoom).Days(); len(days) != 1 {
+				t.Errorf("days: %v", days)
+			}
+		}
+	})
 }

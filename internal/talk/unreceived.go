@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/talk/history"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -43,7 +44,7 @@ func (c *Chat) markReceived(entries []*entry) {
 	for _, e := range entries {
 		if e.Unreceived {
 			e.Unreceived = false
-			c.store(e)
+			c.history.Update(e)
 			hasChanged = true
 		}
 	}
@@ -54,8 +55,8 @@ func (c *Chat) markReceived(entries []*entry) {
 
 // markDayReceived is like markReceived for a day that a peer has in full. The caller must hold mu.
 func (c *Chat) markDayReceived(name string, day int64) {
-	r := c.room(name)
-	c.markReceived(r.entries[r.firstFrom(day*dayLength):r.firstFrom((day+1)*dayLength)])
+	_, recent := c.history.Between(name, day*history.DayLength, (day+1)*history.DayLength)
+	c.markReceived(recent)
 }
 
 // noteSilence records when a peer that has stopped responding last sent anything. The caller must hold mu.
@@ -76,12 +77,12 @@ func (c *Chat) markLost(p *peer, exit *zyre.Event) {
 		if !p.rooms[name] {
 			continue
 		}
-		for _, e := range slices.Backward(c.room(name).entries) {
+		for _, e := range slices.Backward(c.room(name).Entries()) {
 			if e.LocalTime <= p.silentSince || !e.Outgoing || !c.staysUnreceived(e) {
 				break
 			}
 			e.Unreceived = true
-			c.store(e)
+			c.history.Update(e)
 			c.emit(Event{Kind: Merged, Room: name})
 		}
 	}

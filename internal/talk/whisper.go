@@ -121,7 +121,7 @@ func (c *Chat) route(ctx context.Context, e *entry, p Person) error {
 // addWhisper stores and emits a whisper, and reports whether it was kept. The caller must hold mu.
 func (c *Chat) addWhisper(e *entry) bool {
 	c.expectFile(e)
-	kept := c.room(Whispers).byID[e.ID] != nil || c.addEntry(e)
+	kept := c.room(Whispers).Get(e.ID) != nil || c.addEntry(e)
 	c.emitMessage(Said, e)
 	return kept
 }
@@ -151,19 +151,19 @@ func (c *Chat) deliverLocally(e *entry) error {
 // acceptWhisper delivers a peer's whisper. For a repeated delivery, it only returns the state. The caller
 // must hold mu.
 func (c *Chat) acceptWhisper(in envelope, member string, plain bool) (State, error) {
-	e := c.newEntry(in.Record, 0)
+	e := c.history.NewEntry(in.Record, 0)
 	if e.IsDeletion() {
 		c.applyDeletion(e)
 		c.fillGaps(e)
 		return Delivered, nil
 	}
-	e.setParty(in.With)
-	if known := c.room(Whispers).byID[e.ID]; known != nil && known.State == Failed {
+	e.SetParty(in.With)
+	if known := c.room(Whispers).Get(e.ID); known != nil && known.State == Failed {
 		return Failed, errGuestLeft
 	} else if known != nil {
 		return known.State, nil
 	}
-	if slices.Contains(c.recentWhispers, e.ID) || c.room(Whispers).deletionOf(&e.Record) != nil {
+	if slices.Contains(c.recentWhispers, e.ID) || c.room(Whispers).DeletionOf(&e.Record) != nil {
 		return Delivered, nil
 	}
 	e.FromAuthor = true
@@ -230,7 +230,7 @@ func (c *Chat) parseWhisper(call *service.Request) (r envelope, ok bool) {
 // releaseHeld settles all whispers that are held for a guest, as Delivered or Failed. The caller must hold
 // mu.
 func (c *Chat) releaseHeld(guest *Seat, state State) {
-	for _, e := range c.room(Whispers).entries {
+	for _, e := range c.room(Whispers).Entries() {
 		if e.Incoming && e.To.Guest == guest.guest && e.State == Held {
 			e.OwesReceipt = !e.Outgoing
 			c.endHolding(e, state)
@@ -249,7 +249,7 @@ func (c *Chat) endHolding(e *entry, state State) {
 // receiveReceipt settles a whisper to a guest of p. Only the receiver's node may do that. The caller must
 // hold mu.
 func (c *Chat) receiveReceipt(p *peer, r *receipt) {
-	if e := c.room(Whispers).byID[r.ID]; e != nil && e.Outgoing && e.To.Node == p.id {
+	if e := c.room(Whispers).Get(r.ID); e != nil && e.Outgoing && e.To.Node == p.id {
 		c.endHolding(e, r.State)
 	}
 }
@@ -262,7 +262,7 @@ func (c *Chat) settle(e *entry, state State, reason string) {
 	before, _ := c.combinedState(e)
 	e.State = state
 	e.Reason = usertext.Truncate(reason, maxReasonBytes)
-	c.store(e)
+	c.history.Update(e)
 	if combined, _ := c.combinedState(e); combined != before || state == Failed || e.With == nil {
 		c.emitMessage(Changed, e)
 	}

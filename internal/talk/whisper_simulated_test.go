@@ -71,7 +71,7 @@ func TestWhispersOfAChatThatStoresNothing(t *testing.T) {
 		lan.Cut(bob.Host, ann.Host)
 		bob.whisper("ann", "too late")
 		ann.Stop()
-		time.Sleep(transientLifetime + time.Minute)
+		time.Sleep(time.Hour + time.Minute)
 		wantStates(t, bob.seat(), "", "", "", Delivered, Failed)
 		if _, err := bob.seat().Find("ann"); err == nil {
 			t.Error("a whisper would wait for an ID that never returns")

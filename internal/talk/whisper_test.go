@@ -71,7 +71,7 @@ func TestRecentWhispersAreRecognizedWithoutHistory(t *testing.T) {
 		f.whisperFromBob(model.Encode(f.whisperRecord(fmt.Sprint(i))))
 		f.events.Take()
 	}
-	clear(f.rooms) // as after a restart
+	f.history.Unload() // as after a restart
 	for _, text := range []string{"1", "0"} {
 		state, _ := f.whisperFromBob(model.Encode(f.whisperRecord(text)))
 		check.Equal(t, "state", state, Delivered)
@@ -200,6 +200,6 @@ func TestImplausibleTimesAreReplaced(t *testing.T) {
 		{Whispers, -retention, false},
 	} {
 		e := entry{Record: record{Room: tt.room, Time: now.Add(tt.offset).UnixMilli()}, LocalTime: now.UnixMilli()}
-		check.Equal(t, fmt.Sprint(tt), !e.shownTime().Equal(now), tt.isShown)
+		check.Equal(t, fmt.Sprint(tt), !e.ShownTime().Equal(now), tt.isShown)
 	}
 }

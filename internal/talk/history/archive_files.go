@@ -1,4 +1,4 @@
-package talk
+package history
 
 import (
 	"cmp"
@@ -20,22 +20,24 @@ import (
 	"github.com/zyremesh/go-zyre/internal/talk/model"
 )
 
-// archiveVersion is the version of the files in archiveDir.
+// archiveVersion is the version of the files in ArchiveDir.
 const archiveVersion = 1
 
 const (
-	// archiveDir is a subdirectory of the state directory, which release 0.4.0 and earlier ignore.
-	archiveDir    = "archive"
-	keepFile      = "keep.json"
+	// ArchiveDir is a subdirectory of the state directory, which release 0.4.0 and earlier ignore.
+	ArchiveDir = "archive"
+	// KeepFile is the file in ArchiveDir that stores the keep setting.
+	KeepFile = "keep.json"
+
 	segmentSuffix = ".jsonl"
-	// segmentBytes limits a segment by entry.size, and with it what one deletion rewrites.
+	// segmentBytes limits a segment by Entry.Size, and with it what one deletion rewrites.
 	segmentBytes = 512 << 10
 )
 
 // A segment is one file of the archive. It is only ever replaced atomically.
 type segment struct {
 	number  int
-	entries []*entry // includes those that have left it since it was written
+	entries []*Entry // includes those that have left it since it was written
 	bytes   int
 	isDirty bool
 }
@@ -43,12 +45,12 @@ type segment struct {
 // An archiveLine is one line of a segment. The first contains only Version.
 type archiveLine struct {
 	Version  int    `json:"version,omitempty"`
-	Entry    *entry `json:"entry,omitempty"`
+	Entry    *Entry `json:"entry,omitempty"`
 	IsRecent bool   `json:"recent,omitempty"` // the history file has the entry too
 }
 
 // assignSegment schedules an entry to be written to the last segment, unless it has one.
-func (a *archive) assignSegment(e *entry) {
+func (a *archive) assignSegment(e *Entry) {
 	if e.segment != nil {
 		return
 	}
@@ -64,17 +66,17 @@ func (a *archive) assignSegment(e *entry) {
 	last.isDirty = true
 }
 
-func (s *segment) put(e *entry) {
+func (s *segment) put(e *Entry) {
 	e.segment = s
 	s.entries = append(s.entries, e)
-	s.bytes += e.size()
+	s.bytes += e.Size()
 }
 
 // leaveSegment schedules an entry to be erased from the archive's files.
-func (e *entry) leaveSegment() {
+func (e *Entry) leaveSegment() {
 	if s := e.segment; s != nil {
 		s.isDirty = true
-		s.bytes -= e.size()
+		s.bytes -= e.Size()
 		e.segment = nil
 	}
 }
@@ -82,13 +84,14 @@ func (e *entry) leaveSegment() {
 func segmentName(number int) string { return fmt.Sprintf("%06d%s", number, segmentSuffix) }
 
 // readArchive loads the setting and the segments. The history file must have been loaded.
-func (c *Chat) readArchive(st *state) error {
-	dir := filepath.Join(st.dir, archiveDir)
+func (h *Store) readArchive() error {
+	st := h.files
+	dir := filepath.Join(st.dir, ArchiveDir)
 	files, err := os.ReadDir(dir)
 	if err := disk.Explain(dir, err); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	_ = removeAll(dir, isTemporary) // the first save reports a directory that is not writable
+	RemoveTemporary(dir)
 	var segments []*segment
 	for _, file := range files {
 		number, err := strconv.Atoi(strings.TrimSuffix(file.Name(), segmentSuffix))
@@ -97,22 +100,22 @@ func (c *Chat) readArchive(st *state) error {
 		}
 	}
 	slices.SortFunc(segments, func(a, b *segment) int { return cmp.Compare(a.number, b.number) })
-	lines, err := c.readSegments(dir, segments)
+	lines, err := h.readSegments(dir, segments)
 	if err == nil {
-		err = c.readKeep(dir, slices.Concat(lines...))
+		err = h.readKeep(dir, slices.Concat(lines...))
 	}
 	if err != nil {
 		return err
 	}
-	st.savedKeep = c.keep
-	var archived []*entry
+	st.savedKeep = h.keep
+	var archived []*Entry
 	for i, s := range segments {
-		archived = append(archived, c.reconcile(st, s, lines[i])...)
+		archived = append(archived, h.reconcile(s, lines[i])...)
 	}
-	c.archive.segments = segments
-	c.archive.index(archived)
-	for name, r := range c.rooms {
-		r.peerTime = c.archive.timeOf(name)
+	h.archive.segments = segments
+	h.archive.index(archived)
+	for name, r := range h.rooms {
+		r.peerTime = h.archive.timeOf(name)
 	}
 	return nil
 }
@@ -127,26 +130,26 @@ func (a *archive) timeOf(room string) timeSample {
 
 // readKeep loads the setting. If it is lost, the chat keeps everything. Only a setting above the default
 // archives messages other than notes, so lines shows whether a missing file has ever existed.
-func (c *Chat) readKeep(dir string, lines []archiveLine) error {
+func (h *Store) readKeep(dir string, lines []archiveLine) error {
 	const result = "this chat keeps all messages until you choose again with --keep or in the window's settings"
-	saved, err := jsonfile.Read(dir, keepFile, archiveVersion, func(k keepSetting) bool { return k.Keep > 0 })
+	saved, err := jsonfile.Read(dir, KeepFile, archiveVersion, func(k keepSetting) bool { return k.Keep > 0 })
 	switch {
 	case errors.Is(err, disk.ErrDamaged):
-		c.notice("%v, so %s.", err, result)
-		c.keep = lostKeep
+		h.notice("%v, so %s.", err, result)
+		h.keep = lostKeep
 	case err != nil:
 		return err
 	case saved.Keep > 0:
-		c.keep = saved
+		h.keep = saved
 	case slices.ContainsFunc(lines, func(l archiveLine) bool { return !l.Entry.IsNote() }):
-		c.notice("%s is missing, so %s.", filepath.Join(dir, keepFile), result)
-		c.keep = lostKeep
+		h.notice("%s is missing, so %s.", filepath.Join(dir, KeepFile), result)
+		h.keep = lostKeep
 	}
 	return nil
 }
 
 // readSegments reads segments on all CPUs, because parsing them is most of the time that a chat takes to start.
-func (c *Chat) readSegments(dir string, segments []*segment) ([][]archiveLine, error) {
+func (h *Store) readSegments(dir string, segments []*segment) ([][]archiveLine, error) {
 	lines := make([][]archiveLine, len(segments))
 	errs := make([]error, len(segments))
 	workers := min(runtime.GOMAXPROCS(0), len(segments))
@@ -154,16 +157,21 @@ func (c *Chat) readSegments(dir string, segments []*segment) ([][]archiveLine, e
 	for first := range workers {
 		reading.Go(func() {
 			for i := first; i < len(segments); i += workers {
-				lines[i], errs[i] = c.readSegment(filepath.Join(dir, segmentName(segments[i].number)), segments[i])
+				lines[i], errs[i] = readSegment(filepath.Join(dir, segmentName(segments[i].number)), segments[i])
 			}
 		})
 	}
 	reading.Wait()
+	for i, s := range segments {
+		if s.isDirty && errs[i] == nil {
+			h.notice("%v, so some older messages or notes may be missing.", disk.Damaged(filepath.Join(dir, segmentName(s.number))))
+		}
+	}
 	return lines, cmp.Or(errs...)
 }
 
-// readSegment returns the intact lines of a segment's file, and keeps a copy of a file that has others.
-func (c *Chat) readSegment(path string, s *segment) (lines []archiveLine, _ error) {
+// readSegment returns the intact lines of a segment's file, and marks the segment as dirty if it has others.
+func readSegment(path string, s *segment) (lines []archiveLine, _ error) {
 	text, err := disk.ReadFile(path)
 	if err != nil {
 		return nil, err
@@ -181,21 +189,18 @@ func (c *Chat) readSegment(path string, s *segment) (lines []archiveLine, _ erro
 			s.isDirty = true
 		}
 	}
-	if s.isDirty {
-		c.notice("%v, so some older messages or notes may be missing.", disk.Damaged(path))
-	}
 	return lines, nil
 }
 
 // reconcile adds the lines of a file to their segment, and returns the entries that are not in the recent history.
 // The history file takes precedence, because a crash or release 0.4.0 may have changed it alone.
-func (c *Chat) reconcile(st *state, s *segment, lines []archiveLine) (archived []*entry) {
+func (h *Store) reconcile(s *segment, lines []archiveLine) (archived []*Entry) {
 	for _, l := range lines {
 		e := l.Entry
-		r := c.room(e.Room)
-		age := c.now().UnixMilli() - e.LocalTime
+		r := h.Room(e.Room)
+		age := h.now().UnixMilli() - e.LocalTime
 		// Deleting a note leaves no record. It shows only in that the note is gone too early to have expired.
-		wasErased := st.isFromOlderRelease && l.IsRecent && age >= 0 && age < retention.Milliseconds()
+		wasErased := h.files.isFromOlderRelease && l.IsRecent && age >= 0 && age < retention.Milliseconds()
 		switch recent := r.byID[e.ID]; {
 		case recent != nil && recent.segment == nil:
 			s.put(recent)
@@ -211,40 +216,40 @@ func (c *Chat) reconcile(st *state, s *segment, lines []archiveLine) (archived [
 	return archived
 }
 
-// saveArchive writes the setting and the changed segments. The caller must hold state.saving.
-func (c *Chat) saveArchive() error {
-	st := c.state
-	c.mu.Lock()
-	keep := c.keep
-	dirty := slices.DeleteFunc(slices.Clone(c.archive.segments), func(s *segment) bool { return !s.isDirty })
-	c.mu.Unlock()
-	if !c.hasHistory() || (keep == st.savedKeep && len(dirty) == 0) {
+// saveArchive writes the setting and the changed segments. It takes mu while it reads the store.
+func (h *Store) saveArchive(mu sync.Locker) error {
+	st := h.files
+	mu.Lock()
+	keep := h.keep
+	dirty := slices.DeleteFunc(slices.Clone(h.archive.segments), func(s *segment) bool { return !s.isDirty })
+	mu.Unlock()
+	if keep == st.savedKeep && len(dirty) == 0 {
 		return nil
 	}
-	dir := filepath.Join(st.dir, archiveDir)
+	dir := filepath.Join(st.dir, ArchiveDir)
 	err := disk.MkdirAll(dir, 0o700)
 	if err == nil && keep != st.savedKeep {
-		err = disk.SaveBytes(filepath.Join(dir, keepFile), 0o600, append(model.Encode(keep), '\n'))
+		err = disk.SaveBytes(filepath.Join(dir, KeepFile), 0o600, append(model.Encode(keep), '\n'))
 	}
 	if err == nil {
 		st.savedKeep = keep
 	}
 	for _, s := range dirty { // continues after an error, because removing a segment frees a full disk
-		err = cmp.Or(err, c.saveSegment(dir, s))
+		err = cmp.Or(err, h.saveSegment(mu, dir, s))
 	}
 	return err
 }
 
 // saveSegment replaces the file of a segment, or removes it if the segment is empty.
-func (c *Chat) saveSegment(dir string, s *segment) (err error) {
-	c.mu.Lock()
+func (h *Store) saveSegment(mu sync.Locker, dir string, s *segment) (err error) {
+	mu.Lock()
 	s.isDirty = false
-	s.entries = slices.DeleteFunc(s.entries, func(e *entry) bool { return e.segment != s })
+	s.entries = slices.DeleteFunc(s.entries, func(e *Entry) bool { return e.segment != s })
 	var lines []archiveLine
 	for _, e := range s.entries {
 		lines = append(lines, archiveLine{Entry: new(*e), IsRecent: !e.isArchived})
 	}
-	c.mu.Unlock()
+	mu.Unlock()
 
 	path := filepath.Join(dir, segmentName(s.number))
 	if len(lines) > 0 {
@@ -257,11 +262,11 @@ func (c *Chat) saveSegment(dir string, s *segment) (err error) {
 		err = disk.FlushDir(dir)
 	}
 
-	c.mu.Lock()
-	defer c.mu.Unlock()
+	mu.Lock()
+	defer mu.Unlock()
 	s.isDirty = s.isDirty || err != nil
 	if !s.isDirty && len(s.entries) == 0 {
-		c.archive.segments = slices.DeleteFunc(c.archive.segments, func(other *segment) bool { return other == s })
+		h.archive.segments = slices.DeleteFunc(h.archive.segments, func(other *segment) bool { return other == s })
 	}
 	return err
 }

@@ -1,4 +1,4 @@
-package talk
+package history
 
 import (
 	"cmp"
@@ -18,9 +18,12 @@ import (
 // unordered. An order above orderLimit is therefore implausible: it does not advance the time of the room,
 // and its message is sorted by when it was written instead.
 
+// DayLength is one day in units of Record.Order.
+const DayLength = 24 * 60 * 60 * 1_000_000
+
 const (
-	// yearLength is in units of record.Order.
-	yearLength = 365 * dayLength
+	// yearLength is in units of Record.Order.
+	yearLength = 365 * DayLength
 	// baseOrderLimit is the highest order that every chat accepts, even one whose clock says 1970.
 	baseOrderLimit = 100 * yearLength
 	// topOrderLimit leaves space for further messages at a chat whose clock is far ahead.
@@ -29,7 +32,7 @@ const (
 	// maxPause limits how far one message advances the time of a room, so that a clock that jumps ahead does
 	// not make the other messages expire.
 	maxPause = 7 * 24 * time.Hour
-	// maxCatchUp is the largest lag behind the wall clock that nextOrder corrects.
+	// maxCatchUp is the largest lag behind the wall clock that NextOrder corrects.
 	maxCatchUp = time.Second
 )
 
@@ -42,8 +45,8 @@ func orderLimit(now time.Time) int64 {
 
 // A timeSample is the time of a room at one moment.
 type timeSample struct {
-	order     int64 // as record.Order
-	localTime int64 // as entry.LocalTime
+	order     int64 // as Record.Order
+	localTime int64 // as Entry.LocalTime
 }
 
 // advance returns the time of the room at a later moment. It is always greater than the sample.
@@ -52,13 +55,13 @@ func (r timeSample) advance(now time.Time) int64 {
 	return r.order + max(1, elapsed*1000)
 }
 
-// hasTime reports whether the room's logical clock has started.
-func (r *room) hasTime() bool { return len(r.entries) > 0 || r.peerTime != timeSample{} }
+// HasTime reports whether the room's logical clock has started.
+func (r *Room) HasTime() bool { return len(r.entries) > 0 || r.peerTime != timeSample{} }
 
-// nextOrder returns the order of a message that is sent now.
-func (r *room) nextOrder(now time.Time) int64 {
+// NextOrder returns the order of a message that is sent now.
+func (r *Room) NextOrder(now time.Time) int64 {
 	clock := now.UnixMicro()
-	if !r.hasTime() {
+	if !r.HasTime() {
 		return firstOrder(now)
 	}
 	var order, last int64
@@ -80,26 +83,26 @@ func (r *room) nextOrder(now time.Time) int64 {
 // firstOrder returns the order that starts the time of a room. It is plausible for every chat.
 func firstOrder(now time.Time) int64 { return min(max(0, now.UnixMicro()), baseOrderLimit) }
 
-func (e *entry) sample() timeSample { return timeSample{e.SortKey, e.LocalTime} }
+func (e *Entry) sample() timeSample { return timeSample{e.SortKey, e.LocalTime} }
 
 // sortKey returns the position of a message in the room: its order if that is plausible, and otherwise the
-// time of the room when it was written. written is an entry.LocalTime.
-func (r *room) sortKey(order, written int64, now time.Time) int64 {
+// time of the room when it was written. written is an Entry.LocalTime.
+func (r *Room) sortKey(order, written int64, now time.Time) int64 {
 	switch {
 	case order <= orderLimit(now):
 		return order
 	case written >= now.UnixMilli():
-		return r.nextOrder(now)
+		return r.NextOrder(now)
 	}
 	return min(r.timeAt(written), orderLimit(now))
 }
 
-// timeAt estimates the time of the room at an earlier entry.LocalTime, from the messages around it.
-func (r *room) timeAt(written int64) int64 {
+// timeAt estimates the time of the room at an earlier Entry.LocalTime, from the messages around it.
+func (r *Room) timeAt(written int64) int64 {
 	before := func(later timeSample) int64 { return max(0, later.order-max(1, (later.localTime-written)*1000)) }
 	next := sort.Search(len(r.entries), func(i int) bool { return r.entries[i].LocalTime > written })
 	switch {
-	case !r.hasTime():
+	case !r.HasTime():
 		return firstOrder(time.UnixMilli(written))
 	case len(r.entries) == 0:
 		return before(r.peerTime)
@@ -115,32 +118,32 @@ func (r *room) timeAt(written int64) int64 {
 }
 
 // placeImplausible moves loaded entries with an implausible order to their sortKey.
-func (r *room) placeImplausible(now time.Time) {
+func (r *Room) placeImplausible(now time.Time) {
 	moved := slices.Clone(r.entries[r.firstFrom(orderLimit(now)+1):])
 	for _, e := range slices.Backward(moved) {
 		r.drop(e)
 	}
-	slices.SortStableFunc(moved, func(a, b *entry) int { return cmp.Compare(a.LocalTime, b.LocalTime) })
+	slices.SortStableFunc(moved, func(a, b *Entry) int { return cmp.Compare(a.LocalTime, b.LocalTime) })
 	for _, e := range moved {
 		e.SortKey = r.sortKey(e.Order, e.LocalTime, now)
 		r.put(e)
 	}
 }
 
-// learnTime adopts a peer's time of the room if it is ahead, so that messages that are written before the
+// LearnTime adopts a peer's time of the room if it is ahead, so that messages that are written before the
 // history has arrived still sort after it.
-func (r *room) learnTime(order int64, now time.Time) {
+func (r *Room) LearnTime(order int64, now time.Time) {
 	if order <= 0 || order > orderLimit(now) {
 		return
 	}
-	if !r.hasTime() || order > r.nextOrder(now) {
+	if !r.HasTime() || order > r.NextOrder(now) {
 		r.peerTime = timeSample{order, now.UnixMilli()}
 	}
 }
 
 // hasExpired reports whether an entry is past retention by both the local clock and the time of the room.
 // Requiring both means that neither a wrong clock nor a peer's false Order deletes it early.
-func (r *room) hasExpired(e *entry, now time.Time) bool {
+func (r *Room) hasExpired(e *Entry, now time.Time) bool {
 	if len(r.entries) == 0 {
 		return false
 	}

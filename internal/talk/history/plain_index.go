@@ -1,7 +1,6 @@
-package talk
+package history
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -15,47 +14,34 @@ const matchWindow = time.Minute
 // same shout. All of these duplicates are kept, so that every chat has the same history, but only the
 // first is shown.
 type plainIndex struct {
-	duplicates map[digest][]*entry // by shownID, sorted
-	latest     map[digest]*entry   // by TextID: the entry with the highest Occurrence
+	duplicates map[model.Digest][]*Entry // by ShownID, sorted
+	latest     map[model.Digest]*Entry   // by TextID: the entry with the highest Occurrence
 	// expected contains, by TextID, records from other chats whose shouts have not arrived here yet.
-	expected map[digest][]*entry
+	expected map[model.Digest][]*Entry
 }
 
 func newPlainIndex() plainIndex {
-	return plainIndex{duplicates: map[digest][]*entry{}, latest: map[digest]*entry{}, expected: map[digest][]*entry{}}
+	return plainIndex{duplicates: map[model.Digest][]*Entry{}, latest: map[model.Digest]*Entry{}, expected: map[model.Digest][]*Entry{}}
 }
 
-// shownID returns the ID that seats see. Duplicate records of one shout share it, as do the
-// copies of one whisper.
-func (e *entry) shownID() digest {
-	switch {
-	case e.Occurrence == 0:
-		return cmp.Or(e.FirstID, e.ID)
-	case e.isArchived:
-		return e.archiveID()
-	}
-	text := e.TextID()
-	return model.HashOf([]string{string(text[:])}, e.Occurrence)
-}
-
-func (h plainIndex) add(e *entry) {
+func (h plainIndex) add(e *Entry) {
 	if e.Occurrence == 0 {
 		return
 	}
-	id := e.shownID()
+	id := e.ShownID()
 	h.duplicates[id] = append(h.duplicates[id], e)
-	slices.SortFunc(h.duplicates[id], (*entry).compare)
+	slices.SortFunc(h.duplicates[id], (*Entry).Compare)
 	if latest := h.latest[e.TextID()]; latest == nil || latest.Occurrence <= e.Occurrence {
 		h.latest[e.TextID()] = e
 	}
 }
 
-func (h plainIndex) remove(e *entry) {
+func (h plainIndex) remove(e *Entry) {
 	if e.Occurrence == 0 {
 		return
 	}
-	id := e.shownID()
-	left := slices.DeleteFunc(h.duplicates[id], func(other *entry) bool { return other == e })
+	id := e.ShownID()
+	left := slices.DeleteFunc(h.duplicates[id], func(other *Entry) bool { return other == e })
 	h.duplicates[id] = left
 	if len(left) == 0 {
 		delete(h.duplicates, id)
@@ -71,14 +57,14 @@ func (h plainIndex) remove(e *entry) {
 }
 
 // expect notes that the shout of a record is still to arrive, so that it is not shown twice.
-func (h plainIndex) expect(e *entry) {
+func (h plainIndex) expect(e *Entry) {
 	if text := e.TextID(); h.latest[text] != nil && len(h.expected[text]) < PerPerson {
 		h.expected[text] = append(h.expected[text], e)
 	}
 }
 
 // arrived removes and returns the oldest record that still expects a text, or nil.
-func (h plainIndex) arrived(text digest, now time.Time) *entry {
+func (h plainIndex) arrived(text model.Digest, now time.Time) *Entry {
 	for i, e := range h.expected[text] {
 		if now.UnixMilli()-e.LocalTime < matchWindow.Milliseconds() {
 			h.expected[text] = h.expected[text][i+1:]
@@ -90,14 +76,30 @@ func (h plainIndex) arrived(text digest, now time.Time) *entry {
 }
 
 // isShown reports whether e is the first among its duplicates.
-func (h plainIndex) isShown(e *entry) bool {
-	return e.Occurrence == 0 || e.isArchived || h.duplicates[e.shownID()][0] == e
+func (h plainIndex) isShown(e *Entry) bool {
+	return e.Occurrence == 0 || e.isArchived || h.duplicates[e.ShownID()][0] == e
 }
 
-// shown returns the entry that seats know by an ID, or nil.
-func (r *room) shown(id digest) *entry {
+// Shown returns the entry that seats know by an ID, or nil.
+func (r *Room) Shown(id model.Digest) *Entry {
 	if duplicates := r.plain.duplicates[id]; len(duplicates) > 0 {
 		return duplicates[0]
 	}
 	return r.byID[id]
+}
+
+// ExpectShout notes that the shout of a record is still to arrive, so that it is not shown twice.
+func (r *Room) ExpectShout(e *Entry) { r.plain.expect(e) }
+
+// MatchShout returns the entry that has expected a shout. If there is none, it returns nil and the Occurrence for
+// a new record of the shout.
+func (r *Room) MatchShout(shout *model.Record, now time.Time) (expected *Entry, occurrence int64) {
+	text := shout.TextID()
+	if e := r.plain.arrived(text, now); e != nil {
+		return e, 0
+	}
+	if latest := r.plain.latest[text]; latest != nil {
+		return nil, min(latest.Occurrence+1, model.MaxOrder)
+	}
+	return nil, 1
 }

@@ -1,0 +1,194 @@
+package talk
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/zyremesh/go-zyre/internal/talk/model"
+)
+
+// sees reports whether the seat may see an entry. The caller must hold mu.
+func (s *Seat) sees(e *entry) bool {
+	if e.IsDeletion() {
+		return false
+	}
+	if e.Room != Whispers {
+		return slices.Contains(s.chat.joined, e.Room) && (!e.IsArchived() || s.seesArchive(e.Room))
+	}
+	isReceiver := e.Incoming && e.To.Guest == s.guest
+	isAuthor := s.wrote(e) && e.To == e.FirstRecipient()
+	return isReceiver || isAuthor
+}
+
+func (s *Seat) wrote(e *entry) bool { return e.Outgoing && e.From.Guest == s.guest }
+
+// view returns an entry as the seat sees it. The caller must hold mu.
+func (s *Seat) view(e *entry) Message {
+	m := Message{
+		ID: e.ShownID().String(), Room: e.Room, Order: e.SortKey, Time: e.ShownTime(),
+		From: s.chat.forDisplay(Who{Address: e.From, Name: e.Name, Host: e.Host, Member: e.Member}),
+		Text: e.Text, File: e.File,
+		Own: s.wrote(e), PassedOn: !e.FromAuthor, Plain: e.Plain || e.Occurrence > 0,
+	}
+	m.FromDevice = e.IsFromDevice()
+	m.Unreceived = e.Unreceived && m.Own && !e.IsArchived()
+	m.Batch = e.Batch()
+	if m.Batch != (Batch{}) {
+		m.Text = ""
+	}
+	m.Unread = e.Unread && s.guest == "" && !m.Own
+	if e.Room == Whispers {
+		m.To = s.chat.forDisplay(e.Receiver)
+	}
+	if m.Own && !e.IsNote() {
+		m.State = e.ShownState()
+		m.Reason = e.Reason
+	}
+	if e.Unreceived && m.Own && e.IsArchived() { // it is no longer offered to anybody
+		m.State = Failed
+		m.Reason = "not received by anybody"
+	}
+	if e.With != nil {
+		m.Party = s.viewParty(e.With)
+		m.Missing = s.chat.missingAuthor(e)
+		if m.Own {
+			m.State, m.Reason = s.chat.combinedState(e)
+		}
+	}
+	m.CanDelete = e.Outgoing && s.checkDeletable(e) == nil
+	return m
+}
+
+// newest returns the last n entries that the seat sees and that match, oldest first. A negative n means
+// all, and a nil matches accepts everything. The caller must hold mu.
+func (s *Seat) newest(entries []*entry, n int, matches func(*entry) bool) []Message {
+	var found []Message
+	for _, e := range slices.Backward(entries) {
+		if len(found) == n {
+			break
+		}
+		if !s.sees(e) || !s.chat.history.IsShown(e) {
+			continue
+		}
+		if matches == nil || matches(e) {
+			found = append(found, s.view(e))
+		}
+	}
+	slices.Reverse(found)
+	return found
+}
+
+// Messages returns the last n messages of a room or of Whispers, oldest first, or all of them if n is
+// negative.
+func (s *Seat) Messages(room string, n int) []Message { return s.Before(room, model.MaxOrder+1, n) }
+
+// Before is like Messages, but returns only messages whose Order is less than order. It may return more
+// than n, because it never splits messages with equal Order across pages.
+func (s *Seat) Before(room string, order int64, n int) []Message {
+	c := s.chat
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	found := s.newestBetween(room, 0, order, n)
+	if n <= 0 || len(found) < n {
+		return found
+	}
+	return s.newestBetween(room, found[len(found)-n].Order, order, -1)
+}
+
+// newestBetween is like newest for a range of orders in a room. It returns up to n archived and n recent messages.
+func (s *Seat) newestBetween(room string, from, to int64, n int) []Message {
+	archived, recent := s.chat.history.Between(room, from, to)
+	found := s.newest(recent, n, nil)
+	isComplete := len(found) == n && n > 0 && len(archived) > 0 && archived[len(archived)-1].SortKey < found[0].Order
+	if isComplete || len(archived) == 0 || !s.seesArchive(room) {
+		return found
+	}
+	found = append(s.newest(archived, n, nil), found...)
+	slices.SortStableFunc(found, func(a, b Message) int { return cmp.Compare(a.Order, b.Order) })
+	return found
+}
+
+// Around returns the messages of a room that are nearest to an Order, oldest first: at least n below it and n
+// others, as far as there are that many. hasOlder and hasNewer report whether the room may have further ones.
+func (s *Seat) Around(room string, order int64, n int) (found []Message, hasOlder, hasNewer bool) {
+	older := s.Before(room, order, n)
+	c := s.chat
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	end := int64(model.MaxOrder + 1)
+	archived, recent := c.history.Between(room, order, end)
+	for _, entries := range [][]*entry{archived, recent} {
+		shown := 0
+		for _, e := range entries {
+			if s.sees(e) && c.history.IsShown(e) {
+				shown++
+			}
+			if shown > n {
+				end = min(end, e.SortKey+1)
+				break
+			}
+		}
+	}
+	return append(older, s.newestBetween(room, order, end, -1)...), len(older) >= n, end <= model.MaxOrder
+}
+
+// Message returns the message with the given ID, if the seat may see it.
+func (s *Seat) Message(id string) (Message, bool) {
+	s.chat.mu.Lock()
+	defer s.chat.mu.Unlock()
+	if e := s.entry(id); e != nil {
+		return s.view(e), true
+	}
+	return Message{}, false
+}
+
+// entry returns the entry that the seat sees under a Message.ID, or nil. The caller must hold mu.
+func (s *Seat) entry(id string) *entry {
+	var want digest
+	if want.UnmarshalText([]byte(id)) != nil {
+		return nil
+	}
+	for e := range s.chat.history.WithShownID(want) {
+		if s.sees(e) {
+			return e
+		}
+	}
+	return nil
+}
+
+// isUnread reports whether an entry counts as unread for the host. The caller must hold mu.
+func (c *Chat) isUnread(e *entry) bool {
+	return e.Unread && c.host.sees(e) && !c.host.wrote(e) && c.history.IsShown(e)
+}
+
+// Unread returns the number of messages in a room or in Whispers that the host has not read.
+func (c *Chat) Unread(room string) (count int) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, e := range c.room(room).Entries() {
+		if c.isUnread(e) {
+			count++
+		}
+	}
+	return count
+}
+
+// MarkRead records that the host has read all messages in a room or in Whispers.
+func (c *Chat) MarkRead(room string) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.history.MarkRead(room) {
+		c.host.emit(Event{Kind: Read, Room: room})
+	}
+}
+
+// seesArchive reports whether a seat may see archived messages of a room. Guests get no more of a room than any
+// other latecomer, which is what its members were told.
+func (s *Seat) seesArchive(room string) bool { return s.guest == "" || room == Whispers }
+
+// Archived returns the host's messages of a room that are older than those in Recalled events, oldest first.
+func (c *Chat) Archived(room string) []Message {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.host.newest(c.history.Archived(room), -1, nil)
+}

@@ -36,6 +36,7 @@ func (c *Session) runLine(ctx context.Context, in ui.Input) bool {
 	if visible == "" {
 		return true
 	}
+	c.hasInput = true
 	command, isCommand := cutSlash(visible)
 	if !isCommand || in.IsText {
 		c.say(ctx, in.Line)

@@ -26,6 +26,8 @@ type Options struct {
 	Open bool
 	// Background, with Open, starts no browser.
 	Background bool
+	// State is the value of --state.
+	State string
 	// Autostart is what the window's switch turns on and off.
 	Autostart Autostart
 	// Encryption is what the window shows and may change of the passphrase.

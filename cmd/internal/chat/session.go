@@ -55,6 +55,7 @@ type Session struct {
 	lastBell        time.Time
 	warnedAlone     bool // the user was told that the current room is empty
 	explainedMark   bool // the user was told what ui.PassedOnMark means
+	hasInput        bool // a line that is not blank was read
 	unsentLines     int  // lines that were not sent
 	failedTransfers int  // whispers and downloads that failed after they had started
 
@@ -251,7 +252,7 @@ func (c *Session) loop(signaled context.Context) error {
 				c.note("Stopped reading input: %s", console.Escape(in.Err.Error()))
 			}
 		case errors.Is(in.Err, io.EOF):
-			return errors.Join(c.finish(ctx), c.inputEnded())
+			return errors.Join(c.finish(ctx), c.inputEnded(), c.checkExport())
 		case in.Err != nil:
 			return in.Err
 		case !c.runLine(ctx, in):

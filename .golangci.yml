@@ -62,6 +62,7 @@ linters:
             - github.com/zyremesh/go-zyre/letters$
             - github.com/zyremesh/go-zyre/bridge/engine$
             - github.com/zyremesh/go-zyre/internal/talk/photo$
+            - github.com/zyremesh/go-zyre/internal/talk/meshdir$
             - github.com/zyremesh/go-zyre/internal/talk/retention$
             - github.com/zyremesh/go-zyre/internal/backoff$
             - github.com/zyremesh/go-zyre/internal/clock$

@@ -7,14 +7,10 @@ import (
 	"io"
 	"io/fs"
 	"math"
-	"path/filepath"
-	"strings"
 	"time"
 	"weak"
 
-	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/disk"
-	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/talk"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
@@ -33,8 +29,10 @@ var errClosed = errtext.New("chat: the chat has been shut down", zyre.ErrClosed)
 // Options configure what a chat stores.
 type Options struct {
 	// Dir is the directory for the identity, history and attachments. Start creates it if necessary, and only
-	// one chat can use it at a time. Each cluster and each Security gets its own subdirectory, so that history
-	// never leaks from one mesh to another.
+	// one chat can use it at a time. Each cluster, passphrase, roster and keyring gets its own subdirectory, so that
+	// history never leaks from one mesh to another. A keyring keeps its subdirectory when it is moved or edited. If
+	// that cannot be told from another keyring, Start returns an error that says how to decide. Start cannot see
+	// whom Security.Authorize admits, so use another Dir for each mesh that differs only in that.
 	//
 	// If Dir is empty, nothing is stored: the chat has a new ID, and keeps messages in memory and attachments
 	// in a temporary directory until it is shut down.
@@ -74,9 +72,6 @@ func Start(ctx context.Context, cfg zyre.Config, opt Options) (*Chat, error) {
 		Now:        func() time.Time { return virtual.Now(network) },
 		Files:      talk.Limits{Reserve: disk.AutoReserve},
 	}
-	if opt.Dir != "" {
-		options.Mesh = meshOf(cfg.Security)
-	}
 	cfg.Discard = false
 	core, err := talk.Start(ctx, cfg, options)
 	if err != nil {
@@ -93,31 +88,6 @@ func Start(ctx context.Context, cfg zyre.Config, opt Options) (*Chat, error) {
 		return nil, fmt.Errorf("chat: cannot write to the directory %s: %w", opt.Dir, err)
 	}
 	return c, nil
-}
-
-// meshOf returns the value of talk.Options.Mesh. It contains no absolute paths, so that a program's files can
-// be moved without losing its history.
-func meshOf(s *zyre.Security) string {
-	if s == nil {
-		return ""
-	}
-	var parts []string
-	if s.Secret != "" {
-		// The result names a directory, so it must be as slow to guess from as network traffic is.
-		parts = append(parts, fmt.Sprintf("secret %x", curve.NewMeshSecret(textfile.Passphrase(s.Secret)).Derive("mesh id")))
-	}
-	if s.Allow != "" {
-		parts = append(parts, "allow "+filepath.Base(s.Allow))
-	}
-	hasAllowList := s.Allow != "" && s.Allow != zyre.AllowAny
-	isListed := hooks.Of(s).OpenRoster != nil || hasAllowList
-	if isListed && s.Cert != nil {
-		parts = append(parts, "member "+s.Cert.PublicKey().String())
-	}
-	if len(parts) == 0 {
-		return "encrypted"
-	}
-	return strings.Join(parts, "\n")
 }
 
 // run relays events, and closes the chat if its node closes or a clone takes its identity.

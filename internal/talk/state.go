@@ -22,6 +22,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/jsonfile"
 	"github.com/zyremesh/go-zyre/internal/talk/history"
+	"github.com/zyremesh/go-zyre/internal/talk/meshdir"
 	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -32,7 +33,7 @@ const stateVersion = 1
 // The files in the state directory of one mesh.
 const (
 	identityFile = "identity"
-	profileFile  = "profile.json"
+	profileFile  = meshdir.ProfileFile
 	boxFile      = "letters.db"
 )
 
@@ -46,6 +47,7 @@ func (e *InUseError) Error() string { return "another chat is using " + e.Dir }
 // A state is the state directory of one mesh, locked by this chat.
 type state struct {
 	dir  string
+	mesh *meshdir.Dir
 	lock *disk.Locked
 
 	saving sync.Mutex // held while files are written, and taken before the chat's mu
@@ -68,14 +70,17 @@ type profile struct {
 }
 
 // openState loads the state directory into the chat and cfg. If that fails, it notifies the user, and the
-// chat runs without storing anything. It returns an error only for opt.Exclusive, opt.Embedded and opt.Keep.
+// chat runs without storing anything. It returns an error only if it cannot tell which subdirectory belongs to
+// the mesh, and for opt.Exclusive, opt.Embedded and opt.Keep.
 func (c *Chat) openState(cfg *zyre.Config, opt Options) error {
-	name := OpenMeshDir
-	if opt.Mesh != "" || cfg.Cluster != "" {
-		name = model.HashOf([]string{opt.Mesh, cfg.Cluster}).String()
+	mesh, err := meshdir.Choose(opt.Dir, *cfg, opt.Embedded)
+	if err != nil {
+		return err
 	}
-	st := &state{dir: filepath.Join(opt.Dir, name)}
-	err := c.loadState(st, cfg, opt)
+	st := &state{dir: mesh.Path, mesh: mesh}
+	if err = c.lockState(st); err == nil {
+		err = c.loadState(st, cfg, opt)
+	}
 	if err == nil {
 		c.state = st
 		return nil
@@ -102,7 +107,8 @@ func (c *Chat) openState(cfg *zyre.Config, opt Options) error {
 	return nil
 }
 
-func (c *Chat) loadState(st *state, cfg *zyre.Config, opt Options) (err error) {
+// lockState creates and locks the directory.
+func (c *Chat) lockState(st *state) (err error) {
 	if err := disk.MkdirAll(st.dir, 0o700); err != nil {
 		return err
 	}
@@ -111,6 +117,10 @@ func (c *Chat) loadState(st *state, cfg *zyre.Config, opt Options) (err error) {
 		return err
 	}
 	history.RemoveTemporary(st.dir)
+	return c.claim(st.mesh)
+}
+
+func (c *Chat) loadState(st *state, cfg *zyre.Config, opt Options) error {
 	saved, err := jsonfile.Read[profile](st.dir, profileFile, stateVersion, nil)
 	if errors.Is(err, disk.ErrDamaged) {
 		c.notice("%v. Your name, your rooms and the list of offline people have been reset.", err)

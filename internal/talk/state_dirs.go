@@ -1,31 +1,31 @@
 package talk
 
 import (
-	"os"
+	"errors"
 	"path/filepath"
-	"slices"
-	"time"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/talk/meshdir"
 )
 
 // OpenMeshDir is the subdirectory of Options.Dir for an unencrypted mesh without a cluster.
-const OpenMeshDir = "open"
+const OpenMeshDir = meshdir.Open
 
 // MeshDirs returns the subdirectories that chats have used in an Options.Dir, most recently saved first.
-func MeshDirs(root string) (dirs []string) {
-	entries, _ := os.ReadDir(root) // Start reports a directory that it cannot use
-	saved := map[string]time.Time{}
-	for _, entry := range entries {
-		dir := filepath.Join(root, entry.Name())
-		if info, err := os.Stat(filepath.Join(dir, profileFile)); err == nil {
-			dirs = append(dirs, dir)
-			saved[dir] = info.ModTime()
-		}
-	}
-	slices.SortFunc(dirs, func(a, b string) int { return saved[b].Compare(saved[a]) })
-	return dirs
-}
+func MeshDirs(root string) []string { return meshdir.Used(root) }
 
 // IsRunning reports whether dir is the Dir of a running chat.
 func IsRunning(dir string) bool { return disk.IsLocked(filepath.Join(dir, identityFile)) }
+
+// claim records which mesh a locked directory belongs to. A full disk does not keep the chat from using it.
+func (c *Chat) claim(dir *meshdir.Dir) error {
+	if err := dir.Load(); errors.Is(err, disk.ErrDamaged) {
+		c.notice("%v. It is written again, and nothing is lost.", err)
+	} else if err != nil {
+		return err
+	}
+	if err := dir.Claim(); err != nil {
+		c.notice("Cannot record which mesh this chat belongs to: %v.", err)
+	}
+	return nil
+}

@@ -175,7 +175,7 @@ func (s *settings) isPerson(cmd *cobra.Command) bool {
 }
 
 // talkOptions decides what the chat stores. A script stores nothing unless it passes --state.
-func (s *settings) talkOptions(cmd *cobra.Command, security *zyre.Security) (opt talk.Options, err error) {
+func (s *settings) talkOptions(cmd *cobra.Command, security *zyre.Security) (opt talk.Options) {
 	isPerson := s.isPerson(cmd)
 	opt.Dir = s.state
 	opt.Files = s.limits
@@ -194,10 +194,7 @@ func (s *settings) talkOptions(cmd *cobra.Command, security *zyre.Security) (opt
 	if remembers {
 		opt.DefaultName = s.mesh.NameOfKey(security, loginName())
 	}
-	if opt.Dir != "" {
-		opt.Mesh, err = s.mesh.MeshID(security)
-	}
-	return opt, err
+	return opt
 }
 
 // loginName returns the user's name without the Windows domain, or "".
@@ -255,10 +252,7 @@ func (s *settings) runSession(cmd *cobra.Command, in *input) error {
 	if err != nil {
 		return err
 	}
-	opt, err := s.talkOptions(cmd, cfg.Security)
-	if err != nil {
-		return err
-	}
+	opt := s.talkOptions(cmd, cfg.Security)
 	started := s.followLogin(cmd, &cfg, &opt)
 	opt.ResumesRooms = opt.ResumesRooms || s.handover != nil
 	delivery := new(lifecycle.Delivery)
@@ -325,6 +319,7 @@ func (s *settings) sessionOptions(cmd *cobra.Command) Options {
 		Open:        s.open,
 		HasNoInput:  s.hasNoInput(cmd),
 		Background:  s.background,
+		State:       s.state,
 		Autostart:   s.loginItem(cmd, profileFlags...),
 		Notices:     s.notices,
 		Handover:    s.handover,

@@ -30,7 +30,7 @@ var pageRows = map[string]string{
 	"receipts":                       "senders, mirror receipts, mirror directories, chat receipts",
 	"roll-out state":                 "accepted publications, results, ledger, roll-out progress, unfinished turns",
 	"fleet record":                   "fleet record",
-	"chat state":                     "chat identity, chat profile, chat history, chat archive, chat retention, chat attachment, chat window, guest token",
+	"chat state":                     "chat identity, chat profile, chat mesh, chat history, chat archive, chat retention, chat attachment, chat window, guest token",
 	"chat settings":                  "notification levels, last chat, login profile, login item",
 	"job log":                        "job log",
 	"index of returned files":        "result index",

@@ -160,6 +160,10 @@ var chatRows = []*row{
 	{name: "chat identity", scene: chatScene, file: "d/open/identity", all: `"READY","peer":"$ID"`, policy: optional},
 	{name: "chat profile", scene: chatScene, file: "d/open/profile.json", all: `"READY".*"name":"ann"`, upgrade: newerJSON, policy: optional},
 	{
+		name: "chat mesh", scene: chatScene, file: "d/open/mesh.json", all: "message-8", part: "message-8", upgrade: newerJSON,
+		policy: optional, except: results{missing: rebuilds},
+	},
+	{
 		name: "chat history", scene: chatScene, file: "d/open/history.jsonl", all: "message-8", part: "message-7", upgrade: newerJSON,
 		policy: optional, except: results{truncated: skipsTheEnd},
 	},

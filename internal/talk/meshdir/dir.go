@@ -1,0 +1,205 @@
+package meshdir
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"os"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/jsonfile"
+)
+
+const (
+	// ProfileFile is in every subdirectory in which a chat has run.
+	ProfileFile = "profile.json"
+	// recordFile contains a record. Release 0.5.0 and earlier ignore it.
+	recordFile    = "mesh.json"
+	recordVersion = 1
+)
+
+// A record describes the mesh of a subdirectory, as it was at the last start.
+type record struct {
+	Version int    `json:"version"`
+	Kind    string `json:"kind,omitempty"` // see mesh.kind; empty if only release 0.5.0 or earlier has run here
+
+	Own          curve.Key   `json:"own,omitzero"`
+	List         string      `json:"list,omitempty"`
+	RelativeList string      `json:"relative_list,omitempty"` // from the state directory, because both may move together
+	Keys         []curve.Key `json:"keys,omitempty"`
+
+	Family  string   `json:"family,omitempty"` // directories with the same value pass on their notes and Settings
+	IsLeft  bool     `json:"left,omitempty"`   // it has passed them on, and has not been used since
+	Arrived Settings `json:"arrived,omitzero"` // the result of the last such move into this directory
+}
+
+// Settings are the user's choices that follow a change of passphrase.
+type Settings struct {
+	Name string        `json:"name,omitempty"`
+	Keep time.Duration `json:"keep,omitempty"`
+}
+
+// A Dir is the subdirectory of one mesh. Only the holder of its lock may call the methods that write.
+type Dir struct {
+	Path string
+	// IsNew means that no chat has run in it yet. It may not exist.
+	IsNew bool
+
+	record  record
+	profile profile
+	saved   time.Time
+
+	// Choose sets these.
+	mesh   *mesh
+	others []*Dir
+}
+
+// A profile is the part of ProfileFile that shows what kind of mesh a directory without a record is for.
+type profile struct {
+	Name     string `json:"name"`
+	Contacts []struct {
+		Key    curve.Key `json:"key"`
+		Member string    `json:"member"`
+	} `json:"known"`
+}
+
+// read treats a file that it cannot use as missing. The chat reports that when it opens the directory.
+func read(path string) *Dir {
+	d := &Dir{Path: path, IsNew: true}
+	if info, err := os.Stat(filepath.Join(path, ProfileFile)); err == nil {
+		d.IsNew = false
+		d.saved = info.ModTime()
+	}
+	text, _ := disk.ReadFile(filepath.Join(path, recordFile))
+	if json.Unmarshal(text, &d.record) != nil || d.record.Version > recordVersion {
+		d.record = record{}
+	}
+	if !d.isRecorded() {
+		text, _ := disk.ReadFile(filepath.Join(path, ProfileFile))
+		_ = json.Unmarshal(text, &d.profile)
+	}
+	return d
+}
+
+func (d *Dir) isRecorded() bool { return d.record.Kind != "" }
+
+func (d *Dir) name() string { return filepath.Base(d.Path) }
+
+// list returns the subdirectories that chats have used, most recently saved first.
+func list(root string) (dirs []*Dir) {
+	entries, _ := os.ReadDir(root) // the chat reports a directory that it cannot use
+	for _, entry := range entries {
+		if d := read(filepath.Join(root, entry.Name())); !d.IsNew || d.isRecorded() {
+			dirs = append(dirs, d)
+		}
+	}
+	slices.SortStableFunc(dirs, func(a, b *Dir) int { return b.saved.Compare(a.saved) })
+	return dirs
+}
+
+// Used returns the paths of the subdirectories in which chats have run, most recently saved first.
+func Used(root string) (paths []string) {
+	for _, d := range list(root) {
+		if !d.IsNew {
+			paths = append(paths, d.Path)
+		}
+	}
+	return paths
+}
+
+// Load reads the record again, now that the directory is locked. After an error that matches disk.ErrDamaged,
+// Claim replaces the record. After any other, the directory must not be used.
+func (d *Dir) Load() (err error) {
+	d.record, err = jsonfile.Read(d.Path, recordFile, recordVersion, func(r record) bool { return r.Version > 0 })
+	return err
+}
+
+// Claim records that the result of Choose belongs to its mesh, and is in use.
+func (d *Dir) Claim() error {
+	m := d.mesh
+	r := record{Kind: m.kind(), Own: m.own, Family: cmp.Or(d.record.Family, m.family()), Arrived: d.record.Arrived}
+	if m.dependsOnList() {
+		r.List = m.list
+		r.RelativeList = relative(filepath.Dir(d.Path), m.list)
+		r.Keys = m.keys
+	}
+	return d.write(r)
+}
+
+// relative returns "" if there is no relative path, as between two drives.
+func relative(root, path string) string {
+	rel, _ := filepath.Rel(absolute(root), path)
+	return filepath.ToSlash(rel)
+}
+
+func (d *Dir) write(r record) error {
+	r.Version = recordVersion
+	if len(r.Keys) == 0 {
+		r.Keys = nil
+	}
+	if reflect.DeepEqual(r, d.record) {
+		return nil
+	}
+	err := jsonfile.Write(d.Path, recordFile, recordVersion, r)
+	if err == nil {
+		d.record = r
+	}
+	return err
+}
+
+// Predecessors returns the directories that still have the user's notes and Settings, although the passphrase has
+// changed since. The most recently used one comes first. The result of Choose must have been claimed.
+func (d *Dir) Predecessors() (found []*Dir) {
+	for i, other := range d.others {
+		var isRelated bool
+		switch r := other.record; {
+		case r.Family != "":
+			isRelated = r.Family == d.record.Family && r.Kind != d.record.Kind
+		case other.name() == Open:
+			isRelated = d.record.Family == new(mesh).family()
+		default:
+			// Release 0.5.0 has left no record. A roster or keyring would have left authenticated names.
+			hasNewPassphrase := d.IsNew && d.mesh.secret != ""
+			isRelated = i == 0 && hasNewPassphrase && other.profile.Name != "" && len(other.contactKeys(true)) == 0
+		}
+		if isRelated && !other.IsNew && !other.record.IsLeft {
+			found = append(found, other)
+		}
+	}
+	return found
+}
+
+// LastUsed returns the path of the most recently used directory other than the result of Choose, or "".
+func (d *Dir) LastUsed() string {
+	if len(d.others) == 0 {
+		return ""
+	}
+	return d.others[0].Path
+}
+
+// Arrived returns the settings that were last passed to SetArrived.
+func (d *Dir) Arrived() Settings { return d.record.Arrived }
+
+// SetArrived records the settings that result from a change of passphrase, so that later choices can be recognized.
+func (d *Dir) SetArrived(s Settings) error {
+	r := d.record
+	r.Arrived = s
+	return d.write(r)
+}
+
+// Leave records whether a predecessor of next has passed everything on. Either way, it joins the family of next, so
+// that its notes return when it is used again.
+func (d *Dir) Leave(next *Dir, isComplete bool) error {
+	if err := d.Load(); err != nil && !errors.Is(err, disk.ErrDamaged) {
+		return err
+	}
+	r := d.record
+	r.Family = next.record.Family
+	r.IsLeft = isComplete
+	return d.write(r)
+}

@@ -119,12 +119,16 @@ func (w *Window) listen(ctx context.Context, previous *Handover) error {
 		w.keys = previous.keys
 		return w.listener.SetDeadline(time.Time{})
 	}
-	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", windowHost(w.stored.Port))
+	listener, err := listenOnLoopback(ctx, w.stored.Port)
 	if err != nil {
-		listener, err = new(net.ListenConfig).Listen(ctx, "tcp", windowHost(0))
+		listener, err = listenOnLoopback(ctx, 0)
 	}
 	w.listener, _ = listener.(*net.TCPListener)
 	return err
+}
+
+func listenOnLoopback(ctx context.Context, port int) (net.Listener, error) {
+	return new(net.ListenConfig).Listen(ctx, "tcp", windowHost(port))
 }
 
 func windowHost(port int) string { return "127.0.0.1:" + strconv.Itoa(port) }

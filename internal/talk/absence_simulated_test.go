@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/talk/outbox"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -17,7 +18,7 @@ func (d *desk) fillQueue(to Address, n int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for range n {
-		c.outbox.waiting[&entry{Record: record{From: c.host.address(), To: to}}] = func(error) {}
+		c.outbox.Begin(c.ctx, &entry{Record: record{From: c.host.address(), To: to}}).End()
 	}
 }
 
@@ -30,7 +31,7 @@ func TestAFullQueueBlocksOnlyItsRecipient(t *testing.T) {
 		dan := addDesk(t, lan, "dan")
 		toDan := dan.seat().Self()
 		dan.Stop()
-		ann.fillQueue(toDan.Address, maxWaiting-1)
+		ann.fillQueue(toDan.Address, outbox.MaxWaiting-1)
 		ann.whisper("dan", "the last that fits")
 		err := ann.seat().Whisper(t.Context(), toDan, "too many")
 		check.Equal(t, "names dan", strings.Contains(fmt.Sprint(err), "1000 of your whispers to dan"), true)
@@ -40,7 +41,7 @@ func TestAFullQueueBlocksOnlyItsRecipient(t *testing.T) {
 		check.Equal(t, "state", ann.last(Whispers).State, Failed)
 		check.Equal(t, "names dan", strings.HasPrefix(ann.last(Whispers).Reason, "not delivered to dan: 1000"), true)
 
-		ann.fillQueue(Address{}, maxWaitingTotal-maxWaiting)
+		ann.fillQueue(Address{}, outbox.MaxWaitingTotal-outbox.MaxWaiting)
 		stranger := Who{Address: Address{Guest: miaID}}
 		check.Equal(t, "a further offline queue is refused", ann.current().checkOutbox(ann.seat().address(), stranger, 1) != nil, true)
 		ann.whisper("bob", "still here")

@@ -18,7 +18,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/talk/attachments"
 	"github.com/zyremesh/go-zyre/internal/talk/history"
 	"github.com/zyremesh/go-zyre/internal/talk/model"
-	"github.com/zyremesh/go-zyre/letters"
+	"github.com/zyremesh/go-zyre/internal/talk/outbox"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -74,8 +74,7 @@ type Options struct {
 type Chat struct {
 	node        *zyre.Node
 	mesh        *service.Mesh
-	box         *letters.Box // nil if whispers cannot wait on disk
-	state       *state       // nil if nothing is stored
+	state       *state // nil if nothing is stored
 	files       *attachments.Store
 	signer      ed25519.PrivateKey // nil without a persistent identity or Options.AlwaysSign
 	mode        History
@@ -114,7 +113,7 @@ type Chat struct {
 	syncQueue   []syncTask
 	syncing     bool                 // a task has left syncQueue, and may still be running
 	workPaidAt  map[string]time.Time // see workFor
-	outbox      outbox
+	outbox      *outbox.Outbox
 	clones      cloneWatch
 	noticed     map[string][]string          // the topics of noticeOnce, by format
 	prefetching map[zyre.ID]signal           // wakes the prefetchLoop of a sender
@@ -125,7 +124,6 @@ type Chat struct {
 	lastBatchTime int64
 	// recentWhispers detects repeated deliveries across restarts when there is no history file.
 	recentWhispers []digest
-	deletedLetters []string // the keys that eraseLetters has yet to erase
 	// hasAuthenticatedNames is set once any key in this mesh is known to have a name. From then on,
 	// all other names are marked as doubtful.
 	hasAuthenticatedNames bool
@@ -194,7 +192,7 @@ func newChat(cluster string, opt Options) *Chat {
 		guests:      map[string]*Seat{},
 		lookalikes:  newLookalikes(),
 		workPaidAt:  map[string]time.Time{},
-		outbox:      newOutbox(),
+		outbox:      outbox.New(),
 		clones:      cloneWatch{latest: map[zyre.ID]claimPair{}, proven: make(chan struct{})},
 		prefetching: map[zyre.ID]signal{},
 		noticed:     map[string][]string{},
@@ -291,9 +289,7 @@ func (c *Chat) Stop(ctx context.Context) (err error) {
 		c.running.Wait()
 		c.commitAllDrafts(ctx)
 		_ = c.save() // Closing the node may take long, and be interrupted. Close reports a failure.
-		if c.box != nil {
-			err = c.box.Close(ctx)
-		}
+		err = c.outbox.CloseBox(ctx)
 		if c.mesh != nil {
 			err = errors.Join(err, c.mesh.Close(ctx))
 		}

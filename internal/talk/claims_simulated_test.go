@@ -11,6 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/talk/attachments"
 	"github.com/zyremesh/go-zyre/internal/talk/model"
+	"github.com/zyremesh/go-zyre/internal/talk/outbox"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
@@ -134,7 +135,7 @@ func TestARetriedWhisperWaitsForTheRightKey(t *testing.T) {
 		for member, isDelivered := range map[string]bool{"bob": false, "carol": true} {
 			e := &entry{Record: record{From: ann.seat().address(), To: carol.seat().address(), Text: "for " + member}}
 			e.Receiver.Member = member
-			_, err := ann.current().callUntilAnswered(t.Context(), e, nil, time.Minute)
+			_, err := ann.current().callUntilAnswered(outbox.New().Begin(t.Context(), e), e, time.Minute)
 			check.Equal(t, e.Text+" is delivered", err == nil, isDelivered)
 		}
 		carol.want(Whispers, "for carol")

@@ -12,6 +12,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/talk/history"
 	"github.com/zyremesh/go-zyre/internal/talk/model"
+	"github.com/zyremesh/go-zyre/internal/talk/outbox"
 )
 
 // A deletion is a record without content that takes the place of a message: it has the same audience, author
@@ -22,8 +23,6 @@ const DeletionCaveat = "Older versions of the chat, other programs and saved fil
 
 // ErrNotErased means that Delete succeeded, except that it could not write to the disk.
 var ErrNotErased = errors.New("the message was removed from the conversation, but stays on this chat's disk until saving works again")
-
-var errCanceled = errors.New("the whisper was canceled")
 
 // checkDeletable returns an error unless the seat may delete an entry that it sees. The caller must hold mu.
 func (s *Seat) checkDeletable(e *entry) error {
@@ -100,11 +99,9 @@ func (s *Seat) beginDeletion(ids []string) (entries []*entry, _ error) {
 		entries = append(entries, c.copiesOf(e)...)
 	}
 	for _, e := range entries {
-		if cancel := c.outbox.waiting[e]; cancel != nil {
-			cancel(errCanceled)
-		}
+		c.outbox.Cancel(e, outbox.ErrDeleted)
 		if e.Letter != "" {
-			c.deletedLetters = append(c.deletedLetters, e.Letter)
+			c.outbox.EraseLater(e.Letter)
 			c.profileChanged()
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/talk/history"
+	"github.com/zyremesh/go-zyre/internal/talk/outbox"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -56,7 +57,7 @@ func TestAGuestsDeletionsCountAsWaitingWhispers(t *testing.T) {
 			ann.must(s.Whisper(t.Context(), to, "hi"))
 			ann.must(s.Delete(t.Context(), s.Messages(Whispers, 1)[0].ID))
 			time.Sleep(time.Second)
-			check.Equal(t, "the place is free", ann.current().checkOutbox(s.address(), to, maxWaiting) == nil, s != mia)
+			check.Equal(t, "the place is free", ann.current().checkOutbox(s.address(), to, outbox.MaxWaiting) == nil, s != mia)
 		}
 	})
 }

@@ -116,7 +116,7 @@ func TestDeletedLettersAreErasedAfterABoxFailure(t *testing.T) {
 		ann := addDesk(t, lan, "ann")
 		addDesk(t, lan, "bob").Stop()
 		ann.whisper("bob", "secret")
-		ann.must(ann.current().box.Close(t.Context()))
+		ann.must(ann.current().outbox.CloseBox(t.Context()))
 		check.Equal(t, "failed", ann.seat().Delete(t.Context(), ann.want(Whispers, "secret")[0].ID) != nil, true)
 		check.Equal(t, "files", ann.filesWith("secret"), boxFile)
 		ann.restart()

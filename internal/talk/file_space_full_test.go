@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/talk/outbox"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -57,8 +58,8 @@ func TestAWhisperedBatchIsSentWholeOrNotAtAll(t *testing.T) {
 		bob.Stop()
 		c := ann.current()
 		c.mu.Lock()
-		for range maxWaiting - 1 {
-			c.outbox.waiting[&entry{Record: record{From: c.host.address(), To: bob.seat().address()}}] = func(error) {}
+		for range outbox.MaxWaiting - 1 {
+			c.outbox.Begin(c.ctx, &entry{Record: record{From: c.host.address(), To: bob.seat().address()}}).End()
 		}
 		c.mu.Unlock()
 		to, err := ann.seat().Find("bob")

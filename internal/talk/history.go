@@ -43,7 +43,7 @@ func (c *Chat) apply(effects history.Effects) {
 // dropCopies schedules the attachment and the letter of an expired or evicted entry to be erased.
 func (c *Chat) dropCopies(e *entry) {
 	c.dropAttachment(e)
-	if e.Letter != "" && c.box != nil {
-		c.deletedLetters = append(c.deletedLetters, e.Letter)
+	if e.Letter != "" && c.outbox.HasBox() {
+		c.outbox.EraseLater(e.Letter)
 	}
 }

@@ -3,13 +3,12 @@ package talk
 import (
 	"context"
 	"errors"
-	"log/slog"
 	"path/filepath"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
-	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
 	"github.com/zyremesh/go-zyre/internal/talk/model"
+	"github.com/zyremesh/go-zyre/internal/talk/outbox"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -18,39 +17,6 @@ import (
 // retryDelay is the delay before a failed call is retried.
 const retryDelay = time.Second
 
-var errGone = errors.New("the receiver has left permanently")
-
-// An outbox tracks undelivered whispers. Normally each one is carried by a letter, which survives
-// restarts. If there is no letter box or its disk is full, a plain call is retried while the chat runs.
-type outbox struct {
-	waiting  map[*entry]context.CancelCauseFunc
-	lastCall map[zyre.ID]chan struct{} // closed when the latest whisper to that node is settled; keeps calls in order
-	settled  chan struct{}             // closed and replaced whenever a whisper is settled
-}
-
-func newOutbox() outbox {
-	return outbox{waiting: map[*entry]context.CancelCauseFunc{}, lastCall: map[zyre.ID]chan struct{}{}, settled: make(chan struct{})}
-}
-
-// cancelFor fails all whispers to a node.
-func (o *outbox) cancelFor(id zyre.ID) {
-	for e, cancel := range o.waiting {
-		if e.To.Node == id {
-			cancel(errGone)
-		}
-	}
-}
-
-// count returns how many of the whispers match.
-func (o *outbox) count(matches func(*entry) bool) (n int) {
-	for e := range o.waiting {
-		if matches(e) {
-			n++
-		}
-	}
-	return n
-}
-
 // openBox opens the letter box, if the chat has a state directory. Whispers that the box has lost are sent
 // again from the history.
 func (c *Chat) openBox() error {
@@ -58,9 +24,7 @@ func (c *Chat) openBox() error {
 		return nil
 	}
 	path := filepath.Join(c.state.dir, boxFile)
-	options := letters.Options{Logger: slog.New(slog.DiscardHandler)}
-	wasDamaged := boxfile.Reclaim(path) != ""
-	box, err := letters.Open(c.mesh, path, options)
+	wasDamaged, err := c.outbox.OpenBox(c.mesh, path)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if wasDamaged {
@@ -69,7 +33,6 @@ func (c *Chat) openBox() error {
 	if err != nil {
 		c.notice("Cannot store undelivered whispers: %v.", err)
 	}
-	c.box = box
 	return err
 }
 
@@ -91,7 +54,7 @@ func (c *Chat) postWhisper(ctx context.Context, e *entry, isPersistent bool) err
 // postLetter marks a new entry as waiting, and stores a letter for it if the chat has a box.
 func (c *Chat) postLetter(ctx context.Context, e *entry, life time.Duration) {
 	e.State = Waiting
-	if c.box == nil {
+	if !c.outbox.HasBox() {
 		return
 	}
 	letter := letters.Letter{To: e.To.Node, Member: e.Receiver.Member, Service: c.serviceName, Body: c.envelopeOf(e)}
@@ -99,7 +62,7 @@ func (c *Chat) postLetter(ctx context.Context, e *entry, life time.Duration) {
 		letter.Expires = c.now().Add(life)
 	}
 	var err error
-	e.Letter, err = c.box.Post(ctx, letter)
+	e.Letter, err = c.outbox.Post(ctx, letter)
 	if err != nil {
 		c.mu.Lock()
 		defer c.mu.Unlock()
@@ -121,30 +84,21 @@ func (c *Chat) trackWhisper(e *entry, life time.Duration) {
 	if c.ctx.Err() != nil {
 		return
 	}
-	ctx, cancel := context.WithCancelCause(c.ctx)
-	c.outbox.waiting[e] = cancel
-	before := c.outbox.lastCall[e.To.Node]
-	done := make(chan struct{})
-	c.outbox.lastCall[e.To.Node] = done
+	d := c.outbox.Begin(c.ctx, e)
 	c.running.Go(func() {
-		defer close(done)
-		defer cancel(nil)
-		answer, err := c.awaitLetter(ctx, e.Letter)
+		answer, err := d.AwaitLetter()
 		if errors.Is(err, letters.ErrUnknown) {
-			answer, err = c.callUntilAnswered(ctx, e, before, life)
+			answer, err = c.callUntilAnswered(d, e, life)
 		}
 		c.mu.Lock()
 		c.finishWhisper(e, State(answer), err)
 		c.mu.Unlock()
-		wasStopped := errors.Is(err, errCanceled) || errors.Is(err, errWithdrawn)
-		if before != nil && wasStopped {
-			<-before // the next whisper must not overtake the previous one
+		if errors.Is(err, outbox.ErrDeleted) || errors.Is(err, outbox.ErrWithdrawn) {
+			d.AwaitTurn(context.Background()) // the next whisper must not overtake the previous one
 		}
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		if c.outbox.lastCall[e.To.Node] == done {
-			delete(c.outbox.lastCall, e.To.Node)
-		}
+		d.End()
 	})
 }
 
@@ -153,7 +107,7 @@ func (c *Chat) finishWhisper(e *entry, answer State, err error) {
 	switch {
 	case err != nil && c.ctx.Err() != nil:
 		return // the chat is closing; the next run resumes the whisper
-	case errors.Is(err, errCanceled): // Delete removes the entry
+	case errors.Is(err, outbox.ErrDeleted): // Delete removes the entry
 	case err != nil:
 		c.settle(e, Failed, err.Error())
 	case answer == Held:
@@ -161,42 +115,15 @@ func (c *Chat) finishWhisper(e *entry, answer State, err error) {
 	default:
 		c.settle(e, Delivered, "")
 	}
-	delete(c.outbox.waiting, e)
-	close(c.outbox.settled)
-	c.outbox.settled = make(chan struct{})
+	c.outbox.Settle(e)
 }
 
-// awaitLetter returns the answer to a letter. It returns letters.ErrUnknown if the box is not delivering
-// that letter, so that the caller falls back to a call.
-func (c *Chat) awaitLetter(ctx context.Context, key string) ([]byte, error) {
-	if c.box == nil || key == "" {
-		return nil, letters.ErrUnknown
-	}
-	answer, err := c.box.Answer(ctx, key)
-	var refusal *service.Failure
-	switch cause := context.Cause(ctx); {
-	case err == nil, errors.Is(err, letters.ErrExpired), errors.As(err, &refusal):
-		return answer, err
-	case errors.Is(cause, errGone), errors.Is(cause, errWithdrawn):
-		if errors.Is(c.box.Cancel(c.ctx, key), letters.ErrSettled) {
-			return c.box.Answer(c.ctx, key)
-		}
-		return nil, cause
-	}
-	return nil, letters.ErrUnknown // the box has failed; the receiver recognizes a repeated whisper
-}
-
-// callUntilAnswered delivers a whisper without a letter. It first waits for before, so that whispers
+// callUntilAnswered delivers a whisper without a letter. It first waits for its turn, so that whispers
 // arrive in order.
-func (c *Chat) callUntilAnswered(ctx context.Context, e *entry, before <-chan struct{}, life time.Duration) ([]byte, error) {
-	ctx, cancel := context.WithTimeoutCause(ctx, life, errors.New("the receiver did not reconnect in time"))
+func (c *Chat) callUntilAnswered(d *outbox.Delivery, e *entry, life time.Duration) ([]byte, error) {
+	ctx, cancel := context.WithTimeoutCause(d.Context(), life, errors.New("the receiver did not reconnect in time"))
 	defer cancel()
-	if before != nil {
-		select {
-		case <-before:
-		case <-ctx.Done():
-		}
-	}
+	d.AwaitTurn(ctx)
 	isHere := func() bool {
 		p, ok := c.node.Peer(e.To.Node)
 		identity, _ := c.node.Identity(e.To.Node)
@@ -228,18 +155,18 @@ func (c *Chat) callUntilAnswered(ctx context.Context, e *entry, before <-chan st
 func (c *Chat) AwaitWhispers(ctx context.Context) int { return c.awaitWhispers(ctx, 0) }
 
 // AwaitOutbox waits until the host's whispers to online people leave room for more, or until ctx ends.
-func (c *Chat) AwaitOutbox(ctx context.Context) { c.awaitWhispers(ctx, maxWaiting/10) }
+func (c *Chat) AwaitOutbox(ctx context.Context) { c.awaitWhispers(ctx, outbox.MaxWaiting/10) }
 
 // awaitWhispers is like AwaitWhispers, but returns once at most that many are on their way.
 func (c *Chat) awaitWhispers(ctx context.Context, most int) int {
 	for {
 		c.mu.Lock()
-		waiting := c.outbox.count(func(e *entry) bool { return c.host.wrote(e) && !e.IsDeletion() })
-		inFlight := c.outbox.count(func(e *entry) bool {
+		waiting := c.outbox.Count(func(e *entry) bool { return c.host.wrote(e) && !e.IsDeletion() })
+		inFlight := c.outbox.Count(func(e *entry) bool {
 			_, isHere := c.node.Peer(e.To.Node)
 			return isHere && c.host.wrote(e)
 		})
-		settled := c.outbox.settled
+		settled := c.outbox.Settled()
 		c.mu.Unlock()
 		if inFlight <= most || ctx.Err() != nil || c.ctx.Err() != nil {
 			return waiting

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/talk/outbox"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -16,7 +17,7 @@ func TestAwaitOutboxKeepsAScriptBelowTheLimit(t *testing.T) {
 		bob := addDesk(t, lan, "bob", func(d *desk) { d.stateless = true })
 		lan.SetLink(ann.Host, bob.Host, zyretest.Link{Delay: 10 * time.Millisecond})
 		to := bob.seat().Self()
-		for range maxWaiting + 1 {
+		for range outbox.MaxWaiting + 1 {
 			ann.current().AwaitOutbox(t.Context())
 			ann.must(ann.seat().Whisper(t.Context(), to, "text"))
 		}

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/internal/talk/model"
+	"github.com/zyremesh/go-zyre/internal/talk/outbox"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
@@ -70,7 +71,7 @@ func skipNote(e *entry) string {
 		return ""
 	case isWithdrawn(e):
 		return "canceled for " + QuoteName(e.Receiver.Name)
-	case hasGuestLeft, e.Reason == errGone.Error():
+	case hasGuestLeft, e.Reason == outbox.ErrGone.Error():
 		return QuoteName(e.Receiver.Name) + " has left"
 	}
 	return ""
@@ -185,7 +186,7 @@ func (s *Seat) checkParty(party *Party, count int) error {
 	if _, isListed := model.FindParticipant(party.all, s.address()); !isListed {
 		return errors.New("you are not part of this private conversation")
 	}
-	if most := maxWaiting / (len(party.all) - 1); count > most {
+	if most := outbox.MaxWaiting / (len(party.all) - 1); count > most {
 		return fmt.Errorf("send at most %d files at a time to this many people", most)
 	}
 	// One full queue fails only that member's copy.

@@ -140,7 +140,7 @@ func (c *Chat) exited(p *peer, reason string) {
 	// After a timeout the process may still be running, and can reconnect with the same ID.
 	hasTerminated := reason == zyre.ReasonGoodbye || reason == zyre.ReasonRefused
 	if hasTerminated && !p.isPersistent {
-		c.outbox.cancelFor(p.id)
+		c.outbox.CancelFor(p.id)
 	}
 }
 

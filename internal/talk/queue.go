@@ -4,53 +4,22 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 
 	"github.com/zyremesh/go-zyre/internal/talk/model"
+	"github.com/zyremesh/go-zyre/internal/talk/outbox"
 )
-
-const (
-	// maxWaiting limits a seat's undelivered whispers to one person.
-	maxWaiting = 1000
-	// maxWaitingTotal limits them for all people together. Those who are online can exceed it by maxWaiting.
-	maxWaitingTotal = 5 * maxWaiting
-)
-
-// errWithdrawn is the Reason of a whisper whose queue was canceled. Unlike errCanceled, it keeps the entry.
-var errWithdrawn = errors.New("canceled")
 
 // IsCanceled reports whether CancelQueue has stopped the delivery of a whisper to its only recipient.
-func (m Message) IsCanceled() bool { return m.State == Failed && m.Reason == errWithdrawn.Error() }
+func (m Message) IsCanceled() bool {
+	return m.State == Failed && m.Reason == outbox.ErrWithdrawn.Error()
+}
 
 // checkOutbox returns an error unless a seat may queue count more whispers for a person.
 func (c *Chat) checkOutbox(from Address, to Who, count int) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	var total, waiting int
-	for e := range c.outbox.waiting {
-		// A guest's deletions count too, or whispering and deleting in turn would fill the box.
-		isCounted := from.Guest != "" || !e.IsDeletion()
-		if e.From != from || !isCounted {
-			continue
-		}
-		total++
-		if e.To == to.Address {
-			waiting++
-		}
-	}
-	totalLimit := maxWaitingTotal
-	if c.peers[to.Node] != nil {
-		totalLimit += maxWaiting
-	}
-	const advice = "wait until some have arrived, or cancel them"
-	switch {
-	case waiting+count > maxWaiting:
-		return fmt.Errorf("%d of your whispers to %s are undelivered, and the limit is %d: %s", waiting, QuoteName(to.Name), maxWaiting, advice)
-	case total+count > totalLimit:
-		return fmt.Errorf("%d of your whispers are undelivered, and the limit is %d: %s", total, totalLimit, advice)
-	}
-	return nil
+	return c.outbox.CheckLimits(from, to, count, c.peers[to.Node] != nil)
 }
 
 // A Queue counts the whispers and files of a seat that are waiting for one person, including those in private
@@ -74,7 +43,7 @@ func (s *Seat) Queues() (queues []Queue) {
 	defer c.mu.Unlock()
 	latest := map[Address]*entry{}
 	counts := map[Address]int{}
-	for e := range c.outbox.waiting {
+	for e := range c.outbox.Waiting() {
 		if !s.isQueued(e) {
 			continue
 		}
@@ -102,13 +71,13 @@ func (s *Seat) CancelQueue(ctx context.Context, to Address) (canceled int, _ err
 	}
 	for {
 		c.mu.Lock()
-		for len(entries) > 0 && c.outbox.waiting[entries[0]] == nil {
+		for len(entries) > 0 && !c.outbox.IsWaiting(entries[0]) {
 			if isWithdrawn(entries[0]) {
 				canceled++
 			}
 			entries = entries[1:]
 		}
-		settled := c.outbox.settled
+		settled := c.outbox.Settled()
 		c.mu.Unlock()
 		if len(entries) == 0 {
 			break
@@ -134,13 +103,13 @@ func (s *Seat) withdraw(to Address) (entries []*entry, _ error) {
 	if err := s.checkSeated(); err != nil {
 		return nil, err
 	}
-	for e, cancel := range s.chat.outbox.waiting {
+	for e := range s.chat.outbox.Waiting() {
 		if e.To == to && s.isQueued(e) {
-			cancel(errWithdrawn)
+			s.chat.outbox.Cancel(e, outbox.ErrWithdrawn)
 			entries = append(entries, e)
 		}
 	}
 	return entries, nil
 }
 
-func isWithdrawn(e *entry) bool { return e.State == Failed && e.Reason == errWithdrawn.Error() }
+func isWithdrawn(e *entry) bool { return e.State == Failed && e.Reason == outbox.ErrWithdrawn.Error() }

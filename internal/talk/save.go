@@ -2,6 +2,7 @@ package talk
 
 import (
 	"cmp"
+	"context"
 	"path/filepath"
 	"strings"
 	"time"
@@ -109,6 +110,15 @@ func (c *Chat) save() error {
 		c.emit(Event{Kind: PeopleChanged})
 	}
 	st.failing = err != nil
+	return err
+}
+
+// eraseLetters erases the letters of deleted whispers. The caller must hold state.saving.
+func (c *Chat) eraseLetters() error {
+	hasErased, err := c.outbox.EraseLetters(context.WithoutCancel(c.ctx), &c.mu)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.state.profileDirty = c.state.profileDirty || hasErased
 	return err
 }
 

@@ -203,13 +203,13 @@ func (c *Chat) applyProfile(p profile, cfg *zyre.Config) {
 	}
 	c.restoreDevices(p.Devices)
 	c.recentWhispers = p.RecentWhispers
-	c.deletedLetters = p.DeletedLetters
+	c.outbox.EraseLater(p.DeletedLetters...)
 }
 
 // currentProfile returns the profile as JSON. The caller must hold mu.
 func (c *Chat) currentProfile() []byte {
 	p := profile{Version: stateVersion, Rooms: c.joined, RecentWhispers: c.recentWhispers}
-	p.DeletedLetters = c.deletedLetters
+	p.DeletedLetters = c.outbox.Unerased()
 	if self := c.host.who(); !self.IsAuthenticated() { // the roster may give this key another name
 		p.Name = self.Name
 	}

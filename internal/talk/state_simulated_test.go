@@ -74,7 +74,7 @@ func TestDamagedState(t *testing.T) {
 			ann.wantNotice(notice)
 		}
 		ann.whisper("bob", "still here")
-		if ann.current().box == nil {
+		if !ann.current().outbox.HasBox() {
 			t.Error("there is no new box")
 		}
 		bob.want(Whispers, "still here")
@@ -155,7 +155,7 @@ func TestAWhisperSurvivesABoxFailure(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		ann := addDesk(t, lan, "ann")
 		bob := addDesk(t, lan, "bob")
-		ann.must(ann.current().box.Close(t.Context()))
+		ann.must(ann.current().outbox.CloseBox(t.Context()))
 		ann.whisper("bob", "psst")
 		ann.wantNotice("Cannot store a whisper")
 		bob.want(Whispers, "psst")

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/talk/model"
+	"github.com/zyremesh/go-zyre/internal/talk/outbox"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -151,7 +152,7 @@ func TestUndeliveredWhispersAreLimitedPerSeat(t *testing.T) {
 	bob := f.enter(bobID, "bob", version, flagPersistent).who()
 	mia := f.admit(miaID, "Mia")
 	for range 999 {
-		f.outbox.waiting[&entry{Record: record{From: mia.address(), To: bob.Address}}] = func(error) {}
+		f.outbox.Begin(f.ctx, &entry{Record: record{From: mia.address(), To: bob.Address}}).End()
 	}
 	f.must(mia.Whisper(t.Context(), bob, "last"))
 	if err := mia.Whisper(t.Context(), bob, "one more"); err == nil || !strings.Contains(err.Error(), "1000 of your whispers") {
@@ -173,11 +174,15 @@ func TestWhispersFailOnlyWhenTheirReceiverCannotReturn(t *testing.T) {
 	} {
 		f := newFixture(t)
 		f.enter(bobID, "bob", version, tt.flag)
-		failed := map[zyre.ID]bool{}
+		deliveries := map[zyre.ID]*outbox.Delivery{}
 		for _, id := range []zyre.ID{bobID, carolID} {
-			f.outbox.waiting[&entry{Record: record{To: Address{Node: id}}}] = func(error) { failed[id] = true }
+			deliveries[id] = f.outbox.Begin(f.ctx, &entry{Record: record{To: Address{Node: id}}})
 		}
 		f.handle(&zyre.Event{Kind: zyre.Exit, Peer: bobID, Reason: tt.reason})
+		failed := map[zyre.ID]bool{}
+		for id, d := range deliveries {
+			failed[id] = d.Context().Err() != nil
+		}
 		if failed[bobID] != tt.fails || failed[carolID] || f.peers[bobID] != nil {
 			t.Errorf("%+v: failed %v", tt, failed)
 		}

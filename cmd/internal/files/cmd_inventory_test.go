@@ -47,16 +47,26 @@ func TestRecorderServesMetricsAndLocksItsFile(t *testing.T) {
 func TestFleetMetrics(t *testing.T) {
 	policy := access.OfRoster([]access.Member{
 		{Key: curve.Key{1}, Name: "gw"}, {Key: curve.Key{2}, Name: `la"mp`, Roles: []string{"a", "b"}}, {Key: curve.Key{3}, Name: "new"},
+		{Key: curve.Key{4}, Name: "ok"}, {Key: curve.Key{5}, Name: "full"},
 	}, nil, nil)
 	files := []engine.Item{{State: engine.Failed}, {State: engine.Refused}, {State: engine.OK}, {State: engine.Waiting}}
+	run := rollout.Position{Run: "A"}
 	page := fleetMetrics(access.NewGuard(zyre.ID{}, curve.Key{1}, policy, nil), map[curve.Key]rollout.FleetEntry{
-		{2}: {Seen: rollout.Moment{Unix: 1e9}, Inboxes: []rollout.Snapshot{{Inventory: rollout.Inventory{Files: files}}}},
-	})
-	const want = `zyre_device_online{device="gw",roles=""} 1
+		{2}: {Seen: rollout.Moment{Unix: 1e9}, Inboxes: []rollout.Snapshot{{Position: run, Inventory: rollout.Inventory{Files: files}}}},
+		{4}: {Inboxes: []rollout.Snapshot{{Position: run}}},
+		{5}: {Inboxes: []rollout.Snapshot{{Position: run, Omitted: 1}}},
+	}, true)
+	const want = `zyre_device_online{device="full",roles=""} 0
+zyre_device_online{device="gw",roles=""} 1
 zyre_device_online{device="la\"mp",roles="a,b"} 0
 zyre_device_online{device="new",roles=""} 0
+zyre_device_online{device="ok",roles=""} 0
 zyre_device_last_seen_timestamp_seconds{device="la\"mp",roles="a,b"} 1000000000
 zyre_device_failed_installs{device="la\"mp",roles="a,b"} 2
+zyre_device_failed_installs{device="ok",roles=""} 0
+zyre_device_unknown{device="full",roles="",reason="limit"} 1
+zyre_device_unknown{device="la\"mp",roles="a,b",reason="unfinished"} 1
+zyre_recorder_unsaved 1
 `
 	if got := regexp.MustCompile(`#.*\n`).ReplaceAllString(string(page), ""); got != want {
 		t.Errorf("got:\n%s", page)

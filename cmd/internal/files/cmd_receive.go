@@ -98,7 +98,7 @@ func NewReceive() *cobra.Command {
 				return err
 			}
 			flags.ExtraHeaders = map[string]string{rollout.Header: part}
-			flags.ExtraGroups = []string{rollout.OrdersGroup, rollout.SnapshotsGroup, rollout.ReinstallGroup}
+			flags.ExtraGroups = []string{rollout.OrdersGroup, rollout.SnapshotsGroup, rollout.ReinstallGroup, rollout.FailuresGroup}
 			if preserve {
 				flags.ExtraGroups = append(flags.ExtraGroups, rollout.DirsGroup)
 			}

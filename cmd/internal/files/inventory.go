@@ -42,6 +42,8 @@ type device struct {
 	Hidden  int    `json:"hidden,omitempty"`
 	// Running is from "zyre receive --version-file". It is empty if it is unknown or hidden.
 	Running string `json:"running,omitempty"`
+	// Unknown is why the device may have failures that Files does not show.
+	Unknown rollout.Unknown `json:"unknown,omitempty"`
 	// Unsupported means that the receiver cannot list its files.
 	Unsupported bool   `json:"unsupported,omitempty"`
 	Error       string `json:"error,omitempty"`   // why Files is empty or incomplete
@@ -52,6 +54,7 @@ type device struct {
 
 	LastSeen   time.Time `json:"last_seen,omitzero"`
 	MaybeLater bool      `json:"maybe_later,omitempty"` // it may have been seen after LastSeen
+	Reported   time.Time `json:"reported,omitzero"`     // when Files arrived
 	Recorded   bool      `json:"recorded,omitempty"`    // Files is known
 	Omitted    int       `json:"omitted,omitempty"`     // number of files that exceed the recorder's limits
 
@@ -69,6 +72,8 @@ type file struct {
 	Reason string       `json:"reason,omitempty"`
 	// Installed is the last version for which the command succeeded.
 	Installed engine.Version `json:"installed,omitzero"`
+	// NotStored means that the receiver has refused this version. Another one may be listed before it.
+	NotStored bool `json:"not_stored,omitempty"`
 }
 
 // runInventory waits for receivers to connect, and prints the files of each. The node must discard its
@@ -125,6 +130,7 @@ func fetch(ctx context.Context, m *service.Mesh, p *zyre.Peer, timeout time.Dura
 	d.label = console.NameWithID(d.Device, p.ID)
 	if !rollout.KeepsOrder(p) {
 		d.Unsupported = true
+		d.Unknown = rollout.UnknownRelease
 		d.Error = "cannot list its files: it is a release of zyre before 0.3.0, or another program"
 		return d
 	}
@@ -138,6 +144,10 @@ func fetch(ctx context.Context, m *service.Mesh, p *zyre.Peer, timeout time.Dura
 	}
 	d.Hidden = inventory.Hidden
 	d.Running = inventory.Running
+	d.Unknown = inventory.Unknown()
+	if err == nil && !rollout.ListsFailures(p) {
+		d.Unknown = cmp.Or(d.Unknown, rollout.UnknownRelease)
+	}
 	for _, item := range inventory.Files {
 		d.Files = append(d.Files, fileOf(&item))
 	}
@@ -146,6 +156,7 @@ func fetch(ctx context.Context, m *service.Mesh, p *zyre.Peer, timeout time.Dura
 
 func fileOf(item *engine.Item) file {
 	f := file{Group: item.Group, File: item.Name, SHA256: item.SHA256, Result: item.State, Exit: item.Exit, Reason: item.Reason}
+	f.NotStored = item.NotStored
 	f.Label = engine.CleanLabel(item.Label)
 	f.Installed = engine.Version{SHA256: item.Installed.SHA256, Label: engine.CleanLabel(item.Installed.Label)}
 	// JSON cannot represent the years that a broken clock may report.
@@ -203,6 +214,10 @@ func (d *device) print(out *console.Printer) {
 	if d.Omitted > 0 {
 		out.Linef("  %s not recorded: the inbox exceeds the recorder's limit", console.Count(d.Omitted, "file"))
 	}
+	isExplained := d.Unsupported || d.Unknown == rollout.UnknownHidden || d.Unknown == rollout.UnknownLimit && d.Omitted > 0
+	if d.Unknown != "" && !isExplained {
+		out.Linef("  state unknown: %s", d.Unknown.Explain())
+	}
 }
 
 func (f file) String() string {
@@ -221,6 +236,9 @@ func (f file) row(v engine.Version, status, reason string) string {
 	}
 	if v.Label != "" {
 		name += " (" + v.Label + ")"
+	}
+	if f.NotStored {
+		name += ", not stored"
 	}
 	if reason != "" {
 		name += ": " + reason

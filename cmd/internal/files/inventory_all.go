@@ -70,6 +70,10 @@ func missingMembers(node *zyre.Node, receivers []zyre.Peer, fleet map[curve.Key]
 // addRecord fills in what has been recorded about a device.
 func (d *device) addRecord(entry *rollout.FleetEntry) {
 	d.LastSeen = entry.Seen.Time()
+	d.Unknown = entry.Unknown()
+	if !entry.Listed.OrLater {
+		d.Reported = entry.Listed.Time()
+	}
 	d.MaybeLater = entry.Seen.OrLater
 	d.Recorded = len(entry.Inboxes) > 0
 	d.Unsupported = !d.Recorded && entry.Listed.HasHappened()

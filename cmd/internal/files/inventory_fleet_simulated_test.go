@@ -104,7 +104,7 @@ func (f *fleet) deviceConfig(name string) zyre.Config {
 	cfg := f.Config(name)
 	cfg.Leaf = true
 	cfg.Headers = map[string]string{rollout.Header: rollout.Runs}
-	cfg.Groups = []string{rollout.OrdersGroup, rollout.SnapshotsGroup, rollout.ReinstallGroup}
+	cfg.Groups = []string{rollout.OrdersGroup, rollout.SnapshotsGroup, rollout.ReinstallGroup, rollout.FailuresGroup}
 	return cfg
 }
 

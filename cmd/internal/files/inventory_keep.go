@@ -24,7 +24,7 @@ func runRecorder(ctx context.Context, m *service.Mesh, path, metricsAddress stri
 	var listener net.Listener
 	if metricsAddress != "" {
 		if listener, err = new(net.ListenConfig).Listen(ctx, "tcp", metricsAddress); err != nil {
-			return fmt.Errorf("--metrics: %w", err)
+			return fmt.Errorf("--metrics: %w", rollout.ExplainFileLimit(err))
 		}
 		defer listener.Close() // nothing is written to it
 	}
@@ -34,7 +34,8 @@ func runRecorder(ctx context.Context, m *service.Mesh, path, metricsAddress stri
 	}
 	where := console.Escape(path)
 	if listener != nil {
-		defer serveMetrics(ctx, listener, func() []byte { return fleetMetrics(hooks.Guard(node), recorder.Fleet()) })()
+		page := func() []byte { return fleetMetrics(hooks.Guard(node), recorder.Fleet(), recorder.IsUnsaved()) }
+		defer serveMetrics(ctx, listener, page, node.Logger())()
 		where += ", with metrics at http://" + listener.Addr().String() + "/metrics"
 	}
 	return recorder.Run(ctx, func() error {

@@ -72,15 +72,16 @@ func TestRun(t *testing.T) {
 			{"group":"G","name":"cfg","sha256":"ab","time":999999999999,"state":"stored"}]}`)
 		const wantJSON = `{"type":"INVENTORY","device":"lamp","peer":"ID","command":true,"files":[` +
 			`{"file":"fw","sha256":"0123456789abcdef","time":"1970-01-02T00:00:00Z","result":"failed","exit":3,"reason":"no\nroom"},` +
-			`{"group":"G","file":"cfg","sha256":"ab","result":"stored"}],"hidden":2}
-{"type":"INVENTORY","device":"old","peer":"ID","command":false,"files":[],"unsupported":true,` +
+			`{"group":"G","file":"cfg","sha256":"ab","result":"stored"}],"hidden":2,"unknown":"hidden"}
+{"type":"INVENTORY","device":"old","peer":"ID","command":false,"files":[],"unknown":"release","unsupported":true,` +
 			`"error":"cannot list its files: it is a release of zyre before 0.3.0, or another program"}
 `
 		if text, failure := run(t, desk, true); text != wantJSON || failure != "" {
 			t.Errorf("got %q and\n%s", failure, text)
 		}
 
-		start(lan, "empty", role(rollout.Stores, rollout.OrdersGroup), "{}")
+		start(lan, "empty", role(rollout.Stores, rollout.OrdersGroup, rollout.FailuresGroup), "{}")
+		start(lan, "released", role(rollout.Stores, rollout.OrdersGroup), "{}")
 		start(lan, "secret", role(rollout.Stores, rollout.OrdersGroup), `{"hidden":1}`)
 		start(lan, "stuck", role(rollout.Stores, rollout.OrdersGroup), "")
 		const want = `empty ID
@@ -91,6 +92,9 @@ lamp ID
   2 files hidden: you are not allowed to publish them to this receiver
 old ID
   cannot list its files: it is a release of zyre before 0.3.0, or another program
+released ID
+  no files
+  state unknown: a failed update may not be listed, because the device or its recorder runs release 0.5.0 or earlier
 secret ID
   1 file hidden: you are not allowed to publish it to this receiver
 stuck ID

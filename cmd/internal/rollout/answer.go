@@ -73,6 +73,9 @@ func (r *Receiver) openQuery(call *service.Request, req request, updated chan st
 		asked[i].File = file
 		if err := r.inbox.Expects(call.Caller, call.CallerKey, hooks.File(file)); err != nil {
 			asked[i].Declined = console.WithoutPackages(err.Error())
+			if req.Expected && !errors.Is(err, zyre.ErrUnknownPeer) {
+				r.refuse(call, file, asked[i].Declined)
+			}
 		} else if len(req.Offers) > 0 && r.inbox.MayReplace(call.Caller, hooks.File(file)) {
 			asked[i].Offer = req.Offers[i]
 		}
@@ -94,7 +97,7 @@ func (r *Receiver) openQuery(call *service.Request, req request, updated chan st
 func (r *Receiver) inspect(ctx context.Context, from zyre.ID, file engine.File) (found engine.Finding) {
 	var err error
 	found.Intact, err = r.inbox.Has(ctx, from, hooks.File(file))
-	if err != nil {
+	if err != nil && ctx.Err() == nil && !errors.Is(err, zyre.ErrUnknownPeer) { // otherwise, the publisher has left
 		found.Problem = WithAdvice(console.WithoutPackages(err.Error()))
 	}
 	if !found.Intact && r.command != nil {

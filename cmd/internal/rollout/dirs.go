@@ -19,18 +19,28 @@ import (
 // join it at startup.
 const DirsGroup = partPrefix + "directories"
 
+// maxDirsOffer limits an offer of directories, in bytes, because decoding multiplies its size. Package content
+// has the same limit.
+const maxDirsOffer = 64 << 10
+
 // ConfirmsDirs reports whether a peer is in DirsGroup.
 func ConfirmsDirs(p *zyre.Peer) bool { return slices.Contains(p.Groups, DirsGroup) }
 
 // serveDirs responds once the directories of an offer would survive a power cut.
 func (r *Receiver) serveDirs(ctx context.Context, call *service.Request, offer []byte) ([]byte, error) {
-	var named struct{ File string }
-	if json.Unmarshal(offer, &named) != nil || named.File != "" {
+	var named struct {
+		File string
+		Dirs []struct{ Name string }
+	}
+	if len(offer) > maxDirsOffer || json.Unmarshal(offer, &named) != nil || named.File != "" {
 		return nil, service.Fail(codeMalformed, "the offer must contain only directories")
 	}
 	if err := r.content.Take(ctx, call.Caller, offer); err != nil {
-		return nil, service.Fail(codeConflict, WithAdvice(console.WithoutPackages(err.Error())))
+		refusal := WithAdvice(console.WithoutPackages(err.Error()))
+		r.noteDirs(call, named.Dirs, refusal)
+		return nil, service.Fail(codeConflict, refusal)
 	}
+	r.noteDirs(call, named.Dirs, "")
 	return nil, nil
 }
 

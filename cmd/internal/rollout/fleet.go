@@ -1,16 +1,19 @@
 package rollout
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"sync"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
@@ -27,10 +30,16 @@ const (
 	// maxEntry is the size limit of a FleetEntry as JSON, in bytes.
 	maxEntry = maxInboxes*maxSnapshot + 1024
 	// maxRecorders is the number of recorders that FetchFleet asks concurrently.
-	maxRecorders = 4
-	// tableTimeout is how long a recorder may send nothing.
-	tableTimeout = 30 * time.Second
+	maxRecorders = 16
+	// tableTimeout is how long a recorder may send nothing, in addition to a few round trips.
+	tableTimeout = 5 * time.Second
+	// minTableRate is the throughput below which a recorder times out although it sends something, in bytes per second.
+	minTableRate = 500
+	// tableGrace is the least time that the other recorders get once one has answered.
+	tableGrace = 2 * time.Second
 )
+
+var errSlowRecorder = errors.New("it is too slow")
 
 // FleetEntry is what is recorded about one member. Each part of a recorder's response has this form.
 type FleetEntry struct {
@@ -42,13 +51,17 @@ type FleetEntry struct {
 	// Listed is when Inboxes arrived or, if there are none, when a receiver connected that cannot report them.
 	Listed  Moment     `json:"listed,omitzero"`
 	Inboxes []Snapshot `json:"inboxes,omitempty"`
+	// Outdated means that a receiver was connected, but its latest state has not arrived.
+	Outdated bool `json:"outdated,omitempty"`
+
+	doubt Unknown // set by FetchFleet
 }
 
-// Failures returns the number of files for which the command has failed, or could not start.
+// Failures returns the number of listed files that have failed.
 func (e *FleetEntry) Failures() (n int) {
 	for _, inbox := range e.Inboxes {
 		for i := range inbox.Files {
-			if hasFailed(&inbox.Files[i]) {
+			if inbox.Files[i].HasFailed() {
 				n++
 			}
 		}
@@ -56,20 +69,9 @@ func (e *FleetEntry) Failures() (n int) {
 	return n
 }
 
-// merge adds what another recorder knows about the member.
-func (e *FleetEntry) merge(other *FleetEntry) {
-	e.Online = e.Online || other.Online
-	if other.Seen.isAfter(e.Seen) {
-		e.Seen = other.Seen
-	}
-	hasNewerFiles := other.Current
-	if other.Current == e.Current {
-		hasNewerFiles = other.Listed.isAfter(e.Listed)
-	}
-	if hasNewerFiles {
-		e.Current = other.Current
-		e.Listed = other.Listed
-		e.Inboxes = other.Inboxes
+func (m *member) entry() FleetEntry {
+	return FleetEntry{
+		Online: m.nodes > 0, Seen: m.seen, Current: len(m.watched) > 0, Listed: m.listed, Inboxes: m.inboxes, Outdated: m.isOutdated(),
 	}
 }
 
@@ -79,7 +81,7 @@ func (r *Recorder) Fleet() map[curve.Key]FleetEntry {
 	defer r.mu.Unlock()
 	fleet := make(map[curve.Key]FleetEntry, len(r.members))
 	for key, m := range r.members {
-		fleet[key] = FleetEntry{Online: m.nodes > 0, Seen: m.seen, Current: len(m.watched) > 0, Listed: m.listed, Inboxes: m.inboxes}
+		fleet[key] = m.entry()
 	}
 	return fleet
 }
@@ -126,48 +128,62 @@ func (r *Recorder) beginTable(key curve.Key) (end func(), ok bool) {
 
 // FetchFleet asks the connected recorders, and merges their answers. The node must have a roster. The
 // result is nil if no recorder has answered. There is an error for each one that has not, which matches
-// access.ErrDenied if the rules do not allow it to be a recorder.
+// access.ErrDenied if the rules do not allow it to be a recorder. Once one has answered, the others get
+// as much time again.
 func FetchFleet(ctx context.Context, m *service.Mesh) (fleet map[curve.Key]FleetEntry, problems []error) {
 	rule := &recorderRule{guard: hooks.Guard(m.Node())}
 	recorders := m.Node().PeersByGroup(naming.ServiceGroup + RecorderService)
 	// The order breaks ties in merge, so it must be the same for every caller.
 	order.Sort(recorders, func(a, b zyre.Peer) int { return strings.Compare(a.ID.String(), b.ID.String()) })
-	for batch := range slices.Chunk(recorders, maxRecorders) {
-		tables := make([]map[curve.Key]FleetEntry, len(batch))
-		errs := make([]error, len(batch))
-		var work sync.WaitGroup
-		for i := range batch {
-			work.Go(func() { tables[i], errs[i] = fetchTable(ctx, m, rule, identify(m.Node(), &batch[i])) })
-		}
-		work.Wait()
-		for i, table := range tables {
-			switch {
-			case errs[i] != nil:
-				problems = append(problems, fmt.Errorf("recorder %s: %w", console.NameWithID(batch[i].Name, batch[i].ID), errs[i]))
-			case fleet == nil:
-				fleet = table
-			default:
-				for key, entry := range table {
-					merged := fleet[key]
-					merged.merge(&entry)
-					fleet[key] = merged
-				}
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	connectTime := lookup.ConnectTime(m.Node())
+	began := time.Now()
+	grace := time.AfterFunc(math.MaxInt64, func() { cancel(errSlowRecorder) })
+	defer grace.Stop()
+	var first sync.Once
+	tables := make([]map[curve.Key]FleetEntry, len(recorders))
+	errs := make([]error, len(recorders))
+	slots := make(chan struct{}, maxRecorders)
+	var work sync.WaitGroup
+	for i := range recorders {
+		slots <- struct{}{}
+		work.Go(func() {
+			tables[i], errs[i] = fetchTable(ctx, m, rule, identify(m.Node(), &recorders[i]), tableTimeout+connectTime)
+			if errs[i] == nil {
+				first.Do(func() { grace.Reset(max(time.Since(began), tableGrace) + connectTime) })
 			}
-		}
+			<-slots
+		})
 	}
-	return fleet, problems
+	work.Wait()
+	var answers []map[curve.Key]FleetEntry
+	isComplete := true
+	for i, err := range errs {
+		if err == nil {
+			answers = append(answers, tables[i])
+			continue
+		}
+		problems = append(problems, fmt.Errorf("recorder %s: %w", console.NameWithID(recorders[i].Name, recorders[i].ID), err))
+		isComplete = isComplete && errors.Is(err, access.ErrDenied)
+	}
+	return mergeTables(answers, isComplete), problems
 }
 
-// fetchTable returns the entries of one recorder for the members of this node's roster.
-func fetchTable(ctx context.Context, m *service.Mesh, rule *recorderRule, peer engine.Identity) (map[curve.Key]FleetEntry, error) {
+// fetchTable returns the entries of one recorder for the members of this node's roster. timeout is an idle timeout.
+func fetchTable(ctx context.Context, m *service.Mesh, rule *recorderRule, peer engine.Identity, timeout time.Duration) (map[curve.Key]FleetEntry, error) {
 	if err := rule.check(peer.Key); err != nil {
 		return nil, err
 	}
 	table := map[curve.Key]FleetEntry{}
 	parts := 0
-	for body, err := range m.Stream(ctx, access.ResultsService, nil, append(onlyTo(peer), service.Patience(tableTimeout))...) {
+	deadline := time.Now().Add(timeout)
+	for body, err := range m.Stream(ctx, access.ResultsService, nil, append(onlyTo(peer), service.Patience(timeout))...) {
 		if err != nil {
-			return nil, err
+			return nil, cmp.Or(context.Cause(ctx), err)
+		}
+		if deadline = deadline.Add(time.Duration(len(body)) * time.Second / minTableRate); time.Now().After(deadline) {
+			return nil, errSlowRecorder
 		}
 		if parts++; parts > rosterfile.MaxMembers+1 || len(body) > maxEntry {
 			return nil, errors.New("its response is too large")

@@ -10,6 +10,8 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/fairshare"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/order"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -27,9 +29,13 @@ type Inventory struct {
 	Hidden int           `json:"hidden,omitempty"` // number of files that the caller may not publish there
 	// Running is the version that the device is running, or empty if that is unknown or hidden. It is untrusted text.
 	Running string `json:"running,omitempty"`
+
+	Arriving    int  `json:"arriving,omitempty"` // number of accepted versions that have neither arrived nor failed
+	HasUnlisted bool `json:"unlisted,omitempty"` // the receiver has refused more versions than it lists
+	IsUnsaved   bool `json:"unsaved,omitempty"`  // it cannot write to its disk, so it may have forgotten failures
 }
 
-// serveInventory lists the delivered files that the caller would be allowed to replace.
+// serveInventory lists the files that the caller would be allowed to replace.
 func (r *Receiver) serveInventory(ctx context.Context, call *service.Request) ([]byte, error) {
 	caller, _ := r.node.Peer(call.Caller) // If it has left, the call is canceled.
 	owner := fairshare.OwnerAt(call.CallerKey, caller.Endpoint)
@@ -37,27 +43,17 @@ func (r *Receiver) serveInventory(ctx context.Context, call *service.Request) ([
 		return nil, service.ErrBusy
 	}
 	defer r.apply(func() { r.listings.Add(owner, -1) })
-	for receipts := range slices.Chunk(r.inbox.Receipts(), engine.MaxFiles) {
-		var piece Inventory
-		for _, receipt := range receipts {
-			if !r.inbox.Shows(call.Caller, call.CallerKey, receipt.File) {
-				piece.Hidden++
-				continue
-			}
-			r.apply(func() { piece.Files = append(piece.Files, r.engine.Describe(engine.File(receipt.File))) })
-		}
-		body, err := json.Marshal(piece)
-		if err != nil {
-			return nil, err
-		}
-		if err := call.Send(ctx, body); err != nil {
+	all := inventoryOf(r.list(), func(f engine.File) bool { return r.inbox.Shows(call.Caller, call.CallerKey, hooks.File(f)) })
+	order.Sort(all.Files, compareItems)
+	for files := range slices.Chunk(all.Files, engine.MaxFiles) {
+		if err := call.Send(ctx, encode(Inventory{Files: files})); err != nil {
 			return nil, err
 		}
 	}
-	if running := r.runningFor(call); running != "" {
-		return encode(Inventory{Files: []engine.Item{}, Running: running}), nil
-	}
-	return nil, nil
+	all.Files = []engine.Item{}
+	all.Running = r.runningFor(call)
+	all.IsUnsaved = r.persist() != nil
+	return encode(all), nil
 }
 
 // begin counts another call of an owner, and reports whether there was room.
@@ -95,6 +91,9 @@ func FetchInventory(ctx context.Context, m *service.Mesh, p *zyre.Peer, progress
 		}
 		all.Files = append(all.Files, piece.Files...)
 		all.Hidden += piece.Hidden
+		all.Arriving = max(all.Arriving, piece.Arriving)
+		all.HasUnlisted = all.HasUnlisted || piece.HasUnlisted
+		all.IsUnsaved = all.IsUnsaved || piece.IsUnsaved
 		all.Running = cmp.Or(engine.CleanLabel(piece.Running), all.Running)
 		progressed()
 	}

@@ -75,9 +75,12 @@ func (m Moment) Time() time.Time { return plausible(time.Unix(m.Unix, 0).UTC()) 
 // HasHappened reports whether there is such a moment, even if its time is unknown.
 func (m Moment) HasHappened() bool { return m.Unix != 0 || m.OrLater }
 
+// isComparable reports whether isAfter needs no wall clock.
+func (m Moment) isComparable(other Moment) bool { return !m.at.IsZero() && !other.at.IsZero() }
+
 // isAfter compares the moments of two recorders. It uses their wall clocks only if one has restarted since.
 func (m Moment) isAfter(other Moment) bool {
-	if !m.at.IsZero() && !other.at.IsZero() {
+	if m.isComparable(other) {
 		return m.at.After(other.at)
 	}
 	return m.Unix > other.Unix || !other.HasHappened()

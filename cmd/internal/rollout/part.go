@@ -20,10 +20,15 @@ const (
 	SnapshotsGroup = partPrefix + "snapshots"
 	// ReinstallGroup is for a node whose Receiver, if it has one, runs its command again on request.
 	ReinstallGroup = partPrefix + "reinstall"
+	// FailuresGroup is for a node whose Receiver, if it has one, also lists the files that it has refused.
+	FailuresGroup = partPrefix + "failures"
 )
 
 // KeepsOrder reports whether a peer compares publication numbers, and so rejects outdated versions.
 func KeepsOrder(p *zyre.Peer) bool { return slices.Contains(p.Groups, OrdersGroup) }
+
+// ListsFailures reports whether a peer is in FailuresGroup.
+func ListsFailures(p *zyre.Peer) bool { return slices.Contains(p.Groups, FailuresGroup) }
 
 func reportsChanges(p *zyre.Peer) bool { return slices.Contains(p.Groups, SnapshotsGroup) }
 

@@ -84,7 +84,7 @@ func (p *poller) query(ctx context.Context, files []engine.File) error {
 	if err != nil {
 		return err
 	}
-	req := request{Files: files, OrderOnly: p.poll.OrderOnly, Reinstall: p.poll.Reinstall}
+	req := request{Files: files, OrderOnly: p.poll.OrderOnly, Reinstall: p.poll.Reinstall, Expected: p.poll.IsExpected}
 	return p.tracker.query(ctx, p.poll.Peer, req, func(file engine.File, result engine.Result) {
 		if refusal != "" && file == p.held && result.State == engine.OK {
 			result = engine.Result{State: engine.Refused, Reason: "it has arrived, but " + refusal}.Sanitized()

@@ -60,6 +60,9 @@ type request struct {
 	Snapshot bool   `json:"snapshot,omitempty"` // answer with a Snapshot
 	Known    string `json:"known,omitempty"`    // engine.Tag of the last answer; wait until there is another
 
+	// Expected means that a declined file is a failure. It is sent only to receivers in FailuresGroup.
+	Expected bool `json:"expected,omitempty"`
+
 	// Dirs is an offer of empty directories, and replaces all other fields. Only receivers in DirsGroup get it.
 	Dirs json.RawMessage `json:"dirs,omitempty"`
 }
@@ -97,7 +100,9 @@ type resultFunc func(engine.File, engine.Result)
 func (c client) query(ctx context.Context, peer engine.Identity, req request, onResult resultFunc) error {
 	files := req.Files
 	req.Run = c.runID
-	if p, isConnected := c.mesh.Node().Peer(peer.ID); isConnected && KeepsOrder(&p) {
+	p, _ := c.mesh.Node().Peer(peer.ID) // If it has left, the call fails.
+	req.Expected = req.Expected && ListsFailures(&p)
+	if KeepsOrder(&p) {
 		req.Offers = c.publisher.offers(files)
 	}
 	body, err := json.Marshal(req)

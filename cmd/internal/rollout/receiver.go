@@ -49,6 +49,7 @@ type Receiver struct {
 	recorders   recorderRule
 	from        []string // content.Options.From
 	versionFile versionFile
+	reports     reports
 
 	// These are nil without a command.
 	command *Command
@@ -141,7 +142,7 @@ func (r *Receiver) apply(input func()) {
 	for _, q := range effects.Updated {
 		clock.Wake(r.updated[q])
 	}
-	if len(effects.Records) > 0 || len(effects.Store) > 0 {
+	if len(effects.Records) > 0 || len(effects.Store) > 0 || effects.Listed {
 		r.changed.Broadcast()
 	}
 	if effects.Queued {
@@ -158,6 +159,8 @@ func (r *Receiver) Note(ev *content.Event) {
 		sender = r.senderOf(ev)
 	case content.Retracted:
 		defer r.persistOrWarn() // otherwise, the old result could be taken for that of a new delivery
+	case content.Failed:
+		defer r.persistOrWarn() // so that the failure is still listed after a power cut
 	default:
 	}
 	r.apply(func() {

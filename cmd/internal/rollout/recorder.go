@@ -47,11 +47,14 @@ type Recorder struct {
 	// The node uses it while it holds its lock.
 	joined sync.Map
 
-	mu       sync.Mutex
-	members  map[curve.Key]*member // guarded by mu
-	sessions map[zyre.ID]*session  // guarded by mu
-	unsaved  map[curve.Key]bool    // guarded by mu; members that have changed or been removed
-	tables   fairshare.Ledger      // guarded by mu; the calls that are being answered
+	hasHitFileLimit bool // used only by Run
+
+	mu        sync.Mutex
+	members   map[curve.Key]*member // guarded by mu
+	sessions  map[zyre.ID]*session  // guarded by mu
+	unsaved   map[curve.Key]bool    // guarded by mu; members that have changed or been removed
+	isUnsaved bool                  // guarded by mu; the last write to the file has failed
+	tables    fairshare.Ledger      // guarded by mu; the calls that are being answered
 }
 
 // member is what a recorder knows about one key. Its fields are guarded by Recorder.mu.
@@ -60,6 +63,12 @@ type member struct {
 	listed  Moment     // when inboxes arrived
 	inboxes []Snapshot // replaced, and never modified
 	nodes   int        // its sessions
+	behind  int        // how many of them have isBehind
+	// hasMissed means that a receiver has left before it had reported its state, and none has reported since.
+	hasMissed bool
+	answered  time.Time // when the newest session that has answered began
+	// sampled is the Unknown of the last sample, and warned the last one that was logged.
+	sampled, warned Unknown
 
 	watched map[*session]string // the Snapshot.Inbox of each session that reports its changes
 	slots   chan struct{}       // holds a value for each session that is being asked
@@ -70,10 +79,13 @@ type member struct {
 
 // session is a connected node.
 type session struct {
-	id     zyre.ID
-	key    curve.Key
-	member *member
-	end    context.CancelFunc
+	id      zyre.ID
+	key     curve.Key
+	member  *member
+	end     context.CancelFunc
+	entered time.Time
+	// isBehind means that it has a receiver whose state may differ from the record. It is guarded by Recorder.mu.
+	isBehind bool
 }
 
 // NewRecorder opens the record at path, or creates it. The node must have a roster. The caller must
@@ -146,6 +158,7 @@ func (r *Recorder) maintain(ctx context.Context) error {
 		if time.Since(sampled) >= sampleInterval {
 			sampled = time.Now()
 			r.sample()
+			r.checkFileLimit()
 		}
 		r.save()
 		select {
@@ -210,11 +223,12 @@ func (r *Recorder) entered(ctx context.Context, id zyre.ID, key curve.Key) {
 		end() // It has just been removed.
 		return
 	}
-	s := &session{id: id, key: key, member: r.memberOf(key), end: end}
+	s := &session{id: id, key: key, member: r.memberOf(key), end: end, entered: time.Now()}
 	r.sessions[id] = s
 	s.member.nodes++
 	s.member.seen.set(time.Now(), now)
 	r.markUnsaved(key)
+	r.setBehind(s, HasInbox(&peer))
 	switch part := PartOf(&peer); {
 	case reportsChanges(&peer):
 		r.work.Go(func() { r.watch(ctx, alive, s) })
@@ -223,6 +237,23 @@ func (r *Recorder) entered(ctx context.Context, id zyre.ID, key curve.Key) {
 		s.member.replaceInboxes(nil, now)
 	}
 }
+
+// setBehind sets isBehind, unless the session has ended. The caller must hold r.mu.
+func (r *Recorder) setBehind(s *session, isBehind bool) {
+	if s.isBehind == isBehind || r.sessions[s.id] != s {
+		return
+	}
+	s.isBehind = isBehind
+	if isBehind {
+		s.member.behind++
+	} else {
+		s.member.behind--
+	}
+	r.markUnsaved(s.key)
+}
+
+// isOutdated reports whether a receiver of the member was seen, but its latest state was not.
+func (m *member) isOutdated() bool { return m.hasMissed || m.behind > 0 }
 
 func (r *Recorder) exited(id zyre.ID, reason string) {
 	now := wallClock(r.node)
@@ -235,6 +266,11 @@ func (r *Recorder) exited(id zyre.ID, reason string) {
 	s.end()
 	delete(r.sessions, id)
 	s.member.nodes--
+	if s.isBehind {
+		s.member.behind--
+		// After a power cut, the old session may outlast the first answer of the new one.
+		s.member.hasMissed = s.member.hasMissed || !s.member.answered.After(s.entered)
+	}
 	if reason == zyre.ReasonGoodbye {
 		s.member.seen.set(time.Now(), now)
 	}
@@ -248,6 +284,7 @@ func (r *Recorder) sample() {
 	hostTime := virtual.Now(r.node.Network())
 	now := plausible(hostTime)
 	began := time.Now()
+	defer r.warnOfUnknown()
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for i := range peers {

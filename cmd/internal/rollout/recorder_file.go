@@ -41,6 +41,7 @@ type row struct {
 	Online     bool   `json:"online,omitempty"`
 	Seen       Moment `json:"seen,omitzero"`
 	Listed     Moment `json:"listed,omitzero"`
+	Outdated   bool   `json:"outdated,omitempty"`
 	Inboxes    inline `json:"inboxes,omitempty"` // an array of Snapshot
 }
 
@@ -59,6 +60,7 @@ func (i *inline) UnmarshalJSON(text []byte) error {
 
 // recorderFile is the open file of a Recorder.
 type recorderFile struct {
+	path         string
 	rows         *appendfile.Log[row]
 	lock         *disk.Locked
 	checkpointed time.Time // zero before the first checkpoint
@@ -78,7 +80,7 @@ func openRecorderFile(path string, log *slog.Logger) (*recorderFile, error) {
 	if err != nil {
 		return nil, err
 	}
-	f := new(recorderFile)
+	f := &recorderFile{path: path}
 	f.lock, err = disk.LockBeside(path)
 	if err != nil {
 		return nil, err
@@ -129,6 +131,7 @@ func (r *Recorder) load() {
 		}
 		m.seen = stored.Seen.stored()
 		m.listed = stored.Listed.stored()
+		m.hasMissed = stored.Outdated
 		if stored.Online { // The recorder did not stop cleanly.
 			m.seen = Moment{Unix: max(m.seen.Unix, head.Checkpoint), OrLater: true}
 			r.unsaved[curve.Key(key)] = true
@@ -153,9 +156,19 @@ func (r *Recorder) save() {
 		f.checkpointed = time.Now()
 	}
 	if err != nil && !f.isFailing {
-		r.log.Warn("cannot store the inventory, so a restart would lose its latest changes; retrying", "error", err)
+		r.log.Warn("cannot store the inventory, so a restart would lose its latest changes; retrying", "error", disk.Explain(f.path, err))
 	}
 	f.isFailing = err != nil
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.isUnsaved = f.isFailing
+}
+
+// IsUnsaved reports whether the recorder cannot write to its file.
+func (r *Recorder) IsUnsaved() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.isUnsaved
 }
 
 // write appends the changed members. A checkpoint includes those that have exceeded their pace,
@@ -201,7 +214,9 @@ func (r *Recorder) takeUnsaved(isCheckpoint bool) (rows []row, keys []curve.Key)
 		if len(m.inboxes) > 0 {
 			files.Inboxes = inline(encode(m.inboxes))
 		}
-		rows = append(rows, files, row{ID: hex.EncodeToString(key[:]), Online: m.isCheckpointed(), Seen: m.seen.stored(), Listed: m.listed.stored()})
+		rows = append(rows, files, row{
+			ID: hex.EncodeToString(key[:]), Online: m.isCheckpointed(), Seen: m.seen.stored(), Listed: m.listed.stored(), Outdated: m.isOutdated(),
+		})
 		keys = append(keys, key)
 		delete(r.unsaved, key)
 	}

@@ -3,6 +3,7 @@ package rollout
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -73,6 +74,7 @@ func (r *Recorder) watch(ctx, alive context.Context, s *session) {
 	for delay := askBackoff.First; alive.Err() == nil; delay = askBackoff.Next(delay) {
 		var retry <-chan time.Time
 		if peer, _ := r.node.Peer(s.id); slices.Contains(peer.Groups, resultsGroup) {
+			r.noteBehind(s, HasInbox(&peer))
 			answers, err := r.follow(ctx, alive, s)
 			if answers > 0 {
 				delay = askBackoff.First
@@ -105,7 +107,7 @@ func (r *Recorder) follow(ctx, alive context.Context, s *session) (answers int, 
 		<-s.member.slots
 	}()
 	for known := ""; ; answers++ {
-		if err := r.awaitPace(alive, s.member); err != nil {
+		if err := r.awaitPace(alive, s); err != nil {
 			return answers, err
 		}
 		body, err := r.ask(ctx, s, known)
@@ -113,19 +115,31 @@ func (r *Recorder) follow(ctx, alive context.Context, s *session) (answers int, 
 			err = r.record(s, body)
 		}
 		if err != nil {
+			if answers > 0 && (len(body) > 0 || errors.Is(err, errSnapshotSize)) { // it has changed
+				r.noteBehind(s, true)
+			}
 			return answers, err
 		}
 		known = engine.Tag(string(body))
 	}
 }
 
-// awaitPace waits until a member may be asked again.
-func (r *Recorder) awaitPace(ctx context.Context, m *member) error {
+func (r *Recorder) noteBehind(s *session, isBehind bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.setBehind(s, isBehind)
+}
+
+// awaitPace waits until a session may be asked again. Meanwhile, its changes go unnoticed.
+func (r *Recorder) awaitPace(ctx context.Context, s *session) error {
 	for {
 		r.mu.Lock()
-		delay := m.asks.delay(askInterval)
+		delay := s.member.asks.delay(askInterval)
 		if delay == 0 {
-			m.asks.charge(askInterval)
+			s.member.asks.charge(askInterval)
+		}
+		if _, hasAnswered := s.member.watched[s]; hasAnswered {
+			r.setBehind(s, delay > 0)
 		}
 		r.mu.Unlock()
 		if err := clock.Sleep(ctx, delay); err != nil || delay == 0 {
@@ -165,7 +179,16 @@ func (r *Recorder) record(s *session, body []byte) error {
 	now := wallClock(r.node)
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	for _, old := range s.member.inboxes {
+		if old.Inbox == snapshot.Inbox && old.isAfter(snapshot.Position) && r.sessions[s.id] != s {
+			return nil // the receiver has restarted, and its first answer has overtaken this one
+		}
+	}
 	s.member.watched[s] = snapshot.Inbox
+	s.member.hasMissed = false
+	if s.entered.After(s.member.answered) {
+		s.member.answered = s.entered
+	}
 	s.member.replaceInboxes(&snapshot, now)
 	if s.member.nodes > 0 {
 		s.member.seen.set(time.Now(), now)

@@ -3,9 +3,11 @@ package rollout
 import (
 	"cmp"
 	"context"
+	"crypto/rand"
 	"encoding/json"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/curve"
@@ -27,6 +29,8 @@ const (
 	maxSnapshotReason = 300
 	// maxWatches is the number of recorders' calls that may wait for a change of one inbox.
 	maxWatches = 16
+	// saveRetry is how often a receiver that a recorder watches tries again to write to its disk.
+	saveRetry = time.Minute
 )
 
 // Snapshot is the part of an inventory that a recorder stores.
@@ -36,12 +40,8 @@ type Snapshot struct {
 	// From lists the only members and roles whose files the receiver accepts. If empty, it accepts all.
 	From []string `json:"from,omitempty"`
 	Inventory
-	Omitted int `json:"omitted,omitempty"` // number of files that exceed the limits
-}
-
-// hasFailed reports whether the command has failed for a file, or could not start.
-func hasFailed(item *engine.Item) bool {
-	return item.State == engine.Failed || item.State == engine.Refused
+	Omitted  int `json:"omitted,omitempty"` // number of files that exceed the limits
+	Position     // zero in releases up to 0.5.0, whose recorders also remove it
 }
 
 // fit omits files until s is within its limits, and returns it as JSON. It keeps the failures, and then
@@ -49,9 +49,9 @@ func hasFailed(item *engine.Item) bool {
 func (s *Snapshot) fit() []byte {
 	order.SortStable(s.Files, func(a, b engine.Item) int {
 		switch {
-		case hasFailed(&a) == hasFailed(&b):
-			return cmp.Compare(b.Time, a.Time)
-		case hasFailed(&a):
+		case a.HasFailed() == b.HasFailed():
+			return cmp.Or(cmp.Compare(b.Time, a.Time), compareItems(a, b))
+		case a.HasFailed():
 			return -1
 		}
 		return 1
@@ -69,7 +69,7 @@ func (s *Snapshot) fit() []byte {
 			s.Omitted--
 		}
 	}
-	order.Sort(s.Files, func(a, b engine.Item) int { return cmp.Or(cmp.Compare(a.Group, b.Group), cmp.Compare(a.Name, b.Name)) })
+	order.Sort(s.Files, compareItems)
 	return encode(s)
 }
 
@@ -112,15 +112,20 @@ func (r *Receiver) serveSnapshot(ctx context.Context, call *service.Request, kno
 	defer r.apply(func() { r.watches.Add(owner, -1) })
 	for isClosing := false; !isClosing; {
 		changed := r.nextChange()
-		body := r.snapshot(call).fit()
-		r.persistOrWarn()
+		s := r.snapshot(call)
+		body := s.fit()
 		if err := r.recorders.check(call.CallerKey); err != nil {
 			return nil, service.Fail(codeForbidden, err.Error())
 		}
 		if engine.Tag(string(body)) != known {
 			return body, nil
 		}
+		var retry <-chan time.Time
+		if s.IsUnsaved {
+			retry = time.After(saveRetry)
+		}
 		select {
+		case <-retry:
 		case <-changed:
 		case <-r.closing:
 			isClosing = !clock.IsClosed(changed) // the last result must not be lost
@@ -134,20 +139,25 @@ func (r *Receiver) serveSnapshot(ctx context.Context, call *service.Request, kno
 // snapshot lists the inbox for a recorder. Without rules, any member can be one, so it gets no more
 // than other callers.
 func (r *Receiver) snapshot(call *service.Request) *Snapshot {
+	r.reports.mu.Lock()
+	defer r.reports.mu.Unlock()
+	if r.reports.last.Run == "" {
+		r.reports.last.Run = rand.Text()[:runLength]
+		r.apply(func() { r.reports.last.After = r.engine.BeginRun(r.reports.last.Run) })
+	}
 	dir, _ := filepath.Abs(r.inbox.Dir()) // at worst, two inboxes replace each other in the record
 	s := &Snapshot{Inbox: engine.Tag(dir), Command: r.command != nil, From: r.from}
-	seesAll := hooks.Guard(r.node).Policy().HasRules()
-	if seesAll {
-		s.Running = r.running()
-	} else {
+	listing := r.list()
+	s.Inventory = inventoryOf(listing, func(engine.File) bool { return true })
+	s.Running = r.running()
+	s.IsUnsaved = r.persist() != nil
+	whole := *s
+	s.Position = r.reports.next(engine.Tag(string(whole.fit())))
+	if !hooks.Guard(r.node).Policy().HasRules() {
+		shown := inventoryOf(listing, func(f engine.File) bool { return r.inbox.Shows(call.Caller, call.CallerKey, hooks.File(f)) })
+		s.Files = shown.Files
+		s.Hidden = shown.Hidden
 		s.Running = r.runningFor(call)
-	}
-	for _, receipt := range r.inbox.Receipts() {
-		if !seesAll && !r.inbox.Shows(call.Caller, call.CallerKey, receipt.File) {
-			s.Hidden++
-			continue
-		}
-		r.apply(func() { s.Files = append(s.Files, r.engine.Describe(engine.File(receipt.File))) })
 	}
 	return s
 }

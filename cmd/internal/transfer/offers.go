@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq"
@@ -43,23 +44,39 @@ const SelectiveHeader = "X-SELECTIVE"
 // AnswerTimeout is how long a receiver that exits may take to acknowledge files to their senders.
 const AnswerTimeout = time.Second
 
+// OfferHooks connect AcceptOffers to "zyre receive".
+type OfferHooks struct {
+	IsMoved func() bool // reports whether the inbox was moved, and is about to be reopened
+	// Answered is called with the reason why an offer is refused, or with "" once its file is stored.
+	Answered func(ctx context.Context, call *service.Request, refusal string)
+}
+
 // AcceptOffers accepts the files that peers send only to this node, as "zyre publish --to" does,
-// until end is called. isMoved is for a caller that reopens an inbox that was moved, and is otherwise nil.
-func AcceptOffers(m *service.Mesh, c *content.Content, isMoved func() bool) (end func(), err error) {
+// until end is called. on may be nil.
+func AcceptOffers(m *service.Mesh, c *content.Content, on *OfferHooks) (end func(), err error) {
 	offers, err := m.Serve(content.OfferService, func(ctx context.Context, r *service.Request) ([]byte, error) {
 		err := c.Take(ctx, r.Caller, r.Body)
 		refusal, isRefused := errors.AsType[*access.Refusal](err)
+		reason := ""
 		switch {
-		case err != nil && isMoved != nil && (errors.Is(err, dirstore.ErrMoved) || isMoved()):
+		case err != nil && on != nil && (errors.Is(err, dirstore.ErrMoved) || on.IsMoved()):
 			return nil, service.ErrBusy // the sender repeats the offer, which then reaches the new inbox
 		case isRefused:
 			return nil, service.Fail(403, refusal.Error())
 		case errors.Is(err, filemq.ErrDeclined):
-			return nil, service.Fail(409, "declined")
+			reason = "declined"
 		case errors.Is(err, content.ErrNotTaken):
-			return nil, service.Fail(409, rollout.WithAdvice(strings.TrimPrefix(err.Error(), content.ErrNotTaken.Error()+": ")))
+			reason = rollout.WithAdvice(strings.TrimPrefix(err.Error(), content.ErrNotTaken.Error()+": "))
+		case err != nil:
+			return nil, err
 		}
-		return nil, err
+		if on != nil {
+			on.Answered(ctx, r, console.WithoutPackages(reason))
+		}
+		if reason != "" {
+			return nil, service.Fail(409, reason)
+		}
+		return nil, nil
 	})
 	if err != nil {
 		return nil, err

@@ -86,12 +86,23 @@ func (r *Receiver) receiveOnce(ctx context.Context, m *service.Mesh, opt content
 	rollout.Prepare(&opt)
 	queue := NewQueue()
 	err := withContent(ctx, m.Node(), opt, queue, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
-		end, err := AcceptOffers(m, c, isMoved)
+		var results *rollout.Receiver
+		isOpen := make(chan struct{}) // closed once results is set
+		end, err := AcceptOffers(m, c, &OfferHooks{IsMoved: isMoved, Answered: func(ctx context.Context, call *service.Request, refusal string) {
+			select {
+			case <-isOpen:
+				results.NoteOffer(call, refusal)
+			case <-ctx.Done():
+			}
+		}})
 		if err != nil {
 			return err
 		}
 		defer end()
-		return r.withResults(ctx, m, c, &opt, events, out)
+		return r.withResults(ctx, m, c, &opt, events, out, func() {
+			results = r.results
+			close(isOpen)
+		})
 	})
 	// The publishers of these files were told that they have arrived.
 	for _, ev := range queue.rest() {

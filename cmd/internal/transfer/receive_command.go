@@ -15,9 +15,10 @@ import (
 	"github.com/zyremesh/go-zyre/service"
 )
 
-// withResults answers the queries of publishers and runs the command while files are received.
+// withResults answers the queries of publishers and runs the command while files are received. It calls
+// opened once it has set r.results.
 func (r *Receiver) withResults(ctx context.Context, m *service.Mesh, c *content.Content, opt *content.Options,
-	events <-chan content.Event, out *Printer,
+	events <-chan content.Event, out *Printer, opened func(),
 ) error {
 	if r.Command != nil {
 		r.Command.Supervisor = execute.NewSupervisor()
@@ -36,6 +37,7 @@ func (r *Receiver) withResults(ctx context.Context, m *service.Mesh, c *content.
 	running, stop := context.WithCancel(ctx)
 	outcomes := make(chan rollout.Outcome, 1)
 	r.results = results
+	opened()
 	out.LabelOf = results.LabelOf
 	r.outcomes = outcomes
 	left := r.Count - r.seen // never reaches 0 without --count

@@ -51,7 +51,8 @@ func Open[R Record](dir, name string, upgrade func(R) R) (*Log[R], error) {
 	l := newLog[R](root, name)
 	if err := l.load(upgrade); err != nil {
 		_ = l.file.Close() // it is usually nil
-		return nil, errors.Join(disk.InFile(filepath.Join(dir, name), err), root.Close())
+		path := filepath.Join(dir, name)
+		return nil, errors.Join(disk.InFile(path, disk.Explain(path, err)), root.Close())
 	}
 	return l, nil
 }

@@ -47,6 +47,10 @@ type Record struct {
 	Time int64  `json:"time,omitempty"` // when the content was accepted, in Unix seconds; only for display
 	// Labels also covers replaced versions, because one of them may still be stored or installed.
 	Labels Labels `json:"labels,omitempty"`
+	// Refusal is the failure of this publication, unless a job describes it.
+	Refusal Refusal `json:"refusal,omitzero"`
+	// Runs is only in the record of Queue.BeginRun.
+	Runs string `json:"runs,omitempty"`
 }
 
 // Key returns the path, which identifies the records that replace each other.
@@ -143,6 +147,7 @@ func (r Record) replaced(digest string, from Source) Record {
 	}
 	r.Past = joinLast(past, maxPast)
 	r.SHA256 = digest
+	r.Refusal = Refusal{}
 	r.Source = from
 	return r
 }

@@ -36,6 +36,8 @@ type QueueEffects struct {
 	Updated []*Query
 	// Queued means that Next has a job to return.
 	Queued bool
+	// Listed means that the result of List may have changed. So do Records and Store.
+	Listed bool
 }
 
 // Queue is the state of one receiver. It is not safe for concurrent use.
@@ -53,6 +55,10 @@ type Queue struct {
 	queue    []string        // paths, oldest first
 	isQueued map[string]bool // the paths in queue
 
+	arrivals    map[string]*arrival // by path; each has a record
+	rejections  map[string]Refusal  // by path; versions that were not accepted; at most maxRejections
+	hasUnlisted bool                // a rejection has exceeded that limit
+
 	queries  []*Query           // the open ones; the driver limits their number
 	refusals map[string]refusal // by path; at most maxRefusals
 	isServed map[zre.ID]bool    // connected publishers that are not expected to query again
@@ -67,6 +73,8 @@ func NewQueue(inbox Inbox, hasCommand bool) *Queue {
 		absent:     map[string]bool{},
 		jobs:       map[string]*Job{},
 		isQueued:   map[string]bool{},
+		arrivals:   map[string]*arrival{},
+		rejections: map[string]Refusal{},
 		refusals:   map[string]refusal{},
 		isServed:   map[zre.ID]bool{},
 	}

@@ -33,7 +33,7 @@ func (e *Queue) Examine(q *Query, i int) *Check {
 	case !j.isFor(f) || !e.canAnswer(j, q, i):
 		return &Check{File: f, query: q, index: i, job: j}
 	case j.isHeld():
-		e.set(q, i, Result{State: Failed, Reason: heldReason})
+		e.refuseAsked(q, i, Result{State: Failed, Reason: heldReason})
 	default:
 		e.answer(q, i, j.result)
 	}
@@ -80,13 +80,13 @@ func (e *Queue) Checked(c *Check, found Finding) {
 	case hasSucceeded && isUnmodified && !mustRerun:
 		e.answer(q, c.index, Result{State: OK, Earlier: true})
 	case q.conflicts[c.index] != nil:
-		e.set(q, c.index, Result{State: Conflict, Reason: q.conflicts[c.index].Error()})
+		e.refuseAsked(q, c.index, Result{State: Conflict, Reason: q.conflicts[c.index].Error()})
 	case found.Intact:
 		// The inbox has the file, so there will be no transfer: the query itself starts the command.
 		e.replace(e.newJob(c.File, q.sender))
 	case found.Problem != "":
-		e.set(q, c.index, Result{State: Refused, Reason: found.Problem})
+		e.refuseAsked(q, c.index, Result{State: Refused, Reason: found.Problem})
 	case wasRefused && refusal.sender == q.sender.ID:
-		e.set(q, c.index, Result{State: Refused, Reason: refusal.reason})
+		e.refuseAsked(q, c.index, Result{State: Refused, Reason: refusal.reason})
 	}
 }

@@ -22,6 +22,7 @@ func (e *Queue) Progressed(f File) { delete(e.refusals, e.inbox.Path(f)) }
 func (e *Queue) Delivered(f File, from Sender) {
 	e.Progressed(f)
 	delete(e.absent, e.inbox.Path(f))
+	e.Confirm(f)
 	if !e.hasCommand {
 		e.broadcast(f, Result{State: OK})
 		return
@@ -72,7 +73,11 @@ func (e *Queue) TransferFailed(f File, from zre.ID, reason string) {
 	for _, q := range e.queries {
 		i, isAsked := q.index[path]
 		if isAsked && q.sender.ID == from && q.results[i].State == Absent {
-			e.set(q, i, Result{State: Refused, Reason: reason})
+			e.refuseAsked(q, i, Result{State: Refused, Reason: reason})
 		}
+	}
+	// Without a query, nothing else shows that the sender may publish the file. A large file may have no digest yet.
+	if a := e.arrivals[path]; a != nil && a.sender == from && (a.file == f || f.SHA256 == NoContent) {
+		e.Refuse(a.file, reason)
 	}
 }

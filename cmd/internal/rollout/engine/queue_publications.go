@@ -21,7 +21,13 @@ func (e *Queue) RestoreRecords(inbox []Delivery, records []Record) {
 	}
 	for _, d := range inbox {
 		delete(e.absent, e.inbox.Path(d.File))
-		e.setRecord(e.recordOf(d.File).Reconcile(d.File.SHA256, d.Sender.source()))
+		r := e.recordOf(d.File).Reconcile(d.File.SHA256, d.Sender.source())
+		if r.SHA256 == d.File.SHA256 {
+			r.Refusal = Refusal{} // the receiver may have stopped just after the delivery
+		} else if r.SHA256 != NoContent {
+			e.arrivals[r.Path] = &arrival{file: File{Group: d.File.Group, Name: d.File.Name, SHA256: r.SHA256}}
+		}
+		e.setRecord(r)
 	}
 }
 
@@ -61,6 +67,7 @@ func (e *Queue) Admit(f File, from Sender, offer *Offer) error {
 	if offer != nil && offer.Stamp == next.Stamp { // not an outdated offer of the same content
 		next.Labels = next.Labels.with(f.SHA256, offer.Label)
 	}
+	e.expect(f, from, old, &next)
 	e.setRecord(next)
 	return nil
 }
@@ -79,6 +86,7 @@ func (e *Queue) MayDisplace(f File, offer Offer) error {
 func (e *Queue) Displace(f File, from Sender) {
 	if old := e.recordOf(f); !old.IsTombstone() && old.SHA256 != NoContent {
 		e.supersede(old.Path, old.SHA256)
+		delete(e.arrivals, old.Path)
 		e.setRecord(old.replaced(NoContent, from.source()))
 	}
 }
@@ -114,11 +122,14 @@ func (e *Queue) isNewest(asked *Asked) bool {
 
 // dropRecord forgets the publications of a deleted file, unless a standing offer could return.
 func (e *Queue) dropRecord(f File) {
-	switch r := e.recordOf(f); {
+	r := e.recordOf(f)
+	e.dropRejection(r.Path)
+	switch {
 	case r.IsTombstone():
 	case r.Seen == "":
 		e.deleteRecord(r.Path)
 	default:
+		e.endArrival(r)
 		e.markAbsent(r.Path)
 	}
 }
@@ -136,6 +147,7 @@ func (e *Queue) markAbsent(path string) {
 
 func (e *Queue) deleteRecord(path string) {
 	delete(e.records, path)
+	delete(e.arrivals, path)
 	delete(e.absent, path)
 	e.effects.Records = append(e.effects.Records, Record{Path: path})
 }

@@ -93,6 +93,7 @@ func (q *Query) TakeUpdates() (updates []Update, isComplete bool) {
 // Close ends a query. connected lists the current peers; all other publishers are forgotten.
 func (e *Queue) Close(q *Query, connected []zre.ID) {
 	e.queries = slices.DeleteFunc(e.queries, func(other *Query) bool { return other == q })
+	e.abandonArrivals(q)
 	e.isServed[q.sender.ID] = len(q.asked) < MaxFiles // another query may follow a full one
 	wasServed := e.isServed
 	e.isServed = map[zre.ID]bool{}
@@ -138,6 +139,9 @@ func (e *Queue) answer(q *Query, i int, result Result) {
 		if err := e.inbox.CheckLatest(q.asked[i].File); err != nil {
 			result = Result{State: Refused, Reason: err.Error()}
 		}
+	}
+	if result.State != Refused {
+		e.Confirm(q.asked[i].File)
 	}
 	e.set(q, i, result)
 }

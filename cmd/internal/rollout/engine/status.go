@@ -77,7 +77,12 @@ type Item struct {
 	Label  string `json:"label,omitempty"`
 	// Installed is the last version for which the command succeeded, or zero if none is known.
 	Installed Version `json:"installed,omitzero"`
+	// NotStored means that this version was refused, and is not in the inbox. Another one may be.
+	NotStored bool `json:"not_stored,omitempty"`
 }
+
+// HasFailed reports whether the file could not be stored or used, or its command has failed.
+func (item *Item) HasFailed() bool { return item.State == Failed || item.State == Refused }
 
 // Version is some content of a file, and its label.
 type Version struct {

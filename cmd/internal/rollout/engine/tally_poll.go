@@ -16,6 +16,8 @@ type Poll struct {
 	OrderOnly bool
 	// Reinstall means that the receiver is asked to run its command again.
 	Reinstall bool
+	// IsExpected means that the receiver belongs to an expected device, so that declining a file is a failure.
+	IsExpected bool
 
 	receiver *receiver
 	// awaitsAnswer means that a query has had no reply yet. The receiver may be hashing large files.
@@ -26,6 +28,7 @@ func (p *Poll) isStopped() bool { return p.receiver.poll != p }
 
 func (e *Tally) startPoll(r *receiver) {
 	r.poll = &Poll{Peer: r.peer.Identity, ByOffers: r.peer.Kind == Legacy, OrderOnly: r.isBystander, Reinstall: r.mustReinstall, receiver: r}
+	r.poll.IsExpected = e.devices.of(&r.peer) != nil
 	e.effects.Start = append(e.effects.Start, r.poll)
 }
 

@@ -1,0 +1,93 @@
+package rollout
+
+import (
+	"cmp"
+	"encoding/json"
+	"strconv"
+	"strings"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/service"
+)
+
+// refuse adds a failure to the inventory, unless the rules forbid the caller to publish that name.
+// Otherwise, any member could raise an alert about any device.
+func (r *Receiver) refuse(call *service.Request, f engine.File, reason string) {
+	isValid := len(f.SHA256) <= len(engine.NoContent) && len(f.Group)+len(f.Name) <= maxRefusedName
+	if isValid && hooks.Guard(r.node).Allows(call.CallerKey, access.Publish, f.Name) {
+		r.apply(func() { r.engine.Refuse(f, reason) })
+	}
+}
+
+// maxRefusedName limits the name and group of a rejected file, in bytes, because nothing else has checked them.
+const maxRefusedName = 4096
+
+// NoteOffer records the result of an offer, as "zyre publish --to" makes them. refusal is empty if the file
+// is in the inbox.
+func (r *Receiver) NoteOffer(call *service.Request, refusal string) {
+	var offer struct{ File, SHA256 string }
+	if json.Unmarshal(call.Body, &offer) != nil || offer.File == "" {
+		return
+	}
+	file := engine.File{Name: offer.File, SHA256: offer.SHA256}
+	if refusal == "" {
+		r.apply(func() { r.engine.Confirm(file) })
+		return
+	}
+	r.refuse(call, file, refusal)
+	r.persistOrWarn()
+}
+
+// noteDirs records the result of an offer of empty directories. refusal is empty if all of them exist, and
+// otherwise quotes the name of the first one that does not.
+func (r *Receiver) noteDirs(call *service.Request, names []struct{ Name string }, refusal string) {
+	for _, dir := range names {
+		file := engine.File{Name: dir.Name}
+		if strings.HasPrefix(dir.Name, "@") {
+			_, file.Name, _ = strings.Cut(dir.Name, "/") // the rules do not cover the group
+		}
+		if refusal == "" {
+			r.apply(func() { r.engine.Confirm(file) })
+		} else if strings.Contains(refusal, strconv.Quote(file.Name)) || len(names) == 1 {
+			r.refuse(call, file, refusal)
+		}
+	}
+}
+
+// list returns the whole inventory.
+func (r *Receiver) list() (l engine.Listing) {
+	var delivered []engine.Item
+	for _, receipt := range r.inbox.Receipts() {
+		r.apply(func() { delivered = append(delivered, r.engine.Describe(engine.File(receipt.File))) })
+	}
+	r.apply(func() { l = r.engine.List(delivered) })
+	return l
+}
+
+// inventoryOf returns a listing without the files that isShown rejects.
+func inventoryOf(l engine.Listing, isShown func(engine.File) bool) Inventory {
+	all := Inventory{Arriving: l.Arriving, HasUnlisted: l.HasUnlisted}
+	for _, item := range l.Items {
+		if isShown(item.File) {
+			all.Files = append(all.Files, item)
+		} else {
+			all.Hidden++
+		}
+	}
+	return all
+}
+
+// compareItems orders files by name. A version that is not stored follows the one that is.
+func compareItems(a, b engine.Item) int {
+	switch byName := cmp.Or(cmp.Compare(a.Group, b.Group), cmp.Compare(a.Name, b.Name)); {
+	case byName != 0:
+		return byName
+	case a.NotStored == b.NotStored:
+		return cmp.Compare(a.SHA256, b.SHA256)
+	case a.NotStored:
+		return 1
+	}
+	return -1
+}

@@ -1,0 +1,122 @@
+package rollout
+
+import (
+	"bytes"
+
+	"github.com/zyremesh/go-zyre/curve"
+)
+
+// mergeTables combines the answers of several recorders, or returns nil if there are none. isComplete
+// means that no other recorder should have answered.
+func mergeTables(tables []map[curve.Key]FleetEntry, isComplete bool) map[curve.Key]FleetEntry {
+	if len(tables) == 0 {
+		return nil
+	}
+	fleet := map[curve.Key]FleetEntry{}
+	for _, table := range tables {
+		for key := range table {
+			if _, isMerged := fleet[key]; isMerged {
+				continue
+			}
+			var entries []FleetEntry
+			for _, other := range tables {
+				entries = append(entries, other[key])
+			}
+			merged := merge(entries)
+			if !isComplete && !merged.Current && merged.Listed.HasHappened() {
+				merged.doubt = UnknownRecorder
+			}
+			fleet[key] = merged
+		}
+	}
+	return fleet
+}
+
+// merge combines what several recorders know about one member. Wall clocks only choose which report is
+// shown if their order is unknown.
+func merge(entries []FleetEntry) FleetEntry {
+	best := &entries[0]
+	for i := range entries {
+		other := &entries[i]
+		isTie := !best.supersedes(other) && other.Listed.isAfter(best.Listed)
+		if other.supersedes(best) || isTie {
+			best = other
+		}
+	}
+	merged := *best
+	for i := range entries {
+		other := &entries[i]
+		merged.Online = merged.Online || other.Online
+		hasSameFiles := best.hasFilesOf(other)
+		isSuperseded := best.supersedes(other)
+		if other != best && other.Listed.HasHappened() && !isSuperseded && !hasSameFiles {
+			merged.doubt = UnknownOrder
+		}
+		// A recorder that got no report may have seen the device later than the one that did.
+		isEarlier := best.Seen.isComparable(other.Seen) && !other.Seen.isAfter(best.Seen)
+		merged.Outdated = merged.Outdated || other.Outdated && !best.Current && !isEarlier
+		merged.Current = merged.Current || other.Current && best.hasPositionsOf(other)
+		mayBeLater := hasSameFiles || !other.Listed.HasHappened() || best.Seen.isComparable(other.Seen)
+		if mayBeLater && other.Seen.isAfter(merged.Seen) {
+			merged.Seen = other.Seen
+		}
+	}
+	return merged
+}
+
+// supersedes reports whether the report of e is known to be newer than that of other, or better.
+func (e *FleetEntry) supersedes(other *FleetEntry) bool {
+	switch {
+	case !e.Listed.HasHappened() || !other.Listed.HasHappened():
+		return e.Listed.HasHappened()
+	case e.hasLaterInbox(other) || other.hasLaterInbox(e):
+		return !other.hasLaterInbox(e)
+	case e.hasFilesOf(other) && e.hasPositions() != other.hasPositions():
+		return e.hasPositions() // the other recorder is an earlier release
+	case e.Listed.isComparable(other.Listed):
+		return e.Listed.isAfter(other.Listed)
+	}
+	return e.Current && !other.Current
+}
+
+// hasLaterInbox reports whether the device has sent a snapshot of e after that of the same inbox in other.
+func (e *FleetEntry) hasLaterInbox(other *FleetEntry) bool {
+	for i := range e.Inboxes {
+		for j := range other.Inboxes {
+			if e.Inboxes[i].isAfter(other.Inboxes[j].Position) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func (e *FleetEntry) hasPositions() bool { return len(e.Inboxes) > 0 && e.Inboxes[0].Run != "" }
+
+// hasPositionsOf reports whether both entries have the same reports.
+func (e *FleetEntry) hasPositionsOf(other *FleetEntry) bool {
+	return e.hasFilesOf(other) && !e.hasLaterInbox(other)
+}
+
+// hasFilesOf reports whether both entries show the same, so that their order does not matter. It ignores
+// what a recorder of release 0.5.0 removes, if one of them may be from such a recorder.
+func (e *FleetEntry) hasFilesOf(other *FleetEntry) bool {
+	isExact := e.hasPositions() && other.hasPositions()
+	return bytes.Equal(e.shown(isExact), other.shown(isExact))
+}
+
+func (e *FleetEntry) shown(isExact bool) (text []byte) {
+	for _, s := range e.Inboxes {
+		if isExact {
+			s.Position = Position{}
+			text = append(text, encode(s)...)
+			continue
+		}
+		for _, item := range s.Files {
+			item.NotStored = false
+			text = append(text, encode(item)...)
+		}
+		text = append(text, encode([]int{s.Hidden, s.Omitted})...)
+	}
+	return text
+}

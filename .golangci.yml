@@ -49,7 +49,7 @@ linters:
             - {pkg: github.com/zyremesh/go-zyre/bridge$, desc: put what layers share into internal}
         # The chat shows that the public packages are enough. The others only store files, fold text, sort, wait, or have its name.
         chat:
-          files: ["**/internal/talk/*.go", "!$test"]
+          files: ["**/internal/talk/*.go", "**/internal/talk/{attachments,history,model,outbox,people}/*.go", "!$test"]
           list-mode: strict
           allow:
             - $gostd
@@ -61,6 +61,11 @@ linters:
             - github.com/zyremesh/go-zyre/service$
             - github.com/zyremesh/go-zyre/letters$
             - github.com/zyremesh/go-zyre/bridge/engine$
+            - github.com/zyremesh/go-zyre/internal/talk/attachments$
+            - github.com/zyremesh/go-zyre/internal/talk/history$
+            - github.com/zyremesh/go-zyre/internal/talk/model$
+            - github.com/zyremesh/go-zyre/internal/talk/outbox$
+            - github.com/zyremesh/go-zyre/internal/talk/people$
             - github.com/zyremesh/go-zyre/internal/talk/photo$
             - github.com/zyremesh/go-zyre/internal/talk/meshdir$
             - github.com/zyremesh/go-zyre/internal/talk/retention$
@@ -99,7 +104,7 @@ linters:
           files: ["!${base-path}/cmd/**", "!$test"]
           deny: [{pkg: charm.land, desc: only applications draw on terminals}]
         databases:
-          files: ["!${base-path}/cmd/**", "!**/internal/talk/*.go", "!**/zrelog/store/**", "!**/letters/*.go", "!**/internal/disk/{boxfile,sqlitefile}/*.go", "!$test"]
+          files: ["!${base-path}/cmd/**", "!**/internal/talk/outbox/*.go", "!**/zrelog/store/**", "!**/letters/*.go", "!**/internal/disk/{boxfile,sqlitefile}/*.go", "!$test"]
           deny:
             - {pkg: github.com/zyremesh/go-zyre/internal/disk/sqlitefile, desc: it links SQLite}
             - {pkg: github.com/zyremesh/go-zyre/internal/disk/boxfile, desc: it links SQLite}

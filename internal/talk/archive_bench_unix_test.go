@@ -8,6 +8,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/talk/people"
 )
 
 // BenchmarkArchive measures a chat that keeps everything. Its room gets 200,000 messages in three years, and the
@@ -71,7 +73,7 @@ func (d *diary) fill(count int) {
 			r := record{Room: FirstRoom, From: Address{Node: bobID}, Name: "bob", Order: d.clock.Load(), Time: d.clock.Load() / 1000, Text: text}
 			r.Sign(signingKey(byte(i % 10)))
 			d.mu.Lock()
-			d.merge(&peer{id: bobID}, r, 0)
+			d.merge(&peer{Peer: &people.Peer{ID: bobID}}, r, 0)
 			d.mu.Unlock()
 		}
 		if i%5000 == 0 {

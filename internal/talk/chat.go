@@ -19,6 +19,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/talk/history"
 	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/internal/talk/outbox"
+	"github.com/zyremesh/go-zyre/internal/talk/people"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -105,9 +106,8 @@ type Chat struct {
 	joined      []string // most recently joined first
 	history     *history.Store
 	peers       map[zyre.ID]*peer
-	contacts    map[zyre.ID]*contact
+	people      *people.Directory
 	guests      map[string]*Seat
-	lookalikes  lookalikes
 	devices     []*linkedDevice // the devices that are linked to any seat, oldest first
 	drafts      []draft
 	syncQueue   []syncTask
@@ -124,9 +124,8 @@ type Chat struct {
 	lastBatchTime int64
 	// recentWhispers detects repeated deliveries across restarts when there is no history file.
 	recentWhispers []digest
-	// hasAuthenticatedNames is set once any key in this mesh is known to have a name. From then on,
-	// all other names are marked as doubtful.
-	hasAuthenticatedNames bool
+	// areSeatsIndexed means that people has the current names of the seats.
+	areSeatsIndexed bool
 }
 
 // Start starts a node with cfg, and a chat on that node. The chat joins cfg.Groups or, if that is empty,
@@ -162,6 +161,7 @@ func Start(ctx context.Context, cfg zyre.Config, opt Options) (*Chat, error) {
 	if err != nil {
 		return nil, errors.Join(err, c.state.close())
 	}
+	c.people.SetNode(c.node)
 	c.ctx, c.cancel = context.WithCancel(context.WithoutCancel(ctx))
 	c.host.name = model.ValidName(c.node.Name())
 	c.watchClones(cfg)
@@ -188,9 +188,7 @@ func newChat(cluster string, opt Options) *Chat {
 		syncDue:     newSignal(),
 		presenceDue: newSignal(),
 		peers:       map[zyre.ID]*peer{},
-		contacts:    map[zyre.ID]*contact{},
 		guests:      map[string]*Seat{},
-		lookalikes:  newLookalikes(),
 		workPaidAt:  map[string]time.Time{},
 		outbox:      outbox.New(),
 		clones:      cloneWatch{latest: map[zyre.ID]claimPair{}, proven: make(chan struct{})},
@@ -204,6 +202,7 @@ func newChat(cluster string, opt Options) *Chat {
 		c.now = time.Now
 	}
 	c.history = history.New(c.now, c.saveDue)
+	c.people = people.New(c.now)
 	c.host = &Seat{chat: c, watchers: []*Watcher{c.events}}
 	return c
 }
@@ -253,7 +252,7 @@ func (c *Chat) begin() (err error) {
 		return err
 	}
 	c.mu.Lock()
-	c.hasAuthenticatedNames = c.hasAuthenticatedNames || c.host.who().Member != ""
+	c.people.NoteMember(c.host.who().Member)
 	c.cleanUp()
 	for _, name := range append([]string{Whispers}, c.joined...) {
 		c.emitStored(name)

@@ -62,9 +62,9 @@ func TestAMemberCannotClaimAnotherMembersName(t *testing.T) {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		p := c.entered(&zyre.Event{Peer: from.Node, Name: "stranger"})
-		check.Equal(t, "member after an event with another key", p.member, "")
+		check.Equal(t, "member after an event with another key", p.Member, "")
 		c.receivePresence(p, &presence{Name: "bob"})
-		check.Equal(t, "name after claiming a reserved one", p.who().Name, "stranger")
+		check.Equal(t, "name after claiming a reserved one", p.Who().Name, "stranger")
 	})
 }
 

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/talk/model"
+	"github.com/zyremesh/go-zyre/internal/talk/people"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -62,7 +63,7 @@ type claimPair struct{ last, other *runClaim }
 // cloneWatch is the state of clone detection. It is guarded by the chat's mu.
 type cloneWatch struct {
 	own        *runClaim             // nil without a state directory; replaced, never changed
-	latest     map[zyre.ID]claimPair // each peer's latest claims, unverified; at most maxContacts
+	latest     map[zyre.ID]claimPair // each peer's latest claims, unverified; at most people.MaxContacts
 	hasFixedID bool                  // the user has set the ID, so a new identity would not change it
 	isProven   bool
 	proven     chan struct{} // closed when isProven is set
@@ -112,7 +113,7 @@ func (c *Chat) receiveRun(p *peer, claim *runClaim) {
 		c.presenceDue.raise()
 	}
 	for id := range latest {
-		if len(latest) < maxContacts {
+		if len(latest) < people.MaxContacts {
 			break
 		}
 		delete(latest, id)
@@ -122,7 +123,7 @@ func (c *Chat) receiveRun(p *peer, claim *runClaim) {
 
 // takeDueClaims returns the claims to send to a peer with its presence. The caller must hold mu.
 func (c *Chat) takeDueClaims(p *peer) (due []packet) {
-	if !p.isChat || !slices.Contains(p.flags, flagClones) { // a chat in another cluster would show a packet as text
+	if !p.isChat || !slices.Contains(p.Flags, flagClones) { // a chat in another cluster would show a packet as text
 		return nil
 	}
 	if !p.hasPresence && c.clones.own != nil {

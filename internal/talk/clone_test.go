@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/talk/people"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -40,10 +41,10 @@ func TestOnlyAFreshClaimWithTheOwnKeyProvesAClone(t *testing.T) {
 	check.Equal(t, "a proof", f.clones.isProven, true)
 	f.clones.isProven = false // the fixture has no identity to delete
 
-	for i := range maxContacts + 1 {
+	for i := range people.MaxContacts + 1 {
 		f.receiveRun(f.peers[bobID], &runClaim{Node: zyre.ID{1, byte(i), byte(i >> 8)}, Signature: proof.Signature})
 	}
-	check.Equal(t, "stored claims", len(f.clones.latest), maxContacts)
+	check.Equal(t, "stored claims", len(f.clones.latest), people.MaxContacts)
 }
 
 func TestAProbeIsNoMoreReachableThanItsChat(t *testing.T) {

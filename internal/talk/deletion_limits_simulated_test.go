@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/talk/history"
 	"github.com/zyremesh/go-zyre/internal/talk/outbox"
+	"github.com/zyremesh/go-zyre/internal/talk/people"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -88,7 +89,9 @@ func TestADeletionReachesAChatThatWasUpgradedOffline(t *testing.T) {
 		time.Sleep(time.Second)
 		c := ann.current()
 		c.mu.Lock()
-		c.contacts[bob.current().node.ID()].Flags = nil
+		contact, _ := c.people.Contact(bob.current().node.ID())
+		contact.Flags = nil
+		c.people.Restore([]*people.Contact{&contact})
 		c.mu.Unlock()
 		ann.delete("secret")
 		ann.restart()

@@ -35,6 +35,7 @@ func addReleased(t *testing.T, lan *zyretest.LAN) *desk {
 		if c.node, err = zyre.Start(ctx, zyre.Config{Name: "old", Groups: c.joined, Headers: headers}); err != nil {
 			return err
 		}
+		c.people.SetNode(c.node)
 		c.ctx, c.cancel = context.WithCancel(ctx)
 		err = c.begin()
 		d.mu.Lock()

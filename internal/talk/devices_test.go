@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/talk/people"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -93,7 +94,7 @@ func TestDevicesAndRevocationsSurviveARestart(t *testing.T) {
 func TestAGuestOfAnEarlierReleaseKeepsTheirBrowser(t *testing.T) {
 	f := newFixture(t)
 	invalid := []Device{{ID: "short"}, {ID: deviceID(1), Guest: tomID}}
-	f.applyProfile(profile{Guests: []guestInfo{{ID: miaID, Name: "Mia"}}, Devices: invalid}, &zyre.Config{})
+	f.applyProfile(profile{Guests: []people.Guest{{ID: miaID, Name: "Mia"}}, Devices: invalid}, &zyre.Config{})
 	seat, _ := f.SeatOfDevice(miaID)
 	check.Equal(t, "seat", seat.Self().Name, "Mia")
 	check.Equal(t, "devices", len(f.devices), 1)

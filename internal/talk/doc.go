@@ -5,6 +5,17 @@
 // A Chat owns one node. Each person who uses it has a Seat: the host at the terminal, and any guests in
 // their browsers. A seat sees the rooms of the chat and its own whispers.
 //
+// # Parts
+//
+// A Chat coordinates four parts, each of which owns its state in a package that cannot import this one:
+//
+//   - history: the rooms, the archive, deletions and their files. It decides how long everything lives.
+//   - outbox: undelivered whispers, their order, and the letter box.
+//   - people: peers, contacts, and how their names are shown.
+//   - attachments: the stored files, their space and their erasure.
+//
+// Package model defines the values that they share. This package has the seats, the events and the protocols.
+//
 // # Messages
 //
 // A message takes three forms. A record is what the author wrote; it is immutable, identified by its
@@ -16,17 +27,13 @@
 // other programs have no record, so one of the chats creates it (plain.go). Whispers are service calls,
 // carried by package letters when the chat has a state directory (whisper.go, outbox.go). A private
 // conversation sends one whisper to each recipient (party.go). A signed deletion replaces its message
-// (deletion.go), whose text is then erased from the disk (erase.go).
-//
-// Chats exchange the last 30 days. Notes, and older messages that the user keeps (keep.go), then move to an
-// archive that only local seats read (archive.go).
+// (deletion.go), whose text is then erased from the disk (save.go).
 //
 // # Files
 //
-// Attachments are stored under their digests (file_store.go), within limits that are checked before any
-// byte is written (file_space.go). A file is first staged (upload.go), and then sent alone or in a batch
-// (batch.go). Receivers download it on demand (attachments.go), or only its thumbnail (preview.go). An
-// inbox lists the files of each online chat (offers.go).
+// A file is first staged (upload.go), and then sent alone or in a batch (batch.go). Receivers download it on
+// demand (download.go), or only its thumbnail (preview.go). An inbox lists the files of each online chat
+// (offers.go).
 //
 // # Trust
 //
@@ -36,8 +43,8 @@
 //
 // # Concurrency
 //
-// All exported methods are safe for concurrent use. One mutex, Chat.mu, guards the conversation. It is
-// not held while files are written or peers are called.
+// All exported methods are safe for concurrent use. One mutex, Chat.mu, guards the seats and all parts
+// except attachments, which has its own locks. It is not held while files are written or peers are called.
 //
 // The wire and file formats are described in docs/protocols/chat.md.
 package talk

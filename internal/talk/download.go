@@ -130,10 +130,10 @@ func (c *Chat) budgetOf(sender zyre.ID) attachments.Budget {
 	switch p := c.peers[sender]; {
 	case p == nil:
 		return attachments.Budget{}
-	case p.key == curve.Key{}:
+	case p.Key == curve.Key{}:
 		return attachments.Budget{Node: sender}
 	default:
-		return attachments.Budget{Key: p.key}
+		return attachments.Budget{Key: p.Key}
 	}
 }
 

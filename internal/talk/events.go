@@ -164,7 +164,7 @@ func (c *Chat) emitToHost(ev Event) { c.events.add(ev) }
 // emit sends an event to all seats.
 func (c *Chat) emit(ev Event) {
 	if ev.Kind == PeopleChanged {
-		c.lookalikes.isStale = true
+		c.areSeatsIndexed = false
 	}
 	c.host.emit(ev)
 	for _, guest := range c.guests {

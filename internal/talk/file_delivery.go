@@ -81,7 +81,7 @@ func (c *Chat) nextPending(from zyre.ID) (pending []*entry) {
 	defer c.mu.Unlock()
 	p := c.peers[from]
 	for _, e := range c.room(Whispers).Entries() {
-		if p != nil && e.FilePending && e.From.Node == from && p.isMember(e.Member) && e.State != Failed {
+		if p != nil && e.FilePending && e.From.Node == from && p.IsMember(e.Member) && e.State != Failed {
 			pending = append(pending, e)
 		}
 	}
@@ -90,9 +90,6 @@ func (c *Chat) nextPending(from zyre.ID) (pending []*entry) {
 	}
 	return pending[max(0, len(pending)-maxPendingFiles):]
 }
-
-// isMember reports whether the peer's key has an authenticated name. Every peer matches the empty name.
-func (p *peer) isMember(name string) bool { return name == "" || p.member == name }
 
 // receiveFile makes one attempt to download and acknowledge a file. After a failure, it remains on offer.
 func (c *Chat) receiveFile(e *entry) {

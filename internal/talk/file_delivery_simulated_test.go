@@ -98,7 +98,7 @@ func TestEachSenderHasABudgetForAutomaticDownloads(t *testing.T) {
 	fileOf := func(size int64) File { return File{Name: "a", Size: size, SHA256: miaID + tomID} }
 	fits := func(from *peer, size int64) bool {
 		r := f.whisperRecord("")
-		r.From.Node = from.id
+		r.From.Node = from.ID
 		r.File = fileOf(size)
 		e := f.history.NewEntry(r, 0)
 		f.must(f.deliverLocally(e))

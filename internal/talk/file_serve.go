@@ -11,6 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/talk/model"
+	"github.com/zyremesh/go-zyre/internal/talk/people"
 	"github.com/zyremesh/go-zyre/service"
 )
 
@@ -74,19 +75,19 @@ func openSaved(ctx context.Context, files []SavedFile, want string, call *servic
 func (c *Chat) caller(call *service.Request) *peer {
 	// The node is ahead of c.peers while events are queued.
 	if p, isOnline := c.node.Peer(call.Caller); isOnline {
-		caller := &peer{id: p.ID, key: call.CallerKey, rooms: map[string]bool{}}
+		caller := &peer{Peer: &people.Peer{ID: p.ID, Key: call.CallerKey}, rooms: map[string]bool{}}
 		for _, room := range p.Groups {
 			caller.rooms[room] = true
 		}
 		if identity, _ := c.node.Identity(p.ID); identity.Key == call.CallerKey {
-			caller.member = identity.Name
+			caller.Member = identity.Name
 		}
 		return caller
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if p := c.peers[call.Caller]; p != nil {
-		return &peer{id: p.id, rooms: maps.Clone(p.rooms)}
+		return &peer{Peer: &people.Peer{ID: p.ID}, rooms: maps.Clone(p.rooms)}
 	}
 	return nil
 }
@@ -97,9 +98,9 @@ func wasSentTo(e *entry, p *peer) bool {
 		return p.rooms[e.Room]
 	}
 	if e.With != nil {
-		return slices.ContainsFunc(e.With, func(one participant) bool { return one.Node == p.id && one.Key == p.key })
+		return slices.ContainsFunc(e.With, func(one participant) bool { return one.Node == p.ID && one.Key == p.Key })
 	}
-	return e.Outgoing && e.To.Node == p.id && p.isMember(e.Receiver.Member)
+	return e.Outgoing && e.To.Node == p.ID && p.IsMember(e.Receiver.Member)
 }
 
 // mayFetch reports whether a stored file was sent to a peer. Anybody can write a message with any digest, so
@@ -177,15 +178,15 @@ func (c *Chat) reportFetchedByPeer(request fileRequest, caller *peer) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	var who Who
-	if p := c.peers[caller.id]; p != nil {
-		who = c.forDisplay(p.who())
+	if p := c.peers[caller.ID]; p != nil {
+		who = c.forDisplay(p.Who())
 	}
 	for _, e := range c.history.WithFile(request.SHA256) {
 		if !e.Outgoing || !wasSentTo(e, caller) {
 			continue
 		}
 		c.reportFetched(e, who, request.Inbox)
-		isAcknowledged := request.Offset == e.File.Size && e.To.Node == caller.id
+		isAcknowledged := request.Offset == e.File.Size && e.To.Node == caller.ID
 		if isAcknowledged && e.FilePending {
 			e.FilePending = false
 			c.history.Update(e)

@@ -56,6 +56,7 @@ func newFixture(t *testing.T) *fixture {
 	var err error
 	f.node, err = zyre.Start(t.Context(), zyre.Config{Name: "ann", ID: zyre.ID{0xc0}, Interface: "lo", BeaconPort: -1})
 	f.must(err)
+	f.people.SetNode(f.node)
 	f.ctx, f.cancel = context.WithCancel(t.Context())
 	f.stopped = context.Background()
 	f.host.name = "ann"

@@ -438,7 +438,7 @@ func TestWhatWasArchivedOrExpiredEarlyIsNotFetchedAgain(t *testing.T) {
 	f.cleanUp()
 	f.must(f.Join(FirstRoom))
 	check.Equal(t, "fetched after rejoining", fetch(40*day), 0)
-	f.shout(f.enter(carolID, "carol").id, FirstRoom, "new")
+	f.shout(f.enter(carolID, "carol").ID, FirstRoom, "new")
 	f.want(FirstRoom, "said", "shout", "new")
 
 	f.must(f.SetKeep(day))

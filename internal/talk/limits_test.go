@@ -49,18 +49,23 @@ func TestNoticeTopicsAreLimited(t *testing.T) {
 	check.Equal(t, "notices", len(f.take(Notice)), 256)
 }
 
+func (f *fixture) isContact(id zyre.ID) bool {
+	_, isKnown := f.people.Contact(id)
+	return isKnown
+}
+
 func TestContactsAreLimited(t *testing.T) {
 	f := newFixture(t)
 	f.enter(bobID, "not persistent", version)
 	f.enter(carolID, "not a chat", flagPersistent)
-	check.Equal(t, "contacts", len(f.contacts), 0)
+	check.Equal(t, "contacts", len(f.people.Contacts()), 0)
 	id := func(i int) zyre.ID { return zyre.ID{1, byte(i >> 8), byte(i)} }
 	for i := range 1001 {
 		f.advance(time.Second)
 		f.enter(id(i), "bob", version, flagPersistent)
 	}
-	check.Equal(t, "contacts", len(f.contacts), 1000)
-	check.Equal(t, "oldest contact", f.contacts[id(0)], nil)
+	check.Equal(t, "contacts", len(f.people.Contacts()), 1000)
+	check.Equal(t, "oldest contact", f.isContact(id(0)), false)
 }
 
 func TestOfflinePeopleAreForgottenAfterTheRetention(t *testing.T) {
@@ -72,11 +77,11 @@ func TestOfflinePeopleAreForgottenAfterTheRetention(t *testing.T) {
 	f.admit(tomID, "Tom")
 	f.advance(30 * 24 * time.Hour)
 	f.cleanUp()
-	check.Equal(t, "people at the limit", len(f.contacts)+len(f.guests), 4)
+	check.Equal(t, "people at the limit", len(f.people.Contacts())+len(f.guests), 4)
 	f.advance(time.Millisecond)
 	f.cleanUp()
-	if len(f.contacts)+len(f.guests) != 2 || f.contacts[bobID] == nil || f.guests[miaID] == nil {
-		t.Errorf("contacts %v, guests %v", f.contacts, f.guests)
+	if len(f.people.Contacts())+len(f.guests) != 2 || !f.isContact(bobID) || f.guests[miaID] == nil {
+		t.Errorf("contacts %v, guests %v", f.people.Contacts(), f.guests)
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/talk/people"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -29,7 +30,7 @@ func TestLookalikesGetDistinctTags(t *testing.T) {
 		var all []string
 		for _, id := range []zyre.ID{bobID, {0xb0, 0, 0, 0x01}, carolID} {
 			if p := f.peers[id]; p != nil {
-				all = append(all, f.forDisplay(p.who()).Tag)
+				all = append(all, f.forDisplay(p.Who()).Tag)
 			}
 		}
 		return strings.Join(all, ",")
@@ -44,17 +45,13 @@ func TestLookalikesGetDistinctTags(t *testing.T) {
 	f.handle(&zyre.Event{Kind: zyre.Exit, Peer: carolID})
 	check.Equal(t, "alone again", tags(), "")
 	check.Equal(t, "namesake of the host", f.forDisplay(Who{Address: Address{Node: bobID}, Name: "ann"}).Tag, "B00000")
-	for i := range 2 * maxCachedTags {
-		f.forDisplay(Who{Name: fmt.Sprint(i)})
-	}
-	check.Equal(t, "the cache is limited", len(f.lookalikes.keys) <= maxCachedTags+1+MaxGuests, true)
 }
 
 func TestACopiedGuestIsDistinguishedByItsNode(t *testing.T) {
 	f := newFixture(t)
 	mia := f.admit(miaID, "Mia")
 	f.enter(bobID, "ann", version)
-	f.receive(bobID, packet{Presence: &presence{Name: "ann", Guests: []guestInfo{{ID: miaID, Name: "Mia"}}}})
+	f.receive(bobID, packet{Presence: &presence{Name: "ann", Guests: []people.Guest{{ID: miaID, Name: "Mia"}}}})
 	check.Equal(t, "tag", mia.Self().Tag, strings.ToUpper(miaID)+"@C")
 }
 

@@ -109,7 +109,7 @@ func (c *Chat) handle(ev *zyre.Event) {
 		c.receivePacket(p, ev.Frames[1])
 		return
 	}
-	c.emitToHost(Event{Kind: OfNode, Node: ev, Who: c.forDisplay(p.who())})
+	c.emitToHost(Event{Kind: OfNode, Node: ev, Who: c.forDisplay(p.Who())})
 	switch ev.Kind {
 	case zyre.Whisper, zyre.Shout:
 		c.receivePlain(p, ev)

@@ -8,13 +8,14 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/talk/model"
+	"github.com/zyremesh/go-zyre/internal/talk/people"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
 func TestALiveRecordMustComeFromItsAuthor(t *testing.T) {
 	f := newFixture(t)
-	f.enter(bobID, "bob", version).member = "bob"
+	f.enter(bobID, "bob", version).Member = "bob"
 	f.enter(carolID, "carol", version)
 	f.receive(carolID, packet{Record: new(f.roomRecord("sent by carol"))})
 	f.receive(bobID, packet{Record: new(f.whisperRecord("a whisper"))})
@@ -34,9 +35,9 @@ func TestALiveRecordMustComeFromItsAuthor(t *testing.T) {
 
 func TestARelayedRecordIsConfirmedOnlyByItsAuthor(t *testing.T) {
 	f := newFixture(t)
-	f.enter(bobID, "bob", version).member = "bob"
+	f.enter(bobID, "bob", version).Member = "bob"
 	carol := f.enter(carolID, "carol", version)
-	carol.member = "carol"
+	carol.Member = "carol"
 	r := f.roomRecord("hello")
 	for range 2 {
 		f.merge(carol, r, 0)
@@ -52,7 +53,7 @@ func TestARelayedRecordIsConfirmedOnlyByItsAuthor(t *testing.T) {
 
 func TestARecordOfPlainTextIsNeverAuthenticated(t *testing.T) {
 	f := newFixture(t)
-	f.enter(bobID, "bob", version).member = "bob"
+	f.enter(bobID, "bob", version).Member = "bob"
 	r := f.roomRecord("overheard")
 	r.Occurrence = 1
 	f.mode = Live
@@ -110,7 +111,7 @@ func TestPlainTextFromPeers(t *testing.T) {
 	check.Equal(t, "entries in TEA", len(f.room("TEA").Entries()), 0)
 
 	f.handle(&zyre.Event{Kind: zyre.Whisper, Peer: carolID, Frames: [][]byte{[]byte("not"), []byte("a packet")}})
-	f.peers[bobID].command = "ping"
+	f.peers[bobID].Command = "ping"
 	f.handle(&zyre.Event{Kind: zyre.Whisper, Peer: bobID, Frames: [][]byte{[]byte("greeting")}})
 	check.Equal(t, "plain", f.want(Whispers, "not", "a packet")[0].Plain, true)
 }
@@ -129,22 +130,22 @@ func TestTheChatWithTheLowestIDRecordsPlainTextFirst(t *testing.T) {
 func TestPresenceIsValidated(t *testing.T) {
 	f := newFixture(t)
 	bob := f.enter(bobID, "bob", version)
-	guests := []guestInfo{{ID: "short", Name: "Mia"}, {Name: "Mia"}, {ID: miaID, Name: "✓Mia"}, {ID: tomID, Name: " Tom ", Here: true, Seen: f.clock}}
+	guests := []people.Guest{{ID: "short", Name: "Mia"}, {Name: "Mia"}, {ID: miaID, Name: "✓Mia"}, {ID: tomID, Name: " Tom ", Here: true, Seen: f.clock}}
 	f.receive(bobID, packet{Presence: &presence{Name: "✓root", Guests: guests}})
-	if bob.who().Name != "bob" || len(bob.guests) != 1 || bob.guests[0] != (guestInfo{ID: tomID, Name: "Tom", Here: true}) {
-		t.Errorf("%s has the guests %+v", bob.who(), bob.guests)
+	if bob.Who().Name != "bob" || len(bob.Guests()) != 1 || bob.Guests()[0] != (people.Guest{ID: tomID, Name: "Tom", Here: true}) {
+		t.Errorf("%s has the guests %+v", bob.Who(), bob.Guests())
 	}
 
 	guests = nil
 	for i := range MaxGuests + 1 {
-		guests = append(guests, guestInfo{ID: fmt.Sprintf("%032x", i), Name: "Mia"})
+		guests = append(guests, people.Guest{ID: fmt.Sprintf("%032x", i), Name: "Mia"})
 	}
 	f.receive(bobID, packet{Presence: &presence{Name: "Robert", Guests: guests}})
-	check.Equal(t, "guests", len(bob.guests), MaxGuests)
-	check.Equal(t, "name", bob.who().Name, "Robert")
-	bob.member = "bob"
+	check.Equal(t, "guests", len(bob.Guests()), MaxGuests)
+	check.Equal(t, "name", bob.Who().Name, "Robert")
+	bob.Member = "bob"
 	f.receive(bobID, packet{Presence: &presence{Name: "Robert"}})
-	check.Equal(t, "name of a member", bob.who().Name, "bob")
+	check.Equal(t, "name of a member", bob.Who().Name, "bob")
 }
 
 func TestAWrongClockIsReportedOnce(t *testing.T) {
@@ -180,7 +181,7 @@ func TestPresenceIsSentAgainWhenItIsNeeded(t *testing.T) {
 	f.handle(&zyre.Event{Kind: zyre.Join, Peer: bobID, Group: FirstRoom})
 	check.Equal(t, "after a join", len(f.takeDuePackets()), 1)
 	f.admit(miaID, "Mia")
-	check.Equal(t, "guest", f.takeDuePackets()[bobID][0].Presence.Guests[0], guestInfo{ID: miaID, Name: "Mia"})
+	check.Equal(t, "guest", f.takeDuePackets()[bobID][0].Presence.Guests[0], people.Guest{ID: miaID, Name: "Mia"})
 }
 
 func TestTextIsValidatedBeforeItIsSent(t *testing.T) {

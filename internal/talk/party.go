@@ -80,18 +80,15 @@ func skipNote(e *entry) string {
 // identify returns what this chat itself knows about a participant's node, or else the author's claim. The
 // caller must hold mu.
 func (c *Chat) identify(p participant) (_ Who, isKnown bool) {
-	var host Who
-	switch online, contact := c.peers[p.Node], c.contacts[p.Node]; {
-	case p.Node == c.node.ID():
+	host, isKnown := c.people.Host(p.Node, p.Key)
+	if p.Node == c.node.ID() {
 		host = c.host.who()
-	case online != nil && online.key == p.Key:
-		host = online.who()
-	case contact != nil && contact.Key == p.Key:
-		host = contact.Who
-	default:
-		return Who{Address: p.Address, Name: p.Name, Host: p.Host}, false
+		isKnown = true
 	}
-	if p.Guest == "" {
+	switch {
+	case !isKnown:
+		return Who{Address: p.Address, Name: p.Name, Host: p.Host}, false
+	case p.Guest == "":
 		return host, true
 	}
 	return Who{Address: p.Address, Name: p.Name, Host: host.Name, Member: host.Member}, true

@@ -5,6 +5,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/talk/model"
+	"github.com/zyremesh/go-zyre/internal/talk/people"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
@@ -35,7 +36,7 @@ func TestAnotherKeyMakesAnotherPrivateConversation(t *testing.T) {
 func TestAPrivateFileRequiresTheKeyOfAParticipant(t *testing.T) {
 	f := newFixture(t)
 	sum := f.receiveInParty(curve.Key{1}).SHA256
-	check.Equal(t, "the listed key", f.mayFetch(&peer{id: carolID, key: curve.Key{1}}, sum), true)
-	check.Equal(t, "another key", f.mayFetch(&peer{id: carolID, key: curve.Key{2}}, sum), false)
-	check.Equal(t, "no key", f.mayFetch(&peer{id: carolID}, sum), false)
+	check.Equal(t, "the listed key", f.mayFetch(&peer{Peer: &people.Peer{ID: carolID, Key: curve.Key{1}}}, sum), true)
+	check.Equal(t, "another key", f.mayFetch(&peer{Peer: &people.Peer{ID: carolID, Key: curve.Key{2}}}, sum), false)
+	check.Equal(t, "no key", f.mayFetch(&peer{Peer: &people.Peer{ID: carolID}}, sum), false)
 }

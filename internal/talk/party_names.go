@@ -24,7 +24,7 @@ func (s *Seat) FindParty(names []string) (Who, *Party, error) {
 		switch {
 		case errors.As(err, new(ambiguousError)):
 			return Who{}, nil, err
-		case isOwn && err == nil && !s.chat.isReserved(name):
+		case isOwn && err == nil && !s.chat.people.IsReserved(name):
 			return Who{}, nil, fmt.Errorf("%q is both your name and another user's: omit it, or use their ID: %s", name, listIDs(found))
 		case err != nil && !isOwn:
 			unmet = append(unmet, name)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/talk/model"
+	"github.com/zyremesh/go-zyre/internal/talk/people"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -24,7 +25,7 @@ func newPartyFixture(t *testing.T) (_ *fixture, carolKey curve.Key) {
 	var err error
 	f.node, err = zyre.Start(t.Context(), cfg)
 	f.must(err)
-	f.contacts[bobID] = &contact{Who: Who{Address: Address{Node: bobID}, Name: "bob"}}
+	f.people.Restore([]*people.Contact{{Who: Who{Address: Address{Node: bobID}, Name: "bob"}}})
 	f.admit(miaID, "Mia")
 	owners, _ := f.node.Owners("carol")
 	return f, owners[0].Key

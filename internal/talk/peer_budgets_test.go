@@ -3,10 +3,10 @@ package talk
 import (
 	"strconv"
 	"testing"
-	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/talk/attachments"
+	"github.com/zyremesh/go-zyre/internal/talk/people"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -14,24 +14,12 @@ import (
 func TestDownloadsAreChargedToTheirKey(t *testing.T) {
 	f := newFixture(t)
 	twinID := zyre.ID{0xb1}
-	f.enter(bobID, "bob", version).key = curve.Key{1}
-	f.enter(twinID, "bob", version).key = curve.Key{1}
-	f.enter(carolID, "carol", version).key = curve.Key{2}
+	f.enter(bobID, "bob", version).Key = curve.Key{1}
+	f.enter(twinID, "bob", version).Key = curve.Key{1}
+	f.enter(carolID, "carol", version).Key = curve.Key{2}
 	check.Equal(t, "his second node", f.budgetOf(twinID), f.budgetOf(bobID))
 	check.Equal(t, "carol shares bob's budget", f.budgetOf(carolID) == f.budgetOf(bobID), false)
 	check.Equal(t, "an offline sender", f.budgetOf(zyre.ID{1}), attachments.Budget{})
-}
-
-func TestAKeyWithManyIDsDisplacesOnlyItsOwnContacts(t *testing.T) {
-	f := newFixture(t)
-	f.remember(&peer{id: carolID, key: curve.Key{2}, isPersistent: true})
-	for i := range maxContacts {
-		f.advance(time.Second)
-		f.remember(&peer{id: zyre.ID{1, byte(i >> 8), byte(i)}, key: curve.Key{1}, isPersistent: true})
-	}
-	check.Equal(t, "contacts", len(f.contacts), maxContacts)
-	check.Equal(t, "carol is known", f.contacts[carolID] != nil, true)
-	check.Equal(t, "the key's first ID is known", f.contacts[zyre.ID{1}] != nil, false)
 }
 
 func TestAPeerCannotSuppressOtherNotices(t *testing.T) {
@@ -56,6 +44,6 @@ func TestQueuedFramesApplyBackpressure(t *testing.T) {
 func TestAGuestOfAPeerIsListedOnce(t *testing.T) {
 	f := newFixture(t)
 	bob := f.enter(bobID, "bob", version)
-	f.receive(bobID, packet{Presence: &presence{Guests: []guestInfo{{ID: miaID, Name: "Mia"}, {ID: miaID, Name: "Tom"}}}})
-	check.Equal(t, "guests", len(bob.guests), 1)
+	f.receive(bobID, packet{Presence: &presence{Guests: []people.Guest{{ID: miaID, Name: "Mia"}, {ID: miaID, Name: "Tom"}}}})
+	check.Equal(t, "guests", len(bob.Guests()), 1)
 }

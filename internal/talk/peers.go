@@ -1,23 +1,19 @@
 package talk
 
 import (
-	"cmp"
 	"context"
 	"errors"
-	"maps"
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/talk/model"
+	"github.com/zyremesh/go-zyre/internal/talk/people"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
 const (
-	// maxContacts limits the contacts. See forgetContact.
-	maxContacts = 1000
 	// clockWarningSkew is the difference between two clocks above which the user is warned.
 	clockWarningSkew = 10 * time.Minute
 	// minPresenceInterval is the minimum interval between presence updates.
@@ -29,34 +25,19 @@ const (
 type presence struct {
 	Name   string           `json:"name"`
 	Time   int64            `json:"time"` // Unix milliseconds
-	Guests []guestInfo      `json:"guests,omitempty"`
+	Guests []people.Guest   `json:"guests,omitempty"`
 	Rooms  map[string]int64 `json:"rooms,omitempty"` // the current time of each room
 }
 
-type guestInfo struct {
-	ID   string    `json:"id"`
-	Name string    `json:"name"`
-	Here bool      `json:"here,omitempty"`
-	Seen time.Time `json:"seen,omitzero"` // only in the profile of the guest's host
-}
-
-// A peer is a connected node.
+// A peer is the state of the chat's protocols for a connected node.
 type peer struct {
-	id        zyre.ID
-	key       curve.Key
-	name      string   // the node's name
-	nick      string   // the name in its presence, if that is acceptable
-	member    string   // the authenticated name of its key
-	command   string   // see commandHeader
-	flags     []string // those of flagDelete, flagParties, flagGaps and flagClones that it announces
+	*people.Peer
 	rooms     map[string]bool
-	guests    []guestInfo
 	enteredAt int64 // Unix milliseconds, by the local clock
 	// silentSince is like enteredAt for its last message before it last stopped responding, or zero.
 	silentSince int64
-	isLeaf      bool
 
-	inCluster, isChat, isPersistent, hasHistory bool
+	isLeaf, inCluster, isChat, hasHistory bool
 
 	hasPresence bool                        // it has been sent this chat's current presence
 	fetched     map[string]map[int64]digest // by room and day: its digest at the last complete fetch
@@ -65,25 +46,13 @@ type peer struct {
 	needsOtherRun bool      // that reply has not been sent yet
 }
 
-func (p *peer) who() Who {
-	return Who{Address: Address{Node: p.id}, Name: cmp.Or(p.nick, p.name), Member: p.member}
-}
-
-// A contact is a chat with a persistent ID that has been online before, so that whispers can wait for it.
-type contact struct {
-	Who
-	Key    curve.Key   `json:"key,omitzero"`
-	Guests []guestInfo `json:"guests,omitempty"`
-	Seen   time.Time   `json:"seen"`
-	Flags  []string    `json:"flags,omitempty"` // see peer.flags
-}
-
-// lacks reports whether a node is known not to announce one of peer.flags. The caller must hold mu.
+// lacks reports whether a node is known not to announce a flag. The caller must hold mu.
 func (c *Chat) lacks(id zyre.ID, flag string) bool {
 	if p, isOnline := c.node.Peer(id); isOnline {
 		return !hasFlag(p.Headers, flag)
 	}
-	return c.contacts[id] != nil && !slices.Contains(c.contacts[id].Flags, flag)
+	contact, isKnown := c.people.Contact(id)
+	return isKnown && !slices.Contains(contact.Flags, flag)
 }
 
 // Forget removes an offline person from People: another chat's host together with their guests, or a guest of
@@ -97,10 +66,9 @@ func (c *Chat) Forget(a Address) error {
 		c.dismiss(guest)
 	case a.Node != c.node.ID() && a.Guest != "":
 		return errors.New("the guest of another chat can be removed only by or together with their host")
-	case c.peers[a.Node] != nil || c.contacts[a.Node] == nil:
+	case !c.people.Forget(a.Node):
 		return errors.New("only people who are listed as offline can be removed")
 	default:
-		delete(c.contacts, a.Node)
 		c.profileChanged()
 		c.emit(Event{Kind: PeopleChanged})
 	}
@@ -110,94 +78,62 @@ func (c *Chat) Forget(a Address) error {
 // entered records a peer. The caller must hold mu.
 func (c *Chat) entered(ev *zyre.Event) *peer {
 	p := &peer{
-		id: ev.Peer, name: model.ValidName(ev.Name), command: model.ValidName(ev.Headers[commandHeader]), enteredAt: c.now().UnixMilli(),
-		rooms: map[string]bool{}, fetched: map[string]map[int64]digest{},
+		Peer:  &people.Peer{ID: ev.Peer, NodeName: model.ValidName(ev.Name), Command: model.ValidName(ev.Headers[commandHeader])},
+		rooms: map[string]bool{}, fetched: map[string]map[int64]digest{}, enteredAt: c.now().UnixMilli(),
 		inCluster: ev.Headers[clusterHeader] == c.cluster, isChat: c.isChat(ev.Headers),
 	}
 	p.isLeaf = ev.Headers[naming.LeafHeader] != ""
-	p.isPersistent = p.isChat && hasFlag(ev.Headers, flagPersistent)
+	p.IsPersistent = p.isChat && hasFlag(ev.Headers, flagPersistent)
 	p.hasHistory = p.isChat && hasFlag(ev.Headers, flagHistory)
-	p.flags = slices.DeleteFunc([]string{flagDelete, flagParties, flagGaps, flagClones}, func(flag string) bool { return !hasFlag(ev.Headers, flag) })
+	p.Flags = slices.DeleteFunc([]string{flagDelete, flagParties, flagGaps, flagClones}, func(flag string) bool { return !hasFlag(ev.Headers, flag) })
 	// Another key may have taken over the ID while the event was queued.
-	if identity, ok := c.node.Identity(p.id); ok && identity.Key.String() == ev.Headers[zre.KeyHeader] {
-		p.key = identity.Key
-		p.member = identity.Name
+	if identity, ok := c.node.Identity(p.ID); ok && identity.Key.String() == ev.Headers[zre.KeyHeader] {
+		p.Key = identity.Key
+		p.Member = identity.Name
 	}
-	c.hasAuthenticatedNames = c.hasAuthenticatedNames || p.member != ""
-	c.peers[p.id] = p
-	c.resumeWhispered(p.id)
-	c.lookalikes.stalePeers[p.id] = true
-	c.remember(p)
+	c.people.Enter(p.Peer)
+	c.peers[p.ID] = p
+	c.resumeWhispered(p.ID)
+	c.contactChanged(p)
 	c.presenceDue.raise()
 	return p
 }
 
 // exited forgets a peer. The caller must hold mu.
 func (c *Chat) exited(p *peer, reason string) {
-	c.remember(p)
-	delete(c.peers, p.id)
-	c.lookalikes.removePeer(p.id)
+	c.people.Exit(p.Peer)
+	c.contactChanged(p)
+	delete(c.peers, p.ID)
 	// After a timeout the process may still be running, and can reconnect with the same ID.
 	hasTerminated := reason == zyre.ReasonGoodbye || reason == zyre.ReasonRefused
-	if hasTerminated && !p.isPersistent {
-		c.outbox.CancelFor(p.id)
+	if hasTerminated && !p.IsPersistent {
+		c.outbox.CancelFor(p.ID)
 	}
 }
 
-// remember updates the contact for a peer with a persistent ID. The caller must hold mu.
-func (c *Chat) remember(p *peer) {
-	if !p.isPersistent {
-		return
+// contactChanged saves the contact of a peer, if it has one. The caller must hold mu.
+func (c *Chat) contactChanged(p *peer) {
+	if p.IsPersistent {
+		c.profileChanged()
 	}
-	c.contacts[p.id] = &contact{Who: p.who(), Key: p.key, Guests: p.guests, Seen: c.now(), Flags: p.flags}
-	if len(c.contacts) > maxContacts {
-		c.forgetContact()
-	}
-	c.profileChanged()
 }
 
-// forgetContact forgets the least recently seen contact of the key that has the most, so that a member who
-// keeps changing IDs displaces only their own. The caller must hold mu.
-func (c *Chat) forgetContact() {
-	all := slices.Collect(maps.Values(c.contacts))
-	perKey := map[curve.Key]int{}
-	for _, a := range all {
-		perKey[a.Key]++
-	}
-	first := slices.MinFunc(all, func(a, b *contact) int {
-		return cmp.Or(cmp.Compare(perKey[b.Key], perKey[a.Key]), a.Seen.Compare(b.Seen))
-	})
-	delete(c.contacts, first.Node)
-}
-
-// receivePresence applies a peer's presence. It ignores invalid names and guests, and never lets a peer
-// rename a member or take a member's name. The caller must hold mu.
+// receivePresence applies a peer's presence. The caller must hold mu.
 func (c *Chat) receivePresence(p *peer, in *presence) {
-	before := p.who().Name
-	p.nick = ""
-	if name, err := model.CleanName(in.Name); err == nil && p.member == "" && !c.isReserved(name) {
-		p.nick = name
-	}
-	if now := p.who().Name; model.Fold(now) != model.Fold(before) {
+	before := p.Who().Name
+	c.people.SetPresence(p.Peer, in.Name, in.Guests)
+	if now := p.Who().Name; model.Fold(now) != model.Fold(before) {
 		c.notice("%s is now called %s.", QuoteName(before), QuoteName(now))
-	}
-	p.guests = nil
-	for _, guest := range in.Guests[:min(len(in.Guests), MaxGuests)] {
-		isRepeated := slices.ContainsFunc(p.guests, func(other guestInfo) bool { return other.ID == guest.ID })
-		if name, err := model.CleanName(guest.Name); err == nil && model.IsHex(guest.ID, model.GuestDigits) && !isRepeated {
-			p.guests = append(p.guests, guestInfo{ID: guest.ID, Name: name, Here: guest.Here})
-		}
 	}
 	if theirs := time.UnixMilli(in.Time); theirs.Sub(c.now()).Abs() > clockWarningSkew {
 		const layout = "2006-01-02 15:04"
-		c.noticeOnce("clock "+p.id.String(), "The clock of %s shows %s, but yours shows %s. Times are shown according to your clock.",
-			QuoteName(p.who().Name), theirs.Format(layout), c.now().Format(layout))
+		c.noticeOnce("clock "+p.ID.String(), "The clock of %s shows %s, but yours shows %s. Times are shown according to your clock.",
+			QuoteName(p.Who().Name), theirs.Format(layout), c.now().Format(layout))
 	}
 	for _, name := range c.joined {
 		c.room(name).LearnTime(in.Rooms[name], c.now())
 	}
-	c.lookalikes.stalePeers[p.id] = true
-	c.remember(p)
+	c.contactChanged(p)
 	c.emit(Event{Kind: PeopleChanged})
 }
 
@@ -236,7 +172,7 @@ func (c *Chat) takeDuePackets() map[zyre.ID][]packet {
 		}
 	}
 	for _, s := range c.guests {
-		own.Guests = append(own.Guests, guestInfo{ID: s.guest, Name: s.name, Here: len(s.watchers) > 0})
+		own.Guests = append(own.Guests, people.Guest{ID: s.guest, Name: s.name, Here: len(s.watchers) > 0})
 	}
 	due := map[zyre.ID][]packet{}
 	for id, p := range c.peers {

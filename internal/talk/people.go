@@ -11,6 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/order"
 	"github.com/zyremesh/go-zyre/internal/talk/model"
+	"github.com/zyremesh/go-zyre/internal/talk/people"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -49,20 +50,20 @@ func (s *Seat) people() []Person {
 	own, _ := c.node.Identity(c.node.ID())
 	host := Person{Who: c.host.who(), Here: true, State: zyre.Ready, Rooms: slices.Clone(c.joined), key: own.Key}
 	host.isPersistent = c.state != nil
-	var guests []guestInfo
+	var guests []people.Guest
 	for _, g := range c.guests {
-		guests = append(guests, guestInfo{ID: g.guest, Name: g.name, Here: len(g.watchers) > 0, Seen: g.lastSeen})
+		guests = append(guests, people.Guest{ID: g.guest, Name: g.name, Here: len(g.watchers) > 0, Seen: g.lastSeen})
 	}
 	all := withGuests(nil, host, guests)
 	here := map[zyre.ID]bool{}
 	for _, p := range c.node.Peers() {
 		if known := c.peers[p.ID]; known != nil {
 			here[p.ID] = true
-			all = withGuests(all, c.personAt(known, p), known.guests)
+			all = withGuests(all, c.personAt(known, p), known.Guests())
 		}
 	}
-	for id, a := range c.contacts {
-		if !here[id] {
+	for _, a := range c.people.Contacts() {
+		if !here[a.Node] {
 			all = withGuests(all, Person{Who: a.Who, Seen: a.Seen, key: a.Key, isPersistent: true}, a.Guests)
 		}
 	}
@@ -79,14 +80,14 @@ func (s *Seat) people() []Person {
 // personAt returns the host of a peer. The caller must hold mu.
 func (c *Chat) personAt(p *peer, now zyre.Peer) Person {
 	return Person{
-		Who: p.who(), Here: true, State: now.State, Plain: !p.isChat, Command: p.command,
+		Who: p.Who(), Here: true, State: now.State, Plain: !p.isChat, Command: p.Command,
 		Rooms: slices.DeleteFunc(now.Groups, func(g string) bool { return !slices.Contains(c.joined, g) }),
-		key:   p.key, nodeName: p.name, isPersistent: p.isPersistent,
+		key:   p.Key, nodeName: p.NodeName, isPersistent: p.IsPersistent,
 	}
 }
 
 // withGuests appends a host and their guests to a list.
-func withGuests(list []Person, host Person, guests []guestInfo) []Person {
+func withGuests(list []Person, host Person, guests []people.Guest) []Person {
 	list = append(list, host)
 	for _, g := range guests {
 		guest := host
@@ -224,4 +225,17 @@ func listIDs(people []Person) string {
 		ids = append(ids, p.ID())
 	}
 	return strings.Join(ids, ", ")
+}
+
+// forDisplay returns a person as seats see them. The caller must hold mu.
+func (c *Chat) forDisplay(w Who) Who {
+	if !c.areSeatsIndexed {
+		c.areSeatsIndexed = true
+		seats := []Who{c.host.who()}
+		for _, guest := range c.guests {
+			seats = append(seats, guest.who())
+		}
+		c.people.SetLocal(seats)
+	}
+	return c.people.Display(w)
 }

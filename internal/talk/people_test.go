@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/talk/people"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -17,7 +18,7 @@ func TestFind(t *testing.T) {
 	f.enter(bobID, "bob", version, flagPersistent)
 	f.enter(carolID, "carol", version, flagPersistent)
 	f.advance(time.Second)
-	f.receive(carolID, packet{Presence: &presence{Guests: []guestInfo{{ID: tomID, Name: "bob"}}}})
+	f.receive(carolID, packet{Presence: &presence{Guests: []people.Guest{{ID: tomID, Name: "bob"}}}})
 	f.admit(miaID, "Mia").Watch()
 	f.admit("aaaa"+tomID[4:], "Max").Watch()
 	for name, want := range map[string]string{
@@ -63,7 +64,7 @@ func TestAMembersNameMeansOnlyItsKeys(t *testing.T) {
 func TestGuestsOfAnOfflineHostAreOffline(t *testing.T) {
 	f := newFixture(t)
 	f.enter(bobID, "bob", version, flagPersistent)
-	f.receive(bobID, packet{Presence: &presence{Guests: []guestInfo{{ID: tomID, Name: "Al", Here: true}}}})
+	f.receive(bobID, packet{Presence: &presence{Guests: []people.Guest{{ID: tomID, Name: "Al", Here: true}}}})
 	f.handle(&zyre.Event{Kind: zyre.Exit, Peer: bobID})
 	_, stop := f.admit(miaID, "Mia").Watch()
 	people := f.host.People()
@@ -78,7 +79,7 @@ func TestDoubtfulNames(t *testing.T) {
 	f := newFixture(t)
 	check.Equal(t, "open mesh", f.forDisplay(Who{Name: "bob"}).String(), "bob")
 	check.Equal(t, "imitated mark", f.forDisplay(Who{Name: "✓bob"}).String(), "~✓bob")
-	f.hasAuthenticatedNames = true
+	f.people.NoteMember("bob")
 	check.Equal(t, "claimed", f.forDisplay(Who{Name: "bob"}).String(), "~bob")
 	check.Equal(t, "authenticated", f.forDisplay(Who{Name: "Bob", Member: "bob"}).Doubtful, false)
 	guest := Who{Address: Address{Guest: miaID}, Name: "bob", Member: "bob"}

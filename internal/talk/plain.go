@@ -75,16 +75,16 @@ func (c *Chat) receivePlain(p *peer, ev *zyre.Event) {
 	if ev.Kind == zyre.Shout && !slices.Contains(c.joined, ev.Group) {
 		return // a peer can name any group
 	}
-	if ev.Kind == zyre.Whisper && p.command == "ping" {
+	if ev.Kind == zyre.Whisper && p.Command == "ping" {
 		return // pings are meant for programs, not people
 	}
 	for _, frame := range textsOf(ev) {
-		r := record{From: Address{Node: p.id}, Name: p.who().Name, Time: c.now().UnixMilli(), Text: shownText(frame)}
+		r := record{From: Address{Node: p.ID}, Name: p.Who().Name, Time: c.now().UnixMilli(), Text: shownText(frame)}
 		r.Ephemeral = !p.inCluster || !utf8.ValidString(r.Text)
 		if ev.Kind == zyre.Whisper {
 			r.To = c.host.address()
 			r.Order = c.room(Whispers).NextOrder(c.now())
-			_, _ = c.acceptWhisper(envelope{Record: r}, p.member, true) // fails only if the receiver is a guest
+			_, _ = c.acceptWhisper(envelope{Record: r}, p.Member, true) // fails only if the receiver is a guest
 			continue
 		}
 		r.Room = ev.Group
@@ -102,13 +102,13 @@ func (c *Chat) addPlain(p *peer, r record) {
 		var expected *entry
 		expected, r.Occurrence = c.room(r.Room).MatchShout(&r, c.now())
 		if expected != nil {
-			c.confirm(expected, p.member)
+			c.confirm(expected, p.Member)
 			return
 		}
 	}
 	e := c.history.NewEntry(r, 0)
 	e.FromAuthor = true
-	e.Member = p.member
+	e.Member = p.Member
 	e.Plain = true
 	e.Provisional = !r.Ephemeral
 	wasAdded := c.room(r.Room).Get(e.ID) == nil && c.addEntry(e)
@@ -125,7 +125,7 @@ func (c *Chat) addPlain(p *peer, r record) {
 func (c *Chat) recorderRank(room string) int {
 	rank := 1
 	for _, p := range c.peers {
-		if p.hasHistory && p.rooms[room] && p.id.Compare(c.node.ID()) < 0 {
+		if p.hasHistory && p.rooms[room] && p.ID.Compare(c.node.ID()) < 0 {
 			rank++
 		}
 	}

@@ -173,7 +173,7 @@ func (c *Chat) noticeTooLarge(p zyre.Peer) {
 // receiveRecord handles a live record. A chat may send its own messages and its records of plain text.
 // Anything else must arrive through a sync, which marks it as relayed. The caller must hold mu.
 func (c *Chat) receiveRecord(p *peer, r record) {
-	isFromAuthor := r.IsWrittenBy(p.id)
+	isFromAuthor := r.IsWrittenBy(p.ID)
 	isPlainRecord := r.Occurrence > 0 && c.hasHistory()
 	isAllowed := isFromAuthor || isPlainRecord
 	if !isAllowed || r.Check() != nil || !slices.Contains(c.joined, r.Room) {
@@ -194,7 +194,7 @@ func (c *Chat) receiveRecord(p *peer, r record) {
 // merge adds a record from p to its room, and reports whether it is new to the seats. It also returns
 // an entry if the limits reject the record. The caller must hold mu.
 func (c *Chat) merge(p *peer, r record, age time.Duration) (e *entry, isNew bool) {
-	isFromAuthor := r.IsWrittenBy(p.id)
+	isFromAuthor := r.IsWrittenBy(p.ID)
 	e = c.history.NewEntry(r, age)
 	if r.IsDeletion() {
 		c.applyDeletion(e)
@@ -210,13 +210,13 @@ func (c *Chat) merge(p *peer, r record, age time.Duration) (e *entry, isNew bool
 			c.history.Update(known)
 		}
 		if isFromAuthor {
-			c.confirm(known, p.member)
+			c.confirm(known, p.Member)
 		}
 		return known, false
 	}
 	if isFromAuthor {
 		e.FromAuthor = true
-		e.Member = p.member
+		e.Member = p.Member
 	}
 	wasSeen := c.history.AdoptDuplicate(e)
 	c.addEntry(e)

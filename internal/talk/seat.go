@@ -92,7 +92,7 @@ func (s *Seat) rename(name string) error {
 	switch member := s.who().Member; {
 	case s.guest == "" && member != "":
 		return fmt.Errorf("your key is registered under the name %s, which can be changed only in the roster or keyring", member)
-	case c.isReserved(name), isTakenByOther:
+	case c.people.IsReserved(name), isTakenByOther:
 		return fmt.Errorf("the name %s is already taken: pick another name", name)
 	}
 	s.name = name

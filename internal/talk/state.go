@@ -16,7 +16,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/disk"
@@ -24,6 +23,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/talk/history"
 	"github.com/zyremesh/go-zyre/internal/talk/meshdir"
 	"github.com/zyremesh/go-zyre/internal/talk/model"
+	"github.com/zyremesh/go-zyre/internal/talk/people"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -59,14 +59,14 @@ type state struct {
 
 // A profile is the state that a chat stores in addition to its messages.
 type profile struct {
-	Version        int         `json:"version"`
-	Name           string      `json:"name,omitempty"`
-	Rooms          []string    `json:"rooms"`
-	Contacts       []*contact  `json:"known,omitempty"`
-	Guests         []guestInfo `json:"guests,omitempty"`
-	Devices        []Device    `json:"devices,omitempty"`
-	RecentWhispers []digest    `json:"seen,omitempty"`
-	DeletedLetters []string    `json:"deleted_letters,omitempty"`
+	Version        int               `json:"version"`
+	Name           string            `json:"name,omitempty"`
+	Rooms          []string          `json:"rooms"`
+	Contacts       []*people.Contact `json:"known,omitempty"`
+	Guests         []people.Guest    `json:"guests,omitempty"`
+	Devices        []Device          `json:"devices,omitempty"`
+	RecentWhispers []digest          `json:"seen,omitempty"`
+	DeletedLetters []string          `json:"deleted_letters,omitempty"`
 }
 
 // openState loads the state directory into the chat and cfg. If that fails, it notifies the user, and the
@@ -190,12 +190,7 @@ func (c *Chat) applyProfile(p profile, cfg *zyre.Config) {
 		saved := slices.DeleteFunc(p.Rooms, func(room string) bool { return room == "" || len(room) > model.MaxNameBytes })
 		c.joined = unique(append(c.joined, saved...))
 	}
-	for _, a := range p.Contacts {
-		if a != nil {
-			c.contacts[a.Node] = a
-			c.hasAuthenticatedNames = c.hasAuthenticatedNames || a.Member != ""
-		}
-	}
+	c.people.Restore(p.Contacts)
 	for _, g := range p.Guests {
 		if model.IsHex(g.ID, model.GuestDigits) {
 			c.guests[g.ID] = &Seat{chat: c, guest: g.ID, name: model.ValidName(g.Name), lastSeen: g.Seen}
@@ -213,17 +208,12 @@ func (c *Chat) currentProfile() []byte {
 	if self := c.host.who(); !self.IsAuthenticated() { // the roster may give this key another name
 		p.Name = self.Name
 	}
-	for id, a := range c.contacts {
-		if c.peers[id] != nil {
-			a.Seen = c.now()
-		}
-		p.Contacts = append(p.Contacts, a)
-	}
+	p.Contacts = c.people.Contacts()
 	for _, s := range c.guests {
 		if len(s.watchers) > 0 {
 			s.lastSeen = c.now()
 		}
-		p.Guests = append(p.Guests, guestInfo{ID: s.guest, Name: s.name, Seen: s.lastSeen})
+		p.Guests = append(p.Guests, people.Guest{ID: s.guest, Name: s.name, Seen: s.lastSeen})
 	}
 	for _, d := range c.devices {
 		p.Devices = append(p.Devices, d.Device)
@@ -242,15 +232,12 @@ func (c *Chat) profileChanged() {
 // forgetAbsent removes contacts and guests who have been offline for longer than a whisper can wait. The
 // caller must hold mu.
 func (c *Chat) forgetAbsent() {
-	isGone := func(seen time.Time) bool { return c.now().Sub(seen) > c.history.AbsenceLimit() }
-	for id, a := range c.contacts {
-		if c.peers[id] == nil && isGone(a.Seen) {
-			delete(c.contacts, id)
-			c.profileChanged()
-		}
+	limit := c.history.AbsenceLimit()
+	if c.people.ForgetAbsent(limit) {
+		c.profileChanged()
 	}
 	for _, s := range c.guests {
-		if len(s.watchers) == 0 && isGone(s.lastSeen) {
+		if len(s.watchers) == 0 && c.now().Sub(s.lastSeen) > limit {
 			c.dismiss(s)
 		}
 	}

@@ -3,6 +3,7 @@ package talk
 import (
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/talk/people"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -11,10 +12,10 @@ func TestInvalidPartsOfAProfileAreSkipped(t *testing.T) {
 	f.joined = nil
 	f.applyProfile(profile{
 		Rooms:    []string{"", longText[:256], longText[:255]},
-		Contacts: []*contact{nil, {Who: Who{Member: "bob"}}},
-		Guests:   []guestInfo{{ID: ""}, {ID: miaID}},
+		Contacts: []*people.Contact{nil, {Who: Who{Member: "bob"}}},
+		Guests:   []people.Guest{{ID: ""}, {ID: miaID}},
 	}, new(zyre.Config))
-	if len(f.joined) != 1 || len(f.contacts) != 1 || len(f.guests) != 1 || !f.hasAuthenticatedNames {
-		t.Errorf("rooms %q, contacts %v, guests %v", f.joined, f.contacts, f.guests)
+	if len(f.joined) != 1 || len(f.people.Contacts()) != 1 || len(f.guests) != 1 || !f.forDisplay(Who{Name: "carol"}).Doubtful {
+		t.Errorf("rooms %q, contacts %v, guests %v", f.joined, f.people.Contacts(), f.guests)
 	}
 }

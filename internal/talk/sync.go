@@ -68,7 +68,7 @@ func (c *Chat) queueSync(p *peer, room string) {
 // canSync reports whether the peer is still connected and both chats store the room. The caller must
 // hold mu.
 func (c *Chat) canSync(w syncTask) bool {
-	isConnected := c.peers[w.peer.id] == w.peer
+	isConnected := c.peers[w.peer.ID] == w.peer
 	peerStoresRoom := w.peer.hasHistory && w.peer.rooms[w.room]
 	return isConnected && peerStoresRoom && c.storesRoom(w.room)
 }
@@ -147,7 +147,7 @@ func (c *Chat) syncRoom(w syncTask) {
 	ctx, cancel := context.WithTimeout(c.ctx, syncTurn)
 	defer cancel()
 	var theirs map[int64]digest
-	list, err := c.mesh.Call(ctx, c.serviceName+".days", model.Encode(w.room), service.To(w.peer.id), service.Patience(idleTimeout))
+	list, err := c.mesh.Call(ctx, c.serviceName+".days", model.Encode(w.room), service.To(w.peer.ID), service.Patience(idleTimeout))
 	if err != nil || len(list) > maxDaysBytes || json.Unmarshal(list, &theirs) != nil || len(theirs) > history.MaxRoomMessages {
 		return
 	}
@@ -222,13 +222,13 @@ func (c *Chat) fetchDay(ctx context.Context, w syncTask, day int64, gained *harv
 	for _, e := range c.room(w.room).OfDay(day) {
 		request.Have = append(request.Have, e.ID[:shortIDBytes]...)
 		// An older chat still has the deleted message. Without Matched, anyone could hide a message from this chat.
-		if e.Matched && !slices.Contains(w.peer.flags, flagDelete) {
+		if e.Matched && !slices.Contains(w.peer.Flags, flagDelete) {
 			copy(request.Have[len(request.Have)-shortIDBytes:], e.Deletes[:])
 		}
 	}
 	c.mu.Unlock()
 	var text []byte
-	for piece, err := range c.mesh.Stream(ctx, c.serviceName+".fetch", model.Encode(request), service.To(w.peer.id), service.Patience(idleTimeout)) {
+	for piece, err := range c.mesh.Stream(ctx, c.serviceName+".fetch", model.Encode(request), service.To(w.peer.ID), service.Patience(idleTimeout)) {
 		if err != nil {
 			return err
 		}

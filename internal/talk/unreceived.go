@@ -61,7 +61,7 @@ func (c *Chat) markDayReceived(name string, day int64) {
 
 // noteSilence records when a peer that has stopped responding last sent anything. The caller must hold mu.
 func (c *Chat) noteSilence(p *peer) {
-	if now, ok := c.node.Peer(p.id); ok {
+	if now, ok := c.node.Peer(p.ID); ok {
 		p.silentSince = c.now().Add(-time.Since(now.LastSeen)).UnixMilli()
 	}
 }

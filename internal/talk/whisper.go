@@ -249,7 +249,7 @@ func (c *Chat) endHolding(e *entry, state State) {
 // receiveReceipt settles a whisper to a guest of p. Only the receiver's node may do that. The caller must
 // hold mu.
 func (c *Chat) receiveReceipt(p *peer, r *receipt) {
-	if e := c.room(Whispers).Get(r.ID); e != nil && e.Outgoing && e.To.Node == p.id {
+	if e := c.room(Whispers).Get(r.ID); e != nil && e.Outgoing && e.To.Node == p.ID {
 		c.endHolding(e, r.State)
 	}
 }

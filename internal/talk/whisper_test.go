@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/internal/talk/outbox"
+	"github.com/zyremesh/go-zyre/internal/talk/people"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -133,7 +134,7 @@ func TestAReceiptIsSentOnceForTheGuestWhoReturns(t *testing.T) {
 
 func TestAWhisperNeverGoesToAnotherKey(t *testing.T) {
 	f := newFixture(t)
-	f.contacts[bobID] = &contact{Who: Who{Address: Address{Node: bobID}, Name: "bob", Member: "carol"}}
+	f.people.Restore([]*people.Contact{{Who: Who{Address: Address{Node: bobID}, Name: "bob", Member: "carol"}}})
 	to := Who{Address: Address{Node: bobID}, Member: "bob"}
 	_, rawErr := f.WhisperRaw(t.Context(), to, "\xff")
 	for _, err := range []error{rawErr, f.host.Whisper(t.Context(), to, "secret"), f.host.AttachFor(t.Context(), to, "a", strings.NewReader(""))} {
@@ -149,7 +150,7 @@ func TestAWhisperNeverGoesToAnotherKey(t *testing.T) {
 
 func TestUndeliveredWhispersAreLimitedPerSeat(t *testing.T) {
 	f := newFixture(t)
-	bob := f.enter(bobID, "bob", version, flagPersistent).who()
+	bob := f.enter(bobID, "bob", version, flagPersistent).Who()
 	mia := f.admit(miaID, "Mia")
 	for range 999 {
 		f.outbox.Begin(f.ctx, &entry{Record: record{From: mia.address(), To: bob.Address}}).End()

@@ -3,7 +3,6 @@ package talk
 import (
 	"context"
 	"errors"
-	"fmt"
 	"testing"
 	"time"
 
@@ -12,7 +11,6 @@ import (
 	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/service"
-	"github.com/zyremesh/go-zyre/zyre"
 )
 
 func TestRequestsForHistoryAreChargedToTheirKey(t *testing.T) {
@@ -40,17 +38,4 @@ func TestRequestsForHistoryAreChargedToTheirKey(t *testing.T) {
 		cancel()
 		check.Equal(t, name+" waits for the budget", errors.Is(err, context.DeadlineExceeded), true)
 	}
-}
-
-func TestAPeerDoesNotMakeAChatCompareTheNamesOfOthersAgain(t *testing.T) {
-	f := newFixture(t)
-	for i := range 100 {
-		f.enter(zyre.ID{1, byte(i)}, fmt.Sprint("user ", i))
-	}
-	f.enter(bobID, "bob", version)
-	clear(f.lookalikes.keys)
-	f.receive(bobID, packet{Presence: &presence{Name: "robert"}})
-	f.handle(&zyre.Event{Kind: zyre.Join, Peer: bobID, Group: "TEA"})
-	f.handle(&zyre.Event{Kind: zyre.Leave, Peer: bobID, Group: "TEA"})
-	check.Equal(t, "names whose skeletons were computed", len(f.lookalikes.keys), 2) // the host's and robert's
 }

@@ -7,9 +7,9 @@ var chatMutants = []scripted{
 		`r.From.Node == call.Caller`, `true`, "internal/talk.TestAWhisperCannotNameAnotherSender",
 	}, {
 		"chat-record-forged", "a live message comes from its author", "internal/talk/Chat.receiveRecord",
-		`r.IsWrittenBy(p.id)`, `true`, "internal/talk.TestALiveRecordMustComeFromItsAuthor",
+		`r.IsWrittenBy(p.ID)`, `true`, "internal/talk.TestALiveRecordMustComeFromItsAuthor",
 	}, {
 		"chat-receipt-forged", "only the receiver's node settles a whisper", "internal/talk/Chat.receiveReceipt",
-		`e.To.Node == p.id`, `true`, "internal/talk.TestOnlyTheReceiversNodeSettlesAWhisper",
+		`e.To.Node == p.ID`, `true`, "internal/talk.TestOnlyTheReceiversNodeSettlesAWhisper",
 	},
 }

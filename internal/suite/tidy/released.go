@@ -107,15 +107,27 @@ type declaredStruct struct {
 
 func (t *Tree) structs() structs {
 	all := structs{}
+	aliases := map[string]string{}
 	for _, f := range t.Go {
 		for _, decl := range f.AST.Decls {
-			if gen, ok := decl.(*ast.GenDecl); ok && gen.Tok == token.TYPE {
-				for _, spec := range gen.Specs {
-					if s, ok := spec.(*ast.TypeSpec).Type.(*ast.StructType); ok {
-						all[f.Dir()+"."+spec.(*ast.TypeSpec).Name.Name] = declaredStruct{f, s}
-					}
+			gen, ok := decl.(*ast.GenDecl)
+			if !ok || gen.Tok != token.TYPE {
+				continue
+			}
+			for _, spec := range gen.Specs {
+				spec := spec.(*ast.TypeSpec)
+				name := f.Dir() + "." + spec.Name.Name
+				if s, ok := spec.Type.(*ast.StructType); ok {
+					all[name] = declaredStruct{f, s}
+				} else if spec.Assign.IsValid() {
+					aliases[name] = f.qualify(types.ExprString(spec.Type))
 				}
 			}
+		}
+	}
+	for name, target := range aliases {
+		if s, ok := all[target]; ok {
+			all[name] = s
 		}
 	}
 	return all

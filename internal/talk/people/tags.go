@@ -1,4 +1,4 @@
-package talk
+package people
 
 import (
 	"slices"
@@ -17,15 +17,15 @@ const maxCachedTags = 4096
 type lookalikes struct {
 	isStale      bool             // a guest or name of this chat may have changed
 	stalePeers   map[zyre.ID]bool // a guest or name of these may have changed
-	areAllMarked bool             // the value of Chat.hasAuthenticatedNames for which the index was built
+	areAllMarked bool             // the value of Directory.hasAuthenticatedNames for which the index was built
 
 	byNode map[zyre.ID][]indexedPerson
-	byKey  map[digest][]string // the sorted results of fullID
-	keys   map[Who]nameKeys    // cached results of keysOf
+	byKey  map[model.Digest][]string // the sorted results of fullID
+	keys   map[model.Who]nameKeys    // cached results of keysOf
 }
 
 // nameKeys are the digests of the skeletons of Who.String. Skeletons can be many times as long as a name.
-type nameKeys [2]digest
+type nameKeys [2]model.Digest
 
 type indexedPerson struct {
 	id   string // see fullID
@@ -35,12 +35,12 @@ type indexedPerson struct {
 func newLookalikes() lookalikes {
 	return lookalikes{
 		isStale: true, stalePeers: map[zyre.ID]bool{},
-		byNode: map[zyre.ID][]indexedPerson{}, byKey: map[digest][]string{}, keys: map[Who]nameKeys{},
+		byNode: map[zyre.ID][]indexedPerson{}, byKey: map[model.Digest][]string{}, keys: map[model.Who]nameKeys{},
 	}
 }
 
 // fullID returns the text of which a tag is a prefix.
-func fullID(a Address) string { return strings.ToUpper(a.ID() + "@" + a.Node.String()) }
+func fullID(a model.Address) string { return strings.ToUpper(a.ID() + "@" + a.Node.String()) }
 
 // replace replaces the people of a node.
 func (x *lookalikes) replace(node zyre.ID, people []indexedPerson) {
@@ -68,9 +68,9 @@ func (x *lookalikes) replace(node zyre.ID, people []indexedPerson) {
 	}
 }
 
-// keysOf returns the keys of the result of withMarks. The caller must hold mu.
-func (c *Chat) keysOf(w Who) nameKeys {
-	cache := c.lookalikes.keys
+// keysOf returns the keys of the result of withMarks.
+func (d *Directory) keysOf(w model.Who) nameKeys {
+	cache := d.lookalikes.keys
 	keys, isCached := cache[w]
 	if isCached {
 		return keys
@@ -78,44 +78,51 @@ func (c *Chat) keysOf(w Who) nameKeys {
 	for i, key := range model.Skeletons(w.String()) {
 		keys[i] = model.HashOf([]string{key})
 	}
-	if len(cache) >= maxCachedTags+(1+MaxGuests)*(len(c.peers)+len(c.contacts)) {
+	if len(cache) >= maxCachedTags+(1+model.MaxGuests)*(len(d.peers)+len(d.contacts)) {
 		clear(cache)
 	}
 	cache[w] = keys
 	return keys
 }
 
-// indexPeople replaces the people of a node in the index. The caller must hold mu.
-func (c *Chat) indexPeople(node zyre.ID, people []Person) {
+// indexPeople replaces the people of a node in the index.
+func (d *Directory) indexPeople(node zyre.ID, people []model.Who) {
 	var indexed []indexedPerson
 	for _, p := range people {
-		indexed = append(indexed, indexedPerson{id: fullID(p.Address), keys: c.keysOf(c.withMarks(p.Who))})
+		indexed = append(indexed, indexedPerson{id: fullID(p.Address), keys: d.keysOf(d.withMarks(p))})
 	}
-	c.lookalikes.replace(node, indexed)
+	d.lookalikes.replace(node, indexed)
 }
 
-// updateLookalikes indexes the people who may have changed. The caller must hold mu.
-func (c *Chat) updateLookalikes() {
-	x := &c.lookalikes
-	if x.areAllMarked != c.hasAuthenticatedNames {
-		x.areAllMarked = c.hasAuthenticatedNames
+// SetLocal replaces the people at this chat, whose names others may resemble. It keeps the slice.
+func (d *Directory) SetLocal(people []model.Who) {
+	slices.SortFunc(people, func(a, b model.Who) int { return strings.Compare(a.Guest, b.Guest) })
+	d.local = people
+	d.lookalikes.isStale = true
+}
+
+// updateLookalikes indexes the people who may have changed.
+func (d *Directory) updateLookalikes() {
+	x := &d.lookalikes
+	if x.areAllMarked != d.hasAuthenticatedNames {
+		x.areAllMarked = d.hasAuthenticatedNames
 		x.isStale = true
-		for id := range c.peers {
+		for id := range d.peers {
 			x.stalePeers[id] = true
 		}
 	}
 	if x.isStale {
 		x.isStale = false
-		people := []Person{{Who: c.host.who()}}
-		for _, guest := range c.guests {
-			people = append(people, Person{Who: guest.who()})
-		}
-		slices.SortFunc(people, func(a, b Person) int { return strings.Compare(a.Guest, b.Guest) })
-		c.indexPeople(c.node.ID(), people)
+		d.indexPeople(d.node.ID(), d.local)
 	}
 	for id := range x.stalePeers {
-		p := c.peers[id]
-		c.indexPeople(id, withGuests(nil, Person{Who: p.who()}, p.guests))
+		p := d.peers[id]
+		host := p.Who()
+		people := []model.Who{host}
+		for _, g := range p.guests {
+			people = append(people, model.Who{Address: model.Address{Node: id, Guest: g.ID}, Name: g.Name, Host: host.Name, Member: host.Member})
+		}
+		d.indexPeople(id, people)
 		delete(x.stalePeers, id)
 	}
 }
@@ -128,17 +135,17 @@ func (x *lookalikes) removePeer(id zyre.ID) {
 
 // tag returns Who.Tag for the result of withMarks: the shortest prefix of the ID that distinguishes it from
 // the lookalikes, or "" if there are none. A fixed length would not do, because peers choose their own IDs
-// and those of their guests. The caller must hold mu.
-func (c *Chat) tag(w Who) string {
-	if w.IsAuthenticated() || c.lookalikes.keys == nil {
+// and those of their guests.
+func (d *Directory) tag(w model.Who) string {
+	if w.IsAuthenticated() {
 		return ""
 	}
-	c.updateLookalikes()
+	d.updateLookalikes()
 	own := fullID(w.Address)
 	length := 0
-	for _, key := range c.keysOf(w) {
+	for _, key := range d.keysOf(w) {
 		// The most similar IDs are the neighbors of own, which is listed up to once for each key.
-		ids := c.lookalikes.byKey[key]
+		ids := d.lookalikes.byKey[key]
 		i, _ := slices.BinarySearch(ids, own)
 		for _, other := range ids[max(0, i-1):min(len(ids), i+len(nameKeys{})+1)] {
 			if other == own {

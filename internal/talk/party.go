@@ -116,7 +116,7 @@ func (s *Seat) NewParty(to []Who) (*Party, error) {
 	}
 	self := s.Self()
 	own, _ := c.node.Identity(self.Node)
-	all := []participant{{self.Address, self.Name, self.Host, own.Key, c.state != nil}}
+	all := []participant{{Address: self.Address, Name: self.Name, Host: self.Host, Key: own.Key, IsPersistent: c.state != nil}}
 	for _, who := range to {
 		p, err := s.receiver(who)
 		if err != nil {
@@ -126,7 +126,7 @@ func (s *Seat) NewParty(to []Who) (*Party, error) {
 			return nil, fmt.Errorf("%s is a program, and cannot join a private conversation: whisper to it separately", QuoteName(p.Name))
 		}
 		if _, isListed := model.FindParticipant(all, p.Address); !isListed {
-			all = append(all, participant{p.Address, p.Name, p.Host, p.key, p.isPersistent})
+			all = append(all, participant{Address: p.Address, Name: p.Name, Host: p.Host, Key: p.key, IsPersistent: p.isPersistent})
 		}
 	}
 	if len(all) <= 2 {

@@ -34,7 +34,7 @@ func referencesFor(reply *entry, answered []*entry) (references []reference) {
 		if e.From.Node != reply.To.Node {
 			theirs := e.Record
 			theirs.To = reply.To
-			references = append(references, reference{theirs.ID(), e.From, reply.LocalTime - e.LocalTime})
+			references = append(references, reference{ID: theirs.ID(), From: e.From, Age: reply.LocalTime - e.LocalTime})
 		}
 	}
 	return references

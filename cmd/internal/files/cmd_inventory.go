@@ -16,8 +16,7 @@ import (
 // NewInventory returns the command "inventory".
 func NewInventory() *cobra.Command {
 	flags := cli.MeshFlags{Discard: true}
-	var wait time.Duration
-	var all bool
+	var opt inventoryOptions
 	var keep, metrics string
 	cmd := &cobra.Command{
 		Use:   "inventory",
@@ -29,6 +28,10 @@ file, and the file's name and label. The result is ok, failed, waiting, refused
 (the command could not start), or stored (no command has run). Unless it is ok,
 a second row shows the last version that was installed successfully.
 
+With --summary, print one row for each device instead: the version that it is
+running (see zyre receive --version-file), what it has installed, and its
+status. Totals for each running version follow.
+
 To see offline devices too, run a recorder on a gateway with --keep. It stores
 when it last saw each member of the roster, and that member's files. --all then
 shows this on any member. If the roster has rules, the recorder needs the rule
@@ -39,15 +42,16 @@ before release 0.3.0 are listed without files. The exit code is 1 if there is
 neither a receiver nor a recorder, if a receiver that is online does not answer,
 or if none of the recorders does.`,
 		Example: `  zyre inventory
+  zyre inventory --all --summary
   zyre inventory --all --json
   zyre inventory --keep fleet.jsonl --metrics localhost:9464`,
 		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			isSet := cmd.Flags().Changed
-			asksForList := all || isSet("wait")
+			asksForList := opt.all || opt.summary || isSet("wait")
 			switch {
-			case wait < 0:
-				return console.Usagef("--wait %v: must not be negative", wait)
+			case opt.wait < 0:
+				return console.Usagef("--wait %v: must not be negative", opt.wait)
 			case isSet("keep") && keep == "":
 				return console.Usagef("--keep is empty: pass the name of a file")
 			case isSet("metrics") && keep == "":
@@ -55,7 +59,7 @@ or if none of the recorders does.`,
 			case isSet("metrics") && !strings.Contains(metrics, ":"):
 				return console.Usagef("--metrics %q: pass HOST:PORT, such as localhost:9464", metrics)
 			case keep != "" && asksForList:
-				return console.Usagef("--keep only records, so it cannot be combined with --all or --wait")
+				return console.Usagef("--keep only records, so it cannot be combined with --all, --summary or --wait")
 			}
 			if keep != "" {
 				lifecycle.PrintsDiagnostics(cmd.Context())
@@ -66,12 +70,13 @@ or if none of the recorders does.`,
 				if keep != "" {
 					return runRecorder(ctx, m, console.ExpandHome(keep), metrics, out)
 				}
-				return runInventory(ctx, m, wait, all, out, cmd.ErrOrStderr())
+				return runInventory(ctx, m, opt, out, cmd.ErrOrStderr())
 			})
 		},
 	}
-	cli.DurationVar(cmd.Flags(), &wait, "wait", 2*time.Second, "`time` to wait for receivers")
-	cmd.Flags().BoolVar(&all, "all", false, "with a roster, also list the members that did not answer, with what the recorders know about them")
+	cli.DurationVar(cmd.Flags(), &opt.wait, "wait", 2*time.Second, "`time` to wait for receivers")
+	cmd.Flags().BoolVar(&opt.all, "all", false, "with a roster, also list the members that did not answer, with what the recorders know about them")
+	cmd.Flags().BoolVar(&opt.summary, "summary", false, "print one row for each device, and totals for each version")
 	cmd.Flags().StringVar(&keep, "keep", "", "run as a recorder until stopped, and store the record in this `file`")
 	cmd.Flags().StringVar(&metrics, "metrics", "", "with --keep, serve Prometheus metrics at this `address`; anyone who reaches it sees the members' names")
 	flags.Add(cmd)

@@ -58,7 +58,11 @@ type device struct {
 	Recorded   bool      `json:"recorded,omitempty"`    // Files is known
 	Omitted    int       `json:"omitted,omitempty"`     // number of files that exceed the recorder's limits
 
-	label string
+	label         string
+	member        string // its authenticated name, or ""
+	seen          string // when a missing member was last seen, as text
+	isCurrent     bool   // a missing member reports its changes to a recorder
+	lacksReceiver bool   // a missing member is online without a receiver
 }
 
 type file struct {
@@ -76,11 +80,20 @@ type file struct {
 	NotStored bool `json:"not_stored,omitempty"`
 }
 
+// inventoryOptions contains the flags that select what is listed.
+type inventoryOptions struct {
+	wait    time.Duration // for receivers to connect
+	all     bool          // also list the other members of the roster
+	summary bool          // print one row for each device, and totals
+}
+
 // runInventory waits for receivers to connect, and prints the files of each. The node must discard its
-// events. With all, it also lists the other members of the roster. It returns an error if there is neither
-// a receiver nor a recorder, or if a receiver that supports inventories does not answer.
-func runInventory(ctx context.Context, m *service.Mesh, wait time.Duration, all bool, out *console.Printer, stderr io.Writer) error {
+// events. It returns an error if there is neither a receiver nor a recorder, or if a receiver that
+// supports inventories does not answer.
+func runInventory(ctx context.Context, m *service.Mesh, opt inventoryOptions, out *console.Printer, stderr io.Writer) error {
 	node := m.Node()
+	wait := opt.wait
+	all := opt.all
 	if all && !hooks.Guard(node).Policy().IsRoster() {
 		return console.Usagef("--all needs a roster, which lists the members: pass --roster")
 	}
@@ -98,7 +111,7 @@ func runInventory(ctx context.Context, m *service.Mesh, wait time.Duration, all 
 	}
 	if len(receivers) == 0 && fleet == nil {
 		err := fmt.Errorf("waited %v: no receiver found; start zyre receive on the devices, or raise --wait%s", wait, lookup.LeafHint(node))
-		return errors.Join(report(out, missing), fleetErr, err)
+		return errors.Join(report(out, missing, opt.summary), fleetErr, err)
 	}
 	devices := make([]device, len(receivers))
 	timeout := idleTimeout + lookup.ConnectTime(node) // it scans all peers
@@ -113,7 +126,7 @@ func runInventory(ctx context.Context, m *service.Mesh, wait time.Duration, all 
 		})
 	}
 	work.Wait()
-	return errors.Join(report(out, append(devices, missing...)), fleetErr)
+	return errors.Join(report(out, append(devices, missing...), opt.summary), fleetErr)
 }
 
 func isReceiver(p zyre.Peer) bool {
@@ -125,7 +138,7 @@ func fetch(ctx context.Context, m *service.Mesh, p *zyre.Peer, timeout time.Dura
 	member, _ := hooks.Guard(m.Node()).Policy().Member(console.KeyOf(m.Node(), p.Headers))
 	d := device{
 		Type: "INVENTORY", Device: cmp.Or(member.Name, p.Name), Peer: p.ID.String(),
-		Command: rollout.PartOf(p) == rollout.Runs, Files: []file{},
+		Command: rollout.PartOf(p) == rollout.Runs, Files: []file{}, member: member.Name,
 	}
 	d.label = console.NameWithID(d.Device, p.ID)
 	if !rollout.KeepsOrder(p) {
@@ -167,18 +180,23 @@ func fileOf(item *engine.Item) file {
 }
 
 // report prints the devices by name, and returns an error if some did not answer.
-func report(out *console.Printer, devices []device) error {
+func report(out *console.Printer, devices []device, isSummary bool) (err error) {
 	order.Sort(devices, func(a, b device) int { return cmp.Compare(a.label, b.label) })
 	failures := 0
 	for i := range devices {
 		d := &devices[i]
-		out.Object(d)
-		d.print(out)
+		if !isSummary {
+			out.Object(d)
+			d.print(out)
+		}
 		if d.Error != "" && !d.Unsupported && !d.Missing {
 			failures++
 		}
 	}
-	if err := out.Flush(); err != nil || failures == 0 {
+	if isSummary {
+		err = printSummary(out, devices)
+	}
+	if err = cmp.Or(err, out.Flush()); err != nil || failures == 0 {
 		return err
 	}
 	return fmt.Errorf("%s did not answer", console.Count(failures, "receiver"))
@@ -187,7 +205,8 @@ func report(out *console.Printer, devices []device) error {
 func (d *device) print(out *console.Printer) {
 	out.Linef("%s", d.label)
 	if d.Missing {
-		out.Linef("  %s", console.Escape(d.Error)) // It comes first, because the files may be outdated.
+		// It comes first, because the files may be outdated.
+		out.Linef("  %s", console.Escape(cmp.Or(d.Error, "online, without a receiver")))
 	}
 	if d.Running != "" {
 		out.Linef("  running %s", console.Escape(d.Running))
@@ -230,13 +249,7 @@ func (f file) String() string {
 
 // row formats one version of the file.
 func (f file) row(v engine.Version, status, reason string) string {
-	name := f.File
-	if f.Group != "" {
-		name = "@" + f.Group + "/" + name
-	}
-	if v.Label != "" {
-		name += " (" + v.Label + ")"
-	}
+	name := f.nameOf(v)
 	if f.NotStored {
 		name += ", not stored"
 	}
@@ -244,4 +257,16 @@ func (f file) row(v engine.Version, status, reason string) string {
 		name += ": " + reason
 	}
 	return fmt.Sprintf("%-12.12s  %-29s  %s", v.SHA256, status, name)
+}
+
+// nameOf returns the name of the file, with its group and the label of a version.
+func (f file) nameOf(v engine.Version) string {
+	name := f.File
+	if f.Group != "" {
+		name = "@" + f.Group + "/" + name
+	}
+	if v.Label != "" {
+		name += " (" + v.Label + ")"
+	}
+	return name
 }

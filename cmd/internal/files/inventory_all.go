@@ -51,20 +51,32 @@ func missingMembers(node *zyre.Node, receivers []zyre.Peer, fleet map[curve.Key]
 		d := device{Type: "INVENTORY", Device: member.Name, Files: []file{}, Missing: true, label: console.Escape(member.Name)}
 		d.addRecord(&entry)
 		d.Online = entry.Online || isConnected[member.Key]
-		switch {
-		case isConnected[member.Key] && !entry.Current, member.Key == self && !entry.Current:
-			d.Error = "it is online, but does not run zyre receive"
-		case entry.Online:
-			d.Error = "it is connected to a recorder, but not to this node"
-		case fleet == nil:
-			d.Error = "it is offline or unreachable"
-		default:
-			d.Error = "it is offline, " + lastSeenText(entry.Seen)
-		}
-		d.Error = "did not answer: " + d.Error
+		d.explainAbsence(&entry, isConnected[member.Key] || member.Key == self, fleet != nil)
 		missing = append(missing, d)
 	}
 	return missing
+}
+
+// explainAbsence notes why no receiver of a member has answered. That is not an error for a member that is
+// online and is not known to have had one, such as a gateway.
+func (d *device) explainAbsence(entry *rollout.FleetEntry, isConnected, hasRecorder bool) {
+	const prefix = "did not answer: "
+	hasHadReceiver := entry.Listed.HasHappened() || entry.Outdated
+	d.isCurrent = entry.Current
+	d.lacksReceiver = !entry.Current && (isConnected || (entry.Online && !hasHadReceiver))
+	switch {
+	case d.lacksReceiver && !hasHadReceiver:
+	case d.lacksReceiver:
+		d.Error = prefix + "it is online, but does not run zyre receive"
+	case entry.Online:
+		d.Error = prefix + "it is connected to a recorder, but not to this node"
+	case !hasRecorder:
+		d.seen = "no recorder has answered"
+		d.Error = prefix + "it is offline or unreachable"
+	default:
+		d.seen = strings.TrimPrefix(lastSeenText(entry.Seen), "and ")
+		d.Error = prefix + "it is offline, " + lastSeenText(entry.Seen)
+	}
 }
 
 // addRecord fills in what has been recorded about a device.
@@ -79,7 +91,7 @@ func (d *device) addRecord(entry *rollout.FleetEntry) {
 	d.Unsupported = !d.Recorded && entry.Listed.HasHappened()
 	for _, inbox := range entry.Inboxes {
 		d.Command = d.Command || inbox.Command
-		d.addRunning(inbox.Running)
+		d.Running = joinVersions(d.Running, inbox.Running)
 		d.Hidden += inbox.Hidden
 		d.Omitted += inbox.Omitted
 		for i := range inbox.Files {
@@ -88,14 +100,13 @@ func (d *device) addRecord(entry *rollout.FleetEntry) {
 	}
 }
 
-// addRunning adds the version that one receiver of the device reports. Different versions are all listed.
-func (d *device) addRunning(version string) {
+// joinVersions adds the version that one receiver reports to those of the device's other receivers.
+func joinVersions(known, version string) string {
 	const separator = ", "
-	if d.Running == "" {
-		d.Running = engine.CleanLabel(version)
-	} else if version != "" && !strings.Contains(separator+d.Running+separator, separator+version+separator) {
-		d.Running = engine.CleanLabel(d.Running + separator + version)
+	if version == "" || strings.Contains(separator+known+separator, separator+version+separator) {
+		return known
 	}
+	return engine.CleanLabel(strings.TrimPrefix(known+separator, separator) + version)
 }
 
 func lastSeenText(seen rollout.Moment) string {

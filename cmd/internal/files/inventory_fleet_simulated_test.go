@@ -111,7 +111,7 @@ func (f *fleet) deviceConfig(name string) zyre.Config {
 // install is a receiver whose command fails for a version with the label "bad".
 func install(from ...string) program {
 	return func(ctx context.Context, m *service.Mesh, dir string) error {
-		r := transfer.Receiver{Dir: dir, Command: &rollout.Command{Args: []string{"install"}, Inbox: dir, Stdout: io.Discard, Stderr: io.Discard}}
+		r := transfer.Receiver{Dir: dir, VersionFile: filepath.Join(dir, ".version"), Command: &rollout.Command{Args: []string{"install"}, Inbox: dir, Stdout: io.Discard, Stderr: io.Discard}}
 		r.Command.Execute = func(_ context.Context, c *execute.Command) error {
 			if slices.Contains(c.Env, "ZYRE_FILE_LABEL=bad") {
 				return errors.New("locked")
@@ -155,7 +155,7 @@ func (f *fleet) publish(name, label string) {
 func (f *fleet) list(cfg zyre.Config, asJSON bool) (string, error) {
 	var b strings.Builder
 	err := f.run(cfg, func(ctx context.Context, m *service.Mesh, _ string) error {
-		return runInventory(ctx, m, 2*time.Second, true, console.NewPrinter(&b, asJSON), io.Discard)
+		return runInventory(ctx, m, inventoryOptions{wait: 2 * time.Second, all: true}, console.NewPrinter(&b, asJSON), io.Discard)
 	})
 	return b.String(), err
 }

@@ -41,7 +41,7 @@ func TestRecorderShowsOfflineDevices(t *testing.T) {
 door
   did not answer: it is offline, and no recorder has seen it
 gw1
-  did not answer: it is online, but does not run zyre receive
+  online, without a receiver
 gw2
   did not answer: it is offline, and no recorder has seen it
 lamp

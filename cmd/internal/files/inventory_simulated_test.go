@@ -52,7 +52,7 @@ var ids = regexp.MustCompile(`\b[0-9A-F]{6}\b|\b[0-9A-F]{32}\b`)
 
 func run(t *testing.T, m *service.Mesh, asJSON bool) (text, failure string) {
 	var b strings.Builder
-	if err := runInventory(t.Context(), m, 3*time.Second, false, console.NewPrinter(&b, asJSON), io.Discard); err != nil {
+	if err := runInventory(t.Context(), m, inventoryOptions{wait: 3 * time.Second}, console.NewPrinter(&b, asJSON), io.Discard); err != nil {
 		failure = err.Error()
 	}
 	return ids.ReplaceAllString(b.String(), "ID"), failure

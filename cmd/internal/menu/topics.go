@@ -42,7 +42,7 @@ each one. Every device runs "zyre receive" with an install command, and you run
 
   zyre receive inbox --name lamp -- ./install.sh         # on each device
   zyre publish fw-1.2.bin --as fw.bin --expect lamp,door
-  zyre inventory                                         # what is installed?
+  zyre inventory --summary                               # what is installed?
 
 The install command gets the verified file on standard input, and its path in
 ZYRE_FILE. Put the inbox on storage that survives reboots and updates.
@@ -61,6 +61,9 @@ To do more, add these flags to "zyre publish":
   --wait 5m         wait this long for a device that is offline or rebooting
   --stay            keep running, and update devices as they come online
   --label 1.2       name this version in the inventory
+  --reinstall       run the install command again, even where it has succeeded
+
+To see which version each device is running, add --version-file to its receiver.
 
 Unless you enable security, anyone on the network can publish a file, and so run
 the install command: see "zyre roster --help".

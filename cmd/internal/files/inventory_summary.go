@@ -1,0 +1,218 @@
+package files
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
+	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
+	"github.com/zyremesh/go-zyre/internal/order"
+)
+
+// The statuses of a device in a summary.
+const (
+	statusOK         = "ok"
+	statusInstalling = "installing"
+	statusUnknown    = "unknown"
+	statusNoReceiver = "no receiver"
+	statusOffline    = "offline"
+	statusFailed     = "failed"
+)
+
+// statuses lists them in order. If several apply to a device, the last one is shown.
+var statuses = []string{statusOK, statusInstalling, statusUnknown, statusNoReceiver, statusOffline, statusFailed}
+
+// summaryRow is one device in "zyre inventory --summary", in the form that --json prints.
+type summaryRow struct {
+	Type      string    `json:"type"`
+	Device    string    `json:"device"`
+	Running   string    `json:"running,omitempty"`
+	Installed string    `json:"installed,omitempty"`
+	Status    string    `json:"status"`
+	Reason    string    `json:"reason,omitempty"`
+	Online    bool      `json:"online"`
+	LastSeen  time.Time `json:"last_seen,omitzero"`
+}
+
+// summaryTotal counts the devices that run one version. Those whose version is unknown are counted by what
+// they have installed.
+type summaryTotal struct {
+	Type      string         `json:"type"`
+	Running   string         `json:"running,omitempty"`
+	Installed string         `json:"installed,omitempty"`
+	Devices   int            `json:"devices"`
+	Statuses  map[string]int `json:"statuses"`
+}
+
+// printSummary prints a row for each device, and the totals.
+func printSummary(out *console.Printer, receivers []device) error {
+	rows := summarize(receivers)
+	totals := totalsOf(rows)
+	table := [][]string{{"DEVICE", "RUNNING", "INSTALLED", "STATUS"}}
+	for _, row := range rows {
+		out.Object(row)
+		status := strings.TrimSuffix(row.Status+": "+row.Reason, ": ")
+		table = append(table, escaped(row.Device, cmp.Or(row.Running, statusUnknown), cmp.Or(row.Installed, "-"), status))
+	}
+	sums := [][]string{{"RUNNING", "DEVICES", "STATUS"}}
+	for _, total := range totals {
+		out.Object(total)
+		sums = append(sums, escaped(total.version(), strconv.Itoa(total.Devices), total.counts()))
+	}
+	if out.JSON || len(rows) == 0 {
+		return nil
+	}
+	err := console.WriteTable(out.W, table)
+	out.Linef("")
+	return cmp.Or(err, console.WriteTable(out.W, sums))
+}
+
+func escaped(cells ...string) []string {
+	for i := range cells {
+		cells[i] = console.Escape(cells[i])
+	}
+	return cells
+}
+
+// summarize returns a row for each device. The receivers of one member share a row, but those that
+// merely claim the same name do not.
+func summarize(receivers []device) (rows []summaryRow) {
+	var groups [][]*device
+	index := map[string]int{} // position in groups, by the name of a member
+	for i := range receivers {
+		d := &receivers[i]
+		if k, isListed := index[d.member]; isListed && d.member != "" {
+			groups[k] = append(groups[k], d)
+			continue
+		}
+		index[d.member] = len(groups)
+		groups = append(groups, []*device{d})
+	}
+	for _, group := range groups {
+		rows = append(rows, rowOf(group))
+	}
+	return rows
+}
+
+// rowOf combines the receivers of one device.
+func rowOf(receivers []*device) summaryRow {
+	first := receivers[0]
+	row := summaryRow{Type: "DEVICE", Device: first.Device, Status: statusOK, Online: first.Online || !first.Missing, LastSeen: first.LastSeen}
+	var installed []string
+	for _, d := range receivers {
+		row.Running = joinVersions(row.Running, d.Running)
+		row.addDevice(d)
+		for i := range d.Files {
+			row.addFile(&d.Files[i], d.Command)
+			if text := d.Files[i].installedText(d.Command); text != "" {
+				installed = append(installed, text)
+			}
+		}
+	}
+	slices.Sort(installed)
+	row.Installed = transfer.ShortList(slices.Compact(installed))
+	if row.Running == "" {
+		row.raise(statusUnknown, "its running version is not reported or is hidden")
+	}
+	if row.Status == statusFailed && !row.Online {
+		row.Reason += "; offline, " + first.seen
+	}
+	return row
+}
+
+// raise sets the status, unless the current one takes precedence.
+func (row *summaryRow) raise(status, reason string) {
+	if slices.Index(statuses, status) > slices.Index(statuses, row.Status) {
+		row.Status = status
+		row.Reason = reason
+	}
+}
+
+// addDevice applies what is known about a receiver, apart from its files.
+func (row *summaryRow) addDevice(d *device) {
+	switch {
+	case !row.Online && d.Recorded && d.Unknown != "":
+		row.raise(statusOffline, d.seen+"; state unknown: "+d.Unknown.Explain())
+	case !row.Online:
+		row.raise(statusOffline, d.seen)
+	case d.lacksReceiver:
+		row.raise(statusNoReceiver, "")
+	case d.Error != "" && !d.isCurrent:
+		row.raise(statusUnknown, d.Error)
+	case d.Unknown != "":
+		row.raise(statusUnknown, d.Unknown.Explain())
+	}
+}
+
+func (row *summaryRow) addFile(f *file, hasCommand bool) {
+	item := engine.Item{State: f.Result, NotStored: f.NotStored}
+	name := f.nameOf(engine.Version{Label: f.Label})
+	switch {
+	case item.HasFailed():
+		row.raise(statusFailed, name+": "+f.Reason)
+	case f.Result == engine.Waiting:
+		row.raise(statusInstalling, name)
+	case f.Result == engine.Stored && !hasCommand, f.Result == engine.OK:
+	default:
+		row.raise(statusUnknown, name+" has no result of the command")
+	}
+}
+
+// installedText names the version of a file that was last installed, or returns "" if there is none.
+func (f *file) installedText(hasCommand bool) string {
+	v := f.Installed
+	if f.Result == engine.OK || (f.Result == engine.Stored && !hasCommand) {
+		v = engine.Version{SHA256: f.SHA256, Label: f.Label}
+	}
+	if v.SHA256 == "" {
+		return ""
+	}
+	v.Label = cmp.Or(v.Label, fmt.Sprintf("%.12s", v.SHA256))
+	return f.nameOf(v)
+}
+
+// totalsOf returns the totals, sorted by version, with the unknown ones last.
+func totalsOf(rows []summaryRow) (totals []summaryTotal) {
+	index := map[string]int{} // position in totals
+	for _, row := range rows {
+		total := summaryTotal{Type: "TOTAL", Running: row.Running, Statuses: map[string]int{}}
+		if row.Running == "" {
+			total.Installed = row.Installed
+		}
+		key := total.Running + "\n" + total.Installed
+		if _, isListed := index[key]; !isListed {
+			index[key] = len(totals)
+			totals = append(totals, total)
+		}
+		totals[index[key]].Devices++
+		totals[index[key]].Statuses[row.Status]++
+	}
+	const last = "\xff" // sorts after any text
+	order.Sort(totals, func(a, b summaryTotal) int {
+		return strings.Compare(cmp.Or(a.Running, last+a.Installed), cmp.Or(b.Running, last+b.Installed))
+	})
+	return totals
+}
+
+func (t *summaryTotal) version() string {
+	if t.Installed != "" {
+		return statusUnknown + ", installed " + t.Installed
+	}
+	return cmp.Or(t.Running, statusUnknown)
+}
+
+// counts returns the number of devices with each status, as text.
+func (t *summaryTotal) counts() string {
+	var counts []string
+	for _, status := range statuses {
+		if n := t.Statuses[status]; n > 0 {
+			counts = append(counts, strconv.Itoa(n)+" "+status)
+		}
+	}
+	return strings.Join(counts, ", ")
+}

@@ -44,7 +44,7 @@ const (
 // Options are the settings of a chat in addition to those of its node.
 type Options struct {
 	// Dir is the state directory for the identity, history and waiting whispers. If it is empty, in use or not
-	// writable, the chat gets a new ID and stores nothing.
+	// writable, the chat gets a new ID and stores nothing. Each mesh has a subdirectory: see package meshdir.
 	Dir string
 	// AlwaysSign gives a chat that stores nothing a signing key for this run, so that it can delete its messages.
 	// Each key has its own history quota, so a script that runs often would fill the room with this option.
@@ -56,13 +56,10 @@ type Options struct {
 	Embedded bool
 	// ResumesRooms makes the rooms of the last run override cfg.Groups, even if the user has left them all.
 	ResumesRooms bool
-	// Mesh identifies a secure mesh, and is empty for an open one. Each mesh and cluster gets its own
-	// subdirectory of Dir, so that history never leaks from one to another.
-	Mesh        string
-	History     History
-	DefaultName string           // if neither the node's Config nor Dir has a name
-	Now         func() time.Time // the wall clock; if nil, time.Now
-	Files       Limits
+	History      History
+	DefaultName  string           // if neither the node's Config nor Dir has a name
+	Now          func() time.Time // the wall clock; if nil, time.Now
+	Files        Limits
 	// Keep is how long the chat stores messages other than notes, or Forever. It is saved in Dir, and zero leaves
 	// the saved setting, which is DefaultKeep at first. It has no effect unless History is Shared.
 	Keep time.Duration
@@ -164,6 +161,7 @@ func Start(ctx context.Context, cfg zyre.Config, opt Options) (*Chat, error) {
 	c.people.SetNode(c.node)
 	c.ctx, c.cancel = context.WithCancel(context.WithoutCancel(ctx))
 	c.host.name = model.ValidName(c.node.Name())
+	c.takeOver(opt)
 	c.watchClones(cfg)
 	if opt.Keep > 0 && c.hasHistory() {
 		c.apply(c.history.SetKeep(opt.Keep, c.readers())) // no other goroutine uses the archive yet

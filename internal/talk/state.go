@@ -50,6 +50,8 @@ type state struct {
 	mesh *meshdir.Dir
 	lock *disk.Locked
 
+	previous, inherited meshdir.Settings // see previousSettings
+
 	saving sync.Mutex // held while files are written, and taken before the chat's mu
 
 	// Guarded by the chat's mu.
@@ -117,7 +119,11 @@ func (c *Chat) lockState(st *state) (err error) {
 		return err
 	}
 	history.RemoveTemporary(st.dir)
-	return c.claim(st.mesh)
+	if err := c.claim(st.mesh); err != nil {
+		return err
+	}
+	st.previous, st.inherited = previousSettings(st.mesh)
+	return nil
 }
 
 func (c *Chat) loadState(st *state, cfg *zyre.Config, opt Options) error {
@@ -142,6 +148,7 @@ func (c *Chat) loadState(st *state, cfg *zyre.Config, opt Options) error {
 	if c.resumes {
 		c.joined = nil
 	}
+	saved.Name = cmp.Or(st.inherited.Name, saved.Name)
 	c.applyProfile(saved, cfg)
 	return c.applyIdentity(secret, cfg)
 }

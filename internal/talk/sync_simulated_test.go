@@ -191,7 +191,6 @@ func TestNothingLeavesASecureMesh(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		secure := func(d *desk) {
 			d.cfg.Security = &zyre.Security{Allow: zyre.AllowAny}
-			d.opt.Mesh = "secure"
 		}
 		ann := addDesk(t, lan, "ann", secure)
 		bob := addDesk(t, lan, "bob", secure)
@@ -201,7 +200,6 @@ func TestNothingLeavesASecureMesh(t *testing.T) {
 		ann.whisper("bob", "more secret")
 		for _, d := range []*desk{ann, bob} {
 			d.cfg.Security = nil
-			d.opt.Mesh = ""
 			d.restart()
 		}
 		for _, d := range []*desk{ann, bob} {

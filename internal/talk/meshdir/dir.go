@@ -33,9 +33,8 @@ type record struct {
 	RelativeList string      `json:"relative_list,omitempty"` // from the state directory, because both may move together
 	Keys         []curve.Key `json:"keys,omitempty"`
 
-	Family  string   `json:"family,omitempty"` // directories with the same value pass on their notes and Settings
-	IsLeft  bool     `json:"left,omitempty"`   // it has passed them on, and has not been used since
-	Arrived Settings `json:"arrived,omitzero"` // the result of the last such move into this directory
+	Family string    `json:"family,omitempty"` // directories with the same value pass on their notes and Settings
+	Passed *Settings `json:"left,omitempty"`   // see Dir.Leave; nil if the directory has been used since
 }
 
 // Settings are the user's choices that follow a change of passphrase.
@@ -44,7 +43,7 @@ type Settings struct {
 	Keep time.Duration `json:"keep,omitempty"`
 }
 
-// A Dir is the subdirectory of one mesh. Only the holder of its lock may call the methods that write.
+// A Dir is the subdirectory of one mesh. Claim and Leave require its lock.
 type Dir struct {
 	Path string
 	// IsNew means that no chat has run in it yet. It may not exist.
@@ -53,13 +52,14 @@ type Dir struct {
 	record  record
 	profile profile
 	saved   time.Time
+	passed  Settings
 
 	// Choose sets these.
 	mesh   *mesh
 	others []*Dir
 }
 
-// A profile is the part of ProfileFile that shows what kind of mesh a directory without a record is for.
+// A profile is the part of ProfileFile that has the name, and shows which mesh a directory without a record is for.
 type profile struct {
 	Name     string `json:"name"`
 	Contacts []struct {
@@ -79,10 +79,8 @@ func read(path string) *Dir {
 	if json.Unmarshal(text, &d.record) != nil || d.record.Version > recordVersion {
 		d.record = record{}
 	}
-	if !d.isRecorded() {
-		text, _ := disk.ReadFile(filepath.Join(path, ProfileFile))
-		_ = json.Unmarshal(text, &d.profile)
-	}
+	text, _ = disk.ReadFile(filepath.Join(path, ProfileFile))
+	_ = json.Unmarshal(text, &d.profile)
 	return d
 }
 
@@ -121,8 +119,11 @@ func (d *Dir) Load() (err error) {
 
 // Claim records that the result of Choose belongs to its mesh, and is in use.
 func (d *Dir) Claim() error {
+	if d.record.Passed != nil {
+		d.passed = *d.record.Passed
+	}
 	m := d.mesh
-	r := record{Kind: m.kind(), Own: m.own, Family: cmp.Or(d.record.Family, m.family()), Arrived: d.record.Arrived}
+	r := record{Kind: m.kind(), Own: m.own, Family: cmp.Or(d.record.Family, m.family())}
 	if m.dependsOnList() {
 		r.List = m.list
 		r.RelativeList = relative(filepath.Dir(d.Path), m.list)
@@ -167,7 +168,7 @@ func (d *Dir) Predecessors() (found []*Dir) {
 			hasNewPassphrase := d.IsNew && d.mesh.secret != ""
 			isRelated = i == 0 && hasNewPassphrase && other.profile.Name != "" && len(other.contactKeys(true)) == 0
 		}
-		if isRelated && !other.IsNew && !other.record.IsLeft {
+		if isRelated && !other.IsNew && other.record.Passed == nil {
 			found = append(found, other)
 		}
 	}
@@ -182,24 +183,29 @@ func (d *Dir) LastUsed() string {
 	return d.others[0].Path
 }
 
-// Arrived returns the settings that were last passed to SetArrived.
-func (d *Dir) Arrived() Settings { return d.record.Arrived }
+// UserName returns the name that the user had there before this start, or "" if it was that of their key.
+func (d *Dir) UserName() string { return d.profile.Name }
 
-// SetArrived records the settings that result from a change of passphrase, so that later choices can be recognized.
-func (d *Dir) SetArrived(s Settings) error {
-	r := d.record
-	r.Arrived = s
-	return d.write(r)
-}
+// Passed returns the argument of Leave, if the result of Choose had been left.
+func (d *Dir) Passed() Settings { return d.passed }
 
-// Leave records whether a predecessor of next has passed everything on. Either way, it joins the family of next, so
-// that its notes return when it is used again.
-func (d *Dir) Leave(next *Dir, isComplete bool) error {
+// Join makes a predecessor part of the family of next, so that its notes return when it is used again. It needs no
+// lock, because it changes only a directory in which no chat writes a record.
+func (d *Dir) Join(next *Dir) error {
+	if d.record.Family != "" {
+		return nil
+	}
 	if err := d.Load(); err != nil && !errors.Is(err, disk.ErrDamaged) {
 		return err
 	}
 	r := d.record
 	r.Family = next.record.Family
-	r.IsLeft = isComplete
+	return d.write(r)
+}
+
+// Leave records that a predecessor has passed everything on, and which settings the next directory then had.
+func (d *Dir) Leave(passed Settings) error {
+	r := d.record
+	r.Passed = &passed
 	return d.write(r)
 }

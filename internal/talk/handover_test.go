@@ -1,0 +1,201 @@
+package talk
+
+import (
+	"context"
+	"errors"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/talk/history"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// A laptop has one state directory, in which its user starts chats with different passphrases.
+type laptop struct {
+	*Chat
+	t    *testing.T
+	root string
+}
+
+func newLaptop(t *testing.T) *laptop {
+	t.Parallel()
+	l := &laptop{t: t, root: t.TempDir()}
+	t.Cleanup(l.quit)
+	return l
+}
+
+func (l *laptop) quit() {
+	if l.Chat != nil {
+		check.NoError(l.t, l.Close(context.Background()))
+	}
+}
+
+// use restarts the chat with a passphrase, or without encryption for "". It returns the notices.
+func (l *laptop) use(passphrase string) (notices string) {
+	l.t.Helper()
+	l.quit()
+	cfg := zyre.Config{Interface: "lo", BeaconPort: -1}
+	if passphrase != "" {
+		cfg.Security = &zyre.Security{Secret: passphrase}
+	}
+	l.Chat = check.Must(Start(l.t.Context(), cfg, Options{Dir: l.root, DefaultName: "login"}))
+	for _, ev := range l.Events().Take() {
+		if ev.Kind == Notice {
+			notices += ev.Text + "\n"
+		}
+	}
+	return notices
+}
+
+func (l *laptop) note(text string) Message {
+	return check.Must(l.Host().Post(l.t.Context(), Conversation{With: l.Host().Self()}, text))
+}
+
+func (l *laptop) wantNotOnDisk(text string) {
+	l.t.Helper()
+	check.NoError(l.t, filepath.WalkDir(l.root, func(path string, _ fs.DirEntry, err error) error {
+		if content, _ := os.ReadFile(path); strings.Contains(string(content), text) {
+			l.t.Errorf("%s still contains %q", path, text)
+		}
+		return err
+	}))
+}
+
+func wantContains(t *testing.T, text string, parts ...string) {
+	t.Helper()
+	for _, part := range parts {
+		if !strings.Contains(text, part) {
+			t.Errorf("%q lacks %q", text, part)
+		}
+	}
+}
+
+func TestNotesAndSettingsFollowThePassphrase(t *testing.T) {
+	l := newLaptop(t)
+	ctx := t.Context()
+	l.use("")
+	open := l.Dir()
+	check.NoError(t, errors.Join(l.Host().Rename("ann"), l.SetKeep(Forever), l.Host().Say(ctx, FirstRoom, "in the open")))
+	mia := check.Must(l.Admit(miaID, "Mia"))
+	check.NoError(t, mia.Whisper(ctx, mia.Self(), "a note of a guest"))
+	l.note("the first note")
+	upload := check.Must(l.Host().Stage("plan.txt", 14))
+	check.Must(upload.Append(ctx, 0, strings.NewReader("the floor plan")))
+	attached := check.Must(l.Host().PostFile(ctx, Conversation{With: l.Host().Self()}, upload))
+
+	wantContains(t, l.use("one"), "came along from your unencrypted chat", open, "--secret-file=")
+	check.Equal(t, "the name", l.Host().Self().Name, "ann")
+	check.Equal(t, "the retention", l.Keep(), Forever)
+	check.Equal(t, "guests", len(l.Host().People()), 0)
+	check.Equal(t, "devices", len(l.devices), 0)
+	wantTexts(t, l.Host(), FirstRoom)
+	notes := wantTexts(t, l.Host(), Whispers, "the first note", attached.Text)
+	file := check.Must(l.Host().Fetch(ctx, notes[1].ID, nil))
+	check.Equal(t, "the attachment", string(check.Must(io.ReadAll(file))), "the floor plan")
+	check.NoError(t, file.Close())
+	check.NoError(t, l.Host().Delete(ctx, notes[1].ID))
+	l.wantNotOnDisk("the floor plan")
+	check.Equal(t, "notices of the second start", l.use("one"), "")
+
+	l.note("the second note")
+	wantContains(t, l.use("two"), "your previous passphrase")
+	check.NoError(t, l.Host().Rename("Ann Lee"))
+	notes = wantTexts(t, l.Host(), Whispers, "the first note", "the second note")
+	check.NoError(t, l.Host().Delete(ctx, notes[0].ID))
+	l.wantNotOnDisk("the first note")
+	for _, passphrase := range []string{"one", "two", ""} {
+		l.use(passphrase)
+		wantTexts(t, l.Host(), Whispers, "the second note")
+		check.Equal(t, "the name with the passphrase "+passphrase, l.Host().Self().Name, "Ann Lee")
+	}
+	wantTexts(t, l.Host(), FirstRoom, "in the open")
+}
+
+func TestANewPassphraseShortensOnlyANewRetention(t *testing.T) {
+	const week = 7 * 24 * time.Hour
+	l := newLaptop(t)
+	l.use("")
+	check.NoError(t, l.SetKeep(10*week))
+	l.use("one")
+	check.NoError(t, l.SetKeep(week))
+	l.use("two")
+	check.Equal(t, "in a new mesh", l.Keep(), week)
+	check.NoError(t, l.SetKeep(2*week))
+	wantContains(t, l.use(""), "how long it keeps messages: 70 days")
+	check.Equal(t, "in a mesh that keeps more", l.Keep(), 10*week)
+	check.NoError(t, l.SetKeep(Forever))
+	l.use("one")
+	check.Equal(t, "in a mesh that keeps less", l.Keep(), Forever)
+}
+
+func TestMeshesWithTheirOwnSettingsKeepThem(t *testing.T) {
+	home := newLaptop(t)
+	office := &laptop{t: t, root: home.root}
+	home.use("")
+	check.NoError(t, errors.Join(home.Host().Rename("Mom"), home.SetKeep(time.Hour)))
+	office.use("one")
+	check.NoError(t, errors.Join(office.Host().Rename("ann"), office.SetKeep(Forever)))
+	office.quit()
+	for range 2 {
+		home.use("one")
+		check.Equal(t, "in the office", home.Host().Self().Name+KeepText(home.Keep()), "annforever")
+		home.use("")
+		check.Equal(t, "at home", home.Host().Self().Name+KeepText(home.Keep()), "Mom1 hour")
+	}
+}
+
+// A crash after the notes were saved leaves the old directory as it was.
+func TestAnInterruptedMoveIsCompleted(t *testing.T) {
+	l := newLaptop(t)
+	l.use("")
+	l.note("the note")
+	l.quit()
+	open := l.Dir()
+	backup := t.TempDir()
+	check.NoError(t, os.CopyFS(backup, os.DirFS(open)))
+	for _, next := range []string{"one", "", "two"} {
+		l.use("one")
+		l.quit()
+		check.NoError(t, errors.Join(os.RemoveAll(open), os.CopyFS(open, os.DirFS(backup))))
+		l.use(next)
+		wantTexts(t, l.Host(), Whispers, "the note")
+	}
+	check.NoError(t, l.Host().Delete(t.Context(), l.Host().Messages(Whispers, 1)[0].ID))
+	l.wantNotOnDisk("the note")
+}
+
+func TestNotesWaitForARunningChat(t *testing.T) {
+	l := newLaptop(t)
+	l.use("")
+	check.NoError(t, errors.Join(l.Host().Rename("ann"), l.SetKeep(Forever)))
+	l.note("the note")
+	second := &laptop{t: t, root: l.root}
+	defer second.quit()
+	wantContains(t, second.use("one"), "another chat is using")
+	check.Equal(t, "the name", second.Host().Self().Name, "ann")
+	check.Equal(t, "the retention", second.Keep(), Forever)
+	wantTexts(t, second.Host(), Whispers)
+	l.quit()
+	second.use("one")
+	wantTexts(t, second.Host(), Whispers, "the note")
+}
+
+func TestNotesStayInADirectoryThatCannotBeRead(t *testing.T) {
+	l := newLaptop(t)
+	l.use("")
+	l.note("the note")
+	l.quit()
+	path := filepath.Join(l.Dir(), history.JournalFile)
+	intact := check.Must(os.ReadFile(path))
+	check.NoError(t, os.WriteFile(path, []byte(`{"version":1000}`+"\n"), 0o600))
+	wantContains(t, l.use("one"), "Cannot move your notes")
+	check.NoError(t, os.WriteFile(path, intact, 0o600))
+	l.use("one")
+	wantTexts(t, l.Host(), Whispers, "the note")
+}

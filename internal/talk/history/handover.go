@@ -1,0 +1,27 @@
+package history
+
+import (
+	"encoding/json"
+	"path/filepath"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/disk"
+)
+
+// StoredKeep returns the keep setting in a state directory that another chat may be using, or 0 if the user has not
+// chosen one there. Only Load reports a file that cannot be used.
+func StoredKeep(dir string) time.Duration {
+	var saved keepSetting
+	text, _ := disk.ReadFile(filepath.Join(dir, ArchiveDir, KeepFile))
+	if json.Unmarshal(text, &saved) != nil {
+		return 0
+	}
+	return max(saved.Keep, 0)
+}
+
+// AddNotes adds notes from another store. They go to the archive, where they cannot displace whispers.
+func (h *Store) AddNotes(notes []*Entry) {
+	h.archive.add(notes)
+	clock.Wake(h.saveDue)
+}

@@ -93,7 +93,7 @@ test("the host creates a passphrase, which all tabs follow and no guest does", a
   passphrase = await page.locator(".passphrase").textContent();
   await inspectBoth(page, "created");
   await page.keyboard.press("Escape");
-  await inspectBoth(page, "encrypted");
+  await shows(page, "--secret-file="); // where the earlier history is
   assert.equal(await row(page, "Anybody can read this").count(), 0);
   await isEncrypted(tab);
   await tab.close();
@@ -111,7 +111,7 @@ test("a colleague enters it, and recovers from typos", async () => {
   await reloads(page, () => button(page, "Use it anyway").click());
   await shows(page, "uses a different passphrase");
   await inspectBoth(page, "different");
-  await button(page, "Check or change the passphrase").click();
+  await button(page, "Show or change the passphrase").click();
   await page.getByText("Change the passphrase", { exact: true }).click();
   await reloads(page, () => enter(page, `  ${passphrase} \n`));
   await say(page, "Only we can read this");
@@ -119,6 +119,7 @@ test("a colleague enters it, and recovers from typos", async () => {
   await button(page, "Encryption").click();
   await page.getByText("Change the passphrase", { exact: true }).click();
   await button(page, "Use again").waitFor();
+  assert.equal(await page.getByText(passphrase).isVisible(), false, "the passphrase shows only on request");
   await inspectBoth(page, "earlier");
 });
 

@@ -203,7 +203,7 @@ func (s *settings) setAutostart(cmd *cobra.Command) error {
 			return fmt.Errorf("this chat starts at login, but --name and --group were not saved: %w", err)
 		}
 	}
-	if root := cli.DefaultChatState(); isEncrypted && root != "" {
+	if root := cli.DefaultChatState(); isEncrypted && !s.usesSaved(cmd) && root != "" {
 		run := LastRun{IsEncrypted: true, Flags: s.flagsExcept(profileFlags, guestFlags)}
 		if err := run.Save(root); err != nil {
 			return fmt.Errorf("this chat starts at login, but --open cannot remember its options: %w", err)

@@ -91,3 +91,14 @@ func TestTheWindowStartsAndStopsTheGuestPage(t *testing.T) {
 		t.Errorf("%q is missing from %q", want, out)
 	}
 }
+
+func TestOnlyTheFirstOfTwoWindowsSetsItsPassphrase(t *testing.T) {
+	c, _ := startControls(t)
+	c.isService = true
+	c.stop = func() {}
+	c.opt.Encryption.store = passphraseStore(t.TempDir())
+	check.NoError(t, c.controls.SetPassphrase("first"))
+	defer c.restart.window.Close()
+	check.Equal(t, "the second is refused", c.controls.SetPassphrase("second") != nil, true)
+	check.Equal(t, "saved", check.Must(c.opt.Encryption.store.current()), "first")
+}

@@ -45,6 +45,7 @@ func TestFindCoversFlagsVariablesAndDefaults(t *testing.T) {
 	secret := []string{
 		"pass", "ann_secret", "swim", "tls.pem", "overridden", "nats/user", "nats/seed", "nats/client.pem",
 		"open/identity", "open/identity.lock", "open/web-token", "config/chat/open/identity", "config/chat/open/profile.json",
+		"config/chat/window.secret", "config/chat/window-all.secret", "config/chat/window-all.secret.damaged",
 		"config/publish.key", "config/letters.db", "config/letters.db-wal", "config/publish-2.db", "config/roster/signing.key",
 	}
 	public := []string{"notes", "ann", "config/publications-1.json", "nats/ca.pem"}

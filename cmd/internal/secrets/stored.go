@@ -25,7 +25,7 @@ const (
 
 // IsStored reports whether path, which info describes, is a secret that the program has stored for any
 // mesh, whether or not this command uses it. That is a roster directory or a secret key in one, a chat's
-// state or any part of it, a letter box, or a signing key or secret certificate under its usual name.
+// state, passphrases or any part of them, a letter box, or a signing key or secret certificate under its usual name.
 func IsStored(path string, info fs.FileInfo) bool {
 	return isInChatState(filepath.Dir(path)) || isStoredItself(path, info)
 }
@@ -41,8 +41,10 @@ func isStoredItself(path string, info fs.FileInfo) bool {
 	if info.IsDir() {
 		return isRoster(rosterfile.Dir(path)) || isChatState(path)
 	}
-	return isRosterKey(path) || isSigningKey(path, info) || isSecretCert(path, info) || isBoxFile(path, info)
+	return isRosterKey(path) || isSigningKey(path, info) || isSecretCert(path, info) || isBoxFile(path, info) || isChatPassphrase(path)
 }
+
+func isChatPassphrase(path string) bool { return matchesAny(passphraseNames, filepath.Base(path)) }
 
 func isRoster(dir rosterfile.Dir) bool {
 	return slices.ContainsFunc(dir.SecretFiles(), disk.Exists) && dir.IsMember()
@@ -104,7 +106,7 @@ func isChatState(dir string) bool {
 // chatState returns the directories that chats have created in the directory of --state, and their
 // entries, to which there may be hard links. It also returns the passphrases that a window has saved there.
 func chatState(state string) []string {
-	paths := children(state, func(path string) bool { return matchesAny(passphraseNames, filepath.Base(path)) })
+	paths := children(state, isChatPassphrase)
 	for _, dir := range children(state, isChatState) {
 		paths = append(paths, dir)
 		paths = append(paths, children(dir, disk.Exists)...)

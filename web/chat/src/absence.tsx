@@ -35,7 +35,7 @@ export function EmptyRoom({
           <p>{withWholeFlags(advice)}</p>
         </div>
       ))}
-      <p class="actions">
+      <p class="remedies">
         {obstacles.some((obstacle) => obstacle.isAboutEncryption) && (
           <button type="button" onClick={onEncryption}>
             {encryptionAction(presence)}
@@ -54,7 +54,7 @@ function encryptionAction({ owner, encrypted }: Presence): string {
   if (owner?.encryptionLock) {
     return "About encryption";
   }
-  return encrypted ? "Check or change the passphrase" : "Enter the passphrase";
+  return encrypted ? "Show or change the passphrase" : "Enter the passphrase";
 }
 
 /** Findings shows text that strangers can influence, so it has no links or formatting. */

@@ -27,12 +27,9 @@ export function Unencrypted({ onEncrypt }: { onEncrypt?(): void }) {
 /** sharing is the name of this tab while it reloads after creating a passphrase. Unlike storage, that always works. */
 const sharing = "share-passphrase";
 
-/** takeWishToShare reports, once, whether this tab has just created the passphrase. */
-export function takeWishToShare(): boolean {
-  const isNew = window.name === sharing;
-  window.name = "";
-  return isNew;
-}
+/** hasNewPassphrase is true if this tab has just created the passphrase, which the user now has to pass on. */
+export const hasNewPassphrase = window.name === sharing;
+window.name = "";
 
 export function Encryption({ onClose, ...props }: Props & { onClose(): void }) {
   const lock = props.presence.owner?.encryptionLock;
@@ -60,13 +57,17 @@ function Passphrases({ chat, presence }: Props) {
   }
   return (
     <>
-      <p>To let colleagues join, give them this passphrase. They choose Encrypt in their window, and enter it.</p>
-      {saved?.passphrase && <Secret text={saved.passphrase} />}
+      <p>To let colleagues join, give them your passphrase. They choose Encrypt in their window, and enter it.</p>
       {failure}
-      <p class="hint">
-        Anyone who has it can read the rooms. Hand it over in person or in a private message of another app, never in an
-        unencrypted chat.
-      </p>
+      {/* Otherwise closed, because the user may be sharing the screen. */}
+      <details open={hasNewPassphrase}>
+        <summary>Show the passphrase</summary>
+        {saved?.passphrase && <Secret text={saved.passphrase} />}
+        <p class="hint">
+          Anyone who has it can read the rooms. Hand it over in person or in a private message of another app, never in
+          an unencrypted chat.
+        </p>
+      </details>
       <details>
         <summary>Change the passphrase</summary>
         {ways}
@@ -152,11 +153,11 @@ function Ways({ chat, presence, earlier }: Props & { earlier: string[] }) {
           </>
         )}
       </form>
-      <h3>{presence.encrypted ? "Has somebody got it who should not?" : "Are you the first?"}</h3>
+      <h3>{presence.encrypted ? "Has it leaked? Everybody then needs the new one." : "Are you the first?"}</h3>
       <button type="button" class="button" onClick={create}>
         {presence.encrypted ? "Create a new passphrase" : "Create a passphrase"}
       </button>
-      {earlier.length > 0 && <h3>Passphrases that you have used before</h3>}
+      {earlier.length > 0 && <h3>Earlier passphrases</h3>}
       {earlier.map((passphrase) => (
         <div key={passphrase} class="address">
           <code class="passphrase" translate={false}>
@@ -176,7 +177,7 @@ function Ways({ chat, presence, earlier }: Props & { earlier: string[] }) {
         Your name, rooms and notes come along. Earlier messages and waiting whispers stay behind, and are not deleted.
       </p>
       {presence.owner?.guestLink && (
-        <p class="caution">Your guests and devices are disconnected, and need a new link.</p>
+        <p class="caution">Your guests and devices will be disconnected, and need a new link.</p>
       )}
     </div>
   );

@@ -6,7 +6,7 @@ import type { Chat } from "./chat";
 import { Composer } from "./composer";
 import { Devices } from "./devices";
 import { Dialog } from "./dialog";
-import { Encryption, takeWishToShare, Unencrypted } from "./encryption";
+import { Encryption, hasNewPassphrase, Unencrypted } from "./encryption";
 import { NameForm } from "./entrance";
 import { Guests } from "./guests";
 import { useDrop, useMedia, useSwipe } from "./hooks";
@@ -43,7 +43,7 @@ const dialogs = {
 export function Frame({ chat, presence }: Props) {
   const isWide = useMedia("(min-width: 760px)");
   const [dialog, setDialog] = useState<"menu" | keyof typeof dialogs | undefined>(() =>
-    presence.encrypted && takeWishToShare() ? "encryption" : undefined,
+    presence.encrypted && hasNewPassphrase ? "encryption" : undefined,
   );
   useShortcut(useCallback(() => setDialog("switcher"), []));
   const isDropping = useDrop(useCallback((files) => chat.attach(files), [chat]));

@@ -22,6 +22,7 @@ func TestOnlyTheWindowManagesTheChat(t *testing.T) {
 	for _, do := range []string{"deviceLink", "revoke", "rename"} {
 		check.Equal(t, "phone: "+do, phone.ask(request{Do: do, Text: "x"}).Error, sentence(errOwnerOnly))
 	}
+	check.Equal(t, "no passphrase is set", controls.passphrase.Load() == nil, true)
 	check.Equal(t, "nothing has changed", s.currentToken() == token && !controls.hasQuit.Load() && len(s.chat.Rooms()) == 1, true)
 
 	s.chat.Host().Refresh()

@@ -32,6 +32,7 @@ var pageRows = map[string]string{
 	"fleet record":                   "fleet record",
 	"chat state":                     "chat identity, chat profile, chat mesh, chat history, chat archive, chat retention, chat attachment, chat window, guest token",
 	"chat settings":                  "notification levels, last chat, login profile, login item",
+	"chat passphrases":               "chat passphrase, chat passphrases",
 	"job log":                        "job log",
 	"index of returned files":        "result index",
 	"fault plan":                     "fault plan",
@@ -39,7 +40,7 @@ var pageRows = map[string]string{
 	"tester trace":                   "trace",
 	"lock files":                     "lock, roster lock",
 
-	"roster, keys":                "roster, secret key, keyring, passphrase, voter, node ID, invitations, unconfirmed members, last chat",
+	"roster, keys":                "roster, secret key, keyring, passphrase, voter, node ID, invitations, unconfirmed members, last chat, chat passphrase",
 	"known peers":                 "known peers",
 	"`publish.key`":               "publisher key",
 	"received files and their":    "senders, mirror receipts, chat receipts",

@@ -191,6 +191,9 @@ var chatRows = []*row{
 		name: "last chat", scene: lastRunScene, file: ".config/zyre/chat/last-run.json", all: "$KEY", none: "cannot tell whether your last chat was encrypted",
 		policy: trusted, except: results{missing: startsEmpty, truncated: copiesAndRefuses, zeroTailed: copiesAndRefuses},
 	},
+	{name: "chat passphrase", scene: windowPassphraseScene, file: ".config/zyre/chat/window.secret", all: "$KEY", policy: trusted},
+	// Only the window reads this file. For a start, it means that there must be a passphrase.
+	{name: "chat passphrases", scene: windowPassphraseScene, file: ".config/zyre/chat/window-all.secret", all: "$KEY", policy: unused},
 	{name: "login profile", scene: loginScene, file: ".config/zyre/chat/login-profile.json", all: `"name":"erin"`, consumed: true, policy: optional},
 	// The desktop reads this file. The scene's command is the user's request to replace it.
 	{

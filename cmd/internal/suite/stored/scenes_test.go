@@ -385,6 +385,16 @@ var lastRunScene = &scene{
 	use: func(s *session) { s.startUntil("chat --open --json", "WINDOW") },
 }
 
+// The files are those that the window writes, and the start names no mesh.
+var windowPassphraseScene = &scene{
+	write: func(s *session) {
+		s.run("mkdir -p .config/zyre/chat && cd .config/zyre/chat && zyre keygen --passphrase window.secret && cp -p window.secret window-all.secret")
+		s.start("chat --state .config/zyre/chat --web 127.0.0.1:0 --json")
+		s.remember("KEY", "READY", "key")
+	},
+	use: func(s *session) { s.start("chat --state .config/zyre/chat --web 127.0.0.1:0 --json") },
+}
+
 // The next start of the chat takes its name from the login profile.
 var loginScene = &scene{
 	write: func(s *session) { s.run("zyre chat --autostart on --name erin") },

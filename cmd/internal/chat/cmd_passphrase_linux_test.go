@@ -1,0 +1,240 @@
+package chat
+
+import (
+	"encoding/json"
+	"io"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/coder/websocket"
+	"github.com/coder/websocket/wsjson"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/chat/web"
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+	"github.com/zyremesh/go-zyre/roster"
+)
+
+// A desk is the account of one user, with the default state directory.
+type desk struct {
+	t     *testing.T
+	port  string
+	store passphraseStore
+}
+
+func newDesk(t *testing.T) desk {
+	hosttest.NewHome(t)
+	root := t.TempDir()
+	t.Setenv(clitest.DefaultChatState, root)
+	return desk{t: t, port: clitest.Port(t), store: passphraseStore(root)}
+}
+
+func (d desk) args(flags ...string) []string {
+	return clitest.OnLoopback(d.port, append([]string{"chat", "--json", "--wait=0s"}, flags...)...)
+}
+
+func (d desk) start(flags ...string) *clitest.Command {
+	chat := clitest.Start(d.t, strings.NewReader(""), d.args(flags...)...)
+	chat.Want(`"READY"`)
+	return chat
+}
+
+// key returns the public key of a chat that is started with flags, or "" if that is not encrypted.
+func (d desk) key(flags ...string) string {
+	chat := d.start(flags...)
+	chat.Interrupt()
+	return clitest.Events(d.t, chat.Stdout.String())[0].Key
+}
+
+func (d desk) login() LoginItem { return Autostart{State: string(d.store)}.item() }
+
+// ask sends a request from a new tab of the running chat's window, and returns the error in the reply.
+func (d desk) ask(do, text string) string {
+	ctx := clitest.Context(d.t)
+	var links web.Links
+	check.Eventually(d.t, "a window", func() bool {
+		for _, dir := range check.Must(filepath.Glob(filepath.Join(string(d.store), "*"))) {
+			if talk.IsRunning(dir) {
+				links, _ = web.Reopen(ctx, dir)
+			}
+		}
+		return links.Private != ""
+	})
+	origin, code, _ := strings.Cut(links.Private, "/?open=")
+	client := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
+	signIn := check.Must(http.NewRequestWithContext(ctx, http.MethodPost, origin+"/api/window", strings.NewReader(`{"code":"`+code+`"}`)))
+	signIn.Header.Set("Origin", origin)
+	response, err := client.Do(signIn)
+	check.NoError(d.t, err)
+	defer response.Body.Close()
+	var keys struct{ Request string }
+	check.NoError(d.t, json.NewDecoder(response.Body).Decode(&keys))
+	opt := &websocket.DialOptions{HTTPClient: client, HTTPHeader: signIn.Header}
+	conn, _, err := websocket.Dial(ctx, origin+"/api/socket?auth="+keys.Request, opt) //nolint:bodyclose // conn owns the body
+	check.NoError(d.t, err)
+	defer conn.CloseNow()
+	check.NoError(d.t, wsjson.Write(ctx, conn, map[string]any{"id": 1, "do": do, "text": text}))
+	for {
+		var frame struct {
+			Reply     int
+			Error     string
+			Switching bool
+		}
+		check.NoError(d.t, wsjson.Read(ctx, conn, &frame))
+		if frame.Reply != 0 || frame.Switching {
+			return frame.Error
+		}
+	}
+}
+
+func (d desk) wantRefusal(do, reason string) {
+	d.t.Helper()
+	if got := d.ask(do, passphrase); !strings.Contains(got, reason) {
+		d.t.Errorf("%s: the reply is %q, want %q", do, got, reason)
+	}
+}
+
+func TestTheWindowEncryptsAChatThatReadsInput(t *testing.T) {
+	if hosttest.RanInChild(t) {
+		return
+	}
+	for _, screen := range []string{"pipe", "--lines", "--lines=false"} {
+		d := newDesk(t)
+		var keyboard io.Writer
+		var stop func()
+		if screen == "pipe" {
+			ann := clitest.StartChat(t, d.port, "ann", "--state", string(d.store), "--web=127.0.0.1:0")
+			keyboard = typist{ann}
+			stop = func() { ann.Interrupt() }
+		} else {
+			keyboard, stop = d.startOnTerminal("--name=ann", screen)
+		}
+		check.Equal(t, "rename", d.ask("rename", "Annie"), "")
+		check.Equal(t, "join", d.ask("join", "tea"), "")
+		check.Equal(t, "switch", d.ask("enterPassphrase", passphrase), "")
+		bob := clitest.StartChat(t, d.port, "bob", "--secret-file", clitest.WriteFile(t, "secret", passphrase), "--group=tea")
+		bob.Want("Annie is here")
+		d.wantRefusal("enterPassphrase", "already uses")
+		check.Must(io.WriteString(keyboard, "/w bob the first line\r"))
+		bob.Want("the first line")
+		stop()
+		bob.Interrupt()
+	}
+}
+
+// A typist enters what is written to it as a line.
+type typist struct{ chat *clitest.Chat }
+
+func (w typist) Write(line []byte) (int, error) {
+	w.chat.Type(string(line))
+	return len(line), nil
+}
+
+func (d desk) startOnTerminal(flags ...string) (keyboard io.Writer, stop func()) {
+	user, tty := clitest.OpenPTY(d.t)
+	go io.Copy(io.Discard, user)
+	exited := make(chan int)
+	args := clitest.OnLoopback(d.port, append([]string{"chat"}, flags...)...)
+	go func() { exited <- clitest.Run(clitest.Context(d.t), args, tty, tty, tty) }()
+	return user, func() {
+		check.Must(io.WriteString(user, "\x03"))
+		check.Equal(d.t, "exit code", <-exited, cli.ExitOK)
+	}
+}
+
+func TestEveryLaterStartUsesTheSavedPassphraseOrFails(t *testing.T) {
+	if hosttest.RanInChild(t) {
+		return
+	}
+	d := newDesk(t)
+	wantResult(t, cli.ExitOK, "starts at login", d.args("--autostart=on", "--secret-file=", "--no-history")...)
+	ann := d.start("--open", "--secret-file=")
+	check.Equal(t, "switch", d.ask("enterPassphrase", passphrase), "")
+	ann.Want(`"key"`)
+	ann.Interrupt()
+	saved := "--secret-file=" + d.store.path()
+	check.Equal(t, "the login item follows", d.login().Has(saved, "--no-history=true") && !d.login().Has("--secret-file="), true)
+
+	check.Equal(t, "key with --secret-file=", d.key("--open", "--secret-file="), "")
+	starts := [][]string{{"--open"}, {"--background", saved}, {"--background"}, {"--state", string(d.store)}, {"--open", "--cluster=a"}, {}}
+	for _, flags := range starts {
+		check.Equal(t, "encrypted with "+strings.Join(flags, " "), d.key(flags...) != "", true)
+	}
+	for name, damage := range map[string]func() error{
+		"truncated": func() error { return os.Truncate(d.store.path(), 10) },
+		"empty":     func() error { return os.Truncate(d.store.path(), 0) },
+		"zeros":     func() error { return os.Truncate(d.store.path(), 512) },
+		"public":    func() error { return os.Chmod(d.store.path(), 0o644) },
+		"missing":   func() error { return os.Remove(d.store.path()) },
+	} {
+		check.NoError(t, d.store.set(passphrase))
+		check.NoError(t, damage())
+		for _, flags := range starts {
+			code, stdout, stderr := clitest.Execute(t, "", d.args(flags...)...)
+			if code == cli.ExitOK || stdout != "" || !strings.Contains(stderr, d.store.path()) {
+				t.Errorf("%s, with %q: exit code %d, stdout %q, stderr %q", name, flags, code, stdout, stderr)
+			}
+		}
+	}
+}
+
+func TestTheWindowNeverReplacesTheUsersSecurity(t *testing.T) {
+	if hosttest.RanInChild(t) {
+		return
+	}
+	d := newDesk(t)
+	own := clitest.WriteFile(t, "secret", "the user has chosen these seven words")
+	refuses := func(reason string, flags ...string) {
+		t.Helper()
+		ann := d.start(flags...)
+		for _, do := range []string{"passphrases", "createPassphrase", "enterPassphrase"} {
+			d.wantRefusal(do, reason)
+		}
+		ann.Interrupt()
+	}
+	refuses("secured by --allow", "--open", "--allow=any")
+	t.Setenv("ZYRE_SECRET_FILE", own)
+	refuses("secured by ZYRE_SECRET_FILE", "--open")
+	t.Setenv("ZYRE_SECRET_FILE", "")
+	refuses("secured by --secret-file", "--open")
+	refuses("your own options encrypt", "--open", "--cluster=a")
+	check.Equal(t, "a passphrase is saved", d.store.isUsed(), false)
+
+	wantResult(t, cli.ExitOK, "starts at login", d.args("--autostart=on", "--secret-file", own)...)
+	before := check.Must(d.login().read())
+	check.NoError(t, d.login().addPassphrase(d.store.path()))
+	check.Equal(t, "login item", check.Must(d.login().read()), before)
+
+	ownKey := d.key("--open")
+	check.NoError(t, d.store.set(passphrase))
+	check.Equal(t, "another chat has the same key", d.key("--open", "--cluster=a") == ownKey, false)
+	check.Equal(t, "key of the menu entry", d.key("--open"), ownKey)
+
+	dir := t.TempDir()
+	check.NoError(t, roster.Init(dir, "office"))
+	t.Setenv(clitest.DefaultRoster, dir)
+	refuses("secured by your roster", "--open")
+	check.Equal(t, "key at login", d.key("--background", "--secret-file="+d.store.path()), d.key("--open"))
+}
+
+func TestTheChatContinuesIfItCannotSwitch(t *testing.T) {
+	if hosttest.RanInChild(t) {
+		return
+	}
+	d := newDesk(t)
+	ann := d.start("--open")
+	other := d.start("--open", "--cluster=a")
+	d.wantRefusal("createPassphrase", "another chat running")
+	other.Interrupt()
+	blockWrites(t, d.store.path())
+	d.wantRefusal("createPassphrase", "nothing has changed")
+	check.Equal(t, "a later request", d.ask("join", "tea"), "")
+	check.Equal(t, "exit code", ann.Interrupt(), cli.ExitOK)
+	check.Equal(t, "key of the next start", d.key("--open"), "")
+}

@@ -32,8 +32,9 @@ func (e *Tally) announce(r *receiver, report Report) {
 	}
 }
 
-// hasNamesake reports whether other is a second node next to r, and not r before its restart.
+// hasNamesake reports whether other is a second node next to r, and not r before its restart. A member is
+// one device, even while its previous session has not timed out.
 func (e *Tally) hasNamesake(r *receiver, other Identity) bool {
 	_, isResponsive := e.online[other]
-	return isResponsive && other != r.peer.Identity
+	return r.member == "" && isResponsive && other != r.peer.Identity
 }

@@ -24,6 +24,8 @@ const (
 // is unreachable.
 var ErrNoInvitation = errors.New("no invitation with this code")
 
+var errRemoved = errors.New("the owner has already removed this device")
+
 // Join uses an invitation code to join a mesh. It saves the new member's key and the roster in dir, and
 // returns the member's identity. dir must be new or empty; if it already contains a roster, the error
 // matches fs.ErrExist. After any other error, Join can be retried with the same directory.
@@ -93,7 +95,7 @@ func search(ctx context.Context, mesh *service.Mesh, found func() bool) error {
 func enter(dir rosterfile.Dir, r *rosterfile.Roster, key curve.Key) (zyre.Identity, error) {
 	self, listed := r.Policy.Member(key)
 	if !listed {
-		return zyre.Identity{}, errors.New("the owner has already removed this device")
+		return zyre.Identity{}, errRemoved
 	}
 	if err := dir.Enter(r); err != nil {
 		return zyre.Identity{}, fmt.Errorf("the roster cannot be saved: %w; join again while the invitation is still open", err)

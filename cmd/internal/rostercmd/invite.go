@@ -175,8 +175,11 @@ printed on the owner's host. Case, spaces and hyphens in the code are ignored.
 If CODE is omitted or is "-", the code is read from standard input, which keeps
 it out of the process list.
 
-With a code of "invite --count", the command can be repeated after a power cut
-at any point. It also succeeds if this host is already a member of that mesh.`,
+With a code of "invite --count", pass a hardware serial number as --serial. The
+command can be repeated after a power cut at any point. It exits with 0 only if
+the inviter confirms this host's key and serial, or if no inviter is reachable
+and the roster directory already has both. Without --listen, it saves a new key
+only after it has found the inviter.`,
 		Example: "  zyre roster join 7GQ2-M4XD-9KWB-T1RE-5HZN-8CVA\n  zyre roster join - < code.txt",
 		Args:    cli.Wants(0, -1, "the CODE that zyre roster invite prints"),
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
@@ -221,10 +224,13 @@ func join(cmd *cobra.Command, flags *cli.MeshFlags, code, serial string) error {
 	if err != nil && cmd.Context().Err() != nil {
 		return errors.New("the command was interrupted: run it again while the invitation is still open")
 	}
-	withoutBeacons := len(cfg.Peers) > 0 || flags.Port < 0
-	if errors.Is(err, roster.ErrNoInvitation) && withoutBeacons {
-		cmd.PrintErrf("zyre: if only the owner can dial this host, join with --listen PORT, and have the owner invite with --peer 'tcp://HOST:PORT|%s'\n",
-			rosterfile.Dir(dir).PreparedKey())
+	hasManualAddress := len(cfg.Peers) > 0 || flags.Port < 0 || cfg.Listen != ""
+	if errors.Is(err, roster.ErrNoInvitation) && hasManualAddress {
+		advice := "which prints the key that the owner needs"
+		if key := rosterfile.Dir(dir).PreparedKey(); !key.IsZero() {
+			advice = fmt.Sprintf("and have the owner invite with --peer 'tcp://HOST:PORT|%s'", key)
+		}
+		cmd.PrintErrln("zyre: if only the owner can dial this host, join with --listen PORT,", advice)
 	}
 	if err != nil {
 		return err

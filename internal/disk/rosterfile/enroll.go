@@ -149,12 +149,13 @@ func (d Dir) judge(in *Invitation, key curve.Key, serial string, now time.Time) 
 		return e, nil, refusal("%v", err)
 	}
 	member, listed := e.Roster.Policy.Member(key)
-	// An unconfirmed device may have another serial after a power cut, such as a new machine ID.
-	isCopy := listed && !e.Unconfirmed[key] && access.Fold(member.Name) != access.Fold(name)
+	acceptsAnyName := serial == "" && e.Unconfirmed[key]
+	isCopy := listed && !acceptsAnyName && access.Fold(member.Name) != access.Fold(name)
 	hadSlot := slices.ContainsFunc(e.Devices, func(other Device) bool { return other.Key == key })
 	switch {
 	case isCopy:
-		return e, nil, refusal("its key belongs to the member %q: an image must not contain a roster directory", member.Name)
+		return e, nil, refusal("its key belongs to the member %q: an image must not contain a roster directory; "+
+			"delete this device's copy of it, and join again", member.Name)
 	case listed:
 		return e, nil, nil
 	case hadSlot || e.Roster.knows(key):

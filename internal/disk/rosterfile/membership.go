@@ -14,6 +14,9 @@ import (
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
 
+// serialEntry is the metadata entry of SaveSerial.
+const serialEntry = "serial"
+
 // allFiles is in deletion order, so that the roster is removed before any key.
 var allFiles = []string{rosterFile, rosterFile + disk.AsideSuffix, rosterFile + disk.AsideSuffix + "-latest",
 	ownerFile, addressFile, invitationsFile, unconfirmedFile, signingFile, secretFile, certFile, lockFile}
@@ -49,7 +52,16 @@ func (d Dir) CheckVacant() error {
 
 // Prepare creates a vacant directory with a key pair. If an earlier attempt left a key pair there, it
 // returns that one.
-func (d Dir) Prepare() (cert *curve.Cert, err error) {
+func (d Dir) Prepare() (*curve.Cert, error) {
+	fresh, err := curve.Generate()
+	if err != nil {
+		return nil, err
+	}
+	return d.PrepareWith(fresh)
+}
+
+// PrepareWith is like Prepare, but saves fresh instead of generating a key pair.
+func (d Dir) PrepareWith(fresh *curve.Cert) (cert *curve.Cert, err error) {
 	if err := d.CheckVacant(); err != nil {
 		return nil, err
 	}
@@ -61,9 +73,7 @@ func (d Dir) Prepare() (cert *curve.Cert, err error) {
 		if cert, err = d.loadCert(); !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
-		if cert, err = curve.Generate(); err != nil {
-			return err
-		}
+		cert = fresh
 		return d.saveCert(cert)
 	})
 	return cert, err
@@ -80,6 +90,26 @@ func (d Dir) saveCert(cert *curve.Cert) error {
 		return err
 	}
 	return disk.Create(d.path(secretFile), 0o600, secret)
+}
+
+// SaveSerial records the serial with which cert has joined. A name does not show where its prefix ends.
+// The serial is metadata of the public certificate, which all releases ignore.
+func (d Dir) SaveSerial(cert *curve.Cert, serial string) error {
+	cert, err := cert.WithMetadata(serialEntry, serial)
+	if err != nil {
+		return err
+	}
+	return d.locked(ownerLockTimeout, func() error { return disk.SaveBytes(d.path(certFile), 0o644, cert.AppendPublic(nil)) })
+}
+
+// Serial returns the argument of SaveSerial, or "" if it is unknown.
+func (d Dir) Serial() string {
+	text, _ := textfile.Bytes(d.path(certFile), maxKeyFile, textfile.Anyone) // a member works without this file
+	cert, err := curve.ParseCert(text)
+	if err != nil {
+		return ""
+	}
+	return cert.Metadata(serialEntry)
 }
 
 // Enter stores the first roster in a prepared directory, and pins the roster's owner.

@@ -162,6 +162,9 @@ func (s *settings) openList(g *authorizer, cfg *Config) (err error) {
 		self, _ := policy.Member(key)
 		s.engine.Name = policy.ShownName(key, cmp.Or(cfg.Name, self.Name))
 		s.engine.Headers = append(s.engine.Headers, zre.Header{Name: access.RosterHeader, Value: "1"})
+		if token := access.HostToken(key); token != "" && s.network == nil {
+			s.engine.Headers = append(s.engine.Headers, zre.Header{Name: access.HostHeader, Value: token})
+		}
 	case sec.Allow == AllowAny:
 		g.allowAny = true
 	case sec.Allow != "":

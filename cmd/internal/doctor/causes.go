@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/diagnosis"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -30,7 +31,7 @@ func (v views) detectOwnNAT(r *zyre.Report) {
 		f.Code = diagnosis.OwnNAT
 		f.Text = fmt.Sprintf("%s is connected over a reverse connection, because this node is behind NAT: the peer sees it at %s, which is not an address of this host.",
 			console.NameWithID(r.Peers[at].Name, f.Peer), outside)
-		isAdvertised := slices.Contains(addressesOf(r.Endpoints...), outside)
+		isAdvertised := slices.Contains(lookup.AddressesOf(r.Endpoints...), outside)
 		f.Advice = diagnosis.Optional + diagnosis.OwnNATAdvice(outside.String(), r.Inbox.FixedPorts, isAdvertised)
 	}
 }

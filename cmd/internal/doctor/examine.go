@@ -95,7 +95,9 @@ func diagnose(ctx context.Context, node *zyre.Node, out *console.Printer, wait t
 	}
 	peerViews.detectOwnNAT(&report)
 	duplicates.conclude(&report)
-	checkKeys(node, &report)
+	for _, text := range lookup.SharedKeys(ctx, node) {
+		addWarning(&report, zyre.Finding{Severity: zyre.Warning, Code: "shared-key", Text: text, Advice: lookup.SharedKeyAdvice})
+	}
 	checkLeaves(node, &report)
 	return &report, nil
 }

@@ -126,6 +126,7 @@ func runInventory(ctx context.Context, m *service.Mesh, opt inventoryOptions, ou
 		})
 	}
 	work.Wait()
+	lookup.WarnOfSharedKeys(ctx, node, stderr)
 	return errors.Join(report(out, append(devices, missing...), opt.summary), fleetErr)
 }
 

@@ -17,6 +17,9 @@ const MaxWord = 64
 // Fold normalizes a name for comparison. It folds case, removes white space and invisible characters,
 // and applies Unicode NFKC.
 func Fold(name string) string {
+	if isVisibleASCII(name) { // loading a roster folds each name and role several times
+		return strings.ToLower(name)
+	}
 	visible := strings.Map(func(r rune) rune {
 		if isInvisible(r) {
 			return -1
@@ -24,6 +27,15 @@ func Fold(name string) string {
 		return r
 	}, norm.NFKC.String(name))
 	return norm.NFKC.String(cases.Fold().String(visible))
+}
+
+func isVisibleASCII(text string) bool {
+	for i := range len(text) {
+		if text[i] <= ' ' || text[i] > '~' {
+			return false
+		}
+	}
+	return true
 }
 
 func isInvisible(r rune) bool {
@@ -42,7 +54,7 @@ func CheckWord(word string) error {
 		return fmt.Errorf("is %d bytes long: the limit is %d", len(word), MaxWord)
 	case !utf8.ValidString(word):
 		return errors.New("is not UTF-8")
-	case strings.ContainsFunc(word, isInvisible):
+	case !isVisibleASCII(word) && strings.ContainsFunc(word, isInvisible):
 		return errors.New("contains a space or an invisible character: use - or _ instead")
 	case strings.ContainsAny(Fold(word), `/\*,{}#`):
 		return errors.New(`contains one of / \ * , { } #, which are reserved for rules`)

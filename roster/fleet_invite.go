@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -43,6 +44,14 @@ type Fleet struct {
 	// Admitted, if not nil, is called once for each member that has used the code, even in an earlier
 	// run. It runs on the goroutine of InviteFleet.
 	Admitted func(zyre.Identity)
+	// Extend keeps the code of the saved invitation, even if that has expired or is used up. Count is then
+	// the new total, and For counts from now. If they are zero, the saved values apply, and an expired code
+	// is valid for as long as it was before. Roles must be nil or unchanged.
+	Extend bool
+	// Readmit is the name of a removed member, PREFIX-SERIAL. During this call, one new key may join with
+	// that serial, without using a slot. That can be any holder of the code. The invitation must be
+	// saved and unexpired, unless Extend is set. Count, For and Roles may be zero.
+	Readmit string
 }
 
 // InviteFleet is like [Invite], but its code admits up to fleet.Count devices, which call [JoinFleet] or
@@ -50,12 +59,12 @@ type Fleet struct {
 // that have the final roster. It fails if the code expires first.
 //
 // The invitation is saved in ownerDir. If ctx ends or the program is killed, a call with the same terms
-// resumes it with the same code. "zyre roster invite PREFIX --revoke" ends it early. After it has ended, a
-// call issues a new code.
+// resumes it with the same code. "zyre roster invite PREFIX --revoke" ends it for good. After it has
+// ended, a call without Fleet.Extend or Fleet.Readmit replaces it with a new code.
 //
 // Anyone who has the code can become a member with fleet.Roles while InviteFleet runs, so set rules first.
-// The holder cannot pose as the inviter, replace a member, reuse a removed key or name, or choose a name
-// that the current rules would give more permissions. Refusals are logged to cfg.Logger.
+// The holder cannot pose as the inviter, replace a member, reuse a removed key, take a removed name other
+// than Fleet.Readmit, or choose a name that the current rules would give more permissions. Refusals are logged to cfg.Logger.
 func InviteFleet(ctx context.Context, ownerDir string, cfg zyre.Config, fleet Fleet, show func(Invitation)) (members []string, err error) {
 	f := &fleetInviter{dir: rosterfile.Dir(ownerDir), admitted: fleet.Admitted, round: make(chan struct{})}
 	f.refusals.Burst = refusalBurst
@@ -64,11 +73,16 @@ func InviteFleet(ctx context.Context, ownerDir string, cfg zyre.Config, fleet Fl
 		return nil, err
 	}
 	terms := rosterfile.Terms{Prefix: fleet.Prefix, Roles: fleet.Roles, Count: fleet.Count, For: fleet.For}
-	f.saved, err = f.dir.OpenInvitation(terms, InviteTime, virtual.Now(f.network))
+	if reuse := (rosterfile.Reuse{Extend: fleet.Extend, Readmit: fleet.Readmit}); reuse != (rosterfile.Reuse{}) {
+		f.saved, err = f.dir.ReuseInvitation(terms, reuse, virtual.Now(f.network))
+	} else {
+		f.saved, err = f.dir.OpenInvitation(terms, InviteTime, virtual.Now(f.network))
+	}
 	if err != nil {
 		return nil, err
 	}
-	f.deadline = time.Now().Add(f.saved.Expires().Sub(virtual.Now(f.network)))
+	f.expires = f.saved.Expires()
+	f.deadline = time.Now().Add(f.expires.Sub(virtual.Now(f.network)))
 	code, own, err := inviterOf(f.dir, f.saved)
 	if err != nil {
 		return nil, err
@@ -95,6 +109,7 @@ func InviteFleet(ctx context.Context, ownerDir string, cfg zyre.Config, fleet Fl
 type fleetInviter struct {
 	dir      rosterfile.Dir
 	saved    *rosterfile.Invitation
+	expires  time.Time // the saved expiry
 	deadline time.Time // the expiry on the monotonic clock, in case the wall clock is set back
 	network  virtual.Network
 	node     *zyre.Node // the owner's node
@@ -171,14 +186,19 @@ func (f *fleetInviter) run(ctx context.Context, mesh *service.Mesh) (members []s
 	for {
 		members = f.runRound(context.WithoutCancel(ctx))
 		progress, err := f.dir.Progress(f.saved)
+		hasEnded := false
+		if err == nil && f.isOver(progress) {
+			progress, hasEnded, err = f.dir.EndInvitation(f.saved, f.isOver)
+		}
 		if err != nil {
 			return nil, endedElsewhere(err)
 		}
 		f.report(progress)
-		hasExpired := !time.Now().Before(f.deadline) || f.saved.HasExpired(virtual.Now(f.network))
 		switch {
-		case hasExpired || progress.IsComplete():
-			return f.end(members)
+		case hasEnded && progress.IsComplete():
+			return members, nil
+		case hasEnded:
+			return nil, errtext.New(fmt.Sprintf("the code has expired: %s", progress), context.DeadlineExceeded)
 		case ctx.Err() != nil:
 			return nil, fmt.Errorf("%s; the invitation is saved, and the same command resumes it: %w", progress, ctx.Err())
 		}
@@ -202,22 +222,18 @@ func (f *fleetInviter) report(progress rosterfile.Progress) {
 	for ; f.reported < len(progress.Devices); f.reported++ {
 		member, listed := progress.Roster.Policy.Member(progress.Devices[f.reported].Key)
 		if listed && f.admitted != nil {
+			member.Roles = slices.Clone(member.Roles) // the next roster is signed from this one
 			f.admitted(zyre.Identity(member))
 		}
 	}
 }
 
-// end deletes the invitation, which is complete or has expired.
-func (f *fleetInviter) end(members []string) ([]string, error) {
-	progress, err := f.dir.EndInvitation(f.saved)
-	if err != nil {
-		return nil, endedElsewhere(err)
-	}
-	f.report(progress)
-	if !progress.IsComplete() {
-		return nil, errtext.New(fmt.Sprintf("the code has expired: %s", progress), context.DeadlineExceeded)
-	}
-	return members, nil
+// isOver reports whether the invitation is complete or has expired. It moves the deadline if another program
+// has extended the invitation.
+func (f *fleetInviter) isOver(progress rosterfile.Progress) bool {
+	f.deadline = f.deadline.Add(progress.Expires.Sub(f.expires))
+	f.expires = progress.Expires
+	return progress.IsComplete() || !time.Now().Before(f.deadline) || !virtual.Now(f.network).Before(f.expires)
 }
 
 func endedElsewhere(err error) error {

@@ -59,8 +59,8 @@ func TestAFleetInvitationResumesUntilItExpires(t *testing.T) {
 		if elapsed := time.Since(began); elapsed < time.Minute || elapsed > 70*time.Second {
 			t.Errorf("the invitation lasted %v", elapsed)
 		}
-		if saved, err := rosterfile.Dir(mesh.Dir("owner")).Invitation("s"); saved != nil || err != nil {
-			t.Errorf("the directory still has %+v, %v", saved, err)
+		if saved, err := rosterfile.Dir(mesh.Dir("owner")).Invitation("s"); err != nil || !saved.HasEnded {
+			t.Errorf("the directory has %+v, %v", saved, err)
 		}
 	})
 }

@@ -56,7 +56,8 @@ func newRemove() *cobra.Command {
 		Short: "Remove a member from the mesh",
 		Long: `Remove a member. Each node disconnects the member as soon as it receives the new
 roster. A device that is offline keeps trusting the removed member until it
-receives the new roster from another member.`,
+receives the new roster from another member. The command warns if an invitation
+is open, because its code would let the device join again.`,
 		Example: "  zyre roster remove s1",
 		Args:    cli.Wants(1, 1, "the NAME of a member"),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -65,6 +66,10 @@ receives the new roster from another member.`,
 					return err
 				}
 				s.out.Linef("%s was removed.", console.Escape(args[0]))
+				if err := s.out.Flush(); err != nil {
+					return err
+				}
+				mentionInvitations(s, args[0])
 				return warnAndDistribute(ctx, s)
 			})
 		},

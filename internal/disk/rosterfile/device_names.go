@@ -48,26 +48,38 @@ func deviceName(prefix, serial string, key curve.Key) (string, error) {
 }
 
 // conflictOf returns why a new device cannot have a name, or "" if it can. The device chooses the name,
-// so the name must not give it more than any other would.
-func (e *enrollment) conflictOf(name string) string {
+// so the name must not give it more than any other would. The comparison of patterns is expensive, and is
+// skipped if name has already passed it with the same roster, checked.
+func (e *enrollment) conflictOf(name string, checked *Roster) string {
 	r := e.Roster
 	word := access.Fold(name)
 	isDevice := func(other Device) bool { return access.Fold(other.Name) == word }
-	isInvitedRole := func(in *Invitation) bool { return slices.Contains(foldedSet(in.Roles), word) }
 	switch {
 	case r.Policy.IsCurrent(name):
 		return "belongs to another member"
 	case r.Policy.IsReserved(name) || slices.ContainsFunc(e.Devices, isDevice):
 		return "belongs to a removed member"
-	case r.Policy.IsRole(name) || slices.ContainsFunc(e.all.Open, isInvitedRole):
-		return "is a role"
+	}
+	if why := e.privilegeOf(name); why != "" || r == checked {
+		return why
 	}
 	rules, _ := access.ParseRules(r.Rules) // a signed roster's rules always parse
-	if slices.ContainsFunc(rules, func(rule access.Rule) bool { return access.Fold(rule.Who) == word }) {
-		return "has rules of its own"
-	}
 	if object := e.widenedObject(rules, name); object != "" {
 		return fmt.Sprintf("would make %q in the rules overlap with other permissions", object)
+	}
+	return ""
+}
+
+// privilegeOf returns why more rules would apply to a name than to the invitation's roles, or "".
+func (e *enrollment) privilegeOf(name string) string {
+	word := access.Fold(name)
+	isInvitedRole := func(in *Invitation) bool { return slices.Contains(foldedSet(in.Roles), word) }
+	if e.Roster.Policy.IsRole(name) || slices.ContainsFunc(e.all.list, isInvitedRole) {
+		return "is a role"
+	}
+	rules, _ := access.ParseRules(e.Roster.Rules) // a signed roster's rules always parse
+	if slices.ContainsFunc(rules, func(rule access.Rule) bool { return access.Fold(rule.Who) == word }) {
+		return "has rules of its own"
 	}
 	return ""
 }
@@ -79,7 +91,7 @@ func (e *enrollment) conflictOf(name string) string {
 // side of refusing.
 func (e *enrollment) widenedObject(rules []access.Rule, name string) string {
 	applies := append(foldedSet(e.in.Roles), access.Any)
-	var others []glob
+	var all []string
 	for _, rule := range rules {
 		if !slices.Contains(applies, access.Fold(rule.Who)) {
 			continue
@@ -88,11 +100,12 @@ func (e *enrollment) widenedObject(rules []access.Rule, name string) string {
 			if !strings.Contains(object, ownName) {
 				continue
 			}
-			if others == nil {
-				others = e.Roster.expandedObjects(rules)
+			if all == nil {
+				all = e.Roster.expandedObjects(rules)
 			}
-			neutral := globsOf(object, e.in.Prefix+"-\x00") // no rule contains this serial
-			for i, own := range globsOf(object, name) {
+			others := globsNear(expand(object, name), all)
+			neutral := globsOf(expand(object, e.in.Prefix+"-\x00")) // no rule contains this serial
+			for i, own := range globsOf(expand(object, name)) {
 				if slices.ContainsFunc(others, func(other glob) bool { return own.isCloser(other, neutral[i]) }) {
 					return object
 				}
@@ -103,32 +116,48 @@ func (e *enrollment) widenedObject(rules []access.Rule, name string) string {
 }
 
 // expandedObjects returns the objects of the rules, with {name} replaced by each current and former name.
-func (r *Roster) expandedObjects(rules []access.Rule) []glob {
-	globs := globsOf(recorderService, "")
+func (r *Roster) expandedObjects(rules []access.Rule) []string {
+	objects := []string{recorderService}
 	everyone := slices.Concat(r.Members, r.Former)
 	for _, rule := range rules {
 		for _, object := range rule.Objects {
 			if !strings.Contains(object, ownName) {
-				globs = append(globs, globsOf(object, "")...)
+				objects = append(objects, expand(object, ""))
 				continue
 			}
 			for _, m := range everyone {
-				globs = append(globs, globsOf(object, m.Name)...)
+				objects = append(objects, expand(object, m.Name))
 			}
+		}
+	}
+	return objects
+}
+
+// expand returns an object of a rule in lower case, for one member.
+func expand(object, name string) string {
+	return strings.ToLower(strings.ReplaceAll(object, ownName, norm.NFC.String(name))) // as Content.Add stores it
+}
+
+// globsNear returns the globs of those objects that can overlap with own, because they agree with it up to
+// the first wildcard. In a large roster, that excludes most.
+func globsNear(own string, objects []string) (globs []glob) {
+	ownStart, _, _ := strings.Cut(own, access.Any)
+	for _, object := range objects {
+		if start, _, _ := strings.Cut(object, access.Any); strings.HasPrefix(start, ownStart) || strings.HasPrefix(ownStart, start) {
+			globs = append(globs, globsOf(object)...)
 		}
 	}
 	return globs
 }
 
-// glob is an object of a rule in lower case, for one member.
+// glob is a result of expand, or a pattern below it.
 type glob struct {
 	text  string
 	parts []string // text, split at each wildcard
 }
 
 // globsOf returns all that an object can cover: itself, the keys or topics below it, and its endpoints.
-func globsOf(object, name string) (globs []glob) {
-	object = strings.ToLower(strings.ReplaceAll(object, ownName, norm.NFC.String(name))) // as Content.Add stores it
+func globsOf(object string) (globs []glob) {
 	for _, text := range []string{object, object + "/*", object + ".*"} {
 		globs = append(globs, glob{text, strings.Split(text, access.Any)})
 	}

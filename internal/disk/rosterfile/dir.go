@@ -1,6 +1,7 @@
 package rosterfile
 
 import (
+	"bytes"
 	"context"
 	"crypto/ed25519"
 	"errors"
@@ -82,7 +83,11 @@ func (d Dir) SecretFiles() []string { return []string{d.path(secretFile), d.path
 func (d Dir) Stat() (fs.FileInfo, error) { return os.Stat(d.path(rosterFile)) }
 
 // Load returns the stored roster. The error matches fs.ErrNotExist if there is none.
-func (d Dir) Load() (*Roster, error) {
+func (d Dir) Load() (*Roster, error) { return d.loadAgain(nil) }
+
+// loadAgain is like Load, but returns known, which may be nil, if the file contains it. Reading a large
+// roster is much cheaper than parsing it.
+func (d Dir) loadAgain(known *Roster) (*Roster, error) {
 	if d == "" {
 		return nil, errNoName
 	}
@@ -97,7 +102,10 @@ func (d Dir) Load() (*Roster, error) {
 	if err != nil {
 		return nil, withAdvice(err, repairAdvice)
 	}
-	r, err := Parse(data)
+	r := known
+	if known == nil || !bytes.Equal(data, known.Text) {
+		r, err = Parse(data)
+	}
 	if err != nil {
 		return nil, withAdvice(fmt.Errorf("%s: %w", d.path(rosterFile), err), repairAdvice)
 	}

@@ -21,10 +21,12 @@ var (
 
 // Progress is the state of the devices of an invitation.
 type Progress struct {
-	Devices     []Device           // those that have used a slot, even if they were removed since
+	Devices     []Device           // those that were admitted, even if they were removed since
 	Unconfirmed map[curve.Key]bool // members that may not have saved their roster yet
 	Roster      *Roster
+	Expires     time.Time // another program may have extended the invitation
 	count       int
+	vacant      string // the removed name that this run may still readmit
 }
 
 // maxNamed limits the names in the text of a Progress.
@@ -40,12 +42,26 @@ func (p Progress) unconfirmedNames() (names []string) {
 	return names
 }
 
-// IsComplete reports whether every slot belongs to a device that has confirmed or was removed.
-func (p Progress) IsComplete() bool { return len(p.Devices) >= p.count && p.unconfirmedNames() == nil }
+func (p Progress) usedSlots() (used int) {
+	for _, device := range p.Devices {
+		if !device.Readmitted {
+			used++
+		}
+	}
+	return used
+}
+
+// IsComplete reports whether all expected devices have confirmed or were removed.
+func (p Progress) IsComplete() bool {
+	return p.usedSlots() >= p.count && p.vacant == "" && p.unconfirmedNames() == nil
+}
 
 // String returns a summary for the owner.
 func (p Progress) String() string {
-	text := fmt.Sprintf("%d of %d slots were used", len(p.Devices), p.count)
+	text := fmt.Sprintf("%d of %d slots were used", p.usedSlots(), p.count)
+	if p.vacant != "" {
+		text += ", and " + p.vacant + " was not readmitted"
+	}
 	names := p.unconfirmedNames()
 	if len(names) > maxNamed {
 		names = append(names[:maxNamed], fmt.Sprintf("and %d more", len(names)-maxNamed))
@@ -65,12 +81,29 @@ type enrollment struct {
 
 // readEnrollment needs no lock, because of the order in which it reads and Enroll writes: every device
 // that it finds, except the last, is in the roster, and is listed as unconfirmed until it confirms.
-func (d Dir) readEnrollment(in *Invitation) (e enrollment, err error) {
-	e.all, e.in, err = d.reload(in)
+// known is the argument of loadInvitations.
+func (d Dir) readEnrollment(in *Invitation, known *invitations) (e enrollment, err error) {
+	all, err := d.loadInvitations(known)
 	if err != nil {
 		return e, err
 	}
-	e.Roster, err = d.Load()
+	saved := all.find(in.Prefix)
+	if saved == nil || saved.Nonce != in.Nonce || saved.HasEnded {
+		return e, ErrNotOpen
+	}
+	if e, err = d.enrollmentOf(all, saved, in.roster.Load()); err != nil {
+		return e, err
+	}
+	in.roster.Store(e.Roster)
+	e.vacant = e.vacantName(in)
+	return e, nil
+}
+
+// enrollmentOf reads the other files for saved, an element of all. known is the argument of loadAgain.
+func (d Dir) enrollmentOf(all *invitations, saved *Invitation, known *Roster) (e enrollment, err error) {
+	e.all = all
+	e.in = saved
+	e.Roster, err = d.loadAgain(known)
 	if err != nil {
 		return e, err
 	}
@@ -79,6 +112,7 @@ func (d Dir) readEnrollment(in *Invitation) (e enrollment, err error) {
 		return e, err
 	}
 	e.count = e.in.Count
+	e.Expires = e.in.Expires()
 	e.Devices = e.in.Devices
 	// If the owner was killed before it signed, the last device never got its slot.
 	if last := len(e.Devices) - 1; last >= 0 && !e.Roster.knows(e.Devices[last].Key) {
@@ -99,9 +133,16 @@ func (r *Roster) knows(key curve.Key) bool {
 	return listed || slices.ContainsFunc(r.Former, func(m access.Member) bool { return m.Key == key })
 }
 
+// viewEnrollment is like readEnrollment, but avoids parsing. The caller must not change the result.
+func (d Dir) viewEnrollment(in *Invitation) (enrollment, error) {
+	e, err := d.readEnrollment(in, in.file.Load())
+	in.file.Store(e.all)
+	return e, err
+}
+
 // Progress returns the state of an invitation's devices. The error matches ErrNotOpen if it has ended.
 func (d Dir) Progress(in *Invitation) (Progress, error) {
-	e, err := d.readEnrollment(in)
+	e, err := d.viewEnrollment(in)
 	return e.Progress, err
 }
 
@@ -109,17 +150,24 @@ func (d Dir) Progress(in *Invitation) (Progress, error) {
 // serial is derived from the key. A key that is already a member keeps its name and roles, and uses no slot.
 func (d Dir) Enroll(in *Invitation, key curve.Key, serial string, now time.Time) (r *Roster, err error) {
 	// Requests that change nothing never take the lock, so they cannot delay the owner's other commands.
-	e, device, err := d.judge(in, key, serial, now)
-	if err != nil || device == nil {
-		return e.Roster, err
+	first, err := d.viewEnrollment(in)
+	if err != nil {
+		return nil, err
+	}
+	if device, err := first.judge(key, serial, now, nil); device == nil {
+		return first.Roster, err
 	}
 	err = d.locked(ownerLockTimeout, func() error {
-		e, device, err := d.judge(in, key, serial, now)
-		r = e.Roster
-		if err != nil || device == nil {
+		e, err := d.readEnrollment(in, nil)
+		if err != nil {
 			return err
 		}
-		if r, err = d.Try(func(c *Content) error { return c.Add(key, device.Name, e.in.Roles) }); err != nil {
+		r = e.Roster
+		device, err := e.judge(key, serial, now, first.Roster)
+		if device == nil {
+			return err
+		}
+		if r, err = d.successor(e.Roster, func(c *Content) error { return c.Add(key, device.Name, e.in.Roles) }); err != nil {
 			return err
 		}
 		if err := d.setUnconfirmed(key, true); err != nil {
@@ -130,23 +178,22 @@ func (d Dir) Enroll(in *Invitation, key curve.Key, serial string, now time.Time)
 		if err := d.saveInvitations(e.all); err != nil {
 			return err
 		}
+		in.file.Store(e.all)
+		in.roster.Store(r)
 		return disk.SaveBytes(d.path(rosterFile), 0o600, r.Text)
 	})
 	return r, err
 }
 
-// judge decides on a request. It returns the device to add, or nil if the key is already a member.
-func (d Dir) judge(in *Invitation, key curve.Key, serial string, now time.Time) (enrollment, *Device, error) {
-	e, err := d.readEnrollment(in)
-	if err != nil {
-		return e, nil, err
-	}
+// judge decides on a request. It returns the device to add, or nil if the key is refused or already a member.
+// checked, if not nil, is a roster with which the same request has already passed.
+func (e *enrollment) judge(key curve.Key, serial string, now time.Time, checked *Roster) (*Device, error) {
 	if e.in.HasExpired(now) {
-		return e, nil, ErrNotOpen
+		return nil, ErrNotOpen
 	}
 	name, err := deviceName(e.in.Prefix, serial, key)
 	if err != nil {
-		return e, nil, refusal("%v", err)
+		return nil, refusal("%v", err)
 	}
 	member, listed := e.Roster.Policy.Member(key)
 	acceptsAnyName := serial == "" && e.Unconfirmed[key]
@@ -154,19 +201,24 @@ func (d Dir) judge(in *Invitation, key curve.Key, serial string, now time.Time) 
 	hadSlot := slices.ContainsFunc(e.Devices, func(other Device) bool { return other.Key == key })
 	switch {
 	case isCopy:
-		return e, nil, refusal("its key belongs to the member %q: an image must not contain a roster directory; "+
+		return nil, refusal("its key belongs to the member %q: an image must not contain a roster directory; "+
 			"delete this device's copy of it, and join again", member.Name)
 	case listed:
-		return e, nil, nil
+		return nil, nil
 	case hadSlot || e.Roster.knows(key):
-		return e, nil, refusal("its key was removed from the roster")
-	case len(e.Devices) >= e.in.Count:
-		return e, nil, ErrFull
+		return nil, refusal("its key was removed from the roster")
+	case access.Fold(name) == access.Fold(e.vacant):
+		if why := e.privilegeOf(name); why != "" { // the rules may have changed during this run
+			return nil, refusal("the name %q %s", name, why)
+		}
+		return &Device{Key: key, Name: e.vacant, Readmitted: true}, nil
+	case e.usedSlots() >= e.in.Count:
+		return nil, ErrFull
 	}
-	if why := e.conflictOf(name); why != "" {
-		return e, nil, refusal("the name %q %s: choose another serial", name, why)
+	if why := e.conflictOf(name, checked); why != "" {
+		return nil, refusal("the name %q %s: choose another serial", name, why)
 	}
-	return e, &Device{Key: key, Name: name}, nil
+	return &Device{Key: key, Name: name}, nil
 }
 
 func refusal(format string, args ...any) error {

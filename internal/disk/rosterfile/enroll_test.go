@@ -66,7 +66,7 @@ func TestAnInvitationResumesOnlyOnItsTerms(t *testing.T) {
 	wantEnroll(t, d, first, 1, "a", "no longer open")
 	wantEnroll(t, d, second, 1, "a", "s-a")
 	other := open(t, d, Terms{Prefix: "lamp", Count: 1}, noon)
-	_, err := d.EndInvitation(second)
+	_, err := d.RevokeInvitation("s")
 	check.NoError(t, err)
 	wantEnroll(t, d, second, 1, "a", "no longer open")
 	wantEnroll(t, d, other, 2, "a", "lamp-a")
@@ -241,10 +241,10 @@ func TestAFleetCodeCannotWidenARuleWithItsName(t *testing.T) {
 			e := enrollment{all: &invitations{}, in: &Invitation{Terms: sensors(1)}}
 			e.in.Prefix, _, _ = strings.Cut(c.admitted, "-")
 			e.Roster = &Roster{Content: *content}
-			if why := e.conflictOf(c.refused); c.refused != "" && !strings.Contains(why, "overlap") {
+			if why := e.conflictOf(c.refused, nil); c.refused != "" && !strings.Contains(why, "overlap") {
 				t.Errorf("%s: got %q, want an overlap", c.refused, why)
 			}
-			if why := e.conflictOf(c.admitted); why != "" {
+			if why := e.conflictOf(c.admitted, nil); why != "" {
 				t.Errorf("%s %s", c.admitted, why)
 			}
 		})

@@ -1,6 +1,7 @@
 package rosterfile
 
 import (
+	"bytes"
 	"crypto/rand"
 	"encoding/json"
 	"errors"
@@ -8,6 +9,7 @@ import (
 	"io/fs"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
@@ -36,24 +38,42 @@ type Terms struct {
 }
 
 // Invitation is a saved fleet invitation. It contains no secret: the code is derived from Nonce and the
-// signing key.
+// signing key. Each run of the invitation has its own copy, which it passes to Enroll and Progress.
 type Invitation struct {
 	Terms
 	Nonce   string    `json:"nonce"`
-	Created time.Time `json:"created"`
+	Created time.Time `json:"created"` // or when the expiry was last extended
 	Devices []Device  `json:"devices"` // in order of admission
+	// HasEnded means that it has expired or was used up, and is stored only for ReuseInvitation.
+	HasEnded bool `json:"-"`
+
+	// The remaining fields belong to one run.
+
+	readmit     string                      // the removed name that one new key may take
+	readmitFrom int                         // the number of devices when the run began
+	roster      atomic.Pointer[Roster]      // the one that was last read or signed
+	file        atomic.Pointer[invitations] // the same for invitationsFile; its content is shared, and must not change
 }
 
-// Device is a key that has used a slot of an invitation.
+// Device is a key that an invitation has admitted.
 type Device struct {
 	Key  curve.Key `json:"key"`
 	Name string    `json:"name"`
+	// Readmitted means that it has taken a removed name, which uses no slot.
+	Readmitted bool `json:"readmitted,omitempty"`
 }
 
-// invitations is the content of invitationsFile.
+// invitations contains the newest invitation of each prefix, unless that was revoked.
 type invitations struct {
+	list []*Invitation
+	text []byte // the file that was read or written
+}
+
+// storedInvitations is the content of invitationsFile. Ended is a separate list, which release 0.5.0 ignores.
+type storedInvitations struct {
 	Version int           `json:"version"`
 	Open    []*Invitation `json:"invitations"`
+	Ended   []*Invitation `json:"ended,omitempty"`
 }
 
 // Expires returns the time at which the code stops working.
@@ -62,12 +82,22 @@ func (in *Invitation) Expires() time.Time { return in.Created.Add(in.For) }
 // HasExpired reports whether the code has stopped working at now.
 func (in *Invitation) HasExpired(now time.Time) bool { return !now.Before(in.Expires()) }
 
-// checkResumable returns an error unless the invitation can continue at now with the given terms.
-func (in *Invitation) checkResumable(terms Terms, now time.Time) error {
-	// Otherwise, a host that boots in 1970 would accept an expired code for decades.
+// IsOpen reports whether running the invitation at now would resume it.
+func (in *Invitation) IsOpen(now time.Time) bool { return !in.HasEnded && !in.HasExpired(now) }
+
+// checkClock keeps a host that boots in 1970 from accepting an expired code for decades.
+func (in *Invitation) checkClock(now time.Time) error {
 	if now.Before(in.Created) {
 		return fmt.Errorf("the clock shows %s, but the invitation for %q was created at %s: set the clock, or revoke the invitation",
 			now.UTC().Format(time.RFC3339), in.Prefix, in.Created.Format(time.RFC3339))
+	}
+	return nil
+}
+
+// checkResumable returns an error unless the invitation can continue at now with the given terms.
+func (in *Invitation) checkResumable(terms Terms, now time.Time) error {
+	if err := in.checkClock(now); err != nil {
+		return err
 	}
 	sameRoles := slices.Equal(foldedSet(terms.Roles), foldedSet(in.Roles))
 	sameTime := terms.For == 0 || terms.For == in.For
@@ -78,7 +108,7 @@ func (in *Invitation) checkResumable(terms Terms, now time.Time) error {
 	if len(in.Roles) > 0 {
 		flags += " --role " + strings.Join(in.Roles, ",")
 	}
-	return fmt.Errorf("an invitation for %q is open with other terms: resume it with %s, or end it with --revoke", in.Prefix, flags)
+	return fmt.Errorf("an invitation for %q is open with other terms: resume it with %s, change it with --extend, or end it with --revoke", in.Prefix, flags)
 }
 
 func foldedSet(words []string) (set []string) {
@@ -91,7 +121,7 @@ func foldedSet(words []string) (set []string) {
 
 // find returns the invitation for a prefix, or nil.
 func (all *invitations) find(prefix string) *Invitation {
-	for _, in := range all.Open {
+	for _, in := range all.list {
 		if access.Fold(in.Prefix) == access.Fold(prefix) {
 			return in
 		}
@@ -99,68 +129,104 @@ func (all *invitations) find(prefix string) *Invitation {
 	return nil
 }
 
-func (d Dir) loadInvitations() (*invitations, error) {
+func (all *invitations) remove(in *Invitation) {
+	all.list = slices.DeleteFunc(all.list, func(other *Invitation) bool { return other == in })
+}
+
+// loadInvitations reads the file. It returns known, which may be nil, if the file has not changed.
+func (d Dir) loadInvitations(known *invitations) (*invitations, error) {
 	path := d.path(invitationsFile)
 	data, err := textfile.Bytes(path, maxInvitations, textfile.GroupWrites)
 	if errors.Is(err, fs.ErrNotExist) {
-		return &invitations{Version: invitationsVersion}, nil
+		return &invitations{}, nil
 	}
 	if err != nil {
 		return nil, err
 	}
-	all := &invitations{}
-	err = json.Unmarshal(data, all)
-	if all.Version > invitationsVersion {
-		return nil, disk.Newer(path, all.Version, invitationsVersion)
+	if known != nil && bytes.Equal(data, known.text) {
+		return known, nil
 	}
+	var stored storedInvitations
+	err = json.Unmarshal(data, &stored)
+	if stored.Version > invitationsVersion {
+		return nil, disk.Newer(path, stored.Version, invitationsVersion)
+	}
+	all := &invitations{list: append(stored.Open, stored.Ended...), text: data}
 	isDamaged := func(in *Invitation) bool { return in == nil || in.Nonce == "" }
-	if err != nil || all.Version != invitationsVersion || slices.ContainsFunc(all.Open, isDamaged) {
+	if err != nil || stored.Version != invitationsVersion || slices.ContainsFunc(all.list, isDamaged) {
 		return nil, fmt.Errorf("%s is damaged: delete it, which revokes all invitations with --count", path)
+	}
+	for _, in := range stored.Ended {
+		in.HasEnded = true
 	}
 	return all, nil
 }
 
 // saveInvitations replaces the file, or removes it if it would be empty. The caller must hold the lock.
 func (d Dir) saveInvitations(all *invitations) error {
-	if len(all.Open) == 0 {
+	if len(all.list) == 0 {
 		return d.remove(invitationsFile)
 	}
-	data, err := json.Marshal(all)
+	stored := storedInvitations{Version: invitationsVersion}
+	for _, in := range all.list {
+		if in.HasEnded {
+			stored.Ended = append(stored.Ended, in)
+		} else {
+			stored.Open = append(stored.Open, in)
+		}
+	}
+	data, err := json.Marshal(stored)
 	if err != nil {
 		return err
 	}
-	return disk.SaveBytes(d.path(invitationsFile), 0o600, append(data, '\n'))
+	if len(data) >= maxInvitations {
+		return fmt.Errorf("%s would exceed %d bytes: revoke the invitations that you no longer need", d.path(invitationsFile), maxInvitations)
+	}
+	all.text = append(data, '\n')
+	return disk.SaveBytes(d.path(invitationsFile), 0o600, all.text)
 }
 
-// Invitation returns the saved invitation for a prefix, which may have expired, or nil.
+// Invitations returns the saved invitations, including those that have expired or ended.
+func (d Dir) Invitations() ([]*Invitation, error) {
+	all, err := d.loadInvitations(nil)
+	if err != nil {
+		return nil, err
+	}
+	return all.list, nil
+}
+
+// Invitation returns the saved invitation for a prefix, which may have expired or ended, or nil.
 func (d Dir) Invitation(prefix string) (*Invitation, error) {
-	all, err := d.loadInvitations()
+	all, err := d.loadInvitations(nil)
 	if err != nil {
 		return nil, err
 	}
 	return all.find(prefix), nil
 }
 
-// OpenInvitation resumes the invitation for terms.Prefix. If there is none, or it has expired, it saves a
-// new one. If terms.For is zero, a new invitation lasts for defaultTime.
+// OpenInvitation resumes the invitation for terms.Prefix. If none is open, it saves a new one, which
+// replaces the earlier one for good. If terms.For is zero, a new invitation lasts for defaultTime.
 func (d Dir) OpenInvitation(terms Terms, defaultTime time.Duration, now time.Time) (in *Invitation, err error) {
 	if err := d.checkTerms(terms); err != nil {
 		return nil, err
 	}
 	err = d.locked(ownerLockTimeout, func() error {
-		all, err := d.loadInvitations()
+		all, err := d.loadInvitations(nil)
 		if err != nil {
 			return err
 		}
-		all.Open = slices.DeleteFunc(all.Open, func(old *Invitation) bool { return old.HasExpired(now) })
-		if in = all.find(terms.Prefix); in != nil {
+		for _, old := range all.list {
+			old.HasEnded = !old.IsOpen(now)
+		}
+		if in = all.find(terms.Prefix); in != nil && !in.HasEnded {
 			return in.checkResumable(terms, now)
 		}
+		all.remove(in)
 		if terms.For == 0 {
 			terms.For = defaultTime
 		}
 		in = &Invitation{Terms: terms, Nonce: rand.Text(), Created: now.UTC()}
-		all.Open = append(all.Open, in)
+		all.list = append(all.list, in)
 		return d.saveInvitations(all)
 	})
 	return in, err
@@ -185,29 +251,45 @@ func (d Dir) checkTerms(terms Terms) error {
 	return err
 }
 
-// EndInvitation deletes an invitation, so that its code never works again, and returns its final state.
-// The error matches ErrNotOpen if it was deleted before.
-func (d Dir) EndInvitation(in *Invitation) (final Progress, err error) {
+// EndInvitation marks an invitation as ended if isOver is true for its current state, which it returns.
+// The error matches ErrNotOpen if it has ended before.
+func (d Dir) EndInvitation(in *Invitation, isOver func(Progress) bool) (final Progress, hasEnded bool, err error) {
 	err = d.locked(ownerLockTimeout, func() error {
-		e, err := d.readEnrollment(in)
+		e, err := d.readEnrollment(in, nil)
+		final = e.Progress
+		if err != nil || !isOver(final) {
+			return err
+		}
+		hasEnded = true
+		e.in.HasEnded = true
+		return d.saveInvitations(e.all)
+	})
+	return final, hasEnded, err
+}
+
+// RevokeInvitation deletes the invitation for a prefix, even if it has ended, so that its code never works
+// again. It returns the final state.
+func (d Dir) RevokeInvitation(prefix string) (final Progress, err error) {
+	missing := fmt.Errorf("%s has no open invitation for %q: it was revoked, or was created with another NAME or roster directory", d, prefix)
+	if !d.has(invitationsFile) {
+		return final, missing // the directory may not exist, and cannot be locked then
+	}
+	err = d.locked(ownerLockTimeout, func() error {
+		all, err := d.loadInvitations(nil)
+		if err != nil {
+			return err
+		}
+		in := all.find(prefix)
+		if in == nil {
+			return missing
+		}
+		e, err := d.enrollmentOf(all, in, nil)
 		if err != nil {
 			return err
 		}
 		final = e.Progress
-		e.all.Open = slices.DeleteFunc(e.all.Open, func(other *Invitation) bool { return other == e.in })
-		return d.saveInvitations(e.all)
+		all.remove(in)
+		return d.saveInvitations(all)
 	})
 	return final, err
-}
-
-// reload returns the saved invitations, and among them the current state of in.
-func (d Dir) reload(in *Invitation) (all *invitations, saved *Invitation, err error) {
-	if all, err = d.loadInvitations(); err != nil {
-		return nil, nil, err
-	}
-	saved = all.find(in.Prefix)
-	if saved == nil || saved.Nonce != in.Nonce {
-		return nil, nil, ErrNotOpen
-	}
-	return all, saved, nil
 }

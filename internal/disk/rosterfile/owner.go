@@ -21,6 +21,11 @@ func (d Dir) Try(edit Edit) (*Roster, error) {
 	if err != nil {
 		return nil, err
 	}
+	return d.successor(r, edit)
+}
+
+// successor applies edit to a copy of r, the directory's roster, and signs it.
+func (d Dir) successor(r *Roster, edit Edit) (*Roster, error) {
 	signing, err := d.SigningKey(r)
 	if err != nil {
 		return nil, err

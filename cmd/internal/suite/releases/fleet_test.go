@@ -50,6 +50,24 @@ func TestFleetCodesBetweenReleases(t *testing.T) {
 	})
 }
 
+func TestAReleasedDeviceJoinsWithAnExtendedCode(t *testing.T) {
+	eachRelease(t, "fleet codes", func(m *mesh, old string) {
+		m.useBeacons()
+		m.createRoster(old)
+		var codes []string
+		admit := func(dir, serial string, flags ...string) {
+			inviter := m.start(current, append([]string{"roster", "invite", "lamp", "--roster=office"}, flags...)...)
+			codes = append(codes, fmt.Sprint(inviter.Expect(fields{"type": "INVITE"})["code"]))
+			m.start(old, "roster", "join", codes[0], "--serial="+serial, "--roster="+dir).Finish(fields{"type": "MEMBER", "name": "lamp-" + serial})
+			inviter.Finish()
+		}
+		admit("first", "A1", "--count=1")
+		admit("second", "B2", "--extend", "--count=2")
+		m.start(old, "roster", "remove", "lamp-A1", "--roster=office").Finish()
+		admit("reflashed", "A1", "--readmit=lamp-A1")
+	})
+}
+
 // TestPresentedRostersBetweenReleases has a gateway that runs a, and a device that runs b. The device was added after
 // the gateway, and the owner runs no node.
 func TestPresentedRostersBetweenReleases(t *testing.T) {

@@ -45,7 +45,8 @@
 // device has finished joining or has connected to the owner. [Join] never overwrites an existing
 // roster.
 //
-// [InviteFleet] admits many devices with one code, which can be part of a disk image.
+// [InviteFleet] admits many devices with one code, which can be part of a disk image. The owner can
+// extend that code, and let a reflashed device rejoin under its old name: see [Fleet].
 //
 // # Commands and the roster directory
 //

@@ -6,7 +6,9 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
+	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/service"
@@ -53,6 +55,17 @@ func (r *Receiver) noteDirs(call *service.Request, names []struct{ Name string }
 		} else if strings.Contains(refusal, strconv.Quote(file.Name)) || len(names) == 1 {
 			r.refuse(call, file, refusal)
 		}
+	}
+}
+
+// noteTakenName records a failed transfer to a name that its sender may publish, but cannot replace. No
+// publication is accepted for such a name, and a publisher that does not expect the device sends no query.
+func (r *Receiver) noteTakenName(ev *content.Event) {
+	file := hooks.File(fileOf(ev))
+	sender, _ := r.node.Peer(ev.Peer) // If it has left, it may publish nothing.
+	isFile := !ev.File.Deleted && !ev.File.SHA256.IsZero()
+	if isFile && r.inbox.Shows(ev.Peer, console.KeyOf(r.node, sender.Headers), file) && !r.inbox.MayReplace(ev.Peer, file) {
+		r.apply(func() { r.engine.Refuse(engine.File(file), console.WithoutPackages(ev.Reason)) })
 	}
 }
 

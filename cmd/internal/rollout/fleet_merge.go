@@ -55,7 +55,8 @@ func merge(entries []FleetEntry) FleetEntry {
 		// A recorder that got no report may have seen the device later than the one that did.
 		isEarlier := best.Seen.isComparable(other.Seen) && !other.Seen.isAfter(best.Seen)
 		merged.Outdated = merged.Outdated || other.Outdated && !best.Current && !isEarlier
-		merged.Current = merged.Current || other.Current && best.hasPositionsOf(other)
+		isSameState := best.hasPositionsOf(other) || hasSameFiles && !best.hasLaterInbox(other)
+		merged.Current = merged.Current || other.Current && isSameState
 		mayBeLater := hasSameFiles || !other.Listed.HasHappened() || best.Seen.isComparable(other.Seen)
 		if mayBeLater && other.Seen.isAfter(merged.Seen) {
 			merged.Seen = other.Seen
@@ -71,6 +72,8 @@ func (e *FleetEntry) supersedes(other *FleetEntry) bool {
 		return e.Listed.HasHappened()
 	case e.hasLaterInbox(other) || other.hasLaterInbox(e):
 		return !other.hasLaterInbox(e)
+	case e.hasPositionsOf(other) && e.visible() != other.visible():
+		return e.visible() > other.visible() // without rules, receive --from may exclude one recorder
 	case e.hasFilesOf(other) && e.hasPositions() != other.hasPositions():
 		return e.hasPositions() // the other recorder is an earlier release
 	case e.Listed.isComparable(other.Listed):
@@ -93,9 +96,21 @@ func (e *FleetEntry) hasLaterInbox(other *FleetEntry) bool {
 
 func (e *FleetEntry) hasPositions() bool { return len(e.Inboxes) > 0 && e.Inboxes[0].Run != "" }
 
-// hasPositionsOf reports whether both entries have the same reports.
+// hasPositionsOf reports whether both entries describe the same state of the device.
 func (e *FleetEntry) hasPositionsOf(other *FleetEntry) bool {
-	return e.hasFilesOf(other) && !e.hasLaterInbox(other)
+	isSame := e.hasPositions() && len(e.Inboxes) == len(other.Inboxes)
+	for i := 0; isSame && i < len(e.Inboxes); i++ {
+		isSame = e.Inboxes[i].Position == other.Inboxes[i].Position
+	}
+	return isSame
+}
+
+// visible counts the files and running versions that e shows.
+func (e *FleetEntry) visible() (n int) {
+	for i := range e.Inboxes {
+		n += len(e.Inboxes[i].Files) + min(len(e.Inboxes[i].Running), 1)
+	}
+	return n
 }
 
 // hasFilesOf reports whether both entries show the same, so that their order does not matter. It ignores

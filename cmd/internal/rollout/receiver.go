@@ -161,6 +161,7 @@ func (r *Receiver) Note(ev *content.Event) {
 		defer r.persistOrWarn() // otherwise, the old result could be taken for that of a new delivery
 	case content.Failed:
 		defer r.persistOrWarn() // so that the failure is still listed after a power cut
+		r.noteTakenName(ev)
 	default:
 	}
 	r.apply(func() {

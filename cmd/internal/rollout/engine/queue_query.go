@@ -133,7 +133,8 @@ func (e *Queue) answer(q *Query, i int, result Result) {
 		if e.isNewest(&q.asked[i]) {
 			return // the check of the disk or a delivery starts the command
 		}
-		result = Result{State: Conflict, Reason: notReinstalledReason}
+		e.refuseAsked(q, i, Result{State: Conflict, Reason: notReinstalledReason})
+		return
 	}
 	if result.State == OK {
 		if err := e.inbox.CheckLatest(q.asked[i].File); err != nil {

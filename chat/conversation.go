@@ -115,12 +115,8 @@ func (c *Chat) Conversations() []*Conversation {
 	for _, room := range c.core.Rooms() {
 		all = append(all, c.conversation(talk.Conversation{Room: room}))
 	}
-	isListed := map[*Conversation]bool{}
-	for _, m := range slices.Backward(c.seat.Messages(talk.Whispers, -1)) {
-		if v := c.conversation(m.Conversation()); !isListed[v] {
-			isListed[v] = true
-			all = append(all, v)
-		}
+	for _, m := range c.seat.LastWhispers() {
+		all = append(all, c.conversation(m.Conversation()))
 	}
 	return all
 }

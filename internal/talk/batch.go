@@ -34,6 +34,25 @@ func (s *Seat) BatchState(m Message) Message {
 	return m
 }
 
+// BatchIDs returns the IDs of the messages in the batch of m that the seat sees.
+func (s *Seat) BatchIDs(m Message) (ids []string) {
+	s.chat.mu.Lock()
+	defer s.chat.mu.Unlock()
+	one := s.entry(m.ID)
+	if one == nil {
+		return nil
+	}
+	archived, recent := s.between(scopeOf(m.Conversation().ID()), 0, model.MaxOrder+1)
+	for _, entries := range [][]*entry{archived, recent} {
+		for _, e := range entries {
+			if e.Time == one.Time && e.Batch().ID == m.Batch.ID && s.sees(e) {
+				ids = append(ids, e.ShownID().String())
+			}
+		}
+	}
+	return ids
+}
+
 // Send offers complete uploads to a room, as a batch if there are several. If the room or one of the uploads
 // is invalid, they all remain staged.
 func (s *Seat) Send(ctx context.Context, room string, uploads ...*Upload) error {

@@ -30,40 +30,55 @@ func (m Message) Conversation() Conversation {
 	return Conversation{With: m.From}
 }
 
-// ID identifies the conversation, even after a restart. That of a person includes their member name, so that
-// another key that takes over their node's ID cannot continue it.
+// roomPrefix starts the Conversation.ID of a room.
+const roomPrefix = "#"
+
+// ID identifies the conversation, even after a restart.
 func (v Conversation) ID() string {
 	switch {
 	case v.Room != Whispers:
-		return "#" + v.Room
+		return roomPrefix + v.Room
 	case v.Party != nil:
-		return "&" + v.Party.ID
+		return model.ConversationOfParty(v.Party.ID)
 	}
-	return "@" + v.With.Node.String() + "/" + v.With.Guest + "/" + v.With.Member
+	return model.ConversationWith(v.With.Address, v.With.Member)
 }
 
 // Page returns the last n messages of a conversation that sort before end, oldest first. A nil end selects the
 // latest messages, and a negative n selects all.
 func (s *Seat) Page(v Conversation, end *Message, n int) (page []Message) {
-	const minRead = 256 // the whispers of all conversations are stored together
-	id := v.ID()
-	isUnwanted := func(m Message) bool {
-		isTooNew := end != nil && m.Compare(*end) >= 0
-		return isTooNew || m.Conversation().ID() != id
+	s.chat.mu.Lock()
+	defer s.chat.mu.Unlock()
+	in := scopeOf(v.ID())
+	if end == nil {
+		page = s.before(in, model.MaxOrder+1, n)
+	} else {
+		ties := slices.DeleteFunc(s.newestBetween(in, end.Order, end.Order+1, -1), func(m Message) bool { return m.Compare(*end) >= 0 })
+		page = append(s.before(in, end.Order, n), ties...)
 	}
-	order := int64(model.MaxOrder + 1)
-	if end != nil {
-		order = end.Order + 1
+	if n < 0 {
+		return page
 	}
-	for count := minRead; n < 0 || len(page) < n; count *= 2 {
-		read := s.Before(v.Room, order, count)
-		if len(read) == 0 {
-			return page
-		}
-		order = read[0].Order
-		page = append(slices.DeleteFunc(read, isUnwanted), page...)
+	return page[max(0, len(page)-n):]
+}
+
+// LastWhispers returns the last message of each of the seat's private conversations, the most recently used first.
+func (s *Seat) LastWhispers() (last []Message) {
+	s.chat.mu.Lock()
+	defer s.chat.mu.Unlock()
+	for _, thread := range s.chat.history.Threads(s.guest) {
+		found := s.newestBetween(scopeOf(thread.ID), 0, model.MaxOrder+1, 1)
+		last = append(last, found[max(0, len(found)-1):]...)
 	}
-	return page[len(page)-n:]
+	slices.SortFunc(last, func(a, b Message) int { return b.Compare(a) })
+	return last
+}
+
+// After returns the messages of a conversation whose Order is greater than order, oldest first.
+func (s *Seat) After(v Conversation, order int64) []Message {
+	s.chat.mu.Lock()
+	defer s.chat.mu.Unlock()
+	return s.newestBetween(scopeOf(v.ID()), min(order, model.MaxOrder)+1, model.MaxOrder+1, -1)
 }
 
 // Post is like Say, Whisper or WhisperParty, but also saves the message and returns it. If it returns both a

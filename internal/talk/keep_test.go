@@ -232,7 +232,7 @@ func TestPagesSpanTheArchive(t *testing.T) {
 		paged = append(page, paged...)
 	}
 	check.Equal(t, "pages", fmt.Sprint(texts(paged)), fmt.Sprint(want))
-	near, hasOlder, hasNewer := d.host.Around(FirstRoom, paged[10].Order, 2)
+	near, hasOlder, hasNewer := d.host.Around(roomPrefix+FirstRoom, paged[10].Order, 2)
 	check.Equal(t, "around", fmt.Sprint(texts(near), hasOlder, hasNewer), "[8 9 10 11 12] true true")
 
 	wantTexts(t, mia, FirstRoom, want[15:]...)

@@ -140,13 +140,9 @@ func (s *Seat) NewParty(to []Who) (*Party, error) {
 
 // Parties returns the seat's private conversations that have messages, the most recently used first.
 func (s *Seat) Parties() (parties []*Party) {
-	s.chat.mu.Lock()
-	defer s.chat.mu.Unlock()
-	isListed := map[string]bool{}
-	for e := range s.chat.history.AllWhispers() {
-		if e.With != nil && s.sees(e) && !isListed[model.PartyID(e.With)] {
-			isListed[model.PartyID(e.With)] = true
-			parties = append(parties, s.viewParty(e.With))
+	for _, m := range s.LastWhispers() {
+		if m.Party != nil {
+			parties = append(parties, m.Party)
 		}
 	}
 	return parties
@@ -154,10 +150,8 @@ func (s *Seat) Parties() (parties []*Party) {
 
 // Party returns the one of Parties with the given ID.
 func (s *Seat) Party(id string) (*Party, error) {
-	for _, party := range s.Parties() {
-		if party.ID == id {
-			return party, nil
-		}
+	if last := s.Page(Conversation{Party: &Party{ID: id}}, nil, 1); len(last) > 0 {
+		return last[0].Party, nil
 	}
 	return nil, errors.New("there is no such private conversation")
 }

@@ -3,7 +3,9 @@ package talk
 import (
 	"cmp"
 	"slices"
+	"strings"
 
+	"github.com/zyremesh/go-zyre/internal/talk/history"
 	"github.com/zyremesh/go-zyre/internal/talk/model"
 )
 
@@ -85,22 +87,48 @@ func (s *Seat) Messages(room string, n int) []Message { return s.Before(room, mo
 // Before is like Messages, but returns only messages whose Order is less than order. It may return more
 // than n, because it never splits messages with equal Order across pages.
 func (s *Seat) Before(room string, order int64, n int) []Message {
-	c := s.chat
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	found := s.newestBetween(room, 0, order, n)
+	s.chat.mu.Lock()
+	defer s.chat.mu.Unlock()
+	return s.before(scope{room: room}, order, n)
+}
+
+// A scope selects the messages of a room or of Whispers, or only those of one private conversation.
+type scope struct {
+	room   string
+	thread string // if not empty, a history.Thread.ID
+}
+
+// scopeOf returns the scope of a Conversation.ID.
+func scopeOf(id string) scope {
+	if room, ok := strings.CutPrefix(id, roomPrefix); ok && room != Whispers {
+		return scope{room: room}
+	}
+	return scope{thread: cmp.Or(id, roomPrefix)} // no thread has an invalid ID
+}
+
+// between is like history.Store.Between for a scope. The caller must hold mu.
+func (s *Seat) between(in scope, from, to int64) (archived, recent []*entry) {
+	if in.thread != "" {
+		return s.chat.history.ThreadBetween(history.Thread{Guest: s.guest, ID: in.thread}, from, to)
+	}
+	return s.chat.history.Between(in.room, from, to)
+}
+
+// before is like Before for a scope. The caller must hold mu.
+func (s *Seat) before(in scope, order int64, n int) []Message {
+	found := s.newestBetween(in, 0, order, n)
 	if n <= 0 || len(found) < n {
 		return found
 	}
-	return s.newestBetween(room, found[len(found)-n].Order, order, -1)
+	return s.newestBetween(in, found[len(found)-n].Order, order, -1)
 }
 
-// newestBetween is like newest for a range of orders in a room. It returns up to n archived and n recent messages.
-func (s *Seat) newestBetween(room string, from, to int64, n int) []Message {
-	archived, recent := s.chat.history.Between(room, from, to)
+// newestBetween is like newest for a range of orders in a scope. It returns up to n archived and n recent messages.
+func (s *Seat) newestBetween(in scope, from, to int64, n int) []Message {
+	archived, recent := s.between(in, from, to)
 	found := s.newest(recent, n, nil)
 	isComplete := len(found) == n && n > 0 && len(archived) > 0 && archived[len(archived)-1].SortKey < found[0].Order
-	if isComplete || len(archived) == 0 || !s.seesArchive(room) {
+	if isComplete || len(archived) == 0 || !s.seesArchive(in.room) {
 		return found
 	}
 	found = append(s.newest(archived, n, nil), found...)
@@ -108,15 +136,16 @@ func (s *Seat) newestBetween(room string, from, to int64, n int) []Message {
 	return found
 }
 
-// Around returns the messages of a room that are nearest to an Order, oldest first: at least n below it and n
-// others, as far as there are that many. hasOlder and hasNewer report whether the room may have further ones.
-func (s *Seat) Around(room string, order int64, n int) (found []Message, hasOlder, hasNewer bool) {
-	older := s.Before(room, order, n)
+// Around returns the messages that are nearest to an Order in the conversation with an ID, oldest first: at least n
+// below it and n others, as far as there are that many. hasOlder and hasNewer report whether it may have further ones.
+func (s *Seat) Around(id string, order int64, n int) (found []Message, hasOlder, hasNewer bool) {
 	c := s.chat
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	in := scopeOf(id)
+	older := s.before(in, order, n)
 	end := int64(model.MaxOrder + 1)
-	archived, recent := c.history.Between(room, order, end)
+	archived, recent := s.between(in, order, end)
 	for _, entries := range [][]*entry{archived, recent} {
 		shown := 0
 		for _, e := range entries {
@@ -129,7 +158,7 @@ func (s *Seat) Around(room string, order int64, n int) (found []Message, hasOlde
 			}
 		}
 	}
-	return append(older, s.newestBetween(room, order, end, -1)...), len(older) >= n, end <= model.MaxOrder
+	return append(older, s.newestBetween(in, order, end, -1)...), len(older) >= n, end <= model.MaxOrder
 }
 
 // Message returns the message with the given ID, if the seat may see it.

@@ -13,9 +13,10 @@ import (
 
 // An archive indexes the archived entries, and assigns them to segments.
 type archive struct {
-	rooms  map[string][]*Entry     // sorted
-	byID   map[model.Digest]*Entry // by archiveID
-	byFile map[string][]*Entry     // the attachments, by digest
+	rooms   map[string][]*Entry     // sorted
+	byID    map[model.Digest]*Entry // by archiveID
+	byFile  map[string][]*Entry     // the attachments, by digest
+	threads threadIndex
 
 	notes, messages allowance
 	segments        []*segment // oldest first
@@ -25,6 +26,7 @@ func newArchive() *archive {
 	return &archive{
 		rooms:    map[string][]*Entry{},
 		byID:     map[model.Digest]*Entry{},
+		threads:  newThreadIndex(),
 		byFile:   map[string][]*Entry{},
 		notes:    allowance{name: "notes", limit: maxNoteBytes},
 		messages: allowance{name: "older messages", limit: maxArchiveBytes},
@@ -76,6 +78,7 @@ func (a *archive) index(entries []*Entry) {
 		e.Unread = false
 		e.PrefetchedFor = ""
 		a.byID[id] = e
+		a.threads.add(e)
 		a.allowanceOf(e).used += e.Size()
 		if sum := e.File.SHA256; sum != "" {
 			a.byFile[sum] = append(a.byFile[sum], e)
@@ -94,6 +97,7 @@ func (a *archive) index(entries []*Entry) {
 // unindex removes an archived entry from everything but the list of its room.
 func (a *archive) unindex(e *Entry) {
 	delete(a.byID, e.archiveID())
+	a.threads.remove(e)
 	a.allowanceOf(e).used -= e.Size()
 	sum := e.File.SHA256
 	a.byFile[sum] = slices.DeleteFunc(a.byFile[sum], func(other *Entry) bool { return other == e })

@@ -9,7 +9,8 @@ import (
 )
 
 // An Entry is a record together with what this chat knows about it. It is stored in the history file.
-// After changing a stored field, call Store.Update. ID, Record, LocalTime and SortKey must not change after Store.Add.
+// After changing a stored field, call Store.Update. ID, Record, LocalTime and SortKey must not change after Store.Add,
+// and neither must the fields that say whose a whisper is: see threadsOf.
 type Entry struct {
 	ID           model.Digest `json:"id"`
 	model.Record `json:"record"`

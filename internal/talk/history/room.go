@@ -60,11 +60,15 @@ type Room struct {
 	byFile   map[string]*sortedEntries // the attachments, by digest
 	quotas   map[string]*quota
 	plain    plainIndex
+	threads  threadIndex
 	peerTime timeSample // the time of the room, as reported by a peer
 }
 
 func newRoom() *Room {
-	return &Room{byID: map[model.Digest]*Entry{}, byFile: map[string]*sortedEntries{}, quotas: map[string]*quota{}, plain: newPlainIndex()}
+	return &Room{
+		byID: map[model.Digest]*Entry{}, byFile: map[string]*sortedEntries{}, quotas: map[string]*quota{}, plain: newPlainIndex(),
+		threads: newThreadIndex(),
+	}
 }
 
 // Entries returns the recent history, sorted. The caller must not modify the slice, or use it after the room has
@@ -93,6 +97,7 @@ func (r *Room) put(e *Entry) {
 		r.byFile[sum].insert(e)
 	}
 	r.plain.add(e)
+	r.threads.add(e)
 }
 
 func (r *Room) drop(e *Entry) {
@@ -111,6 +116,7 @@ func (r *Room) drop(e *Entry) {
 		}
 	}
 	r.plain.remove(e)
+	r.threads.remove(e)
 }
 
 func (r *Room) isOverfull() bool { return len(r.entries) > MaxRoomMessages || r.bytes > MaxRoomBytes }

@@ -140,13 +140,14 @@ func (h *Store) Holds(e *Entry) bool {
 // Between returns the archived and the recent entries of a room whose SortKey is at least from and less than to.
 // Each list is sorted, but their ranges may overlap.
 func (h *Store) Between(room string, from, to int64) (archived, recent []*Entry) {
-	cut := func(entries []*Entry) []*Entry {
-		return entries[firstFrom(entries, from):firstFrom(entries, max(from, to))]
-	}
 	if r := h.rooms[room]; r != nil {
-		recent = cut(r.entries)
+		recent = cut(r.entries, from, to)
 	}
-	return cut(h.archive.rooms[room]), recent
+	return cut(h.archive.rooms[room], from, to), recent
+}
+
+func cut(entries []*Entry, from, to int64) []*Entry {
+	return entries[firstFrom(entries, from):firstFrom(entries, max(from, to))]
 }
 
 // AllWhispers yields the recent whispers and then the archived ones, each newest first.
@@ -221,8 +222,8 @@ func (h *Store) WithShownID(id model.Digest) iter.Seq[*Entry] {
 		if e := h.archive.byID[id]; e != nil && !yield(e) {
 			return
 		}
-		for e := range h.AllWhispers() {
-			if e.With != nil && e.FirstID == id && !yield(e) {
+		for _, e := range slices.Concat(h.Room(model.Whispers).threads.copies[id], h.archive.threads.copies[id]) {
+			if !yield(e) {
 				return
 			}
 		}

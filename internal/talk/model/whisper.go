@@ -84,3 +84,12 @@ type Reference struct {
 	From Address `json:"from"`
 	Age  int64   `json:"age"` // milliseconds from its arrival at the author of the reply to that reply
 }
+
+// ConversationWith returns the ID of the conversation with one person. It includes their member name, so that
+// another key that takes over their node's ID cannot continue it.
+func ConversationWith(a Address, member string) string {
+	return "@" + a.Node.String() + "/" + a.Guest + "/" + member
+}
+
+// ConversationOfParty returns the ID of the conversation of the participants with a PartyID.
+func ConversationOfParty(id string) string { return "&" + id }

@@ -58,8 +58,8 @@ func (c conversation) markRead(chat *talk.Chat, order int64) {
 		chat.MarkPartyRead(id, order)
 		return
 	}
-	for _, m := range chat.Host().Messages(talk.Whispers, -1) {
-		if m.Unread && conversationOf(m) == c {
+	for _, m := range chat.UnreadMessages(talk.Whispers) {
+		if conversationOf(m) == c {
 			chat.MarkReadUpTo(talk.Whispers, m.From, order)
 			return
 		}
@@ -91,21 +91,17 @@ func (c conversation) around(seat *talk.Seat, place talk.Message, before, after 
 		return messages
 	}
 	var all []talk.Message
-	if room, ok := c.room(); ok {
-		// A room may hold years of messages, so read only as far around the place as folding requires.
-		for n := nearMessages; ; n *= 4 {
-			near, hasOlder, hasNewer := seat.Around(room, place.Order, n)
-			all = folded(near)
-			older := sort.Search(len(all), func(i int) bool { return all[i].Order >= place.Order })
-			newer := len(all) - sort.Search(len(all), func(i int) bool { return all[i].Order > place.Order })
-			hasEnoughOlder := older > before || !hasOlder
-			hasEnoughNewer := newer > after || !hasNewer
-			if hasEnoughOlder && hasEnoughNewer {
-				break
-			}
+	// A conversation may hold years of messages, so read only as far around the place as folding requires.
+	for n := nearMessages; ; n *= 4 {
+		near, hasOlder, hasNewer := seat.Around(string(c), place.Order, n)
+		all = folded(near)
+		older := sort.Search(len(all), func(i int) bool { return all[i].Order >= place.Order })
+		newer := len(all) - sort.Search(len(all), func(i int) bool { return all[i].Order > place.Order })
+		hasEnoughOlder := older > before || !hasOlder
+		hasEnoughNewer := newer > after || !hasNewer
+		if hasEnoughOlder && hasEnoughNewer {
+			break
 		}
-	} else {
-		all = folded(slices.DeleteFunc(seat.Messages("", -1), func(m talk.Message) bool { return conversationOf(m) != c }))
 	}
 	if place.ID == "" {
 		place.Order++
@@ -169,7 +165,7 @@ func summarize(chat *talk.Chat, seat *talk.Seat, read map[conversation]int64, no
 			count(m, readUpTo, alwaysAlerts)
 		}
 	}
-	for _, m := range fold(seat.Messages("", -1)) {
+	for _, m := range fold(unreadWhispers(chat, seat, read)) {
 		count(m, read[conversationOf(m)], true)
 	}
 	for c, m := range alerts {
@@ -198,4 +194,25 @@ func unreadTail(chat *talk.Chat, seat *talk.Seat, room string, readUpTo int64) [
 			return tail
 		}
 	}
+}
+
+// unreadWhispers returns the messages of each private conversation from the first unread one, or else only its last.
+// Those of one conversation are in their order. read applies only to guests.
+func unreadWhispers(chat *talk.Chat, seat *talk.Seat, read map[conversation]int64) (tails []talk.Message) {
+	isHost := seat.Self().Guest == ""
+	if isHost {
+		read = map[conversation]int64{}
+		for _, m := range slices.Backward(chat.UnreadMessages(talk.Whispers)) {
+			read[conversationOf(m)] = m.Order - 1
+		}
+	}
+	for _, last := range seat.LastWhispers() {
+		readUpTo, hasMark := read[conversationOf(last)]
+		if isAllRead := readUpTo >= last.Order || (isHost && !hasMark); isAllRead {
+			tails = append(tails, last)
+		} else {
+			tails = append(tails, seat.After(last.Conversation(), readUpTo)...)
+		}
+	}
+	return tails
 }

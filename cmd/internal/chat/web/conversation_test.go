@@ -3,8 +3,11 @@ package web
 import (
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"testing"
+	"time"
 
+	"github.com/zyremesh/go-zyre/internal/talk"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
@@ -84,4 +87,69 @@ func TestAllUnreadMessagesAreCounted(t *testing.T) {
 		check.Equal(t, p.self.Name+": is alerted", summary.Alert != nil, true)
 	}
 	check.Equal(t, "mark", *ann.ask(request{Do: "summarize"}).Summaries[office].Read, first.Order-1)
+}
+
+// startArchivist starts a chat that has archived count private messages, half with one guest and half in
+// a conversation with two.
+func startArchivist(t testing.TB, dir string, count int) (chat *talk.Chat, person, party conversation) {
+	var elapsed atomic.Int64
+	start := time.Now()
+	now := func() time.Time { return start.Add(time.Duration(elapsed.Load())) }
+	chat, _ = startChatWith(t, "ann", talk.Options{Dir: dir, Keep: talk.Forever, Now: now})
+	ann := chat.Host()
+	mia := check.Must(chat.Admit(strings.Repeat("a", 32), "Mia"))
+	tom := check.Must(chat.Admit(strings.Repeat("b", 32), "Tom"))
+	mia.Watch()
+	tom.Watch()
+	three := check.Must(ann.NewParty([]talk.Who{mia.Self(), tom.Self()}))
+	const perRound = 1000 // well below the quota of recent messages
+	for written := 0; written < count; {
+		for end := min(count, written+perRound); written < end; written += 2 {
+			check.NoError(t, mia.Whisper(t.Context(), ann.Self(), "an older whisper"))
+			check.NoError(t, ann.WhisperParty(t.Context(), three, "an older message for two"))
+		}
+		for range 5 { // the time of a room advances by at most a week for each message
+			elapsed.Add(int64(7 * 24 * time.Hour))
+			check.NoError(t, tom.Whisper(t.Context(), tom.Self(), "a week has passed"))
+		}
+		check.NoError(t, chat.SetKeep(talk.Forever)) // archives them now
+	}
+	check.Equal(t, "archived", len(chat.Archived(talk.Whispers)), count)
+	check.NoError(t, ann.WhisperParty(t.Context(), three, "a recent message for two"))
+	check.NoError(t, mia.Whisper(t.Context(), ann.Self(), "a recent whisper"))
+	return chat, conversationWith(mia.Self()), inParty(three)
+}
+
+func TestTheWindowDoesNotVisitTheArchiveForEachMessage(t *testing.T) {
+	const archived = 2000
+	chat, person, party := startArchivist(t, "", archived)
+	ann := newGuest(chat.Host())
+	last := chat.Host().Page(talk.Conversation{With: check.Must(person.partner(ann.seat))}, nil, 1)[0]
+	for name, step := range map[string]func(){
+		"say to a party":  func() { check.NoError(t, ann.say(t.Context(), party, "new")) },
+		"mark as read":    func() { person.markRead(chat, last.Order) },
+		"summarize":       func() { summarize(chat, ann.seat, nil, nil) },
+		"read elsewhere":  func() { conversationWith(ann.seat.Self()).around(ann.seat, last, 1, 1, true) },
+		"list the people": func() { ann.seat.Parties() },
+	} {
+		// Each visited message needs several allocations.
+		if count := testing.AllocsPerRun(3, step); count > archived/2 {
+			t.Errorf("%s: %v allocations with %d archived messages", name, count, archived)
+		}
+	}
+}
+
+func TestWhispersAreSummarizedFromTheFirstUnreadOne(t *testing.T) {
+	chat, person, party := startArchivist(t, "", 10)
+	mia, _ := chat.Guest(strings.Repeat("a", 32))
+	first := chat.UnreadMessages(talk.Whispers)[0]
+	check.NoError(t, chat.Host().Whisper(t.Context(), mia.Self(), "answer"))
+	check.NoError(t, mia.Whisper(t.Context(), chat.Host().Self(), "another"))
+	own := summarize(chat, chat.Host(), nil, nil)
+	check.Equal(t, "unread by the host", own[person].Unread, 2)
+	check.Equal(t, "the host's mark", *own[person].Read, first.Order-1)
+	check.Equal(t, "a conversation that is read", *own[party].Read, own[party].Last)
+	check.Equal(t, "unread by a guest without a mark", summarize(chat, mia, nil, nil)[party].Unread, 6)
+	read := map[conversation]int64{party: own[party].Last - 1}
+	check.Equal(t, "unread by a guest with a mark", summarize(chat, mia, read, nil)[party].Unread, 1)
 }

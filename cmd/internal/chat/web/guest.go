@@ -215,13 +215,7 @@ func (g *guest) deleteRow(ctx context.Context, id string) error {
 	if m.Batch.ID == "" {
 		return g.seat.Delete(ctx, id)
 	}
-	var ids []string
-	for _, other := range g.seat.Messages(m.Room, -1) {
-		if other.Batch.ID == m.Batch.ID {
-			ids = append(ids, other.ID)
-		}
-	}
-	return g.seat.Delete(ctx, ids...)
+	return g.seat.Delete(ctx, g.seat.BatchIDs(m)...)
 }
 
 func (g *guest) setSilent(page *socket, isSilent bool) {

@@ -30,8 +30,13 @@ var office = inRoom("office")
 // startChat starts a chat in the room office. Its events are dropped, so that it never blocks.
 func startChat(t *testing.T, name, dir string, peers ...string) (chat *talk.Chat, stop func()) {
 	t.Helper()
+	return startChatWith(t, name, talk.Options{Dir: dir}, peers...)
+}
+
+func startChatWith(t testing.TB, name string, opt talk.Options, peers ...string) (chat *talk.Chat, stop func()) {
+	t.Helper()
 	cfg := zyre.Config{Name: name, Groups: []string{"office"}, Interface: "lo", BeaconPort: -1, Peers: peers}
-	chat = check.Must(talk.Start(t.Context(), cfg, talk.Options{Dir: dir}))
+	chat = check.Must(talk.Start(t.Context(), cfg, opt))
 	go func() {
 		for {
 			select {
@@ -50,7 +55,7 @@ func startChat(t *testing.T, name, dir string, peers ...string) (chat *talk.Chat
 	return chat, stop
 }
 
-func serve(t *testing.T, chat *talk.Chat, opt Options) *Server {
+func serve(t testing.TB, chat *talk.Chat, opt Options) *Server {
 	t.Helper()
 	opt.Address = "127.0.0.1:0"
 	s := check.Must(Start(t.Context(), chat, opt))
@@ -67,12 +72,12 @@ func startServer(t *testing.T) *Server {
 
 // A browser stores cookies, and sends the same requests as the page.
 type browser struct {
-	t      *testing.T
+	t      testing.TB
 	client *http.Client
 	origin string
 }
 
-func newBrowser(t *testing.T, s *Server) *browser {
+func newBrowser(t testing.TB, s *Server) *browser {
 	transport := &http.Transport{DisableKeepAlives: true}
 	client := &http.Client{Jar: check.Must(cookiejar.New(nil)), Transport: transport}
 	return &browser{t: t, client: client, origin: originOf(s)}
@@ -102,7 +107,7 @@ func joined(t *testing.T, s *Server, name string) *browser {
 
 type answer struct {
 	*http.Response
-	t    *testing.T
+	t    testing.TB
 	body string
 }
 
@@ -141,7 +146,7 @@ func (b *browser) upload(to conversation, key, name, content string) answer {
 
 // A page is the WebSocket of a browser.
 type page struct {
-	t      *testing.T
+	t      testing.TB
 	conn   *websocket.Conn
 	self   whoView
 	pushed []messageView // all that has come as events

@@ -73,7 +73,7 @@ func (c *fakeControls) GuestPage() *Server {
 }
 
 // startWindow serves the host's window of the chat that s serves to guests.
-func startWindow(t *testing.T, s *Server) (*Window, *fakeControls) {
+func startWindow(t testing.TB, s *Server) (*Window, *fakeControls) {
 	t.Helper()
 	controls := &fakeControls{Chat: s.chat, page: s}
 	w := check.Must(StartWindow(t.Context(), s.chat, controls, nil, nil))
@@ -81,7 +81,7 @@ func startWindow(t *testing.T, s *Server) (*Window, *fakeControls) {
 	return w, controls
 }
 
-func visitWindow(t *testing.T, w *Window) *browser {
+func visitWindow(t testing.TB, w *Window) *browser {
 	client := &http.Client{Jar: check.Must(cookiejar.New(nil)), Transport: &http.Transport{DisableKeepAlives: true}}
 	return &browser{t: t, client: client, origin: "http://" + w.server.address.String()}
 }
@@ -103,7 +103,7 @@ func (b *browser) dialWith(query string) *page {
 }
 
 // openWindow signs in as the page does.
-func openWindow(t *testing.T, w *Window) *page {
+func openWindow(t testing.TB, w *Window) *page {
 	t.Helper()
 	b := visitWindow(t, w)
 	var keys windowKeys

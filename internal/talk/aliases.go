@@ -6,6 +6,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/talk/attachments"
 	"github.com/zyremesh/go-zyre/internal/talk/history"
 	"github.com/zyremesh/go-zyre/internal/talk/model"
+	"github.com/zyremesh/go-zyre/internal/talk/retention"
 )
 
 // Types that the parts define.
@@ -37,8 +38,8 @@ const Whispers = model.Whispers
 
 // Values of Options.Keep.
 const (
-	DefaultKeep = history.DefaultKeep
-	Forever     = history.Forever
+	DefaultKeep = retention.Window
+	Forever     = retention.Forever
 )
 
 // The states of a whisper. See model.State.
@@ -53,7 +54,7 @@ const (
 
 // Limits that user interfaces show or check.
 const (
-	Days          = history.Days
+	Days          = retention.Days
 	PerPerson     = history.PerPerson
 	MaxGuests     = model.MaxGuests
 	MaxText       = model.MaxText

@@ -63,6 +63,8 @@ type Options struct {
 	// Keep is how long the chat stores messages other than notes, or Forever. It is saved in Dir, and zero leaves
 	// the saved setting, which is DefaultKeep at first. It has no effect unless History is Shared.
 	Keep time.Duration
+	// AsksBeforeErasing makes Start fail with a *ShorterKeepError instead of deleting messages because of Keep.
+	AsksBeforeErasing bool
 	// OnSend, if not nil, is called before a message is sent to a peer that will not respond to it.
 	// canCatchUp reports that the peer is a chat, which can fetch a missed message later.
 	OnSend func(to zyre.ID, canCatchUp bool)
@@ -97,7 +99,7 @@ type Chat struct {
 	guestSearching sync.Mutex // see Seat.Search
 
 	// Each signal wakes the loop of the same name.
-	saveDue, draftDue, syncDue, presenceDue signal
+	saveDue, draftDue, syncDue, presenceDue, keptFilesDue signal
 
 	mu          sync.Mutex
 	joined      []string // most recently joined first
@@ -115,6 +117,7 @@ type Chat struct {
 	noticed     map[string][]string          // the topics of noticeOnce, by format
 	prefetching map[zyre.ID]signal           // wakes the prefetchLoop of a sender
 	inbox       func(sum string) []SavedFile // nil without an inbox
+	fetchRound  int                          // see retryKeptFiles
 	offers      []offer
 	lastOffer   int64 // the Number of the latest offer, which may have been deleted
 	// lastBatchTime is the Time of the records in the latest batch that this chat has sent.
@@ -149,6 +152,9 @@ func Start(ctx context.Context, cfg zyre.Config, opt Options) (*Chat, error) {
 	}
 	cfg.Groups = slices.Clone(c.joined)
 	c.joined = unique(append(c.joined, cfg.Contest...))
+	if err := c.checkShorterKeep(opt); err != nil {
+		return nil, errors.Join(err, c.state.close())
+	}
 	cfg.Name = cmp.Or(cfg.Name, opt.DefaultName)
 	cfg.Headers = c.headers(cfg.Headers)
 	c.files = attachments.New(c.filesConfig(c.historyDir(), opt.Files))
@@ -166,6 +172,7 @@ func Start(ctx context.Context, cfg zyre.Config, opt Options) (*Chat, error) {
 	if opt.Keep > 0 && c.hasHistory() {
 		c.apply(c.history.SetKeep(opt.Keep, c.readers())) // no other goroutine uses the archive yet
 	}
+	c.warnOfUnits()
 	if err := c.begin(); err != nil {
 		return nil, errors.Join(err, c.Close(ctx))
 	}
@@ -174,24 +181,25 @@ func Start(ctx context.Context, cfg zyre.Config, opt Options) (*Chat, error) {
 
 func newChat(cluster string, opt Options) *Chat {
 	c := &Chat{
-		mode:        opt.History,
-		onSend:      func(zyre.ID, bool) {},
-		cluster:     cluster,
-		isEmbedded:  opt.Embedded,
-		serviceName: naming.ChatService + model.HashOf([]string{cluster}).String()[:16],
-		now:         opt.Now,
-		events:      newWatcher(false),
-		saveDue:     newSignal(),
-		draftDue:    newSignal(),
-		syncDue:     newSignal(),
-		presenceDue: newSignal(),
-		peers:       map[zyre.ID]*peer{},
-		guests:      map[string]*Seat{},
-		workPaidAt:  map[string]time.Time{},
-		outbox:      outbox.New(),
-		clones:      cloneWatch{latest: map[zyre.ID]claimPair{}, proven: make(chan struct{})},
-		prefetching: map[zyre.ID]signal{},
-		noticed:     map[string][]string{},
+		mode:         opt.History,
+		onSend:       func(zyre.ID, bool) {},
+		cluster:      cluster,
+		isEmbedded:   opt.Embedded,
+		serviceName:  naming.ChatService + model.HashOf([]string{cluster}).String()[:16],
+		now:          opt.Now,
+		events:       newWatcher(false),
+		saveDue:      newSignal(),
+		draftDue:     newSignal(),
+		syncDue:      newSignal(),
+		presenceDue:  newSignal(),
+		keptFilesDue: newSignal(),
+		peers:        map[zyre.ID]*peer{},
+		guests:       map[string]*Seat{},
+		workPaidAt:   map[string]time.Time{},
+		outbox:       outbox.New(),
+		clones:       cloneWatch{latest: map[zyre.ID]claimPair{}, proven: make(chan struct{})},
+		prefetching:  map[zyre.ID]signal{},
+		noticed:      map[string][]string{},
 	}
 	if opt.AlwaysSign {
 		_, c.signer, _ = ed25519.GenerateKey(nil) // never fails
@@ -269,7 +277,7 @@ func (c *Chat) begin() (err error) {
 		return err
 	}
 	c.receiving.Go(c.eventLoop)
-	for _, run := range []func(){c.presenceLoop, c.syncLoop, c.draftLoop, c.saveLoop} {
+	for _, run := range []func(){c.presenceLoop, c.syncLoop, c.draftLoop, c.saveLoop, c.keptFilesLoop} {
 		c.running.Go(run)
 	}
 	return nil

@@ -13,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/talk/history"
 	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/internal/talk/outbox"
+	"github.com/zyremesh/go-zyre/internal/talk/retention"
 )
 
 // A deletion is a record without content that takes the place of a message: it has the same audience, author
@@ -125,7 +126,7 @@ func (c *Chat) deleteOwn(ctx context.Context, e *entry) *entry {
 	if e.Room == Whispers {
 		deletion.State = Waiting
 	}
-	life := c.history.DeliveryLifetime(true)
+	life := retention.Wait(retention.Deletion, true)
 	mayHaveLetter := !c.lacks(e.To.Node, flagDelete) // only a call can check first whether it has been upgraded
 	c.mu.Unlock()
 	if e.Room == Whispers && mayHaveLetter {

@@ -69,6 +69,8 @@ func (s *Seat) Fetch(ctx context.Context, id string, progress func(have int64)) 
 	s.markOpened(m.File)
 	if s.guest != "" {
 		c.reportFetchedByGuest(m, s.Self())
+	} else {
+		c.keepOpened(id)
 	}
 	return os.Open(path)
 }

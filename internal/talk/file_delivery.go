@@ -31,6 +31,7 @@ var prefetchBackoff = backoff.Policy{First: retryDelay, Max: 5 * time.Minute}
 func (c *Chat) expectFile(e *entry) {
 	e.FilePending = e.File != File{} && e.From.Node != e.To.Node
 	if e.FilePending && e.Incoming {
+		e.Unopened = true // see expectKeptFile
 		c.fetchWhispered(e.From.Node)
 	}
 }
@@ -107,6 +108,9 @@ func (c *Chat) receiveFile(e *entry) {
 	defer c.mu.Unlock()
 	e.FilePending = !isAcknowledged
 	e.IsCorrupt = e.IsCorrupt || errors.Is(err, attachments.ErrWrongContent)
+	if isStored && e.PrefetchedFor != "" {
+		e.Unopened = false // the budget for whispers has paid for it
+	}
 	if !usesSpace {
 		e.PrefetchedFor = ""
 	}

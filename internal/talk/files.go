@@ -6,12 +6,13 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/talk/attachments"
 	"github.com/zyremesh/go-zyre/internal/talk/history"
+	"github.com/zyremesh/go-zyre/internal/talk/retention"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 // filesConfig returns the settings of the store in a state directory, or of a temporary store for "".
 func (c *Chat) filesConfig(stateDir string, limits Limits) attachments.Config {
-	cfg := attachments.Config{Limits: limits, Owners: c.fileOwners, EraseDue: c.saveDue}
+	cfg := attachments.Config{Limits: limits, Ranks: c.fileRanks, EraseDue: c.saveDue}
 	if stateDir != "" {
 		cfg.Dir = filepath.Join(stateDir, "files")
 		cfg.LinkDir = filepath.Join(stateDir, history.ArchiveDir, "files")
@@ -19,28 +20,22 @@ func (c *Chat) filesConfig(stateDir string, limits Limits) attachments.Config {
 	return cfg
 }
 
-// fileOwners returns the owner of every file that a message refers to, by digest.
-func (c *Chat) fileOwners() map[string]attachments.Owner {
-	owners := map[string]attachments.Owner{}
+// fileRanks returns the rank of every file that a message refers to, by digest.
+func (c *Chat) fileRanks() map[string]retention.Rank {
+	ranks := map[string]retention.Rank{}
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	policy := c.history.Policy()
 	for _, e := range c.history.Attachments() {
-		sum := e.File.SHA256
-		switch {
-		case c.host.wrote(e):
-			owners[sum] = attachments.OwnedByHost
-		case e.Outgoing, e.PrefetchedFor != "":
-			owners[sum] = max(owners[sum], attachments.OwnedByGuest)
-		case c.history.KeepsLongerThanPeers(e):
-			owners[sum] = max(owners[sum], attachments.KeptDownload)
-		default:
-			owners[sum] = max(owners[sum], attachments.OwnedByPeer)
-		}
+		rank := policy.Rank(retention.Attachment{
+			IsHosts: c.host.wrote(e), IsGuests: e.Outgoing, IsUnopened: e.PrefetchedFor != "", IsFetched: e.Unopened, IsEphemeral: !e.IsShared(),
+		})
+		ranks[e.File.SHA256] = max(ranks[e.File.SHA256], rank)
 	}
 	for _, o := range c.offers { // a full room may not have stored the message
-		owners[o.Record.File.SHA256] = max(owners[o.Record.File.SHA256], attachments.OwnedByPeer)
+		ranks[o.Record.File.SHA256] = max(ranks[o.Record.File.SHA256], retention.Cached)
 	}
-	return owners
+	return ranks
 }
 
 // Limits returns Options.Files with its defaults.

@@ -25,12 +25,10 @@ var (
 
 // The limits and file names of the history, as documented.
 const (
-	retention        = Days * day
-	maxPause         = 7 * day
-	clockGrace       = day
-	deletionLifetime = 365 * day
-	segmentSuffix    = ".jsonl"
-	firstSegment     = "000001" + segmentSuffix
+	maxPause      = 7 * day
+	clockGrace    = day
+	segmentSuffix = ".jsonl"
+	firstSegment  = "000001" + segmentSuffix
 
 	// largeCount is the number of the longest messages that one person's share holds, and a few more.
 	largeCount = (16<<20)/MaxText + 10

@@ -13,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/talk/history"
 	"github.com/zyremesh/go-zyre/internal/talk/meshdir"
 	"github.com/zyremesh/go-zyre/internal/talk/model"
+	"github.com/zyremesh/go-zyre/internal/talk/retention"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
@@ -115,7 +116,7 @@ func (c *Chat) moveNotes(old *meshdir.Dir, passed meshdir.Settings, limits Limit
 		}
 	}
 	cfg := c.filesConfig(old.Path, limits)
-	cfg.Owners = func() map[string]attachments.Owner { return referencedIn(source) }
+	cfg.Ranks = func() map[string]retention.Rank { return referencedIn(source) }
 	files := attachments.New(cfg)
 	files.Link(source.KeptFiles) // restores what release 0.4.0 has deleted
 	notes := hostNotes(source)
@@ -144,12 +145,12 @@ func hostNotes(h *history.Store) (notes []*entry) {
 	return notes
 }
 
-func referencedIn(h *history.Store) map[string]attachments.Owner {
-	owners := map[string]attachments.Owner{}
+func referencedIn(h *history.Store) map[string]retention.Rank {
+	ranks := map[string]retention.Rank{}
 	for _, e := range h.Attachments() {
-		owners[e.File.SHA256] = attachments.OwnedByHost
+		ranks[e.File.SHA256] = retention.HostsOwn
 	}
-	return owners
+	return ranks
 }
 
 // noteContent identifies a note, whatever the identity of its author.

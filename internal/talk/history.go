@@ -1,10 +1,13 @@
 package talk
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 
 	"github.com/zyremesh/go-zyre/internal/talk/history"
+	"github.com/zyremesh/go-zyre/internal/talk/outbox"
+	"github.com/zyremesh/go-zyre/internal/talk/retention"
 )
 
 // These methods connect the history to the rest of the chat. They must be called with mu held.
@@ -35,6 +38,10 @@ func (c *Chat) apply(effects history.Effects) {
 	for _, e := range effects.Dropped {
 		c.dropCopies(e)
 	}
+	for _, e := range effects.Overdue {
+		e.State = Waiting // the state of a delivered offer would be final
+		c.settle(e, Failed, fmt.Sprintf("not confirmed within %d days", retention.Days))
+	}
 	for _, name := range effects.Changed {
 		c.emit(Event{Kind: Merged, Room: name})
 	}
@@ -43,6 +50,7 @@ func (c *Chat) apply(effects history.Effects) {
 // dropCopies schedules the attachment and the letter of an expired or evicted entry to be erased.
 func (c *Chat) dropCopies(e *entry) {
 	c.dropAttachment(e)
+	c.outbox.Cancel(e, outbox.ErrDeleted) // only a deletion is evicted while it waits
 	if e.Letter != "" && c.outbox.HasBox() {
 		c.outbox.EraseLater(e.Letter)
 	}

@@ -4,7 +4,38 @@ import (
 	"errors"
 	"fmt"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
+
+// A ShorterKeepError means that Options.Keep would delete stored messages. Start has deleted none.
+type ShorterKeepError struct {
+	From, To time.Duration
+	Count    int
+}
+
+func (e *ShorterKeepError) Error() string {
+	return fmt.Sprintf("keeping messages for %s instead of %s deletes %s here", KeepText(e.To), KeepText(e.From), usertext.Count(e.Count, "older message"))
+}
+
+// checkShorterKeep implements Options.AsksBeforeErasing, before the chat runs.
+func (c *Chat) checkShorterKeep(opt Options) error {
+	if !opt.AsksBeforeErasing || opt.Keep == 0 || opt.Keep >= c.history.Keep() {
+		return nil
+	}
+	if count := c.history.Expiring(opt.Keep, c.readers()); count > 0 {
+		return &ShorterKeepError{From: c.history.Keep(), To: opt.Keep, Count: count}
+	}
+	return nil
+}
+
+// warnOfUnits warns of a setting such as Keep: 90, which is in nanoseconds, before the chat runs.
+func (c *Chat) warnOfUnits() {
+	if keep := c.history.Keep(); keep < time.Second {
+		c.notice("This chat keeps messages for only %v, so it deletes each within a second. Check the unit: "+
+			"a time.Duration counts nanoseconds, and 90 days are 90*24*time.Hour, or --keep 90d.", keep)
+	}
+}
 
 // Keep returns how long the chat stores messages other than notes.
 func (c *Chat) Keep() time.Duration {

@@ -414,9 +414,9 @@ func TestDeletionsOfPeersReachTheArchive(t *testing.T) {
 
 	f.passMonth()
 	check.Equal(t, "relayed after two months", f.room(FirstRoom).DeletionOf(&missed) != nil, true)
-	f.advance(deletionLifetime)
+	f.advance(3650 * day)
 	f.cleanUp()
-	check.Equal(t, "relayed after a year", f.room(FirstRoom).DeletionOf(&missed) != nil, false)
+	check.Equal(t, "relayed after ten years", f.room(FirstRoom).DeletionOf(&missed) != nil, true)
 }
 
 func TestWhatWasArchivedOrExpiredEarlyIsNotFetchedAgain(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/internal/talk/outbox"
+	"github.com/zyremesh/go-zyre/internal/talk/retention"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -42,7 +43,7 @@ func (c *Chat) postWhisper(ctx context.Context, e *entry, isPersistent bool) err
 	if err := c.checkOutbox(e.From, e.Receiver, 1); err != nil {
 		return err
 	}
-	life := c.history.DeliveryLifetime(isPersistent)
+	life := retention.Wait(e.Kind(), isPersistent)
 	c.postLetter(ctx, e, life)
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -58,7 +59,7 @@ func (c *Chat) postLetter(ctx context.Context, e *entry, life time.Duration) {
 		return
 	}
 	letter := letters.Letter{To: e.To.Node, Member: e.Receiver.Member, Service: c.serviceName, Body: c.envelopeOf(e)}
-	if life < c.history.DeliveryLifetime(true) {
+	if life < retention.Window { // the default of the box
 		letter.Expires = c.now().Add(life)
 	}
 	var err error
@@ -70,11 +71,17 @@ func (c *Chat) postLetter(ctx context.Context, e *entry, life time.Duration) {
 	}
 }
 
-// resumeWhispers tracks the whispers that an earlier run left undelivered. The caller must hold mu.
+// resumeWhispers tracks the whispers that an earlier run left undelivered. It also retries failed deletions, because
+// their receiver may have been upgraded, and earlier releases gave up after 30 days. The caller must hold mu.
 func (c *Chat) resumeWhispers() {
 	for _, e := range c.room(Whispers).Entries() {
+		if e.IsDeletion() && e.State == Failed && e.Reason != outbox.ErrGone.Error() {
+			e.State = Waiting
+			e.Letter = ""
+		}
 		if e.State == Waiting {
-			c.trackWhisper(e, c.history.RemainingDelivery(e))
+			waited := max(0, c.now().Sub(time.UnixMilli(e.LocalTime)))
+			c.trackWhisper(e, retention.Wait(e.Kind(), true)-waited)
 		}
 	}
 }
@@ -87,7 +94,8 @@ func (c *Chat) trackWhisper(e *entry, life time.Duration) {
 	d := c.outbox.Begin(c.ctx, e)
 	c.running.Go(func() {
 		answer, err := d.AwaitLetter()
-		if errors.Is(err, letters.ErrUnknown) {
+		outlivesLetter := life > retention.Window && errors.Is(err, letters.ErrExpired)
+		if errors.Is(err, letters.ErrUnknown) || outlivesLetter {
 			answer, err = c.callUntilAnswered(d, e, life)
 		}
 		c.mu.Lock()

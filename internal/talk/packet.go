@@ -121,6 +121,9 @@ func (c *Chat) handle(ev *zyre.Event) {
 		}
 		c.presenceDue.raise()
 		c.queueSync(p, ev.Group)
+		if p.isChat {
+			c.retryKeptFiles()
+		}
 	case zyre.Leave:
 		delete(p.rooms, ev.Group)
 	case zyre.Evasive, zyre.Silent:

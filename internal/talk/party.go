@@ -10,6 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/internal/talk/outbox"
+	"github.com/zyremesh/go-zyre/internal/talk/retention"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
@@ -216,7 +217,7 @@ func (s *Seat) whisperParty(ctx context.Context, all []participant, r record) (*
 			p, _ := model.FindParticipant(all, e.To)
 			c.addWhisper(e)
 			if e.State == Waiting {
-				c.trackWhisper(e, c.history.DeliveryLifetime(p.IsPersistent))
+				c.trackWhisper(e, retention.Wait(e.Kind(), p.IsPersistent))
 			}
 		} else if err := c.deliverLocally(e); err != nil {
 			e.State = Failed
@@ -249,7 +250,7 @@ func (c *Chat) postCopy(ctx context.Context, e entry, all []participant, to part
 	e.After = referencesFor(&e, answered)
 	// A letter can require a member's name, but only a call can wait for a key that this chat has not met.
 	if isKnown {
-		c.postLetter(ctx, &e, c.history.DeliveryLifetime(to.IsPersistent))
+		c.postLetter(ctx, &e, retention.Wait(e.Kind(), to.IsPersistent))
 	}
 	return &e
 }

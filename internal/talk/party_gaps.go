@@ -2,6 +2,7 @@ package talk
 
 import (
 	"slices"
+	"time"
 
 	"github.com/zyremesh/go-zyre/internal/talk/model"
 )
@@ -45,7 +46,7 @@ func referencesFor(reply *entry, answered []*entry) (references []reference) {
 // The caller must hold mu.
 func (c *Chat) unresolved(e *entry, references []reference) (missing []reference) {
 	whispers := c.room(Whispers)
-	maxAge := c.history.GapLimit(e)
+	maxAge := c.history.Policy().Recent() - time.UnixMilli(e.LocalTime).Sub(e.ShownTime())
 	for _, ref := range references[:min(len(references), MaxRecipients)] {
 		_, isMember := model.FindParticipant(e.With, ref.From)
 		hasArrived := whispers.Get(ref.ID) != nil || slices.Contains(c.recentWhispers, ref.ID)

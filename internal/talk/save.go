@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/talk/history"
+	"github.com/zyremesh/go-zyre/internal/talk/retention"
 )
 
 const (
@@ -59,6 +60,21 @@ func (c *Chat) cleanupDelay() time.Duration {
 func (c *Chat) cleanUp() {
 	c.forgetAbsent()
 	c.apply(c.history.CleanUp(c.readers()))
+	c.retryKeptFiles()
+}
+
+// forgetAbsent removes the contacts and guests who have been offline for too long. The caller must hold mu.
+func (c *Chat) forgetAbsent() {
+	if c.people.ForgetAbsent(retention.Window) {
+		c.profileChanged()
+	}
+	policy := c.history.Policy()
+	ownsKept := c.history.GuestsWithKept(c.readers())
+	for id, s := range c.guests {
+		if len(s.watchers) == 0 && !policy.Remembers(s.lastSeen, ownsKept[id]) {
+			c.dismiss(s)
+		}
+	}
 }
 
 func (c *Chat) cleanUpFiles() {

@@ -219,6 +219,7 @@ func (c *Chat) merge(p *peer, r record, age time.Duration) (e *entry, isNew bool
 		e.Member = p.Member
 	}
 	wasSeen := c.history.AdoptDuplicate(e)
+	c.expectKeptFile(e)
 	c.addEntry(e)
 	// If the author was already connected when it shouted, this chat will receive the shout too.
 	author := c.peers[r.From.Node]

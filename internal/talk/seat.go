@@ -108,8 +108,11 @@ func (c *Chat) Admit(id, name string) (*Seat, error) {
 	if !model.IsHex(id, model.GuestDigits) || c.guests[id] != nil || c.device(id) != nil {
 		return nil, errors.New("the ID of the guest is invalid or in use")
 	}
-	idlest := c.longestIdleGuest()
+	var idlest *Seat
 	isFull := len(c.guests) >= MaxGuests
+	if isFull {
+		idlest = c.longestIdleGuest()
+	}
 	if isFull && idlest == nil {
 		return nil, fmt.Errorf("this chat has reached its limit of %d guests: ask the host to remove one", MaxGuests)
 	}
@@ -127,11 +130,12 @@ func (c *Chat) Admit(id, name string) (*Seat, error) {
 }
 
 // longestIdleGuest returns the guest who has been offline the longest, or nil if none has exceeded
-// seatIdleTimeout. The caller must hold mu.
+// seatIdleTimeout. It skips those who would lose notes or kept whispers. The caller must hold mu.
 func (c *Chat) longestIdleGuest() (idlest *Seat) {
+	ownsKept := c.history.GuestsWithKept(c.readers())
 	for _, s := range c.guests {
 		isIdle := len(s.watchers) == 0 && c.now().Sub(s.lastSeen) > seatIdleTimeout
-		if !isIdle {
+		if !isIdle || ownsKept[s.guest] {
 			continue
 		}
 		if idlest == nil || s.lastSeen.Before(idlest.lastSeen) {
@@ -166,6 +170,7 @@ func (c *Chat) dismiss(s *Seat) {
 	c.unlink(func(d Device) bool { return d.Guest == s.guest }, ErrDismissed)
 	s.emit(Event{Kind: Dismissed})
 	c.releaseHeld(s, Failed)
+	c.apply(c.history.Disown(s.guest, c.readers()))
 	c.files.DiscardStaged(s.guest)
 	c.presenceChanged()
 }

@@ -236,20 +236,6 @@ func (c *Chat) profileChanged() {
 	}
 }
 
-// forgetAbsent removes contacts and guests who have been offline for longer than a whisper can wait. The
-// caller must hold mu.
-func (c *Chat) forgetAbsent() {
-	limit := c.history.AbsenceLimit()
-	if c.people.ForgetAbsent(limit) {
-		c.profileChanged()
-	}
-	for _, s := range c.guests {
-		if len(s.watchers) == 0 && c.now().Sub(s.lastSeen) > limit {
-			c.dismiss(s)
-		}
-	}
-}
-
 // close releases the lock. st may be nil.
 func (st *state) close() error {
 	if st == nil {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/talk/history"
 	"github.com/zyremesh/go-zyre/internal/talk/model"
+	"github.com/zyremesh/go-zyre/internal/talk/retention"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -354,7 +355,8 @@ func (c *Chat) serveFetch(ctx context.Context, call *service.Request) ([]byte, e
 		if have[string(e.ID[:shortIDBytes])] {
 			continue
 		}
-		piece = append(piece, model.Encode(agedRecord{e.Record, c.now().UnixMilli() - e.LocalTime})...)
+		age := retention.ReportedAge(e.Kind(), c.now().Sub(time.UnixMilli(e.LocalTime)))
+		piece = append(piece, model.Encode(agedRecord{e.Record, age.Milliseconds()})...)
 		piece = append(piece, '\n')
 		if len(piece) >= pieceBytes {
 			if err := call.Send(ctx, piece); err != nil {

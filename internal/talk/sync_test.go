@@ -91,7 +91,7 @@ func TestClaimedAgesAreClamped(t *testing.T) {
 	f := newFixture(t)
 	task := syncTask{f.enter(carolID, "carol", version), FirstRoom}
 	expired := f.roomRecord("expired")
-	expired.Order -= retention.Microseconds() + 1
+	expired.Order -= DefaultKeep.Microseconds() + 1
 	gained := f.mergeAll(task, []agedRecord{{f.roomRecord("future"), -5000}, {f.roomRecord("ancient"), math.MaxInt64}, {expired, math.MaxInt64}})
 	if len(gained) != 2 {
 		t.Fatalf("gained %d records", len(gained))

@@ -254,3 +254,17 @@ func TestPruningSparesPinnedAndStagedFiles(t *testing.T) {
 	_, err = f.Pin(f.want(FirstRoom, "", "")[1].File)
 	check.Equal(t, "pinning an evicted file", errors.Is(err, os.ErrNotExist), true)
 }
+
+func TestPinnedFilesStayWithinTheQuota(t *testing.T) {
+	f := newFixture(t)
+	for _, text := range []string{"aa", "bb", "cc"} {
+		f.must(f.host.Attach(t.Context(), FirstRoom, text, strings.NewReader(text)))
+	}
+	f.files.SetQuota(4)
+	for i, m := range f.want(FirstRoom, "", "", "") {
+		_, err := f.Pin(m.File)
+		check.Equal(t, "refused", errors.Is(err, ErrNoSpace), i == 2)
+	}
+	f.files.Prune()
+	check.Equal(t, "files", len(f.storedNames()), 2)
+}

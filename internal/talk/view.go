@@ -34,6 +34,7 @@ func (s *Seat) view(e *entry) Message {
 	}
 	m.FromDevice = e.IsFromDevice()
 	m.Unreceived = e.Unreceived && m.Own && !e.IsArchived()
+	m.NotKept = e.NotKept && s.guest == "" && s.chat.history.Archives()
 	m.Batch = e.Batch()
 	if m.Batch != (Batch{}) {
 		m.Text = ""

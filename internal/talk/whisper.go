@@ -263,6 +263,12 @@ func (c *Chat) settle(e *entry, state State, reason string) {
 	e.State = state
 	e.Reason = usertext.Truncate(reason, maxReasonBytes)
 	c.history.Update(e)
+	if state == Failed && e.Outgoing {
+		for _, one := range c.copiesOf(e) {
+			one.FailedAt = c.now().UnixMilli()
+			c.history.Update(one)
+		}
+	}
 	if combined, _ := c.combinedState(e); combined != before || state == Failed || e.With == nil {
 		c.emitMessage(Changed, e)
 	}

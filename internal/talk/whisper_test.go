@@ -202,8 +202,8 @@ func TestImplausibleTimesAreReplaced(t *testing.T) {
 		{FirstRoom, -2*time.Minute + time.Millisecond, true},
 		{FirstRoom, -2 * time.Minute, false},
 		{Whispers, 2 * time.Minute, false},
-		{Whispers, -retention + time.Millisecond, true},
-		{Whispers, -retention, false},
+		{Whispers, -DefaultKeep + time.Millisecond, true},
+		{Whispers, -DefaultKeep, false},
 	} {
 		e := entry{Record: record{Room: tt.room, Time: now.Add(tt.offset).UnixMilli()}, LocalTime: now.UnixMilli()}
 		check.Equal(t, fmt.Sprint(tt), !e.ShownTime().Equal(now), tt.isShown)

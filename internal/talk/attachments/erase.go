@@ -55,11 +55,11 @@ func (s *Store) EraseDropped() {
 		}
 	}
 	s.mu.Unlock()
-	owners := s.owners()
+	ranks := s.ranks()
 	files, _ := os.ReadDir(s.Path("")) // the directory may not exist yet
 	for _, file := range files {
 		sum, _, _ := strings.Cut(file.Name(), ".")
-		if _, isReferenced := owners[sum]; isDue[sum] && !isReferenced {
+		if _, isReferenced := ranks[sum]; isDue[sum] && !isReferenced {
 			s.remove(file.Name()) // if that fails, prune deletes it later
 		}
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/talk/model"
+	"github.com/zyremesh/go-zyre/internal/talk/retention"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
@@ -124,7 +125,7 @@ func (s *Store) makeSpace(r *reservation) error {
 	}
 	files := s.list()
 	for _, f := range files {
-		if f.owner != OwnedByHost {
+		if f.rank != retention.HostsOwn {
 			counted += f.Size()
 		}
 	}
@@ -132,7 +133,7 @@ func (s *Store) makeSpace(r *reservation) error {
 		lacking = excess
 		failure = fmt.Errorf("%w for %s: this chat stores up to %s (--max-inbox)", ErrNoSpace, usertext.PreciseSize(r.size), usertext.PreciseSize(s.limits.Inbox))
 	}
-	cached := slices.DeleteFunc(files, func(f storedFile) bool { return r.isPrefetch || f.owner != OwnedByPeer })
+	cached := slices.DeleteFunc(files, func(f storedFile) bool { return r.isPrefetch || f.rank != retention.Cached })
 	if totalSize(cached) < lacking || s.evict(cached, lacking) < lacking {
 		return failure
 	}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/order"
 	"github.com/zyremesh/go-zyre/internal/talk/model"
+	"github.com/zyremesh/go-zyre/internal/talk/retention"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
@@ -58,21 +59,10 @@ func (l Limits) CheckFile(size int64) error {
 	return nil
 }
 
-// An Owner identifies who sent a stored file. Files are evicted in this order.
-type Owner int
-
-// The owners.
-const (
-	OwnedByPeer  Owner = iota // a cached copy, which can be downloaded again
-	KeptDownload              // the user keeps its message longer than its sender may; only the quota evicts it
-	OwnedByGuest              // or whispered and not opened yet: possibly the only copy
-	OwnedByHost
-)
-
 // A storedFile is a file in the store that may be deleted.
 type storedFile struct {
 	fs.FileInfo
-	owner    Owner
+	rank     retention.Rank
 	isOrphan bool // no message refers to it, and none will
 }
 
@@ -86,7 +76,7 @@ func totalSize(files []storedFile) (total int64) {
 // list returns the files that are neither being written nor pinned, in the order of eviction.
 func (s *Store) list() (files []storedFile) {
 	entries, _ := os.ReadDir(s.Path("")) // the directory may not exist yet
-	owners := s.owners()
+	ranks := s.ranks()
 	inUse := map[string]bool{}
 	s.mu.Lock()
 	for r := range s.reserved {
@@ -102,22 +92,22 @@ func (s *Store) list() (files []storedFile) {
 			continue
 		}
 		sum, _, hasSuffix := strings.Cut(entry.Name(), ".")
-		who, isReferenced := owners[sum]
-		f := storedFile{FileInfo: info, owner: who}
+		rank, isReferenced := ranks[sum]
+		f := storedFile{FileInfo: info, rank: rank}
 		switch {
 		case strings.HasSuffix(entry.Name(), uploadSuffix):
 			f.isOrphan = true // left over from an earlier run
 		case !isReferenced && time.Since(info.ModTime()) > orphanGrace:
 			f.isOrphan = true
 		case !isReferenced:
-			f.owner = OwnedByGuest // its message may be about to be sent
+			f.rank = retention.OnlyCopy // its message may be about to be sent
 		case hasSuffix:
-			f.owner = OwnedByPeer
+			f.rank = retention.Cached
 		}
 		files = append(files, f)
 	}
 	slices.SortFunc(files, func(a, b storedFile) int {
-		return cmp.Or(order.FalseFirst(b.isOrphan, a.isOrphan), cmp.Compare(a.owner, b.owner), a.ModTime().Compare(b.ModTime()))
+		return cmp.Or(order.FalseFirst(b.isOrphan, a.isOrphan), cmp.Compare(a.rank, b.rank), a.ModTime().Compare(b.ModTime()))
 	})
 	return files
 }
@@ -142,7 +132,9 @@ func (s *Store) Prune(added ...model.File) {
 	s.accounting.Lock()
 	defer s.accounting.Unlock()
 	files := s.list()
-	total := totalSize(files)
+	s.mu.Lock()
+	total := totalSize(files) + s.pinnedBytes()
+	s.mu.Unlock()
 	isAdded := map[string]bool{}
 	for _, f := range added {
 		isAdded[f.SHA256] = true
@@ -162,6 +154,39 @@ func (s *Store) PruneIfFull(added ...model.File) {
 	if isFull {
 		s.Prune(added...)
 	}
+}
+
+// A Usage is the space that an attachment uses in the store.
+type Usage struct {
+	Bytes      int64 // includes partial downloads and the preview
+	IsComplete bool  // the file itself is there; its digest is not verified
+}
+
+// Contents returns the usage of each attachment, by digest.
+func (s *Store) Contents() map[string]Usage {
+	entries, _ := os.ReadDir(s.Path("")) // the directory may not exist yet
+	contents := map[string]Usage{}
+	for _, entry := range entries {
+		sum, _, hasSuffix := strings.Cut(entry.Name(), ".")
+		if info, err := entry.Info(); err == nil {
+			contents[sum] = Usage{contents[sum].Bytes + info.Size(), contents[sum].IsComplete || !hasSuffix}
+		}
+	}
+	return contents
+}
+
+// Space returns the arguments of retention.FileBudget.Fits.
+func (s *Store) Space() (capacity, spare int64) {
+	capacity = s.Quota()
+	if s.limits.Inbox > 0 {
+		capacity = min(capacity, s.limits.Inbox/2) // whispered files may use the other half
+	}
+	_, _ = s.ensureDir() // the download reports a failure
+	spare, _, isKnown := s.spareSpace(s.Path(partSuffix))
+	if !isKnown {
+		spare = capacity
+	}
+	return capacity, spare
 }
 
 // Limits returns Config.Limits with its defaults.

@@ -17,6 +17,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/tempdir"
 	"github.com/zyremesh/go-zyre/internal/goroutine"
 	"github.com/zyremesh/go-zyre/internal/talk/model"
+	"github.com/zyremesh/go-zyre/internal/talk/retention"
 )
 
 // Suffixes of the files in the store. A complete attachment has none.
@@ -32,7 +33,7 @@ var errEnded = errors.New("the chat has ended")
 type Store struct {
 	limits    Limits
 	quota     int64
-	owners    func() map[string]Owner
+	ranks     func() map[string]retention.Rank
 	eraseDue  chan struct{}
 	freeSpace func(dir string) (free, defaultReserve int64, isKnown bool)
 	downloads *downloadSlots
@@ -52,7 +53,7 @@ type Store struct {
 	closed    bool
 	used      int64                  // upper estimate of the stored bytes
 	verified  map[string]fs.FileInfo // by digest: the file as it was when its digest last matched
-	pinned    map[string]bool        // by digest: never evicted in this run
+	pinned    map[string]int64       // by digest, their sizes: never evicted in this run
 	dropped   map[string]bool        // by digest: see Drop
 	reserved  map[*reservation]bool
 	staging   map[string]*staging // by the ID of a guest, or "" for the host
@@ -63,8 +64,8 @@ type Config struct {
 	Dir     string // if empty, the store is temporary
 	LinkDir string // see Link; empty for a temporary store
 	Limits  Limits
-	// Owners returns the owner of every file that a message refers to, by digest. Other files are deleted.
-	Owners func() map[string]Owner
+	// Ranks returns the rank of every file that a message refers to, by digest. Other files are deleted.
+	Ranks func() map[string]retention.Rank
 	// EraseDue gets a value, without blocking, when EraseDropped has work to do.
 	EraseDue chan struct{}
 	// FreeSpace returns the free bytes on the disk of a directory, and the default for Limits.Reserve. If it is
@@ -78,7 +79,7 @@ func New(cfg Config) *Store {
 	s := &Store{
 		limits:    limits,
 		quota:     limits.storeQuota(),
-		owners:    cfg.Owners,
+		ranks:     cfg.Ranks,
 		eraseDue:  cfg.EraseDue,
 		freeSpace: cfg.FreeSpace,
 		downloads: newDownloadSlots(),
@@ -86,7 +87,7 @@ func New(cfg Config) *Store {
 		linkDir:   cfg.LinkDir,
 		temporary: cfg.Dir == "",
 		verified:  map[string]fs.FileInfo{},
-		pinned:    map[string]bool{},
+		pinned:    map[string]int64{},
 		dropped:   map[string]bool{},
 		users:     map[string]int{},
 		reserved:  map[*reservation]bool{},
@@ -277,7 +278,8 @@ func (s *Store) CopyOut(ctx context.Context, f model.File, path string) (isStore
 }
 
 // Pin keeps a stored attachment from being evicted until Close, and returns its path. The file gets
-// the modification time of f. The caller must not modify it.
+// the modification time of f. The caller must not modify it. Pinned files count towards the quota, and Pin fails
+// if they would exceed it.
 func (s *Store) Pin(f model.File) (string, error) {
 	s.accounting.Lock()
 	defer s.accounting.Unlock()
@@ -288,8 +290,19 @@ func (s *Store) Pin(f model.File) (string, error) {
 	_ = os.Chtimes(path, time.Time{}, f.ModTime()) // some file systems cannot set it
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.pinned[f.SHA256] = true
+	if s.pinnedBytes()-s.pinned[f.SHA256]+f.Size > s.quota {
+		return "", fmt.Errorf("%w: the published files would exceed the space for attachments (--max-upload)", ErrNoSpace)
+	}
+	s.pinned[f.SHA256] = f.Size
 	return path, nil
+}
+
+// pinnedBytes returns the size of the pinned files. The caller must hold mu.
+func (s *Store) pinnedBytes() (total int64) {
+	for _, size := range s.pinned {
+		total += size
+	}
+	return total
 }
 
 // Link maintains a hard link in Config.LinkDir for each stored file among the digests from keptFiles. Release 0.4.0

@@ -13,6 +13,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/talk/model"
+	"github.com/zyremesh/go-zyre/internal/talk/retention"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -51,8 +52,8 @@ func TestPruningKeepsOwnAndRecentFiles(t *testing.T) {
 		check.NoError(t, os.Truncate(path, size))
 		check.NoError(t, os.Chtimes(path, time.Time{}, time.Now().Add(-age)))
 	}
-	s.owners = func() map[string]Owner {
-		return map[string]Owner{"own": OwnedByHost, "oldest": OwnedByPeer, "newer": OwnedByPeer}
+	s.ranks = func() map[string]retention.Rank {
+		return map[string]retention.Rank{"own": retention.HostsOwn, "oldest": retention.Cached, "newer": retention.Cached}
 	}
 	const size = 100
 	create("own", 9*time.Hour, size)
@@ -87,7 +88,7 @@ func TestAWriteStopsWhenAnotherProgramFillsTheDisk(t *testing.T) {
 func newStore(t *testing.T, limits Limits, free int64) *Store {
 	s := New(Config{
 		Dir: t.TempDir(), Limits: limits,
-		Owners:    func() map[string]Owner { return nil },
+		Ranks:     func() map[string]retention.Rank { return nil },
 		FreeSpace: func(string) (int64, int64, bool) { return free, 0, true },
 	})
 	t.Cleanup(func() { check.NoError(t, s.Close()) })

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/internal/talk/model"
+	"github.com/zyremesh/go-zyre/internal/talk/retention"
 )
 
 // The archive contains the notes and messages that a chat keeps after they have left the recent history of their
@@ -28,8 +29,8 @@ func newArchive() *archive {
 		byID:     map[model.Digest]*Entry{},
 		threads:  newThreadIndex(),
 		byFile:   map[string][]*Entry{},
-		notes:    allowance{name: "notes", limit: maxNoteBytes},
-		messages: allowance{name: "older messages", limit: maxArchiveBytes},
+		notes:    allowance{name: "notes", limit: retention.MaxNoteBytes},
+		messages: allowance{name: "older messages", limit: retention.MaxArchiveBytes},
 	}
 }
 
@@ -141,16 +142,14 @@ func (h *Store) dropArchived(matches func(*Entry) bool) {
 	}
 }
 
-// CopyToArchive schedules the recent messages that will be kept to be written to the archive's files, as CleanUp
-// does. Call it before the last save.
-func (h *Store) CopyToArchive(readers Readers) { h.copyToArchive(h.currentRule(readers)) }
-
-// copyToArchive schedules the recent messages that the rule keeps to be written to the archive's files already.
-// Release 0.4.0 would otherwise expire them if it ran on the same directory.
-func (h *Store) copyToArchive(rule keepRule) {
+// CopyToArchive schedules the recent messages that will be kept to be written to the archive's files already.
+// Release 0.4.0 would otherwise expire them if it ran on the same directory. CleanUp calls it, and so must the owner
+// before the last save.
+func (h *Store) CopyToArchive(readers Readers) {
+	p := h.Policy()
 	for _, r := range h.rooms {
 		for _, e := range r.entries {
-			if rule.archives(e) {
+			if p.Keeps(h.Item(e, p, readers)) {
 				h.archive.assignSegment(e)
 			} else {
 				e.leaveSegment()

@@ -18,6 +18,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
 	"github.com/zyremesh/go-zyre/internal/disk/jsonfile"
 	"github.com/zyremesh/go-zyre/internal/talk/model"
+	"github.com/zyremesh/go-zyre/internal/talk/retention"
 )
 
 // archiveVersion is the version of the files in ArchiveDir.
@@ -200,7 +201,7 @@ func (h *Store) reconcile(s *segment, lines []archiveLine) (archived []*Entry) {
 		r := h.Room(e.Room)
 		age := h.now().UnixMilli() - e.LocalTime
 		// Deleting a note leaves no record. It shows only in that the note is gone too early to have expired.
-		wasErased := h.files.isFromOlderRelease && l.IsRecent && age >= 0 && age < retention.Milliseconds()
+		wasErased := h.files.isFromOlderRelease && l.IsRecent && age >= 0 && age < retention.Window.Milliseconds()
 		switch recent := r.byID[e.ID]; {
 		case recent != nil && recent.segment == nil:
 			s.put(recent)

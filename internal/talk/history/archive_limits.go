@@ -1,25 +1,14 @@
 package history
 
 import (
-	"cmp"
-	"slices"
-	"sort"
-
 	"github.com/zyremesh/go-zyre/internal/talk/model"
+	"github.com/zyremesh/go-zyre/internal/talk/retention"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
-// Limits of the archive, as measured by Entry.Size.
-const (
-	maxArchiveBytes = 256 << 20
-	maxNoteBytes    = 64 << 20
+const warningPercent = 80
 
-	warningPercent = 80
-	// evictedPercent is freed at once, so that a full archive is not sorted for every message.
-	evictedPercent = 5
-)
-
-// An allowance limits one kind of archived entry.
+// An allowance limits one kind of archived entry, as measured by Entry.Size.
 type allowance struct {
 	name        string
 	limit, used int
@@ -58,82 +47,54 @@ func (h *Store) enforce(of *allowance, expected int) {
 	if of.used <= of.limit {
 		return
 	}
-	evicted := h.archive.toEvict(of)
+	evicted := map[*Entry]bool{}
+	for _, e := range toEvict(h.archive.arrivals(of), of.limit, (*Entry).Size) {
+		evicted[e] = true
+	}
 	h.dropArchived(func(e *Entry) bool { return evicted[e] })
 	h.noticeOnce(of.name, "The space for %s (%s) is full, so the oldest ones of those who wrote the most are being deleted, or else the newest.", of.name, limit)
 }
 
-// toEvict selects the oldest entries of the authors who use the most, so that a flood displaces the flooder's.
-// Anybody can invent authors, so each keeps a minimum, and the remaining excess comes from the latest arrivals.
-func (a *archive) toEvict(of *allowance) map[*Entry]bool {
-	var arrivals []*Entry
-	used := map[string]int{}
+// arrivals returns the entries that use an allowance, in the order of their arrival.
+func (a *archive) arrivals(of *allowance) (entries []*Entry) {
 	for _, s := range a.segments {
 		for _, e := range s.entries {
 			if e.segment == s && e.isArchived && a.allowanceOf(e) == of {
-				arrivals = append(arrivals, e)
-				used[e.archiveAuthor()] += e.Size()
+				entries = append(entries, e)
 			}
 		}
 	}
-	target := of.limit / 100 * (100 - evictedPercent)
-	share := sort.Search(target, func(share int) bool {
-		total := 0
-		for author, bytes := range used {
-			total += min(bytes, max(share+1, of.minimum(author)))
-		}
-		return total > target
-	})
-	evicted := map[*Entry]bool{}
-	excess := of.used - target
-	for _, e := range slices.SortedStableFunc(slices.Values(arrivals), func(a, b *Entry) int { return cmp.Compare(a.LocalTime, b.LocalTime) }) {
-		if author := e.archiveAuthor(); excess > 0 && used[author] > max(share, of.minimum(author)) {
-			evicted[e] = true
-			used[author] -= e.Size()
-			excess -= e.Size()
+	return entries
+}
+
+// toEvict returns the entries that retention.Evict selects.
+func toEvict(arrivals []*Entry, limit int, size func(*Entry) int) (evicted []*Entry) {
+	uses := make([]retention.Use, len(arrivals))
+	for i, e := range arrivals {
+		uses[i] = retention.Use{Author: e.QuotaKey(), Size: size(e), Written: e.LocalTime}
+		if e.Outgoing && e.From.Guest == "" {
+			uses[i].Author = retention.Host
 		}
 	}
-	for _, e := range slices.Backward(arrivals) {
-		if excess > 0 && !evicted[e] && e.archiveAuthor() != hostAuthor {
-			evicted[e] = true
-			excess -= e.Size()
-		}
+	for _, i := range retention.Evict(uses, limit) {
+		evicted = append(evicted, arrivals[i])
 	}
 	return evicted
 }
 
-// hostAuthor is the archiveAuthor of what the host has written. No peer or guest can claim it.
-const hostAuthor = "host"
-
-// archiveAuthor identifies whose share of an allowance an entry uses.
-func (e *Entry) archiveAuthor() string {
-	if e.Outgoing && e.From.Guest == "" {
-		return hostAuthor
-	}
-	return e.QuotaKey()
-}
-
-// minimum returns the bytes that an author may use without losing their oldest entries.
-func (of *allowance) minimum(author string) int {
-	if author == hostAuthor {
-		return of.limit / 2
-	}
-	return of.limit / 16
-}
-
 // warnOfQuota warns a user who keeps older messages before the limits of a room evict recent ones.
 func (h *Store) warnOfQuota(e *Entry) {
-	if h.keep.Keep <= retention || !e.IsShared() || e.IsDeletion() {
+	if !h.Archives() || !e.IsShared() || e.IsDeletion() {
 		return
 	}
 	r := h.Room(e.Room)
 	if len(r.entries) > MaxRoomMessages/100*warningPercent || r.bytes > MaxRoomBytes/100*warningPercent {
 		h.noticeOnce(e.Room, "The last %d days of history in %s are more than %d%% full. Beyond the limit, each new message replaces its author's oldest recent one.",
-			Days, roomTitle(e.Room), warningPercent)
+			retention.Days, roomTitle(e.Room), warningPercent)
 	}
 	q := r.quotas[e.QuotaKey()]
 	if len(q.entries) > PerPerson/100*warningPercent || q.bytes > maxPersonBytes/100*warningPercent {
 		h.noticeOnce(e.Room+e.QuotaKey(), "%s is close to the per-person limit of %d messages or %s within %d days in %s. Beyond it, their oldest recent messages are deleted.",
-			model.QuoteName(e.Name), PerPerson, usertext.Size(maxPersonBytes), Days, roomTitle(e.Room))
+			model.QuoteName(e.Name), PerPerson, usertext.Size(maxPersonBytes), retention.Days, roomTitle(e.Room))
 	}
 }

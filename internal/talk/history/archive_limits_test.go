@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/talk/model"
+	"github.com/zyremesh/go-zyre/internal/talk/retention"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
@@ -21,7 +22,7 @@ func TestNoFloodEvictsWhatOthersWroteEarlier(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := newFixture(t)
-			f.setKeep(Forever)
+			f.setKeep(retention.Forever)
 			f.archive.messages.limit = 100_000
 			const kept = 8
 			for range kept {
@@ -81,7 +82,7 @@ func TestAChatThatStoresNothingReleasesEvictedNotes(t *testing.T) {
 
 func TestANearlyFullRoomWarnsThoseWhoKeepMessages(t *testing.T) {
 	f := newFixture(t)
-	f.setKeep(Forever)
+	f.setKeep(retention.Forever)
 	f.Room(firstRoom).bytes = MaxRoomBytes / 100 * warningPercent
 	f.say(firstRoom, "one more")
 	check.Equal(t, "warns", len(f.notices) == 1 && strings.Contains(f.notices[0], "more than 80% full"), true)
@@ -89,7 +90,7 @@ func TestANearlyFullRoomWarnsThoseWhoKeepMessages(t *testing.T) {
 
 func TestEvictingOlderMessagesSparesNotes(t *testing.T) {
 	f := newFixture(t)
-	f.setKeep(Forever)
+	f.setKeep(retention.Forever)
 	f.archive.messages.limit = 50_000
 	const count = 7
 	for range count {
@@ -104,7 +105,7 @@ func TestEvictingOlderMessagesSparesNotes(t *testing.T) {
 
 func TestAFullArchiveWarnsAndThenEvictsTheFlooder(t *testing.T) {
 	f := newFixture(t)
-	f.setKeep(Forever)
+	f.setKeep(retention.Forever)
 	f.archive.messages.limit = 100_000
 	f.say(firstRoom, "mine")
 	flood := func(count int) {

@@ -5,6 +5,7 @@ type Effects struct {
 	Notices []Notice
 	Changed []string // rooms that seats must read again
 	Dropped []*Entry // expired or evicted entries, whose attachments and letters must be erased too
+	Overdue []*Entry // whispers whose delivery must now fail, because it was never confirmed
 }
 
 // A Notice is a message for the user, as the arguments of fmt.Sprintf.

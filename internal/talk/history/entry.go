@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/talk/model"
+	"github.com/zyremesh/go-zyre/internal/talk/retention"
 )
 
 // An Entry is a record together with what this chat knows about it. It is stored in the history file.
@@ -30,12 +31,19 @@ type Entry struct {
 	Matched bool `json:"matched,omitempty"`
 	// Unreceived means that the host wrote it to a room, and that nobody else has it yet.
 	Unreceived bool `json:"unreceived,omitempty"`
+	// ArrivedAt is like LocalTime for the arrival of a deletion, which its author cannot backdate.
+	ArrivedAt int64 `json:"arrived,omitempty"`
+	KeptFile
 
 	// These fields are only used for whispers.
 	Receiver model.Who   `json:"receiver,omitzero"`
 	State    model.State `json:"state,omitempty"`
 	Reason   string      `json:"reason,omitempty"`
 	Letter   string      `json:"letter,omitempty"` // the key of the letter that carries it
+	// FailedAt is like LocalTime for the failure of an outgoing whisper, or of another copy of it.
+	FailedAt int64 `json:"failed,omitempty"`
+	// Disowned means that the last guest who could read it was removed.
+	Disowned bool `json:"disowned,omitempty"`
 	// OwesReceipt means that the sender was told Held, and has not been told the final state yet.
 	OwesReceipt bool `json:"owes_receipt,omitempty"`
 	// In a private conversation, With lists the participants, and FirstID is the ID that seats see.
@@ -63,6 +71,17 @@ type FileDelivery struct {
 
 	IsCorrupt bool `json:"-"` // the sender's file did not match its digest, so it is not downloaded automatically again
 	IsOpened  bool `json:"-"` // the recipient has opened the file in this run
+}
+
+// A KeptFile is the part of an entry that tracks an attachment which the chat may have to keep.
+type KeptFile struct {
+	// Unopened means that another chat has sent the file, and that the host has not opened it. It is cleared when a
+	// whispered file is downloaded within its own budget.
+	Unopened bool `json:"unopened,omitempty"`
+	// NotKept means that the file is not stored, and will not be downloaded automatically.
+	NotKept bool `json:"not_kept,omitempty"`
+
+	FetchRound int `json:"-"` // the round in which an automatic download last failed
 }
 
 // IsArchived reports whether the entry has moved from its room to the archive.
@@ -116,7 +135,7 @@ func (e *Entry) ShownTime() time.Time {
 	claimed := time.UnixMilli(e.Time)
 	own := time.UnixMilli(e.LocalTime)
 	late := own.Sub(claimed)
-	mayHaveWaited := e.Room == model.Whispers && late > 0 && late < retention
+	mayHaveWaited := e.Room == model.Whispers && late > 0 && late < retention.Window
 	if late.Abs() < ClockTolerance || mayHaveWaited {
 		return claimed
 	}

@@ -16,6 +16,7 @@ import (
 func (h *Store) MatchDeletion(deletion *Entry) *Entry {
 	r := h.Room(deletion.Room)
 	deletion.Unread = false
+	deletion.ArrivedAt = h.now().UnixMilli()
 	// The time of the room advances from its last entry, so an old order with the current time would set it back.
 	if n := len(r.entries); n > 0 && deletion.SortKey >= r.entries[n-1].SortKey {
 		last := r.entries[n-1]

@@ -1,33 +1,15 @@
 package history
 
 import (
-	"crypto/ed25519"
-	"math"
-	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/clock"
-	"github.com/zyremesh/go-zyre/internal/talk/model"
+	"github.com/zyremesh/go-zyre/internal/talk/retention"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
-// Values of the keep setting.
-const (
-	DefaultKeep               = retention
-	Forever     time.Duration = math.MaxInt64
-)
-
-const (
-	// clockGrace is how long expiry waits after the clock has skipped more than maxPause. That cannot be told
-	// from a chat that was not running, and a wrong clock must not erase what nobody else stores.
-	clockGrace = 24 * time.Hour
-	// unsetClock is an Entry.LocalTime in 1990. Earlier ones come from a machine that did not know the date.
-	unsetClock = 20 * yearLength / 1000
-
-	// A room's deletions outlast its messages, so that they reach the archive of a chat that was offline for months.
-	deletionLifetime = 365 * 24 * time.Hour
-	maxOldDeletions  = 5000 // per room
-)
+// clockGrace is how long expiry waits after the clock has skipped more than maxPause. That cannot be told
+// from a chat that was not running, and a wrong clock must not erase what nobody else stores.
+const clockGrace = 24 * time.Hour
 
 // A keepSetting is how long a chat stores messages, and the state of the clock that measures it.
 type keepSetting struct {
@@ -37,14 +19,16 @@ type keepSetting struct {
 	Skipped int64         `json:"skipped,omitempty"` // when the clock was first seen far beyond Trusted
 }
 
-func defaultKeepSetting() keepSetting { return keepSetting{Version: archiveVersion, Keep: DefaultKeep} }
+func defaultKeepSetting() keepSetting {
+	return keepSetting{Version: archiveVersion, Keep: retention.Window}
+}
 
 // lostKeep stands in for a setting that is lost. It differs from every choice, so that the next one is saved.
-var lostKeep = keepSetting{Keep: Forever}
+var lostKeep = keepSetting{Keep: retention.Forever}
 
 // observe takes a reading of the clock, and returns the time by which messages expire.
 func (k *keepSetting) observe(now time.Time) time.Time {
-	if k.Keep == DefaultKeep || k.Keep == Forever {
+	if k.Keep == retention.Window || k.Keep == retention.Forever {
 		return now
 	}
 	clock := now.UnixMilli()
@@ -65,7 +49,7 @@ func (k *keepSetting) observe(now time.Time) time.Time {
 func KeepText(keep time.Duration) string {
 	const day = 24 * time.Hour
 	switch {
-	case keep == Forever:
+	case keep == retention.Forever:
 		return "forever"
 	case keep%day == 0:
 		return usertext.Count(int(keep/day), "day")
@@ -76,14 +60,6 @@ func KeepText(keep time.Duration) string {
 	}
 	return keep.String()
 }
-
-// Readers describes who can still read the store. What nobody can read does not stay as long.
-type Readers struct {
-	Rooms  []string // the rooms that the chat is in
-	Guests []string // the IDs of the guests who have a seat
-}
-
-func (r Readers) hasSeat(guest string) bool { return guest == "" || slices.Contains(r.Guests, guest) }
 
 // Keep returns how long messages other than notes are stored.
 func (h *Store) Keep() time.Duration { return h.keep.Keep }
@@ -104,154 +80,17 @@ func (h *Store) SetKeep(keep time.Duration, readers Readers) Effects {
 	return h.takeEffects()
 }
 
-// Expiring returns the number of messages that a setting would delete now.
-func (h *Store) Expiring(keep time.Duration, readers Readers) (count int) {
-	rule := keepRule{h, readers, keep, h.now()}
-	countIfLost := func(e *Entry) {
-		isExtraCopy := e.Outgoing && e.To != e.FirstRecipient()
-		isMessage := !e.IsDeletion() && !isExtraCopy && h.Room(e.Room).plain.isShown(e)
-		if isMessage && !rule.archives(e) {
-			count++
-		}
-	}
-	for name := range h.rooms {
-		for _, e := range rule.ending(name) {
-			countIfLost(e)
-		}
-	}
-	for e := range h.archive.all() {
-		countIfLost(e)
-	}
-	return count
+// Policy returns the policy of the present setting.
+func (h *Store) Policy() retention.Policy {
+	now := h.now()
+	return retention.Policy{Keep: h.keep.Keep, Now: now, Trusted: h.keep.observe(now)}
 }
 
-// A keepRule decides which messages a setting keeps.
-type keepRule struct {
-	store   *Store
-	readers Readers
-	keep    time.Duration
-	now     time.Time // see keepSetting.observe
-}
+// Archives reports whether the setting keeps messages longer than chats exchange them.
+func (h *Store) Archives() bool { return retention.Policy{Keep: h.keep.Keep}.Archives() }
 
-// currentRule returns the rule of the chat's setting.
-func (h *Store) currentRule(readers Readers) keepRule {
-	return keepRule{h, readers, h.keep.Keep, h.keep.observe(h.now())}
-}
-
-// isTooOld reports whether an entry is older than the setting allows.
-func (k keepRule) isTooOld(e *Entry) bool {
-	if k.keep == Forever || e.IsNote() {
-		return false
-	}
-	if e.LocalTime < unsetClock && k.store.Room(e.Room).NextOrder(k.now)-e.SortKey <= k.keep.Microseconds() {
-		return false
-	}
-	return k.now.UnixMilli()-e.LocalTime > k.keep.Milliseconds()
-}
-
-// archives reports whether an entry belongs in the archive.
-func (k keepRule) archives(e *Entry) bool {
-	if !e.IsShared() || e.IsDeletion() || e.State == model.Waiting {
-		return false
-	}
-	hasAuthor := e.Outgoing && k.readers.hasSeat(e.From.Guest)
-	hasReceiver := e.Incoming && k.readers.hasSeat(e.To.Guest)
-	if e.Room == model.Whispers && !hasAuthor && !hasReceiver {
-		return false // only a former guest could read it
-	}
-	return e.IsNote() || (k.keep > retention && !k.isTooOld(e))
-}
-
-// endsEarly reports whether a setting below the default ends an entry before its room does.
-func (k keepRule) endsEarly(e *Entry) bool {
-	isInTransit := e.State == model.Held || e.OwesReceipt || e.FilePending
-	return k.keep < retention && !e.IsDeletion() && !isInTransit && k.isTooOld(e)
-}
-
-// ending returns the entries that must leave the recent history of a room, oldest first.
-func (k keepRule) ending(name string) (ending []*Entry) {
-	r := k.store.Room(name)
-	now := k.store.now()
-	isLeft := name != model.Whispers && !slices.Contains(k.readers.Rooms, name)
-	oldDeletions := 0
-	for _, e := range slices.Backward(r.entries) {
-		// The logical clock of a room stops when the chat leaves it, so only the local clock applies there.
-		isAbandoned := isLeft && now.UnixMilli()-e.LocalTime > retention.Milliseconds()
-		switch {
-		case e.State == model.Waiting:
-		case !isAbandoned && !r.hasExpired(e, now) && !k.endsEarly(e):
-		case !isLeft && e.isLastingDeletion(now) && oldDeletions < maxOldDeletions:
-			oldDeletions++
-		default:
-			ending = append(ending, e)
-		}
-	}
-	slices.Reverse(ending)
-	return ending
-}
-
-// isLastingDeletion reports whether an entry is a room's deletion that is within deletionLifetime.
-func (e *Entry) isLastingDeletion(now time.Time) bool {
-	return e.IsDeletion() && e.Room != model.Whispers && now.UnixMilli()-e.LocalTime <= deletionLifetime.Milliseconds()
-}
-
-// CleanUp archives or drops the messages whose time is up, and enforces the limits of the archive.
-func (h *Store) CleanUp(readers Readers) Effects {
-	if h.expire(readers) && h.files != nil {
-		h.files.rewrite = true // appending would leave the expired texts on disk
-	}
-	h.limitArchive()
-	clock.Wake(h.saveDue)
-	return h.takeEffects()
-}
-
-// expire archives or drops the messages that have left the recent history, and reports whether there were any.
-// It also drops archived messages that the setting no longer keeps.
-func (h *Store) expire(readers Readers) (changed bool) {
-	rule := h.currentRule(readers)
-	if h.keep.Skipped != 0 {
-		h.noticeSkippedClock(readers)
-	}
-	h.dropArchived(func(e *Entry) bool { return !rule.archives(e) })
-	for name, r := range h.rooms {
-		ending := rule.ending(name)
-		if len(ending) > 0 {
-			changed = true
-			h.retire(r, ending, rule)
-			h.effects.Changed = append(h.effects.Changed, name)
-		}
-		if len(r.entries) == 0 && !slices.Contains(readers.Rooms, name) {
-			delete(h.rooms, name)
-		}
-	}
-	h.copyToArchive(rule)
-	return changed
-}
-
-// retire moves entries of a room to the archive, or drops those that the rule does not keep.
-func (h *Store) retire(r *Room, ending []*Entry, rule keepRule) {
-	if last := r.entries[len(r.entries)-1]; last == ending[len(ending)-1] && last.SortKey > r.peerTime.order {
-		r.peerTime = last.sample() // the time of the room must not go back
-	}
-	var kept []*Entry
-	for _, e := range ending {
-		// A forgery would use up the share of the key that it names, and so evict that author's messages.
-		isKept := rule.archives(e) && !r.isForged(e)
-		r.drop(e)
-		if isKept {
-			kept = append(kept, e)
-			continue
-		}
-		e.leaveSegment()
-		h.effects.Dropped = append(h.effects.Dropped, e)
-	}
-	h.archive.add(kept)
-}
-
-// isForged reports whether an entry of the room has a signature that is unchecked and wrong.
-func (r *Room) isForged(e *Entry) bool {
-	return r.quotas[e.QuotaKey()].unverified[e] && !ed25519.Verify(e.Signer, e.ID[:], e.Signature)
-}
+// UsesArchive reports whether the store keeps older messages, or has notes to keep.
+func (h *Store) UsesArchive() bool { return h.Archives() || len(h.archive.segments) > 0 }
 
 func (h *Store) noticeSkippedClock(readers Readers) {
 	if count := h.Expiring(h.keep.Keep, readers); count > 0 {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/talk/model"
+	"github.com/zyremesh/go-zyre/internal/talk/retention"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
@@ -16,7 +17,7 @@ func TestExpiry(t *testing.T) {
 	}
 	f.receive(f.whisperRecord("held"), 0).State = model.Held
 	f.receive(f.whisperRecord("waiting"), 0).State = model.Waiting
-	f.advance(retention)
+	f.advance(retention.Window)
 	check.Equal(t, "expired at the limit", f.expire(f.readers), false)
 	f.advance(time.Millisecond)
 	check.Equal(t, "expired", f.expire(f.readers), true)

@@ -5,17 +5,14 @@ import (
 	"crypto/ed25519"
 	"crypto/sha256"
 	"slices"
-	"time"
 
 	"github.com/zyremesh/go-zyre/internal/talk/model"
 )
 
 // Limits of a room's history. Each author has a quota, so a flood displaces only the flooder's messages.
 const (
-	Days      = 30     // how long chats exchange a message
-	PerPerson = 10_000 // messages per author
+	PerPerson = 10_000 // messages per author, and as many deletions
 
-	retention       = Days * 24 * time.Hour
 	maxPersonBytes  = 16 << 20
 	MaxRoomMessages = 50_000
 	MaxRoomBytes    = 64 << 20

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/talk/model"
+	"github.com/zyremesh/go-zyre/internal/talk/retention"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -100,7 +101,13 @@ func TestAForgedOrderExpiresNoMessages(t *testing.T) {
 	far := longEntry("bob", nil, 0)
 	far.SortKey = model.MaxOrder
 	r.add(far)
-	if r.hasExpired(e, now.Add(retention)) || !r.hasExpired(e, now.Add(retention+time.Second)) || r.NextOrder(now) != model.MaxOrder {
+	h := New(func() time.Time { return now }, nil)
+	h.rooms[e.Room] = r
+	fateAfter := func(d time.Duration) retention.Fate {
+		p := retention.Policy{Keep: retention.Window, Now: now.Add(d)}
+		return p.Fate(h.Item(e, p, Readers{Rooms: []string{e.Room}}))
+	}
+	if fateAfter(retention.Window) != retention.Stay || fateAfter(retention.Window+time.Second) != retention.Erase || r.NextOrder(now) != model.MaxOrder {
 		t.Error("the order has changed the life of a message, or is out of range")
 	}
 }

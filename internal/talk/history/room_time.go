@@ -140,13 +140,3 @@ func (r *Room) LearnTime(order int64, now time.Time) {
 		r.peerTime = timeSample{order, now.UnixMilli()}
 	}
 }
-
-// hasExpired reports whether an entry is past retention by both the local clock and the time of the room.
-// Requiring both means that neither a wrong clock nor a peer's false Order deletes it early.
-func (r *Room) hasExpired(e *Entry, now time.Time) bool {
-	if len(r.entries) == 0 {
-		return false
-	}
-	behind := r.entries[len(r.entries)-1].SortKey - e.SortKey
-	return behind > retention.Microseconds() && now.UnixMilli()-e.LocalTime > retention.Milliseconds()
-}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/talk/model"
+	"github.com/zyremesh/go-zyre/internal/talk/retention"
 )
 
 // A Store contains all messages of a chat.
@@ -20,12 +21,17 @@ type Store struct {
 	files      *files  // nil if the messages are only in memory
 	lastSerial int     // see Entry.serial
 	effects    Effects // those of the running call
+
+	maxOldDeletions int // per room
 }
 
 // New returns an empty store that is only in memory until Load. now is the wall clock. saveDue gets a value,
 // without blocking, when TakeChanges has something to return.
 func New(now func() time.Time, saveDue chan<- struct{}) *Store {
-	return &Store{now: now, saveDue: saveDue, rooms: map[string]*Room{}, archive: newArchive(), keep: defaultKeepSetting()}
+	return &Store{
+		now: now, saveDue: saveDue, rooms: map[string]*Room{}, archive: newArchive(), keep: defaultKeepSetting(),
+		maxOldDeletions: retention.MaxOldDeletions,
+	}
 }
 
 // Room returns a room, and creates it if necessary.
@@ -72,6 +78,11 @@ func (h *Store) Add(e *Entry) (isKept bool, _ Effects) {
 		}
 	}
 	dropped = h.rescueNotes(dropped)
+	for _, old := range dropped {
+		if old.Unopened { // its file would otherwise stay for an hour, outside any budget
+			h.effects.Dropped = append(h.effects.Dropped, old)
+		}
+	}
 	switch {
 	case len(dropped) == 0:
 	case wasOverfull:
@@ -107,8 +118,12 @@ func roomTitle(name string) string {
 	return name
 }
 
-// Update schedules a new or changed entry to be written to the history file.
+// Update schedules a new or changed entry to be written to the history file, or to the archive.
 func (h *Store) Update(e *Entry) {
+	if e.isArchived && e.segment != nil {
+		e.segment.isDirty = true
+		clock.Wake(h.saveDue)
+	}
 	if e.IsShared() && h.Room(e.Room).byID[e.ID] == e {
 		h.appendJournal(journalRecord{Entry: e.forJournal()})
 	}

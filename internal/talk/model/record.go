@@ -130,11 +130,13 @@ func (r *Record) Size() int {
 }
 
 // QuotaKey identifies the quota that the record counts against. Ephemeral records have separate quotas, so
-// that they cannot displace stored ones.
+// that they cannot displace stored ones. So do deletions, which must outlast any number of messages.
 func (r *Record) QuotaKey() string {
 	kind := "kept "
 	if r.Ephemeral {
 		kind = "fleeting "
+	} else if r.IsDeletion() {
+		kind = "deleted "
 	}
 	switch {
 	case len(r.Signer) > 0:

@@ -12,8 +12,8 @@ type Rank int
 // The ranks of files.
 const (
 	Cached     Rank = iota // a copy that can be downloaded again; a lack of disk space evicts only these
-	Fetched                // downloaded automatically, because its message is kept
-	Downloaded             // downloaded on request, and its message is kept
+	Fetched                // its message is kept, but the host has not opened it: see FileBudget
+	Downloaded             // its message is kept, and the host has opened it
 	OnlyCopy               // sent by a guest, or whispered and not opened yet
 	HostsOwn
 )
@@ -23,17 +23,19 @@ type Attachment struct {
 	IsHosts    bool // the host has sent it
 	IsGuests   bool // a guest of this chat has sent it
 	IsUnopened bool // it was whispered to this chat, and its recipient has not opened it
-	IsFetched  bool // it was downloaded within a FileBudget, and the host has not opened it
+	IsFetched  bool // it counts towards the FileBudget, because the host has not opened it
+
+	IsEphemeral bool // see Item
 }
 
-// Rank returns the rank of an item's attachment.
-func (p Policy) Rank(it Item, a Attachment) Rank {
+// Rank returns the rank of an attachment.
+func (p Policy) Rank(a Attachment) Rank {
 	switch {
 	case a.IsHosts:
 		return HostsOwn
 	case a.IsGuests, a.IsUnopened:
 		return OnlyCopy
-	case !p.Archives() || it.IsEphemeral:
+	case !p.Archives() || a.IsEphemeral:
 		return Cached
 	case a.IsFetched:
 		return Fetched
@@ -41,27 +43,25 @@ func (p Policy) Rank(it Item, a Attachment) Rank {
 	return Downloaded
 }
 
-// A FileBudget limits the attachments that a chat downloads automatically. Anybody can invent authors, so it has
-// a total as well as a quota per author.
+// A FileBudget limits the files of rank Fetched. Anybody can invent authors, so it has a total as well as a quota
+// per author. The zero value is an unused budget.
 type FileBudget struct {
-	space    int64
 	total    int64
 	byAuthor map[string]int64
 }
 
-// NewFileBudget returns a budget that uses at most half of space, which is the number of bytes that the store
-// may hold.
-func NewFileBudget(space int64) *FileBudget {
-	return &FileBudget{space: space, byAuthor: map[string]int64{}}
+// Fits reports whether a further file may be downloaded. The total is limited to half of capacity, which is the
+// number of bytes that the store may hold, and to what then remains of the spare bytes on the disk.
+func (b *FileBudget) Fits(author string, size, capacity, spare int64) bool {
+	isWithinQuota := size <= MaxFetchedFile && b.byAuthor[author]+size <= MaxFetchedPerAuthor
+	return isWithinQuota && b.total+size <= min(capacity/2, spare-size)
 }
 
-// Fits reports whether a further file may be downloaded.
-func (b *FileBudget) Fits(author string, size int64) bool {
-	return size <= MaxFetchedFile && b.byAuthor[author]+size <= MaxFetchedPerAuthor && b.total+size <= b.space/2
-}
-
-// Charge counts a file that is stored, or is about to be.
+// Charge counts a file that uses space.
 func (b *FileBudget) Charge(author string, size int64) {
+	if b.byAuthor == nil {
+		b.byAuthor = map[string]int64{}
+	}
 	b.byAuthor[author] += size
 	b.total += size
 }

@@ -101,22 +101,24 @@ func TestEvict(t *testing.T) {
 }
 
 func TestFileBudget(t *testing.T) {
-	b := NewFileBudget(3 * MaxFetchedPerAuthor)
-	check.Equal(t, "the largest file", b.Fits("bob", MaxFetchedFile), true)
-	check.Equal(t, "a larger one", b.Fits("bob", MaxFetchedFile+1), false)
-	b.Charge("bob", MaxFetchedPerAuthor-1)
-	check.Equal(t, "the author's last byte", b.Fits("bob", 1), true)
-	check.Equal(t, "beyond the author's quota", b.Fits("bob", 2), false)
-	b.Charge("eve", MaxFetchedPerAuthor/2)
-	check.Equal(t, "the last byte", b.Fits("dan", 1), true)
-	check.Equal(t, "beyond the total", b.Fits("dan", 2), false)
+	const quota, plenty = MaxFetchedPerAuthor, 1 << 50
+	var b FileBudget
+	check.Equal(t, "the largest file", b.Fits("bob", MaxFetchedFile, plenty, plenty), true)
+	check.Equal(t, "a larger one", b.Fits("bob", MaxFetchedFile+1, plenty, plenty), false)
+	b.Charge("bob", quota-1)
+	check.Equal(t, "the author's last byte", b.Fits("bob", 1, plenty, plenty), true)
+	check.Equal(t, "beyond the author's quota", b.Fits("bob", 2, plenty, plenty), false)
+	check.Equal(t, "half of the store", b.Fits("dan", 1, 2*quota, plenty), true)
+	check.Equal(t, "more of the store", b.Fits("dan", 2, 2*quota, plenty), false)
+	check.Equal(t, "half of the disk", b.Fits("dan", 1, plenty, quota+1), true)
+	check.Equal(t, "more of the disk", b.Fits("dan", 1, plenty, quota), false)
 }
 
 func TestAutomaticDownloadsAreEvictedBeforeTheUsersData(t *testing.T) {
 	p := keeping(Forever)
-	fetched := p.Rank(Item{}, Attachment{IsFetched: true})
+	fetched := p.Rank(Attachment{IsFetched: true})
 	for _, a := range []Attachment{{}, {IsUnopened: true}, {IsGuests: true}, {IsHosts: true}} {
-		check.Equal(t, fmt.Sprintf("before %+v", a), fetched < p.Rank(Item{}, a), true)
+		check.Equal(t, fmt.Sprintf("before %+v", a), fetched < p.Rank(a), true)
 	}
-	check.Equal(t, "without an archive", keeping(Window).Rank(Item{}, Attachment{IsFetched: true}), Cached)
+	check.Equal(t, "without an archive", keeping(Window).Rank(Attachment{IsFetched: true}), Cached)
 }

@@ -1,0 +1,202 @@
+package talk
+
+import (
+	"cmp"
+	"context"
+	"crypto/ed25519"
+	"errors"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/talk/attachments"
+	"github.com/zyremesh/go-zyre/internal/talk/retention"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
+)
+
+// The sender of a room's attachment may erase it after 30 days, so a chat that keeps its message for longer downloads
+// it meanwhile, within a retention.FileBudget. These downloads run one at a time, and evict nothing.
+
+// keptFilesTurn is how long one author's files are downloaded before it is the next author's turn. An incomplete
+// download resumes in the next turn.
+const keptFilesTurn = 30 * time.Second
+
+// expectKeptFile prepares a new message from another chat. Its file counts as Unopened even if it is stored already,
+// or reposting a file would take it out of the budget. The caller must hold mu.
+func (c *Chat) expectKeptFile(e *entry) {
+	e.Unopened = e.File != File{}
+	if !e.Unopened || !e.IsShared() || !c.history.Archives() {
+		return
+	}
+	if e.File.Size > retention.MaxFetchedFile {
+		c.markNotKept(e, true) // before the message is shown
+	}
+	c.keptFilesDue.raise()
+}
+
+// retryKeptFiles starts a new round, in which failed downloads are attempted again. The caller must hold mu.
+func (c *Chat) retryKeptFiles() {
+	if c.history.Archives() {
+		c.fetchRound++
+		c.keptFilesDue.raise()
+	}
+}
+
+// keepOpened makes an attachment that the host has opened one of the host's own downloads.
+func (c *Chat) keepOpened(id string) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	e := c.host.entry(id)
+	if e == nil {
+		return
+	}
+	if e.Unopened {
+		e.Unopened = false
+		c.history.Update(e)
+	}
+	c.markNotKept(e, false)
+}
+
+// markNotKept sets Message.NotKept. The caller must hold mu.
+func (c *Chat) markNotKept(e *entry, isNotKept bool) {
+	if e.NotKept == isNotKept {
+		return
+	}
+	e.NotKept = isNotKept
+	c.history.Update(e)
+	c.emit(Event{Kind: Merged, Room: e.Room})
+	if isNotKept {
+		c.noticeOnce("", "Some attachments are marked as not kept: download those that you need while somebody still has them. This chat "+
+			"automatically keeps a room's files of up to %s each and %s per author, if it has the space and gets them within %d days.",
+			usertext.Size(retention.MaxFetchedFile), usertext.Size(retention.MaxFetchedPerAuthor), retention.Days)
+	}
+}
+
+// keptFilesLoop downloads the attachments of kept messages, until the chat closes.
+func (c *Chat) keptFilesLoop() {
+	k := keeper{chat: c, authors: map[*entry]string{}}
+	for c.keptFilesDue.wait(c.ctx) {
+		for _, queue := range k.plan() {
+			k.fetchQueue(queue)
+		}
+		c.pause(retryDelay) // a flood of attachments must not cause one pass each
+	}
+}
+
+// A keeper is the state of keptFilesLoop.
+type keeper struct {
+	chat    *Chat
+	round   int
+	budget  retention.FileBudget
+	authors map[*entry]string // caches author
+}
+
+// forger is the author of all messages with a wrong signature.
+const forger = "forger"
+
+// author returns whose quota a message uses. A forgery must not use that of the key that it names.
+func (k *keeper) author(e *entry) string {
+	if k.authors[e] == "" {
+		k.authors[e] = e.QuotaKey()
+		if len(e.Signer) > 0 && !ed25519.Verify(e.Signer, e.ID[:], e.Signature) {
+			k.authors[e] = forger
+		}
+	}
+	return k.authors[e]
+}
+
+// plan charges the stored files to a new budget, and returns the messages whose files are missing, by their
+// claimed author.
+func (k *keeper) plan() map[string][]*entry {
+	contents := k.chat.files.Contents()
+	ranks := k.chat.fileRanks()
+	unopened, missing := k.survey(contents)
+	k.budget = retention.FileBudget{}
+	for _, e := range unopened {
+		if sum := e.File.SHA256; contents[sum].Bytes > 0 && ranks[sum] <= retention.Fetched {
+			k.budget.Charge(k.author(e), contents[sum].Bytes) // not the size that the message claims
+			delete(contents, sum)                             // each file counts once
+		}
+	}
+	queues := map[string][]*entry{}
+	for _, e := range missing {
+		queues[e.QuotaKey()] = append(queues[e.QuotaKey()], e)
+	}
+	return queues
+}
+
+// survey updates the marks that need no download. It returns the unopened attachments, and the missing ones that
+// this round has not attempted yet, in the order in which to attempt them.
+func (k *keeper) survey(contents map[string]attachments.Usage) (unopened, missing []*entry) {
+	c := k.chat
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	k.round = c.fetchRound
+	maps.DeleteFunc(k.authors, func(e *entry, _ string) bool { return !c.history.Holds(e) })
+	policy := c.history.Policy()
+	readers := c.readers()
+	for _, e := range c.history.Attachments() {
+		if e.Unopened {
+			unopened = append(unopened, e)
+		}
+		switch isStored := contents[e.File.SHA256].IsComplete; {
+		case !policy.Archives() || !policy.Keeps(c.history.Item(e, policy, readers)):
+		case isStored, e.IsArchived():
+			c.markNotKept(e, !isStored)
+		case !e.Outgoing && slices.Contains(c.joined, e.Room) && e.FetchRound != k.round:
+			missing = append(missing, e)
+		}
+	}
+	slices.SortFunc(missing, func(a, b *entry) int { return cmp.Or(cmp.Compare(a.FetchRound, b.FetchRound), a.Compare(b)) })
+	return unopened, missing
+}
+
+// fetchQueue downloads the files of one author for one turn.
+func (k *keeper) fetchQueue(queue []*entry) {
+	c := k.chat
+	ctx, cancel := context.WithTimeout(c.ctx, keptFilesTurn)
+	defer cancel()
+	for _, e := range queue {
+		err := k.fetch(ctx, e)
+		if ctx.Err() != nil {
+			c.keptFilesDue.raise()
+			return
+		}
+		isRefused := errors.Is(err, ErrNoSpace) || errors.Is(err, ErrTooLarge)
+		c.mu.Lock()
+		if c.history.Holds(e) {
+			c.markNotKept(e, isRefused)
+		}
+		e.FetchRound = k.round
+		c.mu.Unlock()
+		if err != nil && !isRefused {
+			c.pause(minSaveInterval) // each attempt asks everybody in the room
+		}
+	}
+}
+
+// fetch downloads one file. It returns ErrNoSpace if the budget does not allow that.
+func (k *keeper) fetch(ctx context.Context, e *entry) error {
+	c := k.chat
+	capacity, spare := c.files.Space()
+	if k.author(e) == forger || !k.budget.Fits(k.author(e), e.File.Size, capacity, spare) {
+		return ErrNoSpace
+	}
+	c.mu.Lock()
+	isWanted := c.history.Holds(e) && c.history.Archives()
+	if isWanted && !e.Unopened { // an earlier release has stored the message, or the file was evicted
+		e.Unopened = true
+		c.history.Update(e)
+	}
+	d := newDownload(c.host.view(e))
+	c.mu.Unlock()
+	if !isWanted {
+		return nil
+	}
+	d.IsPrefetch = true
+	_, err := c.ensureStored(ctx, d)
+	if err == nil || c.files.HasPart(&d.Download) {
+		k.budget.Charge(k.author(e), e.File.Size)
+	}
+	return err
+}

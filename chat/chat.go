@@ -38,7 +38,9 @@ type Options struct {
 	// in a temporary directory until it is shut down.
 	Dir string
 	// Keep is how long messages are stored. It is saved in Dir, and zero leaves the stored setting, which is
-	// 30 days at first. A shorter time deletes older messages immediately.
+	// 30 days at first. A shorter time deletes older messages immediately, and logs a warning with their number.
+	// With more than 30 days, the chat also downloads the attachments of its rooms, up to 64 MiB each and 1 GiB per
+	// author: see [File].
 	Keep time.Duration
 }
 

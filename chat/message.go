@@ -30,6 +30,9 @@ type File struct {
 	// sender chose it, so take care not to overwrite an existing file.
 	Name string
 	Size int64 // bytes
+	// NotKept means that Options.Keep stores the message beyond 30 days, but that the chat has not stored the file
+	// and will not download it automatically. Fetch keeps it, as long as somebody who is online still has it.
+	NotKept bool
 }
 
 // Delivery is the state of a private message. With several recipients, it is the least advanced of theirs.
@@ -130,7 +133,7 @@ func (c *Chat) messageOf(m talk.Message, online map[talk.Address]bool) Message {
 		out.From.Member = "" // a linked browser does not have the permissions of its host
 	}
 	if m.File != (talk.File{}) {
-		out.File = &File{Name: talk.SafePath(m.File.Name), Size: m.File.Size}
+		out.File = &File{Name: talk.SafePath(m.File.Name), Size: m.File.Size, NotKept: m.NotKept}
 	}
 	if m.Room == talk.Whispers {
 		out.Delivery = deliveryOf(m.State)

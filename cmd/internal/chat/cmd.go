@@ -80,6 +80,7 @@ type settings struct {
 	noHistory  bool
 	keepFlag   string
 	keep       time.Duration // reset once a chat has saved it
+	mayErase   bool          // the user has agreed that --keep deletes messages
 	maxUpload  string
 	limits     talk.Limits
 	web        web.Options
@@ -118,7 +119,7 @@ func NewCommand() *cobra.Command {
 		"`directory`; --state= stores nothing (default on a terminal or with --open: zyre/chat in your "+
 		"configuration directory)")
 	fs.BoolVar(&s.noHistory, "no-history", false, "store no history, and ask other chats not to store\nyour messages")
-	fs.StringVar(&s.keepFlag, "keep", "", "store messages for this `time`, such as 90d, or forever,\nand delete older ones; the chat saves this setting\n(30d at first)")
+	fs.StringVar(&s.keepFlag, "keep", "", "store messages for this `time`, such as 90d, or forever,\nand delete older ones, after asking on a terminal;\nthe chat saves this setting (30d at first)")
 	fs.BoolVar(&s.open, "open", false, "open the chat in your browser ($BROWSER); if a chat is\nalready running, open that one")
 	fs.BoolVar(&s.background, "background", false, "like --open, but open no window and read no input")
 	fs.StringVar(&s.autostart, "autostart", "", "turn starting this chat at login `on|off`, and exit")
@@ -180,6 +181,7 @@ func (s *settings) talkOptions(cmd *cobra.Command, security *zyre.Security) (opt
 	opt.Dir = s.state
 	opt.Files = s.limits
 	opt.Keep = s.keep
+	opt.AsksBeforeErasing = !s.mayErase && questionOutput(cmd) != nil
 	opt.AlwaysSign = isPerson || s.web.Address != ""
 	if isPerson {
 		opt.Dir = s.stateRoot(cmd)

@@ -1,10 +1,18 @@
 package chat
 
 import (
+	"bufio"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+
 	"github.com/spf13/cobra"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/chat/ui"
 	"github.com/zyremesh/go-zyre/cmd/internal/chat/web"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/talk"
 )
 
 // checkKeep parses --keep, and rejects it where it would have no effect.
@@ -26,4 +34,34 @@ func (s *settings) checkKeep(cmd *cobra.Command) (err error) {
 		return console.Usagef("--keep has no effect, because this chat stores nothing: pass --state DIR")
 	}
 	return nil
+}
+
+// questionOutput returns the terminal on which the user can be asked a question, or nil if nobody would answer.
+// The input of a login item is never a keyboard, because --background replaces it.
+func questionOutput(cmd *cobra.Command) io.Writer {
+	for _, w := range []io.Writer{cmd.ErrOrStderr(), cmd.OutOrStdout()} {
+		if ui.IsKeyboard(cmd.InOrStdin()) && console.IsTerminal(w) {
+			return w
+		}
+	}
+	return nil
+}
+
+// confirmKeep asks whether --keep may delete messages, and runs the chat if so. No screen may be open.
+func (s *settings) confirmKeep(cmd *cobra.Command, loss *talk.ShorterKeepError) error {
+	fmt.Fprintf(questionOutput(cmd), "Warning: %v. Notes never expire. Continue? [y/N] ", loss)
+	answer := make(chan string, 1)
+	go func() { // Nothing interrupts a read of standard input: it ends with the line, or with the process.
+		line, _ := bufio.NewReader(cmd.InOrStdin()).ReadString('\n') // the end of the input means no
+		answer <- strings.ToLower(strings.TrimSpace(line))
+	}()
+	select {
+	case text := <-answer:
+		s.mayErase = text == "y" || text == "yes"
+	case <-cmd.Context().Done():
+	}
+	if !s.mayErase {
+		return errors.New("--keep was not applied, and nothing was deleted")
+	}
+	return s.run(cmd)
 }

@@ -43,6 +43,9 @@ func (s *settings) launch(cmd *cobra.Command) error {
 		}
 	}
 	err := s.reopenOrRun(cmd)
+	if loss, ok := errors.AsType[*talk.ShorterKeepError](err); ok {
+		err = s.confirmKeep(cmd, loss)
+	}
 	if err == nil && s.keep != 0 {
 		return errors.New("--keep was not applied, because the chat is already running: change it in the window's Settings")
 	}

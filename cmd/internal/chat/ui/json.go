@@ -25,8 +25,9 @@ type jsonGuest struct {
 
 type jsonFile struct {
 	talk.File
-	Number int        `json:"number"` // for /get
-	Batch  talk.Batch `json:"batch,omitzero"`
+	Number  int        `json:"number"` // for /get
+	Batch   talk.Batch `json:"batch,omitzero"`
+	NotKept bool       `json:"not_kept,omitempty"`
 }
 
 type jsonDeleted struct {
@@ -100,7 +101,7 @@ func (j *jsonLines) print(kind string, m talk.Message, identity console.Identity
 		line.Member = m.From.Member
 	}
 	if n := j.style.Number(m); n > 0 {
-		line.File = &jsonFile{m.File, n, m.Batch}
+		line.File = &jsonFile{m.File, n, m.Batch, m.NotKept}
 	}
 	j.out.Object(line)
 }

@@ -170,6 +170,9 @@ func (s *Style) offer(m talk.Message) string {
 	case m.Room == talk.Whispers:
 		text += s.Alarm(" only to you")
 	}
+	if m.NotKept {
+		text += " (not kept)"
+	}
 	if IsCollapsed(m) {
 		first := s.Number(m) - m.Batch.Index
 		return fmt.Sprintf("%s: /get %d-%d", text, first, first+m.Batch.Count-1)

@@ -20,8 +20,9 @@ import (
 const (
 	tokenParameter = "token"
 	tokenFile      = "web-token"
-	// cookieAge is how long a browser keeps its secret after it has last loaded the page, in seconds.
-	cookieAge = 90 * 24 * 60 * 60
+	// cookieAge is how long a browser keeps its secret after it has last loaded the page, in seconds. A guest's
+	// notes depend on it, so it is the most that browsers allow.
+	cookieAge = 400 * 24 * 60 * 60
 )
 
 // randomText matches the results of rand.Text, which have at least 128 random bits.

@@ -124,8 +124,9 @@ func viewPresence(chat *talk.Chat, seat *talk.Seat) *presenceView {
 }
 
 type fileView struct {
-	Name string `json:"name"`
-	Size int64  `json:"size"`
+	Name    string `json:"name"`
+	Size    int64  `json:"size"`
+	NotKept bool   `json:"notKept,omitempty"`
 }
 
 type messageView struct {
@@ -164,7 +165,7 @@ func viewMessage(m talk.Message) messageView {
 		v.To = viewWho(m.To)
 	}
 	if m.File != (talk.File{}) {
-		v.File = fileView{Name: fileName(m.File), Size: m.File.Size}
+		v.File = fileView{Name: fileName(m.File), Size: m.File.Size, NotKept: m.NotKept}
 		v.Batch = batchView{ID: m.Batch.ID, Count: m.Batch.Count}
 	}
 	return v

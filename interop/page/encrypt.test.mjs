@@ -46,11 +46,12 @@ async function enter(page, text) {
 // reloads waits until an action has made a page load again.
 const reloads = (page, action) => Promise.all([page.waitForEvent("load"), action()]);
 
+// inspectBoth checks only the narrow screen unless it takes screenshots, because each check takes a while.
 async function inspectBoth(page, name) {
   for (const { viewport } of [phone, desktop]) {
     await page.setViewportSize(viewport);
     await page.locator("aside").waitFor({ state: viewport === phone.viewport ? "detached" : "attached" });
-    await inspect(page, `encrypt-${name}`);
+    if (viewport === phone.viewport || process.env.SCREENSHOTS) await inspect(page, `encrypt-${name}`);
   }
 }
 
@@ -93,7 +94,8 @@ test("the host creates a passphrase, which all tabs follow and no guest does", a
   passphrase = await page.locator(".passphrase").textContent();
   await inspectBoth(page, "created");
   await page.keyboard.press("Escape");
-  await shows(page, "--secret-file="); // where the earlier history is
+  await page.locator(".notices").getByText("--secret-file=").waitFor(); // how to open the earlier history
+  await inspectBoth(page, "notice");
   assert.equal(await row(page, "Anybody can read this").count(), 0);
   await isEncrypted(tab);
   await tab.close();

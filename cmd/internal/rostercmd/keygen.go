@@ -1,6 +1,7 @@
 package rostercmd
 
 import (
+	"crypto/rand"
 	"fmt"
 	"io"
 
@@ -78,7 +79,7 @@ type jsonKey struct {
 
 // writePassphrase writes a new passphrase to a new file, or to w if files is empty.
 func writePassphrase(w io.Writer, files []string) error {
-	text := []byte(textfile.NewPassphrase() + "\n")
+	text := []byte(textfile.NewPassphrase(rand.Text()) + "\n")
 	if len(files) == 0 {
 		_, err := w.Write(text)
 		return err

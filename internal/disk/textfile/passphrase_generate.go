@@ -2,7 +2,6 @@ package textfile
 
 import (
 	"bytes"
-	"crypto/rand"
 	"slices"
 	"strings"
 	"unicode"
@@ -16,11 +15,10 @@ const (
 	maxSlips = 2
 )
 
-// NewPassphrase returns a passphrase with 130 random bits, in groups that are easy to read aloud.
-func NewPassphrase() string { return inGroups(strings.ToLower(rand.Text())) }
-
-func inGroups(text string) string {
-	return string(bytes.Join(slices.Collect(slices.Chunk([]byte(text), groupLength)), []byte("-")))
+// NewPassphrase turns the result of crypto/rand.Text, which has 130 random bits, into groups that are easy to read aloud.
+func NewPassphrase(random string) string {
+	groups := slices.Collect(slices.Chunk([]byte(strings.ToLower(random)), groupLength))
+	return string(bytes.Join(groups, []byte("-")))
 }
 
 // LooksMistyped reports whether a passphrase resembles a result of NewPassphrase, but cannot be one. It does not
@@ -31,6 +29,6 @@ func LooksMistyped(passphrase string) bool {
 	whole := slices.DeleteFunc(groups, func(group string) bool { return len(group) != groupLength })
 	hasSimilarLength := len(text) >= generatedLength-maxSlips && len(text) <= generatedLength+maxSlips
 	isSimilar := hasSimilarLength && len(whole) >= generatedLength/groupLength-maxSlips
-	isExact := len(text) == generatedLength && strings.Trim(text, generatedAlphabet) == "" && passphrase == inGroups(text)
+	isExact := len(text) == generatedLength && strings.Trim(text, generatedAlphabet) == "" && passphrase == NewPassphrase(text)
 	return isSimilar && !isExact
 }

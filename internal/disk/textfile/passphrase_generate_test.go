@@ -1,10 +1,13 @@
 package textfile
 
-import "testing"
+import (
+	"crypto/rand"
+	"testing"
+)
 
 func TestLooksMistyped(t *testing.T) {
 	for text, want := range map[string]bool{
-		NewPassphrase():                        false,
+		NewPassphrase(rand.Text()):             false,
 		"k3vqa-7mzpd-xw2ne-hb6ty-rc4uf-j":      false,
 		"seven green ladders beside the river": false,
 		"correct horse battery staple":         false,

@@ -1,6 +1,7 @@
 package web
 
 import (
+	"crypto/rand"
 	"errors"
 	"net"
 	"net/http"
@@ -24,7 +25,7 @@ func (w *Window) showPassphrases(_ request, reply *frame) (err error) {
 }
 
 func (w *Window) createPassphrase(request, *frame) error {
-	return forHost(w.controls.SetPassphrase(textfile.NewPassphrase()))
+	return forHost(w.controls.SetPassphrase(textfile.NewPassphrase(rand.Text())))
 }
 
 // enterPassphrase switches to a passphrase, unless it has a warning that the host has not confirmed.

@@ -178,7 +178,8 @@ func (f *factory) cutPower(t *testing.T) {
 	for slices.ContainsFunc(f.sensors, isPending) {
 		time.Sleep(10 * time.Millisecond)
 		if time.Since(began) > time.Minute {
-			t.Fatalf("not all sensors have reached their step:\n%s", f.printed)
+			late := f.sensors[slices.IndexFunc(f.sensors, isPending)]
+			t.Fatalf("%s has not reached step %d:\n%s", late, late.cut, f.printed)
 		}
 		signed := f.signed(t)
 		for i, s := range f.sensors {

@@ -48,9 +48,9 @@ issues a new code, which replaces the old one.
 
 To keep the code that is in your images, use --extend. It also reopens a code
 that has expired or is used up, but not one that was revoked or replaced, and it
-cannot change the roles. --readmit lets one reflashed device rejoin under its old
-name, which you must remove first. That works only while the command is running,
-and any holder of the code could take the name, so check the key that it prints.`,
+cannot change the roles. --readmit lets one reflashed device rejoin under its
+old name, which you must remove first. That works only while the command runs.
+Any holder of the code could take the name, so check the key that it prints.`,
 		Example: `  zyre roster invite gw --role gateway
   zyre roster invite lamp --count 50 --for 48h --role sensor
   zyre roster invite lamp --extend --count 80 --for 48h

@@ -72,6 +72,9 @@ func (c *Chat) Join(room string) (*Conversation, error) {
 // Names are resolved among [Chat.People], as by the command /with: each is a name, a Person.ID, or the first
 // four or more digits of one. A name from a roster or keyring matches only its owner. With returns an error if a
 // name is unknown or ambiguous. It may block for a few seconds while it checks which namesakes are alive.
+//
+// A whole Person.ID means only that person: it never matches the guest of another host or, with Config.Security,
+// another key that uses the ID of their node.
 func (c *Chat) With(names ...string) (*Conversation, error) {
 	switch {
 	case c.core.IsClosed():
@@ -81,9 +84,8 @@ func (c *Chat) With(names ...string) (*Conversation, error) {
 	}
 	names = slices.Clone(names)
 	for i, name := range names {
-		node, guest, isGuest := strings.Cut(name, guestSeparator)
-		if _, err := zyre.ParseID(node); isGuest && err == nil {
-			names[i] = guest
+		if _, err := zyre.ParseID(strings.TrimSpace(name)); err == nil {
+			names[i] = strings.TrimSpace(name) + "/" // the ID of a host must not match a guest
 		}
 	}
 	c.awaitNewPeers()
@@ -133,7 +135,7 @@ func (v *Conversation) People() []Person {
 	known := v.chat.seat.People()
 	var people []Person
 	for _, who := range others {
-		isSame := func(p talk.Person) bool { return p.Address == who.Address && p.Member == who.Member }
+		isSame := func(p talk.Person) bool { return p.PersonID() == who.PersonID() && p.Member == who.Member }
 		if i := slices.IndexFunc(known, isSame); i >= 0 {
 			people = append(people, personOf(known[i].Who, known[i].Here))
 		} else {

@@ -68,7 +68,8 @@ func deliveryOf(state talk.State) Delivery {
 // A Person is a snapshot of a user of any chat, or of a program that exchanges plain text.
 type Person struct {
 	// ID distinguishes people with the same name, and can be passed to [Chat.With]. It survives restarts if
-	// their chat stores its identity.
+	// their chat stores its identity. Treat it as opaque: with Config.Security, it also names their key, unless
+	// Options.Dir records that, so two chats can have different IDs for one person. With accepts both.
 	ID   string
 	Name string // claimed, not authenticated
 	// Member is the authenticated name from a roster or keyring. It is empty without those, and for people in a
@@ -83,14 +84,9 @@ type Person struct {
 // are, and "Mia (guest of ann)" for a guest. Control characters are escaped, but HTML is not.
 func (p Person) String() string { return cmp.Or(p.label, talk.QuoteName(p.Name)) }
 
-// guestSeparator follows the node's ID in the ID of a guest. A node chooses the IDs of its guests, so those
-// alone could be copied by another node.
-const guestSeparator = "/"
-
 func personOf(w talk.Who, isOnline bool) Person {
-	p := Person{ID: w.Node.String(), Name: w.Name, Member: w.Member, Online: isOnline, label: w.String()}
+	p := Person{ID: w.PersonID(), Name: w.Name, Member: w.Member, Online: isOnline, label: w.String()}
 	if w.Guest != "" {
-		p.ID += guestSeparator + w.Guest
 		p.Member = "" // it is that of the host
 	}
 	return p

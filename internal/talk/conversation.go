@@ -41,7 +41,7 @@ func (v Conversation) ID() string {
 	case v.Party != nil:
 		return model.ConversationOfParty(v.Party.ID)
 	}
-	return model.ConversationWith(v.With.Address, v.With.Member)
+	return model.ConversationWith(v.With)
 }
 
 // Page returns the last n messages of a conversation that sort before end, oldest first. A nil end selects the

@@ -87,20 +87,20 @@ func (c *Chat) caller(call *service.Request) *peer {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if p := c.peers[call.Caller]; p != nil {
-		return &peer{Peer: &people.Peer{ID: p.ID}, rooms: maps.Clone(p.rooms)}
+		return &peer{Peer: &people.Peer{ID: p.ID, Key: call.CallerKey}, rooms: maps.Clone(p.rooms)}
 	}
 	return nil
 }
 
-// wasSentTo reports whether a peer is in the audience of an entry.
-func wasSentTo(e *entry, p *peer) bool {
+// wasSentTo reports whether a peer is in the audience of an entry. The caller must hold mu.
+func (c *Chat) wasSentTo(e *entry, p *peer) bool {
 	if e.Room != Whispers {
 		return p.rooms[e.Room]
 	}
 	if e.With != nil {
 		return slices.ContainsFunc(e.With, func(one participant) bool { return one.Node == p.ID && one.Key == p.Key })
 	}
-	return e.Outgoing && e.To.Node == p.ID && p.IsMember(e.Receiver.Member)
+	return e.Outgoing && e.To.Node == p.ID && c.people.Is(e.Receiver, p.Member, p.Key)
 }
 
 // mayFetch reports whether a stored file was sent to a peer. Anybody can write a message with any digest, so
@@ -114,7 +114,7 @@ func (c *Chat) mayFetch(p *peer, sum string) bool {
 	first := slices.IndexFunc(entries, func(e *entry) bool { return e.Room == Whispers })
 	grants := func(e *entry) bool {
 		isByOwner := first < 0 || (e.FromAuthor && e.From == entries[first].From && e.Member == entries[first].Member)
-		return wasSentTo(e, p) && (e.Outgoing || (isByOwner && !isOwn))
+		return c.wasSentTo(e, p) && (e.Outgoing || (isByOwner && !isOwn))
 	}
 	isOffered := func(o offer) bool { return o.Record.File.SHA256 == sum && p.rooms[o.Record.Room] }
 	return slices.ContainsFunc(entries, grants) || slices.ContainsFunc(c.offers, isOffered)
@@ -182,7 +182,7 @@ func (c *Chat) reportFetchedByPeer(request fileRequest, caller *peer) {
 		who = c.forDisplay(p.Who())
 	}
 	for _, e := range c.history.WithFile(request.SHA256) {
-		if !e.Outgoing || !wasSentTo(e, caller) {
+		if !e.Outgoing || !c.wasSentTo(e, caller) {
 			continue
 		}
 		c.reportFetched(e, who, request.Inbox)

@@ -93,8 +93,7 @@ func (c *Chat) Offers(ctx context.Context, from zyre.ID, room string, cursor int
 		}
 		next = o.Number
 		e := c.history.NewEntry(r, 0)
-		e.FromAuthor = true
-		e.Member = identity.Name
+		e.SetAuthor(Who{Member: identity.Name, KeyTag: c.people.KeyTag(from, identity.Key)})
 		messages = append(messages, c.host.view(e))
 	}
 	return messages, next, nil

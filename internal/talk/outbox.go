@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
@@ -45,6 +46,7 @@ func (c *Chat) postWhisper(ctx context.Context, e *entry, isPersistent bool) err
 	}
 	life := retention.Wait(e.Kind(), isPersistent)
 	c.postLetter(ctx, e, life)
+	defer c.saveCalls(e)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.addWhisper(e)
@@ -55,7 +57,7 @@ func (c *Chat) postWhisper(ctx context.Context, e *entry, isPersistent bool) err
 // postLetter marks a new entry as waiting, and stores a letter for it if the chat has a box.
 func (c *Chat) postLetter(ctx context.Context, e *entry, life time.Duration) {
 	e.State = Waiting
-	if !c.outbox.HasBox() {
+	if !c.outbox.HasBox() || c.needsCall(e) {
 		return
 	}
 	letter := letters.Letter{To: e.To.Node, Member: e.Receiver.Member, Service: c.serviceName, Body: c.envelopeOf(e)}
@@ -68,6 +70,19 @@ func (c *Chat) postLetter(ctx context.Context, e *entry, life time.Duration) {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		c.noticeOnce("box", "Cannot store a whisper: %v. It is sent anyway, but may be lost if you quit before it is delivered.", err)
+	}
+}
+
+// needsCall reports whether a whisper is for a key without a name. A letter would go to any key with the receiver's ID,
+// so only the history stores such a whisper. A chat without history has to use a letter anyway.
+func (c *Chat) needsCall(e *entry) bool {
+	return c.isEncrypted && e.Receiver.Member == "" && c.hasHistory()
+}
+
+// saveCalls flushes new whispers that have no letter, as posting one would have. The user is notified of a failure.
+func (c *Chat) saveCalls(entries ...*entry) {
+	if slices.ContainsFunc(entries, c.needsCall) {
+		_ = c.save()
 	}
 }
 
@@ -135,7 +150,7 @@ func (c *Chat) callUntilAnswered(d *outbox.Delivery, e *entry, life time.Duratio
 	isHere := func() bool {
 		p, ok := c.node.Peer(e.To.Node)
 		identity, _ := c.node.Identity(e.To.Node)
-		hasRightKey := e.Receiver.Member == "" || identity.Name == e.Receiver.Member
+		hasRightKey := c.is(e.Receiver, identity.Name, identity.Key)
 		if to, isParty := model.FindParticipant(e.With, e.To); isParty {
 			hasRightKey = identity.Key == to.Key
 		}

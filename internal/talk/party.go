@@ -88,23 +88,26 @@ func (c *Chat) identify(p participant) (_ Who, isKnown bool) {
 	}
 	switch {
 	case !isKnown:
-		return Who{Address: p.Address, Name: p.Name, Host: p.Host}, false
+		return Who{Address: p.Address, Name: p.Name, Host: p.Host, KeyTag: c.people.KeyTag(p.Node, p.Key)}, false
 	case p.Guest == "":
 		return host, true
 	}
-	return Who{Address: p.Address, Name: p.Name, Host: host.Name, Member: host.Member}, true
+	return host.GuestNamed(p.Guest, p.Name), true
 }
 
 // viewParty returns a private conversation as the seat sees it. The caller must hold mu.
 func (s *Seat) viewParty(all []participant) *Party {
 	party := &Party{ID: model.PartyID(all), all: all}
+	folded := map[Address]string{}
 	for _, p := range all {
 		if p.Address != s.address() {
 			who, _ := s.chat.identify(p)
-			party.Others = append(party.Others, s.chat.forDisplay(who))
+			who = s.chat.forDisplay(who)
+			folded[who.Address] = model.Fold(who.Name)
+			party.Others = append(party.Others, who)
 		}
 	}
-	slices.SortStableFunc(party.Others, func(a, b Who) int { return cmp.Compare(model.Fold(a.Name), model.Fold(b.Name)) })
+	slices.SortStableFunc(party.Others, func(a, b Who) int { return cmp.Compare(folded[a.Address], folded[b.Address]) })
 	return party
 }
 
@@ -210,6 +213,7 @@ func (s *Seat) whisperParty(ctx context.Context, all []participant, r record) (*
 			copies = append(copies, c.postCopy(ctx, *original, all, p, answered))
 		}
 	}
+	defer c.saveCalls(copies...)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, e := range copies {

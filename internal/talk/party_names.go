@@ -90,17 +90,19 @@ const maxListedParties = 4
 // the names of its participants, so a reserved name is compared by key.
 func (c *Chat) meantBy(name string) func(participant) bool {
 	owners, reserved := c.node.Owners(name)
+	id, isID := model.ParsePersonID(name)
+	folded := model.Fold(name)
 	return func(p participant) bool {
 		switch {
+		case isID:
+			return hasID(p.Address, name, id) && c.is(Who{Address: p.Address, KeyTag: id.KeyTag}, "", p.Key)
 		case reserved:
 			return p.Guest == "" && slices.ContainsFunc(owners, func(o zyre.Identity) bool { return o.Key == p.Key })
-		case isFullID(name):
-			return strings.EqualFold(p.ID(), name)
 		}
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		who, _ := c.identify(p)
-		return model.Fold(who.Name) == model.Fold(name)
+		return model.Fold(model.LimitName(who.Name)) == folded
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/internal/talk/people"
@@ -86,9 +87,11 @@ func (c *Chat) entered(ev *zyre.Event) *peer {
 	p.IsPersistent = p.isChat && hasFlag(ev.Headers, flagPersistent)
 	p.hasHistory = p.isChat && hasFlag(ev.Headers, flagHistory)
 	p.Flags = slices.DeleteFunc([]string{flagDelete, flagParties, flagGaps, flagClones}, func(flag string) bool { return !hasFlag(ev.Headers, flag) })
+	if c.isEncrypted {
+		p.Key, _ = curve.ParseKey(ev.Headers[zre.KeyHeader]) // the node has compared it with the authenticated key
+	}
 	// Another key may have taken over the ID while the event was queued.
-	if identity, ok := c.node.Identity(p.ID); ok && identity.Key.String() == ev.Headers[zre.KeyHeader] {
-		p.Key = identity.Key
+	if identity, ok := c.node.Identity(p.ID); ok && identity.Key == p.Key {
 		p.Member = identity.Name
 	}
 	c.people.Enter(p.Peer)

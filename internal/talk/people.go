@@ -107,23 +107,22 @@ func withGuests(list []Person, host Person, guests []people.Guest) []Person {
 // If several people have the name, Find blocks while it checks which of their nodes are alive.
 func (s *Seat) Find(name string) ([]Person, error) {
 	people := s.People()
+	if id, isID := model.ParsePersonID(name); isID {
+		return s.findID(people, name, id)
+	}
 	if owners, reserved := s.chat.node.Owners(name); reserved {
 		return findMember(people, name, owners)
 	}
 	digits := strings.NewReplacer("-", "", "{", "", "}", "").Replace(model.Fold(name))
-	isName := !isFullID(name)
 	isCalled := func(p Person) bool {
 		hasNodeName := name != "" && model.Fold(p.nodeName) == model.Fold(name)
-		hasName := hasNodeName || model.Fold(p.Name) == model.Fold(name)
-		return isName && hasName
+		return hasNodeName || model.Fold(p.Name) == model.Fold(name)
 	}
 	hasPrefix := func(p Person) bool { return len(digits) >= minPrefix && strings.HasPrefix(model.Fold(p.ID()), digits) }
 	// The first rule with a match decides. Hosts come first, so that a guest cannot intercept whispers
 	// by choosing a host's name.
 	for _, matches := range []func(Person) bool{
-		func(p Person) bool { return p.Guest == "" && strings.EqualFold(p.ID(), digits) },
-		func(p Person) bool { return strings.EqualFold(p.ID(), digits) },
-		func(p Person) bool { return p.Guest == "" && p.Here && p.Command == "" && isName && p.Name == name },
+		func(p Person) bool { return p.Guest == "" && p.Here && p.Command == "" && p.Name == name },
 		func(p Person) bool { return p.Guest == "" && p.Command == "" && isCalled(p) },
 		isCalled,
 		hasPrefix,
@@ -132,7 +131,7 @@ func (s *Seat) Find(name string) ([]Person, error) {
 		if len(found) > 1 && isCalled(found[0]) {
 			found = s.dropDead(found)
 		}
-		if len(found) == 1 && !strings.EqualFold(found[0].ID(), digits) {
+		if len(found) == 1 {
 			// A name that spells the start of another person's ID must not intercept their whispers.
 			isRival := func(p Person) bool { return p.Here && p.Address != found[0].Address && hasPrefix(p) }
 			found = append(found, filter(people, isRival)...)
@@ -153,11 +152,38 @@ func (s *Seat) Find(name string) ([]Person, error) {
 	return nil, fmt.Errorf("no online or offline user is named %q", name)
 }
 
-// isFullID reports whether text is the ID of a node or a guest. That is never a name, because anyone could
-// choose it as theirs.
-func isFullID(text string) bool {
-	_, err := zyre.ParseID(strings.TrimSpace(text))
-	return err == nil
+// findID is Find for an ID, which is never a name, because anyone could choose it as theirs.
+func (s *Seat) findID(people []Person, text string, id Who) ([]Person, error) {
+	found := filter(people, func(p Person) bool { return hasID(p.Address, text, id) })
+	if i := slices.IndexFunc(found, func(p Person) bool { return p.Address == Address{Node: s.chat.node.ID()} }); i >= 0 {
+		return found[i : i+1], nil // a guest's own host
+	}
+	switch {
+	case len(found) == 0:
+		return nil, fmt.Errorf("no online or offline user has the ID %q", text)
+	case len(found) > 1:
+		return nil, ambiguousError{text, found}
+	}
+	id.Address = found[0].Address
+	if id.Node != s.chat.node.ID() && !s.chat.is(id, "", found[0].key) {
+		return nil, fmt.Errorf("more than one key has used the ID %q: it now belongs to %s, whom %s reaches", text, found[0].Who, exactID(found[0].Who))
+	}
+	return found, nil
+}
+
+// hasID reports whether an address fits a text and its result from model.ParsePersonID. Digits alone can also be the
+// ID of a guest.
+func hasID(a Address, text string, id Who) bool {
+	isBare := !strings.ContainsAny(text, "/@")
+	return a == id.Address || (isBare && strings.EqualFold(a.Guest, id.Node.String()))
+}
+
+// exactID returns a text that Find resolves to nobody else.
+func exactID(who Who) string {
+	if who.Guest == "" && who.KeyTag == "" {
+		return who.PersonID() + "/"
+	}
+	return who.PersonID()
 }
 
 // An ambiguousError means that a name matches several people.
@@ -222,7 +248,12 @@ func listIDs(people []Person) string {
 	const most = 8
 	var ids []string
 	for _, p := range people[:min(len(people), most)] {
-		ids = append(ids, p.ID())
+		isShared := func(other Person) bool { return other.Address != p.Address && strings.EqualFold(other.ID(), p.ID()) }
+		if slices.ContainsFunc(people, isShared) {
+			ids = append(ids, exactID(p.Who))
+		} else {
+			ids = append(ids, p.ID())
+		}
 	}
 	return strings.Join(ids, ", ")
 }

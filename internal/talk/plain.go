@@ -84,7 +84,7 @@ func (c *Chat) receivePlain(p *peer, ev *zyre.Event) {
 		if ev.Kind == zyre.Whisper {
 			r.To = c.host.address()
 			r.Order = c.room(Whispers).NextOrder(c.now())
-			_, _ = c.acceptWhisper(envelope{Record: r}, p.Member, true) // fails only if the receiver is a guest
+			_, _ = c.acceptWhisper(envelope{Record: r}, p.Who(), true) // fails only if the receiver is a guest
 			continue
 		}
 		r.Room = ev.Group
@@ -102,13 +102,12 @@ func (c *Chat) addPlain(p *peer, r record) {
 		var expected *entry
 		expected, r.Occurrence = c.room(r.Room).MatchShout(&r, c.now())
 		if expected != nil {
-			c.confirm(expected, p.Member)
+			c.confirm(expected, p.Who())
 			return
 		}
 	}
 	e := c.history.NewEntry(r, 0)
-	e.FromAuthor = true
-	e.Member = p.Member
+	e.SetAuthor(p.Who())
 	e.Plain = true
 	e.Provisional = !r.Ephemeral
 	wasAdded := c.room(r.Room).Get(e.ID) == nil && c.addEntry(e)

@@ -3,6 +3,7 @@ package talk
 import (
 	"cmp"
 	"context"
+	"crypto/ed25519"
 	"errors"
 	"fmt"
 	"slices"
@@ -210,14 +211,14 @@ func (c *Chat) merge(p *peer, r record, age time.Duration) (e *entry, isNew bool
 			c.history.Update(known)
 		}
 		if isFromAuthor {
-			c.confirm(known, p.Member)
+			c.confirm(known, p.Who())
 		}
 		return known, false
 	}
 	if isFromAuthor {
-		e.FromAuthor = true
-		e.Member = p.Member
+		e.SetAuthor(p.Who())
 	}
+	c.recognizeOwn(e)
 	wasSeen := c.history.AdoptDuplicate(e)
 	c.expectKeptFile(e)
 	c.addEntry(e)
@@ -233,13 +234,24 @@ func (c *Chat) merge(p *peer, r record, age time.Duration) (e *entry, isNew bool
 	return e, !wasSeen
 }
 
+// recognizeOwn marks a fetched message that has this chat's ID and signature as written here. That happens after
+// a backup was restored. The caller must hold mu.
+func (c *Chat) recognizeOwn(e *entry) {
+	isClaimed := c.signer != nil && e.IsWrittenBy(c.node.ID()) && ed25519.PublicKey(e.Signer).Equal(c.signer.Public())
+	if isClaimed && ed25519.Verify(e.Signer, e.ID[:], e.Signature) {
+		e.SetAuthor(c.host.who())
+		e.Outgoing = true
+		e.Deletable = true
+		e.Unread = e.From.Guest != ""
+	}
+}
+
 // confirm records that a relayed entry has now also arrived from its author. The caller must hold mu.
-func (c *Chat) confirm(e *entry, member string) {
+func (c *Chat) confirm(e *entry, author Who) {
 	if e.FromAuthor {
 		return
 	}
-	e.FromAuthor = true
-	e.Member = member
+	e.SetAuthor(author)
 	c.history.Update(e)
 	c.emitMessage(Changed, e)
 }

@@ -61,14 +61,15 @@ type state struct {
 
 // A profile is the state that a chat stores in addition to its messages.
 type profile struct {
-	Version        int               `json:"version"`
-	Name           string            `json:"name,omitempty"`
-	Rooms          []string          `json:"rooms"`
-	Contacts       []*people.Contact `json:"known,omitempty"`
-	Guests         []people.Guest    `json:"guests,omitempty"`
-	Devices        []Device          `json:"devices,omitempty"`
-	RecentWhispers []digest          `json:"seen,omitempty"`
-	DeletedLetters []string          `json:"deleted_letters,omitempty"`
+	Version        int                `json:"version"`
+	Name           string             `json:"name,omitempty"`
+	Rooms          []string           `json:"rooms"`
+	Contacts       []*people.Contact  `json:"known,omitempty"`
+	Owners         map[zyre.ID]string `json:"owners,omitempty"`
+	Guests         []people.Guest     `json:"guests,omitempty"`
+	Devices        []Device           `json:"devices,omitempty"`
+	RecentWhispers []digest           `json:"seen,omitempty"`
+	DeletedLetters []string           `json:"deleted_letters,omitempty"`
 }
 
 // openState loads the state directory into the chat and cfg. If that fails, it notifies the user, and the
@@ -198,6 +199,7 @@ func (c *Chat) applyProfile(p profile, cfg *zyre.Config) {
 		c.joined = unique(append(c.joined, saved...))
 	}
 	c.people.Restore(p.Contacts)
+	c.people.RestoreOwners(p.Owners)
 	for _, g := range p.Guests {
 		if model.IsHex(g.ID, model.GuestDigits) {
 			c.guests[g.ID] = &Seat{chat: c, guest: g.ID, name: model.ValidName(g.Name), lastSeen: g.Seen}
@@ -216,6 +218,7 @@ func (c *Chat) currentProfile() []byte {
 		p.Name = self.Name
 	}
 	p.Contacts = c.people.Contacts()
+	p.Owners = c.people.Owners()
 	for _, s := range c.guests {
 		if len(s.watchers) > 0 {
 			s.lastSeen = c.now()

@@ -24,11 +24,20 @@ func (s *Seat) sees(e *entry) bool {
 
 func (s *Seat) wrote(e *entry) bool { return e.Outgoing && e.From.Guest == s.guest }
 
+// authorOf returns the author of an entry. The caller must hold mu.
+func (c *Chat) authorOf(e *entry) Who {
+	author := Who{Address: e.From, Name: e.Name, Host: e.Host, Member: e.Member, KeyTag: e.KeyTag}
+	if !e.FromAuthor {
+		author.KeyTag = c.people.ClaimedKeyTag(e.From.Node)
+	}
+	return author
+}
+
 // view returns an entry as the seat sees it. The caller must hold mu.
 func (s *Seat) view(e *entry) Message {
 	m := Message{
 		ID: e.ShownID().String(), Room: e.Room, Order: e.SortKey, Time: e.ShownTime(),
-		From: s.chat.forDisplay(Who{Address: e.From, Name: e.Name, Host: e.Host, Member: e.Member}),
+		From: s.chat.forDisplay(s.chat.authorOf(e)),
 		Text: e.Text, File: e.File,
 		Own: s.wrote(e), PassedOn: !e.FromAuthor, Plain: e.Plain || e.Occurrence > 0,
 	}

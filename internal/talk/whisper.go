@@ -1,12 +1,14 @@
 package talk
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
 
+	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/service"
@@ -42,7 +44,7 @@ func (c *Chat) envelopeOf(e *entry) []byte {
 	return model.Encode(envelope{Record: e.Record, With: e.With, After: e.After})
 }
 
-// Whisper sends a private message to the person with to's Address and Member. It does not wait for
+// Whisper sends a private message to the person with to's Address, and Member or else key. It does not wait for
 // delivery: events report the State of the whisper. A whisper to Self is a note, which never leaves this chat.
 func (s *Seat) Whisper(ctx context.Context, to Who, text string) error {
 	if err := checkText(text); err != nil {
@@ -72,12 +74,19 @@ func (s *Seat) receiver(to Who) (Person, error) {
 	switch {
 	case i < 0:
 		return Person{}, errors.New("that person has left, and cannot come back under the same ID, or was not seen for 30 days")
-	case to.Member != "" && people[i].Member != to.Member:
-		return Person{}, fmt.Errorf("%s has left, and someone with another key is now using their ID", to.Member)
+	case to.Node != s.chat.node.ID() && !s.chat.is(to, people[i].Member, people[i].key):
+		return Person{}, fmt.Errorf("%s has left, and someone with another key is now using their ID", cmp.Or(to.Member, QuoteName(to.Name)))
 	case people[i].Plain && !s.ReachesPrograms():
 		return Person{}, ErrProgram
 	}
 	return people[i], nil
+}
+
+// is reports whether a node with the ID of a person, and with an authenticated name and key, is theirs.
+func (c *Chat) is(who Who, member string, key curve.Key) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.people.Is(who, member, key)
 }
 
 func (s *Seat) whisper(ctx context.Context, to Who, r record) (*entry, error) {
@@ -150,7 +159,7 @@ func (c *Chat) deliverLocally(e *entry) error {
 
 // acceptWhisper delivers a peer's whisper. For a repeated delivery, it only returns the state. The caller
 // must hold mu.
-func (c *Chat) acceptWhisper(in envelope, member string, plain bool) (State, error) {
+func (c *Chat) acceptWhisper(in envelope, author Who, plain bool) (State, error) {
 	e := c.history.NewEntry(in.Record, 0)
 	if e.IsDeletion() {
 		c.applyDeletion(e)
@@ -166,8 +175,7 @@ func (c *Chat) acceptWhisper(in envelope, member string, plain bool) (State, err
 	if slices.Contains(c.recentWhispers, e.ID) || c.room(Whispers).DeletionOf(&e.Record) != nil {
 		return Delivered, nil
 	}
-	e.FromAuthor = true
-	e.Member = member
+	e.SetAuthor(author)
 	e.Plain = plain
 	e.After = c.unresolved(e, in.After)
 	if err := c.deliverLocally(e); err != nil {
@@ -196,7 +204,7 @@ func (c *Chat) serveWhisper(ctx context.Context, call *service.Request) ([]byte,
 		return nil, service.ErrBusy
 	}
 	c.mu.Lock()
-	state, err := c.acceptWhisper(r, member, false)
+	state, err := c.acceptWhisper(r, Who{Member: member, KeyTag: c.people.KeyTag(call.Caller, call.CallerKey)}, false)
 	c.mu.Unlock()
 	if err != nil {
 		return nil, service.Fail(410, err.Error())

@@ -15,10 +15,11 @@ import (
 type Entry struct {
 	ID           model.Digest `json:"id"`
 	model.Record `json:"record"`
-	LocalTime    int64  `json:"at"`               // when it was written, in Unix milliseconds by the local clock
-	SortKey      int64  `json:"place"`            // see room.sortKey; the time of arrival for a whisper
-	FromAuthor   bool   `json:"direct,omitempty"` // it was received from its author, not only relayed
-	Member       string `json:"member,omitempty"` // the author's authenticated name at that time
+	LocalTime    int64  `json:"at"`                // when it was written, in Unix milliseconds by the local clock
+	SortKey      int64  `json:"place"`             // see room.sortKey; the time of arrival for a whisper
+	FromAuthor   bool   `json:"direct,omitempty"`  // it was received from its author, not only relayed
+	Member       string `json:"member,omitempty"`  // the author's authenticated name at that time
+	KeyTag       string `json:"key_tag,omitempty"` // the author's model.Who.KeyTag, if FromAuthor
 	Unread       bool   `json:"unread,omitempty"`
 	Plain        bool   `json:"plain,omitempty"`
 	// A local seat is the author (Outgoing) or the receiver (Incoming). A whisper between two local
@@ -175,4 +176,11 @@ func (e *Entry) SetParty(all []model.Participant) {
 func (e *Entry) Resolves(ref model.Reference) bool {
 	hasID := e.ID == ref.ID || e.Deletes == ref.ID
 	return e.From == ref.From && hasID
+}
+
+// SetAuthor records that the entry has come from its author's node, and who that is authenticated as.
+func (e *Entry) SetAuthor(author model.Who) {
+	e.FromAuthor = true
+	e.Member = author.Member
+	e.KeyTag = author.KeyTag
 }

@@ -199,6 +199,7 @@ func (h *Store) AdoptDuplicate(e *Entry) bool {
 	}
 	e.FromAuthor = known.FromAuthor
 	e.Member = known.Member
+	e.KeyTag = known.KeyTag
 	e.Unread = known.Unread
 	if known.Provisional {
 		r.drop(known)

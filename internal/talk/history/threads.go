@@ -20,18 +20,18 @@ func threadsOf(e *Entry) (threads []Thread) {
 	if e.Room != model.Whispers || e.IsDeletion() {
 		return nil
 	}
-	add := func(guest string, other model.Address, member string) {
+	add := func(guest string, other model.Who) {
 		if e.With != nil {
 			threads = append(threads, Thread{guest, model.ConversationOfParty(model.PartyID(e.With))})
 		} else {
-			threads = append(threads, Thread{guest, model.ConversationWith(other, member)})
+			threads = append(threads, Thread{guest, model.ConversationWith(other)})
 		}
 	}
 	if e.Outgoing && e.To == e.FirstRecipient() {
-		add(e.From.Guest, e.Receiver.Address, e.Receiver.Member)
+		add(e.From.Guest, e.Receiver)
 	}
 	if isToAuthor := e.Outgoing && e.From.Guest == e.To.Guest; e.Incoming && !isToAuthor {
-		add(e.To.Guest, e.From, e.Member)
+		add(e.To.Guest, model.Who{Address: e.From, Member: e.Member, KeyTag: e.KeyTag})
 	}
 	return threads
 }

@@ -39,10 +39,18 @@ type Who struct {
 	Host string `json:"host,omitempty"` // for a guest, the claimed name of their host
 	// Member is the authenticated name of the node's key. For a guest, that is the host's key.
 	Member string `json:"member,omitempty"`
+	// KeyTag names the node's key. It is empty in an open mesh, and for the key that this chat has stored as the
+	// owner of the node's ID.
+	KeyTag string `json:"key_tag,omitempty"`
 	// Doubtful means that Name is not authenticated, but could be mistaken for a name that is.
 	Doubtful bool `json:"-"`
 	// Tag is a prefix of the ID, set if somebody else has a name that looks the same. Show it after the name.
 	Tag string `json:"-"`
+}
+
+// GuestNamed returns a guest of the host w.
+func (w Who) GuestNamed(id, name string) Who {
+	return Who{Address: Address{Node: w.Node, Guest: id}, Name: name, Host: w.Name, Member: w.Member, KeyTag: w.KeyTag}
 }
 
 // String returns the name with ✓ before authenticated parts and ~ before doubtful ones, as in "✓ann",
@@ -89,6 +97,26 @@ func HasCheckMark(name string) bool {
 
 // Fold normalizes text for comparisons that ignore case, outer spaces and Unicode compatibility forms.
 func Fold(s string) string { return strings.ToLower(norm.NFKC.String(strings.TrimSpace(s))) }
+
+// LimitName cuts off a claimed name where its normalized form would exceed MaxNameBytes. One character can normalize
+// to 18, and comparing names takes time in proportion to that form.
+func LimitName(name string) string {
+	size := 0
+	for i, r := range name {
+		grown := utf8.RuneLen(r)
+		if r >= utf8.RuneSelf {
+			compatible := norm.NFKD.PropertiesString(name[i:]).Decomposition()
+			canonical := norm.NFD.PropertiesString(name[i:]).Decomposition()
+			if len(compatible) != len(canonical) {
+				grown = len(compatible)
+			}
+		}
+		if size += grown; size > MaxNameBytes {
+			return name[:i]
+		}
+	}
+	return name
+}
 
 // CleanName validates a name that a person has chosen, and returns it with normalized spaces. It rejects
 // the punctuation that Who.String uses, so that a name cannot imitate a mark.

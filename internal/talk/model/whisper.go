@@ -85,10 +85,14 @@ type Reference struct {
 	Age  int64   `json:"age"` // milliseconds from its arrival at the author of the reply to that reply
 }
 
-// ConversationWith returns the ID of the conversation with one person. It includes their member name, so that
-// another key that takes over their node's ID cannot continue it.
-func ConversationWith(a Address, member string) string {
-	return "@" + a.Node.String() + "/" + a.Guest + "/" + member
+// ConversationWith returns the ID of the conversation with one person. It includes their member name or else their
+// key tag, so that another key that takes over their node's ID cannot continue it.
+func ConversationWith(w Who) string {
+	id := "@" + w.Node.String() + "/" + w.Guest + "/" + w.Member
+	if w.Member == "" && w.KeyTag != "" {
+		id += "@" + w.KeyTag
+	}
+	return id
 }
 
 // ConversationOfParty returns the ID of the conversation of the participants with a PartyID.

@@ -36,13 +36,14 @@ type Peer struct {
 	Flags        []string // the optional features that it announces
 	IsPersistent bool     // it is a chat that keeps its ID across restarts, so it becomes a contact
 
+	keyTag string // see model.Who
 	nick   string // the name in its presence, if that is acceptable
 	guests []Guest
 }
 
 // Who returns the host of the peer.
 func (p *Peer) Who() model.Who {
-	return model.Who{Address: model.Address{Node: p.ID}, Name: cmp.Or(p.nick, p.NodeName), Member: p.Member}
+	return model.Who{Address: model.Address{Node: p.ID}, Name: cmp.Or(p.nick, p.NodeName), Member: p.Member, KeyTag: p.keyTag}
 }
 
 // Guests returns the guests in its latest presence. The caller must not modify the slice.
@@ -75,6 +76,7 @@ type Directory struct {
 	contacts   map[zyre.ID]*Contact
 	local      []model.Who // see SetLocal
 	lookalikes lookalikes
+	owners     owners
 	// hasAuthenticatedNames is set once any key in this mesh is known to have a name. From then on,
 	// all other names are marked as doubtful.
 	hasAuthenticatedNames bool
@@ -82,10 +84,13 @@ type Directory struct {
 
 // New returns an empty directory. now is the wall clock.
 func New(now func() time.Time) *Directory {
-	return &Directory{now: now, peers: map[zyre.ID]*Peer{}, contacts: map[zyre.ID]*Contact{}, lookalikes: newLookalikes()}
+	return &Directory{
+		now: now, peers: map[zyre.ID]*Peer{}, contacts: map[zyre.ID]*Contact{},
+		lookalikes: newLookalikes(), owners: owners{recent: map[zyre.ID]string{}},
+	}
 }
 
-// SetNode must be called before any method other than Restore.
+// SetNode must be called before any method other than Restore and RestoreOwners.
 func (d *Directory) SetNode(node Node) { d.node = node }
 
 // NoteMember records that the mesh has an authenticated name, unless name is empty.
@@ -96,6 +101,8 @@ func (d *Directory) NoteMember(name string) {
 // Enter adds a peer that has connected.
 func (d *Directory) Enter(p *Peer) {
 	d.NoteMember(p.Member)
+	d.noteOwner(p.ID, p.Key, p.IsPersistent)
+	p.keyTag = d.KeyTag(p.ID, p.Key)
 	d.peers[p.ID] = p
 	d.lookalikes.stalePeers[p.ID] = true
 	d.remember(p)

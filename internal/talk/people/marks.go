@@ -10,8 +10,10 @@ func (d *Directory) Display(w model.Who) model.Who {
 	return w
 }
 
-// withMarks sets Doubtful, and replaces a name that a member has taken from another member.
+// withMarks sets Doubtful, limits the claimed names, and replaces one that a member has taken from another member.
 func (d *Directory) withMarks(w model.Who) model.Who {
+	w.Name = model.LimitName(w.Name)
+	w.Host = model.LimitName(w.Host)
 	isOtherMember := w.Guest == "" && w.Member != "" && w.Node != d.node.ID()
 	if isOtherMember && !w.IsAuthenticated() && d.IsReserved(w.Name) {
 		w.Name = w.Member // as the node does with a peer that claims the name of another key

@@ -120,7 +120,7 @@ func (d *Directory) updateLookalikes() {
 		host := p.Who()
 		people := []model.Who{host}
 		for _, g := range p.guests {
-			people = append(people, model.Who{Address: model.Address{Node: id, Guest: g.ID}, Name: g.Name, Host: host.Name, Member: host.Member})
+			people = append(people, host.GuestNamed(g.ID, g.Name))
 		}
 		d.indexPeople(id, people)
 		delete(x.stalePeers, id)

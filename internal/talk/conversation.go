@@ -173,7 +173,7 @@ func (c *Chat) countUndelivered() (undelivered, inFlight int) {
 		if e.Outgoing && !e.IsDeletion() {
 			undelivered++
 		}
-		if e.Outgoing && c.peers[e.To.Node] != nil {
+		if e.Outgoing && c.isReceiverOnline(e) {
 			inFlight++
 		}
 	}

@@ -173,6 +173,13 @@ func (c *Chat) callUntilAnswered(d *outbox.Delivery, e *entry, life time.Duratio
 	return nil, context.Cause(ctx)
 }
 
+// isReceiverOnline reports whether a whisper's receiver is connected, and not just their ID. The caller must hold mu.
+func (c *Chat) isReceiverOnline(e *entry) bool {
+	_, isOnline := c.node.Peer(e.To.Node)
+	identity, _ := c.node.Identity(e.To.Node)
+	return isOnline && c.people.Is(e.Receiver, identity.Name, identity.Key)
+}
+
 // AwaitWhispers waits until the host's whispers to online people are settled, or until ctx ends. It
 // returns the number of the host's whispers that are still undelivered.
 func (c *Chat) AwaitWhispers(ctx context.Context) int { return c.awaitWhispers(ctx, 0) }
@@ -185,10 +192,7 @@ func (c *Chat) awaitWhispers(ctx context.Context, most int) int {
 	for {
 		c.mu.Lock()
 		waiting := c.outbox.Count(func(e *entry) bool { return c.host.wrote(e) && !e.IsDeletion() })
-		inFlight := c.outbox.Count(func(e *entry) bool {
-			_, isHere := c.node.Peer(e.To.Node)
-			return isHere && c.host.wrote(e)
-		})
+		inFlight := c.outbox.Count(func(e *entry) bool { return c.host.wrote(e) && c.isReceiverOnline(e) })
 		settled := c.outbox.Settled()
 		c.mu.Unlock()
 		if inFlight <= most || ctx.Err() != nil || c.ctx.Err() != nil {

@@ -7,6 +7,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/talk/history"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // A Delivery is the attempt of this run to deliver one entry.
@@ -22,10 +23,10 @@ type Delivery struct {
 
 // Begin adds an entry to the outbox. The caller must call End, after Settle unless ctx has ended.
 func (o *Outbox) Begin(ctx context.Context, e *history.Entry) *Delivery {
-	d := &Delivery{outbox: o, entry: e, parent: ctx, before: o.lastCall[e.To.Node], done: make(chan struct{})}
+	d := &Delivery{outbox: o, entry: e, parent: ctx, before: o.lastCall[laneOf(e)], done: make(chan struct{})}
 	d.ctx, d.cancel = context.WithCancelCause(ctx)
 	o.waiting[e] = d.cancel
-	o.lastCall[e.To.Node] = d.done
+	o.lastCall[laneOf(e)] = d.done
 	return d
 }
 
@@ -68,9 +69,17 @@ func (d *Delivery) AwaitTurn(ctx context.Context) {
 
 // End gives the next delivery to the same node its turn.
 func (d *Delivery) End() {
-	if to := d.entry.To.Node; d.outbox.lastCall[to] == d.done {
+	if to := laneOf(d.entry); d.outbox.lastCall[to] == d.done {
 		delete(d.outbox.lastCall, to)
 	}
 	d.cancel(nil)
 	close(d.done)
 }
+
+// A lane orders the whispers to one key, so that those for an absent key do not block another that uses its ID.
+type lane struct {
+	node   zyre.ID
+	keyTag string
+}
+
+func laneOf(e *history.Entry) lane { return lane{e.To.Node, e.Receiver.KeyTag} }

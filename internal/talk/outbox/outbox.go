@@ -38,13 +38,13 @@ type Outbox struct {
 	erasing []string // the keys of the letters that are still to be erased
 
 	waiting  map[*history.Entry]context.CancelCauseFunc
-	lastCall map[zyre.ID]chan struct{} // closed when the latest delivery to that node has ended; keeps calls in order
-	settled  chan struct{}             // closed and replaced whenever a whisper is settled
+	lastCall map[lane]chan struct{} // closed when the latest delivery in that lane has ended; keeps calls in order
+	settled  chan struct{}          // closed and replaced whenever a whisper is settled
 }
 
 // New returns an empty outbox without a letter box.
 func New() *Outbox {
-	return &Outbox{waiting: map[*history.Entry]context.CancelCauseFunc{}, lastCall: map[zyre.ID]chan struct{}{}, settled: make(chan struct{})}
+	return &Outbox{waiting: map[*history.Entry]context.CancelCauseFunc{}, lastCall: map[lane]chan struct{}{}, settled: make(chan struct{})}
 }
 
 // CheckLimits returns an error unless a seat may queue count more whispers for a person.

@@ -25,8 +25,9 @@ func NewInventory() *cobra.Command {
 online. Each row shows a file's SHA-256 digest, when the file last changed (by
 the receiver's clock), the result of the command that the receiver runs for each
 file, and the file's name and label. The result is ok, failed, waiting, refused
-(the command could not start), or stored (no command has run). Unless it is ok,
-a second row shows the last version that was installed successfully.
+(the file could not be stored, or the command could not start), or stored (no
+command has run). Unless it is ok, a second row shows the last version that was
+installed successfully. If the list may lack a failure, it says "state unknown".
 
 With --summary, print one row for each device instead: the version that it is
 running (see zyre receive --version-file), what it has installed, and its

@@ -27,7 +27,8 @@
 //   - [One] replaces the Tracker for "zyre publish --to", which has a single receiver.
 //
 // A [Recorder] has no engine. It keeps a call open on each receiver, which returns a [Snapshot] when the
-// inbox changes, and [FetchFleet] merges what the recorders have stored.
+// inbox changes, and [FetchFleet] merges what the recorders have stored, in the order of each [Position].
+// [Unknown] is the reason why a result may be incomplete.
 //
 // docs/protocols/rollout.md specifies the messages and the stored files.
 package rollout

@@ -109,6 +109,36 @@ func TestRecordersBetweenReleases(t *testing.T) {
 	})
 }
 
+// TestRefusedUpdatesBetweenReleases has a recorder that runs a, and a device that runs b, and then a.
+func TestRefusedUpdatesBetweenReleases(t *testing.T) {
+	bothWays(t, "recorders", func(m *mesh, a, b string) {
+		m.useBeacons()
+		m.createRoster(a, "lamp")
+		m.keep(a, "inventory", "--keep=fleet.jsonl", "--roster=office")
+		receive := []string{"receive", "inbox", "--max-file=100", "--roster=lamp", "--", "true"}
+		lamp := m.keep(b, receive...)
+		publish := func(content string) *hosttest.Process {
+			m.write("fw", []byte(content))
+			return m.start(a, "publish", "fw", "--expect=lamp", "--roster=office", wait)
+		}
+		if err := publish(strings.Repeat("large", 100)).Wait(); err == nil {
+			m.Error("a roll-out that does not fit has succeeded")
+		}
+		if b == current {
+			m.awaitText("fleet.jsonl", `"refused"`)
+		}
+		lamp.Signal(os.Interrupt)
+		lamp.Finish()
+		reader := m.start(current, "inventory", "--all", "--wait=3s", "--roster=office")
+		reader.Expect(fields{"type": "INVENTORY", "device": "lamp", "recorded": true, "unknown": "release"})
+		reader.Finish()
+
+		// The other program continues with the same inbox.
+		m.keep(a, receive...)
+		publish("small").Finish(fields{"type": "CONFIRMED", "device": "lamp"})
+	})
+}
+
 // expectRecordedLamp checks what a recorder reports about the offline lamp: 1.2 has failed after 1.1.
 func (m *mesh) expectRecordedLamp(program string) {
 	m.Helper()

@@ -27,7 +27,7 @@ import (
 var recordSeeds = flag.Uint64("seeds", 0, "how many seeds TestTheRecordIsTrueOrUnknown simulates; if 0, a few")
 
 const (
-	modelSteps = 20
+	modelSteps = 16
 	// settleTime follows each step. It lets the recorders reconnect, and notice a power cut.
 	settleTime = 90 * time.Second
 	year       = 365 * 24 * time.Hour
@@ -153,10 +153,15 @@ func (m *model) step(action func()) {
 			}
 		}
 	}
-	caller := []string{"owner", "owner", "owner", "ann"}[m.rng.IntN(4)]
-	for _, row := range m.rows(caller) {
-		if i := slices.IndexFunc(m.devices, func(d *modelDevice) bool { return d.name == row.Device }); i >= 0 {
-			m.checkRow(caller, m.devices[i], &row)
+	callers := []string{"owner", "ann"}
+	if m.rng.IntN(4) > 0 {
+		callers = callers[:1]
+	}
+	for _, caller := range callers {
+		for _, row := range m.rows(caller) {
+			if i := slices.IndexFunc(m.devices, func(d *modelDevice) bool { return d.name == row.Device }); i >= 0 {
+				m.checkRow(caller, m.devices[i], &row)
+			}
 		}
 	}
 	m.checkMetrics()
@@ -198,9 +203,9 @@ func (m *model) randomStep() {
 		m.publishNext([]string{"good", "good", "bad", "big"}[m.rng.IntN(4)], nil)
 	case n < 7 && d.isUp:
 		m.publishNext("good", d)
-	case n < 9 && d.isUp:
+	case n < 10:
 		m.handOver(d, r)
-	case n < 13:
+	case n < 14:
 		m.toggleDevice(d)
 	case n < 17:
 		m.toggleRecorder(r)
@@ -218,16 +223,14 @@ func (m *model) randomStep() {
 }
 
 // handOver makes a recorder miss the last change of a device, and then restarts both recorders, so that only
-// the device's own reports can tell their order.
+// the device's own reports can tell their order. Single faults would rarely combine like this.
 func (m *model) handOver(d *modelDevice, absent *modelRecorder) {
-	m.step(func() {
-		for _, r := range m.recorders {
-			if r.isUp == (r == absent) {
-				m.toggleRecorder(r)
-			}
-		}
-	})
-	if m.rng.IntN(2) == 0 {
+	m.step(m.repair)
+	m.step(func() { m.stopRecorder(absent, true) })
+	for _, r := range m.recorders {
+		m.setClock(r)
+	}
+	for range m.rng.IntN(3) {
 		m.step(func() { m.toggleDevice(d) })
 		m.step(func() { m.toggleDevice(d) })
 	}
@@ -235,7 +238,7 @@ func (m *model) handOver(d *modelDevice, absent *modelRecorder) {
 	m.step(func() { m.toggleDevice(d) })
 	for _, r := range m.recorders {
 		if r.isUp {
-			m.toggleRecorder(r)
+			m.stopRecorder(r, true)
 		}
 		m.toggleRecorder(r)
 	}
@@ -323,6 +326,11 @@ func (m *model) startDevice(d *modelDevice, fallsBack bool) {
 	m.note("%s starts; it has fallen back: %t", d.name, fallsBack)
 	if fallsBack {
 		d.bootsInto = "factory"
+		d.losesInboxOnce = m.rng.IntN(2) == 0
+	}
+	if d.losesInboxOnce {
+		m.note("%s has lost its inbox", d.name)
+		d.next.failed = ""
 	}
 	d.SetClock(time.Now().Add(wrongClocks[m.rng.IntN(len(wrongClocks))]))
 	d.Start()
@@ -330,16 +338,24 @@ func (m *model) startDevice(d *modelDevice, fallsBack bool) {
 	d.next.mayForget = d.mayLose
 }
 
+func (m *model) setClock(r *modelRecorder) {
+	skew := wrongClocks[m.rng.IntN(len(wrongClocks))]
+	m.note("the clock of %s is off by %d years", r.name, skew/year)
+	r.SetClock(time.Now().Add(skew))
+}
+
 func (m *model) toggleRecorder(r *modelRecorder) {
-	if !r.isUp {
-		skew := wrongClocks[m.rng.IntN(len(wrongClocks))]
-		m.note("%s starts, with its clock off by %d years", r.name, skew/year)
-		r.SetClock(time.Now().Add(skew))
-		r.Start()
-		r.isUp = true
+	if r.isUp {
+		m.stopRecorder(r, m.rng.IntN(2) == 0)
 		return
 	}
-	isClean := m.rng.IntN(3) > 0
+	m.setClock(r)
+	m.note("%s starts", r.name)
+	r.Start()
+	r.isUp = true
+}
+
+func (m *model) stopRecorder(r *modelRecorder, isClean bool) {
 	m.note("%s stops; cleanly: %t", r.name, isClean)
 	if isClean {
 		r.halt(r.Stop)

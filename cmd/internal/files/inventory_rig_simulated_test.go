@@ -100,7 +100,8 @@ type rigged struct {
 	home string // a link to its directory, whose path changes with each crash
 	disk fullDisk
 	// bootsInto, if not empty, is the version that a device runs after its next start.
-	bootsInto string
+	bootsInto      string
+	losesInboxOnce bool
 
 	recorder atomic.Pointer[rollout.Recorder]
 }
@@ -170,7 +171,8 @@ func (f *fleet) riggedDevice(name string, opt deviceOptions) *rigged {
 		cfg.Headers[rollout.Header] = rollout.Stores
 	}
 	h.fleetHost = f.start(cfg, func(ctx context.Context, m *service.Mesh, dir string) error {
-		if opt.losesInbox {
+		if opt.losesInbox || h.losesInboxOnce {
+			h.losesInboxOnce = false
 			_ = os.RemoveAll(filepath.Join(dir, "inbox")) // a failure shows in the test's result
 		}
 		if err := h.moveIn(dir); err != nil {

@@ -35,8 +35,9 @@ type step int
 
 const (
 	never          step = iota
+	beforeFinding       // it has not found the inviter, and has no key
 	halfKey             // it has saved key_secret, but not key
-	beforeAsking        // it has saved its key
+	afterKey            // it has saved its key, and its request is in flight
 	afterAdmission      // the owner has signed, but the device has no roster
 	beforePin           // it has saved the roster, but not the owner's key
 	beforeConfirm       // it has saved everything, but the owner does not know that
@@ -155,7 +156,9 @@ func (f *factory) isDue(i int, signed *rosterfile.Roster, uptime time.Duration) 
 	}
 	_, isAdmitted := signed.Policy.Member(s.key)
 	switch s.cut {
-	case halfKey, beforeAsking:
+	case beforeFinding:
+		return true
+	case halfKey, afterKey:
 		return !s.key.IsZero()
 	case afterAdmission:
 		return isAdmitted

@@ -61,6 +61,11 @@ func TestLabelsReachTheCommandAndTheOutput(t *testing.T) {
 	}
 }
 
+func TestInvalidUsesOfReinstallAreRejected(t *testing.T) {
+	wantPublish(t, clitest.Port(t), []string{"doc.go", "--reinstall"}, 2, "needs --expect or --role")
+	wantPublish(t, clitest.Port(t), []string{"doc.go", "--reinstall", "--expect", "lamp", "--stay"}, 2, "cannot be combined with --stay")
+}
+
 func TestInvalidLabelsAreRejected(t *testing.T) {
 	for _, label := range []string{"a\nb", strings.Repeat("x", 101)} {
 		wantPublish(t, clitest.Port(t), []string{"doc.go", "--label", label}, 2, "at most 100 bytes")

@@ -81,18 +81,14 @@ func NewReceive() *cobra.Command {
   zyre receive inbox -- sh -c './install "$ZYRE_FILE"'`,
 		Args: checkReceiveArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if r.Deadline.Limit < 0 || r.Count < 0 {
-				return console.Usagef("--for and --count must not be negative")
-			}
-			if r.VersionFile == "" && cmd.Flags().Changed("version-file") {
-				return console.Usagef("--version-file is empty: pass the name of a file")
+			if err := checkReceiveFlags(cmd, &r); err != nil {
+				return err
 			}
 			log, err := cli.NewLogger(cmd.ErrOrStderr(), flags.LogLevel)
 			if err != nil {
 				return err
 			}
 			r.Dir = args[0]
-			r.VersionFile = console.ExpandHome(r.VersionFile)
 			part, err := prepareCommand(cmd, &r, args[1:], flags.JSON)
 			if err != nil {
 				return err
@@ -139,6 +135,18 @@ func NewReceive() *cobra.Command {
 	bounds.Add(cmd.Flags())
 	flags.Add(cmd)
 	return cmd
+}
+
+// checkReceiveFlags checks and completes the flags that r contains.
+func checkReceiveFlags(cmd *cobra.Command, r *transfer.Receiver) error {
+	if r.Deadline.Limit < 0 || r.Count < 0 {
+		return console.Usagef("--for and --count must not be negative")
+	}
+	if r.VersionFile == "" && cmd.Flags().Changed("version-file") {
+		return console.Usagef("--version-file is empty: pass the name of a file")
+	}
+	r.VersionFile = console.ExpandHome(r.VersionFile)
+	return nil
 }
 
 // checkReceiveArgs checks the arguments DIR [-- COMMAND...].

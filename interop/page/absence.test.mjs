@@ -74,6 +74,10 @@ test("an empty room explains a different passphrase", async () => {
   start("eve", "--secret-file", "office.secret");
   await shows("uses a different passphrase");
   await inspectBoth("passphrase");
+  await button(own, "About encryption").click();
+  await shows("secured by --secret-file");
+  assert.equal(await own.getByRole("dialog").getByRole("textbox").count(), 0);
+  await own.keyboard.press("Escape");
   await button(own, "Technical details").click();
   await own.getByRole("dialog").getByText(/127\.0\.0\.1.*the passphrase differs/).waitFor();
   await inspectBoth("details");

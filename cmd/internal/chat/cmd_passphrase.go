@@ -71,7 +71,7 @@ func (s *settings) applySaved(cmd *cobra.Command) error {
 	}
 	if _, err := store.current(); err != nil {
 		return fmt.Errorf("cannot use the passphrase that was saved in the window: %w; restore that file, "+
-			"or run zyre chat --open --secret-file= and enter the passphrase again", err)
+			"or run zyre chat --open --secret-file= (with your --state, if any) and enter the passphrase again", err)
 	}
 	return cmd.Flags().Set(secretFlag, store.path())
 }

@@ -54,7 +54,7 @@ func (d desk) key(flags ...string) string {
 
 func (d desk) login() LoginItem { return Autostart{State: string(d.store)}.item() }
 
-// ask sends a request from a new tab of the running chat's window, and returns the error in the reply.
+// ask sends a request from a new tab of the running chat's window, and returns the reply's error or passphrase.
 func (d desk) ask(do, text string) string {
 	ctx := clitest.Context(d.t)
 	var links web.Links
@@ -82,13 +82,14 @@ func (d desk) ask(do, text string) string {
 	check.NoError(d.t, wsjson.Write(ctx, conn, map[string]any{"id": 1, "do": do, "text": text}))
 	for {
 		var frame struct {
-			Reply     int
-			Error     string
-			Switching bool
+			Reply      int
+			Error      string
+			Passphrase string
+			Switching  bool
 		}
 		check.NoError(d.t, wsjson.Read(ctx, conn, &frame))
 		if frame.Reply != 0 || frame.Switching {
-			return frame.Error
+			return frame.Error + frame.Passphrase
 		}
 	}
 }
@@ -193,9 +194,10 @@ func TestTheWindowNeverReplacesTheUsersSecurity(t *testing.T) {
 	refuses := func(reason string, flags ...string) {
 		t.Helper()
 		ann := d.start(flags...)
-		for _, do := range []string{"passphrases", "createPassphrase", "enterPassphrase"} {
+		for _, do := range []string{"createPassphrase", "enterPassphrase"} {
 			d.wantRefusal(do, reason)
 		}
+		check.Equal(t, "the passphrase that the window gets", d.ask("passphrases", ""), "")
 		ann.Interrupt()
 	}
 	refuses("secured by --allow", "--open", "--allow=any")
@@ -213,6 +215,10 @@ func TestTheWindowNeverReplacesTheUsersSecurity(t *testing.T) {
 
 	ownKey := d.key("--open")
 	check.NoError(t, d.store.set(passphrase))
+	beside := d.start("--open", "--cluster=b")
+	d.wantRefusal("createPassphrase", "your own options encrypt")
+	check.Equal(t, "the saved passphrase of a locked window", d.ask("passphrases", ""), passphrase)
+	beside.Interrupt()
 	check.Equal(t, "another chat has the same key", d.key("--open", "--cluster=a") == ownKey, false)
 	check.Equal(t, "key of the menu entry", d.key("--open"), ownKey)
 

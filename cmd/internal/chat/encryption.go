@@ -11,7 +11,7 @@ import (
 // Encryption describes the passphrase of a session, for its window.
 type Encryption struct {
 	store   passphraseStore
-	current string // the saved passphrase, if the chat uses it
+	current string // the saved passphrase, if it is the only security of the chat
 	lock    string // why the window cannot change the passphrase, or ""
 }
 
@@ -26,7 +26,7 @@ func (w *controls) EncryptionLock() string { return w.session.opt.Encryption.loc
 func (w *controls) Passphrases() (current string, earlier []string, err error) {
 	e := w.session.opt.Encryption
 	if e.lock != "" {
-		return "", nil, errors.New(e.lock)
+		return e.current, nil, nil
 	}
 	earlier, err = e.store.list()
 	if err != nil {

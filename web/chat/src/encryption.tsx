@@ -32,10 +32,11 @@ export const hasNewPassphrase = window.name === sharing;
 window.name = "";
 
 export function Encryption({ onClose, ...props }: Props & { onClose(): void }) {
-  const lock = props.presence.owner?.encryptionLock;
   return (
     <Dialog title={props.presence.encrypted ? "This chat is encrypted" : "Encrypt this chat"} onClose={onClose}>
-      <div class="manage encryption">{lock ? <p>{withWholeFlags(lock)}</p> : <Passphrases {...props} />}</div>
+      <div class="manage encryption">
+        <Passphrases {...props} />
+      </div>
     </Dialog>
   );
 }
@@ -46,7 +47,15 @@ function Passphrases({ chat, presence }: Props) {
   useEffect(() => {
     ask({ do: "passphrases" }).then(setSaved);
   }, []);
-  const ways = <Ways chat={chat} presence={presence} earlier={saved?.earlier ?? []} />;
+  const lock = presence.owner?.encryptionLock;
+  const ways = lock ? (
+    <p>{withWholeFlags(lock)}</p>
+  ) : (
+    <Ways chat={chat} presence={presence} earlier={saved?.earlier ?? []} />
+  );
+  if (lock && !saved?.passphrase) {
+    return ways;
+  }
   if (!presence.encrypted) {
     return (
       <>

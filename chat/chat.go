@@ -108,9 +108,12 @@ func (c *Chat) run(ctx context.Context) {
 // receive its events, which belong to the chat, and do not join or leave its groups.
 func (c *Chat) Node() *zyre.Node { return c.core.Node() }
 
-// Shutdown stops the chat and its node, and is equivalent to [zyre.Node.Shutdown]. It first waits while private
-// messages and their files make progress to people who are online. The next run sends those that remain. Without
-// Options.Dir, they are lost, and the error matches zyre.ErrUnconfirmed.
+// Shutdown stops the chat and its node, and is equivalent to [zyre.Node.Shutdown].
+//
+// If a room message of this run is still [Message.Unreceived], Shutdown first waits for a member of its room, for
+// up to 3 s, or half the time until the deadline of ctx. It then waits while private messages and their files make
+// progress to people who are online. With Options.Dir, the next run sends what remains, and a warning about the
+// room messages is logged. Without it, they are lost, and the error matches zyre.ErrUnconfirmed.
 //
 // Events yields every message whose sender has received an acknowledgment, before it yields the error.
 // Afterwards, methods that return an error return one that matches zyre.ErrClosed.
@@ -127,9 +130,11 @@ func (c *Chat) close(ctx context.Context) error {
 	select {
 	case <-c.core.Cloned(): // any delay would let it receive more of the clone's private messages
 	default:
+		c.core.AwaitMembers(ctx, memberTimeout(ctx))
 		undelivered = c.core.Drain(ctx)
 	}
-	c.closeErr = c.core.Close(ctx)
+	unreceived := c.reportUnreceived()
+	c.closeErr = errors.Join(c.core.Close(ctx), unreceived)
 	if undelivered > 0 && c.core.Dir() == "" {
 		text := fmt.Sprintf("undelivered private messages were lost: %d; set Options.Dir to send them in the next run", undelivered)
 		c.closeErr = errors.Join(c.closeErr, errtext.New(text, zyre.ErrUnconfirmed))
@@ -139,6 +144,28 @@ func (c *Chat) close(ctx context.Context) error {
 	c.events.add(c.translate(c.core.Events().Take(), c.online()))
 	c.events.end(errors.Join(errClosed, c.closeErr))
 	return c.closeErr
+}
+
+// memberTimeout returns how long close may wait for a member. It leaves time for that member's acknowledgment.
+func memberTimeout(ctx context.Context) time.Duration {
+	if deadline, ok := ctx.Deadline(); ok {
+		return min(talk.MemberTimeout, time.Until(deadline)/2)
+	}
+	return talk.MemberTimeout
+}
+
+// reportUnreceived warns of the room messages that nobody has received, or returns an error if they will be lost. The
+// node must still be running, or the warning could be dropped.
+func (c *Chat) reportUnreceived() error {
+	switch count := c.core.Unreceived(); {
+	case count == 0:
+	case c.core.Dir() == "":
+		text := fmt.Sprintf("room messages that no member has received were lost: %d; set Options.Dir to send them in the next run", count)
+		return errtext.New(text, zyre.ErrUnconfirmed)
+	default:
+		c.Node().Logger().Warn("no member has received some room messages; they are sent when this chat runs again", "count", count)
+	}
+	return nil
 }
 
 // Fetch opens the attachment of a message, after it has verified its checksum. The caller must close it. A file

@@ -146,9 +146,9 @@ func (v *Conversation) People() []Person {
 }
 
 // Say sends a text, and returns its message once that is saved. It does not wait for anybody to receive it, but
-// applies backpressure while a peer's queue is full. In a room, it succeeds even if nobody else is online: others
-// get the message later, as history. A private message waits until both chats are online, and [Chat.Events]
-// reports its Delivery.
+// applies backpressure while a peer's queue is full. In a room, it succeeds even if nobody else is online: the message
+// is then Unreceived, and others get it later, as history. A private message waits until both chats are online, and
+// [Chat.Events] reports its Delivery. A program that exits after Say must check the result of [Chat.Shutdown].
 //
 // The text must be UTF-8 and not empty. Above 16,000 bytes, the error matches zyre.ErrTooLarge. If the
 // returned message has an ID despite an error, it is in the conversation, so do not send it again.

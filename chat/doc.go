@@ -6,12 +6,11 @@
 //	if err != nil {
 //		return err
 //	}
-//	defer c.Shutdown(ctx)
 //	room, err := c.Join("CHAT") // the default room of zyre chat
-//	if err != nil {
-//		return err
+//	if err == nil {
+//		_, err = room.Say(ctx, "hello")
 //	}
-//	_, err = room.Say(ctx, "hello")
+//	return errors.Join(err, c.Shutdown(ctx)) // waits up to 3 s for somebody to receive it
 //
 // [Conversation.History] returns the stored messages, and [Chat.Events] reports what changes. All methods are
 // safe for concurrent use, and may be called from a loop over Events.

@@ -19,6 +19,9 @@ type Message struct {
 	Own bool // this chat's user wrote it
 	// Relayed means that only a third chat has supplied the message, as history, so all of From is a claim.
 	Relayed bool
+	// Unreceived means that this is the user's own room message, and that no other member of the room is known to
+	// have it. It is sent when one connects, and a Changed event reports that.
+	Unreceived bool
 
 	Delivery Delivery // empty, except for the user's own private messages
 	Reason   string   // why Delivery is Failed, or which members of a conversation have left
@@ -134,6 +137,8 @@ func (c *Chat) messageOf(m talk.Message, online map[talk.Address]bool) Message {
 	if m.Room == talk.Whispers {
 		out.Delivery = deliveryOf(m.State)
 		out.Reason = m.Reason
+	} else {
+		out.Unreceived = m.Unreceived || m.State == talk.Failed // it was archived before anybody got it
 	}
 	return out
 }

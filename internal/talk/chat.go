@@ -96,6 +96,8 @@ type Chat struct {
 	receiving         sync.WaitGroup // eventLoop, which outlives the other goroutines
 	serving           atomic.Int32   // number of attachments that peers are downloading
 
+	sent sentLog
+
 	guestSearching sync.Mutex // see Seat.Search
 
 	// Each signal wakes the loop of the same name.
@@ -199,6 +201,7 @@ func newChat(cluster string, opt Options) *Chat {
 		outbox:       outbox.New(),
 		clones:       cloneWatch{latest: map[zyre.ID]claimPair{}, proven: make(chan struct{})},
 		prefetching:  map[zyre.ID]signal{},
+		sent:         sentLog{byPeer: map[zyre.ID]*sentToPeer{}},
 		noticed:      map[string][]string{},
 	}
 	if opt.AlwaysSign {
@@ -244,7 +247,7 @@ const maxServed = 256
 func (c *Chat) begin() (err error) {
 	var markStopped func()
 	c.stopped, markStopped = context.WithCancel(context.WithoutCancel(c.ctx))
-	c.node.Observe(zyre.Observer{Event: func(ev *zyre.Event) {
+	c.node.Observe(zyre.Observer{Message: c.sent.observe, Event: func(ev *zyre.Event) {
 		if ev.Kind == zyre.Stop {
 			markStopped()
 		}

@@ -73,3 +73,14 @@ func TestEachConversationHasTheWhispersThatItsSeatSees(t *testing.T) {
 		check.Equal(t, "conversations of "+s.name, fmt.Sprint(got), fmt.Sprint(want))
 	}
 }
+
+func TestConcurrentIdenticalMessagesStaySeparate(t *testing.T) {
+	f := newFixture(t)
+	for _, r := range []record{{Room: FirstRoom, Text: "done"}, {To: f.host.address(), Text: "done"}} {
+		// Neither has been sent when the other is composed, and the clock is stopped.
+		first := check.Must(f.host.compose(r))
+		second := check.Must(f.host.compose(r))
+		check.Equal(t, "same ID", first.ID == second.ID, false)
+		check.Equal(t, "sorted as composed", first.SortKey < second.SortKey, true)
+	}
+}

@@ -126,11 +126,9 @@ func (c *Chat) handle(ev *zyre.Event) {
 		}
 	case zyre.Leave:
 		delete(p.rooms, ev.Group)
-	case zyre.Evasive, zyre.Silent:
-		c.noteSilence(p)
 	case zyre.Exit:
 		c.exited(p, ev.Reason)
-		c.markLost(p, ev)
+		c.markLost(ev)
 	}
 	c.emit(Event{Kind: PeopleChanged})
 }

@@ -35,8 +35,6 @@ type peer struct {
 	*people.Peer
 	rooms     map[string]bool
 	enteredAt int64 // Unix milliseconds, by the local clock
-	// silentSince is like enteredAt for its last message before it last stopped responding, or zero.
-	silentSince int64
 
 	isLeaf, inCluster, isChat, hasHistory bool
 

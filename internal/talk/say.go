@@ -70,17 +70,13 @@ func (s *Seat) say(ctx context.Context, r record) (*entry, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.addressRoom(r.Room)
-	switch {
-	case !s.ReachesPrograms():
+	if !s.ReachesPrograms() {
 		c.noticeWithheld(r.Room)
-	case r.File == (File{}) || s.guest != "": // programs get the host's own files from package content
-		if err := c.node.Shout(ctx, r.Room, plainText(&e.Record)); err != nil {
-			return nil, err
-		}
+	}
+	if err := c.shoutPlainCopy(ctx, e); err != nil {
+		return nil, err
 	}
 	c.mu.Lock()
-	e.Unreceived = c.staysUnreceived(e)
 	if c.room(e.Room).Get(e.ID) == nil {
 		c.addEntry(e)
 	}
@@ -89,7 +85,27 @@ func (s *Seat) say(ctx context.Context, r record) (*entry, error) {
 	}
 	c.emitMessage(Said, e)
 	c.mu.Unlock()
-	return e, c.pushRecord(ctx, &e.Record)
+	err = c.pushRecord(ctx, &e.Record)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.noteSent(e)
+	return e, err
+}
+
+// hasPlainCopy reports whether a local seat's room message is also shouted, for programs.
+func (c *Chat) hasPlainCopy(e *entry) bool {
+	author := Seat{chat: c, guest: e.From.Guest, isDevice: e.IsFromDevice()}
+	isHostsFile := e.File != File{} && e.From.Guest == "" // programs get those from package content
+	return author.ReachesPrograms() && !isHostsFile
+}
+
+// shoutPlainCopy begins to send a room message, which pushRecord completes.
+func (c *Chat) shoutPlainCopy(ctx context.Context, e *entry) error {
+	c.addressRoom(e.Room)
+	if !c.hasPlainCopy(e) {
+		return nil
+	}
+	return c.node.Shout(ctx, e.Room, plainText(&e.Record))
 }
 
 // compose fills in the author, times and signature of a record, and returns its entry.
@@ -114,13 +130,17 @@ func (s *Seat) compose(r record) (*entry, error) {
 		r.Host = self.Name // see IsFromDevice
 	}
 	r.Time = cmp.Or(r.Time, c.now().UnixMilli()) // already set for the records of a batch
-	r.Order = c.room(r.Room).NextOrder(c.now())
+	r.Order = c.room(r.Room).TakeOrder(c.now())
 	r.Sign(c.signer)
 	e := c.history.NewEntry(r, 0)
+	if r.Room == Whispers {
+		e.SortKey = r.Order
+	}
 	e.FromAuthor = true
 	e.Member = self.Member
 	e.Outgoing = true
 	e.Deletable = true
+	e.Unreceived = r.Room != Whispers && c.staysUnreceived(e)
 	return e, nil
 }
 

@@ -38,3 +38,14 @@ func TestAnInterruptedScriptFailsIfInputIsLeft(t *testing.T) {
 		}
 	}
 }
+
+func TestAScriptWarnsOfMessagesThatNobodyHasReceived(t *testing.T) {
+	t.Parallel()
+	args := clitest.OnLoopback(clitest.Port(t), "chat", "--state", t.TempDir(), "--wait", "50ms")
+	for _, input := range []string{"one\n", ""} { // the second run has written nothing
+		code, _, stderr := clitest.Execute(t, input, args...)
+		if code != cli.ExitOK || strings.Contains(stderr, "not received by anybody yet: 1") != (input != "") {
+			t.Errorf("input %q: exit code %d, stderr %q", input, code, stderr)
+		}
+	}
+}

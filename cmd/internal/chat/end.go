@@ -23,7 +23,7 @@ const (
 )
 
 // finish ends the session at the user's request. An interactive session exits promptly; a piped one waits
-// for its whispers, files and history.
+// for its messages, files and history.
 func (c *Session) finish(ctx context.Context) error {
 	defer c.markRead()
 	if !c.isPiped {
@@ -35,6 +35,7 @@ func (c *Session) finish(ctx context.Context) error {
 	}
 	waiting := 0
 	c.inBackground(func() error {
+		c.talk.AwaitMembers(ctx, min(c.opt.Wait, talk.MemberTimeout))
 		waiting = c.talk.AwaitWhispers(ctx)
 		return nil
 	}, func(error) {})
@@ -46,11 +47,23 @@ func (c *Session) finish(ctx context.Context) error {
 	if c.talk.Dir() == "" {
 		c.failedTransfers += waiting
 	}
-	err := c.awaitFiles(ctx)
+	err := errors.Join(c.awaitFiles(ctx), c.reportUnreceived())
 	if c.failedTransfers > 0 {
 		err = errors.Join(err, fmt.Errorf("undelivered whispers and files: %d", c.failedTransfers))
 	}
 	return err
+}
+
+// reportUnreceived warns a script of the room messages that nobody has received, or returns an error if they are lost.
+func (c *Session) reportUnreceived() error {
+	switch count := c.talk.Unreceived(); {
+	case count == 0:
+	case c.talk.Dir() == "" || c.talk.History() != talk.Shared:
+		return fmt.Errorf("messages that nobody has received: %d", count)
+	default:
+		lookup.Warn(c.opt.Stderr, fmt.Sprintf("messages not received by anybody yet: %d; they are sent when this chat runs again with the same --state", count))
+	}
+	return nil
 }
 
 // poll handles the next event, or waits for pollInterval. It returns false if ctx has ended.

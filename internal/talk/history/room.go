@@ -53,12 +53,13 @@ type quota struct {
 // A Room holds the messages of one room, or all whispers.
 type Room struct {
 	sortedEntries
-	byID     map[model.Digest]*Entry
-	byFile   map[string]*sortedEntries // the attachments, by digest
-	quotas   map[string]*quota
-	plain    plainIndex
-	threads  threadIndex
-	peerTime timeSample // the time of the room, as reported by a peer
+	byID      map[model.Digest]*Entry
+	byFile    map[string]*sortedEntries // the attachments, by digest
+	quotas    map[string]*quota
+	plain     plainIndex
+	threads   threadIndex
+	peerTime  timeSample // the time of the room, as reported by a peer
+	lastTaken int64      // see TakeOrder
 }
 
 func newRoom() *Room {

@@ -80,6 +80,13 @@ func (r *Room) NextOrder(now time.Time) int64 {
 	return min(max(order, last+1), model.MaxOrder)
 }
 
+// TakeOrder is like NextOrder, but never returns an order twice. A message is added only after it has been sent, and
+// concurrent ones with the same text and order would have the same ID.
+func (r *Room) TakeOrder(now time.Time) int64 {
+	r.lastTaken = min(max(r.NextOrder(now), r.lastTaken+1), model.MaxOrder)
+	return r.lastTaken
+}
+
 // firstOrder returns the order that starts the time of a room. It is plausible for every chat.
 func firstOrder(now time.Time) int64 { return min(max(0, now.UnixMicro()), baseOrderLimit) }
 

@@ -259,6 +259,18 @@ func (h *Store) Attachments() (entries []*Entry) {
 	return entries
 }
 
+// UnreceivedInThisRun returns the recent entries of this run that are marked as Unreceived, each room's in order.
+func (h *Store) UnreceivedInThisRun() (entries []*Entry) {
+	for _, r := range h.rooms {
+		for _, e := range r.entries {
+			if e.Unreceived && e.serial > 0 {
+				entries = append(entries, e)
+			}
+		}
+	}
+	return entries
+}
+
 // IsShown reports whether an entry of the store is the first among the duplicate records of one shout.
 func (h *Store) IsShown(e *Entry) bool { return h.Room(e.Room).plain.isShown(e) }
 

@@ -133,8 +133,12 @@ func (c *Chat) close(ctx context.Context) error {
 		c.core.AwaitMembers(ctx, memberTimeout(ctx))
 		undelivered = c.core.Drain(ctx)
 	}
-	unreceived := c.reportUnreceived()
-	c.closeErr = errors.Join(c.core.Close(ctx), unreceived)
+	c.warnOfUnreceived()
+	c.closeErr = c.core.Close(ctx) // it handles the last exits, which may reveal further losses
+	if count := c.core.Unreceived(); count > 0 && c.core.Dir() == "" {
+		text := fmt.Sprintf("room messages that no member has received were lost: %d; set Options.Dir to send them in the next run", count)
+		c.closeErr = errors.Join(c.closeErr, errtext.New(text, zyre.ErrUnconfirmed))
+	}
 	if undelivered > 0 && c.core.Dir() == "" {
 		text := fmt.Sprintf("undelivered private messages were lost: %d; set Options.Dir to send them in the next run", undelivered)
 		c.closeErr = errors.Join(c.closeErr, errtext.New(text, zyre.ErrUnconfirmed))
@@ -154,18 +158,12 @@ func memberTimeout(ctx context.Context) time.Duration {
 	return talk.MemberTimeout
 }
 
-// reportUnreceived warns of the room messages that nobody has received, or returns an error if they will be lost. The
-// node must still be running, or the warning could be dropped.
-func (c *Chat) reportUnreceived() error {
-	switch count := c.core.Unreceived(); {
-	case count == 0:
-	case c.core.Dir() == "":
-		text := fmt.Sprintf("room messages that no member has received were lost: %d; set Options.Dir to send them in the next run", count)
-		return errtext.New(text, zyre.ErrUnconfirmed)
-	default:
+// warnOfUnreceived warns of the stored room messages that nobody has received. The node must still be running, or
+// the warning could be dropped.
+func (c *Chat) warnOfUnreceived() {
+	if count := c.core.Unreceived(); count > 0 && c.core.Dir() != "" {
 		c.Node().Logger().Warn("no member has received some room messages; they are sent when this chat runs again", "count", count)
 	}
-	return nil
 }
 
 // Fetch opens the attachment of a message, after it has verified its checksum. The caller must close it. A file

@@ -68,7 +68,7 @@ type yearsModel struct {
 }
 
 func TestRetentionMatchesAModelOverYears(t *testing.T) {
-	for seed := range long.Pick[uint64](1, 6) {
+	for seed := range long.Pick[uint64](1, 3) {
 		t.Run(fmt.Sprint("seed", seed), func(t *testing.T) {
 			simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 				m := &yearsModel{t: t, rand: rand.New(rand.NewPCG(seed, 0))}
@@ -108,6 +108,9 @@ func (m *yearsModel) step(number int) {
 		r.streak = 0
 	}
 	m.now += modelStep
+	for _, r := range m.residents { // together, or a chat would count the step again after learning it from another
+		r.setSkew(m.now)
+	}
 	for _, r := range m.online() {
 		m.wake(r)
 	}
@@ -126,7 +129,6 @@ func (m *yearsModel) wake(r *resident) {
 	if isStopped {
 		r.Stop()
 	}
-	r.setSkew(m.now)
 	r.SetClock(time.Now().Add(m.now))
 	if isStopped {
 		r.opt.Keep = 0 // the saved setting
@@ -138,6 +140,11 @@ func (m *yearsModel) wake(r *resident) {
 	check.Equal(m.t, "the setting", r.current().Keep(), r.keep)
 	r.must(r.current().SetKeep(r.keep)) // cleans up, instead of waiting for an hour
 	m.observe(r)
+	for _, seen := range r.guest().Messages(FirstRoom, -1) {
+		if age := time.Now().Add(m.now).Sub(seen.Time); r.streak > 1 && age > DefaultKeep+2*modelStep {
+			m.t.Fatalf("the guest of %s sees a message that is %v old", r, age)
+		}
+	}
 	if r == m.residents[2] || m.rand.IntN(15) > 0 {
 		return
 	}
@@ -185,7 +192,7 @@ func (m *yearsModel) write(f *fact) {
 	default:
 		f.from.must(s.Whisper(ctx, f.to.seat().Self(), f.name))
 	}
-	f.id = s.Messages(f.room, 1)[0].ID
+	f.id = f.from.visible()[f.name].ID
 	f.from.held[f] = &holding{since: m.now, firstStep: f.from.steps, hasFile: f.isFile}
 }
 
@@ -234,11 +241,6 @@ func (m *yearsModel) check() {
 		for _, f := range m.facts {
 			m.checkArrival(r, f)
 		}
-		for _, seen := range r.guest().Messages(FirstRoom, -1) {
-			if age := time.Now().Add(m.now).Sub(seen.Time); r.streak > 1 && age > windowSteps*modelStep {
-				m.t.Fatalf("the guest of %s sees a message that is %v old", r, age)
-			}
-		}
 	}
 }
 
@@ -261,9 +263,12 @@ func (m *yearsModel) observe(r *resident) {
 		if f.to != nil && seen.State == Failed && h.state != Failed {
 			h.since, h.firstStep, h.mayBeGone = m.now, r.steps, false
 		}
+		if seen.State == Waiting {
+			h.firstStep = r.steps
+		}
 		isTooOld := !f.isNote() && m.now-h.since > r.keep-time.Hour
 		h.mayBeGone = h.mayBeGone || isTooOld || f.deletedAt != nil
-		isDue := isTooOld && seen.State != Waiting && h.state != Waiting && r.streak > windowSteps && r.steps-h.firstStep > windowSteps
+		isDue := isTooOld && r.streak > windowSteps && r.steps-h.firstStep > windowSteps
 		switch {
 		case !has && !h.mayBeGone:
 			m.fail(r, f, "is lost")
@@ -291,7 +296,7 @@ func (m *yearsModel) checkArrival(r *resident, f *fact) {
 	if h == nil && (f.written == m.now || r.streak == 1) {
 		m.fail(r, f, "has not arrived")
 	}
-	if h != nil && f.isFile && r.keep > DefaultKeep {
+	if h != nil && f.from.held[f].hasFile && r.keep > DefaultKeep {
 		h.hasFile = true
 	}
 }

@@ -9,12 +9,13 @@
 //
 // A Chat coordinates four parts, each of which owns its state in a package that cannot import this one:
 //
-//   - history: the rooms, the archive, deletions and their files. It decides how long everything lives.
+//   - history: the rooms, the archive, deletions and their files.
 //   - outbox: undelivered whispers, their order, and the letter box.
 //   - people: peers, contacts, and how their names are shown.
 //   - attachments: the stored files, their space and their erasure.
 //
-// Package model defines the values that they share. This package has the seats, the events and the protocols.
+// Package model defines the values that they share, and package retention decides how long everything lives. This
+// package has the seats, the events and the protocols.
 //
 // # Messages
 //
@@ -32,8 +33,8 @@
 // # Files
 //
 // A file is first staged (upload.go), and then sent alone or in a batch (batch.go). Receivers download it on
-// demand (download.go), or only its thumbnail (preview.go). An inbox lists the files of each online chat
-// (offers.go).
+// demand (download.go), or only its thumbnail (preview.go). A chat that keeps older messages downloads their files
+// automatically (kept_files.go). An inbox lists the files of each online chat (offers.go).
 //
 // # Trust
 //

@@ -42,7 +42,7 @@ func TestHelpCitesPagesByURL(t *testing.T) {
 
 func TestHelpTopicsFitThePageAndNameFlagsThatExist(t *testing.T) {
 	t.Parallel()
-	for topic, commands := range map[string][]string{"farm": {"serve", "call"}, "rollout": {"publish", "receive"}} {
+	for topic, commands := range map[string][]string{"farm": {"serve", "call"}, "rollout": {"publish", "receive", "inventory"}} {
 		code, text, _ := clitest.Execute(t, "", "help", topic)
 		if code != cli.ExitOK {
 			t.Errorf("help %s: exit code %d", topic, code)

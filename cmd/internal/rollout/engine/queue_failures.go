@@ -29,7 +29,7 @@ type Refusal struct {
 // arrival is an accepted publication whose content has not been delivered or confirmed.
 type arrival struct {
 	file        File
-	sender      zre.ID // of the last offer; zero after a restart
+	sender      zre.ID // who made the last offer; zero after a restart
 	isAbandoned bool   // no publisher is waiting for it anymore
 }
 

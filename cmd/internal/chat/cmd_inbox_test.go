@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strconv"
 	"strings"
 	"testing"
@@ -61,6 +62,29 @@ func TestDirectoriesReachInboxesProgramsAndGet(t *testing.T) {
 	if out := bob.Stdout.String() + ann.Stdout.String(); strings.Contains(out, "FAILED") || strings.Contains(out, "not sent") {
 		t.Errorf("output: %s", out)
 	}
+}
+
+func TestAMovedInboxIsCreatedAgain(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("a directory with open files cannot be moved")
+	}
+	t.Parallel()
+	port := clitest.Port(t)
+	dir := t.TempDir()
+	inbox := filepath.Join(dir, "inbox")
+	ann := clitest.StartChat(t, port, "ann")
+	bob := clitest.StartChat(t, port, "bob", "--inbox", inbox)
+	ann.Want("bob is here")
+	for i, name := range []string{"first.txt", "second.txt"} {
+		if i > 0 {
+			check.NoError(t, os.Rename(inbox, inbox+".old"))
+		}
+		check.NoError(t, os.WriteFile(filepath.Join(dir, name), []byte(name), 0o600))
+		ann.Type("/file " + filepath.Join(dir, name))
+		bob.Want(filepath.Join("@CHAT", name))
+		clitest.WantFile(t, filepath.Join(inbox, "@CHAT", name), name)
+	}
+	check.Equal(t, "receipts in the new inbox", len(check.Must(openReceipts(inbox)).ids), 2)
 }
 
 func awaitFile(t *testing.T, path string) {

@@ -110,6 +110,9 @@ func (r *receipts) add(line string) error {
 	if len(order) >= 2*maxReceipts {
 		return r.replace(order[len(order)-maxReceipts:])
 	}
+	if !disk.Exists(r.path) && len(order) > 1 { // the inbox was moved, and the next run must not fetch its files again
+		return r.replace(order)
+	}
 	return appendfile.Append(r.path, os.O_CREATE, []byte(line+"\n"))
 }
 

@@ -42,6 +42,7 @@ func downloadDir(inbox string) string {
 type saver struct {
 	talk     *talk.Chat
 	dir      string
+	isInbox  bool
 	maxBytes int64 // limit on the total size of the files in dir; 0 for no limit
 
 	parts goroutine.KeyedMutex // locks the name of a file while it is being written
@@ -51,7 +52,7 @@ type saver struct {
 }
 
 func newSaver(core *talk.Chat, inbox string) *saver {
-	s := &saver{talk: core, dir: downloadDir(inbox), active: map[string]int64{}}
+	s := &saver{talk: core, dir: downloadDir(inbox), isInbox: inbox != "", active: map[string]int64{}}
 	if abs, err := filepath.Abs(s.dir); err == nil { // otherwise, notices show the relative path
 		s.dir = abs
 	}
@@ -70,7 +71,7 @@ func (s *saver) save(ctx context.Context, m talk.Message, name func() (string, e
 		return "", false, err
 	}
 	defer release()
-	if err := s.checkSpace(0); err != nil {
+	if err := errors.Join(s.ensureDir(), s.checkSpace(0)); err != nil {
 		return "", false, err
 	}
 	downloaded, err = s.talk.Export(ctx, m, filepath.Join(s.dir, part))
@@ -90,6 +91,14 @@ func (s *saver) save(ctx context.Context, m talk.Message, name func() (string, e
 		return "", false, errors.Join(err, os.Remove(filepath.Join(s.dir, part)))
 	}
 	return saved, downloaded, nil
+}
+
+// ensureDir creates the inbox again if the user has moved it away.
+func (s *saver) ensureDir() error {
+	if !s.isInbox {
+		return nil
+	}
+	return disk.MkdirAll(s.dir, 0o777)
 }
 
 // claim waits until nobody else writes a part, and counts its final size towards the limit.
@@ -190,6 +199,9 @@ func flushParents(root *os.Root, name string) error {
 
 // newDirectory creates a directory with the first free name, and returns that name.
 func (s *saver) newDirectory(name string) (string, error) {
+	if err := s.ensureDir(); err != nil {
+		return "", err
+	}
 	root, err := os.OpenRoot(s.dir)
 	if err != nil {
 		return "", err

@@ -24,6 +24,7 @@ var packages = map[string]string{
 	"prometheus": "github.com/prometheus/client_golang/prometheus",
 	"promhttp":   "github.com/prometheus/client_golang/prometheus/promhttp",
 	"context":    "context", "fmt": "fmt", "http": "net/http", "log": "log", "os": "os", "slog": "log/slog", "time": "time", "errors": "errors",
+	"chat": module + "chat", "mime": "mime", "path": "path",
 }
 
 const module = "github.com/zyremesh/go-zyre/"

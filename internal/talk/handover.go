@@ -199,7 +199,7 @@ func (c *Chat) reportMove(dir string, waiting int, err error) {
 	remedy := "start the chat with that passphrase again"
 	if filepath.Base(dir) == OpenMeshDir {
 		previous = "your unencrypted chat"
-		remedy = "run zyre chat --open --secret-file=, with the same --state if you passed one"
+		remedy = "run “zyre chat --open --secret-file=” with the same --state if you passed one"
 	} else if !c.isEncrypted {
 		previous = "your encrypted chat"
 		remedy = "start the chat with its passphrase again"

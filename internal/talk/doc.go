@@ -13,6 +13,7 @@
 //   - outbox: undelivered whispers, their order, and the letter box.
 //   - people: peers, contacts, and how their names are shown.
 //   - attachments: the stored files, their space and their erasure.
+//   - meshdir: which subdirectory belongs to a mesh. handover.go moves the notes there from the previous one.
 //
 // Package model defines the values that they share, and package retention decides how long everything lives. This
 // package has the seats, the events and the protocols.
@@ -26,7 +27,7 @@
 // A room message is sent twice: as a plain ZRE shout for other programs, and as a record to each chat
 // (say.go). Chats that were offline catch up by comparing a digest for each day (sync.go). Shouts from
 // other programs have no record, so one of the chats creates it (plain.go). Whispers are service calls,
-// carried by package letters when the chat has a state directory (whisper.go, outbox.go). A private
+// carried by package letters if the chat has a state directory and needsCall allows it (outbox.go). A private
 // conversation sends one whisper to each recipient (party.go). A signed deletion replaces its message
 // (deletion.go), whose text is then erased from the disk (save.go).
 //

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
@@ -120,6 +121,31 @@ func TestReleasedNames(t *testing.T) {
 	} {
 		check.Equal(t, "the command's name", check.Must(use(t, t.TempDir(), test.cfg, false)), test.command)
 		check.Equal(t, "the package's name", check.Must(use(t, t.TempDir(), test.cfg, true)), test.pkg)
+	}
+}
+
+// These names depend on keys and paths, so the test repeats the texts that release 0.5.0 has hashed.
+func TestReleasedNamesWithKeys(t *testing.T) {
+	t.Parallel()
+	h := newHome(t)
+	ring := h.keyring("keys", "ab").Security
+	own := ring.Cert.PublicKey().String()
+	known := filepath.Join(h.dir, "known")
+	dir := meshtest.NewRoster(t, "", "ann").Dir("ann")
+	member := check.Must(roster.Security(dir))
+	owner := fmt.Sprintf("%x", []byte(check.Must(rosterfile.Dir(dir).Load()).Owner))
+	for _, test := range []struct {
+		security     *zyre.Security
+		command, pkg string
+	}{
+		{ring, "keys " + ring.Allow + "\ncert " + own, "allow keys\nmember " + own},
+		{&zyre.Security{Cert: ring.Cert, Allow: zyre.AllowAny}, "allow any\ncert " + own, "allow any"},
+		{&zyre.Security{Cert: ring.Cert, Known: known}, "keys " + known + "\ncert " + own, "encrypted"},
+		{member, "roster " + owner, "member " + member.Cert.PublicKey().String()},
+	} {
+		cfg := zyre.Config{Security: test.security}
+		check.Equal(t, test.command, check.Must(use(t, t.TempDir(), cfg, false)), hash(test.command, ""))
+		check.Equal(t, test.pkg, check.Must(use(t, t.TempDir(), cfg, true)), hash(test.pkg, ""))
 	}
 }
 

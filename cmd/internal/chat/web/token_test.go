@@ -108,7 +108,7 @@ func TestTheTokenOpensOnlyThePage(t *testing.T) {
 func TestABrowserCannotChooseItsSecret(t *testing.T) {
 	s := startServer(t)
 	cookie := newBrowser(t, s).do("GET", pathOfLink(s), "", "Cookie", s.cookieName()+"=chosen.").Cookies()[0]
-	if secret, _, _ := strings.Cut(cookie.Value, "."); !randomText.MatchString(secret) || cookie.MaxAge != 90*24*3600 {
+	if secret, _, _ := strings.Cut(cookie.Value, "."); !randomText.MatchString(secret) || cookie.MaxAge != 400*24*3600 {
 		t.Errorf("cookie: %v", cookie)
 	}
 }

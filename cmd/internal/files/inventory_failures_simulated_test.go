@@ -110,12 +110,14 @@ func loseInbox(r *trial) {
 func sendBlockedDirectory(r *trial) {
 	check.NoError(r.t, os.MkdirAll(r.lamp.path("inbox/site"), 0o777))
 	check.NoError(r.t, os.WriteFile(r.lamp.path("inbox/site/cache"), nil, 0o666))
-	r.send("1", func(dir string) string {
-		site := filepath.Join(dir, "site")
-		check.Must(0, os.MkdirAll(filepath.Join(site, "cache"), 0o777))
-		check.Must(0, os.Rename(filepath.Join(dir, "fw"), filepath.Join(site, "fw")))
-		return site
-	})
+	r.send("1", siteWithEmptyDirectory)
+}
+
+func siteWithEmptyDirectory(dir string) string {
+	site := filepath.Join(dir, "site")
+	check.Must(0, os.MkdirAll(filepath.Join(site, "cache"), 0o777))
+	check.Must(0, os.Rename(filepath.Join(dir, "fw"), filepath.Join(site, "fw")))
+	return site
 }
 
 func interruptCommand(r *trial) {
@@ -262,4 +264,36 @@ func TestFullDisksAreReportedUntilTheyHaveRoom(t *testing.T) {
 			check.Equal(t, "the recorder's disk", r.gw.metric("recorder_unsaved", ""), c.unsaved)
 		}
 	})
+}
+
+func TestARefusedDirectoryIsForgottenOnceItExists(t *testing.T) {
+	simulateFleet(t, fleetRules, func(t *testing.T, f *fleet) {
+		r := &trial{fleet: f, gw: f.riggedRecorder("gw1"), lamp: f.riggedDevice("lamp", deviceOptions{})}
+		r.opt.Expect = []string{"lamp"}
+		sendBlockedDirectory(r)
+		check.NoError(t, os.Remove(r.lamp.path("inbox/site/cache")))
+		r.send("2", siteWithEmptyDirectory)
+		check.Equal(t, "failures", r.gw.metric("device_failed_installs", "lamp"), "0")
+	})
+}
+
+func TestARollOutForOtherDevicesCausesNoDoubt(t *testing.T) {
+	for name, opt := range map[string]publishOptions{
+		"batches": {Expect: []string{"door"}, Batch: 1},
+		"role":    {Role: "gateway"},
+		"group":   {Groups: []string{"G"}},
+	} {
+		for _, onlyStores := range []bool{false, true} {
+			t.Run(fmt.Sprint(name, onlyStores), func(t *testing.T) {
+				simulateFleet(t, fleetRules, func(t *testing.T, f *fleet) {
+					r := &trial{fleet: f, opt: opt, gw: f.riggedRecorder("gw1"), lamp: f.riggedDevice("lamp", deviceOptions{onlyStores: onlyStores})}
+					f.device("door")
+					f.device("gw2")
+					r.send("1", nil)
+					time.Sleep(time.Minute)
+					check.Equal(t, "failures", r.gw.metric("device_failed_installs", "lamp"), "0")
+				})
+			})
+		}
+	}
 }

@@ -37,8 +37,9 @@ type arrival struct {
 // publication is stored with it. Others last until a restart, because a publisher that persists repeats them.
 func (e *Queue) Refuse(f File, reason string) {
 	r := e.recordOf(f)
+	isAccepted := e.IsAdmitted(f) && !r.IsTombstone() // a directory has no digest, like a missing record
 	old := r.Refusal
-	if !e.IsAdmitted(f) {
+	if !isAccepted {
 		old = e.rejections[r.Path]
 	}
 	// Each retry may report another number of free bytes, which must not cause a write.
@@ -47,7 +48,7 @@ func (e *Queue) Refuse(f File, reason string) {
 	}
 	next := Refusal{File: f, Reason: Result{Reason: reason}.Sanitized().Reason, Time: e.inbox.Now()}
 	switch {
-	case e.IsAdmitted(f):
+	case isAccepted:
 		r.Refusal = next
 		e.setRecord(r)
 	case old.Reason != "" || len(e.rejections) < maxRejections:

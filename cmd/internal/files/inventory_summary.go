@@ -12,6 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/internal/order"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 // The statuses of a device in a summary.
@@ -173,7 +174,16 @@ func (f *file) installedText(hasCommand bool) string {
 		return ""
 	}
 	v.Label = cmp.Or(v.Label, fmt.Sprintf("%.12s", v.SHA256))
-	return f.nameOf(v)
+	short := file{Group: shorten(f.Group), File: shorten(f.File)}
+	return short.nameOf(v)
+}
+
+// shorten limits a name that a device has chosen, because every row is padded to the longest one.
+func shorten(name string) string {
+	if len(name) <= engine.MaxLabel {
+		return name
+	}
+	return usertext.Truncate(name, engine.MaxLabel) + "…"
 }
 
 // totalsOf returns the totals, sorted by version, with the unknown ones last.

@@ -73,7 +73,7 @@ func (r *Receiver) openQuery(call *service.Request, req request, updated chan st
 		asked[i].File = file
 		if err := r.inbox.Expects(call.Caller, call.CallerKey, hooks.File(file)); err != nil {
 			asked[i].Declined = console.WithoutPackages(err.Error())
-			if req.Expected && !errors.Is(err, zyre.ErrUnknownPeer) {
+			if req.Expected {
 				r.refuse(call, file, asked[i].Declined)
 			}
 		} else if len(req.Offers) > 0 && r.inbox.MayReplace(call.Caller, hooks.File(file)) {

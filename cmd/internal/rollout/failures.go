@@ -3,6 +3,7 @@ package rollout
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
 	"strconv"
 	"strings"
 
@@ -12,14 +13,21 @@ import (
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // refuse adds a failure to the inventory, unless the rules forbid the caller to publish that name.
 // Otherwise, any member could raise an alert about any device.
 func (r *Receiver) refuse(call *service.Request, f engine.File, reason string) {
 	isValid := len(f.SHA256) <= len(engine.NoContent) && len(f.Group)+len(f.Name) <= maxRefusedName
-	if isValid && hooks.Guard(r.node).Allows(call.CallerKey, access.Publish, f.Name) {
+	if !isValid || !hooks.Guard(r.node).Allows(call.CallerKey, access.Publish, f.Name) {
+		return
+	}
+	switch err := r.inbox.Expects(call.Caller, call.CallerKey, hooks.File(f)); {
+	case err == nil:
 		r.apply(func() { r.engine.Refuse(f, reason) })
+	case !errors.Is(err, zyre.ErrUnknownPeer): // a caller that has left is told of no failure
+		r.apply(func() { r.engine.Decline(f, reason) })
 	}
 }
 
@@ -98,7 +106,7 @@ func compareItems(a, b engine.Item) int {
 	case byName != 0:
 		return byName
 	case a.NotStored == b.NotStored:
-		return cmp.Compare(a.SHA256, b.SHA256)
+		return cmp.Or(cmp.Compare(a.SHA256, b.SHA256), cmp.Compare(a.Reason, b.Reason))
 	case a.NotStored:
 		return 1
 	}

@@ -45,10 +45,15 @@ type Snapshot struct {
 }
 
 // fit omits files until s is within its limits, and returns it as JSON. It keeps the failures, and then
-// the latest changes. The result is too large only if s has no files left.
+// the latest changes. Declined files get what is left, so that their senders cannot displace others. The
+// result is too large only if s has no files left.
 func (s *Snapshot) fit() []byte {
 	order.SortStable(s.Files, func(a, b engine.Item) int {
 		switch {
+		case a.IsDeclined && !b.IsDeclined:
+			return 1
+		case b.IsDeclined && !a.IsDeclined:
+			return -1
 		case a.HasFailed() == b.HasFailed():
 			return cmp.Or(cmp.Compare(b.Time, a.Time), compareItems(a, b))
 		case a.HasFailed():

@@ -55,9 +55,9 @@ type Queue struct {
 	queue    []string        // paths, oldest first
 	isQueued map[string]bool // the paths in queue
 
-	arrivals    map[string]*arrival // by path; each has a record
-	rejections  map[string]Refusal  // by path; versions that were not accepted; at most maxRejections
-	hasUnlisted bool                // a rejection has exceeded that limit
+	arrivals map[string]*arrival // by path; each has a record
+	rejected rejections          // see Refuse
+	declined rejections          // see Decline
 
 	queries  []*Query           // the open ones; the driver limits their number
 	refusals map[string]refusal // by path; at most maxRefusals
@@ -74,7 +74,8 @@ func NewQueue(inbox Inbox, hasCommand bool) *Queue {
 		jobs:       map[string]*Job{},
 		isQueued:   map[string]bool{},
 		arrivals:   map[string]*arrival{},
-		rejections: map[string]Refusal{},
+		rejected:   rejections{byPath: map[string]Refusal{}},
+		declined:   rejections{byPath: map[string]Refusal{}},
 		refusals:   map[string]refusal{},
 		isServed:   map[zre.ID]bool{},
 	}

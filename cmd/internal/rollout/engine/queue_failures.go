@@ -8,8 +8,8 @@ import (
 )
 
 const (
-	// maxRejections is the number of rejected versions that are listed. It is small, because their senders
-	// may have no right to use the inbox.
+	// maxRejections is the number of rejected versions that are listed, and that of declined ones. It is
+	// small, because their senders may have no right to use the inbox.
 	maxRejections = 32
 	// maxRuns is the number of earlier runs that a receiver remembers.
 	maxRuns = 16
@@ -26,6 +26,12 @@ type Refusal struct {
 	Time   int64  `json:"time,omitempty"` // in Unix seconds; only for display
 }
 
+// rejections contains versions that were not accepted.
+type rejections struct {
+	byPath      map[string]Refusal // at most maxRejections
+	hasUnlisted bool               // another one has exceeded that limit
+}
+
 // arrival is an accepted publication whose content has not been delivered or confirmed.
 type arrival struct {
 	file        File
@@ -37,26 +43,41 @@ type arrival struct {
 // publication is stored with it. Others last until a restart, because a publisher that persists repeats them.
 func (e *Queue) Refuse(f File, reason string) {
 	r := e.recordOf(f)
-	isAccepted := e.IsAdmitted(f) && !r.IsTombstone() // a directory has no digest, like a missing record
-	old := r.Refusal
-	if !isAccepted {
-		old = e.rejections[r.Path]
-	}
-	// Each retry may report another number of free bytes, which must not cause a write.
-	if r.Path == "" || old.File == f && withoutDigits(old.Reason) == withoutDigits(reason) {
-		return
-	}
-	next := Refusal{File: f, Reason: Result{Reason: reason}.Sanitized().Reason, Time: e.inbox.Now()}
-	switch {
-	case isAccepted:
-		r.Refusal = next
+	if !e.IsAdmitted(f) || r.IsTombstone() { // a directory has no digest, like a missing record
+		e.reject(&e.rejected, f, reason)
+	} else if !r.Refusal.isRepeatedBy(f, reason) {
+		r.Refusal = e.newRefusal(f, reason)
 		e.setRecord(r)
-	case old.Reason != "" || len(e.rejections) < maxRejections:
-		e.rejections[r.Path] = next
+		e.effects.Listed = true
+	}
+}
+
+// Decline is like Refuse for a sender that may not use the inbox. Its failures are only listed next to the
+// others: they are never stored, and neither change nor displace those of other publishers.
+func (e *Queue) Decline(f File, reason string) { e.reject(&e.declined, f, reason) }
+
+func (e *Queue) reject(list *rejections, f File, reason string) {
+	path := e.inbox.Path(f)
+	old, isListed := list.byPath[path]
+	switch {
+	case path == "" || old.isRepeatedBy(f, reason):
+		return
+	case isListed || len(list.byPath) < maxRejections:
+		list.byPath[path] = e.newRefusal(f, reason)
 	default:
-		e.hasUnlisted = true
+		list.hasUnlisted = true
 	}
 	e.effects.Listed = true
+}
+
+func (e *Queue) newRefusal(f File, reason string) Refusal {
+	return Refusal{File: f, Reason: Result{Reason: reason}.Sanitized().Reason, Time: e.inbox.Now()}
+}
+
+// isRepeatedBy ignores numbers, because each retry may report another number of free bytes, which must not
+// cause a write.
+func (r Refusal) isRepeatedBy(f File, reason string) bool {
+	return r.File == f && withoutDigits(r.Reason) == withoutDigits(reason)
 }
 
 func withoutDigits(text string) string {
@@ -66,8 +87,11 @@ func withoutDigits(text string) string {
 // Confirm records that the inbox has a version, which ends its failures.
 func (e *Queue) Confirm(f File) {
 	r := e.recordOf(f)
-	if e.rejections[r.Path].File == f {
-		e.dropRejection(r.Path)
+	if e.rejected.byPath[r.Path].File == f {
+		e.dropFrom(&e.rejected, r.Path)
+	}
+	if e.declined.byPath[r.Path].File == f { // its sender may have been given a role since
+		e.dropFrom(&e.declined, r.Path)
 	}
 	if e.IsAdmitted(f) {
 		e.endArrival(r)
@@ -84,9 +108,14 @@ func (e *Queue) endArrival(r Record) {
 }
 
 func (e *Queue) dropRejection(path string) {
-	e.effects.Listed = e.effects.Listed || e.rejections[path].Reason != ""
-	delete(e.rejections, path)
-	e.hasUnlisted = e.hasUnlisted && len(e.rejections) > 0
+	e.dropFrom(&e.rejected, path)
+	e.dropFrom(&e.declined, path)
+}
+
+func (e *Queue) dropFrom(list *rejections, path string) {
+	e.effects.Listed = e.effects.Listed || list.byPath[path].Reason != ""
+	delete(list.byPath, path)
+	list.hasUnlisted = list.hasUnlisted && len(list.byPath) > 0
 }
 
 // expect notes an offer that has turned the record old into next. A new publication ends the failures of
@@ -145,7 +174,7 @@ type Listing struct {
 
 // List completes the items that Describe has returned for all delivered files.
 func (e *Queue) List(delivered []Item) Listing {
-	l := Listing{Items: delivered, HasUnlisted: e.hasUnlisted}
+	l := Listing{Items: delivered, HasUnlisted: e.rejected.hasUnlisted || e.declined.hasUnlisted}
 	index := map[string]int{} // by path
 	for i := range delivered {
 		index[e.inbox.Path(delivered[i].File)] = i
@@ -175,8 +204,12 @@ func (e *Queue) List(delivered []Item) Listing {
 			l.Arriving++
 		}
 	}
-	for path, r := range e.rejections { // in any order
+	for path, r := range e.rejected.byPath { // in any order
 		add(path, r)
+	}
+	// These are never merged with a delivered file, which would also tell their sender what the inbox contains.
+	for _, r := range e.declined.byPath { // in any order
+		l.Items = append(l.Items, Item{File: r.File, State: Refused, Reason: r.Reason, Time: r.Time, NotStored: true, IsDeclined: true})
 	}
 	return l
 }

@@ -79,6 +79,8 @@ type Item struct {
 	Installed Version `json:"installed,omitzero"`
 	// NotStored means that this version was refused, and is not in the inbox. Another one may be.
 	NotStored bool `json:"not_stored,omitempty"`
+	// IsDeclined means that the sender of this version may not use the inbox.
+	IsDeclined bool `json:"-"`
 }
 
 // HasFailed reports whether the file could not be stored or used, or its command has failed.

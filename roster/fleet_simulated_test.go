@@ -99,6 +99,7 @@ func TestAFleetCodeDoesNotLetItsHolderPoseAsTheInviter(t *testing.T) {
 		if err := <-join(lan, mesh, "early", "a", code, zyre.Config{}); !errors.Is(err, roster.ErrNoInvitation) {
 			t.Errorf("without the inviter, Join gives %v", err)
 		}
+		check.Equal(t, "an impostor has made the device save a key", !rosterfile.Dir(mesh.Dir("a")).PreparedKey().IsZero(), false)
 		in := inviteFleet(lan, mesh, "owner", zyre.Config{}, roster.Fleet{Prefix: "s", Count: 1})
 		check.NoError(t, errors.Join(<-join(lan, mesh, "a", "a", code, zyre.Config{}), <-in.done))
 		if err := <-join(lan, other, "foreign", "owner", code, zyre.Config{}); !errors.Is(err, fs.ErrExist) {

@@ -82,7 +82,7 @@ func (c *Chat) nextPending(from zyre.ID) (pending []*entry) {
 	defer c.mu.Unlock()
 	p := c.peers[from]
 	for _, e := range c.room(Whispers).Entries() {
-		if p != nil && e.FilePending && e.From.Node == from && p.IsMember(e.Member) && e.State != Failed {
+		if p != nil && e.FilePending && e.From.Node == from && c.people.Is(c.authorOf(e), p.Member, p.Key) && e.State != Failed {
 			pending = append(pending, e)
 		}
 	}
@@ -103,14 +103,16 @@ func (c *Chat) receiveFile(e *entry) {
 	}
 	isStored := c.files.Has(c.ctx, m.File)
 	usesSpace := isStored || c.files.HasPart(&d.Download)
+	c.mu.Lock()
+	if isStored && e.PrefetchedFor != "" {
+		e.Unopened = false // the budget for whispers has paid for it, so it is protected before the sender is told
+	}
+	c.mu.Unlock()
 	isAcknowledged := isStored && c.Acknowledge(c.ctx, m) == nil
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	e.FilePending = !isAcknowledged
 	e.IsCorrupt = e.IsCorrupt || errors.Is(err, attachments.ErrWrongContent)
-	if isStored && e.PrefetchedFor != "" {
-		e.Unopened = false // the budget for whispers has paid for it
-	}
 	if !usesSpace {
 		e.PrefetchedFor = ""
 	}

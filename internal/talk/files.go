@@ -27,8 +27,10 @@ func (c *Chat) fileRanks() map[string]retention.Rank {
 	defer c.mu.Unlock()
 	policy := c.history.Policy()
 	for _, e := range c.history.Attachments() {
+		// Until a whisper's own file has arrived, it may name another one, with a false size.
+		isPaidFor := e.PrefetchedFor != "" && !e.Unopened
 		rank := policy.Rank(retention.Attachment{
-			IsHosts: c.host.wrote(e), IsGuests: e.Outgoing, IsUnopened: e.PrefetchedFor != "", IsFetched: e.Unopened, IsEphemeral: !e.IsShared(),
+			IsHosts: c.host.wrote(e), IsGuests: e.Outgoing, IsUnopened: isPaidFor, IsFetched: e.Unopened, IsEphemeral: !e.IsShared(),
 		})
 		ranks[e.File.SHA256] = max(ranks[e.File.SHA256], rank)
 	}

@@ -2,6 +2,7 @@ package talk
 
 import (
 	"fmt"
+	"os"
 	"strings"
 	"testing"
 	"time"
@@ -102,5 +103,22 @@ func TestAutomaticDownloadsNeitherFillTheStoreNorEvictTheUsersFiles(t *testing.T
 		for _, m := range []Message{opened, own, third} {
 			ann.wantKept(m, true, false)
 		}
+	})
+}
+
+func TestAStalledWhisperDoesNotTakeAFileOutOfTheBudget(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		ann := addDesk(t, lan, "ann", keepsForever)
+		bob := addDesk(t, lan, "bob")
+		ann.current().files.SetQuota(400)
+		for _, name := range []string{"first", "second"} {
+			file := bob.post(name).File
+			file.Size = 1
+			bob.must(os.Remove(bob.current().files.Path(file.SHA256))) // the download starts, and never ends
+			bob.must(errorOf(bob.seat().whisper(t.Context(), ann.seat().Self(), record{File: file})))
+			time.Sleep(time.Second)
+			check.Equal(t, "the rank of "+name, ann.current().fileRanks()[file.SHA256], retention.Fetched)
+		}
+		ann.wantKept(bob.post("third"), false, true)
 	})
 }

@@ -113,7 +113,7 @@ func (c *Chat) mayFetch(p *peer, sum string) bool {
 	isOwn := slices.ContainsFunc(entries, func(e *entry) bool { return e.Outgoing && e.Room == Whispers })
 	first := slices.IndexFunc(entries, func(e *entry) bool { return e.Room == Whispers })
 	grants := func(e *entry) bool {
-		isByOwner := first < 0 || (e.FromAuthor && e.From == entries[first].From && e.Member == entries[first].Member)
+		isByOwner := first < 0 || (e.FromAuthor && model.ConversationWith(c.authorOf(e)) == model.ConversationWith(c.authorOf(entries[first])))
 		return c.wasSentTo(e, p) && (e.Outgoing || (isByOwner && !isOwn))
 	}
 	isOffered := func(o offer) bool { return o.Record.File.SHA256 == sum && p.rooms[o.Record.Room] }

@@ -52,3 +52,14 @@ func TestClaimedNamesAreLimitedAfterNormalization(t *testing.T) {
 		check.Equal(t, "an ordinary name", f.forDisplay(Who{Name: name}).Name, name)
 	}
 }
+
+func TestOnlyItsSenderIsAskedForAWhisperedFile(t *testing.T) {
+	f := newFixture(t)
+	r := f.whisperRecord("")
+	r.File = File{Name: "plan", Size: 1, SHA256: miaID + miaID}
+	check.Must(f.acceptWhisper(envelope{Record: r}, Who{KeyTag: model.KeyTagOf(curve.Key{1})}, false))
+	for key, want := range map[curve.Key]int{{1}: 1, {2}: 0} {
+		f.peers[bobID] = &peer{Peer: &people.Peer{ID: bobID, Key: key}}
+		check.Equal(t, "files to request", len(f.nextPending(bobID)), want)
+	}
+}

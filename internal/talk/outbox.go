@@ -25,6 +25,7 @@ func (c *Chat) openBox() error {
 	if c.state == nil {
 		return nil
 	}
+	c.withdrawLetters()
 	path := filepath.Join(c.state.dir, boxFile)
 	wasDamaged, err := c.outbox.OpenBox(c.mesh, path)
 	c.mu.Lock()
@@ -36,6 +37,20 @@ func (c *Chat) openBox() error {
 		c.notice("Cannot store undelivered whispers: %v.", err)
 	}
 	return err
+}
+
+// withdrawLetters replaces the letters that release 0.5.0 has posted for keys without a name with calls.
+func (c *Chat) withdrawLetters() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, e := range c.room(Whispers).Entries() {
+		if e.State == Waiting && e.Letter != "" && c.needsCall(e) {
+			c.outbox.EraseLater(e.Letter)
+			e.Letter = ""
+			c.history.Update(e)
+			c.profileChanged()
+		}
+	}
 }
 
 // postWhisper queues a whisper to another chat. isPersistent means that the receiver keeps its ID across

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"log/slog"
 	"sync"
+	"time"
 
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
 	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
@@ -14,12 +15,28 @@ import (
 )
 
 // OpenBox opens the letter box at path, before any other goroutine uses the outbox. It sets a damaged file aside,
-// and reports that.
+// and reports that. Letters that are scheduled for EraseLetters are canceled before the box can send them.
 func (o *Outbox) OpenBox(mesh *service.Mesh, path string) (wasDamaged bool, err error) {
 	wasDamaged = boxfile.Reclaim(path) != ""
+	o.cancelScheduled(path)
 	o.boxPath = path
 	o.box, err = letters.Open(mesh, path, letters.Options{Logger: slog.New(slog.DiscardHandler)})
 	return wasDamaged, err
+}
+
+// cancelScheduled ignores errors, because EraseLetters tries again and reports them.
+func (o *Outbox) cancelScheduled(path string) {
+	if len(o.erasing) == 0 {
+		return
+	}
+	file, err := boxfile.Open(context.Background(), path, nil)
+	if err != nil {
+		return
+	}
+	defer file.Close()
+	for _, key := range o.erasing {
+		_, _ = file.Cancel(context.Background(), key, time.Now().UnixMilli())
+	}
 }
 
 // HasBox reports whether OpenBox has succeeded. It needs no lock.

@@ -49,9 +49,6 @@ func (p *Peer) Who() model.Who {
 // Guests returns the guests in its latest presence. The caller must not modify the slice.
 func (p *Peer) Guests() []Guest { return p.guests }
 
-// IsMember reports whether the peer's key has an authenticated name. Every peer matches the empty name.
-func (p *Peer) IsMember(name string) bool { return name == "" || p.Member == name }
-
 // A Contact is a chat with a persistent ID that has been online before, so that whispers can wait for it.
 type Contact struct {
 	model.Who

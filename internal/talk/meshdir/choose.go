@@ -99,7 +99,7 @@ func (m *mesh) matchList(root string, r record) match {
 	switch {
 	case isInPlace && isSame:
 		return unchanged
-	case isInPlace && (shared > 0 || isEitherEmpty):
+	case isInPlace && isEdit(shared, m.keys, r.Keys):
 		return edited
 	case isSame && shared > 0:
 		return copied
@@ -111,13 +111,17 @@ func (m *mesh) matchList(root string, r record) match {
 	return otherMesh
 }
 
+// isEdit reports whether two lists share at least half of the shorter one. Unrelated meshes can have a few members
+// in common.
+func isEdit(shared int, a, b []curve.Key) bool { return 2*shared >= min(len(a), len(b)) }
+
 // matchUnrecorded judges a directory of release 0.5.0 or earlier by its name, and by the keys that it has met.
 func (m *mesh) matchUnrecorded(d *Dir, hasUsualName bool) match {
 	met := d.contactKeys(m.secret != "" && m.hasKeyring()) // the passphrase admits keys that are not listed
 	shared := m.countShared(met)
 	hasOnlyStrangers := len(met) > 0 && shared == 0
 	switch {
-	case hasUsualName && m.hasKeyring() && hasOnlyStrangers && len(m.keys) > 0:
+	case hasUsualName && m.hasKeyring() && !isEdit(shared, m.keys, met):
 		return doubtful
 	case hasUsualName:
 		return named

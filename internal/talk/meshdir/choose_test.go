@@ -40,7 +40,7 @@ type home struct {
 
 func newHome(t *testing.T) *home {
 	h := &home{t: t, dir: filepath.Join(t.TempDir(), "home"), certs: map[rune]*curve.Cert{}}
-	for _, person := range "abcde" {
+	for _, person := range "abcdef" {
 		h.certs[person] = check.Must(curve.Generate())
 	}
 	return h
@@ -173,6 +173,8 @@ var keyringChanges = []struct {
 	{name: "last member removed", before: "ab", after: "a", path: "work/keys", want: same},
 	{name: "member replaced", before: "abc", after: "abd", path: "work/keys", want: same},
 	{name: "everybody replaced", before: "ab", after: "ac", path: "work/keys", want: refused},
+	{name: "overwritten, with a common member", before: "abcd", after: "abef", path: "work/keys", want: refused},
+	{name: "most members removed", before: "abcdef", after: "ab", path: "work/keys", want: same},
 	{name: "renamed", before: "ab", after: "ab", path: "ring", removesFirst: true, want: same},
 	{name: "renamed while alone", before: "a", after: "a", path: "ring", removesFirst: true, want: same},
 	{name: "copied", before: "ab", after: "ab", path: "ring", want: same},
@@ -185,6 +187,7 @@ var keyringChanges = []struct {
 	{name: "released", before: "ab", after: "ab", path: "work/keys", released: "-", want: same},
 	{name: "released and edited", before: "abc", after: "abd", path: "work/keys", released: "bc", want: same},
 	{name: "released and replaced", before: "ab", after: "ac", path: "work/keys", released: "b", want: refused},
+	{name: "released and overwritten", before: "abcd", after: "abef", path: "work/keys", released: "bcd", want: refused},
 	{name: "released and renamed", before: "ab", after: "ab", path: "ring", removesFirst: true, released: "b", want: same},
 	{name: "released and moved", before: "abc", after: "abc", path: "work/keys", movesHome: true, released: "b", want: refused, wantEmbedded: same},
 	{name: "released, alone and renamed", before: "ab", after: "ab", path: "ring", removesFirst: true, released: "-", want: refused},

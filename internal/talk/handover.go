@@ -189,6 +189,10 @@ func (c *Chat) adoptNotes(notes []*entry, from *attachments.Store) error {
 		})
 	}
 	c.history.AddNotes(copies)
+	if devices := len(c.host.devices()); devices > 0 && len(copies) > 0 {
+		c.noticeOnce("", "Your notes are now in this chat, where %s that you linked earlier can read them while the page for guests is running. "+
+			"Remove any that you no longer have under Devices in your window.", usertext.Count(devices, "device"))
+	}
 	c.mu.Unlock()
 	return c.save()
 }

@@ -199,3 +199,12 @@ func TestNotesStayInADirectoryThatCannotBeRead(t *testing.T) {
 	l.use("one")
 	wantTexts(t, l.Host(), Whispers, "the note")
 }
+
+func TestTheHostLearnsThatEarlierDevicesCanReadTheNotes(t *testing.T) {
+	l := newLaptop(t)
+	l.use("")
+	check.NoError(t, l.Host().AddDevice(miaID, "phone"))
+	check.Equal(t, "a warning without devices", strings.Contains(l.use("one"), "linked"), false)
+	l.note("the note")
+	wantContains(t, l.use(""), "1 device that you linked")
+}

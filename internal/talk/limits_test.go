@@ -97,6 +97,8 @@ func TestAFullChatReplacesTheLongestIdleGuest(t *testing.T) {
 	if _, err := f.Admit(miaID, "Mia"); err == nil {
 		t.Fatal("a guest was replaced too early")
 	}
+	notices := f.take(Notice)
+	wantContains(t, notices[len(notices)-1].Text, "could not join", "/kick")
 	f.advance(time.Hour)
 	for _, invalid := range []string{"", "mia", id(2)} {
 		_, err := f.Admit(invalid, "Mia")

@@ -1,6 +1,7 @@
 package talk
 
 import (
+	"crypto/ed25519"
 	"errors"
 	"fmt"
 	"slices"
@@ -55,6 +56,17 @@ func (s *Seat) Self() Who {
 	s.chat.mu.Lock()
 	defer s.chat.mu.Unlock()
 	return s.chat.forDisplay(s.who())
+}
+
+// StorageID returns the name under which a browser stores the drafts of the seat. It differs between meshes, even
+// if the user has given their nodes the same ID.
+func (s *Seat) StorageID() string {
+	c := s.chat
+	id := s.Self().ID()
+	if s.guest != "" || !c.clones.hasFixedID || c.signer == nil {
+		return id
+	}
+	return model.HashOf([]string{id, string(c.signer.Public().(ed25519.PublicKey))}).String()
 }
 
 // checkSeated returns an error if the chat has closed or the guest was dismissed. The caller must hold mu.
@@ -114,6 +126,8 @@ func (c *Chat) Admit(id, name string) (*Seat, error) {
 		idlest = c.longestIdleGuest()
 	}
 	if isFull && idlest == nil {
+		c.noticeOnce("", "Somebody could not join, because you have %d guests. Remove some under Guests in your window, or with /kick. "+
+			"Those who have notes or kept whispers are never removed automatically, and lose them when you remove them.", MaxGuests)
 		return nil, fmt.Errorf("this chat has reached its limit of %d guests: ask the host to remove one", MaxGuests)
 	}
 	s := &Seat{chat: c, guest: id, lastSeen: c.now()}

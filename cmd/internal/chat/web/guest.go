@@ -72,8 +72,7 @@ func (s *Server) serveSeat(w http.ResponseWriter, r *http.Request) {
 }
 
 func (s *Server) viewSeat(g *guest) seatView {
-	self := g.seat.Self()
-	return seatView{Guest: self.ID(), Seated: true, Role: g.role, Host: usertext.Line(s.chat.Host().Self().Name)}
+	return seatView{Guest: g.seat.StorageID(), Seated: true, Role: g.role, Host: usertext.Line(s.chat.Host().Self().Name)}
 }
 
 func writeJSON(w http.ResponseWriter, v any) {

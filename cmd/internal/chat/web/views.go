@@ -13,7 +13,7 @@ import (
 // bidirectional overrides in their names and texts are escaped.
 
 type seatView struct {
-	Guest  string `json:"guest"` // the public ID, also before it has a seat
+	Guest  string `json:"guest"` // see talk.Seat.StorageID; without a seat, the ID that it would get
 	Seated bool   `json:"seated"`
 	Host   string `json:"host"`
 	Role   role   `json:"role,omitempty"`

@@ -6,7 +6,9 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
+	"github.com/zyremesh/go-zyre/internal/talk"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/zyre"
 )
 
 func TestTheWindowChecksAnEnteredPassphrase(t *testing.T) {
@@ -59,4 +61,17 @@ func TestAHandoverHoldsThePortAndKeepsTheTabs(t *testing.T) {
 	defer next.Close(context.Background())
 	tab := visitWindow(t, w).dialWith("?auth=" + w.keys.Request)
 	check.Equal(t, "the tab's chat", tab.next().Presence.Self.ID, chat.Host().Self().ID())
+}
+
+func TestMeshesWithOneNodeIDDoNotShareDrafts(t *testing.T) {
+	dir := t.TempDir()
+	storage := func(security *zyre.Security) string {
+		cfg := zyre.Config{ID: zyre.ID{1}, Interface: "lo", BeaconPort: -1, Security: security}
+		chat := check.Must(talk.Start(t.Context(), cfg, talk.Options{Dir: dir}))
+		defer chat.Close(context.Background())
+		return newServer(chat, Options{}).viewSeat(newGuest(chat.Host())).Guest
+	}
+	open := storage(nil)
+	check.Equal(t, "shared with another mesh", storage(&zyre.Security{Allow: zyre.AllowAny}) == open, false)
+	check.Equal(t, "after a restart", storage(nil), open)
 }

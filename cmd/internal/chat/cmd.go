@@ -81,6 +81,7 @@ type settings struct {
 	keepFlag   string
 	keep       time.Duration // reset once a chat has saved it
 	mayErase   bool          // the user has agreed that --keep deletes messages
+	choseSaved bool          // the user has passed the window's passphrase file, and has not just got it by default
 	maxUpload  string
 	limits     talk.Limits
 	web        web.Options

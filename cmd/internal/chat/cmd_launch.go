@@ -155,7 +155,7 @@ func (s *settings) recordRun(cmd *cobra.Command, dir string, isEncrypted bool) {
 		run.Flags = last.Flags
 		s.notices = append(s.notices, "This chat is not encrypted. To return to your encrypted chat, quit and run zyre chat --open.")
 	}
-	if last.hasOwnSecurity() && s.usesSaved(cmd) {
+	if last.hasOwnSecurity() && s.usesSaved(cmd) && !s.choseSaved {
 		run.Flags = last.Flags
 	}
 	if err := run.Save(root); err != nil {

@@ -60,13 +60,18 @@ func (s *settings) applySaved(cmd *cobra.Command) error {
 	if flag.Changed && !isRequired {
 		return nil
 	}
+	s.choseSaved = isRequired && !s.background
 	isCombined := slices.ContainsFunc([]string{"cert", "allow", "known"}, cmd.Flags().Changed)
 	if isRequired && s.background && !isCombined {
 		// The login item has the flag from the window, so it must not turn off a roster that was joined later.
 		flag.Changed = false
 		_ = flag.Value.Set(os.Getenv(lifecycle.FlagVariables[secretFlag])) // a path is always valid
 	}
-	if s.ownSecurity(cmd) != "" || (!isRequired && !store.isUsed()) {
+	if source := s.ownSecurity(cmd); source != "" {
+		s.warnOfUnusedPassphrase(cmd, source)
+		return nil
+	}
+	if !isRequired && !store.isUsed() {
 		return nil
 	}
 	if _, err := store.current(); err != nil {
@@ -74,6 +79,17 @@ func (s *settings) applySaved(cmd *cobra.Command) error {
 			"or run zyre chat --open --secret-file= (with your --state, if any) and enter the passphrase again", err)
 	}
 	return cmd.Flags().Set(secretFlag, store.path())
+}
+
+// warnOfUnusedPassphrase tells a person that security which may be weaker has replaced their saved passphrase. A
+// forgotten variable can do that.
+func (s *settings) warnOfUnusedPassphrase(cmd *cobra.Command, source string) {
+	store := s.passphrases(cmd)
+	hasRoster := hasDefaultRoster() || cmd.Flag("roster").Value.String() != ""
+	if s.isPerson(cmd) && store.isUsed() && !s.usesSaved(cmd) && !hasRoster {
+		s.notices = append(s.notices, source+" decides who may join this chat, not the passphrase that you saved in the window. "+
+			"To return to that passphrase, start the chat without "+source+", and with --secret-file "+store.path()+".")
+	}
 }
 
 // hasOwnSecurity reports whether the recorded chat was encrypted by the user's options, not from the window.

@@ -244,3 +244,42 @@ func TestTheChatContinuesIfItCannotSwitch(t *testing.T) {
 	check.Equal(t, "exit code", ann.Interrupt(), cli.ExitOK)
 	check.Equal(t, "key of the next start", d.key("--open"), "")
 }
+
+func TestTheUserLearnsThatTheSavedPassphraseIsNotUsed(t *testing.T) {
+	if hosttest.RanInChild(t) {
+		return
+	}
+	d := newDesk(t)
+	check.NoError(t, d.store.set(passphrase))
+	t.Setenv("ZYRE_ALLOW", "any")
+	for _, flags := range [][]string{{"--open"}, {"--background", "--secret-file=" + d.store.path()}} {
+		ann := d.start(flags...)
+		ann.Interrupt()
+		output := ann.Stdout.String() + ann.Stderr.String()
+		check.Equal(t, "a warning with "+flags[0], strings.Contains(output, "ZYRE_ALLOW decides who may join"), true)
+	}
+	t.Setenv("ZYRE_ALLOW", "")
+	key := d.key("--open", "--secret-file", d.store.path())
+	check.Equal(t, "key of the menu entry after following the advice", d.key("--open"), key)
+}
+
+func TestASwitchLeavesNothingThatOpensThePreviousChat(t *testing.T) {
+	if hosttest.RanInChild(t) {
+		return
+	}
+	d := newDesk(t)
+	wantResult(t, cli.ExitOK, "starts at login", d.args("--autostart=on", "--secret-file=")...)
+	disabled := check.Must(d.login().content()) + "Hidden=true\n"
+	check.NoError(t, os.WriteFile(check.Must(d.login().path()), []byte(disabled), 0o600))
+	ann := d.start("--open")
+	check.Equal(t, "the page for guests", d.ask("startGuests", ""), "")
+	check.Equal(t, "switch", d.ask("enterPassphrase", passphrase), "")
+	ann.Want(`"key"`)
+	ann.Interrupt()
+	check.Equal(t, "the login item turns encryption off", d.login().Has("--secret-file="), false)
+	check.Equal(t, "the login item runs", d.login().WillRun(), false)
+
+	previous := d.start("--open", "--secret-file=")
+	defer previous.Interrupt()
+	check.Equal(t, "the previous link is offline", d.ask("guestLink", "") != "", true)
+}

@@ -50,6 +50,8 @@ func (w *controls) SetPassphrase(passphrase string) error {
 		if err := c.opt.Autostart.item().addPassphrase(store.path()); err != nil {
 			c.restart.notices = []string{"Turn on starting at login again in Settings, because it could not be updated: " + err.Error() + "."}
 		}
+		port, _ := c.window.GuestPort()
+		c.window.SetGuestPort(port, false) // a look at this history must not let its guests and devices in again
 		if c.server != nil {
 			c.server.AnnounceSwitch()
 		}
@@ -80,12 +82,17 @@ func (c *Session) checkSwitch(passphrase string) error {
 }
 
 // addPassphrase makes an item start with a passphrase file. It leaves the item alone if that has security
-// options, or if the system has disabled it. It removes one that it cannot stop from turning encryption off.
+// options. It removes one that it cannot stop from turning encryption off.
 func (item LoginItem) addPassphrase(path string) error {
 	const prefix = "--" + secretFlag + "="
 	isSet := func(name string) bool { return item.HasValue("--" + name + "=") }
-	if !item.Has() || item.isBlocked() || slices.ContainsFunc(securityFlags, isSet) {
+	switch {
+	case !item.Has() || slices.ContainsFunc(securityFlags, isSet):
 		return nil
+	case item.isBlocked() && item.Has(prefix):
+		return item.Disable() // writing it could undo the user's choice in the system's settings
+	case item.isBlocked():
+		return nil // without the flag, it uses the saved passphrase
 	}
 	err := item.replaceArg(prefix, prefix+path)
 	if err != nil && item.Has(prefix) {

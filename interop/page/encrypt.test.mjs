@@ -98,6 +98,10 @@ test("the host creates a passphrase, which all tabs follow and no guest does", a
   await inspectBoth(page, "notice");
   assert.equal(await row(page, "Anybody can read this").count(), 0);
   await isEncrypted(tab);
+  await tab.evaluate(() => (window.name = "share-passphrase")); // any site can name a tab that it opens
+  await tab.reload();
+  await isEncrypted(tab);
+  assert.equal(await tab.getByRole("dialog").count(), 0, "another site cannot put the passphrase on the screen");
   await tab.close();
   await shows(mia, "Ask for a new link");
   await inspect(mia, "encrypt-guest");

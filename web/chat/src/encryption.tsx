@@ -24,12 +24,23 @@ export function Unencrypted({ onEncrypt }: { onEncrypt?(): void }) {
   );
 }
 
-/** sharing is the name of this tab while it reloads after creating a passphrase. Unlike storage, that always works. */
-const sharing = "share-passphrase";
+/**
+ * setSharing stores whether this tab shows the passphrase after its next load, and returns the previous value. It must
+ * not use the URL or the name of the tab, which another site can choose.
+ */
+function setSharing(isOn: boolean): boolean {
+  const key = "share-passphrase";
+  try {
+    const wasOn = sessionStorage.getItem(key) === "true";
+    sessionStorage.setItem(key, String(isOn));
+    return wasOn;
+  } catch {
+    return false; // the lock button still shows it
+  }
+}
 
 /** hasNewPassphrase is true if this tab has just created the passphrase, which the user now has to pass on. */
-export const hasNewPassphrase = window.name === sharing;
-window.name = "";
+export const hasNewPassphrase = setSharing(false);
 
 export function Encryption({ onClose, ...props }: Props & { onClose(): void }) {
   return (
@@ -119,12 +130,12 @@ function Ways({ chat, presence, earlier }: Props & { earlier: string[] }) {
   const shownWarning = warning?.about === text ? warning.text : undefined;
   const enter = async (event: Event) => {
     event.preventDefault();
-    window.name = "";
+    setSharing(false);
     const reply = await entering.ask({ do: "enterPassphrase", text, confirmed: false });
     setWarning({ about: text, text: reply?.warning });
   };
   const create = () => {
-    window.name = sharing;
+    setSharing(true);
     choosing.ask({ do: "createPassphrase" });
   };
   return (

@@ -15,7 +15,7 @@ func (s *Seat) sees(e *entry) bool {
 		return false
 	}
 	if e.Room != Whispers {
-		return slices.Contains(s.chat.joined, e.Room) && (!e.IsArchived() || s.seesArchive(e.Room))
+		return slices.Contains(s.chat.joined, e.Room) && (s.guest == "" || s.chat.history.IsShownToGuests(e))
 	}
 	isReceiver := e.Incoming && e.To.Guest == s.guest
 	isAuthor := s.wrote(e) && e.To == e.FirstRecipient()
@@ -221,8 +221,8 @@ func (c *Chat) MarkRead(room string) {
 	}
 }
 
-// seesArchive reports whether a seat may see archived messages of a room. Guests get no more of a room than any
-// other latecomer, which is what its members were told.
+// seesArchive reports whether a seat may see archived messages of a room. Guests get only the last 30 days of a
+// room, which is what its members were told.
 func (s *Seat) seesArchive(room string) bool { return s.guest == "" || room == Whispers }
 
 // Archived returns the host's messages of a room that are older than those in Recalled events, oldest first.

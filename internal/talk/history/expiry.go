@@ -112,6 +112,7 @@ func (h *Store) Expiring(keep time.Duration, readers Readers) (count int) {
 
 // CleanUp archives or drops the messages whose time is up, and enforces the limits of the archive.
 func (h *Store) CleanUp(readers Readers) Effects {
+	h.runClock.follow(h.now())
 	if h.expire(readers) && h.files != nil {
 		h.files.rewrite = true // appending would leave the expired texts on disk
 	}

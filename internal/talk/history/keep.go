@@ -31,6 +31,11 @@ func (k *keepSetting) observe(now time.Time) time.Time {
 	if k.Keep == retention.Window || k.Keep == retention.Forever {
 		return now
 	}
+	return k.follow(now)
+}
+
+// follow is like observe, whatever Keep is.
+func (k *keepSetting) follow(now time.Time) time.Time {
 	clock := now.UnixMilli()
 	latest := k.Trusted + maxPause.Milliseconds()
 	hasWaited := k.Skipped != 0 && clock-k.Skipped > clockGrace.Milliseconds()
@@ -84,6 +89,13 @@ func (h *Store) SetKeep(keep time.Duration, readers Readers) Effects {
 func (h *Store) Policy() retention.Policy {
 	now := h.now()
 	return retention.Policy{Keep: h.keep.Keep, Now: now, Trusted: h.keep.observe(now)}
+}
+
+// IsShownToGuests reports whether a message of a room is young enough for guests.
+func (h *Store) IsShownToGuests(e *Entry) bool {
+	now := h.now()
+	p := retention.Policy{Now: now, Trusted: h.runClock.follow(now)}
+	return !e.isArchived && p.IsShownToGuests(retention.Item{Since: time.UnixMilli(e.LocalTime)}, time.UnixMilli(e.Time))
 }
 
 // Archives reports whether the setting keeps messages longer than chats exchange them.

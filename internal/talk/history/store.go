@@ -18,9 +18,10 @@ type Store struct {
 	rooms      map[string]*Room // includes rooms that were left, and model.Whispers
 	archive    *archive
 	keep       keepSetting
-	files      *files  // nil if the messages are only in memory
-	lastSerial int     // see Entry.serial
-	effects    Effects // those of the running call
+	runClock   keepSetting // detects a clock that skips during this run; its Keep is not used
+	files      *files      // nil if the messages are only in memory
+	lastSerial int         // see Entry.serial
+	effects    Effects     // those of the running call
 
 	maxOldDeletions int // per room
 }
@@ -30,7 +31,7 @@ type Store struct {
 func New(now func() time.Time, saveDue chan<- struct{}) *Store {
 	return &Store{
 		now: now, saveDue: saveDue, rooms: map[string]*Room{}, archive: newArchive(), keep: defaultKeepSetting(),
-		maxOldDeletions: retention.MaxOldDeletions,
+		maxOldDeletions: retention.MaxOldDeletions, runClock: keepSetting{Trusted: now().UnixMilli()},
 	}
 }
 

@@ -139,6 +139,15 @@ func (p Policy) isTooOld(it Item) bool {
 	return p.Trusted.Sub(it.Since) > p.Keep
 }
 
+// IsShownToGuests reports whether a message of a room is young enough for guests. An idle room keeps older ones in
+// its recent history. claimed is the author's timestamp, which counts too, because the local clock may have been
+// behind when the message arrived.
+func (p Policy) IsShownToGuests(it Item, claimed time.Time) bool {
+	isRecent := func(t time.Time) bool { return p.Trusted.Sub(t) <= Window }
+	isUndated := it.Since.Before(unsetClock) && claimed.Before(unsetClock)
+	return isRecent(it.Since) || isUndated || (isRecent(claimed) && !claimed.After(p.Now))
+}
+
 // Remembers reports whether a chat still lists an offline person. ownsKept means that the person is its guest,
 // and can read a note or a private message for which Keeps is true.
 func (p Policy) Remembers(lastSeen time.Time, ownsKept bool) bool {

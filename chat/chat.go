@@ -6,11 +6,13 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"log/slog"
 	"math"
 	"time"
 	"weak"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/eventqueue"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/talk"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
@@ -49,6 +51,7 @@ type Chat struct {
 	core          *talk.Chat
 	seat          *talk.Seat
 	events        *eventLog
+	logger        *slog.Logger // Config.Logger
 	conversations conversationCache
 
 	stopRelay context.CancelFunc
@@ -79,7 +82,7 @@ func Start(ctx context.Context, cfg zyre.Config, opt Options) (*Chat, error) {
 	if err != nil {
 		return nil, fmt.Errorf("chat: %w", err)
 	}
-	c := &Chat{core: core, seat: core.Host(), events: newEventLog(), relayed: make(chan struct{})}
+	c := &Chat{core: core, seat: core.Host(), events: newEventLog(), logger: cfg.Logger, relayed: make(chan struct{})}
 	c.conversations.byID = map[string]weak.Pointer[Conversation]{}
 	var relaying context.Context
 	relaying, c.stopRelay = context.WithCancel(hooks.Of(core.Node()).Ended)
@@ -106,18 +109,29 @@ func (c *Chat) run(ctx context.Context) {
 
 // Node returns the chat's node, on which the program can also use topics, streams and other layers. Do not
 // receive its events, which belong to the chat, and do not join or leave its groups.
-func (c *Chat) Node() *zyre.Node { return c.core.Node() }
+//
+// The chat cannot resend the program's own messages. After a call of Node, Shutdown therefore reports every peer
+// that has not acknowledged something, as [zyre.Node.Close] does.
+func (c *Chat) Node() *zyre.Node {
+	c.core.NeedEveryPeer()
+	return c.core.Node()
+}
 
 // Shutdown stops the chat and its node, and is equivalent to [zyre.Node.Shutdown].
 //
-// If a room message of this run is still [Message.Unreceived], Shutdown first waits for a member of its room, for
+// If no member of its room has received a message of this run, Shutdown first waits for one, for
 // up to 3 s, or half the time until the deadline of ctx. It then waits while private messages and their files make
 // progress to people who are online. With Options.Dir, the next run sends what remains, and a warning about the
-// room messages is logged. Without it, they are lost, and the error matches zyre.ErrUnconfirmed.
+// room messages is logged. Without it, they are lost, and the error matches zyre.ErrUnconfirmed. A program
+// that only exchanges plain text counts as a member, although the message stays [Message.Unreceived].
+//
+// A chat that does not respond delays Shutdown, but is not an error by itself, because it fetches what it has missed
+// later. The error matches zyre.ErrUnconfirmed if it cannot: if the peer stores no history, if Delete was called
+// without Options.Dir, or after [Chat.Node].
 //
 // Events yields every message whose sender has received an acknowledgment, before it yields the error.
 // Afterwards, methods that return an error return one that matches zyre.ErrClosed.
-func (c *Chat) Shutdown(ctx context.Context) error { return c.Node().Shutdown(ctx) }
+func (c *Chat) Shutdown(ctx context.Context) error { return c.core.Node().Shutdown(ctx) }
 
 // close stops the chat and its node, and passes on the last messages that the node has acknowledged.
 func (c *Chat) close(ctx context.Context) error {
@@ -133,8 +147,8 @@ func (c *Chat) close(ctx context.Context) error {
 		c.core.AwaitMembers(ctx, memberTimeout(ctx))
 		undelivered = c.core.Drain(ctx)
 	}
-	c.warnOfUnreceived()
 	c.closeErr = c.core.Close(ctx) // it handles the last exits, which may reveal further losses
+	c.warnOfUnreceived()
 	if count := c.core.Unreceived(); count > 0 && c.core.Dir() == "" {
 		text := fmt.Sprintf("room messages that no member has received were lost: %d; set Options.Dir to send them in the next run", count)
 		c.closeErr = errors.Join(c.closeErr, errtext.New(text, zyre.ErrUnconfirmed))
@@ -158,12 +172,16 @@ func memberTimeout(ctx context.Context) time.Duration {
 	return talk.MemberTimeout
 }
 
-// warnOfUnreceived warns of the stored room messages that nobody has received. The node must still be running, or
-// the warning could be dropped.
+// warnOfUnreceived warns of the stored room messages that nobody has received. The node has closed its logger by then.
 func (c *Chat) warnOfUnreceived() {
-	if count := c.core.Unreceived(); count > 0 && c.core.Dir() != "" {
-		c.Node().Logger().Warn("no member has received some room messages; they are sent when this chat runs again", "count", count)
+	count := c.core.Unreceived()
+	if count == 0 || c.core.Dir() == "" || c.logger == nil {
+		return
 	}
+	log, lines := eventqueue.NewLogger(c.logger) // a blocked handler must not block Shutdown
+	log.Warn("no member has received some room messages; they are sent when this chat runs again",
+		"node", c.core.Node().Name(), "count", count)
+	lines.Close(context.Background())
 }
 
 // Fetch opens the attachment of a message, after it has verified its checksum. The caller must close it. A file
@@ -201,6 +219,9 @@ func (c *Chat) Delete(ctx context.Context, id string) error {
 		return errtext.New(fmt.Sprintf("chat: there is no message %q: it may have been deleted already, or be in a room that you must join again", id), fs.ErrNotExist)
 	case !m.Own:
 		return errtext.New("chat: only its author can delete a message", fs.ErrPermission)
+	}
+	if c.core.Dir() == "" {
+		c.core.NeedEveryPeer() // nothing tracks who has a deletion, and no later run sends it
 	}
 	return c.wrap(c.seat.Delete(ctx, id))
 }

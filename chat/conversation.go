@@ -104,7 +104,7 @@ func (c *Chat) awaitNewPeers() {
 	for {
 		online := c.online()
 		isNew := func(p zyre.Peer) bool { return !online[talk.Address{Node: p.ID}] }
-		if !slices.ContainsFunc(c.Node().Peers(), isNew) || clock.Sleep(ctx, 5*time.Millisecond) != nil {
+		if !slices.ContainsFunc(c.core.Node().Peers(), isNew) || clock.Sleep(ctx, 5*time.Millisecond) != nil {
 			return
 		}
 	}

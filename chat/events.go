@@ -133,7 +133,7 @@ func (c *Chat) translate(in []talk.Event, online map[talk.Address]bool) (out []E
 			if ev.IsRoutine {
 				level = slog.LevelInfo
 			}
-			c.Node().Logger().Log(context.Background(), level, "chat notice", "text", ev.Text)
+			c.core.Node().Logger().Log(context.Background(), level, "chat notice", "text", ev.Text)
 		}
 	}
 	return out

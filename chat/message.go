@@ -19,8 +19,9 @@ type Message struct {
 	Own bool // this chat's user wrote it
 	// Relayed means that only a third chat has supplied the message, as history, so all of From is a claim.
 	Relayed bool
-	// Unreceived means that this is the user's own room message, and that no other member of the room is known to
-	// have it. It is sent when one connects, and a Changed event reports that.
+	// Unreceived means that this is the user's own room message, and that no other chat is known to have it. It is
+	// sent when one connects, and a Changed event reports that. A program that only exchanges plain text does not
+	// count. A chat counts from when the message is sent to it, until it disconnects without having acknowledged it.
 	Unreceived bool
 
 	Delivery Delivery // empty, except for the user's own private messages
@@ -111,7 +112,7 @@ func (c *Chat) peopleWhere(matches func(talk.Person) bool) (people []Person) {
 
 // online reports by address who is online, including the user.
 func (c *Chat) online() map[talk.Address]bool {
-	online := map[talk.Address]bool{{Node: c.Node().ID()}: true}
+	online := map[talk.Address]bool{{Node: c.core.Node().ID()}: true}
 	for _, p := range c.seat.People() {
 		online[p.Address] = p.Here
 	}
@@ -138,7 +139,7 @@ func (c *Chat) messageOf(m talk.Message, online map[talk.Address]bool) Message {
 		out.Delivery = deliveryOf(m.State)
 		out.Reason = m.Reason
 	} else {
-		out.Unreceived = m.Unreceived || m.State == talk.Failed // it was archived before anybody got it
+		out.Unreceived = m.Unreplicated
 	}
 	return out
 }

@@ -96,7 +96,8 @@ type Chat struct {
 	receiving         sync.WaitGroup // eventLoop, which outlives the other goroutines
 	serving           atomic.Int32   // number of attachments that peers are downloading
 
-	sent sentLog
+	sent           sentLog
+	needsEveryPeer atomic.Bool // see NeedEveryPeer
 
 	guestSearching sync.Mutex // see Seat.Search
 
@@ -307,13 +308,18 @@ func (c *Chat) Stop(ctx context.Context) (err error) {
 
 // Close stops the chat, closes its node, handles every message that the node has acknowledged, and saves the
 // state. Queued events can still be read with Watcher.Take.
+//
+// It is not an error if a chat with history has missed something, unless NeedEveryPeer was called: that chat fetches
+// it later, and Unreceived and Drain count what nobody else has.
 func (c *Chat) Close(ctx context.Context) (err error) {
 	c.closing.Do(func() {
 		err = c.Stop(ctx)
+		var nodeErr error
 		if c.stopped.Err() == nil {
-			err = errors.Join(err, c.node.Close(ctx))
+			nodeErr = c.node.Close(ctx)
 		}
 		c.receiving.Wait()
+		err = errors.Join(err, c.markLostAtClose(nodeErr))
 		c.commitAllDrafts(ctx)
 		c.mu.Lock()
 		c.profileChanged() // records when the people who are online were last seen
@@ -327,6 +333,10 @@ func (c *Chat) Close(ctx context.Context) (err error) {
 	})
 	return err
 }
+
+// NeedEveryPeer makes Close report every peer that has missed something, because the node may send what peers
+// cannot fetch later.
+func (c *Chat) NeedEveryPeer() { c.needsEveryPeer.Store(true) }
 
 func (c *Chat) commitAllDrafts(ctx context.Context) {
 	c.commitDrafts(ctx, time.Now().Add(maxRecorderRank*recorderDelay))

@@ -17,7 +17,7 @@ type Kind int
 // The kinds of events, and the fields that they set.
 const (
 	Said          Kind = iota // Message is new, and may be this seat's own. A whisper may have been delayed.
-	Changed                   // Message has a new State or, if Options.Embedded, a new Unreceived; or its author has confirmed it.
+	Changed                   // Message has a new State or, if Options.Embedded, a new Unreplicated; or its author has confirmed it.
 	Merged                    // Room has gained earlier messages, or their order or marks have changed: read it again.
 	PeopleChanged             // The result of Rooms, People, Self or IsUnsaved has changed.
 	Deleted                   // Message was deleted. Its Text is omitted.

@@ -32,6 +32,8 @@ type Message struct {
 	Reason string // why the whisper failed, or which members of a private conversation it skipped
 	// Unreceived means that this seat wrote it to a room, and that nobody else has it yet.
 	Unreceived bool
+	// Unreplicated means that this seat wrote it to a room, and that no other chat is known to have it.
+	Unreplicated bool
 	// NotKept means that the chat keeps the message beyond Days, but has not stored its File, and will not download
 	// it automatically. It is always false for guests.
 	NotKept bool

@@ -128,7 +128,7 @@ func (c *Chat) handle(ev *zyre.Event) {
 		delete(p.rooms, ev.Group)
 	case zyre.Exit:
 		c.exited(p, ev.Reason)
-		c.markLost(ev)
+		c.markLost(p, ev.Lost)
 	}
 	c.emit(Event{Kind: PeopleChanged})
 }

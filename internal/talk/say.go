@@ -73,6 +73,7 @@ func (s *Seat) say(ctx context.Context, r record) (*entry, error) {
 	if !s.ReachesPrograms() {
 		c.noticeWithheld(r.Room)
 	}
+	members := c.node.PeersByGroup(e.Room)
 	if err := c.shoutPlainCopy(ctx, e); err != nil {
 		return nil, err
 	}
@@ -88,7 +89,7 @@ func (s *Seat) say(ctx context.Context, r record) (*entry, error) {
 	err = c.pushRecord(ctx, &e.Record)
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.noteSent(e)
+	c.noteSent(e, members)
 	return e, err
 }
 
@@ -140,7 +141,9 @@ func (s *Seat) compose(r record) (*entry, error) {
 	e.Member = self.Member
 	e.Outgoing = true
 	e.Deletable = true
-	e.Unreceived = r.Room != Whispers && c.staysUnreceived(e)
+	if r.Room != Whispers {
+		c.setMarks(e, c.expectedReach(e))
+	}
 	return e, nil
 }
 

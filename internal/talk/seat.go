@@ -210,7 +210,7 @@ func (s *Seat) Watch() (w *Watcher, stop func()) {
 	c.releaseHeld(s, Delivered)
 	if s.guest != "" {
 		for _, name := range c.joined {
-			c.markReceived(c.room(name).Entries())
+			c.markReceived(c.room(name).Entries(), oneMember)
 		}
 	}
 	c.presenceChanged()

@@ -4,11 +4,12 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/zyremesh/go-zyre/internal/talk/history"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// maxSentLog limits the room messages that a sentLog remembers for one peer.
-const maxSentLog = 1000
+// maxSentLog limits the room messages that a sentLog remembers for one peer. It is the quota of an author in a room.
+const maxSentLog = 10_000
 
 // A sentLog finds the room messages that a peer has missed. A peer acknowledges in order, and its exit reports only
 // how many messages of any kind it has not acknowledged, so the log counts what follows each room message.
@@ -19,13 +20,19 @@ type sentLog struct {
 
 type sentToPeer struct {
 	count  int // too low if the program also shouts, which only makes more messages count as lost
-	latest []sentMessage
+	latest []sentCopy
 }
 
+// A sentMessage is shared by its copies. It is not the entry, whose text must not outlive the history.
 type sentMessage struct {
-	room     string
-	id       digest
-	position int // sentToPeer.count after it
+	room string
+	id   digest
+}
+
+type sentCopy struct {
+	*sentMessage
+	reach    history.Reach // what it has added to that of the entry
+	position int           // sentToPeer.count after it
 }
 
 // observe counts whispers. The node does not report the receivers of a shout, so add counts those.
@@ -41,7 +48,7 @@ func (l *sentLog) observe(m zyre.Message) {
 }
 
 // add records a room message that has just been sent to a peer.
-func (l *sentLog) add(to zyre.ID, e *entry, wasShouted bool) {
+func (l *sentLog) add(to zyre.ID, m sentCopy, wasShouted bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	sent := l.byPeer[to]
@@ -52,17 +59,18 @@ func (l *sentLog) add(to zyre.ID, e *entry, wasShouted bool) {
 	if wasShouted {
 		sent.count++
 	}
-	sent.latest = append(sent.latest[max(0, len(sent.latest)+1-maxSentLog):], sentMessage{e.Room, e.ID, sent.count})
+	m.position = sent.count
+	sent.latest = append(sent.latest[max(0, len(sent.latest)+1-maxSentLog):], m)
 }
 
-// takeLost forgets a peer that has exited, and returns the room messages that it has not acknowledged.
-func (l *sentLog) takeLost(exit *zyre.Event) []sentMessage {
+// takeLost forgets a peer whose session has ended, and returns the room messages that it has not acknowledged.
+func (l *sentLog) takeLost(peer zyre.ID, lost int) []sentCopy {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	sent := l.byPeer[exit.Peer]
-	delete(l.byPeer, exit.Peer)
+	sent := l.byPeer[peer]
+	delete(l.byPeer, peer)
 	if sent == nil {
 		return nil
 	}
-	return slices.DeleteFunc(sent.latest, func(m sentMessage) bool { return sent.count-m.position >= exit.Lost })
+	return slices.DeleteFunc(sent.latest, func(m sentCopy) bool { return sent.count-m.position >= lost })
 }

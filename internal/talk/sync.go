@@ -367,6 +367,6 @@ func (c *Chat) serveFetch(ctx context.Context, call *service.Request) ([]byte, e
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.markReceived(entries)
+	c.markReceived(entries, oneChat)
 	return piece, nil
 }

@@ -2,6 +2,8 @@ package talk
 
 import (
 	"context"
+	"errors"
+	"maps"
 	"slices"
 	"time"
 
@@ -10,44 +12,81 @@ import (
 )
 
 // Chats do not acknowledge room messages. A message counts as received once it was sent to somebody who was
-// connected, unless that session then ended without acknowledging it. Closing the node reports the sessions that
-// are still open.
+// connected, unless each of those sessions then ended without acknowledging it. Closing the node reports the
+// sessions that are still open.
 
-// hasAudience reports whether somebody other than its author gets a room message as it is sent. The caller must
-// hold mu.
-func (c *Chat) hasAudience(e *entry) bool {
+// The reach of one receiver, which is another chat or anybody else.
+var (
+	oneChat   = history.Reach{Members: 1, Chats: 1}
+	oneMember = history.Reach{Members: 1}
+)
+
+// reachOf returns what sending a room message to a member adds to its reach. The caller must hold mu.
+func (c *Chat) reachOf(e *entry, member zyre.Peer) history.Reach {
+	switch {
+	case member.Headers[commandHeader] != "":
+		return history.Reach{}
+	case c.isChat(member.Headers):
+		return oneChat
+	case e.IsFromDevice(), c.isEmbedded && !c.hasPlainCopy(e): // only zyre chat offers its files to programs
+		return history.Reach{}
+	}
+	return oneMember
+}
+
+// localReach returns who gets a room message without the network. The caller must hold mu.
+func (c *Chat) localReach(e *entry) history.Reach {
 	if e.From.Guest != "" {
-		return true // the host
+		return oneMember // the host
 	}
 	for _, guest := range c.guests {
 		if len(guest.watchers) > 0 {
-			return true
+			return oneMember
 		}
 	}
+	return history.Reach{}
+}
+
+// expectedReach returns who would get a room message if it were sent now. The caller must hold mu.
+func (c *Chat) expectedReach(e *entry) history.Reach {
+	reach := c.localReach(e)
 	for _, p := range c.node.PeersByGroup(e.Room) {
-		isReached := c.isChat(p.Headers) || !e.IsFromDevice()
-		if isReached && p.Headers[commandHeader] == "" {
-			return true
-		}
+		reach = reach.Plus(c.reachOf(e, p))
 	}
-	return false
+	return reach
 }
 
-// staysUnreceived reports whether a room message of a local seat should be marked as Unreceived. Without history,
-// only an inbox fetches a file later, and that would not clear the mark. The caller must hold mu.
-func (c *Chat) staysUnreceived(e *entry) bool {
-	canClearMark := c.hasHistory() || e.File == File{}
-	return !c.hasAudience(e) && canClearMark
+// setMarks marks a room message of a local seat according to a reach. Without history, only an inbox fetches a file
+// later, and that would not clear the marks. The caller must hold mu.
+func (c *Chat) setMarks(e *entry, reach history.Reach) {
+	canClearMarks := c.hasHistory() || e.File == File{}
+	e.Unreceived = reach.Members == 0 && canClearMarks
+	e.Unreplicated = reach.Chats == 0 && canClearMarks
 }
 
-// markReceived clears the marks of some entries of one room. The caller must hold mu.
-func (c *Chat) markReceived(entries []*entry) {
+// addReach changes the reach of a room message, stores its marks, and reports whether Unreceived has changed. A
+// program gets an event, whereas a user interface reads the room again. The caller must hold mu.
+func (c *Chat) addReach(e *entry, change history.Reach) bool {
+	wasUnreceived := e.Unreceived
+	wasUnreplicated := e.Unreplicated
+	e.Reach = e.Reach.Plus(change)
+	c.setMarks(e, e.Reach)
+	hasChanged := e.Unreceived != wasUnreceived || e.Unreplicated != wasUnreplicated
+	if !hasChanged || !c.history.Holds(e) {
+		return false
+	}
+	c.history.Update(e)
+	if c.isEmbedded && (wasUnreceived || wasUnreplicated) != e.Unreplicated {
+		c.emitMessage(Changed, e)
+	}
+	return e.Unreceived != wasUnreceived
+}
+
+// markReceived records that somebody has some entries of one room. The caller must hold mu.
+func (c *Chat) markReceived(entries []*entry, by history.Reach) {
 	hasChanged := false
 	for _, e := range entries {
-		if e.Unreceived {
-			e.Unreceived = false
-			c.history.Update(e)
-			c.reportMark(e)
+		if e.Outgoing && c.addReach(e, by) {
 			hasChanged = true
 		}
 	}
@@ -59,45 +98,60 @@ func (c *Chat) markReceived(entries []*entry) {
 // markDayReceived is like markReceived for a day that a peer has in full. The caller must hold mu.
 func (c *Chat) markDayReceived(name string, day int64) {
 	_, recent := c.history.Between(name, day*history.DayLength, (day+1)*history.DayLength)
-	c.markReceived(recent)
+	c.markReceived(recent, oneChat)
 }
 
-// markUnreceived marks a message that has been sent, unless somebody who is still connected has it. The caller must
-// hold mu.
-func (c *Chat) markUnreceived(e *entry) {
-	if e.Unreceived || !c.history.Holds(e) || !c.staysUnreceived(e) {
-		return
-	}
-	e.Unreceived = true
-	c.history.Update(e)
-	c.reportMark(e)
-	c.emit(Event{Kind: Merged, Room: e.Room})
-}
-
-// reportMark tells a program that the mark of a message has changed. A user interface reads the room again instead.
-// The caller must hold mu.
-func (c *Chat) reportMark(e *entry) {
-	if c.isEmbedded {
-		c.emitMessage(Changed, e)
-	}
-}
-
-// noteSent records to whom a room message has just been sent. The caller must hold mu.
-func (c *Chat) noteSent(e *entry) {
-	for _, p := range c.node.PeersByGroup(e.Room) {
-		c.sent.add(p.ID, e, c.hasPlainCopy(e))
-	}
-	c.markUnreceived(e) // its receivers may have left while it was being sent
-}
-
-// markLost marks the messages that a peer has not acknowledged, in the rooms that its exit has left empty. The
-// caller must hold mu.
-func (c *Chat) markLost(exit *zyre.Event) {
-	for _, m := range c.sent.takeLost(exit) {
-		if e := c.room(m.room).Get(m.id); e != nil {
-			c.markUnreceived(e)
+// noteSent records that a room message has just been sent. members are those of its room before that, because
+// a later one may have missed it. The caller must hold mu.
+func (c *Chat) noteSent(e *entry, members []zyre.Peer) {
+	reach := c.localReach(e)
+	message := &sentMessage{room: e.Room, id: e.ID}
+	for _, p := range members {
+		if _, isConnected := c.node.Peer(p.ID); isConnected { // otherwise its exit may have been handled already
+			added := c.reachOf(e, p)
+			c.sent.add(p.ID, sentCopy{sentMessage: message, reach: added}, c.hasPlainCopy(e))
+			reach = reach.Plus(added)
 		}
 	}
+	if c.addReach(e, reach) {
+		c.emit(Event{Kind: Merged, Room: e.Room})
+	}
+}
+
+// markLost removes a peer whose session has ended from the reach of the messages that it has not acknowledged.
+// count is like zyre.Event.Lost. The caller must hold mu.
+func (c *Chat) markLost(p *peer, count int) {
+	if isClosing := c.ctx.Err() != nil; isClosing && count > 0 && !p.hasHistory {
+		c.NeedEveryPeer()
+	}
+	changed := map[string]bool{}
+	for _, m := range c.sent.takeLost(p.ID, count) {
+		lost := history.Reach{Members: -m.reach.Members, Chats: -m.reach.Chats}
+		if e := c.room(m.room).Get(m.id); e != nil && c.addReach(e, lost) {
+			changed[m.room] = true
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(changed)) {
+		c.emit(Event{Kind: Merged, Room: name})
+	}
+}
+
+// markLostAtClose is like markLost for the sessions that were open when the node closed with err. It returns err,
+// unless all those peers can fetch what they have missed.
+func (c *Chat) markLostAtClose(err error) error {
+	var unconfirmed interface{ Lost(zyre.ID) int }
+	if !errors.As(err, &unconfirmed) {
+		return err
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, id := range slices.SortedFunc(maps.Keys(c.peers), zyre.ID.Compare) {
+		c.markLost(c.peers[id], unconfirmed.Lost(id))
+	}
+	if c.needsEveryPeer.Load() {
+		return err
+	}
+	return nil
 }
 
 const (
@@ -145,7 +199,7 @@ func (c *Chat) dueAgain(acceptsAnyMember bool) (due []*entry, waiting int) {
 	for _, e := range c.history.UnreceivedInThisRun() {
 		switch hasHistory, isJoined := hasHistoryAt[e.Room]; {
 		case !isJoined:
-		case hasHistory || (acceptsAnyMember && c.hasAudience(e)):
+		case hasHistory || (acceptsAnyMember && c.expectedReach(e).Members > 0):
 			due = append(due, e)
 		default:
 			waiting++
@@ -158,6 +212,7 @@ func (c *Chat) dueAgain(acceptsAnyMember bool) (due []*entry, waiting int) {
 func (c *Chat) sendAgain(ctx context.Context, e *entry) error {
 	ctx, cancel := context.WithTimeout(ctx, sendTimeout)
 	defer cancel()
+	members := c.node.PeersByGroup(e.Room)
 	if err := c.shoutPlainCopy(ctx, e); err != nil {
 		return err
 	}
@@ -166,7 +221,6 @@ func (c *Chat) sendAgain(ctx context.Context, e *entry) error {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.markReceived([]*entry{e})
-	c.noteSent(e)
+	c.noteSent(e, members)
 	return nil
 }

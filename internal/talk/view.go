@@ -43,6 +43,7 @@ func (s *Seat) view(e *entry) Message {
 	}
 	m.FromDevice = e.IsFromDevice()
 	m.Unreceived = e.Unreceived && m.Own && !e.IsArchived()
+	m.Unreplicated = (e.Unreplicated || e.Unreceived) && m.Own // release 0.5.0 stores only the latter
 	m.NotKept = e.NotKept && s.guest == "" && s.chat.history.Archives()
 	m.Batch = e.Batch()
 	if m.Batch != (Batch{}) {

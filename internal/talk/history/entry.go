@@ -32,6 +32,8 @@ type Entry struct {
 	Matched bool `json:"matched,omitempty"`
 	// Unreceived means that the host wrote it to a room, and that nobody else has it yet.
 	Unreceived bool `json:"unreceived,omitempty"`
+	// Unreplicated is like Unreceived, but counts only other chats, not programs that exchange plain text.
+	Unreplicated bool `json:"unreplicated,omitempty"`
 	// ArrivedAt is like LocalTime for the arrival of a deletion, which its author cannot backdate.
 	ArrivedAt int64 `json:"arrived,omitempty"`
 	KeptFile
@@ -54,12 +56,25 @@ type Entry struct {
 	After []model.Reference `json:"after,omitempty"`
 	FileDelivery
 
+	Reach Reach `json:"-"`
+
 	serial      int             // orders what local seats have written in this run, whatever the clock says
 	segment     *segment        // the file of the archive that stores it, if any
 	isArchived  bool            // it has moved from its room to the archive
 	Unannounced bool            `json:"-"` // a sync has fetched it, but has not emitted it to the host yet
 	Provisional bool            `json:"-"` // it is a draft
 	FetchedBy   []model.Address `json:"-"` // who has fetched the host's attachment in this run
+}
+
+// A Reach counts who has got a room message of a local seat in this run, as far as the chat knows.
+type Reach struct {
+	Members int32
+	Chats   int32 // those of the Members that are other chats
+}
+
+// Plus returns the sum of two reaches.
+func (r Reach) Plus(other Reach) Reach {
+	return Reach{Members: r.Members + other.Members, Chats: r.Chats + other.Chats}
 }
 
 // A FileDelivery is the part of an entry that tracks a whispered file.

@@ -111,7 +111,7 @@ func runInventory(ctx context.Context, m *service.Mesh, opt inventoryOptions, ou
 	}
 	if len(receivers) == 0 && fleet == nil {
 		err := fmt.Errorf("waited %v: no receiver found; start zyre receive on the devices, or raise --wait%s", wait, lookup.LeafHint(node))
-		return errors.Join(report(out, missing, opt.summary), fleetErr, err)
+		return errors.Join(report(out, stderr, missing, opt.summary), fleetErr, err)
 	}
 	devices := make([]device, len(receivers))
 	timeout := idleTimeout + lookup.ConnectTime(node) // it scans all peers
@@ -127,7 +127,7 @@ func runInventory(ctx context.Context, m *service.Mesh, opt inventoryOptions, ou
 	}
 	work.Wait()
 	lookup.WarnOfSharedKeys(ctx, node, stderr)
-	return errors.Join(report(out, append(devices, missing...), opt.summary), fleetErr)
+	return errors.Join(report(out, stderr, append(devices, missing...), opt.summary), fleetErr)
 }
 
 func isReceiver(p zyre.Peer) bool {
@@ -181,7 +181,7 @@ func fileOf(item *engine.Item) file {
 }
 
 // report prints the devices by name, and returns an error if some did not answer.
-func report(out *console.Printer, devices []device, isSummary bool) (err error) {
+func report(out *console.Printer, stderr io.Writer, devices []device, isSummary bool) (err error) {
 	order.Sort(devices, func(a, b device) int { return cmp.Compare(a.label, b.label) })
 	failures := 0
 	for i := range devices {
@@ -195,7 +195,7 @@ func report(out *console.Printer, devices []device, isSummary bool) (err error) 
 		}
 	}
 	if isSummary {
-		err = printSummary(out, devices)
+		err = printSummary(out, stderr, devices)
 	}
 	if err = cmp.Or(err, out.Flush()); err != nil || failures == 0 {
 		return err

@@ -3,12 +3,15 @@ package files
 import (
 	"cmp"
 	"fmt"
+	"io"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/internal/order"
@@ -38,6 +41,8 @@ type summaryRow struct {
 	Reason    string    `json:"reason,omitempty"`
 	Online    bool      `json:"online"`
 	LastSeen  time.Time `json:"last_seen,omitzero"`
+
+	content string // names and digests of the installed files, because labels may differ between devices
 }
 
 // summaryTotal counts the devices that run one version. Those whose version is unknown are counted by what
@@ -50,9 +55,15 @@ type summaryTotal struct {
 	Statuses  map[string]int `json:"statuses"`
 }
 
-// printSummary prints a row for each device, and the totals.
-func printSummary(out *console.Printer, receivers []device) error {
+// printSummary prints a row for each device, the totals, and warnings about versions.
+func printSummary(out *console.Printer, stderr io.Writer, receivers []device) error {
 	rows := summarize(receivers)
+	err := cmp.Or(printTables(out, rows), out.Flush())
+	warnOfMixedVersions(stderr, rows) // last, so that a long table does not scroll it off the screen
+	return err
+}
+
+func printTables(out *console.Printer, rows []summaryRow) error {
 	totals := totalsOf(rows)
 	table := [][]string{{"DEVICE", "RUNNING", "INSTALLED", "STATUS"}}
 	for _, row := range rows {
@@ -71,6 +82,50 @@ func printSummary(out *console.Printer, receivers []device) error {
 	err := console.WriteTable(out.W, table)
 	out.Linef("")
 	return cmp.Or(err, console.WriteTable(out.W, sums))
+}
+
+// warnOfMixedVersions lists the devices that have installed the same content but run different versions.
+// That reveals a fallback without interpreting labels or versions, which are free text.
+func warnOfMixedVersions(stderr io.Writer, rows []summaryRow) {
+	var contents []string
+	byContent := map[string][]string{} // running versions, in the order of the rows
+	names := map[string][]string{}     // devices, by content and running version
+	titles := map[string]string{}
+	for _, row := range rows {
+		if row.content == "" || row.Running == "" || row.Status == statusInstalling {
+			continue
+		}
+		if byContent[row.content] == nil {
+			contents = append(contents, row.content)
+			titles[row.content] = row.Installed
+		}
+		key := row.content + "\n" + row.Running
+		if names[key] == nil {
+			byContent[row.content] = append(byContent[row.content], row.Running)
+		}
+		names[key] = append(names[key], console.Escape(row.Device))
+	}
+	for _, content := range contents {
+		versions := byContent[content]
+		if len(versions) < 2 {
+			continue
+		}
+		slices.Sort(versions)
+		text := "devices that installed " + console.Escape(titles[content]) + " run different versions:"
+		for _, version := range versions {
+			text += "\n  " + console.Escape(version) + ": " + namesOrCount(names[content+"\n"+version])
+		}
+		lookup.Warn(stderr, text)
+	}
+}
+
+// namesOrCount lists a few devices by name, and counts a larger group.
+func namesOrCount(names []string) string {
+	const maxNames = 10
+	if len(names) > maxNames {
+		return console.Count(len(names), "device")
+	}
+	return strings.Join(names, ", ")
 }
 
 func escaped(cells ...string) []string {
@@ -104,21 +159,26 @@ func summarize(receivers []device) (rows []summaryRow) {
 func rowOf(receivers []*device) summaryRow {
 	first := receivers[0]
 	row := summaryRow{Type: "DEVICE", Device: first.Device, Status: statusOK, Online: first.Online || !first.Missing, LastSeen: first.LastSeen}
-	var installed []string
+	var installed, digests []string
 	for _, d := range receivers {
 		row.Running = joinVersions(row.Running, d.Running)
 		row.addDevice(d)
 		for i := range d.Files {
-			row.addFile(&d.Files[i], d.Command)
-			if text := d.Files[i].installedText(d.Command); text != "" {
-				installed = append(installed, text)
+			f := &d.Files[i]
+			row.addFile(f, d.Command)
+			if v := f.installedVersion(d.Command); v.SHA256 != "" {
+				short := file{Group: shorten(f.Group), File: shorten(f.File)}
+				installed = append(installed, short.nameOf(v))
+				digests = append(digests, short.nameOf(engine.Version{Label: v.SHA256}))
 			}
 		}
 	}
+	slices.Sort(digests)
+	row.content = strings.Join(slices.Compact(digests), "\n")
 	slices.Sort(installed)
 	row.Installed = transfer.ShortList(slices.Compact(installed))
 	if row.Running == "" {
-		row.raise(statusUnknown, "its running version is not reported or is hidden")
+		row.raise(statusUnknown, "no version, or it is hidden")
 	}
 	if row.Status == statusFailed && !row.Online {
 		row.Reason += "; offline, " + first.seen
@@ -138,7 +198,7 @@ func (row *summaryRow) raise(status, reason string) {
 func (row *summaryRow) addDevice(d *device) {
 	switch {
 	case !row.Online && d.Recorded && d.Unknown != "":
-		row.raise(statusOffline, d.seen+"; state unknown: "+d.Unknown.Explain())
+		row.raise(statusOffline, d.seen+"; state unknown: "+briefly(d.Unknown))
 	case !row.Online:
 		row.raise(statusOffline, d.seen)
 	case d.lacksReceiver:
@@ -146,8 +206,20 @@ func (row *summaryRow) addDevice(d *device) {
 	case d.Error != "" && !d.isCurrent:
 		row.raise(statusUnknown, d.Error)
 	case d.Unknown != "":
-		row.raise(statusUnknown, d.Unknown.Explain())
+		row.raise(statusUnknown, briefly(d.Unknown))
 	}
+}
+
+// briefly explains an unknown state. The reasons that apply to many devices at once are shortened, so that
+// their rows do not wrap.
+func briefly(reason rollout.Unknown) string {
+	switch reason {
+	case rollout.UnknownRelease:
+		return "release 0.5.0 or earlier"
+	case rollout.UnknownHidden:
+		return "some files are hidden"
+	}
+	return reason.Explain()
 }
 
 func (row *summaryRow) addFile(f *file, hasCommand bool) {
@@ -164,18 +236,15 @@ func (row *summaryRow) addFile(f *file, hasCommand bool) {
 	}
 }
 
-// installedText names the version of a file that was last installed, or returns "" if there is none.
-func (f *file) installedText(hasCommand bool) string {
+// installedVersion returns the version of a file that was last installed, or one without a digest if there is
+// none. The start of the digest replaces a missing label.
+func (f *file) installedVersion(hasCommand bool) engine.Version {
 	v := f.Installed
 	if f.Result == engine.OK || (f.Result == engine.Stored && !hasCommand) {
 		v = engine.Version{SHA256: f.SHA256, Label: f.Label}
 	}
-	if v.SHA256 == "" {
-		return ""
-	}
 	v.Label = cmp.Or(v.Label, fmt.Sprintf("%.12s", v.SHA256))
-	short := file{Group: shorten(f.Group), File: shorten(f.File)}
-	return short.nameOf(v)
+	return v
 }
 
 // shorten limits a name that a device has chosen, because every row is padded to the longest one.

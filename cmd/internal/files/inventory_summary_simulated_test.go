@@ -2,9 +2,9 @@ package files
 
 import (
 	"context"
-	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -26,7 +26,7 @@ func (f *fleet) summary(asJSON bool) string {
 	var b strings.Builder
 	check.NoError(f.t, f.run(f.Config("owner"), func(ctx context.Context, m *service.Mesh, _ string) error {
 		opt := inventoryOptions{wait: 2 * time.Second, all: true, summary: true}
-		return runInventory(ctx, m, opt, console.NewPrinter(&b, asJSON), io.Discard)
+		return runInventory(ctx, m, opt, console.NewPrinter(&b, asJSON), &b)
 	}))
 	return timestamps.ReplaceAllString(b.String(), "TIME")
 }
@@ -46,7 +46,7 @@ func TestSummaryShowsAFallback(t *testing.T) {
 		time.Sleep(5 * time.Second)
 		door.Stop()
 		const want = `DEVICE  RUNNING  INSTALLED  STATUS
-ann     unknown  fw (1.2)   unknown: its running version is not reported or is hidden
+ann     unknown  fw (1.2)   unknown: no version, or it is hidden
 door    factory  fw (1.2)   offline: last seen TIME
 gw1     unknown  -          no receiver
 gw2     unknown  -          offline: no recorder has seen it
@@ -57,6 +57,9 @@ RUNNING                      DEVICES  STATUS
 factory                      1        1 offline
 unknown                      2        1 no receiver, 1 offline
 unknown, installed fw (1.2)  1        1 unknown
+zyre: warning: devices that installed fw (1.2) run different versions:
+  1.2: lamp
+  factory: door
 `
 		if got := f.summary(false); got != want {
 			t.Errorf("got\n%s", got)
@@ -71,6 +74,32 @@ unknown, installed fw (1.2)  1        1 unknown
 			}
 		}
 	})
+}
+
+func TestMixedVersionsAreComparedByContent(t *testing.T) {
+	with := func(name, running, digest, label string) device {
+		return device{Device: name, Running: running, Files: []file{{File: "fw", SHA256: digest, Label: label, Result: engine.OK}}}
+	}
+	current := with("a", "2", "new", "2")
+	installing := with("b", "3", "next", "3")
+	installing.Files[0].Result = engine.Waiting
+	installing.Files[0].Installed = engine.Version{SHA256: "new", Label: "2"}
+	const warning = "zyre: warning: devices that installed fw (2) run different versions:\n"
+	for name, test := range map[string]struct {
+		devices []device
+		want    string
+	}{
+		"another label":     {[]device{current, with("b", "1", "new", "fw-2.bin")}, warning + "  1: b\n  2: a\n"},
+		"a large group":     {append(slices.Repeat([]device{current}, 11), with("b", "1", "new", "2")), warning + "  1: b\n  2: 11 devices\n"},
+		"other content":     {[]device{current, with("b", "1", "old", "2")}, ""},
+		"no version":        {[]device{current, with("b", "", "new", "2")}, ""},
+		"still installing":  {[]device{current, installing}, ""},
+		"nothing installed": {[]device{{Running: "1"}, {Running: "2"}}, ""},
+	} {
+		var got strings.Builder
+		warnOfMixedVersions(&got, summarize(test.devices))
+		check.Equal(t, name, got.String(), test.want)
+	}
 }
 
 func TestOnlyPublishersSeeTheRunningVersion(t *testing.T) {

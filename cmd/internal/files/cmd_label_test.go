@@ -61,6 +61,12 @@ func TestLabelsReachTheCommandAndTheOutput(t *testing.T) {
 	}
 }
 
+func TestAnInterruptedReinstallDoesNotAdviseRepeatingIt(t *testing.T) {
+	p := clitest.Start(t, nil, clitest.OnLoopback(clitest.Port(t), "publish", "doc.go", "--reinstall", "--expect", "lamp")...)
+	p.Want("WAITING")
+	wantEnd(t, p, p.Interrupt(), 1, "pass only the devices that did not confirm")
+}
+
 func TestInvalidUsesOfReinstallAreRejected(t *testing.T) {
 	wantPublish(t, clitest.Port(t), []string{"doc.go", "--reinstall"}, 2, "needs --expect or --role")
 	wantPublish(t, clitest.Port(t), []string{"doc.go", "--reinstall", "--expect", "lamp", "--stay"}, 2, "cannot be combined with --stay")

@@ -202,5 +202,9 @@ func (p *publishJob) interrupted(s *publicationState, st content.Stats, out *tra
 	if p.Stay || hasSucceeded {
 		return err
 	}
-	return errors.Join(fmt.Errorf("stopped before %s reached every receiver; run the command again to resume", p.title()), err)
+	advice := "run the command again to resume"
+	if p.Reinstall { // another run would reinstall on every selected device
+		advice = "to resume, pass only the devices that did not confirm to --expect"
+	}
+	return errors.Join(fmt.Errorf("stopped before %s reached every receiver; %s", p.title(), advice), err)
 }

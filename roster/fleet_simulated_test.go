@@ -65,6 +65,22 @@ func TestAFleetInvitationResumesUntilItExpires(t *testing.T) {
 	})
 }
 
+func TestAUsedUpCodeAdvisesExtendingIt(t *testing.T) {
+	long.Only(t)
+	mesh := meshtest.NewRoster(t, "")
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		in := inviteFleet(lan, mesh, "first", zyre.Config{}, roster.Fleet{Prefix: "s", Count: 1})
+		check.NoError(t, errors.Join(<-join(lan, mesh, "a", "a", in.Code, zyre.Config{}), <-in.done))
+		name := in.members[0].Name
+		check.NoError(t, roster.Remove(mesh.Dir("owner"), name))
+		inviteFleet(lan, mesh, "owner", zyre.Config{}, roster.Fleet{Prefix: "s", Readmit: name}) // keeps running without a free slot
+		err := <-join(lan, mesh, "b", "b", in.Code, zyre.Config{})
+		if !errors.Is(err, roster.ErrNoInvitation) || !strings.Contains(err.Error(), "ask the owner to extend") {
+			t.Errorf("Join gives %v", err)
+		}
+	})
+}
+
 // poseAsInviter starts a host that has the code, and announces the given headers.
 func poseAsInviter(t *testing.T, lan *zyretest.LAN, name string, security *zyre.Security, headers map[string]string) {
 	lan.Host(name, func(ctx context.Context, _ string) error {

@@ -117,7 +117,9 @@ func ask(ctx context.Context, mesh *service.Mesh, request string, inviter curve.
 	switch {
 	case hasCode(codeUsed) && inviter.IsZero():
 		return nil, fmt.Errorf("%w is open: another device has already used the code; ask the owner for a new code", ErrNoInvitation)
-	case hasCode(codeUsed) || hasCode(codeEnded):
+	case hasCode(codeUsed):
+		return nil, fmt.Errorf("%w is open: %s; ask the owner to extend the invitation", ErrNoInvitation, failure.Text)
+	case hasCode(codeEnded):
 		return nil, fmt.Errorf("%w is open: %s; ask the owner for a new code", ErrNoInvitation, failure.Text)
 	case ctx.Err() != nil && err != nil:
 		return nil, ctx.Err()

@@ -25,7 +25,7 @@ func TestAFleetCodeCanBeRevoked(t *testing.T) {
 	n.want(cli.ExitOK, `joined as s-A1 \(sensor\)`, t.TempDir(), "join", in.Code, "--serial", "A1\n")
 	inviter.Want(`"name":"s-A1"`)
 	if long.Wanted() {
-		n.want(cli.ExitFailure, `"s-a1" belongs to another member`, t.TempDir(), "join", in.Code, "--serial", "a1")
+		n.want(cli.ExitFailure, `"s-a1" belongs to another member.*readmit`, t.TempDir(), "join", in.Code, "--serial", "a1")
 	}
 	n.want(cli.ExitFailure, "other terms", office, "invite", "s", "--count", "4")
 	n.want(cli.ExitOK, `(?s)revoked.*s-A1`, office, "invite", "s", "--revoke")

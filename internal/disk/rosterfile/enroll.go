@@ -216,7 +216,7 @@ func (e *enrollment) judge(key curve.Key, serial string, now time.Time, checked 
 		return nil, ErrFull
 	}
 	if why := e.conflictOf(name, checked); why != "" {
-		return nil, refusal("the name %q %s: choose another serial", name, why)
+		return nil, refusal("the name %q %s: choose another serial or, if this device was reflashed, ask the owner to readmit it", name, why)
 	}
 	return &Device{Key: key, Name: name}, nil
 }

@@ -186,3 +186,23 @@ func TestUnreceivedFollowsTheMembers(t *testing.T) {
 		check.Equal(t, "reports the loss", errors.Is(shutDown(ann.chat()), zyre.ErrUnconfirmed), true)
 	})
 }
+
+func TestAMessageThatIsSentAgainCanStillBeLost(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		ann := addUser(t, lan, "ann", withoutDir)
+		check.Must(ann.room().Say(t.Context(), "alone"))
+		logger := lan.Host("logger", func(ctx context.Context, _ string) error {
+			node := check.Must(zyre.Start(ctx, zyre.Config{Groups: []string{"TEA"}, Discard: true}))
+			defer node.Close(ctx)
+			<-ctx.Done()
+			return nil
+		})
+		time.Sleep(5 * time.Second)
+		lan.Partition(logger)
+		core := ann.chat().core
+		core.AwaitMembers(t.Context(), 0)
+		check.Equal(t, "unreceived while the member seems connected", core.Unreceived(), 0)
+		time.Sleep(5 * time.Minute)
+		check.Equal(t, "unreceived after its session has expired", core.Unreceived(), 1)
+	})
+}

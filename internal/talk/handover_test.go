@@ -181,9 +181,10 @@ func TestNotesWaitForARunningChat(t *testing.T) {
 	check.Equal(t, "the name", second.Host().Self().Name, "ann")
 	check.Equal(t, "the retention", second.Keep(), Forever)
 	wantTexts(t, second.Host(), Whispers)
+	second.note("the note") // the same text does not make it the same note
 	l.quit()
 	second.use("one")
-	wantTexts(t, second.Host(), Whispers, "the note")
+	wantTexts(t, second.Host(), Whispers, "the note", "the note")
 }
 
 func TestNotesStayInADirectoryThatCannotBeRead(t *testing.T) {

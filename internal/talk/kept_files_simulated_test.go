@@ -1,8 +1,10 @@
 package talk
 
 import (
+	"crypto/ed25519"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -120,5 +122,33 @@ func TestAStalledWhisperDoesNotTakeAFileOutOfTheBudget(t *testing.T) {
 			check.Equal(t, "the rank of "+name, ann.current().fileRanks()[file.SHA256], retention.Fetched)
 		}
 		ann.wantKept(bob.post("third"), false, true)
+	})
+}
+
+func TestABacklogOfFilesStaysWithinTheBudget(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		ann := addDesk(t, lan, "ann")
+		bob := addDesk(t, lan, "bob")
+		backlog := []Message{bob.post("first"), bob.post("second"), bob.post("third")}
+		ann.current().files.SetQuota(400) // automatic downloads may use half of it
+		ann.must(ann.current().SetKeep(Forever))
+		time.Sleep(3 * time.Second)
+		for i, m := range backlog {
+			ann.wantKept(m, i < 2, i == 2)
+		}
+	})
+}
+
+func TestAFileWithAForgedSignatureIsNotFetched(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		ann := addDesk(t, lan, "ann", keepsForever)
+		bob := addDesk(t, lan, "bob")
+		eve := addDesk(t, lan, "eve")
+		c := eve.current()
+		c.mu.Lock()
+		c.signer = slices.Concat(c.signer.Seed(), bob.current().signer[ed25519.SeedSize:]) // names bob's public key
+		c.mu.Unlock()
+		ann.wantKept(eve.post("forged"), false, true)
+		ann.wantKept(bob.post("genuine"), true, false)
 	})
 }

@@ -69,6 +69,22 @@ func TestAFetchReturnsOnlyMissingSharedRecords(t *testing.T) {
 	check.Equal(t, "response", string(body), string(model.Encode(agedRecord{f.roomRecord("missing"), 60_000}))+"\n")
 }
 
+// Release 0.5.0 ignores a deletion that is older than a year, and would keep its message.
+func TestAnOldDeletionIsServedWithAnAgeThatEveryReleaseAccepts(t *testing.T) {
+	const year = 365 * day
+	f := newFixture(t)
+	f.enter(bobID, "bob", version, flagDelete)
+	deletion := deletionBy(signingKey(1), f.roomRecord("regretted"))
+	f.receive(bobID, packet{Record: &deletion})
+	f.advance(2 * year)
+	request := fetchRequest{Room: FirstRoom, Day: deletion.Order / history.DayLength}
+	body := check.Must(f.serveFetch(t.Context(), &service.Request{Caller: bobID, Body: model.Encode(request)}))
+	served := check.Must(decodeHistory(body, FirstRoom))
+	if len(served) != 1 || served[0].Age >= year.Milliseconds() {
+		t.Errorf("served %s", body)
+	}
+}
+
 func TestFetchedRecordsAreValidated(t *testing.T) {
 	f := newFixture(t)
 	records := []record{f.roomRecord("valid"), f.whisperRecord("a"), f.roomRecord("b"), f.roomRecord("c"), f.roomRecord("d")}

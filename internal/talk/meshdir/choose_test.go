@@ -229,6 +229,24 @@ func TestKeyringChanges(t *testing.T) {
 	}
 }
 
+func TestAKeyringThatFitsTwoMeshesIsRefused(t *testing.T) {
+	t.Parallel()
+	h := newHome(t)
+	teams := []zyre.Config{h.keyring("work", "ab"), h.keyring("club", "ac")}
+	var dirs []string
+	for _, cfg := range teams {
+		dirs = append(dirs, check.Must(use(t, h.root(), cfg, false)))
+	}
+	for _, cfg := range teams {
+		check.NoError(t, os.Remove(cfg.Security.Allow))
+	}
+	_, err := use(t, h.root(), h.keyring("merged", "abc"), false)
+	check.Equal(t, "is refused", errors.Is(err, ErrAmbiguous), true)
+	for _, dir := range dirs {
+		check.Equal(t, "the error lists "+dir, strings.Contains(fmt.Sprint(err), dir), true)
+	}
+}
+
 func TestBothRemediesEndADoubt(t *testing.T) {
 	t.Parallel()
 	for _, isSameMesh := range []bool{false, true} {

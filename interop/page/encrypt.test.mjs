@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { after, afterEach, before, test } from "node:test";
 import { freePort, until } from "./office.mjs";
-import { button, complaints, desktop, go, inspect, join, launch, openTab, phone, row, say, sees, visit } from "./visitor.mjs";
+import { button, complaints, confirm, desktop, go, inspect, join, launch, openTab, phone, row, say, sees, visit } from "./visitor.mjs";
 
 const dir = mkdtempSync(path.join(tmpdir(), "zyre-encrypt-"));
 const ann = { name: "ann", output: "" };
@@ -142,4 +142,22 @@ test("both stay encrypted after a restart, and the passphrase is in no output", 
   const item = readFileSync(path.join(items, readdirSync(items)[0]), "utf8");
   assert.match(item, /--secret-file=.*window\.secret/);
   assert.equal([ann.output, bob.output, item].join().includes(passphrase.slice(0, 11)), false);
+});
+
+test("a new passphrase cancels an upload, which would otherwise reach the other mesh", async () => {
+  const { page } = bob;
+  await page.route("**/api/uploads/**", (route) => (route.request().method() === "PATCH" ? undefined : route.continue()));
+  const isStalled = page.waitForRequest((request) => request.method() === "PATCH");
+  await page.locator("input[type=file]").first().setInputFiles({ name: "salaries.txt", mimeType: "text/plain", buffer: Buffer.from("secret") });
+  await confirm(page);
+  await isStalled;
+  const methods = [];
+  page.on("request", (request) => request.url().includes("/api/uploads/") && methods.push(request.method()));
+  await button(page, "Encryption").click();
+  await page.getByText("Change the passphrase", { exact: true }).click();
+  await enter(page, "another team has chosen these seven words");
+  await button(page, "Continue").waitFor();
+  await shows(page, "salaries.txt");
+  assert.deepEqual(methods, ["DELETE"]);
+  await reloads(page, () => button(page, "Continue").click());
 });

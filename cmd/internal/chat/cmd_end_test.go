@@ -1,12 +1,15 @@
 package chat
 
 import (
+	"fmt"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 func TestAScriptWaitsForItsFiles(t *testing.T) {
@@ -48,4 +51,28 @@ func TestAScriptWarnsOfMessagesThatNobodyHasReceived(t *testing.T) {
 			t.Errorf("input %q: exit code %d, stderr %q", input, code, stderr)
 		}
 	}
+}
+
+// A script without history sends nothing to an empty room, but the last member can exit without its message.
+func TestAScriptFailsIfItsUnreceivedMessagesAreNotStored(t *testing.T) {
+	for _, opt := range []talk.Options{{History: talk.Live}, {History: talk.Private, Dir: t.TempDir()}} {
+		c, _ := newTestSessionWith(t, opt)
+		check.NoError(t, c.seat.Say(t.Context(), c.room, "one"))
+		check.Equal(t, fmt.Sprintf("the result with Dir %q", opt.Dir), fmt.Sprint(c.finish(t.Context())), "messages that nobody has received: 1")
+	}
+}
+
+func TestAScriptSendsItsMessagesToALateMemberBeforeItExits(t *testing.T) {
+	t.Parallel()
+	port := clitest.Port(t)
+	ann := clitest.StartChat(t, port, "ann", "--state", t.TempDir())
+	ann.Type("one\n/who")
+	ann.Want("Nobody else is here.")
+	bob := clitest.StartChat(t, port, "bob") // without --state, he fetches no history
+	ann.Want("bob is here, in CHAT")
+	check.NoError(t, ann.Keys.Close())
+	if code := ann.Exit(); code != cli.ExitOK {
+		t.Fatalf("exit code %d, stderr %q", code, ann.Stderr)
+	}
+	bob.Want("ann: one")
 }

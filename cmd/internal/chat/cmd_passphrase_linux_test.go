@@ -55,6 +55,7 @@ func (d desk) key(flags ...string) string {
 func (d desk) login() LoginItem { return Autostart{State: string(d.store)}.item() }
 
 // ask sends a request from a new tab of the running chat's window, and returns the reply's error or passphrase.
+// The chat must have started, because talk.IsRunning briefly takes the lock that a starting chat needs.
 func (d desk) ask(do, text string) string {
 	ctx := clitest.Context(d.t)
 	var links web.Links
@@ -105,47 +106,31 @@ func TestTheWindowEncryptsAChatThatReadsInput(t *testing.T) {
 	if hosttest.RanInChild(t) {
 		return
 	}
-	for _, screen := range []string{"pipe", "--lines", "--lines=false"} {
+	for screen, enter := range map[string]string{"pipe": "\n", "--lines": "\r", "--lines=false": "\r"} {
 		d := newDesk(t)
 		var keyboard io.Writer
+		var want func(string)
 		var stop func()
 		if screen == "pipe" {
 			ann := clitest.StartChat(t, d.port, "ann", "--state", string(d.store), "--web=127.0.0.1:0")
-			keyboard = typist{ann}
+			keyboard, want = ann.Keys, ann.Want
 			stop = func() { ann.Interrupt() }
 		} else {
-			keyboard, stop = d.startOnTerminal("--name=ann", screen)
+			ann := onTerminal(t, 200, clitest.OnLoopback(d.port, "chat", "--name=ann", screen)...)
+			keyboard, want, stop = ann.user, ann.want, ann.interrupt
 		}
+		want("You are")
 		check.Equal(t, "rename", d.ask("rename", "Annie"), "")
 		check.Equal(t, "join", d.ask("join", "tea"), "")
 		check.Equal(t, "switch", d.ask("enterPassphrase", passphrase), "")
 		bob := clitest.StartChat(t, d.port, "bob", "--secret-file", clitest.WriteFile(t, "secret", passphrase), "--group=tea")
 		bob.Want("Annie is here")
+		want("bob") // she cannot whisper to him before her own chat has seen him
 		d.wantRefusal("enterPassphrase", "already uses")
-		check.Must(io.WriteString(keyboard, "/w bob the first line\r"))
+		keys(t, keyboard, "/w bob the first line"+enter)
 		bob.Want("the first line")
 		stop()
 		bob.Interrupt()
-	}
-}
-
-// A typist enters what is written to it as a line.
-type typist struct{ chat *clitest.Chat }
-
-func (w typist) Write(line []byte) (int, error) {
-	w.chat.Type(string(line))
-	return len(line), nil
-}
-
-func (d desk) startOnTerminal(flags ...string) (keyboard io.Writer, stop func()) {
-	user, tty := clitest.OpenPTY(d.t)
-	go io.Copy(io.Discard, user)
-	exited := make(chan int)
-	args := clitest.OnLoopback(d.port, append([]string{"chat"}, flags...)...)
-	go func() { exited <- clitest.Run(clitest.Context(d.t), args, tty, tty, tty) }()
-	return user, func() {
-		check.Must(io.WriteString(user, "\x03"))
-		check.Equal(d.t, "exit code", <-exited, cli.ExitOK)
 	}
 }
 
@@ -282,4 +267,30 @@ func TestASwitchLeavesNothingThatOpensThePreviousChat(t *testing.T) {
 	previous := d.start("--open", "--secret-file=")
 	defer previous.Interrupt()
 	check.Equal(t, "the previous link is offline", d.ask("guestLink", "") != "", true)
+}
+
+func TestTheLoginItemKeepsAPassphraseThatIsCombinedWithOtherSecurity(t *testing.T) {
+	if hosttest.RanInChild(t) {
+		return
+	}
+	d := newDesk(t)
+	check.NoError(t, d.store.set(passphrase))
+	saved := "--secret-file=" + d.store.path()
+	atLogin := d.key("--background", saved, "--allow=any")
+	check.Equal(t, "is the chat with the passphrase", atLogin == d.key("--open", saved, "--allow=any"), true)
+	check.Equal(t, "is the chat without it", atLogin == d.key("--open", "--secret-file=", "--allow=any"), false)
+}
+
+func TestTheWindowDoesNotReplaceARosterThatWasJoinedMeanwhile(t *testing.T) {
+	if hosttest.RanInChild(t) {
+		return
+	}
+	d := newDesk(t)
+	dir := t.TempDir()
+	t.Setenv(clitest.DefaultRoster, dir)
+	ann := d.start("--open")
+	check.NoError(t, roster.Init(dir, "office"))
+	d.wantRefusal("createPassphrase", "member of a roster")
+	ann.Interrupt()
+	check.Equal(t, "a passphrase is saved", d.store.isUsed(), false)
 }

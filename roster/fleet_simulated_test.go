@@ -71,10 +71,12 @@ func TestAUsedUpCodeAdvisesExtendingIt(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		in := inviteFleet(lan, mesh, "first", zyre.Config{}, roster.Fleet{Prefix: "s", Count: 1})
 		check.NoError(t, errors.Join(<-join(lan, mesh, "a", "a", in.Code, zyre.Config{}), <-in.done))
-		name := in.members[0].Name
+		list, err := roster.Read(mesh.Dir("owner"))
+		check.NoError(t, err)
+		name := list.Members[len(list.Members)-1].Name
 		check.NoError(t, roster.Remove(mesh.Dir("owner"), name))
 		inviteFleet(lan, mesh, "owner", zyre.Config{}, roster.Fleet{Prefix: "s", Readmit: name}) // keeps running without a free slot
-		err := <-join(lan, mesh, "b", "b", in.Code, zyre.Config{})
+		err = <-join(lan, mesh, "b", "b", in.Code, zyre.Config{})
 		if !errors.Is(err, roster.ErrNoInvitation) || !strings.Contains(err.Error(), "ask the owner to extend") {
 			t.Errorf("Join gives %v", err)
 		}

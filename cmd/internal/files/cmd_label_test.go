@@ -10,6 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+	"github.com/zyremesh/go-zyre/zyretest"
 )
 
 func TestLabelsReachTheCommandAndTheOutput(t *testing.T) {
@@ -27,6 +28,15 @@ func TestLabelsReachTheCommandAndTheOutput(t *testing.T) {
 		if err := os.Rename(image+".new", image); err != nil {
 			t.Fatal(err)
 		}
+	}
+	// On a busy machine, discovering the receiver may take longer than the command waits.
+	inventory := func() (text string) {
+		zyretest.Wait(t, func() bool {
+			var code int
+			code, text, _ = clitest.Execute(t, "", clitest.OnLoopback(port, "inventory")...)
+			return code == 0
+		}, "no receiver has answered")
+		return text
 	}
 	write("one")
 	wantPublish(t, port, []string{image, "--as", "labeled", "--expect", "lamp", "--json"}, 0, `"label":"fw-1.2.bin"`)
@@ -51,12 +61,12 @@ func TestLabelsReachTheCommandAndTheOutput(t *testing.T) {
 	if got := offer.Stderr.String(); strings.Count(got, "restart publish with a new --label") != 1 {
 		t.Errorf("after a restart with the old label, want one warning, got %q", got)
 	}
-	if _, got, _ := clitest.Execute(t, "", clitest.OnLoopback(port, "inventory")...); !strings.HasSuffix(got, "labeled\n") {
+	if got := inventory(); !strings.HasSuffix(got, "labeled\n") {
 		t.Errorf("after a restart with the old label, the inventory is %q", got)
 	}
 
 	clitest.Start(t, nil, clitest.OnLoopback(port, "publish", image, "--as", "labeled", "--label", "3.0", "--stay", "--expect", "lamp")...).Want("not run again")
-	if _, got, _ := clitest.Execute(t, "", clitest.OnLoopback(port, "inventory")...); !strings.Contains(got, "labeled (3.0)") {
+	if got := inventory(); !strings.Contains(got, "labeled (3.0)") {
 		t.Errorf("after a restart with a new label, the inventory is %q", got)
 	}
 }

@@ -126,12 +126,14 @@ func TestRefusedUpdatesBetweenReleases(t *testing.T) {
 		}
 		if b == current {
 			m.awaitText("fleet.jsonl", `"refused"`)
+		} else {
+			m.awaitText("fleet.jsonl", `"inboxes"`) // a released device lists no refusal
 		}
 		lamp.Signal(os.Interrupt)
 		lamp.Finish()
-		reader := m.start(current, "inventory", "--all", "--wait=3s", "--roster=office")
-		reader.Expect(fields{"type": "INVENTORY", "device": "lamp", "recorded": true, "unknown": "release"})
-		reader.Finish()
+		if row := m.recordedLamp(current); row["unknown"] != "release" {
+			m.Errorf("got %v, want a state that is unknown because of the release", row)
+		}
 
 		// The other program continues with the same inbox.
 		m.keep(a, receive...)
@@ -139,12 +141,25 @@ func TestRefusedUpdatesBetweenReleases(t *testing.T) {
 	})
 }
 
+// recordedLamp returns the row of the offline lamp. It retries, because discovering the recorder may take
+// longer than --wait on a busy machine.
+func (m *mesh) recordedLamp(program string) (lamp fields) {
+	m.Helper()
+	zyretest.Wait(m, func() bool {
+		reader := m.start(program, "inventory", "--all", "--wait=3s", "--roster=office")
+		lamp = reader.Expect(fields{"type": "INVENTORY", "device": "lamp"})
+		return reader.Wait() == nil
+	}, "no recorder has answered")
+	if !lamp.Has(fields{"missing": true, "recorded": true}) {
+		m.Fatalf("got %v, want a recorded device that is missing", lamp)
+	}
+	return lamp
+}
+
 // expectRecordedLamp checks what a recorder reports about the offline lamp: 1.2 has failed after 1.1.
 func (m *mesh) expectRecordedLamp(program string) {
 	m.Helper()
-	reader := m.start(program, "inventory", "--all", "--wait=3s", "--roster=office")
-	lamp := reader.Expect(fields{"type": "INVENTORY", "device": "lamp", "missing": true, "recorded": true})
-	reader.Finish()
+	lamp := m.recordedLamp(program)
 	if lamp["last_seen"] == nil {
 		m.Errorf("the record lacks the time at which the lamp was last seen: %v", lamp)
 	}

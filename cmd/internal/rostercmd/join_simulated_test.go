@@ -142,6 +142,7 @@ func TestTheExitCodeOfJoin(t *testing.T) {
 		{nothing, same, offline, cli.ExitFailure, "no invitation"},
 		{admittedKey, same, offline, cli.ExitFailure, "no invitation"},
 		{joined, same, offline, cli.ExitOK, unconfirmed},
+		{joined, "--serial row-7", offline, cli.ExitOK, unconfirmed},
 		{joined, none, offline, cli.ExitOK, unconfirmed},
 		{joined, other, offline, cli.ExitFailure, copied},
 		{joined, suffix, offline, cli.ExitFailure, copied},
@@ -155,7 +156,7 @@ func TestTheExitCodeOfJoin(t *testing.T) {
 				inviter.Stop()
 			}
 			id := fmt.Sprint("R", i)
-			expand := strings.NewReplacer("ROW", id).Replace
+			expand := strings.NewReplacer("ROW", id, "row", strings.ToLower(id)).Replace
 			b.save(row.saved, id, id+"-7")
 			b.start(id, "roster join "+code+" "+expand(row.serial)).want(fmt.Sprintf("%+v", row), row.exit, expand(row.output))
 		}

@@ -130,6 +130,26 @@ func TestANameIsReadmittedOnce(t *testing.T) {
 	wantEnroll(t, d, in, 4, "C", "s-C")
 }
 
+func TestANameThatGainsRulesIsNotReadmitted(t *testing.T) {
+	d, _ := usedInvitation(t, 2)
+	in := check.Must(d.ReuseInvitation(Terms{Prefix: "s"}, Reuse{Readmit: "s-A"}, noon))
+	edit(t, d, func(c *Content) error {
+		return errors.Join(c.Add(curve.Key{7}, "s-A", nil), c.SetRules("s-A * *"), c.Remove("s-A"))
+	})
+	wantEnroll(t, d, in, 3, "A", "rules of its own")
+}
+
+// An inviter decides to end without the lock, so another program may extend the invitation in between.
+func TestAnInvitationThatWasJustExtendedDoesNotEnd(t *testing.T) {
+	d, in := usedInvitation(t, 2)
+	check.Equal(t, "complete", check.Must(d.Progress(in)).IsComplete(), true)
+	check.Must(d.ReuseInvitation(sensors(3), Reuse{Extend: true}, noon))
+	_, hasEnded, err := d.EndInvitation(in, Progress.IsComplete)
+	check.NoError(t, err)
+	check.Equal(t, "it has ended", hasEnded, false)
+	wantEnroll(t, d, in, 3, "C", "s-C")
+}
+
 func TestAnInviterParsesOnlyARosterThatOthersHaveChanged(t *testing.T) {
 	d, in := usedInvitation(t, 3)
 	signed := check.Must(d.Enroll(in, curve.Key{3, 1}, "C", noon))

@@ -261,6 +261,8 @@ func TestFullDisksAreReportedUntilTheyHaveRoom(t *testing.T) {
 			time.Sleep(2 * time.Minute)
 			check.Equal(t, "the failures", r.gw.metric("device_failed_installs", "lamp"), c.failed)
 			check.Equal(t, "the device's doubt", r.gw.metric("device_unknown", "lamp"), c.unknown)
+			isUnsaved := f.show(f.Config("owner"), "lamp").Unknown == rollout.UnknownUnsaved
+			check.Equal(t, "the device's own answer says that it cannot write", isUnsaved, c.isFull)
 			check.Equal(t, "the recorder's disk", r.gw.metric("recorder_unsaved", ""), c.unsaved)
 		}
 	})

@@ -106,6 +106,17 @@ func TestForgedRecordIsIgnored(t *testing.T) {
 	})
 }
 
+func TestAForbiddenRecorderCausesNoDoubt(t *testing.T) {
+	simulateFleet(t, fleetRules+"door serve *\n", func(t *testing.T, f *fleet) {
+		f.recorder("gw1")
+		f.device("lamp").Stop()
+		f.start(f.Config("door"), slowRecorder(time.Hour))
+		if d := f.show(f.Config("owner"), "lamp"); !d.Recorded || d.Unknown != "" {
+			t.Errorf("got %+v, want a record without doubt", d)
+		}
+	})
+}
+
 func TestDeviceIsRecordedByItsKey(t *testing.T) {
 	simulateFleet(t, fleetRules, func(t *testing.T, f *fleet) {
 		f.recorder("gw1")

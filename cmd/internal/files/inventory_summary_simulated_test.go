@@ -102,6 +102,20 @@ func TestMixedVersionsAreComparedByContent(t *testing.T) {
 	}
 }
 
+func TestAStoppedReceiverIsNotTakenForAGateway(t *testing.T) {
+	simulateFleet(t, fleetRules, func(t *testing.T, f *fleet) {
+		f.recorder("gw1")
+		f.start(f.Config("lamp"), func(ctx context.Context, _ *service.Mesh, _ string) error {
+			<-ctx.Done()
+			return nil
+		})
+		check.Equal(t, "the error before it has had a receiver", f.show(f.Config("owner"), "lamp").Error, "")
+		f.device("lamp").Stop()
+		const want = "did not answer: it is online, but does not run zyre receive"
+		check.Equal(t, "the error afterwards", f.show(f.Config("owner"), "lamp").Error, want)
+	})
+}
+
 func TestOnlyPublishersSeeTheRunningVersion(t *testing.T) {
 	for _, test := range []struct {
 		rules string

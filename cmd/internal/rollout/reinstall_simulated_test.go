@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -43,6 +44,21 @@ func TestReinstallRunsOnceOnTheExpectedDevices(t *testing.T) {
 		deleter.expectRuns(t, "v1 v1")
 		other.expectRuns(t, "v1")
 		released.expectRuns(t, "v1")
+	})
+}
+
+func TestTheInboxLearnsWhichFilesHaveFailed(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		good := reinstalling("good", succeed).start(lan)
+		bad := reinstalling("bad", func(context.Context, *execute.Command) error { return &execute.FailedError{Code: 3} }).start(lan)
+		gw := startPublisher(lan, zyre.Config{}, Plan{})
+		gw.publish(t, "fw", "v1")
+		gw.finish(t)
+		for _, d := range []*device{good, bad} {
+			isInstalled, hasFailed := d.receiver.outcome(d.receiver.inbox.Receipts()[0].File)
+			check.Equal(t, d.cfg.Name+" has installed it", isInstalled, d == good)
+			check.Equal(t, d.cfg.Name+" may delete it to make room", hasFailed, d == bad)
+		}
 	})
 }
 

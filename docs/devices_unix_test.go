@@ -62,14 +62,34 @@ func wantAll(t *testing.T, output string, patterns ...string) {
 	}
 }
 
-// TestDevicesGuide follows the guide in one shell, without changing a line.
-func TestDevicesGuide(t *testing.T) {
+// TestFleetGuide follows the guide on four hosts, with its units and without changing a line.
+func TestFleetGuide(t *testing.T) {
+	long.Only(t)
+	t.Parallel()
+	if os.Geteuid() != 0 || exec.Command("unshare", "--net", "--pid", "--fork", "--mount-proc", "true").Run() != nil {
+		t.Skip("needs root and Linux namespaces")
+	}
+	need(t, "ip")
+	need(t, "curl")
+	// The test cache tracks only the files that this process reads.
+	readPage(t, "docs/guide/devices.md")
+	readPage(t, "docs/testdata/fleet.sh")
+	ctx, cancel := context.WithTimeout(t.Context(), 6*time.Minute)
+	defer cancel()
+	cmd := exec.CommandContext(ctx, "bash", "testdata/fleet.sh", filepath.Join(zyreDir(t), "zyre"))
+	if output, err := cmd.CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, output)
+	}
+}
+
+// TestDeviceProgramsGuide follows the guide in one shell, without changing a line.
+func TestDeviceProgramsGuide(t *testing.T) {
 	long.Only(t)
 	t.Parallel()
 	need(t, "python3")
 	dir := t.TempDir()
 	var script strings.Builder
-	for _, b := range blocksOf(t, "docs/guide/devices.md") {
+	for _, b := range blocksOf(t, "docs/guide/device-programs.md") {
 		switch b.language {
 		case "sh":
 			script.WriteString(b.text)

@@ -15,7 +15,7 @@ var wearTime = flag.Duration("wear", 0, "measure the writes of map keepers for t
 
 const (
 	sensors = 12
-	// readingInterval is the interval of the sensor in docs/guide/devices.md.
+	// readingInterval is the interval of the sensor in docs/guide/device-programs.md.
 	readingInterval = 5 * time.Second
 	// maxDailyMB is what a batched keeper may write.
 	maxDailyMB = 50

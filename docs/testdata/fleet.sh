@@ -1,0 +1,225 @@
+#!/usr/bin/env bash
+# Follows docs/guide/devices.md on four hosts: the owner, a gateway and two devices. Each host has
+# its own network and mount namespaces. It needs root on Linux, iproute2 and curl.
+#   docs/testdata/fleet.sh PROGRAM [SECONDS]
+# With SECONDS, it also measures an idle device's traffic for that long.
+# Stand-ins replace systemd, sudo and the board's tools. A firmware's first line is its version.
+# shellcheck disable=SC2016 # Some commands are expanded on the host that runs them.
+set -euo pipefail
+if [ $$ != 1 ]; then # When process 1 exits, the kernel kills everything that it has started.
+	exec unshare --net --mount --pid --fork --kill-child --mount-proc bash "$0" "$@"
+fi
+guide=$(<"$(dirname "$0")/../guide/devices.md") idle=${2:-0}
+exec 3<"$1"
+lab=/tmp # The mount hides it only from this script.
+mount -t tmpfs -o mode=755 lab $lab
+cd $lab
+mkdir bin
+cat <&3 >bin/zyre
+exec 3<&-
+trap '[ $? = 0 ] || tail -n 20 $lab/*.log $lab/*/lib/*.log' EXIT
+
+cat >bin/systemctl <<'END'
+#!/bin/bash
+# run runs a unit's ExecStart with its user, directory, environment and restart policy.
+run() {
+	setting() { sed -n "s/^$1=//p" "/etc/systemd/system/$unit.service"; }
+	condition=$(setting ConditionPathExists) command=$(setting ExecStart) user=$(setting User)
+	[ -e "${condition:-/}" ] || return 0
+	cd "$(setting WorkingDirectory)"
+	while :; do
+		env -i PATH="$PATH" HOME="$(getent passwd "$user" | cut -d: -f6)" $(setting Environment) \
+			setpriv --reuid "$user" --regid "$user" --init-groups sh -c "exec ${command//\$\$/\$}" &
+		trap 'kill $!; wait; exit' TERM
+		wait $! && [ "$(setting Restart)" != always ] && return
+		sleep "$(setting RestartSec)" &
+		wait $!
+	done
+}
+case "$1 ${2-}" in
+"enable --now") "$0" enable "${@:3}" && "$0" start "${@:3}" ;;
+enable*) echo "${@:2}" >>/etc/enabled ;;
+start*)
+	for unit in "${@:2}"; do
+		[ -e "/proc/$(cat "/var/lib/$unit.pid" 2>/dev/null || echo none)/cwd" ] && continue
+		run >>"/var/lib/$unit.log" 2>&1 </dev/null &
+		echo $! >"/var/lib/$unit.pid"
+	done
+	;;
+halt*)
+	for pid in $(cat /var/lib/*.pid); do kill "$pid" 2>/dev/null && tail --pid "$pid" -s 0.1 -f /dev/null; done
+	rm /var/lib/*.pid
+	;;
+reboot*) touch /etc/board/reboot ;;
+esac
+END
+cat >bin/sudo <<'END'
+#!/bin/sh
+[ "$1" = -u ] || exec "$@"
+user=$2 && shift 2
+HOME=$(getent passwd "$user" | cut -d: -f6) exec setpriv --reuid "$user" --regid "$user" --init-groups "$@"
+END
+cat >bin/flash <<'END'
+#!/bin/sh
+[ "$(head -n 1 "$1")" != bad ] && cp "$1" /etc/board/firmware
+END
+cat >bin/running-firmware-is <<'END'
+#!/bin/sh
+sha256sum /etc/board/firmware | grep -q "^$1"
+END
+chmod +x bin/*
+
+# block prints the guide's first example that contains a text, or else a command that fails.
+block() {
+	awk -v want="$1" '/^```/ { if (inside && index(text, want)) { printf "%s", text; found = 1; exit } inside = !inside; text = ""; next }
+		{ text = text $0 "\n" } END { if (!found) print "echo the guide has no example with " want "; exit 1" }' <<<"$guide"
+}
+
+# on runs a command on a host.
+declare -A pids
+on() {
+	nsenter -t "${pids[$1]}" -n -m env -i -C "$lab/$1/home" \
+		HOME="$lab/$1/home" PATH=/usr/local/bin:$lab/bin:/usr/sbin:/usr/bin:/sbin:/bin "${@:2}"
+}
+
+# follow runs one of the guide's examples on a host.
+follow() { on "$1" sh -ec "$(block "$2")"; }
+
+# save saves the guide's files for a host, whose paths are in their first comments.
+save() {
+	sed -n "s|^# \(/[^ ]*\) $2\$|\1|p" <<<"$guide" | while read -r path; do
+		block "# $path $2" | on "$1" tee "$path" >/dev/null
+	done
+}
+
+# await repeats a command until its output matches a pattern, and prints that output.
+await() {
+	local output deadline=$((SECONDS + 90))
+	until output=$("${@:2}" 2>&1 || true) && grep -Eqz "$1" <<<"$output"; do
+		((SECONDS < deadline)) || { echo "nothing matches $1 in: $output" && exit 1; }
+		sleep 1
+	done
+	echo "$output"
+}
+
+# host creates a host with an empty /etc, /var/lib and /usr/local/bin, and a serial number.
+host() {
+	mkdir -p "$1"/{etc/systemd/system,lib,bin,home,firmware/devicetree/base}
+	echo root:x:0:0::/root:/bin/sh >"$1/etc/passwd"
+	echo root:x:0: >"$1/etc/group"
+	echo "USERGROUPS_ENAB yes" >"$1/etc/login.defs"
+	echo "127.0.0.1 localhost" >"$1/etc/hosts"
+	printf '%s\0' "$1" >"$1/firmware/devicetree/base/serial-number"
+	unshare --net --mount sh -ec "mount --bind $1/etc /etc; mount --bind $1/lib /var/lib; mount --bind $1/bin /usr/local/bin
+		mount --bind $1/firmware /sys/firmware; echo up >$1/up; exec sleep infinity" &
+	pids[$1]=$!
+	await up cat "$1/up" >/dev/null
+	ip link add "$1" up master lan type veth peer name eth0 netns "${pids[$1]}"
+	on "$1" sh -ec "ip link set lo up; ip address add 10.0.0.${#pids[@]}/24 broadcast + dev eth0; ip link set eth0 up"
+}
+
+# reflash gives a device the guide's image, with firmware 1.0.
+reflash() {
+	rm -rf "${1:?}"/lib/* "$1/etc/enabled"
+	sed -i /^zyre:/d "$1"/etc/{passwd,group}
+	install -d -m 777 "$1/etc/board"
+	echo 1.0 | install -m 666 /dev/stdin "$1/etc/board/firmware"
+	ln -f bin/zyre "$1/home/zyre-device"
+	cp code "$1/home"
+	save "$1" "in the image"
+	follow "$1" "# in the image, as root"
+}
+
+# boot starts a device with the firmware in its flash.
+boot() {
+	head -n 1 "$1/etc/board/firmware" >"$1/etc/firmware-version"
+	on "$1" sh -c 'systemctl start $(cat /etc/enabled)'
+}
+
+# reboots reboots a device whenever it asks for that.
+reboots() {
+	while sleep 1; do
+		rm "$1/etc/board/reboot" 2>/dev/null || continue
+		on "$1" systemctl halt
+		boot "$1"
+	done
+}
+
+# invite follows an example that waits for devices, and uninvite interrupts it.
+invite() {
+	: >invite.log
+	on owner setsid sh -ec "echo \$\$ >$lab/inviter; $(block "$1")" >invite.log 2>&1 &
+	await '[0-9A-Z]{4}(-[0-9A-Z]{4}){5,}' cat invite.log
+}
+uninvite() {
+	kill -- "-$(<inviter)" 2>/dev/null || true
+	await "No such process" kill -0 -- "-$(<inviter)" >/dev/null
+}
+
+# release rolls out a firmware with the given version.
+release() {
+	{ echo "$1" && seq 200000; } >gw1/home/fw-1.1.bin
+	follow gw1 fw.new
+}
+
+summary() { await "$1" follow owner "zyre inventory --all --summary"; }
+
+# counters prints the bytes and packets that a device has received, and those that it has sent.
+counters() { awk '$1 == "eth0:" { print $2, $3, $10, $11 }' "/proc/${pids[$1]}/net/dev"; }
+
+ip link add lan up type bridge
+for name in owner gw1 A17 B42; do host $name; done
+follow owner "zyre roster init"
+mv owner/home/gw1 gw1/home
+save gw1 "on the gateway"
+follow gw1 "enable --now"
+await 'gw1 +gateway +here' follow owner "zyre roster list"
+
+invite "--count 50" | grep -Eo '[0-9A-Z]{4}(-[0-9A-Z]{4}){5,}' | sed -n 1p >code
+for name in A17 B42; do
+	reflash $name
+	boot $name
+	reboots $name &
+done
+summary '1\.0 +2 +2 ok'
+cat invite.log
+uninvite
+
+release 1.1
+summary '1\.1 +2 +2 ok'
+
+if ((idle > 0)); then
+	sleep 30
+	before=$(counters A17)
+	sleep "$idle"
+	echo "$before $(counters A17)" | awk -v s="$idle" '{
+		printf "idle device, received: %d bytes in %d packets\n", $5 - $1, $6 - $2
+		printf "idle device, sent: %d bytes in %d packets\n", $7 - $3, $8 - $4
+		printf "idle device, both: %.1f MB a day\n", ($5 - $1 + $7 - $3) / s * 86400 / 1e6 }'
+fi
+
+on B42 systemctl halt
+summary 'lamp-B42 +1\.1 [^:]*offline'
+await 'zyre_device_online\{device="lamp-B42",roles="sensor"\} 0' on gw1 curl -s localhost:9464/metrics
+
+on A17 systemctl halt
+echo 1.0 >A17/etc/board/firmware
+boot A17
+summary 'lamp-A17 +1\.0'
+follow gw1 "--reinstall"
+summary 'lamp-A17 +1\.1'
+
+invite "--extend --count" | grep -F "$(<code)"
+uninvite
+on A17 systemctl halt
+reflash A17
+invite "--readmit"
+boot A17
+await "$(await public-key cat A17/lib/zyre/roster/key | sed -n 's/.*public-key *= *"\(.*\)"/\1/p' | sed 's/[^[:alnum:]]/./g')" cat invite.log
+summary 'lamp-A17 +1\.1 [^:]* ok'
+
+boot B42
+release bad
+summary '1\.1 +2 +2 failed'
+release 1.0
+summary '1\.0 +2 +2 ok'

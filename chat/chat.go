@@ -148,11 +148,7 @@ func (c *Chat) close(ctx context.Context) error {
 		undelivered = c.core.Drain(ctx)
 	}
 	c.closeErr = c.core.Close(ctx) // it handles the last exits, which may reveal further losses
-	c.warnOfUnreceived()
-	if count := c.core.Unreceived(); count > 0 && c.core.Dir() == "" {
-		text := fmt.Sprintf("room messages that no member has received were lost: %d; set Options.Dir to send them in the next run", count)
-		c.closeErr = errors.Join(c.closeErr, errtext.New(text, zyre.ErrUnconfirmed))
-	}
+	c.closeErr = errors.Join(c.closeErr, c.reportUnreceived())
 	if undelivered > 0 && c.core.Dir() == "" {
 		text := fmt.Sprintf("undelivered private messages were lost: %d; set Options.Dir to send them in the next run", undelivered)
 		c.closeErr = errors.Join(c.closeErr, errtext.New(text, zyre.ErrUnconfirmed))
@@ -172,12 +168,23 @@ func memberTimeout(ctx context.Context) time.Duration {
 	return talk.MemberTimeout
 }
 
-// warnOfUnreceived warns of the stored room messages that nobody has received. The node has closed its logger by then.
-func (c *Chat) warnOfUnreceived() {
-	count := c.core.Unreceived()
-	if count == 0 || c.core.Dir() == "" || c.logger == nil {
-		return
+// reportUnreceived warns of the room messages that nobody has received, or returns an error if no later run has them.
+func (c *Chat) reportUnreceived() error {
+	const lost = "room messages that no member has received "
+	switch count := c.core.Unreceived(); {
+	case count == 0:
+	case c.core.Dir() == "":
+		return errtext.New(fmt.Sprintf(lost+"were lost: %d; set Options.Dir to send them in the next run", count), zyre.ErrUnconfirmed)
+	case errors.Is(c.closeErr, talk.ErrLatestNotSaved):
+		return errtext.New(fmt.Sprintf(lost+"may be lost: %d", count), zyre.ErrUnconfirmed)
+	case c.logger != nil:
+		c.warnOfUnreceived(count)
 	}
+	return nil
+}
+
+// warnOfUnreceived logs without the node, which has closed its logger.
+func (c *Chat) warnOfUnreceived(count int) {
 	log, lines := eventqueue.NewLogger(c.logger) // a blocked handler must not block Shutdown
 	log.Warn("no member has received some room messages; they are sent when this chat runs again",
 		"node", c.core.Node().Name(), "count", count)

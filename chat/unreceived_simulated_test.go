@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -131,5 +133,17 @@ func TestShutdownReportsADeletionThatMayBeLost(t *testing.T) {
 		b := startBlackout(t, lan, "", new(strings.Builder), true)
 		check.NoError(t, b.ann.chat().Delete(t.Context(), b.sent.ID))
 		check.Equal(t, "reports the loss", errors.Is(shutDown(b.ann.chat()), zyre.ErrUnconfirmed), true)
+	})
+}
+
+func TestShutdownDoesNotPromiseToSendWhatItCannotSave(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		breakDisk := func(c *Chat) error {
+			archive := filepath.Join(c.core.Dir(), "archive")
+			return errors.Join(os.RemoveAll(archive), os.WriteFile(archive, nil, 0o600), shutDown(c))
+		}
+		_, log, err := notify(lan, nil, Options{Dir: t.TempDir(), Keep: Forever}, breakDisk, "one")
+		check.Equal(t, "reports the loss", errors.Is(err, zyre.ErrUnconfirmed), true)
+		check.Equal(t, "promises to send it", strings.Contains(log, "runs again"), false)
 	})
 }

@@ -306,6 +306,9 @@ func (c *Chat) Stop(ctx context.Context) (err error) {
 	return err
 }
 
+// ErrLatestNotSaved means that Close could not write the history.
+var ErrLatestNotSaved = errors.New("the latest messages are not saved")
+
 // Close stops the chat, closes its node, handles every message that the node has acknowledged, and saves the
 // state. Queued events can still be read with Watcher.Take.
 //
@@ -327,7 +330,7 @@ func (c *Chat) Close(ctx context.Context) (err error) {
 		c.mu.Unlock()
 		c.linkKeptFiles()
 		if saveErr := c.save(); saveErr != nil {
-			err = errors.Join(err, fmt.Errorf("the latest messages are not saved: %w", saveErr))
+			err = errors.Join(err, fmt.Errorf("%w: %w", ErrLatestNotSaved, saveErr))
 		}
 		err = errors.Join(err, c.files.Close(), c.yieldToClone(), c.state.close())
 	})

@@ -58,7 +58,8 @@ func TestAScriptFailsIfItsUnreceivedMessagesAreNotStored(t *testing.T) {
 	for _, opt := range []talk.Options{{History: talk.Live}, {History: talk.Private, Dir: t.TempDir()}} {
 		c, _ := newTestSessionWith(t, opt)
 		check.NoError(t, c.seat.Say(t.Context(), c.room, "one"))
-		check.Equal(t, fmt.Sprintf("the result with Dir %q", opt.Dir), fmt.Sprint(c.finish(t.Context())), "messages that nobody has received: 1")
+		result, _, _ := strings.Cut(fmt.Sprint(c.finish(t.Context())), ";")
+		check.Equal(t, fmt.Sprintf("the result with Dir %q", opt.Dir), result, "messages that nobody has received were lost: 1")
 	}
 }
 

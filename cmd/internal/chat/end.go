@@ -59,7 +59,7 @@ func (c *Session) reportUnreceived() error {
 	switch count := c.talk.Unreceived(); {
 	case count == 0:
 	case c.talk.Dir() == "" || c.talk.History() != talk.Shared:
-		return fmt.Errorf("messages that nobody has received: %d", count)
+		return fmt.Errorf("messages that nobody has received were lost: %d; a chat that stores its history in --state sends them later", count)
 	default:
 		lookup.Warn(c.opt.Stderr, fmt.Sprintf("messages not received by anybody yet: %d; they are sent when this chat runs again with the same --state", count))
 	}

@@ -51,7 +51,11 @@ func (c *Session) say(ctx context.Context, text string) {
 // warnIfAlone explains, once, what happens to a message in an empty room.
 func (c *Session) warnIfAlone() {
 	isAlone := len(c.node.PeersByGroup(c.room)) == 0 && len(c.peopleIn(c.room)) == 0
-	if isAlone && !c.warnedAlone && c.talk.History() == talk.Shared {
+	switch {
+	case !isAlone || c.warnedAlone || c.talk.History() != talk.Shared:
+	case c.talk.Dir() == "":
+		c.note("Nobody else is in %s now. Others will get this message only if they connect before this chat ends.", console.Escape(c.room))
+	default:
 		c.note("Nobody else is in %s now. Others will get this message from the history when they connect.", console.Escape(c.room))
 	}
 	c.warnedAlone = isAlone

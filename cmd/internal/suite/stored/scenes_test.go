@@ -327,6 +327,16 @@ var repeatScene = &scene{
 
 const annChats = "zyre chat --state d --json --wait 1ms"
 
+// annWritesAlone requires the chat to succeed, unless it continues without its state. It must then report that
+// the message is lost.
+const annWritesAlone = `{ said=$(echo again | ` + annChats + ` 2>&1 >&3) && code=0 || code=$?; } 3>&1
+	printf '%s\n' "$said" >&2
+	case $said in
+	*"stores nothing"*"were lost: 1"*) [ "$code" = 1 ] ;;
+	*"stores nothing"*) false ;;
+	*) [ "$code" = 0 ] ;;
+	esac`
+
 // Ann has written to the room, and has queued whispers for Bob.
 var chatScene = &scene{
 	write: func(s *session) {
@@ -339,7 +349,7 @@ var chatScene = &scene{
 		s.run(`echo '{"CHAT":"all"}' >d/open/notify.json`) // only the window sets it
 	},
 	use: func(s *session) {
-		s.run("echo again | " + annChats)
+		s.run(annWritesAlone)
 		s.run("{ zyre letters ls --json --box d/open/letters.db; cat d/open/notify.json d/open/files/*; true; } 2>/dev/null")
 	},
 }
@@ -354,7 +364,7 @@ var archiveScene = &scene{
 		s.edit(s.path("d/open/history.jsonl"), `(?s)\n.*`, "\n")
 	},
 	use: func(s *session) {
-		s.run("echo again | " + annChats)
+		s.run(annWritesAlone)
 		s.run("cat d/open/archive/*.jsonl 2>/dev/null || true")
 	},
 }

@@ -76,6 +76,10 @@ func TestTable(t *testing.T) {
 	base := newBase(t)
 	// Cells mostly wait, so their number does not depend on the CPUs, as it would with t.Parallel.
 	slots := make(chan struct{}, *concurrentCells)
+	for _, r := range allRows() { // with -count, the fixtures of the previous run have been deleted
+		r.scene.once = sync.Once{}
+		r.scene.fixture = nil
+	}
 	var running sync.WaitGroup
 	for _, r := range allRows() {
 		wanted := slices.DeleteFunc(slices.Clone(situations), func(s situation) bool {

@@ -152,3 +152,19 @@ func TestAFileWithAForgedSignatureIsNotFetched(t *testing.T) {
 		ann.wantKept(bob.post("genuine"), true, false)
 	})
 }
+
+// The end of a turn cancels a download, and what is in flight then still occupies the link.
+func TestAKeptFileArrivesOverASlowLink(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		const size = 3 << 20
+		ann := addDesk(t, lan, "ann", keepsForever)
+		bob := addDesk(t, lan, "bob")
+		slow := zyretest.Link{Rate: 8000, Delay: 500 * time.Millisecond}
+		lan.SetLink(ann.Host, bob.Host, slow)
+		lan.SetLink(bob.Host, ann.Host, slow)
+		bob.must(bob.seat().Attach(t.Context(), FirstRoom, "large", strings.NewReader(strings.Repeat("x", size))))
+		atFullRate := time.Duration(size/slow.Rate) * time.Second
+		time.Sleep(atFullRate * 3 / 2)
+		ann.wantKept(bob.last(FirstRoom), true, false)
+	})
+}

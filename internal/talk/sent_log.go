@@ -8,8 +8,8 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// maxSentLog limits the room messages that a sentLog remembers for one peer. It is the quota of an author in a room.
-const maxSentLog = 10_000
+// maxSentLog limits the room messages that a sentLog remembers for one peer.
+const maxSentLog = history.PerPerson
 
 // A sentLog finds the room messages that a peer has missed. A peer acknowledges in order, and its exit reports only
 // how many messages of any kind it has not acknowledged, so the log counts what follows each room message.

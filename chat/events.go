@@ -19,7 +19,7 @@ const (
 	// Synced reports a new Message that has arrived as the history of a room. It may be 30 days old, or more in
 	// an idle room, and may belong before other messages: History has the order.
 	Synced Kind = "synced"
-	// Changed reports that Message has a new Delivery or Unreceived, or is no longer Relayed.
+	// Changed reports a change of Message.Delivery, Message.Unreceived or Message.Relayed.
 	Changed Kind = "changed"
 	// Deleted reports that Message was deleted. Its Text and File are omitted.
 	Deleted Kind = "deleted"

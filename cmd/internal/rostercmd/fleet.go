@@ -89,7 +89,7 @@ func (r *fleetRun) invite(ctx context.Context, cfg zyre.Config, fleet roster.Fle
 	if err != nil {
 		return errors.Join(showErr, withoutContext(err))
 	}
-	r.out.Linef("The invitation is complete, and its code is no longer valid unless you use --extend.")
+	r.out.Linef("The invitation is complete, and its code is no longer valid. To reopen it, use --extend.")
 	return printHolders(r.out, r.dir, have)
 }
 

@@ -28,7 +28,7 @@ const uploadIdleTimeout = time.Hour
 var (
 	// ErrOffset means that Append was not called with the current offset.
 	ErrOffset = errors.New("the offset does not match the number of bytes uploaded so far")
-	// ErrUploadGone means that an upload is no longer staged.
+	// ErrUploadGone means that an upload has been removed from the staging area.
 	ErrUploadGone = errors.New("the upload has expired, or was already sent or canceled")
 )
 

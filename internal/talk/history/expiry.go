@@ -190,8 +190,8 @@ func (r *Room) isForged(e *Entry) bool {
 	return r.quotas[e.QuotaKey()].unverified[e] && !ed25519.Verify(e.Signer, e.ID[:], e.Signature)
 }
 
-// Disown gives up the whispers and notes that nobody can read now that a guest has been removed from readers. That
-// a guest is missing from readers is no such evidence by itself, because the list of guests may have been lost.
+// Disown gives up the whispers and notes that nobody can read now that a guest has been removed from readers. The
+// absence of a guest from readers does not prove a removal, because the list of guests may have been lost.
 func (h *Store) Disown(guest string, readers Readers) Effects {
 	isOrphan := func(e *Entry) bool { return e.Room == model.Whispers && e.isFor(guest) && !readers.canRead(e) }
 	for _, e := range h.Room(model.Whispers).entries {

@@ -112,7 +112,7 @@ func (h *Store) readHistory() error {
 		}
 	}
 	st.rewrite = st.rewrite || damaged > 0 || st.lines == 0 || st.isFromOlderRelease
-	st.isFromOlderRelease = st.isFromOlderRelease && damaged == 0 // damage is no deletion
+	st.isFromOlderRelease = st.isFromOlderRelease && damaged == 0 // a damaged line must not count as a deletion
 	if damaged > 0 {
 		h.notice("%v. Damaged lines in it: %d. Room messages will be fetched again from other chats.", disk.Damaged(path), damaged)
 	}

@@ -132,7 +132,7 @@ func (d *Dir) Claim() error {
 	return d.write(r)
 }
 
-// relative returns "" if there is no relative path, as between two drives.
+// relative returns "" if the path cannot be made relative, as between two drives.
 func relative(root, path string) string {
 	rel, _ := filepath.Rel(absolute(root), path)
 	return filepath.ToSlash(rel)

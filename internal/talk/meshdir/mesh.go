@@ -103,7 +103,7 @@ func sorted(keys []curve.Key) []curve.Key {
 
 func compareKeys(a, b curve.Key) int { return slices.Compare(a[:], b[:]) }
 
-// absolute returns path itself if there is no working directory.
+// absolute returns path itself if the working directory is unknown.
 func absolute(path string) string {
 	if abs, err := filepath.Abs(path); err == nil {
 		return abs

@@ -1,5 +1,5 @@
 // Package outbox tracks the chat's undelivered whispers. It owns their limits, their order, and the letter box that
-// carries them across restarts. If there is no box or its disk is full, the chat delivers a whisper with a call.
+// carries them across restarts. Without a box, or if its disk is full, the chat delivers a whisper with a call.
 //
 // One lock of its owner guards an Outbox, except in the methods that say that they need none.
 package outbox

@@ -34,8 +34,23 @@ func TestTampering(t *testing.T) {
 			for _, c := range out.Changes {
 				changes += c.Times
 			}
-			if out.Sessions < 12 || changes < 10 || out.Forged < 10 || len(out.Refusals) == 0 || len(out.Exits) == 0 || out.Received < 100 || out.Met == 0 {
-				t.Errorf("%+v", out)
+			for _, count := range []struct {
+				what       string
+				got, least int
+			}{
+				{"sessions", out.Sessions, 12},
+				{"changes", changes, 10},
+				{"forgeries", out.Forged, 10},
+				{"refusals", len(out.Refusals), 1},
+				{"exits", len(out.Exits), 1},
+				{"received messages", out.Received, 100},
+			} {
+				if count.got < count.least {
+					t.Errorf("%s: got %d, want at least %d: %+v", count.what, count.got, count.least, out)
+				}
+			}
+			if out.Met == 0 {
+				t.Errorf("the nodes did not reconnect at the end: %+v", out)
 			}
 		})
 	}

@@ -92,11 +92,11 @@ func (e *Engine) Known() []Known {
 		k := Known{
 			PeerInfo: p.info(), Entered: p.visible(), Refused: p.session == sessionClosed, Cluster: p.profile.cluster,
 			Helloed: p.recv.helloReceived, Connected: p.canSend(), Unanswered: p.hello.unanswered, Greeted: p.hello.sentAt,
-			Attempt: p.dial.attempt.withDial(p.mailbox), Out: p.route().Path, In: p.path.inbound,
+			Attempt: p.dial.attempt().withDial(p.mailbox), Out: p.route().Path, In: p.path.inbound,
 		}
 		k.IsRelay = slices.Contains(e.introduced.relays, p)
 		if p.isIndirect() {
-			k.Attempt = p.dial.attempt.withDial(p.handoverCandidate())
+			k.Attempt = p.dial.attempt().withDial(p.handoverCandidate())
 		}
 		if l := e.links.inbound[p.recv.link]; l != nil {
 			k.From = l.remote

@@ -118,7 +118,7 @@ func (e *Engine) up(now mono.Time, in *Up, fx *Effects) {
 		return
 	}
 	if d.mailbox.path == Direct {
-		p.dial.attempt = Attempt{}
+		p.dial.failure = nil
 	}
 	p.dial.hung = false
 	if !in.Peer.IsZero() && in.Peer != p.id {
@@ -211,7 +211,7 @@ func (e *Engine) lost(now mono.Time, in *Lost, fx *Effects) {
 	case p.replacement == d.mailbox:
 		// The session stays on its mailbox. A later beacon restores the addresses that failed.
 		p.replacement = nil
-		p.dial.attempt.failed(now, d.mailbox, in)
+		p.dial.failed(now, d.mailbox, in)
 		e.links.requestReverse(p, fx)
 		for _, ep := range d.mailbox.endpoints {
 			p.addrs.forgetAddr(addrOf(ep))
@@ -227,7 +227,7 @@ func (e *Engine) lost(now mono.Time, in *Lost, fx *Effects) {
 func (e *Engine) lostDial(now mono.Time, p *peer, in *Lost, fx *Effects) {
 	p.mailbox.dialFailed = true
 	if len(p.mailbox.endpoints) > 0 {
-		p.dial.attempt.failed(now, p.mailbox, in)
+		p.dial.failed(now, p.mailbox, in)
 	}
 	if p.session == sessionResuming {
 		e.resumeDialFailed(now, p, in, fx)

@@ -21,7 +21,7 @@ func (e *Engine) heard(now mono.Time, in *Heard, fx *Effects) {
 		return
 	}
 	p := e.peers.get(b.ID)
-	if !e.isCredible(now, p, b, addr.String(), fx) {
+	if !e.isCredible(now, p, b, addr, fx) {
 		return
 	}
 	var key curve.Key

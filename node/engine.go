@@ -83,7 +83,7 @@ func New(cfg Config) (*Engine, error) {
 		powerSavings: saves,
 		rng:          rng,
 		tokenSource:  newTokenSource(&cfg),
-		peers:        peerTable{byID: map[zre.ID]*peer{}},
+		peers:        peerTable{byID: map[zre.ID]*peer{}, lastDirectEnterAt: longAgo},
 		links:        newLinkTable(),
 		ports:        portIndex{},
 		members:      groupMembers{},

@@ -121,7 +121,7 @@ func (e *Engine) candidateUp(now mono.Time, p *peer, in *Up, fx *Effects) {
 		return
 	}
 	if h.candidate.path == Direct {
-		p.dial.attempt = Attempt{}
+		p.dial.failure = nil
 	}
 	p.rtt.connected(in.RoundTrip)
 	h.dueAt = now.Add(e.cfg.Expired / 2) // the peer closes a connection without HELLO after Expired
@@ -139,7 +139,7 @@ func (e *Engine) candidateFailed(now mono.Time, p *peer, in *Lost, fx *Effects) 
 	h := &p.extra().handover
 	wasChangingPaths := p.session == sessionChangingPaths
 	if h.candidate.path == Direct {
-		p.dial.attempt.failed(now, h.candidate, in)
+		p.dial.failed(now, h.candidate, in)
 	}
 	e.links.cancelHandover(p, in.Why, fx)
 	h.dueAt = now.Add(h.backoff)

@@ -51,7 +51,7 @@ func (h *hintLoad) admit(now mono.Time, peers []*peer) (evicted *peer, ok bool) 
 			continue
 		}
 		count++
-		hasFailed := p.mailbox == nil && p.dial.attempt.Failed != ""
+		hasFailed := p.mailbox == nil && p.dial.failure != nil
 		isOldest := evicted == nil || p.addrs.hints[0].at < evicted.addrs.hints[0].at
 		if hasFailed && isOldest {
 			evicted = p

@@ -23,8 +23,8 @@ func TestHintLoadEvictsOnlyTheOldestPeerThatHasFailed(t *testing.T) {
 	if _, ok := h.admit(10, peers); ok {
 		t.Error("hints may fill more than half of Limits.Peers")
 	}
-	peers[0].dial.attempt.Failed = "refused"
-	peers[1].dial.attempt.Failed = "refused"
+	peers[0].dial.failure = &Attempt{Failed: "refused"}
+	peers[1].dial.failure = &Attempt{Failed: "refused"}
 	later := mono.Time(10).Add(hintDialDelay)
 	if _, ok := h.admit(later-1, peers); ok {
 		t.Error("a burst of hints causes a scan for each")

@@ -3,6 +3,7 @@ package node
 import (
 	"encoding/hex"
 	"fmt"
+	"net/netip"
 	"slices"
 	"strings"
 
@@ -45,15 +46,15 @@ func (p *peer) ownsID() bool {
 
 // isCredible reports whether to act on a beacon. In a secure mesh, a leaving beacon only causes a
 // PING: if the node has left, GOODBYE or its closed connections will confirm it.
-func (e *Engine) isCredible(now mono.Time, p *peer, b *zre.Beacon, from string, fx *Effects) bool {
+func (e *Engine) isCredible(now mono.Time, p *peer, b *zre.Beacon, from netip.AddrPort, fx *Effects) bool {
 	switch {
 	case !e.cfg.secure():
 		return true
 	case !b.Secure:
-		fx.note(b.ID, NotePlainBeacon, from)
+		fx.note(b.ID, NotePlainBeacon, from.String())
 		return false
 	case p != nil && p.ownsID() && p.key != b.Key:
-		fx.note(b.ID, "ignored a beacon whose key differs from the peer's key", from)
+		fx.note(b.ID, "ignored a beacon whose key differs from the peer's key", from.String())
 		return false
 	case b.Port == 0:
 		if p != nil && p.visible() && p.canSend() && p.pings.unanswered == 0 {

@@ -65,6 +65,7 @@ func (l *leafState) noteCount(now mono.Time, p *peer, count int, peers []*peer) 
 
 // allowForCrowd adapts p's timeouts to the number of leaves.
 func (l *leafState) allowForCrowd(now mono.Time, p *peer) {
+	p.rtt.crowded = 0
 	if l.cfg.Leaf || p.profile.isLeaf {
 		p.rtt.crowded = leaves.Lag(l.count(now))
 	}

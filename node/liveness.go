@@ -172,6 +172,7 @@ func (e *Engine) tickNotEntered(now mono.Time, p *peer, fx *Effects) {
 		e.removePeer(now, p, ReasonExpired, fx)
 		return
 	}
+	e.allowForLateAnswer(p)
 	if now >= p.helloDeadline() {
 		e.repeatHello(now, p, fx)
 	}

@@ -37,7 +37,8 @@ func (e *Engine) considerMigration(now mono.Time, p *peer, addr netip.AddrPort, 
 // beacons from both, so a first dial keeps its single address for a moment.
 func (e *Engine) addDialAddr(now mono.Time, p *peer, addr netip.AddrPort, fx *Effects) {
 	isTakingLong := p.mailbox != nil && now.Sub(p.mailbox.dialedAt) >= dialWidenDelay
-	if p.visible() || isTakingLong {
+	isDialing := p.replacement != nil || !p.canSend()
+	if isDialing && (p.visible() || isTakingLong) {
 		e.addDialEndpoint(now, p, endpointOf(addr), fx)
 	}
 }

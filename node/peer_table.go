@@ -3,6 +3,7 @@ package node
 import (
 	"slices"
 
+	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -11,6 +12,8 @@ type peerTable struct {
 	byID      map[zre.ID]*peer
 	sorted    []*peer // the same peers, sorted by ID, so that loops have a fixed order
 	lastFound *peer   // caches the last lookup, since messages come in runs; nil or in byID
+
+	lastDirectEnterAt mono.Time // when a peer last entered that has dialed this node: see late_answers.go
 }
 
 func (t *peerTable) get(id zre.ID) *peer {

@@ -24,6 +24,7 @@ type roundTrips struct {
 	// means that the peer was busy, and not that it is far away.
 	sustained time.Duration
 	// crowded is the latency that many leaves can cause at any moment, for a session of which one end is a leaf.
+	// For other peers, it is zero once they have entered: see allowForLateAnswer.
 	crowded time.Duration
 }
 

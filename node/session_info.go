@@ -112,7 +112,13 @@ func shownHeaders(h zre.Headers) zre.Headers {
 	if !slices.ContainsFunc(h, internal) {
 		return h
 	}
-	return slices.DeleteFunc(slices.Clone(h), internal)
+	var shown zre.Headers // often stays empty, and is kept for the whole session
+	for _, header := range h {
+		if !internal(header) {
+			shown = append(shown, header)
+		}
+	}
+	return shown
 }
 
 // newTokenSource returns the source of a node's session tokens. They are as hard to guess as

@@ -124,6 +124,7 @@ func (e *Engine) emitEnter(now mono.Time, p *peer, endpoint string, fx *Effects)
 	p.hasEnteredWithToken = true
 	p.liveness.lastHeard = now
 	p.profile.endpoint = endpoint
+	e.peers.noteEntered(now, p)
 	e.leaves.countEntered(now, p, e.peers.sorted)
 	fx.Events = append(fx.Events, Event{
 		Kind: Enter, Peer: p.id, Name: p.profile.name, Headers: headerMap(p.profile.headers), Endpoint: p.profile.endpoint,

@@ -27,7 +27,7 @@ func (e *Engine) shiftDeadlines(late time.Duration) {
 	}
 	e.slowPeers.shift(late)
 	e.leaves.shift(late)
-	shift(late, &e.hintLoad.fullUntil, &e.hintLoad.countedAt, &e.flush.since, &e.introduced.retryAt)
+	shift(late, &e.hintLoad.fullUntil, &e.hintLoad.countedAt, &e.flush.since, &e.introduced.retryAt, &e.peers.lastDirectEnterAt)
 	shift(late, &e.duplicates.ownIDHeard.since, &e.duplicates.ownIDHeard.last, &e.duplicates.ownIDDialAt)
 	e.duplicates.rivals.shift(late)
 }

@@ -6,6 +6,7 @@ import (
 	"net"
 	"runtime"
 	"testing"
+	"unsafe"
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/transport/tunnel"
@@ -154,5 +155,12 @@ func TestIdleConnectionIsSmall(t *testing.T) {
 	for i, c := range open {
 		c.Close()
 		next(t, closed[i], "end")
+	}
+}
+
+// A mesh has two connections for each pair of nodes, at each end.
+func TestConnFitsItsSizeClass(t *testing.T) {
+	if size := unsafe.Sizeof(Conn{}); size > 512 {
+		t.Errorf("a Conn has %d bytes, want at most 512: allocate rarely used fields on demand", size)
 	}
 }

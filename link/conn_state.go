@@ -91,6 +91,10 @@ type readState struct {
 	acquired    *reader       // the reader that the caller of AcquireReader uses; nil without one
 	budgetShare *budget.Share // this connection's part of Conn.budget; nil until a large message
 	pollsIdle   bool          // the connection needs no goroutine while there is nothing to read
+
+	// deliversSubscriptions is true if the socket type publishes. SUBSCRIBE and CANCEL commands
+	// then reach the handler as messages. It never changes.
+	deliversSubscriptions bool
 }
 
 // sendQueue holds the encoded messages that wait for a writer.

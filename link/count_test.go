@@ -27,7 +27,7 @@ func TestAStreamNeedsFewWrites(t *testing.T) {
 	client, server := tcp(t)
 	counted := &countedWrites{Conn: client}
 	d, a := shake(t, counted, server, dealer, router)
-	d.recentPieces = recentBytes{count: 1 << 40, halvedAt: time.Since(epoch)} // the link has been fast
+	d.recentPieces = &recentBytes{count: 1 << 40, halvedAt: time.Since(epoch)} // the link has been fast
 	sent, got := newTape(), newTape()
 	d.Start(sent)
 	a.Start(got)

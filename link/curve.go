@@ -105,7 +105,7 @@ func (s *curveSession) Handshake(conn *zmq4.Conn, server bool) error {
 	case err != nil:
 		return err
 	}
-	conn.Peer.Meta[socketProperty] = string(s.remote.socket)
+	conn.Peer.Meta = socketMetadata[s.remote.socket]
 	return nil
 }
 

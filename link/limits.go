@@ -131,11 +131,13 @@ func (l Limits) withDefaults() Limits {
 // frameLimits are the Limits that apply after the handshake. A Conn stores only these.
 type frameLimits struct {
 	message         int64
-	frames, command int
+	frames, command int32
 }
 
-func (l *Limits) ofFrames() frameLimits { return frameLimits{l.Message, l.Frames, l.Command} }
+func (l *Limits) ofFrames() frameLimits {
+	return frameLimits{l.Message, int32(min(l.Frames, math.MaxInt32)), int32(min(l.Command, math.MaxInt32))}
+}
 
 func (f frameLimits) limits() Limits {
-	return Limits{Message: f.message, Frames: f.frames, Command: f.command}
+	return Limits{Message: f.message, Frames: int(f.frames), Command: int(f.command)}
 }

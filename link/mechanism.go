@@ -76,9 +76,19 @@ func (s *nullSession) Handshake(conn *zmq4.Conn, _ bool) error {
 	if err := s.cfg.checkPeer(&s.remote); err != nil {
 		return err
 	}
-	conn.Peer.Meta[socketProperty] = string(s.remote.socket)
+	conn.Peer.Meta = socketMetadata[s.remote.socket]
 	return nil
 }
+
+// socketMetadata holds the only property that zmq4 needs after a handshake, for each socket type. It only
+// reads them, so connections share these maps.
+var socketMetadata = func() map[SocketType]zmq4.Metadata {
+	all := map[SocketType]zmq4.Metadata{}
+	for socket := range compatibleWith {
+		all[socket] = zmq4.Metadata{socketProperty: string(socket)}
+	}
+	return all
+}()
 
 // receiveCommand reads the next handshake command, which must have the given name, and returns its body.
 func receiveCommand(conn *zmq4.Conn, want string) ([]byte, error) {

@@ -44,6 +44,9 @@ func (c *Conn) writeBlocking(v *net.Buffers, timeout time.Duration) (int64, erro
 	if tunnel.HasExactWrites(c.netConn) {
 		return c.writer.raw.wait(v, timeout)
 	}
+	if c.recentPieces == nil {
+		c.recentPieces = &recentBytes{halvedAt: time.Since(epoch)}
+	}
 	piece := min(max(c.recentPieces.at(time.Since(epoch))/pieceShare, minPiece), maxPiece)
 	*v = firstBytes(*v, int(piece))
 	n, err := v.WriteTo(tunnel.Socket(c.netConn))

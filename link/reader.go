@@ -61,7 +61,7 @@ func newReader(c *Conn) *reader {
 	r.src.descriptor = c.descriptor
 	r.dec.limits = c.limits.limits()
 	r.dec.boxes = c.boxes
-	r.dec.deliversSubscriptions = c.deliversSubscriptions
+	r.dec.deliversSubscriptions = c.reading.deliversSubscriptions
 	r.dec.opening = c.reading.opening
 	r.expectMore = !c.reading.pollsIdle || c.reading.noteArrival()
 	if c.descriptor != nil {

@@ -146,7 +146,7 @@ func TestFlushWritesManyMessages(t *testing.T) {
 	d.PutSeries(head, messages)
 	d.queue.mu.Unlock()
 	d.mu.Lock()
-	d.mu.lastWriteAt = time.Now().Add(time.Hour)
+	d.mu.lastWriteAt = time.Since(epoch) + time.Hour
 	d.mu.Unlock()
 	start, direct := d.beginWriting()
 	if !start || direct != canVector {
@@ -163,5 +163,36 @@ func TestFlushWritesManyMessages(t *testing.T) {
 		if msg := next(t, heard.got, "message"); !sameFrames(msg, [][]byte{headOf(uint16(i + 1)), content[0]}) {
 			t.Fatalf("message %d came as %x", i, msg)
 		}
+	}
+}
+
+// replyingTape is a handler that is, or is not, replying to a message.
+type replyingTape struct {
+	*recorder
+	isReplying bool
+}
+
+func (r replyingTape) IsReplying() bool { return r.isReplying }
+
+// Right after another write, the caller of Flush writes a single message itself only if it is a reply.
+func TestFlushWritesAReplyAtOnce(t *testing.T) {
+	for _, isReplying := range []bool{false, true} {
+		client, server := tcp(t)
+		d, a := shake(t, client, server, dealer, router)
+		heard := newTape()
+		a.Start(heard)
+		d.Start(replyingTape{newTape(), isReplying})
+		d.Queue(headOf(1), [][]byte{{1}})
+		d.mu.Lock()
+		d.mu.lastWriteAt = time.Since(epoch) + time.Hour
+		d.mu.Unlock()
+		_, direct := d.beginWriting()
+		if want := isReplying && d.descriptor != nil; direct != want {
+			t.Errorf("replying: %v: the caller writes: %v, want %v", isReplying, direct, want)
+		}
+		go d.runWriter()
+		next(t, heard.got, "message")
+		a.Close()
+		d.Close()
 	}
 }

@@ -108,7 +108,21 @@ func (c *Conn) shouldWriteDirect() bool {
 	if hasMany := canVector && c.boxes == nil && queued.msgs >= directWriteMsgs; hasMany {
 		return true
 	}
-	return len(queued.segs) == 1 && time.Since(c.mu.lastWriteAt) >= directWriteIdle
+	if len(queued.segs) != 1 {
+		return false
+	}
+	if r, ok := c.handler.(replier); ok && r.IsReplying() {
+		return true
+	}
+	return time.Since(epoch)-c.mu.lastWriteAt >= directWriteIdle
+}
+
+// replier is a Handler whose replies arrive on another connection.
+type replier interface {
+	// IsReplying reports whether a single message has arrived since its last call. What is queued is then
+	// probably the reply, and not a part of a stream: a peer on the same host can answer within
+	// directWriteIdle. It is called with Config.Guard held.
+	IsReplying() bool
 }
 
 // takeQueued moves the queue to the writer. Only the writer calls it, with queue.mu held.
@@ -175,7 +189,7 @@ func (c *Conn) stopWriting() bool {
 	c.writer.free()
 	c.writer = nil
 	c.hasWriter.Store(false)
-	c.mu.lastWriteAt = time.Now()
+	c.mu.lastWriteAt = time.Since(epoch)
 	if c.mu.writerDone != nil {
 		close(c.mu.writerDone)
 		c.mu.writerDone = nil

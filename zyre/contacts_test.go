@@ -5,8 +5,24 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/transport/budget"
 )
+
+// occupy submits enough hanging dials to keep the only slot of a limiter busy for d.
+func occupy(t *testing.T, dials *budget.Dials, d time.Duration, isUrgent bool) {
+	const slotTime = 50 * time.Millisecond
+	ended := t.Context().Done()
+	for range d / slotTime {
+		request := dials.Submit(false, func() bool {
+			<-ended
+			return false
+		})
+		if isUrgent {
+			dials.Prioritize(request)
+		}
+	}
+}
 
 // A dial of a peer that has connected to this node goes before earlier dials, whether it
 // was submitted before or after that connection.
@@ -17,8 +33,8 @@ func TestDialsToConnectedPeersGoFirst(t *testing.T) {
 				l := newLAN()
 				host := l.host()
 				host.turns = budget.NewDials(1)
-				first := host.turns.Submit(func(*budget.DialRequest) {})
-				host.turns.Submit(func(*budget.DialRequest) {}) // and keeps its slot, if it gets one
+				occupy(t, host.turns, 1200*time.Millisecond, true)
+				occupy(t, host.turns, time.Minute, false)
 				alice, err := start(t.Context(), Config{Name: "alice", BeaconPort: port}, host)
 				send(t, err)
 				defer alice.Close(t.Context())
@@ -27,8 +43,8 @@ func TestDialsToConnectedPeersGoFirst(t *testing.T) {
 				if len(bob.Peers())+len(alice.Peers()) > 0 {
 					t.Fatal("met before it was their turn")
 				}
-				host.turns.Done(first)
-				awaitConnected(t, alice, bob)
+				<-time.After(time.Second)
+				check.Equal(t, "alice's peers after the urgent dials", len(alice.Peers()), 1)
 			})
 		})
 	}

@@ -39,7 +39,7 @@ func TestBurstArrivesBeforeThePeerIsDialed(t *testing.T) {
 		l := newLAN()
 		host := l.host()
 		host.turns = budget.NewDials(1)
-		blocker := host.turns.Submit(func(*budget.DialRequest) {})
+		occupy(t, host.turns, 1200*time.Millisecond, true)
 		bob, err := start(t.Context(), Config{Name: "bob"}, host)
 		send(t, err)
 		defer bob.Close(t.Context())
@@ -50,7 +50,6 @@ func TestBurstArrivesBeforeThePeerIsDialed(t *testing.T) {
 		if len(bob.Peers()) > 0 {
 			t.Fatal("entered before it was reached")
 		}
-		host.turns.Done(blocker)
 		hears(t, bob, count)
 	})
 }

@@ -14,10 +14,11 @@ const (
 // readTracker finds the connection that is worth reading directly. Guarded by
 // Node.mu.
 type readTracker struct {
-	hotConn   *peerConn           // the connection that a receiver waited for last
-	hotTarget *eventqueue.Handoff // that of the receiver's queue
-	hotReads  int                 // number of consecutive reads that it waited for
-	reader    *peerConn           // the connection whose messages the engine handles now; nil for other inputs
+	hotConn      *peerConn           // the connection that a receiver waited for last
+	hotTarget    *eventqueue.Handoff // that of the receiver's queue
+	hotReads     int                 // number of consecutive reads that it waited for
+	reader       *peerConn           // the connection whose messages the engine handles now; nil for other inputs
+	isUnanswered bool                // the last read brought a single event, and nothing has been written since
 
 	// What subscriptions have been given during the current call of Node.deliver.
 	publications int
@@ -37,6 +38,7 @@ func (n *Node) noteDelivery(isSingle, awaited bool) {
 		target = r.subscriber
 		awaited = r.isAwaited
 	}
+	r.isUnanswered = isSingle && r.reader != nil
 	r.publications = 0
 	r.subscriber = nil
 	n.noteRead(r.reader, target, awaited)
@@ -63,6 +65,21 @@ func (n *Node) noteRead(w *peerConn, target *eventqueue.Handoff, awaited bool) {
 	r.hotConn = w
 	r.hotTarget = target
 	r.hotReads = 0
+}
+
+// noteBurst records that a read of w brought many messages. A stream is faster if one goroutine reads
+// while another receives. The caller must hold n.mu.
+func (n *Node) noteBurst(w *peerConn) {
+	w.source.SetTarget(nil)
+	n.noteRead(nil, nil, false)
+}
+
+// IsReplying tells the connection to write at once. The caller must hold n.mu.
+func (w *peerConn) IsReplying() bool {
+	r := &w.n.Get().mu.reads
+	was := r.isUnanswered
+	r.isUnanswered = false
+	return was
 }
 
 // Relieves implements link.Relief. It reports whether a receiver should read w.

@@ -7,6 +7,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"math/rand/v2"
+	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -220,4 +221,22 @@ func TestReceiversThatRead(t *testing.T) {
 	senders.Wait()
 	done()
 	receivers.Wait()
+}
+
+// Recv copies the messages of a stream, so a goroutine reads the next ones meanwhile. Borrow does not.
+func TestOnlyBorrowKeepsReadingAStream(t *testing.T) {
+	alice, bob := pair(t, loopbackConfig(t))
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	go echo(ctx, bob)
+	burst := slices.Repeat([][][]byte{{[]byte("stream")}}, 2*minRunMsgs)
+	isNominatedAfter := func(receive func(*Node, int)) bool {
+		talk(t, ctx, alice, bob)
+		check.Must(bob.WhisperBatch(ctx, alice.ID(), burst...))
+		receive(alice, len(burst))
+		return alice.events.DirectReadState().Nominated
+	}
+	// On a busy machine, the receiver may have lost the connection anyway, or the burst may be split.
+	check.Eventually(t, "that Recv stops reading", func() bool { return !isNominatedAfter(received) })
+	check.Eventually(t, "that Borrow keeps reading", func() bool { return isNominatedAfter(borrowed) })
 }

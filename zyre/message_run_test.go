@@ -1,11 +1,14 @@
 package zyre
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"strings"
 	"testing"
+	"testing/synctest"
 
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
@@ -138,4 +141,73 @@ func heard(ev *Event) string {
 		words = append(words, string(f))
 	}
 	return strings.Join(words, " ")
+}
+
+// The application owns the frames of short whispers, although Recv copies them into shared blocks.
+func TestFramesOfAStreamStayIntact(t *testing.T) {
+	const count = 20_000
+	alice, bob := pair(t, loopbackConfig(t))
+	bodyOf := func(i int) []byte { return bytes.Repeat([]byte{byte(i)}, i*i%256*(i/1000%3)/2) }
+	var messages [][][]byte
+	for i := range count {
+		messages = append(messages, [][]byte{bodyOf(i)})
+	}
+	go func() { _, _ = alice.WhisperBatch(t.Context(), bob.ID(), messages...) }() // A failure shows as a timeout.
+
+	var kept [][][]byte
+	keep := func(ev *Event, frames [][]byte) bool {
+		if ev.Kind == Whisper {
+			kept = append(kept, frames)
+		}
+		return len(kept) < count
+	}
+	buf := make([]Event, 50)
+	for round := 0; len(kept) < count; round++ {
+		switch round % 100 {
+		case 0:
+			left := 9
+			byBorrow(t, bob, func(ev *Event) bool {
+				left--
+				return keep(ev, [][]byte{bytes.Join(ev.Frames, nil)}) && left > 0
+			})
+		case 50:
+			for _, ev := range buf[:check.Must(bob.RecvBatch(t.Context(), buf))] {
+				keep(&ev, ev.Frames)
+			}
+		default:
+			ev := check.Must(bob.Recv(t.Context()))
+			check.Equal(t, "the sender", ev.Peer.String()+ev.Name, alice.ID().String()+alice.Name())
+			keep(&ev, ev.Frames)
+		}
+	}
+	for _, frames := range kept {
+		_ = append(frames, []byte("more"))
+		_ = append(frames[0], "more"...)
+	}
+	for i, frames := range kept {
+		if len(frames) != 1 || !bytes.Equal(frames[0], bodyOf(i)) {
+			t.Fatalf("message %d is %x, want %x", i, frames, bodyOf(i))
+		}
+	}
+}
+
+// Only the first write after a single message counts as its reply.
+func TestOnlyASingleMessageIsRepliedToAtOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := newLAN()
+		alice, bob := l.start(t, Config{Name: "alice"}), l.start(t, Config{Name: "bob"})
+		awaitConnected(t, alice, bob)
+		conn := &peerConn{n: hooks.RefTo(bob)}
+		isReplying := func() bool {
+			synctest.Wait()
+			bob.mu.Lock()
+			defer bob.mu.Unlock()
+			return conn.IsReplying()
+		}
+		send(t, alice.Whisper(t.Context(), bob.ID(), []byte("ping")))
+		check.Equal(t, "the first write is a reply", isReplying(), true)
+		check.Equal(t, "the second write is a reply", isReplying(), false)
+		check.Must(alice.WhisperBatch(t.Context(), bob.ID(), [][]byte{{1}}, [][]byte{{2}}, [][]byte{{3}}))
+		check.Equal(t, "a write after several messages is a reply", isReplying(), false)
+	})
 }

@@ -106,9 +106,14 @@ func (w *peerConn) readRun(b *link.Batch, run *eventqueue.Run, from int) bool {
 		run.SetFrames(b.Contents(from, from+run.Len()))
 	}
 	n.mu.counts.received += uint64(run.Len())
+	isBurst := run.Len() >= minRunMsgs
 	awaited := n.events.PutRun(run)
 	n.mu.deferred.wake = n.mu.deferred.wake || awaited
-	n.noteRead(w, &n.events.Handoff, awaited)
+	if isBurst && !n.events.IsBorrowed() {
+		n.noteBurst(w)
+	} else {
+		n.noteRead(w, &n.events.Handoff, awaited)
+	}
 	return true
 }
 

@@ -15,11 +15,7 @@ import (
 // while Limits.EventMsgs or Limits.EventBytes is reached. No message is lost as long as the
 // application never pauses for longer than the sender's Config.SlowPeer. After a longer
 // pause, a sender whose messages are blocked disconnects this node.
-func (n *Node) Recv(ctx context.Context) (Event, error) {
-	var buf [1]Event
-	_, err := n.events.Recv(ctx, buf[:])
-	return buf[0], err
-}
+func (n *Node) Recv(ctx context.Context) (Event, error) { return n.events.Next(ctx) }
 
 // RecvBatch blocks until an event is available, fills buf with the available events in order, and
 // returns their number. buf must not be empty, and should be small enough to process within

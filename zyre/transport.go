@@ -4,7 +4,6 @@ import (
 	"context"
 	"net"
 	"net/netip"
-	"time"
 
 	"github.com/zyremesh/go-zyre/beacon"
 	"github.com/zyremesh/go-zyre/internal/transport/budget"
@@ -64,15 +63,10 @@ func (system) broadcast(cfg beacon.Config, h beacon.Handler) (broadcaster, error
 	return b, nil
 }
 
-const (
-	// maxDials limits the concurrent dials of all nodes in this process. Without it, when many
-	// nodes on one host discover each other together, thousands of simultaneous handshakes would
-	// all time out and be retried.
-	maxDials = 32
-	// dialSlotTimeout is how long a dial can delay the next one: an unresponsive peer delays
-	// no other dial for longer.
-	dialSlotTimeout = 50 * time.Millisecond
-)
+// maxDials limits the concurrent dials of all nodes in this process. Without it, when many
+// nodes on one host discover each other together, thousands of simultaneous handshakes would
+// all time out and be retried.
+const maxDials = 32
 
 // processDials limits the dials of this process.
 var processDials = budget.NewDials(maxDials)

@@ -10,6 +10,8 @@ import (
 // Borrow passes events to yield until it returns false, or until there is an error, which yield
 // receives last. Each event and its frames are valid only during that call.
 func (q *Queue) Borrow(ctx context.Context, yield func(*Event, error) bool) {
+	q.borrowers.Add(1)
+	defer q.borrowers.Add(-1)
 	b := borrowLoop{q: q, ctx: ctx}
 	for {
 		c, err := q.borrowChunk(ctx)
@@ -22,6 +24,9 @@ func (q *Queue) Borrow(ctx context.Context, yield func(*Event, error) bool) {
 		}
 	}
 }
+
+// IsBorrowed reports whether the application receives with Borrow.
+func (q *Queue) IsBorrowed() bool { return q.borrowers.Load() > 0 }
 
 // borrowLoop is the state of a loop over Borrow.
 type borrowLoop struct {
@@ -36,7 +41,7 @@ type borrowLoop struct {
 // queue.
 func (b *borrowLoop) each(c *chunk, yield func(*Event, error) bool) bool {
 	defer b.q.returnChunk(c)
-	if c.run.short > 0 && c.run.batch != nil {
+	if c.run.isSeries() {
 		return b.eachShort(c, yield)
 	}
 	for c.done < c.n {

@@ -27,8 +27,9 @@ type chunk struct {
 
 	// Used only in a run.
 	run               messageRun
-	msgsOut, bytesOut int // the part of msgs and bytes that was returned, and is not yet subtracted
-	at                int // the offset of the next message in the batch of a short run
+	msgsOut, bytesOut int       // the part of msgs and bytes that was returned, and is not yet subtracted
+	at                int       // the offset of the next message in the batch of a short run
+	copies            copySpace // where Recv copies the messages of that batch
 }
 
 var chunks = sync.Pool{New: func() any {
@@ -65,11 +66,12 @@ type Queue struct {
 
 	// full is true from the moment when a limit is reached until the queue is half empty, or
 	// until Reopen finds it below the limits.
-	full     atomic.Bool
-	progress progressMeter
-	waiting  atomic.Int32  // receivers that wait for an event
-	ready    chan struct{} // holds one token: a receiver should look again
-	done     chan struct{} // closed by Close
+	full      atomic.Bool
+	progress  progressMeter
+	waiting   atomic.Int32  // receivers that wait for an event
+	borrowers atomic.Int32  // loops over Borrow
+	ready     chan struct{} // holds one token: a receiver should look again
+	done      chan struct{} // closed by Close
 
 	mu          sync.Mutex
 	head, tail  *chunk
@@ -339,8 +341,16 @@ func (q *Queue) takeChunk() bool {
 
 // fillFromRun makes events from a run.
 func (q *Queue) fillFromRun(c *chunk, buf []Event) int {
-	n, bytes := c.run.events(buf, c.done)
-	q.out(c, n, bytes)
+	if !c.run.isSeries() {
+		n, bytes := c.run.events(buf, c.done)
+		q.out(c, n, bytes)
+		return n
+	}
+	n := min(len(buf), c.n-c.done)
+	for i := range n {
+		c.run.event(&buf[i], c.done+i)
+		buf[i].Frames = q.copyNext(c, c.n-c.done-i)
+	}
 	return n
 }
 

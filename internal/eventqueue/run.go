@@ -115,6 +115,9 @@ func (r *messageRun) keep() {
 	r.batch = nil
 }
 
+// isSeries reports whether r is a short run whose content is in its batch.
+func (r *messageRun) isSeries() bool { return r.short > 0 && r.batch != nil }
+
 func (r *messageRun) len() int { return r.short + len(r.msgs) }
 
 // event sets ev to the event of message i, without its frames.

@@ -1,15 +1,28 @@
 package budget
 
-import "sync"
+import (
+	"sync"
+	"time"
+)
+
+const (
+	// minSlotTime is how long a dial can delay the next one, so that an unresponsive peer delays no other for longer.
+	minSlotTime = 50 * time.Millisecond
+	// A dial to this host may keep its slot slotTimeFactor times as long as recent ones took, up to maxSlotTime.
+	// They are slow only if the CPU is overloaded, and starting more of them would make that worse.
+	slotTimeFactor = 4
+	maxSlotTime    = 2 * time.Second
+)
 
 // Dials starts dials in the order in which they are submitted. Urgent ones go
 // first: a peer that has connected to this node has sent HELLO, and starts again if the
 // answer is late.
 type Dials struct {
-	mu     sync.Mutex
-	free   int            // guarded by mu
-	urgent []*DialRequest // guarded by mu
-	queue  []*DialRequest // guarded by mu; includes the urgent ones
+	mu        sync.Mutex
+	free      int            // guarded by mu
+	urgent    []*DialRequest // guarded by mu
+	queue     []*DialRequest // guarded by mu; includes the urgent ones
+	localTime time.Duration  // guarded by mu; how long successful dials to this host have taken recently
 }
 
 // NewDials returns a Dials that runs up to slots dials concurrently.
@@ -17,7 +30,8 @@ func NewDials(slots int) *Dials { return &Dials{free: slots} }
 
 // DialRequest is a dial that waits or runs.
 type DialRequest struct {
-	start func(*DialRequest)
+	dial    func() (connected bool)
+	isLocal bool // it leads to this host
 
 	// Guarded by Dials.mu.
 	started   bool // it has begun, or was canceled
@@ -25,19 +39,21 @@ type DialRequest struct {
 	urgent    bool
 }
 
-// Submit calls begin in a new goroutine when it is the turn of the dial; requests that
-// wait need no goroutine. begin must call done. A nil Dials has no limit.
-func (l *Dials) Submit(begin func(*DialRequest)) *DialRequest {
-	r := &DialRequest{start: begin}
+// Submit calls dial in another goroutine when it is its turn; requests that wait need no goroutine.
+// A nil Dials has no limit.
+func (l *Dials) Submit(isLocal bool, dial func() (connected bool)) *DialRequest {
+	r := &DialRequest{dial: dial, isLocal: isLocal}
 	if l == nil {
 		r.started = true
-		go begin(r)
+		go dial()
 		return r
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.queue = append(l.queue, r)
-	l.startNext()
+	if next := l.takeNext(); next != nil {
+		go l.run(next)
+	}
 	return r
 }
 
@@ -66,22 +82,52 @@ func (l *Dials) Cancel(r *DialRequest) bool {
 	return waited
 }
 
-// Done frees the slot of r. Calling it again does nothing.
-func (l *Dials) Done(r *DialRequest) {
-	if l == nil {
-		return
-	}
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if r.holdsSlot {
-		r.holdsSlot = false
-		l.free++
-		l.startNext()
+// run runs r, and then the dials that inherit its slot. A handshake needs a deep stack, which they
+// would otherwise each have to grow.
+func (l *Dials) run(r *DialRequest) {
+	for r != nil {
+		current := r
+		began := time.Now()
+		late := time.AfterFunc(l.slotTime(r), func() { l.run(l.passSlot(current)) })
+		if connected := r.dial(); connected && r.isLocal {
+			l.noteLocal(time.Since(began))
+		}
+		late.Stop()
+		r = l.passSlot(r)
 	}
 }
 
-// startNext starts as many dials as there are free slots. The caller must hold mu.
-func (l *Dials) startNext() {
+// slotTime returns how long r may keep its slot.
+func (l *Dials) slotTime(r *DialRequest) time.Duration {
+	if !r.isLocal {
+		return minSlotTime
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return min(max(slotTimeFactor*l.localTime, minSlotTime), maxSlotTime)
+}
+
+// noteLocal records how long a successful dial to this host took. The estimate rises at once, and falls slowly.
+func (l *Dials) noteLocal(took time.Duration) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.localTime = max(took, l.localTime-l.localTime/16)
+}
+
+// passSlot frees the slot of r, if it still has one. It returns the dial that takes the slot, or nil.
+func (l *Dials) passSlot(r *DialRequest) *DialRequest {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if !r.holdsSlot {
+		return nil
+	}
+	r.holdsSlot = false
+	l.free++
+	return l.takeNext()
+}
+
+// takeNext gives a free slot to the next dial, and returns that dial, or nil. The caller must hold mu.
+func (l *Dials) takeNext() *DialRequest {
 	for _, list := range []*[]*DialRequest{&l.urgent, &l.queue} {
 		for l.free > 0 && len(*list) > 0 {
 			r := (*list)[0]
@@ -91,8 +137,9 @@ func (l *Dials) startNext() {
 				r.started = true
 				r.holdsSlot = true
 				l.free--
-				go r.start(r)
+				return r
 			}
 		}
 	}
+	return nil
 }

@@ -1,53 +1,98 @@
 package budget
 
 import (
+	"fmt"
+	"sync"
 	"testing"
 	"testing/synctest"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
+
+// dialLog records when the dials of a limiter begin.
+type dialLog struct {
+	*Dials
+	start time.Time
+
+	mu    sync.Mutex
+	begun []string
+}
+
+func newDialLog(slots int) *dialLog { return &dialLog{Dials: NewDials(slots), start: time.Now()} }
+
+// submit adds a dial that takes the given time, in virtual time.
+func (l *dialLog) submit(name string, isLocal bool, takes time.Duration, connects bool) *DialRequest {
+	return l.Submit(isLocal, func() bool {
+		l.mu.Lock()
+		l.begun = append(l.begun, fmt.Sprint(name, " ", time.Since(l.start)))
+		l.mu.Unlock()
+		<-time.After(takes)
+		return connects
+	})
+}
+
+// take waits for all dials, returns when they began, and restarts the clock.
+func (l *dialLog) take() []string {
+	<-time.After(time.Hour)
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	begun := l.begun
+	l.begun, l.start = nil, time.Now()
+	return begun
+}
 
 func TestDialLimiterOrder(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		limiter := &Dials{free: 1}
-		begun := make(chan string, 10)
-		enter := func(name string) *DialRequest {
-			return limiter.Submit(func(*DialRequest) { begun <- name })
+		l := newDialLog(1)
+		requests := map[string]*DialRequest{}
+		for _, name := range []string{"first", "second", "third", "fourth", "fifth"} {
+			requests[name] = l.submit(name, false, time.Millisecond, true)
 		}
-		now := enter("first")
-		second, third := enter("second"), enter("third")
-		byName := map[string]*DialRequest{"fourth": enter("fourth"), "third": third, "fifth": enter("fifth")}
-		limiter.Prioritize(byName["fourth"])
-		limiter.Prioritize(third)
-		limiter.Prioritize(third)
-		if !limiter.Cancel(second) {
-			t.Error("a waiting dial cannot be canceled")
-		}
-		if limiter.Cancel(second) {
-			t.Error("a dial was canceled twice")
-		}
-		if limiter.Cancel(now) {
-			t.Error("a running dial was canceled")
-		}
-		for _, want := range []string{"first", "fourth", "third", "fifth"} {
-			synctest.Wait()
-			select {
-			case got := <-begun:
-				if got != want {
-					t.Errorf("%s, want %s", got, want)
-				}
-			default:
-				t.Fatalf("no dial may start, want %s", want)
-			}
-			if len(begun) > 0 {
-				t.Errorf("%s at the same time", <-begun)
-			}
-			if want != "first" {
-				now = byName[want]
-			}
-			limiter.Done(now)
-			limiter.Done(now)
-		}
-		if limiter.free != 1 {
-			t.Errorf("%d free in the end", limiter.free)
-		}
+		l.Prioritize(requests["fourth"])
+		l.Prioritize(requests["third"])
+		l.Prioritize(requests["third"])
+		check.Equal(t, "canceling a waiting dial", l.Cancel(requests["second"]), true)
+		check.Equal(t, "canceling it again", l.Cancel(requests["second"]), false)
+		check.Equal(t, "canceling a running dial", l.Cancel(requests["first"]), false)
+		check.Equal(t, "the dials", l.take(), []string{"first 0s", "fourth 1ms", "third 2ms", "fifth 3ms"})
+		check.Equal(t, "free slots in the end", l.free, 1)
 	})
+}
+
+// A dial that hangs delays the next one only briefly, unless slow dials have shown that this host is overloaded.
+func TestHowLongADialKeepsItsSlot(t *testing.T) {
+	const ms = time.Millisecond
+	for name, c := range map[string]struct {
+		earlierIsLocal, earlierConnects bool
+		earlierTakes                    time.Duration
+		fastOnesSince                   int
+		isLocal                         bool
+		want                            string
+	}{
+		"idle host":            {true, true, ms, 0, true, "next 50ms"},
+		"busy host":            {true, true, 100 * ms, 0, true, "next 400ms"},
+		"very busy host":       {true, true, 4 * time.Second, 0, true, "next 2s"},
+		"after one fast dial":  {true, true, 160 * ms, 1, true, "next 600ms"},
+		"host has recovered":   {true, true, 4 * time.Second, 100, true, "next 50ms"},
+		"dial to another host": {true, true, 100 * ms, 0, false, "next 50ms"},
+		"slow network":         {false, true, 100 * ms, 0, true, "next 50ms"},
+		"frozen local process": {true, false, 5 * time.Second, 0, true, "next 50ms"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				l := newDialLog(1)
+				l.submit("earlier", c.earlierIsLocal, c.earlierTakes, c.earlierConnects)
+				l.take()
+				for range c.fastOnesSince {
+					l.submit("fast", true, ms, true)
+				}
+				l.take()
+				l.submit("hangs", c.isLocal, time.Minute, false)
+				l.submit("next", c.isLocal, ms, true)
+				check.Equal(t, "the dials", l.take(), []string{"hangs 0s", c.want})
+				check.Equal(t, "free slots in the end", l.free, 1)
+			})
+		})
+	}
 }

@@ -25,7 +25,11 @@ func (b *Bridge) perform(fx calls.Effects) {
 		b.begin(r)
 	}
 	for _, r := range fx.Cancel {
-		r.Ref.(*waiter).cancel()
+		cause := context.Canceled
+		if r.TimedOut {
+			cause = context.DeadlineExceeded // which the call passes on to its handler
+		}
+		r.Ref.(*waiter).cancel(cause)
 	}
 	for _, ref := range fx.Wake {
 		clock.Wake(ref.(*waiter).wake)
@@ -38,7 +42,7 @@ func (b *Bridge) perform(fx calls.Effects) {
 // waiter is the goroutine of a call.
 type waiter struct {
 	wake   chan struct{}
-	cancel context.CancelFunc // nil for a call of this mesh
+	cancel context.CancelCauseFunc // nil for a call of this mesh
 }
 
 // wait waits until the engine wakes the goroutine.

@@ -30,11 +30,13 @@ func (b *Bridge) inspect(in calls.Inspection) {
 
 // begin forwards a call from another site into this mesh. The caller must hold mu.
 func (b *Bridge) begin(r *calls.Run) {
-	ctx, cancel := context.WithTimeout(b.ctx, r.Timeout)
+	ctx, cancel := context.WithCancelCause(b.ctx)
+	ctx, stopTimer := context.WithTimeout(ctx, r.Timeout)
 	w := &waiter{wake: make(chan struct{}, 1), cancel: cancel}
 	r.Ref = w
 	b.tasks.Go(func() {
-		defer cancel()
+		defer cancel(nil)
+		defer stopTimer()
 		err := b.run(ctx, r, w)
 		if errors.Is(err, access.ErrDenied) {
 			name, _, _ := strings.Cut(r.Name, ".")

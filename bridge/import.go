@@ -88,7 +88,7 @@ func (b *Bridge) forward(ctx context.Context, r *service.Request) ([]byte, error
 	if c == nil {
 		return nil, service.ErrBusy // The bridge is closed.
 	}
-	defer b.do(func(now mono.Time) { b.engine.Abandon(now, c) })
+	defer b.do(func(now mono.Time) { b.engine.Abandon(now, c, errors.Is(ctx.Err(), context.DeadlineExceeded)) })
 	for {
 		b.mu.Lock()
 		piece, hasPiece := c.Piece()

@@ -301,12 +301,13 @@ func (m *Mesh) end() {
 	defer m.mu.Unlock()
 	m.cancel()
 	m.wakers.wakeAll()
+	now := m.clock.Now()
 	for _, x := range m.begun {
-		x.ctx.cancel()
+		x.end(now)
 	}
 	for _, c := range m.callbacks {
 		if c.running != nil {
-			c.running.ctx.cancel()
+			c.running.end(now)
 		}
 	}
 }

@@ -18,39 +18,61 @@ type execution struct {
 	service   *Service
 	engineRun *engine.Run // nil once the engine may reuse it; guarded by the Mesh's mu
 	hasSent   bool        // Send may still refer to the run and its answer; guarded by the Mesh's mu
+	hasEnded  bool        // end was called; guarded by the Mesh's mu
+	endedAt   mono.Time   // when the handler returned, or was refused
 	ctx       handlerContext
 	sending   virtual.Mutex // one piece at a time
 }
 
-func newExecution(m *Mesh, r *engine.Run) *execution {
-	x := &execution{mesh: m, service: r.Offer.Ref.(*Service), engineRun: r}
-	// A child of m.ctx would cost two locks and a map entry, so Mesh.end cancels this one.
-	if deadline := r.Deadline(); deadline != mono.Never {
-		x.ctx.deadline = time.Now().Add(deadline.Sub(m.clock.Now()))
+// begin queues the executions of runs for the workers. The caller must hold mu.
+func (m *Mesh) begin(runs []*engine.Run) {
+	var now time.Time // one reading serves all runs
+	for _, r := range runs {
+		x := &execution{mesh: m, service: r.Offer.Ref.(*Service), engineRun: r}
+		if deadline := r.Deadline(); deadline != mono.Never {
+			if now.IsZero() {
+				now = time.Now()
+			}
+			x.ctx.deadline = now.Add(deadline.Sub(m.clock.At(now)))
+		}
+		// A child of m.ctx would cost two locks and a map entry, so Mesh.end ends the context.
+		if m.ctx.Err() != nil {
+			x.end(m.clock.Now())
+		}
+		r.Ref = x
+		m.begun = append(m.begun, x)
+		m.batching.readied++
 	}
-	if m.ctx.Err() != nil {
-		x.ctx.cancel()
+}
+
+// end ends the handler's context, unless it has ended already. The caller must hold mu.
+func (x *execution) end(now mono.Time) {
+	if x.hasEnded {
+		return
 	}
-	return x
+	x.hasEnded = true
+	if now >= x.engineRun.Deadline() {
+		x.ctx.end(context.DeadlineExceeded)
+	} else {
+		x.ctx.end(context.Canceled)
+	}
 }
 
 // run runs the handler. The caller must hold mu, which run releases temporarily.
 func (x *execution) run() ([]byte, *Failure) {
 	r := x.engineRun
+	x.endedAt = x.mesh.clock.Now()
+	defer func() { x.end(x.endedAt) }()
 	if refusal := x.mesh.engine.Admit(r); refusal != nil {
-		x.ctx.cancel()
 		return nil, refusal
 	}
 	// After an outage or a freeze, a call can arrive together with its STOP. Its caller has moved on, and a
 	// handler that ignores its context would undo the effect of newer calls.
-	if x.ctx.Err() != nil {
+	if x.hasEnded || x.endedAt >= r.Deadline() {
 		return nil, engine.Busy
 	}
-	x.mesh.mu.Unlock()
-	defer x.mesh.mu.Lock()
-	defer x.ctx.cancel()
 	x.ctx.request = Request{Name: r.Name, Key: r.Key, Caller: r.Caller, CallerKey: r.CallerKey, Body: r.Body, exec: x}
-	return x.call()
+	return x.call(x.endedAt)
 }
 
 // finish sends the answer, or leaves that to other goroutines. The caller must hold mu,
@@ -58,7 +80,7 @@ func (x *execution) run() ([]byte, *Failure) {
 func (x *execution) finish(body []byte, failure *Failure) {
 	m := x.mesh
 	x.engineRun.Ref = nil // A run with a key is stored, and must not keep the request in memory.
-	answers := m.engine.Finish(m.clock.Now(), x.engineRun, body, failure)
+	answers := m.engine.Finish(x.endedAt, x.engineRun, body, failure)
 	for _, a := range answers {
 		x.service.callers[a.Peer()] = true
 		o := m.outboxOf(a.Peer())

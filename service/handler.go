@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/goroutine"
+	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/service/engine"
 )
 
@@ -26,11 +27,11 @@ func RequestOf(ctx context.Context) *Request {
 }
 
 // call runs the handler, and turns any mistake in it into a failure of this call only. The methods
-// of the returned error are application code too, so they run under the same recover.
-func (x *execution) call() (body []byte, failure *Failure) {
+// of the returned error are application code too, so they run under the same recover. The caller
+// must hold mu, which call releases while the handler runs.
+func (x *execution) call(began mono.Time) (body []byte, failure *Failure) {
 	r := &x.ctx.request
 	name := r.Name
-	began := x.mesh.clock.Now()
 	var text string // the error for $stats
 	returned := false
 	defer func() {
@@ -38,10 +39,13 @@ func (x *execution) call() (body []byte, failure *Failure) {
 			text = x.mesh.reportCrash(name, recover())
 			failure = &Failure{Code: engine.CodeFailed, Text: text}
 		}
+		x.endedAt = x.mesh.clock.Now()
+		x.mesh.mu.Lock()
 		if failure != engine.Busy {
-			x.service.handlerStats.add(x.mesh.clock.Now().Sub(began), failure != nil, text)
+			x.service.handlerStats.add(x.endedAt.Sub(began), failure != nil, text)
 		}
 	}()
+	x.mesh.mu.Unlock()
 	body, err := x.service.handler(&x.ctx, r)
 	if err != nil {
 		err = goroutine.ExplainNil(err)

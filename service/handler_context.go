@@ -14,9 +14,8 @@ type handlerContext struct {
 	deadline time.Time // zero if there is none
 
 	mu       sync.Mutex
-	standard context.Context    // nil until it is needed
-	stop     context.CancelFunc // cancels standard
-	err      error              // why the context has ended while standard was nil
+	standard *standardContext // nil until it is needed
+	err      error            // why the context has ended while standard was nil
 }
 
 // Deadline implements context.Context.
@@ -48,17 +47,14 @@ func (c *handlerContext) Value(key any) any {
 // String keeps package fmt from reading the fields without the lock.
 func (c *handlerContext) String() string { return "service.Handler" }
 
-// cancel ends the context, unless it has ended already.
-func (c *handlerContext) cancel() {
+// end ends the context with err, unless it has ended already.
+func (c *handlerContext) end(err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.standard != nil {
-		c.stop()
-		return
-	}
-	c.checkDeadline()
-	if c.err == nil {
-		c.err = context.Canceled
+		c.standard.end(err)
+	} else if c.err == nil {
+		c.err = err
 	}
 }
 
@@ -73,17 +69,76 @@ func (c *handlerContext) checkDeadline() {
 func (c *handlerContext) materialize() context.Context {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.standard != nil {
-		return c.standard
-	}
-	wasCanceled := c.err == context.Canceled
-	if wasCanceled || c.deadline.IsZero() {
-		c.standard, c.stop = context.WithCancel(context.Background())
-	} else {
-		c.standard, c.stop = context.WithDeadline(context.Background(), c.deadline)
-	}
-	if c.err != nil {
-		c.stop()
+	if c.standard == nil {
+		c.standard = newStandardContext(c.deadline, c.err)
 	}
 	return c.standard
+}
+
+// standardContext is a context of package context that can be ended with DeadlineExceeded before its
+// deadline. The caller's timeout can arrive that early, because the deadline counts from the arrival of
+// the request.
+type standardContext struct {
+	context.Context
+	parent trigger
+	stop   context.CancelFunc
+}
+
+// newStandardContext returns a context that has ended with err, unless that is nil. deadline may be zero.
+func newStandardContext(deadline time.Time, err error) *standardContext {
+	s := &standardContext{parent: trigger{Context: context.Background(), done: make(chan struct{})}}
+	if err != nil {
+		s.parent.fire(err)
+	}
+	if deadline.IsZero() {
+		s.Context, s.stop = context.WithCancel(&s.parent)
+	} else {
+		s.Context, s.stop = context.WithDeadline(&s.parent, deadline)
+	}
+	return s
+}
+
+// end ends the context with err, unless it has ended already.
+func (s *standardContext) end(err error) {
+	if s.Err() == nil {
+		s.parent.fire(err)
+		<-s.Done()
+	}
+	s.stop()
+}
+
+// trigger is a context with one child, to which it passes any error. A CancelFunc can pass only Canceled.
+type trigger struct {
+	context.Context
+	done     chan struct{}
+	err      error  // set before done is closed
+	endChild func() // nil until a child is derived
+}
+
+// Done implements context.Context.
+func (t *trigger) Done() <-chan struct{} { return t.done }
+
+// Err implements context.Context.
+func (t *trigger) Err() error {
+	select {
+	case <-t.done:
+		return t.err
+	default:
+		return nil
+	}
+}
+
+// AfterFunc lets package context register the child without a goroutine.
+func (t *trigger) AfterFunc(f func()) (stop func() bool) {
+	t.endChild = f
+	return func() bool { return false } // Ending the child again has no effect.
+}
+
+// fire ends t and its child. It may be called only once.
+func (t *trigger) fire(err error) {
+	t.err = err
+	close(t.done)
+	if t.endChild != nil {
+		t.endChild()
+	}
 }

@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"testing"
@@ -23,7 +24,7 @@ func TestHandlerContextMatchesTheStandardOne(t *testing.T) {
 func compareContexts(t *testing.T, steps string, hasDeadline bool) {
 	t.Helper()
 	got := new(handlerContext)
-	defer got.cancel()
+	defer got.end(context.Canceled)
 	want, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	if hasDeadline {
@@ -45,7 +46,7 @@ func compareContexts(t *testing.T, steps string, hasDeadline bool) {
 		case 'e':
 			_ = got.Err()
 		case 'c':
-			got.cancel()
+			got.end(cmp.Or(want.Err(), context.Canceled)) // as execution.end does after the deadline
 			cancel()
 		case 'd':
 			time.Sleep(time.Second)
@@ -78,5 +79,24 @@ func compareContexts(t *testing.T, steps string, hasDeadline bool) {
 	}
 	if RequestOf(child) != &got.request {
 		t.Error("a derived context has lost the request")
+	}
+}
+
+// A caller's timeout can end the context before its deadline.
+func TestHandlerContextPassesOnAnEarlyTimeout(t *testing.T) {
+	for _, isDerivedFirst := range []bool{false, true} {
+		ctx := &handlerContext{deadline: time.Now().Add(time.Hour)}
+		if !isDerivedFirst {
+			ctx.end(context.DeadlineExceeded)
+		}
+		child, stop := context.WithCancel(ctx)
+		ctx.end(context.DeadlineExceeded)
+		ctx.end(context.Canceled)
+		for what, err := range map[string]error{"Err": ctx.Err(), "Cause": context.Cause(ctx), "Err of a child": child.Err()} {
+			if err != context.DeadlineExceeded {
+				t.Errorf("derived first: %v: %s is %v, want DeadlineExceeded", isDerivedFirst, what, err)
+			}
+		}
+		stop()
 	}
 }

@@ -122,17 +122,14 @@ type endpointStats struct {
 	Average    time.Duration `json:"average_processing_time"`
 }
 
-// handlerStats holds the statistics of a handler.
+// handlerStats holds the statistics of a handler. The Mesh's mu guards them.
 type handlerStats struct {
-	mu               sync.Mutex
 	requests, errors int
 	last             string
 	processing       time.Duration
 }
 
 func (f *handlerStats) add(took time.Duration, failed bool, text string) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
 	f.requests++
 	f.processing += took
 	if failed {
@@ -189,7 +186,7 @@ func (m *Mesh) stats(g *group, own []*Service) any {
 	for _, s := range own {
 		_, endpoint, _ := engine.Split(s.name)
 		f := &s.handlerStats
-		f.mu.Lock()
+		m.mu.Lock()
 		all = append(all, endpointStats{
 			Name:       cmp.Or(endpoint, s.name),
 			Subject:    s.name,
@@ -200,7 +197,7 @@ func (m *Mesh) stats(g *group, own []*Service) any {
 			Processing: f.processing,
 			Average:    f.processing / time.Duration(max(1, f.requests)),
 		})
-		f.mu.Unlock()
+		m.mu.Unlock()
 	}
 	return struct {
 		identity

@@ -144,13 +144,20 @@ func (a *Answer) Peer() zre.ID { return a.peer.id }
 // Sent reports that the last message of an answer has been sent, or cannot be.
 func (e *Engine) Sent(a *Answer) { e.drop(a) }
 
+// timeoutWord follows the ID in the STOP of a caller that has timed out.
+const timeoutWord = "timeout"
+
 // handleCallerControl handles MORE and STOP.
-func (e *Engine) handleCallerControl(now mono.Time, a *Answer, verb, number string) {
+func (e *Engine) handleCallerControl(now mono.Time, a *Answer, verb, argument string) {
 	if verb == "STOP" {
+		// The deadline counts from the arrival of the CALL, which may have taken longer than the STOP.
+		if argument == timeoutWord && a.run.deadline != mono.Never {
+			a.run.deadline = a.run.deadline.Min(now)
+		}
 		e.drop(a)
 		return
 	}
-	if n, ok := wire.Number(number); ok && a.streams {
+	if n, ok := wire.Number(argument); ok && a.streams {
 		a.credit = min(a.credit+n, 1<<50)
 		a.blocked = false
 		a.peer.creditAt = now

@@ -274,6 +274,9 @@ func (e *Engine) GiveUp(c *Call, late bool) (stop Message, send bool, why error)
 	if c.phase == callSent {
 		send = !c.lost
 		stop = Message{Peer: c.peer.id, Data: encode("STOP", nil, c.id)}
+		if late && c.req.Timeout > 0 {
+			stop.Data = encode("STOP", nil, c.id, timeoutWord)
+		}
 		if late {
 			c.instance.penalty.timedOut(e.now)
 		}

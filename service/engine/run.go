@@ -31,6 +31,7 @@ type Run struct {
 	size       int64           // bytes of Body, which is released when the handler returns
 	slot       string          // its index in Engine.keys; "" without a key
 	lines      []byte          // lines of the request's head
+	deadline   mono.Time
 	phase      runPhase
 	canceled   bool
 	streamed   bool               // a piece of the answer has been passed on
@@ -58,14 +59,9 @@ func (r *Run) Line(name string) string {
 	return v
 }
 
-// Deadline returns when the caller of a run that has just begun stops waiting, or mono.Never. A run
-// with a key has no fixed deadline, because a repeated call can extend it.
-func (r *Run) Deadline() mono.Time {
-	if r.Key != "" || len(r.answers) == 0 {
-		return mono.Never
-	}
-	return r.answers[0].deadline
-}
+// Deadline returns when the caller stops waiting, or mono.Never. If the caller reports its timeout
+// before then, it becomes the time of that report. A run with a key has no fixed deadline, because a repeated call can extend it.
+func (r *Run) Deadline() mono.Time { return r.deadline }
 
 // called handles a CALL.
 func (e *Engine) called(now mono.Time, from zre.ID, m *wire.Message) {
@@ -137,6 +133,9 @@ func (e *Engine) accept(now mono.Time, from zre.ID, m *wire.Message) error {
 		return e.refuse(from, id, &Failure{CodeKeyReused, "this key was used for another request"})
 	}
 	a := e.newAnswer(now, p, id, r, m)
+	if key == "" {
+		r.deadline = a.deadline
+	}
 	switch {
 	case r.phase == finished:
 		a.finish(r)
@@ -169,6 +168,7 @@ func (e *Engine) newRun(o *Offer, name string, from *peer, key string, m *wire.M
 	r.Caller = from.id
 	r.CallerKey = from.key
 	r.Key = key
+	r.deadline = mono.Never
 	r.Body = m.Body
 	r.lines = m.Lines()
 	r.origin = from.origin

@@ -18,6 +18,9 @@ import (
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
+// callTimeout is the deadline of each call, in all systems.
+const callTimeout = time.Minute
+
 // startNATS starts a server, and returns a function that connects a client to it.
 func startNATS(b *testing.B) func() *nats.Conn {
 	b.Helper()
@@ -58,7 +61,7 @@ func natsCall(b *testing.B) func([]byte) error {
 		b.Fatal(err)
 	}
 	return func(body []byte) error {
-		_, err := caller.Request("echo", body, time.Minute)
+		_, err := caller.Request("echo", body, callTimeout)
 		return err
 	}
 }
@@ -80,7 +83,9 @@ func ourCall(b *testing.B) func([]byte) error {
 		b.Fatal(err)
 	}
 	return func(body []byte) error {
-		_, err := all[0].Call(context.Background(), "echo", body)
+		ctx, cancel := context.WithTimeout(context.Background(), callTimeout)
+		defer cancel()
+		_, err := all[0].Call(ctx, "echo", body)
 		return err
 	}
 }

@@ -40,6 +40,8 @@ func grpcCall(b *testing.B) func([]byte) error {
 	}
 	b.Cleanup(func() { _ = conn.Close() })
 	return func(body []byte) error {
-		return conn.Invoke(context.Background(), "/bench.Echo/Echo", wrapperspb.Bytes(body), new(wrapperspb.BytesValue), grpc.StaticMethod())
+		ctx, cancel := context.WithTimeout(context.Background(), callTimeout)
+		defer cancel()
+		return conn.Invoke(ctx, "/bench.Echo/Echo", wrapperspb.Bytes(body), new(wrapperspb.BytesValue), grpc.StaticMethod())
 	}
 }

@@ -83,10 +83,10 @@ func (e *Engine) Taken(now mono.Time, c *Call, size int) {
 	e.fx.Publish = append(e.fx.Publish, newMessage(e.controlSubject(c), "MORE", c.id, strconv.Itoa(size)))
 }
 
-// Abandon cancels a call whose caller has stopped waiting.
-func (e *Engine) Abandon(now mono.Time, c *Call) {
+// Abandon cancels a call whose caller has stopped waiting, with or without a timeout.
+func (e *Engine) Abandon(now mono.Time, c *Call, timedOut bool) {
 	if !c.ended {
-		e.stop(c)
+		e.stop(c, timedOut)
 		e.end(now, c, nil, inDoubt("the caller canceled the call"))
 	}
 }
@@ -222,14 +222,20 @@ func (e *Engine) checked(now mono.Time, c *Call, m *Message) {
 // because its caller may retry it.
 func (e *Engine) failInDoubt(now mono.Time, c *Call, why string) {
 	if c.Key == "" {
-		e.stop(c)
+		e.stop(c, false)
 	}
 	e.end(now, c, nil, inDoubt(why))
 }
 
+// timeoutWord follows the ID in the STOP of a caller that has timed out.
+const timeoutWord = "timeout"
+
 // stop cancels a call at the other site, now or after reconnecting.
-func (e *Engine) stop(c *Call) {
+func (e *Engine) stop(c *Call, timedOut bool) {
 	m := newMessage(e.controlSubject(c), "STOP", c.id)
+	if timedOut {
+		m = newMessage(m.Subject, "STOP", c.id, timeoutWord)
+	}
 	if e.link {
 		e.fx.Publish = append(e.fx.Publish, m)
 	} else if len(e.stops) < maxStops {

@@ -100,7 +100,7 @@ func TestACallIsOfferedToEightBridges(t *testing.T) {
 
 func TestARefusedKeyIsNotTiedToItsSite(t *testing.T) {
 	e := importer("X")
-	e.Abandon(0, call(e, 0, ""))
+	e.Abandon(0, call(e, 0, ""), false)
 	e.Receive(0, message(call(e, 0, aKey).id, "BUSY c", ""))
 	check.Equal(t, "keys", len(e.keySites.queue), 0)
 }
@@ -211,7 +211,7 @@ func TestCallsOfAnEndpoint(t *testing.T) {
 	e := importer()
 	describe(e, Description{ID: "X", Endpoints: []Endpoint{{Name: "color", Subject: "shared"}}})
 	c := e.Call(0, Request{Name: "print.color"}, nil)
-	e.Abandon(0, c)
+	e.Abandon(0, c, false)
 	var subjects []string
 	for _, m := range e.Effects().Publish {
 		subjects = append(subjects, m.Subject)

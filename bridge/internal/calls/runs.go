@@ -35,6 +35,8 @@ type Run struct {
 	Timeout time.Duration
 	Streams bool // The caller takes the answer in pieces.
 
+	TimedOut bool // It is canceled because its caller has timed out.
+
 	number   uint64
 	id       string // "" if the caller is a NATS program
 	reply    string
@@ -193,6 +195,7 @@ func (e *Engine) control(now mono.Time, m *Message) error {
 		e.publishAnswer(unknown, e.failureMessage(unknown, inDoubt("the bridge of the other site has lost the call or its answer")))
 	case r == nil:
 	case verb == "STOP":
+		r.TimedOut = argument == timeoutWord
 		e.dropRun(r)
 	case verb == "MORE":
 		n, err := strconv.ParseInt(argument, 10, 64)

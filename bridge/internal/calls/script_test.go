@@ -233,7 +233,7 @@ func (s *script) ofCalls(verb string, line *enginetest.Line) bool {
 	case "taken":
 		s.e.Taken(s.now, s.calls[line.Number()-1], line.Number())
 	case "abandon":
-		s.e.Abandon(s.now, s.calls[line.Number()-1])
+		s.e.Abandon(s.now, s.calls[line.Number()-1], false)
 	default:
 		return false
 	}

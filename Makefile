@@ -105,8 +105,9 @@ bench-leaves: ## measure two gateways with 10, 100 and 1000 leaves, or LEAVES=50
 bench-roster: ## time roster changes on eight hosts (root, Linux)
 	.ci/run roster
 
-bench-release: ## compare direct paths with the last release, or with RELEASE (four minutes; Linux)
-	interop/bench-release.sh $(or $(RELEASE),7eb1d0e)
+# Small losses add up over several releases, so the first one is measured too.
+bench-release: ## compare direct paths and 200 nodes with the first and the last release, or with RELEASE (ten minutes; Linux)
+	interop/bench-release.sh $(or $(RELEASE),b68ff69 7eb1d0e)
 
 page: ## rebuild the pages of zyre log collect and zyre chat --web (npm)
 	cd web && npm ci --no-progress --loglevel=error && npm run --silent lint -- --write && npm run --silent build

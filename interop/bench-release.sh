@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Compares this tree with a release on direct paths: throughput, latency, memory and idle wake-ups.
-# The two programs alternate, and swap order in each pair. The table shows the medians,
-# and by how much this tree is worse. It takes about four minutes, reads /proc, and uses loopback.
-#   interop/bench-release.sh COMMIT
+# Compares this tree with releases on direct paths: throughput, latency, memory, idle wake-ups, and a mesh
+# of 200 nodes. The programs take turns, in an order that is reversed each time. Each release gets a table
+# of the medians, and by how much this tree is worse. It reads /proc, and uses loopback.
+#   interop/bench-release.sh COMMIT…
 # PAIRS is the number of turns, 10 by default. OLD and NEW name programs that are already built.
 set -euo pipefail
 pairs=${PAIRS:-10}
@@ -13,16 +13,24 @@ cd "$(dirname "$0")/.."
 dir=$(mktemp -d)
 trap 'kill $(jobs -p) 2>/dev/null || true; wait; rm -rf "$dir"' EXIT
 
-declare -A programs=([old]=${OLD:-$dir/old} [new]=${NEW:-$dir/new})
-if [[ -z ${OLD:-} ]]; then
-	mkdir "$dir/release"
-	git archive "${1:?usage: interop/bench-release.sh COMMIT}" | tar -x -C "$dir/release"
-	go build -C "$dir/release" -o "$dir/old" ./cmd/zyre
+declare -A programs=([new]=${NEW:-$dir/new})
+if [[ -n ${OLD:-} ]]; then
+	releases=(release)
+	programs[release]=$OLD
+else
+	releases=("${1:?usage: interop/bench-release.sh COMMIT…}" "${@:2}")
+	for i in "${!releases[@]}"; do
+		mkdir "$dir/source$i"
+		git archive "${releases[i]}" | tar -x -C "$dir/source$i"
+		releases[i]=${releases[i]//\//-} # a branch name is used in file names
+		programs[${releases[i]}]=$dir/old$i
+		go build -C "$dir/source$i" -o "$dir/old$i" ./cmd/zyre
+	done
 fi
 [[ -n ${NEW:-} ]] || go build -o "$dir/new" ./cmd/zyre
 # How much of a program is resident depends on how it entered the page cache, by up to a quarter. So
-# both are copied in the same small blocks.
-for side in old new; do
+# all are copied in the same small blocks.
+for side in "${!programs[@]}"; do
 	dd if="${programs[$side]}" of="$dir/$side.copy" bs=4096 status=none
 	chmod +x "$dir/$side.copy"
 	programs[$side]=$dir/$side.copy
@@ -38,10 +46,10 @@ figure() { awk -v name="$1" '$1 == name { print $2 }' "$dir/out"; }
 # quietly COMMAND… shows the standard error of a command only if it fails.
 quietly() { "$@" 2>"$dir/errors" || { cat "$dir/errors" >&2 && return 1; }; }
 
-# throughput ROW COUNT SIZE
+# throughput ROW COUNT SIZE BATCH [FLAG OF THE SINK]
 throughput() {
-	"$zyre" bench sink "$2" >"$dir/out" &
-	quietly "$zyre" bench flood "$2" "$3" >/dev/null
+	"$zyre" bench sink "$2" "${@:5}" >"$dir/out" &
+	quietly "$zyre" bench flood "$2" "$3" --batch "$4" >/dev/null
 	wait $!
 	record "$1" "$(figure whisper_rate)"
 }
@@ -52,6 +60,12 @@ latency() {
 	kill $!
 	wait $! || true
 	record latency "$(figure rtt_p50)"
+}
+
+mesh() {
+	quietly "$zyre" bench mesh 200 1 --processes 8 >"$dir/out"
+	record connecting "$(awk '$1 == "mesh_ready" { print $(NF - 1) }' "$dir/out")"
+	record mesh_memory "$(figure mesh_rss)"
 }
 
 # total FIELD FILE… prints the sum of a field in files of /proc.
@@ -79,30 +93,41 @@ rest() {
 	wait "${pids[@]}" || true
 }
 
+order=("${releases[@]}" new)
 for ((pair = 0; pair < pairs; pair++)); do
-	echo "pair $((pair + 1)) of $pairs" >&2
-	((pair % 2)) && order=(new old) || order=(old new)
+	echo "turn $((pair + 1)) of $pairs" >&2
 	for side in "${order[@]}"; do
 		zyre=${programs[$side]}
-		throughput small 10000000 64
-		throughput large 30000 65536
+		throughput recv 5000000 64 1 --recv
+		throughput borrow 5000000 64 1
+		throughput small 10000000 64 1000
+		throughput large 30000 65536 1000
 		latency
 		rest
+		mesh
 	done
+	mapfile -t order < <(printf '%s\n' "${order[@]}" | tac)
 done
 
 median() { sort -g "$dir/$1" | awk '{ v[NR] = $1 } END { print (v[int((NR + 1) / 2)] + v[int(NR / 2) + 1]) / 2 }' OFMT=%f; }
 
 # row ROW TITLE DIVISOR SIGN prints a line of the table. SIGN is 1 if more is worse, or -1.
 row() {
-	awk -v old="$(median "$1.old")" -v new="$(median "$1.new")" -v title="$2" -v divisor="$3" -v sign="$4" \
+	awk -v old="$(median "$1.$release")" -v new="$(median "$1.new")" -v title="$2" -v divisor="$3" -v sign="$4" \
 		'BEGIN { printf "| %s | %.1f | %.1f | %+.1f %% |\n", title, old / divisor, new / divisor, sign * (new - old) / old * 100 }'
 }
 
-echo "| median of $pairs | release | this tree | worse by |"
-echo "|---|---|---|---|"
-row small "whispers of 64 bytes, million a second" 1e6 -1
-row large "whispers of 64 KiB, thousand a second" 1e3 -1
-row latency "round-trip latency, µs" 1 1
-row memory "resident memory of an idle node, MiB" 1024 1
-row wakeups "wake-ups of an idle node, a second" $((8 * idle)) 1
+for release in "${releases[@]}"; do
+	echo
+	echo "| median of $pairs | $release | this tree | worse by |"
+	echo "|---|---|---|---|"
+	row recv "single whispers of 64 bytes with Recv, million a second" 1e6 -1
+	row borrow "the same with Borrow" 1e6 -1
+	row small "batches of 64-byte whispers, million a second" 1e6 -1
+	row large "whispers of 64 KiB, thousand a second" 1e3 -1
+	row latency "round-trip latency, µs" 1 1
+	row memory "resident memory of an idle node, MiB" 1024 1
+	row wakeups "wake-ups of an idle node, a second" $((8 * idle)) 1
+	row connecting "200 nodes: seconds until all are connected" 1000 1
+	row mesh_memory "200 nodes: memory of each, KiB" 1 1
+done

@@ -98,7 +98,9 @@ for ((pair = 0; pair < pairs; pair++)); do
 	echo "turn $((pair + 1)) of $pairs" >&2
 	for side in "${order[@]}"; do
 		zyre=${programs[$side]}
-		throughput recv 5000000 64 1 --recv
+		if [[ $("$zyre" bench sink --help) == *--recv* ]]; then # The first release lacks it.
+			throughput recv 5000000 64 1 --recv
+		fi
 		throughput borrow 5000000 64 1
 		throughput small 10000000 64 1000
 		throughput large 30000 65536 1000
@@ -113,6 +115,7 @@ median() { sort -g "$dir/$1" | awk '{ v[NR] = $1 } END { print (v[int((NR + 1) /
 
 # row ROW TITLE DIVISOR SIGN prints a line of the table. SIGN is 1 if more is worse, or -1.
 row() {
+	[[ -e $dir/$1.$release ]] || return 0
 	awk -v old="$(median "$1.$release")" -v new="$(median "$1.new")" -v title="$2" -v divisor="$3" -v sign="$4" \
 		'BEGIN { printf "| %s | %.1f | %.1f | %+.1f %% |\n", title, old / divisor, new / divisor, sign * (new - old) / old * 100 }'
 }
@@ -121,13 +124,13 @@ for release in "${releases[@]}"; do
 	echo
 	echo "| median of $pairs | $release | this tree | worse by |"
 	echo "|---|---|---|---|"
-	row recv "single whispers of 64 bytes with Recv, million a second" 1e6 -1
-	row borrow "the same with Borrow" 1e6 -1
+	row recv "single 64-byte whispers with Recv, million a second" 1e6 -1
+	row borrow "single 64-byte whispers with Borrow, million a second" 1e6 -1
 	row small "batches of 64-byte whispers, million a second" 1e6 -1
 	row large "whispers of 64 KiB, thousand a second" 1e3 -1
 	row latency "round-trip latency, µs" 1 1
 	row memory "resident memory of an idle node, MiB" 1024 1
 	row wakeups "wake-ups of an idle node, a second" $((8 * idle)) 1
-	row connecting "200 nodes: seconds until all are connected" 1000 1
+	row connecting "200 nodes: time until all are connected, ms" 1 1
 	row mesh_memory "200 nodes: memory of each, KiB" 1 1
 done

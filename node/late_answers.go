@@ -29,7 +29,12 @@ func (t *peerTable) noteEntered(now mono.Time, p *peer) {
 // allowForLateAnswer makes the timeouts of p, which has not entered, begin when the mesh stops being
 // busy. Sessions with a leaf have their own allowance: see allowForCrowd.
 func (e *Engine) allowForLateAnswer(p *peer) {
-	if e.cfg.Leaf || p.profile.isLeaf || len(e.peers.sorted) <= manyPeers {
+	if e.cfg.Leaf || p.profile.isLeaf {
+		return
+	}
+	owesAnswer := p.canSend() // HELLO is the first message of a mailbox
+	if !owesAnswer || len(e.peers.sorted) <= manyPeers {
+		p.rtt.crowded = 0
 		return
 	}
 	limit := min(time.Duration(len(e.peers.sorted))*lateAnswerPerPeer, maxLateAnswer)

@@ -107,3 +107,26 @@ func TestPeerFitsItsSizeClass(t *testing.T) {
 		t.Errorf("a peer has %d bytes, want at most %d: allocate rarely used fields on demand", size, class-header)
 	}
 }
+
+// A peer that has not been sent HELLO is not late, so a dial of it turns to a relay at the usual time.
+func TestALargeMeshDoesNotDelayRelays(t *testing.T) {
+	m := startMesh(200)
+	m.answer(0, Direct)
+	relay, _ := meshPeer(0)
+	introduced := zre.ID{3}
+	m.runUntil(20 * time.Second)
+	m.fx.Reset()
+	m.e.peerIntroduced(m.now, m.e.peers.get(relay), introduced.String()+" - tcp://10.9.9.9:9", &m.fx)
+	for dials := 0; dials < 2; {
+		i := slices.IndexFunc(m.fx.Dials, func(d Dial) bool { return d.Peer == introduced })
+		if i < 0 {
+			m.now = m.e.Next()
+			m.step(&Tick{})
+			check.Equal(t, "the peer is still known", m.e.peers.get(introduced) != nil, true)
+			continue
+		}
+		dials++
+		check.Equal(t, "the delay of the relay", m.fx.Dials[i].RelayAfter, relayDelay)
+		m.step(&Lost{Link: m.fx.Dials[i].Link, Why: "timeout"})
+	}
+}

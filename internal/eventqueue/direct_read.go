@@ -30,7 +30,7 @@ type Source struct {
 func (src *Source) IsReadByReceiver() bool { return src.readDirect }
 
 // SetTarget records whose receivers the current read is for. Any other receiver gives the connection
-// back after this read.
+// back after this read. With nil, every receiver does.
 func (src *Source) SetTarget(h *Handoff) {
 	if src.target.Load() != h {
 		src.target.Store(h)
@@ -53,7 +53,8 @@ func (src *Source) Offer(conn *link.Conn) {
 			src.visitor.inRead.CompareAndSwap(src, nil)
 		}
 	}
-	if !src.target.Load().take(src) {
+	// Since IsWanted, a reader may have been resumed, and have cleared the target.
+	if h := src.target.Load(); h == nil || !h.take(src) {
 		conn.ResumeReader()
 	}
 }

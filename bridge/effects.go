@@ -27,7 +27,7 @@ func (b *Bridge) perform(fx calls.Effects) {
 	for _, r := range fx.Cancel {
 		cause := context.Canceled
 		if r.TimedOut {
-			cause = context.DeadlineExceeded // which the call passes on to its handler
+			cause = context.DeadlineExceeded // see callerContext
 		}
 		r.Ref.(*waiter).cancel(cause)
 	}

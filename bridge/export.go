@@ -37,7 +37,7 @@ func (b *Bridge) begin(r *calls.Run) {
 	b.tasks.Go(func() {
 		defer cancel(nil)
 		defer stopTimer()
-		err := b.run(ctx, r, w)
+		err := b.run(callerContext{ctx}, r, w)
 		if errors.Is(err, access.ErrDenied) {
 			name, _, _ := strings.Cut(r.Name, ".")
 			b.notice(calls.Warn, "the roster rules denied a call from another site", "service", name, "from", r.Site, "err", err)
@@ -47,6 +47,19 @@ func (b *Bridge) begin(r *calls.Run) {
 		}
 		b.do(func(now mono.Time) { b.engine.Finish(now, r, err) })
 	})
+}
+
+// callerContext is the context of a call from another site. Its Err reports a timeout of the caller
+// as DeadlineExceeded, even before the deadline here, so that the call passes that on to its handler.
+type callerContext struct{ context.Context }
+
+// Err implements context.Context.
+func (c callerContext) Err() error {
+	err := c.Context.Err()
+	if err != nil && errors.Is(context.Cause(c.Context), context.DeadlineExceeded) {
+		return context.DeadlineExceeded
+	}
+	return err
 }
 
 // run makes the call, and passes its output to the engine.

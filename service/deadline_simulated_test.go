@@ -75,3 +75,25 @@ var waysToWait = map[string]func(context.Context) error{
 		return ctx.Err()
 	},
 }
+
+// An errgroup cancels its other calls with the error of the first one that fails. They have not timed out,
+// so their instances must not be avoided.
+func TestACallThatIsCanceledByAnotherTimeoutIsNotLate(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		hosts := meshtest.AddLinked(lan, zyretest.Link{Delay: ms}, "ann", "bob")
+		ctx, cancel := context.WithCancelCause(meshtest.Context(t))
+		defer cancel(nil)
+		ctx, stop := context.WithTimeout(ctx, time.Hour)
+		defer stop()
+		seen := make(chan error, 1)
+		check.Must(hosts[1].Mesh.Serve("wait", func(ctx context.Context, _ *service.Request) ([]byte, error) {
+			cancel(context.DeadlineExceeded)
+			seen <- waysToWait["Done"](ctx)
+			return nil, nil
+		}))
+		if _, err := hosts[0].Mesh.Call(ctx, "wait", nil); err == nil {
+			t.Error("the call has succeeded")
+		}
+		check.Equal(t, "the handler's error", <-seen, context.Canceled)
+	})
+}

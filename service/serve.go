@@ -18,8 +18,8 @@ import (
 )
 
 // Handler handles a request and returns the response. ctx has the caller's deadline, unless the call
-// has a [Key]. When the caller times out, ctx ends with context.DeadlineExceeded, or is canceled if
-// the call has a Key. ctx is canceled when the caller cancels the call, or when a closing service
+// has a [Key]. When the caller times out, ctx ends with context.DeadlineExceeded if it has a deadline,
+// and is canceled otherwise. ctx is canceled when the caller cancels the call, or when a closing service
 // stops waiting for its handlers. It is also canceled when the caller disconnects, unless the call has a Key.
 //
 // An error from [Fail] reaches the caller unchanged. A handler that has done no work can return

@@ -60,7 +60,8 @@ func (r *Run) Line(name string) string {
 }
 
 // Deadline returns when the caller stops waiting, or mono.Never. If the caller reports its timeout
-// before then, it becomes the time of that report. A run with a key has no fixed deadline, because a repeated call can extend it.
+// before then, it becomes the time of that report. A run with a key has no fixed deadline, because a
+// repeated call can extend it.
 func (r *Run) Deadline() mono.Time { return r.deadline }
 
 // called handles a CALL.

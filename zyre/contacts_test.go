@@ -1,12 +1,15 @@
 package zyre
 
 import (
+	"net/netip"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/transport/budget"
+	"github.com/zyremesh/go-zyre/node"
+	"github.com/zyremesh/go-zyre/zre"
 )
 
 // occupy submits enough hanging dials to keep the only slot of a limiter busy for d.
@@ -62,4 +65,25 @@ func TestDialsThatWaitEndWithTheNode(t *testing.T) {
 		synctest.Wait()
 		send(t, alice.Close(t.Context()))
 	})
+}
+
+// A peer chooses its endpoints. If one that leads elsewhere could make a dial to this host slow, the peer
+// could make all such dials keep their slots for long.
+func TestADialIsLocalOnlyIfAllItsPathsAre(t *testing.T) {
+	n := new(Node)
+	n.mu.links.recentAddrs = []netip.Prefix{netip.MustParsePrefix("10.0.0.1/24")}
+	own, loop := zre.Endpoint{Host: "10.0.0.1", Port: 1}, zre.Endpoint{Host: "127.0.0.1", Port: 1}
+	other, named := zre.Endpoint{Host: "10.0.0.2", Port: 1}, zre.Endpoint{Host: "example.org", Port: 1}
+	for name, c := range map[string]struct {
+		dial node.Dial
+		want bool
+	}{
+		"own addresses":     {node.Dial{Endpoints: []zre.Endpoint{own, loop}}, true},
+		"then another host": {node.Dial{Endpoints: []zre.Endpoint{own, other}}, false},
+		"then a host name":  {node.Dial{Endpoints: []zre.Endpoint{own, named}}, false},
+		"then a relay":      {node.Dial{Endpoints: []zre.Endpoint{own}, Relays: []ID{{1}}}, false},
+		"no endpoint":       {node.Dial{}, false},
+	} {
+		check.Equal(t, name, n.staysOnThisHost(&c.dial), c.want)
+	}
 }

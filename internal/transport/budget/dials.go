@@ -31,7 +31,7 @@ func NewDials(slots int) *Dials { return &Dials{free: slots} }
 // DialRequest is a dial that waits or runs.
 type DialRequest struct {
 	dial    func() (connected bool)
-	isLocal bool // it leads to this host
+	isLocal bool // all its paths lead to this host
 
 	// Guarded by Dials.mu.
 	started   bool // it has begun, or was canceled

@@ -18,7 +18,7 @@ var errEmptyGroup = errors.New("empty name")
 
 // Decoder reads messages. The zero value is ready to use, with default limits. A Decoder caches a
 // few group names, so that a stream of SHOUTs does not allocate. Use one per connection. It is not
-// safe for concurrent use.
+// safe for concurrent use, and neither are copies of one that has been used.
 type Decoder struct {
 	Limits Limits     // applied to each message
 	groups *[8]string // for framing.Intern; nil until the first group

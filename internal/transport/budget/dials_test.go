@@ -42,6 +42,12 @@ func (l *dialLog) take() []string {
 	return begun
 }
 
+func (l *dialLog) freeSlots() int {
+	l.Dials.mu.Lock()
+	defer l.Dials.mu.Unlock()
+	return l.free
+}
+
 func TestDialLimiterOrder(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newDialLog(1)
@@ -56,7 +62,7 @@ func TestDialLimiterOrder(t *testing.T) {
 		check.Equal(t, "canceling it again", l.Cancel(requests["second"]), false)
 		check.Equal(t, "canceling a running dial", l.Cancel(requests["first"]), false)
 		check.Equal(t, "the dials", l.take(), []string{"first 0s", "fourth 1ms", "third 2ms", "fifth 3ms"})
-		check.Equal(t, "free slots in the end", l.free, 1)
+		check.Equal(t, "free slots in the end", l.freeSlots(), 1)
 	})
 }
 
@@ -91,7 +97,7 @@ func TestHowLongADialKeepsItsSlot(t *testing.T) {
 				l.submit("hangs", c.isLocal, time.Minute, false)
 				l.submit("next", c.isLocal, ms, true)
 				check.Equal(t, "the dials", l.take(), []string{"hangs 0s", c.want})
-				check.Equal(t, "free slots in the end", l.free, 1)
+				check.Equal(t, "free slots in the end", l.freeSlots(), 1)
 			})
 		})
 	}

@@ -35,20 +35,6 @@ func allocsOf(t *testing.T, n, size int, receive func(bob *Node, n int)) float64
 	}) / float64(n)
 }
 
-func borrowed(bob *Node, n int) {
-	for range bob.Borrow(context.Background()) {
-		if n--; n == 0 {
-			return
-		}
-	}
-}
-
-func received(bob *Node, n int) {
-	for range n {
-		_, _ = bob.Recv(context.Background())
-	}
-}
-
 func TestAllocationsPerWhisper(t *testing.T) {
 	for name, c := range map[string]struct {
 		size, count int

@@ -211,3 +211,17 @@ func TestOnlyASingleMessageIsRepliedToAtOnce(t *testing.T) {
 		check.Equal(t, "a write after several messages is a reply", isReplying(), false)
 	})
 }
+
+func borrowed(bob *Node, n int) {
+	for range bob.Borrow(context.Background()) {
+		if n--; n == 0 {
+			return
+		}
+	}
+}
+
+func received(bob *Node, n int) {
+	for range n {
+		_, _ = bob.Recv(context.Background())
+	}
+}

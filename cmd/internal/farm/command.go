@@ -19,6 +19,9 @@ import (
 // errAbandoned is the result of a command whose caller canceled the call.
 var errAbandoned = errors.New("the command was stopped because the caller canceled the call")
 
+// errCallTimeout is the result of a command whose call has passed its deadline.
+var errCallTimeout = errors.New("the command was stopped because the call timed out")
+
 // A Command is the program that "zyre serve" starts for each task.
 type Command struct {
 	Service    string
@@ -56,6 +59,9 @@ func (c *Command) Run(ctx context.Context, t *Task, callerName string) error {
 	}
 	if errors.Is(err, context.Canceled) {
 		return errAbandoned
+	}
+	if errors.Is(err, context.DeadlineExceeded) {
+		return errCallTimeout
 	}
 	return err
 }

@@ -45,4 +45,8 @@ func TestCommand(t *testing.T) {
 	if err := command.Run(ctx, &Task{Request: &service.Request{}}, ""); err != errAbandoned {
 		t.Errorf("a canceled call: %v", err)
 	}
+	ctx, cancel = context.WithTimeout(t.Context(), 0)
+	defer cancel()
+	err := command.Run(ctx, &Task{Request: &service.Request{}}, "")
+	wantText(t, fmt.Sprint(err), "the command was stopped because the call timed out")
 }

@@ -18,6 +18,7 @@ func TestHandlerSeesWhyItsCallerLeft(t *testing.T) {
 	type row struct {
 		stopDelay time.Duration // that of the request is 50 ms
 		cancels   bool
+		isEndless bool // the call has no deadline
 		options   []service.CallOption
 		want      error
 	}
@@ -28,6 +29,7 @@ func TestHandlerSeesWhyItsCallerLeft(t *testing.T) {
 		"canceled":              {stopDelay: ms, cancels: true, want: context.Canceled},
 		"canceled, late STOP":   {stopDelay: 200 * ms, cancels: true, want: context.DeadlineExceeded},
 		"timeout with a key":    {stopDelay: ms, options: []service.CallOption{service.Key("0123456789abcdef")}, want: context.Canceled},
+		"idle timeout":          {stopDelay: ms, isEndless: true, options: []service.CallOption{service.Patience(timeout)}, want: context.Canceled},
 	}
 	for name, r := range rows {
 		for way, wait := range waysToWait {
@@ -43,6 +45,9 @@ func TestHandlerSeesWhyItsCallerLeft(t *testing.T) {
 					time.Sleep(time.Second)
 					ctx, cancel := context.WithTimeout(t.Context(), timeout)
 					defer cancel()
+					if r.isEndless {
+						ctx = t.Context()
+					}
 					if r.cancels {
 						time.AfterFunc(timeout-ms, cancel)
 					}

@@ -44,6 +44,9 @@ func (n *Node) Events(ctx context.Context) iter.Seq2[Event, error] {
 // messages faster than Recv: see docs/reference/performance.md.
 //
 // An event counts as received even if the loop breaks on it.
+//
+// Borrow takes several events at a time, and puts the remaining ones back when the loop ends. Another
+// goroutine that receives concurrently can therefore get those after later ones.
 func (n *Node) Borrow(ctx context.Context) iter.Seq2[*Event, error] {
 	return func(yield func(*Event, error) bool) { n.events.Borrow(ctx, yield) }
 }

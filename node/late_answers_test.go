@@ -100,6 +100,20 @@ func TestPeersMayAnswerLateWhileOthersKeepEntering(t *testing.T) {
 	}
 }
 
+// A session with a leaf keeps the extra time that the number of leaves gives it.
+func TestLateAnswersKeepTheExtraTimeOfLeaves(t *testing.T) {
+	const forLeaves = 7 * time.Second
+	for _, leaf := range []string{"this node", "the peer"} {
+		e := startMesh(2 * manyPeers).e
+		p := e.peers.sorted[0]
+		e.cfg.Leaf = leaf == "this node"
+		p.profile.isLeaf = leaf == "the peer"
+		p.rtt.crowded = forLeaves
+		e.allowForLateAnswer(p)
+		check.Equal(t, "the extra time if "+leaf+" is a leaf", p.rtt.crowded, forLeaves)
+	}
+}
+
 // Memory per peer limits the size of a mesh, and allocating it is much of the time to connect.
 func TestPeerFitsItsSizeClass(t *testing.T) {
 	const class, header = 896, 8

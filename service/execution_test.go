@@ -4,8 +4,10 @@ import (
 	"context"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/service/engine"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -47,5 +49,24 @@ func TestACallThatArrivesWithItsStopDoesNotRun(t *testing.T) {
 		if len(ran) != 1 || <-ran != "off" {
 			t.Error("want only the call that was not canceled to run")
 		}
+	})
+}
+
+// After a freeze, a worker can take a call before the timer of its deadline has fired.
+func TestACallWhoseDeadlineHasPassedDoesNotRun(t *testing.T) {
+	m := check.Must(Of(zyretest.Mesh(t, 1)[0]))
+	check.Must(m.Serve("led", func(context.Context, *Request) ([]byte, error) {
+		t.Error("the handler has run")
+		return nil, nil
+	}))
+	// The test acts as the worker. Holding the lock keeps the timer and the other workers out.
+	m.do(func(e *engine.Engine, now mono.Time) {
+		e.Receive(now.Add(-time.Minute), zyre.ID{1}, []byte("ZSV1 CALL c-1 led\ntimeout: 1000\n\non"))
+		m.perform()
+		x := m.takeBegun()
+		m.noteResumed()
+		body, failure := x.run()
+		check.Equal(t, "the result", failure, engine.Busy)
+		x.finish(body, failure)
 	})
 }

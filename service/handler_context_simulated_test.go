@@ -7,6 +7,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 // A handlerContext must behave like a standard context, whenever it is first waited for.
@@ -99,4 +101,13 @@ func TestHandlerContextPassesOnAnEarlyTimeout(t *testing.T) {
 		}
 		stop()
 	}
+}
+
+// A handler can return just before its deadline, and the Mesh can end its context just after. A goroutine
+// that has seen the timeout in between must not see another error later.
+func TestHandlerContextKeepsItsFirstError(t *testing.T) {
+	ctx := &handlerContext{deadline: time.Now().Add(-time.Second)}
+	check.Equal(t, "the error after the deadline", ctx.Err(), context.DeadlineExceeded)
+	ctx.end(context.Canceled)
+	check.Equal(t, "the error after the end", ctx.Err(), context.DeadlineExceeded)
 }

@@ -71,6 +71,22 @@ func TestHandlerBugsFailOnlyTheCall(t *testing.T) {
 	})
 }
 
+func TestStatsReportTheTimeSpentInHandlers(t *testing.T) {
+	withPair(t, func(t *testing.T, caller, instance *service.Mesh) {
+		serve(t, instance, "slow", func(context.Context, *service.Request) ([]byte, error) {
+			time.Sleep(time.Second)
+			return nil, nil
+		})
+		for range 2 {
+			check.Must(caller.Call(t.Context(), "slow", nil))
+		}
+		stats := string(check.Must(caller.Call(t.Context(), "slow.$stats", nil)))
+		if want := `"processing_time":2000000000,"average_processing_time":1000000000`; !strings.Contains(stats, want) {
+			t.Errorf("$stats is %s, want %s", stats, want)
+		}
+	})
+}
+
 // logLines is an io.Writer that passes each line to a channel.
 type logLines chan string
 

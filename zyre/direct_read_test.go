@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/eventqueue"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
@@ -239,4 +240,19 @@ func TestOnlyBorrowKeepsReadingAStream(t *testing.T) {
 	// On a busy machine, the receiver may have lost the connection anyway, or the burst may be split.
 	check.Eventually(t, "that Recv stops reading", func() bool { return !isNominatedAfter(received) })
 	check.Eventually(t, "that Borrow keeps reading", func() bool { return isNominatedAfter(borrowed) })
+}
+
+// Withdrawing the nomination is not enough: a receiver that already reads a connection keeps it for as long
+// as the connection's reads are meant for that receiver.
+func TestABurstTakesTheConnectionFromItsReceiver(t *testing.T) {
+	n, w := new(Node), new(peerConn)
+	var receiver eventqueue.Handoff
+	isForReceiver := func() bool {
+		receiver.Nominate(&w.source)
+		return w.Relieves()
+	}
+	n.noteRead(w, &receiver, true)
+	check.Equal(t, "a single message is read by the receiver", isForReceiver(), true)
+	n.noteBurst(w)
+	check.Equal(t, "a stream is read by the receiver", isForReceiver(), false)
 }

@@ -18,10 +18,10 @@ var errEmptyGroup = errors.New("empty name")
 
 // Decoder reads messages. The zero value is ready to use, with default limits. A Decoder caches a
 // few group names, so that a stream of SHOUTs does not allocate. Use one per connection. It is not
-// safe for concurrent use, and neither are copies of one that has been used.
+// safe for concurrent use.
 type Decoder struct {
-	Limits Limits     // applied to each message
-	groups *[8]string // for framing.Intern; nil until the first group
+	Limits Limits    // applied to each message
+	groups [8]string // for framing.Intern
 }
 
 // Decode parses the frames of one ZeroMQ message into m, overwriting all its fields. The Content of
@@ -177,9 +177,6 @@ func (d *Decoder) groupName(c *cursor, name []byte) string {
 	if len(name) == 0 {
 		c.fail("group", errEmptyGroup)
 		return ""
-	}
-	if d.groups == nil {
-		d.groups = new([8]string)
 	}
 	return framing.Intern(d.groups[:], name)
 }

@@ -22,15 +22,25 @@ var burstEvents = sync.Pool{New: func() any { return new([]Event) }}
 // messages holds decoded messages between two reads.
 var messages = sync.Pool{New: func() any { return new([]zre.Msg) }}
 
+// decoders holds decoders between two reads, so that an idle connection needs none.
+var decoders = sync.Pool{New: func() any { return new(zre.Decoder) }}
+
 // Receive handles the messages of one read. It calls the engine once for all of them,
 // unless a stream of whispers and shouts is mixed with other messages.
 func (w *peerConn) Receive(conn *link.Conn, b *link.Batch) {
-	if w.dec == nil {
-		w.dec = &zre.Decoder{Limits: w.n.Get().codec}
-		if w.link.Dialled() {
-			conn.AllowStall() // only a peer that applies backpressure writes to a mailbox
-		}
+	if !w.hasRead && w.link.Dialled() {
+		conn.AllowStall() // only a peer that applies backpressure writes to a mailbox
 	}
+	w.hasRead = true
+	w.dec = decoders.Get().(*zre.Decoder)
+	w.dec.Limits = w.n.Get().codec
+	w.receive(b)
+	decoders.Put(w.dec)
+	w.dec = nil
+}
+
+// receive passes on the messages of a batch, in runs where possible.
+func (w *peerConn) receive(b *link.Batch) {
 	w.layers = w.n.Get().layers.Load()
 	end := b.Len()
 	for i := 0; i < end; {

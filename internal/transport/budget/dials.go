@@ -12,6 +12,8 @@ const (
 	// They are slow only if the CPU is overloaded, and starting more of them would make that worse.
 	slotTimeFactor = 4
 	maxSlotTime    = 2 * time.Second
+	// recentDials is how long the duration of a dial says something about the load.
+	recentDials = 10 * time.Second
 )
 
 // Dials starts dials in the order in which they are submitted. Urgent ones go
@@ -23,6 +25,7 @@ type Dials struct {
 	urgent    []*DialRequest // guarded by mu
 	queue     []*DialRequest // guarded by mu; includes the urgent ones
 	localTime time.Duration  // guarded by mu; how long successful dials to this host have taken recently
+	localAt   time.Time      // guarded by mu; when the last of them ended
 }
 
 // NewDials returns a Dials that runs up to slots dials concurrently.
@@ -104,6 +107,9 @@ func (l *Dials) slotTime(r *DialRequest) time.Duration {
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	if time.Since(l.localAt) > recentDials {
+		l.localTime = 0
+	}
 	return min(max(slotTimeFactor*l.localTime, minSlotTime), maxSlotTime)
 }
 
@@ -112,6 +118,7 @@ func (l *Dials) noteLocal(took time.Duration) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.localTime = max(took, l.localTime-l.localTime/16)
+	l.localAt = time.Now()
 }
 
 // passSlot frees the slot of r, if it still has one. It returns the dial that takes the slot, or nil.

@@ -32,9 +32,9 @@ func (l *dialLog) submit(name string, isLocal bool, takes time.Duration, connect
 	})
 }
 
-// take waits for all dials, returns when they began, and restarts the clock.
-func (l *dialLog) take() []string {
-	<-time.After(time.Hour)
+// take waits for d, returns when the dials began, and restarts the clock.
+func (l *dialLog) take(d time.Duration) []string {
+	<-time.After(d)
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	begun := l.begun
@@ -61,7 +61,7 @@ func TestDialLimiterOrder(t *testing.T) {
 		check.Equal(t, "canceling a waiting dial", l.Cancel(requests["second"]), true)
 		check.Equal(t, "canceling it again", l.Cancel(requests["second"]), false)
 		check.Equal(t, "canceling a running dial", l.Cancel(requests["first"]), false)
-		check.Equal(t, "the dials", l.take(), []string{"first 0s", "fourth 1ms", "third 2ms", "fifth 3ms"})
+		check.Equal(t, "the dials", l.take(time.Second), []string{"first 0s", "fourth 1ms", "third 2ms", "fifth 3ms"})
 		check.Equal(t, "free slots in the end", l.freeSlots(), 1)
 	})
 }
@@ -73,30 +73,32 @@ func TestHowLongADialKeepsItsSlot(t *testing.T) {
 		earlierIsLocal, earlierConnects bool
 		earlierTakes                    time.Duration
 		fastOnesSince                   int
+		pause                           time.Duration
 		isLocal                         bool
 		want                            string
 	}{
-		"idle host":            {true, true, ms, 0, true, "next 50ms"},
-		"busy host":            {true, true, 100 * ms, 0, true, "next 400ms"},
-		"very busy host":       {true, true, 4 * time.Second, 0, true, "next 2s"},
-		"after one fast dial":  {true, true, 160 * ms, 1, true, "next 600ms"},
-		"host has recovered":   {true, true, 4 * time.Second, 100, true, "next 50ms"},
-		"dial to another host": {true, true, 100 * ms, 0, false, "next 50ms"},
-		"slow network":         {false, true, 100 * ms, 0, true, "next 50ms"},
-		"frozen local process": {true, false, 5 * time.Second, 0, true, "next 50ms"},
+		"idle host":             {true, true, ms, 0, time.Second, true, "next 50ms"},
+		"busy host":             {true, true, 100 * ms, 0, time.Second, true, "next 400ms"},
+		"very busy host":        {true, true, 4 * time.Second, 0, time.Second, true, "next 2s"},
+		"after one fast dial":   {true, true, 160 * ms, 1, time.Second, true, "next 600ms"},
+		"host has recovered":    {true, true, 4 * time.Second, 100, time.Second, true, "next 50ms"},
+		"overload was long ago": {true, true, 4 * time.Second, 0, recentDials, true, "next 50ms"},
+		"dial to another host":  {true, true, 100 * ms, 0, time.Second, false, "next 50ms"},
+		"slow network":          {false, true, 100 * ms, 0, time.Second, true, "next 50ms"},
+		"frozen local process":  {true, false, 5 * time.Second, 0, time.Second, true, "next 50ms"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				l := newDialLog(1)
 				l.submit("earlier", c.earlierIsLocal, c.earlierTakes, c.earlierConnects)
-				l.take()
+				l.take(c.earlierTakes + ms)
 				for range c.fastOnesSince {
 					l.submit("fast", true, ms, true)
 				}
-				l.take()
+				l.take(c.pause)
 				l.submit("hangs", c.isLocal, time.Minute, false)
 				l.submit("next", c.isLocal, ms, true)
-				check.Equal(t, "the dials", l.take(), []string{"hangs 0s", c.want})
+				check.Equal(t, "the dials", l.take(time.Hour), []string{"hangs 0s", c.want})
 				check.Equal(t, "free slots in the end", l.freeSlots(), 1)
 			})
 		})

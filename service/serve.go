@@ -59,7 +59,8 @@ func (r *Request) Line(name string) string { return r.exec.line(name) }
 // efficient than sending each separately.
 //
 // If the call has a [Key], the chunks are buffered until the handler returns, and the whole response
-// is limited to Limits.Message.
+// is limited to Limits.Message. Send then succeeds even if ctx has ended, because a retry can still
+// use the response.
 func (r *Request) Send(ctx context.Context, pieces ...[]byte) error {
 	return r.exec.send(ctx, pieces)
 }

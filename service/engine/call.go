@@ -37,6 +37,8 @@ type Call struct {
 	stop    bool // STOP is to be sent
 	err     error
 
+	timedOut bool // its caller has given up because of req.Timeout
+
 	attempt // the current or last one
 	hedging
 	queuing
@@ -271,12 +273,10 @@ func (e *Engine) GiveUp(c *Call, late bool) (stop Message, send bool, why error)
 	case c.phase == callSent || c.isHedged():
 		why = ErrInDoubt
 	}
+	c.timedOut = late && c.req.Timeout > 0
 	if c.phase == callSent {
 		send = !c.lost
-		stop = Message{Peer: c.peer.id, Data: encode("STOP", nil, c.id)}
-		if late && c.req.Timeout > 0 {
-			stop.Data = encode("STOP", nil, c.id, timeoutWord)
-		}
+		stop = Message{Peer: c.peer.id, Data: encode("STOP", nil, c.stopWords()...)}
 		if late {
 			c.instance.penalty.timedOut(e.now)
 		}
@@ -284,6 +284,14 @@ func (e *Engine) GiveUp(c *Call, late bool) (stop Message, send bool, why error)
 	}
 	e.end(c, why)
 	return stop, send, c.err
+}
+
+// stopWords returns the arguments of the STOP for an attempt.
+func (c *Call) stopWords() []string {
+	if c.root().timedOut {
+		return []string{c.id, timeoutWord}
+	}
+	return []string{c.id}
 }
 
 // expired ends the backoff, after which busy instances are retried.

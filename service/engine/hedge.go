@@ -117,7 +117,7 @@ func (e *Engine) cancelEarlier(c *Call) {
 // cancelAttempt sends STOP for an attempt, if it is in flight.
 func (e *Engine) cancelAttempt(a *Call) {
 	if a.phase == callSent && !a.lost {
-		e.reply(a.peer.id, "STOP", "", a.id)
+		e.reply(a.peer.id, "STOP", "", a.stopWords()...)
 		e.release(a)
 	}
 }

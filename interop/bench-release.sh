@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Compares this tree with releases on direct paths: throughput, latency, memory, idle wake-ups, and a mesh
 # of 200 nodes. The programs take turns, in an order that is reversed each time. Each release gets a table
-# of the medians, and by how much this tree is worse. It reads /proc, and uses loopback.
+# of the medians and their ratios. It needs an idle machine, reads /proc, and uses loopback.
 #   interop/bench-release.sh COMMIT…
 # PAIRS is the number of turns, 10 by default. OLD and NEW name programs that are already built.
 set -euo pipefail
@@ -44,7 +44,7 @@ record() { echo "${2:?no figure for $1}" >>"$dir/$1.$side"; }
 figure() { awk -v name="$1" '$1 == name { print $2 }' "$dir/out"; }
 
 # quietly COMMAND… shows the standard error of a command only if it fails.
-quietly() { "$@" 2>"$dir/errors" || { cat "$dir/errors" >&2 && return 1; }; }
+quietly() { "$@" 2>"$dir/errors" || { echo "bench-release: $side has failed: $(<"$dir/errors")" >&2 && return 1; }; }
 
 # throughput ROW COUNT SIZE BATCH [FLAG OF THE SINK]
 throughput() {
@@ -117,12 +117,15 @@ median() { sort -g "$dir/$1" | awk '{ v[NR] = $1 } END { print (v[int((NR + 1) /
 row() {
 	[[ -e $dir/$1.$release ]] || return 0
 	awk -v old="$(median "$1.$release")" -v new="$(median "$1.new")" -v title="$2" -v divisor="$3" -v sign="$4" \
-		'BEGIN { printf "| %s | %.1f | %.1f | %+.1f %% |\n", title, old / divisor, new / divisor, sign * (new - old) / old * 100 }'
+		'BEGIN {
+			verdict = new == old ? "the same" : sign * (new - old) > 0 ? "worse" : "better"
+			printf "| %s | %.1f | %.1f | %.2f, %s |\n", title, old / divisor, new / divisor, new / old, verdict
+		}'
 }
 
 for release in "${releases[@]}"; do
 	echo
-	echo "| median of $pairs | $release | this tree | worse by |"
+	echo "| median of $pairs | $release | this tree | ratio |"
 	echo "|---|---|---|---|"
 	row recv "single 64-byte whispers with Recv, million a second" 1e6 -1
 	row borrow "single 64-byte whispers with Borrow, million a second" 1e6 -1

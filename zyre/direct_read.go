@@ -18,7 +18,7 @@ type readTracker struct {
 	hotTarget    *eventqueue.Handoff // that of the receiver's queue
 	hotReads     int                 // number of consecutive reads that it waited for
 	reader       *peerConn           // the connection whose messages the engine handles now; nil for other inputs
-	isUnanswered bool                // the last read brought a single event, and nothing has been written since
+	isUnanswered bool                // a read has brought a single event, whose reply has not been written: see IsReplying
 
 	// What subscriptions have been given during the current call of Node.deliver.
 	publications int

@@ -111,6 +111,7 @@ func (b *borrowLoop) eachShort(c *chunk, yield func(*Event, error) bool) bool {
 func (q *Queue) borrowChunk(ctx context.Context) (*chunk, error) {
 	for {
 		if err := ctx.Err(); err != nil {
+			q.passWakeUp()
 			return nil, err
 		}
 		if c := q.popChunk(); c != nil {
@@ -130,7 +131,9 @@ func (q *Queue) popChunk() *chunk {
 		return nil
 	}
 	c := q.cur
+	q.mu.Lock()
 	q.cur = nil
+	q.mu.Unlock()
 	if q.hasWaiter() && q.takeChunk() {
 		q.Wake()
 	}

@@ -88,7 +88,7 @@ type Queue struct {
 
 	// The chunk that a receiver has removed from the list and not returned completely.
 	take sync.Mutex // locked before mu
-	cur  *chunk
+	cur  *chunk     // written with take and mu, so either allows reading it
 }
 
 // New returns a queue that is full at maxMsgs whispers and shouts, or maxBytes of content.
@@ -97,7 +97,7 @@ func New(maxMsgs, maxBytes int) *Queue {
 		maxMsgs: maxMsgs, maxBytes: maxBytes, cancelAt: MaxNotices,
 		ready: make(chan struct{}, 1), done: make(chan struct{}),
 	}
-	q.Init(&q.mu, func() bool { return q.head == nil }, q.wakeSleeper)
+	q.Init(&q.mu, func() bool { return !q.hasEvents() }, q.wakeSleeper)
 	return q
 }
 
@@ -134,6 +134,9 @@ func (q *Queue) Put(events []Event) bool {
 	}
 	return q.hasWaiter()
 }
+
+// hasEvents reports whether a receiver would find an event. The caller must hold q.mu.
+func (q *Queue) hasEvents() bool { return q.head != nil || q.cur != nil }
 
 // hasWaiter reports whether a receiver waits for an event.
 func (q *Queue) hasWaiter() bool { return q.waiting.Load() > 0 || q.inRead.Load() != nil }
@@ -210,6 +213,17 @@ func (q *Queue) wakeSleeper() {
 	}
 }
 
+// passWakeUp wakes another receiver if there are events. A receiver calls it when its context has
+// ended, because it may have been woken for an event that it will not take.
+func (q *Queue) passWakeUp() {
+	q.mu.Lock()
+	isNeeded := q.hasEvents() && q.hasWaiter()
+	q.mu.Unlock()
+	if isNeeded {
+		q.Wake()
+	}
+}
+
 // Close makes receivers return the remaining events, and then ErrClosed.
 func (q *Queue) Close() {
 	q.mu.Lock()
@@ -241,6 +255,7 @@ func (q *Queue) Recv(ctx context.Context, buf []Event) (int, error) {
 	}
 	for {
 		if err := ctx.Err(); err != nil {
+			q.passWakeUp()
 			return 0, err
 		}
 		if n := q.fill(buf); n > 0 {
@@ -277,7 +292,7 @@ func (q *Queue) await(ctx context.Context) error {
 func (q *Queue) startWaiting(ctx context.Context) (bool, error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if q.head != nil {
+	if q.hasEvents() {
 		return false, nil
 	}
 	if q.closed {
@@ -311,7 +326,6 @@ func (q *Queue) fill(buf []Event) (n int) {
 		q.cur.done += k
 		if q.cur.done == q.cur.n {
 			q.finishRun(q.cur)
-			q.cur = nil
 		}
 	}
 	if !q.hasWaiter() {
@@ -370,7 +384,8 @@ func (q *Queue) out(c *chunk, n, bytes int) {
 	c.bytesOut = 0
 }
 
-// finishRun removes c from the counts when all of it was returned.
+// finishRun removes c from the counts when all of it was returned. If c is cur, the caller must
+// hold q.take.
 func (q *Queue) finishRun(c *chunk) {
 	events := c.n
 	if c.events == nil {
@@ -378,6 +393,9 @@ func (q *Queue) finishRun(c *chunk) {
 	}
 	q.mu.Lock()
 	q.subtract(events, c.msgs, c.bytes)
+	if q.cur == c {
+		q.cur = nil
+	}
 	q.mu.Unlock()
 	c.free()
 }

@@ -61,6 +61,40 @@ func TestTheSpecifiedProof(t *testing.T) {
 	}
 }
 
+func TestTheSpecifiedDoctor(t *testing.T) {
+	headers := map[string]string{}
+	frames := map[string][][]byte{}
+	for _, line := range examplesAfter(t, "doctor.md", "## Example") {
+		if words := strings.Fields(line); words[0] == "header" {
+			headers[words[1]] = words[2]
+		} else {
+			frames[words[0]] = append(frames[words[0]], specifiedBytes(t, strings.TrimPrefix(line, words[0])))
+		}
+	}
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		addStation(lan, "ann", zyre.Config{ID: zyre.ID{0xA0}, Listen: "5000"})
+		bob := addStation(lan, "bob", zyre.Config{ID: zyre.ID{0xB0}, Listen: "5000", Headers: headers})
+		wantAnswer := func(kind string) {
+			time.Sleep(10 * time.Second)
+			var answers [][][]byte
+			for _, ev := range bob.got(zyre.Whisper) {
+				if ev.Name != "ann" {
+					continue
+				}
+				if slices.EqualFunc(ev.Frames, frames[kind], bytes.Equal) {
+					return
+				}
+				answers = append(answers, ev.Frames)
+			}
+			t.Errorf("%s: ann has sent\n%q, but the page has\n%q", kind, answers, frames[kind])
+		}
+		wantAnswer("view")
+		addStation(lan, "original", zyre.Config{ID: zyre.ID{0xC0}, Listen: "5000"})
+		addStation(lan, "clone", zyre.Config{ID: zyre.ID{0xC0}, Listen: "5000"})
+		wantAnswer("duplicates")
+	})
+}
+
 // specifiedPeer plays Bob's part in the example of a session.
 type specifiedPeer struct {
 	t       *testing.T

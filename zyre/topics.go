@@ -60,7 +60,6 @@ type topicDriver struct {
 	isClosed      bool                       // Close has begun
 	isStopped     bool                       // the node has stopped
 	isFlushing    bool                       // the goroutine of runFlusher exists
-	isKicked      bool                       // that goroutine will call flush again
 }
 
 // topicDriver returns the node's driver, which it creates on first use.

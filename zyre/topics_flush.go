@@ -37,14 +37,13 @@ func (t *topicDriver) isIsolated() bool {
 // kickFlusher makes sure that the engine's outgoing messages will be sent. Leaving that to another
 // goroutine lets the messages of a burst share a whisper. The caller must hold mu.
 func (t *topicDriver) kickFlusher() {
-	if t.engine.HasOutgoing() && !t.isKicked {
+	if t.engine.HasOutgoing() {
 		t.wakeFlusher()
 	}
 }
 
 // wakeFlusher makes the flusher run once more, and starts it if necessary. The caller must hold mu.
 func (t *topicDriver) wakeFlusher() {
-	t.isKicked = true
 	switch {
 	case t.isFlushing:
 		clock.Wake(t.kick)
@@ -94,8 +93,8 @@ func (t *topicDriver) awaitWork(room <-chan struct{}, next mono.Time) {
 	}
 }
 
-// flushNow sends a change of the filters, or an isolated message, before it returns, unless a peer's queue is full. In that case,
-// filterOrder makes later messages to that peer wait.
+// flushNow sends a change of the filters, or an isolated message, before it returns, unless a peer's
+// queue is full. In that case, filterOrder makes later messages to that peer wait.
 func (t *topicDriver) flushNow() {
 	for t.flush().sentFilters {
 		// A long list of changes takes several whispers.
@@ -125,7 +124,6 @@ func (t *topicDriver) flush() (result flushResult) {
 	defer n.unlock()
 	now := n.clock.now()
 	t.mu.Lock()
-	t.isKicked = false
 	if t.engine.Tick(now) {
 		t.progress.Broadcast()
 	}

@@ -8,7 +8,12 @@ func (p *peer) helloDeadline() mono.Time {
 	if !p.canSend() || isAnswered || p.repeatsHello() {
 		return mono.Never
 	}
-	return p.hello.sentAt.Add(p.retryTimeout(p.hello.backoff, dialRoundTrips))
+	trips := dialRoundTrips
+	mayNeedReverse := !p.recv.helloReceived && p.mailbox.acceptsPreambles && p.mailbox.path == Direct
+	if mayNeedReverse {
+		trips *= 2 // The offer comes after the first half, and a new mailbox would interrupt its handshake.
+	}
+	return p.hello.sentAt.Add(p.retryTimeout(p.hello.backoff, trips))
 }
 
 // repeatsHello reports whether a dial started by repeatHello is in progress.

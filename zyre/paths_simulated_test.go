@@ -36,6 +36,24 @@ func wantPath(t *testing.T, a, b *station, want string) {
 	}
 }
 
+// A repeated HELLO must not interrupt the handshake of the reverse connection.
+func TestReverseConnectionOverASlowLink(t *testing.T) {
+	const roundTrips = 20
+	for _, rtt := range []time.Duration{300 * time.Millisecond, 500 * time.Millisecond, time.Second, 2 * time.Second} {
+		t.Run(rtt.String(), func(t *testing.T) {
+			plainAndSecure(t, func(t *testing.T, lan *zyretest.LAN, cfg zyre.Config) {
+				ann := addStation(lan, "ann", cfg)
+				ann.host.BlockIncoming(true)
+				bob := addStation(lan, "bob", cfg)
+				lan.SetLink(ann.host, bob.host, zyretest.Link{Delay: rtt / 2})
+				lan.SetLink(bob.host, ann.host, zyretest.Link{Delay: rtt / 2})
+				time.Sleep(roundTrips * rtt)
+				wantPath(t, ann, bob, "reverse")
+			})
+		})
+	}
+}
+
 // exitsOf returns the reasons with which peer has exited at s.
 func (s *station) exitsOf(peer *station) (reasons []string) {
 	for _, ev := range s.got(zyre.Exit) {

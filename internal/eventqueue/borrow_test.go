@@ -51,6 +51,17 @@ func TestBorrowRequeuesUnreadEventsFirst(t *testing.T) {
 	}
 }
 
+func TestFinishingABorrowedChunkKeepsThatOfAnotherReceiver(t *testing.T) {
+	q := New(1<<20, 1<<30)
+	q.Put(whispers(0, ChunkSize+2, 1))
+	q.Close()
+	c := q.popChunk()
+	take(t, q, ChunkSize, 1) // another receiver
+	c.done = c.n
+	q.returnChunk(c)
+	take(t, q, ChunkSize+1, 1)
+}
+
 func TestBorrowEndsWithItsContextAndWithTheNode(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q := New(1<<20, 1<<30)

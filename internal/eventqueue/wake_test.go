@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 
 	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/node"
 )
 
@@ -84,4 +85,55 @@ func TestReceiverDoesNotWaitWhileAChunkIsPartlyReceived(t *testing.T) {
 	if _, err := q.startWaiting(t.Context()); !errors.Is(err, node.ErrClosed) {
 		t.Errorf("after the last event: %v, want ErrClosed", err)
 	}
+}
+
+// startReceiver returns once a new receiver sleeps. The channel gets the result of its Next.
+func startReceiver(t *testing.T, q *Queue) <-chan error {
+	result := make(chan error, 1)
+	go func() {
+		_, err := q.Next(t.Context())
+		result <- err
+	}()
+	synctest.Wait()
+	return result
+}
+
+func TestSleeperGetsWhatAnotherReceiverLeaves(t *testing.T) {
+	for name, leaveEvents := range map[string]func(*Queue){
+		"the chunk after a borrowed one": func(q *Queue) {
+			q.Put(whispers(0, ChunkSize+1, 1))
+			q.popChunk()
+		},
+		"the current chunk, after a cancellation": func(q *Queue) {
+			q.Put(whispers(0, 1, 1))
+			q.take.Lock()
+			q.takeChunk()
+			q.take.Unlock()
+			q.passWakeUp()
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				q := New(1<<20, 1<<30)
+				sleeper := startReceiver(t, q)
+				leaveEvents(q)
+				synctest.Wait()
+				if len(sleeper) == 0 {
+					t.Fatal("the receiver sleeps, although an event is queued")
+				}
+				check.NoError(t, <-sleeper)
+			})
+		})
+	}
+}
+
+// A receiver in a direct read does not count as a sleeper, but needs the wake-up too.
+func TestWakeUpIsPassedOnDuringADirectRead(t *testing.T) {
+	q := New(10, 100)
+	q.inRead.Store(&Source{conn: new(link.Conn)})
+	q.passWakeUp()
+	check.Equal(t, "wake-ups without an event", len(q.ready), 0)
+	q.Put(whispers(0, 1, 1))
+	q.passWakeUp()
+	check.Equal(t, "wake-ups with an event", len(q.ready), 1)
 }

@@ -3,8 +3,10 @@ package hosttest
 import (
 	"math/rand/v2"
 	"net"
+	"runtime"
 	"strconv"
 	"sync"
+	"syscall"
 	"testing"
 )
 
@@ -41,7 +43,14 @@ func lock(t testing.TB, port int) bool {
 	return true
 }
 
+// isFree binds addr, and releases it again.
 func isFree(addr string) bool {
+	// A program that another test starts would inherit these sockets, and keep addr bound until its exec.
+	// On some other systems, package net takes this lock itself.
+	if runtime.GOOS == "linux" {
+		syscall.ForkLock.RLock()
+		defer syscall.ForkLock.RUnlock()
+	}
 	tcp, err := net.Listen("tcp", addr)
 	if err != nil {
 		return false

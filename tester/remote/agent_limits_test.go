@@ -57,7 +57,7 @@ func claimed(t *testing.T) *agentRun {
 }
 
 func TestAnAgentRejectsSettingsOutsideAPlan(t *testing.T) {
-	run, port := claimed(t), freePort(t)
+	run, port := claimed(t), hosttest.FreePort(t)
 	for _, s := range []actor.Spec{
 		{BeaconPort: port, Peers: run.a.node.Endpoints()}, {BeaconPort: port, Listen: "127.0.0.1:0"}, {BeaconPort: port, Interface: "lo"}, {BeaconPort: -1},
 	} {

@@ -8,13 +8,14 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // A user's node is on the port of the plan and in its groups. It has the lowest ID, so it leads.
 func TestANodeOutsideThePlan(t *testing.T) {
 	t.Parallel()
-	port := freePort(t)
+	port := hosttest.FreePort(t)
 	startAgent(t, agentConfig("lab1", port))
 	p := fullPlan(t, `
 duration: 1s

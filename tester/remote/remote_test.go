@@ -58,14 +58,6 @@ func TestMain(m *testing.M) {
 	}
 }
 
-func freePort(t *testing.T) int {
-	t.Helper()
-	c, err := net.ListenPacket("udp4", ":0")
-	check.NoError(t, err)
-	defer func() { _ = c.Close() }()
-	return c.LocalAddr().(*net.UDPAddr).Port
-}
-
 func control(port int) zyre.Config {
 	return zyre.Config{Interface: "lo", BeaconPort: port, Interval: 200 * time.Millisecond}
 }
@@ -105,7 +97,7 @@ func startAgent(t *testing.T, cfg AgentConfig) {
 // fullPlan returns a plan with every kind of fault, on a mesh of its own.
 func fullPlan(t *testing.T, text string) *plan.Plan {
 	t.Helper()
-	p, err := plan.Parse([]byte(fmt.Sprintf("mesh: {port: %d, interval: 200ms}\n", freePort(t)) + text))
+	p, err := plan.Parse([]byte(fmt.Sprintf("mesh: {port: %d, interval: 200ms}\n", hosttest.FreePort(t)) + text))
 	check.NoError(t, err)
 	return p
 }
@@ -113,7 +105,7 @@ func fullPlan(t *testing.T, text string) *plan.Plan {
 func TestAPlanWithEverything(t *testing.T) {
 	long.Only(t)
 	t.Parallel()
-	port := freePort(t)
+	port := hosttest.FreePort(t)
 	startAgent(t, agentConfig("lab1", port))
 	startAgent(t, agentConfig("lab2", port))
 	p := fullPlan(t, `
@@ -189,7 +181,7 @@ expect: {discovery: 10s, detection: 5s, delivered: 50}
 func TestAnAgentDies(t *testing.T) {
 	long.Only(t)
 	t.Parallel()
-	port := freePort(t)
+	port := hosttest.FreePort(t)
 	startAgent(t, agentConfig("lab1", port))
 	self, err := os.Executable()
 	check.NoError(t, err)
@@ -235,7 +227,7 @@ faults: [{at: 2s, do: stop, nodes: "*@doomed", for: 100ms}]
 func TestImpossibleRunsFail(t *testing.T) {
 	long.Only(t)
 	t.Parallel()
-	port := freePort(t)
+	port := hosttest.FreePort(t)
 	var log hosttest.Buffer
 	cfg := agentConfig("lab1", port)
 	cfg.Logger = slog.New(slog.NewTextHandler(&log, nil))
@@ -282,7 +274,7 @@ func TestImpossibleRunsFail(t *testing.T) {
 // run at a time.
 func TestAnAgentRejectsInvalidRequests(t *testing.T) {
 	t.Parallel()
-	port := freePort(t)
+	port := hosttest.FreePort(t)
 	startAgent(t, agentConfig("lab1", port))
 	var handles []*agentHandle
 	for _, typed := range []string{token, " a  token"} {

@@ -88,7 +88,7 @@ func TestTheSpecifiedDoctor(t *testing.T) {
 			}
 			t.Errorf("%s: ann has sent\n%q, but the page has\n%q", kind, answers, frames[kind])
 		}
-		wantAnswer("view")
+		wantAnswer("peers")
 		addStation(lan, "original", zyre.Config{ID: zyre.ID{0xC0}, Listen: "5000"})
 		addStation(lan, "clone", zyre.Config{ID: zyre.ID{0xC0}, Listen: "5000"})
 		wantAnswer("duplicates")

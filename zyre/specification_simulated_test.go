@@ -95,6 +95,29 @@ func TestTheSpecifiedDoctor(t *testing.T) {
 	})
 }
 
+func TestANodeAnswersFourDoctorsAtATime(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		addStation(lan, "ann", zyre.Config{})
+		addDoctor := func(name string, wantAnswer bool) *station {
+			d := addStation(lan, name, zyre.Config{Headers: map[string]string{"X-DOCTOR": "zyre-peers/1"}})
+			time.Sleep(5 * time.Second)
+			isAnswered := slices.ContainsFunc(d.got(zyre.Whisper), func(ev zyre.Event) bool { return ev.Name == "ann" })
+			if isAnswered != wantAnswer {
+				t.Errorf("ann has answered the %s doctor: %v, want %v", name, isAnswered, wantAnswer)
+			}
+			return d
+		}
+		first := addDoctor("first", true)
+		addDoctor("second", true)
+		addDoctor("third", true)
+		addDoctor("fourth", true)
+		addDoctor("fifth", false)
+		first.host.Stop()
+		time.Sleep(5 * time.Second)
+		addDoctor("sixth", true)
+	})
+}
+
 // specifiedPeer plays Bob's part in the example of a session.
 type specifiedPeer struct {
 	t       *testing.T

@@ -33,6 +33,14 @@ func (gs groupMembers) remove(name string, p *peer) {
 	gs[name] = members
 }
 
+// selected returns the members of a group for which only returns true, or all if it is nil.
+func (gs groupMembers) selected(name string, only func(zre.ID) bool) []*peer {
+	if only == nil {
+		return gs[name]
+	}
+	return slices.DeleteFunc(slices.Clone(gs[name]), func(p *peer) bool { return !only(p.id) })
+}
+
 // checkGroup checks the length of a group name, which is one byte in JOIN, LEAVE and SHOUT.
 func checkGroup(name string) error {
 	if len(name) == 0 || len(name) > 255 {

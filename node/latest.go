@@ -71,18 +71,19 @@ func (e *Engine) shoutLatest(now mono.Time, c *ShoutLatest, fx *Effects) error {
 		return err
 	}
 	content := orEmptyFrame(c.Content)
+	members := e.members.selected(c.Group, c.Only)
 	size, err := e.cfg.checkContent(content)
 	if err == nil {
-		err = checkMembers(e.members[c.Group], len(content), size-headerAllowance)
+		err = checkMembers(members, len(content), size-headerAllowance)
 	}
 	if err != nil {
 		return err
 	}
-	noteExceededLimits(e.members[c.Group], len(content), size-headerAllowance, fx)
+	noteExceededLimits(members, len(content), size-headerAllowance, fx)
 	e.scratchMsg = zre.Msg{Kind: zre.KindShout, Group: c.Group, Content: content}
 	var held *zre.Msg // one copy serves all members
 	ready := e.scratchPeers[:0]
-	for _, p := range e.members[c.Group] {
+	for _, p := range members {
 		if p.heldShouts == nil && e.takeWindow(p, &e.scratchMsg) {
 			ready = append(ready, p)
 			continue

@@ -63,7 +63,7 @@ func (e *Engine) shout(now mono.Time, c *ShoutTo, fx *Effects) error {
 	if err != nil {
 		return err
 	}
-	members := e.members[c.Group]
+	members := e.members.selected(c.Group, c.Only)
 	bytes := size - headerAllowance
 	size += len(c.Group)
 	if c.Partial {

@@ -37,7 +37,8 @@ type dialHistory struct {
 // rememberedDial is an address from an earlier run: see remembered.go.
 type rememberedDial struct {
 	node.Target
-	hasEnded bool // the member has answered, or is not there
+	hasGreeted bool // a node at this address has begun a handshake
+	hasEnded   bool // the member has answered, or is not there
 }
 
 // started records a dial.
@@ -53,6 +54,17 @@ func (h *dialHistory) started(d *node.Dial, maxPeers int) {
 		to := node.Target{Endpoint: d.Endpoints[0], Key: d.Key}
 		if !slices.ContainsFunc(h.remembered, func(r rememberedDial) bool { return r.Target == to }) {
 			h.remembered = append(h.remembered, rememberedDial{Target: to})
+		}
+	}
+}
+
+// noteGreeting records that the other side of a dial has begun the handshake.
+func (n *Node) noteGreeting(eps []zre.Endpoint) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	for i := range n.mu.dialed.remembered {
+		if r := &n.mu.dialed.remembered[i]; slices.Contains(eps, r.Endpoint) {
+			r.hasGreeted = true
 		}
 	}
 }
@@ -242,7 +254,7 @@ func (n *Node) pendingRemembered(now mono.Time, v *meshView) (list []hooks.Pendi
 		isOnLink := slices.ContainsFunc(n.mu.links.inboxAddrs, func(p netip.Prefix) bool { return p.Contains(addr) })
 		isOffline := isOnLink && n.mu.counts.beacons > 0
 		if !r.hasEnded && !isOffline {
-			list = append(list, hooks.Pending{Key: r.Key, Address: r.Endpoint.Local(), Silence: time.Duration(now)})
+			list = append(list, hooks.Pending{Key: r.Key, Address: r.Endpoint.Local(), Silence: time.Duration(now), MayBeOffline: !r.hasGreeted})
 		}
 	}
 	return list
@@ -267,8 +279,8 @@ func (n *Node) pendingHubs() (list []hooks.Pending) {
 		return nil
 	}
 	for _, h := range n.gossip.relay.Hubs() {
-		if hasAnswered, refused := n.gossip.dials.result(h.Endpoint); !hasAnswered && !h.Own {
-			list = append(list, hooks.Pending{Kind: hooks.PendingHub, Address: h.Endpoint.Local(), HasRefused: refused})
+		if p, isPending := n.gossip.dials.pending(h.Endpoint); isPending && !h.Own {
+			list = append(list, p)
 		}
 	}
 	return list
@@ -284,7 +296,7 @@ func (n *Node) pendingSeeds() (list []hooks.Pending) {
 		// The SWIM library keeps only the text of an error.
 		mayBeLoss := s.Error == "" || strings.Contains(s.Error, "timeout") || strings.Contains(s.Error, syscall.EHOSTUNREACH.Error())
 		if !s.Answered {
-			list = append(list, hooks.Pending{Kind: hooks.PendingSeed, Address: s.Seed, HasRefused: !mayBeLoss})
+			list = append(list, hooks.Pending{Kind: hooks.PendingSeed, Address: s.Seed, HasRefused: !mayBeLoss, MayBeOffline: true})
 		}
 	}
 	return list

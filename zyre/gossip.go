@@ -13,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/gossip/relay"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/naming"
+	"github.com/zyremesh/go-zyre/internal/transport/dialtrace"
 	"github.com/zyremesh/go-zyre/internal/transport/netif"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/node"
@@ -97,7 +98,7 @@ func (t gossipTransport) Dial(ctx context.Context, eps []zre.Endpoint, cfg link.
 	ctx, cancel := context.WithTimeout(ctx, hubDialSteps*cfg.Limits.Handshake)
 	defer cancel()
 	began := time.Now()
-	conn, err := t.dial(ctx, eps, cfg)
+	conn, err := t.dial(dialtrace.WithGreeted(ctx, func() { t.dials.noteGreeting(eps[0]) }), eps, cfg)
 	t.dials.record(eps[0], conn, err, time.Since(began))
 	return conn, err
 }

@@ -4,6 +4,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -11,8 +12,9 @@ import (
 // hubDials records which gossip hubs have answered. A finished handshake does not show that, because the
 // list of nodes follows a round trip later. The zero value is empty and safe for concurrent use.
 type hubDials struct {
-	mu     sync.Mutex
-	latest map[zre.Endpoint]*hubDial
+	mu         sync.Mutex
+	latest     map[zre.Endpoint]*hubDial
+	hasGreeted map[zre.Endpoint]bool
 }
 
 // hubDial is the result of the latest dial of a hub, or of the one that the hub has answered.
@@ -49,10 +51,22 @@ func (h *hubDials) record(hub zre.Endpoint, conn *link.Conn, err error, took tim
 	h.latest[hub] = d
 }
 
-// result reports whether a hub has ever answered and, if not, whether it has refused the latest dial.
-func (h *hubDials) result(hub zre.Endpoint) (hasAnswered, hasRefused bool) {
+// noteGreeting records that a hub has begun a handshake.
+func (h *hubDials) noteGreeting(hub zre.Endpoint) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if h.hasGreeted == nil {
+		h.hasGreeted = map[zre.Endpoint]bool{}
+	}
+	h.hasGreeted[hub] = true
+}
+
+// pending describes a hub, and reports whether it has never answered.
+func (h *hubDials) pending(hub zre.Endpoint) (p hooks.Pending, isPending bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	d := h.latest[hub]
-	return d.hasAnswered(), d != nil && d.hasRefused
+	p = hooks.Pending{Kind: hooks.PendingHub, Address: hub.Local(), MayBeOffline: !h.hasGreeted[hub]}
+	p.HasRefused = d != nil && d.hasRefused
+	return p, !d.hasAnswered()
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/topic"
 )
 
@@ -39,7 +40,7 @@ func (n *Node) Publish(ctx context.Context, topic string, payload []byte) error 
 	if err != nil {
 		return err
 	}
-	return t.publish(ctx, topic, payload)
+	return t.publish(ctx, nil, topic, payload)
 }
 
 // PublishJSON is like [Node.Publish], with the JSON encoding of v as the payload. Subscribers read it
@@ -92,7 +93,7 @@ func (t *topicDriver) countSubscribers(name string) (nodes int, progress <-chan 
 	return route.Nodes, t.progress.Next(), nil
 }
 
-func (t *topicDriver) publish(ctx context.Context, name string, payload []byte) error {
+func (t *topicDriver) publish(ctx context.Context, to hooks.Selection, name string, payload []byte) error {
 	m := topic.Message{Topic: name, Payload: payload}
 	if m.Size() > t.n.limits.Message {
 		return t.errTooLarge(&m)
@@ -105,7 +106,7 @@ func (t *topicDriver) publish(ctx context.Context, name string, payload []byte) 
 				return err
 			}
 		}
-		next, err := t.tryPublish(&m, policy)
+		next, err := t.tryPublish(&m, to, policy)
 		if next.flush {
 			t.flushNow()
 		}
@@ -146,14 +147,17 @@ type afterPublish struct {
 	room  <-chan struct{} // if a receiver has no room: closed when another attempt is worthwhile
 }
 
-// tryPublish queues m for all receivers, unless one of them has no room.
-func (t *topicDriver) tryPublish(m *topic.Message, policy *access.Policy) (next afterPublish, err error) {
+// tryPublish queues m for the selected receivers, unless one of them has no room.
+func (t *topicDriver) tryPublish(m *topic.Message, to hooks.Selection, policy *access.Policy) (next afterPublish, err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.isClosed {
 		return next, ErrClosed
 	}
 	route, err := t.engine.Route(m.Topic)
+	if err == nil && to != nil {
+		route = route.Select(to, t.n.id)
+	}
 	switch {
 	case err != nil:
 	case m.Retained:

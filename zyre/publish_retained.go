@@ -46,7 +46,7 @@ func (t *topicDriver) publishRetained(name string, payload []byte) error {
 		}
 	}
 	m.Encode()
-	_, err := t.tryPublish(&m, policy)
+	_, err := t.tryPublish(&m, nil, policy)
 	return err
 }
 

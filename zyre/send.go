@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/internal/framing"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/leaves"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
@@ -123,11 +124,16 @@ func (n *Node) append(peer ID, frames [][]byte) bool {
 // The error matches ErrInvalidGroup, ErrTooLarge, ErrClosed, or ctx.Err(). It also
 // matches ErrSlowPeer if ctx was done while a queue was full.
 func (n *Node) Shout(ctx context.Context, group string, frames ...[]byte) error {
+	return n.shoutTo(ctx, nil, group, frames...)
+}
+
+// shoutTo implements hooks.Node.ShoutTo.
+func (n *Node) shoutTo(ctx context.Context, to hooks.Selection, group string, frames ...[]byte) error {
 	if n.mu.Reentered() {
 		return ErrInCallback
 	}
 	waited, err := n.retryWhileFull(ctx, ID{}, func() error {
-		n.mu.scratch.shout = node.ShoutTo{Group: group, Content: n.content(frames)}
+		n.mu.scratch.shout = node.ShoutTo{Group: group, Content: n.content(frames), Only: to}
 		err := n.request(&n.mu.scratch.shout)
 		if err == nil {
 			n.notifyShout(group)
@@ -179,13 +185,18 @@ func (n *Node) TryShout(group string, frames ...[]byte) (missed []ID, err error)
 // for that member would exceed Limits.QueueMsgs or Limits.QueueBytes; the other members
 // receive it.
 func (n *Node) ShoutLatest(group, key string, frames ...[]byte) error {
+	return n.shoutLatestTo(nil, group, key, frames...)
+}
+
+// shoutLatestTo implements hooks.Node.ShoutLatestTo.
+func (n *Node) shoutLatestTo(to hooks.Selection, group, key string, frames ...[]byte) error {
 	if n.mu.Reentered() {
 		return ErrInCallback
 	}
 	n.mu.Lock()
 	defer n.unlock()
 	defer n.release()
-	n.mu.scratch.latest = node.ShoutLatest{Group: group, Key: key, Content: n.content(frames)}
+	n.mu.scratch.latest = node.ShoutLatest{Group: group, Key: key, Content: n.content(frames), Only: to}
 	err := n.request(&n.mu.scratch.latest)
 	if err == nil || errors.Is(err, ErrSlowPeer) {
 		n.notifyShout(group)

@@ -91,7 +91,7 @@ func (n *Node) topicDriver() (*topicDriver, error) {
 	n.mu.Lock()
 	n.mu.topics = topicHooks{
 		overtakes: t.overtakes, addLost: t.addLost, count: t.count, withdraw: t.withdraw,
-		startEpoch: t.startEpoch, holds: t.holds, abandon: t.abandon, pending: t.pending,
+		startEpoch: t.startEpoch, holds: t.holds, abandon: t.abandon, pending: t.pending, publish: t.publish,
 	}
 	n.mu.Unlock()
 	// The observer comes first, so that the engine learns of the exit of every peer that it hears from.

@@ -1,6 +1,8 @@
 package zyre
 
 import (
+	"context"
+
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/node"
@@ -17,6 +19,8 @@ type topicHooks struct {
 	count     func() topicCounts
 	withdraw  func(topic string)                  // must be called without Node.mu
 	pending   func(now mono.Time) []hooks.Pending // the members that owe their filters
+
+	publish func(ctx context.Context, to hooks.Selection, topic string, payload []byte) error // must be called without Node.mu
 
 	// For Flush. holds reports whether a subscriber's outbox has a publication that f waits for.
 	// If not, it has added the subscribers that have stopped reading to f.losses.
@@ -57,6 +61,17 @@ func (n *Node) withdraw(topic string) {
 	if withdraw != nil {
 		withdraw(topic)
 	}
+}
+
+// publishTo implements hooks.Node.PublishTo.
+func (n *Node) publishTo(ctx context.Context, to hooks.Selection, topic string, payload []byte) error {
+	n.mu.Lock()
+	publish := n.mu.topics.publish
+	n.mu.Unlock()
+	if publish == nil {
+		panic("invariant: PublishTo follows another use of topics")
+	}
+	return publish(ctx, to, topic, payload)
 }
 
 // counts returns the counters, which are zero if the node has not used topics.

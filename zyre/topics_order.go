@@ -3,6 +3,7 @@ package zyre
 import (
 	"slices"
 
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/node"
 )
 
@@ -42,7 +43,7 @@ func (t *topicDriver) overtakes(c node.Command) (mustWait bool) {
 		}
 		for _, info := range t.n.mu.engine.PeersByGroup(c.Group) {
 			member := info.ID
-			isOwed := slices.Contains(o.owed, member)
+			isOwed := slices.Contains(o.owed, member) && hooks.Selection(c.Only).Has(member)
 			if isOwed && !slices.Contains(o.delaysShout, member) {
 				o.delaysShout = append(o.delaysShout, member) // so that it is disconnected if it stays stuck
 			}

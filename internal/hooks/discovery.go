@@ -42,6 +42,7 @@ type Pending struct {
 	Groups   []string
 
 	IsConfigured bool          // the address is in Config.Peers
+	MayBeOffline bool          // it is a hub, seed or remembered address from which nothing has arrived
 	HasRefused   bool          // waiting for it is pointless
 	Silence      time.Duration // how long it has owed an answer
 }

@@ -57,7 +57,19 @@ type Node struct {
 	// Withdraw stops retaining the value of a topic. Unlike a clear, it sends nothing to the subscribers
 	// that already have the value.
 	Withdraw func(topic string)
+	// ShoutTo, ShoutLatestTo and PublishTo are like the methods of the node, but reach only the selected
+	// receivers. PublishTo requires that the node has used topics before, so that other programs do not link them.
+	ShoutTo       func(ctx context.Context, to Selection, group string, frames ...[]byte) error
+	ShoutLatestTo func(to Selection, group, key string, frames ...[]byte) error
+	PublishTo     func(ctx context.Context, to Selection, topic string, payload []byte) error
 }
+
+// A Selection restricts a message to the nodes for which it returns true. A nil Selection selects all. The node
+// calls it while it holds its lock.
+type Selection func(zre.ID) bool
+
+// Has reports whether a node is selected.
+func (s Selection) Has(id zre.ID) bool { return s == nil || s(id) }
 
 // Recipients are the peers that a program addresses, as opposed to those with which its node only
 // exchanges rosters or topic filters. The node calls the methods while it holds its lock.

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+
+	"github.com/zyremesh/go-zyre/zre"
 )
 
 const (
@@ -72,6 +74,16 @@ func (e *Engine) localRoute(topic string) (*Route, error) {
 		r.serials = append(r.serials, u.serial)
 	}
 	return r, nil
+}
+
+// Select returns the part of an outgoing route that leads to the selected nodes. self is this node.
+func (r *Route) Select(isSelected func(zre.ID) bool, self zre.ID) *Route {
+	part := &Route{Topic: r.Topic}
+	if isSelected(self) {
+		part.Local = r.Local
+	}
+	part.peers = slices.DeleteFunc(slices.Clone(r.peers), func(p *peer) bool { return !isSelected(p.id) })
+	return part
 }
 
 // within returns the part of an incoming route that a label other than Pub addresses.

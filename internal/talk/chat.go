@@ -74,7 +74,8 @@ type Options struct {
 type Chat struct {
 	node        *zyre.Node
 	mesh        *service.Mesh
-	state       *state // nil if nothing is stored
+	roomSender  RoomSender // nil unless SendThrough was called
+	state       *state     // nil if nothing is stored
 	files       *attachments.Store
 	signer      ed25519.PrivateKey // nil without a persistent identity or Options.AlwaysSign
 	mode        History

@@ -69,8 +69,8 @@ func (s *Seat) Delete(ctx context.Context, ids ...string) error {
 	ctx, stop := context.WithTimeout(ctx, sendTimeout)
 	defer stop()
 	for _, deletion := range forRooms {
-		c.addressRoom(deletion.Room)
-		_ = c.pushRecord(ctx, &deletion.Record) // a chat that misses it fetches it later
+		c.addressRoom(deletion.Room, nil)
+		_ = c.pushRecord(ctx, &deletion.Record, nil) // a chat that misses it fetches it later
 	}
 	if saveErr != nil { // the host has a notice with the cause, whose paths guests must not see
 		return ErrNotErased

@@ -3,6 +3,7 @@ package talk
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -150,6 +151,17 @@ func (s *Seat) Find(name string) ([]Person, error) {
 		return nil, fmt.Errorf("no user is named %q; no peer is here", name)
 	}
 	return nil, fmt.Errorf("no online or offline user is named %q", name)
+}
+
+// Presence reports whether a name matches this seat or anybody whom it knows, and whether they are online. An
+// ambiguous name counts as both, because waiting would not resolve it.
+func (s *Seat) Presence(name string) (isKnown, isOnline bool) {
+	found, err := s.Find(name)
+	if err == nil {
+		return true, found[0].Here
+	}
+	isDecided := model.Fold(name) == model.Fold(s.Self().Name) || errors.As(err, new(ambiguousError))
+	return isDecided, isDecided
 }
 
 // findID is Find for an ID, which is never a name, because anyone could choose it as theirs.

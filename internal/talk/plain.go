@@ -162,7 +162,7 @@ func (c *Chat) commitDrafts(ctx context.Context, at time.Time) int {
 	ctx, cancel := context.WithTimeout(ctx, sendTimeout)
 	defer cancel()
 	for _, r := range written {
-		_ = c.pushRecord(ctx, &r) // a chat that misses it fetches it later
+		_ = c.pushRecord(ctx, &r, nil) // a chat that misses it fetches it later
 	}
 	return left
 }

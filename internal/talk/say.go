@@ -52,13 +52,15 @@ func (c *Chat) SayRaw(ctx context.Context, room, text string) (raw bool, err err
 	if len(c.node.PeersByGroup(room)) == 0 {
 		return true, ErrAlone
 	}
-	c.addressRoom(room)
-	return true, c.node.Shout(ctx, room, []byte(text))
+	return true, c.sender().Send(ctx, room, len(text), func(ctx context.Context, to Selection) error {
+		c.addressRoom(room, to)
+		return c.sender().Shout(ctx, to, room, []byte(text))
+	})
 }
 
-// addressRoom reports the members of a room to Options.OnSend.
-func (c *Chat) addressRoom(room string) {
-	for _, p := range c.node.PeersByGroup(room) {
+// addressRoom reports the selected members of a room to Options.OnSend.
+func (c *Chat) addressRoom(room string, to Selection) {
+	for _, p := range c.membersOf(room, to) {
 		c.onSend(p.ID, c.isChat(p.Headers))
 	}
 }
@@ -73,24 +75,46 @@ func (s *Seat) say(ctx context.Context, r record) (*entry, error) {
 	if !s.ReachesPrograms() {
 		c.noticeWithheld(r.Room)
 	}
-	members := c.node.PeersByGroup(e.Room)
-	if err := c.shoutPlainCopy(ctx, e); err != nil {
-		return nil, err
-	}
+	var added *entry // set by the first call of the function; further calls are for late members
+	err = c.sender().Send(ctx, e.Room, entrySize+len(r.Text), func(ctx context.Context, to Selection) error {
+		if added != nil && c.isDeleted(e) {
+			return nil
+		}
+		members := c.membersOf(e.Room, to)
+		if err := c.shoutPlainCopy(ctx, e, to); err != nil {
+			return err
+		}
+		if added == nil {
+			c.addOwn(e)
+			added = e
+		}
+		err := c.pushRecord(ctx, &e.Record, to)
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.noteSent(e, members)
+		return err
+	})
+	return added, err
+}
+
+// isDeleted reports whether a room message has been deleted.
+func (c *Chat) isDeleted(e *entry) bool {
 	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.room(e.Room).DeletionOf(&e.Record) != nil
+}
+
+// addOwn stores and emits a local seat's room message.
+func (c *Chat) addOwn(e *entry) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
 	if c.room(e.Room).Get(e.ID) == nil {
 		c.addEntry(e)
 	}
-	if r.File != (File{}) {
+	if e.File != (File{}) {
 		c.addOffer(e.Record)
 	}
 	c.emitMessage(Said, e)
-	c.mu.Unlock()
-	err = c.pushRecord(ctx, &e.Record)
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.noteSent(e, members)
-	return e, err
 }
 
 // hasPlainCopy reports whether a local seat's room message is also shouted, for programs.
@@ -101,12 +125,12 @@ func (c *Chat) hasPlainCopy(e *entry) bool {
 }
 
 // shoutPlainCopy begins to send a room message, which pushRecord completes.
-func (c *Chat) shoutPlainCopy(ctx context.Context, e *entry) error {
-	c.addressRoom(e.Room)
+func (c *Chat) shoutPlainCopy(ctx context.Context, e *entry, to Selection) error {
+	c.addressRoom(e.Room, to)
 	if !c.hasPlainCopy(e) {
 		return nil
 	}
-	return c.node.Shout(ctx, e.Room, plainText(&e.Record))
+	return c.sender().Shout(ctx, to, e.Room, plainText(&e.Record))
 }
 
 // compose fills in the author, times and signature of a record, and returns its entry.
@@ -168,12 +192,12 @@ func (c *Chat) checkJoined(room string) error {
 	return nil
 }
 
-// pushRecord sends a record to the chats in its room. It is not an error if a chat has announced a limit
-// that the record exceeds, because that chat could otherwise cut every batch short for the whole room.
-func (c *Chat) pushRecord(ctx context.Context, r *record) error {
+// pushRecord sends a record to the selected chats in its room. It is not an error if a chat has announced a
+// limit that the record exceeds, because that chat could otherwise cut every batch short for the whole room.
+func (c *Chat) pushRecord(ctx context.Context, r *record, to Selection) error {
 	frames := packet{Record: r}.frames()
 	var errs []error
-	for _, p := range c.node.PeersByGroup(r.Room) {
+	for _, p := range c.membersOf(r.Room, to) {
 		isUnsupported := r.IsDeletion() && !hasFlag(p.Headers, flagDelete)
 		if !c.isChat(p.Headers) || isUnsupported {
 			continue

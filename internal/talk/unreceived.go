@@ -213,10 +213,10 @@ func (c *Chat) sendAgain(ctx context.Context, e *entry) error {
 	ctx, cancel := context.WithTimeout(ctx, sendTimeout)
 	defer cancel()
 	members := c.node.PeersByGroup(e.Room)
-	if err := c.shoutPlainCopy(ctx, e); err != nil {
+	if err := c.shoutPlainCopy(ctx, e, nil); err != nil {
 		return err
 	}
-	if err := c.pushRecord(ctx, &e.Record); err != nil {
+	if err := c.pushRecord(ctx, &e.Record, nil); err != nil {
 		return err
 	}
 	c.mu.Lock()

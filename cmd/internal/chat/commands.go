@@ -61,9 +61,10 @@ func (c *Session) runCommand(ctx context.Context, line string) bool {
 	case "/help", "/h", "/?":
 		c.display.List(strings.Split(chatHelp, "\n"))
 	case "/w", "/whisper", "/msg":
-		c.whisper(ctx, rest)
+		c.withPeople(ctx, firstName(rest), func() { c.whisper(ctx, rest) })
 	case "/with":
-		c.with(ctx, rest)
+		names, _, _ := cutNames(rest)
+		c.withPeople(ctx, names, func() { c.with(ctx, rest) })
 	case "/note":
 		c.noteToSelf(ctx, rest)
 	case "/notefile":
@@ -81,19 +82,19 @@ func (c *Session) runCommand(ctx context.Context, line string) bool {
 	case "/leave":
 		c.leave(rest)
 	case "/peers", "/who":
-		c.peers()
+		c.afterDiscovery(ctx, c.peers)
 	case "/nick":
 		c.nick(rest)
 	case "/search":
-		c.search(rest)
+		c.afterDiscovery(ctx, func() { c.search(rest) })
 	case "/file":
 		c.file(ctx, rest)
 	case "/send":
-		c.send(ctx, rest)
+		c.withPeople(ctx, firstName(rest), func() { c.send(ctx, rest) })
 	case "/get":
-		c.get(ctx, rest)
+		c.afterDiscovery(ctx, func() { c.get(ctx, rest) })
 	case "/files":
-		c.listFiles(rest)
+		c.afterDiscovery(ctx, func() { c.listFiles(rest) })
 	case "/link":
 		c.link(rest)
 	case "/kick":

@@ -33,6 +33,17 @@ func (c *Session) finish(ctx context.Context) error {
 		c.awaitLastWhispers(ctx)
 		return nil
 	}
+	lateErr := c.serveLate(ctx)
+	if ctx.Err() != nil && c.jobs == 0 { // A signal may have ended only the wait for nodes that are not there.
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(context.WithoutCancel(ctx), quitTimeout)
+		defer cancel()
+	}
+	return errors.Join(lateErr, c.awaitDelivery(ctx))
+}
+
+// awaitDelivery waits until a script's messages and files have been delivered, and its history has arrived.
+func (c *Session) awaitDelivery(ctx context.Context) error {
 	waiting := 0
 	c.inBackground(func() error {
 		c.talk.AwaitMembers(ctx, min(c.opt.Wait, talk.MemberTimeout))

@@ -29,6 +29,9 @@ func (c *Session) say(ctx context.Context, text string) {
 	c.beforeNextLine(func() (err error) {
 		if c.isPiped {
 			isRaw, err = c.talk.SayRaw(ctx, room, text)
+			if errors.Is(err, talk.ErrAlone) && c.awaitLateMember(ctx, room) {
+				isRaw, err = c.talk.SayRaw(ctx, room, text)
+			}
 			return err
 		}
 		ctx, cancel := context.WithTimeout(ctx, sendTimeout)
@@ -68,6 +71,9 @@ func (c *Session) whisper(ctx context.Context, rest string) {
 	}
 	whisperTo := func(p talk.Person) error {
 		if c.isPiped {
+			if err := c.fanout.CatchUp(ctx, p.Node); err != nil {
+				return err
+			}
 			_, err := c.talk.WhisperRaw(ctx, p.Who, text)
 			return err
 		}

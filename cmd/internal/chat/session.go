@@ -13,9 +13,8 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/chat/ui"
 	"github.com/zyremesh/go-zyre/cmd/internal/chat/web"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/fanout"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
-	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
-	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/disk/jsonfile"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/talk"
@@ -40,6 +39,7 @@ type Session struct {
 	controls       *controls
 	restart        *restart // not nil once the window has set a passphrase
 	files          *transfers
+	fanout         *fanout.Fanout                              // serves the members that connect after a script has begun
 	levels         atomic.Pointer[map[string]talk.NotifyLevel] // by room; replaced, never changed
 	notifier       *Notifier
 	usesDesktop    bool      // messages cause desktop notifications
@@ -52,6 +52,7 @@ type Session struct {
 	downloads       []*download
 	saved           map[string]bool // by message ID: /get has downloaded its file
 	undelivered     map[string]bool // by message ID: whispers of this run that are still waiting
+	named           namedPeople
 	lastBell        time.Time
 	warnedAlone     bool // the user was told that the current room is empty
 	explainedMark   bool // the user was told what ui.PassedOnMark means
@@ -80,6 +81,7 @@ func NewSession(core *talk.Chat, in *input, opt Options) *Session {
 		style:          ui.NewStyle(screen.Palette(), core.Host()),
 		out:            console.NewPrinter(opt.Stdout, opt.JSON),
 		files:          newTransfers(core, opt),
+		fanout:         fanout.New(core.Node(), opt.Stderr),
 		notifier:       NewNotifier(),
 		usesDesktop:    opt.Background,
 		isPiped:        ui.IsPiped(screen),
@@ -87,12 +89,14 @@ func NewSession(core *talk.Chat, in *input, opt Options) *Session {
 		announced:      map[zyre.ID]*announcedPeer{},
 		saved:          map[string]bool{},
 		undelivered:    map[string]bool{},
+		named:          namedPeople{offline: map[string]bool{}},
 		calls:          make(chan func()),
 		ended:          make(chan struct{}),
 	}
 	if rooms := core.Rooms(); len(rooms) > 0 {
 		c.room = rooms[0]
 	}
+	core.SendThrough(roomSender{c.node, c.fanout})
 	c.out.TrackKeys(c.node)
 	c.display = ui.NewDisplay(screen, c.style, c.out, opt.Stderr)
 	if opt.Open && opt.HasNoInput && !opt.JSON {
@@ -120,7 +124,7 @@ func (c *Session) Run(ctx context.Context) error {
 	// Stopping takes seconds if a peer does not answer. A signal that ends the process meanwhile must find the
 	// terminal restored, and Ctrl-C must be a signal again.
 	c.closeScreen()
-	return errors.Join(err, c.stopServices(ctx))
+	return errors.Join(err, c.fanout.Stop(), c.stopServices(ctx))
 }
 
 // closeScreen restores the terminal. Later events are printed as plain lines.
@@ -327,26 +331,6 @@ func (c *Session) beforeNextLine(job func() error, done func(error)) {
 		c.busy = false
 		done(err)
 	})
-}
-
-// awaitListeners delays input until the newest roster has arrived. Piped input also waits for the first
-// member of the room, for other peers that may follow, and for their history. An interactive user can see
-// who is online, and need not wait.
-func (c *Session) awaitListeners(ctx context.Context, room string) error {
-	c.opt.AwaitRoster(ctx, c.node)
-	if !c.isPiped {
-		return ctx.Err()
-	}
-	isHere := func() bool { return len(c.node.PeersByGroup(room)) > 0 }
-	w := lookup.Wait{Node: c.node, Time: c.opt.Wait, Scope: lookup.All, Audience: lookup.InGroup(room), IsHere: isHere}
-	err := errors.Join(w.Run(ctx), ctx.Err())
-	if err == nil {
-		lookup.Warn(c.opt.Stderr, lookup.UnreachableMembers(c.node, room))
-	}
-	for limit := time.Now().Add(c.opt.Wait); err == nil && c.talk.IsFetchingHistory() && time.Now().Before(limit); {
-		err = clock.Sleep(ctx, pollInterval)
-	}
-	return err
 }
 
 // stopServices stops everything except the node and the receiving of messages.

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"testing"
@@ -32,7 +33,10 @@ func TestTheWaitAdaptsToLatency(t *testing.T) {
 						return err
 					}
 					began := time.Now()
-					_, members, err := lookup.AwaitMembers(ctx, node, console.NewPrinter(io.Discard, false), "G", 2*time.Second)
+					w := lookup.Wait{Node: node, Time: 2 * time.Second}
+					_, err = w.AwaitMembers(ctx, console.NewPrinter(io.Discard, false), "G")
+					err = errors.Join(err, w.Run(ctx))
+					members := node.PeersByGroup("G")
 					if took := time.Since(began); len(members) != tt.members || took > tt.within {
 						t.Errorf("%d members after %v: %v", len(members), took, err)
 					}

@@ -25,7 +25,7 @@ type Printer struct {
 
 // NewPrinter returns a printer of text, or of JSON objects.
 func NewPrinter(w io.Writer, asJSON bool) *Printer {
-	return &Printer{W: &sharedBuffer{w: w, columns: columnsOf(w), terminal: isAnyTerminal(w)}, JSON: asJSON, Now: time.Now}
+	return &Printer{W: &sharedBuffer{w: w, columns: columnsOf(w), terminal: IsAnyTerminal(w)}, JSON: asJSON, Now: time.Now}
 }
 
 // bufferSize is the amount of output at which a Printer flushes itself.

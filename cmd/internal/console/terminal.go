@@ -21,11 +21,11 @@ func FileOf(w io.Writer) *os.File {
 
 // IsTerminal reports whether w is a terminal that supports ANSI escape codes.
 func IsTerminal(w io.Writer) bool {
-	return isAnyTerminal(w) && os.Getenv("TERM") != "dumb" && enableEscapes(FileOf(w))
+	return IsAnyTerminal(w) && os.Getenv("TERM") != "dumb" && enableEscapes(FileOf(w))
 }
 
-// isAnyTerminal reports whether w is a terminal, regardless of its capabilities.
-func isAnyTerminal(w io.Writer) bool {
+// IsAnyTerminal reports whether w is a terminal, regardless of its capabilities.
+func IsAnyTerminal(w io.Writer) bool {
 	f := FileOf(w)
 	return f != nil && term.IsTerminal(int(f.Fd()))
 }

@@ -3,9 +3,15 @@ package farm
 import (
 	"cmp"
 	"context"
-	"iter"
+	"errors"
 	"slices"
+	"sync"
+	"time"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/fanout"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -39,29 +45,62 @@ type callAnswer struct {
 	Peer zyre.Peer
 	Body []byte
 	Err  error
+	Took time.Duration
 }
 
-// GatherAll calls all instances concurrently. The sequence yields their answers in order of arrival.
-// It first warns of the expected devices that it will not call.
-func (r *callRequest) GatherAll(ctx context.Context, opts []service.CallOption) (iter.Seq[callAnswer], error) {
-	peers, refusal := r.instances(r.Body)
-	if len(peers) == 0 {
-		return nil, cmp.Or(refusal, service.ErrNoInstance)
-	}
-	r.warnOfUnreached(peers)
-	answers := make(chan callAnswer, len(peers))
-	for _, peer := range peers {
-		go func() {
-			a := callAnswer{Peer: peer}
-			a.Body, a.Err = r.Gather(ctx, append(slices.Clone(opts), service.To(peer.ID), service.NoWait()))
-			answers <- a
-		}()
-	}
-	return func(yield func(callAnswer) bool) {
-		for range peers {
-			if !yield(<-answers) {
-				return
-			}
+// GatherAll calls all instances concurrently, and late ones as they connect. It must follow AwaitInstances.
+// timeout, if positive, limits each call. show receives one answer at a time, and can cancel the other calls
+// by returning an error. GatherAll warns of the expected devices that it has not called.
+func (r *callRequest) GatherAll(ctx context.Context, opts []service.CallOption, timeout time.Duration, show func(callAnswer) error) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	var (
+		calls   sync.WaitGroup
+		showing sync.Mutex // guards showErr
+		showErr error
+		mu      sync.Mutex // guards called
+		called  []zyre.Peer
+	)
+	call := func(peer zyre.Peer) {
+		answer := r.gatherFrom(ctx, peer, opts, timeout)
+		showing.Lock()
+		defer showing.Unlock()
+		if err := show(answer); err != nil {
+			showErr = err
+			cancel()
 		}
-	}, nil
+	}
+	node := r.Mesh.Node()
+	instances := fanout.Audience{Find: func() []zyre.Peer {
+		peers, _ := r.instances(r.Body)
+		return peers
+	}}
+	all := fanout.New(node, r.Stderr)
+	all.Expect(r.rest, func() string { return lookup.UnreachableServers(node, r.baseName()) })
+	err := all.Send(ctx, instances, len(r.Body), func(_ context.Context, to hooks.Selection) error {
+		mu.Lock()
+		defer mu.Unlock()
+		for _, peer := range instances.Among(to) {
+			called = append(called, peer)
+			calls.Go(func() { call(peer) })
+		}
+		return nil
+	})
+	err = errors.Join(err, all.Finish(ctx))
+	if len(called) == 0 {
+		_, refusal := r.instances(r.Body)
+		return cmp.Or(refusal, service.ErrNoInstance)
+	}
+	r.warnOfUnreached(called)
+	calls.Wait()
+	return cmp.Or(showErr, err)
+}
+
+// gatherFrom calls one instance.
+func (r *callRequest) gatherFrom(ctx context.Context, peer zyre.Peer, opts []service.CallOption, timeout time.Duration) callAnswer {
+	ctx, cancel := lifecycle.WithOptionalTimeout(ctx, timeout)
+	defer cancel()
+	began := time.Now()
+	body, err := r.Gather(ctx, append(slices.Clone(opts), service.To(peer.ID), service.NoWait()))
+	return callAnswer{Peer: peer, Body: body, Err: err, Took: time.Since(began)}
 }

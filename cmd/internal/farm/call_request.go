@@ -27,6 +27,8 @@ type callRequest struct {
 	Idempotent bool          // the call may be retried on another instance
 	Wait       time.Duration // how long to wait for an instance to be discovered
 	Stderr     io.Writer     // receives the warnings of GatherAll
+
+	rest *lookup.Wait // with All, the wait for late instances
 }
 
 // baseName returns the name of the service without an endpoint.
@@ -82,16 +84,18 @@ func (r *callRequest) Candidates() []zyre.Peer {
 }
 
 // AwaitInstances waits for the first instance that is allowed to serve the request. If All is set,
-// it then waits for the others.
+// it then listens briefly for others.
 func (r *callRequest) AwaitInstances(ctx context.Context, out *console.Printer) error {
 	isServed := func() bool {
 		peers, _ := r.instances(r.Body)
 		return len(peers) > 0
 	}
-	w := lookup.Wait{Node: r.Mesh.Node(), Time: r.Wait, Scope: lookup.One, Audience: lookup.InGroup(r.group()), IsHere: isServed}
+	w := &lookup.Wait{Node: r.Mesh.Node(), Time: r.Wait, Scope: lookup.One, Audience: lookup.InGroup(r.group()), IsHere: isServed}
 	var err error
 	if r.All {
 		w.Scope = lookup.All
+		w.Stderr = r.Stderr
+		r.rest = w
 		err = w.RunAndPrint(ctx, out)
 	} else {
 		err = w.Run(ctx)

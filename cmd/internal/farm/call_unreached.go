@@ -14,10 +14,9 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// warnOfUnreached writes warnings about the nodes and members that a call to these instances misses.
+// warnOfUnreached writes warnings about the members that a call to these instances misses.
 func (r *callRequest) warnOfUnreached(instances []zyre.Peer) {
 	node := r.Mesh.Node()
-	lookup.Warn(r.Stderr, lookup.UnreachableServers(node, r.baseName()))
 	offline, idle := r.unreachedMembers(instances)
 	if len(offline) > 0 {
 		lookup.Warn(r.Stderr, "not called, because they are not connected: "+console.Escape(strings.Join(offline, ", "))+lookup.LeafHint(node))

@@ -2,10 +2,12 @@ package farm
 
 import (
 	"context"
+	"io"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
@@ -37,10 +39,9 @@ func TestACallToAllNamesTheDevicesThatItMisses(t *testing.T) {
 			time.Sleep(5 * time.Second)
 			var stderr strings.Builder
 			req := callRequest{Mesh: hosts["office"].Mesh, Service: "led", All: true, Stderr: &stderr}
-			for answer := range check.Must(req.GatherAll(t.Context(), nil)) {
-				if answer.Err != nil {
-					t.Error(answer.Err)
-				}
+			check.Must(req.Prepare(t.Context(), console.NewPrinter(io.Discard, false)))
+			if err := req.GatherAll(t.Context(), nil, 0, func(a callAnswer) error { return a.Err }); err != nil {
+				t.Error(err)
 			}
 			if stderr.String() != c.want {
 				t.Errorf("%s: got %q, want %q", name, &stderr, c.want)

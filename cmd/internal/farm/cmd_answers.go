@@ -1,6 +1,7 @@
 package farm
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"strings"
@@ -14,14 +15,9 @@ import (
 )
 
 // callAll calls all instances of a service concurrently, and prints their answers as they arrive.
-func callAll(ctx context.Context, req *callRequest, out *console.Printer, opts []service.CallOption) error {
-	began := time.Now()
-	answers, err := req.GatherAll(ctx, opts)
-	if err != nil {
-		return err
-	}
+func callAll(ctx context.Context, req *callRequest, out *console.Printer, opts []service.CallOption, timeout time.Duration) error {
 	var failed error
-	for r := range answers {
+	err := req.GatherAll(ctx, opts, timeout, func(r callAnswer) error {
 		who := console.NameWithID(r.Peer.Name, r.Peer.ID)
 		if r.Err == nil || len(r.Body) > 0 {
 			out.Linef("%s: %s", who, console.Escape(strings.TrimSuffix(string(r.Body), "\n")))
@@ -30,12 +26,10 @@ func callAll(ctx context.Context, req *callRequest, out *console.Printer, opts [
 			out.Linef("%s: %s", who, console.Escape(r.Err.Error()))
 			failed = errors.New("not all nodes answered successfully")
 		}
-		out.Object(answerOf(r.Peer.ID, r.Peer.Name, r.Body, r.Err, time.Since(began)))
-		if err := out.Flush(); err != nil {
-			return err
-		}
-	}
-	return failed
+		out.Object(answerOf(r.Peer.ID, r.Peer.Name, r.Body, r.Err, r.Took))
+		return out.Flush()
+	})
+	return cmp.Or(err, failed)
 }
 
 // answer is an answer as --json prints it.

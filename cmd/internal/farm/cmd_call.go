@@ -39,8 +39,9 @@ If all nodes are busy, the call waits. Once a node has started the call, it is
 retried on another node only with --idempotent. Output that was already printed
 is not repeated; if the second node's output differs from it, the call fails.
 
-After the first node, --all waits up to 10 seconds for others that are still
-connecting, and names those that do not answer in a warning.
+--all calls the connected nodes first. It then waits up to 10 seconds for others
+that are still connecting, calls them too, and names those that do not answer in
+a warning. --timeout applies to each call.
 
 --each runs one job for each line of standard input, spread over all workers. It
 prints each job as it finishes, or each line immediately with --live, and lists
@@ -142,13 +143,13 @@ func (f *callFlags) call(ctx context.Context, req *callRequest, out *console.Pri
 	if err != nil {
 		return err
 	}
-	ctx, cancel := lifecycle.WithOptionalTimeout(ctx, f.timeout)
-	defer cancel()
 	stop := lifecycle.DropEvents(m.Node())
 	defer stop()
 	if f.all {
-		return callAll(ctx, req, out, opts)
+		return callAll(ctx, req, out, opts, f.timeout)
 	}
+	ctx, cancel := lifecycle.WithOptionalTimeout(ctx, f.timeout)
+	defer cancel()
 	var by zyre.ID
 	opts = append(opts, service.AnsweredBy(&by))
 	if !out.JSON {

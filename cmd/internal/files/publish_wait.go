@@ -12,6 +12,9 @@ import (
 // newWait returns the wait for the receivers.
 func (p *publishJob) newWait(node *zyre.Node, c *content.Content, s *publicationState) *lookup.Wait {
 	w := &lookup.Wait{Node: node, Time: p.Wait, Scope: lookup.All, Audience: p.receivers(node)}
+	if !p.Stay {
+		w.Stderr = p.Stderr
+	}
 	w.IsHere = func() bool { return s.mostClients > 0 || s.sent(&s.last) || c.Stats().Clients > 0 }
 	w.Unready = func() []hooks.Pending { return p.absentReceivers(node) }
 	if p.expectsDevices() {

@@ -78,11 +78,14 @@ func (d *Delivery) SendTo(peer zyre.Peer, whisper func() error) error {
 	return whisper()
 }
 
-// Shout is like zyre.Node.Shout, and records the members of the group.
-func (d *Delivery) Shout(ctx context.Context, group string, content []byte) error {
-	d.markSent(d.node.PeersByGroup(group), +1)
-	err := d.node.Shout(ctx, group, content)
-	d.markSent(d.node.PeersByGroup(group), -1) // A peer may have joined while Shout was blocked.
+// Shout is like hooks.Node.ShoutTo, and records the selected members of the group.
+func (d *Delivery) Shout(ctx context.Context, to hooks.Selection, group string, content []byte) error {
+	members := func() []zyre.Peer {
+		return slices.DeleteFunc(d.node.PeersByGroup(group), func(p zyre.Peer) bool { return !to.Has(p.ID) })
+	}
+	d.markSent(members(), +1)
+	err := hooks.Of(d.node).ShoutTo(ctx, to, group, content)
+	d.markSent(members(), -1) // A peer may have joined while Shout was blocked.
 	return err
 }
 

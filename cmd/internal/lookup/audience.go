@@ -90,6 +90,23 @@ func Called(node *zyre.Node, who string) Audience {
 	}
 }
 
+// Certain returns the part of an audience that is known to belong to it.
+func Certain(a Audience) Audience {
+	return func(p *hooks.Pending) Match { return matchIf(a.of(p) == Yes) }
+}
+
+// WithoutSilent returns an audience that, once node has a peer, omits the unidentified nodes whose silence a
+// slow link would not explain.
+func WithoutSilent(node *zyre.Node, a Audience) Audience {
+	return func(p *hooks.Pending) Match {
+		isSilent := !p.HasHello && (p.MayBeOffline || p.Silence >= slowPlainDial)
+		if isSilent && node.Stats().Peers > 0 {
+			return No
+		}
+		return a.of(p)
+	}
+}
+
 // ScopeOf returns the scope of a command that addresses all nodes that who refers to.
 func ScopeOf(node *zyre.Node, who string) Scope {
 	if hooks.Guard(node).Policy().IsReserved(who) {

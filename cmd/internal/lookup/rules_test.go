@@ -135,15 +135,15 @@ func TestAwaitFindsWhatTheUserTyped(t *testing.T) {
 	ctx := t.Context()
 	var printed strings.Builder
 	out := console.NewPrinter(&printed, true)
-	if got, err := AwaitReaders(ctx, node, out, "ann", 0); err != nil || len(got) != 1 || got[0].ID != ann.ID() || !strings.Contains(printed.String(), `"ENTER"`) {
+	if got, err := (&Wait{Node: node, Time: 0}).AwaitReaders(ctx, out, "ann"); err != nil || len(got) != 1 || got[0].ID != ann.ID() || !strings.Contains(printed.String(), `"ENTER"`) {
 		t.Errorf("got %v, %v, and printed %s", got, err, &printed)
 	}
 	for typed, want := range map[string]string{"cafe\u0301": "caf\u00e9", "a b": "a b", "a  b": "a  b"} {
-		if group, members, err := AwaitMembers(ctx, node, out, typed, 0); group != want || len(members) != 1 {
+		if group, members, err := awaitAllMembers(ctx, node, out, typed, 0); group != want || len(members) != 1 {
 			t.Errorf("%q: got %q with %d members, %v", typed, group, len(members), err)
 		}
 	}
-	if _, _, err := AwaitMembers(ctx, node, out, "other", 0); err == nil || !strings.Contains(err.Error(), `waited 0s: group "other" has no members`) {
+	if _, _, err := awaitAllMembers(ctx, node, out, "other", 0); err == nil || !strings.Contains(err.Error(), `waited 0s: group "other" has no members`) {
 		t.Errorf("an empty group: %v", err)
 	}
 	if _, err := AwaitMember(ctx, node, out, "other", "ann", 0); !errors.Is(err, ErrNoPeer) || !strings.HasPrefix(err.Error(), "waited 0s: ") {
@@ -151,7 +151,7 @@ func TestAwaitFindsWhatTheUserTyped(t *testing.T) {
 	}
 	canceled, cancel := context.WithCancel(ctx)
 	cancel()
-	if _, err := AwaitReaders(canceled, node, out, "bob", time.Hour); !errors.Is(err, context.Canceled) {
+	if _, err := (&Wait{Node: node, Time: time.Hour}).AwaitReaders(canceled, out, "bob"); !errors.Is(err, context.Canceled) {
 		t.Errorf("canceled: %v", err)
 	}
 }

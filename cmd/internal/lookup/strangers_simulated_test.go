@@ -18,15 +18,15 @@ func TestWaitsEndWhileUnrelatedNodesKeepAppearing(t *testing.T) {
 	// Each function reports whether it has the right result.
 	for name, await := range map[string]func(context.Context, *zyre.Node) bool{
 		"shout": func(ctx context.Context, node *zyre.Node) bool {
-			_, members, _ := AwaitMembers(ctx, node, out, "G", wait)
+			_, members, _ := awaitAllMembers(ctx, node, out, "G", wait)
 			return len(members) == 1
 		},
 		"shout to nobody": func(ctx context.Context, node *zyre.Node) bool {
-			_, _, err := AwaitMembers(ctx, node, out, "other", wait)
+			_, _, err := awaitAllMembers(ctx, node, out, "other", wait)
 			return err != nil
 		},
 		"pub to nobody": func(ctx context.Context, node *zyre.Node) bool {
-			return AwaitSubscribers(ctx, node, out, "topic", wait) != nil
+			return (&Wait{Node: node, Time: wait}).AwaitSubscribers(ctx, out, "topic") != nil
 		},
 		"doctor": func(ctx context.Context, node *zyre.Node) bool {
 			time.Sleep(wait)

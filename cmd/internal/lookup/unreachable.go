@@ -61,6 +61,8 @@ func label(p *hooks.Pending) string {
 		return "the nodes of the gossip hub " + address
 	case p.Kind == hooks.PendingSeed:
 		return "the nodes of the SWIM seed " + address
+	case p.Kind == hooks.PendingHandshake:
+		return "an incoming connection"
 	case p.HasHello:
 		return console.NameWithID(p.Name, p.ID)
 	case p.ID.IsZero():
@@ -79,9 +81,7 @@ func UnreachableMembers(node *zyre.Node, group string) string {
 // UnreachableNodesOf returns a sentence about the nodes that are known to match who, and that node cannot
 // reach, or "".
 func UnreachableNodesOf(node *zyre.Node, who string) string {
-	called := Called(node, who)
-	isCertain := func(p *hooks.Pending) Match { return matchIf(called(p) == Yes) }
-	return Unreachable(node, isCertain, fmt.Sprintf("also called %q", who))
+	return Unreachable(node, Certain(Called(node, who)), fmt.Sprintf("also called %q", who))
 }
 
 // UnreachableSubscribers returns a sentence about the subscribers that node cannot reach, or "".

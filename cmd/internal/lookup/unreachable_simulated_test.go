@@ -83,7 +83,7 @@ func (s shoutScene) play(t *testing.T, lan *zyretest.LAN) {
 }
 
 func (s shoutScene) check(ctx context.Context, t *testing.T, node *zyre.Node) {
-	_, members, err := AwaitMembers(ctx, node, console.NewPrinter(io.Discard, false), "G", 3*time.Second)
+	_, members, err := awaitAllMembers(ctx, node, console.NewPrinter(io.Discard, false), "G", 3*time.Second)
 	slices.SortFunc(members, func(a, b zyre.Peer) int { return strings.Compare(a.Name, b.Name) })
 	var paths []string
 	for _, m := range members {

@@ -1,7 +1,9 @@
 package lookup
 
 import (
+	"cmp"
 	"context"
+	"io"
 	"slices"
 	"time"
 
@@ -52,9 +54,11 @@ var (
 //   - Without a recipient, it lasts for Time. Pending nodes that may be recipients extend that by the overtime.
 //   - With a recipient, it lasts until the pending nodes of its Scope have answered or refused. That also ends
 //     with the overtime and, except for those given with --peer, maxOvertime after the first recipient.
+//     A hub, seed or remembered address that may be offline gets at most Time.
 //   - Leaves that are known to be on their way extend it further: see ExpectsLeaves.
 //
-// Set the exported fields, and then either call Run, or poll IsOver. It is not safe for concurrent use.
+// Set the exported fields, and then either call Run, or poll IsOver. A command that can serve late recipients
+// calls RunFirst before that, and sends in between: see package fanout. A Wait is not safe for concurrent use.
 type Wait struct {
 	Node     *zyre.Node
 	Time     time.Duration // the value of --wait; if it is not positive, nothing is awaited
@@ -70,12 +74,18 @@ type Wait struct {
 	// Since is when the node began to look for peers, if that was before this wait. Time and QuietTime
 	// then count from there.
 	Since time.Time
+	// Stderr, if it is a terminal, is told whom a long wait is for.
+	Stderr io.Writer
 
 	began     time.Time
 	foundAt   time.Time // since when IsHere has returned true; zero while it does not
 	changedAt time.Time // when the quiet time began
 	mostPeers int
 	pending   int // the number of pending nodes at the last check
+
+	isFirstPart      bool // RunFirst is running
+	hasCheckedLeaves bool // so that a wait in several parts warns once
+	hasNotified      bool // see Stderr
 }
 
 // StartOf returns when a node was started, as a value for Wait.Since.
@@ -114,10 +124,24 @@ func (w *Wait) Run(ctx context.Context) error {
 			return nil
 		}
 	}
-	if w.Scope.unheard && w.hasRecipient() && !w.isComplete() {
+	needsLeaves := w.Scope.unheard && w.hasRecipient() && !w.isComplete()
+	if needsLeaves && !w.hasCheckedLeaves {
+		w.hasCheckedLeaves = true
 		WarnOfMissingLeaves(w.Node)
 	}
 	return nil
+}
+
+// RunFirst is like Run, but once there is a recipient, it does not wait for pending nodes. The rest of the
+// wait is for those, and does not begin again if the recipients leave.
+func (w *Wait) RunFirst(ctx context.Context) error {
+	w.isFirstPart = w.Scope != Named // Until a namesake has answered, it is unclear who the recipient is.
+	err := w.Run(ctx)
+	w.isFirstPart = false
+	if w.hasRecipient() {
+		w.IsHere = nil
+	}
+	return err
 }
 
 // IsOver reports whether the command should stop waiting. It does not block. A wait that is over resumes
@@ -133,33 +157,35 @@ func (w *Wait) check() time.Duration {
 			w.began = w.Since
 		}
 	}
-	left := w.Time - now.Sub(w.began) // negative in the overtime
 	isHere := w.IsHere == nil || w.IsHere()
 	switch {
 	case w.Time <= 0:
 		return 0
 	case isHere:
-		return w.checkOthers(now, left)
+		return w.checkOthers(now)
 	}
 	w.foundAt = time.Time{}
 	switch {
-	case left > 0:
-		return left
+	case now.Before(w.end()):
+		return w.end().Sub(now)
 	case ExpectsLeaves(w.Node):
-		return w.pollInterval()
-	case -left >= maxOvertime:
+		return w.awaitLeaves(now)
+	case !now.Before(w.end().Add(maxOvertime)):
 		return 0
 	}
 	d := w.discovery()
-	isAwaited := func(p hooks.Pending) bool { return !p.HasRefused && w.Audience.of(&p) != No }
-	if -left < w.overtime(&d) && slices.ContainsFunc(d.Pending, isAwaited) {
-		return w.pollInterval()
+	if !now.Before(w.end().Add(w.overtime(&d))) {
+		return 0
 	}
-	return 0
+	isUseless := func(p hooks.Pending) bool { return p.HasRefused || w.Audience.of(&p) == No }
+	return w.await(now, slices.DeleteFunc(d.Pending, isUseless))
 }
 
+// end returns when Time is over, and the overtime begins.
+func (w *Wait) end() time.Time { return w.began.Add(w.Time) }
+
 // checkOthers is check for a command that has a recipient.
-func (w *Wait) checkOthers(now time.Time, left time.Duration) time.Duration {
+func (w *Wait) checkOthers(now time.Time) time.Duration {
 	if w.foundAt.IsZero() {
 		w.foundAt = now
 		w.changedAt = now
@@ -169,34 +195,42 @@ func (w *Wait) checkOthers(now time.Time, left time.Duration) time.Duration {
 	case w.Scope == One || w.isComplete():
 		return 0
 	case w.Scope.unheard && ExpectsLeaves(w.Node):
-		return w.pollInterval()
-	case -left >= maxOvertime:
+		return w.awaitLeaves(now)
+	case !now.Before(w.end().Add(maxOvertime)):
 		return 0
 	}
-	mayAdd := now.Sub(w.foundAt) < maxOvertime
-	if quiet := w.quietLeft(now); quiet > 0 && mayAdd && -left < Overtime(w.Time) {
+	mayListen := now.Before(w.foundAt.Add(maxOvertime)) && now.Before(w.end().Add(Overtime(w.Time)))
+	if quiet := w.quietLeft(now); quiet > 0 && mayListen {
 		return quiet
 	}
 	d := w.discovery()
-	if -left >= w.overtime(&d) {
+	if !now.Before(w.end().Add(w.overtime(&d))) {
 		return 0
 	}
-	isAwaited := w.Scope.unheard && d.RTT >= wirelessRTT && d.Uptime < min(w.Time, lostBeaconsTime)
-	for i := range d.Pending {
-		p := &d.Pending[i]
-		hasTime := mayAdd || p.IsConfigured
-		if p.HasRefused || !hasTime || !w.isInScope(p) {
-			continue
-		}
-		isAwaited = true
-		if p.Kind == hooks.PendingHub {
-			w.changedAt = now // Its answer is visible a moment before the nodes that it lists.
-		}
+	awaited := slices.DeleteFunc(d.Pending, func(p hooks.Pending) bool {
+		isExpected := !p.HasRefused && w.isInScope(&p) && now.Before(w.deadlineOf(&p))
+		return w.isFirstPart || !isExpected
+	})
+	if slices.ContainsFunc(awaited, func(p hooks.Pending) bool { return p.Kind == hooks.PendingHub }) {
+		w.changedAt = now // Its answer is visible a moment before the nodes that it lists.
 	}
-	if isAwaited {
+	mayMissBeacons := w.Scope.unheard && d.RTT >= wirelessRTT && d.Uptime < min(w.Time, lostBeaconsTime)
+	if mayMissBeacons {
 		return w.pollInterval()
 	}
-	return 0
+	return w.await(now, awaited)
+}
+
+// deadlineOf returns when a command that has a recipient gives up on p, unless the overtime ends earlier. A
+// listing needs no recipient, so it may have no peers.
+func (w *Wait) deadlineOf(p *hooks.Pending) time.Time {
+	switch {
+	case p.IsConfigured:
+		return w.end().Add(maxOvertime)
+	case !p.MayBeOffline || w.mostPeers == 0:
+		return w.foundAt.Add(maxOvertime)
+	}
+	return cmp.Or(w.Since, w.foundAt).Add(min(w.Time, maxOvertime))
 }
 
 func (w *Wait) isInScope(p *hooks.Pending) bool {

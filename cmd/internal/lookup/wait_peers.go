@@ -18,18 +18,19 @@ import (
 func AwaitMember(ctx context.Context, node *zyre.Node, out *console.Printer, group, who string, wait time.Duration) (zyre.Peer, error) {
 	find := func() (zyre.Peer, error) { return FindNode(node, node.PeersByGroup(group), who) }
 	resolve := func() (zyre.Peer, error) { return ResolveNode(ctx, node, node.PeersByGroup(group), who) }
-	return awaitFound(ctx, Wait{Node: node, Time: wait, Scope: Named}, out, who, find, resolve)
+	return awaitFound(ctx, &Wait{Node: node, Time: wait, Scope: Named}, out, who, find, resolve)
 }
 
-// AwaitReaders is like AwaitMember for the whole mesh, and returns the peers of FindReaders.
-func AwaitReaders(ctx context.Context, node *zyre.Node, out *console.Printer, who string, wait time.Duration) ([]zyre.Peer, error) {
-	find := func() ([]zyre.Peer, error) { return FindReaders(node, who) }
-	resolve := func() ([]zyre.Peer, error) { return ResolveReaders(ctx, node, who) }
-	return awaitFound(ctx, Wait{Node: node, Time: wait, Scope: ScopeOf(node, who)}, out, who, find, resolve)
+// AwaitReaders is like AwaitMembers for the peers of FindReaders.
+func (w *Wait) AwaitReaders(ctx context.Context, out *console.Printer, who string) ([]zyre.Peer, error) {
+	find := func() ([]zyre.Peer, error) { return FindReaders(w.Node, who) }
+	resolve := func() ([]zyre.Peer, error) { return ResolveReaders(ctx, w.Node, who) }
+	w.Scope = ScopeOf(w.Node, who)
+	return awaitFound(ctx, w, out, who, find, resolve)
 }
 
 // awaitFound runs w until find has a match for who, and then returns the result of resolve.
-func awaitFound[T any](ctx context.Context, w Wait, out *console.Printer, who string, find, resolve func() (T, error)) (found T, err error) {
+func awaitFound[T any](ctx context.Context, w *Wait, out *console.Printer, who string, find, resolve func() (T, error)) (found T, err error) {
 	w.Audience = Called(w.Node, who)
 	w.IsHere = func() bool {
 		_, err := find()
@@ -59,42 +60,31 @@ func FindGroup(node *zyre.Node, name string) string {
 	return name
 }
 
-// AwaitMembers waits up to wait for the first member of the named group, and then until the mesh
-// has settled. It returns the group's name as its members spell it.
-func AwaitMembers(ctx context.Context, node *zyre.Node, out *console.Printer, name string, wait time.Duration) (group string, members []zyre.Peer, err error) {
-	isHere := func() bool { return len(node.PeersByGroup(FindGroup(node, name))) > 0 }
-	w := Wait{Node: node, Time: wait, Scope: All, Audience: InGroup(name), IsHere: isHere}
+// AwaitMembers completes w as a wait for all members of the named group, and runs its first part. It returns the
+// group's name as its members spell it, or an error if there are none.
+func (w *Wait) AwaitMembers(ctx context.Context, out *console.Printer, name string) (group string, err error) {
+	node := w.Node
+	w.Scope = All
+	w.Audience = InGroup(name)
+	w.IsHere = func() bool { return len(node.PeersByGroup(FindGroup(node, name))) > 0 }
 	if err := w.RunAndPrint(ctx, out); err != nil {
-		return "", nil, err
+		return "", err
 	}
 	group = FindGroup(node, name)
-	members = node.PeersByGroup(group)
-	if len(members) == 0 {
-		if text := UnreachableMembers(node, group); text != "" {
-			return "", nil, fmt.Errorf("waited %v: no member is connected: %s", wait, text)
-		}
-		return "", nil, fmt.Errorf("waited %v: group %q has no members%s%s", wait, group, listPeers(node.Peers()), LeafHint(node))
+	if len(node.PeersByGroup(group)) > 0 {
+		return group, nil
 	}
-	return group, members, nil
+	if text := UnreachableMembers(node, group); text != "" {
+		return "", fmt.Errorf("waited %v: no member is connected: %s", w.Time, text)
+	}
+	return "", fmt.Errorf("waited %v: group %q has no members%s%s", w.Time, group, listPeers(node.Peers()), LeafHint(node))
 }
 
-// RunAndPrint is like Run, and then receives the events that are queued. With --json, it prints them. It
-// also returns an error if ctx is done or printing fails.
+// RunAndPrint calls RunFirst, and then PrintEvents. It also returns an error if ctx is done.
 func (w *Wait) RunAndPrint(ctx context.Context, out *console.Printer) error {
-	err := w.Run(ctx)
-	buf := make([]zyre.Event, 64)
-	left := w.Node.Stats().Events
-	show := func(ev *zyre.Event) error {
-		left--
-		if out.JSON {
-			out.Event(ev)
-		}
-		return nil
-	}
-	for more := err == nil; more && left > 0; {
-		round, cancel := context.WithTimeout(context.WithoutCancel(ctx), QuietTime) // Events are queued, so this will not block.
-		more, err = console.FollowBatch(round, w.Node, out, buf, show)
-		cancel()
+	err := w.RunFirst(ctx)
+	if err == nil {
+		err = PrintEvents(w.Node, out)
 	}
 	if err == nil && ctx.Err() != nil {
 		return fmt.Errorf("stopped while waiting: %w", ctx.Err())
@@ -102,10 +92,29 @@ func (w *Wait) RunAndPrint(ctx context.Context, out *console.Printer) error {
 	return err
 }
 
+// PrintEvents receives the events that are queued. With --json, it prints them.
+func PrintEvents(node *zyre.Node, out *console.Printer) (err error) {
+	buf := make([]zyre.Event, 64)
+	left := node.Stats().Events
+	show := func(ev *zyre.Event) error {
+		left--
+		if out.JSON {
+			out.Event(ev)
+		}
+		return nil
+	}
+	for more := true; more && left > 0; {
+		round, cancel := context.WithTimeout(context.Background(), QuietTime) // Events are queued, so this will not block.
+		more, err = console.FollowBatch(round, node, out, buf, show)
+		cancel()
+	}
+	return err
+}
+
 // AwaitListed completes the wait of a command that has listened for wait, and is about to list the nodes of
 // an audience. It warns on stderr about those that the list will lack.
 func AwaitListed(ctx context.Context, node *zyre.Node, stderr io.Writer, wait time.Duration, audience Audience) {
-	w := Wait{Node: node, Time: wait, Scope: All, Audience: audience, Since: time.Now().Add(-wait)}
+	w := Wait{Node: node, Time: wait, Scope: All, Audience: audience, Since: time.Now().Add(-wait), Stderr: stderr}
 	if w.Run(ctx) == nil && ctx.Err() == nil {
 		Warn(stderr, Unreachable(node, audience, ""))
 	}

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -19,6 +20,16 @@ func awaitAll(t *testing.T, node *zyre.Node, wait time.Duration) {
 	if err := w.Run(t.Context()); err != nil {
 		t.Fatal(err)
 	}
+}
+
+// awaitAllMembers runs both parts of the wait for a group.
+func awaitAllMembers(ctx context.Context, node *zyre.Node, out *console.Printer, name string, wait time.Duration) (string, []zyre.Peer, error) {
+	w := Wait{Node: node, Time: wait}
+	group, err := w.AwaitMembers(ctx, out, name)
+	if err == nil {
+		err = w.Run(ctx)
+	}
+	return group, node.PeersByGroup(group), err
 }
 
 // A way makes bob known to a new node. It returns the configurations of the two. The hosts are ann, bob and
@@ -78,12 +89,18 @@ func TestAWaitCoversEveryWayToKnowOfAPeer(t *testing.T) {
 		}{
 			{"healthy", time.Minute, 0, QuietTime, QuietTime + 50*time.Millisecond, true},
 			{"late", 3 * time.Second, 7 * time.Second, 7 * time.Second, 10 * time.Second, true},
+			{"late, long wait", 20 * time.Second, 7 * time.Second, 7 * time.Second, 10 * time.Second, true},
 			{"never", 20 * time.Second, time.Hour, 10 * time.Second, 10*time.Second + QuietTime, false},
 			{"never, short wait", time.Second / 2, time.Hour, 2 * time.Second, 2*time.Second + QuietTime, false},
 		} {
 			if name == "static peer" && c.name == "never" { // The user has named it.
 				c.least += c.wait
 				c.most += c.wait
+			}
+			if name == "gossip hub" && c.outage > c.wait && c.wait < maxOvertime { // Nothing shows that it is running.
+				c.least = c.wait
+				c.most = c.wait + QuietTime
+				c.hasBob = false
 			}
 			t.Run(name+"/"+c.name, func(t *testing.T) {
 				zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
@@ -108,6 +125,18 @@ func TestAWaitCoversEveryWayToKnowOfAPeer(t *testing.T) {
 			})
 		}
 	}
+}
+
+func TestAHubThatHasGreetedGetsTheOvertime(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		bob, command := ways["gossip hub"](t)
+		got := awaitBob(t, lan, bob, command, 2*time.Second, func(command, bob *zyretest.Host) {
+			lan.SetLink(bob, command, zyretest.Link{Delay: 900 * time.Millisecond})
+		})
+		if !got.hasBob {
+			t.Errorf("the wait has ended without bob after %v", got.took)
+		}
+	})
 }
 
 func TestARefusalEndsTheWait(t *testing.T) {
@@ -169,8 +198,21 @@ func TestARememberedMemberIsAwaitedUnlessItsBeaconsAreMissing(t *testing.T) {
 		deaf.Start()
 		time.Sleep(time.Millisecond)
 		awaitAll(t, deaf.Mesh.Node(), 3*time.Second)
+		if took := time.Since(StartOf(deaf.Mesh.Node())); took < 3*time.Second || took > 3*time.Second+QuietTime {
+			t.Errorf("the wait of 3 s for a silent address took %v", took)
+		}
+		awaitAll(t, deaf.Mesh.Node(), time.Minute)
 		if got := len(deaf.Mesh.Node().Peers()); got != 2 {
 			t.Errorf("without beacons, the wait has ended with %d peers, want 2", got)
+		}
+		deaf.Stop()
+
+		lan.SetLink(bob.Host, deaf.Host, zyretest.Link{Delay: 900 * time.Millisecond})
+		deaf.Start()
+		time.Sleep(time.Millisecond)
+		awaitAll(t, deaf.Mesh.Node(), 2500*time.Millisecond)
+		if got := len(deaf.Mesh.Node().Peers()); got != 2 {
+			t.Errorf("with a slow handshake, the wait has ended with %d peers, want 2", got)
 		}
 		deaf.Stop()
 

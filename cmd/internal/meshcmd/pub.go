@@ -11,6 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/fanout"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/hooks"
@@ -39,8 +40,9 @@ The command fails if no subscriber appears within --wait. The words of TEXT are
 joined by spaces; "-" sends standard input unchanged. Without TEXT, the message
 is empty. To distribute files, use "zyre publish".
 
-After the first subscriber, the command waits up to 10 seconds for other nodes
-that it has discovered, and names those that do not answer in a warning.
+The connected subscribers get the message first. The command then waits up to
+10 seconds for other nodes that it has discovered, and sends it to the
+subscribers among them. It names those that do not answer in a warning.
 
 With --stay, the command does not wait for a subscriber. It runs until you stop
 it, and retains the message: subscribers that start later also receive it.`,
@@ -96,17 +98,20 @@ func (p *publisher) parse(cmd *cobra.Command, args []string) (err error) {
 	return nil
 }
 
-// publish sends the message to the current subscribers.
+// publish sends the message to the connected subscribers, and then to late ones.
 func (p *publisher) publish(ctx context.Context, node *zyre.Node, out *console.Printer) error {
-	if err := lookup.AwaitSubscribers(ctx, node, out, p.topic, p.wait); err != nil {
+	w := &lookup.Wait{Node: node, Time: p.wait, Stderr: p.stderr}
+	if err := w.AwaitSubscribers(ctx, out, p.topic); err != nil {
 		return err
 	}
-	lookup.Warn(p.stderr, lookup.UnreachableSubscribers(node))
-	if err := node.Publish(ctx, p.topic, p.payload); err != nil {
-		return err
+	all := fanout.New(node, p.stderr)
+	all.Expect(w, func() string { return lookup.UnreachableSubscribers(node) })
+	err := all.Publish(ctx, p.topic, p.payload)
+	if err == nil {
+		out.Object(jsonPublished{Type: "SENT", Topic: p.topic})
+		_ = out.Flush() // WithNode reports a failure.
 	}
-	out.Object(jsonPublished{Type: "SENT", Topic: p.topic})
-	return nil
+	return finish(ctx, all, err)
 }
 
 // retain offers the message to all subscribers until ctx is done.

@@ -2,7 +2,6 @@ package meshcmd
 
 import (
 	"context"
-	"errors"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -40,21 +39,8 @@ as "zyre serve", accept the message but discard it.`,
 				return err
 			}
 			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) error {
-				peers, err := lookup.AwaitReaders(ctx, node, out, args[0], wait)
-				if err != nil {
-					return err
-				}
-				lookup.Warn(cmd.ErrOrStderr(), lookup.UnreachableNodesOf(node, args[0]))
-				var failures []error
-				for _, peer := range peers {
-					out.Linef("to %s", console.NameWithID(peer.Name, peer.ID))
-					if err := flags.Delivery.SendTo(peer, func() error { return lookup.WhisperTo(ctx, node, peer, text) }); err != nil {
-						failures = append(failures, err)
-						continue
-					}
-					out.Object(jsonSent{"SENT", peer.ID.String(), peer.Name, "", console.PeerIdentity(node, peer)})
-				}
-				return errors.Join(failures...)
+				w := &lookup.Wait{Node: node, Time: wait, Stderr: cmd.ErrOrStderr()}
+				return (&sender{wait: w, out: out, delivery: flags.Delivery}).whisper(ctx, args[0], text)
 			})
 		},
 	}
@@ -75,9 +61,9 @@ func NewShout() *cobra.Command {
 command does not join the group. The words of TEXT are joined by spaces; "-"
 sends standard input unchanged.
 
-After the first member, the command waits up to 10 seconds for other nodes that
-it has discovered and that might be in the group. It names those that do not
-answer in a warning, and still sends the message to the other members.`,
+The connected members get the message first. The command then waits up to 10
+seconds for other nodes that it has discovered, and sends it to the members
+among them. It names those that do not answer in a warning.`,
 		Example: `  zyre shout CHAT "lunch is ready"
   zyre shout SENSORS - < reading.json`,
 		Args: cli.Wants(2, -1, "GROUP TEXT..."),
@@ -91,21 +77,8 @@ answer in a warning, and still sends the message to the other members.`,
 				return err
 			}
 			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) error {
-				group, members, err := lookup.AwaitMembers(ctx, node, out, group, wait)
-				if err != nil {
-					return err
-				}
-				lookup.Warn(cmd.ErrOrStderr(), lookup.UnreachableMembers(node, group))
-				for _, m := range members {
-					out.Linef("to %s", console.NameWithID(m.Name, m.ID))
-				}
-				if err := flags.Delivery.Shout(ctx, group, text); err != nil {
-					return err
-				}
-				for _, m := range members {
-					out.Object(jsonSent{"SENT", m.ID.String(), m.Name, group, console.PeerIdentity(node, m)})
-				}
-				return nil
+				w := &lookup.Wait{Node: node, Time: wait, Stderr: cmd.ErrOrStderr()}
+				return (&sender{wait: w, out: out, delivery: flags.Delivery}).shout(ctx, group, text)
 			})
 		},
 	}
@@ -113,15 +86,6 @@ answer in a warning, and still sends the message to the other members.`,
 	flags.Add(cmd)
 	flags.CompleteFirst(cmd, cli.GroupNames)
 	return cmd
-}
-
-// jsonSent is the --json output for each recipient.
-type jsonSent struct {
-	Type  string `json:"type"`
-	Peer  string `json:"peer"`
-	Name  string `json:"name"`
-	Group string `json:"group,omitempty"`
-	console.Identity
 }
 
 // content validates --wait and returns the message to send.

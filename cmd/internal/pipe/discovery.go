@@ -24,65 +24,86 @@ type recipients struct {
 	scope    lookup.Scope
 	audience lookup.Audience
 	isHere   func() bool
+
+	isListing bool // the request lists them, so it cannot serve late ones afterwards
 }
 
 func (s *session) membersOf(group string) recipients {
 	isHere := func() bool { return len(s.node.PeersByGroup(group)) > 0 }
-	return recipients{fmt.Sprintf("in group %q", group), lookup.All, lookup.InGroup(group), isHere}
+	return recipients{role: fmt.Sprintf("in group %q", group), scope: lookup.All, audience: lookup.InGroup(group), isHere: isHere}
 }
 
 func (s *session) called(who string, scope lookup.Scope, isHere func() bool) recipients {
-	return recipients{fmt.Sprintf("called %q", who), scope, lookup.Called(s.node, who), isHere}
+	return recipients{role: fmt.Sprintf("called %q", who), scope: scope, audience: lookup.Called(s.node, who), isHere: isHere}
 }
 
 // awaitedRoles records for which recipients a session has completed its initial discovery. The zero value is
 // empty and safe for concurrent use.
 type awaitedRoles struct {
 	mu    sync.Mutex
-	roles map[string]bool
+	roles map[awaitedRole]bool
+}
+
+type awaitedRole struct {
+	role      string
+	isListing bool
 }
 
 // add records a role, and reports whether it is new.
-func (a *awaitedRoles) add(role string) bool {
+func (a *awaitedRoles) add(role awaitedRole) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.roles[role] || len(a.roles) == maxAwaitedRoles {
 		return false
 	}
 	if a.roles == nil {
-		a.roles = map[string]bool{}
+		a.roles = map[awaitedRole]bool{}
 	}
 	a.roles[role] = true
 	return true
 }
 
-// awaitPeers waits for a recipient, or until the wait expires, which is not an error. The first time it has one
-// in that role, it also waits for the others, so that an early shout reaches every member and not only the
-// first one discovered. That wait counts from the start of the session, so all roles share its limit.
+// awaitPeers waits for a recipient, or until the wait expires, which is not an error. The first time for a
+// role, it also listens briefly for others, and makes the fanout expect those that are still connecting. That
+// wait counts from the start of the session, so all roles share its limit.
 func (s *session) awaitPeers(ctx context.Context, wait *seconds, to recipients) error {
 	limit := s.waitLimit(wait)
 	if limit <= 0 {
 		return nil
 	}
 	first := lookup.Wait{Node: s.node, Time: limit, Scope: lookup.One, Audience: to.audience, IsHere: to.isHere}
+	needsNobody := wait == nil && to.scope == lookup.All && !to.isListing
+	if needsNobody { // The message is kept for late recipients, and later requests may have connected ones.
+		first.Audience = lookup.WithoutSilent(s.node, to.audience)
+	}
 	if err := errors.Join(first.Run(ctx), ctx.Err()); err != nil {
 		return err
 	}
-	isFound := to.isHere()
-	if isFound && !s.awaited.add(to.role) {
+	leftOut := func() string { return lookup.Unreachable(s.node, to.audience, to.role) }
+	if !to.isHere() && !needsNobody {
+		lookup.Warn(s.rawStderr, leftOut())
 		return nil
 	}
-	if isFound {
-		others := lookup.Wait{Node: s.node, Time: limit, Scope: to.scope, Audience: to.audience, Since: s.began}
-		if wait == nil {
-			others.Time = defaultWait
-		}
-		if err := errors.Join(others.Run(ctx), ctx.Err()); err != nil {
-			return err
-		}
+	if !s.awaited.add(awaitedRole{to.role, to.isListing}) {
+		return nil
 	}
-	if !isFound || to.scope == lookup.All {
-		lookup.Warn(s.rawStderr, lookup.Unreachable(s.node, to.audience, to.role))
+	others := &lookup.Wait{Node: s.node, Time: limit, Scope: to.scope, Audience: to.audience, Since: s.began, Stderr: s.rawStderr}
+	if wait == nil {
+		others.Time = defaultWait
+	}
+	run := others.RunFirst
+	if to.isListing {
+		run = others.Run
+	}
+	switch err := errors.Join(run(ctx), ctx.Err()); {
+	case err != nil:
+		return err
+	case to.isListing:
+		lookup.Warn(s.rawStderr, leftOut())
+	case to.scope == lookup.All:
+		s.fanout.Expect(others, leftOut)
+	case to.scope == lookup.AllNamed:
+		s.fanout.Expect(others, func() string { return lookup.Unreachable(s.node, lookup.Certain(to.audience), to.role) })
 	}
 	return nil
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/fanout"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/hooks"
@@ -31,6 +32,7 @@ func (s *session) peers(p peersParams) (task, error) {
 		if p.Group != "" {
 			to = s.membersOf(p.Group)
 		}
+		to.isListing = true
 		err := s.awaitPeers(ctx, nil, to)
 		peers := []console.JSONPeer{}
 		for _, peer := range find() {
@@ -72,11 +74,12 @@ func (s *session) whisper(p whisperParams) (task, error) {
 			return nil, err
 		}
 		peers, err := lookup.ResolveReaders(ctx, s.node, p.Peer)
-		for _, peer := range peers {
-			whisper := func() error { return lookup.WhisperTo(ctx, s.node, peer, content) }
-			err = errors.Join(err, s.delivery.SendTo(peer, whisper))
+		if err != nil {
+			return nil, err
 		}
-		return emptyResult{}, err
+		return emptyResult{}, s.fanout.Whisper(ctx, p.Peer, peers, len(content), func(ctx context.Context, peer zyre.Peer) error {
+			return s.delivery.SendTo(peer, func() error { return lookup.WhisperTo(ctx, s.node, peer, content) })
+		})
 	}}, err
 }
 
@@ -96,15 +99,19 @@ func (s *session) shout(p shoutParams) (task, error) {
 		if err := s.awaitPeers(ctx, p.Wait, s.membersOf(p.Group)); err != nil {
 			return nil, err
 		}
-		members := s.node.PeersByGroup(p.Group)
-		result := map[string]int{"members": len(members)}
-		if p.Latest == "" {
-			return result, s.delivery.Shout(ctx, p.Group, content)
-		}
-		for _, member := range members {
-			s.delivery.Add(member.ID, lifecycle.Always)
-		}
-		return result, s.node.ShoutLatest(p.Group, p.Latest, content)
+		members := fanout.Group(s.node, p.Group)
+		result := map[string]int{"members": len(members.Find())}
+		group := p.Group // so that a kept message does not keep the text of p as well
+		key := p.Latest
+		return result, s.fanout.Send(ctx, members, len(key)+len(content), func(ctx context.Context, to hooks.Selection) error {
+			if key == "" {
+				return s.delivery.Shout(ctx, to, group, content)
+			}
+			for _, member := range members.Among(to) {
+				s.delivery.Add(member.ID, lifecycle.Always)
+			}
+			return hooks.Of(s.node).ShoutLatestTo(to, group, key, content)
+		})
 	}}, err
 }
 
@@ -117,7 +124,7 @@ type flushParams struct {
 func (s *session) flush(p flushParams) (task, error) {
 	var await func(context.Context) error
 	begin := func(context.Context) (any, error) {
-		await = hooks.Of(s.node).BeginFlush()
+		await = s.fanout.BeginFlush()
 		return nil, nil
 	}
 	return task{lane: meshLane, run: begin, finish: func(ctx context.Context) (any, error) {

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/fanout"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/service"
@@ -117,6 +118,7 @@ type session struct {
 
 	hasLogged atomic.Bool
 	delivery  *lifecycle.Delivery
+	fanout    *fanout.Fanout
 	awaited   awaitedRoles
 
 	callBudget  *budget
@@ -137,6 +139,7 @@ func newSession(m *service.Mesh, reporter *zrelog.Reporter, c *Conn) *session {
 		node: m.Node(), mesh: m, reporter: reporter, out: c.out, stderr: c.stderr, rawStderr: c.rawStderr,
 		hasStableID: c.HasStableID, began: time.Now(),
 		delivery:    &c.Delivery,
+		fanout:      fanout.New(m.Node(), c.rawStderr),
 		callBudget:  newBudget(maxCallBytes),
 		otherBudget: newBudget(maxOtherBytes),
 		running:     make(chan struct{}, maxRunningCalls),
@@ -147,8 +150,8 @@ func newSession(m *service.Mesh, reporter *zrelog.Reporter, c *Conn) *session {
 }
 
 // run serves the client until the input ends, ctx is canceled, or the output fails.
-func (s *session) run(ctx context.Context, in io.Reader, keys *console.Printer) error {
-	ctx, stop := context.WithCancelCause(ctx)
+func (s *session) run(signaled context.Context, in io.Reader, keys *console.Printer) error {
+	ctx, stop := context.WithCancelCause(signaled)
 	defer stop(nil)
 	s.abort = stop
 	var stopWorkers func()
@@ -190,7 +193,7 @@ func (s *session) run(ctx context.Context, in io.Reader, keys *console.Printer) 
 	stop(nil)
 	background.Wait()
 	s.maps.watches.Wait()
-	return err
+	return errors.Join(err, s.fanout.Finish(signaled))
 }
 
 // awaitLastRequests waits for brokenOutputGrace and, if the input has ended, for as long as its requests

@@ -36,7 +36,7 @@ func (s *session) publish(p publishParams) (task, error) {
 		if p.Retain {
 			return emptyResult{}, s.node.PublishRetained(p.Topic, payload)
 		}
-		return emptyResult{}, s.node.Publish(ctx, p.Topic, payload)
+		return emptyResult{}, s.fanout.Publish(ctx, p.Topic, payload)
 	}}, err
 }
 

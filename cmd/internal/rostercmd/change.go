@@ -30,7 +30,7 @@ invite --count" instead, so that each gets its own key.`,
 				return console.Usagef("%s requires --out, the directory for the new member", cmd.CommandPath())
 			}
 			roles := splitRoles(roles)
-			return m.run(cmd, func(ctx context.Context, s *session) error {
+			return m.change(cmd, func(ctx context.Context, s *session) error {
 				if err := roster.Add(s.dir, to, args[0], roles...); err != nil {
 					return err
 				}
@@ -61,7 +61,7 @@ is open, because its code would let the device join again.`,
 		Example: "  zyre roster remove s1",
 		Args:    cli.Wants(1, 1, "the NAME of a member"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return m.run(cmd, func(ctx context.Context, s *session) error {
+			return m.change(cmd, func(ctx context.Context, s *session) error {
 				if err := roster.Remove(s.dir, args[0]); err != nil {
 					return err
 				}
@@ -89,7 +89,7 @@ func newRoles() *cobra.Command {
 		Args: cli.Wants(1, -1, "the NAME of a member, and its roles"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			roles := splitRoles(args[1:])
-			return m.run(cmd, func(ctx context.Context, s *session) error {
+			return m.change(cmd, func(ctx context.Context, s *session) error {
 				if err := roster.SetRoles(s.dir, args[0], roles...); err != nil {
 					return err
 				}

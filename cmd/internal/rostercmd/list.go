@@ -22,7 +22,7 @@ synchronizes the roster with the members that are online.`,
 		Example: `  zyre roster list
   zyre roster list --json | jq -r 'select(.present == false).name'`,
 		Args: cli.Wants(0, 0, ""),
-		RunE: func(cmd *cobra.Command, _ []string) error { return m.run(cmd, printList) },
+		RunE: func(cmd *cobra.Command, _ []string) error { return m.read(cmd, printList) },
 	}
 	m.add(cmd)
 	return cmd

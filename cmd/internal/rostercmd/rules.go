@@ -53,13 +53,13 @@ about rules that are valid but probably mistakes.`,
 		Args: cli.Paths(0, 1, "at most one FILE"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 {
-				return m.run(cmd, printRules)
+				return m.read(cmd, printRules)
 			}
 			text, err := readRules(cmd, args[0])
 			if err != nil {
 				return err
 			}
-			return m.run(cmd, func(ctx context.Context, s *session) error { return setRules(ctx, s, args[0], text) })
+			return m.change(cmd, func(ctx context.Context, s *session) error { return setRules(ctx, s, args[0], text) })
 		},
 	}
 	m.add(cmd)

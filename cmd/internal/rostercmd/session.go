@@ -13,7 +13,6 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
-	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/roster"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -46,6 +45,8 @@ type session struct {
 	dir     string
 	wait    time.Duration
 	warning string // the last one that was printed
+	// rest is the wait for the members that were still connecting when a change was made, or nil.
+	rest *lookup.Wait
 }
 
 func (m *syncFlags) add(cmd *cobra.Command) {
@@ -55,8 +56,17 @@ func (m *syncFlags) add(cmd *cobra.Command) {
 	m.flags.AddForRoster(cmd, cli.RosterOnly)
 }
 
-// run synchronizes the roster with the members that are online, and then calls work.
-func (m *syncFlags) run(cmd *cobra.Command, work func(ctx context.Context, s *session) error) error {
+// read synchronizes the roster with all members that are online, and then calls work.
+func (m *syncFlags) read(cmd *cobra.Command, work func(ctx context.Context, s *session) error) error {
+	return m.run(cmd, (*session).gatherAll, work)
+}
+
+// change is like read, but leaves the members that are slow to connect to distribute.
+func (m *syncFlags) change(cmd *cobra.Command, work func(ctx context.Context, s *session) error) error {
+	return m.run(cmd, (*session).gatherPrompt, work)
+}
+
+func (m *syncFlags) run(cmd *cobra.Command, gather gatherFunc, work func(ctx context.Context, s *session) error) error {
 	dir, err := m.flags.RosterDir()
 	if err != nil {
 		return err
@@ -73,7 +83,7 @@ func (m *syncFlags) run(cmd *cobra.Command, work func(ctx context.Context, s *se
 				break
 			}
 			serial = list.Serial
-			if err := m.gather(ctx, node, list); err != nil {
+			if err := gather(s, ctx, list); err != nil {
 				return err
 			}
 			if _, err := s.sync(ctx, list, 1); err != nil {
@@ -83,39 +93,11 @@ func (m *syncFlags) run(cmd *cobra.Command, work func(ctx context.Context, s *se
 		if ctx.Err() != nil {
 			return errors.New("the command was interrupted before it changed anything")
 		}
-		lookup.Warn(cmd.ErrOrStderr(), lookup.Unreachable(node, absentMembers(node, present(node)), "a member"))
+		if s.rest == nil {
+			s.warnOfAbsent()
+		}
 		return work(ctx, s)
 	})
-}
-
-// gather waits until all members are connected, or until no more are expected.
-func (m *syncFlags) gather(ctx context.Context, node *zyre.Node, list *roster.List) error {
-	if len(list.Members) == 1 {
-		return nil
-	}
-	w := lookup.Wait{Node: node, Time: m.wait, Scope: lookup.All}
-	w.IsHere = func() bool {
-		names := present(node)
-		w.Audience = absentMembers(node, names)
-		return len(names) > 1
-	}
-	w.IsComplete = func() bool { return len(present(node)) == len(list.Members) }
-	return w.Run(ctx)
-}
-
-// absentMembers returns the audience of the members that are not among these names. A member's nodes
-// share their roster, so one of them is enough.
-func absentMembers(node *zyre.Node, isPresent map[string]bool) lookup.Audience {
-	return func(p *hooks.Pending) lookup.Match {
-		member, isMember := hooks.Guard(node).Policy().Member(p.Key)
-		switch {
-		case !isMember:
-			return lookup.Maybe
-		case isPresent[member.Name]:
-			return lookup.No
-		}
-		return lookup.Yes
-	}
 }
 
 // present returns the names of the members that have a node in the mesh, including the node's own.
@@ -152,8 +134,8 @@ func (s *session) sync(ctx context.Context, list *roster.List, copies int) ([]st
 	return have, nil
 }
 
-// distribute sends a change to the connected members, and prints which members have it. The members in
-// also are known to have it already.
+// distribute sends a change to the connected members, then to late ones, and prints which members have it. The
+// members in also are known to have it already.
 func (s *session) distribute(ctx context.Context, also ...string) error {
 	list, err := roster.Read(s.dir)
 	if err != nil {
@@ -163,7 +145,15 @@ func (s *session) distribute(ctx context.Context, also ...string) error {
 	if err != nil {
 		return err
 	}
-	return printHolders(s.out, s.dir, append(have, also...))
+	have = append(have, also...)
+	if s.rest != nil {
+		late, err := s.serveLate(ctx, list, have)
+		if err != nil {
+			return err
+		}
+		have = append(have, late...)
+	}
+	return printHolders(s.out, s.dir, have)
 }
 
 // jsonRoster lists the members that have and lack a roster, as --json prints it.

@@ -1,0 +1,119 @@
+package fanout
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"sync"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
+	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// minPollInterval is how often a small mesh is checked for new recipients.
+const minPollInterval = 10 * time.Millisecond
+
+var errStopped = errors.New("the command was stopped")
+
+// An expectation has the arguments of Expect.
+type expectation struct {
+	wait    *lookup.Wait
+	leftOut func() string
+}
+
+// Expect keeps the following messages for late recipients until w is over, and then prints the result of leftOut
+// as a warning. It takes over w, whose first part must have run, and does not block.
+func (f *Fanout) Expect(w *lookup.Wait, leftOut func() string) {
+	if w.IsOver() {
+		lookup.Warn(f.stderr, leftOut())
+		return
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.waits = append(f.waits, expectation{w, leftOut})
+	if len(f.waits) > 1 {
+		return
+	}
+	f.wasPending = map[zyre.ID]bool{}
+	for _, p := range hooks.Of(f.node).Discovery(false).Pending {
+		f.wasPending[p.ID] = true
+	}
+	go f.watch()
+}
+
+// watch admits late recipients until all waits are over. Their deadlines are fixed, so it is enough to check one
+// after another.
+func (f *Fanout) watch() {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	for len(f.waits) > 0 {
+		e := f.waits[0]
+		pause := max(minPollInterval, lookup.ScanInterval(f.node.Stats().Peers+len(f.audiences)))
+		f.mu.Unlock()
+		isOver := e.wait.IsOver() || clock.Sleep(f.ctx, pause) != nil
+		if isOver {
+			lookup.Warn(f.stderr, e.leftOut())
+		}
+		f.mu.Lock()
+		f.admit() // after leftOut, so that each node is either named or served
+		if isOver {
+			f.waits = f.waits[1:]
+		}
+	}
+	f.kept = queue{}
+	for _, a := range f.audiences {
+		a.dropped = 0
+	}
+	f.changed.Broadcast()
+}
+
+// IsExpecting reports whether late recipients may still arrive.
+func (f *Fanout) IsExpecting() bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return len(f.waits) > 0
+}
+
+// Finish waits until no more recipients are expected and all have been sent their messages, or until ctx is
+// done. It then calls Stop. A node that has not connected by then is named in a warning, and is not an error.
+func (f *Fanout) Finish(ctx context.Context) error {
+	for ctx.Err() == nil {
+		f.mu.Lock()
+		isIdle := f.isIdle()
+		changed := f.changed.Next()
+		f.mu.Unlock()
+		if isIdle {
+			break
+		}
+		f.confirmUntil(ctx, changed)
+	}
+	return f.Stop()
+}
+
+// confirmUntil asks the recipients for acknowledgments, and returns when changed is closed or ctx is done. Third-party
+// nodes acknowledge only on request, so one that leaves during the wait would otherwise seem to have lost its messages.
+func (f *Fanout) confirmUntil(ctx context.Context, changed <-chan struct{}) {
+	var flush sync.WaitGroup
+	defer flush.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	flush.Go(func() { _ = f.node.Flush(ctx) }) // The command's lifecycle.Delivery reports losses.
+	select {
+	case <-changed:
+	case <-ctx.Done():
+	}
+}
+
+// Stop ends the waits and all sending to latecomers. It returns an error if one of those has missed messages since
+// the last call.
+func (f *Fanout) Stop() error {
+	f.cancel(errStopped)
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	err := cmp.Or(f.await(context.Background(), &f.changed, f.isIdle), f.err)
+	f.err = nil
+	return err
+}

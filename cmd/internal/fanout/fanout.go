@@ -1,0 +1,161 @@
+// Package fanout sends a command's messages to the connected recipients first, and to late ones as they arrive.
+//
+// While the command waits for pending nodes, it keeps what it has sent. A recipient that connects meanwhile is
+// "behind": a goroutine of its own sends it the kept messages, and those that follow, until it has caught up. So
+// each recipient gets each message once and in order, and no recipient waits for one that is not there.
+package fanout
+
+import (
+	"context"
+	"io"
+	"sync"
+
+	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+const (
+	// maxKept limits the bytes of the kept messages. The newest one is kept whatever its size.
+	maxKept = 32 << 20
+	// messageOverhead is what a kept message costs in addition to its content.
+	messageOverhead = 256
+	// maxAudiences limits the audiences for which messages are kept.
+	maxAudiences = 1024
+)
+
+// A SendFunc sends one message to the selected recipients. Its first call is for the connected ones. Once that has
+// succeeded, it may be called for each late one, concurrently and on other goroutines.
+type SendFunc = func(ctx context.Context, to hooks.Selection) error
+
+type message struct {
+	audience *audienceState
+	size     int
+	send     SendFunc
+}
+
+// A Fanout sends the messages of one node. Unless Expect was called, it only passes them on. It is safe for
+// concurrent use. Call Finish or Stop before the node is closed.
+type Fanout struct {
+	node   *zyre.Node
+	stderr io.Writer
+	ctx    context.Context // ends with Stop
+	cancel context.CancelCauseFunc
+
+	mu         sync.Mutex
+	waits      []expectation    // those that are not over, oldest first
+	wasPending map[zyre.ID]bool // the nodes that were known before the first message
+	kept       queue
+	audiences  map[string]*audienceState
+	behind     map[zyre.ID]*latecomer
+	changed    clock.Signal // broadcast when a wait ends, or a latecomer has caught up
+	progress   clock.Signal // broadcast when the queue of a latecomer shrinks
+	err        error        // why latecomers have missed messages
+}
+
+// New returns a Fanout that writes its warnings to stderr.
+func New(node *zyre.Node, stderr io.Writer) *Fanout {
+	f := &Fanout{node: node, stderr: stderr, audiences: map[string]*audienceState{}, behind: map[zyre.ID]*latecomer{}}
+	f.ctx, f.cancel = context.WithCancelCause(context.Background())
+	return f
+}
+
+// Send calls send for the connected recipients, and returns its error. If that is nil, late recipients get the
+// message too. size is the memory that send refers to.
+func (f *Fanout) Send(ctx context.Context, to Audience, size int, send SendFunc) error {
+	a, ready, err := f.prepare(ctx, to)
+	switch {
+	case err != nil:
+		return err
+	case a == nil:
+		return send(ctx, nil)
+	}
+	if err := send(ctx, func(id zyre.ID) bool { return ready[id] }); err != nil {
+		return err
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	m := &message{audience: a, size: size + messageOverhead, send: send}
+	for id := range a.recipients {
+		if !ready[id] { // It is behind, or has arrived during the call.
+			f.enqueue(id, m)
+		}
+	}
+	if len(f.waits) > 0 {
+		f.keep(m)
+	}
+	return nil
+}
+
+// prepare returns the state of an audience, and the recipients that are not behind. It returns no state if
+// nobody can be late.
+func (f *Fanout) prepare(ctx context.Context, to Audience) (a *audienceState, ready map[zyre.ID]bool, err error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	a = f.audiences[to.Key]
+	switch {
+	case f.isIdle(), a == nil && len(f.audiences) == maxAudiences:
+		return nil, nil, nil
+	case a == nil:
+		a = &audienceState{find: to.Find, recipients: map[zyre.ID]recipient{}}
+		f.audiences[to.Key] = a
+	}
+	if err := f.await(ctx, &f.progress, func() bool { return f.haveRoom(a) }); err != nil {
+		return nil, nil, err
+	}
+	if len(a.newcomers()) > 0 {
+		f.admit()
+	}
+	ready = map[zyre.ID]bool{f.node.ID(): true} // The node may subscribe to its own topic.
+	for id := range a.recipients {
+		ready[id] = f.behind[id] == nil
+	}
+	return a, ready, nil
+}
+
+// keep stores a message for the recipients that have yet to arrive. The caller must hold mu.
+func (f *Fanout) keep(m *message) {
+	f.kept.push(m)
+	for f.kept.bytes > maxKept && len(f.kept.messages) > 1 {
+		f.kept.pop().audience.dropped++
+	}
+}
+
+// isIdle reports whether nobody is expected or behind. The caller must hold mu.
+func (f *Fanout) isIdle() bool { return len(f.waits) == 0 && len(f.behind) == 0 }
+
+// await waits for a condition that signal announces. The caller must hold mu, which is released meanwhile.
+func (f *Fanout) await(ctx context.Context, signal *clock.Signal, isMet func() bool) error {
+	for !isMet() {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		next := signal.Next()
+		f.mu.Unlock()
+		select {
+		case <-next:
+		case <-ctx.Done():
+		}
+		f.mu.Lock()
+	}
+	return nil
+}
+
+// A queue holds messages in the order in which they were sent.
+type queue struct {
+	messages []*message
+	bytes    int
+}
+
+func (q *queue) push(m *message) {
+	q.messages = append(q.messages, m)
+	q.bytes += m.size
+}
+
+func (q *queue) pop() *message {
+	m := q.messages[0]
+	q.messages[0] = nil
+	q.messages = q.messages[1:]
+	q.bytes -= m.size
+	return m
+}

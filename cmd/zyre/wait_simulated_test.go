@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"io"
 	"os"
@@ -24,7 +25,7 @@ import (
 )
 
 // A sendingCommand is a command that sends or asks, and the command that its peers ann and bob run. DIR stands for
-// a host's directory, and NAME for its name or, in the command, for the recipient.
+// a host's directory, HOST for its name, and NAME for the recipient.
 type sendingCommand struct {
 	command, stdin, peer string
 	// proof appears in the output of a peer that was reached. If it contains NAME, it appears in the output of
@@ -82,6 +83,10 @@ type waitScene struct {
 	to     string        // replaces NAME
 	outage time.Duration // 0 for a healthy network
 	hasAnn bool
+	// signalAfter, if positive, is when the command is stopped.
+	signalAfter time.Duration
+	// isBobUnheard makes the outage hit his beacons too.
+	isBobUnheard bool
 	// bob, if not nil, replaces his command.
 	bob zyretest.Program
 }
@@ -91,16 +96,21 @@ type waitResult struct {
 	took    time.Duration
 	stderr  string
 	reached map[string]bool
+	stdout  string
+	printed map[string]string // by peer
 }
 
 func (s waitScene) play(t *testing.T, c sendingCommand) (r waitResult) {
 	hosttest.NewHome(t)
+	// Package signal creates its channels on first use, which must happen outside a simulation.
+	_, stop := signal.NotifyContext(t.Context(), os.Interrupt)
+	stop()
 	var mesh *meshtest.Roster
 	if c.hasRoster {
 		mesh = meshtest.NewRoster(t, "", "ann", "bob")
 	}
 	argsOf := func(line, host, dir string) []string {
-		args := strings.Fields(strings.NewReplacer("NAME", s.to, "DIR", dir).Replace(line))
+		args := strings.Fields(strings.NewReplacer("NAME", s.to, "DIR", dir, "HOST", host).Replace(line))
 		if mesh != nil {
 			args = append(args, "--roster", mesh.Dir(host))
 		}
@@ -119,7 +129,9 @@ func (s waitScene) play(t *testing.T, c sendingCommand) (r waitResult) {
 				}
 				// Its beacons must arrive although it does not hear ours.
 				args := append(argsOf(c.peer, name, dir), "--name", name, "--interval", "100ms")
-				clitest.Run(ctx, args, nil, printed[name], io.Discard)
+				idle, _ := io.Pipe()
+				defer idle.Close()
+				clitest.Run(ctx, args, idle, printed[name], io.Discard)
 				return nil
 			})
 		}
@@ -130,11 +142,17 @@ func (s waitScene) play(t *testing.T, c sendingCommand) (r waitResult) {
 		start, exited := make(chan bool), make(chan int, 1)
 		owner := lan.Host("owner", func(ctx context.Context, dir string) error {
 			<-start
+			ctx, cancel := context.WithCancel(ctx)
+			defer cancel()
+			defer time.AfterFunc(cmp.Or(s.signalAfter, time.Hour), cancel).Stop()
 			stdin := strings.NewReader(strings.ReplaceAll(c.stdin, "NAME", s.to))
 			exited <- clitest.Run(ctx, argsOf(c.command, meshtest.Owner, dir), stdin, stdout, stderr)
 			return nil
 		})
 		time.Sleep(3 * time.Second)
+		if s.isBobUnheard {
+			lan.Cut(bob, owner)
+		}
 		if s.outage > 0 {
 			lan.Cut(owner, bob)
 			defer time.AfterFunc(s.outage, lan.Heal).Stop()
@@ -147,7 +165,10 @@ func (s waitScene) play(t *testing.T, c sendingCommand) (r waitResult) {
 	})
 	r.stderr = stderr.String()
 	r.reached = map[string]bool{}
+	r.stdout = stdout.String()
+	r.printed = map[string]string{}
 	for name, output := range printed {
+		r.printed[name] = output.String()
 		if strings.Contains(c.proof, "NAME") {
 			output = stdout
 		}
@@ -175,9 +196,6 @@ func (r waitResult) expect(t *testing.T, peer string, most time.Duration, isBobN
 
 func TestEveryCommandWaitsByTheSameRule(t *testing.T) {
 	const outage, limit = 6 * time.Second, 10 * time.Second
-	// Package signal creates its channels on first use, which must happen outside a simulation.
-	_, stop := signal.NotifyContext(t.Context(), os.Interrupt)
-	stop()
 	writeHello(t)
 	for name, c := range sendingCommands {
 		run := func(scene string, test func(t *testing.T)) {

@@ -12,9 +12,10 @@ import (
 
 // audienceState records who has received the messages of an Audience.
 type audienceState struct {
-	find       func() []zyre.Peer
-	recipients map[zyre.ID]recipient // including those that have left, so that none gets a message twice
-	dropped    int                   // the messages that have exceeded maxKept
+	find        func() []zyre.Peer
+	recipients  map[zyre.ID]recipient // including those that have left, so that none gets a message twice
+	hasMessages bool
+	dropped     int // the messages that have exceeded maxKept
 }
 
 // A recipient has what stays the same when a program starts again with a new ID.
@@ -73,7 +74,7 @@ func (f *Fanout) admit() {
 func (f *Fanout) isOwed(a *audienceState, p *zyre.Peer) bool {
 	who := console.NameWithID(p.Name, p.ID)
 	switch {
-	case len(f.waits) == 0:
+	case len(f.waits) == 0, !a.hasMessages:
 		return false
 	case f.hasRestarted(a, p):
 		lookup.Warn(f.stderr, "not sending again to "+who+", which seems to be a recipient that has restarted")

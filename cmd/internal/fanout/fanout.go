@@ -106,6 +106,7 @@ func (f *Fanout) prepare(ctx context.Context, to Audience) (a *audienceState, re
 	if len(a.newcomers()) > 0 {
 		f.admit()
 	}
+	a.hasMessages = true
 	ready = map[zyre.ID]bool{f.node.ID(): true} // The node may subscribe to its own topic.
 	for id := range a.recipients {
 		ready[id] = f.behind[id] == nil

@@ -1,0 +1,293 @@
+package fanout
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
+	"github.com/zyremesh/go-zyre/zyre"
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+// A member is a host whose node records the numbers that it receives.
+type member struct {
+	*zyretest.Host
+	mu      sync.Mutex
+	id      zyre.ID
+	numbers []int
+}
+
+func (m *member) received() []int {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return slices.Clone(m.numbers)
+}
+
+// want checks that m has received the numbers from first to before end.
+func (m *member) want(t *testing.T, first, end int) {
+	t.Helper()
+	got := m.received()
+	if len(got) != end-first {
+		t.Fatalf("%s has %d messages, want %d", m, len(got), end-first)
+	}
+	for i, number := range got {
+		if number != first+i {
+			t.Fatalf("message %d of %s is %d, want %d", i, m, number, first+i)
+		}
+	}
+}
+
+// A scene has a Fanout that expects recipients for 10 s, and the connected member ann.
+type scene struct {
+	*Fanout
+	t        *testing.T
+	lan      *zyretest.LAN
+	host     *zyretest.Host
+	ann      *member
+	warnings *clitest.Output
+	sent     int
+	gate     chan struct{} // if not nil, sends to latecomers block until it is closed
+}
+
+func play(t *testing.T, seed uint64, test func(t *testing.T, s *scene)) {
+	zyretest.Simulate(t, seed, func(t *testing.T, lan *zyretest.LAN) {
+		own := meshtest.AddHost(lan, "command")
+		s := &scene{t: t, lan: lan, host: own.Host, warnings: clitest.NewOutput()}
+		s.ann = s.add("ann", "ann")
+		s.Fanout = New(own.Mesh.Node(), s.warnings)
+		silent := func() []hooks.Pending { return make([]hooks.Pending, 1) }
+		s.Expect(&lookup.Wait{Node: s.node, Time: time.Minute, Scope: lookup.Known, Unready: silent}, func() string { return "left out" })
+		defer func() { check.NoError(t, s.Stop()) }()
+		test(t, s)
+	})
+}
+
+// add starts a member of the groups G0 and G1, and gives it time to connect.
+func (s *scene) add(host, name string) *member {
+	m := new(member)
+	m.Host = s.lan.Host(host, func(ctx context.Context, _ string) error {
+		node, err := zyre.Start(ctx, zyre.Config{Name: name, Groups: []string{"G0", "G1"}})
+		if err != nil {
+			return err
+		}
+		defer node.Close(ctx)
+		m.id = node.ID()
+		for {
+			ev, err := node.Recv(ctx)
+			if err != nil {
+				return nil
+			}
+			if ev.Kind == zyre.Shout {
+				m.mu.Lock()
+				m.numbers = append(m.numbers, check.Must(strconv.Atoi(string(ev.Frames[0]))))
+				m.mu.Unlock()
+			}
+		}
+	})
+	time.Sleep(50 * time.Millisecond)
+	return m
+}
+
+// try shouts the next number to one of the groups, as a message that costs that many bytes to keep.
+func (s *scene) try(ctx context.Context, cost int) error {
+	group := fmt.Sprint("G", s.sent%2)
+	text := []byte(strconv.Itoa(s.sent))
+	s.sent++
+	return s.Send(ctx, Group(s.node, group), cost-messageOverhead, func(ctx context.Context, to hooks.Selection) error {
+		if s.gate != nil && !to.Has(s.node.ID()) {
+			select {
+			case <-s.gate:
+			case <-ctx.Done():
+			}
+		}
+		return hooks.Of(s.node).ShoutTo(ctx, to, group, text)
+	})
+}
+
+// shout sends messages, none of which may block, and gives them time to arrive.
+func (s *scene) shout(count, cost int) {
+	s.t.Helper()
+	for range count {
+		check.NoError(s.t, s.try(within(s.t, time.Millisecond), cost))
+	}
+	time.Sleep(50 * time.Millisecond)
+}
+
+func (s *scene) wantWarning(text string, count int) {
+	s.t.Helper()
+	if strings.Count(s.warnings.String(), text) != count {
+		s.t.Errorf("want %q %d times in %q", text, count, s.warnings)
+	}
+}
+
+func within(t *testing.T, d time.Duration) context.Context {
+	ctx, cancel := context.WithTimeout(t.Context(), d)
+	t.Cleanup(cancel)
+	return ctx
+}
+
+func TestMembersThatArriveDuringAStreamGetAllOfIt(t *testing.T) {
+	for seed := range uint64(5) {
+		play(t, seed+1, func(t *testing.T, s *scene) {
+			random := rand.New(rand.NewPCG(seed, 0))
+			var stream sync.WaitGroup
+			stream.Go(func() {
+				for range 400 { // It outlasts the wait.
+					if err := s.try(t.Context(), 1000); err != nil {
+						t.Error(err)
+					}
+					time.Sleep(30 * time.Millisecond)
+				}
+			})
+			members := []*member{s.ann}
+			for i := range 4 {
+				time.Sleep(time.Duration(random.IntN(2000)) * time.Millisecond)
+				members = append(members, s.add(fmt.Sprint("late", i), ""))
+				s.lan.SetLink(s.host, members[i].Host, zyretest.Link{Delay: 100 * time.Millisecond, Loss: 0.1})
+			}
+			stream.Wait()
+			tooLate := s.add("last", "")
+			check.NoError(t, s.Finish(t.Context()))
+			check.NoError(t, s.node.Flush(t.Context()))
+			time.Sleep(time.Second)
+			for _, m := range members {
+				m.want(t, 0, 400)
+			}
+			tooLate.want(t, 0, 0)
+			s.wantWarning("warning", 1)
+		})
+	}
+}
+
+func TestOnlyTheNewestMessagesAreKept(t *testing.T) {
+	play(t, 1, func(t *testing.T, s *scene) {
+		s.shout(4, maxKept/4)
+		s.add("bob", "bob").want(t, 0, 4)
+		s.wantWarning("warning", 0)
+		s.shout(1, messageOverhead)
+		s.add("carol", "carol").want(t, 1, 5)
+		s.wantWarning("too late for the first 1 message", 1)
+		s.shout(1, maxKept+1)
+		s.add("dave", "dave").want(t, 5, 6)
+		s.ann.want(t, 0, 6)
+	})
+}
+
+func TestAStuckLatecomerDelaysNobodyUntilItsQueueIsFull(t *testing.T) {
+	play(t, 1, func(t *testing.T, s *scene) {
+		s.gate = make(chan struct{})
+		s.shout(4, maxKept/4)
+		bob := s.add("bob", "bob")
+		s.shout(2, maxKept/4)
+		time.Sleep(11 * time.Second) // He stays behind after the wait.
+		carol := s.add("carol", "carol")
+		s.shout(3, maxKept/4)
+		s.ann.want(t, 0, 9)
+		carol.want(t, 6, 9)
+		check.NoError(t, s.CatchUp(within(t, time.Second), s.ann.id))
+		check.NoError(t, s.Send(within(t, time.Second), Group(s.node, "other"), 0, func(context.Context, hooks.Selection) error { return nil }))
+		for name, err := range map[string]error{
+			"Send":    s.try(within(t, time.Second), maxKept/4),
+			"CatchUp": s.CatchUp(within(t, time.Second), bob.id),
+			"flush":   s.BeginFlush()(within(t, time.Second)),
+		} {
+			if !errors.Is(err, context.DeadlineExceeded) {
+				t.Errorf("%s has returned %v while bob is behind", name, err)
+			}
+		}
+		flush := s.BeginFlush()
+		close(s.gate)
+		check.NoError(t, flush(within(t, time.Second)))
+		time.Sleep(time.Millisecond)
+		bob.want(t, 0, 9)
+	})
+}
+
+func TestStoppingFailsIfALatecomerIsBehind(t *testing.T) {
+	play(t, 1, func(t *testing.T, s *scene) {
+		s.gate = make(chan struct{})
+		s.shout(2, 1000)
+		s.add("bob", "bob")
+		err := s.Finish(within(t, time.Second))
+		if !errors.Is(err, errStopped) || !strings.Contains(err.Error(), "2 messages to bob") {
+			t.Errorf("got %v", err)
+		}
+		s.wantWarning("left out", 1)
+	})
+}
+
+func TestAFailedMessageIsNotKept(t *testing.T) {
+	play(t, 1, func(t *testing.T, s *scene) {
+		if s.try(within(t, 0), 1000) == nil {
+			t.Error("an expired context was ignored")
+		}
+		s.shout(1, 1000)
+		s.add("bob", "bob").want(t, 1, 2)
+	})
+}
+
+func TestARecipientThatRestartsGetsNothingTwice(t *testing.T) {
+	for _, name := range []string{"bob", ""} {
+		for downtime, stop := range map[time.Duration]func(*zyretest.Host){0: (*zyretest.Host).Stop, 7 * time.Second: (*zyretest.Host).PowerOff} {
+			play(t, 1, func(t *testing.T, s *scene) {
+				bob := s.add("bob", name)
+				s.shout(1, 1000)
+				stop(bob.Host)
+				time.Sleep(downtime)
+				bob.Start()
+				namesake := s.add("elsewhere", name)
+				s.shout(1, 1000)
+				bob.want(t, 0, 2)
+				namesake.want(t, 0, 2)
+				s.wantWarning("has restarted", 1)
+			})
+		}
+	}
+}
+
+func TestAWhisperReachesLateNodesOnlyIfTheyAreAuthenticated(t *testing.T) {
+	mesh := meshtest.NewRoster(t, "", "bob")
+	for name, want := range map[string]int32{"bob": 2, "claimed": 1} {
+		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+			cfg := mesh.Config("bob")
+			meshtest.AddHostWith(lan, name, cfg)
+			node := meshtest.AddHostWith(lan, "command", mesh.Config(meshtest.Owner)).Mesh.Node()
+			w := &lookup.Wait{Node: node, Time: time.Minute}
+			found := check.Must(w.AwaitReaders(t.Context(), console.NewPrinter(io.Discard, false), name))
+			w.Audience = func(*hooks.Pending) lookup.Match { return lookup.Yes }
+			w.Unready = func() []hooks.Pending { return make([]hooks.Pending, 1) }
+			f := New(node, io.Discard)
+			f.Expect(w, func() string { return "" })
+			var whispers atomic.Int32
+			check.NoError(t, f.Whisper(t.Context(), name, found, 0, func(context.Context, zyre.Peer) error {
+				whispers.Add(1)
+				return nil
+			}))
+			cfg.Name = name
+			lan.Host("second", func(ctx context.Context, _ string) error {
+				second := check.Must(zyre.Start(ctx, cfg))
+				<-ctx.Done()
+				return second.Close(ctx)
+			})
+			check.NoError(t, f.Finish(t.Context()))
+			if got := whispers.Load(); got != want {
+				t.Errorf("%d whispers to %s, want %d", got, name, want)
+			}
+		})
+	}
+}

@@ -42,7 +42,7 @@ func (l *scanner) publishQuiet(ctx context.Context, by time.Time) time.Time {
 		}
 		l.publishOne(ctx, r.name, r.pendingFile)
 	}
-	l.s.settled(!l.waiting(time.Now()))
+	l.s.endRound(now, !l.waiting(time.Now()))
 	for _, w := range l.pending {
 		by = earlier(by, w.due)
 		if l.s.cfg.Snapshot > 0 && w.at != missing {
@@ -83,10 +83,7 @@ func (l *scanner) awaitOldSpellings() {
 // waiting reports whether any file is about to be published in its current state. It logs a warning
 // for files that keep changing.
 func (l *scanner) waiting(now time.Time) (soon bool) {
-	settleTimeout := maxUnstableTime
-	if l.s.cfg.Snapshot > 0 { // such a file is published anyway
-		settleTimeout = min(settleTimeout, 2*max(l.s.cfg.Quiet, DefaultQuiet))
-	}
+	settleTimeout := l.s.settleTimeout()
 	for name, w := range l.pending {
 		r := l.s.index.get(name)
 		switch {

@@ -2,29 +2,56 @@ package dirstore
 
 import (
 	"context"
+	"time"
 
 	"github.com/zyremesh/go-zyre/internal/clock"
 )
 
 // Settle waits until the current content of all known files is published, including those added by
 // Link. It stops waiting for a file that keeps changing after 10 s or, with Config.Snapshot, after
-// 2 s by default. The error is ctx.Err(), or matches fs.ErrClosed.
+// 2 s by default. After the same time, it stops waiting for changes that began after the call, so it
+// also returns in a directory that is never quiet. The error is ctx.Err(), or matches fs.ErrClosed.
 func (s *Store) Settle(ctx context.Context) error {
-	for {
-		s.mu.Lock()
-		idle, isIdle := s.idle, s.isIdle
-		s.mu.Unlock()
-		if isIdle {
-			return s.checkOpen()
-		}
+	s.mu.Lock()
+	round, isIdle := s.round, s.isIdle
+	s.mu.Unlock()
+	var allDue time.Time // by then, each change that precedes the call is due, or its file keeps changing
+	for ; !isIdle; round = round.next {
 		select {
-		case <-idle:
+		case <-round.done:
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-s.closed:
 			return errClosed
 		}
+		if allDue.IsZero() {
+			allDue = round.began.Add(max(s.settleTimeout(), s.cfg.Quiet))
+		}
+		if !round.began.Before(allDue) {
+			break
+		}
+		s.mu.Lock()
+		isIdle = s.isIdle
+		s.mu.Unlock()
 	}
+	return s.checkOpen()
+}
+
+// A publishRound is one pass in which the scanner publishes the changes that were due when it began.
+type publishRound struct {
+	done  chan struct{} // closed once the other fields are set
+	began time.Time
+	next  *publishRound
+}
+
+func newPublishRound() *publishRound { return &publishRound{done: make(chan struct{})} }
+
+// settleTimeout returns how long Settle waits for changes to end.
+func (s *Store) settleTimeout() time.Duration {
+	if s.cfg.Snapshot > 0 { // a file that keeps changing is published anyway
+		return min(maxUnstableTime, 2*max(s.cfg.Quiet, DefaultQuiet))
+	}
+	return maxUnstableTime
 }
 
 // checkSoon asks the scanner to check a name.
@@ -37,7 +64,7 @@ func (s *Store) checkSoon(name string) {
 // requestCheck is like checkSoon. hashed is the result of hashSmall, or nil. The caller must hold mu.
 func (s *Store) requestCheck(name string, hashed *record) {
 	s.toCheck[name] = hashed
-	s.setIdle(false)
+	s.isIdle = false
 	clock.Wake(s.wake)
 }
 
@@ -56,21 +83,17 @@ func (s *Store) takeToCheck() (names []string, hashed []*record) {
 	return names, hashed
 }
 
-// settled records whether the scanner waits for files to stay the same.
-func (s *Store) settled(nothing bool) {
+// endRound reports a round to Settle, unless there are names that the scanner has yet to see. isIdle
+// means that it waits for no file to stay the same.
+func (s *Store) endRound(began time.Time, isIdle bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.setIdle(nothing && len(s.toCheck) == 0)
-}
-
-// setIdle sets isIdle. The caller must hold mu.
-func (s *Store) setIdle(is bool) {
-	switch {
-	case is == s.isIdle:
-	case is:
-		close(s.idle)
-	default:
-		s.idle = make(chan struct{})
+	if len(s.toCheck) > 0 {
+		return
 	}
-	s.isIdle = is
+	s.isIdle = isIdle
+	s.round.began = began
+	s.round.next = newPublishRound()
+	close(s.round.done)
+	s.round = s.round.next
 }

@@ -67,7 +67,7 @@ type Store struct {
 	direct     map[string]string  // guarded by mu; the paths that Link has set, by name
 	toCheck    map[string]*record // guarded by mu; names to check: see requestCheck
 	wake       chan struct{}      // holds one token: toCheck has names
-	idle       chan struct{}      // guarded by mu; closed when isIdle becomes true
+	round      *publishRound      // guarded by mu; the next one to end
 	isIdle     bool               // guarded by mu; all known files are published
 }
 
@@ -106,7 +106,7 @@ func Open(cfg Config) (*Store, error) {
 	s := &Store{
 		cfg: cfg, rules: cfg.rules(), log: cfg.Logger.With("folder", dir), files: files, index: newIndex(cfg.Deletions),
 		ready: make(chan struct{}), closed: ctx.Done(), stop: stop, done: make(chan struct{}), parts: map[string]*part{}, caseExact: map[string]bool{},
-		direct: map[string]string{}, toCheck: map[string]*record{}, wake: make(chan struct{}, 1), idle: make(chan struct{}),
+		direct: map[string]string{}, toCheck: map[string]*record{}, wake: make(chan struct{}, 1), round: newPublishRound(),
 	}
 	s.setHooks()
 	if files.root == nil {

@@ -25,7 +25,9 @@ Flags:
 
 func main() {
 	ctx, streams := lifecycle.OwnProcess()
-	os.Exit(streams.Finish(run(ctx, streams)))
+	code := streams.Finish(run(ctx, streams))
+	lifecycle.EndByInterrupt(ctx, code)
+	os.Exit(code)
 }
 
 // run returns the exit code, and the message for standard error.

@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/clock"
 )
 
@@ -153,7 +154,7 @@ func (t *tree) signal(sig os.Signal) {
 
 // isInForeground reports whether the command is in the foreground of zyre's terminal.
 func (t *tree) isInForeground() bool {
-	group, ok := foregroundGroup()
+	group, ok := lifecycle.ForegroundGroup()
 	return ok && t.sharedGroup != 0 && group == t.sharedGroup
 }
 

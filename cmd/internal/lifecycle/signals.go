@@ -180,11 +180,15 @@ func CatchUrgentSignals(ctx context.Context) {
 // codeInterrupted is the exit code of a program killed by SIGINT.
 const codeInterrupted = 130
 
-// EndByInterrupt re-raises SIGINT if that signal canceled ctx and killed the user's program. A
-// shell aborts its loop or script only if the child dies from the signal.
+// EndByInterrupt re-raises SIGINT if that signal canceled ctx, and either killed the user's program or made
+// the command fail in the foreground of a terminal. A shell aborts its loop or script only if the child dies
+// from the signal. code is the result of Streams.Finish.
 func EndByInterrupt(ctx context.Context, code int) {
-	if code != codeInterrupted || ctx.Err() == nil || FirstSignal(ctx) != os.Interrupt {
+	if FirstSignal(ctx) != os.Interrupt {
 		return
 	}
-	raise(os.Interrupt)
+	hasFailedByCtrlC := code == codeFailure && isInForeground()
+	if code == codeInterrupted || hasFailedByCtrlC {
+		raise(os.Interrupt)
+	}
 }

@@ -37,7 +37,10 @@ input. The command gives up only if a collector accepts nothing for a minute, or
 for 10 seconds if it is unreachable, and then reports how many lines it sent.
 
 After the first collector, it waits up to 10 seconds for other nodes that are
-still connecting, and names those that do not answer in a warning.`,
+still connecting, and names those that do not answer in a warning.
+
+On Ctrl-C or SIGTERM, the command sends what it has read. It fails if standard
+input is a file that it has not read to the end.`,
 		Example: `  zyre log write "pump started"
   zyre log write --level error --attr bar=7.2 "pressure too high"
   journalctl -f -o cat | zyre log write --wait 1d -`,

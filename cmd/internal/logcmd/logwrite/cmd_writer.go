@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -34,7 +35,7 @@ type writer struct {
 	total        int // lines that were written
 }
 
-// copy writes the lines of r until EOF or until ctx is done.
+// copy writes the lines of r until EOF or until ctx is done, which is an error in the middle of a file.
 // An error says how many lines were sent.
 func (w *writer) copy(ctx context.Context, r io.Reader) error {
 	if err := w.copyLines(ctx, r); err != nil {
@@ -45,35 +46,18 @@ func (w *writer) copy(ctx context.Context, r io.Reader) error {
 }
 
 func (w *writer) copyLines(ctx context.Context, r io.Reader) error {
-	lines := make(chan string)
-	ended := make(chan error, 1)
-	go func() { // The read may block until the program exits.
-		ended <- console.EachLine(r, zrelog.MaxText, func(line []byte, _ bool) bool {
-			select {
-			case lines <- string(line):
-			case <-ctx.Done():
-			}
-			return ctx.Err() == nil
-		})
-	}()
-	for {
-		select {
-		case <-ctx.Done():
-			return w.flush(ctx)
-		case err := <-ended:
-			if err != nil {
-				return errors.Join(fmt.Errorf("standard input: %w", err), w.flush(ctx))
-			}
-			return w.flush(ctx)
-		case line := <-lines:
-			w.write(line)
-		}
+	var flushErr error
+	readErr := console.EachLine(lifecycle.InterruptibleInput(ctx, r), zrelog.MaxText, func(line []byte, _ bool) bool {
+		w.write(string(line))
 		if w.lines >= aheadLines || w.bytes >= aheadBytes || w.reporter.Stats().Connected == 0 {
-			if err := w.flush(ctx); err != nil {
-				return err
-			}
+			flushErr = w.flush(ctx)
 		}
+		return flushErr == nil
+	})
+	if readErr != nil {
+		readErr = fmt.Errorf("standard input: %w", readErr)
 	}
+	return errors.Join(readErr, flushErr, w.flush(ctx))
 }
 
 func (w *writer) write(text string) {

@@ -23,7 +23,7 @@ const (
 // were lost. If the reader of the results has exited, as head does, it omits message and returns 141.
 func (s *Streams) Finish(code int, message string) int {
 	defer s.stop(nil)
-	if code != 0 && s.stdout.hasDiagnostics() {
+	if code != 0 && s.stdout.isExpendable() {
 		s.stop(nil) // A service manager must be able to restart a daemon that has failed.
 	}
 	lost, err := s.stdout.finish()
@@ -74,7 +74,8 @@ func (o *output) finish() (lost int, err error) {
 		s.stderr.fail(errStalled) // Waiting for the same reader again would double the timeout.
 		s.stderr.mu.Unlock()
 	}
-	if !o.isDiagnostics {
+	hasAbandonedEvents := o.awaitsReader && o.err != nil
+	if !o.isDiagnostics || hasAbandonedEvents {
 		return o.lost, o.err
 	}
 	if o == s.stdout {

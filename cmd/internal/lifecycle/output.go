@@ -66,10 +66,11 @@ type output struct {
 	overtime      time.Duration // spent waiting since the second signal
 
 	// The remaining fields are only for diagnostics.
-	isBehind   bool // a write has timed out, so others do not wait until the queue is empty
-	isInLine   bool // the last write ended within a line
-	isDropping bool // that line is being dropped
-	isFailing  bool // the last write to w has failed
+	awaitsReader bool // see PrintsEvents
+	isBehind     bool // a write has timed out, so others do not wait until the queue is empty
+	isInLine     bool // the last write ended within a line
+	isDropping   bool // that line is being dropped
+	isFailing    bool // the last write to w has failed
 }
 
 func newOutput(s *Streams, name string, w io.Writer) *output {
@@ -88,7 +89,12 @@ func (o *output) Write(p []byte) (int, error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if o.isDiagnostics {
-		o.addDiagnostics(p)
+		if o.awaitsReader {
+			o.awaitRoom()
+			o.add(p)
+		} else {
+			o.addDiagnostics(p)
+		}
 		o.awaitBriefly()
 		return len(p), nil
 	}
@@ -104,10 +110,11 @@ func (o *output) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-func (o *output) hasDiagnostics() bool {
+// isExpendable reports whether a slow reader may miss lines.
+func (o *output) isExpendable() bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	return o.isDiagnostics
+	return o.isDiagnostics && !o.awaitsReader
 }
 
 func (o *output) setDiagnostics(isDiagnostics bool) {
@@ -260,6 +267,14 @@ func (o *output) becomeIdle() {
 	o.idle = nil
 	o.queue = nil
 	o.isBehind = false
+}
+
+// awaitRoom waits while the queue is full. A command that is stopping queues its last lines anyway, and
+// Finish waits for them. The caller must hold mu, which is released meanwhile.
+func (o *output) awaitRoom() {
+	for len(o.queue) >= maxQueuedDiagnostics && o.streams.stopping.Err() == nil {
+		o.poll(o.idle)
+	}
 }
 
 // awaitBriefly waits up to maxDiagnosticWait for the queue to empty. The caller must hold mu, which is

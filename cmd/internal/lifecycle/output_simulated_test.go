@@ -370,3 +370,60 @@ func linesLost(ctx context.Context) int {
 	defer s.stdout.mu.Unlock()
 	return s.stdout.lost
 }
+
+func TestEventsWaitForASlowReader(t *testing.T) {
+	simulate(t, func(t *testing.T, c *command) {
+		PrintsEvents(c.ctx)
+		resume := c.out.block(t)
+		lines := numberedLines(maxQueuedDiagnostics/100 + 1)
+		<-printAsync(c.Stdout(), lines)
+		done := printAsync(c.Stdout(), "last\n")
+		advance(time.Minute)
+		if len(done) > 0 {
+			t.Error("a full queue applies no backpressure")
+		}
+		resume()
+		<-done
+		if code := c.Finish(0, ""); code != 0 || c.out.String() != lines+"last\n" {
+			t.Errorf("exit code %d after %d bytes, stderr %q", code, len(c.out.String()), &c.err)
+		}
+	})
+}
+
+func TestAFailedCommandStillWaitsForTheReaderOfItsEvents(t *testing.T) {
+	simulate(t, func(t *testing.T, c *command) {
+		PrintsEvents(c.ctx)
+		time.AfterFunc(time.Minute, c.out.block(t))
+		<-printAsync(c.Stdout(), "event\n")
+		if code := c.Finish(1, ""); code != 1 || c.out.String() != "event\n" {
+			t.Errorf("exit code %d, stdout %q", code, &c.out)
+		}
+	})
+}
+
+func TestAbandonedEventsAreAFailure(t *testing.T) {
+	simulate(t, func(t *testing.T, c *command) {
+		PrintsEvents(c.ctx)
+		c.out.block(t)
+		<-printAsync(c.Stdout(), numberedLines(11000))
+		done := printAsync(c.Stdout(), "last\n")
+		c.signals.send(syscall.SIGTERM)
+		<-done
+		if code := c.Finish(0, ""); code != 1 || !strings.Contains(c.err.String(), "11001 lines not written") {
+			t.Errorf("exit code %d, stderr %q", code, &c.err)
+		}
+	})
+}
+
+func TestAFailedWriteOfEventsIsOnlyReported(t *testing.T) {
+	simulate(t, func(t *testing.T, c *command) {
+		PrintsEvents(c.ctx)
+		c.out.fail(syscall.EPIPE)
+		if err := <-printAsync(c.Stdout(), "event\n"); err != nil || c.ctx.Err() != nil {
+			t.Errorf("the write returned %v, and the context has %v", err, c.ctx.Err())
+		}
+		if code := c.Finish(0, ""); code != 0 || !strings.Contains(c.err.String(), "dropped 1 line") {
+			t.Errorf("exit code %d, stderr %q", code, &c.err)
+		}
+	})
+}

@@ -15,8 +15,8 @@ import (
 //
 // By default, standard output carries the command's results: a write applies backpressure, and its
 // failure stops the command as a signal does. Standard error carries diagnostics, which neither block
-// nor fail. [PrintsDiagnostics] and [RelaysErrors] declare the exceptions. After a signal, output that
-// makes no progress for StallTimeout is abandoned.
+// nor fail. [PrintsDiagnostics], [PrintsEvents] and [RelaysErrors] declare the exceptions. After a signal,
+// output that makes no progress for StallTimeout is abandoned.
 type Streams struct {
 	stdout, stderr *output
 	signaled       context.Context // like stopping, but not canceled by a failed write
@@ -64,6 +64,17 @@ func (s *Streams) Stderr() io.Writer { return s.stderr }
 func PrintsDiagnostics(ctx context.Context) {
 	if s, ok := ctx.Value(streamsKey{}).(*Streams); ok {
 		s.stdout.setDiagnostics(true)
+	}
+}
+
+// PrintsEvents is like PrintsDiagnostics for a daemon whose reader acts on every line. A full queue applies
+// backpressure instead of dropping lines, and the command fails if it has to abandon the reader.
+func PrintsEvents(ctx context.Context) {
+	if s, ok := ctx.Value(streamsKey{}).(*Streams); ok {
+		s.stdout.mu.Lock()
+		defer s.stdout.mu.Unlock()
+		s.stdout.isDiagnostics = true
+		s.stdout.awaitsReader = true
 	}
 }
 

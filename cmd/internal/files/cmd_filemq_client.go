@@ -1,6 +1,7 @@
 package files
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -47,7 +48,10 @@ The command runs until interrupted, and reconnects automatically. With --for or
 --idle, it exits with code 1 if a file has failed or is incomplete at the end.
 It also asks the server to confirm that nothing is left, and exits with code 1
 if there is no answer: within 3 s and four round trips after --for, or within
-30 s after --idle, which lets it wait through an outage or a restart.`,
+30 s after --idle, which lets it wait through an outage or a restart. Ctrl-C
+or SIGTERM then counts as the end of --for.
+
+With --json, copying waits for a slow reader, so that it misses no event.`,
 		Example: `  zyre filemq client --connect tcp://server:5670 --subscribe / --inbox in
   zyre filemq client --connect tcp://server:5670 --subscribe /photos \
     --inbox photos --idle 2s                          # fetch, then exit
@@ -109,13 +113,20 @@ func (f *filemqClient) run(cmd *cobra.Command, _ []string) error {
 		return err
 	}
 	open := storeSet{log: cfg.Logger}
+	out := newFilePrinter(cmd.OutOrStdout(), f.json, false)
 	err = f.subscribeAll(c, &open)
 	if err == nil {
-		err = f.follow(cmd, c, feed)
+		err = f.follow(cmd, c, feed, out)
 	} else {
 		feed.end()
 	}
-	return errors.Join(err, lifecycle.CloseInTime(c), open.close())
+	err = errors.Join(err, lifecycle.CloseInTime(c), open.close())
+	for _, ev := range feed.rest() { // The next run does not report these files.
+		if ev.Kind == filemq.Delivered || ev.Kind == filemq.Deleted {
+			err = cmp.Or(err, out.file(&ev))
+		}
+	}
+	return err
 }
 
 func (f *filemqClient) subscribeAll(c *filemq.Client, open *storeSet) error {
@@ -131,23 +142,22 @@ func (f *filemqClient) subscribeAll(c *filemq.Client, open *storeSet) error {
 	return nil
 }
 
-// follow prints the events. Unless it is interrupted, it fails if the server was never reached, a file
+// follow prints the events. With --for or --idle, it fails if the server was never reached, a file
 // is incomplete, or the server has not confirmed that it is idle.
-func (f *filemqClient) follow(cmd *cobra.Command, c *filemq.Client, feed *fileFeed) error {
+func (f *filemqClient) follow(cmd *cobra.Command, c *filemq.Client, feed *fileFeed, out *filePrinter) error {
 	if f.idle == 0 {
-		lifecycle.PrintsDiagnostics(cmd.Context())
+		declareMirrorOutput(cmd.Context(), f.json)
 	}
-	out := newFilePrinter(cmd.OutOrStdout(), f.json, false)
 	if err := out.started(f.connect, "filemq client of "+f.connect); err != nil {
 		feed.end()
 		return err
 	}
-	ctx, cancel := context.WithCancel(cmd.Context())
+	ctx, cancel := context.WithCancel(context.Background()) // A signal ends awaitEnd, which needs the events to be read.
 	defer cancel()
 	var result idlewatch.Result
 	var watching sync.WaitGroup
 	watching.Go(func() {
-		result = f.awaitEnd(ctx, c)
+		result = f.awaitEnd(cmd.Context(), c)
 		cancel()
 	})
 	subscribed, why := false, "no answer"
@@ -168,11 +178,10 @@ func (f *filemqClient) follow(cmd *cobra.Command, c *filemq.Client, feed *fileFe
 		}
 		return out.file(ev)
 	})
-	cancel()
-	watching.Wait()
+	watching.Wait() // A failed write cancels the command's context.
 	out.clear()
 	err = errors.Join(err, out.Flush())
-	if err != nil || cmd.Context().Err() != nil {
+	if err != nil || f.isDaemon() {
 		return err
 	}
 	if !subscribed {
@@ -189,6 +198,9 @@ const (
 	confirmIdle = 20 * time.Millisecond
 )
 
+// isDaemon reports whether the command runs until it is stopped, and so promises no complete copy.
+func (f *filemqClient) isDaemon() bool { return f.limit == 0 && f.idle == 0 }
+
 // awaitEnd waits until --idle or --for is over, or ctx is done. It returns whether files may be missing.
 func (f *filemqClient) awaitEnd(ctx context.Context, c *filemq.Client) idlewatch.Result {
 	limited, cancel := lifecycle.WithOptionalTimeout(ctx, f.limit)
@@ -197,7 +209,11 @@ func (f *filemqClient) awaitEnd(ctx context.Context, c *filemq.Client) idlewatch
 		return hooks.Of(c).AwaitIdle(limited, f.idle, 0)
 	}
 	<-limited.Done()
-	return hooks.Of(c).AwaitIdle(ctx, confirmIdle, confirmTimeout) // An outage looks like a server without news.
+	if f.isDaemon() {
+		return idlewatch.Unconfirmed
+	}
+	// An outage looks like a server without news.
+	return hooks.Of(c).AwaitIdle(context.WithoutCancel(ctx), confirmIdle, confirmTimeout)
 }
 
 // idleError explains a result other than Complete. why is the last failure of the connection.

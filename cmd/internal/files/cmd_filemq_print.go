@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
@@ -154,44 +155,12 @@ func (p *filePrinter) clear() {
 	}
 }
 
-// fileFeed passes events from a server or client to the printer.
-type fileFeed struct {
-	events chan filemq.Event
-	ended  chan struct{}
-}
-
-func newFileFeed() *fileFeed {
-	return &fileFeed{events: make(chan filemq.Event, 64), ended: make(chan struct{})}
-}
-
-// notify blocks until the printer receives the event or stops.
-func (f *fileFeed) notify(ev filemq.Event) {
-	select {
-	case f.events <- ev:
-	case <-f.ended:
-	}
-}
-
-// end unblocks notify. The printer calls it when it stops.
-func (f *fileFeed) end() { close(f.ended) }
-
-// follow calls see for each event until ctx is done, or see returns an error.
-func (f *fileFeed) follow(ctx context.Context, see func(*filemq.Event) error) error {
-	defer f.end()
-	for {
-		select {
-		case ev := <-f.events:
-			if err := see(&ev); err != nil {
-				return err
-			}
-		case <-ctx.Done():
-			for range len(f.events) { // The output may be slow.
-				ev := <-f.events
-				if err := see(&ev); err != nil {
-					return err
-				}
-			}
-			return nil
-		}
+// declareMirrorOutput declares the standard output of a daemon that copies files. Scripts act on its JSON
+// events, while its text is only a log.
+func declareMirrorOutput(ctx context.Context, asJSON bool) {
+	if asJSON {
+		lifecycle.PrintsEvents(ctx)
+	} else {
+		lifecycle.PrintsDiagnostics(ctx)
 	}
 }

@@ -127,8 +127,8 @@ func (f *filemqServer) run(cmd *cobra.Command, cfg filemq.ServerConfig, feed *fi
 	if err == nil {
 		err = feed.follow(ctx, out.file)
 	}
-	if behind := s.Stats().Behind; err == nil && behind > 0 && cmd.Context().Err() == nil {
-		err = fmt.Errorf("--for ended before %s had all files; the transfers resume when the server runs again", console.Count(behind, "client"))
+	if behind := s.Stats().Behind; err == nil && behind > 0 && f.limit > 0 {
+		err = fmt.Errorf("stopped before %s had all files; the transfers resume when the server runs again", console.Count(behind, "client"))
 	}
 	_ = lifecycle.CloseInTime(s) // Clients that have not finished resume when the server restarts.
 	return err

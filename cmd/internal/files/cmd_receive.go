@@ -63,7 +63,9 @@ peers that may publish to this device see it.
 On Ctrl-C or SIGTERM, zyre waits for a running COMMAND to finish. With --count,
 zyre exits with code 1 if COMMAND failed. With --for, it does so if a file has
 failed, is incomplete, or is still waiting for COMMAND when the time is over, or
-if it has lost contact with a publisher that was sending files.`
+if it has lost contact with a publisher that was sending files. A signal ends
+--for early, with the same checks. Without --for, a signal before --count is
+reached is a failure.`
 
 // NewReceive returns the command "receive".
 func NewReceive() *cobra.Command {

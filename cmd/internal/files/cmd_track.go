@@ -5,7 +5,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 )
 
@@ -46,7 +45,10 @@ system inside SRC.
 With --for, exit code 0 means that DST has every file on disk, at least as new
 as it was in SRC when the command started. If files are missing or outdated when
 the time is over, copying continues for up to 5 seconds. The command then lists
-the remaining files, and exits with code 1.
+the remaining files, and exits with code 1. Ctrl-C or SIGTERM ends the time
+early, with the same check.
+
+With --json, copying waits for a slow reader, so that it misses no event.
 
 Internally, the command copies the files with the FILEMQ protocol, over a
 private, encrypted loopback connection.`,
@@ -60,7 +62,7 @@ private, encrypted loopback connection.`,
 			if err != nil {
 				return err
 			}
-			lifecycle.PrintsDiagnostics(cmd.Context())
+			declareMirrorOutput(cmd.Context(), asJSON)
 			out := console.NewPrinter(cmd.OutOrStdout(), asJSON)
 			return t.Run(cmd.Context(), transfer.NewPrinter(out, cmd.OutOrStdout()), log)
 		},

@@ -78,7 +78,7 @@ func contains(outer, inner string) bool {
 
 // Run copies Source to Dest, and then every change, until Limit has passed or ctx is done. If
 // either directory is moved or replaced, it continues with the directory that is now at that path.
-// When Limit expires, it returns an error unless Dest has every file. log may be nil.
+// With a Limit, it returns an error unless Dest has every file, even if ctx ends the run. log may be nil.
 func (t *Mirror) Run(ctx context.Context, out *transfer.Printer, log *slog.Logger) error {
 	log = cmp.Or(log, slog.New(slog.DiscardHandler))
 	if err := t.check(); err != nil {
@@ -100,10 +100,13 @@ func (t *Mirror) Run(ctx context.Context, out *transfer.Printer, log *slog.Logge
 		waiting, cancel := lifecycle.WithOptionalTimeout(ctx, deadline.Remaining())
 		err = t.awaitDirs(waiting, log)
 		over := waiting.Err() != nil
-		if cancel(); err != nil || ctx.Err() != nil {
+		cancel()
+		switch {
+		case err != nil:
 			return err
-		}
-		if over {
+		case over && t.Limit == 0:
+			return nil
+		case over:
 			return fmt.Errorf("the copy may be incomplete, because %s or %s was moved before --for ended", t.Source, t.Dest)
 		}
 	}
@@ -117,6 +120,16 @@ func (t *Mirror) printEvents(ctx context.Context, events <-chan content.Event, o
 		return err
 	}
 	return out.Follow(ctx, events)
+}
+
+// printRest prints the events that are left when the client has closed. The next run does not repeat them.
+func printRest(events *transfer.Queue, out *transfer.Printer) (err error) {
+	for _, ev := range events.Rest() {
+		if ev.Kind != content.Progress {
+			err = cmp.Or(err, out.PrintEvent(&ev))
+		}
+	}
+	return err
 }
 
 // checkInterval is how often Source and Dest are checked for having been moved or replaced.
@@ -179,7 +192,7 @@ func (t *Mirror) track(ctx context.Context, log *slog.Logger, out *transfer.Prin
 	if err != nil {
 		return false, err
 	}
-	server, err := filemq.Serve(ctx, filemq.ServerConfig{
+	server, err := filemq.Serve(context.WithoutCancel(ctx), filemq.ServerConfig{
 		Listen: "127.0.0.1:0", Mounts: []filemq.Mount{{Path: "/", Source: src}}, Curve: allowOnly(keys), Logger: log,
 	})
 	if err != nil {
@@ -187,10 +200,14 @@ func (t *Mirror) track(ctx context.Context, log *slog.Logger, out *transfer.Prin
 	}
 	defer func() { err = errors.Join(err, server.Close(closeCtx)) }()
 	isScanned, err := t.scan(ctx, src, dst)
+	if ctx.Err() != nil && t.Limit > 0 {
+		return false, fmt.Errorf("stopped before %s was compared with %s; run the command again to resume", t.Dest, t.Source)
+	}
 	if err != nil && ctx.Err() == nil {
 		return false, err
 	}
 	events := transfer.NewQueue()
+	defer func() { err = cmp.Or(err, printRest(events, out)) }()
 	client, err := filemq.Connect(filemq.ClientConfig{
 		Endpoint: "tcp://" + server.Addr().String(), Curve: &link.Curve{Cert: keys}, PeerKey: keys.PublicKey(), Links: true, Logger: log,
 		Notify: func(ev filemq.Event) { t.notify(events, &ev) },
@@ -206,7 +223,8 @@ func (t *Mirror) track(ctx context.Context, log *slog.Logger, out *transfer.Prin
 	here, movedNow := transfer.UntilMoved(ctx, time.Tick(checkInterval), func() bool { return dst.checkRoots(src) })
 	err = work(here, events.Events)
 	moved = movedNow()
-	if isTimeOver := err == nil && !moved && ctx.Err() == nil; isTimeOver {
+	if err == nil && !moved && t.Limit > 0 {
+		ctx := context.WithoutCancel(ctx) // A signal only ends the time early.
 		err = t.finish(ctx, finishTime, src, dst, events.Events, out)
 		if err == nil && !isScanned {
 			err = t.checkScanned(ctx, src)
@@ -239,7 +257,7 @@ func (t *Mirror) scan(ctx context.Context, src *dirstore.Store, dst *trackedCopy
 func (t *Mirror) checkScanned(ctx context.Context, src *dirstore.Store) error {
 	settle, cancel := context.WithTimeout(ctx, finishTime)
 	defer cancel()
-	if src.Settle(settle) == nil || ctx.Err() != nil {
+	if src.Settle(settle) == nil {
 		return nil
 	}
 	return fmt.Errorf("the copy may be outdated, because not all of %s has been read: run the command again with a longer --for", t.Source)

@@ -46,7 +46,7 @@ func describes(e *filemq.Entry, info fs.FileInfo) bool {
 }
 
 // finish prints events until Dest has all files that Source has now, and none that it has deleted, for at
-// most timeout. The error lists the files that then differ. An interruption is not an error.
+// most timeout. The error lists the files that then differ.
 func (t *Mirror) finish(ctx context.Context, timeout time.Duration, src filemq.Source, dst *trackedCopy, events <-chan content.Event, out *transfer.Printer) error {
 	pending, impossible, err := t.listSource(ctx)
 	listed := slices.Collect(maps.Keys(pending))
@@ -60,9 +60,6 @@ func (t *Mirror) finish(ctx context.Context, timeout time.Duration, src filemq.S
 		if isLastRound {
 			break
 		}
-	}
-	if ctx.Err() != nil {
-		return nil
 	}
 	dirs, missing := dst.mirrorTree(".")
 	impossible = append(impossible, missing...)

@@ -49,8 +49,8 @@ func (t *Queue) Notify(ev content.Event) {
 	}
 }
 
-// rest returns the events that nobody has received. Call it once the Content is closed.
-func (t *Queue) rest() (events []content.Event) {
+// Rest returns the events that nobody has received. Call it once their source is closed.
+func (t *Queue) Rest() (events []content.Event) {
 	for range len(t.Events) {
 		events = append(events, <-t.Events)
 	}

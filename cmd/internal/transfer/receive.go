@@ -40,7 +40,8 @@ type Receiver struct {
 
 // Run receives and prints files until a limit is reached or ctx is done. If the inbox is moved or
 // replaced, it continues in a directory of the same name. With Count, it returns an error if the
-// Command has failed for a file. It consumes the events of the node.
+// Command has failed for a file. The end of ctx counts as that of the Deadline or, without one, is an
+// error before Count is reached. Run consumes the events of the node.
 func (r *Receiver) Run(ctx context.Context, m *service.Mesh, opt content.Options, out *Printer) error {
 	if r.Embedded == nil {
 		defer lifecycle.DropEvents(m.Node())()
@@ -49,6 +50,10 @@ func (r *Receiver) Run(ctx context.Context, m *service.Mesh, opt content.Options
 		defer m.Node().Observe(zyre.Observer{Event: r.senders.notePeer})()
 	}
 	err := r.receive(ctx, m, opt, out)
+	// With a time limit, Count is only a maximum.
+	if err == nil && r.Deadline.Limit == 0 && r.seen < r.Count {
+		err = fmt.Errorf("stopped after %d of %s; run the command again to resume", r.seen, console.Count(r.Count, "file"))
+	}
 	return errors.Join(err, r.failure())
 }
 
@@ -105,7 +110,7 @@ func (r *Receiver) receiveOnce(ctx context.Context, m *service.Mesh, opt content
 		})
 	})
 	// The publishers of these files were told that they have arrived.
-	for _, ev := range queue.rest() {
+	for _, ev := range queue.Rest() {
 		if ev.Kind != content.Progress && !r.hasEnough() {
 			ev.Reason = rollout.WithAdvice(ev.Reason)
 			err = cmp.Or(err, r.print(&ev, out))
@@ -150,7 +155,7 @@ func (r *Receiver) run(ctx context.Context, node *zyre.Node, events <-chan conte
 			r.Asker.show()
 		case <-limited.Done():
 			out.Clear()
-			if ctx.Err() != nil {
+			if r.Deadline.Limit == 0 {
 				return nil
 			}
 			for range len(events) { // The output may be slow.

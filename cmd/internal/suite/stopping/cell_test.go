@@ -164,7 +164,9 @@ type instance struct {
 	allExited      chan struct{} // closed when its descendants have exited too
 	name           string        // its node's name
 	attributes     *syscall.SysProcAttr
-	flags          string // added to the row's command line
+	terminal       *os.File // its controlling terminal, or nil
+	keyboard       *os.File // the other side of terminal
+	flags          string   // added to the row's command line
 }
 
 // newInstance returns an instance whose streams can be obstructed or replaced before it starts.
@@ -186,7 +188,7 @@ func (c *cell) start(in *instance) *instance {
 	witness, inherited, err := os.Pipe()
 	check.NoError(c.t, err)
 	defer inherited.Close()
-	cmd.ExtraFiles = append(make([]*os.File, witnessFD-3), inherited)
+	cmd.ExtraFiles = append(make([]*os.File, witnessFD-3), inherited, in.terminal)
 	in.stdin, err = cmd.StdinPipe()
 	check.NoError(c.t, err)
 	in.process = c.startProcess(cmd)

@@ -84,8 +84,10 @@ var daemons = []row{
 	{name: "receive COMMAND", args: "receive in" + runHandler, feed: files, kept: inSink, program: true, confirms: true, twice: refused},
 	{name: "publish --stay", args: "publish src/first --stay", feed: whispers, peers: []string{"exec zyre receive in"}, twice: harmless},
 	{name: "track", args: "track src in", feed: newFiles, kept: inInbox, twice: refused},
+	{name: "track --json", args: "track src in --json", feed: newFiles, kept: inInbox, events: true},
 	{name: "filemq server", args: fileServer, feed: newFiles, kept: inInbox, peers: []string{"exec zyre " + fileClient}, twice: refused},
 	{name: "filemq client", args: fileClient, feed: newFiles, kept: inInbox, peers: []string{"exec zyre " + fileServer}, twice: refused},
+	{name: "filemq client --json", args: fileClient + " --json", feed: newFiles, kept: inInbox, peers: []string{"exec zyre " + fileServer}, events: true},
 	{name: "inventory --keep", args: "inventory --keep fleet.jsonl", prepare: newRoster, feed: probe("zyre peers --wait 1s | grep subject"), twice: refused},
 
 	{name: "map keep", args: "map keep m --file m.map --flush 5m", feed: entries, kept: destination{script: "cat m.map"}, twice: refused},

@@ -9,6 +9,7 @@
 //     reports a count and exits with a nonzero code. There is no count after a second signal or SIGHUP, or if
 //     the reader has exited;
 //   - exit code 0 means that the command finished its work, or stopped cleanly;
+//   - a task that fails after Ctrl-C in a terminal dies of SIGINT;
 //   - a command whose product is its output exits if a write fails, and any other daemon keeps working.
 //
 // TestEveryCommandHasARow fails until a new command has a row in daemons_test.go or tasks_test.go.

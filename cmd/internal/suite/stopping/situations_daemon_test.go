@@ -126,6 +126,33 @@ func (c *cell) wantClean(in *instance) {
 		c.t.Errorf("a clean stop ended with %v", in.ProcessState)
 	}
 	c.audit(in, noLoss)
+	if hasReader := in.stdout.r != nil; c.row.events && hasReader {
+		copied := len(itemName.FindAllString(c.delivered(in), -1))
+		check.Equal(c.t, "reported files", len(deliveredEvent.FindAllString(in.stdout.text(), -1)), copied)
+	}
+}
+
+var deliveredEvent = regexp.MustCompile(`"DELIVERED".*item\d+x`)
+
+// eventsUnread checks that a daemon fails if it has to stop before its events were read.
+func (c *cell) eventsUnread() {
+	in := c.launchReady()
+	in.stdout.block()
+	c.awaitWorking(in)
+	check.Equal(c.t, "exit code", c.stop(in, syscall.SIGTERM), 1)
+	c.wantMessage(in)
+}
+
+// eventsInFlight signals a daemon while it is storing many files.
+func (c *cell) eventsInFlight() {
+	for _, item := range c.issue(1000) {
+		c.write("src/"+item, item)
+	}
+	in := c.launch()
+	if !holdsWithin(workLimit, func() bool { return itemName.MatchString(c.delivered(in)) }) {
+		c.t.Fatal("the daemon has copied nothing")
+	}
+	c.stopCleanly(in, syscall.SIGTERM)
 }
 
 func (c *cell) stopCleanly(in *instance, sig os.Signal) {

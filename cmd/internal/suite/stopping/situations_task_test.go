@@ -48,11 +48,29 @@ func (c *cell) wantHonest(in *instance) {
 	}
 }
 
-func (c *cell) interrupt(sig os.Signal) {
-	in := c.launch()
+// pressCtrlC checks that a task succeeds or dies of the signal, because a shell script would ignore an exit code.
+func (c *cell) pressCtrlC() {
+	in := c.launch(inTerminal)
 	io.WriteString(in.stdin, inputStart)
 	c.awaitBegun(in, stuckTime/3)
-	c.stop(in, sig)
+	io.WriteString(in.keyboard, "\x03")
+	code := c.awaitExit(in, stopLimit, "Ctrl-C")
+	if code > 0 {
+		c.t.Errorf("the exit code is %d, want 0 or death by SIGINT", code)
+	}
+	if code != 0 && c.row.begun != "" { // Otherwise, it may not have been handling signals yet.
+		c.wantMessage(in)
+	}
+	c.wantHonest(in)
+}
+
+func (c *cell) interrupt(sig os.Signal) {
+	in := c.launch(func(_ *cell, in *instance) { in.attributes = withoutTerminal() })
+	io.WriteString(in.stdin, inputStart)
+	c.awaitBegun(in, stuckTime/3)
+	if code := c.stop(in, sig); code < 0 && sig != syscall.SIGHUP && c.row.begun != "" {
+		c.t.Errorf("without a terminal, the task ended with %v, want an exit code", in.ProcessState)
+	}
 	c.wantHonest(in)
 }
 

@@ -68,8 +68,10 @@ func daemonSituations(r *row) []situation {
 		{"busy", hasDestination, (*cell).busy},
 		{"flow", isAccountable && r.feed.method != "", (*cell).flow},
 		{"second signal", true, (*cell).secondSignal},
-		{"slow reader", r.product, (*cell).slowReader},
-		{"stdout blocked", true, (*cell).stdoutBlocked},
+		{"slow reader", r.product || r.events, (*cell).slowReader},
+		{"stdout blocked", !r.events, (*cell).stdoutBlocked},
+		{"events unread", r.events, (*cell).eventsUnread},
+		{"events in flight", r.events, (*cell).eventsInFlight},
 		{"stdout closed", true, func(c *cell) { c.stdoutFails(c.launchReady(), closeStdout) }},
 		{"stdout full", r.product, func(c *cell) { c.stdoutFails(c.launchReady(onFile), fillStdout) }},
 		{"stdout closed at start", true, func(c *cell) { c.stdoutFailsAtStart(closeStdout) }},
@@ -83,10 +85,11 @@ func daemonSituations(r *row) []situation {
 
 func taskSituations(r *row) []situation {
 	lasts := !r.brief && !r.fails
-	finishes := !r.costly && !r.fails
+	finishes := !r.costly && !r.fails && !r.endless
 	return []situation{
 		{"SIGTERM", lasts, func(c *cell) { c.interrupt(syscall.SIGTERM) }},
 		{"SIGINT", lasts && !r.costly, func(c *cell) { c.interrupt(os.Interrupt) }},
+		{"Ctrl-C", lasts && !r.costly, (*cell).pressCtrlC},
 		{"SIGHUP", lasts, func(c *cell) { c.interrupt(syscall.SIGHUP) }},
 		{"second signal", lasts && !r.costly, (*cell).interruptTwice},
 		{"slow reader", finishes, (*cell).finishSlowly},

@@ -63,16 +63,18 @@ type row struct {
 	explains   bool        // it reports a closed pipe like any other failed write
 	confirms   bool        // it acknowledges only what it has finished, so it may never report a loss
 	unfinished bool        // a signal leaves its work unfinished, so it exits with an error
+	events     bool        // it reports each file that it has copied, even to a slow reader
 	greets     bool        // its first output is a product, and the rest are diagnostics
 
 	// A task exits when it has finished.
-	done   string // script that succeeds if it has; the file stdout contains its output
-	input  bool   // it reads standard input to the end
-	begun  string // script that succeeds once it is at work
-	relays bool   // standard error is a product too, because it carries that of other programs
-	brief  bool   // it exits at once, so only its output can hold it up
-	costly bool   // it uses much CPU time, so it is only interrupted
-	fails  bool   // it only prints an error
+	done    string // script that succeeds if it has; the file stdout contains its output
+	input   bool   // it reads standard input to the end
+	begun   string // script that succeeds once it is at work
+	relays  bool   // standard error is a product too, because it carries that of other programs
+	brief   bool   // it exits at once, so only its output can hold it up
+	costly  bool   // it uses much CPU time, so it is only interrupted
+	endless bool   // it cannot finish in its cell, so it is only interrupted
+	fails   bool   // it only prints an error
 
 	partOf string // the row that tests this hidden command, which runs as its child process
 }
@@ -94,6 +96,7 @@ var sample = []string{
 	"listen/SIGTERM", "sub/flow", "pipe/flow", "chat --json/stdout closed", "inbox/stdout full", "inbox COMMAND/busy",
 	"serve/second signal", "log collect/twice", "log collect/killed", "map keep/stderr closed", "publish --stay/SIGHUP",
 	"log tail/stdout blocked", "whisper/SIGINT", "version/stdout full",
+	"receive --count/Ctrl-C", "receive --count/SIGINT", "track --for/SIGTERM", "track --json/events unread",
 }
 
 func TestTable(t *testing.T) {

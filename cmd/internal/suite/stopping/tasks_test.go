@@ -4,18 +4,19 @@ import "strings"
 
 // Parts of scripts.
 const (
-	keeper     = "exec zyre map keep m"
-	newEntry   = "await zyre map set m key value"
-	hasOutput  = "test -s stdout"
-	endArrived = "grep END sink"
-	echoServer = `exec zyre serve job --workspace work -- sh -c 'touch "$HOME/begun"; echo hello; sleep 1; cat'`
-	hasBegun   = "test -e begun"
-	hasTempDir = `test -n "$(ls tmp)"`
-	newMember  = newRoster + "zyre roster add guest --out guest --wait 1ms"
-	newKeyring = "zyre keygen alice && zyre keyring allow ring alice"
-	newTrace   = "zyre tester sim --nodes 2 --duration 2s --seed 1 --trace sim.trace"
-	newLetter  = "zyre post @job text --wait 1ms --box box.db --json >posted"
-	letterKey  = `$(sed -n 's/.*"LETTER".*"key":"\([^"]*\)".*/\1/p' posted)`
+	keeper       = "exec zyre map keep m"
+	newEntry     = "await zyre map set m key value"
+	hasOutput    = "test -s stdout"
+	endArrived   = "grep END sink"
+	echoServer   = `exec zyre serve job --workspace work -- sh -c 'touch "$HOME/begun"; echo hello; sleep 1; cat'`
+	firstArrived = "test -e in/first"
+	hasBegun     = "test -e begun"
+	hasTempDir   = `test -n "$(ls tmp)"`
+	newMember    = newRoster + "zyre roster add guest --out guest --wait 1ms"
+	newKeyring   = "zyre keygen alice && zyre keyring allow ring alice"
+	newTrace     = "zyre tester sim --nodes 2 --duration 2s --seed 1 --trace sim.trace"
+	newLetter    = "zyre post @job text --wait 1ms --box box.db --json >posted"
+	letterKey    = `$(sed -n 's/.*"LETTER".*"key":"\([^"]*\)".*/\1/p' posted)`
 
 	// newLog stores more than fits into a pipe.
 	newLog = `zyre log collect --name alice --db log.db >/dev/null &
@@ -64,6 +65,16 @@ var tasks = []row{
 		name: "log write", args: "log write - --wait 60s", peers: []string{"exec zyre log tail >sink"}, prepare: "await grep collects sink",
 		input: true, begun: "grep START sink", done: "grep START sink",
 	},
+
+	// An interruption must not hide that these jobs are incomplete.
+	{
+		name: "log write FILE", args: "log write - --wait 60s <lines", peers: []string{"exec zyre log tail >sink"},
+		prepare: "yes line | head -n 2000000 >lines; echo END >>lines", costly: true, begun: "grep -q line sink", done: endArrived,
+	},
+	{name: "track --for", args: "track src in --for 1h", prepare: `touch "$(printf 'src/bad\nname')"`, endless: true, begun: firstArrived, done: "false"},
+	{name: "receive --count", args: "receive in --count 2", peers: []string{"exec zyre publish src/first --stay"}, endless: true, begun: firstArrived, done: "false"},
+	{name: "filemq client --for", args: fileClient + " --for 1h", endless: true, begun: "test -d in", done: "false"},
+	{name: "filemq client --idle", args: fileClient + " --idle 1h", endless: true, begun: "test -d in", done: "false"},
 
 	{name: "roster list", args: "roster list --wait 1s", prepare: newRoster, product: true, done: "grep owner stdout"},
 	{name: "roster add", args: "roster add guest --out guest --wait 500ms", prepare: newRoster, done: "test -s guest/roster", twice: refused},

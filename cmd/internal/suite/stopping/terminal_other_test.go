@@ -1,0 +1,5 @@
+//go:build !linux
+
+package stopping
+
+func inTerminal(c *cell, _ *instance) { c.t.Skip("needs a Linux pseudo-terminal") }

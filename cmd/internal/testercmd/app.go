@@ -44,7 +44,7 @@ until --ready passes first, and run a client (--workload) during the faults.
 Then end all faults, and retry the --check command until it passes. The test
 fails if --ready or the check does not pass in time, if the check exits with
 the code of --fatal-exit, or if COMMAND, a daemon that it started, or the
-workload fails.
+workload fails. It also fails if every "zyre tester inject" was refused.
 
 Each host has its own working directory under --dir, such as host-1, which
 persists across restarts. ZYRE_TESTER_HOST contains the host's number, and

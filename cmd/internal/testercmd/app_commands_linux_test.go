@@ -76,3 +76,22 @@ func TestTesterAppSavesInjectedFaultsAfterAFailure(t *testing.T) {
 		t.Errorf("the plan: %v\n%s", err, plan)
 	}
 }
+
+// The readiness command makes the requests, because a workload might not finish them on a busy machine.
+func TestTesterAppFailsIfAllInjectionsAreRefused(t *testing.T) {
+	if hosttest.RanInChild(t) {
+		return
+	}
+	t.Setenv(clitest.AsProgram, "yes")
+	t.Setenv("PATH", "/bin")
+	page := filepath.Join(t.TempDir(), "run.html")
+	const requests = "zyre tester inject 1s kill host-1; zyre tester inject; zyre tester inject --for 1s; test $? = 2"
+	code, stdout, stderr := testerApp(t, "--json", "--html", page, "--hosts", "1", "--faults", "none", "--duration", "1s", "--ready", requests, "true")
+	const want = "0 injected, 3 refused: only the --workload"
+	if code != cli.ExitFailure || !strings.Contains(stdout, `"type":"APP","ok":false`) || !strings.Contains(stdout, want) {
+		t.Errorf("exit code %d, stdout %s, stderr %s", code, stdout, stderr)
+	}
+	if html, err := os.ReadFile(page); !strings.Contains(string(html), want) {
+		t.Errorf("the page lacks the refusals: %v", err)
+	}
+}

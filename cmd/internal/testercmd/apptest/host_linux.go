@@ -15,12 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/tester/netlab"
 )
 
-// Host I has the address 10.77.0.I. Address faults add 1 to spareAddresses times addressStep, in turn.
-const (
-	addressStep    = 50
-	spareAddresses = 3
-	gateway        = "10.77.0.254" // not assigned to any host
-)
+const gateway = "10.77.0.254" // not assigned to any host
 
 const (
 	pollInterval = 10 * time.Millisecond
@@ -67,8 +62,7 @@ func newHost(ctx context.Context, lab *netlab.Lab, lan *netlab.Bridge, number in
 }
 
 func (h *host) address() netip.Prefix {
-	last := h.number + h.offset
-	return netip.PrefixFrom(netip.AddrFrom4([4]byte{10, 77, 0, byte(last)}), 24)
+	return netip.PrefixFrom(hostAddress(h.number, h.offset), 24)
 }
 
 // addRoute adds a default route, which some programs need to find their interface or to broadcast.

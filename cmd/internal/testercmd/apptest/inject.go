@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/netip"
 	"strings"
 	"time"
 )
@@ -28,6 +29,9 @@ var ErrInvalidInjection = errors.New("cannot inject")
 // notAWorkload explains ErrInvalidInjection to any other caller.
 const notAWorkload = `only the --workload of "zyre tester app" can use this command`
 
+// misusePrefix starts a request that contains the caller's own error instead of a fault.
+const misusePrefix = "error: "
+
 // An injectReply answers a request, which is a JSON string. Both fields are empty after a success.
 type injectReply struct {
 	Invalid string // what is wrong with the request
@@ -35,10 +39,10 @@ type injectReply struct {
 }
 
 // Inject asks the test whose workload is calling to start a fault, and returns when that is in effect.
-// line has the form "DURATION FAULT", with the fault as in a plan.
+// line has the form "DURATION FAULT", with the fault as in a plan, except that an address can replace a host name.
 func Inject(ctx context.Context, line string) error {
 	if len(line) > maxPlanLine {
-		return fmt.Errorf("%w: the arguments are longer than %d bytes", ErrInvalidInjection, maxPlanLine)
+		line = fmt.Sprintf("%sthe arguments are longer than %d bytes", misusePrefix, maxPlanLine)
 	}
 	conn, err := new(net.Dialer).DialContext(ctx, "unix", injectSocket)
 	if err != nil {
@@ -61,6 +65,12 @@ func Inject(ctx context.Context, line string) error {
 	return nil
 }
 
+// ReportMisuse makes the running test count a command line that could not be parsed as a refused injection.
+// Outside a test, it has no effect.
+func ReportMisuse(ctx context.Context, err error) {
+	_ = Inject(ctx, misusePrefix+err.Error()) // The reply only repeats err.
+}
+
 // parseInjection parses the line of Inject. hosts is the number of hosts in the test.
 func parseInjection(line string, hosts int) (f *fault, length time.Duration, err error) {
 	const syntax = `expected DURATION FAULT, as in "2s kill host-1"`
@@ -70,6 +80,13 @@ func parseInjection(line string, hosts int) (f *fault, length time.Duration, err
 	}
 	if length, err = parseTime("duration", words[0], 0, MaxDuration); err != nil {
 		return nil, 0, fmt.Errorf("%w; %s", err, syntax)
+	}
+	for i, word := range words {
+		if address, err := netip.ParseAddr(word); err == nil {
+			if words[i], err = nameOfAddress(address.Unmap(), hosts); err != nil {
+				return nil, 0, err
+			}
+		}
 	}
 	f = &fault{}
 	return f, length, f.parse(words[1:], hosts)

@@ -1,12 +1,14 @@
 package apptest
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"net"
 	"os"
+	"strings"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -52,7 +54,11 @@ func (l *lab) acceptInjections() error {
 			}
 			callers.Go(func() error {
 				defer conn.Close()
-				return json.NewEncoder(conn).Encode(l.answer(conn))
+				reply := l.answer(conn)
+				if reason := cmp.Or(reply.Invalid, reply.Refused); reason != "" {
+					l.refusals.add(reason)
+				}
+				return json.NewEncoder(conn).Encode(reply)
 			})
 		}
 	}()
@@ -68,6 +74,9 @@ func (l *lab) answer(conn *net.UnixConn) injectReply {
 	_ = conn.SetReadDeadline(time.Now().Add(requestTimeout)) // It fails only if conn is closed.
 	if err := json.NewDecoder(io.LimitReader(conn, maxRequestSize)).Decode(&line); err != nil {
 		return injectReply{Invalid: err.Error()}
+	}
+	if reason, isMisuse := strings.CutPrefix(line, misusePrefix); isMisuse {
+		return injectReply{Invalid: reason}
 	}
 	f, length, err := parseInjection(line, l.Hosts)
 	if err != nil {

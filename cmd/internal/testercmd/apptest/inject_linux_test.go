@@ -45,7 +45,7 @@ func TestOnlyTheWorkloadCanInject(t *testing.T) {
 	const try = injectCommand + "1s freeze host-1 | grep 'only the --workload'"
 	cfg := Config{Ready: try + " && test -f host-1/refused", ReadyTimeout: time.Minute, Workload: "true", Check: try}
 	r, lines := runScript(t, withPlan(t, cfg, "hosts 1\nduration 1s"), try+" && touch refused")
-	wantVerdict(t, r, "passed", "after the faults")
+	wantVerdict(t, r, "failed", "refused: "+notAWorkload)
 	if strings.Contains(lines, "FAULT") {
 		t.Error("a fault was injected")
 	}
@@ -59,6 +59,7 @@ func TestInjectExplainsARefusal(t *testing.T) {
 	refusals := map[string]string{
 		"kill host-1":                 `invalid duration "kill"`,
 		"1s":                          "expected DURATION FAULT",
+		"$(seq 5000)":                 "cannot inject: the arguments are longer",
 		"1s fire host-1":              `unknown fault "fire"`,
 		"1s kill host-2":              `unknown host "host-2"`,
 		"1h kill host-1":              "a freeze fault is scheduled",
@@ -76,6 +77,7 @@ func TestInjectExplainsARefusal(t *testing.T) {
 			t.Errorf("%s: no error with %q", line, want)
 		}
 	}
+	wantVerdict(t, r, "not complete", fmt.Sprintf("0 injected, %d refused", len(refusals)))
 	if len(r.Record.Faults) > 0 || r.Record.IgnoreInject {
 		t.Errorf("the record is\n%v", r.Record)
 	}
@@ -87,7 +89,7 @@ func TestInjectedFaultsEndWithTheTest(t *testing.T) {
 		Hosts: 1, Duration: 3 * time.Second, Settle: time.Minute, Inject: []Kind{Delay},
 		Workload: "trap '" + injectCommand + "1s kill host-1' TERM; " + injectCommand + "1h 'delay' host-1 5ms; sleep 3600 & wait",
 	}, "sleep 3600")
-	wantVerdict(t, r, "passed", "did not fail")
+	wantVerdict(t, r, "passed", "1 injected, 1 refused: the time for faults is over")
 	before, after, _ := strings.Cut(lines, "stopping the workload")
 	if !strings.Contains(before, "normal latency again") || !strings.Contains(after, "the time for faults is over") {
 		t.Error("want the delay healed, and the late kill refused")
@@ -100,5 +102,23 @@ func TestARecordedPlanIsNotInjectedTwice(t *testing.T) {
 	wantVerdict(t, r, "not complete", "interrupted")
 	if !strings.Contains(lines, "not injecting freeze host-1") || len(r.Record.Faults) != 1 || !r.Record.IgnoreInject {
 		t.Errorf("the record is\n%v", r.Record)
+	}
+}
+
+func TestAReplayPassesWithoutInjections(t *testing.T) {
+	cfg := Config{Check: "! " + injectCommand + "1s kill host-1"}
+	r, _ := runScript(t, withPlan(t, cfg, "hosts 1\nduration 1s\ninject off\n0s 1s freeze host-1"), "sleep 3600")
+	wantVerdict(t, r, "passed", "1 refused")
+}
+
+func TestAWorkloadWithoutFaultsGetsAWarning(t *testing.T) {
+	t.Parallel()
+	for fault, warns := range map[string]bool{"": true, "0s 1s freeze host-1": false} {
+		t.Run(fmt.Sprint(warns), func(t *testing.T) {
+			r, _ := runScript(t, withPlan(t, Config{Workload: "true"}, "hosts 1\nduration 1s\n"+fault), "sleep 3600")
+			if !r.OK() || strings.HasPrefix(r.Warning, "no fault occurred") != warns {
+				t.Errorf("the test has %s with the warning %q", r.Verdict(), r.Warning)
+			}
+		})
 	}
 }

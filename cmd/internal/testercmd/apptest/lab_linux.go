@@ -42,7 +42,8 @@ type lab struct {
 	hasRadio   bool               // the network can delay packets
 	timetable  *timetable
 	injections chan *injection
-	injected   bool          // the workload has injected a fault
+	injected   int // the number of faults that the workload has injected
+	refusals   refusals
 	faultsOver chan struct{} // closed when the workload has received SIGTERM, so that a refusal cannot fail it
 	result     outcome       // filled in as the test proceeds
 
@@ -139,7 +140,7 @@ func (l *lab) build(ctx context.Context) (err error) {
 	}
 	l.checker, err = l.addHost(ctx, lan, l.Hosts+1, checkName, nil)
 	if err == nil && l.Workload != "" {
-		l.workload, err = l.addHost(ctx, lan, l.Hosts+2, workloadName, []string{shellPath, "-c", l.Workload})
+		l.workload, err = l.addHost(ctx, lan, workloadNumber(l.Hosts), workloadName, []string{shellPath, "-c", l.Workload})
 	}
 	if err == nil && l.mayUse(Reset) {
 		err = checkReset(ctx)
@@ -202,12 +203,13 @@ func (l *lab) test(interrupted context.Context) *outcome {
 
 	result := &l.result
 	result.Record = l.timetable.record(l.Hosts)
-	result.Record.IgnoreInject = l.injected || l.effectivePlan().IgnoreInject
+	isReplay := l.effectivePlan().IgnoreInject
+	result.Record.IgnoreInject = l.injected > 0 || isReplay
 	exits := []report.Check{exitCheck("programs", "none ended with an error", l.programFailure.Load())}
 	if l.workload != nil && l.workload.current != nil {
 		exits = append(exits, exitCheck(workloadName, "did not fail during the faults", l.workloadFailure.Load()))
 	}
-	result.Checks = append(exits, result.Checks...)
+	result.Checks = slices.Concat(exits, l.refusals.checks(l.injected, isReplay), result.Checks)
 	switch {
 	case err == nil || aborted || errors.Is(err, errNotReady):
 	case interrupted.Err() != nil:

@@ -39,7 +39,7 @@ var exampleArguments = map[Kind]string{
 }
 
 // separators lets hosts be separated by commas, and makes the spaces around a bar optional.
-var separators = strings.NewReplacer(", ", " ", ",host", " host", ",workload", " workload", "|", " | ")
+var separators = strings.NewReplacer(", ", " ", ",host", " host", ",workload", " workload", ",10.77.", " 10.77.", "|", " | ")
 
 // ReadPlan reads and validates a plan. hosts and duration override the file's settings unless they are
 // 0. An error in the content includes its line number.

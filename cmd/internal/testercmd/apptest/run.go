@@ -85,6 +85,9 @@ func Run(ctx context.Context, cfg Config, onEvent func(Event)) (_ *Report, err e
 	r.Record = result.Record
 	r.Edited = result.Edited
 	r.Incomplete = result.Incomplete
+	if r.OK() && cfg.Workload != "" && len(r.Record.Faults) == 0 { // It may never have reached its injections.
+		r.Warning = strings.TrimPrefix(r.Warning+"; no fault occurred: none was scheduled, and the workload injected none", "; ")
+	}
 	return r, nil
 }
 

@@ -104,7 +104,7 @@ func (s *scheduler) serve(ctx context.Context, request *injection) error {
 		request.refusal = s.timetable.add(f, now, request.length)
 	}
 	if request.refusal == nil {
-		s.injected = true
+		s.injected++
 		if err := s.performUntil(ctx, now); err != nil {
 			return err
 		}

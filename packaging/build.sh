@@ -62,11 +62,16 @@ archive() {
 }
 
 build zyre "$work/zyre"
-version=$(go version -m "$work/zyre" | awk '$1 == "mod" { print $3 }')
-[[ $version == v* ]] || { echo "Go cannot determine the commit: build from a clone, not a worktree" >&2 && exit 1; }
-# Packages name a commit without a tag by its time.
-VERSION=$(sed -E 's/^v//; s/-(0\.)?([0-9]{14})-[0-9a-f]{12}/-git\2/' <<<"$version")
-export VERSION
+read -r _ version commit _ < <("$work/zyre" version)
+[[ $commit == [0-9a-f]* ]] || { echo "Go cannot determine the commit: build from a clone, not a worktree" >&2 && exit 1; }
+# Packages name a commit after a release by its time, so that they sort between that release and the next.
+VERSION=${version#v}
+VERSION=${VERSION/+dev/+git$(date -d "@$SOURCE_DATE_EPOCH" +%Y%m%d%H%M%S)}
+apk_version=${VERSION/+git/-git} # nfpm turns this into Alpine's suffix _git
+if [[ $commit == *+dirty ]]; then
+	[[ $VERSION == *+* ]] && VERSION+=.dirty || VERSION+=+dirty
+	apk_version+=+dirty
+fi
 
 common=$work/common
 mkdir -p "$common/completions"
@@ -97,7 +102,9 @@ for target in "${targets[@]}"; do
 	archive zyre-device "zyre-device_$suffix"
 	ln -sfn "$name" "$work/package"
 	for packager in deb rpm apk; do
-		ARCH=${GOARCH/%arm/arm6} "$work/nfpm" package -f packaging/nfpm.yaml -p "$packager" -t dist >/dev/null
+		package_version=$VERSION
+		[[ $packager != apk ]] || package_version=$apk_version
+		VERSION=$package_version ARCH=${GOARCH/%arm/arm6} "$work/nfpm" package -f packaging/nfpm.yaml -p "$packager" -t dist >/dev/null
 	done
 done
 

@@ -42,9 +42,10 @@ step_grpc() { (cd interop/grpc && run_tests .); }
 # outside: does what a user does, with a module zip as from a proxy, and with git: installs the command, and
 # tests a program that uses packages zyre and zyretest.
 step_outside() {
-	local dir=$scratch/outside module version zip cached nested from
+	local dir=$scratch/outside module version printed zip cached nested from
 	module=$(go list -m)
 	version=$(TZ=UTC git log -1 --abbrev=12 --date=format-local:%Y%m%d%H%M%S --format=v0.0.0-%cd-%h)
+	printed="$(git show HEAD:cmd/internal/cli/version.go | sed -n 's/^const changelogVersion = "\(.*\)"/\1/p') ${version##*-}"
 	zip=$dir/zip/$module/@v/$version
 	mkdir -p "${zip%/*}" "$dir/program"
 	git clone -q --bare --depth 1 --no-tags "file://$PWD" "$dir/git"
@@ -67,7 +68,7 @@ step_outside() {
 			export "${from?}" GOBIN=$dir GONOSUMDB=$module GOGC=$tool_gogc
 			export GIT_CONFIG_COUNT=1 GIT_CONFIG_KEY_0=url.file://$dir/git.insteadOf GIT_CONFIG_VALUE_0=https://$module
 			go install -ldflags=-w "$module/cmd/zyre@latest"
-			[[ $("$dir/zyre" version) == "zyre $version "* ]] || die "want $version: $("$dir/zyre" version)"
+			[[ $("$dir/zyre" version) == "zyre $printed "* ]] || die "want $printed: $("$dir/zyre" version)"
 			go mod init example.com/echo
 			go get "$module@latest"
 			go get -t .

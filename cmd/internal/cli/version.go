@@ -9,12 +9,19 @@ import (
 	"github.com/spf13/cobra"
 )
 
+// changelogVersion is the version of a build without a tag: the newest release in CHANGELOG.md, with "+dev"
+// if unreleased changes follow it. A test keeps the two in step.
+const changelogVersion = "v0.6.0+dev"
+
+// commitDigits is the length of an abbreviated commit, as in Go's pseudo-versions.
+const commitDigits = 12
+
 // NewVersion returns the command "version".
 func NewVersion() *cobra.Command {
 	return &cobra.Command{
 		Use:     "version",
 		Short:   "Print the version",
-		Long:    "Print this program's version, the Go release that built it, and its platform.",
+		Long:    "Print this program's version, the Go release that built it, and its platform.\nA version that ends in +dev follows that release, and has unreleased changes.",
 		Example: "  zyre version",
 		Args:    Wants(0, 0, ""),
 		RunE:    printVersion,
@@ -39,26 +46,44 @@ func printVersion(cmd *cobra.Command, _ []string) error {
 	return err
 }
 
-// Version returns the version and commit that the Go tool recorded in the program, or
-// "devel" without them, then the Go release and the platform. The version of a commit
-// without a tag ends with the commit.
+// Version returns the release that the program is or follows, its commit if that is known, the Go release
+// and the platform.
 func Version() string {
-	name, commit, dirty := "devel", "", ""
+	version := changelogVersion
 	if info, ok := debug.ReadBuildInfo(); ok {
-		if v := info.Main.Version; v != "" && v != "(devel)" {
-			name = v
-		}
-		for _, s := range info.Settings {
-			switch {
-			case s.Key == "vcs.revision":
-				commit = s.Value[:min(len(s.Value), 12)]
-			case s.Key == "vcs.modified" && s.Value == "true":
-				dirty = "+dirty"
-			}
+		version = versionOf(info)
+	}
+	return fmt.Sprintf("%s (%s, %s/%s, ZRE version 2)", version, runtime.Version(), runtime.GOOS, runtime.GOARCH)
+}
+
+// versionOf returns the tag of a build, or else changelogVersion, followed by the commit.
+func versionOf(info *debug.BuildInfo) string {
+	name := strings.TrimSuffix(info.Main.Version, "+dirty")
+	commit := pseudoVersionCommit(name)
+	if commit != "" || !strings.HasPrefix(name, "v") {
+		name = changelogVersion
+	}
+	dirty := ""
+	for _, s := range info.Settings {
+		switch {
+		case s.Key == "vcs.revision":
+			commit = s.Value[:min(len(s.Value), commitDigits)]
+		case s.Key == "vcs.modified" && s.Value == "true":
+			dirty = "+dirty"
 		}
 	}
-	if commit != "" && !strings.Contains(name, commit) {
-		name = strings.TrimSuffix(name, dirty) + " " + commit + dirty
+	if commit == "" {
+		return name
 	}
-	return fmt.Sprintf("%s (%s, %s/%s, ZRE version 2)", name, runtime.Version(), runtime.GOOS, runtime.GOARCH)
+	return name + " " + commit + dirty
+}
+
+// pseudoVersionCommit returns the commit in a version that Go has generated for lack of a tag, such as
+// v0.0.0-20260102030405-0123456789ab. For other versions, it returns "".
+func pseudoVersionCommit(version string) string {
+	parts := strings.Split(version, "-")
+	if last := parts[len(parts)-1]; len(parts) >= 3 && len(last) == commitDigits {
+		return last
+	}
+	return ""
 }

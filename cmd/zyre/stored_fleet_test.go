@@ -21,7 +21,7 @@ const invitationsFile = "fleet/depot/.invitations"
 // Disk images contain the code, so it must stay the same. Deriving a key from it forces a garbage collection, which is
 // much cheaper in a process with one test.
 func TestStoredInvitationKeepsItsCode(t *testing.T) {
-	eachInOwnProcess(t, archivesWith(t, invitationsFile), func(s *sample) {
+	eachInOwnProcess(t, newestUnlessLong(archivesWith(t, invitationsFile)), func(s *sample) {
 		s.unpack("fleet")
 		released := s.printed("invitation", "INVITE")
 		released[0]["expires"] = s.redateInvitation().Add(48 * time.Hour).Format(time.RFC3339)
@@ -82,7 +82,7 @@ func TestStoredFleetRecordOpens(t *testing.T) {
 	eachSampleWith(t, record, func(s *sample) {
 		s.unpack("fleet")
 		s.start(nil, "inventory", "--keep", s.path(record), "--roster", s.path("fleet/depot"))
-		s.wantSame(s.inventory("--all"), s.printed("inventory-all", "INVENTORY"))
+		s.wantSame(s.inventory("fleet", "--all"), s.printed("inventory-all", "INVENTORY"))
 	})
 }
 
@@ -94,15 +94,46 @@ func TestStoredInboxKeepsLabels(t *testing.T) {
 		wantLastRecord[engine.Record](s, "fleet/inbox/.publications-1")
 		wantLastRecord[engine.JournalEntry](s, "fleet/inbox/.results-1")
 		s.start(nil, "receive", s.path("fleet/inbox"), "--roster", s.path("fleet/lamp"), "--", "false")
-		s.wantSame(s.inventory(), s.printed("inventory", "INVENTORY"), "peer")
+		s.wantSame(s.inventory("fleet"), s.printed("inventory", "INVENTORY"), "peer")
+	})
+}
+
+func TestStoredRecordKeepsRefusalsAndRunningVersions(t *testing.T) {
+	t.Parallel()
+	const record = "meter/record.jsonl"
+	eachSampleWith(t, record, func(s *sample) {
+		s.unpack("meter")
+		s.start(nil, "inventory", "--keep", s.path(record), "--roster", s.path("meter/depot"))
+		s.wantSame(s.inventory("meter", "--all"), s.printed("meter-inventory-all", "INVENTORY"))
+	})
+}
+
+func TestStoredInboxKeepsARefusal(t *testing.T) {
+	t.Parallel()
+	eachSampleWith(t, "meter/inbox", func(s *sample) {
+		s.unpack("meter")
+		wantLastRecord[engine.Record](s, "meter/inbox/.publications-1")
+		s.start(nil, "receive", s.path("meter/inbox"), "--version-file", s.path("meter/version"), "--roster", s.path("meter/device"), "--", "true")
+		s.wantSame(s.inventory("meter"), s.printed("meter-inventory", "INVENTORY"), "peer")
+	})
+}
+
+func TestStoredEndedInvitationCanBeExtended(t *testing.T) {
+	long.Only(t)
+	eachInOwnProcess(t, archivesWith(t, "meter/depot/.invitations"), func(s *sample) {
+		s.unpack("meter")
+		args := s.inMesh("roster", "invite", "meter", "--extend", "--count", "2", "--for", "1h", "--roster", s.path("meter/depot"), "--json")
+		inviter := clitest.Start(s.T, nil, args...)
+		inviter.Want("}\n")
+		s.wantSame(s.objects(completeLines(inviter), "INVITE"), s.printed("meter-invitation", "INVITE"), "peers", "count", "expires")
 	})
 }
 
 // inventory runs that command as the fleet's owner until it finds a receiver or a recorder. It would otherwise
 // need a --wait that is long enough for a busy machine.
-func (s *sample) inventory(flags ...string) []object {
+func (s *sample) inventory(fleet string, flags ...string) []object {
 	s.Helper()
-	args := append(s.inMesh("inventory", "--json", "--wait", "50ms", "--roster", s.path("fleet/depot")), flags...)
+	args := append(s.inMesh("inventory", "--json", "--wait", "50ms", "--roster", s.path(fleet+"/depot")), flags...)
 	var output string
 	zyretest.Wait(s, func() bool {
 		var code int
@@ -114,7 +145,7 @@ func (s *sample) inventory(flags ...string) []object {
 
 // In a roster mesh, the turns are stored by key. The lamp that failed is offline.
 func TestStoredTurnsOfMembersStayStopped(t *testing.T) {
-	eachInOwnProcess(t, archivesWith(t, "fleet/config/zyre/rollouts-1"), func(s *sample) {
+	eachInOwnProcess(t, newestUnlessLong(archivesWith(t, "fleet/config/zyre/rollouts-1")), func(s *sample) {
 		s.unpack("fleet")
 		s.check(os.Rename(s.path("fleet/config"), s.path("fleet/.config")))
 		hosttest.SetHome(s, s.path("fleet"))

@@ -98,8 +98,16 @@ func (s *sample) moveWindow(state, command string) string {
 	return port
 }
 
-// firstFrame opens a chat window like a browser, and returns the first frame that it receives.
+// firstFrame returns the first frame that a chat window receives.
 func (s *sample) firstFrame(link string) string {
+	s.Helper()
+	socket := s.openWindow(link)
+	defer socket.CloseNow()
+	return s.nextFrame(socket)
+}
+
+// openWindow opens a chat window like a browser.
+func (s *sample) openWindow(link string) *websocket.Conn {
 	s.Helper()
 	window, err := url.Parse(link)
 	s.check(err)
@@ -116,7 +124,11 @@ func (s *sample) firstFrame(link string) string {
 
 	socket, _, err := websocket.Dial(s.Context(), origin+"/api/socket?auth="+keys.Request, &websocket.DialOptions{HTTPHeader: request.Header})
 	s.check(err)
-	defer socket.CloseNow()
+	return socket
+}
+
+func (s *sample) nextFrame(socket *websocket.Conn) string {
+	s.Helper()
 	_, frame, err := socket.Read(s.Context())
 	s.check(err)
 	return string(frame)

@@ -5,7 +5,7 @@
 #   cmd/zyre/testdata/stored/write.sh PROGRAM ARCHIVE
 set -euo pipefail
 if [[ -z ${IS_ISOLATED:-} ]]; then
-	exec env -i IS_ISOLATED=1 PATH="$PATH" unshare --net "$0" "$(realpath "${1:?no program}")" "$(realpath "${2:?no archive}")"
+	exec env -i IS_ISOLATED=1 PATH="$PATH" unshare --net --mount "$0" "$(realpath "${1:?no program}")" "$(realpath "${2:?no archive}")"
 fi
 program=$1
 archive=$2
@@ -173,6 +173,28 @@ write_fleet() {
 	stop recorder
 }
 
+# A meter uses up an invitation. It reports its running version, and refuses an update that is too large.
+write_meter() {
+	local -x XDG_CONFIG_HOME=$dir/meter/config
+	mkdir meter
+	run meter roster init depot --roster meter/depot
+	become roster invite meter --count 1 --roster meter/depot >output/meter-invitation &
+	await output/meter-invitation INVITE
+	run meter-join roster join "$(grep -o '"code":"[^"]*' output/meter-invitation | cut -d'"' -f4)" --serial M1 --roster meter/device
+	wait $!
+
+	echo factory-7 >meter/version
+	start meter-recorder inventory --keep meter/record.jsonl --roster meter/depot
+	start meter-device receive meter/inbox --max-file 100 --version-file meter/version --roster meter/device -- true
+	seq 100 >meter/fw
+	run meter-refused publish meter/fw --label 8 --expect meter-M1 --wait 1m --roster meter/depot || true
+	await meter/record.jsonl refused
+	run meter-inventory inventory --roster meter/depot
+	stop meter-device
+	run meter-inventory-all inventory --all --roster meter/depot
+	stop meter-recorder
+}
+
 write_track() {
 	mkdir photos
 	echo first | tee photos/same >photos/edited
@@ -180,6 +202,24 @@ write_track() {
 	await output/track 'DELIVERED.*same'
 	await output/track 'DELIVERED.*edited'
 	stop track
+}
+
+# The source contains a mounted disk, and two directories. In the copy, track creates one, and the user the other.
+write_mounts() {
+	mkdir -p media/source/{disk,created,own} media/copy/own
+	mount -t tmpfs none media/source/disk
+	echo first | tee media/source/{disk,created}/file >media/source/own/file
+	run track-media track media/source media/copy --for 3s
+	umount media/source/disk
+}
+
+write_filemq() {
+	mkdir -p filemq/source
+	echo first >filemq/source/copied
+	become filemq server --publish filemq/source:/ --bind tcp://127.0.0.1:41001 >output/filemq-server &
+	pids[filemq-server]=$!
+	run filemq-client filemq client --connect tcp://127.0.0.1:41001 --subscribe / --inbox filemq/copy --idle 3s
+	stop filemq-server
 }
 
 # Job 3 fails.
@@ -234,18 +274,11 @@ write_login() {
 	XDG_CONFIG_HOME=$dir/login "$program" chat --autostart on --cluster plant --name erin --group ops --group lunch
 }
 
-# Carol's encrypted chat starts at login, and notifies her of all messages in its room.
-write_settings() {
-	local url host key request='{"id":1,"do":"notify","conversation":"#CHAT","text":"all"}'
-	echo "$dir" >output/home # the settings contain absolute paths
-	"$program" chat --autostart on --secret-file secret
-	mkfifo carol.in
-	exec 3<>carol.in
-	start chat-carol chat --name carol --open --secret-file secret <carol.in
-	await output/chat-carol WINDOW
-
-	# Only the window can change notifications, so send its request in a WebSocket frame with a mask of zeros.
-	url=$(grep -o 'http://[^"]*' output/chat-carol)
+# ask_window NAME REQUEST does what only the window of a chat can. It sends the request in a WebSocket frame with a
+# mask of zeros, and leaves the socket open as descriptor 4.
+ask_window() {
+	local url host key request=$2
+	url=$(grep -o 'http://[^"]*' "output/$1")
 	host=$(cut -d/ -f3 <<<"$url")
 	key=$(curl -fsS -H "Origin: http://$host" -d "{\"code\":\"${url#*open=}\"}" "http://$host/api/window" | cut -d'"' -f4)
 	exec 4<>"/dev/tcp/${host/://}"
@@ -253,11 +286,48 @@ write_settings() {
 		'Upgrade: websocket' 'Sec-WebSocket-Version: 13' "Sec-WebSocket-Key: $(head -c 16 /dev/zero | base64)" '' >&4
 	read -r _ <&4
 	printf "\\x81\\x$(printf %x $((0x80 + ${#request})))\\0\\0\\0\\0%s" "$request" >&4
+}
+
+# Carol's encrypted chat starts at login, and notifies her of all messages in its room.
+write_settings() {
+	echo "$dir" >output/home # the settings contain absolute paths
+	"$program" chat --autostart on --secret-file secret
+	mkfifo carol.in
+	exec 3<>carol.in
+	start chat-carol chat --name carol --open --secret-file secret <carol.in
+	await output/chat-carol WINDOW
+	ask_window chat-carol '{"id":1,"do":"notify","conversation":"#CHAT","text":"all"}'
 	await "$(echo .config/zyre/chat/*/)notify.json" all
 	exec 4>&-
 	stop chat-carol
 	exec 3>&-
 	rm carol.in
+}
+
+# Fay writes a note in an open chat, and then enters two passphrases in her window. The note moves with her.
+write_passphrases() {
+	local -x XDG_CONFIG_HOME=$dir/fay
+	local word
+	echo '/note call home' | run chat-fay-open chat --name fay --state fay/chat --wait 1ms
+	for word in first second; do
+		start "chat-fay-$word" chat --state fay/chat --open </dev/null
+		await "output/chat-fay-$word" WINDOW
+		ask_window "chat-fay-$word" '{"id":1,"do":"enterPassphrase","confirmed":true,"text":"the '$word' passphrase of this sample"}'
+		await fay/chat/window.secret "$word"
+		exec 4>&-
+		stop "chat-fay-$word"
+	done
+	start chat-fay chat --state fay/chat --open </dev/null
+	await output/chat-fay WINDOW
+	stop chat-fay
+}
+
+# Gus has met nobody, so only mesh.json connects his state to his keyring.
+write_keyring_chat() {
+	mkdir gus
+	run key-gus keygen gus/key --name gus
+	cp keyring gus/keyring
+	echo '/note water the plants' | run chat-gus chat --name gus --state gus/chat --cert gus/key --allow gus/keyring --wait 1ms
 }
 
 write_testers() {
@@ -286,7 +356,8 @@ write_repeat() {
 	rm input.plan
 }
 
-for part in keys roster log map letters lease rollout batches fleet track farm chat archive login settings testers repeat; do
+for part in keys roster log map letters lease rollout batches fleet meter track mounts filemq farm chat archive login settings \
+	passphrases keyring_chat testers repeat; do
 	echo "$part"
 	"write_$part"
 done

@@ -1,0 +1,44 @@
+//go:build linux
+
+package main
+
+import (
+	"os"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
+)
+
+// All three directories of the source have lost their files. Only the records show that one was a mount point,
+// and which of the other two the mirror has created.
+func TestStoredMirrorKnowsItsDirectories(t *testing.T) {
+	t.Parallel()
+	eachSampleWith(t, "media/source/.filemq/mounts", func(s *sample) {
+		s.unpack("media")
+		s.check(os.RemoveAll(s.path("media/source/created")))
+		s.check(os.RemoveAll(s.path("media/source/own")))
+		s.run("", "track", s.path("media/source"), s.path("media/copy"), "--for", "1ms")
+		for name, stays := range map[string]bool{"disk/file": true, "created": false, "own": true, "own/file": false} {
+			if _, err := os.Stat(s.path("media/copy/" + name)); (err == nil) != stays {
+				s.Errorf("%s should stay: %v, but Stat returns %v", name, stays, err)
+			}
+		}
+	})
+}
+
+func TestStoredFileMQClientDeletesItsCopy(t *testing.T) {
+	t.Parallel()
+	const receipts = "filemq/copy/.filemq/receipts"
+	eachSampleWith(t, receipts, func(s *sample) {
+		s.unpack("filemq")
+		wantLastRecord[fileguard.Receipt](s, receipts)
+		s.check(os.Remove(s.path("filemq/source/copied")))
+		endpoint := "tcp://127.0.0.1:" + s.port
+		clitest.Start(s.T, nil, "filemq", "server", "--bind", endpoint, "--publish", s.path("filemq/source")+":/").Want("READY")
+		clitest.Start(s.T, nil, "filemq", "client", "--connect", endpoint, "--subscribe", "/", "--inbox", s.path("filemq/copy")).Want("DELETED")
+		if _, err := os.Stat(s.path("filemq/copy/copied")); err == nil {
+			s.Error("the copy remains")
+		}
+	})
+}

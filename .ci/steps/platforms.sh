@@ -8,9 +8,10 @@ packages_slow_links=(./zyre ./zrelog/collector ./content ./internal/suite/soak)
 packages_32bit=(./zre ./node ./link ./curve ./beacon ./gossip ./filemq ./filemq/engine ./content/pieces)
 packages_big_endian=(./zre ./link ./curve ./internal/transport/record ./filemq/wire)
 engines_big_endian=(./{filemq,service,shared,letters,lease}/engine)
+max_device_bytes=27000000
 
 # cross: everything compiles and links without a C compiler, and so do the tests on systems with code of
-# their own. The builds are not optimized, which halves their time.
+# their own. The builds are not optimized, which halves their time. The step also limits the size of zyre-device.
 step_cross() {
 	local -x GOGC=$tool_gogc
 	local target
@@ -26,6 +27,17 @@ step_cross() {
 		echo "$target, tests"
 		cross_go "$target" vet ./...
 	done
+	check_device_size
+}
+
+# check_device_size measures the stripped zyre-device for amd64. Without -trimpath it is slightly larger than in
+# a package, but reuses what step test has compiled.
+check_device_size() {
+	local bytes
+	GOOS=linux GOARCH=amd64 go build -ldflags='-s -w' -o "$scratch/zyre-device" ./cmd/zyre-device
+	bytes=$(wc -c <"$scratch/zyre-device")
+	echo "zyre-device: $bytes bytes"
+	((bytes <= max_device_bytes)) || die "zyre-device is larger than $max_device_bytes bytes"
 }
 
 # cross_go OS/ARCH COMMAND PACKAGE… runs go build or go vet for another platform.

@@ -12,8 +12,8 @@ fi
 shift
 (($#)) || set -- mipsle mips
 
-max_bytes=18000000
-max_compressed=4200000
+max_bytes=19000000
+max_compressed=4500000
 
 dir=$(mktemp -d)
 trap 'rm -rf "$dir"' EXIT

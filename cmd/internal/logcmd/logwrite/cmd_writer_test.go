@@ -4,10 +4,14 @@ import (
 	"context"
 	"errors"
 	"io"
+	"strconv"
 	"strings"
 	"testing"
 	"testing/iotest"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -58,4 +62,36 @@ func TestCopyStopConditions(t *testing.T) {
 	if err := w.copy(ctx, open); err == nil || !strings.Contains(err.Error(), "sent 0 lines; 2 more may be lost") {
 		t.Errorf("an interruption must report the lines that were not sent: %v", err)
 	}
+}
+
+// canceledAfterRead reports a signal as soon as its input has been read.
+type canceledAfterRead struct {
+	context.Context
+	input *strings.Reader
+}
+
+func (c canceledAfterRead) Err() error {
+	if c.input.Len() == 0 {
+		return context.Canceled
+	}
+	return nil
+}
+
+func TestAnInterruptedCopySendsWhatItHasRead(t *testing.T) {
+	t.Parallel()
+	port := hosttest.FreePort(t)
+	tail := clitest.Start(t, nil, clitest.OnLoopback(strconv.Itoa(port), "log", "tail")...)
+	tail.Want("collects at")
+	node := check.Must(zyre.Start(t.Context(), zyre.Config{Interface: "lo", BeaconPort: port}))
+	defer node.Close(t.Context())
+	reporter := zrelog.Attach(node, zrelog.Options{})
+	defer reporter.Close()
+	w := &writer{node: node, reporter: reporter, level: zrelog.Error, wait: clitest.Timeout, stderr: io.Discard}
+	check.NoError(t, w.copy(t.Context(), strings.NewReader("connected\n")))
+	input := strings.NewReader("one\ntwo\nincomplete")
+	check.NoError(t, w.copy(canceledAfterRead{t.Context(), input}, input))
+	if w.delivered != 4 {
+		t.Fatalf("sent %d lines, want 4", w.delivered)
+	}
+	tail.Want("incomplete")
 }

@@ -96,7 +96,7 @@ var sample = []string{
 	"listen/SIGTERM", "sub/flow", "pipe/flow", "chat --json/stdout closed", "inbox/stdout full", "inbox COMMAND/busy",
 	"serve/second signal", "log collect/twice", "log collect/killed", "map keep/stderr closed", "publish --stay/SIGHUP",
 	"log tail/stdout blocked", "whisper/SIGINT", "version/stdout full",
-	"receive --count/Ctrl-C", "receive --count/SIGINT", "track --for/SIGTERM", "track --json/events unread",
+	"receive --count/Ctrl-C", "receive --count/SIGINT", "track --for/SIGTERM", "filemq client --json/events unread",
 }
 
 func TestTable(t *testing.T) {

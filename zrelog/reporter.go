@@ -78,6 +78,7 @@ func Attach(n *zyre.Node, o Options) *Reporter {
 	r := &Reporter{node: n, network: n.Network(), id: n.ID(), name: n.Name(), opt: o, wantsMessages: o.Messages}
 	hooks.Of(r).MarkQueued = r.markQueued
 	hooks.Of(r).Unsubscribed = r.unsubscribed
+	hooks.Of(r).Reserve = r.reserve
 	r.run = r.now()
 	r.attached = time.Now()
 	r.level.Store(uint32(o.Level))
@@ -87,6 +88,13 @@ func Attach(n *zyre.Node, o Options) *Reporter {
 	r.layer = &hooks.Layer{Name: "log reporter", Close: r.closeWithin}
 	hooks.LayersOf(n).Add(r.layer)
 	return r
+}
+
+// reserve implements hooks.Reporter.Reserve.
+func (r *Reporter) reserve(bytes int) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.ring.reserve(bytes)
 }
 
 // now reads the wall clock, in Unix nanoseconds.

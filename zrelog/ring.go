@@ -8,6 +8,7 @@ type ring struct {
 	maxBytes  int
 	frames    [][]byte // its length is a power of two, and grows up to maxFrames
 	maxFrames int
+	reserved  int    // bytes up to which both limits are lifted
 	first     uint64 // the number of the oldest record; next if there is none
 	next      uint64 // the number of the next record
 	bytes     int    // memory of all frames
@@ -37,9 +38,7 @@ func newRing(records, bytes int) ring {
 // push adds a copy of a RECORD with the next number.
 func (g *ring) push(frame []byte) (seq uint64) {
 	size := len(frame) + frameBytes
-	for g.first < g.next && (int(g.next-g.first) >= g.maxFrames || g.bytes+size > g.maxBytes) {
-		g.drop()
-	}
+	g.makeRoom(size)
 	if held := int(g.next - g.first); held == len(g.frames) {
 		g.grow(max(2*held, firstFrames))
 	}
@@ -54,6 +53,25 @@ func (g *ring) push(frame []byte) (seq uint64) {
 	g.next++
 	g.bytes += size
 	return g.next - 1
+}
+
+// makeRoom drops the oldest records until one more fits.
+func (g *ring) makeRoom(size int) {
+	for g.first < g.next && g.bytes+size > g.reserved {
+		if int(g.next-g.first) < g.maxFrames && g.bytes+size <= g.maxBytes {
+			return
+		}
+		g.drop()
+	}
+}
+
+// reserve lets the ring exceed its limits up to that many bytes. 0 restores them, and frees the excess.
+func (g *ring) reserve(bytes int) {
+	g.reserved = bytes
+	if bytes == 0 && len(g.frames) > g.maxFrames {
+		g.makeRoom(0)
+		g.grow(g.maxFrames)
+	}
 }
 
 // drop removes the oldest record.

@@ -55,3 +55,25 @@ func TestRingAcceptsALargeRecord(t *testing.T) {
 		}
 	}
 }
+
+func TestAReservationLiftsTheLimitsOfARing(t *testing.T) {
+	frame := make([]byte, 1000-frameBytes)
+	g := newRing(firstFrames, 100_000)
+	g.reserve(500_000)
+	for range 600 {
+		g.push(frame)
+	}
+	if held := g.next - g.first; held != 500 {
+		t.Errorf("the ring holds %d records, want 500", held)
+	}
+	g.reserve(0)
+	g.push(frame)
+	buf := make([][]byte, 600)
+	held, first := g.read(buf, 0)
+	if held != firstFrames || len(g.frames) != firstFrames {
+		t.Errorf("afterwards, it holds %d records in %d slots, want %d", held, len(g.frames), firstFrames)
+	}
+	if got := binary.BigEndian.Uint64(buf[0][seqAt:]); got != first {
+		t.Errorf("the oldest record is %d, want %d", got, first)
+	}
+}

@@ -9,4 +9,6 @@ type Reporter struct {
 	MarkQueued func() (remaining func() (left int64, isLost bool))
 	// Unsubscribed returns the peers whose collectors are not connected. Only ID and HasRefused are set.
 	Unsubscribed func() []Pending
+	// Reserve lets the buffer exceed its limits up to that many bytes, for collectors that are late. 0 ends that.
+	Reserve func(bytes int)
 }

@@ -36,8 +36,8 @@ none appears within --wait. A slow collector slows down the reading of standard
 input. The command gives up only if a collector accepts nothing for a minute, or
 for 10 seconds if it is unreachable, and then reports how many lines it sent.
 
-After the first collector, it waits up to 10 seconds for other nodes that are
-still connecting, and names those that do not answer in a warning.
+Connected collectors get the lines first. The command waits up to 10 seconds for
+nodes that are still connecting, and names those that do not answer.
 
 On Ctrl-C or SIGTERM, the command sends what it has read. It fails if standard
 input is a file that it has not read to the end.`,
@@ -80,6 +80,6 @@ func (f *writeFlags) run(cmd *cobra.Command, args []string) error {
 			return w.copy(ctx, cmd.InOrStdin())
 		}
 		w.write(strings.Join(args, " "))
-		return w.flush(ctx)
+		return w.finish(ctx, nil)
 	})
 }

@@ -33,6 +33,8 @@ type writer struct {
 	lines, bytes int // written since the last flush
 	delivered    int // lines that were flushed successfully
 	total        int // lines that were written
+
+	late *lateCollectors // nil before the first flush, and once all have caught up
 }
 
 // copy writes the lines of r until EOF or until ctx is done, which is an error in the middle of a file.
@@ -57,7 +59,7 @@ func (w *writer) copyLines(ctx context.Context, r io.Reader) error {
 	if readErr != nil {
 		readErr = fmt.Errorf("standard input: %w", readErr)
 	}
-	return errors.Join(readErr, flushErr, w.flush(ctx))
+	return errors.Join(readErr, w.finish(ctx, flushErr))
 }
 
 func (w *writer) write(text string) {
@@ -77,8 +79,8 @@ func (w *writer) flush(ctx context.Context) error {
 	w.lines = 0
 	w.bytes = 0
 	err := Flush(ctx, w.node, w.reporter, w.wait)
-	if err == nil && w.delivered == 0 {
-		err = FlushOthers(ctx, w.node, w.reporter, lookup.StartOf(w.node), w.wait, w.stderr)
+	if err == nil {
+		err = w.serveLate(ctx)
 	}
 	if err == nil {
 		w.delivered = w.total

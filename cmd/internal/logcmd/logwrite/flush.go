@@ -81,6 +81,12 @@ func Flush(ctx context.Context, node *zyre.Node, reporter *zrelog.Reporter, wait
 // FlushOthers follows a successful Flush. It waits for the further collectors that the node knows of, or may be
 // connecting to, and flushes again. wait counts from since. It warns on stderr about those that it leaves out.
 func FlushOthers(ctx context.Context, node *zyre.Node, reporter *zrelog.Reporter, since time.Time, wait time.Duration, stderr io.Writer) error {
+	awaitOthers(ctx, node, reporter, since, wait, stderr)
+	return flushAgain(ctx, node, reporter)
+}
+
+// awaitOthers is the first half of FlushOthers.
+func awaitOthers(ctx context.Context, node *zyre.Node, reporter *zrelog.Reporter, since time.Time, wait time.Duration, stderr io.Writer) {
 	unsubscribed := func() []hooks.Pending {
 		list := hooks.Of(reporter).Unsubscribed()
 		for i := range list {
@@ -90,11 +96,15 @@ func FlushOthers(ctx context.Context, node *zyre.Node, reporter *zrelog.Reporter
 		}
 		return list
 	}
-	w := lookup.Wait{Node: node, Time: wait, Scope: lookup.Known, Unready: unsubscribed, Since: since}
-	if err := w.Run(ctx); err != nil {
-		return err
+	w := lookup.Wait{Node: node, Time: wait, Scope: lookup.Known, Unready: unsubscribed, Since: since, Stderr: stderr}
+	if w.Run(ctx) != nil {
+		return // The node has closed.
 	}
 	lookup.Warn(stderr, lookup.Describe(append(hooks.Of(node).Discovery(false).Pending, unsubscribed()...), nil, "a collector"))
+}
+
+// flushAgain is the second half of FlushOthers.
+func flushAgain(ctx context.Context, node *zyre.Node, reporter *zrelog.Reporter) error {
 	if reporter.Stats().Connected == 0 {
 		return nil // The first collector has exited with the records.
 	}

@@ -1,12 +1,17 @@
 package main
 
 import (
+	"os"
 	"regexp"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
+	"github.com/zyremesh/go-zyre/zrelog"
 )
 
 func TestConnectedRecipientsDoNotWaitForASilentNode(t *testing.T) {
@@ -99,5 +104,36 @@ func TestAPipedChatWaitsForThePeopleThatItNames(t *testing.T) {
 	absent := scene.play(t, sendingCommand{command: "chat", stdin: "/w x hello\n/w y hello\n/w z hello\n", peer: "chat"})
 	if absent.code != cli.ExitFailure || absent.took > 4*time.Second {
 		t.Errorf("with three absent people, the exit code is %d after %v", absent.code, absent.took)
+	}
+}
+
+func TestALateCollectorGetsALongLogWithoutDelayingIt(t *testing.T) {
+	const lines = zrelog.DefaultRecords + 1
+	c := sendingCommand{command: "log write -", stdin: "first\n" + strings.Repeat("x\n", lines) + "last\n", peer: "log tail", proof: "last"}
+	waitScene{outage: time.Hour, hasAnn: true, signalAfter: 2 * time.Second}.play(t, c).expect(t, "ann", 3*time.Second, true)
+	c.proof = "first"
+	waitScene{outage: 6 * time.Second, hasAnn: true}.play(t, c).expect(t, "bob", 10*time.Second, false)
+}
+
+func TestACollectorThatIsTooLateCausesAWarning(t *testing.T) {
+	long.Only(t)
+	line := strings.Repeat("x", zrelog.MaxText) + "\n"
+	c := sendingCommand{command: "log write -", stdin: strings.Repeat(line, 33<<20/len(line)) + "last\n", peer: "log tail", proof: "last"}
+	r := waitScene{outage: 6 * time.Second, hasAnn: true}.play(t, c)
+	r.expect(t, "bob", 15*time.Second, false)
+	if !strings.Contains(r.stderr, "1 collector connected too late") {
+		t.Errorf("standard error is %q", r.stderr)
+	}
+}
+
+func TestAnInterruptedPipeFailsIfItsFileIsUnfinished(t *testing.T) {
+	waiting := request("whisper", `"peer":"nobody","text":"x","wait":60`)
+	for _, count := range []int{1, 2000} {
+		file := check.Must(os.Open(clitest.WriteFile(t, "requests", strings.Repeat(waiting, count))))
+		defer file.Close()
+		r := waitScene{signalAfter: time.Second, stdin: file}.play(t, sendingCommand{command: "pipe", peer: "listen"})
+		if r.code != cli.ExitFailure || !strings.Contains(r.stderr, "interrupted before all requests") {
+			t.Errorf("with %d requests, the exit code is %d: %s", count, r.code, r.stderr)
+		}
 	}
 }

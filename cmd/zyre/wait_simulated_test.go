@@ -87,6 +87,8 @@ type waitScene struct {
 	signalAfter time.Duration
 	// isBobUnheard makes the outage hit his beacons too.
 	isBobUnheard bool
+	// stdin, if not nil, replaces that of the command.
+	stdin io.Reader
 	// bob, if not nil, replaces his command.
 	bob zyretest.Program
 }
@@ -145,7 +147,7 @@ func (s waitScene) play(t *testing.T, c sendingCommand) (r waitResult) {
 			ctx, cancel := context.WithCancel(ctx)
 			defer cancel()
 			defer time.AfterFunc(cmp.Or(s.signalAfter, time.Hour), cancel).Stop()
-			stdin := strings.NewReader(strings.ReplaceAll(c.stdin, "NAME", s.to))
+			stdin := cmp.Or[io.Reader](s.stdin, strings.NewReader(strings.ReplaceAll(c.stdin, "NAME", s.to)))
 			exited <- clitest.Run(ctx, argsOf(c.command, meshtest.Owner, dir), stdin, stdout, stderr)
 			return nil
 		})

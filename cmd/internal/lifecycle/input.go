@@ -13,12 +13,20 @@ var errUnreadInput = errors.New("interrupted before the end of the file")
 // and still pass on what it has buffered. A pipe or a terminal is followed until then, and ends with io.EOF.
 // A regular file is a job to finish, so it ends with an error unless all of it has been read.
 func InterruptibleInput(ctx context.Context, r io.Reader) io.Reader {
-	if file, ok := r.(fs.File); ok {
-		if info, err := file.Stat(); err == nil && info.Mode().IsRegular() {
-			return &fileInput{ctx: ctx, r: r}
-		}
+	if IsRegularFile(r) {
+		return &fileInput{ctx: ctx, r: r}
 	}
 	return &followedInput{ctx: ctx, r: r}
+}
+
+// IsRegularFile reports whether r is a regular file, whose reads do not wait for another program.
+func IsRegularFile(r io.Reader) bool {
+	file, ok := r.(fs.File)
+	if !ok {
+		return false
+	}
+	info, err := file.Stat()
+	return err == nil && info.Mode().IsRegular()
 }
 
 type fileInput struct {

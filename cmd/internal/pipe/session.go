@@ -103,6 +103,7 @@ type session struct {
 	stderr      *console.Printer // for warnings
 	rawStderr   io.Writer        // for commands, and for packages that format their own warnings
 	hasStableID bool
+	readsFile   bool // the input is a job to finish, and no client acts on the responses
 	began       time.Time
 	shutdown    *lifecycle.Shutdown
 	abort       context.CancelCauseFunc // ends the session with an error
@@ -116,10 +117,11 @@ type session struct {
 	finished atomic.Int64 // requests that have ended
 	dropped  atomic.Int64 // requests that were canceled without a response that the client could read
 
-	hasLogged atomic.Bool
-	delivery  *lifecycle.Delivery
-	fanout    *fanout.Fanout
-	awaited   awaitedRoles
+	isCutShort atomic.Bool // a request from a file was canceled, or not read
+	hasLogged  atomic.Bool
+	delivery   *lifecycle.Delivery
+	fanout     *fanout.Fanout
+	awaited    awaitedRoles
 
 	callBudget  *budget
 	otherBudget *budget
@@ -137,7 +139,7 @@ func newSession(m *service.Mesh, reporter *zrelog.Reporter, c *Conn) *session {
 	reporter.SetLevel(zrelog.Debug) // The client does its own filtering.
 	return &session{
 		node: m.Node(), mesh: m, reporter: reporter, out: c.out, stderr: c.stderr, rawStderr: c.rawStderr,
-		hasStableID: c.HasStableID, began: time.Now(),
+		hasStableID: c.HasStableID, readsFile: lifecycle.IsRegularFile(c.in), began: time.Now(),
 		delivery:    &c.Delivery,
 		fanout:      fanout.New(m.Node(), c.rawStderr),
 		callBudget:  newBudget(maxCallBytes),
@@ -189,6 +191,9 @@ func (s *session) run(signaled context.Context, in io.Reader, keys *console.Prin
 	}
 	if dropped := int(s.dropped.Load()); dropped > 0 {
 		err = errors.Join(err, fmt.Errorf("canceled %s without a response, and ignored any further input", console.Count(dropped, "pending request")))
+	}
+	if s.isCutShort.Load() {
+		err = errors.Join(err, errors.New("interrupted before all requests in the file were completed"))
 	}
 	stop(nil)
 	background.Wait()
@@ -243,23 +248,29 @@ func (s *session) read(ctx context.Context, in io.Reader) error {
 	lines := make(chan input)
 	ended := make(chan error, 1)
 	go func() { // A blocked read cannot be interrupted, so this goroutine may outlive the session.
-		ended <- console.EachLine(in, maxLine, func(line []byte, isWhole bool) bool {
+		err := console.EachLine(in, maxLine, func(line []byte, isWhole bool) bool {
 			select {
 			case lines <- input{slices.Clone(line), isWhole}:
+				return true
 			case <-ctx.Done():
 			}
-			return ctx.Err() == nil
+			s.isCutShort.Store(s.readsFile)
+			return false
 		})
+		if err != nil {
+			err = fmt.Errorf("standard input: %w", err)
+		}
+		ended <- err
 	}()
 	for {
 		select {
 		case <-ctx.Done():
-			return nil
-		case err := <-ended:
-			if err != nil {
-				return fmt.Errorf("standard input: %w", err)
+			if s.readsFile {
+				return <-ended
 			}
 			return nil
+		case err := <-ended:
+			return err
 		case next := <-lines:
 			s.handle(ctx, next.line, next.isWhole)
 		}
@@ -338,9 +349,11 @@ func (s *session) reserve(ctx context.Context, t task, size int) (release func()
 // reply responds to a request. A notification gets no response, so its error goes to standard error.
 func (s *session) reply(ctx context.Context, m *message, result any, err error) {
 	isCanceled := err != nil && ctx.Err() != nil
-	isCanceledNotification := isCanceled && m.ID == nil
-	hasLostOutput := isCanceled && errors.Is(context.Cause(ctx), errOutputBroken)
-	if isCanceledNotification || hasLostOutput {
+	goesUnnoticed := m.ID == nil || errors.Is(context.Cause(ctx), errOutputBroken)
+	if isCanceled && s.readsFile {
+		s.isCutShort.Store(true)
+	}
+	if isCanceled && goesUnnoticed {
 		s.dropped.Add(1)
 	}
 	switch {

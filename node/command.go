@@ -42,8 +42,8 @@ type ShoutTo struct {
 	// Partial sends only to the members whose queues currently have room. Effects.Missed lists the
 	// others.
 	Partial bool
-	// Only, if not nil, restricts the message to the members for which it returns true.
-	Only func(zre.ID) bool
+	// Only, if not nil, restricts the message to the members with these IDs, which must be distinct.
+	Only []zre.ID
 }
 
 // ShoutLatest is like ShoutTo, but holds a copy of Content for members whose links are busy. It
@@ -52,7 +52,7 @@ type ShoutTo struct {
 type ShoutLatest struct {
 	Group, Key string
 	Content    [][]byte
-	Only       func(zre.ID) bool // as in ShoutTo
+	Only       []zre.ID // as in ShoutTo
 }
 
 // ConnectTo adds a static endpoint, which is redialed with backoff whenever it is disconnected. Key

@@ -33,12 +33,18 @@ func (gs groupMembers) remove(name string, p *peer) {
 	gs[name] = members
 }
 
-// selected returns the members of a group for which only returns true, or all if it is nil.
-func (gs groupMembers) selected(name string, only func(zre.ID) bool) []*peer {
+// selected returns the members of a group that are listed in only, or all if that is nil.
+func (gs groupMembers) selected(name string, only []zre.ID) (found []*peer) {
+	members := gs[name]
 	if only == nil {
-		return gs[name]
+		return members
 	}
-	return slices.DeleteFunc(slices.Clone(gs[name]), func(p *peer) bool { return !only(p.id) })
+	for _, id := range only {
+		if i, isMember := slices.BinarySearchFunc(members, id, comparePeer); isMember {
+			found = append(found, members[i])
+		}
+	}
+	return found
 }
 
 // checkGroup checks the length of a group name, which is one byte in JOIN, LEAVE and SHOUT.

@@ -156,7 +156,7 @@ func (t *topicDriver) tryPublish(m *topic.Message, to hooks.Selection, policy *a
 	}
 	route, err := t.engine.Route(m.Topic)
 	if err == nil && to != nil {
-		route = route.Select(to, t.n.id)
+		route = route.Select(to.Has, t.n.id)
 	}
 	switch {
 	case err != nil:

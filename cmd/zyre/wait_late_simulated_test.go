@@ -1,6 +1,8 @@
 package main
 
 import (
+	"context"
+	"io"
 	"os"
 	"regexp"
 	"strings"
@@ -62,11 +64,12 @@ func TestEveryRecipientGetsEachMessageOnceAndInOrder(t *testing.T) {
 
 func TestLateRecipientsAppearInTheOutput(t *testing.T) {
 	for name, c := range map[string]sendingCommand{
-		"shout":  {command: "shout G hello --json", peer: "listen --group G", proof: `(?s)"SENT"[^\n]*"ann".*"ENTER"[^\n]*"bob".*"SENT"[^\n]*"bob"`},
-		"call":   {command: "call echo hello --all --timeout 1s", peer: "echo", proof: `^.*hello from ann\n.*hello from bob\n$`},
-		"chat":   {command: "chat --group G", stdin: "/peers\n", peer: "listen --group G", proof: `(?s)bob.*ann.*bob`},
-		"pipe":   {command: "pipe", stdin: request("shout", `"group":"G","text":"x"`) + request("peers", `"group":"G"`), peer: "listen --group G", proof: `"peers".*"bob"`},
-		"roster": {command: "roster roles ann lamp --wait 3s", peer: "listen", hasRoster: true, proof: `is at: ann, bob, owner`},
+		"shout":   {command: "shout G hello --json", peer: "listen --group G", proof: `(?s)"SENT"[^\n]*"ann".*"ENTER"[^\n]*"bob".*"SENT"[^\n]*"bob"`},
+		"call":    {command: "call echo hello --all --timeout 1s", peer: "echo", proof: `^.*hello from ann\n.*hello from bob\n$`},
+		"chat":    {command: "chat --group G", stdin: "/peers\n", peer: "listen --group G", proof: `(?s)bob.*ann.*bob`},
+		"pipe":    {command: "pipe", stdin: request("shout", `"group":"G","text":"x"`) + request("peers", `"group":"G"`), peer: "listen --group G", proof: `"peers".*"bob"`},
+		"members": {command: "pipe", stdin: request("shout", `"group":"bob","text":"x"`), peer: "listen --group HOST", proof: `"members":1`},
+		"roster":  {command: "roster roles ann lamp --wait 3s", peer: "listen", hasRoster: true, proof: `is at: ann, bob, owner`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := waitScene{outage: 6 * time.Second, hasAnn: true}.play(t, c)
@@ -135,5 +138,18 @@ func TestAnInterruptedPipeFailsIfItsFileIsUnfinished(t *testing.T) {
 		if r.code != cli.ExitFailure || !strings.Contains(r.stderr, "interrupted before all requests") {
 			t.Errorf("with %d requests, the exit code is %d: %s", count, r.code, r.stderr)
 		}
+	}
+}
+
+func TestASimilarGroupDoesNotDivertAShoutFromALateMember(t *testing.T) {
+	printed := clitest.NewOutput()
+	bob := func(ctx context.Context, _ string) error {
+		clitest.Run(ctx, []string{"listen", "--group", "caf\u00e9", "--interval", "100ms"}, nil, printed, io.Discard)
+		return nil
+	}
+	c := sendingCommand{command: "shout caf\u00e9 hello", peer: "listen --group cafe\u0301", proof: "hello"}
+	waitScene{outage: 6 * time.Second, hasAnn: true, bob: bob}.play(t, c).expect(t, "ann", 10*time.Second, false)
+	if strings.Count(printed.String(), "hello") != 1 {
+		t.Errorf("bob has printed %q", printed)
 	}
 }

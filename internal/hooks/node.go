@@ -2,6 +2,7 @@ package hooks
 
 import (
 	"context"
+	"slices"
 
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/leaves"
@@ -64,12 +65,14 @@ type Node struct {
 	PublishTo     func(ctx context.Context, to Selection, topic string, payload []byte) error
 }
 
-// A Selection restricts a message to the nodes for which it returns true. A nil Selection selects all. The node
-// calls it while it holds its lock.
-type Selection func(zre.ID) bool
+// A Selection restricts a message to some nodes. It is sorted. A nil Selection selects all.
+type Selection []zre.ID
 
 // Has reports whether a node is selected.
-func (s Selection) Has(id zre.ID) bool { return s == nil || s(id) }
+func (s Selection) Has(id zre.ID) bool {
+	_, isListed := slices.BinarySearchFunc(s, id, zre.ID.Compare)
+	return s == nil || isListed
+}
 
 // Recipients are the peers that a program addresses, as opposed to those with which its node only
 // exchanges rosters or topic filters. The node calls the methods while it holds its lock.

@@ -2,7 +2,6 @@ package talk
 
 import (
 	"context"
-	"slices"
 
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -10,8 +9,8 @@ import (
 // entrySize estimates the memory of a room message without its text.
 const entrySize = 1 << 10
 
-// A Selection restricts a message to the members for which it returns true. A nil Selection selects all.
-type Selection = func(zyre.ID) bool
+// A Selection restricts a message to some members. A nil Selection selects all.
+type Selection = []zyre.ID
 
 // A RoomSender decides when each member of a room is sent the messages of the local seats.
 type RoomSender interface {
@@ -20,6 +19,8 @@ type RoomSender interface {
 	Send(ctx context.Context, room string, size int, send func(context.Context, Selection) error) error
 	// Shout is like zyre.Node.Shout for a selection that Send has made, or nil.
 	Shout(ctx context.Context, to Selection, room string, text []byte) error
+	// Members is like zyre.Node.PeersByGroup for such a selection.
+	Members(room string, to Selection) []zyre.Peer
 }
 
 // SendThrough makes the chat use s. It must be called before the first message is sent.
@@ -43,7 +44,4 @@ func (s directSender) Shout(ctx context.Context, _ Selection, room string, text 
 	return s.node.Shout(ctx, room, text)
 }
 
-// membersOf returns the selected members of a room.
-func (c *Chat) membersOf(room string, to Selection) []zyre.Peer {
-	return slices.DeleteFunc(c.node.PeersByGroup(room), func(p zyre.Peer) bool { return to != nil && !to(p.ID) })
-}
+func (s directSender) Members(room string, _ Selection) []zyre.Peer { return s.node.PeersByGroup(room) }

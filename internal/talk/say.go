@@ -60,7 +60,7 @@ func (c *Chat) SayRaw(ctx context.Context, room, text string) (raw bool, err err
 
 // addressRoom reports the selected members of a room to Options.OnSend.
 func (c *Chat) addressRoom(room string, to Selection) {
-	for _, p := range c.membersOf(room, to) {
+	for _, p := range c.sender().Members(room, to) {
 		c.onSend(p.ID, c.isChat(p.Headers))
 	}
 }
@@ -80,7 +80,7 @@ func (s *Seat) say(ctx context.Context, r record) (*entry, error) {
 		if added != nil && c.isDeleted(e) {
 			return nil
 		}
-		members := c.membersOf(e.Room, to)
+		members := c.sender().Members(e.Room, to)
 		if err := c.shoutPlainCopy(ctx, e, to); err != nil {
 			return err
 		}
@@ -197,7 +197,7 @@ func (c *Chat) checkJoined(room string) error {
 func (c *Chat) pushRecord(ctx context.Context, r *record, to Selection) error {
 	frames := packet{Record: r}.frames()
 	var errs []error
-	for _, p := range c.membersOf(r.Room, to) {
+	for _, p := range c.sender().Members(r.Room, to) {
 		isUnsupported := r.IsDeletion() && !hasFlag(p.Headers, flagDelete)
 		if !c.isChat(p.Headers) || isUnsupported {
 			continue

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/fanout"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
@@ -37,6 +38,10 @@ func (s roomSender) Shout(ctx context.Context, to talk.Selection, room string, t
 	return hooks.Of(s.node).ShoutTo(ctx, to, room, text)
 }
 
+func (s roomSender) Members(room string, to talk.Selection) []zyre.Peer {
+	return lifecycle.SelectedMembers(s.node, room, to)
+}
+
 // awaitListeners delays input until the newest roster has arrived. Piped input also waits for the first
 // members of the room, and for their history. The fanout serves those that connect later.
 func (c *Session) awaitListeners(ctx context.Context, room string) error {
@@ -63,13 +68,6 @@ func (c *Session) awaitListeners(ctx context.Context, room string) error {
 func (c *Session) awaitHistory(ctx context.Context) error {
 	limit := time.Now().Add(c.opt.Wait)
 	return pollWhile(ctx, pollInterval, func() bool { return c.talk.IsFetchingHistory() && time.Now().Before(limit) })
-}
-
-// awaitLateMember waits while a member of an empty room may still connect, and reports whether one has.
-func (c *Session) awaitLateMember(ctx context.Context, room string) bool {
-	isEmpty := func() bool { return len(c.node.PeersByGroup(room)) == 0 }
-	err := pollWhile(ctx, personInterval, func() bool { return isEmpty() && c.fanout.IsExpecting() })
-	return err == nil && !isEmpty()
 }
 
 // afterDiscovery runs a command that reads people or messages, once late members can no longer add any.
@@ -105,7 +103,11 @@ func (c *Session) withPeople(ctx context.Context, names []string, command func()
 				since := cmp.Or(c.named.missingSince, time.Now())
 				if !c.awaitPerson(ctx, name, since) {
 					c.named.missingSince = since
+					continue
 				}
+				c.awaitNamesakes(ctx, name, time.Now())
+			case isOnline && c.fanout.IsExpecting():
+				c.awaitNamesakes(ctx, name, lookup.StartOf(c.node))
 			case !isOnline && len(c.named.offline) < maxAwaitedContacts:
 				c.named.offline[name] = true
 			}
@@ -132,6 +134,14 @@ func (c *Session) awaitPerson(ctx context.Context, name string, since time.Time)
 	brief, cancel := context.WithTimeout(ctx, lookup.QuietTime)
 	defer cancel()
 	return pollWhile(brief, personInterval, isUnlisted) == nil && w.IsHere()
+}
+
+// awaitNamesakes waits for other nodes that claim an unauthenticated name, and would make it ambiguous.
+func (c *Session) awaitNamesakes(ctx context.Context, name string, since time.Time) {
+	w := lookup.Wait{Node: c.node, Time: c.opt.Wait, Scope: lookup.ScopeOf(c.node, name), Audience: lookup.Called(c.node, name), Since: since}
+	if w.Scope == lookup.Named && !w.IsOver() && w.Run(ctx) == nil {
+		_ = clock.Sleep(ctx, personInterval) // for the chat to list them; the caller checks ctx
+	}
 }
 
 // serveLate waits for the members and contacts that may still connect, when the input has ended. The end of ctx

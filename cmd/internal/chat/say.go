@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/fanout"
 	"github.com/zyremesh/go-zyre/internal/talk"
 )
 
@@ -29,7 +30,7 @@ func (c *Session) say(ctx context.Context, text string) {
 	c.beforeNextLine(func() (err error) {
 		if c.isPiped {
 			isRaw, err = c.talk.SayRaw(ctx, room, text)
-			if errors.Is(err, talk.ErrAlone) && c.awaitLateMember(ctx, room) {
+			if errors.Is(err, talk.ErrAlone) && c.fanout.AwaitFirst(ctx, fanout.Group(c.node, room)) > 0 {
 				isRaw, err = c.talk.SayRaw(ctx, room, text)
 			}
 			return err

@@ -2,11 +2,9 @@ package fanout
 
 import (
 	"fmt"
-	"strings"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
-	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -16,20 +14,6 @@ type audienceState struct {
 	recipients  map[zyre.ID]recipient // including those that have left, so that none gets a message twice
 	hasMessages bool
 	dropped     int // the messages that have exceeded maxKept
-}
-
-// A recipient has what stays the same when a program starts again with a new ID.
-type recipient struct {
-	name string // empty if it is derived from the ID
-	host string
-}
-
-func recipientOf(p *zyre.Peer) recipient {
-	endpoint, _ := zre.ParseEndpoint(p.Endpoint) // without an endpoint, there is no host
-	if strings.EqualFold(p.Name, p.ID.String()[:6]) {
-		return recipient{host: endpoint.Host}
-	}
-	return recipient{name: p.Name, host: endpoint.Host}
 }
 
 // newcomers returns the connected recipients that are not recorded yet.
@@ -56,7 +40,8 @@ func (f *Fanout) admit() {
 				if f.isOwed(a, &p) {
 					owed[a] = append(owed[a], p)
 				}
-				a.recipients[p.ID] = recipientOf(&p)
+				a.recipients[p.ID] = f.recipientOf(&p)
+				f.changed.Broadcast()
 			}
 		}
 	}
@@ -84,22 +69,4 @@ func (f *Fanout) isOwed(a *audienceState, p *zyre.Peer) bool {
 		lookup.Warn(f.stderr, fmt.Sprintf(form, who, console.Count(a.dropped, "message"), maxKept>>20))
 	}
 	return true
-}
-
-// hasRestarted reports whether p seems to replace a recipient that is gone. The message may have made it
-// restart, and must not do so again.
-func (f *Fanout) hasRestarted(a *audienceState, p *zyre.Peer) bool {
-	if f.wasPending[p.ID] {
-		return false
-	}
-	same := recipientOf(p)
-	for id, r := range a.recipients {
-		if r != same {
-			continue
-		}
-		if earlier, isConnected := f.node.Peer(id); !isConnected || earlier.State != zyre.Ready {
-			return true
-		}
-	}
-	return false
 }

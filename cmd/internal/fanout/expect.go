@@ -10,7 +10,6 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // minPollInterval is how often a small mesh is checked for new recipients.
@@ -33,14 +32,14 @@ func (f *Fanout) Expect(w *lookup.Wait, leftOut func() string) {
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	if f.isIdle() {
+		clear(f.audiences)
+	}
 	f.waits = append(f.waits, expectation{w, leftOut})
 	if len(f.waits) > 1 {
 		return
 	}
-	f.wasPending = map[zyre.ID]bool{}
-	for _, p := range hooks.Of(f.node).Discovery(false).Pending {
-		f.wasPending[p.ID] = true
-	}
+	f.known = newKnownNodes(hooks.Of(f.node).Discovery(false).Pending)
 	go f.watch()
 }
 
@@ -75,6 +74,19 @@ func (f *Fanout) IsExpecting() bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return len(f.waits) > 0
+}
+
+// AwaitFirst waits while an audience is empty and late recipients may still arrive, or until ctx is done. It
+// returns the number of recipients that the audience has had.
+func (f *Fanout) AwaitFirst(ctx context.Context, to Audience) int {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	a := f.stateOf(to)
+	if a == nil {
+		return len(to.Find())
+	}
+	_ = f.await(ctx, &f.changed, func() bool { return len(a.recipients) > 0 || len(f.waits) == 0 }) // The count tells.
+	return len(a.recipients)
 }
 
 // Finish waits until no more recipients are expected and all have been sent their messages, or until ctx is

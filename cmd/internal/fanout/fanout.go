@@ -7,9 +7,12 @@ package fanout
 
 import (
 	"context"
+	"fmt"
 	"io"
+	"slices"
 	"sync"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -42,15 +45,16 @@ type Fanout struct {
 	ctx    context.Context // ends with Stop
 	cancel context.CancelCauseFunc
 
-	mu         sync.Mutex
-	waits      []expectation    // those that are not over, oldest first
-	wasPending map[zyre.ID]bool // the nodes that were known before the first message
-	kept       queue
-	audiences  map[string]*audienceState
-	behind     map[zyre.ID]*latecomer
-	changed    clock.Signal // broadcast when a wait ends, or a latecomer has caught up
-	progress   clock.Signal // broadcast when the queue of a latecomer shrinks
-	err        error        // why latecomers have missed messages
+	mu        sync.Mutex
+	waits     []expectation // those that are not over, oldest first
+	known     knownNodes
+	hasWarned bool // of maxAudiences
+	kept      queue
+	audiences map[string]*audienceState
+	behind    map[zyre.ID]*latecomer
+	changed   clock.Signal // broadcast when a recipient is admitted or has caught up, and when the waits end
+	progress  clock.Signal // broadcast when the queue of a latecomer shrinks
+	err       error        // why latecomers have missed messages
 }
 
 // New returns a Fanout that writes its warnings to stderr.
@@ -70,14 +74,14 @@ func (f *Fanout) Send(ctx context.Context, to Audience, size int, send SendFunc)
 	case a == nil:
 		return send(ctx, nil)
 	}
-	if err := send(ctx, func(id zyre.ID) bool { return ready[id] }); err != nil {
+	if err := send(ctx, ready); err != nil {
 		return err
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	m := &message{audience: a, size: size + messageOverhead, send: send}
 	for id := range a.recipients {
-		if !ready[id] { // It is behind, or has arrived during the call.
+		if !ready.Has(id) { // It is behind, or has arrived during the call.
 			f.enqueue(id, m)
 		}
 	}
@@ -89,16 +93,11 @@ func (f *Fanout) Send(ctx context.Context, to Audience, size int, send SendFunc)
 
 // prepare returns the state of an audience, and the recipients that are not behind. It returns no state if
 // nobody can be late.
-func (f *Fanout) prepare(ctx context.Context, to Audience) (a *audienceState, ready map[zyre.ID]bool, err error) {
+func (f *Fanout) prepare(ctx context.Context, to Audience) (a *audienceState, ready hooks.Selection, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	a = f.audiences[to.Key]
-	switch {
-	case f.isIdle(), a == nil && len(f.audiences) == maxAudiences:
+	if a = f.stateOf(to); a == nil {
 		return nil, nil, nil
-	case a == nil:
-		a = &audienceState{find: to.Find, recipients: map[zyre.ID]recipient{}}
-		f.audiences[to.Key] = a
 	}
 	if err := f.await(ctx, &f.progress, func() bool { return f.haveRoom(a) }); err != nil {
 		return nil, nil, err
@@ -107,11 +106,29 @@ func (f *Fanout) prepare(ctx context.Context, to Audience) (a *audienceState, re
 		f.admit()
 	}
 	a.hasMessages = true
-	ready = map[zyre.ID]bool{f.node.ID(): true} // The node may subscribe to its own topic.
+	ready = hooks.Selection{f.node.ID()} // The node may subscribe to its own topic.
 	for id := range a.recipients {
-		ready[id] = f.behind[id] == nil
+		if f.behind[id] == nil {
+			ready = append(ready, id)
+		}
 	}
+	slices.SortFunc(ready, zyre.ID.Compare)
 	return a, ready, nil
+}
+
+// stateOf returns the state of an audience, or nil if no messages are kept for it. The caller must hold mu.
+func (f *Fanout) stateOf(to Audience) *audienceState {
+	switch {
+	case f.isIdle():
+		return nil
+	case f.audiences[to.Key] != nil:
+	case len(f.audiences) < maxAudiences:
+		f.audiences[to.Key] = &audienceState{find: to.Find, recipients: map[zyre.ID]recipient{}}
+	case !f.hasWarned:
+		f.hasWarned = true
+		lookup.Warn(f.stderr, fmt.Sprintf("late recipients get only the messages for the first %d groups and names", maxAudiences))
+	}
+	return f.audiences[to.Key]
 }
 
 // keep stores a message for the recipients that have yet to arrive. The caller must hold mu.

@@ -291,3 +291,53 @@ func TestAWhisperReachesLateNodesOnlyIfTheyAreAuthenticated(t *testing.T) {
 		})
 	}
 }
+
+func TestALatecomerThatLeavesIsNamedAndFailsAFlush(t *testing.T) {
+	play(t, 1, func(t *testing.T, s *scene) {
+		s.gate = make(chan struct{})
+		s.shout(4, 1000)
+		bob := s.add("bob", "bob")
+		flush := s.BeginFlush()
+		bob.Stop()
+		time.Sleep(time.Second)
+		close(s.gate)
+		if err := flush(t.Context()); !errors.Is(err, zyre.ErrUnconfirmed) {
+			t.Errorf("the flush has returned %v", err)
+		}
+		check.NoError(t, s.Finish(t.Context()))
+		s.wantWarning("has left again", 1)
+	})
+}
+
+func TestANodeThatWasPendingHasNotRestarted(t *testing.T) {
+	const address = "tcp://10.0.0.2:4000"
+	known := newKnownNodes([]hooks.Pending{{ID: zyre.ID{1}}, {Address: address}})
+	for _, c := range []struct {
+		peer zyre.Peer
+		want bool
+	}{
+		{zyre.Peer{ID: zyre.ID{1}}, true},
+		{zyre.Peer{ID: zyre.ID{2}, Endpoint: "tcp://10.0.0.3:4000"}, false},
+		{zyre.Peer{ID: zyre.ID{3}, Endpoint: address}, true},
+		{zyre.Peer{ID: zyre.ID{4}, Endpoint: address}, false},
+		{zyre.Peer{ID: zyre.ID{3}, Endpoint: address}, true},
+	} {
+		if got := known.claim(&c.peer); got != c.want {
+			t.Errorf("%v at %q is known: %t", c.peer.ID, c.peer.Endpoint, got)
+		}
+	}
+}
+
+func TestTooManyAudiencesCauseOneWarning(t *testing.T) {
+	play(t, 1, func(t *testing.T, s *scene) {
+		for i := range maxAudiences + 2 {
+			check.NoError(t, s.Send(t.Context(), Group(s.node, strconv.Itoa(i)), 0, func(_ context.Context, to hooks.Selection) error {
+				if isKept := to != nil; isKept != (i < maxAudiences) {
+					t.Errorf("the message for audience %d is kept: %t", i, isKept)
+				}
+				return nil
+			}))
+		}
+		s.wantWarning("first 1024 groups", 1)
+	})
+}

@@ -5,9 +5,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -19,50 +19,70 @@ const maxBehind = 2 * maxKept
 // A latecomer is a connected recipient that has not been sent all its messages yet.
 type latecomer struct {
 	queue
-	done int // the number of messages that have left the queue
+	id     zyre.ID
+	label  string // for messages
+	done   int    // the number of messages that have left the queue
+	missed int    // those of them that were not sent
+	cause  error  // why the first one was missed
+}
+
+var errLeft = errors.New("it has left again")
+
+// loss returns an error if l has missed messages.
+func (l *latecomer) loss() error {
+	if l.missed == 0 {
+		return nil
+	}
+	return fmt.Errorf("could not send %s to %s, which connected late: %w", console.Count(l.missed, "message"), l.label, l.cause)
 }
 
 // enqueue queues a message for a peer, which is then behind. The caller must hold mu.
 func (f *Fanout) enqueue(id zyre.ID, m *message) {
 	l := f.behind[id]
 	if l == nil {
-		l = new(latecomer)
+		peer, _ := f.node.Peer(id) // If it has just left, its ID must do.
+		l = &latecomer{id: id, label: console.NameWithID(peer.Name, id)}
 		f.behind[id] = l
-		go f.serve(id, l)
+		go f.serve(l)
 	}
 	l.push(m)
 }
 
 // serve sends a latecomer its messages, until it has caught up.
-func (f *Fanout) serve(id zyre.ID, l *latecomer) {
-	peer, _ := f.node.Peer(id) // If it has left, its ID must do.
-	only := func(other zyre.ID) bool { return other == id }
-	var cause error
-	missed := 0
+func (f *Fanout) serve(l *latecomer) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for len(l.messages) > 0 {
 		m := l.messages[0]
 		f.mu.Unlock()
-		err := context.Cause(f.ctx)
-		if err == nil {
-			err = m.send(f.ctx, only)
-		}
-		if err != nil {
-			missed++
-			cause = cmp.Or(cause, context.Cause(f.ctx), err)
-		}
+		err := f.sendLate(l.id, m)
 		f.mu.Lock()
+		if err != nil {
+			l.missed++
+			l.cause = cmp.Or(l.cause, context.Cause(f.ctx), err)
+		}
 		l.pop()
 		l.done++
 		f.progress.Broadcast()
 	}
-	if missed > 0 {
-		const form = "could not send %s to %s, which connected late: %w"
-		f.err = errors.Join(f.err, fmt.Errorf(form, console.Count(missed, "message"), console.NameWithID(peer.Name, id), cause))
+	// A node that leaves or refuses is left out, like one that never connects.
+	if errors.Is(l.cause, errLeft) || errors.Is(l.cause, zyre.ErrTooLarge) {
+		lookup.Warn(f.stderr, console.Escape(l.loss().Error()))
+	} else {
+		f.err = errors.Join(f.err, l.loss())
 	}
-	delete(f.behind, id)
+	delete(f.behind, l.id)
 	f.changed.Broadcast()
+}
+
+func (f *Fanout) sendLate(to zyre.ID, m *message) error {
+	if err := f.ctx.Err(); err != nil {
+		return err
+	}
+	if _, isConnected := f.node.Peer(to); !isConnected {
+		return errLeft
+	}
+	return m.send(f.ctx, hooks.Selection{to})
 }
 
 // haveRoom reports whether the latecomers of an audience can queue another message. The caller must hold mu.
@@ -98,15 +118,24 @@ func (f *Fanout) BeginFlush() (await func(context.Context) error) {
 		ends[l] = l.done + len(l.messages)
 	}
 	return func(ctx context.Context) error {
-		f.mu.Lock()
-		err := f.await(ctx, &f.progress, func() bool {
-			maps.DeleteFunc(ends, func(l *latecomer, end int) bool { return l.done >= end })
-			return len(ends) == 0
-		})
-		f.mu.Unlock()
-		if err != nil {
+		if err := f.awaitSent(ctx, ends); err != nil {
 			return err
 		}
 		return f.node.Flush(ctx)
 	}
+}
+
+// awaitSent waits until each latecomer has been sent a number of messages.
+func (f *Fanout) awaitSent(ctx context.Context, ends map[*latecomer]int) error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	for l, end := range ends {
+		if err := f.await(ctx, &f.progress, func() bool { return l.done >= end }); err != nil {
+			return err
+		}
+		if err := l.loss(); err != nil {
+			return fmt.Errorf("%w: %w", zyre.ErrUnconfirmed, err)
+		}
+	}
+	return nil
 }

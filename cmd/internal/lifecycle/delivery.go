@@ -80,13 +80,23 @@ func (d *Delivery) SendTo(peer zyre.Peer, whisper func() error) error {
 
 // Shout is like hooks.Node.ShoutTo, and records the selected members of the group.
 func (d *Delivery) Shout(ctx context.Context, to hooks.Selection, group string, content []byte) error {
-	members := func() []zyre.Peer {
-		return slices.DeleteFunc(d.node.PeersByGroup(group), func(p zyre.Peer) bool { return !to.Has(p.ID) })
-	}
-	d.markSent(members(), +1)
+	d.markSent(SelectedMembers(d.node, group, to), +1)
 	err := hooks.Of(d.node).ShoutTo(ctx, to, group, content)
-	d.markSent(members(), -1) // A peer may have joined while Shout was blocked.
+	d.markSent(SelectedMembers(d.node, group, to), -1) // A peer may have joined while Shout was blocked.
 	return err
+}
+
+// SelectedMembers returns the selected members of a group. Its cost depends only on the selection.
+func SelectedMembers(n *zyre.Node, group string, to hooks.Selection) (members []zyre.Peer) {
+	if to == nil {
+		return n.PeersByGroup(group)
+	}
+	for _, id := range to {
+		if p, _ := n.Peer(id); slices.Contains(p.Groups, group) {
+			members = append(members, p)
+		}
+	}
+	return members
 }
 
 func (d *Delivery) markSent(peers []zyre.Peer, change int) {

@@ -52,12 +52,18 @@ func (s *sender) shout(ctx context.Context, name string, text []byte) error {
 	if err != nil {
 		return err
 	}
-	members := fanout.Group(node, group)
 	all := fanout.New(node, s.wait.Stderr)
 	all.Expect(s.wait, func() string { return lookup.UnreachableMembers(node, group) })
-	err = all.Send(ctx, members, len(text), func(ctx context.Context, to hooks.Selection) error {
-		return s.report(members.Among(to), group, func() error { return s.delivery.Shout(ctx, to, group, text) })
-	})
+	shoutTo := func(group string) error {
+		return all.Send(ctx, fanout.Group(node, group), len(text), func(ctx context.Context, to hooks.Selection) error {
+			members := lifecycle.SelectedMembers(node, group, to)
+			return s.report(members, group, func() error { return s.delivery.Shout(ctx, to, group, text) })
+		})
+	}
+	err = shoutTo(group)
+	if err == nil && group != name { // A similar spelling must not divert the message from late members.
+		err = shoutTo(name)
+	}
 	return finish(ctx, all, err)
 }
 

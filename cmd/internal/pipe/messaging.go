@@ -100,19 +100,36 @@ func (s *session) shout(p shoutParams) (task, error) {
 			return nil, err
 		}
 		members := fanout.Group(s.node, p.Group)
-		result := map[string]int{"members": len(members.Find())}
-		group := p.Group // so that a kept message does not keep the text of p as well
-		key := p.Latest
-		return result, s.fanout.Send(ctx, members, len(key)+len(content), func(ctx context.Context, to hooks.Selection) error {
-			if key == "" {
-				return s.delivery.Shout(ctx, to, group, content)
-			}
-			for _, member := range members.Among(to) {
-				s.delivery.Add(member.ID, lifecycle.Always)
-			}
-			return hooks.Of(s.node).ShoutLatestTo(to, group, key, content)
-		})
+		send := s.shouter(p.Group, p.Latest, content)
+		count := len(members.Find())
+		var result any = shoutResult{count}
+		// A client may repeat a shout that had no members, so no late member may get it after that result.
+		switch {
+		case count > 0:
+		case p.Wait != nil || !s.fanout.IsExpecting():
+			return result, send(ctx, nil)
+		default:
+			result = lateResult(func() any { return shoutResult{s.fanout.AwaitFirst(ctx, members)} })
+		}
+		return result, s.fanout.Send(ctx, members, len(p.Latest)+len(content), send)
 	}}, err
+}
+
+type shoutResult struct {
+	Members int `json:"members"`
+}
+
+// shouter returns the function that sends a shout. latestKey may be empty.
+func (s *session) shouter(group, latestKey string, content []byte) fanout.SendFunc {
+	return func(ctx context.Context, to hooks.Selection) error {
+		if latestKey == "" {
+			return s.delivery.Shout(ctx, to, group, content)
+		}
+		for _, member := range lifecycle.SelectedMembers(s.node, group, to) {
+			s.delivery.Add(member.ID, lifecycle.Always)
+		}
+		return hooks.Of(s.node).ShoutLatestTo(to, group, latestKey, content)
+	}
 }
 
 type flushParams struct {

@@ -54,6 +54,9 @@ type task struct {
 	afterResponse func()
 }
 
+// A lateResult waits for the real result. It is called once the lane is free, and not for a notification.
+type lateResult func() any
+
 // emptyResult is the result of a request that returns no data.
 type emptyResult struct{}
 
@@ -321,6 +324,10 @@ func (s *session) start(ctx context.Context, m *message, size int) error {
 		if err == nil && t.finish != nil {
 			endTurn()
 			result, err = t.finish(ctx)
+		}
+		if await, isLate := result.(lateResult); isLate && err == nil && m.ID != nil {
+			endTurn()
+			result = await()
 		}
 		s.reply(ctx, m, result, err)
 		if err == nil && t.afterResponse != nil {

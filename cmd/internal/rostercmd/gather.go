@@ -2,6 +2,7 @@ package rostercmd
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"reflect"
 	"slices"
@@ -72,7 +73,6 @@ func (s *session) serveLate(ctx context.Context, list *roster.List, have []strin
 		maps.Copy(isServed, present(s.node))
 		return !slices.ContainsFunc(list.Members, func(m zyre.Identity) bool { return !isServed[m.Name] })
 	}
-	s.rest.IsComplete()
 	before := len(isServed)
 	if err := s.rest.Run(ctx); err != nil {
 		return nil, err
@@ -81,13 +81,13 @@ func (s *session) serveLate(ctx context.Context, list *roster.List, have []strin
 	if len(isServed) == before {
 		return nil, nil
 	}
-	late, err := s.sync(context.WithoutCancel(ctx), list, len(isServed)-before)
+	late, err := s.sync(ctx, list, len(isServed)-before)
 	if err != nil {
 		return nil, err
 	}
 	now, err := roster.Read(s.dir)
 	if err == nil && !reflect.DeepEqual(now, list) {
-		lookup.Warn(s.cmd.ErrOrStderr(), "a newer roster has arrived meanwhile: check that it contains your change")
+		return nil, errors.New("a newer roster has arrived, and may lack this change: check it with zyre roster list, and repeat the change if necessary")
 	}
 	return late, err
 }

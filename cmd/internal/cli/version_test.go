@@ -29,6 +29,8 @@ func TestVersionOfEachKindOfBuild(t *testing.T) {
 		{"v0.0.0-20260102030405-0123456789ab+dirty", revision, "true", changelogVersion + " 0123456789ab+dirty"},
 		{"v0.5.1-0.20260102030405-0123456789ab", revision, "false", changelogVersion + " 0123456789ab"},
 		{"v0.5.0", "", "", "v0.5.0"},
+		{"v0.5.0-experimental", "", "", "v0.5.0-experimental"},
+		{"v0.5.0-rc-1", "", "", "v0.5.0-rc-1"},
 		{"v0.5.0-rc.1", revision, "false", "v0.5.0-rc.1 0123456789ab"},
 		{"v0.5.0+dirty", revision, "true", "v0.5.0 0123456789ab+dirty"},
 	} {
@@ -36,6 +38,7 @@ func TestVersionOfEachKindOfBuild(t *testing.T) {
 		if c.revision != "" {
 			info.Settings = []debug.BuildSetting{{Key: "vcs.revision", Value: c.revision}, {Key: "vcs.modified", Value: c.modified}}
 		}
+		info.Settings = append(info.Settings, debug.BuildSetting{Key: "-trimpath", Value: "true"})
 		check.Equal(t, c.module, versionOf(info), c.want)
 	}
 }

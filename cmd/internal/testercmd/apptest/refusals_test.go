@@ -30,3 +30,11 @@ func TestRefusalsInTheVerdict(t *testing.T) {
 		}
 	}
 }
+
+func TestARefusalCannotControlTheTerminal(t *testing.T) {
+	var r refusals
+	r.add("unknown flag: --\x1b[2J\n")
+	if got := r.checks(0, false)[0].Got; strings.ContainsAny(got, "\x1b\n") {
+		t.Errorf("got %q", got)
+	}
+}

@@ -107,7 +107,7 @@ bench-roster: ## time roster changes on eight hosts (root, Linux)
 
 # Small losses add up over several releases, so the first one is measured too.
 bench-release: ## compare direct paths and 200 nodes with the first and the last release, or with RELEASE (ten minutes; Linux)
-	interop/bench-release.sh $(or $(RELEASE),b68ff69 7eb1d0e)
+	interop/bench-release.sh $(or $(RELEASE),b68ff69 2f5fafe)
 
 page: ## rebuild the pages of zyre log collect and zyre chat --web (npm)
 	cd web && npm ci --no-progress --loglevel=error && npm run --silent lint -- --write && npm run --silent build
@@ -115,8 +115,8 @@ page: ## rebuild the pages of zyre log collect and zyre chat --web (npm)
 page-test: ## test both pages in Chromium (Debian packages, npm)
 	interop/page/run.sh
 
-releases: ## test interoperability with every earlier release
-	.ci/run releases
+releases: ## test interoperability with every earlier release, and compare scripts with the last two
+	.ci/run releases scripts
 
 interop: ## test with zyre.js, libzmq and zmq4; needs root on Linux
 	interop/run.sh

@@ -9,9 +9,11 @@ released=( # the commits of all releases, oldest first
 	ad58f38d1952c9f34d75c9319484cfa2ca678fc4
 	866fb6c23785d3cdf946a113f6d0b1dcc3957c6d
 	7eb1d0ef848bef239d37d4b235096d23a4ae9f88
+	2f5fafe3782e95026cb612c535bb6027beac64a9
 )
-# released_sample has the oldest release, the last without rosters, the first with topics, and the newest.
-released_sample=("${released[0]}" "${released[1]}" "${released[3]}" "${released[-1]}")
+# released_sample has the oldest release, the last without rosters, the first with topics, and the last two.
+released_sample=("${released[0]}" "${released[1]}" "${released[3]}" "${released[@]: -2}")
+scripts_test=TestScriptsBehaveAsInReleases
 
 # api: every exported name of every release still compiles in a user's program. As a shortcut, it compares
 # with only the newest release, which has passed this check with all others. Tests do the same for commands,
@@ -37,11 +39,20 @@ step_api() {
 step_releases() {
 	if takes_shortcuts; then
 		build_releases "${released_sample[@]}"
-		test_releases -parallel 4 -oldest-and-newest
+		test_releases -parallel 8 -skip "$scripts_test" -oldest-and-newest
 	else
 		build_releases "${released[@]}"
-		test_releases -parallel 4
+		test_releases -parallel 8 -skip "$scripts_test"
 	fi
+}
+
+# scripts: shell scripts behave as they do with the last two releases.
+step_scripts() {
+	need_linux || return 0
+	build_releases "${released[@]: -2}"
+	build_zyre
+	[[ -d $scratch/releases ]] || return 0
+	twice run_tests ./cmd/internal/suite/releases -programs "$scratch/releases" -current "$scratch/zyre" -run "$scripts_test"
 }
 
 # farm: all quick tests get the same verdicts on three workers, of which one is killed, as on one host. Runs
@@ -66,13 +77,14 @@ test_releases() {
 # no command offers, it also builds the test peer with the release's packages.
 build_releases() {
 	local -x GOGC=$tool_gogc
-	local commit program
+	local commit program flags
+	flags=(-ldflags=-w -gcflags="$(go list -m)/...=-dwarf=false") # other modules come from the cache of step test
 	for commit; do
 		extract_release "$commit" || continue
 		program=$scratch/releases/${commit:0:7}
-		go build -C "$CI_CACHE/$commit" -ldflags=-w -o "$program" ./cmd/zyre
+		go build -C "$CI_CACHE/$commit" "${flags[@]}" -o "$program" ./cmd/zyre
 		if [[ -d $CI_CACHE/$commit/internal/transport/stream ]]; then
-			go build -C "$CI_CACHE/$commit" -ldflags=-w -o "$program-peer" "$PWD/cmd/internal/suite/releases/testdata/peer/main.go"
+			go build -C "$CI_CACHE/$commit" "${flags[@]}" -o "$program-peer" "$PWD/cmd/internal/suite/releases/testdata/peer/main.go"
 		fi
 	done
 }

@@ -3,6 +3,9 @@
 // It contains only tests. Run them with make releases, which builds the programs from the git
 // history.
 //
+// TestScriptsBehaveAsInReleases runs the shell scripts of scripts_table_test.go with the last two releases
+// and the current program. Only the differences in scripts_changes_test.go may occur.
+//
 // No command offers streams, so TestPathsBetweenReleases runs testdata/peer, built with the packages
 // of each release. It checks topics, streams and ciphers on direct, reverse and relayed connections.
 //

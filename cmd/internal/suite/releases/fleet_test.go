@@ -68,6 +68,42 @@ func TestAReleasedDeviceJoinsWithAnExtendedCode(t *testing.T) {
 	})
 }
 
+// TestExtendedCodesBetweenReleases has an owner that uses up an invitation with a, and extends it with b.
+func TestExtendedCodesBetweenReleases(t *testing.T) {
+	bothWays(t, "extended codes", func(m *mesh, a, b string) {
+		m.useBeacons()
+		m.createRoster(a)
+		inviter := m.start(a, "roster", "invite", "lamp", "--count=1", "--roster=office")
+		code := fmt.Sprint(inviter.Expect(fields{"type": "INVITE"})["code"])
+		m.start(b, "roster", "join", code, "--serial=A1", "--roster=first").Finish()
+		inviter.Finish()
+		inviter = m.start(b, "roster", "invite", "lamp", "--extend", "--count=2", "--roster=office")
+		inviter.Expect(fields{"type": "INVITE", "code": code})
+		m.start(a, "roster", "join", code, "--serial=B2", "--roster=second").Finish(fields{"type": "MEMBER", "name": "lamp-B2"})
+	})
+}
+
+// TestRunningVersionsBetweenReleases has a recorder and a publisher that run a, and a device and a reader that run b.
+// Each install, and so each reinstall, adds a letter to the running version.
+func TestRunningVersionsBetweenReleases(t *testing.T) {
+	bothWays(t, "running versions", func(m *mesh, a, b string) {
+		m.useBeacons()
+		m.createRoster(a, "lamp")
+		m.write("fw", []byte("x"))
+		m.write("version", []byte("1."))
+		lamp := m.keep(b, "receive", "inbox", "--version-file=version", "--roster=lamp", "--", "sh", "-c", "cat >>version")
+		m.start(a, "publish", "fw", "--expect=lamp", "--roster=office", wait).Finish()
+		m.start(a, "publish", "fw", "--reinstall", "--expect=lamp", "--roster=office", wait).Finish()
+		m.keep(a, "inventory", "--keep=fleet.jsonl", "--roster=office")
+		m.awaitText("fleet.jsonl", "1.xx")
+		lamp.Signal(os.Interrupt)
+		lamp.Finish()
+		if row := m.recordedLamp(b); row["running"] != "1.xx" {
+			m.Errorf("got %v, want the running version 1.xx", row)
+		}
+	})
+}
+
 // TestPresentedRostersBetweenReleases has a gateway that runs a, and a device that runs b. The device was added after
 // the gateway, and the owner runs no node.
 func TestPresentedRostersBetweenReleases(t *testing.T) {
@@ -124,15 +160,19 @@ func TestRefusedUpdatesBetweenReleases(t *testing.T) {
 		if err := publish(strings.Repeat("large", 100)).Wait(); err == nil {
 			m.Error("a roll-out that does not fit has succeeded")
 		}
-		if b == current {
+		if m.has(b, "refused updates") {
 			m.awaitText("fleet.jsonl", `"refused"`)
 		} else {
-			m.awaitText("fleet.jsonl", `"inboxes"`) // a released device lists no refusal
+			m.awaitText("fleet.jsonl", `"inboxes"`) // an older device lists no refusal
 		}
 		lamp.Signal(os.Interrupt)
 		lamp.Finish()
-		if row := m.recordedLamp(current); row["unknown"] != "release" {
-			m.Errorf("got %v, want a state that is unknown because of the release", row)
+		var unknown any
+		if !m.has(a, "refused updates") || !m.has(b, "refused updates") {
+			unknown = "release"
+		}
+		if row := m.recordedLamp(current); row["unknown"] != unknown {
+			m.Errorf("got %v, want %v as the reason for an unknown state", row, unknown)
 		}
 
 		// The other program continues with the same inbox.

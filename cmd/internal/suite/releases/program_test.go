@@ -34,8 +34,9 @@ var current string
 func TestMain(m *testing.M) { os.Exit(buildAndRun(m)) }
 
 func buildAndRun(m *testing.M) int {
+	flag.StringVar(&current, "current", "", "absolute `path` of the current program (default: build it and its peer)")
 	flag.Parse()
-	if *programs != "" {
+	if *programs != "" && current == "" {
 		dir, err := os.MkdirTemp("", "zyre")
 		if err != nil {
 			panic(err)
@@ -49,7 +50,7 @@ func buildAndRun(m *testing.M) int {
 }
 
 func build(program, source string) {
-	if out, err := exec.Command("go", "build", "-o", program, source).CombinedOutput(); err != nil {
+	if out, err := exec.Command("go", "build", "-ldflags=-w", "-o", program, source).CombinedOutput(); err != nil {
 		panic(fmt.Sprintf("%v\n%s", err, out))
 	}
 }

@@ -27,6 +27,7 @@ var releases = []release{
 	{"ad58f38", []string{"topics", "streams", "relay", "records", "job options"}},
 	{"866fb6c", []string{"acknowledgments", "retained values", "leaves", "teardown", "chat deletion"}},
 	{"7eb1d0e", []string{"fleet codes", "presented rosters", "recorders", "file modes", "reserved stamps", "reply references", "verified bridges"}},
+	{"2f5fafe", []string{"extended codes", "refused updates", "running versions"}},
 }
 
 // firstWith returns the index of the release that added a feature.
@@ -36,6 +37,12 @@ func firstWith(t *testing.T, feature string) int {
 		t.Fatalf("no release has added %q", feature)
 	}
 	return i
+}
+
+// has reports whether a program, which is released or current, has a feature.
+func (m *mesh) has(program, feature string) bool {
+	earlier := releases[:firstWith(m.T, feature)]
+	return !slices.ContainsFunc(earlier, func(r release) bool { return r.commit == filepath.Base(program) })
 }
 
 // programsOf returns the paths of the programs of these releases. It leaves out those that were not built.

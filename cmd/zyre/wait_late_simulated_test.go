@@ -66,7 +66,6 @@ func TestLateRecipientsAppearInTheOutput(t *testing.T) {
 	for name, c := range map[string]sendingCommand{
 		"shout":   {command: "shout G hello --json", peer: "listen --group G", proof: `(?s)"SENT"[^\n]*"ann".*"ENTER"[^\n]*"bob".*"SENT"[^\n]*"bob"`},
 		"call":    {command: "call echo hello --all --timeout 1s", peer: "echo", proof: `^.*hello from ann\n.*hello from bob\n$`},
-		"chat":    {command: "chat --group G", stdin: "/peers\n", peer: "listen --group G", proof: `(?s)bob.*ann.*bob`},
 		"pipe":    {command: "pipe", stdin: request("shout", `"group":"G","text":"x"`) + request("peers", `"group":"G"`), peer: "listen --group G", proof: `"peers".*"bob"`},
 		"members": {command: "pipe", stdin: request("shout", `"group":"bob","text":"x"`), peer: "listen --group HOST", proof: `"members":1`},
 		"roster":  {command: "roster roles ann lamp --wait 3s", peer: "listen", hasRoster: true, proof: `is at: ann, bob, owner`},
@@ -111,6 +110,7 @@ func TestAPipedChatWaitsForThePeopleThatItNames(t *testing.T) {
 }
 
 func TestALateCollectorGetsALongLogWithoutDelayingIt(t *testing.T) {
+	long.Only(t)
 	const lines = zrelog.DefaultRecords + 1
 	c := sendingCommand{command: "log write -", stdin: "first\n" + strings.Repeat("x\n", lines) + "last\n", peer: "log tail", proof: "last"}
 	waitScene{outage: time.Hour, hasAnn: true, signalAfter: 2 * time.Second}.play(t, c).expect(t, "ann", 3*time.Second, true)

@@ -131,7 +131,7 @@ func NewCommand() *cobra.Command {
 	fs.StringVar(&s.maxUpload, "max-upload", "4GiB", "reject files from guests that exceed this `size`")
 	fs.BoolVar(&s.lines, "lines", false, "use a line-based prompt instead of the full-screen\ninterface")
 	cli.PathVar(fs, &s.content.Inbox, "inbox", "save incoming files automatically in this `directory`,\ncreating it if needed (default: save files only with /get)")
-	cli.DurationVar(fs, &s.wait, "wait", 3*time.Second, "`time` to wait for a peer before sending piped input")
+	cli.DurationVar(fs, &s.wait, "wait", 3*time.Second, "`time` to wait for the recipients of piped input")
 	s.limitFlags.Add(fs)
 	s.mesh.Add(cmd)
 	return cmd

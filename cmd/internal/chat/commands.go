@@ -82,7 +82,7 @@ func (c *Session) runCommand(ctx context.Context, line string) bool {
 	case "/leave":
 		c.leave(rest)
 	case "/peers", "/who":
-		c.afterDiscovery(ctx, c.peers)
+		c.peers()
 	case "/nick":
 		c.nick(rest)
 	case "/search":

@@ -20,6 +20,8 @@ import (
 const (
 	// personInterval is how often a script looks for a person.
 	personInterval = 20 * time.Millisecond
+	// maxContactWait limits the wait for offline contacts. It covers lost beacons, and their messages stay queued.
+	maxContactWait = 5 * time.Second
 	// maxAwaitedContacts limits namedPeople.offline.
 	maxAwaitedContacts = 1024
 )
@@ -70,9 +72,9 @@ func (c *Session) awaitHistory(ctx context.Context) error {
 	return pollWhile(ctx, pollInterval, func() bool { return c.talk.IsFetchingHistory() && time.Now().Before(limit) })
 }
 
-// afterDiscovery runs a command that reads people or messages, once late members can no longer add any.
+// afterDiscovery runs a command that reads the history, once late members can no longer add to it.
 func (c *Session) afterDiscovery(ctx context.Context, command func()) {
-	if !c.fanout.IsExpecting() {
+	if !c.fanout.IsExpecting() || c.talk.History() != talk.Shared {
 		command()
 		return
 	}
@@ -147,15 +149,21 @@ func (c *Session) awaitNamesakes(ctx context.Context, name string, since time.Ti
 // serveLate waits for the members and contacts that may still connect, when the input has ended. The end of ctx
 // is not an error in itself.
 func (c *Session) serveLate(ctx context.Context) (err error) {
+	began := lookup.StartOf(c.node)
+	forContacts, skipContacts := context.WithDeadline(ctx, began.Add(maxContactWait))
+	defer skipContacts()
 	waiting, done := context.WithCancel(context.WithoutCancel(ctx))
 	c.running.Go(func() {
 		defer done()
 		err = c.fanout.Finish(ctx)
 		for name := range c.named.offline {
-			c.awaitPerson(ctx, name, lookup.StartOf(c.node))
+			c.awaitPerson(forContacts, name, began)
 		}
 	})
 	for waiting.Err() == nil {
+		if len(c.undelivered) == 0 && c.jobs == 0 {
+			skipContacts()
+		}
 		c.step(waiting, nil)
 	}
 	return err

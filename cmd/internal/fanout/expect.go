@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
@@ -116,6 +117,7 @@ func (f *Fanout) confirmUntil(ctx context.Context, changed <-chan struct{}) {
 	select {
 	case <-changed:
 	case <-ctx.Done():
+		lifecycle.NoteLeftOut(ctx)
 	}
 }
 

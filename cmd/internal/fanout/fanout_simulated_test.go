@@ -341,3 +341,15 @@ func TestTooManyAudiencesCauseOneWarning(t *testing.T) {
 		s.wantWarning("first 1024 groups", 1)
 	})
 }
+
+func TestFinishReturnsWhenTheLastLatecomerHasCaughtUp(t *testing.T) {
+	play(t, 1, func(t *testing.T, s *scene) {
+		s.gate = make(chan struct{})
+		s.shout(2, 1000)
+		s.add("bob", "bob")
+		began := time.Now()
+		time.AfterFunc(15*time.Second, func() { close(s.gate) })
+		check.NoError(t, s.Finish(within(t, time.Minute)))
+		check.Equal(t, "duration", time.Since(began), 15*time.Second)
+	})
+}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/cmd/internal/pathmtu"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
@@ -216,7 +217,14 @@ func (p *publishJob) run(ctx context.Context, node *zyre.Node, c *content.Conten
 				idleUntil = time.Now().Add(idleScanFactor * pause)
 			}
 		case <-ctx.Done():
-			return p.interrupted(&state, c.Stats(), out)
+			st := c.Stats()
+			if err := p.interrupted(&state, st, out); err != nil || p.Stay {
+				return err
+			}
+			if state.connecting {
+				lifecycle.NoteLeftOut(ctx)
+			}
+			return p.ended(out, events, &st)
 		}
 		if err != nil {
 			out.Clear()

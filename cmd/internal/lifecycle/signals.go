@@ -180,6 +180,14 @@ func CatchUrgentSignals(ctx context.Context) {
 // codeInterrupted is the exit code of a program killed by SIGINT.
 const codeInterrupted = 130
 
+// NoteLeftOut records that a signal has ended the wait for late recipients. The command may still succeed, but
+// EndByInterrupt treats it as unfinished, so that Ctrl-C does not make a script send its next message sooner.
+func NoteLeftOut(ctx context.Context) {
+	if s, ok := ctx.Value(streamsKey{}).(*Streams); ok {
+		s.hasLeftOut.Store(true)
+	}
+}
+
 // EndByInterrupt re-raises SIGINT if that signal canceled ctx, and either killed the user's program or made
 // the command fail in the foreground of a terminal. A shell aborts its loop or script only if the child dies
 // from the signal. code is the result of Streams.Finish.
@@ -187,7 +195,9 @@ func EndByInterrupt(ctx context.Context, code int) {
 	if FirstSignal(ctx) != os.Interrupt {
 		return
 	}
-	hasFailedByCtrlC := code == codeFailure && isInForeground()
+	s, hasStreams := ctx.Value(streamsKey{}).(*Streams)
+	isUnfinished := code == codeFailure || (hasStreams && s.hasLeftOut.Load())
+	hasFailedByCtrlC := isUnfinished && isInForeground()
 	if code == codeInterrupted || hasFailedByCtrlC {
 		raise(os.Interrupt)
 	}

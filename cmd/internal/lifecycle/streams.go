@@ -6,6 +6,7 @@ import (
 	"log"
 	"os"
 	"os/signal"
+	"sync/atomic"
 	"syscall"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
@@ -23,6 +24,7 @@ type Streams struct {
 	stopping       context.Context // the command's context
 	stop           context.CancelCauseFunc
 	second         context.Context // canceled by the second signal
+	hasLeftOut     atomic.Bool     // see NoteLeftOut
 }
 
 type streamsKey struct{}

@@ -40,7 +40,15 @@ func (w *Wait) isNoticeDue(now time.Time) bool {
 
 func (w *Wait) notify(whom string) {
 	w.hasNotified = true
-	if console.IsAnyTerminal(w.Stderr) {
-		_, _ = fmt.Fprintf(w.Stderr, "zyre: waiting for %s; press Ctrl-C to stop waiting\n", whom)
+	if !console.IsAnyTerminal(w.Stderr) {
+		return
 	}
+	text := "zyre: waiting for " + whom
+	if w.hasRecipient() {
+		text = "zyre: also waiting for " + whom
+	}
+	if console.IsTerminal(w.Stderr) {
+		text = "\r\x1b[K" + text // It replaces a progress bar.
+	}
+	_, _ = fmt.Fprintln(w.Stderr, text)
 }

@@ -2,11 +2,12 @@ package meshcmd
 
 import (
 	"bufio"
-	"context"
-	"io"
 	"net"
+	"os"
+	"os/exec"
+	"os/signal"
 	"strings"
-	"sync"
+	"syscall"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
@@ -14,7 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
-func TestOnlyATerminalIsToldWhomACommandWaitsFor(t *testing.T) {
+func TestTheWaitForLateRecipientsInATerminal(t *testing.T) {
 	long.Only(t)
 	t.Parallel()
 	port := clitest.Port(t)
@@ -28,14 +29,26 @@ func TestOnlyATerminalIsToldWhomACommandWaitsFor(t *testing.T) {
 		t.Errorf("a script was told: %s", stderr)
 	}
 
-	user, tty := clitest.OpenPTY(t)
-	ctx, cancel := context.WithCancel(clitest.Context(t))
-	var running sync.WaitGroup
-	defer running.Wait()
-	defer cancel()
-	running.Go(func() { clitest.Run(ctx, shout("30s"), nil, io.Discard, tty) })
-	line, err := bufio.NewReader(user).ReadString('\n')
-	if !strings.Contains(line, "waiting for") || !strings.Contains(line, silent.Addr().String()) {
-		t.Errorf("the terminal shows %q: %v", line, err)
+	if signal.Ignored(os.Interrupt) {
+		t.Skip("the command would inherit that SIGINT is ignored")
+	}
+	for sig, want := range map[os.Signal]string{os.Interrupt: "signal: interrupt", syscall.SIGTERM: "exit status 0"} {
+		user, tty := clitest.OpenPTY(t)
+		cmd := exec.CommandContext(clitest.Context(t), check.Must(os.Executable()), shout("30s")...)
+		cmd.Env = append(os.Environ(), clitest.AsProgram+"=yes")
+		out := clitest.NewOutput()
+		cmd.Stdin = tty
+		cmd.Stdout = out
+		cmd.Stderr = tty
+		cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Setctty: true}
+		check.NoError(t, cmd.Start())
+		line, err := bufio.NewReader(user).ReadString('\n')
+		if !strings.Contains(line, "waiting for") || !strings.Contains(line, silent.Addr().String()) {
+			t.Errorf("the terminal shows %q: %v", line, err)
+		}
+		out.Await("to ann")
+		check.NoError(t, cmd.Process.Signal(sig))
+		_ = cmd.Wait() // ProcessState has the result.
+		check.Equal(t, sig.String(), cmd.ProcessState.String(), want)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/roster"
@@ -76,6 +77,9 @@ func (s *session) serveLate(ctx context.Context, list *roster.List, have []strin
 	before := len(isServed)
 	if err := s.rest.Run(ctx); err != nil {
 		return nil, err
+	}
+	if ctx.Err() != nil {
+		lifecycle.NoteLeftOut(ctx)
 	}
 	s.warnOfAbsent()
 	if len(isServed) == before {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
@@ -72,6 +73,10 @@ func (w *writer) finish(ctx context.Context, err error) error {
 		<-w.late.ended
 		return err
 	}
+	wasStopped := ctx.Err() != nil
 	<-w.late.ended
+	if ctx.Err() != nil && !wasStopped {
+		lifecycle.NoteLeftOut(ctx)
+	}
 	return w.serveLate(ctx)
 }

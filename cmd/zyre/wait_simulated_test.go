@@ -165,6 +165,12 @@ func (s waitScene) play(t *testing.T, c sendingCommand) (r waitResult) {
 		r.took = time.Since(began)
 		time.Sleep(time.Second) // for the peers' output
 	})
+	r.collect(c, stdout, stderr, printed)
+	return r
+}
+
+// collect records the output of the command and its peers.
+func (r *waitResult) collect(c sendingCommand, stdout, stderr *clitest.Output, printed map[string]*clitest.Output) {
 	r.stderr = stderr.String()
 	r.reached = map[string]bool{}
 	r.stdout = stdout.String()
@@ -176,7 +182,6 @@ func (s waitScene) play(t *testing.T, c sendingCommand) (r waitResult) {
 		}
 		r.reached[name] = strings.Contains(output.String(), strings.ReplaceAll(c.proof, "NAME", name))
 	}
-	return r
 }
 
 // expect checks that the command has succeeded in time, and has reached a peer.

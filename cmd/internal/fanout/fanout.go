@@ -48,7 +48,7 @@ type Fanout struct {
 	mu        sync.Mutex
 	waits     []expectation // those that are not over, oldest first
 	known     knownNodes
-	hasWarned bool // of maxAudiences
+	hasWarned bool // maxAudiences was exceeded
 	kept      queue
 	audiences map[string]*audienceState
 	behind    map[zyre.ID]*latecomer

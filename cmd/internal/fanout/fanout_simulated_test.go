@@ -353,3 +353,14 @@ func TestFinishReturnsWhenTheLastLatecomerHasCaughtUp(t *testing.T) {
 		check.Equal(t, "duration", time.Since(began), 15*time.Second)
 	})
 }
+
+func TestAwaitFirstEndsWithTheFirstRecipientOrWithTheWait(t *testing.T) {
+	play(t, 1, func(t *testing.T, s *scene) {
+		bob := meshtest.AddHost(s.lan, "bob").Mesh.Node()
+		time.AfterFunc(time.Second, func() { check.NoError(t, bob.Join("late")) })
+		check.Equal(t, "late members", s.AwaitFirst(t.Context(), Group(s.node, "late")), 1)
+		check.Equal(t, "expects more", s.IsExpecting(), true)
+		check.Equal(t, "other members", s.AwaitFirst(t.Context(), Group(s.node, "empty")), 0)
+		check.Equal(t, "expects more", s.IsExpecting(), false)
+	})
+}

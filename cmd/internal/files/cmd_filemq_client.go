@@ -107,7 +107,7 @@ func (f *filemqClient) run(cmd *cobra.Command, _ []string) error {
 		return err
 	}
 	feed := newFileFeed()
-	cfg.Notify = feed.notify
+	cfg.Notify = feed.Notify
 	c, err := filemq.Connect(cfg)
 	if err != nil {
 		return err
@@ -121,8 +121,8 @@ func (f *filemqClient) run(cmd *cobra.Command, _ []string) error {
 		feed.end()
 	}
 	err = errors.Join(err, lifecycle.CloseInTime(c), open.close())
-	for _, ev := range feed.rest() { // The next run does not report these files.
-		if ev.Kind == filemq.Delivered || ev.Kind == filemq.Deleted {
+	for _, ev := range feed.Rest() { // The next run does not report these files.
+		if isFileResult(ev) {
 			err = cmp.Or(err, out.file(&ev))
 		}
 	}

@@ -73,7 +73,7 @@ func (f *filemqServer) serve(cmd *cobra.Command, _ []string) error {
 		return err
 	}
 	feed := newFileFeed()
-	cfg := filemq.ServerConfig{Notify: feed.notify, Logger: log}
+	cfg := filemq.ServerConfig{Notify: feed.Notify, Logger: log}
 	if err := console.CheckValue("--bind", zyre.Config{GossipBind: []string{f.bind}}); err != nil {
 		return err
 	}

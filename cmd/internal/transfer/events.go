@@ -16,22 +16,32 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// Queue passes events from the callbacks of a content.Content to the goroutine that prints them.
-type Queue struct {
-	Events chan content.Event
+// QueueOf passes events from the callbacks of a transfer to the goroutine that prints them.
+type QueueOf[E any] struct {
+	Events chan E
 	Ended  chan struct{}
 
-	mu   sync.Mutex
-	late []content.Event // guarded by mu; the results that were reported after Ended
+	isResult func(E) bool
+	mu       sync.Mutex
+	late     []E // guarded by mu; the results that were reported after Ended
 }
 
-// NewQueue returns an empty queue. Close Ended when nothing receives from Events anymore.
+// NewQueueOf returns an empty queue. Close Ended when nothing receives from Events anymore. After that, the queue
+// keeps only the events for which isResult returns true.
+func NewQueueOf[E any](isResult func(E) bool) *QueueOf[E] {
+	return &QueueOf[E]{Events: make(chan E, 64), Ended: make(chan struct{}), isResult: isResult}
+}
+
+// Queue is the queue of a content.Content.
+type Queue = QueueOf[content.Event]
+
+// NewQueue returns an empty Queue.
 func NewQueue() *Queue {
-	return &Queue{Events: make(chan content.Event, 64), Ended: make(chan struct{})}
+	return NewQueueOf(func(ev content.Event) bool { return ev.Kind == content.Delivered || ev.Kind == content.Retracted })
 }
 
 // Notify blocks until the event is queued or Ended is closed.
-func (t *Queue) Notify(ev content.Event) {
+func (t *QueueOf[E]) Notify(ev E) {
 	select {
 	case <-t.Ended: // It has priority, which keeps the events in order.
 	default:
@@ -42,7 +52,7 @@ func (t *Queue) Notify(ev content.Event) {
 		}
 	}
 	// A transfer that fails now was only interrupted by the shutdown.
-	if ev.Kind == content.Delivered || ev.Kind == content.Retracted {
+	if t.isResult(ev) {
 		t.mu.Lock()
 		defer t.mu.Unlock()
 		t.late = append(t.late, ev)
@@ -50,7 +60,7 @@ func (t *Queue) Notify(ev content.Event) {
 }
 
 // Rest returns the events that nobody has received. Call it once their source is closed.
-func (t *Queue) Rest() (events []content.Event) {
+func (t *QueueOf[E]) Rest() (events []E) {
 	for range len(t.Events) {
 		events = append(events, <-t.Events)
 	}

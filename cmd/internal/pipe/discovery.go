@@ -49,6 +49,12 @@ type awaitedRole struct {
 	isListing bool
 }
 
+func (a *awaitedRoles) has(role awaitedRole) bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.roles[role]
+}
+
 // add records a role, and reports whether it is new.
 func (a *awaitedRoles) add(role awaitedRole) bool {
 	a.mu.Lock()
@@ -71,6 +77,14 @@ func (s *session) awaitPeers(ctx context.Context, wait *seconds, to recipients) 
 	if limit <= 0 {
 		return nil
 	}
+	if s.awaited.has(awaitedRole{to.role, to.isListing}) && to.isHere() {
+		return ctx.Err()
+	}
+	return s.discover(ctx, wait, limit, to)
+}
+
+// discover is the slow path of awaitPeers. limit is the result of waitLimit.
+func (s *session) discover(ctx context.Context, wait *seconds, limit time.Duration, to recipients) error {
 	first := lookup.Wait{Node: s.node, Time: limit, Scope: lookup.One, Audience: to.audience, IsHere: to.isHere}
 	needsNobody := wait == nil && to.scope == lookup.All && !to.isListing
 	if needsNobody { // The message is kept for late recipients, and later requests may have connected ones.

@@ -188,3 +188,28 @@ func (s idleScene) check(t *testing.T, r idleResult, published int) {
 		t.Errorf("returned %v after the last event, want %v", r.quiet, idleTime)
 	}
 }
+
+func TestASlowNotifyDoesNotMakeTheServerSeemSilent(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		ann, bob := meshtest.AddHost(lan, "ann"), meshtest.AddHost(lan, "bob")
+		server := check.Must(filemq.Serve(t.Context(), filemq.ServerConfig{
+			Listen: ":7000", Network: ann.Mesh.Node().Network(),
+			Mounts: []filemq.Mount{{Path: "/", Source: storeWith("file", idleFiles, 10)}},
+		}))
+		defer server.Close(t.Context())
+		var delivered atomic.Int32
+		notify := func(ev filemq.Event) {
+			if ev.Kind == filemq.Disconnected {
+				t.Errorf("the client has disconnected: %s", ev.Reason)
+			}
+			if ev.Kind == filemq.Delivered && delivered.Add(1) == 1 {
+				time.Sleep(50 * time.Second)
+			}
+		}
+		client := check.Must(filemq.Connect(filemq.ClientConfig{Endpoint: "tcp://10.0.0.1:7000", Network: bob.Mesh.Node().Network(), Notify: notify}))
+		defer client.Close(t.Context())
+		check.NoError(t, client.Subscribe("/", memstore.New(memstore.Options{})))
+		time.Sleep(2 * time.Minute)
+		check.Equal(t, "delivered files", delivered.Load(), idleFiles)
+	})
+}

@@ -19,9 +19,8 @@ func (c *Client) busy() bool {
 			return true
 		}
 	}
-	// A slow Notify keeps the server's answers from being read, which must not fail awaitIdle.
-	isHeldUp := c.idleDecided != nil && c.notifying
-	return isHeldUp || c.writer.working()
+	// A slow Notify keeps the server's answers from being read.
+	return c.notifying || c.writer.working()
 }
 
 // Moved returns the number of bytes received and sent on the latest connection. Unlike Stats and

@@ -173,6 +173,10 @@ func (t *Mirror) snapshotInterval() time.Duration {
 	return min(max(t.Limit, minSnapshotInterval), maxSnapshotInterval)
 }
 
+// ownClientTimeout is practically endless, because the client in this process is silent only while it waits for
+// the reader of its events. After a reconnection, it could report files twice.
+const ownClientTimeout = 365 * 24 * time.Hour
+
 // track keeps Dest equal to Source while work runs. If either directory is replaced, it cancels
 // work and returns true.
 func (t *Mirror) track(ctx context.Context, log *slog.Logger, out *transfer.Printer, work func(context.Context, <-chan content.Event) error) (moved bool, err error) {
@@ -194,6 +198,7 @@ func (t *Mirror) track(ctx context.Context, log *slog.Logger, out *transfer.Prin
 	}
 	server, err := filemq.Serve(context.WithoutCancel(ctx), filemq.ServerConfig{
 		Listen: "127.0.0.1:0", Mounts: []filemq.Mount{{Path: "/", Source: src}}, Curve: allowOnly(keys), Logger: log,
+		Timeout: ownClientTimeout,
 	})
 	if err != nil {
 		return false, err

@@ -1,0 +1,67 @@
+package logparse
+
+import (
+	"cmp"
+	"maps"
+	"strings"
+
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
+	"github.com/zyremesh/go-zyre/zrelog"
+)
+
+// plainStream is the stream of all lines of plain text.
+const plainStream = "plain"
+
+// An entry is the content of one line.
+type entry struct {
+	level  zrelog.Level
+	text   string
+	fields fields
+	stream string // the output that the line is from, if it may continue a record of that output
+}
+
+// parseLine recognizes the format of a line.
+func parseLine(line string) entry {
+	shown := strings.TrimSpace(usertext.WithoutEscapes(line))
+	decode := logfmtFields
+	if strings.HasPrefix(shown, "{") {
+		decode = jsonFields
+	}
+	all, ok := decode(shown)
+	var e entry
+	if all.isJournal() {
+		e = all.journalEntry(line)
+	} else {
+		e = all.entry(line)
+	}
+	if !ok {
+		return entry{level: cmp.Or(e.level, plainLevel(shown)), text: line, stream: plainStream}
+	}
+	e.text = storable(e.text)
+	return e
+}
+
+// attrs returns the fields together with common, or reports false if they exceed the limits of a record.
+func (all fields) attrs(common map[string]any) (map[string]any, bool) {
+	if len(all) == 0 {
+		return common, true
+	}
+	// Collectors discard these keys, so they count as being in use.
+	attrs := map[string]any{zrelog.AttrMember: nil, zrelog.AttrPeerMember: nil}
+	maps.Copy(attrs, common)
+	all.addTo(attrs)
+	delete(attrs, zrelog.AttrMember)
+	delete(attrs, zrelog.AttrPeerMember)
+
+	// The encoder applies the limits, so a round trip shows whether anything would be lost.
+	var decoded zrelog.Record
+	frame := new(zrelog.Encoder).Append(nil, &zrelog.Record{Level: zrelog.Info, Attrs: attrs})
+	err := new(zrelog.Decoder).Parse(frame, &decoded)
+	return attrs, err == nil && !decoded.Cut
+}
+
+// storable replaces the bytes that a record cannot contain. A reporter would do the same, but that could make the text
+// exceed its limit.
+func storable(text string) string {
+	return strings.ReplaceAll(strings.ToValidUTF8(text, "\uFFFD"), "\x00", "\uFFFD")
+}

@@ -1,0 +1,97 @@
+package logparse
+
+import (
+	"fmt"
+	"log/slog"
+	"math"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/zrelog"
+)
+
+type attrs = map[string]any
+
+const wholeLine = "the whole line"
+
+var structuredLines = []struct {
+	line  string
+	level zrelog.Level
+	text  string
+	attrs attrs
+}{
+	{`{"level":"dpanic","ts":1.5,"msg":"zap"}`, zrelog.Error, "zap", attrs{"ts": 1.5}},
+	{`{"level":"trace","ok":true,"message":"zerolog"}`, zrelog.Debug, "zerolog", attrs{"ok": true}},
+	{`time="10:00" level=warning msg="log rus" a= b=""`, zrelog.Warning, "log rus", attrs{"time": "10:00", "a": "", "b": ""}},
+	{`msg="=a" "user id"=7`, noLevel, "=a", attrs{"user_id": "7"}},
+	{`msg=alone`, noLevel, "alone", nil},
+	{`msg="a\/b" dir=C:\apps`, noLevel, "a/b", attrs{"dir": `C:\apps`}},
+	{`level=warn bar=7`, zrelog.Warning, wholeLine, attrs{"bar": "7"}},
+	{`level=50 msg=tank`, noLevel, "tank", attrs{"level": "50"}},
+	{`{"level":10,"msg":"pino"}`, zrelog.Debug, "pino", nil},
+	{`{"level":30,"msg":"pino"}`, zrelog.Info, "pino", nil},
+	{`{"level":40,"msg":"pino"}`, zrelog.Warning, "pino", nil},
+	{`{"level":50,"msg":"pino"}`, zrelog.Error, "pino", nil},
+	{`{"level":60,"msg":"pino"}`, zrelog.Error, "pino", nil},
+	{`{"level":3,"msg":"ERROR: a"}`, noLevel, "ERROR: a", attrs{"level": int64(3)}},
+	{`{"msg":{"a":[1,null],"a":[]}}`, noLevel, wholeLine, attrs{"msg": attrs{"a": []any{int64(1), nil}, "a_2": []any{}}}},
+	{`{"msg":"","a":9007199254740993,"b":18446744073709551615,"c":18446744073709551616,"d":1e999}`, noLevel, "",
+		attrs{"a": int64(1<<53 + 1), "b": uint64(math.MaxUint64), "c": "18446744073709551616", "d": "1e999"}},
+	{`level=info msg=a level=error msg=b k=1 k_2=2 k=3`, zrelog.Info, "a", attrs{"level": "error", "msg": "b", "k": "1", "k_2": "2", "k_3": "3"}},
+	{`msg=a nodemember=b peermember=c`, noLevel, "a", attrs{"nodemember_2": "b", "peermember_2": "c"}},
+	{`{"msg":"a","PRIORITY":"1"}`, noLevel, "a", attrs{"PRIORITY": "1"}},
+	{`{"__CURSOR":"s=1","__REALTIME_TIMESTAMP":"1000001","_SYSTEMD_UNIT":"pump.service","SYSLOG_IDENTIFIER":"pump","_COMM":"sh",` +
+		`"_HOSTNAME":"gw","_PID":"7","_UID":"0","SYSLOG_FACILITY":"3","PRIORITY":"4","MESSAGE":"ERROR: a","BAR":"7"}`, zrelog.Warning, "ERROR: a",
+		attrs{"time": "1970-01-01T00:00:01.000001Z", "unit": "pump.service", "identifier": "pump", "host": "gw", "pid": "7", "BAR": "7"}},
+	{`{"PRIORITY":3,"MESSAGE":[97,10,255,0],"A":["b",[99],null]}`, zrelog.Error, "a\n\uFFFD\uFFFD", attrs{"A": []any{"b", "c", nil}}},
+	{`{"PRIORITY":["7","3"],"MESSAGE":["a",[98]]}`, zrelog.Debug, "a\nb", nil},
+	{`{"PRIORITY":"2","MESSAGE":null}`, zrelog.Error, wholeLine, attrs{"MESSAGE": nil}},
+	{`{"PRIORITY":null,"MESSAGE":"a"}`, noLevel, "a", attrs{"PRIORITY": nil}},
+}
+
+func TestStructuredLines(t *testing.T) {
+	for _, c := range structuredLines {
+		if c.text == wholeLine {
+			c.text = c.line
+		}
+		check.Equal(t, c.line, parseAll(c.line), []Record{{Level: c.level, Text: c.text, Attrs: c.attrs}})
+	}
+}
+
+func TestTheOutputOfSlog(t *testing.T) {
+	const text = "a \"b\"\n\x1b[0m\a \\x41 é=<"
+	var out strings.Builder
+	for _, handler := range []slog.Handler{slog.NewTextHandler(&out, nil), slog.NewJSONHandler(&out, nil)} {
+		for level, want := range map[slog.Level]zrelog.Level{-8: zrelog.Debug, 0: zrelog.Info, 3: zrelog.Info, 6: zrelog.Warning, 12: zrelog.Error} {
+			out.Reset()
+			r := slog.NewRecord(time.Time{}, level, text, 0)
+			r.Add("err", text)
+			check.NoError(t, handler.Handle(t.Context(), r))
+			line := strings.TrimSpace(out.String())
+			check.Equal(t, line, parseAll(line), []Record{{Level: want, Text: text, Attrs: attrs{"err": text}}})
+		}
+	}
+}
+
+func TestALineBeyondTheLimitsOnAttributesIsPlainText(t *testing.T) {
+	for name, fieldsOf := range map[string]func(excess int) string{
+		"values": func(n int) string { return strings.Repeat(`"a":1,`, zrelog.MaxValues+n) },
+		"key":    func(n int) string { return fmt.Sprintf("%q:1,", strings.Repeat("k", zrelog.MaxKey+n)) },
+		"bytes":  func(n int) string { return fmt.Sprintf(`"a":%q,`, strings.Repeat("v", zrelog.MaxText-10+n)) },
+		"depth": func(n int) string {
+			return `"a":` + strings.Repeat("[", zrelog.MaxDepth-1+n) + strings.Repeat("]", zrelog.MaxDepth-1+n) + ","
+		},
+	} {
+		const end = `"level":"warn","msg":"fits"}`
+		check.Equal(t, name, parseAll("{" + fieldsOf(0) + end)[0].Text, "fits")
+		line := "{" + fieldsOf(1) + end
+		text := ""
+		for _, r := range parseAll(line) {
+			check.Equal(t, name, r, Record{Level: zrelog.Warning, Text: r.Text})
+			text += r.Text
+		}
+		check.Equal(t, name, text, line)
+	}
+}

@@ -1,0 +1,128 @@
+package logparse
+
+import (
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+	"github.com/zyremesh/go-zyre/zrelog"
+)
+
+func TestMain(m *testing.M) { hosttest.Main(m) }
+
+func rowsOf(name string) []string {
+	return strings.Split(strings.TrimSpace(string(check.Must(os.ReadFile("testdata/"+name)))), "\n")
+}
+
+func parseAll(lines ...string) []Record {
+	var all []Record
+	p := Parser{Emit: func(r Record) { all = append(all, r) }}
+	for _, line := range lines {
+		p.Add(line, time.Time{})
+	}
+	p.Release()
+	return all
+}
+
+// traces reads traces.txt, which has a level to the left of each line that begins a record.
+func traces() (lines []string, want []Record) {
+	for _, row := range rowsOf("traces.txt") {
+		level, line, _ := strings.Cut(row, "|")
+		lines = append(lines, line)
+		if level = strings.TrimSpace(level); level == "" {
+			want[len(want)-1].Text += "\n" + line
+		} else {
+			want = append(want, Record{Level: namedLevel(level), Text: line})
+		}
+	}
+	return lines, want
+}
+
+func TestStackTracesJoinTheirRecords(t *testing.T) {
+	lines, want := traces()
+	got := parseAll(lines...)
+	for i := range min(len(got), len(want)) {
+		check.Equal(t, "record", got[i], want[i])
+	}
+	check.Equal(t, "records", len(got), len(want))
+	for i := range lines {
+		lines[i] += "\x1b[0m "
+	}
+	check.Equal(t, "records with color codes and trailing spaces", len(parseAll(lines...)), len(want))
+}
+
+func TestJournalEntriesJoinOnlyWithinOneOutput(t *testing.T) {
+	const form = `{"_TRANSPORT":%q,"_PID":"%d","PRIORITY":"%d","MESSAGE":%q}`
+	for second, want := range map[string]int{
+		fmt.Sprintf(form, "stdout", 1, 6, " b"):  1,
+		fmt.Sprintf(form, "stdout", 1, 6, "b"):   2,
+		fmt.Sprintf(form, "stdout", 2, 6, " b"):  2,
+		fmt.Sprintf(form, "stdout", 1, 3, " b"):  2,
+		fmt.Sprintf(form, "journal", 1, 6, " b"): 2,
+	} {
+		check.Equal(t, second, len(parseAll(fmt.Sprintf(form, "stdout", 1, 6, "a"), second)), want)
+	}
+}
+
+func TestAStructuredLineBeginsARecord(t *testing.T) {
+	got := parseAll(`msg=a`, `msg=" b" k=v`, " c")
+	check.Equal(t, "records", got, []Record{{Text: "a"}, {Text: " b\n c", Attrs: attrs{"k": "v"}}})
+}
+
+func TestANewRecordBeginsAtTheSizeLimit(t *testing.T) {
+	first := "WARN " + strings.Repeat("x", zrelog.MaxText-len("WARN \n a"))
+	check.Equal(t, "at the limit", parseAll(first, " a"), []Record{{Level: zrelog.Warning, Text: first + "\n a"}})
+	want := []Record{{Level: zrelog.Warning, Text: first}, {Level: zrelog.Warning, Text: " ab\n c"}}
+	check.Equal(t, "beyond it", parseAll(first, " ab", " c"), want)
+	want[0].Text = first + "ab"
+	want[1].Text = "é"
+	check.Equal(t, "within a character", parseAll(first+"abé"), want)
+	check.Equal(t, "records of a full line", len(parseAll(first+"abc")), 1)
+}
+
+func TestOnlyATruncatedLineIsLeftToBeCut(t *testing.T) {
+	for _, length := range []int{MaxLine, MaxLine + 1} {
+		got := parseAll(strings.Repeat("x", length))
+		check.Equal(t, "is cut", len(got[len(got)-1].Text) > zrelog.MaxText, length > MaxLine)
+	}
+}
+
+func TestUndecidedLinesAreLimited(t *testing.T) {
+	for count, want := range map[int]int{maxUndecided: 1, maxUndecided + 1: maxUndecided + 2} {
+		text := "panic: a\n" + strings.Repeat("more\n", count) + "goroutine 1 [running]:"
+		check.Equal(t, "records", len(parseAll(strings.Split(text, "\n")...)), want)
+	}
+}
+
+func FuzzParser(f *testing.F) {
+	lines, _ := traces()
+	for i := range len(lines) - 4 {
+		f.Add(strings.Join(lines[i:i+4], "\n"))
+	}
+	for _, row := range rowsOf("levels.txt") {
+		_, line, _ := strings.Cut(row, " ")
+		f.Add(line)
+	}
+	for _, c := range structuredLines {
+		f.Add(c.line)
+	}
+	f.Fuzz(func(t *testing.T, input string) {
+		var texts []string
+		for _, r := range parseAll(strings.Split(input, "\n")...) {
+			var got zrelog.Record
+			frame := new(zrelog.Encoder).Append(nil, &zrelog.Record{Level: r.Level, Text: r.Text, Attrs: r.Attrs})
+			check.NoError(t, new(zrelog.Decoder).Parse(frame, &got))
+			if len(input) <= MaxLine && (got.Cut || got.Text != r.Text) {
+				t.Errorf("%+v exceeds the limits of a record", r)
+			}
+			texts = append(texts, r.Text)
+		}
+		if want := storable(input); !strings.ContainsAny(input, "{=") && len(want) <= zrelog.MaxText {
+			check.Equal(t, "plain text", strings.Join(texts, "\n"), want)
+		}
+	})
+}

@@ -1,0 +1,149 @@
+package logparse
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"unicode"
+
+	"github.com/zyremesh/go-zyre/zrelog"
+)
+
+// maxPrefix is the offset in a line beyond which no level word starts.
+const maxPrefix = 512
+
+// pattern compiles expr on first use, so that other commands do not pay for it when they start.
+func pattern(expr string) func() *regexp.Regexp {
+	return sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(expr) })
+}
+
+var (
+	syslogHeader = pattern(`^<(\d{1,3})>`)
+	klogHeader   = pattern(`^[IWEF]\d{4,8} \d\d:\d\d:\d\d`)
+	isoTimeAlone = pattern(`^\[?\d{4}-\d\d-\d\d[T ][\d:.,+Z-]+\]? $`)
+	timeOrDate   = pattern(`\d[:./-]\d\d`)
+	camelCase    = pattern(`[a-z][A-Z]`)
+	calendarWord = pattern(`^(Mon|Tue|Wed|Thu|Fri|Sat|Sun|Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec),?$`)
+	// proseWord matches words that are more likely to start a sentence than to name a host or a logger.
+	proseWord = pattern(`^(?i:an?|the|no|not|on|in|is|of|to|for|with|without|got|saw|found|sent|set|last|\pL{2,}(ed|ing))$`)
+)
+
+// plainLevel returns the level that the prefix of a line of plain text states.
+func plainLevel(line string) zrelog.Level {
+	if match := syslogHeader().FindStringSubmatch(line); match != nil {
+		return syslogLevel(match[1])
+	}
+	if klogHeader().MatchString(line) {
+		return map[byte]zrelog.Level{'I': zrelog.Info, 'W': zrelog.Warning, 'E': zrelog.Error, 'F': zrelog.Error}[line[0]]
+	}
+	if strings.HasPrefix(line, "fatal error: ") {
+		return zrelog.Error
+	}
+	var p prefix
+	for t := nextToken(line, 0); t.text != "" && len(t.before) < maxPrefix; t = nextToken(line, len(line)-len(t.after)) {
+		if level := p.levelOf(t); level != noLevel {
+			return level
+		}
+		if !p.accept(t) {
+			break
+		}
+	}
+	return noLevel
+}
+
+// A prefix describes the tokens that precede a line's message: times, numbers, names, and anything in brackets.
+// No syntax marks its end, so the message is taken to start at the first token that reads as prose.
+type prefix struct {
+	hasTime     bool
+	hasWord     bool // it has used its one ordinary word, which may be a host or a logger
+	hasTag      bool // it has a name with a colon, such as "sshd[7]:"
+	isAfterName bool // only a space separates the next token from a name, so the two may be a phrase
+}
+
+// accept adds t to the prefix, or reports false if t starts the message.
+func (p *prefix) accept(t token) bool {
+	p.isAfterName = false
+	name, isTag := strings.CutSuffix(t.text, ":")
+	hasLetters := strings.ContainsFunc(name, unicode.IsLetter)
+	switch {
+	case t.isData():
+		return false
+	case t.isBracketed || !hasLetters || t.startsWithAny("0123456789") || calendarWord().MatchString(name):
+		p.hasTime = p.hasTime || timeOrDate().MatchString(name)
+		return true
+	case p.hasTag && !t.isColumn() && !strings.Contains(name, "."):
+		return false
+	case isTag:
+		p.hasTag = true
+		return !proseWord().MatchString(name)
+	case t.isColumn():
+		return true
+	case proseWord().MatchString(name) || strings.TrimRight(name, ".,;!?") != name:
+		return false
+	}
+	p.isAfterName = true
+	if strings.ContainsAny(name, "0123456789._-/:@=") || camelCase().MatchString(name) {
+		return true
+	}
+	if isUpper(name) {
+		return p.hasTime
+	}
+	isName := p.hasTime && !p.hasWord && (name == strings.ToLower(name) || !t.isBeforeLevelWord())
+	p.hasWord = true
+	return isName
+}
+
+// levelOf returns the level that t states if it follows p. Most level words are also ordinary words, so they
+// count only if capitals, punctuation or their position set them apart.
+func (p *prefix) levelOf(t token) zrelog.Level {
+	if t.isBracketed {
+		return bracketedLevel(t.text)
+	}
+	endsPhrase := t.after == "" && (p.isAfterName || p.hasTag) // as in "status: ERROR"
+	if endsPhrase || t.isData() {
+		return noLevel
+	}
+	if level := capitalLevel(t.text, ":,;[]"); level != noLevel {
+		return level
+	}
+	if p.isAfterName {
+		return noLevel
+	}
+	if key, value, ok := strings.Cut(t.text, "="); ok && slices.Contains(levelKeys, key) {
+		return namedLevel(strings.Trim(value, `"`))
+	}
+	if end := strings.IndexAny(t.text, ":["); end > 0 {
+		word := t.text[:end]
+		if _, last, _ := strings.Cut(word, "."); isUpper(last) { // as in "app.ERROR:"
+			word = last
+		}
+		return namedLevel(word)
+	}
+	if t.isColumn() || t.text == strings.ToLower(t.text) && isoTimeAlone().MatchString(t.before) {
+		return namedLevel(t.text)
+	}
+	return noLevel
+}
+
+// bracketedLevel returns the level in the text between brackets, such as "warn", "core:warn" or "main/WARN".
+func bracketedLevel(text string) zrelog.Level {
+	last := text[strings.LastIndexByte(text, ':')+1:]
+	if level := namedLevel(strings.Trim(last, "[]()<> ")); level != noLevel && !strings.Contains(text, "::") {
+		return level
+	}
+	return capitalLevel(text, "[]()<> :/|")
+}
+
+// capitalLevel splits text at any of the separators, and returns the first level word in capitals.
+func capitalLevel(text, separators string) zrelog.Level {
+	for word := range strings.FieldsFuncSeq(text, func(r rune) bool { return strings.ContainsRune(separators, r) }) {
+		if level := namedLevel(word); level != noLevel && isUpper(word) {
+			return level
+		}
+		if proseWord().MatchString(word) {
+			break
+		}
+	}
+	return noLevel
+}

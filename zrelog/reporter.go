@@ -79,6 +79,7 @@ func Attach(n *zyre.Node, o Options) *Reporter {
 	hooks.Of(r).MarkQueued = r.markQueued
 	hooks.Of(r).Unsubscribed = r.unsubscribed
 	hooks.Of(r).Reserve = r.reserve
+	hooks.Of(r).LogAt = r.logAt
 	r.run = r.now()
 	r.attached = time.Now()
 	r.level.Store(uint32(o.Level))
@@ -139,6 +140,11 @@ func (r *Reporter) SetMessages(on bool) {
 // afterwards.
 func (r *Reporter) Log(level Level, text string, attrs map[string]any) {
 	r.report(&Record{Time: r.now(), Level: level, Text: text, Attrs: attrs})
+}
+
+// logAt implements hooks.Reporter.LogAt.
+func (r *Reporter) logAt(at time.Time, level uint8, text string, attrs map[string]any) {
+	r.report(&Record{Time: at.Add(virtual.Skew(r.network)).UnixNano(), Level: Level(level), Text: text, Attrs: attrs})
 }
 
 // Stats returns the counters and the current state.

@@ -1,5 +1,7 @@
 package hooks
 
+import "time"
+
 // Reporter contains the hooks of a zrelog.Reporter.
 type Reporter struct {
 	// MarkQueued returns a function that counts how much of what is queued now is not known to have reached
@@ -11,4 +13,6 @@ type Reporter struct {
 	Unsubscribed func() []Pending
 	// Reserve lets the buffer exceed its limits up to that many bytes, for collectors that are late. 0 ends that.
 	Reserve func(bytes int)
+	// LogAt is like Reporter.Log, for a line from an earlier time. level is a zrelog.Level.
+	LogAt func(at time.Time, level uint8, text string, attrs map[string]any)
 }

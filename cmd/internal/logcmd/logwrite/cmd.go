@@ -19,6 +19,7 @@ type writeFlags struct {
 	level string
 	attrs []string
 	wait  time.Duration
+	parse bool
 }
 
 // NewCommand returns the command "write".
@@ -30,6 +31,11 @@ func NewCommand() *cobra.Command {
 		Long: `Send a log line to the mesh's collectors and exit. The words of TEXT are joined
 by spaces. With "-", each line of standard input is sent as it arrives. Lines
 are truncated to 24 KiB.
+
+With --parse, each line keeps the level that it states, and --level applies to
+the others. The fields of journald's JSON, other JSON and logfmt become
+attributes. Indented lines and stack traces join the record before them, and
+text beyond 24 KiB continues in a new record.
 
 If no collector is connected, the command waits for one. It exits with code 1 if
 none appears within --wait. A slow collector slows down the reading of standard
@@ -43,13 +49,14 @@ On Ctrl-C or SIGTERM, the command sends what it has read. It fails if standard
 input is a file that it has not read to the end.`,
 		Example: `  zyre log write "pump started"
   zyre log write --level error --attr bar=7.2 "pressure too high"
-  journalctl -f -o cat | zyre log write --wait 1d -`,
+  journalctl -f -o json --all | zyre log write --parse --wait 1d -`,
 		Args: cli.Wants(1, -1, "TEXT...|-"),
 		RunE: f.run,
 	}
 	fs := cmd.Flags()
 	fs.StringVar(&f.level, "level", "info", "severity `level` of the line: error, warning, info or debug")
 	fs.StringArrayVar(&f.attrs, "attr", nil, "attach this `key=value` attribute to the line; may be repeated")
+	fs.BoolVar(&f.parse, "parse", false, "read levels and attributes from the lines, and join stack traces")
 	cli.DurationVar(fs, &f.wait, "wait", 3*time.Second, "`time` to wait for a collector")
 	f.mesh.Add(cmd)
 	return cmd
@@ -76,10 +83,16 @@ func (f *writeFlags) run(cmd *cobra.Command, args []string) error {
 	return f.mesh.WithNode(cmd, func(ctx context.Context, node *zyre.Node, _ *console.Printer) error {
 		w := &writer{node: node, reporter: f.mesh.Reporter(), level: level, attrs: attrs, wait: f.wait, stderr: cmd.ErrOrStderr()}
 		w.reporter.SetLevel(zrelog.Debug)
-		if len(args) == 1 && args[0] == "-" {
+		text := strings.Join(args, " ")
+		switch {
+		case text == "-" && f.parse:
+			return newParsingWriter(ctx, w).copy(ctx, cmd.InOrStdin())
+		case text == "-":
 			return w.copy(ctx, cmd.InOrStdin())
+		case f.parse:
+			return newParsingWriter(ctx, w).send(ctx, text)
 		}
-		w.write(strings.Join(args, " "))
+		w.write(text)
 		return w.finish(ctx, nil)
 	})
 }

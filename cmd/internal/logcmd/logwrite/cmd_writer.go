@@ -40,9 +40,14 @@ type writer struct {
 // copy writes the lines of r until EOF or until ctx is done, which is an error in the middle of a file.
 // An error says how many lines were sent.
 func (w *writer) copy(ctx context.Context, r io.Reader) error {
-	if err := w.copyLines(ctx, r); err != nil {
+	return w.withProgress(w.copyLines(ctx, r), "line")
+}
+
+// withProgress adds to an error how many units were sent.
+func (w *writer) withProgress(err error, unit string) error {
+	if err != nil {
 		return fmt.Errorf("%w\nsent %s; %d more may be lost, and any further input was not sent",
-			err, console.Count(w.delivered, "line"), w.total-w.delivered)
+			err, console.Count(w.delivered, unit), w.total-w.delivered)
 	}
 	return nil
 }
@@ -51,7 +56,7 @@ func (w *writer) copyLines(ctx context.Context, r io.Reader) error {
 	var flushErr error
 	readErr := console.EachLine(lifecycle.InterruptibleInput(ctx, r), zrelog.MaxText, func(line []byte, _ bool) bool {
 		w.write(string(line))
-		if w.lines >= aheadLines || w.bytes >= aheadBytes || w.reporter.Stats().Connected == 0 {
+		if w.needsFlush() {
 			flushErr = w.flush(ctx)
 		}
 		return flushErr == nil
@@ -70,6 +75,10 @@ func (w *writer) write(text string) {
 	for key, value := range w.attrs {
 		w.bytes += len(key) + len(value.(string))
 	}
+}
+
+func (w *writer) needsFlush() bool {
+	return w.lines >= aheadLines || w.bytes >= aheadBytes || w.reporter.Stats().Connected == 0
 }
 
 func (w *writer) flush(ctx context.Context) error {

@@ -1,0 +1,53 @@
+package logwrite
+
+import (
+	"errors"
+	"io"
+	"strings"
+	"testing"
+	"testing/iotest"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/cmd/internal/logcmd/logparse"
+)
+
+func TestParsedLinesReachTheCollector(t *testing.T) {
+	t.Parallel()
+	port := clitest.Port(t)
+	tail := clitest.Start(t, nil, clitest.OnLoopback(port, "log", "tail", "--level", "warning")...)
+	tail.Want("collects at")
+	write := func(stdin string, args ...string) {
+		t.Helper()
+		args = clitest.OnLoopback(port, append([]string{"log", "write", "--parse", "--wait", "1m"}, args...)...)
+		if code, _, stderr := clitest.Execute(t, stdin, args...); code != cli.ExitOK {
+			t.Fatalf("exit code %d: %s", code, stderr)
+		}
+	}
+	write("", "level=error", "msg=high", "bar=7")
+	tail.Want("high bar=7")
+	write("\ufeffmsg=low site=b\r\nINFO hidden\r\nlast", "--level", "error", "--attr", "site=a", "-")
+	tail.Want("low site=a site_2=b")
+	tail.Want("last site=a")
+	if strings.Contains(tail.Stdout.String(), "hidden") {
+		t.Error("--level has replaced a line's own level")
+	}
+}
+
+func TestParsingReportsAFailedRead(t *testing.T) {
+	t.Parallel()
+	w := newParsingWriter(t.Context(), writerWithoutCollector(t))
+	if err := w.copy(t.Context(), iotest.ErrReader(io.ErrNoProgress)); !errors.Is(err, io.ErrNoProgress) {
+		t.Errorf("got %v", err)
+	}
+}
+
+func TestParsedAttributesCountTowardsBackpressure(t *testing.T) {
+	t.Parallel()
+	w := newParsingWriter(t.Context(), writerWithoutCollector(t))
+	w.flushErr = ErrNoCollector // A flush would reset the count.
+	w.write(t.Context(), logparse.Record{Attrs: map[string]any{"list": []any{strings.Repeat("x", 1000)}}})
+	if w.out.bytes < 1000 {
+		t.Errorf("counted %d bytes", w.out.bytes)
+	}
+}

@@ -6,6 +6,8 @@ import "errors"
 var (
 	// ErrFilter means that a Filter is invalid.
 	ErrFilter = errors.New("bad filter")
+	// ErrUnknownNode means that a name in a Filter matches no node that the log has ever stored.
+	ErrUnknownNode = errors.New("no node in the log has the name or ID prefix")
 	// ErrMissing means that the database does not exist and Open was told not to create it.
 	ErrMissing = errors.New("no such database")
 	// ErrForeign means that a file or database is not a log.

@@ -26,6 +26,10 @@ type Filter struct {
 	Since, Until time.Time
 	// Nodes are the reporting nodes, and Peers the nodes that the records are about.
 	Nodes, Peers []zre.ID
+	// NodeNames and PeerNames add to Nodes and Peers in the SQLite and PostgreSQL stores. Each is an
+	// ID, a name, a name for which SameWords is true, or an ID prefix, whichever matches first. A name
+	// covers all runs that used it. If one matches nothing, Query returns ErrUnknownNode.
+	NodeNames, PeerNames []string
 	// Groups are group names. A name without an exact match selects the groups for which SameWords is
 	// true.
 	Groups []string
@@ -51,7 +55,8 @@ type Filter struct {
 // Check validates f, for use by Store implementations. The error matches ErrFilter.
 func (f *Filter) Check() error {
 	for name, n := range map[string]int{
-		"nodes": len(f.Nodes), "peers": len(f.Peers), "groups": len(f.Groups), "events": len(f.Events),
+		"nodes": len(f.Nodes) + len(f.NodeNames), "peers": len(f.Peers) + len(f.PeerNames),
+		"groups": len(f.Groups), "events": len(f.Events),
 	} {
 		if n > MaxChoices {
 			return fmt.Errorf("%w: %d %s, but the limit is %d", ErrFilter, n, name, MaxChoices)

@@ -72,8 +72,8 @@ type fold struct {
 // peer and group, and for each node and peer the last Enter or Exit and the last Evasive or Silent.
 // when converts a Cursor to a time, and names maps IDs to node names.
 //
-// Reports from a node's earlier runs are ignored, because a node restarts without peers. If a peer
-// has reported a node's Exit and the node has reported nothing since, the node is considered to
+// A node restarts without peers, so its earlier runs contribute no links or groups. If any run of a
+// peer has reported a node's Exit and the node has reported nothing since, the node is considered to
 // have no peers.
 func Fold(at time.Time, facts []Fact, witnesses []Witness, when func(Cursor) time.Time, names map[zre.ID]string) Snapshot {
 	f := fold{
@@ -83,6 +83,7 @@ func Fold(at time.Time, facts []Fact, witnesses []Witness, when func(Cursor) tim
 	for _, w := range witnesses {
 		f.witness[w.Node] = w
 	}
+	f.findGone(facts)
 	facts = slices.DeleteFunc(slices.Clone(facts), func(a Fact) bool { return a.Run != f.witness[a.Node].Run })
 	f.sort(facts)
 	for id := range f.witness {
@@ -103,7 +104,7 @@ func Fold(at time.Time, facts []Fact, witnesses []Witness, when func(Cursor) tim
 	return snap
 }
 
-// sort fills entered, doubted and gone.
+// sort fills entered and doubted.
 func (f *fold) sort(facts []Fact) {
 	for _, a := range facts {
 		p := pair{a.Node, a.Peer}
@@ -114,22 +115,26 @@ func (f *fold) sort(facts []Fact) {
 			f.doubted[p] = a
 		}
 	}
+}
+
+// findGone fills gone.
+func (f *fold) findGone(facts []Fact) {
 	// The clocks of two nodes differ, so the collector's time decides which report is the
 	// last.
 	heard := map[zre.ID]int64{}
 	for id, w := range f.witness {
 		heard[id] = w.Received
 	}
-	for p, a := range f.entered {
+	for _, a := range facts {
 		if a.Event == zrelog.Enter {
-			heard[p.peer] = max(heard[p.peer], a.Received)
+			heard[a.Peer] = max(heard[a.Peer], a.Received)
 		}
 	}
-	for p, a := range f.entered {
-		last, ok := heard[p.peer]
+	for _, a := range facts {
+		last, ok := heard[a.Peer]
 		isLatest := !ok || last < a.Received
 		if a.Event == zrelog.Exit && isLatest {
-			f.gone[p.peer] = true
+			f.gone[a.Peer] = true
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"context"
 	"time"
 
 	"github.com/zyremesh/go-zyre/zre"
@@ -22,6 +23,17 @@ type Stats struct {
 	Levels map[zrelog.Level]int64
 	Events map[zrelog.Event]int64
 	Nodes  map[zre.ID]int64
+}
+
+// Totals is like s.Stats, but only Records, Bytes, Oldest and Newest are sure to be set. It is much
+// faster on a large log if s has a method Totals, as the SQLite and PostgreSQL stores do.
+func Totals(ctx context.Context, s Store) (Stats, error) {
+	if quick, ok := s.(interface {
+		Totals(context.Context) (Stats, error)
+	}); ok {
+		return quick.Totals(ctx)
+	}
+	return s.Stats(ctx)
 }
 
 // Node describes a node in the log.

@@ -93,18 +93,33 @@ func (s *Store) insert(ctx context.Context, tx pgx.Tx, b *batch) error {
 		b.flags, b.level, b.event, b.text, b.attrs, b.words); err != nil {
 		return err
 	}
+	var updates pipeline
 	for _, source := range slices.Sorted(maps.Keys(b.tally.Last)) {
-		if _, err := tx.Exec(ctx, "UPDATE sources SET last = greatest(last, $1) WHERE id = $2", b.tally.Last[source], source); err != nil {
-			return err
-		}
+		updates.Queue("UPDATE sources SET last = greatest(last, $1) WHERE id = $2", b.tally.Last[source], source)
 	}
 	for _, h := range slices.SortedFunc(maps.Keys(b.tally.Arrivals), tables.Hour.Compare) {
-		if _, err := tx.Exec(ctx, insertArrivals, h.At, h.Node, b.tally.Arrivals[h]); err != nil {
+		updates.Queue(insertArrivals, h.At, h.Node, b.tally.Arrivals[h])
+	}
+	updates.Queue(insertMinutes, minuteColumns(b.tally)...)
+	if s.hasLifetimes {
+		if err := b.tally.Lifetimes.Store(ctx, updates.exec); err != nil {
 			return err
 		}
 	}
-	_, err := tx.Exec(ctx, insertMinutes, minuteColumns(b.tally)...)
-	return err
+	return updates.send(ctx, tx)
+}
+
+// A pipeline sends many statements in one round trip.
+type pipeline struct{ pgx.Batch }
+
+// exec is a tables.Exec that takes effect in send.
+func (p *pipeline) exec(_ context.Context, text string, args ...any) error {
+	p.Queue(text, args...)
+	return nil
+}
+
+func (p *pipeline) send(ctx context.Context, tx pgx.Tx) error {
+	return tx.SendBatch(ctx, &p.Batch).Close()
 }
 
 // writable returns an error if the database can't be written.

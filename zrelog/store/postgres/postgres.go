@@ -44,6 +44,8 @@ type Store struct {
 	schema   string
 	readOnly bool
 	closed   atomic.Bool
+	// hasLifetimes is true if Append maintains the lifetimes of nodes.
+	hasLifetimes bool
 
 	mu      sync.Mutex      // locked by Append and Prune
 	ids     *tables.Numbers // guarded by mu
@@ -96,7 +98,11 @@ func openPool(ctx context.Context, cfg *pgxpool.Config, o Options) (_ *Store, er
 	if err != nil {
 		return nil, fmt.Errorf("postgres: %w", err)
 	}
-	if err := s.migrate(ctx, o); err != nil {
+	err = s.migrate(ctx, o)
+	if err == nil && !o.ReadOnly {
+		err = s.prepareLifetimes(ctx, o.Logger)
+	}
+	if err != nil {
 		err = hideSplitPassword(&cfg.ConnConfig.Config, s.wrapError(err))
 		_ = s.Close()
 		return nil, err
@@ -171,6 +177,8 @@ type reader struct{ queryer }
 
 func (reader) ID(id *zre.ID) any { return (*idColumn)(id) }
 
+func (reader) Value(id zre.ID) any { return [16]byte(id) }
+
 // idColumn scans a uuid or NULL.
 type idColumn zre.ID
 
@@ -210,13 +218,4 @@ func (s *Store) Last(ctx context.Context, node zre.ID, run int64) (seq uint64, e
 func (s *Store) Nodes(ctx context.Context) ([]store.Node, error) {
 	nodes, err := tables.Nodes(ctx, reader{s.pool}, "'00000000-0000-0000-0000-000000000000'")
 	return nodes, s.wrapError(err)
-}
-
-// idsOf returns the row IDs of those nodes that are in the store.
-func (s *Store) idsOf(ctx context.Context, nodes []zre.ID) ([]int64, error) {
-	all := make([][16]byte, len(nodes))
-	for i, id := range nodes {
-		all[i] = id
-	}
-	return tables.List(ctx, reader{s.pool}, "SELECT id FROM nodes WHERE uuid = ANY($1::uuid[])", all)
 }

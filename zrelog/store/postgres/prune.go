@@ -42,7 +42,7 @@ var pruneUnused = []string{
 	"DELETE FROM minutes WHERE records <= 0",
 	"DELETE FROM arrivals WHERE records <= 0",
 	fmt.Sprintf("DELETE FROM sources s WHERE id <= (SELECT max(id) FROM sources) - %d AND "+
-		"NOT EXISTS (SELECT 1 FROM minutes m WHERE m.node = s.node)", store.MaxIdle),
+		"NOT EXISTS (SELECT 1 FROM arrivals a WHERE a.node = s.node)", store.MaxIdle),
 	fmt.Sprintf("DELETE FROM nodes n WHERE id <= (SELECT max(id) FROM nodes) - %d AND NOT EXISTS (SELECT 1 FROM sources s WHERE s.node = n.id) AND "+
 		"NOT EXISTS (SELECT 1 FROM records r WHERE r.peer = n.id AND r.peer <> 0)", store.MaxIdle),
 	fmt.Sprintf("DELETE FROM groups g WHERE id <= (SELECT max(id) FROM groups) - %d AND "+
@@ -95,7 +95,7 @@ func (s *Store) exclusively(ctx context.Context, work func(pgx.Tx) error) error 
 // removeExcess removes records until the log has at most that size.
 func (s *Store) removeExcess(ctx context.Context, most int64) (removed int64, err error) {
 	var records, size int64
-	if err := s.pool.QueryRow(ctx, "SELECT coalesce(sum(records), 0)::bigint, coalesce(sum(size), 0)::bigint FROM minutes").Scan(&records, &size); err != nil || size <= most {
+	if err := s.pool.QueryRow(ctx, selectTotals).Scan(&records, &size); err != nil || size <= most {
 		return 0, err
 	}
 	held, err := tables.Arrivals(ctx, reader{s.pool})

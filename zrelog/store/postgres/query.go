@@ -3,6 +3,7 @@ package postgres
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/zyremesh/go-zyre/zrelog"
@@ -53,7 +54,7 @@ func (s *Store) query(ctx context.Context, f *store.Filter) (page store.Page, er
 // conditions holds the conditions of a WHERE clause.
 type conditions struct {
 	all  []string
-	args []any
+	args tables.Args
 }
 
 // add adds a condition. Each %d in format is the number of an argument.
@@ -86,20 +87,18 @@ func oneOf[T int16 | int64](c *conditions, column string, numbers []T) {
 // choose converts f to conditions. It returns false if f only names nodes, peers or
 // groups that were never stored.
 func (c *conditions) choose(ctx context.Context, s *Store, f *store.Filter) (some bool, err error) {
-	if len(f.Nodes) > 0 {
-		n, err := s.idsOf(ctx, f.Nodes)
-		if err != nil || len(n) == 0 {
-			return false, err
-		}
-		oneOf(c, "r.node", n)
+	selections, err := tables.Selections(ctx, reader{s.pool}, f)
+	if err != nil || slices.ContainsFunc(selections, (*tables.Selection).IsEmpty) {
+		return false, err
 	}
-	if len(f.Peers) > 0 {
-		n, err := s.idsOf(ctx, f.Peers)
-		if err != nil || len(n) == 0 {
-			return false, err
+	for _, nodes := range selections {
+		if !nodes.IsLarge {
+			oneOf(c, string(nodes.Role), nodes.Numbers)
 		}
-		oneOf(c, "r.peer", n)
-		c.add("r.peer <> 0")
+		if nodes.Role == tables.Peer {
+			c.add("r.peer <> 0") // matches the index condition
+		}
+		c.all = append(c.all, nodes.Condition(&c.args))
 	}
 	if len(f.Groups) > 0 {
 		n, err := tables.Groups(ctx, reader{s.pool}, f.Groups, "SELECT id, name FROM groups WHERE name = $1")

@@ -2,11 +2,11 @@ package postgres
 
 import (
 	"context"
+	"fmt"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 	"github.com/zyremesh/go-zyre/zrelog/store/internal/tables"
 )
@@ -14,66 +14,65 @@ import (
 // snapshotTx makes all queries of a transaction see the same state.
 var snapshotTx = pgx.TxOptions{IsoLevel: pgx.RepeatableRead, AccessMode: pgx.ReadOnly}
 
-const selectWitnesses = `SELECT n.uuid, s.run, r.received FROM (SELECT DISTINCT node FROM sources) d JOIN nodes n ON n.id = d.node
-CROSS JOIN LATERAL (SELECT source, received FROM records WHERE node = d.node AND filed <= $1 ORDER BY filed DESC, place DESC LIMIT 1) r
-JOIN sources s ON s.id = r.source`
-
-// selectFacts selects the last presence of each node, peer and group, and separately the
-// last EVASIVE or SILENT.
-const selectFacts = `SELECT n.uuid, p.uuid, coalesce(g.name, ''), r.event, r.filed, r.place, s.run, r.received FROM (
-	SELECT DISTINCT ON (node, peer, grp, event IN (7,8)) * FROM records WHERE event IN (1,2,3,4,7,8,9) AND event <> 0 AND filed <= $1
-	ORDER BY node, peer, grp, event IN (7,8), filed DESC, place DESC
-) r JOIN nodes n ON n.id = r.node LEFT JOIN nodes p ON p.id = r.peer LEFT JOIN groups g ON g.id = r.grp JOIN sources s ON s.id = r.source`
-
-// Snapshot implements store.Store. It scans all presence events (see store.Presences) up to the
-// given time.
+// Snapshot implements store.Store. It reads records only for the nodes that had not ended by that
+// time, except in a read-only log of release 0.6.0 or earlier.
 func (s *Store) Snapshot(ctx context.Context, at time.Time) (snap store.Snapshot, err error) {
 	err = pgx.BeginTxFunc(ctx, s.pool, snapshotTx, func(tx pgx.Tx) error {
-		db := reader{tx}
-		names := map[zre.ID]string{}
-		if err := db.Each(ctx, "SELECT uuid, name FROM nodes", nil, func(row tables.Row) error {
-			var id zre.ID
-			var name string
-			err := row.Scan(db.ID(&id), &name)
-			names[id] = name
-			return err
-		}); err != nil {
+		// The planner overestimates these queries, and would spend more time on compiling than on running them.
+		if _, err := tx.Exec(ctx, "SET LOCAL jit = off"); err != nil {
 			return err
 		}
-		witnesses, err := tables.Collect(ctx, db, func(w *store.Witness) []any {
-			return []any{db.ID(&w.Node), &w.Run, &w.Received}
-		}, selectWitnesses, at.UnixNano())
-		if err != nil {
-			return err
+		isIndexed, err := hasLifetimes(ctx, tx)
+		if err == nil {
+			snap, err = tables.Snapshot(ctx, presences{reader{tx}, at.UnixNano(), isIndexed}, at, isIndexed)
 		}
-		facts, err := tables.Collect(ctx, db, func(a *store.Fact) []any {
-			return []any{db.ID(&a.Node), db.ID(&a.Peer), &a.Group, &a.Event, &a.Place.At, &a.Place.Seq, &a.Run, &a.Received}
-		}, selectFacts, at.UnixNano())
-		if err != nil {
-			return err
-		}
-		snap = store.Fold(at, facts, witnesses, func(c store.Cursor) time.Time { return time.Unix(0, c.At).UTC() }, names)
-		return nil
+		return err
 	})
 	return snap, s.wrapError(err)
 }
 
-// Stats implements store.Store. Bytes is computed from the stored records, because
-// PostgreSQL keeps the space of removed ones for reuse.
-func (s *Store) Stats(ctx context.Context) (store.Stats, error) {
-	st := tables.NewStats()
-	err := pgx.BeginTxFunc(ctx, s.pool, snapshotTx, func(tx pgx.Tx) error {
-		var first, last *int64
-		if err := tx.QueryRow(ctx, "SELECT (SELECT filed FROM records ORDER BY filed LIMIT 1), "+
-			"(SELECT filed FROM records ORDER BY filed DESC LIMIT 1)").Scan(&first, &last); err != nil {
-			return err
-		}
-		if first != nil && last != nil {
-			st.Oldest = time.Unix(0, *first).UTC()
-			st.Newest = time.Unix(0, *last).UTC()
-		}
-		return tables.AddStats(ctx, reader{tx}, &st, "SELECT n.uuid, m.level, m.event, sum(m.records)::bigint, sum(m.lost)::bigint, sum(m.size)::bigint "+
-			"FROM minutes m JOIN nodes n ON n.id = m.node GROUP BY n.uuid, m.level, m.event HAVING sum(m.records) > 0")
+// presences implements tables.Presences.
+type presences struct {
+	reader
+	until     int64
+	isIndexed bool // the log has the index records_presences
+}
+
+func (presences) When(place store.Cursor) time.Time { return time.Unix(0, place.At).UTC() }
+
+func (p presences) Last(ctx context.Context, nodes []int64, see func(*store.Entry)) error {
+	return p.read(ctx, latestRecords("node = j", 1), nodes, see)
+}
+
+func (p presences) About(ctx context.Context, nodes []int64, see func(*store.Entry)) error {
+	return p.read(ctx, latestRecords("peer = j AND peer <> 0 AND event IN (3,4)", tables.LatestReports), nodes, see)
+}
+
+// latestRecords returns the SQL that selects the last records that meet a condition, for each node j.
+func latestRecords(condition string, limit int) string {
+	return fmt.Sprintf("unnest($1::int[]) j CROSS JOIN LATERAL "+
+		"(SELECT * FROM records WHERE %s AND filed <= $2 ORDER BY filed DESC, place DESC LIMIT %d)", condition, limit)
+}
+
+func (p presences) Between(ctx context.Context, nodes []int64, see func(*store.Entry)) error {
+	latest := func(condition string) string {
+		return "(SELECT DISTINCT ON (node, peer, grp, event) * FROM records WHERE " + isPresence + " AND " + condition +
+			" AND filed <= $2 ORDER BY node, peer, grp, event, filed DESC, place DESC)"
+	}
+	if !p.isIndexed || len(nodes) > tables.MaxPairedNodes {
+		return p.read(ctx, latest("event <> 0 AND node IN (SELECT unnest($1::int[])) AND peer IN (SELECT unnest($1::int[]))"), nodes, see)
+	}
+	// Most records are by or about long-lived nodes, and the planner does not know that few are both.
+	return p.read(ctx, "unnest($1::int[]) j CROSS JOIN unnest($1::int[]) k CROSS JOIN LATERAL "+latest("node = j AND peer = k"), nodes, see)
+}
+
+// read reads the records that from selects. Its arguments are the nodes and the last filing time.
+func (p presences) read(ctx context.Context, from string, nodes []int64, see func(*store.Entry)) error {
+	text := "SELECT r.filed, r.place, " + tables.PresenceColumns + "FROM " + from + " r " + joins
+	return p.Each(ctx, text, []any{nodes, p.until}, func(row tables.Row) error {
+		var e store.Entry
+		err := tables.ScanEntry(p, row, &e, &e.Place.At, &e.Place.Seq)
+		see(&e)
+		return err
 	})
-	return st, s.wrapError(err)
 }

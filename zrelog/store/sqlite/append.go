@@ -33,6 +33,8 @@ type writer struct {
 	stmt map[string]*sql.Stmt
 	ids  *tables.Numbers
 
+	hasLifetimes bool // the lifetimes in the file are up to date
+
 	order []int           // indexes into the current batch, in the order of insertion
 	next  map[int64]int64 // by microsecond, the first key that may be free
 	words []byte          // reused buffer for the search words of one record
@@ -138,7 +140,12 @@ func (w *writer) exec(ctx context.Context, text string, args ...any) error {
 
 // Append implements store.Store, in one transaction.
 func (s *Store) Append(ctx context.Context, records []zrelog.Record) error {
-	return s.write(ctx, func(ctx context.Context, w *writer) error { return w.append(ctx, records) })
+	return s.write(ctx, func(ctx context.Context, w *writer) error {
+		if err := w.prepareLifetimes(ctx, s.opt.Logger); err != nil {
+			return err
+		}
+		return w.append(ctx, records)
+	})
 }
 
 // write runs work in a transaction. Once started, it ignores the cancellation of ctx, because the
@@ -163,6 +170,7 @@ func (s *Store) write(ctx context.Context, work func(context.Context, *writer) e
 	if err := writeTx(ctx, s.w.conn, func() error { return work(ctx, s.w) }); err != nil {
 		s.w.ids.Forget() // newly cached IDs were rolled back
 		clear(s.w.next)
+		s.w.hasLifetimes = false
 		return fmt.Errorf("%s: %w", s.path, s.wrapError(err))
 	}
 	return nil
@@ -189,7 +197,7 @@ func (w *writer) append(ctx context.Context, records []zrelog.Record) error {
 	return w.writeTally(ctx, tally)
 }
 
-// writeTally adds what was counted to the tables minutes, arrivals and sources.
+// writeTally adds what was counted to the tables minutes, arrivals, sources and nodes.
 func (w *writer) writeTally(ctx context.Context, t tables.Tally) error {
 	for m, sums := range t.Minutes {
 		if err := w.exec(ctx, insertMinute, m.At, m.Node, m.Level, m.Event, sums.Records, sums.Lost); err != nil {
@@ -206,7 +214,7 @@ func (w *writer) writeTally(ctx context.Context, t tables.Tally) error {
 			return err
 		}
 	}
-	return nil
+	return t.Lifetimes.Store(ctx, w.exec)
 }
 
 func (w *writer) record(ctx context.Context, r *zrelog.Record, tally tables.Tally) error {

@@ -10,11 +10,12 @@ import (
 // unusedStep is how many rows one transaction checks for records.
 const unusedStep = 500
 
-// unusedRows lists the tables whose rows are needed only while records refer to them, in the order
-// in which their rows become unused.
+// deleteSources keeps a run while its node has records, because they may belong to it. It is not split
+// into steps, because each would read all arrivals.
+const deleteSources = "DELETE FROM sources WHERE id <= (SELECT max(id) FROM sources) - ? AND node NOT IN (SELECT node FROM arrivals)"
+
+// unusedRows lists the other tables whose rows are needed only while records refer to them.
 var unusedRows = []struct{ table, unused string }{
-	// Keep a run while its node has records, because they may belong to it.
-	{"sources", "node NOT IN (SELECT node FROM minutes)"},
 	{"nodes", "NOT EXISTS (SELECT 1 FROM sources s WHERE s.node = nodes.id) AND " +
 		"NOT EXISTS (SELECT 1 FROM words WHERE words MATCH '\"" + tagPeer + "' || nodes.id || '\"')"},
 	{"groups", "NOT EXISTS (SELECT 1 FROM words WHERE words MATCH '\"" + tagGroup + "' || groups.id || '\"')"},
@@ -23,6 +24,12 @@ var unusedRows = []struct{ table, unused string }{
 // pruneUnused deletes unreferenced rows, except the newest of each table, so that a peer cannot
 // fill the disk with invented node names.
 func (s *Store) pruneUnused(ctx context.Context) error {
+	if err := s.write(ctx, func(ctx context.Context, w *writer) error {
+		w.ids.Forget()
+		return w.exec(ctx, deleteSources, store.MaxIdle)
+	}); err != nil {
+		return err
+	}
 	for _, t := range unusedRows {
 		last := int64(0)
 		for more := true; more; {

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 	"github.com/zyremesh/go-zyre/zrelog/store/internal/tables"
@@ -32,12 +31,16 @@ func (s *Store) Query(ctx context.Context, f store.Filter) (store.Page, error) {
 }
 
 func (s *Store) query(ctx context.Context, f *store.Filter) (page store.Page, err error) {
-	match, some, err := s.match(ctx, f)
+	selections, err := tables.Selections(ctx, reader{s.read}, f)
+	if err != nil || slices.ContainsFunc(selections, (*tables.Selection).IsEmpty) {
+		return page, err
+	}
+	match, some, err := s.match(ctx, f, selections)
 	if err != nil || !some {
 		return page, err
 	}
 	scan, _ := scanned(f)
-	text, args := statement(f, match, len(scan) > 0)
+	text, args := statement(f, selections, match, len(scan) > 0)
 	rows, err := s.read.QueryContext(ctx, text, args...)
 	if err != nil {
 		return page, err
@@ -88,30 +91,28 @@ func hasTerms(r *zrelog.Record, terms []store.Term) bool {
 }
 
 // statement returns the query for f, with one row more than a page unless all is true.
-func statement(f *store.Filter, match string, all bool) (string, []any) {
+func statement(f *store.Filter, selections []*tables.Selection, match string, all bool) (string, []any) {
 	from, key := "FROM records r", "r.key"
 	var where []string
-	var args []any
+	var args tables.Args
 	if match != "" {
 		from = "FROM words CROSS JOIN records r ON r.key = words.rowid"
 		key = "words.rowid"
-		where = append(where, "words MATCH ?")
-		args = append(args, match)
+		where = append(where, "words MATCH "+args.Bind(match))
 	}
 	first, last := keys(f)
-	where = append(where, key+" BETWEEN ? AND ?")
-	args = append(args, first, last)
+	where = append(where, key+" BETWEEN "+args.Bind(first)+" AND "+args.Bind(last))
+	for _, nodes := range selections {
+		where = append(where, nodes.Condition(&args))
+	}
 	if !f.Since.IsZero() {
-		where = append(where, "r.filed >= ?")
-		args = append(args, f.Since.UnixNano())
+		where = append(where, "r.filed >= "+args.Bind(f.Since.UnixNano()))
 	}
 	if !f.Until.IsZero() {
-		where = append(where, "r.filed < ?")
-		args = append(args, f.Until.UnixNano())
+		where = append(where, "r.filed < "+args.Bind(f.Until.UnixNano()))
 	}
 	if f.Level >= zrelog.Info { // More severe levels are handled by match.
-		where = append(where, "r.level <= ?")
-		args = append(args, f.Level)
+		where = append(where, "r.level <= "+args.Bind(f.Level))
 	}
 	order := " DESC"
 	if f.Oldest {
@@ -121,8 +122,8 @@ func statement(f *store.Filter, match string, all bool) (string, []any) {
 	if all {
 		limit = -1
 	}
-	args = append(args, limit)
-	return columns + from + joins + "WHERE " + strings.Join(where, " AND ") + " ORDER BY " + key + order + " LIMIT ?", args
+	order += " LIMIT " + args.Bind(limit)
+	return columns + from + joins + "WHERE " + strings.Join(where, " AND ") + " ORDER BY " + key + order, args
 }
 
 // keys returns the first and the last possible key.
@@ -150,8 +151,8 @@ func keyAt(c store.Cursor) int64 { return min(max(c.At, 0), maxMicros)*slots + c
 func cursorAt(key int64) store.Cursor { return store.Cursor{At: key / slots, Seq: key % slots} }
 
 // match returns the search in the full-text index, which may be empty. some is false if f
-// only names nodes, peers or groups that were never stored.
-func (s *Store) match(ctx context.Context, f *store.Filter) (match string, some bool, err error) {
+// only names groups that were never stored.
+func (s *Store) match(ctx context.Context, f *store.Filter, selections []*tables.Selection) (match string, some bool, err error) {
 	var all []string
 	one := func(tag string, numbers []int64) {
 		any := make([]string, len(numbers))
@@ -160,18 +161,14 @@ func (s *Store) match(ctx context.Context, f *store.Filter) (match string, some 
 		}
 		all = append(all, "("+strings.Join(any, " OR ")+")")
 	}
-	for _, c := range []struct {
-		tag string
-		ids []zre.ID
-	}{{tagNode, f.Nodes}, {tagPeer, f.Peers}} {
-		if len(c.ids) == 0 {
-			continue
+	for _, nodes := range selections {
+		switch {
+		case nodes.IsLarge:
+		case nodes.Role == tables.Peer:
+			one(tagPeer, nodes.Numbers)
+		default:
+			one(tagNode, nodes.Numbers)
 		}
-		n, err := s.numbersOf(ctx, c.ids)
-		if err != nil || len(n) == 0 {
-			return "", false, err
-		}
-		one(c.tag, n)
 	}
 	if len(f.Groups) > 0 {
 		n, err := tables.Groups(ctx, reader{s.read}, f.Groups, "SELECT id, name FROM groups WHERE name = ?")
@@ -200,16 +197,4 @@ func (s *Store) match(ctx context.Context, f *store.Filter) (match string, some 
 		}))
 	}
 	return strings.Join(all, " AND "), true, nil
-}
-
-// numbersOf returns the row IDs of those nodes that are in the store.
-func (s *Store) numbersOf(ctx context.Context, nodes []zre.ID) (found []int64, err error) {
-	for _, id := range nodes {
-		n, err := tables.List(ctx, reader{s.read}, "SELECT id FROM nodes WHERE uuid = ?", id[:])
-		if err != nil {
-			return nil, err
-		}
-		found = append(found, n...)
-	}
-	return found, nil
 }

@@ -89,8 +89,14 @@ func Open(ctx context.Context, path string, o Options) (_ *Store, err error) {
 		}
 	}
 	source := readSource(path)
-	if err = s.openReaders(source); err != nil || !o.ReadOnly {
+	if err = s.openReaders(source); err != nil {
 		return s, err
+	}
+	if !o.ReadOnly {
+		if !o.Existing { // A program that only moves or prunes a log should not wait for them.
+			_ = s.prepareLifetimes(ctx) // Append tries again, and reports the error.
+		}
+		return s, ctx.Err()
 	}
 	err = s.checkVersion(ctx)
 	code := sqlitefile.Code(err)

@@ -15,11 +15,31 @@ func (s *Store) Stats(ctx context.Context) (store.Stats, error) {
 	s.reading.RLock()
 	defer s.reading.RUnlock()
 	st := tables.NewStats()
-	err := s.readTx(ctx, func(tx *sql.Tx) error { return fill(ctx, tx, &st) })
+	err := s.readTx(ctx, func(tx *sql.Tx) error {
+		if err := readExtent(ctx, tx, &st); err != nil {
+			return err
+		}
+		return tables.AddStats(ctx, reader{tx}, &st, "SELECT n.uuid, m.level, m.event, sum(m.records), sum(m.lost), 0 "+
+			"FROM minutes m JOIN nodes n ON n.id = m.node GROUP BY m.node, m.level, m.event")
+	})
 	return st, s.wrapError(err)
 }
 
-func fill(ctx context.Context, tx *sql.Tx, st *store.Stats) error {
+// Totals provides the result of store.Totals.
+func (s *Store) Totals(ctx context.Context) (st store.Stats, err error) {
+	s.reading.RLock()
+	defer s.reading.RUnlock()
+	err = s.readTx(ctx, func(tx *sql.Tx) (err error) {
+		if st.Records, err = tables.CountRecords(ctx, reader{tx}); err != nil {
+			return err
+		}
+		return readExtent(ctx, tx, &st)
+	})
+	return st, s.wrapError(err)
+}
+
+// readExtent sets Bytes, Oldest and Newest.
+func readExtent(ctx context.Context, tx *sql.Tx, st *store.Stats) error {
 	var err error
 	st.Bytes, err = sizeOf(ctx, tx)
 	if err != nil {
@@ -41,8 +61,7 @@ func fill(ctx context.Context, tx *sql.Tx, st *store.Stats) error {
 			return err
 		}
 	}
-	return tables.AddStats(ctx, reader{tx}, st, "SELECT n.uuid, m.level, m.event, sum(m.records), sum(m.lost), 0 "+
-		"FROM minutes m JOIN nodes n ON n.id = m.node GROUP BY m.node, m.level, m.event")
+	return nil
 }
 
 // queryer is a connection, or a transaction on one.
@@ -72,6 +91,8 @@ func (s *Store) readTx(ctx context.Context, work func(tx *sql.Tx) error) error {
 type reader struct{ queryer }
 
 func (reader) ID(id *zre.ID) any { return (*idColumn)(id) }
+
+func (reader) Value(id zre.ID) any { return id[:] }
 
 // idColumn scans a BLOB or NULL.
 type idColumn zre.ID

@@ -61,6 +61,12 @@ func NewStats() store.Stats {
 	return store.Stats{Levels: map[zrelog.Level]int64{}, Events: map[zrelog.Event]int64{}, Nodes: map[zre.ID]int64{}}
 }
 
+// CountRecords returns the number of records in the log, from the smallest table that counts them.
+func CountRecords(ctx context.Context, db Reader) (records int64, err error) {
+	err = db.Each(ctx, "SELECT CAST(coalesce(sum(records), 0) AS bigint) FROM arrivals", nil, func(row Row) error { return row.Scan(&records) })
+	return records, err
+}
+
 // AddStats adds the table minutes to st. text selects a node's ID, a level, an event and their Sums.
 func AddStats(ctx context.Context, db Reader, st *store.Stats, text string) error {
 	return db.Each(ctx, text, nil, func(row Row) error {

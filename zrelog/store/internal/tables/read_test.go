@@ -37,6 +37,8 @@ func reader(prefix string, rows ...fakeRow) *fakeReader {
 	return &fakeReader{rows: map[string][]fakeRow{prefix: rows}}
 }
 
+func (db *fakeReader) Value(id zre.ID) any { return id }
+
 func (db *fakeReader) ID(id *zre.ID) any { return id }
 
 func (db *fakeReader) Each(_ context.Context, text string, args []any, see func(Row) error) error {

@@ -17,6 +17,8 @@ type Reader interface {
 	Each(ctx context.Context, text string, args []any, see func(Row) error) error
 	// ID returns the argument of Scan that reads a column into id. NULL is the zero ID.
 	ID(id *zre.ID) any
+	// Value returns id as the argument of a query.
+	Value(id zre.ID) any
 }
 
 // Collect reads all rows of a query, scanning each into the destinations that columns returns.

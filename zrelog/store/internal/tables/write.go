@@ -158,22 +158,24 @@ func (h Hour) Compare(o Hour) int {
 	return cmp.Or(cmp.Compare(h.At, o.At), cmp.Compare(h.Node, o.Node))
 }
 
-// A Tally accumulates a transaction's changes to the tables minutes, arrivals and sources.
+// A Tally accumulates a transaction's changes to the tables minutes, arrivals, sources and nodes.
 type Tally struct {
-	Minutes  map[Minute]Sums
-	Arrivals map[Hour]int64
-	Last     map[int64]int64 // the largest seq of each source
+	Minutes   map[Minute]Sums
+	Arrivals  map[Hour]int64
+	Last      map[int64]int64 // the largest seq of each source
+	Lifetimes Lifetimes
 }
 
 // NewTally returns an empty tally.
 func NewTally() Tally {
-	return Tally{Minutes: map[Minute]Sums{}, Arrivals: map[Hour]int64{}, Last: map[int64]int64{}}
+	return Tally{Minutes: map[Minute]Sums{}, Arrivals: map[Hour]int64{}, Last: map[int64]int64{}, Lifetimes: Lifetimes{}}
 }
 
 // Add counts a record of size bytes whose filing time is in the given minute.
 func (t Tally) Add(r *zrelog.Record, c *Columns, minute, size int64) {
 	t.Last[c.Source] = max(t.Last[c.Source], int64(min(r.Seq, math.MaxInt64)))
 	t.count(r, c.Node, minute, size, 1)
+	t.Lifetimes.add(r, c.Node, c.Peer)
 }
 
 // Remove subtracts a node's record whose filing time is in the given minute.

@@ -108,9 +108,11 @@ func TestTally(t *testing.T) {
 	tally.Remove(&gap, 1, 60)
 	gap.Seq = math.MaxUint64
 	tally.Add(&gap, &Columns{Source: 6, Node: 2}, 61, 10)
+	alive := &lifetime{firstFiled: gap.Received, aliveFiled: gap.Received, aliveReceived: gap.Received}
 	check.Equal(t, "the tally", tally, Tally{
-		Minutes:  map[Minute]Sums{{60, 1, 2, zrelog.Gap}: {2, 10, 300}, {61, 2, 2, zrelog.Gap}: {1, 5, 10}},
-		Arrivals: map[Hour]int64{{3, 1}: 2, {3, 2}: 1},
-		Last:     map[int64]int64{4: 9, 6: math.MaxInt64},
+		Minutes:   map[Minute]Sums{{60, 1, 2, zrelog.Gap}: {2, 10, 300}, {61, 2, 2, zrelog.Gap}: {1, 5, 10}},
+		Arrivals:  map[Hour]int64{{3, 1}: 2, {3, 2}: 1},
+		Last:      map[int64]int64{4: 9, 6: math.MaxInt64},
+		Lifetimes: Lifetimes{1: alive, 2: alive},
 	})
 }

@@ -5,15 +5,11 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
 	"net/http"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
-	"github.com/zyremesh/go-zyre/zre"
-	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 
@@ -27,8 +23,9 @@ import (
 //	views?at=             the connectivity matrix
 //	shared                current services and shared maps
 //	figures?from=&to=     latency, message rate and losses over time
-//	entries?since=&until=&before=&limit=&text=&level=&event=&status=&node=&peer=&group=
-//	                      raw records, newest first; before is a pagination cursor;
+//	entries?since=&until=&before=&after=&limit=&text=&level=&event=&status=&node=&peer=&group=
+//	                      raw records, newest first; before and after are keys of entries;
+//	                      node and peer are names, IDs or ID prefixes, and may be repeated;
 //	                      without event, STATUS records are omitted unless status=1
 //	series?from=&to=&steps=
 //	                      record counts and latency over time
@@ -57,7 +54,7 @@ func (p *Page) answer(w http.ResponseWriter, r *http.Request, ask func(context.C
 			p.opt.Log.Debug("page: cannot send response", "path", r.URL.Path, "error", err)
 		}
 	case r.Context().Err() != nil: // the client has disconnected
-	case errors.As(err, &bad), errors.Is(err, store.ErrFilter):
+	case errors.As(err, &bad), errors.Is(err, store.ErrFilter), errors.Is(err, store.ErrUnknownNode):
 		http.Error(w, err.Error(), http.StatusBadRequest)
 	case errors.Is(err, context.DeadlineExceeded):
 		http.Error(w, fmt.Sprintf("the query timed out after %v: narrow the time range or filters", queryTimeout), http.StatusGatewayTimeout)
@@ -84,7 +81,7 @@ func timeOf(r *http.Request, name string) (time.Time, error) {
 func milli(e *store.Entry) int64 { return store.Filed(&e.Record) / int64(time.Millisecond) }
 
 func (p *Page) about(ctx context.Context, _ *http.Request) (any, error) {
-	s, err := p.opt.Store.Stats(ctx)
+	s, err := store.Totals(ctx, p.opt.Store)
 	if err != nil {
 		return nil, err
 	}
@@ -113,131 +110,4 @@ func (p *Page) mesh(ctx context.Context, r *http.Request) (any, error) {
 		return nil, err
 	}
 	return p.history.view(ctx, at)
-}
-
-// entry is a record on the page.
-type entry struct {
-	Key      string         `json:"key"`
-	Time     int64          `json:"time"`
-	Node     string         `json:"node"`
-	Name     string         `json:"name"`
-	Peer     string         `json:"peer,omitempty"`
-	Level    zrelog.Level   `json:"level"`
-	Event    zrelog.Event   `json:"event"`
-	Group    string         `json:"group,omitempty"`
-	Text     string         `json:"text,omitempty"`
-	Attrs    map[string]any `json:"attrs,omitempty"`
-	Replayed bool           `json:"replayed,omitempty"`
-	Cut      bool           `json:"cut,omitempty"`
-}
-
-func entryOf(e *store.Entry) entry {
-	out := entry{
-		Key: e.Place.String(), Time: milli(e), Node: e.Node.String(), Name: e.Name, Level: e.Level, Event: e.Event,
-		Group: e.Group, Text: e.Text, Attrs: e.Attrs, Replayed: e.Replayed, Cut: e.Cut,
-	}
-	if e.Event == zrelog.Text {
-		out.Text = usertext.WithoutEscapes(e.Text)
-		out.Attrs = withPlainReason(e.Attrs)
-	}
-	if !e.Peer.IsZero() {
-		out.Peer = e.Peer.String()
-	}
-	return out
-}
-
-// withPlainReason removes the color codes from the only attribute that the page shows.
-func withPlainReason(attrs map[string]any) map[string]any {
-	if reason, ok := attrs[zrelog.AttrReason].(string); ok {
-		attrs = maps.Clone(attrs)
-		attrs[zrelog.AttrReason] = usertext.WithoutEscapes(reason)
-	}
-	return attrs
-}
-
-// maxEntries is the maximum number of entries in a response.
-const maxEntries = 1000
-
-// entries handles a search of the raw records.
-func (p *Page) entries(ctx context.Context, r *http.Request) (any, error) {
-	f, err := filterOf(r)
-	if err != nil {
-		return nil, err
-	}
-	page, err := p.opt.Store.Query(ctx, f)
-	if err != nil {
-		return nil, err
-	}
-	out := struct {
-		Entries []entry `json:"entries"`
-		More    bool    `json:"more"`
-	}{make([]entry, 0, len(page.Entries)), page.More}
-	for i := range page.Entries {
-		out.Entries = append(out.Entries, entryOf(&page.Entries[i]))
-	}
-	return out, nil
-}
-
-// nonStatusEvents lists all events except Status, which makes up most of an idle mesh's log.
-var nonStatusEvents = func() (all []zrelog.Event) {
-	for e := zrelog.Text; e < zrelog.Status; e++ {
-		all = append(all, e)
-	}
-	return append(all, zrelog.Heard)
-}()
-
-func filterOf(r *http.Request) (f store.Filter, err error) {
-	bad := func(err error) (store.Filter, error) { return store.Filter{}, badRequest{err} }
-	f.Since, err = timeOf(r, "since")
-	if err != nil {
-		return f, err
-	}
-	f.Until, err = timeOf(r, "until")
-	if err != nil {
-		return f, err
-	}
-	if !f.Until.IsZero() {
-		f.Until = f.Until.Add(time.Millisecond) // include the entries of that millisecond
-	}
-	f.After, err = store.ParseCursor(r.FormValue("before"))
-	if err != nil {
-		return bad(err)
-	}
-	if s := r.FormValue("limit"); s != "" {
-		f.Limit, err = strconv.Atoi(s)
-		if err != nil || f.Limit < 1 || f.Limit > maxEntries {
-			return bad(fmt.Errorf("limit=%.40q: expected 1 to %d", s, maxEntries))
-		}
-	}
-	if s := r.FormValue("level"); s != "" {
-		f.Level, err = zrelog.ParseLevel(s)
-		if err != nil {
-			return bad(err)
-		}
-	}
-	if s := r.FormValue("event"); s != "" {
-		for name := range strings.SplitSeq(s, ",") {
-			ev, err := zrelog.ParseEvent(name)
-			if err != nil {
-				return bad(err)
-			}
-			f.Events = append(f.Events, ev)
-		}
-	} else if r.FormValue("status") == "" {
-		f.Events = nonStatusEvents
-	}
-	for name, ids := range map[string]*[]zre.ID{"node": &f.Nodes, "peer": &f.Peers} {
-		if s := r.FormValue(name); s != "" {
-			id, err := zre.ParseID(s)
-			if err != nil {
-				return bad(fmt.Errorf("%s: %w", name, err))
-			}
-			*ids = []zre.ID{id}
-		}
-	}
-	if s := r.FormValue("group"); s != "" {
-		f.Groups = []string{s}
-	}
-	f.Text = r.FormValue("text")
-	return f, nil
 }

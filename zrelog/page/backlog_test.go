@@ -24,7 +24,8 @@ func (s watchedStore) Snapshot(ctx context.Context, at time.Time) (store.Snapsho
 
 // lines returns the number of log lines in the story.
 func (s *site) lines() (count int64) {
-	err := s.page.history.span(s.t.Context(), now, func(told *story.Story) {
+	err := s.page.history.span(s.t.Context(), now, now, func(p *period) {
+		told := p.story
 		for _, row := range told.Rows() {
 			if row.Kind == story.Line {
 				count += row.Lines

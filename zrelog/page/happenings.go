@@ -9,7 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/story"
@@ -50,13 +49,6 @@ func happeningOf(r *story.Row) happening {
 	return h
 }
 
-// searchedText returns the text of a row that the page's search looks at. The detail of similar lines
-// has the numbers of the earlier ones.
-func searchedText(r *story.Row) string {
-	_, earlier, _ := strings.Cut(r.Detail(), "; ")
-	return usertext.Fold(r.Who() + r.What() + " " + strings.Join(r.Names, " ") + " " + earlier)
-}
-
 const (
 	// maxHappenings and maxHappeningNodes limit the size of a response.
 	maxHappenings     = 500
@@ -70,6 +62,9 @@ func span(r *http.Request) (from, to time.Time, err error) {
 	if from, err = timeOf(r, "from"); err == nil {
 		to, err = timeOf(r, "to")
 	}
+	if from.IsZero() {
+		from = time.UnixMilli(0)
+	}
 	if err == nil && !to.After(from) {
 		err = badRequest{fmt.Errorf("from=%.40q&to=%.40q: to must be later than from", r.FormValue("from"), r.FormValue("to"))}
 	}
@@ -82,33 +77,14 @@ func (p *Page) happenings(ctx context.Context, r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	only, text := r.FormValue("only"), usertext.Fold(strings.TrimSpace(r.FormValue("text")))
-	out := struct {
+	s := search{from: from, to: to, only: r.FormValue("only"), text: strings.TrimSpace(r.FormValue("text")), found: []happening{}}
+	if err = p.history.span(ctx, from, to, s.inMemory); err == nil {
+		err = s.inStore(ctx, p.opt.Store)
+	}
+	return struct {
 		Happenings []happening `json:"happenings"`
 		More       bool        `json:"more"`
-	}{Happenings: []happening{}}
-	err = p.history.span(ctx, from, func(s *story.Story) {
-		for _, row := range slices.Backward(s.Rows()) {
-			at := row.At / 1e6
-			if at < from.UnixMilli() || at > to.UnixMilli() {
-				continue
-			}
-			lacksProblem := only == "problems" && !row.Problem()
-			lacksLine := only == "log" && row.Kind != story.Line
-			if lacksProblem || lacksLine {
-				continue
-			}
-			if text != "" && !strings.Contains(searchedText(row), text) {
-				continue
-			}
-			out.More = len(out.Happenings) == maxHappenings
-			if out.More {
-				break
-			}
-			out.Happenings = append(out.Happenings, happeningOf(row))
-		}
-	})
-	return out, err
+	}{s.found, s.isCut}, err
 }
 
 // health returns the state of the mesh over time, and the number of log lines.
@@ -123,7 +99,8 @@ func (p *Page) health(ctx context.Context, r *http.Request) (any, error) {
 		Mesh  []stretch `json:"mesh"`
 		Marks []int64   `json:"marks"` // number of log lines in each step
 	}{From: from.UnixMilli(), To: to.UnixMilli(), Marks: make([]int64, marks)}
-	err = p.history.span(ctx, from, func(s *story.Story) {
+	err = p.history.span(ctx, from, to, func(loaded *period) {
+		s := loaded.story
 		out.Mesh = stretches(withPauses(s.Health(), s.Pauses()), out.From)
 		for _, row := range s.Rows() {
 			if i := (row.At/1e6 - out.From) * marks / (out.To - out.From); i >= 0 && i < marks {
@@ -183,7 +160,8 @@ func (p *Page) figures(ctx context.Context, r *http.Request) (any, error) {
 		From: from.UnixMilli(), Step: float64(to.Sub(from).Milliseconds()) / float64(steps), RTT: make([]*float64, steps),
 		RTTMax: make([]*float64, steps), Messages: make([]*float64, steps), Lost: make([]int64, steps),
 	}
-	err = p.history.span(ctx, from, func(s *story.Story) {
+	err = p.history.span(ctx, from, to, func(loaded *period) {
+		s := loaded.story
 		now := p.opt.Now().UnixNano()
 		out.Observed = observed(s, from.UnixNano(), min(to.UnixNano(), now)).Milliseconds()
 		for _, a := range s.Samples() {

@@ -13,35 +13,51 @@ import (
 	"github.com/zyremesh/go-zyre/zrelog/story"
 )
 
-// load reads a period from a store.
-func load(ctx context.Context, s store.Store, from, until time.Time, self zre.ID) (*period, error) {
-	p := &period{from: from, self: self, loaded: map[recordID]bool{}}
-	p.story = p.newStory()
-	snap, err := s.Snapshot(ctx, from)
+// These limit how many records of each kind a period loads.
+const (
+	maxChanges = 200_000
+	maxLines   = 20_000
+	maxStatus  = 20_000
+	maxPauses  = 2000
+)
+
+// load reads a period from the store. If until is zero or in the future, the period follows the present.
+func (h *history) load(ctx context.Context, from, until time.Time) (*period, error) {
+	s := h.opt.Store
+	p := &period{from: from, loadedAt: h.opt.Now(), self: h.self, loaded: map[recordID]bool{}}
+	if until.Before(p.loadedAt) {
+		p.until = until
+	}
+	changes, err := p.readChanges(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+	if changes, err = p.withoutEnded(ctx, s, changes); err != nil {
+		return nil, err
+	}
+	snap, err := s.Snapshot(ctx, p.from)
 	if err != nil {
 		return nil, err
 	}
 	if err := dropUnconfirmed(ctx, s, &snap); err != nil {
 		return nil, err
 	}
-	p.changes = prime(&snap)
-	p.primed = len(p.changes)
-	if err := findAddresses(ctx, s, p.changes, from); err != nil {
+	dropForgotten(&snap, changes)
+	primed := prime(&snap)
+	if err := findAddresses(ctx, s, primed, p.from); err != nil {
 		return nil, err
 	}
-	changes, err := readChanges(ctx, s, from, until, p.loaded)
-	if err != nil {
-		return nil, err
-	}
-	p.changes = append(p.changes, changes...)
-	for i := range p.changes[:p.primed] {
-		p.story.Add(&p.changes[i])
+	p.primed = len(primed)
+	p.story = p.newStory()
+	for i := range primed {
+		p.story.Add(&primed[i])
 	}
 	p.begin(p.story)
+	p.story.OnDrop(p.noteDropped)
 	for i := range changes {
 		p.story.Add(&changes[i])
 	}
-	p.changes = slices.DeleteFunc(p.changes, func(c story.Change) bool { return !kept(&c) })
+	p.changes = slices.Concat(primed, slices.DeleteFunc(changes, func(c story.Change) bool { return !kept(&c) }))
 	return p, nil
 }
 
@@ -51,147 +67,94 @@ type run struct {
 	run  int64
 }
 
-// readChanges returns the changes of a period, sorted by the collector's clock. It adds the records
-// that arrived shortly before until, or later, to recent.
-func readChanges(ctx context.Context, s store.Store, from, until time.Time, recent map[recordID]bool) ([]story.Change, error) {
-	var changes []story.Change
-	replayed := map[int]int64{} // times of arrival, by index in changes
-	behind := map[run]int64{}   // the minimum delay between a record's own time and its arrival
-	for part, f := range []store.Filter{
-		{Limit: maxChanges, Events: append([]zrelog.Event{zrelog.Heard, zrelog.Gap}, store.Presences...)},
-		{Limit: maxLines, Events: []zrelog.Event{zrelog.Text}},
-		{Limit: maxStatus, Events: []zrelog.Event{zrelog.Status}},
-		{Limit: maxPauses, Events: []zrelog.Event{zrelog.Status}, Text: pause.Word},
-	} {
-		f.Since = from
-		f.Until = until.Add(store.MaxSkew) // records are filed by the clocks of their nodes
-		for e, err := range store.All(ctx, s, f) {
-			if err != nil {
-				return nil, err
-			}
-			c, ok := story.ChangeOf(&e.Record)
-			wantsPause := f.Text != ""
-			if !ok || wantsPause != (c.Paused != 0) {
-				continue
-			}
-			if least, ok := behind[run{e.Node, e.Run}]; !ok || e.Received-e.Time < least {
-				behind[run{e.Node, e.Run}] = e.Received - e.Time
-			}
-			if e.Received > until.Add(-time.Minute).UnixNano() {
-				recent[idOf(&e.Record)] = true
-			}
-			if c.At < e.Received {
-				replayed[len(changes)] = e.Received
-			}
-			changes = append(changes, c)
-		}
-		if part == 0 && len(changes) == maxChanges { // older changes were not read
-			changes = append(changes, story.Change{At: changes[maxChanges-1].At, Event: zrelog.Status, Paused: from.UnixNano()})
-		}
-	}
-	// A replayed record has only the time of its node's clock, which may be behind.
-	for i, received := range replayed {
-		c := &changes[i]
-		c.At = min(c.At+max(behind[run{c.Node, c.Run}], 0), received)
-	}
-	slices.Reverse(changes) // keep the order of records at the same time
-	slices.SortStableFunc(changes, func(a, b story.Change) int { return cmp.Compare(a.At, b.At) })
-	return changes, nil
+// A changeReader collects the changes of a period.
+type changeReader struct {
+	period   *period
+	store    store.Store
+	changes  []story.Change
+	replayed map[int]int64 // times of arrival, by index in changes
+	behind   map[run]int64 // the minimum delay between a record's own time and its arrival
 }
 
-// dropUnconfirmed removes the nodes that have not connected to any other since the collector last
-// started. They exited while it was down, and appear only in their own old records.
-func dropUnconfirmed(ctx context.Context, s store.Store, snap *store.Snapshot) error {
-	starts, err := s.Query(ctx, store.Filter{Until: snap.At, Events: []zrelog.Event{zrelog.Status}, Text: pause.StartedText})
+// readChanges returns the changes of p, sorted by the collector's clock. If there are too many, it
+// returns the latest, and shortens p.
+func (p *period) readChanges(ctx context.Context, s store.Store) ([]story.Change, error) {
+	r := changeReader{period: p, store: s, replayed: map[int]int64{}, behind: map[run]int64{}}
+	until := p.lastFiled()
+	events := append([]zrelog.Event{zrelog.Heard, zrelog.Gap}, store.Presences...)
+	cut, err := r.read(ctx, store.Filter{Since: p.from, Until: until, Limit: maxChanges, Events: events})
 	if err != nil {
-		return err
+		return nil, err
 	}
-	var started int64
-	for i := range starts.Entries {
-		e := &starts.Entries[i]
-		p, _ := pause.Parse(e.Node, e.Received, e.Text, e.Attrs)
-		started = max(started, p.To)
+	if p.isCut = cut != 0; p.isCut {
+		p.eventsFrom = min(cut, p.loadedAt.Add(-time.Minute).UnixNano()) // The present always belongs to it.
+		p.from = time.Unix(0, p.eventsFrom)
 	}
-	if started == 0 {
-		return nil
+	cut, err = r.read(ctx, store.Filter{Since: p.from, Until: until, Limit: maxLines, Events: []zrelog.Event{zrelog.Text}})
+	if err != nil {
+		return nil, err
 	}
-	confirmed := map[zre.ID]bool{}
-	for _, l := range snap.Links {
-		if l.Since.UnixNano() >= started {
-			confirmed[l.Node] = true
-			confirmed[l.Peer] = true
+	p.linesFrom = max(cut, p.eventsFrom)
+	status := []zrelog.Event{zrelog.Status}
+	for _, f := range []store.Filter{
+		{Since: p.from, Until: until, Limit: maxStatus, Events: status},
+		{Since: p.from, Until: until, Limit: maxPauses, Events: status, Text: pause.Word},
+		{Since: until, Limit: 1, Oldest: true, Events: status, Text: pause.Word}, // A pause is recorded at its end.
+	} {
+		if _, err := r.read(ctx, f); err != nil {
+			return nil, err
 		}
 	}
-	snap.Nodes = slices.DeleteFunc(snap.Nodes, func(n store.Presence) bool { return !confirmed[n.ID] })
-	snap.Links = slices.DeleteFunc(snap.Links, func(l store.Link) bool { return !confirmed[l.Node] || !confirmed[l.Peer] })
-	return nil
+	return r.sorted(), nil
 }
 
-// prime returns the changes that lead to a snapshot.
-func prime(snap *store.Snapshot) (changes []story.Change) {
-	names, witness := map[zre.ID]string{}, map[zre.ID]zre.ID{}
-	for _, n := range snap.Nodes {
-		names[n.ID] = n.Name
-	}
-	for _, l := range snap.Links {
-		witness[l.Peer] = l.Node
-		changes = append(changes, story.Change{At: l.Since.UnixNano(), Node: l.Node, Name: names[l.Node], Peer: l.Peer, Text: names[l.Peer], Event: zrelog.Enter})
-	}
-	slices.SortStableFunc(changes, func(a, b story.Change) int { return cmp.Compare(a.At, b.At) })
-	for _, n := range snap.Nodes {
-		by, seen := witness[n.ID]
-		if !seen {
-			by = n.ID
+// read adds the records that match f. If it reaches f.Limit, it returns the time of the last one.
+func (r *changeReader) read(ctx context.Context, f store.Filter) (cut int64, err error) {
+	p := r.period
+	left := f.Limit
+	for e, err := range store.All(ctx, r.store, f) {
+		if err != nil {
+			return 0, err
 		}
-		for _, g := range n.Groups {
-			changes = append(changes, story.Change{At: snap.At.UnixNano(), Node: by, Peer: n.ID, Event: zrelog.Join, Group: g})
+		if left--; left == 0 {
+			cut = store.Filed(&e.Record)
 		}
-		for _, g := range n.Leads {
-			changes = append(changes, story.Change{At: snap.At.UnixNano(), Node: by, Peer: n.ID, Event: zrelog.Leader, Group: g})
-		}
-	}
-	return changes
-}
-
-// findAddresses adds to each Enter what a snapshot lacks: the endpoint and member of the peer, whether
-// it is a collector, and whether either node is a leaf.
-func findAddresses(ctx context.Context, s store.Store, changes []story.Change, until time.Time) error {
-	about := lastEnters{}
-	by := lastEnters{}
-	for i := range changes {
-		c := &changes[i]
-		if c.Event != zrelog.Enter {
+		c, ok := story.ChangeOf(&e.Record)
+		wantsPause := f.Text != ""
+		if !ok || wantsPause != (c.Paused != 0) || c.Paused > p.lastFiled().UnixNano() {
 			continue
 		}
-		if err := about.find(ctx, s, c.Peer, store.Filter{Peers: []zre.ID{c.Peer}, Until: until}); err != nil {
-			return err
+		if least, ok := r.behind[run{e.Node, e.Run}]; !ok || e.Received-e.Time < least {
+			r.behind[run{e.Node, e.Run}] = e.Received - e.Time
 		}
-		if err := by.find(ctx, s, c.Node, store.Filter{Nodes: []zre.ID{c.Node}, Until: until}); err != nil {
-			return err
+		if e.Received > p.loadedAt.Add(-time.Minute).UnixNano() {
+			p.loaded[idOf(&e.Record)] = true
 		}
-		c.Endpoint = about[c.Peer].Endpoint
-		c.Collector = about[c.Peer].Collector
-		c.PeerMember = about[c.Peer].PeerMember
-		c.PeerLeaf = about[c.Peer].PeerLeaf
-		c.Leaf = by[c.Node].Leaf
+		if c.At < e.Received {
+			r.replayed[len(r.changes)] = e.Received
+		}
+		r.changes = append(r.changes, c)
 	}
-	return nil
+	return cut, nil
 }
 
-// lastEnters caches one Enter for each of up to maxAddresses nodes.
-type lastEnters map[zre.ID]story.Change
-
-// find stores the last Enter that matches f under id, unless id is known.
-func (known lastEnters) find(ctx context.Context, s store.Store, id zre.ID, f store.Filter) error {
-	if _, ok := known[id]; ok || len(known) == maxAddresses {
-		return nil
+func (r *changeReader) sorted() []story.Change {
+	// A replayed record has only the time of its node's clock, which may be behind.
+	for i, received := range r.replayed {
+		c := &r.changes[i]
+		c.At = min(c.At+max(r.behind[run{c.Node, c.Run}], 0), received)
 	}
-	f.Events = []zrelog.Event{zrelog.Enter}
-	f.Limit = 1
-	page, err := s.Query(ctx, f)
-	known[id] = story.Change{}
-	for k := range page.Entries {
-		known[id], _ = story.ChangeOf(&page.Entries[k].Record)
+	// Changes are too large to be moved at each step of sorting.
+	order := make([]int, len(r.changes))
+	for i := range order {
+		order[i] = i
 	}
-	return err
+	slices.SortFunc(order, func(a, b int) int {
+		return cmp.Or(cmp.Compare(r.changes[a].At, r.changes[b].At), b-a) // They were read newest first.
+	})
+	sorted := make([]story.Change, len(order))
+	for i, from := range order {
+		sorted[i] = r.changes[from]
+	}
+	return sorted
 }

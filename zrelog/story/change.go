@@ -1,12 +1,14 @@
 package story
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
+	"github.com/zyremesh/go-zyre/zrelog/internal/goodbye"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 
@@ -39,8 +41,12 @@ type Change struct {
 	Member     string // the authenticated name of Node
 	PeerMember string // Enter: the authenticated name of Peer
 
-	attrs uint32 // Text: a checksum of the attributes
+	attrs   uint32 // Text: a checksum of the attributes
+	created int64  // see createdAt
 }
+
+// createdAt returns when the record was created, which does not depend on how late it arrived.
+func (c *Change) createdAt() int64 { return cmp.Or(c.created, c.At) }
 
 // ChangeOf converts r to a Change. ok is false for records that do not affect a Story, such as Send
 // and Recv.
@@ -60,7 +66,7 @@ func ChangeOf(r *zrelog.Record) (c Change, ok bool) {
 	}
 	c = Change{
 		At: at, Node: r.Node, Name: r.Name, Run: r.Run, Peer: r.Peer, Event: r.Event, Level: r.Level, Group: r.Group, Text: r.Text,
-		Lost: whole(r.Attrs[zrelog.AttrLost]),
+		Lost: whole(r.Attrs[zrelog.AttrLost]), created: goodbye.Created(r),
 	}
 	c.Member, _ = r.Attrs[zrelog.AttrMember].(string)
 	switch r.Event {

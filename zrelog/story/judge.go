@@ -97,7 +97,8 @@ func (n *node) isResponding() bool { return n.state == Connected || n.state == Q
 func (s *Story) cannotReach(n, peer *node) bool {
 	v, met := n.sees[peer]
 	if !met {
-		return n.reports && !n.partial && peer.reports && s.now-max(n.first, peer.first) > int64(expired)
+		isFullyKnown := n.reports && !n.partial && !s.isFiltered
+		return isFullyKnown && peer.reports && s.now-max(n.first, peer.first) > int64(expired)
 	}
 	isUnresponsive := v.state == Silent || v.state == Missing
 	return isUnresponsive && s.now-v.at < s.lasting(v)
@@ -319,7 +320,7 @@ func (s *Story) doubt(trusted map[*node]bool) {
 			d := Doubt{from.id, to.id, v.state, v.at}
 			isRecentlySilent := v.state == Silent && s.now-v.at < s.lasting(v)
 			switch {
-			case !met && from.partial:
+			case !met && (from.partial || s.isFiltered):
 				continue
 			case !met:
 				d.State = Missing
@@ -393,9 +394,15 @@ func (s *Story) isGoneForGood(n *node) bool {
 	case n.state == Left:
 		isOldVisit := gone > shortLivedRetention && n.since-n.connectedAt < int64(shortLivedLimit)
 		return s.replaced(n) || gone > Expected || n.name == "" || isOldVisit
+	case s.isFiltered && len(s.order) > maxFilteredNodes:
+		// The reports of its exit may be filtered out.
+		return n.reports && n.seen == 0 && s.now-n.last > int64(shortLivedRetention)
 	}
 	return false
 }
+
+// maxFilteredNodes is the number of nodes from which a filtered Story forgets idle reporters.
+const maxFilteredNodes = 32
 
 // replaced reports whether a departed node's program has restarted with another ID, which is
 // assumed if the new node has the same name and host. Collectors need only have the same host.

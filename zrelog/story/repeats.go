@@ -61,20 +61,12 @@ func (r *Row) repeatDetail() string {
 	return fmt.Sprintf("Last of %s similar lines in %s; %s", grouped(r.Lines), span, strings.Join(how, "; "))
 }
 
-// withoutDigits masks digits, so that lines that differ only in their digits are merged.
-func withoutDigits(r rune) rune {
-	if '0' <= r && r <= '9' {
-		return '0'
-	}
-	return r
-}
-
 // differingNumbers returns the numbers of old that are different in text, separated by slashes.
 func differingNumbers(old, text string) string {
 	if old == text {
 		return ""
 	}
-	isText := func(r rune) bool { return withoutDigits(r) != '0' }
+	isText := func(r rune) bool { return r < '0' || r > '9' }
 	current := strings.FieldsFunc(text, isText)
 	var differing []string
 	for i, number := range strings.FieldsFunc(old, isText) {

@@ -9,11 +9,10 @@ import (
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
+	"github.com/zyremesh/go-zyre/zrelog/internal/similar"
 )
 
 const (
-	// maxRows is the number of rows that a Story keeps. The oldest are dropped first.
-	maxRows = 5000
 	// mergeWindow is the window within which the same change in several nodes is merged into one row.
 	mergeWindow = 3 * time.Second
 	// repeatWindow is the window within which similar application log lines are merged into one row.
@@ -62,6 +61,7 @@ type Row struct {
 
 	differences differences // how the lines that it combines differ
 	missing     int64       // number of missing log lines
+	isDropped   bool        // see limitRows
 }
 
 // rowKey identifies the row that a report belongs to.
@@ -74,21 +74,12 @@ type rowKey struct {
 }
 
 func (s *Story) row(r Row) *Row {
-	r.ID = 1
+	s.lastRow++
+	r.ID = s.lastRow
 	r.Last = max(r.Last, r.At)
-	if k := len(s.rows); k > 0 {
-		r.ID = s.rows[k-1].ID + 1
-	}
 	r.Lines = max(r.Lines, 1)
 	s.rows = append(s.rows, &r)
-	if len(s.rows) > maxRows {
-		s.rows = slices.Delete(s.rows, 0, maxRows/10)
-		for key, row := range s.open {
-			if row.ID < s.rows[0].ID {
-				delete(s.open, key)
-			}
-		}
-	}
+	s.limitRows()
 	return &r
 }
 
@@ -119,6 +110,10 @@ func (s *Story) stateChanged(n *node, old State, since int64) {
 		}
 		s.addNode(WentLost, n, 0)
 	case Left:
+		if old == Unknown && n.connectedAt == 0 && n.wasEntered {
+			old = Connected // It came and left between two calls of judge.
+			n.connectedAt = n.first
+		}
 		if old == Connected && n.since-n.connectedAt < int64(shortLivedLimit) {
 			s.markShortLived(n)
 			return
@@ -275,7 +270,7 @@ func (s *Story) addOtherRows(n, about *node, c *Change) {
 		row.Nodes = []zre.ID{n.id}
 		row.Names = []string{n.title()}
 		key.node = n.id
-		key.text = strings.Map(withoutDigits, c.Text)
+		key.text = similar.Pattern(c.Text)
 		key.level = c.Level
 		row.differences.attrs = c.attrs
 	default:

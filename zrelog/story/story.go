@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
+	"github.com/zyremesh/go-zyre/zrelog/internal/goodbye"
 )
 
 const (
@@ -100,6 +101,7 @@ type node struct {
 	alive          int64 // its latest sign of life: its own report, or a peer's report that it responded
 	collector      bool
 	leaf           bool
+	wasEntered     bool // a peer has reported its Enter
 	partial        bool // it has peers whose Enter is not in the log
 	status         Change
 	groups         map[string]bool
@@ -155,6 +157,11 @@ type Story struct {
 	pauses    []Stretch
 	began     int64 // when the first state was known
 	started   int64 // the last start of the collector after a pause
+
+	endings    endings
+	lastRow    int64      // the ID of the latest row
+	dropped    func(*Row) // see OnDrop; may be nil
+	isFiltered bool       // see MarkFiltered
 }
 
 // Doubt records that From does not see To, although most other nodes do.
@@ -177,6 +184,12 @@ func (s *Story) Add(c *Change) {
 		s.pause(c)
 		return
 	}
+	isLate := s.endings.isLate(c)
+	isLoneLine := s.isFiltered && c.Event == zrelog.Text
+	if s.nodes[c.Node] == nil && (isLate || isLoneLine) {
+		s.addWithoutNode(c)
+		return
+	}
 	n := s.node(c.Node)
 	if n == nil {
 		return
@@ -184,24 +197,8 @@ func (s *Story) Add(c *Change) {
 	if c.Name != "" {
 		n.name = c.Name
 	}
-	if c.Event != zrelog.Gap {
-		if c.Run != n.run && c.Run != 0 {
-			if n.run != 0 {
-				n.sees = map[*node]view{} // it has restarted without peers
-			}
-			n.run = c.Run
-			n.member = "" // Another key may have the ID.
-		}
-		n.member = cmp.Or(c.Member, n.member)
-		if !n.reports {
-			n.first = s.now
-		}
-		n.reports = true
-		n.last = s.now
-		if n.state != Connected || s.unconfirmed(n) {
-			s.dirty = true
-		}
-		n.alive = s.now
+	if c.Event != zrelog.Gap && !isLate {
+		s.hearFrom(n, c)
 	}
 	about := n
 	if !c.Peer.IsZero() {
@@ -223,6 +220,36 @@ func (s *Story) Add(c *Change) {
 		s.see(n, about, c)
 	default:
 		s.addOtherRows(n, about, c)
+	}
+}
+
+// hearFrom handles c as a sign of life of its reporter n.
+func (s *Story) hearFrom(n *node, c *Change) {
+	if c.Run != n.run && c.Run != 0 {
+		if n.run != 0 {
+			n.sees = map[*node]view{} // it has restarted without peers
+		}
+		n.run = c.Run
+		n.member = "" // Another key may have the ID.
+	}
+	n.member = cmp.Or(c.Member, n.member)
+	if !n.reports {
+		n.first = s.now
+	}
+	n.reports = true
+	n.last = s.now
+	if n.state != Connected || s.unconfirmed(n) {
+		s.dirty = true
+	}
+	n.alive = s.now
+}
+
+// addWithoutNode adds the row of a log line or a gap, but not its reporter.
+func (s *Story) addWithoutNode(c *Change) {
+	hasRow := c.Event == zrelog.Text || c.Event == zrelog.Gap
+	if hasRow && !c.Node.IsZero() {
+		n := &node{id: c.Node, name: c.Name}
+		s.addOtherRows(n, n, c)
 	}
 }
 
@@ -256,6 +283,10 @@ func (s *Story) see(n, peer *node, c *Change) {
 		peer.collector = peer.collector || c.Collector
 		peer.leaf = c.PeerLeaf
 		n.leaf = c.Leaf
+		peer.wasEntered = true
+		if n.sees[peer].state == Left || c.createdAt() > s.endings.of(peer.id).created {
+			s.endings.cancel(peer.id)
+		}
 		peer.alive = s.now
 	case zrelog.Heard:
 		peer.alive = s.now
@@ -267,8 +298,9 @@ func (s *Story) see(n, peer *node, c *Change) {
 		v.state = Missing
 		v.reason = c.Reason
 		switch c.Reason {
-		case "goodbye":
+		case goodbye.Reason:
 			v.state = Left
+			s.endings.add(peer, c)
 		case "replaced":
 			s.restarted(peer)
 			v.state = Connected // it reconnects immediately
@@ -290,6 +322,10 @@ func (s *Story) MarkCollector(id zre.ID) {
 		n.collector = true
 	}
 }
+
+// MarkFiltered records that the Story receives only some of the mesh's records, such as those of one
+// level. It then infers no connection from a log line, and no partition from the lack of a report.
+func (s *Story) MarkFiltered() { s.isFiltered = true }
 
 // Begin restarts the timeline at the current time. It removes all rows, but keeps the current state
 // of each node.

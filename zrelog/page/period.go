@@ -1,0 +1,139 @@
+package page
+
+import (
+	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/zre"
+	"github.com/zyremesh/go-zyre/zrelog"
+	"github.com/zyremesh/go-zyre/zrelog/store"
+	"github.com/zyremesh/go-zyre/zrelog/story"
+)
+
+// period holds the story between two times.
+type period struct {
+	from     time.Time
+	until    time.Time // zero if the period follows the present
+	loadedAt time.Time
+	isCut    bool // from is later than requested, because there were too many records
+	// The story has all rows of log lines, and all other rows, from these times on.
+	linesFrom, eventsFrom int64
+
+	self    zre.ID
+	primed  int // number of changes that lead to the state at from
+	changes []story.Change
+	story   *story.Story
+	// loaded has the recent records that load has read, which the backlog may contain too.
+	loaded map[recordID]bool
+
+	// past is the story replayed up to an earlier time. A request for a later time continues from
+	// there.
+	past     *story.Story
+	pastNext int // index of the next change for past
+	pastTime int64
+}
+
+// end returns the end of p, which is now unless p has its own.
+func (p *period) end(now time.Time) time.Time {
+	if p.until.IsZero() {
+		return now
+	}
+	return p.until
+}
+
+// lastFiled returns the filing time up to which p is loaded. The clocks of nodes may be ahead of now.
+func (p *period) lastFiled() time.Time { return p.end(p.loadedAt.Add(store.MaxSkew)) }
+
+// covers reports whether p has the time from from to to, or about as much of it as a period can hold.
+func (p *period) covers(from, to time.Time) bool {
+	if to.After(p.end(to)) {
+		return false
+	}
+	middle := p.from.Add(p.end(p.loadedAt).Sub(p.from) / 2)
+	return !from.Before(p.from) || p.isCut && !to.Before(middle)
+}
+
+// noteDropped records that the story no longer has a row.
+func (p *period) noteDropped(row *story.Row) {
+	if row.Kind == story.Line {
+		p.linesFrom = max(p.linesFrom, row.Last+1)
+	} else {
+		p.eventsFrom = max(p.eventsFrom, row.At+1)
+	}
+}
+
+// add adds newly stored records. It returns false if the period has to be read from the store again.
+func (p *period) add(arrivals []arrival) bool {
+	if !p.until.IsZero() {
+		return !slices.ContainsFunc(arrivals, func(a arrival) bool { return a.change.At < p.until.UnixNano() })
+	}
+	for _, a := range arrivals {
+		if p.loaded[a.id] {
+			continue
+		}
+		c := a.change
+		if p.fillsPause(&c, a.id.received) {
+			return false
+		}
+		p.story.Add(&c)
+		if kept(&c) {
+			p.changes = append(p.changes, c)
+		}
+	}
+	p.loaded = nil
+	return len(p.changes) <= 2*maxChanges
+}
+
+// catchUp is how long after a pause nodes may take to send the records from that pause.
+const catchUp = 30 * time.Second
+
+// fillsPause reports whether a change happened during the collector's last pause. A Story cannot go
+// back in time, so it would treat the change as current.
+func (p *period) fillsPause(c *story.Change, received int64) bool {
+	pauses := p.story.Pauses()
+	if len(pauses) == 0 {
+		return false
+	}
+	end := pauses[len(pauses)-1].To
+	return c.At < min(end, received) && received-end < int64(catchUp)
+}
+
+// kept reports whether a change is needed to replay the story up to an earlier time.
+func kept(c *story.Change) bool {
+	isMeshEvent := c.Event != zrelog.Status && c.Event != zrelog.Text
+	return c.Paused != 0 || isMeshEvent
+}
+
+// newStory returns an empty story that knows the collector.
+func (p *period) newStory() *story.Story {
+	s := story.New()
+	s.MarkCollector(p.self)
+	return s
+}
+
+// begin starts a story to which the primed changes have been added.
+func (p *period) begin(s *story.Story) {
+	if p.primed > 0 {
+		s.Settle(p.from.UnixNano())
+		s.Begin()
+	}
+}
+
+// at returns the story up to a time.
+func (p *period) at(at time.Time) *story.Story {
+	ns := at.UnixNano()
+	if p.past == nil || ns < p.pastTime {
+		p.past = p.newStory()
+		for i := range p.changes[:p.primed] {
+			p.past.Add(&p.changes[i])
+		}
+		p.begin(p.past)
+		p.pastNext = p.primed
+	}
+	p.pastTime = ns
+	for ; p.pastNext < len(p.changes) && p.changes[p.pastNext].At <= ns; p.pastNext++ {
+		p.past.Add(&p.changes[p.pastNext])
+	}
+	p.past.Settle(ns)
+	return p.past
+}

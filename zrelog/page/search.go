@@ -1,0 +1,218 @@
+package page
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
+	"github.com/zyremesh/go-zyre/zre"
+	"github.com/zyremesh/go-zyre/zrelog"
+	"github.com/zyremesh/go-zyre/zrelog/internal/similar"
+	"github.com/zyremesh/go-zyre/zrelog/store"
+	"github.com/zyremesh/go-zyre/zrelog/story"
+)
+
+const (
+	// maxSearchedLines and maxSearchedBytes limit what one filter of a search reads from the store.
+	// Only lines that repeat reach them, because others fill the response first.
+	maxSearchedLines = 50_000
+	maxSearchedBytes = 32 << 20
+	// searchBatch is the number of records that a search reads at once.
+	searchBatch = 1000
+	// minPrefix is the length from which the last word of a search may be incomplete. Shorter
+	// prefixes make the store scan its records.
+	minPrefix = 3
+)
+
+// A search finds the rows of a request for happenings. Events of the mesh come from a period in
+// memory. That has only the latest log lines, so the others come from the store.
+type search struct {
+	from, to time.Time
+	only     string // "problems", "log", or anything else for all rows
+	text     string
+
+	found []happening
+	isCut bool // there may be older rows
+	// lacksLines is true if the period has only some of the requested time's lines, and lacksAll if
+	// it has none.
+	lacksLines, lacksAll bool
+	shown                map[lineKind][]story.Stretch // the lines that found includes
+	read                 map[store.Cursor]story.Change
+}
+
+// A lineKind is what the lines of one row have in common.
+type lineKind struct {
+	node  zre.ID
+	level zrelog.Level
+	text  string // without digits
+}
+
+func kindOf(node zre.ID, level zrelog.Level, text string) lineKind {
+	return lineKind{node, level, similar.Pattern(text)}
+}
+
+// inMemory adds the matching rows of p.
+func (s *search) inMemory(p *period) {
+	from, to := s.from.UnixNano(), s.to.UnixNano()
+	s.isCut = s.only != "log" && p.eventsFrom > from
+	s.lacksLines = p.linesFrom > from
+	s.lacksAll = p.linesFrom > to
+	s.shown = map[lineKind][]story.Stretch{}
+	text := usertext.Fold(s.text)
+	for _, row := range slices.Backward(p.story.Rows()) {
+		isInRange := row.Last >= from && row.At/1e6 <= s.to.UnixMilli()
+		beganEarlier := row.At < from && row.Kind != story.Line
+		lacksProblem := s.only == "problems" && !row.Problem()
+		lacksLine := s.only == "log" && row.Kind != story.Line
+		if !isInRange || beganEarlier || lacksProblem || lacksLine {
+			continue
+		}
+		if text != "" && !strings.Contains(searchedText(row), text) {
+			continue
+		}
+		if len(s.found) == maxHappenings {
+			s.isCut = true
+			return
+		}
+		s.found = append(s.found, happeningOf(row))
+		if row.Kind == story.Line {
+			kind := kindOf(row.Nodes[0], row.Level, row.Text)
+			s.shown[kind] = append(s.shown[kind], story.Stretch{From: row.At, To: row.Last})
+		}
+	}
+}
+
+// searchedText returns the text of a row that the page's search looks at. The detail of similar lines
+// has the numbers of the earlier ones.
+func searchedText(r *story.Row) string {
+	_, earlier, _ := strings.Cut(r.Detail(), "; ")
+	return usertext.Fold(r.Who() + r.What() + " " + strings.Join(r.Names, " ") + " " + earlier)
+}
+
+// filters returns the queries for the lines that inMemory may have missed.
+func (s *search) filters() (all []store.Filter) {
+	isNarrowed := s.only == "problems" || s.only == "log"
+	// Without a filter, a live page asks again after every line, and the latest rows are enough.
+	needsOlder := s.lacksAll || s.lacksLines && isNarrowed
+	if s.text == "" && !needsOlder {
+		return nil
+	}
+	levels := []zrelog.Level{0}
+	if s.only == "problems" {
+		levels = []zrelog.Level{zrelog.Error, zrelog.Warning} // so that no flood of warnings hides an error
+	}
+	for _, level := range levels {
+		f := store.Filter{
+			Since: s.from, Until: s.to.Add(time.Millisecond), Events: []zrelog.Event{zrelog.Text}, Level: level,
+			Text: withOpenEnd(s.text), Limit: searchBatch,
+		}
+		if f.Check() != nil {
+			return nil // The store cannot search for it, for example because it has no words.
+		}
+		all = append(all, f)
+		if s.text != "" && s.lacksLines {
+			f.Text = ""
+			f.NodeNames = []string{s.text}
+			all = append(all, f)
+		}
+	}
+	return all
+}
+
+// withOpenEnd makes the last word of text a prefix, because the page searches while the user types.
+func withOpenEnd(text string) string {
+	terms := store.Terms(text)
+	if len(terms) == 0 || len(terms[len(terms)-1].Word) < minPrefix {
+		return text
+	}
+	return text + "*"
+}
+
+// inStore adds the rows of the stored lines that inMemory has missed.
+func (s *search) inStore(ctx context.Context, db store.Store) error {
+	filters := s.filters()
+	if len(filters) == 0 {
+		s.isCut = s.isCut || s.lacksLines
+		return nil
+	}
+	s.read = map[store.Cursor]story.Change{}
+	for _, f := range filters {
+		if err := s.readLines(ctx, db, f); err != nil && !errors.Is(err, store.ErrUnknownNode) {
+			return err
+		}
+	}
+	if len(s.read) > 0 {
+		s.addLines()
+	}
+	return nil
+}
+
+// readLines reads the latest lines that match f, until they are enough for a response.
+func (s *search) readLines(ctx context.Context, db store.Store, f store.Filter) error {
+	kinds := map[lineKind]bool{}
+	lines, bytes := 0, 0
+	for lines < maxSearchedLines && bytes < maxSearchedBytes && len(kinds) <= maxHappenings {
+		page, err := db.Query(ctx, f)
+		if err != nil {
+			return err
+		}
+		for i := range page.Entries {
+			e := &page.Entries[i]
+			f.After = e.Place
+			lines++
+			bytes += len(e.Text)
+			if len(f.NodeNames) > 0 && !store.SameWords(e.Name, s.text) {
+				continue // A word such as "bad" is also a prefix of IDs.
+			}
+			c, _ := story.ChangeOf(&e.Record)
+			kind := kindOf(c.Node, c.Level, c.Text)
+			kinds[kind] = true
+			if !s.isShown(kind, c.At, e.Received) {
+				s.read[e.Place] = c
+			}
+		}
+		if !page.More {
+			return nil
+		}
+	}
+	s.isCut = true
+	return nil
+}
+
+// isShown reports whether a row in found includes a line. A story files a line between its own time and
+// shortly after its arrival, depending on the records before it.
+func (s *search) isShown(kind lineKind, at, received int64) bool {
+	latest := max(at, received) + int64(staleAfter)
+	return slices.ContainsFunc(s.shown[kind], func(row story.Stretch) bool { return row.From <= latest && at <= row.To })
+}
+
+// addLines merges the lines that were read into rows, and those into found.
+func (s *search) addLines() {
+	places := slices.SortedFunc(maps.Keys(s.read), func(a, b store.Cursor) int {
+		return cmp.Or(cmp.Compare(s.read[a].At, s.read[b].At), cmp.Compare(a.At, b.At), cmp.Compare(a.Seq, b.Seq))
+	})
+	lines := story.New()
+	lines.MarkFiltered()
+	for _, place := range places {
+		lines.Add(new(s.read[place]))
+	}
+	// The IDs differ from those in memory, and stay the same when the search is repeated.
+	var id int64
+	var rows []happening
+	for _, row := range lines.Rows() {
+		id = min(id-1, -row.At/1e3)
+		h := happeningOf(row)
+		h.ID = id
+		rows = append(rows, h)
+	}
+	slices.Reverse(rows)
+	s.found = append(s.found, rows...)
+	slices.SortStableFunc(s.found, func(a, b happening) int { return cmp.Compare(b.At, a.At) })
+	s.isCut = s.isCut || len(s.found) > maxHappenings
+	s.found = s.found[:min(len(s.found), maxHappenings)]
+}

@@ -1,0 +1,44 @@
+package story
+
+import (
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/zre"
+	"github.com/zyremesh/go-zyre/zrelog"
+)
+
+func TestARecordAfterAGoodbye(t *testing.T) {
+	gateway, job := zre.ID{1}, zre.ID{2}
+	for name, c := range map[string]struct {
+		created, received time.Duration // after the goodbye
+		run               int64
+		isRunning         bool
+	}{
+		"late":                       {-time.Millisecond, 5 * time.Second, 1, false},
+		"after the node is retired":  {-time.Millisecond, time.Hour, 1, false},
+		"from a clock that is ahead": {time.Hour, 5 * time.Second, 1, false},
+		"from a new run":             {5 * time.Second, 5 * time.Second, 2, true},
+		"created much later":         {2 * time.Minute, 2 * time.Minute, 1, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			const end = int64(1000 * time.Hour)
+			s := New()
+			for _, r := range []zrelog.Record{
+				{Time: end - 2e9, Node: gateway, Peer: job, Event: zrelog.Enter, Text: "job"},
+				{Time: end - 1e9, Node: job, Run: 1, Peer: gateway, Event: zrelog.Enter, Text: "gateway"},
+				{Time: end, Node: gateway, Peer: job, Event: zrelog.Exit, Attrs: map[string]any{zrelog.AttrReason: "goodbye"}},
+				{Time: end + int64(c.created), Received: end + int64(c.received), Node: job, Run: c.run, Name: "job", Text: "done"},
+			} {
+				change, _ := ChangeOf(&r)
+				s.Settle(change.At)
+				s.Add(&change)
+			}
+			line := s.Rows()[len(s.Rows())-1]
+			check.Equal(t, "the last row", line.Who()+line.What(), "job: done")
+			s.Settle(end + int64(c.received+time.Second))
+			check.Equal(t, "the job is listed", len(s.Nodes()) == 2, c.isRunning)
+		})
+	}
+}

@@ -1,6 +1,6 @@
 # Shortcuts for common tasks. Most of them call .ci/run.
 
-.PHONY: help quick test long race lint fuzz fuzz-long mutants cross bench bench-headline bench-log bench-libzmq bench-zenoh bench-rsync bench-updates bench-files bench-small-files bench-rest bench-wear bench-wifi bench-paths bench-leaves bench-roster bench-release page page-test releases interop mips windows postgres chaos networks powercut kills demo demo-svg dist ci ci-all
+.PHONY: help quick test long race lint fuzz fuzz-long mutants cross bench bench-headline bench-log bench-log-month bench-libzmq bench-zenoh bench-rsync bench-updates bench-files bench-small-files bench-rest bench-wear bench-wifi bench-paths bench-leaves bench-roster bench-release page page-test releases interop mips windows postgres chaos networks powercut kills demo demo-svg dist ci ci-all
 .DEFAULT_GOAL := help
 
 help: ## list the targets
@@ -60,6 +60,10 @@ bench-headline: ## measure the figures of the README in one run (11 minutes; roo
 
 bench-log: ## measure log writes, and searches in ten million records (several minutes, 2 GB)
 	go test -count=1 -timeout 60m -run 'TestStorm$$|TestLarge$$' ./zrelog/store/sqlite -storm 30s -large 10000000
+
+bench-log-month: ## measure the readers of a log after 3 and 30 days (Linux; ten minutes, 1 GB)
+	dir=$$(mktemp -d) && trap 'rm -r "$$dir"' EXIT && go build -o "$$dir/zyre" ./cmd/zyre && \
+	go test -timeout 60m -run '^$$' -bench Month -benchtime 5x ./cmd/internal/logcmd -zyre "$$dir/zyre"
 
 # With FLAGS=--encrypted, each round measures encrypted nodes, plain nodes, crypto/tls and libzmq
 # with CURVE. Ratios are computed per round.

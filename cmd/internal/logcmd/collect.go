@@ -15,6 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/zrelog/collector"
 	"github.com/zyremesh/go-zyre/zrelog/page"
+	"github.com/zyremesh/go-zyre/zrelog/store"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -118,7 +119,7 @@ func (c *logCollect) run(cmd *cobra.Command, flags *cli.MeshFlags, to *storeFlag
 	}
 	defer func() { err = errors.Join(err, s.Close()) }()
 	if !cmd.Flags().Changed("max-size") { // The default must not prune an existing log that is larger.
-		st, err := s.Stats(ctx)
+		st, err := store.Totals(ctx, s)
 		if err != nil {
 			return err
 		}

@@ -140,6 +140,11 @@ func (h *holdingStore) Stats(ctx context.Context) (store.Stats, error) {
 	return h.Store.Stats(ctx)
 }
 
+func (h *holdingStore) Totals(ctx context.Context) (store.Stats, error) {
+	h.release()
+	return store.Totals(ctx, h.Store)
+}
+
 func (h *holdingStore) Snapshot(ctx context.Context, at time.Time) (store.Snapshot, error) {
 	h.release()
 	return h.Store.Snapshot(ctx, at)

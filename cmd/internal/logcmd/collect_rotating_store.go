@@ -166,6 +166,12 @@ func (s *rotatingStore) Stats(ctx context.Context) (store.Stats, error) {
 	return s.file.Stats(ctx)
 }
 
+func (s *rotatingStore) Totals(ctx context.Context) (store.Stats, error) {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return s.file.Totals(ctx)
+}
+
 func (s *rotatingStore) Snapshot(ctx context.Context, at time.Time) (store.Snapshot, error) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()

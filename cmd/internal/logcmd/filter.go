@@ -1,9 +1,7 @@
 package logcmd
 
 import (
-	"context"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 	"unicode"
@@ -47,9 +45,9 @@ func (f *filterFlags) addTimes(cmd *cobra.Command) {
 	fs.StringVar(&f.until, "until", "", "only records before this `time`")
 }
 
-// filter converts the flags to a store filter, resolving node names in s.
-func (f *filterFlags) filter(ctx context.Context, s store.Store) (store.Filter, error) {
-	filter := store.Filter{Groups: f.groups, Text: f.text}
+// filter converts the flags to a store filter.
+func (f *filterFlags) filter() (store.Filter, error) {
+	filter := store.Filter{NodeNames: f.nodes, PeerNames: f.peers, Groups: f.groups, Text: f.text}
 	now := time.Now()
 	var err error
 	filter.Since, err = parseWhen(f.since, now)
@@ -73,49 +71,7 @@ func (f *filterFlags) filter(ctx context.Context, s store.Store) (store.Filter, 
 			return filter, console.Usagef("--level: %w", err)
 		}
 	}
-	if len(f.nodes)+len(f.peers) == 0 {
-		return filter, nil
-	}
-	all, err := s.Nodes(ctx)
-	if err != nil {
-		return filter, err
-	}
-	filter.Nodes, err = findLogged(all, f.nodes)
-	if err == nil {
-		filter.Peers, err = findLogged(all, f.peers)
-	}
-	return filter, err
-}
-
-// findLogged resolves the names, IDs and ID prefixes in whom. A name matches every node that used
-// it, because a node gets a new ID when it restarts.
-func findLogged(all []store.Node, whom []string) (ids []zyre.ID, err error) {
-	for _, who := range whom {
-		if id, err := zyre.ParseID(who); err == nil {
-			ids = append(ids, id) // an unknown ID finds no records
-			continue
-		}
-		n := len(ids)
-		for _, meant := range []func(store.Node) bool{
-			func(node store.Node) bool { return node.Name == who },
-			func(node store.Node) bool { return store.SameWords(node.Name, who) },
-			func(node store.Node) bool { return beginsID(node.ID, who) },
-		} {
-			for _, node := range all {
-				if meant(node) {
-					ids = append(ids, node.ID)
-				}
-			}
-			if len(ids) > n {
-				break
-			}
-		}
-		if len(ids) == n {
-			return nil, fmt.Errorf("no node in the log has the name or ID prefix %q; run \"zyre log stats\" to list the nodes", who)
-		}
-	}
-	slices.SortFunc(ids, zyre.ID.Compare)
-	return slices.Compact(ids), nil
+	return filter, nil
 }
 
 func beginsID(id zyre.ID, digits string) bool {

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zre"
@@ -57,7 +58,7 @@ func TestFold(t *testing.T) {
 		{1, true, "-- 2026-03-01 --\n12:00:00 10 nodes connected\n"},
 	} {
 		var out strings.Builder
-		if err := foldLog(t.Context(), s, store.Filter{}, c.limit, c.first, &out); err != nil || out.String() != c.want {
+		if _, err := foldLog(t.Context(), s, store.Filter{}, c.limit, c.first, &out); err != nil || out.String() != c.want {
 			t.Errorf("limit %d, first %t: %q, %v; want %q", c.limit, c.first, out.String(), err, c.want)
 		}
 	}
@@ -94,7 +95,7 @@ func TestFoldNamesNodesWhoseEnterIsFilteredOut(t *testing.T) {
 		zrelog.Text:   {"gateway: FATAL disk"},
 	} {
 		var out strings.Builder
-		if err := foldLog(t.Context(), s, store.Filter{Events: []zrelog.Event{event}}, 100, false, &out); err != nil {
+		if _, err := foldLog(t.Context(), s, store.Filter{Events: []zrelog.Event{event}}, 100, false, &out); err != nil {
 			t.Fatal(err)
 		}
 		for _, want := range rows {
@@ -120,22 +121,22 @@ func TestFoldAddsNoEventsToFilteredLines(t *testing.T) {
 	}
 	const want = "-- 2026-03-01 --\n12:00:00 gw: pump failed\n13:00:00 gw: valve stuck\n"
 	var out strings.Builder
-	if err := foldLog(t.Context(), s, store.Filter{Level: zrelog.Error}, 100, false, &out); err != nil || out.String() != want {
+	if _, err := foldLog(t.Context(), s, store.Filter{Level: zrelog.Error}, 100, false, &out); err != nil || out.String() != want {
 		t.Errorf("got %q, %v; want %q", out.String(), err, want)
 	}
 }
 
 func TestTailPrintsARowAgainWhenItsLinesDiffer(t *testing.T) {
 	var out strings.Builder
-	p := newFoldPrinter(console.NewPrinter(&out, false), console.PaletteOf(&out))
-	s := story.New()
+	p := newFoldFollower(newFoldPrinter(console.NewPrinter(&out, false), console.PaletteOf(&out)), 0, false)
+	s := p.timeline
 	now := time.Date(2026, 3, 1, 12, 0, 0, 0, time.Local)
 	// printed adds a line, lets time pass, and returns what is printed.
 	printed := func(text string, wait time.Duration) string {
 		out.Reset()
 		s.Add(&story.Change{At: now.UnixNano(), Node: zre.ID{1}, Name: "web", Run: 1, Event: zrelog.Text, Text: text})
 		now = now.Add(wait)
-		p.settled(s, now)
+		p.printDue(now)
 		check.NoError(t, p.out.Flush())
 		return out.String()
 	}
@@ -151,4 +152,61 @@ func TestTailPrintsARowAgainWhenItsLinesDiffer(t *testing.T) {
 		reprints += strings.Count(printed(fmt.Sprint("status ", 100+i), 100*time.Millisecond), "\n")
 	}
 	check.Equal(t, "rows printed in 25 s of constant changes", reprints, 2)
+}
+
+// distinctWord returns a different word without digits for each number.
+func distinctWord(n int) string {
+	return strings.Map(func(digit rune) rune { return digit - '0' + 'a' }, fmt.Sprint(n))
+}
+
+func TestFoldHasMoreRowsThanAStory(t *testing.T) {
+	const lines = 5600
+	log := newTestLog(t, "SQLite")
+	p := newPlant(1, modelStart)
+	web := p.start(plantNode{name: "web"})
+	for i := range lines {
+		p.report(web, zrelog.Record{Text: distinctWord(i)})
+	}
+	log.with(t, true, func(s store.Store) { p.deliver(t, s, lines) })
+	_, stdout, stderr := clitest.Execute(t, "", log.command("query", "--fold", "--limit=5600")...)
+	check.Equal(t, "rows", strings.Count(stdout, "web: "), lines)
+	check.Equal(t, "the note after all rows", stderr, "")
+	_, stdout, stderr = clitest.Execute(t, "", log.command("query", "--fold", "--first", "--limit=1")...)
+	check.Equal(t, "the first row", stdout[strings.Index(stdout, "web"):], "web: a\n")
+	check.Equal(t, "the note", stderr, "Showing only the first 1 rows; raise --limit to see more.\n")
+}
+
+func TestTailFoldHoldsBackNoRow(t *testing.T) {
+	var out strings.Builder
+	f := newFoldFollower(newFoldPrinter(console.NewPrinter(&out, false), console.PaletteOf(&out)), 0, true)
+	now := modelStart
+	add := func(text string) {
+		f.add(&zrelog.Record{Time: now.UnixNano(), Node: zre.ID{1}, Name: "web", Text: text})
+	}
+	// printed repeats some lines for a while, and returns what is printed meanwhile.
+	printed := func(d time.Duration, repeated ...string) string {
+		out.Reset()
+		for end := now.Add(d); now.Before(end); {
+			for _, text := range repeated {
+				add(text)
+			}
+			now = now.Add(200 * time.Millisecond)
+			f.printDue(now)
+		}
+		check.NoError(t, f.out.Flush())
+		_, row, _ := strings.Cut(out.String(), "web: ")
+		return row
+	}
+	add("healthy")
+	add("disk failed")
+	check.Equal(t, "the first second", printed(foldDelay, "healthy"), "disk failed\n")
+	check.Equal(t, "the next minute", printed(time.Minute, "healthy"), "healthy  17 times in 3 s\n")
+	check.Equal(t, "the end of the repeats", printed(time.Minute), "healthy  306 times in 1 min 1 s\n")
+
+	f.printed = 0
+	for i := range 12_000 {
+		add(distinctWord(i))
+	}
+	printed(foldDelay)
+	check.Equal(t, "rows of a burst", f.printed, 12_000)
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -42,23 +43,25 @@ can match any of its values.`,
 				return console.Usagef("--json and --csv cannot be used together")
 			}
 			return from.reading(cmd, func(ctx context.Context, s store.Store) error {
-				f, err := which.filter(ctx, s)
+				f, err := which.filter()
 				if err != nil {
 					return err
 				}
+				var more bool
+				unit := "records"
 				if fold && !form.json && !form.csv {
-					return foldLog(ctx, s, f, limit, first, cmd.OutOrStdout())
+					unit = "rows"
+					more, err = foldLog(ctx, s, f, limit, first, cmd.OutOrStdout())
+				} else {
+					out := form.printer(cmd.OutOrStdout())
+					more, err = eachRecord(ctx, s, f, limit, first, func(e *store.Entry) { out.record(&e.Record) })
+					err = out.finish(err)
 				}
-				out := form.printer(cmd.OutOrStdout())
-				more, err := eachRecord(ctx, s, f, limit, first, func(e *store.Entry) { out.record(&e.Record) })
-				if err := errors.Join(err, out.flush()); err != nil {
-					return err
+				if more && err == nil {
+					_, _ = fmt.Fprintf(cmd.ErrOrStderr(), "Showing only the %s %d %s; raise --limit to see more.\n",
+						map[bool]string{true: "first", false: "last"}[first], limit, unit)
 				}
-				if more {
-					_, _ = fmt.Fprintf(cmd.ErrOrStderr(), "Showing only the %s %d records; raise --limit to see more.\n",
-						map[bool]string{true: "first", false: "last"}[first], limit)
-				}
-				return nil
+				return err
 			})
 		},
 	}
@@ -83,6 +86,7 @@ func eachRecord(ctx context.Context, s store.Store, f store.Filter, limit int, f
 		f.Oldest = true
 		f.After = store.Cursor{At: from.At, Seq: from.Seq - 1}
 	}
+	f.Limit = min(limit, math.MaxInt-1) + 1
 	n := 0
 	for e, err := range store.All(ctx, s, f) {
 		if err != nil {
@@ -133,7 +137,7 @@ complete.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			form.json = !form.csv
 			return from.reading(cmd, func(ctx context.Context, s store.Store) error {
-				f, err := which.filter(ctx, s)
+				f, err := which.filter()
 				if err != nil {
 					return err
 				}
@@ -142,7 +146,7 @@ complete.`,
 					out := form.printer(w)
 					for e, err := range store.All(ctx, s, f) {
 						if err != nil {
-							return errors.Join(err, out.flush())
+							return out.finish(err)
 						}
 						out.record(&e.Record)
 					}
@@ -203,6 +207,14 @@ func (p *recordPrinter) dayOf(t time.Time) {
 		p.day = day
 		p.out.Linef("%s", p.pal.Faint("-- "+day+" --"))
 	}
+}
+
+// finish flushes the output of a query that ended with err, which may be nil.
+func (p *recordPrinter) finish(err error) error {
+	if errors.Is(err, store.ErrUnknownNode) {
+		return err // There is no result, not even the header of a table.
+	}
+	return errors.Join(err, p.flush())
 }
 
 func (p *recordPrinter) flush() error {

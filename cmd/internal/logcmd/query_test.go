@@ -3,7 +3,6 @@ package logcmd
 import (
 	"encoding/csv"
 	"encoding/json"
-	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -14,7 +13,6 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/zrelog"
-	"github.com/zyremesh/go-zyre/zrelog/store"
 	"github.com/zyremesh/go-zyre/zrelog/store/sqlite"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -93,18 +91,7 @@ func TestLogQuery(t *testing.T) {
 	}
 }
 
-func TestNodeFiltersAcceptCommonFormats(t *testing.T) {
-	nodes := []store.Node{{ID: zyre.ID{1}, Name: "Jose\u0301 "}, {ID: zyre.ID{2}, Name: "JOSÉ"}, {ID: zyre.ID{3}, Name: "日本語"}, {ID: zyre.ID{0xAB}, Name: "x"}}
-	for who, want := range map[string]string{"José": "1 2", "JOSÉ": "2", "日本語 ": "3", "ab0": "171", "": "", "日本": "", "?": ""} {
-		var got []string
-		ids, err := findLogged(nodes, []string{who})
-		for _, id := range ids {
-			got = append(got, fmt.Sprint(id[0]))
-		}
-		if g := strings.Join(got, " "); g != want || (err != nil) != (want == "") {
-			t.Errorf("%q: %q, %v, want %q", who, g, err, want)
-		}
-	}
+func TestTailAcceptsCommonFormatsOfNames(t *testing.T) {
 	tail := recordFilter{nodes: []string{"José"}}
 	if !tail.shows(&zrelog.Record{Name: "jose\u0301"}) || tail.shows(&zrelog.Record{Name: "jose"}) {
 		t.Error("tail finds others")

@@ -6,7 +6,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/zrelog"
-	"github.com/zyremesh/go-zyre/zrelog/story"
 )
 
 // tailSink prints the records that it receives.
@@ -17,8 +16,7 @@ type tailSink struct {
 	stop  func() // stops the command
 	limit int    // record limit; 0 means none
 
-	facts    *foldPrinter // prints merged rows instead of records; nil without --fold
-	timeline *story.Story // guarded by hold
+	folded *foldFollower // prints merged rows instead of records; nil without --fold; guarded by hold
 
 	hold    sync.Mutex // serializes output
 	printed int        // records printed; guarded by hold
@@ -35,8 +33,8 @@ func (s *tailSink) Append(_ context.Context, records []zrelog.Record) error {
 		if isAtLimit || !s.show.shows(r) {
 			continue
 		}
-		if s.facts != nil {
-			s.learn(r)
+		if s.folded != nil {
+			s.folded.add(r)
 			continue
 		}
 		if s.out.JSON {

@@ -3,6 +3,7 @@ package logcmd
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -82,6 +83,9 @@ func (f *storeFlags) reading(cmd *cobra.Command, work func(ctx context.Context, 
 	err = work(cmd.Context(), s)
 	if errors.Is(err, store.ErrFilter) {
 		err = &console.UsageError{Err: err}
+	}
+	if errors.Is(err, store.ErrUnknownNode) {
+		err = fmt.Errorf(`%w; run "zyre log stats" to list the nodes`, err)
 	}
 	return errors.Join(err, s.Close())
 }

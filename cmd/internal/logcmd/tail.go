@@ -16,7 +16,6 @@ import (
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/collector"
 	"github.com/zyremesh/go-zyre/zrelog/store"
-	"github.com/zyremesh/go-zyre/zrelog/story"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -103,8 +102,8 @@ func (tail *logTail) run(cmd *cobra.Command, flags *cli.MeshFlags) error {
 	sink := &tailSink{out: console.NewPrinter(cmd.OutOrStdout(), flags.JSON), show: show, stop: cancel, limit: tail.end.count}
 	sink.pal = console.PaletteOf(cmd.OutOrStdout())
 	if tail.fold && !flags.JSON {
-		sink.facts = newFoldPrinter(sink.out, sink.pal)
-		sink.timeline = story.New()
+		isFiltered := len(show.events)+len(show.nodes) > 0 || hidesConnections(show.level)
+		sink.folded = newFoldFollower(newFoldPrinter(sink.out, sink.pal), sink.limit, isFiltered)
 	}
 	cfg.Sink = sink
 	sink.hold.Lock() // until READY is printed
@@ -127,14 +126,14 @@ func (tail *logTail) run(cmd *cobra.Command, flags *cli.MeshFlags) error {
 	sink.hold.Unlock()
 	switch {
 	case err != nil:
-	case sink.facts != nil:
+	case sink.folded != nil:
 		sink.fold(ctx)
 		<-ctx.Done()
 	default:
 		<-ctx.Done()
 	}
 	closed := c.Close(context.Background()) // A slow reader still gets the records that have arrived.
-	if sink.facts != nil {
+	if sink.folded != nil {
 		sink.printSettled(time.Now().Add(2 * foldDelay))
 	}
 	return errors.Join(err, closed)

@@ -12,13 +12,8 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/zrelog"
-	"github.com/zyremesh/go-zyre/zrelog/skew"
 	"github.com/zyremesh/go-zyre/zrelog/store"
-	"github.com/zyremesh/go-zyre/zyre"
 )
-
-// traceLimit limits the number of records that "zyre log trace" compares.
-const traceLimit = 20_000
 
 func newLogTrace() *cobra.Command {
 	var from storeFlags
@@ -34,13 +29,17 @@ connection, share a line. They are also used to estimate the clock skew between
 the nodes; all times are shown on A's clock.
 
 An event that only one node reported is on a line of its own, and often points
-to the problem.`,
+to the problem. A name covers all runs of a node.`,
 		Example: `  zyre log trace alice bob --db mesh.db --since 1h
   zyre log trace A0F1 27B4E3 --db mesh.db --json`,
 		Args: cli.Wants(2, 2, "the two nodes A and B"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return from.reading(cmd, func(ctx context.Context, s store.Store) error {
-				t, err := newTrace(ctx, s, &which, args)
+				times, err := which.filter()
+				if err != nil {
+					return err
+				}
+				t, err := newTrace(ctx, s, times, args)
 				if err != nil {
 					return err
 				}
@@ -58,81 +57,6 @@ to the problem.`,
 	which.addTimes(cmd)
 	cmd.Flags().BoolVarP(&asJSON, "json", "j", false, "print one JSON object per line")
 	return cmd
-}
-
-// logTrace holds the records that two nodes reported about each other.
-type logTrace struct {
-	a, b  tracedNode
-	lines []skew.Line
-	skew  skew.Estimate
-	cut   bool // earlier records were omitted
-}
-
-type tracedNode struct {
-	id   zyre.ID
-	name string
-}
-
-func newTrace(ctx context.Context, s store.Store, which *filterFlags, whom []string) (t logTrace, err error) {
-	times, err := which.filter(ctx, s)
-	if err != nil {
-		return t, err
-	}
-	nodes, err := s.Nodes(ctx)
-	if err != nil {
-		return t, err
-	}
-	for i, to := range []*tracedNode{&t.a, &t.b} {
-		if *to, err = tracedOf(nodes, whom[i]); err != nil {
-			return t, err
-		}
-	}
-	if t.a.id == t.b.id {
-		return t, console.Usagef("%q and %q are the same node", whom[0], whom[1])
-	}
-	var records []zrelog.Record
-	for _, f := range []store.Filter{
-		{Nodes: []zyre.ID{t.a.id}, Peers: []zyre.ID{t.b.id}},
-		{Nodes: []zyre.ID{t.b.id}, Peers: []zyre.ID{t.a.id}},
-		{Nodes: []zyre.ID{t.a.id, t.b.id}, Events: []zrelog.Event{zrelog.Join, zrelog.Leave}},
-	} {
-		f.Since = times.Since
-		f.Until = times.Until
-		more, err := eachRecord(ctx, s, f, traceLimit, false, func(e *store.Entry) {
-			// The other filters have already returned the records about a peer.
-			if r := &e.Record; len(f.Peers) > 0 || r.Peer.IsZero() || r.Peer == r.Node {
-				records = append(records, *r)
-			}
-		})
-		if err != nil {
-			return t, err
-		}
-		t.cut = t.cut || more
-	}
-	t.lines, t.skew = skew.Align(records, t.a.id, t.b.id)
-	return t, nil
-}
-
-// tracedOf resolves who to exactly one node.
-func tracedOf(nodes []store.Node, who string) (tracedNode, error) {
-	ids, err := findLogged(nodes, []string{who})
-	if err != nil {
-		return tracedNode{}, err
-	}
-	if len(ids) > 1 {
-		var all []string
-		for _, id := range ids {
-			all = append(all, console.ShortID(id))
-		}
-		return tracedNode{}, fmt.Errorf("%q matches %d nodes in the log: use one of the IDs %s", who, len(ids), strings.Join(all, ", "))
-	}
-	t := tracedNode{id: ids[0]}
-	for _, n := range nodes {
-		if n.ID == t.id {
-			t.name = n.Name
-		}
-	}
-	return t, nil
 }
 
 func (t *logTrace) write(out *console.Printer, pal console.Palette) {
@@ -156,8 +80,15 @@ func (t *logTrace) write(out *console.Printer, pal console.Palette) {
 		out.Linef("Neither node reported anything about the other.")
 		return
 	}
+	if t.pairs > 1 {
+		a = console.Escape(t.a.name)
+		b = console.Escape(t.b.name)
+	}
 	left := make([]string, len(t.lines))
 	width := utf8.RuneCountInString(a)
+	if t.pairs > 1 {
+		width = max(width, len("run "+console.ShortID(t.a.id)))
+	}
 	for i, l := range t.lines {
 		left[i] = eventCell(l.A)
 		width = max(width, utf8.RuneCountInString(left[i]))
@@ -170,13 +101,17 @@ func (t *logTrace) write(out *console.Printer, pal console.Palette) {
 			day = d
 			out.Linef("%s", pal.Faint("-- "+d+" --"))
 		}
+		isNewPair := i == 0 || l.runs != t.lines[i-1].runs
+		if t.pairs > 1 && isNewPair {
+			out.Linef("%-12s  %s", "", pal.Faint(padded("run "+console.ShortID(l.runs[0]), width)+"  run "+console.ShortID(l.runs[1])))
+		}
 		paint := pal.Alarm // only one node reported it
 		if l.A != nil && l.B != nil {
 			paint = pal.Good
 		}
 		right := eventCell(l.B)
 		if l.A != nil && l.B != nil {
-			right += pal.Faint(fmt.Sprintf("  %+.1f ms", float64(l.B.Time-int64(t.skew.Ahead)-l.A.Time)/1e6))
+			right += pal.Faint(fmt.Sprintf("  %+.1f ms", float64(l.B.Time-int64(l.ahead)-l.A.Time)/1e6))
 		}
 		out.Linef("%s  %s  %s", pal.Faint(at.Format("15:04:05.000")), paint(padded(left[i], width)), right)
 	}

@@ -35,6 +35,8 @@ var structuredLines = []struct {
 	{`{"level":40,"msg":"pino"}`, zrelog.Warning, "pino", nil},
 	{`{"level":50,"msg":"pino"}`, zrelog.Error, "pino", nil},
 	{`{"level":60,"msg":"pino"}`, zrelog.Error, "pino", nil},
+	{`{"level":61,"msg":"tank"}`, noLevel, "tank", attrs{"level": int64(61)}},
+	{`{"severity":"warn","_id":"a"}`, zrelog.Warning, wholeLine, attrs{"_id": "a"}},
 	{`{"level":3,"msg":"ERROR: a"}`, noLevel, "ERROR: a", attrs{"level": int64(3)}},
 	{`{"msg":{"a":[1,null],"a":[]}}`, noLevel, wholeLine, attrs{"msg": attrs{"a": []any{int64(1), nil}, "a_2": []any{}}}},
 	{`{"msg":"","a":9007199254740993,"b":18446744073709551615,"c":18446744073709551616,"d":1e999}`, noLevel, "",

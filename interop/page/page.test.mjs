@@ -80,7 +80,7 @@ const end = async (child, signal = "SIGTERM") => {
 
 const tile = (page, name, state = "") => page.locator(`.tile${state && `.${state}`}`, { hasText: name });
 const sentence = (page, text) => page.locator("h1", { hasText: text }).waitFor();
-const happened = (page, text) => page.locator(".feed summary", { hasText: text }).first();
+const happened = (page, text) => page.locator(".happening", { hasText: text }).first();
 
 test("nodes come, leave, and are killed", async (t) => {
   const page = await open(t);
@@ -128,7 +128,7 @@ test("the search finds a node and what happened to it", async (t) => {
   await page.keyboard.press("/");
   await page.keyboard.type("dor");
   await happened(page, "dora").waitFor();
-  await page.waitForFunction(() => [...document.querySelectorAll(".feed summary")].every((e) => e.textContent.includes("dora")));
+  await page.waitForFunction(() => [...document.querySelectorAll(".happening")].every((e) => e.textContent.includes("dora")));
   assert.equal(await page.locator(".tile:not(.pale)").count(), 1);
   await page.getByRole("searchbox").fill("nothinglikethis");
   await page.getByText("No matches.").waitFor();
@@ -194,6 +194,8 @@ test("everything by keyboard", async (t) => {
   await page.locator(".contact canvas").waitFor();
   await page.keyboard.press("ArrowRight");
   await page.locator(".chart").first().waitFor();
+  await page.keyboard.press("ArrowRight");
+  await page.getByLabel("Search the log").waitFor();
   await page.keyboard.press("ArrowRight");
   const first = page.locator(".tile[tabindex='0']");
   await first.first().waitFor();

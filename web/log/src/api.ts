@@ -87,6 +87,7 @@ export interface Entry {
   group?: string;
   text?: string;
   attrs?: Record<string, unknown>;
+  cut?: boolean; // its node truncated the text or attributes
 }
 
 export interface About {
@@ -132,11 +133,44 @@ export interface Shared {
   maps: SharedMap[];
 }
 
-export async function get<T>(path: string, query: Record<string, string | number | null>): Promise<T> {
-  const q = new URLSearchParams();
-  for (const [name, value] of Object.entries(query))
-    if (value) q.set(name, String(typeof value === "number" ? Math.round(value) : value));
-  const res = await fetch(`api/v1/${path}?${q}`, { credentials: "same-origin" });
-  if (!res.ok) throw new Error((await res.text()).trim() || res.statusText);
-  return (await res.json()) as T;
+export type Query = Record<string, string | string[] | number | null>;
+
+// encodeQuery omits empty values, and repeats a parameter for each element of an array.
+export function encodeQuery(query: Query): string {
+  const params = new URLSearchParams();
+  for (const [name, values] of Object.entries(query)) {
+    for (const value of [values].flat()) {
+      if (value) params.append(name, String(typeof value === "number" ? Math.round(value) : value));
+    }
+  }
+  return params.toString();
+}
+
+// ResponseError is an error that the collector has returned.
+class ResponseError extends Error {
+  constructor(
+    message: string,
+    readonly status: number,
+  ) {
+    super(message);
+  }
+}
+
+// isRejected reports whether the request itself was at fault, so that repeating it would not help.
+export const isRejected = (error?: Error) => error instanceof ResponseError && error.status < 500;
+
+// explain returns the reason why get failed.
+export const explain = (error: Error) =>
+  error instanceof ResponseError ? error.message : "the collector is unreachable";
+
+interface GetOptions {
+  signal?: AbortSignal;
+  reviver?(name: string, value: unknown): unknown; // as for JSON.parse
+}
+
+export async function get<T>(path: string, query: Query, { signal, reviver }: GetOptions = {}): Promise<T> {
+  const response = await fetch(`api/v1/${path}?${encodeQuery(query)}`, { credentials: "same-origin", signal });
+  const body = await response.text();
+  if (!response.ok) throw new ResponseError(body.trim() || response.statusText, response.status);
+  return JSON.parse(body, reviver) as T;
 }

@@ -3,6 +3,7 @@ import type { Health, Mesh, MeshNode } from "./api";
 import { get } from "./api";
 import { Contact } from "./contact";
 import { Events } from "./events";
+import { Explore } from "./explore/explore";
 import type { Answer } from "./head";
 import { Head } from "./head";
 import { useAsked, useLive, useTick } from "./hooks";
@@ -11,6 +12,7 @@ import { hostsOf, Nodes, tallies } from "./nodes";
 import type { Page } from "./page";
 import { byName, labels, offering, stored } from "./page";
 import { Player } from "./player";
+import { linkTo, navigate, useRoute } from "./route";
 import { Offers } from "./shared";
 import { OverTime } from "./time";
 import { clock } from "./words";
@@ -21,6 +23,7 @@ const tabs = [
   ["time", "Over time", "Time"],
   ["shared", "Shared", "Shared"],
   ["events", "What happened", "Events"],
+  ["log", "Log", "Log"],
 ] as const;
 type View = (typeof tabs)[number][0];
 
@@ -44,7 +47,12 @@ export function App() {
   const { mesh: current, lost, offset } = useLive();
   const [at, setAt] = useState<number | null>(null);
   const [span, setSpan] = useState(3_600_000);
-  const [view, setView] = useState<View>("nodes");
+  const route = useRoute();
+  const view = tabs.find(([name]) => name === route.view)?.[0] ?? "nodes";
+  const isLog = view === "log"; // it fills the page, and has its own search, time range and keys
+  const queries = useRef<Partial<Record<View, string>>>({}); // each tab keeps its filters
+  queries.current[view] = route.query;
+  const setView = (next: View) => navigate(linkTo({ view: next, query: queries.current[next] ?? "" }));
   const [arrange, setArrange] = useState("");
   const [chosen, setChosen] = useState("");
   const [find, setFind] = useState("");
@@ -53,7 +61,7 @@ export function App() {
   const before = useAsked<Mesh>(at === null ? null : String(at), () => get("mesh", { at }));
   const outdated = current?.stalled ?? (lost && lost + offset); // when the data became stale
   const live = outdated || Date.now() + offset;
-  const past = at !== null && before !== undefined;
+  const past = !isLog && at !== null && before !== undefined;
   const mesh = (past ? before : current) ?? empty;
   const now = past ? mesh.at : live;
   const gone = (id: string, since: number) => forgotten.includes(`${id} ${since}`);
@@ -67,14 +75,14 @@ export function App() {
     [mesh, forgotten, Math.floor(now / 10_000)],
   );
   const step = Math.max(5000, span / 500);
-  const health = useAsked<Health>(`${span} ${mesh.verdict.state} ${Math.floor(live / step)} ${current?.row}`, () =>
-    get("health", { from: live - span, to: live }),
-  );
+  const healthKey = `${span} ${mesh.verdict.state} ${Math.floor(live / step)} ${current?.row}`;
+  const health = useAsked<Health>(isLog ? null : healthKey, () => get("health", { from: live - span, to: live }));
 
   const tile = (id: string) => document.querySelector<HTMLElement>(`.tile[data-id="${id}"]`);
   const choose = (id: string) => {
     const next = id === chosen ? "" : id;
     setChosen(next);
+    if (isLog) setView("nodes");
     if (next) tile(next)?.scrollIntoView({ block: "nearest" });
     else tile(chosen)?.focus({ preventScroll: true });
   };
@@ -98,6 +106,7 @@ export function App() {
 
   const keys = useRef<(e: KeyboardEvent) => void>(() => {});
   keys.current = (e) => {
+    if (isLog) return;
     const typing = e.target instanceof HTMLInputElement && e.target.type === "search";
     if (e.key === "Escape") {
       if (typing && find) setFind("");
@@ -121,7 +130,7 @@ export function App() {
     const stateIcon = verdict.state === "connected" ? "✓" : "!";
     document.title = `${past ? "⏲" : stateIcon} ${mesh.name}: ${verdict.title}`;
   }, [verdict.title, mesh.name, past]);
-  const node = nodes.find((n) => n.id === chosen);
+  const node = isLog ? undefined : nodes.find((n) => n.id === chosen);
   const wide = window.innerWidth >= 1000;
   const offers = nodes.some((n) => n.offers.length > 0);
   const isInSidebar = view === "events" && wide;
@@ -134,10 +143,11 @@ export function App() {
     stored("forgotten", next);
     setChosen("");
   };
+  const layout = [node && "one", shown === "events" && "events", isLog && "full", outdated && "stale"];
   return (
     <>
-      <Head page={page} verdict={verdict} lost={outdated} />
-      <div class={`body ${node ? "one" : ""} ${shown === "events" ? "log" : ""} ${outdated ? "stale" : ""}`}>
+      <Head page={page} verdict={verdict} lost={outdated} hasSearch={!isLog} />
+      <div class={`body ${layout.filter(Boolean).join(" ")}`}>
         <main class="main">
           <div class="bar">
             <Tabs all={tabs.filter(([v]) => v !== "shared" || offers)} shown={shown} set={setView} />
@@ -160,12 +170,13 @@ export function App() {
             {shown === "contact" && <Contact page={page} />}
             {shown === "time" && <OverTime page={page} show={setAt} />}
             {shown === "shared" && <Offers page={page} />}
+            {isLog && <Explore page={page} query={route.query} />}
           </div>
         </main>
         {node && <Info node={node} page={page} forget={forget} />}
-        <Events page={page} kind={kind} setKind={setKind} since={live - span} />
+        {!isLog && <Events page={page} kind={kind} setKind={setKind} since={live - span} />}
       </div>
-      <Player page={page} health={health} lost={outdated} show={setAt} back={problem} setSpan={setSpan} />
+      {!isLog && <Player page={page} health={health} lost={outdated} show={setAt} back={problem} setSpan={setSpan} />}
     </>
   );
 }

@@ -1,17 +1,27 @@
-import { useState } from "preact/hooks";
-import type { About, Entry, Happening } from "./api";
-import { get } from "./api";
+import { useMemo } from "preact/hooks";
+import type { About, Happening } from "./api";
+import { explain, get } from "./api";
+import { recordsLink, searchLink } from "./explore/links";
 import { Themes } from "./head";
 import { useAsked } from "./hooks";
 import type { Page } from "./page";
 import { Sign } from "./signs";
 import { bytes, clock, count, day, glue, when } from "./words";
 
-export const only = [
+const only = [
   ["", "All"],
   ["problems", "Problems"],
-  ["log", "Log"],
 ] as const;
+
+const searchInterval = 3000; // a search queries the store, so new records repeat it at most this often, in ms
+
+interface Listing {
+  happenings: Happening[];
+  more: boolean; // older rows exist, or may exist
+  error?: Error;
+}
+
+const failed = (error: Error): Listing => ({ happenings: [], more: false, error });
 
 export function Events({
   page: p,
@@ -27,15 +37,20 @@ export function Events({
   const step = 60_000; // the start of the period advances once a minute
   const from = Math.floor(Math.min(since, p.live - 86_400_000) / step) * step;
   const to = p.past ? p.now : p.live + step;
-  const list = useAsked<{ happenings: Happening[]; more: boolean }>(
-    `${kind} ${p.find} ${from} ${p.past ? to : `${p.mesh.row} ${p.mesh.lines}`}`,
-    () => get("happenings", { from, to, only: kind, text: p.find }),
-  );
+  const text = p.find.trim();
+  const isSearch = text !== "" || kind !== "";
+  const version = `${p.mesh.row} ${p.mesh.lines}`;
+  const throttledVersion = useMemo(() => version, [isSearch ? Math.floor(p.live / searchInterval) : version]);
+  const list = useAsked<Listing>(`${kind} ${text} ${from} ${p.past ? to : throttledVersion}`, () => {
+    const request = get<Listing>("happenings", { from, to, only: kind, text });
+    return isSearch ? request.catch(failed) : request;
+  });
   const about = useAsked<About>(
     `${Math.floor(p.live / 300_000)} ${p.mesh.self} ${p.mesh.observed < 300_000 ? p.mesh.row : ""}`,
     () => get("about", {}),
   );
-  const rows = list?.happenings ?? [];
+  // Ordinary log lines are left to the log view, unless they match a search.
+  const rows = list?.happenings.filter((r) => isSearch || !r.log || r.problem) ?? [];
   return (
     <aside class="side" aria-label="What happened">
       <div class="bar">
@@ -53,9 +68,15 @@ export function Events({
         {rows.map((r) => (
           <Row key={r.id} row={r} page={p} hot={isOngoing(r, rows, p)} />
         ))}
-        {list && !rows.length && (
-          <p class="end">{p.find || kind ? "No matches. Try another search, or select All." : "Nothing yet."}</p>
+        {list && (isSearch || list.more) && (
+          <p class="end">
+            {coverage(list, isSearch, when(from, p.live))}{" "}
+            <a class="link" href={searchLink(p, kind === "problems")}>
+              Search the whole log
+            </a>
+          </p>
         )}
+        {list && !isSearch && !list.more && !rows.length && <p class="end">Nothing yet.</p>}
         {about && about.entries > 0 && (
           <p class="end">
             Stored since {day(about.first)}, {clock(about.first, false)}: {count(about.entries)} log lines,{" "}
@@ -68,6 +89,15 @@ export function Events({
       </div>
     </aside>
   );
+}
+
+// coverage tells what a listing leaves out. start is the beginning of its period.
+function coverage(list: Listing, isSearch: boolean, start: string): string {
+  if (list.error) return `The search failed: ${explain(list.error)}.`;
+  if (!isSearch) return "Older events are not shown.";
+  if (list.more) return "Only the latest records were searched, so older matches may exist.";
+  const period = `Searched back to ${start}.`;
+  return list.happenings.length ? period : `No matches. ${period}`;
 }
 
 const isMeshProblem = (r: Happening) => !!r.problem && !r.log;
@@ -84,69 +114,17 @@ function isOngoing(r: Happening, rows: Happening[], p: Page): boolean {
 }
 
 function Row({ row: r, page: p, hot }: { row: Happening; page: Page; hot: boolean }) {
-  const [open, setOpen] = useState(false);
   return (
-    <details class={hot ? "hot" : ""} onToggle={(e) => setOpen(e.currentTarget.open)}>
-      <summary>
-        <time>{when(r.at, p.live)}</time>
-        <Sign of={r.kind === "line" && r.problem ? "warning" : r.kind} />
-        <span>
+    <a class={hot ? "happening hot" : "happening"} href={recordsLink(r)}>
+      <time>{when(r.at, p.live)}</time>
+      <Sign of={r.kind === "line" && r.problem ? "warning" : r.kind} />
+      <span>
+        <span class="sentence">
           <b>{r.who}</b>
           {glue(r.what)}
-          {r.detail && <small>{glue(r.detail)}</small>}
         </span>
-      </summary>
-      {open && (
-        <Lines
-          query={{
-            event: r.events.join(","),
-            since: r.at - 15_000,
-            until: r.last + 5000,
-            [r.log ? "node" : "peer"]: r.nodes.length === 1 && r.kind !== "gap" ? (r.nodes[0] ?? "") : "",
-          }}
-          page={p}
-          all={r.lines}
-        />
-      )}
-    </details>
-  );
-}
-
-// Lines shows raw log records: the first five, until the user asks for all.
-export function Lines({
-  query,
-  page: p,
-  all,
-  status = 0,
-}: {
-  query: Record<string, string | number>;
-  page: Page;
-  all?: number;
-  status?: number;
-}) {
-  const [limit, setLimit] = useState(5);
-  const list = useAsked<{ entries: Entry[]; more: boolean }>(`${JSON.stringify(query)} ${limit}`, () =>
-    get("entries", { ...query, limit, status }),
-  );
-  const names = new Map(p.nodes.map((n) => [n.id, p.label(n)]));
-  return (
-    <div class="lines">
-      {list?.entries.map((e) => (
-        <p key={e.key}>
-          {clock(e.time)}.{String(Math.floor(e.time) % 1000).padStart(3, "0")} {e.name}{" "}
-          <b>{e.event === "TEXT" ? e.level : e.event}</b>{" "}
-          {e.peer ? (names.get(e.peer) ?? e.text ?? e.peer.slice(0, 6)) : e.text} {e.group}{" "}
-          {String(e.attrs?.reason ?? "")}
-        </p>
-      ))}
-      {list && !list.entries.length && (
-        <p>No log lines found. They may have been pruned, or the node's clock may be wrong.</p>
-      )}
-      {list?.more && limit === 5 && (
-        <button type="button" onClick={() => setLimit(500)}>
-          Show {all && all > 5 ? `all ${count(all)}` : "more"} log lines
-        </button>
-      )}
-    </div>
+        {r.detail && <small>{glue(r.detail)}</small>}
+      </span>
+    </a>
   );
 }

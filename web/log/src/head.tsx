@@ -46,7 +46,14 @@ function timeShown(p: Page, lost: number): string {
   return lost ? `not live, as of ${clock(lost)}` : `live, ${clock(p.live)}`;
 }
 
-export function Head({ page: p, verdict: v, lost }: { page: Page; verdict: Answer; lost: number }) {
+interface HeadProps {
+  page: Page;
+  verdict: Answer;
+  lost: number;
+  hasSearch: boolean;
+}
+
+export function Head({ page: p, verdict: v, lost, hasSearch }: HeadProps) {
   const rtts = p.nodes.flatMap((n) => (n.rtt ? [n.rtt] : [])).sort((a, b) => a - b);
   const groups = new Set(p.nodes.flatMap((n) => n.groups)).size;
   const level = { connected: "ok", quiet: "quiet", unknown: "off" }[v.state as string] ?? "bad";
@@ -89,7 +96,7 @@ export function Head({ page: p, verdict: v, lost }: { page: Page; verdict: Answe
           ))}
         </dl>
       )}
-      <div class="find">
+      <div class="find" hidden={!hasSearch}>
         <input
           id="find"
           type="search"

@@ -1,11 +1,11 @@
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useRef } from "preact/hooks";
 import type { MeshNode } from "./api";
 import { sight, useViews } from "./contact";
-import { Lines } from "./events";
+import { allEvents, logLink } from "./explore/filter";
 import { trouble } from "./nodes";
 import type { Page } from "./page";
 import { bad, role } from "./page";
-import { Sign } from "./signs";
+import { Close, Sign } from "./signs";
 import { Strip, spanName, story } from "./strip";
 import { clock, lasting, upper, when } from "./words";
 
@@ -55,10 +55,8 @@ function factsOf(n: MeshNode, p: Page): Fact[] {
 }
 
 export function Info({ node: n, page: p, forget }: { node: MeshNode; page: Page; forget(): void }) {
-  const [log, setLog] = useState("");
   const title = useRef<HTMLHeadingElement>(null);
   useEffect(() => {
-    setLog("");
     title.current?.focus({ preventScroll: true });
   }, [n.id]);
   const sees = sight(useViews(p));
@@ -66,6 +64,7 @@ export function Info({ node: n, page: p, forget }: { node: MeshNode; page: Page;
   const by = others.filter((m) => sees(m.id, n.id) !== "-");
   const of = others.filter((m) => sees(n.id, m.id) !== "-");
   const wrong = bad(n);
+  const records = { event: allEvents, range: "all", until: p.past ? p.now : 0 };
   return (
     <aside class="info" aria-label={p.label(n)}>
       <div class="bar">
@@ -73,11 +72,7 @@ export function Info({ node: n, page: p, forget }: { node: MeshNode; page: Page;
         <h2 tabIndex={-1} ref={title}>
           {p.label(n)}
         </h2>
-        <button type="button" class="close" aria-label="Close" title="Close (Esc)" onClick={() => p.choose("")}>
-          <svg viewBox="0 0 14 14" aria-hidden="true">
-            <path d="m2 2 10 10M12 2 2 12" />
-          </svg>
-        </button>
+        <Close onClick={() => p.choose("")} />
       </div>
       <div class="pane">
         <p class={`state ${wrong ? "wrong" : ""}`}>{state(n, p)}</p>
@@ -104,29 +99,18 @@ export function Info({ node: n, page: p, forget }: { node: MeshNode; page: Page;
           ))}
         </dl>
         <div class="acts">
-          <button
-            type="button"
-            class="btn"
-            aria-pressed={log === "node"}
-            onClick={() => setLog(log === "node" ? "" : "node")}
-          >
+          <a class="btn" href={logLink({ node: n.id, ...records })}>
             Its log
-          </button>
-          <button
-            type="button"
-            class="btn"
-            aria-pressed={log === "peer"}
-            onClick={() => setLog(log === "peer" ? "" : "peer")}
-          >
+          </a>
+          <a class="btn" href={logLink({ peer: [n.id], ...records })}>
             Reports about it
-          </button>
+          </a>
           {n.is === "missing" && !p.past && (
             <button type="button" class="btn" onClick={forget}>
               Not expected back
             </button>
           )}
         </div>
-        {log && <Lines key={log} query={{ [log]: n.id, ...(p.past ? { until: p.now } : {}) }} page={p} />}
       </div>
     </aside>
   );

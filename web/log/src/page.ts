@@ -40,7 +40,7 @@ const baseLetters: Record<string, string> = {
 };
 
 // plain removes case, accents and invisible characters from text, for searching.
-const plain = (s: string) =>
+export const plain = (s: string) =>
   s
     .normalize("NFKD")
     .toUpperCase()

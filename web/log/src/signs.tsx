@@ -48,3 +48,11 @@ export const Seal = ({ of }: { of: string }) => (
     <path d={seals[of]} />
   </svg>
 );
+
+export const Close = ({ onClick }: { onClick(): void }) => (
+  <button type="button" class="close" aria-label="Close" title="Close (Esc)" onClick={onClick}>
+    <svg viewBox="0 0 14 14" aria-hidden="true">
+      <path d="m2 2 10 10M12 2 2 12" />
+    </svg>
+  </button>
+);

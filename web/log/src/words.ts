@@ -7,7 +7,8 @@ export function clock(ms: number, seconds = true): string {
   return `${two(d.getHours())}:${two(d.getMinutes())}${seconds ? `:${two(d.getSeconds())}` : ""}`;
 }
 
-export const day = (ms: number) => new Date(ms).toLocaleDateString("en", { day: "numeric", month: "short" });
+const dayFormat = new Intl.DateTimeFormat("en", { day: "numeric", month: "short" });
+export const day = (ms: number) => dayFormat.format(ms);
 
 // when formats a time, with its date unless it is on the same day as now.
 export const when = (ms: number, now: number) => (day(ms) === day(now) ? clock(ms) : `${day(ms)}, ${clock(ms, false)}`);

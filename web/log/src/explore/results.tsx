@@ -1,0 +1,88 @@
+import { useState } from "preact/hooks";
+import { count, plural } from "../words";
+import type { Excerpt } from "./excerpt";
+import { loadNewest, pageSize } from "./excerpt";
+import type { Filter } from "./filter";
+import { logLink, queryOf } from "./filter";
+import { useShortcuts } from "./keys";
+import { List } from "./list";
+import { End, Failure, Loading } from "./notices";
+import { useLoaded } from "./requests";
+
+// Pause is what the user reads while new lines are held back.
+interface Pause {
+  shown: Excerpt;
+  newest: Excerpt; // the newest page when the pause began
+}
+
+// countUnseen returns the number of lines that have arrived during a pause.
+function countUnseen(pause: Pause, newest = pause.newest): number {
+  const seen = new Set([...pause.newest.entries, ...pause.shown.entries].map((entry) => entry.key));
+  return newest.entries.filter((entry) => !seen.has(entry.key)).length;
+}
+
+function resumeLabel(unseen: number): string {
+  if (unseen === 0) return "Follow";
+  return unseen < pageSize ? `Show ${plural(unseen, "new line")}` : `Show ${count(unseen)}+ new lines`;
+}
+
+// Results shows the lines that match one filter. now is the collector's time.
+//
+// To follow the log, it reloads the whole newest page. Asking only for what comes after the newest line would
+// miss late records, which are sorted in by their node's clock.
+export function Results({ filter, now }: { filter: Filter; now: number }) {
+  const canFollow = filter.until === 0 || filter.until > now;
+  const newest = useLoaded((signal) => loadNewest(queryOf(filter, now), signal), canFollow);
+  const [pause, setPause] = useState<Pause>();
+  const [resumes, setResumes] = useState(0); // each one starts a new list, at its top
+  const shown = pause?.shown ?? newest.value;
+
+  const hold = () => {
+    if (shown) setPause((earlier) => earlier ?? { shown, newest: shown });
+  };
+  const resume = () => {
+    setPause(undefined);
+    setResumes(resumes + 1);
+  };
+  const showExtended = (extended: Excerpt) => setPause((current) => current && { ...current, shown: extended });
+  const toggle = pause ? resume : hold;
+  const unseen = pause ? countUnseen(pause, newest.value) : 0;
+  const canToggle = canFollow || unseen > 0; // the time range may have ended during a pause
+  useShortcuts(canToggle ? { f: toggle } : {});
+
+  return (
+    <>
+      <div class="summary">
+        {shown && (
+          <p class="soft">
+            {plural(shown.entries.length, "line")}
+            <span class="order">{shown.older || shown.newer ? " loaded" : ""}, newest first</span>
+          </p>
+        )}
+        {logLink(filter) !== logLink({}) && (
+          <a class="link" href={logLink({})} aria-label="Reset filters">
+            Reset
+          </a>
+        )}
+        {shown && canToggle && !newest.error && (
+          <>
+            <p class={pause ? "follow paused" : "follow"} role="status">
+              {pause ? "Paused" : "Following"}
+            </p>
+            <button type="button" class="btn" title="Shortcut: f" onClick={toggle}>
+              {pause ? resumeLabel(unseen) : "Pause"}
+            </button>
+          </>
+        )}
+      </div>
+      {newest.error && <Failure error={newest.error} retry={newest.retry} />}
+      {!shown && !newest.error && <Loading />}
+      {shown?.entries.length === 0 && <End filter={filter} isEmpty />}
+      {shown && shown.entries.length > 0 && (
+        <List key={resumes} excerpt={shown} filter={filter} onRead={hold} onExtend={showExtended}>
+          <End filter={filter} isEmpty={false} />
+        </List>
+      )}
+    </>
+  );
+}

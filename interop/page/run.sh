@@ -4,6 +4,7 @@
 #   interop/page/run.sh            tests
 #   SCREENSHOTS=DIR interop/page/run.sh
 #   NODES="5 40 150" interop/page/run.sh   with 150 real nodes too, which need an idle machine
+#   LOG_LINES=1000000 interop/page/run.sh  with a million lines in the log view, instead of 30,000
 #   OFFLINE=60 interop/page/run.sh chat    only the chat, with a guest who is offline for 60 s
 set -euo pipefail
 cd "$(dirname "$0")"
@@ -42,7 +43,7 @@ node --test --test-timeout=900000 files.test.mjs
 (($# == 0)) || exit 0
 
 go test -vet=off -ldflags=-w -c -o "$bin/scene" ../../zrelog/page
-node --test --test-concurrency=1 --test-timeout=900000 page.test.mjs scenes.test.mjs
+node --test --test-concurrency=1 --test-timeout=900000 page.test.mjs scenes.test.mjs log.test.mjs
 if [[ $(id -u) == 0 ]] && command -v unshare >/dev/null && command -v bridge >/dev/null; then
 	unshare --net node --test --test-timeout=900000 mesh.test.mjs
 else

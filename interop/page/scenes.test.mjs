@@ -3,13 +3,12 @@
 // and without overlaps. run.sh runs these tests and sets SCENE to the test program of
 // zrelog/page, which serves the meshes.
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
 import path from "node:path";
 import { after, before, test } from "node:test";
-import { createInterface } from "node:readline";
 import { chromium } from "playwright-core";
+import { look, startScene } from "./scene.mjs";
 
-const { SCENE, CHROMIUM, SCREENSHOTS } = process.env;
+const { CHROMIUM, SCREENSHOTS } = process.env;
 let browser;
 before(async () => {
   browser = await chromium.launch({ executablePath: CHROMIUM, args: ["--no-sandbox"] });
@@ -24,21 +23,11 @@ const scenes = [
 const sizes = [[1440, 900], [360, 640], [2560, 1440]];
 const more = [[390, 844], [1000, 700], [1920, 1080]]; // for one scene
 
-let port = 21000 + (process.pid % 10000);
-
 // serve serves a page with a simulated mesh until the test ends.
 async function serve(t, nodes, state) {
-  const at = `127.0.0.1:${port++}`;
-  const server = spawn(SCENE, ["-test.run=^TestScene$"], { env: { ...process.env, ZYRE_PAGE_SCENE: `${nodes} ${state} ${at}` }, stdio: ["pipe", "pipe", "inherit"] });
-  t.after(() => {
-    server.stdin.end();
-    return new Promise((done) => (server.exitCode === null ? server.once("exit", done) : done()));
-  });
-  await new Promise((ready, failed) => {
-    createInterface({ input: server.stdout }).on("line", (line) => line.startsWith("serving") && ready());
-    server.once("exit", () => failed(new Error("the scene ended")));
-  });
-  return [at, server];
+  const { address, server, stop } = await startScene(nodes, state);
+  t.after(stop);
+  return [address, server];
 }
 
 for (const [nodes, state, says] of scenes) {
@@ -93,48 +82,4 @@ for (const [nodes, name] of [[5, "shed"], [40, "vacuum"], [150, "bench-10-01"]])
     server.stdin.write("well\n");
     await page.locator("h1", { hasText: "All is well" }).waitFor();
   });
-}
-
-// look runs in the page and returns text that is illegible, cut off or covered.
-function look() {
-  const faults = new Set();
-  const say = (what, e) => faults.add(`${what}: ${e.className || e.tagName} "${e.textContent.trim().slice(0, 40)}"`);
-  if (document.documentElement.scrollWidth > innerWidth) faults.add(`the page is ${document.documentElement.scrollWidth} wide`);
-  const canvas = document.createElement("canvas").getContext("2d", { willReadFrequently: true });
-  const rgba = (color) => {
-    canvas.clearRect(0, 0, 1, 1);
-    canvas.fillStyle = color;
-    canvas.fillRect(0, 0, 1, 1);
-    return [...canvas.getImageData(0, 0, 1, 1).data];
-  };
-  const light = (c) => {
-    const [r, g, b] = c.map((v) => (v /= 255) <= 0.03928 ? v / 12.92 : ((v + 0.055) / 1.055) ** 2.4);
-    return 0.2126 * r + 0.7152 * g + 0.0722 * b;
-  };
-  const ground = (e) => {
-    for (; e; e = e.parentElement) {
-      const c = rgba(getComputedStyle(e).backgroundColor);
-      if (c[3] > 250) return c;
-    }
-    return [255, 255, 255, 255];
-  };
-  const shown = (e) => e.checkVisibility({ visibilityProperty: true }) && !e.closest(".unseen, svg, option, legend");
-  const walk = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
-  while (walk.nextNode()) {
-    const e = walk.currentNode.parentElement;
-    if (!walk.currentNode.data.trim() || !shown(e)) continue;
-    const style = getComputedStyle(e);
-    if (parseFloat(style.fontSize) < 11.9) say("too small", e);
-    const [a, b] = [light(rgba(style.color).slice(0, 3)), light(ground(e).slice(0, 3))].sort((x, y) => y - x);
-    if (!e.closest(":disabled") && (a + 0.05) / (b + 0.05) < 4.5) say(`contrast ${((a + 0.05) / (b + 0.05)).toFixed(1)}`, e);
-    if (style.overflowX !== "visible" && e.scrollWidth > e.clientWidth + 1 && e.clientWidth > 0 && !e.matches(".note")) say("cut", e);
-  }
-  const boxes = [...document.querySelectorAll(".head > *, .main > .bar > *, .player > *, .tile")].filter(shown).map((e) => [e, e.getBoundingClientRect()]);
-  for (const [i, [e, r]] of boxes.entries()) {
-    for (const [other, s] of boxes.slice(i + 1)) {
-      if (e.parentElement !== other.parentElement || e.matches(".unseen") || other.matches(".unseen")) continue;
-      if (r.left < s.right - 1 && s.left < r.right - 1 && r.top < s.bottom - 1 && s.top < r.bottom - 1) say("overlaps", e);
-    }
-  }
-  return [...faults].slice(0, 10);
 }

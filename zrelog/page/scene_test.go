@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -22,8 +23,15 @@ import (
 // sceneEnv makes TestScene serve a simulated mesh to a browser until its standard input
 // ends: "40 silent 127.0.0.1:8085". The states are well, silent, missing, split, doubt
 // and none. A line of standard input changes the state to silent, missing or split, and
-// back to well.
+// back to well. The line "log 5s TEXT" adds a log line that arrives 5 s late.
 const sceneEnv = "ZYRE_PAGE_SCENE"
+
+const (
+	// sceneLinesEnv is the number of application log lines to spread over the last 30 days.
+	sceneLinesEnv = "ZYRE_PAGE_LINES"
+	// sceneFileEnv is the path of a new database to keep, instead of a temporary one.
+	sceneFileEnv = "ZYRE_PAGE_DB"
+)
 
 const house = "attic boiler cam-north cam-south cellar-light door-back door-front doorbell freezer fridge garage garden-pump greenhouse hall " +
 	"heat-pump kitchen lamp-1 lamp-2 lamp-3 laptop-1 laptop-2 mailbox nas oven phone-1 phone-2 printer roof-cam router solar-1 solar-2 stereo " +
@@ -218,18 +226,104 @@ func (s *scene) change(state string) {
 	}
 }
 
+// routineLine returns a typical log line. Its attribute n lets a test detect missing and repeated lines.
+func routineLine(n int) zrelog.Record {
+	r := zrelog.Record{Text: "reading stored", Attrs: map[string]any{"n": int64(n)}}
+	switch {
+	case n%23 == 0:
+		r.Level = zrelog.Error
+		r.Text = "upload failed"
+		r.Attrs["err"] = "dial tcp 192.168.1.9:443: connection refused"
+	case n%11 == 0:
+		r.Level = zrelog.Warning
+		r.Text = "battery is low"
+		r.Attrs["percent"] = int64(n % 20)
+	case n%4 == 0:
+		r.Text = "request served"
+		r.Attrs["http"] = map[string]any{"path": "/readings", "status": int64(200)}
+	default:
+		r.Attrs["celsius"] = float64(150+n%97) / 10
+	}
+	return r
+}
+
+const goStack = `goroutine 41 [running]:
+main.(*Valve).Close(0xc000124000)
+	pump/valve.go:88 +0x1d4
+main.(*Pump).Drain(0xc00011e0c0)
+	pump/drain.go:31 +0x65
+main.(*Schedule).Run(0xc0000a2f00)
+	pump/schedule.go:112 +0x2b
+created by main.main in goroutine 1
+	pump/main.go:54 +0x3f8`
+
+const pythonStack = `Traceback (most recent call last):
+  File "gauge.py", line 12, in <module>
+    rate = tips / minutes
+ZeroDivisionError: division by zero`
+
+// storeMonth stores count routine lines, and adds the few that the browser tests look for to s.records.
+func (s *scene) storeMonth(t *testing.T, db *sqlite.Store, count int) {
+	t.Helper()
+	const day = 24 * time.Hour
+	const writers = 3 // the nodes that are never offline
+	interval := 30 * day / time.Duration(count)
+	for n := range count {
+		s.say(time.Duration(count-n)*interval, n%writers, routineLine(n))
+		if len(s.records) == 5000 || n == count-1 {
+			if err := db.Append(t.Context(), s.records); err != nil {
+				t.Fatal(err)
+			}
+			s.records = nil
+		}
+	}
+	s.say(21*day+2*time.Millisecond, 2, zrelog.Record{Text: "draining the pond"})
+	s.say(21*day+time.Millisecond, 4, zrelog.Record{Text: "voltage dropped"})
+	s.say(21*day, 2, zrelog.Record{Level: zrelog.Error, Text: "cannot close the valve", Attrs: map[string]any{
+		"err": "actuator jammed at 40%", "stack": goStack, "motor": map[string]any{"amps": 3.5}, "trace": int64(1<<53 + 1),
+	}})
+	s.say(21*day-time.Millisecond, 2, zrelog.Record{Text: "emergency stop"})
+	s.say(2*day, 0, zrelog.Record{Text: "markup <img src=x onerror=alert(1)> &amp;", Attrs: map[string]any{
+		"<u>name</u>": "<script>alert(2)</script>", "long": strings.Repeat("x", 2000),
+	}})
+	s.say(5*time.Minute, 1, zrelog.Record{Level: zrelog.Warning, Text: "window is open"})
+	s.say(2*time.Minute, 3, zrelog.Record{Level: zrelog.Error, Text: pythonStack})
+}
+
+// command performs a line of standard input.
+func (s *scene) command(t *testing.T, line string) {
+	t.Helper()
+	args, isLog := strings.CutPrefix(line, "log ")
+	if !isLog {
+		s.change(line)
+		return
+	}
+	late, text, _ := strings.Cut(args, " ")
+	delay, err := time.ParseDuration(late)
+	if err != nil {
+		t.Error(err)
+	}
+	s.say(delay, 0, zrelog.Record{Text: text})
+	s.records[len(s.records)-1].Received = s.now.UnixNano()
+}
+
 func TestScene(t *testing.T) {
 	var n int
 	var state, addr string
 	if _, err := fmt.Sscan(os.Getenv(sceneEnv), &n, &state, &addr); err != nil {
 		t.Skip("serves a made-up mesh by hand: see sceneEnv")
 	}
-	db, err := sqlite.Open(t.Context(), filepath.Join(t.TempDir(), "log.db"), sqlite.Options{})
+	file := cmp.Or(os.Getenv(sceneFileEnv), filepath.Join(t.TempDir(), "log.db"))
+	db, err := sqlite.Open(t.Context(), file, sqlite.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer db.Close()
 	s := newScene(n, time.Now())
+	if count, _ := strconv.Atoi(os.Getenv(sceneLinesEnv)); count > 0 {
+		s.storeMonth(t, db, count)
+		s.now = time.Now() // Storing may have taken minutes.
+	}
 	if state != "none" {
 		s.live(state)
 	}
@@ -257,7 +351,7 @@ func TestScene(t *testing.T) {
 			changes <- lines.Text()
 		}
 	}()
-	fmt.Println("serving", len(s.records), "records")
+	fmt.Println("serving", len(s.records), "records at", ln.Addr())
 	for tick, second := time.NewTicker(time.Second), 0; ; second++ {
 		s.records = s.records[:0]
 		select {
@@ -269,7 +363,7 @@ func TestScene(t *testing.T) {
 				return
 			}
 			s.now = time.Now()
-			s.change(next)
+			s.command(t, next)
 		case <-tick.C:
 			s.now = time.Now()
 		}

@@ -55,6 +55,14 @@ func TestStackTracesJoinTheirRecords(t *testing.T) {
 	check.Equal(t, "records with color codes and trailing spaces", len(parseAll(lines...)), len(want))
 }
 
+func TestASlowGoTraceKeepsItsLevel(t *testing.T) {
+	p := Parser{Emit: func(r Record) { check.Equal(t, r.Text, r.Level, zrelog.Error) }}
+	for _, line := range []string{"panic: a", "goroutine 1 [running]:", "main.main()", "\tmain.go:7", "goroutine 2 [sleep]:"} {
+		p.Add(line, time.Time{})
+		p.Release()
+	}
+}
+
 func TestJournalEntriesJoinOnlyWithinOneOutput(t *testing.T) {
 	const form = `{"_TRANSPORT":%q,"_PID":"%d","PRIORITY":"%d","MESSAGE":%q}`
 	for second, want := range map[string]int{

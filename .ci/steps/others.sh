@@ -32,7 +32,7 @@ step_postgres() {
 	zrelog/store/postgres/serve.sh go test -vet=off -count=1 ./zrelog/store/postgres
 	build_zyre
 	zrelog/store/postgres/serve.sh go test -vet=off -count=1 -run PostgreSQL ./cmd/internal/suite/stored -zyre "$scratch/zyre"
-	zrelog/store/postgres/serve.sh go test -vet=off -count=1 -run Readers/PostgreSQL ./cmd/internal/logcmd
+	ZYRE_TEST_LONG=1 zrelog/store/postgres/serve.sh go test -vet=off -count=1 -run Readers/PostgreSQL ./cmd/internal/logcmd
 }
 
 need_postgres() { command -v initdb >/dev/null || need '/usr/lib/postgresql/*/bin/initdb' postgresql; }

@@ -18,7 +18,8 @@ import (
 //	about                 summary of the stored log
 //	mesh?at=              the nodes and their states at that time (default: now)
 //	happenings?from=&to=&only=&text=
-//	                      merged events, newest first; only is "problems" or "log"
+//	                      merged events, newest first; only is "problems", "log", or
+//	                      "notable", which omits the log lines below a warning
 //	health?from=&to=      the overall state of the mesh over time
 //	views?at=             the connectivity matrix
 //	shared                current services and shared maps

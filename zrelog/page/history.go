@@ -60,7 +60,8 @@ func (h *history) period(ctx context.Context, from, to time.Time) (p *period, er
 	now := h.opt.Now()
 	if h.live == nil {
 		// A page that shows a day rounds its beginning down.
-		if h.live, err = h.load(ctx, now.Add(-minRetention-5*time.Minute), time.Time{}); err != nil {
+		h.live, err = h.load(ctx, now.Add(-minRetention-5*time.Minute), time.Time{})
+		if err != nil {
 			return nil, err
 		}
 	}

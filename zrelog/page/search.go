@@ -33,7 +33,7 @@ const (
 // memory. That has only the latest log lines, so the others come from the store.
 type search struct {
 	from, to time.Time
-	only     string // "problems", "log", or anything else for all rows
+	only     string // see selects
 	text     string
 
 	found []happening
@@ -42,7 +42,7 @@ type search struct {
 	// it has none.
 	lacksLines, lacksAll bool
 	shown                map[lineKind][]story.Stretch // the lines that found includes
-	read                 map[store.Cursor]story.Change
+	read                 map[store.Cursor]*storedChange
 }
 
 // A lineKind is what the lines of one row have in common.
@@ -67,9 +67,7 @@ func (s *search) inMemory(p *period) {
 	for _, row := range slices.Backward(p.story.Rows()) {
 		isInRange := row.Last >= from && row.At/1e6 <= s.to.UnixMilli()
 		beganEarlier := row.At < from && row.Kind != story.Line
-		lacksProblem := s.only == "problems" && !row.Problem()
-		lacksLine := s.only == "log" && row.Kind != story.Line
-		if !isInRange || beganEarlier || lacksProblem || lacksLine {
+		if !isInRange || beganEarlier || !s.selects(row) {
 			continue
 		}
 		if text != "" && !strings.Contains(searchedText(row), text) {
@@ -87,6 +85,19 @@ func (s *search) inMemory(p *period) {
 	}
 }
 
+// selects reports whether the parameter only lets a row pass.
+func (s *search) selects(row *story.Row) bool {
+	switch s.only {
+	case "problems":
+		return row.Problem()
+	case "log":
+		return row.Kind == story.Line
+	case "notable":
+		return row.Problem() || row.Kind != story.Line
+	}
+	return true
+}
+
 // searchedText returns the text of a row that the page's search looks at. The detail of similar lines
 // has the numbers of the earlier ones.
 func searchedText(r *story.Row) string {
@@ -96,14 +107,13 @@ func searchedText(r *story.Row) string {
 
 // filters returns the queries for the lines that inMemory may have missed.
 func (s *search) filters() (all []store.Filter) {
-	isNarrowed := s.only == "problems" || s.only == "log"
-	// Without a filter, a live page asks again after every line, and the latest rows are enough.
+	isNarrowed := s.only != "" // Otherwise, the latest rows are enough.
 	needsOlder := s.lacksAll || s.lacksLines && isNarrowed
 	if s.text == "" && !needsOlder {
 		return nil
 	}
 	levels := []zrelog.Level{0}
-	if s.only == "problems" {
+	if s.only == "problems" || s.only == "notable" {
 		levels = []zrelog.Level{zrelog.Error, zrelog.Warning} // so that no flood of warnings hides an error
 	}
 	for _, level := range levels {
@@ -140,7 +150,7 @@ func (s *search) inStore(ctx context.Context, db store.Store) error {
 		s.isCut = s.isCut || s.lacksLines
 		return nil
 	}
-	s.read = map[store.Cursor]story.Change{}
+	s.read = map[store.Cursor]*storedChange{}
 	for _, f := range filters {
 		if err := s.readLines(ctx, db, f); err != nil && !errors.Is(err, store.ErrUnknownNode) {
 			return err
@@ -156,7 +166,11 @@ func (s *search) inStore(ctx context.Context, db store.Store) error {
 func (s *search) readLines(ctx context.Context, db store.Store, f store.Filter) error {
 	kinds := map[lineKind]bool{}
 	lines, bytes := 0, 0
-	for lines < maxSearchedLines && bytes < maxSearchedBytes && len(kinds) <= maxHappenings {
+	maxLines := maxSearchedLines
+	if s.only == "notable" {
+		maxLines = searchBatch // A live page asks for these after every update.
+	}
+	for lines < maxLines && bytes < maxSearchedBytes && len(kinds) <= maxHappenings {
 		page, err := db.Query(ctx, f)
 		if err != nil {
 			return err
@@ -173,7 +187,7 @@ func (s *search) readLines(ctx context.Context, db store.Store, f store.Filter) 
 			kind := kindOf(c.Node, c.Level, c.Text)
 			kinds[kind] = true
 			if !s.isShown(kind, c.At, e.Received) {
-				s.read[e.Place] = c
+				s.read[e.Place] = &storedChange{arrival: arrival{change: c}, place: e.Place}
 			}
 		}
 		if !page.More {
@@ -193,13 +207,10 @@ func (s *search) isShown(kind lineKind, at, received int64) bool {
 
 // addLines merges the lines that were read into rows, and those into found.
 func (s *search) addLines() {
-	places := slices.SortedFunc(maps.Keys(s.read), func(a, b store.Cursor) int {
-		return cmp.Or(cmp.Compare(s.read[a].At, s.read[b].At), cmp.Compare(a.At, b.At), cmp.Compare(a.Seq, b.Seq))
-	})
 	lines := story.New()
 	lines.MarkFiltered()
-	for _, place := range places {
-		lines.Add(new(s.read[place]))
+	for _, c := range slices.SortedFunc(maps.Values(s.read), compareChanges) {
+		lines.Add(&c.change)
 	}
 	// The IDs differ from those in memory, and stay the same when the search is repeated.
 	var id int64

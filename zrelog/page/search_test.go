@@ -79,6 +79,7 @@ func TestSearchFindsWhatOtherLinesHaveDisplaced(t *testing.T) {
 		"text=node-1":             "node-1: raid rebuilt; " + problems,
 		"only=problems":           problems,
 		"only=problems&text=raid": "node-1: raid degraded",
+		"only=notable":            problems,
 		"text=absent":             "",
 		"text=a0":                 "",
 		"text=%2B%2B":             "more",

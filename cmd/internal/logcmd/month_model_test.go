@@ -15,6 +15,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/page"
@@ -44,6 +45,7 @@ type moment struct {
 }
 
 func TestReadersAgreeWithAScan(t *testing.T) {
+	long.Only(t)
 	for _, kind := range storeKinds {
 		for seed := range *modelSeeds {
 			t.Run(fmt.Sprint(kind, "/", seed), func(t *testing.T) {

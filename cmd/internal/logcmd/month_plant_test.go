@@ -28,8 +28,8 @@ type plantNode struct {
 	run    int64
 	seq    uint64
 	isMute bool          // it does not report
-	ahead  time.Duration // of its clock
-	delay  time.Duration // of its records
+	ahead  time.Duration // how far its clock is ahead
+	delay  time.Duration // how late its records arrive
 }
 
 func newPlant(seed uint64, start time.Time) *plant {

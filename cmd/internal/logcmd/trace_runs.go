@@ -39,7 +39,7 @@ type runPair [2]zyre.ID
 type tracedLine struct {
 	skew.Line
 	runs  runPair
-	ahead time.Duration // of the clock of that run of B
+	ahead time.Duration // how far the clock of that run of B is ahead
 }
 
 // A sidedRecord is a record of A (side 0) or of B (side 1).

@@ -42,15 +42,15 @@ export function Events({
   const version = `${p.mesh.row} ${p.mesh.lines}`;
   const throttledVersion = useMemo(() => version, [isSearch ? Math.floor(p.live / searchInterval) : version]);
   const list = useAsked<Listing>(`${kind} ${text} ${from} ${p.past ? to : throttledVersion}`, () => {
-    const request = get<Listing>("happenings", { from, to, only: kind, text });
+    // Ordinary log lines are left to the log view, unless they match a search.
+    const request = get<Listing>("happenings", { from, to, only: isSearch ? kind : "notable", text });
     return isSearch ? request.catch(failed) : request;
   });
   const about = useAsked<About>(
     `${Math.floor(p.live / 300_000)} ${p.mesh.self} ${p.mesh.observed < 300_000 ? p.mesh.row : ""}`,
     () => get("about", {}),
   );
-  // Ordinary log lines are left to the log view, unless they match a search.
-  const rows = list?.happenings.filter((r) => isSearch || !r.log || r.problem) ?? [];
+  const rows = list?.happenings ?? [];
   return (
     <aside class="side" aria-label="What happened">
       <div class="bar">

@@ -10,8 +10,8 @@
 // A record's key is its time in microseconds times 1024, plus a counter for records in the same
 // microsecond. Rows and full-text search results are therefore in chronological order. The
 // full-text index contains a record's words, plus its node, peer, group, level and event as special
-// tokens that cannot occur in text, so any filter needs only one index lookup. The only other index
-// is for presence events.
+// tokens that cannot occur in text, so most filters need only one index lookup. The only other index
+// of records is for presence events.
 //
 // # Durability
 //

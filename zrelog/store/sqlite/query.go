@@ -46,13 +46,14 @@ func (s *Store) query(ctx context.Context, f *store.Filter) (page store.Page, er
 		return page, err
 	}
 	defer func() { _ = rows.Close() }()
+	var e store.Entry
+	var key int64
 	for rows.Next() {
 		if len(page.Entries) == f.Most() {
 			page.More = true
 			break
 		}
-		var e store.Entry
-		var key int64
+		e = store.Entry{}
 		if err := tables.ScanEntry(reader{s.read}, rows, &e, &key); err != nil {
 			return store.Page{}, err
 		}

@@ -30,7 +30,8 @@ func (s *Store) Totals(ctx context.Context) (st store.Stats, err error) {
 	s.reading.RLock()
 	defer s.reading.RUnlock()
 	err = s.readTx(ctx, func(tx *sql.Tx) (err error) {
-		if st.Records, err = tables.CountRecords(ctx, reader{tx}); err != nil {
+		st.Records, err = tables.CountRecords(ctx, reader{tx})
+		if err != nil {
 			return err
 		}
 		return readExtent(ctx, tx, &st)

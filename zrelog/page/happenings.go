@@ -102,6 +102,9 @@ func (p *Page) health(ctx context.Context, r *http.Request) (any, error) {
 	err = p.history.span(ctx, from, to, func(loaded *period) {
 		s := loaded.story
 		out.Mesh = stretches(withPauses(s.Health(), s.Pauses()), out.From)
+		if loaded.from.After(from) {
+			out.Mesh = slices.Insert(out.Mesh, 0, stretch{out.From, loaded.from.UnixMilli(), story.Unknown})
+		}
 		for _, row := range s.Rows() {
 			if i := (row.At/1e6 - out.From) * marks / (out.To - out.From); i >= 0 && i < marks {
 				out.Marks[i] += row.Lines

@@ -16,11 +16,10 @@ import (
 
 // These limit how many records of each kind a period loads.
 const (
-	maxChanges      = 200_000
-	maxGroupChanges = 100_000
-	maxLines        = 20_000
-	maxStatus       = 20_000
-	maxPauses       = 2000
+	maxChanges = 200_000
+	maxLines   = 20_000
+	maxStatus  = 20_000
+	maxPauses  = 2000
 )
 
 var (
@@ -56,7 +55,7 @@ func (p *period) readChanges(ctx context.Context, s store.Store) ([]story.Change
 		return &part{filter: store.Filter{Since: p.from, Until: p.lastFiled(), Limit: limit, Text: text, Events: events}}
 	}
 	connections := newPart(maxChanges, "", connectionEvents...)
-	groups := newPart(maxGroupChanges, "", groupEvents...)
+	groups := newPart(maxChanges, "", groupEvents...)
 	lines := newPart(maxLines, "", zrelog.Text)
 	// A pause is recorded at its end, so the next one may have begun in the period.
 	nextPause := &part{filter: store.Filter{Since: p.lastFiled(), Oldest: true, Limit: 1, Text: pause.Word, Events: []zrelog.Event{zrelog.Status}}}

@@ -81,7 +81,7 @@ func (p *period) add(arrivals []arrival) bool {
 		}
 	}
 	p.loaded = nil
-	return len(p.changes) <= 2*maxChanges
+	return len(p.changes) <= p.primed+3*maxChanges // Up to two thirds of them were loaded.
 }
 
 // catchUp is how long after a pause nodes may take to send the records from that pause.

@@ -152,7 +152,10 @@ func (s *search) inStore(ctx context.Context, db store.Store) error {
 	}
 	s.read = map[store.Cursor]*storedChange{}
 	for _, f := range filters {
-		if err := s.readLines(ctx, db, f); err != nil && !errors.Is(err, store.ErrUnknownNode) {
+		switch err := s.readLines(ctx, db, f); {
+		case errors.Is(err, store.ErrFilter): // Too many names resemble the text.
+			s.isCut = true
+		case err != nil && !errors.Is(err, store.ErrUnknownNode):
 			return err
 		}
 	}

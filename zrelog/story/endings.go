@@ -19,6 +19,21 @@ type ending struct {
 // endings remembers goodbyes for longer than their nodes, so that a late record brings none back.
 type endings struct{ recent, older map[zre.ID]ending }
 
+// haveMostSeenLeave reports whether at least half of the running nodes that know n have reported its
+// goodbye. One report must not silence a node that the others see.
+func (s *Story) haveMostSeenLeave(n *node) bool {
+	lead := 0
+	for _, peer := range s.order {
+		switch {
+		case peer.sees[n].state == Left:
+			lead++
+		case sees(peer, n) && peer.state != Missing && s.endings.of(peer.id) == ending{}:
+			lead--
+		}
+	}
+	return lead >= 0
+}
+
 // add records that c reports the goodbye of n.
 func (e *endings) add(n *node, c *Change) {
 	if e.recent == nil || len(e.recent) == maxEndings {

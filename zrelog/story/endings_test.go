@@ -42,3 +42,26 @@ func TestARecordAfterAGoodbye(t *testing.T) {
 		})
 	}
 }
+
+func TestOneReportOfAGoodbyeSilencesNobody(t *testing.T) {
+	s := New()
+	ids := []zre.ID{{1}, {2}, {3}, {4}}
+	for _, id := range ids {
+		for _, peer := range ids {
+			if peer != id {
+				s.Add(&Change{At: int64(time.Hour), Node: id, Run: 1, Peer: peer, Event: zrelog.Enter, Text: peer.String()})
+			}
+		}
+	}
+	for _, id := range ids[1:] {
+		s.Add(&Change{At: int64(2 * time.Hour), Node: ids[0], Run: 1, Peer: id, Event: zrelog.Exit, Reason: "goodbye"})
+	}
+	later := int64(2*time.Hour + zrelog.DefaultStatus)
+	for _, id := range ids {
+		s.Add(&Change{At: later, Node: id, Run: 1, Event: zrelog.Status})
+	}
+	s.Settle(later)
+	for i := range ids {
+		check.Equal(t, "a node's state", s.Nodes()[i].State, Connected)
+	}
+}

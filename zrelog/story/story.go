@@ -300,7 +300,6 @@ func (s *Story) see(n, peer *node, c *Change) {
 		switch c.Reason {
 		case goodbye.Reason:
 			v.state = Left
-			s.endings.add(peer, c)
 		case "replaced":
 			s.restarted(peer)
 			v.state = Connected // it reconnects immediately
@@ -308,6 +307,9 @@ func (s *Story) see(n, peer *node, c *Change) {
 		s.samples.lose(s.now, c.Lost)
 	}
 	n.sees[peer] = v
+	if v.state == Left && s.haveMostSeenLeave(peer) {
+		s.endings.add(peer, c)
+	}
 	if row := peer.rowOfState; row != nil && s.now-row.Last < int64(expired) {
 		row.Lines++
 		row.Last = s.now

@@ -34,6 +34,11 @@ func TestReadersAcceptCommonFormatsOfNames(t *testing.T) {
 		} {
 			p.report(&n, zrelog.Record{Text: fmt.Sprint(i)})
 		}
+		var long strings.Builder // too random to be compressed
+		for range 500 {
+			fmt.Fprint(&long, p.random.Uint64())
+		}
+		p.report(&plantNode{id: zre.ID{0xEE}, name: "witness"}, zrelog.Record{Event: zrelog.Enter, Peer: zre.ID{0xFF}, Text: long.String()})
 		p.deliver(t, s, 10)
 		for who, want := range map[string]string{
 			"José": "12", "JOSÉ": "2", "日本語 ": "3", "ab0": "45", "0": "123", "former": "4", "x'": "45",
@@ -115,8 +120,11 @@ func TestReadersKeepANodeThatOnlyOnePeerHasLost(t *testing.T) {
 		for _, event := range []zrelog.Event{zrelog.Exit, zrelog.Enter, zrelog.Exit} {
 			p.report(gateway, zrelog.Record{Event: event, Peer: sensor.id})
 		}
+		camera := p.start(plantNode{name: "camera", isMute: true})
+		p.start(plantNode{name: "lamp"})
+		p.report(gateway, zrelog.Record{Event: zrelog.Exit, Peer: camera.id, Attrs: map[string]any{zrelog.AttrReason: "goodbye"}})
 		p.deliver(t, s, 1)
-		check.Equal(t, "nodes", presentNames(t, s, p.now.Add(48*time.Hour)), "gateway nas sensor")
+		check.Equal(t, "nodes", presentNames(t, s, p.now.Add(48*time.Hour)), "camera gateway lamp nas sensor")
 	})
 }
 

@@ -83,7 +83,8 @@ func attributes(r *zrelog.Record, pal console.Palette) string {
 				walk(prefix+key+".", inner)
 				continue
 			}
-			isIdentity := key == zrelog.AttrHash || key == zrelog.AttrMember || key == zrelog.AttrPeerMember
+			isNodeHash := key == zrelog.AttrHash && r.Node.IsZero()
+			isIdentity := isNodeHash || key == zrelog.AttrMember || key == zrelog.AttrPeerMember
 			if prefix == "" && isIdentity {
 				continue // shown with the node
 			}

@@ -3,6 +3,8 @@ package postgres
 import (
 	"context"
 	"errors"
+	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -55,7 +57,7 @@ func (r registry) Node(ctx context.Context, id zre.ID, name string) (row tables.
 	if errors.Is(err, pgx.ErrNoRows) || isRenamed {
 		text := "UPDATE nodes SET name = $2 WHERE uuid = $1 RETURNING id, name"
 		if err != nil {
-			text = "INSERT INTO nodes AS n (uuid, name) VALUES($1, $2) ON CONFLICT (uuid) DO UPDATE " +
+			text = "INSERT INTO nodes AS n " + r.newNode() + " ON CONFLICT (uuid) DO UPDATE " +
 				"SET name = CASE excluded.name WHEN '' THEN n.name ELSE excluded.name END RETURNING id, name"
 		}
 		err = r.s.pool.QueryRow(ctx, text, [16]byte(id), name).Scan(&row.Number, &row.Name)
@@ -64,6 +66,15 @@ func (r registry) Node(ctx context.Context, id zre.ID, name string) (row tables.
 		err = errForgotten // the row was removed between the two statements
 	}
 	return row, err
+}
+
+// newNode returns the columns and values of a new node. Its batch may fail, so it starts with an empty
+// lifetime: without one, it would cause a rebuild.
+func (r registry) newNode() string {
+	if r.s.hasLifetimes {
+		return fmt.Sprintf("(uuid, name, first_filed) VALUES($1, $2, %d)", int64(math.MaxInt64))
+	}
+	return "(uuid, name) VALUES($1, $2)"
 }
 
 func (r registry) Source(ctx context.Context, s tables.Source) (int64, error) {

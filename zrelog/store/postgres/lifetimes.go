@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"slices"
 
 	"github.com/jackc/pgx/v5"
 
@@ -23,24 +24,39 @@ func hasLifetimes(ctx context.Context, tx pgx.Tx) (has bool, err error) {
 // prepareLifetimes adds the lifetimes of nodes to the log, or brings them up to date. A user who does
 // not own the tables, or a full database, can do without them.
 func (s *Store) prepareLifetimes(ctx context.Context, log *slog.Logger) error {
-	err := s.exclusively(ctx, func(tx pgx.Tx) error {
-		has, err := hasLifetimes(ctx, tx)
-		if err == nil && !has {
-			_, err = tx.Exec(ctx, tables.AddLifetimes+"CREATE INDEX records_presences ON records(node, peer) WHERE "+isPresence)
-		}
-		if err != nil {
-			return err
-		}
-		var updates pipeline
-		if err := tables.RebuildLifetimes(ctx, reader{tx}, updates.exec, log); err != nil {
-			return err
-		}
-		return updates.send(ctx, tx)
-	})
+	err := s.addLifetimes(ctx)
+	if err == nil {
+		err = s.exclusively(ctx, func(tx pgx.Tx) error {
+			var updates pipeline
+			if err := tables.RebuildLifetimes(ctx, reader{tx}, updates.exec, log); err != nil {
+				return err
+			}
+			return updates.send(ctx, tx)
+		})
+	}
 	s.hasLifetimes = err == nil
 	if cause := s.wrapError(err); errors.Is(cause, store.ErrReadOnly) || errors.Is(cause, store.ErrFull) {
 		log.Warn("cannot index the log, so the live page will be slow: start a collector once as the owner of its tables, with free disk space", "err", err)
 		return nil
 	}
 	return err
+}
+
+// addLifetimes adds the indexes, and then the columns that show that it has finished. Each transaction
+// locks one table, so that it cannot deadlock with other programs.
+func (s *Store) addLifetimes(ctx context.Context) error {
+	const presences = "CREATE INDEX IF NOT EXISTS records_presences ON records(node, peer) WHERE " + isPresence
+	for _, text := range slices.Concat(tables.NameIndexes, []string{presences, tables.AddLifetimes}) {
+		var has bool
+		err := s.exclusively(ctx, func(tx pgx.Tx) (err error) {
+			if has, err = hasLifetimes(ctx, tx); err == nil && !has {
+				_, err = tx.Exec(ctx, text)
+			}
+			return err
+		})
+		if has || err != nil {
+			return err
+		}
+	}
+	return nil
 }

@@ -3,6 +3,7 @@ package sqlite
 import (
 	"context"
 	"log/slog"
+	"strings"
 
 	"github.com/zyremesh/go-zyre/zrelog/store/internal/tables"
 )
@@ -25,7 +26,7 @@ func (w *writer) prepareLifetimes(ctx context.Context, log *slog.Logger) error {
 	}
 	has, err := hasLifetimes(ctx, w.conn)
 	if err == nil && !has {
-		_, err = w.conn.ExecContext(ctx, tables.AddLifetimes)
+		_, err = w.conn.ExecContext(ctx, tables.AddLifetimes+strings.Join(tables.NameIndexes, ";"))
 	}
 	if err == nil {
 		err = tables.RebuildLifetimes(ctx, reader{w.conn}, w.exec, log)

@@ -21,7 +21,8 @@ func (all fields) has(keys ...string) bool {
 
 func (all fields) isJournal() bool {
 	// PRIORITY may be all that precedes the end of a truncated line.
-	return all.has(journalKeys...) || all.has("PRIORITY") && !all.has("level", "msg", "message")
+	hasJournalKey := all.has(journalKeys...) || all.has("PRIORITY")
+	return hasJournalKey && !all.has("level", "msg", "message")
 }
 
 // journalEntry converts a line of "journalctl -o json". Without a message, the text is line.

@@ -30,7 +30,7 @@ type lifetime struct {
 	enters, exits             int64
 }
 
-// AddLifetimes adds the columns of lifetimes, and the indexes of names, to a log that lacks them.
+// AddLifetimes adds the columns of lifetimes to a log that lacks them.
 const AddLifetimes = `
 ALTER TABLE nodes ADD COLUMN first_filed bigint;
 ALTER TABLE nodes ADD COLUMN alive_filed bigint NOT NULL DEFAULT 0;
@@ -39,8 +39,6 @@ ALTER TABLE nodes ADD COLUMN exit_received bigint NOT NULL DEFAULT 0;
 ALTER TABLE nodes ADD COLUMN goodbye bigint NOT NULL DEFAULT 0;
 ALTER TABLE nodes ADD COLUMN enters bigint NOT NULL DEFAULT 0;
 ALTER TABLE nodes ADD COLUMN exits bigint NOT NULL DEFAULT 0;
-CREATE INDEX nodes_name ON nodes(name);
-CREATE INDEX sources_name ON sources(name);
 `
 
 // mergeLifetime adds a lifetime to the stored one. The stores have no common name for max.
@@ -58,16 +56,17 @@ const crashMargin = time.Hour
 
 // These conditions test the node n for the time $1. $2 is crashMargin earlier, and $3 is goodbye.Grace.
 const (
-	saidGoodbye = "n.alive_filed < n.goodbye AND n.goodbye < $1"
+	// A reporter that is wrongly said to have exited refutes that with its next record.
+	isReporter = "EXISTS (SELECT 1 FROM sources s WHERE s.node = n.id)"
+	// Peers that end first never report a node's exit.
+	mostSawExit = "2 * n.exits > n.enters"
+	saidGoodbye = "n.alive_filed < n.goodbye AND n.goodbye < $1 AND (n.exits >= n.enters OR " + mostSawExit + " OR " + isReporter + ")"
 	// wasShuttingDown covers last records that seem to follow the goodbye.
 	wasShuttingDown = "n.exits >= n.enters AND n.goodbye > 0 AND (n.alive_filed - n.goodbye <= $3 OR n.alive_received - n.goodbye <= $3)"
-	// Peers that end first never report a node's exit, so a majority is enough for a reporter, which
-	// would have reported again if it were alive.
-	wasLost = "n.alive_received < n.exit_received AND " +
-		"(n.exits >= n.enters OR 2 * n.exits > n.enters AND EXISTS (SELECT 1 FROM sources s WHERE s.node = n.id))"
-	isLongSilent = "n.exit_received < $2 AND n.alive_filed < $1"
-	hasEnded     = saidGoodbye + " OR " + isLongSilent + " AND (" + wasShuttingDown + " OR " + wasLost + ")"
-	mayBePresent = "n.first_filed IS NULL OR n.first_filed <= $1 AND NOT (" + hasEnded + ")"
+	wasLost         = "n.alive_received < n.exit_received AND (n.exits >= n.enters OR " + mostSawExit + " AND " + isReporter + ")"
+	isLongSilent    = "n.exit_received < $2 AND n.alive_filed < $1"
+	hasEnded        = saidGoodbye + " OR " + isLongSilent + " AND (" + wasShuttingDown + " OR " + wasLost + ")"
+	mayBePresent    = "n.first_filed IS NULL OR n.first_filed <= $1 AND NOT (" + hasEnded + ")"
 )
 
 // Lifetimes contains additions to the lifetimes of nodes, by row ID.

@@ -13,6 +13,13 @@ import (
 	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 
+// NameIndexes adds the indexes of names to a log. An Enter can give a node a name that is longer than
+// zrelog.MaxName, and than PostgreSQL can index.
+var NameIndexes = []string{
+	"CREATE INDEX IF NOT EXISTS nodes_name ON nodes(name) WHERE length(name) <= 255",
+	"CREATE INDEX IF NOT EXISTS sources_name ON sources(name) WHERE length(name) <= 255",
+}
+
 // A Role is the column of the table records in which a Selection looks for nodes.
 type Role string
 
@@ -44,6 +51,8 @@ type Selection struct {
 	db     Reader
 	names  []string
 	ranges []idRange
+	// byWords lists all names in the log by their search words. It is read on first use.
+	byWords map[string][]string
 }
 
 // An idRange contains the IDs from first to last.
@@ -130,15 +139,23 @@ func (s *Selection) addIfKnown(ctx context.Context, names []string, ranges []idR
 
 // similarNames returns the names in the log that consist of the same words as who.
 func (s *Selection) similarNames(ctx context.Context, who string) (names []string, err error) {
-	err = s.db.Each(ctx, "SELECT name FROM nodes UNION SELECT name FROM sources", nil, func(row Row) error {
-		var name string
-		err := row.Scan(&name)
-		if store.SameWords(name, who) {
+	if s.byWords == nil {
+		s.byWords = map[string][]string{}
+		const text = "SELECT name FROM nodes WHERE length(name) <= 255 UNION SELECT name FROM sources WHERE length(name) <= 255"
+		err = s.db.Each(ctx, text, nil, func(row Row) error {
+			var name string
+			err := row.Scan(&name)
+			words := string(store.AppendWords(nil, name))
+			s.byWords[words] = append(s.byWords[words], name)
+			return err
+		})
+	}
+	for _, name := range s.byWords[string(store.AppendWords(nil, who))] {
+		if store.SameWords(name, who) { // Unlike a search, it compares accents.
 			names = append(names, name)
 		}
-		return err
-	})
-	if len(names) > store.MaxChoices {
+	}
+	if len(s.names)+len(names) > store.MaxChoices {
 		return nil, fmt.Errorf("%w: %d names resemble %q: use the exact name", store.ErrFilter, len(names), who)
 	}
 	return names, err
@@ -207,6 +224,6 @@ func (s *Selection) matchName(args *Args, node string) string {
 	for _, name := range s.names {
 		names = append(names, args.Bind(name))
 	}
-	return fmt.Sprintf("m.name IN (%s) AND %s NOT IN (SELECT id FROM nodes WHERE uuid = %s)",
+	return fmt.Sprintf("m.name IN (%s) AND length(m.name) <= 255 AND %s NOT IN (SELECT id FROM nodes WHERE uuid = %s)",
 		strings.Join(names, ","), node, args.Bind(s.db.Value(zre.ID{})))
 }

@@ -48,6 +48,7 @@ type candidate struct {
 	last             *store.Witness
 	created          int64 // when its last record was created
 	entered, goodbye int64 // when the last reports about it were created
+	seenBy, leftBy   int   // the numbers of peers that still see it, and that have reported its goodbye
 }
 
 // A subject is what a Fact is about. A later Fact replaces the one with the same subject.
@@ -142,15 +143,20 @@ func (ev *evidence) dropEnded() {
 		case n == nil || r.Peer.IsZero():
 		case r.isGoodbye:
 			n.goodbye = max(n.goodbye, r.created)
+			n.leftBy++
 		case r.Event == zrelog.Enter:
 			n.entered = max(n.entered, r.created)
+			if ev.nodes[r.Node] != nil {
+				n.seenBy++
+			}
 		}
 	}
 	maps.DeleteFunc(ev.nodes, func(_ zre.ID, n *candidate) bool { return n.hasEnded() })
 }
 
 func (n *candidate) hasEnded() bool {
-	if n.goodbye <= n.entered {
+	isDisputed := n.last == nil && n.seenBy > n.leftBy
+	if n.goodbye <= n.entered || isDisputed {
 		return false
 	}
 	hasRestarted := n.runs > 1 && n.created > n.goodbye && n.last.Run > n.goodbye

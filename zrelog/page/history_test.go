@@ -1,0 +1,88 @@
+package page
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/pause"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/zrelog"
+	"github.com/zyremesh/go-zyre/zrelog/store"
+)
+
+const day = 24 * time.Hour
+
+// connected returns the names of the nodes that were connected some time ago.
+func (s *site) connected(ago time.Duration) string {
+	var names []string
+	for _, n := range check.Must(s.page.history.view(s.t.Context(), now.Add(-ago))).Nodes {
+		if n.State != gone {
+			names = append(names, n.Name)
+		}
+	}
+	return strings.Join(names, " ")
+}
+
+func enterOf(n byte) zrelog.Record {
+	return zrelog.Record{Event: zrelog.Enter, Peer: id(n), Text: fmt.Sprint("node-", n)}
+}
+
+func goodbyeOf(n byte) zrelog.Record {
+	return zrelog.Record{Event: zrelog.Exit, Peer: id(n), Attrs: map[string]any{zrelog.AttrReason: "goodbye"}}
+}
+
+func TestThePastFollowsLateRecordsAndLaterPauses(t *testing.T) {
+	s := serve(t, Options{})
+	s.put(20*day, 1, enterOf(2))
+	s.put(15*day, 1, enterOf(4))
+	s.put(15*day, 1, goodbyeOf(2))
+	stopped := pause.Pause{From: now.Add(-10 * day).UnixNano(), To: now.Add(-5 * day).UnixNano()}
+	record := zrelog.Record{Time: stopped.To, Received: stopped.To, Event: zrelog.Status, Text: stopped.Text(), Attrs: stopped.Attrs()}
+	check.NoError(t, s.store.Append(t.Context(), []zrelog.Record{record}))
+	check.Equal(t, "18 days ago", s.connected(18*day), "node-1 node-2")
+	check.Equal(t, "12 days ago", s.connected(12*day), "node-1 node-4")
+	check.Equal(t, "during the pause", s.connected(8*day), "")
+	s.add(19*day, 1, enterOf(3))
+	check.Equal(t, "18 days ago, after a late record", s.connected(18*day), "node-1 node-2 node-3")
+}
+
+func TestACommandWhoseExitWasDeletedIsNotShown(t *testing.T) {
+	s := serve(t, Options{})
+	s.put(3*day, 1, enterOf(2))
+	s.put(3*day, 3, enterOf(1))
+	s.put(3*day, 4, zrelog.Record{Text: "done"})
+	s.put(time.Minute, 1, zrelog.Record{Event: zrelog.Status})
+	check.Equal(t, "nodes", s.connected(0), "node-1 node-2")
+}
+
+// crowdedStore adds an endless number of records of groups at one time.
+type crowdedStore struct {
+	store.Store
+	at time.Time
+}
+
+func (s crowdedStore) Query(ctx context.Context, f store.Filter) (store.Page, error) {
+	if !slices.Equal(f.Events, groupEvents) || s.at.Before(f.Since) || !s.at.Before(f.Until) {
+		return s.Store.Query(ctx, f)
+	}
+	ignored := store.Entry{Record: zrelog.Record{Time: s.at.UnixNano(), Event: zrelog.Send}}
+	return store.Page{Entries: slices.Repeat([]store.Entry{ignored}, f.Limit), More: true}, nil
+}
+
+func TestAPeriodWithTooManyRecordsSaysSo(t *testing.T) {
+	s := serve(t, Options{})
+	s.page.history.opt.Store = crowdedStore{s.store, now.Add(-time.Hour)}
+	s.put(2*day, 1, enterOf(2))
+	s.put(2*day, 1, enterOf(3))
+	s.put(100*time.Minute, 1, zrelog.Record{Level: zrelog.Error, Text: "jammed"})
+	s.put(80*time.Minute, 1, goodbyeOf(2))
+	check.Equal(t, "nodes now", s.connected(0), "node-1 node-3")
+	check.Equal(t, "nodes before the crowd", s.connected(90*time.Minute), "node-1 node-2 node-3")
+	check.Equal(t, "rows", s.search(0, "only=notable"), "node-1: jammed; more")
+	check.Equal(t, "lines", s.search(0, "only=log"), "node-1: jammed")
+	check.Equal(t, "rows before the crowd", s.search(70*time.Minute, "only=notable"), "node-2 left; node-1: jammed")
+}

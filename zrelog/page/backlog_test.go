@@ -60,7 +60,7 @@ func TestAFullBacklogIsReplacedByALoad(t *testing.T) {
 		s.page.Stored(flood)
 	}
 	s.add(time.Second, 1, zrelog.Record{Text: "the only line in the store"})
-	if held := len(s.page.history.backlog.arrivals); held != 0 {
+	if held := len(s.page.history.live.backlog.arrivals); held != 0 {
 		t.Errorf("the backlog holds %d changes", held)
 	}
 	if lines := s.lines(); lines != 1 {

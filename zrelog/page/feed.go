@@ -64,7 +64,7 @@ func (f *feed) stop() { f.cancel() }
 // the Attrs of Status records, which the caller must not modify afterwards.
 func (p *Page) Stored(records []zrelog.Record) {
 	p.metrics.count(records)
-	p.history.backlog.add(records)
+	p.history.stored(records)
 	f := p.feed
 	f.mu.Lock()
 	f.advance(f.opt.Now().Unix())

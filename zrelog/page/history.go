@@ -4,9 +4,11 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/zyremesh/go-zyre/zre"
+	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/story"
 )
 
@@ -23,59 +25,82 @@ const (
 // history maintains the story.Story of the mesh. It reads the store once, when the first page is
 // opened, and then applies the newly stored records before each request.
 type history struct {
-	opt     Options
-	backlog backlog
-
-	mu       sync.Mutex
-	self     zre.ID    // the node of the collector; zero if it is not known
-	live     *period   // nil before the first request
-	archives []*period // other requested periods, the latest first
+	opt  Options
+	self atomic.Value // the zre.ID of the collector's node, if it is known
+	// live has the last day, and archives the other requested periods. They have separate locks, so that
+	// loading an archive delays neither the live page nor the metrics.
+	live, archives shelf
 }
 
-// applyBacklog applies newly stored records. The caller must hold mu.
-func (h *history) applyBacklog() {
-	arrivals, isComplete := h.backlog.take()
-	isOutdated := func(p *period) bool {
-		return !isComplete || !p.add(arrivals) || h.opt.Now().Sub(p.loadedAt) > minRetention
-	}
-	if h.live != nil && isOutdated(h.live) {
-		h.live = nil
-	}
-	h.archives = slices.DeleteFunc(h.archives, isOutdated)
+// A shelf keeps periods up to date.
+type shelf struct {
+	backlog backlog
+
+	mu      sync.Mutex
+	periods []*period // the most recently used first
+}
+
+// update applies the newly stored records, and removes the periods that have to be loaded again. The
+// caller must hold s.mu.
+func (h *history) update(s *shelf) {
+	arrivals, isComplete := s.backlog.take()
+	s.periods = slices.DeleteFunc(s.periods, func(p *period) bool {
+		isOutdated := p.self != h.collector() || h.opt.Now().Sub(p.loadedAt) > minRetention
+		return !isComplete || isOutdated || !p.add(arrivals)
+	})
+}
+
+// stored notes records that were appended to the store. It does not wait for a request.
+func (h *history) stored(records []zrelog.Record) {
+	h.live.backlog.add(records)
+	h.archives.backlog.add(records)
 }
 
 // SetCollector sets the ID of the collector's own node, so that the page can label it.
-func (p *Page) SetCollector(id zre.ID) {
-	h := p.history
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	h.self = id
-	h.live = nil
-	h.archives = nil
+func (p *Page) SetCollector(id zre.ID) { p.history.self.Store(id) }
+
+// collector returns the ID of the collector's node, or the zero ID.
+func (h *history) collector() zre.ID {
+	id, _ := h.self.Load().(zre.ID)
+	return id
 }
 
-// period returns a period that covers the time from from to to. The caller must hold mu.
-func (h *history) period(ctx context.Context, from, to time.Time) (p *period, err error) {
-	h.applyBacklog()
-	now := h.opt.Now()
-	if h.live == nil {
+// inLive calls work with the live period, if that covers the time from from to to.
+func (h *history) inLive(ctx context.Context, from, to time.Time, work func(*period)) (isCovered bool, err error) {
+	s := &h.live
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	h.update(s)
+	if len(s.periods) == 0 {
 		// A page that shows a day rounds its beginning down.
-		h.live, err = h.load(ctx, now.Add(-minRetention-5*time.Minute), time.Time{})
+		p, err := h.load(ctx, h.opt.Now().Add(-minRetention-5*time.Minute), time.Time{})
 		if err != nil {
-			return nil, err
+			return false, err
 		}
+		s.periods = []*period{p}
 	}
-	if h.live.covers(from, to) {
-		return h.live, nil
+	if isCovered = s.periods[0].covers(from, to); isCovered {
+		work(s.periods[0])
 	}
-	if i := slices.IndexFunc(h.archives, func(p *period) bool { return p.covers(from, to) }); i >= 0 {
-		p = h.archives[i]
-		h.archives = slices.Delete(h.archives, i, i+1)
+	return isCovered, nil
+}
+
+// inArchive calls work with an archive that covers the time from from to to.
+func (h *history) inArchive(ctx context.Context, from, to time.Time, work func(*period)) (err error) {
+	s := &h.archives
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	h.update(s)
+	var p *period
+	if i := slices.IndexFunc(s.periods, func(p *period) bool { return p.covers(from, to) }); i >= 0 {
+		p = s.periods[i]
+		s.periods = slices.Delete(s.periods, i, i+1)
 	} else if p, err = h.loadArchive(ctx, from, to); err != nil {
-		return nil, err
+		return err
 	}
-	h.archives = append([]*period{p}, h.archives[:min(len(h.archives), maxArchives-1)]...)
-	return p, nil
+	s.periods = append([]*period{p}, s.periods[:min(len(s.periods), maxArchives-1)]...)
+	work(p)
+	return nil
 }
 
 func (h *history) loadArchive(ctx context.Context, from, to time.Time) (*period, error) {
@@ -98,12 +123,12 @@ func (h *history) ask(ctx context.Context, at time.Time, work func(s *story.Stor
 
 // span calls work with a period that covers the time from from to to.
 func (h *history) span(ctx context.Context, from, to time.Time, work func(p *period)) error {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	p, err := h.period(ctx, from, to)
-	if err == nil {
+	settled := func(p *period) {
 		p.story.Settle(p.end(h.opt.Now()).UnixNano())
 		work(p)
 	}
-	return err
+	if isCovered, err := h.inLive(ctx, from, to, settled); isCovered || err != nil {
+		return err
+	}
+	return h.inArchive(ctx, from, to, settled)
 }

@@ -11,7 +11,7 @@ import (
 // load reads a period from the store. If until is zero or in the future, the period follows the present.
 func (h *history) load(ctx context.Context, from, until time.Time) (*period, error) {
 	s := h.opt.Store
-	p := &period{from: from, loadedAt: h.opt.Now(), self: h.self, loaded: map[recordID]bool{}}
+	p := &period{from: from, loadedAt: h.opt.Now(), self: h.collector(), loaded: map[recordID]bool{}}
 	if until.Before(p.loadedAt) {
 		p.until = until
 	}

@@ -116,8 +116,8 @@ func (h *history) view(ctx context.Context, at time.Time) (v *meshView, err erro
 		v = viewOf(s, now, !at.IsZero())
 		v.Name = h.opt.Name
 		v.Live = at.IsZero()
-		if !h.self.IsZero() {
-			v.Self = h.self.String()
+		if self := h.collector(); !self.IsZero() {
+			v.Self = self.String()
 		}
 		v.markPaused(pauses)
 		if v.Live && h.opt.Waiting != nil {

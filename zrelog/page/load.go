@@ -37,13 +37,13 @@ func (h *history) load(ctx context.Context, from, until time.Time) (*period, err
 	p.primed = len(primed)
 	p.story = p.newStory()
 	for i := range primed {
-		p.story.Add(&primed[i])
+		p.story.Add(primed[i])
 	}
 	p.begin(p.story)
 	p.story.OnDrop(p.noteDropped)
 	for i := range changes {
-		p.story.Add(&changes[i])
+		p.story.Add(changes[i])
 	}
-	p.changes = slices.Concat(primed, slices.DeleteFunc(changes, func(c story.Change) bool { return !kept(&c) }))
+	p.changes = slices.Concat(primed, slices.DeleteFunc(changes, func(c *story.Change) bool { return !kept(c) }))
 	return p, nil
 }

@@ -50,7 +50,7 @@ type part struct {
 
 // readChanges returns the changes of p, sorted by the collector's clock. If there are too many, it
 // returns the latest, and shortens p.
-func (p *period) readChanges(ctx context.Context, s store.Store) ([]story.Change, error) {
+func (p *period) readChanges(ctx context.Context, s store.Store) ([]*story.Change, error) {
 	newPart := func(limit int, text string, events ...zrelog.Event) *part {
 		return &part{filter: store.Filter{Since: p.from, Until: p.lastFiled(), Limit: limit, Text: text, Events: events}}
 	}
@@ -112,7 +112,7 @@ func (p *part) read(ctx context.Context, s store.Store) {
 }
 
 // byCollectorTime sorts changes by the collector's clock.
-func byCollectorTime(all []*storedChange) []story.Change {
+func byCollectorTime(all []*storedChange) []*story.Change {
 	behind := map[run]int64{} // the minimum delay between a record's own time and its arrival
 	for _, c := range all {
 		if least, ok := behind[c.id.run]; !ok || c.id.received-c.id.time < least {
@@ -126,9 +126,9 @@ func byCollectorTime(all []*storedChange) []story.Change {
 		}
 	}
 	slices.SortFunc(all, compareChanges)
-	changes := make([]story.Change, len(all))
+	changes := make([]*story.Change, len(all))
 	for i, c := range all {
-		changes[i] = c.change
+		changes[i] = &c.change
 	}
 	return changes
 }

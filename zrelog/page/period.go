@@ -21,7 +21,7 @@ type period struct {
 
 	self    zre.ID
 	primed  int // number of changes that lead to the state at from
-	changes []story.Change
+	changes []*story.Change
 	story   *story.Story
 	// loaded has the recent records that load has read, which the backlog may contain too.
 	loaded map[recordID]bool
@@ -77,7 +77,7 @@ func (p *period) add(arrivals []arrival) bool {
 		}
 		p.story.Add(&c)
 		if kept(&c) {
-			p.changes = append(p.changes, c)
+			p.changes = append(p.changes, &c)
 		}
 	}
 	p.loaded = nil
@@ -125,14 +125,14 @@ func (p *period) at(at time.Time) *story.Story {
 	if p.past == nil || ns < p.pastTime {
 		p.past = p.newStory()
 		for i := range p.changes[:p.primed] {
-			p.past.Add(&p.changes[i])
+			p.past.Add(p.changes[i])
 		}
 		p.begin(p.past)
 		p.pastNext = p.primed
 	}
 	p.pastTime = ns
 	for ; p.pastNext < len(p.changes) && p.changes[p.pastNext].At <= ns; p.pastNext++ {
-		p.past.Add(&p.changes[p.pastNext])
+		p.past.Add(p.changes[p.pastNext])
 	}
 	p.past.Settle(ns)
 	return p.past

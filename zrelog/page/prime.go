@@ -19,7 +19,7 @@ const maxAddresses = story.MaxNodes
 // dropForgotten removes the nodes whose Enter and Exit have been deleted, but not their own records, as
 // happens to short commands in a log at its size limit. Nobody sees such a node, and it is missing
 // from the later changes although others report.
-func dropForgotten(snap *store.Snapshot, later []story.Change) {
+func dropForgotten(snap *store.Snapshot, later []*story.Change) {
 	reports := map[zre.ID]bool{}
 	for i := range later {
 		reports[later[i].Node] = true
@@ -44,7 +44,7 @@ func dropForgotten(snap *store.Snapshot, later []story.Change) {
 // withoutEnded removes the changes of the nodes that have ended, but that no other change is about, so
 // that the story would show them as running forever. The reports of their peers have been deleted, or
 // are filed before the period because the clocks differ.
-func (p *period) withoutEnded(ctx context.Context, s store.Store, changes []story.Change) ([]story.Change, error) {
+func (p *period) withoutEnded(ctx context.Context, s store.Store, changes []*story.Change) ([]*story.Change, error) {
 	ended := map[zre.ID]bool{}
 	for i := range changes {
 		ended[changes[i].Node] = true
@@ -60,7 +60,7 @@ func (p *period) withoutEnded(ctx context.Context, s store.Store, changes []stor
 	for _, n := range last.Nodes {
 		delete(ended, n.ID)
 	}
-	return slices.DeleteFunc(changes, func(c story.Change) bool {
+	return slices.DeleteFunc(changes, func(c *story.Change) bool {
 		if ended[c.Node] && c.Event == zrelog.Text {
 			p.linesFrom = max(p.linesFrom, c.At+1)
 		}
@@ -97,26 +97,26 @@ func dropUnconfirmed(ctx context.Context, s store.Store, snap *store.Snapshot) e
 }
 
 // prime returns the changes that lead to a snapshot.
-func prime(snap *store.Snapshot) (changes []story.Change) {
+func prime(snap *store.Snapshot) (changes []*story.Change) {
 	names, witness := map[zre.ID]string{}, map[zre.ID]zre.ID{}
 	for _, n := range snap.Nodes {
 		names[n.ID] = n.Name
 	}
 	for _, l := range snap.Links {
 		witness[l.Peer] = l.Node
-		changes = append(changes, story.Change{At: l.Since.UnixNano(), Node: l.Node, Name: names[l.Node], Peer: l.Peer, Text: names[l.Peer], Event: zrelog.Enter})
+		changes = append(changes, &story.Change{At: l.Since.UnixNano(), Node: l.Node, Name: names[l.Node], Peer: l.Peer, Text: names[l.Peer], Event: zrelog.Enter})
 	}
-	slices.SortStableFunc(changes, func(a, b story.Change) int { return cmp.Compare(a.At, b.At) })
+	slices.SortStableFunc(changes, func(a, b *story.Change) int { return cmp.Compare(a.At, b.At) })
 	for _, n := range snap.Nodes {
 		by, seen := witness[n.ID]
 		if !seen {
 			by = n.ID
 		}
 		for _, g := range n.Groups {
-			changes = append(changes, story.Change{At: snap.At.UnixNano(), Node: by, Peer: n.ID, Event: zrelog.Join, Group: g})
+			changes = append(changes, &story.Change{At: snap.At.UnixNano(), Node: by, Peer: n.ID, Event: zrelog.Join, Group: g})
 		}
 		for _, g := range n.Leads {
-			changes = append(changes, story.Change{At: snap.At.UnixNano(), Node: by, Peer: n.ID, Event: zrelog.Leader, Group: g})
+			changes = append(changes, &story.Change{At: snap.At.UnixNano(), Node: by, Peer: n.ID, Event: zrelog.Leader, Group: g})
 		}
 	}
 	return changes
@@ -124,11 +124,11 @@ func prime(snap *store.Snapshot) (changes []story.Change) {
 
 // findAddresses adds to each Enter what a snapshot lacks: the endpoint and member of the peer, whether
 // it is a collector, and whether either node is a leaf.
-func findAddresses(ctx context.Context, s store.Store, changes []story.Change, until time.Time) error {
+func findAddresses(ctx context.Context, s store.Store, changes []*story.Change, until time.Time) error {
 	about := lastEnters{}
 	by := lastEnters{}
 	for i := range changes {
-		c := &changes[i]
+		c := changes[i]
 		if c.Event != zrelog.Enter {
 			continue
 		}

@@ -96,6 +96,7 @@ func (s *Story) stateChanged(n *node, old State, since int64) {
 		case old == Silent && row != nil:
 			row.over = true
 			row.Lasting = away
+		case old == Unknown && s.isFiltered && !n.wasEntered:
 		case old == Unknown:
 			s.addNode(Came, n, 0)
 		default:

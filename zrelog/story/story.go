@@ -326,7 +326,7 @@ func (s *Story) MarkCollector(id zre.ID) {
 }
 
 // MarkFiltered records that the Story receives only some of the mesh's records, such as those of one
-// level. It then infers no connection from a log line, and no partition from the lack of a report.
+// level. It then infers a connection only from an Enter, and no partition from the lack of a report.
 func (s *Story) MarkFiltered() { s.isFiltered = true }
 
 // Begin restarts the timeline at the current time. It removes all rows, but keeps the current state

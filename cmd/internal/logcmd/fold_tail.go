@@ -15,6 +15,8 @@ const (
 	maxFoldDelay = 3 * time.Second
 	// reprintInterval is how often a row is printed again while its text keeps changing.
 	reprintInterval = 10 * time.Second
+	// recountInterval is how often a line is printed again, with its count, while it keeps repeating.
+	recountInterval = time.Minute
 )
 
 // foldFollower merges records as they arrive, and prints each row when it is due.
@@ -28,7 +30,7 @@ type foldFollower struct {
 
 // followedRow is the content of a row when it was last printed.
 type followedRow struct {
-	noticed time.Time  // when it first had to wait
+	noticed time.Time  // when it was printed, or else first had to wait
 	kind    story.Kind // empty if it has not been printed
 	nodes   int
 	text    string
@@ -75,7 +77,7 @@ func (f *foldFollower) printIfDue(r *story.Row, now time.Time) followedRow {
 	}
 	f.row(r)
 	f.printed++
-	return followedRow{kind: r.Kind, nodes: len(r.Nodes), text: r.Text, last: r.Last, isEarly: !isSettled}
+	return followedRow{noticed: now, kind: r.Kind, nodes: len(r.Nodes), text: r.Text, last: r.Last, isEarly: !isSettled}
 }
 
 // isDue reports whether r must be printed, for the first time or again.
@@ -89,7 +91,8 @@ func (before followedRow) isDue(r *story.Row, now time.Time, isSettled bool) boo
 		return isSettled || r.Last-before.last >= int64(reprintInterval)
 	}
 	hasNewCount := r.Kind == story.Line && r.Last > before.last
-	return before.isEarly && isSettled && hasNewCount
+	hasStopped := before.isEarly && isSettled
+	return hasNewCount && (hasStopped || now.Sub(before.noticed) >= recountInterval)
 }
 
 // fold prints merged rows instead of individual records, until ctx is done.

@@ -66,19 +66,36 @@ func newTrace(ctx context.Context, s store.Store, times store.Filter, whom []str
 		aboutItself.Events = []zrelog.Event{zrelog.Join, zrelog.Leave}
 		for _, f := range []store.Filter{aboutOther, aboutItself} {
 			f.NodeNames = []string{who}
-			more, err := eachRecord(ctx, s, f, traceLimit, false, func(e *store.Entry) {
-				if r := (sidedRecord{e.Record, side}); r.isAboutItself() == (len(f.PeerNames) == 0) {
-					records = append(records, r)
-				}
-			})
+			last, more, err := readSide(ctx, s, f, side)
 			if err != nil {
 				return t, err
 			}
+			records = append(records, last...)
 			t.cut = t.cut || more
 		}
 	}
 	t.align(records)
 	return t, nil
+}
+
+// readSide returns the last traceLimit records that match f, oldest first. Unless f names a peer, it
+// returns only those about the node itself.
+func readSide(ctx context.Context, s store.Store, f store.Filter, side int) (records []sidedRecord, more bool, err error) {
+	for e, err := range store.All(ctx, s, f) {
+		if err != nil {
+			return nil, false, err
+		}
+		r := sidedRecord{e.Record, side}
+		if r.isAboutItself() != (len(f.PeerNames) == 0) {
+			continue
+		}
+		if more = len(records) == traceLimit; more {
+			break
+		}
+		records = append(records, r)
+	}
+	slices.Reverse(records)
+	return records, more, nil
 }
 
 // align fills lines, and takes the skew from the latest pair of runs that has one.

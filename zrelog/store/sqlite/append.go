@@ -33,7 +33,8 @@ type writer struct {
 	stmt map[string]*sql.Stmt
 	ids  *tables.Numbers
 
-	hasLifetimes bool // the lifetimes in the file are up to date
+	hasLifetimes      bool // the lifetimes in the file are up to date
+	hasTriedLifetimes bool // see prepareLifetimes
 
 	order []int           // indexes into the current batch, in the order of insertion
 	next  map[int64]int64 // by microsecond, the first key that may be free
@@ -140,12 +141,8 @@ func (w *writer) exec(ctx context.Context, text string, args ...any) error {
 
 // Append implements store.Store, in one transaction.
 func (s *Store) Append(ctx context.Context, records []zrelog.Record) error {
-	return s.write(ctx, func(ctx context.Context, w *writer) error {
-		if err := w.prepareLifetimes(ctx, s.opt.Logger); err != nil {
-			return err
-		}
-		return w.append(ctx, records)
-	})
+	s.prepareLifetimes(ctx)
+	return s.write(ctx, func(ctx context.Context, w *writer) error { return w.append(ctx, records) })
 }
 
 // write runs work in a transaction. Once started, it ignores the cancellation of ctx, because the
@@ -170,7 +167,6 @@ func (s *Store) write(ctx context.Context, work func(context.Context, *writer) e
 	if err := writeTx(ctx, s.w.conn, func() error { return work(ctx, s.w) }); err != nil {
 		s.w.ids.Forget() // newly cached IDs were rolled back
 		clear(s.w.next)
-		s.w.hasLifetimes = false
 		return fmt.Errorf("%s: %w", s.path, s.wrapError(err))
 	}
 	return nil
@@ -213,6 +209,9 @@ func (w *writer) writeTally(ctx context.Context, t tables.Tally) error {
 		if err := w.exec(ctx, "UPDATE sources SET last = max(last, ?) WHERE id = ?", seq, source); err != nil {
 			return err
 		}
+	}
+	if !w.hasLifetimes {
+		return nil
 	}
 	return t.Lifetimes.Store(ctx, w.exec)
 }

@@ -2,7 +2,6 @@ package sqlite
 
 import (
 	"context"
-	"log/slog"
 	"strings"
 
 	"github.com/zyremesh/go-zyre/zrelog/store/internal/tables"
@@ -14,23 +13,28 @@ func hasLifetimes(ctx context.Context, q queryer) (has bool, err error) {
 	return has, err
 }
 
-// prepareLifetimes adds the lifetimes of nodes to the file, or brings them up to date.
-func (s *Store) prepareLifetimes(ctx context.Context) error {
-	// It can take long, so it stays cancelable.
-	return s.write(ctx, func(_ context.Context, w *writer) error { return w.prepareLifetimes(ctx, s.opt.Logger) })
-}
-
-func (w *writer) prepareLifetimes(ctx context.Context, log *slog.Logger) error {
-	if w.hasLifetimes {
-		return nil
+// prepareLifetimes adds the lifetimes of nodes to the file, or brings them up to date. It tries only once
+// for each file. They only make reading faster, so a full disk must not stop the collector.
+func (s *Store) prepareLifetimes(ctx context.Context) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	w := s.w
+	if w == nil || w.conn == nil || w.hasTriedLifetimes {
+		return
 	}
-	has, err := hasLifetimes(ctx, w.conn)
-	if err == nil && !has {
-		_, err = w.conn.ExecContext(ctx, tables.AddLifetimes+strings.Join(tables.NameIndexes, ";"))
-	}
-	if err == nil {
-		err = tables.RebuildLifetimes(ctx, reader{w.conn}, w.exec, log)
-	}
+	err := writeTx(context.WithoutCancel(ctx), w.conn, func() error {
+		has, err := hasLifetimes(ctx, w.conn)
+		if err == nil && !has {
+			_, err = w.conn.ExecContext(ctx, tables.AddLifetimes+strings.Join(tables.NameIndexes, ";"))
+		}
+		if err != nil {
+			return err
+		}
+		return tables.RebuildLifetimes(ctx, reader{w.conn}, w.exec, s.opt.Logger)
+	})
 	w.hasLifetimes = err == nil
-	return err
+	w.hasTriedLifetimes = err == nil || ctx.Err() == nil
+	if err != nil && ctx.Err() == nil && s.opt.Logger != nil {
+		s.opt.Logger.Warn("cannot index the log, so the live page may be slow until the collector is restarted", "err", s.wrapError(err))
+	}
 }

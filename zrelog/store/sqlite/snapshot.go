@@ -15,8 +15,8 @@ import (
 // Snapshot implements store.Store. It reads records only for the nodes that had not ended by that
 // time, except in a read-only log of release 0.6.0 or earlier.
 func (s *Store) Snapshot(ctx context.Context, at time.Time) (store.Snapshot, error) {
-	if s.opt.Existing && !s.opt.ReadOnly {
-		_ = s.prepareLifetimes(context.WithoutCancel(ctx)) // They only make it faster.
+	if s.opt.Existing { // Otherwise, Open has done it.
+		s.prepareLifetimes(context.WithoutCancel(ctx))
 	}
 	s.reading.RLock()
 	defer s.reading.RUnlock()

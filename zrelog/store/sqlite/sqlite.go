@@ -94,7 +94,7 @@ func Open(ctx context.Context, path string, o Options) (_ *Store, err error) {
 	}
 	if !o.ReadOnly {
 		if !o.Existing { // A program that only moves or prunes a log should not wait for them.
-			_ = s.prepareLifetimes(ctx) // Append tries again, and reports the error.
+			s.prepareLifetimes(ctx)
 		}
 		return s, ctx.Err()
 	}

@@ -135,7 +135,7 @@ func RebuildLifetimes(ctx context.Context, db Reader, exec Exec, log *slog.Logge
 		return err
 	}
 	if records, err := CountRecords(ctx, db); err == nil && records >= slowRebuild && log != nil {
-		log.Warn("indexing the log of an earlier release, which is needed only once", "records", records)
+		log.Warn("indexing the records that an earlier release has stored", "records", records)
 	}
 	all, err := readLifetimes(ctx, db)
 	if err != nil {

@@ -68,6 +68,8 @@ func TestSearchFindsWhatOtherLinesHaveDisplaced(t *testing.T) {
 	s.put(62*time.Minute, 1, zrelog.Record{Event: zrelog.Gap, Attrs: map[string]any{zrelog.AttrLost: int64(3)}})
 	s.put(61*time.Minute, 1, zrelog.Record{Level: zrelog.Warning, Text: "fan slow"})
 	s.put(time.Hour, 1, zrelog.Record{Level: zrelog.Error, Text: "raid degraded", Attrs: map[string]any{"disk": "sdb"}})
+	s.put(35*time.Minute, 2, zrelog.Record{Text: "tick"})
+	s.put(time.Second, 2, zrelog.Record{Text: "tick"})
 	s.flood(30*time.Minute, 5100)
 	s.put(time.Minute, 1, zrelog.Record{Text: "raid rebuilt"})
 	const problems = "node-1: raid degraded; node-1: fan slow; node-1: 3 log lines are missing"
@@ -80,6 +82,7 @@ func TestSearchFindsWhatOtherLinesHaveDisplaced(t *testing.T) {
 		"only=problems":           problems,
 		"only=problems&text=raid": "node-1: raid degraded",
 		"only=notable":            problems,
+		"text=tick":               "node-2: tick; node-2: tick",
 		"text=absent":             "",
 		"text=a0":                 "",
 		"text=%2B%2B":             "more",

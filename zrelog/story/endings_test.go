@@ -19,6 +19,7 @@ func TestARecordAfterAGoodbye(t *testing.T) {
 		"late":                       {-time.Millisecond, 5 * time.Second, 1, false},
 		"after the node is retired":  {-time.Millisecond, time.Hour, 1, false},
 		"from a clock that is ahead": {time.Hour, 5 * time.Second, 1, false},
+		"without a run":              {-time.Millisecond, 5 * time.Second, 0, false},
 		"from a new run":             {5 * time.Second, 5 * time.Second, 2, true},
 		"created much later":         {2 * time.Minute, 2 * time.Minute, 1, true},
 	} {

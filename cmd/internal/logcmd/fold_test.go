@@ -201,9 +201,9 @@ func TestTailFoldHoldsBackNoRow(t *testing.T) {
 	add("disk failed")
 	check.Equal(t, "the first second", printed(foldDelay, "healthy"), "disk failed\n")
 	check.Equal(t, "the next minute", printed(time.Minute, "healthy"), "healthy  17 times in 3 s\n")
-	check.Equal(t, "the end of the repeats", printed(time.Minute), "healthy  306 times in 1 min 1 s\n")
+	check.Equal(t, "the end of the repeats", printed(foldDelay), "healthy  306 times in 1 min 1 s\n")
 	add("disk failed")
-	check.Equal(t, "a later repeat", printed(time.Minute), "disk failed  2 times in 2 min 1 s\n")
+	check.Equal(t, "a later repeat", printed(time.Minute), "disk failed  2 times in 1 min 2 s\n")
 
 	f.printed = 0
 	for i := range 12_000 {

@@ -109,6 +109,11 @@ func TestReadersWeighAGoodbye(t *testing.T) {
 		p.start(plantNode{name: "nas"})
 		p.stop(gateway, "goodbye")
 		expect("the end of the only witness of a crash", "nas")
+		between := p.now.Add(time.Second)
+		p.now = p.now.Add(time.Minute)
+		p.stop(p.start(*job), "expired")
+		expect("a second crash", "nas")
+		check.Equal(t, "nodes between the crashes", presentNames(t, s, between), "nas")
 	})
 }
 

@@ -75,12 +75,16 @@ func (s *Store) awaitFlushed(names ...string) error {
 	if len(pending) == 0 {
 		return nil
 	}
+	var batch disk.Batch
 	flushEach(pending, func(c *pendingCommit) {
 		if !c.isFlushed {
-			c.err = s.files.flushFile(c.entry.Path)
+			c.err = s.files.flushFile(c.entry.Path, &batch)
 			c.isFlushed = true
 		}
 	})
+	if err := batch.Finish(); err != nil {
+		return wrap(pending[0].entry.Path, err)
+	}
 	s.commitInGroup(pending...)
 	var err error
 	for _, c := range pending {
@@ -97,7 +101,7 @@ func (s *Store) flushName(name string, r *record) error {
 }
 
 // flushFile flushes the content of a file, if it exists.
-func (f directory) flushFile(name string) error {
+func (f directory) flushFile(name string, batch *disk.Batch) error {
 	flag := os.O_RDONLY
 	if runtime.GOOS == "windows" {
 		flag = os.O_WRONLY // Windows needs that to flush, and so cannot flush a read-only or running file
@@ -105,7 +109,7 @@ func (f directory) flushFile(name string) error {
 	file, err := f.root.OpenFile(filepath.FromSlash(name), flag|nonblock, 0)
 	switch {
 	case err == nil:
-		return errors.Join(disk.Flush(file), file.Close())
+		return errors.Join(batch.Add(file), file.Close())
 	case errors.Is(err, fs.ErrNotExist), runtime.GOOS == "windows":
 		return nil
 	}

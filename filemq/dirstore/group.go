@@ -62,6 +62,7 @@ type group struct {
 	dirs  map[string]*groupDir // by name
 	done  chan struct{}        // closed when all files have their results
 
+	batch     disk.Batch // finished after the content, and again after the directories
 	lastModes dirModes
 }
 
@@ -142,12 +143,13 @@ func (g *group) flushContent() {
 	})
 	flushEach(g.files, func(c *pendingCommit) {
 		if !c.isFlushed {
-			c.err = disk.Flush(c.part.file)
+			c.err = g.batch.Add(c.part.file)
 		}
 	})
+	err := g.batch.Finish()
 	flushed.Wait()
 	for _, c := range g.files {
-		c.err = cmp.Or(c.err, results[c.receipts()])
+		c.err = cmp.Or(c.err, err, results[c.receipts()])
 	}
 }
 
@@ -206,7 +208,7 @@ func (s *Store) openDirOf(ctx context.Context, g *group, name string) (dir *grou
 			return dir, nil
 		}
 		// It may be outside the store by now, but it contains earlier files of the group.
-		dir.flush(s.files)
+		dir.flush(s.files, &g.batch)
 	}
 	dir.file = s.files.finder.Open(dir.name+"/.", os.O_RDONLY) // fails unless it is a directory
 	if dir.file == nil {
@@ -242,12 +244,13 @@ func (s *Store) flushDirs(g *group) {
 	for _, dir := range g.dirs {
 		dirs = append(dirs, dir)
 	}
-	flushEach(dirs, func(dir *groupDir) { dir.flush(s.files) })
+	flushEach(dirs, func(dir *groupDir) { dir.flush(s.files, &g.batch) })
+	driveErr := g.batch.Finish()
 	for _, c := range g.files {
 		if c.err != nil {
 			continue
 		}
-		if err := c.dir.pathError(); err != nil {
+		if err := cmp.Or(c.dir.pathError(), driveErr); err != nil {
 			c.err = fmt.Errorf("the change may not survive a crash: %w", err)
 			continue
 		}
@@ -260,9 +263,9 @@ func (s *Store) flushDirs(g *group) {
 
 // flush flushes and closes the directory, and adds any error to d.err. If the directory has been removed,
 // it flushes that removal.
-func (d *groupDir) flush(files directory) {
+func (d *groupDir) flush(files directory, batch *disk.Batch) {
 	if d.file != nil {
-		d.err = errors.Join(d.err, disk.Flush(d.file), d.file.Close())
+		d.err = errors.Join(d.err, batch.Add(d.file), d.file.Close())
 		d.file = nil
 		return
 	}

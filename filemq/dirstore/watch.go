@@ -24,6 +24,9 @@ func canWatchOn(system, arch string) bool {
 		// With kqueue, fsnotify opens every file of a watched directory, including those that arrive
 		// later. Counting them first would not keep the process from running out of descriptors.
 		return false
+	case "windows":
+		// Nobody can rename a directory while one below it is being watched (fsnotify issue 356).
+		return false
 	}
 	// On MIPS, fsnotify reads its events from an unaligned buffer. That crashes the program unless the
 	// kernel emulates such reads.

@@ -56,9 +56,9 @@ func TestRenamedDirectoryKeepsItsWatches(t *testing.T) {
 	entries(t, s, "new/deep/3", "new/deep/4", "old/deep/1", "old/deep/2", "old/deep/5")
 }
 
-func TestSystemsWithKqueueOnlyScan(t *testing.T) {
+func TestWindowsAndSystemsWithKqueueOnlyScan(t *testing.T) {
 	for system, want := range map[string]bool{
-		"linux": true, "android": true, "windows": true,
+		"linux": true, "android": true, "windows": false,
 		"darwin": false, "ios": false, "freebsd": false, "netbsd": false, "openbsd": false, "dragonfly": false,
 	} {
 		if got := canWatchOn(system, "arm64"); got != want {

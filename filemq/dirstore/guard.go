@@ -25,6 +25,8 @@ func (s *Store) setHooks() {
 	h.Forget = s.forgetLink
 	h.OpenParts = s.openParts
 	h.DropPart = s.dropIdlePart
+	h.Rescan = s.rescan
+	h.Status = s.status
 	h.SetModes = s.setModes
 	h.ReleaseDir = s.releaseDir
 	h.PruneDirs = s.pruneDirs

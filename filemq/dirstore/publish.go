@@ -42,7 +42,7 @@ func (l *scanner) publishQuiet(ctx context.Context, by time.Time) time.Time {
 		}
 		l.publishOne(ctx, r.name, r.pendingFile)
 	}
-	l.s.endRound(now, !l.waiting(time.Now()))
+	l.s.endRound(now, !l.waiting(time.Now()), l.changing(time.Now()))
 	for _, w := range l.pending {
 		by = earlier(by, w.due)
 		if l.s.cfg.Snapshot > 0 && w.at != missing {
@@ -97,6 +97,21 @@ func (l *scanner) waiting(now time.Time) (soon bool) {
 	return soon
 }
 
+// changingTime is how long a file must have been changing to appear in hooks.StoreStatus.
+const changingTime = 2 * time.Second
+
+// changing returns the files that are not published because they keep changing.
+func (l *scanner) changing(now time.Time) (names []string) {
+	for name, w := range l.pending {
+		r := l.s.index.get(name)
+		isPublished := r != nil && r.at == w.at
+		if w.hasChanged && !isPublished && now.Sub(w.since) >= changingTime {
+			names = append(names, name)
+		}
+	}
+	return sortUnique(names)
+}
+
 // snapshotDue reports whether to publish the current content of a file that keeps
 // changing.
 func (l *scanner) snapshotDue(w pendingFile, now time.Time) bool {
@@ -131,7 +146,7 @@ func (l *scanner) publishOne(ctx context.Context, name string, w pendingFile) {
 		l.readSnapshot(ctx, name, at, r)
 	case at != w.at:
 		l.postpone(name, pendingFile{at: at, due: l.quietAt(at, now)}, now)
-	case at == missing && l.isUnmounted(r):
+	case at == missing && (l.isUnmounted(r) || l.lacksSource(r)):
 		delete(l.pending, name)
 	case at == missing:
 		delete(l.pending, name)

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
 // Settle waits until the current content of all known files is published, including those added by
@@ -85,9 +86,10 @@ func (s *Store) takeToCheck() (names []string, hashed []*record) {
 
 // endRound reports a round to Settle, unless there are names that the scanner has yet to see. isIdle
 // means that it waits for no file to stay the same.
-func (s *Store) endRound(began time.Time, isIdle bool) {
+func (s *Store) endRound(began time.Time, isIdle bool, changing []string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.changing = changing
 	if len(s.toCheck) > 0 {
 		return
 	}
@@ -96,4 +98,21 @@ func (s *Store) endRound(began time.Time, isIdle bool) {
 	s.round.next = newPublishRound()
 	close(s.round.done)
 	s.round = s.round.next
+}
+
+// allNames stands for all files in Store.toCheck.
+const allNames = "."
+
+// rescan implements hooks.Store.Rescan.
+func (s *Store) rescan() { s.checkSoon(allNames) }
+
+// status implements hooks.Store.Status.
+func (s *Store) status() hooks.StoreStatus {
+	s.mu.Lock()
+	status := hooks.StoreStatus{IsIdle: s.isIdle, Changing: s.changing}
+	s.mu.Unlock()
+	s.index.mu.Lock()
+	defer s.index.mu.Unlock()
+	status.Revision = uint64(s.index.rev)
+	return status
 }

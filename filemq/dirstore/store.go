@@ -69,6 +69,7 @@ type Store struct {
 	wake       chan struct{}      // holds one token: toCheck has names
 	round      *publishRound      // guarded by mu; the next one to end
 	isIdle     bool               // guarded by mu; all known files are published
+	changing   []string           // guarded by mu; see hooks.StoreStatus
 }
 
 var _ filemq.Store = (*Store)(nil)

@@ -2,9 +2,11 @@ package dirstore
 
 import (
 	"errors"
+	"io/fs"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/disk/mounts"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
 // mountCheckInterval is how often the mount points are read while files are only being added.
@@ -44,6 +46,9 @@ func (l *scanner) lostMount(r *record) string {
 	case l.s.linkOf(name):
 		return l.mounts.Lost(r.at.link)
 	}
+	if _, err := l.s.files.stamp(r.entry.Path + linkSuffix); err == nil {
+		return l.mounts.Lost(r.at.link)
+	}
 	return ""
 }
 
@@ -66,6 +71,35 @@ func (l *scanner) isUnmounted(r *record) bool {
 		l.logProblem(point, "the files in this directory are missing, but do not count as deleted", errUnmounted)
 	}
 	return point != ""
+}
+
+var errSourceMissing = errors.New("the directory has disappeared")
+
+// lacksSource reports whether a file is missing because the whole directory that was to be published is. r
+// may be nil.
+func (l *scanner) lacksSource(r *record) bool {
+	dir := ""
+	switch ask := hooks.Of(&l.s.cfg).MissingSource; {
+	case r == nil || r.entry.Deleted:
+	case r.at.link != "" && ask != nil && r.at.link == l.s.linkOf(r.entry.Path):
+		dir = ask(r.at.link)
+	case r.at.link == "" && l.s.isRemoved():
+		dir = l.s.cfg.Dir
+	}
+	if dir != "" {
+		l.logProblem(dir, "publishing is paused: the files in this directory are missing, but do not count as deleted", errSourceMissing)
+	}
+	return dir != ""
+}
+
+// isRemoved reports whether the store's directory has been deleted or ejected, and not merely renamed.
+func (s *Store) isRemoved() bool {
+	if s.Moved() == nil {
+		return false
+	}
+	isEmpty := true
+	_ = s.files.list(".", func(fs.DirEntry) { isEmpty = false }) // A removed directory may be unreadable.
+	return isEmpty
 }
 
 // forgetReusedMounts lets former mount points that have new content become ordinary directories. Their

@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"syscall"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/testing/check"
@@ -76,4 +77,43 @@ func TestAnUnmountIsNotADeletion(t *testing.T) {
 	restart()
 	check.Equal(t, "its deletion between runs", describe(t, s, local), "deleted")
 	check.Equal(t, "the file of the former disk", describe(t, s, a), "unknown")
+}
+
+func TestAnUnmountBehindALinkIsNotADeletion(t *testing.T) {
+	if ranInNamespace(t) {
+		return
+	}
+	dir, top := t.TempDir(), t.TempDir()
+	point := filepath.Join(top, "disk")
+	mountAt(t, point, t.TempDir(), "", syscall.MS_BIND, "")
+	hosttest.WriteFile(t, filepath.Join(point, "a"), "a")
+	hosttest.WriteFile(t, filepath.Join(dir, "by file.ln"), filepath.Join(point, "a"))
+	check.NoError(t, os.Symlink("disk", filepath.Join(top, "data")))
+	check.NoError(t, os.Symlink(filepath.Join(top, "data", "a"), filepath.Join(top, "chain")))
+	s := check.Must(Open(Config{Dir: dir, Links: []string{top}, Quiet: -1}))
+	defer func() { check.NoError(t, s.Close()) }()
+	check.NoError(t, s.Link("by directory", filepath.Join(top, "data", "a")))
+	check.NoError(t, s.Link("by chain", filepath.Join(top, "chain")))
+	check.NoError(t, s.Settle(t.Context()))
+	check.NoError(t, syscall.Unmount(point, syscall.MNT_DETACH))
+	for _, name := range []string{"by directory", "by chain", "by file"} {
+		check.Equal(t, name, describe(t, s, name), "published")
+	}
+	check.NoError(t, os.Remove(filepath.Join(top, "chain")))
+	check.Equal(t, "the removed link", describe(t, s, "by chain"), "deleted")
+}
+
+func TestARemovedDirectoryIsNotADeletion(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), "source")
+	hosttest.WriteFile(t, filepath.Join(dir, "a"), "a")
+	hosttest.WriteFile(t, filepath.Join(dir, "sub", "b"), "b")
+	synctest.Test(t, func(t *testing.T) { // so that the store does not look during a removal
+		s := check.Must(Open(Config{Dir: dir, NoWatch: true}))
+		defer func() { check.NoError(t, s.Close()) }()
+		check.NoError(t, s.Settle(t.Context()))
+		check.NoError(t, os.RemoveAll(filepath.Join(dir, "sub")))
+		check.Equal(t, "a subdirectory", describe(t, s, "sub/b"), "deleted")
+		check.NoError(t, os.RemoveAll(dir))
+		check.Equal(t, "the whole directory", describe(t, s, "a"), "published")
+	})
 }

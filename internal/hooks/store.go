@@ -26,6 +26,10 @@ type Store[Entry, Digest any] struct {
 	OpenParts func() map[string]Digest
 	// DropPart removes an incomplete file unless it is being written, and reports whether it did.
 	DropPart func(name string) bool
+	// Rescan makes the store examine all files, so that Settle also covers changes that it has not noticed yet.
+	Rescan func()
+	// Status returns how far the store has come in publishing its files.
+	Status func() StoreStatus
 
 	// The following functions are for a store with StoreConfig.Preserve. ctx may contain the owner of
 	// directories: see disk.WithOwnerMode.
@@ -38,6 +42,13 @@ type Store[Entry, Digest any] struct {
 	// PruneDirs removes the empty directories that the store has created, unless StoreConfig.KeepDir
 	// keeps them.
 	PruneDirs func()
+}
+
+// StoreStatus is the result of Store.Status.
+type StoreStatus struct {
+	Revision uint64   // a filemq.Revision
+	IsIdle   bool     // Settle would return immediately
+	Changing []string // the files that have kept changing for a few seconds, sorted; must not be modified
 }
 
 // StoreConfig contains the hooks of a dirstore.Config. Digest is filemq.SHA256.
@@ -61,6 +72,9 @@ type StoreConfig[Digest any] struct {
 	// IsIncomplete, if it is not nil, is asked about a linked file that has been stable for Config.Quiet.
 	// If it returns true, the file is not published, and it is asked again after that time.
 	IsIncomplete func(path string) bool
+	// MissingSource, if it is not nil, is asked about a linked file that is missing. If it returns a
+	// directory, that has disappeared as a whole, and the file does not count as deleted.
+	MissingSource func(path string) string
 }
 
 // Preserve selects how a store applies the modes of received entries.

@@ -91,7 +91,7 @@ func (c *trackedCopy) rule() fileguard.Rule {
 }
 
 // compare notes the files that are already identical in src, since they will not be copied. It warns
-// about copies of which src has no record.
+// about copies of which src has no record, and about the user's files that src has deleted.
 func (c *trackedCopy) compare(ctx context.Context, src filemq.Source) error {
 	theirs, err := src.Snapshot(ctx)
 	if err != nil {
@@ -102,10 +102,13 @@ func (c *trackedCopy) compare(ctx context.Context, src filemq.Source) error {
 		return err
 	}
 	var changes []fileguard.Receipt
-	var updated []string
+	var updated, kept []string
 	for _, e := range theirs.Entries {
 		have, isThere := ours[e.Path]
 		delete(ours, e.Path)
+		if isThere && e.Deleted && c.receipts.Get(e.Path).IsTombstone() {
+			kept = append(kept, e.Path)
+		}
 		if !isThere || have.SHA256 != e.SHA256 {
 			continue
 		}
@@ -116,6 +119,9 @@ func (c *trackedCopy) compare(ctx context.Context, src filemq.Source) error {
 			changes = append(changes, receiptOf(e.Path, e.SHA256))
 			updated = append(updated, e.Path)
 		}
+	}
+	if len(kept) > 0 {
+		c.log.Warn("keeping files that were deleted at the source, because track did not copy them", "files", transfer.ShortList(kept))
 	}
 	var orphans []string
 	for name := range ours {

@@ -5,10 +5,13 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
@@ -33,4 +36,18 @@ func TestVersion1OfTheReceiptsOpens(t *testing.T) {
 			t.Errorf("%s: %v, want %v", name, err, want)
 		}
 	}
+}
+
+func TestTrackNamesTheFilesThatOutliveTheirSource(t *testing.T) {
+	t.Parallel()
+	src, dst := t.TempDir(), t.TempDir()
+	hosttest.WriteFile(t, filepath.Join(src, "obsolete"), "text")
+	hosttest.WriteFile(t, filepath.Join(dst, "obsolete"), "text")
+	for _, isDeleted := range []bool{false, true} {
+		code, _, stderr := clitest.Execute(t, "", "track", src, dst, "--for", "1ms")
+		check.Equal(t, "the exit code", code, 0)
+		check.Equal(t, "the file is named", strings.Contains(stderr, "obsolete"), isDeleted)
+		check.NoError(t, os.RemoveAll(filepath.Join(src, "obsolete")))
+	}
+	clitest.WantFile(t, filepath.Join(dst, "obsolete"), "text")
 }

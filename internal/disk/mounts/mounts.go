@@ -12,6 +12,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
 )
@@ -29,7 +30,8 @@ const maxKnown = 4096
 
 // A Watch remembers the mount points that it has seen. It is safe for concurrent use.
 type Watch struct {
-	dir string // without links, and with a final separator; empty if there is no directory
+	dir     string      // without links, and with a final separator; empty if there is no directory
+	hasLost atomic.Bool // some known mount point was not mounted at the last Update
 
 	mu        sync.Mutex
 	isMounted map[string]bool // guarded by mu; by absolute path
@@ -106,16 +108,23 @@ func (w *Watch) set(current map[string]bool) (hasChanged bool) {
 			delete(w.isMounted, point)
 		}
 	}
+	w.hasLost.Store(len(w.isMounted) > len(current))
 	return hasChanged
 }
 
 func (w *Watch) contains(point string) bool { return w.dir != "" && strings.HasPrefix(point, w.dir) }
 
 // Lost returns the mount point of a path if its file system was unmounted before the last Update, and
-// otherwise "". A relative path is a slash-separated name in the directory.
+// otherwise "". A relative path is a slash-separated name in the directory. In an absolute one, symbolic links
+// are followed.
 func (w *Watch) Lost(path string) string {
+	if !w.hasLost.Load() {
+		return ""
+	}
 	top := "/"
-	if !filepath.IsAbs(path) {
+	if filepath.IsAbs(path) {
+		path = resolve(path)
+	} else {
 		path = w.dir + path
 		top = w.dir
 	}
@@ -129,6 +138,29 @@ func (w *Watch) Lost(path string) string {
 		}
 	}
 	return ""
+}
+
+// maxLinks is how many symbolic links Linux follows in one path.
+const maxLinks = 40
+
+// resolve is like filepath.EvalSymlinks for an absolute path, but also follows links to missing files.
+func resolve(path string) string {
+	done, todo := "/", strings.Split(path, "/")
+	for links := 0; len(todo) > 0; {
+		next := filepath.Join(done, todo[0])
+		todo = todo[1:]
+		target, err := os.Readlink(next)
+		if err != nil || links == maxLinks {
+			done = next
+			continue
+		}
+		links++
+		todo = append(strings.Split(target, "/"), todo...)
+		if filepath.IsAbs(target) {
+			done = "/"
+		}
+	}
+	return done
 }
 
 // Reused returns the names of the former mount points in the directory that now have other content.

@@ -12,7 +12,8 @@ import (
 
 // Close stops publishing and receiving. Partially received files are kept, and a later Attach with
 // the same inbox resumes them. Close waits until the data that is already queued for receivers has
-// been sent, or returns ctx.Err() if ctx is done first. It does not wait for transfers to finish.
+// been sent, or returns ctx.Err() if ctx is done first. It does not wait for transfers to finish:
+// call [Content.Flush] first.
 //
 // Close may be called more than once. Later calls wait for the first one, and always return nil.
 // When called from a callback in Options, Close returns immediately, and closing continues in the

@@ -6,6 +6,7 @@
 //	defer node.Shutdown(ctx)
 //	c, err := content.Attach(node, content.Options{Inbox: "inbox", Notify: func(ev content.Event) { … }})
 //	err = c.Publish("holiday.mp4", "holiday.mp4")
+//	err = c.Flush(ctx) // waits until the receivers have stored it
 //
 // A publishing node runs a FILEMQ server, and a receiving node connects to each peer's server. Packages
 // filemq and filemq/dirstore document the guarantees. On a secure mesh, these connections have the same

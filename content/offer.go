@@ -118,6 +118,7 @@ func (c *Content) offer(ctx context.Context, name string, dirs []offeredDir) ([]
 	}
 	f, err := out.Open(ctx, name)
 	if err != nil {
+		hooks.Of(out).Rescan() // so that another attempt finds the current version
 		return nil, err
 	}
 	is := f.Entry()
@@ -127,10 +128,7 @@ func (c *Content) offer(ctx context.Context, name string, dirs []offeredDir) ([]
 	if err := c.serve(); err != nil {
 		return nil, err
 	}
-	c.mu.Lock()
-	port := c.server.Addr().Port()
-	c.mu.Unlock()
-	o := offer{name, is.Size, is.SHA256.String(), port, offerModes(c.dirs.get().withParents(name, is.Modes)), dirs}
+	o := offer{name, is.Size, is.SHA256.String(), c.port(), offerModes(c.dirs.get().withParents(name, is.Modes)), dirs}
 	text, err := o.fit()
 	if omitted := len(dirs) - len(o.Dirs); omitted > 0 {
 		c.log.Warn("too many empty directories for an offer: publish without --to to send all of them", "omitted", omitted)
@@ -178,13 +176,9 @@ func (c *Content) Take(ctx context.Context, from zyre.ID, text []byte) error {
 	case !c.accepts(&p):
 		return fmt.Errorf("%w: the receiver does not accept files from this peer", ErrNotTaken)
 	}
-	c.mu.Lock()
-	if c.closed {
-		c.mu.Unlock()
+	if !c.beginWork() {
 		return ErrClosed
 	}
-	c.working.Add(1)
-	c.mu.Unlock()
 	defer c.working.Done()
 
 	in := c.inboxOf(c.rightsOf(&p))

@@ -108,8 +108,7 @@ func (k Kind) String() string {
 
 // Event reports the progress or the result of a file transfer.
 //
-// A Sent event can occur before the receiver has acknowledged the file. To wait for
-// acknowledgments, poll until [Stats.Behind] is 0. [Content.Close] does not wait for them.
+// A Sent event can occur before the receiver has stored the file. [Content.Flush] waits for that.
 type Event struct {
 	Kind Kind
 	// Peer is the sender or receiver of the file. On a secure mesh, it is authenticated. It is zero

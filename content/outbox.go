@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"sync"
+	"sync/atomic"
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
@@ -36,6 +37,7 @@ func (c *Content) openOutbox() (*dirstore.Store, error) {
 	cfg := dirstore.Config{Dir: c.opt.Outbox, Links: c.opt.Links, Quiet: c.opt.Quiet, Reading: c.readFile, Logger: c.log}
 	hooks.Of(&cfg).AnnouncesModes = true
 	hooks.Of(&cfg).IsIncomplete = hooks.Of(&c.opt).IsIncomplete
+	hooks.Of(&cfg).MissingSource = hooks.Of(&c.opt).MissingSource
 	var err error
 	if cfg.Dir == "" {
 		err = o.openTemp(cfg)
@@ -74,6 +76,13 @@ func (o *outbox) get() *dirstore.Store {
 	return o.store
 }
 
+func (o *outbox) status() hooks.StoreStatus {
+	if store := o.get(); store != nil {
+		return hooks.Of(store).Status()
+	}
+	return hooks.StoreStatus{IsIdle: true}
+}
+
 func (o *outbox) close() error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -90,7 +99,8 @@ func (o *outbox) close() error {
 // filteredSource exposes only those files of a source for which wanted returns true.
 type filteredSource struct {
 	filemq.Source
-	wanted func(name string) bool
+	wanted  func(name string) bool
+	applied atomic.Uint64 // the revision that the server has reached
 }
 
 // pick removes the unwanted entries from st.
@@ -114,6 +124,7 @@ func (s *filteredSource) Snapshot(ctx context.Context) (filemq.State, error) {
 // Changes implements filemq.Source.
 func (s *filteredSource) Changes(ctx context.Context, after filemq.Revision) (filemq.State, error) {
 	for {
+		s.applied.Store(uint64(after))
 		st, err := s.Source.Changes(ctx, after)
 		if s.pick(&st); err != nil || len(st.Entries) > 0 {
 			return st, err

@@ -7,12 +7,14 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/verdict"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 )
 
 // Publish sends the file at path to all current and future peers, until Retract or Close is called.
 // Receivers store it as name, which may contain slashes. The file is not copied, and later changes
-// to it are published too. Peers keep their copies after Close.
+// to it are published too. Peers keep their copies after Close. Publish does not wait for the
+// transfers: see [Content.Flush].
 //
 // The error matches engine.ErrName if name is invalid, fs.ErrNotExist if the file does not exist,
 // [ErrClosed] after Close, and roster.ErrDenied if the roster's rules do not allow this node to
@@ -41,6 +43,7 @@ func (c *Content) publishInPlace(group, path, name string) error {
 	if err := out.Link(full, path); err != nil {
 		return err
 	}
+	c.results.with(func(t *verdict.Table) { t.Promise(nameOf(full)) })
 	return c.serveFor(group)
 }
 
@@ -53,6 +56,7 @@ func (c *Content) unpublish(group, name string) error {
 	out, err := c.openOutbox()
 	if err == nil {
 		hooks.Of(out).Forget(full)
+		c.results.with(func(t *verdict.Table) { t.Release(nameOf(full)) })
 	}
 	return err
 }
@@ -133,6 +137,7 @@ func (c *Content) RetractFrom(group, name string) error {
 	if err != nil {
 		return err
 	}
+	c.results.with(func(t *verdict.Table) { t.Release(nameOf(full)) })
 	if out.Unlink(full) {
 		return nil
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -75,7 +76,7 @@ func (c *Content) batchChanges(peers int) {
 func (c *Content) syncPublishers(connected []zyre.Peer) {
 	var mine []string
 	for _, g := range c.node.Groups() {
-		if announcesServer(g) {
+		if announcesServer(g) || g == naming.InboxGroup {
 			continue
 		}
 		if groupDir, err := groupDirOf(g); err == nil {
@@ -205,6 +206,7 @@ func (c *Content) connect(p *zyre.Peer, endpoint string, notify func(filemq.Even
 		Curve: c.node.Curve(), Network: c.node.PeerNetwork(p.ID),
 	}
 	hooks.Of(&cfg).IsNotifySafe = true // see watchCallbacks
+	hooks.Of(&cfg).Results.Reports = true
 	if cfg.Curve != nil {
 		key, err := curve.ParseKey(p.Headers[zre.KeyHeader])
 		if err != nil {

@@ -20,7 +20,7 @@ type Stats struct {
 }
 
 // Stats returns the current counters. A receiver that is no longer counted in [Stats.Behind]
-// might still be writing a small file.
+// might still be writing a small file: see [Content.Flush].
 func (c *Content) Stats() Stats {
 	c.mu.Lock()
 	servers := []*filemq.Server{c.server, c.groups}

@@ -10,6 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/sendgate"
+	"github.com/zyremesh/go-zyre/internal/verdict"
 	"github.com/zyremesh/go-zyre/link"
 )
 
@@ -35,6 +36,7 @@ func Serve(ctx context.Context, cfg ServerConfig) (*Server, error) {
 	}
 	s := &Server{cfg: cfg, conns: map[engine.Link]*serverConn{}}
 	s.server = engine.NewServer(engine.ServerConfig{Timeout: cfg.Timeout, Pieces: cfg.Pieces, PiecesFrom: cfg.PiecesFrom, Limits: cfg.Limits})
+	*verdict.Of(s.server) = hooks.Of(&cfg).Results
 	s.init(s.server, cfg.Notify, cfg.Logger, hooks.Of(&cfg))
 	s.driver.perform = s.applyEffects
 	s.describeEvent = s.describe

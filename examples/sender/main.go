@@ -1,5 +1,5 @@
-// Command sender publishes a file to all nodes on the local network, including those that join later,
-// until you press Ctrl-C. It is a Go counterpart of the sender in the ZeroMQ Guide.
+// Command sender publishes a file to all nodes on the local network, and exits when they have
+// stored it. It is a Go counterpart of the sender in the ZeroMQ Guide.
 //
 //	go run ./examples/sender holiday.mp4 films/holiday.mp4
 //
@@ -32,8 +32,9 @@ func main() {
 	}
 }
 
-// send publishes a file under a name until ctx ends.
+// send publishes a file under a name, and waits for its receivers.
 func send(ctx context.Context, cfg zyre.Config, file, name string, out io.Writer) error {
+	cfg.Discard = true // A program must read its node's events, or set this.
 	node, err := zyre.Start(ctx, cfg)
 	if err != nil {
 		return err
@@ -47,14 +48,8 @@ func send(ctx context.Context, cfg zyre.Config, file, name string, out io.Writer
 		return err
 	}
 	fmt.Fprintf(out, "%s publishes %q\n", node.Name(), name)
-	// A program must read its node's events, or set Config.Discard.
-	for ev, err := range node.Events(ctx) {
-		if err != nil {
-			break // ctx has ended
-		}
-		if ev.Kind == zyre.Enter {
-			fmt.Fprintf(out, "%q is here\n", ev.Name)
-		}
+	if err := c.Flush(ctx); err != nil {
+		return err
 	}
-	return node.Shutdown(ctx) // stops the transfers in progress, and notifies all peers
+	return node.Shutdown(ctx) // notifies all peers
 }

@@ -38,12 +38,10 @@ func TestAFileIsSent(t *testing.T) {
 	if err := os.WriteFile(file, []byte("hello"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	sending, stop := context.WithCancel(ctx)
-	ended := make(chan error, 1)
-	go func() {
-		here := zyre.Config{Name: "mouth", Interface: "lo", BeaconPort: -1, Peers: node.Endpoints()[:1]}
-		ended <- send(sending, here, file, "films/hello", io.Discard)
-	}()
+	here := zyre.Config{Name: "mouth", Interface: "lo", BeaconPort: -1, Peers: node.Endpoints()[:1]}
+	if err := send(ctx, here, file, "films/hello", io.Discard); err != nil {
+		t.Fatal(err)
+	}
 	select {
 	case ev := <-arrived:
 		got, err := os.ReadFile(filepath.Join(inbox, "films", "hello"))
@@ -52,10 +50,6 @@ func TestAFileIsSent(t *testing.T) {
 		}
 	case <-ctx.Done():
 		t.Error("nothing arrives")
-	}
-	stop()
-	if err := <-ended; err != nil {
-		t.Error(err)
 	}
 	if err := c.Close(ctx); err != nil {
 		t.Error(err)

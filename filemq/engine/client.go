@@ -11,9 +11,11 @@ import (
 // Client is the state of one client. See the package comment.
 type Client struct {
 	idleSlot //nolint:unused // package idlewatch reaches it through a promoted method
-	cfg      ClientConfig
-	rng      *rand.Rand
-	stopped  bool
+	verdictSlot
+	cfg     ClientConfig
+	rng     *rand.Rand
+	stopped bool
+	hasLeft bool // it has also closed its connection
 
 	server   server
 	subs     []*subscription // by their number
@@ -69,8 +71,10 @@ func (c *Client) Stats() ClientStats {
 func (c *Client) Step(now mono.Time, in Input, fx *Effects) {
 	if k, ok := in.(*Kept); ok {
 		c.kept(now, k, fx) // the inbox still commits files after Stop
+		c.sendStored(now, fx)
 	}
 	if c.stopped {
+		c.sayGoodbye(fx)
 		return
 	}
 	busy := false
@@ -124,15 +128,24 @@ func (c *Client) Stop(fx *Effects) {
 	if c.stopped {
 		return
 	}
+	c.suspendFile(fx)
+	c.stopped = true
+	c.next = mono.Never
+	c.sayGoodbye(fx)
+}
+
+// sayGoodbye closes the connection of a stopped client, once it has reported the files that it is committing.
+func (c *Client) sayGoodbye(fx *Effects) {
+	if c.hasLeft || c.isCommitting() {
+		return
+	}
+	c.hasLeft = true
 	if c.server.state == open {
 		fx.Sends = append(fx.Sends, Send{Link: c.server.link, Msg: wire.Msg{Kind: wire.KTHXBAI}})
 	}
 	if c.server.state != offline {
 		fx.Closes = append(fx.Closes, Close{Link: c.server.link, Flush: true, Reason: "stop"})
 	}
-	c.suspendFile(fx)
-	c.stopped = true
-	c.next = mono.Never
 }
 
 // wake makes sure that tick runs at t or earlier.
@@ -142,6 +155,7 @@ func (c *Client) wake(t mono.Time) { c.next = c.next.Min(t) }
 func (c *Client) tick(now mono.Time, busy bool, fx *Effects) {
 	c.next = mono.Never
 	c.tickServer(now, busy, fx)
+	c.sendStored(now, fx)
 	for _, w := range c.subs {
 		if w.repairAt != mono.Never && now >= w.repairAt {
 			w.repairAt = mono.Never

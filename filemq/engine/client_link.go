@@ -31,6 +31,7 @@ type server struct {
 	arrived    uint64
 	unanswered int // HUGZ without an answer on this connection
 	flow       flowControl
+	batch      storedBatch
 	pendingSub *subscription // the subscription whose ICANHAZ has not been answered
 	pendingKiB int           // the size of that ICANHAZ
 
@@ -135,6 +136,7 @@ func (c *Client) connLost(now mono.Time, why string, fx *Effects) {
 	// Add jitter, so that the clients of a restarted server do not all reconnect simultaneously.
 	wait := s.backoff/2 + time.Duration(c.rng.Int64N(int64(s.backoff/2)+1))
 	s.state = offline
+	s.batch = storedBatch{} // the next subscription lists these files
 	s.dialAt = now.Add(wait)
 	s.pendingSub = nil
 	s.backoff = max(s.backoff, dialBackoff.Next(s.backoff))

@@ -22,6 +22,7 @@ type incomingFile struct {
 	link    Link   // for a file in pieces: the connection that announced it
 	delta   bool   // for a file in pieces: the server can send it whole on request
 	isModes bool   // only the modes of entry are applied
+	request resultRequest
 }
 
 // finished is the last file that has ended.
@@ -109,6 +110,7 @@ func (c *Client) inboxFor(m *wire.Msg, fx *Effects) (*subscription, string) {
 		default:
 			return w, name
 		}
+		c.reportRefusal(m, why, fx)
 		if c.last.path != m.Name {
 			c.last = finished{path: m.Name, size: -1} // report it only once
 			fx.Events = append(fx.Events, Event{Kind: Refused, Link: c.server.link, Sub: w.sub, Path: m.Name, Reason: why})
@@ -124,7 +126,7 @@ func (c *Client) startFile(now mono.Time, w *subscription, name string, m *wire.
 	c.serial++
 	e := announced(&m.Headers)
 	e.Path = name
-	c.incoming = &incomingFile{serial: c.serial, sub: w.sub, path: m.Name, entry: e}
+	c.incoming = &incomingFile{serial: c.serial, sub: w.sub, path: m.Name, entry: e, request: c.resultRequestOf(m)}
 	c.last = finished{}
 	held := int64(0)
 	if i := slices.IndexFunc(w.partials, func(h Held) bool { return h.Entry.SameContent(&e) && h.Entry.Path == name }); i >= 0 {
@@ -137,7 +139,7 @@ func (c *Client) startFile(now mono.Time, w *subscription, name string, m *wire.
 		return
 	case e.Size > c.cfg.Limits.File:
 		c.incoming.skip = true
-		c.tooLarge(w, m.Name, e, fx)
+		c.reportRefusal(m, c.tooLarge(w, m.Name, e, fx), fx)
 		return
 	}
 	c.incoming.from = int64(m.Offset)
@@ -146,9 +148,11 @@ func (c *Client) startFile(now mono.Time, w *subscription, name string, m *wire.
 	fx.Keeps = append(fx.Keeps, Keep{Op: KeepBegin, Serial: c.incoming.serial, Sub: w.sub, Entry: e})
 }
 
-func (c *Client) tooLarge(w *subscription, path string, e Entry, fx *Effects) {
-	fx.Events = append(fx.Events, Event{Kind: Refused, Link: c.server.link, Sub: w.sub, Path: path, Entry: e,
-		Reason: fmt.Sprintf("the size of %d bytes exceeds the limit of %d", e.Size, c.cfg.Limits.File)})
+// tooLarge refuses a file, and returns the reason.
+func (c *Client) tooLarge(w *subscription, path string, e Entry, fx *Effects) string {
+	why := fmt.Sprintf("the size of %d bytes exceeds the limit of %d", e.Size, c.cfg.Limits.File)
+	fx.Events = append(fx.Events, Event{Kind: Refused, Link: c.server.link, Sub: w.sub, Path: path, Entry: e, Reason: why})
+	return why
 }
 
 // receivePiece handles a chunk of the incoming file. As in C, an empty chunk ends the file
@@ -266,6 +270,7 @@ func (c *Client) kept(now mono.Time, in *Kept, fx *Effects) {
 		ev.Kind = Deleted
 	default:
 		c.stats.Delivered++
+		c.noteStored(now, a)
 		ev.Kind = Delivered
 		ev.Entry = in.Entry
 	}
@@ -275,7 +280,7 @@ func (c *Client) kept(now mono.Time, in *Kept, fx *Effects) {
 // commitFailed handles a file that the inbox rejects, temporarily or permanently.
 func (c *Client) commitFailed(now mono.Time, a *incomingFile, in *Kept, fx *Effects) {
 	if a.link == 0 && !a.entry.SHA256.IsZero() { // only servers of this library send that digest
-		c.report(&incomingFile{link: c.server.link, path: a.path, entry: a.entry}, false, fx)
+		c.report(&incomingFile{link: c.server.link, path: a.path, entry: a.entry, request: a.request}, in, fx)
 	}
 	if !in.Never {
 		c.fileFailed(now, a, in.Err, fx)

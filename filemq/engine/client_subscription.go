@@ -9,6 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/wire"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/order"
+	"github.com/zyremesh/go-zyre/internal/verdict"
 )
 
 // subState is the state of a subscription.
@@ -91,6 +92,9 @@ func (c *Client) subscribeMsg(w *subscription, files []Entry, fx *Effects) wire.
 	}
 	if c.cfg.Zstd {
 		m.Options.Add(optionZstd, "1")
+	}
+	if verdict.Of(&c.verdictSlot).Reports {
+		m.Options.Add(optionResults, "1")
 	}
 	var held []byte
 	full := func() bool { return m.Cache.Size()+len(held) > c.cfg.Limits.CacheBytes }

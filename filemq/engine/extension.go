@@ -21,6 +21,11 @@ const (
 	optionWhole  = "X-WHOLE"
 	optionModes  = "X-MODES"
 
+	optionResults  = "X-RESULTS"
+	optionStored   = "X-STORED"
+	optionCause    = "X-CAUSE"
+	optionDeclined = "X-DECLINED"
+
 	headerSize   = "size"   // decimal, bytes
 	headerTime   = "mtime"  // decimal, nanoseconds since 1970
 	headerSHA1   = "sha1"   // hex
@@ -32,6 +37,7 @@ const (
 	headerZstd   = "zstd"   // the chunk is compressed, and unpacks to this many bytes, decimal
 	headerModes  = "modes"  // Entry.Modes
 	headerChmod  = "chmod"  // with "modes": no content follows
+	headerResult = "result" // the client reports the file under this number, decimal
 )
 
 // piecesEarly is the value of X-PIECES from a client that supports early announcements.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq/wire"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/verdict"
 )
 
 // Clients can download large files in pieces from several peers, over separate connections. The
@@ -13,14 +14,15 @@ import (
 // port to try first. The client reports success or failure in an ICANHAZ without RESYNC, which the
 // server does not answer.
 
-// reasonNotStored is the reason for a failure that a client reports, because the report has no
-// details.
+// reasonNotStored begins the reason for a failure that a client reports.
 const reasonNotStored = "the client did not store the file"
 
 // announcePieces announces a file to a client that gets it in pieces.
-func (s *Server) announcePieces(c *client, e *Entry, fx *Effects) {
+func (s *Server) announcePieces(c *client, f *file, fx *Effects) {
+	e := &f.entry
 	m := wire.Msg{Kind: wire.CHEEZBURGER, Op: wire.Create, Name: e.Path, Sequence: c.sequence, EOF: true, Headers: c.headersOf(e)}
 	m.Headers.Add(headerPieces, strconv.Itoa(int(s.cfg.Pieces)))
+	c.requestResult(&m.Headers, f.rev)
 	if e.Size < s.cfg.PiecesFrom {
 		m.Headers.Add(headerDelta, "1")
 	}
@@ -33,7 +35,7 @@ func (s *Server) announcePieces(c *client, e *Entry, fx *Effects) {
 }
 
 // fetched handles a client's report on announced files.
-func (s *Server) fetched(c *client, records []byte, fx *Effects) {
+func (s *Server) fetched(c *client, records []byte, report *wire.Msg, fx *Effects) {
 	for {
 		h, rest, ok := parseHeldFile(records)
 		if !ok {
@@ -42,7 +44,7 @@ func (s *Server) fetched(c *client, records []byte, fx *Effects) {
 		records = rest
 		sha256, inPieces := c.inPieces[h.path]
 		if !inPieces && !h.complete {
-			s.notStored(c, &h, fx)
+			s.notStored(c, &h, report, fx)
 		}
 		if !inPieces || sha256 != h.sha256 {
 			continue // the file has changed since
@@ -55,19 +57,20 @@ func (s *Server) fetched(c *client, records []byte, fx *Effects) {
 		ev := Event{Kind: Sent, Path: h.path, Entry: f.entry, Offset: min(h.bytes, f.entry.Size)}
 		if h.complete {
 			s.stats.Sent++
+			s.observe(c, f.fact(verdict.Stored))
 			if f.modesRev != 0 { // they may have changed during the download
 				s.sendModes(c, &f.entry, fx)
 			}
 		} else {
 			ev.Kind = Failed
-			ev.Reason = reasonNotStored
+			ev.Reason = s.observeFailure(c, f, report)
 		}
 		c.emit(ev, fx)
 	}
 }
 
 // notStored handles a client's report that it has dropped a file that the server sent itself.
-func (s *Server) notStored(c *client, h *heldFile, fx *Effects) {
+func (s *Server) notStored(c *client, h *heldFile, report *wire.Msg, fx *Effects) {
 	f := s.tree.byPath[h.path]
 	if f == nil || f.entry.Deleted || f.entry.SHA256 != h.sha256 {
 		return
@@ -75,7 +78,7 @@ func (s *Server) notStored(c *client, h *heldFile, fx *Effects) {
 	if c.cur != nil && c.cur.entry.Path == h.path && c.cur.entry.SHA256 == h.sha256 {
 		c.cur.dropped = true
 	}
-	c.emit(Event{Kind: Failed, Path: h.path, Entry: f.entry, Reason: reasonNotStored}, fx)
+	c.emit(Event{Kind: Failed, Path: h.path, Entry: f.entry, Reason: s.observeFailure(c, f, report)}, fx)
 }
 
 // piecesPort returns the port for the pieces of a file, or 0 if the server sends the file
@@ -94,15 +97,14 @@ func (c *Client) fetch(w *subscription, name string, port uint16, m *wire.Msg, f
 	e := announced(&m.Headers)
 	e.Path = name
 	c.serial++
-	a := &incomingFile{serial: c.serial, sub: w.sub, path: m.Name, entry: e, link: c.server.link}
+	a := &incomingFile{serial: c.serial, sub: w.sub, path: m.Name, entry: e, link: c.server.link, request: c.resultRequestOf(m)}
 	_, a.delta = m.Headers.Get(headerDelta)
 	switch {
 	case e.Size == Unknown || e.SHA256.IsZero():
 		c.stats.Ignored++
 		fx.note("file ignored: it was announced without size or digest", m.Name)
 	case e.Size > c.cfg.Limits.File:
-		c.tooLarge(w, m.Name, e, fx)
-		c.report(a, false, fx)
+		c.report(a, &Kept{Err: c.tooLarge(w, m.Name, e, fx)}, fx)
 	case a.delta && w.plain:
 		c.askWhole(a, fx)
 	default:
@@ -128,23 +130,26 @@ func (c *Client) fetched(now mono.Time, a *incomingFile, in *Kept, fx *Effects) 
 		c.askWhole(a, fx)
 		return false
 	}
-	c.report(a, in.Err == "", fx)
+	c.report(a, in, fx)
 	return true
 }
 
 // isOpen reports whether a link is still the connection to the server.
 func (c *Client) isOpen(l Link) bool {
-	return !c.stopped && c.server.state == open && c.server.link == l
+	return !c.hasLeft && c.server.state == open && c.server.link == l
 }
 
 // report informs the server that a file is complete, or has failed.
-func (c *Client) report(a *incomingFile, complete bool, fx *Effects) {
+func (c *Client) report(a *incomingFile, result *Kept, fx *Effects) {
 	if !c.isOpen(a.link) {
 		return
 	}
-	h := heldFile{complete: complete, sha256: a.entry.SHA256, bytes: a.from, path: a.path}
+	h := heldFile{complete: result.Err == "", sha256: a.entry.SHA256, bytes: a.from, path: a.path}
 	m := wire.Msg{Kind: wire.ICANHAZ, Path: a.path}
 	m.Options.Add(optionHeld, string(h.append(nil)))
+	if !h.complete && a.request.link == a.link {
+		addCause(&m, result)
+	}
 	fx.Sends = append(fx.Sends, Send{Link: a.link, Msg: m})
 }
 

@@ -8,11 +8,13 @@ import (
 	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/sendgate"
+	"github.com/zyremesh/go-zyre/internal/verdict"
 )
 
 // Server is the state of one server. See the package comment.
 type Server struct {
 	sendGate
+	verdictSlot
 	cfg     ServerConfig
 	tree    tree
 	reading []Entry   // files that are being hashed
@@ -41,7 +43,9 @@ type ServerStats struct {
 
 // NewServer returns a server that publishes nothing yet.
 func NewServer(cfg ServerConfig) *Server {
-	return &Server{cfg: cfg.withDefaults(), tree: tree{byPath: map[string]*file{}, dirs: map[string]*file{}}, next: mono.Never}
+	s := &Server{cfg: cfg.withDefaults(), tree: tree{byPath: map[string]*file{}, dirs: map[string]*file{}}, next: mono.Never}
+	s.tree.options = verdict.Of(&s.verdictSlot)
+	return s
 }
 
 // Next returns the time at which the engine needs a Tick, unless another input arrives first.
@@ -65,11 +69,14 @@ func (s *Server) Stats() ServerStats {
 }
 
 // behind reports whether any data for c is unsent or still in transit.
-func (s *Server) behind(c *client) bool {
+func (s *Server) behind(c *client) bool { return c.queued > 0 || s.hasWork(c) }
+
+// hasWork is like behind, but ignores the queue.
+func (s *Server) hasWork(c *client) bool {
 	if c.greeting || c.confirm.pending() {
 		return true
 	}
-	return c.cur != nil || c.loading || c.queued > 0 || len(c.retries) > 0 || len(c.inPieces) > 0 ||
+	return c.cur != nil || c.loading || len(c.retries) > 0 || len(c.inPieces) > 0 ||
 		slices.ContainsFunc(c.subs, func(sub *sub) bool { return !sub.isWithheld && sub.position < min(s.tree.rev, sub.until) })
 }
 
@@ -184,6 +191,7 @@ func (s *Server) read(now mono.Time, in *Read, fx *Effects) {
 		}
 		c.lastHeard = now
 		s.handleMessage(now, c, &in.Msgs[i], fx)
+		s.observeActivity(c)
 		if c.queued > s.cfg.Limits.QueueBytes+maxReplies {
 			fx.Closes = append(fx.Closes, Close{Link: c.link, Reason: "the client does not read replies"})
 			s.remove(c, "the client does not read replies", fx)

@@ -10,6 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/wire"
 	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/verdict"
 )
 
 // client is the connection of one client.
@@ -31,6 +32,8 @@ type client struct {
 	zstd      bool   // it accepts compressed chunks
 	modes     bool   // it preserves modes
 	groupIDs  bool   // it accepts modes with group IDs
+	reports   bool   // it is asked for the result of each file
+	isBusy    bool   // as last observed
 	sequence  uint64 // number of the next CHEEZBURGER
 	cur       *outgoingFile
 	loading   bool  // waits for a Loaded
@@ -95,6 +98,9 @@ func (s *Server) handleMessage(now mono.Time, c *client, m *wire.Msg, fx *Effect
 		s.answerHeartbeat(c, fx)
 	case m.Kind == wire.HUGZOK && c.confirm.open > 0:
 		c.confirm.answered()
+		if !c.confirm.pending() && !c.reports {
+			s.observe(c, verdict.Fact{Kind: verdict.Acknowledged})
+		}
 	case m.Kind == wire.KTHXBAI:
 		s.forget(c, "goodbye", fx)
 	default:
@@ -115,7 +121,11 @@ func (s *Server) refuse(c *client, kind wire.Kind, reason string, fx *Effects) {
 // forget resets c to a client that has sent nothing. Its connection stays open.
 func (s *Server) forget(c *client, why string, fx *Effects) {
 	wasBehind := s.isOwedFiles(c)
+	if c.confirm.pending() && s.isReplaced(c) {
+		c.confirm = confirmation{} // the new connection shows whether the file has arrived
+	}
 	c.failUnconfirmed(fx)
+	s.observe(c, verdict.Fact{Kind: verdict.Closed})
 	if c.ready {
 		c.emit(Event{Kind: Disconnected, Reason: why, Behind: wasBehind}, fx)
 	}
@@ -127,6 +137,8 @@ func (s *Server) forget(c *client, why string, fx *Effects) {
 	c.sequence = 0
 	c.zstd = false
 	c.modes = false
+	c.reports = false
+	c.isBusy = false
 }
 
 // remove removes a client whose connection has ended.
@@ -166,7 +178,11 @@ func (s *Server) subscribe(now mono.Time, c *client, m *wire.Msg, fx *Effects) {
 	value, _ := m.Options.Get(optionResync)
 	resync := string(value) == "1"
 	if held, ok := m.Options.Get(optionHeld); ok && !resync {
-		s.fetched(c, held, fx)
+		s.fetched(c, held, m, fx)
+		return
+	}
+	if records, ok := m.Options.Get(optionStored); ok {
+		s.readStored(c, records)
 		return
 	}
 	if _, ok := m.Options.Get(optionWhole); ok {
@@ -179,6 +195,8 @@ func (s *Server) subscribe(now mono.Time, c *client, m *wire.Msg, fx *Effects) {
 	news.early = string(pieces) == piecesEarly
 	_, news.delta = m.Options.Get(optionDelta)
 	_, c.zstd = m.Options.Get(optionZstd)
+	_, canReport := m.Options.Get(optionResults)
+	c.reports = canReport && s.isObserved()
 	c.applyModes(m)
 	s.applyCredit(c, m)
 	if name, ok := m.Options.Get(optionName); ok {
@@ -197,6 +215,8 @@ func (s *Server) subscribe(now mono.Time, c *client, m *wire.Msg, fx *Effects) {
 	}
 	s.send(c, wire.Msg{Kind: wire.ICANHAZOK}, fx)
 	c.emit(Event{Kind: Subscribed, Path: path, Files: m.Cache.Len()}, fx)
+	c.isBusy = true
+	s.observe(c, verdict.Fact{Kind: verdict.Subscribed, Path: path, Revision: news.position})
 	s.announceReading(c, news, fx)
 	s.sendMore(now, c, fx)
 }

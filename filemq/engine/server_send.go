@@ -5,16 +5,18 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq/wire"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/verdict"
 )
 
 // outgoingFile is the file that is being sent to a client.
 type outgoingFile struct {
 	entry   Entry
-	from    int64 // offset at which this transfer began
-	at      int64 // number of bytes sent
-	started bool  // its first CHEEZBURGER was sent
-	dropped bool  // the client has reported that it does not store it
-	tries   int   // number of failed tries
+	rev     uint64 // file.rev of entry
+	from    int64  // offset at which this transfer began
+	at      int64  // number of bytes sent
+	started bool   // its first CHEEZBURGER was sent
+	dropped bool   // the client has reported that it does not store it
+	tries   int    // number of failed tries
 }
 
 // retry is a file that could not be read, or that a client could not get in pieces.
@@ -28,6 +30,7 @@ type retry struct {
 // sendMore sends as much as the credit and the queue allow. As in C, not even deletions and end
 // markers are sent without credit. Credit for less than a full chunk is used too.
 func (s *Server) sendMore(now mono.Time, c *client, fx *Effects) {
+	defer s.observeActivity(c)
 	defer s.requestConfirmation(c, fx)
 	for c.ready && c.credit > 0 && !c.loading && s.hasQueueRoom(c) {
 		if c.cur == nil && !s.nextFile(now, c, fx) {
@@ -74,6 +77,8 @@ func (s *Server) loaded(now mono.Time, in *Loaded, fx *Effects) {
 		c.credit -= min(c.credit, uint64(len(in.Data)))
 		cur.at += int64(len(in.Data))
 		s.stats.SentBytes += uint64(len(in.Data))
+		c.isBusy = true
+		s.observe(c, verdict.Fact{Kind: verdict.Busy})
 		c.emit(Event{Kind: Progress, Path: cur.entry.Path, Entry: cur.entry, Offset: cur.at}, fx)
 	}
 	s.sendMore(now, c, fx)
@@ -88,6 +93,7 @@ func (s *Server) sendChunk(c *client, m wire.Msg, fx *Effects) {
 	if !c.cur.started {
 		own := m.Headers
 		m.Headers = c.headersOf(&c.cur.entry)
+		c.requestResult(&m.Headers, c.cur.rev)
 		for name, value := range own.All() {
 			m.Headers.Add(string(name), string(value))
 		}
@@ -104,6 +110,9 @@ func (s *Server) finish(c *client, fx *Effects) {
 	fx.Loads = append(fx.Loads, Load{Link: c.link, Entry: cur.entry})
 	if !cur.dropped {
 		s.stats.Sent++
+		if !c.reports {
+			s.observe(c, verdict.Fact{Kind: verdict.Sent, Path: cur.entry.Path, Revision: cur.rev})
+		}
 		c.confirm.last = cur.entry
 		c.confirm.due = c.minCredit > 0
 		c.emit(Event{Kind: Sent, Path: cur.entry.Path, Entry: cur.entry, Offset: cur.from}, fx)
@@ -125,6 +134,7 @@ func (s *Server) abort(now mono.Time, c *client, why string, fx *Effects) {
 	c.cur = nil
 	f := s.tree.byPath[cur.entry.Path]
 	if f == nil || !f.entry.SameContent(&cur.entry) || cur.tries >= maxRetries || len(c.retries) >= maxRetryFiles {
+		s.observe(c, verdict.Fact{Kind: verdict.Failed, Path: cur.entry.Path, Revision: cur.rev, Reason: "the publisher cannot read it: " + why})
 		return
 	}
 	c.addRetry(retry{at: now.Add(retryBackoff.After(cur.tries)), path: f.entry.Path, rev: f.rev, tries: cur.tries + 1})
@@ -147,7 +157,8 @@ func (s *Server) nextFile(now mono.Time, c *client, fx *Effects) bool {
 		r := c.retries[0]
 		c.retries = c.retries[1:]
 		if f := s.tree.byPath[r.path]; f != nil && f.rev == r.rev {
-			c.cur = &outgoingFile{entry: f.entry, tries: r.tries}
+			c.cur = &outgoingFile{entry: f.entry, rev: f.rev, tries: r.tries}
+			s.observe(c, f.fact(verdict.Offered))
 			return true
 		}
 	}
@@ -246,7 +257,8 @@ func (s *Server) offer(now mono.Time, c *client, sub *sub, f *file, fx *Effects)
 	hasFile := sub.has(now, f)
 	sha1, held := s.takeCached(now, sub, f)
 	if e.Deleted {
-		if f.rev <= sub.cacheUntil && sha1.IsZero() && !held.complete {
+		neverHadIt := f.rev <= sub.cacheUntil && sha1.IsZero() && !held.complete
+		if neverHadIt || s.tree.options.KeepsCopies {
 			return false
 		}
 		s.send(c, wire.Msg{Kind: wire.CHEEZBURGER, Sequence: c.sequence, Op: wire.Delete, Name: e.Path}, fx)
@@ -257,8 +269,11 @@ func (s *Server) offer(now mono.Time, c *client, sub *sub, f *file, fx *Effects)
 	same := !held.sha256.IsZero() && held.sha256 == e.SHA256
 	if hasFile {
 		s.stats.Skipped++
+		s.observe(c, f.fact(verdict.Listed))
 		return s.sendModes(c, e, fx)
 	}
+	c.isBusy = true
+	s.observe(c, f.fact(verdict.Offered))
 	hasOld := f.replaced || !sha1.IsZero() || held.complete
 	// A new version cancels the download of the previous one, so a file that keeps changing would
 	// never arrive in pieces.
@@ -268,10 +283,10 @@ func (s *Server) offer(now mono.Time, c *client, sub *sub, f *file, fx *Effects)
 			c.inPieces[e.Path] = getting
 			return false
 		}
-		s.announcePieces(c, e, fx)
+		s.announcePieces(c, f, fx)
 		return true
 	}
-	c.cur = &outgoingFile{entry: *e}
+	c.cur = &outgoingFile{entry: *e, rev: f.rev}
 	if same && held.bytes <= e.Size {
 		c.cur.from = held.bytes
 		c.cur.at = held.bytes

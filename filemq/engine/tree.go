@@ -3,17 +3,20 @@ package engine
 import (
 	"cmp"
 	"slices"
+
+	"github.com/zyremesh/go-zyre/internal/verdict"
 )
 
 // tree contains a server's published files and deletions, by path and in the order in which they
 // changed.
 type tree struct {
-	byPath map[string]*file
-	dirs   map[string]*file // empty directories, which are never removed
-	log    []change
-	rev    uint64 // revision of the last change
-	live   int    // number of paths in byPath
-	files  int    // number of paths that are not deleted
+	options *verdict.Options // those of the server
+	byPath  map[string]*file
+	dirs    map[string]*file // empty directories, which are never removed
+	log     []change
+	rev     uint64 // revision of the last change
+	live    int    // number of paths in byPath
+	files   int    // number of paths that are not deleted
 }
 
 // file is the current state of a path. The pointer stays the same while the path is
@@ -64,6 +67,7 @@ func (t *tree) set(mount int, e Entry) bool {
 	f.rev = t.rev
 	f.modesRev = 0
 	t.append(change{rev: t.rev, file: f})
+	t.observe(f)
 	return true
 }
 

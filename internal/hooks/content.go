@@ -8,6 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/idlewatch"
+	"github.com/zyremesh/go-zyre/internal/verdict"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -35,8 +36,24 @@ type Content struct {
 	// Resume makes the servers ask ContentOptions.MaySend again about the files that it has withheld
 	// from these peers, or from any if there are none.
 	Resume func(peers ...zre.ID)
+	// Results calls use with the table of results. use must not block, or call anything but the table.
+	Results func(use func(*verdict.Table))
+	// Look shows the table the peers of the node, and returns how far the files have been published.
+	Look func() Outbox
+	// Changing returns the files that keep changing, and that no receiver has in their published version.
+	Changing func() []verdict.Name
+	// Port returns the port of the server for public files, or 0 before the first one.
+	Port func() uint16
+	// Fetch receives all public files of a peer's unlisted server, until ctx is done.
+	Fetch func(ctx context.Context, from zre.ID, port uint16) error
 	// Inbox describes the received files. It is nil without Options.Inbox.
 	Inbox Inbox
+}
+
+// Outbox is the state of the published files.
+type Outbox struct {
+	IsRead   bool // every file has been read, except those that keep changing
+	IsServed bool // the servers have been announced, and they and the table know all that has been read
 }
 
 // ContentOptions contains the hooks of a content.Options. They are copied with the options, so set
@@ -53,6 +70,10 @@ type ContentOptions struct {
 	MaySend func(peer zre.ID, key curve.Key, f File) bool
 	// IsIncomplete is StoreConfig.IsIncomplete for the published files. It may be nil.
 	IsIncomplete func(path string) bool
+	// MissingSource is StoreConfig.MissingSource for the published files. It may be nil.
+	MissingSource func(path string) string
+	// KeepsCopies keeps the deletion of a published file from being sent.
+	KeepsCopies bool
 	// OnSubscription is called when a peer subscribes to files or disconnects. It may be nil.
 	OnSubscription func(Subscription)
 	// HasGate makes the inbox store only the files that pass its Gate. They wait for Inbox.SetGate.
@@ -68,6 +89,8 @@ type ContentOptions struct {
 type FileConfig struct {
 	// IsNotifySafe declares that Notify does not call Close, which saves the cost of detecting that.
 	IsNotifySafe bool
+	// Results enables the reports of results.
+	Results verdict.Options
 }
 
 // Dir is a published directory.

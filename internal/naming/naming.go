@@ -21,6 +21,17 @@ const (
 	BusyBridges = ServiceGroup + "bridges/busy" // a whole name
 )
 
+// InboxGroup is the hidden group of the nodes that fetch the files of every peer that announces some.
+const InboxGroup = ServiceGroup + "files/#inbox"
+
+// "zyre receive" sets ResultsHeader to Stores or Runs. It adds SelectiveHeader if it accepts only some senders.
+const (
+	ResultsHeader   = "X-RESULTS"
+	Stores          = "stores"
+	Runs            = "runs"
+	SelectiveHeader = "X-SELECTIVE"
+)
+
 // TopicGroup is the group of the nodes that subscribe to topics. Released programs hide groups that
 // begin with ServiceGroup, and do not mistake this one for a service, because it is not a valid
 // service name.

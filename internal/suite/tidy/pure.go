@@ -27,6 +27,7 @@ var pure = map[string][]string{
 	"internal/mono":               nil,
 	"internal/leaves":             nil,
 	"internal/sendgate":           nil,
+	"internal/verdict":            nil,
 	"internal/naming":             nil,
 	"internal/order":              nil,
 	"internal/preset":             nil,

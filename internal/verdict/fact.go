@@ -1,0 +1,70 @@
+package verdict
+
+import (
+	"net/netip"
+
+	"github.com/zyremesh/go-zyre/curve"
+)
+
+// Kind is the type of a Fact. The kinds from Offered on are also the states of a file at a receiver, where
+// zero means that nothing has happened yet.
+type Kind uint8
+
+// The kinds of facts.
+const (
+	Published  Kind = iota + 1 // the server has a new version of Path
+	Withdrawn                  // Path was deleted
+	Subscribed                 // the client wants the versions after Revision of the files below Path
+	Busy                       // the connection has something to send, or has just sent a part of it
+	Idle                       // the client has read everything that it may get
+	Closed                     // the connection has ended
+
+	Offered      // the transfer of a file has begun
+	Sent         // it was sent completely, to a client that cannot report
+	Acknowledged // such a client has read all files that were Sent
+	Listed       // the client had the file when it subscribed
+	Stored       // it has received, verified and flushed the file
+	Failed       // it could not get or store the file, and may try again
+	Declined     // it does not want the file
+)
+
+// HasArrived reports whether a file in this state counts as delivered.
+func (k Kind) HasArrived() bool { return k == Acknowledged || k == Listed || k == Stored }
+
+// A Fact is something that a FILEMQ server has done, or has heard from a client.
+type Fact struct {
+	Kind   Kind
+	Conn   Conn
+	Client string // the name that the client claims
+	Key    curve.Key
+	Remote netip.AddrPort
+
+	Path     string
+	Revision uint64   // identifies the version; later ones have higher numbers
+	SHA256   [32]byte // for Published
+	Reason   string   // for Failed
+}
+
+// Conn identifies a connection. Later ones of the same server have higher links.
+type Conn struct {
+	Link        uint64
+	IsForGroups bool // which of a publisher's two servers has it
+}
+
+// Options enable results in a FILEMQ engine, which has no public API for them.
+type Options struct {
+	// Observe, if not nil, receives the facts of a server. It must not block or call the server.
+	Observe func(Fact)
+	// KeepsCopies makes a server send no deletions.
+	KeepsCopies bool
+	// Reports makes a client offer to report its results.
+	Reports bool
+}
+
+// Slot holds the Options of the engine that embeds it.
+type Slot struct{ options Options }
+
+func (s *Slot) verdictOptions() *Options { return &s.options }
+
+// Of returns the Options of an engine.
+func Of(engine interface{ verdictOptions() *Options }) *Options { return engine.verdictOptions() }

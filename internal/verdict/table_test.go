@@ -1,0 +1,178 @@
+package verdict
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+// scene is a table with the files a and b, in the revisions 1 and 2. ann has subscribed on link 1, and bob on link 2.
+type scene struct {
+	*Table
+	t    *testing.T
+	now  time.Time
+	wait Wait
+}
+
+var (
+	ann = Peer{Identity: Identity{ID: zre.ID{1}}, Name: "ann"}
+	bob = Peer{Identity: Identity{ID: zre.ID{2}}, Name: "bob"}
+)
+
+func newScene(t *testing.T) *scene {
+	s := &scene{Table: NewTable(func(path string) Name { return Name{Name: path} }), t: t, now: time.Unix(1, 0)}
+	s.wait = Wait{Began: s.now, Patience: 3 * time.Second, Discovery: 9 * time.Second}
+	s.note(0, "a", 1, Published)
+	s.note(0, "b", 2, Published)
+	s.join(1, ann)
+	s.join(2, bob)
+	return s
+}
+
+func (s *scene) note(link uint64, path string, revision uint64, kinds ...Kind) {
+	for _, kind := range kinds {
+		s.Note(s.now, &Fact{Kind: kind, Conn: Conn{Link: link}, Path: path, Revision: revision, Reason: "disk full"})
+	}
+}
+
+func (s *scene) join(link uint64, p Peer) {
+	s.Note(s.now, &Fact{Kind: Subscribed, Conn: Conn{Link: link}, Client: p.ID.String(), Key: p.Key})
+	s.SetName(p.Identity, p.Name)
+}
+
+// both notes the same facts for both files, after which the connection is idle unless it has closed.
+func (s *scene) both(link uint64, kinds ...Kind) {
+	s.note(link, "a", 1, kinds...)
+	s.note(link, "b", 2, kinds...)
+	s.note(link, "", 0, Idle)
+}
+
+func (s *scene) expect(want string) {
+	s.t.Helper()
+	got := "waiting"
+	if v := s.Judge(s.now, &s.wait); v.IsFinal {
+		got = fmt.Sprintf("sent %d, had %d", s.sent, s.had)
+		for _, short := range v.Shortfalls {
+			got += "; " + short.Name + " " + short.Explain(strings.Clone)
+		}
+		for _, name := range v.Unreached {
+			got += "; nobody has " + name.Name
+		}
+	}
+	check.Equal(s.t, "the verdict", got, want)
+}
+
+// expectAfter checks that the verdict comes after exactly that time.
+func (s *scene) expectAfter(d time.Duration, want string) {
+	s.t.Helper()
+	s.now = s.now.Add(d - 1)
+	s.expect("waiting")
+	s.now = s.now.Add(1)
+	s.expect(want)
+}
+
+func TestOnlyReportsEndTheWait(t *testing.T) {
+	s := newScene(t)
+	s.both(1, Listed)
+	s.both(2, Offered, Acknowledged)
+	s.expect("waiting")
+	s.note(2, "a", 1, Stored)
+	s.note(2, "b", 2, Failed)
+	s.expect("sent 1, had 2; bob could not store b: disk full")
+	s.note(2, "b", 2, Offered, Declined, Idle)
+	s.expect("sent 1, had 2")
+}
+
+func TestAnAcknowledgmentCanBeRevoked(t *testing.T) {
+	s := newScene(t)
+	s.both(1, Offered, Declined)
+	s.both(2, Offered, Sent, Acknowledged)
+	s.expectAfter(answerTime, "sent 2, had 0")
+	s.note(2, "a", 1, Failed)
+	s.expectAfter(s.wait.Patience, "sent 1, had 0; bob could not store a: disk full; nobody has a")
+}
+
+func TestReceiversThatLeaveHalfway(t *testing.T) {
+	s := newScene(t)
+	s.note(1, "a", 1, Listed, Closed)
+	s.note(2, "a", 1, Listed, Closed)
+	s.expectAfter(s.wait.Patience, "sent 0, had 2; ann left without confirming b; bob left without confirming b; nobody has b")
+	s.join(3, Peer{Identity: Identity{ID: zre.ID{3}}, Name: "bob"})
+	s.both(3, Listed)
+	s.expect("sent 0, had 4; ann left without confirming b")
+}
+
+func TestAPeerGetsTimeToReconnect(t *testing.T) {
+	s := newScene(t)
+	s.Look(s.now, View{Peers: []Peer{ann, bob}})
+	s.both(1, Listed)
+	s.note(2, "a", 1, Offered, Closed)
+	s.expectAfter(connectTimeout, "sent 0, had 2; bob left without confirming a and 1 more")
+}
+
+func TestAReplacedConnectionIsNoEvidence(t *testing.T) {
+	s := newScene(t)
+	s.both(1, Listed)
+	s.note(2, "a", 1, Offered)
+	s.join(3, bob)
+	s.join(2, bob) // delayed by the outage
+	s.both(3, Listed)
+	s.expect("sent 1, had 3")
+	s.note(2, "a", 1, Offered, Failed, Closed)
+	s.expect("sent 1, had 3")
+}
+
+func TestResultsCannotBeForged(t *testing.T) {
+	s := newScene(t)
+	s.both(1, Stored) // without an offer
+	s.note(1, "b", 2, Offered)
+	s.note(1, "b", 1, Stored)
+	s.note(1, "b", 3, Stored)
+	s.both(1, Offered, Declined)
+	s.both(2, Offered, Closed)
+	s.join(3, Peer{Identity: Identity{ID: bob.ID, Key: curve.Key{1}}, Name: "bob"})
+	s.both(3, Offered, Stored, Stored)
+	s.expect("sent 2, had 0; bob left without confirming a and 1 more")
+}
+
+func TestNewPeersGetTimeToSubscribe(t *testing.T) {
+	s := newScene(t)
+	s.both(1, Listed)
+	s.both(2, Listed)
+	s.Look(s.now, View{Peers: []Peer{ann}, ConnectTime: s.wait.Discovery})
+	s.expectAfter(s.wait.Discovery+answerTime, "sent 0, had 4")
+	s.Look(s.now, View{Peers: []Peer{{Name: "late and unrelated"}}})
+	s.expect("sent 0, had 4")
+	s.Look(s.now, View{Peers: []Peer{{Identity: Identity{ID: zre.ID{3}}, Name: "cy", IsReceiver: true}}})
+	s.expectAfter(answerTime, "sent 0, had 4")
+	s.Pin(&s.wait)
+	s.expectAfter(connectTimeout-answerTime, "sent 0, had 4; cy did not connect to fetch the files")
+}
+
+func TestAPinnedWaitIgnoresLaterWork(t *testing.T) {
+	s := newScene(t)
+	s.Pin(&s.wait)
+	s.both(1, Offered)
+	s.note(0, "c", 3, Published)
+	s.note(1, "a", 4, Published, Offered)
+	s.both(1, Stored)
+	s.note(2, "a", 4, Offered, Stored)
+	s.expectAfter(idleTimeout, "sent 3, had 0; bob has not confirmed b")
+	s.note(2, "b", 2, Offered, Stored)
+	s.expect("sent 4, had 0")
+}
+
+func TestDepartedReceiversAreLimited(t *testing.T) {
+	s := newScene(t)
+	for i := range maxDeparted + 5 {
+		s.join(3, Peer{Identity: Identity{ID: zre.ID{3, byte(i), byte(i >> 8)}}})
+		s.note(3, "a", 1, Offered, Closed)
+	}
+	check.Equal(t, "rows", len(s.rows), maxDeparted+2)
+	check.Equal(t, "forgotten failures", s.Summarize(s.now, &s.wait).Forgotten, 5)
+}

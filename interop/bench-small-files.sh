@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Compares zyre with rsync -a --fsync. They take turns to send a tree of 1 KiB files, 100 in each
 # directory, to one receiver on loopback. Measures the time from the start of the sending program
-# until it has exited and the receiver has flushed every file. With strace, it then counts the
+# until it has exited and the receiver has flushed every file. zyre publish runs plainly, with
+# --expect and with --to, and rsync both to its daemon and locally. With strace, it then counts the
 # system calls of both zyre programs for the first number of files, except those of Go's scheduler.
 #   interop/bench-small-files.sh [ROUNDS [FILES...]]      3 rounds of 10000 and 100000 files by default
 # The files are in a directory under TMPDIR, by default /var/tmp, which must be on a disk. ZYRE is the
@@ -19,6 +20,7 @@ dir=$(mktemp -d)
 trap 'rm -rf "$dir"' EXIT
 zyre=${ZYRE:-$dir/zyre}
 [[ -n ${ZYRE:-} ]] || (cd "$(dirname "$0")/.." && go build -o "$zyre" ./cmd/zyre)
+export XDG_CONFIG_HOME=$dir/config
 port=$((20000 + $$ % 10000))
 trace=() # the command that runs zyre publish
 
@@ -35,7 +37,7 @@ timed() {
 
 # publish also waits for the receiver, which prints DELIVERED once a file would survive a power cut.
 publish() {
-	"${trace[@]}" "$zyre" publish "$tree" --cluster bench-small-files --wait 20s || return
+	"${trace[@]}" "$zyre" publish "$tree" --cluster bench-small-files --wait 20s "$@" || return
 	for _ in {1..1000}; do
 		(($(grep -c DELIVERED "$in.log") < count)) || return 0
 		sleep 0.01
@@ -44,11 +46,15 @@ publish() {
 	return 1
 }
 
+by_expect() { by_zyre --expect nas; }
+by_to() { by_zyre --to nas; }
+by_local() { timed local rsync -a --fsync "$tree" "$in/"; }
+
 by_zyre() (
-	"$zyre" receive "$in" --cluster bench-small-files >"$in.log" 2>&1 &
+	"$zyre" receive "$in" --name nas --cluster bench-small-files >"$in.log" 2>&1 &
 	trap 'kill $! && wait' EXIT
 	await READY
-	timed zyre publish
+	timed "$program" publish "$@"
 )
 
 # count_calls prints the system calls of publish and receive together, from their start to their exit.
@@ -85,7 +91,7 @@ for count in "${counts[@]}"; do
 		head -c $((1024 * (count - i < 100 ? count - i : 100))) /dev/urandom | split -b 1024 - "$tree/$i/"
 	done
 	for ((i = 1; i <= rounds; i++)); do
-		for program in zyre rsync; do
+		for program in zyre expect to rsync local; do
 			in=$dir/$count/$program$i # kept until the end: ext4 is slow to create files after it has deleted many
 			"by_$program"
 			diff -r "$tree" "$in/tree"
@@ -97,6 +103,9 @@ median() { awk -v p="$1" -v n="$2" '$1 == p && $2 == n { print $3 }' "$dir/times
 for count in "${counts[@]}"; do
 	awk -v n="$count" -v z="$(median zyre "$count")" -v r="$(median rsync "$count")" -v first="$(median zyre "${counts[0]}")" 'BEGIN {
 		printf "files %d zyre_seconds %s rsync_seconds %s zyre_to_rsync %.2f zyre_to_first %.1f\n", n, z, r, z / r, z / first
+	}'
+	awk -v n="$count" -v e="$(median expect "$count")" -v t="$(median to "$count")" -v l="$(median local "$count")" 'BEGIN {
+		printf "files %d expect_seconds %s to_seconds %s local_rsync_seconds %s expect_to_local %.2f to_to_expect %.2f\n", n, e, t, l, e / l, t / e
 	}'
 done
 

@@ -97,6 +97,9 @@ func NewReceive() *cobra.Command {
 			}
 			flags.ExtraHeaders = map[string]string{rollout.Header: part}
 			flags.ExtraGroups = []string{rollout.OrdersGroup, rollout.SnapshotsGroup, rollout.ReinstallGroup, rollout.FailuresGroup}
+			if !ask { // Its user answers one offer at a time.
+				flags.ExtraGroups = append(flags.ExtraGroups, rollout.BulkGroup)
+			}
 			if preserve {
 				flags.ExtraGroups = append(flags.ExtraGroups, rollout.DirsGroup)
 			}

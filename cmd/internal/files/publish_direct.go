@@ -30,15 +30,16 @@ import (
 // forever is the publishOptions.ToTimeout that never expires. Small multiples of it do not overflow.
 const forever = math.MaxInt64 / 4
 
-// direct sends the files of a publishJob to one peer. Each file is offered in a letter, which is
-// acknowledged when the peer has the file.
+// direct sends the files of a publishJob to one peer. A peer that can fetches many files on one connection.
+// Every other file is offered in a letter, which is acknowledged when the peer has it.
 type direct struct {
 	*publishJob
 	node          *zyre.Node
-	content       *content.Content
 	box           *letters.Box
-	out           *transfer.Printer // used only by run
-	lines         chan func()       // print to out
+	out           *transfer.Printer  // used only by run
+	lines         chan func()        // print to out, or use the list of files
+	restart       context.CancelFunc // ends the current attempt; used only by run
+	staleOffers   int                // how often a file could not be offered
 	results       rollout.One
 	log           *slog.Logger
 	last          zyre.ID                   // the peer that got the last offers
@@ -73,7 +74,9 @@ func (p *publishJob) RunTo(ctx context.Context, m *service.Mesh, outbox publishO
 	if err != nil {
 		return err
 	}
-	opt := content.Options{Quiet: -1, Unlisted: true, Logger: log}
+	opt := p.contentOptions()
+	opt.Unlisted = true
+	opt.Logger = log
 	d := &direct{publishJob: p, node: m.Node(), box: box, out: out, log: log}
 	d.lines = make(chan func())
 	d.authenticated.Store(hooks.Guard(d.node).Policy().IsReserved(p.To))
@@ -89,7 +92,6 @@ func (p *publishJob) RunTo(ctx context.Context, m *service.Mesh, outbox publishO
 		if err := p.publish(c, p.Stderr, log); err != nil {
 			return err
 		}
-		d.content = c
 		return p.guard(ctx, mtu, d.node, func(ctx context.Context) error { return d.run(ctx, events) })
 	})
 	return errors.Join(err, lifecycle.CloseInTime(box))
@@ -123,15 +125,12 @@ func (d *direct) run(ctx context.Context, events <-chan content.Event) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	var peer zyre.Peer
-	var blocked error // why the transfer was canceled, if a network path problem caused it
+	var blocked error // why the transfer was canceled, if the network or a source caused it
 	ended := make(chan error, 1)
 	go func() {
 		var err error
 		for again := true; again; {
 			peer, again, err = d.send(ctx)
-		}
-		if err != nil && ctx.Err() != nil {
-			err = cmp.Or(d.refusalOfAll(d.node), fmt.Errorf("stopped before %s received %s; run the command again to resume", d.To, d.title()))
 		}
 		ended <- err
 	}()
@@ -152,6 +151,10 @@ func (d *direct) run(ctx context.Context, events <-chan content.Event) error {
 			if d.refusalOfAll(d.node) != nil {
 				cancel()
 			}
+			if _, err := d.checkFiles(); err != nil {
+				blocked = err
+				cancel()
+			}
 			st := d.content.Stats()
 			tick.Reset(checkIntervalOf(st.Clients == 0))
 			if hole := d.stall.Check(&st); hole != nil {
@@ -166,6 +169,9 @@ func (d *direct) run(ctx context.Context, events <-chan content.Event) error {
 			}
 		case err := <-ended:
 			d.out.Clear()
+			if err != nil && ctx.Err() != nil {
+				err = cmp.Or(d.refusalOfAll(d.node), fmt.Errorf("stopped before %s received %s; run the command again to resume", d.To, d.title()))
+			}
 			if err != nil {
 				return cmp.Or(blocked, err)
 			}
@@ -213,24 +219,8 @@ func (d *direct) send(ctx context.Context) (peer zyre.Peer, again bool, err erro
 		refusal, err := d.results.ConfirmDirs(here, &peer)
 		hasDirs = refusal == "" && err == nil
 	}
-	keys, err := d.postOffers(ctx, &peer, !hasDirs)
-	if err != nil {
-		return peer, false, err
-	}
-	for i, key := range keys {
-		_, refused := d.box.Answer(here, key)
-		isOfAnother := !d.hasItsID(&peer) // the response may come from another key that took over the ID
-		wasInterrupted := refused != nil && here.Err() != nil
-		if isOfAnother || wasInterrupted {
-			return peer, ctx.Err() == nil, ctx.Err()
-		}
-		var failure *service.Failure
-		if errors.As(refused, &failure) {
-			refused = errors.New(console.Escape(failure.Text))
-		}
-		if refused != nil {
-			err = errors.Join(err, fmt.Errorf("%s rejected %s: %w", d.label(&peer), console.Escape(d.files[i].name), refused))
-		}
+	if again, err = d.sendFiles(ctx, here, &peer, !hasDirs); again {
+		return peer, again, err
 	}
 	if err == nil && !hasDirs && rollout.ConfirmsDirs(&peer) {
 		again, err = d.awaitDirs(ctx, here, &peer)
@@ -239,43 +229,4 @@ func (d *direct) send(ctx context.Context) (peer zyre.Peer, again bool, err erro
 		again, err = d.awaitCommand(ctx, here, &peer)
 	}
 	return peer, again, err
-}
-
-// postOffers posts a letter for each file, and returns their keys. withDirs adds the empty directories to
-// the first one.
-func (d *direct) postOffers(ctx context.Context, peer *zyre.Peer, withDirs bool) (keys []string, err error) {
-	for i, f := range d.files {
-		offers := make([][]byte, 1)
-		if i == 0 && withDirs {
-			offers, err = hooks.Of(d.content).OfferWithDirs(ctx, f.name)
-		} else {
-			offers[0], err = d.content.Offer(ctx, f.name)
-		}
-		if err != nil {
-			return nil, fmt.Errorf("%s: %w", f.path, err)
-		}
-		key, err := d.box.Post(ctx, letters.Letter{To: peer.ID, Service: content.OfferService, Lane: letters.Unordered, Body: offers[0]})
-		if err != nil {
-			return nil, err
-		}
-		keys = append(keys, key)
-	}
-	return keys, nil
-}
-
-// cancelLetters cancels offers that are out of date: those made to a peer that has left, or
-// by a command that was killed.
-func (d *direct) cancelLetters(ctx context.Context) error {
-	for l, err := range d.box.Letters(ctx) {
-		if err != nil {
-			return err
-		}
-		if l.State != letters.Waiting && l.State != letters.Sent {
-			continue
-		}
-		if err := d.box.Cancel(ctx, l.Key); err != nil && !errors.Is(err, letters.ErrSettled) {
-			return err
-		}
-	}
-	return nil
 }

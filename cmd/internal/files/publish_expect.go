@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
 // waitingInterval is the shortest time between two WAITING lines.
@@ -69,6 +69,9 @@ func printWaiting(out *transfer.Printer, names []string) {
 
 // printReport prints that a receiver has confirmed the files, or that its command has failed.
 func (p *publishJob) printReport(out *transfer.Printer, r *rollout.Report) {
+	if r.Type == rollout.Confirmed && len(hooks.Of(p.content).Changing()) > 0 {
+		return // It covers only the other files.
+	}
 	text := r.Label + " has " + console.Escape(p.title())
 	switch {
 	case r.Type != rollout.Confirmed:
@@ -88,6 +91,7 @@ func (p *publishJob) printReport(out *transfer.Printer, r *rollout.Report) {
 // verdict prints the results, and returns an error that lists the receivers that did not confirm.
 func (p *publishJob) verdict(out *transfer.Printer) error {
 	all := p.tracker.Verdicts()
+	p.withholdConfirmations(all)
 	_, isStopped := p.tracker.Batch()
 	if len(all) == 0 && !isStopped {
 		return nil
@@ -163,43 +167,14 @@ func (p *publishJob) reportStop(out *transfer.Printer) {
 	p.hasStopped = hasStopped
 }
 
-// checkAll is like checkDone, but also waits for expected devices and for commands.
-func (p *publishJob) checkAll(s *publicationState, st *content.Stats, out *transfer.Printer) error {
-	now := time.Now()
-	transfers := p.checkDone(s, *st, now)
-	if errors.Is(transfers, errRemoved) {
-		return transfers
-	}
-	isWaiting, err := p.follow(out, st, now)
-	p.reportStop(out)
-	if err != nil || isWaiting || p.Stay {
-		s.lastWait = now
-		return err
-	}
-	if p.Batch > 0 {
-		s.since = s.lastWait // no other client gets anything, so none may delay the exit
-	}
-	// The verdict on expected devices replaces the verdict on whichever receivers connected.
-	isQuiet := !s.connecting && now.Sub(s.since) >= lookup.QuietTime+s.connectTime
-	if p.expectsDevices() && isQuiet {
-		transfers = console.ErrStop
-	}
-	if transfers == nil {
-		return nil
-	}
-	return cmp.Or(p.verdict(out), transfers)
-}
-
 func (p *publishJob) expectsDevices() bool { return len(p.Expect) > 0 || p.Role != "" }
 
 // interrupted returns an error unless all receivers had the files when the job was canceled.
-func (p *publishJob) interrupted(s *publicationState, st content.Stats, out *transfer.Printer) error {
+func (p *publishJob) interrupted(st content.Stats, out *transfer.Printer) error {
 	out.Clear()
 	_, err := p.follow(out, &st, time.Now())
 	err = cmp.Or(err, p.verdict(out))
-	isComplete := s.sent(&st) && st.Behind == 0 && s.failed() == nil && p.missing(s, &st) == nil
-	hasSucceeded := isComplete && err == nil
-	if p.Stay || hasSucceeded {
+	if p.Stay || (err == nil && p.isComplete()) {
 		return err
 	}
 	advice := "run the command again to resume"

@@ -94,7 +94,11 @@ func (p *publishJob) add(source, name string) error {
 		}
 		name = filepath.Base(whole)
 	}
-	if info, err := os.Stat(source); source == "" || err != nil || !info.IsDir() {
+	info, err := os.Stat(source)
+	if err == nil {
+		p.sources.add(source, info)
+	}
+	if source == "" || err != nil || !info.IsDir() {
 		size, err := transfer.Publishable(source)
 		p.files = append(p.files, publishedFile{path: source, name: name, size: size})
 		return err
@@ -115,9 +119,12 @@ func (p *publishJob) add(source, name string) error {
 	return err
 }
 
+var errAllSkipped = errors.New("nothing to publish: every file was skipped")
+
 // publish adds the files to c, and reports the omitted ones to w. log may be nil.
 func (p *publishJob) publish(c *content.Content, w io.Writer, log *slog.Logger) error {
 	defer p.left.report(w, log)
+	p.content = c
 	hooks.Of(c).PublishDirs(p.Groups, p.modes.dirs)
 	var kept []publishedFile
 	for _, f := range p.files {
@@ -128,6 +135,9 @@ func (p *publishJob) publish(c *content.Content, w io.Writer, log *slog.Logger) 
 			kept = append(kept, f)
 			p.size += f.size
 		case f.inDir && isFileError:
+			if dir := p.sources.missing(p.absolute(f.path)); dir != "" {
+				return removed(dir)
+			}
 			p.left.addError(f.path, err)
 		case errors.Is(err, engine.ErrName):
 			return console.Usagef("publish as %q: %w", f.name, err)
@@ -137,7 +147,7 @@ func (p *publishJob) publish(c *content.Content, w io.Writer, log *slog.Logger) 
 	}
 	p.files = kept
 	if len(kept) == 0 {
-		return errors.Join(errors.New("nothing to publish: every file was skipped"), p.left.refusal())
+		return errors.Join(errAllSkipped, p.left.refusal())
 	}
 	return nil
 }
@@ -203,24 +213,6 @@ func (p *publishJob) checkRules(node *zyre.Node, s *publicationState) error {
 	default:
 		return nil
 	}
-}
-
-// filesPerCheck is how many files one call of checkPresent examines.
-const filesPerCheck = 20
-
-var errRemoved = errors.New("was removed while it was being published")
-
-// checkPresent returns errRemoved if a file has been removed. Successive calls examine all files in
-// turn.
-func (p *publishJob) checkPresent(s *publicationState) error {
-	for range min(len(p.files), filesPerCheck) {
-		f := p.files[s.checked%len(p.files)]
-		s.checked++
-		if _, err := os.Stat(f.path); errors.Is(err, fs.ErrNotExist) {
-			return fmt.Errorf("%s %w", console.Escape(f.path), errRemoved)
-		}
-	}
-	return nil
 }
 
 // count returns how many files are published: each file counts once for each group.

@@ -6,10 +6,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
-	"maps"
-	"net/netip"
 	"path/filepath"
-	"slices"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
@@ -21,6 +18,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
+	"github.com/zyremesh/go-zyre/internal/verdict"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -60,8 +58,11 @@ type publishJob struct {
 	ignoreFile string           // the first .gitignore in a published directory
 	tracker    *rollout.Tracker // nil in RunTo
 	awaited    awaited
-	dropouts   dropouts
-	hasStopped bool // see reportStop
+	content    *content.Content // set by publish
+	results    verdict.Wait     // for the receivers to store the files
+	sources    sources
+	isChanging map[string]bool // the names that noteChanging has reported
+	hasStopped bool            // see reportStop
 	stall      *pathmtu.Stall
 }
 
@@ -96,7 +97,6 @@ func (p *publishJob) Run(ctx context.Context, m *service.Mesh, mtu *pathmtu.Watc
 	}
 	opt := p.contentOptions()
 	p.tracker.Watch(&opt)
-	p.dropouts.watch(node, &opt)
 	return transfer.WithContent(ctx, node, opt, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
 		publisher, err := p.newPublisher(m, c)
 		if err != nil {
@@ -177,9 +177,8 @@ func (p *publishJob) run(ctx context.Context, node *zyre.Node, c *content.Conten
 	defer out.Batch(events)(&err)
 	tick := time.NewTicker(publishCheckInterval)
 	defer tick.Stop()
-	state := publicationState{began: time.Now(), since: time.Now(), has: map[string]map[netip.AddrPort]bool{}}
-	state.rejoining = map[zyre.ID]bool{}
-	state.wait = p.newWait(node, c, &state)
+	state := publicationState{wait: p.newWait(node, c)}
+	p.results = verdict.Wait{Began: time.Now(), Patience: p.Wait, Discovery: lookup.Overtime(p.Wait), AnyGroup: len(p.Groups) > 1}
 	for i := range p.held {
 		if err := p.noteEvent(&state, &p.held[i], out); err != nil {
 			return err
@@ -198,7 +197,7 @@ func (p *publishJob) run(ctx context.Context, node *zyre.Node, c *content.Conten
 				err = p.advance(out)
 				break
 			}
-			p.checkWait(&state) // first, so that the statistics include a receiver that has ended the wait
+			state.connecting = !state.wait.IsOver() // first, so that the statistics include a receiver that has ended the wait
 			st := c.Stats()
 			isUnchanged := st == state.last && st.Behind == 0
 			if err = p.scan(node, c, &state, &st, events, out); errors.Is(err, console.ErrStop) {
@@ -218,7 +217,7 @@ func (p *publishJob) run(ctx context.Context, node *zyre.Node, c *content.Conten
 			}
 		case <-ctx.Done():
 			st := c.Stats()
-			if err := p.interrupted(&state, st, out); err != nil || p.Stay {
+			if err := p.interrupted(st, out); err != nil || p.Stay {
 				return err
 			}
 			if state.connecting {
@@ -237,9 +236,10 @@ func (p *publishJob) run(ctx context.Context, node *zyre.Node, c *content.Conten
 func (p *publishJob) noteEvent(s *publicationState, ev *content.Event, out *transfer.Printer) error {
 	if ev.Kind == content.Sent || ev.Kind == content.Failed {
 		p.tracker.Note(ev)
-		if !p.Stay {
-			s.note(ev)
-		}
+	}
+	if ev.Kind == content.Sent {
+		s.hasSeveral = s.hasSeveral || (!s.receiver.IsZero() && ev.Peer != s.receiver)
+		s.receiver = ev.Peer
 	}
 	return out.PrintEvent(ev)
 }
@@ -249,7 +249,8 @@ func (p *publishJob) scan(node *zyre.Node, c *content.Content, s *publicationSta
 	if err := p.checkRules(node, s); err != nil {
 		return err
 	}
-	p.notePeers(s, node)
+	s.peers = node.Stats().Peers
+	s.last = *st
 	if err := p.progress(out, st); err != nil {
 		return err
 	}
@@ -267,121 +268,16 @@ func (p *publishJob) scan(node *zyre.Node, c *content.Content, s *publicationSta
 	return p.checkAll(s, st, out)
 }
 
-// publicationState is the state that checkDone keeps between calls.
+// publicationState is the state that run keeps between scans.
 type publicationState struct {
-	began       time.Time     // when the files were published
-	since       time.Time     // the last change, or the start while there are no receivers
-	last        content.Stats // the statistics at that time
-	lastWait    time.Time     // when results were last outstanding
-	connectTime time.Duration // how long the most distant peer may take to subscribe
-	wait        *lookup.Wait
-	connecting  bool             // wait is not over
-	rejoining   map[zyre.ID]bool // the receivers for which wait has been restarted
-	warned      bool             // see warnWhileStaying
-	settled     bool             // the node has compared its roster with those of its peers
-	peers       int              // the current number of peers
-	mostPeers   int              // the largest number of peers so far
-	mostMeant   int              // the same for the peers that the files are meant for
-	checked     int              // how many files checkPresent has examined
-	mostClients int              // the largest number of receivers so far
-	caughtUp    bool             // some receiver has been offered all files
-	sentEvents  uint64           // how many files note has seen sent
-	receiver    zyre.ID          // the peer that was last sent a file
-	hasSeveral  bool             // files were sent to more than one peer
-	// has records, for each file and receiver, whether the transfer succeeded.
-	has map[string]map[netip.AddrPort]bool
-}
-
-// notePeers gives new peers, and those with high latency, time to subscribe.
-func (p *publishJob) notePeers(s *publicationState, node *zyre.Node) {
-	peers := node.Peers()
-	s.peers = len(peers)
-	s.connectTime = lookup.ConnectTimeOf(peers)
-	meant := 0
-	for i := range peers {
-		if p.isAudience(peers[i].Groups) && p.tracker.IsFor(&peers[i]) {
-			meant++
-		}
-	}
-	mayBeReceiver := len(peers) > s.mostPeers && p.isDiscovering(s, time.Now())
-	if mayBeReceiver || meant > s.mostMeant {
-		s.since = time.Now()
-	}
-	s.mostPeers = max(s.mostPeers, len(peers))
-	s.mostMeant = max(s.mostMeant, meant)
-}
-
-// isDiscovering reports whether any new peer or client still restarts the wait. Later, only receivers
-// and transfers do, so that unrelated nodes cannot keep the command running.
-func (p *publishJob) isDiscovering(s *publicationState, now time.Time) bool {
-	return now.Sub(s.began) < lookup.Overtime(p.Wait)
-}
-
-// note records the end of a transfer. A small file can fail after it was sent.
-func (s *publicationState) note(ev *content.Event) {
-	if s.has[ev.File.Path] == nil {
-		s.has[ev.File.Path] = map[netip.AddrPort]bool{}
-	}
-	s.has[ev.File.Path][ev.Remote] = ev.Kind == content.Sent
-	if ev.Kind == content.Sent && !ev.File.Deleted {
-		s.sentEvents++
-		s.hasSeveral = s.hasSeveral || (s.sentEvents > 1 && ev.Peer != s.receiver)
-		s.receiver = ev.Peer
-	}
-}
-
-// failed returns the files whose transfers have all failed.
-func (s *publicationState) failed() (names []string) {
-	for name, has := range s.has {
-		if !slices.Contains(slices.Collect(maps.Values(has)), true) {
-			names = append(names, console.Escape(name))
-		}
-	}
-	slices.Sort(names)
-	return names
-}
-
-// sent reports whether any receiver has a file.
-func (s *publicationState) sent(st *content.Stats) bool { return st.Sent+st.Had > 0 }
-
-// checkDone returns console.ErrStop if all receivers have the files, another error if nobody will
-// get them, and nil to keep waiting.
-func (p *publishJob) checkDone(s *publicationState, st content.Stats, now time.Time) error {
-	// Many files are examined only if the store lacks one, because it watches them anyway.
-	if mayLackFile := len(p.files) <= filesPerCheck || st.Files < p.count(); mayLackFile && !p.Stay {
-		if err := p.checkPresent(s); err != nil {
-			return err
-		}
-	}
-	s.mostClients = max(s.mostClients, st.Clients)
-	if st.Files >= p.count() && st.Clients > st.Behind {
-		s.caughtUp = true
-	}
-	if !p.isDiscovering(s, now) {
-		s.last.Clients = st.Clients
-	}
-	if st != s.last || st.Behind > 0 || st.Files < p.count() { // files are still being read or sent
-		s.last = st
-		s.since = now
-		return nil
-	}
-	if p.Stay || s.connecting {
-		return nil
-	}
-	quiet := now.Sub(s.since) - s.connectTime
-	missing := p.missing(s, &st)
-	switch failed := s.failed(); {
-	case missing != nil && quiet >= p.Wait:
-		return missing
-	case failed != nil && quiet >= p.Wait:
-		return fmt.Errorf("no peer could receive %s: see the output of zyre receive for the reason", transfer.ShortList(failed))
-	case missing != nil, failed != nil: // the receiver may ask again
-	case s.sent(&st) && quiet >= lookup.QuietTime:
-		return console.ErrStop
-	case !s.sent(&st) && quiet >= p.Wait:
-		return fmt.Errorf("waited %v: %w %s; check that zyre receive is running", p.Wait, errNobody, p.audience())
-	}
-	return nil
+	wait       *lookup.Wait  // for the receivers to connect
+	connecting bool          // wait is not over
+	last       content.Stats // at the last scan
+	peers      int           // likewise
+	warned     bool          // see warnWhileStaying
+	settled    bool          // the node has compared its roster with those of its peers
+	receiver   zyre.ID       // the peer that was last sent a file
+	hasSeveral bool          // files were sent to more than one peer
 }
 
 func (p *publishJob) audience() string {
@@ -438,6 +334,7 @@ func (p *publishJob) ended(out *transfer.Printer, events <-chan content.Event, s
 		}
 	}
 	out.Clear()
+	p.table(func(t *verdict.Table) { st.Sent, st.Had = t.Totals() })
 	out.Object(p.json("DONE", st))
 	shared := ""
 	if st.SharedBytes > uint64(p.size/notableShare) {

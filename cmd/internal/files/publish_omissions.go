@@ -25,6 +25,7 @@ const (
 	brokenLink
 	specialFile
 	emptyDir
+	vanished
 	secretInDir
 	badName
 	secretArgument
@@ -40,6 +41,7 @@ var reasonTexts = [reasonCount]string{
 	brokenLink:     "broken link",
 	specialFile:    "device, pipe or socket",
 	emptyDir:       "empty directory: only receive --preserve creates it",
+	vanished:       "removed while it was being published",
 	secretInDir:    secrets.Kinds + " are secret",
 	secretArgument: secrets.Kinds + " are secret, even as arguments",
 	badName:        "unsupported file name",
@@ -71,6 +73,10 @@ func (l *omissions) addError(path string, err error) {
 	}
 	if errors.Is(err, access.ErrDenied) {
 		l.add(denied, path, err)
+		return
+	}
+	if errors.Is(err, fs.ErrNotExist) {
+		l.add(vanished, path, nil)
 		return
 	}
 	if cause := (*fs.PathError)(nil); errors.As(err, &cause) {

@@ -43,9 +43,7 @@ func (p *publishJob) unreached(node *zyre.Node) (sentences []string) {
 // reportUnreached warns about the receivers that the files cannot reach, and returns the result
 // of the command. If nobody has subscribed, these receivers are the error.
 func (p *publishJob) reportUnreached(node *zyre.Node, result error) error {
-	if gone := p.dropouts.gone(node); len(gone) > 0 && !p.expectsDevices() { // Otherwise the verdict lists them.
-		lookup.Warn(p.Stderr, lookup.ListNodes(gone)+" disconnected before receiving all files; publish them again to resume")
-	}
+	p.warnOfShortfalls()
 	sentences := p.unreached(node)
 	if last := len(sentences) - 1; last >= 0 && errors.Is(result, errNobody) {
 		result = fmt.Errorf("waited %v: %s", p.Wait, sentences[last])
@@ -64,8 +62,8 @@ func (p *publishJob) reportUnreached(node *zyre.Node, result error) error {
 // warnWhileStaying prints the warnings of reportUnreached once during a run with --stay, because
 // such a run does not finish by itself.
 func (p *publishJob) warnWhileStaying(node *zyre.Node, s *publicationState, out *transfer.Printer) {
-	hasSettled := !s.connecting && time.Since(s.since) >= p.Wait+s.connectTime
-	if !p.Stay || s.warned || !hasSettled {
+	isDue := p.Stay && !s.warned && !s.connecting
+	if !isDue || time.Since(p.results.Began) < p.Wait || !p.judge().IsFinal {
 		return
 	}
 	s.warned = true

@@ -17,10 +17,13 @@ import (
 // contentOptions decides when a file is complete enough to be published. The user of a one-shot
 // publication has said that it is. A standing offer also sees files while they are overwritten.
 func (p *publishJob) contentOptions() content.Options {
+	opt := content.Options{Quiet: -1, Logger: p.Logger}
 	if !p.Stay {
-		return content.Options{Quiet: -1, Logger: p.Logger}
+		hooks.Of(&opt).KeepsCopies = true
+		return opt
 	}
-	opt := content.Options{Quiet: dirstore.DefaultQuiet, Logger: p.Logger}
+	opt.Quiet = dirstore.DefaultQuiet
+	hooks.Of(&opt).MissingSource = p.sources.missing
 	if p.expectsDevices() {
 		w := &writers{notes: p.Stderr, reported: map[string]string{}}
 		hooks.Of(&opt).IsIncomplete = w.isWriting

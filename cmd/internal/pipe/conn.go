@@ -26,7 +26,7 @@ func Headers() map[string]string { return map[string]string{rollout.Header: roll
 
 // Groups returns the hidden groups that this node must join at startup.
 func Groups() []string {
-	return []string{rollout.OrdersGroup, rollout.SnapshotsGroup, rollout.ReinstallGroup, rollout.FailuresGroup}
+	return []string{rollout.OrdersGroup, rollout.SnapshotsGroup, rollout.ReinstallGroup, rollout.FailuresGroup, rollout.BulkGroup}
 }
 
 // A Conn is the connection to one client program. It outlives the node: the caller runs Serve,

@@ -25,6 +25,9 @@ func (r *Receiver) serveQuery(ctx context.Context, call *service.Request) ([]byt
 	if req.Dirs != nil {
 		return r.serveDirs(ctx, call, req.Dirs)
 	}
+	if req.Fetch != 0 {
+		return nil, r.serveFetch(ctx, call, req.Fetch)
+	}
 	if req.Inventory && req.Snapshot {
 		return r.serveSnapshot(ctx, call, req.Known)
 	}
@@ -86,6 +89,7 @@ func (r *Receiver) openQuery(call *service.Request, req request, updated chan st
 		q, err = r.engine.Open(req.Run, sender, asked)
 		if err == nil {
 			q.OrderOnly = req.OrderOnly
+			q.IsPreview = req.OrderOnly && req.Expected
 			q.Reinstall = req.Reinstall
 			r.updated[q] = updated
 		}

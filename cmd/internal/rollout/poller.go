@@ -42,6 +42,7 @@ func (p *poller) run(ctx context.Context) {
 	if p.poll.ByOffers {
 		ask = p.offer
 	}
+	p.takeReports(ctx)
 	for delay := pollBackoff.First; ; delay = pollBackoff.Next(delay) {
 		var unsettled []engine.File
 		p.apply(ctx, func(e *engine.Tally) { unsettled = e.Unsettled(p.poll) })
@@ -62,6 +63,29 @@ func (p *poller) run(ctx context.Context) {
 	}
 }
 
+// takeReports obtains the results of many files from the table, which is much cheaper than queries. That
+// is not possible if the answers decide what is sent, or include the result of a command.
+func (p *poller) takeReports(ctx context.Context) {
+	t := p.tracker
+	peer, _ := t.node.Peer(p.poll.Peer.ID) // If it has left, it is in no group.
+	sendsAtOnce := !t.plan.Stay && t.plan.Batch == 0 && !t.plan.Reinstall
+	onlyStores := TakesBulk(&peer) && PartOf(&peer) == Stores
+	var files []engine.File
+	if sendsAtOnce && onlyStores && p.poll.IsExpected {
+		p.apply(ctx, func(e *engine.Tally) { files = e.Unsettled(p.poll) })
+	}
+	if len(files) <= engine.MaxFiles {
+		return
+	}
+	p.apply(ctx, func(e *engine.Tally) { e.QuerySent(p.poll) })
+	t.preview(ctx, p.poll.Peer, files)
+	p.apply(ctx, func(e *engine.Tally) { e.QueryEnded(time.Now(), p.poll, nil) })
+	stored, _ := t.awaitReports(ctx, p.poll.Peer, files[1:]) // The first one is left for checkDirs.
+	for _, file := range stored {
+		p.record(ctx, file, engine.Result{State: engine.OK})
+	}
+}
+
 // apply passes an input to the engine, unless ctx is done. The verdict of an interrupted publisher
 // must describe the receivers as they were, not the cancellation of its own queries.
 func (p *poller) apply(ctx context.Context, input func(*engine.Tally)) {
@@ -73,6 +97,9 @@ func (p *poller) apply(ctx context.Context, input func(*engine.Tally)) {
 }
 
 func (p *poller) record(ctx context.Context, file engine.File, result engine.Result) {
+	if result.State.IsStored() && !p.poll.OrderOnly {
+		p.tracker.confirm(p.poll.Peer, file)
+	}
 	p.apply(ctx, func(e *engine.Tally) { e.Answered(time.Now(), p.poll, file, result) })
 }
 

@@ -14,19 +14,20 @@ import (
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // Header is the name of the header that announces a node's role in roll-outs.
-const Header = "X-RESULTS"
+const Header = naming.ResultsHeader
 
 // The values of Header.
 const (
-	Stores       = "stores"   // a receiver without a command
-	Runs         = "runs"     // a receiver with a command
-	AsksAll      = "all"      // a publisher that may query every receiver
-	AsksCommands = "commands" // a publisher that queries only receivers with a command
+	Stores       = naming.Stores // a receiver without a command
+	Runs         = naming.Runs   // a receiver with a command
+	AsksAll      = "all"         // a publisher that may query every receiver
+	AsksCommands = "commands"    // a publisher that queries only receivers with a command
 )
 
 // The codes of failed calls.
@@ -65,11 +66,16 @@ type request struct {
 
 	// Dirs is an offer of empty directories, and replaces all other fields. Only receivers in DirsGroup get it.
 	Dirs json.RawMessage `json:"dirs,omitempty"`
+
+	// Fetch is the port of the caller's unlisted server, and replaces all other fields. Only receivers in
+	// BulkGroup get it.
+	Fetch uint16 `json:"fetch,omitempty"`
 }
 
 func parseRequest(body []byte) (req request, err error) {
 	var lists struct{ Files, Offers shortList }
-	if err := unmarshalChecked(body, &lists, &req); err != nil || req.Inventory || req.Dirs != nil {
+	err = unmarshalChecked(body, &lists, &req)
+	if isQuery := !req.Inventory && req.Dirs == nil && req.Fetch == 0; err != nil || !isQuery {
 		return req, err
 	}
 	if req.Run == "" || len(req.Run) > maxRunID {

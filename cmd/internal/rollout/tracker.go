@@ -7,7 +7,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/content"
@@ -73,7 +72,7 @@ func NewTracker(ctx context.Context, m *service.Mesh, plan Plan) (*Tracker, erro
 	}
 	t.engine = engine.NewTally(engine.TallyConfig{
 		Wait: plan.Wait, Stay: plan.Stay, Batch: plan.Batch, MaxFailures: plan.MaxFailures,
-		Reinstall: plan.Reinstall, QuietTime: lookup.QuietTime, MemberName: t.memberName,
+		Reinstall: plan.Reinstall, QuietTime: lookup.QuietTime, MemberName: t.memberName, Transfer: t.transfer,
 	})
 	err := t.resolveDevices()
 	isUnknownRole := plan.Role != "" && !t.policy.IsRole(plan.Role)
@@ -144,8 +143,9 @@ func (t *Tracker) Watch(opt *content.Options) {
 		var peer *engine.Peer
 		if p, isConnected := t.node.Peer(s.Peer); isConnected {
 			peer = new(t.describe(&p))
+			peer.IsSubscribed = true
 		}
-		t.apply(func() { t.engine.Subscribed(time.Now(), engine.Identity{ID: s.Peer, Key: s.Key}, s.Group, peer) })
+		t.apply(func() { t.engine.Subscribed(time.Now(), engine.Identity{ID: s.Peer, Key: s.Key}, peer) })
 	}
 }
 
@@ -201,7 +201,7 @@ func (t *Tracker) Note(ev *content.Event) {
 	}
 	t.apply(func() {
 		if ev.Kind == content.Failed {
-			t.engine.TransferFailed(time.Now(), peer, fileOf(ev), console.WithoutPackages(ev.Reason))
+			t.engine.TransferFailed(peer, fileOf(ev))
 		} else {
 			t.engine.Sent(time.Now(), peer, fileOf(ev))
 		}
@@ -220,7 +220,6 @@ func (t *Tracker) Look(now time.Time, st *content.Stats) (news []Report) {
 	view := engine.View{
 		Peers:       t.describeAll(peers),
 		ConnectTime: t.connectTime,
-		Served:      st.Files,
 		Behind:      st.Behind,
 		Progressed:  *st != t.stats,
 	}
@@ -291,15 +290,12 @@ func (t *Tracker) Batch() (isUpdating, isStopped bool) {
 	return t.engine.IsUpdating(), t.engine.IsStopped()
 }
 
-// IsAbsent reports whether a peer has neither subscribed to files nor declined them. wasConnected is true
-// if it has lost a connection for files.
-func (t *Tracker) IsAbsent(p *zyre.Peer) (isAbsent, wasConnected bool) {
+// IsAbsent reports whether a peer has neither subscribed to files at any time, nor declined them.
+func (t *Tracker) IsAbsent(p *zyre.Peer) bool {
 	peer := identify(t.node, p)
-	t.apply(func() {
-		isAbsent = !t.engine.IsSubscribed(peer) && !t.engine.HasDeclined(peer)
-		wasConnected = t.engine.HasConnected(peer)
-	})
-	return isAbsent, wasConnected
+	var hasDeclined bool
+	t.apply(func() { hasDeclined = t.engine.HasDeclined(peer) })
+	return !hasDeclined && !t.statusOf(peer).HasSubscribed
 }
 
 // LacksDevice reports whether the roll-out still needs an expected device that has never connected.
@@ -325,6 +321,7 @@ func (t *Tracker) describeAll(peers []zyre.Peer) []engine.Peer {
 	all := make([]engine.Peer, 0, len(peers))
 	for i := range peers {
 		if p := t.describe(&peers[i]); hasRole(t.node, p.Key, t.plan.Role) {
+			p.IsSubscribed = t.statusOf(p.Identity).IsSubscribed
 			all = append(all, p)
 		}
 	}

@@ -288,6 +288,5 @@ func TestAwaitDoesNotWaitForAnAbsentFile(t *testing.T) {
 }
 
 func hasConnected(t *Tracker, p *zyre.Peer) bool {
-	_, wasConnected := t.IsAbsent(p)
-	return wasConnected
+	return t.statusOf(identify(t.node, p)).HasSubscribed
 }

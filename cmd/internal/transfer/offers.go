@@ -16,6 +16,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/service"
 )
 
@@ -39,7 +40,7 @@ func Publishable(file string) (size int64, err error) {
 
 // SelectiveHeader marks a receiver with --from. It connects only to the publishers that it lists,
 // so other publishers must not report its absence as a network problem.
-const SelectiveHeader = "X-SELECTIVE"
+const SelectiveHeader = naming.SelectiveHeader
 
 // AnswerTimeout is how long a receiver that exits may take to acknowledge files to their senders.
 const AnswerTimeout = time.Second

@@ -15,6 +15,8 @@ type Query struct {
 	OrderOnly bool
 	// Reinstall asks to run the command again where it has succeeded. The driver may set it likewise.
 	Reinstall bool
+	// IsPreview means that the sender may ask for the results later. The driver may set it likewise.
+	IsPreview bool
 
 	owner  string // identifies one run of the publisher, across all its queries
 	sender Sender
@@ -94,7 +96,7 @@ func (q *Query) TakeUpdates() (updates []Update, isComplete bool) {
 func (e *Queue) Close(q *Query, connected []zre.ID) {
 	e.queries = slices.DeleteFunc(e.queries, func(other *Query) bool { return other == q })
 	e.abandonArrivals(q)
-	e.isServed[q.sender.ID] = len(q.asked) < MaxFiles // another query may follow a full one
+	e.isServed[q.sender.ID] = len(q.asked) < MaxFiles && !q.IsPreview // another query may follow a full one
 	wasServed := e.isServed
 	e.isServed = map[zre.ID]bool{}
 	for _, id := range connected {

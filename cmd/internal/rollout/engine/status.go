@@ -34,6 +34,9 @@ const Stored State = "stored"
 // IsFinal reports whether a publisher stops asking about the file.
 func (s State) IsFinal() bool { return s == OK || s == Failed || s == Conflict }
 
+// IsStored reports whether the file has arrived, whatever has become of its command.
+func (s State) IsStored() bool { return s == OK || s == Waiting || s == Failed }
+
 // IsPending reports whether the receiver expects the state to change, and so keeps a query open.
 func (s State) IsPending() bool { return s == Absent || s == Waiting }
 

@@ -21,6 +21,8 @@ type TallyConfig struct {
 	QuietTime time.Duration
 	// MemberName returns the authenticated name of a key, or "". It must not block.
 	MemberName func(curve.Key) string
+	// Transfer returns what the table of results knows of a file at a peer. It must not block.
+	Transfer func(Identity, File) Result
 }
 
 // Identity identifies a peer. The ID alone does not, because another key may claim it later.
@@ -52,6 +54,7 @@ type Peer struct {
 	Kind         Kind
 	Groups       []string
 	TakesOffers  bool // it provides the service that accepts offers of single files
+	IsSubscribed bool // it has an open connection for files
 	IsReady      bool // it is responsive
 	KeepsOrder   bool // it compares publication numbers, and reports conflicts
 	CanReinstall bool // it understands Query.Reinstall
@@ -62,7 +65,6 @@ type View struct {
 	Peers []Peer
 	// ConnectTime is the allowance for network latency, which is added to the timeouts.
 	ConnectTime time.Duration
-	Served      int  // number of files that the servers offer
 	Behind      int  // number of clients that are still downloading
 	Progressed  bool // the statistics of the transfers have changed since the last View
 }
@@ -188,7 +190,7 @@ func (e *Tally) discover(now time.Time, p *Peer) *receiver {
 			return r
 		}
 	}
-	receivesFiles := p.Kind == Stores || p.TakesOffers || e.client(p.Identity).isSubscribed()
+	receivesFiles := p.Kind == Stores || p.TakesOffers || p.IsSubscribed
 	isExpectedReceiver := receivesFiles && e.isExpected(p)
 	mayConflict := p.Kind == Stores && p.KeepsOrder
 	if p.Kind != Runs && !isExpectedReceiver && !mayConflict {

@@ -28,6 +28,11 @@ func TestTallyScripts(t *testing.T) {
 
 var epoch = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)
 
+type tableCell struct {
+	peer Identity
+	file File
+}
+
 // tallyScript plays the driver of an engine, and its mesh.
 type tallyScript struct {
 	engine *Tally
@@ -35,6 +40,7 @@ type tallyScript struct {
 	view   View
 	polls  []*Poll // poll1 is the first
 	disk   Progress
+	table  map[tableCell]Result
 	out    strings.Builder
 }
 
@@ -77,8 +83,9 @@ func memberName(key curve.Key) string { return strings.TrimRight(string(key[:]),
 func (s *tallyScript) do(l *enginetest.Line) {
 	switch verb := l.Word(); verb {
 	case "publisher":
-		*s = tallyScript{now: epoch, disk: s.disk}
+		*s = tallyScript{now: epoch, disk: s.disk, table: map[tableCell]Result{}}
 		cfg := TallyConfig{Wait: l.After("wait").Duration(), Stay: l.Accept("stay"), QuietTime: time.Second, MemberName: memberName}
+		cfg.Transfer = func(id Identity, f File) Result { return cmp.Or(s.table[tableCell{id, f}], Result{State: Absent}) }
 		cfg.Reinstall = l.Accept("reinstall")
 		if l.Accept("batch") {
 			cfg.Batch = l.Number()
@@ -99,7 +106,6 @@ func (s *tallyScript) do(l *enginetest.Line) {
 		s.engine.SetDevices(devices)
 	case "files":
 		s.engine.SetFiles(readFiles(l))
-		s.view.Served = len(s.engine.files)
 	case "at":
 		s.now = epoch.Add(l.Duration())
 		if l.More() {
@@ -111,8 +117,9 @@ func (s *tallyScript) do(l *enginetest.Line) {
 		s.removePeer(readIdentity(l))
 	case "latency":
 		s.view.ConnectTime = l.Duration()
-	case "served":
-		s.view.Served = l.Number()
+	case "table":
+		cell := tableCell{readIdentity(l), parseGroupFile(l.Word())}
+		s.table[cell] = Result{State: State(l.Word()), Reason: l.Text()}
 	case "behind":
 		s.view.Behind = l.Number()
 	case "look":
@@ -133,16 +140,20 @@ func (s *tallyScript) input(verb string, l *enginetest.Line) {
 		id := readIdentity(l)
 		var peer *Peer
 		if i := slices.IndexFunc(s.view.Peers, func(p Peer) bool { return p.ID == id.ID }); i >= 0 {
+			s.view.Peers[i].IsSubscribed = s.view.Peers[i].Key == id.Key
 			peer = new(s.view.Peers[i])
 		}
-		s.engine.Subscribed(s.now, id, l.Word(), peer)
+		s.engine.Subscribed(s.now, id, peer)
 	case "unsubscribed":
 		id := readIdentity(l)
+		if i := slices.IndexFunc(s.view.Peers, func(p Peer) bool { return p.Identity == id }); i >= 0 {
+			s.view.Peers[i].IsSubscribed = false
+		}
 		s.engine.Unsubscribed(id.ID, id.Key)
 	case "sent":
 		s.engine.Sent(s.now, readIdentity(l), parseGroupFile(l.Word()))
 	case "transfer-failed":
-		s.engine.TransferFailed(s.now, readIdentity(l), parseGroupFile(l.Word()), l.Text())
+		s.engine.TransferFailed(readIdentity(l), parseGroupFile(l.Word()))
 	case "resume":
 		isNew := l.Accept("new")
 		s.engine.Resume(s.now, readFiles(l), s.disk, isNew)
@@ -197,7 +208,7 @@ func (s *tallyScript) show(verb string, l *enginetest.Line) {
 	case "current":
 		words = []string{fmt.Sprint(s.engine.IsCurrent())}
 	case "connected":
-		words = []string{fmt.Sprint(s.engine.HasConnected(readIdentity(l)))}
+		words = []string{fmt.Sprint(s.engine.client(readIdentity(l)) != nil)}
 	default:
 		l.Fail("unknown command %q", verb)
 	}

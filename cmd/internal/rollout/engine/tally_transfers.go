@@ -12,23 +12,17 @@ import (
 // client can subscribe to files before its node has entered the mesh.
 const clientRetention = 10 * time.Second
 
-// client is what the publisher's file servers have seen of a peer. For a Legacy receiver, this may
-// be the only evidence there is.
+// client is what the publisher's file servers have seen of a peer.
 type client struct {
 	lastSeen  time.Time
-	peer      *Peer               // as it was when it subscribed; nil if it had not entered yet
-	groups    map[string]bool     // the subscriptions of its open connection
-	failures  map[fileName]string // why the last transfer of a file failed
-	uncounted *File               // the first file that it was sent before it was tracked
+	peer      *Peer // as it was when it subscribed; nil if it had not entered yet
+	uncounted *File // the first file that it was sent before it was tracked
 }
 
 // fileName identifies a file in any version.
 type fileName struct{ group, name string }
 
 func nameOf(f File) fileName { return fileName{f.Group, f.Name} }
-
-// isSubscribed reports whether the client is subscribed to any files. c may be nil.
-func (c *client) isSubscribed() bool { return c != nil && len(c.groups) > 0 }
 
 // client returns the record of a client, or nil.
 func (e *Tally) client(id Identity) *client { return e.clients[id.ID][id.Key] }
@@ -40,7 +34,7 @@ func (e *Tally) touch(now time.Time, id Identity) *client {
 	}
 	c := e.client(id)
 	if c == nil {
-		c = &client{groups: map[string]bool{}, failures: map[fileName]string{}}
+		c = &client{}
 		e.clients[id.ID][id.Key] = c
 	}
 	c.lastSeen = now
@@ -60,12 +54,6 @@ func (e *Tally) pruneClients(now time.Time, connected map[Identity]*Peer) {
 	}
 }
 
-// HasConnected reports whether a peer has subscribed to files, or has been sent one.
-func (e *Tally) HasConnected(id Identity) bool { return e.client(id) != nil }
-
-// IsSubscribed reports whether a peer has an open connection on which it has subscribed to files.
-func (e *Tally) IsSubscribed(id Identity) bool { return e.client(id).isSubscribed() }
-
 // HasDeclined reports whether a connected peer has answered that it wants none of its files.
 func (e *Tally) HasDeclined(id Identity) bool {
 	r := e.online[id]
@@ -83,11 +71,9 @@ func (e *Tally) LacksDevice() bool {
 	return false
 }
 
-// Subscribed records that a client has subscribed to the files of a group, or to those for all
-// peers if group is empty. p is the connected peer with the client's ID, or nil.
-func (e *Tally) Subscribed(now time.Time, id Identity, group string, p *Peer) {
+// Subscribed records that a client has subscribed to files. p is the connected peer with the client's ID, or nil.
+func (e *Tally) Subscribed(now time.Time, id Identity, p *Peer) {
 	c := e.touch(now, id)
-	c.groups[group] = true
 	if p != nil && p.Key == id.Key {
 		c.peer = p
 	}
@@ -95,17 +81,13 @@ func (e *Tally) Subscribed(now time.Time, id Identity, group string, p *Peer) {
 
 // Unsubscribed records that a client has disconnected. key is zero if it is no longer known.
 func (e *Tally) Unsubscribed(peer zre.ID, key curve.Key) {
-	for _, c := range e.clients[peer] { // in any order
-		clear(c.groups)
-	}
 	if r := e.online[Identity{peer, key}]; r != nil {
 		e.index.setCopy(r, false) // it may restart before the next Look
 	}
 }
 
-// TransferFailed records why a client could not store a file.
-func (e *Tally) TransferFailed(now time.Time, id Identity, file File, reason string) {
-	e.touch(now, id).failures[nameOf(file)] = reason
+// TransferFailed records that a client could not store a file.
+func (e *Tally) TransferFailed(id Identity, file File) {
 	for _, r := range e.index.withID(id.ID) {
 		if r.peer.Identity == id && r.isCounted && r.results[file].State != Waiting {
 			e.checkInstall(r, file, Result{State: Refused})
@@ -116,7 +98,6 @@ func (e *Tally) TransferFailed(now time.Time, id Identity, file File, reason str
 // Sent records that a client has downloaded a file.
 func (e *Tally) Sent(now time.Time, id Identity, file File) {
 	c := e.touch(now, id)
-	delete(c.failures, nameOf(file))
 	if c.peer != nil {
 		e.discover(now, c.peer) // its command may shut it down before the next Look
 	}
@@ -144,26 +125,9 @@ func (e *Tally) updateLegacy(now time.Time, r *receiver) {
 	// An offer cannot refer to a file of a group.
 	if r.peer.TakesOffers && r.files[0].Group == "" {
 		e.startPoll(r)
-	} else {
-		e.inferFromTransfers(now, r)
-	}
-}
-
-// inferFromTransfers assumes that a receiver has stored the files that it subscribed to, unless
-// it reported a failure. Transfers must be idle.
-func (e *Tally) inferFromTransfers(now time.Time, r *receiver) {
-	c := e.client(r.peer.Identity)
-	allFilesAreServed := e.view.Served >= len(e.files)
-	if c == nil || !allFilesAreServed || now.Sub(c.lastSeen) < e.cfg.QuietTime {
 		return
 	}
 	for _, file := range r.files {
-		reason, hasFailed := c.failures[nameOf(file)]
-		switch {
-		case hasFailed:
-			e.set(now, r, file, Result{State: Refused, Reason: reason})
-		case c.groups[file.Group]:
-			e.set(now, r, file, Result{State: OK})
-		}
+		e.set(now, r, file, e.cfg.Transfer(r.peer.Identity, file))
 	}
 }

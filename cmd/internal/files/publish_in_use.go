@@ -1,0 +1,114 @@
+package files
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
+	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/verdict"
+)
+
+// checkSources handles the files that have changed or vanished since the command started. It reports
+// whether the servers offer all others.
+func (p *publishJob) checkSources(out *transfer.Printer) (isPublished bool, err error) {
+	outbox := hooks.Of(p.content).Look()
+	p.noteChanging(out)
+	if p.Stay {
+		return outbox.IsServed, nil
+	}
+	if err := p.sources.check(); err != nil || !outbox.IsServed {
+		return false, err
+	}
+	if outbox.IsRead {
+		err = p.skipVanished(out)
+	}
+	return len(p.unpublished())+len(p.isChanging) == 0, err
+}
+
+// unpublished returns the files that the servers do not offer.
+func (p *publishJob) unpublished() (files []publishedFile) {
+	p.table(func(t *verdict.Table) {
+		if t.Files() >= p.count() {
+			return
+		}
+		for _, f := range p.files {
+			isMissing := func(group string) bool { return !t.IsPublished(verdict.Name{Group: group, Name: f.name}) }
+			if slices.ContainsFunc(p.Groups, isMissing) {
+				files = append(files, f)
+			}
+		}
+	})
+	return files
+}
+
+// skipVanished drops and lists the files in directories that can no longer be read.
+func (p *publishJob) skipVanished(out *transfer.Printer) error {
+	var skipped omissions
+	isSkipped := map[string]bool{}
+	for _, f := range p.unpublished() {
+		if p.isChanging[f.name] {
+			continue
+		}
+		err := p.publishFile(p.content, f)
+		switch dir := p.sources.missing(f.path); {
+		case err == nil: // It is back.
+			continue
+		case dir != "":
+			return removed(dir)
+		case !f.inDir:
+			return err
+		}
+		for _, group := range p.Groups {
+			_ = p.content.RetractFrom(group, f.name) // If that fails, the file is merely sent when it reappears.
+		}
+		skipped.addError(f.path, err)
+		p.left.addError(f.path, err)
+		p.size -= f.size
+		isSkipped[f.name] = true
+	}
+	if len(isSkipped) == 0 {
+		return nil
+	}
+	out.Clear()
+	skipped.report(p.Stderr, p.Logger)
+	if len(isSkipped) == len(p.files) {
+		return errAllSkipped
+	}
+	p.files = slices.DeleteFunc(p.files, func(f publishedFile) bool { return isSkipped[f.name] })
+	return nil
+}
+
+// noteChanging says which files the command has begun to wait for.
+func (p *publishJob) noteChanging(out *transfer.Printer) {
+	wasChanging := p.isChanging
+	p.isChanging = map[string]bool{}
+	var news []string
+	for _, file := range hooks.Of(p.content).Changing() {
+		if !wasChanging[file.Name] && !p.isChanging[file.Name] {
+			news = append(news, console.Escape(file.Name))
+		}
+		p.isChanging[file.Name] = true
+	}
+	if len(news) > 0 {
+		out.Clear()
+		fmt.Fprintf(p.Stderr, "zyre: waiting to publish %s, because it keeps changing: stop the program that writes it, or publish a copy\n",
+			transfer.ShortList(news))
+	}
+}
+
+// withholdConfirmations corrects the confirmations that omit a file which keeps changing.
+func (p *publishJob) withholdConfirmations(all []rollout.Report) {
+	changing := hooks.Of(p.content).Changing()
+	for i := range all {
+		if r := &all[i]; r.Type == rollout.Confirmed && len(changing) > 0 {
+			r.Type = rollout.Missing
+			r.File = changing[0].Name
+			r.Group = changing[0].Group
+			r.More = len(changing) - 1
+			r.Reason = "it was not sent, because it keeps changing"
+		}
+	}
+}

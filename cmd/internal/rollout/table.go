@@ -1,0 +1,43 @@
+package rollout
+
+import (
+	"cmp"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/verdict"
+)
+
+// table calls use with the publisher's table of results.
+func (c client) table(use func(*verdict.Table)) { hooks.Of(c.publisher.content).Results(use) }
+
+func (c client) statusOf(peer engine.Identity) (status verdict.Status) {
+	c.table(func(t *verdict.Table) { status = t.StatusOf(verdict.Identity(peer)) })
+	return status
+}
+
+func (c client) stateOf(peer engine.Identity, f engine.File) (state verdict.Kind, reason string) {
+	c.table(func(t *verdict.Table) {
+		state, reason = t.Result(verdict.Identity(peer), verdict.Name{Group: f.Group, Name: f.Name}, f.SHA256)
+	})
+	return state, reason
+}
+
+// confirm adds the answer to a query to the table.
+func (c client) confirm(peer engine.Identity, f engine.File) {
+	c.table(func(t *verdict.Table) {
+		t.Confirm(verdict.Identity(peer), verdict.Name{Group: f.Group, Name: f.Name}, f.SHA256)
+	})
+}
+
+// transfer implements engine.TallyConfig.Transfer.
+func (t *Tracker) transfer(peer engine.Identity, f engine.File) engine.Result {
+	switch state, reason := t.stateOf(peer, f); {
+	case state.HasArrived():
+		return engine.Result{State: engine.OK}
+	case state == verdict.Failed, state == verdict.Declined:
+		return engine.Result{State: engine.Refused, Reason: cmp.Or(console.WithoutPackages(reason), "the client did not store the file")}
+	}
+	return engine.Result{State: engine.Absent}
+}

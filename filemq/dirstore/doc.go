@@ -12,7 +12,8 @@
 //
 // The Store uses change notifications (inotify, ReadDirectoryChangesW), and also scans the whole
 // tree occasionally. If notifications are unavailable, or the tree is too large to watch, it scans
-// every Config.Scan. It always does so on macOS and the BSDs, where kqueue would keep every file open.
+// every Config.Scan. It always does so on macOS and the BSDs, where kqueue would keep every file open,
+// and on Windows, where a watch would keep users from renaming directories.
 //
 // Operating systems update a file's timestamps when a write begins. If a single write takes longer
 // than Config.Quiet, the file may be published half written, and is corrected only after the next

@@ -75,7 +75,11 @@ func (s *Server) readStored(c *client, records []byte) {
 		if length > len(records) {
 			return
 		}
-		s.observe(c, verdict.Fact{Kind: verdict.Stored, Path: string(records[:length]), Revision: rev})
+		path := string(records[:length])
+		if path == c.confirm.last.Path {
+			c.confirm.last = Entry{} // It has not failed, even if the client leaves without answering HUGZ.
+		}
+		s.observe(c, verdict.Fact{Kind: verdict.Stored, Path: path, Revision: rev})
 		records = records[length:]
 	}
 }

@@ -164,6 +164,12 @@ func (t *Table) Result(id Identity, name Name, sha256 string) (state Kind, reaso
 	return r.state(f, f.revision), r.reasons[f]
 }
 
+// HasStored reports whether a node has reported any version of a file as stored.
+func (t *Table) HasStored(id Identity, name Name) bool {
+	r, f := t.rows[rowID{Identity: id}], t.files[name]
+	return r != nil && f != nil && r.cell(f).kind() == Stored
+}
+
 // Confirm records that a node has answered a query by saying that it has stored a file. That answer can
 // overtake the report, or outlive its connection.
 func (t *Table) Confirm(id Identity, name Name, sha256 string) {

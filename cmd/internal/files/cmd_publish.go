@@ -23,7 +23,8 @@ const expectWait = 30 * time.Second
 
 const publishHelp = `Send files and directories to all receivers: nodes that run zyre receive, and
 programs that use the Go package "content". With --group, send only to the
-members of that group. The command exits when every receiver has the files.
+members of that group. The command exits when every receiver has reported its
+result. If one cannot store a file that another has stored, a warning says why.
 After the first receiver, it waits up to 10 seconds for the others to connect
 and start fetching, and names those that do not in a warning.
 
@@ -31,7 +32,8 @@ Inside a directory, publish skips hidden files, backup files, links to
 directories, device files, unreadable files and files with unsupported names,
 and lists them on standard error. It does not read .gitignore. It never sends
 secrets: roster directories, keys, the passphrase in use, letter boxes and the
-state of a chat.
+state of a chat. It also skips and lists a file that vanishes meanwhile. It
+waits for a file that keeps changing, and says so.
 
 Receivers store each file under its original name. To choose a different name,
 use --as NAME. The name can contain slashes. "zyre publish FILE NAME" is short
@@ -73,7 +75,7 @@ The exit code is 1 in each of these cases:
   - One of the files reached no receiver.
   - A file was skipped because it is unreadable or has an unsupported name.
   - The roster's rules do not allow this member to publish one of the files.
-  - An argument is one of those secrets.
+  - An argument is one of those secrets, or disappears (except with --stay).
   - A device selected by --expect or --role did not confirm the files.
   - A receiver's COMMAND failed.`
 

@@ -21,7 +21,8 @@ import (
 const (
 	// minBulkFiles is the number of files from which one connection for all is worth its round trips.
 	minBulkFiles = 8
-	// maxStaleOffers is how often the offers are repeated because a file has just changed or vanished.
+	// maxStaleOffers is how often the offers are repeated because a file is missing. It is normally skipped
+	// after the first time, but not if its disk was unmounted.
 	maxStaleOffers = 10
 )
 
@@ -91,9 +92,12 @@ func (d *direct) sendFiles(ctx, here context.Context, peer *zyre.Peer, withDirs 
 // offer is the part of sendFiles that uses letters.
 func (d *direct) offer(ctx, here context.Context, peer *zyre.Peer, files []publishedFile, withDirs bool) (again bool, err error) {
 	keys, err := d.postOffers(ctx, peer, files, withDirs)
-	isStale := errors.Is(err, fs.ErrNotExist) || errors.Is(err, filemq.ErrChanged)
-	if isStale && d.staleOffers < maxStaleOffers {
+	hasVanished := errors.Is(err, fs.ErrNotExist) && d.staleOffers < maxStaleOffers
+	if hasVanished {
 		d.staleOffers++
+	}
+	if hasVanished || errors.Is(err, filemq.ErrChanged) {
+		d.log.Warn("a file has just changed, so the files will be offered again", "error", err)
 		err = clock.Sleep(ctx, idleCheckInterval)
 		return err == nil, err
 	}

@@ -56,20 +56,12 @@ func (c client) preview(ctx context.Context, peer engine.Identity, all []engine.
 	}
 }
 
-// awaitReports waits while files are on their way to a peer. It then separates those that the peer has
-// reported as stored. The rest need a query, which also detects a copy that was modified before this run.
-func (c client) awaitReports(ctx context.Context, peer engine.Identity, files []engine.File) (stored, rest []engine.File) {
+// awaitReports waits while files are on their way to a peer. Those that it does not report as stored need a
+// query, which also detects a copy that was modified before this run.
+func (c client) awaitReports(ctx context.Context, peer engine.Identity) {
 	for c.statusOf(peer).IsReceiving && clock.Sleep(ctx, reportInterval) == nil {
 		continue
 	}
-	for _, f := range files {
-		if state, _ := c.stateOf(peer, f); state == verdict.Stored {
-			stored = append(stored, f)
-		} else {
-			rest = append(rest, f)
-		}
-	}
-	return stored, rest
 }
 
 // Send has a peer in BulkGroup fetch all files on one connection, and returns the names of those that it
@@ -89,18 +81,21 @@ func (o One) Send(ctx context.Context, p *zyre.Peer) (isConfirmed map[string]boo
 	for !o.statusOf(peer).IsSubscribed && time.Now().Before(deadline) && clock.Sleep(fetching, reportInterval) == nil {
 		continue
 	}
-	stored, rest := o.awaitReports(ctx, peer, all)
+	o.awaitReports(ctx, peer)
 	stop()
 	call.Wait()
 
 	isConfirmed = map[string]bool{}
-	for _, f := range stored {
-		isConfirmed[f.Name] = true
+	var listed []engine.File
+	for _, f := range all {
+		// Any version from this run will do, as it does for an offer.
+		o.table(func(t *verdict.Table) {
+			isConfirmed[f.Name] = t.HasStored(verdict.Identity(peer), verdict.Name{Name: f.Name})
+		})
+		if state, _ := o.stateOf(peer, f); state == verdict.Listed {
+			listed = append(listed, f)
+		}
 	}
-	listed := slices.DeleteFunc(rest, func(f engine.File) bool {
-		state, _ := o.stateOf(peer, f)
-		return state != verdict.Listed
-	})
 	for files := range slices.Chunk(listed, engine.MaxFiles) {
 		results, _ := o.collect(ctx, p, files) // likewise
 		for f, result := range results {

@@ -11,6 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/backoff"
+	"github.com/zyremesh/go-zyre/internal/verdict"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -80,9 +81,11 @@ func (p *poller) takeReports(ctx context.Context) {
 	p.apply(ctx, func(e *engine.Tally) { e.QuerySent(p.poll) })
 	t.preview(ctx, p.poll.Peer, files)
 	p.apply(ctx, func(e *engine.Tally) { e.QueryEnded(time.Now(), p.poll, nil) })
-	stored, _ := t.awaitReports(ctx, p.poll.Peer, files[1:]) // The first one is left for checkDirs.
-	for _, file := range stored {
-		p.record(ctx, file, engine.Result{State: engine.OK})
+	t.awaitReports(ctx, p.poll.Peer)
+	for _, file := range files[1:] { // The first one is left for checkDirs.
+		if state, _ := t.stateOf(p.poll.Peer, file); state == verdict.Stored {
+			p.record(ctx, file, engine.Result{State: engine.OK})
+		}
 	}
 }
 

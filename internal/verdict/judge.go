@@ -54,6 +54,16 @@ func (w *Wait) wants(f *file) (v version, isWanted bool) {
 	return version{f.revision, f.serial}, true
 }
 
+// allowsReturn reports whether a receiver that has lost its connection still has time to reconnect. For a
+// command, that time is in addition to what every receiver gets to connect at first.
+func (w *Wait) allowsReturn(now time.Time, r *row) bool {
+	if w.pinned != nil {
+		return now.Sub(r.lostAt) < connectTimeout
+	}
+	timeout := min(connectTimeout, w.Patience+w.Discovery)
+	return now.Sub(r.lostAt) < timeout || now.Sub(w.Began) < 2*timeout
+}
+
 // Judge returns the verdict on a wait. While connections are at work, it returns the zero value.
 func (t *Table) Judge(now time.Time, w *Wait) Verdict {
 	then := now.Add(-t.mesh.ConnectTime)

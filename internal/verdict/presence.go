@@ -33,9 +33,8 @@ type conn struct {
 	lastActive   time.Time
 	acknowledged time.Time // when a file last became Acknowledged
 
-	// These are set when it closes.
-	closed   uint64 // Table.serial
-	closedAt time.Time
+	opened time.Time // its first subscription
+	closed uint64    // Table.serial at its end, or 0
 }
 
 // subscription is a request for all files of a group.
@@ -57,6 +56,10 @@ type presence struct {
 	reported uint64 // the verdict that has covered its departure, or 0
 
 	leftEarly bool // its last connection has closed with unfinished work
+	// lostAt is when a connection last closed. Brief ones that deliver nothing do not renew it, so that a
+	// receiver cannot prolong a wait by failing again and again.
+	lostAt    time.Time
+	hasGained bool // it has got a file since then
 }
 
 func (t *Table) connOf(id Conn) *conn {
@@ -95,6 +98,7 @@ func (t *Table) subscribe(now time.Time, fact *Fact) {
 	c.isBusy = true
 	c.lastActive = now
 	if c.row == nil {
+		c.opened = now
 		c.row = t.rowOf(fact)
 		c.row.conns = append(c.row.conns, c)
 	}
@@ -122,10 +126,13 @@ func (t *Table) close(now time.Time, id Conn) {
 	c := t.connOf(id)
 	delete(t.conns, id)
 	c.closed = t.serial
-	c.closedAt = now
 	r := c.row
 	if r == nil || c.isReplaced {
 		return
+	}
+	if r.hasGained || r.lostAt.IsZero() || now.Sub(c.opened) >= connectTimeout {
+		r.lostAt = now
+		r.hasGained = false
 	}
 	r.leftEarly = len(c.inFlight) > 0
 	if r.leftEarly {

@@ -130,6 +130,7 @@ func (t *Table) noteAttempt(c *conn, f *file, fact *Fact) {
 
 func (t *Table) store(r *row, f *file, revision uint64, how Kind) {
 	r.setCell(f, newCell(revision, how))
+	r.hasGained = true
 	*t.totalOf(how)++
 	if r.attempts[f].revision <= revision {
 		r.endAttempt(f)

@@ -142,7 +142,7 @@ func (t *Table) addShortfall(now time.Time, w *Wait, r *row, v *Verdict) {
 			cause = CouldNotStore
 		case via.closed != 0:
 			cause = Left
-			mayReturn := isPeer && now.Sub(via.closedAt) < connectTimeout
+			mayReturn := isPeer && w.allowsReturn(now, r)
 			v.IsSettled = v.IsSettled && !mayReturn
 		case state == 0 && !via.isBusy:
 			continue // The publisher withholds it.

@@ -110,9 +110,13 @@ func TestReceiversThatLeaveHalfway(t *testing.T) {
 func TestAPeerGetsTimeToReconnect(t *testing.T) {
 	s := newScene(t)
 	s.Look(s.now, View{Peers: []Peer{ann, bob}})
+	s.now = s.now.Add(time.Hour)
 	s.both(1, Listed)
 	s.note(2, "a", 1, Offered, Closed)
-	s.expectAfter(connectTimeout, "sent 0, had 2; bob left without confirming a and 1 more")
+	s.now = s.now.Add(time.Second)
+	s.join(3, bob)
+	s.note(3, "a", 1, Offered, Closed) // which earns no more time
+	s.expectAfter(connectTimeout-time.Second, "sent 0, had 2; bob left without confirming a and 1 more")
 }
 
 func TestAReplacedConnectionIsNoEvidence(t *testing.T) {

@@ -111,7 +111,8 @@ func (t *Table) subscribe(now time.Time, fact *Fact) {
 		r.replace(c)
 	case isKnown || len(r.groups) < maxGroups:
 		r.groups[path.Group] = subscription{c, fact.Revision}
-		if isKnown && old.conn != c {
+		if isKnown && old.conn != c && old.conn.closed == 0 {
+			r.lostAt = now // Its subscriptions to other groups may follow.
 			r.replace(old.conn)
 		}
 	}

@@ -140,7 +140,7 @@ func (t *Table) addShortfall(now time.Time, w *Wait, r *row, v *Verdict) {
 			continue
 		case state == Failed:
 			cause = CouldNotStore
-		case via.closed != 0:
+		case via.closed != 0, via.isReplaced:
 			cause = Left
 			mayReturn := isPeer && w.allowsReturn(now, r)
 			v.IsSettled = v.IsSettled && !mayReturn

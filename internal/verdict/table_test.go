@@ -131,6 +131,24 @@ func TestAReplacedConnectionIsNoEvidence(t *testing.T) {
 	s.expect("sent 1, had 3")
 }
 
+func TestAReplacementGetsTimeForItsOtherGroups(t *testing.T) {
+	s := newScene(t)
+	s.both(1, Listed)
+	s.both(2, Listed)
+	s.Look(s.now, View{Peers: []Peer{bob}})
+	s.now = s.now.Add(time.Hour)
+	s.split = func(path string) Name { return Name{Group: path[:1], Name: path[1:]} }
+	note := func(link uint64, path string, kind Kind) {
+		s.Note(s.now, &Fact{Kind: kind, Conn: Conn{link, true}, Client: bob.ID.String(), Path: path})
+	}
+	note(1, "G", Subscribed)
+	note(1, "H", Subscribed)
+	s.note(0, "Hc", 1, Published)
+	note(2, "G", Subscribed)
+	note(2, "", Idle)
+	s.expectAfter(connectTimeout, "sent 0, had 4; bob left without confirming c; nobody has c")
+}
+
 func TestResultsCannotBeForged(t *testing.T) {
 	s := newScene(t)
 	s.both(1, Stored) // without an offer

@@ -87,7 +87,9 @@ func (c *Client) sendStored(now mono.Time, fx *Effects) {
 
 // addCause adds to a report why a file was not stored. A sender that is declined learns nothing more.
 func addCause(report *wire.Msg, result *Kept) {
-	if result.Never && !strings.Contains(result.Err, ErrName.Error()) {
+	// The error contains the path, which the sender chooses.
+	hasBadName := strings.Contains(result.Err, ErrName.Error()) && !strings.Contains(report.Path, ErrName.Error())
+	if result.Never && !hasBadName {
 		report.Options.Add(optionDeclined, "1")
 		return
 	}

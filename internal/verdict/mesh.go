@@ -23,18 +23,29 @@ type mesh struct {
 	View
 	invited     map[Identity]time.Time // for each peer of the view, since when it can have known of the servers
 	piecesMoved time.Time
+
+	mostReceivers int       // the largest number of known receivers in a view
+	grew          time.Time // when that was reached
 }
 
 // Look records a view. Call it before Judge.
 func (t *Table) Look(now time.Time, view View) {
 	invited := make(map[Identity]time.Time, len(view.Peers))
+	receivers := 0
 	for _, p := range view.Peers {
+		if p.IsReceiver {
+			receivers++
+		}
 		since, isKnown := t.mesh.invited[p.Identity]
 		if !isKnown {
 			since = now
 		}
 		invited[p.Identity] = since
 		t.SetName(p.Identity, p.Name)
+	}
+	if receivers > t.mesh.mostReceivers {
+		t.mesh.mostReceivers = receivers
+		t.mesh.grew = now
 	}
 	if view.PieceBytes != t.mesh.PieceBytes {
 		t.mesh.piecesMoved = now
@@ -44,14 +55,18 @@ func (t *Table) Look(now time.Time, view View) {
 }
 
 // Announced records that a server has been announced, so that all peers need time to subscribe.
-func (t *Table) Announced() { t.mesh.invited = nil }
+func (t *Table) Announced() {
+	t.mesh.invited = nil
+	t.mesh.mostReceivers = 0
+}
 
 // lastInvitation returns since when all peers that matter have been able to subscribe. After a while, only
-// known receivers matter, so that unrelated nodes cannot prolong a wait for ever.
-func (m *mesh) lastInvitation(w *Wait) (last time.Time) {
+// a growing number of receivers matters, so that nodes that come and go cannot prolong a wait forever.
+func (m *mesh) lastInvitation(w *Wait) time.Time {
+	last := m.grew
 	for _, p := range m.Peers {
 		since := m.invited[p.Identity]
-		matters := p.IsReceiver || since.Sub(w.Began) < w.Discovery
+		matters := since.Sub(w.Began) < w.Discovery
 		if matters && since.After(last) {
 			last = since
 		}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -95,8 +96,10 @@ func without[T comparable](list []T, item T) []T {
 
 func (t *Table) subscribe(now time.Time, fact *Fact) {
 	c := t.connOf(fact.Conn)
+	if c.row == nil || !c.isBusy { // Subscribing again is not progress.
+		c.lastActive = now
+	}
 	c.isBusy = true
-	c.lastActive = now
 	if c.row == nil {
 		c.opened = now
 		c.row = t.rowOf(fact)
@@ -105,9 +108,10 @@ func (t *Table) subscribe(now time.Time, fact *Fact) {
 	r, path := c.row, t.split(fact.Path)
 	isWholeGroup := path.Name == "" && c.id.IsForGroups == (path.Group != "")
 	old, isKnown := r.groups[path.Group]
+	isOldCurrent := isKnown && old.conn.closed == 0 && !old.conn.isReplaced
 	switch {
 	case !isWholeGroup || c.isReplaced:
-	case isKnown && old.conn.id.Link > c.id.Link && old.conn.closed == 0:
+	case isOldCurrent && old.conn.id.Link > c.id.Link:
 		r.replace(c)
 	case isKnown || len(r.groups) < maxGroups:
 		r.groups[path.Group] = subscription{c, fact.Revision}
@@ -146,16 +150,21 @@ func (t *Table) close(now time.Time, id Conn) {
 	}
 }
 
-// limitDeparted drops the oldest rows beyond the limits. Their files still count as delivered.
+// limitDeparted drops the rows beyond the limits: the oldest of the key that has the most. Their files still
+// count as delivered.
 func (t *Table) limitDeparted() {
-	size := func(r *row) int { return len(r.pages)*pageSize + len(r.attempts) + len(r.groups) }
+	// Even an empty row costs Summarize a visit of each column.
+	size := func(r *row) int { return max(len(r.pages)*pageSize, len(t.columns)) + len(r.attempts) + len(r.groups) }
 	cells := 0
+	byKey := map[curve.Key]int{}
 	for _, r := range t.departed {
 		cells += size(r)
+		byKey[r.id.Key]++
 	}
 	for len(t.departed) > maxDeparted || cells > maxDepartedCells {
-		r := t.departed[0]
-		t.departed = slices.Delete(t.departed, 0, 1)
+		r := slices.MaxFunc(t.departed, func(a, b *row) int { return byKey[a.id.Key] - byKey[b.id.Key] })
+		t.departed = without(t.departed, r)
+		byKey[r.id.Key]--
 		delete(t.rows, r.id)
 		cells -= size(r)
 		if r.reported == 0 && (r.leftEarly || len(r.reasons) > 0) {

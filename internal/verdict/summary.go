@@ -167,12 +167,16 @@ func (t *Table) addAbsent(now time.Time, w *Wait, v *Verdict) {
 			newest[f.name.Group] = f
 		}
 	}
+	lastInvitation := t.mesh.lastInvitation(w)
 	for _, p := range t.mesh.Peers {
+		if !p.IsReceiver || t.mesh.invited[p.Identity].After(lastInvitation) {
+			continue
+		}
 		r := cmp.Or(t.rows[rowID{Identity: p.Identity}], &row{})
 		for _, group := range append([]string{""}, p.Groups...) {
 			f, via := newest[group], r.groups[group].conn
 			isCovered := via != nil && (via.closed == 0 || via.closed > w.pinned[f].serial)
-			if f == nil || !p.IsReceiver || isCovered {
+			if f == nil || isCovered {
 				continue
 			}
 			v.Shortfalls = append(v.Shortfalls, Shortfall{Identity: p.Identity, Name: p.Name, Cause: NeverConnected, File: f.name})

@@ -41,15 +41,19 @@ ALTER TABLE nodes ADD COLUMN enters bigint NOT NULL DEFAULT 0;
 ALTER TABLE nodes ADD COLUMN exits bigint NOT NULL DEFAULT 0;
 `
 
-// mergeLifetime adds a lifetime to the stored one. The stores have no common name for max.
-const mergeLifetime = `UPDATE nodes SET
-	first_filed = CASE WHEN first_filed < $1 THEN first_filed ELSE $1 END,
-	alive_filed = CASE WHEN alive_filed > $2 THEN alive_filed ELSE $2 END,
-	alive_received = CASE WHEN alive_received > $3 THEN alive_received ELSE $3 END,
-	exit_received = CASE WHEN exit_received > $4 THEN exit_received ELSE $4 END,
-	goodbye = CASE WHEN goodbye > $5 THEN goodbye ELSE $5 END,
-	enters = enters + $6, exits = exits + $7
-WHERE id = $8`
+// These statements add a lifetime to the stored one. Most batches need only mergeSigns, which is faster.
+// The stores have no common name for max.
+const (
+	setSigns = `UPDATE nodes SET
+	first_filed = CASE WHEN first_filed < $2 THEN first_filed ELSE $2 END,
+	alive_filed = CASE WHEN alive_filed > $3 THEN alive_filed ELSE $3 END,
+	alive_received = CASE WHEN alive_received > $4 THEN alive_received ELSE $4 END`
+	mergeSigns    = setSigns + " WHERE id = $1"
+	mergeLifetime = setSigns + `,
+	exit_received = CASE WHEN exit_received > $5 THEN exit_received ELSE $5 END,
+	goodbye = CASE WHEN goodbye > $6 THEN goodbye ELSE $6 END,
+	enters = enters + $7, exits = exits + $8 WHERE id = $1`
+)
 
 // crashMargin is how long a node that exited without a goodbye must be silent to count as ended.
 const crashMargin = time.Hour
@@ -116,8 +120,12 @@ type Exec func(ctx context.Context, text string, args ...any) error
 func (all Lifetimes) Store(ctx context.Context, exec Exec) error {
 	for _, node := range slices.Sorted(maps.Keys(all)) {
 		l := all[node]
-		err := exec(ctx, mergeLifetime, l.firstFiled, l.aliveFiled, l.aliveReceived, l.exitReceived, l.goodbye, l.enters, l.exits, node)
-		if err != nil {
+		text, args := mergeSigns, []any{node, l.firstFiled, l.aliveFiled, l.aliveReceived}
+		if l.enters+l.exits > 0 {
+			text = mergeLifetime
+			args = append(args, l.exitReceived, l.goodbye, l.enters, l.exits)
+		}
+		if err := exec(ctx, text, args...); err != nil {
 			return err
 		}
 	}

@@ -42,10 +42,11 @@ var errFlushInCallback = errors.New("content: Flush was called from a callback, 
 //
 //   - a file has reached nobody, and no receiver has appeared for 3 s;
 //   - a receiver could not store a file, has left without it, or has made no progress for a minute;
-//   - a file was removed before it was sent, or is still changing after 10 s.
+//   - a file passed to Publish was removed before it was sent, or a file is still changing after 10 s.
 //
 // A peer that declines the sender or the file is not a failure. Files stay published after an error, so
-// Flush may be called again. It then omits the departures and removed files that it has reported.
+// Flush may be called again. It then omits the departures and removed files that it has reported. It does
+// not make a receiver retry sooner.
 //
 // A receiver confirms a file once it is flushed to disk. For releases up to 0.6.0 and other implementations,
 // the acknowledgment of the transfer is enough.

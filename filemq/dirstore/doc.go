@@ -10,7 +10,7 @@
 // be absolute, and inside one of Config.Links. A program can publish any other file with
 // [Store.Link].
 //
-// The Store uses change notifications (inotify, ReadDirectoryChangesW), and also scans the whole
+// The Store uses change notifications (inotify), and also scans the whole
 // tree occasionally. If notifications are unavailable, or the tree is too large to watch, it scans
 // every Config.Scan. It always does so on macOS and the BSDs, where kqueue would keep every file open,
 // and on Windows, where a watch would keep users from renaming directories.

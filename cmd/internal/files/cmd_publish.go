@@ -33,7 +33,7 @@ directories, device files, unreadable files and files with unsupported names,
 and lists them on standard error. It does not read .gitignore. It never sends
 secrets: roster directories, keys, the passphrase in use, letter boxes and the
 state of a chat. It also skips and lists a file that vanishes meanwhile. It
-waits for a file that keeps changing, and says so.
+waits for a file that keeps changing, and prints its name.
 
 Receivers store each file under its original name. To choose a different name,
 use --as NAME. The name can contain slashes. "zyre publish FILE NAME" is short

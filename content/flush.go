@@ -42,7 +42,7 @@ var errFlushInCallback = errors.New("content: Flush was called from a callback, 
 //
 //   - a file has reached nobody, and no receiver has appeared for 3 s;
 //   - a receiver could not store a file, has left without it, or has made no progress for a minute;
-//   - a file passed to Publish was removed before it was sent, or a file is still changing after 10 s.
+//   - a file was removed before it was sent, or a file is still changing after 10 s.
 //
 // A peer that declines the sender or the file is not a failure. Files stay published after an error, so
 // Flush may be called again. It then omits the departures and removed files that it has reported. It does
@@ -98,7 +98,10 @@ func (c *Content) flush(ctx context.Context, out *dirstore.Store) (problems []st
 		return problems, err
 	}
 	w := &verdict.Wait{Began: time.Now(), Patience: flushPatience, Discovery: maxDiscoveryTime}
-	c.results.with(func(t *verdict.Table) { t.Pin(w) })
+	c.results.with(func(t *verdict.Table) {
+		t.Pin(w)
+		promised = append(promised, t.PromisePending()...) // the files of Options.Outbox
+	})
 	var v verdict.Verdict
 	err = poll(ctx, func() bool {
 		isDiscovering := c.isDiscovering() // first, so that the table sees the peer that has ended it

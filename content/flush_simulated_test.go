@@ -89,6 +89,11 @@ func TestFlushCoversNewFilesInTheOutbox(t *testing.T) {
 		hosttest.WriteFile(t, filepath.Join(outbox, "f"), "new")
 		check.NoError(t, sender.files.Flush(t.Context()))
 		ann.wantSize(t, "f", 3)
+
+		ann.Stop()
+		hosttest.WriteFile(t, filepath.Join(outbox, "g"), "unsent")
+		time.AfterFunc(1500*time.Millisecond, func() { check.NoError(t, os.Remove(filepath.Join(outbox, "g"))) })
+		wantUnconfirmed(t, sender.files.Flush(t.Context()), `"g": it was removed`)
 	})
 }
 

@@ -38,6 +38,7 @@ func (c *Content) openOutbox() (*dirstore.Store, error) {
 	hooks.Of(&cfg).AnnouncesModes = true
 	hooks.Of(&cfg).IsIncomplete = hooks.Of(&c.opt).IsIncomplete
 	hooks.Of(&cfg).MissingSource = hooks.Of(&c.opt).MissingSource
+	hooks.Of(&cfg).KeepsCopies = hooks.Of(&c.opt).KeepsCopies
 	var err error
 	if cfg.Dir == "" {
 		err = o.openTemp(cfg)

@@ -111,8 +111,10 @@ func Open(cfg Config) (*Store, error) {
 	}
 	s.setHooks()
 	if files.root == nil {
-		s.log = cfg.Logger
 		s.memory = newMemory()
+	}
+	if files.root == nil || hooks.Of(&cfg).MissingSource != nil { // The directory means nothing to the user.
+		s.log = cfg.Logger
 	}
 	points, mountErr := mounts.Open(dir)
 	err = s.load()

@@ -66,6 +66,9 @@ func (l *scanner) isUnmounted(r *record) bool {
 	if r == nil || r.entry.Deleted || l.mounts.underlying[r.entry.Path] {
 		return false
 	}
+	if hooks.Of(&l.s.cfg).KeepsCopies {
+		return false
+	}
 	point := l.lostMount(r)
 	if point != "" {
 		l.logProblem(point, "the files in this directory are missing, but do not count as deleted", errUnmounted)

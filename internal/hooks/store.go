@@ -75,6 +75,8 @@ type StoreConfig[Digest any] struct {
 	// MissingSource, if it is not nil, is asked about a linked file that is missing. If it returns a
 	// directory, that has disappeared as a whole, and the file does not count as deleted.
 	MissingSource func(path string) string
+	// KeepsCopies declares that no deletion is sent, so the files of an unmounted disk can count as deleted.
+	KeepsCopies bool
 }
 
 // Preserve selects how a store applies the modes of received entries.

@@ -125,6 +125,18 @@ func (t *Table) withdraw(name Name) {
 // it is lost, and not merely deleted.
 func (t *Table) Promise(name Name) { t.promised[name] = true }
 
+// PromisePending promises the published files that have reached nobody, and returns those that were not
+// promised yet.
+func (t *Table) PromisePending() (names []Name) {
+	for name, f := range t.files { // in any order
+		if f.copies == 0 && !t.promised[name] {
+			t.Promise(name)
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
 // Promised returns the argument for Finish.
 func (t *Table) Promised() (names []Name) {
 	for name := range t.promised { // in any order

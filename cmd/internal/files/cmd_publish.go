@@ -76,7 +76,7 @@ The exit code is 1 in each of these cases:
   - A file was skipped because it is unreadable or has an unsupported name.
   - The roster's rules do not allow this member to publish one of the files.
   - An argument is one of those secrets, or disappears (except with --stay).
-  - A device selected by --expect or --role did not confirm the files.
+  - A device selected by --to, --expect or --role did not confirm the files.
   - A receiver's COMMAND failed.`
 
 // NewPublish returns the command "publish".
@@ -156,6 +156,9 @@ func runPublish(cmd *cobra.Command, flags *cli.MeshFlags, opt publishOptions, ar
 		for errors.Is(err, letters.ErrInUse) { // two commands have chosen the same outbox
 			err = publishTo(cmd, flags, job)
 		}
+	}
+	if err == nil && !opt.Stay {
+		job.warnOfGrowth()
 	}
 	return cmp.Or(err, job.Omitted())
 }

@@ -22,7 +22,7 @@ const (
 	// minBulkFiles is the number of files from which one connection for all is worth its round trips.
 	minBulkFiles = 8
 	// maxStaleOffers is how often the offers are repeated because a file is missing. It is normally skipped
-	// after the first time, but not if its disk was unmounted.
+	// after the first time.
 	maxStaleOffers = 10
 )
 
@@ -97,7 +97,7 @@ func (d *direct) offer(ctx, here context.Context, peer *zyre.Peer, files []publi
 		d.staleOffers++
 	}
 	if hasVanished || errors.Is(err, filemq.ErrChanged) {
-		d.log.Warn("a file has just changed, so the files will be offered again", "error", err)
+		d.log.Info("a file has just changed, so the files will be offered again", "error", err)
 		err = clock.Sleep(ctx, idleCheckInterval)
 		return err == nil, err
 	}

@@ -1,10 +1,13 @@
 package files
 
 import (
+	"errors"
 	"fmt"
+	"os"
 	"slices"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/internal/hooks"
@@ -48,16 +51,23 @@ func (p *publishJob) unpublished() (files []publishedFile) {
 func (p *publishJob) skipVanished(out *transfer.Printer) error {
 	var skipped omissions
 	isSkipped := map[string]bool{}
-	for _, f := range p.unpublished() {
+	unpublished := p.unpublished()
+	if len(unpublished) > 0 {
+		p.sources.mounts.Update()
+	}
+	for _, f := range unpublished {
 		if p.isChanging[f.name] {
 			continue
 		}
 		err := p.publishFile(p.content, f)
+		unmounted := p.sources.mounts.Lost(p.absolute(f.path))
 		switch dir := p.sources.missing(f.path); {
 		case err == nil: // It is back.
 			continue
 		case dir != "":
 			return removed(dir)
+		case unmounted != "":
+			return fmt.Errorf("%s was unmounted while it was being published: mount it, and run the command again", console.Escape(unmounted))
 		case !f.inDir:
 			return err
 		}
@@ -75,7 +85,7 @@ func (p *publishJob) skipVanished(out *transfer.Printer) error {
 	out.Clear()
 	skipped.report(p.Stderr, p.Logger)
 	if len(isSkipped) == len(p.files) {
-		return errAllSkipped
+		return errors.New("all files were removed while they were being published")
 	}
 	p.files = slices.DeleteFunc(p.files, func(f publishedFile) bool { return isSkipped[f.name] })
 	return nil
@@ -96,6 +106,20 @@ func (p *publishJob) noteChanging(out *transfer.Printer) {
 		out.Clear()
 		fmt.Fprintf(p.Stderr, "zyre: waiting to publish %s, because it keeps changing: stop the program that writes it, or publish a copy\n",
 			transfer.ShortList(news))
+	}
+}
+
+// warnOfGrowth names the files whose size has changed during the run. A log can be stable for long enough to be
+// sent, so the receivers have a complete version of it, but perhaps not the latest one.
+func (p *publishJob) warnOfGrowth() {
+	var names []string
+	for _, f := range p.files {
+		if info, err := os.Lstat(f.path); err == nil && info.Mode().IsRegular() && info.Size() != f.size {
+			names = append(names, console.Escape(f.name))
+		}
+	}
+	if len(names) > 0 {
+		lookup.Warn(p.Stderr, transfer.ShortList(names)+" changed during this run, so the receivers may not have the latest version")
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"runtime"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/disk/mounts"
 )
 
 // argumentsPerCheck is how many arguments one call of sources.check examines.
@@ -19,11 +20,13 @@ type sources struct {
 	args    []string
 	dirs    map[string]fs.FileInfo // by absolute path; not modified once the files are published
 	checked int                    // how many arguments check has examined
+	mounts  *mounts.Watch
 }
 
 func (s *sources) add(path string, info fs.FileInfo) {
 	if s.dirs == nil {
 		s.dirs = map[string]fs.FileInfo{}
+		s.mounts, _ = mounts.Open("") // Without a directory, it cannot fail.
 	}
 	s.args = append(s.args, path)
 	dir, err := filepath.Abs(path)

@@ -61,6 +61,8 @@ func (p *publishJob) failure(v *verdict.Verdict) error {
 		return nil
 	case !v.HasBegun:
 		return fmt.Errorf("waited %v: %w %s; check that zyre receive is running", p.Wait, errNobody, p.audience())
+	case v.IsRejected && slices.ContainsFunc(v.Shortfalls, func(s verdict.Shortfall) bool { return s.Reason != "" }):
+		return fmt.Errorf("no peer could receive %s", list) // A warning has the reason.
 	case v.IsRejected:
 		return fmt.Errorf("no peer could receive %s: see the output of zyre receive for the reason", list)
 	}

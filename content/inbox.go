@@ -13,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/archive"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
@@ -159,6 +160,11 @@ func (b *inbox) create(ctx context.Context, want filemq.Entry, isMissing bool, c
 			return nil, err
 		}
 	}
+	if b.rights.c.isArchive() && archive.IsLink(want.SHA256) {
+		if err := b.rights.checkTree(name); err != nil {
+			return nil, err
+		}
+	}
 	if b.ask != nil && !b.ask(ctx, want) {
 		if ctx.Err() != nil {
 			return nil, ctx.Err()
@@ -235,10 +241,11 @@ func (p *checkedPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.En
 	path := is.Path
 	is.Path = b.groupDir + path
 	is.Modes = clipModes(is.Path, is.Modes)
-	ctx = fileguard.WithPermission(ctx, func() error { return b.rights.check(is.Path) })
+	permission := p.permission(&is)
+	ctx = fileguard.WithPermission(ctx, permission)
 	got, err := b.senders.Commit(b.asOwner(ctx), p.Partial, is, b.sender, func(next filemq.SHA256, isFree bool) (filemq.SHA256, error) {
 		present, err := b.lastCheck(ctx, is.Path, next, isFree)
-		if err != nil {
+		if err = cmp.Or(permission(), err); err != nil {
 			return present, err
 		}
 		err = b.askGate(ctx, is.Path, next, true)

@@ -198,14 +198,7 @@ func (b *inbox) admitDir(ctx context.Context, e filemq.Entry) error {
 	return b.rights.check(e.Path) // the rules may have changed during Ask
 }
 
-// asOwner identifies the sender to the store. Without security, any peer could use its name, so all
-// senders share their directories.
-func (b *inbox) asOwner(ctx context.Context) context.Context {
-	if !b.senders.secure {
-		return ctx
-	}
-	return disk.WithOwnerMode(ctx, b.sender)
-}
+func (b *inbox) asOwner(ctx context.Context) context.Context { return b.senders.asOwner(ctx, b.sender) }
 
 // clipModes drops the modes of directories that are not part of the published name, such as that of a group.
 func clipModes(name, modes string) string {

@@ -10,6 +10,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/engine"
@@ -35,6 +36,8 @@ type offer struct {
 	Port   uint16 `json:"port"` // FILEMQ server port, at the node's address
 	offeredModes
 	Dirs []offeredDir `json:"dirs,omitempty"`
+	// Time is the modification time, in nanoseconds since 1970. Only a publisher of a whole tree sends it.
+	Time *int64 `json:"mtime,omitempty"`
 }
 
 // offeredDir is an empty directory that is offered with a file.
@@ -128,7 +131,10 @@ func (c *Content) offer(ctx context.Context, name string, dirs []offeredDir) ([]
 	if err := c.serve(); err != nil {
 		return nil, err
 	}
-	o := offer{name, is.Size, is.SHA256.String(), c.port(), offerModes(c.dirs.get().withParents(name, is.Modes)), dirs}
+	o := offer{name, is.Size, is.SHA256.String(), c.port(), offerModes(c.dirs.get().withParents(name, is.Modes)), dirs, nil}
+	if c.isArchive() {
+		o.Time = new(is.ModTime.UnixNano())
+	}
 	text, err := o.fit()
 	if omitted := len(dirs) - len(o.Dirs); omitted > 0 {
 		c.log.Warn("too many empty directories for an offer: publish without --to to send all of them", "omitted", omitted)
@@ -165,6 +171,9 @@ func (c *Content) Take(ctx context.Context, from zyre.ID, text []byte) error {
 	want.Size = o.Size
 	copy(want.SHA256[:], digest)
 	want.Modes = o.modes()
+	if o.Time != nil {
+		want.ModTime = time.Unix(0, *o.Time)
+	}
 	p, connected := c.node.Peer(from)
 	switch {
 	case c.in == nil:

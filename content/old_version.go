@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"os"
-	"path/filepath"
 
 	"github.com/zyremesh/go-zyre/filemq"
 )
@@ -36,8 +35,7 @@ func (b *inbox) openOld(ctx context.Context, name string) (filemq.Content, error
 
 // openUnknown opens a file that the store has not hashed since its time or inode changed.
 func (b *inbox) openUnknown(ctx context.Context, name string) (filemq.Content, error) {
-	root := b.senders.Root()
-	info, err := root.Lstat(filepath.FromSlash(name))
+	info, err := b.senders.Lstat(name)
 	if err != nil || !info.Mode().IsRegular() {
 		return nil, errNotReusable
 	}
@@ -45,7 +43,7 @@ func (b *inbox) openUnknown(ctx context.Context, name string) (filemq.Content, e
 	if err != nil {
 		return nil, err
 	}
-	file, err := root.Open(filepath.FromSlash(name))
+	file, err := b.senders.Open(name)
 	if err != nil {
 		return nil, err
 	}

@@ -67,6 +67,11 @@ func (c *Content) ownName(group, name string) (string, error) {
 	if err != nil {
 		return "", err
 	}
+	if c.isHidden(full) {
+		if _, err := topOf(full); err != nil {
+			return "", err
+		}
+	}
 	return full, c.checkOwn(name)
 }
 

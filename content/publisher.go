@@ -16,6 +16,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/naming"
+	"github.com/zyremesh/go-zyre/internal/verdict"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -203,10 +204,10 @@ func (c *Content) senderID(p *zyre.Peer) string {
 func (c *Content) connect(p *zyre.Peer, endpoint string, notify func(filemq.Event)) (*filemq.Client, error) {
 	cfg := filemq.ClientConfig{
 		Endpoint: endpoint, Name: c.node.ID().String(), Notify: notify, Logger: c.log,
-		Curve: c.node.Curve(), Network: c.node.PeerNetwork(p.ID),
+		Curve: c.node.Curve(), Network: c.node.PeerNetwork(p.ID), Links: c.isArchive(),
 	}
 	hooks.Of(&cfg).IsNotifySafe = true // see watchCallbacks
-	hooks.Of(&cfg).Results.Reports = true
+	hooks.Of(&cfg).Results = verdict.Options{Reports: true, Archive: c.isArchive()}
 	if cfg.Curve != nil {
 		key, err := curve.ParseKey(p.Headers[zre.KeyHeader])
 		if err != nil {

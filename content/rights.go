@@ -56,7 +56,7 @@ func (c *Content) memberName(key curve.Key) string {
 func (r *rights) check(name string) error {
 	policy := r.c.guard.Policy()
 	if policy == nil {
-		return nil
+		return r.checkHidden(name)
 	}
 	err := r.refusal(name)
 	if err != nil {
@@ -76,7 +76,15 @@ func (r *rights) refusal(name string) error {
 	if err := r.c.guard.Check(r.key, access.Publish, published); err != nil {
 		return errtext.New(err.Error(), err, filemq.ErrDeclined)
 	}
-	return nil
+	return r.checkHidden(name)
+}
+
+// checkHidden returns an error if a name is hidden, and not in a tree of the sender.
+func (r *rights) checkHidden(name string) error {
+	if !r.c.isHidden(name) {
+		return nil
+	}
+	return r.checkTree(name)
 }
 
 // isAttachment reports whether this node is a chat, and name has the form of a chat attachment.

@@ -2,8 +2,10 @@ package content
 
 import (
 	"cmp"
+	"context"
 	"sync"
 
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
 )
 
@@ -58,6 +60,15 @@ func (s *senders) lastDelivery(name string) fileguard.Receipt {
 	defer s.mu.Unlock()
 	r.Sender = cmp.Or(s.others[name], r.Sender)
 	return r
+}
+
+// asOwner identifies a sender to the store. Without security, any peer could use its name, so all
+// senders share their directories.
+func (s *senders) asOwner(ctx context.Context, sender string) context.Context {
+	if !s.secure {
+		return ctx
+	}
+	return disk.WithOwnerMode(ctx, sender)
 }
 
 // setPresent sets the connected senders.

@@ -24,7 +24,7 @@ const maxGroupedSize = 64 << 10
 // commitFile gives a complete file its final name, and returns once it would survive a power cut. It
 // sets entry.ModTime to the file's time. isStored means that the file has its name, even after an error.
 func (s *Store) commitFile(ctx context.Context, p *partial, entry *filemq.Entry) (isStored bool, err error) {
-	if t := entry.ModTime; t.Year() >= 1970 && t.Year() < 2262 { // the range of nanoseconds since 1970
+	if t := entry.ModTime; isStorable(t) {
 		if err := s.setModTime(p, t); err != nil {
 			return false, err
 		}
@@ -44,14 +44,6 @@ func (s *Store) commitFile(ctx context.Context, p *partial, entry *filemq.Entry)
 		s.commitCopy(c)
 	}
 	return c.isStored, c.err
-}
-
-// setModTime sets the modification time of a partial file.
-func (s *Store) setModTime(p *partial, t time.Time) error {
-	if s.partFile != nil && setTimeAt(s.partFile, p.data, t) {
-		return nil
-	}
-	return s.partDir.root.Chtimes(p.data, time.Time{}, t)
 }
 
 // renameFile gives a flushed file its name, and adds it to the index. The caller must hold names.
@@ -77,7 +69,9 @@ func (s *Store) renameFile(g *group, c *pendingCommit) error {
 	if err == nil && old != nil {
 		err = s.recheck(name, c.wasSeen)
 	}
-	if err == nil {
+	if err == nil && p.target != "" {
+		err = s.placeLink(c, old != nil)
+	} else if err == nil {
 		err = s.moveInto(dir, c)
 	}
 	if err != nil {
@@ -104,7 +98,8 @@ func (s *Store) renameFile(g *group, c *pendingCommit) error {
 
 // stampAfterRename returns the stamp of a file that has just been given its name.
 func (s *Store) stampAfterRename(c *pendingCommit) (stamp, error) {
-	if c.dir.file == nil || c.copy != nil { // on Windows, an open file may have other times than its name
+	isOtherFile := c.copy != nil || c.part.target != ""
+	if c.dir.file == nil || isOtherFile { // on Windows, an open file may have other times than its name
 		return s.files.stamp(c.entry.Path)
 	}
 	info, err := c.part.file.Stat()

@@ -54,6 +54,9 @@ func (s *Store) Open(ctx context.Context, name string) (filemq.Content, error) {
 	if r.at == inMemory {
 		return s.memory.Open(ctx, name)
 	}
+	if r.at.stamp.isLink {
+		return s.openLink(r)
+	}
 	return s.openRecord(r, nil)
 }
 

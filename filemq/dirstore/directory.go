@@ -19,14 +19,20 @@ import (
 // if symbolic links change concurrently. Names are slash-separated. An in-memory store has no root,
 // and finds no files.
 type directory struct {
-	root   *os.Root
-	finder *fileguard.Finder // speeds up lookups in root; may be nil
+	root     *os.Root
+	finder   *fileguard.Finder // speeds up lookups in root; may be nil
+	hasLinks bool              // symbolic links count as files
+}
+
+// isFile reports whether an entry with this mode can be published and replaced.
+func (f directory) isFile(mode fs.FileMode) bool {
+	return mode.IsRegular() || (f.hasLinks && mode.Type() == fs.ModeSymlink)
 }
 
 // errNotFile means that a name belongs to a directory, a link, a device or a pipe.
 var errNotFile = errors.New("not a regular file")
 
-// lstat describes a name, and does not follow it if it is a link.
+// lstat describes a name. With a finder, it follows no link, not even in place of a parent.
 func (f directory) lstat(name string) (fs.FileInfo, error) {
 	if f.root == nil {
 		return nil, fs.ErrNotExist
@@ -46,7 +52,7 @@ func (f directory) stamp(name string) (stamp, error) {
 		return stamp{}, fmt.Errorf("%q: %w", name, fs.ErrNotExist)
 	case err != nil:
 		return stamp{}, err
-	case !info.Mode().IsRegular():
+	case !f.isFile(info.Mode()):
 		return stamp{}, errNotFile
 	}
 	return stampOf(info), nil
@@ -66,18 +72,21 @@ func (f directory) pathBlocked(name string) bool {
 	return false
 }
 
-// open opens a regular file for reading. It follows links that stay below the root, so
-// the caller has to compare the stamp.
+// open opens a regular file for reading. Without a finder, it follows links that stay below the root.
 func (f directory) open(name string) (*os.File, stamp, error) {
 	if f.root == nil {
 		return nil, stamp{}, fs.ErrNotExist
 	}
-	file := f.finder.Open(name, os.O_RDONLY|nonblock)
-	if file == nil {
-		var err error
-		if file, err = f.root.OpenFile(filepath.FromSlash(name), os.O_RDONLY|nonblock, 0); err != nil {
-			return nil, stamp{}, err
-		}
+	open := f.root.OpenFile
+	if f.finder != nil {
+		open = f.finder.OpenFile
+	}
+	file, err := open(name, os.O_RDONLY|nonblock, 0)
+	if errors.Is(err, fileguard.ErrLink) {
+		err = errNotFile
+	}
+	if err != nil {
+		return nil, stamp{}, err
 	}
 	info, err := file.Stat()
 	if err == nil && !info.Mode().IsRegular() {
@@ -161,7 +170,7 @@ func (f directory) nameConflict(name string, known func(string) bool) (old fs.Fi
 			return nil, err
 		case i < len(name) && !old.IsDir():
 			return nil, fmt.Errorf("%q exists and is not a directory: %w", part, fs.ErrExist)
-		case i == len(name) && !old.Mode().IsRegular():
+		case i == len(name) && !f.isFile(old.Mode()):
 			return nil, fmt.Errorf("the name is in use by something other than a regular file: %w", fs.ErrExist)
 		case known(part):
 			continue
@@ -192,7 +201,7 @@ func (f directory) isPlainlyAvailable(name string, known func(string) bool) (old
 	if old == nil {
 		return nil, ok
 	}
-	return old, old.Mode().IsRegular() && known(name)
+	return old, f.isFile(old.Mode()) && known(name)
 }
 
 // listed reports whether a directory lists a name with exactly this spelling.

@@ -6,7 +6,6 @@ import (
 	"io/fs"
 	"os"
 	"path"
-	"path/filepath"
 	"runtime"
 	"sync"
 
@@ -64,7 +63,7 @@ func (s *Store) awaitFlushed(names ...string) error {
 		st, err := s.files.stamp(name)
 		isRecorded := c.record != nil && c.record.at.stamp == st
 		hasChanged := (err == nil && !isRecorded) || s.index.isUnflushed(c.record)
-		c.isFlushed = err != nil || !hasChanged
+		c.isFlushed = err != nil || !hasChanged || st.isLink
 		if hasChanged {
 			s.flushed.forget(path.Dir(name), maxDepth) // its directories may be new too
 		}
@@ -106,7 +105,7 @@ func (f directory) flushFile(name string, batch *disk.Batch) error {
 	if runtime.GOOS == "windows" {
 		flag = os.O_WRONLY // Windows needs that to flush, and so cannot flush a read-only or running file
 	}
-	file, err := f.root.OpenFile(filepath.FromSlash(name), flag|nonblock, 0)
+	file, err := f.finder.OpenFile(name, flag|nonblock, 0)
 	switch {
 	case err == nil:
 		return errors.Join(batch.Add(file), file.Close())

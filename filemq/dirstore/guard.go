@@ -29,6 +29,8 @@ func (s *Store) setHooks() {
 	h.Status = s.status
 	h.SetModes = s.setModes
 	h.ReleaseDir = s.releaseDir
+	h.DirOwner = s.dirOwner
+	h.ClaimDir = s.claimDir
 	h.PruneDirs = s.pruneDirs
 }
 

@@ -21,8 +21,8 @@ import (
 func sample() []*record {
 	return []*record{
 		{entry: filemq.Entry{Path: "a/b", Size: 5, ModTime: time.Unix(12, 34), SHA1: engine.SHA1{1, 2}, SHA256: engine.SHA256{3, 4}},
-			at: fileState{stamp: stamp{5, 12_000_000_034, -7, 99}}, exact: true},
-		{entry: filemq.Entry{Path: "linked", Size: 0}, at: fileState{link: "/data/x", stamp: stamp{0, -1, 1 << 62, 1<<64 - 1}}},
+			at: fileState{stamp: stamp{5, 12_000_000_034, -7, 99, false}}, exact: true},
+		{entry: filemq.Entry{Path: "linked", Size: 0}, at: fileState{link: "/data/x", stamp: stamp{0, -1, 1 << 62, 1<<64 - 1, false}}},
 		{entry: filemq.Entry{Path: "gone", Deleted: true, ModTime: time.Unix(99, 0)}},
 		{entry: filemq.Entry{Path: "gone/too", Deleted: true}},
 	}

@@ -56,7 +56,8 @@ func (s *Store) commitCopy(c *pendingCommit) {
 		return
 	}
 	defer c.copy.Close() // it is flushed, or has failed
-	_, err := io.Copy(c.copy, disk.Cancelable(c.ctx, io.NewSectionReader(c.part.file, 0, c.entry.Size)))
+	to := io.NewOffsetWriter(s.writerOf(c.copy), 0)
+	_, err := io.Copy(to, disk.Cancelable(c.ctx, io.NewSectionReader(c.part.file, 0, c.entry.Size)))
 	info, statErr := c.part.file.Stat()
 	c.err = cmp.Or(err, statErr)
 	if c.err == nil {
@@ -72,6 +73,9 @@ func (s *Store) commitCopy(c *pendingCommit) {
 func (s *Store) createCopy(name string, size int64, note string) (*os.File, error) {
 	s.names.Lock() // keeps removeCopy from removing the directory while it is empty
 	defer s.names.Unlock()
+	if s.files.pathBlocked(name) { // A link has replaced a directory since the first attempt.
+		return nil, filemq.ErrChanged
+	}
 	if err := cmp.Or(s.checkOpen(), s.checkSpaceIn(path.Dir(name), size)); err != nil {
 		return nil, err
 	}
@@ -85,7 +89,7 @@ func (s *Store) createCopy(name string, size int64, note string) (*os.File, erro
 			return nil, err
 		}
 	}
-	return s.files.root.OpenFile(copyName(name), os.O_WRONLY|os.O_CREATE|os.O_EXCL, ownerFileBits)
+	return s.files.root.OpenFile(copyName(name), os.O_RDWR|os.O_CREATE|os.O_EXCL, ownerFileBits)
 }
 
 // renameCopy gives the copy of c its name, and removes the original. The caller must hold names.

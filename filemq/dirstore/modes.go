@@ -147,6 +147,12 @@ func (s *Store) commitModes(g *group, c *pendingCommit, dir *groupDir, old fs.Fi
 			g.lastModes = next
 		}
 	}
+	if c.part.target != "" {
+		return nil
+	}
+	if old != nil && !old.Mode().IsRegular() {
+		old = nil // The mode of a link allows everything.
+	}
 	rule, err := s.fileRule(disk.AccessOf(dir.info), old, modes)
 	if err != nil {
 		return err
@@ -214,7 +220,7 @@ func (s *Store) change(name string, info fs.FileInfo, rule disk.Copy) {
 // setModes implements hooks.Store.SetModes.
 func (s *Store) setModes(ctx context.Context, e filemq.Entry) error {
 	modes := s.parseModes(e.Modes)
-	if err := s.rules.check(e.Path); err != nil || len(modes) == 0 {
+	if err := s.rules.check(e.Path); err != nil || s.ownedDirs == nil {
 		return err
 	}
 	s.names.Lock()
@@ -222,21 +228,25 @@ func (s *Store) setModes(ctx context.Context, e filemq.Entry) error {
 	if err := s.checkOpen(); err != nil {
 		return err
 	}
-	if disk.AreDirModes(e.Modes) {
+	if disk.AreDirModes(e.Modes) && len(modes) > 0 {
 		return wrap(e.Path, s.makeEmptyDir(ctx, e.Path, modes))
 	}
 	r := s.index.get(e.Path)
 	info, err := s.files.lstat(e.Path)
 	// The ctime is ignored, because an earlier chmod has changed it.
 	isSame := err == nil && r != nil && r.entry.SameContent(&e) && stampOf(info).sameContent(r.at.stamp)
-	if !isSame || !info.Mode().IsRegular() || s.files.pathBlocked(e.Path) {
+	if !isSame || !s.files.isFile(info.Mode()) {
+		return nil
+	}
+	defer s.followTime(r, stampOf(info), e.ModTime)
+	if len(modes) == 0 {
 		return nil
 	}
 	rule, err := s.copyOf(modes[0], ownerFileBits&info.Mode()) // a copy has them, but a file of the user may not
 	if err == nil {
 		err = s.setDirModes(ctx, path.Dir(e.Path), modes[1:])
 	}
-	if err == nil {
+	if err == nil && info.Mode().IsRegular() {
 		s.change(e.Path, info, rule)
 	}
 	return wrap(e.Path, err)

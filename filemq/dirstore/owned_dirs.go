@@ -12,13 +12,12 @@ import (
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
-	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
 // ownedDirsName is the file in which a store that preserves modes records for whom it has created
 // each directory. It is not flushed, because a lost record only keeps a directory from becoming more
-// accessible, or from being removed.
+// accessible, from being removed, or from receiving hidden names and links.
 const ownedDirsName = ownDir + "/directories"
 
 // maxEmptyDirs limits the directories that peers can create without sending a file.
@@ -33,7 +32,7 @@ func (s *Store) loadOwnedDirs() (err error) {
 		return nil
 	}
 	_, statErr := s.files.lstat(ownedDirsName)
-	s.ownedDirs, err = appendfile.Open[fileguard.Receipt](s.cfg.Dir, filepath.FromSlash(ownedDirsName), nil)
+	s.ownedDirs, err = appendfile.Open[ownedDir](s.cfg.Dir, filepath.FromSlash(ownedDirsName), nil)
 	if err != nil {
 		return err
 	}
@@ -55,7 +54,7 @@ func (s *Store) inheritDirs() error {
 			if r.entry.Deleted && keep != nil && !keep(dir) {
 				continue
 			}
-			if err := s.ownedDirs.Put(fileguard.Receipt{Name: dir, Sender: owner}); err != nil {
+			if err := s.ownedDirs.Put(ownedDir{Name: dir, Sender: owner}); err != nil {
 				return err
 			}
 		}
@@ -66,8 +65,12 @@ func (s *Store) inheritDirs() error {
 // makeDirs creates the missing directories of a name. If the name ends in emptyMark, they count toward
 // maxEmptyDirs. The caller must hold names.
 func (s *Store) makeDirs(ctx context.Context, name string) error {
+	existing := path.Dir(name)
+	for existing != "." && !s.files.isDirectory(existing) {
+		existing = path.Dir(existing)
+	}
 	for i, r := range name {
-		if r != '/' || s.files.isDirectory(name[:i]) {
+		if exists := existing != "." && i <= len(existing); r != '/' || exists {
 			continue
 		}
 		dir := name[:i]
@@ -78,6 +81,7 @@ func (s *Store) makeDirs(ctx context.Context, name string) error {
 		}
 		if err == nil {
 			s.flushed.forget(dir, 1)
+			s.identify(dir)
 			continue
 		}
 		s.forgetDir(dir)
@@ -100,7 +104,7 @@ func (s *Store) recordDir(ctx context.Context, dir string, isEmpty bool) error {
 	if isEmpty {
 		dir += emptyMark
 	}
-	err := s.ownedDirs.Put(fileguard.Receipt{Name: dir, Sender: disk.OwnerMode(ctx)})
+	err := s.ownedDirs.Put(ownedDir{Name: dir, Sender: disk.OwnerMode(ctx)})
 	if err == nil && isEmpty {
 		s.emptyDirs++
 	}
@@ -115,20 +119,14 @@ func (s *Store) moveDirs(from, to string) {
 	for _, r := range s.ownedDirs.All() {
 		if rest, ok := strings.CutPrefix(r.Name, from); ok && (rest == "" || rest[0] == '/') {
 			// See ownedDirsName for the effect of an error.
-			_ = s.ownedDirs.Put(fileguard.Receipt{Name: r.Name})
-			_ = s.ownedDirs.Put(fileguard.Receipt{Name: to + rest, Sender: r.Sender})
+			_ = s.ownedDirs.Put(ownedDir{Name: r.Name})
+			_ = s.ownedDirs.Put(ownedDir{Name: to + rest, Sender: r.Sender, ID: r.ID})
 		}
 	}
 }
 
 // ownerOf returns for whom a directory was created, or "".
-func (s *Store) ownerOf(dir string) string {
-	r, isKnown := s.ownedDirs.Get(dir)
-	if !isKnown {
-		r, _ = s.ownedDirs.Get(dir + emptyMark)
-	}
-	return r.Sender
-}
+func (s *Store) ownerOf(dir string) string { return s.recordOf(dir).Sender }
 
 // keepsDir reports whether a directory stays when a deletion leaves it empty. A store that records its
 // directories removes no others. The caller must hold names.
@@ -149,8 +147,8 @@ func (s *Store) forgetDir(dir string) {
 		s.emptyDirs--
 	}
 	// After an error, the next pruneDirs tries again.
-	_ = s.ownedDirs.Put(fileguard.Receipt{Name: dir})
-	_ = s.ownedDirs.Put(fileguard.Receipt{Name: dir + emptyMark})
+	_ = s.ownedDirs.Put(ownedDir{Name: dir})
+	_ = s.ownedDirs.Put(ownedDir{Name: dir + emptyMark})
 }
 
 // setDirModes applies modes to dir and its parents.
@@ -186,7 +184,7 @@ func (s *Store) setDirModes(ctx context.Context, dir string, modes []disk.Access
 func (s *Store) makeEmptyDir(ctx context.Context, dir string, modes []disk.Access) error {
 	owner := disk.OwnerMode(ctx)
 	isMirror := hooks.Of(&s.cfg).Preserve == hooks.ExactModes
-	if s.files.isDirectory(dir) && !s.files.pathBlocked(dir) {
+	if s.files.isDirectory(dir) {
 		if !isMirror && s.ownerOf(dir) != owner {
 			return nil
 		}
@@ -237,8 +235,7 @@ func (s *Store) releaseDir(ctx context.Context, dir string) {
 
 // removeDir removes a directory with its record, unless it has entries. The caller must hold names.
 func (s *Store) removeDir(dir string) {
-	isThere := s.files.isDirectory(dir) && !s.files.pathBlocked(dir)
-	if !isThere || s.files.root.Remove(filepath.FromSlash(dir)) == nil {
+	if !s.files.isDirectory(dir) || s.files.root.Remove(filepath.FromSlash(dir)) == nil {
 		delete(s.caseExact, dir)
 		s.forgetDir(dir)
 	}
@@ -259,6 +256,8 @@ func (s *Store) pruneDirs() {
 		isUnwanted := keep != nil && !keep(dir)
 		if isUnwanted || !s.files.isDirectory(dir) {
 			s.removeDir(dir)
+		} else if all[i].ID == "" {
+			s.identify(dir)
 		}
 	}
 }

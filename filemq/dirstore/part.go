@@ -60,6 +60,9 @@ func (s *Store) loadParts() error {
 	var notes []left
 	files := map[string]int64{} // the size of each file
 	err := s.partDir.list(".", func(e fs.DirEntry) {
+		if strings.HasSuffix(e.Name(), newLinkSuffix) {
+			files[e.Name()] = 0
+		}
 		info, err := e.Info()
 		if err != nil || !info.Mode().IsRegular() {
 			return
@@ -106,7 +109,7 @@ func (s *Store) loadParts() error {
 	return nil
 }
 
-// discard removes a file of the store's own directory, if it exists.
+// discard removes a file, if it exists.
 func (f directory) discard(name string) error {
 	err := f.root.Remove(filepath.FromSlash(name))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -227,6 +230,9 @@ func (s *Store) mayCreate(ctx context.Context, want *filemq.Entry) error {
 		return fmt.Errorf("dirstore: %q: %w: the entry is a deletion or has an invalid size (%d bytes)", want.Path, filemq.ErrContent, want.Size)
 	case s.index.count() >= s.cfg.Files && !s.index.has(want.Path):
 		return fmt.Errorf("dirstore: %q: %w: the limit of %d files has been reached", want.Path, filemq.ErrFull, s.cfg.Files)
+	}
+	if err := s.checkLink(want); err != nil {
+		return err
 	}
 	if err := s.Moved(); err != nil {
 		return wrap(want.Path, err)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/archive"
 )
 
 // partial is an incomplete file that is being written. It implements filemq.Partial.
@@ -19,6 +20,7 @@ type partial struct {
 	s         *Store
 	data      string // name of the data file
 	modes     string // Entry.Modes, set by Commit
+	target    string // set by Commit if it is a symbolic link
 	resumable bool   // a later Create or Resume can resume it
 	file      *os.File
 
@@ -62,7 +64,7 @@ func (p *partial) WriteAt(b []byte, off int64) (int, error) {
 	if err := p.beforeWrite(off); err != nil {
 		return 0, wrap(want.Path, err)
 	}
-	n, err := p.hash.write(b, off, func() (int, error) { return p.file.WriteAt(b, off) })
+	n, err := p.hash.write(b, off, func() (int, error) { return p.s.writerOf(p.file).WriteAt(b, off) })
 	p.dirty += n
 	if p.dirty >= writebackEvery {
 		p.dirty = 0
@@ -198,6 +200,11 @@ func (p *partial) verify(ctx context.Context, is *filemq.Entry) (filemq.Entry, e
 		return got, err
 	}
 	sum.fill(&got)
+	if archive.IsLink(is.SHA256) {
+		if err := p.verifyLink(is, &got); err != nil {
+			return got, err
+		}
+	}
 	for _, e := range []*filemq.Entry{want, is} {
 		switch {
 		case e.Path != got.Path:

@@ -166,7 +166,7 @@ func (l *scanner) publishOne(ctx context.Context, name string, w pendingFile) {
 // isIncomplete reports whether the program knows that a linked file is still being written.
 func (l *scanner) isIncomplete(at fileState) bool {
 	ask := hooks.Of(&l.s.cfg).IsIncomplete
-	return ask != nil && at.link != "" && ask(at.link)
+	return ask != nil && at.link != "" && !at.stamp.isLink && ask(at.link)
 }
 
 var (
@@ -243,6 +243,9 @@ func (l *scanner) digestAndAnnounce(ctx context.Context, next, r *record) error 
 // digest computes the digests of a file. If the file is growing, it may have more bytes
 // by now, and r gets the state that was read. shared may be nil.
 func (l *scanner) digest(ctx context.Context, r *record, shared *sharedRead) error {
+	if r.at.stamp.isLink {
+		return l.s.digestLink(r)
+	}
 	file, st, err := l.s.open(r.entry.Path, r.at)
 	if err != nil {
 		return err
@@ -294,7 +297,7 @@ func (l *scanner) replace(name string, r, next *record) {
 		return
 	}
 	if next.entry.Deleted {
-		if at, err := l.s.stat(name); err == nil && at.link == "" && !l.s.files.pathBlocked(name) && l.spellings.exact(name) {
+		if at, err := l.s.stat(name); err == nil && at.link == "" && l.spellings.exact(name) {
 			return // the file has reappeared
 		}
 		if r == nil || r.entry.Deleted {

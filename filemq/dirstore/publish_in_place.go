@@ -28,13 +28,14 @@ func (s *Store) Link(name, path string) error {
 	if err != nil {
 		return fmt.Errorf("dirstore: %w", err)
 	}
-	file, st, err := openDirect(abs)
-	if err != nil {
-		return fmt.Errorf("dirstore: %q cannot be published as %q: %w", path, name, err)
-	}
-	hashed := s.hashSmall(name, file, fileState{link: abs, stamp: st})
-	if err := file.Close(); err != nil {
-		return fmt.Errorf("dirstore: %w", err)
+	var hashed *record
+	if _, isKept := s.keptLink(name, abs); !isKept {
+		file, st, err := openDirect(abs)
+		if err != nil {
+			return fmt.Errorf("dirstore: %q cannot be published as %q: %w", path, name, err)
+		}
+		hashed = s.hashSmall(name, file, fileState{link: abs, stamp: st})
+		_ = file.Close() // opened read-only
 	}
 	if err := s.checkOpen(); err != nil {
 		return err

@@ -9,14 +9,15 @@ import (
 // tar restore mtime, but not ctime; a rename over the file changes the inode. On systems without
 // ctime or inodes, these fields are 0, and an edit that preserves size and mtime is not detected.
 type stamp struct {
-	size  int64
-	mtime int64 // Unix time, in nanoseconds
-	ctime int64 // the same; 0 if the system has none
-	inode uint64
+	size   int64
+	mtime  int64 // Unix time, in nanoseconds
+	ctime  int64 // the same; 0 if the system has none
+	inode  uint64
+	isLink bool // it is a symbolic link
 }
 
 func stampOf(info fs.FileInfo) stamp {
-	s := stamp{size: info.Size(), mtime: info.ModTime().UnixNano()}
+	s := stamp{size: info.Size(), mtime: info.ModTime().UnixNano(), isLink: info.Mode().Type() == fs.ModeSymlink}
 	s.ctime, s.inode = changed(info)
 	return s
 }

@@ -55,10 +55,10 @@ type Store struct {
 	names     sync.Mutex
 	caseExact map[string]bool // guarded by names; directories that exist with exactly this spelling
 
-	ownedDirs        *appendfile.Log[fileguard.Receipt] // nil unless modes are preserved; changed with names held
-	emptyDirs        int                                // guarded by names; records in ownedDirs with emptyMark
-	probed           disk.Access                        // guarded by names; zero until probeAccess has found it
-	hasWarnedOfChmod bool                               // guarded by names
+	ownedDirs        *appendfile.Log[ownedDir] // nil unless modes are preserved; changed with names held
+	emptyDirs        int                       // guarded by names; records in ownedDirs with emptyMark
+	probed           disk.Access               // guarded by names; zero until probeAccess has found it
+	hasWarnedOfChmod bool                      // guarded by names
 
 	mu         sync.Mutex
 	parts      map[string]*part   // guarded by mu; by path
@@ -146,6 +146,7 @@ func openDir(cfg *Config) (files directory, err error) {
 	}
 	if err == nil {
 		files.finder = fileguard.NewFinder(files.root)
+		files.hasLinks = hooks.Of(cfg).Archive
 	}
 	return files, err
 }
@@ -190,7 +191,11 @@ func (s *Store) load() error {
 	}
 	s.index.journal, err = openJournal(s.files, s.log, func(r *record) {
 		noteFirstDigest(hooks.Of(&s.cfg).FirstDigests, r)
-		if s.rules.check(r.entry.Path) == nil { // otherwise, a Store with AllNames wrote it
+		// A Store with other settings may have written it. Such a file must not count as deleted.
+		isOtherKind := r.at.stamp.isLink && !s.files.hasLinks
+		if isOtherKind || s.rules.check(r.entry.Path) != nil || s.excludes(r.entry.Path, false) {
+			s.index.drop(r.entry.Path)
+		} else {
 			s.index.set(r)
 		}
 	})
@@ -363,8 +368,11 @@ func (s *Store) remove(name string, at time.Time, wasSeen func(stamp) bool) (*re
 	if err := s.recheck(name, wasSeen); err != nil {
 		return nil, wrap(name, err)
 	}
-	if err := s.files.root.Remove(filepath.FromSlash(file)); err != nil && !errors.Is(err, fs.ErrNotExist) && !s.files.pathBlocked(name) {
-		return nil, fmt.Errorf("dirstore: cannot delete %q: %w", name, err)
+	// The lookup comes first, because Remove would follow a link that has replaced a directory.
+	if _, err := s.files.stamp(file); !errors.Is(err, fs.ErrNotExist) {
+		if err := s.files.discard(file); err != nil {
+			return nil, fmt.Errorf("dirstore: cannot delete %q: %w", name, err)
+		}
 	}
 	r = &record{entry: filemq.Entry{Path: name, Deleted: true, ModTime: at}}
 	s.index.put(r)

@@ -96,6 +96,9 @@ func (c *Client) subscribeMsg(w *subscription, files []Entry, fx *Effects) wire.
 	if verdict.Of(&c.verdictSlot).Reports {
 		m.Options.Add(optionResults, "1")
 	}
+	if verdict.Of(c).Archive {
+		m.Options.Add(optionArchive, "1")
+	}
 	var held []byte
 	full := func() bool { return m.Cache.Size()+len(held) > c.cfg.Limits.CacheBytes }
 	for i := 0; i < len(w.partials) && !full(); i++ {

@@ -39,7 +39,8 @@ func (s *Server) announceReading(c *client, sub *sub, fx *Effects) {
 // announceEarly reports whether the subscription is for the file and the client supports
 // early announcements.
 func (s *Server) announceEarly(c *client, sub *sub, e *Entry, fx *Effects) bool {
-	if _, below := Below(e.Path, sub.path); !below || !sub.early || s.withholds(c, e) {
+	_, below := Below(e.Path, sub.path)
+	if isWanted := below && sub.early; !isWanted || s.withholds(c, e) || s.refuses(c, e) {
 		return false
 	}
 	m := wire.Msg{Kind: wire.CHEEZBURGER, Op: wire.Create, Name: e.Path, Sequence: c.sequence, EOF: true}

@@ -21,6 +21,8 @@ const (
 	optionWhole  = "X-WHOLE"
 	optionModes  = "X-MODES"
 
+	optionArchive = "X-ARCHIVE"
+
 	optionResults  = "X-RESULTS"
 	optionStored   = "X-STORED"
 	optionCause    = "X-CAUSE"

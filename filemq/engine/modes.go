@@ -41,7 +41,8 @@ func (c *client) headersOf(e *Entry) wire.Hash {
 
 // sendModes sends the modes of an entry without content, and reports whether c needs them.
 func (s *Server) sendModes(c *client, e *Entry, fx *Effects) bool {
-	if !c.modes || e.Modes == "" {
+	hasNews := e.Modes != "" || c.archive // A file on Windows has only a time.
+	if !c.modes || !hasNews || s.refuses(c, e) {
 		return false
 	}
 	m := wire.Msg{Kind: wire.CHEEZBURGER, Op: wire.Create, Name: e.Path, Sequence: c.sequence, EOF: true, Headers: c.headersOf(e)}

@@ -32,6 +32,7 @@ type client struct {
 	zstd      bool   // it accepts compressed chunks
 	modes     bool   // it preserves modes
 	groupIDs  bool   // it accepts modes with group IDs
+	archive   bool   // it accepts links and hidden names
 	reports   bool   // it is asked for the result of each file
 	isBusy    bool   // as last observed
 	sequence  uint64 // number of the next CHEEZBURGER
@@ -197,6 +198,7 @@ func (s *Server) subscribe(now mono.Time, c *client, m *wire.Msg, fx *Effects) {
 	_, c.zstd = m.Options.Get(optionZstd)
 	_, canReport := m.Options.Get(optionResults)
 	c.reports = canReport && s.isObserved()
+	_, c.archive = m.Options.Get(optionArchive)
 	c.applyModes(m)
 	s.applyCredit(c, m)
 	if name, ok := m.Options.Get(optionName); ok {

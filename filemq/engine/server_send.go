@@ -256,6 +256,10 @@ func (s *Server) offer(now mono.Time, c *client, sub *sub, f *file, fx *Effects)
 	delete(c.inPieces, e.Path)
 	hasFile := sub.has(now, f)
 	sha1, held := s.takeCached(now, sub, f)
+	if s.refuses(c, e) {
+		s.noteRefusal(c, f, fx)
+		return false
+	}
 	if e.Deleted {
 		neverHadIt := f.rev <= sub.cacheUntil && sha1.IsZero() && !held.complete
 		if neverHadIt || s.tree.options.KeepsCopies {

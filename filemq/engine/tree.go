@@ -71,9 +71,11 @@ func (t *tree) set(mount int, e Entry) bool {
 	return true
 }
 
-// setModes updates an entry whose content is unchanged, and reports whether its modes have changed.
+// setModes updates an entry whose content is unchanged, and reports whether its modes or, in a whole
+// tree, its time have changed.
 func (t *tree) setModes(f *file, e Entry) bool {
-	hasChanged := f.entry.Modes != e.Modes
+	isTouched := t.options.Archive && !e.Deleted && !f.entry.ModTime.Equal(e.ModTime)
+	hasChanged := f.entry.Modes != e.Modes || isTouched
 	f.entry = e
 	if hasChanged {
 		t.rev++

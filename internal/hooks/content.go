@@ -80,6 +80,11 @@ type ContentOptions struct {
 	HasGate bool
 	// Preserve makes the inbox apply the senders' permission bits, and create empty directories.
 	Preserve bool
+	// Archive lets the node publish hidden names, and makes the inbox accept whole trees, for which it
+	// also needs Preserve. See package archive.
+	Archive bool
+	// KeepsLink is StoreConfig.KeepsLink for the published files. name does not include the group.
+	KeepsLink func(name, target string) bool
 	// IsNotifySafe declares that Options.Notify neither panics nor calls Close. Guarding against that
 	// takes a goroutine and a stack trace for each event.
 	IsNotifySafe bool

@@ -39,6 +39,11 @@ type Store[Entry, Digest any] struct {
 	SetModes func(ctx context.Context, e Entry) error
 	// ReleaseDir removes a directory if it is empty, and was created for the owner.
 	ReleaseDir func(ctx context.Context, name string)
+	// DirOwner returns for whom a directory was created, or "" if the store has not created it, or someone
+	// has replaced it. It takes no lock.
+	DirOwner func(name string) string
+	// ClaimDir records that a directory, if it exists, counts as created for the owner.
+	ClaimDir func(ctx context.Context, name string) error
 	// PruneDirs removes the empty directories that the store has created, unless StoreConfig.KeepDir
 	// keeps them.
 	PruneDirs func()
@@ -77,7 +82,21 @@ type StoreConfig[Digest any] struct {
 	MissingSource func(path string) string
 	// KeepsCopies declares that no deletion is sent, so the files of an unmounted disk can count as deleted.
 	KeepsCopies bool
+	// Archive makes the symbolic links in the directory entries like files, which are never followed. The
+	// store also writes runs of zeros as holes, and Store.SetModes also sets the modification time.
+	Archive bool
+	// KeepsLink, if it is not nil, is asked about a linked file that is a symbolic link. If it returns true, the
+	// link itself is published.
+	KeepsLink func(name, target string) bool
+	// Excludes, if it is not nil, reports whether the store must neither scan nor publish a name. It must also
+	// return true for everything below an excluded directory.
+	Excludes func(name string, isDir bool) bool
+	// OnSkipped, if it is not nil, is called after each full scan.
+	OnSkipped func(Skipped)
 }
+
+// Skipped counts the entries that a scan has left out because of their kind. A directory counts once.
+type Skipped struct{ Hidden, Links, Special int }
 
 // Preserve selects how a store applies the modes of received entries.
 type Preserve int

@@ -14,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
 // splitPublish parses DIR:/ALIAS, or DIR alone, which is published as /. The slash may be omitted
@@ -51,6 +52,7 @@ type storeSet struct {
 // published opens a directory to publish.
 func (f *storeSet) published(dir string, cfg dirstore.Config) (*dirstore.Store, error) {
 	cfg.Dir = dir
+	hooks.Of(&cfg).OnSkipped = reportSkipped(f.log, dir, "to copy a whole tree, use zyre publish --archive or zyre track --archive")
 	for i, link := range cfg.Links {
 		cfg.Links[i] = console.ExpandHome(link)
 	}

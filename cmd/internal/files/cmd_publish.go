@@ -35,6 +35,11 @@ secrets: roster directories, keys, the passphrase in use, letter boxes and the
 state of a chat. It also skips and lists a file that vanishes meanwhile. It
 waits for a file that keeps changing, and prints its name.
 
+With --archive, publish also sends hidden files such as .git and .env, backup
+files, and the symbolic links that stay inside the directory. Only zyre receive
+--archive accepts hidden files and links. Any other link to a file is sent as
+that file. Use --exclude to leave something out.
+
 Receivers store each file under its original name. To choose a different name,
 use --as NAME. The name can contain slashes. "zyre publish FILE NAME" is short
 for --as NAME, unless a file called NAME exists; in that case, both files are
@@ -74,6 +79,7 @@ The exit code is 1 in each of these cases:
   - No receiver connected within --wait.
   - One of the files reached no receiver.
   - A file was skipped because it is unreadable or has an unsupported name.
+  - With --archive, a link could be sent neither as a link nor as a file.
   - The roster's rules do not allow this member to publish one of the files.
   - An argument is one of those secrets, or disappears (except with --stay).
   - A device selected by --to, --expect or --role did not confirm the files.
@@ -89,6 +95,7 @@ func NewPublish() *cobra.Command {
 		Long:  publishHelp,
 		Example: `  zyre publish holiday.mp4
   zyre publish *.jpg
+  zyre publish project --archive --exclude .env
   zyre publish build/app.tar.gz --as releases/app-1.2.tar.gz --group DEPLOY
   zyre publish config.json --stay       # also send later changes
   zyre publish holiday.mp4 --to ann     # waits if she is offline
@@ -99,6 +106,8 @@ func NewPublish() *cobra.Command {
 		RunE:        func(cmd *cobra.Command, args []string) error { return runPublish(cmd, &flags, p, args) },
 	}
 	cmd.Flags().StringVar(&p.As, "as", "", "`name` under which receivers store the file or directory")
+	cmd.Flags().BoolVar(&p.Archive, "archive", false, "send whole directory trees, with their hidden files and symbolic links")
+	p.Exclude.addFlag(cmd.Flags())
 	cmd.Flags().StringVar(&p.Label, "label", "", "`text` that names this version, such as 1.2, in zyre inventory and "+
 		"ZYRE_FILE_LABEL; a file that changes during --stay loses it, even after a restart (default with --as: the file's own name)")
 	cmd.Flags().StringVar(&p.To, "to", "", "send only to this `peer` (a name or ID), waiting for it\nto come online")

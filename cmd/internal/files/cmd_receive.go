@@ -37,6 +37,12 @@ file that it replaces, and its owner and group where that is permitted. With
 limited by the umask, and empty directories are created. Group permissions never
 pass to another group, which gets no more than others have.
 
+With --archive, which implies --preserve, DIR also accepts the hidden files and
+symbolic links of zyre publish --archive, but only inside a directory that their
+sender has created, or where a roster lets it publish. A link cannot point out
+of that directory. Such a tree can contain hooks that run when you use it. DIR
+must not be your home directory, contain it, or be a hidden directory in it.
+
 To resume an interrupted transfer, run zyre receive again. If DIR is moved,
 removed or replaced while zyre is running, new files still go to the path DIR.
 
@@ -72,7 +78,8 @@ func NewReceive() *cobra.Command {
 	var flags cli.MeshFlags
 	var r transfer.Receiver
 	var bounds transfer.InboxFlags
-	var ask, overwrite, preserve bool
+	var ask, overwrite bool
+	var keeps hooks.ContentOptions
 	cmd := &cobra.Command{
 		Use:   "receive DIR [-- COMMAND...]",
 		Short: "Receive the files that peers publish",
@@ -83,31 +90,25 @@ func NewReceive() *cobra.Command {
   zyre receive inbox -- sh -c './install "$ZYRE_FILE"'`,
 		Args: checkReceiveArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := checkReceiveFlags(cmd, &r); err != nil {
+			r.Dir = args[0]
+			if err := checkReceiveFlags(cmd, &r, &keeps); err != nil {
 				return err
 			}
 			log, err := cli.NewLogger(cmd.ErrOrStderr(), flags.LogLevel)
 			if err != nil {
 				return err
 			}
-			r.Dir = args[0]
 			part, err := prepareCommand(cmd, &r, args[1:], flags.JSON)
 			if err != nil {
 				return err
 			}
 			flags.ExtraHeaders = map[string]string{rollout.Header: part}
-			flags.ExtraGroups = []string{rollout.OrdersGroup, rollout.SnapshotsGroup, rollout.ReinstallGroup, rollout.FailuresGroup}
-			if !ask { // Its user answers one offer at a time.
-				flags.ExtraGroups = append(flags.ExtraGroups, rollout.BulkGroup)
-			}
-			if preserve {
-				flags.ExtraGroups = append(flags.ExtraGroups, rollout.DirsGroup)
-			}
+			flags.ExtraGroups = receiverGroups(&keeps, ask)
 			if bounds.IsSelective() {
 				flags.ExtraHeaders[transfer.SelectiveHeader] = "1"
 			}
 			opt := content.Options{Inbox: r.Dir, Overwrite: overwrite, Logger: log}
-			hooks.Of(&opt).Preserve = preserve
+			*hooks.Of(&opt) = keeps
 			if err := bounds.Apply(&opt); err != nil {
 				return err
 			}
@@ -123,6 +124,9 @@ func NewReceive() *cobra.Command {
 			}
 			return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
 				flags.WarnOpen(cmd.ErrOrStderr())
+				if keeps.Archive && m.Node().Curve() == nil {
+					cmd.PrintErrln("zyre: warning: this mesh is unencrypted, so with --archive anybody on this network can add hooks to a received tree")
+				}
 				if r.Command != nil {
 					cli.WarnOpenCommand(cmd, m.Node(), args[1])
 				}
@@ -134,7 +138,8 @@ func NewReceive() *cobra.Command {
 	cmd.Flags().IntVar(&r.Count, "count", 0, "stop after `N` files (default: never)")
 	cmd.Flags().BoolVar(&ask, "ask", false, "ask about each file before it is received")
 	cmd.Flags().BoolVar(&overwrite, "overwrite", false, "let publishers replace and delete received files that\nwere modified locally")
-	cmd.Flags().BoolVar(&preserve, "preserve", false, "apply the publisher's permission bits, limited by the\numask, and create empty directories")
+	cmd.Flags().BoolVar(&keeps.Preserve, "preserve", false, "apply the publisher's permission bits, limited by the\numask, and create empty directories")
+	cmd.Flags().BoolVar(&keeps.Archive, "archive", false, "accept hidden files and symbolic links, store zeros as holes, and follow changed times; implies --preserve")
 	cmd.Flags().StringVar(&r.VersionFile, "version-file", "", "report the first line of this `file` to zyre inventory\nas the version that this device is running")
 	cli.DrainVar(cmd.Flags(), &r.Drain.Limit)
 	bounds.Add(cmd.Flags())
@@ -142,8 +147,8 @@ func NewReceive() *cobra.Command {
 	return cmd
 }
 
-// checkReceiveFlags checks and completes the flags that r contains.
-func checkReceiveFlags(cmd *cobra.Command, r *transfer.Receiver) error {
+// checkReceiveFlags checks and completes the flags that r and keeps contain.
+func checkReceiveFlags(cmd *cobra.Command, r *transfer.Receiver, keeps *hooks.ContentOptions) error {
 	if r.Deadline.Limit < 0 || r.Count < 0 {
 		return console.Usagef("--for and --count must not be negative")
 	}
@@ -151,7 +156,26 @@ func checkReceiveFlags(cmd *cobra.Command, r *transfer.Receiver) error {
 		return console.Usagef("--version-file is empty: pass the name of a file")
 	}
 	r.VersionFile = console.ExpandHome(r.VersionFile)
-	return nil
+	if !keeps.Archive {
+		return nil
+	}
+	keeps.Preserve = true
+	return checkArchiveInbox(r.Dir)
+}
+
+// receiverGroups returns the groups in which a receiver announces what it supports.
+func receiverGroups(keeps *hooks.ContentOptions, asks bool) []string {
+	groups := []string{rollout.OrdersGroup, rollout.SnapshotsGroup, rollout.ReinstallGroup, rollout.FailuresGroup}
+	if !asks { // Its user answers one offer at a time.
+		groups = append(groups, rollout.BulkGroup)
+	}
+	if keeps.Preserve {
+		groups = append(groups, rollout.DirsGroup)
+	}
+	if keeps.Archive {
+		groups = append(groups, rollout.ArchiveGroup)
+	}
+	return groups
 }
 
 // checkReceiveArgs checks the arguments DIR [-- COMMAND...].

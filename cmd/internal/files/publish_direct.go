@@ -74,7 +74,7 @@ func (p *publishJob) RunTo(ctx context.Context, m *service.Mesh, outbox publishO
 	if err != nil {
 		return err
 	}
-	opt := p.contentOptions()
+	opt := p.contentOptions(m.Node())
 	opt.Unlisted = true
 	opt.Logger = log
 	d := &direct{publishJob: p, node: m.Node(), box: box, out: out, log: log}

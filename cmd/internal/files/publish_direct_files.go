@@ -74,6 +74,7 @@ func (d *direct) sendFiles(ctx, here context.Context, peer *zyre.Peer, withDirs 
 	if err != nil {
 		return false, err
 	}
+	files, refusal := d.withoutRefused(peer, files)
 	if rollout.TakesBulk(peer) && len(files) >= minBulkFiles {
 		isConfirmed := d.results.Send(here, peer)
 		files = slices.DeleteFunc(files, func(f publishedFile) bool { return isConfirmed[f.name] })
@@ -82,6 +83,9 @@ func (d *direct) sendFiles(ctx, here context.Context, peer *zyre.Peer, withDirs 
 		return ctx.Err() == nil, ctx.Err()
 	}
 	again, err = d.offer(ctx, here, peer, files, withDirs)
+	if !again {
+		err = errors.Join(err, refusal)
+	}
 	if again || err != nil || isAll {
 		return again, err
 	}

@@ -10,54 +10,81 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/zyremesh/go-zyre/internal/archive"
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 )
 
-// addDir adds the files in a directory and its subdirectories. name is its name at the receivers.
-func (p *publishJob) addDir(dir, name string, entries []fs.DirEntry) error {
+// A treeEntry locates a file or directory in a published directory.
+type treeEntry struct {
+	at   string // its local path
+	name string // its name at the receivers
+	rel  string // its slash-separated name below the argument
+}
+
+func (e treeEntry) child(base string) treeEntry {
+	return treeEntry{filepath.Join(e.at, base), path.Join(e.name, base), path.Join(e.rel, base)}
+}
+
+// addDir adds the files in a directory and its subdirectories.
+func (p *publishJob) addDir(dir treeEntry, entries []fs.DirEntry) error {
 	if p.Stay {
-		p.added.add(dir, entries)
+		p.added.add(dir.at, entries, func(entry fs.DirEntry) bool {
+			_, isSkipped := p.skipsName(dir.child(entry.Name()), entry)
+			return !isSkipped
+		})
 	}
 	before := len(p.files) + len(p.modes.dirs)
-	isSecret := p.Secrets.In(filepath.Clean(dir))
+	isSecret := p.Secrets.In(filepath.Clean(dir.at))
 	for _, entry := range entries {
-		if err := p.addEntry(filepath.Join(dir, entry.Name()), path.Join(name, entry.Name()), entry, isSecret); err != nil {
+		if err := p.addEntry(dir.child(entry.Name()), entry, isSecret); err != nil {
 			return err
 		}
 	}
-	p.modes.add(dir, name, len(p.files)+len(p.modes.dirs) == before)
+	p.modes.add(dir.at, dir.name, len(p.files)+len(p.modes.dirs) == before)
 	return nil
 }
 
+// skipsName reports whether an entry is left out because of its name.
+func (p *publishJob) skipsName(e treeEntry, entry fs.DirEntry) (why reason, isSkipped bool) {
+	switch {
+	case p.Exclude.match(e.rel, entry.IsDir()):
+		return excluded, true
+	case p.Archive:
+		return ownState, archive.IsState(entry.Name())
+	case strings.HasPrefix(entry.Name(), "."):
+		return hiddenName, true
+	}
+	return backupName, textfile.IsLeftover(entry.Name())
+}
+
 // addEntry adds one entry of a directory, or records why it is omitted.
-func (p *publishJob) addEntry(at, name string, entry fs.DirEntry, isSecret func(string, fs.FileInfo) bool) error {
+func (p *publishJob) addEntry(e treeEntry, entry fs.DirEntry, isSecret func(string, fs.FileInfo) bool) error {
+	at := e.at
 	info, err := os.Lstat(at)
 	shown := at
 	if entry.IsDir() {
 		shown += string(filepath.Separator)
 	}
-	if entry.Name() == ".gitignore" {
+	if entry.Name() == ".gitignore" && !p.Archive {
 		p.ignoreFile = cmp.Or(p.ignoreFile, at)
 	}
-	switch {
-	case strings.HasPrefix(entry.Name(), "."):
-		p.left.add(hiddenName, shown, nil)
-	case textfile.IsLeftover(entry.Name()):
-		p.left.add(backupName, shown, nil)
+	switch why, isSkipped := p.skipsName(e, entry); {
+	case isSkipped:
+		p.left.add(why, shown, nil)
 	case err != nil:
 		p.left.addError(shown, err)
-	case isSecret(at, info):
+	case isSecret(at, info), p.Secrets.IsBackup(at):
 		p.left.add(secretInDir, shown, nil)
 	case entry.IsDir():
 		entries, err := os.ReadDir(at)
 		if err != nil {
 			p.left.addError(shown, err)
-		} else if len(entries) == 0 {
+		} else if len(entries) == 0 && !p.Archive {
 			p.left.add(emptyDir, shown, nil)
 		}
-		return p.addDir(at, name, entries)
+		return p.addDir(e, entries)
 	default:
-		p.addFile(at, name, info)
+		p.addFile(at, e.name, info)
 	}
 	if max(len(p.files), len(p.modes.dirs)) > maxPublished {
 		return fmt.Errorf("cannot publish more than %d files or directories: serve the directory with zyre filemq server instead", maxPublished)
@@ -65,11 +92,20 @@ func (p *publishJob) addEntry(at, name string, entry fs.DirEntry, isSecret func(
 	return nil
 }
 
-// addFile adds an entry of a directory if it is a regular file, or a link to one.
+// addFile adds an entry of a directory if it is a regular file, a link to one, or a link that is kept.
 func (p *publishJob) addFile(at, name string, info fs.FileInfo) {
 	var err error
 	if info.Mode()&(fs.ModeSymlink|fs.ModeIrregular) != 0 { // the latter is a junction on Windows
+		target, _ := os.Readlink(at) // An empty one is not kept.
+		if target = filepath.ToSlash(target); p.links.keeps(name, target) {
+			p.files = append(p.files, publishedFile{path: at, name: name, size: int64(len(target)), target: target, inDir: true})
+			return
+		}
 		info, err = os.Stat(at)
+		if isFile := err == nil && info.Mode().IsRegular(); p.Archive && !isFile {
+			p.left.add(unsentLink, at, nil)
+			return
+		}
 	}
 	switch {
 	case errors.Is(err, fs.ErrPermission):

@@ -27,9 +27,10 @@ const maxPublished = 100_000
 
 // publishedFile is a file, and the name under which receivers store it.
 type publishedFile struct {
-	path string
-	name string
-	size int64 // when the command started
+	path   string
+	name   string
+	size   int64  // when the command started
+	target string // set for a symbolic link that is to be sent as a link
 	// inDir means that the file was found in a directory, not passed as an argument. Such a file is
 	// skipped if it cannot be published.
 	inDir bool
@@ -61,9 +62,16 @@ func (p *publishJob) collectFiles(args []string) error {
 		return err
 	}
 	for _, arg := range args {
+		if len(args) > 1 && p.excludesArgument(console.ExpandHome(arg)) {
+			p.left.add(excluded, arg, nil)
+			continue
+		}
 		if err := p.add(console.ExpandHome(arg), name); err != nil {
 			return err
 		}
+	}
+	if len(p.files) == 0 && len(p.left[secretArgument]) == 0 {
+		return errAllSkipped
 	}
 	if len(p.files) == 0 {
 		return secrets.ErrWithheld
@@ -79,6 +87,12 @@ func (p *publishJob) collectFiles(args []string) error {
 		paths[f.name] = f.path
 	}
 	return nil
+}
+
+// excludesArgument reports whether --exclude matches the name of an argument, as in "publish * --exclude build".
+func (p *publishJob) excludesArgument(source string) bool {
+	info, err := os.Stat(source)
+	return err == nil && engine.CheckName(info.Name()) == nil && p.Exclude.match(info.Name(), info.IsDir())
 }
 
 // add adds a file, or the files in a directory, under name or its own name.
@@ -112,7 +126,10 @@ func (p *publishJob) add(source, name string) error {
 		return err
 	}
 	before := len(p.files)
-	err = p.addDir(source, name, entries)
+	if p.Archive {
+		p.links.trees = append(p.links.trees, name)
+	}
+	err = p.addDir(treeEntry{at: source, name: name}, entries)
 	if err == nil && len(p.files) == before {
 		err = fmt.Errorf("%s has no files to publish", source)
 	}
@@ -134,6 +151,8 @@ func (p *publishJob) publish(c *content.Content, w io.Writer, log *slog.Logger) 
 		case err == nil:
 			kept = append(kept, f)
 			p.size += f.size
+		case isFileError && f.target != "" && !p.links.keeps(f.name, f.target): // The roster denies its target.
+			p.left.add(unsentLink, f.path, nil)
 		case f.inDir && isFileError:
 			if dir := p.sources.missing(p.absolute(f.path)); dir != "" {
 				return removed(dir)

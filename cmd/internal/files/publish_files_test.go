@@ -48,12 +48,12 @@ func TestSkippedFileListIsTruncatedAndEscaped(t *testing.T) {
 	left.addError("bell\a", &fs.PathError{Op: "open", Path: "bell\a", Err: fs.ErrPermission})
 	var text, log strings.Builder
 	left.report(&text, slog.New(slog.NewTextHandler(&log, nil)))
-	for _, want := range []string{"1000 left out (hidden):\n  .0\n", "and 990 more", "1 left out (unreadable):", ": permission denied\n"} {
+	for _, want := range []string{"1000 left out (hidden):\n  .0\n", "and 990 more", "pass --archive", "1 left out (unreadable):", ": permission denied\n"} {
 		if !strings.Contains(text.String(), want) {
 			t.Errorf("no %q in %q", want, &text)
 		}
 	}
-	if strings.Count(text.String(), "\n") != 14 || strings.Contains(text.String(), "\a") {
+	if strings.Count(text.String(), "\n") != 15 || strings.Contains(text.String(), "\a") {
 		t.Errorf("printed %q", &text)
 	}
 	if !strings.Contains(log.String(), "file=.999 ") || left.failure() == nil {

@@ -36,6 +36,8 @@ type publishOptions struct {
 	Expect    []string      // names and roles of the devices that must confirm the files
 	To        string        // name or ID of the receiver of RunTo
 	ToTimeout time.Duration // how long RunTo waits for that receiver; may be forever
+	Archive   bool          // also send hidden files, backups and links
+	Exclude   exclusions    // applies inside each directory
 	Secrets   secrets.Set   // never published, like all stored secrets
 	Stderr    io.Writer     // receives warnings and the list of omitted files
 	Logger    *slog.Logger  // may be nil
@@ -52,6 +54,7 @@ type publishJob struct {
 	size       int64 // total bytes of all published files
 	left       omissions
 	added      newNames
+	links      keptLinks
 	modes      dirModes
 	held       []content.Event  // see holdEvents
 	workDir    string           // see absolute
@@ -95,7 +98,7 @@ func (p *publishJob) Run(ctx context.Context, m *service.Mesh, mtu *pathmtu.Watc
 	if err != nil {
 		return err
 	}
-	opt := p.contentOptions()
+	opt := p.contentOptions(node)
 	p.tracker.Watch(&opt)
 	return transfer.WithContent(ctx, node, opt, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
 		publisher, err := p.newPublisher(m, c)

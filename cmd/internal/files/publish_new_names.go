@@ -7,12 +7,10 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
-	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 )
 
 const (
@@ -33,14 +31,15 @@ type newNames struct {
 
 // knownDir is a directory as it was when the job started.
 type knownDir struct {
-	path    string
-	names   []string  // sorted
-	checked time.Time // its modification time when it was last found to have no new entries
+	path     string
+	names    []string               // sorted
+	isWanted func(fs.DirEntry) bool // reports whether a restart would publish an entry
+	checked  time.Time              // its modification time when it was last found to have no new entries
 }
 
 // add remembers a directory with its sorted entries.
-func (n *newNames) add(dir string, entries []fs.DirEntry) {
-	f := knownDir{path: dir}
+func (n *newNames) add(dir string, entries []fs.DirEntry, isWanted func(fs.DirEntry) bool) {
+	f := knownDir{path: dir, isWanted: isWanted}
 	for _, entry := range entries {
 		f.names = append(f.names, entry.Name())
 	}
@@ -82,7 +81,7 @@ func (f *knownDir) firstNew(now time.Time) string {
 	for _, entry := range entries {
 		name := entry.Name()
 		_, isKnown := slices.BinarySearch(f.names, name)
-		if !isKnown && !strings.HasPrefix(name, ".") && !textfile.IsLeftover(name) {
+		if !isKnown && f.isWanted(entry) {
 			return filepath.Join(f.path, name)
 		}
 	}

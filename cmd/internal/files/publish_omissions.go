@@ -6,6 +6,7 @@ import (
 	"io"
 	"io/fs"
 	"log/slog"
+	"slices"
 	"strings"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
@@ -17,7 +18,8 @@ import (
 // A reason explains why a directory entry is not published.
 type reason int
 
-// The reasons from badName on make the command fail, after it has sent the rest.
+// The reasons before specialFile do not apply with --archive. Those from badName on make the command fail,
+// after it has sent the rest.
 const (
 	hiddenName reason = iota
 	backupName
@@ -25,10 +27,13 @@ const (
 	brokenLink
 	specialFile
 	emptyDir
+	excluded
+	ownState
 	vanished
 	secretInDir
 	badName
 	secretArgument
+	unsentLink
 	unreadable
 	denied
 	reasonCount
@@ -41,6 +46,9 @@ var reasonTexts = [reasonCount]string{
 	brokenLink:     "broken link",
 	specialFile:    "device, pipe or socket",
 	emptyDir:       "empty directory: only receive --preserve creates it",
+	excluded:       "matches --exclude",
+	ownState:       "state of an inbox or a mirror",
+	unsentLink:     "link that leads outside the published files, and not to a regular file",
 	vanished:       "removed while it was being published",
 	secretInDir:    secrets.Kinds + " are secret",
 	secretArgument: secrets.Kinds + " are secret, even as arguments",
@@ -111,6 +119,9 @@ func (l *omissions) report(w io.Writer, log *slog.Logger) {
 			log.Info("left out", "file", all[i].String(), "reason", reasonTexts[why])
 		}
 	}
+	if slices.ContainsFunc(l[:specialFile], func(all []omission) bool { return len(all) > 0 }) {
+		_, _ = fmt.Fprintln(w, "To send hidden files, backups and links, pass --archive to both publish and receive.")
+	}
 }
 
 func (o omission) String() string {
@@ -125,6 +136,9 @@ func (l *omissions) failure() error {
 	var err error
 	if n := len(l[badName]) + len(l[unreadable]); n > 0 {
 		err = fmt.Errorf("not everything was sent (%d skipped): rename the files with unsupported names, and fix the permissions of unreadable files", n)
+	}
+	if n := len(l[unsentLink]); n > 0 {
+		err = errors.Join(err, fmt.Errorf("could not send %s: use relative targets inside the directory, or leave such links out with --exclude", console.Count(n, "link")))
 	}
 	if len(l[secretArgument]) > 0 {
 		err = errors.Join(err, secrets.ErrWithheld)

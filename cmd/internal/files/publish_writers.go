@@ -12,12 +12,18 @@ import (
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // contentOptions decides when a file is complete enough to be published. The user of a one-shot
 // publication has said that it is. A standing offer also sees files while they are overwritten.
-func (p *publishJob) contentOptions() content.Options {
+func (p *publishJob) contentOptions(node *zyre.Node) content.Options {
 	opt := content.Options{Quiet: -1, Logger: p.Logger}
+	if p.Archive {
+		p.links.guard = hooks.Guard(node)
+		hooks.Of(&opt).Archive = true
+		hooks.Of(&opt).KeepsLink = p.links.keeps
+	}
 	if !p.Stay {
 		hooks.Of(&opt).KeepsCopies = true
 		return opt

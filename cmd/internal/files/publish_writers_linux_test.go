@@ -27,7 +27,7 @@ func TestOnlyAStandingOfferWaitsForAStableFile(t *testing.T) {
 		{publishOptions{Stay: true, Expect: []string{"lamp"}}, time.Second, true},
 		{publishOptions{Stay: true, Role: "sensor"}, time.Second, true},
 	} {
-		got := (&publishJob{publishOptions: c.opt}).contentOptions()
+		got := (&publishJob{publishOptions: c.opt}).contentOptions(nil)
 		if checksWriters := hooks.Of(&got).IsIncomplete != nil; got.Quiet != c.quiet || checksWriters != c.checksWriters {
 			t.Errorf("%+v: waits for %v, and checks writers: %v", c.opt, got.Quiet, checksWriters)
 		}

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
@@ -36,7 +37,12 @@ type trackedCopy struct {
 	*dirstore.Store
 	receipts *fileguard.Receipts
 	log      *slog.Logger
-	source   string        // the directory that is mirrored
+	source   string // the directory that is mirrored
+	exclude  exclusions
+	hasLinks bool          // symbolic links are copied
+	adopts   bool          // identical files of the user become copies
+	isNew    bool          // the directory was empty
+	deleting atomic.Int32  // number of deletions in progress
 	mounts   *mounts.Watch // for source
 	warned   sync.Map      // the names that warnOnce has logged
 	copied   sync.Map      // for each name, the digest of the last source version that was stored or found in this run
@@ -46,11 +52,14 @@ type trackedCopy struct {
 	outdated  map[string]filemq.SHA256 // see noteOutdated
 }
 
-func openCopy(dir, source string, log *slog.Logger) (*trackedCopy, error) {
-	c := &trackedCopy{log: log, source: source, outdated: map[string]filemq.SHA256{}}
-	c.mounts, _ = mounts.Open(source) // the source's store reports the error
+func (t *Mirror) openCopy(log *slog.Logger) (*trackedCopy, error) {
+	dir := t.Dest
+	c := &trackedCopy{log: log, source: t.Source, exclude: t.Exclude, hasLinks: t.Archive, adopts: t.Adopt, outdated: map[string]filemq.SHA256{}}
+	c.isNew = isEmpty(dir)
+	c.mounts, _ = mounts.Open(t.Source) // the source's store reports the error
 	// Read the files immediately, so that the client knows them when it subscribes.
-	cfg := dirstore.Config{Dir: dir, AllNames: true, Quiet: -time.Nanosecond, Logger: log}
+	cfg := t.storeConfig(dir, log)
+	cfg.Quiet = -time.Nanosecond
 	hooks.Of(&cfg).Preserve = hooks.ExactModes
 	hooks.Of(&cfg).KeepDir = c.keepsDir
 	c.inherited = map[string]filemq.SHA256{}
@@ -85,6 +94,11 @@ func receiptOf(name string, digest filemq.SHA256) fileguard.Receipt {
 	return fileguard.Receipt{Name: name, SHA256: digest.String()}
 }
 
+// isFile reports whether entries with this mode are copied like files.
+func (c *trackedCopy) isFile(mode fs.FileMode) bool {
+	return mode.IsRegular() || (c.hasLinks && mode.Type() == fs.ModeSymlink)
+}
+
 // rule returns the rule of ownership: a file belongs to the mirror if it has a receipt.
 func (c *trackedCopy) rule() fileguard.Rule {
 	return fileguard.Rule{Receipts: c.receipts, AwaitFlushed: hooks.Of(c.Store).AwaitFlushed}
@@ -115,7 +129,7 @@ func (c *trackedCopy) compare(ctx context.Context, src filemq.Source) error {
 		c.copied.Store(e.Path, e.SHA256)
 		_, isInherited := c.inherited[e.Path]
 		old := c.receipts.Get(e.Path)
-		if isOwn := isInherited || !old.Digest().IsZero(); isOwn && old != receiptOf(e.Path, e.SHA256) {
+		if isOwn := c.adopts || isInherited || !old.Digest().IsZero(); isOwn && old != receiptOf(e.Path, e.SHA256) {
 			changes = append(changes, receiptOf(e.Path, e.SHA256))
 			updated = append(updated, e.Path)
 		}
@@ -172,11 +186,13 @@ func (c *trackedCopy) isOrphan(name string) bool {
 
 // Delete implements filemq.Store.
 func (c *trackedCopy) Delete(ctx context.Context, name string, at time.Time) error {
+	c.deleting.Add(1)
+	defer c.deleting.Add(-1)
 	c.copied.Delete(name)
 	if err := c.rule().Delete(ctx, c.Store, name, at, filemq.ErrDeclined); err != nil {
 		return err
 	}
-	if _, isReplaced := c.sourceDirMode(name); isReplaced {
+	if info, err := c.sourceInfo(name); err == nil && info.IsDir() {
 		c.mirrorTree(name)
 	}
 	return nil
@@ -187,12 +203,13 @@ func (c *trackedCopy) Delete(ctx context.Context, name string, at time.Time) err
 // shows whether the name is free, because a concurrent operation may remove the same copies.
 func (c *trackedCopy) makeWay(ctx context.Context, name string, isDir bool) {
 	o, err := c.rule().Obstacles(name, isDir)
-	if err != nil {
+	isExcluded := func(name string) bool { return c.exclude.match(name, c.receipts.IsDir(name)) }
+	if err != nil || slices.ContainsFunc(slices.Concat(o.Files, o.Dirs), isExcluded) {
 		return
 	}
 	release := func(dir string) { hooks.Of(c.Store).ReleaseDir(ctx, dir) }
 	_ = c.rule().Clear(ctx, o, release, func(file string) error {
-		if info, err := c.sourceInfo(file); err == nil && info.Mode().IsRegular() {
+		if info, err := c.sourceInfo(file); err == nil && c.isFile(info.Mode()) {
 			return fs.ErrExist // the source has changed again, or has names that differ only in case
 		}
 		c.copied.Delete(file)
@@ -221,7 +238,7 @@ func (c *trackedCopy) setAside(name string) error {
 		suffix := fmt.Sprintf(".changed-%d", n)
 		excess := max(0, len(path.Base(name))+len(suffix)-engine.MaxSegment)
 		aside := strings.ToValidUTF8(name[:len(name)-excess], "") + suffix
-		_, err := root.Lstat(filepath.FromSlash(aside))
+		_, err := c.receipts.Lstat(aside)
 		if err == nil {
 			continue
 		}
@@ -279,7 +296,10 @@ func (c *trackedCopy) admit(ctx context.Context, name string, next filemq.SHA256
 		return present, fmt.Errorf("%q has become a directory: %w", name, fs.ErrExist)
 	}
 	// A file that cannot be read is set aside too.
-	if isThere, _ := c.rule().Confirm(ctx, name, next, c.receipts.ReadDigest); isThere {
+	switch isThere, _ := c.rule().Confirm(ctx, name, next, c.receipts.ReadDigest); {
+	case isThere && c.adopts:
+		return next, nil
+	case isThere:
 		return next, errIdentical
 	}
 	return filemq.SHA256{}, c.setAside(name)

@@ -26,7 +26,7 @@ func TestVersion1OfTheReceiptsOpens(t *testing.T) {
 	for name, text := range map[string]string{receiptsName: string(receipts), "same": "first", "edited": "mine!", "gone": "mine!"} {
 		hosttest.WriteFile(t, filepath.Join(dst, name), text)
 	}
-	c, err := openCopy(dst, t.TempDir(), slog.New(slog.DiscardHandler))
+	c, err := (&Mirror{Source: t.TempDir(), Dest: dst}).openCopy(slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -20,7 +20,10 @@ import (
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/mounts"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/text/errtext"
+	"github.com/zyremesh/go-zyre/internal/verdict"
 	"github.com/zyremesh/go-zyre/link"
 )
 
@@ -30,6 +33,21 @@ type Mirror struct {
 	Dest     string        // created if it does not exist
 	ReadOnly bool          // write no journal to Source, so deletions between runs are not copied
 	Limit    time.Duration // stop after this time; 0 means no limit
+	Once     bool          // stop when Dest is up to date
+	Archive  bool          // copy links and changed times, and write holes
+	Adopt    bool          // identical files in Dest become copies
+	Exclude  exclusions
+}
+
+// isFinite reports whether the run ends by itself, so that its result must cover all files.
+func (t *Mirror) isFinite() bool { return t.Limit > 0 || t.Once }
+
+// storeConfig returns the settings that both directories share.
+func (t *Mirror) storeConfig(dir string, log *slog.Logger) dirstore.Config {
+	cfg := dirstore.Config{Dir: dir, AllNames: true, Logger: log}
+	hooks.Of(&cfg).Archive = t.Archive
+	hooks.Of(&cfg).Excludes = t.Exclude.match
+	return cfg
 }
 
 // check validates the directories, and creates Dest.
@@ -78,27 +96,28 @@ func contains(outer, inner string) bool {
 
 // Run copies Source to Dest, and then every change, until Limit has passed or ctx is done. If
 // either directory is moved or replaced, it continues with the directory that is now at that path.
-// With a Limit, it returns an error unless Dest has every file, even if ctx ends the run. log may be nil.
+// With a Limit or Once, it returns an error unless Dest has every file, even if ctx ends the run.
+// log may be nil.
 func (t *Mirror) Run(ctx context.Context, out *transfer.Printer, log *slog.Logger) error {
 	log = cmp.Or(log, slog.New(slog.DiscardHandler))
 	if err := t.check(); err != nil {
 		return err
 	}
 	deadline := transfer.Deadline{Limit: t.Limit}
+	disks, _ := mounts.Open("") // Without a directory, it cannot fail.
 	for {
-		moved, err := t.track(ctx, log, out, func(ctx context.Context, events <-chan content.Event) error {
-			ctx, cancel := lifecycle.WithOptionalTimeout(ctx, deadline.Remaining())
-			defer cancel()
-			return t.printEvents(ctx, events, out)
-		})
+		moved, err := t.track(ctx, log, out, &deadline)
 		if !moved {
 			return err
+		}
+		if t.Once {
+			return t.movedError()
 		}
 		if err != nil {
 			log.Warn("a directory was moved or replaced", "error", err)
 		}
 		waiting, cancel := lifecycle.WithOptionalTimeout(ctx, deadline.Remaining())
-		err = t.awaitDirs(waiting, log)
+		err = t.awaitDirs(waiting, log, disks)
 		over := waiting.Err() != nil
 		cancel()
 		switch {
@@ -107,19 +126,19 @@ func (t *Mirror) Run(ctx context.Context, out *transfer.Printer, log *slog.Logge
 		case over && t.Limit == 0:
 			return nil
 		case over:
-			return fmt.Errorf("the copy may be incomplete, because %s or %s was moved before --for ended", t.Source, t.Dest)
+			return t.movedError()
 		}
 	}
 }
 
-// printEvents prints the READY line, and then the events until ctx is done.
-func (t *Mirror) printEvents(ctx context.Context, events <-chan content.Event, out *transfer.Printer) error {
+func (t *Mirror) movedError() error {
+	return fmt.Errorf("the copy may be incomplete, because %s or %s was moved, removed or unmounted before the run ended", t.Source, t.Dest)
+}
+
+func (t *Mirror) printReady(out *transfer.Printer) error {
 	out.Object(map[string]string{"type": "READY", "source": t.Source, "path": t.Dest})
 	out.Linef("%s %-9s %s mirrors %s", out.Clock(), "READY", t.Dest, t.Source)
-	if err := out.Flush(); err != nil {
-		return err
-	}
-	return out.Follow(ctx, events)
+	return out.Flush()
 }
 
 // printRest prints the events that are left when the client has closed. The next run does not repeat them.
@@ -136,11 +155,15 @@ func printRest(events *transfer.Queue, out *transfer.Printer) (err error) {
 const checkInterval = time.Second
 
 // awaitDirs waits until Source exists, and recreates Dest if necessary.
-func (t *Mirror) awaitDirs(ctx context.Context, log *slog.Logger) error {
+func (t *Mirror) awaitDirs(ctx context.Context, log *slog.Logger, disks *mounts.Watch) error {
 	tick := time.NewTicker(checkInterval)
 	defer tick.Stop()
 	for warned := false; ; warned = true {
 		err := t.check()
+		disks.Update()
+		if source := resolveExisting(t.Source); disks.Lost(source) != "" && isEmpty(source) {
+			err = errtext.New(t.Source+" is no longer mounted", fs.ErrNotExist)
+		}
 		if !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
@@ -167,6 +190,9 @@ const (
 
 // snapshotInterval returns that interval. It is short enough for one copy before Limit ends the run.
 func (t *Mirror) snapshotInterval() time.Duration {
+	if t.Once {
+		return minSnapshotInterval
+	}
 	if t.Limit == 0 {
 		return maxSnapshotInterval
 	}
@@ -177,11 +203,10 @@ func (t *Mirror) snapshotInterval() time.Duration {
 // the reader of its events. After a reconnection, it could report files twice.
 const ownClientTimeout = 365 * 24 * time.Hour
 
-// track keeps Dest equal to Source while work runs. If either directory is replaced, it cancels
-// work and returns true.
-func (t *Mirror) track(ctx context.Context, log *slog.Logger, out *transfer.Printer, work func(context.Context, <-chan content.Event) error) (moved bool, err error) {
+// track keeps Dest equal to Source until the run ends, or either directory is replaced, which it reports.
+func (t *Mirror) track(ctx context.Context, log *slog.Logger, out *transfer.Printer, deadline *transfer.Deadline) (moved bool, err error) {
 	closeCtx := context.Background() // writes that have begun are completed
-	dst, err := openCopy(t.Dest, t.Source, log)
+	dst, err := t.openCopy(log)
 	if err != nil {
 		return false, err
 	}
@@ -196,16 +221,18 @@ func (t *Mirror) track(ctx context.Context, log *slog.Logger, out *transfer.Prin
 	if err != nil {
 		return false, err
 	}
-	server, err := filemq.Serve(context.WithoutCancel(ctx), filemq.ServerConfig{
+	serverCfg := filemq.ServerConfig{
 		Listen: "127.0.0.1:0", Mounts: []filemq.Mount{{Path: "/", Source: src}}, Curve: allowOnly(keys), Logger: log,
 		Timeout: ownClientTimeout,
-	})
+	}
+	*hooks.Of(&serverCfg) = hooks.FileConfig{IsNotifySafe: true, Results: verdict.Options{Archive: t.Archive}}
+	server, err := filemq.Serve(context.WithoutCancel(ctx), serverCfg)
 	if err != nil {
 		return false, err
 	}
 	defer func() { err = errors.Join(err, server.Close(closeCtx)) }()
 	isScanned, err := t.scan(ctx, src, dst)
-	if ctx.Err() != nil && t.Limit > 0 {
+	if ctx.Err() != nil && t.isFinite() {
 		return false, fmt.Errorf("stopped before %s was compared with %s; run the command again to resume", t.Dest, t.Source)
 	}
 	if err != nil && ctx.Err() == nil {
@@ -213,10 +240,12 @@ func (t *Mirror) track(ctx context.Context, log *slog.Logger, out *transfer.Prin
 	}
 	events := transfer.NewQueue()
 	defer func() { err = cmp.Or(err, printRest(events, out)) }()
-	client, err := filemq.Connect(filemq.ClientConfig{
+	clientCfg := filemq.ClientConfig{
 		Endpoint: "tcp://" + server.Addr().String(), Curve: &link.Curve{Cert: keys}, PeerKey: keys.PublicKey(), Links: true, Logger: log,
 		Notify: func(ev filemq.Event) { t.notify(events, &ev) },
-	})
+	}
+	*hooks.Of(&clientCfg) = *hooks.Of(&serverCfg)
+	client, err := filemq.Connect(clientCfg)
 	if err != nil {
 		return false, err
 	}
@@ -225,29 +254,26 @@ func (t *Mirror) track(ctx context.Context, log *slog.Logger, out *transfer.Prin
 	if err := client.Subscribe("/", dst); err != nil {
 		return false, err
 	}
-	here, movedNow := transfer.UntilMoved(ctx, time.Tick(checkInterval), func() bool { return dst.checkRoots(src) })
-	err = work(here, events.Events)
-	moved = movedNow()
-	if err == nil && !moved && t.Limit > 0 {
-		ctx := context.WithoutCancel(ctx) // A signal only ends the time early.
-		err = t.finish(ctx, finishTime, src, dst, events.Events, out)
-		if err == nil && !isScanned {
-			err = t.checkScanned(ctx, src)
-		}
-	}
-	return moved, err
+	run := &trackRun{Mirror: t, src: src, dst: dst, events: events.Events, out: out}
+	return run.follow(ctx, src, deadline, isScanned)
 }
 
 // scan waits until both stores know their files, so that the client recognizes those that Dest already has
 // when it subscribes. It reports false if that takes longer than scanTimeout.
 func (t *Mirror) scan(ctx context.Context, src *dirstore.Store, dst *trackedCopy) (isComplete bool, err error) {
-	if t.Limit > 0 {
+	if t.isFinite() {
 		if err := t.noteOutdated(ctx, src, dst); err != nil {
 			return false, err
 		}
 	}
+	if t.Once && dst.isNew { // There is nothing to recognize, so copying can overlap with reading.
+		return false, nil
+	}
 	settle, cancel := context.WithTimeout(ctx, scanTimeout)
 	defer cancel()
+	if isUnlimited := t.Once && t.Limit == 0; isUnlimited || t.Adopt {
+		settle = ctx
+	}
 	if err = src.Settle(settle); err == nil {
 		err = dst.Settle(settle)
 	}
@@ -271,7 +297,10 @@ func (t *Mirror) checkScanned(ctx context.Context, src *dirstore.Store) error {
 // openSource opens the source, whose store mirrors the directories to dst as it scans them.
 func (t *Mirror) openSource(dst *trackedCopy) (*dirstore.Store, error) {
 	dst.restrictRoot()
-	cfg := dirstore.Config{Dir: t.Source, AllNames: true, Snapshot: t.snapshotInterval(), ReadOnly: t.ReadOnly, Logger: dst.log}
+	cfg := t.storeConfig(t.Source, dst.log)
+	cfg.Snapshot = t.snapshotInterval()
+	cfg.ReadOnly = t.ReadOnly
+	hooks.Of(&cfg).OnSkipped = reportSkipped(dst.log, t.Source, "pass --archive to copy links")
 	hooks.Of(&cfg).AnnouncesModes = true
 	hooks.Of(&cfg).OnDir = dst.mirrorDir
 	store, err := dirstore.Open(cfg)

@@ -3,29 +3,15 @@ package files
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io/fs"
 	"maps"
 	"os"
 	"path/filepath"
-	"slices"
-	"time"
+	"syscall"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
-	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/disk"
-	"github.com/zyremesh/go-zyre/internal/hooks"
-)
-
-const (
-	// finishTime is how long copying continues after Limit while files are missing. A file that has just
-	// changed must be stable for a second before it is copied.
-	finishTime = 5 * time.Second
-	// finishPoll is how often the missing files are checked during that time.
-	finishPoll = 100 * time.Millisecond
 )
 
 // noteOutdated records the versions that the journal of src lists, but that Source has already replaced.
@@ -45,43 +31,9 @@ func describes(e *filemq.Entry, info fs.FileInfo) bool {
 	return e.Size == info.Size() && e.ModTime.Equal(info.ModTime())
 }
 
-// finish prints events until Dest has all files that Source has now, and none that it has deleted, for at
-// most timeout. The error lists the files that then differ.
-func (t *Mirror) finish(ctx context.Context, timeout time.Duration, src filemq.Source, dst *trackedCopy, events <-chan content.Event, out *transfer.Printer) error {
-	pending, impossible, err := t.listSource(ctx)
-	listed := slices.Collect(maps.Keys(pending))
-	var undeleted []string
-	for end := time.Now().Add(timeout); err == nil; {
-		undeleted, err = t.dropCopied(ctx, pending, src, dst)
-		isLastRound := len(pending)+len(undeleted) == 0 || time.Now().After(end)
-		round, cancel := context.WithTimeout(ctx, finishPoll)
-		err = errors.Join(err, out.Follow(round, events), ctx.Err())
-		cancel()
-		if isLastRound {
-			break
-		}
-	}
-	dirs, missing := dst.mirrorTree(".")
-	impossible = append(impossible, missing...)
-	if err == nil {
-		err = hooks.Of(dst.Store).AwaitFlushed(slices.Concat(listed, dirs)...)
-	}
-	for _, name := range undeleted {
-		impossible = append(impossible, name+" (deleted)")
-	}
-	names := slices.AppendSeq(impossible, maps.Keys(pending))
-	if err != nil || len(names) == 0 {
-		return err
-	}
-	slices.Sort(names)
-	return fmt.Errorf("could not copy %s to %s: %s; see the FAILED lines and warnings for the reasons, "+
-		"or run the command again with a longer --for to resume",
-		console.Count(len(names), "file"), t.Dest, console.Escape(transfer.ShortList(names)))
-}
-
-// listSource returns the regular files of Source. It lists unreadable directories and unsupported names
+// listSource returns the files of Source. It lists unreadable directories and unsupported names
 // separately, because waiting does not help them.
-func (t *Mirror) listSource(ctx context.Context) (files map[string]fs.FileInfo, impossible []string, err error) {
+func (t *Mirror) listSource(dst *trackedCopy) (files map[string]fs.FileInfo, impossible []string, err error) {
 	root, err := realPath(t.Source)
 	if err != nil {
 		return nil, nil, err
@@ -97,9 +49,9 @@ func (t *Mirror) listSource(ctx context.Context) (files map[string]fs.FileInfo, 
 		case errors.Is(readErr, fs.ErrNotExist):
 		case readErr != nil:
 			impossible = append(impossible, name+"/")
-		case entry.IsDir() && entry.Name() == filepath.Dir(receiptsName):
+		case entry.IsDir() && (entry.Name() == filepath.Dir(receiptsName) || t.Exclude.match(name, true)):
 			return fs.SkipDir
-		case !entry.Type().IsRegular():
+		case !dst.isFile(entry.Type()) || t.Exclude.match(name, false):
 		case engine.CheckName(name) != nil:
 			impossible = append(impossible, name)
 		default:
@@ -109,7 +61,7 @@ func (t *Mirror) listSource(ctx context.Context) (files map[string]fs.FileInfo, 
 				impossible = append(impossible, name)
 			}
 		}
-		return ctx.Err()
+		return nil
 	})
 	return files, impossible, err
 }
@@ -137,13 +89,13 @@ func (t *Mirror) dropCopied(ctx context.Context, pending map[string]fs.FileInfo,
 		}
 	}
 	maps.DeleteFunc(pending, func(name string, listed fs.FileInfo) bool {
-		now, err := os.Lstat(filepath.Join(t.Source, filepath.FromSlash(name)))
-		if err != nil {
-			return errors.Is(err, fs.ErrNotExist)
-		}
 		original := published[name]
 		if !original.SHA256.IsZero() && copies[name].SHA256 == original.SHA256 {
 			dst.copied.Store(name, original.SHA256)
+		}
+		now, err := os.Lstat(filepath.Join(t.Source, filepath.FromSlash(name)))
+		if err != nil || !dst.isFile(now.Mode()) {
+			return err == nil || errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR)
 		}
 		return dst.isRecent(ctx, name, original, listed, now)
 	})
@@ -154,7 +106,7 @@ func (t *Mirror) dropCopied(ctx context.Context, pending map[string]fs.FileInfo,
 // a log does, any version is enough that the source has had during this run.
 func (c *trackedCopy) isRecent(ctx context.Context, name string, original filemq.Entry, listed, now fs.FileInfo) bool {
 	copied := c.lastCopied(name)
-	if info, err := c.receipts.Lstat(name); err != nil || !info.Mode().IsRegular() || copied.IsZero() {
+	if info, err := c.receipts.Lstat(name); err != nil || !c.isFile(info.Mode()) || copied.IsZero() {
 		return false
 	}
 	if now.Size() != listed.Size() || !now.ModTime().Equal(listed.ModTime()) {
@@ -167,6 +119,19 @@ func (c *trackedCopy) isRecent(ctx context.Context, name string, original filemq
 	original.Modes = disk.FileModes(disk.AccessOf(now)) // a change of mode may still be on its way
 	c.warnOnce("cannot set the permissions of a copy", name, c.SetModes(ctx, original))
 	return true
+}
+
+// unmounted returns the files whose disk was unmounted during this run, before they were copied.
+func (c *trackedCopy) unmounted(ctx context.Context, src filemq.Source) (names []string) {
+	c.mounts.Update()
+	originals, _ := src.Snapshot(ctx) // It fails only after Close.
+	for _, e := range originals.Entries {
+		isOfThisRun := !e.Deleted && c.outdated[e.Path] != e.SHA256
+		if isOfThisRun && c.mounts.Lost(e.Path) != "" && c.lastCopied(e.Path).IsZero() {
+			names = append(names, e.Path+" (unmounted)")
+		}
+	}
+	return names
 }
 
 // entriesOf returns the files of a store by name.

@@ -28,7 +28,7 @@ func openStalled(t *testing.T, m *Mirror) (*dirstore.Store, *trackedCopy) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = src.Close() })
-	dst, err := openCopy(m.Dest, m.Source, slog.New(slog.DiscardHandler))
+	dst, err := m.openCopy(slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -51,7 +51,7 @@ func TestFinishListsMissingAndOutdatedFiles(t *testing.T) {
 	hosttest.WriteFile(t, filepath.Join(m.Dest, "outdated"), "old")
 	src, dst := openStalled(t, m)
 	out := transfer.NewPrinter(console.NewPrinter(io.Discard, false), io.Discard)
-	err := m.finish(t.Context(), 0, src, dst, nil, out)
+	err := (&trackRun{Mirror: m, src: src, dst: dst, out: out}).finish(t.Context(), 0)
 	if err == nil || !strings.HasPrefix(err.Error(), "could not copy 3 files to "+m.Dest+": .hidden, outdated, sub/on its way;") {
 		t.Errorf("got %v", err)
 	}
@@ -68,7 +68,7 @@ func TestFinishCompletesModesAndListsMissingDirectories(t *testing.T) {
 	hosttest.WriteFile(t, filepath.Join(m.Dest, "blocked"), "mine")
 	src, dst := openStalled(t, m)
 	out := transfer.NewPrinter(console.NewPrinter(io.Discard, false), io.Discard)
-	err := m.finish(t.Context(), 0, src, dst, nil, out)
+	err := (&trackRun{Mirror: m, src: src, dst: dst, out: out}).finish(t.Context(), 0)
 	if err == nil || !strings.Contains(err.Error(), ": blocked/;") {
 		t.Errorf("got %v", err)
 	}
@@ -90,7 +90,7 @@ func TestAChangingFileNeedsAVersionOfThisRun(t *testing.T) {
 	src := frozenSource{store, check.Must(store.Snapshot(t.Context()))}
 	hosttest.WriteFile(t, filepath.Join(m.Source, "changed before the start"), "one two 3")
 	check.NoError(t, m.noteOutdated(t.Context(), src, dst))
-	pending, _, err := m.listSource(t.Context())
+	pending, _, err := m.listSource(dst)
 	check.NoError(t, err)
 	for _, name := range append(logs, "new") {
 		hosttest.WriteFile(t, filepath.Join(m.Source, name), "one two three")
@@ -123,7 +123,7 @@ func TestFinishTrustsNoReceiptAndAwaitsDeletions(t *testing.T) {
 	}
 	check.NoError(t, src.Delete(t.Context(), "deleted", time.Now()))
 	out := transfer.NewPrinter(console.NewPrinter(io.Discard, false), io.Discard)
-	err := m.finish(t.Context(), 0, src, dst, nil, out)
+	err := (&trackRun{Mirror: m, src: src, dst: dst, out: out}).finish(t.Context(), 0)
 	if err == nil || !strings.Contains(err.Error(), ": deleted (deleted), directory, not renamed yet;") {
 		t.Errorf("got %v", err)
 	}

@@ -9,6 +9,7 @@ import (
 	"path"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
@@ -95,7 +96,7 @@ func (c *trackedCopy) sourceDirMode(name string) (_ disk.Access, isDir bool) {
 
 // keepsDir reports whether the source has a directory, or might have it.
 func (c *trackedCopy) keepsDir(name string) bool {
-	if c.mounts.Lost(name) != "" {
+	if c.mounts.Lost(name) != "" || c.exclude.match(name, true) {
 		return true
 	}
 	info, err := c.sourceInfo(name)
@@ -134,8 +135,10 @@ func (c *trackedCopy) PreservesModes() bool { return true }
 // SetModes changes the mode of a copy, unless the user has modified it. An identical file of the user
 // can only lose permissions.
 func (c *trackedCopy) SetModes(ctx context.Context, e filemq.Entry) error {
-	if modes := disk.ParseModes(e.Modes); modes != nil && !disk.AreDirModes(e.Modes) && c.receipts.Get(e.Path).IsTombstone() {
-		if info, err := c.receipts.Lstat(e.Path); err == nil {
+	if !disk.AreDirModes(e.Modes) && c.receipts.Get(e.Path).IsTombstone() {
+		e.ModTime = time.Time{}
+		modes := disk.ParseModes(e.Modes)
+		if info, err := c.receipts.Lstat(e.Path); err == nil && modes != nil {
 			has := disk.AccessOf(info)
 			has.Mode &= modes[0].ModeFor(has.Group)
 			e.Modes = disk.FileModes(has)
@@ -153,7 +156,10 @@ func (c *trackedCopy) mirrorDir(name string) {
 		return
 	}
 	mode, isDir := c.sourceDirMode(name)
-	have, err := c.receipts.Root().Lstat(filepath.FromSlash(name))
+	if isDir && c.adopts {
+		c.warnOnce("cannot adopt a directory", name, hooks.Of(c.Store).ClaimDir(context.Background(), name))
+	}
+	have, err := c.receipts.Lstat(name)
 	switch {
 	case !isDir:
 		return
@@ -183,11 +189,11 @@ func (c *trackedCopy) mirrorTree(top string) (copied, missing []string) {
 		if err != nil || !entry.IsDir() {
 			return nil
 		}
-		if strings.EqualFold(entry.Name(), path.Dir(receiptsName)) {
+		if strings.EqualFold(entry.Name(), path.Dir(receiptsName)) || c.exclude.match(name, true) {
 			return fs.SkipDir
 		}
 		c.mirrorDir(name)
-		if info, err := c.receipts.Root().Lstat(filepath.FromSlash(name)); err == nil && info.IsDir() {
+		if info, err := c.receipts.Lstat(name); err == nil && info.IsDir() {
 			copied = append(copied, name+"/")
 			return nil
 		}

@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/archive"
 	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
 )
 
@@ -36,6 +38,7 @@ func (r *Receiver) restore() (err error) {
 	if r.command == nil {
 		return nil
 	}
+	delivered = slices.DeleteFunc(delivered, func(d engine.Delivery) bool { return archive.IsLinkHex(d.File.SHA256) })
 	r.journal, err = appendfile.Open(r.command.Inbox, JournalName, withDigest)
 	if err != nil {
 		return err

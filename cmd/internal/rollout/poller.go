@@ -145,6 +145,10 @@ func (p *poller) checkDirs(ctx context.Context, first engine.File) (refusal stri
 // it has stored the file, so that is as good as a confirmation.
 func (p *poller) offer(ctx context.Context, files []engine.File) error {
 	t := p.tracker
+	files, refused := splitRefused(&zyre.Peer{}, files) // Every receiver in ArchiveGroup answers queries.
+	for _, file := range refused {
+		p.record(ctx, file, archiveRefusal)
+	}
 	for _, file := range files {
 		offer, err := t.content.Offer(ctx, file.Name)
 		if err == nil {

@@ -104,9 +104,20 @@ type resultFunc func(engine.File, engine.Result)
 // query asks a peer about at most engine.MaxFiles files, and passes each result to onResult. It
 // returns when no file is pending anymore, or when the receiver shuts down.
 func (c client) query(ctx context.Context, peer engine.Identity, req request, onResult resultFunc) error {
-	files := req.Files
+	p, isConnected := c.mesh.Node().Peer(peer.ID)
+	if !isConnected {
+		return zyre.ErrUnknownPeer
+	}
+	files, refused := splitRefused(&p, req.Files)
+	for _, f := range refused {
+		if req.OrderOnly {
+			onResult(f, engine.Result{State: engine.OK})
+		} else {
+			onResult(f, archiveRefusal)
+		}
+	}
+	req.Files = files
 	req.Run = c.runID
-	p, _ := c.mesh.Node().Peer(peer.ID) // If it has left, the call fails.
 	req.Expected = req.Expected && ListsFailures(&p)
 	if KeepsOrder(&p) {
 		req.Offers = c.publisher.offers(files)

@@ -6,8 +6,10 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
+	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 )
 
 // ErrWithheld is the error of a command that was asked to send a secret.
@@ -45,6 +47,26 @@ func (s Set) Contains(info fs.FileInfo) bool {
 func (s Set) IsSecret(path string) bool {
 	info, err := os.Lstat(path)
 	return err == nil && s.In(filepath.Dir(path))(path, info)
+}
+
+// IsBackup reports whether path is named like a backup of a secret next to it, such as NAME~, NAME.bak or
+// .NAME.swp, or like the temporary file with which this program saves any file.
+func (s Set) IsBackup(path string) bool {
+	dir, name := filepath.Split(path)
+	if !textfile.IsLeftover(name) {
+		return false
+	}
+	if strings.HasPrefix(name, ".zyre-save-") {
+		return true
+	}
+	for end := len(name) - 1; end > 1; end-- {
+		isSuffix := strings.ContainsRune(".~#", rune(name[end]))
+		original := strings.TrimLeft(name[:end], ".#")
+		if isSuffix && original != "" && (s.IsSecret(dir+original) || s.IsSecret(dir+name[:end])) {
+			return true
+		}
+	}
+	return false
 }
 
 // In returns a function like IsSecret for the entries of dir, which examines dir only once. info must

@@ -11,6 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/archive"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -113,6 +114,8 @@ type JSONEvent struct {
 	SHA256 string `json:"sha256,omitempty"`
 	Label  string `json:"label,omitempty"`
 	Offset int64  `json:"offset,omitempty"`
+	// Link means that the file is a symbolic link. Its size is the length of the path in it.
+	Link bool `json:"link,omitempty"`
 	// Deleted means that the event reports the file's deletion.
 	Deleted bool   `json:"deleted,omitempty"`
 	Reason  string `json:"reason,omitempty"`
@@ -130,6 +133,7 @@ func JSONOf(ev *content.Event) JSONEvent {
 	if ev.Remote.IsValid() {
 		j.Remote = ev.Remote.String()
 	}
+	j.Link = archive.IsLink(ev.File.SHA256)
 	j.Deleted = ev.Kind != content.Retracted && ev.File.Deleted
 	if ev.Kind != content.Retracted && ev.File.Size != filemq.Unknown && !ev.File.Deleted {
 		j.Size = &ev.File.Size
@@ -151,6 +155,8 @@ func Describe(ev *content.Event) string {
 		words = append(words, "deleted")
 	case ev.Kind == content.Failed && ev.File.Deleted:
 		words = append(words, "deletion")
+	case archive.IsLink(ev.File.SHA256):
+		words = append(words, "link")
 	case ev.Kind == content.Delivered || ev.Kind == content.Sent:
 		words = append(words, usertext.Size(ev.File.Size))
 		if ev.Offset > 0 {

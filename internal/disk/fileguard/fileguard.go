@@ -14,6 +14,7 @@ import (
 	"syscall"
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/archive"
 )
 
 // A Guard returns an error if a file must stay as it is. next is the SHA-256 of the verified
@@ -64,7 +65,7 @@ func CheckPermission(ctx context.Context) error {
 	return nil
 }
 
-// A Digester returns the SHA-256 of a regular file in the directory.
+// A Digester returns the digest of a regular file or a symbolic link in the directory.
 type Digester func(ctx context.Context, name string) (engine.SHA256, error)
 
 // Missing reports whether the directory has no entry with that name.
@@ -85,7 +86,11 @@ func isMissing(err error) bool {
 
 // ReadDigest is a Digester that reads the file.
 func (s *Receipts) ReadDigest(ctx context.Context, name string) (engine.SHA256, error) {
-	f, err := s.root.Open(filepath.FromSlash(name))
+	f, err := s.Open(name)
+	if errors.Is(err, ErrLink) {
+		target, err := s.root.Readlink(filepath.FromSlash(name))
+		return archive.LinkDigest(filepath.ToSlash(target)), err
+	}
 	if err != nil {
 		return engine.SHA256{}, err
 	}

@@ -1,10 +1,13 @@
 package fileguard
 
 import (
+	"cmp"
+	"errors"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 )
 
 // A Finder looks up slash-separated names below a root. os.Root opens and closes each directory of a
@@ -19,16 +22,59 @@ type Finder struct {
 // NewFinder returns a Finder for root. Close does not close root.
 func NewFinder(root *os.Root) *Finder { return &Finder{root: root, dir: openForLookups(root)} }
 
-// Lstat is like os.Root.Lstat.
+// Lstat is like os.Root.Lstat, but a link in place of a parent counts as a file, and is not followed.
 func (f *Finder) Lstat(name string) (fs.FileInfo, error) {
 	info, isDirect := f.Direct(name)
 	switch {
 	case !isDirect:
-		return f.root.Lstat(filepath.FromSlash(name))
+		return lstatIn(f.root, name)
 	case info == nil:
 		return nil, &fs.PathError{Op: "lstat", Path: name, Err: fs.ErrNotExist}
 	}
 	return info, nil
+}
+
+// lstatIn implements Finder.Lstat one directory at a time.
+func lstatIn(dir *os.Root, name string) (fs.FileInfo, error) {
+	first, rest, _ := strings.Cut(name, "/")
+	info, err := dir.Lstat(first)
+	switch {
+	case err != nil || rest == "":
+		return info, err
+	case !info.IsDir():
+		return nil, &fs.PathError{Op: "lstat", Path: name, Err: syscall.ENOTDIR}
+	}
+	below, err := dir.OpenRoot(first)
+	if err != nil {
+		return nil, err
+	}
+	defer below.Close() // it was only searched
+	return lstatIn(below, rest)
+}
+
+// ErrLink means that a name is a symbolic link, or is no longer the file that was looked up.
+var ErrLink = errors.New("it is a symbolic link, or has just been replaced")
+
+// OpenFile is like os.Root.OpenFile for an existing file, but follows no link.
+func (f *Finder) OpenFile(name string, flag int, perm fs.FileMode) (*os.File, error) {
+	if file := f.Open(name, flag); file != nil {
+		return file, nil
+	}
+	named, err := f.Lstat(name)
+	if err != nil {
+		return nil, err
+	}
+	if named.Mode().Type() == fs.ModeSymlink {
+		return nil, ErrLink
+	}
+	file, err := f.root.OpenFile(filepath.FromSlash(name), flag, perm)
+	if err != nil {
+		return nil, err
+	}
+	if opened, err := file.Stat(); err != nil || !os.SameFile(named, opened) {
+		return nil, errors.Join(cmp.Or(err, ErrLink), file.Close())
+	}
+	return file, nil
 }
 
 // Direct describes a name in a subdirectory, or returns nil if it does not exist. ok means that those

@@ -26,7 +26,7 @@ func TestAFinderAgreesWithItsRoot(t *testing.T) {
 	defer f.Close()
 	plain := []string{"dir", "dir/file", "dir/sub", "dir/out", "dir/none", "none/none"}
 	indirect := []string{"dir/file/none", "in/file", "in/none", "dir/out/file", "dir/out/none", "../none"}
-	for _, name := range append(plain, indirect...) {
+	for _, name := range append(plain, "../none") {
 		got, gotErr := f.Lstat(name)
 		want, wantErr := root.Lstat(filepath.FromSlash(name))
 		switch {
@@ -39,6 +39,18 @@ func TestAFinderAgreesWithItsRoot(t *testing.T) {
 	for _, name := range indirect {
 		if _, ok := f.Direct(name); ok {
 			t.Errorf("the parents of %s count as directories", name)
+		}
+	}
+	for _, f := range []*Finder{f, {root: root}} { // The second one has no help from the kernel.
+		for _, name := range indirect {
+			if _, err := f.Lstat(name); err == nil {
+				t.Errorf("found %s", name)
+			}
+		}
+		for _, name := range append(indirect, "in") {
+			if _, err := f.OpenFile(name, os.O_RDONLY, 0); err == nil {
+				t.Errorf("opened %s", name)
+			}
 		}
 	}
 }

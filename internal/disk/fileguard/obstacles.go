@@ -19,7 +19,7 @@ type Obstacles struct {
 }
 
 // Obstacles returns the obstacles to a new file or directory. The error is ErrForeign unless all are
-// directories, or regular files that the sender owns.
+// directories, or files and links that the sender owns.
 func (r Rule) Obstacles(name string, isDir bool) (o Obstacles, err error) {
 	for i := 0; i <= len(name); i++ {
 		isLast := i == len(name)
@@ -50,10 +50,11 @@ func (r Rule) Obstacles(name string, isDir bool) (o Obstacles, err error) {
 }
 
 func (r Rule) addObstacle(o *Obstacles, name string, mode fs.FileMode) error {
+	isDeliveredLink := mode.Type() == fs.ModeSymlink && r.Get(name).mayBeLink()
 	switch {
 	case mode.IsDir():
 		o.Dirs = append(o.Dirs, name)
-	case mode.IsRegular() && r.owns(name):
+	case (mode.IsRegular() || isDeliveredLink) && r.owns(name):
 		o.Files = append(o.Files, name)
 	default:
 		return ErrForeign

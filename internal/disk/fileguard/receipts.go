@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/archive"
 	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
 )
 
@@ -35,6 +36,9 @@ func (r Receipt) Covers(digest engine.SHA256) bool {
 	text := digest.String()
 	return text == r.SHA256 || text == r.Before
 }
+
+// mayBeLink reports whether what was delivered is a symbolic link.
+func (r Receipt) mayBeLink() bool { return archive.IsLinkHex(r.SHA256) || archive.IsLinkHex(r.Before) }
 
 // Digest returns the SHA-256 of what was delivered, or zero if it is unknown.
 func (r Receipt) Digest() (digest engine.SHA256) {
@@ -75,7 +79,12 @@ func Open(dir, name string, first map[string]engine.SHA256) (*Receipts, error) {
 // Root returns the directory. Close closes it.
 func (s *Receipts) Root() *os.Root { return s.root }
 
-// Lstat is like os.Root.Lstat for a slash-separated name in the directory.
+// Open opens a file in the directory for reading. It follows no link.
+func (s *Receipts) Open(name string) (*os.File, error) {
+	return s.finder.OpenFile(name, os.O_RDONLY, 0)
+}
+
+// Lstat is Finder.Lstat for the directory.
 func (s *Receipts) Lstat(name string) (fs.FileInfo, error) { return s.finder.Lstat(name) }
 
 // Get returns the receipt of a name, or a tombstone if the name is free.

@@ -5,9 +5,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/archive"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
 
@@ -55,15 +57,17 @@ func (r Rule) Check(ctx context.Context, name string, next engine.SHA256, digest
 		return present, ErrForeign
 	}
 	present, err = r.digestOf(ctx, name, digest)
-	isExpendable := present.IsZero() || present == next || r.Overwrite || r.Get(name).Covers(present)
+	isUsersLink := archive.IsLink(present) && !r.Get(name).mayBeLink()
+	mayOverwrite := r.Overwrite && !isUsersLink
+	isExpendable := present.IsZero() || present == next || mayOverwrite || r.Get(name).Covers(present)
 	if err == nil && !isExpendable {
 		err = ErrChanged
 	}
 	return present, err
 }
 
-// digestOf returns the digest of a file, or zero if there is none. The error is ErrChanged for a directory
-// or a link.
+// digestOf returns the digest of a file or a link, or zero if there is none. The error is ErrChanged for any
+// other kind of entry.
 func (s *Receipts) digestOf(ctx context.Context, name string, digest Digester) (present engine.SHA256, err error) {
 	info, err := s.Lstat(name)
 	switch {
@@ -71,7 +75,7 @@ func (s *Receipts) digestOf(ctx context.Context, name string, digest Digester) (
 		return present, nil
 	case err != nil:
 		return present, err
-	case !info.Mode().IsRegular():
+	case !info.Mode().IsRegular() && info.Mode().Type() != fs.ModeSymlink:
 		return present, ErrChanged
 	}
 	present, err = digest(ctx, name)

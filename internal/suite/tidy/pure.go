@@ -22,6 +22,7 @@ var pure = map[string][]string{
 	"internal/disk/textfile":      {"read.go"},
 	"internal/fairshare":          {"charged.go"}, // counts for tests, which has no visible effect
 	"internal/framing":            nil,
+	"internal/archive":            nil,
 	"internal/backoff":            nil,
 	"internal/idlewatch":          nil,
 	"internal/mono":               nil,

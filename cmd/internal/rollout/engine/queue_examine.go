@@ -75,7 +75,7 @@ func (e *Queue) Checked(c *Check, found Finding) {
 	isUnmodified := found.Intact || found.Missing // the command may have moved or deleted its file
 	refusal, wasRefused := e.refusals[path]
 	switch {
-	case found.Intact && !e.hasCommand:
+	case found.Intact && !e.runsFor(c.File):
 		e.answer(q, c.index, Result{State: OK})
 	case hasSucceeded && isUnmodified && !mustRerun:
 		e.answer(q, c.index, Result{State: OK, Earlier: true})

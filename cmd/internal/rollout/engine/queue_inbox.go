@@ -23,11 +23,14 @@ func (e *Queue) Delivered(f File, from Sender) {
 	e.Progressed(f)
 	delete(e.absent, e.inbox.Path(f))
 	e.Confirm(f)
-	if !e.hasCommand {
+	j := e.jobs[e.inbox.Path(f)]
+	if !e.runsFor(f) {
+		if j != nil {
+			e.forget(j.path) // A link has replaced its file.
+		}
 		e.broadcast(f, Result{State: OK})
 		return
 	}
-	j := e.jobs[e.inbox.Path(f)]
 	switch {
 	case !j.isFor(f), j.result.State == Refused, e.awaitsReinstall(j):
 		e.replace(e.newJob(f, from))

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 const (
@@ -26,11 +27,17 @@ const (
 )
 
 var (
-	// There are few names, so that they are often used again, and by both sides.
-	segments  = []string{"a", "b", "c d", "é"}
 	fileModes = []fs.FileMode{0o644, 0o644, 0o600, 0o664, 0o755, 0o444}
 	dirModes  = []fs.FileMode{0o755, 0o755, 0o700, 0o750, 0o775}
 )
+
+// segments returns few names, so that they are often used again, and by both sides.
+func (m *model) segments() []string {
+	if m.archive {
+		return []string{"a", "b", ".h", "é~"}
+	}
+	return []string{"a", "b", "c d", "é"}
+}
 
 // pick returns a random element, or the zero value if there is none. It always uses one random number.
 func pick[T any](rng *rand.Rand, from []T) (choice T) {
@@ -46,9 +53,9 @@ func filter(t tree, isDir bool) []string {
 }
 
 // randomName returns a name in one of the directories of t. It may be in use.
-func randomName(rng *rand.Rand, t tree) string {
+func (w *world) randomName(rng *rand.Rand, t tree) string {
 	dirs := slices.DeleteFunc(filter(t, true), func(name string) bool { return strings.Count(name, "/") >= maxDepth-1 })
-	return path.Join(pick(rng, append(dirs, ".")), pick(rng, segments))
+	return path.Join(pick(rng, append(dirs, ".")), pick(rng, w.segments()))
 }
 
 func (w *world) newLabel() string {
@@ -75,6 +82,13 @@ func (w *world) newFile(rng *rand.Rand) node {
 
 // write creates a node, or modifies a file in place.
 func (w *world) write(name string, n node) {
+	if _, err := os.Readlink(name); err == nil || n.isLink() {
+		check.NoError(w.t, os.RemoveAll(name))
+	}
+	if n.isLink() {
+		check.NoError(w.t, os.Symlink(strings.TrimPrefix(n.content, linkPrefix), name))
+		return
+	}
 	if n.isDir() {
 		check.NoError(w.t, os.Mkdir(name, 0o700))
 	} else {
@@ -140,9 +154,9 @@ func (w *world) changeSource() {
 	rng := w.sourceRand
 	file, dir := pick(rng, filter(w.source, false)), pick(rng, filter(w.source, true))
 	some := pick(rng, []string{file, file, dir})
-	fresh := randomName(rng, w.source)
+	fresh := w.randomName(rng, w.source)
 	theirs := pick(rng, w.userNames)
-	newFile, newDir := w.newFile(rng), node{directory, pick(rng, dirModes)}
+	newFile, newDir := w.newEntry(rng), node{directory, pick(rng, dirModes)}
 	switch n := rng.IntN(16); {
 	case n < 2:
 		w.put(fresh, newDir)
@@ -150,7 +164,7 @@ func (w *world) changeSource() {
 		w.put(file, newFile)
 	case n == 3 && file != "":
 		w.save(file, newFile)
-	case n == 4 && len(w.source[file].content) >= labelSize:
+	case n == 4 && w.source[file].hasLabel():
 		w.source[file] = w.writeUnnoticed(filepath.Join(w.sourceDir, file), w.source[file])
 		w.logf("source: keep the size and time of %s, now a %v", file, w.source[file])
 	case (n == 5 || n == 6) && some != "":
@@ -160,12 +174,12 @@ func (w *world) changeSource() {
 	case n == 9 && file != "":
 		w.put(file, newDir)
 		if rng.IntN(3) > 0 {
-			w.put(path.Join(file, pick(rng, segments)), newFile)
+			w.put(path.Join(file, pick(rng, w.segments())), newFile)
 		}
 	case n == 10 && dir != "":
 		w.put(dir, newFile)
-	case n == 11 && some != "":
-		changed := node{w.source[some].content, newFile.mode}
+	case n == 11 && some != "" && !w.source[some].isLink():
+		changed := node{w.source[some].content, pick(rng, fileModes)}
 		if changed.isDir() {
 			changed = newDir
 		}
@@ -181,6 +195,12 @@ func (w *world) changeSource() {
 
 // userWrite writes to the destination, unless that would change the kind of an entry.
 func (w *world) userWrite(name string, n node) {
+	if w.archive && !w.isTrack && hosttest.Mode(w.destDir) == hosttest.Gone {
+		return // A top directory of the user would accept no links.
+	}
+	if n.isLink() {
+		n.mode = fs.ModePerm
+	}
 	if parent := path.Dir(name); parent != "." {
 		if _, exists := w.dest[parent]; !exists {
 			w.userWrite(parent, node{directory, 0o755})
@@ -220,15 +240,15 @@ func (w *world) changeDest() {
 		dest[name] = e.node
 	}
 	file, some := pick(rng, filter(dest, false)), pick(rng, names(dest))
-	fresh := randomName(rng, dest)
+	fresh := w.randomName(rng, dest)
 	current, past := pick(rng, filter(w.source, false)), pick(rng, filter(w.past, false))
-	newFile := w.newFile(rng)
+	newFile := w.newEntry(rng)
 	switch n := rng.IntN(11); {
 	case n < 2:
 		w.userWrite(pick(rng, append(filter(w.source, true), fresh)), node{directory, pick(rng, dirModes)})
 	case n == 9 && file != "":
 		w.userWrite(file, node{newFile.content, dest[file].mode})
-	case n == 2 && len(dest[file].content) >= labelSize:
+	case n == 2 && dest[file].hasLabel():
 		w.noteUserWrite(file, w.writeUnnoticed(filepath.Join(w.destDir, file), dest[file]))
 	case n == 3 && some != "":
 		w.userRemove(some)

@@ -1,6 +1,7 @@
 // Package mirrors compares zyre track, and zyre publish with zyre receive, to a model of the destination. It has only tests.
 //
 // Each seed edits, renames and deletes files and directories in a small source tree, and changes their kinds and modes.
+// Every other seed uses --archive, with links and hidden names, and half of them begin to --exclude a name.
 // A user adds files to the destination, and edits and deletes copies. The commands run as processes, and either side may be killed.
 // The model checks these rules:
 //
@@ -10,6 +11,7 @@
 //   - Everything else in the destination is a complete version of what the source had under that name.
 //   - Exit code 0 means that everything has a copy of the right kind and mode, at least as new as the source was at the start.
 //   - If nothing of the user's is in the way, the command exits with 0, even after a kill.
+//   - Nothing outside the destination is read or changed through a link.
 //   - A command that keeps running copies every change and deletion.
 //
 // A seed fixes the choices, but not the timing of the processes, so a failure may need -count to appear again.

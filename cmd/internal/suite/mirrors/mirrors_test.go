@@ -12,6 +12,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -25,10 +26,11 @@ import (
 )
 
 var (
-	firstSeed = flag.Uint64("seed", 0, "the only seed to run, or the first one with -seeds")
-	seedCount = flag.Uint64("seeds", 0, "the number of seeds to run (default 4, or 40 in a long run)")
-	program   = flag.String("program", "", "the absolute path of the program to test (default: this source)")
-	timeout   = flag.Duration("wait", clitest.Timeout, "how long a command may take")
+	firstSeed   = flag.Uint64("seed", 0, "the only seed to run, or the first one with -seeds")
+	seedCount   = flag.Uint64("seeds", 0, "the number of seeds to run (default 4, or 40 in a long run)")
+	onlyArchive = flag.Bool("archive", false, "use --archive for every seed, instead of every other")
+	program     = flag.String("program", "", "the absolute path of the program to test (default: this source)")
+	timeout     = flag.Duration("wait", clitest.Timeout, "how long a command may take")
 )
 
 const (
@@ -96,6 +98,8 @@ type world struct {
 	// The user's choices depend on how far a killed command got, so they must not affect the other random numbers.
 	runRand, sourceRand, userRand *rand.Rand
 
+	outsideState string // see statOutside
+
 	versions  int
 	past      tree     // the last node that a command saw under each name of the source
 	userNames []string // the names that the user has written
@@ -107,6 +111,11 @@ func newWorld(t *testing.T, seed uint64, choose func(*rand.Rand) settings) *worl
 	w := &world{t: t, home: t.TempDir(), runRand: stream(1), sourceRand: stream(2), userRand: stream(3), past: tree{}, userNodes: tree{}}
 	w.limit = shortLimit
 	w.model = newModel(choose(w.runRand))
+	if seed%2 == 0 || *onlyArchive {
+		w.archive = true
+		w.preserve = true
+	}
+	w.makeOutside()
 	w.sourceDir = filepath.Join(w.home, "src")
 	w.destDir = filepath.Join(w.home, "dst")
 	if !w.isTrack {
@@ -132,6 +141,9 @@ func (w *world) play() {
 		w.changeSource()
 	}
 	for round := 0; round < rounds && !w.ranOutOfTime; round++ {
+		if round == rounds/2 && w.runRand.IntN(2) == 0 {
+			w.startExcluding(pick(w.runRand, w.segments()))
+		}
 		w.change(5)
 		if w.runRand.IntN(2) == 0 {
 			w.runAndKill()
@@ -164,6 +176,11 @@ func (w *world) read() tree {
 		if name == ".filemq" {
 			return fs.SkipDir
 		}
+		if d.Type() == fs.ModeSymlink {
+			target, err := os.Readlink(filepath.Join(w.destDir, name))
+			seen[name] = linkTo(target)
+			return err
+		}
 		info, err := d.Info()
 		content := []byte(directory)
 		if err == nil && !d.IsDir() {
@@ -177,7 +194,8 @@ func (w *world) read() tree {
 	if errors.Is(err, fs.ErrNotExist) && hosttest.Mode(w.destDir) == hosttest.Gone {
 		return seen
 	}
-	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR) || errors.Is(err, syscall.EISDIR) {
+	changes := []error{fs.ErrNotExist, syscall.ENOTDIR, syscall.EISDIR, syscall.EINVAL, syscall.ELOOP}
+	if slices.ContainsFunc(changes, func(change error) bool { return errors.Is(err, change) }) {
 		return w.read() // a command is changing it
 	}
 	check.NoError(w.t, err)
@@ -188,6 +206,7 @@ func (w *world) read() tree {
 func (w *world) observe(when string) {
 	dest, wrong := w.explain(w.read())
 	w.reject(when, wrong)
+	check.Equal(w.t, when+", the files outside", w.statOutside(), w.outsideState)
 	w.dest = dest
 }
 
@@ -195,23 +214,29 @@ func (w *world) observe(when string) {
 func (w *world) startSender(keepsRunning bool) *process {
 	w.offer()
 	maps.Copy(w.past, w.source)
-	if w.isTrack && keepsRunning {
-		return w.start("track", "src", "dst")
-	}
-	if w.isTrack {
-		return w.start("track", "src", "dst", "--for", w.limit.String())
+	switch track := append([]string{"track", "src", "dst"}, w.treeFlags()...); {
+	case !w.isTrack:
+	case keepsRunning:
+		return w.start(track...)
+	case w.archive:
+		return w.start(append(track, "--once")...)
+	default:
+		return w.start(append(track, "--for", w.limit.String())...)
 	}
 	w.startReceiver()
 	args := []string{"publish", "src", "--name", "p", "--wait", timeout.String(), pick(w.runRand, []string{"--expect", "--expect", "--to"}), "r"}
 	if keepsRunning {
 		args = []string{"publish", "src", "--name", "p", "--expect", "r", "--stay", "--force"}
 	}
-	return w.start(clitest.OnLoopback(w.port, args...)...)
+	return w.start(clitest.OnLoopback(w.port, append(args, w.treeFlags()...)...)...)
 }
 
 func (w *world) startReceiver() {
 	if w.receiver == nil {
 		args := []string{"receive", "dst", "--name", "r", fmt.Sprint("--preserve=", w.preserve), fmt.Sprint("--overwrite=", w.overwrite)}
+		if w.archive {
+			args = append(args, "--archive")
+		}
 		w.receiver = w.start(clitest.OnLoopback(w.port, args...)...)
 		w.await(w.receiver, w.receiver.ready)
 	}
@@ -272,13 +297,14 @@ func (w *world) checkExit(sender *process, want tree, growing string, isBlocked 
 	if code != 0 && code != 1 {
 		w.t.Fatalf("crashed: zyre %s, with %v", sender.Args[1], sender.ProcessState)
 	}
+	isLimited := w.isTrack && !w.archive
 	missing := w.missing(want, w.dest, growing)
 	switch {
 	case code == 0:
 		w.reject(when, missing)
 		w.succeeded(before)
 	case isBlocked || growing != "":
-	case w.isTrack && w.limit == shortLimit && time.Since(sender.started) > finishTime:
+	case isLimited && w.limit == shortLimit && time.Since(sender.started) > finishTime:
 		w.ranOutOfTime = true
 	default:
 		w.reject(when, append([]string{"nothing is in the way"}, missing...))
@@ -289,7 +315,7 @@ func (w *world) checkExit(sender *process, want tree, growing string, isBlocked 
 // runUntilSuccess runs a sender to its end. If it fails for a good reason, that is removed, and the next run must succeed.
 func (w *world) runUntilSuccess() {
 	growing := pick(w.runRand, filter(w.source, false))
-	if w.runRand.IntN(8) > 0 {
+	if w.runRand.IntN(8) > 0 || w.source[growing].isLink() {
 		growing = ""
 	}
 	for {
@@ -358,7 +384,7 @@ func (w *world) changePublished() (deleted []string) {
 			w.remove(name)
 			deleted = append(deleted, name)
 		case 2:
-			w.save(name, w.newFile(w.sourceRand))
+			w.save(name, w.newEntry(w.sourceRand))
 		}
 	}
 	w.save(anchor, w.newFile(w.sourceRand))

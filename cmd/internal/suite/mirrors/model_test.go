@@ -18,7 +18,7 @@ const umask = 0o022
 // directory is the content of a node that is a directory. No file has it.
 const directory = "directory"
 
-// A node is a file or a directory.
+// A node is a file, a directory or a symbolic link.
 type node struct {
 	content string
 	mode    fs.FileMode
@@ -29,6 +29,9 @@ func (n node) isDir() bool { return n.content == directory }
 func (n node) String() string {
 	if n.isDir() {
 		return fmt.Sprintf("directory (%o)", n.mode)
+	}
+	if n.isLink() {
+		return "link " + n.content
 	}
 	return fmt.Sprintf("file %q (%d bytes, %o)", n.content[:min(len(n.content), labelSize)], len(n.content), n.mode)
 }
@@ -63,6 +66,8 @@ type settings struct {
 	isTrack   bool
 	preserve  bool // modes and empty directories are copied
 	overwrite bool
+	archive   bool   // the source also has links and hidden names
+	exclude   string // a segment, or ""
 }
 
 // A model knows the source, and who owns what in the destination.
@@ -81,6 +86,9 @@ func newModel(s settings) *model {
 // offer notes that a command can see the source as it is now.
 func (m *model) offer() {
 	for name, n := range m.source {
+		if m.isExcluded(name) {
+			continue
+		}
 		if !slices.Contains(m.offered[name], n.content) {
 			m.offered[name] = append(m.offered[name], n.content)
 		}
@@ -123,6 +131,8 @@ func (m *model) userWrites(name string, n node) {
 	versions := slices.DeleteFunc(slices.Clone(recorded), func(c string) bool { return c == directory })
 	e := entry{n, user, versions}
 	switch {
+	case m.overwrite && n.isLink() && len(versions) > 0: // It is protected unless a link was delivered.
+		e.owner = either
 	case m.overwrite && m.dest[name].owner == command:
 		e.owner = command
 	case slices.Contains(recorded, n.content), m.overwrite && !n.isDir() && len(versions) > 0:
@@ -214,7 +224,7 @@ func (m *model) succeeded(before map[string]entry) {
 func (m *model) wanted() tree {
 	want := tree{}
 	for name, n := range m.source {
-		if n.isDir() && !m.preserve {
+		if (n.isDir() && !m.preserve) || m.isExcluded(name) {
 			continue
 		}
 		for ; name != "."; name = path.Dir(name) {
@@ -244,7 +254,7 @@ func (m *model) obstacles(dest map[string]entry) map[string][]string {
 // copyMode returns the mode that a copy of n must have if modes are preserved.
 func (m *model) copyMode(n node) fs.FileMode {
 	mode := n.mode
-	if !m.isTrack {
+	if !m.isTrack && !n.isLink() {
 		mode &^= umask
 	}
 	if n.isDir() {

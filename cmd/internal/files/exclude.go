@@ -1,0 +1,70 @@
+package files
+
+import (
+	"errors"
+	"fmt"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/bmatcuk/doublestar/v4"
+	"github.com/spf13/pflag"
+	"golang.org/x/text/unicode/norm"
+)
+
+// maxAlternatives limits the commas in a pattern, because each pair of braces multiplies the time to match it.
+const maxAlternatives = 32
+
+// exclusions are the patterns of --exclude. They implement pflag.Value.
+type exclusions []exclusion
+
+type exclusion struct {
+	glob       string
+	isAnchored bool // it matches the whole name below the source, and not only the last segment
+	isForDirs  bool
+}
+
+func (l *exclusions) addFlag(flags *pflag.FlagSet) {
+	flags.Var(l, "exclude", "leave out the files and directories that match `GLOB`; without a slash, it matches at any depth; may be repeated")
+}
+
+func (l *exclusions) String() string { return "" }
+func (l *exclusions) Type() string   { return "stringArray" }
+
+// Set adds a pattern.
+func (l *exclusions) Set(pattern string) error {
+	glob, isForDirs := strings.CutSuffix(norm.NFC.String(filepath.ToSlash(pattern)), "/")
+	e := exclusion{glob: strings.TrimPrefix(path.Clean("/"+glob), "/"), isAnchored: strings.Contains(glob, "/"), isForDirs: isForDirs}
+	switch {
+	case e.glob == "" || slices.Contains(strings.Split(glob, "/"), ".."):
+		return errors.New("the pattern must name something inside the directory, such as '*.log' or build/cache")
+	case strings.Count(glob, ",") > maxAlternatives:
+		return fmt.Errorf("the pattern has more than %d commas: split it into several", maxAlternatives)
+	case !doublestar.ValidatePattern(e.glob):
+		return errors.New("the pattern is malformed: check its brackets and braces")
+	}
+	*l = append(*l, e)
+	return nil
+}
+
+// match reports whether a slash-separated name below the source, or one of its parents, is excluded.
+func (l *exclusions) match(name string, isDir bool) bool {
+	if len(*l) == 0 {
+		return false
+	}
+	for name = norm.NFC.String(name); name != "."; name = path.Dir(name) {
+		if slices.ContainsFunc(*l, func(e exclusion) bool { return e.matches(name, isDir) }) {
+			return true
+		}
+		isDir = true
+	}
+	return false
+}
+
+func (e exclusion) matches(name string, isDir bool) bool {
+	if !e.isAnchored {
+		name = path.Base(name)
+	}
+	return (isDir || !e.isForDirs) && doublestar.MatchUnvalidated(e.glob, name)
+}

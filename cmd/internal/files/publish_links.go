@@ -1,0 +1,51 @@
+package files
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
+	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/archive"
+	"github.com/zyremesh/go-zyre/internal/verdict"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// keptLinks decides which symbolic links --archive sends as links: those that receivers accept, and that stay
+// inside the published directory. Its fields are not modified once the files are published.
+type keptLinks struct {
+	trees []string      // the names of the directories among the arguments, at the receivers
+	guard *access.Guard // nil without security, and before the node has started
+}
+
+// keeps implements hooks.ContentOptions.KeepsLink.
+func (k *keptLinks) keeps(name, target string) bool {
+	for _, top := range k.trees {
+		to, isInside := archive.Resolve(top, name, target)
+		if !isInside || filepath.IsAbs(target) {
+			continue
+		}
+		isAllowed := k.guard == nil || k.guard.Policy().AllowsLinkTo(k.guard.Self().Key, to)
+		return isAllowed && engine.CheckName(to) == nil && !archive.IsState(to)
+	}
+	return false
+}
+
+// needsArchive reports whether only receive --archive accepts a file.
+func (p *publishJob) needsArchive(f publishedFile) bool {
+	return archive.IsHidden(f.name) || p.links.keeps(f.name, f.target)
+}
+
+// withoutRefused drops the files that a peer does not accept, and returns the error that reports them.
+func (d *direct) withoutRefused(peer *zyre.Peer, files []publishedFile) ([]publishedFile, error) {
+	first := slices.IndexFunc(files, d.needsArchive)
+	if first < 0 || rollout.TakesArchives(peer) {
+		return files, nil
+	}
+	name, all := console.Escape(files[first].name), len(files)
+	files = slices.DeleteFunc(files, d.needsArchive)
+	return files, fmt.Errorf("%s: %s: %s", d.label(peer), verdict.AndMore(name, all-len(files)-1), archive.Refusal)
+}

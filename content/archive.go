@@ -1,0 +1,125 @@
+package content
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/archive"
+	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+)
+
+// With hooks.ContentOptions.Archive, an inbox accepts hidden names and symbolic links. They could add a git hook
+// to someone else's tree, or lead a later reader out of it, so they have rules of their own.
+
+// The reasons match engine.ErrName, which makes them final, and is reported to the sender.
+var (
+	errOwnState    = fmt.Errorf("%w: it is reserved for the state of an inbox", engine.ErrName)
+	errNotInTree   = fmt.Errorf("%w: hidden names and links must be inside a directory that is not hidden", engine.ErrName)
+	errForeignTree = fmt.Errorf("%w: hidden names and links are refused in a directory that this sender has not created: "+
+		"remove or rename that directory, or publish with --as", engine.ErrName)
+	errLinkLeaves = fmt.Errorf("%w: the link is refused, because it may point outside its top directory", engine.ErrName)
+	errLinkDenied = fmt.Errorf("%w: the link is refused, because this sender may not publish its target", engine.ErrName)
+)
+
+func (c *Content) isArchive() bool { return hooks.Of(&c.opt).Archive }
+
+// topOf returns the top directory of a name in a store, which includes the directory of its group. It returns
+// an error if the name cannot be part of a whole tree.
+func topOf(name string) (string, error) {
+	_, published := splitPath(name)
+	top, _, isInDir := strings.Cut(published, "/")
+	switch {
+	case archive.IsState(published):
+		return "", errOwnState
+	case !isInDir || strings.HasPrefix(archive.Visible(top), "."):
+		return "", errNotInTree
+	}
+	return strings.TrimSuffix(name, published) + top, nil
+}
+
+// isHidden reports whether only Archive makes a name valid.
+func (c *Content) isHidden(name string) bool {
+	return c.isArchive() && archive.IsHidden(archive.Visible(name))
+}
+
+// checkTree returns an error unless the sender may put a hidden name or a link at name, provided that it may
+// publish that name.
+func (r *rights) checkTree(name string) error {
+	top, err := topOf(name)
+	if err != nil || r.c.guard.Policy().IsRoster() {
+		return err
+	}
+	owner := disk.OwnerMode(r.c.senders.asOwner(context.Background(), r.c.senderID(&r.peer)))
+	isOwn := func() bool { return hooks.Of(r.c.in).DirOwner(top) == owner }
+	// Another file of this sender may create the directory between the first two checks.
+	if isOwn() || !r.c.senders.IsDir(top) {
+		return nil
+	}
+	if !isOwn() {
+		return errForeignTree
+	}
+	return nil
+}
+
+// checkLink returns an error unless the sender may create this link.
+func (r *rights) checkLink(name, target string) error {
+	if err := r.checkTree(name); err != nil {
+		return err
+	}
+	top, _ := topOf(name) // checkTree has checked it
+	to, isInside := archive.Resolve(top, name, target)
+	_, published := splitPath(to)
+	switch {
+	case !isInside:
+		return errLinkLeaves
+	case archive.IsState(published):
+		return errOwnState
+	case !r.c.guard.Policy().AllowsLinkTo(r.key, published):
+		return errLinkDenied
+	}
+	return engine.CheckName(to)
+}
+
+// permission returns the function that checks whether the sender may still store a complete entry.
+func (p *checkedPartial) permission(is *filemq.Entry) func() error {
+	r := p.in.rights
+	if !r.c.isArchive() || !archive.IsLink(is.SHA256) { // Without Archive, the store rejects a link.
+		return func() error { return r.check(is.Path) }
+	}
+	target, err := io.ReadAll(io.NewSectionReader(p, 0, min(is.Size, archive.MaxTarget)))
+	if err == nil && archive.LinkDigest(string(target)) != is.SHA256 {
+		err = filemq.ErrContent
+	}
+	return func() error { return cmp.Or(err, r.check(is.Path), r.checkLink(is.Path, string(target))) }
+}
+
+// claimTrees gives each top directory without an owner to the sender of its files, if it contains nothing else.
+// An inbox without Preserve does not record who has created a directory, and a copied one has stale records.
+func (c *Content) claimTrees() {
+	store := hooks.Of(c.in)
+	isSeen := map[string]bool{}
+	for _, receipt := range c.senders.All() {
+		top, err := topOf(receipt.Name)
+		if err != nil || isSeen[top] || c.senders.Missing(receipt.Name) {
+			continue
+		}
+		isSeen[top] = true
+		if store.DirOwner(top) != "" || receipt.Sender == "" {
+			continue
+		}
+		rule := fileguard.Rule{Receipts: c.senders.Receipts, Owns: func(name string) bool { return c.senders.owns(name, receipt.Sender) }}
+		if _, err := rule.Obstacles(top, false); err != nil {
+			continue
+		}
+		if err := store.ClaimDir(c.senders.asOwner(c.ctx, receipt.Sender), top); err != nil {
+			c.log.Warn("cannot record the owner of a directory, so it accepts no hidden files or links", "error", err)
+		}
+	}
+}

@@ -1,0 +1,112 @@
+package dirstore
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+
+	"github.com/zyremesh/go-zyre/internal/hooks"
+)
+
+// walk calls visit for every file in a directory and below that may be published, and
+// watches all directories there. It returns the directories that could not be read completely.
+func (l *scanner) walk(ctx context.Context, directory string, visit func(name string, at fileState)) (blind map[string]bool) {
+	blind = map[string]bool{}
+	todo := []string{directory}
+	for len(todo) > 0 && ctx.Err() == nil {
+		dir := todo[len(todo)-1]
+		todo = todo[:len(todo)-1]
+		if l.watch != nil {
+			l.watch.add(dir)
+		}
+		l.reportDir(dir)
+		prefix := ""
+		if dir != "." {
+			prefix = dir + "/"
+		}
+		err := l.s.files.list(dir, func(e fs.DirEntry) {
+			name := prefix + e.Name()
+			isHidden := !l.s.cfg.AllNames && hidden(e.Name())
+			switch {
+			case e.Name() == ownDir || ctx.Err() != nil || l.s.excludes(name, e.IsDir()):
+			case isHidden:
+				l.skipped.Hidden++
+			case e.IsDir():
+				if err := l.s.rules.check(name); err != nil {
+					l.logProblem(name, "directory cannot be published", err)
+					return
+				}
+				todo = append(todo, name)
+			case l.s.files.isFile(e.Type()):
+				l.entry(name, e, visit)
+			default:
+				l.skip(name, e.Type())
+			}
+		})
+		if err != nil {
+			blind[dir] = true
+		}
+		if wasRemoved := dir != "." && errors.Is(err, fs.ErrNotExist); err != nil && !wasRemoved {
+			l.logProblem(dir, "directory cannot be read", err)
+		}
+	}
+	return blind
+}
+
+// reportDir calls hooks.StoreConfig.OnDir.
+func (l *scanner) reportDir(name string) {
+	if onDir := hooks.Of(&l.s.cfg).OnDir; onDir != nil {
+		onDir(name)
+	}
+}
+
+// entry visits one file of a directory.
+func (l *scanner) entry(name string, e fs.DirEntry, visit func(name string, at fileState)) {
+	file, isLink := l.s.rules.published(name)
+	if err := l.s.rules.check(file); err != nil {
+		l.logProblem(name, "file cannot be published", err)
+		return
+	}
+	if isLink {
+		if at, ok := l.stat(file); !ok {
+			l.s.index.markSeen(file, l.scans) // keep what was published
+		} else if at != missing {
+			visit(file, at)
+		}
+		return
+	}
+	if info, err := e.Info(); err == nil { // otherwise, it was removed meanwhile
+		visit(name, fileState{stamp: stampOf(info)})
+	}
+}
+
+// excludes calls hooks.StoreConfig.Excludes.
+func (s *Store) excludes(name string, isDir bool) bool {
+	excludes := hooks.Of(&s.cfg).Excludes
+	return excludes != nil && excludes(name, isDir)
+}
+
+var (
+	errNotRegular = errors.New("it is a symbolic link, a device or a pipe: only regular files and directories are published")
+	errSpecial    = errors.New("it is a device, a pipe or a socket")
+)
+
+// maxNamedSkips is how many skipped entries a scan logs, if hooks.StoreConfig.OnSkipped gets their number.
+const maxNamedSkips = 10
+
+// skip counts and logs an entry of a kind that is not published.
+func (l *scanner) skip(name string, kind fs.FileMode) {
+	why := errNotRegular
+	if l.s.files.hasLinks {
+		why = errSpecial
+	}
+	if kind == fs.ModeSymlink {
+		l.skipped.Links++
+	} else {
+		l.skipped.Special++
+	}
+	isSummarized := hooks.Of(&l.s.cfg).OnSkipped != nil && l.skipped.Links+l.skipped.Special > maxNamedSkips
+	if l.s.cfg.Snapshot > 0 && !isSummarized {
+		l.logProblem(name, "file skipped", why)
+	}
+}

@@ -88,7 +88,7 @@ func (p presentFile) Commit(ctx context.Context, _ filemq.Entry) (filemq.Entry, 
 	if !p.in.has(ctx, p.in.groupDir+p.want.Path, &p.want) {
 		return filemq.Entry{}, fileguard.ErrForeign
 	}
-	return p.want, nil
+	return p.want, p.in.SetModes(ctx, p.want) // Its directories may be the sender's.
 }
 
 // obstacles returns what the sender must remove to create a file or directory, or an error if it may not.

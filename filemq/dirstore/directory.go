@@ -206,9 +206,13 @@ func (f directory) isPlainlyAvailable(name string, known func(string) bool) (old
 
 // listed reports whether a directory lists a name with exactly this spelling.
 func (f directory) listed(name string) (yes bool, err error) {
-	base := path.Base(name)
-	err = f.list(path.Dir(name), func(e fs.DirEntry) { yes = yes || e.Name() == base })
-	return yes, err
+	dir, err := f.root.Open(filepath.FromSlash(path.Dir(name)))
+	if err != nil {
+		return false, err
+	}
+	defer dir.Close() // opened read-only
+	names, err := dir.Readdirnames(0) // unlike list, which also describes each entry
+	return slices.Contains(names, path.Base(name)), err
 }
 
 // hidden reports whether a name begins with a dot, so that FILEMQ does not publish it.

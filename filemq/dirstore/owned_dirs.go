@@ -81,6 +81,7 @@ func (s *Store) makeDirs(ctx context.Context, name string) error {
 		}
 		if err == nil {
 			s.flushed.forget(dir, 1)
+			s.caseExact[dir] = true
 			s.identify(dir)
 			continue
 		}

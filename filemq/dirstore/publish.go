@@ -31,7 +31,7 @@ func (l *scanner) publishQuiet(ctx context.Context, by time.Time) time.Time {
 	}
 	l.spellings.forget()
 	order.Sort(due, func(a, b ripe) int {
-		return cmp.Or(cmp.Compare(a.at.rank(), b.at.rank()), cmp.Compare(a.name, b.name))
+		return cmp.Or(cmp.Compare(a.at.rank(len(due)), b.at.rank(len(due))), cmp.Compare(a.name, b.name))
 	})
 	if len(due) > 0 {
 		l.checkMounts(due[0].at == missing)
@@ -52,10 +52,17 @@ func (l *scanner) publishQuiet(ctx context.Context, by time.Time) time.Time {
 	return by
 }
 
-// rank orders the changes of one round.
-func (at fileState) rank() int64 {
+// maxUnrankedSize is the size, in bytes, up to which a file counts as small in rank.
+const maxUnrankedSize = 256 << 10
+
+// rank orders the changes of one round, which has count in all. Among many, the small files rank equally, so
+// that those of one directory stay together, and share the receiver's flushes.
+func (at fileState) rank(count int) int64 {
 	if at == missing {
 		return -1
+	}
+	if count > manyPending {
+		return max(at.stamp.size, maxUnrankedSize)
 	}
 	return at.stamp.size
 }

@@ -65,7 +65,7 @@ func (s *Store) hashSmall(name string, file *os.File, at fileState) *record {
 // returns.
 func (l *scanner) publishHashed(hashed []*record) (rest []string) {
 	order.Sort(hashed, func(a, b *record) int {
-		return cmp.Or(cmp.Compare(a.at.rank(), b.at.rank()), cmp.Compare(a.entry.Path, b.entry.Path))
+		return cmp.Or(cmp.Compare(a.at.rank(len(hashed)), b.at.rank(len(hashed))), cmp.Compare(a.entry.Path, b.entry.Path))
 	})
 	isDeleting := false // deletions come first: see publishQuiet
 	for _, w := range l.pending {

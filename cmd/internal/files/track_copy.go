@@ -60,6 +60,10 @@ func (t *Mirror) openCopy(log *slog.Logger) (*trackedCopy, error) {
 	// Read the files immediately, so that the client knows them when it subscribes.
 	cfg := t.storeConfig(dir, log)
 	cfg.Quiet = -time.Nanosecond
+	if t.Once { // Each commit checks for itself whether the user has changed its file.
+		cfg.NoWatch = true
+		cfg.Scan = time.Hour
+	}
 	hooks.Of(&cfg).Preserve = hooks.ExactModes
 	hooks.Of(&cfg).KeepDir = c.keepsDir
 	c.inherited = map[string]filemq.SHA256{}

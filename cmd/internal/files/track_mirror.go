@@ -203,6 +203,9 @@ func (t *Mirror) snapshotInterval() time.Duration {
 // the reader of its events. After a reconnection, it could report files twice.
 const ownClientTimeout = 365 * 24 * time.Hour
 
+// onceWindow is how many bytes may be on their way with Once. More small files then share each flush.
+const onceWindow = 1 << 20
+
 // track keeps Dest equal to Source until the run ends, or either directory is replaced, which it reports.
 func (t *Mirror) track(ctx context.Context, log *slog.Logger, out *transfer.Printer, deadline *transfer.Deadline) (moved bool, err error) {
 	closeCtx := context.Background() // writes that have begun are completed
@@ -244,6 +247,9 @@ func (t *Mirror) track(ctx context.Context, log *slog.Logger, out *transfer.Prin
 		Endpoint: "tcp://" + server.Addr().String(), Curve: &link.Curve{Cert: keys}, PeerKey: keys.PublicKey(), Links: true, Logger: log,
 		Notify: func(ev filemq.Event) { t.notify(events, &ev) },
 	}
+	if t.Once {
+clientCfg.Limits.Window = onceWindow
+}
 	*hooks.Of(&clientCfg) = *hooks.Of(&serverCfg)
 	client, err := filemq.Connect(clientCfg)
 	if err != nil {

@@ -106,7 +106,11 @@ func (t *Mirror) dropCopied(ctx context.Context, pending map[string]fs.FileInfo,
 // a log does, any version is enough that the source has had during this run.
 func (c *trackedCopy) isRecent(ctx context.Context, name string, original filemq.Entry, listed, now fs.FileInfo) bool {
 	copied := c.lastCopied(name)
-	if info, err := c.receipts.Lstat(name); err != nil || !c.isFile(info.Mode()) || copied.IsZero() {
+	if copied.IsZero() {
+		return false
+	}
+	info, err := c.receipts.Lstat(name)
+	if err != nil || !c.isFile(info.Mode()) {
 		return false
 	}
 	if now.Size() != listed.Size() || !now.ModTime().Equal(listed.ModTime()) {
@@ -116,7 +120,10 @@ func (c *trackedCopy) isRecent(ctx context.Context, name string, original filemq
 	if copied != original.SHA256 || !describes(&original, now) {
 		return false
 	}
-	original.Modes = disk.FileModes(disk.AccessOf(now)) // a change of mode may still be on its way
+	if disk.AccessOf(info) == disk.AccessOf(now) && describes(&original, info) {
+		return true
+	}
+	original.Modes = disk.FileModes(disk.AccessOf(now)) // a change of mode or time may still be on its way
 	c.warnOnce("cannot set the permissions of a copy", name, c.SetModes(ctx, original))
 	return true
 }

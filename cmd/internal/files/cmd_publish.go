@@ -72,7 +72,7 @@ and are reported as failed.
 --to and --stay store state in the configuration directory. Byte counts are
 before compression. Run "zyre help rollout" for firmware updates and rollback.
 Permissions and publisher keys are described at
-` + cli.ManualURL + `guide/files.md
+` + cli.ManualURL + `reference/files.md
 
 The exit code is 1 in each of these cases:
 

@@ -2,7 +2,6 @@ package content
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"io"
 	"strings"
@@ -49,6 +48,38 @@ func (c *Content) isHidden(name string) bool {
 	return c.isArchive() && archive.IsHidden(archive.Visible(name))
 }
 
+// localUser is the owner of a tree that no sender has created.
+const localUser = "local"
+
+func (c *Content) treeOwnerOf(sender string) string {
+	return disk.OwnerMode(c.senders.asOwner(c.ctx, sender))
+}
+
+// limitModes returns the modes that the sender may give an entry. In another sender's tree, a file cannot be
+// executable, because a link such as .git/hooks may lead to its directory.
+func (b *inbox) limitModes(name, modes string) string {
+	c := b.rights.c
+	modes = clipModes(name, modes)
+	if !c.isArchive() || c.guard.Policy().IsRoster() {
+		return modes
+	}
+	top, err := topOf(name)
+	if err != nil {
+		return modes
+	}
+	owner := hooks.Of(c.in).TreeOwner(top)
+	if owner == "" { // Otherwise, claimTrees might later give the user's directory to this sender.
+		_ = hooks.Of(c.in).ClaimTree(top, localUser) // The entry fails too if the disk does.
+	}
+	all := disk.ParseModes(modes)
+	isGuest := owner != "" && owner != localUser && owner != c.treeOwnerOf(b.sender)
+	if !isGuest || all == nil || disk.AreDirModes(modes) {
+		return modes
+	}
+	all[0].Mode &^= 0o111
+	return modes[:strings.LastIndexByte(modes, '/')+1] + disk.FileModes(all[0])
+}
+
 // checkTree returns an error unless the sender may put a hidden name or a link at name, provided that it may
 // publish that name.
 func (r *rights) checkTree(name string) error {
@@ -56,8 +87,8 @@ func (r *rights) checkTree(name string) error {
 	if err != nil || r.c.guard.Policy().IsRoster() {
 		return err
 	}
-	owner := disk.OwnerMode(r.c.senders.asOwner(context.Background(), r.c.senderID(&r.peer)))
-	isOwn := func() bool { return hooks.Of(r.c.in).DirOwner(top) == owner }
+	owner := r.c.treeOwnerOf(r.c.senderID(&r.peer))
+	isOwn := func() bool { return hooks.Of(r.c.in).TreeOwner(top) == owner }
 	// Another file of this sender may create the directory between the first two checks.
 	if isOwn() || !r.c.senders.IsDir(top) {
 		return nil
@@ -101,7 +132,7 @@ func (p *checkedPartial) permission(is *filemq.Entry) func() error {
 }
 
 // claimTrees gives each top directory without an owner to the sender of its files, if it contains nothing else.
-// An inbox without Preserve does not record who has created a directory, and a copied one has stale records.
+// An inbox without Archive does not record that owner, and a copied one has stale records.
 func (c *Content) claimTrees() {
 	store := hooks.Of(c.in)
 	isSeen := map[string]bool{}
@@ -111,14 +142,14 @@ func (c *Content) claimTrees() {
 			continue
 		}
 		isSeen[top] = true
-		if store.DirOwner(top) != "" || receipt.Sender == "" {
+		if store.TreeOwner(top) != "" || receipt.Sender == "" {
 			continue
 		}
 		rule := fileguard.Rule{Receipts: c.senders.Receipts, Owns: func(name string) bool { return c.senders.owns(name, receipt.Sender) }}
 		if _, err := rule.Obstacles(top, false); err != nil {
 			continue
 		}
-		if err := store.ClaimDir(c.senders.asOwner(c.ctx, receipt.Sender), top); err != nil {
+		if err := store.ClaimTree(top, c.treeOwnerOf(receipt.Sender)); err != nil {
 			c.log.Warn("cannot record the owner of a directory, so it accepts no hidden files or links", "error", err)
 		}
 	}

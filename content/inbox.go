@@ -240,7 +240,7 @@ func (p *checkedPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.En
 	b := p.in
 	path := is.Path
 	is.Path = b.groupDir + path
-	is.Modes = clipModes(is.Path, is.Modes)
+	is.Modes = b.limitModes(is.Path, is.Modes)
 	permission := p.permission(&is)
 	ctx = fileguard.WithPermission(ctx, permission)
 	got, err := b.senders.Commit(b.asOwner(ctx), p.Partial, is, b.sender, func(next filemq.SHA256, isFree bool) (filemq.SHA256, error) {

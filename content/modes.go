@@ -11,6 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
@@ -153,7 +154,8 @@ func (b *inbox) SetModes(ctx context.Context, e filemq.Entry) error {
 		return err
 	}
 	e.Path = name
-	e.Modes = clipModes(name, e.Modes)
+	e.Modes = b.limitModes(name, e.Modes)
+	ctx = fileguard.WithPermission(ctx, func() error { return b.rights.check(name) })
 	if !disk.AreDirModes(e.Modes) {
 		if b.rights.check(name) != nil {
 			return nil // the transfer reports why the file is missing

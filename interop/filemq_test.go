@@ -13,8 +13,11 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/filemq/memstore"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 // needLibzmq skips the test without Debian's package python3-zmq. These tests need no
@@ -85,6 +88,27 @@ func TestAClientInCGetsOurFiles(t *testing.T) {
 	if _, err := os.Stat(filepath.Join(inbox, "before")); err == nil {
 		t.Error("what was there before was sent")
 	}
+	notHalted(t, c)
+}
+
+func TestAClientInCGetsTheOrdinaryFilesOfATree(t *testing.T) {
+	needLibzmq(t)
+	storeCfg, inbox := dirstore.Config{Dir: t.TempDir(), AllNames: true}, t.TempDir()
+	hooks.Of(&storeCfg).Archive = true
+	source := check.Must(dirstore.Open(storeCfg))
+	defer source.Close()
+	cfg := filemq.ServerConfig{Listen: "127.0.0.1:0", Mounts: []filemq.Mount{{Path: "/tree", Source: source}}}
+	hooks.Of(&cfg).Results.Archive = true
+	s := check.Must(filemq.Serve(t.Context(), cfg))
+	defer s.Close(context.Background())
+	ctx := within(t, 30*time.Second)
+	c := filemqC(t, "client", "tcp://"+s.Addr().String(), "/tree", inbox)
+	c.await(ctx, "subscribed")
+	hosttest.Symlink(t, "f", filepath.Join(storeCfg.Dir, "link"))
+	writeIn(t, storeCfg.Dir, ".env", []byte("x"))
+	writeIn(t, storeCfg.Dir, "f", []byte("last"))
+	c.await(ctx, "updated", named("/tree/f"))
+	check.Equal(t, "the inbox", hosttest.Tree(t, inbox), "f=last")
 	notHalted(t, c)
 }
 

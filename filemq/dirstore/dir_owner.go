@@ -1,11 +1,11 @@
 package dirstore
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
@@ -13,12 +13,14 @@ import (
 type ownedDir struct {
 	Name   string `json:"name"`
 	Sender string `json:"sender,omitempty"`
-	// ID distinguishes the directory from a later one with its name. It is empty if it is unknown.
+	// Tree is the owner of a top directory, who may put hidden names and links below it.
+	Tree string `json:"tree,omitempty"`
+	// ID distinguishes that directory from a later one with its name. It is empty while it is being created.
 	ID string `json:"id,omitempty"`
 }
 
 func (d ownedDir) Key() string       { return d.Name }
-func (d ownedDir) IsTombstone() bool { return d.Sender == "" }
+func (d ownedDir) IsTombstone() bool { return d.Sender == "" && d.Tree == "" }
 
 // recordOf returns the record of a directory, or a tombstone.
 func (s *Store) recordOf(dir string) ownedDir {
@@ -38,39 +40,50 @@ func (s *Store) dirID(dir string) string {
 	return fmt.Sprintf("%d-%d", stampOf(info).inode, birthTime(s.pathOf(dir)))
 }
 
-// identify adds the ID to the record of a directory that may be the top of a received tree, directly in the inbox
-// or in the directory of a group. The caller must hold names.
-func (s *Store) identify(dir string) {
+// mayBeTop reports whether a directory may be the top of a received tree: it is directly in the inbox, or in
+// the directory of a group.
+func (s *Store) mayBeTop(dir string) bool {
 	cfg := hooks.Of(&s.cfg)
-	if !cfg.Archive || cfg.Preserve != hooks.LimitedModes || strings.Count(dir, "/") > 1 {
-		return
-	}
-	r := s.recordOf(dir)
-	r.ID = s.dirID(dir)
-	_ = s.ownedDirs.Put(r) // See ownedDirsName for the effect of an error.
+	return cfg.Archive && cfg.Preserve == hooks.LimitedModes && strings.Count(dir, "/") <= 1
 }
 
-// dirOwner implements hooks.Store.DirOwner.
-func (s *Store) dirOwner(dir string) string {
+// identify completes the record of a new top directory. The caller must hold names.
+func (s *Store) identify(dir string) {
+	if !s.mayBeTop(dir) {
+		return
+	}
+	if r := s.recordOf(dir); r.Tree != "" && r.ID == "" {
+		r.ID = s.dirID(dir)
+		_ = s.ownedDirs.Put(r) // The next pruneDirs tries again.
+	}
+}
+
+// treeOwner implements hooks.Store.TreeOwner.
+func (s *Store) treeOwner(dir string) string {
 	r := s.recordOf(dir)
 	if r.ID != "" && r.ID != s.dirID(dir) {
 		return ""
 	}
-	return r.Sender
+	return r.Tree
 }
 
-// claimDir implements hooks.Store.ClaimDir.
-func (s *Store) claimDir(ctx context.Context, dir string) error {
+// claimTree implements hooks.Store.ClaimTree.
+func (s *Store) claimTree(dir, owner string) error {
 	s.names.Lock()
 	defer s.names.Unlock()
-	if !s.files.isDirectory(dir) {
+	if !s.files.isDirectory(dir) || s.treeOwner(dir) != "" {
 		return nil
 	}
-	if s.ownerOf(dir) != disk.OwnerMode(ctx) {
-		if err := s.recordDir(ctx, dir, false); err != nil {
-			return wrap(dir, err)
-		}
+	r := s.recordOf(dir)
+	return wrap(dir, s.ownedDirs.Put(ownedDir{Name: cmp.Or(r.Name, dir), Sender: r.Sender, Tree: owner, ID: s.dirID(dir)}))
+}
+
+// adoptDir implements hooks.Store.AdoptDir.
+func (s *Store) adoptDir(ctx context.Context, dir string) error {
+	s.names.Lock()
+	defer s.names.Unlock()
+	if s.ownerOf(dir) != "" || !s.files.isDirectory(dir) {
+		return nil
 	}
-	s.identify(dir)
-	return nil
+	return wrap(dir, s.recordDir(ctx, dir, false))
 }

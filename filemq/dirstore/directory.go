@@ -210,7 +210,7 @@ func (f directory) listed(name string) (yes bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	defer dir.Close() // opened read-only
+	defer dir.Close()                 // opened read-only
 	names, err := dir.Readdirnames(0) // unlike list, which also describes each entry
 	return slices.Contains(names, path.Base(name)), err
 }

@@ -29,8 +29,9 @@ func (s *Store) setHooks() {
 	h.Status = s.status
 	h.SetModes = s.setModes
 	h.ReleaseDir = s.releaseDir
-	h.DirOwner = s.dirOwner
-	h.ClaimDir = s.claimDir
+	h.TreeOwner = s.treeOwner
+	h.ClaimTree = s.claimTree
+	h.AdoptDir = s.adoptDir
 	h.PruneDirs = s.pruneDirs
 }
 

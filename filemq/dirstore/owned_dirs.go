@@ -1,6 +1,7 @@
 package dirstore
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
+	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
@@ -102,10 +104,14 @@ func (s *Store) recordDir(ctx context.Context, dir string, isEmpty bool) error {
 		return nil
 	}
 	s.forgetDir(dir)
-	if isEmpty {
-		dir += emptyMark
+	r := ownedDir{Name: dir, Sender: disk.OwnerMode(ctx)}
+	if s.mayBeTop(dir) {
+		r.Tree = r.Sender
 	}
-	err := s.ownedDirs.Put(ownedDir{Name: dir, Sender: disk.OwnerMode(ctx)})
+	if isEmpty {
+		r.Name += emptyMark
+	}
+	err := s.ownedDirs.Put(r)
 	if err == nil && isEmpty {
 		s.emptyDirs++
 	}
@@ -121,7 +127,7 @@ func (s *Store) moveDirs(from, to string) {
 		if rest, ok := strings.CutPrefix(r.Name, from); ok && (rest == "" || rest[0] == '/') {
 			// See ownedDirsName for the effect of an error.
 			_ = s.ownedDirs.Put(ownedDir{Name: r.Name})
-			_ = s.ownedDirs.Put(ownedDir{Name: to + rest, Sender: r.Sender, ID: r.ID})
+			_ = s.ownedDirs.Put(ownedDir{Name: to + rest, Sender: r.Sender, Tree: r.Tree, ID: r.ID})
 		}
 	}
 }
@@ -191,8 +197,13 @@ func (s *Store) makeEmptyDir(ctx context.Context, dir string, modes []disk.Acces
 		}
 		return s.setDirModes(ctx, dir, modes)
 	}
-	if err := s.Moved(); err != nil {
+	if err := cmp.Or(s.Moved(), fileguard.CheckPermission(ctx)); err != nil {
 		return err
+	}
+	if !isMirror && s.files.hasLinks { // Another spelling, such as GIT~1, would bypass the rules for hidden names.
+		if _, err := s.lookUp(dir); errors.Is(err, errSpelling) {
+			return err
+		}
 	}
 	if !isMirror {
 		if err := s.checkDirRoom(dir); err != nil {
@@ -257,7 +268,7 @@ func (s *Store) pruneDirs() {
 		isUnwanted := keep != nil && !keep(dir)
 		if isUnwanted || !s.files.isDirectory(dir) {
 			s.removeDir(dir)
-		} else if all[i].ID == "" {
+		} else {
 			s.identify(dir)
 		}
 	}

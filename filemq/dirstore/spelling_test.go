@@ -29,7 +29,7 @@ func TestTheOldSpellingIsDeletedFirst(t *testing.T) {
 		"Dir/b": {at: there, due: now},
 	}}
 	l.awaitOldSpellings()
-	if !l.pending["Dir/a"].due.Equal(later) || !l.pending["Dir/b"].due.Equal(now) || missing.rank() >= there.rank() {
+	if !l.pending["Dir/a"].due.Equal(later) || !l.pending["Dir/b"].due.Equal(now) || missing.rank(2) >= there.rank(2) {
 		t.Errorf("pending: %+v", l.pending)
 	}
 }

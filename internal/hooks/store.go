@@ -39,11 +39,13 @@ type Store[Entry, Digest any] struct {
 	SetModes func(ctx context.Context, e Entry) error
 	// ReleaseDir removes a directory if it is empty, and was created for the owner.
 	ReleaseDir func(ctx context.Context, name string)
-	// DirOwner returns for whom a directory was created, or "" if the store has not created it, or someone
-	// has replaced it. It takes no lock.
-	DirOwner func(name string) string
-	// ClaimDir records that a directory, if it exists, counts as created for the owner.
-	ClaimDir func(ctx context.Context, name string) error
+	// TreeOwner returns for whom a top directory was created or claimed, with StoreConfig.Archive. It returns ""
+	// if that is unknown, or the directory has been replaced since. It takes no lock.
+	TreeOwner func(name string) string
+	// ClaimTree sets the TreeOwner of a directory, if it exists and has none.
+	ClaimTree func(name, owner string) error
+	// AdoptDir makes an existing directory count as created for the owner.
+	AdoptDir func(ctx context.Context, name string) error
 	// PruneDirs removes the empty directories that the store has created, unless StoreConfig.KeepDir
 	// keeps them.
 	PruneDirs func()

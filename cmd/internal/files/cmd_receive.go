@@ -160,7 +160,7 @@ func checkReceiveFlags(cmd *cobra.Command, r *transfer.Receiver, keeps *hooks.Co
 		return nil
 	}
 	keeps.Preserve = true
-	return checkArchiveInbox(r.Dir)
+	return checkArchiveInbox(r.Dir, cmd.Flag("roster").Value.String())
 }
 
 // receiverGroups returns the groups in which a receiver announces what it supports.

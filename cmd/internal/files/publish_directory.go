@@ -106,6 +106,10 @@ func (p *publishJob) addFile(at, name string, info fs.FileInfo) {
 			p.left.add(unsentLink, at, nil)
 			return
 		}
+		if p.Archive && p.leadsToSecret(at) {
+			p.left.add(secretInDir, at, nil)
+			return
+		}
 	}
 	switch {
 	case errors.Is(err, fs.ErrPermission):

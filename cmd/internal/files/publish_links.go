@@ -34,6 +34,12 @@ func (k *keptLinks) keeps(name, target string) bool {
 	return false
 }
 
+// leadsToSecret reports whether a link leads to a file that is withheld because of its name.
+func (p *publishJob) leadsToSecret(link string) bool {
+	target, err := filepath.EvalSymlinks(link)
+	return err == nil && (archive.IsState(filepath.ToSlash(target)) || p.Secrets.IsBackup(target))
+}
+
 // needsArchive reports whether only receive --archive accepts a file.
 func (p *publishJob) needsArchive(f publishedFile) bool {
 	return archive.IsHidden(f.name) || p.links.keeps(f.name, f.target)

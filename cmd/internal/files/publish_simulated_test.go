@@ -139,3 +139,14 @@ func TestManyFilesAreVerified(t *testing.T) {
 		}
 	})
 }
+
+func TestPublishWarnsOfAFileThatHasGrown(t *testing.T) {
+	playPublish(t, 1, func(t *testing.T, s *publishScene) {
+		s.writeMany(2)
+		p := s.start("p", "publish SRC")
+		time.Sleep(time.Second)
+		s.write("f1", "longer")
+		s.start("nas", "receive DIR")
+		p.wantExit(t, 0, "warning: run/f1 changed during this run")
+	})
+}

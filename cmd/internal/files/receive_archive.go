@@ -12,8 +12,9 @@ import (
 )
 
 // checkArchiveInbox returns an error if hidden files in dir could become the user's settings: it is the home
-// directory, contains that, or is in one of its hidden directories.
-func checkArchiveInbox(dir string) error {
+// directory, contains that, or is in one of its hidden directories. Nor may it contain the configuration
+// directory, or roster, which may be empty.
+func checkArchiveInbox(dir, roster string) error {
 	given, err := filepath.Abs(dir)
 	if err != nil {
 		return err
@@ -24,6 +25,13 @@ func checkArchiveInbox(dir string) error {
 		if containsHome || isHiddenIn(home, given) || isHiddenIn(home, resolved) {
 			return console.Usagef("--archive lets senders create hidden files, so %s must not be your home directory, contain it, "+
 				"or be one of its hidden directories: choose a directory such as ~/inbox", console.Escape(dir))
+		}
+	}
+	config, _ := os.UserConfigDir() // Without one, there is nothing to protect.
+	for _, state := range []string{config, roster} {
+		if _, isInside := pathBelow(resolved, resolveExisting(state)); state != "" && isInside {
+			return console.Usagef("--archive lets senders create hidden files, so %s must not contain %s: choose another directory",
+				console.Escape(dir), console.Escape(state))
 		}
 	}
 	return nil

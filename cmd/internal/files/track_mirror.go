@@ -248,8 +248,8 @@ func (t *Mirror) track(ctx context.Context, log *slog.Logger, out *transfer.Prin
 		Notify: func(ev filemq.Event) { t.notify(events, &ev) },
 	}
 	if t.Once {
-clientCfg.Limits.Window = onceWindow
-}
+		clientCfg.Limits.Window = onceWindow
+	}
 	*hooks.Of(&clientCfg) = *hooks.Of(&serverCfg)
 	client, err := filemq.Connect(clientCfg)
 	if err != nil {

@@ -157,7 +157,7 @@ func (c *trackedCopy) mirrorDir(name string) {
 	}
 	mode, isDir := c.sourceDirMode(name)
 	if isDir && c.adopts {
-		c.warnOnce("cannot adopt a directory", name, hooks.Of(c.Store).ClaimDir(context.Background(), name))
+		c.warnOnce("cannot adopt a directory", name, hooks.Of(c.Store).AdoptDir(context.Background(), name))
 	}
 	have, err := c.receipts.Lstat(name)
 	switch {

@@ -49,7 +49,7 @@ func (s Set) IsSecret(path string) bool {
 	return err == nil && s.In(filepath.Dir(path))(path, info)
 }
 
-// IsBackup reports whether path is named like a backup of a secret next to it, such as NAME~, NAME.bak or
+// IsBackup reports whether path is named like a backup of a key or of a secret next to it, such as NAME~ or
 // .NAME.swp, or like the temporary file with which this program saves any file.
 func (s Set) IsBackup(path string) bool {
 	dir, name := filepath.Split(path)
@@ -62,7 +62,11 @@ func (s Set) IsBackup(path string) bool {
 	for end := len(name) - 1; end > 1; end-- {
 		isSuffix := strings.ContainsRune(".~#", rune(name[end]))
 		original := strings.TrimLeft(name[:end], ".#")
-		if isSuffix && original != "" && (s.IsSecret(dir+original) || s.IsSecret(dir+name[:end])) {
+		if !isSuffix || original == "" {
+			continue
+		}
+		isKey := matchesAny(keyNames, original) || matchesAny(rosterNames, original)
+		if isKey || s.IsSecret(dir+original) || s.IsSecret(dir+name[:end]) {
 			return true
 		}
 	}

@@ -58,6 +58,20 @@ func TestManyFilesKeepTheirContentAndReceipts(t *testing.T) {
 	}
 }
 
+func TestLinksKeepTheirTargetsAndReceipts(t *testing.T) {
+	c := newLab(t).card("card", onlyWhatIsFlushed)
+	for _, version := range []string{"v1", strings.Repeat("v2", 50), "v3"} { // A long target does not fit in the inode.
+		c.write("tree/.all/"+version, version)
+		c.run("ln -sfn .all/" + version + " tree/current")
+		receiver := c.start("zyre receive card/inbox --archive --json --name lamp", "READY")
+		c.run("zyre publish tree --archive --name office --expect lamp")
+		c.cutPower(receiver)
+		if got := c.read("card/inbox/tree/current"); got != version {
+			t.Fatalf("the link leads to %q, want %q", got, version)
+		}
+	}
+}
+
 // The receiver finds the right content in a directory that another program has just written.
 func TestAFileThatWasNotSentIsFlushedToo(t *testing.T) {
 	c := newLab(t).card("card", onlyWhatIsFlushed)

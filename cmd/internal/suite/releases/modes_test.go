@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
@@ -29,4 +30,25 @@ func TestFileModesBetweenReleases(t *testing.T) {
 			}, "%s does not arrive with the mode %v", name, want)
 		}
 	})
+}
+
+func TestAnInboxOfAReleaseGetsAWholeTreeAfterItsUpgrade(t *testing.T) {
+	t.Parallel()
+	for _, old := range programsOf(t, releases[firstWith(t, "file modes"):]) {
+		t.Run(filepath.Base(old), func(t *testing.T) {
+			t.Parallel()
+			m := &mesh{T: t, dir: t.TempDir()}
+			hosttest.Symlink(t, ".env", filepath.Join(m.dir, "app/link"))
+			m.write("app/.env", []byte("hidden"))
+			m.write("app/plain", []byte("plain"))
+			m.join(current, "listen")
+			m.keep(current, "publish", "app", "--stay", "--archive")
+			receiver := m.join(old, "receive", "inbox", "--preserve")
+			m.awaitText("inbox/app/plain", "plain")
+			receiver.Kill()
+			check.Equal(t, "the old inbox", hosttest.Tree(t, filepath.Join(m.dir, "inbox/app")), "plain=plain")
+			m.join(current, "receive", "inbox", "--archive")
+			m.awaitText("inbox/app/link", "hidden")
+		})
+	}
 }

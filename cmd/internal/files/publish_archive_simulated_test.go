@@ -1,0 +1,79 @@
+//go:build unix
+
+package files
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/archive"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+)
+
+func (s *publishScene) link(name, target string) {
+	hosttest.Symlink(s.t, target, filepath.Join(s.source, name))
+}
+
+func (h *sceneHost) wantTree(t *testing.T, want string) {
+	t.Helper()
+	check.Equal(t, "the received tree", hosttest.Tree(t, filepath.Join(*h.dir.Load(), "run")), want)
+}
+
+func TestAWholeTreeArrives(t *testing.T) {
+	inEachMode(t, func(t *testing.T, s *publishScene, publish string) {
+		for _, name := range []string{".git/HEAD", "f", "f~", "x.ln", ".senders", "sub/build/f", "../outside", "publish.key~", "window.secret", ".window.secret.swp"} {
+			s.write(name, "f")
+		}
+		s.link("sub/up", "../.git")
+		s.link("dangling", "none")
+		s.link("followed", "../outside")
+		s.link("state", ".senders")
+		publish += " --archive --exclude build"
+		nas := s.start("nas", "receive DIR --archive")
+		s.start("first", publish).wantExit(t, 0, "1 left out (matches --exclude)", "1 left out (state", "4 left out (roster")
+		nas.wantText(t, "unencrypted", true)
+		nas.wantTree(t, ".git/HEAD=f dangling->none f=f followed=f f~=f sub/up->../.git x.ln=f")
+
+		s.link("f~", "f")
+		s.link("parent", "..")
+		check.NoError(t, os.Chtimes(filepath.Join(s.source, "f"), time.Time{}, time.Unix(1e6, 0)))
+		second := s.start("second", publish)
+		second.wantExit(t, 1, "could not send 1 link", "run/f~ link")
+		second.wantText(t, "run/f 1", false)
+		nas.wantTree(t, ".git/HEAD=f dangling->none f=f followed=f f~->f sub/up->../.git x.ln=f")
+		check.Equal(t, "the new time", check.Must(os.Stat(filepath.Join(*nas.dir.Load(), "run/f"))).ModTime().Unix(), 1e6)
+	})
+}
+
+func TestAPlainReceiverGetsTheOrdinaryFiles(t *testing.T) {
+	inEachMode(t, func(t *testing.T, s *publishScene, publish string) {
+		s.write("f", "x")
+		s.write(".env", "x")
+		s.link("link", "f")
+		nas := s.start("nas", "receive DIR --preserve")
+		s.start("p", publish+" --archive").wantExit(t, 1, "run/.env", "and 1 more", archive.Refusal)
+		nas.wantTree(t, "f=x")
+		nas.wantText(t, "FAILED", false)
+	})
+}
+
+func TestAStandingOfferFollowsLinksAndTimes(t *testing.T) {
+	playPublish(t, 1, func(t *testing.T, s *publishScene) {
+		s.write("f", "x")
+		s.link("changed", "f")
+		s.link("deleted", "f")
+		nas, p := s.start("nas", "receive DIR --archive"), s.start("p", "publish SRC --stay --archive --exclude *.log")
+		time.Sleep(5 * time.Second)
+		s.link("changed", "other")
+		s.remove("deleted")
+		s.write("new.log", "x")
+		check.NoError(t, os.Chtimes(filepath.Join(s.source, "f"), time.Time{}, time.Unix(1e6, 0)))
+		time.Sleep(5 * time.Second)
+		nas.wantTree(t, "changed->other f=x")
+		check.Equal(t, "the new time", check.Must(os.Stat(filepath.Join(*nas.dir.Load(), "run/f"))).ModTime().Unix(), 1e6)
+		p.wantText(t, "is new", false)
+	})
+}

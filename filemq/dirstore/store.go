@@ -179,6 +179,14 @@ func (s *Store) load() error {
 			_ = s.files.sync(path.Dir(dir)) // a failing disk is reported by the first delivery
 		}
 	}
+	if hooks.Of(&s.cfg).Archive { // The directory may be a work tree. After an error, git merely lists our state.
+		_ = s.files.root.WriteFile(ownDir+"/.gitignore", []byte("*\n"), ownerFileBits)
+	}
+	return s.loadState()
+}
+
+// loadState opens the journal and the partial files.
+func (s *Store) loadState() (err error) {
 	s.applyReserve()
 	s.partDir.root, err = s.files.root.OpenRoot(filepath.FromSlash(partDirName))
 	if err != nil {

@@ -61,7 +61,9 @@ func (s *Server) advanceModes(c *client, sub *sub, l *change, fx *Effects) bool 
 	_, isBelow := Below(l.file.entry.Path, sub.path)
 	isWanted := c.modes && isBelow && !l.superseded()
 	if isWanted && s.withholds(c, &Entry{}) {
-		sub.isWithheld = true
+		// A receiver that reports gets its directories from the roll-out too, so they need not hold back the
+		// modes of the files that it has.
+		sub.isWithheld = !c.reports || !l.file.entry.isDir()
 		return false
 	}
 	sub.position = l.rev

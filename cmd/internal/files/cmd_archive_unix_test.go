@@ -31,6 +31,9 @@ func TestDroppingAFlagOfTrackDeletesNothing(t *testing.T) {
 	check.NoError(t, os.RemoveAll(src+"/cache"))
 	wantMirror(t, src, dst, "--exclude cache", 0, "cache/f=x link->/etc", "skipped 1 symbolic link: pass --archive")
 	wantMirror(t, src, dst, "--archive", 0, "link->/etc")
+	check.NoError(t, os.Remove(src+"/link"))
+	hosttest.WriteFile(t, src+"/link", "x")
+	wantMirror(t, src, dst, "", 0, "link=x")
 }
 
 func TestTrackAdoptsOnlyIdenticalFiles(t *testing.T) {
@@ -42,7 +45,7 @@ func TestTrackAdoptsOnlyIdenticalFiles(t *testing.T) {
 		hosttest.WriteFile(t, dir+"/f", text)
 	}
 	hosttest.WriteFile(t, dst+"/mine", "x")
-	wantMirror(t, src, dst, "--archive --adopt", 0, "dir/link->same dir/same=x f=new f.changed-1=old mine=x")
+	wantMirror(t, src, dst, "--archive --adopt", 0, "dir/link->same dir/same=x f=new f.changed-1=old mine=x", "adopted 2 files", "files=mine")
 	check.NoError(t, os.RemoveAll(src+"/dir"))
 	check.NoError(t, os.Chtimes(src+"/f", time.Time{}, time.Unix(1e6, 0)))
 	wantMirror(t, src, dst, "--archive", 0, "f=new f.changed-1=old mine=x")

@@ -11,6 +11,8 @@ import (
 	"github.com/bmatcuk/doublestar/v4"
 	"github.com/spf13/pflag"
 	"golang.org/x/text/unicode/norm"
+
+	"github.com/zyremesh/go-zyre/internal/disk"
 )
 
 // maxAlternatives limits the commas in a pattern, because each pair of braces multiplies the time to match it.
@@ -46,6 +48,24 @@ func (l *exclusions) Set(pattern string) error {
 	}
 	*l = append(*l, e)
 	return nil
+}
+
+// below returns the patterns for a source directory. One that begins with the path or the name of that directory
+// is meant relative to it, unless the directory has such an entry.
+func (l *exclusions) below(source string) exclusions {
+	whole, _ := filepath.Abs(source) // Without a working directory, nothing is copied either.
+	all := slices.Clone(*l)
+	for i, e := range all {
+		first, _, _ := strings.Cut(e.glob, "/")
+		for _, prefix := range []string{whole, filepath.Clean(source), filepath.Base(whole)} {
+			rest, hasPrefix := strings.CutPrefix(e.glob, strings.TrimPrefix(filepath.ToSlash(prefix), "/")+"/")
+			if hasPrefix && !disk.Exists(filepath.Join(source, first)) {
+				all[i].glob = rest
+				break
+			}
+		}
+	}
+	return all
 }
 
 // match reports whether a slash-separated name below the source, or one of its parents, is excluded.

@@ -1,6 +1,7 @@
 package files
 
 import (
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -11,16 +12,18 @@ import (
 func TestExclusions(t *testing.T) {
 	files := []string{"build", "build/a.o", "src/build", "src/build/b.log", "src/c.o", "e\u0301"}
 	for pattern, want := range map[string]string{
-		"build":          "build build/a.o src/build src/build/b.log",
-		"build/":         "build/a.o src/build/b.log",
-		"/build":         "build build/a.o",
-		"./src/build":    "src/build src/build/b.log",
-		"*.o":            "build/a.o src/c.o",
-		"src/**/*.{o,a}": "src/c.o",
-		"\u00e9":         "e\u0301",
+		"build":           "build build/a.o src/build src/build/b.log",
+		"build/":          "build/a.o src/build/b.log",
+		"/build":          "build build/a.o",
+		"./src/build":     "src/build src/build/b.log",
+		"project/src/c.o": "src/c.o",
+		"*.o":             "build/a.o src/c.o",
+		"src/**/*.{o,a}":  "src/c.o",
+		"\u00e9":          "e\u0301",
 	} {
 		var l exclusions
 		check.NoError(t, l.Set(pattern))
+		l = l.below(filepath.Join(t.TempDir(), "project"))
 		matches := slices.DeleteFunc(slices.Clone(files), func(name string) bool { return !l.match(name, false) })
 		check.Equal(t, pattern, strings.Join(matches, " "), want)
 	}

@@ -3,6 +3,7 @@
 package files
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"testing"
@@ -33,7 +34,7 @@ func TestAWholeTreeArrives(t *testing.T) {
 		s.link("state", ".senders")
 		publish += " --archive --exclude build"
 		nas := s.start("nas", "receive DIR --archive")
-		s.start("first", publish).wantExit(t, 0, "1 left out (matches --exclude)", "1 left out (state", "4 left out (roster")
+		s.start("first", publish).wantExit(t, 0, "1 left out (matches --exclude)", "1 left out (state", "4 left out (roster", "lead outside")
 		nas.wantText(t, "unencrypted", true)
 		nas.wantTree(t, ".git/HEAD=f dangling->none f=f followed=f f~=f sub/up->../.git x.ln=f")
 
@@ -57,6 +58,20 @@ func TestAPlainReceiverGetsTheOrdinaryFiles(t *testing.T) {
 		s.start("p", publish+" --archive").wantExit(t, 1, "run/.env", "and 1 more", archive.Refusal)
 		nas.wantTree(t, "f=x")
 		nas.wantText(t, "FAILED", false)
+	})
+}
+
+func TestABatchCopiesTimesBesideAnEmptyDirectory(t *testing.T) {
+	playPublish(t, 1, func(t *testing.T, s *publishScene) {
+		s.write("f", "x")
+		hosttest.Mkdir(t, filepath.Join(s.source, "empty"), 0o700)
+		nas := s.start("nas", "receive DIR --archive")
+		for _, seconds := range []int64{1e6, 2e6} {
+			check.NoError(t, os.Chtimes(filepath.Join(s.source, "f"), time.Time{}, time.Unix(seconds, 0)))
+			s.start(fmt.Sprint("p", seconds), "publish SRC --archive --expect nas --batch 1").wantExit(t, 0)
+			check.Equal(t, "the time", check.Must(os.Stat(filepath.Join(*nas.dir.Load(), "run/f"))).ModTime().Unix(), seconds)
+			hosttest.WantModes(t, *nas.dir.Load(), map[string]string{"run/empty": "drwx------"})
+		}
 	})
 }
 

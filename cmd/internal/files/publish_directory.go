@@ -10,19 +10,21 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/internal/archive"
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 )
 
 // A treeEntry locates a file or directory in a published directory.
 type treeEntry struct {
-	at   string // its local path
-	name string // its name at the receivers
-	rel  string // its slash-separated name below the argument
+	at      string     // its local path
+	name    string     // its name at the receivers
+	rel     string     // its slash-separated name below the argument
+	exclude exclusions // the patterns for that argument
 }
 
 func (e treeEntry) child(base string) treeEntry {
-	return treeEntry{filepath.Join(e.at, base), path.Join(e.name, base), path.Join(e.rel, base)}
+	return treeEntry{filepath.Join(e.at, base), path.Join(e.name, base), path.Join(e.rel, base), e.exclude}
 }
 
 // addDir adds the files in a directory and its subdirectories.
@@ -47,7 +49,7 @@ func (p *publishJob) addDir(dir treeEntry, entries []fs.DirEntry) error {
 // skipsName reports whether an entry is left out because of its name.
 func (p *publishJob) skipsName(e treeEntry, entry fs.DirEntry) (why reason, isSkipped bool) {
 	switch {
-	case p.Exclude.match(e.rel, entry.IsDir()):
+	case e.exclude.match(e.rel, entry.IsDir()):
 		return excluded, true
 	case p.Archive:
 		return ownState, archive.IsState(entry.Name())
@@ -110,6 +112,7 @@ func (p *publishJob) addFile(at, name string, info fs.FileInfo) {
 			p.left.add(secretInDir, at, nil)
 			return
 		}
+		p.links.followed = append(p.links.followed, console.Escape(at))
 	}
 	switch {
 	case errors.Is(err, fs.ErrPermission):

@@ -71,10 +71,13 @@ func (p *publishJob) collectFiles(args []string) error {
 		}
 	}
 	if len(p.files) == 0 && len(p.left[secretArgument]) == 0 {
-		return errAllSkipped
+		return errors.New("there are no files to publish")
 	}
 	if len(p.files) == 0 {
 		return secrets.ErrWithheld
+	}
+	if p.Archive {
+		p.warnOfDifferences()
 	}
 	if p.ignoreFile != "" {
 		fmt.Fprintf(p.Stderr, "zyre: the rules in %s are not applied: publish also sends files that git ignores\n", console.Escape(p.ignoreFile))
@@ -129,8 +132,8 @@ func (p *publishJob) add(source, name string) error {
 	if p.Archive {
 		p.links.trees = append(p.links.trees, name)
 	}
-	err = p.addDir(treeEntry{at: source, name: name}, entries)
-	if err == nil && len(p.files) == before {
+	err = p.addDir(treeEntry{at: source, name: name, exclude: p.Exclude.below(source)}, entries)
+	if err == nil && len(p.files) == before && !p.Archive {
 		err = fmt.Errorf("%s has no files to publish", source)
 	}
 	return err

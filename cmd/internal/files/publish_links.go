@@ -4,9 +4,12 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
+	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/archive"
@@ -17,8 +20,9 @@ import (
 // keptLinks decides which symbolic links --archive sends as links: those that receivers accept, and that stay
 // inside the published directory. Its fields are not modified once the files are published.
 type keptLinks struct {
-	trees []string      // the names of the directories among the arguments, at the receivers
-	guard *access.Guard // nil without security, and before the node has started
+	trees    []string      // the names of the directories among the arguments, at the receivers
+	followed []string      // the escaped paths of the links that are not kept
+	guard    *access.Guard // nil without security, and before the node has started
 }
 
 // keeps implements hooks.ContentOptions.KeepsLink.
@@ -32,6 +36,17 @@ func (k *keptLinks) keeps(name, target string) bool {
 		return isAllowed && engine.CheckName(to) == nil && !archive.IsState(to)
 	}
 	return false
+}
+
+// warnOfDifferences says in which ways the copies of --archive will differ from their source.
+func (p *publishJob) warnOfDifferences() {
+	if len(p.links.followed) > 0 {
+		fmt.Fprintf(p.Stderr, "zyre: sending files in place of the links that lead outside: %s\n", transfer.ShortList(p.links.followed))
+	}
+	isInRepository := func(f publishedFile) bool { return strings.Contains(f.name, "/.git/") }
+	if p.Stay && slices.ContainsFunc(p.files, isInRepository) {
+		lookup.Warn(p.Stderr, "--stay sends no new files, so a git commit would break the receivers' repositories until you restart publish")
+	}
 }
 
 // leadsToSecret reports whether a link leads to a file that is withheld because of its name.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"log/slog"
+	"maps"
 	"os"
 	"path"
 	"path/filepath"
@@ -19,6 +20,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/archive"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
 	"github.com/zyremesh/go-zyre/internal/disk/mounts"
 	"github.com/zyremesh/go-zyre/internal/hooks"
@@ -41,6 +43,7 @@ type trackedCopy struct {
 	exclude  exclusions
 	hasLinks bool          // symbolic links are copied
 	adopts   bool          // identical files of the user become copies
+	adopted  int           // how many of them compare has found
 	isNew    bool          // the directory was empty
 	deleting atomic.Int32  // number of deletions in progress
 	mounts   *mounts.Watch // for source
@@ -138,6 +141,9 @@ func (c *trackedCopy) compare(ctx context.Context, src filemq.Source) error {
 			updated = append(updated, e.Path)
 		}
 	}
+	if c.adopts {
+		c.noteAdoption(updated, ours)
+	}
 	if len(kept) > 0 {
 		c.log.Warn("keeping files that were deleted at the source, because track did not copy them", "files", transfer.ShortList(kept))
 	}
@@ -160,6 +166,15 @@ func (c *trackedCopy) compare(ctx context.Context, src filemq.Source) error {
 		return err
 	}
 	return c.receipts.Put(changes...)
+}
+
+// noteAdoption counts the adopted files, and warns about the user's among those that the source does not have.
+func (c *trackedCopy) noteAdoption(adopted []string, others map[string]filemq.Entry) {
+	c.adopted = len(adopted)
+	names := slices.DeleteFunc(slices.Sorted(maps.Keys(others)), func(name string) bool { return !c.receipts.Get(name).IsTombstone() })
+	if len(names) > 0 {
+		c.log.Warn("these files were not adopted, and stay, because the source does not have them", "files", transfer.ShortList(names))
+	}
 }
 
 // Snapshot implements filemq.Source. It omits the user's files, unless they need no copy, so that the
@@ -226,6 +241,9 @@ func (c *trackedCopy) Create(ctx context.Context, want filemq.Entry) (filemq.Par
 	ctx = fileguard.WithRename(ctx, c.receipts.Follow)
 	p, err := c.Store.Create(ctx, want)
 	if errors.Is(err, fs.ErrExist) {
+		if archive.IsLink(c.receipts.Get(want.Path).Digest()) && !c.hasLinks { // An earlier run has copied a link.
+			_ = c.rule().Remove(ctx, c.Store, want.Path) // The next attempt shows the result.
+		}
 		c.makeWay(ctx, want.Path, false)
 		p, err = c.Store.Create(ctx, want)
 	}

@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
@@ -103,6 +104,7 @@ func (t *Mirror) Run(ctx context.Context, out *transfer.Printer, log *slog.Logge
 	if err := t.check(); err != nil {
 		return err
 	}
+	t.Exclude = t.Exclude.below(t.Source)
 	deadline := transfer.Deadline{Limit: t.Limit}
 	disks, _ := mounts.Open("") // Without a directory, it cannot fail.
 	for {
@@ -310,7 +312,8 @@ func (t *Mirror) openSource(dst *trackedCopy) (*dirstore.Store, error) {
 	hooks.Of(&cfg).AnnouncesModes = true
 	hooks.Of(&cfg).OnDir = dst.mirrorDir
 	store, err := dirstore.Open(cfg)
-	if errors.Is(err, filemq.ErrBusy) {
+	isUnwritable := !t.ReadOnly && (errors.Is(err, syscall.EROFS) || errors.Is(err, fs.ErrPermission))
+	if isUnwritable || errors.Is(err, filemq.ErrBusy) {
 		return nil, fmt.Errorf("%w; pass --read-only to copy it anyway", err)
 	}
 	return store, err

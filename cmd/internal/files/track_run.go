@@ -50,6 +50,9 @@ func (t *trackRun) follow(ctx context.Context, src *dirstore.Store, deadline *tr
 	here, movedNow := transfer.UntilMoved(ctx, time.Tick(checkInterval), func() bool { return dst.checkRoots(src) })
 	limited, cancel := lifecycle.WithOptionalTimeout(here, deadline.Remaining())
 	defer cancel()
+	if t.Adopt {
+		out.Linef("adopted %s", console.Count(dst.adopted, "file"))
+	}
 	err = t.printReady(out)
 	if err == nil && t.Once {
 		err = t.awaitCopies(limited, src.Settle)
@@ -181,6 +184,9 @@ func (t *trackRun) finish(ctx context.Context, timeout time.Duration) error {
 		return err
 	}
 	slices.Sort(names)
+	if t.Limit == 0 && t.Once && !t.isOver {
+		return fmt.Errorf("stopped before %s had %s; run the command again to resume", t.Dest, console.Escape(transfer.ShortList(names)))
+	}
 	advice := "or run the command again with a longer --for to resume"
 	if t.Limit == 0 {
 		advice = "and run the command again to resume"

@@ -78,6 +78,8 @@ func TestOnlyTheCreatorOfATreeAddsHiddenNamesAndLinks(t *testing.T) {
 		eve.must(eve.Publish(hook, name))
 		nas.until(content.Delivered, name)
 	}
+	nas.must(nas.Take(t.Context(), eve.node.ID(), []byte(`{"dirs":[{"name":"new/dir","modes":"700/"}]}`)))
+	check.Equal(t, "another sender's directory", hosttest.Mode(nas.path("new/dir")), "drwx------")
 	hosttest.WantModes(t, nas.inbox, map[string]string{"new/hook": "-rw-------", "empty/hook": "-rwx------", "eves/hook": "-rwx------"})
 	nas.close()
 	nas = m.attach(nas.node, archiving(nas.inbox))

@@ -198,3 +198,31 @@ func TestDepartedReceiversAreLimited(t *testing.T) {
 	check.Equal(t, "rows", len(s.rows), maxDeparted+2)
 	check.Equal(t, "forgotten failures", s.Summarize(s.now, &s.wait).Forgotten, 5)
 }
+
+func TestAResultIsAboutOneVersionAtOneNode(t *testing.T) {
+	s := newScene(t)
+	a, digest := Name{Name: "a"}, strings.Repeat("0", 64)
+	s.both(1, Offered, Failed)
+	result := func(digest string) string { return fmt.Sprint(s.Result(ann.Identity, a, digest)) }
+	check.Equal(t, "both files are rejected", s.Summarize(s.now, &s.wait).IsRejected, true)
+	s.Confirm(ann.Identity, a, "another version")
+	s.Confirm(Identity{}, a, digest)
+	check.Equal(t, "the failure", result(digest), fmt.Sprint(Failed, "disk full"))
+	check.Equal(t, "another version", result("other"), "0")
+	s.Confirm(ann.Identity, a, digest)
+	check.Equal(t, "ann has it", s.HasStored(ann.Identity, a), true)
+	check.Equal(t, "a stranger has it", s.HasStored(Identity{}, a), false)
+	check.Equal(t, "ann has an unknown file", s.HasStored(ann.Identity, Name{}), false)
+}
+
+func TestProgressAndLatencyEarnMoreTimeToReconnect(t *testing.T) {
+	s := newScene(t)
+	s.Look(s.now, View{Peers: []Peer{ann, bob}, ConnectTime: time.Second})
+	s.now = s.now.Add(time.Hour)
+	s.both(1, Listed)
+	s.note(2, "a", 1, Offered, Closed)
+	s.now = s.now.Add(time.Second)
+	s.join(3, bob)
+	s.note(3, "a", 1, Offered, Stored, Closed)
+	s.expectAfter(connectTimeout+time.Second, "sent 1, had 2; bob left without confirming b")
+}

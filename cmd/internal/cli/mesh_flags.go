@@ -104,7 +104,7 @@ func (f *MeshFlags) Add(cmd *cobra.Command) {
 	fs.VarP((*listValue)(&f.Groups), "group", "g", "join this `group`; may be repeated")
 	fs.Var((*listValue)(&f.contest), "contest", "join this `group` and take part in its leader\nelection; may be repeated")
 	fs.Var((*listValue)(&f.headers), "header", "send this `key=value` pair to peers as a header when connecting; may be repeated")
-	fs.StringVar(&f.cluster, "cluster", "", "connect only to nodes with the same cluster `name`, to keep several meshes on one network apart")
+	fs.StringVar(&f.cluster, "cluster", "", "connect only to nodes with this cluster `name` or none, to keep several meshes on one network apart")
 	DurationVar(fs, &f.interval, "interval", time.Second, "`time` between discovery beacons")
 	DurationVar(fs, &f.evasive, "evasive", 5*time.Second, "ping a peer that has been silent for this\n`time`")
 	DurationVar(fs, &f.expired, "expired", 30*time.Second, "disconnect a peer that has been silent for this\n`time`")

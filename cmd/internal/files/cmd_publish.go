@@ -30,10 +30,11 @@ and start fetching, and names those that do not in a warning.
 
 Inside a directory, publish skips hidden files, backup files, links to
 directories, device files, unreadable files and files with unsupported names,
-and lists them on standard error. It does not read .gitignore. It never sends
-secrets: roster directories, keys, the passphrase in use, letter boxes and the
-state of a chat. It also skips and lists a file that vanishes meanwhile. It
-waits for a file that keeps changing, and prints its name.
+and lists them on standard error. It does not read .gitignore. It leaves out
+zyre's own secrets: roster directories, keys, the passphrase in use, letter
+boxes and the state of a chat. Other secrets, such as a TLS key or a renamed
+copy of a zyre key, are sent. It skips and lists a file that vanishes meanwhile.
+It waits for a file that keeps changing, and prints its name.
 
 With --archive, publish also sends hidden files such as .git and .env, backup
 files, and the symbolic links that stay inside the directory. Only zyre receive

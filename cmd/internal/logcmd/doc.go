@@ -4,5 +4,5 @@
 // rotation, retention, batching and records of collector downtime. They also query nodes for the services
 // and shared maps shown on the live page.
 //
-// docs/guide/logging.md describes retention, rotation and batching.
+// docs/reference/logging.md describes retention, rotation and batching.
 package logcmd

@@ -14,7 +14,7 @@ func New() *cobra.Command {
 		Short: "Collect, search and write the mesh-wide log",
 		Long: `Collect and search the logs of all nodes in one place. A collector is a node
 that runs "zyre log collect" or "zyre log tail". Nodes send their events and
-their applications' log lines to every collector in the mesh. zyre commands
+their applications' log lines to up to eight collectors. zyre commands
 report their events too, unless you pass --report=false.`,
 		Example: `  zyre log tail                   # print it live
   zyre log collect --db mesh.db   # store it

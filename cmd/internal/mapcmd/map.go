@@ -184,10 +184,11 @@ func newList() *cobra.Command {
 func newWatch() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "watch MAP [PREFIX]",
-		Short: "Print keys and values, and then every change",
-		Long: `Print the keys that begin with PREFIX and their values, then print every change
-until interrupted. This command does not hold a replica of the map. If no
-replica is online, it waits for one.`,
+		Short: "Print keys and values, and then their changes",
+		Long: `Print the keys that begin with PREFIX and their values, then print changes until
+interrupted. If a key changes quickly, intermediate values can be skipped. This
+command does not hold a replica of the map. If no replica is online, it waits
+for one.`,
 		Args:    cli.Wants(1, 2, "MAP [PREFIX]"),
 		Example: "  zyre map watch lobby",
 	}

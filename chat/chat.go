@@ -36,6 +36,8 @@ type Options struct {
 	// that cannot be told from another keyring, Start returns an error that says how to decide. Start cannot see
 	// whom Security.Authorize admits, so use another Dir for each mesh that differs only in that.
 	//
+	// A chat with a Dir automatically downloads the files of up to 8 MiB in its rooms, and up to 1 GiB per author.
+	//
 	// If Dir is empty, nothing is stored: the chat has a new ID, and keeps messages in memory and attachments
 	// in a temporary directory until it is shut down.
 	Dir string
@@ -125,6 +127,10 @@ func (c *Chat) Node() *zyre.Node {
 // room messages is logged. Without it, they are lost, and the error matches zyre.ErrUnconfirmed. A program
 // that only exchanges plain text counts as a member, although the message stays [Message.Unreceived].
 //
+// Without Options.Dir, Shutdown erases the files that were sent to rooms. If no other chat has one of them, it waits
+// up to 3 s for an online chat to begin downloading it, and then while that makes progress. The error matches
+// zyre.ErrUnconfirmed if the only copy is lost.
+//
 // A chat that does not respond delays Shutdown, but is not an error by itself, because it fetches what it has missed
 // later. The error matches zyre.ErrUnconfirmed if it cannot: if the peer stores no history, if Delete was called
 // without Options.Dir, or after [Chat.Node].
@@ -145,12 +151,19 @@ func (c *Chat) close(ctx context.Context) error {
 	case <-c.core.Cloned(): // any delay would let it receive more of the clone's private messages
 	default:
 		c.core.AwaitMembers(ctx, memberTimeout(ctx))
+		if c.core.Dir() == "" {
+			c.core.AwaitCopies(ctx, memberTimeout(ctx))
+		}
 		undelivered = c.core.Drain(ctx)
 	}
 	c.closeErr = c.core.Close(ctx) // it handles the last exits, which may reveal further losses
 	c.closeErr = errors.Join(c.closeErr, c.reportUnreceived())
 	if undelivered > 0 && c.core.Dir() == "" {
 		text := fmt.Sprintf("undelivered private messages were lost: %d; set Options.Dir to send them in the next run", undelivered)
+		c.closeErr = errors.Join(c.closeErr, errtext.New(text, zyre.ErrUnconfirmed))
+	}
+	if lost := c.core.OnlyCopies(); lost > 0 && c.core.Dir() == "" {
+		text := fmt.Sprintf("files that no other chat has downloaded were lost: %d; set Options.Dir to offer them in the next run", lost)
 		c.closeErr = errors.Join(c.closeErr, errtext.New(text, zyre.ErrUnconfirmed))
 	}
 	c.stopRelay()

@@ -163,7 +163,8 @@ func (v *Conversation) Say(ctx context.Context, text string) (Message, error) {
 }
 
 // SendFile is like Say for a regular file of up to 4 GiB. It stores a copy, so the file may be changed or
-// removed afterwards. Recipients can download it while this chat, or another that has it, is online.
+// removed afterwards. Recipients can download it while this chat, or another that has it, is online. Chats
+// with a directory download files of up to 8 MiB automatically: see [Chat.Shutdown].
 //
 // Unlike zyre chat, SendFile does not refuse keys and other secrets, so never pass it a path from a peer.
 func (v *Conversation) SendFile(ctx context.Context, path string) (Message, error) {

@@ -32,8 +32,8 @@ func (d *desk) wantFile(m Message, want string) {
 
 func TestAttachmentsComeFromAnyChatThatHasThem(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
-		ann := addDesk(t, lan, "ann")
-		bob := addDesk(t, lan, "bob")
+		ann := addDesk(t, lan, "ann", skipsSmallFiles)
+		bob := addDesk(t, lan, "bob", skipsSmallFiles)
 		for _, content := range []string{"draft", "", "final"} {
 			ann.must(ann.seat().Attach(t.Context(), FirstRoom, "plan.txt", strings.NewReader(content)))
 		}
@@ -46,7 +46,7 @@ func TestAttachmentsComeFromAnyChatThatHasThem(t *testing.T) {
 			t.Errorf("ann was told of %d files", len(taken))
 		}
 		ann.Stop()
-		carol := addDesk(t, lan, "carol")
+		carol := addDesk(t, lan, "carol", skipsSmallFiles)
 		carol.wantFile(files[0], "draft")
 		if _, err := fetch(t.Context(), carol.seat(), files[2], nil); !errors.Is(err, ErrUnavailable) {
 			t.Errorf("got %v", err)

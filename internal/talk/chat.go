@@ -60,6 +60,8 @@ type Options struct {
 	DefaultName  string           // if neither the node's Config nor Dir has a name
 	Now          func() time.Time // the wall clock; if nil, time.Now
 	Files        Limits
+	// HasInbox means that the caller downloads the files of rooms, so the chat does not fetch the small ones.
+	HasInbox bool
 	// Keep is how long the chat stores messages other than notes, or Forever. It is saved in Dir, and zero leaves
 	// the saved setting, which is DefaultKeep at first. It has no effect unless History is Shared.
 	Keep time.Duration
@@ -82,12 +84,14 @@ type Chat struct {
 	cluster     string
 	isEncrypted bool
 	isEmbedded  bool
+	hasInbox    bool
 	resumes     bool   // Options.ResumesRooms, if there is a last run
 	serviceName string // differs between clusters
 	now         func() time.Time
 	onSend      func(to zyre.ID, canCatchUp bool)
 	host        *Seat
 	events      *Watcher // the host's events; see Events
+	earlier     Earlier
 
 	ctx               context.Context // canceled by Stop
 	cancel            context.CancelFunc
@@ -96,6 +100,7 @@ type Chat struct {
 	stopping, closing sync.Once
 	receiving         sync.WaitGroup // eventLoop, which outlives the other goroutines
 	serving           atomic.Int32   // number of attachments that peers are downloading
+	servedPieces      atomic.Int64   // grows while those downloads make progress
 
 	sent           sentLog
 	needsEveryPeer atomic.Bool // see NeedEveryPeer
@@ -189,6 +194,7 @@ func newChat(cluster string, opt Options) *Chat {
 		onSend:       func(zyre.ID, bool) {},
 		cluster:      cluster,
 		isEmbedded:   opt.Embedded,
+		hasInbox:     opt.HasInbox,
 		serviceName:  naming.ChatService + model.HashOf([]string{cluster}).String()[:16],
 		now:          opt.Now,
 		events:       newWatcher(false),
@@ -215,6 +221,7 @@ func newChat(cluster string, opt Options) *Chat {
 	c.history = history.New(c.now, c.saveDue)
 	c.people = people.New(c.now)
 	c.host = &Seat{chat: c, watchers: []*Watcher{c.events}}
+	c.earlier = Earlier{chat: c, expiryDue: newSignal()}
 	return c
 }
 
@@ -282,7 +289,7 @@ func (c *Chat) begin() (err error) {
 		return err
 	}
 	c.receiving.Go(c.eventLoop)
-	for _, run := range []func(){c.presenceLoop, c.syncLoop, c.draftLoop, c.saveLoop, c.keptFilesLoop} {
+	for _, run := range []func(){c.presenceLoop, c.syncLoop, c.draftLoop, c.saveLoop, c.keptFilesLoop, c.earlier.expiryLoop} {
 		c.running.Go(run)
 	}
 	return nil
@@ -326,6 +333,7 @@ func (c *Chat) Close(ctx context.Context) (err error) {
 		err = errors.Join(err, c.markLostAtClose(nodeErr))
 		c.commitAllDrafts(ctx)
 		c.mu.Lock()
+		c.doubtCopiesAtClose(nodeErr)
 		c.profileChanged() // records when the people who are online were last seen
 		c.history.CopyToArchive(c.readers())
 		c.mu.Unlock()

@@ -10,34 +10,42 @@ import (
 )
 
 // A Conversation is a room, a private conversation, or the whispers between a seat and one person. Exactly
-// one field is set.
+// one exported field is set.
 type Conversation struct {
 	Room  string
 	Party *Party
 	With  Who // the seat's own user for notes
+
+	isEarlier bool // these are whispers of an EarlierHistory
 }
 
 // Conversation returns the conversation that the message belongs to.
 func (m Message) Conversation() Conversation {
+	isEarlier := m.Earlier != ""
 	switch {
 	case m.Room != Whispers:
 		return Conversation{Room: m.Room}
 	case m.Party != nil:
-		return Conversation{Party: m.Party}
+		return Conversation{Party: m.Party, isEarlier: isEarlier}
 	case m.Own:
-		return Conversation{With: m.To}
+		return Conversation{With: m.To, isEarlier: isEarlier}
 	}
-	return Conversation{With: m.From}
+	return Conversation{With: m.From, isEarlier: isEarlier}
 }
 
-// roomPrefix starts the Conversation.ID of a room.
-const roomPrefix = "#"
+// Prefixes of a Conversation.ID.
+const (
+	roomPrefix    = "#"
+	earlierPrefix = "~" // nobody in the present mesh can continue such a conversation, whatever ID they claim
+)
 
 // ID identifies the conversation, even after a restart.
 func (v Conversation) ID() string {
 	switch {
 	case v.Room != Whispers:
 		return roomPrefix + v.Room
+	case v.isEarlier:
+		return earlierPrefix + Conversation{Party: v.Party, With: v.With}.ID()
 	case v.Party != nil:
 		return model.ConversationOfParty(v.Party.ID)
 	}

@@ -13,7 +13,8 @@
 //   - outbox: undelivered whispers, their order, and the letter box.
 //   - people: peers, contacts, and how their names are shown.
 //   - attachments: the stored files, their space and their erasure.
-//   - meshdir: which subdirectory belongs to a mesh. handover.go moves the notes there from the previous one.
+//   - meshdir: which subdirectory belongs to a mesh. handover.go moves the notes there from the previous one, and
+//     earlier.go lets the host read the histories that stay behind.
 //
 // Package model defines the values that they share, and package retention decides how long everything lives. This
 // package has the seats, the events and the protocols.
@@ -34,7 +35,7 @@
 // # Files
 //
 // A file is first staged (upload.go), and then sent alone or in a batch (batch.go). Receivers download it on
-// demand (download.go), or only its thumbnail (preview.go). A chat that keeps older messages downloads their files
+// demand (download.go), or only its thumbnail (preview.go). Small files, and those of kept messages, are downloaded
 // automatically (kept_files.go). An inbox lists the files of each online chat (offers.go).
 //
 // # Trust

@@ -26,8 +26,9 @@ const (
 	Behind    // The watcher was too slow, and events were dropped: read everything again.
 	Dismissed // The guest has lost their seat.
 
-	// Only the host's watchers get this.
-	Read // The host has read messages of Room.
+	// Only the host's watchers get these.
+	Read           // The host has read messages of Room.
+	EarlierChanged // An earlier history may have lost messages: read everything again.
 
 	// Only the watcher from Events gets these.
 	Recalled // Messages of Room, oldest first, are history that was loaded or fetched.

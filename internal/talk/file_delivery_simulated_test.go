@@ -146,8 +146,8 @@ func TestOnlyParticipantsGetAPrivateFile(t *testing.T) {
 
 func TestAFileIsErasedWithItsLastMessage(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
-		ann := addDesk(t, lan, "ann")
-		bob := addDesk(t, lan, "bob")
+		ann := addDesk(t, lan, "ann", skipsSmallFiles)
+		bob := addDesk(t, lan, "bob", skipsSmallFiles)
 		m := ann.attach("a.png", pngOf(40))
 		bob.wantPreview(m, 40)
 		bob.must(bob.seat().Delete(t.Context(), bob.attach("copy.png", pngOf(40)).ID))

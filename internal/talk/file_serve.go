@@ -158,6 +158,7 @@ func (c *Chat) serveFile(ctx context.Context, call *service.Request) ([]byte, er
 	piece := make([]byte, filePiece)
 	for offset := request.Offset; ; offset += filePiece {
 		n, err := file.ReadAt(piece, offset)
+		c.servedPieces.Add(1)
 		if err == io.EOF {
 			c.reportFetchedByPeer(request, caller)
 			return piece[:n], nil
@@ -177,6 +178,7 @@ func (c *Chat) serveFile(ctx context.Context, call *service.Request) ([]byte, er
 func (c *Chat) reportFetchedByPeer(request fileRequest, caller *peer) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	c.noteCopy(request, caller)
 	var who Who
 	if p := c.peers[caller.ID]; p != nil {
 		who = c.forDisplay(p.Who())

@@ -42,9 +42,9 @@ func pngOf(width int) string {
 
 func TestPreviewsAvoidDownloadingTheOriginal(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
-		ann := addDesk(t, lan, "ann")
-		bob := addDesk(t, lan, "bob")
-		carol := addDesk(t, lan, "carol")
+		ann := addDesk(t, lan, "ann", skipsSmallFiles)
+		bob := addDesk(t, lan, "bob", skipsSmallFiles)
+		carol := addDesk(t, lan, "carol", skipsSmallFiles)
 		photo := ann.attach("a.png", pngOf(40))
 		text := ann.attach("b.png", "not an image")
 		bob.wantPreview(photo, 40)
@@ -69,8 +69,8 @@ func TestPreviewsAvoidDownloadingTheOriginal(t *testing.T) {
 
 func TestInvalidPreviewsAreRejected(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
-		ann := addDesk(t, lan, "ann")
-		bob := addDesk(t, lan, "bob")
+		ann := addDesk(t, lan, "ann", skipsSmallFiles)
+		bob := addDesk(t, lan, "bob", skipsSmallFiles)
 		largest := padded(jpegMagic[:3:3], MaxPreview)
 		for i, c := range []struct {
 			preview []byte
@@ -122,8 +122,8 @@ func TestDownloadsAreLimitedBeforeTheyStart(t *testing.T) {
 
 func TestExportResumesWithoutASecondCopy(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
-		ann := addDesk(t, lan, "ann")
-		bob := addDesk(t, lan, "bob")
+		ann := addDesk(t, lan, "ann", skipsSmallFiles)
+		bob := addDesk(t, lan, "bob", skipsSmallFiles)
 		m := ann.attach("a", "abcdef")
 		path := filepath.Join(t.TempDir(), "part")
 		export := func(part string, wantDownloaded bool, wantErr error) {

@@ -6,20 +6,34 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
-	"sync"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/talk/attachments"
 	"github.com/zyremesh/go-zyre/internal/talk/history"
 	"github.com/zyremesh/go-zyre/internal/talk/meshdir"
 	"github.com/zyremesh/go-zyre/internal/talk/model"
-	"github.com/zyremesh/go-zyre/internal/talk/retention"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 // A new passphrase is a new mesh, with its own directory. The user's name, retention and notes follow them there.
 // Notes are moved, not copied, so that going back neither repeats a note nor restores a deleted one. Every step can
 // be repeated, and the old directory is marked last, so the next start completes what a crash has interrupted.
+// Notes follow into a mesh that admits everybody only if the user asks for that.
+
+// inheritsRooms reports whether the user has just moved to a private mesh in which they have never been. Any other
+// mesh may have members who must not learn the names of the rooms.
+func (st *state) inheritsRooms() bool {
+	return st.origin != nil && st.mesh.IsNew && st.mesh.IsPrivate()
+}
+
+// Origin returns the Dir of the chat that the user has left for this one with this start, or "". Settings that reveal
+// nothing always follow from there, and drafts only if withDrafts is true.
+func (c *Chat) Origin() (dir string, withDrafts bool) {
+	if c.state == nil || c.state.origin == nil {
+		return "", false
+	}
+	return c.state.origin.Path, c.state.inheritsRooms()
+}
 
 // previousSettings returns the choices that the user had with the previous passphrase, and those of them that apply
 // to a directory: the ones that it lacks, or that it had in common with the next one when it was left. Meshes that
@@ -29,6 +43,9 @@ func previousSettings(dir *meshdir.Dir) (previous, inherited meshdir.Settings) {
 		theirs := settingsOf(old)
 		previous.Name = cmp.Or(previous.Name, theirs.Name)
 		previous.Keep = cmp.Or(previous.Keep, theirs.Keep)
+	}
+	if origin := dir.Previous(); origin != nil { // a roster has no predecessor
+		previous.Keep = cmp.Or(previous.Keep, settingsOf(origin).Keep)
 	}
 	own := settingsOf(dir)
 	if own.Name == "" || own.Name == dir.Passed().Name {
@@ -51,11 +68,11 @@ func (c *Chat) takeOver(opt Options) {
 	if st == nil {
 		return
 	}
-	predecessors := st.mesh.Predecessors()
-	if len(predecessors) == 0 || !c.hasHistory() {
+	hasPredecessors := len(st.mesh.Predecessors()) > 0
+	if hasMoved := hasPredecessors || st.origin != nil; !hasMoved || !c.hasHistory() {
 		if last := st.mesh.LastUsed(); st.mesh.IsNew && last != "" {
 			c.notice("This chat has not run with this security and cluster before, so it has a new ID. "+
-				"Your earlier history and queued whispers remain in %s, and open with the options that you used then.", last)
+				"The history and queued whispers of your other chat remain in %s.", last)
 		}
 		return
 	}
@@ -63,17 +80,51 @@ func (c *Chat) takeOver(opt Options) {
 	if opt.Keep == 0 {
 		c.inheritKeep()
 	}
-	passed := meshdir.Settings{Name: cmp.Or(st.inherited.Name, st.mesh.UserName()), Keep: c.history.Keep()}
 	c.profileChanged()
+	st.hasNotesBehind = !st.mesh.IsPrivate()
+	switch {
+	case !hasPredecessors:
+		c.reportMove("settings", st.origin.Path, 0, nil)
+	case st.hasNotesBehind && st.origin != nil:
+		c.notice("Anybody on the network can join this chat, and read the history of its rooms. " +
+			"The messages and notes of your encrypted chat stay there.")
+	}
 	c.mu.Unlock()
-	for _, old := range predecessors {
-		waiting, err := c.moveNotes(old, passed, opt.Files)
+	if st.mesh.IsPrivate() {
+		c.BringNotes()
+		c.files = attachments.New(c.filesConfig(st.dir, opt.Files)) // its quota depends on the kept files
+	}
+}
+
+// HasNotesBehind reports whether the host may have notes in a private mesh that have not followed to this one.
+func (c *Chat) HasNotesBehind() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.state != nil && c.state.hasNotesBehind
+}
+
+// BringNotes moves the host's notes here from the meshes that differ only in their passphrase, and reports each result
+// as a Notice. Start does that in a private mesh.
+func (c *Chat) BringNotes() {
+	if c.historyDir() == "" {
+		return
+	}
+	st := c.state
+	c.earlier.changing.Lock()
+	defer c.earlier.changing.Unlock()
+	passed := meshdir.Settings{Name: cmp.Or(st.inherited.Name, st.mesh.UserName()), Keep: c.Keep()}
+	for _, old := range st.mesh.Predecessors() {
+		waiting, err := c.moveNotes(old, passed)
 		c.mu.Lock()
-		c.reportMove(old.Path, waiting, err)
+		c.reportMove("notes and settings", old.Path, waiting, err)
 		c.mu.Unlock()
 	}
 	c.linkKeptFiles()
-	c.files = attachments.New(c.filesConfig(st.dir, opt.Files)) // its quota depends on the kept files
+	isComplete := len(st.mesh.Predecessors()) == 0
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	st.hasNotesBehind = st.hasNotesBehind && !isComplete
+	c.host.emit(Event{Kind: EarlierChanged})
 }
 
 // inheritKeep never shortens the retention of a directory that may have messages. The caller must hold mu.
@@ -82,32 +133,24 @@ func (c *Chat) inheritKeep() {
 	if keep := st.inherited.Keep; keep > c.history.Keep() || (keep > 0 && st.mesh.IsNew) {
 		c.history.SetKeep(keep, c.readers()) // it deletes nothing, so there is nothing to report
 	}
-	if keep := st.previous.Keep; keep > 0 && keep != c.history.Keep() {
+	if keep := st.previous.Keep; st.origin != nil && keep > 0 && keep != c.history.Keep() {
 		c.notice("This chat still has its own setting for how long it keeps messages: %s. That of your previous chat was %s.",
 			KeepText(c.history.Keep()), KeepText(keep))
 	}
 }
 
 // moveNotes moves the host's notes from another directory to this chat, and counts the whispers that wait there.
-func (c *Chat) moveNotes(old *meshdir.Dir, passed meshdir.Settings, limits Limits) (waiting int, _ error) {
+func (c *Chat) moveNotes(old *meshdir.Dir, passed meshdir.Settings) (waiting int, _ error) {
 	if err := old.Join(c.state.mesh); err != nil {
 		return 0, err
 	}
-	lock, err := disk.LockBeside(filepath.Join(old.Path, identityFile))
+	source, err := c.openDormant(old)
 	if err != nil {
 		return 0, err
 	}
-	defer lock.Close()
+	defer source.lock.Close()
 	// A note that cannot be erased there would return after its deletion here.
 	if err := disk.CheckSavable(filepath.Join(old.Path, history.JournalFile)); err != nil {
-		return 0, err
-	}
-	source := history.New(c.now, newSignal())
-	effects, err := source.Load(old.Path)
-	c.mu.Lock()
-	c.apply(history.Effects{Notices: effects.Notices})
-	c.mu.Unlock()
-	if err != nil {
 		return 0, err
 	}
 	for e := range source.AllWhispers() {
@@ -115,21 +158,15 @@ func (c *Chat) moveNotes(old *meshdir.Dir, passed meshdir.Settings, limits Limit
 			waiting++
 		}
 	}
-	cfg := c.filesConfig(old.Path, limits)
-	cfg.Ranks = func() map[string]retention.Rank { return referencedIn(source) }
-	files := attachments.New(cfg)
-	files.Link(source.KeptFiles) // restores what release 0.4.0 has deleted
-	notes := hostNotes(source)
-	if err := c.adoptNotes(notes, files); err != nil {
+	notes := hostNotes(source.Store)
+	if err := c.adoptNotes(notes, source.files); err != nil {
 		return 0, err
 	}
 	if len(notes) > 0 {
 		for _, e := range notes {
 			source.Erase(e)
-			files.Drop(e.File.SHA256)
 		}
-		files.EraseDropped()
-		if err := source.Write(new(sync.Mutex), source.TakeChanges()); err != nil {
+		if err := source.save(notes); err != nil {
 			return 0, err
 		}
 	}
@@ -143,14 +180,6 @@ func hostNotes(h *history.Store) (notes []*entry) {
 		}
 	}
 	return notes
-}
-
-func referencedIn(h *history.Store) map[string]retention.Rank {
-	ranks := map[string]retention.Rank{}
-	for _, e := range h.Attachments() {
-		ranks[e.File.SHA256] = retention.HostsOwn
-	}
-	return ranks
 }
 
 // noteContent identifies a note, whatever the identity of its author.
@@ -198,30 +227,26 @@ func (c *Chat) adoptNotes(notes []*entry, from *attachments.Store) error {
 }
 
 // reportMove tells the user what has come along from a directory, and what has not. The caller must hold mu.
-func (c *Chat) reportMove(dir string, waiting int, err error) {
-	previous := "your previous passphrase"
-	remedy := "start the chat with that passphrase again"
-	if filepath.Base(dir) == OpenMeshDir {
-		previous = "your unencrypted chat"
-		remedy = "run “zyre chat --open --secret-file=” with the same --state if you passed one"
-	} else if !c.isEncrypted {
-		previous = "your encrypted chat"
-		remedy = "start the chat with its passphrase again"
-	}
-	if c.isEmbedded {
-		remedy = "start the chat with the previous Config.Security"
-	}
+func (c *Chat) reportMove(what, dir string, waiting int, err error) {
 	switch {
 	case errors.Is(err, disk.ErrInUse):
 		c.notice("Your notes, earlier history and queued whispers are in %s, which another chat is using. "+
-			"The notes come along when you start this chat after quitting that one.", dir)
+			"Quit both chats, and start this one again.", dir)
+		return
 	case err != nil:
-		c.notice("Cannot move your notes from %s: %v. The next start tries again. To open that history, %s.", dir, err, remedy)
-	default:
-		rest := "The earlier history remains"
-		if waiting > 0 {
-			rest = "The earlier history and " + usertext.Count(waiting, "queued whisper") + " remain"
-		}
-		c.notice("Your notes and settings came along from %s. %s in %s. To open it, %s.", previous, rest, dir, remedy)
+		c.notice("Cannot move your notes from %s: %v. Fix that, and start this chat again.", dir, err)
+		return
 	}
+	previous := "your previous passphrase"
+	if filepath.Base(dir) == OpenMeshDir {
+		previous = "your unencrypted chat"
+	}
+	rest := "Only you can read the earlier history here: it is not sent to anybody."
+	if c.isEmbedded || !c.state.mesh.IsPrivate() {
+		rest = "The earlier history remains in " + dir + "."
+	}
+	if waiting > 0 {
+		rest += " " + usertext.Count(waiting, "queued whisper") + " stayed behind."
+	}
+	c.notice("Your %s came along from %s. %s", what, previous, rest)
 }

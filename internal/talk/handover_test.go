@@ -45,6 +45,10 @@ func (l *laptop) use(passphrase string) (notices string) {
 		cfg.Security = &zyre.Security{Secret: passphrase}
 	}
 	l.Chat = check.Must(Start(l.t.Context(), cfg, Options{Dir: l.root, DefaultName: "login"}))
+	return l.notices()
+}
+
+func (l *laptop) notices() (notices string) {
 	for _, ev := range l.Events().Take() {
 		if ev.Kind == Notice {
 			notices += ev.Text + "\n"
@@ -80,7 +84,6 @@ func TestNotesAndSettingsFollowThePassphrase(t *testing.T) {
 	l := newLaptop(t)
 	ctx := t.Context()
 	l.use("")
-	open := l.Dir()
 	check.NoError(t, errors.Join(l.Host().Rename("ann"), l.SetKeep(Forever), l.Host().Say(ctx, FirstRoom, "in the open")))
 	mia := check.Must(l.Admit(miaID, "Mia"))
 	check.NoError(t, mia.Whisper(ctx, mia.Self(), "a note of a guest"))
@@ -89,7 +92,7 @@ func TestNotesAndSettingsFollowThePassphrase(t *testing.T) {
 	check.Must(upload.Append(ctx, 0, strings.NewReader("the floor plan")))
 	attached := check.Must(l.Host().PostFile(ctx, Conversation{With: l.Host().Self()}, upload))
 
-	wantContains(t, l.use("one"), "came along from your unencrypted chat", open, "--secret-file=")
+	wantContains(t, l.use("one"), "came along from your unencrypted chat", "Only you can read")
 	check.Equal(t, "the name", l.Host().Self().Name, "ann")
 	check.Equal(t, "the retention", l.Keep(), Forever)
 	check.Equal(t, "guests", len(l.Host().People()), 0)
@@ -111,6 +114,12 @@ func TestNotesAndSettingsFollowThePassphrase(t *testing.T) {
 	l.wantNotOnDisk("the first note")
 	for _, passphrase := range []string{"one", "two", ""} {
 		l.use(passphrase)
+		check.Equal(t, "notes stay behind", l.HasNotesBehind(), passphrase == "")
+		if passphrase == "" {
+			wantTexts(t, l.Host(), Whispers)
+			l.BringNotes()
+			check.Equal(t, "notes stay behind after consent", l.HasNotesBehind(), false)
+		}
 		wantTexts(t, l.Host(), Whispers, "the second note")
 		check.Equal(t, "the name with the passphrase "+passphrase, l.Host().Self().Name, "Ann Lee")
 	}
@@ -207,5 +216,7 @@ func TestTheHostLearnsThatEarlierDevicesCanReadTheNotes(t *testing.T) {
 	check.NoError(t, l.Host().AddDevice(miaID, "phone"))
 	check.Equal(t, "a warning without devices", strings.Contains(l.use("one"), "linked"), false)
 	l.note("the note")
-	wantContains(t, l.use(""), "1 device that you linked")
+	wantContains(t, l.use(""), "Anybody on the network")
+	l.BringNotes()
+	wantContains(t, l.notices(), "1 device that you linked")
 }

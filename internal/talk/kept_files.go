@@ -15,20 +15,36 @@ import (
 )
 
 // The sender of a room's attachment may erase it after 30 days, so a chat that keeps its message for longer downloads
-// it meanwhile, within a retention.FileBudget. These downloads run one at a time, and evict nothing.
+// it meanwhile. Other chats with a state directory download only small files, so that those outlive their sender's
+// session. These downloads stay within a retention.FileBudget, run one at a time, and evict nothing.
 
 // keptFilesTurn is how long one author's files are downloaded before it is the next author's turn. An incomplete
 // download resumes in the next turn.
 const keptFilesTurn = 30 * time.Second
 
+// fetchesFiles reports whether the chat downloads any files of rooms automatically. The caller must hold mu.
+func (c *Chat) fetchesFiles() bool {
+	return c.history.Archives() || (c.historyDir() != "" && !c.hasInbox)
+}
+
+// isSmallFileDue reports whether a chat that does not keep a message should download its file now. Every chat
+// does this, so each asks the room only once for a file whose sender is offline. The caller must hold mu.
+func (c *Chat) isSmallFileDue(e *entry) bool {
+	if !e.IsShared() || e.IsArchived() || e.File.Size > retention.MaxSmallFile {
+		return false
+	}
+	return c.peers[e.From.Node] != nil || (e.FetchRound == 0 && c.hasChatIn(e.Room))
+}
+
 // expectKeptFile prepares a new message from another chat. Its file counts as Unopened even if it is stored already,
 // or reposting a file would take it out of the budget. The caller must hold mu.
 func (c *Chat) expectKeptFile(e *entry) {
 	e.Unopened = e.File != File{}
-	if !e.Unopened || !e.IsShared() || !c.history.Archives() {
+	if !e.Unopened || !e.IsShared() || !c.fetchesFiles() {
 		return
 	}
-	if e.File.Size > retention.MaxFetchedFile {
+	e.IsAwaited = !e.Outgoing
+	if e.File.Size > retention.MaxFetchedFile && c.history.Archives() {
 		c.markNotKept(e, true) // before the message is shown
 	}
 	c.keptFilesDue.raise()
@@ -36,7 +52,7 @@ func (c *Chat) expectKeptFile(e *entry) {
 
 // retryKeptFiles starts a new round, in which failed downloads are attempted again. The caller must hold mu.
 func (c *Chat) retryKeptFiles() {
-	if c.history.Archives() {
+	if c.fetchesFiles() {
 		c.fetchRound++
 		c.keptFilesDue.raise()
 	}
@@ -105,8 +121,8 @@ func (k *keeper) author(e *entry) string {
 	return k.authors[e]
 }
 
-// plan charges the stored files to a new budget, and returns the messages whose files are missing, by their
-// claimed author.
+// plan charges the stored files to a new budget, and returns the messages whose files are missing or
+// unconfirmed, by their claimed author.
 func (k *keeper) plan() map[string][]*entry {
 	contents := k.chat.files.Contents()
 	ranks := k.chat.fileRanks()
@@ -139,11 +155,22 @@ func (k *keeper) survey(contents map[string]attachments.Usage) (unopened, missin
 		if e.Unopened {
 			unopened = append(unopened, e)
 		}
-		switch isStored := contents[e.File.SHA256].IsComplete; {
-		case !policy.Archives() || !policy.Keeps(c.history.Item(e, policy, readers)):
-		case isStored, e.IsArchived():
+		isStored := contents[e.File.SHA256].IsComplete
+		isKept := policy.Archives() && policy.Keeps(c.history.Item(e, policy, readers))
+		if isKept && (isStored || e.IsArchived()) {
 			c.markNotKept(e, !isStored)
-		case !e.Outgoing && slices.Contains(c.joined, e.Room) && e.FetchRound != k.round:
+		}
+		var isDue bool
+		switch {
+		case e.Outgoing, !slices.Contains(c.joined, e.Room), e.FetchRound == k.round:
+		case isStored:
+			isDue = e.IsAwaited
+		case isKept:
+			isDue = !e.IsArchived()
+		default:
+			isDue = c.isSmallFileDue(e)
+		}
+		if isDue {
 			missing = append(missing, e)
 		}
 	}
@@ -157,14 +184,20 @@ func (k *keeper) fetchQueue(queue []*entry) {
 	ctx, cancel := context.WithTimeout(c.ctx, keptFilesTurn)
 	defer cancel()
 	for _, e := range queue {
-		err := k.fetch(ctx, e)
+		var err error
+		if !c.files.Has(ctx, e.File) {
+			err = k.fetch(ctx, e)
+		}
+		if err == nil {
+			c.confirmCopy(ctx, e)
+		}
 		if ctx.Err() != nil {
 			c.keptFilesDue.raise()
 			return
 		}
 		isRefused := errors.Is(err, ErrNoSpace) || errors.Is(err, ErrTooLarge)
 		c.mu.Lock()
-		if c.history.Holds(e) {
+		if c.history.Holds(e) && c.history.Archives() {
 			c.markNotKept(e, isRefused)
 		}
 		e.FetchRound = k.round
@@ -172,6 +205,19 @@ func (k *keeper) fetchQueue(queue []*entry) {
 		if err != nil && !isRefused {
 			c.pause(minSaveInterval) // each attempt asks everybody in the room
 		}
+	}
+}
+
+// confirmCopy tells the sender of a new message that its file is stored here. The sender may be waiting for that
+// before it exits, and sees no download if this chat had the file already.
+func (c *Chat) confirmCopy(ctx context.Context, e *entry) {
+	c.mu.Lock()
+	isAwaited := e.IsAwaited
+	e.IsAwaited = false
+	m := c.host.view(e)
+	c.mu.Unlock()
+	if isAwaited && c.files.Has(ctx, m.File) {
+		_ = c.Acknowledge(ctx, m) // without it, the sender assumes that it has the only copy
 	}
 }
 
@@ -183,7 +229,7 @@ func (k *keeper) fetch(ctx context.Context, e *entry) error {
 		return ErrNoSpace
 	}
 	c.mu.Lock()
-	isWanted := c.history.Holds(e) && c.history.Archives()
+	isWanted := c.history.Holds(e) && (c.history.Archives() || e.File.Size <= retention.MaxSmallFile)
 	if isWanted && !e.Unopened { // an earlier release has stored the message, or the file was evicted
 		e.Unopened = true
 		c.history.Update(e)

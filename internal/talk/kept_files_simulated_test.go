@@ -16,6 +16,9 @@ import (
 
 func keepsForever(d *desk) { d.opt.Keep = Forever }
 
+// skipsSmallFiles makes a chat treat the small files of a test like large ones.
+func skipsSmallFiles(d *desk) { d.opt.HasInbox = true }
+
 // post sends a file of 100 bytes to FirstRoom, and waits for automatic downloads.
 func (d *desk) post(name string) Message {
 	d.must(d.seat().Attach(d.t.Context(), FirstRoom, name, strings.NewReader(fmt.Sprintf("%100s", name))))
@@ -33,8 +36,8 @@ func (d *desk) wantKept(m Message, isStored, isMarked bool) {
 func TestAChatThatKeepsMessagesFetchesTheirFiles(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		ann := addDesk(t, lan, "ann", keepsForever)
-		bob := addDesk(t, lan, "bob")
-		dan := addDesk(t, lan, "dan")
+		bob := addDesk(t, lan, "bob", skipsSmallFiles)
+		dan := addDesk(t, lan, "dan", skipsSmallFiles)
 		live := bob.post("live")
 		ann.wantKept(live, true, false)
 		dan.wantKept(live, false, false)
@@ -127,8 +130,8 @@ func TestAStalledWhisperDoesNotTakeAFileOutOfTheBudget(t *testing.T) {
 
 func TestABacklogOfFilesStaysWithinTheBudget(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
-		ann := addDesk(t, lan, "ann")
-		bob := addDesk(t, lan, "bob")
+		ann := addDesk(t, lan, "ann", skipsSmallFiles)
+		bob := addDesk(t, lan, "bob", skipsSmallFiles)
 		backlog := []Message{bob.post("first"), bob.post("second"), bob.post("third")}
 		ann.current().files.SetQuota(400) // automatic downloads may use half of it
 		ann.must(ann.current().SetKeep(Forever))

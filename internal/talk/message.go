@@ -39,6 +39,9 @@ type Message struct {
 	NotKept bool
 	// Missing is the author of an earlier message in a private conversation that has not arrived, or nil.
 	Missing *Who
+	// Earlier is the ID of its EarlierHistory, or "". Such a message has a negative Order, and an ID that is valid
+	// only here. NotKept then means that its File is not stored.
+	Earlier string
 }
 
 // IsNote reports whether the seat's user wrote the message to themselves.

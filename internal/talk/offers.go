@@ -25,6 +25,8 @@ const (
 type offer struct {
 	Number int64  `json:"number"` // from 1, in the order of sending
 	Record record `json:"record"`
+
+	copies copyState
 }
 
 // An offersRequest requests the offers for a room that follow a number.
@@ -36,7 +38,7 @@ type offersRequest struct {
 // addOffer remembers an attachment for inboxes. The caller must hold mu.
 func (c *Chat) addOffer(r record) {
 	c.lastOffer++
-	c.offers = append(c.offers[max(0, len(c.offers)+1-maxOffers):], offer{c.lastOffer, r})
+	c.offers = append(c.offers[max(0, len(c.offers)+1-maxOffers):], offer{Number: c.lastOffer, Record: r})
 }
 
 func (c *Chat) serveOffers(caller zyre.ID, request offersRequest) ([]byte, error) {

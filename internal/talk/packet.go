@@ -129,6 +129,9 @@ func (c *Chat) handle(ev *zyre.Event) {
 	case zyre.Exit:
 		c.exited(p, ev.Reason)
 		c.markLost(p, ev.Lost)
+		if ev.Lost > 0 && ev.Reason != zyre.ReasonGoodbye {
+			c.doubtCopies(func(id zyre.ID) bool { return id == p.ID })
+		}
 	}
 	c.emit(Event{Kind: PeopleChanged})
 }

@@ -35,6 +35,11 @@ func (s *Seat) Search(words string, n int) []Message {
 		}
 	}
 	slices.Reverse(found) // keeps the order of a room among messages with the same time
+	return latestOf(found, n)
+}
+
+// latestOf sorts messages by time, and returns the last n.
+func latestOf(found []Message, n int) []Message {
 	slices.SortStableFunc(found, func(a, b Message) int { return a.Time.Compare(b.Time) })
 	return found[max(0, len(found)-n):]
 }

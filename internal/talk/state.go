@@ -51,12 +51,14 @@ type state struct {
 	lock *disk.Locked
 
 	previous, inherited meshdir.Settings // see previousSettings
+	origin              *meshdir.Dir     // see meshdir.Dir.Previous
 
 	saving sync.Mutex // held while files are written, and taken before the chat's mu
 
 	// Guarded by the chat's mu.
-	profileDirty bool
-	failing      bool // the last save has failed
+	profileDirty   bool
+	hasNotesBehind bool // see HasNotesBehind
+	failing        bool // the last save has failed
 }
 
 // A profile is the state that a chat stores in addition to its messages.
@@ -123,6 +125,7 @@ func (c *Chat) lockState(st *state) (err error) {
 	if err := c.claim(st.mesh); err != nil {
 		return err
 	}
+	st.origin = st.mesh.Previous()
 	st.previous, st.inherited = previousSettings(st.mesh)
 	return nil
 }
@@ -145,7 +148,10 @@ func (c *Chat) loadState(st *state, cfg *zyre.Config, opt Options) error {
 	if err != nil {
 		return err
 	}
-	c.resumes = opt.ResumesRooms && saved.Version > 0
+	if st.inheritsRooms() {
+		saved.Rooms = st.origin.Rooms()
+	}
+	c.resumes = opt.ResumesRooms && (saved.Version > 0 || len(saved.Rooms) > 0)
 	if c.resumes {
 		c.joined = nil
 	}

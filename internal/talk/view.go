@@ -17,6 +17,11 @@ func (s *Seat) sees(e *entry) bool {
 	if e.Room != Whispers {
 		return slices.Contains(s.chat.joined, e.Room) && (s.guest == "" || s.chat.history.IsShownToGuests(e))
 	}
+	return s.isPartyTo(e)
+}
+
+// isPartyTo reports whether an entry is the seat's copy of a whisper.
+func (s *Seat) isPartyTo(e *entry) bool {
 	isReceiver := e.Incoming && e.To.Guest == s.guest
 	isAuthor := s.wrote(e) && e.To == e.FirstRecipient()
 	return isReceiver || isAuthor

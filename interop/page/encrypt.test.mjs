@@ -1,59 +1,20 @@
 // Tests that two people encrypt their chat from the window, and that it stays encrypted. Their chats start as from
 // the menu, without a terminal. The tests depend on each other, and run in order. run.sh sets ZYRE and CHROMIUM.
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
-import { once } from "node:events";
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { after, afterEach, before, test } from "node:test";
-import { freePort, until } from "./office.mjs";
-import { button, complaints, confirm, desktop, go, inspect, join, launch, openTab, phone, row, say, sees, visit } from "./visitor.mjs";
+import { enter, inspectBoth, isEncrypted, reloads, shows, startAt, stop } from "./colleague.mjs";
+import { freePort } from "./office.mjs";
+import { button, complaints, confirm, go, inspect, join, launch, openTab, phone, row, say, sees, visit } from "./visitor.mjs";
 
 const dir = mkdtempSync(path.join(tmpdir(), "zyre-encrypt-"));
 const ann = { name: "ann", output: "" };
 const bob = { name: "bob", output: "" };
 let browser, port, passphrase;
 
-// start starts the chat of a person who has a home of their own, and opens its window.
-async function start(person, ...args) {
-  const home = path.join(dir, person.name);
-  mkdirSync(home, { recursive: true });
-  const env = { HOME: home, USER: person.name, PATH: path.join(dir, "empty"), ZYRE_INTERFACE: "lo", ZYRE_PORT: port };
-  const seen = person.output.length;
-  person.chat = spawn(process.env.ZYRE, ["chat", "--open", "--json", "--log-level=debug", ...args], { env, cwd: home, stdio: ["ignore", "pipe", "pipe"] });
-  person.exited = once(person.chat, "exit");
-  for (const stream of [person.chat.stdout, person.chat.stderr]) stream.setEncoding("utf8").on("data", (text) => (person.output += text));
-  const [, url] = await until(() => /"url":"([^"]*open=\w+)"/.exec(person.output.slice(seen)), () => `a window in:\n${person.output}`);
-  person.page = await visit(browser, url, desktop);
-  await person.page.getByRole("heading", { level: 1, name: "CHAT" }).waitFor();
-}
-
-async function stop(person) {
-  await person.page?.context().close();
-  person.chat?.kill();
-  await person.exited;
-}
-
-const shows = (page, text) => page.getByText(text).waitFor();
-const isEncrypted = (page) => page.getByRole("button", { name: "Encryption", exact: true }).waitFor();
-
-async function enter(page, text) {
-  await page.getByLabel("Passphrase from a colleague").fill(text);
-  await button(page.getByRole("dialog"), "Join").click();
-}
-
-// reloads waits until an action has made a page load again.
-const reloads = (page, action) => Promise.all([page.waitForEvent("load"), action()]);
-
-// inspectBoth checks only the narrow screen unless it takes screenshots, because each check takes a while.
-async function inspectBoth(page, name) {
-  for (const { viewport } of [phone, desktop]) {
-    await page.setViewportSize(viewport);
-    await page.locator("aside").waitFor({ state: viewport === phone.viewport ? "detached" : "attached" });
-    if (viewport === phone.viewport || process.env.SCREENSHOTS) await inspect(page, `encrypt-${name}`);
-  }
-}
+const start = (person, ...args) => startAt({ dir, port, browser }, person, ...args);
 
 before(async () => {
   port = String(await freePort());
@@ -94,9 +55,9 @@ test("the host creates a passphrase, which all tabs follow and no guest does", a
   passphrase = await page.locator(".passphrase").textContent();
   await inspectBoth(page, "created");
   await page.keyboard.press("Escape");
-  await page.locator(".notices").getByText("--secret-file=").waitFor(); // how to open the earlier history
+  await page.locator(".notices").getByText("Only you can read the earlier history").waitFor();
   await inspectBoth(page, "notice");
-  assert.equal(await row(page, "Anybody can read this").count(), 0);
+  await sees(page, "Anybody can read this");
   await isEncrypted(tab);
   await tab.evaluate(() => (window.name = "share-passphrase")); // any site can name a tab that it opens
   await tab.reload();

@@ -56,7 +56,9 @@ mentions appear as desktop notifications.
 
 The window can encrypt the chat with a passphrase, which it saves in the state
 directory. Later starts use that passphrase unless you have a roster or pass
-security options; --secret-file= starts an unencrypted chat.
+security options; --secret-file= starts an unencrypted chat for one run. After a
+change of passphrase, you can still read and search the earlier history, which
+is not sent to anybody.
 
 --web prints a link and a QR code with which guests can join from a browser,
 without installing zyre.
@@ -181,6 +183,7 @@ func (s *settings) talkOptions(cmd *cobra.Command, security *zyre.Security) (opt
 	isPerson := s.isPerson(cmd)
 	opt.Dir = s.state
 	opt.Files = s.limits
+	opt.HasInbox = s.content.Inbox != ""
 	opt.Keep = s.keep
 	opt.AsksBeforeErasing = !s.mayErase && questionOutput(cmd) != nil
 	opt.AlwaysSign = isPerson || s.web.Address != ""
@@ -236,6 +239,7 @@ func (s *settings) run(cmd *cobra.Command) error {
 		if err := cmd.Flags().Set(secretFlag, s.passphrases(cmd).path()); err != nil {
 			return err
 		}
+		s.choseSaved = true
 		if ui.IsWindow(in.screen) {
 			if scr, err = ui.OpenScreen(cmd.InOrStdin(), cmd.OutOrStdout(), cmd.ErrOrStderr(), false); err != nil {
 				return err
@@ -286,6 +290,7 @@ func (s *settings) runSession(cmd *cobra.Command, in *input) error {
 	defer mtu.Stop()
 	options := s.sessionOptions(cmd)
 	options.Encryption = s.encryption(cmd, core.Dir())
+	options.OwnState = s.missedOwnState(cmd)
 	session := NewSession(core, in, options)
 	var shutdown lifecycle.Shutdown
 	err = session.Run(shutdown.Begin(ctx))

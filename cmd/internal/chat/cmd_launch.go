@@ -76,6 +76,12 @@ func (s *settings) stateRoot(cmd *cobra.Command) string {
 
 // reopenOrRun returns to the user's chat if the command line has --open and selects no mesh, like the menu entry.
 func (s *settings) reopenOrRun(cmd *cobra.Command) error {
+	if err := s.followRelocation(cmd); err != nil {
+		return err
+	}
+	if s.exportsOwnChat(cmd) {
+		return s.runLikeLast(cmd)
+	}
 	if !s.open || selectsMesh(cmd) {
 		return s.run(cmd)
 	}
@@ -104,7 +110,8 @@ func selectsMesh(cmd *cobra.Command) bool { return slices.ContainsFunc(meshFlags
 
 // keepEncryption applies the flags of the last chat if that was encrypted, and this one would not be.
 func (s *settings) keepEncryption(cmd *cobra.Command) error {
-	if selectsMesh(cmd) || cmd.Flags().Changed("state") {
+	isSecond := cmd.Flags().Changed("state") && !s.exportsOwnChat(cmd)
+	if selectsMesh(cmd) || isSecond {
 		return nil
 	}
 	cfg, err := s.mesh.Config(io.Discard)
@@ -120,7 +127,7 @@ func (s *settings) keepEncryption(cmd *cobra.Command) error {
 	}
 	flags := slices.DeleteFunc(last.Flags, func(flag string) bool {
 		name, _, _ := strings.Cut(strings.TrimPrefix(flag, "--"), "=")
-		return cmd.Flags().Changed(name)
+		return cmd.Flags().Changed(name) || (name == "inbox" && s.isExport(cmd))
 	})
 	if err = cmd.Flags().Parse(flags); err == nil {
 		cfg, err = s.mesh.Config(io.Discard)
@@ -136,7 +143,7 @@ func (s *settings) keepEncryption(cmd *cobra.Command) error {
 }
 
 // recordRun makes the chat in dir the one that the menu entry returns to. A chat with its own --state and no
-// security options is a second chat, unless it starts at login. Only --secret-file= makes the entry forget encryption.
+// security options is a second chat, unless it starts at login. An unencrypted chat never replaces an encrypted one.
 func (s *settings) recordRun(cmd *cobra.Command, dir string, isEncrypted bool) {
 	root := cli.DefaultChatState()
 	hasOwnSecurity := isEncrypted && !s.usesSaved(cmd)
@@ -150,9 +157,8 @@ func (s *settings) recordRun(cmd *cobra.Command, dir string, isEncrypted bool) {
 		s.notices = append(s.notices, "You already have a chat running, with other security options or another cluster. "+
 			"This one has a different identity and history. To reach the running chat, quit and run zyre chat --open.")
 	}
-	if last.IsEncrypted && !isEncrypted && !cmd.Flags().Changed("secret-file") {
-		run.IsEncrypted = true
-		run.Flags = last.Flags
+	if last.IsEncrypted && !isEncrypted {
+		run = last
 		s.notices = append(s.notices, "This chat is not encrypted. To return to your encrypted chat, quit and run zyre chat --open.")
 	}
 	if last.hasOwnSecurity() && s.usesSaved(cmd) && !s.choseSaved {

@@ -33,6 +33,11 @@ func (s *settings) usesSaved(cmd *cobra.Command) bool {
 	return store != "" && cli.Absolute(cmd.Flag(secretFlag).Value.String()) == store.path()
 }
 
+// isTurnedOff reports whether the user has passed an empty --secret-file=.
+func isTurnedOff(cmd *cobra.Command) bool {
+	return cmd.Flag(secretFlag).Changed && cmd.Flag(secretFlag).Value.String() == ""
+}
+
 // ownSecurity returns the flag, variable or roster with which the user has secured the chat, or "".
 func (s *settings) ownSecurity(cmd *cobra.Command) string {
 	for _, name := range securityFlags {
@@ -114,9 +119,9 @@ func (s *settings) encryption(cmd *cobra.Command, dir string) Encryption {
 		e.lock = "This chat is secured by " + source + ". The window never replaces that, because it could make the chat less secure."
 	case dir == "":
 		e.lock = "This chat stores nothing, so it cannot save a passphrase. Start it with a --state directory of its own, or with --secret-file."
-	case last.hasOwnSecurity() && !cmd.Flags().Changed("state"):
+	case last.hasOwnSecurity() && !cmd.Flags().Changed("state") && !isTurnedOff(cmd):
 		e.lock = "You have another chat that your own options encrypt, and the window never replaces those. " +
-			"To return to it, quit and run zyre chat --open. To give it up, run zyre chat --open --secret-file= instead."
+			"To return to it, quit and run zyre chat --open. To give it up, run zyre chat --open --secret-file= and set a passphrase there."
 	}
 	return e
 }

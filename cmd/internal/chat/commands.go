@@ -133,7 +133,7 @@ func (c *Session) search(words string) {
 		c.note("Search for what? /search WORDS")
 		return
 	}
-	found := c.seat.Search(words, maxFound+1)
+	found := c.style.Reader.Search(words, maxFound+1)
 	c.display.Found(found[max(0, len(found)-maxFound):])
 	if len(found) > maxFound {
 		c.note("These are the latest %d messages with “%s”. Add more words to find older ones.", maxFound, console.Escape(words))

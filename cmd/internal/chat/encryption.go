@@ -51,7 +51,7 @@ func (w *controls) SetPassphrase(passphrase string) error {
 			c.restart.notices = []string{"Turn on starting at login again in Settings, because it could not be updated: " + err.Error() + "."}
 		}
 		port, _ := c.window.GuestPort()
-		c.window.SetGuestPort(port, false) // a look at this history must not let its guests and devices in again
+		c.window.SetGuestPort(port, false) // a return to this mesh must not let its guests and devices in again
 		if c.server != nil {
 			c.server.AnnounceSwitch()
 		}
@@ -81,13 +81,16 @@ func (c *Session) checkSwitch(passphrase string) error {
 	return nil
 }
 
+func (item LoginItem) hasSecurity() bool {
+	return slices.ContainsFunc(securityFlags, func(name string) bool { return item.HasValue("--" + name + "=") })
+}
+
 // addPassphrase makes an item start with a passphrase file. It leaves the item alone if that has security
 // options. It removes one that it cannot stop from turning encryption off.
 func (item LoginItem) addPassphrase(path string) error {
 	const prefix = "--" + secretFlag + "="
-	isSet := func(name string) bool { return item.HasValue("--" + name + "=") }
 	switch {
-	case !item.Has() || slices.ContainsFunc(securityFlags, isSet):
+	case !item.Has() || item.hasSecurity():
 		return nil
 	case item.isBlocked() && item.Has(prefix):
 		return item.Disable() // writing it could undo the user's choice in the system's settings

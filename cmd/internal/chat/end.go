@@ -31,6 +31,7 @@ func (c *Session) finish(ctx context.Context) error {
 			c.note("File transfers canceled because you are leaving: %d.", c.jobs)
 		}
 		c.awaitLastWhispers(ctx)
+		c.warnOfOnlyCopies()
 		return nil
 	}
 	lateErr := c.serveLate(ctx)
@@ -98,6 +99,31 @@ func (c *Session) awaitLastWhispers(ctx context.Context) {
 	default:
 		c.note("Undelivered whispers: %d. They will be sent when you and the receiver are both online.", waiting)
 	}
+}
+
+// onlyCopies returns the number of files of this run that nobody else is known to have.
+func (c *Session) onlyCopies() int { return max(0, c.files.missing()-int(c.files.stats().Had)) }
+
+// warnOfOnlyCopies warns a person who leaves before anybody has downloaded their files.
+func (c *Session) warnOfOnlyCopies() {
+	isScript := c.isPiped && !c.opt.Open
+	switch count := c.onlyCopies(); {
+	case count == 0, isScript:
+	case c.restart != nil:
+		c.restart.notices = append(c.restart.notices, fmt.Sprintf("Files that nobody had downloaded before the passphrase changed: %d. Send them again.", count))
+	case c.talk.Dir() == "" || c.talk.History() != talk.Shared:
+		c.note("Files that nobody has downloaded: %d. This chat does not store them, so you need to send them again.", count)
+	default:
+		c.note("Files that nobody has downloaded yet: %d. They are available again when you start this chat.", count)
+	}
+}
+
+func (w *controls) OnlyCopies() (count int, err error) {
+	err = w.call(func() error {
+		count = w.session.onlyCopies()
+		return nil
+	})
+	return count, err
 }
 
 // inputEnded returns an error if a line of a script was not sent. An interactive user has already

@@ -4,8 +4,39 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/talk"
 )
+
+// isExport reports whether the command only prints the history in --state, and leaves the choice of the mesh to it.
+func (s *settings) isExport(cmd *cobra.Command) bool {
+	isService := s.open || s.web.Address != "" || cmd.Flags().Changed("autostart")
+	onlyPrints := s.hasNoInput(cmd) && !isService
+	return onlyPrints && s.state != "" && !selectsMesh(cmd)
+}
+
+// exportsOwnChat reports whether the command exports the encrypted chat that the menu entry opens.
+func (s *settings) exportsOwnChat(cmd *cobra.Command) bool {
+	root := cli.Absolute(cli.DefaultChatState())
+	if !s.isExport(cmd) || cli.Absolute(s.state) != root {
+		return false
+	}
+	last, _ := ReadLastRun(root) // without a record, the saved passphrase still applies
+	return last.IsEncrypted && !last.hasOwnState()
+}
+
+// missedOwnState returns Options.OwnState.
+func (s *settings) missedOwnState(cmd *cobra.Command) string {
+	if !s.isExport(cmd) || !s.mesh.IsOpen() {
+		return ""
+	}
+	if last, _ := ReadLastRun(cli.DefaultChatState()); last.IsEncrypted && !last.hasOwnState() {
+		return cli.DefaultChatState()
+	}
+	return ""
+}
 
 // checkExport returns an error if a script with --state and without input, whose only purpose is to print the stored
 // history, could not read it.
@@ -23,6 +54,9 @@ func (c *Session) checkExport() error {
 	case isBesideOther(dir) && !slices.ContainsFunc(c.talk.Rooms(), hasMessages):
 		return fmt.Errorf("the export is empty, and the chat that is using %s has other security options or "+
 			"another cluster: quit it, and pass its options to export its history", c.opt.State)
+	case c.opt.OwnState != "" && !slices.ContainsFunc(c.talk.Rooms(), hasMessages):
+		return fmt.Errorf("the export is empty, because your chat is encrypted and this one is not: quit your chat, "+
+			"and pass --state %s, or pass --secret-file= to export the unencrypted chat", c.opt.OwnState)
 	}
 	return nil
 }

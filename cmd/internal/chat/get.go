@@ -51,7 +51,7 @@ func (c *Session) get(ctx context.Context, which string) {
 	c.inBackground(func() error {
 		var finished int64
 		for _, m := range d.files {
-			path, err := c.files.get(ctx, m, func(have int64) { d.have.Store(finished + have) })
+			path, err := c.files.get(ctx, c.style.Reader, m, func(have int64) { d.have.Store(finished + have) })
 			finished += m.File.Size
 			d.have.Store(finished)
 			c.post(func() { c.onSaved(d, m, path, err) })
@@ -67,11 +67,11 @@ func (c *Session) get(ctx context.Context, which string) {
 }
 
 // get fetches an attachment into the store, from where others can fetch it too, and saves a copy.
-func (f *transfers) get(ctx context.Context, m talk.Message, progress func(int64)) (path string, err error) {
+func (f *transfers) get(ctx context.Context, from talk.Reader, m talk.Message, progress func(int64)) (path string, err error) {
 	if err := f.saver.checkSpace(m.File.Size); err != nil {
 		return "", err
 	}
-	stored, err := f.talk.Host().Fetch(ctx, m.ID, progress)
+	stored, err := from.Fetch(ctx, m.ID, progress)
 	if err != nil {
 		return "", err
 	}

@@ -71,7 +71,7 @@ func (c *Session) offers() (offers []talk.Message) {
 	return offers
 }
 
-func isReceived(m talk.Message) bool { return !m.Own || m.IsNote() }
+func isReceived(m talk.Message) bool { return !m.Own || m.IsNote() || m.Earlier != "" }
 
 func filter(messages []talk.Message, keep func(talk.Message) bool) (kept []talk.Message) {
 	for _, m := range messages {

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/disk/jsonfile"
 	"github.com/zyremesh/go-zyre/internal/talk"
 )
@@ -19,13 +20,18 @@ const lastRunFile = "last-run.json"
 type LastRun struct {
 	Dir         string   `json:"dir"` // the absolute talk.Chat.Dir, or "" after --autostart
 	IsEncrypted bool     `json:"encrypted"`
-	Flags       []string `json:"flags"` // as --name=value
+	Flags       []string `json:"flags"`          // as --name=value
+	Root        string   `json:"root,omitempty"` // the absolute directory in which the record was saved
+
+	// ReadLastRun has applied move to Dir and Flags.
+	move        relocation
+	storedFlags []string
 }
 
 // ReadLastRun returns the zero value if no chat has run in root.
 func ReadLastRun(root string) (last LastRun, err error) {
 	if last, err = jsonfile.Read[LastRun](root, lastRunFile, 0, nil); err != nil || last.Dir != "" || last.IsEncrypted {
-		return last, err
+		return last.relocated(root), err
 	}
 	if dirs := talk.MeshDirs(root); len(dirs) > 0 && filepath.Base(dirs[0]) != talk.OpenMeshDir {
 		return last, errors.New("it had security options or a cluster, which were not recorded")
@@ -34,7 +40,10 @@ func ReadLastRun(root string) (last LastRun, err error) {
 }
 
 // Save replaces the record in root.
-func (r LastRun) Save(root string) error { return jsonfile.Write(root, lastRunFile, 0, r) }
+func (r LastRun) Save(root string) error {
+	r.Root = cli.Absolute(root)
+	return jsonfile.Write(root, lastRunFile, 0, r)
+}
 
 // Autostart starts a chat at login. Each state directory has one login item.
 type Autostart struct {
@@ -86,5 +95,8 @@ func (w *controls) Autostart() bool { return w.session.opt.Autostart.IsOn() }
 
 func (w *controls) SetAutostart(on bool) error {
 	defer w.session.seat.Refresh()
+	if on && !w.session.talk.IsEncrypted() && w.session.opt.Autostart.item().hasSecurity() {
+		return errors.New("your encrypted chat starts at login: to start this one instead, first run zyre chat --autostart off")
+	}
 	return w.session.opt.Autostart.Set(on)
 }

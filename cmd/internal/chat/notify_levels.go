@@ -11,6 +11,27 @@ import (
 // levelsFile is a JSON object that maps rooms to their notification levels.
 const levelsFile = "notify.json"
 
+// loadLevels reads the levels. After a change of passphrase, those of the previous chat replace them.
+func (c *Session) loadLevels() error {
+	levels := map[string]talk.NotifyLevel{}
+	defer c.levels.Store(&levels)
+	own, err := jsonfile.Read[map[string]talk.NotifyLevel](c.talk.Dir(), levelsFile, 0, nil)
+	if err != nil {
+		return err
+	}
+	maps.Copy(levels, own)
+	origin, _ := c.talk.Origin()
+	inherited, err := jsonfile.Read[map[string]talk.NotifyLevel](origin, levelsFile, 0, nil)
+	if len(inherited) > 0 {
+		maps.Copy(levels, inherited)
+		err = jsonfile.Write(c.talk.Dir(), levelsFile, 0, levels)
+	}
+	if err != nil {
+		c.opt.Notices = append(c.opt.Notices, "Check your notification settings, which may not have come along: "+err.Error()+".")
+	}
+	return nil
+}
+
 // shouldNotify reports whether the user wants to be notified of a message.
 func (c *Session) shouldNotify(m talk.Message) bool {
 	switch (*c.levels.Load())[m.Room] {

@@ -23,7 +23,7 @@ const maxPassphraseList = 1 << 20
 
 // A passphraseStore is a state directory, in which the window saves passphrases. One file has the current
 // passphrase, in the format of --secret-file. Another lists all that were ever chosen, because each is the only
-// way back to its history.
+// way back to its mesh.
 type passphraseStore string
 
 func (p passphraseStore) path() string { return filepath.Join(string(p), secrets.ChatPassphrase) }

@@ -82,6 +82,7 @@ func (c *Session) join(room string) {
 	}
 	c.note("You are in %s now, with %s.", console.Escape(room), strings.Join(names, ", "))
 	if isNew {
+		c.display.Earlier(room)
 		c.warnOfGuests(room)
 	}
 }

@@ -97,7 +97,7 @@ func TestGetSavesADirectoryAsANewOne(t *testing.T) {
 	writeFiles(t, dir, "src/main.go")
 	for _, top := range []string{"src (2)", "src (3)"} {
 		for _, m := range offerFiles(t, c, "src/a.go", `src/..\..\.git/hook`) {
-			_, err := c.files.get(t.Context(), m, nil)
+			_, err := c.files.get(t.Context(), c.seat, m, nil)
 			check.NoError(t, err)
 		}
 		wantFile(t, filepath.Join(dir, top, "a.go"), "src/a.go")

@@ -15,7 +15,6 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/fanout"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
-	"github.com/zyremesh/go-zyre/internal/disk/jsonfile"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/talk"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -96,6 +95,9 @@ func NewSession(core *talk.Chat, in *input, opt Options) *Session {
 	if rooms := core.Rooms(); len(rooms) > 0 {
 		c.room = rooms[0]
 	}
+	if c.hasTypist() {
+		c.style.Reader = core.Earlier()
+	}
 	core.SendThrough(roomSender{c.node, c.fanout})
 	c.out.TrackKeys(c.node)
 	c.display = ui.NewDisplay(screen, c.style, c.out, opt.Stderr)
@@ -106,6 +108,9 @@ func NewSession(core *talk.Chat, in *input, opt Options) *Session {
 	c.levels.Store(new(map[string]talk.NotifyLevel))
 	return c
 }
+
+// hasTypist reports whether a person, and not a program, reads the terminal. Only a person gets the earlier history.
+func (c *Session) hasTypist() bool { return !c.isPiped && !c.opt.JSON }
 
 // Run runs the session until the user quits, the input ends or ctx is canceled. It closes the screen and
 // stops the talk.Chat; the caller calls ShowRest, and closes the node.
@@ -168,8 +173,10 @@ func (c *Session) begin(ctx context.Context) error {
 			return err
 		}
 	}
-	levels, levelsErr := jsonfile.Read[map[string]talk.NotifyLevel](c.talk.Dir(), levelsFile, 0, nil)
-	c.levels.Store(&levels)
+	levelsErr := c.loadLevels()
+	if c.opt.Open || c.hasTypist() {
+		c.talk.Earlier().Histories() // their retention applies even if nobody looks at them
+	}
 	if err := c.startWindow(ctx); err != nil {
 		return err
 	}
@@ -199,6 +206,9 @@ func (c *Session) begin(ctx context.Context) error {
 		for _, room := range c.talk.Rooms() {
 			c.onRecalled(room, c.talk.Archived(room))
 		}
+	}
+	for _, room := range c.talk.Rooms() {
+		c.display.Earlier(room)
 	}
 	c.takeEvents()
 	c.usesDesktop = c.opt.Open || !c.isPiped // only now, because the user is about to see the stored history
@@ -267,6 +277,7 @@ func (c *Session) loop(signaled context.Context) error {
 	case <-c.talk.Cloned(): // any delay would let it receive more of the clone's whispers
 	default:
 		c.awaitLastWhispers(ctx)
+		c.warnOfOnlyCopies()
 	}
 	if signaled.Err() != nil {
 		return c.interrupted(input)

@@ -5,6 +5,7 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"time"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/talk/model"
@@ -24,6 +25,7 @@ func (s *Store) Import(from *Store, f model.File) error {
 		return err
 	}
 	path := s.Path(f.SHA256)
+	_ = os.Chtimes(file.Name(), time.Time{}, time.Now()) // starts the orphanGrace of a link
 	if os.Link(file.Name(), path) == nil {
 		return disk.FlushName(path)
 	}

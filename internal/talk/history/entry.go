@@ -97,7 +97,8 @@ type KeptFile struct {
 	// NotKept means that the file is not stored, and will not be downloaded automatically.
 	NotKept bool `json:"not_kept,omitempty"`
 
-	FetchRound int `json:"-"` // the round in which an automatic download last failed
+	FetchRound int  `json:"-"` // the round in which an automatic download last failed
+	IsAwaited  bool `json:"-"` // it has arrived in this run, and its sender has not been told that the file is stored
 }
 
 // IsArchived reports whether the entry has moved from its room to the archive.

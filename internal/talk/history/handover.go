@@ -2,7 +2,9 @@ package history
 
 import (
 	"encoding/json"
+	"maps"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/clock"
@@ -24,4 +26,18 @@ func StoredKeep(dir string) time.Duration {
 func (h *Store) AddNotes(notes []*Entry) {
 	h.archive.add(notes)
 	clock.Wake(h.saveDue)
+}
+
+// RoomNames returns the sorted names of the rooms that may have entries, including model.Whispers.
+func (h *Store) RoomNames() []string {
+	names := slices.AppendSeq(slices.Collect(maps.Keys(h.rooms)), maps.Keys(h.archive.rooms))
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// All returns a sorted list of the archived and recent entries of a room.
+func (h *Store) All(room string) []*Entry {
+	entries := slices.Concat(h.archive.rooms[room], h.Room(room).entries)
+	slices.SortFunc(entries, (*Entry).Compare)
+	return entries
 }

@@ -35,6 +35,8 @@ type record struct {
 
 	Family string    `json:"family,omitempty"` // directories with the same value pass on their notes and Settings
 	Passed *Settings `json:"left,omitempty"`   // see Dir.Leave; nil if the directory has been used since
+	// Follows names the directories that the user has left for this roster. It is nil until that is decided.
+	Follows []string `json:"follows,omitzero"`
 }
 
 // Settings are the user's choices that follow a change of passphrase.
@@ -59,9 +61,11 @@ type Dir struct {
 	others []*Dir
 }
 
-// A profile is the part of ProfileFile that has the name, and shows which mesh a directory without a record is for.
+// A profile is the part of ProfileFile that has the name and the rooms, and shows which mesh a directory without a
+// record is for.
 type profile struct {
-	Name     string `json:"name"`
+	Name     string   `json:"name"`
+	Rooms    []string `json:"rooms"`
 	Contacts []struct {
 		Key    curve.Key `json:"key"`
 		Member string    `json:"member"`
@@ -124,6 +128,10 @@ func (d *Dir) Claim() error {
 	}
 	m := d.mesh
 	r := record{Kind: m.kind(), Own: m.own, Family: cmp.Or(d.record.Family, m.family())}
+	r.Follows = d.record.Follows
+	if r.Follows == nil && m.owner != "" {
+		r.Follows = d.chooseFollowed()
+	}
 	if m.dependsOnList() {
 		r.List = m.list
 		r.RelativeList = relative(filepath.Dir(d.Path), m.list)
@@ -153,28 +161,6 @@ func (d *Dir) write(r record) error {
 	return err
 }
 
-// Predecessors returns the directories that still have the user's notes and Settings, although the passphrase has
-// changed since. The most recently used one comes first. The result of Choose must have been claimed.
-func (d *Dir) Predecessors() (found []*Dir) {
-	for i, other := range d.others {
-		var isRelated bool
-		switch r := other.record; {
-		case r.Family != "":
-			isRelated = r.Family == d.record.Family && r.Kind != d.record.Kind
-		case other.name() == Open:
-			isRelated = d.record.Family == new(mesh).family()
-		default:
-			// Release 0.5.0 has left no record. A roster or keyring would have left authenticated names.
-			hasNewPassphrase := d.IsNew && d.mesh.secret != ""
-			isRelated = i == 0 && hasNewPassphrase && other.profile.Name != "" && len(other.contactKeys(true)) == 0
-		}
-		if isRelated && !other.IsNew && other.record.Passed == nil {
-			found = append(found, other)
-		}
-	}
-	return found
-}
-
 // LastUsed returns the path of the most recently used directory other than the result of Choose, or "".
 func (d *Dir) LastUsed() string {
 	if len(d.others) == 0 {
@@ -185,6 +171,9 @@ func (d *Dir) LastUsed() string {
 
 // UserName returns the name that the user had there before this start, or "" if it was that of their key.
 func (d *Dir) UserName() string { return d.profile.Name }
+
+// Rooms returns the rooms that the user was in there before this start, or nil if they are unknown.
+func (d *Dir) Rooms() []string { return slices.Clone(d.profile.Rooms) }
 
 // Passed returns the argument of Leave, if the result of Choose had been left.
 func (d *Dir) Passed() Settings { return d.passed }

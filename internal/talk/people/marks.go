@@ -5,13 +5,13 @@ import "github.com/zyremesh/go-zyre/internal/talk/model"
 // Display returns a person as seats see them, with Doubtful and Tag.
 func (d *Directory) Display(w model.Who) model.Who {
 	w.Tag = ""
-	w = d.withMarks(w)
+	w = d.WithMarks(w)
 	w.Tag = d.tag(w)
 	return w
 }
 
-// withMarks sets Doubtful, limits the claimed names, and replaces one that a member has taken from another member.
-func (d *Directory) withMarks(w model.Who) model.Who {
+// WithMarks sets Doubtful, limits the claimed names, and replaces one that a member has taken from another member.
+func (d *Directory) WithMarks(w model.Who) model.Who {
 	w.Name = model.LimitName(w.Name)
 	w.Host = model.LimitName(w.Host)
 	isOtherMember := w.Guest == "" && w.Member != "" && w.Node != d.node.ID()

@@ -68,7 +68,7 @@ func (x *lookalikes) replace(node zyre.ID, people []indexedPerson) {
 	}
 }
 
-// keysOf returns the keys of the result of withMarks.
+// keysOf returns the keys of the result of WithMarks.
 func (d *Directory) keysOf(w model.Who) nameKeys {
 	cache := d.lookalikes.keys
 	keys, isCached := cache[w]
@@ -89,7 +89,7 @@ func (d *Directory) keysOf(w model.Who) nameKeys {
 func (d *Directory) indexPeople(node zyre.ID, people []model.Who) {
 	var indexed []indexedPerson
 	for _, p := range people {
-		indexed = append(indexed, indexedPerson{id: fullID(p.Address), keys: d.keysOf(d.withMarks(p))})
+		indexed = append(indexed, indexedPerson{id: fullID(p.Address), keys: d.keysOf(d.WithMarks(p))})
 	}
 	d.lookalikes.replace(node, indexed)
 }
@@ -133,7 +133,7 @@ func (x *lookalikes) removePeer(id zyre.ID) {
 	x.replace(id, nil)
 }
 
-// tag returns Who.Tag for the result of withMarks: the shortest prefix of the ID that distinguishes it from
+// tag returns Who.Tag for the result of WithMarks: the shortest prefix of the ID that distinguishes it from
 // the lookalikes, or "" if there are none. A fixed length would not do, because peers choose their own IDs
 // and those of their guests.
 func (d *Directory) tag(w model.Who) string {

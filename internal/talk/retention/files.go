@@ -2,6 +2,7 @@ package retention
 
 // Limits of the room attachments that a chat downloads automatically, in bytes.
 const (
+	MaxSmallFile        = 8 << 20 // replaces MaxFetchedFile unless Policy.Archives
 	MaxFetchedFile      = 64 << 20
 	MaxFetchedPerAuthor = 1 << 30
 )

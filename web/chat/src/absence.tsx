@@ -1,6 +1,6 @@
 // What the page says about people who are not here: an empty room, and the messages that wait for somebody.
 import { useState } from "preact/hooks";
-import type { Obstacle, Presence } from "./api";
+import { isWhisper, type Obstacle, type Presence } from "./api";
 import type { Chat } from "./chat";
 import { Dialog } from "./dialog";
 import { useRequests } from "./manage";
@@ -10,6 +10,12 @@ import { Name } from "./who";
 /** withWholeFlags keeps a line from breaking at the hyphens of a command-line flag. */
 export const withWholeFlags = (text: string) =>
   text.split(/(--[a-z-]{1,24}=?)/).map((part, i) => (i % 2 === 0 ? part : <code key={i}>{part}</code>));
+
+/** obstaclesIn returns those that a conversation shows. */
+export function obstaclesIn({ people, owner }: Presence, conversation: string): Obstacle[] {
+  const hasOtherChat = people.some((p) => p.here && !p.isGuest && p.rooms?.includes(conversation));
+  return hasOtherChat || isWhisper(conversation) ? [] : (owner?.obstacles ?? []);
+}
 
 /** EmptyRoom tells the host why no other chat is in a room. */
 export function EmptyRoom({
@@ -22,9 +28,8 @@ export function EmptyRoom({
   onEncryption(): void;
 }) {
   const [showsDetails, setShowsDetails] = useState(false);
-  const obstacles = presence.owner?.obstacles ?? [];
-  const hasOtherChat = presence.people.some((p) => p.here && !p.isGuest && p.rooms?.includes(room));
-  if (hasOtherChat || obstacles.length === 0) {
+  const obstacles = obstaclesIn(presence, room);
+  if (obstacles.length === 0) {
     return null;
   }
   return (

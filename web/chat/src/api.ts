@@ -5,7 +5,7 @@ import { requestURL, setKeys } from "./auth";
 export type Role = "guest" | "device" | "owner";
 
 /** offer is the name on another seat, if this browser has opened a link that adds it to that seat. */
-export type Seat = { guest: string; seated: boolean; host: string; role?: Role; offer?: string };
+export type Seat = { guest: string; seated: boolean; host: string; role?: Role; offer?: string; draftsFrom?: string };
 
 export type Device = { id: string; label: string; added?: number; current?: boolean };
 export type Link = { urls: string[]; code: { size: number; path: string }; warnings?: string[]; seconds?: number };
@@ -38,6 +38,9 @@ export type Room = { conversation: string; name: string };
 export const isWhisper = (conversation: string) => !conversation.startsWith("#");
 export const isParty = (conversation: string) => conversation.startsWith("&");
 
+/** A History is what the host could read before a change of passphrase. */
+export type History = { id: string; count: number; first: number; last: number; keep: string };
+
 /** A Level selects the messages of a room that notify the user. */
 export type Level = "all" | "mentions" | "nothing";
 
@@ -63,6 +66,9 @@ export type Presence = {
     /** encryptionLock says why the window cannot set a passphrase. */
     encryptionLock?: string;
     levels?: Record<string, Level>;
+    histories?: History[];
+    hasNotesBehind?: boolean;
+    moveHint?: string;
   };
   self: Who;
   host: string;
@@ -103,6 +109,9 @@ export type Message = {
   unreceived?: boolean;
   /** missing is the author of an earlier message that has not arrived. */
   missing?: Who;
+  /** earlier is the ID of its History, and title then names its conversation. */
+  earlier?: string;
+  title?: string;
 };
 
 /** rowKey is the same for all messages of a batch, which share one row. */
@@ -131,7 +140,9 @@ export type Request =
   | { do: "startGuests" | "stopGuests" | "guestLink" | "renewLink" | "kick"; text?: string }
   | { do: "delete" | "locate"; message: string }
   | { do: "party"; with: string[] }
-  | { do: "keep" | "countExpiring"; text: string }
+  | { do: "keep" | "countExpiring"; text: string; confirmed?: boolean }
+  | { do: "listEarlier" | "bringNotes" | "dismissMove" | "countOnlyCopies" }
+  | { do: "deleteEarlier"; text: string }
   | { do: "passphrases" | "createPassphrase" }
   | { do: "enterPassphrase"; text: string; confirmed: boolean }
   | { do: "autostart"; text: "on" | "off" }
@@ -161,6 +172,7 @@ export type Frame = {
   rooms?: Room[];
   link?: Link;
   count?: number;
+  earlierCount?: number;
   party?: Party;
   warning?: string;
   passphrase?: string;

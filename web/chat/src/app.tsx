@@ -28,11 +28,15 @@ export function App() {
   if (seat.offer) {
     return <Offer seat={seat} onAccept={setSeat} />;
   }
-  return seat.role ? <Seated guest={seat.guest} role={seat.role} /> : <Join host={seat.host} onJoin={setSeat} />;
+  return seat.role ? (
+    <Seated guest={seat.guest} role={seat.role} draftsFrom={seat.draftsFrom} />
+  ) : (
+    <Join host={seat.host} onJoin={setSeat} />
+  );
 }
 
-function Seated({ guest, role }: { guest: string; role: Role }) {
-  const chat = useMemo(() => new Chat(guest, role), [guest, role]);
+function Seated({ guest, role, draftsFrom }: { guest: string; role: Role; draftsFrom?: string }) {
+  const chat = useMemo(() => new Chat(guest, role, draftsFrom), [guest, role, draftsFrom]);
   const [, setVersion] = useState(0);
   useLayoutEffect(() => {
     chat.onChange = throttled(() => setVersion((version) => version + 1));

@@ -62,12 +62,16 @@ export class Chat {
   constructor(
     guest: string,
     readonly role: Role,
+    draftsFrom?: string,
   ) {
     this.memory = new Memory(guest);
+    if (draftsFrom) {
+      this.memory.inheritDrafts(new Memory(draftsFrom));
+    }
     this.contacts = new Contacts(this, this.memory);
     this.read = new Marks(this.memory, "read");
     this.memory.watch("read", () => this.followOtherTab());
-    this.notifier = new Notifier(this.memory, {
+    this.notifier = new Notifier(this.memory, role === "owner" ? new Memory("window") : this.memory, {
       isWatching: (conversation) => document.hasFocus() && this.isAtEndOf(conversation),
       exists: (id) => this.locate(id).then(Boolean, () => true),
       isMention: (message) => this.isMention(message),
@@ -100,6 +104,10 @@ export class Chat {
     this.connection.connect();
   }
 
+  get isReadOnly(): boolean {
+    return this.timeline?.earlierTitle !== undefined;
+  }
+
   levelOf(conversation: string): Level {
     const levels = this.role === "owner" ? this.presence?.owner?.levels : this.notifier.levels;
     return isWhisper(conversation) ? "all" : (levels?.[conversation] ?? "mentions");
@@ -121,7 +129,11 @@ export class Chat {
     this.leftRoom = undefined;
     this.timeline = new Timeline(conversation, this.connection, () => this.onChange());
     this.timeline.found = found;
-    this.memory.set("open", conversation);
+    if (found?.earlier && !this.presence?.rooms.some((room) => room.conversation === conversation)) {
+      this.timeline.earlierTitle = found.title ?? "";
+    } else {
+      this.memory.set("open", conversation);
+    }
     this.refresh();
     this.onChange();
   }
@@ -156,7 +168,7 @@ export class Chat {
 
   /** attach puts files in the composer, where they wait until the user sends them. */
   attach(selection: Selection) {
-    if (this.timeline) {
+    if (this.timeline && !this.isReadOnly) {
       this.tray.add(this.timeline.conversation, selection);
     }
   }
@@ -255,8 +267,14 @@ export class Chat {
   private setPresence(presence: Presence) {
     const rooms = presence.rooms.map((room) => room.conversation);
     const hadSameRooms = String(this.presence?.rooms.map((room) => room.conversation)) === String(rooms);
+    if (this.timeline && rooms.includes(this.timeline.conversation)) {
+      this.timeline.earlierTitle = undefined;
+    }
+    if (this.isReadOnly && !presence.owner?.histories) {
+      this.timeline = undefined;
+    }
     const wanted = this.timeline?.conversation ?? this.memory.get<string>("open");
-    const isPossible = wanted !== undefined && (isWhisper(wanted) || rooms.includes(wanted));
+    const isPossible = wanted !== undefined && (this.isReadOnly || isWhisper(wanted) || rooms.includes(wanted));
     const conversation = isPossible ? wanted : rooms[0];
     this.presence = presence;
     if (conversation === undefined) {

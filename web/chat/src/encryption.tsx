@@ -1,12 +1,12 @@
 // Encryption of the mesh: the warning that there is none, and the dialog in which the host sets a passphrase.
 import { useEffect, useRef, useState } from "preact/hooks";
-import { withWholeFlags } from "./absence";
+import { obstaclesIn, withWholeFlags } from "./absence";
 import type { Frame, Presence } from "./api";
 import type { Chat } from "./chat";
 import { copyText } from "./clipboard";
 import { Dialog } from "./dialog";
-import { Icon } from "./icon";
-import { useRequests } from "./manage";
+import { Icon, IconButton } from "./icon";
+import { Question, useRequests } from "./manage";
 
 type Props = { chat: Chat; presence: Presence };
 
@@ -21,6 +21,29 @@ export function Unencrypted({ onEncrypt }: { onEncrypt?(): void }) {
         </button>
       )}
     </p>
+  );
+}
+
+/** MoveHint tells the host that colleagues may have a new passphrase, unless an empty room already does. */
+export function MoveHint({ chat, presence, onEncryption }: Props & { onEncryption(): void }) {
+  const { ask } = useRequests(chat);
+  const text = presence.owner?.moveHint;
+  const obstacles = obstaclesIn(presence, chat.timeline?.conversation ?? "");
+  if (!text || obstacles.some((obstacle) => obstacle.isAboutEncryption)) {
+    return null;
+  }
+  return (
+    <div class="notices" role="status">
+      <p>
+        <span>
+          {text}{" "}
+          <button type="button" onClick={onEncryption}>
+            I have it
+          </button>
+        </span>
+        <IconButton icon="close" label="Hide this hint" onClick={() => ask({ do: "dismissMove" })} />
+      </p>
+    </div>
   );
 }
 
@@ -91,15 +114,6 @@ function Passphrases({ chat, presence }: Props) {
       <details>
         <summary>Change the passphrase</summary>
         {ways}
-      </details>
-      <details>
-        <summary>Earlier history</summary>
-        <p class="hint">
-          Each passphrase has its own history, which returns when you use that passphrase again.{" "}
-          {withWholeFlags(
-            "To open your unencrypted chat beside this one, run “zyre chat --open --secret-file=”, with your --state or --cluster if you use them.",
-          )}
-        </p>
       </details>
     </>
   );
@@ -179,26 +193,43 @@ function Ways({ chat, presence, earlier }: Props & { earlier: string[] }) {
       </button>
       {earlier.length > 0 && <h3>Earlier passphrases</h3>}
       {earlier.map((passphrase) => (
-        <div key={passphrase} class="address">
-          <code class="passphrase" translate={false}>
-            {passphrase}
-          </code>
-          <button
-            type="button"
-            class="button"
-            onClick={() => choosing.ask({ do: "enterPassphrase", text: passphrase, confirmed: true })}
-          >
-            Use again
-          </button>
-        </div>
+        <Reuse key={passphrase} chat={chat} passphrase={passphrase} />
       ))}
       {choosing.failure}
       <p class="hint">
-        Your name, rooms and notes come along. Earlier messages and waiting whispers stay behind, and are not deleted.
+        Your settings and notes come along, and you can still read your earlier messages. Waiting whispers are not sent.
       </p>
       {presence.owner?.guestLink && (
         <p class="caution">Your guests and devices will be disconnected, and need a new link.</p>
       )}
     </div>
+  );
+}
+
+/** Reuse returns to an earlier passphrase, after the chat has warned who can then read along. */
+function Reuse({ chat, passphrase }: { chat: Chat; passphrase: string }) {
+  const { ask, failure } = useRequests(chat);
+  const [warning, setWarning] = useState<string>();
+  const enter = async (confirmed: boolean) => {
+    setSharing(false);
+    setWarning((await ask({ do: "enterPassphrase", text: passphrase, confirmed }))?.warning);
+  };
+  return (
+    <>
+      <div class="address">
+        <code class="passphrase" translate={false}>
+          {passphrase}
+        </code>
+        <button type="button" class="button" onClick={() => enter(false)}>
+          Use again
+        </button>
+      </div>
+      {warning && (
+        <Question action="Go back to it" onConfirm={() => enter(true)} onCancel={() => setWarning(undefined)}>
+          {warning}
+        </Question>
+      )}
+      {failure}
+    </>
   );
 }

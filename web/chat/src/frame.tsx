@@ -6,7 +6,8 @@ import type { Chat } from "./chat";
 import { Composer } from "./composer";
 import { Devices } from "./devices";
 import { Dialog } from "./dialog";
-import { Encryption, hasNewPassphrase, Unencrypted } from "./encryption";
+import { Earlier, NotesBehind } from "./earlier";
+import { Encryption, hasNewPassphrase, MoveHint, Unencrypted } from "./encryption";
 import { NameForm } from "./entrance";
 import { Guests } from "./guests";
 import { useDrop, useMedia, useSwipe } from "./hooks";
@@ -27,6 +28,7 @@ type Props = { chat: Chat; presence: Presence };
 
 const dialogs = {
   devices: Devices,
+  earlier: Earlier,
   encryption: Encryption,
   guests: Guests,
   members: Members,
@@ -100,16 +102,19 @@ export function Frame({ chat, presence }: Props) {
         )}
         {isExposed && <Unencrypted onEncrypt={presence.owner && openEncryption} />}
         {presence.owner && <Notices chat={chat} notices={notices} />}
+        <MoveHint chat={chat} presence={presence} onEncryption={openEncryption} />
+        <NotesBehind chat={chat} presence={presence} />
         {notices.length === 0 && <NotificationOffer notifier={chat.notifier} />}
         {timeline && <MessageList chat={chat} presence={presence} timeline={timeline} onEncryption={openEncryption} />}
         {isPrivate && (
           <Queues key={`queues ${timeline.conversation}`} chat={chat} conversation={timeline.conversation} />
         )}
-        {timeline && (
+        {chat.isReadOnly && <p class="hint read-only">You can read this earlier conversation, but not reply to it.</p>}
+        {timeline && !chat.isReadOnly && (
           <Composer key={timeline.conversation} chat={chat} presence={presence} conversation={timeline.conversation} />
         )}
         {!timeline && <NoRoom chat={chat} />}
-        {timeline && isDropping && <p class="drop">Drop to attach</p>}
+        {timeline && !chat.isReadOnly && isDropping && <p class="drop">Drop to attach</p>}
       </main>
       {dialog === "menu" && !isWide && (
         <Dialog key="menu" kind="drawer" title="zyre chat" onClose={close}>
@@ -160,6 +165,16 @@ function Title({ chat, presence }: Props) {
   const room = presence.rooms.find((r) => r.conversation === conversation);
   const members = chat.contacts.membersOf(conversation ?? "");
   const [person] = members;
+  if (chat.isReadOnly) {
+    return (
+      <div class="title">
+        <h1>
+          <bdi>{chat.timeline?.earlierTitle}</bdi>
+        </h1>
+        <p>Earlier history</p>
+      </div>
+    );
+  }
   if (conversation === presence.self.conversation) {
     return (
       <div class="title">

@@ -120,6 +120,7 @@ export class MessageList extends Component<Props, State> {
     const unsent = chat.outbox.items.filter(
       (item) => item.conversation === timeline.conversation || (item.failure && chat.whyGone(item.conversation)),
     );
+    const isLiveRoom = !isWhisper(timeline.conversation) && !chat.isReadOnly;
     const unread = chat.unread(timeline.conversation);
     return (
       <div class="timeline">
@@ -139,7 +140,7 @@ export class MessageList extends Component<Props, State> {
             {unsent.map((item) => (
               <UnsentRow key={item.key} chat={chat} item={item} />
             ))}
-            {!timeline.hasNewer && !isWhisper(timeline.conversation) && chat.outage === undefined && (
+            {!timeline.hasNewer && isLiveRoom && chat.outage === undefined && (
               <EmptyRoom presence={presence} room={timeline.conversation} onEncryption={onEncryption} />
             )}
           </div>
@@ -158,6 +159,13 @@ export class MessageList extends Component<Props, State> {
 function Beginning({ chat, presence, timeline }: Omit<Props, "onEncryption">) {
   if (!timeline.isLoaded || timeline.hasOlder) {
     return <p class="beginning">{chat.outage === undefined ? "Loading…" : "More is shown when the chat is back."}</p>;
+  }
+  if (chat.isReadOnly || timeline.messages[0]?.earlier) {
+    return (
+      <p class="beginning">
+        The earlier history is from before the encryption changed. Your chat does not send it to anybody.
+      </p>
+    );
   }
   const host = <bdi>{presence.host}</bdi>;
   if (timeline.conversation === presence.self.conversation) {

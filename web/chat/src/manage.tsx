@@ -1,5 +1,6 @@
 // Parts that the dialogs for devices, guests and rooms share.
-import { useRef, useState } from "preact/hooks";
+import type { ComponentChildren } from "preact";
+import { useEffect, useRef, useState } from "preact/hooks";
 import { type Frame, type Link, type Request, reasonOf } from "./api";
 import type { Chat } from "./chat";
 import { copyText } from "./clipboard";
@@ -23,6 +24,31 @@ export function useRequests(chat: Chat) {
     </p>
   );
   return { ask, failure };
+}
+
+type QuestionProps = { action: string; onConfirm(): void; onCancel(): void; children: ComponentChildren };
+
+/** A Question warns of an action that cannot be undone, and asks for a confirmation. */
+export function Question({ action, onConfirm, onCancel, children }: QuestionProps) {
+  const choices = useRef<HTMLDivElement>(null);
+  useEffect(() => {
+    choices.current?.scrollIntoView({ block: "nearest" });
+  }, []);
+  return (
+    <>
+      <p class="caution" role="alert">
+        {children}
+      </p>
+      <div class="choices" ref={choices}>
+        <button type="button" class="button" onClick={onCancel}>
+          Cancel
+        </button>
+        <button type="button" class="button solid danger" onClick={onConfirm}>
+          {action}
+        </button>
+      </div>
+    </>
+  );
 }
 
 /** quietZone is the light border of a QR code, in modules. */

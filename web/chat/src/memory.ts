@@ -34,9 +34,25 @@ export class Memory {
 
   /** all returns the values whose names begin with start. */
   all<T>(start: string): T[] {
+    return this.names(start).flatMap((name) => this.get<T>(name) ?? []);
+  }
+
+  /** inheritDrafts moves the drafts for rooms from another seat, once. Those for people stay, because their IDs change. */
+  inheritDrafts(from: Memory) {
+    if (this.get("hasInherited")) {
+      return;
+    }
+    this.set("hasInherited", true);
+    for (const name of from.names("draft/#")) {
+      this.set(name, from.get(name));
+      from.set(name, undefined);
+    }
+  }
+
+  private names(start: string): string[] {
     try {
       const keys = Object.keys(localStorage).filter((key) => key.startsWith(this.prefix + start));
-      return keys.flatMap((key) => this.get<T>(key.slice(this.prefix.length)) ?? []);
+      return keys.map((key) => key.slice(this.prefix.length));
     } catch {
       return [];
     }

@@ -43,15 +43,20 @@ export class Notifier {
   /** levels belong to this browser. The host's window uses those of the chat instead. */
   levels: Record<string, Level>;
 
+  /** preferences stores the choices that outlast a change of passphrase. Release 0.6.0 has stored them in memory. */
   constructor(
     private memory: Memory,
+    private preferences: Memory,
     private listener: Listener,
   ) {
     this.announced = new Marks(memory, "announced");
-    this.muted = memory.get("muted") ?? false;
-    this.declined = memory.get("declined") ?? false;
-    memory.watch("muted", () => {
-      this.muted = memory.get("muted") ?? false;
+    for (const name of ["muted", "declined"]) {
+      preferences.set(name, preferences.get(name) ?? memory.get(name));
+    }
+    this.muted = preferences.get("muted") ?? false;
+    this.declined = preferences.get("declined") ?? false;
+    preferences.watch("muted", () => {
+      this.muted = preferences.get("muted") ?? false;
       listener.onChange();
     });
     this.levels = memory.get("levels") ?? {};
@@ -76,7 +81,7 @@ export class Notifier {
 
   setMuted(isMuted: boolean) {
     this.muted = isMuted;
-    this.memory.set("muted", isMuted);
+    this.preferences.set("muted", isMuted);
     this.listener.onChange();
     if (!isMuted) {
       this.chime.play();
@@ -106,7 +111,7 @@ export class Notifier {
   /** decline hides the offer. Muting and unmuting asks again. */
   decline() {
     this.declined = true;
-    this.memory.set("declined", true);
+    this.preferences.set("declined", true);
     this.listener.onChange();
   }
 

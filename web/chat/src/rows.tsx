@@ -31,7 +31,8 @@ const states: Record<WhisperState, string> = {
 };
 
 function continues(previous: Message, message: Message): boolean {
-  const byline = ({ from, passedOn }: Message) => [from.conversation, from.name, from.doubtful && passedOn].join();
+  const byline = ({ from, passedOn, earlier }: Message) =>
+    [earlier, from.conversation, from.name, from.doubtful && passedOn].join();
   return byline(previous) === byline(message) && message.time - previous.time < runTime;
 }
 
@@ -48,7 +49,9 @@ export function Rows({ timeline, name, onDelete }: { timeline: Timeline; name: s
   let lastRemark: string | undefined;
   const rows = messages.flatMap((message, i) => {
     const previous = messages[i - 1];
-    const { missing } = message;
+    const next = messages[i + 1];
+    const { missing, earlier } = message;
+    const endsEarlier = earlier !== undefined && (next ? next.earlier !== earlier : !timeline.hasNewer);
     // That a member has left applies to every later message, and is shown once.
     const remark = message.state === "failed" ? undefined : message.reason;
     const isNewRemark = remark !== lastRemark;
@@ -80,6 +83,11 @@ export function Rows({ timeline, name, onDelete }: { timeline: Timeline; name: s
         remark={isNewRemark ? remark : undefined}
         isFound={timeline.found !== undefined && rowKey(message) === rowKey(timeline.found)}
       />,
+      endsEarlier && (
+        <h2 key={`end ${earlier}`} class="divider earlier">
+          Above: earlier history, only on this computer
+        </h2>
+      ),
     ];
   });
   return <>{rows.filter(Boolean)}</>;
@@ -128,7 +136,8 @@ function Row({ message, mention, startsRun, remark, isFound, onDelete }: RowProp
               <time dateTime={new Date(message.time).toISOString()}>{clock(message.time)}</time>
               {state && <span class={state}> · {states[state]}</span>}
               {unreceived && <span class="waiting"> · not received yet</span>}
-              {file?.notKept && (
+              {file?.notKept && message.earlier && <span class="waiting"> · not stored</span>}
+              {file?.notKept && !message.earlier && (
                 <span
                   class="waiting"
                   title="This chat does not keep this file automatically. Download it while somebody still has it."

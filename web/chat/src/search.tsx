@@ -59,8 +59,11 @@ export function Search({ chat, presence, onClose }: { chat: Chat; presence: Pres
               <small>
                 {day(message.time)}, {clock(message.time)} ·{" "}
                 <bdi>
-                  {place(message) ?? (message.conversation === presence.self.conversation ? "note" : "whisper")}
+                  {message.title ??
+                    place(message) ??
+                    (message.conversation === presence.self.conversation ? "note" : "whisper")}
                 </bdi>
+                {message.earlier && " · earlier history"}
               </small>
             </button>
           </li>

@@ -44,12 +44,14 @@ function Autostart({ chat, presence }: Props) {
 /** keepTimes are the choices of the window. The chat describes its setting in the same words, and accepts them. */
 const keepTimes = ["1 day", "7 days", "30 days", "90 days", "365 days", "forever"];
 
+/** A Choice counts the messages that it deletes. lostEarlier is set if an earlier history keeps them longer. */
+type Choice = { time: string; lost?: number; lostEarlier?: number; includesEarlier?: boolean };
+
 /** Keep chooses how long messages are stored. A choice needs a second step, because arrow keys pass through the others. */
 function Keep({ chat, presence }: Props) {
   const { ask, failure } = useRequests(chat);
-  const [choice, setChoice] = useState<{ time: string; lost?: number }>();
+  const [choice, setChoice] = useState<Choice>();
   const select = useRef<HTMLSelectElement>(null);
-  const question = useRef<HTMLDivElement>(null);
   const times = keepTimes.includes(presence.keep) ? keepTimes : [presence.keep, ...keepTimes];
   const choose = async (time: string) => {
     if (time === presence.keep) {
@@ -58,19 +60,18 @@ function Keep({ chat, presence }: Props) {
     }
     setChoice({ time });
     const reply = await ask({ do: "countExpiring", text: time });
-    setChoice((latest) => (latest?.time === time ? reply && { time, lost: reply.count ?? 0 } : latest));
+    setChoice((latest) =>
+      latest?.time === time ? reply && { time, lost: reply.count ?? 0, lostEarlier: reply.earlierCount } : latest,
+    );
   };
   const finish = () => {
     setChoice(undefined);
     select.current?.focus();
   };
-  const apply = async (time: string) => {
-    await ask({ do: "keep", text: time });
+  const apply = async ({ time, includesEarlier }: Choice) => {
+    await ask({ do: "keep", text: time, confirmed: includesEarlier });
     finish();
   };
-  useEffect(() => {
-    question.current?.scrollIntoView({ block: "nearest" });
-  }, [choice]);
   return (
     <>
       <h3>History</h3>
@@ -95,27 +96,47 @@ function Keep({ chat, presence }: Props) {
         </li>
       </ul>
       {choice?.lost !== undefined && (
-        <>
-          <p role="alert">{describeLoss(choice.lost)}</p>
-          <div class="choices" ref={question}>
-            <button type="button" class="button" onClick={finish}>
-              Cancel
-            </button>
-            <button
-              type="button"
-              class={choice.lost > 0 ? "button solid danger" : "button solid"}
-              onClick={() => apply(choice.time)}
-            >
-              {choice.lost > 0 ? "Delete" : "Save"}
-            </button>
-          </div>
-        </>
+        <KeepQuestion choice={choice} onChange={setChoice} onCancel={finish} onConfirm={() => apply(choice)} />
       )}
       {failure}
       <p class="hint">
         This applies only to this computer. Notes to self never expire. People who join later get at most the last{" "}
         {presence.days} days.
       </p>
+    </>
+  );
+}
+
+type QuestionProps = { choice: Choice; onChange(choice: Choice): void; onCancel(): void; onConfirm(): void };
+
+function KeepQuestion({ choice, onChange, onCancel, onConfirm }: QuestionProps) {
+  const question = useRef<HTMLDivElement>(null);
+  const { lost = 0, lostEarlier, includesEarlier = false } = choice;
+  const total = lost + (includesEarlier ? (lostEarlier ?? 0) : 0);
+  useEffect(() => {
+    question.current?.scrollIntoView({ block: "nearest" });
+  }, [choice]);
+  return (
+    <>
+      {lostEarlier !== undefined && (
+        <label class="option">
+          <input
+            type="checkbox"
+            checked={includesEarlier}
+            onChange={() => onChange({ ...choice, includesEarlier: !includesEarlier })}
+          />
+          <span>Also shorten the earlier history</span>
+        </label>
+      )}
+      <p role="alert">{describeLoss(total)}</p>
+      <div class="choices" ref={question}>
+        <button type="button" class="button" onClick={onCancel}>
+          Cancel
+        </button>
+        <button type="button" class={total > 0 ? "button solid danger" : "button solid"} onClick={onConfirm}>
+          {total > 0 ? "Delete" : "Save"}
+        </button>
+      </div>
     </>
   );
 }

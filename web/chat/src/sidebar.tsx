@@ -19,7 +19,7 @@ export function Badge({ unread }: { unread: number }) {
 }
 
 /** A Tool is a dialog that the sidebar opens. */
-export type Tool = "rename" | "devices" | "guests" | "rooms" | "party" | "settings" | "quit";
+export type Tool = "rename" | "devices" | "guests" | "rooms" | "party" | "settings" | "earlier" | "quit";
 
 type Props = { chat: Chat; presence: Presence; onOpen(): void; onTool(tool: Tool): void };
 
@@ -60,6 +60,12 @@ export function Sidebar({ chat, presence, onOpen, onTool }: Props) {
           <button type="button" class="entry more" onClick={() => onTool("rooms")}>
             <Icon name="plus" />
             <span class="label">Join or leave rooms</span>
+          </button>
+        )}
+        {presence.owner?.histories && (
+          <button type="button" class="entry more" onClick={() => onTool("earlier")}>
+            <Icon name="folder" />
+            <span class="label">Earlier history</span>
           </button>
         )}
         <h3>Private</h3>

@@ -30,6 +30,8 @@ export class Timeline {
   target?: Target;
   /** visible is the first message on the screen. */
   visible: Place = { order: theEnd };
+  /** earlierTitle is set if the conversation exists only in the earlier history, so that nobody can write to it. */
+  earlierTitle?: string;
   private reads = 0;
 
   constructor(

@@ -20,6 +20,8 @@ type Display interface {
 	Deleted(m talk.Message)
 	// Recalled shows history, oldest first.
 	Recalled(room string, messages []talk.Message)
+	// Earlier shows the end of a room's earlier history, if Style.Reader has any.
+	Earlier(room string)
 	// Found shows the results of a search.
 	Found(messages []talk.Message)
 	// StateOf shows the delivery state of one of the user's whispers.

@@ -25,7 +25,9 @@ const PassedOnMark = "»"
 // A Style turns people and messages into text that is safe for a terminal. Any goroutine may use it.
 type Style struct {
 	console.Palette
-	seat *talk.Seat
+	// Reader provides the messages that the terminal shows. It is the seat, unless it is replaced before any use.
+	Reader talk.Reader
+	seat   *talk.Seat
 
 	mu      sync.Mutex
 	numbers recentMap[string, int] // the number shown for each attachment, by message ID
@@ -36,7 +38,7 @@ type Style struct {
 
 // NewStyle returns a style for displaying the seat's messages.
 func NewStyle(colors console.Palette, seat *talk.Seat) *Style {
-	return &Style{Palette: colors, seat: seat}
+	return &Style{Palette: colors, Reader: seat, seat: seat}
 }
 
 // ShortID returns the first digits of a person's ID.
@@ -97,7 +99,7 @@ func (s *Style) Numbered(n int) (talk.Message, bool) {
 	s.mu.Lock()
 	id, _ := s.ids.get(n)
 	s.mu.Unlock()
-	return s.seat.Message(id)
+	return s.Reader.Message(id)
 }
 
 // message returns the lines of a message, without its time. It names the room unless that is current.
@@ -161,7 +163,12 @@ func (s *Style) offer(m talk.Message) string {
 		text += " and " + s.Strong(fmt.Sprintf("%d more files", m.Batch.Count-1))
 	}
 	switch {
+	case m.Earlier != "" && m.NotKept:
+		return text + " (not stored)"
+	case m.Earlier != "" && m.Room != talk.Whispers: // this may be the only copy of the user's own file
 	case m.IsNote(), m.Party != nil && !m.Own:
+		text += s.Alarm(" to ") + s.recipients(m)
+	case m.Earlier != "" && m.Own:
 		text += s.Alarm(" to ") + s.recipients(m)
 	case m.Own && m.Room == talk.Whispers:
 		return text + s.Alarm(" to ") + s.recipients(m)
@@ -218,6 +225,9 @@ func (s *Style) stamp(m talk.Message, layout string) string {
 
 func (s *Style) dayLine(day time.Time) string {
 	return s.Faint("── " + day.Format(longDate) + " ──")
+}
+func (s *Style) earlierLine() string {
+	return s.Strong("── above: earlier history, only on this machine ──")
 }
 func (s *Style) unreadLine() string { return s.Alarm("── new, unread ──") }
 

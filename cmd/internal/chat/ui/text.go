@@ -17,3 +17,11 @@ func IsRecent(m talk.Message, start time.Time) bool {
 // IsInvisible reports whether r prints nothing, such as a space, a byte-order mark or a zero-width space.
 // Callers skip these, so that a pasted /w command is not sent to the whole room.
 func IsInvisible(r rune) bool { return r == ' ' || !unicode.IsPrint(r) }
+
+// earlierMark follows the time of a search result that is from the earlier history.
+func earlierMark(m talk.Message) string {
+	if m.Earlier == "" {
+		return ""
+	}
+	return " (earlier)"
+}

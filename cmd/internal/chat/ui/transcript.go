@@ -114,9 +114,20 @@ func (t *transcript) Recalled(room string, messages []talk.Message) {
 	}
 }
 
+func (t *transcript) Earlier(room string) {
+	messages := t.style.Reader.Before(room, 0, readContext)
+	var lines []string
+	for _, m := range messages {
+		lines = append(lines, t.timed(t.style.individually(m))...)
+	}
+	if len(lines) > 0 {
+		t.screen.print(append(lines, t.style.earlierLine())...)
+	}
+}
+
 func (t *transcript) Found(messages []talk.Message) {
 	for _, m := range messages {
-		t.screen.print(t.lines(t.style.Faint(m.Time.Format(DateAndTime))+" ", t.style.individually(m))...)
+		t.screen.print(t.lines(t.style.Faint(m.Time.Format(DateAndTime)+earlierMark(m))+" ", t.style.individually(m))...)
 	}
 }
 

@@ -72,6 +72,7 @@ func (f *feed) SetRoom(room string)  { f.change(func() { f.room = room }) }
 func (f *feed) Prompt(text string)   { f.change(func() { f.promptText = text }) }
 func (f *feed) Progress(text string) { f.change(func() { f.status = text }) }
 func (f *feed) Bell()                { f.change(func() { f.bells++ }) }
+func (f *feed) Earlier(string)       { f.Refresh() }
 func (f *feed) StateOf(talk.Message) { f.Refresh() }
 
 func (f *feed) Note(text string) {

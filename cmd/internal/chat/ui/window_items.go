@@ -32,6 +32,7 @@ type item struct {
 	isUnstored    bool // the history had no room for the message, so only this item shows it
 	startsDay     bool
 	isFirstUnread bool
+	endsEarlier   bool // it is the last of an earlier history
 }
 
 // interleave merges other items into a room's items by time. If only the end of the room is loaded, it
@@ -87,7 +88,11 @@ func (l layout) rows(it item) (rows []string) {
 		}
 		return append(rows, strings.Split(ansi.Hardwrap(console.Escape(it.text), l.linkWidth, false), "\n")...)
 	}
-	return append(rows, l.messageRows(it)...)
+	rows = append(rows, l.messageRows(it)...)
+	if it.endsEarlier {
+		rows = append(rows, l.rule(l.style.earlierLine(), l.style.Faint))
+	}
+	return rows
 }
 
 func (l layout) messageRows(it item) []string {
@@ -105,7 +110,7 @@ func (l layout) messageRows(it item) []string {
 	var rows []string
 	switch {
 	case it.kind == foundItem:
-		rows = l.wrap(l.style.Faint("found "), l.style.stamp(m, shortDate)+" "+lines[0])
+		rows = l.wrap(l.style.Faint("found "), l.style.stamp(m, shortDate)+earlierMark(m)+" "+lines[0])
 	case !isSameDay(m.Time, it.at): // delivered on a later day, so show the date
 		rows = l.wrap("", l.style.stamp(m, shortDate)+" "+lines[0])
 	default:

@@ -64,21 +64,44 @@ func (c *conversation) load(n snapshot) {
 	var messages []talk.Message
 	c.unread = 0
 	if c.room != "" {
-		messages = seat.Messages(c.room, c.depth)
+		messages = c.style.Reader.Messages(c.room, c.depth)
 		c.unread = c.talk.Unread(c.room)
 	}
 	c.isComplete = len(messages) < c.depth
 	room := c.feed.itemsOf(messages)
 	markFirstUnread(room, c.unread)
 	recent := slices.DeleteFunc(seat.Messages(talk.Whispers, c.depth), func(m talk.Message) bool { return !IsRecent(m, c.started) })
-	others := append(c.feed.itemsOf(recent), n.notices...)
+	isErased := func(it item) bool {
+		if it.message == nil || it.message.Earlier == "" {
+			return false
+		}
+		_, exists := c.style.Reader.Message(it.message.ID)
+		return !exists
+	}
+	others := slices.DeleteFunc(append(c.feed.itemsOf(recent), n.notices...), isErased)
 	for _, it := range n.elsewhere {
 		if it.message.Room != c.room || it.isUnstored {
 			others = append(others, it)
 		}
 	}
-	c.items = interleave(collapse(room), collapse(others), c.isComplete)
+	c.items = interleave(c.divide(room), collapse(others), c.isComplete)
 	c.isComplete = c.isComplete && len(recent) < c.depth
+}
+
+// divide collapses the items of a room, and marks the end of each earlier history.
+func (c *conversation) divide(room []item) []item {
+	for _, it := range room {
+		if it.message.Earlier != "" {
+			c.style.Number(*it.message) // no event has numbered the files that collapse hides
+		}
+	}
+	room = collapse(room)
+	next := ""
+	for i, it := range slices.Backward(room) {
+		room[i].endsEarlier = it.message.Earlier != next
+		next = it.message.Earlier
+	}
+	return room
 }
 
 // markFirstUnread marks the first of count unread messages, unless it comes before these items.

@@ -54,6 +54,7 @@ func (s *Server) guestOn(seat *talk.Seat) *guest {
 	if id == "" {
 		g.role = roleDevice
 		g.seat = s.chat.DeviceSeat()
+		g.reader = g.seat
 	}
 	s.guests[id] = g
 	return g

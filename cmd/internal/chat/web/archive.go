@@ -24,50 +24,61 @@ func (s *Server) serveArchive(w http.ResponseWriter, r *http.Request, g *guest) 
 	}
 	// Once the archive has started, an error can no longer be explained.
 	for _, m := range members {
-		file, err := g.seat.Fetch(r.Context(), m.ID, nil)
+		file, err := g.reader.Fetch(r.Context(), m.ID, nil)
 		if err != nil {
 			return err
 		}
 		file.Close()
 	}
-	setFileHeaders(w.Header(), "application/zip", "attachment", archiveName(members))
-	if r.Method == http.MethodHead {
-		return nil
-	}
-	if err := writeArchive(r.Context(), w, g.seat, members); err != nil {
-		// A broken connection makes the browser report a failed download, and not keep half an archive.
-		if conn, _, err := http.NewResponseController(w).Hijack(); err == nil {
-			conn.Close()
+	streamArchive(w, r, archiveName(members), func(archive *zip.Writer) error {
+		names := entryNames{}
+		for _, m := range members {
+			if err := addAttachment(r.Context(), archive, g.reader, m, names.unique(talk.SafePath(m.File.Name))); err != nil {
+				return err
+			}
 		}
-	}
+		return nil
+	})
 	return nil
 }
 
-func writeArchive(ctx context.Context, w io.Writer, seat *talk.Seat, members []talk.Message) error {
+// streamArchive responds with a ZIP archive whose entries fill adds.
+func streamArchive(w http.ResponseWriter, r *http.Request, name string, fill func(*zip.Writer) error) {
+	setFileHeaders(w.Header(), "application/zip", "attachment", name)
+	if r.Method == http.MethodHead {
+		return
+	}
 	archive := zip.NewWriter(w)
 	// A streaming reader cannot find the end of a stored entry whose size follows it. Deflate marks its end.
 	archive.RegisterCompressor(zip.Deflate, func(w io.Writer) (io.WriteCloser, error) {
 		return flate.NewWriter(w, flate.NoCompression)
 	})
-	names := entryNames{}
-	for _, m := range members {
-		header := &zip.FileHeader{Name: names.unique(talk.SafePath(m.File.Name)), Method: zip.Deflate, Modified: entryTime(m)}
-		header.SetMode(0o644)
-		entry, err := archive.CreateHeader(header)
-		if err != nil {
-			return err
-		}
-		file, err := seat.Fetch(ctx, m.ID, nil)
-		if err != nil {
-			return err
-		}
-		_, err = io.Copy(entry, file)
-		file.Close()
-		if err != nil {
-			return err
+	if fill(archive) != nil || archive.Close() != nil {
+		// A broken connection makes the browser report a failed download, and not keep half an archive.
+		if conn, _, err := http.NewResponseController(w).Hijack(); err == nil {
+			conn.Close()
 		}
 	}
-	return archive.Close()
+}
+
+func addEntry(archive *zip.Writer, name string, modified time.Time) (io.Writer, error) {
+	header := &zip.FileHeader{Name: name, Method: zip.Deflate, Modified: modified}
+	header.SetMode(0o644)
+	return archive.CreateHeader(header)
+}
+
+// addAttachment adds the file of a message. It adds nothing if that cannot be opened.
+func addAttachment(ctx context.Context, archive *zip.Writer, reader talk.Reader, m talk.Message, name string) error {
+	file, err := reader.Fetch(ctx, m.ID, nil)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	entry, err := addEntry(archive, name, entryTime(m))
+	if err == nil {
+		_, err = io.Copy(entry, file)
+	}
+	return err
 }
 
 // entryTime returns the modification time of a file if ZIP can represent it, and otherwise when it was sent.

@@ -48,7 +48,7 @@ func (g *guest) batch(r *http.Request) ([]talk.Message, error) {
 	if err != nil || m.Batch.ID == "" {
 		return []talk.Message{m}, err
 	}
-	near := g.seat.Before(m.Room, m.Order+1, batchSearchRange)
+	near := g.reader.Before(m.Room, m.Order+1, batchSearchRange)
 	members := slices.DeleteFunc(near, func(other talk.Message) bool { return other.Batch.ID != m.Batch.ID })
 	members = append(members, m) // in case it has just expired from the history
 	slices.SortStableFunc(members, func(a, b talk.Message) int { return a.Batch.Index - b.Batch.Index })

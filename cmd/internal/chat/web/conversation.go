@@ -76,7 +76,7 @@ type excerpt struct {
 // around returns up to before messages that end at place, and up to after messages that follow it. Only
 // the Order and ID of place are used. Without an ID, it sorts after all messages with its Order. With folds, a
 // batch counts as one message.
-func (c conversation) around(seat *talk.Seat, place talk.Message, before, after int, folds bool) excerpt {
+func (c conversation) around(reader talk.Reader, place talk.Message, before, after int, folds bool) excerpt {
 	before = min(max(before, 0), maxExcerpt)
 	after = min(max(after, 0), maxExcerpt)
 	sizes := map[string]int{}
@@ -93,7 +93,7 @@ func (c conversation) around(seat *talk.Seat, place talk.Message, before, after 
 	var all []talk.Message
 	// A conversation may hold years of messages, so read only as far around the place as folding requires.
 	for n := nearMessages; ; n *= 4 {
-		near, hasOlder, hasNewer := seat.Around(string(c), place.Order, n)
+		near, hasOlder, hasNewer := reader.Around(string(c), place.Order, n)
 		all = folded(near)
 		older := sort.Search(len(all), func(i int) bool { return all[i].Order >= place.Order })
 		newer := len(all) - sort.Search(len(all), func(i int) bool { return all[i].Order > place.Order })

@@ -28,12 +28,13 @@ const (
 	fileRoute    = "GET /api/files/{id}"
 	previewRoute = "GET /api/files/{id}/preview"
 	archiveRoute = "GET /api/batches/{id}/zip"
+	earlierRoute = "GET /api/earlier/{id}/zip"
 )
 
 // isDownload reports whether a request is for one of those routes.
 func (s *Server) isDownload(r *http.Request) bool {
 	_, route := s.mux.Handler(r)
-	return route == fileRoute || route == previewRoute || route == archiveRoute
+	return slices.Contains([]string{fileRoute, previewRoute, archiveRoute, earlierRoute}, route)
 }
 
 // fileRoutes registers the routes that upload and download files.
@@ -45,6 +46,7 @@ func (s *Server) fileRoutes(mux *http.ServeMux) {
 	mux.HandleFunc("GET /api/batches/{id}", s.seated(s.serveBatch))
 	mux.HandleFunc("POST /api/batches/{id}", s.seated(s.serveFetchBatch))
 	mux.HandleFunc(archiveRoute, s.seated(s.serveArchive))
+	mux.HandleFunc(earlierRoute, s.seated(s.serveEarlier))
 	mux.HandleFunc("PUT /api/uploads/{key}", s.seated(s.serveStart))
 	mux.HandleFunc("GET /api/uploads/{key}", s.seated(s.serveOffsets))
 	mux.HandleFunc("PATCH /api/uploads/{key}/{index}", s.seated(s.serveAppend))
@@ -62,7 +64,7 @@ func (g *guest) attachment(r *http.Request) (talk.Message, error) {
 	if !g.fetches.Allow() {
 		return talk.Message{}, errManyFetches
 	}
-	m, ok := g.seat.Message(r.PathValue("id"))
+	m, ok := g.reader.Message(r.PathValue("id"))
 	if !ok || m.File == (talk.File{}) {
 		return talk.Message{}, refusal{http.StatusNotFound, "this chat has no such file"}
 	}
@@ -99,7 +101,7 @@ func (s *Server) fetch(w http.ResponseWriter, r *http.Request, g *guest, message
 	}
 	var complete int64
 	for _, m := range messages {
-		file, err := g.seat.Fetch(r.Context(), m.ID, func(have int64) {
+		file, err := g.reader.Fetch(r.Context(), m.ID, func(have int64) {
 			if time.Since(reported) >= progressInterval {
 				report(progressView{Have: complete + have})
 			}
@@ -120,7 +122,7 @@ func (s *Server) serveFile(w http.ResponseWriter, r *http.Request, g *guest) err
 	if err != nil {
 		return err
 	}
-	file, err := g.seat.Fetch(r.Context(), m.ID, nil)
+	file, err := g.reader.Fetch(r.Context(), m.ID, nil)
 	if err != nil {
 		return err
 	}
@@ -150,7 +152,7 @@ func (s *Server) servePreview(w http.ResponseWriter, r *http.Request, g *guest) 
 	if err != nil {
 		return err
 	}
-	preview, err := g.seat.Preview(r.Context(), m.ID)
+	preview, err := g.reader.Preview(r.Context(), m.ID)
 	if err != nil {
 		return err
 	}

@@ -25,8 +25,9 @@ const (
 // A guest is a seat together with the rate limits that all its pages share. The seat may be the host's.
 type guest struct {
 	role          role
-	seat          *talk.Seat // sends and reads
-	watched       *talk.Seat // has the events; differs from seat only for the host's linked devices
+	seat          *talk.Seat  // sends and reads
+	reader        talk.Reader // seat, except in the host's own window, which also reads the earlier histories
+	watched       *talk.Seat  // has the events; differs from seat only for the host's linked devices
 	deviceChanges *rate.Limiter
 
 	pages, refusedPages, announcing slots
@@ -46,7 +47,7 @@ type guest struct {
 func newGuest(seat *talk.Seat) *guest {
 	return &guest{
 		role: roleGuest, watched: seat, deviceChanges: deviceRate.limiter(),
-		seat: seat, sending: map[string]bool{},
+		seat: seat, reader: seat, sending: map[string]bool{},
 		pages: make(slots, maxPages), refusedPages: make(slots, maxRefusedPages), announcing: make(slots, maxAnnouncing),
 		renames: renameRate.limiter(), messages: messageRate.limiter(), newPages: pageRate.limiter(),
 		queries: queryRate.limiter(), searches: searchRate.limiter(), fetches: fetchRate.limiter(),
@@ -72,7 +73,11 @@ func (s *Server) serveSeat(w http.ResponseWriter, r *http.Request) {
 }
 
 func (s *Server) viewSeat(g *guest) seatView {
-	return seatView{Guest: g.seat.StorageID(), Seated: true, Role: g.role, Host: usertext.Line(s.chat.Host().Self().Name)}
+	v := seatView{Guest: g.seat.StorageID(), Seated: true, Role: g.role, Host: usertext.Line(s.chat.Host().Self().Name)}
+	if g.role == roleOwner {
+		v.DraftsFrom = s.window.draftsFrom
+	}
+	return v
 }
 
 func writeJSON(w http.ResponseWriter, v any) {

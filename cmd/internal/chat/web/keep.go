@@ -2,7 +2,6 @@ package web
 
 import (
 	"fmt"
-	"net/http"
 	"regexp"
 	"strings"
 	"time"
@@ -33,10 +32,14 @@ func ParseKeep(text string) (time.Duration, error) {
 // countExpiring tells the window how many messages a setting would delete.
 func (w *Window) countExpiring(r request, reply *frame) error {
 	keep, err := ParseKeep(r.Text)
-	if err == nil {
-		reply.Count = w.server.chat.Expiring(keep)
+	if err != nil {
+		return err
 	}
-	return err
+	reply.Count = w.server.chat.Expiring(keep)
+	if count, ok := w.server.chat.Earlier().Expiring(keep); ok {
+		reply.EarlierCount = &count
+	}
+	return nil
 }
 
 func (w *Window) setKeep(r request, _ *frame) error {
@@ -44,10 +47,10 @@ func (w *Window) setKeep(r request, _ *frame) error {
 	if err != nil {
 		return err
 	}
-	if err := w.server.chat.SetKeep(keep); err != nil {
-		return refusal{http.StatusUnprocessableEntity, err.Error()} // the host may see paths
+	if err := w.server.chat.SetKeep(keep); err != nil || !r.Confirmed {
+		return forHost(err)
 	}
-	return nil
+	return forHost(w.server.chat.Earlier().Shorten(keep))
 }
 
 // keepFor describes how far back a seat can read the rooms.

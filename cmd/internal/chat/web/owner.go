@@ -33,6 +33,14 @@ var ownerActions = map[string]func(w *Window, r request, reply *frame) error{
 	"passphrases":      (*Window).showPassphrases,
 	"createPassphrase": (*Window).createPassphrase,
 	"enterPassphrase":  (*Window).enterPassphrase,
+	"listEarlier":      (*Window).listEarlier,
+	"deleteEarlier":    (*Window).deleteEarlier,
+	"bringNotes":       (*Window).bringNotes,
+	"dismissMove":      (*Window).dismissMove,
+	"countOnlyCopies": func(w *Window, _ request, reply *frame) (err error) {
+		reply.Count, err = w.controls.OnlyCopies()
+		return err
+	},
 	"notify": func(w *Window, r request, _ *frame) error {
 		room, _ := r.Conversation.room()
 		return w.controls.SetNotifyLevel(room, talk.NotifyLevel(r.Text))
@@ -116,13 +124,21 @@ type ownerView struct {
 	Autostart bool                              `json:"autostart,omitempty"`
 	Levels    map[conversation]talk.NotifyLevel `json:"levels,omitempty"`
 
-	EncryptionLock string `json:"encryptionLock,omitempty"` // see Controls
+	EncryptionLock string        `json:"encryptionLock,omitempty"` // see Controls
+	Histories      []historyView `json:"histories,omitempty"`
+	HasNotesBehind bool          `json:"hasNotesBehind,omitempty"`
+	MoveHint       string        `json:"moveHint,omitempty"`
 }
 
 func (w *Window) view() *ownerView {
 	v := &ownerView{Notices: w.notices.list(), Autostart: w.controls.Autostart(), Levels: map[conversation]talk.NotifyLevel{}}
 	v.EncryptionLock = w.controls.EncryptionLock()
 	v.Obstacles = *w.obstacles.Load()
+	v.Histories = viewHistories(w.server.chat.Earlier())
+	v.HasNotesBehind = w.server.chat.HasNotesBehind()
+	if w.move.Load() != nil {
+		v.MoveHint = moveHint
+	}
 	for room, level := range w.controls.NotifyLevels() {
 		v.Levels[inRoom(room)] = level
 	}

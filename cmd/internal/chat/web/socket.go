@@ -46,7 +46,7 @@ type request struct {
 	Read         map[conversation]int64 `json:"read"`
 	NotifyAll    []conversation         `json:"notifyAll"`
 	With         []conversation         `json:"with"`      // the people of a new private conversation
-	Confirmed    bool                   `json:"confirmed"` // the host has seen the Warning of an earlier reply
+	Confirmed    bool                   `json:"confirmed"` // the host has accepted the Warning or EarlierCount of a reply
 	Silent       bool                   `json:"silent"`    // in every frame: the page cannot notify the user
 }
 
@@ -75,6 +75,8 @@ type frame struct {
 	Link      *linkView                    `json:"link,omitempty"`
 	Count     int                          `json:"count,omitempty"`
 	Party     *partyView                   `json:"party,omitempty"`
+	// EarlierCount is like Count for the earlier histories. It is nil unless one has a longer retention.
+	EarlierCount *int `json:"earlierCount,omitempty"`
 
 	Warning    string   `json:"warning,omitempty"` // the request was not performed, and needs Confirmed
 	Passphrase string   `json:"passphrase,omitempty"`
@@ -224,7 +226,7 @@ func (c *socket) writeEvents(ctx context.Context) error {
 			messages = nil // they may include the deleted text
 			f.Stale = true
 			f.Purge = true
-		case talk.Behind:
+		case talk.Behind, talk.EarlierChanged:
 			f.Stale = true
 			f.Purge = true
 			hasNewPeople = true
@@ -276,25 +278,25 @@ func (c *socket) answer(ctx context.Context, r request) error {
 		return err
 	}
 	var messages []talk.Message
-	switch seat := c.guest.seat; {
+	switch reader := c.guest.reader; {
 	case err != nil:
 		refused := c.server.explain(err)
 		reply.Error = refused.reason
 		reply.Retry = refused.status == http.StatusTooManyRequests
 	case r.Do == "read":
-		part := r.Conversation.around(seat, talk.Message{Order: r.Order, ID: r.Message}, r.Before, r.After, r.Fold)
+		part := r.Conversation.around(reader, talk.Message{Order: r.Order, ID: r.Message}, r.Before, r.After, r.Fold)
 		messages = part.messages
 		reply.HasOlder = part.hasOlder
 		reply.HasNewer = part.hasNewer
 		reply.Batches = part.batchSizes
 	case r.Do == "summarize":
-		reply.Summaries = summarize(c.server.chat, seat, r.Read, r.NotifyAll)
+		reply.Summaries = summarize(c.server.chat, c.guest.seat, r.Read, r.NotifyAll)
 	case r.Do == "locate":
-		if m, ok := seat.Message(r.Message); ok {
+		if m, ok := reader.Message(r.Message); ok {
 			messages = append(messages, m)
 		}
 	case r.Do == "search":
-		messages = seat.Search(r.Text, maxFound)
+		messages = reader.Search(r.Text, maxFound)
 	}
 	return c.writeWith(ctx, reply, messages)
 }

@@ -18,6 +18,8 @@ type seatView struct {
 	Host   string `json:"host"`
 	Role   role   `json:"role,omitempty"`
 	Offer  string `json:"offer,omitempty"` // the name on the seat whose device link the browser has opened
+
+	DraftsFrom string `json:"draftsFrom,omitempty"` // see windowState
 }
 
 type whoView struct {
@@ -146,6 +148,8 @@ type messageView struct {
 	Reason       string       `json:"reason,omitempty"`
 	Unreceived   bool         `json:"unreceived,omitempty"`
 	Missing      whoView      `json:"missing,omitzero"`
+	Earlier      string       `json:"earlier,omitempty"` // see talk.Message
+	Title        string       `json:"title,omitempty"`   // with Earlier: the name of the conversation
 }
 
 func viewMessage(m talk.Message) messageView {
@@ -153,6 +157,10 @@ func viewMessage(m talk.Message) messageView {
 		ID: m.ID, Conversation: conversationOf(m), Order: m.Order, Time: m.Time.UnixMilli(), From: viewWho(m.From),
 		Text: usertext.Lines(m.Text), Own: m.Own, PassedOn: m.PassedOn, State: m.State, Reason: usertext.Line(m.Reason),
 		CanDelete: m.CanDelete, Unreceived: m.Unreceived,
+	}
+	if m.Earlier != "" {
+		v.Earlier = m.Earlier
+		v.Title = titleOf(m)
 	}
 	if m.IsCanceled() {
 		v.State = "canceled"

@@ -53,6 +53,8 @@ type Controls interface {
 	Passphrases() (current string, earlier []string, err error)
 	// SetPassphrase saves a passphrase and makes the chat restart with it, without waiting for that.
 	SetPassphrase(passphrase string) error
+	// OnlyCopies returns the number of the host's files of this run that nobody else has.
+	OnlyCopies() (int, error)
 	// Quit stops the chat, without waiting for it to exit.
 	Quit()
 }
@@ -66,13 +68,14 @@ type windowKeys struct {
 
 // A Window serves the page to the host, on loopback.
 type Window struct {
-	server    *Server
-	listener  *net.TCPListener
-	controls  Controls
-	owner     *guest
-	keys      windowKeys
-	reopenKey string // lets a process that can read the state directory ask for a URL
-	uid       int    // ID of the user who runs the chat
+	server     *Server
+	listener   *net.TCPListener
+	controls   Controls
+	owner      *guest
+	keys       windowKeys
+	reopenKey  string // lets a process that can read the state directory ask for a URL
+	uid        int    // ID of the user who runs the chat
+	draftsFrom string // see windowState
 
 	browserTickets, privateTickets tickets // see Links
 
@@ -81,6 +84,9 @@ type Window struct {
 
 	notices   noticeLog
 	obstacles atomic.Pointer[[]obstacleView] // replaced, never changed
+
+	move            atomic.Pointer[move] // nil while moveHint is not shown
+	hintsInTerminal atomic.Bool
 }
 
 // StartWindow serves the host's own window until Close is called. It prefers the port of the last run,
@@ -92,8 +98,10 @@ func StartWindow(ctx context.Context, chat *talk.Chat, controls Controls, previo
 		keys: windowKeys{Request: rand.Text(), Link: rand.Text()}, reopenKey: rand.Text(), uid: os.Geteuid(),
 	}
 	w.owner.role = roleOwner
+	w.owner.reader = chat.Earlier()
 	stored, readErr := readWindowState(chat.Dir())
-	w.stored = stored
+	w.stored = stored.following(chat)
+	w.draftsFrom = w.stored.DraftsFrom
 	if err := w.listen(ctx, previous); err != nil {
 		return nil, fmt.Errorf("cannot serve the chat window: %w", err)
 	}
@@ -106,9 +114,11 @@ func StartWindow(ctx context.Context, chat *talk.Chat, controls Controls, previo
 	w.obstacles.Store(new([]obstacleView))
 	w.server.serve(ctx, windowListener{w.listener, w.server})
 	w.server.running.Go(func() { w.watchObstacles(w.server.ctx) })
+	w.server.running.Go(w.watchMoves)
 	w.store(func(st *windowState) {
 		st.Port = w.server.address.Port
 		st.Key = w.reopenKey
+		st.Seat = chat.Host().StorageID()
 	})
 	return w, nil
 }

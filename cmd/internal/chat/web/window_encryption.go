@@ -5,17 +5,21 @@ import (
 	"errors"
 	"net"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 )
 
-// The warnings about a passphrase that the host has entered. Neither is an error, because the colleagues
+// The warnings about a passphrase that the host has entered. None is an error, because the colleagues
 // may already be using that passphrase.
 const (
 	mistypedWarning = "This looks like a generated passphrase with a typo. Those have five groups of five characters and " +
 		"one more at the end, joined by hyphens. They use lowercase letters and the digits 2 to 7."
-	weakWarning = "This passphrase may be easy to guess. Use it only to join people who already have it; otherwise, create one."
+	weakWarning  = "This passphrase may be easy to guess. Use it only to join people who already have it; otherwise, create one."
+	reuseWarning = "Everybody who ever had this passphrase can then read along, including people who have left. " +
+		"They get the history of its rooms and what you write from now on, and the whispers that were queued there are sent. " +
+		"You do not need it to read your earlier history."
 )
 
 // showPassphrases returns the passphrases only on request, so that they are not part of every presence.
@@ -31,7 +35,12 @@ func (w *Window) createPassphrase(request, *frame) error {
 // enterPassphrase switches to a passphrase, unless it has a warning that the host has not confirmed.
 func (w *Window) enterPassphrase(r request, reply *frame) error {
 	passphrase := textfile.Passphrase(r.Text)
+	_, earlier, err := w.controls.Passphrases()
 	switch {
+	case err != nil:
+		return forHost(err)
+	case !r.Confirmed && slices.Contains(earlier, passphrase):
+		reply.Warning = reuseWarning
 	case passphrase == "":
 		return errors.New("enter a passphrase")
 	case !r.Confirmed && textfile.LooksMistyped(passphrase):

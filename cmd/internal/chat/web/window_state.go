@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,6 +9,7 @@ import (
 	"net/http"
 
 	"github.com/zyremesh/go-zyre/internal/disk/jsonfile"
+	"github.com/zyremesh/go-zyre/internal/talk"
 )
 
 const (
@@ -25,6 +27,22 @@ type windowState struct {
 	Key       string `json:"key,omitempty"`       // the reopenKey, while the chat runs
 	GuestPort int    `json:"guestPort,omitempty"` // port of the guest page last started from the window
 	GuestsOn  bool   `json:"guestsOn,omitempty"`  // the host has not stopped that page
+
+	Seat       string `json:"seat,omitempty"`       // the host's talk.Seat.StorageID
+	DraftsFrom string `json:"draftsFrom,omitempty"` // the Seat whose drafts for rooms each browser moves here once
+	Dismissed  move   `json:"dismissed,omitzero"`
+}
+
+// following returns the state with what a change of passphrase passes on. Browsers store the permission for
+// notifications and the drafts by port.
+func (st windowState) following(chat *talk.Chat) windowState {
+	dir, withDrafts := chat.Origin()
+	origin, _ := readWindowState(dir) // a chat that runs there reports the error
+	st.Port = cmp.Or(st.Port, origin.Port)
+	if withDrafts {
+		st.DraftsFrom = origin.Seat
+	}
+	return st
 }
 
 func readWindowState(dir string) (windowState, error) {

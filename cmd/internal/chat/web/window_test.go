@@ -36,6 +36,8 @@ func (c *fakeControls) NotifyLevels() map[string]talk.NotifyLevel     { return n
 func (c *fakeControls) SetNotifyLevel(string, talk.NotifyLevel) error { return nil }
 func (c *fakeControls) Autostart() bool                               { return c.autostarts.Load() }
 
+func (c *fakeControls) OnlyCopies() (int, error) { return 0, nil }
+
 func (c *fakeControls) EncryptionLock() string { return "" }
 
 func (c *fakeControls) Passphrases() (current string, earlier []string, err error) {

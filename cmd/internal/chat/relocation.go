@@ -1,0 +1,114 @@
+package chat
+
+import (
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/disk"
+)
+
+// The menu entry and the login item store absolute paths. When the default state directory turns up elsewhere,
+// as after the home directory was renamed, the paths that have moved with it are corrected.
+
+// A relocation is the move of a directory. The zero value moves nothing.
+type relocation struct{ from, to string }
+
+// relocationOf returns the move of the outermost directory that explains how a path has changed.
+func relocationOf(from, to string) relocation {
+	if from == "" || from == to {
+		return relocation{}
+	}
+	for filepath.Base(from) == filepath.Base(to) && filepath.Dir(from) != from {
+		from = filepath.Dir(from)
+		to = filepath.Dir(to)
+	}
+	return relocation{from, to}
+}
+
+// path returns where a path is now. A file that exists only in its old place has not moved.
+func (r relocation) path(old string) string {
+	inside, err := filepath.Rel(r.from, old)
+	if r.from == "" || err != nil || !filepath.IsLocal(inside) {
+		return old
+	}
+	moved := filepath.Join(r.to, inside)
+	if disk.Exists(old) && !disk.Exists(moved) {
+		return old
+	}
+	return moved
+}
+
+// flag is like path for --name=value.
+func (r relocation) flag(old string) string {
+	name, value, _ := strings.Cut(old, "=")
+	if !filepath.IsAbs(value) {
+		return old
+	}
+	return name + "=" + r.path(value)
+}
+
+// relocated returns the record as it applies to the state directory in which it was found.
+func (r LastRun) relocated(root string) LastRun {
+	if r.Root == "" && r.Dir != "" && !r.hasOwnState() { // release 0.6.0
+		r.Root = filepath.Dir(r.Dir)
+	}
+	r.move = relocationOf(r.Root, cli.Absolute(root))
+	r.Dir = r.move.path(r.Dir)
+	r.storedFlags = slices.Clone(r.Flags)
+	for i, flag := range r.Flags {
+		r.Flags[i] = r.move.flag(flag)
+	}
+	return r
+}
+
+func (r LastRun) hasOwnState() bool {
+	return slices.ContainsFunc(r.Flags, func(flag string) bool { return strings.HasPrefix(flag, "--state=") })
+}
+
+// followRelocation corrects the login item of the default state directory, and this run if that item has started it.
+func (s *settings) followRelocation(cmd *cobra.Command) error {
+	last, _ := ReadLastRun(cli.DefaultChatState()) // keepEncryption reports the error
+	if last.move == (relocation{}) || !s.isPerson(cmd) {
+		return nil
+	}
+	flags := s.flagsExcept()
+	old := Autostart{State: last.Root}.item()
+	next := Autostart{State: cli.Absolute(cli.DefaultChatState())}.item()
+	if err := old.relocate(next, last.move, slices.Concat(last.storedFlags, flags)); err != nil {
+		s.notices = append(s.notices, "Turn on starting at login again in Settings, because it could not be updated: "+err.Error()+".")
+	}
+	var moved []string
+	for _, flag := range flags {
+		if now := last.move.flag(flag); s.background && now != flag {
+			moved = append(moved, now)
+		}
+	}
+	return cmd.Flags().Parse(moved)
+}
+
+// relocate renames an enabled item, and corrects those of flags that it has.
+func (item LoginItem) relocate(next LoginItem, move relocation, flags []string) error {
+	if !item.Has() || item.isBlocked() || next.Has() {
+		return nil
+	}
+	command, err := item.read()
+	if err != nil {
+		return err
+	}
+	command += " "
+	for _, flag := range flags {
+		moved, err := quoteAll([]string{move.flag(flag)})
+		if err != nil {
+			return err
+		}
+		command = strings.ReplaceAll(command, " "+quote(flag)+" ", " "+moved+" ")
+	}
+	if err := next.write(strings.TrimSpace(command)); err != nil {
+		return err
+	}
+	return item.Disable()
+}

@@ -1,0 +1,61 @@
+package web
+
+import (
+	"archive/zip"
+	"context"
+	"io/fs"
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+func TestOnlyTheWindowGetsTheEarlierHistory(t *testing.T) {
+	t.Parallel()
+	ctx := t.Context()
+	dir := t.TempDir()
+	open, stop := startChat(t, "ann", dir)
+	check.NoError(t, open.Host().Say(ctx, "office", "alarm\ncode"))
+	check.NoError(t, open.Host().Attach(ctx, "office", "alarm.txt", strings.NewReader("4471")))
+	stop()
+	cfg := zyre.Config{Interface: "lo", BeaconPort: -1, Security: &zyre.Security{Secret: "one"}}
+	chat := check.Must(talk.Start(ctx, cfg, talk.Options{Dir: dir}))
+	t.Cleanup(func() { chat.Close(context.Background()) })
+	s := serve(t, chat, Options{})
+	w, _ := startWindow(t, s)
+	ann := openWindow(t, w)
+	messages := ann.read(office)
+	wantTexts(t, "the window", messages, "alarm\ncode, alarm.txt")
+	wantTexts(t, "its search", ann.must("search", "code").Messages, "alarm\ncode")
+	file := messages[1]
+	archivePath := "/api/earlier/" + file.Earlier + "/zip"
+
+	for name, b := range map[string]*browser{"guest": joined(t, s, "Mia"), "phone": linked(t, s, ann)} {
+		p := b.open()
+		wantTexts(t, name+" reads", p.read(office), "")
+		wantTexts(t, name+" searches", p.must("search", "alarm").Messages, "")
+		wantTexts(t, name+" locates", p.ask(request{Do: "locate", Message: file.ID}).Messages, "")
+		for _, route := range []string{"files/ID", "files/ID/preview", "batches/ID", "batches/ID/zip"} {
+			b.do("GET", "/api/"+strings.Replace(route, "ID", file.ID, 1), "").want(http.StatusNotFound, "no such file")
+		}
+		b.do("GET", archivePath, "").want(http.StatusForbidden, "Only the host")
+	}
+
+	own := visitWindow(t, w)
+	own.do("GET", "/api/files/"+file.ID+"?auth="+w.keys.Link, "").want(http.StatusOK, "4471")
+	body := own.do("GET", archivePath+"?auth="+w.keys.Link, "").want(http.StatusOK, "[#office] ann: alarm\n    code\n").body
+	archive := check.Must(zip.NewReader(strings.NewReader(body), int64(len(body))))
+	check.Equal(t, "the saved file", string(check.Must(fs.ReadFile(archive, "files/alarm.txt"))), "4471")
+
+	check.Equal(t, "offers to shorten it", ann.must("countExpiring", "1d").EarlierCount != nil, true)
+	ann.must("keep", "1d")
+	check.Equal(t, "without consent", w.view().Histories[0].Keep, "30 days")
+	ann.ask(request{Do: "keep", Text: "1d", Confirmed: true})
+	check.Equal(t, "with consent", w.view().Histories[0].Keep, "1 day")
+	ann.must("deleteEarlier", file.Earlier)
+	wantTexts(t, "after the deletion", ann.read(office), "")
+	own.do("GET", archivePath+"?auth="+w.keys.Link, "").want(http.StatusNotFound, "")
+}

@@ -1,0 +1,100 @@
+package web
+
+import (
+	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/diagnosis"
+	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// A chat does not announce a change of passphrase, and nobody could verify that if it did. Those who stay behind
+// infer it: a contact has gone offline, and a node with other security has appeared since.
+
+// moveHint is constant and names nobody, because anybody on the network can cause it.
+const moveHint = "Someone is away, and an encrypted chat that you are not in is nearby. " +
+	"Your colleagues may have a new passphrase: ask them in person, not in this chat."
+
+const (
+	// moveInterval is how often the chat looks for a move while a contact is offline.
+	moveInterval = 3 * time.Second
+	// maxExitDelay is how much later than the new node the exit of the old one may be noticed.
+	maxExitDelay = 30 * time.Second
+	// maxDismissed limits the nodes of dismissed hints that are stored.
+	maxDismissed = 256
+)
+
+// A move is the evidence for moveHint.
+type move struct {
+	Nodes []zyre.ID `json:"nodes,omitempty"` // those with other security
+	Left  time.Time `json:"left,omitzero"`   // when the last contact went offline
+}
+
+// findMove returns the evidence that is not part of the dismissed one. There is none if it has no Nodes.
+func findMove(people []talk.Person, diagnose func() zyre.Report, dismissed move) (found move) {
+	var exits []time.Time
+	for _, p := range people {
+		if !p.Here && p.Guest == "" && p.Seen.After(dismissed.Left) {
+			exits = append(exits, p.Seen)
+		}
+	}
+	if len(exits) == 0 {
+		return move{}
+	}
+	found.Left = slices.MaxFunc(exits, time.Time.Compare)
+	since := slices.MinFunc(exits, time.Time.Compare).Add(-maxExitDelay)
+	report := diagnose()
+	for _, t := range report.Troubles {
+		kind := diagnosis.Mismatch(t.Text)
+		isEncrypted := slices.Contains(diagnosis.Mismatches, kind) && kind != diagnosis.OnlyPeerPlain
+		isNew := t.First.After(since) && !slices.Contains(dismissed.Nodes, t.Peer)
+		if isEncrypted && isNew && !hasGoneSilent(&report, t.Peer) {
+			found.Nodes = append(found.Nodes, t.Peer)
+		}
+	}
+	return found
+}
+
+// watchMoves keeps the hint up to date while somebody can see it. A terminal gets it once in a run.
+func (w *Window) watchMoves() {
+	s := w.server
+	for clock.Sleep(s.ctx, moveInterval) == nil {
+		if len(w.owner.pages) == 0 && !w.hintsInTerminal.Load() {
+			continue
+		}
+		if w.updateMove() && w.hintsInTerminal.Swap(false) {
+			s.notice("%s To enter it, run zyre chat --open.", moveHint)
+		}
+	}
+}
+
+// HintInTerminal makes the hint that colleagues have changed the passphrase a notice too.
+func (w *Window) HintInTerminal() { w.hintsInTerminal.Store(true) }
+
+// updateMove reports whether the hint is shown now.
+func (w *Window) updateMove() bool {
+	w.saving.Lock()
+	defer w.saving.Unlock()
+	found := new(findMove(w.owner.seat.People(), w.server.chat.Node().Diagnose, w.stored.Dismissed))
+	isShown := len(found.Nodes) > 0
+	if !isShown {
+		found = nil
+	}
+	if wasShown := w.move.Swap(found) != nil; wasShown != isShown {
+		w.Refresh()
+	}
+	return isShown
+}
+
+func (w *Window) dismissMove(request, *frame) error {
+	w.store(func(st *windowState) {
+		if shown := w.move.Swap(nil); shown != nil {
+			nodes := slices.Concat(st.Dismissed.Nodes, shown.Nodes)
+			st.Dismissed = move{Nodes: nodes[max(0, len(nodes)-maxDismissed):], Left: shown.Left}
+		}
+	})
+	w.Refresh()
+	return nil
+}

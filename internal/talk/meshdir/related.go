@@ -1,0 +1,85 @@
+package meshdir
+
+import (
+	"path/filepath"
+	"slices"
+)
+
+// The methods in this file are for the result of Choose, after it has been claimed.
+
+// Predecessors returns the directories that still have the user's notes and Settings, although the passphrase has
+// changed since. The most recently used one comes first.
+func (d *Dir) Predecessors() []*Dir {
+	return d.filter(func(other *Dir) bool { return d.isInFamily(other) && other.record.Passed == nil })
+}
+
+// Earlier returns the directories whose histories the user can read in this one, most recently used first. A mesh
+// that admits everybody has none.
+func (d *Dir) Earlier() []*Dir {
+	if !d.IsPrivate() {
+		return nil
+	}
+	return d.filter(func(other *Dir) bool { return d.isInFamily(other) || d.follows(other) })
+}
+
+// Previous returns the directory that the user has left for this one with this start, or nil.
+func (d *Dir) Previous() *Dir {
+	found := d.filter(func(other *Dir) bool {
+		if d.IsNew {
+			return d.isInFamily(other) || d.follows(other)
+		}
+		return d.isInFamily(other) && other.saved.After(d.saved)
+	})
+	// The mark decides before the time, which copying a directory changes.
+	if i := slices.IndexFunc(found, func(other *Dir) bool { return other.record.Passed == nil }); i >= 0 {
+		return found[i]
+	}
+	return nil
+}
+
+// IsPrivate reports whether the mesh is encrypted, and does not admit everybody.
+func (d *Dir) IsPrivate() bool {
+	m := d.mesh
+	return m.secret != "" || (m.security != nil && m.admission() != "any")
+}
+
+// filter returns the other directories in which a chat has run, and that match.
+func (d *Dir) filter(matches func(*Dir) bool) []*Dir {
+	return slices.DeleteFunc(slices.Clone(d.others), func(other *Dir) bool { return other.IsNew || !matches(other) })
+}
+
+// isInFamily reports whether another mesh differs only in its passphrase, or in having one.
+func (d *Dir) isInFamily(other *Dir) bool {
+	if other.family() == "" {
+		// Release 0.5.0 has left no record. A roster or keyring would have left authenticated names.
+		hasNewPassphrase := d.IsNew && d.mesh.secret != ""
+		hadOnlyPassphrase := other.profile.Name != "" && len(other.contactKeys(true)) == 0
+		return other == d.others[0] && hasNewPassphrase && hadOnlyPassphrase
+	}
+	hasOtherList := other.record.List != "" && d.mesh.matchList(filepath.Dir(d.Path), other.record) == otherMesh
+	return other.family() == d.record.Family && other.record.Kind != d.record.Kind && !hasOtherList
+}
+
+// family returns "" if it is unknown.
+func (d *Dir) family() string {
+	if d.record.Family == "" && d.name() == Open {
+		return new(mesh).family()
+	}
+	return d.record.Family
+}
+
+func (d *Dir) follows(other *Dir) bool { return slices.Contains(d.record.Follows, other.name()) }
+
+// chooseFollowed returns record.Follows for a roster: the meshes of its cluster that have at most a passphrase,
+// unless the user has already left them for another roster. The result is not nil.
+func (d *Dir) chooseFollowed() []string {
+	names := []string{}
+	plain := mesh{cluster: d.mesh.cluster}
+	for _, old := range d.others {
+		isRival := func(other *Dir) bool { return other.follows(old) && other.family() != d.mesh.family() }
+		if old.family() == plain.family() && !slices.ContainsFunc(d.others, isRival) {
+			names = append(names, old.name())
+		}
+	}
+	return names
+}

@@ -1,0 +1,143 @@
+// Tests that three people lose nothing and reveal nothing when they encrypt their chat, and replace the passphrase
+// after one has left. The tests depend on each other, and run in order. run.sh sets ZYRE and CHROMIUM.
+import assert from "node:assert/strict";
+import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { after, afterEach, before, test } from "node:test";
+import { enter, inspectBoth, isEncrypted, reloads, shows, startAt, stop } from "./colleague.mjs";
+import { freePort, until } from "./office.mjs";
+import { button, choose, complaints, confirm, field, go, launch, row, say, sees, shoot } from "./visitor.mjs";
+
+const office = { dir: mkdtempSync(path.join(tmpdir(), "zyre-earlier-")) };
+const [ann, bob, cat] = ["ann", "bob", "cat"].map((name) => ({ name, output: "" }));
+const listeners = [];
+const secrets = ["The alarm code is quince", "Your raise is approved", "lease.txt", "The safe opens with medlar"];
+let first, second;
+
+// listen starts a chat that fetches all the history that it can get.
+async function listen(name, passphrase) {
+  const file = path.join(office.dir, `${name}.secret`);
+  writeFileSync(file, passphrase, { mode: 0o600 });
+  const args = ["chat", "--json", "--name", name, "--state", path.join(office.dir, name), `--secret-file=${passphrase && file}`];
+  const chat = spawn(process.env.ZYRE, args, { env: { HOME: office.dir, ZYRE_INTERFACE: "lo", ZYRE_PORT: office.port } });
+  const listener = { chat, exited: once(chat, "exit"), output: "" };
+  for (const stream of [chat.stdout, chat.stderr]) stream.on("data", (text) => (listener.output += text));
+  listeners.push(listener);
+  await until(() => listener.output.includes("READY"), () => `${name} in:\n${listener.output}`);
+  return listener;
+}
+
+async function create(page, label) {
+  await reloads(page, () => button(page, label).click());
+  const passphrase = await page.locator(".passphrase").first().textContent();
+  await page.keyboard.press("Escape");
+  return passphrase;
+}
+
+const showWays = (page) => page.getByText("Change the passphrase", { exact: true }).click();
+
+async function download(page, link) {
+  const [file] = await Promise.all([page.waitForEvent("download"), link.click()]);
+  return file.path();
+}
+
+before(async () => {
+  office.port = String(await freePort());
+  office.browser = await launch();
+  await Promise.all([ann, bob, cat].map((person) => startAt(office, person)));
+});
+
+afterEach(() => assert.deepEqual(complaints.splice(0), []));
+
+after(async () => {
+  await Promise.all([ann, bob, cat, ...listeners].map(stop));
+  await office.browser?.close();
+  rmSync(office.dir, { recursive: true });
+});
+
+test("one encrypts and keeps her draft, and the other two are told", async () => {
+  await say(cat.page, secrets[0]);
+  await choose(cat.page, { name: secrets[2], mimeType: "text/plain", buffer: Buffer.from("ends in May") });
+  await confirm(cat.page);
+  await until(() => cat.output.split("has downloaded lease.txt").length === 3, () => `two downloads in:\n${cat.output}`);
+  await go(ann.page, "bob");
+  await say(ann.page, secrets[1]);
+  await row(ann.page, secrets[1]).getByText("delivered").waitFor();
+  await go(ann.page, "CHAT");
+  await field(ann.page).fill("Half a thought");
+  await button(ann.page, "Encrypt").click();
+  first = await create(ann.page, "Create a passphrase");
+  assert.equal(await field(ann.page).inputValue(), "Half a thought");
+
+  await shows(bob.page, "may have a new passphrase");
+  await inspectBoth(bob.page, "hint");
+  await button(cat.page, "Hide this hint").click();
+  await button(cat.page, "I have it").waitFor({ state: "detached" });
+  await button(bob.page, "I have it").click();
+  await button(cat.page, "Encrypt").click();
+  await Promise.all([bob, cat].map(({ page }) => reloads(page, () => enter(page, first))));
+  await say(cat.page, secrets[3]);
+  await Promise.all([ann, bob].map(({ page }) => sees(page, secrets[3])));
+});
+
+test("after one has left, the others read and search everything, and nobody else gets it", async () => {
+  await button(ann.page, "Encryption").click();
+  await showWays(ann.page);
+  second = await create(ann.page, "Create a new passphrase");
+  await button(bob.page, "I have it").click();
+  await stop(cat);
+  await showWays(bob.page);
+  await reloads(bob.page, () => enter(bob.page, second));
+  await isEncrypted(bob.page);
+  await say(bob.page, "Just the two of us");
+  const [newcomer] = await Promise.all([listen("dan", second), listen("visitor", ""), listen("former", first)]);
+
+  for (const { page } of [ann, bob]) {
+    await sees(page, "Just the two of us");
+    assert.match(await page.getByRole("log").innerText(), /quince.*lease.*Above: earlier.*medlar.*Above: earlier.*two of us/s);
+    assert.equal(readFileSync(await download(page, row(page, secrets[2]).getByRole("link")), "utf8"), "ends in May");
+    await shoot(page, "earlier-room");
+    for (const text of [secrets[0], secrets[3], secrets[1]]) {
+      await button(page, "Search").click();
+      await page.getByLabel("Words to search").fill(text);
+      await button(page.getByRole("dialog"), text).click();
+      await page.locator(".sought", { hasText: text }).waitFor();
+    }
+    await shows(page, "but not reply to it");
+    assert.equal(await field(page).count(), 0);
+  }
+  await shoot(ann.page, "earlier-whisper");
+  await until(() => /HISTORY.*two of us/.test(newcomer.output), () => `the history in:\n${newcomer.output}`);
+  const sinceSwitch = [ann, bob].map(({ output }) => output.slice(output.lastIndexOf('"READY"')));
+  const heard = [...listeners.map(({ output }) => output), ...sinceSwitch].join();
+  assert.deepEqual(secrets.filter((text) => heard.includes(text)), []);
+});
+
+test("the window saves and deletes an earlier history, and warns before going back", async () => {
+  const { page } = ann;
+  await button(page, "Earlier history").click();
+  const dialog = page.getByRole("dialog");
+  const saved = await download(page, dialog.getByRole("link", { name: "Save" }).last());
+  assert.match(execFileSync("unzip", ["-p", saved], { encoding: "utf8" }), /ends in May.*raise is approved.*quince/s);
+  await button(dialog, "Delete").last().click();
+  await inspectBoth(page, "histories");
+  await button(dialog, "Delete for good").click();
+  await button(dialog, "bob").waitFor({ state: "detached" });
+  await button(dialog, "CHAT").click();
+  await sees(page, secrets[3]);
+  assert.equal(await row(page, secrets[0]).count(), 0);
+
+  await button(page, "Encryption").click();
+  await showWays(page);
+  await button(page, "Use again").click();
+  await shows(page, "including people who have left");
+  await shoot(page, "earlier-reuse");
+  const former = listeners.at(-1);
+  assert.equal(former.output.includes("ENTER"), false);
+  await reloads(page, () => button(page, "Go back to it").click());
+  await until(() => former.output.includes(secrets[3]), () => `what the warning has announced in:\n${former.output}`);
+  assert.equal(former.output.includes("two of us"), false);
+});

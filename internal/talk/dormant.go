@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/talk/attachments"
@@ -62,12 +63,19 @@ func (d *dormant) referenced() map[string]retention.Rank {
 	return ranks
 }
 
-// readers returns those of the last run. Without its list of rooms, none counts as left.
-func (d *dormant) readers() history.Readers {
-	if rooms := d.dir.Rooms(); rooms != nil {
-		return history.Readers{Rooms: rooms}
+// readersOf returns the readers of a dormant history. Its rooms age with the present ones, unless those are kept
+// for longer than the history. The caller must not hold mu.
+func (c *Chat) readersOf(d *dormant, presentKeep time.Duration) history.Readers {
+	readers := history.Readers{Rooms: d.dir.Rooms()}
+	if readers.Rooms == nil { // a lost list must not expire anything
+		readers.Rooms = d.RoomNames()
 	}
-	return history.Readers{Rooms: d.RoomNames()}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if presentKeep <= d.Keep() {
+		readers.Latest = c.history.Latest()
+	}
+	return readers
 }
 
 // save erases the other copies of dropped entries, and then writes the history.

@@ -37,6 +37,7 @@ type EarlierHistory struct {
 	files        *attachments.Store // only for reading
 	firstOrder   int64
 	cleanupDelay time.Duration
+	cleanedAt    time.Time
 }
 
 // ordersPerHistory is the range of Message.Order for one EarlierHistory. All ranges are below zero.
@@ -109,6 +110,7 @@ func (x *Earlier) read(h *EarlierHistory, change func(*dormant) error) (*Earlier
 	err = change(d)
 	next := &EarlierHistory{ID: h.ID, Keep: d.Keep(), dir: h.dir, firstOrder: h.firstOrder, cleanupDelay: d.CleanupDelay()}
 	next.files = attachments.New(attachments.Config{Dir: d.files.Path(""), Limits: d.files.Limits()})
+	next.cleanedAt = time.Now()
 	next.copyMessages(x.chat, d)
 	return next, err
 }
@@ -137,7 +139,7 @@ func (x *Earlier) update(id string, change func(*dormant) error) error {
 
 // expire applies a history's own retention.
 func (x *Earlier) expire(d *dormant) error {
-	effects := d.CleanUp(d.readers())
+	effects := d.CleanUp(x.chat.readersOf(d, x.chat.Keep()))
 	x.chat.reportDormant(effects)
 	return d.save(effects.Dropped)
 }
@@ -153,7 +155,7 @@ func (x *Earlier) expiryLoop() {
 		case <-x.expiryDue:
 		case <-due:
 			for _, h := range x.Histories() {
-				if c.now().Sub(h.First) > h.Keep {
+				if c.now().Sub(h.First) > h.Keep && time.Since(h.cleanedAt) >= h.cleanupDelay {
 					x.report(h.dir, x.update(h.ID, x.expire))
 				}
 			}
@@ -189,7 +191,7 @@ func (x *Earlier) Expiring(keep time.Duration) (count int, ok bool) {
 		if err != nil {
 			return 0, false
 		}
-		count += d.Expiring(keep, d.readers())
+		count += d.Expiring(keep, x.chat.readersOf(d, keep))
 		d.lock.Close()
 	}
 	return count, len(longer) > 0
@@ -200,7 +202,7 @@ func (x *Earlier) Shorten(keep time.Duration) (err error) {
 	defer x.expiryDue.raise()
 	for _, h := range x.keptLongerThan(keep) {
 		err = errors.Join(err, x.update(h.ID, func(d *dormant) error {
-			d.SetKeep(min(keep, d.Keep()), d.readers())
+			d.SetKeep(min(keep, d.Keep()), x.chat.readersOf(d, keep))
 			return errors.Join(d.RemoveDamagedCopies(boxFile), x.expire(d))
 		}))
 	}

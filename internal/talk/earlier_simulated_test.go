@@ -122,6 +122,22 @@ func TestAnEarlierHistoryKeepsItsOwnRetention(t *testing.T) {
 	})
 }
 
+func TestAnEarlierRoomAgesWithThePresentOne(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		ann := addDesk(t, lan, "ann")
+		ann.say("the last conversation")
+		ann.Stop()
+		ann.setSkew(2 * DefaultKeep)
+		check.Equal(t, "histories while the chat is idle", len(ann.encrypt().Histories()), 1)
+		ann.say("two months later")
+		ann.must(ann.current().SetKeep(Forever))
+		check.Equal(t, "histories while it keeps more", len(ann.encrypt().Histories()), 1)
+		ann.must(ann.current().SetKeep(DefaultKeep))
+		check.Equal(t, "histories after their 30 days", len(ann.encrypt().Histories()), 0)
+		ann.wantErased("the last conversation")
+	})
+}
+
 func TestRoomsFollowOnlyIntoANewEncryptedMesh(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		ann := addDesk(t, lan, "ann")
@@ -130,10 +146,7 @@ func TestRoomsFollowOnlyIntoANewEncryptedMesh(t *testing.T) {
 			check.Equal(t, "rooms", strings.Join(ann.current().Rooms(), " "), want)
 		}
 		ann.must(ann.current().Join("tea"))
-		ann.say("an idle room keeps this")
-		ann.Stop()
-		ann.setSkew(2 * DefaultKeep)
-		check.Equal(t, "histories after two months", len(ann.encrypt().Histories()), 1)
+		ann.encrypt()
 		wantRooms("tea CHAT")
 		ann.must(ann.current().Join("layoffs"))
 		ann.say("private")

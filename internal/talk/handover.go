@@ -241,7 +241,7 @@ func (c *Chat) reportMove(what, dir string, waiting int, err error) {
 	if filepath.Base(dir) == OpenMeshDir {
 		previous = "your unencrypted chat"
 	}
-	rest := "Only you can read the earlier history here: it is not sent to anybody."
+	rest := "You can still read the earlier history, which this chat does not share."
 	if c.isEmbedded || !c.state.mesh.IsPrivate() {
 		rest = "The earlier history remains in " + dir + "."
 	}

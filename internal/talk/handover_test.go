@@ -92,7 +92,7 @@ func TestNotesAndSettingsFollowThePassphrase(t *testing.T) {
 	check.Must(upload.Append(ctx, 0, strings.NewReader("the floor plan")))
 	attached := check.Must(l.Host().PostFile(ctx, Conversation{With: l.Host().Self()}, upload))
 
-	wantContains(t, l.use("one"), "came along from your unencrypted chat", "Only you can read")
+	wantContains(t, l.use("one"), "came along from your unencrypted chat", "You can still read")
 	check.Equal(t, "the name", l.Host().Self().Name, "ann")
 	check.Equal(t, "the retention", l.Keep(), Forever)
 	check.Equal(t, "guests", len(l.Host().People()), 0)

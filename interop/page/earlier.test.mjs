@@ -89,7 +89,6 @@ test("after one has left, the others read and search everything, and nobody else
   second = await create(ann.page, "Create a new passphrase");
   await button(bob.page, "I have it").click();
   await stop(cat);
-  await showWays(bob.page);
   await reloads(bob.page, () => enter(bob.page, second));
   await isEncrypted(bob.page);
   await say(bob.page, "Just the two of us");
@@ -116,15 +115,23 @@ test("after one has left, the others read and search everything, and nobody else
   assert.deepEqual(secrets.filter((text) => heard.includes(text)), []);
 });
 
-test("the window saves and deletes an earlier history, and warns before going back", async () => {
+test("the window shortens, saves and deletes an earlier history, and warns before going back", async () => {
   const { page } = ann;
+  await button(page, "Settings").click();
+  await page.getByLabel("Keep messages").selectOption("7 days");
+  await page.getByLabel("Also shorten the earlier history").check();
+  await shoot(page, "earlier-keep");
+  await button(page, "Save").click();
+  await button(page, "Save").waitFor({ state: "detached" });
+  await page.keyboard.press("Escape");
   await button(page, "Earlier history").click();
   const dialog = page.getByRole("dialog");
+  await shows(page, "3 messages, kept for 7 days");
   const saved = await download(page, dialog.getByRole("link", { name: "Save" }).last());
   assert.match(execFileSync("unzip", ["-p", saved], { encoding: "utf8" }), /ends in May.*raise is approved.*quince/s);
   await button(dialog, "Delete").last().click();
   await inspectBoth(page, "histories");
-  await button(dialog, "Delete for good").click();
+  await button(dialog, "Delete all").click();
   await button(dialog, "bob").waitFor({ state: "detached" });
   await button(dialog, "CHAT").click();
   await sees(page, secrets[3]);
@@ -140,4 +147,24 @@ test("the window saves and deletes an earlier history, and warns before going ba
   await reloads(page, () => button(page, "Go back to it").click());
   await until(() => former.output.includes(secrets[3]), () => `what the warning has announced in:\n${former.output}`);
   assert.equal(former.output.includes("two of us"), false);
+});
+
+test("Quit warns of a file that nobody has, and notes enter an unencrypted chat only on request", async () => {
+  await go(bob.page, "Notes to self");
+  await say(bob.page, "My locker is 12");
+  await sees(bob.page, "My locker is 12");
+  await go(bob.page, "CHAT");
+  await stop(listeners[0]);
+  await choose(bob.page, { name: "minutes.txt", mimeType: "text/plain", buffer: Buffer.from("none") });
+  await confirm(bob.page);
+  await button(bob.page, "Quit").click();
+  await shows(bob.page, "Nobody else has 1 file");
+  await stop(bob);
+
+  await startAt(office, bob, "--secret-file=");
+  await go(bob.page, "Notes to self");
+  await shows(bob.page, "Move text and files");
+  assert.equal(await row(bob.page, "My locker is 12").count(), 0);
+  await button(bob.page, "Move them here").click();
+  await sees(bob.page, "My locker is 12");
 });

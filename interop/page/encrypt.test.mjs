@@ -55,7 +55,7 @@ test("the host creates a passphrase, which all tabs follow and no guest does", a
   passphrase = await page.locator(".passphrase").textContent();
   await inspectBoth(page, "created");
   await page.keyboard.press("Escape");
-  await page.locator(".notices").getByText("Only you can read the earlier history").waitFor();
+  await page.locator(".notices").getByText("You can still read the earlier history").waitFor();
   await inspectBoth(page, "notice");
   await sees(page, "Anybody can read this");
   await isEncrypted(tab);

@@ -290,7 +290,7 @@ func (s *settings) runSession(cmd *cobra.Command, in *input) error {
 	defer mtu.Stop()
 	options := s.sessionOptions(cmd)
 	options.Encryption = s.encryption(cmd, core.Dir())
-	options.OwnState = s.missedOwnState(cmd)
+	options.OwnState = s.ownState(cmd)
 	session := NewSession(core, in, options)
 	var shutdown lifecycle.Shutdown
 	err = session.Run(shutdown.Begin(ctx))

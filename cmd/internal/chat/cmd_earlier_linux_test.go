@@ -85,7 +85,7 @@ func TestQuitWarnsOfAFileThatNobodyHas(t *testing.T) {
 	ann := onTerminal(t, 200, clitest.OnLoopback(clitest.Port(t), "chat", "--lines", "--state=")...)
 	ann.want("You are")
 	keys(t, ann.user, "/file "+clitest.WriteFile(t, "plan.txt", "x")+"\r")
-	ann.want("While you are online")
+	ann.want("can download")
 	ann.interrupt()
 	ann.want("Files that nobody has downloaded: 1.")
 }

@@ -27,9 +27,9 @@ func (s *settings) exportsOwnChat(cmd *cobra.Command) bool {
 	return last.IsEncrypted && !last.hasOwnState()
 }
 
-// missedOwnState returns Options.OwnState.
-func (s *settings) missedOwnState(cmd *cobra.Command) string {
-	if !s.isExport(cmd) || !s.mesh.IsOpen() {
+// ownState returns Options.OwnState.
+func (s *settings) ownState(cmd *cobra.Command) string {
+	if !s.isExport(cmd) {
 		return ""
 	}
 	if last, _ := ReadLastRun(cli.DefaultChatState()); last.IsEncrypted && !last.hasOwnState() {
@@ -54,7 +54,7 @@ func (c *Session) checkExport() error {
 	case isBesideOther(dir) && !slices.ContainsFunc(c.talk.Rooms(), hasMessages):
 		return fmt.Errorf("the export is empty, and the chat that is using %s has other security options or "+
 			"another cluster: quit it, and pass its options to export its history", c.opt.State)
-	case c.opt.OwnState != "" && !slices.ContainsFunc(c.talk.Rooms(), hasMessages):
+	case c.opt.OwnState != "" && !c.talk.IsEncrypted() && !slices.ContainsFunc(c.talk.Rooms(), hasMessages):
 		return fmt.Errorf("the export is empty, because your chat is encrypted and this one is not: quit your chat, "+
 			"and pass --state %s, or pass --secret-file= to export the unencrypted chat", c.opt.OwnState)
 	}

@@ -28,7 +28,7 @@ type Options struct {
 	Background bool
 	// State is the value of --state.
 	State string
-	// OwnState is the state directory of the user's encrypted chat, if this is an export that does not use its security.
+	// OwnState is the state directory of the user's encrypted chat, if this is an export without security options.
 	OwnState string
 	// Autostart is what the window's switch turns on and off.
 	Autostart Autostart

@@ -53,7 +53,8 @@ func (r relocation) flag(old string) string {
 
 // relocated returns the record as it applies to the state directory in which it was found.
 func (r LastRun) relocated(root string) LastRun {
-	if r.Root == "" && r.Dir != "" && !r.hasOwnState() { // release 0.6.0
+	isGone := r.Dir != "" && !disk.Exists(r.Dir)
+	if r.Root == "" && isGone && !r.hasOwnState() { // release 0.6.0 does not store Root
 		r.Root = filepath.Dir(r.Dir)
 	}
 	r.move = relocationOf(r.Root, cli.Absolute(root))

@@ -41,3 +41,13 @@ func (h *Store) All(room string) []*Entry {
 	slices.SortFunc(entries, (*Entry).Compare)
 	return entries
 }
+
+// Latest returns the highest Entry.SortKey in the recent history, or 0.
+func (h *Store) Latest() (latest int64) {
+	for _, r := range h.rooms {
+		if n := len(r.entries); n > 0 {
+			latest = max(latest, r.entries[n-1].SortKey)
+		}
+	}
+	return latest
+}

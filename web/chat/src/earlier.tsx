@@ -76,7 +76,7 @@ function Stored({ chat, history: { id, count, first, last, keep } }: { chat: Cha
       </div>
       {isAsking && (
         <Question
-          action="Delete for good"
+          action="Delete all"
           onConfirm={() => ask({ do: "deleteEarlier", text: id })}
           onCancel={() => setAsking(false)}
         >

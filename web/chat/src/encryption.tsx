@@ -75,6 +75,16 @@ export function Encryption({ onClose, ...props }: Props & { onClose(): void }) {
   );
 }
 
+/** NewPassphrase is like Encryption for somebody who follows their colleagues. */
+export function NewPassphrase({ onClose, ...props }: Props & { onClose(): void }) {
+  const lock = props.presence.owner?.encryptionLock;
+  return (
+    <Dialog title="Enter the new passphrase" onClose={onClose}>
+      <div class="manage encryption">{lock ? <p>{withWholeFlags(lock)}</p> : <Ways {...props} earlier={[]} />}</div>
+    </Dialog>
+  );
+}
+
 function Passphrases({ chat, presence }: Props) {
   const { ask, failure } = useRequests(chat);
   const [saved, setSaved] = useState<Frame>();
@@ -197,7 +207,7 @@ function Ways({ chat, presence, earlier }: Props & { earlier: string[] }) {
       ))}
       {choosing.failure}
       <p class="hint">
-        Your settings and notes come along, and you can still read your earlier messages. Waiting whispers are not sent.
+        Your settings and notes come along, and you can still read your earlier messages. Waiting whispers stay behind.
       </p>
       {presence.owner?.guestLink && (
         <p class="caution">Your guests and devices will be disconnected, and need a new link.</p>

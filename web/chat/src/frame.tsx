@@ -7,7 +7,7 @@ import { Composer } from "./composer";
 import { Devices } from "./devices";
 import { Dialog } from "./dialog";
 import { Earlier, NotesBehind } from "./earlier";
-import { Encryption, hasNewPassphrase, MoveHint, Unencrypted } from "./encryption";
+import { Encryption, hasNewPassphrase, MoveHint, NewPassphrase, Unencrypted } from "./encryption";
 import { NameForm } from "./entrance";
 import { Guests } from "./guests";
 import { useDrop, useMedia, useSwipe } from "./hooks";
@@ -33,6 +33,7 @@ const dialogs = {
   guests: Guests,
   members: Members,
   party: NewParty,
+  passphrase: NewPassphrase,
   quit: Quit,
   rename: Rename,
   rooms: Rooms,
@@ -102,9 +103,9 @@ export function Frame({ chat, presence }: Props) {
         )}
         {isExposed && <Unencrypted onEncrypt={presence.owner && openEncryption} />}
         {presence.owner && <Notices chat={chat} notices={notices} />}
-        <MoveHint chat={chat} presence={presence} onEncryption={openEncryption} />
+        <MoveHint chat={chat} presence={presence} onEncryption={() => setDialog("passphrase")} />
         <NotesBehind chat={chat} presence={presence} />
-        {notices.length === 0 && <NotificationOffer notifier={chat.notifier} />}
+        {notices.length === 0 && !presence.owner?.moveHint && <NotificationOffer notifier={chat.notifier} />}
         {timeline && <MessageList chat={chat} presence={presence} timeline={timeline} onEncryption={openEncryption} />}
         {isPrivate && (
           <Queues key={`queues ${timeline.conversation}`} chat={chat} conversation={timeline.conversation} />

@@ -164,6 +164,7 @@ function Beginning({ chat, presence, timeline }: Omit<Props, "onEncryption">) {
     return (
       <p class="beginning">
         The earlier history is from before the encryption changed. Your chat does not send it to anybody.
+        {!chat.isReadOnly && ` Latecomers get up to ${presence.days} days of the later messages.`}
       </p>
     );
   }

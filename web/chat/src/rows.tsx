@@ -85,7 +85,7 @@ export function Rows({ timeline, name, onDelete }: { timeline: Timeline; name: s
       />,
       endsEarlier && (
         <h2 key={`end ${earlier}`} class="divider earlier">
-          Above: earlier history, only on this computer
+          Above: earlier history, not shared
         </h2>
       ),
     ];

@@ -227,7 +227,7 @@ func (s *Style) dayLine(day time.Time) string {
 	return s.Faint("── " + day.Format(longDate) + " ──")
 }
 func (s *Style) earlierLine() string {
-	return s.Strong("── above: earlier history, only on this machine ──")
+	return s.Strong("── above: earlier history, not shared ──")
 }
 func (s *Style) unreadLine() string { return s.Alarm("── new, unread ──") }
 

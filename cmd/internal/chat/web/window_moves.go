@@ -65,7 +65,7 @@ func (w *Window) watchMoves() {
 			continue
 		}
 		if w.updateMove() && w.hintsInTerminal.Swap(false) {
-			s.notice("%s To enter it, run zyre chat --open.", moveHint)
+			s.notice("%s", moveHint)
 		}
 	}
 }

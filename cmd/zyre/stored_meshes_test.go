@@ -50,14 +50,28 @@ func TestStoredWindowPassphrasesApply(t *testing.T) {
 
 // The note has moved through two passphrases, and mesh.json says that all three subdirectories belong together.
 func TestStoredNoteReturnsToTheOpenChat(t *testing.T) {
-	t.Parallel()
-	eachSampleWith(t, "fay/chat/open/mesh.json", func(s *sample) {
+	eachInOwnProcess(t, archivesWith(t, "fay/chat/open/mesh.json"), func(s *sample) {
 		s.unpack("fay")
+		s.forgetWindowPorts("fay/chat")
 		chat := s.inMesh("chat", "--state", s.path("fay/chat"), "--secret-file=", "--wait", "1ms")
 		s.wantSameNode(s.run("/note again\n", chat...), "chat-fay-open", "peer", "name")
 		_, stdout, stderr := clitest.Execute(s.T, "/search home\n", chat...)
-		if output := stdout + stderr; !strings.Contains(output, "call home") {
-			s.Errorf("the note is missing:\n%s", output)
+		if output := stdout + stderr; strings.Contains(output, "call home") {
+			s.Errorf("the note has moved without consent:\n%s", output)
+		}
+
+		fay := s.start(strings.NewReader(""), "chat", "--state", s.path("fay/chat"), "--secret-file=", "--open", "--wait", "1ms")
+		fay.Want(`"type":"WINDOW"`)
+		socket := s.openWindow(s.objects(completeLines(fay), "WINDOW")[0]["url"].(string))
+		defer socket.CloseNow()
+		s.check(socket.Write(s.Context(), websocket.MessageText, []byte(`{"id":1,"do":"bringNotes"}`)))
+		s.check(socket.Write(s.Context(), websocket.MessageText, []byte(`{"id":2,"do":"search","text":"home"}`)))
+		reply := s.nextFrame(socket)
+		for !strings.Contains(reply, `"reply":2`) {
+			reply = s.nextFrame(socket)
+		}
+		if !strings.Contains(reply, "call home") {
+			s.Errorf("the note is missing: %s", reply)
 		}
 	})
 }

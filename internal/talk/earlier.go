@@ -30,7 +30,7 @@ type Earlier struct {
 type EarlierHistory struct {
 	ID          string // random, and valid for this run
 	Keep        time.Duration
-	First, Last time.Time // of its messages
+	First, Last time.Time // the times of its oldest and newest message
 	Messages    []Message // sorted by room, and then in the order of that room
 
 	dir          *meshdir.Dir

@@ -9,7 +9,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/talk/history"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -43,6 +45,7 @@ func TestOnlyTheHostReadsTheEarlierHistory(t *testing.T) {
 		whisperFrom(t, mia, "bob", "old secret of a guest")
 		party := check.Must(ann.seat().NewParty([]Who{mia.Self(), bob.seat().Self()}))
 		check.Must(ann.seat().Post(ctx, Conversation{Party: party}, "old party"))
+		time.Sleep(time.Second)
 		plan := bob.post("floor plan")
 		bob.Stop()
 		ann.whisper("bob", "old and queued")
@@ -53,6 +56,8 @@ func TestOnlyTheHostReadsTheEarlierHistory(t *testing.T) {
 		check.Equal(t, "found", joinTexts(found), "old alarm code,old whisper,old party,old and queued")
 		check.Equal(t, "the latest that are found", joinTexts(earlier.Search("old", 2)), "old party,old and queued")
 		check.Equal(t, "the party", len(found[2].Party.Others), 2)
+		check.Equal(t, "it lists the author", slices.ContainsFunc(found[2].Party.Others, func(w Who) bool { return w.Name == "ann" }), false)
+		check.Equal(t, "the conversations", joinTexts(earlier.Latest()), "old and queued,,old party")
 		check.Equal(t, "the queued whisper", found[3].State, Failed)
 		check.Equal(t, "its conversation", found[3].Conversation().ID(), "~"+Conversation{With: found[1].From}.ID())
 		check.Equal(t, "the room", joinTexts(earlier.Messages(FirstRoom, -1)), "old alarm code,,new")
@@ -81,7 +86,11 @@ func TestPagesCrossTheDivider(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		ann := addDesk(t, lan, "ann")
 		ann.say("0", "1", "2", "3")
+		ann.Stop()
+		path := filepath.Join(ann.dir, OpenMeshDir, history.JournalFile)
+		ann.must(os.WriteFile(path, append(check.Must(os.ReadFile(path)), "a damaged line\n"...), 0o600))
 		earlier := ann.encrypt()
+		ann.wantNotice("Earlier history: " + path)
 		ann.say("4", "5", "6", "7")
 		all := earlier.Messages(FirstRoom, 8)
 		check.Equal(t, "all", joinTexts(all), "0,1,2,3,4,5,6,7")
@@ -123,6 +132,7 @@ func TestAnEarlierHistoryKeepsItsOwnRetention(t *testing.T) {
 }
 
 func TestAnEarlierRoomAgesWithThePresentOne(t *testing.T) {
+	long.Only(t)
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		ann := addDesk(t, lan, "ann")
 		ann.say("the last conversation")

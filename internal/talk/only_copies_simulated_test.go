@@ -47,3 +47,17 @@ func TestOnlyAnAcknowledgedCopyOutlastsLostMessages(t *testing.T) {
 		check.Equal(t, "after the loss", f.OnlyCopies(), lost)
 	}
 }
+
+func TestAnEmptyRoomDoesNotEndTheWaitForOthers(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		addDesk(t, lan, "ann", skipsSmallFiles)
+		bob := addDesk(t, lan, "bob")
+		for _, room := range []string{"empty", FirstRoom} {
+			bob.must(bob.current().Join(room))
+			bob.must(bob.seat().Attach(t.Context(), room, "file", strings.NewReader(room)))
+			start := time.Now()
+			bob.current().AwaitCopies(t.Context(), 3*time.Second)
+			check.Equal(t, "waits after a file in "+room, time.Since(start) >= 3*time.Second, room == FirstRoom)
+		}
+	})
+}

@@ -10,6 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 // export runs the guide's export, and returns its exit code and output.
@@ -21,6 +22,7 @@ func (d desk) export(state string) (int, string) {
 }
 
 func TestTheTerminalShowsTheEarlierHistoryAndAScriptDoesNot(t *testing.T) {
+	long.Only(t)
 	if hosttest.RanInChild(t) {
 		return
 	}
@@ -66,7 +68,10 @@ func TestTheMenuEntryAndTheLoginItemStayEncrypted(t *testing.T) {
 	secret := moveIn("ann")
 	check.NoError(t, os.Rename(filepath.Dir(clitest.WriteFile(t, "secret", passphrase)), filepath.Join(homes, "ann")))
 	wantResult(t, cli.ExitOK, "starts at login", d.args("--autostart=on", secret)...)
+	check.NoError(t, d.login().replaceArg(secret, secret)) // the window puts it last
 	key := d.key("--open")
+	code, _ := d.export(string(d.store))
+	check.Equal(t, "exit code of an empty export of the right mesh", code, cli.ExitOK)
 
 	unencrypted := d.start("--open", "--secret-file=")
 	check.Equal(t, "refuses to replace the login item", strings.Contains(d.ask("autostart", "on"), "encrypted chat starts"), true)

@@ -59,3 +59,9 @@ func TestOnlyTheWindowGetsTheEarlierHistory(t *testing.T) {
 	wantTexts(t, "after the deletion", ann.read(office), "")
 	own.do("GET", archivePath+"?auth="+w.keys.Link, "").want(http.StatusNotFound, "")
 }
+
+func TestTheTranscriptMarksWhatIsPrivateOrMissing(t *testing.T) {
+	m := talk.Message{Room: talk.Whispers, From: talk.Who{Name: "bob"}, File: talk.File{Name: "a.txt"}, State: talk.Failed}
+	_, line, _ := strings.Cut(transcriptLine(m, ""), "[")
+	check.Equal(t, "line", line, "private: bob] bob: <a.txt, not stored> (not delivered)\n")
+}

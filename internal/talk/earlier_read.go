@@ -2,13 +2,13 @@ package talk
 
 import (
 	"context"
+	"fmt"
 	"os"
 	"slices"
 	"sort"
 
 	"github.com/zyremesh/go-zyre/internal/talk/attachments"
 	"github.com/zyremesh/go-zyre/internal/talk/model"
-	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
 
 // A Reader reads messages and attachments. A *Seat reads those of the present mesh. *Earlier reads what the host's
@@ -24,7 +24,7 @@ type Reader interface {
 }
 
 // errNotStored is final, because asking a peer would reveal the file's digest.
-var errNotStored = errtext.New("this file belongs to the earlier history, and is not stored on this machine", ErrUnavailable)
+var errNotStored = fmt.Errorf("%w: it belongs to the earlier history, and was not stored on this machine", ErrUnavailable)
 
 // Latest returns the last message of each earlier conversation, most recent first. The caller must not modify them.
 func (x *Earlier) Latest() []Message { return x.current().latest }

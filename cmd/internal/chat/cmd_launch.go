@@ -278,3 +278,24 @@ func (s *settings) configureLogin(cmd *cobra.Command) (isEncrypted bool, _ error
 	s.mesh.WarnOpen(cmd.ErrOrStderr())
 	return cfg.Security != nil, nil
 }
+
+// followRelocation corrects the login item of the default state directory, and this run if that item has started it.
+func (s *settings) followRelocation(cmd *cobra.Command) error {
+	last, _ := ReadLastRun(cli.DefaultChatState()) // keepEncryption reports the error
+	if last.move == (relocation{}) || !s.isPerson(cmd) {
+		return nil
+	}
+	flags := s.flagsExcept()
+	old := Autostart{State: last.Root}.item()
+	next := Autostart{State: cli.Absolute(cli.DefaultChatState())}.item()
+	if err := old.relocate(next, last.move, slices.Concat(last.storedFlags, flags)); err != nil {
+		s.notices = append(s.notices, "Turn on starting at login again in Settings, because it could not be updated: "+err.Error()+".")
+	}
+	var moved []string
+	for _, flag := range flags {
+		if now := last.move.flag(flag); s.background && now != flag {
+			moved = append(moved, now)
+		}
+	}
+	return cmd.Flags().Parse(moved)
+}

@@ -5,8 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/spf13/cobra"
-
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/disk"
 )
@@ -68,27 +66,6 @@ func (r LastRun) relocated(root string) LastRun {
 
 func (r LastRun) hasOwnState() bool {
 	return slices.ContainsFunc(r.Flags, func(flag string) bool { return strings.HasPrefix(flag, "--state=") })
-}
-
-// followRelocation corrects the login item of the default state directory, and this run if that item has started it.
-func (s *settings) followRelocation(cmd *cobra.Command) error {
-	last, _ := ReadLastRun(cli.DefaultChatState()) // keepEncryption reports the error
-	if last.move == (relocation{}) || !s.isPerson(cmd) {
-		return nil
-	}
-	flags := s.flagsExcept()
-	old := Autostart{State: last.Root}.item()
-	next := Autostart{State: cli.Absolute(cli.DefaultChatState())}.item()
-	if err := old.relocate(next, last.move, slices.Concat(last.storedFlags, flags)); err != nil {
-		s.notices = append(s.notices, "Turn on starting at login again in Settings, because it could not be updated: "+err.Error()+".")
-	}
-	var moved []string
-	for _, flag := range flags {
-		if now := last.move.flag(flag); s.background && now != flag {
-			moved = append(moved, now)
-		}
-	}
-	return cmd.Flags().Parse(moved)
 }
 
 // relocate renames an enabled item, and corrects those of flags that it has.

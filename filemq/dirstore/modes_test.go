@@ -13,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
@@ -165,4 +166,14 @@ func TestEmptyDirectoriesAreLimited(t *testing.T) {
 	if n := open(t, preserving(dir)).emptyDirs; n != 2 {
 		t.Errorf("%d directories count after a restart, want 2", n)
 	}
+}
+
+func TestADirectoryFollowsItsSourceAboveOneOfTheUser(t *testing.T) {
+	withUmask(t, 0o022)
+	dir := t.TempDir()
+	s := open(t, preserving(dir))
+	check.NoError(t, s.setModes(t.Context(), filemq.Entry{Path: "sent", Modes: "755/"}))
+	hosttest.Mkdir(t, filepath.Join(dir, "sent/mine"), 0o755)
+	check.NoError(t, s.setModes(t.Context(), filemq.Entry{Path: "sent/mine", Modes: "700/700/"}))
+	hosttest.WantModes(t, dir, map[string]string{"sent": "drwx------", "sent/mine": "drwxr-xr-x"})
 }

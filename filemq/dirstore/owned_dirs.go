@@ -192,8 +192,10 @@ func (s *Store) makeEmptyDir(ctx context.Context, dir string, modes []disk.Acces
 	owner := disk.OwnerMode(ctx)
 	isMirror := hooks.Of(&s.cfg).Preserve == hooks.ExactModes
 	if s.files.isDirectory(dir) {
-		if !isMirror && s.ownerOf(dir) != owner {
-			return nil
+		// Nothing arrives in another's directory, so only the sender's parents follow their source.
+		for !isMirror && len(modes) > 0 && s.ownerOf(dir) != owner {
+			dir = path.Dir(dir)
+			modes = modes[1:]
 		}
 		return s.setDirModes(ctx, dir, modes)
 	}

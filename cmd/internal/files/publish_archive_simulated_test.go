@@ -61,6 +61,13 @@ func TestAPlainReceiverGetsTheOrdinaryFiles(t *testing.T) {
 	})
 }
 
+func TestOnlyLinksInsideTheirOwnArgumentAreKept(t *testing.T) {
+	links := keptLinks{trees: []string{"a", "b/c"}}
+	for target, isKept := range map[string]bool{"f": true, "../f": false, "../../a/f": false, "a\nb": false} {
+		check.Equal(t, target, links.keeps("b/c/link", target), isKept)
+	}
+}
+
 func TestABatchCopiesTimesBesideAnEmptyDirectory(t *testing.T) {
 	playPublish(t, 1, func(t *testing.T, s *publishScene) {
 		s.write("f", "x")

@@ -126,6 +126,9 @@ func (m *model) givesWay(dir string) bool {
 
 // userWrites notes that the user has created or modified an entry.
 func (m *model) userWrites(name string, n node) {
+	if old := m.dest[name]; old.owner == command { // Its receipt stays, even if that run was killed.
+		m.records[name] = append(m.records[name], old.content)
+	}
 	// A run that did not succeed may have recorded a version without giving it its name.
 	recorded := slices.Concat(m.records[name], m.offered[name])
 	versions := slices.DeleteFunc(slices.Clone(recorded), func(c string) bool { return c == directory })

@@ -60,7 +60,8 @@ type Fleet struct {
 //
 // The invitation is saved in ownerDir. If ctx ends or the program is killed, a call with the same terms
 // resumes it with the same code. "zyre roster invite PREFIX --revoke" ends it for good. After it has
-// ended, a call without Fleet.Extend or Fleet.Readmit replaces it with a new code.
+// ended, a call without Fleet.Extend or Fleet.Readmit replaces it with a new code, which
+// "zyre roster invite PREFIX --extend --previous" can undo.
 //
 // Anyone who has the code can become a member with fleet.Roles while InviteFleet runs, so set rules first.
 // The holder cannot pose as the inviter, replace a member, reuse a removed key, take a removed name other

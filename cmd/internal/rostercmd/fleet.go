@@ -22,6 +22,7 @@ type fleetFlags struct {
 	lifetime time.Duration
 	revoke   bool
 	extend   bool
+	previous bool
 	readmit  string
 }
 
@@ -30,6 +31,7 @@ func (f *fleetFlags) add(cmd *cobra.Command) {
 	cli.DurationVar(cmd.Flags(), &f.lifetime, "for", 0, "with --count or --extend, the `time` for which the code is valid (default 10m)")
 	cmd.Flags().BoolVar(&f.revoke, "revoke", false, "end the invitation that --count has saved for NAME, for good")
 	cmd.Flags().BoolVar(&f.extend, "extend", false, "keep the saved code, with --count as the new total and --for from now")
+	cmd.Flags().BoolVar(&f.previous, "previous", false, "with --extend, first swap the saved code with the one that it replaced")
 	cmd.Flags().StringVar(&f.readmit, "readmit", "", "let one new key take this removed `name` with the saved code")
 }
 
@@ -38,6 +40,8 @@ func (f *fleetFlags) check(cmd *cobra.Command) error {
 	isValidCount := f.count >= 1 && f.count < rosterfile.MaxMembers
 	switch {
 	case f.revoke: // the other flags are accepted, so that --revoke can be added to the original command
+	case f.previous && !f.extend:
+		return console.Usagef("--previous requires --extend")
 	case has("count") && !isValidCount:
 		return console.Usagef("--count %d: must be 1 to %d", f.count, rosterfile.MaxMembers-1)
 	case has("readmit") && f.readmit == "":
@@ -58,12 +62,17 @@ type fleetRun struct {
 	out  *console.Printer
 	dir  string
 	port int
+	// previous is --previous.
+	previous bool
 
 	count int // the invitation's total, set by show
 }
 
 func (r *fleetRun) invite(ctx context.Context, cfg zyre.Config, fleet roster.Fleet) error {
 	earlier, _ := rosterfile.Dir(r.dir).Invitation(fleet.Prefix) // InviteFleet reports the error
+	if err := r.chooseCode(ctx, cfg, fleet, earlier); err != nil {
+		return err
+	}
 	// The queue has room for every device, so joins never wait for the reader of the output.
 	admitted := make(chan zyre.Identity, rosterfile.MaxMembers)
 	fleet.Admitted = func(device zyre.Identity) { admitted <- device }
@@ -85,6 +94,9 @@ func (r *fleetRun) invite(ctx context.Context, cfg zyre.Config, fleet roster.Fle
 	printing.Wait()
 	if errors.Is(err, context.DeadlineExceeded) {
 		r.cmd.PrintErrln("zyre: to keep using this code, run: zyre roster invite", console.Escape(fleet.Prefix), "--extend --for TIME")
+	}
+	if err != nil && r.previous {
+		r.cmd.PrintErrln("zyre: omit --previous when you repeat this command, or it swaps the codes again")
 	}
 	if err != nil {
 		return errors.Join(showErr, withoutContext(err))
@@ -122,8 +134,11 @@ func (r *fleetRun) show(in roster.Invitation, fleet roster.Fleet, earlier *roste
 	r.count = saved.Count
 	switch {
 	case earlier == nil:
+	case r.previous:
+		r.cmd.PrintErrln("zyre: warning: the previous code now works again for anyone who has a copy of it, and the other one does not")
 	case earlier.Nonce != saved.Nonce:
-		r.cmd.PrintErrln("zyre: the earlier invitation has expired or was used up, so this is a new code, and the old one never works again")
+		r.cmd.PrintErrln("zyre: the earlier invitation has expired or was used up, so this is a new code, and the old one no longer works; " +
+			undoAdvice(earlier, saved))
 	case fleet.Extend && !earlier.IsOpen(time.Now()):
 		r.cmd.PrintErrln("zyre: warning: the code had expired or was used up, and now works again for anyone who has a copy of it")
 	case fleet.Extend:

@@ -44,13 +44,14 @@ up to ten minutes. Anyone who knows the code can join, so share it privately.
 With --count, the code admits up to that many devices, for example from one disk
 image, as NAME-SERIAL. Such an invitation is saved: the same command resumes it
 with the same code, until it expires or all devices have joined. After that, it
-issues a new code, which replaces the old one.
+issues a new code, which replaces the old one. On a terminal, it asks first.
+--extend --previous undoes that, and --revoke ends both codes.
 
 To keep the code that is in your images, use --extend. It also reopens a code
-that has expired or is used up, but not one that was revoked or replaced, and it
-cannot change the roles. --readmit lets one reflashed device rejoin under its
-old name, which you must remove first. That works only while the command runs.
-Any holder of the code could take the name, so check the key that it prints.`,
+that has expired or is used up, but not one that was revoked, and it cannot
+change the roles. --readmit lets one reflashed device rejoin under its old name,
+which you must remove first. That works only while the command runs. Any
+holder of the code could take the name, so check the key that it prints.`,
 		Example: `  zyre roster invite gw --role gateway
   zyre roster invite lamp --count 50 --for 48h --role sensor
   zyre roster invite lamp --extend --count 80 --for 48h
@@ -87,7 +88,7 @@ func invite(cmd *cobra.Command, flags *cli.MeshFlags, fleet fleetFlags, name str
 	ctx := cmd.Context()
 	out := console.NewPrinter(cmd.OutOrStdout(), flags.JSON)
 	if fleet.count > 0 || fleet.extend || fleet.readmit != "" {
-		run := fleetRun{cmd: cmd, out: out, dir: dir, port: flags.Port}
+		run := fleetRun{cmd: cmd, out: out, dir: dir, port: flags.Port, previous: fleet.previous}
 		return run.invite(ctx, cfg, roster.Fleet{
 			Prefix: name, Roles: roles, Count: fleet.count, For: fleet.lifetime, Extend: fleet.extend, Readmit: fleet.readmit,
 		})

@@ -14,6 +14,8 @@ import (
 type Reuse struct {
 	// Extend replaces the count and the expiry, and reopens an invitation that has ended.
 	Extend bool
+	// Previous first swaps the invitation with its Invitation.Previous. It needs Extend.
+	Previous bool
 	// Readmit is a removed name that one new key may take. It is not saved.
 	Readmit string
 }
@@ -36,6 +38,11 @@ func (d Dir) ReuseInvitation(terms Terms, reuse Reuse, now time.Time) (in *Invit
 		if in = all.find(terms.Prefix); in == nil {
 			return fmt.Errorf("%s has no invitation for %q: it was revoked, or was created with another NAME or roster directory", d, terms.Prefix)
 		}
+		if reuse.Previous {
+			if in, err = all.swap(in); err != nil {
+				return err
+			}
+		}
 		e, err := d.enrollmentOf(all, in, r)
 		if err != nil {
 			return err
@@ -54,6 +61,39 @@ func (d Dir) ReuseInvitation(terms Terms, reuse Reuse, now time.Time) (in *Invit
 		return d.saveInvitations(all)
 	})
 	return in, err
+}
+
+// retire removes an invitation that has ended, and returns the one that its replacement keeps as Previous.
+// Both may be nil.
+func (d Dir) retire(all *invitations, in *Invitation) (previous *Invitation, err error) {
+	if in == nil {
+		return nil, nil
+	}
+	e, err := d.enrollmentOf(all, in, nil)
+	if err != nil {
+		return nil, err
+	}
+	all.remove(in)
+	if in.IsReplacement && len(e.Devices) == 0 {
+		return in.Previous, nil // A script may repeat the command any number of times.
+	}
+	in.Previous = nil
+	in.IsReplacement = false
+	return in, nil
+}
+
+// swap exchanges an invitation with its previous one, and returns that.
+func (all *invitations) swap(in *Invitation) (*Invitation, error) {
+	restored := in.Previous
+	if restored == nil {
+		return nil, fmt.Errorf("the invitation for %q has no previous code: omit --previous to extend the current one", in.Prefix)
+	}
+	in.Previous = nil
+	restored.Previous = in
+	restored.HasEnded = true
+	all.remove(in)
+	all.list = append(all.list, restored)
+	return restored, nil
 }
 
 // reopen applies terms to the invitation, and marks it as open.

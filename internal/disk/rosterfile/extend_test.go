@@ -157,3 +157,47 @@ func TestAnInviterParsesOnlyARosterThatOthersHaveChanged(t *testing.T) {
 	edit(t, d, func(c *Content) error { return c.Remove("s-C") })
 	wantEnroll(t, d, in, 3, "C", "key was removed")
 }
+
+func TestThePreviousCodeCanBeRestored(t *testing.T) {
+	d, flashed := usedInvitation(t, 3)
+	now := noon
+	replace := func() *Invitation {
+		now = now.Add(2 * time.Hour)
+		return open(t, d, Terms{Prefix: "s", Roles: []string{"admin"}, Count: 9, For: time.Hour}, now)
+	}
+	swap := func(want *Invitation) {
+		t.Helper()
+		got, err := d.ReuseInvitation(Terms{Prefix: "s"}, Reuse{Extend: true, Previous: true}, now)
+		check.Equal(t, "refused", err != nil, want == nil)
+		if want != nil {
+			check.Equal(t, "the code", got.Nonce, want.Nonce)
+			check.Equal(t, "the terms", got.Terms, want.Terms)
+			check.Equal(t, "open", got.IsOpen(now), true)
+		}
+	}
+	swap(nil)
+	replace()
+	unused := replace()
+	_, err := d.Enroll(flashed, curve.Key{3}, "C", noon)
+	check.Equal(t, "joining with the previous code", err, ErrNotOpen)
+	swap(flashed)
+	check.Equal(t, "its slots", check.Must(d.Progress(flashed)).String(), "2 of 3 slots were used")
+	_, err = d.Enroll(unused, curve.Key{3}, "C", now)
+	check.Equal(t, "joining with the replacement", err, ErrNotOpen)
+	swap(unused)
+	replace()
+	swap(flashed)
+
+	used := replace()
+	check.Must(d.Enroll(used, curve.Key{3}, "C", now))
+	last := replace()
+	swap(used)
+	swap(last)
+	check.Equal(t, "the devices of both", len(check.Must(d.RevokeInvitation("s")).Devices), 1)
+	inStock := replace()
+	swap(nil)
+	for range 2 { // A first code is kept even if no device has used it.
+		replace()
+		swap(inStock)
+	}
+}

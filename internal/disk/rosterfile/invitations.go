@@ -46,6 +46,10 @@ type Invitation struct {
 	Devices []Device  `json:"devices"` // in order of admission
 	// HasEnded means that it has expired or was used up, and is stored only for ReuseInvitation.
 	HasEnded bool `json:"-"`
+	// Previous is the other code of this prefix, or nil. It admits nobody until Reuse.Previous restores it.
+	Previous *Invitation `json:"previous,omitempty"`
+	// IsReplacement means that it is the newer of the two.
+	IsReplacement bool `json:"replacement,omitempty"`
 
 	// The remaining fields belong to one run.
 
@@ -152,14 +156,21 @@ func (d Dir) loadInvitations(known *invitations) (*invitations, error) {
 		return nil, disk.Newer(path, stored.Version, invitationsVersion)
 	}
 	all := &invitations{list: append(stored.Open, stored.Ended...), text: data}
-	isDamaged := func(in *Invitation) bool { return in == nil || in.Nonce == "" }
-	if err != nil || stored.Version != invitationsVersion || slices.ContainsFunc(all.list, isDamaged) {
+	if err != nil || stored.Version != invitationsVersion || slices.ContainsFunc(all.list, (*Invitation).isDamaged) {
 		return nil, fmt.Errorf("%s is damaged: delete it, which revokes all invitations with --count", path)
 	}
 	for _, in := range stored.Ended {
 		in.HasEnded = true
 	}
 	return all, nil
+}
+
+// isDamaged reports whether a stored invitation, which may be nil, lacks the nonce of a code.
+func (in *Invitation) isDamaged() bool {
+	if in == nil || in.Nonce == "" {
+		return true
+	}
+	return in.Previous != nil && in.Previous.isDamaged()
 }
 
 // saveInvitations replaces the file, or removes it if it would be empty. The caller must hold the lock.
@@ -205,7 +216,7 @@ func (d Dir) Invitation(prefix string) (*Invitation, error) {
 }
 
 // OpenInvitation resumes the invitation for terms.Prefix. If none is open, it saves a new one, which
-// replaces the earlier one for good. If terms.For is zero, a new invitation lasts for defaultTime.
+// keeps an earlier one as Previous. If terms.For is zero, a new invitation lasts for defaultTime.
 func (d Dir) OpenInvitation(terms Terms, defaultTime time.Duration, now time.Time) (in *Invitation, err error) {
 	if err := d.checkTerms(terms); err != nil {
 		return nil, err
@@ -221,11 +232,14 @@ func (d Dir) OpenInvitation(terms Terms, defaultTime time.Duration, now time.Tim
 		if in = all.find(terms.Prefix); in != nil && !in.HasEnded {
 			return in.checkResumable(terms, now)
 		}
-		all.remove(in)
+		previous, err := d.retire(all, in)
+		if err != nil {
+			return err
+		}
 		if terms.For == 0 {
 			terms.For = defaultTime
 		}
-		in = &Invitation{Terms: terms, Nonce: rand.Text(), Created: now.UTC()}
+		in = &Invitation{Terms: terms, Nonce: rand.Text(), Created: now.UTC(), Previous: previous, IsReplacement: previous != nil}
 		all.list = append(all.list, in)
 		return d.saveInvitations(all)
 	})
@@ -267,8 +281,8 @@ func (d Dir) EndInvitation(in *Invitation, isOver func(Progress) bool) (final Pr
 	return final, hasEnded, err
 }
 
-// RevokeInvitation deletes the invitation for a prefix, even if it has ended, so that its code never works
-// again. It returns the final state.
+// RevokeInvitation deletes the invitation for a prefix, even if it has ended, so that neither its code
+// nor the previous one ever works again. It returns the final state, with the devices of both.
 func (d Dir) RevokeInvitation(prefix string) (final Progress, err error) {
 	missing := fmt.Errorf("%s has no open invitation for %q: it was revoked, or was created with another NAME or roster directory", d, prefix)
 	if !d.has(invitationsFile) {
@@ -288,6 +302,9 @@ func (d Dir) RevokeInvitation(prefix string) (final Progress, err error) {
 			return err
 		}
 		final = e.Progress
+		if in.Previous != nil {
+			final.Devices = slices.Concat(in.Previous.Devices, final.Devices)
+		}
 		all.remove(in)
 		return d.saveInvitations(all)
 	})

@@ -50,7 +50,7 @@ const (
 // errPresented is the result of a dial on which the client has presented its document.
 var errPresented = errors.New("link: the peer does not know this key, and was sent a credential")
 
-// An upload is the client's side of a transfer. It interrupts the handshake as its error.
+// An upload is the sending side of a transfer. It interrupts the handshake as its error.
 type upload struct {
 	session  *curve.Session
 	document []byte
@@ -58,7 +58,7 @@ type upload struct {
 
 func (*upload) Error() string { return "link: the server requests a credential" }
 
-// run sends the document, and waits until the server has processed it and closed the connection.
+// run sends the document, and waits until the peer has processed it and closed the connection.
 func (u *upload) run(nc net.Conn, timeout time.Duration) error {
 	unacknowledged := 0
 	awaitAck := func() error {
@@ -98,7 +98,7 @@ func (g *handshakeConn) present(u *upload) error {
 	return g.fail(cmp.Or(err, errPresented))
 }
 
-// A download is the server's side of a transfer. It is the error of open for a connection on which the
+// A download is the receiving side of a transfer. It is the error of open for a connection on which the
 // document has been requested, and which is still open.
 type download struct {
 	session *curve.Session
@@ -108,11 +108,12 @@ type download struct {
 
 func (*download) Error() string { return "link: the client presents a credential" }
 
-// admitDownload returns the transfer that the client's metadata offers, or nil if there will be none.
+// admitDownload returns the transfer that the peer's metadata offers, or nil if there will be none.
 func (s *curveSession) admitDownload(metadata []byte) *download {
 	credentials := s.cfg.Curve.Credentials
 	offer, isOffered := findProperty(metadata, credentialProperty)
-	if credentials == nil || !isOffered || !s.cfg.isListener {
+	mayDownload := s.cfg.isListener || s.isFetch()
+	if credentials == nil || !isOffered || !mayDownload {
 		return nil
 	}
 	size, err := strconv.Atoi(string(offer))
@@ -174,8 +175,13 @@ func (d *download) read(nc net.Conn, timeout time.Duration) (document []byte, er
 // download runs d on a connection that has left the Listener's admission, and closes it.
 func (l *Listener) download(nc net.Conn, d *download) {
 	l.counts.unauthorized.Add(1)
+	defer l.closeWithListener(nc)()
+	d.done(d.read(nc, l.cfg.Limits.Handshake))
+}
+
+// closeWithListener closes nc when l is closed or finish is called.
+func (l *Listener) closeWithListener(nc net.Conn) (finish func()) {
 	finished := make(chan struct{})
-	defer close(finished)
 	l.running.Go(func() {
 		select {
 		case <-l.done:
@@ -183,5 +189,5 @@ func (l *Listener) download(nc net.Conn, d *download) {
 		}
 		nc.Close()
 	})
-	d.done(d.read(nc, l.cfg.Limits.Handshake))
+	return func() { close(finished) }
 }

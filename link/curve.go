@@ -141,6 +141,9 @@ func (s *curveSession) connect(conn *zmq4.Conn) error {
 	if err != nil {
 		return err
 	}
+	if s.isFetch() {
+		return s.admitFetched(c, ready)
+	}
 	wantsCredential := ready.Name == cmdPresent && len(s.credential) > 0
 	if ready.Name != curve.CmdReady && !wantsCredential {
 		return unexpectedCommand(ready, curve.CmdReady)
@@ -187,6 +190,9 @@ func (s *curveSession) accept(conn *zmq4.Conn) error {
 		return err
 	}
 	s.remote.key = key
+	if _, isFetch := findProperty(metadata, fetchProperty); isFetch {
+		return s.answerFetch(conn, server)
+	}
 	if d := s.admitDownload(metadata); d != nil {
 		return d.request(conn, server)
 	}
@@ -240,6 +246,9 @@ func (s *curveSession) beginEncryption(sealed *curve.Session, choice []byte, ser
 // metadata returns our properties for the peer, whose key is known. ciphers is the client's offer
 // or the server's choice.
 func (s *curveSession) metadata(server bool, ciphers []byte) []byte {
+	if s.isFetch() {
+		return fetchMetadata()
+	}
 	b := appendMetadata(nil, s.cfg)
 	if len(ciphers) > 0 {
 		b = appendProperty(b, record.Property, string(ciphers))
@@ -266,11 +275,17 @@ func (s *curveSession) admit(metadata []byte, server bool) error {
 	if err := s.cfg.checkPeer(&s.remote); err != nil {
 		return err
 	}
+	return s.authorize(metadata, server)
+}
+
+// authorize applies Curve.Authorize to the peer.
+func (s *curveSession) authorize(metadata []byte, server bool) error {
 	if s.cfg.Curve.Authorize == nil {
 		return nil
 	}
 	s.remote.membership = new(membership)
-	err = s.cfg.Curve.Authorize(Candidate{
+	p := &s.remote
+	err := s.cfg.Curve.Authorize(Candidate{
 		Key: p.key, Remote: s.addr, Socket: p.socket, Identity: p.identity, Server: server, metadata: metadata,
 		membership: s.remote.membership,
 	})

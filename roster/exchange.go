@@ -40,6 +40,9 @@ type exchanger struct {
 	isRunning     atomic.Bool                       // the node has started
 	presentations presentations
 	strangers     strangerBudget
+	fetches       fetchBudget
+	handouts      presentations
+	isFetching    sync.Map // has the keys of the members that are being sent the roster
 
 	// mu guards the fields below. It is locked after the node's lock.
 	mu        sync.Mutex

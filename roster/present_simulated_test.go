@@ -289,7 +289,9 @@ func TestStrangersAreLimitedInNumberAndTakeNoSlots(t *testing.T) {
 		}
 		time.Sleep(2 * time.Second)
 		cfg = mesh.Config("lamp")
-		cfg.Leaf = true // so that the newcomer finds only the gateway
+		cfg.Leaf = true     // so that the newcomer finds only the gateway
+		cfg.BeaconPort = -1 // and the lamp does not fetch its roster
+		cfg.Peers = []string{gw.inbox()}
 		lamp := addDevice(lan, "lamp", cfg)
 		time.Sleep(2 * time.Second)
 		newcomer := addDevice(lan, "new", mesh.Config("new"))

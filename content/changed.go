@@ -117,6 +117,11 @@ func (b *inbox) makeWay(ctx context.Context, name string, isDir bool) error {
 	release := func(dir string) { hooks.Of(b.Store).ReleaseDir(b.asOwner(ctx), dir) }
 	return b.rule().Clear(ctx, o, release, func(file string) error {
 		b.clear(ctx, file)
+		unlock, _, err := b.lock(ctx, file, filemq.SHA256{})
+		if err != nil {
+			return err
+		}
+		defer unlock(false)
 		// The gate records that the file is obsolete, so that an old standing offer does not bring it back.
 		if err := b.askGate(ctx, file, filemq.SHA256{}, true); err != nil {
 			return err

@@ -20,6 +20,7 @@ type gate struct {
 
 	// These are set before isSet is closed.
 	admit   hooks.Gate
+	lock    hooks.Lock // may be nil
 	outcome func(hooks.File) (isInstalled, hasFailed bool)
 }
 

@@ -140,9 +140,9 @@ func (b *inbox) Create(ctx context.Context, want filemq.Entry) (filemq.Partial, 
 
 type createFunc = func(context.Context, filemq.Entry) (filemq.Partial, error)
 
-// create checks a file, and then starts or resumes it with the given store method. isMissing means that
+// createNow checks a file, and then starts or resumes it with the given store method. isMissing means that
 // the caller has just found no entry with that name. If one appears, Commit checks it.
-func (b *inbox) create(ctx context.Context, want filemq.Entry, isMissing bool, create createFunc) (filemq.Partial, error) {
+func (b *inbox) createNow(ctx context.Context, want filemq.Entry, isMissing bool, create createFunc) (filemq.Partial, error) {
 	name, err := b.name(want.Path)
 	if err != nil {
 		return nil, err
@@ -225,6 +225,11 @@ func (b *inbox) Delete(ctx context.Context, path string, at time.Time) error {
 	if err := b.Moved(); err != nil {
 		return err
 	}
+	unlock, _, err := b.lock(ctx, name, filemq.SHA256{})
+	if err != nil {
+		return err
+	}
+	defer unlock(false)
 	ctx = fileguard.WithPermission(ctx, func() error { return b.rights.check(name) })
 	return b.rule().Delete(ctx, b.Store, name, at, filemq.ErrDeclined)
 }
@@ -241,6 +246,10 @@ func (p *checkedPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.En
 	path := is.Path
 	is.Path = b.groupDir + path
 	is.Modes = b.limitModes(is.Path, is.Modes)
+	unlock, _, err := b.lock(ctx, is.Path, is.SHA256)
+	if err != nil {
+		return filemq.Entry{}, err
+	}
 	permission := p.permission(&is)
 	ctx = fileguard.WithPermission(ctx, permission)
 	got, err := b.senders.Commit(b.asOwner(ctx), p.Partial, is, b.sender, func(next filemq.SHA256, isFree bool) (filemq.SHA256, error) {
@@ -251,6 +260,7 @@ func (p *checkedPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.En
 		err = b.askGate(ctx, is.Path, next, true)
 		return present, cmp.Or(b.rights.check(is.Path), err) // the gate may have taken a while
 	})
+	unlock(err == nil)
 	if got.Path != "" {
 		got.Path = path
 		b.senders.noteDelivery(is.Path, b.sender)

@@ -132,6 +132,10 @@ type PiecesConfig struct {
 // when the policy changes. A digest of zeros means that the file would give way to the other kind.
 type Gate func(context.Context, *Arrival) error
 
+// A Lock waits until the path of a file may be changed, and keeps commands from starting for it until unlock
+// is called. The digest of f is that of the next version, or zeros. hasWaited means that a command was running.
+type Lock func(ctx context.Context, f File) (unlock func(isStored bool), hasWaited bool, err error)
+
 // Arrival describes a file that a peer is sending.
 type Arrival struct {
 	File     File
@@ -174,6 +178,8 @@ type Inbox interface {
 	// SetGate sets the Gate that ContentOptions.HasGate announces. Later calls have no effect.
 	// An installed file is not downloaded again once it is removed. A failed one may be deleted to make room.
 	SetGate(admit Gate, outcome func(File) (isInstalled, hasFailed bool))
+	// SetLock sets the Lock that the inbox holds while it replaces or deletes a file. Call it before SetGate.
+	SetLock(Lock)
 	// Receipt returns the receipt for the path of f, which may be for another version, or empty. Its
 	// sender is the last one for which the file has counted as delivered.
 	Receipt(f File) Receipt

@@ -38,6 +38,10 @@ when it last saw each member of the roster, and that member's files. --all then
 shows this on any member. If the roster has rules, the recorder needs the rule
 "NAME serve zyre-inventory"; a wildcard does not count.
 
+A recorder also learns the standing offers (zyre publish --stay). --all then
+shows a device as behind if it lacks an offered version or has fallen back, and
+names the offers that have stopped or are gone.
+
 You see only the files that you are allowed to publish to a receiver. Receivers
 before release 0.3.0 are listed without files. The exit code is 1 if there is
 neither a receiver nor a recorder, if a receiver that is online does not answer,

@@ -138,6 +138,7 @@ func runPublish(cmd *cobra.Command, flags *cli.MeshFlags, opt publishOptions, ar
 	flags.ExtraHeaders = map[string]string{rollout.Header: role}
 	flags.ExtraGroups = []string{rollout.NumbersGroup}
 	if opt.Stay {
+		flags.ExtraGroups = append(flags.ExtraGroups, rollout.StandingGroup)
 		lifecycle.PrintsDiagnostics(cmd.Context())
 	}
 	opt.Stderr = cmd.ErrOrStderr()

@@ -52,8 +52,8 @@ ZYRE_FILE_NAME, ZYRE_FILE_GROUP and ZYRE_FILE_SHA256 contain its name, group and
 digest. ZYRE_FILE_LABEL contains the publisher's --label, which is untrusted
 text. ZYRE_PEER and ZYRE_PEER_NAME contain the publisher's ID and name.
 ZYRE_PEER_KEY, ZYRE_PEER_MEMBER and ZYRE_PEER_ROLES contain the publisher's
-authenticated identity. After a restart, ZYRE_PEER is empty. If a new version
-arrives while COMMAND runs, only standard input still provides the old one.
+authenticated identity. After a restart, ZYRE_PEER is empty. A new version or a
+deletion of the file waits until COMMAND has ended.
 
 The publisher waits for COMMAND, and receives its exit code and the last line of
 its standard error. If COMMAND fails, it is retried only when the file is

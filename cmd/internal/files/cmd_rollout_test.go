@@ -21,6 +21,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
@@ -126,11 +127,11 @@ func TestAnInterruptedCommandRunsAfterTheRestart(t *testing.T) {
 	wantEnd(t, second, second.Interrupt(), cli.ExitOK, "COMMAND   fw: ok")
 }
 
-func TestAFileIsReplacedWhileItsCommandRuns(t *testing.T) {
+func TestAFileIsReplacedOnlyAfterItsCommand(t *testing.T) {
 	t.Parallel()
 	port := clitest.Port(t)
 	wait, open := gate(t)
-	r := installer(t, port, t.TempDir(), "dev", "echo ran; "+wait+`; echo "got $(cat)"`)
+	r := installer(t, port, t.TempDir(), "dev", "echo ran; "+wait+`; echo "got $(cat "$ZYRE_FILE")"`)
 	t.Cleanup(open)
 	publish := func(text string) *clitest.Command {
 		return clitest.Start(t, nil, clitest.OnLoopback(port, "publish", clitest.WriteFile(t, "fw", text), "--name", "gw")...)
@@ -138,7 +139,10 @@ func TestAFileIsReplacedWhileItsCommandRuns(t *testing.T) {
 	old := publish("v1")
 	r.Want("ran\n")
 	next := publish("version 2")
-	r.Want("DELIVERED fw 9 bytes")
+	check.Eventually(t, "the next version waits", func() bool {
+		_, listed, _ := clitest.Execute(t, "", clitest.OnLoopback(port, "inventory", "--wait", "300ms")...)
+		return strings.Contains(listed, "waiting  fw, not stored")
+	})
 	open()
 	wantEnd(t, next, next.Exit(), cli.ExitOK)
 	wantEnd(t, old, old.Interrupt(), cli.ExitFailure, "confirmed by 0 of 1 device")

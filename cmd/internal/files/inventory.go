@@ -49,6 +49,7 @@ type device struct {
 	Error       string `json:"error,omitempty"`   // why Files is empty or incomplete
 	Missing     bool   `json:"missing,omitempty"` // it is a member without a connected receiver
 	Online      bool   `json:"online,omitempty"`  // only with --all; it is connected to this node or to a recorder
+	behind
 
 	// The remaining fields are only for missing members, and come from the recorders.
 
@@ -59,10 +60,13 @@ type device struct {
 	Omitted    int       `json:"omitted,omitempty"`     // number of files that exceed the recorder's limits
 
 	label         string
-	member        string // its authenticated name, or ""
-	seen          string // when a missing member was last seen, as text
-	isCurrent     bool   // a missing member reports its changes to a recorder
-	lacksReceiver bool   // a missing member is online without a receiver
+	key           curve.Key
+	answer        rollout.Inventory // unless it is missing
+	incomparable  string            // a version that it should have, but cannot be compared with
+	member        string            // its authenticated name, or ""
+	seen          string            // when a missing member was last seen, as text
+	isCurrent     bool              // a missing member reports its changes to a recorder
+	lacksReceiver bool              // a missing member is online without a receiver
 }
 
 type file struct {
@@ -76,7 +80,7 @@ type file struct {
 	Reason string       `json:"reason,omitempty"`
 	// Installed is the last version for which the command succeeded.
 	Installed engine.Version `json:"installed,omitzero"`
-	// NotStored means that the receiver has refused this version. Another one may be listed before it.
+	// NotStored means that the receiver has refused this version, or cannot store it yet. Another one may be listed before it.
 	NotStored bool `json:"not_stored,omitempty"`
 }
 
@@ -127,7 +131,18 @@ func runInventory(ctx context.Context, m *service.Mesh, opt inventoryOptions, ou
 	}
 	work.Wait()
 	lookup.WarnOfSharedKeys(ctx, node, stderr)
-	return errors.Join(report(out, stderr, append(devices, missing...), opt.summary), fleetErr)
+	devices = append(devices, missing...)
+	policy := hooks.Guard(node).Policy()
+	var offers []rollout.FleetOffer
+	if all {
+		offers = rollout.OffersOf(policy, fleet)
+	}
+	compareWithOffers(devices, policy, fleet, offers)
+	err := report(out, stderr, devices, opt.summary)
+	printOffers(out, stderr, offers)
+	err = cmp.Or(err, out.Flush())
+	warnOfIncomparable(stderr, devices)
+	return errors.Join(err, fleetErr)
 }
 
 func isReceiver(p zyre.Peer) bool {
@@ -139,7 +154,7 @@ func fetch(ctx context.Context, m *service.Mesh, p *zyre.Peer, timeout time.Dura
 	member, _ := hooks.Guard(m.Node()).Policy().Member(console.KeyOf(m.Node(), p.Headers))
 	d := device{
 		Type: "INVENTORY", Device: cmp.Or(member.Name, p.Name), Peer: p.ID.String(),
-		Command: rollout.PartOf(p) == rollout.Runs, Files: []file{}, member: member.Name,
+		Command: rollout.PartOf(p) == rollout.Runs, Files: []file{}, member: member.Name, key: member.Key,
 	}
 	d.label = console.NameWithID(d.Device, p.ID)
 	if !rollout.KeepsOrder(p) {
@@ -156,6 +171,7 @@ func fetch(ctx context.Context, m *service.Mesh, p *zyre.Peer, timeout time.Dura
 	if err != nil {
 		d.Error = "cannot list its files: " + console.WithoutPackages(cmp.Or(context.Cause(ctx), err).Error())
 	}
+	d.answer = inventory
 	d.Hidden = inventory.Hidden
 	d.Running = inventory.Running
 	d.Unknown = inventory.Unknown()
@@ -211,6 +227,9 @@ func (d *device) print(out *console.Printer) {
 	}
 	if d.Running != "" {
 		out.Linef("  running %s", console.Escape(d.Running))
+	}
+	if d.isBehind() {
+		out.Linef("  behind: %s", console.Escape(d.BehindReason))
 	}
 	for _, f := range d.Files {
 		out.Linef("  %s", console.Escape(f.String()))

@@ -49,6 +49,7 @@ func missingMembers(node *zyre.Node, receivers []zyre.Peer, fleet map[curve.Key]
 			continue
 		}
 		d := device{Type: "INVENTORY", Device: member.Name, Files: []file{}, Missing: true, label: console.Escape(member.Name)}
+		d.key = member.Key
 		d.addRecord(&entry)
 		d.Online = entry.Online || isConnected[member.Key]
 		d.explainAbsence(&entry, isConnected[member.Key] || member.Key == self, fleet != nil)

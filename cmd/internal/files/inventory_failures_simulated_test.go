@@ -157,7 +157,6 @@ var failureKinds = []struct {
 	{name: "the name is taken, not expected", device: deviceOptions{onlyStores: true}, isPlain: true, cause: sendOverOwnFile, printed: "FAILED", recorded: "did not come from"},
 	{name: "declined", device: deviceOptions{from: []string{"ann"}}, cause: sends("1"), printed: "does not accept"},
 	{name: "declined, with --to", device: deviceOptions{from: []string{"ann"}}, to: true, cause: sends("1"), printed: "does not accept"},
-	{name: "conflict", cause: offerOutdatedVersion, printed: "conflict"},
 	{name: "the result was lost", cause: loseJournal, printed: "no record of running"},
 	{name: "the inbox keeps being lost", device: deviceOptions{losesInbox: true}, cause: loseInbox, printed: "lost them again", recorded: "stopped waiting"},
 	{name: "an empty directory is refused", cause: sendBlockedDirectory, printed: "empty directory"},

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/clock"
@@ -47,6 +48,10 @@ func fleetMetrics(guard *access.Guard, fleet map[curve.Key]rollout.FleetEntry, i
 	seen := fmt.Appendf(nil, gauge, "device_last_seen_timestamp_seconds", "When the last message of the member arrived, if that is known.")
 	failed := fmt.Appendf(nil, gauge, "device_failed_installs", "Files that the device has refused, or whose install command has failed.")
 	unknown := fmt.Appendf(nil, gauge, "device_unknown", "1 if the device may have failures that this recorder does not know.")
+	lagging := fmt.Appendf(nil, gauge, "device_behind", "Whether the device lacks the version of a standing offer, or has fallen back.")
+	stopped := fmt.Appendf(nil, gauge, "offer_stopped", "Whether a standing offer has stopped after too many failures.")
+	offers := rollout.OffersOf(guard.Policy(), fleet)
+	stopped = append(stopped, stoppedMetrics(guard.Policy(), offers)...)
 	unsaved := fmt.Appendf(nil, gauge, "recorder_unsaved", "Whether this recorder cannot write to its file.")
 	unsaved = fmt.Appendf(unsaved, "zyre_recorder_unsaved %d\n", oneIf(isUnsaved))
 	members := guard.Policy().Members()
@@ -58,6 +63,9 @@ func fleetMetrics(guard *access.Guard, fleet map[curve.Key]rollout.FleetEntry, i
 		if t := entry.Seen.Time(); !t.IsZero() {
 			seen = fmt.Appendf(seen, "zyre_device_last_seen_timestamp_seconds{%s} %d\n", labels, t.Unix())
 		}
+		if lag := entry.Compare(member, offers).Lag; lag != engine.UnknownLag {
+			lagging = fmt.Appendf(lagging, "zyre_device_behind{%s} %d\n", labels, oneIf(lag == engine.Behind))
+		}
 		reason := entry.Unknown()
 		if reason != "" {
 			unknown = fmt.Appendf(unknown, "zyre_device_unknown{%s,reason=\"%s\"} 1\n", labels, reason)
@@ -66,7 +74,7 @@ func fleetMetrics(guard *access.Guard, fleet map[curve.Key]rollout.FleetEntry, i
 			failed = fmt.Appendf(failed, "zyre_device_failed_installs{%s} %d\n", labels, n)
 		}
 	}
-	return bytes.Join([][]byte{online, seen, failed, unknown, unsaved}, nil)
+	return bytes.Join([][]byte{online, seen, failed, unknown, lagging, stopped, unsaved}, nil)
 }
 
 func oneIf(condition bool) int {

@@ -24,7 +24,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
-var recordSeeds = flag.Uint64("seeds", 0, "how many seeds TestTheRecordIsTrueOrUnknown simulates; if 0, a few")
+var recordSeeds = flag.Uint64("seeds", 0, "how many seeds the models of the record simulate; if 0, a few")
 
 const (
 	modelSteps = 16

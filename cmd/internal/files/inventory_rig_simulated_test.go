@@ -242,7 +242,7 @@ func (f *fleet) publisher(opt publishOptions, out io.Writer, prepare func(dir st
 		opt.HasLabel = true
 		opt.Wait = cmp.Or(opt.Wait, 3*time.Second)
 		opt.ToTimeout = opt.Wait
-		opt.Stderr = io.Discard
+		opt.Stderr = cmp.Or(opt.Stderr, io.Discard)
 		job, err := newPublishJob([]string{path}, opt)
 		if err != nil {
 			return err

@@ -21,6 +21,7 @@ import (
 // The statuses of a device in a summary.
 const (
 	statusOK         = "ok"
+	statusBehind     = "behind" // only in text: see summaryRow.shown
 	statusInstalling = "installing"
 	statusUnknown    = "unknown"
 	statusNoReceiver = "no receiver"
@@ -28,8 +29,10 @@ const (
 	statusFailed     = "failed"
 )
 
+const noVersion = "no version, or it is hidden"
+
 // statuses lists them in order. If several apply to a device, the last one is shown.
-var statuses = []string{statusOK, statusInstalling, statusUnknown, statusNoReceiver, statusOffline, statusFailed}
+var statuses = []string{statusOK, statusBehind, statusInstalling, statusUnknown, statusNoReceiver, statusOffline, statusFailed}
 
 // summaryRow is one device in "zyre inventory --summary", in the form that --json prints.
 type summaryRow struct {
@@ -41,6 +44,7 @@ type summaryRow struct {
 	Reason    string    `json:"reason,omitempty"`
 	Online    bool      `json:"online"`
 	LastSeen  time.Time `json:"last_seen,omitzero"`
+	behind
 
 	content string // names and digests of the installed files, because labels may differ between devices
 }
@@ -53,6 +57,9 @@ type summaryTotal struct {
 	Installed string         `json:"installed,omitempty"`
 	Devices   int            `json:"devices"`
 	Statuses  map[string]int `json:"statuses"`
+	Behind    int            `json:"behind,omitempty"`
+
+	shown map[string]int // like Statuses, for the text
 }
 
 // printSummary prints a row for each device, the totals, and warnings about versions.
@@ -68,7 +75,8 @@ func printTables(out *console.Printer, rows []summaryRow) error {
 	table := [][]string{{"DEVICE", "RUNNING", "INSTALLED", "STATUS"}}
 	for _, row := range rows {
 		out.Object(row)
-		status := strings.TrimSuffix(row.Status+": "+row.Reason, ": ")
+		status, reason := row.shown()
+		status = strings.TrimSuffix(status+": "+reason, ": ")
 		table = append(table, escaped(row.Device, cmp.Or(row.Running, statusUnknown), cmp.Or(row.Installed, "-"), status))
 	}
 	sums := [][]string{{"RUNNING", "DEVICES", "STATUS"}}
@@ -159,6 +167,7 @@ func summarize(receivers []device) (rows []summaryRow) {
 func rowOf(receivers []*device) summaryRow {
 	first := receivers[0]
 	row := summaryRow{Type: "DEVICE", Device: first.Device, Status: statusOK, Online: first.Online || !first.Missing, LastSeen: first.LastSeen}
+	row.behind = first.behind
 	var installed, digests []string
 	for _, d := range receivers {
 		row.Running = joinVersions(row.Running, d.Running)
@@ -178,12 +187,23 @@ func rowOf(receivers []*device) summaryRow {
 	slices.Sort(installed)
 	row.Installed = transfer.ShortList(slices.Compact(installed))
 	if row.Running == "" {
-		row.raise(statusUnknown, "no version, or it is hidden")
+		row.raise(statusUnknown, noVersion)
 	}
 	if row.Status == statusFailed && !row.Online {
 		row.Reason += "; offline, " + first.seen
 	}
 	return row
+}
+
+// shown returns the status and reason for people. In JSON, they keep the values that scripts know.
+func (row *summaryRow) shown() (status, reason string) {
+	switch {
+	case !row.isBehind(), row.Status == statusFailed, row.Status == statusInstalling:
+		return row.Status, row.Reason
+	case row.Status == statusOK, row.Reason == noVersion:
+		return statusBehind, row.BehindReason
+	}
+	return row.Status, strings.TrimPrefix(row.Reason+"; behind: "+row.BehindReason, "; ")
 }
 
 // raise sets the status, unless the current one takes precedence.
@@ -201,6 +221,8 @@ func (row *summaryRow) addDevice(d *device) {
 		row.raise(statusOffline, d.seen+"; state unknown: "+briefly(d.Unknown))
 	case !row.Online:
 		row.raise(statusOffline, d.seen)
+	case d.lacksReceiver && d.Recorded:
+		row.raise(statusNoReceiver, "it has had one, so its state is unknown")
 	case d.lacksReceiver:
 		row.raise(statusNoReceiver, "")
 	case d.Error != "" && !d.isCurrent:
@@ -223,14 +245,14 @@ func briefly(reason rollout.Unknown) string {
 }
 
 func (row *summaryRow) addFile(f *file, hasCommand bool) {
-	item := engine.Item{State: f.Result, NotStored: f.NotStored}
+	item := engine.Item{State: f.Result, Reason: f.Reason, NotStored: f.NotStored}
 	name := f.nameOf(engine.Version{Label: f.Label})
 	switch {
 	case item.HasFailed():
 		row.raise(statusFailed, name+": "+f.Reason)
 	case f.Result == engine.Waiting:
 		row.raise(statusInstalling, name)
-	case f.Result == engine.Stored && !hasCommand, f.Result == engine.OK:
+	case f.Result == engine.Stored && !hasCommand, f.Result == engine.OK, item.IsIgnored():
 	default:
 		row.raise(statusUnknown, name+" has no result of the command")
 	}
@@ -259,7 +281,7 @@ func shorten(name string) string {
 func totalsOf(rows []summaryRow) (totals []summaryTotal) {
 	index := map[string]int{} // position in totals
 	for _, row := range rows {
-		total := summaryTotal{Type: "TOTAL", Running: row.Running, Statuses: map[string]int{}}
+		total := summaryTotal{Type: "TOTAL", Running: row.Running, Statuses: map[string]int{}, shown: map[string]int{}}
 		if row.Running == "" {
 			total.Installed = row.Installed
 		}
@@ -270,6 +292,9 @@ func totalsOf(rows []summaryRow) (totals []summaryTotal) {
 		}
 		totals[index[key]].Devices++
 		totals[index[key]].Statuses[row.Status]++
+		totals[index[key]].Behind += oneIf(row.isBehind())
+		status, _ := row.shown()
+		totals[index[key]].shown[status]++
 	}
 	const last = "\xff" // sorts after any text
 	order.Sort(totals, func(a, b summaryTotal) int {
@@ -289,7 +314,7 @@ func (t *summaryTotal) version() string {
 func (t *summaryTotal) counts() string {
 	var counts []string
 	for _, status := range statuses {
-		if n := t.Statuses[status]; n > 0 {
+		if n := t.shown[status]; n > 0 {
 			counts = append(counts, strconv.Itoa(n)+" "+status)
 		}
 	}

@@ -67,6 +67,7 @@ type publishJob struct {
 	isChanging map[string]bool // the names that noteChanging has reported
 	hasStopped bool            // see reportStop
 	stall      *pathmtu.Stall
+	hasOthers  bool // see warnOfUnexpected
 }
 
 // newPublishJob collects the files and directories that args name. If there are two arguments and the

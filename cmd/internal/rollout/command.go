@@ -70,7 +70,7 @@ func (r *Receiver) Run(ctx context.Context, report func(Outcome) bool) {
 			}
 			continue
 		}
-		outcome, ok := r.attempt(ctx, job)
+		outcome, ok := r.attemptLocked(ctx, job)
 		outcome.Label = r.label(job.File)
 		r.persistOrWarn()
 		if ok && !report(outcome) {
@@ -129,7 +129,9 @@ func (r *Receiver) attempt(ctx context.Context, job *engine.Job) (outcome Outcom
 		file, err = os.OpenFile(os.DevNull, os.O_WRONLY, 0)
 	}
 	if err != nil {
-		r.warnUnusable(job, err)
+		if r.inbox.CheckLatest(hooks.File(job.File)) == nil { // otherwise, the next version is about to replace the job
+			r.warnUnusable(job, err)
+		}
 		r.apply(func() { r.engine.Unusable(job, err.Error()) })
 		return Outcome{}, false
 	}
@@ -175,8 +177,7 @@ func wasInterrupted(ctx context.Context, err error) bool {
 	return hasExitCode && failure.IsFromOutside() && clock.Sleep(ctx, lifecycle.SignalGap) != nil
 }
 
-// openVerified opens a file of the inbox if it still has the content that was delivered. The open
-// file keeps that content even if another version replaces it.
+// openVerified opens a file of the inbox if it still has the content that was delivered.
 func (r *Receiver) openVerified(f engine.File) (*os.File, error) {
 	name := r.relativePath(f)
 	info, err := r.journal.Root().Lstat(name)

@@ -126,9 +126,7 @@ func TestAReplacedFileKeepsItsContentForTheRunningCommand(t *testing.T) {
 		gw.run(10 * time.Second)
 		gw.publish(t, "fw", "v2")
 		gw.run(time.Minute)
-		if journal := lamp.journal(t); strings.Contains(journal, `"ok"`) || len(gw.news) > 0 {
-			t.Errorf("the replaced job has a result: %v\n%s", gw.news, journal)
-		}
+		expectReports(t, gw.news) // The success of v1 does not confirm v2.
 		gw.expectVerdicts(t, "CONFIRMED lamp")
 		lamp.expectRuns(t, "v1 v2")
 

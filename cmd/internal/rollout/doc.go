@@ -28,7 +28,8 @@
 //
 // A [Recorder] has no engine. It keeps a call open on each receiver, which returns a [Snapshot] when the
 // inbox changes, and [FetchFleet] merges what the recorders have stored, in the order of each [Position].
-// [Unknown] is the reason why a result may be incomplete.
+// [Unknown] is the reason why a result may be incomplete. A recorder follows each [StandingOffer] in the same
+// way, and [FleetEntry.Compare] decides whether a device is behind.
 //
 // docs/protocols/rollout.md specifies the messages and the stored files.
 package rollout

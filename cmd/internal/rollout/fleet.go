@@ -28,7 +28,7 @@ import (
 
 const (
 	// maxEntry is the size limit of a FleetEntry as JSON, in bytes.
-	maxEntry = maxInboxes*maxSnapshot + 1024
+	maxEntry = maxInboxes*maxSnapshot + 2*maxOffersSize
 	// maxRecorders is the number of recorders that FetchFleet asks concurrently.
 	maxRecorders = 16
 	// tableTimeout is how long a recorder may send nothing, in addition to a few round trips.
@@ -54,6 +54,13 @@ type FleetEntry struct {
 	// Outdated means that a receiver was connected, but its latest state has not arrived.
 	Outdated bool `json:"outdated,omitempty"`
 
+	// The remaining fields are sent only for a standingRequest.
+
+	Offers   []StandingOffer `json:"offers,omitempty"`
+	Fallback string          `json:"fallback,omitempty"` // the running version, if the member has fallen back to it
+	// Declines lists the members with Offers whose files all its receivers decline, by name.
+	Declines []string `json:"declines,omitempty"`
+
 	doubt Unknown // set by FetchFleet
 }
 
@@ -69,6 +76,12 @@ func (e *FleetEntry) Failures() (n int) {
 	return n
 }
 
+func (e *FleetEntry) exceedsLimits() bool {
+	hasTooManyFiles := slices.ContainsFunc(e.Inboxes, func(s Snapshot) bool { return len(s.Files) > maxSnapshotFiles }) ||
+		slices.ContainsFunc(e.Offers, func(o StandingOffer) bool { return len(o.Files) > maxSnapshotFiles })
+	return hasTooManyFiles || len(e.Inboxes) > maxInboxes || len(e.Offers) > maxOffers
+}
+
 func (m *member) entry() FleetEntry {
 	return FleetEntry{
 		Online: m.nodes > 0, Seen: m.seen, Current: len(m.watched) > 0, Listed: m.listed, Inboxes: m.inboxes, Outdated: m.isOutdated(),
@@ -77,13 +90,39 @@ func (m *member) entry() FleetEntry {
 
 // Fleet returns everything that the recorder knows, by key. The inboxes must not be modified.
 func (r *Recorder) Fleet() map[curve.Key]FleetEntry {
+	return r.fleetWith(func(offers []StandingOffer) []StandingOffer { return offers })
+}
+
+// fleetWith is like Fleet, but applies a filter to the offers of each member.
+func (r *Recorder) fleetWith(filter func([]StandingOffer) []StandingOffer) map[curve.Key]FleetEntry {
+	policy := r.guard.Policy()
+	var publishers []access.Member
 	r.mu.Lock()
-	defer r.mu.Unlock()
 	fleet := make(map[curve.Key]FleetEntry, len(r.members))
 	for key, m := range r.members {
-		fleet[key] = m.entry()
+		entry := m.entry()
+		entry.Fallback = m.fallback()
+		entry.Offers = filter(offersAllowedFor(m.standingOffers(), policy, key))
+		if publisher, isListed := policy.Member(key); isListed && len(entry.Offers) > 0 {
+			publishers = append(publishers, publisher)
+		}
+		fleet[key] = entry
+	}
+	r.mu.Unlock()
+	for key, entry := range fleet {
+		for _, p := range publishers {
+			if len(entry.Inboxes) > 0 && !slices.ContainsFunc(entry.Inboxes, func(s Snapshot) bool { return s.accepts(policy, p.Key) }) {
+				entry.Declines = append(entry.Declines, p.Name)
+				fleet[key] = entry
+			}
+		}
 	}
 	return fleet
+}
+
+// runs reports whether one of the inboxes shows a running version.
+func (e *FleetEntry) runs(version string) bool {
+	return slices.ContainsFunc(e.Inboxes, func(s Snapshot) bool { return s.Running == version })
 }
 
 // serveTable streams a FleetEntry for each member, with the files that the caller may publish there.
@@ -93,13 +132,24 @@ func (r *Recorder) serveTable(ctx context.Context, call *service.Request) ([]byt
 		return nil, service.ErrBusy
 	}
 	defer end()
-	for key, entry := range r.Fleet() {
+	var req standingRequest
+	_ = json.Unmarshal(call.Body, &req) // Releases up to 0.6.0 send nothing, and accept only smaller entries.
+	fleet := r.fleetWith(func(offers []StandingOffer) []StandingOffer {
+		if !req.Standing {
+			return nil
+		}
+		return offersAllowedFor(offers, r.guard.Policy(), call.CallerKey)
+	})
+	for key, entry := range fleet {
 		entry.Key = key.String()
 		entry.Seen = entry.Seen.sent()
 		entry.Listed = entry.Listed.sent()
 		entry.Inboxes = slices.Clone(entry.Inboxes)
 		for i, inbox := range entry.Inboxes {
 			entry.Inboxes[i] = inbox.shownTo(r.guard.Policy(), call.CallerKey)
+		}
+		if !req.Standing || !entry.runs(entry.Fallback) {
+			entry.Fallback = ""
 		}
 		if err := call.Send(ctx, append(encode(entry), '\n')); err != nil {
 			return nil, err
@@ -178,7 +228,7 @@ func fetchTable(ctx context.Context, m *service.Mesh, rule *recorderRule, peer e
 	table := map[curve.Key]FleetEntry{}
 	parts := 0
 	deadline := time.Now().Add(timeout)
-	for body, err := range m.Stream(ctx, access.ResultsService, nil, append(onlyTo(peer), service.Patience(timeout))...) {
+	for body, err := range m.Stream(ctx, access.ResultsService, encode(standingRequest{Standing: true}), append(onlyTo(peer), service.Patience(timeout))...) {
 		if err != nil {
 			return nil, cmp.Or(context.Cause(ctx), err)
 		}
@@ -195,8 +245,7 @@ func fetchTable(ctx context.Context, m *service.Mesh, rule *recorderRule, peer e
 		if err := json.Unmarshal(body, &entry); err != nil {
 			return nil, fmt.Errorf("malformed response: %w", err)
 		}
-		hasTooManyFiles := slices.ContainsFunc(entry.Inboxes, func(s Snapshot) bool { return len(s.Files) > maxSnapshotFiles })
-		if hasTooManyFiles || len(entry.Inboxes) > maxInboxes {
+		if entry.exceedsLimits() {
 			return nil, errors.New("its response is too large")
 		}
 		now := wallClock(m.Node())
@@ -204,6 +253,7 @@ func fetchTable(ctx context.Context, m *service.Mesh, rule *recorderRule, peer e
 		entry.Listed.receive(now)
 		key, _ := curve.ParseKey(entry.Key) // no member has the zero key
 		if _, isListed := rule.guard.Policy().Member(key); isListed {
+			entry.Offers = offersAllowedFor(entry.Offers, rule.guard.Policy(), key)
 			table[key] = entry
 		}
 	}

@@ -2,6 +2,8 @@ package rollout
 
 import (
 	"bytes"
+	"cmp"
+	"slices"
 
 	"github.com/zyremesh/go-zyre/curve"
 )
@@ -44,6 +46,7 @@ func merge(entries []FleetEntry) FleetEntry {
 		}
 	}
 	merged := *best
+	merged.Offers = nil
 	for i := range entries {
 		other := &entries[i]
 		merged.Online = merged.Online || other.Online
@@ -57,6 +60,11 @@ func merge(entries []FleetEntry) FleetEntry {
 		merged.Outdated = merged.Outdated || other.Outdated && !best.Current && !isEarlier
 		isSameState := best.hasPositionsOf(other) || hasSameFiles && !best.hasLaterInbox(other)
 		merged.Current = merged.Current || other.Current && isSameState
+		merged.Offers = append(merged.Offers, other.Offers...)
+		if isSameState { // Another recorder may have a longer history, or know other offers.
+			merged.Fallback = cmp.Or(merged.Fallback, other.Fallback)
+			merged.Declines = slices.Concat(merged.Declines, other.Declines)
+		}
 		mayBeLater := hasSameFiles || !other.Listed.HasHappened() || best.Seen.isComparable(other.Seen)
 		if mayBeLater && other.Seen.isAfter(merged.Seen) {
 			merged.Seen = other.Seen
@@ -105,10 +113,13 @@ func (e *FleetEntry) hasPositionsOf(other *FleetEntry) bool {
 	return isSame
 }
 
-// visible counts the files and running versions that e shows.
+// visible counts the files, their histories and the running versions that e shows.
 func (e *FleetEntry) visible() (n int) {
 	for i := range e.Inboxes {
 		n += len(e.Inboxes[i].Files) + min(len(e.Inboxes[i].Running), 1)
+		for _, item := range e.Inboxes[i].Files {
+			n += min(len(item.Seen), 1)
+		}
 	}
 	return n
 }
@@ -122,6 +133,10 @@ func (e *FleetEntry) hasFilesOf(other *FleetEntry) bool {
 
 func (e *FleetEntry) shown(isExact bool) (text []byte) {
 	for _, s := range e.Inboxes {
+		s.Files = slices.Clone(s.Files)
+		for i, item := range s.Files {
+			s.Files[i] = withoutOrder(item) // a recorder of release 0.6.0 removes it
+		}
 		if isExact {
 			s.Position = Position{}
 			text = append(text, encode(s)...)

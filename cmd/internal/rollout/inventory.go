@@ -69,12 +69,16 @@ func (r *Receiver) begin(calls *fairshare.Ledger, owner fairshare.Owner, limit i
 
 // FetchInventory asks a receiver for its files. The peer must satisfy KeepsOrder. progressed is
 // called for each part of the response.
-func FetchInventory(ctx context.Context, m *service.Mesh, p *zyre.Peer, progressed func()) (all Inventory, err error) {
+func FetchInventory(ctx context.Context, m *service.Mesh, p *zyre.Peer, progressed func()) (Inventory, error) {
+	return fetchInventory(ctx, m, identify(m.Node(), p), progressed)
+}
+
+func fetchInventory(ctx context.Context, m *service.Mesh, peer engine.Identity, progressed func()) (all Inventory, err error) {
 	body, err := json.Marshal(request{Inventory: true})
 	if err != nil {
 		return all, err
 	}
-	for body, err := range m.Stream(ctx, access.ResultsService, body, onlyTo(identify(m.Node(), p))...) {
+	for body, err := range m.Stream(ctx, access.ResultsService, body, onlyTo(peer)...) {
 		if err != nil {
 			return all, err
 		}

@@ -20,6 +20,8 @@ const (
 	SnapshotsGroup = partPrefix + "snapshots"
 	// ReinstallGroup is for a node whose Receiver, if it has one, runs its command again on request.
 	ReinstallGroup = partPrefix + "reinstall"
+	// StandingGroup is for a node whose Publisher describes its standing offer to a Recorder.
+	StandingGroup = partPrefix + "standing"
 	// FailuresGroup is for a node whose Receiver, if it has one, also lists the files that it has refused.
 	FailuresGroup = partPrefix + "failures"
 )

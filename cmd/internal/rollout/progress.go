@@ -103,6 +103,7 @@ func (t *Tracker) setFiles(files []engine.File) {
 		t.engine.Inherit(unfinished)
 	})
 	t.saveProgress(isNew)
+	t.describeOffer()
 }
 
 // loadProgress returns what is intact in a file. If the file cannot be read, nothing is stored that could

@@ -14,6 +14,8 @@ import (
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/fairshare"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -43,12 +45,13 @@ type Publishing struct {
 // node must be in NumbersGroup. It is safe for concurrent use.
 type Publisher struct {
 	Publishing
-	node    *zyre.Node
-	content *content.Content
-	service *service.Service
-	stop    context.CancelFunc
-	work    sync.WaitGroup
-	learned chan struct{} // signaled when there is something to store
+	node      *zyre.Node
+	content   *content.Content
+	service   *service.Service
+	stop      context.CancelFunc
+	work      sync.WaitGroup
+	recorders recorderRule
+	learned   chan struct{} // signaled when there is something to store
 
 	turn   chan struct{} // holds a value while the ledger is in use
 	ledger ledgerFile    // guarded by turn
@@ -63,6 +66,9 @@ type Publisher struct {
 	publications map[engine.File]*publication // guarded by mu
 	isBehind     bool                         // guarded by mu; a receiver has seen a fresh number before
 	labeled      map[string]string            // guarded by mu; with LabelIsVersion, the digest that has Label, by name; "" if none has yet
+	standing     []byte                       // guarded by mu; a StandingOffer as JSON, or nil until it is known
+	changed      clock.Signal                 // guarded by mu; for standing
+	watches      fairshare.Ledger             // guarded by mu; open calls of recorders
 }
 
 type publication struct {
@@ -74,6 +80,7 @@ type publication struct {
 // c is closed.
 func NewPublisher(m *service.Mesh, c *content.Content, how Publishing) (p *Publisher, err error) {
 	p = &Publisher{Publishing: how, node: m.Node(), content: c, turn: make(chan struct{}, 1), learned: make(chan struct{}, 1)}
+	p.recorders.guard = hooks.Guard(p.node)
 	p.labeled = map[string]string{}
 	p.ledger = ledgerFile{dir: how.Dir, log: cmp.Or(how.Logger, slog.New(slog.DiscardHandler)), level: slog.LevelInfo}
 	if how.Stay {
@@ -199,10 +206,17 @@ func (p *Publisher) prolong() {
 
 // serveOffer returns the offer for a file that a receiver is about to store.
 func (p *Publisher) serveOffer(ctx context.Context, call *service.Request) ([]byte, error) {
-	files := make([]engine.File, 1)
-	if err := json.Unmarshal(call.Body, &files[0]); err != nil {
+	var req struct {
+		engine.File
+		standingRequest
+	}
+	if err := json.Unmarshal(call.Body, &req); err != nil {
 		return nil, service.Fail(codeMalformed, err.Error())
 	}
+	if req.Standing {
+		return p.serveStanding(ctx, call, req.Known)
+	}
+	files := []engine.File{req.File}
 	if !hasRole(p.node, call.CallerKey, p.Role) {
 		return nil, service.Fail(codeForbidden, fmt.Sprintf("the file is only for the role %q", p.Role))
 	}

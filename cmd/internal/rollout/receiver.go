@@ -111,6 +111,7 @@ func NewReceiver(m *service.Mesh, c *content.Content, command *Command, log *slo
 		}
 		r.queued = make(chan struct{}, 1)
 		r.runDone = make(chan struct{})
+		inbox.SetLock(r.lockForWrite)
 	}
 	err := r.restore()
 	if err == nil {

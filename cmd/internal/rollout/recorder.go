@@ -4,10 +4,12 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"slices"
 	"sync"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/clock"
@@ -33,7 +35,7 @@ const (
 )
 
 // Recorder implements "zyre inventory --keep". It records when each member of the roster was last
-// seen, and the Snapshot of its receivers, and answers FetchFleet.
+// seen, the Snapshot of its receivers and its standing offers, and answers FetchFleet.
 type Recorder struct {
 	mesh  *service.Mesh
 	node  *zyre.Node
@@ -59,11 +61,13 @@ type Recorder struct {
 
 // member is what a recorder knows about one key. Its fields are guarded by Recorder.mu.
 type member struct {
-	seen    Moment     // its last message
-	listed  Moment     // when inboxes arrived
-	inboxes []Snapshot // replaced, and never modified
-	nodes   int        // its sessions
-	behind  int        // how many of them have isBehind
+	seen    Moment           // its last message
+	listed  Moment           // when inboxes arrived
+	inboxes []Snapshot       // replaced, and never modified
+	trails  []engine.Trail   // at most maxInboxes, least recent first
+	offers  []*recordedOffer // at most maxOffers, oldest first
+	nodes   int              // its sessions
+	behind  int              // how many of them have isBehind
 	// hasMissed means that a receiver has left before it had reported its state, and none has reported since.
 	hasMissed bool
 	answered  time.Time // when the newest session that has answered began
@@ -231,7 +235,9 @@ func (r *Recorder) entered(ctx context.Context, id zyre.ID, key curve.Key) {
 	r.setBehind(s, HasInbox(&peer))
 	switch part := PartOf(&peer); {
 	case reportsChanges(&peer):
-		r.work.Go(func() { r.watch(ctx, alive, s) })
+		r.work.Go(func() { r.watch(ctx, alive, s, r.follow) })
+	case slices.Contains(peer.Groups, StandingGroup):
+		r.work.Go(func() { r.watch(ctx, alive, s, r.followOffer) })
 	case part == Stores || part == Runs:
 		// An earlier release reports no changes, so whatever is recorded may become wrong.
 		s.member.replaceInboxes(nil, now)
@@ -296,6 +302,7 @@ func (r *Recorder) sample() {
 			s.member.seen.set(at, now)
 		}
 	}
+	r.dropOffers(func(o *recordedOffer) bool { return time.Since(o.lost) >= goneLifetime })
 	for key, m := range r.members {
 		hasSeen := m.seen.resolve(now)
 		if hasListed := m.listed.resolve(now); hasSeen || hasListed {

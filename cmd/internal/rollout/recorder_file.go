@@ -43,6 +43,8 @@ type row struct {
 	Listed     Moment `json:"listed,omitzero"`
 	Outdated   bool   `json:"outdated,omitempty"`
 	Inboxes    inline `json:"inboxes,omitempty"` // an array of Snapshot
+	Trails     inline `json:"trails,omitempty"`  // an array of engine.Trail; next to Inboxes
+	Offers     inline `json:"offers,omitempty"`  // an array of StandingOffer; likewise
 }
 
 func (r row) Key() string       { return r.ID }
@@ -50,6 +52,13 @@ func (r row) IsTombstone() bool { return r == row{ID: r.ID} && r.ID != headID }
 
 // inline is like json.RawMessage, but comparable.
 type inline string
+
+func inlineOf[T any](list []T) inline {
+	if len(list) == 0 {
+		return ""
+	}
+	return inline(encode(list))
+}
 
 func (i inline) MarshalJSON() ([]byte, error) { return []byte(i), nil }
 
@@ -127,6 +136,8 @@ func (r *Recorder) load() {
 		m := r.memberOf(curve.Key(key))
 		if hasFiles {
 			_ = json.Unmarshal([]byte(stored.Inboxes), &m.inboxes) // the device is asked again when it connects
+			_ = json.Unmarshal([]byte(stored.Trails), &m.trails)   // there may be none
+			m.loadOffers(stored.Offers)
 			continue
 		}
 		m.seen = stored.Seen.stored()
@@ -199,6 +210,9 @@ func (r *Recorder) write(isCheckpoint bool) error {
 func (r *Recorder) takeUnsaved(isCheckpoint bool) (rows []row, keys []curve.Key) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if isCheckpoint {
+		r.markAgingOffers()
+	}
 	for key := range r.unsaved {
 		m := r.members[key]
 		switch {
@@ -210,10 +224,7 @@ func (r *Recorder) takeUnsaved(isCheckpoint bool) (rows []row, keys []curve.Key)
 		default:
 			m.writes.charge(writeInterval)
 		}
-		files := row{ID: hex.EncodeToString(key[:]) + filesSuffix}
-		if len(m.inboxes) > 0 {
-			files.Inboxes = inline(encode(m.inboxes))
-		}
+		files := row{ID: hex.EncodeToString(key[:]) + filesSuffix, Inboxes: inlineOf(m.inboxes), Trails: inlineOf(m.trails), Offers: inlineOf(m.standingOffers())}
 		rows = append(rows, files, row{
 			ID: hex.EncodeToString(key[:]), Online: m.isCheckpointed(), Seen: m.seen.stored(), Listed: m.listed.stored(), Outdated: m.isOutdated(),
 		})
@@ -231,6 +242,17 @@ func (r *Recorder) takeUnsaved(isCheckpoint bool) (rows []row, keys []curve.Key)
 		}
 	}
 	return append(rows, head), keys
+}
+
+// markAgingOffers has the ages of the offers that are gone stored. The caller must hold r.mu.
+func (r *Recorder) markAgingOffers() {
+	for key, m := range r.members {
+		for _, o := range m.offers {
+			if o.session == nil {
+				r.unsaved[key] = true
+			}
+		}
+	}
 }
 
 // isCheckpointed reports whether a member is online, and the clock is set.

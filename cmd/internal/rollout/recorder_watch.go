@@ -65,9 +65,9 @@ func (r *Recorder) noteJoin(ev *zyre.Event) {
 	}
 }
 
-// watch records the inbox of a session until alive is done. Its calls use ctx instead, so that an
+// watch repeats follow for a session until alive is done. Its calls use ctx instead, so that an
 // answer that arrives just before the peer leaves is not lost.
-func (r *Recorder) watch(ctx, alive context.Context, s *session) {
+func (r *Recorder) watch(ctx, alive context.Context, s *session, follow func(ctx, alive context.Context, s *session) (int, error)) {
 	joined := make(chan struct{}, 1)
 	r.joined.Store(s.id, joined)
 	defer r.joined.CompareAndDelete(s.id, joined)
@@ -75,7 +75,7 @@ func (r *Recorder) watch(ctx, alive context.Context, s *session) {
 		var retry <-chan time.Time
 		if peer, _ := r.node.Peer(s.id); slices.Contains(peer.Groups, resultsGroup) {
 			r.noteBehind(s, HasInbox(&peer))
-			answers, err := r.follow(ctx, alive, s)
+			answers, err := follow(ctx, alive, s)
 			if answers > 0 {
 				delay = askBackoff.First
 			}
@@ -110,12 +110,12 @@ func (r *Recorder) follow(ctx, alive context.Context, s *session) (answers int, 
 		if err := r.awaitPace(alive, s); err != nil {
 			return answers, err
 		}
-		body, err := r.ask(ctx, s, known)
+		body, err := r.ask(ctx, s, request{Inventory: true, Snapshot: true, Known: known}, maxSnapshot)
 		if err == nil {
 			err = r.record(s, body)
 		}
 		if err != nil {
-			if answers > 0 && (len(body) > 0 || errors.Is(err, errSnapshotSize)) { // it has changed
+			if answers > 0 && (len(body) > 0 || errors.Is(err, errResponseSize)) { // it has changed
 				r.noteBehind(s, true)
 			}
 			return answers, err
@@ -148,22 +148,21 @@ func (r *Recorder) awaitPace(ctx context.Context, s *session) error {
 	}
 }
 
-// ask returns the Snapshot of a session, as JSON, once it differs from the known one.
-func (r *Recorder) ask(ctx context.Context, s *session, known string) (body []byte, err error) {
-	req := encode(request{Inventory: true, Snapshot: true, Known: known})
-	for piece, err := range r.mesh.Stream(ctx, access.ResultsService, req, onlyTo(engine.Identity{ID: s.id, Key: s.key})...) {
+// ask returns a session's response to req, which may have up to limit bytes.
+func (r *Recorder) ask(ctx context.Context, s *session, req any, limit int) (body []byte, err error) {
+	for piece, err := range r.mesh.Stream(ctx, access.ResultsService, encode(req), onlyTo(engine.Identity{ID: s.id, Key: s.key})...) {
 		if err != nil {
 			return nil, err
 		}
-		if len(body)+len(piece) > maxSnapshot {
-			return nil, errSnapshotSize
+		if len(body)+len(piece) > limit {
+			return nil, fmt.Errorf("%w: the limit is %d bytes", errResponseSize, limit)
 		}
 		body = append(body, piece...)
 	}
 	return body, nil
 }
 
-var errSnapshotSize = fmt.Errorf("the response is larger than %d bytes", maxSnapshot)
+var errResponseSize = errors.New("the response is too large")
 
 // record stores the answer of a session.
 func (r *Recorder) record(s *session, body []byte) error {
@@ -174,7 +173,7 @@ func (r *Recorder) record(s *session, body []byte) error {
 	snapshot.Hidden = min(max(snapshot.Hidden, 0), maxCount)
 	snapshot.Omitted = min(max(snapshot.Omitted, 0), maxCount)
 	if len(snapshot.fit()) > maxSnapshot { // Escaping can make text longer than it arrived.
-		return errSnapshotSize
+		return errResponseSize
 	}
 	now := wallClock(r.node)
 	r.mu.Lock()
@@ -190,6 +189,7 @@ func (r *Recorder) record(s *session, body []byte) error {
 		s.member.answered = s.entered
 	}
 	s.member.replaceInboxes(&snapshot, now)
+	s.member.followVersion(&snapshot)
 	if s.member.nodes > 0 {
 		s.member.seen.set(time.Now(), now)
 	}

@@ -68,14 +68,26 @@ func (s *Snapshot) fit() []byte {
 	room := maxSnapshot - len(encode(s))
 	for _, item := range all[:min(len(all), maxSnapshotFiles)] {
 		item.Reason = usertext.Truncate(item.Reason, maxSnapshotReason)
-		if size := len(encode(item)) + len(","); size <= room {
+		if size := len(encode(withoutOrder(item))) + len(","); size <= room {
 			room -= size
 			s.Files = append(s.Files, item)
 			s.Omitted--
 		}
 	}
+	for i, item := range s.Files { // The order of publications is less important than another file.
+		if room -= len(encode(item)) - len(encode(withoutOrder(item))); room < 0 {
+			s.Files[i] = withoutOrder(item)
+		}
+	}
 	order.Sort(s.Files, compareItems)
 	return encode(s)
+}
+
+// withoutOrder returns an item as releases up to 0.6.0 list it.
+func withoutOrder(item engine.Item) engine.Item {
+	item.Seen = ""
+	item.Next = ""
+	return item
 }
 
 // encode returns v as JSON.
@@ -84,10 +96,14 @@ func encode(v any) []byte {
 	return text
 }
 
+// accepts reports whether From includes the owner of key.
+func (s *Snapshot) accepts(policy *access.Policy, key curve.Key) bool {
+	return len(s.From) == 0 || slices.ContainsFunc(s.From, func(word string) bool { return policy.HasName(key, word) || policy.HasRole(key, word) })
+}
+
 // shownTo returns s without the files that the owner of key may not publish there.
 func (s Snapshot) shownTo(policy *access.Policy, key curve.Key) Snapshot {
-	isCaller := func(word string) bool { return policy.HasName(key, word) || policy.HasRole(key, word) }
-	isAccepted := len(s.From) == 0 || slices.ContainsFunc(s.From, isCaller)
+	isAccepted := s.accepts(policy, key)
 	all := s.Files
 	s.Files = nil
 	s.From = nil

@@ -50,9 +50,10 @@ type Tracker struct {
 
 	policy      *access.Policy // the one that the expected devices were resolved with
 	known       resolver
-	devices     int           // how many are expected
-	stats       content.Stats // at the last Look
-	connectTime time.Duration // likewise
+	devices     int              // how many are expected
+	stats       content.Stats    // at the last Look
+	connectTime time.Duration    // likewise
+	publishers  map[zyre.ID]bool // likewise; the other ones
 
 	storing sync.Mutex   // locked before mu
 	stored  progressFile // guarded by storing
@@ -121,6 +122,9 @@ func (t *Tracker) apply(input func()) {
 	for _, poll := range effects.Stop {
 		t.pollers[poll].cancel()
 		delete(t.pollers, poll)
+	}
+	for _, in := range effects.Inspect {
+		t.work.Go(func() { t.inspect(in) })
 	}
 	t.news = append(t.news, newReports(effects.Reports)...)
 }
@@ -224,10 +228,12 @@ func (t *Tracker) Look(now time.Time, st *content.Stats) (news []Report) {
 		Progressed:  *st != t.stats,
 	}
 	t.stats = *st
+	t.notePublishers(now, peers)
 	t.storing.Lock()
 	defer t.storing.Unlock()
 	t.apply(func() { t.engine.Look(now, view) })
 	t.saveProgress(false)
+	t.describeOffer()
 	if isUpdating, _ := t.Batch(); isUpdating {
 		t.publisher.prolong() // the next batch has not seen the offer yet
 	}
@@ -302,6 +308,12 @@ func (t *Tracker) IsAbsent(p *zyre.Peer) bool {
 func (t *Tracker) LacksDevice() (lacksDevice bool) {
 	t.apply(func() { lacksDevice = t.engine.LacksDevice() })
 	return lacksDevice
+}
+
+// Unexpected returns the names of the receivers that are not expected, but run their command for the files.
+func (t *Tracker) Unexpected() (names []string) {
+	t.apply(func() { names = t.engine.Unexpected() })
+	return names
 }
 
 // Verdicts returns a report for each expected device, and for each other receiver with a command.

@@ -20,6 +20,7 @@ const (
 	UnknownLimit      Unknown = "limit"
 	UnknownUnsaved    Unknown = "unsaved"
 	UnknownUnfinished Unknown = "unfinished"
+	UnknownReceiver   Unknown = "receiver"
 )
 
 // Explain returns a description for people.
@@ -39,6 +40,8 @@ func (u Unknown) Explain() string {
 		return "the device has more files or failures than are listed"
 	case UnknownUnsaved:
 		return "the device cannot write to its disk, so it forgets its results when it restarts"
+	case UnknownReceiver:
+		return "the device is online, but its receiver is not"
 	case UnknownUnfinished:
 		return "an update had not finished"
 	}
@@ -75,6 +78,9 @@ func (e *FleetEntry) Unknown() Unknown {
 		if u := e.Inboxes[i].unknown(e.Current); u != "" {
 			return u
 		}
+	}
+	if e.Online && !e.Current && len(e.Inboxes) > 0 {
+		return UnknownReceiver
 	}
 	return ""
 }

@@ -8,13 +8,16 @@ import (
 	"strings"
 )
 
-// The reasons why a receiver keeps its version. Publishers print them.
+const keepsCopy = "conflict: the receiver keeps its copy, "
+
+// The reasons why a receiver keeps its version. Publishers print them. Item recognizes them by their text,
+// which must not change.
 var (
-	ErrSuperseded = errors.New("conflict: the receiver keeps its copy, which comes from a newer publication; " +
+	ErrSuperseded = errors.New(keepsCopy + "which comes from a newer publication; " +
 		"to replace it, publish again without --stay, or with --force")
-	ErrUnordered = errors.New("conflict: the receiver keeps its copy, because that version may be newer; " +
+	ErrUnordered = errors.New(keepsCopy + "because that version may be newer; " +
 		"to replace it, publish again without --stay, or with --force")
-	ErrReplaced = errors.New("conflict: the receiver keeps its copy, which has already replaced this version; " +
+	ErrReplaced = errors.New(keepsCopy + "which has already replaced this version; " +
 		"to roll back, upgrade zyre on the publisher and publish again")
 )
 

@@ -56,6 +56,9 @@ type Queue struct {
 	queue    []string        // paths, oldest first
 	isQueued map[string]bool // the paths in queue
 
+	locked *Job              // the job whose command is using its file, or nil
+	writes map[string][]File // by path; the driver limits their number
+
 	arrivals map[string]*arrival // by path; each has a record
 	rejected rejections          // see Refuse
 	declined rejections          // see Decline
@@ -74,6 +77,7 @@ func NewQueue(inbox Inbox, hasCommand bool) *Queue {
 		absent:     map[string]bool{},
 		jobs:       map[string]*Job{},
 		isQueued:   map[string]bool{},
+		writes:     map[string][]File{},
 		arrivals:   map[string]*arrival{},
 		rejected:   rejections{byPath: map[string]Refusal{}},
 		declined:   rejections{byPath: map[string]Refusal{}},

@@ -166,7 +166,7 @@ func (e *Queue) refuseAsked(q *Query, i int, result Result) {
 
 // Listing is the inventory of an inbox.
 type Listing struct {
-	// Items has the delivered files, and then the versions that were refused. The latter are in no order.
+	// Items has the delivered files, and then the versions that are refused or blocked. The latter are in no order.
 	Items       []Item
 	Arriving    int  // number of accepted versions that have neither arrived nor failed
 	HasUnlisted bool // more versions were refused than Items contains
@@ -198,6 +198,8 @@ func (e *Queue) List(delivered []Item) Listing {
 		case r.Refusal.Reason != "":
 			add(path, r.Refusal)
 		case a == nil, isDelivered && l.Items[i].File == a.file:
+		case e.isBlocked(a.file) && (!a.isAbandoned || e.isWriting(a.file)):
+			l.Items = append(l.Items, Item{File: a.file, State: Waiting, Time: r.Time, Label: e.Label(a.file), NotStored: true})
 		case a.isAbandoned:
 			add(path, Refusal{File: a.file, Reason: abandonedReason, Time: r.Time})
 		default:

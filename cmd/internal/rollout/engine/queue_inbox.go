@@ -67,6 +67,9 @@ func (e *Queue) Retracted(f File) {
 
 // TransferFailed records why a file could not be stored, and notifies its sender.
 func (e *Queue) TransferFailed(f File, from zre.ID, reason string) {
+	if e.IsLocked(f) && f.SHA256 != NoContent && !e.IsAdmitted(f) {
+		return // It was superseded while it was blocked, which says nothing about its successor.
+	}
 	e.Progressed(f)
 	if len(e.refusals) >= maxRefusals {
 		clear(e.refusals) // a transfer that is retried and fails again restores its reason

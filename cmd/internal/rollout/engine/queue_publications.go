@@ -1,5 +1,7 @@
 package engine
 
+import "cmp"
+
 // maxAbsent is the number of records that are kept for files that have not arrived, or that their
 // publisher has deleted. Forgetting one cannot downgrade a file, because the inbox has none there.
 const maxAbsent = 100_000
@@ -155,8 +157,12 @@ func (e *Queue) deleteRecord(path string) {
 // Describe returns the inventory item of a delivered file.
 func (e *Queue) Describe(f File) Item {
 	item := Item{File: f, State: Stored, Label: e.Label(f)}
-	if r := e.recordOf(f); r.SHA256 == f.SHA256 {
+	r := e.recordOf(f)
+	item.Seen = cmp.Or(r.Seen, History(UnknownStamp))
+	if r.SHA256 == f.SHA256 {
 		item.Time = r.Time
+	} else {
+		item.Next = short(r.SHA256)
 	}
 	if j := e.jobs[e.inbox.Path(f)]; j.isFor(f) {
 		item.State = j.result.State

@@ -28,6 +28,7 @@ type Query struct {
 	// These are parallel to asked.
 	results   []Result
 	unsent    []bool
+	isBlocked []bool    // Absent is sent as Waiting
 	conflicts []error   // why the file would not be received
 	seen      []History // for the publisher of a fresh offer to learn from
 }
@@ -59,12 +60,14 @@ func (e *Queue) Open(run string, from Sender, files []Asked) (*Query, error) {
 		q.unsent = append(q.unsent, true)
 	}
 	q.conflicts = make([]error, len(files))
+	q.isBlocked = make([]bool, len(files))
 	q.seen = make([]History, len(files))
 	for i := range files {
 		if files[i].Declined != "" {
 			continue
 		}
 		q.conflicts[i] = e.judge(from, &files[i])
+		q.isBlocked[i] = e.isBlocked(files[i].File)
 		if e.isNewest(&files[i]) && files[i].Offer.Fresh {
 			q.seen[i] = e.recordOf(files[i].File).Seen
 		}
@@ -80,6 +83,9 @@ func (q *Query) TakeUpdates() (updates []Update, isComplete bool) {
 	updates = []Update{} // encoded as [], not as null
 	isComplete = true
 	for i, result := range q.results {
+		if result.State == Absent && q.isBlocked[i] {
+			result.State = Waiting
+		}
 		if q.unsent[i] {
 			updates = append(updates, Update{Index: i, Result: result, Seen: string(q.seen[i])})
 		}

@@ -1,5 +1,11 @@
 package engine
 
+import (
+	"strings"
+
+	"github.com/zyremesh/go-zyre/internal/archive"
+)
+
 const (
 	// MaxFiles is the number of files that one query may ask about.
 	MaxFiles = 256
@@ -22,7 +28,7 @@ const (
 	Absent   State = "absent"   // the file has not arrived
 	Declined State = "declined" // the receiver does not accept this file from this publisher
 	Refused  State = "refused"  // the file could not be stored or used; a retry may succeed
-	Waiting  State = "waiting"  // the command is queued or running
+	Waiting  State = "waiting"  // the command is queued or running, or that of the previous version is
 	Failed   State = "failed"   // the command failed
 	Conflict State = "conflict" // the receiver keeps a version that is newer, or may be
 	OK       State = "ok"       // the file is stored, and the command, if any, succeeded
@@ -80,14 +86,35 @@ type Item struct {
 	Label  string `json:"label,omitempty"`
 	// Installed is the last version for which the command succeeded, or zero if none is known.
 	Installed Version `json:"installed,omitzero"`
-	// NotStored means that this version was refused, and is not in the inbox. Another one may be.
+	// NotStored means that this version was refused or is blocked, and is not in the inbox. Another one may be.
 	NotStored bool `json:"not_stored,omitempty"`
+	// Seen is the Record.Seen of a stored file, or UnknownStamp if that is empty. Releases up to 0.6.0 omit it.
+	Seen History `json:"seen,omitempty"`
+	// Next is the start of the digest of the newest accepted publication, if that is another version.
+	Next string `json:"next,omitempty"`
 	// IsDeclined means that the sender of this version may not use the inbox.
 	IsDeclined bool `json:"-"`
 }
 
 // HasFailed reports whether the file could not be stored or used, or its command has failed.
-func (item *Item) HasFailed() bool { return item.State == Failed || item.State == Refused }
+func (item *Item) HasFailed() bool {
+	return item.State == Failed || (item.State == Refused && !item.IsIgnored())
+}
+
+// IsIgnored reports whether the receiver has refused this version only because it keeps another one that is,
+// or may be, newer. The reason decides, because earlier releases and their records have nothing else.
+func (item *Item) IsIgnored() bool {
+	return item.State == Refused && strings.HasPrefix(item.Reason, keepsCopy)
+}
+
+// IsUnordered reports whether this version was ignored although it may be the newer one.
+func (item *Item) IsUnordered() bool { return item.IsIgnored() && item.Reason == ErrUnordered.Error() }
+
+// IsInstalled reports whether this version is stored, and the receiver's command, if any, has succeeded.
+func (item *Item) IsInstalled(hasCommand bool) bool {
+	needsCommand := hasCommand && !archive.IsLinkHex(item.SHA256)
+	return item.State == OK || (item.State == Stored && !needsCommand)
+}
 
 // Version is some content of a file, and its label.
 type Version struct {

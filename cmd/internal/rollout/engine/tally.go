@@ -71,10 +71,11 @@ type View struct {
 
 // TallyEffects are what the driver must do after an input, in this order.
 type TallyEffects struct {
-	Start   []*Poll  // begin to query these receivers
-	Wake    []*Poll  // query again now, instead of after the backoff
-	Stop    []*Poll  // cancel these polls
-	Reports []Report // confirmations and failed commands, to be shown as they occur
+	Start   []*Poll       // begin to query these receivers
+	Wake    []*Poll       // query again now, instead of after the backoff
+	Stop    []*Poll       // cancel these polls
+	Inspect []*Inspection // call Inspected for each
+	Reports []Report      // confirmations and failed commands, to be shown as they occur
 }
 
 // Tally is the state of one publisher. It is not safe for concurrent use.
@@ -96,14 +97,16 @@ type Tally struct {
 	online    map[Identity]*receiver           // the responsive peers of the view; nil for those that are not tracked
 	announced map[topic]announcement           // the reports on the current files; at most maxAnnounced
 
-	progress   Progress
-	resumed    time.Time            // when progress was loaded
-	isUnsaved  bool                 // progress has changed
-	hasRepeats bool                 // some device may have reached maxInstalls
-	holders    map[string]*receiver // the receivers that hold the current turns, by device ID
-	turns      turnIndex
-	hasLooked  bool        // since the files or devices last changed
-	queue      []*expected // the devices that could take a turn at the last Look, in order
+	progress     Progress
+	resumed      time.Time            // when progress was loaded
+	isUnsaved    bool                 // progress has changed
+	hasRepeats   bool                 // some device may have reached maxInstalls
+	holders      map[string]*receiver // the receivers that hold the current turns, by device ID
+	turns        turnIndex
+	paused       time.Time   // since when too many devices count as failed, or zero
+	inspectAfter time.Time   // earlier inspections are outdated
+	hasLooked    bool        // since the files or devices last changed
+	queue        []*expected // the devices that could take a turn at the last Look, in order
 }
 
 // NewTally returns the engine of a publisher.
@@ -273,11 +276,17 @@ func (e *Tally) reconnected(r *receiver) {
 	needsTurn := e.isBatched() && !r.holdsTurn && r.isComplete()
 	mayResume := e.cfg.Stay && r.failure == goneReason
 	if needsTurn || mayResume || e.mayLoop(r) {
-		e.index.setCopy(r, false)
-		r.attempt = attempt{hadTurn: r.holdsTurn}
-		r.results = nil
-		r.version = 0
+		e.startOver(r)
 	}
+	r.inspected = time.Time{}
+}
+
+// startOver discards the results of a receiver, so that it is asked again.
+func (e *Tally) startOver(r *receiver) {
+	e.index.setCopy(r, false)
+	r.attempt = attempt{hadTurn: r.holdsTurn}
+	r.results = nil
+	r.version = 0
 }
 
 // pruneReceivers forgets the receivers that are gone and do not affect any verdict.

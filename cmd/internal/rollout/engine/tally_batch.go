@@ -91,10 +91,7 @@ func (e *Tally) followTurns(now time.Time) {
 	for _, id := range e.updating() {
 		e.followTurn(now, id)
 	}
-	if e.turns.failures > e.cfg.MaxFailures && !e.progress.Stopped {
-		e.progress.Stopped = true
-		e.isUnsaved = true
-	}
+	e.checkFailures(now)
 }
 
 // mayStart reports whether a device that is not in the batch may join it. One that was cut off has
@@ -108,7 +105,7 @@ func (e *Tally) mayStart(id string) bool {
 		return e.cfg.Stay && e.turns.failures-e.turns.cutOff <= e.cfg.MaxFailures
 	}
 	// A failed device gets no further turn, because any number of devices could then fail under one name.
-	return turn.Failure == "" && !e.progress.Stopped
+	return turn.Failure == "" && !e.isHalted()
 }
 
 // queueDevices lists the devices that are ready for a turn.
@@ -210,7 +207,7 @@ func (e *Tally) followTurn(now time.Time, id string) {
 	if r != nil {
 		isOverdue = e.hasTimedOut(deadline, r)
 	}
-	mayContinue := !e.progress.Stopped || turn.isCutOff()
+	mayContinue := !e.isHalted() || turn.isCutOff()
 	isSilent := r == nil || !r.hasAnswered
 	mayStart := r != nil && mayContinue && r.isResponsive()
 	switch {
@@ -226,7 +223,7 @@ func (e *Tally) followTurn(now time.Time, id string) {
 			e.effects.Reports = append(e.effects.Reports, Report{Type: VerdictFailed, Device: e.deviceName(id), Reason: goneReason})
 		}
 	case r.isSettled():
-		e.endTurn(id, r)
+		e.endTurn(now, id, r)
 	case !turn.Running && r.counts[Waiting] == 0 && !mayStart:
 		e.releaseTurn(id) // it has not been sent anything
 		r.hadTurn = false
@@ -237,7 +234,7 @@ func (e *Tally) followTurn(now time.Time, id string) {
 		}
 		e.excludeNamesakes(id, r)
 		e.giveUp(r, cmp.Or(reason, "it refused the files"))
-		e.endTurn(id, r)
+		e.endTurn(now, id, r)
 	case r.hasAnswered:
 		turn = Turn{Running: true, Failure: turn.Failure, Command: r.peer.Kind == Runs}
 		if r.counts[Failed] > 0 {
@@ -259,7 +256,8 @@ func (e *Tally) excludeNamesakes(id string, holder *receiver) {
 func (r *receiver) failureText() string { return cmp.Or(r.verdict().Reason, "its command failed") }
 
 // endTurn records the result of a settled receiver. A conflict is not a failure of the update.
-func (e *Tally) endTurn(id string, r *receiver) {
+func (e *Tally) endTurn(now time.Time, id string, r *receiver) {
+	r.inspected = now
 	turn := Turn{Confirmed: r.isComplete(), Command: r.peer.Kind == Runs}
 	if r.failure != "" || r.counts[Failed] > 0 {
 		turn.Failure = r.failureText()

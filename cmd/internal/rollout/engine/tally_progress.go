@@ -19,12 +19,13 @@ type Progress struct {
 type turnIndex struct {
 	running  map[string]Turn
 	unsaved  map[string]Turn // changed since the last TakeProgress or TakeTurns
+	failed   map[string]bool // the failures that get no further turn
 	failures int
 	cutOff   int // how many of the failures
 }
 
 func newTurnIndex() turnIndex {
-	return turnIndex{running: map[string]Turn{}, unsaved: map[string]Turn{}}
+	return turnIndex{running: map[string]Turn{}, unsaved: map[string]Turn{}, failed: map[string]bool{}}
 }
 
 func (x *turnIndex) count(turn Turn, delta int) {
@@ -47,8 +48,11 @@ func (e *Tally) setTurn(id string, turn Turn) {
 	e.turns.count(old, -1)
 	e.turns.count(turn, 1)
 	delete(e.turns.running, id)
+	delete(e.turns.failed, id)
 	if turn.Running {
 		e.turns.running[id] = turn
+	} else if turn.Failure != "" && !turn.isCutOff() {
+		e.turns.failed[id] = true
 	}
 }
 
@@ -94,6 +98,7 @@ func (e *Tally) Resume(now time.Time, files []File, stored Progress, isNew bool)
 	e.Inherit(previous)
 	e.hasLooked = false
 	e.resumed = now
+	e.paused = time.Time{}
 	e.isUnsaved = true
 	e.hasRepeats = len(next.Installs) > 0
 	e.SetFiles(files)

@@ -44,6 +44,9 @@ type attempt struct {
 	hasCopy     bool   // it has Installs.File, and has been connected ever since
 	isCounted   bool   // its last transfer counts as an install, but has no result yet
 	failure     string // why the publisher has given up on it
+
+	inspected  time.Time   // when its result was last known to be current
+	inspection *Inspection // in progress, or nil
 }
 
 func (r *receiver) isResponsive() bool { return r.isOnline && r.peer.IsReady }

@@ -35,13 +35,14 @@ type tableCell struct {
 
 // tallyScript plays the driver of an engine, and its mesh.
 type tallyScript struct {
-	engine *Tally
-	now    time.Time
-	view   View
-	polls  []*Poll // poll1 is the first
-	disk   Progress
-	table  map[tableCell]Result
-	out    strings.Builder
+	engine     *Tally
+	now        time.Time
+	view       View
+	polls      []*Poll // poll1 is the first
+	disk       Progress
+	inspection *Inspection // the latest
+	table      map[tableCell]Result
+	out        strings.Builder
 }
 
 func (s *tallyScript) printf(format string, args ...any) { fmt.Fprintf(&s.out, format+"\n", args...) }
@@ -162,6 +163,10 @@ func (s *tallyScript) input(verb string, l *enginetest.Line) {
 			s.disk = Progress{p.Stopped, maps.Clone(p.Turns), maps.Clone(p.Installs)}
 		}
 		s.engine.Saved()
+	case "publisher-left":
+		s.engine.PublisherLeft(s.now)
+	case "inspected":
+		s.engine.Inspected(s.inspection, l.Accept("repaired"))
 	case "query":
 		s.engine.QuerySent(s.poll(l))
 	case "answer":
@@ -205,6 +210,8 @@ func (s *tallyScript) show(verb string, l *enginetest.Line) {
 				words = append(words, enginetest.Name(p.ID))
 			}
 		}
+	case "stopped":
+		words = []string{fmt.Sprint(s.engine.IsStopped())}
 	case "current":
 		words = []string{fmt.Sprint(s.engine.IsCurrent())}
 	case "connected":
@@ -255,6 +262,9 @@ func (s *tallyScript) printEffects() {
 	}
 	for _, poll := range effects.Stop {
 		s.printf("stop poll%d", slices.Index(s.polls, poll)+1)
+	}
+	for _, s.inspection = range effects.Inspect {
+		s.printf("inspect %s", enginetest.Name(s.inspection.Peer.ID))
 	}
 	for _, report := range effects.Reports {
 		s.printReport(report)

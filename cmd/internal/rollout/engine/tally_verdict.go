@@ -93,6 +93,18 @@ func (e *Tally) subjects() (all []subject) {
 	return all
 }
 
+// Unexpected returns the names of the receivers that are not expected, but run their command for the files.
+func (e *Tally) Unexpected() (names []string) {
+	for _, r := range e.receivers {
+		installs := r.hasWorked || (r.hasAnswered && r.counts[Absent] > 0)
+		if r.peer.Kind == Runs && installs && !e.isExpected(&r.peer) {
+			names = append(names, r.name())
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
 // isSecondNode reports whether an expected device runs r next to its best receiver, which may be nil.
 // Otherwise, one is a restart of the other, and the device's Turn covers both.
 func (r *receiver) isSecondNode(best *receiver) bool {

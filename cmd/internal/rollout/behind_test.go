@@ -1,0 +1,108 @@
+package rollout
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
+)
+
+func TestCompareWithAnOffer(t *testing.T) {
+	fw := func(digest string) engine.File { return engine.File{Name: "fw", SHA256: digest} }
+	has := func(digest string, seen engine.History) engine.Item {
+		return engine.Item{File: fw(digest), State: engine.OK, Seen: seen}
+	}
+	// These are the texts that release 0.6.0 has recorded.
+	ignored := func(digest, why string) engine.Item {
+		reason := "conflict: the receiver keeps its copy, " + why + "; to replace it, publish again without --stay, or with --force"
+		return engine.Item{File: fw(digest), State: engine.Refused, NotStored: true, Reason: reason}
+	}
+	const newer, unordered = "which comes from a newer publication", "because that version may be newer"
+	type items = []engine.Item
+	type change = func(*StandingOffer, *FleetEntry)
+	inGroup := func(o *StandingOffer, _ *FleetEntry) { o.Files[0].Group = "red" }
+	for name, c := range map[string]struct {
+		files  items
+		change change
+		want   engine.Lag
+	}{
+		"installed":        {items{has("2", "A:2")}, nil, engine.UpToDate},
+		"nothing":          {nil, nil, engine.Behind},
+		"older":            {items{has("1", "A:1")}, nil, engine.Behind},
+		"hotfix":           {items{has("3", "A:2 B:1")}, nil, engine.UpToDate},
+		"unordered":        {items{has("3", "A:1 B:1")}, nil, engine.Behind},
+		"not arrived":      {items{{File: fw("1"), State: engine.OK, Seen: "A:2", Next: "2"}}, nil, engine.Behind},
+		"never run":        {items{{File: fw("2"), State: engine.Stored, Seen: "A:2"}}, nil, engine.Behind},
+		"reinstalling":     {items{{File: fw("2"), State: engine.Waiting, Installed: engine.Version{SHA256: "2"}}}, nil, engine.UpToDate},
+		"published again":  {items{has("3", "A:1 B:1"), ignored("2", newer)}, nil, engine.Behind},
+		"0.6.0, older":     {items{has("1", "")}, nil, engine.Behind},
+		"0.6.0, other":     {items{has("3", "")}, nil, engine.UnknownLag},
+		"0.6.0, hotfix":    {items{has("3", ""), ignored("2", newer)}, nil, engine.UpToDate},
+		"0.6.0, unordered": {items{has("3", ""), ignored("2", unordered)}, nil, engine.Behind},
+		"unknown offer":    {items{has("2", "A:2"), ignored("9", unordered)}, nil, engine.Behind},
+		"without a command": {
+			items{{File: fw("2"), State: engine.Stored}}, func(_ *StandingOffer, e *FleetEntry) { e.Inboxes[0].Command = false }, engine.UpToDate,
+		},
+		"its role":       {nil, func(o *StandingOffer, _ *FleetEntry) { o.Role = "Sensor" }, engine.Behind},
+		"other role":     {nil, func(o *StandingOffer, _ *FleetEntry) { o.Role = "lamp" }, engine.UpToDate},
+		"expected":       {nil, func(o *StandingOffer, _ *FleetEntry) { o.Expect = []string{"LAMP"} }, engine.Behind},
+		"not expected":   {nil, func(o *StandingOffer, _ *FleetEntry) { o.Expect = []string{"door"} }, engine.UpToDate},
+		"for a group":    {nil, inGroup, engine.UnknownLag},
+		"in that group":  {items{{File: engine.File{Group: "red", Name: "fw", SHA256: "1"}}}, inGroup, engine.Behind},
+		"hidden":         {nil, func(_ *StandingOffer, e *FleetEntry) { e.Inboxes[0].Hidden = 1 }, engine.UnknownLag},
+		"others hidden":  {items{{}}, func(_ *StandingOffer, e *FleetEntry) { e.Inboxes[0].Hidden = 1 }, engine.Behind},
+		"large inbox":    {nil, func(_ *StandingOffer, e *FleetEntry) { e.Inboxes[0].Omitted = 1 }, engine.UnknownLag},
+		"large offer":    {items{has("2", "A:2")}, func(o *StandingOffer, _ *FleetEntry) { o.Omitted = true }, engine.UnknownLag},
+		"outdated":       {nil, func(_ *StandingOffer, e *FleetEntry) { e.Outdated = true }, engine.UnknownLag},
+		"dead receiver":  {items{has("2", "A:2")}, func(_ *StandingOffer, e *FleetEntry) { e.Online = true }, engine.UnknownLag},
+		"repaired since": {items{has("2", "A:2")}, func(_ *StandingOffer, e *FleetEntry) { e.Fallback = "1.0" }, engine.UpToDate},
+	} {
+		offer := StandingOffer{Files: []engine.Target{{File: fw("2"), Stamp: "A:2", Past: "0 1"}}}
+		entry := FleetEntry{Inboxes: []Snapshot{{Command: true, Position: Position{Run: "R"}, Inventory: Inventory{Files: c.files}}}}
+		if c.change != nil {
+			c.change(&offer, &entry)
+		}
+		offers := []FleetOffer{{StandingOffer: offer, selection: offer.selectedWords()}}
+		check.Equal(t, name, entry.Compare(access.Member{Name: "lamp", Roles: []string{"sensor"}}, offers).Lag, c.want)
+		check.Equal(t, name+": failures", entry.Failures(), 0)
+	}
+}
+
+func TestARecorderOfAnEarlierReleaseHidesNothing(t *testing.T) {
+	position := Position{Run: "A", Number: 1}
+	released, current := reportOf("1", 2e9, position), reportOf("1", 1e9, position)
+	current.Inboxes[0].Files[0].Seen = "A:1"
+	current.Fallback = "0"
+	for _, entries := range [][]FleetEntry{{released, current}, {current, released}} {
+		merged := merge(entries)
+		check.Equal(t, "the doubt", merged.Unknown(), "")
+		check.Equal(t, "the history", merged.Inboxes[0].Files[0].Seen, "A:1")
+		check.Equal(t, "the fallback", merged.Fallback, "0")
+	}
+}
+
+func TestRecordedOffersAreLimitedAndReplaced(t *testing.T) {
+	r := &Recorder{members: map[curve.Key]*member{}, unsaved: map[curve.Key]bool{}}
+	offerTo := func(role any) StandingOffer {
+		return StandingOffer{Role: fmt.Sprint(role), Files: make([]engine.Target, 1)}
+	}
+	gw := r.memberOf(curve.Key{1})
+	var sessions []*session
+	for i := range maxOffers + 1 {
+		sessions = append(sessions, &session{member: gw})
+		check.Equal(t, "accepted", r.recordOffer(sessions[i], offerTo(i)) == nil, i < maxOffers)
+	}
+	for _, s := range sessions[:3] {
+		check.NoError(t, r.recordOffer(s, StandingOffer{}))
+	}
+	check.NoError(t, r.recordOffer(sessions[maxOffers], offerTo("next")))
+	check.Equal(t, "the oldest that remains", gw.offers[0].offer.Role, "1")
+	other := &session{member: r.memberOf(curve.Key{2})}
+	check.NoError(t, r.recordOffer(other, offerTo(1)))
+	check.Equal(t, "the oldest once another member has taken over", gw.offers[0].offer.Role, "2")
+	check.Equal(t, "too large", r.recordOffer(other, offerTo(strings.Repeat("x", maxOffersSize))), errTooManyOffers)
+}

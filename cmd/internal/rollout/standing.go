@@ -1,0 +1,146 @@
+package rollout
+
+import (
+	"bytes"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/fairshare"
+	"github.com/zyremesh/go-zyre/service"
+)
+
+const (
+	// maxOffers is the number of standing offers of one member that are recorded.
+	maxOffers = 16
+	// maxOffersSize limits them together as JSON, in bytes. It allows for thousands of names in --expect.
+	maxOffersSize = 128 << 10
+)
+
+// StandingOffer describes a run of "zyre publish --stay". Its slices are replaced, and never modified.
+type StandingOffer struct {
+	Files   []engine.Target `json:"files"`             // at most maxSnapshotFiles
+	Omitted bool            `json:"omitted,omitempty"` // it has more files
+	Role    string          `json:"role,omitempty"`
+	Expect  []string        `json:"expect,omitempty"` // only without Role
+	Stopped bool            `json:"stopped,omitempty"`
+	// Gone is how long the recorder has run since it lost the publisher, or 0 while that is connected.
+	Gone time.Duration `json:"gone,omitempty"`
+}
+
+// standingRequest asks a publisher in StandingGroup for its StandingOffer, or a recorder for all of them.
+type standingRequest struct {
+	Standing bool   `json:"standing"`
+	Known    string `json:"known,omitempty"` // see request.Known
+}
+
+// without returns o without some of its files.
+func (o StandingOffer) without(isExcluded func(engine.Target) bool) StandingOffer {
+	o.Files = slices.DeleteFunc(slices.Clone(o.Files), isExcluded)
+	return o
+}
+
+// allowedFor returns o with only the files that the owner of key may publish.
+func (o StandingOffer) allowedFor(policy *access.Policy, key curve.Key) StandingOffer {
+	return o.without(func(t engine.Target) bool { return !policy.Allows(key, access.Publish, t.Name) })
+}
+
+// offersAllowedFor applies allowedFor to each offer, and omits those that have no files left.
+func offersAllowedFor(offers []StandingOffer, policy *access.Policy, key curve.Key) (allowed []StandingOffer) {
+	for _, o := range offers {
+		if o = o.allowedFor(policy, key); len(o.Files) > 0 {
+			allowed = append(allowed, o)
+		}
+	}
+	return allowed
+}
+
+// after returns what remains of an offer that is gone, now that next exists. A running offer takes over the
+// names that it offers to the same role. One that is gone too does so only with the same or a later publication.
+func (o StandingOffer) after(next *StandingOffer) StandingOffer {
+	if o.Gone == 0 || access.Fold(o.Role) != access.Fold(next.Role) {
+		return o
+	}
+	return o.without(func(old engine.Target) bool {
+		return slices.ContainsFunc(next.Files, func(t engine.Target) bool {
+			isSameName := t.Group == old.Group && t.Name == old.Name
+			return isSameName && (next.Gone == 0 || engine.History(t.Stamp).Covers(old.Stamp))
+		})
+	})
+}
+
+// describeOffer updates what recorders are told. The caller must hold t.storing.
+func (t *Tracker) describeOffer() {
+	if !t.plan.Stay {
+		return
+	}
+	p := t.publisher
+	listed := t.stored.files[:min(len(t.stored.files), maxSnapshotFiles)]
+	o := StandingOffer{Files: p.targets(listed), Omitted: len(listed) < len(t.stored.files), Role: t.plan.Role}
+	if len(o.Files) < len(listed) {
+		return // A file has changed, and setFiles follows.
+	}
+	if o.Role == "" {
+		o.Expect = t.plan.Expect
+	}
+	_, o.Stopped = t.Batch()
+	body := encode(o)
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if !bytes.Equal(body, p.standing) {
+		p.standing = body
+		p.changed.Broadcast()
+	}
+}
+
+// targets describes those of the files that are still published.
+func (p *Publisher) targets(files []engine.File) (targets []engine.Target) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, f := range files {
+		if pub := p.publications[f]; pub != nil {
+			targets = append(targets, engine.Target{File: f, Stamp: pub.Stamp, Label: pub.Label, Past: pub.Past})
+		}
+	}
+	return targets
+}
+
+// serveStanding returns the StandingOffer to a recorder as soon as its engine.Tag differs from known.
+func (p *Publisher) serveStanding(ctx context.Context, call *service.Request, known string) ([]byte, error) {
+	if err := p.recorders.check(call.CallerKey); err != nil {
+		return nil, service.Fail(codeForbidden, err.Error())
+	}
+	owner := fairshare.OwnerAt(call.CallerKey, "")
+	if !p.countWatch(owner, 1) {
+		return nil, service.ErrBusy
+	}
+	defer p.countWatch(owner, -1)
+	for p.recorders.check(call.CallerKey) == nil {
+		p.mu.Lock()
+		body, changed := p.standing, p.changed.Next()
+		p.mu.Unlock()
+		if body != nil && engine.Tag(string(body)) != known {
+			return body, nil
+		}
+		select {
+		case <-changed:
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		}
+	}
+	return nil, service.Fail(codeForbidden, "the caller is no longer a recorder")
+}
+
+// countWatch adds delta to the open calls of a recorder, and reports whether there was room.
+func (p *Publisher) countWatch(owner fairshare.Owner, delta int64) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if delta > 0 && !p.watches.Allows(owner, delta, maxWatches) {
+		return false
+	}
+	p.watches.Add(owner, delta)
+	return true
+}

@@ -62,7 +62,7 @@ func wantAll(t *testing.T, output string, patterns ...string) {
 	}
 }
 
-// TestFleetGuide follows the guide on four hosts, with its units and without changing a line.
+// TestFleetGuide follows the guide on five hosts, with its units and without changing a line.
 func TestFleetGuide(t *testing.T) {
 	long.Only(t)
 	t.Parallel()

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Follows docs/guide/devices.md on four hosts: the owner, a gateway and two devices. Each host has
+# Follows docs/guide/devices.md on five hosts: the owner, two gateways and two devices. Each host has
 # its own network and mount namespaces. It needs root on Linux, iproute2 and curl.
 #   docs/testdata/fleet.sh PROGRAM [SECONDS]
 # With SECONDS, it also measures an idle device's traffic for that long.
@@ -26,6 +26,7 @@ run() {
 	setting() { sed -n "s/^$1=//p" "/etc/systemd/system/$unit.service"; }
 	condition=$(setting ConditionPathExists) command=$(setting ExecStart) user=$(setting User)
 	[ -e "${condition:-/}" ] || return 0
+	[ -z "$(setting StateDirectory)" ] || chown -R "$user:" "/var/lib/$(setting StateDirectory)"
 	cd "$(setting WorkingDirectory)"
 	while :; do
 		env -i PATH="$PATH" HOME="$(getent passwd "$user" | cut -d: -f6)" $(setting Environment) \
@@ -168,7 +169,7 @@ summary() { await "$1" follow owner "zyre inventory --all --summary"; }
 counters() { awk '$1 == "eth0:" { print $2, $3, $10, $11 }' "/proc/${pids[$1]}/net/dev"; }
 
 ip link add lan up type bridge
-for name in owner gw1 A17 B42; do host $name; done
+for name in owner gw1 A17 B42 gw2; do host $name; done
 follow owner "zyre roster init"
 mv owner/home/gw1 gw1/home
 save gw1 "on the gateway"
@@ -204,10 +205,11 @@ await 'zyre_device_online\{device="lamp-B42",roles="sensor"\} 0' on gw1 curl -s 
 
 on A17 systemctl halt
 echo 1.0 >A17/etc/board/firmware
+on A17 sed -i 's/^zyre:x:[0-9]*/zyre:x:777/' /etc/passwd # That firmware has another ID for the user.
 boot A17
-summary 'lamp-A17 +1\.0'
+summary 'lamp-A17 +1\.0 [^:]*behind: it has fallen back'
 follow gw1 "--reinstall"
-summary 'lamp-A17 +1\.1'
+summary 'lamp-A17 +1\.1 [^:]* ok'
 
 invite "--extend --count" | grep -F "$(<code)"
 uninvite
@@ -217,9 +219,27 @@ invite "--readmit"
 boot A17
 await "$(await public-key cat A17/lib/zyre/roster/key | sed -n 's/.*public-key *= *"\(.*\)"/\1/p' | sed 's/[^[:alnum:]]/./g')" cat invite.log
 summary 'lamp-A17 +1\.1 [^:]* ok'
+uninvite
 
 boot B42
 release bad
-summary '1\.1 +2 +2 failed'
+summary '1\.1 +2 +2 failed.*has stopped'
 release 1.0
 summary '1\.0 +2 +2 ok'
+
+{ echo 1.2 && seq 200000; } | tee gw2/home/fw.bin >gw1/home/fw-1.2.bin
+follow gw1 "canary.bin --as"
+summary '1\.0 +1 +1 ok.1\.2 +1 +1 ok'
+on B42 systemctl halt
+follow gw1 "mv /var/lib/zyre/canary.bin"
+summary 'lamp-A17 +1\.2 [^:]* ok.lamp-B42 .*behind'
+
+on gw1 systemctl halt
+follow owner "roster remove gw1"
+mv owner/home/gw2 gw2/home
+save gw2 "on the gateway"
+follow gw2 "# on the new gateway"
+sleep 12 # A new offer would replace any version during its first 10 s.
+boot B42
+await 'zyre_device_behind\{device="lamp-B42",roles="sensor"\} 0' on gw2 curl -s localhost:9464/metrics
+summary '1\.2 +2 +2 ok'

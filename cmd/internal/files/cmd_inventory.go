@@ -13,15 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/service"
 )
 
-// NewInventory returns the command "inventory".
-func NewInventory() *cobra.Command {
-	flags := cli.MeshFlags{Discard: true}
-	var opt inventoryOptions
-	var keep, metrics string
-	cmd := &cobra.Command{
-		Use:   "inventory",
-		Short: "List the files that each receiver has",
-		Long: `List the files on each receiver (a node that runs "zyre receive") that is
+const inventoryHelp = `List the files on each receiver (a node that runs "zyre receive") that is
 online. Each row shows a file's SHA-256 digest, when the file last changed (by
 the receiver's clock), the result of the command that the receiver runs for each
 file, and the file's name and label. The result is ok, failed, waiting, refused
@@ -45,7 +37,17 @@ names the offers that have stopped or are gone.
 You see only the files that you are allowed to publish to a receiver. Receivers
 before release 0.3.0 are listed without files. The exit code is 1 if there is
 neither a receiver nor a recorder, if a receiver that is online does not answer,
-or if none of the recorders does.`,
+or if none of the recorders does.`
+
+// NewInventory returns the command "inventory".
+func NewInventory() *cobra.Command {
+	flags := cli.MeshFlags{Discard: true}
+	var opt inventoryOptions
+	var keep, metrics string
+	cmd := &cobra.Command{
+		Use:   "inventory",
+		Short: "List the files that each receiver has",
+		Long:  inventoryHelp,
 		Example: `  zyre inventory
   zyre inventory --all --summary
   zyre inventory --all --json

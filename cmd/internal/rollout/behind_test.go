@@ -47,10 +47,14 @@ func TestCompareWithAnOffer(t *testing.T) {
 		"without a command": {
 			items{{File: fw("2"), State: engine.Stored}}, func(_ *StandingOffer, e *FleetEntry) { e.Inboxes[0].Command = false }, engine.UpToDate,
 		},
-		"its role":       {nil, func(o *StandingOffer, _ *FleetEntry) { o.Role = "Sensor" }, engine.Behind},
-		"other role":     {nil, func(o *StandingOffer, _ *FleetEntry) { o.Role = "lamp" }, engine.UpToDate},
-		"expected":       {nil, func(o *StandingOffer, _ *FleetEntry) { o.Expect = []string{"LAMP"} }, engine.Behind},
-		"not expected":   {nil, func(o *StandingOffer, _ *FleetEntry) { o.Expect = []string{"door"} }, engine.UpToDate},
+		"its role":           {nil, func(o *StandingOffer, _ *FleetEntry) { o.Role = "Sensor" }, engine.Behind},
+		"other role":         {nil, func(o *StandingOffer, _ *FleetEntry) { o.Role = "lamp" }, engine.UpToDate},
+		"expected":           {nil, func(o *StandingOffer, _ *FleetEntry) { o.Expect = []string{"LAMP"} }, engine.Behind},
+		"not expected":       {nil, func(o *StandingOffer, _ *FleetEntry) { o.Expect = []string{"door"} }, engine.UpToDate},
+		"no longer selected": {items{ignored("2", unordered)}, func(o *StandingOffer, _ *FleetEntry) { o.Role = "door" }, engine.UpToDate},
+		"in another of its groups": {items{has("2", "A:2")}, func(o *StandingOffer, _ *FleetEntry) {
+			o.Files = append(o.Files, engine.Target{File: engine.File{Group: "red", Name: "fw"}})
+		}, engine.UpToDate},
 		"for a group":    {nil, inGroup, engine.UnknownLag},
 		"in that group":  {items{{File: engine.File{Group: "red", Name: "fw", SHA256: "1"}}}, inGroup, engine.Behind},
 		"hidden":         {nil, func(_ *StandingOffer, e *FleetEntry) { e.Inboxes[0].Hidden = 1 }, engine.UnknownLag},

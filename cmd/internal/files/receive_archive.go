@@ -53,7 +53,7 @@ func resolveExisting(path string) string {
 	if resolved, err := realPath(path); err == nil {
 		return resolved
 	}
-	parent, last := filepath.Split(strings.TrimRight(path, "/"+string(filepath.Separator)))
+	parent, last := filepath.Split(strings.TrimRight(filepath.ToSlash(path), "/"))
 	if last == "" || path == "." {
 		return path
 	}

@@ -69,8 +69,7 @@ func versionOf(r *rosterfile.Roster) exchange.Version {
 }
 
 // Attach implements hooks.Roster.
-func (x *exchanger) Attach(ref hooks.Ref[zyre.Node], guard *access.Guard) (func(stop <-chan struct{}), error) {
-	node := ref.Get()
+func (x *exchanger) Attach(node *zyre.Node, guard *access.Guard) (func(stop <-chan struct{}), error) {
 	x.node = node
 	x.guard = guard
 	x.log = node.Logger()

@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/eventqueue"
-	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/node"
 )
 
@@ -45,7 +44,7 @@ func TestStoppedLogger(t *testing.T) {
 		alice, hubs := l.hub(t, Config{Name: "alice", Logger: slog.New(slog.NewTextHandler(terminal, nil))})
 		bob := l.start(t, Config{Name: "bob", BeaconPort: -1, GossipConnect: hubs})
 		for i := range 1000 {
-			gossipHandler{hooks.RefTo(alice)}.Note(gossipNote(i))
+			gossipHandler{alice}.Note(gossipNote(i))
 			alice.logLimiter.write(&node.Note{Text: fmt.Sprint("note ", i)})
 		}
 		awaitConnected(t, alice, bob)

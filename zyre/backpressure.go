@@ -16,7 +16,7 @@ const unreadWarnDelay = time.Second
 // content. Meanwhile the engine does not consider the peer silent, and reports the application's
 // progress to it.
 func (w *peerConn) awaitRoom(msgs, bytes int) {
-	n := w.n.Get()
+	n := w.n
 	q := n.events
 	if !q.IsFull() || w.source.IsReadByReceiver() {
 		return // a receiver that reads the connection cannot wait for itself

@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/beacon"
-	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -150,7 +149,7 @@ func BenchmarkIdleNode(b *testing.B) {
 	}
 	awaitConnected(b, all...)
 	grown := live() - before
-	air, addr := beaconHandler{hooks.RefTo(all[0])}, netip.MustParseAddr("127.0.0.1")
+	air, addr := beaconHandler{all[0]}, netip.MustParseAddr("127.0.0.1")
 	packet := beacon.Packet{
 		Data: zre.Beacon{ID: all[1].ID(), Port: all[1].inbox.Addr().Port()}.Append(nil),
 		From: netip.AddrPortFrom(addr, 1),

@@ -25,7 +25,7 @@ func (n *Node) isLayer(content [][]byte) bool { return n.layers.Load().of(conten
 // readOnCredit reports whether the connection may add messages to the full queue, and limits its
 // sender if necessary. isSteady is true if the caller has waited for room and seen progress.
 func (w *peerConn) readOnCredit(msgs, bytes int, isSteady bool) bool {
-	n := w.n.Get()
+	n := w.n
 	if w.layers == nil {
 		return false
 	}

@@ -12,7 +12,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/beacon"
 	"github.com/zyremesh/go-zyre/internal/diagnosis"
-	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
@@ -64,9 +63,9 @@ func TestDiagnoseStrangers(t *testing.T) {
 				{ID: ID{0: 0xA0}, Port: 5000},
 				{ID: ID{0: 0xC0}, Port: 5001, Secure: true, Key: [32]byte{1}},
 			} {
-				beaconHandler{hooks.RefTo(n)}.Heard(beacon.Packet{Data: b.Append(nil), From: from, Interface: 1})
+				beaconHandler{n}.Heard(beacon.Packet{Data: b.Append(nil), From: from, Interface: 1})
 			}
-			beaconHandler{hooks.RefTo(n)}.Heard(beacon.Packet{Data: []byte("what is this?"), From: from, Interface: 1})
+			beaconHandler{n}.Heard(beacon.Packet{Data: []byte("what is this?"), From: from, Interface: 1})
 			<-time.After(time.Second)
 		}
 		r := n.Diagnose()

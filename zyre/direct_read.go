@@ -76,7 +76,7 @@ func (n *Node) noteBurst(w *peerConn) {
 
 // IsReplying tells the connection to write at once. The caller must hold n.mu.
 func (w *peerConn) IsReplying() bool {
-	r := &w.n.Get().mu.reads
+	r := &w.n.mu.reads
 	was := r.isUnanswered
 	r.isUnanswered = false
 	return was

@@ -8,7 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -79,14 +78,14 @@ func TestOwnBeaconsFromAnotherAddressAreNotADuplicate(t *testing.T) {
 	cfg.Interval, cfg.Listen = 20*time.Millisecond, "127.0.0.1:0"
 	n := startReal(t, cfg)
 	other := netip.MustParseAddr("10.0.0.7")
-	beaconHandler{hooks.RefTo(n)}.Changed(nil, []netip.Prefix{netip.MustParsePrefix("127.0.0.1/8"), netip.PrefixFrom(other, 24)})
+	beaconHandler{n}.Changed(nil, []netip.Prefix{netip.MustParsePrefix("127.0.0.1/8"), netip.PrefixFrom(other, 24)})
 	told := func() bool {
 		return slices.ContainsFunc(n.Diagnose().Findings, func(f Finding) bool { return f.Code == "duplicate-id" })
 	}
 	hear := func(port uint16) {
 		p := packetFrom(n, zre.Beacon{ID: n.ID(), Port: port})
 		p.From = netip.AddrPortFrom(other, 1)
-		beaconHandler{hooks.RefTo(n)}.Heard(p)
+		beaconHandler{n}.Heard(p)
 	}
 	own := n.inbox.Addr().Port()
 	beacons := time.NewTicker(cfg.Interval / 4)

@@ -11,7 +11,6 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/gossip"
 	"github.com/zyremesh/go-zyre/gossip/relay"
-	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/transport/dialtrace"
 	"github.com/zyremesh/go-zyre/internal/transport/netif"
@@ -58,7 +57,7 @@ func (n *Node) openGossip(ctx context.Context, s *settings) (err error) {
 	g := &gossipState{advertises: len(s.engine.Advertise) > 0}
 	g.relay, err = relay.Open(ctx, relay.Config{
 		ID: n.id, Bind: s.gossipBind, Hubs: s.gossipConnect, Link: n.limits.link(), Seed: s.engine.Seed,
-		Transport: gossipTransport{n.transport, n.curve, s.gossipKeys, &g.dials}, Handler: gossipHandler{hooks.RefTo(n)}, Serves: n.serves,
+		Transport: gossipTransport{n.transport, n.curve, s.gossipKeys, &g.dials}, Handler: gossipHandler{n}, Serves: n.serves,
 		Secure: n.auth != nil, LowPower: s.engine.LowPower,
 	})
 	if err != nil {
@@ -104,7 +103,7 @@ func (t gossipTransport) Dial(ctx context.Context, eps []zre.Endpoint, cfg link.
 }
 
 // gossipHandler receives the nodes that the relay discovers.
-type gossipHandler struct{ n hooks.Ref[Node] }
+type gossipHandler struct{ n *Node }
 
 // Found handles a tuple that announces a node's endpoint or its departure.
 func (h gossipHandler) Found(f gossip.Find) {
@@ -115,17 +114,17 @@ func (h gossipHandler) Found(f gossip.Find) {
 			in.Endpoints = append(in.Endpoints, f.Observed)
 		}
 	}
-	if h.n.Get().auth != nil {
+	if h.n.auth != nil {
 		in.Key, _ = curve.ParseKey(f.Key) // a malformed key counts as no key
 	}
-	h.n.Get().step(&in)
+	h.n.step(&in)
 }
 
 // Connected handles the local address of a connection to a hub or a leaf: other nodes can probably
 // reach this one there. An address on a chosen interface is kept for as long as it exists. A VPN
 // address is replaced by the next one, because the node is not notified when it disappears.
 func (h gossipHandler) Connected(local netip.Addr) {
-	n := h.n.Get()
+	n := h.n
 	n.mu.Lock()
 	defer n.unlock()
 	g := n.gossip
@@ -156,7 +155,7 @@ func (n *Node) acceptsRemote(local netip.Addr) bool {
 
 // Note logs a note, and keeps it for Diagnose.
 func (h gossipHandler) Note(note gossip.Note) {
-	n := h.n.Get()
+	n := h.n
 	noted := node.Note{Text: note.Text, Info: note.Info}
 	n.mu.Lock()
 	n.mu.diag.noted(n.clock.now(), []node.Note{noted})

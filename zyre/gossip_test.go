@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/gossip"
-	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
@@ -248,7 +247,7 @@ func TestDeadTuplesStopBeingDialed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLAN()
 		alice, _ := l.hub(t, Config{Name: "alice", Expired: 10 * time.Second})
-		relay := gossipHandler{hooks.RefTo(alice)}
+		relay := gossipHandler{alice}
 		relay.Found(gossip.Find{Hint: gossip.Hint{ID: ID{0xD}, Endpoint: zre.Endpoint{Host: "10.0.0.99", Port: 1}}})
 		synctest.Wait()
 		if s := alice.Stats(); s.Connections > 1 {
@@ -266,7 +265,7 @@ func TestTupleFlood(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLAN()
 		alice, hubs := l.hub(t, Config{Name: "alice", Expired: 10 * time.Second, Limits: Limits{Peers: 400}})
-		flood := gossipHandler{hooks.RefTo(alice)}
+		flood := gossipHandler{alice}
 		for i := range 10_000 {
 			flood.Found(gossip.Find{Hint: gossip.Hint{
 				ID:       ID{0xD, byte(i >> 8), byte(i)},
@@ -302,10 +301,10 @@ func TestPublishedEndpoint(t *testing.T) {
 			netip.MustParsePrefix("127.0.0.1/8"),
 		}})
 		alice.unlock()
-		gossipHandler{hooks.RefTo(alice)}.Connected(netip.MustParseAddr("198.51.100.1")) // not an address of alice
-		gossipHandler{hooks.RefTo(alice)}.Connected(netip.MustParseAddr("127.0.0.1"))    // useless on other hosts
-		gossipHandler{hooks.RefTo(alice)}.Connected(netip.MustParseAddr("192.0.2.2"))
-		gossipHandler{hooks.RefTo(alice)}.Connected(netip.MustParseAddr("192.0.2.1")) // the first one stays
+		gossipHandler{alice}.Connected(netip.MustParseAddr("198.51.100.1")) // not an address of alice
+		gossipHandler{alice}.Connected(netip.MustParseAddr("127.0.0.1"))    // useless on other hosts
+		gossipHandler{alice}.Connected(netip.MustParseAddr("192.0.2.2"))
+		gossipHandler{alice}.Connected(netip.MustParseAddr("192.0.2.1")) // the first one stays
 		alice.mu.Lock()
 		ep := alice.published()
 		alice.unlock()

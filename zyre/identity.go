@@ -91,10 +91,10 @@ func (w *peerConn) correctNames(msgs []zre.Msg) {
 		hello := msgs[i].Hello
 		text, _ := hello.Headers.Get(zre.KeyHeader)
 		key, _ := curve.ParseKey(text) // the engine refuses a HELLO without the key of its connection
-		shown := w.n.Get().auth.guard.Policy().ShownName(key, hello.Name)
+		shown := w.n.auth.guard.Policy().ShownName(key, hello.Name)
 		if shown != hello.Name {
 			note := node.Note{Text: noteFalseName, Info: fmt.Sprintf("%q claims to be %q", shown, hello.Name)}
-			w.n.Get().mu.deferred.notes = append(w.n.Get().mu.deferred.notes, note)
+			w.n.mu.deferred.notes = append(w.n.mu.deferred.notes, note)
 			hello.Name = shown
 		}
 	}

@@ -40,7 +40,7 @@ func (n *Node) attachList() (run func(stop <-chan struct{}), err error) {
 	}
 	n.auth.guard.OnChange(n.applyPolicy)
 	if roster, ok := n.auth.list.(hooks.Roster[Node]); ok {
-		if run, err = roster.Attach(hooks.RefTo(n), n.auth.guard); err != nil {
+		if run, err = roster.Attach(n, n.auth.guard); err != nil {
 			return nil, err
 		}
 		return n.withAddressBook(roster.AddressBook(), run), nil

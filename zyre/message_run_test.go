@@ -8,7 +8,6 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
@@ -197,7 +196,7 @@ func TestOnlyASingleMessageIsRepliedToAtOnce(t *testing.T) {
 		l := newLAN()
 		alice, bob := l.start(t, Config{Name: "alice"}), l.start(t, Config{Name: "bob"})
 		awaitConnected(t, alice, bob)
-		conn := &peerConn{n: hooks.RefTo(bob)}
+		conn := &peerConn{n: bob}
 		isReplying := func() bool {
 			synctest.Wait()
 			bob.mu.Lock()

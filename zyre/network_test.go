@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/beacon"
-	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
@@ -113,7 +112,7 @@ func TestAddressChanges(t *testing.T) {
 		n.mu.Lock() // the node is reading its own first beacon
 		n.inbox = anywhere{n.inbox}
 		n.mu.Unlock()
-		air := beaconHandler{hooks.RefTo(n)}
+		air := beaconHandler{n}
 		air.Changed(nil, nil)
 		if eps := n.Endpoints(); len(eps) != 0 {
 			t.Errorf("endpoints %v without a network", eps)
@@ -149,7 +148,7 @@ func TestInvalidAndOwnBeaconsAreIgnored(t *testing.T) {
 		n := l.start(t, Config{})
 		<-time.After(5 * time.Second) // it hears its own beacons
 		for _, data := range []string{"", "ZRE", "ZRE\x01", "not a beacon, of 22 b.", strings.Repeat("x", 512)} {
-			beaconHandler{hooks.RefTo(n)}.Heard(beacon.Packet{Data: []byte(data), From: netip.MustParseAddrPort("10.0.0.9:5670")})
+			beaconHandler{n}.Heard(beacon.Packet{Data: []byte(data), From: netip.MustParseAddrPort("10.0.0.9:5670")})
 		}
 		if s := n.Stats(); s.Beacons != 0 || s.Connections != 0 {
 			t.Errorf("%+v", s)

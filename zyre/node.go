@@ -16,6 +16,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 	"github.com/zyremesh/go-zyre/internal/transport/budget"
+	"github.com/zyremesh/go-zyre/internal/transport/stream"
 	"github.com/zyremesh/go-zyre/internal/transport/tunnel"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/node"
@@ -90,9 +91,9 @@ type Node struct {
 		dialed        dialHistory
 		paths         pathTable
 		names         peerNames
-		streams       streamHost // nil until the first Listen or Dial
-		swim          *swimState // nil without SWIM
-		queuedBeacons []uint16   // the ports to announce, oldest first
+		streams       *stream.Host // nil until the first Listen or Dial
+		swim          *swimState   // nil without SWIM
+		queuedBeacons []uint16     // the ports to announce, oldest first
 
 		waiters   waiters
 		observers observerList

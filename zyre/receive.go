@@ -33,7 +33,7 @@ func (w *peerConn) Receive(conn *link.Conn, b *link.Batch) {
 	}
 	w.hasRead = true
 	w.dec = decoders.Get().(*zre.Decoder)
-	w.dec.Limits = w.n.Get().codec
+	w.dec.Limits = w.n.codec
 	w.receive(b)
 	decoders.Put(w.dec)
 	w.dec = nil
@@ -41,7 +41,7 @@ func (w *peerConn) Receive(conn *link.Conn, b *link.Batch) {
 
 // receive passes on the messages of a batch, in runs where possible.
 func (w *peerConn) receive(b *link.Batch) {
-	w.layers = w.n.Get().layers.Load()
+	w.layers = w.n.layers.Load()
 	end := b.Len()
 	for i := 0; i < end; {
 		run, at := w.nextRun(b, i)
@@ -87,7 +87,7 @@ func (w *peerConn) nextRun(b *link.Batch, i int) (run *eventqueue.Run, at int) {
 // readRun passes a run, which begins with message from of a batch, to the application. If
 // the engine has to see the messages, it does nothing and returns false.
 func (w *peerConn) readRun(b *link.Batch, run *eventqueue.Run, from int) bool {
-	n := w.n.Get()
+	n := w.n
 	w.awaitRoom(run.Len(), run.Bytes())
 	n.mu.Lock()
 	defer n.unlock()
@@ -136,7 +136,7 @@ func (w *peerConn) readMessages(b *link.Batch, from, end int) bool {
 	if batch.content {
 		b.Keep() // the application or a layer gets its frames
 	}
-	if batch.data < len(msgs) && w.n.Get().events.IsFull() {
+	if batch.data < len(msgs) && w.n.events.IsFull() {
 		w.read(msgs[:batch.data], batch.foreign, nil)
 		msgs = msgs[batch.data:]
 		batch.foreign = 0
@@ -200,7 +200,7 @@ func (w *peerConn) decode(b *link.Batch, from, end int, msgs []zre.Msg) decoded 
 // read gives the engine the messages of a read, and reports whether the caller must call
 // awaitEntry.
 func (w *peerConn) read(msgs []zre.Msg, foreign int, malformed error) (crowded bool) {
-	n := w.n.Get()
+	n := w.n
 	n.mu.Lock()
 	defer n.unlock()
 	n.mu.counts.received += uint64(len(msgs))
@@ -242,7 +242,7 @@ const entryTimeout = 2 * time.Second
 // awaitEntry stops reading from a peer that sends a lot of data before it has entered, until this
 // node has connected to it too.
 func (w *peerConn) awaitEntry() {
-	n := w.n.Get()
+	n := w.n
 	n.step(&node.Paused{Link: w.link, On: true})
 	defer n.step(&node.Paused{Link: w.link})
 	timeout := time.NewTimer(entryTimeout)

@@ -6,7 +6,6 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -47,7 +46,7 @@ func TestReplayedBeaconCausesNoMigration(t *testing.T) {
 	key := [32]byte(bob.auth.cert.PublicKey())
 	for range 5 {
 		before := alice.Peers()[0].RTT
-		beaconHandler{hooks.RefTo(alice)}.Heard(packetFrom(bob, zre.Beacon{ID: bob.ID(), Port: port, Secure: true, Key: key}))
+		beaconHandler{alice}.Heard(packetFrom(bob, zre.Beacon{ID: bob.ID(), Port: port, Secure: true, Key: key}))
 		port++ // no node listens at the other ports, and each is new
 		check.Eventually(t, "a PING answered", func() bool { p := alice.Peers(); return len(p) == 1 && p[0].RTT != before })
 		send(t, bob.Whisper(t.Context(), alice.ID(), []byte("here")))

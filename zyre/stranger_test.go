@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/beacon"
-	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/link"
@@ -97,7 +96,7 @@ func (s *stranger) greets(t *testing.T, n *Node, more []byte) net.Conn {
 // beacon makes n hear a beacon of s.
 func (s *stranger) beacon(n *Node, b zre.Beacon) {
 	b.ID, b.Port = s.id, s.in.at.Port()
-	beaconHandler{hooks.RefTo(n)}.Heard(beacon.Packet{Data: b.Append(nil), From: netip.AddrPortFrom(s.host.addr, 5670)})
+	beaconHandler{n}.Heard(beacon.Packet{Data: b.Append(nil), From: netip.AddrPortFrom(s.host.addr, 5670)})
 }
 
 // beaconRecorder records when the beacons of one host arrived.

@@ -16,26 +16,8 @@ import (
 	"github.com/zyremesh/go-zyre/node"
 )
 
-// streamHost is a *stream.Host. The node calls it through an interface, so that only programs that
-// call Listen or Dial link the implementation. See also hooks.Ref.
-type streamHost interface {
-	Listen(network, address string) (net.Listener, error)
-	Dial(ctx context.Context, network, address string) (net.Conn, error)
-	WhoIs(remoteAddr string) (stream.Peer, bool)
-	Admit(from ID, addr netip.Addr) (serve func(net.Conn), ok bool)
-	PeerExited(id ID, reason string)
-	PeerAnswered(id ID)
-	Revoke(key curve.Key)
-	ApplyPolicy()
-	Stats() stream.Stats
-	Stop()
-	Abort()
-	Wait()
-	Unconfirmed() error
-}
-
 // startStreams returns the node's stream host, and creates it on first use.
-func (n *Node) startStreams() streamHost {
+func (n *Node) startStreams() *stream.Host {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.mu.streams != nil {
@@ -60,7 +42,7 @@ func (n *Node) startStreams() streamHost {
 }
 
 // activeStreams returns the stream host, or nil if the node has never listened or dialed.
-func (n *Node) activeStreams() streamHost {
+func (n *Node) activeStreams() *stream.Host {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return n.mu.streams

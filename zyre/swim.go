@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -175,7 +174,7 @@ func (n *Node) openSwim(s *settings) error {
 	n.mu.Lock()
 	self := n.swimSelf()
 	n.mu.Unlock()
-	swim, err := s.swim.Driver.StartSwim(s.swim, self, swimHandler{hooks.RefTo(n)})
+	swim, err := s.swim.Driver.StartSwim(s.swim, self, swimHandler{n})
 	if err != nil {
 		return fmt.Errorf("zyre: Config.Swim: %w", err)
 	}
@@ -224,7 +223,7 @@ func (n *Node) updateSwim() {
 }
 
 // swimHandler receives the nodes that SWIM discovers.
-type swimHandler struct{ n hooks.Ref[Node] }
+type swimHandler struct{ n *Node }
 
 // Found gives the engine a hint about a member.
 func (m swimHandler) Found(who SwimMember, gone bool) {
@@ -234,15 +233,15 @@ func (m swimHandler) Found(who SwimMember, gone bool) {
 			in.Endpoints = append(in.Endpoints, ep)
 		}
 	}
-	if m.n.Get().auth != nil {
+	if m.n.auth != nil {
 		in.Key, _ = curve.ParseKey(who.Key) // a malformed key counts as no key
 	}
-	m.n.Get().step(&in)
+	m.n.step(&in)
 }
 
 // Note logs a note, and keeps it for Diagnose.
 func (m swimHandler) Note(text, info string) {
-	n := m.n.Get()
+	n := m.n
 	noted := node.Note{Text: text, Info: info}
 	n.mu.Lock()
 	n.mu.diag.noted(n.clock.now(), []node.Note{noted})

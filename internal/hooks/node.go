@@ -96,5 +96,5 @@ type Roster[N any] interface {
 	access.Roster
 	// Attach connects the roster to a node that has no peers yet. The node then calls run on a
 	// goroutine, instead of polling Reload. run must return once stop is closed.
-	Attach(node Ref[N], g *access.Guard) (run func(stop <-chan struct{}), err error)
+	Attach(node *N, g *access.Guard) (run func(stop <-chan struct{}), err error)
 }

@@ -54,7 +54,7 @@ func (permissiveRoster) Addresses() ([]access.Address, error) { return nil, nil 
 
 func (permissiveRoster) Remember([]access.Address, *access.Policy) error { return nil }
 
-func (permissiveRoster) Attach(_ hooks.Ref[zyre.Node], g *access.Guard) (func(<-chan struct{}), error) {
+func (permissiveRoster) Attach(_ *zyre.Node, g *access.Guard) (func(<-chan struct{}), error) {
 	g.Settle()
 	return func(stop <-chan struct{}) { <-stop }, nil
 }

@@ -4,6 +4,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
@@ -29,5 +31,17 @@ func TestHelloIsRepeatedLaterOnlyIfAReverseConnectionMayBeNeeded(t *testing.T) {
 			c.change(p)
 			check.Equal(t, "time until HELLO is repeated", p.helloDeadline().Sub(p.hello.sentAt), c.want)
 		})
+	}
+}
+
+func TestOnlyThePeersOwnKeyEndsTheWaitForItsHello(t *testing.T) {
+	for key, want := range map[curve.Key]time.Duration{{1}: helloTimeout, {2}: thirdPartyHelloTimeout} {
+		p := directPeer(1)
+		p.session = sessionDialing
+		p.key = curve.Key{1}
+		p.hello.sentAt = 0
+		p.mailbox.answerWait.extend(helloTimeout)
+		new(Engine).noteMissedHello(mono.Time(helloTimeout), p, &inbound{key: key})
+		check.Equal(t, "time until HELLO is repeated", p.helloDeadline().Sub(0), want)
 	}
 }

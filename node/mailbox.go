@@ -33,9 +33,10 @@ type mailbox struct {
 	acceptsPreambles bool           // the peer's inbox supports reverse connections and relays
 	acceptsAcks      bool           // the peer knows acksHeader, and so hides it from its application
 
-	open      bool   // HELLO has been queued, so other messages may follow
-	lastSeq   uint16 // ZRE sequence number of the last message queued; HELLO has 1
-	pingsSent int    // PINGs queued on this mailbox
+	open       bool       // HELLO has been queued, so other messages may follow
+	lastSeq    uint16     // ZRE sequence number of the last message queued; HELLO has 1
+	pingsSent  int        // PINGs queued on this mailbox
+	answerWait answerWait // for the HELLO of another implementation
 	// awaitsResumeAck is true from a HELLO that asks to resume the session until the peer's
 	// acknowledgment. Messages are sent meanwhile, but PING-OKs are ignored: they may answer PINGs
 	// on the previous mailbox.

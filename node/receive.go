@@ -42,6 +42,7 @@ func (e *Engine) senderOf(now mono.Time, l *inbound, fx *Effects) *peer {
 	}
 	switch {
 	case p == nil || !p.recv.helloReceived:
+		e.noteMissedHello(now, p, l)
 		return nil
 	case p.recv.link == l.link:
 		return p

@@ -96,6 +96,7 @@ func (e *Engine) enter(now mono.Time, p *peer, fx *Effects) {
 		return
 	}
 	p.hello.backoff = helloTimeout
+	p.mailbox.answerWait = answerWait{}
 	if p.recv.paused {
 		p.liveness.keepAliveAt = now.Add(keepAliveInterval)
 	}

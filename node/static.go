@@ -55,6 +55,11 @@ const ownEndpoint = "our own endpoint"
 // awaitingHello reports whether s has sent HELLO to a node that has not answered yet.
 func (s *staticEndpoint) awaitingHello() bool { return s.mailbox != nil && s.mailbox.open }
 
+// helloDeadline returns when the answer is overdue. It requires awaitingHello.
+func (s *staticEndpoint) helloDeadline() mono.Time {
+	return s.greetedAt.Add(max(s.replyTimeout, s.mailbox.answerWait.timeout))
+}
+
 // backOff schedules the next dial, with exponential backoff.
 func (s *staticEndpoint) backOff(now mono.Time, rng *rand.Rand) {
 	s.mailbox = nil
@@ -150,12 +155,12 @@ func (s *staticEndpoint) connectsTo(ep zre.Endpoint) bool {
 	return ep == s.endpoint
 }
 
-// answeredBy returns the endpoint whose PING p has answered on the connection l, which may be nil. It returns
+// answeredBy returns the endpoint whose PING a node with key has answered on the connection l, which may be nil. It returns
 // nil unless only one can have sent that PING.
-func (t staticTable) answeredBy(p *peer, l *inbound) *staticEndpoint {
+func (t staticTable) answeredBy(key curve.Key, l *inbound) *staticEndpoint {
 	var atSourceAddr, waiting []*staticEndpoint
 	for _, s := range t {
-		if s.awaitingHello() && s.key == p.key {
+		if s.awaitingHello() && s.key == key {
 			waiting = append(waiting, s)
 			if l != nil && s.mailbox.remote.Addr() == l.remote {
 				atSourceAddr = append(atSourceAddr, s)

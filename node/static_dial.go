@@ -28,13 +28,17 @@ func (e *Engine) connect(now mono.Time, to Target) error {
 
 func (e *Engine) tickStatic(now mono.Time, s *staticEndpoint, fx *Effects) {
 	switch {
-	case s.awaitingHello() && now >= s.greetedAt.Add(s.replyTimeout):
+	case s.awaitingHello() && now >= s.helloDeadline():
 		fx.note(zre.ID{}, "static endpoint does not answer HELLO", s.endpoint.String())
 		s.attempt.failed(now, s.mailbox, &Lost{Why: "no answer to HELLO"})
+		if s.mailbox.answerWait.extend(now.Sub(s.greetedAt)) {
+			e.ticks.wake(s.helloDeadline())
+			return
+		}
 		e.links.dropMailbox(s.mailbox, "no HELLO", fx)
 		e.retryStatics(now, s)
 	case s.awaitingHello():
-		e.ticks.wake(s.greetedAt.Add(s.replyTimeout))
+		e.ticks.wake(s.helloDeadline())
 	case s.mailbox == nil && s.peer == nil && now >= s.dialAt:
 		switch p := s.dialingPeer(e.peers.sorted); {
 		case p == nil:
@@ -156,7 +160,7 @@ func (e *Engine) adoptStatic(now mono.Time, p *peer, fx *Effects) bool {
 // HELLO alone is not sufficient: it may come from another node at the same moment, which would then
 // receive p's messages.
 func (e *Engine) adoptAnswered(now mono.Time, p *peer, fx *Effects) {
-	if s := e.statics.answeredBy(p, e.links.inbound[p.recv.link]); s != nil {
+	if s := e.statics.answeredBy(p.key, e.links.inbound[p.recv.link]); s != nil {
 		e.takeStaticMailbox(now, p, s, fx)
 	}
 }

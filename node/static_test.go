@@ -97,16 +97,16 @@ func TestStaticTableAttributesAnAnswerOnlyToAnEndpointThatHasSentHello(t *testin
 	var table staticTable
 	p := newPeer(zre.ID{1})
 	table.add(targetAt("10.0.0.1", 7)).mailbox = &mailbox{}
-	if table.answeredBy(p, nil) != nil {
+	if table.answeredBy(p.key, nil) != nil {
 		t.Error("the answer is attributed to an endpoint that is still being dialed")
 	}
 	greeted := table.add(targetAt("10.0.0.2", 7))
 	greeted.mailbox = &mailbox{open: true}
-	if table.answeredBy(p, nil) != greeted {
+	if table.answeredBy(p.key, nil) != greeted {
 		t.Error("the answer is not attributed to the only endpoint that has sent HELLO")
 	}
 	p.key[0] = 1
-	if table.answeredBy(p, nil) != nil {
+	if table.answeredBy(p.key, nil) != nil {
 		t.Error("the answer is attributed to an endpoint with another key")
 	}
 }

@@ -33,6 +33,9 @@ const (
 
 	// helloTimeout is how long our HELLO may stay unanswered before a new session starts.
 	helloTimeout = 2 * time.Second
+	// thirdPartyHelloTimeout replaces it for another implementation whose answer may still be in transit. C Zyre
+	// waits as long.
+	thirdPartyHelloTimeout = 30 * time.Second
 
 	// answerWindow is how old our HELLO may be for a peer's second HELLO to count as its
 	// answer, and not as a new session. Without it, two nodes that lose each other at the

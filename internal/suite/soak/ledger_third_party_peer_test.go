@@ -19,6 +19,7 @@ import (
 const (
 	thirdPartyEvasive   = 5 * time.Second
 	thirdPartyExpired   = 30 * time.Second
+	thirdPartyHandshake = 30 * time.Second
 	thirdPartyReconnect = 100 * time.Millisecond
 	beaconPort          = 5670
 )
@@ -29,6 +30,8 @@ type habits struct {
 	pausedUntil time.Time     // it reads nothing
 	mutedUntil  time.Time     // it sends no beacons
 	deafUntil   time.Time     // it hears no beacons
+
+	isConnecting bool // no session may end, although the traffic has not begun
 }
 
 // A thirdParty is a ZRE node that behaves like C Zyre on libzmq. It cannot resume a session, answers a PING
@@ -56,7 +59,8 @@ type thirdPartyPeer struct {
 
 // run runs the node until its host stops.
 func (n *thirdParty) run() error {
-	listener, err := link.Listen(n.ctx, ":0", link.Config{Socket: link.Router, Network: n.network}, n.accept)
+	cfg := link.Config{Socket: link.Router, Network: n.network, Limits: link.Limits{Handshake: thirdPartyHandshake}}
+	listener, err := link.Listen(n.ctx, ":0", cfg, n.accept)
 	if err != nil {
 		return err
 	}
@@ -130,7 +134,7 @@ func (n *thirdParty) remove(host int, why string) {
 	if p == nil {
 		return
 	}
-	if n.ledger.lossless && !n.quiet {
+	if n.isConnecting || (n.ledger.lossless && !n.quiet) {
 		n.broken("the third-party peer ends its session with h%d: %s", host, why)
 	}
 	p.end()
@@ -146,6 +150,7 @@ func (p *thirdPartyPeer) send(m zre.Msg) {
 // deal works like a DEALER socket: it reconnects without a new HELLO, and does not resend what it has written.
 func (n *thirdParty) deal(ctx context.Context, at zre.Endpoint, outbox <-chan [][]byte) {
 	cfg := link.Config{Socket: link.Dealer, Identity: zre.AppendIdentity(nil, hostID(n.host)), Network: n.network}
+	cfg.Limits.Handshake = thirdPartyHandshake
 	for ; ctx.Err() == nil; clock.Sleep(ctx, thirdPartyReconnect) {
 		conn, err := link.Dial(ctx, []zre.Endpoint{at}, cfg)
 		if err != nil {

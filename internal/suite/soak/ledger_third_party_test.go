@@ -30,7 +30,7 @@ const (
 func TestLedgerWithThirdParty(t *testing.T) {
 	for _, name := range []string{"lossless", "reported"} {
 		simulateSeeds(t, name, ledgerSeeds, func(t *testing.T, lan *zyretest.LAN, seed uint64) {
-			newThirdPartyTrial(t, lan, seed, name == "lossless").run()
+			newThirdPartyTrial(t, lan, seed, name == "lossless", 0).run()
 		})
 	}
 }
@@ -42,7 +42,23 @@ type thirdPartyTrial struct {
 	peer   *zyretest.Host
 }
 
-func newThirdPartyTrial(t *testing.T, lan *zyretest.LAN, seed uint64, lossless bool) *thirdPartyTrial {
+// playLossyThirdParty loses packets from the start. Neither side may end a session.
+func playLossyThirdParty(t *testing.T, lan *zyretest.LAN, seed uint64, rng *rand.Rand) {
+	subnet := subnetOf(lan)
+	subnet.SetLoss(someLoss(rng))
+	tr := newThirdPartyTrial(t, lan, seed, true, thirdPartyHandshake)
+	tr.locked(func() { tr.habits.isConnecting = true })
+	zyretest.Wait(t, tr.isSettled, "the nodes have not connected")
+	tr.locked(func() {
+		tr.habits.isConnecting = false
+		tr.quiet = false
+	})
+	time.Sleep(lossyFor)
+	subnet.SetLoss(memnet.Loss{})
+	tr.settle()
+}
+
+func newThirdPartyTrial(t *testing.T, lan *zyretest.LAN, seed uint64, lossless bool, handshake time.Duration) *thirdPartyTrial {
 	rng := rand.New(rand.NewPCG(seed, 2))
 	w := &world{t: t, lan: lan, seed: seed, began: time.Now(), pace: time.Second, quiet: true}
 	tr := &thirdPartyTrial{trial: &trial{world: w, rng: rng}}
@@ -54,6 +70,7 @@ func newThirdPartyTrial(t *testing.T, lan *zyretest.LAN, seed uint64, lossless b
 	w.config = func(_ int, cfg *zyre.Config) {
 		cfg.Groups = []string{talkGroup}
 		cfg.Contest = nil
+		cfg.Limits.Handshake = handshake
 	}
 	w.addHosts(senders)
 	var firstBeacon time.Duration

@@ -55,6 +55,7 @@ func TestPacketLoss(t *testing.T) {
 		{"gossip", lossyScenario{layer: withGossip, isDirect: true}.play},
 		{"filemq", lossyScenario{layer: newMirror, isDirect: true}.play},
 		{"bridge", playLossyBridges},
+		{"thirdParty", playLossyThirdParty},
 	} {
 		simulateSeeds(t, row.name, long.Pick[uint64](1, 4), func(t *testing.T, lan *zyretest.LAN, seed uint64) {
 			row.play(t, lan, seed, rand.New(rand.NewPCG(seed, uint64(i))))

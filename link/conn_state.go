@@ -3,6 +3,8 @@ package link
 import (
 	"errors"
 	"io"
+	"net"
+	"runtime"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -64,10 +66,19 @@ func (s *closeState) reason(readErr error) error {
 	switch {
 	case s.byUs:
 		return nil
+	case errors.Is(s.failure, syscall.EPIPE) && explainsBrokenPipe(readErr):
+		return readErr
 	case s.failure != nil && readErr != io.EOF:
 		return s.failure
 	}
 	return readErr
+}
+
+// explainsBrokenPipe reports whether the error of a read says more than EPIPE from a write. On macOS and the BSDs,
+// a write fails with EPIPE whatever has ended the connection. Linux gives the cause to the first call that fails,
+// so there EPIPE means a clean close if the reader was paused until this end gave up.
+func explainsBrokenPipe(readErr error) bool {
+	return runtime.GOOS != "linux" || !errors.Is(readErr, net.ErrClosed)
 }
 
 // EndedCleanly reports whether one end has closed the connection, as opposed to a reset or a timeout. err
@@ -77,7 +88,7 @@ func (c *Conn) EndedCleanly(err error) bool {
 	c.mu.Lock()
 	failure := c.mu.closing.failure
 	c.mu.Unlock()
-	// A write fails with EPIPE if the peer has closed the connection before it was reset.
+	// After EPIPE, the read decides: see explainsBrokenPipe.
 	isWriteClean := failure == nil || errors.Is(failure, syscall.EPIPE)
 	isReadClean := errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, syscall.EPIPE)
 	return err == nil || (isWriteClean && isReadClean)

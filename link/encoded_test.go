@@ -6,6 +6,7 @@ import (
 	"io"
 	"math/rand/v2"
 	"net"
+	"runtime"
 	"syscall"
 	"testing"
 
@@ -68,6 +69,23 @@ func TestAResetIsNotCleanIfAWriteReportedIt(t *testing.T) {
 		c.mu.closing.failure = failure
 		if got := c.EndedCleanly(io.EOF); got != want {
 			t.Errorf("after a write failed with %q, EndedCleanly is %t", failure, got)
+		}
+	}
+}
+
+// On macOS, every write to a broken connection fails with EPIPE.
+func TestAfterEPIPETheReadDecides(t *testing.T) {
+	for readErr, want := range map[error]bool{
+		io.EOF:              true,
+		io.ErrUnexpectedEOF: true,
+		syscall.ECONNRESET:  false,
+		syscall.ETIMEDOUT:   false,
+		net.ErrClosed:       runtime.GOOS == "linux",
+	} {
+		var c Conn
+		c.mu.closing.failure = syscall.EPIPE
+		if got := c.EndedCleanly(c.mu.closing.reason(readErr)); got != want {
+			t.Errorf("after a read failed with %q, EndedCleanly is %t", readErr, got)
 		}
 	}
 }

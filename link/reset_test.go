@@ -6,6 +6,7 @@ import (
 	"net"
 	"os"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 )
@@ -20,6 +21,12 @@ func TestAnAbandonedConnectionIsReset(t *testing.T) {
 			if err := r.end(t); c.EndedCleanly(err) {
 				t.Errorf("for this end, the connection has ended cleanly: %v", err)
 			}
+			return client
+		},
+		"write error": func(t *testing.T) net.Conn {
+			client, c, _ := openForRawPeer(t, router)
+			c.writer = new(writer)
+			c.writeFailed(syscall.ENETDOWN)
 			return client
 		},
 		"handshake timeout": func(t *testing.T) net.Conn {

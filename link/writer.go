@@ -324,7 +324,7 @@ func (c *Conn) writeFailed(err error) {
 	if broken {
 		c.state.Store(stateBroken)
 		c.mu.closing.failure = err
-		c.mu.closing.timer = time.AfterFunc(brokenGrace, func() { c.closeBy(false) })
+		c.mu.closing.timer = time.AfterFunc(brokenGrace, func() { c.abort(err) }) // the socket may still be connected
 	}
 	c.mu.Unlock()
 	if !broken {

@@ -55,7 +55,7 @@ func (e *Engine) readMailbox(now mono.Time, in *Read, fx *Effects) {
 			if at, err := zre.ParseEndpoint(other); err == nil {
 				e.noteOwnID(at.String()+", according to peer "+d.peer.id.String()[:6], fx)
 			}
-		case wantsReverse && isCurrent:
+		case wantsReverse && d.peer.mailbox == d.mailbox: // the peer may have entered first
 			d.peer.reverseRequested(now, request, e.cfg, &e.ticks)
 		case isAck && isCurrent:
 			d.peer.handleAckReport(now, ack, e.cfg)

@@ -99,7 +99,8 @@ func (t *linkTable) requestReverse(p *peer, fx *Effects) {
 // reverseRequested handles the report of requestReverse. text follows reverseRequestPrefix.
 func (p *peer) reverseRequested(now mono.Time, text string, cfg *Config, ticks *tickSchedule) {
 	link, err := strconv.ParseUint(text, 10, 64)
-	if err != nil || !p.isLossless() {
+	mayBeLossless := p.isLossless() || p.mayHaveEnteredUs()
+	if err != nil || !mayBeLossless {
 		return
 	}
 	p.path.reverse.requestedAt = now
@@ -120,9 +121,9 @@ func (p *peer) reverseDue(cfg *Config) mono.Time {
 	}
 	r := &p.path.reverse
 	delay := max(dialBackoff.First, r.backoff)
-	mayBeUnableToDial := p.recv.link == 0 || p.path.inbound == Reverse || r.requestedFor != 0
+	mayBeUnableToDial := p.recv.link == 0 || p.path.inbound == Reverse
 	sessionDependsOnIt := p.visible() && p.isLossless() && mayBeUnableToDial
-	if sessionDependsOnIt {
+	if sessionDependsOnIt || r.requestedFor != 0 { // a peer that asks has entered, even if this node has not
 		delay = min(delay, p.scaledTimeout(dialBackoff.Max, dialRoundTrips))
 	}
 	return max(p.reverseNeededAt(cfg), r.offeredAt.Add(delay))

@@ -6,7 +6,6 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
-	"syscall"
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
@@ -86,13 +85,17 @@ func isRejection(err error) bool {
 		link.ErrMechanism, link.ErrSecurity, link.ErrUnauthorized, link.ErrSocketType, link.ErrIdentity,
 		errUnlisted, errNoProof, errRestricted, access.ErrOtherKey,
 	}
-	return isPeerError || slices.ContainsFunc(rejections, func(target error) bool { return errors.Is(err, target) })
+	return isPeerError || isAnyOf(err, rejections)
+}
+
+func isAnyOf(err error, targets []error) bool {
+	return slices.ContainsFunc(targets, func(target error) bool { return errors.Is(err, target) })
 }
 
 // isDeadEnd reports whether the error of a dial shows that no node can be reached there. Packet loss
-// causes other errors: timeouts, and EHOSTUNREACH if it hits ARP.
+// causes other errors: timeouts, and hostUnreachable if it hits ARP.
 func isDeadEnd(err error) bool {
-	if link.TimedOut(err) || errors.Is(err, syscall.EHOSTUNREACH) {
+	if link.TimedOut(err) || isAnyOf(err, hostUnreachable) {
 		return false
 	}
 	if lookup, ok := errors.AsType[*net.DNSError](err); ok {
@@ -294,7 +297,8 @@ func (n *Node) pendingSeeds() (list []hooks.Pending) {
 	}
 	for _, s := range w.swim.Seeds() {
 		// The SWIM library keeps only the text of an error.
-		mayBeLoss := s.Error == "" || strings.Contains(s.Error, "timeout") || strings.Contains(s.Error, syscall.EHOSTUNREACH.Error())
+		isUnreachable := slices.ContainsFunc(hostUnreachable, func(err error) bool { return strings.Contains(s.Error, err.Error()) })
+		mayBeLoss := s.Error == "" || strings.Contains(s.Error, "timeout") || isUnreachable
 		if !s.Answered {
 			list = append(list, hooks.Pending{Kind: hooks.PendingSeed, Address: s.Seed, HasRefused: !mayBeLoss, MayBeOffline: true})
 		}

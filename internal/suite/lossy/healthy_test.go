@@ -44,6 +44,13 @@ type route struct{ from, to string }
 // degrade chooses the latency and the loss.
 func (tr *trial) degrade() {
 	tr.latency = pick(tr.rng, 200*time.Microsecond, 2*time.Millisecond, 20*time.Millisecond)
+	tr.setLatency()
+	loss := memnet.Loss{TCP: pick(tr.rng, 0.02, 0.05, 0.1), Datagrams: float64(tr.rng.IntN(31)) / 100}
+	tr.net.SetLoss(loss)
+	tr.note("%d stations, latency %v, loss %+v", len(tr.stations), tr.latency, loss)
+}
+
+func (tr *trial) setLatency() {
 	for _, a := range tr.stations {
 		for _, b := range tr.stations {
 			if a != b {
@@ -51,9 +58,6 @@ func (tr *trial) degrade() {
 			}
 		}
 	}
-	loss := memnet.Loss{TCP: pick(tr.rng, 0.02, 0.05, 0.1), Datagrams: float64(tr.rng.IntN(31)) / 100}
-	tr.net.SetLoss(loss)
-	tr.note("%d stations, latency %v, loss %+v", len(tr.stations), tr.latency, loss)
 }
 
 // onFirstEnter calls f when the first of two stations reports the ENTER of the other.

@@ -3,6 +3,8 @@ package lossy
 import (
 	"slices"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/memnet"
 )
 
 // A setting arranges the stations of a trial before their nodes start, and schedules its faults. None of
@@ -28,6 +30,7 @@ var settings = slices.Concat(topologies, []setting{
 	{"resetsOfOneConnection", 2, resetsOfOneConnection},
 	{"resetsAroundEnter", 2, resetsAroundEnter},
 	{"newAddress", 2, newAddress},
+	{"fades", 2, fades},
 	{"mixed", 3, mixed},
 })
 
@@ -129,6 +132,24 @@ func newAddress(tr *trial) {
 		s.process.Renumber()
 		tr.note("%s gets the address %v", s.name, s.process.Addrs()[0].Addr())
 	})
+}
+
+// fades interrupts the radio link of a, which is behind a firewall, for a few seconds at a time. With IPv6, its
+// mailbox then changes addresses while reverse connections are being opened.
+func fades(tr *trial) {
+	firewall(tr)
+	for at := upTo(tr.rng, 5*time.Second); at < lossyFor/2; at += upTo(tr.rng, 2*time.Second) {
+		tr.after(at, func() {
+			tr.note("the link of a fades")
+			tr.net.Partition([]*memnet.Host{tr.stations[0].host})
+		})
+		at += 1 + upTo(tr.rng, 5*time.Second)
+		tr.after(at, func() {
+			tr.note("the link of a recovers")
+			tr.net.Heal()
+			tr.setLatency()
+		})
+	}
 }
 
 // mixed combines one topology with one or two kinds of faults.

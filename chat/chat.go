@@ -150,7 +150,7 @@ func (c *Chat) close(ctx context.Context) error {
 	select {
 	case <-c.core.Cloned(): // any delay would let it receive more of the clone's private messages
 	default:
-		c.core.AwaitMembers(ctx, memberTimeout(ctx))
+		c.core.AwaitMembers(ctx, memberTimeout(ctx), hooks.Of(c.core.Node()).Evidence)
 		if c.core.Dir() == "" {
 			c.core.AwaitCopies(ctx, memberTimeout(ctx))
 		}

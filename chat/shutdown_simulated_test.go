@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -200,7 +201,7 @@ func TestAMessageThatIsSentAgainCanStillBeLost(t *testing.T) {
 		time.Sleep(5 * time.Second)
 		lan.Partition(logger)
 		core := ann.chat().core
-		core.AwaitMembers(t.Context(), 0)
+		core.AwaitMembers(t.Context(), 0, hooks.Of(core.Node()).Evidence)
 		check.Equal(t, "unreceived while the member seems connected", core.Unreceived(), 0)
 		time.Sleep(5 * time.Minute)
 		check.Equal(t, "unreceived after its session has expired", core.Unreceived(), 1)

@@ -157,6 +157,9 @@ func (x *exchanger) perform(fx exchange.Effects) {
 	for _, id := range fx.Conflict {
 		x.warnConflict("peer", x.memberOf(id))
 	}
+	if fx.Unchecked {
+		x.warnLocked("the roster may be outdated: the node is still connecting to peers")
+	}
 	if fx.Settled {
 		x.guard.Settle()
 	}
@@ -206,10 +209,10 @@ func (x *exchanger) tick() {
 	if !isDue {
 		return
 	}
-	meeting := hooks.Of(x.node).IsConnecting()
+	evidence := hooks.Of(x.node).Evidence()
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	x.perform(x.engine.Tick(x.clock.Now(), meeting))
+	x.perform(x.engine.Tick(x.clock.Now(), evidence))
 }
 
 func (x *exchanger) memberOf(id zyre.ID) string {

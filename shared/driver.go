@@ -168,7 +168,7 @@ func (sm *Map) event(ev *zyre.Event) {
 func (sm *Map) reportView(l *member.Look) {
 	var v member.View
 	if l.Discovery {
-		v.Meeting = hooks.Of(sm.node).IsConnecting()
+		v.Evidence = hooks.Of(sm.node).Evidence()
 		v.AwaitsBeacons = hooks.Of(sm.node).IsLeaf && hooks.Of(sm.node).Leaves().IsIncomplete
 		v.DialsHub = slices.ContainsFunc(sm.node.Diagnose().Hubs, func(h zyre.HubReport) bool {
 			return !h.Own && !h.Connected && h.Error == ""

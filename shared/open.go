@@ -24,15 +24,16 @@ const diskGrace = 250 * time.Millisecond
 const maxFlushInterval = 365 * 24 * time.Hour
 
 // Open joins the named map, and returns once it has synchronized with the other members. The first
-// member of a map waits two seconds for others to appear, or up to eight while the node is still
+// member of a map waits two seconds for others to appear, or up to twelve while the node is still
 // connecting to peers. A leaf waits for at least one beacon interval. The name consists of 1 to 64
 // letters, digits, hyphens and underscores.
 //
 // If the only other member does not respond, Open logs that member's ID after 5 s, and keeps waiting.
 // If that member exits before sending anything, Open returns an empty map. If it exits during the
 // download, Open waits five minutes for another copy, and then returns an error rather than a partial
-// map. On a link with a round-trip time of around 3 s, Open can return before it has found the
-// existing members; their entries arrive later.
+// map. If the node is still connecting when the wait ends, Open logs a warning, and returns the entries
+// that it has. The others arrive later. That can happen with heavy packet loss, or with a round-trip time
+// of a second on an encrypted link through a firewall.
 //
 // Under a roster's rules, only a member with the keep permission can supply the whole map. If none is
 // online, Open returns with the entries that the connected members are allowed to write.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/leaves"
+	"github.com/zyremesh/go-zyre/internal/peerwait"
 )
 
 const (
@@ -25,9 +26,16 @@ func (r *Reporter) awaitDelivery() {
 	searchedAt := time.Now()
 	tick := time.NewTicker(deliveryInterval)
 	defer tick.Stop()
-	for searching := r.searching(); r.isLastLinePending(searching); searching = r.searching() {
-		if searching {
+	for r.isLastLinePending(true) {
+		switch answer := r.search(); {
+		case answer == peerwait.Wait:
 			searchedAt = time.Now()
+		case r.isLastLinePending(false): // A collector is known.
+		case answer == peerwait.Unknown && r.isLastLinePending(true):
+			r.opt.Logger.Warn("last log records not sent: the node is still connecting to peers, which may include a collector")
+			return
+		default:
+			return
 		}
 		if time.Since(searchedAt) >= connectTime+r.farthestConnectTime() {
 			return
@@ -43,10 +51,10 @@ func (r *Reporter) awaitDelivery() {
 	}
 }
 
-// searching reports whether the node started so recently that it may still discover a collector.
-func (r *Reporter) searching() bool {
-	age := time.Since(r.attached)
-	return age < discoveryTime || (age < leaves.StartupTime && hooks.Of(r.node).IsConnecting())
+// search decides whether the node may still discover a collector.
+func (r *Reporter) search() peerwait.Answer {
+	limits := peerwait.Limits{Base: discoveryTime, IfPossible: 7 * time.Second, IfConnecting: peerwait.MaxOvertime}
+	return peerwait.Decide(time.Since(r.attached), limits, hooks.Of(r.node).Evidence())
 }
 
 // isLastLinePending reports whether the last application line is unsent but could still be sent. searching is

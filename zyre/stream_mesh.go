@@ -9,6 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/leaves"
+	"github.com/zyremesh/go-zyre/internal/peerwait"
 	"github.com/zyremesh/go-zyre/internal/transport/budget"
 	"github.com/zyremesh/go-zyre/internal/transport/preamble"
 	"github.com/zyremesh/go-zyre/internal/transport/stream"
@@ -160,7 +161,7 @@ func (m streamMesh) WaitFor(ctx context.Context, done func() bool) error {
 	return m.n.WaitFor(ctx, done)
 }
 
-func (m streamMesh) IsConnecting() bool { return hooks.Of(m.n).IsConnecting() }
+func (m streamMesh) Evidence() peerwait.Evidence { return hooks.Of(m.n).Evidence() }
 
 func (m streamMesh) Open(ctx context.Context, peer ID) (net.Conn, error) {
 	if route, ok := m.n.route(peer); ok && !route.Preambles {

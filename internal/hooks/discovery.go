@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/peerwait"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -47,16 +48,23 @@ type Pending struct {
 	Silence      time.Duration // how long it has owed an answer
 }
 
-// IsConnecting reports whether the node expects a peer to enter: it knows of one that has neither answered
-// nor refused, or Leaves is incomplete.
-func (n *Node) IsConnecting() bool {
+// Evidence returns the argument of peerwait.Decide. It scans all peers.
+func (n *Node) Evidence() peerwait.Evidence {
+	evidence := peerwait.None
 	if n.Leaves().IsIncomplete {
-		return true
+		evidence = peerwait.Possible
 	}
 	for _, p := range n.Discovery(false).Pending {
-		if !p.HasRefused {
-			return true
+		switch {
+		case p.HasRefused:
+		case p.MayBeOffline:
+			evidence = peerwait.Possible
+		default:
+			return peerwait.Connecting
 		}
 	}
-	return false
+	return evidence
 }
+
+// IsConnecting reports whether there is any Evidence that a peer will enter.
+func (n *Node) IsConnecting() bool { return n.Evidence() != peerwait.None }

@@ -3,9 +3,6 @@ package leaves
 import "time"
 
 const (
-	// StartupTime is how long after its start a program waits while its node is connecting to a peer.
-	// It is limited because some discovered nodes can never be reached.
-	StartupTime = 8 * time.Second
 	// connectRoundTrips is the number of round trips for an announcement, TCP, a secure handshake
 	// and a first request, with some to spare.
 	connectRoundTrips = 8

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/peerwait"
 	"github.com/zyremesh/go-zyre/internal/talk/history"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -169,18 +170,30 @@ func (c *Chat) Unreceived() int {
 }
 
 // AwaitMembers sends the messages that Unreceived counts to the first chat that joins their room and stores its
-// history. It returns when none are left in the joined rooms, when ctx ends, or after timeout. In the last case,
-// it first sends them to any other members, who will not pass them on.
-func (c *Chat) AwaitMembers(ctx context.Context, timeout time.Duration) {
-	for end := time.Now().Add(timeout); ctx.Err() == nil; {
-		isLast := !time.Now().Before(end)
-		due, waiting := c.dueAgain(isLast)
+// history. After timeout, it also sends them to any other members, who will not pass them on. It returns when none
+// are left in the joined rooms, when ctx ends, or after timeout, which evidence of another peer extends.
+func (c *Chat) AwaitMembers(ctx context.Context, timeout time.Duration, evidence func() peerwait.Evidence) {
+	limits := peerwait.Limits{Base: timeout, IfConnecting: peerwait.Overtime(timeout)}
+	if deadline, ok := ctx.Deadline(); ok { // The other half is for the acknowledgment.
+		limits.IfConnecting = min(limits.IfConnecting, time.Until(deadline)/2-timeout)
+	}
+	for began := time.Now(); ctx.Err() == nil; {
+		elapsed := time.Since(began)
+		answer := peerwait.Decide(elapsed, limits, evidence())
+		due, waiting := c.dueAgain(elapsed >= timeout)
 		for _, e := range due {
 			if c.sendAgain(ctx, e) != nil {
 				return // the member is not reading
 			}
 		}
-		if waiting == 0 || isLast || !c.pause(min(memberInterval, time.Until(end))) {
+		if waiting > 0 && answer == peerwait.Unknown {
+			c.node.Logger().Warn("a member of a room may have been missed: the node is still connecting to peers")
+		}
+		interval := memberInterval
+		if elapsed < timeout {
+			interval = min(interval, timeout-elapsed)
+		}
+		if waiting == 0 || answer != peerwait.Wait || !c.pause(interval) {
 			return
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/talk"
 )
 
@@ -47,7 +48,7 @@ func (c *Session) finish(ctx context.Context) error {
 func (c *Session) awaitDelivery(ctx context.Context) error {
 	waiting := 0
 	c.inBackground(func() error {
-		c.talk.AwaitMembers(ctx, min(c.opt.Wait, talk.MemberTimeout))
+		c.talk.AwaitMembers(ctx, min(c.opt.Wait, talk.MemberTimeout), hooks.Of(c.talk.Node()).Evidence)
 		waiting = c.talk.AwaitWhispers(ctx)
 		return nil
 	}, func(error) {})

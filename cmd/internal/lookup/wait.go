@@ -10,6 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/leaves"
+	"github.com/zyremesh/go-zyre/internal/peerwait"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -18,7 +19,7 @@ const (
 	// directions. Replies to a new node's first beacon take a few milliseconds.
 	QuietTime = 300 * time.Millisecond
 	// maxOvertime limits both the extension of --wait, and the time that unnamed peers add to a command.
-	maxOvertime = 10 * time.Second
+	maxOvertime = peerwait.MaxOvertime
 	// wirelessRTT is the round-trip time from which a network is assumed to lose beacons. A new node
 	// then listens for lostBeaconsTime, in which every node sends another one.
 	wirelessRTT     = 2 * time.Millisecond
@@ -94,7 +95,7 @@ func StartOf(node *zyre.Node) time.Time {
 }
 
 // Overtime returns how long pending nodes may extend a wait on a fast network. A short wait stays short.
-func Overtime(wait time.Duration) time.Duration { return min(3*min(wait, maxOvertime), maxOvertime) }
+func Overtime(wait time.Duration) time.Duration { return peerwait.Overtime(wait) }
 
 // overtime is Overtime, extended for the round trips of a slow link. Until a peer has entered, any link
 // may be slow. A wait that is shorter than such a round trip is not extended.
@@ -174,11 +175,17 @@ func (w *Wait) check() time.Duration {
 		return 0
 	}
 	d := w.discovery()
-	if !now.Before(w.end().Add(w.overtime(&d))) {
-		return 0
-	}
 	isUseless := func(p hooks.Pending) bool { return p.HasRefused || w.Audience.of(&p) == No }
-	return w.await(now, slices.DeleteFunc(d.Pending, isUseless))
+	awaited := slices.DeleteFunc(d.Pending, isUseless)
+	evidence := peerwait.None
+	if len(awaited) > 0 {
+		evidence = peerwait.Connecting
+	}
+	limits := peerwait.Limits{Base: w.Time, IfConnecting: w.overtime(&d)}
+	if peerwait.Decide(now.Sub(w.began), limits, evidence) != peerwait.Wait {
+		return 0 // Commands report the nodes that they may have missed: see Describe.
+	}
+	return w.await(now, awaited)
 }
 
 // end returns when Time is over, and the overtime begins.

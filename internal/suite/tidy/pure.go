@@ -30,6 +30,7 @@ var pure = map[string][]string{
 	"internal/sendgate":           nil,
 	"internal/verdict":            nil,
 	"internal/naming":             nil,
+	"internal/peerwait":           nil,
 	"internal/order":              nil,
 	"internal/preset":             nil,
 	"internal/talk/retention":     nil,

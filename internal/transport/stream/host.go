@@ -19,6 +19,7 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/namesake"
+	"github.com/zyremesh/go-zyre/internal/peerwait"
 	"github.com/zyremesh/go-zyre/internal/transport/budget"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
@@ -46,8 +47,8 @@ type Mesh interface {
 	Peers() []Peer
 	// WaitFor waits until done returns true, and calls it whenever the peers change.
 	WaitFor(ctx context.Context, done func() bool) error
-	// IsConnecting reports whether the node is connecting to a peer that has not entered yet.
-	IsConnecting() bool
+	// Evidence returns the strongest sign that another peer will enter.
+	Evidence() peerwait.Evidence
 	// Open returns a connection to a peer's inbox that has accepted a stream preamble. The error
 	// is a preamble.Status if the inbox refuses, and errors.ErrUnsupported if it has no preambles.
 	Open(ctx context.Context, peer zre.ID) (net.Conn, error)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/peerwait"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/transport/budget"
 	"github.com/zyremesh/go-zyre/internal/transport/preamble"
@@ -170,7 +171,12 @@ func (n *testNode) WaitFor(ctx context.Context, done func() bool) error {
 	return nil
 }
 
-func (n *testNode) IsConnecting() bool { return n.connecting }
+func (n *testNode) Evidence() peerwait.Evidence {
+	if n.connecting {
+		return peerwait.Connecting
+	}
+	return peerwait.None
+}
 
 func (n *testNode) Open(_ context.Context, peer zre.ID) (net.Conn, error) {
 	if n.openErr != nil {

@@ -11,13 +11,10 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/namesake"
+	"github.com/zyremesh/go-zyre/internal/peerwait"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
 )
-
-// maxResolveRounds limits how many times Dial waits Config.Timeout for a peer. It waits again only
-// while the node is connecting to some peer, which takes longer on a slow link.
-const maxResolveRounds = 3
 
 // maxListedIDs limits the IDs in the error for an ambiguous host.
 const maxListedIDs = 8
@@ -29,7 +26,8 @@ const siblingPoll = 50 * time.Millisecond
 // nodes only if host is a name, and they have authenticated with the same key.
 func (h *Host) resolve(ctx context.Context, host string) ([]Peer, error) {
 	var found []Peer
-	for round := 1; ; round++ {
+	limits := peerwait.Limits{Base: h.cfg.Timeout, IfPossible: 2 * h.cfg.Timeout, IfConnecting: 2 * h.cfg.Timeout}
+	for waited := h.cfg.Timeout; ; waited += h.cfg.Timeout {
 		err := h.waitFor(ctx, func() bool {
 			found = h.find(host)
 			return len(found) > 0
@@ -46,7 +44,13 @@ func (h *Host) resolve(ctx context.Context, host string) ([]Peer, error) {
 			return nil, errNodeClosed
 		case ctx.Err() != nil:
 			return nil, describe(fmt.Sprintf("peer %q is not connected: %v%s", host, ctx.Err(), h.cfg.NotFoundHint), node.ErrUnknownPeer, ctx.Err())
-		case round == maxResolveRounds || !h.cfg.Mesh.IsConnecting():
+		}
+		switch peerwait.Decide(waited, limits, h.cfg.Mesh.Evidence()) {
+		case peerwait.Wait:
+		case peerwait.Unknown:
+			return nil, fmt.Errorf("%w: no peer has the name or ID %q, but the node is still connecting to others; try again later%s",
+				node.ErrUnknownPeer, host, h.cfg.NotFoundHint)
+		case peerwait.Nobody:
 			return nil, fmt.Errorf("%w: no peer has the name or ID %q; Peers lists the connected peers, and WaitPeer waits for one%s",
 				node.ErrUnknownPeer, host, h.cfg.NotFoundHint)
 		}
@@ -82,7 +86,7 @@ func (h *Host) siblings(ctx context.Context, host string, key curve.Key, tried [
 	isMemberName := h.cfg.Guard.Policy().IsReserved(host)
 	giveUp := time.Now().Add(h.cfg.Timeout)
 	for {
-		mayGetMore := isMemberName && h.cfg.Mesh.IsConnecting() && !hasPassed(giveUp)
+		mayGetMore := isMemberName && h.cfg.Mesh.Evidence() != peerwait.None && !hasPassed(giveUp)
 		nodes := h.find(host)
 		if isMemberName {
 			nodes = append(h.cfg.Mesh.Peers(), h.cfg.Self)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/peerwait"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -16,22 +17,23 @@ const (
 	// extended by the time needed to transfer the current roster at slowRate.
 	requestTimeout = 250 * time.Millisecond
 	slowRate       = 64 << 10 // bytes per second
-	// firstPeerTimeout is how long a new node waits for its first peer before it relies on its roster.
-	firstPeerTimeout = 2 * time.Second
-	// catchUpTimeout replaces firstPeerTimeout while a peer is connecting, or has announced a newer
-	// roster without sending it.
+	// catchUpTimeout is how long a new node waits for a peer's version, or for a newer roster that it has announced.
 	catchUpTimeout = 10 * time.Second
 	// connectingPoll is the polling interval while a peer is connecting.
 	connectingPoll = 500 * time.Millisecond
 )
 
+// firstPeerLimits is how long a new node waits for its first peer before it relies on its roster.
+var firstPeerLimits = peerwait.Limits{Base: 2 * time.Second, IfPossible: 8 * time.Second, IfConnecting: peerwait.MaxOvertime}
+
 // Effects lists what the driver must do after an input.
 type Effects struct {
-	Tell     []zre.ID // peers to send a Have with the current version
-	Ask      []zre.ID // peers to send a Want
-	Give     []zre.ID // peers to send the roster's text
-	Conflict []zre.ID // peers that have a different roster with the same serial number
-	Settled  bool     // the node's roster is up to date as far as it can tell; set only once
+	Tell      []zre.ID // peers to send a Have with the current version
+	Ask       []zre.ID // peers to send a Want
+	Give      []zre.ID // peers to send the roster's text
+	Conflict  []zre.ID // peers that have a different roster with the same serial number
+	Settled   bool     // the node's roster is up to date as far as it can tell; set only once
+	Unchecked bool     // with Settled: the wait has timed out while the node was connecting
 }
 
 // Engine tracks the roster versions of one node and its peers.
@@ -58,7 +60,7 @@ type peer struct {
 
 // New returns the engine for a node whose roster has the given version and size in bytes.
 func New(now mono.Time, own Version, size int) *Engine {
-	e := &Engine{started: now, firstPeerDeadline: now.Add(firstPeerTimeout)}
+	e := &Engine{started: now, firstPeerDeadline: now.Add(firstPeerLimits.Base)}
 	e.adopt(own, size)
 	return e
 }
@@ -147,12 +149,15 @@ func (e *Engine) Changed(now mono.Time, own Version, size int) Effects {
 	return e.advance(now, fx)
 }
 
-// Tick handles the deadline that Next returned. meeting reports that a peer is about to enter.
-func (e *Engine) Tick(now mono.Time, meeting bool) Effects {
-	if meeting && now >= e.firstPeerDeadline {
-		e.firstPeerDeadline = min(now.Add(connectingPoll), e.started.Add(catchUpTimeout))
+// Tick handles the deadline that Next returned.
+func (e *Engine) Tick(now mono.Time, evidence peerwait.Evidence) Effects {
+	answer := peerwait.Decide(now.Sub(e.started), firstPeerLimits, evidence)
+	if answer == peerwait.Wait && now >= e.firstPeerDeadline {
+		e.firstPeerDeadline = now.Add(connectingPoll - now.Sub(e.started)%connectingPoll) // the limits are multiples of it
 	}
-	return e.advance(now, Effects{})
+	fx := e.advance(now, Effects{})
+	fx.Unchecked = fx.Settled && !e.compared && answer == peerwait.Unknown
+	return fx
 }
 
 // Next returns when Tick is due.
@@ -206,13 +211,18 @@ func (e *Engine) source() *peer {
 func (e *Engine) settleAt() mono.Time {
 	switch {
 	case slices.ContainsFunc(e.peers, func(p *peer) bool { return p.version.Supersedes(e.own) }):
-		return e.started.Add(catchUpTimeout)
+		return e.catchUpDeadline()
 	case e.compared:
 		return e.started
 	case len(e.peers) > 0: // their versions will arrive soon
-		return e.started.Add(catchUpTimeout)
+		return e.catchUpDeadline()
 	}
 	return e.firstPeerDeadline
+}
+
+// catchUpDeadline also leaves time for a first peer that enters after catchUpTimeout.
+func (e *Engine) catchUpDeadline() mono.Time {
+	return max(e.started.Add(catchUpTimeout), e.firstPeerDeadline)
 }
 
 // Holders groups the peers' keys by roster state. Each key appears in one list, determined by its least

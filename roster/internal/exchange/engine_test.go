@@ -8,6 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/peerwait"
 	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -19,7 +20,7 @@ import (
 //	have NODE ROSTER [unsaved]          likewise
 //	text NODE ROSTER                    a text arrives; "bad" has a false signature
 //	folder ROSTER                       the directory has a newer roster
-//	pass TIME [meeting]                 time passes, perhaps while a dial is under way
+//	pass TIME [meeting|dialing]         time passes, perhaps while a dial is under way
 //	holders                             who has the roster
 type script struct {
 	e   *Engine
@@ -59,8 +60,8 @@ func (s *script) do(l *enginetest.Line) {
 		s.show(s.e.Changed(s.now, readVersion(l.Word()), 0))
 	case "pass":
 		end := s.now.Add(l.Duration())
-		meeting := l.Word() == "meeting"
-		l.Pass(&s.now, end, s.e.Next, func() { s.show(s.e.Tick(s.now, meeting)) })
+		evidence := map[string]peerwait.Evidence{"meeting": peerwait.Connecting, "dialing": peerwait.Possible}[l.Word()]
+		l.Pass(&s.now, end, s.e.Next, func() { s.show(s.e.Tick(s.now, evidence)) })
 	case "holders":
 		h := s.e.Holders()
 		s.print("have [%s], unsaved [%s], lack [%s]", members(h.Have), members(h.Unsaved), members(h.Lack))
@@ -97,6 +98,9 @@ func (s *script) show(fx Effects) {
 			s.print("%s %s", []string{"conflict with", "tell", "ask", "give"}[i], enginetest.Name(id))
 		}
 	}
+	if fx.Unchecked {
+		s.print("unchecked")
+	}
 	if fx.Settled {
 		s.print("settled")
 	}
@@ -126,9 +130,9 @@ func TestDeadlines(t *testing.T) {
 	// An early tick does not shorten the wait for the first peer, and a late one does not extend it
 	// beyond ten seconds.
 	e := New(0, readVersion("1a"), 0)
-	e.Tick(at(100), true)
+	e.Tick(at(100), peerwait.Possible)
 	wantNext(e, at(2000))
-	e.Tick(at(9800), true)
+	e.Tick(at(9800), peerwait.Possible)
 	wantNext(e, at(10_000))
 
 	// A peer gets one more second for every 64 KiB of the roster.

@@ -3,6 +3,7 @@ package member
 import (
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/peerwait"
 	"github.com/zyremesh/go-zyre/shared/engine"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -85,7 +86,7 @@ type Look struct {
 // A View is the result of a Look.
 type View struct {
 	Peers    []Peer
-	Meeting  bool // the node is connecting to a peer that has not entered yet
+	Evidence peerwait.Evidence
 	DialsHub bool // the first dial of a gossip hub is in progress
 
 	AwaitsBeacons bool // the node is a leaf, and has not listened for a whole beacon interval

@@ -7,16 +7,19 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/peerwait"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
 const (
-	discoveryTimeout   = 2 * time.Second // how long a new member waits for others to appear
-	connectingTimeout  = 8 * time.Second // replaces discoveryTimeout while the node is connecting to peers
+	hubTimeout         = 8 * time.Second // how long a new member waits for a gossip hub before it begins to search
 	interruptedTimeout = 5 * time.Minute // how long it waits for the rest of an interrupted response
 	explainDelay       = 5 * time.Second // delay before logging what it is waiting for
 	maxExpected        = 4096            // maximum owners of bound entries that it waits for
 )
+
+// searchLimits is how long a new member waits for others to appear.
+var searchLimits = peerwait.Limits{Base: 2 * time.Second, IfPossible: 6 * time.Second, IfConnecting: peerwait.MaxOvertime}
 
 var errInterrupted = errors.New("a member left before it had sent all entries, and no other member has them")
 
@@ -26,6 +29,7 @@ type opening struct {
 	startedAt     mono.Time
 	searching     mono.Time // when the node became able to discover peers
 	searched      bool      // no more members are expected
+	mayHaveMissed bool      // the search has timed out while the node was connecting
 	trusted       bool      // a complete member has sent all its entries, or the map has opened
 	plausible     bool      // the content came from a file, or from a member that reports no state
 	interrupted   bool      // a response was interrupted, here or at a member that reported it
@@ -43,14 +47,12 @@ func (m *Machine) Start(now mono.Time) {
 
 // searchedUntil updates the search for members from the node's discovery state.
 func (m *Machine) searchedUntil(now mono.Time, v View) {
-	if v.DialsHub && now.Sub(m.startedAt) < connectingTimeout {
+	if v.DialsHub && now.Sub(m.startedAt) < hubTimeout {
 		m.searching = now
 	}
-	wait := discoveryTimeout
-	if v.Meeting {
-		wait = connectingTimeout
-	}
-	m.searched = now.Sub(m.searching) >= wait && !v.AwaitsBeacons
+	answer := peerwait.Decide(now.Sub(m.searching), searchLimits, v.Evidence)
+	m.searched = answer != peerwait.Wait && !v.AwaitsBeacons
+	m.mayHaveMissed = answer == peerwait.Unknown
 }
 
 // tickOpening ends the phase Opening when the content is complete.
@@ -62,6 +64,9 @@ func (m *Machine) tickOpening(now mono.Time) {
 	switch {
 	case awaitsMember || m.awaitsUnjoined():
 	case !m.isPartial():
+		if m.mayHaveMissed && !m.trusted {
+			m.note(Note{Level: Warning, Text: "a shared map may be incomplete: the node is still connecting to peers"})
+		}
 		m.trusted = true
 		m.enter(Open)
 		m.tickOverdue(now, atOpening)

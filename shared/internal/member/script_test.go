@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/peerwait"
 	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 	"github.com/zyremesh/go-zyre/shared/engine"
 	"github.com/zyremesh/go-zyre/zre"
@@ -83,7 +84,8 @@ func (s *script) setting(verb string, l *enginetest.Line) bool {
 		s.m.Clock(s.now, s.wall())
 	case "node": // meeting, dialing, listening or idle
 		word := l.Word()
-		s.view = View{Meeting: word == "meeting", DialsHub: word == "dialing", AwaitsBeacons: word == "listening"}
+		evidence := map[string]peerwait.Evidence{"meeting": peerwait.Connecting}
+		s.view = View{Evidence: evidence[word], DialsHub: word == "dialing", AwaitsBeacons: word == "listening"}
 	case "effects": // prints what direct calls of the machine have caused
 	case "is-leaf":
 		s.m.isLeaf = true

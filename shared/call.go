@@ -18,15 +18,16 @@ import (
 
 // Header lines of the calls between members. See docs/protocols/maps.md.
 const (
-	clockLine  = "clock"  // sync, read: the caller's clock, in Unix milliseconds
-	putLine    = "put"    // sync: the caller serves the endpoint put
-	stateLine  = "state"  // sync: the caller understands STATE
-	fileLine   = "file"   // sync: the caller has a file
-	rulesLine  = "rules"  // sync: the caller has a roster
-	saveLine   = "save"   // put: respond only once the entries are flushed to disk
-	exactLine  = "exact"  // read: the request is an exact key, not a prefix
-	writeLine  = "write"  // read: the key that the caller is about to write
-	followLine = "follow" // read: keep streaming changes
+	clockLine  = "clock"         // sync, read: the caller's clock, in Unix milliseconds
+	putLine    = "put"           // sync: the caller serves the endpoint put
+	stateLine  = "state"         // sync: the caller understands STATE
+	fileLine   = "file"          // sync: the caller has a file
+	rulesLine  = "rules"         // sync: the caller has a roster
+	boundLine  = "bound-version" // sync: the version of the responder's bound entries that the caller has
+	saveLine   = "save"          // put: respond only once the entries are flushed to disk
+	exactLine  = "exact"         // read: the request is an exact key, not a prefix
+	writeLine  = "write"         // read: the key that the caller is about to write
+	followLine = "follow"        // read: keep streaming changes
 )
 
 const (
@@ -90,6 +91,9 @@ func (sm *Map) fetch(ctx context.Context, c *member.Call) error {
 	}
 	if sm.file != nil {
 		options = append(options, service.Line(fileLine, "1"))
+	}
+	if c.Bound != "" {
+		options = append(options, service.Line(boundLine, c.Bound))
 	}
 	if sm.hasRoster {
 		options = append(options, service.Line(rulesLine, "1"))

@@ -74,6 +74,7 @@ func (sm *Map) serveContent(ctx context.Context, r *service.Request) ([]byte, er
 	q := &member.Question{
 		Caller:     callerOf(r),
 		Digests:    r.Body,
+		Bound:      r.Line(boundLine),
 		TakesPut:   r.Line(putLine) == "1",
 		TakesState: r.Line(stateLine) == "1",
 		HasFile:    r.Line(fileLine) == "1",

@@ -50,6 +50,7 @@ type progress struct {
 	tooLong    bool // it has lasted for writerTimeout
 
 	tally        *tally // nil without rules
+	boundVersion string // from STATE; "" if a bound entry was not stored
 	refusedBound bool
 	outdated     bool // the response assumes different rights than this member's roster grants
 
@@ -158,7 +159,7 @@ func (m *Machine) nextAgain() *member {
 }
 
 func (m *Machine) ask(now mono.Time, p *member) {
-	c := &Call{Verb: Sync, To: p.id, Digests: m.request(p), Clock: m.wall(now), member: p}
+	c := &Call{Verb: Sync, To: p.id, Digests: m.request(p), Bound: p.boundVersion, Clock: m.wall(now), member: p}
 	c.began = now
 	c.progressAt = now
 	if m.rules != nil {
@@ -208,6 +209,7 @@ func (m *Machine) Piece(now mono.Time, c *Call, piece []byte) {
 func (m *Machine) handleState(now mono.Time, c *Call, s state) {
 	p := c.member
 	c.state = s.word
+	c.boundVersion = s.bound
 	p.waits = s.word == stateWaiting
 	p.hasFile = s.hasFile
 	if !p.gone {
@@ -252,6 +254,7 @@ func (m *Machine) syncEnded(now mono.Time, c *Call, result Result) {
 	default:
 		p.responded()
 		p.answered = true
+		p.boundVersion = c.boundVersion
 		if m.leaves[p.id] {
 			m.extraTurns = min(m.extraTurns+1, maxExtraTurns)
 		}

@@ -59,6 +59,7 @@ type Call struct {
 	Verb    Verb
 	To      zre.ID
 	Digests []byte          // for Sync: the request
+	Bound   string          // for Sync: see Question.Bound
 	Clock   int64           // for Sync: the wall clock in Unix milliseconds
 	Entries []*engine.Entry // for Put: the request
 

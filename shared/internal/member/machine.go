@@ -56,7 +56,9 @@ type Machine struct {
 	shouted int
 	disk    *disk // nil without a file
 	overdue overdue
-	missed  missed
+
+	boundStamps uint64 // the sum of the timestamps of all bound writes: see boundVersion
+	missed      missed
 
 	restored     []restoredEntry
 	clockCheckAt mono.Time

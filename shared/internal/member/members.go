@@ -42,6 +42,8 @@ type member struct {
 	skipUntil  mono.Time // its scheduled syncs are skipped until then
 	sentUntil  mono.Time
 
+	boundVersion string // the version of its bound entries in its last complete response; "" if unknown
+
 	serving int  // number of its sync calls in progress
 	served  bool // one such call has completed
 
@@ -209,6 +211,9 @@ func (m *Machine) takeAnswered(now mono.Time, c *Call, message []byte, left time
 		}
 	}
 	m.report(p.id, err)
+	if err != nil && isBound(message) {
+		c.boundVersion = ""
+	}
 	if errors.Is(err, engine.ErrFull) {
 		c.tally = nil // There may be room at the next call.
 	}
@@ -221,6 +226,7 @@ func (m *Machine) take(now mono.Time, p *member, message []byte, left time.Durat
 			return nil
 		}
 		p.hasBound = true
+		p.boundVersion = "" // The entry may be late, and its tombstone evicted.
 	}
 	m.defendOverdue(now, message)
 	if m.mayRepeat(message) {

@@ -32,6 +32,7 @@ type state struct {
 	clock   int64
 	hasFile bool
 	waited  int64    // for stateInterrupted: milliseconds since the response was interrupted
+	bound   string   // see boundVersion
 	owners  []zre.ID // other members that have bound entries
 }
 
@@ -40,6 +41,9 @@ func (s state) encode() []byte {
 	b = wire.AppendNumber(b, "clock", s.clock)
 	if s.hasFile {
 		b = wire.AppendLine(b, "file", "yes")
+	}
+	if s.bound != "" {
+		b = wire.AppendLine(b, "bound-version", s.bound)
 	}
 	if s.word == stateInterrupted {
 		b = wire.AppendNumber(b, "waited", s.waited)
@@ -59,6 +63,9 @@ func parseState(message []byte) (s state, ok bool) {
 	s.word = m.Word(0)
 	s.clock, _ = m.Number("clock")
 	s.waited, _ = m.Number("waited")
+	if version, _ := m.Line("bound-version"); isBoundVersion(version) {
+		s.bound = version
+	}
 	_, s.hasFile = m.Line("file")
 	for id := range slices.Chunk(m.Body, len(zre.ID{})) {
 		if len(id) == len(zre.ID{}) {

@@ -98,6 +98,7 @@ func (m *Machine) resetForNewRights(now mono.Time, p *member, rights Rights) {
 	p.failed = false
 	p.askAgain = false
 	p.difference = nil
+	p.boundVersion = ""
 	p.skipUntil = 0
 	if p.sync != nil {
 		p.sync.outdated = true

@@ -16,7 +16,8 @@ var ErrNeverComplete = errors.New("this member closed the map before it finished
 type Question struct {
 	Caller     Sender
 	Digests    []byte
-	Clock      int64 // the caller's wall clock in Unix milliseconds
+	Bound      string // the version of this member's bound entries that the caller has, or ""
+	Clock      int64  // the caller's wall clock in Unix milliseconds
 	HasClock   bool
 	TakesPut   bool
 	TakesState bool // the caller understands STATE and the "left" line
@@ -58,6 +59,9 @@ func (m *Machine) Asked(now mono.Time, q *Question) (first []byte, held bool) {
 	}
 	q.waited = held
 	s := state{word: m.stateFor(q.Caller.ID, unheard), clock: m.wall(now), hasFile: m.disk != nil}
+	if q.member == nil || q.member.large.bytes == 0 { // Answer omits the entries that are being sent by put.
+		s.bound = m.boundVersion()
+	}
 	s.waited = now.Sub(m.interruptedAt).Milliseconds()
 	for _, p := range m.order {
 		if p.hasBound && !m.areApart(q.Caller.ID, p.id) {
@@ -112,6 +116,7 @@ func (m *Machine) Answer(q *Question, pause engine.Pause) (entries []*engine.Ent
 	}
 	entries, q.Visited, err = m.content.ListDiffering(m.unanswered(q), pause)
 	q.Listed = len(entries)
+	entries = m.withoutKnownBound(q, entries)
 	if before != nil {
 		rights := m.own
 		pause(func() { entries = q.withhold(entries, rights, before) })

@@ -99,6 +99,9 @@ func (m *Machine) WriteFor(now mono.Time, caller Sender, request []byte) (writte
 // wrote sends the entries of a write, and returns err.
 func (m *Machine) wrote(now mono.Time, err error) error {
 	for _, e := range m.content.Shouts() {
+		if e.Bound {
+			m.boundStamps += e.Stamp.Time
+		}
 		m.route(now, e)
 	}
 	return err

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -291,5 +292,19 @@ func TestShutdownWaitsForTheBacklogOfABlindSocket(t *testing.T) {
 		if err := <-closed; err != nil {
 			t.Error(err)
 		}
+	})
+}
+
+// A blind socket cannot see that all input has arrived, unless the node reads it.
+func TestAStoppingNodeWithABlindSocketSendsAReceipt(t *testing.T) {
+	plainAndSecure(t, func(t *testing.T, lan *zyretest.LAN, cfg zyre.Config) {
+		cfg.Network = blindSockets(false)
+		ann, bob := addStation(lan, "ann", cfg), addStation(lan, "bob", cfg)
+		dialed, _ := dialPair(t, ann.Node, bob.Node)
+		check.Must(dialed.Write([]byte("unread")))
+		check.NoError(t, dialed.Close())
+		time.Sleep(100 * time.Millisecond)
+		check.NoError(t, bob.Shutdown(t.Context()))
+		check.NoError(t, ann.Shutdown(t.Context()))
 	})
 }

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -51,4 +52,24 @@ func TestAWaitListensForLostBeaconsOnAWirelessNetwork(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestANewcomerExtendsAWaitForAll(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		node := meshtest.AddHost(lan, "command").Mesh.Node()
+		all := Wait{Node: node, Time: time.Minute, Scope: All}
+		named := Wait{Node: node, Time: time.Minute, Scope: Named}
+		expect := func(when string, want ...bool) {
+			check.Equal(t, "waits that are over "+when, []bool{all.IsOver(), named.IsOver()}, want)
+		}
+		expect("at first", false, false)
+		time.Sleep(QuietTime / 3)
+		meshtest.AddHost(lan, "newcomer")
+		time.Sleep(QuietTime / 2)
+		expect("with the newcomer", false, false)
+		time.Sleep(QuietTime / 2)
+		expect("after the first quiet time", false, true)
+		time.Sleep(QuietTime / 2)
+		expect("after the second", true, true)
+	})
 }

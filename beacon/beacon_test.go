@@ -143,6 +143,7 @@ func TestDatagramsAreBounded(t *testing.T) {
 	port := freePort(t)
 	b := open(t, port, e)
 	c := plainSocket(t)
+	check.NoError(t, c.SetWriteBuffer(1<<16)) // macOS sends no larger datagram, and its default is 9216
 	longest := string(make([]byte, MaxPayload))
 	for _, data := range []string{"", longest, longest + "!", string(make([]byte, 60000)), "last"} {
 		if _, err := c.WriteToUDPAddrPort([]byte(data), broadcast(port)); err != nil {

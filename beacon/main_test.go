@@ -128,8 +128,12 @@ func unshared(t *testing.T) net.PacketConn {
 	return pc
 }
 
-// broadcast returns the broadcast address of loopback with port.
+// broadcast returns the broadcast address of loopback with port. If that does not work, as on macOS, it returns
+// 127.0.0.1, which reaches only one socket.
 func broadcast(port int) netip.AddrPort {
+	if !loopbackBroadcasts() {
+		return netip.AddrPortFrom(netip.MustParseAddr("127.0.0.1"), uint16(port))
+	}
 	return netip.AddrPortFrom(netip.MustParseAddr("127.255.255.255"), uint16(port))
 }
 

@@ -10,8 +10,11 @@ import (
 	"runtime"
 	"syscall"
 	"testing"
+	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 // thirdPartySocket returns a socket like that of another program, with its options.
@@ -35,6 +38,9 @@ func thirdPartySocket(t *testing.T, local string, options ...int) *net.UDPConn {
 }
 
 func TestSharesThePortWithForeignSockets(t *testing.T) {
+	if !loopbackBroadcasts() {
+		t.Skip("other implementations only broadcast, and this loopback interface cannot")
+	}
 	for _, tt := range []struct {
 		name    string
 		options []int
@@ -78,6 +84,7 @@ func TestArrivalInterfaceIsReported(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer conn.Close()
+	check.NoError(t, conn.SetReadDeadline(time.Now().Add(waitTimeout)))
 	if _, err := plainSocket(t).WriteToUDPAddrPort([]byte("hello"), broadcast(port)); err != nil {
 		t.Fatal(err)
 	}

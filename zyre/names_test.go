@@ -1,8 +1,8 @@
 package zyre
 
 import (
+	"net"
 	"net/netip"
-	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -42,9 +42,11 @@ func TestNamesAreResolvedAgain(t *testing.T) {
 }
 
 func TestEveryAddressOfANameIsDialed(t *testing.T) {
-	if runtime.GOOS != "linux" {
-		t.Skip("needs several loopback addresses")
+	probe, err := net.Listen("tcp", "127.0.0.2:0")
+	if err != nil {
+		t.Skipf("needs several loopback addresses: %v", err)
 	}
+	probe.Close()
 	names := hosttest.StartDNS(t)
 	one := startReal(t, Config{Interface: "lo", BeaconPort: -1, Listen: "127.0.0.1:0"})
 	port := strconv.Itoa(int(one.inbox.Addr().Port()))

@@ -12,27 +12,58 @@ base_tools=(
 sample_tests='Stored|Version[0-9]|Release|Sample|FirstWindowFile|OldFile'
 
 # test: runs the first commands of the README as printed: the demo, go install and go test.
-step_test() { on_fresh_machine "$PWD"; }
+step_test() {
+	if need_linux && need bwrap bubblewrap; then
+		on_fresh_machine linux "$PWD" "$(readme_commands)"
+	else
+		go test -count=1 ./... # on this machine as it is
+	fi
+}
 
-# elsewhere: the same in a directory with a space in its name, for which Go compiles our packages again.
-step_elsewhere() { on_fresh_machine "/My Projects/go zyre"; }
+# mac: the demo and the core's tests work with the loopback interface and the temporary directory of macOS. The
+# tests use the build tag of step portable, which therefore leaves them out.
+step_mac() { as_on_a_mac "$PWD" $'go run ./cmd/zyre-demo\nGOFLAGS="-tags=portable -vet=off" make quick'; }
 
-# on_fresh_machine DIR runs the README's commands in a copy of the tree that appears as DIR. They run as an
+# elsewhere: like step test, but as on a Mac, and in a directory with a space in its name, for which Go compiles
+# our packages again.
+step_elsewhere() { as_on_a_mac "/My Projects/go zyre" "$(readme_commands)"; }
+
+as_on_a_mac() {
+	need_linux && need bwrap bubblewrap && need ip iproute2 && need nft nftables && need make make || return 0
+	on_fresh_machine mac "$@"
+}
+
+readme_commands() {
+	local commands
+	commands=$(sed -n '/^```sh$/,/^```$/p' README.md | sed '1d; /^```$/,$d')
+	[[ $commands == *"go run "*"go test ./..."* ]] || die "the first commands of README.md lack the demo or the tests"
+	echo "$commands"
+	# A quick run opens only some of the samples, and each may depend on the machine that wrote it.
+	echo "ZYRE_TEST_LONG=1 go test -vet=off -run '$sample_tests' ./cmd/zyre ./lease ./shared"
+}
+
+# with_mac_loopback COMMAND… runs a command in a network whose only IPv4 address is 127.0.0.1, without broadcast.
+with_mac_loopback() {
+	local user=()
+	[[ $(id -u) == 0 ]] || user=(--map-root-user)
+	PATH=$PATH:/usr/sbin:/sbin unshare --net "${user[@]}" sh -ec '
+		ip link set lo up
+		ip route del broadcast 127.255.255.255 table local
+		ip route del local 127.0.0.0/8 table local
+		# Linux would still deliver the broadcasts of a socket that is bound to the interface.
+		nft "add table ip mac; add chain ip mac in { type filter hook input priority 0; }"
+		nft add rule ip mac in ip daddr 127.255.255.255 drop
+		exec "$@"' sh "$@"
+}
+
+# on_fresh_machine linux|mac DIR COMMANDS runs commands in a copy of the tree that appears as DIR. They run as an
 # unprivileged user, with only loopback, an empty home, empty temporary directories, and an unusual time
 # zone. Of the host, they see only the system's files, Go and its caches.
 on_fresh_machine() {
-	if ! { need_linux && need bwrap bubblewrap; }; then
-		go test -count=1 ./... # on this machine as it is
-		return
-	fi
-	local box commands tool goroot modules as_user=() code=0
+	local system=$1 dir=$2 commands=${3:?} box tool goroot modules as_user=() network=() code=0
 	box=$(mktemp -d "$scratch/fresh.XXXXXX")
 	goroot=$(go env GOROOT)
 	modules=$(go env GOMODCACHE)
-	commands=$(sed -n '/^```sh$/,/^```$/p' README.md | sed '1d; /^```$/,$d')
-	[[ $commands == *"go run "*"go test ./..."* ]] || die "the first commands of README.md lack the demo or the tests"
-	# A quick run opens only some of the samples, and each may depend on the machine that wrote it.
-	commands+=$'\n'"ZYRE_TEST_LONG=1 go test -vet=off -run '$sample_tests' ./cmd/zyre ./lease ./shared"
 
 	go mod download
 	go clean -testcache
@@ -48,7 +79,7 @@ on_fresh_machine() {
 	fi
 
 	local machine=(
-		--unshare-net --unshare-pid --unshare-ipc --new-session --die-with-parent
+		--unshare-pid --unshare-ipc --new-session --die-with-parent
 		--proc /proc --dev /dev --perms 1777 --tmpfs /dev/shm
 		--bind "$box/temporary" /tmp --bind "$box/home" /user --ro-bind "$box/tools" /tools
 	)
@@ -57,9 +88,17 @@ on_fresh_machine() {
 	share --ro-bind "$goroot" "$goroot"
 	share --ro-bind "$modules" "$modules"
 	share --bind "$GOCACHE" /build-cache
-	share --bind "$box/tree" "$1"
-	env -i HOME=/user PATH="$goroot/bin:/tools" TZ=Pacific/Chatham GOCACHE=/build-cache GOMODCACHE="$modules" \
-		"$(type -P bwrap)" "${machine[@]}" --chdir "$1" "${as_user[@]}" /bin/sh -exc "$commands" </dev/null || code=$?
+	share --bind "$box/tree" "$dir"
+	if [[ $system == mac ]]; then
+		network=(with_mac_loopback)
+		machine+=(--symlink tmp /var/folders --setenv TMPDIR /var/folders/)
+		[[ $(id -u) == 0 ]] || machine+=(--unshare-user --uid "$(id -u)" --gid "$(id -g)" --cap-drop ALL)
+		ln -s "$(type -P make)" "$box/tools"
+	else
+		machine+=(--unshare-net)
+	fi
+	"${network[@]}" env -i HOME=/user PATH="$goroot/bin:/tools" TZ=Pacific/Chatham GOCACHE=/build-cache GOMODCACHE="$modules" \
+		"$(type -P bwrap)" "${machine[@]}" --chdir "$dir" "${as_user[@]}" /bin/sh -exc "$commands" </dev/null || code=$?
 	chown -R "$(id -u):$(id -g)" "$GOCACHE"
 	((code == 0)) || die "the commands of README.md fail on a fresh machine"
 	check_leftovers "$box"

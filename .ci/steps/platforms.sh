@@ -3,7 +3,7 @@
 
 targets=(windows/amd64 darwin/arm64 linux/arm)
 library_targets=(linux/riscv64 freebsd/amd64 android/arm64) # without the programs and databases
-packages_portable=(./link ./internal/transport/{stream,tunnel} ./zyre ./zrelog ./zrelog/collector ./filemq ./cmd/internal/execute)
+packages_portable=(./zrelog ./zrelog/collector ./filemq ./cmd/internal/execute) # step mac has the core
 packages_slow_links=(./zyre ./zrelog/collector ./content ./internal/suite/soak)
 packages_32bit=(./zre ./node ./link ./curve ./beacon ./gossip ./filemq ./filemq/engine ./content/pieces)
 packages_big_endian=(./zre ./link ./curve ./internal/transport/record ./filemq/wire)

@@ -49,6 +49,6 @@ jobs:
       - run: >-
           go test ./zre ./node ./gossip ./gossip/relay ./filemq ./filemq/{engine,memstore,wire}
           ./{service,shared,letters,lease}/engine ./{shared,letters,lease}/internal/...
-      - run: go test ./link ./zyre ./internal/transport/{stream,tunnel}
+      - run: go test ./beacon ./link ./zyre ./internal/transport/{stream,tunnel}
       - run: go test -run Glob ./cmd/internal/menu
       - run: go test -run Rotat ./cmd/internal/logcmd

@@ -59,9 +59,10 @@ func TestReplaceKeepsALinkAndTheMode(t *testing.T) {
 		link(t, "data/state", "state")
 		hosttest.WriteFile(t, "data/state", "old")
 		hosttest.Chmod(t, "data/state", 0o640)
+		mode := check.Must(os.Stat("data/state")).Mode() // Windows has no Unix modes
 		check.NoError(t, Replace(dir, "state", 0o600, writing("new", nil)))
 		check.Equal(t, "files", listing(".")+listing("data"), "state=new ")
-		check.Equal(t, "mode", check.Must(os.Stat("data/state")).Mode(), 0o640)
+		check.Equal(t, "mode", check.Must(os.Stat("data/state")).Mode(), mode)
 	})
 }
 

@@ -49,7 +49,7 @@ cross_go() {
 	GOARM=6 GOOS=${1%/*} GOARCH=${1#*/} go "$2" -ldflags=-w "${flags[@]}" "${@:3}"
 }
 
-# portable: sessions, streams and slow links work without anything that only Linux has. The build tag selects
+# portable: files, the log and slow links work without anything that only Linux has. The build tag selects
 # the code that Windows runs, and hides the same information on simulated networks. In package
 # execute, it selects how macOS finds orphans.
 step_portable() {

@@ -9,5 +9,5 @@
 //
 // TestACrashIsDetectedWithinAboutASecond checks that this tolerance does not delay the EXIT of a dead peer.
 //
-// TestPacketLoss, in internal/suite/soak, runs the layers on the same network.
+// TestPacketLoss, in internal/suite/soak, runs the layers and a model of C Zyre on the same network.
 package lossy

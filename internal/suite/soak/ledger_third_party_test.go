@@ -42,7 +42,8 @@ type thirdPartyTrial struct {
 	peer   *zyretest.Host
 }
 
-// playLossyThirdParty loses packets from the start. Neither side may end a session.
+// playLossyThirdParty loses packets from the start. Neither side may end a session. A packet can be later
+// than the default of Limits.Handshake, and libzmq does not resend its HELLO, so both sides use its timeout.
 func playLossyThirdParty(t *testing.T, lan *zyretest.LAN, seed uint64, rng *rand.Rand) {
 	subnet := subnetOf(lan)
 	subnet.SetLoss(someLoss(rng))

@@ -122,7 +122,8 @@ func (c *Chat) Node() *zyre.Node {
 // Shutdown stops the chat and its node, and is equivalent to [zyre.Node.Shutdown].
 //
 // If no member of its room has received a message of this run, Shutdown first waits for one, for
-// up to 3 s, or half the time until the deadline of ctx. It then waits while private messages and their files make
+// up to 3 s, or 12 s while a peer is connecting, but at most half the time until the deadline of ctx.
+// It then waits while private messages and their files make
 // progress to people who are online. With Options.Dir, the next run sends what remains, and a warning about the
 // room messages is logged. Without it, they are lost, and the error matches zyre.ErrUnconfirmed. A program
 // that only exchanges plain text counts as a member, although the message stays [Message.Unreceived].

@@ -10,7 +10,7 @@
 //	if err == nil {
 //		_, err = room.Say(ctx, "hello")
 //	}
-//	return errors.Join(err, c.Shutdown(ctx)) // waits up to 3 s for somebody to receive it
+//	return errors.Join(err, c.Shutdown(ctx)) // waits a few seconds for somebody to receive it
 //
 // [Conversation.History] returns the stored messages, and [Chat.Events] reports what changes. All methods are
 // safe for concurrent use, and may be called from a loop over Events.

@@ -13,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/peerwait"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 	"github.com/zyremesh/go-zyre/internal/verdict"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -103,12 +104,16 @@ func (c *Content) flush(ctx context.Context, out *dirstore.Store) (problems []st
 		promised = append(promised, t.PromisePending()...) // the files of Options.Outbox
 	})
 	var v verdict.Verdict
+	var discovery peerwait.Answer
 	err = poll(ctx, func() bool {
-		isDiscovering := c.isDiscovering() // first, so that the table sees the peer that has ended it
+		discovery = c.discovery() // first, so that the table sees the peer that has ended it
 		c.look()
 		c.results.with(func(t *verdict.Table) { v = t.Judge(time.Now(), w) })
-		return v.IsFinal && !isDiscovering
+		return v.IsFinal && discovery != peerwait.Wait
 	})
+	if discovery == peerwait.Unknown {
+		c.log.Warn("a receiver may have been missed: the node is still connecting to peers")
+	}
 	c.results.with(func(t *verdict.Table) {
 		if err != nil {
 			v = t.Summarize(time.Now(), w)
@@ -129,11 +134,12 @@ func poll(ctx context.Context, isDone func() bool) error {
 	return nil
 }
 
-// isDiscovering reports whether the node has started so recently that it may not know all its peers.
-func (c *Content) isDiscovering() bool {
+// discovery decides whether the node has been running for long enough to know its peers.
+func (c *Content) discovery() peerwait.Answer {
+	const overtime = maxDiscoveryTime - firstBeaconsTime
 	node := hooks.Of(c.node)
-	uptime := node.Discovery(false).Uptime
-	return uptime < firstBeaconsTime || (uptime < maxDiscoveryTime && node.IsConnecting())
+	limits := peerwait.Limits{Base: firstBeaconsTime, IfPossible: overtime, IfConnecting: overtime}
+	return peerwait.Decide(node.Discovery(false).Uptime, limits, node.Evidence())
 }
 
 // describe returns a sentence for each failure in a verdict.

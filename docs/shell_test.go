@@ -33,7 +33,7 @@ var (
 	joins = regexp.MustCompile(`\bzyre (chat|listen|ping|whisper|shout|pub|sub|publish|receive|inventory|peers|top|doctor|log collect|log tail|serve|call|services|map [a-z]+|post|inbox|pipe|mqtt|roster [a-z]+) `)
 	// serves matches commands that run until they are interrupted.
 	serves = regexp.MustCompile(`^zyre (listen|ping|receive|top|track|log collect|log tail|gossip serve|filemq server|serve|map keep|inbox|mqtt) `)
-	bounds = regexp.MustCompile(` --(for|count) `)
+	bounds = regexp.MustCompile(` --(for|count|once)\b`)
 	// fixedPort matches a port, which the tests replace with a free one.
 	fixedPort = regexp.MustCompile(`(:|--swim |--listen )(\d{4,5})\b`)
 	comment   = regexp.MustCompile(`\s+#.*$`)

@@ -108,7 +108,7 @@ func NewPublish() *cobra.Command {
 	}
 	cmd.Flags().StringVar(&p.As, "as", "", "`name` under which receivers store the file or directory")
 	cmd.Flags().BoolVar(&p.Archive, "archive", false, "send whole directory trees, with their hidden files and symbolic links")
-	p.Exclude.addFlag(cmd.Flags())
+	cmd.Flags().Var(&p.Exclude, "exclude", excludeUsage)
 	cmd.Flags().StringVar(&p.Label, "label", "", "`text` that names this version, such as 1.2, in zyre inventory and "+
 		"ZYRE_FILE_LABEL; a file that changes during --stay loses it, even after a restart (default with --as: the file's own name)")
 	cmd.Flags().StringVar(&p.To, "to", "", "send only to this `peer` (a name or ID), waiting for it\nto come online")

@@ -83,7 +83,7 @@ func NewTrack() *cobra.Command {
 	}
 	fs := cmd.Flags()
 	fs.BoolVar(&t.Archive, "archive", false, "copy symbolic links and changed times, and store zeros as holes")
-	t.Exclude.addFlag(fs)
+	fs.Var(&t.Exclude, "exclude", excludeUsage)
 	fs.BoolVar(&t.Once, "once", false, "exit as soon as DST is up to date")
 	fs.BoolVar(&t.Adopt, "adopt", false, "treat the files in DST that are identical to their source as copies from now on")
 	fs.BoolVar(&t.ReadOnly, "read-only", false, "do not write to SRC; files deleted while the command is not running remain in DST")

@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/bmatcuk/doublestar/v4"
-	"github.com/spf13/pflag"
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
@@ -27,9 +26,7 @@ type exclusion struct {
 	isForDirs  bool
 }
 
-func (l *exclusions) addFlag(flags *pflag.FlagSet) {
-	flags.Var(l, "exclude", "leave out the files and directories that match `GLOB`; without a slash, it matches at any depth; may be repeated")
-}
+const excludeUsage = "leave out the files and directories that match `GLOB`; without a slash, it matches at any depth; may be repeated"
 
 func (l *exclusions) String() string { return "" }
 func (l *exclusions) Type() string   { return "stringArray" }

@@ -51,6 +51,7 @@ type progress struct {
 
 	tally        *tally // nil without rules
 	boundVersion string // from STATE; "" if a bound entry was not stored
+	isOvertaken  bool   // a bound entry may have arrived next to the response, which then says nothing about it
 	refusedBound bool
 	outdated     bool // the response assumes different rights than this member's roster grants
 
@@ -254,7 +255,9 @@ func (m *Machine) syncEnded(now mono.Time, c *Call, result Result) {
 	default:
 		p.responded()
 		p.answered = true
-		p.boundVersion = c.boundVersion
+		if !c.isOvertaken {
+			p.boundVersion = c.boundVersion
+		}
 		if m.leaves[p.id] {
 			m.extraTurns = min(m.extraTurns+1, maxExtraTurns)
 		}

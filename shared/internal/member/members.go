@@ -164,6 +164,9 @@ func (m *Machine) Receive(now mono.Time, from Sender, message []byte) error {
 	isMember := p != nil && !p.listens
 	switch {
 	case isMember:
+		if p.sync != nil && mayBeBound(message) {
+			p.sync.isOvertaken = true
+		}
 		m.report(p.id, m.take(now, p, message, justWritten))
 	case m.former[from.ID] && isBound(message):
 		// The entry ended when its writer left the map.

@@ -67,6 +67,10 @@ type Options struct {
 	Keep time.Duration
 	// AsksBeforeErasing makes Start fail with a *ShorterKeepError instead of deleting messages because of Keep.
 	AsksBeforeErasing bool
+	// IsKeepConfirmed means that the user has agreed after that error. Only then can Keep shorten an earlier history.
+	IsKeepConfirmed bool
+	// IsScript means that no person uses the command. It then does not join the rooms of a previous mesh.
+	IsScript bool
 	// OnSend, if not nil, is called before a message is sent to a peer that will not respond to it.
 	// canCatchUp reports that the peer is a chat, which can fetch a missed message later.
 	OnSend func(to zyre.ID, canCatchUp bool)
@@ -100,7 +104,7 @@ type Chat struct {
 	stopping, closing sync.Once
 	receiving         sync.WaitGroup // eventLoop, which outlives the other goroutines
 	serving           atomic.Int32   // number of attachments that peers are downloading
-	servedPieces      atomic.Int64   // grows while those downloads make progress
+	servedPieces      atomic.Int64   // see noteProgress
 
 	sent           sentLog
 	needsEveryPeer atomic.Bool // see NeedEveryPeer
@@ -127,6 +131,7 @@ type Chat struct {
 	prefetching map[zyre.ID]signal           // wakes the prefetchLoop of a sender
 	inbox       func(sum string) []SavedFile // nil without an inbox
 	fetchRound  int                          // see retryKeptFiles
+	onNewFile   func(author string)          // see keeper.fetchAll; may be nil
 	offers      []offer
 	lastOffer   int64 // the Number of the latest offer, which may have been deleted
 	// lastBatchTime is the Time of the records in the latest batch that this chat has sent.
@@ -161,7 +166,7 @@ func Start(ctx context.Context, cfg zyre.Config, opt Options) (*Chat, error) {
 	}
 	cfg.Groups = slices.Clone(c.joined)
 	c.joined = unique(append(c.joined, cfg.Contest...))
-	if err := c.checkShorterKeep(opt); err != nil {
+	if err := c.checkShorterKeep(&opt); err != nil {
 		return nil, errors.Join(err, c.state.close())
 	}
 	cfg.Name = cmp.Or(cfg.Name, opt.DefaultName)
@@ -181,6 +186,7 @@ func Start(ctx context.Context, cfg zyre.Config, opt Options) (*Chat, error) {
 	if opt.Keep > 0 && c.hasHistory() {
 		c.apply(c.history.SetKeep(opt.Keep, c.readers())) // no other goroutine uses the archive yet
 	}
+	c.guardLeftHistory(opt)
 	c.warnOfUnits()
 	if err := c.begin(); err != nil {
 		return nil, errors.Join(err, c.Close(ctx))

@@ -14,7 +14,7 @@
 //   - people: peers, contacts, and how their names are shown.
 //   - attachments: the stored files, their space and their erasure.
 //   - meshdir: which subdirectory belongs to a mesh. handover.go moves the notes there from the previous one, and
-//     earlier.go lets the host read the histories that stay behind.
+//     earlier.go lets the host read the histories that stay behind. left.go protects them if a chat runs there again.
 //
 // Package model defines the values that they share, and package retention decides how long everything lives. This
 // package has the seats, the events and the protocols.

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"time"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/talk/attachments"
@@ -63,17 +62,11 @@ func (d *dormant) referenced() map[string]retention.Rank {
 	return ranks
 }
 
-// readersOf returns the readers of a dormant history. Its rooms age with the present ones, unless those are kept
-// for longer than the history. The caller must not hold mu.
-func (c *Chat) readersOf(d *dormant, presentKeep time.Duration) history.Readers {
+// readers returns who could read the history when its chat last ran.
+func (d *dormant) readers() history.Readers {
 	readers := history.Readers{Rooms: d.dir.Rooms()}
 	if readers.Rooms == nil { // a lost list must not expire anything
 		readers.Rooms = d.RoomNames()
-	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if presentKeep <= d.Keep() {
-		readers.Latest = c.history.Latest()
 	}
 	return readers
 }

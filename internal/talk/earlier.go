@@ -139,7 +139,7 @@ func (x *Earlier) update(id string, change func(*dormant) error) error {
 
 // expire applies a history's own retention.
 func (x *Earlier) expire(d *dormant) error {
-	effects := d.CleanUp(x.chat.readersOf(d, x.chat.Keep()))
+	effects := d.CleanUp(d.readers())
 	x.chat.reportDormant(effects)
 	return d.save(effects.Dropped)
 }
@@ -191,7 +191,7 @@ func (x *Earlier) Expiring(keep time.Duration) (count int, ok bool) {
 		if err != nil {
 			return 0, false
 		}
-		count += d.Expiring(keep, x.chat.readersOf(d, keep))
+		count += d.Expiring(keep, d.readers())
 		d.lock.Close()
 	}
 	return count, len(longer) > 0
@@ -202,7 +202,7 @@ func (x *Earlier) Shorten(keep time.Duration) (err error) {
 	defer x.expiryDue.raise()
 	for _, h := range x.keptLongerThan(keep) {
 		err = errors.Join(err, x.update(h.ID, func(d *dormant) error {
-			d.SetKeep(min(keep, d.Keep()), x.chat.readersOf(d, keep))
+			d.SetKeep(min(keep, d.Keep()), d.readers())
 			return errors.Join(d.RemoveDamagedCopies(boxFile), x.expire(d))
 		}))
 	}

@@ -11,7 +11,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/talk/history"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
-	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -131,8 +130,7 @@ func TestAnEarlierHistoryKeepsItsOwnRetention(t *testing.T) {
 	})
 }
 
-func TestAnEarlierRoomAgesWithThePresentOne(t *testing.T) {
-	long.Only(t)
+func TestANewMessageExpiresNoEarlierHistory(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		ann := addDesk(t, lan, "ann")
 		ann.say("the last conversation")
@@ -140,11 +138,7 @@ func TestAnEarlierRoomAgesWithThePresentOne(t *testing.T) {
 		ann.setSkew(2 * DefaultKeep)
 		check.Equal(t, "histories while the chat is idle", len(ann.encrypt().Histories()), 1)
 		ann.say("two months later")
-		ann.must(ann.current().SetKeep(Forever))
-		check.Equal(t, "histories while it keeps more", len(ann.encrypt().Histories()), 1)
-		ann.must(ann.current().SetKeep(DefaultKeep))
-		check.Equal(t, "histories after their 30 days", len(ann.encrypt().Histories()), 0)
-		ann.wantErased("the last conversation")
+		check.Equal(t, "histories after a new message", len(ann.encrypt().Histories()), 1)
 	})
 }
 

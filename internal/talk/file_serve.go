@@ -104,17 +104,18 @@ func (c *Chat) wasSentTo(e *entry, p *peer) bool {
 }
 
 // mayFetch reports whether a stored file was sent to a peer. Anybody can write a message with any digest, so
-// only this chat can grant access to a file in its own whispers and notes, and only the sender to one that was
-// whispered to it.
+// only this chat can grant access to a file in its own whispers, notes and withheld messages, and only the sender to
+// one that was whispered to it.
 func (c *Chat) mayFetch(p *peer, sum string) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	entries := c.history.WithFile(sum)
-	isOwn := slices.ContainsFunc(entries, func(e *entry) bool { return e.Outgoing && e.Room == Whispers })
+	isOwn := slices.ContainsFunc(entries, func(e *entry) bool { return e.Withheld || (e.Outgoing && e.Room == Whispers) })
 	first := slices.IndexFunc(entries, func(e *entry) bool { return e.Room == Whispers })
 	grants := func(e *entry) bool {
 		isByOwner := first < 0 || (e.FromAuthor && model.ConversationWith(c.authorOf(e)) == model.ConversationWith(c.authorOf(entries[first])))
-		return c.wasSentTo(e, p) && (e.Outgoing || (isByOwner && !isOwn))
+		mayGrant := e.Outgoing || (isByOwner && !isOwn)
+		return c.wasSentTo(e, p) && !e.Withheld && mayGrant
 	}
 	isOffered := func(o offer) bool { return o.Record.File.SHA256 == sum && p.rooms[o.Record.Room] }
 	return slices.ContainsFunc(entries, grants) || slices.ContainsFunc(c.offers, isOffered)
@@ -148,7 +149,7 @@ func (c *Chat) serveFile(ctx context.Context, call *service.Request) ([]byte, er
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(c.ctx, cancel)() // a long transfer does not hold up Close
-	if file == nil && !request.Preview {
+	if file == nil && !request.Preview && !c.withholdsFile(request.SHA256) {
 		file = openSaved(ctx, c.savedFiles(request.SHA256, func(room string) bool { return caller.rooms[room] }), request.SHA256, call)
 	}
 	if file == nil {
@@ -158,7 +159,7 @@ func (c *Chat) serveFile(ctx context.Context, call *service.Request) ([]byte, er
 	piece := make([]byte, filePiece)
 	for offset := request.Offset; ; offset += filePiece {
 		n, err := file.ReadAt(piece, offset)
-		c.servedPieces.Add(1)
+		c.noteProgress(request.SHA256, offset, caller)
 		if err == io.EOF {
 			c.reportFetchedByPeer(request, caller)
 			return piece[:n], nil
@@ -184,7 +185,7 @@ func (c *Chat) reportFetchedByPeer(request fileRequest, caller *peer) {
 		who = c.forDisplay(p.Who())
 	}
 	for _, e := range c.history.WithFile(request.SHA256) {
-		if !e.Outgoing || !c.wasSentTo(e, caller) {
+		if !e.Outgoing || !c.wasSentTo(e, caller) || request.Offset > e.File.Size {
 			continue
 		}
 		c.reportFetched(e, who, request.Inbox)

@@ -23,7 +23,23 @@ import (
 // inheritsRooms reports whether the user has just moved to a private mesh in which they have never been. Any other
 // mesh may have members who must not learn the names of the rooms.
 func (st *state) inheritsRooms() bool {
-	return st.origin != nil && st.mesh.IsNew && st.mesh.IsPrivate()
+	hasKnownOrigin := st.origin != nil && !st.origin.IsGuessed()
+	return hasKnownOrigin && st.mesh.IsNew && st.mesh.IsPrivate()
+}
+
+// inheritRooms adds the rooms of the previous mesh to a profile. They would redirect the messages of a script, so
+// a script stores them for the next run of a person.
+func (st *state) inheritRooms(saved *profile, groups []string, opt Options) {
+	rooms := saved.InheritedRooms
+	if st.inheritsRooms() {
+		rooms = unique(st.origin.RoomsToPass())
+	}
+	switch {
+	case opt.IsScript:
+		st.inheritedRooms = rooms
+	case !opt.Embedded || len(groups) == 0:
+		saved.Rooms = append(rooms, saved.Rooms...)
+	}
 }
 
 // Origin returns the Dir of the chat that the user has left for this one with this start, or "". Settings that reveal
@@ -39,7 +55,10 @@ func (c *Chat) Origin() (dir string, withDrafts bool) {
 // to a directory: the ones that it lacks, or that it had in common with the next one when it was left. Meshes that
 // always had different settings keep them.
 func previousSettings(dir *meshdir.Dir) (previous, inherited meshdir.Settings) {
-	for _, old := range dir.Predecessors() {
+	for i, old := range dir.Predecessors() {
+		if i > 0 && dir.IsOpenRelative(old) {
+			break // the private predecessor decides, even if it has the defaults
+		}
 		theirs := settingsOf(old)
 		previous.Name = cmp.Or(previous.Name, theirs.Name)
 		previous.Keep = cmp.Or(previous.Keep, theirs.Keep)
@@ -85,7 +104,7 @@ func (c *Chat) takeOver(opt Options) {
 	switch {
 	case !hasPredecessors:
 		c.reportMove("settings", st.origin.Path, 0, nil)
-	case st.hasNotesBehind && st.origin != nil:
+	case st.hasNotesBehind && st.origin != nil && !st.mesh.WasLeft(): // see guardLeftHistory
 		c.notice("Anybody on the network can join this chat, and read the history of its rooms. " +
 			"The messages and notes of your encrypted chat stay there.")
 	}

@@ -21,6 +21,7 @@ type laptop struct {
 	*Chat
 	t    *testing.T
 	root string
+	opt  Options
 }
 
 func newLaptop(t *testing.T) *laptop {
@@ -37,14 +38,16 @@ func (l *laptop) quit() {
 }
 
 // use restarts the chat with a passphrase, or without encryption for "". It returns the notices.
-func (l *laptop) use(passphrase string) (notices string) {
+func (l *laptop) use(passphrase string, groups ...string) (notices string) {
 	l.t.Helper()
 	l.quit()
-	cfg := zyre.Config{Interface: "lo", BeaconPort: -1}
+	cfg := zyre.Config{Interface: "lo", BeaconPort: -1, Groups: groups}
 	if passphrase != "" {
 		cfg.Security = &zyre.Security{Secret: passphrase}
 	}
-	l.Chat = check.Must(Start(l.t.Context(), cfg, Options{Dir: l.root, DefaultName: "login"}))
+	l.opt.Dir = l.root
+	l.opt.DefaultName = "login"
+	l.Chat = check.Must(Start(l.t.Context(), cfg, l.opt))
 	return l.notices()
 }
 
@@ -138,6 +141,7 @@ func TestANewPassphraseShortensOnlyANewRetention(t *testing.T) {
 	check.NoError(t, l.SetKeep(2*week))
 	wantContains(t, l.use(""), "how long it keeps messages: 70 days")
 	check.Equal(t, "in a mesh that keeps more", l.Keep(), 10*week)
+	l.BringNotes() // otherwise "two" remains the predecessor
 	check.NoError(t, l.SetKeep(Forever))
 	l.use("one")
 	check.Equal(t, "in a mesh that keeps less", l.Keep(), Forever)
@@ -219,4 +223,77 @@ func TestTheHostLearnsThatEarlierDevicesCanReadTheNotes(t *testing.T) {
 	wantContains(t, l.use(""), "Anybody on the network")
 	l.BringNotes()
 	wantContains(t, l.notices(), "1 device that you linked")
+}
+
+func TestOnlyAConfirmedKeepShortensAHistoryThatWasLeft(t *testing.T) {
+	l := newLaptop(t)
+	l.use("")
+	l.use("one")
+	l.use("two")
+	l.opt = Options{IsScript: true, Keep: time.Hour}
+	for _, passphrase := range []string{"", "", "one", "one"} {
+		wantContains(t, l.use(passphrase), "--keep was not applied")
+		check.Equal(t, "unconfirmed", l.Keep(), DefaultKeep)
+	}
+	_, err := Start(t.Context(), zyre.Config{Interface: "lo", BeaconPort: -1}, Options{Dir: l.root, Keep: time.Hour, AsksBeforeErasing: true})
+	check.Equal(t, "a terminal asks", errors.As(err, new(*ShorterKeepError)), true)
+	l.opt.IsKeepConfirmed = true
+	l.use("")
+	check.Equal(t, "confirmed", l.Keep(), time.Hour)
+
+	l.opt = Options{}
+	l.use("one")
+	l.opt = Options{IsScript: true, Keep: time.Minute}
+	l.use("one")
+	check.Equal(t, "after a person has returned", l.Keep(), time.Minute)
+}
+
+func (l *laptop) wantRooms(want string) {
+	l.t.Helper()
+	check.Equal(l.t, "rooms", strings.Join(l.Rooms(), " "), want)
+}
+
+func TestRoomsDoNotFollowFromAnUnknownMesh(t *testing.T) {
+	l := newLaptop(t)
+	l.use("one", "merger")
+	l.quit()
+	check.NoError(t, os.Remove(filepath.Join(l.Dir(), "mesh.json")))
+	l.use("two")
+	l.wantRooms("CHAT")
+	_, withDrafts := l.Origin()
+	check.Equal(t, "drafts follow", withDrafts, false)
+}
+
+func TestAnUnencryptedRunDoesNotDecideWhatFollows(t *testing.T) {
+	l := newLaptop(t)
+	l.use("one", "hr")
+	l.use("", "lobby")
+	check.NoError(t, l.SetKeep(time.Hour))
+	l.use("two")
+	l.wantRooms("hr")
+	check.Equal(t, "the retention", l.Keep(), DefaultKeep)
+}
+
+func TestInheritedRoomsWaitForAPerson(t *testing.T) {
+	l := newLaptop(t)
+	l.use("", "hr")
+	l.opt.IsScript = true
+	for _, passphrase := range []string{"one", "two", "two"} {
+		l.use(passphrase)
+		l.wantRooms("CHAT")
+	}
+	l.opt.IsScript = false
+	l.use("two")
+	l.wantRooms("hr CHAT")
+	check.NoError(t, l.Leave("hr"))
+	l.use("two")
+	l.wantRooms("CHAT")
+}
+
+func TestAProgramWithGroupsInheritsNoRooms(t *testing.T) {
+	l := newLaptop(t)
+	l.opt.Embedded = true
+	l.use("", "hr")
+	l.use("one", "builds")
+	l.wantRooms("builds")
 }

@@ -18,13 +18,21 @@ func (e *ShorterKeepError) Error() string {
 	return fmt.Sprintf("keeping messages for %s instead of %s deletes %s here", KeepText(e.To), KeepText(e.From), usertext.Count(e.Count, "older message"))
 }
 
-// checkShorterKeep implements Options.AsksBeforeErasing, before the chat runs.
-func (c *Chat) checkShorterKeep(opt Options) error {
-	if !opt.AsksBeforeErasing || opt.Keep == 0 || opt.Keep >= c.history.Keep() {
+// checkShorterKeep implements Options.AsksBeforeErasing and IsKeepConfirmed, before the chat runs. It clears a Keep
+// that must not apply.
+func (c *Chat) checkShorterKeep(opt *Options) error {
+	if opt.IsKeepConfirmed || opt.Keep == 0 || opt.Keep >= c.history.Keep() {
 		return nil
 	}
-	if count := c.history.Expiring(opt.Keep, c.readers()); count > 0 {
-		return &ShorterKeepError{From: c.history.Keep(), To: opt.Keep, Count: count}
+	switch {
+	case opt.AsksBeforeErasing:
+		if count := c.history.Expiring(opt.Keep, c.readers()); count > 0 || c.wasLeft() {
+			return &ShorterKeepError{From: c.history.Keep(), To: opt.Keep, Count: count}
+		}
+	case c.wasLeft() && !opt.Embedded: // a program has no way to confirm
+		opt.Keep = 0
+		c.notice("--keep was not applied, because it would shorten the history from before your change of passphrase or roster. " +
+			"To confirm that, run this command on a terminal.")
 	}
 	return nil
 }

@@ -47,6 +47,9 @@ func (c *Chat) expectKeptFile(e *entry) {
 	if e.File.Size > retention.MaxFetchedFile && c.history.Archives() {
 		c.markNotKept(e, true) // before the message is shown
 	}
+	if c.onNewFile != nil {
+		c.onNewFile(e.QuotaKey())
+	}
 	c.keptFilesDue.raise()
 }
 
@@ -91,10 +94,9 @@ func (c *Chat) markNotKept(e *entry, isNotKept bool) {
 // keptFilesLoop downloads the attachments of kept messages, until the chat closes.
 func (c *Chat) keptFilesLoop() {
 	k := keeper{chat: c, authors: map[*entry]string{}}
+	var isSlow map[string]bool
 	for c.keptFilesDue.wait(c.ctx) {
-		for _, queue := range k.plan() {
-			k.fetchQueue(queue)
-		}
+		isSlow = k.fetchAll(isSlow)
 		c.pause(retryDelay) // a flood of attachments must not cause one pass each
 	}
 }
@@ -178,10 +180,38 @@ func (k *keeper) survey(contents map[string]attachments.Usage) (unopened, missin
 	return unopened, missing
 }
 
-// fetchQueue downloads the files of one author for one turn.
-func (k *keeper) fetchQueue(queue []*entry) {
+// fetchAll gives each author a turn, and returns those who have not finished. In the next pass they come last, and
+// yield to a new file from anybody else, whose sender may be about to exit.
+func (k *keeper) fetchAll(wasSlow map[string]bool) (isSlow map[string]bool) {
 	c := k.chat
-	ctx, cancel := context.WithTimeout(c.ctx, keptFilesTurn)
+	yielding, yield := context.WithCancel(c.ctx)
+	defer yield()
+	c.mu.Lock()
+	c.onNewFile = func(author string) {
+		if !wasSlow[author] {
+			yield()
+		}
+	}
+	c.mu.Unlock()
+	isSlow = map[string]bool{}
+	queues := k.plan()
+	for author, queue := range queues {
+		if !wasSlow[author] {
+			isSlow[author] = !k.fetchQueue(c.ctx, queue)
+		}
+	}
+	for author, queue := range queues {
+		if wasSlow[author] {
+			isSlow[author] = !k.fetchQueue(yielding, queue)
+		}
+	}
+	return isSlow
+}
+
+// fetchQueue downloads the files of one author for one turn.
+func (k *keeper) fetchQueue(ctx context.Context, queue []*entry) (isFinished bool) {
+	c := k.chat
+	ctx, cancel := context.WithTimeout(ctx, keptFilesTurn)
 	defer cancel()
 	for _, e := range queue {
 		var err error
@@ -193,7 +223,7 @@ func (k *keeper) fetchQueue(queue []*entry) {
 		}
 		if ctx.Err() != nil {
 			c.keptFilesDue.raise()
-			return
+			return false
 		}
 		isRefused := errors.Is(err, ErrNoSpace) || errors.Is(err, ErrTooLarge)
 		c.mu.Lock()
@@ -206,17 +236,20 @@ func (k *keeper) fetchQueue(queue []*entry) {
 			c.pause(minSaveInterval) // each attempt asks everybody in the room
 		}
 	}
+	return true
 }
 
 // confirmCopy tells the sender of a new message that its file is stored here. The sender may be waiting for that
-// before it exits, and sees no download if this chat had the file already.
+// before it exits, and sees no download if this chat had the file already. A file that this chat would not serve to
+// the room, such as that of a note, is private and does not count as a copy.
 func (c *Chat) confirmCopy(ctx context.Context, e *entry) {
 	c.mu.Lock()
-	isAwaited := e.IsAwaited
+	sender := c.peers[e.From.Node]
+	isAwaited := e.IsAwaited && sender != nil
 	e.IsAwaited = false
 	m := c.host.view(e)
 	c.mu.Unlock()
-	if isAwaited && c.files.Has(ctx, m.File) {
+	if isAwaited && c.mayFetch(sender, m.File.SHA256) && c.files.Has(ctx, m.File) {
 		_ = c.Acknowledge(ctx, m) // without it, the sender assumes that it has the only copy
 	}
 }

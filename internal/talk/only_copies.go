@@ -16,6 +16,7 @@ import (
 type copyState struct {
 	isConfirmed bool      // a peer has acknowledged a verified copy
 	sentTo      []zyre.ID // the peers that were sent all of it; release 0.6.0 does not acknowledge that
+	pieces      int64     // the number of the furthest piece that was read for a peer, from 1
 }
 
 // maxSentTo limits copyState.sentTo.
@@ -23,11 +24,30 @@ const maxSentTo = 8
 
 func (s copyState) isOnlyCopy() bool { return !s.isConfirmed && len(s.sentTo) == 0 }
 
+// covers reports whether a peer reads within the file of the offer, or at its end.
+func (o *offer) covers(sum string, offset int64, caller *peer) bool {
+	return o.Record.File.SHA256 == sum && offset <= o.Record.File.Size && caller.rooms[o.Record.Room]
+}
+
+// noteProgress counts a read in servedPieces if it is the furthest so far in an only copy. It compares whole pieces,
+// so that a peer cannot prolong AwaitCopies byte by byte.
+func (c *Chat) noteProgress(sum string, offset int64, caller *peer) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	piece := offset/filePiece + 1
+	for i := range c.offers {
+		if o := &c.offers[i]; o.copies.isOnlyCopy() && piece > o.copies.pieces && o.covers(sum, offset, caller) {
+			o.copies.pieces = piece
+			c.servedPieces.Add(1)
+		}
+	}
+}
+
 // noteCopy records that a request has reached the end of its file. The caller must hold mu.
 func (c *Chat) noteCopy(request fileRequest, caller *peer) {
 	for i := range c.offers {
 		switch o := &c.offers[i]; {
-		case o.Record.File.SHA256 != request.SHA256 || !caller.rooms[o.Record.Room]:
+		case !o.covers(request.SHA256, request.Offset, caller):
 		case request.Offset == o.Record.File.Size:
 			o.copies.isConfirmed = true
 		case len(o.copies.sentTo) < maxSentTo:

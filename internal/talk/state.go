@@ -52,6 +52,7 @@ type state struct {
 
 	previous, inherited meshdir.Settings // see previousSettings
 	origin              *meshdir.Dir     // see meshdir.Dir.Previous
+	inheritedRooms      []string         // see inheritRooms
 
 	saving sync.Mutex // held while files are written, and taken before the chat's mu
 
@@ -66,6 +67,7 @@ type profile struct {
 	Version        int                `json:"version"`
 	Name           string             `json:"name,omitempty"`
 	Rooms          []string           `json:"rooms"`
+	InheritedRooms []string           `json:"inherited_rooms,omitempty"`
 	Contacts       []*people.Contact  `json:"known,omitempty"`
 	Owners         map[zyre.ID]string `json:"owners,omitempty"`
 	Guests         []people.Guest     `json:"guests,omitempty"`
@@ -148,9 +150,7 @@ func (c *Chat) loadState(st *state, cfg *zyre.Config, opt Options) error {
 	if err != nil {
 		return err
 	}
-	if st.inheritsRooms() {
-		saved.Rooms = st.origin.Rooms()
-	}
+	st.inheritRooms(&saved, cfg.Groups, opt)
 	c.resumes = opt.ResumesRooms && (saved.Version > 0 || len(saved.Rooms) > 0)
 	if c.resumes {
 		c.joined = nil
@@ -219,6 +219,9 @@ func (c *Chat) applyProfile(p profile, cfg *zyre.Config) {
 // currentProfile returns the profile as JSON. The caller must hold mu.
 func (c *Chat) currentProfile() []byte {
 	p := profile{Version: stateVersion, Rooms: c.joined, RecentWhispers: c.recentWhispers}
+	if c.state != nil {
+		p.InheritedRooms = c.state.inheritedRooms
+	}
 	p.DeletedLetters = c.outbox.Unerased()
 	if self := c.host.who(); !self.IsAuthenticated() { // the roster may give this key another name
 		p.Name = self.Name

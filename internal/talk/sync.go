@@ -341,7 +341,7 @@ func (c *Chat) serveFetch(ctx context.Context, call *service.Request) ([]byte, e
 		if refused != nil {
 			return 0
 		}
-		entries = r.OfDay(request.Day)
+		entries = r.ServedOfDay(request.Day)
 		if c.lacks(call.Caller, flagDelete) {
 			entries = slices.DeleteFunc(entries, (*entry).IsDeletion)
 		}

@@ -99,7 +99,7 @@ func (c *Chat) markReceived(entries []*entry, by history.Reach) {
 // markDayReceived is like markReceived for a day that a peer has in full. The caller must hold mu.
 func (c *Chat) markDayReceived(name string, day int64) {
 	_, recent := c.history.Between(name, day*history.DayLength, (day+1)*history.DayLength)
-	c.markReceived(recent, oneChat)
+	c.markReceived(slices.DeleteFunc(slices.Clone(recent), isWithheld), oneChat) // the digest omits those
 }
 
 // noteSent records that a room message has just been sent. members are those of its room before that, because

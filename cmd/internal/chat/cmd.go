@@ -186,6 +186,8 @@ func (s *settings) talkOptions(cmd *cobra.Command, security *zyre.Security) (opt
 	opt.HasInbox = s.content.Inbox != ""
 	opt.Keep = s.keep
 	opt.AsksBeforeErasing = !s.mayErase && questionOutput(cmd) != nil
+	opt.IsKeepConfirmed = s.mayErase
+	opt.IsScript = !isPerson
 	opt.AlwaysSign = isPerson || s.web.Address != ""
 	if isPerson {
 		opt.Dir = s.stateRoot(cmd)
@@ -280,7 +282,7 @@ func (s *settings) runSession(cmd *cobra.Command, in *input) error {
 	}
 	s.keep = 0
 	started(core)
-	s.recordRun(cmd, core.Dir(), cfg.Security != nil)
+	s.recordRun(cmd, core)
 	delivery.Attach(core.Node())
 	report := zrelog.Attach(core.Node(), s.mesh.Reports())
 	defer report.Close()

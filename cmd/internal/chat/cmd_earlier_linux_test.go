@@ -45,12 +45,13 @@ func TestTheTerminalShowsTheEarlierHistoryAndAScriptDoesNot(t *testing.T) {
 	}
 	clitest.WantFile(t, filepath.Join(check.Must(ReadLastRun(state)).Dir, levelsFile), levels)
 
+	d.key("--open", "--no-history", secret) // the export must not repeat this flag
 	code, output := d.export(state)
 	check.Equal(t, "exit code of the export", code, cli.ExitOK)
 	check.Equal(t, "it has the present mesh", strings.Contains(output, "the present"), true)
 	check.Equal(t, "it has the earlier one", strings.Contains(output, "4471"), false)
 	code, output = d.export(t.TempDir())
-	check.Equal(t, "exit code of an export of the wrong mesh", code, 1)
+	check.Equal(t, "exit code of an export of the wrong mesh", code, cli.ExitOK)
 	check.Equal(t, "it has the remedy", strings.Contains(output, "--state "+state), true)
 }
 
@@ -73,9 +74,11 @@ func TestTheMenuEntryAndTheLoginItemStayEncrypted(t *testing.T) {
 	code, _ := d.export(string(d.store))
 	check.Equal(t, "exit code of an empty export of the right mesh", code, cli.ExitOK)
 
-	unencrypted := d.start("--open", "--secret-file=")
-	check.Equal(t, "refuses to replace the login item", strings.Contains(d.ask("autostart", "on"), "encrypted chat starts"), true)
-	unencrypted.Interrupt()
+	for _, flag := range []string{"--secret-file=", allowAny} {
+		public := d.start("--open", flag)
+		check.Equal(t, "refuses to replace the login item", strings.Contains(d.ask("autostart", "on"), "encrypted chat starts"), true)
+		public.Interrupt()
+	}
 
 	before := d.login()
 	check.NoError(t, os.Rename(filepath.Join(homes, "ann"), filepath.Join(homes, "Ann Lee")))

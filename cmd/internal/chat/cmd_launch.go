@@ -127,7 +127,8 @@ func (s *settings) keepEncryption(cmd *cobra.Command) error {
 	}
 	flags := slices.DeleteFunc(last.Flags, func(flag string) bool {
 		name, _, _ := strings.Cut(strings.TrimPrefix(flag, "--"), "=")
-		return cmd.Flags().Changed(name) || (name == "inbox" && s.isExport(cmd))
+		spoilsExport := name == "inbox" || name == "no-history"
+		return cmd.Flags().Changed(name) || (spoilsExport && s.isExport(cmd))
 	})
 	if err = cmd.Flags().Parse(flags); err == nil {
 		cfg, err = s.mesh.Config(io.Discard)
@@ -142,9 +143,12 @@ func (s *settings) keepEncryption(cmd *cobra.Command) error {
 	return s.check(cmd)
 }
 
-// recordRun makes the chat in dir the one that the menu entry returns to. A chat with its own --state and no
-// security options is a second chat, unless it starts at login. An unencrypted chat never replaces an encrypted one.
-func (s *settings) recordRun(cmd *cobra.Command, dir string, isEncrypted bool) {
+// recordRun makes a chat the one that the menu entry returns to. A chat with its own --state and no
+// security options is a second chat, unless it starts at login. An unencrypted chat never replaces an encrypted one,
+// and one that admits everybody never replaces a private one.
+func (s *settings) recordRun(cmd *cobra.Command, core *talk.Chat) {
+	dir := core.Dir()
+	isEncrypted := core.IsEncrypted()
 	root := cli.DefaultChatState()
 	hasOwnSecurity := isEncrypted && !s.usesSaved(cmd)
 	isSecond := cmd.Flags().Changed("state") && !hasOwnSecurity && !s.background
@@ -160,6 +164,9 @@ func (s *settings) recordRun(cmd *cobra.Command, dir string, isEncrypted bool) {
 	if last.IsEncrypted && !isEncrypted {
 		run = last
 		s.notices = append(s.notices, "This chat is not encrypted. To return to your encrypted chat, quit and run zyre chat --open.")
+	} else if last.isPrivate() && !core.IsPrivate() {
+		run = last
+		s.notices = append(s.notices, "Anybody can join this chat. To return to your private chat, quit and run zyre chat --open.")
 	}
 	if last.hasOwnSecurity() && s.usesSaved(cmd) && !s.choseSaved {
 		run.Flags = last.Flags

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/internal/talk"
 )
 
@@ -24,8 +25,8 @@ func (c *Session) checkExport() error {
 		return fmt.Errorf("the export is empty, and the chat that is using %s has other security options or "+
 			"another cluster: quit it, and pass its options to export its history", c.opt.State)
 	case c.opt.OwnState != "" && !c.talk.IsEncrypted() && !slices.ContainsFunc(c.talk.Rooms(), hasMessages):
-		return fmt.Errorf("the export is empty, because your chat is encrypted and this one is not: quit your chat, "+
-			"and pass --state %s, or pass --secret-file= to export the unencrypted chat", c.opt.OwnState)
+		c.note("The export is empty. Your own chat is encrypted, and this one is not: to export yours, quit it "+
+			"and pass --state %s.", console.Escape(c.opt.OwnState))
 	}
 	return nil
 }

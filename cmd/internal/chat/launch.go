@@ -11,6 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/disk/jsonfile"
 	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // lastRunFile contains a LastRun. It is in the default state directory.
@@ -37,6 +38,23 @@ func ReadLastRun(root string) (last LastRun, err error) {
 		return last, errors.New("it had security options or a cluster, which were not recorded")
 	}
 	return last, nil
+}
+
+// allowAny encrypts a chat, but admits everybody unless there is also a passphrase.
+const allowAny = "--allow=" + zyre.AllowAny
+
+// isPrivate is like talk.Chat.IsPrivate for the recorded chat.
+func (r LastRun) isPrivate() bool {
+	hasPassphrase := slices.ContainsFunc(r.Flags, func(flag string) bool {
+		path, ok := strings.CutPrefix(flag, "--"+secretFlag+"=")
+		return ok && path != ""
+	})
+	return r.IsEncrypted && (hasPassphrase || !slices.Contains(r.Flags, allowAny))
+}
+
+// isPrivate is like talk.Chat.IsPrivate for the chat that the item starts.
+func (item LoginItem) isPrivate() bool {
+	return item.HasValue("--"+secretFlag+"=") || (item.hasSecurity() && !item.Has(allowAny))
 }
 
 // Save replaces the record in root.
@@ -95,7 +113,10 @@ func (w *controls) Autostart() bool { return w.session.opt.Autostart.IsOn() }
 
 func (w *controls) SetAutostart(on bool) error {
 	defer w.session.seat.Refresh()
-	if on && !w.session.talk.IsEncrypted() && w.session.opt.Autostart.item().hasSecurity() {
+	item := w.session.opt.Autostart.item()
+	losesEncryption := item.hasSecurity() && !w.session.talk.IsEncrypted()
+	losesPrivacy := item.isPrivate() && !w.session.talk.IsPrivate()
+	if on && (losesEncryption || losesPrivacy) {
 		return errors.New("your encrypted chat starts at login: to start this one instead, first run zyre chat --autostart off")
 	}
 	return w.session.opt.Autostart.Set(on)

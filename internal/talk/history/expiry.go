@@ -17,9 +17,6 @@ import (
 type Readers struct {
 	Rooms  []string // the rooms that the chat is in
 	Guests []string // the IDs of the guests who have a seat
-	// Latest is the result of Store.Latest in the mesh to which the readers have moved, or 0. The rooms that they
-	// have left behind would otherwise stay idle, and keep their last conversations forever.
-	Latest int64
 }
 
 // canRead reports whether the host or a guest with a seat can read a whisper.
@@ -68,7 +65,7 @@ func (h *Store) Item(e *Entry, p retention.Policy, readers Readers) retention.It
 		IsOrphan:    e.Disowned && !readers.canRead(e),
 	}
 	if n := len(r.entries); n > 0 {
-		it.Behind = time.Duration(max(r.entries[n-1].SortKey, readers.Latest)-e.SortKey) * time.Microsecond
+		it.Behind = time.Duration(r.entries[n-1].SortKey-e.SortKey) * time.Microsecond
 	}
 	// The author of a private conversation sees one copy, which must stay for as long as any is on its way.
 	if e.With != nil && e.Outgoing && !e.isArchived {

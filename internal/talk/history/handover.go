@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 )
 
 // StoredKeep returns the keep setting in a state directory that another chat may be using, or 0 if the user has not
@@ -42,12 +43,15 @@ func (h *Store) All(room string) []*Entry {
 	return entries
 }
 
-// Latest returns the highest Entry.SortKey in the recent history, or 0.
-func (h *Store) Latest() (latest int64) {
-	for _, r := range h.rooms {
-		if n := len(r.entries); n > 0 {
-			latest = max(latest, r.entries[n-1].SortKey)
+// WithholdRooms marks the messages of all rooms as Withheld. Deletions must still reach other chats.
+func (h *Store) WithholdRooms() {
+	for _, room := range h.RoomNames() {
+		for _, e := range h.All(room) {
+			isServed := room != model.Whispers && (!e.isArchived || e.File != model.File{})
+			if isServed && !e.IsDeletion() && !e.Withheld {
+				e.Withheld = true
+				h.Update(e)
+			}
 		}
 	}
-	return latest
 }

@@ -91,11 +91,11 @@ func (h *Store) Policy() retention.Policy {
 	return retention.Policy{Keep: h.keep.Keep, Now: now, Trusted: h.keep.observe(now)}
 }
 
-// IsShownToGuests reports whether a message of a room is young enough for guests.
+// IsShownToGuests reports whether a message of a room is young enough for guests, and not Withheld.
 func (h *Store) IsShownToGuests(e *Entry) bool {
 	now := h.now()
 	p := retention.Policy{Now: now, Trusted: h.runClock.follow(now)}
-	return !e.isArchived && p.IsShownToGuests(retention.Item{Since: time.UnixMilli(e.LocalTime)}, time.UnixMilli(e.Time))
+	return !e.isArchived && !e.Withheld && p.IsShownToGuests(retention.Item{Since: time.UnixMilli(e.LocalTime)}, time.UnixMilli(e.Time))
 }
 
 // Archives reports whether the setting keeps messages longer than chats exchange them.

@@ -183,7 +183,7 @@ func (r *Room) Days() map[int64]model.Digest {
 	sums := map[int64]model.Digest{}
 	for i := 0; i < len(r.entries); {
 		day := r.entries[i].SortKey / DayLength
-		if entries := r.OfDay(day); len(entries) > 0 {
+		if entries := r.ServedOfDay(day); len(entries) > 0 {
 			hash := sha256.New()
 			for _, e := range entries {
 				hash.Write(e.ID[:])
@@ -193,6 +193,11 @@ func (r *Room) Days() map[int64]model.Digest {
 		i = r.firstFrom((day + 1) * DayLength)
 	}
 	return sums
+}
+
+// ServedOfDay is like OfDay without the Withheld entries.
+func (r *Room) ServedOfDay(day int64) []*Entry {
+	return slices.DeleteFunc(r.OfDay(day), func(e *Entry) bool { return e.Withheld })
 }
 
 // OfDay returns the shared entries of a day, in a new slice.

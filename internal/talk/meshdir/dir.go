@@ -37,6 +37,9 @@ type record struct {
 	Passed *Settings `json:"left,omitempty"`   // see Dir.Leave; nil if the directory has been used since
 	// Follows names the directories that the user has left for this roster. It is nil until that is decided.
 	Follows []string `json:"follows,omitzero"`
+	// These outlast Passed, which any run clears. See the methods of Dir with the same names.
+	WasLeft      bool `json:"was_left,omitempty"`
+	MustWithhold bool `json:"must_withhold,omitempty"`
 }
 
 // Settings are the user's choices that follow a change of passphrase.
@@ -64,9 +67,10 @@ type Dir struct {
 // A profile is the part of ProfileFile that has the name and the rooms, and shows which mesh a directory without a
 // record is for.
 type profile struct {
-	Name     string   `json:"name"`
-	Rooms    []string `json:"rooms"`
-	Contacts []struct {
+	Name      string   `json:"name"`
+	Rooms     []string `json:"rooms"`
+	Inherited []string `json:"inherited_rooms"`
+	Contacts  []struct {
 		Key    curve.Key `json:"key"`
 		Member string    `json:"member"`
 	} `json:"known"`
@@ -137,6 +141,34 @@ func (d *Dir) Claim() error {
 		r.RelativeList = relative(filepath.Dir(d.Path), m.list)
 		r.Keys = m.keys
 	}
+	isReturn := d.isReturn()
+	r.WasLeft = d.record.WasLeft || isReturn
+	r.MustWithhold = d.record.MustWithhold || (isReturn && !d.IsPrivate())
+	err := d.write(r)
+	if err != nil {
+		d.record = r // a full disk must not lift the marks
+	}
+	return err
+}
+
+// WasLeft reports whether the messages here are the earlier history of another mesh.
+func (d *Dir) WasLeft() bool { return d.record.WasLeft }
+
+// Resume clears WasLeft.
+func (d *Dir) Resume() error {
+	r := d.record
+	r.WasLeft = false
+	return d.write(r)
+}
+
+// MustWithhold reports whether this mesh admits everybody, and the user has left it for a private one since the last
+// call of MarkWithheld.
+func (d *Dir) MustWithhold() bool { return d.record.MustWithhold }
+
+// MarkWithheld records that the stored messages have been saved as withheld.
+func (d *Dir) MarkWithheld() error {
+	r := d.record
+	r.MustWithhold = false
 	return d.write(r)
 }
 
@@ -174,6 +206,9 @@ func (d *Dir) UserName() string { return d.profile.Name }
 
 // Rooms returns the rooms that the user was in there before this start, or nil if they are unknown.
 func (d *Dir) Rooms() []string { return slices.Clone(d.profile.Rooms) }
+
+// RoomsToPass is like Rooms, but begins with the inherited rooms that the user has not joined there yet.
+func (d *Dir) RoomsToPass() []string { return slices.Concat(d.profile.Inherited, d.profile.Rooms) }
 
 // Passed returns the argument of Leave, if the result of Choose had been left.
 func (d *Dir) Passed() Settings { return d.passed }

@@ -3,14 +3,16 @@ package meshdir
 import (
 	"path/filepath"
 	"slices"
+
+	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // The methods in this file are for the result of Choose, after it has been claimed.
 
 // Predecessors returns the directories that still have the user's notes and Settings, although the passphrase has
-// changed since. The most recently used one comes first.
+// changed since. They are in the order of privateFirst.
 func (d *Dir) Predecessors() []*Dir {
-	return d.filter(func(other *Dir) bool { return d.isInFamily(other) && other.record.Passed == nil })
+	return d.privateFirst(d.filter(func(other *Dir) bool { return d.isInFamily(other) && other.record.Passed == nil }))
 }
 
 // Earlier returns the directories whose histories the user can read in this one, most recently used first. A mesh
@@ -30,11 +32,50 @@ func (d *Dir) Previous() *Dir {
 		}
 		return d.isInFamily(other) && other.saved.After(d.saved)
 	})
+	found = d.privateFirst(found)
 	// The mark decides before the time, which copying a directory changes.
 	if i := slices.IndexFunc(found, func(other *Dir) bool { return other.record.Passed == nil }); i >= 0 {
 		return found[i]
 	}
 	return nil
+}
+
+// privateFirst moves the meshes that admit everybody to the end, so that one unencrypted run does not decide what a
+// new passphrase inherits. Otherwise, the most recently used one stays first.
+func (d *Dir) privateFirst(dirs []*Dir) []*Dir {
+	var private, open []*Dir
+	for _, other := range dirs {
+		if d.IsOpenRelative(other) {
+			open = append(open, other)
+		} else {
+			private = append(private, other)
+		}
+	}
+	return append(private, open...)
+}
+
+// IsOpenRelative reports whether the mesh of a related directory admits everybody.
+func (d *Dir) IsOpenRelative(other *Dir) bool {
+	plain := mesh{cluster: d.mesh.cluster}
+	anyKey := mesh{cluster: d.mesh.cluster, security: &zyre.Security{Allow: zyre.AllowAny}}
+	return other.name() == Open || other.record.Kind == plain.kind() || other.record.Kind == anyKey.kind()
+}
+
+// IsGuessed reports whether the mesh of a related directory is unknown, so that it may be in another cluster.
+func (d *Dir) IsGuessed() bool { return !d.isRecorded() && d.name() != Open }
+
+// isReturn reports whether the user has left the directory since its last run. Claim calls it with the old record.
+func (d *Dir) isReturn() bool {
+	// A roster sets no mark, and neither does a move that has failed or had no history.
+	successors := d.filter(func(other *Dir) bool {
+		isNewer := other.saved.After(d.saved)
+		if other.follows(d) {
+			return isNewer || !d.record.WasLeft
+		}
+		isRelative := other.family() == d.mesh.family() && !d.mesh.dependsOnList() // a family can have several lists
+		return isNewer && isRelative && !d.IsOpenRelative(other)
+	})
+	return d.record.Passed != nil || (!d.IsNew && len(successors) > 0)
 }
 
 // IsPrivate reports whether the mesh is encrypted, and does not admit everybody.

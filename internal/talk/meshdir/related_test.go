@@ -54,6 +54,8 @@ func TestWhichHistoriesAreEarlier(t *testing.T) {
 		path := filepath.Join(d.Path, ProfileFile)
 		check.NoError(t, errors.Join(d.Load(), d.Claim(), os.WriteFile(path, []byte("{}"), 0o600)))
 		check.NoError(t, os.Chtimes(path, time.Time{}, time.Now().Add(time.Duration(i)*time.Minute)))
+		isBackInTheOpen := step.mesh == "open" && i > 0
+		check.Equal(t, "withholds in "+step.mesh, d.MustWithhold(), isBackInTheOpen)
 		names[d.Path] = step.mesh
 		var earlier []string
 		for _, other := range d.Earlier() {

@@ -1,0 +1,46 @@
+package talk
+
+import "slices"
+
+// A chat can run in a directory that the user has left for another mesh, often by accident. The messages there are
+// the user's earlier history, which such a run must neither publish nor erase.
+
+func (c *Chat) wasLeft() bool { return c.state != nil && c.state.mesh.WasLeft() }
+
+// IsPrivate reports whether the chat has a state directory, and an encrypted mesh that does not admit everybody.
+func (c *Chat) IsPrivate() bool { return c.state != nil && c.state.mesh.IsPrivate() }
+
+// guardLeftHistory withholds the earlier history from a mesh that admits everybody. A person who returns to a private
+// mesh makes it the present one instead. The chat's goroutines must not be running yet.
+func (c *Chat) guardLeftHistory(opt Options) {
+	if !c.wasLeft() {
+		return
+	}
+	dir := c.state.mesh
+	if dir.IsPrivate() {
+		if !opt.IsScript {
+			_ = dir.Resume() // after a failure, the history only stays protected
+		}
+		return
+	}
+	c.mu.Lock()
+	c.notice("Anybody on the network can join this chat, and read what you write now. " +
+		"It does not share the history from before you encrypted. The messages of your encrypted chat stay there.")
+	isDue := dir.MustWithhold() && c.hasHistory()
+	if isDue {
+		c.history.WithholdRooms()
+	}
+	c.mu.Unlock()
+	if isDue && c.save() == nil {
+		_ = dir.MarkWithheld() // after a failure, the next start repeats this
+	}
+}
+
+func isWithheld(e *entry) bool { return e.Withheld }
+
+// withholdsFile reports whether a file is attached to a withheld message.
+func (c *Chat) withholdsFile(sum string) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return slices.ContainsFunc(c.history.WithFile(sum), isWithheld)
+}

@@ -1,10 +1,17 @@
 package zyre
 
 import (
+	"context"
+	"time"
+
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/zre"
 )
+
+// rosterFetchTimeout ends an attempt even if it makes progress, because a stranger sets its pace, and only a
+// few attempts may run concurrently.
+const rosterFetchTimeout = 5 * time.Minute
 
 // rosterFetcher is a roster that can be updated from a node that it does not list.
 type rosterFetcher interface {
@@ -18,18 +25,22 @@ type rosterFetcher interface {
 // the engine's next attempt succeeds if it has. The caller must be counted in n.life.work.
 func (n *Node) fetchRoster(d *mailboxDial) {
 	list, hasRoster := n.auth.list.(rosterFetcher)
-	if !n.isLeaf || !hasRoster || len(d.Endpoints) == 0 {
+	if !n.isLeaf || !hasRoster {
 		return
 	}
-	credentials, end := list.BeginFetch(d.Key, d.Endpoints[0])
-	if credentials == nil {
-		return
+	for _, at := range d.Endpoints { // Each address has its own budget.
+		credentials, end := list.BeginFetch(d.Key, at)
+		if credentials == nil {
+			continue
+		}
+		cfg := link.Config{
+			Socket: link.Dealer, Limits: n.limits.link(), PeerKey: d.Key, Curve: &link.Curve{Cert: n.auth.cert, Credentials: credentials},
+		}
+		n.life.work.Go(func() {
+			defer end()
+			ctx, cancel := context.WithTimeout(n.dials.ctx, rosterFetchTimeout)
+			defer cancel()
+			_, _ = n.transport.dial(ctx, []zre.Endpoint{at}, cfg) // It yields no connection: credentials gets the result.
+		})
 	}
-	cfg := link.Config{
-		Socket: link.Dealer, Limits: n.limits.link(), PeerKey: d.Key, Curve: &link.Curve{Cert: n.auth.cert, Credentials: credentials},
-	}
-	n.life.work.Go(func() {
-		defer end()
-		_, _ = n.transport.dial(n.dials.ctx, d.Endpoints, cfg) // It yields no connection: credentials gets the result.
-	})
 }

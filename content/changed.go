@@ -106,6 +106,14 @@ func (b *inbox) obstacles(name string, isDir bool) (fileguard.Obstacles, error) 
 // they are of the other kind.
 func (b *inbox) makeWay(ctx context.Context, name string, isDir bool) error {
 	o, err := b.obstacles(name, isDir)
+	if err == nil && len(o.Dirs) > 0 { // A command may be running for a file that it has moved out of them.
+		unlock, _, lockErr := b.lockPath(ctx, name, filemq.SHA256{})
+		if lockErr != nil {
+			return lockErr
+		}
+		defer unlock(false)
+		o, err = b.obstacles(name, isDir)
+	}
 	if err = cmp.Or(err, b.Moved()); err != nil {
 		return err
 	}
@@ -117,7 +125,7 @@ func (b *inbox) makeWay(ctx context.Context, name string, isDir bool) error {
 	release := func(dir string) { hooks.Of(b.Store).ReleaseDir(b.asOwner(ctx), dir) }
 	return b.rule().Clear(ctx, o, release, func(file string) error {
 		b.clear(ctx, file)
-		unlock, _, err := b.lock(ctx, file, filemq.SHA256{})
+		unlock, _, err := b.lockPath(ctx, file, filemq.SHA256{})
 		if err != nil {
 			return err
 		}

@@ -17,6 +17,8 @@ import (
 type gate struct {
 	once  sync.Once
 	isSet chan struct{}
+	// deletions maps each name whose deletion is pending to a channel that is closed afterwards.
+	deletions sync.Map
 
 	// These are set before isSet is closed.
 	admit   hooks.Gate
@@ -46,7 +48,7 @@ func (b *inbox) isGated() bool { return hooks.Of(&b.rights.c.opt).HasGate }
 // mayReplace reports whether a version from the sender would currently take the name. isMissing means that
 // the inbox has no entry with that name.
 func (b *inbox) mayReplace(name string, isMissing bool) bool {
-	isFree := isMissing && b.incoming.get(name) == nil
+	isFree := (isMissing || b.pendingDeletion(name) != nil) && b.incoming.get(name) == nil
 	return (isFree && b.rights.refusal(name) == nil) || b.maySupersede(name)
 }
 

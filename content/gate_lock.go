@@ -10,8 +10,37 @@ import (
 
 func (v inboxView) SetLock(lock hooks.Lock) { v.c.gate.lock = lock }
 
-// lock acquires the hooks.Lock of a name, if the inbox has one. next is zero for a deletion.
+// lock is like lockPath. If next is zero, the owner's change counts as a pending deletion until unlock is called.
 func (b *inbox) lock(ctx context.Context, name string, next filemq.SHA256) (unlock func(isStored bool), hasWaited bool, err error) {
+	if !next.IsZero() || !b.isGated() || !b.owns(name) {
+		return b.lockPath(ctx, name, next)
+	}
+	deletions, done := &b.rights.c.gate.deletions, make(chan struct{})
+	deletions.Store(name, done)
+	release, hasWaited, err := b.lockPath(ctx, name, next)
+	end := func() {
+		deletions.CompareAndDelete(name, done)
+		close(done)
+	}
+	if err != nil {
+		end()
+		return nil, hasWaited, err
+	}
+	return func(isStored bool) {
+		release(isStored)
+		end()
+	}, hasWaited, nil
+}
+
+// pendingDeletion returns a channel that is closed when the deletion of a file has ended, or nil if there is none.
+func (b *inbox) pendingDeletion(name string) <-chan struct{} {
+	value, _ := b.rights.c.gate.deletions.Load(name)
+	done, _ := value.(chan struct{})
+	return done
+}
+
+// lockPath acquires the hooks.Lock of a name, if the inbox has one. next is zero for a deletion, or if it is unknown.
+func (b *inbox) lockPath(ctx context.Context, name string, next filemq.SHA256) (unlock func(isStored bool), hasWaited bool, err error) {
 	c := b.rights.c
 	if b.isGated() {
 		err = c.awaitGate(ctx)
@@ -27,12 +56,20 @@ func (b *inbox) lock(ctx context.Context, name string, next filemq.SHA256) (unlo
 // create is like createNow, but tries again once a command that is using the file has ended. That command may
 // delete the file, which frees its space and removes its changes.
 func (b *inbox) create(ctx context.Context, want filemq.Entry, isMissing bool, create createFunc) (filemq.Partial, error) {
-	p, err := b.createNow(ctx, want, isMissing, create)
 	name := b.groupDir + want.Path
+	// An earlier deletion goes first: it frees the name, and must not remove this version.
+	if done := b.pendingDeletion(name); done != nil && b.rights.refusal(name) == nil {
+		select {
+		case <-done:
+		case <-ctx.Done():
+			return nil, context.Cause(ctx)
+		}
+	}
+	p, err := b.createNow(ctx, want, isMissing, create)
 	if err == nil || errors.Is(err, filemq.ErrDeclined) || !b.maySupersede(name) {
 		return p, err
 	}
-	unlock, hasWaited, lockErr := b.lock(ctx, name, want.SHA256)
+	unlock, hasWaited, lockErr := b.lockPath(ctx, name, want.SHA256)
 	if lockErr != nil {
 		return nil, lockErr
 	}

@@ -105,7 +105,7 @@ func (r *Receiver) inspect(ctx context.Context, from zyre.ID, file engine.File) 
 		found.Problem = WithAdvice(console.WithoutPackages(err.Error()))
 	}
 	if !found.Intact && r.command != nil {
-		_, err := r.journal.Root().Lstat(r.relativePath(file))
+		_, err := r.finder.Lstat(r.inbox.Path(hooks.File(file)))
 		found.Missing = errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR)
 	}
 	return found

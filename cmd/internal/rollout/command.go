@@ -179,8 +179,8 @@ func wasInterrupted(ctx context.Context, err error) bool {
 
 // openVerified opens a file of the inbox if it still has the content that was delivered.
 func (r *Receiver) openVerified(f engine.File) (*os.File, error) {
-	name := r.relativePath(f)
-	info, err := r.journal.Root().Lstat(name)
+	name := r.inbox.Path(hooks.File(f))
+	info, err := r.finder.Lstat(name)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		return nil, errFileRemoved
@@ -189,7 +189,7 @@ func (r *Receiver) openVerified(f engine.File) (*os.File, error) {
 	case !info.Mode().IsRegular():
 		return nil, errFileChanged
 	}
-	file, err := r.journal.Root().Open(name)
+	file, err := r.finder.OpenFile(name, os.O_RDONLY, 0)
 	if err != nil {
 		return nil, err
 	}

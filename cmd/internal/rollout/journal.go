@@ -11,6 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/archive"
 	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
+	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
 )
 
 // The files of a receiver in its inbox. The number is the version of the format. Peers cannot
@@ -43,6 +44,7 @@ func (r *Receiver) restore() (err error) {
 	if err != nil {
 		return err
 	}
+	r.finder = fileguard.NewFinder(r.journal.Root())
 	r.flush = r.journal.Sync
 	damage := r.journal.Damage()
 	damage.Report(r.log, "if a file's result was lost, its command will not run until the file is published again")
@@ -114,6 +116,7 @@ func (r *Receiver) closeFiles() (err error) {
 		err = r.records.Close()
 	}
 	if r.journal != nil {
+		r.finder.Close()
 		err = errors.Join(err, r.journal.Close())
 	}
 	return err

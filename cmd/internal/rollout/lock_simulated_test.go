@@ -98,3 +98,64 @@ func TestADeletionWaitsForTheCommand(t *testing.T) {
 		check.Equal(t, "listed files", len(lamp.receiver.list().Items), 0)
 	})
 }
+
+func TestAnotherSenderWaitsForAHeldDeletion(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		lamp := &device{command: func(context.Context, *execute.Command) error {
+			time.Sleep(lockedTime)
+			return nil
+		}}
+		lamp.start(lan)
+		gw := startPublisher(lan, zyre.Config{}, Plan{})
+		gw.publish(t, "fw", "v1")
+		gw.run(5 * time.Second)
+		check.NoError(t, gw.content.Retract("fw"))
+		gw.run(5 * time.Second)
+		other := startPublisher(lan, zyre.Config{Name: "other"}, Plan{Expect: []string{"lamp"}, Wait: time.Second})
+		other.publish(t, "fw", "v2")
+		other.run(lockedTime / 2)
+		expectReports(t, other.tracker.Verdicts(), "MISSING lamp fw: its command has not finished")
+		other.expectVerdicts(t, "CONFIRMED lamp")
+		lamp.expectRuns(t, "v1 v2")
+	})
+}
+
+func TestTheDirectoryOfAConsumedFileWaitsForTheCommand(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		lamp := new(device)
+		lamp.command = func(context.Context, *execute.Command) error {
+			if path := filepath.Join(lamp.dir, "a", "fw"); os.Remove(path) == nil {
+				time.Sleep(lockedTime)
+				if _, err := os.ReadDir(filepath.Dir(path)); err != nil {
+					t.Errorf("the directory was replaced: %v", err)
+				}
+			}
+			return nil
+		}
+		lamp.start(lan)
+		gw := startPublisher(lan, zyre.Config{}, Plan{})
+		gw.publish(t, "a/fw", "v1")
+		gw.run(5 * time.Second)
+		gw.Stop()
+		gw = startPublisher(lan, zyre.Config{}, Plan{Expect: []string{"lamp"}, Wait: time.Second})
+		gw.publish(t, "a", "v2")
+		gw.expectVerdicts(t, "CONFIRMED lamp")
+		lamp.expectRuns(t, "v1 v2")
+	})
+}
+
+func TestALinkInPlaceOfAParentIsNotFollowed(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		lamp := (&device{command: succeed}).start(lan)
+		gw := startPublisher(lan, zyre.Config{}, Plan{Expect: []string{"lamp"}})
+		gw.publish(t, "b/fw", "v1")
+		gw.expectVerdicts(t, "CONFIRMED lamp")
+		if err := os.Symlink("b", filepath.Join(lamp.dir, "a")); err != nil {
+			t.Skip(err)
+		}
+		linked := fileWith("a/fw", "v1")
+		_, err := lamp.receiver.openVerified(linked)
+		check.Equal(t, "opened", err == nil, false)
+		check.Equal(t, "missing", lamp.receiver.inspect(t.Context(), zyre.ID{}, linked).Missing, true)
+	})
+}

@@ -55,10 +55,11 @@ type Receiver struct {
 	command *Command
 	execute func(context.Context, *execute.Command) error // command.Supervisor.Run, except in tests
 	journal *appendfile.Log[engine.JournalEntry]
-	flush   func() error  // journal.Sync, except in tests
-	queued  chan struct{} // signaled when the engine has a job for Run
-	runDone chan struct{} // closed when Run has returned
-	resumed time.Time     // when unfinished commands were found in the journal; zero if there were none
+	finder  *fileguard.Finder // looks up files in the inbox without following links
+	flush   func() error      // journal.Sync, except in tests
+	queued  chan struct{}     // signaled when the engine has a job for Run
+	runDone chan struct{}     // closed when Run has returned
+	resumed time.Time         // when unfinished commands were found in the journal; zero if there were none
 
 	mu      sync.Mutex
 	engine  *engine.Queue                   // guarded by mu; see apply

@@ -2,19 +2,22 @@ package engine
 
 import (
 	"slices"
+	"strings"
 )
 
 // A file belongs to its command until that ends. The inbox announces each change of a path with BeginWrite,
 // and waits while IsLocked. The next version is then blocked. Its queries stay Absent, so that the rules for
 // transfers apply, but their publishers are told Waiting, for which no release has a timeout.
 
-// Lock reserves the path of a job for its command. It fails while the inbox is changing that path.
+// Lock reserves the path of a job for its command. It fails while the inbox is changing one that overlaps it.
 func (e *Queue) Lock(j *Job) (ok bool) {
-	if len(e.writes[j.path]) > 0 {
-		return false
+	for path := range e.writes { // in any order
+		if overlaps(path, j.path) {
+			return false
+		}
 	}
 	e.locked = j
-	e.reviewBlocked(j.path)
+	e.reviewOverlapping(j.path)
 	return true
 }
 
@@ -22,11 +25,22 @@ func (e *Queue) Lock(j *Job) (ok bool) {
 func (e *Queue) Unlock() {
 	path := e.locked.path
 	e.locked = nil
-	e.reviewBlocked(path)
+	e.reviewOverlapping(path)
 }
 
-// IsLocked reports whether a command is using some version of a file.
-func (e *Queue) IsLocked(f File) bool { return e.locked != nil && e.locked.path == e.inbox.Path(f) }
+// overlaps reports whether two paths are equal, or one is below the other, so that storing one displaces the other.
+func overlaps(a, b string) bool {
+	if len(a) > len(b) {
+		a, b = b, a
+	}
+	rest, isPrefix := strings.CutPrefix(b, a)
+	return isPrefix && (rest == "" || rest[0] == '/')
+}
+
+// IsLocked reports whether a command is using some version of a file, or a file that it would displace.
+func (e *Queue) IsLocked(f File) bool {
+	return e.locked != nil && overlaps(e.locked.path, e.inbox.Path(f))
+}
 
 // BeginWrite records that the inbox is about to store a version, or to delete the file.
 func (e *Queue) BeginWrite(f File) {
@@ -51,6 +65,18 @@ func (e *Queue) isWriting(f File) bool { return slices.Contains(e.writes[e.inbox
 
 // isBlocked reports whether f is the next version of a file whose command is running.
 func (e *Queue) isBlocked(f File) bool { return e.IsLocked(f) && e.locked.File != f && e.IsAdmitted(f) }
+
+// reviewOverlapping calls reviewBlocked for the paths that the lock of a job covers.
+func (e *Queue) reviewOverlapping(locked string) {
+	e.reviewBlocked(locked)
+	for _, q := range e.queries {
+		for path := range q.index { // in any order
+			if path != locked && overlaps(path, locked) {
+				e.reviewBlocked(path)
+			}
+		}
+	}
+}
 
 // reviewBlocked updates what the queries are told about the next version of a path.
 func (e *Queue) reviewBlocked(path string) {

@@ -43,3 +43,18 @@ func TestAVersionIsWaitingOnlyWhileItIsBlocked(t *testing.T) {
 	want("after a failed write", Absent)
 	check.Equal(t, "a command starts afterwards", e.Lock(job), true)
 }
+
+func TestALockCoversWhatWouldDisplaceItsFile(t *testing.T) {
+	for name, want := range map[string]bool{"t": true, "t/a": true, "t/a/fw/x": true, "t/a/f": false, "t/a/fw2": false, "t/b": false} {
+		e := NewQueue(flatInbox{}, true)
+		e.Delivered(File{Name: "t/a/fw", SHA256: "1"}, Sender{})
+		job, next := e.Next(), File{Name: name, SHA256: "2"}
+		q := check.Must(e.Open("run", Sender{}, []Asked{{File: next, Offer: &Offer{Stamp: "A:1"}}}))
+		e.Lock(job)
+		check.Equal(t, name+" waits during the command", q.isBlocked[0], want)
+		e.Unlock()
+		check.Equal(t, name+" waits after it", q.isBlocked[0], false)
+		e.BeginWrite(next)
+		check.Equal(t, name+" delays the command", !e.Lock(job), want)
+	}
+}

@@ -26,6 +26,7 @@ func compareWithOffers(devices []device, policy *access.Policy, fleet map[curve.
 			entry.Outdated = entry.Outdated || d.Error != ""
 			entry.Fallback = fleet[d.key].Fallback
 			entry.Declines = fleet[d.key].Declines
+			entry.Contested = fleet[d.key].Contested
 			answers[d.id()] = entry
 		}
 	}

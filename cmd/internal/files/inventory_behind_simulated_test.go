@@ -113,6 +113,30 @@ func TestOffersAreSubjectToTheRules(t *testing.T) {
 	})
 }
 
+func TestAForbiddenOfferTakesOverNothing(t *testing.T) {
+	simulateFleet(t, fleetRules, func(t *testing.T, f *fleet) {
+		f.recorder("gw1")
+		offer := func(member string) *fleetHost {
+			return f.start(f.standingConfig(member), func(ctx context.Context, m *service.Mesh, _ string) error {
+				_, err := m.Serve(access.ResultsService, func(ctx context.Context, call *service.Request) ([]byte, error) {
+					if strings.Contains(string(call.Body), "known") {
+						<-ctx.Done() // The offer does not change.
+					}
+					return []byte(`{"files":[{"name":"cfg","sha256":"00"}]}`), ctx.Err()
+				})
+				<-ctx.Done()
+				return err
+			})
+		}
+		owner := offer("owner")
+		offer("ann")
+		f.SetRules("gateway serve zyre-inventory\nowner publish *\n")
+		time.Sleep(3 * time.Second)
+		owner.Stop()
+		wantLines(t, f.summary(false), "the offer of cfg (00) from owner is gone")
+	})
+}
+
 func TestAnIgnoredOfferIsNotAFailureButADeadReceiverIsUnknown(t *testing.T) {
 	simulateFleet(t, fleetRules, func(t *testing.T, f *fleet) {
 		r := &trial{fleet: f, gw: f.riggedRecorder("gw1"), lamp: f.riggedDevice("lamp", deviceOptions{})}
@@ -127,6 +151,8 @@ func TestAnIgnoredOfferIsNotAFailureButADeadReceiverIsUnknown(t *testing.T) {
 		})
 		check.Equal(t, "failures without a receiver", r.gw.metric("device_failed_installs", "lamp"), "")
 		check.Equal(t, "the doubt", f.show(f.Config("owner"), "lamp").Unknown, rollout.UnknownReceiver)
+		wantLines(t, f.summary(false), "no receiver: it has had one")
+		check.Equal(t, "a reason in JSON", strings.Contains(f.summary(true), `"no receiver","reason"`), false)
 	})
 }
 

@@ -46,7 +46,8 @@ type summaryRow struct {
 	LastSeen  time.Time `json:"last_seen,omitzero"`
 	behind
 
-	content string // names and digests of the installed files, because labels may differ between devices
+	content     string // names and digests of the installed files, because labels may differ between devices
+	hadReceiver bool   // its receiver is recorded, but no longer runs
 }
 
 // summaryTotal counts the devices that run one version. Those whose version is unknown are counted by what
@@ -197,13 +198,17 @@ func rowOf(receivers []*device) summaryRow {
 
 // shown returns the status and reason for people. In JSON, they keep the values that scripts know.
 func (row *summaryRow) shown() (status, reason string) {
+	reason = row.Reason
+	if row.Status == statusNoReceiver && row.hadReceiver {
+		reason = "it has had one, so its state is unknown"
+	}
 	switch {
 	case !row.isBehind(), row.Status == statusFailed, row.Status == statusInstalling:
-		return row.Status, row.Reason
+		return row.Status, reason
 	case row.Status == statusOK, row.Reason == noVersion:
 		return statusBehind, row.BehindReason
 	}
-	return row.Status, strings.TrimPrefix(row.Reason+"; behind: "+row.BehindReason, "; ")
+	return row.Status, strings.TrimPrefix(reason+"; behind: "+row.BehindReason, "; ")
 }
 
 // raise sets the status, unless the current one takes precedence.
@@ -221,9 +226,8 @@ func (row *summaryRow) addDevice(d *device) {
 		row.raise(statusOffline, d.seen+"; state unknown: "+briefly(d.Unknown))
 	case !row.Online:
 		row.raise(statusOffline, d.seen)
-	case d.lacksReceiver && d.Recorded:
-		row.raise(statusNoReceiver, "it has had one, so its state is unknown")
 	case d.lacksReceiver:
+		row.hadReceiver = d.Recorded
 		row.raise(statusNoReceiver, "")
 	case d.Error != "" && !d.isCurrent:
 		row.raise(statusUnknown, d.Error)

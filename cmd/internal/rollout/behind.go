@@ -97,14 +97,28 @@ func (e *FleetEntry) Compare(member access.Member, offers []FleetOffer) (c Compa
 			}
 		}
 	}
-	for _, s := range e.Inboxes {
-		for i := range s.Files {
-			if item := &s.Files[i]; item.IsUnordered() && !isOffered[item.File] {
-				c.raise(engine.Behind, &engine.Target{File: item.File, Label: item.Label})
-			}
+	for _, t := range e.unordered() {
+		switch {
+		case isOffered[t.File]:
+		case e.Contested:
+			c.raise(engine.Behind, &t)
+		default: // A device lists its refusal long after the offer has gone.
+			c.raise(engine.UnknownLag, &t)
 		}
 	}
 	return c
+}
+
+// unordered returns the versions that the member has ignored although they may be newer.
+func (e *FleetEntry) unordered() (versions []engine.Target) {
+	for _, s := range e.Inboxes {
+		for i := range s.Files {
+			if item := &s.Files[i]; item.IsUnordered() {
+				versions = append(versions, engine.Target{File: item.File, Label: item.Label})
+			}
+		}
+	}
+	return versions
 }
 
 func (c *Comparison) raise(lag engine.Lag, t *engine.Target) {

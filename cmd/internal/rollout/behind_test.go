@@ -9,6 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/zyre"
 )
 
 func TestCompareWithAnOffer(t *testing.T) {
@@ -43,7 +44,10 @@ func TestCompareWithAnOffer(t *testing.T) {
 		"0.6.0, other":     {items{has("3", "")}, nil, engine.UnknownLag},
 		"0.6.0, hotfix":    {items{has("3", ""), ignored("2", newer)}, nil, engine.UpToDate},
 		"0.6.0, unordered": {items{has("3", ""), ignored("2", unordered)}, nil, engine.Behind},
-		"unknown offer":    {items{has("2", "A:2"), ignored("9", unordered)}, nil, engine.Behind},
+		"expired offer":    {items{has("2", "A:2"), ignored("9", unordered)}, nil, engine.UnknownLag},
+		"unrecorded offer": {
+			items{has("2", "A:2"), ignored("9", unordered)}, func(_ *StandingOffer, e *FleetEntry) { e.Contested = true }, engine.Behind,
+		},
 		"without a command": {
 			items{{File: fw("2"), State: engine.Stored}}, func(_ *StandingOffer, e *FleetEntry) { e.Inboxes[0].Command = false }, engine.UpToDate,
 		},
@@ -109,4 +113,40 @@ func TestRecordedOffersAreLimitedAndReplaced(t *testing.T) {
 	check.NoError(t, r.recordOffer(other, offerTo(1)))
 	check.Equal(t, "the oldest once another member has taken over", gw.offers[0].offer.Role, "2")
 	check.Equal(t, "too large", r.recordOffer(other, offerTo(strings.Repeat("x", maxOffersSize))), errTooManyOffers)
+}
+
+func TestACanaryDoesNotTakeOverAWiderOffer(t *testing.T) {
+	for _, c := range []struct {
+		gone, next string
+		remaining  int
+	}{{"", "", 0}, {"a", "", 0}, {"a B", "b c A", 0}, {"a b", "a", 1}, {"", "a", 1}} {
+		gone := StandingOffer{Files: make([]engine.Target, 1), Expect: strings.Fields(c.gone), Gone: 1}
+		next := StandingOffer{Files: gone.Files, Expect: strings.Fields(c.next)}
+		check.Equal(t, fmt.Sprintf("files for %q after %q", c.gone, c.next), len(gone.after(&next).Files), c.remaining)
+	}
+}
+
+func TestTheFieldsOfAnOfferAreLimited(t *testing.T) {
+	for excess := range 2 {
+		text := func(limit int) string { return strings.Repeat("x", limit+excess) }
+		for name, o := range map[string]StandingOffer{
+			"role":  {Role: text(access.MaxWord)},
+			"stamp": {Files: []engine.Target{{Stamp: engine.Stamp(text(48))}}},
+			"past":  {Files: []engine.Target{{Past: text(16 * 17)}}},
+			"label": {Files: []engine.Target{{Label: text(engine.MaxLabel)}}},
+		} {
+			entry := FleetEntry{Offers: []StandingOffer{o}}
+			check.Equal(t, name, entry.exceedsLimits(), excess > 0)
+		}
+	}
+}
+
+func TestAConflictCountsWhileItsPublisherMayBeConnected(t *testing.T) {
+	r := &Recorder{members: map[curve.Key]*member{}, sessions: map[zyre.ID]*session{}}
+	conflict := engine.Item{State: engine.Refused, Reason: engine.ErrUnordered.Error()}
+	r.memberOf(curve.Key{1}).inboxes = []Snapshot{{Inventory: Inventory{Files: []engine.Item{conflict}}}}
+	for _, isUnrecorded := range []bool{true, false} {
+		r.sessions[zyre.ID{}] = &session{isUnrecorded: isUnrecorded}
+		check.Equal(t, "contested", r.Fleet()[curve.Key{1}].Contested, isUnrecorded)
+	}
 }

@@ -60,6 +60,9 @@ type FleetEntry struct {
 	Fallback string          `json:"fallback,omitempty"` // the running version, if the member has fallen back to it
 	// Declines lists the members with Offers whose files all its receivers decline, by name.
 	Declines []string `json:"declines,omitempty"`
+	// Contested means that it has ignored a version that may be newer, and that may still be on offer from a
+	// publisher whose offers are not recorded.
+	Contested bool `json:"contested,omitempty"`
 
 	doubt Unknown // set by FetchFleet
 }
@@ -77,9 +80,9 @@ func (e *FleetEntry) Failures() (n int) {
 }
 
 func (e *FleetEntry) exceedsLimits() bool {
-	hasTooManyFiles := slices.ContainsFunc(e.Inboxes, func(s Snapshot) bool { return len(s.Files) > maxSnapshotFiles }) ||
-		slices.ContainsFunc(e.Offers, func(o StandingOffer) bool { return len(o.Files) > maxSnapshotFiles })
-	return hasTooManyFiles || len(e.Inboxes) > maxInboxes || len(e.Offers) > maxOffers
+	hasLargePart := slices.ContainsFunc(e.Inboxes, func(s Snapshot) bool { return len(s.Files) > maxSnapshotFiles }) ||
+		slices.ContainsFunc(e.Offers, StandingOffer.exceedsLimits)
+	return hasLargePart || len(e.Inboxes) > maxInboxes || len(e.Offers) > maxOffers
 }
 
 func (m *member) entry() FleetEntry {
@@ -108,14 +111,19 @@ func (r *Recorder) fleetWith(filter func([]StandingOffer) []StandingOffer) map[c
 		}
 		fleet[key] = entry
 	}
+	unrecorded := r.unrecordedPublishers()
 	r.mu.Unlock()
 	for key, entry := range fleet {
+		for _, t := range entry.unordered() {
+			mayOffer := func(publisher curve.Key) bool { return policy.Allows(publisher, access.Publish, t.Name) }
+			entry.Contested = entry.Contested || slices.ContainsFunc(unrecorded, mayOffer)
+		}
 		for _, p := range publishers {
 			if len(entry.Inboxes) > 0 && !slices.ContainsFunc(entry.Inboxes, func(s Snapshot) bool { return s.accepts(policy, p.Key) }) {
 				entry.Declines = append(entry.Declines, p.Name)
-				fleet[key] = entry
 			}
 		}
+		fleet[key] = entry
 	}
 	return fleet
 }
@@ -148,6 +156,7 @@ func (r *Recorder) serveTable(ctx context.Context, call *service.Request) ([]byt
 		for i, inbox := range entry.Inboxes {
 			entry.Inboxes[i] = inbox.shownTo(r.guard.Policy(), call.CallerKey)
 		}
+		entry.Contested = entry.Contested && req.Standing && len(entry.unordered()) > 0
 		if !req.Standing || !entry.runs(entry.Fallback) {
 			entry.Fallback = ""
 		}

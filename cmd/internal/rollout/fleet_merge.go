@@ -64,6 +64,7 @@ func merge(entries []FleetEntry) FleetEntry {
 		if isSameState { // Another recorder may have a longer history, or know other offers.
 			merged.Fallback = cmp.Or(merged.Fallback, other.Fallback)
 			merged.Declines = slices.Concat(merged.Declines, other.Declines)
+			merged.Contested = merged.Contested || other.Contested
 		}
 		mayBeLater := hasSameFiles || !other.Listed.HasHappened() || best.Seen.isComparable(other.Seen)
 		if mayBeLater && other.Seen.isAfter(merged.Seen) {

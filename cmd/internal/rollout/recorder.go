@@ -90,6 +90,8 @@ type session struct {
 	entered time.Time
 	// isBehind means that it has a receiver whose state may differ from the record. It is guarded by Recorder.mu.
 	isBehind bool
+	// isUnrecorded means that it publishes files without describing an offer, as releases up to 0.6.0 do.
+	isUnrecorded bool
 }
 
 // NewRecorder opens the record at path, or creates it. The node must have a roster. The caller must
@@ -228,6 +230,7 @@ func (r *Recorder) entered(ctx context.Context, id zyre.ID, key curve.Key) {
 		return
 	}
 	s := &session{id: id, key: key, member: r.memberOf(key), end: end, entered: time.Now()}
+	s.isUnrecorded = slices.Contains(peer.Groups, NumbersGroup) && !slices.Contains(peer.Groups, StandingGroup)
 	r.sessions[id] = s
 	s.member.nodes++
 	s.member.seen.set(time.Now(), now)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
+	"github.com/zyremesh/go-zyre/curve"
 )
 
 // goneLifetime is how long an offer still counts after its publisher has left. It is measured in the
@@ -63,7 +64,7 @@ func (r *Recorder) followOffer(_, alive context.Context, s *session) (answers in
 		}
 		var offer StandingOffer
 		var lists struct{ Files shortList }
-		if err := unmarshalChecked(body, &lists, &offer); err != nil || len(offer.Files) > maxSnapshotFiles {
+		if err := unmarshalChecked(body, &lists, &offer); err != nil || offer.exceedsLimits() {
 			return answers, errors.Join(errors.New("malformed description of a standing offer"), err)
 		}
 		allowed := offer.allowedFor(r.guard.Policy(), s.key)
@@ -109,8 +110,9 @@ func (r *Recorder) recordOffer(s *session, offer StandingOffer) error {
 // hold r.mu.
 func (r *Recorder) dropReplacedOffers() {
 	var running []StandingOffer
-	for _, m := range r.members {
-		running = append(running, slices.DeleteFunc(m.standingOffers(), func(o StandingOffer) bool { return o.Gone > 0 })...)
+	for key, m := range r.members {
+		allowed := offersAllowedFor(m.standingOffers(), r.guard.Policy(), key)
+		running = append(running, slices.DeleteFunc(allowed, func(o StandingOffer) bool { return o.Gone > 0 })...)
 	}
 	r.dropOffers(func(o *recordedOffer) bool {
 		for i := range running {
@@ -129,6 +131,16 @@ func (r *Recorder) dropOffers(isObsolete func(*recordedOffer) bool) {
 			r.markUnsaved(key)
 		}
 	}
+}
+
+// unrecordedPublishers returns the keys of the sessions that have isUnrecorded. The caller must hold r.mu.
+func (r *Recorder) unrecordedPublishers() (keys []curve.Key) {
+	for _, s := range r.sessions {
+		if s.isUnrecorded && !slices.Contains(keys, s.key) {
+			keys = append(keys, s.key)
+		}
+	}
+	return keys
 }
 
 // followVersion adds a snapshot to the trail of its inbox.

@@ -58,10 +58,24 @@ func offersAllowedFor(offers []StandingOffer, policy *access.Policy, key curve.K
 	return allowed
 }
 
+// exceedsLimits reports whether o is larger than any publisher's own description.
+func (o StandingOffer) exceedsLimits() bool {
+	return len(o.Files) > maxSnapshotFiles || len(o.Role) > access.MaxWord || slices.ContainsFunc(o.Files, engine.Target.ExceedsLimits)
+}
+
+// covers reports whether o has the role of other, and selects at least the same devices.
+func (o StandingOffer) covers(other *StandingOffer) bool {
+	if isSameRole := access.Fold(o.Role) == access.Fold(other.Role); !isSameRole || len(o.Expect) == 0 {
+		return isSameRole
+	}
+	selected := o.selectedWords()
+	return len(other.Expect) > 0 && !slices.ContainsFunc(other.Expect, func(word string) bool { return !selected[access.Fold(word)] })
+}
+
 // after returns what remains of an offer that is gone, now that next exists. A running offer takes over the
-// names that it offers to the same role. One that is gone too does so only with the same or a later publication.
+// names that it offers to all the same devices. One that is gone too does so only with the same or a later publication.
 func (o StandingOffer) after(next *StandingOffer) StandingOffer {
-	if o.Gone == 0 || access.Fold(o.Role) != access.Fold(next.Role) {
+	if o.Gone == 0 || !next.covers(&o) {
 		return o
 	}
 	return o.without(func(old engine.Target) bool {

@@ -14,6 +14,11 @@ type Target struct {
 	Past  string `json:"past,omitempty"` // LedgerEntry.Past, for receivers that do not report Item.Seen
 }
 
+// ExceedsLimits reports whether a field is longer than a Ledger makes it.
+func (t Target) ExceedsLimits() bool {
+	return len(t.Stamp) > maxStamp || len(t.Past) > maxPast*(shortDigest+1) || len(t.Label) > MaxLabel
+}
+
 // Lag is the result of comparing a device with a Target. If several apply, the greatest counts.
 type Lag int
 

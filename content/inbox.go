@@ -246,7 +246,7 @@ func (p *checkedPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.En
 	path := is.Path
 	is.Path = b.groupDir + path
 	is.Modes = b.limitModes(is.Path, is.Modes)
-	unlock, _, err := b.lock(ctx, is.Path, is.SHA256)
+	unlock, _, err := b.lockPath(ctx, is.Path, is.SHA256)
 	if err != nil {
 		return filemq.Entry{}, err
 	}

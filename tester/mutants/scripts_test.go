@@ -197,7 +197,7 @@ var scripts = []scripted{
 		`conn.Reset()`, `conn.Close()`, "zyre.TestConnectionsOnAnOldRouteAreReset",
 	}, {
 		"reverse-closes-cleanly", lateness, "zyre/Node.callBack",
-		`conn.Reset)`, `conn.Close)`, "zyre.TestConnectionsOnAnOldRouteAreReset",
+		`conn.Reset()`, `conn.Close()`, "zyre.TestConnectionsOnAnOldRouteAreReset",
 	}, {
 		"timeout-closes-cleanly", lateness, "link/handshakeConn.fail",
 		`tunnel.ResetOnClose(g.Conn)`, `_ = tunnel.Socket(g.Conn)`, "link.TestAnAbandonedConnectionIsReset",

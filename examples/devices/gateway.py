@@ -21,8 +21,11 @@ with open("history.txt", "a", encoding="utf-8") as history:
         message = json.loads(line)
         method, params = message.get("method"), message.get("params", {})
         if method == "event" and params["type"] == "READY":
-            send(method="map.keep", params={"map": "settings", "file": params["name"] + ".map"})
-            send(method="inbox", params={"service": "history"})
+            # Without an ID, a request that SIGTERM interrupts would make the node exit with an error.
+            send(id=1, method="map.keep", params={"map": "settings", "file": params["name"] + ".map"})
+            send(id=2, method="inbox", params={"service": "history"})
+        elif "error" in message:
+            print(message["error"]["message"], file=sys.stderr)
         elif method == "letter":
             print(params.get("member", params["name"]), *params.get("text", "").split(), file=history, flush=True)
             os.fsync(history.fileno())

@@ -2,6 +2,7 @@ package content
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"io"
 	"strings"
@@ -26,6 +27,9 @@ var (
 	errLinkLeaves = fmt.Errorf("%w: the link is refused, because it may point outside its top directory", engine.ErrName)
 	errLinkDenied = fmt.Errorf("%w: the link is refused, because this sender may not publish its target", engine.ErrName)
 )
+
+// errNewOwner is not final: limitModes knows that owner in the next attempt.
+var errNewOwner = errors.New("content: another sender has just created the top directory, so the file cannot be executable")
 
 func (c *Content) isArchive() bool { return hooks.Of(&c.opt).Archive }
 
@@ -55,29 +59,44 @@ func (c *Content) treeOwnerOf(sender string) string {
 	return disk.OwnerMode(c.senders.asOwner(c.ctx, sender))
 }
 
+// ownedTopOf returns the top directory of a name, and reports whether its owner decides who may do what in it.
+func (c *Content) ownedTopOf(name string) (string, bool) {
+	if !c.isArchive() || c.guard.Policy().IsRoster() {
+		return "", false
+	}
+	top, err := topOf(name)
+	return top, err == nil
+}
+
 // limitModes returns the modes that the sender may give an entry. In another sender's tree, a file cannot be
 // executable, because a link such as .git/hooks may lead to its directory.
 func (b *inbox) limitModes(name, modes string) string {
 	c := b.rights.c
 	modes = clipModes(name, modes)
-	if !c.isArchive() || c.guard.Policy().IsRoster() {
-		return modes
-	}
-	top, err := topOf(name)
-	if err != nil {
-		return modes
-	}
-	owner := hooks.Of(c.in).TreeOwner(top)
-	if owner == "" { // Otherwise, claimTrees might later give the user's directory to this sender.
+	if top, ok := c.ownedTopOf(name); ok && hooks.Of(c.in).TreeOwner(top) == "" {
+		// Otherwise, claimTrees might later give the user's directory to this sender.
 		_ = hooks.Of(c.in).ClaimTree(top, localUser) // The entry fails too if the disk does.
 	}
-	all := disk.ParseModes(modes)
-	isGuest := owner != "" && owner != localUser && owner != c.treeOwnerOf(b.sender)
-	if !isGuest || all == nil || disk.AreDirModes(modes) {
+	if !b.isForeignExecutable(name, modes) {
 		return modes
 	}
-	all[0].Mode &^= 0o111
-	return modes[:strings.LastIndexByte(modes, '/')+1] + disk.FileModes(all[0])
+	file := disk.ParseModes(modes)[0]
+	file.Mode &^= 0o111
+	return modes[:strings.LastIndexByte(modes, '/')+1] + disk.FileModes(file)
+}
+
+// isForeignExecutable reports whether modes make a file executable in another sender's tree.
+func (b *inbox) isForeignExecutable(name, modes string) bool {
+	c := b.rights.c
+	top, ok := c.ownedTopOf(name)
+	if !ok || disk.AreDirModes(modes) {
+		return false
+	}
+	if all := disk.ParseModes(modes); all == nil || all[0].Mode&0o111 == 0 {
+		return false
+	}
+	owner := hooks.Of(c.in).TreeOwner(top)
+	return owner != "" && owner != localUser && owner != c.treeOwnerOf(b.sender)
 }
 
 // checkTree returns an error unless the sender may put a hidden name or a link at name, provided that it may
@@ -122,7 +141,12 @@ func (r *rights) checkLink(name, target string) error {
 func (p *checkedPartial) permission(is *filemq.Entry) func() error {
 	r := p.in.rights
 	if !r.c.isArchive() || !archive.IsLink(is.SHA256) { // Without Archive, the store rejects a link.
-		return func() error { return r.check(is.Path) }
+		return func() error {
+			if p.in.isForeignExecutable(is.Path, is.Modes) {
+				return errNewOwner
+			}
+			return r.check(is.Path)
+		}
 	}
 	target, err := io.ReadAll(io.NewSectionReader(p, 0, min(is.Size, archive.MaxTarget)))
 	if err == nil && archive.LinkDigest(string(target)) != is.SHA256 {

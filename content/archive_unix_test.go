@@ -3,6 +3,7 @@
 package content_test
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -13,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 )
 
@@ -94,4 +96,32 @@ func TestOnlyTheCreatorOfATreeAddsHiddenNamesAndLinks(t *testing.T) {
 		check.Equal(t, name+" is refused", errors.Is(nas.Take(t.Context(), ann.node.ID(), offer), content.ErrNotTaken), true)
 		check.Equal(t, name+" is not published", ann.Publish(file(t, "x"), name) != nil, true)
 	}
+}
+
+func TestAFileIsNotExecutableInATreeThatAppearsDuringItsCommit(t *testing.T) {
+	long.Only(t)
+	t.Parallel()
+	m := &mesh{t: t, secret: "a passphrase for the test"}
+	gated := archiving("")
+	hooks.Of(&gated).HasGate = true
+	nas := m.attach(m.node("nas"), gated)
+	ann, eve := m.attach(m.node("ann"), archiving("")), m.attach(m.node("eve"), archiving(""))
+	committing, noteCommit := context.WithCancel(t.Context())
+	created, noteCreation := context.WithCancel(t.Context())
+	hooks.Of(nas.Content).Inbox.SetGate(func(_ context.Context, a *hooks.Arrival) error {
+		if a.IsCommit && a.PeerName == "eve" {
+			noteCommit()
+			<-created.Done()
+		}
+		return nil
+	}, func(hooks.File) (bool, bool) { return false, false })
+
+	hook := file(t, "#!/bin/sh")
+	hosttest.Chmod(t, hook, 0o700)
+	eve.must(eve.Publish(hook, "app/hook"))
+	<-committing.Done()
+	ann.send(nas, "app/f", "x", content.Delivered)
+	noteCreation()
+	nas.until(content.Delivered, "app/hook")
+	check.Equal(t, "the mode", hosttest.Mode(nas.path("app/hook")), "-rw-------")
 }

@@ -31,7 +31,7 @@ func (e *Engine) tickStatic(now mono.Time, s *staticEndpoint, fx *Effects) {
 	case s.awaitingHello() && now >= s.helloDeadline():
 		fx.note(zre.ID{}, "static endpoint does not answer HELLO", s.endpoint.String())
 		s.attempt.failed(now, s.mailbox, &Lost{Why: "no answer to HELLO"})
-		if mayBeThirdParty := !s.mailbox.acceptsPreambles; mayBeThirdParty && s.mailbox.answerWait.extend(now.Sub(s.greetedAt)) {
+		if s.mailbox.answerWait.extend(now.Sub(s.greetedAt)) {
 			e.ticks.wake(s.helloDeadline())
 			return
 		}

@@ -49,6 +49,7 @@ func TestABoundVersionIsQuotedOnlyAfterACompleteResponse(t *testing.T) {
 		{"7", "sends ANN a=v,bound | broken sync ANN", ""},
 		{"7", "sends ANN denied=v,bound | done sync ANN", ""},
 		{"7", "done sync ANN | shouts ANN a=late,bound", ""},
+		{"7", "shouts ANN a=early,bound | done sync ANN", ""},
 		{"7", "done sync ANN | rules ANN keep m", ""},
 		{"7", "done sync ANN | exits ANN | joins ANN", ""},
 		{"junk", "done sync ANN", ""},

@@ -48,6 +48,14 @@ type Pending struct {
 	Silence      time.Duration // how long it has owed an answer
 }
 
+// maxAddressSilence is how long packet loss can explain the silence of an address at which no node is known.
+const maxAddressSilence = 12 * time.Second
+
+// seemsSwitchedOff reports whether p is an address, such as one of Config.Peers, that has had its time to answer.
+func (p *Pending) seemsSwitchedOff() bool {
+	return p.Kind == PendingNode && p.ID.IsZero() && p.Silence >= maxAddressSilence
+}
+
 // Evidence returns the argument of peerwait.Decide. It scans all peers.
 func (n *Node) Evidence() peerwait.Evidence {
 	evidence := peerwait.None
@@ -57,7 +65,7 @@ func (n *Node) Evidence() peerwait.Evidence {
 	for _, p := range n.Discovery(false).Pending {
 		switch {
 		case p.HasRefused:
-		case p.MayBeOffline:
+		case p.MayBeOffline || p.seemsSwitchedOff():
 			evidence = peerwait.Possible
 		default:
 			return peerwait.Connecting

@@ -16,7 +16,7 @@ type Evidence uint8
 // The kinds of Evidence.
 const (
 	None       Evidence = iota // every known node has entered or refused
-	Possible                   // a hub, seed or remembered address is silent, or the discovery of leaves is incomplete
+	Possible                   // a hub, seed or address may be offline, or the discovery of leaves is incomplete
 	Connecting                 // a discovered or configured node has neither entered nor refused
 )
 

@@ -63,7 +63,7 @@ func TestTheLoginItemSurvivesAnUpgrade(t *testing.T) {
 	hosttest.NewHome(t)
 	bin := t.TempDir()
 	t.Setenv("PATH", bin)
-	old := filepath.Join(t.TempDir(), `zyre "1" 100% \$`)
+	old := filepath.Join(check.Must(filepath.EvalSymlinks(t.TempDir())), `zyre "1" 100% \$`)
 	check.NoError(t, os.WriteFile(old, nil, 0o700))
 	link := filepath.Join(bin, "zyre")
 	check.NoError(t, os.Symlink(old, link))

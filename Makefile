@@ -52,7 +52,7 @@ cross: ## build for every platform, and test 32-bit and big-endian builds
 bench: ## run every Go benchmark briefly
 	go test -run '^$$' -bench . -benchmem -benchtime 200ms ./...
 
-bench-headline: ## measure the figures of the README in one run (18 minutes; root, Linux)
+bench-headline: ## measure the figures of the README in one run (root, Linux)
 	$(MAKE) bench-libzmq FLAGS=--encrypted
 	go test -C service/natsbench -run '^$$' -bench Topics -count 5
 	$(MAKE) bench-rsync

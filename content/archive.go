@@ -9,9 +9,9 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/engine"
-	"github.com/zyremesh/go-zyre/internal/archive"
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
+	"github.com/zyremesh/go-zyre/internal/files/treeentry"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
@@ -39,9 +39,9 @@ func topOf(name string) (string, error) {
 	_, published := splitPath(name)
 	top, _, isInDir := strings.Cut(published, "/")
 	switch {
-	case archive.IsState(published):
+	case treeentry.IsState(published):
 		return "", errOwnState
-	case !isInDir || strings.HasPrefix(archive.Visible(top), "."):
+	case !isInDir || strings.HasPrefix(treeentry.Visible(top), "."):
 		return "", errNotInTree
 	}
 	return strings.TrimSuffix(name, published) + top, nil
@@ -49,7 +49,7 @@ func topOf(name string) (string, error) {
 
 // isHidden reports whether only Archive makes a name valid.
 func (c *Content) isHidden(name string) bool {
-	return c.isArchive() && archive.IsHidden(archive.Visible(name))
+	return c.isArchive() && treeentry.IsHidden(treeentry.Visible(name))
 }
 
 // localUser is the owner of a tree that no sender has created.
@@ -124,12 +124,12 @@ func (r *rights) checkLink(name, target string) error {
 		return err
 	}
 	top, _ := topOf(name) // checkTree has checked it
-	to, isInside := archive.Resolve(top, name, target)
+	to, isInside := treeentry.Resolve(top, name, target)
 	_, published := splitPath(to)
 	switch {
 	case !isInside:
 		return errLinkLeaves
-	case archive.IsState(published):
+	case treeentry.IsState(published):
 		return errOwnState
 	case !r.c.guard.Policy().AllowsLinkTo(r.key, published):
 		return errLinkDenied
@@ -140,7 +140,7 @@ func (r *rights) checkLink(name, target string) error {
 // permission returns the function that checks whether the sender may still store a complete entry.
 func (p *checkedPartial) permission(is *filemq.Entry) func() error {
 	r := p.in.rights
-	if !r.c.isArchive() || !archive.IsLink(is.SHA256) { // Without Archive, the store rejects a link.
+	if !r.c.isArchive() || !treeentry.IsLink(is.SHA256) { // Without Archive, the store rejects a link.
 		return func() error {
 			if p.in.isForeignExecutable(is.Path, is.Modes) {
 				return errNewOwner
@@ -148,8 +148,8 @@ func (p *checkedPartial) permission(is *filemq.Entry) func() error {
 			return r.check(is.Path)
 		}
 	}
-	target, err := io.ReadAll(io.NewSectionReader(p, 0, min(is.Size, archive.MaxTarget)))
-	if err == nil && archive.LinkDigest(string(target)) != is.SHA256 {
+	target, err := io.ReadAll(io.NewSectionReader(p, 0, min(is.Size, treeentry.MaxTarget)))
+	if err == nil && treeentry.LinkDigest(string(target)) != is.SHA256 {
 		err = filemq.ErrContent
 	}
 	return func() error { return cmp.Or(err, r.check(is.Path), r.checkLink(is.Path, string(target))) }

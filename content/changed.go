@@ -9,9 +9,9 @@ import (
 	"io/fs"
 
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/internal/archive"
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
+	"github.com/zyremesh/go-zyre/internal/files/treeentry"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
@@ -54,7 +54,7 @@ func (b *inbox) mayCompare(name string) bool {
 // confirm reports whether a file has the given content, and would survive a power cut. If so, it counts as
 // delivered, regardless of its owner.
 func (b *inbox) confirm(ctx context.Context, name string, want filemq.SHA256) (bool, error) {
-	isUnsupported := archive.IsLink(want) && !b.rights.c.isArchive()
+	isUnsupported := treeentry.IsLink(want) && !b.rights.c.isArchive()
 	if isUnsupported || b.isFree(name) || !b.mayCompare(name) {
 		return false, nil
 	}

@@ -13,8 +13,8 @@ import (
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/filemq/engine"
-	"github.com/zyremesh/go-zyre/internal/archive"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
+	"github.com/zyremesh/go-zyre/internal/files/treeentry"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
@@ -160,7 +160,7 @@ func (b *inbox) createNow(ctx context.Context, want filemq.Entry, isMissing bool
 			return nil, err
 		}
 	}
-	if b.rights.c.isArchive() && archive.IsLink(want.SHA256) {
+	if b.rights.c.isArchive() && treeentry.IsLink(want.SHA256) {
 		if err := b.rights.checkTree(name); err != nil {
 			return nil, err
 		}

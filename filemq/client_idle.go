@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/files/idlewatch"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/idlewatch"
 )
 
 type clientHooks = hooks.Slot[hooks.FileClient]

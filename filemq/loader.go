@@ -11,7 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/filemq/wire"
 	"github.com/zyremesh/go-zyre/internal/disk"
-	"github.com/zyremesh/go-zyre/internal/transport/packing"
+	"github.com/zyremesh/go-zyre/internal/files/packing"
 	"github.com/zyremesh/go-zyre/link"
 )
 

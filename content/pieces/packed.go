@@ -4,7 +4,7 @@ import (
 	"sync"
 
 	"github.com/zyremesh/go-zyre/content/swarm"
-	"github.com/zyremesh/go-zyre/internal/transport/packing"
+	"github.com/zyremesh/go-zyre/internal/files/packing"
 )
 
 // buffer has room for a PIECE, and for whatever a PACKED may unpack to.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/content/swarm"
 	"github.com/zyremesh/go-zyre/internal/fairshare"
-	"github.com/zyremesh/go-zyre/internal/transport/packing"
+	"github.com/zyremesh/go-zyre/internal/files/packing"
 	"github.com/zyremesh/go-zyre/link"
 )
 

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
-	"github.com/zyremesh/go-zyre/internal/archive"
+	"github.com/zyremesh/go-zyre/internal/files/treeentry"
 )
 
 // The store's own files are sequences of the frames of package appendfile. The first incomplete or
@@ -77,7 +77,7 @@ func parseRecord(b []byte) (r *record, ok bool) {
 		copy(e.SHA1[:], in.take(len(e.SHA1)))
 		copy(e.SHA256[:], in.take(len(e.SHA256)))
 		r.at.link = in.string()
-		r.at.stamp = stamp{size: e.Size, mtime: in.varint(), ctime: in.varint(), inode: in.uvarint(), isLink: archive.IsLink(e.SHA256)}
+		r.at.stamp = stamp{size: e.Size, mtime: in.varint(), ctime: in.varint(), inode: in.uvarint(), isLink: treeentry.IsLink(e.SHA256)}
 	}
 	return r, !in.bad && len(in.b) == 0 && anyName.check(e.Path) == nil && e.Size >= 0 && e.Size <= engine.MaxSize
 }

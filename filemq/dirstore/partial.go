@@ -12,7 +12,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/engine"
-	"github.com/zyremesh/go-zyre/internal/archive"
+	"github.com/zyremesh/go-zyre/internal/files/treeentry"
 )
 
 // partial is an incomplete file that is being written. It implements filemq.Partial.
@@ -200,7 +200,7 @@ func (p *partial) verify(ctx context.Context, is *filemq.Entry) (filemq.Entry, e
 		return got, err
 	}
 	sum.fill(&got)
-	if archive.IsLink(is.SHA256) {
+	if treeentry.IsLink(is.SHA256) {
 		if err := p.verifyLink(is, &got); err != nil {
 			return got, err
 		}

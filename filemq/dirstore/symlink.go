@@ -11,11 +11,11 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/internal/archive"
+	"github.com/zyremesh/go-zyre/internal/files/treeentry"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
-// With hooks.StoreConfig.Archive, a symbolic link is an entry whose content is its target: see package archive.
+// With hooks.StoreConfig.Archive, a symbolic link is an entry whose content is its target: see package treeentry.
 
 // newLinkSuffix ends the name of a link in partDirName that is about to replace another entry.
 const newLinkSuffix = ".link"
@@ -23,7 +23,7 @@ const newLinkSuffix = ".link"
 // describeLink sets the size and the digests of a link's entry.
 func describeLink(e *filemq.Entry, target string) {
 	e.Size = int64(len(target))
-	e.SHA256 = archive.LinkDigest(target)
+	e.SHA256 = treeentry.LinkDigest(target)
 	e.SHA1 = sha1.Sum(e.SHA256[:]) // Clients list it, so it must differ from that of a file with the same content.
 }
 
@@ -86,13 +86,13 @@ func (s *Store) openLink(r *record) (filemq.Content, error) {
 // checkLink returns an error if an entry is a link that the store cannot create.
 func (s *Store) checkLink(e *filemq.Entry) error {
 	switch {
-	case !archive.IsLink(e.SHA256):
+	case !treeentry.IsLink(e.SHA256):
 		return nil
 	case !s.files.hasLinks:
 		return badName(e.Path, "is a symbolic link, which this directory does not accept")
 	case runtime.GOOS == "windows": // It needs to know whether the target, which may arrive later, is a directory.
 		return badName(e.Path, "is a symbolic link, which cannot be received on Windows")
-	case e.Size < 1 || e.Size > archive.MaxTarget:
+	case e.Size < 1 || e.Size > treeentry.MaxTarget:
 		return badName(e.Path, "is a symbolic link with an invalid target")
 	}
 	return nil

@@ -14,7 +14,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/engine"
-	"github.com/zyremesh/go-zyre/internal/archive"
+	"github.com/zyremesh/go-zyre/internal/files/treeentry"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
@@ -63,7 +63,7 @@ func TestUnusableLinksAreRefused(t *testing.T) {
 	for what, err := range map[string]error{
 		"a plain store": deliverLink(t, open(t, quick(t.TempDir())), "a", "b"),
 		"no target":     deliverLink(t, s, "a", ""),
-		"a long target": deliverLink(t, s, "a", strings.Repeat("x", archive.MaxTarget+1)),
+		"a long target": deliverLink(t, s, "a", strings.Repeat("x", treeentry.MaxTarget+1)),
 	} {
 		check.Equal(t, what, errors.Is(err, engine.ErrName), true)
 	}

@@ -1,8 +1,8 @@
 package engine
 
 import (
-	"github.com/zyremesh/go-zyre/internal/archive"
-	"github.com/zyremesh/go-zyre/internal/verdict"
+	"github.com/zyremesh/go-zyre/internal/files/treeentry"
+	"github.com/zyremesh/go-zyre/internal/files/verdict"
 )
 
 // A client that sends X-ARCHIVE accepts links and hidden names, and applies the time in a message with the
@@ -14,7 +14,7 @@ func (s *Server) refuses(c *client, e *Entry) bool {
 	if !s.tree.options.Archive || c.archive {
 		return false
 	}
-	return archive.IsHidden(e.Path) || archive.IsLink(e.SHA256)
+	return treeentry.IsHidden(e.Path) || treeentry.IsLink(e.SHA256)
 }
 
 // noteRefusal reports the result of a file that a client refuses.
@@ -25,7 +25,7 @@ func (s *Server) noteRefusal(c *client, f *file, fx *Effects) {
 	c.isBusy = true
 	s.observe(c, f.fact(verdict.Offered))
 	failure := f.fact(verdict.Failed)
-	failure.Reason = archive.Refusal
+	failure.Reason = treeentry.Refusal
 	s.observe(c, failure)
-	c.emit(Event{Kind: Failed, Path: f.entry.Path, Entry: f.entry, Reason: archive.Refusal}, fx)
+	c.emit(Event{Kind: Failed, Path: f.entry.Path, Entry: f.entry, Reason: treeentry.Refusal}, fx)
 }

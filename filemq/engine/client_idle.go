@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/filemq/wire"
-	"github.com/zyremesh/go-zyre/internal/idlewatch"
+	"github.com/zyremesh/go-zyre/internal/files/idlewatch"
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 

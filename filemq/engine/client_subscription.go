@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq/wire"
+	"github.com/zyremesh/go-zyre/internal/files/verdict"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/order"
-	"github.com/zyremesh/go-zyre/internal/verdict"
 )
 
 // subState is the state of a subscription.

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/sendgate"
+	"github.com/zyremesh/go-zyre/internal/files/sendgate"
 )
 
 func TestAClientThatIsNotServedIsNeverBehind(t *testing.T) {

@@ -5,8 +5,8 @@ import (
 	"strconv"
 
 	"github.com/zyremesh/go-zyre/filemq/wire"
+	"github.com/zyremesh/go-zyre/internal/files/verdict"
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/verdict"
 )
 
 // Clients can download large files in pieces from several peers, over separate connections. The

@@ -6,7 +6,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/filemq/wire"
-	"github.com/zyremesh/go-zyre/internal/sendgate"
+	"github.com/zyremesh/go-zyre/internal/files/sendgate"
 )
 
 // An early announcement would let a client download the pieces of a withheld file.

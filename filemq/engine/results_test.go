@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/filemq/wire"
+	"github.com/zyremesh/go-zyre/internal/files/verdict"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
-	"github.com/zyremesh/go-zyre/internal/verdict"
 )
 
 // committingClient returns a client that is committing the empty files /a, /b and /c, with the serials 1 to 3.

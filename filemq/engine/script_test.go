@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/filemq/wire"
-	"github.com/zyremesh/go-zyre/internal/idlewatch"
+	"github.com/zyremesh/go-zyre/internal/files/idlewatch"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"

@@ -6,9 +6,9 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq/wire"
 	"github.com/zyremesh/go-zyre/internal/fairshare"
+	"github.com/zyremesh/go-zyre/internal/files/sendgate"
+	"github.com/zyremesh/go-zyre/internal/files/verdict"
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/sendgate"
-	"github.com/zyremesh/go-zyre/internal/verdict"
 )
 
 // Server is the state of one server. See the package comment.

@@ -6,7 +6,7 @@ import (
 	"strconv"
 
 	"github.com/zyremesh/go-zyre/filemq/wire"
-	"github.com/zyremesh/go-zyre/internal/verdict"
+	"github.com/zyremesh/go-zyre/internal/files/verdict"
 )
 
 // A client that sends X-RESULTS can report what it has stored. A server that wants to know adds the header

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/filemq/wire"
+	"github.com/zyremesh/go-zyre/internal/files/verdict"
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/verdict"
 )
 
 // outgoingFile is the file that is being sent to a client.

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/idlewatch"
-	"github.com/zyremesh/go-zyre/internal/verdict"
+	"github.com/zyremesh/go-zyre/internal/files/idlewatch"
+	"github.com/zyremesh/go-zyre/internal/files/verdict"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -81,7 +81,7 @@ type ContentOptions struct {
 	// Preserve makes the inbox apply the senders' permission bits, and create empty directories.
 	Preserve bool
 	// Archive lets the node publish hidden names, and makes the inbox accept whole trees, for which it
-	// also needs Preserve. See package archive.
+	// also needs Preserve. See package treeentry.
 	Archive bool
 	// KeepsLink is StoreConfig.KeepsLink for the published files. name does not include the group.
 	KeepsLink func(name, target string) bool

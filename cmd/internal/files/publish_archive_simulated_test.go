@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/archive"
+	"github.com/zyremesh/go-zyre/internal/files/treeentry"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
@@ -55,7 +55,7 @@ func TestAPlainReceiverGetsTheOrdinaryFiles(t *testing.T) {
 		s.write(".env", "x")
 		s.link("link", "f")
 		nas := s.start("nas", "receive DIR --preserve")
-		s.start("p", publish+" --archive").wantExit(t, 1, "run/.env", "and 1 more", archive.Refusal)
+		s.start("p", publish+" --archive").wantExit(t, 1, "run/.env", "and 1 more", treeentry.Refusal)
 		nas.wantTree(t, "f=x")
 		nas.wantText(t, "FAILED", false)
 	})

@@ -11,8 +11,8 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/internal/archive"
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
+	"github.com/zyremesh/go-zyre/internal/files/treeentry"
 )
 
 // A treeEntry locates a file or directory in a published directory.
@@ -52,7 +52,7 @@ func (p *publishJob) skipsName(e treeEntry, entry fs.DirEntry) (why reason, isSk
 	case e.exclude.match(e.rel, entry.IsDir()):
 		return excluded, true
 	case p.Archive:
-		return ownState, archive.IsState(entry.Name())
+		return ownState, treeentry.IsState(entry.Name())
 	case strings.HasPrefix(entry.Name(), "."):
 		return hiddenName, true
 	}

@@ -12,8 +12,8 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/access"
-	"github.com/zyremesh/go-zyre/internal/archive"
-	"github.com/zyremesh/go-zyre/internal/verdict"
+	"github.com/zyremesh/go-zyre/internal/files/treeentry"
+	"github.com/zyremesh/go-zyre/internal/files/verdict"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -28,12 +28,12 @@ type keptLinks struct {
 // keeps implements hooks.ContentOptions.KeepsLink.
 func (k *keptLinks) keeps(name, target string) bool {
 	for _, top := range k.trees {
-		to, isInside := archive.Resolve(top, name, target)
+		to, isInside := treeentry.Resolve(top, name, target)
 		if !isInside || filepath.IsAbs(target) {
 			continue
 		}
 		isAllowed := k.guard == nil || k.guard.Policy().AllowsLinkTo(k.guard.Self().Key, to)
-		return isAllowed && engine.CheckName(to) == nil && !archive.IsState(to)
+		return isAllowed && engine.CheckName(to) == nil && !treeentry.IsState(to)
 	}
 	return false
 }
@@ -52,12 +52,12 @@ func (p *publishJob) warnOfDifferences() {
 // leadsToSecret reports whether a link leads to a file that is withheld because of its name.
 func (p *publishJob) leadsToSecret(link string) bool {
 	target, err := filepath.EvalSymlinks(link)
-	return err == nil && (archive.IsState(filepath.ToSlash(target)) || p.Secrets.IsBackup(target))
+	return err == nil && (treeentry.IsState(filepath.ToSlash(target)) || p.Secrets.IsBackup(target))
 }
 
 // needsArchive reports whether only receive --archive accepts a file.
 func (p *publishJob) needsArchive(f publishedFile) bool {
-	return archive.IsHidden(f.name) || p.links.keeps(f.name, f.target)
+	return treeentry.IsHidden(f.name) || p.links.keeps(f.name, f.target)
 }
 
 // withoutRefused drops the files that a peer does not accept, and returns the error that reports them.
@@ -68,5 +68,5 @@ func (d *direct) withoutRefused(peer *zyre.Peer, files []publishedFile) ([]publi
 	}
 	name, all := console.Escape(files[first].name), len(files)
 	files = slices.DeleteFunc(files, d.needsArchive)
-	return files, fmt.Errorf("%s: %s: %s", d.label(peer), verdict.AndMore(name, all-len(files)-1), archive.Refusal)
+	return files, fmt.Errorf("%s: %s: %s", d.label(peer), verdict.AndMore(name, all-len(files)-1), treeentry.Refusal)
 }

@@ -20,9 +20,9 @@ import (
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/filemq/engine"
-	"github.com/zyremesh/go-zyre/internal/archive"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
 	"github.com/zyremesh/go-zyre/internal/disk/mounts"
+	"github.com/zyremesh/go-zyre/internal/files/treeentry"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
@@ -241,7 +241,7 @@ func (c *trackedCopy) Create(ctx context.Context, want filemq.Entry) (filemq.Par
 	ctx = fileguard.WithRename(ctx, c.receipts.Follow)
 	p, err := c.Store.Create(ctx, want)
 	if errors.Is(err, fs.ErrExist) {
-		if archive.IsLink(c.receipts.Get(want.Path).Digest()) && !c.hasLinks { // An earlier run has copied a link.
+		if treeentry.IsLink(c.receipts.Get(want.Path).Digest()) && !c.hasLinks { // An earlier run has copied a link.
 			_ = c.rule().Remove(ctx, c.Store, want.Path) // The next attempt shows the result.
 		}
 		c.makeWay(ctx, want.Path, false)

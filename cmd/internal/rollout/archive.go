@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
-	"github.com/zyremesh/go-zyre/internal/archive"
+	"github.com/zyremesh/go-zyre/internal/files/treeentry"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -15,7 +15,7 @@ const ArchiveGroup = partPrefix + "archive"
 func TakesArchives(p *zyre.Peer) bool { return slices.Contains(p.Groups, ArchiveGroup) }
 
 // archiveRefusal is the result of the files that a receiver is not asked about, because it would wait for them.
-var archiveRefusal = engine.Result{State: engine.Refused, Reason: archive.Refusal}
+var archiveRefusal = engine.Result{State: engine.Refused, Reason: treeentry.Refusal}
 
 // splitRefused separates the files that a peer can accept from the hidden names and links that it cannot.
 func splitRefused(p *zyre.Peer, files []engine.File) (accepted, refused []engine.File) {
@@ -23,7 +23,7 @@ func splitRefused(p *zyre.Peer, files []engine.File) (accepted, refused []engine
 		return files, nil
 	}
 	for _, f := range files {
-		if archive.IsHidden(f.Name) || archive.IsLinkHex(f.SHA256) {
+		if treeentry.IsHidden(f.Name) || treeentry.IsLinkHex(f.SHA256) {
 			refused = append(refused, f)
 		} else {
 			accepted = append(accepted, f)

@@ -9,9 +9,9 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/internal/archive"
 	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
+	"github.com/zyremesh/go-zyre/internal/files/treeentry"
 )
 
 // The files of a receiver in its inbox. The number is the version of the format. Peers cannot
@@ -39,7 +39,7 @@ func (r *Receiver) restore() (err error) {
 	if r.command == nil {
 		return nil
 	}
-	delivered = slices.DeleteFunc(delivered, func(d engine.Delivery) bool { return archive.IsLinkHex(d.File.SHA256) })
+	delivered = slices.DeleteFunc(delivered, func(d engine.Delivery) bool { return treeentry.IsLinkHex(d.File.SHA256) })
 	r.journal, err = appendfile.Open(r.command.Inbox, JournalName, withDigest)
 	if err != nil {
 		return err

@@ -11,7 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/internal/archive"
+	"github.com/zyremesh/go-zyre/internal/files/treeentry"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -133,7 +133,7 @@ func JSONOf(ev *content.Event) JSONEvent {
 	if ev.Remote.IsValid() {
 		j.Remote = ev.Remote.String()
 	}
-	j.Link = archive.IsLink(ev.File.SHA256)
+	j.Link = treeentry.IsLink(ev.File.SHA256)
 	j.Deleted = ev.Kind != content.Retracted && ev.File.Deleted
 	if ev.Kind != content.Retracted && ev.File.Size != filemq.Unknown && !ev.File.Deleted {
 		j.Size = &ev.File.Size
@@ -155,7 +155,7 @@ func Describe(ev *content.Event) string {
 		words = append(words, "deleted")
 	case ev.Kind == content.Failed && ev.File.Deleted:
 		words = append(words, "deletion")
-	case archive.IsLink(ev.File.SHA256):
+	case treeentry.IsLink(ev.File.SHA256):
 		words = append(words, "link")
 	case ev.Kind == content.Delivered || ev.Kind == content.Sent:
 		words = append(words, usertext.Size(ev.File.Size))

@@ -14,7 +14,7 @@ import (
 	"syscall"
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
-	"github.com/zyremesh/go-zyre/internal/archive"
+	"github.com/zyremesh/go-zyre/internal/files/treeentry"
 )
 
 // A Guard returns an error if a file must stay as it is. next is the SHA-256 of the verified
@@ -89,7 +89,7 @@ func (s *Receipts) ReadDigest(ctx context.Context, name string) (engine.SHA256, 
 	f, err := s.Open(name)
 	if errors.Is(err, ErrLink) {
 		target, err := s.root.Readlink(filepath.FromSlash(name))
-		return archive.LinkDigest(filepath.ToSlash(target)), err
+		return treeentry.LinkDigest(filepath.ToSlash(target)), err
 	}
 	if err != nil {
 		return engine.SHA256{}, err

@@ -8,8 +8,8 @@ import (
 	"sync"
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
-	"github.com/zyremesh/go-zyre/internal/archive"
 	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
+	"github.com/zyremesh/go-zyre/internal/files/treeentry"
 )
 
 // A Receipt records what was delivered under a name. It is stored as one line of JSON. The first
@@ -38,7 +38,9 @@ func (r Receipt) Covers(digest engine.SHA256) bool {
 }
 
 // mayBeLink reports whether what was delivered is a symbolic link.
-func (r Receipt) mayBeLink() bool { return archive.IsLinkHex(r.SHA256) || archive.IsLinkHex(r.Before) }
+func (r Receipt) mayBeLink() bool {
+	return treeentry.IsLinkHex(r.SHA256) || treeentry.IsLinkHex(r.Before)
+}
 
 // Digest returns the SHA-256 of what was delivered, or zero if it is unknown.
 func (r Receipt) Digest() (digest engine.SHA256) {

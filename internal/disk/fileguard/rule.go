@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
-	"github.com/zyremesh/go-zyre/internal/archive"
+	"github.com/zyremesh/go-zyre/internal/files/treeentry"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
 
@@ -57,7 +57,7 @@ func (r Rule) Check(ctx context.Context, name string, next engine.SHA256, digest
 		return present, ErrForeign
 	}
 	present, err = r.digestOf(ctx, name, digest)
-	isUsersLink := archive.IsLink(present) && !r.Get(name).mayBeLink()
+	isUsersLink := treeentry.IsLink(present) && !r.Get(name).mayBeLink()
 	mayOverwrite := r.Overwrite && !isUsersLink
 	isExpendable := present.IsZero() || present == next || mayOverwrite || r.Get(name).Covers(present)
 	if err == nil && !isExpendable {

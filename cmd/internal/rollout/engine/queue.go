@@ -2,7 +2,7 @@ package engine
 
 import (
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/archive"
+	"github.com/zyremesh/go-zyre/internal/files/treeentry"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -87,7 +87,7 @@ func NewQueue(inbox Inbox, hasCommand bool) *Queue {
 }
 
 // runsFor reports whether there is a command for a file. There is none for a symbolic link.
-func (e *Queue) runsFor(f File) bool { return e.hasCommand && !archive.IsLinkHex(f.SHA256) }
+func (e *Queue) runsFor(f File) bool { return e.hasCommand && !treeentry.IsLinkHex(f.SHA256) }
 
 // TakeEffects returns the effects of the inputs since the last call.
 func (e *Queue) TakeEffects() QueueEffects {

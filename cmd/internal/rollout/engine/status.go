@@ -3,7 +3,7 @@ package engine
 import (
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/archive"
+	"github.com/zyremesh/go-zyre/internal/files/treeentry"
 )
 
 const (
@@ -112,7 +112,7 @@ func (item *Item) IsUnordered() bool { return item.IsIgnored() && item.Reason ==
 
 // IsInstalled reports whether this version is stored, and the receiver's command, if any, has succeeded.
 func (item *Item) IsInstalled(hasCommand bool) bool {
-	needsCommand := hasCommand && !archive.IsLinkHex(item.SHA256)
+	needsCommand := hasCommand && !treeentry.IsLinkHex(item.SHA256)
 	return item.State == OK || (item.State == Stored && !needsCommand)
 }
 

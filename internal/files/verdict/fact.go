@@ -59,7 +59,7 @@ type Options struct {
 	KeepsCopies bool
 	// Reports makes a client offer to report its results.
 	Reports bool
-	// Archive makes a client accept the entries of package archive. It makes a server report them as failed for
+	// Archive makes a client accept the entries of package treeentry. It makes a server report them as failed for
 	// other clients, and send changes of the modification time.
 	Archive bool
 }

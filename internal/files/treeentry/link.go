@@ -1,4 +1,4 @@
-package archive
+package treeentry
 
 import (
 	"crypto/sha256"

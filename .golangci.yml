@@ -80,7 +80,7 @@ linters:
             - github.com/zyremesh/go-zyre/internal/goroutine$
             - github.com/zyremesh/go-zyre/internal/naming$
             - github.com/zyremesh/go-zyre/internal/order$
-            - github.com/zyremesh/go-zyre/internal/peerwait$
+            - github.com/zyremesh/go-zyre/internal/discovery/peerwait$
             - github.com/zyremesh/go-zyre/internal/text/usertext$
         # The parts of the library import only what is below them: the core without package zyre, and
         # pure engines. talk is built on the layers, and tests may use anything.

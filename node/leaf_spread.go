@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/leaves"
+	"github.com/zyremesh/go-zyre/internal/discovery/leaves"
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/leaves"
+	"github.com/zyremesh/go-zyre/internal/discovery/leaves"
 )
 
 func TestALeafListensForOneBeaconInterval(t *testing.T) {

@@ -3,7 +3,7 @@ package zyre
 import (
 	"errors"
 
-	"github.com/zyremesh/go-zyre/internal/leaves"
+	"github.com/zyremesh/go-zyre/internal/discovery/leaves"
 )
 
 // checkLeaf rejects the settings that need connections to all other nodes.

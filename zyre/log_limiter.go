@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/diagnosis"
-	"github.com/zyremesh/go-zyre/internal/leaves"
+	"github.com/zyremesh/go-zyre/internal/discovery/leaves"
 	"github.com/zyremesh/go-zyre/internal/loglimit"
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/node"

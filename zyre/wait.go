@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/clock"
-	"github.com/zyremesh/go-zyre/internal/leaves"
-	"github.com/zyremesh/go-zyre/internal/namesake"
+	"github.com/zyremesh/go-zyre/internal/discovery/leaves"
+	"github.com/zyremesh/go-zyre/internal/discovery/namesake"
 )
 
 // waiters has the signals for calls that wait. Guarded by Node.mu.

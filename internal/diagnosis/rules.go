@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/access"
-	"github.com/zyremesh/go-zyre/internal/leaves"
+	"github.com/zyremesh/go-zyre/internal/discovery/leaves"
 	"github.com/zyremesh/go-zyre/internal/order"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/node"

@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/leaves"
-	"github.com/zyremesh/go-zyre/internal/peerwait"
+	"github.com/zyremesh/go-zyre/internal/discovery/leaves"
+	"github.com/zyremesh/go-zyre/internal/discovery/peerwait"
 	"github.com/zyremesh/go-zyre/zre"
 )
 

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/internal/access"
-	"github.com/zyremesh/go-zyre/internal/leaves"
-	"github.com/zyremesh/go-zyre/internal/namesake"
+	"github.com/zyremesh/go-zyre/internal/discovery/leaves"
+	"github.com/zyremesh/go-zyre/internal/discovery/namesake"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
 )

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/peerwait"
+	"github.com/zyremesh/go-zyre/internal/discovery/peerwait"
 	"github.com/zyremesh/go-zyre/internal/talk/history"
 	"github.com/zyremesh/go-zyre/zyre"
 )

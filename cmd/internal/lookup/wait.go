@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/discovery/leaves"
+	"github.com/zyremesh/go-zyre/internal/discovery/peerwait"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/leaves"
-	"github.com/zyremesh/go-zyre/internal/peerwait"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 

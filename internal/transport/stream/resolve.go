@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/namesake"
-	"github.com/zyremesh/go-zyre/internal/peerwait"
+	"github.com/zyremesh/go-zyre/internal/discovery/namesake"
+	"github.com/zyremesh/go-zyre/internal/discovery/peerwait"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
 )

@@ -3,7 +3,7 @@ package member
 import (
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/peerwait"
+	"github.com/zyremesh/go-zyre/internal/discovery/peerwait"
 	"github.com/zyremesh/go-zyre/shared/engine"
 	"github.com/zyremesh/go-zyre/zre"
 )

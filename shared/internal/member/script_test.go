@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/discovery/peerwait"
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/peerwait"
 	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 	"github.com/zyremesh/go-zyre/shared/engine"
 	"github.com/zyremesh/go-zyre/zre"

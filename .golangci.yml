@@ -73,7 +73,7 @@ linters:
             - github.com/zyremesh/go-zyre/internal/clock$
             - github.com/zyremesh/go-zyre/internal/disk$
             - github.com/zyremesh/go-zyre/internal/disk/appendfile$
-            - github.com/zyremesh/go-zyre/internal/disk/boxfile$
+            - github.com/zyremesh/go-zyre/internal/boxfile$
             - github.com/zyremesh/go-zyre/internal/disk/jsonfile$
             - github.com/zyremesh/go-zyre/internal/disk/sqlitefile$
             - github.com/zyremesh/go-zyre/internal/disk/tempdir$
@@ -105,10 +105,10 @@ linters:
           files: ["!${base-path}/cmd/**", "!$test"]
           deny: [{pkg: charm.land, desc: only applications draw on terminals}]
         databases:
-          files: ["!${base-path}/cmd/**", "!**/internal/talk/outbox/*.go", "!**/zrelog/store/**", "!**/letters/*.go", "!**/internal/disk/{boxfile,sqlitefile}/*.go", "!$test"]
+          files: ["!${base-path}/cmd/**", "!**/internal/talk/outbox/*.go", "!**/zrelog/store/**", "!**/letters/*.go", "!**/internal/{boxfile,disk/sqlitefile}/*.go", "!$test"]
           deny:
             - {pkg: github.com/zyremesh/go-zyre/internal/disk/sqlitefile, desc: it links SQLite}
-            - {pkg: github.com/zyremesh/go-zyre/internal/disk/boxfile, desc: it links SQLite}
+            - {pkg: github.com/zyremesh/go-zyre/internal/boxfile, desc: it links SQLite}
             - {pkg: modernc.org/sqlite, desc: not every program keeps a database}
             - {pkg: github.com/jackc/pgx, desc: not every program keeps a database}
         bridges:

@@ -6,7 +6,7 @@ import (
 	"os"
 
 	"github.com/zyremesh/go-zyre/internal/access"
-	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
+	"github.com/zyremesh/go-zyre/internal/rosterfile"
 )
 
 // store holds the newest roster that a node knows, and keeps its directory at least as new. It is not

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
+	"github.com/zyremesh/go-zyre/internal/rosterfile"
 )
 
 // ErrWithheld is the error of a command that was asked to send a secret.

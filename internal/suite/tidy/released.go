@@ -68,7 +68,7 @@ func surfaceOwners(f *GoFile) []string {
 		return []string{"cmd"} // it writes the state and the messages of "zyre chat"
 	case f.Dir() == "internal/disk/fileguard":
 		return []string{"cmd", "content"} // it writes the receipts of "zyre track" and of an inbox
-	case f.Dir() == "internal/disk/rosterfile":
+	case f.Dir() == "internal/rosterfile":
 		return []string{"roster"} // it writes the invitations in a roster directory
 	case slices.Contains([]string{"interop", "examples", "internal"}, topDir):
 		return nil

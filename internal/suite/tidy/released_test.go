@@ -48,7 +48,7 @@ func TestSurfaceHasVariablesOfChildrenAndOfC(t *testing.T) {
 
 func TestSurfaceHasTheFilesOfARosterDirectory(t *testing.T) {
 	tree := treeOf(t, map[string]string{
-		"internal/disk/rosterfile/a.go": "package rosterfile\n\ntype Terms struct {\n\tCount int `json:\"count\"`\n}\n",
+		"internal/rosterfile/a.go": "package rosterfile\n\ntype Terms struct {\n\tCount int `json:\"count\"`\n}\n",
 	})
 	want := []string{"json roster: count"}
 	if got := Surface(tree); !slices.Equal(got, want) {

@@ -27,7 +27,7 @@ const (
 )
 
 // sampleRoster is test data, but a snapshot would leave it out as a secret.
-const sampleRoster = "internal/disk/rosterfile/testdata/v1"
+const sampleRoster = "internal/rosterfile/testdata/v1"
 
 // goTest runs the quick tests of the packages on its standard input.
 var goTest = []string{"env", "ZYRE_INTERFACE=lo", "xargs", "go", "test", "-count=1", "-vet=off"}

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/pause"
+	"github.com/zyremesh/go-zyre/internal/logpause"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
@@ -40,7 +40,7 @@ func TestThePastFollowsLateRecordsAndLaterPauses(t *testing.T) {
 	s.put(20*day, 1, enterOf(2))
 	s.put(15*day, 1, enterOf(4))
 	s.put(15*day, 1, goodbyeOf(2))
-	stopped := pause.Pause{From: now.Add(-10 * day).UnixNano(), To: now.Add(-5 * day).UnixNano()}
+	stopped := logpause.Pause{From: now.Add(-10 * day).UnixNano(), To: now.Add(-5 * day).UnixNano()}
 	record := zrelog.Record{Time: stopped.To, Received: stopped.To, Event: zrelog.Status, Text: stopped.Text(), Attrs: stopped.Attrs()}
 	check.NoError(t, s.store.Append(t.Context(), []zrelog.Record{record}))
 	check.Equal(t, "18 days ago", s.connected(18*day), "node-1 node-2")

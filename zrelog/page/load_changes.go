@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/pause"
+	"github.com/zyremesh/go-zyre/internal/logpause"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
@@ -58,8 +58,8 @@ func (p *period) readChanges(ctx context.Context, s store.Store) ([]*story.Chang
 	groups := newPart(maxChanges, "", groupEvents...)
 	lines := newPart(maxLines, "", zrelog.Text)
 	// A pause is recorded at its end, so the next one may have begun in the period.
-	nextPause := &part{filter: store.Filter{Since: p.lastFiled(), Oldest: true, Limit: 1, Text: pause.Word, Events: []zrelog.Event{zrelog.Status}}}
-	others := []*part{groups, lines, newPart(maxStatus, "", zrelog.Status), newPart(maxPauses, pause.Word, zrelog.Status), nextPause}
+	nextPause := &part{filter: store.Filter{Since: p.lastFiled(), Oldest: true, Limit: 1, Text: logpause.Word, Events: []zrelog.Event{zrelog.Status}}}
+	others := []*part{groups, lines, newPart(maxStatus, "", zrelog.Status), newPart(maxPauses, logpause.Word, zrelog.Status), nextPause}
 
 	// Reading takes most of a page's first load, and the connections are about half of it.
 	var reading sync.WaitGroup

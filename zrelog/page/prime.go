@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/pause"
+	"github.com/zyremesh/go-zyre/internal/logpause"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
@@ -71,14 +71,14 @@ func (p *period) withoutEnded(ctx context.Context, s store.Store, changes []*sto
 // dropUnconfirmed removes the nodes that have not connected to any other since the collector last
 // started. They exited while it was down, and appear only in their own old records.
 func dropUnconfirmed(ctx context.Context, s store.Store, snap *store.Snapshot) error {
-	starts, err := s.Query(ctx, store.Filter{Until: snap.At, Events: []zrelog.Event{zrelog.Status}, Text: pause.StartedText})
+	starts, err := s.Query(ctx, store.Filter{Until: snap.At, Events: []zrelog.Event{zrelog.Status}, Text: logpause.StartedText})
 	if err != nil {
 		return err
 	}
 	var started int64
 	for i := range starts.Entries {
 		e := &starts.Entries[i]
-		p, _ := pause.Parse(e.Node, e.Received, e.Text, e.Attrs)
+		p, _ := logpause.Parse(e.Node, e.Received, e.Text, e.Attrs)
 		started = max(started, p.To)
 	}
 	if started == 0 {

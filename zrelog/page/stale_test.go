@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/pause"
+	"github.com/zyremesh/go-zyre/internal/logpause"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/story"
 )
@@ -27,7 +27,7 @@ func (s *site) addRecord(r zrelog.Record) {
 
 // restart adds a time in which the collector was down.
 func (s *site) restart(from, to time.Duration) {
-	p := pause.Pause{From: now.Add(-from).UnixNano(), To: now.Add(-to).UnixNano(), Started: true}
+	p := logpause.Pause{From: now.Add(-from).UnixNano(), To: now.Add(-to).UnixNano(), Started: true}
 	s.addRecord(zrelog.Record{Time: p.To, Received: p.To, Name: "collector", Level: zrelog.Info, Event: zrelog.Status, Text: p.Text(), Attrs: p.Attrs()})
 }
 

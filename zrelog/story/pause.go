@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/pause"
+	"github.com/zyremesh/go-zyre/internal/logpause"
 	"github.com/zyremesh/go-zyre/zrelog"
 )
 
@@ -13,7 +13,7 @@ func pauseOf(r *zrelog.Record) (Change, bool) {
 	if r.Event != zrelog.Status {
 		return Change{}, false
 	}
-	p, ok := pause.Parse(r.Node, r.Received, r.Text, r.Attrs)
+	p, ok := logpause.Parse(r.Node, r.Received, r.Text, r.Attrs)
 	return Change{At: p.To, Event: zrelog.Status, Paused: p.From, Started: p.Started}, ok
 }
 

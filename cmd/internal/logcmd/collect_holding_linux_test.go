@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/pause"
+	"github.com/zyremesh/go-zyre/internal/logpause"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 	"github.com/zyremesh/go-zyre/zrelog/store/sqlite"
@@ -66,7 +66,7 @@ func TestAPauseBeginsWithTheLastHeldRecord(t *testing.T) {
 		t.Fatal(err)
 	}
 	e := &page.Entries[0]
-	if p, _ := pause.Parse(e.Node, e.Received, e.Text, e.Attrs); p.From < began.Add(-time.Second).UnixNano() {
+	if p, _ := logpause.Parse(e.Node, e.Received, e.Text, e.Attrs); p.From < began.Add(-time.Second).UnixNano() {
 		t.Errorf("the pause begins at %v, want about %v", time.Unix(0, p.From), began)
 	}
 }

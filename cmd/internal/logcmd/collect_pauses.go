@@ -5,7 +5,7 @@ import (
 	"log/slog"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/pause"
+	"github.com/zyremesh/go-zyre/internal/logpause"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/page"
 	"github.com/zyremesh/go-zyre/zrelog/store"
@@ -34,7 +34,7 @@ func markStart(ctx context.Context, s store.Store, now time.Time, log *slog.Logg
 	if last == 0 {
 		return
 	}
-	p := pause.Pause{From: min(collectedUntil(s, last), now.UnixNano()), To: now.UnixNano(), Started: true}
+	p := logpause.Pause{From: min(collectedUntil(s, last), now.UnixNano()), To: now.UnixNano(), Started: true}
 	if err := s.Append(ctx, []zrelog.Record{pauseRecord(p)}); err != nil {
 		log.Warn("cannot record the collector's start", "err", err)
 	}
@@ -70,7 +70,7 @@ func watchPauses(ctx context.Context, s store.Store, shown *page.Page, log *slog
 // markSleep records a pause if two clock readings are far apart. It compares wall clocks, because
 // the monotonic clock stops while a machine is suspended.
 func markSleep(ctx context.Context, s store.Store, shown *page.Page, before, now time.Time) error {
-	p := pause.Pause{From: before.UnixNano(), To: now.UnixNano()}
+	p := logpause.Pause{From: before.UnixNano(), To: now.UnixNano()}
 	if p.To-p.From < int64(shortestPause) {
 		return nil
 	}
@@ -83,7 +83,7 @@ func markSleep(ctx context.Context, s store.Store, shown *page.Page, before, now
 }
 
 // pauseRecord returns the log record that describes p.
-func pauseRecord(p pause.Pause) zrelog.Record {
+func pauseRecord(p logpause.Pause) zrelog.Record {
 	return zrelog.Record{
 		Time: p.To, Received: p.To, Name: "collector", Level: zrelog.Info, Event: zrelog.Status,
 		Text: p.Text(), Attrs: p.Attrs(),

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/pause"
+	"github.com/zyremesh/go-zyre/internal/logpause"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 	"github.com/zyremesh/go-zyre/zrelog/store/sqlite"
 )
@@ -33,13 +33,13 @@ func TestPausesAreStored(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var got []pause.Pause
+	var got []logpause.Pause
 	for i := range stored.Entries {
 		e := &stored.Entries[i]
-		p, _ := pause.Parse(e.Node, e.Received, e.Text, e.Attrs)
+		p, _ := logpause.Parse(e.Node, e.Received, e.Text, e.Attrs)
 		got = append(got, p)
 	}
-	want := []pause.Pause{{From: start.UnixNano(), To: woken.UnixNano()}, {From: woken.UnixNano(), To: again.UnixNano(), Started: true}}
+	want := []logpause.Pause{{From: start.UnixNano(), To: woken.UnixNano()}, {From: woken.UnixNano(), To: again.UnixNano(), Started: true}}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %+v, want %+v", got, want)
 	}

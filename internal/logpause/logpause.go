@@ -1,8 +1,8 @@
-// Package pause defines the log record for a period in which the collector was not running. Without it, that
+// Package logpause defines the log record for a period in which the collector was not running. Without it, that
 // period would look like one in which nothing happened.
 //
 // The record is a STATUS without a node, so it counts as neither an application's log line nor a report about the mesh.
-package pause
+package logpause
 
 import "github.com/zyremesh/go-zyre/zre"
 

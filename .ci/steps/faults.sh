@@ -43,12 +43,12 @@ step_powercut() {
 # kills them a few times.
 step_kills() {
 	need_root && need ip iproute2 || return 0
-	go test -c -o "$scratch/files.test" ./cmd/internal/files
+	go test -c -o "$scratch/transfers.test" ./cmd/internal/suite/transfers
 	(
-		cd cmd/internal/files
+		cd cmd/internal/suite/transfers
 		for name in Filemq Track Publish; do # one at a time, because they count the bytes on loopback
 			ZYRE_TEST_LONG=1 ZYRE_KILLS=${KILLS:-200} unshare --net sh -c 'ip link set lo up && exec "$@"' sh \
-				"$scratch/files.test" -test.v -test.timeout 2h -test.run "Test${name}SurvivesKills" || exit
+				"$scratch/transfers.test" -test.v -test.timeout 2h -test.run "Test${name}SurvivesKills" || exit
 		done
 	)
 }

@@ -4,10 +4,10 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
-	"github.com/zyremesh/go-zyre/cmd/internal/files"
 	"github.com/zyremesh/go-zyre/cmd/internal/meshcmd"
+	"github.com/zyremesh/go-zyre/cmd/internal/publish"
 )
 
 func TestMain(m *testing.M) {
-	clitest.Main(m, clitest.Root(NewCommand, meshcmd.NewListen, meshcmd.NewWhisper, files.NewPublish), clitest.IgnoreProbe())
+	clitest.Main(m, clitest.Root(NewCommand, meshcmd.NewListen, meshcmd.NewWhisper, publish.NewCommand), clitest.IgnoreProbe())
 }

@@ -12,12 +12,16 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/doctor"
 	"github.com/zyremesh/go-zyre/cmd/internal/farm"
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/junit"
-	"github.com/zyremesh/go-zyre/cmd/internal/files"
+	"github.com/zyremesh/go-zyre/cmd/internal/filemqcmd"
+	"github.com/zyremesh/go-zyre/cmd/internal/fleet"
 	"github.com/zyremesh/go-zyre/cmd/internal/leasecmd"
 	"github.com/zyremesh/go-zyre/cmd/internal/mapcmd"
 	"github.com/zyremesh/go-zyre/cmd/internal/meshcmd"
 	"github.com/zyremesh/go-zyre/cmd/internal/pipe"
+	"github.com/zyremesh/go-zyre/cmd/internal/publish"
 	"github.com/zyremesh/go-zyre/cmd/internal/rostercmd"
+	"github.com/zyremesh/go-zyre/cmd/internal/track"
+	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 )
 
 // Large contains the commands that would make zyre-device too large. A nil command is replaced by one that
@@ -42,10 +46,10 @@ func New(name string, large Large) *cobra.Command {
 		farm.NewServe(), farm.NewCallWith(large.Charsets),
 		suggest(pipe.NewCommand(), "rpc", "stdio"))
 	group(root, "share", "Share files and state",
-		suggest(files.NewPublish(), "send", "upload", "share"),
-		suggest(files.NewReceive(), "download"),
-		files.NewInventory(),
-		files.NewTrack(), files.NewFileMQ(), mapcmd.New(),
+		suggest(publish.NewCommand(), "send", "upload", "share"),
+		suggest(transfer.NewReceive(), "download"),
+		fleet.NewCommand(),
+		track.NewCommand(), filemqcmd.New(), mapcmd.New(),
 		suggest(leasecmd.New(), "lock"))
 	group(root, "look", "Inspect and connect the mesh",
 		suggest(meshcmd.NewPeers(), "members", "nodes", "who"),

@@ -70,7 +70,7 @@ func (r *Receiver) serveQuery(ctx context.Context, call *service.Request) ([]byt
 
 // openQuery checks the caller's permission for each file, and registers the query. The service
 // itself is open to every peer, so this is its only access control.
-func (r *Receiver) openQuery(call *service.Request, req request, updated chan struct{}) (q *engine.Query, err error) {
+func (r *Receiver) openQuery(call *service.Request, req Request, updated chan struct{}) (q *engine.Query, err error) {
 	asked := make([]engine.Asked, len(req.Files))
 	for i, file := range req.Files {
 		asked[i].File = file

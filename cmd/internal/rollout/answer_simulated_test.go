@@ -46,7 +46,7 @@ func ask(ctx context.Context, from *host, to *device, body string) (string, erro
 }
 
 func queryBody(run string, files ...engine.File) string {
-	body, _ := json.Marshal(request{Run: run, Files: files})
+	body, _ := json.Marshal(Request{Run: run, Files: files})
 	return string(body)
 }
 

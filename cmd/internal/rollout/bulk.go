@@ -50,7 +50,7 @@ func (r *Receiver) serveFetch(ctx context.Context, call *service.Request, port u
 // preview sends the offers of many files ahead, so that the receiver need not request them one by one.
 func (c client) preview(ctx context.Context, peer engine.Identity, all []engine.File) {
 	for files := range slices.Chunk(all, engine.MaxFiles) {
-		if c.query(ctx, peer, request{Files: files, OrderOnly: true, Expected: true}, func(engine.File, engine.Result) {}) != nil {
+		if c.query(ctx, peer, Request{Files: files, OrderOnly: true, Expected: true}, func(engine.File, engine.Result) {}) != nil {
 			return // The queries for the results repeat the offers.
 		}
 	}
@@ -67,13 +67,13 @@ func (c client) awaitReports(ctx context.Context, peer engine.Identity) {
 // Send has a peer in BulkGroup fetch all files on one connection, and returns the names of those that it
 // has confirmed. The caller must offer it the others, which either delivers them or yields the reason.
 func (o One) Send(ctx context.Context, p *zyre.Peer) (isConfirmed map[string]bool) {
-	peer := identify(o.mesh.Node(), p)
+	peer := Identify(o.mesh.Node(), p)
 	all, _ := o.publisher.refresh(ctx, true) // Offering a file reports the error.
 	fetching, stop := context.WithCancel(ctx)
 	var call sync.WaitGroup
 	call.Go(func() {
-		body := encode(request{Fetch: hooks.Of(o.publisher.content).Port()})
-		_, _ = o.mesh.Call(fetching, access.ResultsService, body, onlyTo(peer)...) // likewise
+		body := Encode(Request{Fetch: hooks.Of(o.publisher.content).Port()})
+		_, _ = o.mesh.Call(fetching, access.ResultsService, body, OnlyTo(peer)...) // likewise
 		stop()
 	})
 	o.preview(ctx, peer, all)

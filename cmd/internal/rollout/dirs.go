@@ -50,10 +50,10 @@ func (c client) confirmDirs(ctx context.Context, peer engine.Identity) (refusal 
 	offers, err := hooks.Of(c.publisher.content).OfferWithDirs(ctx, "")
 	for i := 0; i < len(offers) && err == nil; i++ {
 		var body []byte
-		if body, err = json.Marshal(request{Dirs: offers[i]}); err != nil {
+		if body, err = json.Marshal(Request{Dirs: offers[i]}); err != nil {
 			break
 		}
-		_, err = c.mesh.Call(ctx, access.ResultsService, body, onlyTo(peer)...)
+		_, err = c.mesh.Call(ctx, access.ResultsService, body, OnlyTo(peer)...)
 		if failure, ok := errors.AsType[*service.Failure](err); ok && failure.Code == codeConflict {
 			refusal = cmp.Or(refusal, failure.Text, "an empty directory was refused")
 			err = nil
@@ -64,5 +64,5 @@ func (c client) confirmDirs(ctx context.Context, peer engine.Identity) (refusal 
 
 // ConfirmDirs returns why a peer in DirsGroup refuses an empty directory, or "" once it has all of them.
 func (o One) ConfirmDirs(ctx context.Context, p *zyre.Peer) (refusal string, err error) {
-	return o.confirmDirs(ctx, identify(o.mesh.Node(), p))
+	return o.confirmDirs(ctx, Identify(o.mesh.Node(), p))
 }

@@ -27,7 +27,7 @@ func TestAFailedRequestForEmptyDirectoriesConfirmsNothing(t *testing.T) {
 		var hasFailed atomic.Bool
 		check.NoError(t, lamp.receiver.service.Close(t.Context()))
 		check.Must(lamp.mesh.Serve(access.ResultsService, func(ctx context.Context, call *service.Request) ([]byte, error) {
-			var req request
+			var req Request
 			if json.Unmarshal(call.Body, &req) == nil && req.Dirs != nil && !hasFailed.Swap(true) {
 				return nil, os.ErrDeadlineExceeded
 			}

@@ -26,10 +26,8 @@
 //     the file servers whom to serve, and stores the progress of batches.
 //   - [One] replaces the Tracker for "zyre publish --to", which has a single receiver.
 //
-// A [Recorder] has no engine. It keeps a call open on each receiver, which returns a [Snapshot] when the
-// inbox changes, and [FetchFleet] merges what the recorders have stored, in the order of each [Position].
-// [Unknown] is the reason why a result may be incomplete. A recorder follows each [StandingOffer] in the same
-// way, and [FleetEntry.Compare] decides whether a device is behind.
+// A Receiver also gives a [Snapshot] of its inbox to the recorders of package fleet, and a Publisher gives them
+// its [StandingOffer].
 //
 // docs/protocols/rollout.md specifies the messages and the stored files.
 package rollout

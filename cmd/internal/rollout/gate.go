@@ -86,7 +86,7 @@ func (r *Receiver) fetchOffer(ctx context.Context, a *hooks.Arrival) (offer *eng
 	if err != nil {
 		return nil, err
 	}
-	body, err = r.mesh.Call(ctx, access.ResultsService, body, onlyTo(engine.Identity{ID: a.Peer, Key: a.Key})...)
+	body, err = r.mesh.Call(ctx, access.ResultsService, body, OnlyTo(engine.Identity{ID: a.Peer, Key: a.Key})...)
 	if failure, ok := errors.AsType[*service.Failure](err); ok && failure.Code == codeForbidden {
 		return nil, errtext.New(failure.Text, filemq.ErrDeclined, access.ErrDenied)
 	}

@@ -46,14 +46,14 @@ func (r *Receiver) serveInventory(ctx context.Context, call *service.Request) ([
 	all := inventoryOf(r.list(), func(f engine.File) bool { return r.inbox.Shows(call.Caller, call.CallerKey, hooks.File(f)) })
 	order.Sort(all.Files, compareItems)
 	for files := range slices.Chunk(all.Files, engine.MaxFiles) {
-		if err := call.Send(ctx, encode(Inventory{Files: files})); err != nil {
+		if err := call.Send(ctx, Encode(Inventory{Files: files})); err != nil {
 			return nil, err
 		}
 	}
 	all.Files = []engine.Item{}
 	all.Running = r.runningFor(call)
 	all.IsUnsaved = r.persist() != nil
-	return encode(all), nil
+	return Encode(all), nil
 }
 
 // begin counts another call of an owner, and reports whether there was room.
@@ -70,15 +70,15 @@ func (r *Receiver) begin(calls *fairshare.Ledger, owner fairshare.Owner, limit i
 // FetchInventory asks a receiver for its files. The peer must satisfy KeepsOrder. progressed is
 // called for each part of the response.
 func FetchInventory(ctx context.Context, m *service.Mesh, p *zyre.Peer, progressed func()) (Inventory, error) {
-	return fetchInventory(ctx, m, identify(m.Node(), p), progressed)
+	return fetchInventory(ctx, m, Identify(m.Node(), p), progressed)
 }
 
 func fetchInventory(ctx context.Context, m *service.Mesh, peer engine.Identity, progressed func()) (all Inventory, err error) {
-	body, err := json.Marshal(request{Inventory: true})
+	body, err := json.Marshal(Request{Inventory: true})
 	if err != nil {
 		return all, err
 	}
-	for body, err := range m.Stream(ctx, access.ResultsService, body, onlyTo(peer)...) {
+	for body, err := range m.Stream(ctx, access.ResultsService, body, OnlyTo(peer)...) {
 		if err != nil {
 			return all, err
 		}
@@ -86,8 +86,8 @@ func fetchInventory(ctx context.Context, m *service.Mesh, peer engine.Identity, 
 			continue
 		}
 		var piece Inventory
-		var lists struct{ Files shortList }
-		if err := unmarshalChecked(body, &lists, &piece); err != nil {
+		var lists struct{ Files ShortList }
+		if err := UnmarshalChecked(body, &lists, &piece); err != nil {
 			return all, fmt.Errorf("malformed response: %w", err)
 		}
 		if len(all.Files)+len(piece.Files) > maxInventory {
@@ -102,4 +102,13 @@ func fetchInventory(ctx context.Context, m *service.Mesh, peer engine.Identity, 
 		progressed()
 	}
 	return all, nil
+}
+
+// ItemsByName groups items by the names of their files.
+func ItemsByName(items []engine.Item) map[string][]engine.Item {
+	byName := map[string][]engine.Item{}
+	for _, item := range items {
+		byName[item.Name] = append(byName[item.Name], item)
+	}
+	return byName
 }

@@ -55,7 +55,7 @@ func (o One) collect(ctx context.Context, p *zyre.Peer, files []engine.File) (ma
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	results := map[engine.File]engine.Result{}
-	err := o.query(ctx, identify(o.mesh.Node(), p), request{Files: files}, func(f engine.File, result engine.Result) {
+	err := o.query(ctx, Identify(o.mesh.Node(), p), Request{Files: files}, func(f engine.File, result engine.Result) {
 		results[f] = result
 		if result.State == engine.Absent {
 			cancel() // waiting is pointless, because only another offer would bring the file

@@ -32,7 +32,8 @@ func KeepsOrder(p *zyre.Peer) bool { return slices.Contains(p.Groups, OrdersGrou
 // ListsFailures reports whether a peer is in FailuresGroup.
 func ListsFailures(p *zyre.Peer) bool { return slices.Contains(p.Groups, FailuresGroup) }
 
-func reportsChanges(p *zyre.Peer) bool { return slices.Contains(p.Groups, SnapshotsGroup) }
+// ReportsChanges reports whether a peer is in SnapshotsGroup.
+func ReportsChanges(p *zyre.Peer) bool { return slices.Contains(p.Groups, SnapshotsGroup) }
 
 // Undecided is the value of Header for a node that may become a receiver after it has started, when
 // its headers can no longer change. It then joins PartGroup. Publishers that do not know that group

@@ -114,7 +114,7 @@ func (p *poller) query(ctx context.Context, files []engine.File) error {
 	if err != nil {
 		return err
 	}
-	req := request{Files: files, OrderOnly: p.poll.OrderOnly, Reinstall: p.poll.Reinstall, Expected: p.poll.IsExpected}
+	req := Request{Files: files, OrderOnly: p.poll.OrderOnly, Reinstall: p.poll.Reinstall, Expected: p.poll.IsExpected}
 	return p.tracker.query(ctx, p.poll.Peer, req, func(file engine.File, result engine.Result) {
 		if refusal != "" && file == p.held && result.State == engine.OK {
 			result = engine.Result{State: engine.Refused, Reason: "it has arrived, but " + refusal}.Sanitized()
@@ -152,7 +152,7 @@ func (p *poller) offer(ctx context.Context, files []engine.File) error {
 	for _, file := range files {
 		offer, err := t.content.Offer(ctx, file.Name)
 		if err == nil {
-			_, err = t.mesh.Call(ctx, content.OfferService, offer, onlyTo(p.poll.Peer)...)
+			_, err = t.mesh.Call(ctx, content.OfferService, offer, OnlyTo(p.poll.Peer)...)
 		}
 		failure, isRefused := errors.AsType[*service.Failure](err)
 		switch {

@@ -16,8 +16,8 @@ type Position struct {
 	After  string `json:"after,omitempty"`  // the earlier runs that the inbox remembers, separated by spaces
 }
 
-// isAfter reports whether p is known to be later than other. Two positions may have no known order.
-func (p Position) isAfter(other Position) bool {
+// IsAfter reports whether p is known to be later than other. Two positions may have no known order.
+func (p Position) IsAfter(other Position) bool {
 	if p.Run == other.Run {
 		return p.Number > other.Number
 	}

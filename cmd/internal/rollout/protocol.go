@@ -41,9 +41,9 @@ const (
 // maxRunID is the length limit of a run ID, in bytes.
 const maxRunID = 64
 
-// request is the body of a query, which is a call of the service access.ResultsService. Each piece
+// Request is the body of a query, which is a call of the service access.ResultsService. Each piece
 // of the streamed response is a JSON array of engine.Update.
-type request struct {
+type Request struct {
 	Run   string        `json:"run"`
 	Files []engine.File `json:"files"`
 
@@ -72,9 +72,9 @@ type request struct {
 	Fetch uint16 `json:"fetch,omitempty"`
 }
 
-func parseRequest(body []byte) (req request, err error) {
-	var lists struct{ Files, Offers shortList }
-	err = unmarshalChecked(body, &lists, &req)
+func parseRequest(body []byte) (req Request, err error) {
+	var lists struct{ Files, Offers ShortList }
+	err = UnmarshalChecked(body, &lists, &req)
 	if isQuery := !req.Inventory && req.Dirs == nil && req.Fetch == 0; err != nil || !isQuery {
 		return req, err
 	}
@@ -103,7 +103,7 @@ type resultFunc func(engine.File, engine.Result)
 
 // query asks a peer about at most engine.MaxFiles files, and passes each result to onResult. It
 // returns when no file is pending anymore, or when the receiver shuts down.
-func (c client) query(ctx context.Context, peer engine.Identity, req request, onResult resultFunc) error {
+func (c client) query(ctx context.Context, peer engine.Identity, req Request, onResult resultFunc) error {
 	p, isConnected := c.mesh.Node().Peer(peer.ID)
 	if !isConnected {
 		return zyre.ErrUnknownPeer
@@ -126,7 +126,7 @@ func (c client) query(ctx context.Context, peer engine.Identity, req request, on
 	if err != nil {
 		return err
 	}
-	for piece, err := range c.mesh.Stream(ctx, access.ResultsService, body, onlyTo(peer)...) {
+	for piece, err := range c.mesh.Stream(ctx, access.ResultsService, body, OnlyTo(peer)...) {
 		if err != nil {
 			return err
 		}
@@ -134,7 +134,7 @@ func (c client) query(ctx context.Context, peer engine.Identity, req request, on
 			continue
 		}
 		var updates []engine.Update
-		if err := unmarshalChecked(piece, new(shortList), &updates); err != nil {
+		if err := UnmarshalChecked(piece, new(ShortList), &updates); err != nil {
 			return fmt.Errorf("malformed response: %w", err)
 		}
 		for _, u := range updates {
@@ -148,13 +148,13 @@ func (c client) query(ctx context.Context, peer engine.Identity, req request, on
 	return nil
 }
 
-// identify returns the identity of a peer.
-func identify(node *zyre.Node, p *zyre.Peer) engine.Identity {
+// Identify returns the identity of a peer.
+func Identify(node *zyre.Node, p *zyre.Peer) engine.Identity {
 	return engine.Identity{ID: p.ID, Key: console.KeyOf(node, p.Headers)}
 }
 
-// onlyTo returns the options of a call that no other peer and no other key can answer.
-func onlyTo(peer engine.Identity) []service.CallOption {
+// OnlyTo returns the options of a call that no other peer and no other key can answer.
+func OnlyTo(peer engine.Identity) []service.CallOption {
 	return []service.CallOption{service.To(peer.ID), service.ToKey(peer.Key), service.NoWait()}
 }
 

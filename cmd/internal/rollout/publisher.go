@@ -50,7 +50,7 @@ type Publisher struct {
 	service   *service.Service
 	stop      context.CancelFunc
 	work      sync.WaitGroup
-	recorders recorderRule
+	recorders RecorderRule
 	learned   chan struct{} // signaled when there is something to store
 
 	turn   chan struct{} // holds a value while the ledger is in use
@@ -80,7 +80,7 @@ type publication struct {
 // c is closed.
 func NewPublisher(m *service.Mesh, c *content.Content, how Publishing) (p *Publisher, err error) {
 	p = &Publisher{Publishing: how, node: m.Node(), content: c, turn: make(chan struct{}, 1), learned: make(chan struct{}, 1)}
-	p.recorders.guard = hooks.Guard(p.node)
+	p.recorders.Guard = hooks.Guard(p.node)
 	p.labeled = map[string]string{}
 	p.ledger = ledgerFile{dir: how.Dir, log: cmp.Or(how.Logger, slog.New(slog.DiscardHandler)), level: slog.LevelInfo}
 	if how.Stay {
@@ -208,7 +208,7 @@ func (p *Publisher) prolong() {
 func (p *Publisher) serveOffer(ctx context.Context, call *service.Request) ([]byte, error) {
 	var req struct {
 		engine.File
-		standingRequest
+		StandingRequest
 	}
 	if err := json.Unmarshal(call.Body, &req); err != nil {
 		return nil, service.Fail(codeMalformed, err.Error())

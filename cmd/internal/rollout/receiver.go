@@ -46,7 +46,7 @@ type Receiver struct {
 	records *appendfile.Log[engine.Record]
 	writing sync.Mutex // held by persist while it writes; locked before mu
 
-	recorders   recorderRule
+	recorders   RecorderRule
 	from        []string // content.Options.From
 	versionFile versionFile
 	reports     reports
@@ -94,7 +94,7 @@ func NewReceiver(m *service.Mesh, c *content.Content, command *Command, log *slo
 		engine:  engine.NewQueue(engineInbox{inbox}, command != nil),
 		updated: map[*engine.Query]chan struct{}{},
 
-		recorders:   recorderRule{guard: hooks.Guard(m.Node())},
+		recorders:   RecorderRule{Guard: hooks.Guard(m.Node())},
 		from:        how.From,
 		versionFile: versionFile{path: how.VersionFile},
 	}

@@ -14,30 +14,30 @@ import (
 // to the roster's rules.
 const RecorderService = "zyre-inventory"
 
-// recorderRule decides which members may be recorders. A recorder sees every file, so a rule must name
+// RecorderRule decides which members may be recorders. A recorder sees every file, so a rule must name
 // its service: a wildcard that was written for other services must not grant that. It is safe for
 // concurrent use.
-type recorderRule struct {
-	guard *access.Guard
+type RecorderRule struct {
+	Guard *access.Guard
 
 	mu     sync.Mutex
 	roster *rosterfile.Roster // guarded by mu; from which rules was derived
 	rules  []access.Rule      // guarded by mu; those that name RecorderService, without their other objects
 }
 
-// check returns an error that matches access.ErrDenied unless the owner of key may be a recorder.
-func (r *recorderRule) check(key curve.Key) error {
+// Check returns an error that matches access.ErrDenied unless the owner of key may be a recorder.
+func (r *RecorderRule) Check(key curve.Key) error {
 	// A Policy does not distinguish names from wildcards, and the stored roster may be outdated.
-	source, hasRoster := r.guard.Roster().(interface{ Enforced() *rosterfile.Roster })
+	source, hasRoster := r.Guard.Roster().(interface{ Enforced() *rosterfile.Roster })
 	if hasRoster && r.allows(source.Enforced(), key) {
 		return nil
 	}
-	member, _ := r.guard.Policy().Member(key)
+	member, _ := r.Guard.Policy().Member(key)
 	refusal := &access.Refusal{Member: member.String(), Verb: access.Serve, Object: RecorderService}
 	return fmt.Errorf(`%w; a recorder needs the rule "%s serve %s", and a wildcard does not count`, refusal, member, RecorderService)
 }
 
-func (r *recorderRule) allows(roster *rosterfile.Roster, key curve.Key) bool {
+func (r *RecorderRule) allows(roster *rosterfile.Roster, key curve.Key) bool {
 	member, isListed := roster.Policy.Member(key)
 	if !isListed || !roster.Policy.HasRules() {
 		return isListed
@@ -47,7 +47,7 @@ func (r *recorderRule) allows(roster *rosterfile.Roster, key curve.Key) bool {
 }
 
 // literalRules returns the rules that name RecorderService.
-func (r *recorderRule) literalRules(roster *rosterfile.Roster) []access.Rule {
+func (r *RecorderRule) literalRules(roster *rosterfile.Roster) []access.Rule {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if roster == r.roster {

@@ -19,7 +19,7 @@ func (t *Tracker) inspect(in *engine.Inspection) {
 	idle := time.AfterFunc(inspectTimeout, cancel)
 	defer idle.Stop()
 	inventory, err := fetchInventory(ctx, t.mesh, in.Peer, func() { idle.Reset(inspectTimeout) })
-	byName := itemsByName(inventory.Files)
+	byName := ItemsByName(inventory.Files)
 	targets := t.publisher.targets(in.Files)
 	isLacking := func(target engine.Target) bool { return !target.HasSucceeded(byName[target.Name], in.HasCommand) }
 	hasSucceeded := err == nil && len(targets) == len(in.Files) && !slices.ContainsFunc(targets, isLacking)

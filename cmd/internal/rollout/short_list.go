@@ -8,11 +8,11 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 )
 
-// shortList accepts a JSON array of at most engine.MaxFiles elements, and stores nothing.
-type shortList struct{}
+// ShortList accepts a JSON array of at most engine.MaxFiles elements, and stores nothing.
+type ShortList struct{}
 
 // UnmarshalJSON implements json.Unmarshaler.
-func (*shortList) UnmarshalJSON(text []byte) error {
+func (*ShortList) UnmarshalJSON(text []byte) error {
 	if bytes.Count(text, []byte(",")) < engine.MaxFiles {
 		return nil
 	}
@@ -26,9 +26,9 @@ func (*shortList) UnmarshalJSON(text []byte) error {
 	return nil
 }
 
-// unmarshalChecked decodes a peer's message into v. It first decodes it into lists, which has a
-// shortList for each array, because an element of three bytes can take a hundred in memory.
-func unmarshalChecked(text []byte, lists, v any) error {
+// UnmarshalChecked decodes a peer's message into v. It first decodes it into lists, which has a
+// ShortList for each array, because an element of three bytes can take a hundred in memory.
+func UnmarshalChecked(text []byte, lists, v any) error {
 	if err := json.Unmarshal(text, lists); err != nil {
 		return err
 	}

@@ -21,10 +21,10 @@ import (
 )
 
 const (
-	// maxSnapshotFiles is the number of files in a Snapshot.
-	maxSnapshotFiles = 64
-	// maxSnapshot is the size limit of a Snapshot as JSON, in bytes.
-	maxSnapshot = 16 << 10
+	// MaxSnapshotFiles is the number of files in a Snapshot.
+	MaxSnapshotFiles = 64
+	// MaxSnapshot is the size limit of a Snapshot as JSON, in bytes.
+	MaxSnapshot = 16 << 10
 	// maxSnapshotReason is the length at which a Snapshot truncates the reason of a failure, in bytes.
 	maxSnapshotReason = 300
 	// maxWatches is the number of recorders' calls that may wait for a change of one inbox.
@@ -44,10 +44,10 @@ type Snapshot struct {
 	Position     // zero in releases up to 0.5.0, whose recorders also remove it
 }
 
-// fit omits files until s is within its limits, and returns it as JSON. It keeps the failures, and then
+// Fit omits files until s is within its limits, and returns it as JSON. It keeps the failures, and then
 // the latest changes. Declined files get what is left, so that their senders cannot displace others. The
 // result is too large only if s has no files left.
-func (s *Snapshot) fit() []byte {
+func (s *Snapshot) Fit() []byte {
 	order.SortStable(s.Files, func(a, b engine.Item) int {
 		switch {
 		case a.IsDeclined && !b.IsDeclined:
@@ -65,45 +65,45 @@ func (s *Snapshot) fit() []byte {
 	all := s.Files
 	s.Files = nil
 	s.Omitted += len(all)
-	room := maxSnapshot - len(encode(s))
-	for _, item := range all[:min(len(all), maxSnapshotFiles)] {
+	room := MaxSnapshot - len(Encode(s))
+	for _, item := range all[:min(len(all), MaxSnapshotFiles)] {
 		item.Reason = usertext.Truncate(item.Reason, maxSnapshotReason)
-		if size := len(encode(withoutOrder(item))) + len(","); size <= room {
+		if size := len(Encode(WithoutOrder(item))) + len(","); size <= room {
 			room -= size
 			s.Files = append(s.Files, item)
 			s.Omitted--
 		}
 	}
 	for i, item := range s.Files { // The order of publications is less important than another file.
-		if room -= len(encode(item)) - len(encode(withoutOrder(item))); room < 0 {
-			s.Files[i] = withoutOrder(item)
+		if room -= len(Encode(item)) - len(Encode(WithoutOrder(item))); room < 0 {
+			s.Files[i] = WithoutOrder(item)
 		}
 	}
 	order.Sort(s.Files, compareItems)
-	return encode(s)
+	return Encode(s)
 }
 
-// withoutOrder returns an item as releases up to 0.6.0 list it.
-func withoutOrder(item engine.Item) engine.Item {
+// WithoutOrder returns an item as releases up to 0.6.0 list it.
+func WithoutOrder(item engine.Item) engine.Item {
 	item.Seen = ""
 	item.Next = ""
 	return item
 }
 
-// encode returns v as JSON.
-func encode(v any) []byte {
+// Encode returns v as JSON.
+func Encode(v any) []byte {
 	text, _ := json.Marshal(v) // it has only strings, integers and booleans
 	return text
 }
 
-// accepts reports whether From includes the owner of key.
-func (s *Snapshot) accepts(policy *access.Policy, key curve.Key) bool {
+// Accepts reports whether From includes the owner of key.
+func (s *Snapshot) Accepts(policy *access.Policy, key curve.Key) bool {
 	return len(s.From) == 0 || slices.ContainsFunc(s.From, func(word string) bool { return policy.HasName(key, word) || policy.HasRole(key, word) })
 }
 
-// shownTo returns s without the files that the owner of key may not publish there.
-func (s Snapshot) shownTo(policy *access.Policy, key curve.Key) Snapshot {
-	isAccepted := s.accepts(policy, key)
+// ShownTo returns s without the files that the owner of key may not publish there.
+func (s Snapshot) ShownTo(policy *access.Policy, key curve.Key) Snapshot {
+	isAccepted := s.Accepts(policy, key)
 	all := s.Files
 	s.Files = nil
 	s.From = nil
@@ -123,7 +123,7 @@ func (s Snapshot) shownTo(policy *access.Policy, key curve.Key) Snapshot {
 // serveSnapshot returns a Snapshot as soon as its engine.Tag differs from known. Until then it sends
 // nothing, so that a recorder costs an idle device no traffic.
 func (r *Receiver) serveSnapshot(ctx context.Context, call *service.Request, known string) ([]byte, error) {
-	if err := r.recorders.check(call.CallerKey); err != nil {
+	if err := r.recorders.Check(call.CallerKey); err != nil {
 		return nil, service.Fail(codeForbidden, err.Error())
 	}
 	owner := fairshare.OwnerAt(call.CallerKey, "")
@@ -134,8 +134,8 @@ func (r *Receiver) serveSnapshot(ctx context.Context, call *service.Request, kno
 	for isClosing := false; !isClosing; {
 		changed := r.nextChange()
 		s := r.snapshot(call)
-		body := s.fit()
-		if err := r.recorders.check(call.CallerKey); err != nil {
+		body := s.Fit()
+		if err := r.recorders.Check(call.CallerKey); err != nil {
 			return nil, service.Fail(codeForbidden, err.Error())
 		}
 		if engine.Tag(string(body)) != known {
@@ -173,7 +173,7 @@ func (r *Receiver) snapshot(call *service.Request) *Snapshot {
 	s.Running = r.running()
 	s.IsUnsaved = r.persist() != nil
 	whole := *s
-	s.Position = r.reports.next(engine.Tag(string(whole.fit())))
+	s.Position = r.reports.next(engine.Tag(string(whole.Fit())))
 	if !hooks.Guard(r.node).Policy().HasRules() {
 		shown := inventoryOf(listing, func(f engine.File) bool { return r.inbox.Shows(call.Caller, call.CallerKey, hooks.File(f)) })
 		s.Files = shown.Files

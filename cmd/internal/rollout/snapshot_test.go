@@ -10,13 +10,13 @@ import (
 
 func TestSnapshotKeepsFailuresAndTheLatestChanges(t *testing.T) {
 	var s Snapshot
-	for i := range maxSnapshotFiles + 2 {
+	for i := range MaxSnapshotFiles + 2 {
 		s.Files = append(s.Files, engine.Item{File: engine.File{Name: fmt.Sprintf("%02d", i)}, Time: int64(i), State: engine.OK})
 	}
 	s.Files[0].State = engine.Failed
 	s.Files[0].Reason = strings.Repeat("x", engine.MaxReason)
-	s.fit()
-	if len(s.Files) != maxSnapshotFiles || s.Omitted != 2 {
+	s.Fit()
+	if len(s.Files) != MaxSnapshotFiles || s.Omitted != 2 {
 		t.Fatalf("%d files are kept, and %d omitted", len(s.Files), s.Omitted)
 	}
 	if got := s.Files[0].Name + " " + s.Files[1].Name; got != "00 03" {
@@ -31,14 +31,14 @@ func TestSnapshotKeepsFailuresAndTheLatestChanges(t *testing.T) {
 func TestSnapshotFitsItsLimit(t *testing.T) {
 	for length := 200; length < 300; length++ {
 		var s Snapshot
-		for range maxSnapshotFiles {
+		for range MaxSnapshotFiles {
 			s.Files = append(s.Files, engine.Item{File: engine.File{Name: strings.Repeat("x", length)}})
 		}
-		sent := string(s.fit())
-		if len(sent) > maxSnapshot {
+		sent := string(s.Fit())
+		if len(sent) > MaxSnapshot {
 			t.Fatalf("names of %d bytes give %d bytes", length, len(sent))
 		}
-		if stored := string(s.fit()); stored != sent {
+		if stored := string(s.Fit()); stored != sent {
 			t.Fatalf("names of %d bytes give %d bytes, and then %d", length, len(sent), len(stored))
 		}
 	}

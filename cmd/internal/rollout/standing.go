@@ -14,15 +14,15 @@ import (
 )
 
 const (
-	// maxOffers is the number of standing offers of one member that are recorded.
-	maxOffers = 16
-	// maxOffersSize limits them together as JSON, in bytes. It allows for thousands of names in --expect.
-	maxOffersSize = 128 << 10
+	// MaxOffers is the number of standing offers of one member that are recorded.
+	MaxOffers = 16
+	// MaxOffersSize limits them together as JSON, in bytes. It allows for thousands of names in --expect.
+	MaxOffersSize = 128 << 10
 )
 
 // StandingOffer describes a run of "zyre publish --stay". Its slices are replaced, and never modified.
 type StandingOffer struct {
-	Files   []engine.Target `json:"files"`             // at most maxSnapshotFiles
+	Files   []engine.Target `json:"files"`             // at most MaxSnapshotFiles
 	Omitted bool            `json:"omitted,omitempty"` // it has more files
 	Role    string          `json:"role,omitempty"`
 	Expect  []string        `json:"expect,omitempty"` // only without Role
@@ -31,10 +31,10 @@ type StandingOffer struct {
 	Gone time.Duration `json:"gone,omitempty"`
 }
 
-// standingRequest asks a publisher in StandingGroup for its StandingOffer, or a recorder for all of them.
-type standingRequest struct {
+// StandingRequest asks a publisher in StandingGroup for its StandingOffer, or a recorder for all of them.
+type StandingRequest struct {
 	Standing bool   `json:"standing"`
-	Known    string `json:"known,omitempty"` // see request.Known
+	Known    string `json:"known,omitempty"` // see Request.Known
 }
 
 // without returns o without some of its files.
@@ -43,24 +43,24 @@ func (o StandingOffer) without(isExcluded func(engine.Target) bool) StandingOffe
 	return o
 }
 
-// allowedFor returns o with only the files that the owner of key may publish.
-func (o StandingOffer) allowedFor(policy *access.Policy, key curve.Key) StandingOffer {
+// AllowedFor returns o with only the files that the owner of key may publish.
+func (o StandingOffer) AllowedFor(policy *access.Policy, key curve.Key) StandingOffer {
 	return o.without(func(t engine.Target) bool { return !policy.Allows(key, access.Publish, t.Name) })
 }
 
-// offersAllowedFor applies allowedFor to each offer, and omits those that have no files left.
-func offersAllowedFor(offers []StandingOffer, policy *access.Policy, key curve.Key) (allowed []StandingOffer) {
+// OffersAllowedFor applies AllowedFor to each offer, and omits those that have no files left.
+func OffersAllowedFor(offers []StandingOffer, policy *access.Policy, key curve.Key) (allowed []StandingOffer) {
 	for _, o := range offers {
-		if o = o.allowedFor(policy, key); len(o.Files) > 0 {
+		if o = o.AllowedFor(policy, key); len(o.Files) > 0 {
 			allowed = append(allowed, o)
 		}
 	}
 	return allowed
 }
 
-// exceedsLimits reports whether o is larger than any publisher's own description.
-func (o StandingOffer) exceedsLimits() bool {
-	return len(o.Files) > maxSnapshotFiles || len(o.Role) > access.MaxWord || slices.ContainsFunc(o.Files, engine.Target.ExceedsLimits)
+// ExceedsLimits reports whether o is larger than any publisher's own description.
+func (o StandingOffer) ExceedsLimits() bool {
+	return len(o.Files) > MaxSnapshotFiles || len(o.Role) > access.MaxWord || slices.ContainsFunc(o.Files, engine.Target.ExceedsLimits)
 }
 
 // covers reports whether o has the role of other, and selects at least the same devices.
@@ -68,13 +68,13 @@ func (o StandingOffer) covers(other *StandingOffer) bool {
 	if isSameRole := access.Fold(o.Role) == access.Fold(other.Role); !isSameRole || len(o.Expect) == 0 {
 		return isSameRole
 	}
-	selected := o.selectedWords()
+	selected := o.SelectedWords()
 	return len(other.Expect) > 0 && !slices.ContainsFunc(other.Expect, func(word string) bool { return !selected[access.Fold(word)] })
 }
 
-// after returns what remains of an offer that is gone, now that next exists. A running offer takes over the
+// After returns what remains of an offer that is gone, now that next exists. A running offer takes over the
 // names that it offers to all the same devices. One that is gone too does so only with the same or a later publication.
-func (o StandingOffer) after(next *StandingOffer) StandingOffer {
+func (o StandingOffer) After(next *StandingOffer) StandingOffer {
 	if o.Gone == 0 || !next.covers(&o) {
 		return o
 	}
@@ -92,7 +92,7 @@ func (t *Tracker) describeOffer() {
 		return
 	}
 	p := t.publisher
-	listed := t.stored.files[:min(len(t.stored.files), maxSnapshotFiles)]
+	listed := t.stored.files[:min(len(t.stored.files), MaxSnapshotFiles)]
 	o := StandingOffer{Files: p.targets(listed), Omitted: len(listed) < len(t.stored.files), Role: t.plan.Role}
 	if len(o.Files) < len(listed) {
 		return // A file has changed, and setFiles follows.
@@ -101,7 +101,7 @@ func (t *Tracker) describeOffer() {
 		o.Expect = t.plan.Expect
 	}
 	_, o.Stopped = t.Batch()
-	body := encode(o)
+	body := Encode(o)
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if !bytes.Equal(body, p.standing) {
@@ -124,7 +124,7 @@ func (p *Publisher) targets(files []engine.File) (targets []engine.Target) {
 
 // serveStanding returns the StandingOffer to a recorder as soon as its engine.Tag differs from known.
 func (p *Publisher) serveStanding(ctx context.Context, call *service.Request, known string) ([]byte, error) {
-	if err := p.recorders.check(call.CallerKey); err != nil {
+	if err := p.recorders.Check(call.CallerKey); err != nil {
 		return nil, service.Fail(codeForbidden, err.Error())
 	}
 	owner := fairshare.OwnerAt(call.CallerKey, "")
@@ -132,7 +132,7 @@ func (p *Publisher) serveStanding(ctx context.Context, call *service.Request, kn
 		return nil, service.ErrBusy
 	}
 	defer p.countWatch(owner, -1)
-	for p.recorders.check(call.CallerKey) == nil {
+	for p.recorders.Check(call.CallerKey) == nil {
 		p.mu.Lock()
 		body, changed := p.standing, p.changed.Next()
 		p.mu.Unlock()
@@ -157,4 +157,16 @@ func (p *Publisher) countWatch(owner fairshare.Owner, delta int64) bool {
 	}
 	p.watches.Add(owner, delta)
 	return true
+}
+
+// SelectedWords returns the folded names and roles that o is meant for. It is empty for all receivers.
+func (o StandingOffer) SelectedWords() map[string]bool {
+	if o.Role != "" {
+		return map[string]bool{access.Fold(o.Role): true}
+	}
+	words := map[string]bool{}
+	for _, word := range o.Expect {
+		words[access.Fold(word)] = true
+	}
+	return words
 }

@@ -298,7 +298,7 @@ func (t *Tracker) Batch() (isUpdating, isStopped bool) {
 
 // IsAbsent reports whether a peer has neither subscribed to files at any time, nor declined them.
 func (t *Tracker) IsAbsent(p *zyre.Peer) bool {
-	peer := identify(t.node, p)
+	peer := Identify(t.node, p)
 	var hasDeclined bool
 	t.apply(func() { hasDeclined = t.engine.HasDeclined(peer) })
 	return !hasDeclined && !t.statusOf(peer).HasSubscribed
@@ -325,7 +325,7 @@ func (t *Tracker) Verdicts() (all []Report) {
 
 // IsFor reports whether the files are meant for a peer.
 func (t *Tracker) IsFor(p *zyre.Peer) bool {
-	return t.plan.Role == "" || hasRole(t.node, identify(t.node, p).Key, t.plan.Role)
+	return t.plan.Role == "" || hasRole(t.node, Identify(t.node, p).Key, t.plan.Role)
 }
 
 // describeAll describes the peers that the files are meant for.
@@ -352,7 +352,7 @@ func (t *Tracker) describe(p *zyre.Peer) engine.Peer {
 		kind = engine.Runs
 	}
 	return engine.Peer{
-		Identity:     identify(t.node, p),
+		Identity:     Identify(t.node, p),
 		Name:         p.Name,
 		Claim:        lookup.NormalName(p.Name),
 		Kind:         kind,

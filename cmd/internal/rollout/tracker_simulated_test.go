@@ -22,7 +22,7 @@ import (
 )
 
 // fake starts a receiver called lamp whose answers come from the test.
-func fake(lan *zyretest.LAN, answer func(request) (string, error)) *host {
+func fake(lan *zyretest.LAN, answer func(Request) (string, error)) *host {
 	return serve(lan, "lamp", Runs, access.ResultsService, func(_ context.Context, call *service.Request) ([]byte, error) {
 		req, err := parseRequest(call.Body)
 		if err != nil {
@@ -118,7 +118,7 @@ func TestAnInterruptedPublisherReportsTheRunningCommand(t *testing.T) {
 
 func TestAReceiverThatShutsDownHasNoRunningCommand(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
-		fake(lan, func(request) (string, error) { return `[{"index":0,"state":"waiting"}]`, nil })
+		fake(lan, func(Request) (string, error) { return `[{"index":0,"state":"waiting"}]`, nil })
 		gw := startPublisher(lan, zyre.Config{}, Plan{})
 		gw.publish(t, "fw", "v1")
 		gw.expectVerdicts(t, "MISSING lamp fw: its command had not finished")
@@ -127,7 +127,7 @@ func TestAReceiverThatShutsDownHasNoRunningCommand(t *testing.T) {
 
 func TestASlowAnswerDoesNotTimeOut(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
-		fake(lan, func(request) (string, error) {
+		fake(lan, func(Request) (string, error) {
 			time.Sleep(30 * time.Second)
 			return `[{"index":0,"state":"ok","earlier":true}]`, nil
 		})
@@ -143,7 +143,7 @@ func TestASlowAnswerDoesNotTimeOut(t *testing.T) {
 func TestQueriesBackOffUntilAFileIsSent(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		asked := make(chan time.Time, 100)
-		lamp := fake(lan, func(request) (string, error) {
+		lamp := fake(lan, func(Request) (string, error) {
 			asked <- time.Now()
 			return "", errors.New("out of order")
 		})
@@ -170,7 +170,7 @@ func TestQueriesBackOffUntilAFileIsSent(t *testing.T) {
 
 func TestManyFilesAreSplitIntoQueries(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
-		lamp := fake(lan, func(req request) (string, error) {
+		lamp := fake(lan, func(req Request) (string, error) {
 			var updates []string
 			for i := range req.Files {
 				updates = append(updates, fmt.Sprintf(`{"index":%d,"state":"ok"}`, i))
@@ -230,7 +230,7 @@ func await(t *testing.T, gw *publisher, lamp *host) ([]Report, error) {
 func TestAwait(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		answers := make(chan string, 1)
-		lamp := fake(lan, func(request) (string, error) { return <-answers, nil })
+		lamp := fake(lan, func(Request) (string, error) { return <-answers, nil })
 		gw := startPublisher(lan, zyre.Config{}, Plan{})
 		if _, err := await(t, gw, lamp); err == nil {
 			t.Error("Await succeeded without files")
@@ -288,5 +288,5 @@ func TestAwaitDoesNotWaitForAnAbsentFile(t *testing.T) {
 }
 
 func hasConnected(t *Tracker, p *zyre.Peer) bool {
-	return t.statusOf(identify(t.node, p)).HasSubscribed
+	return t.statusOf(Identify(t.node, p)).HasSubscribed
 }

@@ -10,8 +10,9 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
-	"github.com/zyremesh/go-zyre/cmd/internal/files"
+	"github.com/zyremesh/go-zyre/cmd/internal/fleet"
 	"github.com/zyremesh/go-zyre/cmd/internal/meshcmd"
+	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/roster"
@@ -19,7 +20,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	clitest.Main(m, clitest.Root(New, NewKeygen, NewKeyring, meshcmd.NewListen, meshcmd.NewPeers, meshcmd.NewGossip, files.NewReceive, files.NewInventory), clitest.IgnoreProbe())
+	clitest.Main(m, clitest.Root(New, NewKeygen, NewKeyring, meshcmd.NewListen, meshcmd.NewPeers, meshcmd.NewGossip, transfer.NewReceive, fleet.NewCommand), clitest.IgnoreProbe())
 }
 
 // A network runs commands on a port of its own.

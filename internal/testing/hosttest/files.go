@@ -5,8 +5,11 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 // Gone is the content to pass to AwaitFile for a file that must not exist.
@@ -97,5 +100,38 @@ func AwaitFile(t *testing.T, path, want string) {
 		case <-late:
 			t.Fatalf("%s contains %.40q, want %.40q: %v", path, got, want, err)
 		}
+	}
+}
+
+// WriteFiles writes files into a directory. The content of each is its name.
+func WriteFiles(t *testing.T, dir string, names ...string) {
+	t.Helper()
+	for _, name := range names {
+		path := filepath.Join(dir, name)
+		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(path, []byte(name), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+// ReplaceEntry replaces whatever has a path with a file or, for the text "/", an empty directory.
+func ReplaceEntry(t *testing.T, path, text string) {
+	t.Helper()
+	check.NoError(t, os.RemoveAll(path))
+	if text == "/" {
+		Mkdir(t, path, 0o700)
+	} else {
+		WriteFile(t, path, text)
+	}
+}
+
+// WantDir fails the test unless path is a directory.
+func WantDir(t *testing.T, path string) {
+	t.Helper()
+	if mode := Mode(path); !strings.HasPrefix(mode, "d") {
+		t.Errorf("%s is not a directory: %s", path, mode)
 	}
 }

@@ -19,7 +19,9 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
-	"github.com/zyremesh/go-zyre/cmd/internal/files"
+	"github.com/zyremesh/go-zyre/cmd/internal/publish"
+	"github.com/zyremesh/go-zyre/cmd/internal/track"
+	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
@@ -45,7 +47,7 @@ const (
 
 func TestMain(m *testing.M) {
 	syscall.Umask(umask)
-	clitest.Main(m, clitest.Root(files.NewTrack, files.NewPublish, files.NewReceive))
+	clitest.Main(m, clitest.Root(track.NewCommand, publish.NewCommand, transfer.NewReceive))
 }
 
 func TestTrackMatchesModel(t *testing.T) {

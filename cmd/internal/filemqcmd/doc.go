@@ -1,0 +1,2 @@
+// Package filemqcmd implements "zyre filemq", a FILEMQ server and client that need no mesh.
+package filemqcmd

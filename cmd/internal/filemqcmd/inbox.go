@@ -1,0 +1,98 @@
+package filemqcmd
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
+	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/filemq/dirstore"
+	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+)
+
+// A clientInbox is a directory of "zyre filemq client". The server's files replace any others, but its
+// deletions remove only unmodified copies.
+type clientInbox struct {
+	*dirstore.Store
+	rule fileguard.Rule
+}
+
+func openClientInbox(dir string, log *slog.Logger) (*clientInbox, error) {
+	// The client lists the files when it subscribes, so it reads them immediately.
+	cfg := dirstore.Config{Dir: dir, Quiet: -time.Nanosecond, Logger: log}
+	inherited := map[string]filemq.SHA256{}
+	if _, err := os.Stat(filepath.Join(dir, transfer.ReceiptsName)); errors.Is(err, fs.ErrNotExist) {
+		hooks.Of(&cfg).FirstDigests = inherited
+	}
+	var lastRun time.Time
+	if journal, err := os.Stat(filepath.Join(dir, ".filemq", "journal")); err == nil {
+		lastRun = journal.ModTime() // before Open writes to it
+	}
+	store, err := dirstore.Open(cfg)
+	if err != nil {
+		return nil, err
+	}
+	receipts, err := fileguard.Open(dir, filepath.FromSlash(transfer.ReceiptsName), nil)
+	if err != nil {
+		return nil, errors.Join(err, store.Close())
+	}
+	receipts.Damage().Report(log, transfer.LostReceipts)
+	in := &clientInbox{store, fileguard.Rule{Receipts: receipts}}
+	if err := in.inherit(inherited, lastRun); err != nil {
+		return nil, errors.Join(err, in.Close())
+	}
+	return in, nil
+}
+
+// inherit writes receipts for the files that releases without receipts have delivered. Those never protected
+// local changes, so the latest version counts, unless it was written after their last run.
+func (in *clientInbox) inherit(first map[string]filemq.SHA256, lastRun time.Time) error {
+	if len(first) == 0 {
+		return nil
+	}
+	present, err := transfer.EntriesOf(context.Background(), in.Store)
+	var receipts []fileguard.Receipt
+	for name, e := range present {
+		isEdited := e.SHA256 != first[name] && !e.ModTime.Before(lastRun)
+		if !first[name].IsZero() && !isEdited {
+			receipts = append(receipts, transfer.ReceiptOf(name, e.SHA256))
+		}
+	}
+	return errors.Join(err, in.rule.Put(receipts...))
+}
+
+// Close closes the store and the receipts.
+func (in *clientInbox) Close() error { return errors.Join(in.Store.Close(), in.rule.Close()) }
+
+// Delete implements filemq.Store.
+func (in *clientInbox) Delete(ctx context.Context, name string, at time.Time) error {
+	return in.rule.Delete(ctx, in.Store, name, at, filemq.ErrDeclined)
+}
+
+// Create implements filemq.Store.
+func (in *clientInbox) Create(ctx context.Context, want filemq.Entry) (filemq.Partial, error) {
+	p, err := in.Store.Create(fileguard.WithRename(ctx, in.rule.Follow), want)
+	if err != nil {
+		return nil, err
+	}
+	return clientPartial{p, in.rule.Receipts}, nil
+}
+
+// A clientPartial is a file that gets a receipt.
+type clientPartial struct {
+	filemq.Partial
+	receipts *fileguard.Receipts
+}
+
+// Commit implements filemq.Partial.
+func (p clientPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.Entry, error) {
+	return p.receipts.Commit(ctx, p.Partial, is, "", func(filemq.SHA256, bool) (filemq.SHA256, error) {
+		return p.receipts.Get(is.Path).Digest(), nil
+	})
+}

@@ -1,0 +1,49 @@
+package filemqcmd
+
+import (
+	"errors"
+	"log/slog"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/filemq/dirstore"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+)
+
+func TestAFilemqClientDeletesOnlyItsUnmodifiedCopies(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	log := slog.New(slog.DiscardHandler)
+	deliver := func(store filemq.Store, name string) {
+		e := filemq.Entry{Path: name, Size: 1, ModTime: time.Unix(1e9, 0)}
+		p := check.Must(store.Create(t.Context(), e))
+		check.Must(p.WriteAt([]byte("x"), 0))
+		check.Must(p.Commit(t.Context(), e))
+	}
+	earlier := check.Must(dirstore.Open(dirstore.Config{Dir: dir})) // as a release without receipts does
+	deliver(earlier, "inherited")
+	deliver(earlier, "updated")
+	deliver(earlier, "edited")
+	update := filemq.Entry{Path: "updated", ModTime: time.Unix(2e8, 0)}
+	check.Must(check.Must(earlier.Create(t.Context(), update)).Commit(t.Context(), update))
+	check.NoError(t, earlier.Close())
+	hosttest.WriteFile(t, filepath.Join(dir, "edited"), "before the upgrade")
+	edited := time.Now()
+	check.Eventually(t, "the edit is old enough for the first scan", func() bool { return time.Since(edited) > 50*time.Millisecond })
+	hosttest.WriteFile(t, filepath.Join(dir, "mine"), "x")
+	in := check.Must(openClientInbox(dir, log))
+	defer in.Close()
+	deliver(in, "copy")
+	deliver(in, "modified")
+	hosttest.WriteFile(t, filepath.Join(dir, "modified"), "y")
+	check.NoError(t, in.Settle(t.Context()))
+	want := map[string]bool{"inherited": false, "updated": false, "copy": false, "edited": true, "mine": true, "modified": true}
+	for name, stays := range want {
+		err := in.Delete(t.Context(), name, time.Now())
+		check.Equal(t, name+" is declined", errors.Is(err, filemq.ErrDeclined), stays)
+		check.Equal(t, name+" is gone", in.rule.Missing(name), !stays)
+	}
+}

@@ -1,0 +1,135 @@
+package filemqcmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/filemq/dirstore"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// filemqServer holds the flags of "zyre filemq server".
+type filemqServer struct {
+	bind     string
+	publish  []string
+	links    []string
+	readOnly bool
+	quiet    time.Duration
+	keys     filemqKeys
+	limit    time.Duration
+	json     bool
+	logLevel string
+}
+
+func newFilemqServer() *cobra.Command {
+	var f filemqServer
+	cmd := &cobra.Command{
+		Use:   "server",
+		Short: "Publish directories to FILEMQ clients",
+		Long: `Publish directories to FILEMQ clients. In --publish DIR:ALIAS, DIR is the local
+directory and ALIAS is the path to which clients subscribe, such as /photos. A
+file is published once it has been unchanged for the time given by --quiet.
+Unless --read-only is set, the server records checksums and deletions in a
+.filemq subdirectory. The command runs until interrupted.
+
+Unlike "zyre publish", this command does not leave out keys, passphrases or
+roster directories, so keep those outside the published directories.`,
+		Example: `  zyre filemq server --publish photos:/photos
+  zyre filemq server --bind tcp://127.0.0.1:5670 --publish a:/a --publish b:/b
+  zyre filemq server --publish a:/a --cert server --allow friends # see keygen`,
+		Args: cli.Wants(0, 0, ""),
+		RunE: f.serve,
+	}
+	fs := cmd.Flags()
+	fs.SortFlags = false
+	fs.StringVar(&f.bind, "bind", "tcp://*:5670", "listen on this `endpoint`")
+	fs.StringArrayVar(&f.publish, "publish", nil, "publish a directory under an alias, given as `DIR:ALIAS`; may be repeated")
+	fs.StringArrayVar(&f.links, "links", nil, "treat each file NAME.ln as a link to the file named "+
+		"on its first line, provided that the target is inside this `directory`; may be repeated")
+	fs.BoolVar(&f.readOnly, "read-only", false, "do not write to the directories; deletions are forgotten when the server exits")
+	cli.DurationVar(fs, &f.quiet, "quiet", dirstore.DefaultQuiet, "`time` a file must stay unchanged before it is published")
+	f.keys.addCert(fs, "encrypt with the key pair in this certificate `file`, as created by zyre keygen")
+	cli.PathVar(fs, &f.keys.allow, "allow", "accept only clients whose public keys are in this "+
+		"`file` or directory, and disconnect them when their keys are removed; \"any\" accepts every key")
+	cli.DurationVar(fs, &f.limit, "for", 0, "stop after this `time`")
+	fs.BoolVarP(&f.json, "json", "j", false, "print one JSON object per line")
+	fs.StringVar(&f.logLevel, "log-level", "info", "log `level` for standard error: debug, info, warn, error or off")
+	cli.BindVariables(cmd, "cert", "allow")
+	return cmd
+}
+
+func (f *filemqServer) serve(cmd *cobra.Command, _ []string) error {
+	log, err := cli.NewLogger(cmd.ErrOrStderr(), f.logLevel)
+	if err != nil {
+		return err
+	}
+	feed := newFileFeed()
+	cfg := filemq.ServerConfig{Notify: feed.Notify, Logger: log}
+	if err := console.CheckValue("--bind", zyre.Config{GossipBind: []string{f.bind}}); err != nil {
+		return err
+	}
+	cfg.Listen = strings.ReplaceAll(strings.Replace(strings.TrimPrefix(f.bind, "tcp://"), "*:", ":", 1), ":*", ":0")
+	var allowed *allowList
+	cfg.Curve, allowed, err = f.keys.server()
+	if err != nil {
+		return err
+	}
+	switch {
+	case len(f.publish) == 0:
+		return console.Usagef("--publish DIR:ALIAS is required")
+	case f.limit < 0:
+		return console.Usagef("--for %v: must not be negative", f.limit)
+	case f.quiet < 0:
+		return console.Usagef("--quiet %v: must not be negative", f.quiet)
+	}
+	open := storeSet{log: log}
+	for _, p := range f.publish {
+		dir, alias, err := splitPublish(p)
+		if err != nil {
+			return errors.Join(console.Usagef("--publish %q: %w", p, err), open.close())
+		}
+		store, err := open.published(dir, dirstore.Config{Links: f.links, ReadOnly: f.readOnly, Quiet: max(f.quiet, 1)})
+		if err != nil {
+			return errors.Join(err, open.close())
+		}
+		cfg.Mounts = append(cfg.Mounts, filemq.Mount{Path: alias, Source: store})
+	}
+	if allowed != nil {
+		ctx, stop := context.WithCancel(cmd.Context())
+		defer stop()
+		go allowed.watch(ctx, log)
+	}
+	err = f.run(cmd, cfg, feed)
+	return errors.Join(err, open.close())
+}
+
+// run serves until it is interrupted.
+func (f *filemqServer) run(cmd *cobra.Command, cfg filemq.ServerConfig, feed *fileFeed) error {
+	s, err := filemq.Serve(cmd.Context(), cfg)
+	if err != nil {
+		return err
+	}
+	lifecycle.PrintsDiagnostics(cmd.Context())
+	out := newFilePrinter(cmd.OutOrStdout(), f.json, true)
+	endpoint := "tcp://" + s.Addr().String()
+	err = out.started(endpoint, "filemq server at "+endpoint)
+	ctx, cancel := lifecycle.WithOptionalTimeout(cmd.Context(), f.limit)
+	defer cancel()
+	if err == nil {
+		err = feed.follow(ctx, out.file)
+	}
+	if behind := s.Stats().Behind; err == nil && behind > 0 && f.limit > 0 {
+		err = fmt.Errorf("stopped before %s had all files; the transfers resume when the server runs again", console.Count(behind, "client"))
+	}
+	_ = lifecycle.CloseInTime(s) // Clients that have not finished resume when the server restarts.
+	return err
+}

@@ -1,7 +1,0 @@
-//go:build !linux
-
-package files
-
-import "errors"
-
-func hasWriter(string) (bool, error) { return false, errors.New("that is only possible on Linux") }

@@ -1,0 +1,126 @@
+package fleet
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
+	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/access"
+)
+
+// compareWithOffers notes which devices are behind. A member's own answers replace its record.
+func compareWithOffers(devices []device, policy *access.Policy, fleet map[curve.Key]Entry, offers []Offer) {
+	answers := map[string]Entry{}
+	for i := range devices {
+		if d := &devices[i]; !d.Missing {
+			entry := answers[d.id()]
+			entry.Inboxes = append(entry.Inboxes, rollout.Snapshot{Command: d.Command, Inventory: d.answer})
+			entry.Outdated = entry.Outdated || d.Error != ""
+			entry.Fallback = fleet[d.key].Fallback
+			entry.Declines = fleet[d.key].Declines
+			entry.Contested = fleet[d.key].Contested
+			answers[d.id()] = entry
+		}
+	}
+	for i := range devices {
+		d := &devices[i]
+		entry, hasAnswered := answers[d.id()]
+		if !hasAnswered {
+			entry = fleet[d.key]
+		}
+		member, _ := policy.Member(d.key)
+		c := entry.Compare(member, offers)
+		if c.Lag == engine.UnknownLag {
+			d.incomparable = c.Reason
+		} else {
+			d.behind = behind{new(c.Lag == engine.Behind), c.Reason}
+		}
+	}
+}
+
+// id is the same for the receivers that share a row of the summary.
+func (d *device) id() string { return cmp.Or(d.member, d.Peer) }
+
+// behind is the part of a JSON object that says whether a device is behind.
+type behind struct {
+	Behind       *bool  `json:"behind,omitempty"` // nil if it is unknown
+	BehindReason string `json:"behind_reason,omitempty"`
+}
+
+func (b behind) isBehind() bool { return b.Behind != nil && *b.Behind }
+
+// printOffers names the offers that need attention. Scripts may count the JSON objects as devices, so they
+// get warnings instead.
+func printOffers(out *console.Printer, stderr io.Writer, offers []Offer) {
+	for i := range offers {
+		switch text := console.Escape(offerText(&offers[i])); {
+		case text == "":
+		case out.JSON:
+			lookup.Warn(stderr, text)
+		default:
+			out.Linef("\n%s", text)
+		}
+	}
+}
+
+// offerText describes an offer that has stopped or is gone, and otherwise returns "".
+func offerText(o *Offer) string {
+	var names []string
+	for i := range o.Files {
+		names = append(names, NameOf(&o.Files[i]))
+	}
+	text := "the offer of " + transfer.ShortList(names) + " from " + o.Publisher
+	if o.Role != "" {
+		text += " to " + engine.CleanLabel(o.Role)
+	}
+	switch {
+	case o.Gone > 0 && o.Stopped:
+		return text + " is gone, and had stopped after too many failures"
+	case o.Gone > 0:
+		return text + " is gone: no recorder reaches its zyre publish"
+	case o.Stopped:
+		return text + " has stopped after too many failures: replace the file, or publish with --stay --force"
+	}
+	return ""
+}
+
+// warnOfIncomparable names the devices that an offer selects, but whose reports do not show if they are behind.
+func warnOfIncomparable(stderr io.Writer, devices []device) {
+	var names []string
+	for i := range devices {
+		if devices[i].incomparable != "" {
+			names = append(names, console.Escape(devices[i].Device))
+		}
+	}
+	if len(names) > 0 {
+		lookup.Warn(stderr, "cannot compare "+namesOrCount(slices.Compact(names))+" with the standing offers")
+	}
+}
+
+// stoppedMetrics returns the samples of zyre_offer_stopped. Offers with the same labels share one. The state
+// of an offer that is gone is unknown.
+func stoppedMetrics(policy *access.Policy, offers []Offer) (samples []byte) {
+	isStopped := map[string]bool{}
+	for _, o := range offers {
+		role := ""
+		if policy.IsRole(o.Role) { // otherwise, it is any text that the publisher has chosen
+			role = access.Fold(o.Role)
+		}
+		if o.Gone == 0 {
+			labels := fmt.Sprintf(`publisher="%s",role="%s"`, labelEscaper.Replace(o.Publisher), labelEscaper.Replace(role))
+			isStopped[labels] = isStopped[labels] || o.Stopped
+		}
+	}
+	for _, labels := range slices.Sorted(maps.Keys(isStopped)) {
+		samples = fmt.Appendf(samples, "zyre_offer_stopped{%s} %d\n", labels, oneIf(isStopped[labels]))
+	}
+	return samples
+}

@@ -1,0 +1,212 @@
+//go:build linux
+
+package fleet
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/publish"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
+	"github.com/zyremesh/go-zyre/roster"
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+// targetDevice is a device of a targetModel. Its state comes from its command, and never from an inventory.
+type targetDevice struct {
+	*rigged
+	isUp       bool
+	isRecorded bool // the current gateway has seen it
+
+	// These are guarded by targetModel.mu.
+	running, before string // before is empty unless the current gateway has seen that version replaced
+	installed       int    // the number of the last version that has succeeded
+	hasFailed       bool
+	hasFallenBack   bool
+}
+
+// targetModel is a fleet whose gateway offers numbered versions, and stops at the first failure.
+type targetModel struct {
+	model
+	sensors  []*targetDevice
+	source   string
+	gateways int
+	gw       *rigged
+	offer    *fleetHost
+	target   int
+
+	mu        sync.Mutex
+	isStopped bool // guarded by mu
+}
+
+// TestTheRecordKnowsWhoIsBehind checks the metrics and the inventory after each of a series of random releases,
+// hotfixes, fallbacks, restarts and replacements of the gateway.
+func TestTheRecordKnowsWhoIsBehind(t *testing.T) {
+	for seed := range cmp.Or(*recordSeeds, long.Pick[uint64](1, 3)) {
+		t.Run(fmt.Sprint(seed+1), func(t *testing.T) {
+			hosttest.NewHome(t)
+			zyretest.Simulate(t, seed+1, func(t *testing.T, lan *zyretest.LAN) {
+				m := newTargetModel(t, lan, seed+1)
+				for range modelSteps {
+					m.change(m.sensors[m.rng.IntN(len(m.sensors))])
+					m.verify()
+				}
+			})
+		})
+	}
+}
+
+func newTargetModel(t *testing.T, lan *zyretest.LAN, seed uint64) *targetModel {
+	m := &targetModel{source: filepath.Join(t.TempDir(), "fw")}
+	m.fleet = &fleet{Roster: meshtest.NewRoster(t, fleetRules+"gateway publish fw\n", "ann gateway", "lamp sensor", "door sensor"), t: t, lan: lan}
+	m.rng = rand.New(rand.NewPCG(seed, 2))
+	for _, name := range []string{"lamp", "door"} {
+		d := &targetDevice{isUp: true}
+		d.rigged = m.riggedDevice(name, deviceOptions{installed: func(label string, ok bool) { m.noteInstall(d, label, ok) }})
+		m.sensors = append(m.sensors, d)
+	}
+	m.release("good")
+	m.replaceGateway()
+	m.verify()
+	return m
+}
+
+func (m *targetModel) noteInstall(d *targetDevice, label string, ok bool) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	d.hasFailed = !ok
+	m.isStopped = m.isStopped || !ok
+	if ok {
+		d.installed = check.Must(strconv.Atoi(strings.TrimPrefix(label, "good")))
+		d.before = d.running
+		d.running = label
+		d.hasFallenBack = false
+	}
+	if !d.isRecorded { // The offer may have been faster than the recorder.
+		d.before = ""
+	}
+}
+
+func (m *targetModel) change(d *targetDevice) {
+	switch n := m.rng.IntN(12); {
+	case n < 3:
+		m.release([]string{"good", "good", "bad"}[n])
+	case n < 4:
+		m.replaceGateway()
+	case n < 5:
+		m.note("the gateway reboots")
+		m.offer.Stop()
+		m.gw.halt(m.gw.Stop)
+		m.gw.Start()
+		m.offer.Start()
+	case !d.isUp:
+		m.note("%s starts", d.name)
+		d.Start()
+		d.isUp = true
+	case n < 7:
+		m.versions++
+		m.note("%s gets hotfix %d", d.name, m.versions)
+		opt := publish.Options{Label: fmt.Sprint("good", m.versions), Expect: []string{d.name}, Batch: 1}
+		check.NoError(m.t, m.run(m.publisherConfig(), m.publisher(opt, io.Discard, nil)))
+	case n < 10:
+		m.fallBack(d)
+	default:
+		m.note("%s stops", d.name)
+		d.halt(d.Stop)
+		d.isUp = false
+	}
+}
+
+func (m *targetModel) release(kind string) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.versions++
+	m.note("the gateway offers %s%d", kind, m.versions)
+	m.target = m.versions
+	m.isStopped = false
+	replaceFile(m.t, m.source, fmt.Sprint(kind, m.versions))
+}
+
+// fallBack reboots a device, into its previous version if it has one.
+func (m *targetModel) fallBack(d *targetDevice) {
+	d.halt(d.Stop)
+	defer d.Start()
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.note("%s reboots into %q", d.name, d.before)
+	d.bootsInto = d.before
+	d.running = cmp.Or(d.before, d.running)
+	d.hasFallenBack = d.before != ""
+}
+
+// replaceGateway starts a gateway of which no device has heard, with an empty record.
+func (m *targetModel) replaceGateway() {
+	m.note("the gateway is replaced")
+	if m.gw != nil {
+		m.offer.Stop()
+		m.gw.halt(m.gw.Stop)
+		check.NoError(m.t, roster.Remove(m.Dir("owner"), m.gw.name))
+	}
+	m.mu.Lock()
+	for _, d := range m.sensors {
+		d.isRecorded = false
+		d.hasFallenBack = false
+		d.before = ""
+	}
+	m.mu.Unlock()
+	m.gateways++
+	name := fmt.Sprint("gw", m.gateways)
+	check.NoError(m.t, roster.Add(m.Dir("owner"), m.Dir(name), name, "gateway"))
+	m.gw = m.riggedRecorder(name)
+	m.offer = m.standingOffer(name, m.source, publish.Options{Role: "sensor", Batch: 1})
+}
+
+// verify reads the metrics first, because the owner's node would bring the devices the new roster.
+func (m *targetModel) verify() {
+	time.Sleep(settleTime / 2)
+	want := m.verifyMetrics()
+	for _, row := range m.rows("owner") {
+		got := ""
+		if row.Behind != nil {
+			got = fmt.Sprint(oneIf(*row.Behind))
+		}
+		if got != want[row.Device] {
+			m.fail("behind is %q, want %q: %+v", got, want[row.Device], row)
+		}
+	}
+}
+
+// verifyMetrics returns the right value of zyre_device_behind for each device.
+func (m *targetModel) verifyMetrics() map[string]string {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	wantMetric := func(name, device, want string) {
+		if got := m.gw.metric(name, device); got != want {
+			m.fail("%s of %q is %q, want %q", name, device, got, want)
+		}
+	}
+	wantMetric(stoppedMetric, "", fmt.Sprint(oneIf(m.isStopped)))
+	want := map[string]string{}
+	for _, d := range m.sensors {
+		if mustBeCurrent := d.isUp && !m.isStopped; mustBeCurrent && d.installed < m.target {
+			m.fail("%s was not updated", d.name)
+		}
+		if d.isRecorded = d.isRecorded || d.isUp; d.isRecorded {
+			want[d.name] = fmt.Sprint(oneIf(d.installed < m.target || d.hasFallenBack))
+			wantMetric("device_failed_installs", d.name, fmt.Sprint(oneIf(d.hasFailed)))
+		}
+		wantMetric("device_behind", d.name, want[d.name])
+	}
+	return want
+}

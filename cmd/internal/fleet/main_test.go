@@ -1,0 +1,11 @@
+package fleet
+
+import (
+	"testing"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+)
+
+func TestMain(m *testing.M) {
+	clitest.Main(m, clitest.Root(NewCommand))
+}

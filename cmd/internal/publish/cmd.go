@@ -1,0 +1,220 @@
+package publish
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
+	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
+	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
+	"github.com/zyremesh/go-zyre/letters"
+	"github.com/zyremesh/go-zyre/service"
+)
+
+// expectWait is the default of --wait with --expect.
+const expectWait = 30 * time.Second
+
+const publishHelp = `Send files and directories to all receivers: nodes that run zyre receive, and
+programs that use the Go package "content". With --group, send only to the
+members of that group. The command exits when every receiver has reported its
+result. If one cannot store a file that another has stored, a warning says why.
+After the first receiver, it waits up to 10 seconds for the others to connect
+and start fetching, and names those that do not in a warning.
+
+Inside a directory, publish skips hidden files, backup files, links to
+directories, device files, unreadable files and files with unsupported names,
+and lists them on standard error. It does not read .gitignore. It leaves out
+zyre's own secrets: roster directories, keys, the passphrase in use, letter
+boxes and the state of a chat. Other secrets, such as a TLS key or a renamed
+copy of a zyre key, are sent. It skips and lists a file that vanishes meanwhile.
+It waits for a file that keeps changing, and prints its name.
+
+With --archive, publish also sends hidden files such as .git and .env, backup
+files, and the symbolic links that stay inside the directory. Only zyre receive
+--archive accepts hidden files and links. Any other link to a file is sent as
+that file. Use --exclude to leave something out.
+
+Receivers store each file under its original name. To choose a different name,
+use --as NAME. The name can contain slashes. "zyre publish FILE NAME" is short
+for --as NAME, unless a file called NAME exists; in that case, both files are
+published.
+
+With --stay, publish keeps running. It sends the files to receivers that connect
+later, and updates all receivers when you change or delete one of the files.
+Files that you add to a directory later are not sent. If you rename a file,
+receivers therefore delete the old name and do not get the new one. To mirror a
+whole directory, use zyre filemq server. A changed file is sent once it has been
+stable for one second. To be safe, write it under another name, then rename it.
+
+With --to, --expect or --role, publish waits until the selected peers confirm
+that they have the files. If a receiver runs a command for each file (zyre
+receive DIR -- COMMAND), publish also waits for the result. --wait applies only
+to peers that are offline, not to a transfer or command in progress. With
+--stay, the exit code reflects the confirmations at the time you stop publish.
+
+To resume an interrupted transfer or retry a failed COMMAND, run publish again.
+Restarting publish --stay with unchanged files does not retry a COMMAND, replace
+a newer version or continue a stopped roll-out, unless you add --force. Stopping
+publish does not withdraw a file: to do that, publish another version under the
+same name.
+
+A COMMAND that has succeeded does not run again for the same content. To repair
+a device that has fallen back since, pass --reinstall. Each selected device then
+runs its COMMAND once more. Devices on release 0.5.0 or earlier cannot do that,
+and are reported as failed.
+
+--to and --stay store state in the configuration directory. Byte counts are
+before compression. Run "zyre help rollout" for firmware updates and rollback.
+Permissions and publisher keys are described at
+` + cli.ManualURL + `reference/files.md
+
+The exit code is 1 in each of these cases:
+
+  - No receiver connected within --wait.
+  - One of the files reached no receiver.
+  - A file was skipped because it is unreadable or has an unsupported name.
+  - With --archive, a link could be sent neither as a link nor as a file.
+  - The roster's rules do not allow this member to publish one of the files.
+  - An argument is one of those secrets, or disappears (except with --stay).
+  - A device selected by --to, --expect or --role did not confirm the files.
+  - A receiver's COMMAND failed.`
+
+// NewCommand returns the command "publish".
+func NewCommand() *cobra.Command {
+	flags := cli.MeshFlags{Brief: true, IsClient: true}
+	var p Options
+	cmd := &cobra.Command{
+		Use:   "publish FILE... | FILE NAME",
+		Short: "Send files to all receivers",
+		Long:  publishHelp,
+		Example: `  zyre publish holiday.mp4
+  zyre publish *.jpg
+  zyre publish project --archive --exclude .env
+  zyre publish build/app.tar.gz --as releases/app-1.2.tar.gz --group DEPLOY
+  zyre publish config.json --stay       # also send later changes
+  zyre publish holiday.mp4 --to ann     # waits if she is offline
+  zyre publish fw-1.2.bin --as fw.bin --expect sensor --wait 5m
+  zyre publish fw.bin --role sensor --stay --batch 5`,
+		Args:        cli.Wants(1, -1, "FILE..., or FILE NAME"),
+		Annotations: map[string]string{cli.PublishesFiles: ""},
+		RunE:        func(cmd *cobra.Command, args []string) error { return runPublish(cmd, &flags, p, args) },
+	}
+	cmd.Flags().StringVar(&p.As, "as", "", "`name` under which receivers store the file or directory")
+	cmd.Flags().BoolVar(&p.Archive, "archive", false, "send whole directory trees, with their hidden files and symbolic links")
+	cmd.Flags().Var(&p.Exclude, "exclude", transfer.ExcludeUsage)
+	cmd.Flags().StringVar(&p.Label, "label", "", "`text` that names this version, such as 1.2, in zyre inventory and "+
+		"ZYRE_FILE_LABEL; a file that changes during --stay loses it, even after a restart (default with --as: the file's own name)")
+	cmd.Flags().StringVar(&p.To, "to", "", "send only to this `peer` (a name or ID), waiting for it\nto come online")
+	cmd.Flags().StringArrayVar(&p.Expect, "expect", nil, "fail unless this `device` confirms the files; a role\nselects all of its members; may be repeated, or\nseparated by commas or line breaks")
+	cmd.Flags().BoolVar(&p.Stay, "stay", false, "keep running, to send changes and serve new receivers")
+	cmd.Flags().StringVar(&p.Role, "role", "", "send only to the members with this `role`, and fail\nunless all of them confirm the files")
+	cmd.Flags().BoolVar(&p.Force, "force", false, "with --stay, replace the receivers' version and retry\nfailed commands even if your files are unchanged")
+	cmd.Flags().BoolVar(&p.Reinstall, "reinstall", false, "with --expect or --role, run the command of those\ndevices again, even where it has succeeded")
+	cmd.Flags().IntVar(&p.Batch, "batch", 0, "with --expect or --role, update at most `N` devices at a\ntime, and no other receivers (default: no limit)")
+	cmd.Flags().IntVar(&p.MaxFailures, "max-failures", 0, "with --batch, stop once more than `N` devices have failed")
+	cli.DurationVar(cmd.Flags(), &p.Wait, "wait", 3*time.Second, "`time` to wait for the first "+
+		"receiver; unless you set it, it is 30s with --expect or --role, and unlimited with --to")
+	flags.Add(cmd)
+	return cmd
+}
+
+// runPublish checks the flags and runs the command.
+func runPublish(cmd *cobra.Command, flags *cli.MeshFlags, opt Options, args []string) (err error) {
+	opt.Logger, err = cli.NewLogger(cmd.ErrOrStderr(), flags.LogLevel)
+	if err != nil {
+		return err
+	}
+	role, err := checkExpect(cmd, &opt)
+	if err != nil {
+		return err
+	}
+	flags.ExtraHeaders = map[string]string{rollout.Header: role}
+	flags.ExtraGroups = []string{rollout.NumbersGroup}
+	if opt.Stay {
+		flags.ExtraGroups = append(flags.ExtraGroups, rollout.StandingGroup)
+		lifecycle.PrintsDiagnostics(cmd.Context())
+	}
+	opt.Stderr = cmd.ErrOrStderr()
+	opt.Secrets = flags.Secrets()
+	opt.Groups = flags.Groups
+	opt.HasLabel = cmd.Flags().Changed("label")
+	opt.ToTimeout = forever
+	if cmd.Flags().Changed("wait") {
+		opt.ToTimeout = opt.Wait
+	}
+	job, err := NewJob(args, opt)
+	switch {
+	case err != nil:
+		return err
+	case opt.To == "":
+		err = flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
+			return job.Run(ctx, m, flags.MTU(), transfer.NewPrinter(out, cmd.OutOrStdout()))
+		})
+	case opt.Stay || len(opt.Groups) > 0:
+		return console.Usagef("--to sends to one peer, so it cannot be combined with --stay or --group")
+	default:
+		if !sqlitefile.Available {
+			return console.Usagef("--to needs SQLite, which this build does not have: use --expect or --group")
+		}
+		err = publishTo(cmd, flags, job)
+		for errors.Is(err, letters.ErrInUse) { // two commands have chosen the same outbox
+			err = publishTo(cmd, flags, job)
+		}
+	}
+	if err == nil && !opt.Stay {
+		job.warnOfGrowth()
+	}
+	return cmp.Or(err, job.Omitted())
+}
+
+// checkExpect checks the flags that select devices, and returns the node's role in roll-outs.
+func checkExpect(cmd *cobra.Command, opt *Options) (role string, err error) {
+	opt.Expect, err = rollout.SplitExpected(opt.Expect)
+	selectsDevices := opt.Role != "" || len(opt.Expect) > 0
+	switch {
+	case err != nil:
+		return "", err
+	case opt.Role == "" && cmd.Flags().Changed("role"):
+		return "", console.Usagef("--role is empty: pass a role from zyre roster list")
+	case opt.Role != "" && opt.To != "":
+		return "", console.Usagef("--to sends to one peer, so it cannot be combined with --role")
+	case opt.Batch < 1 && cmd.Flags().Changed("batch"):
+		return "", console.Usagef("--batch %d: must be at least 1", opt.Batch)
+	case opt.MaxFailures < 0:
+		return "", console.Usagef("--max-failures %d: must not be negative", opt.MaxFailures)
+	case opt.Batch == 0 && cmd.Flags().Changed("max-failures"):
+		return "", console.Usagef("--max-failures needs --batch: without it, all devices start at the same time")
+	case opt.Batch > 0 && !selectsDevices:
+		return "", console.Usagef("--batch needs --expect or --role to select the devices")
+	case opt.Reinstall && opt.Stay:
+		return "", console.Usagef("--reinstall cannot be combined with --stay, because each restart of publish would install again")
+	case opt.Reinstall && !selectsDevices:
+		return "", console.Usagef("--reinstall needs --expect or --role to select the devices")
+	case !selectsDevices:
+		return rollout.AsksCommands, nil
+	case opt.To != "":
+		return "", console.Usagef("--to already waits for its peer, so it cannot be combined with --expect")
+	case !cmd.Flags().Changed("wait"):
+		opt.Wait = expectWait
+	}
+	return rollout.AsksAll, nil
+}
+
+// publishTo starts a node with the ID of a free outbox, and sends the files to the peer of --to.
+func publishTo(cmd *cobra.Command, flags *cli.MeshFlags, job *Job) error {
+	box, err := findOutbox()
+	if err != nil {
+		return err
+	}
+	flags.ID = box.NodeID
+	return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
+		return job.RunTo(ctx, m, box, flags.MTU(), transfer.NewPrinter(out, cmd.OutOrStdout()))
+	})
+}

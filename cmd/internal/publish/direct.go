@@ -1,0 +1,232 @@
+package publish
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"math"
+	"os"
+	"path/filepath"
+	"sync/atomic"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/cmd/internal/pathmtu"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
+	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
+	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/boxfile"
+	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/letters"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// forever is the Options.ToTimeout that never expires. Small multiples of it do not overflow.
+const forever = math.MaxInt64 / 4
+
+// direct sends the files of a Job to one peer. A peer that can fetches many files on one connection.
+// Every other file is offered in a letter, which is acknowledged when the peer has it.
+type direct struct {
+	*Job
+	node          *zyre.Node
+	box           *letters.Box
+	out           *transfer.Printer  // used only by run
+	lines         chan func()        // print to out, or use the list of files
+	restart       context.CancelFunc // ends the current attempt; used only by run
+	staleOffers   int                // how often a file could not be offered
+	results       rollout.One
+	log           *slog.Logger
+	last          zyre.ID                   // the peer that got the last offers
+	key           atomic.Pointer[curve.Key] // key of the only peer that may fetch the files
+	authenticated atomic.Bool               // the roster or the keyring has listed the name in --to
+}
+
+// Outbox is the database in which RunTo queues its offers.
+type Outbox struct {
+	Path string
+	// NodeID is the ID that the node should have, so that receivers recognize a restarted command.
+	NodeID zyre.ID
+}
+
+// findOutbox returns an outbox in the user's configuration directory that no other process uses.
+func findOutbox() (Outbox, error) {
+	path, err := freeBox()
+	if err != nil {
+		return Outbox{}, fmt.Errorf("--to: cannot create the outbox database: %w; set XDG_CONFIG_HOME or HOME to a writable directory", err)
+	}
+	boxfile.Reclaim(path) // Opening the box logs the result.
+	id, err := letters.NodeID(path)
+	return Outbox{Path: path, NodeID: id}, err
+}
+
+// RunTo sends the files only to the peer Options.To, and returns when that peer has them. The error
+// matches letters.ErrInUse if another process has opened the outbox first.
+func (p *Job) RunTo(ctx context.Context, m *service.Mesh, outbox Outbox, mtu *pathmtu.Watch, out *transfer.Printer) error {
+	log := cmp.Or(p.Logger, slog.New(slog.DiscardHandler))
+	boxLog := slog.New(outboxLog{log.Handler()})
+	box, err := letters.Open(m, outbox.Path, letters.Options{Logger: boxLog})
+	if err != nil {
+		return err
+	}
+	opt := p.contentOptions(m.Node())
+	opt.Unlisted = true
+	opt.Logger = log
+	d := &direct{Job: p, node: m.Node(), box: box, out: out, log: log}
+	d.lines = make(chan func())
+	d.authenticated.Store(hooks.Guard(d.node).Policy().IsReserved(p.To))
+	hooks.Of(&opt).ServeOnly = d.isReceiver
+	err = transfer.WithContent(ctx, m.Node(), opt, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
+		publisher, err := p.newPublisher(m, c)
+		if err != nil {
+			return err
+		}
+		defer publisher.Close()
+		out.LabelOf = publisher.LabelOf
+		d.results = rollout.NewOne(m, publisher)
+		if err := p.publish(c, p.Stderr, log); err != nil {
+			return err
+		}
+		return p.guard(ctx, mtu, d.node, func(ctx context.Context) error { return d.run(ctx, events) })
+	})
+	return errors.Join(err, lifecycle.CloseInTime(box))
+}
+
+// freeBox returns the path of a letter box that no other process is using. A restarted command
+// finds the same box again, and so keeps its node ID.
+func freeBox() (string, error) {
+	dir, err := os.UserConfigDir()
+	if err != nil {
+		return "", err
+	}
+	dir = filepath.Join(dir, "zyre")
+	if err := disk.MkdirAll(dir, 0o700); err != nil {
+		return "", err
+	}
+	for i := 1; ; i++ {
+		path := filepath.Join(dir, fmt.Sprintf("publish-%d.db", i))
+		if busy, err := letters.InUse(path); err != nil || !busy {
+			return path, err
+		}
+	}
+}
+
+// run returns when the peer has received all files, or has rejected one.
+func (d *direct) run(ctx context.Context, events <-chan content.Event) error {
+	d.out.Linef("%s %-9s %s will be sent to %s", d.out.Clock(), "READY", console.Escape(d.title()), console.Escape(d.To))
+	if err := d.out.Flush(); err != nil {
+		return err
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	var peer zyre.Peer
+	var blocked error // why the transfer was canceled, if the network or a source caused it
+	ended := make(chan error, 1)
+	go func() {
+		var err error
+		for again := true; again; {
+			peer, again, err = d.send(ctx)
+		}
+		ended <- err
+	}()
+	tick := time.NewTicker(publishCheckInterval)
+	defer tick.Stop()
+	for {
+		select {
+		case ev := <-events:
+			if err := d.out.PrintEvent(&ev); err != nil {
+				return err
+			}
+		case lines := <-d.lines:
+			lines()
+			if err := d.out.Flush(); err != nil {
+				return err
+			}
+		case <-tick.C:
+			if d.refusalOfAll(d.node) != nil {
+				cancel()
+			}
+			if _, err := d.checkFiles(); err != nil {
+				blocked = err
+				cancel()
+			}
+			st := d.content.Stats()
+			tick.Reset(checkIntervalOf(st.Clients == 0))
+			if hole := d.stall.Check(&st); hole != nil {
+				blocked = hole
+				cancel()
+			}
+			if st.Behind > 0 {
+				have := min(d.size, int64(st.SentBytes+st.HadBytes))
+				if err := d.out.Progress(d.title(), have, d.size, d.json("PROGRESS", &st)); err != nil {
+					return err
+				}
+			}
+		case err := <-ended:
+			d.out.Clear()
+			if err != nil && ctx.Err() != nil {
+				err = cmp.Or(d.refusalOfAll(d.node), fmt.Errorf("stopped before %s received %s; run the command again to resume", d.To, d.title()))
+			}
+			if err != nil {
+				return cmp.Or(blocked, err)
+			}
+			d.out.Object(jsonArrival{"DONE", d.title(), peer.ID.String(), peer.Name, d.member(&peer), d.left.count()})
+			d.out.Linef("%s: received by %s", console.Escape(d.title()), d.label(&peer))
+			return d.out.Flush()
+		}
+	}
+}
+
+// jsonArrival is the JSON line that reports that the peer has received all files.
+type jsonArrival struct {
+	Type   string `json:"type"`
+	File   string `json:"file"`
+	Peer   string `json:"peer"`
+	Name   string `json:"name"`
+	Member string `json:"member,omitempty"` // the authenticated name
+	// LeftOut is the number of entries that were skipped inside the published directories.
+	LeftOut int `json:"left_out,omitempty"`
+}
+
+// send waits for the peer and offers it the files. again is true if the peer left before receiving
+// them, because it may reconnect with a different ID.
+func (d *direct) send(ctx context.Context) (peer zyre.Peer, again bool, err error) {
+	if err := d.cancelLetters(ctx); err != nil {
+		return peer, false, err
+	}
+	peer, err = d.awaitReceiver(ctx)
+	if err != nil {
+		return peer, false, err
+	}
+	if !d.last.IsZero() && d.last != peer.ID {
+		d.log.Warn("the receiver's ID has changed", "name", peer.Name, "id", peer.ID, "before", d.last)
+	}
+	d.last = peer.ID
+	d.key.Store(new(d.keyOf(&peer)))
+	here, cancel := context.WithCancel(ctx)
+	defer cancel()
+	go func() {
+		_ = d.node.WaitFor(here, func() bool { return d.isGone(&peer) })
+		time.AfterFunc(transfer.AnswerTimeout, cancel) // its last response may not have been stored yet
+	}()
+	hasDirs := rollout.ConfirmsDirs(&peer)
+	if hasDirs { // first, because the receiver may exit after the last file
+		refusal, err := d.results.ConfirmDirs(here, &peer)
+		hasDirs = refusal == "" && err == nil
+	}
+	if again, err = d.sendFiles(ctx, here, &peer, !hasDirs); again {
+		return peer, again, err
+	}
+	if err == nil && !hasDirs && rollout.ConfirmsDirs(&peer) {
+		again, err = d.awaitDirs(ctx, here, &peer)
+	}
+	if err == nil && !again && rollout.PartOf(&peer) == rollout.Runs {
+		again, err = d.awaitCommand(ctx, here, &peer)
+	}
+	return peer, again, err
+}

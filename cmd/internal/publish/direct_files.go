@@ -1,0 +1,166 @@
+package publish
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"slices"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
+	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/letters"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+const (
+	// minBulkFiles is the number of files from which one connection for all is worth its round trips.
+	minBulkFiles = 8
+	// maxStaleOffers is how often the offers are repeated because a file is missing. It is normally skipped
+	// after the first time.
+	maxStaleOffers = 10
+)
+
+// checkFiles is like checkSources, but also ends an attempt that may be waiting for a file that will not come.
+func (d *direct) checkFiles() (isPublished bool, err error) {
+	before := len(d.files) - len(d.isChanging)
+	isPublished, err = d.checkSources(d.out)
+	if len(d.files)-len(d.isChanging) < before && d.restart != nil {
+		d.restart()
+	}
+	return isPublished, err
+}
+
+// awaitFiles returns the files once they have been read. Unless needsAll is set, it leaves out those that keep
+// changing. restart, which may be nil, is called when one of the returned files can no longer be sent.
+func (d *direct) awaitFiles(ctx context.Context, needsAll bool, restart func()) (files []publishedFile, isAll bool, err error) {
+	for err == nil {
+		isReady := make(chan bool, 1)
+		check := func() {
+			d.restart = nil
+			isAll, err = d.checkFiles()
+			onlyChangingAreLeft := len(d.isChanging) > 0 && len(d.unpublished()) <= len(d.isChanging)
+			mayStart := isAll || (onlyChangingAreLeft && !needsAll)
+			if mayStart {
+				files = slices.DeleteFunc(slices.Clone(d.files), func(f publishedFile) bool { return d.isChanging[f.name] })
+				d.restart = restart
+			}
+			isReady <- mayStart
+		}
+		select {
+		case d.lines <- check:
+		case <-ctx.Done():
+			return nil, false, ctx.Err()
+		}
+		if <-isReady || err != nil {
+			break
+		}
+		err = clock.Sleep(ctx, publishCheckInterval)
+	}
+	return files, isAll, err
+}
+
+// sendFiles returns when the peer has all files, or has rejected one. here ends when the peer leaves. again
+// is true if another attempt is needed.
+func (d *direct) sendFiles(ctx, here context.Context, peer *zyre.Peer, withDirs bool) (again bool, err error) {
+	here, restart := context.WithCancel(here)
+	defer restart()
+	files, isAll, err := d.awaitFiles(ctx, false, restart)
+	if err != nil {
+		return false, err
+	}
+	files, refusal := d.withoutRefused(peer, files)
+	if rollout.TakesBulk(peer) && len(files) >= minBulkFiles {
+		isConfirmed := d.results.Send(here, peer)
+		files = slices.DeleteFunc(files, func(f publishedFile) bool { return isConfirmed[f.name] })
+	}
+	if len(files) > 0 && here.Err() != nil {
+		return ctx.Err() == nil, ctx.Err()
+	}
+	again, err = d.offer(ctx, here, peer, files, withDirs)
+	if !again {
+		err = errors.Join(err, refusal)
+	}
+	if again || err != nil || isAll {
+		return again, err
+	}
+	_, _, err = d.awaitFiles(ctx, true, nil)
+	return err == nil, err
+}
+
+// offer is the part of sendFiles that uses letters.
+func (d *direct) offer(ctx, here context.Context, peer *zyre.Peer, files []publishedFile, withDirs bool) (again bool, err error) {
+	keys, err := d.postOffers(ctx, peer, files, withDirs)
+	hasVanished := errors.Is(err, fs.ErrNotExist) && d.staleOffers < maxStaleOffers
+	if hasVanished {
+		d.staleOffers++
+	}
+	if hasVanished || errors.Is(err, filemq.ErrChanged) {
+		d.log.Info("a file has just changed, so the files will be offered again", "error", err)
+		err = clock.Sleep(ctx, idleCheckInterval)
+		return err == nil, err
+	}
+	if err != nil {
+		return false, err
+	}
+	for i, key := range keys {
+		_, refused := d.box.Answer(here, key)
+		isOfAnother := !d.hasItsID(peer) // the response may come from another key that took over the ID
+		wasInterrupted := refused != nil && here.Err() != nil
+		if isOfAnother || wasInterrupted {
+			return ctx.Err() == nil, ctx.Err()
+		}
+		var failure *service.Failure
+		if errors.As(refused, &failure) {
+			refused = errors.New(console.Escape(failure.Text))
+		}
+		if refused != nil {
+			err = errors.Join(err, fmt.Errorf("%s rejected %s: %w", d.label(peer), console.Escape(files[i].name), refused))
+		}
+	}
+	return false, err
+}
+
+// postOffers posts a letter for each file, and returns their keys. withDirs adds the empty directories to
+// the first one.
+func (d *direct) postOffers(ctx context.Context, peer *zyre.Peer, files []publishedFile, withDirs bool) (keys []string, err error) {
+	for i, f := range files {
+		offers := make([][]byte, 1)
+		if i == 0 && withDirs {
+			offers, err = hooks.Of(d.content).OfferWithDirs(ctx, f.name)
+		} else {
+			offers[0], err = d.content.Offer(ctx, f.name)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", f.path, err)
+		}
+		key, err := d.box.Post(ctx, letters.Letter{To: peer.ID, Service: content.OfferService, Lane: letters.Unordered, Body: offers[0]})
+		if err != nil {
+			return nil, err
+		}
+		keys = append(keys, key)
+	}
+	return keys, nil
+}
+
+// cancelLetters cancels offers that are out of date: those made to a peer that has left, or
+// by a command that was killed.
+func (d *direct) cancelLetters(ctx context.Context) error {
+	for l, err := range d.box.Letters(ctx) {
+		if err != nil {
+			return err
+		}
+		if l.State != letters.Waiting && l.State != letters.Sent {
+			continue
+		}
+		if err := d.box.Cancel(ctx, l.Key); err != nil && !errors.Is(err, letters.ErrSettled) {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,249 @@
+package publish
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"log/slog"
+	"os"
+	"path"
+	"path/filepath"
+	"runtime"
+	"strings"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
+	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
+	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// maxPublished limits the number of files in a job.
+const maxPublished = 100_000
+
+// publishedFile is a file, and the name under which receivers store it.
+type publishedFile struct {
+	path   string
+	name   string
+	size   int64  // when the command started
+	target string // set for a symbolic link that is to be sent as a link
+	// inDir means that the file was found in a directory, not passed as an argument. Such a file is
+	// skipped if it cannot be published.
+	inDir bool
+}
+
+// collectFiles checks the arguments and lists the files, before anything is announced to peers.
+func (p *Job) collectFiles(args []string) error {
+	if p.Wait < 0 {
+		return console.Usagef("--wait %v: must not be negative", p.Wait)
+	}
+	name := p.As
+	switch {
+	case name != "" && len(args) > 1:
+		return console.Usagef("--as %q names one file or directory, but %d were given", name, len(args))
+	case len(args) == 2:
+		info, err := os.Stat(console.ExpandHome(args[1]))
+		switch {
+		case err != nil && !strings.HasSuffix(args[1], "/"):
+			name = args[1]
+			args = args[:1]
+		case err == nil && info.IsDir() && !strings.HasSuffix(args[1], "/"):
+			return console.Usagef("%q is a directory: write %[1]s/ to publish it too, or --as %[1]s to use it as the name", args[1])
+		}
+	}
+	if strings.HasPrefix(name, "/") {
+		return console.Usagef("publish as %q: the name is relative to each receiver's inbox, and must not begin with a slash", name)
+	}
+	if err := p.chooseLabel(args[0], name); err != nil {
+		return err
+	}
+	for _, arg := range args {
+		if len(args) > 1 && p.excludesArgument(console.ExpandHome(arg)) {
+			p.left.add(excluded, arg, nil)
+			continue
+		}
+		if err := p.add(console.ExpandHome(arg), name); err != nil {
+			return err
+		}
+	}
+	if len(p.files) == 0 && len(p.left[secretArgument]) == 0 {
+		return errors.New("there are no files to publish")
+	}
+	if len(p.files) == 0 {
+		return secrets.ErrWithheld
+	}
+	if p.Archive {
+		p.warnOfDifferences()
+	}
+	if p.ignoreFile != "" {
+		fmt.Fprintf(p.Stderr, "zyre: the rules in %s are not applied: publish also sends files that git ignores\n", console.Escape(p.ignoreFile))
+	}
+	paths := map[string]string{}
+	for _, f := range p.files {
+		if other, taken := paths[f.name]; taken {
+			return console.Usagef("%s and %s would both be named %q on the receivers: publish one of them with --as", other, f.path, f.name)
+		}
+		paths[f.name] = f.path
+	}
+	return nil
+}
+
+// excludesArgument reports whether --exclude matches the name of an argument, as in "publish * --exclude build".
+func (p *Job) excludesArgument(source string) bool {
+	info, err := os.Stat(source)
+	return err == nil && engine.CheckName(info.Name()) == nil && p.Exclude.Match(info.Name(), info.IsDir())
+}
+
+// add adds a file, or the files in a directory, under name or its own name.
+func (p *Job) add(source, name string) error {
+	if p.Secrets.IsSecret(source) { // A shell wildcard may have matched it unintentionally.
+		p.left.add(secretArgument, source, nil)
+		return nil
+	}
+	if name == "" {
+		whole, err := filepath.Abs(source) // "." has a name too
+		if err != nil {
+			return err
+		}
+		name = filepath.Base(whole)
+	}
+	info, err := os.Stat(source)
+	if err == nil {
+		p.sources.add(source, info)
+	}
+	if source == "" || err != nil || !info.IsDir() {
+		size, err := transfer.Publishable(source)
+		p.files = append(p.files, publishedFile{path: source, name: name, size: size})
+		return err
+	}
+	name = path.Clean(name)
+	if engine.CheckName(name) != nil || strings.Contains("/"+name, "/.") {
+		return console.Usagef("publish as %q: receivers do not accept this directory name: choose another with --as", name)
+	}
+	entries, err := os.ReadDir(source)
+	if err != nil {
+		return err
+	}
+	before := len(p.files)
+	if p.Archive {
+		p.links.trees = append(p.links.trees, name)
+	}
+	err = p.addDir(treeEntry{at: source, name: name, exclude: p.Exclude.Below(source)}, entries)
+	if err == nil && len(p.files) == before && !p.Archive {
+		err = fmt.Errorf("%s has no files to publish", source)
+	}
+	return err
+}
+
+var errAllSkipped = errors.New("nothing to publish: every file was skipped")
+
+// publish adds the files to c, and reports the omitted ones to w. log may be nil.
+func (p *Job) publish(c *content.Content, w io.Writer, log *slog.Logger) error {
+	defer p.left.report(w, log)
+	p.content = c
+	hooks.Of(c).PublishDirs(p.Groups, p.modes.dirs)
+	var kept []publishedFile
+	for _, f := range p.files {
+		err := p.publishFile(c, f)
+		isFileError := errors.Is(err, engine.ErrName) || errors.As(err, new(*fs.PathError)) || errors.Is(err, access.ErrDenied)
+		switch {
+		case err == nil:
+			kept = append(kept, f)
+			p.size += f.size
+		case isFileError && f.target != "" && !p.links.keeps(f.name, f.target): // The roster denies its target.
+			p.left.add(unsentLink, f.path, nil)
+		case f.inDir && isFileError:
+			if dir := p.sources.missing(p.absolute(f.path)); dir != "" {
+				return removed(dir)
+			}
+			p.left.addError(f.path, err)
+		case errors.Is(err, engine.ErrName):
+			return console.Usagef("publish as %q: %w", f.name, err)
+		default:
+			return err
+		}
+	}
+	p.files = kept
+	if len(kept) == 0 {
+		return errors.Join(errAllSkipped, p.left.refusal())
+	}
+	return nil
+}
+
+// publishFile publishes a file to all groups.
+func (p *Job) publishFile(c *content.Content, f publishedFile) error {
+	for _, group := range p.Groups {
+		if err := c.PublishTo(group, p.absolute(f.path), f.name); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// absolute is like filepath.Abs, but looks up the working directory only once. It leaves the other forms of
+// a path on Windows, and any error, to the caller's next use of the path.
+func (p *Job) absolute(path string) string {
+	if p.workDir == "" {
+		p.workDir, _ = os.Getwd()
+	}
+	if filepath.IsAbs(path) || runtime.GOOS == "windows" {
+		return path
+	}
+	return filepath.Join(p.workDir, path)
+}
+
+// explain adds a note to a run's error if the roster no longer allows one of the files.
+func (p *Job) explain(node *zyre.Node, err error) error {
+	if err == nil || errors.Is(err, access.ErrDenied) {
+		return err
+	}
+	for _, f := range p.files {
+		if refusal := hooks.Guard(node).OwnRefusal(access.Publish, f.name); refusal != nil {
+			return errors.Join(err, refusal)
+		}
+	}
+	return err
+}
+
+// refusalOfAll returns the denial if the roster no longer allows any of the files.
+func (p *Job) refusalOfAll(node *zyre.Node) (refusal error) {
+	for _, f := range p.files {
+		refusal = hooks.Guard(node).OwnRefusal(access.Publish, f.name)
+		if refusal == nil {
+			break
+		}
+	}
+	return refusal
+}
+
+// checkRules is like refusalOfAll. With --stay, it only checks once the roster is up to date,
+// because later rules may change again.
+func (p *Job) checkRules(node *zyre.Node, s *publicationState) error {
+	guard := hooks.Guard(node)
+	isStaying := p.Stay && s.settled
+	if guard == nil || isStaying {
+		return nil
+	}
+	select {
+	case <-guard.Settled():
+		s.settled = true
+		return p.refusalOfAll(node)
+	default:
+		return nil
+	}
+}
+
+// count returns how many files are published: each file counts once for each group.
+func (p *Job) count() int { return len(p.files) * len(p.Groups) }
+
+// title returns the file's name, or the number of files if there are several.
+func (p *Job) title() string {
+	if len(p.files) == 1 {
+		return p.files[0].name
+	}
+	return fmt.Sprintf("%d files", len(p.files))
+}

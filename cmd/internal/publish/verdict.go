@@ -1,0 +1,107 @@
+package publish
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
+	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
+	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/files/verdict"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+)
+
+// table calls use with the table of results.
+func (p *Job) table(use func(*verdict.Table)) { hooks.Of(p.content).Results(use) }
+
+func (p *Job) judge() (v verdict.Verdict) {
+	p.table(func(t *verdict.Table) { v = t.Judge(time.Now(), &p.results) })
+	return v
+}
+
+// summarize returns the results so far.
+func (p *Job) summarize() (v verdict.Verdict) {
+	p.table(func(t *verdict.Table) { v = t.Summarize(time.Now(), &p.results) })
+	return v
+}
+
+// checkAll returns nil to keep waiting, console.ErrStop if the run has succeeded, and otherwise its error.
+func (p *Job) checkAll(s *publicationState, st *content.Stats, out *transfer.Printer) error {
+	isPublished, err := p.checkSources(out)
+	if err != nil {
+		return err
+	}
+	isWaiting, err := p.follow(out, st, time.Now())
+	p.reportStop(out)
+	if isEarly := isWaiting || s.connecting || !isPublished; err != nil || isEarly || p.Stay {
+		return err
+	}
+	switch v := p.judge(); {
+	case p.Batch > 0, p.expectsDevices() && v.IsSettled: // With batches, no other client gets anything.
+		return cmp.Or(p.verdict(out), console.ErrStop)
+	case v.IsFinal:
+		return cmp.Or(p.verdict(out), p.failure(&v), console.ErrStop)
+	}
+	return nil
+}
+
+// failure returns an error if a file has reached no receiver in any of the groups.
+func (p *Job) failure(v *verdict.Verdict) error {
+	var names []string
+	for _, file := range v.Unreached {
+		names = append(names, console.Escape(file.Name))
+	}
+	list := transfer.ShortList(slices.Compact(names))
+	switch {
+	case len(names) == 0:
+		return nil
+	case !v.HasBegun:
+		return fmt.Errorf("waited %v: %w %s; check that zyre receive is running", p.Wait, errNobody, p.audience())
+	case v.IsRejected && slices.ContainsFunc(v.Shortfalls, func(s verdict.Shortfall) bool { return s.Reason != "" }):
+		return fmt.Errorf("no peer could receive %s", list) // A warning has the reason.
+	case v.IsRejected:
+		return fmt.Errorf("no peer could receive %s: see the output of zyre receive for the reason", list)
+	}
+	return fmt.Errorf("the receivers have left or become unreachable, and nobody got %s; run the command again to resume", list)
+}
+
+// warnOfShortfalls names the receivers that lack files, unless the list of devices has done so.
+func (p *Job) warnOfShortfalls() {
+	isListed := map[string]bool{}
+	for _, r := range p.tracker.Verdicts() {
+		isListed[r.Peer] = true
+	}
+	v := p.summarize()
+	var gone []string
+	for _, s := range v.Shortfalls {
+		label := console.NameWithID(s.Name, s.ID)
+		if s.ID.IsZero() {
+			label = s.Name
+		}
+		s.Reason = rollout.WithAdvice(console.WithoutPackages(s.Reason))
+		switch {
+		case isListed[s.ID.String()], p.Batch > 0:
+		case s.Cause == verdict.Left:
+			gone = append(gone, label)
+		default:
+			lookup.Warn(p.Stderr, label+" "+s.Explain(console.Escape))
+		}
+	}
+	if v.Forgotten > 0 {
+		gone = append(gone, console.Count(v.Forgotten, "other receiver"))
+	}
+	if len(gone) > 0 {
+		lookup.Warn(p.Stderr, lookup.ListNodes(gone)+" disconnected before receiving all files; publish them again to resume")
+	}
+}
+
+// isComplete reports whether every file has reached a receiver, and no transfer is in progress.
+func (p *Job) isComplete() bool {
+	v := p.summarize()
+	isReceiving := slices.ContainsFunc(v.Shortfalls, func(s verdict.Shortfall) bool { return s.Cause == verdict.Stalled })
+	return len(p.unpublished()) == 0 && len(v.Unreached) == 0 && !isReceiving
+}

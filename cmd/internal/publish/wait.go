@@ -1,0 +1,57 @@
+package publish
+
+import (
+	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
+	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
+	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// newWait returns the wait for the receivers.
+func (p *Job) newWait(node *zyre.Node, c *content.Content) *lookup.Wait {
+	w := &lookup.Wait{Node: node, Time: p.Wait, Scope: lookup.All, Audience: p.receivers(node)}
+	if !p.Stay {
+		w.Stderr = p.Stderr
+	}
+	hasHadClient := false
+	w.IsHere = func() bool {
+		st := c.Stats()
+		hasHadClient = hasHadClient || st.Clients > 0 || st.Sent+st.Had > 0
+		return hasHadClient
+	}
+	w.Unready = func() []hooks.Pending { return p.absentReceivers(node) }
+	if p.expectsDevices() {
+		w.Scope = lookup.AllNamed
+		w.IsHere = func() bool { return !p.tracker.LacksDevice() }
+	}
+	if p.Batch > 0 { // The tracker waits for each device in its turn, and no other receiver gets the files.
+		w.Unready = nil
+	}
+	return w
+}
+
+// receivers returns the audience of the files.
+func (p *Job) receivers(node *zyre.Node) lookup.Audience {
+	byGroups := lookup.WithGroups(p.isAudience)
+	return func(pending *hooks.Pending) lookup.Match {
+		if p.Role != "" && !pending.Key.IsZero() && !hooks.Guard(node).Policy().HasRole(pending.Key, p.Role) {
+			return lookup.No
+		}
+		return byGroups(pending)
+	}
+}
+
+// absentReceivers returns the connected peers that run zyre receive, and should be fetching the files.
+func (p *Job) absentReceivers(node *zyre.Node) (absent []hooks.Pending) {
+	for _, peer := range node.PeersByGroup(rollout.OffersGroup) {
+		// A selective receiver that does not want the files reports that when the tracker asks it.
+		wouldAnswer := peer.Headers[transfer.SelectiveHeader] == "" || rollout.KeepsOrder(&peer)
+		isMeant := p.isAudience(peer.Groups) && p.tracker.IsFor(&peer)
+		if shouldFetch := rollout.HasInbox(&peer) && wouldAnswer && isMeant; shouldFetch && p.tracker.IsAbsent(&peer) {
+			absent = append(absent, hooks.Pending{ID: peer.ID, HasHello: true, Name: peer.Name, Groups: peer.Groups})
+		}
+	}
+	return absent
+}

@@ -1,0 +1,34 @@
+package transfers
+
+import (
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
+)
+
+func TestUnmountingTheSourceFailsAJob(t *testing.T) {
+	long.Only(t)
+	t.Parallel()
+	if err := exec.Command("unshare", "-rm", "mount", "-t", "tmpfs", "none", t.TempDir()).Run(); err != nil {
+		t.Skipf("cannot mount in a namespace: %v", err)
+	}
+	const script = `mkdir -p src/disk && mount -t tmpfs none src/disk && echo x >src/disk/f &&
+		{ "$@"; echo "exit code $?" >&2; } | { read -r ready && umount -l src/disk && cat; }`
+	for want, args := range map[string][]string{
+		"was unmounted while":  clitest.OnLoopback(clitest.Port(t), "publish", "src", "--expect", "nas"),
+		"is no longer mounted": {"track", "src/disk", "dst", "--for", "5s"},
+	} {
+		cmd := exec.Command("unshare", append([]string{"-rm", "sh", "-c", script, "sh", check.Must(os.Executable())}, args...)...)
+		cmd.Dir = t.TempDir()
+		cmd.Env = append(os.Environ(), clitest.AsProgram+"=1")
+		printed := string(check.Must(cmd.CombinedOutput()))
+		if !strings.Contains(printed, want) || !strings.Contains(printed, "exit code 1") {
+			t.Errorf("want %q and exit code 1 from %s:\n%s", want, args[0], printed)
+		}
+	}
+}

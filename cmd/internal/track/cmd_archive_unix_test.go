@@ -1,0 +1,63 @@
+//go:build unix
+
+package track
+
+import (
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
+)
+
+// wantMirror runs track --once, and checks the exit code, the copy, and that it has printed these texts.
+func wantMirror(t *testing.T, src, dst, flags string, code int, tree string, texts ...string) {
+	t.Helper()
+	c := clitest.Start(t, nil, append([]string{"track", src, dst, "--once"}, strings.Fields(flags)...)...)
+	clitest.WantEnd(t, c, c.Exit(), code, texts...)
+	check.Equal(t, "the copy after "+flags, hosttest.Tree(t, dst), tree)
+}
+
+func TestDroppingAFlagOfTrackDeletesNothing(t *testing.T) {
+	t.Parallel()
+	src, dst := t.TempDir(), t.TempDir()
+	hosttest.WriteFile(t, src+"/cache/f", "x")
+	hosttest.Symlink(t, "/etc", src+"/link")
+	wantMirror(t, src, dst, "--archive --json", 0, "cache/f=x link->/etc", `"link":true`)
+	check.NoError(t, os.RemoveAll(src+"/cache"))
+	wantMirror(t, src, dst, "--exclude cache", 0, "cache/f=x link->/etc", "skipped 1 symbolic link: pass --archive")
+	wantMirror(t, src, dst, "--archive", 0, "link->/etc")
+	check.NoError(t, os.Remove(src+"/link"))
+	hosttest.WriteFile(t, src+"/link", "x")
+	wantMirror(t, src, dst, "", 0, "link=x")
+}
+
+func TestTrackAdoptsOnlyIdenticalFiles(t *testing.T) {
+	t.Parallel()
+	src, dst := t.TempDir(), t.TempDir()
+	for dir, text := range map[string]string{src: "new", dst: "old"} {
+		hosttest.WriteFile(t, dir+"/dir/same", "x")
+		hosttest.Symlink(t, "same", dir+"/dir/link")
+		hosttest.WriteFile(t, dir+"/f", text)
+	}
+	hosttest.WriteFile(t, dst+"/mine", "x")
+	wantMirror(t, src, dst, "--archive --adopt", 0, "dir/link->same dir/same=x f=new f.changed-1=old mine=x", "adopted 2 files", "files=mine")
+	check.NoError(t, os.RemoveAll(src+"/dir"))
+	check.NoError(t, os.Chtimes(src+"/f", time.Time{}, time.Unix(1e6, 0)))
+	wantMirror(t, src, dst, "--archive", 0, "f=new f.changed-1=old mine=x")
+	check.Equal(t, "the directory", hosttest.Mode(dst+"/dir"), hosttest.Gone)
+	check.Equal(t, "the new time", check.Must(os.Stat(dst+"/f")).ModTime().Unix(), 1e6)
+}
+
+func TestTrackOnceGivesUp(t *testing.T) {
+	long.Only(t)
+	t.Parallel()
+	src, dst := t.TempDir(), t.TempDir()
+	hosttest.WriteFile(t, src+"/f", "x")
+	hosttest.WriteFile(t, dst+"/f/mine", "x")
+	wantMirror(t, src, dst, "", 1, "f/mine=x", "could not copy 1 file")
+}

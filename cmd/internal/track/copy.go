@@ -1,0 +1,318 @@
+package track
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"log/slog"
+	"maps"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
+	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/filemq/dirstore"
+	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
+	"github.com/zyremesh/go-zyre/internal/disk/mounts"
+	"github.com/zyremesh/go-zyre/internal/files/treeentry"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+)
+
+// A trackedCopy is the destination directory. A file that the user has created or modified is never
+// lost: it is kept if the source file is deleted, and renamed if the source file is replaced.
+type trackedCopy struct {
+	*dirstore.Store
+	receipts *fileguard.Receipts
+	log      *slog.Logger
+	source   string // the directory that is mirrored
+	exclude  transfer.Exclusions
+	hasLinks bool          // symbolic links are copied
+	adopts   bool          // identical files of the user become copies
+	adopted  int           // how many of them compare has found
+	isNew    bool          // the directory was empty
+	deleting atomic.Int32  // number of deletions in progress
+	mounts   *mounts.Watch // for source
+	warned   sync.Map      // the names that warnOnce has logged
+	copied   sync.Map      // for each name, the digest of the last source version that was stored or found in this run
+
+	// inherited contains the files that an early release, which wrote no receipts, may have copied.
+	inherited map[string]filemq.SHA256
+	outdated  map[string]filemq.SHA256 // see noteOutdated
+}
+
+func (t *Mirror) openCopy(log *slog.Logger) (*trackedCopy, error) {
+	dir := t.Dest
+	c := &trackedCopy{log: log, source: t.Source, exclude: t.Exclude, hasLinks: t.Archive, adopts: t.Adopt, outdated: map[string]filemq.SHA256{}}
+	c.isNew = disk.IsEmptyDir(dir)
+	c.mounts, _ = mounts.Open(t.Source) // the source's store reports the error
+	// Read the files immediately, so that the client knows them when it subscribes.
+	cfg := t.storeConfig(dir, log)
+	cfg.Quiet = -time.Nanosecond
+	if t.Once { // Each commit checks for itself whether the user has changed its file.
+		cfg.NoWatch = true
+		cfg.Scan = time.Hour
+	}
+	hooks.Of(&cfg).Preserve = hooks.ExactModes
+	hooks.Of(&cfg).KeepDir = c.keepsDir
+	c.inherited = map[string]filemq.SHA256{}
+	if _, err := os.Stat(filepath.Join(dir, transfer.ReceiptsName)); errors.Is(err, fs.ErrNotExist) {
+		hooks.Of(&cfg).FirstDigests = c.inherited
+	}
+	store, err := dirstore.Open(cfg)
+	if err != nil {
+		return nil, err
+	}
+	receipts, err := fileguard.Open(dir, filepath.FromSlash(transfer.ReceiptsName), nil)
+	if err != nil {
+		return nil, errors.Join(err, store.Close())
+	}
+	c.Store = store
+	c.receipts = receipts
+	receipts.Damage().Report(log, transfer.LostReceipts)
+	var known []fileguard.Receipt
+	for name, digest := range c.inherited {
+		known = append(known, transfer.ReceiptOf(name, digest))
+	}
+	if err := receipts.Put(known...); err != nil {
+		return nil, errors.Join(err, c.Close())
+	}
+	return c, nil
+}
+
+// Close closes the store and the receipts.
+func (c *trackedCopy) Close() error { return errors.Join(c.Store.Close(), c.receipts.Close()) }
+
+// isFile reports whether entries with this mode are copied like files.
+func (c *trackedCopy) isFile(mode fs.FileMode) bool {
+	return mode.IsRegular() || (c.hasLinks && mode.Type() == fs.ModeSymlink)
+}
+
+// rule returns the rule of ownership: a file belongs to the mirror if it has a receipt.
+func (c *trackedCopy) rule() fileguard.Rule {
+	return fileguard.Rule{Receipts: c.receipts, AwaitFlushed: hooks.Of(c.Store).AwaitFlushed}
+}
+
+// compare notes the files that are already identical in src, since they will not be copied. It warns
+// about copies of which src has no record, and about the user's files that src has deleted.
+func (c *trackedCopy) compare(ctx context.Context, src filemq.Source) error {
+	theirs, err := src.Snapshot(ctx)
+	if err != nil {
+		return err
+	}
+	ours, err := transfer.EntriesOf(ctx, c.Store)
+	if err != nil {
+		return err
+	}
+	var changes []fileguard.Receipt
+	var updated, kept []string
+	for _, e := range theirs.Entries {
+		have, isThere := ours[e.Path]
+		delete(ours, e.Path)
+		if isThere && e.Deleted && c.receipts.Get(e.Path).IsTombstone() {
+			kept = append(kept, e.Path)
+		}
+		if !isThere || have.SHA256 != e.SHA256 {
+			continue
+		}
+		c.copied.Store(e.Path, e.SHA256)
+		_, isInherited := c.inherited[e.Path]
+		old := c.receipts.Get(e.Path)
+		if isOwn := c.adopts || isInherited || !old.Digest().IsZero(); isOwn && old != transfer.ReceiptOf(e.Path, e.SHA256) {
+			changes = append(changes, transfer.ReceiptOf(e.Path, e.SHA256))
+			updated = append(updated, e.Path)
+		}
+	}
+	if c.adopts {
+		c.noteAdoption(updated, ours)
+	}
+	if len(kept) > 0 {
+		c.log.Warn("keeping files that were deleted at the source, because track did not copy them", "files", transfer.ShortList(kept))
+	}
+	var orphans []string
+	for name := range ours {
+		if !c.isOrphan(name) {
+			continue
+		}
+		if _, isInherited := c.inherited[name]; isInherited { // The journal also lists the user's files.
+			changes = append(changes, fileguard.Receipt{Name: name})
+		} else {
+			orphans = append(orphans, name)
+		}
+	}
+	if len(orphans) > 0 {
+		slices.Sort(orphans)
+		c.log.Warn("keeping the copies of files that are missing from the source, because the source has no record of their deletion", "files", transfer.ShortList(orphans))
+	}
+	if err := hooks.Of(c.Store).AwaitFlushed(updated...); err != nil {
+		return err
+	}
+	return c.receipts.Put(changes...)
+}
+
+// noteAdoption counts the adopted files, and warns about the user's among those that the source does not have.
+func (c *trackedCopy) noteAdoption(adopted []string, others map[string]filemq.Entry) {
+	c.adopted = len(adopted)
+	names := slices.DeleteFunc(slices.Sorted(maps.Keys(others)), func(name string) bool { return !c.receipts.Get(name).IsTombstone() })
+	if len(names) > 0 {
+		c.log.Warn("these files were not adopted, and stay, because the source does not have them", "files", transfer.ShortList(names))
+	}
+}
+
+// Snapshot implements filemq.Source. It omits the user's files, unless they need no copy, so that the
+// source sends no deletions for them.
+func (c *trackedCopy) Snapshot(ctx context.Context) (filemq.State, error) {
+	st, err := c.Store.Snapshot(ctx)
+	st.Entries = slices.DeleteFunc(st.Entries, func(e filemq.Entry) bool {
+		return c.receipts.Get(e.Path).IsTombstone() && c.lastCopied(e.Path) != e.SHA256
+	})
+	return st, err
+}
+
+// lastCopied returns the digest in c.copied, or zero.
+func (c *trackedCopy) lastCopied(name string) filemq.SHA256 {
+	value, _ := c.copied.Load(name)
+	digest, _ := value.(filemq.SHA256)
+	return digest
+}
+
+// isOrphan reports whether a file was copied earlier but is no longer in the source.
+func (c *trackedCopy) isOrphan(name string) bool {
+	if r := c.receipts.Get(name); r.Digest().IsZero() {
+		return false
+	}
+	_, err := c.sourceInfo(name)
+	return errors.Is(err, fs.ErrNotExist)
+}
+
+// Delete implements filemq.Store.
+func (c *trackedCopy) Delete(ctx context.Context, name string, at time.Time) error {
+	c.deleting.Add(1)
+	defer c.deleting.Add(-1)
+	c.copied.Delete(name)
+	if err := c.rule().Delete(ctx, c.Store, name, at, filemq.ErrDeclined); err != nil {
+		return err
+	}
+	if info, err := c.sourceInfo(name); err == nil && info.IsDir() {
+		c.mirrorTree(name)
+	}
+	return nil
+}
+
+// makeWay removes the copies that prevent the creation of name, because they are of the other kind. The
+// source does not report their deletion if it has lost its journal, or has none. Only another attempt
+// shows whether the name is free, because a concurrent operation may remove the same copies.
+func (c *trackedCopy) makeWay(ctx context.Context, name string, isDir bool) {
+	o, err := c.rule().Obstacles(name, isDir)
+	isExcluded := func(name string) bool { return c.exclude.Match(name, c.receipts.IsDir(name)) }
+	if err != nil || slices.ContainsFunc(slices.Concat(o.Files, o.Dirs), isExcluded) {
+		return
+	}
+	release := func(dir string) { hooks.Of(c.Store).ReleaseDir(ctx, dir) }
+	_ = c.rule().Clear(ctx, o, release, func(file string) error {
+		if info, err := c.sourceInfo(file); err == nil && c.isFile(info.Mode()) {
+			return fs.ErrExist // the source has changed again, or has names that differ only in case
+		}
+		c.copied.Delete(file)
+		return c.rule().Remove(ctx, c.Store, file)
+	})
+}
+
+// Create implements filemq.Store.
+func (c *trackedCopy) Create(ctx context.Context, want filemq.Entry) (filemq.Partial, error) {
+	ctx = fileguard.WithRename(ctx, c.receipts.Follow)
+	p, err := c.Store.Create(ctx, want)
+	if errors.Is(err, fs.ErrExist) {
+		if treeentry.IsLink(c.receipts.Get(want.Path).Digest()) && !c.hasLinks { // An earlier run has copied a link.
+			_ = c.rule().Remove(ctx, c.Store, want.Path) // The next attempt shows the result.
+		}
+		c.makeWay(ctx, want.Path, false)
+		p, err = c.Store.Create(ctx, want)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return trackedPartial{p, c}, nil
+}
+
+// setAside renames a file of the user to the first unused name NAME.changed-N.
+func (c *trackedCopy) setAside(name string) error {
+	root := c.receipts.Root()
+	for n := 1; ; n++ {
+		suffix := fmt.Sprintf(".changed-%d", n)
+		excess := max(0, len(path.Base(name))+len(suffix)-engine.MaxSegment)
+		aside := strings.ToValidUTF8(name[:len(name)-excess], "") + suffix
+		_, err := c.receipts.Lstat(aside)
+		if err == nil {
+			continue
+		}
+		if errors.Is(err, fs.ErrNotExist) {
+			err = c.receipts.Put(fileguard.Receipt{Name: aside}) // A copy may have had that name.
+		}
+		if err == nil {
+			err = root.Rename(filepath.FromSlash(name), filepath.FromSlash(aside))
+		}
+		if err != nil {
+			return fmt.Errorf("%w, and renaming it to keep the changes failed: %w", fileguard.ErrChanged, err)
+		}
+		c.log.Warn("renamed a locally modified or created file to make room for the new version", "file", name, "to", aside)
+		return nil
+	}
+}
+
+// A trackedPartial is a file that is being received into a trackedCopy.
+type trackedPartial struct {
+	filemq.Partial
+	to *trackedCopy
+}
+
+// errIdentical cancels a commit, because a file of the user has the same content.
+var errIdentical = errors.New("an identical file exists")
+
+// Commit implements filemq.Partial.
+func (p trackedPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.Entry, error) {
+	c := p.to
+	got, err := c.receipts.Commit(ctx, p.Partial, c.withParents(is), "", func(next filemq.SHA256, isFree bool) (filemq.SHA256, error) {
+		if isFree {
+			return filemq.SHA256{}, nil
+		}
+		return c.admit(ctx, is.Path, next)
+	})
+	if errors.Is(err, errIdentical) {
+		hooks.Of(c.Store).DropPart(is.Path)
+		got = is
+		err = nil
+	}
+	if err == nil {
+		c.copied.Store(is.Path, got.SHA256)
+	}
+	return got, err
+}
+
+// admit prepares the replacement of a file, and returns its digest unless it has been set aside.
+func (c *trackedCopy) admit(ctx context.Context, name string, next filemq.SHA256) (filemq.SHA256, error) {
+	present, err := c.rule().Check(ctx, name, next, c.receipts.ReadDigest)
+	isUsers := errors.Is(err, fileguard.ErrForeign) || errors.Is(err, fileguard.ErrChanged)
+	if !isUsers {
+		return present, err
+	}
+	if c.receipts.IsDir(name) { // it has appeared since Create, and is probably a copy
+		return present, fmt.Errorf("%q has become a directory: %w", name, fs.ErrExist)
+	}
+	// A file that cannot be read is set aside too.
+	switch isThere, _ := c.rule().Confirm(ctx, name, next, c.receipts.ReadDigest); {
+	case isThere && c.adopts:
+		return next, nil
+	case isThere:
+		return next, errIdentical
+	}
+	return filemq.SHA256{}, c.setAside(name)
+}

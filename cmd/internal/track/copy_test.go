@@ -1,0 +1,54 @@
+package track
+
+import (
+	"errors"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
+	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+)
+
+// "zyre track" wrote the sample. It copied same, edited and gone with the content "first", and
+// then deleted gone. Never rewrite it.
+func TestVersion1OfTheReceiptsOpens(t *testing.T) {
+	dst := t.TempDir()
+	receipts, err := os.ReadFile("testdata/v1.receipts")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, text := range map[string]string{transfer.ReceiptsName: string(receipts), "same": "first", "edited": "mine!", "gone": "mine!"} {
+		hosttest.WriteFile(t, filepath.Join(dst, name), text)
+	}
+	c, err := (&Mirror{Source: t.TempDir(), Dest: dst}).openCopy(slog.New(slog.DiscardHandler))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+	for name, want := range map[string]error{"same": nil, "edited": fileguard.ErrChanged, "gone": fileguard.ErrForeign} {
+		if _, err := c.rule().Check(t.Context(), name, filemq.SHA256{}, c.receipts.ReadDigest); !errors.Is(err, want) {
+			t.Errorf("%s: %v, want %v", name, err, want)
+		}
+	}
+}
+
+func TestTrackNamesTheFilesThatOutliveTheirSource(t *testing.T) {
+	t.Parallel()
+	src, dst := t.TempDir(), t.TempDir()
+	hosttest.WriteFile(t, filepath.Join(src, "obsolete"), "text")
+	hosttest.WriteFile(t, filepath.Join(dst, "obsolete"), "text")
+	for _, isDeleted := range []bool{false, true} {
+		code, _, stderr := clitest.Execute(t, "", "track", src, dst, "--for", "1ms")
+		check.Equal(t, "the exit code", code, 0)
+		check.Equal(t, "the file is named", strings.Contains(stderr, "obsolete"), isDeleted)
+		check.NoError(t, os.RemoveAll(filepath.Join(src, "obsolete")))
+	}
+	clitest.WantFile(t, filepath.Join(dst, "obsolete"), "text")
+}

@@ -1,0 +1,74 @@
+package transfer
+
+import (
+	"context"
+	"log/slog"
+	"strings"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+)
+
+// ReceiptsName is the file in which track and filemq client record the digests of copied files. Its receipts
+// have no sender.
+const ReceiptsName = ".filemq/receipts"
+
+// LostReceipts is the consequence of damage to that file.
+const LostReceipts = "the records of some copied files were lost, so those files are treated as your own, and are not deleted"
+
+// ReceiptOf returns the receipt of a file in a mirror.
+func ReceiptOf(name string, digest filemq.SHA256) fileguard.Receipt {
+	return fileguard.Receipt{Name: name, SHA256: digest.String()}
+}
+
+// EntriesOf returns the files of a store by name.
+func EntriesOf(ctx context.Context, store filemq.Source) (map[string]filemq.Entry, error) {
+	state, err := store.Snapshot(ctx)
+	entries := make(map[string]filemq.Entry, len(state.Entries))
+	for _, e := range state.Entries {
+		if !e.Deleted {
+			entries[e.Path] = e
+		}
+	}
+	return entries, err
+}
+
+// DeclareMirrorOutput declares the standard output of a daemon that copies files. Scripts act on its JSON
+// events, while its text is only a log.
+func DeclareMirrorOutput(ctx context.Context, asJSON bool) {
+	if asJSON {
+		lifecycle.PrintsEvents(ctx)
+	} else {
+		lifecycle.PrintsDiagnostics(ctx)
+	}
+}
+
+// ReportSkipped returns a hooks.StoreConfig.OnSkipped that logs how many entries of dir are left out. It logs
+// again when that number has more than doubled. advice applies to hidden names and links.
+func ReportSkipped(log *slog.Logger, dir, advice string) func(hooks.Skipped) {
+	reported := 0
+	return func(n hooks.Skipped) {
+		sum := n.Hidden + n.Links + n.Special
+		if sum <= 2*reported || log == nil {
+			return
+		}
+		reported = sum
+		var kinds []string
+		add := func(count int, noun string) {
+			if count > 0 {
+				kinds = append(kinds, console.Count(count, noun))
+			}
+		}
+		add(n.Hidden, "hidden name")
+		add(n.Links, "symbolic link")
+		add(n.Special, "special file")
+		text := "skipped " + strings.Join(kinds, ", ")
+		if sum > n.Special {
+			text += ": " + advice
+		}
+		log.Warn(text, "folder", dir)
+	}
+}

@@ -16,6 +16,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/spf13/cobra"
+
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/cmd/internal/farm"
 	"github.com/zyremesh/go-zyre/cmd/internal/leasecmd"
@@ -27,7 +29,8 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	root := clitest.Root(farm.NewServe, farm.NewCall, letterscmd.NewInbox, letterscmd.NewPost, leasecmd.New, meshcmd.NewListen, meshcmd.NewWhisper)
+	newCall := func() *cobra.Command { return farm.NewCall(nil) }
+	root := clitest.Root(farm.NewServe, newCall, letterscmd.NewInbox, letterscmd.NewPost, leasecmd.New, meshcmd.NewListen, meshcmd.NewWhisper)
 	if code, ran := clitest.Program(root); ran {
 		syscall.Exit(code) // Under the race detector, os.Exit takes a second.
 	}

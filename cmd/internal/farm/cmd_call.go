@@ -61,11 +61,8 @@ Servers that --setup starts run until the end, when --teardown runs, even after
 Ctrl-C. Both, and --env, require workers that were started with --allow-setup.
 --env, --include, --junit-from and --return may be repeated.`
 
-// NewCall returns the command "call".
-func NewCall() *cobra.Command { return NewCallWith(nil) }
-
-// NewCallWith is like NewCall, but --junit-from also reads the encodings of charsets.
-func NewCallWith(charsets junit.Charsets) *cobra.Command {
+// NewCall returns the command "call". Its --junit-from also reads the encodings of charsets, which may be nil.
+func NewCall(charsets junit.Charsets) *cobra.Command {
 	flags := cli.MeshFlags{Brief: true, IsClient: true}
 	f := callFlags{charsets: charsets}
 	cmd := &cobra.Command{

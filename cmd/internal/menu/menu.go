@@ -43,7 +43,7 @@ func New(name string, large Large) *cobra.Command {
 		suggest(meshcmd.NewShout(), "send", "broadcast"),
 		suggest(meshcmd.NewPub(), "send", "topic"), suggest(meshcmd.NewSub(), "subscribe", "topic"),
 		post, inbox, letters,
-		farm.NewServe(), farm.NewCallWith(large.Charsets),
+		farm.NewServe(), farm.NewCall(large.Charsets),
 		suggest(pipe.NewCommand(), "rpc", "stdio"))
 	group(root, "share", "Share files and state",
 		suggest(publish.NewCommand(), "send", "upload", "share"),

@@ -3,6 +3,8 @@ package pipe
 import (
 	"testing"
 
+	"github.com/spf13/cobra"
+
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/cmd/internal/farm"
 	"github.com/zyremesh/go-zyre/cmd/internal/mapcmd"
@@ -12,5 +14,6 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	clitest.Main(m, clitest.Root(NewCommand, meshcmd.NewListen, farm.NewCall, farm.NewServe, publish.NewCommand, mapcmd.New, rostercmd.New))
+	newCall := func() *cobra.Command { return farm.NewCall(nil) }
+	clitest.Main(m, clitest.Root(NewCommand, meshcmd.NewListen, newCall, farm.NewServe, publish.NewCommand, mapcmd.New, rostercmd.New))
 }

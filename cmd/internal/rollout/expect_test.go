@@ -44,6 +44,13 @@ func TestARemovedNameDoesNotFreezeTheOthers(t *testing.T) {
 	}
 }
 
+// selects reports whether a device has the key, the ID or the claim of p as a selector.
+func selects(d engine.Device, p *engine.Peer) bool {
+	return slices.ContainsFunc(d.Selectors, func(s engine.Selector) bool {
+		return s == engine.Selector{Key: p.Key} || s == engine.Selector{ID: p.ID} || s == engine.Selector{Claim: p.Claim}
+	})
+}
+
 func TestKeyringNameMatchesItsKeys(t *testing.T) {
 	policy := access.OfKeyring([]curve.Listed{{Key: curve.Key{1}, Name: "lamp"}, {Key: curve.Key{2}, Name: "lamp"}, {Key: curve.Key{3}}})
 	devices, err := resolver{}.resolve(policy, []string{"lamp", "lamp"}, "")
@@ -52,7 +59,7 @@ func TestKeyringNameMatchesItsKeys(t *testing.T) {
 	}
 	for key, want := range map[curve.Key]bool{{1}: true, {2}: true, {3}: false} {
 		for _, claim := range []string{"lamp", "kitchen"} {
-			if devices[0].Matches(peerWith(claim, zyre.ID{}, key)) != want {
+			if selects(devices[0], peerWith(claim, zyre.ID{}, key)) != want {
 				t.Errorf("key %d with the name %s: want %v", key[0], claim, want)
 			}
 		}
@@ -65,11 +72,11 @@ func TestKeyringNameMatchesItsKeys(t *testing.T) {
 func TestAClaimIsANameOrAWholeID(t *testing.T) {
 	p := peerWith("other", zyre.ID{0x10, 0x04}, curve.Key{})
 	for name, want := range map[string]bool{"other": true, p.ID.String(): true, "1004": false, (zyre.ID{1}).String(): false} {
-		if deviceByClaim(name).Matches(p) != want {
+		if selects(deviceByClaim(name), p) != want {
 			t.Errorf("%s: want %v", name, want)
 		}
 	}
-	if deviceByClaim("lamp").Matches(peerWith("other", zyre.ID{}, curve.Key{})) {
+	if selects(deviceByClaim("lamp"), peerWith("other", zyre.ID{}, curve.Key{})) {
 		t.Error("a name matches the zero ID")
 	}
 }

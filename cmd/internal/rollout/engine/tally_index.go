@@ -21,11 +21,6 @@ type Selector struct {
 	Claim string
 }
 
-// Matches reports whether a peer is a node of the device.
-func (d Device) Matches(p *Peer) bool {
-	return slices.ContainsFunc(p.selectors(), func(s Selector) bool { return slices.Contains(d.Selectors, s) })
-}
-
 func (p *Peer) selectors() []Selector {
 	all := []Selector{{Key: p.Key}, {ID: p.ID}, {Claim: p.Claim}}
 	return slices.DeleteFunc(all, func(s Selector) bool { return s == Selector{} })

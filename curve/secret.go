@@ -32,10 +32,11 @@ type MeshSecret struct{ key *[keySize]byte }
 // The salt is the same for all meshes, so the secrets of likely passphrases can be computed in advance.
 // Use a random passphrase.
 func NewMeshSecret(passphrase string) *MeshSecret {
-	text := []byte(passphrase)
-	defer clear(text)
-	key := argon2.IDKey(text, []byte(secretSalt), secretPasses, secretMemory, secretLanes, keySize)
-	releaseMemory()
+	key := deriveSlowly(passphrase, func() []byte {
+		text := []byte(passphrase)
+		defer clear(text)
+		return argon2.IDKey(text, []byte(secretSalt), secretPasses, secretMemory, secretLanes, keySize)
+	})
 	return &MeshSecret{key: (*[keySize]byte)(key)}
 }
 

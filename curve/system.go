@@ -14,6 +14,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
+	"github.com/zyremesh/go-zyre/internal/keymemo"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
 
@@ -26,9 +27,14 @@ const secretSuffix = "_secret"
 // fastSalsa reports whether x/crypto computes four Salsa20 blocks as fast as one on this CPU.
 const fastSalsa = runtime.GOARCH == "amd64"
 
-// releaseMemory returns unused memory to the operating system. An idle process would otherwise keep it
-// for minutes.
-func releaseMemory() { debug.FreeOSMemory() }
+// deriveSlowly calls derive for the key of a passphrase, and then returns its memory to the operating system.
+// An idle process would otherwise keep that for minutes. Tests of other packages call it once per passphrase.
+func deriveSlowly(passphrase string, derive func() []byte) []byte {
+	return keymemo.Derive(passphrase, func() []byte {
+		defer debug.FreeOSMemory()
+		return derive()
+	})
+}
 
 // Generate creates a key pair, using the operating system's random source.
 func Generate() (*Cert, error) { return New(rand.Reader) }

@@ -6,6 +6,7 @@ import (
 	"runtime/debug"
 	"strings"
 
+	"github.com/zyremesh/go-zyre/internal/keymemo"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
@@ -13,11 +14,13 @@ import (
 const gcPercent = 400
 
 // speedUp makes tests cheaper, unless the environment has a setting of its own. A quick run keeps its temporary
-// files in RAM, because flushing and deleting them takes half of the time of many tests. Measurements are left alone.
+// files in RAM, because flushing and deleting them takes half of the time of many tests. Each passphrase's key is
+// derived once. Measurements are left alone.
 func speedUp() {
 	if isMeasurement() {
 		return
 	}
+	keymemo.Enable()
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(gcPercent)
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/chat/web"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
@@ -93,12 +94,14 @@ func TestTheWindowStartsAndStopsTheGuestPage(t *testing.T) {
 }
 
 func TestOnlyTheFirstOfTwoWindowsSetsItsPassphrase(t *testing.T) {
+	var handover *web.Handover
+	t.Cleanup(func() { handover.Close() }) // after the window, which still uses the port
 	c, _ := startControls(t)
 	c.isService = true
 	c.stop = func() {}
 	c.opt.Encryption.store = passphraseStore(t.TempDir())
 	check.NoError(t, c.controls.SetPassphrase("first"))
-	defer c.restart.window.Close()
+	handover = c.restart.window
 	check.Equal(t, "the second is refused", c.controls.SetPassphrase("second") != nil, true)
 	check.Equal(t, "saved", check.Must(c.opt.Encryption.store.current()), "first")
 }

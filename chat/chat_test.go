@@ -12,6 +12,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/talk"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -49,6 +50,7 @@ func TestRoomsLastUntilTheyAreLeft(t *testing.T) {
 }
 
 func TestBadInput(t *testing.T) {
+	long.Only(t)
 	ctx := t.Context()
 	c := check.Must(startAlone(t, Options{}))
 	room := check.Must(c.Join("TEA"))
@@ -98,6 +100,7 @@ func TestErrorsNameTheirCause(t *testing.T) {
 }
 
 func TestEveryWayToStopEndsTheChat(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	for name, stop := range map[string]func(*Chat) error{
 		"Shutdown":      func(c *Chat) error { return c.Shutdown(t.Context()) },

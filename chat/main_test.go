@@ -96,7 +96,7 @@ func (u *user) fetch(id string) string {
 func startAlone(t *testing.T, opt Options) (*Chat, error) {
 	c, err := Start(t.Context(), zyre.Config{Name: "ann", Interface: "lo", BeaconPort: -1}, opt)
 	if err == nil {
-		t.Cleanup(func() { c.Shutdown(context.Background()) })
+		t.Cleanup(func() { c.Shutdown(t.Context()) }) // It has ended by then, so the chat waits for no peers.
 	}
 	return c, err
 }

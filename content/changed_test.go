@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 func (s *station) path(name string) string { return filepath.Join(s.inbox, filepath.FromSlash(name)) }
@@ -46,6 +47,7 @@ func aliceAndBob(t *testing.T) (m *mesh, alice, bob *station) {
 
 // The edit keeps the size and the time. Large files arrive in pieces.
 func TestANewVersionWaitsForAChangedFile(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	for name, size := range map[string]int{"small": 100, "large": 5_000_000} {
 		t.Run(name, func(t *testing.T) {

@@ -4,10 +4,12 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 )
 
 func TestOldVersionIsReusedOnlyForItsSender(t *testing.T) {
+	long.Only(t)
 	m, r := newRoster(t, firmwareRules)
 	owner := m.member(r.Config(meshtest.Owner), content.Options{})
 	data := noise(1, 200_000)

@@ -24,6 +24,7 @@ func random(t *testing.T, size int, seed uint64) string {
 
 // Ten receivers of a file get most of it from each other.
 func TestTenReceiversCostFewUploads(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	receivers := long.Pick(4, 10)
 	m := &mesh{t: t}

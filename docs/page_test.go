@@ -1,3 +1,5 @@
+//go:build long
+
 // Package docs tests the documentation: its commands run, its programs compile, and
 // its tables name what exists.
 package docs

@@ -12,6 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/filemq/memstore"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 var errFrail = errors.New("no space left on device")
@@ -113,6 +114,7 @@ func (p *frailPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.Entr
 
 // Every failure of an inbox is reported, and the file is sent again.
 func TestInboxThatFails(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	for _, op := range []string{"create", "write", "commit", "snapshot"} {
 		t.Run(op, func(t *testing.T) {
@@ -133,6 +135,7 @@ func TestInboxThatFails(t *testing.T) {
 
 // A file that a source can't read, or reads wrongly, is delivered once it can be read.
 func TestSourceThatFails(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	for _, op := range []string{"open", "read", "lie", "snapshot", "changes"} {
 		t.Run(op, func(t *testing.T) {

@@ -320,6 +320,7 @@ func TestAWriteWithAnUnsetClockIsDatedOnlyUntilARestart(t *testing.T) {
 }
 
 func TestDowntimeCountsOnceTheClockIsSet(t *testing.T) {
+	long.Only(t)
 	const downtime = 15 * time.Minute
 	for _, behind := range []time.Duration{-downtime, -48 * time.Hour, in1970} {
 		for _, alone := range []bool{false, true} {

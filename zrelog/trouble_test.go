@@ -210,6 +210,7 @@ func TestWhichCollectorIsEvicted(t *testing.T) {
 // A collector that reads nothing costs no more memory than Options allows, and delays
 // nothing.
 func TestACollectorThatStalls(t *testing.T) {
+	long.Only(t)
 	cfg := mesh(t)
 	node, s := start(t, cfg, "node"), listen(t, all)
 	s.block = make(chan struct{})

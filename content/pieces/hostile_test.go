@@ -94,6 +94,7 @@ func (i *impostor) enter(alice *peer, e *filemq.Entry) {
 }
 
 func TestCorruptHolderDoesNotBreakTheDownload(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	for name, answer := range map[string]func(*impostor, *link.Conn, *swarm.Msg){
 		"another content": func(i *impostor, conn *link.Conn, m *swarm.Msg) {

@@ -9,9 +9,11 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 func TestLinkFilesPublishTheirTargets(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	both(t, func(t *testing.T, cfg Config) {
 		data := t.TempDir()

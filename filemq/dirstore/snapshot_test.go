@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 // grow appends to a file until the test ends or stop is called.
@@ -47,6 +48,7 @@ func grow(t *testing.T, file string) (stop func()) {
 }
 
 func TestAGrowingFileIsPublishedAsSnapshots(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	both(t, func(t *testing.T, cfg Config) {
 		cfg.Snapshot = 200 * time.Millisecond

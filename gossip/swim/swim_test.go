@@ -115,6 +115,7 @@ func TestSeedsAreRetried(t *testing.T) {
 
 // A peer that is found by beacons, gossip, SWIM and by name is one peer.
 func TestDiscoveryMethodsCombine(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	hub, err := zyre.ServeGossip(t.Context(), zyre.Config{GossipBind: []string{"tcp://127.0.0.1:*"}}, nil)
 	if err != nil {
@@ -196,6 +197,7 @@ func TestSecureMembersConnect(t *testing.T) {
 // The passphrase also protects SWIM: a node with another one, or without one, can't
 // become a member.
 func TestSecretIsTheKey(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	secret := func(s string) zyre.Config { return zyre.Config{Security: &zyre.Security{Secret: s}} }
 	one := start(t, secret("plant-a, 2026"), zyre.SwimConfig{})

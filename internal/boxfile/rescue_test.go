@@ -13,6 +13,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -92,7 +93,7 @@ func (s *snapshot) recovered(t *testing.T, path string) (intact, invented int, i
 }
 
 func TestATruncatedBoxKeepsItsIntactLetters(t *testing.T) {
-	for companion, cuts := range map[string]int{"": 100, "-wal": 50, "-journal": 50} {
+	for companion, cuts := range map[string]int{"": long.Pick(4, 100), "-wal": long.Pick(4, 50), "-journal": long.Pick(4, 50)} {
 		t.Run("box"+companion, func(t *testing.T) {
 			t.Parallel()
 			s := takeSnapshot(t, companion, 16)

@@ -9,6 +9,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 // recorder is a Mutex that records its faults.
@@ -108,6 +110,7 @@ func TestSimultaneousReentries(t *testing.T) {
 }
 
 func TestReentryBesideABlockedCallback(t *testing.T) {
+	long.Only(t)
 	blocked, r := newRecorder(t), newRecorder(t)
 	r.StopWatchdog() // the detection takes as long as blockedAfter
 	inside := make(chan struct{})

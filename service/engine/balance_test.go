@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -244,6 +245,7 @@ func forClusters(t *testing.T, sizes []int, test func(t *testing.T, seed uint64,
 }
 
 func TestSlowAndHungInstancesLoseTheirShareAndRegainIt(t *testing.T) {
+	long.Only(t)
 	queues := map[string]int{"with queues": 1024, "without": -1}
 	for name, waiting := range queues {
 		t.Run(name, func(t *testing.T) {

@@ -1,3 +1,5 @@
+//go:build long
+
 package mutants
 
 // bridgeMutants break the rules of bridges.

@@ -1,3 +1,5 @@
+//go:build long
+
 package mutants
 
 // chatMutants make the chat trust what a peer claims.

@@ -1,3 +1,5 @@
+//go:build long
+
 package mutants
 
 // discovery breaks RFC 36, "Node Discovery and Presence".

@@ -1,3 +1,5 @@
+//go:build long
+
 package mutants
 
 // fileMutants break the rules of file transfers.

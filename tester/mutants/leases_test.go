@@ -1,3 +1,5 @@
+//go:build long
+
 package mutants
 
 // leaseMutants break the rules of leases.

@@ -1,3 +1,5 @@
+//go:build long
+
 package mutants
 
 // mapMutants break the rules of shared maps.

@@ -1,3 +1,5 @@
+//go:build long
+
 package mutants
 
 // commands breaks RFC 36, "ZRE Commands" and "The HELLO Command".

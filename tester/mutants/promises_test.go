@@ -1,3 +1,5 @@
+//go:build long
+
 package mutants
 
 // sessions are about "Beyond RFC 36" in docs/protocols/zre.md.

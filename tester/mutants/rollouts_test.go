@@ -1,3 +1,5 @@
+//go:build long
+
 package mutants
 
 // rolloutMutants break the rules of roll-outs.

@@ -1,3 +1,5 @@
+//go:build long
+
 package mutants
 
 // rosterMutants break the rules of the roster exchange.

@@ -1,3 +1,5 @@
+//go:build long
+
 package mutants
 
 import (
@@ -59,7 +61,7 @@ func TestScripted(t *testing.T) {
 func (s *scripted) play(t *testing.T) {
 	m := s.mutant()
 	pkg, test := s.where()
-	args := []string{"test", "-count=1", "-vet=off", "-failfast", "-timeout=2m", "-overlay", m.overlay(t, t.TempDir()), "-run", test, "./" + pkg}
+	args := []string{"test", "-tags=long", "-count=1", "-vet=off", "-failfast", "-timeout=2m", "-overlay", m.overlay(t, t.TempDir()), "-run", test, "./" + pkg}
 	cmd := exec.CommandContext(t.Context(), "go", args...)
 	cmd.Dir = filepath.Join("..", "..")
 	cmd.Env = append(os.Environ(), long.Variable+"=1")

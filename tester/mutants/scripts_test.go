@@ -1,3 +1,5 @@
+//go:build long
+
 package mutants
 
 // Mutants for clauses of docs/protocols/zre.md whose violation no simulation detects.

@@ -1,3 +1,5 @@
+//go:build long
+
 package mutants
 
 // serviceMutants break the rules of services.

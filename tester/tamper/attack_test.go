@@ -142,6 +142,7 @@ func TestAReplayedMessageIsNotDeliveredTwice(t *testing.T) {
 // TestAnUnlistedKeyIsRejected attacks with a valid key that is not on the list, or without the
 // passphrase, under a new ID and under that of bob.
 func TestAnUnlistedKeyIsRejected(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	for _, tt := range []struct {
 		name   string

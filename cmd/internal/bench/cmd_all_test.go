@@ -90,6 +90,7 @@ func TestBenchEncryptedAlternatesRuns(t *testing.T) {
 }
 
 func TestBenchMeshInProcesses(t *testing.T) {
+	long.Only(t)
 	t.Setenv(clitest.AsProgram, "yes")
 	code, stdout, stderr := clitest.Execute(t, "", "bench", "mesh", "5", "1", "--processes", "2", "--detail")
 	if code != cli.ExitOK {

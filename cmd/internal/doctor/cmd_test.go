@@ -13,6 +13,7 @@ import (
 )
 
 func TestDoctorNamesTheCause(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	port := clitest.Port(t)
 	_, id := clitest.StartListen(t, port, "bob", "--cluster", "red")

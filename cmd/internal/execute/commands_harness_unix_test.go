@@ -1,4 +1,4 @@
-//go:build unix
+//go:build long && unix
 
 // These tests check how each command that runs other programs supervises them.
 

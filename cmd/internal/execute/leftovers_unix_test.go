@@ -25,6 +25,7 @@ func TestRunWaitsForLeftoversAndWarnsAboutThem(t *testing.T) {
 }
 
 func TestADaemonMayKeepWritingToItsOutput(t *testing.T) {
+	long.Only(t)
 	needLinux(t)
 	s := newSupervisor(t)
 	dir := t.TempDir()

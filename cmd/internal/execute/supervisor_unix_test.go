@@ -160,6 +160,7 @@ func TestAnOutputErrorStopsTheCommand(t *testing.T) {
 }
 
 func TestLeftoversAreStopped(t *testing.T) {
+	long.Only(t)
 	s := newSupervisor(t)
 	if output, _, err := run(s, "unread", "sh", "-c", `exec 3<&0; sleep 600 <&3 & echo done`); output != "done\n" || err != nil {
 		t.Errorf("with a leftover that holds the pipes: %q, %v", output, err)
@@ -170,6 +171,7 @@ func TestLeftoversAreStopped(t *testing.T) {
 }
 
 func TestADaemonRunsUntilClose(t *testing.T) {
+	long.Only(t)
 	needLinux(t)
 	s := newSupervisor(t)
 	// The daemon replies after the leftover that stays in the process group has been stopped.
@@ -189,6 +191,7 @@ func TestADaemonRunsUntilClose(t *testing.T) {
 }
 
 func TestALeaseLeavesNoProcesses(t *testing.T) {
+	long.Only(t)
 	s := newSupervisor(t)
 	until := func() time.Duration { return clock.SinceBoot() + time.Hour }
 	r := startScript(t.Context(), t, s, Command{Until: until}, `sleep 600 & echo $!`)
@@ -261,6 +264,7 @@ func TestAStartErrorIsReported(t *testing.T) {
 }
 
 func TestAFilterMayFinishItsInput(t *testing.T) {
+	long.Only(t)
 	needLinux(t)
 	s := newSupervisor(t)
 	// The filter leaves its input unread for longer than other leftovers may live.
@@ -286,6 +290,7 @@ func TestOnlyACommandUnderALeaseDoesNotLeadItsGroup(t *testing.T) {
 }
 
 func TestSIGTERMIsSentExactlyOnce(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	for _, forwarded := range []syscall.Signal{syscall.SIGHUP, syscall.SIGTERM} {
 		t.Run(forwarded.String(), func(t *testing.T) {
@@ -303,6 +308,7 @@ func TestSIGTERMIsSentExactlyOnce(t *testing.T) {
 }
 
 func TestTheGuardStopsACommandThatIsNotRenewed(t *testing.T) {
+	long.Only(t)
 	s := newSupervisor(t)
 	deadline := clock.SinceBoot() + 2*time.Second
 	var calls atomic.Int32

@@ -1,4 +1,4 @@
-//go:build unix
+//go:build long && unix
 
 package farm
 
@@ -63,15 +63,6 @@ func (p *project) wantMerged(wantCode int, want []string, jobs string, flags ...
 		p.Errorf("exit code %d, %v, tests %q, want %q\n%s\n%s", code, err, got, want, text, errs)
 	}
 	return out + errs
-}
-
-func (p *project) wantParts(text string, parts ...string) {
-	p.Helper()
-	for _, part := range parts {
-		if !strings.Contains(text, part) {
-			p.Errorf("want %q in\n%s", part, text)
-		}
-	}
 }
 
 func TestTheReportsOfJobsAreMerged(t *testing.T) {

@@ -1,4 +1,4 @@
-//go:build unix
+//go:build long && unix
 
 package farm
 
@@ -152,4 +152,13 @@ func TestResultsInASourceDirectoryAreRejected(t *testing.T) {
 		t.Errorf("exit code %d, %s", code, errs)
 	}
 	p.wantOutput("main.c", "ls -A src", "--results", p.path("src"))
+}
+
+func (p *project) wantParts(text string, parts ...string) {
+	p.Helper()
+	for _, part := range parts {
+		if !strings.Contains(text, part) {
+			p.Errorf("want %q in\n%s", part, text)
+		}
+	}
 }

@@ -1,4 +1,4 @@
-//go:build unix
+//go:build long && unix
 
 // These tests run the recipes of docs/guide/farm-recipes.md as printed, on two workers, and compare their
 // JUnit reports and merged coverage with those of a local run. They need git, gotestsum, Python with venv,

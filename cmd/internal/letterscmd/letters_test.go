@@ -9,12 +9,14 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/boxfile"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
 var nobody = strings.Repeat("7", 32)
 
 func TestListAndCancelInABoxInUse(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	m := newMesh(t)
 	m.inbox("bob", "bob")

@@ -10,6 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/transport/record"
 )
 
@@ -64,6 +65,7 @@ func TestListenStopConditions(t *testing.T) {
 }
 
 func TestWhisperByNameAndID(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	port := clitest.Port(t)
 	l, id := clitest.StartListen(t, port, "bob")

@@ -138,6 +138,7 @@ func TestARefusedMergedFilterIsSplit(t *testing.T) {
 }
 
 func TestLeftoverSessionAndLimitedBroker(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	broker := newFakeBroker(t)
 	m := newMesh(t)

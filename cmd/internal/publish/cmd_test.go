@@ -80,6 +80,7 @@ func TestPublishToAGroup(t *testing.T) {
 }
 
 func TestPublishWithStay(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	port := clitest.Port(t)
 	path := clitest.WriteFile(t, "config", "first")

@@ -18,6 +18,7 @@ import (
 )
 
 func TestTesterSwarm(t *testing.T) {
+	long.Only(t)
 	if hosttest.RanInChild(t) {
 		return
 	}

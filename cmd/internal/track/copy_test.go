@@ -14,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 // "zyre track" wrote the sample. It copied same, edited and gone with the content "first", and
@@ -40,6 +41,7 @@ func TestVersion1OfTheReceiptsOpens(t *testing.T) {
 }
 
 func TestTrackNamesTheFilesThatOutliveTheirSource(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	src, dst := t.TempDir(), t.TempDir()
 	hosttest.WriteFile(t, filepath.Join(src, "obsolete"), "text")

@@ -12,6 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -26,6 +27,7 @@ func writerWithoutCollector(t *testing.T) *writer {
 }
 
 func TestWriterCountsWhatItHasNotFlushed(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	w := writerWithoutCollector(t)
 	if err := w.flush(t.Context()); err != nil {
@@ -42,6 +44,7 @@ func TestWriterCountsWhatItHasNotFlushed(t *testing.T) {
 }
 
 func TestCopyStopConditions(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	w := writerWithoutCollector(t)
 	if err := w.copy(t.Context(), strings.NewReader(" \n\n")); err != nil {

@@ -10,6 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/cmd/internal/logcmd/logparse"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 func TestParsedLinesReachTheCollector(t *testing.T) {
@@ -43,6 +44,7 @@ func TestParsingReportsAFailedRead(t *testing.T) {
 }
 
 func TestParsedAttributesCountTowardsBackpressure(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	w := newParsingWriter(t.Context(), writerWithoutCollector(t))
 	w.flushErr = ErrNoCollector // A flush would reset the count.

@@ -1,3 +1,5 @@
+//go:build long
+
 package stopping
 
 // The ways to give a daemon work.

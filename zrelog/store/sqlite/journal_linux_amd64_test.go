@@ -1,4 +1,4 @@
-package sqlitefile_test
+package sqlite_test
 
 import (
 	"bytes"

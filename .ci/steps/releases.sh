@@ -10,6 +10,7 @@ released=( # the commits of all releases, oldest first
 	866fb6c23785d3cdf946a113f6d0b1dcc3957c6d
 	7eb1d0ef848bef239d37d4b235096d23a4ae9f88
 	2f5fafe3782e95026cb612c535bb6027beac64a9
+	2dd0bcbde04dfb078dfd6fe1fc2d7c9a64aa7497
 )
 # released_sample has the oldest release, the last without rosters, the first with topics, and the last two.
 released_sample=("${released[0]}" "${released[1]}" "${released[3]}" "${released[@]: -2}")

@@ -128,6 +128,8 @@ func (s *sample) create(entry archiveEntry) {
 		s.check(os.MkdirAll(name, permissions))
 	case tar.TypeLink:
 		s.check(os.Link(s.path(entry.Linkname), name))
+	case tar.TypeSymlink:
+		s.check(os.Symlink(entry.Linkname, name))
 	default:
 		s.check(os.WriteFile(name, entry.content, permissions))
 		s.check(os.Chtimes(name, entry.ModTime, entry.ModTime))

@@ -181,6 +181,29 @@ func TestRefusedUpdatesBetweenReleases(t *testing.T) {
 	})
 }
 
+// TestStandingOffersBetweenReleases has a recorder and a device that run a, and a publisher and a reader that run b.
+// The device misses a version while it is offline.
+func TestStandingOffersBetweenReleases(t *testing.T) {
+	bothWays(t, "standing offers", func(m *mesh, a, b string) {
+		m.useBeacons()
+		m.createRoster(a, "lamp")
+		m.keep(a, "inventory", "--keep=fleet.jsonl", "--roster=office")
+		lamp := m.keep(a, "receive", "inbox", "--roster=lamp", "--", "true")
+		m.write("fw", []byte("old"))
+		m.start(b, "publish", "fw", "--label=old", "--expect=lamp", "--roster=office", wait).Finish()
+		m.awaitText("fleet.jsonl", `"ok"`)
+		lamp.Signal(os.Interrupt)
+		lamp.Finish()
+
+		m.write("fw", []byte("new"))
+		m.keep(b, "publish", "fw", "--label=missed", "--stay", "--expect=lamp", "--roster=office")
+		m.awaitText("fleet.jsonl", `"missed"`)
+		if row := m.recordedLamp(b); !row.Has(fields{"behind": true, "behind_reason": "it lacks fw (missed)"}) {
+			m.Errorf("got %v, want a device that lacks the offered version", row)
+		}
+	})
+}
+
 // recordedLamp returns the row of the offline lamp. It retries, because discovering the recorder may take
 // longer than --wait on a busy machine.
 func (m *mesh) recordedLamp(program string) (lamp fields) {

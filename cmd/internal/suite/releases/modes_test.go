@@ -32,6 +32,20 @@ func TestFileModesBetweenReleases(t *testing.T) {
 	})
 }
 
+// TestWholeTreesBetweenReleases has a receiver that runs a, and a publisher that runs b.
+func TestWholeTreesBetweenReleases(t *testing.T) {
+	bothWays(t, "whole trees", func(m *mesh, a, b string) {
+		hosttest.Symlink(m.T, ".env", filepath.Join(m.dir, "app/link"))
+		m.write("app/.env", []byte("hidden"))
+		m.join(a, "receive", "inbox", "--archive", "--name=nas")
+		for _, text := range []string{"first", "second"} {
+			m.write("app/plain", []byte(text))
+			m.start(b, "publish", "app", "--archive", "--expect=nas", wait).Finish(fields{"type": "CONFIRMED", "device": "nas"})
+			check.Equal(m.T, "the inbox", hosttest.Tree(m.T, filepath.Join(m.dir, "inbox/app")), ".env=hidden link->.env plain="+text)
+		}
+	})
+}
+
 func TestAnInboxOfAReleaseGetsAWholeTreeAfterItsUpgrade(t *testing.T) {
 	t.Parallel()
 	for _, old := range programsOf(t, releases[firstWith(t, "file modes"):]) {

@@ -35,15 +35,4 @@ var changes = []change{{
 		"follow track":  "delivered [some] -> [all]",
 		"follow filemq": "delivered [some] -> [all]",
 	},
-}, {
-	reason: "After the delivery, a command waits 10 s for a node that may be a recipient on a lossy link. " +
-		"Without --preserve-status, timeout reports that it has ended this wait.",
-	since:   "7eb1d0e",
-	under:   []condition{silentNode},
-	scripts: map[string]string{"shout with timeout": "exit 0 -> 124"},
-}, {
-	reason:  "Since 0.6.0, a chat prints its node's events up to the last one, STOP. Removing that would break with 0.6.0.",
-	since:   "7eb1d0e",
-	under:   conditions,
-	scripts: map[string]string{"chat with timeout": "events +STOP"},
 }}

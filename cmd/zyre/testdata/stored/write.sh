@@ -213,6 +213,19 @@ write_mounts() {
 	umount media/source/disk
 }
 
+# A whole tree, with a hidden file and links, is copied by track and by publish.
+write_tree() {
+	local -x XDG_CONFIG_HOME=$dir/tree/config
+	mkdir -p tree/app
+	echo first | tee tree/app/.env >tree/app/plain
+	ln -s plain tree/app/kept
+	ln -s plain tree/app/moved
+	start tree-receiver receive tree/inbox --archive --name nas
+	run tree-publisher publish tree/app --archive --expect nas --name desk --wait 1m
+	stop tree-receiver
+	run tree-track track tree/app tree/copy --archive --once
+}
+
 write_filemq() {
 	mkdir -p filemq/source
 	echo first >filemq/source/copied
@@ -356,8 +369,8 @@ write_repeat() {
 	rm input.plan
 }
 
-for part in keys roster log map letters lease rollout batches fleet meter track mounts filemq farm chat archive login settings \
-	passphrases keyring_chat testers repeat; do
+for part in keys roster log map letters lease rollout batches fleet meter track mounts tree filemq farm chat archive login \
+	settings passphrases keyring_chat testers repeat; do
 	echo "$part"
 	"write_$part"
 done

@@ -12,11 +12,11 @@ quick: ## test only the core: package zyre and everything below it
 test: ## run the quick tests; they need no root, network or extra software
 	go test ./...
 
-long: ## also run the slow tests, with more seeds
-	ZYRE_TEST_LONG=1 go test -count=1 -timeout 20m ./...
+long: ## also run the end-to-end suites and the slow tests, with more seeds
+	ZYRE_TEST_LONG=1 go test -tags long -count=1 -timeout 30m ./...
 
 race: ## run quick and long tests under the race detector
-	.ci/run race
+	.ci/run race race_apps
 
 lint: ## check go.mod, style, vulnerabilities and API compatibility with all releases
 	.ci/run modules lint vuln api
@@ -31,7 +31,7 @@ mutants: ## check that the tests detect planted bugs
 	.ci/run mutants
 
 cross: ## build for every platform, and test 32-bit and big-endian builds
-	.ci/run cross narrow
+	.ci/run cross sizes narrow
 
 # Notes on zyre bench, which several of these targets run:
 # - The two ends of a benchmark (sink and flood, or echo and rtt) must start within 10 s of each other.
@@ -50,7 +50,7 @@ cross: ## build for every platform, and test 32-bit and big-endian builds
 #   go test ./letters -run '^$' -bench Post -benchtime 30000x
 #   go test ./zrelog -run '^$' -bench .
 bench: ## run every Go benchmark briefly
-	go test -run '^$$' -bench . -benchmem -benchtime 200ms ./...
+	go test -tags long -run '^$$' -bench . -benchmem -benchtime 200ms ./...
 
 bench-headline: ## measure the figures of the README in one run (root, Linux)
 	$(MAKE) bench-libzmq FLAGS=--encrypted
@@ -64,7 +64,7 @@ bench-log: ## measure log writes, and searches in ten million records (several m
 
 bench-log-month: ## measure the readers of a log after 3 and 30 days (Linux; ten minutes, 1 GB)
 	dir=$$(mktemp -d) && trap 'rm -r "$$dir"' EXIT && go build -o "$$dir/zyre" ./cmd/zyre && \
-	go test -timeout 60m -run '^$$' -bench Month -benchtime 5x ./cmd/internal/logcmd -zyre "$$dir/zyre"
+	go test -tags long -timeout 60m -run '^$$' -bench Month -benchtime 5x ./cmd/internal/logcmd -zyre "$$dir/zyre"
 
 # With FLAGS=--encrypted, each round measures encrypted nodes, plain nodes, crypto/tls and libzmq
 # with CURVE. Ratios are computed per round.
@@ -94,7 +94,7 @@ bench-rest: ## measure the size, memory and wake-ups of idle nodes, and their co
 
 bench-wear: ## measure the disk writes of map keepers, with and without --flush (11 minutes; root, Linux)
 	dir=$$(mktemp -d) && trap 'rm -r "$$dir"' EXIT && go build -o "$$dir" ./cmd/zyre && \
-		go test -count=1 -timeout 15m -v ./cmd/internal/suite/powercut -run Wear -program "$$dir/zyre" -wear 10m
+		go test -tags long -count=1 -timeout 15m -v ./cmd/internal/suite/powercut -run Wear -program "$$dir/zyre" -wear 10m
 
 # Needs iproute2, nftables and /dev/net/tun. ROWS="calls stream" selects two rows, and
 # ZYRE_TEST_ENCRYPT=1 enables encryption.
@@ -107,7 +107,7 @@ bench-paths: ## measure connection setup time and relay throughput (three minute
 
 bench-leaves: ## measure two gateways with 10, 100 and 1000 leaves, or LEAVES=50,500 (ten minutes; root, Linux)
 	dir=$$(mktemp -d) && trap 'rm -r "$$dir"' EXIT && CGO_ENABLED=0 go build -o "$$dir" ./cmd/zyre-device && \
-		go test -count=1 -timeout 40m -v ./cmd/internal/suite/networks -run CostOfLeaves -program "$$dir/zyre-device" \
+		go test -tags long -count=1 -timeout 40m -v ./cmd/internal/suite/networks -run CostOfLeaves -program "$$dir/zyre-device" \
 			-leaves $${LEAVES:-10,100,1000}
 
 bench-roster: ## time roster changes on eight hosts (root, Linux)
@@ -160,8 +160,8 @@ demo-svg: ## record the demo as docs/demo.svg, for the README
 dist: ## build release archives, packages, checksums and SBOMs in dist/
 	packaging/build.sh
 
-ci: ## run every CI step
+ci: ## run the checks that a change must pass
 	.ci/run
 
-ci-all: ## run every CI step without shortcuts; needed after a change to a wire format or a stored format
+ci-all: ## run every part of CI; needed after a change to a wire format or a stored format
 	.ci/run all

@@ -17,21 +17,33 @@ scratch=${CI_PARENT_SCRATCH:-$(mktemp -d)} # shared with the steps in the backgr
 current_step=
 background_pid=
 trap finish EXIT
+mkdir -p "$scratch/results" # of all tests: see internal/ci/testlog
 
 # Builds that cannot share those packages anyway save time by omitting debug information.
 no_dwarf=-gcflags=all=-dwarf=false
 # Compilers and linters trade memory for CPU time with this value of GOGC. Tests keep the default.
 tool_gogc=400
 
-check_steps() {
-	local step
-	for step; do
-		declare -F "step_$step" >/dev/null || die "no step called $step; the steps are: $(declare -F | sed -n 's/.* step_//p' | xargs)"
+# check_names part|step NAME… fails unless each name is a part or a step.
+check_names() {
+	local name
+	for name in "${@:2}"; do
+		declare -F "$1_$name" >/dev/null || die "no $1 called $name; the $1s are: $(declare -F | sed -n "s/.* $1_//p" | xargs)"
+	done
+}
+
+run_parts() {
+	local part
+	check_names part "$@"
+	for part; do
+		"part_$part"
 	done
 }
 
 run_steps() {
 	local began
+	check_names step "$@"
+	build_tool testlog
 	for current_step; do
 		kill -0 "$background_pid" 2>/dev/null || join_background # so that a failure there ends the run early
 		echo "== $current_step (at $SECONDS s)"
@@ -44,7 +56,6 @@ run_steps() {
 
 # start_background STEP… runs steps at the lowest priority, in a process group of their own.
 start_background() {
-	(($#)) || return 0
 	set -m
 	CI_PARENT_SCRATCH=$scratch nice -n 19 .ci/run "$@" </dev/null >"$scratch/background.log" 2>&1 &
 	background_pid=$!
@@ -125,11 +136,23 @@ install_packages() {
 # install_tool PACKAGE@VERSION builds a Go program into $CI_CACHE/bin.
 install_tool() { GOGC=$tool_gogc GOBIN=$CI_CACHE/bin go install -ldflags=-w "$1"; }
 
+# build_tool NAME builds a program of internal/ci as $scratch/NAME, unless it is there.
+build_tool() { [[ -e $scratch/$1 ]] || GOGC=$tool_gogc go build -C internal/ci -ldflags=-w -o "$scratch/$1" "./$1"; }
+
 # build_zyre builds the program as $scratch/zyre. Go links it only the first time.
 build_zyre() { go build -ldflags=-w -o "$scratch/zyre" ./cmd/zyre; }
 
-# run_tests ARGUMENT… runs go test without cached results, and without vet, which step test has run.
-run_tests() { go test -vet=off -count=1 "$@"; }
+# go_test is go test for all tests, without cached results, and without vet, which step lint runs.
+go_test=(go test -tags=long -vet=off -count=1)
+
+# run_tests ARGUMENT… runs go_test, and records which tests have run.
+run_tests() { "${go_test[@]}" -json "$@" | record; }
+
+# record reads the output of go test -json. It saves the results, and prints what a plain go test would.
+record() { "$scratch/testlog" record "$scratch/results"; }
+
+# list_tests pending|skipped|unrun lists tests by their results so far.
+list_tests() { "$scratch/testlog" "$1" "$scratch/results"; }
 
 # find_packages PATTERN FILES [EXCLUDED] sets the array packages to the directories in which one of these files
 # matches, except for those that match EXCLUDED.

@@ -45,10 +45,10 @@ func withEachLibrary(t *testing.T, test func(t *testing.T, peer *libraryNode)) {
 	}
 }
 
-// skipWithout skips a test whose peer is not installed. The summary of .ci/run lists these lines.
+// skipWithout skips a test whose peer is not installed. The summary of .ci/run lists it with this reason.
 func skipWithout(t *testing.T, peer string) {
 	t.Helper()
-	t.Skipf("%s needs the missing peer %s", t.Name(), peer)
+	t.Skip("needs the missing peer " + peer)
 }
 
 // libzyreFlags returns the compiler flags for libzyre and CZMQ, or skips the test.

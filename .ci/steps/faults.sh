@@ -43,7 +43,7 @@ step_powercut() {
 # kills them a few times.
 step_kills() {
 	need_root && need ip iproute2 || return 0
-	go test -c -o "$scratch/transfers.test" ./cmd/internal/suite/transfers
+	go test -tags=long -c -o "$scratch/transfers.test" ./cmd/internal/suite/transfers
 	(
 		cd cmd/internal/suite/transfers
 		for name in Filemq Track Publish; do # one at a time, because they count the bytes on loopback

@@ -16,7 +16,7 @@ step_test() {
 	if need_linux && need bwrap bubblewrap; then
 		on_fresh_machine linux "$PWD" "$(readme_commands)"
 	else
-		go test -count=1 ./... # on this machine as it is
+		go test -json -count=1 ./... | record # on this machine as it is
 	fi
 }
 
@@ -37,9 +37,11 @@ readme_commands() {
 	local commands
 	commands=$(sed -n '/^```sh$/,/^```$/p' README.md | sed '1d; /^```$/,$d')
 	[[ $commands == *"go run "*"go test ./..."* ]] || die "the first commands of README.md lack the demo or the tests"
+	# shellcheck disable=SC2016 # The only change to the commands is that tests report in JSON, for record.
+	echo 'go() { [ "$1" != test ] || set -- "$@" -json; command go "$@"; }'
 	echo "$commands"
 	# A quick run opens only some of the samples, and each may depend on the machine that wrote it.
-	echo "ZYRE_TEST_LONG=1 go test -vet=off -run '$sample_tests' ./cmd/zyre ./lease ./shared"
+	echo "export ZYRE_TEST_LONG=1; go test -tags=long -vet=off -run '$sample_tests' ./cmd/zyre ./lease ./shared"
 }
 
 # with_mac_loopback COMMAND… runs a command in a network whose only IPv4 address is 127.0.0.1, without broadcast.
@@ -98,7 +100,7 @@ on_fresh_machine() {
 		machine+=(--unshare-net)
 	fi
 	"${network[@]}" env -i HOME=/user PATH="$goroot/bin:/tools" TZ=Pacific/Chatham GOCACHE=/build-cache GOMODCACHE="$modules" \
-		"$(type -P bwrap)" "${machine[@]}" --chdir "$dir" "${as_user[@]}" /bin/sh -exc "$commands" </dev/null || code=$?
+		"$(type -P bwrap)" "${machine[@]}" --chdir "$dir" "${as_user[@]}" /bin/sh -exc "$commands" </dev/null | record || code=$?
 	chown -R "$(id -u):$(id -g)" "$GOCACHE"
 	((code == 0)) || die "the commands of README.md fail on a fresh machine"
 	check_leftovers "$box"

@@ -1,22 +1,16 @@
 # shellcheck shell=bash
 # Fuzzing. Step test already runs the corpus of every fuzzer.
 
-# fuzz_sample has the packages that parse what any host on the network can send to a node.
-fuzz_sample=(./beacon ./curve ./gossip ./link ./node ./zre ./internal/transport/{preamble,record})
 fuzz_seconds=3 # for each fuzzer
 
-# fuzz: runs each fuzzer for a few seconds. As a shortcut, it runs only those of fuzz_sample, for one second.
+# fuzz: runs each fuzzer for a few seconds.
 # If FUZZ_SECONDS is set, the fuzzers share three quarters of that time, and the mutating proxy gets the rest.
 step_fuzz() {
 	local packages package names name fuzzers=() each=$fuzz_seconds
-	find_packages '^func Fuzz' '*_test.go'
-	if takes_shortcuts; then
-		packages=("${fuzz_sample[@]}")
-		each=1
-	fi
+	find_packages '^func Fuzz' '*_test.go' "$outside_module"
 	for package in "${packages[@]}"; do
 		# One instrumented program serves all fuzzers of a package. With go test, each would link it again.
-		GOGC=$tool_gogc go test -vet=off "$no_dwarf" -ldflags=-w -fuzz . -c -o "$scratch/fuzz/$package.test" "$package"
+		GOGC=$tool_gogc go test -tags=long -vet=off "$no_dwarf" -ldflags=-w -fuzz . -c -o "$scratch/fuzz/$package.test" "$package"
 		names=$(cd "$package" && "$scratch/fuzz/$package.test" -test.list '^Fuzz')
 		for name in $names; do
 			[[ $name != Fuzz* ]] || fuzzers+=("$package $name")

@@ -4,36 +4,29 @@
 gotestsum=gotest.tools/gotestsum@v1.13.0
 
 # interop: tests our nodes with zyre.js, libzmq and zmq4, in network namespaces. The tests with C Zyre and
-# pyre run if those are installed, and are skipped otherwise, even if CI=true. The summary then names them.
+# pyre run if those are installed, and are skipped otherwise, even if CI=true.
 step_interop() {
 	need_root && need_npm || return 0
 	local log=$scratch/interop.log names code=0
-	env -u ZYRE_INTERFACE interop/run.sh -vet=off | tee "$log" || code=$?
-	report_missing_peers "$log"
+	env -u ZYRE_INTERFACE interop/run.sh -vet=off -json | record | tee "$log" || code=$?
 	((code != 0)) || return 0
 	# Like twice, but repeat only the failed tests.
 	names=$(sed -n 's/^--- FAIL: \([A-Za-z0-9_]*\) .*/\1/p' "$log" | paste -sd '|')
 	[[ -n $names ]] || die "interop failed outside of a test"
 	remark "failed once in step interop: $names"
-	env -u ZYRE_INTERFACE interop/run.sh -vet=off -run "^($names)\$"
-}
-
-# report_missing_peers LOG adds a line to the summary for each missing peer, with the tests that need it.
-report_missing_peers() {
-	local peer
-	while read -r peer; do
-		skip "without $peer: $(sed -n "s/.* \(Test[^ ]*\) needs the missing peer $peer\$/\1/p" "$1" | paste -sd ' ')"
-	done < <(sed -n 's/.* needs the missing peer //p' "$1" | sort -u)
+	env -u ZYRE_INTERFACE interop/run.sh -vet=off -json -run "^($names)\$" | record
 }
 
 # postgres: runs the tests of log stores on a new PostgreSQL server.
 step_postgres() {
 	need_postgres || return 0
-	zrelog/store/postgres/serve.sh go test -vet=off -count=1 ./zrelog/store/postgres
+	test_with_postgres ./zrelog/store/postgres
 	build_zyre
-	zrelog/store/postgres/serve.sh go test -vet=off -count=1 -run PostgreSQL ./cmd/internal/suite/stored -zyre "$scratch/zyre"
-	ZYRE_TEST_LONG=1 zrelog/store/postgres/serve.sh go test -vet=off -count=1 -run Readers/PostgreSQL ./cmd/internal/logcmd
+	test_with_postgres -run PostgreSQL ./cmd/internal/suite/stored -zyre "$scratch/zyre"
+	ZYRE_TEST_LONG=1 test_with_postgres -run Readers/PostgreSQL ./cmd/internal/logcmd
 }
+
+test_with_postgres() { zrelog/store/postgres/serve.sh "${go_test[@]}" -json "$@" | record; }
 
 need_postgres() { command -v initdb >/dev/null || need '/usr/lib/postgresql/*/bin/initdb' postgresql; }
 

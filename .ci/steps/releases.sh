@@ -12,8 +12,6 @@ released=( # the commits of all releases, oldest first
 	2f5fafe3782e95026cb612c535bb6027beac64a9
 	2dd0bcbde04dfb078dfd6fe1fc2d7c9a64aa7497
 )
-# released_sample has the oldest release, the last without rosters, the first with topics, and the last two.
-released_sample=("${released[0]}" "${released[1]}" "${released[3]}" "${released[@]: -2}")
 scripts_test=TestScriptsBehaveAsInReleases
 
 # api: every exported name of every release still compiles in a user's program. As a shortcut, it compares
@@ -36,21 +34,22 @@ step_api() {
 
 # releases: the program of every release works in one mesh with the current one, on loopback. With root,
 # hosts in namespaces follow the roster guide and the farm guide, and one runs the second release. As a
-# shortcut, each test runs with only the oldest and the newest of released_sample that have its feature.
+# shortcut, it runs only the last release.
 step_releases() {
-	if takes_shortcuts; then
-		build_releases "${released_sample[@]}"
-		test_releases -parallel 8 -skip "$scripts_test" -oldest-and-newest
-	else
-		build_releases "${released[@]}"
-		test_releases -parallel 8 -skip "$scripts_test"
-	fi
+	local commits=("${released[@]}")
+	! takes_shortcuts || commits=("${released[-1]}")
+	build_releases "${commits[@]}"
+	need_namespaces || true # most of the tests run without them
+	[[ -d $scratch/releases ]] || return 0
+	run_tests ./cmd/internal/suite/releases -programs "$scratch/releases" -parallel 8 -skip "$scripts_test"
 }
 
-# scripts: shell scripts behave as they do with the last two releases.
+# scripts: shell scripts behave as they do with the last two releases or, as a shortcut, with the last one.
 step_scripts() {
 	need_linux || return 0
-	build_releases "${released[@]: -2}"
+	local commits=("${released[@]: -2}")
+	! takes_shortcuts || commits=("${released[-1]}")
+	build_releases "${commits[@]}"
 	build_zyre
 	[[ -d $scratch/releases ]] || return 0
 	twice run_tests ./cmd/internal/suite/releases -programs "$scratch/releases" -current "$scratch/zyre" -run "$scripts_test"
@@ -59,19 +58,19 @@ step_scripts() {
 # farm: all quick tests get the same verdicts on three workers, of which one is killed, as on one host. Runs
 # only on request, because it runs them twice; step releases does it with a few packages.
 step_farm() {
-	build_releases "${released[1]}"
-	test_releases -timeout 2h -v -run Farm -farm ./...
+	test_on_hosts -timeout 2h -run Farm -farm ./...
 }
 
 # roster: prints how long roster changes take in one test of step releases. Runs only on request.
 step_roster() {
-	build_releases "${released[1]}"
-	test_releases -v -run RosterOnEightHosts | grep -E ' time: |^(ok|FAIL|skipped|---)'
+	test_on_hosts -run RosterOnEightHosts | grep -E ' time: |^(ok|FAIL|skipped|---)'
 }
 
-test_releases() {
-	need_namespaces || true # most of the tests run without them
-	[[ ! -d $scratch/releases ]] || run_tests ./cmd/internal/suite/releases -programs "$scratch/releases" "$@"
+# test_on_hosts ARGUMENT… runs tests in which one host has the second release, and prints their logs.
+test_on_hosts() {
+	need_namespaces || return 0
+	build_releases "${released[1]}"
+	[[ ! -d $scratch/releases ]] || "${go_test[@]}" -v ./cmd/internal/suite/releases -programs "$scratch/releases" "$@"
 }
 
 # build_releases COMMIT… puts the programs of releases in $scratch/releases. If a release has streams, which

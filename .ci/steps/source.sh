@@ -23,6 +23,9 @@ step_lint() {
 	done
 }
 
+# tools: the programs that these steps use pass their own tests.
+step_tools() { (cd internal/ci && run_tests ./...); }
+
 # vuln: our code calls no function with a known vulnerability. The step is skipped if the database does not
 # answer, because that is not a fault of the change.
 step_vuln() {

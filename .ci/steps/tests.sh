@@ -1,13 +1,13 @@
 # shellcheck shell=bash
 # The Go tests beyond step test: in full, under the race detector, and with more seeds.
 
-# without_race matches the packages that step race leaves out. Engines, source checks and the simulator have
+# without_race matches the packages that never run under the race detector. Engines, source checks and the simulator have
 # no goroutines, except for one test that compares two runs. The tests in docs, stopping and stored run programs that are built
-# without the detector. Soak tests are several times slower with it, so step race runs only two of them.
+# without the detector. Soak tests are several times slower with it, so step race_apps runs only two of them.
 without_race='/(engine|internal/(box|calls|exchange|machine|member)|node|content/swarm|docs|internal/suite/(tidy|stopping|stored)|tester|tester/mutants|internal/suite/soak)$'
 
 # outside_module matches the directories with Go files that are not packages of a plain build of this module.
-outside_module='/testdata/|^./interop$|^./interop/grpc|/natsbench'
+outside_module='/testdata/|^./interop$|^./interop/grpc|/natsbench|^./internal/ci/'
 
 # concurrency matches the code of a package that uses goroutines, or unsafe pointers, which the detector
 # also checks. A package that starts goroutines through another one must check for leaks, so it matches too.
@@ -21,46 +21,83 @@ session_limits='^Test(AnOutageJust|AResetAndAnOutageJust|ASessionWaitsForAnother
 # that uses generic code: the linker would use its uninstrumented copy for all other packages too.
 race_flags=(-race "$no_dwarf" -gcflags=modernc.org/{sqlite/lib,libc,memory}="-race=false -dwarf=false")
 
+# applications matches the packages that step race leaves to step race_apps.
+applications='^./(cmd|chat|examples|tester|internal/(talk|suite))(/|$)'
+
 # need_test_tools installs the programs without which some tests are skipped, as they are in step test.
 need_test_tools() {
 	need mosquitto mosquitto || true
 	need mosquitto_sub mosquitto-clients || true
 	need dbus-daemon dbus-daemon || true
 	need ip iproute2 || true
+	need lsof lsof || true
+	need unzip unzip || true
+	need mount.exfat-fuse exfat-fuse || true
+	need mkfs.exfat exfatprogs || true
 }
 
-# long: runs in full the packages that have more to run than in step test: slow tests, more seeds, or tests
-# that need root or other programs.
+# long: runs every test with all its seeds, on a disk, and with root and other programs. As a shortcut, it runs
+# only the tests that step test has left out or skipped, even in part.
 step_long() {
 	need_test_tools
 	local -x ZYRE_TEST_LONG=1
-	local packages
-	find_packages 'long\.(Only|Pick|Wanted)|ZYRE_TEST_LONG|exec\.LookPath|os\.Gete?uid' '*_test.go' "$outside_module"
-	run_tests -timeout 30m "${packages[@]}"
+	local pending names=. packages=(./...)
+	if takes_shortcuts; then
+		pending=$(list_tests pending)
+		names="^($(cut -d' ' -f2 <<<"$pending" | sort -u | paste -sd'|'))\$"
+		mapfile -t packages < <(cut -d' ' -f1 <<<"$pending" | sort -u)
+	fi
+	run_tests -timeout 30m -run "$names" "${packages[@]}"
 	run_tests -run 'TestLimitOf(Entries|Bytes)$|TestAMillionLanes$' ./shared ./letters -limits
 }
 
-# race: runs the tests under the race detector. As a shortcut, it runs only the quick tests of the packages
-# with concurrency.
+# race: runs the quick and long tests of the library under the race detector. As a shortcut, it runs only the
+# quick tests of race_sample.
 step_race() {
-	need "$(go env CC)" gcc libc6-dev || return 0
-	need_test_tools
-	local -x CGO_ENABLED=1 ZYRE_TEST_LONG=1
-	local -x GORACE="atexit_sleep_ms=50 ${GORACE:-}" # by default, every program sleeps for a second when it exits
-	local packages skipped="^TestADayInTheOffice\$|$session_limits"
-	local excluded="$without_race|$outside_module"
+	need_race_detector || return 0
+	local packages excluded="$without_race|$outside_module|$applications"
 	if takes_shortcuts; then
 		find_packages "$concurrency" '*.go' "$excluded"
-		ZYRE_TEST_LONG=0
+		mapfile -t packages < <(printf '%s\n' "${packages[@]}" | grep -Fx "$(race_sample)")
+		ZYRE_TEST_LONG=0 test_for_races -skip "$session_limits" "${packages[@]}"
 	else
 		find_packages '^package ' '*.go' "$excluded"
+		ZYRE_TEST_LONG=1 test_for_races -skip "$session_limits" "${packages[@]}"
 	fi
-	GOGC=$tool_gogc go list -export -test "${race_flags[@]}" "${packages[@]}" >/dev/null # compiles them
-	run_tests "${race_flags[@]}" -timeout 20m -skip "$skipped" "${packages[@]}"
+}
+
+# race_sample prints the directories of the core and of the main layers.
+race_sample() {
+	{
+		go list -deps -f '{{if and .Module .Module.Main}}{{.ImportPath}}{{end}}' ./zyre
+		go list ./{service,content,filemq,zrelog}/...
+	} | sed "s#^$(go list -m)#.#"
+}
+
+# race_apps: like step race, for the commands, the chat, the testers and the suites.
+step_race_apps() {
+	need_race_detector || return 0
+	local -x ZYRE_TEST_LONG=1
+	local packages
+	find_packages '^package ' '*.go' "$without_race|$outside_module"
+	mapfile -t packages < <(printf '%s\n' "${packages[@]}" | grep -E "$applications")
+	test_for_races -skip '^TestADayInTheOffice$' "${packages[@]}"
 	# Long simulations get one thread. With two, the detector itself can crash in Go 1.26, where all
 	# threads that run the timers of a simulation share one of its contexts.
-	run_tests "${race_flags[@]}" -cpu 1 -run 'Chaos/secure|Bridges/chaos|ADayInTheOffice' ./internal/suite/soak ./internal/talk
-	run_tests "${race_flags[@]}" -run 'TestOneSeedIsOneRun$' ./tester
+	test_for_races -cpu 1 -run 'Chaos/secure|Bridges/chaos|ADayInTheOffice' ./internal/suite/soak ./internal/talk
+	test_for_races -run 'TestOneSeedIsOneRun$' ./tester
+}
+
+need_race_detector() { need "$(go env CC)" gcc libc6-dev && need_test_tools; }
+
+# test_for_races ARGUMENT… is like run_tests, with the race detector.
+test_for_races() {
+	local -x CGO_ENABLED=1
+	local -x GORACE="atexit_sleep_ms=50 ${GORACE:-}" # by default, every program sleeps for a second when it exits
+	local packages
+	mapfile -t packages < <(printf '%s\n' "$@" | grep '^\./')
+	GOGC=$tool_gogc go list -tags=long -export -test "${race_flags[@]}" "${packages[@]}" >/dev/null # compiles them
+	run_tests "${race_flags[@]}" -timeout 20m "$@"
 }
 
 # sim: simulates meshes with fixed seeds and with one taken from the commit, checks that a seed gives the

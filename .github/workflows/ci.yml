@@ -9,9 +9,25 @@ permissions:
   contents: read
 
 jobs:
+  parts:
+    runs-on: ubuntu-latest
+    outputs:
+      names: ${{ steps.list.outputs.names }}
+    steps:
+      - uses: actions/checkout@v4
+      - id: list
+        run: echo "names=$(sed -n 's/^part_\([a-z_]*\)() .*/\1/p' .ci/run | jq -Rnc '[inputs]')" >>"$GITHUB_OUTPUT"
+
   run:
+    needs: parts
+    strategy:
+      fail-fast: false
+      matrix:
+        part: ${{ fromJSON(needs.parts.outputs.names) }}
     runs-on: ubuntu-latest
     timeout-minutes: 90
+    env:
+      CI_CACHE: /var/cache/zyre-ci
     container:
       image: golang:1.26-bookworm
       options: --privileged # tests make network namespaces
@@ -22,8 +38,16 @@ jobs:
       - uses: actions/setup-node@v4
         with:
           node-version: 20
+      # Most of the cache is the standard library, other modules and tools, so it is not saved for every commit.
+      - uses: actions/cache@v4
+        with:
+          path: |
+            /var/cache/zyre-ci
+            /go/pkg/mod
+          key: ${{ matrix.part }}-${{ hashFiles('**/go.sum', '.ci/**') }}
+          restore-keys: ${{ matrix.part }}-
       - run: git config --system --add safe.directory "$PWD" # tests ignore the user's configuration
-      - run: .ci/run
+      - run: .ci/run all ${{ matrix.part }}
 
   # The other systems build everything, run the demo, and test the packages that need no Unix tools.
   native:
@@ -44,7 +68,7 @@ jobs:
       - uses: actions/setup-go@v5
         with:
           go-version: "1.26"
-      - run: go vet ./...
+      - run: go vet -tags long ./...
       - run: go run ./cmd/zyre demo
       - run: >-
           go test ./zre ./node ./gossip ./gossip/relay ./filemq ./filemq/{engine,memstore,wire}

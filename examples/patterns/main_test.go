@@ -1,5 +1,3 @@
-//go:build long
-
 // Package patterns has a short example of each pattern of the ØMQ Guide. The examples are
 // tests, so they are known to work.
 package patterns

@@ -12,9 +12,6 @@ fi
 shift
 (($#)) || set -- mipsle mips
 
-max_bytes=19000000
-max_compressed=4500000
-
 dir=$(mktemp -d)
 trap 'rm -rf "$dir"' EXIT
 
@@ -46,14 +43,6 @@ request() { printf '{"jsonrpc":"2.0","id":"%s","method":"%s","params":%s}\n' "$1
 # register NAME BYTES makes the kernel run ELF files with this type and machine in an emulator. Calling
 # the emulator directly would not do, because the program starts itself to supervise a command.
 register() { echo ":$1:M:16:$2::$(command -v "qemu-$1"):P" >/proc/sys/fs/binfmt_misc/register; }
-
-check_size() {
-	local bytes compressed
-	bytes=$(wc -c <"$dir/$arch")
-	compressed=$(xz -c "$dir/$arch" | wc -c)
-	echo "$arch: $bytes bytes, $compressed with xz"
-	((bytes <= max_bytes && compressed <= max_compressed)) || fail "want at most $max_bytes and $max_compressed bytes"
-}
 
 check_pipe() {
 	mkfifo requests
@@ -116,8 +105,6 @@ register mips '\x00\x02\x00\x08'
 
 go build -ldflags=-w -o "$dir/zyre" ./cmd/zyre
 for arch; do
-	CGO_ENABLED=0 GOOS=linux GOARCH=$arch GOMIPS=softfloat \
-		go build -trimpath -tags noswim -gcflags=./cmd/...=-l -ldflags='-s -w' -o "$dir/$arch" ./cmd/zyre-device
-	[[ $arch != mipsle ]] || check_size
+	interop/mips/build.sh "$arch" "$dir/$arch"
 	check_mesh
 done

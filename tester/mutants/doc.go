@@ -7,7 +7,7 @@
 // so the engine needs no test hooks. All mutants run the same seeds, which the unmodified engine
 // must pass.
 //
-//	go test ./tester/mutants                  checks that every edit applies
-//	go test ./tester/mutants -all             runs every mutant, which takes minutes
-//	go test ./tester/mutants -all -rewrite    also writes the tables in README.md
+//	go test -tags long ./tester/mutants                  checks that every edit applies
+//	go test -tags long ./tester/mutants -all             runs every mutant, which takes minutes
+//	go test -tags long ./tester/mutants -all -rewrite    also writes the tables in README.md
 package mutants

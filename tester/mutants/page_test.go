@@ -13,7 +13,7 @@ const page = "README.md"
 
 // The tables are between these lines of the page.
 const (
-	tablesBegin = "<!-- mutants: go test ./tester/mutants -all -rewrite -->\n"
+	tablesBegin = "<!-- mutants: go test -tags long ./tester/mutants -all -rewrite -->\n"
 	tablesEnd   = "<!-- end of mutants -->\n"
 )
 
@@ -28,15 +28,15 @@ func TestTableIsComplete(t *testing.T) {
 		}
 	}
 	if rows != len(table)+len(scripts) {
-		t.Errorf("%d rows for %d mutants: go test ./tester/mutants -all -rewrite", rows, len(table)+len(scripts))
+		t.Errorf("%d rows for %d mutants: go test -tags long ./tester/mutants -all -rewrite", rows, len(table)+len(scripts))
 	}
 	for _, m := range table {
 		if !strings.Contains(tables, fmt.Sprintf("| `%s` | %s |", m.name, m.clause)) {
-			t.Errorf("no row for %s (%s): go test ./tester/mutants -all -rewrite", m.name, m.clause)
+			t.Errorf("no row for %s (%s): go test -tags long ./tester/mutants -all -rewrite", m.name, m.clause)
 		}
 	}
 	if !strings.Contains(tables, unseenTable()+"\n"+scriptTable()) {
-		t.Error("the last two tables do not match unseen_test.go and scripts_test.go: go test ./tester/mutants -all -rewrite")
+		t.Error("the last two tables do not match unseen_test.go and scripts_test.go: go test -tags long ./tester/mutants -all -rewrite")
 	}
 }
 

@@ -29,8 +29,11 @@ type exclusion struct {
 // ExcludeUsage is the help text of --exclude.
 const ExcludeUsage = "leave out the files and directories that match `GLOB`; without a slash, it matches at any depth; may be repeated"
 
+// String returns no default for the help.
 func (l *Exclusions) String() string { return "" }
-func (l *Exclusions) Type() string   { return "stringArray" }
+
+// Type names the kind of flag.
+func (l *Exclusions) Type() string { return "stringArray" }
 
 // Set adds a pattern.
 func (l *Exclusions) Set(pattern string) error {

@@ -41,7 +41,7 @@ func simulate(t *testing.T, play func(m *mesh)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			defer func() {
 				if t.Failed() {
-					t.Logf("to repeat it: go test ./internal/suite/lossy -run '%s' -first %d -seeds 1 -log", pattern, seed)
+					t.Logf("to repeat it: go test -tags long ./internal/suite/lossy -run '%s' -first %d -seeds 1 -log", pattern, seed)
 				}
 			}()
 			synctest.Test(t, func(t *testing.T) {

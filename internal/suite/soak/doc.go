@@ -31,7 +31,7 @@
 // TestLedgerWithThirdParty adds a peer that behaves like C Zyre, and often reads slowly. The tests run
 // one seed by default, and four in a long run. To run more:
 //
-//	ZYRE_TEST_LONG=1 go test ./internal/suite/soak -run Ledger -seeds 1000 -cpu 1 -timeout 1h
+//	ZYRE_TEST_LONG=1 go test -tags long ./internal/suite/soak -run Ledger -seeds 1000 -cpu 1 -timeout 1h
 //
 // # Roster
 //
@@ -40,7 +40,7 @@
 // the owner changes the rules and removes members. The test runs one seed by default, and four in a
 // long run. To run more:
 //
-//	go test ./internal/suite/soak -run Roster -roster-seeds 1000 -cpu 1 -timeout 1h
+//	go test -tags long ./internal/suite/soak -run Roster -roster-seeds 1000 -cpu 1 -timeout 1h
 //
 // # Hostile member
 //
@@ -52,7 +52,7 @@
 // repeats searches of retained values and of a map from several nodes, and the counted work must stay within the
 // budget of its key. The test runs one seed by default, and eight in a long run. To run more:
 //
-//	ZYRE_TEST_LONG=1 go test ./internal/suite/soak -run HostileMember -hostile-seeds 100 -cpu 1 -timeout 1h
+//	ZYRE_TEST_LONG=1 go test -tags long ./internal/suite/soak -run HostileMember -hostile-seeds 100 -cpu 1 -timeout 1h
 //
 // # Related tests in other packages
 //
@@ -69,12 +69,12 @@
 // All must end with the same complete history, and see each whisper once. TestChatOverEveryPath
 // does the same over reverse and relayed connections.
 //
-//	ZYRE_TEST_LONG=1 go test ./internal/talk -run ADay -hours 24 -seeds 4 -timeout 1h
+//	ZYRE_TEST_LONG=1 go test -tags long ./internal/talk -run ADay -hours 24 -seeds 4 -timeout 1h
 //
 // To check that the terms of a lease never overlap, run this as root. It kills, freezes and
 // partitions holders in 102 takeovers:
 //
-//	ZYRE_TEST_LONG=1 go test ./cmd/internal/leasecmd -run NeverOverlap -takeovers 34
+//	ZYRE_TEST_LONG=1 go test -tags long ./cmd/internal/leasecmd -run NeverOverlap -takeovers 34
 //
 // TestSimulatedRollOuts, in cmd/internal/rollout/engine, runs roll-outs from two hosts with random
 // power cuts, clocks and lost state: 1,000 in a long run.

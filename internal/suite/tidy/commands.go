@@ -14,6 +14,8 @@ var (
 	shellWord = regexp.MustCompile(`(?:'[^']*'|"[^"]*"|[^\s'"|&;()])+|[|&;()]`)
 	// remark matches what follows a command in its line: a comment, or a second column.
 	remark = regexp.MustCompile(`(^| )#.*|\b {3}.*`)
+	// longFlag matches the arguments that set the build tag long.
+	longFlag = regexp.MustCompile(`-tags[ =]\S*\blong\b`)
 	// flagDeclaration matches the declaration of a flag in a test, and captures its name.
 	flagDeclaration = regexp.MustCompile(`\bflag\.\w+\((?:&[\w.]+, )?"([\w-]+)"`)
 )
@@ -66,13 +68,20 @@ func (t *Tree) missingInCommands(line string) []string {
 		case "make":
 			faults = append(faults, t.undefined("Makefile", "Makefile", "\n%s:", words[1:])...)
 		case ".ci/run":
-			steps := slices.DeleteFunc(words[1:], func(word string) bool { return word == "all" })
-			faults = append(faults, t.undefined(".ci/run", ".ci/steps/*.sh", "\nstep_%s()", steps)...)
+			faults = append(faults, t.missingInCI(words[1:])...)
 		case "go":
 			faults = append(faults, t.missingInGo(words[1], words[2:])...)
 		}
 	}
 	return faults
+}
+
+// missingInCI checks the arguments of .ci/run, which are steps, or "all" and parts.
+func (t *Tree) missingInCI(args []string) []string {
+	if args[0] == "all" {
+		return t.undefined(".ci/run all", ".ci/run", "\npart_%s()", args[1:])
+	}
+	return t.undefined(".ci/run", ".ci/steps/*.sh", "\nstep_%s()", args)
 }
 
 // undefined checks that the files that match a pattern have a definition of this form for each name that is
@@ -110,14 +119,23 @@ func (t *Tree) missingInGo(verb string, args []string) []string {
 	if verb != "test" || len(dirs) == 0 {
 		return nil
 	}
-	return missingInTests(t.testSource(dirs), args)
+	all, quick := t.testSource(dirs, true), t.testSource(dirs, false)
+	faults := missingInTests(all, args)
+	if len(faults) > 0 || all == quick || longFlag.MatchString(strings.Join(args, " ")) {
+		return faults
+	}
+	if quick == "" || len(missingInTests(quick, args)) > 0 {
+		return []string{"these tests need -tags long"}
+	}
+	return nil
 }
 
-// testSource returns the text of all tests in these directories.
-func (t *Tree) testSource(dirs []string) string {
+// testSource returns the text of the tests in these directories, with or without those that need the build tag long.
+func (t *Tree) testSource(dirs []string, withLong bool) string {
 	var source strings.Builder
 	for _, file := range t.Texts {
-		if strings.HasSuffix(file.Path, "_test.go") && slices.Contains(dirs, path.Dir(file.Path)) {
+		isBuilt := withLong || !strings.HasPrefix(file.Body, "//go:build long")
+		if isBuilt && strings.HasSuffix(file.Path, "_test.go") && slices.Contains(dirs, path.Dir(file.Path)) {
 			source.WriteString(file.Body)
 		}
 	}

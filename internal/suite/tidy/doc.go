@@ -11,6 +11,6 @@
 // finding reports the file, the line and the fix.
 //
 // Every path, package, test, benchmark, fuzzer, test flag, make target and CI step that a page
-// mentions must exist. The sh blocks of the pages listed in docs/shell_test.go are also run, by a
-// long run of "go test ./docs", except for their go and make commands.
+// mentions must exist, and a go test command must set the build tag long if its tests need it. The sh
+// blocks of the pages listed in docs/shell_test.go are also run by make long, except for their go and make commands.
 package tidy

@@ -11,12 +11,14 @@ func pageTree(t *testing.T, lines ...string) *Tree {
 	return treeOf(t, map[string]string{
 		"README.md":      strings.ReplaceAll(strings.Join(lines, "\n"), "´", "`"),
 		"Makefile":       "# Targets.\nlint: ## style\n",
-		".ci/run":        "",
+		".ci/run":        "# Parts.\npart_faults() {\n}\n",
 		".ci/steps/a.sh": "# Steps.\nstep_race() {\n}\n",
 		"a/a.go":         "package a\n\nfunc (t *T) Here() {}\n",
 		"a/c.tsx":        "export function Shown({ a }) {}\n",
 		"a/b/other.go":   "package b\n\nfunc gone() {}\n",
 		"a/b/b_test.go":  "package b\n\nfunc TestOther() {}\n",
+		"a/l_test.go":    "//go:build long && unix\n\npackage a\n\nvar m = flag.Int(\"hours\", 1, \"\")\n\nfunc TestSlow() {}\n",
+		"s/s_test.go":    "//go:build long\n\npackage s\n\nfunc TestSuite() {}\n",
 		"a/a_test.go":    "package a\n\nvar n = flag.Int(\"kills\", 1, \"\")\n\nfunc TestOne() {}\nfunc BenchmarkFast() {}\nfunc FuzzRead() {}\n",
 	})
 }
@@ -52,6 +54,23 @@ func TestNamesFindsCommandsThatCannotWork(t *testing.T) {
 		"README.md:5: -bench One matches nothing",
 		"README.md:5: the tests have no flag -lives",
 		"README.md:6: there is no package ./c")
+}
+
+func TestNamesFindsCommandsThatLackTheTagLong(t *testing.T) {
+	finds(t, Names(pageTree(t,
+		"´go test ./a´ ´go test ./a -run One´ ´go test -tags long ./a -run Slow -hours 2´ ´go test -tags=portable,long ./s´",
+		"´go test ./a -run Slow´",
+		"´go test ./a -hours 2´",
+		"´go test -tags longer ./s´")),
+		"README.md:2: these tests need -tags long",
+		"README.md:3: these tests need -tags long",
+		"README.md:4: these tests need -tags long")
+}
+
+func TestNamesTellsPartsFromSteps(t *testing.T) {
+	finds(t, Names(pageTree(t, "´.ci/run all´ ´.ci/run all faults´ ´.ci/run all race´ ´.ci/run faults´")),
+		"README.md:1: .ci/run all has no race",
+		"README.md:1: .ci/run has no faults")
 }
 
 func TestNamesNeedsTheWholeNameOfATargetOrStep(t *testing.T) {

@@ -1,5 +1,6 @@
 // Package long keeps a plain go test quick. Slow tests run in full only if the environment variable
-// ZYRE_TEST_LONG is 1, and tests that mostly wait run in parallel.
+// ZYRE_TEST_LONG is 1, and tests that mostly wait run in parallel. Whole files of slow tests have the build
+// tag long instead, so that a plain go test does not even compile them. make long sets both.
 package long
 
 import (

@@ -72,7 +72,7 @@ func eachSeed(t *testing.T, choose func(*rand.Rand) settings) {
 			w := newWorld(t, seed, choose)
 			defer func() {
 				if t.Failed() || testing.Verbose() {
-					t.Logf("steps:\n%s\nto repeat: go test ./cmd/internal/suite/mirrors -run %s -seed %d", &w.steps, test, seed)
+					t.Logf("steps:\n%s\nto repeat: go test -tags long ./cmd/internal/suite/mirrors -run %s -seed %d", &w.steps, test, seed)
 				}
 			}()
 			if w.play(); w.ranOutOfTime {

@@ -3,15 +3,12 @@
 package releases
 
 import (
-	"flag"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 )
-
-var onlyOldestAndNewest = flag.Bool("oldest-and-newest", false, "run each test with only the oldest and the newest release that it applies to")
 
 // A release is a commit, with the tested commands and features that it added.
 type release struct {
@@ -67,10 +64,7 @@ func programsOf(t *testing.T, selected []release) (paths []string) {
 		}
 	}
 	if len(paths) == 0 {
-		t.Skipf("%s has no release that this test applies to", *programs)
-	}
-	if *onlyOldestAndNewest && len(paths) > 2 {
-		return []string{paths[0], paths[len(paths)-1]}
+		t.Skip("needs an earlier release: run make releases")
 	}
 	return paths
 }

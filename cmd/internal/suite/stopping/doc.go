@@ -14,9 +14,9 @@
 //
 // TestEveryCommandHasARow fails until a new command has a row in daemons_test.go or tasks_test.go.
 //
-// A quick run tests a sample of the cells. To select others:
+// Without ZYRE_TEST_LONG=1, only a sample of the cells runs. To select others:
 //
-//	ZYRE_TEST_LONG=1 go test ./cmd/internal/suite/stopping -run 'TestTable/^log_collect$/blocked'
+//	ZYRE_TEST_LONG=1 go test -tags long ./cmd/internal/suite/stopping -run 'TestTable/^log_collect$/blocked'
 //
 // The cells need Unix signals and a shell, and are skipped on Windows.
 package stopping

@@ -2,7 +2,8 @@
 //
 // The tests form a table of the files in rows_test.go and the situations in situations_test.go. Each cell runs
 // the real program, as the user nobody if root runs the tests, and checks for a result from results_test.go.
-// A quick run tests a sample of the cells, and make postgres those of the PostgreSQL log. To select others:
+// Without ZYRE_TEST_LONG=1, only a sample of the cells runs. make postgres runs those of the PostgreSQL log.
+// To select others:
 //
-//	ZYRE_TEST_LONG=1 go test ./cmd/internal/suite/stored -run 'TestTable/^map$/truncated'
+//	ZYRE_TEST_LONG=1 go test -tags long ./cmd/internal/suite/stored -run 'TestTable/^map$/truncated'
 package stored

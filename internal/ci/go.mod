@@ -1,0 +1,11 @@
+// The tools of .ci/run are a separate module, so that the library does not require what they import.
+module github.com/zyremesh/go-zyre/internal/ci
+
+go 1.26.0
+
+require golang.org/x/tools v0.54.0
+
+require (
+	golang.org/x/mod v0.44.0 // indirect
+	golang.org/x/sync v0.25.0 // indirect
+)

@@ -1,0 +1,41 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"testing/fstest"
+
+	"golang.org/x/tools/go/packages"
+)
+
+func TestErrorsAreFoundOnlyForTheirPlatform(t *testing.T) {
+	dir, err := filepath.EvalSymlinks(t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	err = os.CopyFS(dir, fstest.MapFS{
+		"go.mod":           {Data: []byte("module example.com/m\ngo 1.26\n")},
+		"a.go":             {Data: []byte("package m\nfunc size() int { return 1 << 40 }\n")},
+		"a_windows.go":     {Data: []byte("package m\nimport \"syscall\"\nfunc stop() { syscall.Kill(1, 9) }\n")},
+		"a_darwin_test.go": {Data: []byte("package m\nvar text string = size()\n")},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for platform, want := range map[string]string{
+		"linux/amd64": "", "linux/arm": "overflows", "windows/amd64": "undefined: syscall.Kill", "darwin/arm64": "a_darwin_test.go",
+	} {
+		system, arch, _ := strings.Cut(platform, "/")
+		env := append(os.Environ(), "GOOS="+system, "GOARCH="+arch)
+		problems, err := check(&packages.Config{Dir: dir, Env: env, Tests: true}, []string{"./..."})
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := strings.Join(problems, "\n")
+		if len(problems) != min(len(want), 1) || !strings.Contains(got, want) {
+			t.Errorf("%s: got %q, want %q", platform, got, want)
+		}
+	}
+}

@@ -158,7 +158,6 @@ func (c *consumer) wantAll(t *testing.T, sent int64) {
 }
 
 func TestSteadyReaderAppliesBackpressure(t *testing.T) {
-	long.ParallelIfQuick(t)
 	secure := &zyre.Security{Allow: zyre.AllowAny}
 	for _, c := range []struct {
 		delay    time.Duration

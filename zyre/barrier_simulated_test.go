@@ -7,7 +7,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
-	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -48,7 +47,6 @@ func TestABarrierWaitsForShoutsInFlightButNotForADeadPeer(t *testing.T) {
 }
 
 func TestABarrierEndsAlthoughAPeerKeepsSendingAndNeverAnswers(t *testing.T) {
-	long.ParallelIfQuick(t)
 	for name, c := range map[string]struct{ perEvent, limit time.Duration }{
 		"sometimes behind": {300 * time.Millisecond, time.Minute},
 		"always behind":    {2 * time.Second, 6 * time.Minute},

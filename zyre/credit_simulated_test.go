@@ -103,7 +103,6 @@ func (p *floodedPair) holdLease(t *testing.T) *lease.Term {
 var mediumQueues = zyre.Limits{QueueMsgs: 2000, EventMsgs: 2000, EventBytes: 8 << 20, QueueBytes: 8 << 20}
 
 func TestFloodedReaderKeepsCallsAndLeases(t *testing.T) {
-	long.ParallelIfQuick(t)
 	for _, c := range []struct {
 		kind   zyre.EventKind
 		delay  time.Duration
@@ -146,7 +145,6 @@ func TestFloodedReaderKeepsCallsAndLeases(t *testing.T) {
 // The queue returns to its limit while the flood continues, and the sender then gets the reader's
 // full throughput.
 func TestReserveIsRepaid(t *testing.T) {
-	long.ParallelIfQuick(t)
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		p := newFloodedPair(t, lan, mediumQueues, time.Millisecond)
 		sent, stop := p.flood(zyre.Whisper, 1000)
@@ -179,7 +177,6 @@ func TestReserveIsRepaid(t *testing.T) {
 
 // If the reserve is too small for the backlog, the connection pauses, and the backlog still shrinks.
 func TestCallsRecoverAfterTheReserveIsExhausted(t *testing.T) {
-	long.ParallelIfQuick(t)
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		p := newFloodedPair(t, lan, zyre.Limits{QueueMsgs: 4000, EventMsgs: 100}, 10*time.Millisecond)
 		sent, stop := p.flood(zyre.Shout, 2000)
@@ -235,7 +232,6 @@ func TestReaderWithoutProgressGetsNoReserve(t *testing.T) {
 
 // Each application replies from its receive loop, so it makes no progress while it lacks credit.
 func TestMutualRepliesDoNotDeadlockOnCredit(t *testing.T) {
-	long.ParallelIfQuick(t)
 	const requests = 3000
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		var replies atomic.Int64

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/naming"
-	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -319,7 +318,6 @@ func TestFlushDuringClose(t *testing.T) {
 }
 
 func TestCloseReportsWhatItsContextDrops(t *testing.T) {
-	long.ParallelIfQuick(t)
 	for _, timeout := range []time.Duration{-1, 0, 2 * time.Second} {
 		t.Run(timeout.String(), func(t *testing.T) {
 			forEachWayToSend(t, func(m *flushMesh, send func()) {

@@ -11,7 +11,6 @@ import (
 )
 
 func TestLeavesOfOneHubReconnectAfterAnyTime(t *testing.T) {
-	long.ParallelIfQuick(t)
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		lan.Host("hub", func(ctx context.Context, _ string) error {
 			hub, err := zyre.ServeGossip(ctx, zyre.Config{GossipBind: []string{"tcp://*:7000"}}, nil)

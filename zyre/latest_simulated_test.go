@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -42,7 +41,6 @@ func sense(t *testing.T, sensor, member *station) (age time.Duration) {
 }
 
 func TestReadingsStayFresh(t *testing.T) {
-	long.ParallelIfQuick(t)
 	for link, most := range map[zyretest.Link]time.Duration{
 		{Rate: 125_000, Delay: 5 * time.Millisecond}: 400 * time.Millisecond,
 		slowLinks["64kbit"]:                          2 * time.Second,

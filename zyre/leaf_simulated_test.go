@@ -50,7 +50,6 @@ func wantSpreadArrivals(t *testing.T, node *zyre.Node, count int) {
 }
 
 func TestLeavesSpreadTheirDials(t *testing.T) {
-	long.ParallelIfQuick(t)
 	const count = 100
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		gateway := meshtest.AddHost(lan, "gateway")
@@ -72,7 +71,6 @@ func TestLeavesSpreadTheirDials(t *testing.T) {
 }
 
 func TestIdleLeavesAreSparedPings(t *testing.T) {
-	long.ParallelIfQuick(t)
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		gateway := meshtest.AddHost(lan, "gateway").Mesh.Node()
 		leaf := addLeaves(lan, 80, zyre.Config{})[0]

@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -94,7 +93,6 @@ func TestARestartedHostIsFoundByName(t *testing.T) {
 }
 
 func TestTwoLiveNamesakesStayAmbiguous(t *testing.T) {
-	long.ParallelIfQuick(t)
 	simulateLookups(t, func(t *testing.T, lan *zyretest.LAN, look lookFunc) {
 		client := addStation(lan, "client", zyre.Config{})
 		near := addKitchen(lan, "near", zyre.Config{})

@@ -201,7 +201,6 @@ func TestAKilledPeerExitsQuicklyOnEveryPath(t *testing.T) {
 
 // Large messages have no copies that a resumed session could repeat, and the links are saturated.
 func TestASessionLeavesItsRelayWithoutLoss(t *testing.T) {
-	long.ParallelIfQuick(t)
 	plainAndSecure(t, func(t *testing.T, lan *zyretest.LAN, cfg zyre.Config) {
 		cfg.Limits.QueueBytes = 200_000
 		ann, bob, relay := isolatedPair(lan, cfg)
@@ -226,7 +225,6 @@ func TestASessionLeavesItsRelayWithoutLoss(t *testing.T) {
 }
 
 func TestASessionFailsOverToAnotherRelay(t *testing.T) {
-	long.ParallelIfQuick(t)
 	for name, fail := range map[string]func(*zyretest.Host){
 		"stopped": (*zyretest.Host).Stop, "killed": (*zyretest.Host).Kill, "powered off": (*zyretest.Host).PowerOff,
 	} {
@@ -301,7 +299,6 @@ func TestRelayingAcrossFirewalls(t *testing.T) {
 }
 
 func TestPathsOnSlowLinks(t *testing.T) {
-	long.ParallelIfQuick(t)
 	for name, link := range slowLinks {
 		t.Run(name, func(t *testing.T) {
 			plainAndSecure(t, func(t *testing.T, lan *zyretest.LAN, cfg zyre.Config) {

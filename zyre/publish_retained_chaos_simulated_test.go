@@ -53,7 +53,6 @@ func readValues(t *testing.T, s *zyre.Subscription) *valueReader {
 }
 
 func TestRetainedValuesConvergeUnderChaos(t *testing.T) {
-	long.ParallelIfQuick(t)
 	for seed := range long.Pick[uint64](1, 20) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			zyretest.Simulate(t, seed, func(t *testing.T, lan *zyretest.LAN) {

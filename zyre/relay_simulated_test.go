@@ -9,7 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -148,7 +147,6 @@ func TestARelayDeliversTheLastDataToASlowReader(t *testing.T) {
 }
 
 func TestAMemberWithManyNodesCannotFillARelay(t *testing.T) {
-	long.ParallelIfQuick(t)
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		mesh := meshtest.NewRoster(t, "", "relay", "ann", "bob", "eve")
 		cfg := mesh.Config("relay")

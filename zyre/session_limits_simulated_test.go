@@ -193,7 +193,6 @@ func wantNothingLost(t *testing.T, p *pair, f *flow, _ time.Time) {
 }
 
 func TestAnOutageJustInsideExpiredLosesNothing(t *testing.T) {
-	long.ParallelIfQuick(t)
 	for direction, begin := range outages {
 		during(t, direction, func(p *pair) {
 			begin(p)
@@ -204,7 +203,6 @@ func TestAnOutageJustInsideExpiredLosesNothing(t *testing.T) {
 }
 
 func TestAResetAndAnOutageJustInsideExpiredLoseNothing(t *testing.T) {
-	long.ParallelIfQuick(t)
 	for direction, begin := range outages {
 		during(t, direction, func(p *pair) {
 			begin(p)
@@ -218,7 +216,6 @@ func TestAResetAndAnOutageJustInsideExpiredLoseNothing(t *testing.T) {
 }
 
 func TestAnOutageJustOutsideExpiredEndsTheSession(t *testing.T) {
-	long.ParallelIfQuick(t)
 	for direction, begin := range outages {
 		during(t, direction, func(p *pair) {
 			begin(p)
@@ -275,7 +272,6 @@ func TestAPeerThatCrashesExitsWithinAboutASecond(t *testing.T) {
 
 // The victim accepts nothing, because its application or its network stalls, while the other node shouts.
 func TestAFullQueueEndsTheSessionAtSlowPeer(t *testing.T) {
-	long.ParallelIfQuick(t)
 	small := zyre.Limits{QueueBytes: 64 << 10, EventBytes: 64 << 10}
 	for _, cause := range long.Pick([]string{"application", "both"}, []string{"application", "both", "incoming", "outgoing"}) {
 		inside := node.DefaultSlowPeer - 100*time.Millisecond

@@ -108,7 +108,6 @@ func overSlowLinks(t *testing.T, test pairTest) {
 }
 
 func TestCloseWaitsWhileTransferProgresses(t *testing.T) {
-	long.ParallelIfQuick(t)
 	overSlowLinks(t, func(t *testing.T, _ *zyretest.LAN, ann, bob *station) {
 		ann.Whisper(t.Context(), bob.ID(), make([]byte, 2<<20))
 		for range 3000 {

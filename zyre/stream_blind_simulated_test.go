@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/testing/check"
-	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -153,7 +152,6 @@ func TestAnUploadWithProgressRepliesArrives(t *testing.T) {
 }
 
 func TestBlindSocketsReportUndeliveredStreamData(t *testing.T) {
-	long.ParallelIfQuick(t)
 	for _, delay := range []time.Duration{0, time.Minute} {
 		t.Run(delay.String(), func(t *testing.T) {
 			withBlindSockets(t, func(t *testing.T, lan *zyretest.LAN, ann, bob *station) {
@@ -198,7 +196,6 @@ func TestBlindSocketsDoNotConfirmAnUnfinishedUpload(t *testing.T) {
 }
 
 func TestBlindSocketsConfirmStreamDataWhateverThePeerDoes(t *testing.T) {
-	long.ParallelIfQuick(t)
 	sent := randomBytes(100_000)
 	for name, act := range peerBehaviors(sent) {
 		for _, delay := range variants(name, 0, 10*time.Second) {

@@ -11,7 +11,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -19,7 +18,6 @@ import (
 type halfCloser interface{ CloseWrite() error }
 
 func TestShutdownReportsUndeliveredStreamData(t *testing.T) {
-	long.ParallelIfQuick(t)
 	for name, finish := range map[string]func(net.Conn) error{
 		"close":       net.Conn.Close,
 		"close write": func(c net.Conn) error { return c.(halfCloser).CloseWrite() },
@@ -100,7 +98,6 @@ func wantConfirmed(t *testing.T, ann, bob *station, sent []byte, act func(*stati
 }
 
 func TestShutdownConfirmsStreamDataWhateverThePeerDoes(t *testing.T) {
-	long.ParallelIfQuick(t)
 	sent := randomBytes(100_000)
 	for name, act := range peerBehaviors(sent) {
 		for _, delay := range variants(name, 0, 10*time.Second) {

@@ -11,7 +11,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/memnet"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/node"
@@ -77,7 +76,6 @@ func outage(lan *zyretest.LAN, s *station, length time.Duration) {
 }
 
 func TestStreamSurvivesAShortOutage(t *testing.T) {
-	long.ParallelIfQuick(t)
 	onEveryDualStackPath(t, func(t *testing.T, lan *zyretest.LAN, ann, bob *station) {
 		idle, idleAtBob := dialPair(t, ann.Node, bob.Node)
 		other, otherAtBob := openStream(t, ann, bob)
@@ -158,7 +156,6 @@ func (f *filteredNetwork) Dial(ctx context.Context, network, address string) (ne
 }
 
 func TestConnectionsFailWhenTheirAddressIsGone(t *testing.T) {
-	long.ParallelIfQuick(t)
 	const streamLimit = node.DefaultExpired + 30*time.Second
 	for path, connect := range streamPaths {
 		for _, mover := range []string{"ann", "bob"} {

@@ -10,7 +10,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/roster"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -151,7 +150,6 @@ func TestRevokeEndsTheStreamsOfAnExitedPeer(t *testing.T) {
 }
 
 func TestAuthorizeDecidesAboutEachStream(t *testing.T) {
-	long.ParallelIfQuick(t)
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		var refuses atomic.Pointer[zyre.Candidate]
 		authorize := func(c zyre.Candidate) error {

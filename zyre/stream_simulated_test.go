@@ -15,7 +15,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -163,7 +162,6 @@ func TestShutdownDeliversWrittenStreamData(t *testing.T) {
 }
 
 func TestStreamFailsWhenThePeerVanishes(t *testing.T) {
-	long.ParallelIfQuick(t)
 	for name, vanish := range map[string]func(*zyretest.Host){"killed": (*zyretest.Host).Kill, "powered off": (*zyretest.Host).PowerOff} {
 		t.Run(name, func(t *testing.T) {
 			onEveryPath(t, func(t *testing.T, _ *zyretest.LAN, ann, bob *station, _ string) {
@@ -265,7 +263,6 @@ func TestDialErrors(t *testing.T) {
 }
 
 func TestStreamLimitsOnEveryPath(t *testing.T) {
-	long.ParallelIfQuick(t)
 	testStreamLimit(t, 100) // above the limits on handshakes, so that dials have to queue
 	testStreamLimit(t, 1)   // so that bob closes the very stream that ann has already dropped
 }

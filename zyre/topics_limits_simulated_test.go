@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -91,7 +90,6 @@ func TestALowLimitKeepsTheOrder(t *testing.T) {
 }
 
 func TestASubscriberOverItsBudgetMissesNothing(t *testing.T) {
-	long.ParallelIfQuick(t)
 	withTopicHosts(t, zyre.Config{}, func(t *testing.T, _ *zyretest.LAN, pub, sub *topicHost) {
 		s := sub.subscribe(t, "first")
 		for i := range 6000 {

@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 // mounted mounts a new file system in memory.
@@ -176,6 +177,7 @@ func TestAnInboxThatCannotBeWritten(t *testing.T) {
 // foldingMount mounts a file system that ignores case: exFAT in user space.
 func foldingMount(t *testing.T) string {
 	t.Helper()
+	long.Only(t)
 	driver, err := exec.LookPath("mount.exfat-fuse")
 	if err != nil {
 		t.Skip("no file system where case does not matter: install exfat-fuse")

@@ -83,6 +83,7 @@ func TestTesterAppReportsAFailure(t *testing.T) {
 }
 
 func TestTesterAppAsJSON(t *testing.T) {
+	long.Only(t)
 	if hosttest.RanInChild(t) {
 		return
 	}

@@ -87,6 +87,7 @@ func TestTesterAgentAndRun(t *testing.T) {
 }
 
 func TestTesterCluster(t *testing.T) {
+	long.Only(t)
 	if hosttest.RanInChild(t) {
 		return
 	}

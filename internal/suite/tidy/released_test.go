@@ -14,7 +14,7 @@ var released = flag.Bool("released", false, "after a release: add to the list th
 // TestReleased fails if an environment variable or a JSON field of any release is missing.
 func TestReleased(t *testing.T) {
 	t.Parallel()
-	tree, err := Load(os.DirFS(root))
+	tree, err := repository()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -5,6 +5,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"testing/fstest"
 
@@ -14,12 +15,15 @@ import (
 // root is the path from this directory to the root of the repository.
 const root = "../../.."
 
+// repository returns the tree that the tests share. No rule modifies it.
+var repository = sync.OnceValues(func() (*Tree, error) { return Load(os.DirFS(root)) })
+
 func TestMain(m *testing.M) { hosttest.Main(m) }
 
 // TestRepository applies every rule to the repository itself.
 func TestRepository(t *testing.T) {
 	t.Parallel()
-	tree, err := Load(os.DirFS(root))
+	tree, err := repository()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -47,7 +47,8 @@ step_long() {
 		names="^($(cut -d' ' -f2 <<<"$pending" | sort -u | paste -sd'|'))\$"
 		mapfile -t packages < <(cut -d' ' -f1 <<<"$pending" | sort -u)
 	fi
-	run_tests -timeout 30m -run "$names" "${packages[@]}"
+	# Many of these tests mostly wait, so one package more than there are CPUs runs at a time.
+	run_tests -p $(($(getconf _NPROCESSORS_ONLN) + 1)) -timeout 30m -run "$names" "${packages[@]}"
 	run_tests -run 'TestLimitOf(Entries|Bytes)$|TestAMillionLanes$' ./shared ./letters -limits
 }
 
@@ -55,14 +56,30 @@ step_long() {
 # quick tests of race_sample.
 step_race() {
 	need_race_detector || return 0
-	local packages excluded="$without_race|$outside_module|$applications"
+	local -x ZYRE_TEST_LONG=1
+	local packages
+	! takes_shortcuts || ZYRE_TEST_LONG=0
+	find_race_packages
+	compile_for_races "${packages[@]}"
+	test_for_races -skip "$session_limits" "${packages[@]}"
+}
+
+# race_build: only compiles the tests of step race, which is work for idle CPUs.
+step_race_build() {
+	need_race_detector || return 0
+	local packages
+	find_race_packages
+	compile_for_races "${packages[@]}"
+}
+
+# find_race_packages sets the array packages to those of step race.
+find_race_packages() {
+	local excluded="$without_race|$outside_module|$applications"
 	if takes_shortcuts; then
 		find_packages "$concurrency" '*.go' "$excluded"
 		mapfile -t packages < <(printf '%s\n' "${packages[@]}" | grep -Fx "$(race_sample)")
-		ZYRE_TEST_LONG=0 test_for_races -skip "$session_limits" "${packages[@]}"
 	else
 		find_packages '^package ' '*.go' "$excluded"
-		ZYRE_TEST_LONG=1 test_for_races -skip "$session_limits" "${packages[@]}"
 	fi
 }
 
@@ -81,6 +98,7 @@ step_race_apps() {
 	local packages
 	find_packages '^package ' '*.go' "$without_race|$outside_module"
 	mapfile -t packages < <(printf '%s\n' "${packages[@]}" | grep -E "$applications")
+	compile_for_races "${packages[@]}"
 	test_for_races -skip '^TestADayInTheOffice$' "${packages[@]}"
 	# Long simulations get one thread. With two, the detector itself can crash in Go 1.26, where all
 	# threads that run the timers of a simulation share one of its contexts.
@@ -90,15 +108,12 @@ step_race_apps() {
 
 need_race_detector() { need "$(go env CC)" gcc libc6-dev && need_test_tools; }
 
-# test_for_races ARGUMENT… is like run_tests, with the race detector.
-test_for_races() {
-	local -x CGO_ENABLED=1
-	local -x GORACE="atexit_sleep_ms=50 ${GORACE:-}" # by default, every program sleeps for a second when it exits
-	local packages
-	mapfile -t packages < <(printf '%s\n' "$@" | grep '^\./')
-	GOGC=$tool_gogc go list -tags=long -export -test "${race_flags[@]}" "${packages[@]}" >/dev/null # compiles them
-	run_tests "${race_flags[@]}" -timeout 20m "$@"
-}
+# compile_for_races PACKAGE… compiles tests with the race detector, faster than go test would.
+compile_for_races() { CGO_ENABLED=1 GOGC=$tool_gogc go list -tags=long -export -test "${race_flags[@]}" "$@" >/dev/null; }
+
+# test_for_races ARGUMENT… is like run_tests, with the race detector. By default, every program would sleep for
+# a second when it exits.
+test_for_races() { CGO_ENABLED=1 GORACE="atexit_sleep_ms=50 ${GORACE:-}" run_tests "${race_flags[@]}" -timeout 20m "$@"; }
 
 # sim: simulates meshes with fixed seeds and with one taken from the commit, checks that a seed gives the
 # same run in two processes, and measures the times of discovery and detection. It also runs the roster

@@ -125,6 +125,7 @@ func TestTheWindowEncryptsAChatThatReadsInput(t *testing.T) {
 		check.Equal(t, "rename", d.ask("rename", "Annie"), "")
 		check.Equal(t, "join", d.ask("join", "tea"), "")
 		check.Equal(t, "switch", d.ask("enterPassphrase", passphrase), "")
+		want("came along") // Her unencrypted node has stopped, so it cannot warn about bob.
 		bob := clitest.StartChat(t, d.port, "bob", "--secret-file", clitest.WriteFile(t, "secret", passphrase), "--group=tea")
 		bob.Want("Annie is here")
 		want("bob") // she cannot whisper to him before her own chat has seen him

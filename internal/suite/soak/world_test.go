@@ -50,7 +50,7 @@ func simulateSeeds(t *testing.T, name string, count uint64, test func(t *testing
 			}
 			defer func() {
 				if t.Failed() {
-					t.Logf("this package needs %s=1 and the flag -first %d for that", long.Variable, seed)
+					t.Logf("this package needs %s=1 and the flags -tags long -first %d for that", long.Variable, seed)
 				}
 			}()
 			zyretest.Simulate(t, seed, func(t *testing.T, lan *zyretest.LAN) { test(t, lan, seed) })

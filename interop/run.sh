@@ -33,7 +33,7 @@ if [[ ! zyrejs/node_modules/.package-lock.json -nt zyrejs/package-lock.json ]]; 
 fi
 
 # Download modules and build the tests while there is a network.
-go test -tags interop "$@" -run '^$' -bench '^$' . >/dev/null
+go test -tags interop "$@" -json=false -run '^$' -bench '^$' . >/dev/null
 
 ours=zyre-interop-$$
 theirs=$ours-peers

@@ -25,8 +25,13 @@ step_test() {
 step_mac() { as_on_a_mac "$PWD" $'go run ./cmd/zyre-demo\nGOFLAGS="-tags=portable -vet=off" make quick'; }
 
 # elsewhere: like step test, but as on a Mac, and in a directory with a space in its name, for which Go compiles
-# our packages again.
-step_elsewhere() { as_on_a_mac "/My Projects/go zyre" "$(readme_commands)"; }
+# our packages again. It also runs a sample of the tests with the build tag long, which step long runs as root.
+step_elsewhere() {
+	local packages commands
+	commands=$(readme_commands)
+	find_packages '^//go:build long' '*_test.go' "$outside_module"
+	as_on_a_mac "/My Projects/go zyre" "$commands"$'\n'"unset ZYRE_TEST_LONG; go test -tags=long -vet=off ${packages[*]}"
+}
 
 as_on_a_mac() {
 	need_linux && need bwrap bubblewrap && need ip iproute2 && need nft nftables && need make make || return 0

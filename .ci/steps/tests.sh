@@ -37,7 +37,7 @@ need_test_tools() {
 }
 
 # long: runs every test with all its seeds, on a disk, and with root and other programs. As a shortcut, it runs
-# only the tests that step test has left out or skipped, even in part.
+# only the tests that step test has left out or run in part, and repeats none merely for more seeds.
 step_long() {
 	need_test_tools
 	local -x ZYRE_TEST_LONG=1

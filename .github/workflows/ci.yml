@@ -68,11 +68,11 @@ jobs:
       - uses: actions/setup-go@v5
         with:
           go-version: "1.26"
-      - run: go vet -tags long ./...
+      - run: go vet ./...
       - run: go run ./cmd/zyre demo
       - run: >-
           go test ./zre ./node ./gossip ./gossip/relay ./filemq ./filemq/{engine,memstore,wire}
           ./{service,shared,letters,lease}/engine ./{shared,letters,lease}/internal/...
       - run: go test ./beacon ./link ./zyre ./internal/transport/{stream,tunnel}
       - run: go test -run Glob ./cmd/internal/menu
-      - run: go test -run Rotat ./cmd/internal/logcmd
+      - run: go test -tags long -run Rotat ./cmd/internal/logcmd

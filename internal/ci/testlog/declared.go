@@ -20,12 +20,14 @@ var testName = regexp.MustCompile(`^(Test|Fuzz)($|[^a-z])`)
 // A declaration is a test function in the source.
 type declaration struct {
 	test
-	isBuilt  bool // this platform compiles it with the build tag long, and no other
-	isNested bool // it belongs to another module than the root
+	isBuilt  bool    // this platform compiles it with the build tag long, and no other
+	isNested bool    // it belongs to another module than the root
+	helpers  helpers // the functions that it may call
 }
 
 // declaredTests returns the tests of all platforms, build tags and modules in a repository.
 func declaredTests(repository fs.FS) (all []declaration, err error) {
+	byDir := map[string]helpers{}
 	err = fs.WalkDir(repository, ".", func(name string, entry fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
@@ -35,14 +37,19 @@ func declaredTests(repository fs.FS) (all []declaration, err error) {
 		case !strings.HasSuffix(name, "_test.go"):
 			return nil
 		}
-		found, err := declaredIn(repository, name)
+		dir := path.Dir(name)
+		if byDir[dir] == nil {
+			byDir[dir] = helpers{}
+		}
+		found, err := declaredIn(repository, name, byDir[dir])
 		all = append(all, found...)
 		return err
 	})
 	return all, err
 }
 
-func declaredIn(repository fs.FS, name string) (found []declaration, err error) {
+// declaredIn returns the tests of a file, and adds its functions to h.
+func declaredIn(repository fs.FS, name string, h helpers) (found []declaration, err error) {
 	src, err := fs.ReadFile(repository, name)
 	if err != nil {
 		return nil, err
@@ -51,13 +58,14 @@ func declaredIn(repository fs.FS, name string) (found []declaration, err error) 
 	if err != nil {
 		return nil, err
 	}
+	h.add(file)
 	platform := build.Default
 	platform.BuildTags = []string{"long"}
 	platform.OpenFile = func(string) (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(src)), nil }
 	isBuilt, err := platform.MatchFile(path.Split(name))
 	dir := path.Dir(name)
 	for _, function := range testFunctions(file) {
-		found = append(found, declaration{test{"./" + dir, function}, isBuilt, isNested(repository, dir)})
+		found = append(found, declaration{test{"./" + dir, function}, isBuilt, isNested(repository, dir), h})
 	}
 	return found, err
 }

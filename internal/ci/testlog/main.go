@@ -2,7 +2,7 @@
 // reason, and none is left out unnoticed. Run it in the root of the repository.
 //
 //	go test -json … | testlog record DIR    print what go test prints without -json, and save the results in DIR
-//	testlog pending DIR                     list the tests that have not passed as a whole, as "./PACKAGE TEST"
+//	testlog pending DIR                     list the tests that a long run adds more than seeds to, as "./PACKAGE TEST"
 //	testlog skipped DIR                     list by reason the tests that were skipped, and have never passed
 //	testlog unrun DIR                       like skipped, but also list the tests that were never started
 package main

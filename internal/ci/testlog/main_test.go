@@ -52,6 +52,10 @@ func Example() {
 }
 
 func Example_onlyCompiled() {}
+
+func Example_silent() {
+	// Output:
+}
 `
 
 // inRepository makes a small repository the working directory, and returns a directory for its results.
@@ -66,6 +70,7 @@ func inRepository(t *testing.T) string {
 		"a/suite_test.go":      tagged("long", "TestSuite"),
 		"a/peers_test.go":      tagged("interop", "TestPeers"),
 		"a/testdata/a_test.go": tagged("long", "TestSample"),
+		"a/other_test.go":      tagged("long && plan9", "TestElsewhere"),
 		"nested/go.mod":        {Data: []byte("module " + module + "/nested\n")},
 		"nested/a/a_test.go":   tagged("long", "TestNested"),
 	})
@@ -100,6 +105,9 @@ func want(t *testing.T, got, want string) {
 
 func TestALongRunCompletesAQuickOne(t *testing.T) {
 	dir := inRepository(t)
+	if pending := testlog(t, "pending", dir, ""); !strings.Contains(pending, "./a Example\n./a Example_silent\n") {
+		t.Errorf("before any run, the examples with output are not pending:\n%s", pending)
+	}
 	goTest(t, dir)
 	want(t, testlog(t, "pending", dir, ""), "./a TestSlow\n./a TestSlowWithRoot\n./a TestTable\n./a TestSuite\n")
 
@@ -109,9 +117,9 @@ func TestALongRunCompletesAQuickOne(t *testing.T) {
 	goTest(t, dir) // as the race detector's step does
 	want(t, testlog(t, "pending", dir, ""), "./a TestSlowWithRoot\n")
 	want(t, testlog(t, "skipped", dir, ""), "tests and subtests that no step ran: 1\n  needs root\n    ./a: TestSlowWithRoot\n")
-	want(t, testlog(t, "unrun", dir, ""), `tests and subtests that no step ran: 3
+	want(t, testlog(t, "unrun", dir, ""), `tests and subtests that no step ran: 4
   needs another platform or build tag
-    ./a: TestPeers
+    ./a: TestElsewhere TestPeers
   needs root
     ./a: TestSlowWithRoot
   no step of this run selects it

@@ -16,7 +16,7 @@ const (
 )
 
 // printPending prints the tests of the main module that a long run could add something to: those that have not
-// run, or have a subtest that was skipped.
+// run, have a subtest that was skipped, or have further cases.
 func printPending(out io.Writer, declared []declaration, all results) error {
 	isPartial := map[test]bool{}
 	for t := range all.skipped {
@@ -24,7 +24,7 @@ func printPending(out io.Writer, declared []declaration, all results) error {
 	}
 	var text strings.Builder
 	for _, d := range declared {
-		isPending := !all.ran[d.test] || isPartial[d.test]
+		isPending := !all.ran[d.test] || isPartial[d.test] || d.helpers.hasLongCases(d.Name)
 		if isPending && d.isBuilt && !d.isNested {
 			fmt.Fprintln(&text, d.Dir, d.Name)
 		}

@@ -39,3 +39,23 @@ func TestErrorsAreFoundOnlyForTheirPlatform(t *testing.T) {
 		}
 	}
 }
+
+func TestADependencyWithoutFilesForThePlatformIsAnError(t *testing.T) {
+	dir, err := filepath.EvalSymlinks(t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	err = os.CopyFS(dir, fstest.MapFS{
+		"m/go.mod":       {Data: []byte("module example.com/m\ngo 1.26\nrequire example.com/dep v0.0.0\nreplace example.com/dep => ../dep\n")},
+		"m/a.go":         {Data: []byte("package m\nimport _ \"example.com/dep\"\n")},
+		"dep/go.mod":     {Data: []byte("module example.com/dep\ngo 1.26\n")},
+		"dep/a_linux.go": {Data: []byte("package dep\n")},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	problems, err := check(&packages.Config{Dir: filepath.Join(dir, "m"), Env: append(os.Environ(), "GOOS=windows")}, []string{"."})
+	if got := strings.Join(problems, "\n"); err != nil || !strings.Contains(got, "build constraints exclude all Go files") {
+		t.Errorf("got %q, %v", got, err)
+	}
+}

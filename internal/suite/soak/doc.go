@@ -60,7 +60,7 @@
 // second kills the sender and the receiver of letters:
 //
 //	go test ./service -run TestKilledWorkers -v -kills 300
-//	go test ./letters -run TestKilledAtAnyMoment -v -kills 200
+//	ZYRE_TEST_LONG=1 go test ./letters -run TestKilledAtAnyMoment -v -kills 200
 //
 // The lease, map and bridge engines have model tests in their own packages. These cover what the
 // virtual network cannot: frozen processes, clock drift, and the causal order of writes.

@@ -29,7 +29,7 @@ import (
 
 var (
 	firstSeed   = flag.Uint64("seed", 0, "the only seed to run, or the first one with -seeds")
-	seedCount   = flag.Uint64("seeds", 0, "the number of seeds to run (default 4, or 40 in a long run)")
+	seedCount   = flag.Uint64("seeds", 0, "the number of seeds to run (default 4, or 16 in a long run)")
 	onlyArchive = flag.Bool("archive", false, "use --archive for every seed, instead of every other")
 	program     = flag.String("program", "", "the absolute path of the program to test (default: this source)")
 	timeout     = flag.Duration("wait", clitest.Timeout, "how long a command may take")

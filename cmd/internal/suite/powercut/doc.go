@@ -10,6 +10,6 @@
 //
 // The tests cover received files and their receipts, even in the middle of a group commit, as well as
 // maps, keys, rosters, voters, letters, job logs and the collector's log. They do not model other file
-// systems, or storage that ignores flushes. A plain "go test ./..." covers files that a power cut has
-// filled with zeros.
+// systems, or storage that ignores flushes. TestDamagedCredentialsFailClosed, which make long runs, and the
+// tests of each storage package cover files that a power cut has filled with zeros.
 package powercut

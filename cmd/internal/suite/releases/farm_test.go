@@ -60,6 +60,8 @@ func TestFarmOnFiveHosts(t *testing.T) {
 	}
 	if old := filepath.Join(*programs, lastWithoutRoster); exists(old) {
 		hosts["old"].keep(old, "serve", "test", "--json", "--", "touch", "ran")
+	} else {
+		t.Run("old worker", func(t *testing.T) { t.Skip(needsEarlier) }) // so that CI lists what is missing
 	}
 	check.NoError(t, os.WriteFile(filepath.Join(src, "internal/text/usertext/broken_test.go"), []byte(brokenTest), 0o600))
 

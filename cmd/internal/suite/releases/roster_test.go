@@ -43,8 +43,8 @@ func TestRosterOnEightHosts(t *testing.T) {
 		t.Skip("needs the released programs: run make releases")
 	}
 	o := &office{T: t, listeners: map[string]*hosttest.Process{}, old: filepath.Join(*programs, lastWithoutRoster)}
-	if _, err := os.Stat(o.old); err != nil {
-		t.Skip(err)
+	if !exists(o.old) {
+		t.Skip(needsEarlier)
 	}
 	t.Parallel()
 	names := []string{"office"}

@@ -10,6 +10,9 @@ import (
 	"testing"
 )
 
+// needsEarlier is the reason to skip a test whose release was not built.
+const needsEarlier = "needs an earlier release: run make releases"
+
 // A release is a commit, with the tested commands and features that it added.
 type release struct {
 	commit string
@@ -64,7 +67,7 @@ func programsOf(t *testing.T, selected []release) (paths []string) {
 		}
 	}
 	if len(paths) == 0 {
-		t.Skip("needs an earlier release: run make releases")
+		t.Skip(needsEarlier)
 	}
 	return paths
 }

@@ -92,6 +92,7 @@ func TestOverwriteReplacesAndDeletesModifiedFiles(t *testing.T) {
 }
 
 func TestAFileIsChangedWhileItsNextVersionArrives(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	for name, size := range map[string]int{"small": 1_000_000, "large": 20_000_000} {
 		t.Run(name, func(t *testing.T) {

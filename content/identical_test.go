@@ -17,10 +17,12 @@ import (
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 )
 
 func TestAnIdenticalFileCountsAsDeliveredAndKeepsItsOwner(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	m := &mesh{t: t, secret: "a secret of the identical files"}
 	bob := m.attach(m.node("bob"), content.Options{})

@@ -13,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/roster"
 	"github.com/zyremesh/go-zyre/zre"
@@ -112,6 +113,7 @@ func TestRulesAreRecheckedBeforeTheTransfer(t *testing.T) {
 }
 
 func TestRulesAreRecheckedBeforeDelivery(t *testing.T) {
+	long.Only(t)
 	m, r := newRoster(t, firmwareRules)
 	owner := m.member(r.Config(meshtest.Owner), content.Options{})
 	gw := zyre.Peer{Headers: map[string]string{zre.KeyHeader: r.Config("gw").Security.Cert.PublicKey().String()}}

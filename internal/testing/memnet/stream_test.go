@@ -7,12 +7,14 @@ import (
 	"golang.org/x/net/nettest"
 
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 // Package zyretest tests the faults, as its users see them.
 func TestMain(m *testing.M) { hosttest.Main(m) }
 
 func TestConn(t *testing.T) {
+	long.Only(t)
 	nettest.TestConn(t, func() (a, b net.Conn, stop func(), err error) {
 		n := New(1)
 		l, err := n.Add("b").Boot().Listen("tcp", ":1")

@@ -6,6 +6,8 @@ package leaves
 import (
 	"strconv"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/leaves"
 )
 
 // Hint returns a suffix for an error about a node that was not found. It is empty unless isLeaf is true.
@@ -50,11 +52,5 @@ func ParseCount(text string) int {
 	return int(count)
 }
 
-// Status describes how far a node's discovery has come. Package node exports it, so it must not move.
-type Status struct {
-	Connected int // leaves that have a session with this node
-	Announced int // the most leaves that a peer has reported as connected to itself
-	// IsIncomplete is true while more peers are expected. A leaf has not listened for a whole beacon
-	// interval yet. For any other node, leaves are still arriving.
-	IsIncomplete bool
-}
+// Status describes how far a node's discovery has come.
+type Status = leaves.Status

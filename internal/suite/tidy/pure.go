@@ -27,6 +27,7 @@ var pure = map[string][]string{
 	"internal/files/idlewatch":    nil,
 	"internal/mono":               nil,
 	"internal/discovery/leaves":   nil,
+	"internal/leaves":             nil,
 	"internal/files/sendgate":     nil,
 	"internal/files/verdict":      nil,
 	"internal/naming":             nil,

@@ -18,7 +18,7 @@ scripts_test=TestScriptsBehaveAsInReleases
 # with only the newest release, which has passed this check with all others. Tests do the same for commands,
 # flags, environment variables and JSON fields (TestReleased).
 step_api() {
-	local -x GOGC=$tool_gogc
+	local -x GOGC=$tool_gogc GOFLAGS="$GOFLAGS -tags=long" # without the tag, a package of only long tests seems removed
 	local module commit changes commits=("${released[@]}")
 	! takes_shortcuts || commits=("${released[-1]}")
 	module=$(go list -m)
@@ -77,8 +77,7 @@ test_on_hosts() {
 # no command offers, it also builds the test peer with the release's packages.
 build_releases() {
 	local -x GOGC=$tool_gogc
-	local commit program flags
-	flags=(-ldflags=-w -gcflags="$(go list -m)/...=-dwarf=false") # other modules come from the cache of step test
+	local commit program flags=(-ldflags=-w) # no compiler flags, so that steps test and api share the packages
 	for commit; do
 		extract_release "$commit" || continue
 		program=$scratch/releases/${commit:0:7}

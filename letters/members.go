@@ -71,10 +71,9 @@ func (b *Box) checkPost(ctx context.Context, l *Letter, name string) error {
 	}
 	isKnown := func() bool { return l.Member == "" || b.guard.Policy().IsCurrent(l.Member) }
 	if !isKnown() && b.guard != nil {
-		select {
-		case <-b.guard.Settled(): // The member may have joined while this node was offline.
-		case <-ctx.Done():
-			return ctx.Err()
+		// The member may have joined while this node was offline.
+		if err := b.guard.AwaitSettled(ctx); err != nil {
+			return err
 		}
 	}
 	if !isKnown() {

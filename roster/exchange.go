@@ -81,6 +81,7 @@ func (x *exchanger) Attach(node *zyre.Node, guard *access.Guard) (func(stop <-ch
 	x.engine = exchange.New(0, versionOf(x.current), len(x.current.Text))
 	x.outboxes = map[zyre.ID]*outbox{}
 	x.changed = make(chan struct{})
+	guard.BeginSettling(exchange.FirstPeerLimits)
 	if len(x.current.Members) == 1 {
 		guard.Settle() // no other member can connect
 	}
@@ -158,7 +159,7 @@ func (x *exchanger) perform(fx exchange.Effects) {
 		x.warnConflict("peer", x.memberOf(id))
 	}
 	if fx.Unchecked {
-		x.warnLocked("the roster may be outdated: the node is still connecting to peers")
+		x.guard.WarnUnchecked()
 	}
 	if fx.Settled {
 		x.guard.Settle()

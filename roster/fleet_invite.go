@@ -176,10 +176,7 @@ func (f *fleetInviter) failure(key curve.Key, err error) error {
 func (f *fleetInviter) run(ctx context.Context, mesh *service.Mesh) (members []string, err error) {
 	defer func() { close(f.round) }()
 	// The directory may be a restored backup, so fetch the members' roster before signing anything.
-	select {
-	case <-hooks.Guard(f.node).Settled():
-	case <-ctx.Done():
-	}
+	_ = hooks.Guard(f.node).AwaitSettled(ctx) // The loop below handles the end of ctx.
 	propagate(ctx, f.node)
 	if _, err := mesh.Serve(joinService, f.handle); err != nil {
 		return nil, err

@@ -142,10 +142,8 @@ func (in *inviter) handle(ctx context.Context, r *service.Request) ([]byte, erro
 
 // admit synchronizes with the connected members, and adds key to the newest roster.
 func (in *inviter) admit(ctx context.Context, key curve.Key) error {
-	select {
-	case <-hooks.Guard(in.node).Settled():
-	case <-ctx.Done():
-		return ctx.Err()
+	if err := hooks.Guard(in.node).AwaitSettled(ctx); err != nil {
+		return err
 	}
 	propagate(ctx, in.node)
 	_, err := in.dir.Admit(key, in.name, in.roles)

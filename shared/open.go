@@ -25,7 +25,8 @@ const maxFlushInterval = 365 * 24 * time.Hour
 
 // Open joins the named map, and returns once it has synchronized with the other members. The first
 // member of a map waits two seconds for others to appear, or up to twelve while the node is still
-// connecting to peers. A leaf waits for at least one beacon interval. The name consists of 1 to 64
+// connecting to peers. If the deadline of ctx falls within the last four of those, the wait ends shortly
+// before it. A leaf waits for at least one beacon interval. The name consists of 1 to 64
 // letters, digits, hyphens and underscores.
 //
 // If the only other member does not respond, Open logs that member's ID after 5 s, and keeps waiting.
@@ -44,7 +45,7 @@ func Open(ctx context.Context, m *service.Mesh, name string, opts Options) (*Map
 	sm := newMap(m, name, opts)
 	err := ctx.Err()
 	if err == nil {
-		err = sm.join(opts)
+		err = sm.join(ctx, opts)
 	}
 	if err == nil {
 		err = sm.awaitContent(ctx)
@@ -97,7 +98,7 @@ func newMap(m *service.Mesh, name string, opts Options) *Map {
 }
 
 // join reads the file, if there is one, and joins the group.
-func (sm *Map) join(opts Options) error {
+func (sm *Map) join(ctx context.Context, opts Options) error {
 	if opts.File != "" {
 		sm.hasFile = true
 		if err := sm.load(opts.File, opts.FlushInterval); err != nil {
@@ -115,7 +116,13 @@ func (sm *Map) join(opts Options) error {
 	if err := sm.serve(); err != nil {
 		return err
 	}
-	sm.input(sm.machine.Start)
+	sm.input(func(now mono.Time) {
+		deadline := mono.Never
+		if at, ok := ctx.Deadline(); ok {
+			deadline = now.Add(time.Until(at))
+		}
+		sm.machine.Start(now, deadline)
+	})
 	unlink := context.AfterFunc(hooks.Of(sm.mesh).Ended, sm.halt)
 	sm.stop = append(sm.stop, func() { unlink() })
 	return nil

@@ -22,12 +22,12 @@ const (
 
 // awaitDelivery waits, for a limited time, until the last line of the application was
 // sent to a collector.
-func (r *Reporter) awaitDelivery() {
+func (r *Reporter) awaitDelivery(deadline time.Time) {
 	searchedAt := time.Now()
 	tick := time.NewTicker(deliveryInterval)
 	defer tick.Stop()
 	for r.isLastLinePending(true) {
-		switch answer := r.search(); {
+		switch answer := r.search(deadline); {
 		case answer == peerwait.Wait:
 			searchedAt = time.Now()
 		case r.isLastLinePending(false): // A collector is known.
@@ -51,9 +51,15 @@ func (r *Reporter) awaitDelivery() {
 	}
 }
 
-// search decides whether the node may still discover a collector.
-func (r *Reporter) search() peerwait.Answer {
+// search decides whether the node may still discover a collector. deadline is the caller's, or zero.
+func (r *Reporter) search(deadline time.Time) peerwait.Answer {
 	limits := peerwait.Limits{Base: discoveryTime, IfPossible: 7 * time.Second, IfConnecting: peerwait.MaxOvertime}
+	if !deadline.IsZero() {
+		if r.isLastLinePending(false) { // A known collector gets its time after the search.
+			deadline = deadline.Add(-connectTime - r.farthestConnectTime())
+		}
+		limits = limits.Within(deadline.Sub(r.attached))
+	}
 	return peerwait.Decide(time.Since(r.attached), limits, hooks.Of(r.node).Evidence())
 }
 

@@ -170,8 +170,11 @@ func (r *Reporter) Stats() Stats {
 // waits a few seconds for it, so that a program's last lines are not lost. When Close returns, all
 // of the Reporter's goroutines have exited. The node stays open. [zyre.Node.Shutdown] calls Close,
 // and limits the wait with its context.
-func (r *Reporter) Close() {
-	r.awaitDelivery()
+func (r *Reporter) Close() { r.closeBy(time.Time{}) }
+
+// closeBy is Close for a caller that has a deadline, unless that is zero.
+func (r *Reporter) closeBy(deadline time.Time) {
+	r.awaitDelivery(deadline)
 	r.switchMu.Lock()
 	r.halt(errClosed)
 	r.closed = true
@@ -183,7 +186,8 @@ func (r *Reporter) Close() {
 // closeWithin is like Close, but drops the remaining records when ctx ends.
 func (r *Reporter) closeWithin(ctx context.Context) error {
 	defer context.AfterFunc(ctx, r.endFlush)()
-	r.Close()
+	deadline, _ := ctx.Deadline()
+	r.closeBy(deadline)
 	if r.cutShort.Load() {
 		return fmt.Errorf("the last records may not have reached a collector: %w", ctx.Err())
 	}

@@ -20,8 +20,8 @@ const maxDeparted = 4096
 const refusalBurst = 3
 
 // Guard applies the current policy of one node. Its methods are safe for concurrent use and never call
-// the node, so all but CheckOwn and OnChange can be used in the callbacks of Node.Handle and Observer.
-// The methods that layers use accept a nil Guard.
+// the node, so all but CheckOwn, AwaitSettled and OnChange can be used in the callbacks of Node.Handle and
+// Observer. The methods that layers use accept a nil Guard.
 type Guard struct {
 	self    curve.Key
 	policy  atomic.Pointer[Policy]
@@ -29,6 +29,8 @@ type Guard struct {
 	settle  func()
 	log     *slog.Logger // set before the first peer
 	roster  Roster       // nil without a roster
+
+	firstCheck firstCheck
 
 	mu       sync.RWMutex
 	peers    map[zre.ID]peerKey
@@ -101,14 +103,6 @@ func (g *Guard) OnChange(f func()) (stop func()) {
 		g.watchers = slices.DeleteFunc(g.watchers, func(other *func()) bool { return other == &f })
 	}
 }
-
-// Settle records that the node has compared its roster with those of its peers, has waited for
-// peers long enough, or has stopped.
-func (g *Guard) Settle() { g.settle() }
-
-// Settled returns a channel that Settle closes. Without a roster it is closed from the start.
-// g must not be nil.
-func (g *Guard) Settled() <-chan struct{} { return g.settled }
 
 // Self returns the member that runs this node.
 func (g *Guard) Self() Member {

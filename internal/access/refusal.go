@@ -68,17 +68,14 @@ func (g *Guard) refuse(policy *Policy, key curve.Key, verb Verb, object string) 
 }
 
 // CheckOwn returns a *Refusal unless this node may perform verb on object. It does not log, because the
-// caller receives the error. Before denying, it waits for Settled or for ctx to end, since the rules
+// caller receives the error. Before denying, it calls AwaitSettled, since the rules
 // may have changed while this member was offline. It must therefore not be called from a callback that
 // blocks the node.
 func (g *Guard) CheckOwn(ctx context.Context, verb Verb, object string) error {
 	if g.Allows(g.Self().Key, verb, object) {
 		return nil
 	}
-	select {
-	case <-g.settled:
-	case <-ctx.Done():
-	}
+	_ = g.AwaitSettled(ctx) // If ctx has ended, the present rules decide.
 	if g.Allows(g.self, verb, object) {
 		return nil
 	}

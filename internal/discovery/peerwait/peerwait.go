@@ -27,6 +27,18 @@ type Limits struct {
 	IfPossible, IfConnecting time.Duration
 }
 
+// deadlineMargin is how long before its caller's deadline a wait ends. It covers the caller's polling, and its
+// remaining work.
+const deadlineMargin = 500 * time.Millisecond
+
+// Within returns the limits for a caller whose deadline is timeout after the start of its wait. The time that
+// IfConnecting adds to IfPossible is optional, and ends shortly before that deadline.
+func (l Limits) Within(timeout time.Duration) Limits {
+	available := max(timeout, 0) - deadlineMargin - l.Base
+	l.IfConnecting = min(l.IfConnecting, max(available, l.IfPossible))
+	return l
+}
+
 // Answer is the result of Decide.
 type Answer uint8
 

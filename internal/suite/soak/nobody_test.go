@@ -4,12 +4,15 @@ package soak
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"log/slog"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/zyremesh/go-zyre/chat"
+	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
@@ -68,6 +71,65 @@ func TestEachLayerWaitsForPeersAndReportsWhatIsUnknown(t *testing.T) {
 			c.expect(t, zyre.Config{BeaconPort: -1}, c.alone, false)
 			c.expect(t, zyre.Config{BeaconPort: -1, GossipConnect: []string{other}}, c.silentHub, true)
 			c.expect(t, zyre.Config{NoReverse: true}, c.unreachable, true)
+		})
+	}
+}
+
+func TestADeadlineShortensTheWaitForAConnectingNode(t *testing.T) {
+	const ms = time.Millisecond
+	operations := map[string]func(context.Context, *zyre.Node) error{
+		"map": func(ctx context.Context, node *zyre.Node) error {
+			_, err := shared.Open(ctx, check.Must(service.Of(node)), "m", shared.Options{})
+			return err
+		},
+		"log": func(ctx context.Context, node *zyre.Node) error {
+			slog.New(zrelog.Attach(node, zrelog.Options{}).Handler(nil)).Error("last line")
+			return node.Shutdown(ctx)
+		},
+		"roster": func(ctx context.Context, node *zyre.Node) error { return node.Publish(ctx, "forbidden", nil) },
+	}
+	for _, c := range []struct {
+		operation     string
+		timeout, took time.Duration
+		err           error
+	}{
+		{"map", 7000 * ms, 7000 * ms, context.DeadlineExceeded},
+		{"map", 8100 * ms, 8000 * ms, nil},
+		{"map", 10000 * ms, 9500 * ms, nil},
+		{"map", 12000 * ms, 11500 * ms, nil},
+		{"map", 13000 * ms, 12000 * ms, nil},
+		{"log", 8100 * ms, 8000 * ms, nil},
+		{"log", 10000 * ms, 9500 * ms, nil},
+		{"log", 12000 * ms, 11000 * ms, nil},
+		{"roster", 9000 * ms, 9000 * ms, access.ErrDenied},
+		{"roster", 10100 * ms, 10000 * ms, access.ErrDenied},
+		{"roster", 12000 * ms, 11500 * ms, access.ErrDenied},
+		{"roster", 13000 * ms, 12000 * ms, access.ErrDenied},
+	} {
+		t.Run(fmt.Sprint(c.operation, "/", c.timeout), func(t *testing.T) {
+			var own, other zyre.Config
+			if c.operation == "roster" {
+				mesh := meshtest.NewRoster(t, "other * *\n", "own", "other")
+				own = mesh.Config("own")
+				other = mesh.Config("other")
+			}
+			var log hosttest.Buffer
+			own.Logger = slog.New(slog.NewTextHandler(&log, nil))
+			zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+				silent := meshtest.AddHostWith(lan, "other", other)
+				time.Sleep(2100 * ms)
+				host := meshtest.AddHostWith(lan, "own", own)
+				lan.Cut(host.Host, silent.Host)
+				began := time.Now()
+				ctx, cancel := context.WithTimeout(t.Context(), c.timeout)
+				defer cancel()
+				if err := operations[c.operation](ctx, host.Mesh.Node()); !errors.Is(err, c.err) {
+					t.Errorf("got %v, want %v", err, c.err)
+				}
+				check.Equal(t, "wait", time.Since(began).Round(100*ms), c.took)
+				time.Sleep(ms) // for the node's log
+				check.Equal(t, "reported", strings.Contains(log.String(), "still connecting"), c.took < c.timeout)
+			})
 		})
 	}
 }

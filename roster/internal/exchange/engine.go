@@ -23,8 +23,8 @@ const (
 	connectingPoll = 500 * time.Millisecond
 )
 
-// firstPeerLimits is how long a new node waits for its first peer before it relies on its roster.
-var firstPeerLimits = peerwait.Limits{Base: 2 * time.Second, IfPossible: 8 * time.Second, IfConnecting: peerwait.MaxOvertime}
+// FirstPeerLimits is how long a new node waits for its first peer before it relies on its roster.
+var FirstPeerLimits = peerwait.Limits{Base: 2 * time.Second, IfPossible: 8 * time.Second, IfConnecting: peerwait.MaxOvertime}
 
 // Effects lists what the driver must do after an input.
 type Effects struct {
@@ -60,7 +60,7 @@ type peer struct {
 
 // New returns the engine for a node whose roster has the given version and size in bytes.
 func New(now mono.Time, own Version, size int) *Engine {
-	e := &Engine{started: now, firstPeerDeadline: now.Add(firstPeerLimits.Base)}
+	e := &Engine{started: now, firstPeerDeadline: now.Add(FirstPeerLimits.Base)}
 	e.adopt(own, size)
 	return e
 }
@@ -151,7 +151,7 @@ func (e *Engine) Changed(now mono.Time, own Version, size int) Effects {
 
 // Tick handles the deadline that Next returned.
 func (e *Engine) Tick(now mono.Time, evidence peerwait.Evidence) Effects {
-	answer := peerwait.Decide(now.Sub(e.started), firstPeerLimits, evidence)
+	answer := peerwait.Decide(now.Sub(e.started), FirstPeerLimits, evidence)
 	if answer == peerwait.Wait && now >= e.firstPeerDeadline {
 		e.firstPeerDeadline = now.Add(connectingPoll - now.Sub(e.started)%connectingPoll) // the limits are multiples of it
 	}

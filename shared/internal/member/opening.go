@@ -27,6 +27,7 @@ var errInterrupted = errors.New("a member left before it had sent all entries, a
 type opening struct {
 	started       bool
 	startedAt     mono.Time
+	deadline      mono.Time // that of the caller who opens the map, or mono.Never
 	searching     mono.Time // when the node became able to discover peers
 	searched      bool      // no more members are expected
 	mayHaveMissed bool      // the search has timed out while the node was connecting
@@ -38,10 +39,12 @@ type opening struct {
 	explained     bool
 }
 
-// Start reports that the member has joined the group. It makes no calls before that.
-func (m *Machine) Start(now mono.Time) {
+// Start reports that the member has joined the group. It makes no calls before that. deadline is when the
+// caller stops waiting for the map, or mono.Never.
+func (m *Machine) Start(now, deadline mono.Time) {
 	m.started = true
 	m.startedAt = now
+	m.deadline = deadline
 	m.searching = now
 }
 
@@ -50,7 +53,8 @@ func (m *Machine) searchedUntil(now mono.Time, v View) {
 	if v.DialsHub && now.Sub(m.startedAt) < hubTimeout {
 		m.searching = now
 	}
-	answer := peerwait.Decide(now.Sub(m.searching), searchLimits, v.Evidence)
+	limits := searchLimits.Within(m.deadline.Sub(m.searching))
+	answer := peerwait.Decide(now.Sub(m.searching), limits, v.Evidence)
 	m.searched = answer != peerwait.Wait && !v.AwaitsBeacons
 	m.mayHaveMissed = answer == peerwait.Unknown
 }

@@ -76,7 +76,7 @@ func (s *script) do(command string) string {
 func (s *script) setting(verb string, l *enginetest.Line) bool {
 	switch verb {
 	case "start":
-		s.m.Start(s.now)
+		s.m.Start(s.now, mono.Never)
 	case "wait":
 		s.wait(s.now.Add(l.Duration()))
 	case "clock": // SKEW

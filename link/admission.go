@@ -6,6 +6,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/transport/netif"
 )
 
 // handshake is an accepted connection whose handshake is in progress.
@@ -162,6 +164,16 @@ func (d *admission) close() {
 	for _, v := range d.handshakes {
 		v.netConn.Close()
 	}
+}
+
+// remotes implements dialtrace.Handshakes.
+func (d *admission) remotes() (list []netip.AddrPort) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for _, v := range d.handshakes {
+		list = append(list, netif.AddrPort(v.netConn.RemoteAddr()))
+	}
+	return list
 }
 
 // present returns the number of handshakes, and of connections after theirs.

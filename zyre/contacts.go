@@ -1,6 +1,10 @@
 package zyre
 
-import "github.com/zyremesh/go-zyre/internal/transport/budget"
+import (
+	"net/netip"
+
+	"github.com/zyremesh/go-zyre/internal/transport/budget"
+)
 
 // contact is the driver's state for another node before their session begins. A dial is urgent if
 // its peer has connected to this node: see budget.Dials.
@@ -8,6 +12,7 @@ type contact struct {
 	inbound int                 // connections to our inbox
 	dial    *budget.DialRequest // this node's dial, if it waits or has just begun
 	cipher  string              // what encrypts the latest connection to our inbox; empty without one
+	from    netip.AddrPort      // the remote address of that connection
 }
 
 // contacts has a contact for each ID that another node announces, and no empty ones. All
@@ -16,10 +21,11 @@ type contacts map[ID]contact
 
 // connected records a connection from id, and returns this node's dial of id, for which
 // that node waits.
-func (m contacts) connected(id ID, cipher string) *budget.DialRequest {
+func (m contacts) connected(id ID, from netip.AddrPort, cipher string) *budget.DialRequest {
 	it := m[id]
 	it.inbound++
 	it.cipher = cipher
+	it.from = from
 	m[id] = it
 	return it.dial
 }
@@ -30,6 +36,7 @@ func (m contacts) disconnected(id ID) {
 	it.inbound--
 	if it.inbound == 0 {
 		it.cipher = ""
+		it.from = netip.AddrPort{}
 	}
 	m.set(id, it)
 }

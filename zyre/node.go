@@ -16,6 +16,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 	"github.com/zyremesh/go-zyre/internal/transport/budget"
+	"github.com/zyremesh/go-zyre/internal/transport/dialtrace"
 	"github.com/zyremesh/go-zyre/internal/transport/stream"
 	"github.com/zyremesh/go-zyre/internal/transport/tunnel"
 	"github.com/zyremesh/go-zyre/link"
@@ -57,6 +58,7 @@ type Node struct {
 	asyncLog    *eventqueue.LogBuffer // buffers lines for Config.Logger
 	events      *eventqueue.Queue     // the events that the application has not received
 	inbox       listener              // accepts the connections of peers
+	handshakes  dialtrace.Handshakes  // those of inbox
 	dials       dialer
 	gossip      *gossipState              // nil without gossip
 	layers      atomic.Pointer[layerList] // the functions of Handle; replaced, never changed in place

@@ -102,11 +102,16 @@ type waitResult struct {
 	printed map[string]string // by peer
 }
 
-func (s waitScene) play(t *testing.T, c sendingCommand) (r waitResult) {
+// prepareForCommands must precede a simulation that runs commands.
+func prepareForCommands(t *testing.T) {
 	hosttest.NewHome(t)
 	// Package signal creates its channels on first use, which must happen outside a simulation.
 	_, stop := signal.NotifyContext(t.Context(), os.Interrupt)
 	stop()
+}
+
+func (s waitScene) play(t *testing.T, c sendingCommand) (r waitResult) {
+	prepareForCommands(t)
 	var mesh *meshtest.Roster
 	if c.hasRoster {
 		mesh = meshtest.NewRoster(t, "", "ann", "bob")

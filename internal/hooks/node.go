@@ -23,6 +23,8 @@ type Node struct {
 	// Discovery returns whom the node knows of, but cannot send to yet. It scans all peers. withFilters adds
 	// the peers that owe their topic filters, and may send them a PING.
 	Discovery func(withFilters bool) Discovery
+	// Origins returns how the node has found its peers. It scans all of them.
+	Origins func() Origins
 	// IsLeaf is Config.Leaf.
 	IsLeaf bool
 	// Leaves reports how far the discovery of leaves, or by a leaf, has come.

@@ -10,7 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/clock"
-	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // minPollInterval is how often a small mesh is checked for new recipients.
@@ -24,8 +24,9 @@ type expectation struct {
 	leftOut func() string
 }
 
-// Expect keeps the following messages for late recipients until w is over, and then prints the result of leftOut
-// as a warning. It takes over w, whose first part must have run, and does not block.
+// Expect keeps the following messages until w is over, for the nodes that are pending when the first one is sent.
+// It then prints the result of leftOut as a warning. It takes over w, whose first part must have run, and does
+// not block.
 func (f *Fanout) Expect(w *lookup.Wait, leftOut func() string) {
 	if w.IsOver() {
 		lookup.Warn(f.stderr, leftOut())
@@ -36,12 +37,15 @@ func (f *Fanout) Expect(w *lookup.Wait, leftOut func() string) {
 	if f.isIdle() {
 		clear(f.audiences)
 	}
-	f.waits = append(f.waits, expectation{w, leftOut})
-	if len(f.waits) > 1 {
-		return
+	v := viewOf(f.node)
+	if len(f.waits) == 0 {
+		f.claims = newClaims(v)
+		f.newest = map[zyre.ID]serial{}
+		go f.watch()
 	}
-	f.known = newKnownNodes(hooks.Of(f.node).Discovery(false).Pending)
-	go f.watch()
+	f.claims.expect(v, f.last+1) // A hub that answers before that message may not have led to all its nodes yet.
+	f.hasNewWait = true
+	f.waits = append(f.waits, expectation{w, leftOut})
 }
 
 // watch admits late recipients until all waits are over. Their deadlines are fixed, so it is enough to check one
@@ -58,11 +62,13 @@ func (f *Fanout) watch() {
 			lookup.Warn(f.stderr, e.leftOut())
 		}
 		f.mu.Lock()
-		f.admit() // after leftOut, so that each node is either named or served
+		f.recordNewcomers() // after leftOut, so that each pending node is either named or served
+		f.queueReplays()
 		if isOver {
 			f.waits = f.waits[1:]
 		}
 	}
+	f.warnOfGaps()
 	f.kept = queue{}
 	for _, a := range f.audiences {
 		a.dropped = 0
@@ -78,7 +84,7 @@ func (f *Fanout) IsExpecting() bool {
 }
 
 // AwaitFirst waits while an audience is empty and late recipients may still arrive, or until ctx is done. It
-// returns the number of recipients that the audience has had.
+// returns the number of recipients that the audience has had, except for those that have missed its messages.
 func (f *Fanout) AwaitFirst(ctx context.Context, to Audience) int {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -86,8 +92,8 @@ func (f *Fanout) AwaitFirst(ctx context.Context, to Audience) int {
 	if a == nil {
 		return len(to.Find())
 	}
-	_ = f.await(ctx, &f.changed, func() bool { return len(a.recipients) > 0 || len(f.waits) == 0 }) // The count tells.
-	return len(a.recipients)
+	_ = f.await(ctx, &f.changed, func() bool { return a.reached() > 0 || len(f.waits) == 0 }) // The count tells.
+	return a.reached()
 }
 
 // Finish waits until no more recipients are expected and all have been sent their messages, or until ctx is

@@ -1,11 +1,13 @@
 // Package fanout sends a command's messages to the connected recipients first, and to late ones as they arrive.
 //
-// While the command waits for pending nodes, it keeps what it has sent. A recipient that connects meanwhile is
-// "behind": a goroutine of its own sends it the kept messages, and those that follow, until it has caught up. So
-// each recipient gets each message once and in order, and no recipient waits for one that is not there.
+// While the command waits for pending nodes, it keeps what it has sent. When one of them connects, it is "behind":
+// a goroutine of its own sends it the kept messages, and those that follow, until it has caught up. So each
+// recipient gets each message once and in order, and no recipient waits for one that is not there. A node that
+// merely starts during the wait gets only what follows: see claims.
 package fanout
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -33,6 +35,7 @@ type SendFunc = func(ctx context.Context, to hooks.Selection) error
 
 type message struct {
 	audience *audienceState
+	serial   serial
 	size     int
 	send     SendFunc
 }
@@ -45,16 +48,19 @@ type Fanout struct {
 	ctx    context.Context // ends with Stop
 	cancel context.CancelCauseFunc
 
-	mu        sync.Mutex
-	waits     []expectation // those that are not over, oldest first
-	known     knownNodes
-	hasWarned bool // maxAudiences was exceeded
-	kept      queue
-	audiences map[string]*audienceState
-	behind    map[zyre.ID]*latecomer
-	changed   clock.Signal // broadcast when a recipient is admitted or has caught up, and when the waits end
-	progress  clock.Signal // broadcast when the queue of a latecomer shrinks
-	err       error        // why latecomers have missed messages
+	mu         sync.Mutex
+	waits      []expectation      // those that are not over, oldest first
+	claims     *claims            // valid while there are waits
+	last       serial             // the latest message
+	newest     map[zyre.ID]serial // the latest message that each node was sent since the waits began
+	hasNewWait bool               // no message has followed the latest Expect
+	hasWarned  bool               // maxAudiences was exceeded
+	kept       queue
+	audiences  map[string]*audienceState
+	behind     map[zyre.ID]*latecomer
+	changed    clock.Signal // broadcast when a recipient is admitted or has caught up, and when the waits end
+	progress   clock.Signal // broadcast when the queue of a latecomer shrinks
+	err        error        // why latecomers have missed messages
 }
 
 // New returns a Fanout that writes its warnings to stderr.
@@ -67,11 +73,11 @@ func New(node *zyre.Node, stderr io.Writer) *Fanout {
 // Send calls send for the connected recipients, and returns its error. If that is nil, late recipients get the
 // message too. size is the memory that send refers to.
 func (f *Fanout) Send(ctx context.Context, to Audience, size int, send SendFunc) error {
-	a, ready, err := f.prepare(ctx, to)
+	m, ready, err := f.prepare(ctx, to)
 	switch {
 	case err != nil:
 		return err
-	case a == nil:
+	case m == nil:
 		return send(ctx, nil)
 	}
 	if err := send(ctx, ready); err != nil {
@@ -79,9 +85,10 @@ func (f *Fanout) Send(ctx context.Context, to Audience, size int, send SendFunc)
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	m := &message{audience: a, size: size + messageOverhead, send: send}
-	for id := range a.recipients {
-		if !ready.Has(id) { // It is behind, or has arrived during the call.
+	m.size = size + messageOverhead
+	m.send = send
+	for id, first := range m.audience.recipients {
+		if first <= m.serial && !ready.Has(id) { // It is behind, or has arrived during the call.
 			f.enqueue(id, m)
 		}
 	}
@@ -91,29 +98,37 @@ func (f *Fanout) Send(ctx context.Context, to Audience, size int, send SendFunc)
 	return nil
 }
 
-// prepare returns the state of an audience, and the recipients that are not behind. It returns no state if
+// prepare returns a new message for an audience, and the recipients that are not behind. It returns no message if
 // nobody can be late.
-func (f *Fanout) prepare(ctx context.Context, to Audience) (a *audienceState, ready hooks.Selection, err error) {
+func (f *Fanout) prepare(ctx context.Context, to Audience) (m *message, ready hooks.Selection, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if a = f.stateOf(to); a == nil {
+	a := f.stateOf(to)
+	if a == nil {
 		return nil, nil, nil
 	}
 	if err := f.await(ctx, &f.progress, func() bool { return f.haveRoom(a) }); err != nil {
 		return nil, nil, err
 	}
+	if f.hasNewWait {
+		f.hasNewWait = false
+		f.claims.expect(viewOf(f.node), f.last+1)
+	}
 	if len(a.newcomers()) > 0 {
 		f.admit()
 	}
-	a.hasMessages = true
+	f.last++
+	a.first = cmp.Or(a.first, f.last)
+	a.last = f.last
 	ready = hooks.Selection{f.node.ID()} // The node may subscribe to its own topic.
 	for id := range a.recipients {
+		f.newest[id] = f.last
 		if f.behind[id] == nil {
 			ready = append(ready, id)
 		}
 	}
 	slices.SortFunc(ready, zyre.ID.Compare)
-	return a, ready, nil
+	return &message{audience: a, serial: f.last}, ready, nil
 }
 
 // stateOf returns the state of an audience, or nil if no messages are kept for it. The caller must hold mu.
@@ -123,7 +138,7 @@ func (f *Fanout) stateOf(to Audience) *audienceState {
 		return nil
 	case f.audiences[to.Key] != nil:
 	case len(f.audiences) < maxAudiences:
-		f.audiences[to.Key] = &audienceState{find: to.Find, recipients: map[zyre.ID]recipient{}}
+		f.audiences[to.Key] = &audienceState{find: to.Find, recipients: map[zyre.ID]serial{}, gaps: map[zyre.ID]*gap{}}
 	case !f.hasWarned:
 		f.hasWarned = true
 		lookup.Warn(f.stderr, fmt.Sprintf("late recipients get only the messages for the first %d groups and names", maxAudiences))

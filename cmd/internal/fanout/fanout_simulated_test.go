@@ -61,6 +61,7 @@ type scene struct {
 	ann      *member
 	warnings *clitest.Output
 	sent     int
+	lastID   zyre.ID
 	gate     chan struct{} // if not nil, sends to latecomers block until it is closed
 }
 
@@ -68,7 +69,7 @@ func play(t *testing.T, seed uint64, test func(t *testing.T, s *scene)) {
 	zyretest.Simulate(t, seed, func(t *testing.T, lan *zyretest.LAN) {
 		own := meshtest.AddHost(lan, "command")
 		s := &scene{t: t, lan: lan, host: own.Host, warnings: clitest.NewOutput()}
-		s.ann = s.add("ann", "ann")
+		s.ann = s.start("ann", zyre.Config{Name: "ann"})
 		s.Fanout = New(own.Mesh.Node(), s.warnings)
 		silent := func() []hooks.Pending { return make([]hooks.Pending, 1) }
 		s.Expect(&lookup.Wait{Node: s.node, Time: time.Minute, Scope: lookup.Known, Unready: silent}, func() string { return "left out" })
@@ -77,11 +78,31 @@ func play(t *testing.T, seed uint64, test func(t *testing.T, s *scene)) {
 	})
 }
 
-// add starts a member of the groups G0 and G1, and gives it time to connect.
+// expectNode makes f behave as if a node had been pending before the first message.
+func expectNode(f *Fanout, id zyre.ID) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.claims.expect(view{pending: pending{{ID: id}}}, 1)
+}
+
+// pendingID returns a new ID that was pending before the first message.
+func (s *scene) pendingID() zyre.ID {
+	s.lastID[0]++
+	expectNode(s.Fanout, s.lastID)
+	return s.lastID
+}
+
+// add is like start for a node that was pending.
 func (s *scene) add(host, name string) *member {
+	return s.start(host, zyre.Config{ID: s.pendingID(), Name: name})
+}
+
+// start starts a member of the groups G0 and G1, and gives it time to connect, unless there is a slow link to it.
+func (s *scene) start(host string, cfg zyre.Config, slow ...zyretest.Link) *member {
+	cfg.Groups = []string{"G0", "G1"}
 	m := new(member)
 	m.Host = s.lan.Host(host, func(ctx context.Context, _ string) error {
-		node, err := zyre.Start(ctx, zyre.Config{Name: name, Groups: []string{"G0", "G1"}})
+		node, err := zyre.Start(ctx, cfg)
 		if err != nil {
 			return err
 		}
@@ -99,6 +120,9 @@ func (s *scene) add(host, name string) *member {
 			}
 		}
 	})
+	for _, link := range slow {
+		s.lan.SetLink(s.host, m.Host, link)
+	}
 	time.Sleep(50 * time.Millisecond)
 	return m
 }
@@ -241,25 +265,6 @@ func TestAFailedMessageIsNotKept(t *testing.T) {
 	})
 }
 
-func TestARecipientThatRestartsGetsNothingTwice(t *testing.T) {
-	for _, name := range []string{"bob", ""} {
-		for downtime, stop := range map[time.Duration]func(*zyretest.Host){0: (*zyretest.Host).Stop, 7 * time.Second: (*zyretest.Host).PowerOff} {
-			play(t, 1, func(t *testing.T, s *scene) {
-				bob := s.add("bob", name)
-				s.shout(1, 1000)
-				stop(bob.Host)
-				time.Sleep(downtime)
-				bob.Start()
-				namesake := s.add("elsewhere", name)
-				s.shout(1, 1000)
-				bob.want(t, 0, 2)
-				namesake.want(t, 0, 2)
-				s.wantWarning("has restarted", 1)
-			})
-		}
-	}
-}
-
 func TestAWhisperReachesLateNodesOnlyIfTheyAreAuthenticated(t *testing.T) {
 	mesh := meshtest.NewRoster(t, "", "bob")
 	for name, want := range map[string]int32{"bob": 2, "claimed": 1} {
@@ -279,6 +284,8 @@ func TestAWhisperReachesLateNodesOnlyIfTheyAreAuthenticated(t *testing.T) {
 				return nil
 			}))
 			cfg.Name = name
+			cfg.ID = zyre.ID{1}
+			expectNode(f, cfg.ID)
 			lan.Host("second", func(ctx context.Context, _ string) error {
 				second := check.Must(zyre.Start(ctx, cfg))
 				<-ctx.Done()
@@ -307,25 +314,6 @@ func TestALatecomerThatLeavesIsNamedAndFailsAFlush(t *testing.T) {
 		check.NoError(t, s.Finish(t.Context()))
 		s.wantWarning("has left again", 1)
 	})
-}
-
-func TestANodeThatWasPendingHasNotRestarted(t *testing.T) {
-	const address = "tcp://10.0.0.2:4000"
-	known := newKnownNodes([]hooks.Pending{{ID: zyre.ID{1}}, {Address: address}})
-	for _, c := range []struct {
-		peer zyre.Peer
-		want bool
-	}{
-		{zyre.Peer{ID: zyre.ID{1}}, true},
-		{zyre.Peer{ID: zyre.ID{2}, Endpoint: "tcp://10.0.0.3:4000"}, false},
-		{zyre.Peer{ID: zyre.ID{3}, Endpoint: address}, true},
-		{zyre.Peer{ID: zyre.ID{4}, Endpoint: address}, false},
-		{zyre.Peer{ID: zyre.ID{3}, Endpoint: address}, true},
-	} {
-		if got := known.claim(&c.peer); got != c.want {
-			t.Errorf("%v at %q is known: %t", c.peer.ID, c.peer.Endpoint, got)
-		}
-	}
 }
 
 func TestTooManyAudiencesCauseOneWarning(t *testing.T) {

@@ -46,6 +46,7 @@ func (f *Fanout) enqueue(id zyre.ID, m *message) {
 		go f.serve(l)
 	}
 	l.push(m)
+	f.newest[id] = max(f.newest[id], m.serial)
 }
 
 // serve sends a latecomer its messages, until it has caught up.
@@ -101,6 +102,10 @@ func (f *Fanout) CatchUp(ctx context.Context, id zyre.ID) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.admit()
+	if _, isConnected := f.node.Peer(id); isConnected && !f.isIdle() {
+		f.last++ // No later replay may follow that message either.
+		f.newest[id] = f.last
+	}
 	return f.await(ctx, &f.changed, func() bool { return f.behind[id] == nil })
 }
 

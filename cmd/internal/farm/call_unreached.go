@@ -18,12 +18,24 @@ import (
 func (r *callRequest) warnOfUnreached(instances []zyre.Peer) {
 	node := r.Mesh.Node()
 	offline, idle := r.unreachedMembers(instances)
-	if len(offline) > 0 {
-		lookup.Warn(r.Stderr, "not called, because they are not connected: "+console.Escape(strings.Join(offline, ", "))+lookup.LeafHint(node))
+	var late []string
+	present, _ := r.instances(r.Body)
+	for _, p := range present {
+		who, _ := node.Identity(p.ID)
+		if i, isListed := slices.BinarySearch(idle, who.Name); isListed {
+			late = append(late, who.Name)
+			idle = slices.Delete(idle, i, i+1)
+		}
 	}
-	if len(idle) > 0 {
-		lookup.Warn(r.Stderr, fmt.Sprintf("not called, because they do not offer %q: %s", r.baseName(), console.Escape(strings.Join(idle, ", "))))
+	slices.Sort(late)
+	warn := func(reason string, names []string, hint string) {
+		if len(names) > 0 {
+			lookup.Warn(r.Stderr, "not called, because "+reason+": "+console.Escape(strings.Join(names, ", "))+hint)
+		}
 	}
+	warn("they are not connected", offline, lookup.LeafHint(node))
+	warn(fmt.Sprintf("they do not offer %q", r.baseName()), idle, "")
+	warn("they appeared after the call", late, "")
 }
 
 // unreachedMembers returns the sorted names of the members that are expected to offer the service, but

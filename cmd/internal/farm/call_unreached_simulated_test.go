@@ -51,3 +51,17 @@ func TestACallToAllNamesTheDevicesThatItMisses(t *testing.T) {
 		})
 	}
 }
+
+func TestADeviceThatAppearsAfterACallIsNotSaidToLackTheService(t *testing.T) {
+	roster := meshtest.NewRoster(t, "office * *\nsensor serve led\n", "office", "s1 sensor")
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		office := meshtest.AddHostWith(lan, "office", roster.Config("office"))
+		late := meshtest.AddHostWith(lan, "s1", roster.Config("s1"))
+		check.Must(late.Mesh.Serve("led", func(context.Context, *service.Request) ([]byte, error) { return nil, nil }))
+		time.Sleep(5 * time.Second)
+		var stderr strings.Builder
+		req := callRequest{Mesh: office.Mesh, Service: "led", All: true, Stderr: &stderr}
+		req.warnOfUnreached(nil)
+		check.Equal(t, "warning", stderr.String(), "zyre: warning: not called, because they appeared after the call: s1\n")
+	})
+}

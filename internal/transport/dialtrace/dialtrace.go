@@ -1,4 +1,5 @@
-// Package dialtrace lets the caller of link.Dial follow a handshake, which can take seconds on a slow link.
+// Package dialtrace lets the callers of link.Dial and link.Listen follow a handshake, which can take seconds on a
+// slow link.
 package dialtrace
 
 import "context"

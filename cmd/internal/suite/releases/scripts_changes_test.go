@@ -11,6 +11,14 @@ type change struct {
 }
 
 var changes = []change{{
+	reason: "0.7.0 repeated its message for every node that started while it was waiting for the silent one.",
+	since:  "2dd0bcb",
+	under:  []condition{silentNode},
+	scripts: map[string]string{
+		"call all to a service that restarts": "delivered [2] -> [1]",
+		"pub before a subscriber starts":      "delivered [1 1] -> [1 0]",
+	},
+}, {
 	reason: "0.6.0 held back its input until it had given up on the silent node. Connected recipients now come first.",
 	since:  "2f5fafe",
 	under:  []condition{silentNode},

@@ -69,6 +69,22 @@ var scripts = []script{{
 	delivered: `lines healthy stdout`,
 	want:      "1",
 }, {
+	name:  "call all to a service that restarts",
+	setup: `peer pump serve restart -- sh -c 'echo restart >>ran'; pump=$!`,
+	run: `zyre call restart --all --json | tee answers & call=$!
+		await grep -q ANSWER answers; kill $pump
+		peer pump2 serve restart -- sh -c 'echo restart >>ran'; stop_peer_after $call`,
+	delivered: `lines restart ran`,
+	want:      "1",
+}, {
+	name:  "pub before a subscriber starts",
+	setup: `peer ann sub valve --json`,
+	run: `zyre pub valve shut --json & pub=$!
+		await grep -q shut ann.out
+		peer bob sub valve --json; stop_peer_after $pub`,
+	delivered: `lines shut ann.out bob.out`,
+	want:      "1 0",
+}, {
 	name:      "jobs of which one fails",
 	setup:     `peer ann serve build -- grep -v 3`,
 	run:       `seq 5 | zyre call build --each --json`,

@@ -11,6 +11,15 @@ peer() {
 	await test -s "$1.out"
 }
 
+# stop_peer_after PID stops the last peer when a command has ended, and returns that command's exit code.
+stop_peer_after() {
+	wait "$1"
+	local code=$?
+	kill $!
+	wait $!
+	return $code
+}
+
 # lines TEXT FILE… prints how many lines of each file contain a text.
 lines() { grep -hc -- "$@" | xargs; }
 

@@ -49,6 +49,7 @@ type Publisher struct {
 	content   *content.Content
 	service   *service.Service
 	stop      context.CancelFunc
+	closing   <-chan struct{} // closed by stop
 	work      sync.WaitGroup
 	recorders RecorderRule
 	learned   chan struct{} // signaled when there is something to store
@@ -86,17 +87,19 @@ func NewPublisher(m *service.Mesh, c *content.Content, how Publishing) (p *Publi
 	if how.Stay {
 		p.ledger.level = slog.LevelWarn // a one-off publication works without the counter
 	}
-	p.service, err = m.Serve(access.ResultsService, p.serveOffer, service.Parallel(maxQueries))
-	if err != nil {
-		return nil, err
-	}
 	var ctx context.Context
 	ctx, p.stop = context.WithCancel(context.Background())
+	p.closing = ctx.Done()
+	p.service, err = m.Serve(access.ResultsService, p.serveOffer, service.Parallel(maxQueries))
+	if err != nil {
+		p.stop()
+		return nil, err
+	}
 	p.work.Go(func() { p.storeLearned(ctx) })
 	return p, nil
 }
 
-// Close stops the service, and stores the histories that receivers have reported.
+// Close stops the service, ends the open calls of recorders, and stores the histories that receivers have reported.
 func (p *Publisher) Close() {
 	p.stop()
 	ctx, cancel := context.WithCancel(context.Background())

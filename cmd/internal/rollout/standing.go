@@ -141,6 +141,8 @@ func (p *Publisher) serveStanding(ctx context.Context, call *service.Request, kn
 		}
 		select {
 		case <-changed:
+		case <-p.closing: // Closing a service does not cancel its handlers.
+			return nil, service.ErrBusy
 		case <-ctx.Done():
 			return nil, ctx.Err()
 		}

@@ -2,6 +2,7 @@ package letterscmd
 
 import (
 	"context"
+	"errors"
 
 	"github.com/spf13/cobra"
 
@@ -93,6 +94,9 @@ func (in *inbox) run(cmd *cobra.Command, args []string) error {
 		return err
 	}
 	turn, err := AwaitTurn(cmd.Context(), path, cmd.ErrOrStderr())
+	if errors.Is(err, ErrPosting) {
+		return nil // It was stopped while it was waiting.
+	}
 	if err != nil {
 		return err
 	}

@@ -125,3 +125,17 @@ func TestInvalidReceiversAreRejected(t *testing.T) {
 	m.want(cli.ExitUsage, "without an endpoint", "inbox", "bob", "--service", "print.color")
 	m.want(cli.ExitUsage, "--tries", "inbox", "bob", "--tries", "-1")
 }
+
+func TestStoppingAnInboxThatWaitsForAPostSucceeds(t *testing.T) {
+	t.Parallel()
+	box := filepath.Join(t.TempDir(), "box.db")
+	turn, err := TakeTurn(box)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer turn.Close()
+	inbox := clitest.Start(t, nil, clitest.OnLoopback(clitest.Port(t), "inbox", "--box", box)...)
+	if code := inbox.Interrupt(); code != cli.ExitOK {
+		t.Errorf("exit code %d: %s", code, inbox.Stderr)
+	}
+}

@@ -2,6 +2,7 @@ package logcmd
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -115,13 +116,13 @@ func (c *logCollect) run(cmd *cobra.Command, flags *cli.MeshFlags, to *storeFlag
 	ctx := cmd.Context()
 	s, err := to.open(ctx, openMode{create: true, write: true, sync: c.sync, log: cfg.Logger})
 	if err != nil {
-		return err
+		return unlessStopped(ctx, err)
 	}
 	defer func() { err = errors.Join(err, s.Close()) }()
 	if !cmd.Flags().Changed("max-size") { // The default must not prune an existing log that is larger.
 		st, err := store.Totals(ctx, s)
 		if err != nil {
-			return err
+			return unlessStopped(ctx, err)
 		}
 		c.bytes = max(c.bytes, st.Bytes)
 	}
@@ -148,7 +149,7 @@ func (c *logCollect) run(cmd *cobra.Command, flags *cli.MeshFlags, to *storeFlag
 	defer watchPauses(ctx, s, shown, cfg.Logger)()
 	col, err := collector.Start(ctx, cfg)
 	if err != nil {
-		return err
+		return unlessStopped(ctx, err)
 	}
 	defer flags.ReportMismatches(col.Node(), cmd.ErrOrStderr())()
 	if web != "" {
@@ -165,6 +166,15 @@ func (c *logCollect) run(cmd *cobra.Command, flags *cli.MeshFlags, to *storeFlag
 		pruned.Run(ctx, cfg.Logger)
 	}
 	return errors.Join(err, closeCollector(out, pal, col))
+}
+
+// unlessStopped returns the error of a step of the startup, or nil if a signal has canceled that step.
+// The collector has accepted no records yet, so none are lost.
+func unlessStopped(ctx context.Context, err error) error {
+	if ctx.Err() != nil && errors.Is(err, context.Canceled) {
+		return nil
+	}
+	return err
 }
 
 // closeCollector closes the collector and prints how much it has stored. It waits for as long as the

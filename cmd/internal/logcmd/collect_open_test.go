@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/zrelog/store/sqlite"
 )
 
@@ -71,5 +73,14 @@ func TestCollectorWarnsOfALockThatItCannotOpen(t *testing.T) {
 	s.Close()
 	if !strings.Contains(logged.String(), "cannot lock the log") {
 		t.Errorf("logged %q, want a warning", &logged)
+	}
+}
+
+func TestStoppingACollectorThatOpensItsLogSucceeds(t *testing.T) {
+	t.Parallel()
+	db := filepath.Join(t.TempDir(), "log.db")
+	collect := clitest.Start(t, nil, clitest.OnLoopback(clitest.Port(t), "log", "collect", "--db", db)...)
+	if code := collect.Interrupt(); code != cli.ExitOK {
+		t.Errorf("exit code %d: %s", code, collect.Stderr)
 	}
 }

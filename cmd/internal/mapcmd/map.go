@@ -257,6 +257,10 @@ write itself.`,
 
 func keep(ctx context.Context, m *service.Mesh, name string, opts shared.Options, out *console.Printer) error {
 	sm, err := shared.Open(ctx, m, name, opts)
+	if ctx.Err() != nil && isOnlyCanceled(err) {
+		out.Linef("stopped before the map was synchronized")
+		return nil
+	}
 	if err != nil {
 		return err
 	}
@@ -270,4 +274,12 @@ func keep(ctx context.Context, m *service.Mesh, name string, opts shared.Options
 		<-ctx.Done()
 	}
 	return errors.Join(err, lifecycle.CloseInTime(sm))
+}
+
+// isOnlyCanceled reports whether shared.Open was canceled, and has not also failed to save the map's file.
+func isOnlyCanceled(err error) bool {
+	if joined, ok := err.(interface{ Unwrap() []error }); ok && len(joined.Unwrap()) > 1 {
+		return false
+	}
+	return errors.Is(err, context.Canceled)
 }

@@ -326,7 +326,7 @@ func (c *controller) fill(err error) {
 	r.Count = result.Count
 	r.Violations = result.Violations
 	if err != nil {
-		r.Failed = err.Error()
+		r.Failed = strings.ReplaceAll(err.Error(), context.Canceled.Error(), "interrupted")
 	}
 	for _, h := range c.agents {
 		a := report.Agent{Name: h.name, Skew: h.skew, Error: h.skewError}

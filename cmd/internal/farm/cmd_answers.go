@@ -23,7 +23,11 @@ func callAll(ctx context.Context, req *callRequest, out *console.Printer, opts [
 			out.Linef("%s: %s", who, console.Escape(strings.TrimSuffix(string(r.Body), "\n")))
 		}
 		if r.Err != nil {
-			out.Linef("%s: %s", who, console.Escape(r.Err.Error()))
+			reason := r.Err.Error()
+			if errors.Is(r.Err, context.Canceled) {
+				reason = console.Message(r.Err)
+			}
+			out.Linef("%s: %s", who, console.Escape(reason))
 			failed = errors.New("not all nodes answered successfully")
 		}
 		out.Object(answerOf(r.Peer.ID, r.Peer.Name, r.Body, r.Err, r.Took))

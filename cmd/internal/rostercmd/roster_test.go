@@ -222,3 +222,19 @@ func TestWarningsAboutRulesAreLimited(t *testing.T) {
 		}
 	}
 }
+
+func TestAnInterruptedListPrintsOneMessage(t *testing.T) {
+	t.Parallel()
+	n := network{t, clitest.Port(t)}
+	office := t.TempDir()
+	n.want(cli.ExitOK, "", office, "init", "office")
+	n.want(cli.ExitOK, "", office, "add", "gw", "--out", filepath.Join(t.TempDir(), "gw"), "--wait", "1ms")
+	for range 10 { // The synchronization notices the interruption only half of the time.
+		list := clitest.Start(t, nil, n.args(office, "list", "--wait", "1m", "--json")...)
+		list.Want("READY")
+		const want = "zyre: the command was interrupted before it changed anything\n"
+		if code := list.Interrupt(); code != cli.ExitFailure || list.Stderr.String() != want {
+			t.Fatalf("exit code %d, with %q", code, list.Stderr)
+		}
+	}
+}

@@ -127,7 +127,8 @@ func (s *session) sync(ctx context.Context, list *roster.List, copies int) ([]st
 	if err == nil || !errors.Is(err, ctx.Err()) {
 		return have, err
 	}
-	if warning := strings.TrimSuffix(err.Error(), ": "+ctx.Err().Error()); warning != s.warning {
+	warning, namesMembers := strings.CutSuffix(err.Error(), ": "+ctx.Err().Error())
+	if namesMembers && warning != s.warning {
 		s.warning = warning
 		s.cmd.PrintErrf("zyre: %s\n", console.Escape(warning))
 	}

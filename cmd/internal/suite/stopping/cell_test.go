@@ -51,7 +51,7 @@ type cell struct {
 	client *client // started on first use
 }
 
-func newCell(t *testing.T, r *row, bin string) *cell {
+func newCell(t *testing.T, r *row, bin string, needsRoster bool) *cell {
 	c := &cell{t: t, row: r, dir: t.TempDir(), serverPort: hosttest.FreePort(t)}
 	for _, dir := range []string{"src", "tmp", "peer-tmp"} {
 		check.NoError(t, os.Mkdir(c.path(dir), 0o700))
@@ -68,15 +68,24 @@ func newCell(t *testing.T, r *row, bin string) *cell {
 			t.Skipf("needs %q: %v\n%s", r.needs, err, out)
 		}
 	}
+	if needsRoster && r.prepare != newRoster {
+		c.prepare(newRoster)
+	}
 	for _, script := range r.peers {
 		c.startPeer(c.command(context.Background(), script))
 	}
 	if r.prepare != "" {
-		if out, err := c.run(t.Context(), r.prepare, ""); err != nil {
-			t.Fatalf("preparing the cell: %v\n%s", err, out)
-		}
+		c.prepare(r.prepare)
 	}
 	return c
+}
+
+// prepare runs a script that must succeed.
+func (c *cell) prepare(script string) {
+	c.t.Helper()
+	if out, err := c.run(c.t.Context(), script, ""); err != nil {
+		c.t.Fatalf("preparing the cell with %q: %v\n%s", script, err, out)
+	}
 }
 
 func (c *cell) path(name string) string { return filepath.Join(c.dir, name) }
@@ -224,6 +233,12 @@ func (c *cell) awaitExit(in *instance, limit time.Duration, cause string) int {
 	in.stderr.drain()
 	if strings.Contains(in.stderr.text(), "\ngoroutine ") {
 		c.t.Error("the command crashed")
+	}
+	for line := range strings.Lines(in.stdout.text() + in.stderr.text()) {
+		isForPeople := !strings.HasPrefix(line, "{") && !strings.Contains(line, "level=DEBUG")
+		if isForPeople && strings.Contains(line, context.Canceled.Error()) {
+			c.t.Errorf("the command printed Go's term for an interruption: %s", line)
+		}
 	}
 	return in.ProcessState.ExitCode()
 }

@@ -57,6 +57,33 @@ done >voters`
 
 func voter(n string) string { return "exec zyre lease vote l --json --file votes" + n + " >voter" + n }
 
+// A companion is a program that keeps a call or a connection to a daemon open.
+type companion struct {
+	script   string
+	attached string // script that succeeds once it does
+}
+
+const recorder = "exec zyre inventory --keep record.jsonl"
+
+var (
+	collector     = companion{"exec zyre log tail >collected", "grep collects collected"}
+	offerRecorder = companion{recorder, "grep offers record.jsonl"}
+	inboxRecorder = companion{recorder, "grep /files record.jsonl"}
+	standingOffer = companion{"exec zyre publish src/first --stay", firstArrived}
+	recordedInbox = companion{"exec zyre receive in", "grep /files fleet.jsonl"}
+	recordedOffer = companion{standingOffer.script, "grep offers fleet.jsonl"}
+	mapWatcher    = companion{"exec zyre map watch m >watched", "grep item watched"}
+	mapKeeper     = companion{keeper + " >kept", "grep keeps kept"}
+	subscriber    = companion{"exec zyre sub t >received", "grep value received"}
+	// openRun keeps its tree on the worker, because its input never ends.
+	openRun = companion{"mkfifo jobs; exec 3<>jobs; echo opened >&3; exec zyre call job --each --with src --wait 60s <&3", "grep opened sink"}
+	// otherChat waits for input likewise.
+	otherChat = companion{"mkfifo typed; exec zyre chat --json --name other <>typed >chatted", "grep subject chatted"}
+	holder    = companion{
+		`exec zyre lease hold l --voter "$(cat votes.id)" -- sh -c 'touch held; exec sleep 300'`, "test -e held",
+	}
+)
+
 var daemons = []row{
 	{name: "listen", args: "listen --group CHAT", feed: shouts, kept: onStdout, product: true},
 	{
@@ -64,9 +91,9 @@ var daemons = []row{
 		feed: shouts.withBatch(10), kept: inSink, program: true,
 	},
 	{name: "sub", args: "sub t", feed: messages, kept: onStdout, product: true},
-	{name: "pub --stay", args: "pub t value --stay", feed: whispers},
+	{name: "pub --stay", args: "pub t value --stay", feed: whispers, companions: []companion{subscriber}},
 	{name: "pipe", args: "pipe --group CHAT --box box.db", feed: shouts, kept: onStdout, product: true, explains: true, twice: refused},
-	{name: "chat --json", args: "chat --json", feed: shouts, kept: onStdout, product: true},
+	{name: "chat --json", args: "chat --json", feed: shouts, kept: onStdout, product: true, companions: []companion{otherChat}},
 	{name: "chat --lines", args: "chat --lines --state state", feed: shouts, kept: onStdout, product: true, twice: harmless},
 	{name: "chat --background", args: "chat --background --state state", feed: shouts.withBatch(10), twice: defers},
 	{
@@ -79,25 +106,40 @@ var daemons = []row{
 	},
 	{
 		name: "serve", args: "serve job --workspace work" + runHandler,
-		feed: calls, kept: inSink, program: true, confirms: true, twice: harmless,
+		feed: calls, kept: inSink, program: true, confirms: true, twice: harmless, companions: []companion{openRun},
 	},
 
-	{name: "receive", args: "receive in", feed: files, kept: onStdout, product: true, twice: refused},
-	{name: "receive COMMAND", args: "receive in" + runHandler, feed: files, kept: inSink, program: true, confirms: true, twice: refused},
-	{name: "publish --stay", args: "publish src/first --stay", feed: whispers, peers: []string{"exec zyre receive in"}, twice: harmless},
+	{
+		name: "receive", args: "receive in", feed: files, kept: onStdout, product: true, twice: refused,
+		companions: []companion{inboxRecorder, standingOffer},
+	},
+	{
+		name: "receive COMMAND", args: "receive in" + runHandler, feed: files, kept: inSink, program: true, confirms: true, twice: refused,
+		companions: []companion{inboxRecorder, standingOffer},
+	},
+	{
+		name: "publish --stay", args: "publish src/first --stay", feed: whispers, peers: []string{"exec zyre receive in"}, twice: harmless,
+		companions: []companion{offerRecorder},
+	},
 	{name: "track", args: "track src in", feed: newFiles, kept: inInbox, twice: refused},
 	{name: "track --json", args: "track src in --json", feed: newFiles, kept: inInbox, events: true},
 	{name: "filemq server", args: fileServer, feed: newFiles, kept: inInbox, peers: []string{"exec zyre " + fileClient}, twice: refused},
 	{name: "filemq client", args: fileClient, feed: newFiles, kept: inInbox, peers: []string{"exec zyre " + fileServer}, twice: refused},
 	{name: "filemq client --json", args: fileClient + " --json", feed: newFiles, kept: inInbox, peers: []string{"exec zyre " + fileServer}, events: true},
-	{name: "inventory --keep", args: "inventory --keep fleet.jsonl", prepare: newRoster, feed: probe("zyre peers --wait 1s | grep subject"), twice: refused},
+	{
+		name: "inventory --keep", args: "inventory --keep fleet.jsonl", prepare: newRoster, feed: probe("zyre peers --wait 1s | grep subject"), twice: refused,
+		companions: []companion{recordedInbox, recordedOffer},
+	},
 
-	{name: "map keep", args: "map keep m --file m.map --flush 5m", feed: entries, kept: destination{script: "cat m.map"}, twice: refused},
-	{name: "map watch", args: "map watch m", feed: changes, kept: onStdout, product: true},
-	{name: "lease vote", args: "lease vote l", feed: whispers, twice: refused},
+	{
+		name: "map keep", args: "map keep m --file m.map --flush 5m", feed: entries, kept: destination{script: "cat m.map"}, twice: refused,
+		companions: []companion{mapWatcher, mapKeeper},
+	},
+	{name: "map watch", args: "map watch m", feed: changes, kept: onStdout, product: true, companions: []companion{mapKeeper}},
+	{name: "lease vote", args: "lease vote l --file votes", feed: whispers, twice: refused, companions: []companion{holder}},
 	{
 		name: "lease hold", args: "lease hold l $(cat voters) -- " + leaseJob,
-		peers: []string{voter("1"), voter("2"), voter("3")}, prepare: listVoters, feed: probe("rm held"),
+		peers: []string{voter("1"), voter("2"), voter("3")}, prepare: listVoters, feed: probe("rm held"), owesJob: true,
 	},
 
 	{
@@ -116,7 +158,7 @@ var daemons = []row{
 		name: "bridge", args: bridgeSite + "here", feed: shouts, kept: inSink, reloads: true,
 		peers: []string{"exec zyre " + natsHub, "exec zyre " + bridgeSite + "there --port $OTHER_MESH", listener + " --port $OTHER_MESH"},
 	},
-	{name: "bridge --hub", args: natsHub, feed: &feeder{greeting: "INFO", batch: 1, unconfirmed: true}, reloads: true, twice: refused},
+	{name: "bridge --hub", args: natsHub, feed: &feeder{greeting: "INFO", batch: 1, unconfirmed: true}, reloads: true, twice: refused, isSilent: true},
 	{
 		name: "mqtt", args: "mqtt --broker mqtt://" + server + " --export t", needs: "command -v mosquitto && command -v mosquitto_sub",
 		feed: messages, kept: inSink, peers: []string{broker, brokerClient},

@@ -165,6 +165,32 @@ func (c *cell) stopCleanly(in *instance, sig os.Signal) {
 
 func (c *cell) idle(sig os.Signal) { c.stopCleanly(c.launchReady(), sig) }
 
+// accompanied signals a daemon while its usual companions have calls and connections open.
+func (c *cell) accompanied() {
+	in := c.launchReady()
+	for _, other := range append([]companion{collector}, c.row.companions...) {
+		c.startPeer(c.command(context.Background(), other.script))
+		if !holdsWithin(workLimit, func() bool { return c.holds(other.attached) }) {
+			c.t.Fatalf("the companion is not at work: %q failed", other.attached)
+		}
+	}
+	c.awaitWorking(in)
+	began := time.Now()
+	c.stopCleanly(in, syscall.SIGTERM)
+	c.t.Logf("stopping took %v", time.Since(began))
+}
+
+// starting signals a daemon at its first output. With --json, that usually comes before the node waits for the
+// roster of an absent member, and so before the daemon's own work begins.
+func (c *cell) starting() {
+	c.prepare("zyre roster add absent --out absent --wait 1ms")
+	in := c.launch(func(_ *cell, in *instance) { in.flags = " --json" })
+	if !holdsWithin(workLimit, func() bool { return in.stdout.text() != "" || !in.isRunning() }) {
+		c.t.Fatal("the daemon has printed nothing")
+	}
+	c.stopCleanly(in, syscall.SIGTERM)
+}
+
 func (c *cell) hangUp() {
 	if c.row.reloads {
 		in := c.launchReady(func(_ *cell, in *instance) { in.attributes = withoutTerminal() })

@@ -16,6 +16,16 @@ type situation struct {
 	run     func(*cell)
 }
 
+// The situations that may need a roster.
+const (
+	withCompanions = "companions"
+	whileStarting  = "SIGTERM at start"
+)
+
+func (s situation) needsRoster(r *row) bool {
+	return s.name == whileStarting || (s.name == withCompanions && len(r.companions) > 0)
+}
+
 // An obstacle changes the streams of an instance. All but onFile can be applied while it runs.
 type obstacle func(*cell, *instance)
 
@@ -67,6 +77,8 @@ func daemonSituations(r *row) []situation {
 		{"SIGTERM", true, func(c *cell) { c.idle(syscall.SIGTERM) }},
 		{"SIGINT", true, func(c *cell) { c.idle(os.Interrupt) }},
 		{"SIGHUP", true, (*cell).hangUp},
+		{withCompanions, true, (*cell).accompanied},
+		{whileStarting, !r.isSilent && !r.owesJob, (*cell).starting},
 		{"busy", hasDestination, (*cell).busy},
 		{"flow", isAccountable && r.feed.method != "", (*cell).flow},
 		{"second signal", true, (*cell).secondSignal},

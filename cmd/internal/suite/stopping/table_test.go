@@ -61,11 +61,14 @@ type row struct {
 	// A daemon runs until it is stopped.
 	feed       *feeder     // gives it work
 	kept       destination // where that work ends up
+	companions []companion // what usually runs beside it, in addition to a log collector
 	reloads    bool        // SIGHUP does not stop it, unless it has a terminal
 	explains   bool        // it reports a closed pipe like any other failed write
 	confirms   bool        // it acknowledges only what it has finished, so it may never report a loss
 	unfinished bool        // a signal leaves its work unfinished, so it exits with an error
 	events     bool        // it reports each file that it has copied, even to a slow reader
+	isSilent   bool        // even with --json, standard output does not show that it has started
+	owesJob    bool        // exit code 0 promises that its job has run, so it fails if it is stopped earlier
 	greets     bool        // its first output is a product, and the rest are diagnostics
 
 	// A task exits when it has finished.
@@ -99,6 +102,7 @@ var sample = []string{
 	"serve/second signal", "log collect/twice", "log collect/killed", "map keep/stderr closed", "publish --stay/SIGHUP",
 	"log tail/stdout blocked", "whisper/SIGINT", "version/stdout full",
 	"receive --count/Ctrl-C", "receive --count/SIGINT", "track --for/SIGTERM", "filemq client --json/events unread",
+	"publish --stay/companions", "map keep/SIGTERM at start", "call --all/SIGINT",
 }
 
 func TestTable(t *testing.T) {
@@ -126,7 +130,7 @@ func testRow(t *testing.T, r *row, situations []situation, bin string, slots cha
 		cells.Go(func() {
 			slots <- struct{}{}
 			defer func() { <-slots }()
-			t.Run(s.name, func(t *testing.T) { s.run(newCell(t, r, bin)) })
+			t.Run(s.name, func(t *testing.T) { s.run(newCell(t, r, bin, s.needsRoster(r))) })
 		})
 	}
 	cells.Wait()

@@ -73,6 +73,10 @@ var tasks = []row{
 		name: "log write FILE", args: "log write - --wait 60s <lines", peers: []string{"exec zyre log tail >sink"},
 		prepare: "yes line | head -n 2000000 >lines; echo END >>lines", costly: true, begun: "grep -q line sink", done: endArrived,
 	},
+	{
+		name: "call --all", args: "call job x --all --wait 60s", endless: true, begun: hasBegun, done: "false",
+		peers: []string{"exec zyre serve job -- sh -c 'touch begun; exec sleep 300'"},
+	},
 	{name: "track --for", args: "track src in --for 1h", prepare: `touch "$(printf 'src/bad\nname')"`, endless: true, begun: firstArrived, done: "false"},
 	{name: "receive --count", args: "receive in --count 2", peers: []string{"exec zyre publish src/first --stay"}, endless: true, begun: firstArrived, done: "false"},
 	{name: "filemq client --for", args: fileClient + " --for 1h", endless: true, begun: "test -d in", done: "false"},

@@ -13,6 +13,7 @@ func (l *lab) applyStep(ctx context.Context, s step) error {
 	if s.ends {
 		perform = l.heal
 	}
+	l.noteFirstFault()
 	l.emit(s.event())
 	l.faultMu.Lock()
 	defer l.faultMu.Unlock()

@@ -1,6 +1,7 @@
 package apptest
 
 import (
+	"cmp"
 	"context"
 	"encoding/gob"
 	"errors"
@@ -49,6 +50,8 @@ type lab struct {
 
 	// The first failure of a program and of the workload, or nil.
 	programFailure, workloadFailure atomic.Pointer[string]
+	// workloadSuccess is the verdict on a workload that does not fail. It is empty until the first fault.
+	workloadSuccess string
 
 	// faultMu is held while a fault begins or ends. The tools for that run on the hosts, so no host may be
 	// killed concurrently.
@@ -207,7 +210,7 @@ func (l *lab) test(interrupted context.Context) *outcome {
 	result.Record.IgnoreInject = l.injected > 0 || isReplay
 	exits := []report.Check{exitCheck("programs", "none ended with an error", l.programFailure.Load())}
 	if l.workload != nil && l.workload.current != nil {
-		exits = append(exits, exitCheck(workloadName, "did not fail during the faults", l.workloadFailure.Load()))
+		exits = append(exits, exitCheck(workloadName, cmp.Or(l.workloadSuccess, "did not fail, but no fault occurred"), l.workloadFailure.Load()))
 	}
 	result.Checks = slices.Concat(exits, l.refusals.checks(l.injected, isReplay), result.Checks)
 	switch {

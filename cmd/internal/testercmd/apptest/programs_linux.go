@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"golang.org/x/sync/errgroup"
+
+	"github.com/zyremesh/go-zyre/internal/clock"
 )
 
 // The time between SIGTERM and SIGKILL.
@@ -83,6 +85,17 @@ func (l *lab) finishStop(h *host) {
 	h.kill()
 	if crash := h.current.shutdown.end(); crash != "" && !h.current.failed.Swap(true) {
 		l.fail(h, h.current, crash+whileStopping)
+	}
+}
+
+// noteFirstFault records whether any process of the workload is still running. Only the first call counts.
+func (l *lab) noteFirstFault() {
+	switch {
+	case l.workload == nil || l.workloadSuccess != "":
+	case clock.IsClosed(l.workload.current.reaped):
+		l.workloadSuccess = "ended before the first fault, so no fault tested it"
+	default:
+		l.workloadSuccess = "did not fail during the faults"
 	}
 }
 

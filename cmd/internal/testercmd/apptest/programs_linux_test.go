@@ -61,6 +61,21 @@ func TestAWorkloadErrorFailsTheTest(t *testing.T) {
 	wantVerdict(t, r, "failed", "none ended with an error; workload ended with exit code 4")
 }
 
+func TestTheVerdictSaysWhetherAFaultTestedTheWorkload(t *testing.T) {
+	t.Parallel()
+	const lateFault = "5s 6s freeze host-1"
+	for name, c := range map[string]struct{ workload, plan, want string }{
+		"ended":      {"true", lateFault, "ended before the first fault"},
+		"background": {"sleep 3600 &", lateFault, "did not fail during the faults"},
+		"no fault":   {"true", "duration 1s", "no fault occurred"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r, _ := runScript(t, withPlan(t, Config{Workload: c.workload}, "hosts 1\n"+c.plan), "sleep 3600")
+			wantVerdict(t, r, "passed", c.want)
+		})
+	}
+}
+
 func TestTheWorkloadFinishesBeforeTheCheck(t *testing.T) {
 	needFlag(t)
 	r, _ := runScript(t, withPlan(t, Config{

@@ -72,8 +72,8 @@ func NewCall(charsets junit.Charsets) *cobra.Command {
 		Example: `  zyre call upper hello
   zyre call test --timeout 10m - < suite.txt
   zyre call status --all --json
-  go list ./... | zyre call test --each --with . --idempotent
-  ls test/*.js | zyre call test --each --with . --setup 'npm ci' --return out`,
+  (go list ./... > jobs.txt && zyre call test --each --with . < jobs.txt)
+  zyre call test --each --with . --setup 'npm ci' --return out < files.txt`,
 		Args: cli.Wants(1, -1, "NAME [TEXT...|-]"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := f.check(args[0], flags.JSON); err != nil {

@@ -138,7 +138,7 @@ func (p recipeProject) checkCounts(t *testing.T, output []byte, cases []testCase
 	}
 }
 
-// With set -e, a listing that fails must stop the recipe, or an empty run would succeed.
+// Even without set -e, a listing that fails must stop the recipe, or an empty run would succeed.
 func TestFailedListingStopsRecipe(t *testing.T) {
 	for _, c := range []struct{ section, file, content, message string }{
 		{"Go", "go.mod", "misspelled directive", "unknown directive"},
@@ -150,7 +150,7 @@ func TestFailedListingStopsRecipe(t *testing.T) {
 			sh := newShell(t)
 			hosttest.WriteFile(t, filepath.Join(sh.dir, c.file), c.content)
 			_, call := recipe(t, c.section)
-			out, err := sh.command("set -e\n" + call).CombinedOutput()
+			out, err := sh.command(call).CombinedOutput()
 			if err == nil || !bytes.Contains(out, []byte(c.message)) || bytes.Contains(out, []byte("zyre:")) {
 				t.Errorf("want a failure with %q before zyre runs, got %v:\n%s", c.message, err, out)
 			}
@@ -166,7 +166,7 @@ func TestRecipeKeepsWorkersFromConfiguringCoverage(t *testing.T) {
 	hosttest.WriteFile(t, filepath.Join(sh.dir, "shop.py"), "pass\n")
 	_, call := recipe(t, "Python")
 	_, merge, _ := strings.Cut(call, "< jobs.txt\n")
-	out, err := sh.command("python3 -m coverage run -p --data-file=zyre-results/1/.venv/out-1/.coverage shop.py\n" + merge).CombinedOutput()
+	out, err := sh.command("(python3 -m coverage run -p --data-file=zyre-results/1/.venv/out-1/.coverage shop.py\n" + merge).CombinedOutput()
 	if got := readFile(t, filepath.Join(sh.dir, "precious")); got != "intact" || err != nil {
 		t.Errorf("the file contains %.20q; %v:\n%s", got, err, out)
 	}

@@ -9,8 +9,10 @@ import (
 const farmHelp = `Spread tests or other jobs over the machines on your network. Start a worker on
 each machine with "zyre serve", and send the jobs with "zyre call --each":
 
-  zyre serve test --workspace ~/jobs -- xargs go test    # on each machine
-  go list ./... | zyre call test --each --with .         # in your project
+  # on each machine
+  zyre serve test --workspace ~/jobs -- xargs go test
+  # in your project
+  (go list ./... > jobs.txt && zyre call test --each --with . < jobs.txt)
 
 Each input line is a job. A worker runs its command once per job, with that line
 on standard input, in a copy of the directory that you pass to --with. The copy

@@ -25,7 +25,7 @@ func (n *Node) origins() hooks.Origins {
 			continue
 		}
 		isIntroduced := len(k.Hinted) > 0 || k.Path == node.Relayed // An introduction may have no endpoint.
-		o.Peers[k.ID] = hooks.Origin{IsIntroduced: isIntroduced, IsRelay: k.IsRelay, IsLeaf: k.Leaf}
+		o.Peers[k.ID] = hooks.Origin{IsHeard: len(k.Heard) > 0, IsIntroduced: isIntroduced, IsRelay: k.IsRelay, IsLeaf: k.Leaf}
 		o.NodeAt[k.Endpoint] = k.ID
 		byKey[authenticatedKey(k.Headers)] = k.ID
 	}

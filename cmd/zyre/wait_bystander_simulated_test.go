@@ -189,7 +189,17 @@ func (o *office) runBehind(slow, behind zyre.Config, flags string) {
 	carol.Isolate(true)
 	o.linkOwner(distantAndLossy, host, bob, carol)
 	o.recipient("ann", zyre.Config{}).Isolate(true)
-	o.run(flags + " --wait 10s")
+	o.run(flags)
+}
+
+// withLongWait gives c a wait of 10 s, because a hub from which nothing has arrived gets no more than that wait.
+func withLongWait(c sendingCommand) sendingCommand {
+	if c.command == "pipe" {
+		c.stdin = strings.Replace(c.stdin, `"text"`, `"wait":10,"text"`, 1)
+	} else {
+		c.command += " --wait 10s"
+	}
+	return c
 }
 
 var distantAndLossy = zyretest.Link{Delay: 100 * time.Millisecond, Loss: 0.2}
@@ -221,9 +231,9 @@ func TestAMessageReachesThoseWhoAreSlowToConnect(t *testing.T) {
 		},
 	} {
 		t.Run(situation, func(t *testing.T) {
-			for seed := range long.Pick[uint64](4, 20) {
-				name := commandsForAll[seed%4] // pipe has no --wait
-				got, stderr := inOffice(t, seed+1, sendingCommands[name], play)
+			for seed := range long.Pick[uint64](6, 24) {
+				name := commandsForAll[int(seed)%len(commandsForAll)]
+				got, stderr := inOffice(t, seed+1, withLongWait(sendingCommands[name]), play)
 				check.Equal(t, fmt.Sprintf("deliveries of %s with seed %d (%q)", name, seed+1, stderr), got, map[string]int{"ann": 1, "bob": 1, "carol": 1})
 			}
 		})

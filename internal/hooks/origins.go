@@ -13,6 +13,7 @@ type Origins struct {
 
 // Origin is the part that a peer plays in discovery.
 type Origin struct {
+	IsHeard      bool // its beacons arrive
 	IsIntroduced bool // a hub, SWIM or a relay has announced it
 	IsRelay      bool // it has introduced other nodes
 	IsLeaf       bool

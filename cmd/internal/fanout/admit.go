@@ -28,13 +28,14 @@ type audienceState struct {
 type gap struct {
 	label    string // the recipient, for warnings
 	last     serial
+	isNew    bool   // closeGaps has not seen it
 	obstacle string // why they are not sent although they are owed, if that is so
 }
 
 // The values of gap.obstacle.
 const (
-	mayHaveRestarted = "an earlier recipient has left or is not responding, and must not get it twice after a restart"
-	wouldReorder     = "it would arrive after newer messages"
+	mayHaveRestarted = "a recipient has left or is not responding, and may have restarted as such a node"
+	wouldReorder     = "newer messages were sent first"
 )
 
 // A replay is the kept messages of an audience from first to before end.
@@ -75,6 +76,11 @@ func (f *Fanout) queueReplays() {
 			}
 		}
 	}
+	for _, replays := range owed {
+		for _, r := range replays {
+			f.release(r.to)
+		}
+	}
 	f.changed.Broadcast()
 }
 
@@ -90,7 +96,7 @@ func (f *Fanout) recordNewcomers() (hasAny bool) {
 				hasAny = true
 				a.recipients[p.ID] = f.last + 1
 				if a.last > 0 {
-					a.gaps[p.ID] = &gap{label: console.NameWithID(p.Name, p.ID), last: a.last}
+					a.gaps[p.ID] = &gap{label: console.NameWithID(p.Name, p.ID), last: a.last, isNew: true}
 				}
 				f.changed.Broadcast()
 			}
@@ -109,10 +115,14 @@ func (f *Fanout) closeGaps(v view) map[*audienceState][]replay {
 			own := max(f.claims.nodes.of(id), a.first)
 			first := min(own, max(f.claims.indirect(id, v.Peers[id]), a.first))
 			end := a.recipients[id]
+			if g.isNew && f.claims.isUnexplained(id, v.Peers[id]) {
+				f.hold(id, g.label)
+			}
+			g.isNew = false
 			switch {
 			case first > g.last:
 				continue
-			case f.newest[id] >= end:
+			case f.newest[id] >= end && !f.isHeld(id):
 				g.obstacle = cmp.Or(g.obstacle, wouldReorder)
 				continue
 			case first < own && hasLostRecipient():
@@ -163,6 +173,6 @@ func (f *Fanout) warnOfGaps() {
 	for _, obstacle := range slices.Sorted(maps.Keys(labels)) {
 		slices.Sort(labels[obstacle])
 		who := lookup.ListNodes(slices.Compact(labels[obstacle]))
-		lookup.Warn(f.stderr, who+" connected late, and did not get what was sent before: "+obstacle)
+		lookup.Warn(f.stderr, "earlier messages or calls were not sent to "+who+", which connected late: "+obstacle)
 	}
 }

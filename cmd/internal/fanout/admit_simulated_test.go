@@ -17,6 +17,7 @@ func TestANodeThatStartsDuringTheWaitGetsOnlyLaterMessages(t *testing.T) {
 		s.shout(2, 1000)
 		bob := s.start("bob", zyre.Config{})
 		s.shout(2, 1000)
+		bob.want(t, 2, 4) // without a delay
 		check.Equal(t, "recipients of all messages", s.AwaitFirst(t.Context(), Group(s.node, "G0")), 1)
 		check.NoError(t, s.Finish(t.Context()))
 		bob.want(t, 2, 4)
@@ -103,6 +104,32 @@ func TestALaterClaimDoesNotReplaceAnIndirectOne(t *testing.T) {
 	}
 }
 
+func TestHeldMessagesAreNotLost(t *testing.T) {
+	for name, end := range map[string]func(context.Context, *scene, *member) error{
+		"stop":    func(_ context.Context, s *scene, _ *member) error { return s.Stop() },
+		"flush":   func(ctx context.Context, s *scene, _ *member) error { return s.BeginFlush()(ctx) },
+		"whisper": func(ctx context.Context, s *scene, leaf *member) error { return s.CatchUp(ctx, leaf.id) },
+		"end of the wait": func(context.Context, *scene, *member) error {
+			time.Sleep(time.Second)
+			return nil
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			play(t, 1, func(t *testing.T, s *scene) {
+				s.shout(2, 1000)
+				time.Sleep(8 * time.Second)
+				leaf := s.start("leaf", zyre.Config{Leaf: true})
+				time.Sleep(1100 * time.Millisecond) // for a beacon
+				s.shout(2, 1000)
+				leaf.want(t, 0, 0)
+				check.NoError(t, end(within(t, 100*time.Millisecond), s, leaf))
+				time.Sleep(50 * time.Millisecond)
+				leaf.want(t, 2, 4)
+			})
+		})
+	}
+}
+
 func TestALeafThatConnectsBeforeItsPendingGateway(t *testing.T) {
 	for name, c := range map[string]struct {
 		meanwhile  func(s *scene, leaf *member)
@@ -120,7 +147,12 @@ func TestALeafThatConnectsBeforeItsPendingGateway(t *testing.T) {
 			time.Sleep(7 * time.Second)
 			time.AfterFunc(time.Second, s.lan.Heal)
 		}, 0, 2, ""},
-		"a newer shout":   {func(s *scene, _ *member) { s.shout(1, 1000) }, 2, 3, wouldReorder},
+		"a newer shout": {func(s *scene, _ *member) { s.shout(2, 1000) }, 0, 4, ""},
+		"a newer shout, and a long wait": {func(s *scene, leaf *member) {
+			s.shout(1, 1000)
+			time.Sleep(maxHold)
+			leaf.want(s.t, 2, 3)
+		}, 2, 3, wouldReorder},
 		"a newer whisper": {func(s *scene, leaf *member) { s.CatchUp(s.t.Context(), leaf.id) }, 0, 0, wouldReorder},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -134,7 +166,7 @@ func TestALeafThatConnectsBeforeItsPendingGateway(t *testing.T) {
 				check.NoError(t, s.Finish(t.Context()))
 				gateway.want(t, 0, s.sent)
 				leaf.want(t, c.first, c.end)
-				s.wantWarning("sent before: "+c.warning, min(len(c.warning), 1))
+				s.wantWarning("connected late: "+c.warning, min(len(c.warning), 1))
 			})
 		})
 	}

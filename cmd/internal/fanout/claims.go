@@ -52,6 +52,7 @@ type claims struct {
 
 	// These are never until something that was pending has answered, and can lead to such nodes.
 	introduced, leaves serial
+	answered           int // the number of nodes and hubs that have answered
 }
 
 func newClaims(v view) *claims {
@@ -108,12 +109,17 @@ func (c *claims) update(v view) {
 			delete(c.addresses, p.Address)
 		}
 	}
+	answered := 0
 	for address, first := range c.hubs {
 		if !isSilentHub[address] {
+			answered++
 			c.introduced = min(c.introduced, first)
 		}
 	}
 	for id, origin := range v.Peers {
+		if c.nodes.of(id) != never {
+			answered++
+		}
 		first := min(c.nodes.of(id), c.indirect(id, origin))
 		if origin.IsRelay {
 			c.introduced = min(c.introduced, first)
@@ -122,6 +128,14 @@ func (c *claims) update(v view) {
 			c.leaves = min(c.leaves, first)
 		}
 	}
+	c.answered = max(c.answered, answered)
+}
+
+// isUnexplained reports whether a new peer has dialed this node, and nothing shows yet what has led it here.
+func (c *claims) isUnexplained(id zyre.ID, origin hooks.Origin) bool {
+	_, wasPresent := c.present[id]
+	isDiscovered := origin.IsHeard || origin.IsIntroduced
+	return !wasPresent && !isDiscovered && c.nodes.of(id) == never
 }
 
 // indirect returns the first message that a peer is owed because something pending has led to it, or never.

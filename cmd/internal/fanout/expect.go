@@ -53,21 +53,35 @@ func (f *Fanout) Expect(w *lookup.Wait, leftOut func() string) {
 func (f *Fanout) watch() {
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	var answered int
+	var quietAt time.Time
 	for len(f.waits) > 0 {
 		e := f.waits[0]
 		pause := max(minPollInterval, lookup.ScanInterval(f.node.Stats().Peers+len(f.audiences)))
 		f.mu.Unlock()
-		isOver := e.wait.IsOver() || clock.Sleep(f.ctx, pause) != nil
-		if isOver {
-			lookup.Warn(f.stderr, e.leftOut())
+		isOver := e.wait.IsOver() && !time.Now().Before(quietAt)
+		isStopped := !isOver && clock.Sleep(f.ctx, pause) != nil
+		var leftOut string
+		if isOver || isStopped {
+			leftOut = e.leftOut()
 		}
 		f.mu.Lock()
 		f.recordNewcomers() // after leftOut, so that each pending node is either named or served
 		f.queueReplays()
-		if isOver {
+		f.releaseAfter(maxHold)
+		if f.claims.answered > answered { // A hub or relay lists its nodes a moment after it has answered.
+			answered = f.claims.answered
+			quietAt = time.Now().Add(min(lookup.QuietTime, e.wait.Time))
+			isOver = false
+		}
+		if isOver || isStopped {
+			f.mu.Unlock()
+			lookup.Warn(f.stderr, leftOut)
+			f.mu.Lock()
 			f.waits = f.waits[1:]
 		}
 	}
+	f.releaseAfter(0)
 	f.warnOfGaps()
 	f.kept = queue{}
 	for _, a := range f.audiences {
@@ -130,9 +144,10 @@ func (f *Fanout) confirmUntil(ctx context.Context, changed <-chan struct{}) {
 // Stop ends the waits and all sending to latecomers. It returns an error if one of those has missed messages since
 // the last call.
 func (f *Fanout) Stop() error {
-	f.cancel(errStopped)
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	f.sendHeld()
+	f.cancel(errStopped)
 	err := cmp.Or(f.await(context.Background(), &f.changed, f.isIdle), f.err)
 	f.err = nil
 	return err

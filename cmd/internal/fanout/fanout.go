@@ -13,6 +13,7 @@ import (
 	"io"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/clock"
@@ -58,14 +59,16 @@ type Fanout struct {
 	kept       queue
 	audiences  map[string]*audienceState
 	behind     map[zyre.ID]*latecomer
-	changed    clock.Signal // broadcast when a recipient is admitted or has caught up, and when the waits end
-	progress   clock.Signal // broadcast when the queue of a latecomer shrinks
-	err        error        // why latecomers have missed messages
+	held       map[zyre.ID]time.Time // since when some of those are held: see hold.go
+	changed    clock.Signal          // broadcast when a recipient is admitted or has caught up, and when the waits end
+	progress   clock.Signal          // broadcast when the queue of a latecomer shrinks
+	err        error                 // why latecomers have missed messages
 }
 
 // New returns a Fanout that writes its warnings to stderr.
 func New(node *zyre.Node, stderr io.Writer) *Fanout {
 	f := &Fanout{node: node, stderr: stderr, audiences: map[string]*audienceState{}, behind: map[zyre.ID]*latecomer{}}
+	f.held = map[zyre.ID]time.Time{}
 	f.ctx, f.cancel = context.WithCancelCause(context.Background())
 	return f
 }

@@ -102,6 +102,7 @@ func (f *Fanout) CatchUp(ctx context.Context, id zyre.ID) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.admit()
+	f.release(id)
 	if _, isConnected := f.node.Peer(id); isConnected && !f.isIdle() {
 		f.last++ // No later replay may follow that message either.
 		f.newest[id] = f.last
@@ -115,6 +116,7 @@ func (f *Fanout) BeginFlush() (await func(context.Context) error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.admit()
+	f.releaseAfter(0)
 	if len(f.behind) == 0 {
 		return hooks.Of(f.node).BeginFlush()
 	}

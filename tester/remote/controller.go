@@ -313,7 +313,14 @@ func (c *controller) quiesce(ctx context.Context) error {
 		}
 	}
 	c.ledger.Mark(history.Quiet, "")
-	return nil
+	// The nodes are stopped next. Within the error of an agent's clock, that could seem to precede the mark.
+	var clockError time.Duration
+	for _, h := range c.agents {
+		h.mu.Lock()
+		clockError = max(clockError, h.skewError)
+		h.mu.Unlock()
+	}
+	return clock.Sleep(ctx, clockError)
 }
 
 // fill completes the report.

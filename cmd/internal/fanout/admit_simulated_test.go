@@ -2,12 +2,14 @@ package fanout
 
 import (
 	"context"
+	"errors"
 	"testing"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -106,7 +108,7 @@ func TestALaterClaimDoesNotReplaceAnIndirectOne(t *testing.T) {
 
 func TestHeldMessagesAreNotLost(t *testing.T) {
 	for name, end := range map[string]func(context.Context, *scene, *member) error{
-		"stop":    func(_ context.Context, s *scene, _ *member) error { return s.Stop() },
+		"stop":    func(ctx context.Context, s *scene, _ *member) error { return errors.Join(s.Stop(), ctx.Err()) },
 		"flush":   func(ctx context.Context, s *scene, _ *member) error { return s.BeginFlush()(ctx) },
 		"whisper": func(ctx context.Context, s *scene, leaf *member) error { return s.CatchUp(ctx, leaf.id) },
 		"end of the wait": func(context.Context, *scene, *member) error {
@@ -128,6 +130,20 @@ func TestHeldMessagesAreNotLost(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestALeafThatHasAMessageIsNotHeldForAnotherGroup(t *testing.T) {
+	play(t, 1, func(t *testing.T, s *scene) {
+		s.shout(2, 1000)
+		leaf := meshtest.AddHostWith(s.lan, "leaf", zyre.Config{Leaf: true, Groups: []string{"G0"}}).Mesh.Node()
+		time.Sleep(maxHold + 2*time.Second)
+		s.shout(2, 1000)
+		check.NoError(t, leaf.Join("G1"))
+		time.Sleep(time.Second)
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		check.Equal(t, "is held", s.isHeld(leaf.ID()), false)
+	})
 }
 
 func TestALeafThatConnectsBeforeItsPendingGateway(t *testing.T) {

@@ -32,6 +32,7 @@ need_test_tools() {
 	need ip iproute2 || true
 	need lsof lsof || true
 	need unzip unzip || true
+	need bsdtar libarchive-tools || true
 	need mount.exfat-fuse exfat-fuse || true
 	need mkfs.exfat exfatprogs || true
 }

@@ -47,13 +47,14 @@ func TestAnAbandonedConnectionIsReset(t *testing.T) {
 		},
 		"memory budget": func(t *testing.T) net.Conn {
 			cfg := router
-			cfg.Unfinished = NewBudget(1 << 20)
-			part := encode(frames(strings.Repeat("x", 700_000)))[:600_000]
+			cfg.Unfinished = NewBudget(700_000)
+			message := encode(frames(strings.Repeat("x", 700_000)))
+			// The first message is too short to make progress, so it is the stalled one however late it is read.
 			stalled, _, _ := openForRawPeer(t, cfg)
-			write(t, stalled, part)
-			cfg.Unfinished.wait(t, func(used int64) bool { return used >= 590_000 })
+			write(t, stalled, message[:progressStep/2])
+			cfg.Unfinished.wait(t, func(used int64) bool { return used > 0 })
 			other, _, _ := openForRawPeer(t, cfg)
-			write(t, other, part)
+			write(t, other, message[:len(message)-1])
 			return stalled
 		},
 	}

@@ -98,6 +98,9 @@ func (b *inbox) obstacles(name string, isDir bool) (fileguard.Obstacles, error) 
 	o, err := b.rule().Obstacles(name, isDir)
 	for _, file := range o.Files {
 		err = cmp.Or(err, b.rights.check(file))
+		if b.mirror != nil && !b.isOwnCopy(file) {
+			err = cmp.Or(err, fileguard.ErrForeign)
+		}
 	}
 	return o, err
 }
@@ -105,6 +108,14 @@ func (b *inbox) obstacles(name string, isDir bool) (fileguard.Obstacles, error) 
 // makeWay removes the sender's own files and directories that prevent the creation of name, because
 // they are of the other kind.
 func (b *inbox) makeWay(ctx context.Context, name string, isDir bool) error {
+	if b.mirror != nil { // Only the sender knows what it excludes, so it asks for this beforehand.
+		return errors.New("something that the mirror must keep is in the way: remove it")
+	}
+	return b.clearObstacles(ctx, name, isDir)
+}
+
+// clearObstacles implements makeWay.
+func (b *inbox) clearObstacles(ctx context.Context, name string, isDir bool) error {
 	o, err := b.obstacles(name, isDir)
 	if err == nil && len(o.Dirs) > 0 { // A command may be running for a file that it has moved out of them.
 		unlock, _, lockErr := b.lockPath(ctx, name, filemq.SHA256{})
@@ -172,6 +183,11 @@ func (b *inbox) precheck(ctx context.Context, name string, next filemq.SHA256) e
 	if err == nil {
 		return nil
 	}
+	if b.mayMoveAside(name) {
+		if present, _ := b.quickDigest(next)(ctx, name); present != next { // An identical file keeps its owner.
+			return nil
+		}
+	}
 	conflict := b.Conflict(name) // the name differs only in spelling, or is that of a directory
 	if errors.Is(conflict, fs.ErrExist) {
 		if o, err := b.obstacles(name, false); err == nil && len(o.Dirs) > 0 {
@@ -199,6 +215,9 @@ func (b *inbox) beforeRename(r hooks.Rename) error {
 // unchanged. It still hashes a file that appears to equal next, because no commit would verify that one.
 func (b *inbox) quickDigest(next filemq.SHA256) fileguard.Digester {
 	return func(ctx context.Context, name string) (filemq.SHA256, error) {
+		if known, isUnchanged := b.knownDigest(name); isUnchanged {
+			return known, nil
+		}
 		f, err := b.Store.Open(ctx, name)
 		if err != nil {
 			return b.senders.ReadDigest(ctx, name)

@@ -49,7 +49,7 @@ func (b *inbox) isGated() bool { return hooks.Of(&b.rights.c.opt).HasGate }
 // the inbox has no entry with that name.
 func (b *inbox) mayReplace(name string, isMissing bool) bool {
 	isFree := (isMissing || b.pendingDeletion(name) != nil) && b.incoming.get(name) == nil
-	return (isFree && b.rights.refusal(name) == nil) || b.maySupersede(name)
+	return (isFree && b.rights.refusal(name) == nil) || b.maySupersede(name) || b.mayMoveAside(name)
 }
 
 // askGate returns the gate's objection to a version of a file, if there is a gate.

@@ -25,8 +25,9 @@ type inbox struct {
 	senders     *senders
 	sender      string
 	rights      *rights
-	groupDir    string // "@group/", or "" for public files
-	offered     string // store name of the offered file, or "" if this is not an offer
+	mirror      *fileguard.Mirror // nil unless the sender has passed --mirror
+	groupDir    string            // "@group/", or "" for public files
+	offered     string            // store name of the offered file, or "" if this is not an offer
 	incoming    *incomingFiles
 	slots       chan struct{}                                     // semaphore for downloads of large files
 	updateSlots chan struct{}                                     // semaphore for delta updates of smaller files
@@ -69,15 +70,21 @@ func (b *inbox) Snapshot(ctx context.Context) (filemq.State, error) {
 	var names []string
 	for _, e := range st.Entries {
 		path, ok := b.localName(e.Path)
-		// The store may not have noticed yet that a file was removed.
-		if !ok || e.Deleted || !b.owns(e.Path) || b.senders.Missing(e.Path) {
+		if !ok || e.Deleted || !b.owns(e.Path) {
 			continue
 		}
-		names = append(names, e.Path)
+		_, isUnchanged := b.knownDigest(e.Path)
+		if !isUnchanged && b.senders.Missing(e.Path) { // The store may not have noticed that yet.
+			continue
+		}
+		if !isUnchanged || !hooks.Of(b.Store).IsFlushed(e.Path) {
+			names = append(names, e.Path)
+		}
 		if r := b.senders.Get(e.Path); !r.Covers(e.SHA256) {
 			e = filemq.Entry{SHA256: r.Digest()}
+			isUnchanged = false
 		}
-		if b.rights.c.opt.Overwrite && !b.isUnmodified(ctx, b.groupDir+path) {
+		if b.rights.c.opt.Overwrite && !isUnchanged && !b.isUnmodified(ctx, b.groupDir+path) {
 			e = filemq.Entry{}
 		}
 		e.Path = path
@@ -253,12 +260,17 @@ func (p *checkedPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.En
 	permission := p.permission(&is)
 	ctx = fileguard.WithPermission(ctx, permission)
 	got, err := b.senders.Commit(b.asOwner(ctx), p.Partial, is, b.sender, func(next filemq.SHA256, isFree bool) (filemq.SHA256, error) {
-		present, err := b.lastCheck(ctx, is.Path, next, isFree)
+		isLocal := !isFree && b.mayMoveAside(is.Path)
+		present, err := b.lastCheck(ctx, is.Path, next, isFree || isLocal)
 		if err = cmp.Or(permission(), err); err != nil {
 			return present, err
 		}
 		err = b.askGate(ctx, is.Path, next, true)
-		return present, cmp.Or(b.rights.check(is.Path), err) // the gate may have taken a while
+		err = cmp.Or(b.rights.check(is.Path), err) // the gate may have taken a while
+		if err == nil && isLocal {
+			err = b.moveAside(is.Path)
+		}
+		return present, err
 	})
 	unlock(err == nil)
 	if got.Path != "" {

@@ -160,6 +160,7 @@ func (b *inbox) SetModes(ctx context.Context, e filemq.Entry) error {
 		if b.rights.check(name) != nil {
 			return nil // the transfer reports why the file is missing
 		}
+		b.noteListed(name)
 		if !b.owns(name) || !b.senders.Get(name).Covers(e.SHA256) {
 			return b.setParentModes(ctx, e)
 		}
@@ -200,7 +201,9 @@ func (b *inbox) admitDir(ctx context.Context, e filemq.Entry) error {
 	return b.rights.check(e.Path) // the rules may have changed during Ask
 }
 
-func (b *inbox) asOwner(ctx context.Context) context.Context { return b.senders.asOwner(ctx, b.sender) }
+func (b *inbox) asOwner(ctx context.Context) context.Context {
+	return b.mirror.Context(b.senders.asOwner(ctx, b.sender))
+}
 
 // clipModes drops the modes of directories that are not part of the published name, such as that of a group.
 func clipModes(name, modes string) string {

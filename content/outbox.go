@@ -39,6 +39,7 @@ func (c *Content) openOutbox() (*dirstore.Store, error) {
 	hooks.Of(&cfg).IsIncomplete = hooks.Of(&c.opt).IsIncomplete
 	hooks.Of(&cfg).MissingSource = hooks.Of(&c.opt).MissingSource
 	hooks.Of(&cfg).KeepsCopies = hooks.Of(&c.opt).KeepsCopies
+	hooks.Of(&cfg).Digests = hooks.Of(&c.opt).Digests
 	cfg.AllNames = c.isArchive()
 	if keeps := hooks.Of(&c.opt).KeepsLink; keeps != nil {
 		hooks.Of(&cfg).KeepsLink = func(name, target string) bool { return keeps(nameOf(name).Name, target) }

@@ -30,6 +30,8 @@ type rights struct {
 	refusedBy atomic.Pointer[access.Policy]
 	// consumed contains the names that the sender was told not to send, although their files were removed.
 	consumed sync.Map
+	// isStale means that the sender was told of a file that has been deleted since, and is needed again.
+	isStale atomic.Bool
 }
 
 func (c *Content) rightsOf(p *zyre.Peer) *rights {

@@ -17,6 +17,8 @@ type ownedDir struct {
 	Tree string `json:"tree,omitempty"`
 	// ID distinguishes that directory from a later one with its name. It is empty while it is being created.
 	ID string `json:"id,omitempty"`
+	// Mirror is like fileguard.Receipt.Mirror.
+	Mirror string `json:"mirror,omitempty"`
 }
 
 func (d ownedDir) Key() string       { return d.Name }

@@ -52,6 +52,12 @@ func (f *flushedDirs) forget(dir string, count int) {
 	}
 }
 
+// isFlushed implements hooks.Store.IsFlushed.
+func (s *Store) isFlushed(name string) bool {
+	r := s.index.get(name)
+	return r != nil && !s.index.isUnflushed(r) && s.flushed.has(path.Dir(name))
+}
+
 // awaitFlushed implements hooks.Store.AwaitFlushed.
 func (s *Store) awaitFlushed(names ...string) error {
 	if s.files.root == nil {

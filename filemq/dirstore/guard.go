@@ -28,7 +28,15 @@ func (s *Store) setHooks() {
 	h.Rescan = s.rescan
 	h.Status = s.status
 	h.SetModes = s.setModes
-	h.ReleaseDir = s.releaseDir
+	h.Indexed = s.indexed
+	h.SnapshotOf = s.snapshotOf
+	h.Unchanged = s.unchanged
+	h.IsFlushed = s.isFlushed
+	h.ReleaseDir = func(ctx context.Context, dir string) { _ = s.releaseDir(ctx, dir) } // The caller sees whether it is gone.
+	h.RemoveDirs = s.removeDirs
+	h.OwnedDirs = s.ownedDirsBelow
+	h.MarkDir = s.markDir
+	h.AllowedMode = s.allowedMode
 	h.TreeOwner = s.treeOwner
 	h.ClaimTree = s.claimTree
 	h.AdoptDir = s.adoptDir

@@ -3,10 +3,13 @@ package dirstore
 import (
 	"cmp"
 	"context"
+	"io/fs"
+	"maps"
 	"slices"
 	"sync"
 
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/order"
 )
 
 // fileState identifies the content of a file without reading it. The zero value means
@@ -29,6 +32,10 @@ type record struct {
 	lastScan uint64 // number of the last scan that found it
 	// isUnflushed means that the name or the content has changed since Open, and was not flushed since.
 	isUnflushed bool
+	// These are the fields of hooks.Indexed.
+	isUntouched bool
+	mode        fs.FileMode
+	group       uint32
 }
 
 // size returns the bytes of the file, or 0 if r is nil or a deletion.
@@ -44,7 +51,7 @@ type index struct {
 	deletions int // maximum number of remembered deletions
 
 	mu      sync.Mutex
-	records map[string]*record // guarded by mu, like all fields below; records are replaced, and only lastScan and isUnflushed change
+	records map[string]*record // guarded by mu, like all fields below; records are replaced, and only their fields from lastScan on change
 	log     []logged           // one element for each change; later ones may supersede it
 	rev     filemq.Revision    // revision of the last change
 	oldest  filemq.Revision    // changes up to this revision were forgotten
@@ -293,15 +300,18 @@ func (x *index) forget() {
 	}
 }
 
-// snapshot returns all records, sorted by path.
-func (x *index) snapshot() filemq.State {
+// snapshot returns the wanted records, sorted by path. It calls isWanted without a lock.
+func (x *index) snapshot(isWanted func(name string) bool) filemq.State {
 	x.mu.Lock()
-	st := filemq.State{Revision: x.rev, Entries: make([]filemq.Entry, 0, len(x.records))}
-	for _, r := range x.records {
-		st.Entries = append(st.Entries, r.entry)
-	}
+	st := filemq.State{Revision: x.rev}
+	records := slices.AppendSeq(make([]*record, 0, len(x.records)), maps.Values(x.records))
 	x.mu.Unlock()
-	slices.SortFunc(st.Entries, func(a, b filemq.Entry) int { return cmp.Compare(a.Path, b.Path) })
+	records = slices.DeleteFunc(records, func(r *record) bool { return !isWanted(r.entry.Path) })
+	order.Sort(records, func(a, b *record) int { return cmp.Compare(a.entry.Path, b.entry.Path) })
+	st.Entries = make([]filemq.Entry, len(records))
+	for i, r := range records {
+		st.Entries[i] = r.entry
+	}
 	return st
 }
 

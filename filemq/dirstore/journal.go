@@ -19,10 +19,11 @@ import (
 
 // The store's own directory and its files.
 const (
-	ownDir      = ".filemq"
-	journalName = ownDir + "/journal"
-	lockName    = ownDir + "/lock"
-	partDirName = ownDir + "/part"
+	ownDir            = ".filemq"
+	journalName       = ownDir + "/journal"
+	sourceJournalName = ownDir + "/source" // see hooks.StoreConfig.JournalIn
+	lockName          = ownDir + "/lock"
+	partDirName       = ownDir + "/part"
 )
 
 // journalMagic is the header of a journal, including the format version.
@@ -33,6 +34,7 @@ var journalMagic = []byte("filemq dirstore 1\n")
 // recent deletions.
 type journal struct {
 	in      directory
+	name    string
 	log     *slog.Logger
 	file    *os.File
 	size    int64 // size of the valid part
@@ -44,12 +46,12 @@ type journal struct {
 
 // openJournal passes the records of the file to each, in order, and then appends to it.
 // It drops records that it cannot read, so that their digests are computed again.
-func openJournal(in directory, log *slog.Logger, each func(*record)) (*journal, error) {
-	file, err := disk.OpenFile(in.root, filepath.FromSlash(journalName), os.O_RDWR|os.O_CREATE|nonblock, 0o600)
+func openJournal(in directory, name string, log *slog.Logger, each func(*record)) (*journal, error) {
+	file, err := disk.OpenFile(in.root, filepath.FromSlash(name), os.O_RDWR|os.O_CREATE|nonblock, 0o600)
 	if err != nil {
 		return nil, err
 	}
-	j := &journal{in: in, log: log, file: file}
+	j := &journal{in: in, name: name, log: log, file: file}
 	if err := j.load(each); err != nil {
 		return nil, errors.Join(err, file.Close())
 	}
@@ -62,7 +64,7 @@ func (j *journal) load(each func(*record)) error {
 		return err
 	}
 	if !info.Mode().IsRegular() {
-		return fmt.Errorf("%s: %w", journalName, errNotFile)
+		return fmt.Errorf("%s: %w", j.name, errNotFile)
 	}
 	j.replay(bufio.NewReaderSize(j.file, 1<<16), each)
 	if lost := info.Size() - j.size; lost > 0 {
@@ -140,7 +142,7 @@ func (j *journal) save() {
 // rewrite replaces the file with one that contains exactly the given records. It closes the file first,
 // because some file systems, such as exFAT on Windows, cannot replace an open file.
 func (j *journal) rewrite(all map[string]*record) error {
-	name := filepath.FromSlash(journalName)
+	name := filepath.FromSlash(j.name)
 	size := int64(len(journalMagic))
 	_ = j.file.Close() // all contains its records
 	err := disk.Replace(j.in.root, name, 0o600, func(w io.Writer) error {

@@ -29,17 +29,16 @@ func (s *Store) announcedModes(info fs.FileInfo) string {
 	return disk.FileModes(disk.AccessOf(info))
 }
 
-// loadModes adds the modes to the records from the journal, which does not store them.
+// loadModes adds the modes to the records of linked files from the journal, which does not store them.
 func (s *Store) loadModes() {
 	if !hooks.Of(&s.cfg).AnnouncesModes {
 		return
 	}
 	for _, r := range s.index.records { // nothing else uses the index yet
-		info, err := s.files.lstat(r.entry.Path)
-		if r.at.link != "" {
-			info, err = os.Stat(r.at.link)
+		if r.at.link == "" {
+			continue // see noteFirstSight
 		}
-		if err == nil && !r.entry.Deleted {
+		if info, err := os.Stat(r.at.link); err == nil {
 			r.entry.Modes = s.announcedModes(info)
 		}
 	}

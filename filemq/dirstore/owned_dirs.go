@@ -104,7 +104,7 @@ func (s *Store) recordDir(ctx context.Context, dir string, isEmpty bool) error {
 		return nil
 	}
 	s.forgetDir(dir)
-	r := ownedDir{Name: dir, Sender: disk.OwnerMode(ctx)}
+	r := ownedDir{Name: dir, Sender: disk.OwnerMode(ctx), Mirror: fileguard.MirrorFrom(ctx).MarkOf(dir)}
 	if s.mayBeTop(dir) {
 		r.Tree = r.Sender
 	}
@@ -127,7 +127,8 @@ func (s *Store) moveDirs(from, to string) {
 		if rest, ok := strings.CutPrefix(r.Name, from); ok && (rest == "" || rest[0] == '/') {
 			// See ownedDirsName for the effect of an error.
 			_ = s.ownedDirs.Put(ownedDir{Name: r.Name})
-			_ = s.ownedDirs.Put(ownedDir{Name: to + rest, Sender: r.Sender, Tree: r.Tree, ID: r.ID})
+			r.Name = to + rest
+			_ = s.ownedDirs.Put(r)
 		}
 	}
 }
@@ -236,23 +237,32 @@ func (s *Store) checkDirRoom(dir string) error {
 }
 
 // releaseDir implements hooks.Store.ReleaseDir.
-func (s *Store) releaseDir(ctx context.Context, dir string) {
+func (s *Store) releaseDir(ctx context.Context, dir string) error {
 	if s.ownedDirs == nil {
-		return
+		return nil
 	}
 	s.names.Lock()
 	defer s.names.Unlock()
-	if s.ownerOf(dir) == disk.OwnerMode(ctx) {
-		s.removeDir(dir)
+	if s.ownerOf(dir) != disk.OwnerMode(ctx) {
+		return nil
 	}
+	return s.removeDir(dir)
 }
 
 // removeDir removes a directory with its record, unless it has entries. The caller must hold names.
-func (s *Store) removeDir(dir string) {
-	if !s.files.isDirectory(dir) || s.files.root.Remove(filepath.FromSlash(dir)) == nil {
-		delete(s.caseExact, dir)
-		s.forgetDir(dir)
+func (s *Store) removeDir(dir string) error {
+	if s.files.isDirectory(dir) {
+		err := s.files.root.Remove(filepath.FromSlash(dir))
+		if errors.Is(err, fs.ErrExist) {
+			return nil
+		}
+		if err != nil {
+			return err
+		}
 	}
+	delete(s.caseExact, dir)
+	s.forgetDir(dir)
+	return nil
 }
 
 // pruneDirs implements hooks.Store.PruneDirs. It also forgets directories that no longer exist.
@@ -269,7 +279,7 @@ func (s *Store) pruneDirs() {
 		}
 		isUnwanted := keep != nil && !keep(dir)
 		if isUnwanted || !s.files.isDirectory(dir) {
-			s.removeDir(dir)
+			_ = s.removeDir(dir) // The next call tries again.
 		} else {
 			s.identify(dir)
 		}

@@ -55,7 +55,7 @@ func (s *Store) hashSmall(name string, file *os.File, at fileState) *record {
 		return nil
 	}
 	r := &record{entry: filemq.Entry{Path: name, ModTime: time.Unix(0, at.stamp.mtime)}, at: at, exact: true}
-	if s.digestOpen(context.Background(), file, r, nil) != nil {
+	if !s.recall(r) && s.digestOpen(context.Background(), file, r, nil) != nil {
 		return nil // the scanner tries again, and reports the problem
 	}
 	return r

@@ -3,6 +3,8 @@ package dirstore
 import (
 	"io/fs"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/disk"
 )
 
 // stamp detects changes to a file without reading it. A write changes mtime and ctime; cp -p and
@@ -17,10 +19,11 @@ type stamp struct {
 }
 
 func stampOf(info fs.FileInfo) stamp {
-	s := stamp{size: info.Size(), mtime: info.ModTime().UnixNano(), isLink: info.Mode().Type() == fs.ModeSymlink}
-	s.ctime, s.inode = changed(info)
-	return s
+	v := disk.VersionOf(info)
+	return stamp{size: v.Size, mtime: v.ModTime, ctime: v.ChangeTime, inode: v.Inode, isLink: info.Mode().Type() == fs.ModeSymlink}
 }
+
+func (s stamp) hasChangeTime() bool { return disk.Version{ChangeTime: s.ctime}.HasChangeTime() }
 
 // lastChange returns when the file last changed, by the clock of the file system.
 func (s stamp) lastChange() time.Time { return time.Unix(0, max(s.mtime, s.ctime)) }

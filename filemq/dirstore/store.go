@@ -161,6 +161,9 @@ func (s *Store) load() error {
 		}
 	}
 	s.links, err = openLinks(s.cfg.Links)
+	if other := hooks.Of(&s.cfg).JournalIn; err == nil && other != nil {
+		return s.loadJournal(directory{root: other}, sourceJournalName)
+	}
 	if err != nil || s.cfg.ReadOnly || s.memory != nil {
 		return err
 	}
@@ -197,8 +200,24 @@ func (s *Store) loadState() (err error) {
 	if err != nil {
 		return err
 	}
-	s.index.journal, err = openJournal(s.files, s.log, func(r *record) {
-		noteFirstDigest(hooks.Of(&s.cfg).FirstDigests, r)
+	if err := s.loadJournal(s.files, journalName); err != nil {
+		return err
+	}
+	s.loadModes()
+	if err := s.loadOwnedDirs(); err != nil {
+		return err
+	}
+	return s.loadParts()
+}
+
+// loadJournal fills the index.
+func (s *Store) loadJournal(in directory, name string) (err error) {
+	cfg := hooks.Of(&s.cfg)
+	s.index.journal, err = openJournal(in, name, s.log, func(r *record) {
+		noteFirstDigest(cfg.FirstDigests, r)
+		if cfg.NeedsChangeTime && !r.at.stamp.hasChangeTime() {
+			r.at.stamp.ctime = -1 // It matches no file.
+		}
 		// A Store with other settings may have written it. Such a file must not count as deleted.
 		isOtherKind := r.at.stamp.isLink && !s.files.hasLinks
 		if isOtherKind || s.rules.check(r.entry.Path) != nil || s.excludes(r.entry.Path, false) {
@@ -207,14 +226,7 @@ func (s *Store) loadState() (err error) {
 			s.index.set(r)
 		}
 	})
-	if err != nil {
-		return err
-	}
-	s.loadModes()
-	if err := s.loadOwnedDirs(); err != nil {
-		return err
-	}
-	return s.loadParts()
+	return err
 }
 
 // release closes what load opened.
@@ -305,11 +317,18 @@ func (s *Store) checkOpen() error {
 // Snapshot implements filemq.Source. It waits for the first scan. Files that changed while no Store
 // was open may be reported later, by Changes.
 func (s *Store) Snapshot(ctx context.Context) (filemq.State, error) {
+	entries, revision, err := s.snapshotOf(ctx, func(string) bool { return true })
+	return filemq.State{Revision: filemq.Revision(revision), Entries: entries}, err
+}
+
+// snapshotOf implements hooks.Store.SnapshotOf.
+func (s *Store) snapshotOf(ctx context.Context, isWanted func(name string) bool) ([]filemq.Entry, uint64, error) {
 	if err := s.wait(ctx); err != nil {
-		return filemq.State{}, err
+		return nil, 0, err
 	}
 	defer s.awaitGroup() // A client reports these files to its server as stored.
-	return s.index.snapshot(), nil
+	st := s.index.snapshot(isWanted)
+	return st.Entries, uint64(st.Revision), nil
 }
 
 // Changes implements filemq.Source.
@@ -351,7 +370,7 @@ func (s *Store) Delete(ctx context.Context, name string, at time.Time) error {
 	if err != nil {
 		return wrap(name, err)
 	}
-	tombstone, err := s.remove(name, at, wasSeen)
+	tombstone, err := s.remove(ctx, name, at, wasSeen)
 	if err != nil || tombstone == nil {
 		return err
 	}
@@ -359,7 +378,7 @@ func (s *Store) Delete(ctx context.Context, name string, at time.Time) error {
 }
 
 // remove is Delete without the flush. It returns the tombstone, even an earlier one, or nil for an unknown name.
-func (s *Store) remove(name string, at time.Time, wasSeen func(stamp) bool) (*record, error) {
+func (s *Store) remove(ctx context.Context, name string, at time.Time, wasSeen func(stamp) bool) (*record, error) {
 	s.names.Lock()
 	defer s.names.Unlock()
 	if err := s.checkOpen(); err != nil {
@@ -384,7 +403,8 @@ func (s *Store) remove(name string, at time.Time, wasSeen func(stamp) bool) (*re
 	}
 	r = &record{entry: filemq.Entry{Path: name, Deleted: true, ModTime: at}}
 	s.index.put(r)
-	for _, dir := range s.files.prune(name, s.keepsDir) {
+	keeps := func(dir string) bool { return fileguard.MirrorFrom(ctx) != nil || s.keepsDir(dir) }
+	for _, dir := range s.files.prune(name, keeps) {
 		delete(s.caseExact, dir)
 		s.forgetDir(dir)
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io/fs"
 
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
@@ -76,6 +77,9 @@ func (l *scanner) entry(name string, e fs.DirEntry, visit func(name string, at f
 		return
 	}
 	if info, err := e.Info(); err == nil { // otherwise, it was removed meanwhile
+		if !clock.IsClosed(l.s.ready) {
+			l.s.noteFirstSight(name, info)
+		}
 		visit(name, fileState{stamp: stampOf(info)})
 	}
 }

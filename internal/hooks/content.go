@@ -8,6 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/files/idlewatch"
+	"github.com/zyremesh/go-zyre/internal/files/mirror"
 	"github.com/zyremesh/go-zyre/internal/files/verdict"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -72,6 +73,9 @@ type ContentOptions struct {
 	IsIncomplete func(path string) bool
 	// MissingSource is StoreConfig.MissingSource for the published files. It may be nil.
 	MissingSource func(path string) string
+	// Digests is StoreConfig.Digests for the published files. It may be nil.
+	Digests DigestCache
+
 	// KeepsCopies keeps the deletion of a published file from being sent.
 	KeepsCopies bool
 	// OnSubscription is called when a peer subscribes to files or disconnects. It may be nil.
@@ -189,6 +193,18 @@ type Inbox interface {
 	Allows(from zre.ID, r Receipt) error
 	// Shows reports whether a peer would be allowed to publish f, or some file if f has no name. It logs no denial.
 	Shows(to zre.ID, key curve.Key, f File) bool
+	// Mirror returns the copy of a directory that a peer publishes with --mirror, or why it may not do that.
+	Mirror(from zre.ID, key curve.Key, top File) (MirroredTree, error)
+}
+
+// A MirroredTree is one sender's view of a directory in an inbox.
+type MirroredTree interface {
+	// SetDisks sets the sender's disks for all its trees, by published name. Until then, its copies get no mark.
+	SetDisks(mirror.Disks)
+	// Copies yields the sender's copies. Unless it ends with an error, the intact ones would survive a power cut.
+	Copies(context.Context) iter.Seq2[mirror.Copy, error]
+	// Apply makes those changes that the sender is allowed to make.
+	Apply(context.Context, mirror.Change) mirror.Result
 }
 
 // Subscription is a change in the set of files that a peer requests from a publisher.

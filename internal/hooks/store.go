@@ -2,6 +2,8 @@ package hooks
 
 import (
 	"context"
+	"io/fs"
+	"os"
 	"time"
 )
 
@@ -31,6 +33,19 @@ type Store[Entry, Digest any] struct {
 	// Status returns how far the store has come in publishing its files.
 	Status func() StoreStatus
 
+	// Indexed returns what the store has published under a name. It makes no system call.
+	Indexed func(name string) (f Indexed[Entry], ok bool)
+
+	// SnapshotOf is like Snapshot, but returns only the entries that isWanted selects.
+	SnapshotOf func(ctx context.Context, isWanted func(name string) bool) (entries []Entry, revision uint64, err error)
+
+	// Unchanged returns the digest of a file if its size, inode and both times are as they were when it was
+	// hashed. Otherwise, and if it has no change time, the FileInfo is nil.
+	Unchanged func(name string) (Digest, fs.FileInfo)
+
+	// IsFlushed reports whether AwaitFlushed would have nothing to do for an unchanged file.
+	IsFlushed func(name string) bool
+
 	// The following functions are for a store with StoreConfig.Preserve. ctx may contain the owner of
 	// directories: see disk.WithOwnerMode.
 
@@ -39,6 +54,17 @@ type Store[Entry, Digest any] struct {
 	SetModes func(ctx context.Context, e Entry) error
 	// ReleaseDir removes a directory if it is empty, and was created for the owner.
 	ReleaseDir func(ctx context.Context, name string)
+	// RemoveDirs calls ReleaseDir for each directory, and flushes the result.
+	RemoveDirs func(ctx context.Context, names []string) error
+
+	// OwnedDirs returns the mark of each directory that was created for the owner, if its name with a final
+	// slash begins with prefix. MarkDir sets that mark: see fileguard.Mirror.
+	OwnedDirs func(ctx context.Context, prefix string) map[string]string
+	MarkDir   func(ctx context.Context, name, mark string) error
+
+	// AllowedMode returns the permission bits that the umask allows.
+	AllowedMode func() fs.FileMode
+
 	// TreeOwner returns for whom a top directory was created or claimed, with StoreConfig.Archive. It returns ""
 	// if that is unknown, or the directory has been replaced since. It takes no lock.
 	TreeOwner func(name string) string
@@ -49,6 +75,27 @@ type Store[Entry, Digest any] struct {
 	// PruneDirs removes the empty directories that the store has created, unless StoreConfig.KeepDir
 	// keeps them.
 	PruneDirs func()
+}
+
+// Indexed is the result of Store.Indexed.
+type Indexed[Entry any] struct {
+	Entry Entry
+	// IsUntouched means that the first scan found the file as the journal describes it, with this mode and group.
+	IsUntouched bool
+	Mode        fs.FileMode
+	Group       int
+}
+
+// Digests are those of a file. SHA1 is zero for a large one.
+type Digests struct {
+	SHA1   [20]byte
+	SHA256 [32]byte
+}
+
+// A DigestCache keeps the digests of files between runs, by absolute path. It must be safe for concurrent use.
+type DigestCache interface {
+	Recall(path string, info fs.FileInfo) (d Digests, isKnown bool)
+	Remember(path string, info fs.FileInfo, d Digests)
 }
 
 // StoreStatus is the result of Store.Status.
@@ -67,6 +114,15 @@ type StoreConfig[Digest any] struct {
 	// journal. The journal cannot distinguish a later delivery from a local edit, so only that
 	// version counts as delivered. A digest is zero if the timestamps show an edit in place.
 	FirstDigests map[string]Digest
+	// JournalIn, if it is not nil, is the directory of another open store, in which a read-only store keeps its journal.
+	JournalIn *os.Root
+
+	// NeedsChangeTime makes the store read a file that has no change time, whatever its journal says.
+	NeedsChangeTime bool
+
+	// Digests, if it is not nil, saves reading linked files.
+	Digests DigestCache
+
 	// AnnouncesModes makes the entries of published files include their permission bits.
 	AnnouncesModes bool
 	// Preserve selects what the store does with the modes of received entries.

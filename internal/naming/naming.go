@@ -32,6 +32,9 @@ const (
 	SelectiveHeader = "X-SELECTIVE"
 )
 
+// MirrorHeader is set by "zyre publish --mirror". Its value identifies the host.
+const MirrorHeader = "X-MIRROR"
+
 // TopicGroup is the group of the nodes that subscribe to topics. Released programs hide groups that
 // begin with ServiceGroup, and do not mistake this one for a service, because it is not a valid
 // service name.

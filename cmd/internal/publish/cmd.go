@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"os"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -14,6 +15,8 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
+	"github.com/zyremesh/go-zyre/internal/files/mirror"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
 )
@@ -41,6 +44,12 @@ files, and the symbolic links that stay inside the directory. Only zyre receive
 --archive accepts hidden files and links. Any other link to a file is sent as
 that file. Use --exclude to leave something out.
 
+--mirror implies --archive, and also deletes the copies of files that the
+directories no longer have. It deletes only unmodified copies that a --mirror
+run of this sender has delivered or found identical, and nothing that is
+excluded, unreadable or on an unmounted disk. A receiver without --archive gets
+the other files, and counts as failed.
+
 Receivers store each file under its original name. To choose a different name,
 use --as NAME. The name can contain slashes. "zyre publish FILE NAME" is short
 for --as NAME, unless a file called NAME exists; in that case, both files are
@@ -49,8 +58,8 @@ published.
 With --stay, publish keeps running. It sends the files to receivers that connect
 later, and updates all receivers when you change or delete one of the files.
 Files that you add to a directory later are not sent. If you rename a file,
-receivers therefore delete the old name and do not get the new one. To mirror a
-whole directory, use zyre filemq server. A changed file is sent once it has been
+receivers therefore delete the old name and do not get the new one. To send new
+and renamed files too, add --mirror. A changed file is sent once it has been
 stable for one second. To be safe, write it under another name, then rename it.
 
 With --to, --expect or --role, publish waits until the selected peers confirm
@@ -81,6 +90,7 @@ The exit code is 1 in each of these cases:
   - One of the files reached no receiver.
   - A file was skipped because it is unreadable or has an unsupported name.
   - With --archive, a link could be sent neither as a link nor as a file.
+  - With --mirror, a directory is empty, or no receiver confirmed the deletions.
   - The roster's rules do not allow this member to publish one of the files.
   - An argument is one of those secrets, or disappears (except with --stay).
   - A device selected by --to, --expect or --role did not confirm the files.
@@ -97,6 +107,7 @@ func NewCommand() *cobra.Command {
 		Example: `  zyre publish holiday.mp4
   zyre publish *.jpg
   zyre publish project --archive --exclude .env
+  zyre publish project --mirror --stay  # keep the copies equal to it
   zyre publish build/app.tar.gz --as releases/app-1.2.tar.gz --group DEPLOY
   zyre publish config.json --stay       # also send later changes
   zyre publish holiday.mp4 --to ann     # waits if she is offline
@@ -108,6 +119,7 @@ func NewCommand() *cobra.Command {
 	}
 	cmd.Flags().StringVar(&p.As, "as", "", "`name` under which receivers store the file or directory")
 	cmd.Flags().BoolVar(&p.Archive, "archive", false, "send whole directory trees, with their hidden files and symbolic links")
+	cmd.Flags().BoolVar(&p.Mirror, "mirror", false, "also delete the copies of files that the directories no longer have; implies --archive")
 	cmd.Flags().Var(&p.Exclude, "exclude", transfer.ExcludeUsage)
 	cmd.Flags().StringVar(&p.Label, "label", "", "`text` that names this version, such as 1.2, in zyre inventory and "+
 		"ZYRE_FILE_LABEL; a file that changes during --stay loses it, even after a restart (default with --as: the file's own name)")
@@ -148,6 +160,14 @@ func runPublish(cmd *cobra.Command, flags *cli.MeshFlags, opt Options, args []st
 	opt.ToTimeout = forever
 	if cmd.Flags().Changed("wait") {
 		opt.ToTimeout = opt.Wait
+	}
+	if opt.Mirror {
+		opt.Archive = true
+		host, _ := os.Hostname() // Hosts without a name count as one sender.
+		flags.ExtraHeaders[naming.MirrorHeader] = mirror.Tag(host)
+		if opt.Stay && !awaitSources(cmd.Context(), args, opt.Stderr) {
+			return nil
+		}
 	}
 	job, err := NewJob(args, opt)
 	switch {
@@ -193,6 +213,8 @@ func checkExpect(cmd *cobra.Command, opt *Options) (role string, err error) {
 		return "", console.Usagef("--max-failures needs --batch: without it, all devices start at the same time")
 	case opt.Batch > 0 && !selectsDevices:
 		return "", console.Usagef("--batch needs --expect or --role to select the devices")
+	case opt.Batch > 0 && opt.Mirror:
+		return "", console.Usagef("--mirror cannot be combined with --batch: update one device at a time with --to")
 	case opt.Reinstall && opt.Stay:
 		return "", console.Usagef("--reinstall cannot be combined with --stay, because each restart of publish would install again")
 	case opt.Reinstall && !selectsDevices:

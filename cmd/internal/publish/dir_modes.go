@@ -1,6 +1,7 @@
 package publish
 
 import (
+	"io/fs"
 	"os"
 	"time"
 
@@ -19,13 +20,22 @@ type dirModes struct {
 }
 
 // add adds a directory. It is empty if nothing in it is published.
-func (d *dirModes) add(path, name string, isEmpty bool) {
-	info, err := os.Stat(path)
-	if err != nil || engine.CheckName(name) != nil {
+func (d *dirModes) add(path, name string, info fs.FileInfo, isEmpty bool) {
+	if engine.CheckName(name) != nil {
 		return // the files in it cannot be published either
 	}
 	d.dirs = append(d.dirs, hooks.Dir{Name: name, Info: info, IsEmpty: isEmpty})
 	d.paths = append(d.paths, path)
+}
+
+// hasChanged reports whether any directory has been modified or replaced since it was added.
+func (d *dirModes) hasChanged() bool {
+	for i, path := range d.paths {
+		if info, err := os.Stat(path); err != nil || disk.VersionOf(info) != disk.VersionOf(d.dirs[i].Info) {
+			return true
+		}
+	}
+	return false
 }
 
 // check publishes the changed modes of the next few directories, at most once per idleCheckInterval.

@@ -78,6 +78,10 @@ func (p *Job) RunTo(ctx context.Context, m *service.Mesh, outbox Outbox, mtu *pa
 	opt.Unlisted = true
 	opt.Logger = log
 	d := &direct{Job: p, node: m.Node(), box: box, out: out, log: log}
+	if p.Mirror {
+		p.prepareMirror(ctx, d.node)
+		defer p.mirror.close()
+	}
 	d.lines = make(chan func())
 	d.authenticated.Store(hooks.Guard(d.node).Policy().IsReserved(p.To))
 	hooks.Of(&opt).ServeOnly = d.isReceiver
@@ -92,6 +96,7 @@ func (p *Job) RunTo(ctx context.Context, m *service.Mesh, outbox Outbox, mtu *pa
 		if err := p.publish(c, p.Stderr, log); err != nil {
 			return err
 		}
+		defer p.startMirror(m, publisher)()
 		return p.guard(ctx, mtu, d.node, func(ctx context.Context) error { return d.run(ctx, events) })
 	})
 	return errors.Join(err, lifecycle.CloseInTime(box))
@@ -169,17 +174,26 @@ func (d *direct) run(ctx context.Context, events <-chan content.Event) error {
 			}
 		case err := <-ended:
 			d.out.Clear()
+			d.reportMirror(d.out)
 			if err != nil && ctx.Err() != nil {
 				err = cmp.Or(d.refusalOfAll(d.node), fmt.Errorf("stopped before %s received %s; run the command again to resume", d.To, d.title()))
 			}
 			if err != nil {
 				return cmp.Or(blocked, err)
 			}
-			d.out.Object(jsonArrival{"DONE", d.title(), peer.ID.String(), peer.Name, d.member(&peer), d.left.count()})
-			d.out.Linef("%s: received by %s", console.Escape(d.title()), d.label(&peer))
-			return d.out.Flush()
+			return d.arrived(&peer)
 		}
 	}
+}
+
+// arrived prints the summary once the peer has all files.
+func (d *direct) arrived(peer *zyre.Peer) error {
+	if d.Mirror && d.mirror.failureOf(peer.ID.String()) != "" {
+		return fmt.Errorf("%s has the files, but has not confirmed the deletions", d.label(peer)) // A warning has the reason.
+	}
+	d.out.Object(jsonArrival{"DONE", d.title(), peer.ID.String(), peer.Name, d.member(peer), d.left.count(), d.deleted})
+	d.out.Linef("%s: received by %s%s", console.Escape(d.title()), d.label(peer), d.deletions())
+	return d.out.Flush()
 }
 
 // jsonArrival is the JSON line that reports that the peer has received all files.
@@ -191,6 +205,7 @@ type jsonArrival struct {
 	Member string `json:"member,omitempty"` // the authenticated name
 	// LeftOut is the number of entries that were skipped inside the published directories.
 	LeftOut int `json:"left_out,omitempty"`
+	Deleted int `json:"deleted_files,omitempty"` // by --mirror
 }
 
 // send waits for the peer and offers it the files. again is true if the peer left before receiving
@@ -214,6 +229,11 @@ func (d *direct) send(ctx context.Context) (peer zyre.Peer, again bool, err erro
 		_ = d.node.WaitFor(here, func() bool { return d.isGone(&peer) })
 		time.AfterFunc(transfer.AnswerTimeout, cancel) // its last response may not have been stored yet
 	}()
+	if d.Mirror {
+		if d.mirror.Await(here, rollout.Identify(d.node, &peer)); here.Err() != nil {
+			return peer, ctx.Err() == nil, ctx.Err()
+		}
+	}
 	hasDirs := rollout.ConfirmsDirs(&peer)
 	if hasDirs { // first, because the receiver may exit after the last file
 		refusal, err := d.results.ConfirmDirs(here, &peer)

@@ -29,8 +29,8 @@ func (e treeEntry) child(base string) treeEntry {
 }
 
 // addDir adds the files in a directory and its subdirectories.
-func (p *Job) addDir(dir treeEntry, entries []fs.DirEntry) error {
-	if p.Stay {
+func (p *Job) addDir(dir treeEntry, info fs.FileInfo, entries []fs.DirEntry) error {
+	if p.Stay && !p.Mirror {
 		p.added.add(dir.at, entries, func(entry fs.DirEntry) bool {
 			_, isSkipped := p.skipsName(dir.child(entry.Name()), entry)
 			return !isSkipped
@@ -43,7 +43,7 @@ func (p *Job) addDir(dir treeEntry, entries []fs.DirEntry) error {
 			return err
 		}
 	}
-	p.modes.add(dir.at, dir.name, len(p.files)+len(p.modes.dirs) == before)
+	p.modes.add(dir.at, dir.name, info, len(p.files)+len(p.modes.dirs) == before)
 	return nil
 }
 
@@ -85,7 +85,7 @@ func (p *Job) addEntry(e treeEntry, entry fs.DirEntry, isSecret func(string, fs.
 		} else if len(entries) == 0 && !p.Archive {
 			p.left.add(emptyDir, shown, nil)
 		}
-		return p.addDir(e, entries)
+		return p.addDir(e, info, entries)
 	default:
 		p.addFile(at, e.name, info)
 	}
@@ -101,7 +101,7 @@ func (p *Job) addFile(at, name string, info fs.FileInfo) {
 	if info.Mode()&(fs.ModeSymlink|fs.ModeIrregular) != 0 { // the latter is a junction on Windows
 		target, _ := os.Readlink(at) // An empty one is not kept.
 		if target = filepath.ToSlash(target); p.links.keeps(name, target) {
-			p.files = append(p.files, publishedFile{path: at, name: name, size: int64(len(target)), target: target, inDir: true})
+			p.files = append(p.files, publishedFile{path: at, name: name, size: int64(len(target)), target: target, info: info, inDir: true})
 			return
 		}
 		info, err = os.Stat(at)
@@ -125,6 +125,6 @@ func (p *Job) addFile(at, name string, info fs.FileInfo) {
 	case !info.Mode().IsRegular():
 		p.left.add(specialFile, at, nil)
 	default:
-		p.files = append(p.files, publishedFile{path: at, name: name, size: info.Size(), inDir: true})
+		p.files = append(p.files, publishedFile{path: at, name: name, size: info.Size(), info: info, inDir: true})
 	}
 }

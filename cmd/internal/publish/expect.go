@@ -73,6 +73,7 @@ func (p *Job) printReport(out *transfer.Printer, r *rollout.Report) {
 	if r.Type == rollout.Confirmed && len(hooks.Of(p.content).Changing()) > 0 {
 		return // It covers only the other files.
 	}
+	p.coverDeletions(r)
 	text := r.Label + " has " + console.Escape(p.title())
 	switch {
 	case r.Type != rollout.Confirmed:
@@ -173,9 +174,10 @@ func (p *Job) expectsDevices() bool { return len(p.Expect) > 0 || p.Role != "" }
 // interrupted returns an error unless all receivers had the files when the job was canceled.
 func (p *Job) interrupted(st content.Stats, out *transfer.Printer) error {
 	out.Clear()
+	isMirrored := !p.reportMirror(out) && p.mirrorFailure() == nil
 	_, err := p.follow(out, &st, time.Now())
 	err = cmp.Or(err, p.verdict(out))
-	if p.Stay || (err == nil && p.isComplete()) {
+	if isDone := err == nil && isMirrored && p.isComplete(); p.Stay || isDone {
 		return err
 	}
 	advice := "run the command again to resume"

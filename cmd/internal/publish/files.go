@@ -29,8 +29,9 @@ const maxPublished = 100_000
 type publishedFile struct {
 	path   string
 	name   string
-	size   int64  // when the command started
-	target string // set for a symbolic link that is to be sent as a link
+	size   int64       // when the command started
+	target string      // set for a symbolic link that is to be sent as a link
+	info   fs.FileInfo // set if inDir is
 	// inDir means that the file was found in a directory, not passed as an argument. Such a file is
 	// skipped if it cannot be published.
 	inDir bool
@@ -45,7 +46,7 @@ func (p *Job) collectFiles(args []string) error {
 	switch {
 	case name != "" && len(args) > 1:
 		return console.Usagef("--as %q names one file or directory, but %d were given", name, len(args))
-	case len(args) == 2:
+	case len(args) == 2 && !p.Mirror:
 		info, err := os.Stat(console.ExpandHome(args[1]))
 		switch {
 		case err != nil && !strings.HasSuffix(args[1], "/"):
@@ -115,6 +116,11 @@ func (p *Job) add(source, name string) error {
 	if err == nil {
 		p.sources.add(source, info)
 	}
+	if p.Mirror {
+		if err := p.addTree(source, name); err != nil {
+			return err
+		}
+	}
 	if source == "" || err != nil || !info.IsDir() {
 		size, err := transfer.Publishable(source)
 		p.files = append(p.files, publishedFile{path: source, name: name, size: size})
@@ -132,7 +138,7 @@ func (p *Job) add(source, name string) error {
 	if p.Archive {
 		p.links.trees = append(p.links.trees, name)
 	}
-	err = p.addDir(treeEntry{at: source, name: name, exclude: p.Exclude.Below(source)}, entries)
+	err = p.addDir(treeEntry{at: source, name: name, exclude: p.Exclude.Below(source)}, info, entries)
 	if err == nil && len(p.files) == before && !p.Archive {
 		err = fmt.Errorf("%s has no files to publish", source)
 	}
@@ -148,7 +154,10 @@ func (p *Job) publish(c *content.Content, w io.Writer, log *slog.Logger) error {
 	hooks.Of(c).PublishDirs(p.Groups, p.modes.dirs)
 	var kept []publishedFile
 	for _, f := range p.files {
-		err := p.publishFile(c, f)
+		var err error
+		if len(kept) == 0 || !p.keepInReserve(f) { // One file shows who is receiving.
+			err = p.publishFile(c, f)
+		}
 		isFileError := errors.Is(err, engine.ErrName) || errors.As(err, new(*fs.PathError)) || errors.Is(err, access.ErrDenied)
 		switch {
 		case err == nil:
@@ -238,7 +247,7 @@ func (p *Job) checkRules(node *zyre.Node, s *publicationState) error {
 }
 
 // count returns how many files are published: each file counts once for each group.
-func (p *Job) count() int { return len(p.files) * len(p.Groups) }
+func (p *Job) count() int { return (len(p.files) - p.reserve.count()) * len(p.Groups) }
 
 // title returns the file's name, or the number of files if there are several.
 func (p *Job) title() string {

@@ -37,6 +37,7 @@ type Options struct {
 	To        string              // name or ID of the receiver of RunTo
 	ToTimeout time.Duration       // how long RunTo waits for that receiver; may be forever
 	Archive   bool                // also send hidden files, backups and links
+	Mirror    bool                // also delete the copies that the source lacks; needs Archive
 	Exclude   transfer.Exclusions // applies inside each directory
 	Secrets   secrets.Set         // never published, like all stored secrets
 	Stderr    io.Writer           // receives warnings and the list of omitted files
@@ -50,6 +51,7 @@ type Options struct {
 // Job is one run of "zyre publish". It is not safe for concurrent use.
 type Job struct {
 	Options
+	mirroring
 	files      []publishedFile
 	size       int64 // total bytes of all published files
 	left       omissions
@@ -77,6 +79,9 @@ func NewJob(args []string, opt Options) (*Job, error) {
 	if len(p.Groups) == 0 {
 		p.Groups = []string{""}
 	}
+	if p.Mirror {
+		p.useIndex(args)
+	}
 	if err := p.collectFiles(args); err != nil {
 		p.left.report(p.Stderr, p.Logger)
 		return nil, err
@@ -92,15 +97,24 @@ func (p *Job) Omitted() error { return p.left.failure() }
 // runs until ctx is done. It consumes the events of the node.
 func (p *Job) Run(ctx context.Context, m *service.Mesh, mtu *pathmtu.Watch, out *transfer.Printer) (err error) {
 	node := m.Node()
-	p.tracker, err = rollout.NewTracker(ctx, m, rollout.Plan{
+	plan := rollout.Plan{
 		Expect: p.Expect, Role: p.Role, Wait: p.Wait, Stay: p.Stay, Logger: p.Logger, Batch: p.Batch, MaxFailures: p.MaxFailures,
 		Reinstall: p.Reinstall,
-	})
+	}
+	if p.Mirror {
+		p.prepareMirror(ctx, node)
+		defer p.mirror.close()
+		plan.Mirror = p.mirror
+	}
+	p.tracker, err = rollout.NewTracker(ctx, m, plan)
 	if err != nil {
 		return err
 	}
 	opt := p.contentOptions(node)
 	p.tracker.Watch(&opt)
+	if p.Mirror {
+		p.mirror.watch(&opt)
+	}
 	return transfer.WithContent(ctx, node, opt, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
 		publisher, err := p.newPublisher(m, c)
 		if err != nil {
@@ -115,6 +129,7 @@ func (p *Job) Run(ctx context.Context, m *service.Mesh, mtu *pathmtu.Watch, out 
 		}
 		p.tracker.Start(ctx, publisher)
 		defer p.tracker.Stop()
+		defer p.startMirror(m, publisher)()
 		err = p.guard(ctx, mtu, node, func(ctx context.Context) error { return p.run(ctx, node, c, events, out) })
 		if !p.Stay {
 			err = p.reportUnreached(node, err)
@@ -144,8 +159,8 @@ func (p *Job) holdEvents(events <-chan content.Event) (stop func()) {
 
 // newPublisher returns the publisher that numbers the files of c.
 func (p *Job) newPublisher(m *service.Mesh, c *content.Content) (*rollout.Publisher, error) {
-	how := rollout.Publishing{Stay: p.Stay, Force: p.Force, Role: p.Role, Label: p.Label, LabelIsVersion: p.HasLabel, Logger: p.Logger}
-	if p.Stay {
+	how := rollout.Publishing{Stay: p.Stay, Force: p.Force || p.Mirror, Role: p.Role, Label: p.Label, LabelIsVersion: p.HasLabel, Logger: p.Logger}
+	if p.Stay && !p.Mirror { // Each publication of a mirror is a new one, so the ledger need not recognize it.
 		how.Sources = map[string]string{}
 		for _, f := range p.files {
 			source, err := filepath.Abs(p.absolute(f.path))
@@ -259,8 +274,12 @@ func (p *Job) scan(node *zyre.Node, c *content.Content, s *publicationState, st 
 		return err
 	}
 	p.warnWhileStaying(node, s, out)
-	p.added.check(time.Now(), out)
-	p.modes.check(time.Now(), c, p.Groups)
+	if p.Mirror && p.Stay {
+		p.watchSource(out)
+	} else {
+		p.added.check(time.Now(), out)
+		p.modes.check(time.Now(), c, p.Groups)
+	}
 	for range len(events) { // the result depends on them
 		if err := p.noteEvent(s, new(<-events), out); err != nil {
 			return err
@@ -304,10 +323,12 @@ type jsonPublication struct {
 	SharedBytes uint64 `json:"shared_bytes,omitempty"`
 	// LeftOut is the number of entries that were skipped inside the published directories.
 	LeftOut int `json:"left_out,omitempty"`
+	// Deleted is the number of copies that --mirror has deleted, at all receivers.
+	Deleted int `json:"deleted_files,omitempty"`
 }
 
 func (p *Job) json(kind string, st *content.Stats) jsonPublication {
-	return jsonPublication{kind, p.title(), st.Clients, st.Behind, st.Sent, st.Had, st.SentBytes, st.SharedBytes, p.left.count()}
+	return jsonPublication{kind, p.title(), st.Clients, st.Behind, st.Sent, st.Had, st.SentBytes, st.SharedBytes, p.left.count(), p.deleted}
 }
 
 // progress prints the progress for all receivers while some of them lack files. Before
@@ -339,12 +360,13 @@ func (p *Job) ended(out *transfer.Printer, events <-chan content.Event, st *cont
 	}
 	out.Clear()
 	p.table(func(t *verdict.Table) { st.Sent, st.Had = t.Totals() })
+	st.Had += uint64(p.reserve.count() * p.compared)
 	out.Object(p.json("DONE", st))
 	shared := ""
 	if st.SharedBytes > uint64(p.size/notableShare) {
 		shared = "; receivers got " + usertext.Size(int64(st.SharedBytes)) + " from each other"
 	}
-	out.Linef("%s: sent %s, %s it already%s", console.Escape(p.title()), times(st.Sent), had(st.Had), shared)
+	out.Linef("%s: sent %s, %s it already%s", console.Escape(p.title()), times(st.Sent), had(st.Had), p.deletions()+shared)
 	return out.Flush()
 }
 

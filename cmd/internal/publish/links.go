@@ -44,8 +44,8 @@ func (p *Job) warnOfDifferences() {
 		fmt.Fprintf(p.Stderr, "zyre: sending files in place of the links that lead outside: %s\n", transfer.ShortList(p.links.followed))
 	}
 	isInRepository := func(f publishedFile) bool { return strings.Contains(f.name, "/.git/") }
-	if p.Stay && slices.ContainsFunc(p.files, isInRepository) {
-		lookup.Warn(p.Stderr, "--stay sends no new files, so a git commit would break the receivers' repositories until you restart publish")
+	if p.Stay && !p.Mirror && slices.ContainsFunc(p.files, isInRepository) {
+		lookup.Warn(p.Stderr, "--stay sends no new files, so a git commit would break the receivers' repositories until you restart publish; --mirror sends them")
 	}
 }
 

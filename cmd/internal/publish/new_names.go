@@ -62,7 +62,7 @@ func (n *newNames) check(now time.Time, out *transfer.Printer) {
 		out.Clear()
 		_ = out.Flush() // the printer retains the error
 		const text = "%s is new and will not be sent: --stay watches only the files that existed when publish started. " +
-			"Restart publish, or serve the whole directory with zyre filemq server.\n"
+			"Restart publish, pass --mirror, or serve the whole directory with zyre filemq server.\n"
 		_, _ = fmt.Fprintf(n.to, text, console.Escape(path)) // there is no other place to report to
 		return
 	}

@@ -100,6 +100,21 @@ func (l *omissions) count() (sum int) {
 	return sum
 }
 
+// since returns the omissions that old lacks, other than those that are routine in a tree that is in use.
+func (l *omissions) since(old *omissions) *omissions {
+	var news omissions
+	for why, all := range l {
+		isOld := map[string]bool{}
+		for _, o := range old[why] {
+			isOld[o.path] = true
+		}
+		news[why] = slices.DeleteFunc(slices.Clone(all), func(o omission) bool { return isOld[o.path] })
+	}
+	news[excluded] = nil
+	news[vanished] = nil
+	return &news
+}
+
 // report prints the number and the first paths for each reason. log may be nil.
 func (l *omissions) report(w io.Writer, log *slog.Logger) {
 	for why, all := range l {

@@ -31,20 +31,23 @@ func (p *Job) summarize() (v verdict.Verdict) {
 
 // checkAll returns nil to keep waiting, console.ErrStop if the run has succeeded, and otherwise its error.
 func (p *Job) checkAll(s *publicationState, st *content.Stats, out *transfer.Printer) error {
+	isComparing := p.reportMirror(out) // first, because a comparison may publish files
 	isPublished, err := p.checkSources(out)
 	if err != nil {
 		return err
 	}
 	isWaiting, err := p.follow(out, st, time.Now())
 	p.reportStop(out)
+	isWaiting = isWaiting || isComparing
 	if isEarly := isWaiting || s.connecting || !isPublished; err != nil || isEarly || p.Stay {
 		return err
 	}
 	switch v := p.judge(); {
+	case p.reportMirror(out): // A receiver has just subscribed.
 	case p.Batch > 0, p.expectsDevices() && v.IsSettled: // With batches, no other client gets anything.
 		return cmp.Or(p.verdict(out), console.ErrStop)
 	case v.IsFinal:
-		return cmp.Or(p.verdict(out), p.failure(&v), console.ErrStop)
+		return cmp.Or(p.verdict(out), p.failure(&v), p.mirrorFailure(), console.ErrStop)
 	}
 	return nil
 }

@@ -70,12 +70,18 @@ type Request struct {
 	// Fetch is the port of the caller's unlisted server, and replaces all other fields. Only receivers in
 	// BulkGroup get it.
 	Fetch uint16 `json:"fetch,omitempty"`
+	// Mirror replaces all other fields. Only receivers in MirrorGroup get it.
+	Mirror *MirrorRequest `json:"mirror,omitempty"`
 }
 
 func parseRequest(body []byte) (req Request, err error) {
-	var lists struct{ Files, Offers ShortList }
+	var lists struct {
+		Files, Offers ShortList
+		Mirror        struct{ Mark, Clear, Delete ShortList }
+	}
 	err = UnmarshalChecked(body, &lists, &req)
-	if isQuery := !req.Inventory && req.Dirs == nil && req.Fetch == 0; err != nil || !isQuery {
+	isOrder := req.Dirs != nil || req.Fetch != 0 || req.Mirror != nil
+	if err != nil || req.Inventory || isOrder {
 		return req, err
 	}
 	if req.Run == "" || len(req.Run) > maxRunID {

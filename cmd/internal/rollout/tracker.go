@@ -30,6 +30,7 @@ type Plan struct {
 	// Role, if not empty, restricts the roll-out to the members with that role, and expects them all.
 	Role   string
 	Logger *slog.Logger // may be nil
+	Mirror Mirror       // likewise
 
 	Batch, MaxFailures int  // see engine.TallyConfig
 	Reinstall          bool // likewise
@@ -54,6 +55,8 @@ type Tracker struct {
 	stats       content.Stats    // at the last Look
 	connectTime time.Duration    // likewise
 	publishers  map[zyre.ID]bool // likewise; the other ones
+
+	refreshing sync.Mutex // held by Refresh; locked before storing
 
 	storing sync.Mutex   // locked before mu
 	stored  progressFile // guarded by storing
@@ -161,12 +164,9 @@ func (t *Tracker) Start(ctx context.Context, p *Publisher) {
 	t.apply(func() { t.engine.Begin(time.Now()) })
 	t.work.Go(func() {
 		for range publishedFiles(t.ctx, t.content, false) {
-			files, err := p.refresh(t.ctx, false)
-			if err != nil {
+			if t.Refresh() != nil {
 				return // the publisher is shutting down
 			}
-			t.setFiles(files)
-			clock.Wake(t.looked)
 		}
 	})
 	// A server may report events while it resumes, so the goroutine that consumes them cannot do this.

@@ -18,6 +18,9 @@ var ErrWithheld = errors.New(Kinds + " are not sent: to send one on purpose, put
 // A Set contains the secret files and directories that a command uses. They are recognized by
 // identity, so links and other spellings of a path match too. The zero value is empty.
 type Set struct {
+	// WasSent, if not nil, reports whether this version of a file has been sent before, so that it need not be opened.
+	WasSent func(path string, info fs.FileInfo) bool
+
 	inUse      []fs.FileInfo
 	givenNames []string // base names of the files that the user has named
 }
@@ -82,6 +85,10 @@ func (s Set) In(dir string) (isSecret func(path string, info fs.FileInfo) bool) 
 			target, err := filepath.EvalSymlinks(path)
 			return err == nil && s.IsSecret(target)
 		}
-		return isState || s.Contains(info) || isStoredItself(path, info)
+		if isState || s.Contains(info) {
+			return true
+		}
+		wasSent := s.WasSent != nil && s.WasSent(path, info)
+		return !wasSent && isStoredItself(path, info)
 	}
 }

@@ -18,6 +18,12 @@ With --archive, symbolic links are copied as they are, runs of zeros are stored
 as holes, and a change of modification time alone is copied too. --exclude
 leaves names out, and never deletes their copies.
 
+--mirror implies --archive, writes nothing into SRC, and deletes the copies of
+files that SRC no longer has, even if nothing was running when they vanished. It
+deletes only what a --mirror run with this SRC has copied or found identical,
+and nothing that is unreadable or on an unmounted disk. If SRC is missing or
+empty, --once and --for fail, and otherwise the command pauses.
+
 Empty directories and permission bits are copied too, except for the setuid,
 setgid and sticky bits. You can always read and write your copies. If DST
 exists, it loses the permissions that SRC lacks, but gains none. A copy keeps
@@ -35,12 +41,12 @@ replace or delete them.
 
 After a restart, the command catches up on changes and deletions, and resumes
 interrupted transfers. To do so, it keeps a journal in a .filemq subdirectory of
-both SRC and DST. With --read-only, only DST has a journal.
+both SRC and DST. With --read-only or --mirror, only DST has a journal.
 
 If SRC or DST is moved, replaced or mounted over, the command continues with the
-directory that is now at that path. Replacing SRC does not delete the copies of
-files that existed only in the old SRC. On Linux, neither does unmounting a file
-system inside SRC.
+directory that is now at that path. Without --mirror, replacing SRC does not
+delete the copies of files that existed only in the old SRC. On Linux,
+unmounting a file system inside SRC never deletes copies.
 
 With --for, exit code 0 means that DST has every file on disk, at least as new
 as it was in SRC when the command started. If files are missing or outdated when
@@ -66,12 +72,13 @@ func NewCommand() *cobra.Command {
 		Short: "Keep a copy of a directory up to date",
 		Long:  trackHelp,
 		Example: `  zyre track photos /mnt/backup/photos
-  zyre track project /mnt/backup/project --archive --once --exclude '*.log'
+  zyre track project /mnt/backup/project --mirror --once --exclude '*.log'
   zyre track --read-only /srv/reports reports --for 1h`,
 		Args: cli.Paths(2, 2, "SRC DST"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			t.Source = args[0]
 			t.Dest = args[1]
+			t.Archive = t.Archive || t.Prune
 			log, err := cli.NewLogger(cmd.ErrOrStderr(), logLevel)
 			if err != nil {
 				return err
@@ -83,6 +90,7 @@ func NewCommand() *cobra.Command {
 	}
 	fs := cmd.Flags()
 	fs.BoolVar(&t.Archive, "archive", false, "copy symbolic links and changed times, and store zeros as holes")
+	fs.BoolVar(&t.Prune, "mirror", false, "delete the copies of files that SRC no longer has, without writing to SRC; implies --archive")
 	fs.Var(&t.Exclude, "exclude", transfer.ExcludeUsage)
 	fs.BoolVar(&t.Once, "once", false, "exit as soon as DST is up to date")
 	fs.BoolVar(&t.Adopt, "adopt", false, "treat the files in DST that are identical to their source as copies from now on")

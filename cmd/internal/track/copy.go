@@ -47,6 +47,11 @@ type trackedCopy struct {
 	// inherited contains the files that an early release, which wrote no receipts, may have copied.
 	inherited map[string]filemq.SHA256
 	outdated  map[string]filemq.SHA256 // see noteOutdated
+	settled   map[string]bool          // see findSettled
+
+	// These are nil without Mirror.Prune.
+	pruner *pruner
+	mirror *fileguard.Mirror
 }
 
 func (t *Mirror) openCopy(log *slog.Logger) (*trackedCopy, error) {
@@ -54,13 +59,13 @@ func (t *Mirror) openCopy(log *slog.Logger) (*trackedCopy, error) {
 	c := &trackedCopy{log: log, source: t.Source, exclude: t.Exclude, hasLinks: t.Archive, adopts: t.Adopt, outdated: map[string]filemq.SHA256{}}
 	c.isNew = disk.IsEmptyDir(dir)
 	c.mounts, _ = mounts.Open(t.Source) // the source's store reports the error
+	if t.Prune {
+		present, _ := mounts.Open("") // Without a directory, it cannot fail.
+		c.pruner = &pruner{dst: c, source: transfer.MirrorSource{Dir: t.Source, Exclude: t.Exclude, Mounts: present}}
+	}
 	// Read the files immediately, so that the client knows them when it subscribes.
 	cfg := t.storeConfig(dir, log)
 	cfg.Quiet = -time.Nanosecond
-	if t.Once { // Each commit checks for itself whether the user has changed its file.
-		cfg.NoWatch = true
-		cfg.Scan = time.Hour
-	}
 	hooks.Of(&cfg).Preserve = hooks.ExactModes
 	hooks.Of(&cfg).KeepDir = c.keepsDir
 	c.inherited = map[string]filemq.SHA256{}
@@ -77,6 +82,9 @@ func (t *Mirror) openCopy(log *slog.Logger) (*trackedCopy, error) {
 	}
 	c.Store = store
 	c.receipts = receipts
+	if t.Prune {
+		c.mirror = c.pruner.view()
+	}
 	receipts.Damage().Report(log, transfer.LostReceipts)
 	var known []fileguard.Receipt
 	for name, digest := range c.inherited {
@@ -108,7 +116,7 @@ func (c *trackedCopy) compare(ctx context.Context, src filemq.Source) error {
 	if err != nil {
 		return err
 	}
-	ours, err := transfer.EntriesOf(ctx, c.Store)
+	ours, err := transfer.EntriesOf(ctx, unsettled{c.Store, c.settled})
 	if err != nil {
 		return err
 	}
@@ -126,7 +134,7 @@ func (c *trackedCopy) compare(ctx context.Context, src filemq.Source) error {
 		c.copied.Store(e.Path, e.SHA256)
 		_, isInherited := c.inherited[e.Path]
 		old := c.receipts.Get(e.Path)
-		if isOwn := c.adopts || isInherited || !old.Digest().IsZero(); isOwn && old != transfer.ReceiptOf(e.Path, e.SHA256) {
+		if isOwn := c.adopts || isInherited || !old.Digest().IsZero(); isOwn && !c.hasReceipt(e.Path, e.SHA256) {
 			changes = append(changes, transfer.ReceiptOf(e.Path, e.SHA256))
 			updated = append(updated, e.Path)
 		}
@@ -148,7 +156,7 @@ func (c *trackedCopy) compare(ctx context.Context, src filemq.Source) error {
 			orphans = append(orphans, name)
 		}
 	}
-	if len(orphans) > 0 {
+	if len(orphans) > 0 && c.pruner == nil {
 		slices.Sort(orphans)
 		c.log.Warn("keeping the copies of files that are missing from the source, because the source has no record of their deletion", "files", transfer.ShortList(orphans))
 	}
@@ -170,7 +178,7 @@ func (c *trackedCopy) noteAdoption(adopted []string, others map[string]filemq.En
 // Snapshot implements filemq.Source. It omits the user's files, unless they need no copy, so that the
 // source sends no deletions for them.
 func (c *trackedCopy) Snapshot(ctx context.Context) (filemq.State, error) {
-	st, err := c.Store.Snapshot(ctx)
+	st, err := unsettled{c.Store, c.settled}.Snapshot(ctx)
 	st.Entries = slices.DeleteFunc(st.Entries, func(e filemq.Entry) bool {
 		return c.receipts.Get(e.Path).IsTombstone() && c.lastCopied(e.Path) != e.SHA256
 	})
@@ -222,7 +230,11 @@ func (c *trackedCopy) makeWay(ctx context.Context, name string, isDir bool) {
 			return fs.ErrExist // the source has changed again, or has names that differ only in case
 		}
 		c.copied.Delete(file)
-		return c.rule().Remove(ctx, c.Store, file)
+		err := c.rule().Remove(ctx, c.Store, file)
+		if err == nil && c.pruner != nil {
+			c.pruner.deleted.Add(1)
+		}
+		return err
 	})
 }
 
@@ -280,7 +292,7 @@ var errIdentical = errors.New("an identical file exists")
 // Commit implements filemq.Partial.
 func (p trackedPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.Entry, error) {
 	c := p.to
-	got, err := c.receipts.Commit(ctx, p.Partial, c.withParents(is), "", func(next filemq.SHA256, isFree bool) (filemq.SHA256, error) {
+	got, err := c.receipts.Commit(c.mirror.Context(ctx), p.Partial, c.withParents(is), "", func(next filemq.SHA256, isFree bool) (filemq.SHA256, error) {
 		if isFree {
 			return filemq.SHA256{}, nil
 		}
@@ -293,6 +305,9 @@ func (p trackedPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.Ent
 	}
 	if err == nil {
 		c.copied.Store(is.Path, got.SHA256)
+	}
+	if c.pruner != nil && c.pruner.isUnpublished(is.Path) { // It has vanished during the transfer.
+		c.pruner.isDue.Store(true)
 	}
 	return got, err
 }

@@ -36,6 +36,7 @@ type Mirror struct {
 	Limit    time.Duration // stop after this time; 0 means no limit
 	Once     bool          // stop when Dest is up to date
 	Archive  bool          // copy links and changed times, and write holes
+	Prune    bool          // find deletions by comparing the trees, and write nothing to Source; needs Archive
 	Adopt    bool          // identical files in Dest become copies
 	Exclude  transfer.Exclusions
 }
@@ -47,7 +48,12 @@ func (t *Mirror) isFinite() bool { return t.Limit > 0 || t.Once }
 func (t *Mirror) storeConfig(dir string, log *slog.Logger) dirstore.Config {
 	cfg := dirstore.Config{Dir: dir, AllNames: true, Logger: log}
 	hooks.Of(&cfg).Archive = t.Archive
+	hooks.Of(&cfg).NeedsChangeTime = t.Prune
 	hooks.Of(&cfg).Excludes = t.Exclude.Match
+	if t.Once { // A commit checks whether the user has changed its file, and a stalled run scans the source again.
+		cfg.NoWatch = true
+		cfg.Scan = time.Hour
+	}
 	return cfg
 }
 
@@ -62,6 +68,11 @@ func (t *Mirror) check() error {
 	}
 	if !info.IsDir() {
 		return fmt.Errorf("%s is not a directory", t.Source)
+	}
+	if t.Prune {
+		if err := transfer.CheckMirrorSource(t.Source); err != nil {
+			return err
+		}
 	}
 	if err := makeDest(t.Dest, disk.AccessOf(info)); err != nil {
 		return err
@@ -92,12 +103,16 @@ func contains(outer, inner string) bool {
 // log may be nil.
 func (t *Mirror) Run(ctx context.Context, out *transfer.Printer, log *slog.Logger) error {
 	log = cmp.Or(log, slog.New(slog.DiscardHandler))
-	if err := t.check(); err != nil {
+	disks, _ := mounts.Open("") // Without a directory, it cannot fail.
+	if t.Prune && !t.isFinite() {
+		if err := t.awaitDirs(ctx, log, disks); err != nil || ctx.Err() != nil {
+			return err
+		}
+	} else if err := t.check(); err != nil {
 		return err
 	}
 	t.Exclude = t.Exclude.Below(t.Source)
 	deadline := transfer.Deadline{Limit: t.Limit}
-	disks, _ := mounts.Open("") // Without a directory, it cannot fail.
 	for {
 		moved, err := t.track(ctx, log, out, &deadline)
 		if !moved {
@@ -213,15 +228,18 @@ func (t *Mirror) track(ctx context.Context, log *slog.Logger, out *transfer.Prin
 	}
 	defer func() { err = errors.Join(err, src.Close()) }()
 
+	if t.Once && !dst.isNew {
+		dst.findSettled(ctx, src)
+	}
 	keys, err := curve.Generate()
 	if err != nil {
 		return false, err
 	}
 	serverCfg := filemq.ServerConfig{
-		Listen: "127.0.0.1:0", Mounts: []filemq.Mount{{Path: "/", Source: src}}, Curve: allowOnly(keys), Logger: log,
+		Listen: "127.0.0.1:0", Mounts: []filemq.Mount{{Path: "/", Source: unsettled{src, dst.settled}}}, Curve: allowOnly(keys), Logger: log,
 		Timeout: ownClientTimeout,
 	}
-	*hooks.Of(&serverCfg) = hooks.FileConfig{IsNotifySafe: true, Results: verdict.Options{Archive: t.Archive}}
+	*hooks.Of(&serverCfg) = hooks.FileConfig{IsNotifySafe: true, Results: verdict.Options{Archive: t.Archive, KeepsCopies: t.Prune}}
 	server, err := filemq.Serve(context.WithoutCancel(ctx), serverCfg)
 	if err != nil {
 		return false, err
@@ -236,13 +254,7 @@ func (t *Mirror) track(ctx context.Context, log *slog.Logger, out *transfer.Prin
 	}
 	events := transfer.NewQueue()
 	defer func() { err = cmp.Or(err, printRest(events, out)) }()
-	clientCfg := filemq.ClientConfig{
-		Endpoint: "tcp://" + server.Addr().String(), Curve: &link.Curve{Cert: keys}, PeerKey: keys.PublicKey(), Links: true, Logger: log,
-		Notify: func(ev filemq.Event) { t.notify(events, &ev) },
-	}
-	if t.Once {
-		clientCfg.Limits.Window = onceWindow
-	}
+	clientCfg := t.clientConfig(server, keys, events, log)
 	*hooks.Of(&clientCfg) = *hooks.Of(&serverCfg)
 	client, err := filemq.Connect(clientCfg)
 	if err != nil {
@@ -250,18 +262,30 @@ func (t *Mirror) track(ctx context.Context, log *slog.Logger, out *transfer.Prin
 	}
 	defer func() { err = errors.Join(err, client.Close(closeCtx)) }()
 	defer close(events.Ended)
-	if err := client.Subscribe("/", dst); err != nil {
-		return false, err
+	if t.Prune {
+		dst.pruner.src = src
+		dst.pruner.events = events
 	}
-	run := &trackRun{Mirror: t, src: src, dst: dst, events: events.Events, out: out}
-	return run.follow(ctx, src, deadline, isScanned)
+	run := &trackRun{Mirror: t, src: unsettled{src, dst.settled}, dst: dst, events: events.Events, out: out}
+	return run.follow(ctx, client, deadline, isScanned)
+}
+
+func (t *Mirror) clientConfig(server *filemq.Server, keys *curve.Cert, events *transfer.Queue, log *slog.Logger) filemq.ClientConfig {
+	cfg := filemq.ClientConfig{
+		Endpoint: "tcp://" + server.Addr().String(), Curve: &link.Curve{Cert: keys}, PeerKey: keys.PublicKey(), Links: true, Logger: log,
+		Notify: func(ev filemq.Event) { t.notify(events, &ev) },
+	}
+	if t.Once {
+		cfg.Limits.Window = onceWindow
+	}
+	return cfg
 }
 
 // scan waits until both stores know their files, so that the client recognizes those that Dest already has
 // when it subscribes. It reports false if that takes longer than scanTimeout.
 func (t *Mirror) scan(ctx context.Context, src *dirstore.Store, dst *trackedCopy) (isComplete bool, err error) {
 	if t.isFinite() {
-		if err := t.noteOutdated(ctx, src, dst); err != nil {
+		if err := t.noteOutdated(ctx, unsettled{src, dst.settled}, dst); err != nil {
 			return false, err
 		}
 	}
@@ -279,7 +303,7 @@ func (t *Mirror) scan(ctx context.Context, src *dirstore.Store, dst *trackedCopy
 	if err != nil && settle.Err() == nil {
 		return false, err
 	}
-	return err == nil, dst.compare(ctx, src)
+	return err == nil, dst.compare(ctx, unsettled{src, dst.settled})
 }
 
 // checkScanned returns an error if src has yet to read files. An edit that preserves the size and the time
@@ -298,12 +322,16 @@ func (t *Mirror) openSource(dst *trackedCopy) (*dirstore.Store, error) {
 	dst.restrictRoot()
 	cfg := t.storeConfig(t.Source, dst.log)
 	cfg.Snapshot = t.snapshotInterval()
-	cfg.ReadOnly = t.ReadOnly
+	cfg.ReadOnly = t.ReadOnly || t.Prune
+	if t.Prune {
+		hooks.Of(&cfg).JournalIn = dst.receipts.Root()
+		hooks.Of(&cfg).KeepsCopies = true
+	}
 	hooks.Of(&cfg).OnSkipped = transfer.ReportSkipped(dst.log, t.Source, "pass --archive to copy links")
 	hooks.Of(&cfg).AnnouncesModes = true
 	hooks.Of(&cfg).OnDir = dst.mirrorDir
 	store, err := dirstore.Open(cfg)
-	isUnwritable := !t.ReadOnly && (errors.Is(err, syscall.EROFS) || errors.Is(err, fs.ErrPermission))
+	isUnwritable := !cfg.ReadOnly && (errors.Is(err, syscall.EROFS) || errors.Is(err, fs.ErrPermission))
 	if isUnwritable || errors.Is(err, filemq.ErrBusy) {
 		return nil, fmt.Errorf("%w; pass --read-only to copy it anyway", err)
 	}

@@ -52,7 +52,7 @@ func (t *Mirror) listSource(dst *trackedCopy) (files map[string]fs.FileInfo, imp
 			impossible = append(impossible, name+"/")
 		case entry.IsDir() && (entry.Name() == filepath.Dir(transfer.ReceiptsName) || t.Exclude.Match(name, true)):
 			return fs.SkipDir
-		case !dst.isFile(entry.Type()) || t.Exclude.Match(name, false):
+		case dst.settled[name] || !dst.isFile(entry.Type()) || t.Exclude.Match(name, false):
 		case engine.CheckName(name) != nil:
 			impossible = append(impossible, name)
 		default:
@@ -74,7 +74,7 @@ func (t *Mirror) dropCopied(ctx context.Context, pending map[string]fs.FileInfo,
 	if err != nil {
 		return nil, err
 	}
-	copies, err := transfer.EntriesOf(ctx, dst.Store)
+	copies, err := transfer.EntriesOf(ctx, unsettled{dst.Store, dst.settled})
 	if err != nil {
 		return nil, err
 	}
@@ -85,6 +85,7 @@ func (t *Mirror) dropCopied(ctx context.Context, pending map[string]fs.FileInfo,
 		switch {
 		case isPending:
 			published[e.Path] = e
+		case t.Prune: // The pruner has its own result.
 		case e.Deleted && isCopied && dst.receipts.Get(e.Path).Covers(have.SHA256) && dst.isOrphan(e.Path):
 			undeleted = append(undeleted, e.Path)
 		}

@@ -95,9 +95,9 @@ func (c *trackedCopy) sourceDirMode(name string) (_ disk.Access, isDir bool) {
 	return disk.AccessOf(info), info.IsDir()
 }
 
-// keepsDir reports whether the source has a directory, or might have it.
+// keepsDir reports whether the source has a directory, or might have it. A pruner decides that itself.
 func (c *trackedCopy) keepsDir(name string) bool {
-	if c.mounts.Lost(name) != "" || c.exclude.Match(name, true) {
+	if c.pruner != nil || c.mounts.Lost(name) != "" || c.exclude.Match(name, true) {
 		return true
 	}
 	info, err := c.sourceInfo(name)
@@ -145,7 +145,7 @@ func (c *trackedCopy) SetModes(ctx context.Context, e filemq.Entry) error {
 			e.Modes = disk.FileModes(has)
 		}
 	}
-	return hooks.Of(c.Store).SetModes(ctx, e)
+	return hooks.Of(c.Store).SetModes(c.mirror.Context(ctx), e)
 }
 
 // mirrorDir copies a directory of the source with its mode, but without its entries. For the source
@@ -153,7 +153,11 @@ func (c *trackedCopy) SetModes(ctx context.Context, e filemq.Entry) error {
 func (c *trackedCopy) mirrorDir(name string) {
 	if name == "." {
 		c.mounts.Update()
-		hooks.Of(c.Store).PruneDirs()
+		if c.pruner != nil {
+			c.pruner.isDue.Store(true)
+		} else {
+			hooks.Of(c.Store).PruneDirs()
+		}
 		return
 	}
 	mode, isDir := c.sourceDirMode(name)

@@ -3,6 +3,7 @@ package track
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io/fs"
 	"maps"
@@ -14,7 +15,6 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
@@ -22,6 +22,8 @@ const (
 	// finishTime is how long copying continues after Limit while files are missing, and how long Once waits
 	// without progress. A file that has just changed must be stable for a second before it is copied.
 	finishTime = 5 * time.Second
+	// rescanAfter is how long Once waits without progress before it scans the source again, which it does not watch.
+	rescanAfter = time.Second
 	// finishPoll is how often the missing files are checked while no files arrive.
 	finishPoll = 20 * time.Millisecond
 	// busyPauseFactor is the pause between checks while files arrive, as a multiple of the duration of one.
@@ -31,7 +33,7 @@ const (
 // A trackRun prints the transfers of a Mirror, and decides whether its copy is complete.
 type trackRun struct {
 	*Mirror
-	src    filemq.Source
+	src    unsettled
 	dst    *trackedCopy
 	events <-chan content.Event
 	out    *transfer.Printer
@@ -45,19 +47,23 @@ type trackRun struct {
 }
 
 // follow prints the events until the run ends, and then checks the copy. Its results are those of track.
-func (t *trackRun) follow(ctx context.Context, src *dirstore.Store, deadline *transfer.Deadline, isScanned bool) (moved bool, err error) {
-	dst, out := t.dst, t.out
+func (t *trackRun) follow(ctx context.Context, client *filemq.Client, deadline *transfer.Deadline, isScanned bool) (moved bool, err error) {
+	src, dst, out := t.src.Store, t.dst, t.out
 	here, movedNow := transfer.UntilMoved(ctx, time.Tick(checkInterval), func() bool { return dst.checkRoots(src) })
 	limited, cancel := lifecycle.WithOptionalTimeout(here, deadline.Remaining())
 	defer cancel()
 	if t.Adopt {
 		out.Linef("adopted %s", console.Count(dst.adopted, "file"))
 	}
-	err = t.printReady(out)
+	// Deletions come first: they free space and names, and the client must not list their files.
+	err = cmp.Or(t.printReady(out), t.prune(here))
+	if err == nil {
+		err = client.Subscribe("/", dst)
+	}
 	if err == nil && t.Once {
 		err = t.awaitCopies(limited, src.Settle)
 	} else if err == nil {
-		err = out.Follow(limited, t.events)
+		err = t.followChanges(limited)
 	}
 	if moved = movedNow(); err != nil || moved || !t.isFinite() {
 		return moved, err
@@ -67,10 +73,62 @@ func (t *trackRun) follow(ctx context.Context, src *dirstore.Store, deadline *tr
 	if err == nil && !isScanned {
 		err = t.checkScanned(ctx, src)
 	}
+	if t.Prune {
+		err = errors.Join(err, t.finishPruning(ctx, isScanned))
+	}
 	if dst.checkRoots(src) {
 		err = t.movedError()
 	}
 	return false, err
+}
+
+// followChanges prints the events until ctx is done.
+func (t *trackRun) followChanges(ctx context.Context) error {
+	if !t.Prune {
+		return t.out.Follow(ctx, t.events)
+	}
+	return t.duringPruning(ctx, t.dst.pruner.follow)
+}
+
+// prune deletes what the source lacks, if the run is to do that. It returns only errors of the output.
+func (t *trackRun) prune(ctx context.Context) error {
+	if !t.Prune {
+		return nil
+	}
+	return t.duringPruning(ctx, t.dst.pruner.prune)
+}
+
+// duringPruning is like during, for work that reports events itself. It cancels that if the output fails.
+func (t *trackRun) duringPruning(ctx context.Context, work func(context.Context)) error {
+	ctx, cancel := context.WithCancel(ctx)
+	working, ended := context.WithCancel(context.Background())
+	go func() {
+		defer ended()
+		work(ctx)
+	}()
+	err := t.out.Follow(working, t.events)
+	for cancel(); working.Err() == nil; {
+		select {
+		case <-t.events: // They cannot be printed.
+		case <-working.Done():
+		}
+	}
+	return err
+}
+
+// finishPruning prints the number of deletions, and returns their result.
+func (t *trackRun) finishPruning(ctx context.Context, isScanned bool) (err error) {
+	p := t.dst.pruner
+	if isCurrent := t.Once && (isScanned || t.dst.isNew); !isCurrent {
+		limited, cancel := context.WithTimeout(ctx, finishTime)
+		defer cancel()
+		err = t.prune(limited)
+	}
+	for range len(t.events) {
+		err = cmp.Or(err, t.out.PrintEvent(new(<-t.events)))
+	}
+	t.out.Linef("deleted %s", console.Count(int(p.deleted.Load()), "file"))
+	return cmp.Or(err, t.out.Flush(), p.err)
 }
 
 // during prints events while work runs, because copying waits for their reader.
@@ -107,10 +165,20 @@ func (t *trackRun) awaitCopies(ctx context.Context, settle func(context.Context)
 		return err
 	}
 	progressed, left := time.Now(), 0
+	rescanned := progressed
 	err = t.poll(func() bool {
 		if now := len(t.pending) + len(t.undeleted); now != left || t.isWorking() {
 			progressed = time.Now()
 			left = now
+		}
+		if min(time.Since(progressed), time.Since(rescanned)) > rescanAfter {
+			began := time.Now()
+			hooks.Of(t.src.Store).Rescan()
+			if rescanned.Compare(progressed) <= 0 { // The first one of a stall may take longer than finishTime.
+				_ = settle(ctx)
+				progressed = progressed.Add(time.Since(began))
+			}
+			rescanned = time.Now()
 		}
 		return ctx.Err() != nil || time.Since(progressed) > finishTime
 	})
@@ -174,7 +242,7 @@ func (t *trackRun) finish(ctx context.Context, timeout time.Duration) error {
 	t.out.Clear()
 	dirs, missing := t.dst.mirrorTree(".")
 	if err == nil {
-		err = hooks.Of(t.dst.Store).AwaitFlushed(slices.Concat(t.listed, dirs)...)
+		err = t.dst.flush(t.listed, dirs)
 	}
 	names := slices.Concat(t.impossible, missing, t.dst.unmounted(ctx, t.src), slices.Collect(maps.Keys(t.pending)))
 	for _, name := range t.undeleted {

@@ -23,8 +23,9 @@ join a group with --group, files sent to that group are stored in DIR/@GROUP. If
 a publisher retracts a file, for example by deleting it while "zyre publish
 --stay" is running, the copy in DIR is deleted too.
 
-Only the peer that first published a file can replace or delete it. With a
-roster, so can any member that is allowed to publish that file name. Files that
+On a secure mesh, only the key that first published a file can replace or delete
+it. With a roster, so can any member that is allowed to publish that file name.
+Without security, any peer can do so once the publisher has left. Files that
 you put in DIR yourself are never replaced or deleted. Received files that you
 have modified are protected too, unless you pass --overwrite, which is useful on
 unattended devices. A file that already has the published content counts as
@@ -41,6 +42,10 @@ symbolic links of zyre publish --archive, but only inside a directory that their
 sender has created, or where a roster lets it publish. A link cannot point out
 of that directory. Such a tree can contain hooks that run when you use it. DIR
 must not be your home directory, contain it, or be a hidden directory in it.
+
+--archive also lets zyre publish --mirror delete its own unmodified copies. If a
+local file has a name that such a mirror needs, --overwrite moves that file to
+DIR/.filemq/aside.
 
 To resume an interrupted transfer, run zyre receive again. If DIR is moved,
 removed or replaced while zyre is running, new files still go to the path DIR.
@@ -172,7 +177,7 @@ func receiverGroups(keeps *hooks.ContentOptions, asks bool) []string {
 		groups = append(groups, rollout.DirsGroup)
 	}
 	if keeps.Archive {
-		groups = append(groups, rollout.ArchiveGroup)
+		groups = append(groups, rollout.ArchiveGroup, rollout.MirrorGroup)
 	}
 	return groups
 }

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
 )
@@ -126,6 +127,18 @@ func (l *Log[R]) All() []R {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.sorted()
+}
+
+// Keys returns the keys of the live records that begin with prefix, in no order.
+func (l *Log[R]) Keys(prefix string) (keys []string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for key := range l.records {
+		if strings.HasPrefix(key, prefix) {
+			keys = append(keys, key)
+		}
+	}
+	return keys
 }
 
 // Put appends a record, unless it would change nothing. After an error the table is unchanged,

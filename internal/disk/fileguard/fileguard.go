@@ -117,7 +117,7 @@ func (s *Receipts) Commit(ctx context.Context, p Partial, is engine.Entry, sende
 		if err != nil {
 			return err
 		}
-		c = &commit{during: Receipt{Name: is.Path, Sender: sender, SHA256: next.String()}}
+		c = &commit{during: Receipt{Name: is.Path, Sender: sender, SHA256: next.String(), Mirror: MirrorFrom(ctx).MarkOf(is.Path)}}
 		if !present.IsZero() {
 			c.during.Before = present.String()
 		}

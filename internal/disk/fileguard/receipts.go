@@ -23,6 +23,8 @@ type Receipt struct {
 	SHA256 string `json:"sha256,omitempty"`
 	// Before is the digest of the version that is being replaced. A crash may leave either one.
 	Before string `json:"before,omitempty"`
+	// Mirror is the mark of the --mirror run that may delete the file: see Mirror.MarkOf.
+	Mirror string `json:"mirror,omitempty"`
 }
 
 // Key implements appendfile.Record.

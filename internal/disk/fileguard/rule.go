@@ -115,6 +115,9 @@ func (r Rule) keptReceipt(old Receipt, content engine.SHA256) Receipt {
 	case !isOwn && !r.Overwrite && !old.Covers(content): // The user's change stays protected from the owner.
 		next.Sender = ""
 	}
+	if next.Sender == old.Sender {
+		next.Mirror = old.Mirror
+	}
 	return next
 }
 

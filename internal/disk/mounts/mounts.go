@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -138,6 +139,13 @@ func (w *Watch) Lost(path string) string {
 		}
 	}
 	return ""
+}
+
+// Points returns all known mount points, and whether each was mounted at the last Update.
+func (w *Watch) Points() map[string]bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return maps.Clone(w.isMounted)
 }
 
 // maxLinks is how many symbolic links Linux follows in one path.

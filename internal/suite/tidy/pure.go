@@ -22,6 +22,7 @@ var pure = map[string][]string{
 	"internal/disk/textfile":      {"read.go"},
 	"internal/fairshare":          {"charged.go"}, // counts for tests, which has no visible effect
 	"internal/framing":            nil,
+	"internal/files/mirror":       nil,
 	"internal/files/treeentry":    nil,
 	"internal/backoff":            nil,
 	"internal/files/idlewatch":    nil,

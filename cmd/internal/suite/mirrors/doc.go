@@ -14,6 +14,10 @@
 //   - Nothing outside the destination is read or changed through a link.
 //   - A command that keeps running copies every change and deletion.
 //
+// On Linux, a second model covers the deletions of --mirror. Two senders on different hosts share the destination.
+// Their caches are cleared, their directories become unreadable, and their disks are unmounted. A run may delete only
+// its sender's unmodified copies that the source is known to lack, and exit code 0 means that it has deleted them all.
+//
 // A seed fixes the choices, but not the timing of the processes, so a failure may need -count to appear again.
 // The flags -seed and -seeds select the runs, and -program tests another build.
 package mirrors

@@ -11,6 +11,7 @@ import (
 	"math"
 	"math/rand/v2"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -47,18 +48,19 @@ const (
 
 func TestMain(m *testing.M) {
 	syscall.Umask(umask)
+	enterHost()
 	clitest.Main(m, clitest.Root(track.NewCommand, publish.NewCommand, transfer.NewReceive))
 }
 
 func TestTrackMatchesModel(t *testing.T) {
-	eachSeed(t, func(*rand.Rand) settings { return settings{isTrack: true, preserve: true} })
+	eachSeed(t, func(*rand.Rand) settings { return settings{isTrack: true, preserve: true} }, (*world).play)
 }
 
 func TestPublishMatchesModel(t *testing.T) {
-	eachSeed(t, func(rng *rand.Rand) settings { return settings{preserve: rng.IntN(3) > 0, overwrite: rng.IntN(4) == 0} })
+	eachSeed(t, func(rng *rand.Rand) settings { return settings{preserve: rng.IntN(3) > 0, overwrite: rng.IntN(4) == 0} }, (*world).play)
 }
 
-func eachSeed(t *testing.T, choose func(*rand.Rand) settings) {
+func eachSeed(t *testing.T, choose func(*rand.Rand) settings, play func(*world)) {
 	t.Parallel()
 	count := *seedCount
 	if count == 0 && *firstSeed == 0 {
@@ -75,12 +77,12 @@ func eachSeed(t *testing.T, choose func(*rand.Rand) settings) {
 					t.Logf("steps:\n%s\nto repeat: go test -tags long ./cmd/internal/suite/mirrors -run %s -seed %d", &w.steps, test, seed)
 				}
 			}()
-			if w.play(); w.ranOutOfTime {
+			if play(w); w.ranOutOfTime {
 				// The machine may be overloaded. Another run on the same directories would also hide a bug that a restart cures.
 				t.Log("track ran out of time, so the seed starts again with a longer --for")
 				w = newWorld(t, seed, choose)
 				w.limit = longLimit
-				w.play()
+				play(w)
 			}
 		})
 	}
@@ -100,7 +102,8 @@ type world struct {
 	// The user's choices depend on how far a killed command got, so they must not affect the other random numbers.
 	runRand, sourceRand, userRand *rand.Rand
 
-	outsideState string // see statOutside
+	outsideState string          // see statOutside
+	prepare      func(*exec.Cmd) // modifies the next commands; may be nil
 
 	versions  int
 	past      tree     // the last node that a command saw under each name of the source

@@ -47,6 +47,9 @@ func (w *world) start(args ...string) *process {
 	p.Env = append(append(os.Environ(), hosttest.HomeEnv(w.home)...), clitest.AsProgram+"=1", "TMPDIR="+w.home)
 	p.Stdout = transcriber{&w.steps, args[0], sync.OnceFunc(func() { close(p.ready) })}
 	p.Stderr = transcriber{&w.steps, args[0], func() {}}
+	if w.prepare != nil {
+		w.prepare(cmd)
+	}
 	check.NoError(w.t, p.Start())
 	go func() {
 		defer close(p.ended)

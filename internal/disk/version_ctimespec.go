@@ -1,6 +1,6 @@
-//go:build linux || openbsd || dragonfly || solaris
+//go:build darwin || freebsd || netbsd
 
-package dirstore
+package disk
 
 import (
 	"io/fs"
@@ -14,5 +14,5 @@ func changed(info fs.FileInfo) (ctime int64, inode uint64) {
 	if !ok {
 		return 0, 0
 	}
-	return st.Ctim.Nano(), uint64(st.Ino)
+	return st.Ctimespec.Nano(), uint64(st.Ino)
 }

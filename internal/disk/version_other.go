@@ -1,6 +1,6 @@
 //go:build !(linux || openbsd || dragonfly || solaris || darwin || freebsd || netbsd)
 
-package dirstore
+package disk
 
 import "io/fs"
 

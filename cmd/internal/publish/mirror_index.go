@@ -1,0 +1,121 @@
+package publish
+
+import (
+	"bytes"
+	"encoding/binary"
+	"io/fs"
+	"iter"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
+	"github.com/zyremesh/go-zyre/internal/files/mirror"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+)
+
+// indexDir is where the indexes are, in the user's cache directory. The number is the version of the format.
+const indexDir = "zyre/digests-1"
+
+// The record of a file contains its disk.Version, its SHA-1 and its SHA-256. A stored index is a sequence of
+// frames, each with a record followed by the path.
+const (
+	versionSize = 32
+	recordSize  = versionSize + 20 + 32
+)
+
+// A digestIndex implements hooks.DigestCache for the directories of one command. Losing it costs only time.
+type digestIndex struct {
+	path string // "" if it is not stored
+
+	mu        sync.Mutex
+	records   map[string][]byte // guarded by mu
+	isUnsaved bool              // guarded by mu
+}
+
+// loadIndex reads the intact part of the index of these directories.
+func loadIndex(dirs []string) *digestIndex {
+	x := &digestIndex{records: map[string][]byte{}}
+	cache, err := os.UserCacheDir()
+	if err != nil {
+		return x
+	}
+	cache = disk.ResolveExisting(filepath.Join(cache, indexDir))
+	all := ""
+	for _, dir := range dirs {
+		dir = disk.ResolveExisting(console.ExpandHome(dir)) + string(filepath.Separator)
+		if strings.HasPrefix(cache, dir) {
+			return x // Nothing is written into a source.
+		}
+		all += dir + "\n"
+	}
+	x.path = filepath.Join(cache, mirror.Tag(all))
+	rest, _ := disk.ReadFile(x.path) // Without it, the files are read.
+	for body, ok := appendfile.ParseFrame(rest); ok && len(body) > recordSize; body, ok = appendfile.ParseFrame(rest) {
+		x.records[string(body[recordSize:])] = body[:recordSize]
+		rest = rest[appendfile.FrameHeadSize+len(body):]
+	}
+	return x
+}
+
+func appendVersion(b []byte, info fs.FileInfo) []byte {
+	v := disk.VersionOf(info)
+	for _, number := range [...]uint64{uint64(v.Size), uint64(v.ModTime), uint64(v.ChangeTime), v.Inode} {
+		b = binary.BigEndian.AppendUint64(b, number)
+	}
+	return b
+}
+
+// Recall implements hooks.DigestCache.
+func (x *digestIndex) Recall(path string, info fs.FileInfo) (d hooks.Digests, isKnown bool) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	digests, isKnown := bytes.CutPrefix(x.records[path], appendVersion(make([]byte, 0, versionSize), info))
+	if isKnown {
+		copy(d.SHA1[:], digests)
+		copy(d.SHA256[:], digests[len(d.SHA1):])
+	}
+	return d, isKnown
+}
+
+// Remember implements hooks.DigestCache.
+func (x *digestIndex) Remember(path string, info fs.FileInfo, d hooks.Digests) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	x.records[path] = slices.Concat(appendVersion(nil, info), d.SHA1[:], d.SHA256[:])
+	x.isUnsaved = true
+}
+
+// save forgets all other paths, and stores the index, unless it has no new record.
+func (x *digestIndex) save(paths iter.Seq[string]) error {
+	frames := x.takeUnsaved(paths)
+	if frames == nil || x.path == "" {
+		return nil
+	}
+	if err := disk.MkdirAll(filepath.Dir(x.path), 0o700); err != nil {
+		return err
+	}
+	return disk.SaveBytes(x.path, 0o600, frames)
+}
+
+func (x *digestIndex) takeUnsaved(paths iter.Seq[string]) (frames []byte) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	if !x.isUnsaved {
+		return nil
+	}
+	kept := make(map[string][]byte, len(x.records))
+	for path := range paths {
+		if record := x.records[path]; record != nil {
+			kept[path] = record
+			frames = appendfile.AppendFrame(frames, func(b []byte) []byte { return append(append(b, record...), path...) })
+		}
+	}
+	x.records = kept
+	x.isUnsaved = false
+	return frames
+}

@@ -1,0 +1,234 @@
+package publish
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
+	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/files/verdict"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// reserveTime is how long files are kept in reserve. A server forgets after a minute which unpublished files
+// a client has, and would send it those that a later receiver needs.
+const reserveTime = 45 * time.Second
+
+// A mirrorRun has each receiver's copy compared with the source before that receiver gets any file, and again
+// when the source loses entries. It is safe for concurrent use.
+type mirrorRun struct {
+	job  *Job // only for what does not change once the files are published
+	node *zyre.Node
+	ctx  context.Context
+	stop context.CancelFunc
+	work sync.WaitGroup
+
+	started   chan struct{} // closed when the files are published, and client is set
+	client    rollout.One
+	releasing sync.Mutex // held by releaseExcept
+
+	mu        sync.Mutex
+	receivers map[engine.Identity]*mirrorReceiver // guarded by mu, like all below
+	changed   clock.Signal
+	news      []comparison
+}
+
+// A mirrorReceiver is the state of one peer. All clients that are not nodes share one.
+type mirrorReceiver struct {
+	isDue     bool // another comparison is needed
+	isRunning bool // its goroutine is
+	isOpen    bool // it may get files
+	last      comparison
+}
+
+// watch extends the hooks of Tracker.Watch, so that each subscription waits for a comparison.
+func (m *mirrorRun) watch(opt *content.Options) {
+	h := hooks.Of(opt)
+	maySend, onSubscription := h.MaySend, h.OnSubscription
+	h.MaySend = func(id zyre.ID, key curve.Key, f hooks.File) bool {
+		return m.stateOf(engine.Identity{ID: id, Key: key}).isOpen && maySend(id, key, f)
+	}
+	h.OnSubscription = func(s hooks.Subscription) {
+		if !s.Ended {
+			m.mu.Lock()
+			m.request(engine.Identity{ID: s.Peer, Key: s.Key})
+			m.mu.Unlock()
+		}
+		onSubscription(s)
+	}
+}
+
+// start lets the comparisons begin.
+func (m *mirrorRun) start(client rollout.One) {
+	m.client = client
+	close(m.started)
+	m.work.Go(func() {
+		if clock.Sleep(m.ctx, reserveTime) == nil {
+			m.releaseAll(m.ctx)
+		}
+	})
+}
+
+func (m *mirrorRun) close() {
+	m.mu.Lock()
+	m.stop()
+	m.mu.Unlock()
+	m.work.Wait()
+}
+
+func (m *mirrorRun) stateOf(peer engine.Identity) mirrorReceiver {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if r := m.receivers[peer]; r != nil {
+		return *r
+	}
+	return mirrorReceiver{}
+}
+
+// request schedules a comparison. The caller must hold mu.
+func (m *mirrorRun) request(peer engine.Identity) {
+	r := m.receivers[peer]
+	if r == nil {
+		r = &mirrorReceiver{last: comparison{failure: notMirrored}}
+		m.receivers[peer] = r
+	}
+	// The tracker and the first subscription both ask, and a single run needs no more than one result.
+	isAnswered := !m.job.Stay && (r.isRunning || r.last.isAnswered)
+	if isAnswered || m.ctx.Err() != nil {
+		return
+	}
+	r.isDue = true
+	if !r.isRunning {
+		r.isRunning = true
+		m.work.Go(func() { m.follow(peer, r) })
+	}
+}
+
+// requestAll schedules a comparison for each connected receiver.
+func (m *mirrorRun) requestAll() {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for peer, r := range m.receivers {
+		if _, isConnected := m.node.Peer(peer.ID); isConnected {
+			m.request(peer)
+		} else if hasFailed := r.last.isAnswered && r.last.failure != ""; !r.isRunning && !hasFailed {
+			delete(m.receivers, peer)
+		}
+	}
+}
+
+// follow compares a receiver's copy for as long as that is due.
+func (m *mirrorRun) follow(peer engine.Identity, r *mirrorReceiver) {
+	select {
+	case <-m.started:
+	case <-m.ctx.Done():
+	}
+	for m.takeTurn(r) {
+		began := time.Now()
+		wasReceiving := m.stateOf(peer).isOpen && m.statusOf(peer).IsReceiving
+		result := m.compare(peer)
+		if m.ctx.Err() != nil {
+			return
+		}
+		if result.failure != "" && !result.isDeclined {
+			result.warnings = append(result.warnings, console.Escape(result.failure))
+		}
+		m.mu.Lock()
+		result.before = r.last.warnings
+		r.last = result
+		r.isOpen = true
+		r.isDue = r.isDue || (wasReceiving && m.job.Stay) // A file that was on its way may be gone from the source.
+		isDue := r.isDue
+		m.news = append(m.news, result)
+		m.changed.Broadcast()
+		m.mu.Unlock()
+		hooks.Of(m.job.content).Resume()
+		if isDue { // Transfers wait during a comparison, so they get at least as much time.
+			_ = clock.Sleep(m.ctx, max(idleCheckInterval, time.Since(began)))
+		}
+	}
+}
+
+func (m *mirrorRun) takeTurn(r *mirrorReceiver) bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	r.isRunning = r.isDue && m.ctx.Err() == nil
+	r.isDue = false
+	m.changed.Broadcast()
+	return r.isRunning
+}
+
+func (m *mirrorRun) statusOf(peer engine.Identity) (status verdict.Status) {
+	m.job.table(func(t *verdict.Table) { status = t.StatusOf(verdict.Identity(peer)) })
+	return status
+}
+
+// hold keeps files from a peer until the end of its comparison.
+func (m *mirrorRun) hold(peer engine.Identity) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.receivers[peer].isOpen = false
+}
+
+// holdAll is like hold, for all nodes. A call of requestAll must follow.
+func (m *mirrorRun) holdAll() {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for peer, r := range m.receivers {
+		r.isOpen = r.isOpen && peer.ID.IsZero()
+	}
+}
+
+// failureOf returns why the copy of the node with this ID is not a mirror, or "".
+func (m *mirrorRun) failureOf(id string) (failure string) {
+	wanted, _ := zyre.ParseID(id) // It comes from the tracker.
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for peer, r := range m.receivers {
+		if peer.ID != wanted {
+			continue
+		}
+		if failure = r.last.failure; failure == "" {
+			break // Another key may merely have claimed the ID.
+		}
+	}
+	return failure
+}
+
+// Await implements rollout.Mirror.
+func (m *mirrorRun) Await(ctx context.Context, peer engine.Identity) []engine.File {
+	for {
+		m.mu.Lock()
+		if r := m.receivers[peer]; r == nil || (!r.isRunning && !r.last.isAnswered) {
+			m.request(peer)
+		}
+		r, changed := *m.receivers[peer], m.changed.Next()
+		m.mu.Unlock()
+		if r.last.isAnswered {
+			return inGroups(r.last.current, m.job.Groups)
+		}
+		select {
+		case <-changed:
+		case <-ctx.Done():
+			return nil
+		}
+	}
+}
+
+// takeNews returns the comparisons since the last call, and reports whether others are in progress.
+func (m *mirrorRun) takeNews() (news []comparison, isBusy bool) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for _, r := range m.receivers {
+		isBusy = isBusy || r.isRunning
+	}
+	news = m.news
+	m.news = nil
+	return news, isBusy
+}

@@ -1,0 +1,216 @@
+package rollout
+
+import (
+	"cmp"
+	"context"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"iter"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
+	"github.com/zyremesh/go-zyre/filemq/dirstore"
+	fmq "github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/fairshare"
+	"github.com/zyremesh/go-zyre/internal/files/mirror"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/order"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// MirrorGroup is the group of the receivers that let "publish --mirror" delete its copies. They join it at startup.
+const MirrorGroup = partPrefix + "mirror"
+
+// TakesMirrors reports whether a peer is in MirrorGroup.
+func TakesMirrors(p *zyre.Peer) bool { return slices.Contains(p.Groups, MirrorGroup) }
+
+// IsForbidden reports whether a receiver has answered that it accepts nothing from this publisher.
+func IsForbidden(failure *service.Failure) bool { return failure.Code == codeForbidden }
+
+// The limits of a mirror's messages, in bytes.
+const (
+	maxDisks      = 16 << 10 // a receiver keeps them while the publisher is connected
+	copiesPerPart = 64 << 10
+	maxCopies     = 128 << 20 // the list of one tree
+)
+
+// MirrorRequest is about the copy of one directory. With Disks, it asks for the list of copies, and otherwise for
+// the Change.
+type MirrorRequest struct {
+	Group string          `json:"group,omitempty"`
+	Top   string          `json:"top"`
+	Disks json.RawMessage `json:"disks,omitempty"` // a mirror.Disks
+	mirror.Change
+}
+
+// serveMirror answers a MirrorRequest.
+func (r *Receiver) serveMirror(ctx context.Context, call *service.Request, req *MirrorRequest) ([]byte, error) {
+	tree, err := r.inbox.Mirror(call.Caller, call.CallerKey, hooks.File{Group: req.Group, Name: req.Top})
+	if errors.Is(err, dirstore.ErrMoved) {
+		return nil, service.ErrBusy // The inbox is about to be reopened.
+	}
+	if err != nil {
+		return nil, service.Fail(codeForbidden, console.WithoutPackages(err.Error()))
+	}
+	caller, _ := r.node.Peer(call.Caller) // If it has left, the call is canceled.
+	owner := fairshare.OwnerAt(call.CallerKey, caller.Endpoint)
+	if !r.begin(&r.listings, owner, maxListings) {
+		return nil, service.ErrBusy
+	}
+	defer r.apply(func() { r.listings.Add(owner, -1) })
+	if req.Disks == nil {
+		return Encode(tree.Apply(ctx, req.Change)), ctx.Err()
+	}
+
+	disks, err := parseDisks(req.Disks)
+	if err != nil {
+		return nil, service.Fail(codeMalformed, err.Error())
+	}
+	tree.SetDisks(disks)
+	var part []byte
+	for c, err := range tree.Copies(ctx) {
+		if err != nil {
+			return nil, cmp.Or(ctx.Err(), service.Fail(codeConflict, console.WithoutPackages(err.Error())))
+		}
+		if part = c.Append(part); len(part) >= copiesPerPart {
+			if err := call.Send(ctx, part); err != nil {
+				return nil, err
+			}
+			part = nil
+		}
+	}
+	return part, nil
+}
+
+func parseDisks(text []byte) (disks mirror.Disks, err error) {
+	if len(text) > maxDisks {
+		return nil, errors.New("the source has too many mount points: leave some out with --exclude")
+	}
+	err = json.Unmarshal(text, &disks)
+	for _, tag := range disks {
+		if _, notHex := hex.DecodeString(tag); notHex != nil || len(tag) != mirror.TagSize {
+			return nil, errors.New("malformed tag of a disk")
+		}
+	}
+	return disks, err
+}
+
+// Copies is a receiver's list of the copies in a tree, in the parts in which it has arrived.
+type Copies []string
+
+// All yields the copies. It skips malformed lines, so their files are sent again, and are not deleted.
+func (list Copies) All() iter.Seq[mirror.Copy] {
+	return func(yield func(mirror.Copy) bool) {
+		for _, part := range list {
+			for line := range strings.Lines(part) {
+				c, err := mirror.ParseCopy(line)
+				isValid := err == nil && (c.Name == "." || fmq.CheckName(c.Name) == nil)
+				if isValid && !yield(c) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// ListCopies asks a peer in MirrorGroup for the copies below top. disks covers all trees of the publisher.
+func (o One) ListCopies(ctx context.Context, peer engine.Identity, top engine.File, disks mirror.Disks) (list Copies, err error) {
+	body := Encode(Request{Mirror: &MirrorRequest{Group: top.Group, Top: top.Name, Disks: Encode(disks)}})
+	size := 0
+	for part, err := range o.mesh.Stream(ctx, access.ResultsService, body, OnlyTo(peer)...) {
+		if err != nil {
+			return nil, err
+		}
+		if size += max(len(part), copiesPerPart); size > maxCopies {
+			return nil, service.Fail(codeConflict, fmt.Sprintf("its list of copies exceeds %d MiB: publish under a new name", maxCopies>>20))
+		}
+		if len(part) > 0 {
+			list = append(list, string(part))
+		}
+	}
+	return list, nil
+}
+
+// ChangeCopies has a peer in MirrorGroup make a change below top. After an error, the result is partial.
+func (o One) ChangeCopies(ctx context.Context, peer engine.Identity, top engine.File, change mirror.Change) (sum mirror.Result, err error) {
+	var steps []mirror.Change
+	for names := range slices.Chunk(change.Mark, engine.MaxFiles) {
+		steps = append(steps, mirror.Change{Mark: names})
+	}
+	for names := range slices.Chunk(change.Clear, engine.MaxFiles) {
+		steps = append(steps, mirror.Change{Clear: names})
+	}
+	for names := range slices.Chunk(change.Delete, engine.MaxFiles) {
+		steps = append(steps, mirror.Change{Delete: names})
+	}
+	for _, step := range steps {
+		body := Encode(Request{Mirror: &MirrorRequest{Group: top.Group, Top: top.Name, Change: step}})
+		if body, err = o.mesh.Call(ctx, access.ResultsService, body, OnlyTo(peer)...); err != nil {
+			return sum, err
+		}
+		var result mirror.Result
+		if json.Unmarshal(body, &result) != nil || min(result.Deleted, result.Kept) < 0 {
+			result = mirror.Result{Failure: "malformed response"}
+		}
+		sum.Deleted += result.Deleted
+		sum.Kept += result.Kept
+		sum.Failure = cmp.Or(sum.Failure, usertext.Truncate(result.Failure, engine.MaxReason))
+	}
+	return sum, nil
+}
+
+// A Mirror is the part of "publish --mirror" that a Tracker needs. It must be safe for concurrent use.
+type Mirror interface {
+	// Reserved returns the files that are part of the publication, although the servers may not offer them yet.
+	Reserved() []engine.File
+	// Await waits until a peer's copy has been compared, and returns the files that were found up to date.
+	Await(ctx context.Context, peer engine.Identity) []engine.File
+}
+
+// Refresh brings the tracker's files up to date. It may be called from any goroutine.
+func (t *Tracker) Refresh() error {
+	t.refreshing.Lock()
+	defer t.refreshing.Unlock()
+	var reserved []engine.File
+	if t.plan.Mirror != nil {
+		reserved = t.plan.Mirror.Reserved() // first, because they may become published meanwhile
+	}
+	files, err := t.publisher.refresh(t.ctx, false)
+	if err != nil {
+		return err
+	}
+	if t.plan.Mirror != nil {
+		byName := func(a, b engine.File) int {
+			return cmp.Or(strings.Compare(a.Group, b.Group), strings.Compare(a.Name, b.Name))
+		}
+		files = append(files, reserved...)
+		order.SortStable(files, byName)
+		files = slices.CompactFunc(files, func(a, b engine.File) bool { return byName(a, b) == 0 })
+	}
+	t.setFiles(files)
+	clock.Wake(t.looked)
+	return nil
+}
+
+// awaitMirror takes the results of the files that a comparison has found up to date.
+func (p *poller) awaitMirror(ctx context.Context) {
+	p.apply(ctx, func(e *engine.Tally) { e.QuerySent(p.poll) })
+	p.hasDirs = true // The comparison covers them.
+	current := p.tracker.plan.Mirror.Await(ctx, p.poll.Peer)
+	p.apply(ctx, func(e *engine.Tally) {
+		now := time.Now()
+		for _, file := range current {
+			e.Answered(now, p.poll, file, engine.Result{State: engine.OK})
+		}
+		e.QueryEnded(now, p.poll, nil)
+	})
+}

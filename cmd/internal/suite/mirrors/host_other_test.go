@@ -1,0 +1,5 @@
+//go:build long && unix && !linux
+
+package mirrors
+
+func enterHost() {}

@@ -1,0 +1,137 @@
+package track
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"path/filepath"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
+	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/filemq/dirstore"
+	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
+	"github.com/zyremesh/go-zyre/internal/files/mirror"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+)
+
+// disksLifetime is how long the source's mount points are reused for the marks of new copies.
+const disksLifetime = 100 * time.Millisecond
+
+// A pruner deletes the copies that the source lacks, for --mirror.
+type pruner struct {
+	dst     *trackedCopy
+	source  transfer.MirrorSource
+	isDue   atomic.Bool  // directories may have been removed, or a copy has arrived
+	deleted atomic.Int64 // files and links
+
+	// These are set before the first call of prune.
+	src    *dirstore.Store
+	events *transfer.Queue
+
+	// Only one goroutine at a time may call prune, and use its results.
+	err      error
+	warnings []string
+
+	mu      sync.Mutex
+	disks   mirror.Disks // guarded by mu
+	disksAt time.Time    // guarded by mu
+}
+
+// view returns the mirror's view of the copy. Its sender is the path of the source, so that a mistaken
+// source deletes nothing.
+func (p *pruner) view() *fileguard.Mirror {
+	source, _ := filepath.Abs(p.source.Dir) // Without a working directory, nothing is copied either.
+	return &fileguard.Mirror{
+		Rule: p.dst.rule(), Store: p.dst.Store, Hooks: hooks.Of(p.dst.Store),
+		Tag: mirror.Tag(source), DiskOf: p.diskOf, Check: p.check, Deleting: p.deleting,
+	}
+}
+
+func (p *pruner) diskOf(name string) string {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if time.Since(p.disksAt) > disksLifetime {
+		p.disks = p.source.Disks()
+		p.disksAt = time.Now()
+	}
+	return p.disks.Of(name)
+}
+
+func (p *pruner) isUnpublished(name string) bool {
+	_, isPublished := hooks.Of(p.src).Indexed(name)
+	return !isPublished
+}
+
+// check keeps the copy of a file that has reappeared.
+func (p *pruner) check(name string) error {
+	if p.isUnpublished(name) {
+		return nil
+	}
+	return fileguard.ErrNotSurplus
+}
+
+func (p *pruner) deleting(_ context.Context, name string, remove func() error) error {
+	err := remove()
+	if err == nil {
+		p.dst.copied.Delete(name)
+		p.events.Notify(content.Event{Kind: content.Retracted, File: filemq.Entry{Path: name, Deleted: true}})
+	}
+	return err
+}
+
+func (p *pruner) digestOf(name string) string {
+	if f, isPublished := hooks.Of(p.src).Indexed(name); isPublished {
+		return f.Entry.SHA256.String()
+	}
+	return ""
+}
+
+// prune marks and deletes copies. It waits for the reader of the events.
+func (p *pruner) prune(ctx context.Context) {
+	view := p.dst.mirror
+	plan, err := p.source.Plan(p.digestOf, view.Copies(ctx, "", p.isUnpublished))
+	err = cmp.Or(err, view.Mark(ctx, plan.Mark))
+	result := view.Prune(ctx, plan.Delete)
+	p.deleted.Add(int64(result.Deleted))
+	if result.Failure != "" {
+		err = errors.New(console.Escape(console.WithoutPackages(result.Failure)))
+	}
+	if p.err = err; ctx.Err() != nil {
+		p.err = errors.New("stopped before all deletions were copied; run the command again to resume")
+		return
+	}
+	warnings := transfer.DescribeKept(&plan, result, "")
+	for _, text := range warnings {
+		if !slices.Contains(p.warnings, text) {
+			p.dst.log.Warn(text)
+		}
+	}
+	p.warnings = warnings
+}
+
+// follow prunes after each change of the source, until ctx is done.
+func (p *pruner) follow(ctx context.Context) {
+	var revision uint64
+	problem := ""
+	for pause := checkInterval; clock.Sleep(ctx, pause) == nil; {
+		began := time.Now()
+		if now := hooks.Of(p.src).Status().Revision; p.isDue.Swap(false) || now != revision {
+			revision = now
+			p.prune(ctx)
+		}
+		pause = max(checkInterval, busyPauseFactor*time.Since(began))
+		if p.err == nil {
+			problem = ""
+		} else if p.err.Error() != problem && ctx.Err() == nil {
+			problem = p.err.Error()
+			p.dst.log.Warn("deletions are paused", "error", p.err)
+		}
+	}
+}

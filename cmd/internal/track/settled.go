@@ -1,0 +1,91 @@
+package track
+
+import (
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
+	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/filemq/dirstore"
+	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+)
+
+// A file is settled if an earlier run has copied it, and the first scans have found both it and its copy
+// untouched. With Once, nothing else looks at such a file, so that a run costs little more than the two scans.
+
+// findSettled sets c.settled, once both stores have been scanned. If ctx ends first, no file is settled.
+func (c *trackedCopy) findSettled(ctx context.Context, src *dirstore.Store) {
+	c.settled = map[string]bool{}
+	_, _, _ = hooks.Of(src).SnapshotOf(ctx, func(string) bool { return false })
+	_, _, _ = hooks.Of(c.Store).SnapshotOf(ctx, func(name string) bool {
+		if c.isSettled(src, name) {
+			c.settled[name] = true
+		}
+		return false
+	})
+}
+
+func (c *trackedCopy) isSettled(src *dirstore.Store, name string) bool {
+	original, _ := hooks.Of(src).Indexed(name)
+	have, _ := hooks.Of(c.Store).Indexed(name)
+	if !original.IsUntouched || !have.IsUntouched || original.Entry.SHA256 != have.Entry.SHA256 {
+		return false
+	}
+	hasTime := !c.hasLinks || original.Entry.ModTime.Equal(have.Entry.ModTime)
+	hasMode := have.Mode.Perm() == original.Mode.Perm()|0o600 && have.Group == original.Group
+	return hasTime && hasMode && c.hasReceipt(name, have.Entry.SHA256)
+}
+
+// hasReceipt reports whether the receipt of a name is for exactly this content.
+func (c *trackedCopy) hasReceipt(name string, digest filemq.SHA256) bool {
+	r := c.receipts.Get(name)
+	r.Mirror = ""
+	return r == transfer.ReceiptOf(name, digest)
+}
+
+// unsettled is a store without its settled files.
+type unsettled struct {
+	*dirstore.Store
+	settled map[string]bool
+}
+
+// Snapshot implements filemq.Source.
+func (u unsettled) Snapshot(ctx context.Context) (filemq.State, error) {
+	store := hooks.Of(u.Store)
+	entries, revision, err := store.SnapshotOf(ctx, func(name string) bool {
+		f, _ := store.Indexed(name) // It may have changed during this run.
+		return !f.IsUntouched || !u.settled[name]
+	})
+	return filemq.State{Entries: entries, Revision: filemq.Revision(revision)}, err
+}
+
+// flushedName is the file with a digest of the state in which the copy's directories were last flushed.
+const flushedName = ".filemq/flushed"
+
+// flush returns once these files and directories would survive a power cut. It skips the directories if
+// none has changed since an earlier run has flushed them all.
+func (c *trackedCopy) flush(files, dirs []string) error {
+	state := sha256.New()
+	isKnown := true
+	for _, dir := range dirs {
+		info, err := c.receipts.Lstat(strings.TrimSuffix(dir, "/"))
+		if isKnown = err == nil && disk.VersionOf(info).HasChangeTime(); !isKnown {
+			break
+		}
+		fmt.Fprintln(state, dir, disk.VersionOf(info))
+	}
+	root := c.receipts.Root()
+	if last, _ := root.ReadFile(flushedName); isKnown && bytes.Equal(last, state.Sum(nil)) {
+		return hooks.Of(c.Store).AwaitFlushed(files...)
+	}
+	err := hooks.Of(c.Store).AwaitFlushed(slices.Concat(files, dirs)...)
+	if err == nil {
+		_ = root.WriteFile(flushedName, state.Sum(nil), 0o600) // Without it, the next run flushes them again.
+	}
+	return err
+}

@@ -1,0 +1,81 @@
+package dirstore
+
+import (
+	"io/fs"
+	"os"
+
+	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+)
+
+// This file answers questions about files from their records, without reading them.
+
+// indexed implements hooks.Store.Indexed.
+func (s *Store) indexed(name string) (f hooks.Indexed[filemq.Entry], ok bool) {
+	s.index.mu.Lock()
+	defer s.index.mu.Unlock()
+	r := s.index.records[name]
+	if r == nil || r.entry.Deleted {
+		return f, false
+	}
+	return hooks.Indexed[filemq.Entry]{Entry: r.entry, IsUntouched: r.isUntouched, Mode: r.mode, Group: int(r.group)}, true
+}
+
+// unchanged implements hooks.Store.Unchanged. The lookup need not be confined: see hasStamp.
+func (s *Store) unchanged(name string) (filemq.SHA256, fs.FileInfo) {
+	r := s.index.get(name)
+	if r == nil || !r.exact || !r.at.stamp.hasChangeTime() {
+		return filemq.SHA256{}, nil
+	}
+	info, err := os.Lstat(s.pathOf(name))
+	if err != nil || stampOf(info) != r.at.stamp {
+		return filemq.SHA256{}, nil
+	}
+	return r.entry.SHA256, info
+}
+
+// noteFirstSight completes a record from the journal with what the first scan has found.
+func (s *Store) noteFirstSight(name string, info fs.FileInfo) {
+	s.index.mu.Lock()
+	defer s.index.mu.Unlock()
+	r := s.index.records[name]
+	if r == nil || r.entry.Deleted || r.at.link != "" {
+		return
+	}
+	if modes := s.announcedModes(info); modes != "" {
+		r = new(*r) // The entry of a record is read without the lock.
+		r.entry.Modes = modes
+		s.index.records[r.entry.Path] = r
+	}
+	r.isUntouched = r.exact && !r.isUnflushed && r.at.stamp == stampOf(info)
+	r.mode = info.Mode()
+	r.group = uint32(disk.AccessOf(info).Group)
+}
+
+// recall completes the record of a linked file from hooks.StoreConfig.Digests, and reports whether it could.
+func (s *Store) recall(r *record) bool {
+	cache := hooks.Of(&s.cfg).Digests
+	if cache == nil {
+		return false
+	}
+	info, err := os.Stat(r.at.link)
+	if err != nil || stampOf(info) != r.at.stamp {
+		return false
+	}
+	digests, isKnown := cache.Recall(r.at.link, info)
+	if isKnown {
+		r.entry.Size = info.Size()
+		r.entry.SHA1 = digests.SHA1
+		r.entry.SHA256 = digests.SHA256
+		r.entry.Modes = s.announcedModes(info)
+	}
+	return isKnown
+}
+
+// remember adds a file that has just been read to hooks.StoreConfig.Digests.
+func (s *Store) remember(r *record, info fs.FileInfo) {
+	if cache := hooks.Of(&s.cfg).Digests; cache != nil && r.exact && r.at.stamp.hasChangeTime() {
+		cache.Remember(r.at.link, info, hooks.Digests{SHA1: r.entry.SHA1, SHA256: r.entry.SHA256})
+	}
+}

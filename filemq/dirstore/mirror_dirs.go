@@ -1,0 +1,55 @@
+package dirstore
+
+import (
+	"cmp"
+	"context"
+	"io/fs"
+	"path"
+	"strings"
+
+	"github.com/zyremesh/go-zyre/internal/disk"
+)
+
+// ownedDirsBelow implements hooks.Store.OwnedDirs.
+func (s *Store) ownedDirsBelow(ctx context.Context, prefix string) map[string]string {
+	marks := map[string]string{}
+	for _, key := range s.ownedDirs.Keys(strings.TrimSuffix(prefix, "/")) {
+		dir := strings.TrimSuffix(key, emptyMark)
+		if r := s.recordOf(dir); r.Sender == disk.OwnerMode(ctx) && strings.HasPrefix(dir+"/", prefix) {
+			marks[dir] = r.Mirror
+		}
+	}
+	return marks
+}
+
+// markDir implements hooks.Store.MarkDir.
+func (s *Store) markDir(ctx context.Context, dir, mark string) error {
+	s.names.Lock()
+	defer s.names.Unlock()
+	r := s.recordOf(dir)
+	if r.Sender != disk.OwnerMode(ctx) {
+		return nil
+	}
+	r.Mirror = mark
+	return wrap(dir, s.ownedDirs.Put(r))
+}
+
+// removeDirs implements hooks.Store.RemoveDirs.
+func (s *Store) removeDirs(ctx context.Context, dirs []string) (err error) {
+	for _, dir := range dirs {
+		err = cmp.Or(err, s.releaseDir(ctx, dir))
+		s.flushed.forget(path.Dir(dir), 1)
+	}
+	if len(dirs) > 0 {
+		err = cmp.Or(err, s.awaitFlushed(dirs...), s.files.sync("."))
+	}
+	return err
+}
+
+// allowedMode implements hooks.Store.AllowedMode.
+func (s *Store) allowedMode() fs.FileMode {
+	s.names.Lock()
+	defer s.names.Unlock()
+	allowed, _ := s.probeAccess() // After an error, no mode seems right, so they are all set again.
+	return allowed.Mode.Perm()
+}

@@ -1,0 +1,63 @@
+#!/usr/bin/env bash
+# Measures the CPU time, at both ends together, that a run needs for an unchanged tree: rsync -a --delete,
+# zyre track --once with --mirror and with --archive, and zyre publish --mirror --expect to a running receiver.
+# The tree has files of 1 KiB, ten in each directory, four levels deep. The programs take turns.
+#   interop/bench-mirror.sh [ROUNDS [FILES...]]      5 rounds of 15000 and 150000 files by default
+# The files are in a directory under TMPDIR, by default /var/tmp. ZYRE is the program to measure; if it is
+# unset, the script builds one.
+set -euo pipefail
+rounds=${1:-5} counts=("${@:2}")
+((${#counts[@]} > 0)) || counts=(15000 150000)
+export ZYRE_INTERFACE=lo TMPDIR=${TMPDIR:-/var/tmp}
+
+for tool in rsync /usr/bin/time; do
+	command -v "$tool" >/dev/null || {
+		echo "bench-mirror: $tool is missing: install it first" >&2
+		exit 1
+	}
+done
+dir=$(mktemp -d)
+trap 'rm -rf "$dir"' EXIT
+zyre=${ZYRE:-$dir/zyre}
+[[ -n ${ZYRE:-} ]] || (cd "$(dirname "$0")/.." && go build -o "$zyre" ./cmd/zyre)
+export XDG_CONFIG_HOME=$dir/config XDG_CACHE_HOME=$dir/cache
+
+receiver_ticks() { awk '{ print $14 + $15 }' "/proc/$receiver/stat"; }
+
+# timed prints a label, the CPU seconds of a command and of the receiver, and the command's peak memory in MB.
+timed() {
+	local before
+	before=$(receiver_ticks)
+	/usr/bin/time -o usage -f '%U %S %M' "${@:2}" >output 2>&1 || { tail output >&2 && exit 1; }
+	awk -v label="$1" -v ticks=$(($(receiver_ticks) - before)) -v hertz="$(getconf CLK_TCK)" \
+		'{ printf "%s %.2f %.0f\n", label, $1 + $2 + (label == "publish") * ticks / hertz, $3 * 1024 / 1e6 }' usage
+}
+
+run_all() {
+	timed rsync rsync -a --delete --exclude .filemq tree/ rsync/
+	timed track "$zyre" track tree mirror --mirror --once
+	((count <= 100000)) || return 0 # the limit of one publish
+	timed archive "$zyre" track rsync/src archive --archive --once
+	timed publish "$zyre" publish tree --mirror --expect nas --cluster bench-mirror
+}
+
+measure() (
+	mkdir "$dir/$count" && cd "$dir/$count"
+	for ((i = 0; i < count / 10; i++)); do
+		leaf=tree/src/group-$((i / 100))/package-$((i / 10))/lib-$i
+		mkdir -p "$leaf"
+		for j in {0..9}; do printf '%1024s' "$i $j" >"$leaf/module-$j.js"; done
+	done
+	"$zyre" receive inbox --archive --name nas --cluster bench-mirror >/dev/null 2>&1 &
+	receiver=$!
+	trap 'kill $receiver && wait' EXIT
+	run_all >/dev/null
+	for ((i = 0; i < rounds; i++)); do run_all; done | tee times >&2
+	diff -r -x .filemq tree mirror
+	sort -k2,2n times | awk -v n="$count" -v middle=$(((rounds + 1) / 2)) '
+		++seen[$1] == middle { cpu[$1] = $2 }
+		$3 > memory[$1] { memory[$1] = $3 }
+		END { for (p in cpu) printf "files %d %s cpu_seconds %s to_rsync %.1f peak_mb %d\n", n, p, cpu[p], cpu[p] / cpu["rsync"], memory[p] }'
+)
+
+for count in "${counts[@]}"; do measure; done

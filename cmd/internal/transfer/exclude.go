@@ -7,10 +7,12 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	"github.com/bmatcuk/doublestar/v4"
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/internal/disk"
 )
 
@@ -24,6 +26,16 @@ type exclusion struct {
 	glob       string
 	isAnchored bool // it matches the whole name below the source, and not only the last segment
 	isForDirs  bool
+	nested     *nestedWarning // nil unless only an inner slash anchors the pattern
+}
+
+// nestedWarning reports that a pattern such as a/b does not match x/a/b, as it would in rsync.
+// All copies of an exclusion share it.
+type nestedWarning struct {
+	pattern  string    // as the user wrote it
+	anyDepth exclusion // the same after **/
+	warn     func(text string)
+	isDone   atomic.Bool
 }
 
 // ExcludeUsage is the help text of --exclude.
@@ -47,8 +59,23 @@ func (l *Exclusions) Set(pattern string) error {
 	case !doublestar.ValidatePattern(e.glob):
 		return errors.New("the pattern is malformed: check its brackets and braces")
 	}
+	first, _, _ := strings.Cut(glob, "/")
+	if e.isAnchored && !slices.Contains([]string{"", ".", "**"}, first) {
+		anyDepth := exclusion{glob: "**/" + e.glob, isAnchored: true, isForDirs: isForDirs}
+		e.nested = &nestedWarning{pattern: filepath.ToSlash(pattern), anyDepth: anyDepth}
+	}
 	*l = append(*l, e)
 	return nil
+}
+
+// WarnWith makes Match call warn, once for each pattern, if a name is kept only because it is too deep for
+// that pattern. Call it before Match is in use.
+func (l *Exclusions) WarnWith(warn func(text string)) {
+	for _, e := range *l {
+		if e.nested != nil {
+			e.nested.warn = warn
+		}
+	}
 }
 
 // Below returns the patterns for a source directory. One that begins with the path or the name of that directory
@@ -70,11 +97,23 @@ func (l *Exclusions) Below(source string) Exclusions {
 }
 
 // Match reports whether a slash-separated name below the source, or one of its parents, is excluded.
+// It is safe for concurrent use.
 func (l *Exclusions) Match(name string, isDir bool) bool {
 	if len(*l) == 0 {
 		return false
 	}
-	for name = norm.NFC.String(name); name != "."; name = path.Dir(name) {
+	name = norm.NFC.String(name)
+	if l.covers(name, isDir) {
+		return true
+	}
+	for _, e := range *l {
+		e.nested.check(name, isDir)
+	}
+	return false
+}
+
+func (l *Exclusions) covers(name string, isDir bool) bool {
+	for ; name != "."; name = path.Dir(name) {
 		if slices.ContainsFunc(*l, func(e exclusion) bool { return e.matches(name, isDir) }) {
 			return true
 		}
@@ -88,4 +127,15 @@ func (e exclusion) matches(name string, isDir bool) bool {
 		name = path.Base(name)
 	}
 	return (isDir || !e.isForDirs) && doublestar.MatchUnvalidated(e.glob, name)
+}
+
+// check ignores the parents of name, because a walk has visited them first.
+func (w *nestedWarning) check(name string, isDir bool) {
+	if w == nil || w.warn == nil || w.isDone.Load() {
+		return
+	}
+	if w.anyDepth.matches(name, isDir) && !w.isDone.Swap(true) {
+		w.warn(fmt.Sprintf("--exclude %s does not leave out %s: write '**/%[1]s' to match at any depth, or '/%[1]s' to match only at the top",
+			w.pattern, console.Escape(name)))
+	}
 }

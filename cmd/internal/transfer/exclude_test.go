@@ -31,3 +31,31 @@ func TestExclusions(t *testing.T) {
 		check.Equal(t, pattern+" is rejected", new(Exclusions).Set(pattern) != nil, true)
 	}
 }
+
+func TestExclusionsWarnOnceOfNestedMatches(t *testing.T) {
+	for patterns, want := range map[string]int{
+		"config/key":         1,
+		"config/key con*/k*": 2,
+		"config/key/":        0,
+		"/config/key":        0,
+		"./config/key":       0,
+		"**/config/key":      0,
+		"fig/key":            0,
+		"config/key shop":    0,
+	} {
+		var l Exclusions
+		for _, pattern := range strings.Fields(patterns) {
+			check.NoError(t, l.Set(pattern))
+		}
+		warnings := 0
+		l.WarnWith(func(text string) {
+			warnings++
+			check.Equal(t, text+" names the file", strings.Contains(text, "shop/config/key"), true)
+		})
+		for _, name := range []string{"config/key", "shop/config/key", "shop/old/config/key"} {
+			below := l.Below("project")
+			below.Match(name, false)
+		}
+		check.Equal(t, "warnings of "+patterns, warnings, want)
+	}
+}

@@ -32,7 +32,7 @@ type record struct {
 	lastScan uint64 // number of the last scan that found it
 	// isUnflushed means that the name or the content has changed since Open, and was not flushed since.
 	isUnflushed bool
-	// These are the fields of hooks.Indexed.
+	// These are the fields of hooks.Indexed. They do not change after the first scan.
 	isUntouched bool
 	mode        fs.FileMode
 	group       uint32
@@ -301,12 +301,12 @@ func (x *index) forget() {
 }
 
 // snapshot returns the wanted records, sorted by path. It calls isWanted without a lock.
-func (x *index) snapshot(isWanted func(name string) bool) filemq.State {
+func (x *index) snapshot(isWanted func(name string, isUntouched bool) bool) filemq.State {
 	x.mu.Lock()
 	st := filemq.State{Revision: x.rev}
 	records := slices.AppendSeq(make([]*record, 0, len(x.records)), maps.Values(x.records))
 	x.mu.Unlock()
-	records = slices.DeleteFunc(records, func(r *record) bool { return !isWanted(r.entry.Path) })
+	records = slices.DeleteFunc(records, func(r *record) bool { return !isWanted(r.entry.Path, r.isUntouched) })
 	order.Sort(records, func(a, b *record) int { return cmp.Compare(a.entry.Path, b.entry.Path) })
 	st.Entries = make([]filemq.Entry, len(records))
 	for i, r := range records {

@@ -113,6 +113,7 @@ func (s *Store) status() hooks.StoreStatus {
 	s.mu.Unlock()
 	s.index.mu.Lock()
 	defer s.index.mu.Unlock()
+	status.Files = s.index.files
 	status.Revision = uint64(s.index.rev)
 	return status
 }

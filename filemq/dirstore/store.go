@@ -220,7 +220,8 @@ func (s *Store) loadJournal(in directory, name string) (err error) {
 		}
 		// A Store with other settings may have written it. Such a file must not count as deleted.
 		isOtherKind := r.at.stamp.isLink && !s.files.hasLinks
-		if isOtherKind || s.rules.check(r.entry.Path) != nil || s.excludes(r.entry.Path, false) {
+		isOtherName := s.rules != anyName && s.rules.check(r.entry.Path) != nil
+		if isOtherKind || isOtherName || s.excludes(r.entry.Path, false) {
 			s.index.drop(r.entry.Path)
 		} else {
 			s.index.set(r)
@@ -317,12 +318,12 @@ func (s *Store) checkOpen() error {
 // Snapshot implements filemq.Source. It waits for the first scan. Files that changed while no Store
 // was open may be reported later, by Changes.
 func (s *Store) Snapshot(ctx context.Context) (filemq.State, error) {
-	entries, revision, err := s.snapshotOf(ctx, func(string) bool { return true })
+	entries, revision, err := s.snapshotOf(ctx, func(string, bool) bool { return true })
 	return filemq.State{Revision: filemq.Revision(revision), Entries: entries}, err
 }
 
 // snapshotOf implements hooks.Store.SnapshotOf.
-func (s *Store) snapshotOf(ctx context.Context, isWanted func(name string) bool) ([]filemq.Entry, uint64, error) {
+func (s *Store) snapshotOf(ctx context.Context, isWanted func(name string, isUntouched bool) bool) ([]filemq.Entry, uint64, error) {
 	if err := s.wait(ctx); err != nil {
 		return nil, 0, err
 	}

@@ -37,7 +37,7 @@ type Store[Entry, Digest any] struct {
 	Indexed func(name string) (f Indexed[Entry], ok bool)
 
 	// SnapshotOf is like Snapshot, but returns only the entries that isWanted selects.
-	SnapshotOf func(ctx context.Context, isWanted func(name string) bool) (entries []Entry, revision uint64, err error)
+	SnapshotOf func(ctx context.Context, isWanted func(name string, isUntouched bool) bool) (entries []Entry, revision uint64, err error)
 
 	// Unchanged returns the digest of a file if its size, inode and both times are as they were when it was
 	// hashed. Otherwise, and if it has no change time, the FileInfo is nil.
@@ -100,7 +100,8 @@ type DigestCache interface {
 
 // StoreStatus is the result of Store.Status.
 type StoreStatus struct {
-	Revision uint64   // a filemq.Revision
+	Revision uint64 // a filemq.Revision
+	Files    int
 	IsIdle   bool     // Settle would return immediately
 	Changing []string // the files that have kept changing for a few seconds, sorted; must not be modified
 }

@@ -6,7 +6,6 @@ import (
 	"io/fs"
 	"path"
 	"slices"
-	"strings"
 	"sync"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
@@ -14,7 +13,6 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/files/mirror"
 	"github.com/zyremesh/go-zyre/internal/files/treeentry"
-	"github.com/zyremesh/go-zyre/internal/order"
 )
 
 // A reserve contains the files of a single --mirror run whose digests are known without reading them. They are
@@ -23,7 +21,8 @@ import (
 type reserve struct {
 	// These are not modified once the other files are published.
 	files map[string]*reservedFile // by name
-	dirs  map[string]fs.FileInfo   // likewise
+	order []*reservedFile          // as they were listed, which keeps those of a directory together
+	dirs  map[string]fs.FileInfo   // by name
 
 	mu       sync.Mutex
 	released int // guarded by mu
@@ -47,6 +46,7 @@ func (p *Job) keepInReserve(f publishedFile) bool {
 	}
 	if isKnown {
 		p.reserve.files[f.name] = &reservedFile{publishedFile: f, sha256: hex.EncodeToString(digests.SHA256[:])}
+		p.reserve.order = append(p.reserve.order, p.reserve.files[f.name])
 	}
 	return isKnown
 }
@@ -70,7 +70,7 @@ func (r *reserve) holds(name string) bool {
 func (r *reserve) held() (files []*reservedFile) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for _, f := range r.files {
+	for _, f := range r.order {
 		if !f.isReleased {
 			files = append(files, f)
 		}
@@ -100,7 +100,6 @@ func (m *mirrorRun) releaseExcept(ctx context.Context, isCurrent func(*reservedF
 	if len(files) == 0 {
 		return
 	}
-	order.Sort(files, func(a, b *reservedFile) int { return strings.Compare(a.name, b.name) })
 	for _, f := range files {
 		_ = m.job.publishFile(m.job.content, f.publishedFile) // skipVanished tries again, and reports the error.
 	}

@@ -80,6 +80,7 @@ func (t *Mirror) openCopy(log *slog.Logger) (*trackedCopy, error) {
 	if err != nil {
 		return nil, errors.Join(err, store.Close())
 	}
+	limitGarbage(hooks.Of(store).Status().Files)
 	c.Store = store
 	c.receipts = receipts
 	if t.Prune {

@@ -21,8 +21,8 @@ import (
 // findSettled sets c.settled, once both stores have been scanned. If ctx ends first, no file is settled.
 func (c *trackedCopy) findSettled(ctx context.Context, src *dirstore.Store) {
 	c.settled = map[string]bool{}
-	_, _, _ = hooks.Of(src).SnapshotOf(ctx, func(string) bool { return false })
-	_, _, _ = hooks.Of(c.Store).SnapshotOf(ctx, func(name string) bool {
+	_, _, _ = hooks.Of(src).SnapshotOf(ctx, func(string, bool) bool { return false })
+	_, _, _ = hooks.Of(c.Store).SnapshotOf(ctx, func(name string, _ bool) bool {
 		if c.isSettled(src, name) {
 			c.settled[name] = true
 		}
@@ -56,10 +56,8 @@ type unsettled struct {
 
 // Snapshot implements filemq.Source.
 func (u unsettled) Snapshot(ctx context.Context) (filemq.State, error) {
-	store := hooks.Of(u.Store)
-	entries, revision, err := store.SnapshotOf(ctx, func(name string) bool {
-		f, _ := store.Indexed(name) // It may have changed during this run.
-		return !f.IsUntouched || !u.settled[name]
+	entries, revision, err := hooks.Of(u.Store).SnapshotOf(ctx, func(name string, isUntouched bool) bool {
+		return !isUntouched || !u.settled[name] // It may have changed during this run.
 	})
 	return filemq.State{Entries: entries, Revision: filemq.Revision(revision)}, err
 }

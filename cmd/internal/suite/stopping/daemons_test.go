@@ -121,6 +121,8 @@ var daemons = []row{
 		name: "publish --stay", args: "publish src/first --stay", feed: whispers, peers: []string{"exec zyre receive in"}, twice: harmless,
 		companions: []companion{offerRecorder},
 	},
+	{name: "publish --mirror --stay", args: "publish src --mirror --stay", feed: whispers, peers: []string{"exec zyre receive in --archive"}, twice: harmless},
+	{name: "track --mirror", args: "track src in --mirror", feed: newFiles, kept: inInbox, twice: refused},
 	{name: "track", args: "track src in", feed: newFiles, kept: inInbox, twice: refused},
 	{name: "track --json", args: "track src in --json", feed: newFiles, kept: inInbox, events: true},
 	{name: "filemq server", args: fileServer, feed: newFiles, kept: inInbox, peers: []string{"exec zyre " + fileClient}, twice: refused},

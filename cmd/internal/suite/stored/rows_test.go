@@ -134,6 +134,7 @@ var fileRows = []*row{
 		all: `"file":"e.bin"[^}]*"result":"ok"`, part: `"file":"b.bin"[^}]*"result":"ok"`,
 	},
 	{name: "mirror receipts", scene: trackScene, file: "d/.filemq/receipts", all: "kept 5 ", part: "kept 5 ", policy: recovered, except: inJournal},
+	{name: "source journal in a mirror", scene: mirrorScene, file: "d/.filemq/source", all: "kept 4 ", policy: derived, except: inJournal},
 	{name: "mirror directories", scene: trackScene, file: "d/.filemq/directories", all: "kept 5 ", part: "kept 5 ", policy: recovered, except: inJournal},
 
 	{

@@ -205,6 +205,15 @@ var trackScene = &scene{
 	},
 }
 
+var mirrorScene = &scene{
+	write: func(s *session) {
+		s.run("mkdir src && for f in a b c d e; do echo 1 >src/$f; done && zyre track src d --mirror --once")
+	},
+	use: func(s *session) {
+		s.run("rm -f src/e && zyre track src d --mirror --once && echo kept $(ls d | wc -l) copies")
+	},
+}
+
 // publisherScene returns a scene on a secure mesh. Without --cert, the publisher has a stored key. With --to, it
 // has the ID of its outbox.
 func publisherScene(flag string) *scene {

@@ -1,0 +1,68 @@
+//go:build unix
+
+package track
+
+import (
+	"errors"
+	"os"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/filemq/dirstore"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
+)
+
+func mirrorOnce(t *testing.T, src, dst string, code int, texts ...string) {
+	t.Helper()
+	c := clitest.Start(t, nil, "track", src, dst, "--mirror", "--once")
+	clitest.WantEnd(t, c, c.Exit(), code, texts...)
+}
+
+func TestMirrorNeedsNoStateInItsSource(t *testing.T) {
+	t.Parallel()
+	src, dst := t.TempDir(), t.TempDir()
+	hosttest.WriteFiles(t, src, "a", "d/edited", "d/gone")
+	mirrorOnce(t, src, dst, 0)
+	check.Equal(t, "the state in the source", hosttest.Mode(src+"/.filemq"), hosttest.Gone)
+	hosttest.WriteFile(t, dst+"/d/edited", "mine")
+	check.NoError(t, os.RemoveAll(src+"/d"))
+	mirrorOnce(t, src, dst, 0, "RETRACTED d/gone", "deleted 1 file", "keeping 1 leftover file")
+	check.NoError(t, os.Remove(src+"/a"))
+	mirrorOnce(t, src, dst, 1, "is empty")
+	check.Equal(t, "the copy", hosttest.Tree(t, dst), "a=a d/edited=mine")
+}
+
+// A daemon records these changes of the copies, so the next run finds both trees as their journals describe them.
+func TestOnceRepairsCopiesWhoseChangesAreInTheJournal(t *testing.T) {
+	t.Parallel()
+	long.Only(t)
+	src, dst := t.TempDir(), t.TempDir()
+	hosttest.WriteFiles(t, src, "mode", "time")
+	mirrorOnce(t, src, dst, 0)
+	hosttest.Chmod(t, dst+"/mode", 0o777)
+	check.NoError(t, os.Chtimes(dst+"/time", time.Time{}, time.Unix(1e9, 0)))
+	store := check.Must(dirstore.Open(dirstore.Config{Dir: dst, Quiet: -1}))
+	check.NoError(t, errors.Join(store.Settle(t.Context()), store.Close()))
+	mirrorOnce(t, src, dst, 0)
+	check.Equal(t, "the mode", hosttest.Mode(dst+"/mode"), hosttest.Mode(src+"/mode"))
+	check.Equal(t, "the time", check.Must(os.Stat(dst+"/time")).ModTime(), check.Must(os.Stat(src+"/time")).ModTime())
+}
+
+func TestMirrorPausesWhileItsSourceIsEmpty(t *testing.T) {
+	t.Parallel()
+	long.Only(t)
+	src, dst := t.TempDir(), t.TempDir()
+	c := clitest.Start(t, nil, "track", src, dst, "--mirror")
+	check.Equal(t, "it waits", c.Stderr.Await("copying is paused"), true)
+	hosttest.WriteFiles(t, src, "a")
+	hosttest.AwaitFile(t, dst+"/a", "a")
+	check.NoError(t, os.Remove(src+"/a"))
+	check.Equal(t, "it pauses", c.Stderr.Await("deletions are paused"), true)
+	clitest.WantFile(t, dst+"/a", "a")
+	hosttest.WriteFiles(t, src, "b")
+	hosttest.AwaitFile(t, dst+"/a", hosttest.Gone)
+	clitest.WantEnd(t, c, c.Interrupt(), 0)
+}

@@ -51,7 +51,7 @@ func TestFinishListsMissingAndOutdatedFiles(t *testing.T) {
 	hosttest.WriteFile(t, filepath.Join(m.Dest, "outdated"), "old")
 	src, dst := openStalled(t, m)
 	out := transfer.NewPrinter(console.NewPrinter(io.Discard, false), io.Discard)
-	err := (&trackRun{Mirror: m, src: src, dst: dst, out: out}).finish(t.Context(), 0)
+	err := (&trackRun{Mirror: m, src: unsettled{Store: src}, dst: dst, out: out}).finish(t.Context(), 0)
 	if err == nil || !strings.HasPrefix(err.Error(), "could not copy 3 files to "+m.Dest+": .hidden, outdated, sub/on its way;") {
 		t.Errorf("got %v", err)
 	}
@@ -68,7 +68,7 @@ func TestFinishCompletesModesAndListsMissingDirectories(t *testing.T) {
 	hosttest.WriteFile(t, filepath.Join(m.Dest, "blocked"), "mine")
 	src, dst := openStalled(t, m)
 	out := transfer.NewPrinter(console.NewPrinter(io.Discard, false), io.Discard)
-	err := (&trackRun{Mirror: m, src: src, dst: dst, out: out}).finish(t.Context(), 0)
+	err := (&trackRun{Mirror: m, src: unsettled{Store: src}, dst: dst, out: out}).finish(t.Context(), 0)
 	if err == nil || !strings.Contains(err.Error(), ": blocked/;") {
 		t.Errorf("got %v", err)
 	}
@@ -123,7 +123,7 @@ func TestFinishTrustsNoReceiptAndAwaitsDeletions(t *testing.T) {
 	}
 	check.NoError(t, src.Delete(t.Context(), "deleted", time.Now()))
 	out := transfer.NewPrinter(console.NewPrinter(io.Discard, false), io.Discard)
-	err := (&trackRun{Mirror: m, src: src, dst: dst, out: out}).finish(t.Context(), 0)
+	err := (&trackRun{Mirror: m, src: unsettled{Store: src}, dst: dst, out: out}).finish(t.Context(), 0)
 	if err == nil || !strings.Contains(err.Error(), ": deleted (deleted), directory, not renamed yet;") {
 		t.Errorf("got %v", err)
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
 // asideDir contains the local files that were in the way of a mirror, in a subdirectory for each second.
@@ -19,6 +20,10 @@ const asideDir = ".filemq/aside"
 // lets the sender's version take its place.
 func (b *inbox) mayMoveAside(name string) bool {
 	if b.mirror == nil || !b.rights.c.opt.Overwrite || b.senders.Get(name).Sender != "" {
+		return false
+	}
+	top, _ := topOf(name) // Without one, there is no owner.
+	if owner := hooks.Of(b.Store).TreeOwner(top); owner == "" || owner == localUser {
 		return false
 	}
 	info, err := b.senders.Lstat(name)

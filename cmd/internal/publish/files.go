@@ -13,7 +13,6 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/content"
@@ -63,7 +62,6 @@ func (p *Job) collectFiles(args []string) error {
 	if err := p.chooseLabel(args[0], name); err != nil {
 		return err
 	}
-	p.Exclude.WarnWith(func(text string) { lookup.Warn(p.Stderr, text) })
 	for _, arg := range args {
 		if len(args) > 1 && p.excludesArgument(console.ExpandHome(arg)) {
 			p.left.add(excluded, arg, nil)

@@ -79,6 +79,7 @@ func NewJob(args []string, opt Options) (*Job, error) {
 	if len(p.Groups) == 0 {
 		p.Groups = []string{""}
 	}
+	p.Exclude.WarnWith(func(text string) { lookup.Warn(p.Stderr, text) })
 	if p.Mirror {
 		p.useIndex(args)
 	}

@@ -40,7 +40,7 @@ func (p *Job) addTree(source, name string) error {
 	if slices.ContainsFunc(p.trees, func(other *mirrorTree) bool { return other.name == name }) {
 		return console.Usagef("two directories would be mirrored as %q: publish one of them separately, with --as", name)
 	}
-	dir := transfer.MirrorSource{Dir: source, Exclude: p.Exclude.Below(source), Skips: p.Secrets.IsSecret, Mounts: p.sources.mounts}
+	dir := transfer.MirrorSource{Dir: source, Exclude: p.Exclude.ForDeletions(source), Skips: p.Secrets.IsSecret, Mounts: p.sources.mounts}
 	p.trees = append(p.trees, &mirrorTree{dir, name})
 	return transfer.CheckMirrorSource(source)
 }
@@ -79,9 +79,9 @@ func (p *Job) startMirror(m *service.Mesh, publisher *rollout.Publisher) (stop f
 }
 
 func (p *Job) saveIndex() {
-	err := p.index.save(func(yield func(string) bool) {
+	err := p.index.save(func(yield func(string, fs.FileInfo) bool) {
 		for _, f := range p.files {
-			if !yield(p.absolute(f.path)) {
+			if !yield(p.absolute(f.path), f.info) {
 				return
 			}
 		}

@@ -32,14 +32,14 @@ const (
 type digestIndex struct {
 	path string // "" if it is not stored
 
-	mu        sync.Mutex
-	records   map[string][]byte // guarded by mu
-	isUnsaved bool              // guarded by mu
+	mu      sync.Mutex
+	records map[string][]byte // guarded by mu
+	unsaved map[string][]byte // guarded by mu; the records from Remember
 }
 
 // loadIndex reads the intact part of the index of these directories.
 func loadIndex(dirs []string) *digestIndex {
-	x := &digestIndex{records: map[string][]byte{}}
+	x := &digestIndex{records: map[string][]byte{}, unsaved: map[string][]byte{}}
 	cache, err := os.UserCacheDir()
 	if err != nil {
 		return x
@@ -86,13 +86,13 @@ func (x *digestIndex) Recall(path string, info fs.FileInfo) (d hooks.Digests, is
 func (x *digestIndex) Remember(path string, info fs.FileInfo, d hooks.Digests) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	x.records[path] = slices.Concat(appendVersion(nil, info), d.SHA1[:], d.SHA256[:])
-	x.isUnsaved = true
+	x.unsaved[path] = slices.Concat(appendVersion(nil, info), d.SHA1[:], d.SHA256[:])
 }
 
-// save forgets all other paths, and stores the index, unless it has no new record.
-func (x *digestIndex) save(paths iter.Seq[string]) error {
-	frames := x.takeUnsaved(paths)
+// save stores the index, unless it has no new record. It keeps only the listed versions, because any other has
+// not been checked for secrets.
+func (x *digestIndex) save(listed iter.Seq2[string, fs.FileInfo]) error {
+	frames := x.takeUnsaved(listed)
 	if frames == nil || x.path == "" {
 		return nil
 	}
@@ -102,20 +102,24 @@ func (x *digestIndex) save(paths iter.Seq[string]) error {
 	return disk.SaveBytes(x.path, 0o600, frames)
 }
 
-func (x *digestIndex) takeUnsaved(paths iter.Seq[string]) (frames []byte) {
+func (x *digestIndex) takeUnsaved(listed iter.Seq2[string, fs.FileInfo]) (frames []byte) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	if !x.isUnsaved {
+	if len(x.unsaved) == 0 {
 		return nil
 	}
 	kept := make(map[string][]byte, len(x.records))
-	for path := range paths {
-		if record := x.records[path]; record != nil {
+	for path, info := range listed {
+		record, isNew := x.unsaved[path]
+		if !isNew {
+			record = x.records[path]
+		}
+		if bytes.HasPrefix(record, appendVersion(nil, info)) {
 			kept[path] = record
 			frames = appendfile.AppendFrame(frames, func(b []byte) []byte { return append(append(b, record...), path...) })
 		}
 	}
 	x.records = kept
-	x.isUnsaved = false
+	clear(x.unsaved)
 	return frames
 }

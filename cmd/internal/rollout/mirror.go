@@ -1,12 +1,12 @@
 package rollout
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"encoding/hex"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"iter"
 	"slices"
 	"strings"
@@ -41,6 +41,7 @@ const (
 	maxDisks      = 16 << 10 // a receiver keeps them while the publisher is connected
 	copiesPerPart = 64 << 10
 	maxCopies     = 128 << 20 // the list of one tree
+	copyCost      = 256       // what a line counts toward that, because it takes memory in the plan
 )
 
 // MirrorRequest is about the copy of one directory. With Disks, it asks for the list of copies, and otherwise for
@@ -130,8 +131,8 @@ func (o One) ListCopies(ctx context.Context, peer engine.Identity, top engine.Fi
 		if err != nil {
 			return nil, err
 		}
-		if size += max(len(part), copiesPerPart); size > maxCopies {
-			return nil, service.Fail(codeConflict, fmt.Sprintf("its list of copies exceeds %d MiB: publish under a new name", maxCopies>>20))
+		if size += max(len(part), copiesPerPart, copyCost*bytes.Count(part, []byte("\n"))); size > maxCopies {
+			return nil, service.Fail(codeConflict, "it lists too many copies: remove the leftovers, or publish under a new name")
 		}
 		if len(part) > 0 {
 			list = append(list, string(part))

@@ -66,3 +66,16 @@ func TestMirrorPausesWhileItsSourceIsEmpty(t *testing.T) {
 	hosttest.AwaitFile(t, dst+"/a", hosttest.Gone)
 	clitest.WantEnd(t, c, c.Interrupt(), 0)
 }
+
+func TestMirrorKeepsExcludedCopiesAndThoseOfAnotherSource(t *testing.T) {
+	t.Parallel()
+	long.Only(t)
+	src, other, dst := t.TempDir()+"/app", t.TempDir(), t.TempDir()
+	hosttest.WriteFiles(t, src, "a", "app/cache")
+	mirrorOnce(t, src, dst, 0)
+	check.NoError(t, os.RemoveAll(src+"/app"))
+	clitest.TrackOnce(t, 0, src, dst, "--mirror", "--exclude=app/cache")
+	hosttest.WriteFiles(t, other, "app")
+	mirrorOnce(t, other, dst, 1)
+	check.Equal(t, "the copy", hosttest.Tree(t, dst), "a=a app/cache=app/cache")
+}

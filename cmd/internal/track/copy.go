@@ -47,7 +47,7 @@ type trackedCopy struct {
 	// inherited contains the files that an early release, which wrote no receipts, may have copied.
 	inherited map[string]filemq.SHA256
 	outdated  map[string]filemq.SHA256 // see noteOutdated
-	settled   map[string]bool          // see findSettled
+	differing map[string]bool          // see findSettled
 
 	// These are nil without Mirror.Prune.
 	pruner *pruner
@@ -117,7 +117,7 @@ func (c *trackedCopy) compare(ctx context.Context, src filemq.Source) error {
 	if err != nil {
 		return err
 	}
-	ours, err := transfer.EntriesOf(ctx, unsettled{c.Store, c.settled})
+	ours, err := transfer.EntriesOf(ctx, unsettled{c.Store, c.differing})
 	if err != nil {
 		return err
 	}
@@ -179,7 +179,7 @@ func (c *trackedCopy) noteAdoption(adopted []string, others map[string]filemq.En
 // Snapshot implements filemq.Source. It omits the user's files, unless they need no copy, so that the
 // source sends no deletions for them.
 func (c *trackedCopy) Snapshot(ctx context.Context) (filemq.State, error) {
-	st, err := unsettled{c.Store, c.settled}.Snapshot(ctx)
+	st, err := unsettled{c.Store, c.differing}.Snapshot(ctx)
 	st.Entries = slices.DeleteFunc(st.Entries, func(e filemq.Entry) bool {
 		return c.receipts.Get(e.Path).IsTombstone() && c.lastCopied(e.Path) != e.SHA256
 	})
@@ -223,6 +223,9 @@ func (c *trackedCopy) makeWay(ctx context.Context, name string, isDir bool) {
 	o, err := c.rule().Obstacles(name, isDir)
 	isExcluded := func(name string) bool { return c.exclude.Match(name, c.receipts.IsDir(name)) }
 	if err != nil || slices.ContainsFunc(slices.Concat(o.Files, o.Dirs), isExcluded) {
+		return
+	}
+	if c.pruner != nil && slices.ContainsFunc(o.Files, c.pruner.isFromElsewhere) {
 		return
 	}
 	release := func(dir string) { hooks.Of(c.Store).ReleaseDir(ctx, dir) }

@@ -112,7 +112,11 @@ func (t *Mirror) Run(ctx context.Context, out *transfer.Printer, log *slog.Logge
 		return err
 	}
 	t.Exclude.WarnWith(func(text string) { log.Warn(text) })
-	t.Exclude = t.Exclude.Below(t.Source)
+	if t.Prune {
+		t.Exclude = t.Exclude.ForDeletions(t.Source)
+	} else {
+		t.Exclude = t.Exclude.Below(t.Source)
+	}
 	deadline := transfer.Deadline{Limit: t.Limit}
 	for {
 		moved, err := t.track(ctx, log, out, &deadline)
@@ -237,7 +241,7 @@ func (t *Mirror) track(ctx context.Context, log *slog.Logger, out *transfer.Prin
 		return false, err
 	}
 	serverCfg := filemq.ServerConfig{
-		Listen: "127.0.0.1:0", Mounts: []filemq.Mount{{Path: "/", Source: unsettled{src, dst.settled}}}, Curve: allowOnly(keys), Logger: log,
+		Listen: "127.0.0.1:0", Mounts: []filemq.Mount{{Path: "/", Source: unsettled{src, dst.differing}}}, Curve: allowOnly(keys), Logger: log,
 		Timeout: ownClientTimeout,
 	}
 	*hooks.Of(&serverCfg) = hooks.FileConfig{IsNotifySafe: true, Results: verdict.Options{Archive: t.Archive, KeepsCopies: t.Prune}}
@@ -267,7 +271,7 @@ func (t *Mirror) track(ctx context.Context, log *slog.Logger, out *transfer.Prin
 		dst.pruner.src = src
 		dst.pruner.events = events
 	}
-	run := &trackRun{Mirror: t, src: unsettled{src, dst.settled}, dst: dst, events: events.Events, out: out}
+	run := &trackRun{Mirror: t, src: unsettled{src, dst.differing}, dst: dst, events: events.Events, out: out}
 	return run.follow(ctx, client, deadline, isScanned)
 }
 
@@ -286,7 +290,7 @@ func (t *Mirror) clientConfig(server *filemq.Server, keys *curve.Cert, events *t
 // when it subscribes. It reports false if that takes longer than scanTimeout.
 func (t *Mirror) scan(ctx context.Context, src *dirstore.Store, dst *trackedCopy) (isComplete bool, err error) {
 	if t.isFinite() {
-		if err := t.noteOutdated(ctx, unsettled{src, dst.settled}, dst); err != nil {
+		if err := t.noteOutdated(ctx, unsettled{src, dst.differing}, dst); err != nil {
 			return false, err
 		}
 	}
@@ -304,7 +308,7 @@ func (t *Mirror) scan(ctx context.Context, src *dirstore.Store, dst *trackedCopy
 	if err != nil && settle.Err() == nil {
 		return false, err
 	}
-	return err == nil, dst.compare(ctx, unsettled{src, dst.settled})
+	return err == nil, dst.compare(ctx, unsettled{src, dst.differing})
 }
 
 // checkScanned returns an error if src has yet to read files. An edit that preserves the size and the time

@@ -32,9 +32,9 @@ func describes(e *filemq.Entry, info fs.FileInfo) bool {
 	return e.Size == info.Size() && e.ModTime.Equal(info.ModTime())
 }
 
-// listSource returns the files of Source. It lists unreadable directories and unsupported names
+// listSource returns the unsettled files of Source. It lists unreadable directories and unsupported names
 // separately, because waiting does not help them.
-func (t *Mirror) listSource(dst *trackedCopy) (files map[string]fs.FileInfo, impossible []string, err error) {
+func (t *Mirror) listSource(src unsettled, dst *trackedCopy) (files map[string]fs.FileInfo, impossible []string, err error) {
 	root, err := disk.RealPath(t.Source)
 	if err != nil {
 		return nil, nil, err
@@ -52,7 +52,7 @@ func (t *Mirror) listSource(dst *trackedCopy) (files map[string]fs.FileInfo, imp
 			impossible = append(impossible, name+"/")
 		case entry.IsDir() && (entry.Name() == filepath.Dir(transfer.ReceiptsName) || t.Exclude.Match(name, true)):
 			return fs.SkipDir
-		case dst.settled[name] || !dst.isFile(entry.Type()) || t.Exclude.Match(name, false):
+		case src.omits(name) || !dst.isFile(entry.Type()) || t.Exclude.Match(name, false):
 		case engine.CheckName(name) != nil:
 			impossible = append(impossible, name)
 		default:
@@ -74,7 +74,7 @@ func (t *Mirror) dropCopied(ctx context.Context, pending map[string]fs.FileInfo,
 	if err != nil {
 		return nil, err
 	}
-	copies, err := transfer.EntriesOf(ctx, unsettled{dst.Store, dst.settled})
+	copies, err := transfer.EntriesOf(ctx, unsettled{dst.Store, dst.differing})
 	if err != nil {
 		return nil, err
 	}

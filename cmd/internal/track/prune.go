@@ -69,6 +69,12 @@ func (p *pruner) isUnpublished(name string) bool {
 	return !isPublished
 }
 
+// isFromElsewhere reports whether a copy came from another source, or from a disk that is no longer mounted.
+func (p *pruner) isFromElsewhere(name string) bool {
+	mark := p.dst.receipts.Get(name).Mirror
+	return mark != "" && (mark != p.dst.mirror.MarkOf(name) || p.dst.mounts.Lost(name) != "")
+}
+
 // check keeps the copy of a file that has reappeared.
 func (p *pruner) check(name string) error {
 	if p.isUnpublished(name) {
@@ -103,7 +109,8 @@ func (p *pruner) prune(ctx context.Context) {
 	if result.Failure != "" {
 		err = errors.New(console.Escape(console.WithoutPackages(result.Failure)))
 	}
-	if p.err = err; ctx.Err() != nil {
+	p.err = err
+	if ctx.Err() != nil {
 		p.err = errors.New("stopped before all deletions were copied; run the command again to resume")
 		return
 	}

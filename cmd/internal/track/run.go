@@ -146,7 +146,7 @@ func (t *trackRun) during(work func()) error {
 // list lists the files that need a copy, unless that has been done.
 func (t *trackRun) list() (err error) {
 	if t.pending == nil {
-		t.pending, t.impossible, err = t.listSource(t.dst)
+		t.pending, t.impossible, err = t.listSource(t.src, t.dst)
 		t.listed = slices.Collect(maps.Keys(t.pending))
 		t.hasFailed = map[string]bool{}
 	}

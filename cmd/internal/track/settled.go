@@ -18,22 +18,31 @@ import (
 // A file is settled if an earlier run has copied it, and the first scans have found both it and its copy
 // untouched. With Once, nothing else looks at such a file, so that a run costs little more than the two scans.
 
-// findSettled sets c.settled, once both stores have been scanned. If ctx ends first, no file is settled.
+// findSettled sets c.differing, unless ctx ends before both stores have been scanned.
 func (c *trackedCopy) findSettled(ctx context.Context, src *dirstore.Store) {
-	c.settled = map[string]bool{}
-	_, _, _ = hooks.Of(src).SnapshotOf(ctx, func(string, bool) bool { return false })
-	_, _, _ = hooks.Of(c.Store).SnapshotOf(ctx, func(name string, _ bool) bool {
-		if c.isSettled(src, name) {
-			c.settled[name] = true
-		}
-		return false
-	})
+	differing := map[string]bool{}
+	collect := func(store *dirstore.Store, isSettled func(name string) bool) error {
+		_, _, err := hooks.Of(store).SnapshotOf(ctx, func(name string, isUntouched bool) bool {
+			if !isUntouched || !isSettled(name) {
+				differing[name] = true
+			}
+			return false
+		})
+		return err
+	}
+	hasCopy := func(name string) bool {
+		_, exists := hooks.Of(c.Store).Indexed(name)
+		return exists
+	}
+	if collect(src, hasCopy) == nil && collect(c.Store, func(name string) bool { return c.isSettled(src, name) }) == nil {
+		c.differing = differing
+	}
 }
 
 func (c *trackedCopy) isSettled(src *dirstore.Store, name string) bool {
 	original, _ := hooks.Of(src).Indexed(name)
 	have, _ := hooks.Of(c.Store).Indexed(name)
-	if !original.IsUntouched || !have.IsUntouched || original.Entry.SHA256 != have.Entry.SHA256 {
+	if !original.IsUntouched || original.Entry.SHA256 != have.Entry.SHA256 {
 		return false
 	}
 	hasTime := !c.hasLinks || original.Entry.ModTime.Equal(have.Entry.ModTime)
@@ -51,14 +60,21 @@ func (c *trackedCopy) hasReceipt(name string, digest filemq.SHA256) bool {
 // unsettled is a store without its settled files.
 type unsettled struct {
 	*dirstore.Store
-	settled map[string]bool
+	differing map[string]bool // the files that were not settled at the start; nil means all
+}
+
+func (u unsettled) includes(name string, isUntouched bool) bool {
+	return !isUntouched || u.differing == nil || u.differing[name]
+}
+
+func (u unsettled) omits(name string) bool {
+	f, _ := hooks.Of(u.Store).Indexed(name)
+	return !u.includes(name, f.IsUntouched)
 }
 
 // Snapshot implements filemq.Source.
 func (u unsettled) Snapshot(ctx context.Context) (filemq.State, error) {
-	entries, revision, err := hooks.Of(u.Store).SnapshotOf(ctx, func(name string, isUntouched bool) bool {
-		return !isUntouched || !u.settled[name] // It may have changed during this run.
-	})
+	entries, revision, err := hooks.Of(u.Store).SnapshotOf(ctx, u.includes)
 	return filemq.State{Entries: entries, Revision: filemq.Revision(revision)}, err
 }
 

@@ -96,6 +96,18 @@ func (l *Exclusions) Below(source string) Exclusions {
 	return all
 }
 
+// ForDeletions is like Below, but also keeps the patterns as they were written, because the entry that has
+// decided their meaning may be the one that was deleted.
+func (l *Exclusions) ForDeletions(source string) Exclusions {
+	all := l.Below(source)
+	for i, e := range *l {
+		if e.glob != all[i].glob {
+			all = append(all, e)
+		}
+	}
+	return all
+}
+
 // Match reports whether a slash-separated name below the source, or one of its parents, is excluded.
 // It is safe for concurrent use.
 func (l *Exclusions) Match(name string, isDir bool) bool {

@@ -25,9 +25,9 @@ const maxDeletions = 64
 type Mirror struct {
 	Rule  // without Overwrite, and Owns accepts only the sender's own files
 	Store MirrorStore
-	Hooks *hooks.Store[engine.Entry, engine.SHA256] // of Store
+	Hooks *hooks.Store[engine.Entry, engine.SHA256] // belongs to Store
 
-	Tag    string                   // of the sender
+	Tag    string                   // identifies the sender
 	DiskOf func(name string) string // the Tag of the disk that the original is on, or "" if that is unknown
 
 	// Check returns an error if a name must not be deleted anymore. It must not block.

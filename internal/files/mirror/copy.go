@@ -22,7 +22,7 @@ type Copy struct {
 	Name   string // slash-separated, below the top of the tree; "." for that directory itself
 	State  State
 	Disk   string // the Tag in its mark, or "" if it is not marked
-	SHA256 string // of what was delivered, in hex
+	SHA256 string // the digest of what was delivered, in hex
 
 	// These are set for Intact and Directory.
 	ModTime int64 // Unix time, in nanoseconds

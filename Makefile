@@ -1,6 +1,6 @@
 # Shortcuts for common tasks. Most of them call .ci/run.
 
-.PHONY: help quick test long race lint fuzz fuzz-long mutants cross bench bench-headline bench-log bench-log-month bench-libzmq bench-zenoh bench-rsync bench-updates bench-files bench-small-files bench-mirror bench-tree bench-rest bench-wear bench-wifi bench-paths bench-leaves bench-roster bench-release page page-test releases interop mips windows postgres chaos networks powercut kills demo demo-svg dist ci ci-all
+.PHONY: help quick test long race lint fuzz fuzz-long mutants cross bench bench-headline bench-log bench-log-month bench-libzmq bench-zenoh bench-rsync bench-updates bench-large-update bench-files bench-small-files bench-mirror bench-tree bench-rest bench-wear bench-wifi bench-paths bench-leaves bench-roster bench-release page page-test releases interop mips windows postgres chaos networks powercut kills demo demo-svg dist ci ci-all
 .DEFAULT_GOAL := help
 
 help: ## list the targets
@@ -88,6 +88,9 @@ bench-small-files: ## compare zyre publish with rsync for many small files on a 
 
 bench-mirror: ## compare the CPU time of --mirror with that of rsync for an unchanged tree; needs Linux, rsync and GNU time
 	interop/bench-mirror.sh
+
+bench-large-update: ## compare the CPU time of updating a large file with that of rsync; needs Linux, rsync and GNU time
+	interop/bench-large-update.sh
 
 bench-tree: ## compare zyre track --once with rsync for a real directory tree; needs rsync
 	interop/bench-tree.sh

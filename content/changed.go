@@ -171,9 +171,21 @@ func (b *inbox) isUnmodified(ctx context.Context, name string) bool {
 // they may change while the existing file is being hashed. isFree is that of fileguard.Guard.
 func (b *inbox) lastCheck(ctx context.Context, name string, next filemq.SHA256, isFree bool) (present filemq.SHA256, err error) {
 	if !isFree {
-		present, err = b.check(ctx, name, next, b.senders.ReadDigest)
+		present, err = b.check(ctx, name, next, b.replacedDigest)
 	}
 	return present, cmp.Or(b.rights.check(name), err)
+}
+
+// alwaysReadBelow is the size, in bytes, below which reading a file is cheap enough not to rely on its times.
+const alwaysReadBelow = 32 << 20
+
+// replacedDigest is a Digester for a file that is about to be replaced. It does not read a large one again while
+// its change time shows that nobody has touched it since it was hashed.
+func (b *inbox) replacedDigest(ctx context.Context, name string) (filemq.SHA256, error) {
+	if known, info := hooks.Of(b.Store).Unchanged(name); info != nil && info.Size() >= alwaysReadBelow {
+		return known, nil
+	}
+	return b.senders.ReadDigest(ctx, name)
 }
 
 // precheck is like check, but runs before the transfer. It avoids hashing, so it may miss a change.

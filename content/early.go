@@ -101,7 +101,7 @@ func (c *incomingFiles) begin(in *inbox, name string, want *filemq.Entry, from f
 	if c.countEarly(in.sender) >= maxEarly {
 		return // Fetch follows once the digest is known, and applies backpressure.
 	}
-	a, news := c.find(in, name, want, from, true)
+	a, news := c.find(in, name, want, from, earlyAttempt)
 	if news || a.in.sender != in.sender || !a.isEarly() {
 		return
 	}
@@ -109,7 +109,7 @@ func (c *incomingFiles) begin(in *inbox, name string, want *filemq.Entry, from f
 	c.work.Go(func() {
 		<-a.ended
 		if c.ctx.Err() == nil {
-			c.find(in, name, want, from, true)
+			c.find(in, name, want, from, earlyAttempt)
 		}
 	})
 }

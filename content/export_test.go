@@ -1,6 +1,8 @@
 package content
 
 import (
+	"context"
+
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/internal/hooks"
@@ -34,3 +36,11 @@ func InboxForOffer(c *Content, p zyre.Peer, name string) filemq.Store {
 
 // SetAwaitFlushed replaces the function that waits until the names in the inbox are flushed.
 func SetAwaitFlushed(c *Content, f func(...string) error) { hooks.Of(c.in).AwaitFlushed = f }
+
+// AlwaysReadBelow is the size from which a replaced file's change time is trusted.
+const AlwaysReadBelow = alwaysReadBelow
+
+// ReplacedDigest returns the digest that decides whether a file of the inbox may be replaced.
+func ReplacedDigest(ctx context.Context, c *Content, name string) (filemq.SHA256, error) {
+	return c.inboxOf(c.rightsOf(&zyre.Peer{})).replacedDigest(ctx, name)
+}

@@ -2,6 +2,7 @@ package content
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io/fs"
 
@@ -24,6 +25,7 @@ func (b *inbox) Fetch(ctx context.Context, want filemq.Entry, from filemq.Origin
 	case want.Size < 1 || want.Size > pieces.MaxSize:
 		return got, 0, fmt.Errorf("content: %q: %w: unsupported size of %d bytes", name, filemq.ErrPieces, want.Size)
 	}
+	kind := usualAttempt
 	for {
 		// An additional publisher supplies piece digests, so it needs the permission too.
 		if err := b.rights.check(name); err != nil {
@@ -33,7 +35,7 @@ func (b *inbox) Fetch(ctx context.Context, want filemq.Entry, from filemq.Origin
 			b.stopEarly(name)
 			return got, 0, err
 		}
-		a, news := b.incoming.find(b, name, &want, from, false)
+		a, news := b.incoming.find(b, name, &want, from, kind)
 		mine := a.in.sender == b.sender
 		same, known := a.is(&want, mine)
 		switch {
@@ -50,6 +52,11 @@ func (b *inbox) Fetch(ctx context.Context, want filemq.Entry, from filemq.Origin
 		}
 		if same && mine {
 			got, had, err = a.await(ctx, progress)
+			if errors.Is(err, filemq.ErrContent) && a.trustsChunks && a.hasOld {
+				b.rights.c.log.Info("repeating a delta update, and verifying each piece", "file", name, "error", err)
+				kind = carefulAttempt
+				continue
+			}
 			if err != nil && a.digest != nil && ctx.Err() == nil && b.incoming.ctx.Err() == nil {
 				continue // the file may have changed after its early announcement
 			}

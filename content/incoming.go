@@ -11,6 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/content/pieces"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
 const (
@@ -48,6 +49,9 @@ type incomingFile struct {
 
 	isSuperseded atomic.Bool // another sender has published the name since
 
+	trustsChunks bool // see hooks.PiecesGet
+	hasOld       bool // an old version was opened; set before started is closed
+
 	get          *pieces.Get  // set before started is closed; nil after an error
 	entry        filemq.Entry // set before ended is closed, like resumedBytes and err
 	resumedBytes int64        // bytes that were already present
@@ -76,15 +80,25 @@ func (c *incomingFiles) close() {
 	c.work.Wait()
 }
 
-// find returns the incoming file with that name, and starts one if there is none. If early is
-// true, the SHA-256 of want is only an id.
-func (c *incomingFiles) find(in *inbox, name string, want *filemq.Entry, from filemq.Origin, early bool) (a *incomingFile, news bool) {
+// An attempt is a way to start a download.
+type attempt uint8
+
+const (
+	usualAttempt   attempt = iota
+	earlyAttempt           // the SHA-256 is only an id
+	carefulAttempt         // each piece that is copied from the old version is verified
+)
+
+// find returns the incoming file with that name, and starts one if there is none.
+func (c *incomingFiles) find(in *inbox, name string, want *filemq.Entry, from filemq.Origin, kind attempt) (a *incomingFile, news bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if a = c.files[name]; a != nil {
 		return a, false
 	}
+	early := kind == earlyAttempt
 	a = &incomingFile{in: in, name: name, want: *want, early: early, id: want.SHA256, started: make(chan struct{}), ended: make(chan struct{})}
+	a.trustsChunks = kind != carefulAttempt
 	if early {
 		a.digest = make(chan filemq.SHA256, 1)
 		a.known = make(chan struct{})
@@ -143,12 +157,17 @@ func (a *incomingFile) arrive(host *pieces.Host, from filemq.Origin) error {
 	want.SHA256 = a.id
 	get := host.Get(pieces.Job{
 		Name: a.name, Want: want, Digest: a.digest, Part: part, Progress: a.reportProgress,
-		Old: func() (filemq.Content, error) { return a.in.openOld(a.ctx, a.name) },
+		Old: func() (filemq.Content, error) {
+			old, err := a.in.openOld(a.ctx, a.name)
+			a.hasOld = err == nil
+			return old, err
+		},
 		Commit: func() (err error) {
 			a.entry, err = part.Commit(a.ctx, a.wanted())
 			return err
 		},
 	})
+	hooks.Of(get).TrustsChunks = a.trustsChunks
 	if err = get.Ask(a.ctx, from); err == nil {
 		a.get = get
 		close(a.started)

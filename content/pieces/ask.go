@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/content/swarm"
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 )
 
@@ -139,22 +140,26 @@ func (g *Get) prepare(ctx context.Context, s *source, announced []byte) error {
 	if g.hasStarted() {
 		return g.compare(ctx, s.holder, announced)
 	}
-	sums, err := g.reuseOld(ctx, s)
+	isResumed := len(g.job.Part.Have()) > 0
+	mustVerify := isResumed || !hooks.Of(g).TrustsChunks
+	sums, err := g.reuseOld(ctx, s, mustVerify || s.hasPeers())
 	if err != nil {
 		return err
 	}
 	have := g.job.Part.Have()
-	g.mu.Lock()
-	hasOtherReceivers := len(s.peers) > 0
-	g.mu.Unlock()
-	needsDigests := hasOtherReceivers || len(have) > 0
+	hasOtherReceivers := s.hasPeers()
+	needsDigests := hasOtherReceivers || (mustVerify && len(have) > 0)
 	if sums == nil && needsDigests {
 		if sums, err = g.fetchDigests(ctx, s.holder); err != nil {
 			return err
 		}
 	}
 	g.have = make([]bool, g.layout.Count())
-	if err := g.verify(ctx, have, sums, supportsUpdates(s.conn)); err != nil {
+	var expected []byte
+	if mustVerify {
+		expected = sums
+	}
+	if err := g.verify(ctx, have, expected, supportsUpdates(s.conn)); err != nil {
 		return err
 	}
 	g.bytes = g.resumedBytes
@@ -174,7 +179,23 @@ func (g *Get) prepare(ctx context.Context, s *source, announced []byte) error {
 	return nil
 }
 
-// verify finds the pieces that are complete and correct. If ranges is true, it also records the
+// hasPeers reports whether a new publisher has named other receivers.
+func (s *source) hasPeers() bool {
+	s.g.mu.Lock()
+	defer s.g.mu.Unlock()
+	return len(s.peers) > 0
+}
+
+// isIntact reports whether a complete piece in the partial file has its digest. Without sums, it is assumed to.
+func (g *Get) isIntact(sum *pieceDigest, sums []byte, piece int) bool {
+	if sums == nil {
+		return true
+	}
+	off, n := g.layout.Span(piece)
+	return sum.read(g.readPart, off, n) == nil && sum.matches(sums, piece)
+}
+
+// verify finds the pieces that are complete and intact. If ranges is true, it also records the
 // gaps in incomplete pieces. It runs before any source is used.
 func (g *Get) verify(ctx context.Context, have []filemq.Span, sums []byte, ranges bool) error {
 	sum := newPieceDigest()
@@ -196,7 +217,7 @@ func (g *Get) verify(ctx context.Context, have []filemq.Span, sums []byte, range
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		if err := sum.read(g.readPart, off, n); err == nil && sum.matches(sums, i) {
+		if g.isIntact(sum, sums, i) {
 			g.have[i] = true
 			g.resumedBytes += n
 		}

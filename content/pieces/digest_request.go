@@ -12,12 +12,13 @@ import (
 	"github.com/zyremesh/go-zyre/link"
 )
 
-// digestRequest is a connection that requests the piece digests, and optionally the chunk list,
+// digestRequest is a connection that requests the piece digests, the chunk list, or both,
 // from a publisher. It implements link.Handler.
 type digestRequest struct {
 	g           *Get
 	answer      chan error
-	wantsChunks bool   // the chunks are requested too
+	wantsSums   bool
+	wantsChunks bool
 	sums        []byte // written before answer, like chunks
 	chunks      []deltaChunk
 
@@ -34,16 +35,16 @@ const maxExtensions = 30
 
 // fetchDigests asks a publisher for the digests.
 func (g *Get) fetchDigests(ctx context.Context, who swarm.Holder) ([]byte, error) {
-	q := &digestRequest{g: g}
+	q := &digestRequest{g: g, wantsSums: true}
 	if err := q.run(ctx, who); err != nil {
 		return nil, err
 	}
 	return q.sums, nil
 }
 
-// fetchChunks asks a publisher for the digests and the chunks.
-func (g *Get) fetchChunks(ctx context.Context, who swarm.Holder) ([]byte, []deltaChunk, error) {
-	q := &digestRequest{g: g, wantsChunks: true}
+// fetchChunks asks a publisher for the chunks, and optionally for the digests.
+func (g *Get) fetchChunks(ctx context.Context, who swarm.Holder, wantsSums bool) ([]byte, []deltaChunk, error) {
+	q := &digestRequest{g: g, wantsSums: wantsSums, wantsChunks: true}
 	if err := q.run(ctx, who); err != nil {
 		return nil, nil, err
 	}
@@ -53,7 +54,7 @@ func (g *Get) fetchChunks(ctx context.Context, who swarm.Holder) ([]byte, []delt
 // run connects and waits for the answer.
 func (q *digestRequest) run(ctx context.Context, who swarm.Holder) error {
 	g := q.g
-	conn, err := g.dial(ctx, who, true)
+	conn, err := g.dial(ctx, who, q.wantsSums)
 	if err != nil {
 		return fmt.Errorf("%w: %w", filemq.ErrPieces, err)
 	}
@@ -81,7 +82,8 @@ func (q *digestRequest) Receive(_ *link.Conn, b *link.Batch) {
 	for i := 0; i < b.Len() && !q.answered; i++ {
 		err := q.g.h.parse(b.Head(i), q.handle)
 		lacksChunks := q.wantsChunks && q.chunks == nil
-		isComplete := q.sums != nil && !lacksChunks
+		lacksSums := q.wantsSums && q.sums == nil
+		isComplete := !lacksSums && !lacksChunks
 		if err != nil || isComplete {
 			q.reply(err)
 		}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/content/swarm"
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/link"
@@ -72,6 +73,7 @@ type Job struct {
 
 // Get is a download in progress. Call Ask before Run.
 type Get struct {
+	getHooks
 	h      *Host
 	job    Job
 	layout swarm.Layout
@@ -105,6 +107,8 @@ type Get struct {
 	partialBytes    map[int]int64        // guarded by mu; bytes received of each incomplete piece
 	gaps            map[int][]deltaRange // guarded by mu; ranges initially missing from partly present pieces
 }
+
+type getHooks = hooks.Slot[hooks.PiecesGet]
 
 // Get prepares the download of a file of 1 to swarm.MaxSize bytes.
 func (h *Host) Get(job Job) *Get {

@@ -9,7 +9,7 @@ import (
 )
 
 // If a piece is partly present, only its gaps are requested from sources that support RANGES. The
-// whole piece is then verified.
+// whole piece is then verified, if the digests are known.
 
 // gapsOf returns the ranges within the n bytes at off that have does not cover. If there are too
 // many, the last range extends over all remaining ones.
@@ -92,8 +92,7 @@ func (s *source) receiveRange(m *swarm.Msg) error {
 	}
 	s.at = 0
 	g := s.g
-	off, size := g.layout.Span(s.piece)
-	if s.sum.read(g.readPart, off, size) == nil && s.sum.matches(s.sums, s.piece) {
+	if g.isIntact(s.sum, s.sums, s.piece) {
 		g.arrived(s, s.piece)
 	} else {
 		g.discardPartial(s, s.piece)

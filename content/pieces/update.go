@@ -15,6 +15,9 @@ import (
 // requests any piece. The download then proceeds like a resumed one: each piece is verified against
 // its digest, and is requested in full on a mismatch. Correctness therefore depends neither on the
 // chunk list nor on the old version staying unchanged.
+//
+// That costs each end another pass over the file, so a caller that can repeat a download leaves it out
+// at first, and relies on the digest of the whole file: see hooks.PiecesGet.
 
 // updatesIdentity is the ZMTP identity of a peer that supports RANGES, CUT, CHUNKS and PACKED.
 // Earlier releases send no identity, and ignore their peer's.
@@ -24,9 +27,9 @@ const updatesIdentity = "updates"
 func supportsUpdates(conn *link.Conn) bool { return string(conn.PeerIdentity()) == updatesIdentity }
 
 // reuseOld copies the matching ranges of the old version into the partial file, and returns the
-// piece digests. It returns nil if there is no old version, or if the publisher does not provide a
-// chunk list.
-func (g *Get) reuseOld(ctx context.Context, s *source) (sums []byte, err error) {
+// piece digests if wantsSums is set. It returns nil if there is no old version, or if the publisher
+// does not provide a chunk list.
+func (g *Get) reuseOld(ctx context.Context, s *source, wantsSums bool) (sums []byte, err error) {
 	if g.job.Old == nil || !supportsUpdates(s.conn) {
 		return nil, nil
 	}
@@ -43,7 +46,7 @@ func (g *Get) reuseOld(ctx context.Context, s *source) (sums []byte, err error) 
 		// An old version that cannot be read has no chunks.
 		older, _ = cutChunks(cutting, io.NewSectionReader(old, 0, old.Entry().Size), g.layout.Size)
 	})
-	sums, newer, err := g.fetchChunks(ctx, s.holder)
+	sums, newer, err := g.fetchChunks(ctx, s.holder, wantsSums)
 	if err != nil {
 		stopCutting()
 	}

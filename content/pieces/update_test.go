@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 // oldVersion is a version whose reads after the first pass are those of later.
@@ -126,5 +128,21 @@ func TestGapsOfAPiece(t *testing.T) {
 	}
 	if gaps := gapsOf(have, 0, 1000); len(gaps) != maxDeltaRanges || gaps[len(gaps)-1].End != 1000 {
 		t.Errorf("%d gaps, and the last is %v", len(gaps), gaps[len(gaps)-1])
+	}
+}
+
+func TestTrustedChunksNeedNoPieceDigestsUnlessResumed(t *testing.T) {
+	for _, isResumed := range []bool{false, true} {
+		alice, bob := newPeer(t, true), newPeer(t, false)
+		data, e := alice.publish(4)
+		g := bob.update(e, slices.Concat(data[:300_000], data[301_000:]), nil)
+		hooks.Of(g.Get).TrustsChunks = true
+		if isResumed {
+			check.Must(g.job.Part.WriteAt([]byte("damaged"), 0))
+		}
+		g.run(t.Context(), alice)
+		g.has(data)
+		check.Equal(t, "the digests were requested", g.digests() != nil, isResumed)
+		check.Equal(t, "nearly all was reused", g.Had() > e.Size-20_000, !isResumed)
 	}
 }

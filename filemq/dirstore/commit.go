@@ -66,6 +66,7 @@ func (s *Store) renameFile(g *group, c *pendingCommit) error {
 	if err == nil {
 		err = s.commitModes(g, c, dir, old)
 	}
+	isUnedited := c.watchForEdit()
 	if err == nil && old != nil {
 		err = s.recheck(name, c.wasSeen)
 	}
@@ -80,7 +81,7 @@ func (s *Store) renameFile(g *group, c *pendingCommit) error {
 	c.dir = dir
 	if st, err := s.stampAfterRename(c); err == nil { // otherwise, the file was already removed
 		c.entry.ModTime = time.Unix(0, st.mtime)
-		c.record = &record{entry: *c.entry, at: fileState{stamp: st}, exact: true}
+		c.record = &record{entry: *c.entry, at: fileState{stamp: st}, exact: isUnedited(st)}
 		s.index.put(c.record)
 	}
 	s.mu.Lock()
@@ -94,6 +95,19 @@ func (s *Store) renameFile(g *group, c *pendingCommit) error {
 		s.log.Warn("cannot remove partial file", "file", name, "error", err)
 	}
 	return nil
+}
+
+// watchForEdit returns a function that reports whether a stamp from after the rename still belongs to the verified
+// content. Small files are spared the system call, because they are always read before they are replaced.
+func (c *pendingCommit) watchForEdit() (isUnedited func(stamp) bool) {
+	if c.entry.Size <= maxGroupedSize {
+		return func(stamp) bool { return true }
+	}
+	before, err := c.part.file.Stat()
+	return func(after stamp) bool {
+		isComparable := c.copy == nil && after.hasChangeTime()
+		return !isComparable || (err == nil && after.sameContent(stampOf(before)))
+	}
 }
 
 // stampAfterRename returns the stamp of a file that has just been given its name.

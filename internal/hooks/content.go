@@ -100,6 +100,8 @@ type FileConfig struct {
 	IsNotifySafe bool
 	// Results enables the reports of results.
 	Results verdict.Options
+	// Statuses is empty, or has the Store.Status of each mount. The server then reports the files that keep changing.
+	Statuses []func() StoreStatus
 }
 
 // Dir is a published directory.
@@ -128,6 +130,13 @@ type FileServer struct {
 type PiecesConfig struct {
 	// IsLeaf keeps the host from offering the files that it downloads to other receivers.
 	IsLeaf bool
+}
+
+// PiecesGet contains the hooks of a pieces.Get. Set them before Ask.
+type PiecesGet struct {
+	// TrustsChunks leaves it to Job.Commit to verify what is copied from Job.Old. If that finds the
+	// wrong content, the caller must repeat the download without it.
+	TrustsChunks bool
 }
 
 // A Gate returns nil if a file may be received. It is called before the transfer if the digest is

@@ -1,0 +1,57 @@
+#!/usr/bin/env bash
+# Measures the CPU time, at both ends together, of updating a large random file in which five ranges of 1 MiB
+# have changed: with rsync's delta transfer, and with zyre publish to a running receiver. The programs take turns.
+#   interop/bench-large-update.sh [MIB [ROUNDS]]      3 rounds with 1024 MiB by default
+# The files are in a directory under TMPDIR, by default /var/tmp. ZYRE is the program to measure; if it is
+# unset, the script builds one. BASELINE is an optional second program, such as an earlier release.
+set -euo pipefail
+mib=${1:-1024} rounds=${2:-3}
+export ZYRE_INTERFACE=lo TMPDIR=${TMPDIR:-/var/tmp}
+
+for tool in rsync /usr/bin/time; do
+	command -v "$tool" >/dev/null || {
+		echo "bench-large-update: $tool is missing: install it first" >&2
+		exit 1
+	}
+done
+dir=$(mktemp -d)
+declare -A programs=([zyre]=${ZYRE:-$dir/program}) receivers=()
+trap 'kill "${receivers[@]}" 2>/dev/null || true; wait; rm -rf "$dir"' EXIT
+[[ -n ${ZYRE:-} ]] || (cd "$(dirname "$0")/.." && go build -o "$dir/program" ./cmd/zyre)
+[[ -z ${BASELINE:-} ]] || programs[baseline]=$BASELINE
+export XDG_CONFIG_HOME=$dir/config XDG_CACHE_HOME=$dir/cache
+
+# receiver_ticks prints 0 for rsync, whose receiver is a child of the command.
+receiver_ticks() {
+	if [[ $1 == rsync ]]; then echo 0; else awk '{ print $14 + $15 }' "/proc/${receivers[$1]}/stat"; fi
+}
+
+# timed STEP NAME COMMAND... prints the CPU seconds of a command and its receiver, and checks the copy.
+timed() {
+	local before
+	before=$(receiver_ticks "$2")
+	/usr/bin/time -o "$dir/usage" -f '%U %S' "${@:3}" >"$dir/output" 2>&1 || { tail "$dir/output" >&2 && exit 1; }
+	cmp "$dir/image" "$dir/$2/image"
+	awk -v label="$1 $2" -v ticks=$(($(receiver_ticks "$2") - before)) -v hertz="$(getconf CLK_TCK)" \
+		'{ printf "%s cpu_seconds %.2f of_which_command %.2f\n", label, $1 + $2 + ticks / hertz, $1 + $2 }' "$dir/usage"
+}
+
+run_all() {
+	timed "$1" rsync rsync --no-whole-file --ignore-times "$dir/image" "$dir/rsync/"
+	for name in "${!programs[@]}"; do
+		timed "$1" "$name" "${programs[$name]}" publish "$dir/image" --expect nas --wait 10m --cluster "bench-$name"
+	done
+}
+
+for name in "${!programs[@]}"; do
+	"${programs[$name]}" receive "$dir/$name" --name nas --cluster "bench-$name" >/dev/null 2>&1 &
+	receivers[$name]=$!
+done
+head -c "${mib}M" /dev/urandom >"$dir/image"
+run_all first
+for ((round = 0; round < rounds; round++)); do
+	for i in {1..5}; do
+		dd if=/dev/urandom of="$dir/image" bs=1M count=1 seek=$((mib * i / 6)) conv=notrunc status=none
+	done
+	run_all update
+done

@@ -4,12 +4,14 @@ import (
 	"cmp"
 	"context"
 	"log/slog"
+	"strings"
 	"sync"
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/files/packing"
+	"github.com/zyremesh/go-zyre/internal/files/verdict"
 	"github.com/zyremesh/go-zyre/internal/goroutine"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/loglimit"
@@ -214,7 +216,11 @@ func (c *driver) note(n *engine.Note) {
 	if _, ok := c.logLimit.Allow(n.Text, time.Now()); !ok {
 		return
 	}
-	c.log.LogAttrs(context.Background(), slog.LevelInfo, n.Text, slog.String("info", n.Info))
+	level := slog.LevelInfo
+	if strings.HasPrefix(n.Text, verdict.ListTruncated) {
+		level = slog.LevelWarn
+	}
+	c.log.LogAttrs(context.Background(), level, n.Text, slog.String("info", n.Info))
 }
 
 // queue queues a message on a connection. The caller must hold mu.

@@ -63,6 +63,7 @@ func (s *Server) publish(mount int, st *State, all bool) {
 	}
 	s.mu.Lock()
 	defer s.unlockAndWait()
+	s.mounts[mount].revision = st.Revision
 	if !s.stopped {
 		s.step(in)
 	}

@@ -22,6 +22,7 @@ type Server struct {
 	listener *link.Listener
 	server   *engine.Server              // guarded by mu
 	conns    map[engine.Link]*serverConn // guarded by mu
+	mounts   []mountState                // guarded by mu
 	last     engine.Link                 // guarded by mu
 }
 
@@ -34,9 +35,10 @@ func Serve(ctx context.Context, cfg ServerConfig) (*Server, error) {
 	if err := cfg.check(); err != nil {
 		return nil, err
 	}
-	s := &Server{cfg: cfg, conns: map[engine.Link]*serverConn{}}
+	s := &Server{cfg: cfg, conns: map[engine.Link]*serverConn{}, mounts: make([]mountState, len(cfg.Mounts))}
 	s.server = engine.NewServer(engine.ServerConfig{Timeout: cfg.Timeout, Pieces: cfg.Pieces, PiecesFrom: cfg.PiecesFrom, Limits: cfg.Limits})
 	*verdict.Of(s.server) = hooks.Of(&cfg).Results
+	verdict.Of(s.server).IsReceiving = s.isReceiving
 	s.init(s.server, cfg.Notify, cfg.Logger, hooks.Of(&cfg))
 	s.driver.perform = s.applyEffects
 	s.describeEvent = s.describe

@@ -2,6 +2,7 @@ package filemq
 
 import (
 	"errors"
+	"slices"
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/filemq/wire"
@@ -11,9 +12,10 @@ import (
 
 // serverConn is a connection from one client. It implements link.Handler.
 type serverConn struct {
-	s    *Server
-	link engine.Link
-	conn *link.Conn
+	s        *Server
+	link     engine.Link
+	conn     *link.Conn
+	received int64 // guarded by s.mu; the bytes that conn had read at the last message or check
 
 	loader
 	msgs []wire.Msg // used only by Receive, to avoid allocations
@@ -49,11 +51,15 @@ func (ln *serverConn) close(c *engine.Close) {
 func (ln *serverConn) Receive(_ *link.Conn, b *link.Batch) {
 	s := ln.s
 	msgs, bad := linkdriver.Parse(ln.msgs, b, wire.Parse, errFrames)
+	if slices.ContainsFunc(msgs, isHeartbeat) {
+		s.updateChanging()
+	}
 	s.mu.Lock()
 	defer s.unlockAndWait()
 	if s.stopped {
 		return
 	}
+	ln.received, _ = ln.conn.Moved()
 	if len(msgs) > 0 {
 		s.step(&engine.Read{Link: ln.link, Msgs: msgs})
 	}
@@ -61,6 +67,20 @@ func (ln *serverConn) Receive(_ *link.Conn, b *link.Batch) {
 		s.step(&engine.Malformed{Link: ln.link, Frames: len(bad), What: bad[0].Error()})
 	}
 	ln.msgs = linkdriver.Reuse(msgs)
+}
+
+// minUpload is how many bytes of a long message must arrive within ServerConfig.Timeout.
+const minUpload = 16 << 10
+
+// isReceiving implements verdict.Options.IsReceiving. The caller must hold mu.
+func (s *Server) isReceiving(l uint64) bool {
+	ln := s.conns[engine.Link(l)]
+	if ln == nil {
+		return false
+	}
+	before := ln.received
+	ln.received, _ = ln.conn.Moved()
+	return ln.received-before >= minUpload
 }
 
 var errFrames = errors.New("more than one frame")

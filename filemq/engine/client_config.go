@@ -32,7 +32,7 @@ const DefaultInterval = 5 * time.Second
 
 // ClientLimits limits what a client accepts and sends. A zero field selects the default.
 type ClientLimits struct {
-	CacheBytes int   // size of the names and digests in one ICANHAZ, in bytes; files beyond it are sent again
+	CacheBytes int   // size of the names and digests in one ICANHAZ, in bytes; a longer list is sent in parts, if the server can read those
 	File       int64 // maximum file size, in bytes
 	// Window is the initial flow control window: the number of content bytes that the server may
 	// send ahead of what the inbox has stored. These bytes are sent again if the client is killed.

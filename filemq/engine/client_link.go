@@ -34,6 +34,7 @@ type server struct {
 	batch      storedBatch
 	pendingSub *subscription // the subscription whose ICANHAZ has not been answered
 	pendingKiB int           // the size of that ICANHAZ
+	unlisted   Prepared      // the files of pendingSub that have yet to be listed
 
 	// These outlast a connection.
 	lostSubscription bool // a connection has ended after a subscription
@@ -139,6 +140,7 @@ func (c *Client) connLost(now mono.Time, why string, fx *Effects) {
 	s.batch = storedBatch{} // the next subscription lists these files
 	s.dialAt = now.Add(wait)
 	s.pendingSub = nil
+	s.unlisted = Prepared{}
 	s.backoff = max(s.backoff, dialBackoff.Next(s.backoff))
 	for _, w := range c.subs {
 		w.state = idle
@@ -166,6 +168,9 @@ func (c *Client) read(now mono.Time, in *Read, fx *Effects) {
 			return // the connection is closed, possibly by one of these messages
 		}
 		s.lastHeard = now
+		if c.receiveChanging(&in.Msgs[i], fx) {
+			continue // It must not keep the client from becoming idle.
+		}
 		c.noteForWatch(now, &in.Msgs[i])
 		c.handleMessage(now, &in.Msgs[i], fx)
 	}
@@ -180,6 +185,7 @@ func (c *Client) handleMessage(now mono.Time, m *wire.Msg, fx *Effects) {
 			s.state = open
 			s.flow.rtt = now.Sub(s.flow.askedAt)
 			c.stats.Connects++
+			c.setChanging(nil)
 			fx.Events = append(fx.Events, Event{Kind: Connected, Link: s.link})
 			for _, w := range c.subs {
 				c.prepare(w, fx)
@@ -191,7 +197,7 @@ func (c *Client) handleMessage(now mono.Time, m *wire.Msg, fx *Effects) {
 			c.subscribed(now, fx)
 		}
 	case wire.CHEEZBURGER:
-		if s.state == open {
+		if s.state == open && !c.receiveMore(now, m, fx) {
 			c.receiveChunk(now, m, fx)
 		}
 	case wire.SRSLY:

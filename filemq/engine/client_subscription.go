@@ -30,6 +30,7 @@ type subscription struct {
 
 	serial   uint64   // serial of the Prepare
 	message  wire.Msg // the ICANHAZ to send
+	unlisted Prepared // the files that do not fit into message
 	partials []Held   // the incomplete files in message, sorted by name
 	plain    bool     // the server has to send large files itself
 
@@ -63,27 +64,15 @@ func (c *Client) prepared(now mono.Time, in *Prepared, fx *Effects) {
 	w.state = ready
 	w.partials = slices.Clone(in.Begun)
 	order.Sort(w.partials, func(a, b Held) int { return cmp.Compare(a.Entry.Path, b.Entry.Path) })
-	w.message = c.subscribeMsg(w, in.Files, fx)
-	switch {
-	case w.plain || !in.Pieces:
-	case in.Early:
-		w.message.Options.Add(optionPieces, piecesEarly)
-	default:
-		w.message.Options.Add(optionPieces, "1")
-	}
-	if in.Delta {
-		w.message.Options.Add(optionDelta, "1")
-	}
-	if in.Modes {
-		w.message.Options.Add(optionModes, modesWithGroups)
-	}
+	w.unlisted = *in
+	w.unlisted.Begun = w.partials
+	w.message = c.subscribeMsg(w, &w.unlisted)
+	w.unlisted.Files = slices.Clone(w.unlisted.Files) // the input is the caller's
 	c.sendSubscribe(now, fx)
 }
 
-// subscribeMsg returns the ICANHAZ of a subscription. RFC 35, "The ICANHAZ Command":
-// names in the cache are below the path. Names that are too long for the cache go into
-// X-HELD, as do incomplete files.
-func (c *Client) subscribeMsg(w *subscription, files []Entry, fx *Effects) wire.Msg {
+// subscribeMsg returns the ICANHAZ of a subscription, and removes the files that it lists from in.
+func (c *Client) subscribeMsg(w *subscription, in *Prepared) wire.Msg {
 	m := wire.Msg{Kind: wire.ICANHAZ, Path: w.path}
 	m.Options.Add(optionResync, "1")
 	m.Options.Add(optionCredit, strconv.Itoa(c.cfg.Limits.Window))
@@ -99,49 +88,24 @@ func (c *Client) subscribeMsg(w *subscription, files []Entry, fx *Effects) wire.
 	if verdict.Of(c).Archive {
 		m.Options.Add(optionArchive, "1")
 	}
-	var held []byte
-	full := func() bool { return m.Cache.Size()+len(held) > c.cfg.Limits.CacheBytes }
-	for i := 0; i < len(w.partials) && !full(); i++ {
-		b := &w.partials[i]
-		for _, path := range w.paths(b.Entry.Path) {
-			h := heldFile{sha256: b.Entry.SHA256, bytes: b.Bytes, path: path}
-			held = h.append(held)
-		}
+	if verdict.Of(c).OnChanging != nil {
+		m.Options.Add(optionChanging, "1")
 	}
-	for i := 0; i < len(files) && !full(); i++ {
-		e := &files[i]
-		if e.Deleted {
-			continue
-		}
-		for _, path := range w.paths(e.Path) {
-			name, _ := Below(path, w.path)
-			if path == w.path {
-				name = path
-			}
-			if len(name) <= 255 && !e.SHA1.IsZero() {
-				m.Cache.Add(name, e.SHA1.String())
-				continue
-			}
-			h := heldFile{complete: true, sha256: e.SHA256, bytes: e.Size, path: path}
-			held = h.append(held)
-		}
+	w.moveList(&m, in, min(c.cfg.Limits.CacheBytes, maxListBytes))
+	switch {
+	case w.plain || !in.Pieces:
+	case in.Early:
+		m.Options.Add(optionPieces, piecesEarly)
+	default:
+		m.Options.Add(optionPieces, "1")
 	}
-	if full() {
-		fx.note("cache truncated: it exceeds Limits.CacheBytes", w.path)
+	if in.Delta {
+		m.Options.Add(optionDelta, "1")
 	}
-	if len(held) > 0 {
-		m.Options.Add(optionHeld, string(held))
+	if in.Modes {
+		m.Options.Add(optionModes, modesWithGroups)
 	}
 	return m
-}
-
-// paths returns the virtual paths that a name in the inbox may have: the subscription may
-// be for a file, or for a directory with a file of the same name.
-func (w *subscription) paths(name string) []string {
-	if own, ok := Below(w.path, w.path); ok && own == name {
-		return []string{w.path, Join(w.path, name)}
-	}
-	return []string{Join(w.path, name)}
 }
 
 // sendSubscribe sends one ICANHAZ at a time, because the replies do not include the path.
@@ -153,9 +117,9 @@ func (c *Client) sendSubscribe(now mono.Time, fx *Effects) {
 		if w.state == ready {
 			w.state = asked
 			c.server.pendingSub = w
-			c.server.pendingKiB = w.message.Size() >> 10
-			c.server.flow.askedAt = now
-			c.send(now, w.message, fx)
+			c.server.unlisted = w.unlisted
+			c.sendList(now, w.message, fx)
+			w.unlisted = Prepared{}
 			w.message = wire.Msg{}
 			return
 		}
@@ -166,6 +130,10 @@ func (c *Client) sendSubscribe(now mono.Time, fx *Effects) {
 func (c *Client) subscribed(now mono.Time, fx *Effects) {
 	w := c.server.pendingSub
 	c.server.pendingSub = nil
+	if c.server.unlisted.hasFiles() {
+		fx.note(verdict.ListTruncated+"the server has read only a part of our list, because it is full or needs an upgrade", w.path)
+	}
+	c.server.unlisted = Prepared{}
 	flow := &c.server.flow
 	flow.rtt = min(flow.rtt, now.Sub(flow.askedAt))
 	fx.Events = append(fx.Events, Event{Kind: Subscribed, Link: c.server.link, Sub: w.sub, Path: w.path})

@@ -21,7 +21,9 @@ const (
 	optionWhole  = "X-WHOLE"
 	optionModes  = "X-MODES"
 
-	optionArchive = "X-ARCHIVE"
+	optionArchive  = "X-ARCHIVE"
+	optionMore     = "X-MORE"
+	optionChanging = "X-CHANGING"
 
 	optionResults  = "X-RESULTS"
 	optionStored   = "X-STORED"
@@ -40,6 +42,10 @@ const (
 	headerModes  = "modes"  // Entry.Modes
 	headerChmod  = "chmod"  // with "modes": no content follows
 	headerResult = "result" // the client reports the file under this number, decimal
+
+	// A CHEEZBURGER with one of these is not about a file.
+	headerMore     = "more"     // the server waits for the next part of the client's list
+	headerChanging = "changing" // the paths that are held back, separated by line feeds
 )
 
 // piecesEarly is the value of X-PIECES from a client that supports early announcements.

@@ -73,7 +73,7 @@ func (s *Server) behind(c *client) bool { return c.queued > 0 || s.hasWork(c) }
 
 // hasWork is like behind, but ignores the queue.
 func (s *Server) hasWork(c *client) bool {
-	if c.greeting || c.confirm.pending() {
+	if c.greeting || c.listing != nil || c.confirm.pending() {
 		return true
 	}
 	return c.cur != nil || c.loading || len(c.retries) > 0 || len(c.inPieces) > 0 ||
@@ -205,13 +205,29 @@ func (s *Server) send(c *client, m wire.Msg, fx *Effects) {
 	fx.Sends = append(fx.Sends, Send{Link: c.link, Msg: m})
 }
 
+// sendNotice sends a CHEEZBURGER that has only a header. The client must have announced that it knows it.
+func (s *Server) sendNotice(c *client, header, value string, fx *Effects) {
+	m := wire.Msg{Kind: wire.CHEEZBURGER, Sequence: c.sequence, Op: wire.Create, Name: "/", EOF: true}
+	m.Headers.Add(header, value)
+	c.sequence++
+	s.send(c, m, fx)
+}
+
 // wake makes sure that tick runs at t or earlier.
 func (s *Server) wake(t mono.Time) { s.next = s.next.Min(t) }
+
+func (s *Server) isReceiving(c *client) bool {
+	ask := s.tree.options.IsReceiving
+	return ask != nil && ask(uint64(c.link))
+}
 
 // tick handles the expired deadlines, and schedules the next tick.
 func (s *Server) tick(now mono.Time, fx *Effects) {
 	s.next = mono.Never
 	for _, c := range slices.Clone(s.clients) {
+		if now >= c.lastHeard.Add(s.cfg.Timeout) && s.isReceiving(c) {
+			c.lastHeard = now
+		}
 		if now >= c.lastHeard.Add(s.cfg.Timeout) {
 			fx.Closes = append(fx.Closes, Close{Link: c.link, Reason: "silent"})
 			s.remove(c, "silent", fx)

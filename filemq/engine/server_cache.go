@@ -4,7 +4,9 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/filemq/wire"
+	"github.com/zyremesh/go-zyre/internal/files/verdict"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/preset"
 )
 
 // cacheUnit is the number of path bytes that count as one more entry. A name of one byte below a
@@ -13,21 +15,56 @@ const cacheUnit = 256
 
 func cacheCost(path string) int64 { return 1 + int64(len(path)/cacheUnit) }
 
-// readCache reads the files that the client has.
-func (s *Server) readCache(c *client, sub *sub, m *wire.Msg, fx *Effects) {
-	limit := int64(s.cfg.Limits.CacheEntries)
-	if int64(m.Cache.Len()) >= s.shares.cached.Room(c.owner, limit) {
+// readList adds the files that m lists, and those of its earlier parts, to a new subscription. It
+// reports false if it has asked for another part: see X-MORE.
+func (s *Server) readList(c *client, news *sub, m *wire.Msg, fx *Effects) (isDone bool) {
+	news.cache = map[string]SHA1{}
+	news.held = map[string]heldFile{}
+	if begun := c.listing; begun != nil && begun.path == news.path {
+		news.cache = begun.cache
+		news.held = begun.held
+		news.listed += begun.listed
+		c.listing = nil
+	}
+	s.forgetListing(c)
+	fits := s.readCache(news, m)
+	if !fits {
 		for _, c := range s.clients {
 			s.forgetCaches(c, mono.Never)
 		}
+		fits = s.readCache(news, m)
 	}
-	room := s.shares.cached.Room(c.owner, limit)
-	sub.cache = map[string]SHA1{}
-	sub.held = map[string]heldFile{}
+	if !fits {
+		fx.note(verdict.ListTruncated+"the clients' lists exceed Limits.CacheEntries", c.name())
+	}
+	if _, hasMore := m.Options.Get(optionMore); !hasMore || !fits {
+		return true
+	}
+	c.listing = news
+	s.sendNotice(c, headerMore, "1", fx)
+	return false
+}
+
+func (s *Server) forgetListing(c *client) {
+	if c.listing != nil {
+		s.forgetCache(c.listing)
+		c.listing = nil
+	}
+}
+
+// cacheLimit returns Limits.CacheEntries. By default, one client's share is enough for all published files.
+func (s *Server) cacheLimit() int64 {
+	limit := s.cfg.Limits.CacheEntries
+	preset.Set(&limit, max(DefaultCacheEntries, 2*s.tree.files))
+	return int64(limit)
+}
+
+// readCache adds the files that a message lists to a subscription, and reports whether all of them fit.
+func (s *Server) readCache(sub *sub, m *wire.Msg) (fits bool) {
+	room := s.shares.cached.Room(sub.owner, s.cacheLimit())
+	var used int64
+	defer func() { s.shares.cached.Add(sub.owner, used) }()
 	for name, value := range m.Cache.All() {
-		if room <= 0 {
-			break
-		}
 		var sha1 SHA1
 		decode(sha1[:], value)
 		if sha1.IsZero() {
@@ -38,27 +75,33 @@ func (s *Server) readCache(c *client, sub *sub, m *wire.Msg, fx *Effects) {
 		if !strings.HasPrefix(path, "/") {
 			path = Join(sub.path, path)
 		}
-		if _, below := Below(path, sub.path); below {
-			sub.cache[path] = sha1
-			room -= cacheCost(path)
+		if _, isBelow := Below(path, sub.path); isBelow && !addCached(sub.cache, path, sha1, &used, room) {
+			return false
 		}
 	}
 	records, _ := m.Options.Get(optionHeld)
-	for room > 0 {
+	for {
 		h, rest, ok := parseHeldFile(records)
 		if !ok {
-			break
+			return true
 		}
-		if _, below := Below(h.path, sub.path); below {
-			sub.held[h.path] = h
-			room -= cacheCost(h.path)
+		if _, isBelow := Below(h.path, sub.path); isBelow && !addCached(sub.held, h.path, h, &used, room) {
+			return false
 		}
 		records = rest
 	}
-	if room <= 0 {
-		fx.note("cache truncated: it exceeds Limits.CacheEntries", c.name())
+}
+
+// addCached sets an entry, and adds the cost of a new one to used. It reports false if there is no room.
+func addCached[V any](cache map[string]V, path string, value V, used *int64, room int64) bool {
+	if _, isKnown := cache[path]; !isKnown {
+		if *used >= room {
+			return false
+		}
+		*used += cacheCost(path)
 	}
-	s.shares.cached.Add(sub.owner, sub.cacheCost())
+	cache[path] = value
+	return true
 }
 
 // cacheCost returns what the cache counts toward Limits.CacheEntries.

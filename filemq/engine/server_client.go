@@ -26,6 +26,10 @@ type client struct {
 	lastHeard  mono.Time // when it last sent or accepted something
 	queued     int       // bytes that the network has not accepted yet
 
+	wantsChanging bool   // it has sent X-CHANGING
+	changing      string // the last value of that header
+
+	listing   *sub // a subscription that waits for the rest of its cache, or nil
 	subs      []*sub
 	credit    uint64 // remaining credit, in content bytes
 	minCredit int64  // credit to wait for before sending; 0 without X-CREDIT
@@ -59,6 +63,7 @@ type sub struct {
 	// The files that the client has, without those that were offered since.
 	cache        map[string]SHA1
 	held         map[string]heldFile
+	listed       int       // entries in the caches of all its messages
 	cacheExpires mono.Time // when the cache is no longer valid for new files
 }
 
@@ -96,6 +101,7 @@ func (s *Server) handleMessage(now mono.Time, c *client, m *wire.Msg, fx *Effect
 		c.credit = min(c.credit+min(m.Credit, s.cfg.Limits.Credit), s.cfg.Limits.Credit)
 		s.sendMore(now, c, fx)
 	case m.Kind == wire.HUGZ:
+		s.reportChanging(c, fx)
 		s.answerHeartbeat(c, fx)
 	case m.Kind == wire.HUGZOK && c.confirm.open > 0:
 		c.confirm.answered()
@@ -139,6 +145,8 @@ func (s *Server) forget(c *client, why string, fx *Effects) {
 	c.zstd = false
 	c.modes = false
 	c.reports = false
+	c.wantsChanging = false
+	c.changing = ""
 	c.isBusy = false
 }
 
@@ -157,6 +165,7 @@ func (s *Server) drop(c *client, fx *Effects) {
 	for _, sub := range c.subs {
 		s.forgetCache(sub)
 	}
+	s.forgetListing(c)
 	if c.cur != nil {
 		fx.Loads = append(fx.Loads, Load{Link: c.link, Entry: c.cur.entry})
 	}
@@ -190,7 +199,10 @@ func (s *Server) subscribe(now mono.Time, c *client, m *wire.Msg, fx *Effects) {
 		s.sendWhole(now, c, m, fx)
 		return
 	}
-	news := &sub{owner: c.owner, path: path, position: s.tree.rev, cacheUntil: s.tree.rev, until: forever}
+	news := &sub{owner: c.owner, path: path, position: s.tree.rev, cacheUntil: s.tree.rev, until: forever, listed: m.Cache.Len()}
+	if resync && !s.readList(c, news, m, fx) {
+		return
+	}
 	pieces, ok := m.Options.Get(optionPieces)
 	news.pieces = ok
 	news.early = string(pieces) == piecesEarly
@@ -199,6 +211,7 @@ func (s *Server) subscribe(now mono.Time, c *client, m *wire.Msg, fx *Effects) {
 	_, canReport := m.Options.Get(optionResults)
 	c.reports = canReport && s.isObserved()
 	_, c.archive = m.Options.Get(optionArchive)
+	_, c.wantsChanging = m.Options.Get(optionChanging)
 	c.applyModes(m)
 	s.applyCredit(c, m)
 	if name, ok := m.Options.Get(optionName); ok {
@@ -208,7 +221,6 @@ func (s *Server) subscribe(now mono.Time, c *client, m *wire.Msg, fx *Effects) {
 		news.position = 0
 		news.cacheExpires = now.Add(cacheTTL)
 		s.wake(news.cacheExpires)
-		s.readCache(c, news, m, fx)
 	}
 	s.mergeSubscription(c, news, resync)
 	if len(c.subs) > s.cfg.Limits.Subscriptions {
@@ -216,7 +228,7 @@ func (s *Server) subscribe(now mono.Time, c *client, m *wire.Msg, fx *Effects) {
 		return
 	}
 	s.send(c, wire.Msg{Kind: wire.ICANHAZOK}, fx)
-	c.emit(Event{Kind: Subscribed, Path: path, Files: m.Cache.Len()}, fx)
+	c.emit(Event{Kind: Subscribed, Path: path, Files: news.listed}, fx)
 	c.isBusy = true
 	s.observe(c, verdict.Fact{Kind: verdict.Subscribed, Path: path, Revision: news.position})
 	s.announceReading(c, news, fx)

@@ -29,11 +29,12 @@ const DefaultTimeout = 60 * time.Second
 // No key, or no address without CURVE, can lock out the others. When Clients is reached, a new client
 // replaces the newest one of the key that has the most. One key gets three quarters of the
 // CacheEntries that others leave, and an entry counts once more for every 256 bytes of its path.
+// The default of CacheEntries grows to twice the number of published files.
 type ServerLimits struct {
 	Clients       int    // connected clients
 	Subscriptions int    // subscriptions of one client
 	QueueBytes    int    // bytes queued for one client; beyond it, file reads for that client pause
-	CacheEntries  int    // entries in all caches together; other files are sent again
+	CacheEntries  int    // entries in all caches together; other files are sent again, with a warning
 	Credit        uint64 // bytes that a client can grant
 	Chunk         int    // bytes of a file in one CHEEZBURGER, up to MaxChunk
 }
@@ -55,7 +56,6 @@ func (c ServerConfig) withDefaults() ServerConfig {
 	preset.Set(&c.Limits.Clients, DefaultClients)
 	preset.Set(&c.Limits.Subscriptions, DefaultSubscriptions)
 	preset.Set(&c.Limits.QueueBytes, DefaultQueueBytes)
-	preset.Set(&c.Limits.CacheEntries, DefaultCacheEntries)
 	preset.Set(&c.Limits.Credit, DefaultCredit)
 	preset.Set(&c.Limits.Chunk, DefaultChunk)
 	c.Limits.Chunk = min(c.Limits.Chunk, MaxChunk)

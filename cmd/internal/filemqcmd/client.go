@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -31,6 +32,8 @@ type filemqClient struct {
 	idle      time.Duration
 	json      bool
 	logLevel  string
+
+	changing atomic.Pointer[[]string] // the first files that the server holds back
 }
 
 func newFilemqClient() *cobra.Command {
@@ -45,7 +48,8 @@ files replace yours if they have the same name, but a deletion removes only an
 unmodified copy that this command has received.
 
 The command runs until interrupted, and reconnects automatically. With --for or
---idle, it exits with code 1 if a file has failed or is incomplete at the end.
+--idle, it exits with code 1 if a file has failed or is incomplete at the end,
+or if the server is holding one back because it keeps changing.
 It also asks the server to confirm that nothing is left, and exits with code 1
 if there is no answer: within 3 s and four round trips after --for, or within
 30 s after --idle, which lets it wait through an outage or a restart. Ctrl-C
@@ -108,6 +112,7 @@ func (f *filemqClient) run(cmd *cobra.Command, _ []string) error {
 	}
 	feed := newFileFeed()
 	cfg.Notify = feed.Notify
+	hooks.Of(&cfg).Results.OnChanging = func(paths []string) { f.changing.Store(&paths) }
 	c, err := filemq.Connect(cfg)
 	if err != nil {
 		return err
@@ -155,9 +160,11 @@ func (f *filemqClient) follow(cmd *cobra.Command, c *filemq.Client, feed *fileFe
 	ctx, cancel := context.WithCancel(context.Background()) // A signal ends awaitEnd, which needs the events to be read.
 	defer cancel()
 	var result idlewatch.Result
+	var heldBack error
 	var watching sync.WaitGroup
 	watching.Go(func() {
 		result = f.awaitEnd(cmd.Context(), c)
+		heldBack = f.changingError()
 		cancel()
 	})
 	subscribed, why := false, "no answer"
@@ -187,7 +194,17 @@ func (f *filemqClient) follow(cmd *cobra.Command, c *filemq.Client, feed *fileFe
 	if !subscribed {
 		return fmt.Errorf("could not subscribe at %s: %s", f.connect, why)
 	}
-	return errors.Join(f.idleError(result, why), unfinished.Err())
+	return errors.Join(f.idleError(result, why), unfinished.Err(), heldBack)
+}
+
+// changingError names the files that the server holds back, if there are any.
+func (f *filemqClient) changingError() error {
+	paths := f.changing.Load()
+	if paths == nil || len(*paths) == 0 {
+		return nil
+	}
+	return fmt.Errorf("the server holds back files that keep changing, including %s: run the command again when they are complete",
+		console.Escape(strings.Join(*paths, ", ")))
 }
 
 const (

@@ -14,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -102,6 +103,7 @@ func (f *filemqServer) serve(cmd *cobra.Command, _ []string) error {
 			return errors.Join(err, open.close())
 		}
 		cfg.Mounts = append(cfg.Mounts, filemq.Mount{Path: alias, Source: store})
+		hooks.Of(&cfg).Statuses = append(hooks.Of(&cfg).Statuses, hooks.Of(store).Status)
 	}
 	if allowed != nil {
 		ctx, stop := context.WithCancel(cmd.Context())

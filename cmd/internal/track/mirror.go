@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io/fs"
 	"log/slog"
+	"math"
 	"os"
 	"path/filepath"
 	"strings"
@@ -244,6 +245,7 @@ func (t *Mirror) track(ctx context.Context, log *slog.Logger, out *transfer.Prin
 		Listen: "127.0.0.1:0", Mounts: []filemq.Mount{{Path: "/", Source: unsettled{src, dst.differing}}}, Curve: allowOnly(keys), Logger: log,
 		Timeout: ownClientTimeout,
 	}
+	serverCfg.Limits.CacheEntries = math.MaxInt32 // The only client is our own.
 	*hooks.Of(&serverCfg) = hooks.FileConfig{IsNotifySafe: true, Results: verdict.Options{Archive: t.Archive, KeepsCopies: t.Prune}}
 	server, err := filemq.Serve(context.WithoutCancel(ctx), serverCfg)
 	if err != nil {

@@ -62,7 +62,19 @@ type Options struct {
 	// Archive makes a client accept the entries of package treeentry. It makes a server report them as failed for
 	// other clients, and send changes of the modification time.
 	Archive bool
+	// IsReceiving, if not nil, reports whether a long message of a client has made progress since the last call. A
+	// server asks before it takes that client to be silent. It must not block or call the server.
+	IsReceiving func(link uint64) bool
+	// Changing contains the sorted paths that a server holds back because they keep changing. Its driver
+	// updates them before it passes on a heartbeat.
+	Changing []string
+	// OnChanging, if not nil, makes a client ask for those paths. Each call has the first few of them, and
+	// replaces the previous one. It must not block or call the client.
+	OnChanging func(paths []string)
 }
+
+// ListTruncated begins an engine's note that a client's list of files is incomplete. It is logged as a warning.
+const ListTruncated = "unchanged files may be sent again: "
 
 // Slot holds the Options of the engine that embeds it.
 type Slot struct{ options Options }

@@ -31,6 +31,19 @@ func (b *inbox) mayMoveAside(name string) bool {
 	return isFile && cmp.Or(b.rights.refusal(name), b.rights.checkTree(name), b.Conflict(name)) == nil
 }
 
+// moveParentAside is makeWay for a mirror. It handles only a local file in place of dir or one of its parents. The
+// sender has its own copies removed beforehand, because only it knows which of them are excluded.
+func (b *inbox) moveParentAside(dir string) error {
+	b.rights.c.movingAside.Lock() // Otherwise, the directory that replaces the file could be moved too.
+	defer b.rights.c.movingAside.Unlock()
+	for ; dir != "."; dir = path.Dir(dir) {
+		if b.mayMoveAside(dir) {
+			return b.moveAside(dir)
+		}
+	}
+	return errors.New("the mirror cannot delete what is in the way, so remove it")
+}
+
 // moveAside moves a local file to asideDir, and returns once it would be found there after a power cut.
 func (b *inbox) moveAside(name string) error {
 	root := b.senders.Root()

@@ -7,12 +7,14 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"path"
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
 	"github.com/zyremesh/go-zyre/internal/files/treeentry"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
 
 // rule returns the rule of ownership for this sender.
@@ -108,10 +110,13 @@ func (b *inbox) obstacles(name string, isDir bool) (fileguard.Obstacles, error) 
 // makeWay removes the sender's own files and directories that prevent the creation of name, because
 // they are of the other kind.
 func (b *inbox) makeWay(ctx context.Context, name string, isDir bool) error {
-	if b.mirror != nil { // Only the sender knows what it excludes, so it asks for this beforehand.
-		return errors.New("something that the mirror must keep is in the way: remove it")
+	switch {
+	case b.mirror == nil:
+		return b.clearObstacles(ctx, name, isDir)
+	case isDir:
+		return b.moveParentAside(name)
 	}
-	return b.clearObstacles(ctx, name, isDir)
+	return b.moveParentAside(path.Dir(name))
 }
 
 // clearObstacles implements makeWay.
@@ -204,6 +209,9 @@ func (b *inbox) precheck(ctx context.Context, name string, next filemq.SHA256) e
 	if errors.Is(conflict, fs.ErrExist) {
 		if o, err := b.obstacles(name, false); err == nil && len(o.Dirs) > 0 {
 			return nil
+		}
+		if b.mirror != nil && b.senders.IsDir(name) {
+			return errtext.New("a directory with this name contains files that the mirror cannot delete: remove it", conflict)
 		}
 	}
 	return cmp.Or(conflict, fmt.Errorf("content: %q: %w", name, err))

@@ -196,7 +196,7 @@ func (b *inbox) createNow(ctx context.Context, want filemq.Entry, isMissing bool
 // createInstead handles the conflict of a file with the sender's earlier files or directories. It
 // tries again even if it cannot remove them, because a concurrent operation may just have done so.
 func (b *inbox) createInstead(ctx context.Context, want filemq.Entry, create createFunc) (filemq.Partial, error) {
-	if _, err := b.obstacles(want.Path, false); err != nil {
+	if _, err := b.obstacles(want.Path, false); err != nil && b.mirror == nil {
 		return create(ctx, want)
 	}
 	if !want.SHA256.IsZero() { // An outdated version must not remove anything.

@@ -76,19 +76,22 @@ func TestMirrorOfACopyInUse(t *testing.T) {
 	long.Only(t)
 	l := newMirrorLab(t, "--archive", "--overwrite")
 	l.publish("--mirror", 0)
-	hosttest.WriteFiles(t, l.src, "new", "same")
+	hosttest.WriteFiles(t, l.src, "new", "out/x", "same")
 	hosttest.WriteFiles(t, l.copy, "same")
-	for _, name := range []string{"new", "b", "d/c"} {
+	for _, name := range []string{"new", "out", "b", "d/c"} {
 		hosttest.WriteFile(t, l.copy+"/"+name, "mine")
 	}
 	l.remove("b")
-	l.publish("--archive --expect=lab --exclude=d", 1, "did not come from this sender")
+	l.publish("--archive --expect=lab --exclude=d --exclude=out", 1, "did not come from this sender")
 	l.publish("--mirror --expect=lab", 0, "keeping 1 leftover file")
 	l.remove("same")
 	l.publish("--mirror --expect=lab", 0)
-	l.want("a=a b=mine d/c=d/c new=new same=same")
-	aside := check.Must(filepath.Glob(filepath.Dir(l.copy) + "/.filemq/aside/*"))
-	check.Equal(t, "what was moved aside", hosttest.Tree(t, aside[0]), "tree/new=mine")
+	l.want("a=a b=mine d/c=d/c new=new out/x=out/x same=same")
+	aside := check.Must(filepath.Glob(filepath.Dir(l.copy) + "/.filemq/aside/*/tree/*"))
+	check.Equal(t, "the number of files that were moved aside", len(aside), 2)
+	for _, path := range aside {
+		clitest.WantFile(t, path, "mine")
+	}
 }
 
 func TestMirrorLeavesAnotherKeysCopies(t *testing.T) {

@@ -138,7 +138,7 @@ func (m *mirrorRun) compareTree(c *comparison, tree *mirrorTree, top engine.File
 	result, err := m.client.ChangeCopies(m.ctx, c.peer, top, plan.Change)
 	c.deleted += result.Deleted
 	c.failure = cmp.Or(c.failure, console.WithoutPackages(result.Failure))
-	c.warnings = append(c.warnings, transfer.DescribeKept(&plan, result, prefix)...)
+	c.warnings = append(c.warnings, transfer.DescribeKept(&plan, result, prefix, m.job.Logger)...)
 	for _, f := range m.job.reserve.currentIn(tree.name, list) {
 		current[f]++
 	}

@@ -90,7 +90,7 @@ func TestAChangingFileNeedsAVersionOfThisRun(t *testing.T) {
 	src := frozenSource{store, check.Must(store.Snapshot(t.Context()))}
 	hosttest.WriteFile(t, filepath.Join(m.Source, "changed before the start"), "one two 3")
 	check.NoError(t, m.noteOutdated(t.Context(), src, dst))
-	pending, _, err := m.listSource(unsettled{Store: src}, dst)
+	pending, _, err := m.listSource(unsettled{Store: store}, dst)
 	check.NoError(t, err)
 	for _, name := range append(logs, "new") {
 		hosttest.WriteFile(t, filepath.Join(m.Source, name), "one two three")

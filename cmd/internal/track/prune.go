@@ -24,6 +24,9 @@ import (
 // disksLifetime is how long the source's mount points are reused for the marks of new copies.
 const disksLifetime = 100 * time.Millisecond
 
+// maxPrunePause limits the pause between two comparisons of a large tree.
+const maxPrunePause = 5 * time.Second
+
 // A pruner deletes the copies that the source lacks, for --mirror.
 type pruner struct {
 	dst     *trackedCopy
@@ -38,6 +41,7 @@ type pruner struct {
 	// Only one goroutine at a time may call prune, and use its results.
 	err      error
 	warnings []string
+	planTime time.Duration
 
 	mu      sync.Mutex
 	disks   mirror.Disks // guarded by mu
@@ -101,8 +105,9 @@ func (p *pruner) digestOf(name string) string {
 
 // prune marks and deletes copies. It waits for the reader of the events.
 func (p *pruner) prune(ctx context.Context) {
-	view := p.dst.mirror
+	view, began := p.dst.mirror, time.Now()
 	plan, err := p.source.Plan(p.digestOf, view.Copies(ctx, "", p.isUnpublished))
+	p.planTime = time.Since(began)
 	err = cmp.Or(err, view.Mark(ctx, plan.Mark))
 	result := view.Prune(ctx, plan.Delete)
 	p.deleted.Add(int64(result.Deleted))
@@ -114,7 +119,7 @@ func (p *pruner) prune(ctx context.Context) {
 		p.err = errors.New("stopped before all deletions were copied; run the command again to resume")
 		return
 	}
-	warnings := transfer.DescribeKept(&plan, result, "")
+	warnings := transfer.DescribeKept(&plan, result, "", p.dst.log)
 	for _, text := range warnings {
 		if !slices.Contains(p.warnings, text) {
 			p.dst.log.Warn(text)
@@ -127,13 +132,11 @@ func (p *pruner) prune(ctx context.Context) {
 func (p *pruner) follow(ctx context.Context) {
 	var revision uint64
 	problem := ""
-	for pause := checkInterval; clock.Sleep(ctx, pause) == nil; {
-		began := time.Now()
+	for clock.Sleep(ctx, min(max(checkInterval, busyPauseFactor*p.planTime), maxPrunePause)) == nil {
 		if now := hooks.Of(p.src).Status().Revision; p.isDue.Swap(false) || now != revision {
 			revision = now
 			p.prune(ctx)
 		}
-		pause = max(checkInterval, busyPauseFactor*time.Since(began))
 		if p.err == nil {
 			problem = ""
 		} else if p.err.Error() != problem && ctx.Err() == nil {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io/fs"
 	"iter"
+	"log/slog"
 	"maps"
 	"os"
 	"path"
@@ -132,8 +133,8 @@ func (s survey) list(name string) map[string]bool {
 }
 
 // DescribeKept returns a warning for each kind of copy that stays although the source lacks it. prefix is put
-// before their names.
-func DescribeKept(plan *mirror.Plan, result mirror.Result, prefix string) (warnings []string) {
+// before their names. log, which may be nil, gets all of them.
+func DescribeKept(plan *mirror.Plan, result mirror.Result, prefix string, log *slog.Logger) (warnings []string) {
 	add := func(names []string, more int, why string) {
 		if len(names)+more == 0 {
 			return
@@ -142,7 +143,13 @@ func DescribeKept(plan *mirror.Plan, result mirror.Result, prefix string) (warni
 		if len(names) > 0 {
 			text += " (" + verdict.AndMore(console.Escape(prefix+slices.Min(names)), len(names)+more-1) + ")"
 		}
+		if len(names) > 1 {
+			why += "; --log-level info lists them"
+		}
 		warnings = append(warnings, text+": "+why)
+		for i := 0; log != nil && i < len(names); i++ {
+			log.Info("leftover", "file", prefix+names[i])
+		}
 	}
 	add(plan.Leftovers, result.Kept, "--mirror deletes only the unmodified copies that it has seen in the source")
 	var unmounted []string

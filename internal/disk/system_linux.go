@@ -38,3 +38,14 @@ func IsInMemory(dir string) bool {
 	kind := uint32(st.Type) // signed on some CPUs
 	return kind == unix.TMPFS_MAGIC || kind == unix.RAMFS_MAGIC
 }
+
+// Preallocate allocates disk space for the first bytes of a file, without writing to it or changing its size.
+// Truncating the file frees that space. It returns false only if the disk has no room, and does nothing
+// on file systems without that feature.
+func Preallocate(file *os.File, bytes int64) bool {
+	for {
+		if err := unix.Fallocate(int(file.Fd()), unix.FALLOC_FL_KEEP_SIZE, 0, bytes); err != unix.EINTR {
+			return err != unix.ENOSPC && err != unix.EDQUOT
+		}
+	}
+}

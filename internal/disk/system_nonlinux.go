@@ -12,3 +12,6 @@ func ChmodIn(root *os.Root, name string, mode fs.FileMode) error { return root.C
 
 // IsInMemory reports whether a directory is known to be on a file system that a reboot erases.
 func IsInMemory(string) bool { return false }
+
+// Preallocate does nothing on this system, and returns true.
+func Preallocate(*os.File, int64) bool { return true }

@@ -54,7 +54,7 @@ func TestAPauseBeginsWithTheLastHeldRecord(t *testing.T) {
 	}
 	// A kill closes the socket and releases the lock.
 	_ = killed.readers.Close()
-	killed.Store.(*rotatingStore).unlock()
+	killed.Store.(*rotatingStore).lock.Close()
 	next, err := createLogFile(t.Context(), path, sqlite.Options{})
 	if err != nil {
 		t.Fatal(err)

@@ -24,8 +24,8 @@ func createLogFile(ctx context.Context, path string, opt sqlite.Options) (store.
 
 // lockLog reserves the SQLite log at path for one collector, because two would store every record twice.
 // The lock is on a file next to the log, which readers ignore, and the system releases it when the process
-// exits.
-func lockLog(path string, log *slog.Logger) (unlock func(), err error) {
+// exits. The result is nil if the log cannot be locked.
+func lockLog(path string, log *slog.Logger) (*disk.Locked, error) {
 	target, err := disk.PrepareStore(path)
 	if err != nil {
 		return nil, err
@@ -35,13 +35,13 @@ func lockLog(path string, log *slog.Logger) (unlock func(), err error) {
 	case errors.Is(err, disk.ErrInUse):
 		return nil, fmt.Errorf("another collector is using %s: stop it, or give this one its own --db", path)
 	case errors.Is(err, fs.ErrNotExist):
-		return func() {}, nil // Opening the log reports the missing directory.
+		return nil, nil // Opening the log reports the missing directory.
 	case err != nil:
 		// The log may still be writable, for example if another user owns the lock file.
 		log.Warn("cannot lock the log, so a second collector would not be refused", "err", err)
-		return func() {}, nil
+		return nil, nil
 	}
-	return func() { _ = lock.Close() }, nil // nothing was written
+	return lock, nil
 }
 
 // openLogFile opens an existing SQLite log. If a collector is running, it first asks it to flush its

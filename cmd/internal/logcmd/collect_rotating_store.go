@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
@@ -23,7 +24,7 @@ type rotatingStore struct {
 	path    string
 	options sqlite.Options
 	log     *slog.Logger
-	unlock  func()
+	lock    *disk.Locked // may be nil
 	stop    context.CancelFunc
 	done    sync.WaitGroup
 
@@ -39,18 +40,32 @@ func openRotating(ctx context.Context, path string, options sqlite.Options) (sto
 		s.log = slog.New(slog.DiscardHandler)
 	}
 	var err error
-	s.unlock, err = lockLog(path, s.log)
+	s.lock, err = lockLog(path, s.log)
 	if err != nil {
 		return nil, err
 	}
-	s.file, err = sqlite.Open(ctx, path, options)
+	s.file, err = s.open(ctx)
 	if err != nil {
-		s.unlock()
+		_ = s.lock.Close() // nothing was written
 		return nil, err
 	}
 	ctx, s.stop = context.WithCancel(context.WithoutCancel(ctx))
 	s.done.Go(func() { s.watch(ctx) })
 	return s, nil
+}
+
+// open opens the log. Its lock file also holds the disk space with which a collector can start on a full disk.
+func (s *rotatingStore) open(ctx context.Context) (*sqlite.Store, error) {
+	canReserve := false
+	if s.lock != nil {
+		info, err := s.lock.Stat()
+		canReserve = err == nil && info.Size() == 0 && s.lock.Truncate(0) == nil // A file with content is not ours.
+	}
+	file, err := sqlite.Open(ctx, s.path, s.options)
+	if err == nil && canReserve {
+		hooks.Of(file).Reserve = s.lock.File
+	}
+	return file, err
 }
 
 // requested returns the time of the request, or the zero time if there is none.
@@ -103,7 +118,7 @@ func (s *rotatingStore) reopen(ctx context.Context, requested bool) error {
 	if requested {
 		s.awaitRotation(ctx)
 	}
-	file, err := sqlite.Open(context.WithoutCancel(ctx), s.path, s.options)
+	file, err := s.open(context.WithoutCancel(ctx))
 	if err != nil {
 		return err
 	}
@@ -132,7 +147,7 @@ func (s *rotatingStore) awaitRotation(ctx context.Context) {
 func (s *rotatingStore) Close() error {
 	s.stop()
 	s.done.Wait()
-	defer s.unlock()
+	defer func() { _ = s.lock.Close() }() // nothing was written
 	return s.file.Close()
 }
 

@@ -35,15 +35,16 @@ type writer struct {
 
 	hasLifetimes      bool // the lifetimes in the file are up to date
 	hasTriedLifetimes bool // see prepareLifetimes
+	addsRecords       bool // in the current transaction
 
 	order []int           // indexes into the current batch, in the order of insertion
 	next  map[int64]int64 // by microsecond, the first key that may be free
+	rows  []recordRow     // the rows of the current batch, in the same order
+	args  []any           // reused for the values of a group
 	words []byte          // reused buffer for the search words of one record
 }
 
 const (
-	insertRecord = "INSERT INTO records(key, time, received, source, seq, flags, level, event, node, peer, grp, text, attrs) " +
-		"VALUES(?,?,?,?,?,?,?,?,?,?,?,?,?)"
 	insertWords  = "INSERT INTO words(rowid, w) VALUES(?,?)"
 	insertMinute = "INSERT INTO minutes(minute, node, level, event, records, lost) VALUES(?,?,?,?,?,?) " +
 		"ON CONFLICT DO UPDATE SET records = records + excluded.records, lost = lost + excluded.lost"
@@ -164,15 +165,14 @@ func (s *Store) write(ctx context.Context, work func(context.Context, *writer) e
 			return fmt.Errorf("%s: the file was moved, and a new one cannot be opened: %w", s.path, s.wrapError(err))
 		}
 	}
-	if err := writeTx(ctx, s.w.conn, func() error { return work(ctx, s.w) }); err != nil {
-		s.w.ids.Forget() // newly cached IDs were rolled back
-		clear(s.w.next)
-		return fmt.Errorf("%s: %w", s.path, s.wrapError(err))
+	if err := s.transact(ctx, work); err != nil {
+		return fmt.Errorf("%s: %w", s.path, err)
 	}
 	return nil
 }
 
 func (w *writer) append(ctx context.Context, records []zrelog.Record) error {
+	w.addsRecords = true
 	w.order = w.order[:0]
 	for i := range records {
 		w.order = append(w.order, i)
@@ -184,12 +184,23 @@ func (w *writer) append(ctx context.Context, records []zrelog.Record) error {
 	if len(w.next) > tables.MaxCached {
 		clear(w.next)
 	}
-	tally := tables.NewTally()
-	for _, i := range w.order {
-		if err := w.record(ctx, &records[i], tally); err != nil {
+	w.rows = w.rows[:0]
+	for group := range slices.Chunk(w.order, groupSize) {
+		if err := w.insertGroup(ctx, records, group); err != nil {
 			return err
 		}
 	}
+	// The words follow all rows, because each statement with several rows flushes the full-text index.
+	tally := tables.NewTally()
+	for n, i := range w.order {
+		r, row := &records[i], &w.rows[n]
+		w.words = appendTags(store.AppendRecord(w.words[:0], r), r, &row.Columns)
+		if err := w.exec(ctx, insertWords, row.key, string(w.words)); err != nil {
+			return err
+		}
+		tally.Add(r, &row.Columns, row.key/keysPerMinute, 0)
+	}
+	clear(w.rows)
 	return w.writeTally(ctx, tally)
 }
 
@@ -214,35 +225,6 @@ func (w *writer) writeTally(ctx context.Context, t tables.Tally) error {
 		return nil
 	}
 	return t.Lifetimes.Store(ctx, w.exec)
-}
-
-func (w *writer) record(ctx context.Context, r *zrelog.Record, tally tables.Tally) error {
-	row, err := w.ids.Columns(ctx, r)
-	if err != nil {
-		return err
-	}
-	at := micros(r)
-	key := max(w.next[at], at*slots)
-	for {
-		err := w.exec(ctx, insertRecord, key, r.Time, r.Received, row.Source, int64(r.Seq), row.Flags, r.Level, r.Event,
-			row.Node, row.Peer, row.Group, r.Text, row.Attrs)
-		if err == nil {
-			break
-		}
-		if sqlitefile.Code(err) != sqlitefile.Constraint {
-			return err
-		}
-		if key, err = w.freeKey(ctx, key); err != nil {
-			return err
-		}
-	}
-	w.next[at] = key + 1
-	w.words = appendTags(store.AppendRecord(w.words[:0], r), r, &row)
-	if err := w.exec(ctx, insertWords, key, string(w.words)); err != nil {
-		return err
-	}
-	tally.Add(r, &row, key/keysPerMinute, 0)
-	return nil
 }
 
 // keysPerMinute is the number of keys in a minute.

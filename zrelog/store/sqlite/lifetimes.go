@@ -32,6 +32,8 @@ func (s *Store) prepareLifetimes(ctx context.Context) {
 		}
 		return tables.RebuildLifetimes(ctx, reader{w.conn}, w.exec, s.opt.Logger)
 	})
+	// That was the last large sort. Later statements must work even if the temporary directory is full or read-only.
+	_, _ = w.conn.ExecContext(context.WithoutCancel(ctx), "PRAGMA temp_store = MEMORY") // Most do not need it.
 	w.hasLifetimes = err == nil
 	w.hasTriedLifetimes = err == nil || ctx.Err() == nil
 	if err != nil && ctx.Err() == nil && s.opt.Logger != nil {

@@ -43,6 +43,9 @@ func (s *Store) Prune(ctx context.Context, r store.Retention) (removed int64, er
 		if err = s.pruneUnused(ctx); err == nil {
 			err = s.shrink(ctx)
 		}
+		if s.wasFull.Swap(false) {
+			s.makeRoom(ctx, true) // The file shrinks only at a checkpoint.
+		}
 	}
 	return removed, err
 }
@@ -86,10 +89,13 @@ func (s *selection) query(most int64) (text string, args []any) {
 // step returns the step that removes records of a selection.
 func (s *Store) step(ctx context.Context, of selection) tables.Step {
 	return func(most int64) (removed int64, err error) {
-		err = s.write(ctx, func(ctx context.Context, w *writer) (err error) {
+		err = s.writeStep(ctx, most, func(ctx context.Context, w *writer, most int64) (err error) {
 			removed, err = w.removeStep(ctx, of, most)
 			return err
 		})
+		if err == nil && s.wasFull.Load() {
+			err = s.shrink(ctx) // New records and the next step need the space.
+		}
 		return removed, err
 	}
 }
@@ -140,24 +146,16 @@ func (w *writer) removeStep(ctx context.Context, of selection, most int64) (remo
 	return removed, w.exec(ctx, "INSERT INTO words(words, rank) VALUES('merge', ?)", mergePages)
 }
 
-// shrink returns free pages to the file system. Call it outside of a transaction.
-func (s *Store) shrink(ctx context.Context) error {
-	for ctx.Err() == nil {
-		free := 0
-		s.mu.Lock()
-		if s.w == nil {
-			s.mu.Unlock()
-			return store.ErrClosed
-		}
-		ctx := context.WithoutCancel(ctx)
-		err := reader{s.w.conn}.Each(ctx, fmt.Sprintf("PRAGMA incremental_vacuum(%d)", vacuumPages), nil, func(tables.Row) error { return nil })
-		if err == nil {
-			err = s.w.conn.QueryRowContext(ctx, "PRAGMA freelist_count").Scan(&free)
-		}
-		s.mu.Unlock()
-		if err != nil || free == 0 {
-			return s.wrapError(err)
-		}
+// shrink returns free pages to the file system.
+func (s *Store) shrink(ctx context.Context) (err error) {
+	for free := 1; free > 0 && err == nil; {
+		err = s.writeStep(ctx, vacuumPages, func(ctx context.Context, w *writer, most int64) error {
+			vacuum := fmt.Sprintf("PRAGMA incremental_vacuum(%d)", most)
+			if err := (reader{w.conn}).Each(ctx, vacuum, nil, func(tables.Row) error { return nil }); err != nil {
+				return err
+			}
+			return w.conn.QueryRowContext(ctx, "PRAGMA freelist_count").Scan(&free)
+		})
 	}
-	return ctx.Err()
+	return err
 }

@@ -33,8 +33,8 @@ func (s *Store) pruneUnused(ctx context.Context) error {
 	for _, t := range unusedRows {
 		last := int64(0)
 		for more := true; more; {
+			from := last
 			if err := s.write(ctx, func(ctx context.Context, w *writer) error {
-				from := last
 				err := w.conn.QueryRowContext(ctx, fmt.Sprintf("SELECT coalesce(max(id), 0), count(*) = %d FROM (SELECT id FROM %s "+
 					"WHERE id > ? AND id <= (SELECT max(id) FROM %s) - %d ORDER BY id LIMIT %[1]d)", unusedStep, t.table, t.table, store.MaxIdle), from).Scan(&last, &more)
 				if err != nil || last == 0 {

@@ -26,6 +26,7 @@ func (s *Store) reopenMoved(ctx context.Context) error {
 	// The latest commits are in the WAL file, which SQLite finds by path. They must be checkpointed
 	// before another database takes that path.
 	if s.w.db != nil {
+		s.freeReserve()
 		var busy, pages, done int
 		err := s.read.Close()
 		if err == nil {

@@ -44,12 +44,17 @@ type Options struct {
 
 // Store is a log in one file. It implements store.Store.
 type Store struct {
-	path   string
-	opt    Options
-	closed atomic.Bool
+	storeHooks
 
-	mu sync.Mutex
-	w  *writer // guarded by mu; nil if the file may only be read
+	path    string
+	opt     Options
+	closed  atomic.Bool
+	wasFull atomic.Bool // the disk was full since Prune last removed records
+
+	mu         sync.Mutex
+	w          *writer // guarded by mu; nil if the file may only be read
+	reserved   int64   // bytes in the reserve; guarded by mu
+	pruneSpace int64   // bytes that Prune needs; guarded by mu
 
 	// reading is read-locked by each query, and write-locked while the file is replaced. Lock
 	// order: mu, reading.
@@ -167,8 +172,10 @@ func (s *Store) Close() error {
 		err = s.read.Close()
 	}
 	if s.w != nil {
+		s.freeReserve()                     // for the last checkpoint
 		err = errors.Join(err, s.w.close()) // close the writer last, so that it removes the extra files
 		s.w = nil
+		s.restoreReserve()
 	}
 	return err
 }

@@ -42,7 +42,7 @@ var (
 	descMembers = desc("zyre_mesh_group_members", "Number of nodes in a group.", "group")
 	descDoubts  = desc("zyre_mesh_doubts", "Number of node pairs in which one node's view of the other differs from the majority's.")
 	descRecords = desc("zyre_log_records_total", "Records stored since the collector started, by event.", "event")
-	descUp      = desc("zyre_mesh_store_up", "1 if the log store is responding, 0 otherwise.")
+	descUp      = desc("zyre_mesh_store_up", "1 if the log store is responding and accepts records, 0 otherwise.")
 	descStatus  = map[string]*prometheus.Desc{
 		zrelog.AttrPeers:    desc("zyre_mesh_node_peers", "Number of peers, as reported by the node.", "node", "name"),
 		zrelog.AttrSent:     desc("zyre_mesh_node_sent_messages_total", "ZRE messages sent, as reported by the node.", "node", "name"),
@@ -94,10 +94,12 @@ func (f *meshMetrics) Collect(c chan<- prometheus.Metric) {
 	if err == nil {
 		_, err = f.history.opt.Store.Last(ctx, zre.ID{}, 0) // check the store, because the view comes from memory
 	}
-	if err != nil {
+	if err != nil || f.isStoreStuck() {
 		gauge(descUp, 0)
 	} else {
 		gauge(descUp, 1)
+	}
+	if err == nil {
 		mesh(pic, gauge)
 	}
 	f.mu.Lock()
@@ -123,6 +125,16 @@ func (f *meshMetrics) Collect(c chan<- prometheus.Metric) {
 			c <- prometheus.MustNewConstMetric(d, kind, v, id.String(), label(s.name))
 		}
 	}
+}
+
+// isStoreStuck reports whether a write has been failing or waiting for staleAfter.
+func (f *meshMetrics) isStoreStuck() bool {
+	opt := f.history.opt
+	if opt.Waiting == nil {
+		return false
+	}
+	since := opt.Waiting()
+	return !since.IsZero() && opt.Now().Sub(since) >= staleAfter
 }
 
 // mesh reports the gauges for a view.

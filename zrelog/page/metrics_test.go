@@ -72,3 +72,12 @@ func TestTheGroupsOfOneNodeDoNotDisplaceSharedOnes(t *testing.T) {
 		t.Errorf("%d groups have series, and CHAT has %v members; want %d and 2", len(members), members["CHAT"], maxGroupSeries)
 	}
 }
+
+func TestAStoreThatAcceptsNoRecordsIsDown(t *testing.T) {
+	for since, want := range map[time.Time]string{{}: "1", now.Add(-time.Second): "1", now.Add(-staleAfter): "0"} {
+		_, _, body := serve(t, Options{Waiting: func() time.Time { return since }}).get("/metrics")
+		if !strings.Contains(body, "\nzyre_mesh_store_up "+want+"\n") || !strings.Contains(body, "zyre_mesh_nodes") {
+			t.Errorf("waiting since %v: want %s in\n%s", since, want, body)
+		}
+	}
+}

@@ -11,10 +11,10 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// Records have no acknowledgments. Where TCP cannot show that they have arrived, a ZMTP PING follows them,
+// Where TCP cannot show that records have arrived, a ZMTP PING follows them,
 // whose context is the sender's cursor. RFC 37, "Connection Heartbeating": the PONG echoes it.
 //
-// A reporter does that only after a call of markQueued. A PONG that arrives after the program has exited
+// A reporter does that only after a call of progress. A PONG that arrives after the program has exited
 // resets the connection, which drops the records that the kernel would still have delivered.
 
 // pingHead is a command frame of 15 bytes up to its context: the name, and a TTL of 0.
@@ -62,40 +62,20 @@ func (o *recordSender) ping(conn *link.Conn, s *collectorConn, hasAdvanced bool)
 // Pong records that the collector has read the records before a cursor. It ignores a cursor that goes
 // back, with which a collector could imitate progress forever.
 func (s *collectorConn) Pong(context []byte) {
-	if len(context) == 8 {
-		s.confirmed.Store(max(s.confirmed.Load(), binary.BigEndian.Uint64(context)))
+	if len(context) != 8 {
+		return
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if cursor := min(binary.BigEndian.Uint64(context), s.queuedUpTo+1); cursor > s.confirmed.Load() {
+		s.confirmed.Store(cursor)
+		s.confirm(cursor-1, s.ack.Seq) // The connection may close before the next call of progress.
 	}
 }
 
 // A mark returns how much of what a connection had queued has not arrived yet. isGone means that it
 // never will be known, because the connection has closed.
 type mark func() (left int64, isGone bool)
-
-// markQueued implements hooks.Reporter.MarkQueued.
-func (r *Reporter) markQueued() (remaining func() (left int64, isLost bool)) {
-	r.confirms.Store(true)
-	var marks []mark
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	for _, o := range r.senders {
-		switch s := o.conn.Load(); {
-		case s == nil || !o.subscribed.Load():
-		case s.usesPings.Load():
-			marks = append(marks, s.markByPing(o.sentUpTo+1))
-		default:
-			marks = append(marks, s.markByTCP())
-		}
-	}
-	hasArrived := false // at one collector at least
-	return func() (total int64, isLost bool) {
-		for _, m := range marks {
-			left, isGone := m()
-			total += left
-			hasArrived = hasArrived || left == 0 && !isGone
-		}
-		return total, total == 0 && !hasArrived
-	}
-}
 
 // markByTCP counts the bytes that the collector's host has not acknowledged.
 func (s *collectorConn) markByTCP() mark {

@@ -41,7 +41,7 @@ type Reporter struct {
 	flushing context.Context
 	endFlush context.CancelFunc
 	cutShort atomic.Bool // records were dropped for that reason
-	confirms atomic.Bool // somebody waits for records to arrive: see markQueued
+	confirms atomic.Bool // somebody waits for records to arrive: see progress
 
 	// switchMu is held while the observers change. Lock order: switchMu, the node's lock, mu.
 	switchMu      sync.Mutex
@@ -65,6 +65,8 @@ type Reporter struct {
 	reported uint64
 	lastLine uint64 // the Seq of the last line of the application
 	scratch  []byte // a RECORD, to avoid allocations
+
+	stores, tails hooks.LogReach
 }
 
 type reporterHooks = hooks.Slot[hooks.Reporter]
@@ -76,7 +78,8 @@ func Attach(n *zyre.Node, o Options) *Reporter {
 	o = o.withDefaults()
 	o.Logger = cmp.Or(o.Logger, n.Logger())
 	r := &Reporter{node: n, network: n.Network(), id: n.ID(), name: n.Name(), opt: o, wantsMessages: o.Messages}
-	hooks.Of(r).MarkQueued = r.markQueued
+	hooks.Of(r).Progress = r.progress
+	hooks.Of(r).Hold = r.hold
 	hooks.Of(r).Unsubscribed = r.unsubscribed
 	hooks.Of(r).Reserve = r.reserve
 	hooks.Of(r).LogAt = r.logAt
@@ -143,8 +146,10 @@ func (r *Reporter) Log(level Level, text string, attrs map[string]any) {
 }
 
 // logAt implements hooks.Reporter.LogAt.
-func (r *Reporter) logAt(at time.Time, level uint8, text string, attrs map[string]any) {
-	r.report(&Record{Time: at.Add(virtual.Skew(r.network)).UnixNano(), Level: Level(level), Text: text, Attrs: attrs})
+func (r *Reporter) logAt(at time.Time, level uint8, text string, attrs map[string]any) (seq uint64, bytes int) {
+	rec := Record{Time: at.Add(virtual.Skew(r.network)).UnixNano(), Level: Level(level), Text: text, Attrs: attrs}
+	bytes = r.report(&rec)
+	return rec.Seq, bytes
 }
 
 // Stats returns the counters and the current state.
@@ -195,11 +200,11 @@ func (r *Reporter) closeWithin(ctx context.Context) error {
 }
 
 // report adds a record if its level is enabled. It truncates oversized fields, so that the excess can be
-// garbage collected.
-func (r *Reporter) report(rec *Record) {
+// garbage collected. It returns the memory that the record uses in the buffer.
+func (r *Reporter) report(rec *Record) (bytes int) {
 	rec.Level = cmp.Or(rec.Level, Info)
 	if uint32(rec.Level) > r.level.Load() {
-		return
+		return 0
 	}
 	rec.Node = r.id
 	rec.Name = r.name
@@ -209,7 +214,11 @@ func (r *Reporter) report(rec *Record) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if !r.on {
-		return
+		return 0
+	}
+	if rec.Event != Text && r.ring.holdsLines() && r.ring.bytes > hooks.MaxHeldLog {
+		r.dropped++
+		return 0
 	}
 	r.scratch = appendRecord(r.scratch[:0], rec)
 	rec.Seq = r.ring.push(r.scratch)
@@ -223,6 +232,7 @@ func (r *Reporter) report(rec *Record) {
 	for _, o := range r.senders {
 		o.wakeUp()
 	}
+	return len(r.scratch) + frameBytes
 }
 
 // start starts to observe the node. The caller must hold switchMu.

@@ -1,6 +1,9 @@
 package zrelog
 
-import "encoding/binary"
+import (
+	"encoding/binary"
+	"math"
+)
 
 // ring buffers a reporter's newest RECORDs for collectors that have not received them yet. When it is
 // full, it drops the oldest. Its records have consecutive sequence numbers.
@@ -9,6 +12,7 @@ type ring struct {
 	frames    [][]byte // its length is a power of two, and grows up to maxFrames
 	maxFrames int
 	reserved  int    // bytes up to which both limits are lifted
+	holdAfter uint64 // later application lines are never dropped
 	first     uint64 // the number of the oldest record; next if there is none
 	next      uint64 // the number of the next record
 	bytes     int    // memory of all frames
@@ -32,8 +36,11 @@ func newRing(records, bytes int) ring {
 	for n < records {
 		n *= 2
 	}
-	return ring{maxBytes: bytes, maxFrames: n, first: 1, next: 1}
+	return ring{maxBytes: bytes, maxFrames: n, holdAfter: math.MaxUint64, first: 1, next: 1}
 }
+
+// holdsLines reports whether hooks.Reporter.Hold is in use.
+func (g *ring) holdsLines() bool { return g.holdAfter != math.MaxUint64 }
 
 // push adds a copy of a RECORD with the next number.
 func (g *ring) push(frame []byte) (seq uint64) {
@@ -55,10 +62,13 @@ func (g *ring) push(frame []byte) (seq uint64) {
 	return g.next - 1
 }
 
-// makeRoom drops the oldest records until one more fits.
+// makeRoom drops the oldest records until one more fits, or the oldest is held.
 func (g *ring) makeRoom(size int) {
 	for g.first < g.next && g.bytes+size > g.reserved {
 		if int(g.next-g.first) < g.maxFrames && g.bytes+size <= g.maxBytes {
+			return
+		}
+		if g.first > g.holdAfter && Event((*g.at(g.first))[headBytes-1]) == Text {
 			return
 		}
 		g.drop()
@@ -70,7 +80,9 @@ func (g *ring) reserve(bytes int) {
 	g.reserved = bytes
 	if bytes == 0 && len(g.frames) > g.maxFrames {
 		g.makeRoom(0)
-		g.grow(g.maxFrames)
+		if int(g.next-g.first) <= g.maxFrames {
+			g.grow(g.maxFrames)
+		}
 	}
 }
 

@@ -1,18 +1,51 @@
 package hooks
 
-import "time"
+import (
+	"time"
+
+	"github.com/zyremesh/go-zyre/zre"
+)
 
 // Reporter contains the hooks of a zrelog.Reporter.
 type Reporter struct {
-	// MarkQueued returns a function that counts how much of what is queued now is not known to have reached
-	// the hosts of the collectors, in no particular unit. It ignores connections that have closed, and reports
-	// isLost if all of them closed before that was known. After the first call, the reporter asks collectors
-	// to confirm records where TCP cannot.
-	MarkQueued func() (remaining func() (left int64, isLost bool))
+	// Progress returns how far the records have got. After the first call, the reporter asks collectors to
+	// confirm their arrival where TCP cannot. Calls must not be concurrent.
+	Progress func() LogProgress
+	// Hold keeps the lines after a sequence number in the buffer, whatever its limits, and asks collectors to
+	// acknowledge what they commit. The caller must stay below MaxHeldLog.
+	Hold func(after uint64)
 	// Unsubscribed returns the peers whose collectors are not connected. Only ID and HasRefused are set.
 	Unsubscribed func() []Pending
 	// Reserve lets the buffer exceed its limits up to that many bytes, for collectors that are late. 0 ends that.
 	Reserve func(bytes int)
 	// LogAt is like Reporter.Log, for a line from an earlier time. level is a zrelog.Level.
-	LogAt func(at time.Time, level uint8, text string, attrs map[string]any)
+	// It returns the record's sequence number and memory, or zeros if it was not reported.
+	LogAt func(at time.Time, level uint8, text string, attrs map[string]any) (seq uint64, bytes int)
+}
+
+// MaxHeldLog is the size of a buffer with held lines, in bytes, above which the node's own events are dropped.
+const MaxHeldLog = 48 << 20
+
+// LogProgress is the result of Reporter.Progress. Its numbers are sequence numbers.
+type LogProgress struct {
+	Oldest, LastLine uint64   // in the buffer
+	Stores, Tails    LogReach // a collector counts as a store unless it announces that it is not
+	Collectors       []LogCollector
+}
+
+// LogReach describes all collectors of one kind, including those that have left.
+type LogReach struct {
+	HasConnected bool
+	Confirmed    uint64 // the highest LogCollector.Confirmed
+}
+
+// LogCollector is the progress of one collector on its current connection.
+type LogCollector struct {
+	Peer        zre.ID
+	IsTail      bool
+	IsConnected bool
+	IsFailing   bool   // it reports that it cannot store
+	Arrived     uint64 // the last record that has reached its host
+	Confirmed   uint64 // the last record that it has committed; without acknowledgments, the same as Arrived
+	Steps       int    // increases while the records after Arrived make progress
 }

@@ -16,6 +16,8 @@
 // stops reading. Each reporter then buffers its newest records, up to the limits in its Options. Records
 // have sequence numbers, so the Collector detects missing ones, and stores a Gap record in their place.
 //
+// Unless Config.Level is set, a Collector tells "zyre log write" which of its lines the Sink has stored.
+//
 // # Member names
 //
 // A collector with a roster or a keyring records the member name that belongs to each node's key.

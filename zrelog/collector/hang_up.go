@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// A reporter considers a record delivered once TCP has acknowledged it, so closing a connection with unread
+// Most reporters consider a record delivered once TCP has acknowledged it, so closing a connection with unread
 // data would lose records silently.
 const (
 	// drainPoll is how often a closing Collector checks its connections.
@@ -31,8 +31,8 @@ func (c *Collector) hangUp() {
 	draining.Wait()
 }
 
-// drain cancels the subscriptions, and closes the connection when it is empty. The reporter keeps its later
-// records for the next collector.
+// drain cancels the subscriptions, and closes the connection when it is empty and acknowledged. The reporter
+// keeps its later records for the next collector.
 func (in *reporterConn) drain() {
 	defer in.conn.Close()
 	for _, prefix := range in.c.prefixes() {
@@ -47,7 +47,7 @@ func (in *reporterConn) drain() {
 		isAbandoned := in.c.ctx.Err() != nil
 		time.Sleep(drainPoll)
 		read, _ := in.conn.Moved()
-		isReceiving := in.isReceiving.Load()
+		isReceiving := in.isReceiving.Load() || in.c.acks.isAwaited(in)
 		quiet += drainPoll
 		if isReceiving || read != last {
 			quiet = 0

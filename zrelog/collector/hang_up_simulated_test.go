@@ -50,10 +50,10 @@ func closeWithUnreadLines(t *testing.T, lan *zyretest.LAN, sink collector.Sink, 
 			reporter.Log(zrelog.Info, longLine, nil)
 			time.Sleep(10 * time.Millisecond)
 		}
-		remaining := hooks.Of(reporter).MarkQueued()
+		p := hooks.Of(reporter).Progress()
 		// Without TCP's count, only a collector that reads can confirm them.
-		if bytes, isLost := remaining(); (bytes > 0 && !tunnel.IsPortable) || isLost {
-			t.Errorf("%d bytes have not reached the collector's host; lost: %v", bytes, isLost)
+		if to := p.Collectors[0]; (to.Arrived < p.LastLine && !tunnel.IsPortable) || !to.IsConnected {
+			t.Errorf("the lines have not reached the collector's host: %+v", p)
 		}
 		close(arrived)
 		<-ctx.Done()

@@ -3,6 +3,7 @@ package collector
 import (
 	"context"
 	"sync"
+	"sync/atomic"
 
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/zrelog"
@@ -13,6 +14,7 @@ type queue struct {
 	maxRecords, maxBytes int
 	ready                chan struct{} // signaled when there are records
 	closed               chan struct{}
+	added                atomic.Uint64 // all records so far
 
 	mu    sync.Mutex
 	list  []zrelog.Record
@@ -89,6 +91,7 @@ func (q *queue) try(records []zrelog.Record, bytes int) bool {
 // add appends records, and wakes take. The caller must hold mu.
 func (q *queue) add(records []zrelog.Record, bytes int) {
 	q.list = append(q.list, records...)
+	q.added.Add(uint64(len(records)))
 	q.bytes += bytes
 	q.adds = append(q.adds, queueAdd{len(records), bytes})
 	q.signal()

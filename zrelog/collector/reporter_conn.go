@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/logack"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
@@ -84,6 +85,11 @@ func (c *Collector) prefixes() (list [][]byte) {
 			list = append(list, append(head[:3:3], byte(l)))
 		}
 	}
+	if _, isTail := c.cfg.Sink.(logack.Tail); isTail {
+		list = append(list, []byte(logack.NoStore))
+	} else if c.cfg.Level == 0 {
+		list = append(list, []byte(logack.Request))
+	}
 	return list
 }
 
@@ -96,6 +102,10 @@ func (in *reporterConn) Receive(conn *link.Conn, b *link.Batch) {
 	bytes, at := 0, c.now()
 	for i := range b.Len() {
 		frame := b.Head(i)
+		if string(frame) == logack.Request {
+			c.acks.request(in)
+			continue
+		}
 		list = append(list, zrelog.Record{})
 		r := &list[len(list)-1]
 		err := in.dec.Parse(frame, r)
@@ -125,12 +135,30 @@ func (in *reporterConn) Receive(conn *link.Conn, b *link.Batch) {
 	if cap(list) > keepRecords {
 		in.list = nil
 	}
-	if fresh := c.dedupe(c.ctx, list); len(fresh) > 0 {
-		if queued := c.queue.put(c.ctx, fresh, bytes); !queued {
-			c.unstored.Store(true)
-		}
+	if len(list) > 0 {
+		in.enqueue(list, bytes)
 	}
 	clear(list)
+}
+
+// enqueue queues the records that are new. Connections take turns, so that a record counts as a duplicate only
+// if its original is in the queue or stored, even if a reporter has reconnected while the queue was full.
+func (in *reporterConn) enqueue(list []zrelog.Record, bytes int) {
+	c := in.c
+	last := list[len(list)-1].Seq
+	if last > 0 {
+		c.mu.Lock()
+		c.resume(c.ctx, in.from) // before the turn, because the Sink may be slow
+		c.mu.Unlock()
+	}
+	c.turn <- struct{}{}
+	defer func() { <-c.turn }()
+	if fresh := c.dedupe(c.ctx, list); len(fresh) > 0 && !c.queue.put(c.ctx, fresh, bytes) {
+		c.unstored.Store(true)
+	}
+	if last > 0 && !c.unstored.Load() {
+		c.acks.schedule(in, dueAck{seq: last, position: c.queue.added.Load()})
+	}
 }
 
 // check returns an error if r is not allowed on this connection. All of a connection's records,
@@ -211,6 +239,7 @@ func (in *reporterConn) Wrote(*link.Conn, int, int) {}
 func (in *reporterConn) Closed(conn *link.Conn, err error) {
 	c := in.c
 	defer c.work.Done()
+	c.acks.forget(in)
 	if errors.Is(err, link.ErrTooLarge) || errors.Is(err, link.ErrProtocol) {
 		c.counts.malformed.Add(1)
 		c.closeWith(conn, err)

@@ -98,14 +98,7 @@ func (c *Collector) dedupe(ctx context.Context, list []zrelog.Record) []zrelog.R
 			sorted = append(sorted, *r)
 			continue
 		}
-		if from := (nodeRun{r.Node, r.Run}); !c.streams.has(from) {
-			c.mu.Unlock()
-			stored := c.storedUpTo(ctx, from)
-			c.mu.Lock()
-			if !c.streams.has(from) {
-				c.streams.set(from, stored)
-			}
-		}
+		c.resume(ctx, nodeRun{r.Node, r.Run})
 		fresh, missing := c.streams.advance(r)
 		if c.cfg.Level != 0 {
 			missing = 0
@@ -126,6 +119,19 @@ func (c *Collector) dedupe(ctx context.Context, list []zrelog.Record) []zrelog.R
 		sorted = append(sorted, *r)
 	}
 	return sorted
+}
+
+// resume starts to track a run, unless it is tracked. The caller must hold mu, which is released meanwhile.
+func (c *Collector) resume(ctx context.Context, from nodeRun) {
+	if c.streams.has(from) {
+		return
+	}
+	c.mu.Unlock()
+	stored := c.storedUpTo(ctx, from)
+	c.mu.Lock()
+	if !c.streams.has(from) {
+		c.streams.set(from, stored)
+	}
 }
 
 // storedUpTo asks the Sink for the last stored record of a run.

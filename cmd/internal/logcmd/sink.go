@@ -22,6 +22,9 @@ type tailSink struct {
 	printed int        // records printed; guarded by hold
 }
 
+// StoresNothing implements logack.Tail.
+func (*tailSink) StoresNothing() {}
+
 // Append prints records. It returns nil even if printing fails, because the stream then stops the
 // command, and counts the remaining lines.
 func (s *tailSink) Append(_ context.Context, records []zrelog.Record) error {

@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/logcmd/logwrite"
@@ -39,10 +38,7 @@ func (s *session) flushLog(ctx context.Context) {
 	if !s.hasLogged.Load() {
 		return
 	}
-	err := logwrite.Flush(ctx, s.node, s.reporter, defaultWait-time.Since(s.began))
-	if err == nil {
-		err = logwrite.FlushOthers(ctx, s.node, s.reporter, s.began, defaultWait, s.rawStderr)
-	}
+	err := logwrite.Flush(ctx, s.node, s.reporter, s.began, defaultWait, s.rawStderr)
 	if errors.Is(err, logwrite.ErrNoCollector) {
 		warn(s.stderr, "no collector was found, so the last log lines may be lost")
 	} else if err != nil {

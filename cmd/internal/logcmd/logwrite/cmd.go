@@ -20,6 +20,8 @@ type writeFlags struct {
 	attrs []string
 	wait  time.Duration
 	parse bool
+
+	requireStore bool
 }
 
 // NewCommand returns the command "write".
@@ -37,16 +39,21 @@ the others. The fields of journald's JSON, other JSON and logfmt become
 attributes. Indented lines and stack traces join the record before them, and
 text beyond 24 KiB continues in a new record.
 
-If no collector is connected, the command waits for one. It exits with code 1 if
-none appears within --wait. A slow collector slows down the reading of standard
-input. The command gives up only if a collector accepts nothing for a minute, or
-for 10 seconds if it is unreachable, and then reports how many lines it sent.
+The command succeeds if at least one collector has committed the lines, and warns
+about the others. If only "log tail" has received them, it succeeds with a warning,
+unless --require-store is set. It fails if no collector appears within --wait.
+
+During an outage, the command keeps reading into a buffer of 4 MiB. A full buffer
+applies backpressure. Only then, or at the end of the input, does it give up: after
+--wait, but not before a collector has made no progress for a minute, or for 10
+seconds if it is unreachable. It then reports how many lines it sent.
 
 Connected collectors get the lines first. The command waits up to 10 seconds for
 nodes that are still connecting, and names those that do not answer.
 
-On Ctrl-C or SIGTERM, the command sends what it has read. It fails if standard
-input is a file that it has not read to the end.`,
+On Ctrl-C or SIGTERM, the command reads a pipe to its end, for at most 5 seconds,
+and sends what it has read. It fails if standard input is a file that it has not
+read to the end.`,
 		Example: `  zyre log write "pump started"
   zyre log write --level error --attr bar=7.2 "pressure too high"
   journalctl -f -o json --all | zyre log write --parse --wait 1d -`,
@@ -57,6 +64,7 @@ input is a file that it has not read to the end.`,
 	fs.StringVar(&f.level, "level", "info", "severity `level` of the line: error, warning, info or debug")
 	fs.StringArrayVar(&f.attrs, "attr", nil, "attach this `key=value` attribute to the line; may be repeated")
 	fs.BoolVar(&f.parse, "parse", false, "read levels and attributes from the lines, and join stack traces")
+	fs.BoolVar(&f.requireStore, "require-store", false, "fail unless the lines are stored: do not count \"log tail\" as a collector")
 	cli.DurationVar(fs, &f.wait, "wait", 3*time.Second, "`time` to wait for a collector")
 	f.mesh.Add(cmd)
 	return cmd
@@ -81,18 +89,18 @@ func (f *writeFlags) run(cmd *cobra.Command, args []string) error {
 		attrs[key] = value
 	}
 	return f.mesh.WithNode(cmd, func(ctx context.Context, node *zyre.Node, _ *console.Printer) error {
-		w := &writer{node: node, reporter: f.mesh.Reporter(), level: level, attrs: attrs, wait: f.wait, stderr: cmd.ErrOrStderr()}
+		w := &writer{level: level, attrs: attrs}
+		w.delivery = delivery{node: node, reporter: f.mesh.Reporter(), wait: f.wait, requireStore: f.requireStore, stderr: cmd.ErrOrStderr()}
 		w.reporter.SetLevel(zrelog.Debug)
 		text := strings.Join(args, " ")
 		switch {
 		case text == "-" && f.parse:
-			return newParsingWriter(ctx, w).copy(ctx, cmd.InOrStdin())
+			return newParsingWriter(w).copy(ctx, cmd.InOrStdin())
 		case text == "-":
 			return w.copy(ctx, cmd.InOrStdin())
 		case f.parse:
-			return newParsingWriter(ctx, w).send(ctx, text)
+			return newParsingWriter(w).send(ctx, text)
 		}
-		w.write(text)
-		return w.finish(ctx, nil)
+		return w.send(ctx, text)
 	})
 }

@@ -5,97 +5,135 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
+	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zrelog"
-	"github.com/zyremesh/go-zyre/zyre"
 )
 
-const (
-	// A writer waits for the collectors to catch up after this many lines or bytes, so that the
-	// reporter's buffer never overflows.
-	aheadLines = zrelog.DefaultRecords / 4
-	aheadBytes = zrelog.DefaultBytes / 4
-)
+// lastLinesTime is how long a pipe is still read after a signal, which may also be stopping the program that writes to it.
+const lastLinesTime = 5 * time.Second
 
-// A writer passes lines to a reporter, with backpressure from the collectors.
+var errNodeStopped = errors.New("the node has stopped")
+
+// A writer passes lines to a reporter, with backpressure from the collectors. It can be used once.
 type writer struct {
-	node     *zyre.Node
-	reporter *zrelog.Reporter
-	level    zrelog.Level
-	attrs    map[string]any
-	wait     time.Duration // timeout for finding a collector
-	stderr   io.Writer
+	delivery
 
-	lines, bytes int // written since the last flush
-	delivered    int // lines that were flushed successfully
-	total        int // lines that were written
+	level zrelog.Level
+	attrs map[string]any
 
-	late *lateCollectors // nil before the first flush, and once all have caught up
+	total     int           // lines that were written
+	isRefused bool          // the reporter has refused a line
+	ended     chan struct{} // closed when the delivery has ended
 }
 
-// copy writes the lines of r until EOF or until ctx is done, which is an error in the middle of a file.
-// An error says how many lines were sent.
-func (w *writer) copy(ctx context.Context, r io.Reader) error {
-	return w.withProgress(w.copyLines(ctx, r), "line")
-}
-
-// withProgress adds to an error how many units were sent.
-func (w *writer) withProgress(err error, unit string) error {
-	if err != nil {
-		return fmt.Errorf("%w\nsent %s; %d more may be lost, and any further input was not sent",
-			err, console.Count(w.delivered, unit), w.total-w.delivered)
+// deliver delivers the lines that produce writes. The context of produce is canceled if the delivery fails, and
+// grace after ctx.
+func (w *writer) deliver(ctx context.Context, grace time.Duration, produce func(context.Context) error) error {
+	w.buffer = newBuffer()
+	w.late = lateCollectors{since: lookup.StartOf(w.node), wait: w.wait}
+	w.ended = make(chan struct{})
+	w.holdsLines = true
+	hooks.Of(w.reporter).Hold(0)
+	reading, stopReading := context.WithCancel(context.WithoutCancel(ctx))
+	defer context.AfterFunc(ctx, func() {
+		_ = clock.Sleep(reading, grace) // It ends early if the delivery does.
+		stopReading()
+	})()
+	inputEnded := make(chan struct{})
+	var err error
+	go func() {
+		defer stopReading()
+		defer close(w.ended)
+		err = w.run(ctx, reading, inputEnded)
+	}()
+	readErr := produce(reading)
+	close(inputEnded)
+	<-w.ended
+	switch {
+	case errors.Is(err, ErrNoCollector):
+		return fmt.Errorf("waited %v: %w: start \"zyre log collect\", or increase --wait%s", w.wait, err, lookup.UnreachableHint(w.node, nil))
+	case err != nil:
+		return err
+	case w.isRefused:
+		return errNodeStopped
+	case w.isLossy || w.stored < w.last:
+		w.warnf("lines were not stored: only \"zyre log tail\" has confirmed them; use --require-store to make that an error")
+	}
+	if readErr != nil {
+		return fmt.Errorf("standard input: %w", readErr)
 	}
 	return nil
 }
 
-func (w *writer) copyLines(ctx context.Context, r io.Reader) error {
-	var flushErr error
-	readErr := console.EachLine(lifecycle.InterruptibleInput(ctx, r), zrelog.MaxText, func(line []byte, _ bool) bool {
-		w.write(string(line))
-		if w.needsFlush() {
-			flushErr = w.flush(ctx)
+// deliverInput delivers the lines that read takes from r, until EOF or a signal, which is an error in the middle
+// of a file. An error says how many units were sent.
+func (w *writer) deliverInput(ctx context.Context, r io.Reader, unit string, read func(io.Reader) error) error {
+	err := w.deliver(ctx, graceOf(r), func(reading context.Context) error { return read(lifecycle.InterruptibleInput(reading, r)) })
+	if err != nil {
+		return fmt.Errorf("%w\nsent %s; %d more may be lost, and any further input was not sent",
+			err, console.Count(w.buffer.delivered, unit), w.total-w.buffer.delivered)
+	}
+	return nil
+}
+
+// graceOf returns how long r is still read after a signal. Files and terminals are not.
+func graceOf(r io.Reader) time.Duration {
+	if file, ok := r.(fs.File); ok {
+		if info, err := file.Stat(); err == nil && info.Mode()&(fs.ModeNamedPipe|fs.ModeSocket) == 0 {
+			return 0
 		}
-		return flushErr == nil
-	})
-	if readErr != nil {
-		readErr = fmt.Errorf("standard input: %w", readErr)
 	}
-	return errors.Join(readErr, w.finish(ctx, flushErr))
+	return lastLinesTime
 }
 
-func (w *writer) write(text string) {
-	w.reporter.Log(w.level, text, w.attrs)
-	w.lines++
-	w.total++
-	w.bytes += len(text)
-	for key, value := range w.attrs {
-		w.bytes += len(key) + len(value.(string))
-	}
-}
-
-func (w *writer) needsFlush() bool {
-	return w.lines >= aheadLines || w.bytes >= aheadBytes || w.reporter.Stats().Connected == 0
-}
-
-func (w *writer) flush(ctx context.Context) error {
-	if w.lines == 0 {
+// send delivers a text from the command line.
+func (w *writer) send(ctx context.Context, text string) error {
+	return w.deliver(ctx, 0, func(context.Context) error {
+		w.write(time.Now(), w.level, text, w.attrs)
 		return nil
-	}
-	w.lines = 0
-	w.bytes = 0
-	err := Flush(ctx, w.node, w.reporter, w.wait)
-	if err == nil {
-		err = w.serveLate(ctx)
-	}
-	if err == nil {
-		w.delivered = w.total
-	}
-	if errors.Is(err, ErrNoCollector) {
-		return fmt.Errorf("waited %v: %w: start \"zyre log collect\", or increase --wait%s", w.wait, err, lookup.UnreachableHint(w.node, nil))
-	}
-	return err
+	})
 }
+
+// copy delivers the lines of r.
+func (w *writer) copy(ctx context.Context, r io.Reader) error {
+	return w.deliverInput(ctx, r, "line", func(r io.Reader) error {
+		return console.EachLine(r, zrelog.MaxText, func(line []byte, _ bool) bool {
+			w.write(time.Now(), w.level, string(line), w.attrs)
+			return !w.hasFailed()
+		})
+	})
+}
+
+// write reports a line, and waits while the buffer is full. It reports whether it had to wait.
+func (w *writer) write(at time.Time, level zrelog.Level, text string, attrs map[string]any) (hasWaited bool) {
+	if w.total == 0 {
+		hooks.Of(w.reporter).Reserve(maxKept)
+	}
+	w.total++
+	seq, bytes := hooks.Of(w.reporter).LogAt(at, uint8(level), text, attrs)
+	if seq == 0 {
+		w.isRefused = true
+		return false
+	}
+	w.buffer.add(seq, bytes)
+	for {
+		if _, isFull := w.buffer.state(); !isFull {
+			return hasWaited
+		}
+		select {
+		case <-w.buffer.released:
+			hasWaited = true
+		case <-w.ended:
+			return true
+		}
+	}
+}
+
+func (w *writer) hasFailed() bool { return w.isRefused || clock.IsClosed(w.ended) }

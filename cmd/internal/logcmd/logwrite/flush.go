@@ -5,125 +5,180 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/backoff"
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-const (
-	// idleTimeout is how long a known collector may accept no records.
-	idleTimeout = 10 * time.Second
-	// busyTimeout replaces it while the collectors' nodes respond. A collector with a slow database or
-	// terminal reads in bursts, and TCP reveals its progress only in large steps.
-	busyTimeout = time.Minute
-)
-
-// pollBackoff is the interval at which Flush polls the reporter, which has no notifications.
-var pollBackoff = backoff.Policy{First: time.Millisecond, Max: 200 * time.Millisecond}
+// pollBackoff is the interval at which a delivery polls the reporter, because TCP has no notifications. A collector
+// that exits as soon as it has the lines stays connected for longer than the maximum.
+var pollBackoff = backoff.Policy{First: time.Millisecond, Max: 50 * time.Millisecond}
 
 // ErrNoCollector is returned by Flush if no collector was discovered.
 var ErrNoCollector = errors.New("no collector was found")
 
-// Flush waits until at least one collector is connected, and the reporter's records have reached the
-// host of every connected collector. wait is how long a collector may take to appear, or to be replaced
-// if the last one disconnects first.
-func Flush(ctx context.Context, node *zyre.Node, reporter *zrelog.Reporter, wait time.Duration) error {
-	hooks.Of(reporter).MarkQueued() // from here on, progress is confirmed even while records are being queued
-	lastProgress := time.Now()
-	var sent uint64
-	var remaining func() (int64, bool) // nil until all records are queued
-	var left int64
-	for pause := pollBackoff.First; ; pause = pollBackoff.Next(pause) {
-		stats := reporter.Stats()
-		if remaining == nil && stats.Sent != sent {
-			sent = stats.Sent
-			lastProgress = time.Now()
+// Flush waits until the reporter's lines have reached the host of at least one collector. It also waits for the other
+// collectors that the node knows of, or may be connecting to, and warns on stderr about those that it leaves out.
+// wait is how long a collector may take to appear. It counts from since.
+func Flush(ctx context.Context, node *zyre.Node, reporter *zrelog.Reporter, since time.Time, wait time.Duration, stderr io.Writer) error {
+	d := delivery{node: node, reporter: reporter, wait: wait - time.Since(since), stderr: stderr, buffer: newBuffer()}
+	d.late = lateCollectors{since: since, wait: wait}
+	d.buffer.add(max(hooks.Of(reporter).Progress().LastLine, 1), 0) // Options.Level may have omitted all lines.
+	inputEnded := make(chan struct{})
+	close(inputEnded)
+	return d.run(ctx, ctx, inputEnded)
+}
+
+// A delivery follows lines to the collectors, releases those that are confirmed, and decides when to give up.
+type delivery struct {
+	node         *zyre.Node
+	reporter     *zrelog.Reporter
+	wait         time.Duration // how long a collector may take to appear, or to be replaced
+	holdsLines   bool          // see hooks.Reporter.Hold
+	requireStore bool
+	stderr       io.Writer
+	buffer       *buffer
+
+	// The rest belongs to run. Numbers are sequence numbers.
+	late       lateCollectors
+	recipients map[zre.ID]*recipient // the connected collectors
+	last       uint64                // the last line
+	delivered  uint64                // lines up to here are released
+	stored     uint64                // see hooks.LogProgress.Stores
+	hasEnded   bool                  // there will be no further lines
+	isStopping bool                  // after a signal
+	isLossy    bool                  // the reporter has dropped lines that only a tail has received
+	isInOutage bool                  // the user was told that lines are waiting for a collector
+	pause      time.Duration         // until the next poll
+	blockedAt  time.Time             // timeouts count from here at the earliest
+	seenAt     time.Time             // when a collector was last awaited
+}
+
+// run returns when the input has ended and all lines are delivered, or when it gives up. A signal cancels ctx, and
+// reading is canceled when the input is no longer read for that reason.
+func (d *delivery) run(ctx, reading context.Context, inputEnded <-chan struct{}) error {
+	defer d.late.stop()
+	d.recipients = map[zre.ID]*recipient{}
+	d.blockedAt = time.Now()
+	awaitsOnlyLate := false
+	for {
+		if clock.IsClosed(inputEnded) {
+			d.hasEnded = true
+			inputEnded = nil
+			reading = ctx
 		}
-		if remaining == nil && stats.Connected > 0 && stats.Behind == 0 {
-			remaining = hooks.Of(reporter).MarkQueued()
-			pause = pollBackoff.First // A collector may exit as soon as it has the records.
+		d.isStopping = reading.Err() != nil
+		isComplete, err := d.poll(ctx)
+		isIdle := isComplete && !d.late.isActive()
+		if awaitsOnlyLate && ctx.Err() != nil {
+			lifecycle.NoteLeftOut(ctx)
 		}
-		if remaining != nil {
-			now, isLost := remaining()
-			if isLost {
-				remaining = nil // The reporter sends its buffer again to the next collector.
-			} else if now == 0 {
-				return nil
-			}
-			if now != left {
-				left = now
-				lastProgress = time.Now()
-			}
+		awaitsOnlyLate = isComplete && d.hasEnded && !d.isStopping
+		if err != nil || isIdle && d.hasEnded {
+			return err
 		}
-		idle := time.Since(lastProgress)
-		search := lookup.Wait{Node: node, Time: wait, Scope: lookup.One, Since: lastProgress, IsHere: func() bool { return stats.Collectors > 0 }}
-		switch {
-		case stats.Collectors > 0 && idle > max(wait, timeoutOf(node, &stats)):
-			return fmt.Errorf("a collector has accepted no records for %v: check that it is running and that no "+
-				"firewall blocks its port", idle.Round(time.Second))
-		case stats.Collectors == 0 && search.IsOver():
-			return ErrNoCollector
-		case stats.Connected > 0:
-			_ = clock.Sleep(context.Background(), pause) // Even after Ctrl-C, finish sending to a connected collector.
-		default:
-			if err := clock.Sleep(ctx, pause); err != nil {
-				return fmt.Errorf("waiting for a collector: %w", err)
-			}
+		var nextPoll <-chan time.Time
+		if !isIdle {
+			d.pause = pollBackoff.Next(d.pause)
+			nextPoll = time.After(d.pause)
+		}
+		select {
+		case <-nextPoll:
+			continue
+		case <-d.buffer.needsPoll:
+		case <-inputEnded:
+		}
+		d.pause = 0
+		if isIdle {
+			d.blockedAt = time.Now()
 		}
 	}
 }
 
-// FlushOthers follows a successful Flush. It waits for the further collectors that the node knows of, or may be
-// connecting to, and flushes again. wait counts from since. It warns on stderr about those that it leaves out.
-func FlushOthers(ctx context.Context, node *zyre.Node, reporter *zrelog.Reporter, since time.Time, wait time.Duration, stderr io.Writer) error {
-	awaitOthers(ctx, node, reporter, since, wait, stderr)
-	return flushAgain(ctx, node, reporter)
+// poll releases the confirmed lines, and reports whether no collector is awaited.
+func (d *delivery) poll(ctx context.Context) (isComplete bool, err error) {
+	last, isFull := d.buffer.state()
+	d.last = last
+	if last == 0 {
+		return true, nil
+	}
+	isSearchOver := clock.IsClosed(d.late.ended) // before Progress, which must include what the search has found
+	p := hooks.Of(d.reporter).Progress()
+	if d.requireStore {
+		p.Collectors = slices.DeleteFunc(p.Collectors, func(c hooks.LogCollector) bool { return c.IsTail })
+		p.Tails = hooks.LogReach{}
+	}
+	d.isLossy = d.isLossy || d.stored < min(d.delivered, p.Oldest-1)
+	d.stored = p.Stores.Confirmed
+	hasHadCollector := p.Stores.HasConnected || p.Tails.HasConnected
+	isBlocked := isFull || d.hasEnded || d.isStopping || !hasHadCollector
+	if !isBlocked {
+		d.blockedAt = time.Now()
+	}
+	d.track(p.Collectors)
+	awaited, err := d.awaited(max(d.stored, p.Tails.Confirmed))
+	if err != nil {
+		return false, err
+	}
+	arrived := d.release(awaited, p.Tails.Confirmed)
+	d.serveLate(ctx, p.Oldest, isSearchOver && arrived >= d.delivered)
+	switch {
+	case len(awaited) > 0 || d.delivered == d.last:
+		d.isInOutage = false
+		return !slices.ContainsFunc(awaited, func(r *recipient) bool { return r.Confirmed < d.last }), nil
+	case isBlocked:
+		return false, d.checkAbsence(len(p.Collectors) > 0)
+	case !d.isInOutage:
+		d.isInOutage = true
+		d.warnf("no collector is connected: buffering up to %d MiB of lines", maxUnsent>>20)
+	}
+	return false, nil
 }
 
-// awaitOthers is the first half of FlushOthers.
-func awaitOthers(ctx context.Context, node *zyre.Node, reporter *zrelog.Reporter, since time.Time, wait time.Duration, stderr io.Writer) {
-	unsubscribed := func() []hooks.Pending {
-		list := hooks.Of(reporter).Unsubscribed()
-		for i := range list {
-			peer, isHere := node.Peer(list[i].ID)
-			list[i].HasHello = isHere
-			list[i].Name = peer.Name
+// release releases the lines that have arrived at every awaited collector, and that one has confirmed. It returns
+// the last line that has arrived. The lines up to displayed have reached a tail, which counts only without a store.
+func (d *delivery) release(awaited []*recipient, displayed uint64) (arrived uint64) {
+	arrived = d.last
+	for _, r := range awaited {
+		arrived = min(arrived, r.Arrived)
+		if !r.IsTail {
+			displayed = 0
 		}
-		return list
 	}
-	w := lookup.Wait{Node: node, Time: wait, Scope: lookup.Known, Unready: unsubscribed, Since: since, Stderr: stderr}
-	if w.Run(ctx) != nil {
-		return // The node has closed.
+	d.delivered = max(d.delivered, min(arrived, max(d.stored, displayed)))
+	if len(awaited) == 0 {
+		arrived = d.delivered
 	}
-	lookup.Warn(stderr, lookup.Describe(append(hooks.Of(node).Discovery(false).Pending, unsubscribed()...), nil, "a collector"))
+	if d.holdsLines {
+		hooks.Of(d.reporter).Hold(d.delivered)
+	}
+	d.buffer.release(d.delivered, arrived)
+	return arrived
 }
 
-// flushAgain is the second half of FlushOthers.
-func flushAgain(ctx context.Context, node *zyre.Node, reporter *zrelog.Reporter) error {
-	if reporter.Stats().Connected == 0 {
-		return nil // The first collector has exited with the records.
-	}
-	if err := Flush(ctx, node, reporter, 0); !errors.Is(err, ErrNoCollector) {
-		return err
+// checkAbsence returns an error if it is time to stop waiting for a collector to connect.
+func (d *delivery) checkAbsence(isKnown bool) error {
+	idle := min(time.Since(d.blockedAt), time.Since(d.seenAt))
+	search := lookup.Wait{Node: d.node, Time: d.wait, Scope: lookup.One, Since: time.Now().Add(-idle), IsHere: func() bool { return false }}
+	switch {
+	case isKnown && idle > max(d.wait, idleTimeout+lookup.ConnectTime(d.node)):
+		return stalledError("a collector", idle)
+	case !isKnown && search.IsOver():
+		return ErrNoCollector
+	case d.isStopping:
+		return fmt.Errorf("waiting for a collector: %w", context.Canceled)
 	}
 	return nil
 }
 
-// timeoutOf returns how long the collectors may accept no records.
-func timeoutOf(node *zyre.Node, stats *zrelog.Stats) time.Duration {
-	areResponsive := stats.Connected > 0
-	for _, p := range node.Peers() {
-		if p.Headers[zrelog.Header] != "" && p.State != zyre.Ready {
-			areResponsive = false
-		}
-	}
-	if areResponsive {
-		return busyTimeout
-	}
-	return idleTimeout + lookup.ConnectTime(node)
+func (d *delivery) warnf(format string, args ...any) {
+	lookup.Warn(d.stderr, fmt.Sprintf(format, args...))
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/binary"
 	"fmt"
+	"io"
 	"net"
 	"strings"
 	"testing"
@@ -93,7 +94,7 @@ func TestAnEarlierConfirmationDoesNotCoverTheLastLine(t *testing.T) {
 			for _, line := range []string{"first", "last"} {
 				time.Sleep(time.Second)
 				reporter.Log(zrelog.Info, line, nil)
-				flushed <- Flush(ctx, node, reporter, time.Second)
+				flushed <- Flush(ctx, node, reporter, time.Now(), time.Second, io.Discard)
 			}
 			return nil
 		})

@@ -3,6 +3,7 @@ package logwrite
 import (
 	"context"
 	"errors"
+	"io"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -56,7 +57,7 @@ func addWriterWith(flushCtx context.Context, lan *zyretest.LAN, lines int, wait 
 			reporter.Log(zrelog.Info, strings.Repeat("x", 1000), nil)
 		}
 		began := time.Now()
-		err = Flush(flushCtx, node, reporter, wait)
+		err = Flush(flushCtx, node, reporter, began, wait, io.Discard)
 		result <- flushResult{err, time.Since(began), reporter.Stats().Behind}
 		return nil
 	}), result

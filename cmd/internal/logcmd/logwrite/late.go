@@ -2,10 +2,9 @@ package logwrite
 
 import (
 	"context"
-	"fmt"
+	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
@@ -14,69 +13,67 @@ import (
 // maxKept limits the bytes of the records that are kept while further collectors may connect.
 const maxKept = 32 << 20
 
-// lateCollectors is the wait for further collectors, which runs while the writer serves the connected ones.
+// lateCollectors is the wait for further collectors, which runs while a delivery serves the connected ones.
 type lateCollectors struct {
-	ended  chan struct{}
-	cancel context.CancelFunc
-	inTime int // the collectors that were connected while the reporter still had every record
+	since time.Time
+	wait  time.Duration // counts from since
+
+	ended    chan struct{} // nil until the wait begins
+	cancel   context.CancelFunc
+	inTime   int  // the collectors that were connected while the reporter still had every record
+	isServed bool // the wait has ended, and they have caught up
 }
 
-// serveLate follows each successful Flush. The first call begins the wait for further collectors, and the first one
-// after that wait completes their logs.
-func (w *writer) serveLate(ctx context.Context) error {
-	if w.delivered == 0 {
-		w.expectLate(ctx)
+func (l *lateCollectors) isActive() bool { return l.ended != nil && !l.isServed }
+
+func (l *lateCollectors) stop() {
+	if l.ended != nil {
+		l.cancel()
+		<-l.ended
 	}
-	if w.late == nil {
-		return nil
-	}
-	hasEnded := clock.IsClosed(w.late.ended)
-	stats := w.reporter.Stats()
-	if stats.Reported == uint64(stats.Held) {
-		w.late.inTime = stats.Connected
-	}
-	if !hasEnded {
-		return nil
-	}
-	if tooLate := stats.Connected - w.late.inTime; tooLate > 0 {
-		const form = "%s connected too late for the first lines: only the last %d MiB are kept for late collectors"
-		lookup.Warn(w.stderr, fmt.Sprintf(form, console.Count(tooLate, "collector"), maxKept>>20))
-	}
-	w.late = nil
-	defer hooks.Of(w.reporter).Reserve(0)
-	return flushAgain(ctx, w.node, w.reporter)
 }
 
-func (w *writer) expectLate(ctx context.Context) {
-	hooks.Of(w.reporter).Reserve(maxKept)
-	ctx, cancel := context.WithCancel(ctx)
-	ended := make(chan struct{})
-	w.late = &lateCollectors{ended: ended, cancel: cancel, inTime: w.reporter.Stats().Connected}
-	go func() {
-		defer close(ended)
-		defer cancel()
-		awaitOthers(ctx, w.node, w.reporter, lookup.StartOf(w.node), w.wait, w.stderr)
-	}()
+// serveLate begins the wait for further collectors after the first delivery, and frees the records that were kept
+// for them once they are served. oldest is the reporter's oldest record.
+func (d *delivery) serveLate(ctx context.Context, oldest uint64, isServed bool) {
+	l := &d.late
+	if oldest == 1 || l.ended == nil {
+		l.inTime = len(d.recipients)
+	}
+	switch {
+	case l.ended == nil && d.delivered > 0:
+		l.ended = make(chan struct{})
+		ctx, l.cancel = context.WithCancel(ctx)
+		go func() {
+			d.awaitOthers(ctx)
+			close(l.ended)
+			clock.Wake(d.buffer.needsPoll)
+		}()
+	case l.isActive() && isServed:
+		l.isServed = true
+		hooks.Of(d.reporter).Reserve(0)
+		if tooLate := len(d.recipients) - l.inTime; tooLate > 0 && d.holdsLines {
+			const form = "%s connected too late for the first lines: only the last %d MiB are kept for late collectors"
+			d.warnf(form, console.Count(tooLate, "collector"), maxKept>>20)
+		}
+	}
 }
 
-// finish flushes the last lines, and waits for late collectors. If err, the result of an earlier flush, is not nil,
-// it only ends that wait.
-func (w *writer) finish(ctx context.Context, err error) error {
-	if err == nil {
-		err = w.flush(ctx)
+// awaitOthers waits for the collectors that the node knows of, or may be connecting to. It warns about those that
+// do not connect.
+func (d *delivery) awaitOthers(ctx context.Context) {
+	unsubscribed := func() []hooks.Pending {
+		list := hooks.Of(d.reporter).Unsubscribed()
+		for i := range list {
+			peer, isHere := d.node.Peer(list[i].ID)
+			list[i].HasHello = isHere
+			list[i].Name = peer.Name
+		}
+		return list
 	}
-	if w.late == nil {
-		return err
+	w := lookup.Wait{Node: d.node, Time: d.late.wait, Scope: lookup.Known, Unready: unsubscribed, Since: d.late.since, Stderr: d.stderr}
+	if w.Run(ctx) != nil {
+		return // The node has closed.
 	}
-	if err != nil {
-		w.late.cancel()
-		<-w.late.ended
-		return err
-	}
-	wasStopped := ctx.Err() != nil
-	<-w.late.ended
-	if ctx.Err() != nil && !wasStopped {
-		lifecycle.NoteLeftOut(ctx)
-	}
-	return w.serveLate(ctx)
+	lookup.Warn(d.stderr, lookup.Describe(append(hooks.Of(d.node).Discovery(false).Pending, unsubscribed()...), nil, "a collector"))
 }

@@ -2,23 +2,18 @@ package logwrite
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"io"
 	"strings"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/logcmd/logparse"
-	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/zrelog"
 )
 
 const (
 	// holdTime is how long after its first line a record waits for more. It leaves time to send it within a second.
 	holdTime = 700 * time.Millisecond
-	// catchUpTime is how long a record still waits after a flush, during which its further lines could not be read.
+	// catchUpTime is how long a record still waits after backpressure, during which its further lines could not be read.
 	catchUpTime = 200 * time.Millisecond
 )
 
@@ -27,36 +22,39 @@ type parsingWriter struct {
 	out    *writer
 	parser logparse.Parser
 
-	encoded   []byte    // reused for measuring records
-	flushedAt time.Time // when the latest flush ended
-	flushErr  error
+	resumedAt time.Time // when backpressure last ended
 }
 
-// newParsingWriter returns a parsingWriter that stops waiting for a collector when ctx is done.
-func newParsingWriter(ctx context.Context, out *writer) *parsingWriter {
+func newParsingWriter(out *writer) *parsingWriter {
 	w := &parsingWriter{out: out}
-	w.parser = logparse.Parser{Level: out.level, Attrs: out.attrs, Emit: func(r logparse.Record) { w.write(ctx, r) }}
+	w.parser = logparse.Parser{Level: out.level, Attrs: out.attrs, Emit: w.write}
 	return w
 }
 
-// send writes the records of a text from the command line.
+// send delivers the records of a text from the command line.
 func (w *parsingWriter) send(ctx context.Context, text string) error {
-	for line := range strings.FieldsFuncSeq(text, func(r rune) bool { return r == '\r' || r == '\n' }) {
-		w.parser.Add(line, time.Now())
-	}
-	return w.finish(ctx)
+	return w.out.deliver(ctx, 0, func(context.Context) error {
+		for line := range strings.FieldsFuncSeq(text, func(r rune) bool { return r == '\r' || r == '\n' }) {
+			w.parser.Add(line, time.Now())
+		}
+		w.parser.Release()
+		return nil
+	})
 }
 
-// copy is like writer.copy. It reads in a goroutine, so that it can release a record while the input is idle.
+// copy delivers the records of r.
 func (w *parsingWriter) copy(ctx context.Context, r io.Reader) error {
-	reading, stopReading := context.WithCancel(ctx)
-	defer stopReading()
+	return w.out.deliverInput(ctx, r, "record", w.read)
+}
+
+// read reads in a goroutine, so that it can release a record while the input is idle.
+func (w *parsingWriter) read(r io.Reader) error {
 	lines := make(chan string)
 	failed := make(chan struct{})
 	readErr := make(chan error, 1)
 	go func() {
 		defer close(lines)
-		readErr <- console.EachLine(lifecycle.InterruptibleInput(reading, r), logparse.MaxLine, func(line []byte, _ bool) bool {
+		readErr <- console.EachLine(r, logparse.MaxLine, func(line []byte, _ bool) bool {
 			select {
 			case lines <- string(line): // Even after a signal, the lines that were read are sent.
 				return true
@@ -66,22 +64,21 @@ func (w *parsingWriter) copy(ctx context.Context, r io.Reader) error {
 		})
 	}()
 	w.parse(lines)
-	var err error
-	if w.flushErr != nil {
+	w.parser.Release()
+	if w.out.hasFailed() {
 		close(failed)
-	} else if err = <-readErr; err != nil {
-		err = fmt.Errorf("standard input: %w", err)
+		return nil
 	}
-	return w.out.withProgress(errors.Join(err, w.finish(ctx)), "record")
+	return <-readErr
 }
 
-// parse runs the parser until lines is closed or a flush fails.
+// parse runs the parser until lines is closed or the delivery fails.
 func (w *parsingWriter) parse(lines <-chan string) {
 	timer := time.NewTimer(holdTime)
 	defer timer.Stop()
-	for w.flushErr == nil {
+	for !w.out.hasFailed() {
 		if since, isHeld := w.parser.HeldSince(); isHeld {
-			timer.Reset(max(holdTime-time.Since(since), catchUpTime-time.Since(w.flushedAt)))
+			timer.Reset(max(holdTime-time.Since(since), catchUpTime-time.Since(w.resumedAt)))
 		}
 		select {
 		case line, ok := <-lines:
@@ -95,19 +92,8 @@ func (w *parsingWriter) parse(lines <-chan string) {
 	}
 }
 
-func (w *parsingWriter) write(ctx context.Context, r logparse.Record) {
-	hooks.Of(w.out.reporter).LogAt(r.Time, uint8(r.Level), r.Text, r.Attrs)
-	w.encoded = new(zrelog.Encoder).Append(w.encoded[:0], &zrelog.Record{Text: r.Text, Attrs: r.Attrs})
-	w.out.lines++
-	w.out.total++
-	w.out.bytes += len(w.encoded)
-	if w.flushErr == nil && w.out.needsFlush() {
-		w.flushErr = w.out.flush(ctx)
-		w.flushedAt = time.Now()
+func (w *parsingWriter) write(r logparse.Record) {
+	if hasWaited := w.out.write(r.Time, r.Level, r.Text, r.Attrs); hasWaited {
+		w.resumedAt = time.Now()
 	}
-}
-
-func (w *parsingWriter) finish(ctx context.Context) error {
-	w.parser.Release()
-	return w.out.finish(ctx, w.flushErr)
 }

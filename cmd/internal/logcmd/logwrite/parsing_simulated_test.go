@@ -43,8 +43,8 @@ func addParsingWriter(copyCtx context.Context, lan *zyretest.LAN) (input io.Writ
 		defer node.Close(ctx)
 		reporter := zrelog.Attach(node, zrelog.Options{Status: -1})
 		defer reporter.Close()
-		out := &writer{node: node, reporter: reporter, level: zrelog.Info, wait: 10 * time.Second, stderr: io.Discard}
-		done <- newParsingWriter(copyCtx, out).copy(copyCtx, r)
+		out := &writer{delivery: delivery{node: node, reporter: reporter, wait: 10 * time.Second, stderr: io.Discard}, level: zrelog.Info}
+		done <- newParsingWriter(out).copy(copyCtx, r)
 		return nil
 	})
 	return w, done
@@ -81,9 +81,9 @@ func TestASignalSendsTheHeldRecord(t *testing.T) {
 		sink := addLineSink(lan)
 		input, result := addParsingWriter(ctx, lan)
 		time.Sleep(5 * time.Second)
-		fmt.Fprint(input, "a\n incomplete")
-		time.Sleep(time.Millisecond)
 		cancel()
+		time.Sleep(lastLinesTime - time.Millisecond)
+		fmt.Fprint(input, "a\n incomplete")
 		check.NoError(t, <-result)
 		check.Equal(t, "text", (<-sink).Text, "a\n incomplete")
 	})
@@ -103,7 +103,7 @@ func TestWaitingForACollectorDoesNotSplitARecord(t *testing.T) {
 }
 
 func TestParsingFailsWithoutACollectorWhileTheInputIsOpen(t *testing.T) {
-	for text, want := range map[string]string{"a": "sent 0 records; 1 more", "a\nb\nc": "sent 0 records; 2 more"} {
+	for text, want := range map[string]string{"a": "sent 0 records; 1 more", "a\nb\nc": "sent 0 records; 3 more"} {
 		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 			input, result := addParsingWriter(t.Context(), lan)
 			fmt.Fprintln(input, text)

@@ -9,7 +9,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
-	"github.com/zyremesh/go-zyre/cmd/internal/logcmd/logparse"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
@@ -37,7 +36,7 @@ func TestParsedLinesReachTheCollector(t *testing.T) {
 
 func TestParsingReportsAFailedRead(t *testing.T) {
 	t.Parallel()
-	w := newParsingWriter(t.Context(), writerWithoutCollector(t))
+	w := newParsingWriter(writerWithoutCollector(t))
 	if err := w.copy(t.Context(), iotest.ErrReader(io.ErrNoProgress)); !errors.Is(err, io.ErrNoProgress) {
 		t.Errorf("got %v", err)
 	}
@@ -46,10 +45,9 @@ func TestParsingReportsAFailedRead(t *testing.T) {
 func TestParsedAttributesCountTowardsBackpressure(t *testing.T) {
 	long.Only(t)
 	t.Parallel()
-	w := newParsingWriter(t.Context(), writerWithoutCollector(t))
-	w.flushErr = ErrNoCollector // A flush would reset the count.
-	w.write(t.Context(), logparse.Record{Attrs: map[string]any{"list": []any{strings.Repeat("x", 1000)}}})
-	if w.out.bytes < 1000 {
-		t.Errorf("counted %d bytes", w.out.bytes)
+	w := newParsingWriter(writerWithoutCollector(t))
+	err := w.send(t.Context(), `{"msg":"a","list":["`+strings.Repeat("x", 1000)+`"]}`)
+	if !errors.Is(err, ErrNoCollector) || w.out.buffer.end < 1000 {
+		t.Errorf("counted %d bytes: %v", w.out.buffer.end, err)
 	}
 }

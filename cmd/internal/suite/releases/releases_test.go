@@ -193,3 +193,17 @@ func collectLog(m *mesh, a, b string) {
 	guest := m.join(a, "listen", "--group=CHAT")
 	collector.Expect(fields{"event": "JOIN", "node": reporter.ID, "peer": guest.ID, "group": "CHAT"})
 }
+
+func TestLogWriteBetweenReleases(t *testing.T) {
+	bothWays(t, "log write to all", func(m *mesh, a, b string) {
+		collector := m.join(a, "log", "collect", "--db=log.db")
+		tail := m.join(a, "log", "tail")
+		m.start(b, "log", "write", "pump started", wait).Finish()
+		tail.Expect(fields{"text": "pump started"})
+		m.start(current, "log", "write", "pump stopped", "--require-store", wait).Finish()
+		collector.Signal(os.Interrupt)
+		collector.Finish()
+		export := hosttest.Start(m.T, m.command(a, "log", "export", "--db=log.db"))
+		export.Finish(fields{"text": "pump started"}, fields{"text": "pump stopped"})
+	})
+}

@@ -28,7 +28,7 @@ var releases = []release{
 	{"866fb6c", []string{"acknowledgments", "retained values", "leaves", "teardown", "chat deletion"}},
 	{"7eb1d0e", []string{"fleet codes", "presented rosters", "recorders", "file modes", "reserved stamps", "reply references", "verified bridges"}},
 	{"2f5fafe", []string{"extended codes", "refused updates", "running versions"}},
-	{"2dd0bcb", []string{"whole trees", "standing offers"}},
+	{"2dd0bcb", []string{"whole trees", "standing offers", "log write to all"}},
 }
 
 // firstWith returns the index of the release that added a feature.

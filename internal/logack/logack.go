@@ -1,0 +1,47 @@
+// Package logack is part of zrelog: it defines the messages with which a collector acknowledges the records that
+// it has committed. See docs/protocols/log.md.
+package logack
+
+import "encoding/binary"
+
+// A collector announces what it does with records by subscribing to one of these, in the same write as to records.
+const (
+	// Request is also the message that asks for acknowledgments, for the rest of a connection. A collector that
+	// subscribes to it stores all records.
+	Request = "\xaa\xa2\x03"
+	// NoStore matches no message. A collector that subscribes to it stores nothing.
+	NoStore = "\xaa\xa2\x05"
+)
+
+// A Tail is a collector.Sink that only displays records.
+type Tail interface{ StoresNothing() }
+
+const (
+	ackHead     = "\xaa\xa2\x04"
+	flagsAt     = len(ackHead)
+	seqAt       = flagsAt + 1
+	flagFailing = 1
+)
+
+// An Ack reports that the records of a connection are committed up to Seq.
+type Ack struct {
+	Seq       uint64
+	IsFailing bool // the latest attempt to store records has failed
+}
+
+// Encode returns the message.
+func (a Ack) Encode() []byte {
+	frame := append([]byte(ackHead), 0)
+	if a.IsFailing {
+		frame[flagsAt] = flagFailing
+	}
+	return binary.BigEndian.AppendUint64(frame, a.Seq)
+}
+
+// Parse decodes an Ack, and reports whether frame is one. It ignores unknown flags and trailing bytes.
+func Parse(frame []byte) (Ack, bool) {
+	if len(frame) < seqAt+8 || string(frame[:flagsAt]) != ackHead {
+		return Ack{}, false
+	}
+	return Ack{Seq: binary.BigEndian.Uint64(frame[seqAt:]), IsFailing: frame[flagsAt]&flagFailing != 0}, true
+}

@@ -1,0 +1,52 @@
+package collector
+
+import (
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/logack"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/link"
+)
+
+// awaitAck reads up to the next acknowledgment that satisfies isWanted.
+func (p *pub) awaitAck(t *testing.T, isWanted func(logack.Ack) bool) logack.Ack {
+	t.Helper()
+	for {
+		select {
+		case frame := <-p.subs:
+			if ack, ok := logack.Parse(frame); ok && isWanted(ack) {
+				return ack
+			}
+		case <-time.After(waitTimeout):
+			t.Fatal("no acknowledgment")
+		}
+	}
+}
+
+func TestARepeatedRecordIsAcknowledgedOnlyWhenItIsStored(t *testing.T) {
+	t.Parallel()
+	sink := &memory{fail: errDisk}
+	c := collect(t, mesh(t), Config{Sink: sink, Records: 1})
+	first := dial(t, c, link.Config{})
+	first.send(line(stranger, 1, 1, "in the Sink"))
+	check.Eventually(t, "the Sink fails", func() bool { return c.Stats().Failures > 0 })
+	first.send(line(stranger, 1, 2, "in the queue"))
+	check.Eventually(t, "the queue is full", func() bool { return c.Stats().Waiting > 0 })
+	first.send(line(stranger, 1, 3, "waiting for room"))
+
+	second := dial(t, c, link.Config{})
+	second.send([]byte(logack.Request), line(stranger, 1, 3, "waiting for room"))
+	check.Equal(t, "ack", second.awaitAck(t, func(a logack.Ack) bool { return a.IsFailing }).Seq, 0)
+	sink.set(func(m *memory) { m.fail = nil })
+	check.Equal(t, "ack", second.awaitAck(t, func(a logack.Ack) bool { return a.Seq > 0 }), logack.Ack{Seq: 3})
+	check.Equal(t, "last stored", check.Must(sink.Last(t.Context(), stranger, 1)), 3)
+
+	stop(t, c)
+	first.refused(t)
+	for len(first.subs) > 0 {
+		if _, isAck := logack.Parse(<-first.subs); isAck {
+			t.Error("a reporter that has not asked got an acknowledgment")
+		}
+	}
+}

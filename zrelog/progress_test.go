@@ -1,0 +1,42 @@
+package zrelog
+
+import (
+	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/logack"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
+)
+
+func TestAnAckCoversOnlyWhatWasSent(t *testing.T) {
+	r := new(Reporter)
+	s := &collectorConn{o: &recordSender{r: r}, queuedUpTo: 7}
+	const head = "\xaa\xa2\x04\x00\x00\x00\x00\x00\x00\x00\x00"
+	check.Equal(t, "encoding", string(logack.Ack{Seq: 5}.Encode()), head+"\x05")
+	for _, step := range []struct {
+		frame string
+		want  uint64
+	}{{head, 0}, {"\x01" + head + "\x05", 0}, {head + "\x05", 5}, {head + "\x04", 5}, {head + "\x06more", 6}, {head + "\x09", 7}} {
+		s.takeExtension([]byte(step.frame))
+		check.Equal(t, "acknowledged and confirmed", []uint64{s.ack.Seq, r.stores.Confirmed}, []uint64{step.want, step.want})
+	}
+}
+
+func TestEventsNeitherDisplaceHeldLinesNorGrowWithoutLimit(t *testing.T) {
+	r := &Reporter{on: true, ring: newRing(firstFrames, DefaultBytes)}
+	r.SetLevel(Info)
+	r.hold(0)
+	r.report(&Record{Event: Status})
+	r.report(&Record{Text: "held"})
+	for range 2 * firstFrames {
+		r.report(&Record{Event: Status})
+	}
+	r.reserve(0)
+	check.Equal(t, "oldest", parse(t, *r.ring.at(r.ring.first)).Text, "held")
+	r.ring.bytes += hooks.MaxHeldLog
+	check.Equal(t, "bytes of an event above the limit", r.report(&Record{Event: Status}), 0)
+	check.Equal(t, "a line is accepted", r.report(&Record{Text: "next"}) > 0, true)
+	r.ring.bytes -= hooks.MaxHeldLog
+	r.hold(2)
+	check.Equal(t, "records after the release", r.Stats().Held, firstFrames-1)
+}

@@ -19,6 +19,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
+	"github.com/zyremesh/go-zyre/zrelog/store/sqlite"
 )
 
 var (
@@ -215,10 +216,12 @@ func TestASmallerMaxSizeMakesRoomOnAFullDisk(t *testing.T) {
 			}
 			free := l.fill()
 			l.collect("1M")
+			reader := check.Must(sqlite.Open(l.Context(), l.db(), sqlite.Options{ReadOnly: true}))
 			check.Eventually(l.T, "the log shrinks after "+end, func() bool {
-				_, oldest, _ := clitest.Execute(l.T, "", "log", "export", "--csv", "--db", l.db(), "--event", "text")
-				return oldest != "" && len(oldest) < 2<<20
+				totals, err := reader.Totals(l.Context())
+				return err == nil && totals.Records < 4000
 			})
+			check.NoError(l.T, reader.Close())
 			l.awaitSuccess(l.write(end, 1000, 100))
 			l.stop()
 			free()

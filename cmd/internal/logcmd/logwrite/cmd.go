@@ -39,21 +39,22 @@ the others. The fields of journald's JSON, other JSON and logfmt become
 attributes. Indented lines and stack traces join the record before them, and
 text beyond 24 KiB continues in a new record.
 
-The command succeeds if at least one collector has committed the lines, and warns
-about the others. If only "log tail" has received them, it succeeds with a warning,
-unless --require-store is set. It fails if no collector appears within --wait.
+The command succeeds if at least one collector has committed the lines, and
+warns about the others. If only "log tail" has received them, it succeeds with a
+warning, unless --require-store is set. It fails if no collector appears within
+--wait.
 
-During an outage, the command keeps reading into a buffer of 4 MiB. A full buffer
-applies backpressure. Only then, or at the end of the input, does it give up: after
---wait, but not before a collector has made no progress for a minute, or for 10
-seconds if it is unreachable. It then reports how many lines it sent.
+During an outage, the command keeps reading into a buffer of 4 MiB. A full
+buffer applies backpressure. Only then, or at the end of the input, does it give
+up: after --wait, but not before a collector has made no progress for a minute,
+or for 10 seconds if it is unreachable. It then reports how many lines it sent.
 
 Connected collectors get the lines first. The command waits up to 10 seconds for
 nodes that are still connecting, and names those that do not answer.
 
-On Ctrl-C or SIGTERM, the command reads a pipe to its end, for at most 5 seconds,
-and sends what it has read. It fails if standard input is a file that it has not
-read to the end.`,
+On Ctrl-C or SIGTERM, the command reads a pipe to its end, for at most 5
+seconds, and sends what it has read. It fails if standard input is a file that
+it has not read to the end.`,
 		Example: `  zyre log write "pump started"
   zyre log write --level error --attr bar=7.2 "pressure too high"
   journalctl -f -o json --all | zyre log write --parse --wait 1d -`,

@@ -18,6 +18,8 @@ type entry struct {
 	text   string
 	fields fields
 	stream string // the output that the line is from, if it may continue a record of that output
+
+	isEnvelope bool // text is a line of a program's output, which has a format of its own
 }
 
 // parseLine recognizes the format of a line.
@@ -28,10 +30,12 @@ func parseLine(line string) entry {
 		decode = jsonFields
 	}
 	all, ok := decode(shown)
-	var e entry
-	if all.isJournal() {
+	e, isDocker := all.dockerEntry()
+	switch {
+	case isDocker:
+	case all.isJournal():
 		e = all.journalEntry(line)
-	} else {
+	default:
 		e = all.entry(line)
 	}
 	if !ok {

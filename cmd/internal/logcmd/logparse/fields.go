@@ -32,11 +32,11 @@ func (all fields) index(keys []string, isValid func(value any) bool) int {
 	return -1
 }
 
-func (all fields) messageIndex() int {
-	return all.index(messageKeys, func(value any) bool {
-		_, isText := value.(string)
-		return isText
-	})
+func (all fields) messageIndex() int { return all.index(messageKeys, isText) }
+
+func isText(value any) bool {
+	_, ok := value.(string)
+	return ok
 }
 
 // entry separates the level and the message from the other fields. Without a message, the text is line.

@@ -9,6 +9,9 @@ import (
 	"time"
 )
 
+// defaultPriority is what journald gives to a service's output, whatever level the lines state.
+const defaultPriority = "6"
+
 // journalKeys are the keys that distinguish journald's JSON from other JSON.
 var journalKeys = []string{"__CURSOR", "__REALTIME_TIMESTAMP", "_SYSTEMD_UNIT", "SYSLOG_IDENTIFIER"}
 
@@ -28,6 +31,7 @@ func (all fields) isJournal() bool {
 // journalEntry converts a line of "journalctl -o json". Without a message, the text is line.
 func (all fields) journalEntry(line string) entry {
 	e := entry{text: line}
+	priority := defaultPriority
 	var message []string
 	meta := map[string]string{}
 	for _, f := range all {
@@ -38,6 +42,7 @@ func (all fields) journalEntry(line string) entry {
 			message = append(message, texts...)
 		case f.key == "PRIORITY" && len(texts) > 0 && syslogLevel(texts[0]) != noLevel:
 			e.level = syslogLevel(texts[0])
+			priority = texts[0]
 		case strings.HasPrefix(f.key, "_") || slices.Contains(syslogKeys, f.key):
 			meta[f.key] = strings.Join(texts, " ")
 		default:
@@ -50,6 +55,7 @@ func (all fields) journalEntry(line string) entry {
 	// journald makes an entry of each line of a service's output. Entries from other transports are complete.
 	if meta["_TRANSPORT"] == "stdout" && len(e.fields) == 0 {
 		e.stream = fmt.Sprintln(meta["_STREAM_ID"], meta["_SYSTEMD_UNIT"], meta["_PID"], e.level)
+		e.isEnvelope = priority == defaultPriority && message != nil
 	}
 	e.fields = append(originOf(meta), e.fields...)
 	return e

@@ -11,6 +11,13 @@ import (
 // noLevel is the level of a line that states none.
 const noLevel zrelog.Level = 0
 
+func moreSevere(a, b zrelog.Level) zrelog.Level {
+	if a == noLevel || b == noLevel {
+		return max(a, b)
+	}
+	return min(a, b)
+}
+
 // namedLevel returns the level that a word stands for, in any case.
 func namedLevel(word string) zrelog.Level {
 	switch strings.ToLower(word) {

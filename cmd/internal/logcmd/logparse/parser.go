@@ -15,6 +15,8 @@ const (
 	MaxLine = 1 << 20
 	// maxUndecided limits the lines that wait for a stack frame.
 	maxUndecided = 16
+	// maxInterrupted limits the streams whose unfinished stack traces are remembered.
+	maxInterrupted = 256
 )
 
 // A Record is a line, together with the lines that continue it.
@@ -41,31 +43,41 @@ type Parser struct {
 	state  traceState
 
 	undecided []part // the lines after the held record that belong to it if a stack frame follows
+
+	interrupted map[string]interruption // by stream
+}
+
+// An interruption is where a stack trace was when a line of another stream arrived.
+type interruption struct {
+	state traceState
+	level zrelog.Level
 }
 
 // A part is a parsed line.
 type part struct {
 	Record
-	stream      string // see entry
-	shown       string // the start of the text, without color codes and trailing spaces
-	isTruncated bool
+	stream       string // the output that it is from
+	shown        string // the start of the text, without color codes and trailing spaces
+	isTruncated  bool
+	isStructured bool // it always begins a record
 }
 
 // Add parses a line, without its line ending, that was read at now.
 func (p *Parser) Add(line string, now time.Time) {
-	next := p.parse(line, now)
-	isConfirmed := next.stream == p.stream && isFrame(next.shown)
-	if p.isHeld && p.relationOf(&next) == undecided && p.hasRoomForUndecided(&next) {
+	next, ok := p.parse(line, now)
+	if !ok {
+		return
+	}
+	if next.stream != p.stream {
+		p.switchTo(next.stream)
+	}
+	isConfirmed := !next.isStructured && p.state.isConfirmedBy(next.shown)
+	if !isConfirmed && p.mayWait(&next) {
 		p.undecided = append(p.undecided, next)
 		return
 	}
 	p.decide(isConfirmed)
-	switch r := p.relationOf(&next); {
-	case r == continues, r == opens && p.isHeld:
-		p.join(&next)
-	default:
-		p.begin(&next)
-	}
+	p.place(&next)
 }
 
 // HeldSince returns when the oldest line that has not been emitted was read, or false if there is none.
@@ -77,57 +89,115 @@ func (p *Parser) Release() {
 	p.emit()
 }
 
-func (p *Parser) parse(line string, now time.Time) part {
-	isTruncated := len(line) > MaxLine
-	line = storable(line)
-	e := parseLine(line)
-	attrs, fits := e.fields.attrs(p.Attrs)
-	isContinuation := p.stream == plainStream && isIndented(line) // even if it is valid JSON or logfmt
+// parse converts a line, or reports false if it is only the envelope of a blank line.
+func (p *Parser) parse(line string, now time.Time) (part, bool) {
+	next := part{Record: Record{Time: now, Level: p.Level, Text: storable(line), Attrs: p.Attrs}, stream: plainStream}
+	next.isTruncated = len(line) > MaxLine
+	e := p.unpack(&next)
+	next.stream = cmp.Or(e.stream, plainStream)
+	if e.isEnvelope {
+		if strings.TrimSpace(e.text) == "" {
+			return next, false
+		}
+		e = p.unpack(&next)
+	}
+	next.isStructured = e.stream == ""
+	shown := usertext.WithoutEscapes(next.Text[:min(len(next.Text), zrelog.MaxText)])
+	next.shown = strings.TrimRight(shown, " ")
+	return next, true
+}
+
+// unpack moves the level and the fields out of next's text, and returns the entry that it has applied.
+func (p *Parser) unpack(next *part) entry {
+	e := parseLine(next.Text)
+	next.Level = moreSevere(cmp.Or(e.level, next.Level), embeddedLevel(e.text))
+	for _, f := range e.fields {
+		next.Level = moreSevere(next.Level, embeddedLevel(f.value))
+	}
+	attrs, fits := e.fields.attrs(next.Attrs)
+	isMessage := p.state == beforeMessage && e.level == noLevel && !e.isEnvelope
+	isContinuation := next.stream == p.stream && (isIndented(next.Text) || isMessage) // even if it is valid JSON or logfmt
 	if !fits || isContinuation {
-		e = entry{level: e.level, text: line, stream: plainStream}
-		attrs = p.Attrs
+		return entry{stream: plainStream}
 	}
-	shown := usertext.WithoutEscapes(e.text[:min(len(e.text), zrelog.MaxText)])
-	return part{
-		Record:      Record{Time: now, Level: cmp.Or(e.level, p.Level), Text: e.text, Attrs: attrs},
-		stream:      e.stream,
-		shown:       strings.TrimRight(shown, " "),
-		isTruncated: isTruncated,
+	next.Text = e.text
+	next.Attrs = attrs
+	return e
+}
+
+// switchTo ends the held record, to keep the order of lines. The rest of an interrupted stack trace becomes another
+// record with the same level.
+func (p *Parser) switchTo(stream string) {
+	p.Release()
+	resumed := p.interrupted[stream]
+	delete(p.interrupted, stream)
+	if p.state != outsideTrace {
+		if p.interrupted == nil || len(p.interrupted) == maxInterrupted {
+			p.interrupted = map[string]interruption{} // Most are of processes that have exited.
+		}
+		p.interrupted[p.stream] = interruption{p.state, p.latest.Level}
 	}
+	p.stream = stream
+	p.state = resumed.state
+	p.latest.Level = resumed.level
 }
 
 func (p *Parser) relationOf(next *part) relation {
-	if next.stream == "" || next.stream != p.stream {
+	if next.isStructured {
 		return unrelated
 	}
 	return p.state.relationOf(next.shown)
 }
 
-// hasRoomForUndecided reports whether next may wait. Only a message has several lines before its frame.
-func (p *Parser) hasRoomForUndecided(next *part) bool {
-	hasRoom := len(p.undecided) == 0 || p.state == inMessage && len(p.undecided) < maxUndecided
-	return hasRoom && len(next.Text) <= zrelog.MaxText
+// mayWait reports whether next is undecided, and there is room for it.
+func (p *Parser) mayWait(next *part) bool {
+	switch {
+	case !p.isHeld, next.isStructured, len(next.Text) > zrelog.MaxText:
+		return false
+	case len(p.undecided) == 0:
+		return p.relationOf(next) == undecided
+	}
+	// Only a message has several lines before its frame.
+	hasRoom := p.state == inMessage && len(p.undecided) < maxUndecided
+	return hasRoom && (isIndented(next.shown) || p.relationOf(next) == undecided)
 }
 
-// decide joins the undecided lines to the held record, or makes a record of each.
+// decide joins the undecided lines to the held record, or treats them as ordinary lines.
 func (p *Parser) decide(areJoined bool) {
 	for i := range p.undecided {
 		if areJoined {
 			p.join(&p.undecided[i])
 		} else {
-			p.begin(&p.undecided[i])
+			p.place(&p.undecided[i])
 		}
 	}
 	p.undecided = nil
 }
 
+func (p *Parser) place(next *part) {
+	switch r := p.relationOf(next); {
+	case r == continues, r == opens && p.isHeld:
+		p.join(next)
+	default:
+		p.begin(next)
+	}
+}
+
 func (p *Parser) begin(next *part) {
-	p.stream = cmp.Or(next.stream, plainStream)
+	level := outsideTrace.minLevel(next.shown)
+	if next.isStructured && level == zrelog.Error {
+		level = noLevel // A log call that mentions a panic is not the runtime's report.
+	}
+	next.Level = moreSevere(next.Level, level)
 	p.state = outsideTrace.after(next.shown)
 	p.hold(next)
 }
 
 func (p *Parser) join(next *part) {
+	if !p.isHeld {
+		p.latest.Level = cmp.Or(p.latest.Level, next.Level) // The stream may have no earlier record.
+	}
+	p.latest.Level = moreSevere(p.latest.Level, p.state.minLevel(next.shown))
 	p.state = p.state.after(next.shown)
 	if p.isHeld && len(p.text)+len("\n")+len(next.Text) <= zrelog.MaxText {
 		p.text = append(p.text, '\n')

@@ -1,6 +1,7 @@
 package logparse
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"strings"
@@ -53,6 +54,56 @@ func TestStackTracesJoinTheirRecords(t *testing.T) {
 		lines[i] += "\x1b[0m "
 	}
 	check.Equal(t, "records with color codes and trailing spaces", len(parseAll(lines...)), len(want))
+}
+
+const (
+	journalLine = `{"_TRANSPORT":"stdout","PRIORITY":"6","_PID":"%d","MESSAGE":%q}`
+	dockerLine  = `{"stream":"stderr","time":"%d","log":%q}`
+)
+
+func TestOutputInAnEnvelopeIsParsedAsIfPiped(t *testing.T) {
+	lines, _ := traces()
+	lines = append(lines, "msg=structured", "  continued")
+	want := parseAll(lines...)
+	for form, fallback := range map[string]zrelog.Level{journalLine: zrelog.Info, dockerLine: noLevel} {
+		var wrapped []string
+		for _, line := range lines {
+			wrapped = append(wrapped, fmt.Sprintf(form, 1, line), fmt.Sprintf(form, 1, ""))
+		}
+		got := parseAll(wrapped...)
+		check.Equal(t, "records", len(got), len(want))
+		for i := range min(len(got), len(want)) {
+			check.Equal(t, "text", got[i].Text, want[i].Text)
+			check.Equal(t, got[i].Text, got[i].Level, cmp.Or(want[i].Level, fallback))
+		}
+	}
+}
+
+func TestAnInterruptedTraceKeepsItsLevel(t *testing.T) {
+	levels := map[any]zrelog.Level{"0": zrelog.Warning, "1": zrelog.Error, "2": zrelog.Info}
+	p := Parser{Emit: func(r Record) { check.Equal(t, r.Text, r.Level, levels[r.Attrs["pid"]]) }}
+	for i, line := range []string{
+		"Traceback (most recent call last):", "thread 'main' panicked at a.rs:3:10:", "  indented",
+		`  File "a.py", line 1`, "boom", "ordinary",
+		"KeyError: 1", "stack backtrace:", "  indented",
+	} {
+		p.Add(fmt.Sprintf(journalLine, i%3, line), time.Time{})
+	}
+	p.Release()
+}
+
+func TestInterruptedTracesAreLimited(t *testing.T) {
+	p := Parser{Emit: func(Record) {}}
+	for pid := range maxInterrupted + 2 {
+		p.Add(fmt.Sprintf(journalLine, pid, "panic: a"), time.Time{})
+	}
+	check.Equal(t, "within the limit", len(p.interrupted) <= maxInterrupted, true)
+}
+
+func TestATraceDoesNotLowerTheDefaultLevel(t *testing.T) {
+	p := Parser{Level: zrelog.Error, Emit: func(r Record) { check.Equal(t, r.Text, r.Level, zrelog.Error) }}
+	p.Add("Traceback (most recent call last):", time.Time{})
+	p.Release()
 }
 
 func TestASlowGoTraceKeepsItsLevel(t *testing.T) {

@@ -37,9 +37,6 @@ func plainLevel(line string) zrelog.Level {
 	if klogHeader().MatchString(line) {
 		return map[byte]zrelog.Level{'I': zrelog.Info, 'W': zrelog.Warning, 'E': zrelog.Error, 'F': zrelog.Error}[line[0]]
 	}
-	if strings.HasPrefix(line, "fatal error: ") {
-		return zrelog.Error
-	}
 	var p prefix
 	for t := nextToken(line, 0); t.text != "" && len(t.before) < maxPrefix; t = nextToken(line, len(line)-len(t.after)) {
 		if level := p.levelOf(t); level != noLevel {

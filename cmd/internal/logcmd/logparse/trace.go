@@ -1,16 +1,22 @@
 package logparse
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // A traceState is the part of a stack trace that a record ends with.
 type traceState int
 
 const (
-	outsideTrace traceState = iota
-	inMessage               // the message of an exception or a panic, which may have several lines
-	inPython                // Python's frames, which the exception follows
-	inGo                    // the frames of a goroutine
-	afterTrace              // Java's frames, or Python's exception
+	outsideTrace  traceState = iota
+	inMessage                // the message of an exception or a panic, which may have several lines
+	inPython                 // Python's frames, which the exception follows
+	inGo                     // the frames of a goroutine
+	afterTrace               // the frames of Java, Node.js or Rust, or Python's exception
+	inNodeSource             // the location and the line of code with which Node.js begins to report a crash
+	beforeMessage            // the part of a crash report that is always followed by a message
+	inJVMReport              // the JVM's report of its own crash
 )
 
 // A relation is how a line relates to the record before it.
@@ -23,6 +29,11 @@ const (
 	undecided          // it is part of the record if a stack frame follows
 )
 
+const (
+	rustHeader   = "stack backtrace:"
+	nativeHeader = "----- Native stack trace -----" // follows a fatal error of Node.js
+)
+
 var (
 	javaException   = pattern(`^([a-z]\w*\.)+[\w$]*(Exception|Error|Throwable)(:|$)`)
 	javaFrame       = pattern(`^\s+at \S`)
@@ -30,6 +41,9 @@ var (
 	goroutineHeader = pattern(`^(goroutine \d+ .*\]|runtime stack):$`)
 	goCall          = pattern(`^(panic|\S+\.\S+)\(.*\)$`)
 	goLocation      = pattern(`^\t.*\.(go|s):\d+`)
+	nodeLocation    = pattern(`^(node:|file:|/|[A-Z]:\\|\[eval|\[stdin)[^:]*(:/[^:]*)?:\d+$`)
+	nativeFrame     = pattern(`^\d+: 0x`)
+	nodeVersion     = pattern(`^Node\.js v[\d.]+$`)
 	// qualifiedName matches a Java class with a message, or a Go function as zap prints it.
 	qualifiedName = pattern(`^[a-z][\w/-]*\.[^\s:]+(: |$)`)
 )
@@ -39,20 +53,28 @@ func (s traceState) relationOf(line string) relation {
 	switch {
 	case isIndented(line), isPythonChain(line), strings.HasPrefix(line, "Caused by: "):
 		return continues
+	case s == beforeMessage, s.showsNodeCrash(line), s != outsideTrace && isRustNote(line):
+		return continues
+	case s == afterTrace && (line == "}" || strings.HasPrefix(line, "Emitted 'error' event")):
+		return continues
+	case line == nativeHeader, s == afterTrace && nativeFrame().MatchString(line):
+		return continues
+	case s == inJVMReport && strings.HasPrefix(line, "#"):
+		return continues
 	case s == inPython && pythonException().MatchString(line):
 		return continues
 	case s == inGo && (goCall().MatchString(line) || hasAnyPrefix(line, "created by ", "...", "exit status ")):
 		return continues
-	case goroutineHeader().MatchString(line):
+	case isGoroutineHeader(line):
 		if s == inMessage || s == inGo {
 			return continues
 		}
 		return opens
-	case s == afterTrace, isCrash(line):
+	case s == afterTrace, isCrash(line), strings.HasPrefix(line, "Exception in thread "), isNodeLocation(line):
 		return unrelated
-	case hasAnyPrefix(line, "Traceback (most recent call last):", "Stack (most recent call last):"), javaException().MatchString(line):
+	case isPythonHeader(line), javaException().MatchString(line):
 		return opens
-	case s == inMessage && plainLevel(line) == noLevel, qualifiedName().MatchString(line):
+	case s == inNodeSource, s == inMessage && plainLevel(line) == noLevel, qualifiedName().MatchString(line):
 		return undecided
 	}
 	return unrelated
@@ -65,13 +87,19 @@ func (s traceState) after(line string) traceState {
 		return inPython
 	case s == inPython && isIndented(line):
 		return inPython
-	case s == inPython, javaFrame().MatchString(line):
+	case s == inPython, isIndented(line) && javaFrame().MatchString(line), isRustNote(line), isNodeTrailer(line), line == nativeHeader:
 		return afterTrace
 	case isPythonChain(line):
 		return outsideTrace
-	case goroutineHeader().MatchString(line), goLocation().MatchString(line):
+	case isGoroutineHeader(line), isIndented(line) && goLocation().MatchString(line):
 		return inGo
-	case isCrash(line), strings.HasPrefix(line, "Caused by: "), javaException().MatchString(line):
+	case s.showsNodeCrash(line), slices.Contains(goSignals, line), strings.HasSuffix(line, ":") && rustCrash().MatchString(line):
+		return beforeMessage
+	case s == outsideTrace && isNodeLocation(line):
+		return inNodeSource
+	case strings.HasPrefix(line, jvmCrash):
+		return inJVMReport
+	case s == beforeMessage, isCrash(line), strings.HasPrefix(line, "Caused by: "), javaException().MatchString(line):
 		return inMessage
 	}
 	return s
@@ -82,16 +110,50 @@ func isIndented(line string) bool {
 	return hasAnyPrefix(line, " ", "\t") && !hasAnyPrefix(line, " INFO ", " WARN ")
 }
 
-// isCrash reports whether line is a runtime's own report, which no log call precedes.
-func isCrash(line string) bool {
-	return hasAnyPrefix(line, "panic: ", "fatal error: ", "Exception in thread ")
+func isGoroutineHeader(line string) bool {
+	return strings.HasSuffix(line, ":") && goroutineHeader().MatchString(line)
+}
+
+func isRustNote(line string) bool {
+	return hasAnyPrefix(line, rustHeader, "note: run with `RUST_BACKTRACE", "note: Some details are omitted")
+}
+
+func isNodeLocation(line string) bool {
+	hasNumber := strings.HasSuffix(strings.TrimRight(line, "0123456789"), ":")
+	return hasNumber && nodeLocation().MatchString(line)
+}
+
+func isNodeTrailer(line string) bool {
+	if strings.HasPrefix(line, "Node.js v") {
+		return nodeVersion().MatchString(line)
+	}
+	return strings.HasPrefix(line, "(Use `node --trace-uncaught")
+}
+
+// showsNodeCrash reports whether line is one that Node.js prints only for an uncaught exception: the carets under
+// the code, or the trailer.
+func (s traceState) showsNodeCrash(line string) bool {
+	if s == inNodeSource {
+		return strings.HasSuffix(line, "^") && strings.Trim(line, " \t^") == ""
+	}
+	return s != outsideTrace && isNodeTrailer(line)
+}
+
+func isPythonHeader(line string) bool {
+	return hasAnyPrefix(line, "Traceback (most recent call last):", "Stack (most recent call last):")
 }
 
 func isPythonChain(line string) bool {
 	return hasAnyPrefix(line, "During handling of the above exception, ", "The above exception was the direct cause ")
 }
 
-// isFrame reports whether line shows that the undecided lines before it are part of a stack trace.
-func isFrame(line string) bool {
-	return javaFrame().MatchString(line) || goLocation().MatchString(line) || goroutineHeader().MatchString(line)
+// isConfirmedBy reports whether line shows that the undecided lines before it are part of a stack trace.
+func (s traceState) isConfirmedBy(line string) bool {
+	switch {
+	case s.showsNodeCrash(line):
+		return true
+	case isIndented(line):
+		return javaFrame().MatchString(line) || goLocation().MatchString(line)
+	}
+	return isGoroutineHeader(line) || isRustNote(line)
 }

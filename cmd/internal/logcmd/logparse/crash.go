@@ -1,0 +1,77 @@
+package logparse
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
+	"github.com/zyremesh/go-zyre/zrelog"
+)
+
+const jvmCrash = "# A fatal error has been detected by the Java Runtime Environment"
+
+var (
+	rustCrash = pattern(`^(thread '.*' (\(\d+\) )?(panicked at |has overflowed its stack)|memory allocation of \d+ bytes failed$)`)
+	goSignals = []string{
+		"SIGABRT: abort", "SIGBUS: bus error", "SIGFPE: floating-point exception", "SIGILL: illegal instruction",
+		"SIGQUIT: quit", "SIGSEGV: segmentation violation", "SIGSYS: bad system call", "SIGTRAP: trace trap",
+	}
+	// certainFrame is stricter than the patterns that join lines, which also accept prose such as "  at 10:00".
+	certainFrame = pattern(`^\s+at [^\s(]+\.[^\s(]+\(.*\)` + // Java
+		`|^\s+at .*[a-z\]>]:\d+:\d+\)?( \{)?$` + // Node.js and Rust
+		`|^[\s|]+File ".*", line \d` + // Python
+		`|^\t.*\.(go|s):\d+( \+0x|$)`)
+)
+
+// isCrash reports whether line begins a runtime's own report, which no log call precedes.
+func isCrash(line string) bool {
+	if hasAnyPrefix(line, "thread '", "memory allocation of ") {
+		return rustCrash().MatchString(line)
+	}
+	return slices.Contains(goSignals, line) ||
+		hasAnyPrefix(line, "panic: ", "fatal error: ", "fatal runtime error: ", `Exception in thread "`, "Fatal Python error: ", jvmCrash)
+}
+
+// isTrace reports whether line can only be part of a stack trace.
+func isTrace(line string) bool {
+	if isIndented(line) {
+		return certainFrame().MatchString(line)
+	}
+	return isPythonHeader(line) || isGoroutineHeader(line) || line == rustHeader
+}
+
+// minLevel returns the least severe level that a record in state s may have after line is added to it.
+func (s traceState) minLevel(line string) zrelog.Level {
+	switch {
+	case isCrash(line), s.showsNodeCrash(line), line == nativeHeader:
+		return zrelog.Error
+	case isTrace(line):
+		return zrelog.Warning
+	}
+	return noLevel
+}
+
+// embeddedLevel is like minLevel for a text or an attribute's value that may contain a whole stack trace.
+func embeddedLevel(value any) (level zrelog.Level) {
+	switch value := value.(type) {
+	case string:
+		if !strings.Contains(value, "\n") {
+			return noLevel
+		}
+		state := outsideTrace
+		for line := range strings.Lines(usertext.WithoutEscapes(value)) {
+			line = strings.TrimRight(line, " \r\n")
+			level = moreSevere(level, state.minLevel(line))
+			state = state.after(line)
+		}
+	case []any:
+		for _, inner := range value {
+			level = moreSevere(level, embeddedLevel(inner))
+		}
+	case map[string]any:
+		for _, inner := range value {
+			level = moreSevere(level, embeddedLevel(inner))
+		}
+	}
+	return level
+}

@@ -33,7 +33,7 @@ func (all fields) journalEntry(line string) entry {
 	e := entry{text: line}
 	priority := defaultPriority
 	var message []string
-	meta := map[string]string{}
+	meta := make(map[string]string, len(all))
 	for _, f := range all {
 		value := journalValue(f.value)
 		texts := textsOf(value)
@@ -99,6 +99,9 @@ func journalValue(value any) any {
 
 // textsOf returns the values of a field, except for the nulls that journalctl prints in place of long ones.
 func textsOf(value any) []string {
+	if text, ok := value.(string); ok {
+		return []string{text}
+	}
 	list, isRepeated := value.([]any)
 	if !isRepeated {
 		list = []any{value}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -106,6 +107,16 @@ func TestATraceDoesNotLowerTheDefaultLevel(t *testing.T) {
 	p.Release()
 }
 
+func TestALaterTraceHasItsOwnLevel(t *testing.T) {
+	var levels []zrelog.Level
+	p := Parser{Emit: func(r Record) { levels = append(levels, r.Level) }}
+	for _, line := range []string{"ERROR: a", "Traceback (most recent call last):"} {
+		p.Add(line, time.Time{})
+		p.Release()
+	}
+	check.Equal(t, "levels", levels, []zrelog.Level{zrelog.Error, zrelog.Warning})
+}
+
 func TestASlowGoTraceKeepsItsLevel(t *testing.T) {
 	p := Parser{Emit: func(r Record) { check.Equal(t, r.Text, r.Level, zrelog.Error) }}
 	for _, line := range []string{"panic: a", "goroutine 1 [running]:", "main.main()", "\tmain.go:7", "goroutine 2 [sleep]:"} {
@@ -159,8 +170,8 @@ func TestUndecidedLinesAreLimited(t *testing.T) {
 
 func FuzzParser(f *testing.F) {
 	lines, _ := traces()
-	for i := range len(lines) - 4 {
-		f.Add(strings.Join(lines[i:i+4], "\n"))
+	for some := range slices.Chunk(lines, 4) {
+		f.Add(strings.Join(some, "\n"))
 	}
 	for _, row := range rowsOf("levels.txt") {
 		_, line, _ := strings.Cut(row, " ")

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/logsearch"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
@@ -71,7 +72,12 @@ func (p *Page) entries(ctx context.Context, r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	page, err := p.opt.Store.Query(ctx, f)
+	not := valuesOf(r, "not")
+	view, err := logsearch.Excluding(p.opt.Store, not)
+	if err != nil {
+		return nil, err
+	}
+	page, err := view.Query(ctx, f)
 	if err != nil {
 		return nil, err
 	}
@@ -81,7 +87,8 @@ func (p *Page) entries(ctx context.Context, r *http.Request) (any, error) {
 	out := struct {
 		Entries []entry `json:"entries"`
 		More    bool    `json:"more"`
-	}{make([]entry, 0, len(page.Entries)), page.More}
+		Hint    string  `json:"hint,omitempty"`
+	}{make([]entry, 0, len(page.Entries)), page.More, logsearch.Hint(f.Text, not, "the Exclude field")}
 	for i := range page.Entries {
 		out.Entries = append(out.Entries, entryOf(&page.Entries[i]))
 	}

@@ -40,7 +40,9 @@ type Filter struct {
 	// Text contains words that must all occur in the record's text or attributes, ignoring case,
 	// accents and color codes. A trailing * makes a word match as a prefix. In Chinese, Japanese and
 	// other scripts without spaces, parts of words also match. See Terms. The SQLite and PostgreSQL
-	// stores match words that are joined by punctuation, such as 10.0.0.7, only in that order.
+	// stores match words that are in double quotes, or joined by punctuation as in 10.0.0.7, only if
+	// they are adjacent and in order. They match key=value only if the words are in that key's value,
+	// in an attribute or in logfmt or JSON inside a text.
 	Text string
 
 	// Oldest sorts the oldest records first, instead of the newest. Records in the same microsecond

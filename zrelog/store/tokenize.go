@@ -206,28 +206,9 @@ func AppendRecord(dst []byte, r *zrelog.Record) []byte {
 func appendReadings(dst []byte, text string) []byte {
 	dst = AppendWords(dst, text)
 	if strings.Contains(text, `\`) {
-		dst = AppendWords(dst, unescaped(text))
+		dst = AppendWords(dst, usertext.Unescaped(text))
 	}
 	return dst
-}
-
-// unescaped replaces the escape sequences of a quoted string with their characters.
-func unescaped(text string) string {
-	var plain []byte
-	for {
-		i := strings.IndexByte(text, '\\')
-		if i < 0 {
-			return string(append(plain, text...))
-		}
-		plain = append(plain, text[:i]...)
-		r, _, rest, err := strconv.UnquoteChar(text[i:], '"')
-		if err != nil {
-			r = ' '
-			rest = text[i+1:]
-		}
-		plain = utf8.AppendRune(plain, r)
-		text = rest
-	}
 }
 
 func appendWordsOf(dst []byte, v any) []byte {

@@ -1,6 +1,7 @@
 package logcmd
 
 import (
+	"context"
 	"fmt"
 	"strings"
 	"time"
@@ -9,11 +10,31 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/logsearch"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 	"github.com/zyremesh/go-zyre/zyre"
 )
+
+// searchFlags select records by their text and attributes.
+type searchFlags struct {
+	text string
+	not  []string
+}
+
+func (f *searchFlags) add(cmd *cobra.Command) {
+	fs := cmd.Flags()
+	fs.StringVar(&f.text, "text", "", "only records with all of these `words` in their text or attributes; conn* "+
+		`matches words that start with conn, "in quotes" a phrase, and key=value an attribute`)
+	fs.StringArrayVar(&f.not, "not", nil, "leave out the records that --text would find with these `words`; may be repeated")
+}
+
+func (f *searchFlags) printHint(cmd *cobra.Command) {
+	if hint := logsearch.Hint(f.text, f.not, "--not"); hint != "" {
+		_, _ = fmt.Fprintln(cmd.ErrOrStderr(), "Hint:", hint)
+	}
+}
 
 // filterFlags select records of a log.
 type filterFlags struct {
@@ -21,7 +42,8 @@ type filterFlags struct {
 	nodes, peers []string
 	groups       []string
 	events       []string
-	level, text  string
+	level        string
+	searchFlags
 }
 
 func (f *filterFlags) add(cmd *cobra.Command) {
@@ -34,8 +56,7 @@ func (f *filterFlags) add(cmd *cobra.Command) {
 		"log line), join, leave, enter, exit, send, recv, evasive, silent, heard (a silent peer is "+
 		"back), leader, gap (records were lost) or status")
 	fs.StringVar(&f.level, "level", "", "only records at this `level` or a more severe one: error, warning, info or debug")
-	fs.StringVar(&f.text, "text", "", "only records with all of these `words` in their text or attributes; conn* "+
-		"matches words that start with conn")
+	f.searchFlags.add(cmd)
 }
 
 func (f *filterFlags) addTimes(cmd *cobra.Command) {
@@ -43,6 +64,22 @@ func (f *filterFlags) addTimes(cmd *cobra.Command) {
 	fs.StringVar(&f.since, "since", "", "only records since this `time`: an age (90s, 3h, 2d) or a timestamp "+
 		"(2026-03-01T12:00:00Z, '2026-03-01 12:00', 12:00)")
 	fs.StringVar(&f.until, "until", "", "only records before this `time`")
+}
+
+// reading calls work with the filter, and with a view of the log that lacks the records of --not.
+func (f *filterFlags) reading(cmd *cobra.Command, from *storeFlags, work func(context.Context, store.Store, store.Filter) error) error {
+	return from.reading(cmd, func(ctx context.Context, s store.Store) error {
+		filter, err := f.filter()
+		if err != nil {
+			return err
+		}
+		view, err := logsearch.Excluding(s, f.not)
+		if err != nil {
+			return fmt.Errorf("--not: %w", err)
+		}
+		defer f.printHint(cmd) // after the records, which would scroll it away
+		return work(ctx, view, filter)
+	})
 }
 
 // filter converts the flags to a store filter.

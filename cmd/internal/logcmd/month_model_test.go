@@ -38,6 +38,7 @@ type logModel struct {
 	stored  []zrelog.Record // by filing time
 	names   map[zre.ID]string
 	moments []moment
+	foundBy map[string][]string // by the text of a line, the searches that match it
 }
 
 // A moment lists the nodes that were running at a time.
@@ -52,6 +53,7 @@ func TestReadersAgreeWithAScan(t *testing.T) {
 		for seed := range *modelSeeds {
 			t.Run(fmt.Sprint(kind, "/", seed), func(t *testing.T) {
 				m := &logModel{plant: newPlant(seed, modelStart), log: newTestLog(t, kind), names: map[zre.ID]string{}}
+				m.foundBy = map[string][]string{}
 				m.live()
 				m.log.with(t, true, func(s store.Store) { m.stored = m.deliver(t, s, 97) })
 				slices.SortFunc(m.stored, func(a, b zrelog.Record) int { return cmp.Compare(a.Time, b.Time) })
@@ -84,7 +86,7 @@ func (m *logModel) live() {
 		}
 		for _, n := range []*plantNode{job, pick(m.random, servers...)} {
 			level := pick(m.random, zrelog.Error, zrelog.Warning, zrelog.Info, zrelog.Debug)
-			m.report(n, zrelog.Record{Level: level, Text: fmt.Sprint(pick(m.random, modelWords...), " is at ", n.seq)})
+			m.report(n, m.newLine(level))
 		}
 		for _, n := range m.running {
 			m.names[n.id] = n.name
@@ -106,6 +108,21 @@ func (m *logModel) live() {
 		m.moments = append(m.moments, now)
 		m.now = m.now.Add(80 * time.Minute)
 	}
+}
+
+// newLine returns a line with a unique text, and notes the searches that it was made to match.
+func (m *logModel) newLine(level zrelog.Level) zrelog.Record {
+	word := pick(m.random, modelWords...)
+	phrase := pick(m.random, "is at", "at is", "is not at")
+	status := pick[int64](m.random, 200, 500)
+	r := zrelog.Record{Level: level, Text: fmt.Sprint(word, " ", phrase, " ", len(m.foundBy))}
+	if form := pick(m.random, "", " status=%d bytes=%d", ` {"status":%d,"bytes":%d}`); form != "" {
+		r.Text += fmt.Sprintf(form, status, 700-status)
+	} else {
+		r.Attrs = map[string]any{"status": status, "bytes": 700 - status}
+	}
+	m.foundBy[r.Text] = []string{word, `"` + phrase + `"`, fmt.Sprint("status=", status), fmt.Sprintf("%q status=%d*", phrase, status/100)}
+	return r
 }
 
 // prune applies both kinds of retention.
@@ -137,6 +154,14 @@ func (m *logModel) compare(t *testing.T, stage string, canWrite bool) {
 				q := m.newQuestion()
 				m.compareCommands(t, q)
 				m.compareEntries(t, p, q)
+			}
+			for i, search := range []string{`"is at"`, "status=500", `"at is" status=2*`} {
+				for _, values := range []url.Values{{"text": {search}}, {"not": {search, modelWords[i]}}, {"text": {"pump"}, "not": {search}}} {
+					q := question{since: m.now.Add(-48 * time.Hour).Truncate(time.Second), until: m.now.Truncate(time.Second), values: values}
+					m.compareCommands(t, q)
+					m.compareEntries(t, p, q)
+					m.compareTail(t, q)
+				}
 			}
 			m.compareSearch(t, p, m.newQuestion())
 			m.compareTrace(t, m.newQuestion())
@@ -201,11 +226,13 @@ func (m *logModel) scan(q question) (found []zrelog.Record) {
 		})
 	}
 	for _, r := range m.stored {
+		finds := func(search string) bool { return slices.Contains(m.foundBy[r.Text], search) }
 		switch {
 		case r.When().Before(q.since), !r.When().Before(q.until):
 		case !isMeant("node", r.Node), !isMeant("peer", r.Peer):
 		case q.values.Has("level") && r.Level > zrelog.Warning:
-		case strings.Contains(r.Text, q.values.Get("text")):
+		case slices.ContainsFunc(q.values["not"], finds):
+		case !q.values.Has("text"), finds(q.values.Get("text")):
 			found = append(found, r)
 		}
 	}
@@ -234,6 +261,18 @@ func (m *logModel) compareCommands(t *testing.T, q question) {
 	}
 	check.Equal(t, fmt.Sprint("export ", q), m.run(t, q, "export"), strings.Join(want, ""))
 	check.Equal(t, fmt.Sprint("query ", q), m.run(t, q, "query", "--json", "--limit=7"), strings.Join(want[max(len(want)-7, 0):], ""))
+}
+
+func (m *logModel) compareTail(t *testing.T, q question) {
+	tail := logTail{search: searchFlags{text: q.values.Get("text"), not: q.values["not"]}}
+	filter := check.Must(tail.filter())
+	var shown []zrelog.Record
+	for _, r := range m.scan(question{since: q.since, until: q.until}) {
+		if filter.shows(&r) {
+			shown = append(shown, r)
+		}
+	}
+	check.Equal(t, fmt.Sprint("tail ", q), shown, m.scan(q))
 }
 
 func (m *logModel) compareEntries(t *testing.T, p *page.Page, q question) {

@@ -33,6 +33,7 @@ can match any of its values.`,
 		Example: `  zyre log query --db mesh.db --since 1h --level warning
   zyre log query --db mesh.db --node alice --peer bob --event enter,exit
   zyre log query --db mesh.db --since 1d --fold
+  zyre log query --db mesh.db --text status=500 --not healthz
   zyre log query --db mesh.db --text 'connection refu*' --csv > refused.csv`,
 		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -42,11 +43,8 @@ can match any of its values.`,
 			case form.json && form.csv:
 				return console.Usagef("--json and --csv cannot be used together")
 			}
-			return from.reading(cmd, func(ctx context.Context, s store.Store) error {
-				f, err := which.filter()
-				if err != nil {
-					return err
-				}
+			return which.reading(cmd, &from, func(ctx context.Context, s store.Store, f store.Filter) error {
+				var err error
 				var more bool
 				unit := "records"
 				if fold && !form.json && !form.csv {
@@ -136,11 +134,7 @@ complete.`,
 		Args: cli.Paths(0, 1, "at most one FILE"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			form.json = !form.csv
-			return from.reading(cmd, func(ctx context.Context, s store.Store) error {
-				f, err := which.filter()
-				if err != nil {
-					return err
-				}
+			return which.reading(cmd, &from, func(ctx context.Context, s store.Store, f store.Filter) error {
 				f.Oldest = true
 				write := func(w io.Writer) error {
 					out := form.printer(w)

@@ -67,6 +67,9 @@ func TestLogQuery(t *testing.T) {
 		"--text conn*":               "TEXT",
 		"--text expired":             "EXIT",
 		"--text nothing":             "",
+		"--not bob --not attempt=3":  "ENTER TEXT TEXT",
+		"--not day --limit 2":        "TEXT EXIT",
+		"--text -expired":            "EXIT",
 		"--group CHAT":               "",
 		"--until 2026-03-01T23:59:59 --event text,exit": "TEXT TEXT EXIT",
 		"--since 2026-03-02":                            "TEXT",
@@ -84,6 +87,9 @@ func TestLogQuery(t *testing.T) {
 		}
 		if code != cli.ExitOK || strings.Join(got, " ") != want {
 			t.Errorf("%s: exit code %d, %q, want %q; stderr %q", line, code, got, want, stderr)
+		}
+		if strings.Contains(stderr, "Hint:") != strings.Contains(line, "-expired") {
+			t.Errorf("%s: stderr %q", line, stderr)
 		}
 		if more := strings.Contains(stderr, "raise --limit to see more"); more != strings.Contains(line, "--limit 2") {
 			t.Errorf("%s: stderr %q", line, stderr)
@@ -199,6 +205,8 @@ func TestMissingLogIsAnError(t *testing.T) {
 		{"query --since yesterday --db " + db, cli.ExitUsage, "expected an age"},
 		{"query --level loud --db " + db, cli.ExitUsage, "--level"},
 		{"query --event party --db " + db, cli.ExitUsage, "--event"},
+		{"query --not ?! --db " + db, cli.ExitUsage, "no word"},
+		{"tail --not ?!", cli.ExitUsage, "no word"},
 		{"query --text ?! --db " + db, cli.ExitUsage, "no word"},
 		{"query --limit 0 --db " + db, cli.ExitUsage, "--limit 0"},
 		{"query --json --csv --db " + db, cli.ExitUsage, "cannot be used together"},

@@ -13,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/logsearch"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/collector"
 	"github.com/zyremesh/go-zyre/zrelog/store"
@@ -50,6 +51,7 @@ buffered.`,
 		"join, leave, enter, exit, send, recv, evasive, silent, heard (a silent peer is back), leader, "+
 		"gap (records were lost) or status; may be repeated")
 	fs.StringArrayVar(&tail.nodes, "node", nil, "print only records reported by this `node` (a name, ID or ID prefix); may be repeated")
+	tail.search.add(cmd)
 	fs.BoolVar(&tail.history, "history", false, "also print earlier records that nodes still have buffered")
 	addFold(cmd, &tail.fold)
 	addLogListen(cmd, &tail.listen)
@@ -75,6 +77,7 @@ type logTail struct {
 	level   string
 	events  []string
 	nodes   []string
+	search  searchFlags
 	history bool
 	fold    bool
 	listen  string
@@ -89,6 +92,7 @@ func (tail *logTail) run(cmd *cobra.Command, flags *cli.MeshFlags) error {
 	if err := console.CheckValue("--log-listen", zyre.Config{Listen: tail.listen}); err != nil {
 		return err
 	}
+	tail.search.printHint(cmd)
 	cfg := collector.Config{Listen: tail.listen, Batch: tailBatch}
 	cfg.Node, err = flags.Config(cmd.ErrOrStderr())
 	if err != nil {
@@ -102,7 +106,7 @@ func (tail *logTail) run(cmd *cobra.Command, flags *cli.MeshFlags) error {
 	sink := &tailSink{out: console.NewPrinter(cmd.OutOrStdout(), flags.JSON), show: show, stop: cancel, limit: tail.end.count}
 	sink.pal = console.PaletteOf(cmd.OutOrStdout())
 	if tail.fold && !flags.JSON {
-		isFiltered := len(show.events)+len(show.nodes) > 0 || hidesConnections(show.level)
+		isFiltered := len(show.events)+len(show.nodes) > 0 || !show.search.IsZero() || hidesConnections(show.level)
 		sink.folded = newFoldFollower(newFoldPrinter(sink.out, sink.pal), sink.limit, isFiltered)
 	}
 	cfg.Sink = sink
@@ -146,6 +150,10 @@ func (tail *logTail) filter() (*recordFilter, error) {
 		f.since = time.Now().UnixNano()
 	}
 	var err error
+	f.search, err = logsearch.New(tail.search.text, tail.search.not)
+	if err != nil {
+		return nil, &console.UsageError{Err: err}
+	}
 	if tail.level != "" {
 		f.level, err = zrelog.ParseLevel(tail.level)
 		if err != nil {
@@ -167,6 +175,7 @@ type recordFilter struct {
 	level  zrelog.Level // 0 for all
 	events []zrelog.Event
 	nodes  []string
+	search logsearch.Search
 	since  int64         // the earliest time of a record by its node's clock, in ns
 	guard  *access.Guard // nil without security
 }
@@ -178,7 +187,8 @@ func (f *recordFilter) shows(r *zrelog.Record) bool {
 	if !isRecent || !matchesLevel || !matchesEvent {
 		return false
 	}
-	return len(f.nodes) == 0 || slices.ContainsFunc(f.nodes, func(who string) bool { return f.isFrom(r, who) })
+	matchesNode := len(f.nodes) == 0 || slices.ContainsFunc(f.nodes, func(who string) bool { return f.isFrom(r, who) })
+	return matchesNode && f.search.Matches(r)
 }
 
 // isFrom reports whether who refers to the reporter of r. A member's name matches only that member.

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zyremesh/go-zyre/internal/logsearch"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 	"github.com/zyremesh/go-zyre/zrelog/store/internal/tables"
@@ -21,7 +22,7 @@ func (s *Store) Query(ctx context.Context, f store.Filter) (store.Page, error) {
 	if err := f.Check(); err != nil {
 		return store.Page{}, err
 	}
-	page, err := tables.QueryPhrases(ctx, f, s.query)
+	page, err := logsearch.Query(ctx, f, s.query)
 	return page, s.wrapError(err)
 }
 

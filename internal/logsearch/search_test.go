@@ -1,0 +1,89 @@
+package logsearch
+
+import (
+	"errors"
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+	"github.com/zyremesh/go-zyre/zrelog"
+	"github.com/zyremesh/go-zyre/zrelog/store"
+)
+
+func TestMain(m *testing.M) { hosttest.Main(m) }
+
+type attrs = map[string]any
+
+var examples = []struct {
+	text          string
+	attrs         attrs
+	found, missed []string
+}{
+	{"Connection was refused, café", attrs{"by": "peer"},
+		[]string{`refused connection`, `"was refused cafe"`, `"conn* was ref*"`, `"refused was`, `"by peer"`, `"" was`},
+		[]string{`"connection refused"`, `“refused was”`, `"cafe by"`, `"conn was"`, `"was ref *"`, `other "was refused"`}},
+	{"served", attrs{"Status": int64(200), "bytes": "500", "upstream_status": "502", "err": "no such host", "user id": 2.5e6, "none": nil},
+		[]string{`status=200`, `STATUS=2* served`, `err=host`, `err="such host"`, `err=host,no`, `err=`, `"user id"=2.5e+06`, `none=`},
+		[]string{`status=500`, `status=502`, `status=20`, `status=status`, `err="no host"`, `err=host.no`, `served=`, `none=nil`}},
+	{"", attrs{"req": attrs{"id": uint64(5), "tags": []any{"a", true}}, "url": "/x?page=2&size=9"},
+		[]string{`req.id=5`, `id=5`, `req=5`, `tags=true`, `page=2`, `url=/x?page=2&size=9`},
+		[]string{`req.id=a`, `id.req=5`, `page=9`}},
+	{`run --port=80 x_status=1 x-status=2 substatus=3 status=200 bytes=500 err="a \"b\" c" d who='e f' g none= h ids=[6 7] 8`, nil,
+		[]string{`port=80`, `status=200`, `x-status=2`, `err="b c"`, `who=f`, `ids=7`},
+		[]string{`status=1`, `status=2`, `status=3`, `status=500`, `err=d`, `who=g`, `none=h`, `ids=8`}},
+	{`got {"status" : 200,"bytes":500,"req":{"a":"}","id":5},"id":6,"body":"{\"n\":1}\nk=v","cut":"x y`, nil,
+		[]string{`status=200`, `req.id=5`, `id=6`, `n=1`, `k=v`, `cut=y`},
+		[]string{`status=500`, `req.id=6`, `got=status`, `k=cut`, `req.=5`}},
+	{"\x1b[36mcode=\x1b[0m7,next=8 end=", nil, []string{`code=7`, `end=`}, []string{`code=8`}},
+	{"東京都の天気 状態=再起動", nil, []string{`"京都の"`, `"天気 状"`, `状態=起動`}, []string{`"天気 東京"`, `状態=天気`}},
+}
+
+func TestSearches(t *testing.T) {
+	for _, c := range examples {
+		r := &zrelog.Record{Text: c.text, Attrs: c.attrs}
+		for want, searches := range map[bool][]string{true: c.found, false: c.missed} {
+			for _, text := range searches {
+				check.Equal(t, text, check.Must(New(text, nil)).Matches(r), want)
+				check.Equal(t, "not "+text, check.Must(New("", []string{"", "absent", text})).Matches(r), !want)
+			}
+		}
+	}
+}
+
+func TestInvalidExclusions(t *testing.T) {
+	for _, not := range [][]string{{"?"}, {strings.Repeat("a ", store.MaxTerms+1)}, make([]string, store.MaxChoices+1)} {
+		_, err := New("", not)
+		check.Equal(t, not[0], errors.Is(err, store.ErrFilter), true)
+	}
+	_, err := New("", make([]string, store.MaxChoices))
+	check.NoError(t, err)
+}
+
+func TestHints(t *testing.T) {
+	for want, searches := range map[string][]string{
+		"A":   {"-healthz", `get -"a b"`, "a NOT b", "status!=200"},
+		"*":   {"*suffix", "*.png", "a.*b"},
+		"OR,": {"a OR b", "a AND b", "a|b"},
+		"":    {"", "conn* a", "re-run", "-5", "--port=80", "file or directory", `"a OR -b"`, "a - b"},
+	} {
+		for _, text := range searches {
+			hint := Hint(text, nil, "--not")
+			first, _, _ := strings.Cut(hint, " ")
+			check.Equal(t, text, first, want)
+			check.Equal(t, "not "+text, Hint("", []string{text}, "--not"), hint)
+		}
+	}
+}
+
+func TestAPastedLineFindsItself(t *testing.T) {
+	for _, c := range examples {
+		words := strings.Fields(c.text)
+		for from := range words {
+			for to := from; to < len(words); to++ {
+				text := strings.Join(words[from:to+1], " ")
+				check.Equal(t, text, Search{wanted: parse(text)}.Matches(&zrelog.Record{Text: c.text}), true)
+			}
+		}
+	}
+}

@@ -45,6 +45,7 @@ async function open(t, fragment) {
 
 const line = (within, hasText) => within.locator(".entry", { hasText }).first();
 const control = (page, hasText) => page.locator("a, button", { hasText });
+const attribute = (within, hasText) => within.locator(".attribute", { hasText });
 const column = (within, name) => within.locator(`.entry .${name}`).allTextContents();
 const distinct = async (within, name) => [...new Set(await column(within, name))];
 const log = (delay, text) => scene.server.stdin.write(`log ${delay} ${text}\n`);
@@ -84,6 +85,63 @@ test("markup stays text, and long values wrap", async (t) => {
   assert.ok(shown.includes("<u>name</u>=<script>alert(2)</script>"), shown);
   assert.equal(await page.locator("main :is(img, script, u)").count(), 0);
   assert.ok(await page.locator(".entries").evaluate((list) => list.scrollWidth <= list.clientWidth));
+});
+
+// shows waits until the list has exactly these texts.
+async function shows(page, ...texts) {
+  const isShown = (want) => [...document.querySelectorAll(".entry .text")].map((text) => text.textContent).sort().join() === want;
+  await page.waitForFunction(isShown, texts.sort().join());
+}
+
+test("clicking an attribute or a node filters by it", async (t) => {
+  const page = await open(t, "#log?text=shipped&range=7d");
+  await attribute(line(page, "/orders"), "status=500").click();
+  await shows(page, "shipped /orders", "shipped /healthz", "shipped /metrics");
+  await attribute(line(page, "/orders"), "status=500").click();
+  assert.equal(await page.getByLabel("Search the log").inputValue(), "shipped status=500");
+  await line(page, "/healthz").locator(".source").click();
+  await shows(page, "shipped /healthz");
+  for (const name of ["ts", "user agent", "query", "tags", "parent", "empty"]) {
+    await page.goto(`http://${scene.address}/#log?text=shipped&range=7d`);
+    await line(page, "/orders").waitFor();
+    await attribute(line(page, "/cart"), `${name}=`).locator(".soft").click();
+    await shows(page, "shipped /cart");
+  }
+});
+
+test("an attribute can be selected without filtering by it", async (t) => {
+  const page = await open(t, "#log?text=orders&range=7d");
+  await page.locator("h1", { hasText: "All is well" }).waitFor(); // The header has its final height.
+  const { x, y, width, height } = await attribute(page, "status=500").boundingBox();
+  await page.mouse.move(x + 1, y + height / 2);
+  await page.mouse.down();
+  await page.mouse.move(x + width - 1, y + height / 2, { steps: 3 });
+  await page.mouse.up();
+  assert.deepEqual(await page.evaluate(() => [String(getSelection()), location.hash]), ["status=500", "#log?text=orders&range=7d"]);
+});
+
+test("a minus sign gets a hint, and exclusions leave lines out", async (t) => {
+  const page = await open(t, "#log?text=shipped+-healthz&range=7d");
+  await shows(page, "shipped /healthz");
+  await page.getByText("the Exclude field").waitFor();
+  await enter(page, "Search the log", "shipped");
+  await enter(page, "Exclude", "healthz");
+  await enter(page, "Exclude", "status=200");
+  assert.equal(new URL(page.url()).hash, "#log?text=shipped&not=healthz&not=status%3D200&range=7d");
+  await page.reload();
+  await shows(page, "shipped /orders", "shipped /metrics");
+  await control(page, "Not healthz").click();
+  await shows(page, "shipped /orders", "shipped /healthz", "shipped /metrics");
+});
+
+test("a folded stack trace shows its exception", async (t) => {
+  const page = await open(t, "#log?text=folded&range=7d");
+  assert.match(await line(page).innerText(), /…\npump.Stuck: no water\s+stack=.*…\nCaused by: a.Leak: hose\s+Show all/s);
+});
+
+test("characters that change the writing direction are shown as escapes", async (t) => {
+  const page = await open(t, "#log?text=uploaded&range=7d");
+  assert.equal(await line(page).locator(".message").textContent(), String.raw`uploaded \u202egpj.exe by\u2067=\u200f1 2`);
 });
 
 test("filters survive a reload, and Back undoes them", async (t) => {

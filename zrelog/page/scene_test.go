@@ -286,6 +286,18 @@ func (s *scene) storeMonth(t *testing.T, db *sqlite.Store, count int) {
 	s.say(2*day, 0, zrelog.Record{Text: "markup <img src=x onerror=alert(1)> &amp;", Attrs: map[string]any{
 		"<u>name</u>": "<script>alert(2)</script>", "long": strings.Repeat("x", 2000),
 	}})
+	for i, path := range []string{"/orders", "/healthz", "/metrics"} {
+		s.say(3*day, i, zrelog.Record{Text: "shipped " + path, Attrs: map[string]any{"status": int64(500), "bytes": int64(200)}})
+	}
+	s.say(3*day, 3, zrelog.Record{Text: "shipped /cart", Attrs: map[string]any{
+		"status": int64(200), "bytes": int64(500), "ts": 1798804800.5, "user agent": `a "b*" C:\new\`, "query": strings.Repeat("a=1&", 20),
+		"tags": []any{"a", nil, "b"}, "parent": nil, "empty": "",
+	}})
+	frames := strings.Repeat("  File \"a.py\", line 1\n", 9)
+	s.say(3*day, 0, zrelog.Record{Text: "folded\nTraceback (most recent call last):\n" + frames + "pump.Stuck: no water", Attrs: map[string]any{
+		"stack": "a.Failure\n" + strings.Repeat("\tat A.b(A.java:1)\n", 9) + "Caused by: a.Leak: hose\n\t... 9 more",
+	}})
+	s.say(3*day, 0, zrelog.Record{Text: "uploaded \u202egpj.exe", Attrs: map[string]any{"by\u2067": "\u200f1 2"}})
 	s.say(5*time.Minute, 1, zrelog.Record{Level: zrelog.Warning, Text: "window is open"})
 	s.say(2*time.Minute, 3, zrelog.Record{Level: zrelog.Error, Text: pythonStack})
 }

@@ -14,6 +14,7 @@ export interface Excerpt {
   entries: Entry[]; // newest first
   older: boolean; // there are more entries in this direction
   newer: boolean;
+  hint?: string; // the search looks like another tool's syntax
 }
 
 // keepDigits keeps a large integer, such as a trace ID, as text, because a number would round it.
@@ -23,11 +24,15 @@ function keepDigits(_name: string, value: unknown, context?: { source?: string }
 }
 
 const getEntries = (query: Query, signal: AbortSignal) =>
-  get<{ entries: Entry[]; more: boolean }>("entries", { limit: pageSize, ...query }, { signal, reviver: keepDigits });
+  get<{ entries: Entry[]; more: boolean; hint?: string }>(
+    "entries",
+    { limit: pageSize, ...query },
+    { signal, reviver: keepDigits },
+  );
 
 export async function loadNewest(query: Query, signal: AbortSignal): Promise<Excerpt> {
-  const { entries, more } = await getEntries(query, signal);
-  return { query, entries, older: more, newer: false };
+  const { entries, more, hint } = await getEntries(query, signal);
+  return { query, entries, older: more, newer: false, hint };
 }
 
 // loadAround loads the entry with a key, and its neighbors.

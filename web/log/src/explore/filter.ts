@@ -22,9 +22,11 @@ export const allEvents = "all";
 
 export interface Filter {
   text: string;
+  not: string[]; // searches whose matches are left out
   level: string; // the least severe level to show
   node: string; // a name or an ID prefix
   peer: string[]; // the nodes that the records are about
+  group: string;
   event: string; // event types separated by commas, or allEvents
   range: string; // the name of a range, which applies unless since or until is set
   since: number; // Unix milliseconds, or 0
@@ -33,9 +35,11 @@ export interface Filter {
 
 export const defaults: Filter = {
   text: "",
+  not: [],
   level: "",
   node: "",
   peer: [],
+  group: "",
   event: logLines,
   range: "1h",
   since: 0,
@@ -55,9 +59,11 @@ export function parseFilter(query: string): Filter {
   const params = new URLSearchParams(query);
   return {
     text: params.get("text") ?? "",
+    not: params.getAll("not").filter(Boolean),
     level: params.get("level")?.toLowerCase() ?? "",
     node: params.get("node") ?? "",
     peer: params.getAll("peer"),
+    group: params.get("group") ?? "",
     event: params.get("event") || defaults.event,
     range: rangeNamed(params.get("range"))?.name ?? defaults.range,
     since: parseTime(params.get("since")),
@@ -75,6 +81,12 @@ export function logLink(filter: Partial<Filter>, extra: Record<string, string> =
 // changeFilter changes some filters of the current view.
 export function changeFilter(change: Partial<Filter>): void {
   navigate(logLink({ ...parseFilter(currentRoute().query), ...change }));
+}
+
+// exclude leaves the matches of a search out of the current view.
+export function exclude(text: string): void {
+  const { not } = parseFilter(currentRoute().query);
+  if (!not.includes(text)) changeFilter({ not: [...not, text] });
 }
 
 // queryOf returns the parameters of a request for entries. now is the collector's time.

@@ -4,9 +4,10 @@ import { clock, day } from "../words";
 import type { Attribute } from "./content";
 import { contentOf, isError, isMultiline, previewOf } from "./content";
 import type { Filter } from "./filter";
-import { logLink } from "./filter";
-import { highlight } from "./highlight";
+import { changeFilter, logLink } from "./filter";
+import { escaped, highlight } from "./highlight";
 import { anchorOf, contextLink } from "./links";
+import { narrowed } from "./search";
 
 interface Props {
   entry: Entry;
@@ -34,14 +35,14 @@ function Columns({ entry, filter, isAnchor }: Props) {
         <span>.{milliseconds}</span>
       </time>
       <a class="source" href={logLink({ ...filter, node: anchor.of })} tabIndex={-1} title={`ID ${entry.node}`}>
-        {entry.name || entry.node.slice(0, 6)}
+        {escaped(entry.name) || entry.node.slice(0, 6)}
       </a>
       <span class="level">{entry.level}</span>
       <div class="message">
         {entry.event !== "TEXT" && <b>{entry.event} </b>}
         <span class="text">{highlight(text, filter.text)}</span>
         {attributes.map((attribute, i) => (
-          <Pair key={i} attribute={attribute} search={filter.text} />
+          <Pair key={i} attribute={attribute} filter={filter} />
         ))}
         {entry.cut && <i class="soft"> (truncated by its node)</i>}
         {preview && (
@@ -57,14 +58,28 @@ function Columns({ entry, filter, isAnchor }: Props) {
   );
 }
 
-function Pair({ attribute, search }: { attribute: Attribute; search: string }) {
-  const [name, value] = attribute;
+function Pair({ attribute, filter }: { attribute: Attribute; filter: Filter }) {
+  const [name, value, selector] = attribute;
+  const classes = isError(attribute) ? "attribute error" : "attribute";
+  const pair = (
+    <>
+      <span class="soft">{highlight(name, filter.text)}=</span>
+      <span class="value">{highlight(value, filter.text)}</span>
+    </>
+  );
+  if (isMultiline(attribute)) return <span class={`${classes} multiline`}>{pair}</span>;
+  const apply = (event: { currentTarget: Node }) => {
+    const selection = getSelection();
+    const isSelecting = selection?.type === "Range" && selection.containsNode(event.currentTarget, true);
+    if (!isSelecting) changeFilter(narrowed(filter, selector));
+  };
   return (
     <>
       {" "}
-      <span class={`attribute ${isError(attribute) ? "error" : ""} ${isMultiline(attribute) ? "multiline" : ""}`}>
-        <span class="soft">{highlight(name, search)}=</span>
-        <span class="value">{highlight(value, search)}</span>
+      <span class={classes} title="Filter by this attribute">
+        <button type="button" tabIndex={-1} onClick={apply}>
+          {pair}
+        </button>
       </span>
     </>
   );

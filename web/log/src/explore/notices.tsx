@@ -25,7 +25,9 @@ export function End({ filter, isEmpty }: { filter: Filter; isEmpty: boolean }) {
   const isCustom = hasCustomRange(filter);
   const isWholeLog = !isCustom && filter.range === wholeLog.range;
   const period = isCustom ? "this time range" : `the ${rangeNamed(filter.range)?.label.toLowerCase()}`;
-  const isFiltered = Boolean(filter.text || filter.level || filter.node || filter.peer.length);
+  const isFiltered = [filter.text, filter.level, filter.node, filter.group, ...filter.peer, ...filter.not].some(
+    Boolean,
+  );
   const what = isFiltered ? "matches" : "lines";
   return (
     <div class="notice">

@@ -75,6 +75,11 @@ export function Results({ filter, now }: { filter: Filter; now: number }) {
           </>
         )}
       </div>
+      {newest.value?.hint && (
+        <p class="syntax" role="status">
+          {newest.value.hint}
+        </p>
+      )}
       {newest.error && <Failure error={newest.error} retry={newest.retry} />}
       {!shown && !newest.error && <Loading />}
       {shown?.entries.length === 0 && <End filter={filter} isEmpty />}

@@ -1,7 +1,8 @@
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { Page } from "../page";
 import type { Filter } from "./filter";
-import { allEvents, changeFilter, defaults, hasCustomRange, logLines, queryOf, ranges } from "./filter";
+import { allEvents, changeFilter, defaults, exclude, hasCustomRange, logLines, queryOf, ranges } from "./filter";
+import { escaped } from "./highlight";
 import { moveFocus } from "./keys";
 import { CustomRange } from "./range";
 
@@ -30,9 +31,15 @@ export function Toolbar({ filter, page }: { filter: Filter; page: Page }) {
   const isCustom = hasCustomRange(filter);
   const [isOpen, setOpen] = useState(false); // a phone shows only the text field until then
   const hasOtherRange = isCustom || filter.range !== defaults.range;
-  const active = [filter.node, filter.level, filter.peer.length, filter.event !== logLines, hasOtherRange].filter(
-    Boolean,
-  );
+  const active = [
+    filter.node,
+    filter.level,
+    filter.peer.length,
+    filter.group,
+    ...filter.not,
+    filter.event !== logLines,
+    hasOtherRange,
+  ].filter(Boolean);
   const names = [...new Set(page.nodes.map((node) => node.name))];
   const setPeriod = (range: string) => {
     if (range === "custom") {
@@ -44,10 +51,11 @@ export function Toolbar({ filter, page }: { filter: Filter; page: Page }) {
   };
   return (
     <search class="filters">
-      <Field name="text" label="Search the log" hint="Search words or prefix*" value={filter.text} />
+      <Field name="text" label="Search the log" hint='Words, prefix*, "a phrase", key=value' value={filter.text} />
       <button type="button" class="btn disclose" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
         {active.length > 0 ? `Filters (${active.length})` : "Filters"}
       </button>
+      <Field name="not" label="Exclude" hint="Exclude" value="" />
       <Field name="node" label="Node" hint="All nodes" value={filter.node} list="node-names" />
       <datalist id="node-names">
         {names.map((name) => (
@@ -57,18 +65,26 @@ export function Toolbar({ filter, page }: { filter: Filter; page: Page }) {
       <Choice label="Level" options={levels} value={filter.level} set={(level) => changeFilter({ level })} />
       <Choice label="Records" options={kinds} value={filter.event} set={(event) => changeFilter({ event })} />
       <Choice label="Time range" options={periods} value={isCustom ? "custom" : filter.range} set={setPeriod} />
-      {filter.peer.length > 0 && (
-        <button type="button" class="chip" title="Remove this filter" onClick={() => changeFilter({ peer: [] })}>
-          About {peersLabel(filter.peer, page)} ×
-        </button>
-      )}
+      {filter.peer.length > 0 && <Chip label={`About ${peersLabel(filter.peer, page)}`} removal={{ peer: [] }} />}
+      {filter.group && <Chip label={`Group ${filter.group}`} removal={{ group: "" }} />}
+      {filter.not.map((text) => (
+        <Chip key={text} label={`Not ${text}`} removal={{ not: filter.not.filter((other) => other !== text) }} />
+      ))}
       {isCustom && <CustomRange filter={filter} />}
     </search>
   );
 }
 
+function Chip({ label, removal }: { label: string; removal: Partial<Filter> }) {
+  return (
+    <button type="button" class="chip" title="Remove this filter" onClick={() => changeFilter(removal)}>
+      {escaped(label)} ×
+    </button>
+  );
+}
+
 interface FieldProps {
-  name: "text" | "node";
+  name: "text" | "not" | "node";
   label: string;
   hint: string;
   value: string;
@@ -83,7 +99,13 @@ function Field({ name, label, hint, value, list }: FieldProps) {
   }, [value]);
   const apply = () => {
     const typed = input.current?.value.trim() ?? value;
-    if (typed !== value) changeFilter({ [name]: typed });
+    if (typed === value || !input.current) return;
+    if (name === "not") {
+      input.current.value = ""; // Each exclusion becomes a chip.
+      exclude(typed);
+    } else {
+      changeFilter({ [name]: typed });
+    }
   };
   const applyIfEmpty = () => {
     if (input.current?.value === "") apply();

@@ -6,9 +6,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/zyremesh/go-zyre/internal/text/logwords"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
-	"github.com/zyremesh/go-zyre/zrelog"
-	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 
 // A field is a record's text, or one value of an attribute. A phrase never spans two fields.
@@ -20,8 +19,8 @@ type field struct {
 
 type fields []field
 
-func fieldsOf(r *zrelog.Record) fields {
-	return make(fields, 0, 2+len(r.Attrs)).with(".", r.Text).with(".", r.Attrs)
+func fieldsOf(text string, attrs map[string]any) fields {
+	return make(fields, 0, 2+len(attrs)).with(".", text).with(".", attrs)
 }
 
 // with appends the fields of a value. They have the words that store.AppendRecord indexes.
@@ -77,10 +76,10 @@ func (f *field) satisfies(c condition) bool {
 }
 
 func wordsOf(text string) []string {
-	return strings.Fields(string(store.AppendWords(make([]byte, 0, len(text)+1), text)))
+	return strings.Fields(string(logwords.Append(make([]byte, 0, len(text)+1), text)))
 }
 
-func hasPhrase(words []string, phrase []store.Term) bool {
+func hasPhrase(words []string, phrase []term) bool {
 	for ; len(words) >= len(phrase); words = words[1:] {
 		if slices.EqualFunc(words[:len(phrase)], phrase, matchesTerm) {
 			return true
@@ -89,9 +88,9 @@ func hasPhrase(words []string, phrase []store.Term) bool {
 	return false
 }
 
-func matchesTerm(word string, t store.Term) bool {
-	if t.Prefix {
-		return strings.HasPrefix(word, t.Word)
+func matchesTerm(word string, t term) bool {
+	if t.isPrefix {
+		return strings.HasPrefix(word, t.word)
 	}
-	return word == t.Word
+	return word == t.word
 }

@@ -5,8 +5,6 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
-
-	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 
 var (
@@ -19,7 +17,7 @@ var (
 
 // hasPair reports whether text gives key a value that contains phrase, in logfmt or JSON. The pair may be surrounded
 // by anything, and may be truncated, so no decoder would accept it.
-func hasPair(text, key string, phrase []store.Term) bool {
+func hasPair(text, key string, phrase []term) bool {
 	if hasValue(text, key, func(value string) bool { return hasPhrase(wordsOf(value), phrase) }) {
 		return true
 	}

@@ -1,15 +1,14 @@
 package logsearch
 
 import (
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
 	"sync"
+	"unicode/utf8"
 
+	"github.com/zyremesh/go-zyre/internal/text/logwords"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
-	"github.com/zyremesh/go-zyre/zrelog"
-	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 
 // pattern compiles expr on first use, so that other commands do not pay for it when they start.
@@ -36,38 +35,41 @@ type Search struct {
 // A condition requires adjacent words, in the value of key unless that is empty.
 type condition struct {
 	key    string
-	phrase []store.Term
+	phrase []term
 }
 
-// New returns the search for records that match text, as described for store.Filter.Text, and none of not. It ignores
-// empty strings. The error matches store.ErrFilter.
-func New(text string, not []string) (Search, error) {
-	if len(not) > store.MaxChoices {
-		return Search{}, fmt.Errorf("%w: %d exclusions, but the limit is %d", store.ErrFilter, len(not), store.MaxChoices)
-	}
-	for _, each := range append([]string{text}, not...) {
-		if err := (&store.Filter{Text: each}).Check(); err != nil {
-			return Search{}, err
-		}
-	}
+type term struct {
+	word     string
+	isPrefix bool
+}
+
+// New returns the search for records that match text, as described for store.Filtetext, and none of not. It ignores
+// empty strings.
+func New(text string, not []string) Search {
 	s := Search{wanted: parse(text)}
 	for _, each := range not {
 		if conditions := parse(each); len(conditions) > 0 {
 			s.unwanted = append(s.unwanted, conditions)
 		}
 	}
-	return s, nil
+	return s
+}
+
+// BeyondWords returns the part of a search that an index of words cannot decide.
+func BeyondWords(text string) Search {
+	isWord := func(c condition) bool { return c.key == "" && len(c.phrase) < 2 }
+	return Search{wanted: slices.DeleteFunc(parse(text), isWord)}
 }
 
 // IsZero reports whether s selects all records.
 func (s Search) IsZero() bool { return len(s.wanted)+len(s.unwanted) == 0 }
 
-// Matches reports whether s selects r.
-func (s Search) Matches(r *zrelog.Record) bool {
+// Matches reports whether s selects a record.
+func (s Search) Matches(text string, attrs map[string]any) bool {
 	if s.IsZero() {
 		return true
 	}
-	all := fieldsOf(r)
+	all := fieldsOf(text, attrs)
 	return all.satisfy(s.wanted) && !slices.ContainsFunc(s.unwanted, all.satisfy)
 }
 
@@ -100,10 +102,8 @@ func parse(search string) (all []condition) {
 
 // appendUnquoted appends the conditions for words that may occur in any order, unless punctuation joins them.
 func appendUnquoted(all []condition, key, text string) []condition {
-	for _, term := range store.Terms(text) {
-		for _, word := range term.Index()[0] {
-			all = append(all, condition{key, []store.Term{word}})
-		}
+	for _, word := range phraseOf(text) {
+		all = append(all, condition{key, []term{word}})
 	}
 	for _, joined := range joinedWords().FindAllString(text, -1) {
 		if phrase := phraseOf(joined); len(phrase) > 1 {
@@ -113,18 +113,17 @@ func appendUnquoted(all []condition, key, text string) []condition {
 	return all
 }
 
-func phraseOf(text string) (phrase []store.Term) {
+func phraseOf(text string) (phrase []term) {
 	for part := range strings.SplitAfterSeq(text, "*") {
 		for _, word := range wordsOf(part) {
 			// In a script without spaces, a single character is a prefix of the pairs that start with it.
-			isPrefix := slices.ContainsFunc(store.Term{Word: word}.Index()[0], isPrefixTerm)
-			phrase = append(phrase, store.Term{Word: word, Prefix: isPrefix})
+			first, size := utf8.DecodeRuneInString(word)
+			phrase = append(phrase, term{word, logwords.IsUnspaced(first) && size == len(word)})
 		}
-		if len(phrase) > 0 && slices.ContainsFunc(store.Terms(part), isPrefixTerm) {
-			phrase[len(phrase)-1].Prefix = true
+		before, hasStar := strings.CutSuffix(part, "*")
+		if last, _ := utf8.DecodeLastRuneInString(before); hasStar && logwords.IsPart(last) {
+			phrase[len(phrase)-1].isPrefix = true
 		}
 	}
 	return phrase
 }
-
-func isPrefixTerm(t store.Term) bool { return t.Prefix }

@@ -1,14 +1,11 @@
 package logsearch
 
 import (
-	"errors"
 	"strings"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
-	"github.com/zyremesh/go-zyre/zrelog"
-	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 
 func TestMain(m *testing.M) { hosttest.Main(m) }
@@ -21,7 +18,7 @@ var examples = []struct {
 	found, missed []string
 }{
 	{"Connection was refused, café", attrs{"by": "peer"},
-		[]string{`refused connection`, `"was refused cafe"`, `"conn* was ref*"`, `"refused was`, `"by peer"`, `"" was`},
+		[]string{`refused connection`, `"was refused cafe"`, `"conn* was ref*"`, `"refused was`, `"by peer"`, `"" was`, `*was`},
 		[]string{`"connection refused"`, `“refused was”`, `"cafe by"`, `"conn was"`, `"was ref *"`, `other "was refused"`}},
 	{"served", attrs{"Status": int64(200), "bytes": "500", "upstream_status": "502", "err": "no such host", "user id": 2.5e6, "none": nil},
 		[]string{`status=200`, `STATUS=2* served`, `err=host`, `err="such host"`, `err=host,no`, `err=`, `"user id"=2.5e+06`, `none=`},
@@ -41,23 +38,13 @@ var examples = []struct {
 
 func TestSearches(t *testing.T) {
 	for _, c := range examples {
-		r := &zrelog.Record{Text: c.text, Attrs: c.attrs}
 		for want, searches := range map[bool][]string{true: c.found, false: c.missed} {
 			for _, text := range searches {
-				check.Equal(t, text, check.Must(New(text, nil)).Matches(r), want)
-				check.Equal(t, "not "+text, check.Must(New("", []string{"", "absent", text})).Matches(r), !want)
+				check.Equal(t, text, New(text, nil).Matches(c.text, c.attrs), want)
+				check.Equal(t, "not "+text, New("", []string{"", "absent", text}).Matches(c.text, c.attrs), !want)
 			}
 		}
 	}
-}
-
-func TestInvalidExclusions(t *testing.T) {
-	for _, not := range [][]string{{"?"}, {strings.Repeat("a ", store.MaxTerms+1)}, make([]string, store.MaxChoices+1)} {
-		_, err := New("", not)
-		check.Equal(t, not[0], errors.Is(err, store.ErrFilter), true)
-	}
-	_, err := New("", make([]string, store.MaxChoices))
-	check.NoError(t, err)
 }
 
 func TestHints(t *testing.T) {
@@ -82,7 +69,7 @@ func TestAPastedLineFindsItself(t *testing.T) {
 		for from := range words {
 			for to := from; to < len(words); to++ {
 				text := strings.Join(words[from:to+1], " ")
-				check.Equal(t, text, Search{wanted: parse(text)}.Matches(&zrelog.Record{Text: c.text}), true)
+				check.Equal(t, text, New(text, nil).Matches(c.text, nil), true)
 			}
 		}
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/logsearch"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/zrelog"
+	"github.com/zyremesh/go-zyre/zrelog/internal/sift"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 
@@ -72,12 +73,13 @@ func (p *Page) entries(ctx context.Context, r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	not := valuesOf(r, "not")
-	view, err := logsearch.Excluding(p.opt.Store, not)
+	not, err := exclusionsOf(r)
 	if err != nil {
 		return nil, err
 	}
-	page, err := view.Query(ctx, f)
+	page, err := sift.Query(ctx, f, logsearch.New("", not), func(ctx context.Context, f *store.Filter) (store.Page, error) {
+		return p.opt.Store.Query(ctx, *f)
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -155,6 +157,19 @@ func filterOf(r *http.Request) (f store.Filter, err error) {
 	}
 	f.Text = r.FormValue("text")
 	return f, nil
+}
+
+func exclusionsOf(r *http.Request) ([]string, error) {
+	not := valuesOf(r, "not")
+	if len(not) > store.MaxChoices {
+		return nil, badRequest{fmt.Errorf("%d values of not, but the limit is %d", len(not), store.MaxChoices)}
+	}
+	for _, text := range not {
+		if err := (&store.Filter{Text: text}).Check(); err != nil {
+			return nil, err
+		}
+	}
+	return not, nil
 }
 
 // valuesOf returns the values of a repeated parameter that are not empty.

@@ -111,7 +111,7 @@ func TestEntriesAfterAKey(t *testing.T) {
 	ask("limit=2&node=node-1&after=" + key)
 	check.Equal(t, "the next entries", answer.Entries[0].Text+answer.Entries[1].Text, "cb")
 	check.Equal(t, "more", answer.More, true)
-	for _, query := range []string{"node=nobody", "before=" + key + "&after=" + key} {
+	for _, query := range []string{"node=nobody", "not=-", strings.Repeat("not=a&", 257), "before=" + key + "&after=" + key} {
 		status, _, _ := s.get("/api/v1/entries?" + query)
 		check.Equal(t, query, status, http.StatusBadRequest)
 	}

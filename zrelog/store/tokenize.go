@@ -6,18 +6,14 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"unicode"
 	"unicode/utf8"
 
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/zyremesh/go-zyre/internal/text/logwords"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/zrelog"
 )
-
-// maxWord is how many bytes of a word are compared. The rest is ignored in both records and
-// searches, except in scripts without spaces.
-const maxWord = 128
 
 // Term is one word of a search.
 type Term struct {
@@ -31,7 +27,7 @@ type Term struct {
 // all other visible characters are separators, as in records.
 func Terms(text string) []Term {
 	var terms []Term
-	isSeparator := func(r rune) bool { return !isWordPart(r) && !usertext.IsInvisible(r) }
+	isSeparator := func(r rune) bool { return !logwords.IsPart(r) && !usertext.IsInvisible(r) }
 	text = normalize(usertext.WithoutEscapes(text))
 	for text != "" {
 		text = strings.TrimLeftFunc(text, isSeparator)
@@ -41,7 +37,7 @@ func Terms(text string) []Term {
 		}
 		typed := strings.ToLower(text[:end])
 		text = text[end:]
-		word, _ := nextWord(nil, usertext.Fold(typed))
+		word, _ := logwords.Next(nil, usertext.Fold(typed))
 		term := Term{Word: truncated(string(word)), Prefix: strings.HasPrefix(text, "*")}
 		if typed = truncated(typed); typed != term.Word {
 			term.typed = typed
@@ -53,7 +49,9 @@ func Terms(text string) []Term {
 	return terms
 }
 
-func truncated(word string) string { return strings.ToValidUTF8(word[:min(len(word), maxWord)], "") }
+func truncated(word string) string {
+	return strings.ToValidUTF8(word[:min(len(word), logwords.MaxLength)], "")
+}
 
 // Index returns the alternative lists of words to look up in an index; a record matches if it
 // contains all words of any list. The first list is for records written by this version, and the
@@ -62,7 +60,7 @@ func (t Term) Index() [][]Term {
 	today, unspaced := t.split(AppendWords(nil, t.Word))
 	all := [][]Term{today}
 	typed := cmp.Or(t.typed, t.Word)
-	if accented, _ := t.split(appendWords(nil, typed)); len(accented) > 0 && !slices.Equal(accented, today) {
+	if accented, _ := t.split(logwords.Append(nil, typed)); len(accented) > 0 && !slices.Equal(accented, today) {
 		all = append(all, accented)
 	}
 	if unspaced {
@@ -80,8 +78,8 @@ func (t Term) split(tokenized []byte) (words []Term, unspaced bool) {
 	before := ""
 	for word := range strings.FieldsSeq(string(tokenized)) {
 		first, size := utf8.DecodeRuneInString(word)
-		alone := isUnspaced(first) && size == len(word)
-		unspaced = unspaced || isUnspaced(first)
+		alone := logwords.IsUnspaced(first) && size == len(word)
+		unspaced = unspaced || logwords.IsUnspaced(first)
 		if !alone || !strings.HasSuffix(before, word) { // otherwise the previous bigram covers it
 			words = append(words, Term{Word: word, Prefix: alone})
 		}
@@ -130,62 +128,15 @@ func Expression(terms []Term, and, or string, word func(Term) string) string {
 // SameWords reports whether two names consist of the same words, ignoring case, whitespace,
 // punctuation and Unicode normalization.
 func SameWords(a, b string) bool {
-	words := appendWords(nil, normalize(a))
-	return len(words) > 0 && bytes.Equal(words, appendWords(nil, normalize(b)))
+	words := logwords.Append(nil, normalize(a))
+	return len(words) > 0 && bytes.Equal(words, logwords.Append(nil, normalize(b)))
 }
 
 // AppendWords appends the lower-cased words of text to dst, each preceded by a space, so that all
 // databases tokenize the result identically. It omits accents and terminal escape sequences.
 // Scripts without spaces between words are split into bigrams.
 func AppendWords(dst []byte, text string) []byte {
-	return appendWords(dst, usertext.Fold(usertext.WithoutEscapes(text)))
-}
-
-// appendWords is like AppendWords for text that is already normalized.
-func appendWords(dst []byte, text string) []byte {
-	for text != "" {
-		start := len(dst)
-		if dst, text = nextWord(append(dst, ' '), text); len(dst) == start+1 {
-			dst = dst[:start]
-		} else if word := dst[start+1:]; bytes.ContainsFunc(word, isUnspaced) {
-			dst = appendPairs(dst[:start], string(word))
-		}
-	}
-	return dst
-}
-
-// appendPairs appends a word that contains a script without spaces, as bigrams.
-func appendPairs(dst []byte, word string) []byte {
-	spaced := false // the last character belongs to a script with spaces
-	for word != "" {
-		r, size := utf8.DecodeRuneInString(word)
-		word = word[size:]
-		if !isUnspaced(r) {
-			if !spaced {
-				dst = append(dst, ' ')
-			}
-			dst = utf8.AppendRune(dst, r)
-			spaced = true
-			continue
-		}
-		dst = utf8.AppendRune(append(dst, ' '), r)
-		spaced = false
-		if next, _ := utf8.DecodeRuneInString(word); isUnspaced(next) {
-			dst = utf8.AppendRune(dst, next)
-		}
-	}
-	return dst
-}
-
-// unspaced lists the scripts without spaces between words, plus Korean, which attaches particles to
-// words.
-var unspaced = []*unicode.RangeTable{
-	unicode.Han, unicode.Hiragana, unicode.Katakana, unicode.Hangul, unicode.Thai, unicode.Lao, unicode.Khmer, unicode.Myanmar,
-}
-
-func isUnspaced(r rune) bool {
-	const longVowel = 'ー' // used in both Hiragana and Katakana
-	return r >= 0xE00 && (r == longVowel || unicode.In(r, unspaced...))
+	return logwords.Append(dst, usertext.Fold(usertext.WithoutEscapes(text)))
 }
 
 // normalize applies NFKC, which composes accents and unifies full-width and half-width forms.
@@ -234,49 +185,3 @@ func appendWordsOf(dst []byte, v any) []byte {
 	}
 	return dst
 }
-
-// nextWord appends the first word of text to dst, and returns the rest of text.
-func nextWord(dst []byte, text string) (word []byte, rest string) {
-	i, size := 0, 0
-	for i < len(text) {
-		var r rune
-		if r, size = lowerLetter(text[i:]); r != 0 {
-			break
-		}
-		i += size
-	}
-	for room := maxWord; i < len(text); i += size {
-		var r rune
-		if r, size = lowerLetter(text[i:]); r == 0 {
-			break
-		}
-		if !isUnspaced(r) {
-			room -= utf8.RuneLen(r)
-		}
-		if room >= 0 || isUnspaced(r) {
-			dst = utf8.AppendRune(dst, r)
-		}
-	}
-	return dst, text[i:]
-}
-
-// lowerLetter returns the first character of s in lower case, or 0 if it does not belong
-// to a word.
-func lowerLetter(s string) (r rune, size int) {
-	if c := s[0]; c < utf8.RuneSelf {
-		switch {
-		case 'a' <= c && c <= 'z', '0' <= c && c <= '9':
-			return rune(c), 1
-		case 'A' <= c && c <= 'Z':
-			return rune(c) + 'a' - 'A', 1
-		}
-		return 0, 1
-	}
-	r, size = utf8.DecodeRuneInString(s)
-	if !isWordPart(r) {
-		return 0, size
-	}
-	return unicode.ToLower(r), size
-}
-
-func isWordPart(r rune) bool { return unicode.In(r, unicode.L, unicode.N, unicode.M) }

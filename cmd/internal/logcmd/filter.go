@@ -17,25 +17,6 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// searchFlags select records by their text and attributes.
-type searchFlags struct {
-	text string
-	not  []string
-}
-
-func (f *searchFlags) add(cmd *cobra.Command) {
-	fs := cmd.Flags()
-	fs.StringVar(&f.text, "text", "", "only records with all of these `words` in their text or attributes; conn* "+
-		`matches words that start with conn, "in quotes" a phrase, and key=value an attribute`)
-	fs.StringArrayVar(&f.not, "not", nil, "leave out the records that --text would find with these `words`; may be repeated")
-}
-
-func (f *searchFlags) printHint(cmd *cobra.Command) {
-	if hint := logsearch.Hint(f.text, f.not, "--not"); hint != "" {
-		_, _ = fmt.Fprintln(cmd.ErrOrStderr(), "Hint:", hint)
-	}
-}
-
 // filterFlags select records of a log.
 type filterFlags struct {
 	since, until string
@@ -73,12 +54,14 @@ func (f *filterFlags) reading(cmd *cobra.Command, from *storeFlags, work func(co
 		if err != nil {
 			return err
 		}
-		view, err := logsearch.Excluding(s, f.not)
-		if err != nil {
-			return fmt.Errorf("--not: %w", err)
+		if err := f.check(); err != nil {
+			return err
+		}
+		if search := logsearch.New("", f.not); !search.IsZero() {
+			s = excludingStore{s, search}
 		}
 		defer f.printHint(cmd) // after the records, which would scroll it away
-		return work(ctx, view, filter)
+		return work(ctx, s, filter)
 	})
 }
 

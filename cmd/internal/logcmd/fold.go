@@ -11,7 +11,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/internal/logsearch"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
@@ -84,7 +83,7 @@ func foldLog(ctx context.Context, s store.Store, f store.Filter, limit int, firs
 	}
 	timeline, end := story.New(), int64(0)
 	timeline.OnDrop(choose)
-	if isFiltered(&f) || logsearch.IsExcluding(s) {
+	if _, isExcluding := s.(excludingStore); isExcluding || isFiltered(&f) {
 		timeline.MarkFiltered()
 	}
 	readNames := sync.OnceValues(func() (map[zre.ID]string, error) { return namesOf(ctx, s) })

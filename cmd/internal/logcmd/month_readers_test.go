@@ -57,6 +57,18 @@ func TestReadersAcceptCommonFormatsOfNames(t *testing.T) {
 	})
 }
 
+func TestReadersPageOverExcludedRecords(t *testing.T) {
+	inEachStore(t, func(t *testing.T, log *testLog, s store.Store, p *plant) {
+		api := p.start(plantNode{name: "api"})
+		for _, text := range slices.Concat([]string{"order"}, slices.Repeat([]string{"healthz"}, 2*excludingBatch), []string{"order"}) {
+			p.report(api, zrelog.Record{Text: text})
+		}
+		p.deliver(t, s, 1000)
+		_, stdout, _ := clitest.Execute(t, "", log.command("query", "--json", "--not=healthz")...)
+		check.Equal(t, "lines", strings.Count(stdout, "\n"), 2)
+	})
+}
+
 // presentNames returns the names in the snapshot of a time.
 func presentNames(t *testing.T, s store.Store, at time.Time) string {
 	t.Helper()

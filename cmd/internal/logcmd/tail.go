@@ -149,11 +149,11 @@ func (tail *logTail) filter() (*recordFilter, error) {
 	if !tail.history {
 		f.since = time.Now().UnixNano()
 	}
-	var err error
-	f.search, err = logsearch.New(tail.search.text, tail.search.not)
+	err := tail.search.check()
 	if err != nil {
 		return nil, &console.UsageError{Err: err}
 	}
+	f.search = logsearch.New(tail.search.text, tail.search.not)
 	if tail.level != "" {
 		f.level, err = zrelog.ParseLevel(tail.level)
 		if err != nil {
@@ -188,7 +188,7 @@ func (f *recordFilter) shows(r *zrelog.Record) bool {
 		return false
 	}
 	matchesNode := len(f.nodes) == 0 || slices.ContainsFunc(f.nodes, func(who string) bool { return f.isFrom(r, who) })
-	return matchesNode && f.search.Matches(r)
+	return matchesNode && f.search.Matches(r.Text, r.Attrs)
 }
 
 // isFrom reports whether who refers to the reporter of r. A member's name matches only that member.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/logsearch"
 	"github.com/zyremesh/go-zyre/zrelog"
+	"github.com/zyremesh/go-zyre/zrelog/internal/sift"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 	"github.com/zyremesh/go-zyre/zrelog/store/internal/tables"
 )
@@ -22,7 +23,7 @@ func (s *Store) Query(ctx context.Context, f store.Filter) (store.Page, error) {
 	if err := f.Check(); err != nil {
 		return store.Page{}, err
 	}
-	page, err := logsearch.Query(ctx, f, s.query)
+	page, err := sift.Query(ctx, f, logsearch.BeyondWords(f.Text), s.query)
 	return page, s.wrapError(err)
 }
 

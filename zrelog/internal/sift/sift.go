@@ -1,0 +1,45 @@
+// Package sift applies a text search to the results of a log store.
+package sift
+
+import (
+	"context"
+
+	"github.com/zyremesh/go-zyre/internal/logsearch"
+	"github.com/zyremesh/go-zyre/zrelog/store"
+)
+
+// minBatch is the minimum number of records to read at once when some will be skipped.
+const minBatch = 1000
+
+// A Source returns a page of candidates.
+type Source func(context.Context, *store.Filter) (store.Page, error)
+
+// Query reads the candidates for f from source until it has a page of records that s selects.
+func Query(ctx context.Context, f store.Filter, s logsearch.Search, source Source) (store.Page, error) {
+	if s.IsZero() {
+		return source(ctx, &f)
+	}
+	limit := f.Most()
+	var page store.Page
+	for {
+		batch, err := source(ctx, &f)
+		if err != nil {
+			return store.Page{}, err
+		}
+		for _, e := range batch.Entries {
+			if !s.Matches(e.Text, e.Attrs) {
+				continue
+			}
+			if len(page.Entries) == limit {
+				page.More = true
+				return page, nil
+			}
+			page.Entries = append(page.Entries, e)
+		}
+		if !batch.More {
+			return page, nil
+		}
+		f.After = batch.Entries[len(batch.Entries)-1].Place
+		f.Limit = max(limit, minBatch)
+	}
+}

@@ -82,6 +82,10 @@ func TestAnUnfinishedListIsChargedUntilItIsAbandoned(t *testing.T) {
 	check.Equal(t, "entries", s.shares.cached.Total(), 3)
 	s.Step(0, &Wrote{Link: 1, Bytes: s.client(1).queued}, new(Effects))
 	check.Equal(t, "clients that are behind", s.Stats().Behind, 1)
+	s.Step(0, &Read{Link: 1, Msgs: []wire.Msg{subscriptionWithCache("/c", 0)}}, new(Effects))
+	s.Step(0, &Wrote{Link: 1, Bytes: s.client(1).queued}, new(Effects))
+	check.Equal(t, "clients that are behind after another subscription", s.Stats().Behind, 0)
+	s.Step(0, &Read{Link: 1, Msgs: []wire.Msg{part("/d", 1)}}, new(Effects))
 	s.Step(0, &Lost{Link: 1}, new(Effects))
 	check.Equal(t, "entries without a client", s.shares.cached.Total(), 0)
 }

@@ -79,7 +79,8 @@ func (r *Reporter) unsubscribed() (list []hooks.Pending) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, o := range r.senders {
-		if !o.subscribed.Load() && len(o.peers) > 0 {
+		isServed := r.lastLine > 0 && o.sentUpTo >= r.lastLine // It may exit as soon as it has the lines.
+		if !o.subscribed.Load() && len(o.peers) > 0 && !isServed {
 			list = append(list, hooks.Pending{ID: o.peers[0], HasRefused: o.hasRefused.Load()})
 		}
 	}

@@ -14,7 +14,8 @@ type Reporter struct {
 	// Hold keeps the lines after a sequence number in the buffer, whatever its limits, and asks collectors to
 	// acknowledge what they commit. The caller must stay below MaxHeldLog.
 	Hold func(after uint64)
-	// Unsubscribed returns the peers whose collectors are not connected. Only ID and HasRefused are set.
+	// Unsubscribed returns the peers whose collectors are not connected, and were not sent the last line.
+	// Only ID and HasRefused are set.
 	Unsubscribed func() []Pending
 	// Reserve lets the buffer exceed its limits up to that many bytes, for collectors that are late. 0 ends that.
 	Reserve func(bytes int)

@@ -279,3 +279,18 @@ func TestLinesThatOnlyATailReceivedInAnOutageCauseAWarning(t *testing.T) {
 		})
 	}
 }
+
+func TestTheWaitForFurtherCollectorsBeginsWithTheFirstDelivery(t *testing.T) {
+	long.Only(t)
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		p := startPipeline(lan, time.Minute, true)
+		p.print(1, 10)
+		time.Sleep(time.Second)
+		far := new(diskSink)
+		lan.SetLink(p.host, lan.Host("far", collectInto(far, nil)), zyretest.Link{Delay: 200 * time.Millisecond})
+		time.Sleep(500 * time.Millisecond)
+		lan.Host("near", collectInto(discardSink{}, nil))
+		p.finish(t)
+		check.Equal(t, "lines at the distant collector", far.lines.Load(), 1)
+	})
+}

@@ -67,6 +67,8 @@ func TestPlan(t *testing.T) {
 		"d ejected/a ejected -": "",
 		"f usb/hidden root 1":   "unmounted usb/hidden",
 
+		"f locked/a root 1; f locked/b root 1": "",
+
 		"f dir - 1":                       "clear dir/",
 		"r dir - 1":                       "",
 		"f file/a root 1; d file root -":  "clear file, delete file/a file/",
@@ -80,6 +82,10 @@ func TestPlan(t *testing.T) {
 		}
 		check.Equal(t, copies, describe(new(NewPlan(source, slices.Values(all)))), want)
 	}
+}
+
+func TestDisksOfAPeerMayLackTheDefault(t *testing.T) {
+	check.Equal(t, "the disk", Disks{"a": "1", "b": "2"}.Of("c/d"), "")
 }
 
 func TestCopyAsLine(t *testing.T) {

@@ -53,6 +53,14 @@ func (s *Store) noteFirstSight(name string, info fs.FileInfo) {
 	r.group = uint32(disk.AccessOf(info).Group)
 }
 
+// dropUnconfirmed forgets the records that the first scan has not confirmed. A journal that is kept elsewhere may
+// describe another directory, so it only saves reading files.
+func (s *Store) dropUnconfirmed() {
+	for _, e := range s.index.snapshot(func(_ string, isUntouched bool) bool { return !isUntouched }).Entries {
+		s.index.drop(e.Path)
+	}
+}
+
 // recall completes the record of a linked file from hooks.StoreConfig.Digests, and reports whether it could.
 func (s *Store) recall(r *record) bool {
 	cache := hooks.Of(&s.cfg).Digests

@@ -43,7 +43,7 @@ type term struct {
 	isPrefix bool
 }
 
-// New returns the search for records that match text, as described for store.Filtetext, and none of not. It ignores
+// New returns the search for records that match text, as described for store.Filter.Text, and none of not. It ignores
 // empty strings.
 func New(text string, not []string) Search {
 	s := Search{wanted: parse(text)}

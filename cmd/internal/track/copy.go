@@ -225,7 +225,7 @@ func (c *trackedCopy) makeWay(ctx context.Context, name string, isDir bool) {
 	if err != nil || slices.ContainsFunc(slices.Concat(o.Files, o.Dirs), isExcluded) {
 		return
 	}
-	if c.pruner != nil && slices.ContainsFunc(o.Files, c.pruner.isFromElsewhere) {
+	if c.pruner != nil && !c.pruner.mayClear(o.Files) {
 		return
 	}
 	release := func(dir string) { hooks.Of(c.Store).ReleaseDir(ctx, dir) }

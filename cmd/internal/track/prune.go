@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"io/fs"
+	"os"
 	"path/filepath"
 	"slices"
 	"sync"
@@ -73,10 +75,15 @@ func (p *pruner) isUnpublished(name string) bool {
 	return !isPublished
 }
 
-// isFromElsewhere reports whether a copy came from another source, or from a disk that is no longer mounted.
-func (p *pruner) isFromElsewhere(name string) bool {
-	mark := p.dst.receipts.Get(name).Mirror
-	return mark != "" && (mark != p.dst.mirror.MarkOf(name) || p.dst.mounts.Lost(name) != "")
+// mayClear reports whether these copies may give way to an entry of the other kind. They must come from this source
+// and from a disk that is still mounted, and that entry must be readable.
+func (p *pruner) mayClear(copies []string) bool {
+	return !slices.ContainsFunc(copies, func(name string) bool {
+		mark := p.dst.receipts.Get(name).Mirror
+		isFromElsewhere := mark != "" && (mark != p.dst.mirror.MarkOf(name) || p.dst.mounts.Lost(name) != "")
+		_, err := os.ReadDir(filepath.Join(p.source.Dir, filepath.FromSlash(name)))
+		return isFromElsewhere || errors.Is(err, fs.ErrPermission)
+	})
 }
 
 // check keeps the copy of a file that has reappeared.

@@ -30,6 +30,12 @@ func TestDeletionsMatchModel(t *testing.T) {
 		return settings{isTrack: rng.IntN(2) == 0, preserve: true, archive: true}
 	}
 	eachSeed(t, choose, (*world).playMirrors)
+	for name, seed := range map[string]uint64{"an unreadable directory replaces a file": 213, "the journal is another source's": 387} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			newWorld(t, seed, choose).playMirrors()
+		})
+	}
 }
 
 // A sender has a source on one disk, with a second disk mounted at "disk". The senders share that directory and

@@ -98,6 +98,15 @@ func (s *collectorConn) takeExtension(frame []byte) bool {
 	return true
 }
 
+// noteFiltered handles a record that matches no subscription. A collector that leaves out log lines does not count
+// as a store. The caller must hold mu.
+func (s *collectorConn) noteFiltered(record []byte) {
+	isFiltering := s.subs.Len() > 0 && !s.isStore.Load() // otherwise, it is stopping
+	if isFiltering && Event(record[headBytes-1]) == Text {
+		s.isTail.Store(true)
+	}
+}
+
 // confirm records and returns the last record that the collector has confirmed.
 func (s *collectorConn) confirm(arrived, committed uint64) uint64 {
 	s.o.r.mu.Lock()

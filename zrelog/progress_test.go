@@ -40,3 +40,14 @@ func TestEventsNeitherDisplaceHeldLinesNorGrowWithoutLimit(t *testing.T) {
 	r.hold(2)
 	check.Equal(t, "records after the release", r.Stats().Held, firstFrames-1)
 }
+
+func TestACollectorThatFiltersOutALineIsNotAStore(t *testing.T) {
+	r := new(Reporter)
+	s := &collectorConn{o: &recordSender{r: r}}
+	check.Must(s.subs.Take([][]byte{[]byte("\x01\xaa\xa2\x02\x01")}))
+	s.noteFiltered(appendRecord(nil, &Record{Level: Info, Event: Status}))
+	s.confirm(1, 0)
+	s.noteFiltered(appendRecord(nil, &Record{Level: Info, Text: "line"}))
+	s.confirm(2, 0)
+	check.Equal(t, "the last stored record", r.stores.Confirmed, 1)
+}

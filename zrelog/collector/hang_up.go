@@ -47,7 +47,8 @@ func (in *reporterConn) drain() {
 		isAbandoned := in.c.ctx.Err() != nil
 		time.Sleep(drainPoll)
 		read, _ := in.conn.Moved()
-		isReceiving := in.isReceiving.Load() || in.c.acks.isAwaited(in)
+		awaitsCommit := read == last && in.c.acks.isAwaited(in) // A reporter that keeps sending uses up its time.
+		isReceiving := in.isReceiving.Load() || awaitsCommit
 		quiet += drainPoll
 		if isReceiving || read != last {
 			quiet = 0

@@ -87,7 +87,7 @@ func (c *Collector) prefixes() (list [][]byte) {
 	}
 	if _, isTail := c.cfg.Sink.(logack.Tail); isTail {
 		list = append(list, []byte(logack.NoStore))
-	} else if c.cfg.Level == 0 {
+	} else if c.cfg.Level == 0 || c.cfg.Level >= zrelog.Debug {
 		list = append(list, []byte(logack.Request))
 	}
 	return list

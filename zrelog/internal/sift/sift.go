@@ -27,6 +27,9 @@ func Query(ctx context.Context, f store.Filter, s logsearch.Search, source Sourc
 			return store.Page{}, err
 		}
 		for _, e := range batch.Entries {
+			if err := ctx.Err(); err != nil { // A search with many conditions is slow on long lines.
+				return store.Page{}, err
+			}
 			if !s.Matches(e.Text, e.Attrs) {
 				continue
 			}

@@ -64,7 +64,7 @@ func (w *writer) deliver(ctx context.Context, grace time.Duration, produce func(
 	case w.isRefused:
 		return errNodeStopped
 	case w.isLossy || w.stored < w.last:
-		w.warnf("lines were not stored: only \"zyre log tail\" has confirmed them; use --require-store to make that an error")
+		w.warnf("lines were not stored: only \"zyre log tail\", or a collector that filters them, has answered; use --require-store to make that an error")
 	}
 	if readErr != nil {
 		return fmt.Errorf("standard input: %w", readErr)

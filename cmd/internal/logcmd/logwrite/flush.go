@@ -50,6 +50,7 @@ type delivery struct {
 	// The rest belongs to run. Numbers are sequence numbers.
 	late       lateCollectors
 	recipients map[zre.ID]*recipient // the connected collectors
+	departed   map[zre.ID]*recipient // see noteDeparture
 	last       uint64                // the last line
 	delivered  uint64                // lines up to here are released
 	stored     uint64                // see hooks.LogProgress.Stores
@@ -67,6 +68,7 @@ type delivery struct {
 func (d *delivery) run(ctx, reading context.Context, inputEnded <-chan struct{}) error {
 	defer d.late.stop()
 	d.recipients = map[zre.ID]*recipient{}
+	d.departed = map[zre.ID]*recipient{}
 	d.blockedAt = time.Now()
 	awaitsOnlyLate := false
 	for {

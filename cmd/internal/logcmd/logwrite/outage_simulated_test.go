@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
@@ -292,5 +293,28 @@ func TestTheWaitForFurtherCollectorsBeginsWithTheFirstDelivery(t *testing.T) {
 		lan.Host("near", collectInto(discardSink{}, nil))
 		p.finish(t)
 		check.Equal(t, "lines at the distant collector", far.lines.Load(), 1)
+	})
+}
+
+func TestACollectorThatKeepsReconnectingTimesOut(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		var stderr hosttest.Buffer
+		result := make(chan error, 1)
+		lan.Host("writer", func(ctx context.Context, _ string) error {
+			node := check.Must(zyre.Start(ctx, zyre.Config{Discard: true}))
+			defer node.Close(ctx)
+			d := delivery{node: node, stderr: &stderr, last: 1, recipients: map[zyre.ID]*recipient{}, departed: map[zyre.ID]*recipient{}}
+			var err error
+			for i := 0; i < 100 && err == nil; i++ {
+				d.track(nil)
+				d.track([]hooks.LogCollector{{IsConnected: true, Steps: i}})
+				time.Sleep(time.Second)
+				_, err = d.awaited(0)
+			}
+			result <- err
+			return nil
+		})
+		wantText(t, fmt.Sprint(<-result), "accepted no records")
+		check.Equal(t, "warnings", strings.Count(stderr.String(), "disconnected"), 1)
 	})
 }

@@ -1,6 +1,7 @@
 package logwrite
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -17,6 +18,10 @@ const (
 	// busyTimeout replaces it while the collector's node responds. A collector with a slow database or
 	// terminal reads in bursts, and TCP reveals its progress only in large steps.
 	busyTimeout = time.Minute
+	// maxFruitless is after how many connections without a confirmation a further one is no longer progress.
+	maxFruitless = 5
+	// maxDeparted limits the collectors whose fruitless connections are remembered.
+	maxDeparted = 64
 )
 
 // A recipient is a connected collector.
@@ -27,6 +32,7 @@ type recipient struct {
 	due       uint64    // the last line when it was last seen
 	movedAt   time.Time // its latest progress
 	isLeftOut bool      // it has timed out, and has confirmed nothing since
+	fruitless int       // its connections that have closed with lines due, since it last confirmed more
 }
 
 // track updates the recipients.
@@ -37,25 +43,24 @@ func (d *delivery) track(collectors []hooks.LogCollector) {
 		}
 		delete(d.recipients, id)
 		if !r.IsTail && r.Confirmed < r.due {
-			d.warnf("%s disconnected before it confirmed all lines", r.name)
+			d.noteDeparture(r)
 		}
 	}
 	for _, c := range collectors {
 		if !c.IsConnected {
 			continue
 		}
-		r := d.recipients[c.Peer]
-		if r == nil {
-			peer, _ := d.node.Peer(c.Peer)
-			r = &recipient{name: "collector " + console.NameWithID(peer.Name, c.Peer), movedAt: time.Now()}
-			d.recipients[c.Peer] = r
+		r := d.recipientOf(c.Peer)
+		c.Confirmed = max(c.Confirmed, r.Confirmed)
+		if c.Confirmed > r.Confirmed {
+			r.fruitless = 0
 		}
 		if c.IsFailing && !r.IsFailing {
 			d.warnf("%s cannot store records at the moment", r.name)
 		}
 		// The node's own records keep arriving after the last line, which is not progress.
 		isArriving := r.Arrived < d.last && (c.Arrived != r.Arrived || c.Steps != r.Steps)
-		if isArriving || c.Confirmed != r.Confirmed {
+		if (isArriving && r.fruitless < maxFruitless) || c.Confirmed != r.Confirmed {
 			r.movedAt = time.Now()
 			d.pause = 0
 		}
@@ -63,6 +68,34 @@ func (d *delivery) track(collectors []hooks.LogCollector) {
 		r.LogCollector = c
 		r.due = d.last
 	}
+}
+
+// noteDeparture handles a recipient that has disconnected with lines due.
+func (d *delivery) noteDeparture(r *recipient) {
+	if r.fruitless == 0 {
+		d.warnf("%s disconnected before it confirmed all lines", r.name)
+	}
+	r.fruitless++
+	if len(d.departed) == maxDeparted {
+		clear(d.departed)
+	}
+	d.departed[r.Peer] = r
+}
+
+// recipientOf returns the recipient for a connected collector.
+func (d *delivery) recipientOf(id zyre.ID) *recipient {
+	if r := d.recipients[id]; r != nil {
+		return r
+	}
+	peer, _ := d.node.Peer(id)
+	r := cmp.Or(d.departed[id], &recipient{name: "collector " + console.NameWithID(peer.Name, id)})
+	delete(d.departed, id)
+	if r.fruitless < maxFruitless {
+		r.movedAt = time.Now()
+		r.isLeftOut = false
+	}
+	d.recipients[id] = r
+	return r
 }
 
 // awaited returns the recipients that have not timed out. It returns an error if the last one times out, unless all

@@ -118,7 +118,7 @@ func (d *delivery) poll(ctx context.Context) (isComplete bool, err error) {
 		p.Collectors = slices.DeleteFunc(p.Collectors, func(c hooks.LogCollector) bool { return c.IsTail })
 		p.Tails = hooks.LogReach{}
 	}
-	d.isLossy = d.isLossy || d.stored < min(d.delivered, p.Oldest-1)
+	d.noteLoss(&p)
 	d.stored = p.Stores.Confirmed
 	hasHadCollector := p.Stores.HasConnected || p.Tails.HasConnected
 	isBlocked := isFull || d.hasEnded || d.isStopping || !hasHadCollector
@@ -164,6 +164,17 @@ func (d *delivery) release(awaited []*recipient, displayed uint64) (arrived uint
 	}
 	d.buffer.release(d.delivered, arrived)
 	return arrived
+}
+
+// noteLoss sets isLossy. It warns immediately if the lines were being stored until now.
+func (d *delivery) noteLoss(p *hooks.LogProgress) {
+	if d.isLossy || d.stored >= min(d.delivered, p.Oldest-1) {
+		return
+	}
+	d.isLossy = true
+	if d.holdsLines && d.stored > 0 {
+		d.warnf("no collector is storing the lines, and the oldest are being dropped; use --require-store to wait for one")
+	}
 }
 
 // checkAbsence returns an error if it is time to stop waiting for a collector to connect.

@@ -318,3 +318,21 @@ func TestACollectorThatKeepsReconnectingTimesOut(t *testing.T) {
 		check.Equal(t, "warnings", strings.Count(stderr.String(), "disconnected"), 1)
 	})
 }
+
+func TestLinesThatOnlyATailGetsDuringAnOutageAreReported(t *testing.T) {
+	long.Only(t)
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		store := lan.Host("store", collectInto(discardSink{}, nil))
+		lan.Host("tail", collectInto(tailSink{}, nil))
+		p := startPipeline(lan, time.Second, false)
+		p.print(1, 10)
+		time.Sleep(time.Minute)
+		store.Stop()
+		for range 3 {
+			time.Sleep(time.Second)
+			p.print(100, 10)
+		}
+		wantText(t, p.stderr.String(), "the oldest are being dropped")
+		p.finish(t)
+	})
+}

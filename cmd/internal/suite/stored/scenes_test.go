@@ -210,7 +210,8 @@ var mirrorScene = &scene{
 		s.run("mkdir src && for f in a b c d e; do echo 1 >src/$f; done && zyre track src d --mirror --once")
 	},
 	use: func(s *session) {
-		s.run("rm -f src/e && zyre track src d --mirror --once && echo kept $(ls d | wc -l) copies")
+		// The scene is copied to another path, which counts as another source until a run has seen its files.
+		s.run("zyre track src d --mirror --once && rm -f src/e && zyre track src d --mirror --once && echo kept $(ls d | wc -l) copies")
 	},
 }
 

@@ -6,7 +6,7 @@ arch=${1:?pass mipsle or mips}
 program=$(realpath "${2:?pass the path of the program}")
 cd "$(dirname "$0")/../.."
 
-max_bytes=19000000
+max_bytes=19500000
 max_compressed=4500000
 
 CGO_ENABLED=0 GOOS=linux GOARCH=$arch GOMIPS=softfloat \

@@ -9,5 +9,5 @@
 //
 //	go test -tags long ./tester/mutants                  checks that every edit applies
 //	go test -tags long ./tester/mutants -all             runs every mutant, which takes minutes
-//	go test -tags long ./tester/mutants -all -rewrite    also writes the tables in README.md
+//	go test -tags long ./tester/mutants -all -v          also prints what caught each one
 package mutants

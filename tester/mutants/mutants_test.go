@@ -24,9 +24,8 @@ import (
 )
 
 var (
-	all     = flag.Bool("all", false, "play every mutant, not some")
-	only    = flag.String("mutant", "", "play the mutants of this name, which may end in *")
-	rewrite = flag.Bool("rewrite", false, "with -all: write the tables in README.md")
+	all  = flag.Bool("all", false, "play every mutant, not some")
+	only = flag.String("mutant", "", "play the mutants of this name, which may end in *")
 )
 
 const (
@@ -42,7 +41,6 @@ var table = slices.Concat(discovery, interconnection, commands, messages, sessio
 
 // outcome is the result of a mutant.
 type outcome struct {
-	mutant
 	killed bool
 	seed   int // the first seed that showed it
 	rule   string
@@ -80,25 +78,22 @@ func TestMutants(t *testing.T) {
 		seeds = maxSeeds
 	}
 	checkUnmodified(t, 1, seeds)
-	outcomes := make([]outcome, len(play))
 	t.Run("each", func(t *testing.T) {
-		for i, m := range play {
+		for _, m := range play {
 			t.Run(m.name, func(t *testing.T) {
 				t.Parallel()
 				first := max(1, firstSeed[m.name])
 				if first > 1 {
 					checkUnmodified(t, first, 1)
 				}
-				if outcomes[i] = try(t, m, first, maxSeeds); !outcomes[i].killed {
+				result := try(t, m, first, maxSeeds)
+				if !result.killed {
 					t.Errorf("it survives %d seeds, though it breaks: %s", maxSeeds, m.clause)
 				}
-				t.Logf("seed %d: %s", outcomes[i].seed, outcomes[i].what)
+				t.Logf("breaks %q; rule %s, seed %d: %s", m.clause, result.rule, result.seed, result.what)
 			})
 		}
 	})
-	if *all && *rewrite && !t.Failed() {
-		writeTable(t, outcomes)
-	}
 }
 
 // needRequest skips a test that builds programs, unless this is a long run or a flag asks for mutants.
@@ -147,7 +142,7 @@ func try(t *testing.T, m mutant, first, seeds int) outcome {
 	}
 	run(t, "go", append(args, "./play")...)
 	out := run(t, exe, "-first", fmt.Sprint(first), "-seeds", fmt.Sprint(seeds))
-	f := outcome{mutant: m}
+	var f outcome
 	if f.killed = strings.HasPrefix(out, "killed "); f.killed {
 		if _, err := fmt.Sscanf(out, "killed %d %s", &f.seed, &f.rule); err != nil {
 			t.Fatalf("%v: %s", err, out)

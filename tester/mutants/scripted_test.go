@@ -3,7 +3,6 @@
 package mutants
 
 import (
-	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -35,14 +34,6 @@ func (s *scripted) where() (pkg, run string) {
 	return "node", "^TestScripts$/^" + s.test + "$"
 }
 
-// held returns the name of the test on the page.
-func (s *scripted) held() string {
-	if _, test, ok := strings.Cut(s.test, "."); ok {
-		return "`" + test + "`"
-	}
-	return "`node/testdata/" + s.test + ".txt`"
-}
-
 // TestScripted checks that each mutant fails its test. That the test passes without it is
 // checked by go test.
 func TestScripted(t *testing.T) {
@@ -71,6 +62,8 @@ func (s *scripted) play(t *testing.T) {
 		t.Errorf("%s passes, though the package breaks: %s", s.test, s.clause)
 	case !strings.Contains(text, "--- FAIL: ") && !strings.Contains(text, "panic: "):
 		t.Fatalf("go %s: %v\n%s", strings.Join(args, " "), err, text)
+	default:
+		t.Logf("breaks %q; caught by %s", s.clause, s.test)
 	}
 }
 
@@ -92,22 +85,11 @@ func TestUnseenClausesHaveMutants(t *testing.T) {
 	}
 	for _, u := range unseens {
 		if !broken[u.clause] {
-			t.Errorf("no mutant covers this requirement: %s", u.clause)
+			t.Errorf("no mutant covers this requirement: %s (%s)", u.clause, u.why)
 		}
 		delete(broken, u.clause)
 	}
 	for clause := range broken {
 		t.Errorf("this requirement is missing from unseens: %s", clause)
 	}
-}
-
-// scriptTable returns the table of mutants that tests find.
-func scriptTable() string {
-	var b strings.Builder
-	b.WriteString("| mutant | requirement that it breaks | caught by |\n|---|---|---|\n")
-	for i := range scripts {
-		s := &scripts[i]
-		fmt.Fprintf(&b, "| `%s` | %s | %s |\n", s.name, s.clause, s.held())
-	}
-	return b.String()
 }

@@ -92,7 +92,7 @@ func (l *inbound) report(text string, fx *Effects) {
 }
 
 // handleAckReport handles an acknowledgment that has arrived on p's mailbox. text follows ackReportPrefix.
-func (p *peer) handleAckReport(now mono.Time, text string, cfg *Config) {
+func (p *peer) handleAckReport(now mono.Time, text string, cfg *Config, fx *Effects) {
 	text, isMoving := strings.CutSuffix(text, progressSuffix)
 	received, err := strconv.ParseInt(text, 10, 64)
 	if err != nil || !p.isLossless() {
@@ -107,7 +107,7 @@ func (p *peer) handleAckReport(now mono.Time, text string, cfg *Config) {
 	if isMoving {
 		b.movingReportedAt = now
 		b.progressReportedAt = now
-		p.recordAlive(now, cfg)
+		p.recordAlive(now, cfg, fx)
 	}
 }
 

@@ -58,11 +58,11 @@ func (e *Engine) readMailbox(now mono.Time, in *Read, fx *Effects) {
 		case wantsReverse && d.peer.mailbox == d.mailbox: // the peer may have entered first
 			d.peer.reverseRequested(now, request, e.cfg, &e.ticks)
 		case isAck && isCurrent:
-			d.peer.handleAckReport(now, ack, e.cfg)
+			d.peer.handleAckReport(now, ack, e.cfg, fx)
 		case d.mailbox.credit.update(m.Node) && isCurrent:
 			d.mailbox.readingReportedAt = now
 			d.mailbox.progressReportedAt = now
-			d.peer.recordAlive(now, e.cfg)
+			d.peer.recordAlive(now, e.cfg, fx)
 		}
 	}
 	if isCurrent && d.peer.heldShouts != nil {

@@ -57,7 +57,7 @@ func (e *Engine) receiving(now mono.Time, in *Receiving, fx *Effects) {
 	}
 	p.recv.partArrivedAt = now
 	p.recv.resumes.partArrived = true
-	p.recordAlive(now, e.cfg)
+	p.recordAlive(now, e.cfg, fx)
 	e.acknowledgeProgress(now, p, fx)
 }
 

@@ -71,7 +71,7 @@ func (e *Engine) receive(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
 		return
 	}
 	p.recv.lastSeq = want
-	p.recordAlive(now, e.cfg)
+	p.recordAlive(now, e.cfg, fx)
 	if m.Kind == zre.KindWhisper || m.Kind == zre.KindShout {
 		p.oweAck(now, 1, framing.Size(m.Content), &e.ticks)
 		if p.recv.duplicatesLeft > 0 {
@@ -115,20 +115,29 @@ func (e *Engine) Stream(now mono.Time, in Link, first uint16, n int) (id zre.ID,
 		last = math.MaxUint16
 	}
 	isInSequence := p.recv.lastSeq+1 == first && int(first)+n-1 <= last
-	if p.recv.link != in || !p.visible() || p.recv.duplicatesLeft > 0 || !isInSequence {
+	isReady := p.visible() && p.liveness.state == StateReady // A recovery is an effect.
+	if p.recv.link != in || !isReady || p.recv.duplicatesLeft > 0 || !isInSequence {
 		return zre.ID{}, "", false
 	}
 	p.recv.lastSeq += uint16(n)
 	p.recv.received += int64(n)
 	p.oweAck(now, n, 0, &e.ticks)
-	p.recordAlive(now, e.cfg)
+	p.recordHeard(now, e.cfg)
 	return p.id, p.profile.name, true
 }
 
 // recordAlive records that p has sent a message, or a part of one.
-func (p *peer) recordAlive(now mono.Time, cfg *Config) {
+func (p *peer) recordAlive(now mono.Time, cfg *Config, fx *Effects) {
+	if p.liveness.state != StateReady {
+		p.liveness.state = StateReady
+		fx.Recovered = append(fx.Recovered, p.id)
+	}
+	p.recordHeard(now, cfg)
+}
+
+// recordHeard is recordAlive for a peer that is ready.
+func (p *peer) recordHeard(now mono.Time, cfg *Config) {
 	p.liveness.lastHeard = now
-	p.liveness.state = StateReady
 	p.liveness.check.answer(now)
 	if p.deadlines.leave != mono.Never {
 		p.deadlines.leave = p.leaveDeadline(now, cfg) // its stream has not ended yet

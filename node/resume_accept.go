@@ -30,7 +30,7 @@ func (e *Engine) acceptResume(now mono.Time, p *peer, h *peerHello, fx *Effects)
 	p.addrs.offered = h.offered
 	p.profile.headers = shownHeaders(h.msg.Hello.Headers)
 	p.departure.isReportedGone = false
-	p.recordAlive(now, e.cfg)
+	p.recordAlive(now, e.cfg, fx)
 	e.leaves.noteCount(now, p, parseLeafCount(h.msg.Hello), e.peers.sorted)
 	e.syncGroups(p, h.msg, fx)
 	e.budget.chargeTo(h.from.owner(e.cfg), p)

@@ -15,7 +15,7 @@ import (
 // waiters has the signals for calls that wait. Guarded by Node.mu.
 type waiters struct {
 	room    clock.Signal // broadcast when there may be room for a peer
-	changed clock.Signal // broadcast when a peer enters, exits or changes groups
+	changed clock.Signal // broadcast when a condition of WaitFor may have changed
 }
 
 // WaitPeer blocks until a peer with the given name is connected, and returns it. It
@@ -89,7 +89,8 @@ func (n *Node) WaitGroup(ctx context.Context, group string, count int) ([]Peer, 
 
 // WaitFor blocks until the given condition function returns true. It evaluates the
 // condition immediately, and again whenever a peer enters, exits, joins or leaves a group,
-// or becomes a leader, and when the roster or keyring changes. It does not consume events.
+// changes its State or becomes a leader, and when the roster or keyring changes. It does not
+// consume events.
 //
 // The condition runs on the caller's goroutine, and may call the node. The error is
 // ErrClosed or ctx.Err().

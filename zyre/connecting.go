@@ -142,6 +142,7 @@ func (n *Node) discovery(withFilters bool) hooks.Discovery {
 	view := newMeshView(n.mu.engine.Known(), n.mu.engine.Statics())
 	d.RTT = view.rtt
 	d.HasPeers = len(view.entered) > 0
+	d.HasRelay = view.hasRelay
 	for i := range view.known {
 		if p, isPending := view.pendingPeer(now, &view.known[i]); isPending {
 			p.Key = n.mu.dialed.keys[p.ID]

@@ -10,7 +10,7 @@ import (
 // Errors of this package, for use with errors.Is. The text of a returned error also
 // identifies the peer or the limit, and suggests a remedy.
 var (
-	// ErrClosed means that the node was closed. Start another one.
+	// ErrClosed means that the node was closed, or the subscription or layer that returns it.
 	ErrClosed = node.ErrClosed
 	// ErrUnknownPeer means that the peer has not connected yet, or has left. Wait for its Enter
 	// event, or call Node.WaitPeer.
@@ -28,7 +28,8 @@ var (
 	// ID.
 	ErrAmbiguousName = errors.New("zyre: ambiguous name")
 	// ErrUnconfirmed means that Flush or Close stopped waiting for messages or stream data that peers
-	// had not acknowledged. They may or may not have been delivered.
+	// had not acknowledged. They may or may not have been delivered. From WaitDiscovery, it means that
+	// messages would miss a node that cannot be reached.
 	ErrUnconfirmed = errors.New("zyre: messages may not have arrived")
 	// ErrSlowPeer means that the outgoing queue to a peer is full. Methods that block return it
 	// only once their context is done, and the error then also matches the context's error.

@@ -2,6 +2,7 @@ package zyre_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -91,4 +92,57 @@ func ExampleNode_WatchPeers() {
 	// Output:
 	// ENTER bob
 	// EXIT bob
+}
+
+// Drain lets a loop finish the messages that have already arrived.
+func ExampleSubscription_Drain() {
+	ctx := context.Background()
+	node, err := zyre.Start(ctx, onLoopback())
+	if err != nil {
+		panic(err)
+	}
+	defer node.Shutdown(ctx)
+
+	sub, err := node.Subscribe("orders")
+	if err != nil {
+		panic(err)
+	}
+	for _, order := range []string{"tea", "coffee"} {
+		if err := node.Publish(ctx, "orders", []byte(order)); err != nil {
+			panic(err)
+		}
+	}
+
+	sub.Drain() // A server would call this when it gets a signal.
+	for m, err := range sub.Messages(ctx) {
+		if err != nil {
+			fmt.Println(err)
+			break
+		}
+		fmt.Printf("%s\n", m.Payload)
+	}
+	// Output:
+	// tea
+	// coffee
+	// zyre: the subscription is closed
+}
+
+// A short program publishes one message to the subscribers that are online.
+func ExampleNode_WaitDiscovery() {
+	ctx := context.Background()
+	node, err := zyre.Start(ctx, zyre.Config{Discard: true})
+	if err != nil {
+		panic(err)
+	}
+	defer node.Shutdown(ctx)
+
+	switch err := node.WaitDiscovery(ctx); {
+	case errors.Is(err, zyre.ErrUnconfirmed):
+		fmt.Println("warning:", err) // The other nodes still get the message.
+	case err != nil:
+		panic(err)
+	}
+	if err := node.Publish(ctx, "builds/main", []byte("passed")); err != nil {
+		panic(err)
+	}
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/discovery/waitrule"
 	"github.com/zyremesh/go-zyre/internal/eventqueue"
 	"github.com/zyremesh/go-zyre/internal/goroutine"
 	"github.com/zyremesh/go-zyre/internal/hooks"
@@ -67,7 +68,8 @@ type Node struct {
 	// These synchronize themselves.
 	life     lifecycle
 	teardown teardown
-	tunnels  tunnel.Set // the connections whose routes the node watches
+	initial  waitrule.Initial // the state of WaitDiscovery
+	tunnels  tunnel.Set       // the connections whose routes the node watches
 
 	beacon struct {
 		// sendMu is held while beacons are sent, so that they keep the order of

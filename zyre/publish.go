@@ -20,7 +20,7 @@ import (
 // The message is sent once to each node that has a matching subscription. Another node is sent it only
 // if it has more filters than this one stores for it. Unlike with [Node.PublishRetained], the message
 // is not stored. If no subscription matches, Publish does nothing and returns nil.
-// Use [Node.WaitSubscribers] if a program publishes right after it starts. Messages from one node
+// Call [Node.WaitDiscovery] first if a program publishes right after it starts. Messages from one node
 // arrive in the order in which they were published, across all topics.
 //
 // A nil error means that the message is queued for all subscribers whose Limits.Message allows its

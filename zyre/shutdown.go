@@ -85,6 +85,7 @@ func (n *Node) Shutdown(ctx context.Context) error {
 	first := false
 	s.once.Do(func() {
 		first = true
+		s.hasBegun.Store(true)
 		s.start(ctx, n)
 	})
 	if inCallback {
@@ -96,9 +97,13 @@ func (n *Node) Shutdown(ctx context.Context) error {
 	return s.err
 }
 
+// isClosing implements hooks.Node.IsClosing.
+func (n *Node) isClosing() bool { return n.teardown.hasBegun.Load() || n.life.closeCalled.Load() }
+
 // teardown is the state of Node.Shutdown.
 type teardown struct {
 	once         sync.Once
+	hasBegun     atomic.Bool
 	closers      goroutine.Callbacks                     // the goroutines that close layers
 	abortCurrent atomic.Pointer[context.CancelCauseFunc] // aborts the layer that is being closed
 

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"iter"
 	"slices"
@@ -24,6 +25,8 @@ import (
 // readerPause is how long a producer yields to a reader that is falling behind. It has to sleep: after
 // runtime.Gosched, its thread would not take over a reader that waits for another thread.
 const readerPause = time.Millisecond
+
+var errSubscriptionClosed = errtext.New("zyre: the subscription is closed", ErrClosed)
 
 // A Publication is a message that was published to a topic.
 type Publication struct {
@@ -198,16 +201,42 @@ func (s *Subscription) removeFilter(filter string) {
 func (t *topicDriver) remove(s *Subscription) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	s.end(errtext.New("zyre: the subscription is closed", ErrClosed))
+	s.end(errSubscriptionClosed)
 	s.mu.Lock()
 	s.queue.Clear()
 	s.mu.Unlock()
-	t.collectCounts(s)
+	t.withdrawFilters(s)
+}
+
+// withdrawFilters unsubscribes a subscription that has ended. While it has messages, the driver keeps it for
+// its counts. The caller must hold mu.
+func (t *topicDriver) withdrawFilters(s *Subscription) {
 	for _, filter := range t.subscriptions[s] {
 		t.engine.Unsubscribe(filter, s)
 	}
-	delete(t.subscriptions, s)
+	t.subscriptions[s] = nil
+	s.mu.Lock()
+	isEmpty := s.queue.Len() == 0
+	s.mu.Unlock()
+	if isEmpty {
+		t.collectCounts(s)
+		delete(t.subscriptions, s)
+	}
 	t.kickFlusher()
+}
+
+// Drain ends the subscription, but keeps the messages that are queued. [Subscription.Messages] yields those, and
+// then an error that matches ErrClosed. Their publishers consider them delivered, so stop a loop with Drain
+// instead of canceling its context. Messages that arrive later are not queued, even if they were published earlier.
+//
+// Drain does not wait, and the node stays open. It may be called more than once, and from a loop over Messages.
+// Call Close if you do not read to the end. The error is always nil.
+func (s *Subscription) Drain() error {
+	s.driver.mu.Lock()
+	defer s.driver.mu.Unlock()
+	s.end(errSubscriptionClosed)
+	s.driver.withdrawFilters(s)
+	return nil
 }
 
 // Close ends the subscription, and discards the messages that have not been read. It may be called
@@ -240,8 +269,8 @@ func (s *Subscription) endError() error {
 // payload: see [Publication].
 //
 // The iterator ends after it yields an error: ctx.Err(), or one that matches ErrClosed once the
-// subscription or the node is closed. If the node closes, the iterator yields the messages that
-// have already arrived before it yields the error.
+// subscription or the node is closed. After [Subscription.Drain], or if the node closes, the iterator
+// first yields the messages that are queued. Once ctx is done, it leaves them in the queue.
 func (s *Subscription) Messages(ctx context.Context) iter.Seq2[Publication, error] {
 	return func(yield func(Publication, error) bool) {
 		for {
@@ -264,6 +293,9 @@ func (s *Subscription) next(ctx context.Context, p *Publication) error {
 		}
 		payload, from, droppedBefore, err := s.pop(ctx)
 		if err != nil {
+			if errors.Is(err, errSubscriptionClosed) {
+				s.driver.remove(s) // This completes a Drain.
+			}
 			return err
 		}
 		dropped += droppedBefore

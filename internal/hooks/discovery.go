@@ -14,6 +14,7 @@ type Discovery struct {
 	// RTT is the longest round-trip time to a peer that is not reached over loopback.
 	RTT      time.Duration
 	HasPeers bool // a peer has entered
+	HasRelay bool // a peer is a relay
 	// Pending omits the nodes that have left and, unless they are in Config.Peers, those of other meshes.
 	Pending []Pending
 }
@@ -47,6 +48,9 @@ type Pending struct {
 	HasRefused   bool          // waiting for it is pointless
 	Silence      time.Duration // how long it has owed an answer
 }
+
+// IsRemembered reports whether p is only an address from an earlier run, from which nothing has arrived.
+func (p *Pending) IsRemembered() bool { return p.Kind == PendingNode && p.MayBeOffline }
 
 // maxAddressSilence is how long packet loss can explain the silence of an address at which no node is known.
 const maxAddressSilence = 12 * time.Second

@@ -3,10 +3,12 @@ package hooks
 import (
 	"context"
 	"slices"
+	"time"
 
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/discovery/leaves"
 	"github.com/zyremesh/go-zyre/internal/discovery/namesake"
+	"github.com/zyremesh/go-zyre/internal/text/errtext"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -23,6 +25,10 @@ type Node struct {
 	// Discovery returns whom the node knows of, but cannot send to yet. It scans all peers. withFilters adds
 	// the peers that owe their topic filters, and may send them a PING.
 	Discovery func(withFilters bool) Discovery
+	// PeerCount returns the number of peers that have entered.
+	PeerCount func() int
+	// LongestRTT returns the round-trip time to the most distant peer. It scans all peers.
+	LongestRTT func() time.Duration
 	// Origins returns how the node has found its peers. It scans all of them.
 	Origins func() Origins
 	// IsLeaf is Config.Leaf.
@@ -40,6 +46,8 @@ type Node struct {
 	Calls *CallObservers
 	// Ended is canceled when the node has stopped, before Close returns.
 	Ended context.Context
+	// IsClosing reports whether Node.Shutdown or Node.Close has been called.
+	IsClosing func() bool
 	// AwaitOnly makes Node.Close wait only for the acknowledgments of these peers. Afterwards, unconfirmed
 	// returns the peers that it has given up on.
 	AwaitOnly func(Recipients) (unconfirmed func() []node.Unconfirmed)
@@ -65,6 +73,15 @@ type Node struct {
 	ShoutTo       func(ctx context.Context, to Selection, group string, frames ...[]byte) error
 	ShoutLatestTo func(to Selection, group, key string, frames ...[]byte) error
 	PublishTo     func(ctx context.Context, to Selection, topic string, payload []byte) error
+}
+
+// ClosedError returns the error of a closed layer, which matches zyre.ErrClosed. It has the given text while
+// the node itself stays open.
+func (n *Node) ClosedError(text string) error {
+	if n.IsClosing() {
+		return node.ErrClosed
+	}
+	return errtext.New(text, node.ErrClosed)
 }
 
 // A Selection restricts a message to some nodes. It is sorted. A nil Selection selects all.

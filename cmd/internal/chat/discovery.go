@@ -10,6 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/discovery/waitrule"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/talk"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -53,13 +54,13 @@ func (c *Session) awaitListeners(ctx context.Context, room string) error {
 	}
 	audience := lookup.InGroup(room)
 	isHere := func() bool { return len(c.node.PeersByGroup(room)) > 0 }
-	w := &lookup.Wait{Node: c.node, Time: c.opt.Wait, Scope: lookup.All, IsHere: isHere, Stderr: c.opt.Stderr}
+	w := &lookup.Wait{Node: c.node, Time: c.opt.Wait, Scope: waitrule.All, IsHere: isHere, Notice: lookup.NoticeOn(c.opt.Stderr)}
 	w.Audience = lookup.WithoutSilent(c.node, audience) // The input may be for connected peers outside this room.
 	if err := errors.Join(w.RunFirst(ctx), ctx.Err()); err != nil {
 		return err
 	}
 	if !isHere() {
-		c.named.missingSince = lookup.StartOf(c.node)
+		c.named.missingSince = waitrule.StartOf(c.node)
 	}
 	w.Audience = audience
 	c.fanout.Expect(w, func() string { return lookup.UnreachableMembers(c.node, room) })
@@ -109,7 +110,7 @@ func (c *Session) withPeople(ctx context.Context, names []string, command func()
 				}
 				c.awaitNamesakes(ctx, name, time.Now())
 			case isOnline && c.fanout.IsExpecting():
-				c.awaitNamesakes(ctx, name, lookup.StartOf(c.node))
+				c.awaitNamesakes(ctx, name, waitrule.StartOf(c.node))
 			case !isOnline && len(c.named.offline) < maxAwaitedContacts:
 				c.named.offline[name] = true
 			}
@@ -120,7 +121,7 @@ func (c *Session) withPeople(ctx context.Context, names []string, command func()
 
 // awaitPerson waits for somebody to be online, and reports whether they are. Options.Wait counts from since.
 func (c *Session) awaitPerson(ctx context.Context, name string, since time.Time) bool {
-	w := lookup.Wait{Node: c.node, Time: c.opt.Wait, Scope: lookup.One, Audience: lookup.Called(c.node, name), Since: since, Stderr: c.opt.Stderr}
+	w := lookup.Wait{Node: c.node, Time: c.opt.Wait, Scope: waitrule.One, Audience: lookup.Called(c.node, name), Since: since, Notice: lookup.NoticeOn(c.opt.Stderr)}
 	w.IsHere = func() bool {
 		_, isOnline := c.seat.Presence(name)
 		return isOnline
@@ -133,7 +134,7 @@ func (c *Session) awaitPerson(ctx context.Context, name string, since time.Time)
 		_, err := lookup.FindReaders(c.node, name)
 		return err == nil && !w.IsHere()
 	}
-	brief, cancel := context.WithTimeout(ctx, lookup.QuietTime)
+	brief, cancel := context.WithTimeout(ctx, waitrule.QuietTime)
 	defer cancel()
 	return pollWhile(brief, personInterval, isUnlisted) == nil && w.IsHere()
 }
@@ -141,7 +142,7 @@ func (c *Session) awaitPerson(ctx context.Context, name string, since time.Time)
 // awaitNamesakes waits for other nodes that claim an unauthenticated name, and would make it ambiguous.
 func (c *Session) awaitNamesakes(ctx context.Context, name string, since time.Time) {
 	w := lookup.Wait{Node: c.node, Time: c.opt.Wait, Scope: lookup.ScopeOf(c.node, name), Audience: lookup.Called(c.node, name), Since: since}
-	if w.Scope == lookup.Named && !w.IsOver() && w.Run(ctx) == nil {
+	if w.Scope == waitrule.Named && !w.IsOver() && w.Run(ctx) == nil {
 		_ = clock.Sleep(ctx, personInterval) // for the chat to list them; the caller checks ctx
 	}
 }
@@ -149,7 +150,7 @@ func (c *Session) awaitNamesakes(ctx context.Context, name string, since time.Ti
 // serveLate waits for the members and contacts that may still connect, when the input has ended. The end of ctx
 // is not an error in itself.
 func (c *Session) serveLate(ctx context.Context) (err error) {
-	began := lookup.StartOf(c.node)
+	began := waitrule.StartOf(c.node)
 	forContacts, skipContacts := context.WithDeadline(ctx, began.Add(maxContactWait))
 	defer skipContacts()
 	waiting, done := context.WithCancel(context.WithoutCancel(ctx))

@@ -10,6 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/discovery/waitrule"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/talk"
 )
@@ -165,7 +166,7 @@ func (c *Session) awaitFiles(ctx context.Context) error {
 	taken := c.files.taken
 	stall := c.opt.MTU.NewStall(c.node.Peers)
 	audience := lookup.InGroup(rollout.OffersGroup)
-	receivers := lookup.Wait{Node: c.node, Time: c.opt.Wait, Scope: lookup.Named, Audience: audience, Unready: c.absentReceivers}
+	receivers := lookup.Wait{Node: c.node, Time: c.opt.Wait, Scope: waitrule.Named, Audience: audience, Unready: c.absentReceivers}
 	for changed := time.Now(); ; {
 		if !c.poll(ctx) {
 			return errors.New("interrupted before the files were delivered")
@@ -181,7 +182,7 @@ func (c *Session) awaitFiles(ctx context.Context) error {
 			taken = c.files.taken
 			changed = time.Now()
 		}
-		quiet := time.Since(changed) - lookup.ConnectTime(c.node) - lookup.QuietTime
+		quiet := time.Since(changed) - lookup.ConnectTime(c.node) - waitrule.QuietTime
 		isKept := c.talk.Dir() != "" && c.talk.History() == talk.Shared
 		switch {
 		case isAwaiting:

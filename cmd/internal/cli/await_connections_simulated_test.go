@@ -34,7 +34,7 @@ func TestTheWaitAdaptsToLatency(t *testing.T) {
 					}
 					began := time.Now()
 					w := lookup.Wait{Node: node, Time: 2 * time.Second}
-					_, err = w.AwaitMembers(ctx, console.NewPrinter(io.Discard, false), "G")
+					_, err = lookup.AwaitMembers(ctx, &w, console.NewPrinter(io.Discard, false), "G")
 					err = errors.Join(err, w.Run(ctx))
 					members := node.PeersByGroup("G")
 					if took := time.Since(began); len(members) != tt.members || took > tt.within {

@@ -9,6 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/diagnosis"
+	"github.com/zyremesh/go-zyre/internal/discovery/waitrule"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -83,7 +84,7 @@ func diagnose(ctx context.Context, node *zyre.Node, out *console.Printer, wait t
 	}
 	if len(peerViews) < len(connectedPeers(&report)) {
 		// The view of a peer that has just entered is still in flight.
-		if err := observe(min(wait, lookup.QuietTime+2*lookup.LongestRTT(&report))); err != nil {
+		if err := observe(min(wait, waitrule.QuietTime+2*lookup.LongestRTT(&report))); err != nil {
 			return nil, err
 		}
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
+	"github.com/zyremesh/go-zyre/internal/discovery/waitrule"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -172,7 +173,7 @@ func (f *Fanout) warnOfGaps() {
 	}
 	for _, obstacle := range slices.Sorted(maps.Keys(labels)) {
 		slices.Sort(labels[obstacle])
-		who := lookup.ListNodes(slices.Compact(labels[obstacle]))
+		who := waitrule.ListNodes(slices.Compact(labels[obstacle]))
 		lookup.Warn(f.stderr, "earlier messages or calls were not sent to "+who+", which connected late: "+obstacle)
 	}
 }

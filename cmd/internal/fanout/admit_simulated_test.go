@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
+	"github.com/zyremesh/go-zyre/internal/discovery/waitrule"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
@@ -65,7 +66,7 @@ func TestALaterWaitIsForTheMessagesAfterIt(t *testing.T) {
 	play(t, 1, func(t *testing.T, s *scene) {
 		s.shout(2, 1000)
 		bob := s.start("bob", zyre.Config{}, zyretest.Link{Delay: 200 * time.Millisecond})
-		s.Expect(&lookup.Wait{Node: s.node, Time: time.Minute, Scope: lookup.Known}, func() string { return "" })
+		s.Expect(&lookup.Wait{Node: s.node, Time: time.Minute, Scope: waitrule.Known}, func() string { return "" })
 		s.shout(2, 1000)
 		bob.want(t, 0, 0)
 		check.NoError(t, s.Finish(t.Context()))

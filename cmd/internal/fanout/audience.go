@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
+	"github.com/zyremesh/go-zyre/internal/discovery/waitrule"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -43,7 +44,7 @@ func (f *Fanout) Publish(ctx context.Context, topic string, payload []byte) erro
 // Late nodes get the message only if who is a member, because anybody can claim another name.
 func (f *Fanout) Whisper(ctx context.Context, who string, found []zyre.Peer, size int, whisper func(context.Context, zyre.Peer) error) error {
 	readers := Audience{Key: "peer " + found[0].ID.String(), Find: func() []zyre.Peer { return found }}
-	if lookup.ScopeOf(f.node, who) == lookup.AllNamed {
+	if lookup.ScopeOf(f.node, who) == waitrule.AllNamed {
 		readers = Audience{Key: "member " + who, Find: func() []zyre.Peer {
 			peers, _ := lookup.FindReaders(f.node, who) // The error means that there are none.
 			return peers

@@ -10,6 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/discovery/waitrule"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -57,7 +58,7 @@ func (f *Fanout) watch() {
 	var quietAt time.Time
 	for len(f.waits) > 0 {
 		e := f.waits[0]
-		pause := max(minPollInterval, lookup.ScanInterval(f.node.Stats().Peers+len(f.audiences)))
+		pause := max(minPollInterval, waitrule.ScanInterval(f.node.Stats().Peers+len(f.audiences)))
 		f.mu.Unlock()
 		isOver := e.wait.IsOver() && !time.Now().Before(quietAt)
 		isStopped := !isOver && clock.Sleep(f.ctx, pause) != nil
@@ -71,7 +72,7 @@ func (f *Fanout) watch() {
 		f.releaseAfter(maxHold)
 		if f.claims.answered > answered { // A hub or relay lists its nodes a moment after it has answered.
 			answered = f.claims.answered
-			quietAt = time.Now().Add(min(lookup.QuietTime, e.wait.Time))
+			quietAt = time.Now().Add(min(waitrule.QuietTime, e.wait.Time))
 			isOver = false
 		}
 		if isOver || isStopped {

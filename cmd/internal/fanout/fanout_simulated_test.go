@@ -17,6 +17,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
+	"github.com/zyremesh/go-zyre/internal/discovery/waitrule"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
@@ -72,7 +73,7 @@ func play(t *testing.T, seed uint64, test func(t *testing.T, s *scene)) {
 		s.ann = s.start("ann", zyre.Config{Name: "ann"})
 		s.Fanout = New(own.Mesh.Node(), s.warnings)
 		silent := func() []hooks.Pending { return make([]hooks.Pending, 1) }
-		s.Expect(&lookup.Wait{Node: s.node, Time: time.Minute, Scope: lookup.Known, Unready: silent}, func() string { return "left out" })
+		s.Expect(&lookup.Wait{Node: s.node, Time: time.Minute, Scope: waitrule.Known, Unready: silent}, func() string { return "left out" })
 		defer func() { check.NoError(t, s.Stop()) }()
 		test(t, s)
 	})
@@ -273,8 +274,8 @@ func TestAWhisperReachesLateNodesOnlyIfTheyAreAuthenticated(t *testing.T) {
 			meshtest.AddHostWith(lan, name, cfg)
 			node := meshtest.AddHostWith(lan, "command", mesh.Config(meshtest.Owner)).Mesh.Node()
 			w := &lookup.Wait{Node: node, Time: time.Minute}
-			found := check.Must(w.AwaitReaders(t.Context(), console.NewPrinter(io.Discard, false), name))
-			w.Audience = func(*hooks.Pending) lookup.Match { return lookup.Yes }
+			found := check.Must(lookup.AwaitReaders(t.Context(), w, console.NewPrinter(io.Discard, false), name))
+			w.Audience = func(*hooks.Pending) waitrule.Match { return waitrule.Yes }
 			w.Unready = func() []hooks.Pending { return make([]hooks.Pending, 1) }
 			f := New(node, io.Discard)
 			f.Expect(w, func() string { return "" })

@@ -11,6 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/discovery/waitrule"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/service"
@@ -90,13 +91,13 @@ func (r *callRequest) AwaitInstances(ctx context.Context, out *console.Printer) 
 		peers, _ := r.instances(r.Body)
 		return len(peers) > 0
 	}
-	w := &lookup.Wait{Node: r.Mesh.Node(), Time: r.Wait, Scope: lookup.One, Audience: lookup.InGroup(r.group()), IsHere: isServed}
+	w := &lookup.Wait{Node: r.Mesh.Node(), Time: r.Wait, Scope: waitrule.One, Audience: lookup.InGroup(r.group()), IsHere: isServed}
 	var err error
 	if r.All {
-		w.Scope = lookup.All
-		w.Stderr = r.Stderr
+		w.Scope = waitrule.All
+		w.Notice = lookup.NoticeOn(r.Stderr)
 		r.rest = w
-		err = w.RunAndPrint(ctx, out)
+		err = lookup.RunAndPrint(ctx, w, out)
 	} else {
 		err = w.Run(ctx)
 	}

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/order"
 	"github.com/zyremesh/go-zyre/service"
@@ -51,7 +51,7 @@ const (
 // CollectServices asks every instance for its statistics, and returns them sorted by service and node. It
 // omits instances that the roster does not allow, and the internal services of bridges and chats.
 func CollectServices(ctx context.Context, m *service.Mesh) []OfferedService {
-	ctx, cancel := context.WithTimeout(ctx, statsTimeout+statsRoundTrips*lookup.LongestPeerRTT(m.Node()))
+	ctx, cancel := context.WithTimeout(ctx, statsTimeout+statsRoundTrips*hooks.Of(m.Node()).LongestRTT())
 	defer cancel()
 	var all []OfferedService
 	var mu sync.Mutex

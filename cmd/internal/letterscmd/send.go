@@ -13,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/boxfile"
 	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/discovery/waitrule"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -45,7 +46,7 @@ func (s *sender) send(ctx context.Context, wait time.Duration) error {
 		}
 	}
 	isHere := func() bool { return s.isConnected() || s.hasPeerWithName() }
-	w := lookup.Wait{Node: s.node, Time: wait, Scope: lookup.One, Audience: s.audience(), IsHere: isHere}
+	w := lookup.Wait{Node: s.node, Time: wait, Scope: waitrule.One, Audience: s.audience(), IsHere: isHere}
 	_ = w.Run(ctx) // Without a receiver, the letter stays in the box.
 	for began := time.Now(); !s.isConnected() && s.hasPeerWithName() && time.Since(began) < reassignTimeout; {
 		if clock.Sleep(ctx, PollTime) != nil {
@@ -106,7 +107,7 @@ func (s *sender) resolveName(ctx context.Context, wait time.Duration) error {
 		_, err := lookup.FindNode(s.node, s.inboxes(), s.name)
 		return !errors.Is(err, lookup.ErrNoPeer) // An ambiguous name also ends the wait.
 	}
-	w := lookup.Wait{Node: s.node, Time: wait, Scope: lookup.Named, Audience: lookup.Called(s.node, s.name), IsHere: isHere}
+	w := lookup.Wait{Node: s.node, Time: wait, Scope: waitrule.Named, Audience: lookup.Called(s.node, s.name), IsHere: isHere}
 	if err := w.Run(ctx); err != nil {
 		return err
 	}
@@ -131,7 +132,7 @@ func (s *sender) resolveName(ctx context.Context, wait time.Duration) error {
 }
 
 // audience returns the audience of a letter that is addressed.
-func (s *sender) audience() lookup.Audience {
+func (s *sender) audience() waitrule.Audience {
 	switch {
 	case s.letter.Member != "":
 		return lookup.Called(s.node, s.letter.Member)

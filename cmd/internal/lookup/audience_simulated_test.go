@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/discovery/waitrule"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -18,18 +19,18 @@ func TestCalledRecognizesAPendingNode(t *testing.T) {
 		for name, c := range map[string]struct {
 			who     string
 			pending hooks.Pending
-			want    Match
+			want    waitrule.Match
 		}{
-			"name":                  {"bob", bob, Yes},
-			"other name":            {"ann", bob, No},
-			"name before HELLO":     {"bob", hooks.Pending{ID: id}, Maybe},
-			"prefix":                {"ABCD", bob, Yes},
-			"prefix in lower case":  {"abcd", bob, Yes},
-			"prefix too short":      {"ABC", bob, No},
-			"ID before HELLO":       {strings.ToLower(id.String()), hooks.Pending{ID: id}, Yes},
-			"other ID before HELLO": {zyre.ID{1}.String(), hooks.Pending{ID: id}, No},
-			"ID of an address":      {id.String(), hooks.Pending{}, Maybe},
-			"topic filters":         {"bob", hooks.Pending{Kind: hooks.PendingFilters, ID: id}, No},
+			"name":                  {"bob", bob, waitrule.Yes},
+			"other name":            {"ann", bob, waitrule.No},
+			"name before HELLO":     {"bob", hooks.Pending{ID: id}, waitrule.Maybe},
+			"prefix":                {"ABCD", bob, waitrule.Yes},
+			"prefix in lower case":  {"abcd", bob, waitrule.Yes},
+			"prefix too short":      {"ABC", bob, waitrule.No},
+			"ID before HELLO":       {strings.ToLower(id.String()), hooks.Pending{ID: id}, waitrule.Yes},
+			"other ID before HELLO": {zyre.ID{1}.String(), hooks.Pending{ID: id}, waitrule.No},
+			"ID of an address":      {id.String(), hooks.Pending{}, waitrule.Maybe},
+			"topic filters":         {"bob", hooks.Pending{Kind: hooks.PendingFilters, ID: id}, waitrule.No},
 		} {
 			if got := Called(node, c.who)(&c.pending); got != c.want {
 				t.Errorf("%s: the match is %d, want %d", name, got, c.want)

@@ -8,16 +8,6 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// scanTimePerPeer is about a hundred times the CPU time that it takes to list and examine a peer.
-const scanTimePerPeer = 500 * time.Microsecond
-
-// ScanInterval returns the shortest time between two scans of that many peers or devices. Repeated scans
-// then use the same share of a core in a mesh of any size.
-func ScanInterval(count int) time.Duration { return time.Duration(count) * scanTimePerPeer }
-
-// LongestPeerRTT returns the round-trip time to the most distant peer.
-func LongestPeerRTT(node *zyre.Node) time.Duration { return longestRTTOf(node.Peers()) }
-
 func longestRTTOf(peers []zyre.Peer) (longest time.Duration) {
 	for i := range peers {
 		longest = max(longest, peers[i].RTT)

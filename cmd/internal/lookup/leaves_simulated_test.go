@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/discovery/waitrule"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -92,7 +93,7 @@ func TestTheFirstDialOverASatelliteLinkIsAwaited(t *testing.T) {
 		time.Sleep(time.Millisecond)
 		node := laptop.Mesh.Node()
 		isFound := func() bool { return len(node.Peers()) > 0 }
-		w := Wait{Node: node, Time: 2 * time.Second, Scope: One, IsHere: isFound}
+		w := Wait{Node: node, Time: 2 * time.Second, Scope: waitrule.One, IsHere: isFound}
 		if err := w.Run(t.Context()); err != nil || !isFound() {
 			t.Errorf("the wait has ended without the gateway: %v", err)
 		}

@@ -27,12 +27,12 @@ func TestAwaitReadersSkipsADeadNamesake(t *testing.T) {
 		second := meshtest.AddNamesake(lan, "second", first)
 		time.Sleep(time.Second)
 		out := console.NewPrinter(io.Discard, false)
-		if _, err := (&Wait{Node: node, Time: time.Second}).AwaitReaders(t.Context(), out, "kitchen"); err == nil || !strings.Contains(err.Error(), "matches 2 peers") {
+		if _, err := AwaitReaders(t.Context(), &Wait{Node: node, Time: time.Second}, out, "kitchen"); err == nil || !strings.Contains(err.Error(), "matches 2 peers") {
 			t.Errorf("with two live nodes: %v", err)
 		}
 		time.Sleep(time.Second)
 		first.PowerOff()
-		if got, err := (&Wait{Node: node, Time: time.Second}).AwaitReaders(t.Context(), out, "kitchen"); len(got) != 1 || got[0].ID != second.ID() {
+		if got, err := AwaitReaders(t.Context(), &Wait{Node: node, Time: time.Second}, out, "kitchen"); len(got) != 1 || got[0].ID != second.ID() {
 			t.Errorf("after a power cut: %v, %v", got, err)
 		}
 	})

@@ -44,7 +44,7 @@ func TestTheMostDistantPeerCounts(t *testing.T) {
 			lan.SetLink(peer, self, zyretest.Link{Delay: c.rtt / 2})
 			peer.Start()
 			time.Sleep(time.Minute)
-			longest := LongestPeerRTT(node).Round(100 * time.Millisecond)
+			longest := hooks.Of(node).LongestRTT().Round(100 * time.Millisecond)
 			result := ConnectTime(node).Round(time.Second)
 			if longest != c.longest || result != c.result {
 				t.Errorf("with %s: got %v and %v, want %v and %v", c.peer, longest, result, c.longest, c.result)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/discovery/waitrule"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
@@ -30,8 +31,8 @@ func TestListsOfNodesAreShort(t *testing.T) {
 		{Kind: hooks.PendingHandshake},
 	}
 	for i, c := range [][2]string{
-		{ListNodes([]string{"a", "b", "c"}), "a, b, c"},
-		{ListNodes(slices.Repeat([]string{"a"}, maxListed+1)), strings.Repeat("a, ", maxListed-1) + "a and 1 more"},
+		{waitrule.ListNodes([]string{"a", "b", "c"}), "a, b, c"},
+		{waitrule.ListNodes(slices.Repeat([]string{"a"}, 21)), strings.Repeat("a, ", 19) + "a and 1 more"},
 		{listPeers(peers[:8]), "; connected peers: 000000" + strings.Repeat(", 000000", 7)},
 		{listPeers(peers), "; connected peers: " + strings.Repeat("000000, ", 8) + "1 more"},
 		{Describe(nil, nil, "r"), ""},
@@ -135,7 +136,7 @@ func TestAwaitFindsWhatTheUserTyped(t *testing.T) {
 	ctx := t.Context()
 	var printed strings.Builder
 	out := console.NewPrinter(&printed, true)
-	if got, err := (&Wait{Node: node, Time: 0}).AwaitReaders(ctx, out, "ann"); err != nil || len(got) != 1 || got[0].ID != ann.ID() || !strings.Contains(printed.String(), `"ENTER"`) {
+	if got, err := AwaitReaders(ctx, &Wait{Node: node, Time: 0}, out, "ann"); err != nil || len(got) != 1 || got[0].ID != ann.ID() || !strings.Contains(printed.String(), `"ENTER"`) {
 		t.Errorf("got %v, %v, and printed %s", got, err, &printed)
 	}
 	for typed, want := range map[string]string{"cafe\u0301": "caf\u00e9", "a b": "a b", "a  b": "a  b"} {
@@ -151,7 +152,7 @@ func TestAwaitFindsWhatTheUserTyped(t *testing.T) {
 	}
 	canceled, cancel := context.WithCancel(ctx)
 	cancel()
-	if _, err := (&Wait{Node: node, Time: time.Hour}).AwaitReaders(canceled, out, "bob"); !errors.Is(err, context.Canceled) {
+	if _, err := AwaitReaders(canceled, &Wait{Node: node, Time: time.Hour}, out, "bob"); !errors.Is(err, context.Canceled) {
 		t.Errorf("canceled: %v", err)
 	}
 }

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/discovery/peerwait"
+	"github.com/zyremesh/go-zyre/internal/discovery/waitrule"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -26,7 +28,7 @@ func TestWaitsEndWhileUnrelatedNodesKeepAppearing(t *testing.T) {
 			return err != nil
 		},
 		"pub to nobody": func(ctx context.Context, node *zyre.Node) bool {
-			return (&Wait{Node: node, Time: wait}).AwaitSubscribers(ctx, out, "topic") != nil
+			return AwaitSubscribers(ctx, &Wait{Node: node, Time: wait}, out, "topic") != nil
 		},
 		"doctor": func(ctx context.Context, node *zyre.Node) bool {
 			time.Sleep(wait)
@@ -42,7 +44,7 @@ func TestWaitsEndWhileUnrelatedNodesKeepAppearing(t *testing.T) {
 			}
 			zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 				took := runAmongStrangers(t, lan, await)
-				if limit := wait + Overtime(wait); took < Overtime(wait) || took > limit+2*QuietTime {
+				if limit := wait + peerwait.Overtime(wait); took < peerwait.Overtime(wait) || took > limit+2*waitrule.QuietTime {
 					t.Errorf("took %v; the strangers should extend the wait to at most %v", took, limit)
 				}
 			})

@@ -5,21 +5,22 @@ import (
 	"fmt"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/discovery/waitrule"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // AwaitSubscribers is like AwaitMembers for the subscribers of a valid topic. It fails without waiting if the
 // roster does not let the node publish to the topic.
-func (w *Wait) AwaitSubscribers(ctx context.Context, out *console.Printer, topic string) error {
+func AwaitSubscribers(ctx context.Context, w *Wait, out *console.Printer, topic string) error {
 	node := w.Node
 	if err := hooks.Guard(node).CheckOwnTopic(ctx, topic); err != nil {
 		return err
 	}
-	w.Scope = All
+	w.Scope = waitrule.All
 	w.Audience = Subscribers
 	w.IsHere = func() bool { return HasSubscriber(node, topic) }
-	if err := w.RunAndPrint(ctx, out); err != nil || HasSubscriber(node, topic) {
+	if err := RunAndPrint(ctx, w, out); err != nil || HasSubscriber(node, topic) {
 		return err
 	}
 	if text := UnreachableSubscribers(node); text != "" {

@@ -6,39 +6,38 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/discovery/leaves"
+	"github.com/zyremesh/go-zyre/internal/discovery/waitrule"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/zyre"
 )
-
-// maxListed limits how many nodes a warning lists.
-const maxListed = 20
 
 // RunDoctor is the advice appended to warnings and errors about unreachable nodes.
 const RunDoctor = "run zyre doctor to find the cause"
 
 // Unreachable returns a sentence that names the pending nodes of an audience, or "" if there are none. role
 // says why they matter, as in `in group "CHAT"`, and may be empty.
-func Unreachable(node *zyre.Node, audience Audience, role string) string {
+func Unreachable(node *zyre.Node, audience waitrule.Audience, role string) string {
 	return Describe(hooks.Of(node).Discovery(true).Pending, audience, role)
 }
 
 // Describe is like Unreachable for a given list.
-func Describe(pending []hooks.Pending, audience Audience, role string) string {
+func Describe(pending []hooks.Pending, audience waitrule.Audience, role string) string {
 	var certain, possible []string
 	for i := range pending {
 		switch p := &pending[i]; {
 		case p.Kind == hooks.PendingHandshake: // it has no name, and may be a port scan
-		case audience.of(p) == Yes:
-			certain = append(certain, label(p))
-		case audience.of(p) == Maybe:
-			possible = append(possible, label(p))
+		case audience.Of(p) == waitrule.Yes:
+			certain = append(certain, console.Escape(waitrule.Label(p)))
+		case audience.Of(p) == waitrule.Maybe:
+			possible = append(possible, console.Escape(waitrule.Label(p)))
 		}
 	}
 	var parts []string
 	add := func(labels []string, role string) {
 		if len(labels) > 0 {
-			parts = append(parts, ListNodes(labels)+role)
+			parts = append(parts, waitrule.ListNodes(labels)+role)
 		}
 	}
 	if role == "" {
@@ -51,26 +50,6 @@ func Describe(pending []hooks.Pending, audience Audience, role string) string {
 		return ""
 	}
 	return "cannot reach " + strings.Join(parts, " and ") + "; " + RunDoctor
-}
-
-// label identifies a pending node by what is known about it.
-func label(p *hooks.Pending) string {
-	address := console.Escape(strings.TrimPrefix(p.Address, "tcp://"))
-	switch {
-	case p.Kind == hooks.PendingHub:
-		return "the nodes of the gossip hub " + address
-	case p.Kind == hooks.PendingSeed:
-		return "the nodes of the SWIM seed " + address
-	case p.Kind == hooks.PendingHandshake:
-		return "an incoming connection"
-	case p.HasHello:
-		return console.NameWithID(p.Name, p.ID)
-	case p.ID.IsZero():
-		return "the node at " + address
-	case address == "":
-		return "node " + console.ShortID(p.ID)
-	}
-	return "node " + console.ShortID(p.ID) + " at " + address
 }
 
 // UnreachableMembers returns a sentence about the members of a group that node cannot reach, or "".
@@ -96,7 +75,7 @@ func UnreachableServers(node *zyre.Node, service string) string {
 
 // UnreachableHint returns a suffix for an error about a recipient that was not found. It names the
 // pending nodes of its audience, and is empty without any.
-func UnreachableHint(node *zyre.Node, audience Audience) string {
+func UnreachableHint(node *zyre.Node, audience waitrule.Audience) string {
 	if text := Unreachable(node, audience, ""); text != "" {
 		return "; " + text
 	}
@@ -116,17 +95,12 @@ func NoServer(node *zyre.Node, service string) string {
 	return fmt.Sprintf("no node offers %q; %s%s", service, advice, LeafHint(node))
 }
 
-// ListNodes lists the first few labels, followed by the number of remaining ones.
-func ListNodes(labels []string) string {
-	if more := len(labels) - maxListed; more > 0 {
-		return fmt.Sprintf("%s and %d more", strings.Join(labels[:maxListed], ", "), more)
-	}
-	return strings.Join(labels, ", ")
-}
-
 // Warn writes a warning to w, unless text is empty.
 func Warn(w io.Writer, text string) {
 	if text != "" {
 		_, _ = fmt.Fprintf(w, "zyre: warning: %s\n", text)
 	}
 }
+
+// LeafHint returns a suffix for an error about a node that was not found. It is empty unless node is a leaf.
+func LeafHint(node *zyre.Node) string { return leaves.Hint(hooks.Of(node).IsLeaf) }

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/discovery/waitrule"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -14,16 +15,16 @@ func TestTheQuietTimeRestartsAfterTheOnlyRecipientHasLeft(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		isHere := true
 		node := meshtest.AddHost(lan, "command").Mesh.Node()
-		w := Wait{Node: node, Time: time.Minute, Scope: Named, IsHere: func() bool { return isHere }}
+		w := Wait{Node: node, Time: time.Minute, Scope: waitrule.Named, IsHere: func() bool { return isHere }}
 		for _, step := range []struct {
 			name           string
 			after          time.Duration
 			isHere, isOver bool
 		}{
 			{"a recipient arrives", 0, true, false},
-			{"it leaves", QuietTime / 2, false, false},
+			{"it leaves", waitrule.QuietTime / 2, false, false},
 			{"another arrives", time.Second, true, false},
-			{"the quiet time passes", QuietTime, true, true},
+			{"the quiet time passes", waitrule.QuietTime, true, true},
 		} {
 			time.Sleep(step.after)
 			isHere = step.isHere
@@ -36,9 +37,9 @@ func TestTheQuietTimeRestartsAfterTheOnlyRecipientHasLeft(t *testing.T) {
 
 func TestAWaitListensForLostBeaconsOnAWirelessNetwork(t *testing.T) {
 	for name, c := range map[string]struct{ rtt, wait, want time.Duration }{
-		"wired":      {0, time.Minute, QuietTime},
-		"wireless":   {2 * wirelessRTT, time.Minute, lostBeaconsTime},
-		"short wait": {2 * wirelessRTT, 600 * time.Millisecond, 600 * time.Millisecond},
+		"wired":      {0, time.Minute, waitrule.QuietTime},
+		"wireless":   {4 * time.Millisecond, time.Minute, 1200 * time.Millisecond},
+		"short wait": {4 * time.Millisecond, 600 * time.Millisecond, 600 * time.Millisecond},
 	} {
 		t.Run(name, func(t *testing.T) {
 			zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
@@ -57,19 +58,19 @@ func TestAWaitListensForLostBeaconsOnAWirelessNetwork(t *testing.T) {
 func TestANewcomerExtendsAWaitForAll(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		node := meshtest.AddHost(lan, "command").Mesh.Node()
-		all := Wait{Node: node, Time: time.Minute, Scope: All}
-		named := Wait{Node: node, Time: time.Minute, Scope: Named}
+		all := Wait{Node: node, Time: time.Minute, Scope: waitrule.All}
+		named := Wait{Node: node, Time: time.Minute, Scope: waitrule.Named}
 		expect := func(when string, want ...bool) {
 			check.Equal(t, "waits that are over "+when, []bool{all.IsOver(), named.IsOver()}, want)
 		}
 		expect("at first", false, false)
-		time.Sleep(QuietTime / 3)
+		time.Sleep(waitrule.QuietTime / 3)
 		meshtest.AddHost(lan, "newcomer")
-		time.Sleep(QuietTime / 2)
+		time.Sleep(waitrule.QuietTime / 2)
 		expect("with the newcomer", false, false)
-		time.Sleep(QuietTime / 2)
+		time.Sleep(waitrule.QuietTime / 2)
 		expect("after the first quiet time", false, true)
-		time.Sleep(QuietTime / 2)
+		time.Sleep(waitrule.QuietTime / 2)
 		expect("after the second", true, true)
 	})
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/discovery/waitrule"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -18,11 +19,11 @@ import (
 func AwaitMember(ctx context.Context, node *zyre.Node, out *console.Printer, group, who string, wait time.Duration) (zyre.Peer, error) {
 	find := func() (zyre.Peer, error) { return FindNode(node, node.PeersByGroup(group), who) }
 	resolve := func() (zyre.Peer, error) { return ResolveNode(ctx, node, node.PeersByGroup(group), who) }
-	return awaitFound(ctx, &Wait{Node: node, Time: wait, Scope: Named}, out, who, find, resolve)
+	return awaitFound(ctx, &Wait{Node: node, Time: wait, Scope: waitrule.Named}, out, who, find, resolve)
 }
 
 // AwaitReaders is like AwaitMembers for the peers of FindReaders.
-func (w *Wait) AwaitReaders(ctx context.Context, out *console.Printer, who string) ([]zyre.Peer, error) {
+func AwaitReaders(ctx context.Context, w *Wait, out *console.Printer, who string) ([]zyre.Peer, error) {
 	find := func() ([]zyre.Peer, error) { return FindReaders(w.Node, who) }
 	resolve := func() ([]zyre.Peer, error) { return ResolveReaders(ctx, w.Node, who) }
 	w.Scope = ScopeOf(w.Node, who)
@@ -36,12 +37,12 @@ func awaitFound[T any](ctx context.Context, w *Wait, out *console.Printer, who s
 		_, err := find()
 		return !errors.Is(err, ErrNoPeer) // one, or too many
 	}
-	if err := w.RunAndPrint(ctx, out); err != nil {
+	if err := RunAndPrint(ctx, w, out); err != nil {
 		return found, err
 	}
 	found, err = resolve()
 	if errors.Is(err, ErrNoPeer) {
-		WarnOfMissingLeaves(w.Node)
+		waitrule.WarnOfMissingLeaves(w.Node)
 		err = fmt.Errorf("waited %v: %w%s", w.Time, err, UnreachableHint(w.Node, w.Audience))
 	}
 	return found, err
@@ -62,12 +63,12 @@ func FindGroup(node *zyre.Node, name string) string {
 
 // AwaitMembers completes w as a wait for all members of the named group, and runs its first part. It returns the
 // group's name as its members spell it, or an error if there are none.
-func (w *Wait) AwaitMembers(ctx context.Context, out *console.Printer, name string) (group string, err error) {
+func AwaitMembers(ctx context.Context, w *Wait, out *console.Printer, name string) (group string, err error) {
 	node := w.Node
-	w.Scope = All
+	w.Scope = waitrule.All
 	w.Audience = InGroup(name)
 	w.IsHere = func() bool { return len(node.PeersByGroup(FindGroup(node, name))) > 0 }
-	if err := w.RunAndPrint(ctx, out); err != nil {
+	if err := RunAndPrint(ctx, w, out); err != nil {
 		return "", err
 	}
 	group = FindGroup(node, name)
@@ -81,7 +82,7 @@ func (w *Wait) AwaitMembers(ctx context.Context, out *console.Printer, name stri
 }
 
 // RunAndPrint calls RunFirst, and then PrintEvents. It also returns an error if ctx is done.
-func (w *Wait) RunAndPrint(ctx context.Context, out *console.Printer) error {
+func RunAndPrint(ctx context.Context, w *Wait, out *console.Printer) error {
 	err := w.RunFirst(ctx)
 	if err == nil {
 		err = PrintEvents(w.Node, out)
@@ -104,7 +105,7 @@ func PrintEvents(node *zyre.Node, out *console.Printer) (err error) {
 		return nil
 	}
 	for more := true; more && left > 0; {
-		round, cancel := context.WithTimeout(context.Background(), QuietTime) // Events are queued, so this will not block.
+		round, cancel := context.WithTimeout(context.Background(), waitrule.QuietTime) // Events are queued, so this will not block.
 		more, err = console.FollowBatch(round, node, out, buf, show)
 		cancel()
 	}
@@ -113,8 +114,8 @@ func PrintEvents(node *zyre.Node, out *console.Printer) (err error) {
 
 // AwaitListed completes the wait of a command that has listened for wait, and is about to list the nodes of
 // an audience. It warns on stderr about those that the list will lack.
-func AwaitListed(ctx context.Context, node *zyre.Node, stderr io.Writer, wait time.Duration, audience Audience) {
-	w := Wait{Node: node, Time: wait, Scope: All, Audience: audience, Since: time.Now().Add(-wait), Stderr: stderr}
+func AwaitListed(ctx context.Context, node *zyre.Node, stderr io.Writer, wait time.Duration, audience waitrule.Audience) {
+	w := Wait{Node: node, Time: wait, Scope: waitrule.All, Audience: audience, Since: time.Now().Add(-wait), Notice: NoticeOn(stderr)}
 	if w.Run(ctx) == nil && ctx.Err() == nil {
 		Warn(stderr, Unreachable(node, audience, ""))
 	}
@@ -138,7 +139,7 @@ func AwaitConnections(ctx context.Context, node *zyre.Node, wait time.Duration, 
 	if isSecure {
 		timeout = slowDial
 	}
-	isSlow := func(p *hooks.Pending) Match { return matchIf(p.Silence < timeout+detour) }
-	w := Wait{Node: node, Time: wait, Scope: All, Audience: isSlow, Since: StartOf(node)}
+	isSlow := func(p *hooks.Pending) waitrule.Match { return matchIf(p.Silence < timeout+detour) }
+	w := Wait{Node: node, Time: wait, Scope: waitrule.All, Audience: isSlow, Since: waitrule.StartOf(node)}
 	_ = w.Run(ctx) // The doctor's next step notices if the node has closed.
 }

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/discovery/peerwait"
+	"github.com/zyremesh/go-zyre/internal/discovery/waitrule"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -16,7 +18,7 @@ import (
 // awaitAll waits for a first peer, and then for all others.
 func awaitAll(t *testing.T, node *zyre.Node, wait time.Duration) {
 	t.Helper()
-	w := Wait{Node: node, Time: wait, Scope: All, IsHere: func() bool { return len(node.Peers()) > 0 }}
+	w := Wait{Node: node, Time: wait, Scope: waitrule.All, IsHere: func() bool { return len(node.Peers()) > 0 }}
 	if err := w.Run(t.Context()); err != nil {
 		t.Fatal(err)
 	}
@@ -25,7 +27,7 @@ func awaitAll(t *testing.T, node *zyre.Node, wait time.Duration) {
 // awaitAllMembers runs both parts of the wait for a group.
 func awaitAllMembers(ctx context.Context, node *zyre.Node, out *console.Printer, name string, wait time.Duration) (string, []zyre.Peer, error) {
 	w := Wait{Node: node, Time: wait}
-	group, err := w.AwaitMembers(ctx, out, name)
+	group, err := AwaitMembers(ctx, &w, out, name)
 	if err == nil {
 		err = w.Run(ctx)
 	}
@@ -87,19 +89,19 @@ func TestAWaitCoversEveryWayToKnowOfAPeer(t *testing.T) {
 			least, most  time.Duration
 			hasBob       bool
 		}{
-			{"healthy", time.Minute, 0, QuietTime, QuietTime + 50*time.Millisecond, true},
+			{"healthy", time.Minute, 0, waitrule.QuietTime, waitrule.QuietTime + 50*time.Millisecond, true},
 			{"late", 3 * time.Second, 7 * time.Second, 7 * time.Second, 10 * time.Second, true},
 			{"late, long wait", 20 * time.Second, 7 * time.Second, 7 * time.Second, 10 * time.Second, true},
-			{"never", 20 * time.Second, time.Hour, 10 * time.Second, 10*time.Second + QuietTime, false},
-			{"never, short wait", time.Second / 2, time.Hour, 2 * time.Second, 2*time.Second + QuietTime, false},
+			{"never", 20 * time.Second, time.Hour, 10 * time.Second, 10*time.Second + waitrule.QuietTime, false},
+			{"never, short wait", time.Second / 2, time.Hour, 2 * time.Second, 2*time.Second + waitrule.QuietTime, false},
 		} {
 			if name == "static peer" && c.name == "never" { // The user has named it.
 				c.least += c.wait
 				c.most += c.wait
 			}
-			if name == "gossip hub" && c.outage > c.wait && c.wait < maxOvertime { // Nothing shows that it is running.
+			if name == "gossip hub" && c.outage > c.wait && c.wait < peerwait.MaxOvertime { // Nothing shows that it is running.
 				c.least = c.wait
-				c.most = c.wait + QuietTime
+				c.most = c.wait + waitrule.QuietTime
 				c.hasBob = false
 			}
 			t.Run(name+"/"+c.name, func(t *testing.T) {
@@ -161,7 +163,7 @@ func TestARefusalEndsTheWait(t *testing.T) {
 						bob.Kill()
 					}
 				})
-				if got.took > QuietTime+50*time.Millisecond {
+				if got.took > waitrule.QuietTime+50*time.Millisecond {
 					t.Errorf("the wait took %v", got.took)
 				}
 				if got.hasBob {
@@ -198,7 +200,7 @@ func TestARememberedMemberIsAwaitedUnlessItsBeaconsAreMissing(t *testing.T) {
 		deaf.Start()
 		time.Sleep(time.Millisecond)
 		awaitAll(t, deaf.Mesh.Node(), 3*time.Second)
-		if took := time.Since(StartOf(deaf.Mesh.Node())); took < 3*time.Second || took > 3*time.Second+QuietTime {
+		if took := time.Since(waitrule.StartOf(deaf.Mesh.Node())); took < 3*time.Second || took > 3*time.Second+waitrule.QuietTime {
 			t.Errorf("the wait of 3 s for a silent address took %v", took)
 		}
 		awaitAll(t, deaf.Mesh.Node(), time.Minute)
@@ -237,7 +239,7 @@ func TestLateTopicFiltersAreAwaited(t *testing.T) {
 			time.Sleep(time.Second)
 			lan.Partition(bob.Host)
 			defer time.AfterFunc(outage, lan.Heal).Stop()
-			w := Wait{Node: node, Time: time.Minute, Scope: All, Audience: Subscribers, IsHere: func() bool { return HasSubscriber(node, "news") }}
+			w := Wait{Node: node, Time: time.Minute, Scope: waitrule.All, Audience: Subscribers, IsHere: func() bool { return HasSubscriber(node, "news") }}
 			if err := w.Run(t.Context()); err != nil {
 				t.Fatal(err)
 			}

@@ -17,6 +17,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/discovery/waitrule"
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/service"
@@ -268,7 +269,7 @@ func (r *Client) merge(ctx context.Context, timeout time.Duration) (snapshot, er
 		return snapshot{}, err
 	}
 	node := r.Mesh.Node()
-	w := lookup.Wait{Node: node, Time: memberWait, Scope: lookup.All, Audience: lookup.InGroup(r.group()), Since: lookup.StartOf(node)}
+	w := lookup.Wait{Node: node, Time: memberWait, Scope: waitrule.All, Audience: lookup.InGroup(r.group()), Since: waitrule.StartOf(node)}
 	if err := w.Run(ctx); err != nil {
 		return snapshot{}, err
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/discovery/waitrule"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/order"
@@ -77,7 +78,7 @@ func (r *Client) hasMember() bool { return len(r.members()) > 0 }
 
 // await waits for a member of the map with which isHere returns true.
 func (r *Client) await(ctx context.Context, wait time.Duration, isHere func() bool) error {
-	w := lookup.Wait{Node: r.Mesh.Node(), Time: wait, Scope: lookup.One, Audience: lookup.InGroup(r.group()), IsHere: isHere}
+	w := lookup.Wait{Node: r.Mesh.Node(), Time: wait, Scope: waitrule.One, Audience: lookup.InGroup(r.group()), IsHere: isHere}
 	return w.Run(ctx)
 }
 

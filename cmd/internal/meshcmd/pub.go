@@ -100,8 +100,8 @@ func (p *publisher) parse(cmd *cobra.Command, args []string) (err error) {
 
 // publish sends the message to the connected subscribers, and then to late ones.
 func (p *publisher) publish(ctx context.Context, node *zyre.Node, out *console.Printer) error {
-	w := &lookup.Wait{Node: node, Time: p.wait, Stderr: p.stderr}
-	if err := w.AwaitSubscribers(ctx, out, p.topic); err != nil {
+	w := &lookup.Wait{Node: node, Time: p.wait, Notice: lookup.NoticeOn(p.stderr)}
+	if err := lookup.AwaitSubscribers(ctx, w, out, p.topic); err != nil {
 		return err
 	}
 	all := fanout.New(node, p.stderr)

@@ -39,8 +39,8 @@ as "zyre serve", accept the message but discard it.`,
 				return err
 			}
 			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) error {
-				w := &lookup.Wait{Node: node, Time: wait, Stderr: cmd.ErrOrStderr()}
-				return (&sender{wait: w, out: out, delivery: flags.Delivery}).whisper(ctx, args[0], text)
+				w := &lookup.Wait{Node: node, Time: wait, Notice: lookup.NoticeOn(cmd.ErrOrStderr())}
+				return (&sender{wait: w, out: out, stderr: cmd.ErrOrStderr(), delivery: flags.Delivery}).whisper(ctx, args[0], text)
 			})
 		},
 	}
@@ -77,8 +77,8 @@ among them. It names those that do not answer in a warning.`,
 				return err
 			}
 			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) error {
-				w := &lookup.Wait{Node: node, Time: wait, Stderr: cmd.ErrOrStderr()}
-				return (&sender{wait: w, out: out, delivery: flags.Delivery}).shout(ctx, group, text)
+				w := &lookup.Wait{Node: node, Time: wait, Notice: lookup.NoticeOn(cmd.ErrOrStderr())}
+				return (&sender{wait: w, out: out, stderr: cmd.ErrOrStderr(), delivery: flags.Delivery}).shout(ctx, group, text)
 			})
 		},
 	}

@@ -3,6 +3,7 @@ package meshcmd
 import (
 	"context"
 	"errors"
+	"io"
 	"sync"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
@@ -17,6 +18,7 @@ import (
 type sender struct {
 	wait     *lookup.Wait
 	out      *console.Printer
+	stderr   io.Writer
 	delivery *lifecycle.Delivery
 	printing sync.Mutex // late recipients are served concurrently
 }
@@ -32,11 +34,11 @@ type jsonSent struct {
 
 func (s *sender) whisper(ctx context.Context, who string, text []byte) error {
 	node := s.wait.Node
-	peers, err := s.wait.AwaitReaders(ctx, s.out, who)
+	peers, err := lookup.AwaitReaders(ctx, s.wait, s.out, who)
 	if err != nil {
 		return err
 	}
-	all := fanout.New(node, s.wait.Stderr)
+	all := fanout.New(node, s.stderr)
 	all.Expect(s.wait, func() string { return lookup.UnreachableNodesOf(node, who) })
 	err = all.Whisper(ctx, who, peers, len(text), func(ctx context.Context, peer zyre.Peer) error {
 		return s.report([]zyre.Peer{peer}, "", func() error {
@@ -48,11 +50,11 @@ func (s *sender) whisper(ctx context.Context, who string, text []byte) error {
 
 func (s *sender) shout(ctx context.Context, name string, text []byte) error {
 	node := s.wait.Node
-	group, err := s.wait.AwaitMembers(ctx, s.out, name)
+	group, err := lookup.AwaitMembers(ctx, s.wait, s.out, name)
 	if err != nil {
 		return err
 	}
-	all := fanout.New(node, s.wait.Stderr)
+	all := fanout.New(node, s.stderr)
 	all.Expect(s.wait, func() string { return lookup.UnreachableMembers(node, group) })
 	shoutTo := func(group string) error {
 		return all.Send(ctx, fanout.Group(node, group), len(text), func(ctx context.Context, to hooks.Selection) error {

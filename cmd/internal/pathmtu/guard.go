@@ -6,8 +6,8 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/discovery/waitrule"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -26,7 +26,7 @@ func (w *Watch) Guard(ctx context.Context, candidates func() []zyre.Peer, work f
 		_ = w.node.WaitFor(ctx, func() bool { // ends with ctx
 			peers := candidates()
 			w.markCandidates(peers)
-			_ = clock.Sleep(ctx, lookup.ScanInterval(len(peers))) // Otherwise, each new peer would cause a scan.
+			_ = clock.Sleep(ctx, waitrule.ScanInterval(len(peers))) // Otherwise, each new peer would cause a scan.
 			return false
 		})
 	})

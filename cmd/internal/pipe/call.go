@@ -10,6 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/discovery/waitrule"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/service"
@@ -76,7 +77,7 @@ func (s *session) findServer(ctx context.Context, p *callParams, request []byte)
 		wait = time.Duration(*p.Wait)
 	}
 	isFound := func() bool { return !errors.Is(s.checkServed(p, request), lookup.ErrNoPeer) }
-	w := lookup.Wait{Node: s.node, Time: wait, Scope: lookup.One, Audience: lookup.InGroup(naming.ServiceGroup + p.baseName()), IsHere: isFound}
+	w := lookup.Wait{Node: s.node, Time: wait, Scope: waitrule.One, Audience: lookup.InGroup(naming.ServiceGroup + p.baseName()), IsHere: isFound}
 	if p.To != "" {
 		w.Audience = lookup.Called(s.node, p.To)
 	}

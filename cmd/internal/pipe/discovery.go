@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
+	"github.com/zyremesh/go-zyre/internal/discovery/waitrule"
 )
 
 const (
@@ -21,8 +22,8 @@ const (
 // recipients describes the peers that a request is for. The fields are those of lookup.Wait.
 type recipients struct {
 	role     string // identifies them, and describes them in a warning
-	scope    lookup.Scope
-	audience lookup.Audience
+	scope    waitrule.Scope
+	audience waitrule.Audience
 	isHere   func() bool
 
 	isListing bool // the request lists them, so it cannot serve late ones afterwards
@@ -30,10 +31,10 @@ type recipients struct {
 
 func (s *session) membersOf(group string) recipients {
 	isHere := func() bool { return len(s.node.PeersByGroup(group)) > 0 }
-	return recipients{role: fmt.Sprintf("in group %q", group), scope: lookup.All, audience: lookup.InGroup(group), isHere: isHere}
+	return recipients{role: fmt.Sprintf("in group %q", group), scope: waitrule.All, audience: lookup.InGroup(group), isHere: isHere}
 }
 
-func (s *session) called(who string, scope lookup.Scope, isHere func() bool) recipients {
+func (s *session) called(who string, scope waitrule.Scope, isHere func() bool) recipients {
 	return recipients{role: fmt.Sprintf("called %q", who), scope: scope, audience: lookup.Called(s.node, who), isHere: isHere}
 }
 
@@ -85,8 +86,8 @@ func (s *session) awaitPeers(ctx context.Context, wait *seconds, to recipients) 
 
 // discover is the slow path of awaitPeers. limit is the result of waitLimit.
 func (s *session) discover(ctx context.Context, wait *seconds, limit time.Duration, to recipients) error {
-	first := lookup.Wait{Node: s.node, Time: limit, Scope: lookup.One, Audience: to.audience, IsHere: to.isHere}
-	needsNobody := wait == nil && to.scope == lookup.All && !to.isListing
+	first := lookup.Wait{Node: s.node, Time: limit, Scope: waitrule.One, Audience: to.audience, IsHere: to.isHere}
+	needsNobody := wait == nil && to.scope == waitrule.All && !to.isListing
 	if needsNobody { // The message is kept for late recipients, and later requests may have connected ones.
 		first.Audience = lookup.WithoutSilent(s.node, to.audience)
 	}
@@ -101,7 +102,7 @@ func (s *session) discover(ctx context.Context, wait *seconds, limit time.Durati
 	if !s.awaited.add(awaitedRole{to.role, to.isListing}) {
 		return nil
 	}
-	others := &lookup.Wait{Node: s.node, Time: limit, Scope: to.scope, Audience: to.audience, Since: s.began, Stderr: s.rawStderr}
+	others := &lookup.Wait{Node: s.node, Time: limit, Scope: to.scope, Audience: to.audience, Since: s.began, Notice: lookup.NoticeOn(s.rawStderr)}
 	if wait == nil {
 		others.Time = defaultWait
 	}
@@ -114,9 +115,9 @@ func (s *session) discover(ctx context.Context, wait *seconds, limit time.Durati
 		return err
 	case to.isListing:
 		lookup.Warn(s.rawStderr, leftOut())
-	case to.scope == lookup.All:
+	case to.scope == waitrule.All:
 		s.fanout.Expect(others, leftOut)
-	case to.scope == lookup.AllNamed:
+	case to.scope == waitrule.AllNamed:
 		s.fanout.Expect(others, func() string { return lookup.Unreachable(s.node, lookup.Certain(to.audience), to.role) })
 	}
 	return nil
@@ -127,8 +128,8 @@ func (s *session) waitLimit(wait *seconds) time.Duration {
 	if wait != nil {
 		return time.Duration(*wait)
 	}
-	if lookup.ExpectsLeaves(s.node) {
-		return max(defaultWait-time.Since(s.began), lookup.QuietTime) // which package lookup extends
+	if waitrule.ExpectsLeaves(s.node) {
+		return max(defaultWait-time.Since(s.began), waitrule.QuietTime) // which package lookup extends
 	}
 	return defaultWait - time.Since(s.began)
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/fanout"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
+	"github.com/zyremesh/go-zyre/internal/discovery/waitrule"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -28,7 +29,7 @@ func (s *session) peers(p peersParams) (task, error) {
 		find = func() []zyre.Peer { return s.node.PeersByGroup(p.Group) }
 	}
 	return task{lane: "peers", run: func(ctx context.Context) (any, error) {
-		to := recipients{role: "a peer", scope: lookup.All, isHere: func() bool { return len(find()) > 0 }}
+		to := recipients{role: "a peer", scope: waitrule.All, isHere: func() bool { return len(find()) > 0 }}
 		if p.Group != "" {
 			to = s.membersOf(p.Group)
 		}

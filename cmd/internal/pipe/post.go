@@ -9,6 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/letterscmd"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/boxfile"
+	"github.com/zyremesh/go-zyre/internal/discovery/waitrule"
 	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/naming"
@@ -128,7 +129,7 @@ func (s *session) resolveReceiver(ctx context.Context, l *letters.Letter, name s
 			l.To = known.Peer
 			return nil
 		}
-		if err := s.awaitPeers(ctx, wait, s.called(name, lookup.Named, isFound)); err != nil {
+		if err := s.awaitPeers(ctx, wait, s.called(name, waitrule.Named, isFound)); err != nil {
 			return err
 		}
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
+	"github.com/zyremesh/go-zyre/internal/discovery/waitrule"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/topic"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -61,7 +62,7 @@ func (s *session) awaitSubscriber(ctx context.Context, p *publishParams) error {
 		return nil // Subscribers that are discovered later get the value too.
 	}
 	isFound := func() bool { return lookup.HasSubscriber(s.node, p.Topic) }
-	err := s.awaitPeers(ctx, p.Wait, recipients{role: "a subscriber", scope: lookup.All, audience: lookup.Subscribers, isHere: isFound})
+	err := s.awaitPeers(ctx, p.Wait, recipients{role: "a subscriber", scope: waitrule.All, audience: lookup.Subscribers, isHere: isFound})
 	if err != nil || p.Wait == nil || isFound() {
 		return err
 	}

@@ -17,6 +17,8 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/discovery/peerwait"
+	"github.com/zyremesh/go-zyre/internal/discovery/waitrule"
 	"github.com/zyremesh/go-zyre/internal/files/verdict"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/service"
@@ -188,7 +190,7 @@ func checkIntervalOf(isIdle bool) time.Duration {
 	return publishCheckInterval
 }
 
-// idleScanFactor is how much longer than lookup.ScanInterval an idle publisher waits between scans, while
+// idleScanFactor is how much longer than waitrule.ScanInterval an idle publisher waits between scans, while
 // the transfers and the number of peers are unchanged.
 const idleScanFactor = 20
 
@@ -198,7 +200,7 @@ func (p *Job) run(ctx context.Context, node *zyre.Node, c *content.Content, even
 	tick := time.NewTicker(publishCheckInterval)
 	defer tick.Stop()
 	state := publicationState{wait: p.newWait(node, c)}
-	p.results = verdict.Wait{Began: time.Now(), Patience: p.Wait, Discovery: lookup.Overtime(p.Wait), AnyGroup: len(p.Groups) > 1}
+	p.results = verdict.Wait{Began: time.Now(), Patience: p.Wait, Discovery: peerwait.Overtime(p.Wait), AnyGroup: len(p.Groups) > 1}
 	for i := range p.held {
 		if err := p.noteEvent(&state, &p.held[i], out); err != nil {
 			return err
@@ -229,7 +231,7 @@ func (p *Job) run(ctx context.Context, node *zyre.Node, c *content.Content, even
 			isUpdating, _ := p.tracker.Batch()
 			isIdle := p.Stay && !isUpdating && isUnchanged
 			tick.Reset(checkIntervalOf(isIdle))
-			pause := lookup.ScanInterval(max(state.peers, p.tracker.Devices()))
+			pause := waitrule.ScanInterval(max(state.peers, p.tracker.Devices()))
 			nextScan = time.Now().Add(pause)
 			idleUntil = nextScan
 			if isIdle {

@@ -10,6 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
+	"github.com/zyremesh/go-zyre/internal/discovery/waitrule"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -25,7 +26,7 @@ func (p *Job) isAudience(groups []string) bool {
 // unreached returns a sentence for each kind of receiver that the files cannot reach: nodes that
 // have not entered, and peers that have not opened a file connection.
 func (p *Job) unreached(node *zyre.Node) (sentences []string) {
-	lookup.WarnOfMissingLeaves(node)
+	waitrule.WarnOfMissingLeaves(node)
 	if text := lookup.Unreachable(node, p.receivers(node), "a receiver"); text != "" {
 		sentences = append(sentences, text)
 	}
@@ -35,7 +36,7 @@ func (p *Job) unreached(node *zyre.Node) (sentences []string) {
 	}
 	if len(absent) > 0 {
 		sentences = append(sentences, fmt.Sprintf("%s (running zyre receive) did not connect to fetch the files; %s. "+
-			"Receivers that run a release before 0.3.0 need all TCP ports on this host to be open", lookup.ListNodes(absent), lookup.RunDoctor))
+			"Receivers that run a release before 0.3.0 need all TCP ports on this host to be open", waitrule.ListNodes(absent), lookup.RunDoctor))
 	}
 	return sentences
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/discovery/waitrule"
 	"github.com/zyremesh/go-zyre/internal/files/verdict"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
@@ -98,7 +99,7 @@ func (p *Job) warnOfShortfalls() {
 		gone = append(gone, console.Count(v.Forgotten, "other receiver"))
 	}
 	if len(gone) > 0 {
-		lookup.Warn(p.Stderr, lookup.ListNodes(gone)+" disconnected before receiving all files; publish them again to resume")
+		lookup.Warn(p.Stderr, waitrule.ListNodes(gone)+" disconnected before receiving all files; publish them again to resume")
 	}
 }
 

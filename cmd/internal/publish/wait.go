@@ -5,15 +5,16 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/discovery/waitrule"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // newWait returns the wait for the receivers.
 func (p *Job) newWait(node *zyre.Node, c *content.Content) *lookup.Wait {
-	w := &lookup.Wait{Node: node, Time: p.Wait, Scope: lookup.All, Audience: p.receivers(node)}
+	w := &lookup.Wait{Node: node, Time: p.Wait, Scope: waitrule.All, Audience: p.receivers(node)}
 	if !p.Stay {
-		w.Stderr = p.Stderr
+		w.Notice = lookup.NoticeOn(p.Stderr)
 	}
 	hasHadClient := false
 	w.IsHere = func() bool {
@@ -23,7 +24,7 @@ func (p *Job) newWait(node *zyre.Node, c *content.Content) *lookup.Wait {
 	}
 	w.Unready = func() []hooks.Pending { return p.absentReceivers(node) }
 	if p.expectsDevices() {
-		w.Scope = lookup.AllNamed
+		w.Scope = waitrule.AllNamed
 		w.IsHere = func() bool { return !p.tracker.LacksDevice() }
 	}
 	if p.Batch > 0 { // The tracker waits for each device in its turn, and no other receiver gets the files.
@@ -33,11 +34,11 @@ func (p *Job) newWait(node *zyre.Node, c *content.Content) *lookup.Wait {
 }
 
 // receivers returns the audience of the files.
-func (p *Job) receivers(node *zyre.Node) lookup.Audience {
+func (p *Job) receivers(node *zyre.Node) waitrule.Audience {
 	byGroups := lookup.WithGroups(p.isAudience)
-	return func(pending *hooks.Pending) lookup.Match {
+	return func(pending *hooks.Pending) waitrule.Match {
 		if p.Role != "" && !pending.Key.IsZero() && !hooks.Guard(node).Policy().HasRole(pending.Key, p.Role) {
-			return lookup.No
+			return waitrule.No
 		}
 		return byGroups(pending)
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/discovery/waitrule"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/service"
@@ -76,7 +77,7 @@ func NewTracker(ctx context.Context, m *service.Mesh, plan Plan) (*Tracker, erro
 	}
 	t.engine = engine.NewTally(engine.TallyConfig{
 		Wait: plan.Wait, Stay: plan.Stay, Batch: plan.Batch, MaxFailures: plan.MaxFailures,
-		Reinstall: plan.Reinstall, QuietTime: lookup.QuietTime, MemberName: t.memberName, Transfer: t.transfer,
+		Reinstall: plan.Reinstall, QuietTime: waitrule.QuietTime, MemberName: t.memberName, Transfer: t.transfer,
 	})
 	err := t.resolveDevices()
 	isUnknownRole := plan.Role != "" && !t.policy.IsRole(plan.Role)

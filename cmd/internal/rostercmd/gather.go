@@ -10,6 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
+	"github.com/zyremesh/go-zyre/internal/discovery/waitrule"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/roster"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -24,9 +25,9 @@ type gatherFunc func(*session, context.Context, *roster.List) error
 
 // newWait returns a wait that lasts until all members are connected, or until no more are expected.
 func (s *session) newWait(list *roster.List) *lookup.Wait {
-	w := &lookup.Wait{Node: s.node, Time: s.wait, Scope: lookup.All, Stderr: s.cmd.ErrOrStderr()}
+	w := &lookup.Wait{Node: s.node, Time: s.wait, Scope: waitrule.All, Notice: lookup.NoticeOn(s.cmd.ErrOrStderr())}
 	var names map[string]bool
-	w.Audience = func(p *hooks.Pending) lookup.Match { return absentMembers(s.node, names)(p) }
+	w.Audience = func(p *hooks.Pending) waitrule.Match { return absentMembers(s.node, names)(p) }
 	w.IsHere = func() bool {
 		names = present(s.node)
 		return len(names) > 1 || len(list.Members) == 1
@@ -49,7 +50,7 @@ func (s *session) gatherPrompt(ctx context.Context, list *roster.List) error {
 	if err := w.RunFirst(ctx); err != nil {
 		return err
 	}
-	prompt, cancel := context.WithDeadline(ctx, lookup.StartOf(s.node).Add(promptTime+lookup.ConnectTime(s.node)))
+	prompt, cancel := context.WithDeadline(ctx, waitrule.StartOf(s.node).Add(promptTime+lookup.ConnectTime(s.node)))
 	defer cancel()
 	err := w.Run(prompt)
 	s.rest = nil
@@ -103,15 +104,15 @@ func (s *session) warnOfAbsent() {
 
 // absentMembers returns the audience of the members that are not among these names. A member's nodes
 // share their roster, so one of them is enough.
-func absentMembers(node *zyre.Node, isPresent map[string]bool) lookup.Audience {
-	return func(p *hooks.Pending) lookup.Match {
+func absentMembers(node *zyre.Node, isPresent map[string]bool) waitrule.Audience {
+	return func(p *hooks.Pending) waitrule.Match {
 		member, isMember := hooks.Guard(node).Policy().Member(p.Key)
 		switch {
 		case !isMember:
-			return lookup.Maybe
+			return waitrule.Maybe
 		case isPresent[member.Name]:
-			return lookup.No
+			return waitrule.No
 		}
-		return lookup.Yes
+		return waitrule.Yes
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/discovery/waitrule"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zrelog"
 )
@@ -37,7 +38,7 @@ type writer struct {
 // grace after ctx.
 func (w *writer) deliver(ctx context.Context, grace time.Duration, produce func(context.Context) error) error {
 	w.buffer = newBuffer()
-	w.late = lateCollectors{since: lookup.StartOf(w.node), wait: w.wait}
+	w.late = lateCollectors{since: waitrule.StartOf(w.node), wait: w.wait}
 	w.ended = make(chan struct{})
 	w.holdsLines = true
 	hooks.Of(w.reporter).Hold(0)

@@ -12,6 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/backoff"
 	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/discovery/waitrule"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
@@ -180,7 +181,7 @@ func (d *delivery) noteLoss(p *hooks.LogProgress) {
 // checkAbsence returns an error if it is time to stop waiting for a collector to connect.
 func (d *delivery) checkAbsence(isKnown bool) error {
 	idle := min(time.Since(d.blockedAt), time.Since(d.seenAt))
-	search := lookup.Wait{Node: d.node, Time: d.wait, Scope: lookup.One, Since: time.Now().Add(-idle), IsHere: func() bool { return false }}
+	search := lookup.Wait{Node: d.node, Time: d.wait, Scope: waitrule.One, Since: time.Now().Add(-idle), IsHere: func() bool { return false }}
 	switch {
 	case isKnown && idle > max(d.wait, idleTimeout+lookup.ConnectTime(d.node)):
 		return stalledError("a collector", idle)

@@ -7,6 +7,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/discovery/waitrule"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
@@ -71,7 +72,7 @@ func (d *delivery) awaitOthers(ctx context.Context) {
 		}
 		return list
 	}
-	w := lookup.Wait{Node: d.node, Time: d.late.wait, Scope: lookup.Known, Unready: unsubscribed, Since: d.late.since, Stderr: d.stderr}
+	w := lookup.Wait{Node: d.node, Time: d.late.wait, Scope: waitrule.Known, Unready: unsubscribed, Since: d.late.since, Notice: lookup.NoticeOn(d.stderr)}
 	if w.Run(ctx) != nil {
 		return // The node has closed.
 	}

@@ -1,12 +1,10 @@
-package lookup
+package waitrule
 
 import (
-	"slices"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/discovery/leaves"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/zyre"
 )
 
 const (
@@ -18,13 +16,13 @@ const (
 
 // ExpectsLeaves reports whether leaves are still arriving or, on a leaf, whether it has yet to listen for a
 // whole beacon interval. That time is limited, and grows with the round trip to the most distant peer.
-func ExpectsLeaves(node *zyre.Node) bool {
+func ExpectsLeaves(node Node) bool {
 	status := hooks.Of(node).Leaves()
 	if status.IsIncomplete || status.Connected >= status.Announced {
 		return status.IsIncomplete
 	}
 	// The node itself allows for a fast network only.
-	rtt := LongestPeerRTT(node)
+	rtt := hooks.Of(node).LongestRTT()
 	// A leaf's dial is invisible until its handshake has ended, so a missing leaf may be distant even if
 	// all peers are near. This node then dials back.
 	leafDial := leaves.ConnectTime(max(rtt, distantRTT))
@@ -36,19 +34,15 @@ func ExpectsLeaves(node *zyre.Node) bool {
 }
 
 // WarnOfMissingLeaves logs a warning if a peer has more leaves than have connected to node.
-func WarnOfMissingLeaves(node *zyre.Node) {
+func WarnOfMissingLeaves(node Node) {
 	status := hooks.Of(node).Leaves()
 	if status.Connected >= status.Announced {
 		return
 	}
 	advice := "they may have just gone offline; otherwise, run zyre doctor --leaf on one of them"
 	// A relay only makes up for beacons, which do arrive if other leaves have connected.
-	isRelay := func(p zyre.PeerReport) bool { return p.IsRelay }
-	if status.Connected == 0 && !slices.ContainsFunc(node.Diagnose().Peers, isRelay) {
+	if status.Connected == 0 && !hooks.Of(node).Discovery(false).HasRelay {
 		advice = "if they are running but receive no beacons, start their gateway with --relay"
 	}
 	node.Logger().Warn("some leaves have not connected to this node: "+advice, "connected", status.Connected, "expected", status.Announced)
 }
-
-// LeafHint returns a suffix for an error about a node that was not found. It is empty unless node is a leaf.
-func LeafHint(node *zyre.Node) string { return leaves.Hint(hooks.Of(node).IsLeaf) }

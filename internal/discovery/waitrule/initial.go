@@ -1,0 +1,84 @@
+package waitrule
+
+import (
+	"context"
+	"strconv"
+	"sync"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/hooks"
+)
+
+// Initial is the wait of Node.WaitDiscovery: that of a command that addresses all nodes. It is safe for
+// concurrent use.
+type Initial struct {
+	once     sync.Once
+	turn     chan struct{} // has a value while a caller runs wait
+	finished chan struct{} // closed when missing is set
+	wait     Wait[Node]
+	missing  string
+}
+
+// Run continues the wait, and returns a list of the nodes that have neither entered nor refused, or "". The
+// error is that of node.WaitFor.
+func (d *Initial) Run(ctx context.Context, node Node) (missing string, err error) {
+	d.once.Do(func() { d.begin(node) })
+	if !d.hasFinished() {
+		select {
+		case d.turn <- struct{}{}:
+			defer func() { <-d.turn }()
+		case <-ctx.Done():
+			return "", ctx.Err()
+		}
+	}
+	for !d.hasFinished() {
+		if err := d.wait.Run(ctx); err != nil {
+			return "", err
+		}
+		missing := listMissing(node)
+		// A closed node has no pending nodes either.
+		if err := node.WaitFor(ctx, func() bool { return true }); err != nil {
+			return "", err
+		}
+		// Before the deadline, a missing node has only just appeared, and the wait resumes.
+		if missing == "" || time.Since(d.wait.end()) >= maxOvertime {
+			d.missing = missing
+			close(d.finished)
+		}
+	}
+	return d.missing, nil
+}
+
+func (d *Initial) begin(node Node) {
+	d.turn = make(chan struct{}, 1)
+	d.finished = make(chan struct{})
+	hasPeers := func() bool { return hooks.Of(node).PeerCount() > 0 }
+	d.wait = Wait[Node]{Node: node, Time: lostBeaconsTime, Scope: All, IsHere: hasPeers, hasFullOvertime: true}
+	start := StartOf(node)
+	if uptime := time.Since(start); uptime > d.wait.Time && !hooks.Of(node).IsConnecting() {
+		d.wait.Since = start // The node has listened already.
+		d.wait.Time = uptime
+	}
+}
+
+func (d *Initial) hasFinished() bool {
+	select {
+	case <-d.finished:
+		return true
+	default:
+		return false
+	}
+}
+
+// listMissing omits an unidentified connection, which may be a port scan, and a remembered address, because
+// members are often offline.
+func listMissing(node Node) string {
+	var labels []string
+	for _, p := range hooks.Of(node).Discovery(false).Pending {
+		if !p.HasRefused && p.Kind != hooks.PendingHandshake && !p.IsRemembered() {
+			quoted := strconv.Quote(Label(&p)) // It escapes control characters.
+			labels = append(labels, quoted[1:len(quoted)-1])
+		}
+	}
+	return ListNodes(labels)
+}

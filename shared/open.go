@@ -165,7 +165,7 @@ func (sm *Map) awaitContent(ctx context.Context) error {
 	case member.Open:
 		return nil
 	default:
-		return zyre.ErrClosed
+		return sm.closedError()
 	}
 }
 
@@ -185,7 +185,7 @@ func (sm *Map) abort() error {
 // send queue, and [zyre.Node.Close] later reports any that were not delivered. If they do not fit, the
 // error matches zyre.ErrUnconfirmed. Close also fails if entries could not be saved to the file.
 //
-// Writes and watches fail with zyre.ErrClosed once Close begins, or once the Mesh or its node is closed.
+// The errors of writes and watches match zyre.ErrClosed once Close begins, or once the Mesh or its node is closed.
 // Further calls of Close only wait for the first one. [zyre.Node.Shutdown] calls Close.
 func (sm *Map) Close(ctx context.Context) error {
 	if sm.closing.Swap(true) {

@@ -27,7 +27,8 @@ type Change struct {
 // Watch iterates over the changes to keys that begin with prefix. It yields the existing entries, then
 // a Change with Ready set, and then each later change. If the loop falls behind, changes to the same
 // key are coalesced, so the loop sees the latest value but can miss intermediate ones. The iteration
-// ends with the error of ctx, or with zyre.ErrClosed. The loop may keep the values, but must not modify them.
+// ends with the error of ctx, or one that matches zyre.ErrClosed. The loop may keep the values,
+// but must not modify them.
 func (sm *Map) Watch(ctx context.Context, prefix string) iter.Seq2[Change, error] {
 	return func(yield func(Change, error) bool) {
 		w := newWatcher(selection{prefix: prefix}, nil)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/shared/engine"
@@ -90,10 +91,12 @@ func (sm *Map) write(ctx context.Context, how durability, do func(now mono.Time)
 	instant := time.Now()
 	now := sm.steady(instant)
 	sm.readRules(now)
-	err := zyre.ErrClosed
+	var err error
 	if sm.machine.Phase() == member.Open {
 		sm.machine.Clock(now, instant.UnixMilli()+virtual.Skew(sm.node.Network()).Milliseconds())
 		err = do(now)
+	} else {
+		err = sm.closedError()
 	}
 	if err == nil && how != unsaved {
 		wait = sm.newFileWait(how)
@@ -117,9 +120,13 @@ func (sm *Map) write(ctx context.Context, how durability, do func(now mono.Time)
 
 func (sm *Map) closed() error {
 	if sm.open.Err() != nil {
-		return zyre.ErrClosed
+		return sm.closedError()
 	}
 	return nil
+}
+
+func (sm *Map) closedError() error {
+	return hooks.Of(sm.node).ClosedError(fmt.Sprintf("shared map %q is closed", sm.name))
 }
 
 // fileWait is a wait for the file. The zero value waits for nothing.

@@ -8,12 +8,15 @@ package main
 
 import (
 	"bufio"
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"os/signal"
+	"strings"
+	"unicode"
 
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -42,7 +45,7 @@ func main() {
 
 // chat sends and prints messages until ctx or the input ends, and then leaves the mesh.
 func chat(ctx context.Context, node *zyre.Node, in io.Reader, out io.Writer) error {
-	fmt.Fprintf(out, "You are %s. Press Ctrl-C to quit.\n", node.Name())
+	fmt.Fprintf(out, "You are %s. Press Ctrl-C to quit.\n", printable(node.Name()))
 
 	chatting, done := context.WithCancel(ctx)
 	failure := make(chan error, 1)
@@ -50,11 +53,12 @@ func chat(ctx context.Context, node *zyre.Node, in io.Reader, out io.Writer) err
 		defer done()
 		failure <- send(ctx, node, in)
 	}()
+	members := map[zyre.ID]bool{}
 	for ev, err := range node.Events(chatting) {
 		if err != nil {
 			break // ctx or the input has ended
 		}
-		show(out, ev)
+		show(out, ev, members)
 	}
 	// Close waits for as long as the peers accept the queued messages, or for a second after Ctrl-C.
 	err := node.Close(ctx)
@@ -66,6 +70,10 @@ func chat(ctx context.Context, node *zyre.Node, in io.Reader, out io.Writer) err
 
 // send shouts each line of in.
 func send(ctx context.Context, node *zyre.Node, in io.Reader) error {
+	// A new node has no peers yet, so its first lines would reach nobody.
+	if err := node.WaitDiscovery(ctx); errors.Is(err, zyre.ErrUnconfirmed) {
+		fmt.Fprintln(os.Stderr, "chat: warning:", err) // The others can still be reached.
+	}
 	lines := bufio.NewScanner(in)
 	lines.Buffer(nil, maxLine)
 	for lines.Scan() {
@@ -79,18 +87,30 @@ func send(ctx context.Context, node *zyre.Node, in io.Reader) error {
 	return nil
 }
 
-// show prints one event. %q escapes control characters in untrusted text.
-func show(out io.Writer, ev zyre.Event) {
-	switch ev.Kind {
-	case zyre.Join:
-		if ev.Group == group {
-			fmt.Fprintf(out, "* %q joined %q\n", ev.Name, ev.Group)
-		}
-	case zyre.Exit:
-		fmt.Fprintf(out, "* %q left: %s\n", ev.Name, ev.Reason)
-	case zyre.Shout, zyre.Whisper:
-		for _, frame := range ev.Frames {
-			fmt.Fprintf(out, "%q: %q\n", ev.Name, frame)
-		}
+// show prints one event. It tracks the members of the group, because other programs enter and exit too.
+func show(out io.Writer, ev zyre.Event, members map[zyre.ID]bool) {
+	name := printable(ev.Name)
+	text := printable(string(bytes.Join(ev.Frames, []byte(" "))))
+	switch {
+	case ev.Kind == zyre.Join && ev.Group == group:
+		members[ev.Peer] = true
+		fmt.Fprintf(out, "* %s joined\n", name)
+	case ev.Kind == zyre.Leave && ev.Group == group, ev.Kind == zyre.Exit && members[ev.Peer]:
+		delete(members, ev.Peer)
+		fmt.Fprintf(out, "* %s left\n", name)
+	case ev.Kind == zyre.Shout:
+		fmt.Fprintf(out, "%s: %s\n", name, text)
+	case ev.Kind == zyre.Whisper:
+		fmt.Fprintf(out, "%s whispers: %s\n", name, text)
 	}
+}
+
+// printable replaces the characters with which a peer could control the terminal, or forge a line.
+func printable(text string) string {
+	return strings.Map(func(r rune) rune {
+		if r != '\t' && unicode.In(r, unicode.Cc, unicode.Zl, unicode.Zp, unicode.Bidi_Control) {
+			return unicode.ReplacementChar
+		}
+		return r
+	}, strings.TrimRight(text, "\r\n"))
 }

@@ -26,19 +26,68 @@ func TestChatOfTwo(t *testing.T) {
 	second := zyretest.Start(t, zyre.Config{Name: "bob", Groups: []string{group}}, first)
 	alice, bob := newUser(ctx, t, first), newUser(ctx, t, second)
 
-	alice.wants(`* "bob" joined "CHAT"`)
-	bob.wants(`* "alice" joined "CHAT"`)
+	alice.wants("* bob joined")
+	bob.wants("* alice joined")
 	alice.types("hello")
-	bob.wants(`"alice": "hello"`)
+	bob.wants("alice: hello")
 	bob.types("hello yourself")
-	alice.wants(`"bob": "hello yourself"`)
+	alice.wants("bob: hello yourself")
 	if err := bob.leaves(); err != nil {
 		t.Errorf("bob leaves: %v", err)
 	}
-	alice.wants(`* "bob" left: ` + zyre.ReasonGoodbye)
+	alice.wants("* bob left")
 	if err := alice.leaves(); err != nil {
 		t.Errorf("alice leaves: %v", err)
 	}
+}
+
+func TestWhatIsShown(t *testing.T) {
+	carl, other := zyre.ID{1}, zyre.ID{2}
+	frames := func(text string) [][]byte { return [][]byte{[]byte(text)} }
+	members := map[zyre.ID]bool{}
+	for _, c := range []struct {
+		ev   zyre.Event
+		want string
+	}{
+		{zyre.Event{Kind: zyre.Join, Peer: carl, Group: group}, "* carl joined\n"},
+		{zyre.Event{Kind: zyre.Join, Peer: other, Group: "OTHER"}, ""},
+		{zyre.Event{Kind: zyre.Exit, Peer: other}, ""},
+		{zyre.Event{Kind: zyre.Shout, Frames: frames("said \"hi\"\t👩\u200d💻\n")}, "carl: said \"hi\"\t👩\u200d💻\n"},
+		{zyre.Event{Kind: zyre.Whisper, Frames: frames("\x1b[2J\n\u009b\x9b\u202e.")}, "carl whispers: �[2J����.\n"},
+		{zyre.Event{Kind: zyre.Leave, Peer: carl, Group: "OTHER"}, ""},
+		{zyre.Event{Kind: zyre.Leave, Peer: carl, Group: group}, "* carl left\n"},
+		{zyre.Event{Kind: zyre.Exit, Peer: carl}, ""},
+	} {
+		var out strings.Builder
+		c.ev.Name = "carl"
+		show(&out, c.ev, members)
+		if out.String() != c.want {
+			t.Errorf("%v: got %q, want %q", c.ev.Kind, out.String(), c.want)
+		}
+	}
+}
+
+func TestAPipedLineArrives(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		started := make(chan *zyre.Node, 1)
+		start := func(name string) *zyre.Node {
+			lan.Host(name, func(ctx context.Context, _ string) error {
+				node, err := zyre.Start(ctx, zyre.Config{Name: name, Groups: []string{group}})
+				started <- node
+				<-ctx.Done()
+				return err
+			})
+			return <-started
+		}
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		alice := newUser(ctx, t, start("alice"))
+		defer alice.leaves()
+		if err := chat(ctx, start("bob"), strings.NewReader("hi\n"), io.Discard); err != nil {
+			t.Fatal(err)
+		}
+		alice.wants("bob: hi")
+	})
 }
 
 func TestOnlyALineOverTheLimitIsAnError(t *testing.T) {

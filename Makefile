@@ -95,7 +95,7 @@ bench-large-update: ## compare the CPU time of updating a large file with that o
 bench-tree: ## compare zyre track --once with rsync for a real directory tree; needs rsync
 	interop/bench-tree.sh
 
-bench-rest: ## measure the size, memory and wake-ups of idle nodes, and their collector's disk writes (19 minutes; Linux)
+bench-rest: ## measure the size, memory and wake-ups of idle nodes, and their collector's disk writes (19 minutes, or 32 as root; Linux)
 	interop/bench-rest.sh
 
 bench-wear: ## measure the disk writes of map keepers, with and without --flush (11 minutes; root, Linux)

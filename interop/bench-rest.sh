@@ -9,9 +9,9 @@
 # those that are unset; if only ZYRE is set, it is both. INTERFACE is lo by default; one with IPv4 and
 # IPv6 carries twice as many beacons. SENSOR is the number of seconds for the sensor of
 # docs/guide/device-programs.md, 300 by default, and 0 skips it. It needs Python. FLEET is that for the
-# traffic of an idle device of docs/guide/devices.md. It needs root, so the default is 0.
+# idle device of bench-idle-device.sh. It needs root, so the default is 600 for root, and otherwise 0.
 set -euo pipefail
-rest=${REST:-60} collect=${COLLECT:-600} sensor=${SENSOR:-300} fleet=${FLEET:-0} settle=10
+rest=${REST:-60} collect=${COLLECT:-600} sensor=${SENSOR:-300} fleet=${FLEET:-$((EUID == 0 ? 600 : 0))} settle=10
 export ZYRE_INTERFACE=${INTERFACE:-lo} TMPDIR=${TMPDIR:-/var/tmp}
 
 dir=$(mktemp -d)
@@ -107,7 +107,7 @@ mesh --secret-file "$dir/secret"
 row "memory, with a passphrase" "$(resident) * 1024 / 1e6" MB
 end
 ((sensor == 0)) || guide_device
-((fleet == 0)) || "$(dirname "$0")/../docs/testdata/fleet.sh" "$device" "$fleet" | grep "^idle device"
+((fleet == 0)) || "$(dirname "$0")/bench-idle-device.sh" "$device" "$fleet"
 ((collect > 0)) || exit 0
 
 # A shell adds the counts of a child that has exited to its own. So the figure includes what the

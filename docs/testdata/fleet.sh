@@ -2,14 +2,17 @@
 # Follows docs/guide/devices.md on five hosts: the owner, two gateways and two devices. Each host has
 # its own network and mount namespaces. It needs root on Linux, iproute2 and curl.
 #   docs/testdata/fleet.sh PROGRAM [SECONDS]
-# With SECONDS, it also measures an idle device's traffic for that long.
+# With SECONDS, it stops after the first roll-out, and measures an idle device for that long.
+# GUIDE is the path of another version of the guide.
 # Stand-ins replace systemd, sudo and the board's tools. A firmware's first line is its version.
 # shellcheck disable=SC2016 # Some commands are expanded on the host that runs them.
 set -euo pipefail
 if [ $$ != 1 ]; then # When process 1 exits, the kernel kills everything that it has started.
 	exec unshare --net --mount --pid --fork --kill-child --mount-proc bash "$0" "$@"
 fi
-guide=$(<"$(dirname "$0")/../guide/devices.md") idle=${2:-0}
+guide=$(<"${GUIDE:-$(dirname "$0")/../guide/devices.md}") idle=${2:-0}
+# shellcheck source=/dev/null
+. "$(dirname "$0")/idle.sh"
 exec 3<"$1"
 lab=/tmp # The mount hides it only from this script.
 mount -t tmpfs -o mode=755 lab $lab
@@ -165,8 +168,16 @@ release() {
 
 summary() { await "$1" follow owner "zyre inventory --all --summary"; }
 
-# counters prints the bytes and packets that a device has received, and those that it has sent.
-counters() { awk '$1 == "eth0:" { print $2, $3, $10, $11 }' "/proc/${pids[$1]}/net/dev"; }
+# time_until runs a command, and prints how long it takes until a condition holds.
+time_until() {
+	local began=$EPOCHREALTIME deadline=$((SECONDS + 90))
+	eval "$2" >/dev/null
+	until eval "$3"; do
+		((SECONDS < deadline)) || exit 1
+		sleep 0.02
+	done
+	awk "BEGIN { printf \"idle device, $1: %.2f s\\n\", $EPOCHREALTIME - $began }"
+}
 
 ip link add lan up type bridge
 for name in owner gw1 A17 B42 gw2; do host $name; done
@@ -190,13 +201,14 @@ release 1.1
 summary '1\.1 +2 +2 ok'
 
 if ((idle > 0)); then
-	sleep 30
-	before=$(counters A17)
-	sleep "$idle"
-	echo "$before $(counters A17)" | awk -v s="$idle" '{
-		printf "idle device, received: %d bytes in %d packets\n", $5 - $1, $6 - $2
-		printf "idle device, sent: %d bytes in %d packets\n", $7 - $3, $8 - $4
-		printf "idle device, both: %.1f MB a day\n", ($5 - $1 + $7 - $3) / s * 86400 / 1e6 }'
+	sleep 70 # The new offer sends more beacons for a minute.
+	receiver=$(pgrep --ns "${pids[A17]}" --nslist net -x zyre)
+	measure_idle "$receiver" "$idle"
+	on A17 systemctl halt
+	time_until "reboot to connections" "boot A17" '(($(on A17 ss -Ht state established | wc -l) >= 5))'
+	touch released
+	time_until "release to first data" "release 1.2" '[ -n "$(find B42/lib/zyre/inbox -type f -newer released -size +8k)" ]'
+	exit
 fi
 
 on B42 systemctl halt

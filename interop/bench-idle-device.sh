@@ -1,0 +1,49 @@
+#!/usr/bin/env bash
+# Measures an idle device of docs/guide/devices.md. Beside it, each on a network of its own, run 0.7.0 as
+# its guide sets it up, and mosquitto_sub with its defaults. It needs root on Linux, and the git history.
+#   interop/bench-idle-device.sh PROGRAM SECONDS
+# BASELINE is the program of 0.7.0, which the script builds by default.
+set -euo pipefail
+root=$(realpath "$(dirname "$0")/..") program=$1 seconds=$2
+baseline=2dd0bcbde04dfb078dfd6fe1fc2d7c9a64aa7497
+
+if [ $$ = 1 ]; then # The MQTT client. When process 1 exits, the kernel kills everything that it has started.
+	# shellcheck source=/dev/null
+	. "$root/docs/testdata/idle.sh"
+	mount -t tmpfs lab /run
+	ip netns add device
+	ip link add broker up type veth peer name eth0 netns device
+	ip address add 10.0.0.1/24 dev broker
+	ip -n device address add 10.0.0.2/24 dev eth0
+	ip -n device link set eth0 up
+	printf 'listener 1883\nallow_anonymous true\nlog_dest none\n' >/run/broker.conf
+	mosquitto -c /run/broker.conf &
+	until [ -n "$(ss -Hlt)" ]; do
+		kill -0 $!
+		sleep 1
+	done
+	ip netns exec device mosquitto_sub -h 10.0.0.1 -t firmware &
+	sleep 70
+	measure_idle $! "$seconds"
+	exit
+fi
+
+dir=$(mktemp -d)
+trap 'wait; rm -rf "$dir"' EXIT
+git -C "$root" archive $baseline | tar -x -C "$dir"
+[ -n "${BASELINE-}" ] || CGO_ENABLED=0 go build -C "$dir" -trimpath -ldflags '-s -w' -o baseline ./cmd/zyre-device
+
+# measure runs a command, and prints its figures under a name. If it fails, it prints its last output.
+measure() {
+	"${@:2}" >"$dir/$1.log" 2>&1 || { tail -n 50 "$dir/$1.log" >&2 && return 1; }
+	sed -n "s/^idle device/&, $1/p" "$dir/$1.log"
+}
+
+measure "this build" "$root/docs/testdata/fleet.sh" "$program" "$seconds" &
+runs=($!)
+GUIDE=$dir/docs/guide/devices.md measure 0.7.0 "$root/docs/testdata/fleet.sh" "${BASELINE:-$dir/baseline}" "$seconds" &
+runs+=($!)
+if type mosquitto mosquitto_sub >/dev/null; then
+	measure mosquitto_sub unshare --net --mount --pid --fork --kill-child --mount-proc bash "$0" "$@"
+fi
+for run in "${runs[@]}"; do wait "$run"; done

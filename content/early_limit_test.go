@@ -11,7 +11,7 @@ func TestEarlyDownloadsAreLimitedPerSender(t *testing.T) {
 	c := newIncomingFiles(nil)
 	defer c.close()
 	for _, sender := range []string{"guest", "ann"} {
-		in := &inbox{sender: sender} // It has no slots, so every download waits.
+		in := &inbox{rights: &rights{c: new(Content)}, sender: sender} // It has no slots, so every download waits.
 		for i := range 2 * maxEarly {
 			c.begin(in, fmt.Sprint(sender, i), &filemq.Entry{Size: minSizeForPieces}, filemq.Origin{})
 		}

@@ -20,6 +20,7 @@ type neededFile struct {
 func (b *inbox) requestAgain(ctx context.Context, name string) {
 	if r := b.senders.Get(name); b.isGated() && b.senders.Missing(name) && !b.isConsumed(ctx, r) {
 		b.rights.c.needed.Store(neededFile{b.rights.peer.ID, name}, true)
+		b.rights.c.recheckSoon()
 	}
 }
 

@@ -105,6 +105,7 @@ func (c *incomingFiles) find(in *inbox, name string, want *filemq.Entry, from fi
 	}
 	a.ctx, a.stop = context.WithCancelCause(c.ctx)
 	c.files[name] = a
+	in.rights.c.recheckSoon()
 	c.work.Go(func() { c.run(a, from) })
 	return a, true
 }

@@ -88,6 +88,7 @@ func (b *inbox) deleting(ctx context.Context, name string, remove func() error) 
 func (b *inbox) noteListed(name string) {
 	if b.mirror != nil && b.isFree(name) {
 		b.rights.isStale.Store(true)
+		b.rights.c.recheckSoon()
 	}
 }
 

@@ -3,7 +3,6 @@ package content
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"path/filepath"
@@ -34,28 +33,6 @@ type publisher struct {
 	client *filemq.Client
 	rights *rights
 	subs   []string // subscribed group directories, sorted; "" for public files
-}
-
-// followPeers connects to and disconnects from the servers of peers as they enter and exit.
-func (c *Content) followPeers() {
-	defer close(c.done)
-	if c.in == nil {
-		return
-	}
-	// The node signals peer changes, but not changes to its own groups or to the rules, so poll.
-	for c.ctx.Err() == nil {
-		ctx, cancel := context.WithTimeout(c.ctx, time.Second)
-		err := c.node.WaitFor(ctx, func() bool {
-			peers := c.node.Peers()
-			c.syncPublishers(peers)
-			c.batchChanges(len(peers))
-			return false
-		})
-		cancel()
-		if errors.Is(err, zyre.ErrClosed) {
-			return
-		}
-	}
 }
 
 // In a mesh of at least manyPeers, changes are collected for batchTimePerPeer for each peer.
@@ -208,7 +185,7 @@ func (c *Content) connect(p *zyre.Peer, endpoint string, notify func(filemq.Even
 		Curve: c.node.Curve(), Network: c.node.PeerNetwork(p.ID), Links: c.isArchive(),
 	}
 	hooks.Of(&cfg).IsNotifySafe = true // see watchCallbacks
-	hooks.Of(&cfg).Results = verdict.Options{Reports: true, Archive: c.isArchive()}
+	hooks.Of(&cfg).Results = verdict.Options{Reports: true, Archive: c.isArchive(), LowPower: hooks.Of(c.node).IsLowPower}
 	if cfg.Curve != nil {
 		key, err := curve.ParseKey(p.Headers[zre.KeyHeader])
 		if err != nil {

@@ -61,8 +61,8 @@ func (r *rights) check(name string) error {
 		return r.checkHidden(name)
 	}
 	err := r.refusal(name)
-	if err != nil {
-		r.refusedBy.CompareAndSwap(nil, policy)
+	if err != nil && r.refusedBy.CompareAndSwap(nil, policy) {
+		r.c.recheckSoon() // the policy may have changed during this call
 	}
 	return err
 }

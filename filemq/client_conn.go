@@ -6,7 +6,9 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/filemq/wire"
+	"github.com/zyremesh/go-zyre/internal/files/verdict"
 	"github.com/zyremesh/go-zyre/internal/transport/linkdriver"
+	"github.com/zyremesh/go-zyre/internal/transport/tunnel"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -51,6 +53,9 @@ func (ln *clientConn) finishDial(ctx context.Context) {
 	default:
 		ln.conn = conn
 		c.work.Add(1)
+		if verdict.Of(c.client).LowPower {
+			tunnel.DelayKeepAlives(conn)
+		}
 		conn.Start(ln)
 		c.step(&engine.Up{Link: ln.link})
 	}

@@ -6,7 +6,9 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/filemq/wire"
+	"github.com/zyremesh/go-zyre/internal/files/verdict"
 	"github.com/zyremesh/go-zyre/internal/transport/linkdriver"
+	"github.com/zyremesh/go-zyre/internal/transport/tunnel"
 	"github.com/zyremesh/go-zyre/link"
 )
 
@@ -34,6 +36,9 @@ func (s *Server) accept(conn *link.Conn) {
 	ln.packer = s.codec.Packer(conn.Local(), conn.Remote())
 	s.conns[ln.link] = ln
 	s.work.Add(1)
+	if verdict.Of(s.server).LowPower {
+		tunnel.DelayKeepAlives(conn)
+	}
 	conn.Start(ln)
 	s.step(&engine.Accepted{Link: ln.link, Remote: conn.Remote(), Key: conn.PeerKey()})
 }

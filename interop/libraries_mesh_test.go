@@ -118,3 +118,23 @@ func TestLibrariesWithARelay(t *testing.T) {
 		relay.refute(zyre.Exit, peer.id)
 	})
 }
+
+func TestLibrariesIgnoreBeaconRequests(t *testing.T) {
+	withEachLibrary(t, func(t *testing.T, peer *libraryNode) {
+		ctx := within(t, stepTimeout)
+		peer.start(ctx)
+		cfg := zyre.Config{Interval: 30 * time.Second}
+		gateway := startOurs(t, cfg)
+		peer.meet(ctx, gateway)
+		cfg.Leaf = true
+		for range 2 { // The second leaf starts after the gateway's bursts, so it needs a request.
+			leaf := startOurs(t, cfg)
+			leaf.await(within(t, beforeExpiry), zyre.Enter, gateway.ID())
+			peer.meet(ctx, leaf)
+			peer.whispersBothWays(ctx, leaf, []byte("psst"))
+		}
+		peer.whispersBothWays(ctx, gateway, []byte("psst"))
+		peer.refute("EXIT")
+		gateway.refute(zyre.Exit, peer.id)
+	})
+}

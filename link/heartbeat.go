@@ -8,7 +8,7 @@ func (r *reader) expectTraffic() error {
 	if r.pingTTL == 0 {
 		return nil
 	}
-	return r.conn.netConn.SetReadDeadline(time.Now().Add(r.pingTTL))
+	return r.conn.netConn().SetReadDeadline(time.Now().Add(r.pingTTL))
 }
 
 // setTTL records how long the peer may be silent from now on, or 0 for no limit. RFC 37, "Connection
@@ -22,7 +22,7 @@ func (r *reader) setTTL(ttl time.Duration) error {
 	if ttl != 0 {
 		return nil // expectTraffic sets the deadline before the next read
 	}
-	return r.conn.netConn.SetReadDeadline(time.Time{})
+	return r.conn.netConn().SetReadDeadline(time.Time{})
 }
 
 // pongHandler is a Handler that sends PINGs. Pong must not keep context.

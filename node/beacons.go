@@ -19,10 +19,14 @@ func (c *beaconClock) start(now mono.Time) {
 	c.startBurst(now, minBeaconInterval)
 }
 
-// startBurst moves the next beacon forward, but not closer than gap to the last one, and
-// repeats it twice.
+// startBurst is like advance, and repeats that beacon twice.
 func (c *beaconClock) startBurst(now mono.Time, gap time.Duration) {
 	c.burstLeft = 3
+	c.advance(now, gap)
+}
+
+// advance moves the next beacon forward, but not closer than gap to the last one.
+func (c *beaconClock) advance(now mono.Time, gap time.Duration) {
 	c.nextAt = c.nextAt.Min(max(now, c.sentAt.Add(gap)))
 }
 
@@ -63,6 +67,9 @@ func (e *Engine) tickBeacons(now mono.Time, fx *Effects) {
 // due at a multiple of that sixteenth, so the nodes of one process often wake up together.
 func (e *Engine) idleBeaconInterval(now mono.Time) time.Duration {
 	interval := e.beaconInterval()
+	if e.cfg.LowPower && e.cfg.hasSlowBeacons() && now < e.search.endsAt {
+		interval = LowPowerInterval // leaves that have other peers request nothing
+	}
 	step := max(1, interval/16)
 	at := now.Add(interval).Truncate(step)
 	return at.Add(-step * time.Duration(e.rng.IntN(2))).Sub(now)

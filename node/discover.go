@@ -14,6 +14,9 @@ func (e *Engine) heard(now mono.Time, in *Heard, fx *Effects) {
 	b := &in.Beacon
 	addr := netip.AddrPortFrom(in.From.Unmap(), b.Port)
 	switch {
+	case *b == zre.Beacon{}:
+		e.heardRequest(now)
+		return
 	case !e.cfg.Beacon || b.ID.IsZero():
 		return
 	case b.ID == e.cfg.ID:
@@ -203,6 +206,7 @@ func (e *Engine) addrsChanged(now mono.Time, in *Addrs, fx *Effects) {
 	replaced := len(e.host.addrs) == 0 || slices.ContainsFunc(e.host.addrs, func(a netip.Prefix) bool { return !slices.Contains(in.Own, a) })
 	e.host.addrs = slices.Clone(in.Own)
 	e.advertiseSoon(now)
+	e.startSearch(now)
 	if len(e.host.addrs) == 0 {
 		return
 	}

@@ -58,6 +58,7 @@ type Engine struct {
 	otherClusterHellos uint64            // HELLOs refused because of their cluster; only grows
 
 	beaconClock beaconClock  // when to send our beacons
+	search      search       // when slow beacons are not enough
 	ticks       tickSchedule // when to run timers
 
 	// scratchMsg is the message that the current command sends. Effects point to it, so they are
@@ -91,6 +92,7 @@ func New(cfg Config) (*Engine, error) {
 		relay:        introducer{isEnabled: cfg.Relay},
 		hintLoad:     newHintLoad(&cfg),
 		leaves:       newLeafState(&cfg, rng),
+		search:       newSearch(&cfg),
 		budget:       newBudget(&cfg),
 		host:         localHost{port: cfg.Port},
 		slowPeers:    slowPeers{},
@@ -161,6 +163,7 @@ func (e *Engine) Start(now mono.Time, fx *Effects) {
 	e.ticks.last = now
 	e.beaconClock.start(now)
 	e.leaves.startListening(now)
+	e.startSearch(now)
 	for _, s := range e.statics {
 		s.dialAt = now
 	}
@@ -310,6 +313,7 @@ func (e *Engine) tick(now mono.Time, fx *Effects) {
 	e.appended = backlog.Wire{} // an idle node holds no buffer
 	e.ticks.begin(now, e.timing().tickInterval(), len(e.peers.sorted))
 	e.tickBeacons(now, fx)
+	e.tickSearch(now, fx)
 	e.tickLeafCount(now, fx)
 	e.ticks.wake(e.links.tickAwaitingHello(now, fx))
 	for _, s := range e.statics {
@@ -326,6 +330,7 @@ func (e *Engine) tick(now mono.Time, fx *Effects) {
 // immediately sends beacons, and a PING to each peer.
 func (e *Engine) wokeFromSuspend(now mono.Time, fx *Effects) {
 	e.advertiseSoon(now)
+	e.startSearch(now)
 	e.ticks.wake(now)
 	for _, p := range slices.Clone(e.peers.sorted) {
 		p.liveness.lastHeard = now

@@ -37,6 +37,7 @@ type leafState struct {
 
 	// For a leaf.
 	settledAt mono.Time        // when it has heard every node that sends beacons, unless one was lost
+	spreadsAt mono.Time        // when it has heard those that answer requests; not after settledAt
 	meshSize  int              // how many leaves there are, according to its peers; outlasts their sessions
 	deferred  []deferredBeacon // at most maxDeferredBeacons
 	// others maps the leaves that it has dialed to their keys, so that hints for them are ignored until
@@ -54,12 +55,21 @@ func announcesLeaf(h *zre.Hello) bool {
 	return value != ""
 }
 
-// sendsBeacons reports whether this node announces itself. A leaf only listens.
+// sendsBeacons reports whether this node announces itself. A leaf does not.
 func (c *Config) sendsBeacons() bool { return c.Beacon && !c.Leaf }
+
+// beaconWait returns how long a leaf that requests beacons waits for one.
+func (c *Config) beaconWait() time.Duration {
+	if c.hasSlowBeacons() {
+		return LowPowerInterval
+	}
+	return max(c.Interval, LowPowerInterval)
+}
 
 // startListening starts the time in which a new leaf waits for beacons. Its peers may use low power.
 func (l *leafState) startListening(now mono.Time) {
 	l.settledAt = now.Add(max(l.cfg.Interval, LowPowerInterval) + listenSlack)
+	l.spreadsAt = now.Add(l.cfg.beaconWait() + listenSlack)
 	if l.cfg.Leaf {
 		l.meshSize = l.cfg.MeshSize
 	}

@@ -3,6 +3,9 @@ package node
 import (
 	"slices"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/powersave"
 )
 
 // The intervals and timeouts of Config.LowPower. Peers do not need the same setting.
@@ -52,4 +55,36 @@ func (t timing) tickInterval() time.Duration {
 func (p *peer) seemsPresent(t timing) bool {
 	needsNoBeacons := t.savings.pings && len(p.addrs.beacons) == 0
 	return !p.beaconsMissing(t.lastTick, t.cfg.beaconTimeout()) || needsNoBeacons || p.profile.isLeaf
+}
+
+// delayKeepAlives stops the TCP keep-alives between the rare PINGs of a lossless session. Any other session
+// ends with its connection, so its EXIT would come later.
+func (e *Engine) delayKeepAlives(p *peer, fx *Effects) {
+	if !e.powerSavings.pings || !p.outlastsOutages() {
+		return
+	}
+	if l := e.links.inbound[p.recv.link]; l != nil && !l.isPinged {
+		l.isPinged = true
+		effects := powersave.Of(fx)
+		effects.PingedLinks = append(effects.PingedLinks, uint64(p.recv.link))
+	}
+}
+
+// pingPredecessors sends a PING to the silent peers that may have run on the host of a peer that has entered. A
+// host that has rebooted resets their connections, which neither keep-alives nor slow beacons would reveal soon.
+func (e *Engine) pingPredecessors(now mono.Time, entered *peer, fx *Effects) {
+	if !e.powerSavings.pings || !entered.canSend() {
+		return
+	}
+	host := entered.mailbox.remote.Addr()
+	isFromHost := func(b beaconAddr) bool { return b.addr.Addr() == host }
+	for _, p := range slices.Clone(e.peers.sorted) { // a full queue removes its peer
+		if !p.isIdle() || now.Sub(p.liveness.lastHeard) < e.cfg.Evasive {
+			continue
+		}
+		isOnHost := p.mailbox.remote.Addr() == host || slices.ContainsFunc(p.addrs.beacons, isFromHost)
+		if isOnHost || p.profile.name == entered.profile.name { // it may have another address now
+			e.ping(now, p, fx)
+		}
+	}
 }

@@ -76,6 +76,7 @@ func (e *Engine) tickPeers(now mono.Time, fx *Effects) {
 		}
 		if !p.removed {
 			e.scheduleCheck(p)
+			e.delayKeepAlives(p, fx)
 		}
 	}
 	clear(e.ticks.duePeers)

@@ -127,6 +127,7 @@ func (e *Engine) emitEnter(now mono.Time, p *peer, endpoint string, fx *Effects)
 	p.profile.endpoint = endpoint
 	e.peers.noteEntered(now, p)
 	e.leaves.countEntered(now, p, e.peers.sorted)
+	e.pingPredecessors(now, p, fx)
 	fx.Events = append(fx.Events, Event{
 		Kind: Enter, Peer: p.id, Name: p.profile.name, Headers: headerMap(p.profile.headers), Endpoint: p.profile.endpoint,
 	})

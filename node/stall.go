@@ -27,6 +27,7 @@ func (e *Engine) shiftDeadlines(late time.Duration) {
 	}
 	e.slowPeers.shift(late)
 	e.leaves.shift(late)
+	shift(late, &e.search.endsAt, &e.search.requestAt)
 	shift(late, &e.hintLoad.fullUntil, &e.hintLoad.countedAt, &e.flush.since, &e.introduced.retryAt, &e.peers.lastDirectEnterAt)
 	shift(late, &e.duplicates.ownIDHeard.since, &e.duplicates.ownIDHeard.last, &e.duplicates.ownIDDialAt)
 	e.duplicates.rivals.shift(late)
@@ -40,7 +41,7 @@ func (l rivalLog) shift(late time.Duration) {
 
 func (l *leafState) shift(late time.Duration) {
 	l.arrivals.Shift(late)
-	shift(late, &l.settledAt)
+	shift(late, &l.settledAt, &l.spreadsAt)
 	for i := range l.deferred {
 		shift(late, &l.deferred[i].dueAt)
 	}

@@ -149,6 +149,9 @@ func (n *Node) sendBeacons() {
 		b.Secure = true
 		b.Key = n.auth.cert.PublicKey()
 	}
+	if n.isLeaf {
+		b = zre.Beacon{} // A leaf sends only requests, which identify nobody.
+	}
 	var buf [54]byte
 	for _, port := range ports {
 		b.Port = port

@@ -193,6 +193,7 @@ func (n *Node) changeGroup(c node.Command, kind EventKind, group string) error {
 		before = n.mu.engine.Groups()
 	}
 	err := n.request(c)
+	n.mu.waiters.changed.Broadcast()
 	if len(n.mu.observers.list) > 0 && len(n.mu.engine.Groups()) != len(before) {
 		for _, o := range n.mu.observers.list {
 			n.callGroup(o, kind, group)

@@ -42,6 +42,7 @@ func (n *Node) sessionMoved(m *node.Move) {
 	if !n.mu.phase.active() {
 		return
 	}
+	n.mu.waiters.changed.Broadcast() // Peer.Endpoint may have changed
 	peer := m.Peer
 	info, _ := n.mu.engine.Peer(peer)
 	timeout := movedTimeout + probeRoundTrips*info.RTT

@@ -62,6 +62,10 @@ const (
 	// reconnects.
 	silentIntervals = 4
 
+	// dormantInterval replaces Interval while a low-power client is dormant. Servers of all releases, and C
+	// servers, wait for DefaultTimeout.
+	dormantInterval = 40 * time.Second
+
 	// refusedBackoff replaces dialBackoff after the server has refused the client.
 	refusedBackoff = 30 * time.Second
 

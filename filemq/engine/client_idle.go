@@ -5,6 +5,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq/wire"
 	"github.com/zyremesh/go-zyre/internal/files/idlewatch"
+	"github.com/zyremesh/go-zyre/internal/files/verdict"
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
@@ -15,6 +16,24 @@ type idleSlot = idlewatch.Slot //nolint:unused // see Client
 func (c *Client) sendHeartbeat(now mono.Time, fx *Effects) {
 	c.server.unanswered++
 	c.send(now, wire.Msg{Kind: wire.HUGZ}, fx)
+}
+
+// beginDormancy slows the heartbeats of a low-power client, unless it is waiting for something.
+func (c *Client) beginDormancy(now mono.Time) {
+	isWaiting := c.incoming != nil || c.server.unanswered > 0 || !c.isSettled()
+	if verdict.Of(c).LowPower && !isWaiting {
+		c.server.isDormant = true
+		c.wake(now) // that tick cancels the usual timers
+	}
+}
+
+// endDormancy restores the usual timers. The server has owed nothing, so its silence counts from now.
+func (c *Client) endDormancy(now mono.Time) {
+	if s := &c.server; s.isDormant {
+		s.isDormant = false
+		s.lastHeard = now
+		c.wake(now.Add(c.cfg.Interval))
+	}
 }
 
 // noteForWatch reports a message of the server to the watch.

@@ -29,7 +29,8 @@ type server struct {
 	lastErr    string // why the last dial failed; empty if it succeeded
 	granted    bool   // credit was granted on this connection
 	arrived    uint64
-	unanswered int // HUGZ without an answer on this connection
+	unanswered int  // HUGZ without an answer on this connection
+	isDormant  bool // nothing is in progress, and nothing was sent or received since the last HUGZ-OK
 	flow       flowControl
 	batch      storedBatch
 	pendingSub *subscription // the subscription whose ICANHAZ has not been answered
@@ -55,6 +56,11 @@ func (c *Client) tickServer(now mono.Time, busy bool, fx *Effects) {
 		c.nextLink++
 		fx.Dials = append(fx.Dials, Dial{Link: s.link})
 	case greeting, open:
+		if dueAt := s.sent.Add(dormantInterval); s.isDormant && now < dueAt {
+			c.wake(dueAt)
+			return
+		}
+		c.endDormancy(now)
 		if busy {
 			s.lastHeard = now
 		}
@@ -85,6 +91,7 @@ func (c *Client) silentAt() mono.Time {
 }
 
 func (c *Client) send(now mono.Time, m wire.Msg, fx *Effects) {
+	c.endDormancy(now)
 	c.server.sent = now
 	fx.Sends = append(fx.Sends, Send{Link: c.server.link, Msg: m})
 }
@@ -167,6 +174,7 @@ func (c *Client) read(now mono.Time, in *Read, fx *Effects) {
 		if in.Link != s.link || !isConnected {
 			return // the connection is closed, possibly by one of these messages
 		}
+		c.endDormancy(now)
 		s.lastHeard = now
 		if c.receiveChanging(&in.Msgs[i], fx) {
 			continue // It must not keep the client from becoming idle.
@@ -214,6 +222,7 @@ func (c *Client) handleMessage(now mono.Time, m *wire.Msg, fx *Effects) {
 		c.disconnect(now, "goodbye", fx)
 	case wire.HUGZOK:
 		s.unanswered = max(0, s.unanswered-1)
+		c.beginDormancy(now)
 	default:
 		fx.note("ignored a message that only clients may send", m.Kind.String())
 	}

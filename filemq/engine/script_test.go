@@ -8,6 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq/wire"
 	"github.com/zyremesh/go-zyre/internal/files/idlewatch"
+	"github.com/zyremesh/go-zyre/internal/files/verdict"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
@@ -80,7 +81,9 @@ func (s *script) do(l *enginetest.Line) string {
 	case l.Accept("server"):
 		s.m = NewServer(serverConfig(l))
 	case l.Accept("client"):
+		isLowPower := l.Accept("lowpower")
 		c := NewClient(clientConfig(l))
+		verdict.Of(c).LowPower = isLowPower
 		s.m = c
 		c.Start(s.now, &s.fx)
 		return s.effects("")

@@ -35,6 +35,11 @@ type Node struct {
 	IsLeaf bool
 	// Leaves reports how far the discovery of leaves, or by a leaf, has come.
 	Leaves func() leaves.Status
+	// IsLowPower is Config.LowPower.
+	IsLowPower bool
+	// Changed returns a channel that is closed at the next change of the peers, the policy, or the node's own
+	// groups or addresses. It returns nil once the node is closing.
+	Changed func() <-chan struct{}
 	// CheckAlive is the argument of namesake.Narrow.
 	CheckAlive namesake.Check
 	// NoteProgress records that the application has processed one event of a batch. Peers otherwise

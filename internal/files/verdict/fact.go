@@ -59,6 +59,8 @@ type Options struct {
 	KeepsCopies bool
 	// Reports makes a client offer to report its results.
 	Reports bool
+	// LowPower makes an idle client send fewer heartbeats, and either end send no TCP keep-alives between them.
+	LowPower bool
 	// Archive makes a client accept the entries of package treeentry. It makes a server report them as failed for
 	// other clients, and send changes of the modification time.
 	Archive bool

@@ -1,0 +1,86 @@
+package node
+
+import (
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/powersave"
+)
+
+// A leaf finds nodes only by their beacons. So that a long Config.Interval does not delay that, the leaf
+// broadcasts requests. Anyone can forge one, so requests never make beacons more frequent than LowPowerInterval.
+
+const (
+	// slowInterval is the shortest Config.Interval that counts as slow.
+	slowInterval = 5 * time.Second
+	// searchTime is how long after a change a node allows for a link that does not carry packets yet. A
+	// switch port with the spanning tree protocol takes up to 50 s.
+	searchTime = time.Minute
+	// searchTail is how long requests continue once a leaf is connected, in case another answer was lost.
+	searchTail = LowPowerInterval
+
+	// A leaf's first request waits for firstRequestDelay and its stagger. Each later one waits for
+	// requestInterval and twice its stagger.
+	firstRequestDelay = 100 * time.Millisecond
+	requestInterval   = time.Second
+	maxStagger        = 500 * time.Millisecond
+)
+
+// search is the time after a change in which a leaf requests beacons, or another node sends more of them.
+type search struct {
+	endsAt    mono.Time
+	requestAt mono.Time     // when a leaf's next request is due
+	stagger   time.Duration // random and constant, so that one of many leaves asks before the others
+}
+
+func newSearch(cfg *Config) search {
+	rng := rand.New(rand.NewPCG(cfg.Seed, uint64(cfg.ID[1])<<8|uint64(cfg.ID[2])))
+	return search{stagger: time.Duration(rng.Int64N(int64(maxStagger)))}
+}
+
+// noteRequest postpones the next request. Answers are broadcast, so any leaf's request serves all of them.
+func (s *search) noteRequest(now mono.Time) { s.requestAt = now.Add(requestInterval + 2*s.stagger) }
+
+func (c *Config) hasSlowBeacons() bool { return c.Interval >= slowInterval }
+
+func (c *Config) requestsBeacons() bool { return c.Beacon && c.Leaf }
+
+// startSearch starts or extends the search.
+func (e *Engine) startSearch(now mono.Time) {
+	s := &e.search
+	if now >= s.endsAt {
+		s.requestAt = now.Add(firstRequestDelay + s.stagger)
+	}
+	s.endsAt = now.Add(searchTime)
+	if e.cfg.requestsBeacons() {
+		e.ticks.wake(s.requestAt)
+	}
+}
+
+// tickSearch sends a leaf's request if one is due.
+func (e *Engine) tickSearch(now mono.Time, fx *Effects) {
+	s := &e.search
+	if !e.cfg.requestsBeacons() || now >= s.endsAt {
+		return
+	}
+	isConnecting := func(p *peer) bool { return !p.visible() }
+	if len(e.peers.sorted) > 0 && !slices.ContainsFunc(e.peers.sorted, isConnecting) {
+		s.endsAt = s.endsAt.Min(now.Add(searchTail))
+	}
+	if now >= s.requestAt {
+		powersave.Of(fx).RequestsBeacons = true
+		s.noteRequest(now)
+	}
+	e.ticks.wake(s.requestAt)
+}
+
+// heardRequest handles a request for beacons.
+func (e *Engine) heardRequest(now mono.Time) {
+	e.search.noteRequest(now)
+	if e.cfg.sendsBeacons() && e.cfg.hasSlowBeacons() {
+		e.beaconClock.advance(now, LowPowerInterval)
+		e.ticks.wake(e.beaconClock.nextAt)
+	}
+}

@@ -1,0 +1,140 @@
+package node
+
+import (
+	"net/netip"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/powersave"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+// broadcastDomain runs engines that hear each other's requests one step later, and nothing else.
+type broadcastDomain struct {
+	engines  []*Engine
+	now      mono.Time
+	inFlight int
+}
+
+const broadcastStep = 10 * time.Millisecond
+
+func (d *broadcastDomain) start(t *testing.T, cfg Config) *Engine {
+	t.Helper()
+	cfg.ID = zre.ID{1}
+	cfg.Seed = uint64(len(d.engines))
+	cfg.Beacon = true
+	cfg.Port = 40000
+	e, err := New(cfg)
+	if err != nil {
+		t.Fatal(err)
+	}
+	e.Start(d.now, new(Effects))
+	d.engines = append(d.engines, e)
+	return e
+}
+
+// run lets time pass, with a number of forged requests in each step, and counts what the engines send.
+func (d *broadcastDomain) run(length time.Duration, forged int) (requests, beacons int) {
+	var fx Effects
+	for range length / broadcastStep {
+		d.now = d.now.Add(broadcastStep)
+		arriving := d.inFlight + forged
+		d.inFlight = 0
+		for _, e := range d.engines {
+			for range arriving {
+				e.Step(d.now, &Heard{}, &fx)
+			}
+			if d.now >= e.Next() {
+				e.Step(d.now, &Tick{}, &fx)
+			}
+			if powersave.Of(&fx).RequestsBeacons {
+				d.inFlight++
+			}
+			beacons += len(fx.Beacons)
+			fx.Reset()
+		}
+		requests += d.inFlight
+	}
+	return requests, beacons
+}
+
+func TestAThousandLeavesCauseFewBeacons(t *testing.T) {
+	var d broadcastDomain
+	d.start(t, Config{Interval: 30 * time.Second, LowPower: true})
+	d.run(100*time.Second, 0)
+	for range 1000 {
+		d.start(t, Config{Leaf: true})
+	}
+	requests, beacons := d.run(10*time.Second, 0)
+	t.Logf("%d requests and %d beacons", requests, beacons)
+	if requests > 200 || beacons != 5 {
+		t.Errorf("got %d requests and %d beacons in 10 s, want at most 200 and exactly 5", requests, beacons)
+	}
+}
+
+func TestForgedRequestsAreNotAmplified(t *testing.T) {
+	for _, c := range []struct {
+		cfg  Config
+		want int
+	}{{Config{Interval: slowInterval}, 10}, {Config{Interval: 4 * time.Second}, 5}, {Config{Interval: time.Hour, Leaf: true}, 0}} {
+		var d broadcastDomain
+		d.start(t, c.cfg)
+		d.run(time.Second, 0)
+		if requests, beacons := d.run(20*time.Second, 5); requests > 0 || beacons != c.want {
+			t.Errorf("interval %s: got %d requests and %d beacons, want 0 and %d", c.cfg.Interval, requests, beacons, c.want)
+		}
+	}
+}
+
+func TestOneRequestCausesOneBeacon(t *testing.T) {
+	var d broadcastDomain
+	d.start(t, Config{Interval: time.Hour})
+	d.run(10500*time.Millisecond, 0)
+	_, prompt := d.run(broadcastStep, 1)
+	if _, later := d.run(time.Minute, 0); prompt != 1 || later != 0 {
+		t.Errorf("got %d beacons at once and %d later, want 1 and 0", prompt, later)
+	}
+}
+
+func TestALoneLeafSearchesForAMinuteAfterEachChange(t *testing.T) {
+	var d broadcastDomain
+	e := d.start(t, Config{Leaf: true, LowPower: true})
+	for _, change := range []Input{&Tick{}, &Woke{}, &Addrs{Own: []netip.Prefix{netip.MustParsePrefix("10.0.0.1/24")}}} {
+		e.Step(d.now, change, new(Effects))
+		if first, _ := d.run(firstRequestDelay+maxStagger, 0); first != 1 {
+			t.Errorf("after %s: got %d first requests, want 1", change, first)
+		}
+		if repeats, _ := d.run(searchTime, 0); repeats < 29 || repeats > 60 {
+			t.Errorf("after %s: got %d more requests, want 29 to 60", change, repeats)
+		}
+		if late, _ := d.run(time.Minute, 0); late > 0 {
+			t.Errorf("after %s: got %d requests in the second minute", change, late)
+		}
+	}
+}
+
+func TestALeafWithSlowBeaconsSoonSpreadsItsDials(t *testing.T) {
+	l := startLeafState(Config{Leaf: true, MeshSize: 1000, Interval: 30 * time.Second})
+	if l.spreadDelay(mono.Time(3*time.Second)) == 0 {
+		t.Error("all leaves would dial a gateway together that boots 3 s after them")
+	}
+}
+
+func TestOnlyLosslessLowPowerSessionsDelayKeepAlives(t *testing.T) {
+	for _, c := range []struct {
+		isLowPower bool
+		header     string
+		want       int
+	}{{true, " X-ZYRE-ACKS=1", 1}, {false, " X-ZYRE-ACKS=1", 0}, {true, "", 0}} {
+		s := &script{cfg: Config{ID: zre.ID{0xFF}, Port: 40000, Beacon: true, LowPower: c.isLowPower}}
+		s.outputOf(t, "start", "10ms meet-ours A0000000 in2 endpoint tcp://10.0.0.2:5000 groups [] status 0 name bob X-ZYRE-SESSION=b0b,1,0,0"+c.header)
+		var fx Effects
+		for s.e.Next() < mono.Time(10*time.Second) {
+			s.e.Step(s.e.Next(), &Tick{}, &fx)
+		}
+		if got := powersave.Of(&fx).PingedLinks; len(got) != c.want {
+			t.Errorf("%+v: got the links %v", c, got)
+		}
+	}
+}

@@ -94,6 +94,7 @@ func (m *Mesh) release(ctx context.Context) error {
 // attach connects the Mesh to its node.
 func (m *Mesh) attach() (*Mesh, error) {
 	endStandIn(m.node)
+	m.nodeStart = m.clock.Now().Add(-hooks.Of(m.node).Discovery(false).Uptime)
 	stop, err := hooks.Of(m.node).HandleAll(engine.Magic+" ", m.receive)
 	if err == nil {
 		m.stopReceiving = stop
@@ -106,6 +107,7 @@ func (m *Mesh) attach() (*Mesh, error) {
 	}
 	m.stop = append(m.stop, stop)
 	m.stop = append(m.stop, m.node.Observe(zyre.Observer{Event: m.event, Present: true}), m.guard.OnChange(m.rulesChanged))
+	m.isObserving.Store(true)
 	// A node that is already closed sends no Stop to the observer.
 	if err := checkNode(m.node); err != nil {
 		m.detach()

@@ -10,7 +10,10 @@ import (
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/goroutine"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/service/engine"
+	"github.com/zyremesh/go-zyre/service/internal/enginehooks"
+	"github.com/zyremesh/go-zyre/zyre"
 )
 
 var errGoexit = errors.New("the handler called runtime.Goexit")
@@ -80,7 +83,13 @@ func (x *execution) failureOf(err error, text string) *Failure {
 	failure, ok := errors.AsType[*Failure](err)
 	// A refusal by the rules would wrongly imply to the caller that this handler has not run.
 	passesRefusal := nested && errors.Is(err, access.ErrDenied)
-	if !ok || passesRefusal || failure.Code < 400 || failure.Code > 599 {
+	isCutShort := errors.Is(err, context.Canceled) || errors.Is(err, zyre.ErrClosed)
+	switch {
+	case !ok && errors.Is(err, naming.ErrServiceEnded):
+		return &Failure{Code: enginehooks.CodeInterrupted, Text: text}
+	case !ok && isCutShort:
+		return &Failure{Code: enginehooks.CodeCutShort, Text: text}
+	case !ok || passesRefusal || failure.Code < 400 || failure.Code > 599:
 		return &Failure{Code: engine.CodeFailed, Text: text}
 	}
 	return failure

@@ -32,7 +32,8 @@ func (o callOptions) with(opts []CallOption) callOptions {
 }
 
 // Idempotent declares that it is safe to run the call more than once. If the instance disconnects, the
-// call is then retried on another instance.
+// call is then retried on another instance. It is also retried if its handler is canceled because the service
+// or node closes, provided that another instance is known.
 //
 // The call does not wait for a dead host to expire. Once its instance has failed a PING (see zyre.Silent),
 // it is also sent to another instance, if there is one. The first success cancels the other attempt, and a

@@ -14,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/service/engine"
+	"github.com/zyremesh/go-zyre/service/internal/enginehooks"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -179,6 +180,7 @@ func (m *Mesh) Serve(name string, h Handler, opts ...ServeOption) (*Service, err
 		m.services[service] = g
 		m.offerSystem(g)
 	}
+	enginehooks.Of(m.engine).Discovered(m.nodeStart, service) // Only a new node has yet to find the other instances.
 	m.engine.Joined(m.node.ID(), service)
 	m.perform()
 	m.mu.Unlock()

@@ -2,7 +2,6 @@ package engine
 
 import (
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
@@ -108,7 +107,7 @@ func (a *Answer) Next() (msg []byte, last, over bool) {
 		f := a.run.failure
 		a.outcome = f
 		text := f.Text[:min(len(f.Text), maxText)]
-		return encode("FAIL", []byte(text), a.id, strconv.Itoa(f.Code)), true, false
+		return encode("FAIL", []byte(text), failWords(a.id, f, a.run.interrupted)...), true, false
 	case len(a.parts) == 0 && !a.restNeedsPart():
 		a.outcome = nil
 		if a.last == nil {

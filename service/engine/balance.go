@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"math"
 	"slices"
 	"time"
 
@@ -92,7 +93,11 @@ func (e *Engine) pick(now mono.Time, c *Call) (chosen *instance, occupied []*ins
 			ch.free = append(ch.free, in)
 		}
 	}
-	return e.lessLoaded(ch.best(now, c)), ch.occupied
+	best := ch.best(now, c)
+	if s.slowStart != nil { // A call that has waited for an idle instance must get it.
+		best = leastLoaded(best)
+	}
+	return e.lessLoaded(best), ch.occupied
 }
 
 // best returns the free instances of the best rank, without those that are worse than waiting.
@@ -117,6 +122,15 @@ func (ch *choice) best(now mono.Time, c *Call) []*instance {
 		}
 	}
 	return best
+}
+
+// leastLoaded removes all candidates but those with the fewest of our calls.
+func leastLoaded(candidates []*instance) []*instance {
+	fewest := math.MaxInt
+	for _, in := range candidates {
+		fewest = min(fewest, in.calls)
+	}
+	return slices.DeleteFunc(candidates, func(in *instance) bool { return in.calls > fewest })
 }
 
 // lessLoaded draws two different candidates, and returns the one with fewer of our calls. It returns nil

@@ -37,11 +37,13 @@ type Call struct {
 	stop    bool // STOP is to be sent
 	err     error
 
-	timedOut bool // its caller has given up because of req.Timeout
+	timedOut     bool     // its caller has given up because of req.Timeout
+	interruption *Failure // why it left a closing instance; its result if no other has the endpoint
 
 	attempt // the current or last one
 	hedging
 	queuing
+	holding
 
 	busy           []zre.ID // instances that refused it since the last pause
 	tooSmall       []zre.ID // instances whose message size limit the request exceeds
@@ -252,6 +254,8 @@ func (c *Call) Waits() error {
 	switch {
 	case c.phase != callWaiting || c.isHedged():
 		return nil
+	case c.isHeld():
+		return ErrBusy
 	case c.denial != nil:
 		return c.denial
 	case !c.waitsForSlot() && len(c.lacking) > 0:
@@ -338,6 +342,7 @@ func (e *Engine) end(c *Call, err error) {
 	}
 	e.timers.set(&c.timer, mono.Never)
 	e.leaveWaiting(c)
+	e.leaveBurst(c)
 	c.phase = callEnded
 	c.err = err
 	e.fx.Wake = append(e.fx.Wake, c)

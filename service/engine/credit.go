@@ -26,9 +26,10 @@ type pace struct {
 	extra      int64         // bytes by which the credit has grown
 }
 
-// Moved returns when the last PART of the answer arrived; zero if none has.
+// Moved returns when the last PART of the answer arrived; zero if none has. The time in which the call waits
+// for further instances to appear counts as progress too.
 func (c *Call) Moved() mono.Time {
-	at := c.pace.progressAt
+	at := max(c.pace.progressAt, c.heldUntil)
 	for _, a := range c.earlier {
 		at = max(at, a.pace.progressAt)
 	}

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"strconv"
@@ -87,7 +88,7 @@ func (e *Engine) skipInstance(now mono.Time, c *Call) {
 func (e *Engine) awaitEndpoint(now mono.Time, c *Call) {
 	switch {
 	case c.req.NoWait || e.stopped || now >= c.searchDeadline:
-		e.end(c, noEndpoint())
+		e.end(c, cmp.Or(c.interruption, noEndpoint()))
 	case !c.timer.isSet():
 		e.timers.set(&c.timer, c.searchDeadline.Min(now.Add(endpointRetry)))
 	}

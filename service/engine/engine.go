@@ -15,6 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/naming"
+	"github.com/zyremesh/go-zyre/service/internal/enginehooks"
 	"github.com/zyremesh/go-zyre/service/internal/served"
 	"github.com/zyremesh/go-zyre/service/wire"
 	"github.com/zyremesh/go-zyre/zre"
@@ -79,6 +80,7 @@ func (l Limits) withDefaults() Limits {
 // Engine is the protocol state of one node, both as a caller and as an instance. It is not safe
 // for concurrent use.
 type Engine struct {
+	engineHooks
 	cfg        Config
 	key        curve.Key // key of this node
 	rng        *rand.Rand
@@ -111,6 +113,8 @@ type Engine struct {
 	// Dropped counts messages that could not be read or belong to no call.
 	Dropped uint64
 }
+
+type engineHooks = enginehooks.Slot
 
 // peer is another node, or this one, as caller and as instance.
 type peer struct {
@@ -164,6 +168,7 @@ func New(cfg Config) *Engine {
 		affinities: keyAffinities{byKey: map[string]*list.Element{}},
 		timers:     newTimers(),
 	}
+	enginehooks.Of(e).Discovered = e.discovered
 	e.key = e.keyOf(cfg.ID)
 	e.Configure(cfg.Limits, cfg.Patient)
 	return e
@@ -318,7 +323,15 @@ func (e *Engine) reply(to zre.ID, verb, text string, words ...string) {
 }
 
 func (e *Engine) fail(to zre.ID, id string, f *Failure) {
-	e.reply(to, "FAIL", f.Text, id, strconv.Itoa(f.Code))
+	e.reply(to, "FAIL", f.Text, failWords(id, f, f == serviceEnded)...)
+}
+
+// failWords returns the arguments of a FAIL.
+func failWords(id string, f *Failure, interrupted bool) []string {
+	if interrupted {
+		return []string{id, strconv.Itoa(f.Code), closingWord}
+	}
+	return []string{id, strconv.Itoa(f.Code)}
 }
 
 func encode(verb string, body []byte, words ...string) []byte {

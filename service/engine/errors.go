@@ -36,6 +36,8 @@ func (f *Failure) Is(err error) bool {
 		return f.Code == CodeTimeout || f.Code == codeNoAnswer
 	case naming.ErrDenied:
 		return naming.RefusedVerb(f.Code, f.Text) != ""
+	case naming.ErrServiceEnded:
+		return f.Text == serviceEnded.Text
 	case ErrNoInstance:
 		return naming.RefusedVerb(f.Code, f.Text) == naming.ServeVerb
 	}

@@ -16,7 +16,8 @@ type service struct {
 	name      string
 	instances []*instance
 	byID      map[zre.ID]*instance
-	waiting   list.List // calls that found no instance
+	waiting   list.List  // calls that found no instance
+	slowStart *slowStart // nil once it is over
 }
 
 type instance struct {
@@ -32,6 +33,8 @@ type instance struct {
 }
 
 func (in *instance) hasID(id zre.ID) bool { return in.id == id }
+
+func (in *instance) hasLeft() bool { return in.service.byID[in.id] != in }
 
 // Joined reports that a peer offers a service.
 func (e *Engine) Joined(id zre.ID, name string) {
@@ -53,6 +56,11 @@ func (e *Engine) Joined(id zre.ID, name string) {
 func (e *Engine) wakeWaiting(s *service) {
 	for el := s.waiting.Front(); el != nil; el = el.Next() {
 		e.fx.Wake = append(e.fx.Wake, el.Value.(*Call))
+	}
+	if s.slowStart != nil {
+		for _, b := range s.slowStart.bursts {
+			e.wakeHeld(b)
+		}
 	}
 }
 
@@ -133,7 +141,11 @@ func (e *Engine) choose(now mono.Time, c *Call) (Message, bool) {
 	}
 	in, occupied := e.pick(now, c)
 	if in == nil {
+		e.unhold(c)
 		e.awaitInstance(now, c, occupied)
+		return Message{}, false
+	}
+	if e.hold(now, c, in.service) {
 		return Message{}, false
 	}
 	e.timers.set(&c.timer, mono.Never)

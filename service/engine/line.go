@@ -132,8 +132,8 @@ func (e *Engine) queueAt(in *instance, c *Call) {
 
 // queueRefused puts a call back in line immediately, because a slot can be freed before the call is pulled.
 func (e *Engine) queueRefused(in *instance, c *Call) {
-	if in.service.byID[in.id] != in {
-		return // It has left.
+	if in.hasLeft() {
+		return
 	}
 	e.queueAt(in, c)
 	if l := in.line(c.req.Name); l != nil {

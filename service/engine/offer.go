@@ -122,9 +122,6 @@ func (o *Offer) expired(e *Engine, now mono.Time) {
 	}
 }
 
-// serviceEnded reports that a handler was canceled. Package letters recognizes its text.
-var serviceEnded = &Failure{CodeFailed, "the service has ended"}
-
 // Abort fails the calls of a draining offer whose handlers still run, and cancels the handlers.
 // If all is true, it also fails those whose answers are being sent. It returns their number.
 func (e *Engine) Abort(o *Offer, all bool) (failed int) {

@@ -48,6 +48,9 @@ func (e *Engine) answered(now mono.Time, c *Call, verb string, m *wire.Message, 
 		if code >= CodeFailed && code != codeNoAnswer {
 			e.affinities.forget(c.affinityKey())
 		}
+		if c.wasInterrupted(f, m) && e.moveInterrupted(c, f) {
+			return
+		}
 		e.failAttempt(c, f)
 	case "PART":
 		if c.creditLeft <= 0 || size > maxPart+wire.MaxHead {

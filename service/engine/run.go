@@ -10,6 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/service/internal/enginehooks"
 	"github.com/zyremesh/go-zyre/service/internal/served"
 	"github.com/zyremesh/go-zyre/service/wire"
 	"github.com/zyremesh/go-zyre/zre"
@@ -27,22 +28,23 @@ type Run struct {
 
 	CallerKey curve.Key // the authenticated key of Caller; zero in an open mesh
 
-	origin     fairshare.Owner // the key or address whose share of the limits the run uses
-	size       int64           // bytes of Body, which is released when the handler returns
-	slot       string          // its index in Engine.keys; "" without a key
-	lines      []byte          // lines of the request's head
-	deadline   mono.Time
-	phase      runPhase
-	canceled   bool
-	streamed   bool               // a piece of the answer has been passed on
-	holdsSlot  bool               // occupies its slot until its response is sent
-	sum        *[sha256.Size]byte // digest of Body; nil without a key
-	answers    []*Answer
-	ready      [1]*Answer // memory for the result of Finish
-	result     []byte     // the buffered chunks; after Finish, the whole result of a run with a key
-	resultSize int64      // bytes of the result that Finish has accepted
-	failure    *Failure
-	timer      timer // with a key: when the result is forgotten
+	origin      fairshare.Owner // the key or address whose share of the limits the run uses
+	size        int64           // bytes of Body, which is released when the handler returns
+	slot        string          // its index in Engine.keys; "" without a key
+	lines       []byte          // lines of the request's head
+	deadline    mono.Time
+	phase       runPhase
+	canceled    bool
+	interrupted bool               // it has failed because its service is closing
+	streamed    bool               // a piece of the answer has been passed on
+	holdsSlot   bool               // occupies its slot until its response is sent
+	sum         *[sha256.Size]byte // digest of Body; nil without a key
+	answers     []*Answer
+	ready       [1]*Answer // memory for the result of Finish
+	result      []byte     // the buffered chunks; after Finish, the whole result of a run with a key
+	resultSize  int64      // bytes of the result that Finish has accepted
+	failure     *Failure
+	timer       timer // with a key: when the result is forgotten
 }
 
 type runPhase uint8
@@ -273,7 +275,12 @@ func (r *Run) verdict(failure *Failure, oversized bool) *Failure {
 	case failure == nil || failure == Busy || failure == tooLarge:
 		return failure
 	}
-	return &Failure{failure.Code, strings.Clone(failure.Text[:min(len(failure.Text), maxText)])}
+	code := failure.Code
+	if code == enginehooks.CodeCutShort || code == enginehooks.CodeInterrupted {
+		r.interrupted = r.Offer.draining || code == enginehooks.CodeInterrupted
+		code = CodeFailed
+	}
+	return &Failure{code, strings.Clone(failure.Text[:min(len(failure.Text), maxText)])}
 }
 
 func (e *Engine) releaseSlot(r *Run) {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
+	"github.com/zyremesh/go-zyre/service/internal/enginehooks"
 )
 
 func TestScripts(t *testing.T) {
@@ -68,6 +69,10 @@ func (s *script) presence(verb string, a *enginetest.Line) bool {
 		})
 	case "joins":
 		s.e.Joined(a.Node(), a.Word())
+	case "appears": // like joins, with a slow start
+		peer, name := a.Node(), a.Word()
+		enginehooks.Of(s.e).Discovered(s.now, name)
+		s.e.Joined(peer, name)
 	case "leaves":
 		s.e.Left(a.Node(), a.Word())
 	case "exits":

@@ -11,6 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/junit"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -140,6 +141,9 @@ func (a *attempt) callService(ctx context.Context, m *service.Mesh, cfg *Config)
 	for chunk, err := range m.Stream(ctx, cfg.Service, []byte(a.Input), a.worker.options()...) {
 		if err != nil && ctx.Err() != nil {
 			return context.Cause(ctx)
+		}
+		if cfg.Idempotent && errors.Is(err, naming.ErrServiceEnded) {
+			return service.ErrInDoubt // The call names its instance, so only the dispatcher can move it.
 		}
 		if err != nil {
 			return err

@@ -13,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
+	"github.com/zyremesh/go-zyre/internal/text/errtext"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -55,7 +56,7 @@ func (c *Command) Run(ctx context.Context, t *Task, callerName string) error {
 		if t.Stderr != nil {
 			return fmt.Errorf("%w: %s", err, lastLine)
 		}
-		return errors.New(lastLine.String())
+		return errtext.New(lastLine.String(), err)
 	}
 	if errors.Is(err, context.Canceled) {
 		return errAbandoned

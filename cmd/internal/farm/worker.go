@@ -13,6 +13,8 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/naming"
+	"github.com/zyremesh/go-zyre/internal/text/errtext"
 	"github.com/zyremesh/go-zyre/service"
 )
 
@@ -143,5 +145,9 @@ func (w *Worker) answerCall(ctx context.Context, r *service.Request) ([]byte, er
 	}
 	defer func() { <-w.slots }()
 	stdout := execute.WriterFunc(func(chunk []byte) error { return r.Send(ctx, chunk) })
-	return nil, w.cfg.Run(ctx, &Task{Request: r, Stdout: stdout})
+	err := w.cfg.Run(ctx, &Task{Request: r, Stdout: stdout})
+	if w.wasStoppedByShutdown(err) {
+		return nil, errtext.New(err.Error(), naming.ErrServiceEnded) // An idempotent call then moves to another worker.
+	}
+	return nil, err
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/service/engine"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -20,9 +21,6 @@ const (
 
 // maxDoubts limits how many peers are recorded as possibly having handled a letter.
 const maxDoubts = 8
-
-// serviceEnded is the text of the failure that a service sends while its handler still runs.
-const serviceEnded = "the service has ended"
 
 // A Verdict is what an attempt without a final response reveals about the receiver.
 type Verdict uint8
@@ -53,7 +51,7 @@ func verdictOf(err error) Verdict {
 		return InDoubt
 	case errors.Is(err, engine.ErrBusy), errors.Is(err, engine.ErrNoInstance):
 		return NotBegun
-	case !errors.As(err, &f), f.Code == CodeInDoubt, f.Text == serviceEnded:
+	case !errors.As(err, &f), f.Code == CodeInDoubt, f.Is(naming.ErrServiceEnded):
 		return InDoubt
 	case f.Code == CodeNoStorage:
 		return NotBegun

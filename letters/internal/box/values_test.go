@@ -73,7 +73,7 @@ func TestAHandlerCannotImitateTheBox(t *testing.T) {
 	for _, err := range []error{errors.New("no ink"), &engine.Failure{Code: 400, Text: "bad page"}} {
 		check.Equal(t, "an ordinary error", HandlerError(err), err)
 	}
-	for _, err := range []error{errors.New(serviceEnded), &engine.Failure{Code: CodeInDoubt}, &engine.Failure{Code: CodeNoStorage}} {
+	for _, err := range []error{errors.New("the service has ended"), &engine.Failure{Code: CodeInDoubt}, &engine.Failure{Code: CodeNoStorage}} {
 		check.Equal(t, err.Error(), verdictOf(HandlerError(err)), HandlerFailed)
 		f, _ := errors.AsType[*engine.Failure](HandlerError(err))
 		check.Equal(t, "code", f.Code, 500)

@@ -73,8 +73,9 @@ func (l *restartLoad) call(m *service.Mesh, rng *rand.Rand, idempotent bool) {
 	if idempotent {
 		opts = append(opts, service.Idempotent())
 	}
-	for !l.isOver.Load() {
-		request := fmt.Sprint(idempotent, rng.IntN(70), rng.Uint64())
+	// The first calls outlast two restarts, so some of them must move.
+	for seconds := 100; !l.isOver.Load(); seconds = rng.IntN(70) {
+		request := fmt.Sprint(idempotent, seconds, rng.Uint64())
 		var answer []byte
 		var err error
 		if rng.IntN(2) == 0 {

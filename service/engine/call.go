@@ -28,16 +28,16 @@ type Request struct {
 
 // Call is a call in progress.
 type Call struct {
-	Ref     any // for the driver's use
-	req     Request
-	name    string // name of the service
-	number  uint64
-	phase   callPhase
-	inDoubt bool // an instance that has exited may have run it
-	stop    bool // STOP is to be sent
-	err     error
+	Ref      any // for the driver's use
+	req      Request
+	name     string // name of the service
+	number   uint64
+	phase    callPhase
+	inDoubt  bool // an instance that has exited may have run it
+	stop     bool // STOP is to be sent
+	timedOut bool // its caller has given up because of req.Timeout
+	err      error
 
-	timedOut     bool     // its caller has given up because of req.Timeout
 	interruption *Failure // why it left a closing instance; its result if no other has the endpoint
 
 	attempt // the current or last one

@@ -17,7 +17,8 @@ type Offer struct {
 	rollout.StandingOffer
 	Publisher string
 
-	selection map[string]bool // folded names and roles; empty for all receivers
+	selection  map[string]bool // folded names and roles; empty for all receivers
+	isOutdated bool            // set by Entry.Compare: a device has a publication that the publisher has forgotten
 }
 
 // OffersOf returns the standing offers in a record, sorted by publisher. It omits duplicates, and those that
@@ -60,17 +61,19 @@ type Comparison struct {
 	Lag engine.Lag
 	// Reason is why it is behind, or which version it cannot be compared with. It is untrusted text.
 	Reason string
+	// IsForgotten means that Reason is about a publication that its publisher has forgotten.
+	IsForgotten bool
 }
 
 // Compare compares a member with the standing offers. Without any, it cannot be known to be up to date,
-// because the offers of earlier releases are not recorded.
+// because the offers of earlier releases are not recorded. It marks the offers that the member shows to be outdated.
 func (e *Entry) Compare(member access.Member, offers []Offer) (c Comparison) {
 	doubt := e.Unknown()
 	switch {
 	case len(e.Inboxes) == 0, doubt == UnknownOrder, doubt == UnknownRecorder, doubt == UnknownOutdated:
 		return Comparison{Lag: engine.UnknownLag}
 	case e.Fallback != "" && e.runs(e.Fallback):
-		return Comparison{engine.Behind, "it has fallen back to " + engine.CleanLabel(e.Fallback)}
+		c = Comparison{Lag: engine.Behind, Reason: "it has fallen back to " + engine.CleanLabel(e.Fallback)}
 	case len(offers) == 0, doubt == UnknownReceiver:
 		c.Lag = engine.UnknownLag
 	}
@@ -82,7 +85,10 @@ func (e *Entry) Compare(member access.Member, offers []Offer) (c Comparison) {
 		for j := range o.Files {
 			t := &o.Files[j]
 			isOffered[t.File] = true
-			if isSelected {
+			if items, _ := files.itemsOf(t); isSelected && t.IsForgottenIn(items) {
+				o.isOutdated = true
+				c.raiseForgotten(t)
+			} else if isSelected {
 				c.raise(files.compare(t, o), t)
 			}
 		}
@@ -122,6 +128,18 @@ func (c *Comparison) raise(lag engine.Lag, t *engine.Target) {
 	}
 }
 
+// raiseForgotten is like raise, for a device with a publication that the publisher of t has forgotten.
+func (c *Comparison) raiseForgotten(t *engine.Target) {
+	const cause = ", whose publisher has forgotten the device's version"
+	switch {
+	case c.Lag == engine.Behind:
+	case t.Account.IsReused:
+		*c = Comparison{engine.Behind, "it rejects " + NameOf(t) + cause, true}
+	default:
+		*c = Comparison{engine.UnknownLag, "it cannot be compared with " + NameOf(t) + cause, true}
+	}
+}
+
 // NameOf returns a short description of a target. It is untrusted text.
 func NameOf(t *engine.Target) string {
 	return engine.CleanLabel(t.Name) + " (" + engine.CleanLabel(cmp.Or(t.Label, fmt.Sprintf("%.12s", t.SHA256))) + ")"
@@ -144,13 +162,18 @@ func (e *Entry) indexFiles() fileIndex {
 	return fileIndex{rollout.ItemsByName(byCommand[true]), rollout.ItemsByName(byCommand[false]), isPartial}
 }
 
-// compare returns the lag for one file of an offer. A receiver that only stores the file cannot answer for
-// one with a command.
-func (x fileIndex) compare(t *engine.Target, o *Offer) (lag engine.Lag) {
-	items, hasCommand := x.installed[t.Name]
-	if !hasCommand {
-		items = x.stored[t.Name]
+// itemsOf returns the files with the name of t. A receiver that only stores the file cannot answer for one with
+// a command.
+func (x fileIndex) itemsOf(t *engine.Target) (items []engine.Item, hasCommand bool) {
+	if items, hasCommand = x.installed[t.Name]; hasCommand {
+		return items, true
 	}
+	return x.stored[t.Name], false
+}
+
+// compare returns the lag for one file of an offer.
+func (x fileIndex) compare(t *engine.Target, o *Offer) (lag engine.Lag) {
+	items, hasCommand := x.itemsOf(t)
 	isListed := slices.ContainsFunc(items, func(item engine.Item) bool { return item.Group == t.Group })
 	switch {
 	case isListed:

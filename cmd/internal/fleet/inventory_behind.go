@@ -24,7 +24,7 @@ func compareWithOffers(devices []device, policy *access.Policy, fleet map[curve.
 			entry := answers[d.id()]
 			entry.Inboxes = append(entry.Inboxes, rollout.Snapshot{Command: d.Command, Inventory: d.answer})
 			entry.Outdated = entry.Outdated || d.Error != ""
-			entry.Fallback = fleet[d.key].Fallback
+			entry.Fallback = cmp.Or(reportedFallback(entry.Inboxes), fleet[d.key].Fallback)
 			entry.Declines = fleet[d.key].Declines
 			entry.Contested = fleet[d.key].Contested
 			answers[d.id()] = entry
@@ -40,6 +40,7 @@ func compareWithOffers(devices []device, policy *access.Policy, fleet map[curve.
 		c := entry.Compare(member, offers)
 		if c.Lag == engine.UnknownLag {
 			d.incomparable = c.Reason
+			d.isForgotten = c.IsForgotten
 		} else {
 			d.behind = behind{new(c.Lag == engine.Behind), c.Reason}
 		}
@@ -71,7 +72,7 @@ func printOffers(out *console.Printer, stderr io.Writer, offers []Offer) {
 	}
 }
 
-// offerText describes an offer that has stopped or is gone, and otherwise returns "".
+// offerText describes an offer that has stopped, is outdated or is gone, and otherwise returns "".
 func offerText(o *Offer) string {
 	var names []string
 	for i := range o.Files {
@@ -88,6 +89,9 @@ func offerText(o *Offer) string {
 		return text + " is gone: no recorder reaches its zyre publish"
 	case o.Stopped:
 		return text + " has stopped after too many failures: replace the file, or publish with --stay --force"
+	case o.isOutdated:
+		return text + " is outdated: its host has forgotten publications, as after restoring a backup; " +
+			"replace the file, or if it is the right version, publish it once without --stay"
 	}
 	return ""
 }
@@ -105,10 +109,10 @@ func warnOfIncomparable(stderr io.Writer, devices []device) {
 	}
 }
 
-// stoppedMetrics returns the samples of zyre_offer_stopped. Offers with the same labels share one. The state
+// offerMetrics returns the samples of a metric about offers. Offers with the same labels share one. The state
 // of an offer that is gone is unknown.
-func stoppedMetrics(policy *access.Policy, offers []Offer) (samples []byte) {
-	isStopped := map[string]bool{}
+func offerMetrics(name string, policy *access.Policy, offers []Offer, applies func(*Offer) bool) (samples []byte) {
+	isSet := map[string]bool{}
 	for _, o := range offers {
 		role := ""
 		if policy.IsRole(o.Role) { // otherwise, it is any text that the publisher has chosen
@@ -116,11 +120,11 @@ func stoppedMetrics(policy *access.Policy, offers []Offer) (samples []byte) {
 		}
 		if o.Gone == 0 {
 			labels := fmt.Sprintf(`publisher="%s",role="%s"`, labelEscaper.Replace(o.Publisher), labelEscaper.Replace(role))
-			isStopped[labels] = isStopped[labels] || o.Stopped
+			isSet[labels] = isSet[labels] || applies(&o)
 		}
 	}
-	for _, labels := range slices.Sorted(maps.Keys(isStopped)) {
-		samples = fmt.Appendf(samples, "zyre_offer_stopped{%s} %d\n", labels, oneIf(isStopped[labels]))
+	for _, labels := range slices.Sorted(maps.Keys(isSet)) {
+		samples = fmt.Appendf(samples, "zyre_%s{%s} %d\n", name, labels, oneIf(isSet[labels]))
 	}
 	return samples
 }

@@ -7,7 +7,9 @@ import (
 	"fmt"
 	"io"
 	"math/rand/v2"
+	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -23,14 +25,19 @@ import (
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
+const factoryVersion = "factory"
+
 // targetDevice is a device of a targetModel. Its state comes from its command, and never from an inventory.
 type targetDevice struct {
 	*rigged
 	isUp       bool
 	isRecorded bool // the current gateway has seen it
+	hotfix     int  // the number of its last hotfix
+	// foreign is that of a hotfix from a lost gateway. A release replaces it only while the device is online.
+	foreign int
 
 	// These are guarded by targetModel.mu.
-	running, before string // before is empty unless the current gateway has seen that version replaced
+	running, before string // before is the version that the last install has replaced
 	installed       int    // the number of the last version that has succeeded
 	hasFailed       bool
 	hasFallenBack   bool
@@ -45,15 +52,16 @@ type targetModel struct {
 	gw       *rigged
 	offer    *fleetHost
 	target   int
+	backup   string // a directory with an earlier state and file of the current gateway, or ""
 
 	mu        sync.Mutex
 	isStopped bool // guarded by mu
 }
 
 // TestTheRecordKnowsWhoIsBehind checks the metrics and the inventory after each of a series of random releases,
-// hotfixes, fallbacks, restarts and replacements of the gateway.
+// hotfixes, fallbacks, boots of the factory image, and restarts, replacements and restores of the gateway.
 func TestTheRecordKnowsWhoIsBehind(t *testing.T) {
-	for seed := range cmp.Or(*recordSeeds, long.Pick[uint64](1, 3)) {
+	for seed := range cmp.Or(*recordSeeds, long.Pick[uint64](1, 2)) {
 		t.Run(fmt.Sprint(seed+1), func(t *testing.T) {
 			hosttest.NewHome(t)
 			zyretest.Simulate(t, seed+1, func(t *testing.T, lan *zyretest.LAN) {
@@ -72,8 +80,11 @@ func newTargetModel(t *testing.T, lan *zyretest.LAN, seed uint64) *targetModel {
 	m.fleet = &fleet{Roster: meshtest.NewRoster(t, fleetRules+"gateway publish fw\n", "ann gateway", "lamp sensor", "door sensor"), t: t, lan: lan}
 	m.rng = rand.New(rand.NewPCG(seed, 2))
 	for _, name := range []string{"lamp", "door"} {
-		d := &targetDevice{isUp: true}
+		d := &targetDevice{isUp: true, running: factoryVersion}
 		d.rigged = m.riggedDevice(name, deviceOptions{installed: func(label string, ok bool) { m.noteInstall(d, label, ok) }})
+		d.halt(d.Stop)
+		d.bootsInto = factoryVersion
+		d.Start()
 		m.sensors = append(m.sensors, d)
 	}
 	m.release("good")
@@ -88,18 +99,21 @@ func (m *targetModel) noteInstall(d *targetDevice, label string, ok bool) {
 	d.hasFailed = !ok
 	m.isStopped = m.isStopped || !ok
 	if ok {
-		d.installed = check.Must(strconv.Atoi(strings.TrimPrefix(label, "good")))
+		number := check.Must(strconv.Atoi(strings.TrimPrefix(label, "good")))
+		if number <= d.installed {
+			m.t.Errorf("%s has installed version %d after %d", d.name, number, d.installed)
+		}
+		d.installed = number
 		d.before = d.running
 		d.running = label
 		d.hasFallenBack = false
 	}
-	if !d.isRecorded { // The offer may have been faster than the recorder.
-		d.before = ""
-	}
 }
 
 func (m *targetModel) change(d *targetDevice) {
-	switch n := m.rng.IntN(12); {
+	switch n := m.rng.IntN(15); {
+	case n >= 12:
+		m.restoreGateway(d)
 	case n < 3:
 		m.release([]string{"good", "good", "bad"}[n])
 	case n < 4:
@@ -117,6 +131,7 @@ func (m *targetModel) change(d *targetDevice) {
 	case n < 7:
 		m.versions++
 		m.note("%s gets hotfix %d", d.name, m.versions)
+		d.hotfix = m.versions
 		opt := publish.Options{Label: fmt.Sprint("good", m.versions), Expect: []string{d.name}, Batch: 1}
 		check.NoError(m.t, m.run(m.publisherConfig(), m.publisher(opt, io.Discard, nil)))
 	case n < 10:
@@ -138,15 +153,15 @@ func (m *targetModel) release(kind string) {
 	replaceFile(m.t, m.source, fmt.Sprint(kind, m.versions))
 }
 
-// fallBack reboots a device, into its previous version if it has one.
+// fallBack reboots a device, into its previous version or its factory image.
 func (m *targetModel) fallBack(d *targetDevice) {
 	d.halt(d.Stop)
 	defer d.Start()
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.note("%s reboots into %q", d.name, d.before)
-	d.bootsInto = d.before
-	d.running = cmp.Or(d.before, d.running)
+	d.running = cmp.Or([]string{d.before, ""}[m.rng.IntN(2)], factoryVersion)
+	d.bootsInto = d.running
+	m.note("%s reboots into %q", d.name, d.running)
 	d.hasFallenBack = d.before != ""
 }
 
@@ -161,15 +176,84 @@ func (m *targetModel) replaceGateway() {
 	m.mu.Lock()
 	for _, d := range m.sensors {
 		d.isRecorded = false
-		d.hasFallenBack = false
-		d.before = ""
 	}
 	m.mu.Unlock()
 	m.gateways++
 	name := fmt.Sprint("gw", m.gateways)
 	check.NoError(m.t, roster.Add(m.Dir("owner"), m.Dir(name), name, "gateway"))
+	m.loseLedger()
 	m.gw = m.riggedRecorder(name)
 	m.offer = m.standingOffer(name, m.source, publish.Options{Role: "sensor", Batch: 1})
+}
+
+// stateDir returns the directory with the ledger, which all publishers of the model share.
+func stateDir() string { return filepath.Join(check.Must(os.UserConfigDir()), "zyre") }
+
+// loseLedger follows the guide for a new gateway. If no device is suitable, it keeps the old gateway's state.
+func (m *targetModel) loseLedger() {
+	m.mu.Lock()
+	i := slices.IndexFunc(m.sensors, func(d *targetDevice) bool { return d.isUp && d.installed == m.target })
+	m.mu.Unlock()
+	if i < 0 {
+		return
+	}
+	m.note("it learns from %s", m.sensors[i].name)
+	m.backup = ""
+	for _, d := range m.sensors {
+		d.foreign = d.hotfix
+	}
+	check.NoError(m.t, os.RemoveAll(stateDir()))
+	check.NoError(m.t, m.publishOnce(publish.Options{Expect: []string{m.sensors[i].name}, Batch: 1}))
+}
+
+func (m *targetModel) publishOnce(opt publish.Options) error {
+	return m.run(m.publisherConfig(), m.publisher(opt, io.Discard, func(string) string { return m.source }))
+}
+
+// restoreGateway restores a backup that lacks at least one release, with its old file or a new one. It then
+// repairs the running offer while one device is off.
+func (m *targetModel) restoreGateway(off *targetDevice) {
+	for _, d := range m.sensors {
+		if !d.isUp {
+			d.Start()
+			d.isUp = true
+		}
+	}
+	m.verify()
+	if m.backup == "" {
+		m.release("good")
+		m.verify()
+		m.backup = m.t.TempDir()
+		check.NoError(m.t, os.CopyFS(m.backup, os.DirFS(stateDir())))
+		check.NoError(m.t, os.Link(m.source, filepath.Join(m.backup, "fw")))
+	}
+	m.release("good")
+	m.verify()
+	m.note("the gateway is restored")
+	m.offer.Stop()
+	check.NoError(m.t, os.RemoveAll(stateDir()))
+	check.NoError(m.t, os.CopyFS(stateDir(), os.DirFS(m.backup)))
+	check.NoError(m.t, os.Rename(filepath.Join(stateDir(), "fw"), m.source))
+	hasNewFile := m.rng.IntN(2) == 0
+	behind, status := "", " 2 unknown\n"
+	if hasNewFile {
+		m.release("good")
+		behind, status = "1", " 2 behind\n"
+	}
+	m.offer.Start()
+	time.Sleep(settleTime / 2)
+	wantLines(m.t, m.summary(false), status, "is outdated")
+	if m.gw.metric(outdatedMetric, "") != "1" || m.gw.metric("device_behind", off.name) != behind {
+		m.fail("the metrics do not show an outdated offer, and %q for behind", behind)
+	}
+	off.halt(off.Stop)
+	if !hasNewFile {
+		m.release("good")
+	} else if err := m.publishOnce(publish.Options{Role: "sensor", Batch: 1}); !strings.Contains(fmt.Sprint(err), "confirmed by 1 of 2") {
+		m.fail("the repair has ended with %v", err)
+	}
+	time.Sleep(settleTime / 2)
+	off.Start()
 }
 
 // verify reads the metrics first, because the owner's node would bring the devices the new roster.
@@ -197,9 +281,10 @@ func (m *targetModel) verifyMetrics() map[string]string {
 		}
 	}
 	wantMetric(stoppedMetric, "", fmt.Sprint(oneIf(m.isStopped)))
+	wantMetric(outdatedMetric, "", "0")
 	want := map[string]string{}
 	for _, d := range m.sensors {
-		if mustBeCurrent := d.isUp && !m.isStopped; mustBeCurrent && d.installed < m.target {
+		if mustBeCurrent := d.isUp && !m.isStopped && (d.foreign == 0 || d.installed > d.foreign); mustBeCurrent && d.installed < m.target {
 			m.fail("%s was not updated", d.name)
 		}
 		if d.isRecorded = d.isRecorded || d.isUp; d.isRecorded {

@@ -23,7 +23,10 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-const stoppedMetric = `offer_stopped\{.*`
+const (
+	stoppedMetric  = `offer_stopped\{.*`
+	outdatedMetric = `offer_outdated\{.*`
+)
 
 func replaceFile(t *testing.T, path, text string) {
 	check.NoError(t, os.WriteFile(path+".new", []byte(text), 0o666))

@@ -50,7 +50,7 @@ func fleetMetrics(guard *access.Guard, fleet map[curve.Key]Entry, isUnsaved bool
 	lagging := fmt.Appendf(nil, gauge, "device_behind", "Whether the device lacks the version of a standing offer, or has fallen back.")
 	stopped := fmt.Appendf(nil, gauge, "offer_stopped", "Whether a standing offer has stopped after too many failures.")
 	offers := OffersOf(guard.Policy(), fleet)
-	stopped = append(stopped, stoppedMetrics(guard.Policy(), offers)...)
+	stopped = append(stopped, offerMetrics("offer_stopped", guard.Policy(), offers, func(o *Offer) bool { return o.Stopped })...)
 	unsaved := fmt.Appendf(nil, gauge, "recorder_unsaved", "Whether this recorder cannot write to its file.")
 	unsaved = fmt.Appendf(unsaved, "zyre_recorder_unsaved %d\n", oneIf(isUnsaved))
 	members := guard.Policy().Members()
@@ -73,7 +73,9 @@ func fleetMetrics(guard *access.Guard, fleet map[curve.Key]Entry, isUnsaved bool
 			failed = fmt.Appendf(failed, "zyre_device_failed_installs{%s} %d\n", labels, n)
 		}
 	}
-	return bytes.Join([][]byte{online, seen, failed, unknown, lagging, stopped, unsaved}, nil)
+	outdated := fmt.Appendf(nil, gauge, "offer_outdated", "Whether the host of a standing offer has forgotten a publication that a device has.")
+	outdated = append(outdated, offerMetrics("offer_outdated", guard.Policy(), offers, func(o *Offer) bool { return o.isOutdated })...)
+	return bytes.Join([][]byte{online, seen, failed, unknown, lagging, stopped, outdated, unsaved}, nil)
 }
 
 func oneIf(condition bool) int {

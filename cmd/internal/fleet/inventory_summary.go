@@ -232,6 +232,8 @@ func (row *summaryRow) addDevice(d *device) {
 		row.raise(statusUnknown, d.Error)
 	case d.Unknown != "":
 		row.raise(statusUnknown, briefly(d.Unknown))
+	case d.isForgotten:
+		row.raise(statusUnknown, d.incomparable)
 	}
 }
 

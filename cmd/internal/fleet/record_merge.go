@@ -141,6 +141,7 @@ func (e *Entry) shown(isExact bool) (text []byte) {
 		}
 		if isExact {
 			s.Position = rollout.Position{}
+			s.HasFallenBack = false // a recorder of release 0.7.0 removes it
 			text = append(text, rollout.Encode(s)...)
 			continue
 		}

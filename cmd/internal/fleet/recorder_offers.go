@@ -151,7 +151,11 @@ func (m *member) followVersion(s *rollout.Snapshot) {
 		trail = m.trails[i]
 		m.trails = slices.Delete(m.trails, i, i+1)
 	}
-	if trail.Observe(s.Files, s.Command, s.Running); trail.Running != "" {
+	// If this recorder has missed an install, it would take the fallback for its result.
+	if !s.HasFallenBack || trail.Running == "" {
+		trail.Observe(s.Files, s.Command, s.Running)
+	}
+	if trail.Running != "" {
 		m.trails = append(m.trails[max(0, len(m.trails)+1-maxInboxes):], trail)
 	}
 }
@@ -162,6 +166,16 @@ func (m *member) fallback() string {
 		isCurrent := func(s rollout.Snapshot) bool { return s.Running == t.Running && engine.Tag(s.Inbox) == t.Inbox }
 		if t.HasFallenBack() && slices.ContainsFunc(m.inboxes, isCurrent) {
 			return t.Running
+		}
+	}
+	return reportedFallback(m.inboxes)
+}
+
+// reportedFallback returns the version to which a device has fallen back by its own account, or "".
+func reportedFallback(inboxes []rollout.Snapshot) string {
+	for i := range inboxes {
+		if inboxes[i].HasFallenBack {
+			return inboxes[i].Running
 		}
 	}
 	return ""

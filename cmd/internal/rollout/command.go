@@ -138,6 +138,7 @@ func (r *Receiver) attempt(ctx context.Context, job *engine.Job) (outcome Outcom
 	defer file.Close() // it was only read
 
 	stderr := &execute.LastLine{W: r.command.Stderr}
+	r.running() // The command is not the cause of a change up to now.
 	number, err := r.start(job)
 	if errors.Is(err, errNotStarted) {
 		return Outcome{}, false
@@ -146,10 +147,9 @@ func (r *Receiver) attempt(ctx context.Context, job *engine.Job) (outcome Outcom
 		err = r.execute(context.WithoutCancel(ctx), &execute.Command{
 			Args: r.command.Args, Env: r.environment(job, number), Stdin: file, Stdout: r.command.Stdout, Stderr: stderr,
 		})
-		r.running() // the command may have changed it
 	}
 	if err == nil {
-		r.apply(func() { r.engine.Succeed(job) })
+		r.observe([]engine.File{job.File}, func() { r.engine.Succeed(job) })
 		return Outcome{File: job.File}, true
 	}
 	if wasInterrupted(ctx, err) {
@@ -162,7 +162,7 @@ func (r *Receiver) attempt(ctx context.Context, job *engine.Job) (outcome Outcom
 	if line := stderr.String(); line != "" {
 		outcome.Reason += ": " + line
 	}
-	r.apply(func() { r.engine.Fail(job, outcome.Exit, outcome.Reason) })
+	r.observe(nil, func() { r.engine.Fail(job, outcome.Exit, outcome.Reason) })
 	return outcome, true
 }
 

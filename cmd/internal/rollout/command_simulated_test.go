@@ -132,9 +132,10 @@ func TestAReplacedFileKeepsItsContentForTheRunningCommand(t *testing.T) {
 
 		check.NoError(t, gw.content.Retract("fw"))
 		gw.run(5 * time.Second)
-		if journal := lamp.journal(t); !strings.HasSuffix(journal, `{"file":"fw"}`+"\n") {
-			t.Errorf("the retracted file is still in the journal:\n%s", journal)
-		}
+		check.Equal(t, "files after the deletion", len(lamp.receiver.list().Items), 0)
+		gw.publish(t, "fw", "v2")
+		gw.expectVerdicts(t, "CONFIRMED lamp")
+		lamp.expectRuns(t, "v1 v2")
 	})
 }
 

@@ -36,10 +36,21 @@ func (r *Receiver) restore() (err error) {
 		delivered = append(delivered, engine.Delivery{File: engine.File(receipt.File), Sender: sender})
 	}
 	r.apply(func() { r.engine.RestoreRecords(delivered, r.records.All()) })
-	if r.command == nil {
-		return nil
+	if r.command != nil {
+		err = r.restoreJobs(delivered)
 	}
-	delivered = slices.DeleteFunc(delivered, func(d engine.Delivery) bool { return treeentry.IsLinkHex(d.File.SHA256) })
+	if err == nil && r.versionFile.path != "" {
+		var followed []engine.File
+		r.apply(func() { followed = r.engine.RestoreTrail(delivered) })
+		r.observe(followed, func() {})
+		r.persistOrWarn()
+	}
+	return err
+}
+
+// restoreJobs opens the journal, and queues the commands that have not finished.
+func (r *Receiver) restoreJobs(delivered []engine.Delivery) (err error) {
+	delivered = slices.DeleteFunc(slices.Clone(delivered), func(d engine.Delivery) bool { return treeentry.IsLinkHex(d.File.SHA256) })
 	r.journal, err = appendfile.Open(r.command.Inbox, JournalName, withDigest)
 	if err != nil {
 		return err

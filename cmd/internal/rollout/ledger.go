@@ -3,6 +3,7 @@ package rollout
 import (
 	"context"
 	"crypto/rand"
+	"encoding/json"
 	"errors"
 	"log/slog"
 	"os"
@@ -50,6 +51,17 @@ func (f *ledgerFile) update(ctx context.Context, change func(*engine.Ledger)) {
 		f.inMemory = &engine.Ledger{Origin: newOrigin(), Entries: f.last.Entries}
 	}
 	change(f.inMemory)
+}
+
+// peek returns a copy of the stored ledger, which is empty if that cannot be read. It needs no lock, because the
+// file is replaced as a whole.
+func (f *ledgerFile) peek() *engine.Ledger {
+	var ledger engine.Ledger
+	if dir, err := configDir(f.dir); err == nil {
+		text, _ := disk.ReadFile(filepath.Join(dir, LedgerName)) // update reports the errors
+		_ = json.Unmarshal(text, &ledger)
+	}
+	return &ledger
 }
 
 // configDir returns dir, or the default directory of the ledger if that is empty.

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"iter"
 	"slices"
+	"sync"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
@@ -124,6 +125,7 @@ func (c client) query(ctx context.Context, peer engine.Identity, req Request, on
 	}
 	req.Files = files
 	req.Run = c.runID
+	isExpected := req.Expected
 	req.Expected = req.Expected && ListsFailures(&p)
 	if KeepsOrder(&p) {
 		req.Offers = c.publisher.offers(files)
@@ -132,6 +134,8 @@ func (c client) query(ctx context.Context, peer engine.Identity, req Request, on
 	if err != nil {
 		return err
 	}
+	list := sync.OnceValues(func() (Inventory, error) { return c.inventory(ctx, peer) })
+	unexplained := slices.Clone(req.Offers) // Repeating a conflict causes no further work.
 	for piece, err := range c.mesh.Stream(ctx, access.ResultsService, body, OnlyTo(peer)...) {
 		if err != nil {
 			return err
@@ -147,7 +151,13 @@ func (c client) query(ctx context.Context, peer engine.Identity, req Request, on
 			if u.Index < 0 || u.Index >= len(files) {
 				return fmt.Errorf("malformed response: file index %d is out of range", u.Index)
 			}
-			c.publisher.learn(files[u.Index], &u)
+			c.publisher.learn(files[u.Index], &u, isExpected)
+			if u.State == engine.Conflict && len(unexplained) > 0 {
+				if err := c.publisher.explainConflict(ctx, files[u.Index], unexplained[u.Index], &u.Result, list); err != nil {
+					return err
+				}
+				unexplained[u.Index] = nil
+			}
 			onResult(files[u.Index], u.Sanitized())
 		}
 	}

@@ -257,15 +257,21 @@ func (p *Publisher) newest() (file engine.File) {
 }
 
 // learn records a receiver's answer about a file.
-func (p *Publisher) learn(file engine.File, u *engine.Update) {
+func (p *Publisher) learn(file engine.File, u *engine.Update, isExpected bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	pub := p.publications[file]
+	if pub == nil {
+		return
+	}
+	if isExpected && pub.LearnSource(u) {
+		clock.Wake(p.learned)
+	}
+	isNumberTaken := pub.Fresh && u.State == engine.Conflict && u.Reason != engine.ErrUnordered.Error()
 	switch {
-	case pub == nil:
 	case pub.Learn(engine.History(u.Seen)):
 		clock.Wake(p.learned)
-	case pub.Fresh && u.State == engine.Conflict:
+	case isNumberTaken && !p.reviews(pub):
 		// The ledger may have been restored from a backup. A new origin lets the next attempt succeed.
 		p.isBehind = true
 		clock.Wake(p.learned)
@@ -292,7 +298,7 @@ func (p *Publisher) storeLearned(ctx context.Context) {
 		p.ledger.update(context.WithoutCancel(ctx), func(l *engine.Ledger) {
 			l.Learn(entries)
 			if isBehind {
-				l.Origin = newOrigin()
+				l.Retire(newOrigin())
 			}
 		})
 		<-p.turn

@@ -98,7 +98,6 @@ func NewReceiver(m *service.Mesh, c *content.Content, command *Command, log *slo
 		from:        how.From,
 		versionFile: versionFile{path: how.VersionFile},
 	}
-	r.running() // warns about a wrong path at startup
 	if command != nil {
 		r.command = command
 		r.execute = command.Supervisor.Run
@@ -159,6 +158,9 @@ func (r *Receiver) Note(ev *content.Event) {
 	switch ev.Kind {
 	case content.Delivered:
 		sender = r.senderOf(ev)
+		if r.command == nil {
+			r.observe([]engine.File{file}, func() {})
+		}
 	case content.Retracted:
 		defer r.persistOrWarn() // otherwise, the old result could be taken for that of a new delivery
 	case content.Failed:

@@ -12,13 +12,18 @@ import (
 // inspectTimeout is how long a receiver may send nothing of its inventory.
 const inspectTimeout = 30 * time.Second
 
-// inspect performs an engine.Inspection. Without an answer, the device still counts as failed.
-func (t *Tracker) inspect(in *engine.Inspection) {
-	ctx, cancel := context.WithCancel(t.ctx)
+// inventory asks a receiver for its files.
+func (c client) inventory(ctx context.Context, peer engine.Identity) (Inventory, error) {
+	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	idle := time.AfterFunc(inspectTimeout, cancel)
 	defer idle.Stop()
-	inventory, err := fetchInventory(ctx, t.mesh, in.Peer, func() { idle.Reset(inspectTimeout) })
+	return fetchInventory(ctx, c.mesh, peer, func() { idle.Reset(inspectTimeout) })
+}
+
+// inspect performs an engine.Inspection. Without an answer, the device still counts as failed.
+func (t *Tracker) inspect(in *engine.Inspection) {
+	inventory, err := t.inventory(t.ctx, in.Peer)
 	byName := ItemsByName(inventory.Files)
 	targets := t.publisher.targets(in.Files)
 	isLacking := func(target engine.Target) bool { return !target.HasSucceeded(byName[target.Name], in.HasCommand) }

@@ -28,10 +28,15 @@ type versionFile struct {
 
 // running reads the version that the device is running, or returns "" if that is unknown. It wakes the
 // recorders' calls if the version has changed.
-func (r *Receiver) running() string {
+func (r *Receiver) running() (version string, hasFallenBack bool) { return r.observe(nil, func() {}) }
+
+// observe is like running, but first applies an input that has installed some files. No other observation can
+// come in between, which would take a rollback for a fallback.
+func (r *Receiver) observe(installed []engine.File, input func()) (version string, hasFallenBack bool) {
 	f := &r.versionFile
 	if f.path == "" {
-		return ""
+		r.apply(input)
+		return "", false
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -42,17 +47,21 @@ func (r *Receiver) running() string {
 		f.problem = err.Error()
 		r.log.Warn("cannot read the version file, so the running version is unknown", "file", f.path, "error", err)
 	}
+	r.apply(func() {
+		input()
+		hasFallenBack = r.engine.Observe(version, installed)
+	})
 	if version != f.version {
 		f.version = version
 		r.apply(r.changed.Broadcast)
 	}
-	return version
+	return version, hasFallenBack
 }
 
 // runningFor is like running, but returns "" unless the caller may publish some file to this receiver.
-func (r *Receiver) runningFor(call *service.Request) string {
+func (r *Receiver) runningFor(call *service.Request) (version string, hasFallenBack bool) {
 	if !r.inbox.Shows(call.Caller, call.CallerKey, hooks.File{}) {
-		return ""
+		return "", false
 	}
 	return r.running()
 }

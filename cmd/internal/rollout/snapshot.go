@@ -109,6 +109,7 @@ func (s Snapshot) ShownTo(policy *access.Policy, key curve.Key) Snapshot {
 	s.From = nil
 	if !isAccepted || !policy.AllowsBelow(key, access.Publish, "") {
 		s.Running = ""
+		s.HasFallenBack = false
 	}
 	for _, item := range all {
 		if isAccepted && policy.Allows(key, access.Publish, item.Name) {
@@ -170,7 +171,7 @@ func (r *Receiver) snapshot(call *service.Request) *Snapshot {
 	s := &Snapshot{Inbox: engine.Tag(dir), Command: r.command != nil, From: r.from}
 	listing := r.list()
 	s.Inventory = inventoryOf(listing, func(engine.File) bool { return true })
-	s.Running = r.running()
+	s.Running, s.HasFallenBack = r.running()
 	s.IsUnsaved = r.persist() != nil
 	whole := *s
 	s.Position = r.reports.next(engine.Tag(string(whole.Fit())))
@@ -178,7 +179,7 @@ func (r *Receiver) snapshot(call *service.Request) *Snapshot {
 		shown := inventoryOf(listing, func(f engine.File) bool { return r.inbox.Shows(call.Caller, call.CallerKey, hooks.File(f)) })
 		s.Files = shown.Files
 		s.Hidden = shown.Hidden
-		s.Running = r.runningFor(call)
+		s.Running, s.HasFallenBack = r.runningFor(call)
 	}
 	return s
 }

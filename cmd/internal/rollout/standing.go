@@ -97,6 +97,11 @@ func (t *Tracker) describeOffer() {
 	if len(o.Files) < len(listed) {
 		return // A file has changed, and setFiles follows.
 	}
+	if slices.ContainsFunc(o.Files, func(f engine.Target) bool { return f.Account.Last != "" }) {
+		// A restored ledger is repaired by running the same roll-out once, next to this one.
+		_ = t.stored.lock.Close() // it may be nil, and was not written
+		t.stored.lock = nil
+	}
 	if o.Role == "" {
 		o.Expect = t.plan.Expect
 	}
@@ -116,7 +121,7 @@ func (p *Publisher) targets(files []engine.File) (targets []engine.Target) {
 	defer p.mu.Unlock()
 	for _, f := range files {
 		if pub := p.publications[f]; pub != nil {
-			targets = append(targets, engine.Target{File: f, Stamp: pub.Stamp, Label: pub.Label, Past: pub.Past})
+			targets = append(targets, pub.Target())
 		}
 	}
 	return targets

@@ -22,7 +22,7 @@
 // The lower-case word is the state that publishers see, and the other is the [Stage] in the
 // journal. Every state survives a restart. Only a new publication retries a failed job, whereas any
 // offer retries a refused one, whose command has not run. A new version replaces the job in any
-// state, but it is not stored while the command is running: see [Queue.Lock].
+// state, but it is not stored while the command is running or awaits its second attempt: see [Queue.Lock].
 //
 // # The order of publications
 //

@@ -33,8 +33,18 @@ type LedgerEntry struct {
 	Past string `json:"past,omitempty"` // short digests of the earlier contents, separated by spaces
 	// Labels contains the labels that the user has given to this and earlier contents.
 	Labels Labels `json:"labels,omitempty"`
+	// Continues is another host's publication of this content, if that is all that the receivers had. It is
+	// UnknownStamp if one of them had something else.
+	Continues Stamp   `json:"continues,omitempty"`
+	Account   Account `json:"account,omitzero"` // set by Retire
 	// IsLabelTaken is set by Issue if the requested label already names other content.
 	IsLabelTaken bool `json:"-"`
+}
+
+// Target returns the description of the publication for recorders.
+func (e *LedgerEntry) Target() Target {
+	file := File{Group: e.Group, Name: e.Name, SHA256: e.SHA256}
+	return Target{File: file, Stamp: e.Stamp, Label: e.Label, Past: e.Past, Account: e.Account}
 }
 
 // An OrderRequest asks for the publication of some content in a slot.
@@ -59,10 +69,7 @@ type Ledger struct {
 // Issue returns the publication for each request. New publications have Fresh set, and share the
 // next sequence number. The caller must store the ledger before it offers them.
 func (l *Ledger) Issue(requests []OrderRequest) []LedgerEntry {
-	byFile := map[Slot][]LedgerEntry{}
-	for _, e := range l.Entries {
-		byFile[e.file()] = append(byFile[e.file()], e)
-	}
+	byFile := l.byFile()
 	l.Counter++
 	stamp := Stamp(l.Origin + ":" + strconv.FormatUint(l.Counter, 10))
 	issued := make([]LedgerEntry, len(requests))
@@ -82,6 +89,14 @@ func (l *Ledger) Issue(requests []OrderRequest) []LedgerEntry {
 	return issued
 }
 
+func (l *Ledger) byFile() map[Slot][]LedgerEntry {
+	byFile := map[Slot][]LedgerEntry{}
+	for _, e := range l.Entries {
+		byFile[e.file()] = append(byFile[e.file()], e)
+	}
+	return byFile
+}
+
 // issue returns the publication for a request, given the entries for the same file.
 func issue(r OrderRequest, next Stamp, known []LedgerEntry) LedgerEntry {
 	own := slices.IndexFunc(known, func(e LedgerEntry) bool { return e.Slot == r.Slot })
@@ -96,21 +111,38 @@ func issue(r OrderRequest, next Stamp, known []LedgerEntry) LedgerEntry {
 			}
 		}
 	}
-	entry := LedgerEntry{Slot: r.Slot, SHA256: r.SHA256, Offer: Offer{Stamp: next}}
-	var past []string
+	history, past := summarize(known)
+	entry := LedgerEntry{Slot: r.Slot, SHA256: r.SHA256, Offer: Offer{Stamp: next, After: history, Fresh: true}, Past: joinLast(past, maxPast)}
+	isNewContent := !slices.Contains(past, short(r.SHA256))
+	knowsNothingElse := len(known) == 1 && len(past) == 1 && !isNewContent
+	switch {
+	case r.IsExplicit:
+	case own >= 0: // The file may come from a more recent backup than the ledger.
+		entry.Presumed = isNewContent && known[own].Account.Last != ""
+	case knowsNothingElse && history.Covers(known[0].Continues):
+		// This host takes over the offer of another, so whatever has replaced that offer must stay.
+		entry.Continues = known[0].Continues
+		entry.Offer = Offer{Stamp: entry.Continues, After: history, Presumed: true}
+	default:
+		entry.Unordered = len(known) == 0
+		entry.Presumed = isNewContent
+		entry.Fresh = !entry.Unordered
+	}
+	return entry
+}
+
+// summarize returns all that a new publication replaces, given the entries for its file. contents has short digests.
+func summarize(known []LedgerEntry) (history History, contents []string) {
 	for _, e := range known {
-		entry.After = entry.After.Merge(e.After).With(e.Stamp)
+		history = history.Merge(e.After).With(e.Stamp)
+		if e.Account.Last != "" {
+			history = history.With(Stamp(e.Account.Last.origin() + ":" + lastNumber)).With(e.Account.Successor)
+		}
 		for _, digest := range append(strings.Fields(e.Past), short(e.SHA256)) {
-			past = append(slices.DeleteFunc(past, func(other string) bool { return other == digest }), digest)
+			contents = append(slices.DeleteFunc(contents, func(other string) bool { return other == digest }), digest)
 		}
 	}
-	entry.Past = joinLast(past, maxPast)
-	if !r.IsExplicit && own < 0 {
-		entry.Unordered = len(known) == 0
-		entry.Presumed = !slices.Contains(past, short(r.SHA256))
-	}
-	entry.Fresh = !entry.Unordered
-	return entry
+	return history, contents
 }
 
 // assignLabel sets the labels of a publication, given the entries for the same file. Those for other roles
@@ -132,8 +164,12 @@ func (e *LedgerEntry) assignLabel(r OrderRequest, known []LedgerEntry) {
 func (l *Ledger) trim() {
 	var kept []LedgerEntry
 	room := map[bool]int{true: maxStanding, false: maxOneOff}
+	isOffered := map[Slot]bool{} // The hotfixes of a standing offer must not look forgotten.
+	for _, e := range l.Entries {
+		isOffered[e.file()] = isOffered[e.file()] || e.Source != ""
+	}
 	for _, e := range slices.Backward(l.Entries) {
-		if isStanding := e.Source != ""; room[isStanding] > 0 {
+		if isStanding := isOffered[e.file()]; room[isStanding] > 0 {
 			room[isStanding]--
 			kept = append(kept, e)
 		}
@@ -150,14 +186,36 @@ func (l *Ledger) Learn(publications []LedgerEntry) {
 		file  Slot
 		stamp Stamp
 	}
-	learned := map[key]History{}
-	for _, p := range publications {
-		learned[key{p.file(), p.Stamp}] = p.After
+	learned := map[key]*LedgerEntry{}
+	for i, p := range publications {
+		learned[key{p.file(), p.Stamp}] = &publications[i]
 	}
 	for i := range l.Entries {
 		e := &l.Entries[i]
-		e.After = e.After.Merge(learned[key{e.file(), e.Stamp}])
+		if p := learned[key{e.file(), e.Stamp}]; p != nil {
+			e.After = e.After.Merge(p.After)
+			e.Continues = p.Continues
+		}
 	}
+}
+
+// LearnSource updates Continues with the answer of an expected receiver, and reports whether it has changed.
+func (e *LedgerEntry) LearnSource(u *Update) (hasChanged bool) {
+	seen := History(u.Seen)
+	if seen == "" || !seen.IsValid() || e.Source != "" {
+		return false
+	}
+	since := u.Since
+	if since == "" && u.Earlier { // Releases up to 0.7.0 reveal only the publication that came before this one.
+		since = History(strings.TrimSuffix(u.Seen, " "+string(e.Stamp))).last()
+	}
+	old := e.Continues
+	if !seen.Covers(since) || since.origin() == e.Stamp.origin() {
+		e.Continues = UnknownStamp
+	} else if old == "" || History(old).Covers(since) {
+		e.Continues = since
+	}
+	return e.Continues != old
 }
 
 // Learn adds the history of a receiver that has accepted the offer, and reports whether the offer

@@ -42,6 +42,8 @@ type Record struct {
 	// Stamp is the last numbered publication, or empty if there has been none.
 	Stamp Stamp   `json:"publication,omitempty"`
 	Seen  History `json:"seen,omitempty"` // Stamp, and all that it has replaced
+	// Since is the publication that brought the content, if Stamp has only repeated it.
+	Since Stamp `json:"since,omitempty"`
 	// Unnumbered means that the content came after Stamp, from a publisher without a ledger.
 	Unnumbered bool `json:"unnumbered,omitempty"`
 	Source
@@ -90,6 +92,8 @@ func (r Record) Accept(digest string, offer *Offer, from Source) (Record, error)
 		return r, err
 	case !isSame:
 		r = r.replaced(digest, from)
+	case r.Since == "" && !r.Unnumbered:
+		r.Since = r.Stamp
 	}
 	r.Unnumbered = offer == nil
 	if offer != nil {
@@ -150,6 +154,7 @@ func (r Record) replaced(digest string, from Source) Record {
 	}
 	r.Past = joinLast(past, maxPast)
 	r.SHA256 = digest
+	r.Since = ""
 	r.Refusal = Refusal{}
 	r.Source = from
 	return r

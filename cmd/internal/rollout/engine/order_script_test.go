@@ -3,6 +3,7 @@ package engine
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -13,6 +14,7 @@ import (
 func TestOrderScripts(t *testing.T) {
 	enginetest.Run(t, "testdata/order/*.txt", func(t *testing.T) func(string) string {
 		s := orderScript{ledgers: map[string]*Ledger{}, offers: map[string]*LedgerEntry{}, devices: map[string]Record{}}
+		s.hosts = map[*LedgerEntry]string{}
 		return func(command string) string { return s.do(enginetest.Read(t, command)) }
 	})
 }
@@ -21,6 +23,7 @@ type orderScript struct {
 	ledgers map[string]*Ledger
 	offers  map[string]*LedgerEntry
 	devices map[string]Record
+	hosts   map[*LedgerEntry]string
 }
 
 func (s *orderScript) do(l *enginetest.Line) string {
@@ -33,6 +36,11 @@ func (s *orderScript) do(l *enginetest.Line) string {
 		return ""
 	case "offer":
 		return s.offer(s.offers[name], l.After("to").Word())
+	case "backup", "restore":
+		s.copyLedger(name, verb == "restore")
+		return ""
+	case "review":
+		return s.review(s.offers[name], s.devices[l.After("with").Word()])
 	case "unnumbered":
 		sender, process, _ := strings.Cut(l.After("from").Word(), "/")
 		return s.accept(l.After("to").Word(), name, nil, Source{sender, process})
@@ -58,7 +66,29 @@ func (s *orderScript) publish(name string, l *enginetest.Line) string {
 	s.ledgers[host] = cmp.Or(s.ledgers[host], &Ledger{Origin: host})
 	e := &s.ledgers[host].Issue([]OrderRequest{r})[0]
 	s.offers[name] = e
+	s.hosts[e] = host
 	return fmt.Sprintf("%s after=%q%s%s%s\n", e.Stamp, e.After, flag(e.Fresh, "fresh"), flag(e.Unordered, "unordered"), flag(e.Presumed, "presumed"))
+}
+
+func (s *orderScript) copyLedger(host string, isRestore bool) {
+	from, to := host, "backup of "+host
+	if isRestore {
+		from, to = to, from
+	}
+	s.ledgers[to] = new(*s.ledgers[from])
+	s.ledgers[to].Entries = slices.Clone(s.ledgers[to].Entries)
+}
+
+func (s *orderScript) review(e *LedgerEntry, r Record) string {
+	device := NewQueue(flatInbox{}, false)
+	device.records["fw"] = r
+	inventory := []Item{device.Describe(File{Name: "fw", SHA256: r.SHA256})}
+	next, isForgotten := s.ledgers[s.hosts[e]].Review(e, inventory, fmt.Sprint("N", len(s.hosts)))
+	if !isForgotten {
+		return "a later publication\n"
+	}
+	*e = next
+	return fmt.Sprintf("forgotten; offers %s %+v\n", e.Stamp, e.Account)
 }
 
 func flag(isSet bool, name string) string {
@@ -70,10 +100,12 @@ func flag(isSet bool, name string) string {
 
 func (s *orderScript) offer(e *LedgerEntry, device string) string {
 	out := s.accept(device, e.SHA256, &e.Offer, Source{"new", string(e.Stamp)})
-	if r := s.devices[device]; r.Stamp == e.Stamp && e.Learn(r.Seen) {
-		origin, _ := e.Stamp.parse()
-		s.ledgers[origin].Learn([]LedgerEntry{*e})
-		out += fmt.Sprintf("learned %q\n", e.After)
+	if r := s.devices[device]; r.Stamp == e.Stamp {
+		if e.Learn(r.Seen) {
+			out += fmt.Sprintf("learned %q\n", e.After)
+		}
+		e.LearnSource(&Update{Seen: string(r.Seen), Since: r.Since})
+		s.ledgers[s.hosts[e]].Learn([]LedgerEntry{*e})
 	}
 	return out
 }

@@ -37,6 +37,11 @@ func (s Stamp) parse() (origin string, number uint64) {
 	return origin, number
 }
 
+func (s Stamp) origin() string {
+	origin, _ := s.parse()
+	return origin
+}
+
 // A History is a version vector: the latest stamp of each origin, separated by spaces, with the
 // most recently added last. It is a string so that records are comparable.
 type History string
@@ -63,6 +68,9 @@ func (h History) hasLater(s Stamp) bool {
 	return false
 }
 
+// last returns the stamp that was added last. At a receiver, that is the accepted publication.
+func (h History) last() Stamp { return Stamp(h[strings.LastIndexByte(string(h), ' ')+1:]) }
+
 // With returns a history that also covers s, unless s is malformed.
 func (h History) With(s Stamp) History {
 	origin, number := s.parse()
@@ -86,6 +94,8 @@ func (h History) IsValid() bool { return len(h) <= maxOrigins*(maxStamp+1) }
 
 // joinLast joins the last n words with spaces.
 func joinLast(words []string, n int) string { return strings.Join(words[max(0, len(words)-n):], " ") }
+
+func hasWord(list, word string) bool { return slices.Contains(strings.Fields(list), word) }
 
 func short(digest string) string { return digest[:min(len(digest), shortDigest)] }
 

@@ -51,10 +51,14 @@ type Queue struct {
 	absent  map[string]bool   // paths with a record but no file; at most maxAbsent
 
 	// There is one job for each file of the inbox, and the queue contains each path at most once,
-	// so the limits of the inbox also apply to these three.
+	// so the limits of the inbox also apply to these four.
 	jobs     map[string]*Job // by path
 	queue    []string        // paths, oldest first
 	isQueued map[string]bool // the paths in queue
+	started  map[string]bool // the paths whose command has started, and has no result yet
+
+	deleted map[string]JournalEntry // see keepResult; its paths are in absent
+	trail   Trail                   // see Observe
 
 	locked *Job              // the job whose command is using its file, or nil
 	writes map[string][]File // by path; the driver limits their number
@@ -77,6 +81,8 @@ func NewQueue(inbox Inbox, hasCommand bool) *Queue {
 		absent:     map[string]bool{},
 		jobs:       map[string]*Job{},
 		isQueued:   map[string]bool{},
+		started:    map[string]bool{},
+		deleted:    map[string]JournalEntry{},
 		writes:     map[string][]File{},
 		arrivals:   map[string]*arrival{},
 		rejected:   rejections{byPath: map[string]Refusal{}},

@@ -82,6 +82,8 @@ func (e *Queue) Checked(c *Check, found Finding) {
 	case q.conflicts[c.index] != nil:
 		e.refuseAsked(q, c.index, Result{State: Conflict, Reason: q.conflicts[c.index].Error()})
 	case e.isBlocked(c.File): // The disk shows only what the running command has done so far.
+	case found.Intact && e.deleted[path].SHA256 == c.File.SHA256:
+		e.Delivered(c.File, q.sender) // The check has overtaken that event.
 	case found.Intact:
 		// The inbox has the file, so there will be no transfer: the query itself starts the command.
 		e.replace(e.newJob(c.File, q.sender))

@@ -23,6 +23,7 @@ func (e *Queue) Delivered(f File, from Sender) {
 	e.Progressed(f)
 	delete(e.absent, e.inbox.Path(f))
 	e.Confirm(f)
+	hasReturned := e.reviveJob(f)
 	j := e.jobs[e.inbox.Path(f)]
 	if !e.runsFor(f) {
 		if j != nil {
@@ -41,6 +42,8 @@ func (e *Queue) Delivered(f File, from Sender) {
 		e.broadcast(f, j.result)
 	case e.isRedelivered(j, from):
 		e.replace(e.newJob(f, from))
+	case hasReturned:
+		e.broadcast(f, j.result)
 	}
 }
 
@@ -60,8 +63,8 @@ func (e *Queue) isRedelivered(j *Job, from Sender) bool {
 func (e *Queue) Retracted(f File) {
 	e.Progressed(f)
 	e.dropRecord(f)
-	if e.hasCommand {
-		e.forget(e.inbox.Path(f))
+	if j := e.jobs[e.inbox.Path(f)]; j != nil {
+		e.keepResult(j.entry())
 	}
 }
 

@@ -9,7 +9,7 @@ import (
 // It keeps a command that reboots the device from doing so forever.
 const maxStarts = 10
 
-// ErrJobReplaced means that another version has replaced a job since Next returned it.
+// ErrJobReplaced means that another version has replaced a job since Next returned it, or is about to.
 var ErrJobReplaced = errors.New("the job was replaced")
 
 // A Job is the execution of the command for one version of a file. Its exported fields never change.
@@ -47,6 +47,7 @@ func (j *Job) isFor(f File) bool { return j != nil && j.File == f }
 
 // replace queues a job in place of the current one for its path.
 func (e *Queue) replace(next *Job) {
+	e.reviveJob(next.File)
 	old := e.jobs[next.path]
 	if old != nil {
 		next.installed = old.installed
@@ -65,6 +66,8 @@ func (e *Queue) replace(next *Job) {
 func (e *Queue) forget(path string) {
 	e.abandon(e.jobs[path], "it was deleted before its command finished")
 	delete(e.jobs, path)
+	delete(e.started, path)
+	delete(e.deleted, path)
 	e.effects.Store = append(e.effects.Store, JournalEntry{Path: path})
 }
 
@@ -95,6 +98,10 @@ func (e *Queue) record(j *Job, result Result) {
 	}
 	j.result = result.Sanitized()
 	j.time = e.inbox.Now()
+	delete(e.started, j.path)
+	if result.State == Waiting && j.starts > 0 {
+		e.started[j.path] = true
+	}
 	e.effects.Store = append(e.effects.Store, j.entry())
 	e.broadcast(j.File, result)
 }
@@ -142,6 +149,10 @@ func (e *Queue) Start(j *Job) (attempt int, err error) {
 	if j.starts >= maxStarts {
 		return 0, fmt.Errorf("the command was interrupted %d times", j.starts)
 	}
+	if j.starts > 1 && e.arrivals[j.path] != nil && !e.IsAdmitted(j.File) { // A reboot loop must not delay its rollback.
+		e.Unusable(j, "its command was interrupted repeatedly, and another version is replacing it")
+		return 0, ErrJobReplaced
+	}
 	j.starts++
 	e.record(j, Result{State: Waiting})
 	return j.starts, nil
@@ -177,8 +188,7 @@ func (e *Queue) IsInstalled(f File) bool {
 	if !j.isFor(f) {
 		return false
 	}
-	hasStarted := j.result.State == Waiting && j.starts > 0
-	return hasStarted || (j.result.State == OK && !e.awaitsReinstall(j))
+	return e.started[j.path] || (j.result.State == OK && !e.awaitsReinstall(j))
 }
 
 // HasCommandFailed reports whether the command has failed for a file, or could not start.

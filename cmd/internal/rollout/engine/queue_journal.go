@@ -111,9 +111,10 @@ func (e *Queue) Restore(inbox []Delivery, journal []JournalEntry) {
 	}
 	for _, entry := range journal {
 		if e.jobs[entry.Path] == nil && entry.Path != BaselinePath {
-			e.forget(entry.Path)
+			e.keepResult(entry)
 		}
 	}
+	e.relock()
 }
 
 func (j *Job) restore(entry *JournalEntry) {

@@ -11,6 +11,9 @@ import (
 
 // Lock reserves the path of a job for its command. It fails while the inbox is changing one that overlaps it.
 func (e *Queue) Lock(j *Job) (ok bool) {
+	if e.locked == j {
+		return true // Restore has locked it, so all those changes are waiting.
+	}
 	for path := range e.writes { // in any order
 		if overlaps(path, j.path) {
 			return false
@@ -21,8 +24,24 @@ func (e *Queue) Lock(j *Job) (ok bool) {
 	return true
 }
 
-// Unlock undoes Lock.
+// awaitsSecondAttempt reports whether the command was interrupted once. That is how an install reboots the
+// device, and the next version must not be installed from firmware that the second attempt has not verified.
+func (j *Job) awaitsSecondAttempt() bool { return j.result.State == Waiting && j.starts == 1 }
+
+// relock restores the lock of a job that awaits its second attempt, and makes it the next one.
+func (e *Queue) relock() {
+	if i := slices.IndexFunc(e.queue, func(path string) bool { return e.jobs[path].awaitsSecondAttempt() }); i >= 0 {
+		e.locked = e.jobs[e.queue[i]]
+		copy(e.queue[1:], e.queue[:i])
+		e.queue[0] = e.locked.path
+	}
+}
+
+// Unlock undoes Lock, unless the job awaits its second attempt.
 func (e *Queue) Unlock() {
+	if e.locked.awaitsSecondAttempt() && e.jobs[e.locked.path] == e.locked {
+		return
+	}
 	path := e.locked.path
 	e.locked = nil
 	e.reviewOverlapping(path)

@@ -58,3 +58,29 @@ func TestALockCoversWhatWouldDisplaceItsFile(t *testing.T) {
 		check.Equal(t, name+" delays the command", !e.Lock(job), want)
 	}
 }
+
+func TestANewerVersionWaitsOnlyForTheSecondAttempt(t *testing.T) {
+	cfg, old, next := parseGroupFile("cfg@1"), parseGroupFile("fw@1"), parseGroupFile("fw@2")
+	reboot := func(starts int, inbox ...Delivery) *Queue {
+		e := NewQueue(flatInbox{}, true)
+		e.Restore(inbox, []JournalEntry{{Path: "fw", SHA256: "1", Stage: Due, Starts: starts}})
+		check.NoError(t, e.Admit(next, Sender{}, &Offer{Stamp: "A:2"}))
+		return e
+	}
+	for starts := range 3 {
+		e := reboot(starts, Delivery{File: old})
+		check.Equal(t, "locked after the reboot", e.IsLocked(next), starts == 1)
+		job := e.Next()
+		e.Lock(job)
+		_, err := e.Start(job)
+		check.Equal(t, "started", err == nil, starts < 2)
+		e.Unlock()
+		check.Equal(t, "locked after the interruption", e.IsLocked(next), starts == 0)
+	}
+	e := reboot(1, Delivery{File: cfg}, Delivery{File: old})
+	e.BeginWrite(next)
+	job := e.Next()
+	check.Equal(t, "the first job", job.File, old)
+	check.Equal(t, "it starts while the write waits", e.Lock(job), true)
+	check.Equal(t, "the second job", e.Next().File, cfg)
+}

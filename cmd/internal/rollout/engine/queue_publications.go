@@ -148,6 +148,9 @@ func (e *Queue) markAbsent(path string) {
 }
 
 func (e *Queue) deleteRecord(path string) {
+	if _, hasResult := e.deleted[path]; hasResult {
+		e.forget(path)
+	}
 	delete(e.records, path)
 	delete(e.arrivals, path)
 	delete(e.absent, path)
@@ -159,6 +162,9 @@ func (e *Queue) Describe(f File) Item {
 	item := Item{File: f, State: Stored, Label: e.Label(f)}
 	r := e.recordOf(f)
 	item.Seen = cmp.Or(r.Seen, History(UnknownStamp))
+	if hasNoStamp := r.Unnumbered || r.Stamp == UnknownStamp; hasNoStamp && r.Seen != "" {
+		item.Seen += History(" " + UnknownStamp)
+	}
 	if r.SHA256 == f.SHA256 {
 		item.Time = r.Time
 	} else {

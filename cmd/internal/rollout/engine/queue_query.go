@@ -31,6 +31,7 @@ type Query struct {
 	isBlocked []bool    // Absent is sent as Waiting
 	conflicts []error   // why the file would not be received
 	seen      []History // for the publisher of a fresh offer to learn from
+	since     []Stamp   // likewise
 }
 
 // Asked is a file of a new query.
@@ -62,6 +63,7 @@ func (e *Queue) Open(run string, from Sender, files []Asked) (*Query, error) {
 	q.conflicts = make([]error, len(files))
 	q.isBlocked = make([]bool, len(files))
 	q.seen = make([]History, len(files))
+	q.since = make([]Stamp, len(files))
 	for i := range files {
 		if files[i].Declined != "" {
 			continue
@@ -70,6 +72,7 @@ func (e *Queue) Open(run string, from Sender, files []Asked) (*Query, error) {
 		q.isBlocked[i] = e.isBlocked(files[i].File)
 		if e.isNewest(&files[i]) && files[i].Offer.Fresh {
 			q.seen[i] = e.recordOf(files[i].File).Seen
+			q.since[i] = e.recordOf(files[i].File).Since
 		}
 	}
 	e.queries = append(e.queries, q)
@@ -87,7 +90,7 @@ func (q *Query) TakeUpdates() (updates []Update, isComplete bool) {
 			result.State = Waiting
 		}
 		if q.unsent[i] {
-			updates = append(updates, Update{Index: i, Result: result, Seen: string(q.seen[i])})
+			updates = append(updates, Update{Index: i, Result: result, Seen: string(q.seen[i]), Since: q.since[i]})
 		}
 		if result.State.IsPending() {
 			isComplete = false
@@ -95,6 +98,7 @@ func (q *Query) TakeUpdates() (updates []Update, isComplete bool) {
 	}
 	clear(q.unsent)
 	clear(q.seen)
+	clear(q.since)
 	return updates, isComplete
 }
 

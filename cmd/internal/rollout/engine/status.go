@@ -73,6 +73,8 @@ type Update struct {
 	Result
 	// Seen is the receiver's History of the file, if it has accepted a fresh publication.
 	Seen string `json:"seen,omitempty"`
+	// Since accompanies Seen if the content came with an earlier publication: see Record.Since.
+	Since Stamp `json:"since,omitempty"`
 }
 
 // Item is a file in the inventory of a receiver.
@@ -88,7 +90,8 @@ type Item struct {
 	Installed Version `json:"installed,omitzero"`
 	// NotStored means that this version was refused or is blocked, and is not in the inbox. Another one may be.
 	NotStored bool `json:"not_stored,omitempty"`
-	// Seen is the Record.Seen of a stored file, or UnknownStamp if that is empty. Releases up to 0.6.0 omit it.
+	// Seen is the Record.Seen of a stored file, followed by UnknownStamp if its content has no stamp.
+	// Releases up to 0.6.0 omit it.
 	Seen History `json:"seen,omitempty"`
 	// Next is the start of the digest of the newest accepted publication, if that is another version.
 	Next string `json:"next,omitempty"`

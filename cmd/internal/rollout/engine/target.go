@@ -3,7 +3,6 @@ package engine
 import (
 	"cmp"
 	"slices"
-	"strings"
 )
 
 // A Target is the version of a file that a standing offer wants its devices to have.
@@ -12,11 +11,14 @@ type Target struct {
 	Stamp Stamp  `json:"publication"`
 	Label string `json:"label,omitempty"`
 	Past  string `json:"past,omitempty"` // LedgerEntry.Past, for receivers that do not report Item.Seen
+	// Account is zero unless the publisher's ledger may have been restored from a backup.
+	Account Account `json:"account,omitzero"`
 }
 
 // ExceedsLimits reports whether a field is longer than a Ledger makes it.
 func (t Target) ExceedsLimits() bool {
-	return len(t.Stamp) > maxStamp || len(t.Past) > maxPast*(shortDigest+1) || len(t.Label) > MaxLabel
+	stamp := max(len(t.Stamp), len(t.Account.Last), len(t.Account.Successor))
+	return stamp > maxStamp || max(len(t.Past), len(t.Account.Contents)) > maxPast*(shortDigest+1) || len(t.Label) > MaxLabel
 }
 
 // Lag is the result of comparing a device with a Target. If several apply, the greatest counts.
@@ -44,7 +46,7 @@ func (t *Target) Compare(items []Item, hasCommand bool) Lag {
 			return UpToDate
 		case isSame:
 			isRefused = true
-		case !item.NotStored && item.Seen == "" && !slices.Contains(strings.Fields(t.Past), short(item.SHA256)):
+		case !item.NotStored && item.Seen == "" && !hasWord(t.Past, short(item.SHA256)):
 			lag = UnknownLag // it may be a hotfix from another host
 		}
 	}

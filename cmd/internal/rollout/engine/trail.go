@@ -2,16 +2,25 @@ package engine
 
 import (
 	"slices"
+	"strings"
 )
 
+// maxFollowed is the number of files up to which a Trail remembers those that a report omits.
+const maxFollowed = 64
+
 // A Trail follows the running version of one receiver through its reports, to detect a fallback. Versions are
-// free text, and a file need not change them, so the version must first leave its old value, and then return.
+// free text, and a file need not change them, so the version must first leave its old value, and then return to
+// one from before the install. The receiver keeps a trail, and so does each recorder.
 type Trail struct {
 	Inbox   string `json:"inbox"`
 	Running string `json:"running,omitempty"` // the last one that was reported while no command was pending
 	Before  string `json:"before,omitempty"`  // Running before the last install
 	HasLeft bool   `json:"left,omitempty"`    // Running has differed from Before since then
-	// Installs has the last success of each file in the latest report, by the Tag of its name.
+	// Earlier has the Tags of the versions from before the last install, and Later those of the others. The
+	// version that the install led to is in Later, even after a rollback.
+	Earlier string `json:"earlier,omitempty"`
+	Later   string `json:"later,omitempty"`
+	// Installs has the last success of each file, by installName: see maxFollowed.
 	Installs map[string]Install `json:"installs,omitempty"`
 }
 
@@ -23,11 +32,35 @@ type Install struct {
 	IsCause bool `json:"cause,omitempty"`
 }
 
-// HasFallenBack reports whether the running version has returned to the one before the last install.
-func (t *Trail) HasFallenBack() bool { return t.HasLeft && t.Running == t.Before }
+// HasFallenBack reports whether the running version has returned to one from before the last install.
+func (t *Trail) HasFallenBack() bool {
+	isEarlier := hasWord(t.Earlier, Tag(t.Running)) && !hasWord(t.Later, Tag(t.Running))
+	return t.HasLeft && (t.Running == t.Before || isEarlier)
+}
+
+// withVersions adds words to a list. At the limit, the first one stays, because it may be the factory image.
+func withVersions(list, added string) string {
+	words := strings.Fields(list)
+	for word := range strings.FieldsSeq(added) {
+		if !slices.Contains(words, word) {
+			words = append(words, word)
+		}
+	}
+	if excess := len(words) - maxPast; excess > 0 {
+		words = slices.Delete(words, 1, 1+excess)
+	}
+	return strings.Join(words, " ")
+}
 
 // Observe applies the next report. running is empty if it is unknown.
 func (t *Trail) Observe(items []Item, hasCommand bool, running string) {
+	t.observe(items, hasCommand, running, slices.ContainsFunc(items, func(item Item) bool { return item.State == Waiting }))
+}
+
+func (t *Trail) observe(items []Item, hasCommand bool, running string, isPending bool) {
+	if t.Earlier == "" && t.Before != "" { // Release 0.7.0 has stored this trail.
+		t.Earlier = Tag(t.Before)
+	}
 	hasChanged := running != "" && running != t.Running
 	installs := t.installsOf(items, hasCommand)
 	isCause := map[string]bool{}
@@ -37,33 +70,43 @@ func (t *Trail) Observe(items []Item, hasCommand bool, running string) {
 		// Once the version is known to follow the firmware, a configuration file must not hide its fallback.
 		isUnrelated := t.HasLeft && !last.IsCause && !hasChanged
 		isUpdate := next.Digest != last.Digest && !isUnrelated
-		if isUpdate || (isReinstall && !t.HasFallenBack()) { // A repair has worked only once the version changes.
+		// A repair has worked only once the version changes, and repeating the cause leads to no other version.
+		isKnown := t.HasFallenBack() || (t.HasLeft && last.IsCause)
+		if isUpdate || (isReinstall && !isKnown) {
 			isCause[name] = true
 		}
 	}
-	if len(isCause) > 0 {
+	if len(isCause) > 0 && t.Running != "" {
 		mayAwaitReboot := !t.HasLeft && !hasChanged
 		for name, install := range installs { // in any order
 			install.IsCause = isCause[name] || (install.IsCause && mayAwaitReboot)
 			installs[name] = install
 		}
+		t.Earlier = withVersions(t.Earlier, t.Later)
+		t.Later = ""
 		t.Before = t.Running
 		t.HasLeft = false
 	}
 	t.Installs = installs
 	// A command that verifies a rollback after the reboot is pending while the old version already runs.
-	if running != "" && !slices.ContainsFunc(items, func(item Item) bool { return item.State == Waiting }) {
-		t.Running = running
-		t.HasLeft = t.HasLeft || (t.Before != "" && running != t.Before)
+	if running == "" || isPending {
+		return
+	}
+	t.Running = running
+	if running != t.Before && !t.HasFallenBack() {
+		t.Later = withVersions(t.Later, Tag(running))
+		t.HasLeft = t.Before != ""
 	}
 }
+
+func installName(f File) string { return Tag(f.Group + "/" + f.Name) }
 
 // installsOf returns t.Installs, updated with a report.
 func (t *Trail) installsOf(items []Item, hasCommand bool) map[string]Install {
 	installs := map[string]Install{}
 	for i := range items {
 		item := &items[i]
-		name := Tag(item.Group + "/" + item.Name)
+		name := installName(item.File)
 		install := t.Installs[name]
 		switch {
 		case item.IsInstalled(hasCommand):
@@ -75,6 +118,18 @@ func (t *Trail) installsOf(items []Item, hasCommand bool) map[string]Install {
 			continue
 		}
 		installs[name] = install
+	}
+	byCause := map[bool][]string{}
+	for name, install := range t.Installs { // in any order
+		if _, isListed := installs[name]; !isListed {
+			byCause[install.IsCause] = append(byCause[install.IsCause], name)
+		}
+	}
+	slices.Sort(byCause[true])
+	slices.Sort(byCause[false])
+	omitted := append(byCause[true], byCause[false]...)
+	for _, name := range omitted[:min(len(omitted), max(0, maxFollowed-len(installs)))] {
+		installs[name] = t.Installs[name]
 	}
 	return installs
 }

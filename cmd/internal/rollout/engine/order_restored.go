@@ -1,0 +1,116 @@
+package engine
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+)
+
+// A ledger that was restored from a backup has forgotten publications that devices still have, and uses their
+// numbers again. Whether its offer is newer than those is unknown, so only the user may replace them. Once a
+// device shows one, the ledger changes its origin, and its next publication replaces all of the old origin.
+
+// lastNumber is the highest number of a Stamp.
+const lastNumber = "18446744073709551615"
+
+// ForgottenReason explains a conflict with a publication that the ledger has forgotten.
+const ForgottenReason = keepsCopy + "which this host has published but has no record of, as after restoring a backup; " +
+	"replace the offered file, or if it is the right version, publish it once without --stay"
+
+// An Account describes what a ledger has published under one name and origin. Its stamps and contents come from
+// the ledger, so that one device cannot make the hotfix of another look forgotten.
+type Account struct {
+	Last Stamp `json:"last"` // the latest publication
+	// Contents has the short digests of all publications, separated by spaces. It is empty if there are too many.
+	Contents string `json:"contents,omitempty"`
+	// Successor is the lowest stamp of the next origin.
+	Successor Stamp `json:"successor,omitempty"`
+	// IsReused means that the number of the standing offer was already taken when it was issued.
+	IsReused bool `json:"reused,omitempty"`
+}
+
+// IsForgottenIn reports whether a device seems to be ahead of t only because of a publication that t.Account lacks.
+func (t *Target) IsForgottenIn(items []Item) bool {
+	return t.Account.Last != "" && slices.ContainsFunc(items, t.isForgotten)
+}
+
+func (t *Target) isForgotten(item Item) bool {
+	a := &t.Account
+	content := cmp.Or(item.Next, short(item.SHA256))
+	isUnlisted := a.Contents != "" && !hasWord(a.Contents, content)
+	switch {
+	case item.NotStored, nameOf(item.File) != nameOf(t.File), content == short(t.SHA256):
+		return false
+	case item.Seen == "":
+		return a.IsReused && isUnlisted
+	case !item.Seen.Covers(t.Stamp), item.Seen.Covers(a.Successor):
+		return false
+	}
+	accepted := item.Seen.last()
+	hasSameNumber := accepted == t.Stamp || (accepted.origin() == a.Last.origin() && isUnlisted)
+	return hasSameNumber || item.Seen.hasLater(a.Last)
+}
+
+// accountOf returns the account of an entry, given all those for its file.
+func (l *Ledger) accountOf(e *LedgerEntry, known []LedgerEntry) Account {
+	if e.Account.Last != "" {
+		return e.Account
+	}
+	origin := e.Stamp.origin()
+	if e.Stamp == e.Continues { // That stamp is another host's.
+		origin = l.Origin
+	}
+	history, contents := summarize(known)
+	a := Account{Last: Stamp(origin + ":0")}
+	for word := range strings.FieldsSeq(string(history)) {
+		if Stamp(word).origin() == origin {
+			a.Last = Stamp(word)
+		}
+	}
+	if len(contents) < maxPast {
+		a.Contents = strings.Join(contents, " ")
+	}
+	return a
+}
+
+// Retire changes the origin, and gives each standing offer the final account of the old one.
+func (l *Ledger) Retire(nextOrigin string) {
+	byFile := l.byFile()
+	for i := range l.Entries {
+		if e := &l.Entries[i]; e.Source != "" && e.Account.Last == "" {
+			e.Account = l.accountOf(e, byFile[e.file()])
+			e.Account.Successor = Stamp(nextOrigin + ":1")
+		}
+	}
+	l.Origin = nextOrigin
+}
+
+// Review checks whether a device has rejected a standing offer because of a forgotten publication. If so, it
+// returns the offer's entry, which then has an Account, or a new stamp if the user has since published the
+// same content to the same role. The caller must store the ledger if the entry differs in either.
+func (l *Ledger) Review(offered *LedgerEntry, inventory []Item, nextOrigin string) (next LedgerEntry, isForgotten bool) {
+	own := slices.IndexFunc(l.Entries, func(e LedgerEntry) bool { return e.Slot == offered.Slot && e.Stamp == offered.Stamp })
+	if own < 0 {
+		return next, false
+	}
+	e := &l.Entries[own]
+	known := l.byFile()[e.file()]
+	target := e.Target()
+	target.Account = l.accountOf(e, known)
+	target.Account.IsReused = target.Account.IsReused || offered.Fresh
+	if !target.IsForgottenIn(inventory) {
+		return next, false
+	}
+	if e.Account.Last == "" {
+		l.Retire(nextOrigin)
+	}
+	e.Account.IsReused = target.Account.IsReused
+	for _, other := range known {
+		isSameRollout := e.Role != "" && other.Role == e.Role && other.SHA256 == e.SHA256
+		if isSameRollout && other.After.With(other.Stamp).Covers(e.Account.Successor) {
+			e.Offer = other.Offer
+			e.Account = Account{}
+		}
+	}
+	return *e, true
+}

@@ -193,3 +193,25 @@ func TestExpectWarnsOfOtherInstalls(t *testing.T) {
 		}
 	})
 }
+
+func TestMovingTheFileAwayAndBackChangesNothing(t *testing.T) {
+	hosttest.NewHome(t)
+	simulateFleet(t, fleetRules, func(t *testing.T, f *fleet) {
+		var installs atomic.Int64
+		f.recorder("gw1")
+		f.riggedDevice("lamp", deviceOptions{installed: func(string, bool) { installs.Add(1) }})
+		source := filepath.Join(t.TempDir(), "fw")
+		replaceFile(t, source, "1")
+		f.standingOffer("owner", source, publish.Options{Expect: []string{"lamp"}, Batch: 1})
+		for range 3 { // enough for an install loop
+			time.Sleep(10 * time.Second)
+			check.NoError(t, os.Remove(source))
+			time.Sleep(10 * time.Second)
+			wantLines(t, f.summary(false), "it lacks fw")
+			replaceFile(t, source, "1")
+		}
+		time.Sleep(10 * time.Second)
+		wantLines(t, f.summary(true), `"status":"ok","online":true,"behind":false`)
+		check.Equal(t, "installs", installs.Load(), 1)
+	})
+}

@@ -2,6 +2,7 @@ package rollout
 
 import (
 	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -40,9 +41,9 @@ func (r *Receiver) restore() (err error) {
 		err = r.restoreJobs(delivered)
 	}
 	if err == nil && r.versionFile.path != "" {
-		var followed []engine.File
-		r.apply(func() { followed = r.engine.RestoreTrail(delivered) })
-		r.observe(followed, func() {})
+		trail := &r.versionFile.trail
+		r.apply(func() { _ = json.Unmarshal([]byte(r.engine.StoredTrail()), trail) }) // there may be none
+		r.observe(trail.Followed(delivered), func() {})
 		r.persistOrWarn()
 	}
 	return err

@@ -21,9 +21,10 @@ const maxVersionRead = 4096
 type versionFile struct {
 	path string // empty if there is none
 
-	mu      sync.Mutex // held while the file is read; locked before Receiver.mu
-	version string     // guarded by mu; the result of the last read
-	problem string     // guarded by mu; why the last read failed
+	mu      sync.Mutex   // held while the file is read; locked before Receiver.mu
+	version string       // guarded by mu; the result of the last read
+	problem string       // guarded by mu; why the last read failed
+	trail   engine.Trail // guarded by mu
 }
 
 // running reads the version that the device is running, or returns "" if that is unknown. It wakes the
@@ -49,7 +50,10 @@ func (r *Receiver) observe(installed []engine.File, input func()) (version strin
 	}
 	r.apply(func() {
 		input()
-		hasFallenBack = r.engine.Observe(version, installed)
+		hasFallenBack = r.engine.Observe(&f.trail, version, installed)
+		if f.trail.Running != "" {
+			r.engine.StoreTrail(string(Encode(&f.trail)))
+		}
 	})
 	if version != f.version {
 		f.version = version

@@ -58,7 +58,6 @@ type Queue struct {
 	started  map[string]bool // the paths whose command has started, and has no result yet
 
 	deleted map[string]JournalEntry // see keepResult; its paths are in absent
-	trail   Trail                   // see Observe
 
 	locked *Job              // the job whose command is using its file, or nil
 	writes map[string][]File // by path; the driver limits their number

@@ -16,6 +16,8 @@
 //	...
 //	for m, err := range sub.Messages(ctx) { ... }
 //
+//	err = node.WaitDiscovery(ctx) // a new node has no peers yet
+//	...
 //	err = node.PublishJSON(ctx, "home/kitchen/temperature", 21.5)
 //
 // Package service provides request-reply calls with load balancing:

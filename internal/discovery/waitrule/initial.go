@@ -35,7 +35,7 @@ func (d *Initial) Run(ctx context.Context, node Node) (missing string, err error
 		if err := d.wait.Run(ctx); err != nil {
 			return "", err
 		}
-		missing := listMissing(node)
+		missing := listMissing(hooks.Of(node).Discovery(false).Pending)
 		// A closed node has no pending nodes either.
 		if err := node.WaitFor(ctx, func() bool { return true }); err != nil {
 			return "", err
@@ -72,9 +72,9 @@ func (d *Initial) hasFinished() bool {
 
 // listMissing omits an unidentified connection, which may be a port scan, and a remembered address, because
 // members are often offline.
-func listMissing(node Node) string {
+func listMissing(pending []hooks.Pending) string {
 	var labels []string
-	for _, p := range hooks.Of(node).Discovery(false).Pending {
+	for _, p := range pending {
 		if !p.HasRefused && p.Kind != hooks.PendingHandshake && !p.IsRemembered() {
 			quoted := strconv.Quote(Label(&p)) // It escapes control characters.
 			labels = append(labels, quoted[1:len(quoted)-1])

@@ -34,6 +34,9 @@ func (e *Engine) moveInterrupted(a *Call, f *Failure) bool {
 		return false
 	}
 	c.interruption = f
+	if !a.instance.hasLeft() { // It has the fewest calls now, and would get this one again without a pause.
+		c.busy = append(c.busy, a.instance.id)
+	}
 	e.instanceExited(e.now, a)
 	a.id = e.newID() // The peer is still connected, and its late PARTs must not match a later attempt.
 	return true

@@ -184,6 +184,26 @@ func TestAnInterruptedWaitDiscoveryContinues(t *testing.T) {
 	})
 }
 
+func TestAResumedWaitDiscoveryGivesANewcomerTime(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		other := addTopicHost(lan, "other", zyre.Config{})
+		var own *zyretest.Host
+		node := startBehind(lan, zyre.Config{}, func(h *zyretest.Host) {
+			own = h
+			lan.Partition(own)
+		})
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		check.Equal(t, "the first result", node.WaitDiscovery(ctx), context.DeadlineExceeded)
+		time.Sleep(time.Minute)
+		lan.Heal()
+		lan.SetLink(own, other.host, zyretest.Link{Delay: time.Second})
+		time.Sleep(1500 * time.Millisecond)
+		check.NoError(t, node.WaitDiscovery(t.Context()))
+		check.Equal(t, "peers", len(node.Peers()), 1)
+	})
+}
+
 func TestWaitDiscoveryOnAClosedNode(t *testing.T) {
 	for _, after := range []time.Duration{0, time.Minute} {
 		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {

@@ -98,7 +98,7 @@ func show(out io.Writer, ev zyre.Event, members map[zyre.ID]bool) {
 	case ev.Kind == zyre.Leave && ev.Group == group, ev.Kind == zyre.Exit && members[ev.Peer]:
 		delete(members, ev.Peer)
 		fmt.Fprintf(out, "* %s left\n", name)
-	case ev.Kind == zyre.Shout:
+	case ev.Kind == zyre.Shout && ev.Group == group:
 		fmt.Fprintf(out, "%s: %s\n", name, text)
 	case ev.Kind == zyre.Whisper:
 		fmt.Fprintf(out, "%s whispers: %s\n", name, text)

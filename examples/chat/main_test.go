@@ -52,7 +52,7 @@ func TestWhatIsShown(t *testing.T) {
 		{zyre.Event{Kind: zyre.Join, Peer: carl, Group: group}, "* carl joined\n"},
 		{zyre.Event{Kind: zyre.Join, Peer: other, Group: "OTHER"}, ""},
 		{zyre.Event{Kind: zyre.Exit, Peer: other}, ""},
-		{zyre.Event{Kind: zyre.Shout, Frames: frames("said \"hi\"\t👩\u200d💻\n")}, "carl: said \"hi\"\t👩\u200d💻\n"},
+		{zyre.Event{Kind: zyre.Shout, Group: group, Frames: frames("said \"hi\"\t👩\u200d💻\n")}, "carl: said \"hi\"\t👩\u200d💻\n"},
 		{zyre.Event{Kind: zyre.Whisper, Frames: frames("\x1b[2J\n\u009b\x9b\u202e.")}, "carl whispers: �[2J����.\n"},
 		{zyre.Event{Kind: zyre.Leave, Peer: carl, Group: "OTHER"}, ""},
 		{zyre.Event{Kind: zyre.Leave, Peer: carl, Group: group}, "* carl left\n"},

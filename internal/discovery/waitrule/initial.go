@@ -16,13 +16,17 @@ type Initial struct {
 	turn     chan struct{} // has a value while a caller runs wait
 	finished chan struct{} // closed when missing is set
 	wait     Wait[Node]
+	ranAt    time.Time // when wait last returned; zero before the first call
 	missing  string
 }
 
 // Run continues the wait, and returns a list of the nodes that have neither entered nor refused, or "". The
 // error is that of node.WaitFor.
 func (d *Initial) Run(ctx context.Context, node Node) (missing string, err error) {
-	d.once.Do(func() { d.begin(node) })
+	d.once.Do(func() {
+		d.turn = make(chan struct{}, 1)
+		d.finished = make(chan struct{})
+	})
 	if !d.hasFinished() {
 		select {
 		case d.turn <- struct{}{}:
@@ -32,9 +36,13 @@ func (d *Initial) Run(ctx context.Context, node Node) (missing string, err error
 		}
 	}
 	for !d.hasFinished() {
+		if time.Since(d.ranAt) > maxOvertime { // After a long pause, the pending nodes may be new ones.
+			d.begin(node)
+		}
 		if err := d.wait.Run(ctx); err != nil {
 			return "", err
 		}
+		d.ranAt = time.Now()
 		missing := listMissing(hooks.Of(node).Discovery(false).Pending)
 		// A closed node has no pending nodes either.
 		if err := node.WaitFor(ctx, func() bool { return true }); err != nil {
@@ -50,8 +58,6 @@ func (d *Initial) Run(ctx context.Context, node Node) (missing string, err error
 }
 
 func (d *Initial) begin(node Node) {
-	d.turn = make(chan struct{}, 1)
-	d.finished = make(chan struct{})
 	hasPeers := func() bool { return hooks.Of(node).PeerCount() > 0 }
 	d.wait = Wait[Node]{Node: node, Time: lostBeaconsTime, Scope: All, IsHere: hasPeers, hasFullOvertime: true}
 	start := StartOf(node)

@@ -224,6 +224,8 @@ func (w *Wait[N]) mayListen(now time.Time) bool {
 // listing needs no recipient, so it may have no peers.
 func (w *Wait[N]) deadlineOf(p *hooks.Pending) time.Time {
 	switch {
+	case w.hasFullOvertime && p.Kind == hooks.PendingHandshake: // Anybody can open a connection.
+		return w.end().Add(peerwait.Overtime(w.Time))
 	case p.IsConfigured, w.hasFullOvertime && !p.IsRemembered():
 		return w.end().Add(maxOvertime)
 	case !p.MayBeOffline || w.mostPeers == 0:

@@ -11,16 +11,17 @@ import (
 // call it before the first Shout, Publish or service.Mesh.CallAll. These then reach the groups, subscriptions
 // and services that those nodes had. It does not consume events.
 //
-// It follows the rule of the zyre commands: it listens for other nodes, and waits for each one that it has heard
-// of. That takes about 0.3 s on a wired network, and 1.2 s on Wi-Fi. If nobody is there, it returns nil after
-// 1.2 s. A node whose beacons are all lost during that time is missed, so use [Node.WaitGroup] or
-// [Node.WaitSubscribers] if you know how many receivers there are. Leaves can extend the wait by up to a minute.
-// Only their number is known, so a missing leaf causes a warning in the log instead of an error.
+// Like "zyre shout", it listens for other nodes, and waits for each one that it has heard of. It listens for
+// about 0.3 s if its first peers are on a wired network, for 1.2 s on Wi-Fi or if nobody answers, and for 2.3 s on
+// a leaf. It misses a node of which nothing arrives in that time, so use [Node.WaitGroup] or [Node.WaitSubscribers]
+// if you know how many receivers there are. If a peer reports that it has leaves, WaitDiscovery waits up to a minute
+// for as many to connect, and logs a warning if fewer do.
 //
-// If a known node, gossip hub or SWIM seed has neither answered nor refused after 10 s more, the error matches
-// ErrUnconfirmed and names it. You can still send to the others. Once a call has finished its wait, later calls
-// return the same result immediately. Until then, the error may also be ErrClosed or ctx.Err(), and the next call
-// continues the wait.
+// It returns nil even if nobody is there, or if a node, gossip hub or SWIM seed refuses the connection because it is
+// not running. If one of those is still silent after 10 s more, the error matches ErrUnconfirmed and names it. You
+// can still send to the other nodes. Both results are final: later calls return them immediately.
+//
+// Otherwise, the error is ErrClosed or ctx.Err(). After ctx.Err(), the next call continues the wait.
 func (n *Node) WaitDiscovery(ctx context.Context) error {
 	if n.mu.Reentered() {
 		return ErrInCallback

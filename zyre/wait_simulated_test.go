@@ -166,6 +166,22 @@ func TestHowWaitDiscoveryEnds(t *testing.T) {
 	}
 }
 
+func TestWaitDiscoveryWaitsForTheNodesBehindADistantRelay(t *testing.T) {
+	for _, delay := range []time.Duration{0, 160 * time.Millisecond, 500 * time.Millisecond} {
+		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+			relay := addTopicHost(lan, "relay", zyre.Config{Relay: true})
+			addTopicHost(lan, "hidden", zyre.Config{}).host.Isolate(true)
+			node := startBehind(lan, zyre.Config{}, func(own *zyretest.Host) {
+				own.Isolate(true)
+				lan.SetLink(own, relay.host, zyretest.Link{Delay: delay})
+				lan.SetLink(relay.host, own, zyretest.Link{Delay: delay})
+			})
+			check.NoError(t, node.WaitDiscovery(t.Context()))
+			check.Equal(t, fmt.Sprint("peers with a delay of ", delay), len(node.Peers()), 2)
+		})
+	}
+}
+
 func TestAnInterruptedWaitDiscoveryContinues(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		node := startBehind(lan, zyre.Config{}, func(*zyretest.Host) {})

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/discovery/leaves"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
@@ -59,9 +60,10 @@ func (d *Initial) Run(ctx context.Context, node Node) (missing string, err error
 
 func (d *Initial) begin(node Node) {
 	hasPeers := func() bool { return hooks.Of(node).PeerCount() > 0 }
-	d.wait = Wait[Node]{Node: node, Time: lostBeaconsTime, Scope: All, IsHere: hasPeers, hasFullOvertime: true}
+	d.wait = Wait[Node]{Node: node, Time: lostBeaconsTime, Scope: All, IsHere: hasPeers, isInitial: true}
 	start := StartOf(node)
-	if uptime := time.Since(start); uptime > d.wait.Time && !hooks.Of(node).IsConnecting() {
+	settleTime := d.wait.Time + leaves.ConnectTime(hooks.Of(node).LongestRTT())
+	if uptime := time.Since(start); uptime > settleTime && !hooks.Of(node).IsConnecting() {
 		d.wait.Since = start // The node has listened already.
 		d.wait.Time = uptime
 	}

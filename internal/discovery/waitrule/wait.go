@@ -63,8 +63,9 @@ type Wait[N Node] struct {
 	// Notice, if not nil, is told once whom a long wait is for. The text is not escaped.
 	Notice func(whom string, hasRecipient bool)
 
-	// hasFullOvertime gives pending nodes, hubs and seeds all of maxOvertime, however short Time is.
-	hasFullOvertime bool
+	// isInitial is set by Initial, whose result is final, and whose Time the user cannot raise. Pending nodes, hubs
+	// and seeds then get all of maxOvertime.
+	isInitial bool
 
 	began     time.Time
 	foundAt   time.Time // since when IsHere has returned true; zero while it does not
@@ -87,7 +88,7 @@ func StartOf(node Node) time.Time {
 func (w *Wait[N]) overtime(d *hooks.Discovery) time.Duration {
 	rtt := d.RTT
 	switch {
-	case w.hasFullOvertime:
+	case w.isInitial:
 		return maxOvertime
 	case w.Time < distantRTT:
 		rtt = 0
@@ -208,15 +209,21 @@ func (w *Wait[N]) checkOthers(now time.Time) time.Duration {
 		w.changedAt = now // Its answer is visible a moment before the nodes that it lists.
 	}
 	mayMissBeacons := w.Scope.unheard && d.RTT >= wirelessRTT && d.Uptime < min(w.Time, lostBeaconsTime)
-	if mayMissBeacons {
+	if mayMissBeacons || w.mayGetIntroductions(now, d.RTT) {
 		return w.pollInterval()
 	}
 	return w.await(now, awaited)
 }
 
+// mayGetIntroductions reports whether the newest peer may be a relay, whose introductions follow a round trip later.
+func (w *Wait[N]) mayGetIntroductions(now time.Time, rtt time.Duration) bool {
+	due := w.changedAt.Add(QuietTime + 2*min(rtt, distantRTT))
+	return w.isInitial && w.Since.IsZero() && now.Before(due)
+}
+
 // mayListen reports whether newcomers can still extend the wait.
 func (w *Wait[N]) mayListen(now time.Time) bool {
-	isInOvertime := w.hasFullOvertime || now.Before(w.end().Add(peerwait.Overtime(w.Time)))
+	isInOvertime := w.isInitial || now.Before(w.end().Add(peerwait.Overtime(w.Time)))
 	return isInOvertime && now.Before(w.foundAt.Add(maxOvertime))
 }
 
@@ -224,9 +231,9 @@ func (w *Wait[N]) mayListen(now time.Time) bool {
 // listing needs no recipient, so it may have no peers.
 func (w *Wait[N]) deadlineOf(p *hooks.Pending) time.Time {
 	switch {
-	case w.hasFullOvertime && p.Kind == hooks.PendingHandshake: // Anybody can open a connection.
+	case w.isInitial && p.Kind == hooks.PendingHandshake: // Anybody can open a connection.
 		return w.end().Add(peerwait.Overtime(w.Time))
-	case p.IsConfigured, w.hasFullOvertime && !p.IsRemembered():
+	case p.IsConfigured, w.isInitial && !p.IsRemembered():
 		return w.end().Add(maxOvertime)
 	case !p.MayBeOffline || w.mostPeers == 0:
 		return w.foundAt.Add(maxOvertime)

@@ -86,6 +86,7 @@ func TestARecorderOfAnEarlierReleaseHidesNothing(t *testing.T) {
 	released, current := reportOf("1", 2e9, position), reportOf("1", 1e9, position)
 	current.Inboxes[0].Files[0].Seen = "A:1"
 	current.Fallback = "0"
+	current.Inboxes[0].HasFallenBack = true
 	for _, entries := range [][]Entry{{released, current}, {current, released}} {
 		merged := merge(entries)
 		check.Equal(t, "the doubt", merged.Unknown(), "")
@@ -131,10 +132,12 @@ func TestTheFieldsOfAnOfferAreLimited(t *testing.T) {
 	for excess := range 2 {
 		text := func(limit int) string { return strings.Repeat("x", limit+excess) }
 		for name, o := range map[string]rollout.StandingOffer{
-			"role":  {Role: text(access.MaxWord)},
-			"stamp": {Files: []engine.Target{{Stamp: engine.Stamp(text(48))}}},
-			"past":  {Files: []engine.Target{{Past: text(16 * 17)}}},
-			"label": {Files: []engine.Target{{Label: text(engine.MaxLabel)}}},
+			"role":     {Role: text(access.MaxWord)},
+			"stamp":    {Files: []engine.Target{{Stamp: engine.Stamp(text(48))}}},
+			"past":     {Files: []engine.Target{{Past: text(16 * 17)}}},
+			"last":     {Files: []engine.Target{{Account: engine.Account{Last: engine.Stamp(text(48))}}}},
+			"contents": {Files: []engine.Target{{Account: engine.Account{Contents: text(16 * 17)}}}},
+			"label":    {Files: []engine.Target{{Label: text(engine.MaxLabel)}}},
 		} {
 			entry := Entry{Offers: []rollout.StandingOffer{o}}
 			check.Equal(t, name, entry.exceedsLimits(), excess > 0)

@@ -1,0 +1,40 @@
+package engine
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
+)
+
+func TestOnlyAnotherHostsPublicationIsContinued(t *testing.T) {
+	for u, want := range map[Update]Stamp{
+		{Seen: "A:4 B:2", Since: "A:2"}:                      "A:2",
+		{Seen: "A:4 B:2", Since: "A:5"}:                      UnknownStamp,
+		{Seen: "A:4 B:2", Since: "B:1"}:                      UnknownStamp,
+		{Seen: "A:4 B:2", Since: "A"}:                        UnknownStamp,
+		{Seen: "A:4 B:2"}:                                    UnknownStamp,
+		{Seen: "C:1 A:4 B:2", Result: Result{Earlier: true}}: "A:4", // release 0.7.0
+		{Since: "A:2"}:                                       "",
+	} {
+		entry := LedgerEntry{Offer: Offer{Stamp: "B:2"}}
+		entry.LearnSource(&u)
+		check.Equal(t, fmt.Sprint(u), entry.Continues, want)
+	}
+}
+
+func TestNeitherALargeTreeNorAFalseReportMakesAHotfixLookForgotten(t *testing.T) {
+	l := Ledger{Origin: "A"}
+	offer := &l.Issue([]OrderRequest{{Slot: Slot{Name: "fw", Source: "/fw"}, SHA256: "1"}})[0]
+	l.Issue([]OrderRequest{{Slot: Slot{Name: "fw"}, SHA256: "2", IsExplicit: true}})
+	tree := make([]OrderRequest, maxOneOff)
+	for i := range tree {
+		tree[i].Name = fmt.Sprint(i)
+	}
+	l.Issue(tree)
+	for i, seen := range []History{"A:99", "A:2", "A:100"} {
+		_, isForgotten := l.Review(offer, []Item{{File: parseGroupFile("fw@2"), Seen: seen}}, fmt.Sprint("B", i))
+		check.Equal(t, string(seen), isForgotten, seen != "A:2")
+	}
+	check.Equal(t, "the origin, which changes only once", l.Origin, "B0")
+}

@@ -77,3 +77,13 @@ func TestLinkedFilesGetChangeNotifications(t *testing.T) {
 	}
 	t.Error("the change was not reported")
 }
+
+func TestTheTimeUntilAPollCountsForHalfOfQuiet(t *testing.T) {
+	s := &Store{cfg: Config{Quiet: 10 * time.Second}}
+	now := time.Now()
+	for age, want := range map[time.Duration]time.Duration{-time.Hour: 0, time.Second: time.Second, 9 * time.Second: 5 * time.Second} {
+		if got := now.Sub(s.stableSince(now.Add(-age), now)); got != want {
+			t.Errorf("a change %s ago counts for %s, want %s", age, got, want)
+		}
+	}
+}

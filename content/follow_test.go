@@ -1,0 +1,37 @@
+package content
+
+import (
+	"context"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/filemq/dirstore"
+	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
+)
+
+func TestAMissingFileCausesARecheck(t *testing.T) {
+	dir := t.TempDir()
+	store, err := dirstore.Open(dirstore.Config{Dir: dir})
+	check.NoError(t, err)
+	defer store.Close()
+	receipts, err := fileguard.Open(dir, sendersName, nil)
+	check.NoError(t, err)
+	defer receipts.Close()
+	canceled, cancel := context.WithCancel(t.Context())
+	cancel() // The gate is never set.
+	for name, notice := range map[string]func(*inbox){
+		"listed by a mirror":   func(b *inbox) { b.noteListed("f") },
+		"needed by a roll-out": func(b *inbox) { b.requestAgain(canceled, "f") },
+	} {
+		c := &Content{ctx: t.Context(), senders: &senders{Receipts: receipts}, recheck: make(chan struct{}, 1)}
+		hooks.Of(&c.opt).HasGate = true
+		notice(&inbox{
+			Store: store, sender: "ann", senders: c.senders, rights: &rights{c: c},
+			incoming: new(incomingFiles), mirror: new(fileguard.Mirror),
+		})
+		if len(c.recheck) == 0 {
+			t.Errorf("a file that is %s causes no recheck", name)
+		}
+	}
+}

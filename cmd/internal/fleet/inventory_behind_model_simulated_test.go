@@ -61,7 +61,7 @@ type targetModel struct {
 // TestTheRecordKnowsWhoIsBehind checks the metrics and the inventory after each of a series of random releases,
 // hotfixes, fallbacks, boots of the factory image, and restarts, replacements and restores of the gateway.
 func TestTheRecordKnowsWhoIsBehind(t *testing.T) {
-	for seed := range cmp.Or(*recordSeeds, long.Pick[uint64](1, 2)) {
+	for seed := range cmp.Or(*recordSeeds, long.Pick[uint64](1, 3)) {
 		t.Run(fmt.Sprint(seed+1), func(t *testing.T) {
 			hosttest.NewHome(t)
 			zyretest.Simulate(t, seed+1, func(t *testing.T, lan *zyretest.LAN) {

@@ -213,6 +213,11 @@ func (p *Job) run(ctx context.Context, node *zyre.Node, c *content.Content, even
 		select {
 		case ev := <-events:
 			err = p.noteEvent(&state, &ev, out)
+		case <-p.tracker.Refreshed():
+			if idleUntil.After(nextScan) { // An idle offer would notice the new version up to a second later.
+				idleUntil = nextScan
+				tick.Reset(publishCheckInterval)
+			}
 		case <-tick.C:
 			isStillIdle := time.Now().Before(idleUntil) && c.Stats() == state.last && node.Stats().Peers == state.peers
 			if isStillIdle || time.Now().Before(nextScan) {

@@ -41,14 +41,15 @@ type Plan struct {
 // receivers that have a command. Its methods must be called from a single goroutine.
 type Tracker struct {
 	client
-	plan     Plan
-	node     *zyre.Node
-	content  *content.Content
-	ctx      context.Context // canceled by Stop
-	stop     context.CancelFunc
-	work     sync.WaitGroup
-	looked   chan struct{} // signaled when the engine may allow more transfers
-	advanced chan struct{} // likewise, but only to the released peers
+	plan      Plan
+	refreshed chan struct{} // has a signal when the published files have changed
+	node      *zyre.Node
+	content   *content.Content
+	ctx       context.Context // canceled by Stop
+	stop      context.CancelFunc
+	work      sync.WaitGroup
+	looked    chan struct{} // signaled when the engine may allow more transfers
+	advanced  chan struct{} // likewise, but only to the released peers
 
 	policy      *access.Policy // the one that the expected devices were resolved with
 	known       resolver
@@ -161,6 +162,7 @@ func (t *Tracker) Watch(opt *content.Options) {
 func (t *Tracker) Start(ctx context.Context, p *Publisher) {
 	t.publisher = p
 	t.content = p.content
+	t.refreshed = make(chan struct{}, 1)
 	t.ctx, t.stop = context.WithCancel(ctx)
 	t.apply(func() { t.engine.Begin(time.Now()) })
 	t.work.Go(func() {
@@ -168,6 +170,7 @@ func (t *Tracker) Start(ctx context.Context, p *Publisher) {
 			if t.Refresh() != nil {
 				return // the publisher is shutting down
 			}
+			clock.Wake(t.refreshed)
 		}
 	})
 	// A server may report events while it resumes, so the goroutine that consumes them cannot do this.
@@ -189,6 +192,9 @@ func (t *Tracker) Start(ctx context.Context, p *Publisher) {
 		}
 	})
 }
+
+// Refreshed signals that the published files have changed, so that Look is due.
+func (t *Tracker) Refreshed() <-chan struct{} { return t.refreshed }
 
 // Stop cancels all queries, and waits for them to end.
 func (t *Tracker) Stop() {

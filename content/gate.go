@@ -71,7 +71,7 @@ func (b *inbox) askGate(ctx context.Context, name string, digest filemq.SHA256, 
 	policy := c.guard.Policy()
 	if err := c.gate.admit(ctx, &arrival); err != nil {
 		if errors.Is(err, access.ErrDenied) {
-			b.rights.refusedBy.CompareAndSwap(nil, policy)
+			b.rights.noteRefusal(policy)
 		}
 		return fmt.Errorf("content: %w", err)
 	}

@@ -61,10 +61,17 @@ func (r *rights) check(name string) error {
 		return r.checkHidden(name)
 	}
 	err := r.refusal(name)
-	if err != nil && r.refusedBy.CompareAndSwap(nil, policy) {
-		r.c.recheckSoon() // the policy may have changed during this call
+	if err != nil {
+		r.noteRefusal(policy)
 	}
 	return err
+}
+
+// noteRefusal makes the inbox subscribe again once another policy has replaced this one.
+func (r *rights) noteRefusal(policy *access.Policy) {
+	if r.refusedBy.CompareAndSwap(nil, policy) {
+		r.c.recheckSoon() // that may have happened already
+	}
 }
 
 func (r *rights) refusal(name string) error {

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/powersave"
+	"github.com/zyremesh/go-zyre/internal/nodefx"
 )
 
 // The intervals and timeouts of Config.LowPower. Peers do not need the same setting.
@@ -65,7 +65,7 @@ func (e *Engine) delayKeepAlives(p *peer, fx *Effects) {
 	}
 	if l := e.links.inbound[p.recv.link]; l != nil && !l.isPinged {
 		l.isPinged = true
-		effects := powersave.Of(fx)
+		effects := nodefx.Of(fx)
 		effects.PingedLinks = append(effects.PingedLinks, uint64(p.recv.link))
 	}
 }
@@ -78,13 +78,17 @@ func (e *Engine) pingPredecessors(now mono.Time, entered *peer, fx *Effects) {
 	}
 	host := entered.mailbox.remote.Addr()
 	isFromHost := func(b beaconAddr) bool { return b.addr.Addr() == host }
-	for _, p := range slices.Clone(e.peers.sorted) { // a full queue removes its peer
+	var suspects []*peer
+	for _, p := range e.peers.sorted {
 		if !p.isIdle() || now.Sub(p.liveness.lastHeard) < e.cfg.Evasive {
 			continue
 		}
 		isOnHost := p.mailbox.remote.Addr() == host || slices.ContainsFunc(p.addrs.beacons, isFromHost)
 		if isOnHost || p.profile.name == entered.profile.name { // it may have another address now
-			e.ping(now, p, fx)
+			suspects = append(suspects, p)
 		}
+	}
+	for _, p := range suspects {
+		e.ping(now, p, fx) // a full queue removes its peer
 	}
 }

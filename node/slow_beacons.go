@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/powersave"
+	"github.com/zyremesh/go-zyre/internal/nodefx"
 )
 
 // A leaf finds nodes only by their beacons. So that a long Config.Interval does not delay that, the leaf
@@ -70,7 +70,7 @@ func (e *Engine) tickSearch(now mono.Time, fx *Effects) {
 		s.endsAt = s.endsAt.Min(now.Add(searchTail))
 	}
 	if now >= s.requestAt {
-		powersave.Of(fx).RequestsBeacons = true
+		nodefx.Of(fx).RequestsBeacons = true
 		s.noteRequest(now)
 	}
 	e.ticks.wake(s.requestAt)

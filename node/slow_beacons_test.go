@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/powersave"
+	"github.com/zyremesh/go-zyre/internal/nodefx"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -48,7 +48,7 @@ func (d *broadcastDomain) run(length time.Duration, forged int) (requests, beaco
 			if d.now >= e.Next() {
 				e.Step(d.now, &Tick{}, &fx)
 			}
-			if powersave.Of(&fx).RequestsBeacons {
+			if nodefx.Of(&fx).RequestsBeacons {
 				d.inFlight++
 			}
 			beacons += len(fx.Beacons)
@@ -133,7 +133,7 @@ func TestOnlyLosslessLowPowerSessionsDelayKeepAlives(t *testing.T) {
 		for s.e.Next() < mono.Time(10*time.Second) {
 			s.e.Step(s.e.Next(), &Tick{}, &fx)
 		}
-		if got := powersave.Of(&fx).PingedLinks; len(got) != c.want {
+		if got := nodefx.Of(&fx).PingedLinks; len(got) != c.want {
 			t.Errorf("%+v: got the links %v", c, got)
 		}
 	}

@@ -189,12 +189,13 @@ func (n *Node) changeGroup(c node.Command, kind EventKind, group string) error {
 	n.mu.Lock()
 	defer n.unlock()
 	var before []string
-	if len(n.mu.observers.list) > 0 {
+	isWatched := len(n.mu.observers.list) > 0 || n.mu.waiters.changed.IsAwaited()
+	if isWatched {
 		before = n.mu.engine.Groups()
 	}
 	err := n.request(c)
-	n.mu.waiters.changed.Broadcast()
-	if len(n.mu.observers.list) > 0 && len(n.mu.engine.Groups()) != len(before) {
+	if isWatched && len(n.mu.engine.Groups()) != len(before) {
+		n.mu.waiters.changed.Broadcast()
 		for _, o := range n.mu.observers.list {
 			n.callGroup(o, kind, group)
 		}

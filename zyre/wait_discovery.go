@@ -12,8 +12,10 @@ import (
 // and services that those nodes had. It does not consume events.
 //
 // Like "zyre shout", it listens for other nodes, and waits for each one that it has heard of. It listens for
-// about 0.3 s if its first peers are on a wired network, for 1.2 s on Wi-Fi or if nobody answers, and for 2.3 s on
-// a leaf. It misses a node of which nothing arrives in that time, so use [Node.WaitGroup] or [Node.WaitSubscribers]
+// about 0.3 s if its first peers are on a wired network, and for 1.2 s on Wi-Fi or if nobody answers. A leaf
+// listens for 2.3 s, or for Config.Interval if that is longer.
+//
+// It misses a node of which nothing arrives in that time, so use [Node.WaitGroup] or [Node.WaitSubscribers]
 // if you know how many receivers there are. If a peer reports that it has leaves, WaitDiscovery waits up to a minute
 // for as many to connect, and logs a warning if fewer do.
 //

@@ -249,3 +249,17 @@ func TestWaitForWakesWhenASilentPeerRecovers(t *testing.T) {
 		}
 	})
 }
+
+func TestAConditionThatJoinsAGroupDoesNotSpin(t *testing.T) {
+	withTopicHosts(t, zyre.Config{}, func(t *testing.T, _ *zyretest.LAN, a, _ *topicHost) {
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		checks := 0
+		a.WaitFor(ctx, func() bool {
+			checks++
+			check.NoError(t, a.Join("G"))
+			return checks == 100
+		})
+		check.Equal(t, "checks", checks, 2)
+	})
+}

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/discovery/leaves"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
@@ -28,7 +29,7 @@ func (d *Initial) Run(ctx context.Context, node Node) (missing string, err error
 		d.turn = make(chan struct{}, 1)
 		d.finished = make(chan struct{})
 	})
-	if !d.hasFinished() {
+	if !clock.IsClosed(d.finished) {
 		select {
 		case d.turn <- struct{}{}:
 			defer func() { <-d.turn }()
@@ -36,7 +37,7 @@ func (d *Initial) Run(ctx context.Context, node Node) (missing string, err error
 			return "", ctx.Err()
 		}
 	}
-	for !d.hasFinished() {
+	for !clock.IsClosed(d.finished) {
 		if time.Since(d.ranAt) > maxOvertime { // After a long pause, the pending nodes may be new ones.
 			d.begin(node)
 		}
@@ -66,15 +67,6 @@ func (d *Initial) begin(node Node) {
 	if uptime := time.Since(start); uptime > settleTime && !hooks.Of(node).IsConnecting() {
 		d.wait.Since = start // The node has listened already.
 		d.wait.Time = uptime
-	}
-}
-
-func (d *Initial) hasFinished() bool {
-	select {
-	case <-d.finished:
-		return true
-	default:
-		return false
 	}
 }
 

@@ -28,7 +28,7 @@ var pure = map[string][]string{
 	"internal/backoff":             nil,
 	"internal/files/idlewatch":     nil,
 	"internal/mono":                nil,
-	"internal/powersave":           nil,
+	"internal/nodefx":              nil,
 	"internal/discovery/leaves":    nil,
 	"internal/leaves":              nil,
 	"internal/files/sendgate":      nil,

@@ -1,6 +1,5 @@
-// Package powersave contains the effects of package node that reduce idle traffic. They have no public API, and a
-// driver may ignore them.
-package powersave
+// Package nodefx contains the effects of package node that have no public API. A driver may ignore them.
+package nodefx
 
 // Effects are the part of node.Effects that only package zyre performs.
 type Effects struct {
@@ -8,12 +7,14 @@ type Effects struct {
 	RequestsBeacons bool
 	// PingedLinks are accepted links whose failure PINGs detect, so that TCP keep-alives can wait.
 	PingedLinks []uint64
+	// HasRecovered means that an evasive or silent peer is ready again, for which ZRE has no event.
+	HasRecovered bool
 }
 
 // Slot holds the Effects of the value that embeds it.
 type Slot struct{ effects Effects }
 
-func (s *Slot) powerEffects() *Effects { return &s.effects }
+func (s *Slot) nodeEffects() *Effects { return &s.effects }
 
 // Of returns the Effects in a node.Effects.
-func Of(fx interface{ powerEffects() *Effects }) *Effects { return fx.powerEffects() }
+func Of(fx interface{ nodeEffects() *Effects }) *Effects { return fx.nodeEffects() }

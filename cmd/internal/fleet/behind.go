@@ -61,8 +61,8 @@ type Comparison struct {
 	Lag engine.Lag
 	// Reason is why it is behind, or which version it cannot be compared with. It is untrusted text.
 	Reason string
-	// IsForgotten means that Reason is about a publication that its publisher has forgotten.
-	IsForgotten bool
+	// IsSuspect means that the device may be stale, and that Reason is a whole sentence that says why.
+	IsSuspect bool
 }
 
 // Compare compares a member with the standing offers. Without any, it cannot be known to be up to date,
@@ -74,6 +74,8 @@ func (e *Entry) Compare(member access.Member, offers []Offer) (c Comparison) {
 		return Comparison{Lag: engine.UnknownLag}
 	case e.Fallback != "" && e.runs(e.Fallback):
 		c = Comparison{Lag: engine.Behind, Reason: "it has fallen back to " + engine.CleanLabel(e.Fallback)}
+	case e.Suspect != "" && e.runs(e.Suspect) && !e.hasOnlyLabel(e.Suspect):
+		c = Comparison{engine.UnknownLag, "it may have fallen back to " + engine.CleanLabel(e.Suspect), true}
 	case len(offers) == 0, doubt == UnknownReceiver:
 		c.Lag = engine.UnknownLag
 	}
@@ -90,6 +92,9 @@ func (e *Entry) Compare(member access.Member, offers []Offer) (c Comparison) {
 				c.raiseForgotten(t)
 			} else if isSelected {
 				c.raise(files.compare(t, o), t)
+				if c.Lag == engine.UnknownLag && t.IsAmbiguousIn(items) {
+					c = Comparison{c.Lag, "its version may be a hotfix, or older than " + NameOf(t), true}
+				}
 			}
 		}
 	}
@@ -103,6 +108,18 @@ func (e *Entry) Compare(member access.Member, offers []Offer) (c Comparison) {
 		}
 	}
 	return c
+}
+
+// hasOnlyLabel reports whether some of the member's files have a label, and all of those have the given one.
+func (e *Entry) hasOnlyLabel(label string) bool {
+	labels := map[string]bool{}
+	for _, s := range e.Inboxes {
+		for i := range s.Files {
+			labels[s.Files[i].Label] = true
+		}
+	}
+	delete(labels, "")
+	return len(labels) == 1 && labels[label]
 }
 
 // unordered returns the versions that the member has ignored although they may be newer.

@@ -13,15 +13,27 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
+// ignored returns a conflict with the text that release 0.6.0 has recorded.
+func ignored(digest, why string) engine.Item {
+	reason := "conflict: the receiver keeps its copy, " + why + "; to replace it, publish again without --stay, or with --force"
+	return engine.Item{File: engine.File{Name: "fw", SHA256: digest}, State: engine.Refused, NotStored: true, Reason: reason}
+}
+
+func restored(o *rollout.StandingOffer, _ *Entry) {
+	o.Files[0].Account = engine.Account{Last: "A:2", Successor: "B:1"}
+}
+
+func repeated(o *rollout.StandingOffer, _ *Entry) { o.Files[0].Repeated = "A:4" }
+
+func suspect(_ *rollout.StandingOffer, e *Entry) {
+	e.Suspect = "1.0"
+	e.Inboxes[0].Running = "1.0"
+}
+
 func TestCompareWithAnOffer(t *testing.T) {
 	fw := func(digest string) engine.File { return engine.File{Name: "fw", SHA256: digest} }
 	has := func(digest string, seen engine.History) engine.Item {
 		return engine.Item{File: fw(digest), State: engine.OK, Seen: seen}
-	}
-	// These are the texts that release 0.6.0 has recorded.
-	ignored := func(digest, why string) engine.Item {
-		reason := "conflict: the receiver keeps its copy, " + why + "; to replace it, publish again without --stay, or with --force"
-		return engine.Item{File: fw(digest), State: engine.Refused, NotStored: true, Reason: reason}
 	}
 	const newer, unordered = "which comes from a newer publication", "because that version may be newer"
 	type items = []engine.Item
@@ -68,6 +80,13 @@ func TestCompareWithAnOffer(t *testing.T) {
 		"large offer":    {items{has("2", "A:2")}, func(o *rollout.StandingOffer, _ *Entry) { o.Omitted = true }, engine.UnknownLag},
 		"outdated":       {nil, func(_ *rollout.StandingOffer, e *Entry) { e.Outdated = true }, engine.UnknownLag},
 		"dead receiver":  {items{has("2", "A:2")}, func(_ *rollout.StandingOffer, e *Entry) { e.Online = true }, engine.UnknownLag},
+		"0.7.0, paused":  {items{ignored("2", newer)}, restored, engine.UnknownLag},
+		"0.7.0, reused":  {items{has("3", "A:2")}, nil, engine.UnknownLag},
+		"0.7.0, missed":  {items{has("3", "A:3")}, repeated, engine.UnknownLag},
+		"0.6.0, missed":  {items{has("3", ""), ignored("2", newer)}, repeated, engine.UnknownLag},
+		"later hotfix":   {items{has("3", "A:5")}, repeated, engine.UpToDate},
+		"factory image":  {items{has("2", "A:2")}, suspect, engine.UnknownLag},
+		"as labeled":     {items{{File: fw("2"), State: engine.OK, Label: "1.0"}}, suspect, engine.UpToDate},
 		"repaired since": {items{has("2", "A:2")}, func(_ *rollout.StandingOffer, e *Entry) { e.Fallback = "1.0" }, engine.UpToDate},
 	} {
 		offer := rollout.StandingOffer{Files: []engine.Target{{File: fw("2"), Stamp: "A:2", Past: "0 1"}}}
@@ -86,7 +105,7 @@ func TestARecorderOfAnEarlierReleaseHidesNothing(t *testing.T) {
 	released, current := reportOf("1", 2e9, position), reportOf("1", 1e9, position)
 	current.Inboxes[0].Files[0].Seen = "A:1"
 	current.Fallback = "0"
-	current.Inboxes[0].HasFallenBack = true
+	current.Inboxes[0].Fallback = engine.Behind
 	for _, entries := range [][]Entry{{released, current}, {current, released}} {
 		merged := merge(entries)
 		check.Equal(t, "the doubt", merged.Unknown(), "")
@@ -135,7 +154,8 @@ func TestTheFieldsOfAnOfferAreLimited(t *testing.T) {
 			"role":     {Role: text(access.MaxWord)},
 			"stamp":    {Files: []engine.Target{{Stamp: engine.Stamp(text(48))}}},
 			"past":     {Files: []engine.Target{{Past: text(16 * 17)}}},
-			"last":     {Files: []engine.Target{{Account: engine.Account{Last: engine.Stamp(text(48))}}}},
+			"last":     {Files: []engine.Target{{Account: engine.Account{Last: engine.History(text(32 * 49))}}}},
+			"repeated": {Files: []engine.Target{{Repeated: engine.History(text(32 * 49))}}},
 			"contents": {Files: []engine.Target{{Account: engine.Account{Contents: text(16 * 17)}}}},
 			"label":    {Files: []engine.Target{{Label: text(engine.MaxLabel)}}},
 		} {
@@ -152,5 +172,17 @@ func TestAConflictCountsWhileItsPublisherMayBeConnected(t *testing.T) {
 	for _, isUnrecorded := range []bool{true, false} {
 		r.sessions[zyre.ID{}] = &session{isUnrecorded: isUnrecorded}
 		check.Equal(t, "contested", r.Fleet()[curve.Key{1}].Contested, isUnrecorded)
+	}
+}
+
+func TestARecorderSuspectsOnlyDevicesWithoutTheirOwnTrail(t *testing.T) {
+	for stamp, want := range map[engine.Stamp]string{"": "1", "A:1": ""} {
+		var m member
+		for _, report := range [][2]string{{"a", "1"}, {"b", "2"}, {"c", "2"}, {"c", "1"}} {
+			item := engine.Item{File: engine.File{SHA256: report[0]}, State: engine.OK, Stamp: stamp}
+			m.inboxes = []rollout.Snapshot{{Inventory: rollout.Inventory{Files: []engine.Item{item}, Running: report[1]}}}
+			m.followVersion(&m.inboxes[0])
+		}
+		check.Equal(t, "the suspect version", m.fallback(engine.UnknownLag), want)
 	}
 }

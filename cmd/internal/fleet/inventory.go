@@ -63,7 +63,7 @@ type device struct {
 	key           curve.Key
 	answer        rollout.Inventory // unless it is missing
 	incomparable  string            // a version that it should have, but cannot be compared with
-	isForgotten   bool              // incomparable is a whole reason instead: see Comparison.IsForgotten
+	isSuspect     bool              // incomparable is a whole reason instead: see Comparison.IsSuspect
 	member        string            // its authenticated name, or ""
 	seen          string            // when a missing member was last seen, as text
 	isCurrent     bool              // a missing member reports its changes to a recorder

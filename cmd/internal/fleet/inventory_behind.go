@@ -24,7 +24,8 @@ func compareWithOffers(devices []device, policy *access.Policy, fleet map[curve.
 			entry := answers[d.id()]
 			entry.Inboxes = append(entry.Inboxes, rollout.Snapshot{Command: d.Command, Inventory: d.answer})
 			entry.Outdated = entry.Outdated || d.Error != ""
-			entry.Fallback = cmp.Or(reportedFallback(entry.Inboxes), fleet[d.key].Fallback)
+			entry.Fallback = cmp.Or(reportedFallback(entry.Inboxes, engine.Behind), fleet[d.key].Fallback)
+			entry.Suspect = cmp.Or(reportedFallback(entry.Inboxes, engine.UnknownLag), fleet[d.key].Suspect)
 			entry.Declines = fleet[d.key].Declines
 			entry.Contested = fleet[d.key].Contested
 			answers[d.id()] = entry
@@ -40,7 +41,7 @@ func compareWithOffers(devices []device, policy *access.Policy, fleet map[curve.
 		c := entry.Compare(member, offers)
 		if c.Lag == engine.UnknownLag {
 			d.incomparable = c.Reason
-			d.isForgotten = c.IsForgotten
+			d.isSuspect = c.IsSuspect
 		} else {
 			d.behind = behind{new(c.Lag == engine.Behind), c.Reason}
 		}
@@ -86,7 +87,7 @@ func offerText(o *Offer) string {
 	case o.Gone > 0 && o.Stopped:
 		return text + " is gone, and had stopped after too many failures"
 	case o.Gone > 0:
-		return text + " is gone: no recorder reaches its zyre publish"
+		return text + " is gone: its files were removed, or no recorder reaches its zyre publish"
 	case o.Stopped:
 		return text + " has stopped after too many failures: replace the file, or publish with --stay --force"
 	case o.isOutdated:

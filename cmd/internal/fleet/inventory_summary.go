@@ -232,7 +232,7 @@ func (row *summaryRow) addDevice(d *device) {
 		row.raise(statusUnknown, d.Error)
 	case d.Unknown != "":
 		row.raise(statusUnknown, briefly(d.Unknown))
-	case d.isForgotten:
+	case d.isSuspect:
 		row.raise(statusUnknown, d.incomparable)
 	}
 }

@@ -59,6 +59,7 @@ type Entry struct {
 
 	Offers   []rollout.StandingOffer `json:"offers,omitempty"`
 	Fallback string                  `json:"fallback,omitempty"` // the running version, if the member has fallen back to it
+	Suspect  string                  `json:"suspect,omitempty"`  // likewise, if it may have
 	// Declines lists the members with Offers whose files all its receivers decline, by name.
 	Declines []string `json:"declines,omitempty"`
 	// Contested means that it has ignored a version that may be newer, and that may still be on offer from a
@@ -105,7 +106,8 @@ func (r *Recorder) fleetWith(filter func([]rollout.StandingOffer) []rollout.Stan
 	fleet := make(map[curve.Key]Entry, len(r.members))
 	for key, m := range r.members {
 		entry := m.entry()
-		entry.Fallback = m.fallback()
+		entry.Fallback = m.fallback(engine.Behind)
+		entry.Suspect = m.fallback(engine.UnknownLag)
 		entry.Offers = filter(rollout.OffersAllowedFor(m.standingOffers(), policy, key))
 		if publisher, isListed := policy.Member(key); isListed && len(entry.Offers) > 0 {
 			publishers = append(publishers, publisher)
@@ -160,6 +162,9 @@ func (r *Recorder) serveTable(ctx context.Context, call *service.Request) ([]byt
 		entry.Contested = entry.Contested && req.Standing && len(entry.unordered()) > 0
 		if !req.Standing || !entry.runs(entry.Fallback) {
 			entry.Fallback = ""
+		}
+		if !req.Standing || !entry.runs(entry.Suspect) {
+			entry.Suspect = ""
 		}
 		if err := call.Send(ctx, append(rollout.Encode(entry), '\n')); err != nil {
 			return nil, err

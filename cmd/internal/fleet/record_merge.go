@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/curve"
 )
 
@@ -64,6 +65,7 @@ func merge(entries []Entry) Entry {
 		merged.Offers = append(merged.Offers, other.Offers...)
 		if isSameState { // Another recorder may have a longer history, or know other offers.
 			merged.Fallback = cmp.Or(merged.Fallback, other.Fallback)
+			merged.Suspect = cmp.Or(merged.Suspect, other.Suspect)
 			merged.Declines = slices.Concat(merged.Declines, other.Declines)
 			merged.Contested = merged.Contested || other.Contested
 		}
@@ -120,7 +122,7 @@ func (e *Entry) visible() (n int) {
 	for i := range e.Inboxes {
 		n += len(e.Inboxes[i].Files) + min(len(e.Inboxes[i].Running), 1)
 		for _, item := range e.Inboxes[i].Files {
-			n += min(len(item.Seen), 1)
+			n += min(len(item.Seen), 1) + min(len(item.Stamp), 1)
 		}
 	}
 	return n
@@ -141,7 +143,7 @@ func (e *Entry) shown(isExact bool) (text []byte) {
 		}
 		if isExact {
 			s.Position = rollout.Position{}
-			s.HasFallenBack = false // a recorder of release 0.7.0 removes it
+			s.Fallback = engine.UpToDate // a recorder of release 0.7.0 removes it
 			text = append(text, rollout.Encode(s)...)
 			continue
 		}

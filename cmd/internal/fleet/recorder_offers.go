@@ -152,7 +152,7 @@ func (m *member) followVersion(s *rollout.Snapshot) {
 		m.trails = slices.Delete(m.trails, i, i+1)
 	}
 	// If this recorder has missed an install, it would take the fallback for its result.
-	if !s.HasFallenBack || trail.Running == "" {
+	if s.Fallback == engine.UpToDate || trail.Running == "" {
 		trail.Observe(s.Files, s.Command, s.Running)
 	}
 	if trail.Running != "" {
@@ -160,21 +160,25 @@ func (m *member) followVersion(s *rollout.Snapshot) {
 	}
 }
 
-// fallback returns the version to which the member has fallen back, or "".
-func (m *member) fallback() string {
+// fallback returns the running version for which engine.Trail.Fallback is lag, or "".
+func (m *member) fallback(lag engine.Lag) string {
 	for _, t := range m.trails {
-		isCurrent := func(s rollout.Snapshot) bool { return s.Running == t.Running && engine.Tag(s.Inbox) == t.Inbox }
-		if t.HasFallenBack() && slices.ContainsFunc(m.inboxes, isCurrent) {
+		isCurrent := func(s rollout.Snapshot) bool {
+			// A device that reports stamps has its own trail, which may know what this one only suspects.
+			knowsBetter := lag == engine.UnknownLag && slices.ContainsFunc(s.Files, func(item engine.Item) bool { return item.Stamp != "" })
+			return !knowsBetter && s.Running == t.Running && engine.Tag(s.Inbox) == t.Inbox
+		}
+		if t.Fallback() == lag && slices.ContainsFunc(m.inboxes, isCurrent) {
 			return t.Running
 		}
 	}
-	return reportedFallback(m.inboxes)
+	return reportedFallback(m.inboxes, lag)
 }
 
-// reportedFallback returns the version to which a device has fallen back by its own account, or "".
-func reportedFallback(inboxes []rollout.Snapshot) string {
+// reportedFallback is like member.fallback, but uses only the device's own trail.
+func reportedFallback(inboxes []rollout.Snapshot, lag engine.Lag) string {
 	for i := range inboxes {
-		if inboxes[i].HasFallenBack {
+		if inboxes[i].Fallback == lag {
 			return inboxes[i].Running
 		}
 	}

@@ -150,3 +150,19 @@ func TestPublishWarnsOfAFileThatHasGrown(t *testing.T) {
 		p.wantExit(t, 0, "warning: run/f1 changed during this run")
 	})
 }
+
+func TestAnIdleOfferSendsAReplacedFileWithinTwoSeconds(t *testing.T) {
+	playPublish(t, 1, func(t *testing.T, s *publishScene) {
+		s.write("fw", "first")
+		nas := s.start("nas", "receive DIR")
+		s.start("p", "publish SRC --stay --expect nas --batch 1")
+		for i := range 5 {
+			time.Sleep(15*time.Second + 230*time.Millisecond) // Each round meets the timers in another phase.
+			text := strings.Repeat("new", i+1)
+			s.write("../next", text)
+			check.NoError(t, os.Rename(filepath.Join(s.source, "../next"), filepath.Join(s.source, "fw")))
+			time.Sleep(2 * time.Second)
+			check.Equal(t, "the copy", nas.read("fw"), text)
+		}
+	})
+}

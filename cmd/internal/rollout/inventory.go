@@ -29,8 +29,8 @@ type Inventory struct {
 	Hidden int           `json:"hidden,omitempty"` // number of files that the caller may not publish there
 	// Running is the version that the device is running, or empty if that is unknown or hidden. It is untrusted text.
 	Running string `json:"running,omitempty"`
-	// HasFallenBack means that the device ran that version before its last install took effect. Releases up to 0.7.0 omit it.
-	HasFallenBack bool `json:"fallback,omitempty"`
+	// Fallback is the result of engine.Trail.Fallback on the device. Releases up to 0.7.0 omit it.
+	Fallback engine.Lag `json:"fallback,omitempty"`
 
 	Arriving    int  `json:"arriving,omitempty"` // number of accepted versions that have neither arrived nor failed
 	HasUnlisted bool `json:"unlisted,omitempty"` // the receiver has refused more versions than it lists
@@ -53,7 +53,7 @@ func (r *Receiver) serveInventory(ctx context.Context, call *service.Request) ([
 		}
 	}
 	all.Files = []engine.Item{}
-	all.Running, all.HasFallenBack = r.runningFor(call)
+	all.Running, all.Fallback = r.runningFor(call)
 	all.IsUnsaved = r.persist() != nil
 	return Encode(all), nil
 }
@@ -101,7 +101,7 @@ func fetchInventory(ctx context.Context, m *service.Mesh, peer engine.Identity, 
 		all.HasUnlisted = all.HasUnlisted || piece.HasUnlisted
 		all.IsUnsaved = all.IsUnsaved || piece.IsUnsaved
 		all.Running = cmp.Or(engine.CleanLabel(piece.Running), all.Running)
-		all.HasFallenBack = all.HasFallenBack || piece.HasFallenBack
+		all.Fallback = max(all.Fallback, piece.Fallback)
 		progressed()
 	}
 	return all, nil

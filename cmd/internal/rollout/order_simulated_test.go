@@ -353,6 +353,7 @@ func TestTheInventoryListsWhatTheCallerMayPublish(t *testing.T) {
 		check.NoError(t, err)
 		want := engine.Item{File: fileWith("fw", "v1"), State: engine.Failed, Exit: 3, Reason: "the command ended with exit code 3"}
 		want.Seen = engine.History(gw.numbers.offers([]engine.File{want.File})[0].Stamp)
+		want.Stamp = engine.Stamp(want.Seen)
 		if len(got.Files) != 1 || got.Hidden != 1 || time.Since(time.Unix(got.Files[0].Time, 0)).Abs() > time.Minute {
 			t.Fatalf("got %+v", got)
 		}

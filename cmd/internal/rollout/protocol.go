@@ -134,7 +134,9 @@ func (c client) query(ctx context.Context, peer engine.Identity, req Request, on
 	if err != nil {
 		return err
 	}
-	list := sync.OnceValues(func() (Inventory, error) { return c.inventory(ctx, peer) })
+	list := sync.OnceValue(func() itemsByName {
+		return listForReview(ctx, func() (Inventory, error) { return c.inventory(ctx, peer) })
+	})
 	unexplained := slices.Clone(req.Offers) // Repeating a conflict causes no further work.
 	for piece, err := range c.mesh.Stream(ctx, access.ResultsService, body, OnlyTo(peer)...) {
 		if err != nil {

@@ -67,6 +67,7 @@ type Publisher struct {
 	publications map[engine.File]*publication // guarded by mu
 	isBehind     bool                         // guarded by mu; a receiver has seen a fresh number before
 	labeled      map[string]string            // guarded by mu; with LabelIsVersion, the digest that has Label, by name; "" if none has yet
+	wasOffered   map[engine.Slot]bool         // guarded by mu; the slots of Sources that this process has published
 	standing     []byte                       // guarded by mu; a StandingOffer as JSON, or nil until it is known
 	changed      clock.Signal                 // guarded by mu; for standing
 	watches      fairshare.Ledger             // guarded by mu; open calls of recorders
@@ -82,6 +83,7 @@ type publication struct {
 func NewPublisher(m *service.Mesh, c *content.Content, how Publishing) (p *Publisher, err error) {
 	p = &Publisher{Publishing: how, node: m.Node(), content: c, turn: make(chan struct{}, 1), learned: make(chan struct{}, 1)}
 	p.recorders.Guard = hooks.Guard(p.node)
+	p.wasOffered = map[engine.Slot]bool{}
 	p.labeled = map[string]string{}
 	p.ledger = ledgerFile{dir: how.Dir, log: cmp.Or(how.Logger, slog.New(slog.DiscardHandler)), level: slog.LevelInfo}
 	if how.Stay {
@@ -134,7 +136,12 @@ func (p *Publisher) issue(ctx context.Context, files []engine.File) {
 		if next[f] = p.publications[f]; next[f] == nil {
 			slot := engine.Slot{Group: f.Group, Name: f.Name, Role: p.Role, Source: p.Sources[f.Name]}
 			isExplicit := !p.Stay || p.Force
-			requests = append(requests, engine.OrderRequest{Slot: slot, SHA256: f.SHA256, IsExplicit: isExplicit, Label: p.requestedLabel(f)})
+			requests = append(requests, engine.OrderRequest{
+				Slot: slot, SHA256: f.SHA256, IsExplicit: isExplicit, IsLive: p.wasOffered[slot], Label: p.requestedLabel(f),
+			})
+			if slot.Source != "" {
+				p.wasOffered[slot] = true
+			}
 		}
 	}
 	p.mu.Unlock()

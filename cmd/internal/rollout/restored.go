@@ -3,11 +3,30 @@ package rollout
 import (
 	"context"
 	"errors"
+	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
+	"github.com/zyremesh/go-zyre/internal/clock"
 )
 
 var errOfferChanged = errors.New("the offer has changed")
+
+// listAttempts is how often a receiver is asked for the inventory that explains its conflict.
+const listAttempts = 3
+
+type itemsByName = map[string][]engine.Item
+
+// listForReview returns the files of a receiver, or nil if fetch keeps failing. Its conflicts then keep their reasons.
+func listForReview(ctx context.Context, fetch func() (Inventory, error)) itemsByName {
+	for attempt := 1; ; attempt++ {
+		if inventory, err := fetch(); err == nil {
+			return ItemsByName(inventory.Files)
+		}
+		if attempt == listAttempts || clock.Sleep(ctx, time.Second) != nil {
+			return nil
+		}
+	}
+}
 
 // reviews reports whether explainConflict covers a publication. Larger offers are left out, to limit the work that
 // a receiver can cause; recorders never count their devices as up to date. The caller must hold p.mu.
@@ -17,7 +36,7 @@ func (p *Publisher) reviews(pub *publication) bool {
 
 // explainConflict finds out whether a receiver has rejected a standing offer because the ledger was restored
 // from a backup, and then changes the reason. After an error, the receiver must be queried again.
-func (p *Publisher) explainConflict(ctx context.Context, file engine.File, sent *engine.Offer, result *engine.Result, list func() (Inventory, error)) error {
+func (p *Publisher) explainConflict(ctx context.Context, file engine.File, sent *engine.Offer, result *engine.Result, list func() itemsByName) error {
 	p.mu.Lock()
 	pub := p.publications[file]
 	isReviewed := pub != nil && sent != nil && p.reviews(pub)
@@ -25,11 +44,8 @@ func (p *Publisher) explainConflict(ctx context.Context, file engine.File, sent 
 	if !isReviewed || result.Reason != engine.ErrSuperseded.Error() {
 		return nil
 	}
-	inventory, err := list()
-	if err != nil {
-		return err
-	}
-	isForgotten := p.review(ctx, pub, sent, inventory.Files)
+	items := list()[file.Name]
+	isForgotten := p.review(ctx, pub, sent, items[:min(len(items), MaxSnapshotFiles)])
 	if current := p.offers([]engine.File{file})[0]; current != nil && current.Stamp != sent.Stamp {
 		return errOfferChanged
 	}

@@ -29,15 +29,15 @@ type versionFile struct {
 
 // running reads the version that the device is running, or returns "" if that is unknown. It wakes the
 // recorders' calls if the version has changed.
-func (r *Receiver) running() (version string, hasFallenBack bool) { return r.observe(nil, func() {}) }
+func (r *Receiver) running() (version string, fallback engine.Lag) { return r.observe(nil, func() {}) }
 
 // observe is like running, but first applies an input that has installed some files. No other observation can
 // come in between, which would take a rollback for a fallback.
-func (r *Receiver) observe(installed []engine.File, input func()) (version string, hasFallenBack bool) {
+func (r *Receiver) observe(installed []engine.File, input func()) (version string, fallback engine.Lag) {
 	f := &r.versionFile
 	if f.path == "" {
 		r.apply(input)
-		return "", false
+		return "", engine.UpToDate
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -50,7 +50,7 @@ func (r *Receiver) observe(installed []engine.File, input func()) (version strin
 	}
 	r.apply(func() {
 		input()
-		hasFallenBack = r.engine.Observe(&f.trail, version, installed)
+		fallback = r.engine.Observe(&f.trail, version, installed)
 		if f.trail.Running != "" {
 			r.engine.StoreTrail(string(Encode(&f.trail)))
 		}
@@ -59,13 +59,13 @@ func (r *Receiver) observe(installed []engine.File, input func()) (version strin
 		f.version = version
 		r.apply(r.changed.Broadcast)
 	}
-	return version, hasFallenBack
+	return version, fallback
 }
 
 // runningFor is like running, but returns "" unless the caller may publish some file to this receiver.
-func (r *Receiver) runningFor(call *service.Request) (version string, hasFallenBack bool) {
+func (r *Receiver) runningFor(call *service.Request) (version string, fallback engine.Lag) {
 	if !r.inbox.Shows(call.Caller, call.CallerKey, hooks.File{}) {
-		return "", false
+		return "", engine.UpToDate
 	}
 	return r.running()
 }

@@ -86,6 +86,7 @@ func (s *Snapshot) Fit() []byte {
 // WithoutOrder returns an item as releases up to 0.6.0 list it.
 func WithoutOrder(item engine.Item) engine.Item {
 	item.Seen = ""
+	item.Stamp = ""
 	item.Next = ""
 	return item
 }
@@ -109,7 +110,7 @@ func (s Snapshot) ShownTo(policy *access.Policy, key curve.Key) Snapshot {
 	s.From = nil
 	if !isAccepted || !policy.AllowsBelow(key, access.Publish, "") {
 		s.Running = ""
-		s.HasFallenBack = false
+		s.Fallback = engine.UpToDate
 	}
 	for _, item := range all {
 		if isAccepted && policy.Allows(key, access.Publish, item.Name) {
@@ -171,7 +172,7 @@ func (r *Receiver) snapshot(call *service.Request) *Snapshot {
 	s := &Snapshot{Inbox: engine.Tag(dir), Command: r.command != nil, From: r.from}
 	listing := r.list()
 	s.Inventory = inventoryOf(listing, func(engine.File) bool { return true })
-	s.Running, s.HasFallenBack = r.running()
+	s.Running, s.Fallback = r.running()
 	s.IsUnsaved = r.persist() != nil
 	whole := *s
 	s.Position = r.reports.next(engine.Tag(string(whole.Fit())))
@@ -179,7 +180,7 @@ func (r *Receiver) snapshot(call *service.Request) *Snapshot {
 		shown := inventoryOf(listing, func(f engine.File) bool { return r.inbox.Shows(call.Caller, call.CallerKey, hooks.File(f)) })
 		s.Files = shown.Files
 		s.Hidden = shown.Hidden
-		s.Running, s.HasFallenBack = r.runningFor(call)
+		s.Running, s.Fallback = r.runningFor(call)
 	}
 	return s
 }

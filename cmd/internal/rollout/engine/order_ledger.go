@@ -25,6 +25,12 @@ type Slot struct {
 
 func (s Slot) file() Slot { return Slot{Group: s.Group, Name: s.Name} }
 
+// tree is the same for all names that can displace each other in an inbox.
+func (s Slot) tree() string {
+	top, _, _ := strings.Cut(s.Name, "/")
+	return strings.ToLower(top)
+}
+
 // A LedgerEntry is the last publication in a slot.
 type LedgerEntry struct {
 	Slot
@@ -44,7 +50,11 @@ type LedgerEntry struct {
 // Target returns the description of the publication for recorders.
 func (e *LedgerEntry) Target() Target {
 	file := File{Group: e.Group, Name: e.Name, SHA256: e.SHA256}
-	return Target{File: file, Stamp: e.Stamp, Label: e.Label, Past: e.Past, Account: e.Account}
+	t := Target{File: file, Stamp: e.Stamp, Label: e.Label, Past: e.Past, Account: e.Account}
+	if e.Stamp == e.Continues {
+		t.Repeated = e.After
+	}
+	return t
 }
 
 // An OrderRequest asks for the publication of some content in a slot.
@@ -53,6 +63,8 @@ type OrderRequest struct {
 	SHA256 string
 	// IsExplicit asks for a new publication even if the content is unchanged.
 	IsExplicit bool
+	// IsLive means that the file was replaced while its offer was running, so it does not come from a backup.
+	IsLive bool
 	// Label is the user's name for the content, or empty. If it already names other content, only an explicit
 	// request gets it: a standing offer is restarted with the same label after its file has been replaced.
 	Label string
@@ -66,15 +78,23 @@ type Ledger struct {
 	Entries []LedgerEntry `json:"entries"` // oldest first
 }
 
-// Issue returns the publication for each request. New publications have Fresh set, and share the
-// next sequence number. The caller must store the ledger before it offers them.
+// Issue returns the publication for each request. New publications have Fresh set.
+// The caller must store the ledger before it offers them.
 func (l *Ledger) Issue(requests []OrderRequest) []LedgerEntry {
 	byFile := l.byFile()
 	l.Counter++
-	stamp := Stamp(l.Origin + ":" + strconv.FormatUint(l.Counter, 10))
+	lastNumbers := l.lastNumbers()
 	issued := make([]LedgerEntry, len(requests))
 	isReplaced := map[Slot]bool{}
 	for i, r := range requests {
+		number := l.Counter
+		isKnown := slices.ContainsFunc(byFile[r.file()], func(e LedgerEntry) bool { return e.Slot == r.Slot })
+		if isKnown && !r.IsExplicit && !r.IsLive {
+			// The ledger may come from a backup. With the lowest free number, the file replaces nothing that
+			// the ledger has forgotten. Number 1 is taken by Account.Successor.
+			number = min(number, max(lastNumbers[r.tree()], 1)+1)
+		}
+		stamp := Stamp(l.Origin + ":" + strconv.FormatUint(number, 10))
 		issued[i] = issue(r, stamp, byFile[r.file()])
 		issued[i].assignLabel(r, byFile[r.file()])
 		isReplaced[r.Slot] = true
@@ -87,6 +107,17 @@ func (l *Ledger) Issue(requests []OrderRequest) []LedgerEntry {
 	}
 	l.trim()
 	return issued
+}
+
+// lastNumbers returns the highest number of the current origin in each Slot.tree.
+func (l *Ledger) lastNumbers() map[string]uint64 {
+	last := map[string]uint64{}
+	for _, e := range l.Entries {
+		if origin, number := e.Stamp.parse(); origin == l.Origin {
+			last[e.tree()] = max(last[e.tree()], number)
+		}
+	}
+	return last
 }
 
 func (l *Ledger) byFile() map[Slot][]LedgerEntry {
@@ -118,13 +149,15 @@ func issue(r OrderRequest, next Stamp, known []LedgerEntry) LedgerEntry {
 	switch {
 	case r.IsExplicit:
 	case own >= 0: // The file may come from a more recent backup than the ledger.
-		entry.Presumed = isNewContent && known[own].Account.Last != ""
+		entry.Presumed = !r.IsLive && isNewContent && known[own].Account.Last != ""
 	case knowsNothingElse && history.Covers(known[0].Continues):
 		// This host takes over the offer of another, so whatever has replaced that offer must stay.
 		entry.Continues = known[0].Continues
 		entry.Offer = Offer{Stamp: entry.Continues, After: history, Presumed: true}
 	default:
-		entry.Unordered = len(known) == 0
+		isUnanswered := knowsNothingElse && known[0].Source == "" && known[0].Continues == ""
+		hasLearnedNothing := isUnanswered && history == History(known[0].Stamp)
+		entry.Unordered = len(known) == 0 || hasLearnedNothing
 		entry.Presumed = isNewContent
 		entry.Fresh = !entry.Unordered
 	}
@@ -135,9 +168,10 @@ func issue(r OrderRequest, next Stamp, known []LedgerEntry) LedgerEntry {
 func summarize(known []LedgerEntry) (history History, contents []string) {
 	for _, e := range known {
 		history = history.Merge(e.After).With(e.Stamp)
-		if e.Account.Last != "" {
-			history = history.With(Stamp(e.Account.Last.origin() + ":" + lastNumber)).With(e.Account.Successor)
+		for last := range strings.FieldsSeq(string(e.Account.Last)) {
+			history = history.With(Stamp(Stamp(last).origin() + ":" + lastNumber))
 		}
+		history = history.With(e.Account.Successor)
 		for _, digest := range append(strings.Fields(e.Past), short(e.SHA256)) {
 			contents = append(slices.DeleteFunc(contents, func(other string) bool { return other == digest }), digest)
 		}

@@ -13,14 +13,18 @@ import (
 // lastNumber is the highest number of a Stamp.
 const lastNumber = "18446744073709551615"
 
+// maxRetired is the number of origins in an Account.
+const maxRetired = 8
+
 // ForgottenReason explains a conflict with a publication that the ledger has forgotten.
 const ForgottenReason = keepsCopy + "which this host has published but has no record of, as after restoring a backup; " +
 	"replace the offered file, or if it is the right version, publish it once without --stay"
 
-// An Account describes what a ledger has published under one name and origin. Its stamps and contents come from
+// An Account describes what a ledger has published under one name. Its stamps and contents come from
 // the ledger, so that one device cannot make the hotfix of another look forgotten.
 type Account struct {
-	Last Stamp `json:"last"` // the latest publication
+	// Last has the latest publication of each retired origin, oldest first. A number is zero if there was none.
+	Last History `json:"last"`
 	// Contents has the short digests of all publications, separated by spaces. It is empty if there are too many.
 	Contents string `json:"contents,omitempty"`
 	// Successor is the lowest stamp of the next origin.
@@ -31,42 +35,50 @@ type Account struct {
 
 // IsForgottenIn reports whether a device seems to be ahead of t only because of a publication that t.Account lacks.
 func (t *Target) IsForgottenIn(items []Item) bool {
-	return t.Account.Last != "" && slices.ContainsFunc(items, t.isForgotten)
+	if t.Account.Last == "" {
+		return false
+	}
+	// Releases up to 0.7.0 list nothing else once their copy has been deleted.
+	hasOnlyRejection := len(items) == 1 && t.isSupersededIn(&items[0]) && !reportsOrder(items)
+	return (hasOnlyRejection && t.Account.Successor != "") || slices.ContainsFunc(items, t.isForgotten)
 }
 
 func (t *Target) isForgotten(item Item) bool {
 	a := &t.Account
 	content := cmp.Or(item.Next, short(item.SHA256))
+	if nameOf(item.File) != nameOf(t.File) || content == short(t.SHA256) {
+		return false
+	}
 	isUnlisted := a.Contents != "" && !hasWord(a.Contents, content)
 	switch {
-	case item.NotStored, nameOf(item.File) != nameOf(t.File), content == short(t.SHA256):
-		return false
 	case item.Seen == "":
-		return a.IsReused && isUnlisted
+		return !item.NotStored && a.IsReused && isUnlisted
 	case !item.Seen.Covers(t.Stamp), item.Seen.Covers(a.Successor):
 		return false
 	}
-	accepted := item.Seen.last()
-	hasSameNumber := accepted == t.Stamp || (accepted.origin() == a.Last.origin() && isUnlisted)
-	return hasSameNumber || item.Seen.hasLater(a.Last)
-}
-
-// accountOf returns the account of an entry, given all those for its file.
-func (l *Ledger) accountOf(e *LedgerEntry, known []LedgerEntry) Account {
-	if e.Account.Last != "" {
-		return e.Account
+	accepted := item.Stamp
+	if knowsOneOrigin := item.Seen == History(item.Seen.last()); accepted == "" && a.IsReused && knowsOneOrigin {
+		accepted = item.Seen.last() // A device of release 0.7.0 has rejected a new publication.
 	}
-	origin := e.Stamp.origin()
-	if e.Stamp == e.Continues { // That stamp is another host's.
-		origin = l.Origin
-	}
-	history, contents := summarize(known)
-	a := Account{Last: Stamp(origin + ":0")}
-	for word := range strings.FieldsSeq(string(history)) {
-		if Stamp(word).origin() == origin {
-			a.Last = Stamp(word)
+	for _, word := range slices.Backward(strings.Fields(string(a.Last))) { // Each origin replaces the earlier ones.
+		if last := Stamp(word); item.Seen.Covers(Stamp(last.origin() + ":1")) {
+			hasSameNumber := accepted == t.Stamp || (accepted.origin() == last.origin() && isUnlisted)
+			return hasSameNumber || item.Seen.hasLater(last)
 		}
 	}
+	return accepted == t.Stamp
+}
+
+// accountOf returns the account of an entry including the current origin, given all entries for its file.
+func (l *Ledger) accountOf(e *LedgerEntry, known []LedgerEntry) Account {
+	history, contents := summarize(known)
+	last := strings.Fields(string(e.Account.Last))
+	hasEarlierOrigin := e.Stamp != e.Continues && e.Stamp.origin() != l.Origin
+	if len(last) == 0 && hasEarlierOrigin {
+		last = append(last, string(history.of(e.Stamp.origin())))
+	}
+	last = append(last, string(history.of(l.Origin)))
+	a := Account{Last: History(joinLast(last, maxRetired)), IsReused: e.Account.IsReused}
 	if len(contents) < maxPast {
 		a.Contents = strings.Join(contents, " ")
 	}
@@ -77,7 +89,7 @@ func (l *Ledger) accountOf(e *LedgerEntry, known []LedgerEntry) Account {
 func (l *Ledger) Retire(nextOrigin string) {
 	byFile := l.byFile()
 	for i := range l.Entries {
-		if e := &l.Entries[i]; e.Source != "" && e.Account.Last == "" {
+		if e := &l.Entries[i]; e.Source != "" {
 			e.Account = l.accountOf(e, byFile[e.file()])
 			e.Account.Successor = Stamp(nextOrigin + ":1")
 		}
@@ -96,15 +108,17 @@ func (l *Ledger) Review(offered *LedgerEntry, inventory []Item, nextOrigin strin
 	e := &l.Entries[own]
 	known := l.byFile()[e.file()]
 	target := e.Target()
-	target.Account = l.accountOf(e, known)
-	target.Account.IsReused = target.Account.IsReused || offered.Fresh
-	if !target.IsForgottenIn(inventory) {
-		return next, false
-	}
-	if e.Account.Last == "" {
+	isReused := e.Account.IsReused || offered.Fresh
+	target.Account.IsReused = isReused
+	if !target.IsForgottenIn(inventory) { // Even a ledger with an account may have been restored since.
+		target.Account = l.accountOf(e, known)
+		target.Account.IsReused = isReused
+		if !target.IsForgottenIn(inventory) {
+			return next, false
+		}
 		l.Retire(nextOrigin)
 	}
-	e.Account.IsReused = target.Account.IsReused
+	e.Account.IsReused = isReused
 	for _, other := range known {
 		isSameRollout := e.Role != "" && other.Role == e.Role && other.SHA256 == e.SHA256
 		if isSameRollout && other.After.With(other.Stamp).Covers(e.Account.Successor) {

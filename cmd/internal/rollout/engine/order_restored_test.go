@@ -38,3 +38,33 @@ func TestNeitherALargeTreeNorAFalseReportMakesAHotfixLookForgotten(t *testing.T)
 	}
 	check.Equal(t, "the origin, which changes only once", l.Origin, "B0")
 }
+
+func TestARestartedOfferIsNumberedAfterItsOwnTreeOnly(t *testing.T) {
+	l := Ledger{Origin: "A"}
+	var last Stamp
+	for i, name := range []string{"fw", "FW/part", "cfg", "fw"} {
+		last = l.Issue([]OrderRequest{{Slot: Slot{Name: name, Source: "/" + name}, SHA256: fmt.Sprint(i)}})[0].Stamp
+	}
+	check.Equal(t, "the stamp", last, "A:3")
+}
+
+func TestADeviceWithoutStampsShowsARestoreOnlyByRejectingANewPublication(t *testing.T) {
+	for _, isFresh := range []bool{false, true} {
+		target := Target{File: parseGroupFile("fw@1"), Stamp: "A:2", Account: Account{Last: "A:2", IsReused: isFresh}}
+		for seen, want := range map[History]bool{"A:2": isFresh, "B:1 A:2": false} {
+			check.Equal(t, string(seen), target.IsForgottenIn([]Item{{File: parseGroupFile("fw@2"), Seen: seen}}), want)
+		}
+	}
+}
+
+func TestADeletedCopyStillShowsAForgottenPublication(t *testing.T) {
+	target := Target{File: parseGroupFile("fw@1"), Stamp: "A:1", Account: Account{Last: "A:2"}}
+	for stamp, want := range map[Stamp]bool{"A:2": false, "A:3": true} {
+		e, kept := NewQueue(flatInbox{}, false), parseGroupFile("fw@2")
+		check.NoError(t, e.Admit(kept, Sender{}, &Offer{Stamp: stamp}))
+		e.Delivered(kept, Sender{})
+		e.Retracted(kept)
+		e.Refuse(target.File, ErrSuperseded.Error())
+		check.Equal(t, string(stamp), target.IsForgottenIn(e.List(nil).Items), want)
+	}
+}

@@ -41,6 +41,10 @@ func (s *orderScript) do(l *enginetest.Line) string {
 		return ""
 	case "review":
 		return s.review(s.offers[name], s.devices[l.After("with").Word()])
+	case "compare":
+		target := s.offers[name].Target()
+		lag := target.Compare(inventoryWith(s.devices[l.After("with").Word()]), false)
+		return map[Lag]string{UpToDate: "up to date\n", UnknownLag: "unknown\n", Behind: "behind\n"}[lag]
 	case "unnumbered":
 		sender, process, _ := strings.Cut(l.After("from").Word(), "/")
 		return s.accept(l.After("to").Word(), name, nil, Source{sender, process})
@@ -59,6 +63,7 @@ func (s *orderScript) publish(name string, l *enginetest.Line) string {
 	if l.Accept("stay") {
 		r.Source = l.Word()
 		r.IsExplicit = l.Accept("force")
+		r.IsLive = l.Accept("live")
 	}
 	if l.Accept("role") {
 		r.Role = l.Word()
@@ -79,11 +84,14 @@ func (s *orderScript) copyLedger(host string, isRestore bool) {
 	s.ledgers[to].Entries = slices.Clone(s.ledgers[to].Entries)
 }
 
-func (s *orderScript) review(e *LedgerEntry, r Record) string {
+func inventoryWith(r Record) []Item {
 	device := NewQueue(flatInbox{}, false)
 	device.records["fw"] = r
-	inventory := []Item{device.Describe(File{Name: "fw", SHA256: r.SHA256})}
-	next, isForgotten := s.ledgers[s.hosts[e]].Review(e, inventory, fmt.Sprint("N", len(s.hosts)))
+	return []Item{device.Describe(File{Name: "fw", SHA256: r.SHA256})}
+}
+
+func (s *orderScript) review(e *LedgerEntry, r Record) string {
+	next, isForgotten := s.ledgers[s.hosts[e]].Review(e, inventoryWith(r), fmt.Sprint("N", len(s.hosts)))
 	if !isForgotten {
 		return "a later publication\n"
 	}

@@ -49,12 +49,8 @@ type History string
 // Covers reports whether h contains s, or a later stamp of the same origin.
 func (h History) Covers(s Stamp) bool {
 	origin, number := s.parse()
-	for word := range strings.FieldsSeq(string(h)) {
-		if o, n := Stamp(word).parse(); o == origin && number > 0 {
-			return n >= number
-		}
-	}
-	return false
+	_, latest := h.of(origin).parse()
+	return number > 0 && latest >= number
 }
 
 // hasLater reports whether h contains a stamp of the same origin as s, with a higher number.
@@ -68,8 +64,18 @@ func (h History) hasLater(s Stamp) bool {
 	return false
 }
 
-// last returns the stamp that was added last. At a receiver, that is the accepted publication.
+// last returns the stamp that was added last. At a receiver, that is usually the accepted publication.
 func (h History) last() Stamp { return Stamp(h[strings.LastIndexByte(string(h), ' ')+1:]) }
+
+// of returns the stamp of an origin, whose number is zero if h has none.
+func (h History) of(origin string) Stamp {
+	for word := range strings.FieldsSeq(string(h)) {
+		if Stamp(word).origin() == origin {
+			return Stamp(word)
+		}
+	}
+	return Stamp(origin + ":0")
+}
 
 // With returns a history that also covers s, unless s is malformed.
 func (h History) With(s Stamp) History {

@@ -1,7 +1,7 @@
 package engine
 
 // Deleting a file does not undo its command. The result stays in the journal for as long as the path has a
-// Record, and applies again if the same version returns.
+// Record, and applies again if the same version returns before another command has run.
 
 // keepResult ends the job of a deleted file, and keeps its entry if the command has run to completion.
 func (e *Queue) keepResult(entry JournalEntry) {
@@ -29,4 +29,11 @@ func (e *Queue) reviveJob(f File) bool {
 	j.owners = "" // A success is Earlier for every publisher, so that none counts an install loop.
 	e.jobs[j.path] = j
 	return true
+}
+
+// dropKeptResults is called when a command runs, because it may overwrite what the deleted files have installed.
+func (e *Queue) dropKeptResults() {
+	for path := range e.deleted { // in any order
+		e.forget(path)
+	}
 }

@@ -190,6 +190,9 @@ func (e *Queue) List(delivered []Item) Listing {
 			item.Reason = r.Reason
 			item.Time = r.Time
 		}
+		if !isDelivered && l.Items[i].IsIgnored() { // The version that it keeps may have been deleted.
+			l.Items[i].setOrder(new(e.records[path]))
+		}
 	}
 	for path, r := range e.records { // in any order
 		a := e.arrivals[path]

@@ -153,6 +153,7 @@ func (e *Queue) Start(j *Job) (attempt int, err error) {
 		e.Unusable(j, "its command was interrupted repeatedly, and another version is replacing it")
 		return 0, ErrJobReplaced
 	}
+	e.dropKeptResults()
 	j.starts++
 	e.record(j, Result{State: Waiting})
 	return j.starts, nil
@@ -166,6 +167,7 @@ func (e *Queue) Unstart(j *Job, reason string) {
 
 // Succeed records that the command of a job succeeded.
 func (e *Queue) Succeed(j *Job) {
+	e.dropKeptResults()
 	j.starts = 0
 	j.installed = j.File.SHA256
 	e.record(j, Result{State: OK})
@@ -177,6 +179,7 @@ func (e *Queue) Succeed(j *Job) {
 
 // Fail records that the command of a job failed. exit is zero if there is no exit code.
 func (e *Queue) Fail(j *Job, exit int, reason string) {
+	e.dropKeptResults()
 	j.starts = 0
 	e.record(j, Result{State: Failed, Exit: exit, Reason: reason})
 }

@@ -161,14 +161,9 @@ func (e *Queue) deleteRecord(path string) {
 func (e *Queue) Describe(f File) Item {
 	item := Item{File: f, State: Stored, Label: e.Label(f)}
 	r := e.recordOf(f)
-	item.Seen = cmp.Or(r.Seen, History(UnknownStamp))
-	if hasNoStamp := r.Unnumbered || r.Stamp == UnknownStamp; hasNoStamp && r.Seen != "" {
-		item.Seen += History(" " + UnknownStamp)
-	}
+	item.setOrder(&r)
 	if r.SHA256 == f.SHA256 {
 		item.Time = r.Time
-	} else {
-		item.Next = short(r.SHA256)
 	}
 	if j := e.jobs[e.inbox.Path(f)]; j.isFor(f) {
 		item.State = j.result.State
@@ -185,4 +180,16 @@ func (e *Queue) Describe(f File) Item {
 		item.Installed = Version{SHA256: j.installed, Label: e.recordOf(f).Labels.Of(j.installed)}
 	}
 	return item
+}
+
+// setOrder describes the newest accepted publication of the item's path.
+func (item *Item) setOrder(r *Record) {
+	item.Seen = cmp.Or(r.Seen, History(UnknownStamp))
+	item.Stamp = r.Stamp
+	if r.Unnumbered || r.Stamp == "" {
+		item.Stamp = UnknownStamp
+	}
+	if r.SHA256 != item.SHA256 {
+		item.Next = short(r.SHA256)
+	}
 }

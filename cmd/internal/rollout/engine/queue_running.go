@@ -23,13 +23,16 @@ func (t *Trail) Followed(inbox []Delivery) (followed []File) {
 	return followed
 }
 
-// Observe adds the running version, which is empty if it is unknown, to t. It reports whether the device has
-// fallen back to it. installed lists the files that may have been installed since the last call.
-func (e *Queue) Observe(t *Trail, running string, installed []File) (hasFallenBack bool) {
+// Observe adds the running version, which is empty if it is unknown, to t. It returns Trail.Fallback
+// for that version. installed lists the files that may have been installed since the last call.
+func (e *Queue) Observe(t *Trail, running string, installed []File) (fallback Lag) {
 	var items []Item
 	for _, f := range installed {
 		items = append(items, e.Describe(f))
 	}
 	t.observe(items, e.hasCommand, running, len(e.started) > 0)
-	return t.HasFallenBack() && t.Running == running
+	if t.Running != running {
+		return UpToDate
+	}
+	return t.Fallback()
 }

@@ -8,12 +8,12 @@ import (
 
 func TestARollbackThatAwaitsItsVerificationIsNotAFallback(t *testing.T) {
 	old := parseGroupFile("fw@1")
-	for starts, want := range []bool{true, false} {
+	for starts, want := range []Lag{Behind, UpToDate} {
 		e := NewQueue(flatInbox{}, true)
 		e.Restore([]Delivery{{File: old}}, []JournalEntry{{Path: "fw", SHA256: "1", Stage: Due, Starts: starts}})
 		trail := &Trail{Before: "1", Running: "2", HasLeft: true}
 		check.Equal(t, "a fallback", e.Observe(trail, "1", nil), want)
-		check.Equal(t, "a fallback to an unknown version", e.Observe(trail, "", nil), false)
+		check.Equal(t, "a fallback to an unknown version", e.Observe(trail, "", nil), UpToDate)
 	}
 }
 

@@ -90,9 +90,10 @@ type Item struct {
 	Installed Version `json:"installed,omitzero"`
 	// NotStored means that this version was refused or is blocked, and is not in the inbox. Another one may be.
 	NotStored bool `json:"not_stored,omitempty"`
-	// Seen is the Record.Seen of a stored file, followed by UnknownStamp if its content has no stamp.
-	// Releases up to 0.6.0 omit it.
+	// Seen is the Record.Seen of the path, or UnknownStamp. Releases up to 0.6.0 omit it, and 0.7.0 does with NotStored.
 	Seen History `json:"seen,omitempty"`
+	// Stamp is the newest accepted publication, or UnknownStamp if that has none. Releases up to 0.7.0 omit it.
+	Stamp Stamp `json:"publication,omitempty"`
 	// Next is the start of the digest of the newest accepted publication, if that is another version.
 	Next string `json:"next,omitempty"`
 	// IsDeclined means that the sender of this version may not use the inbox.

@@ -13,12 +13,15 @@ type Target struct {
 	Past  string `json:"past,omitempty"` // LedgerEntry.Past, for receivers that do not report Item.Seen
 	// Account is zero unless the publisher's ledger may have been restored from a backup.
 	Account Account `json:"account,omitzero"`
+	// Repeated is set if Stamp was taken over from another host. The same content was published again up to
+	// this history, either as a rollback or for some devices only.
+	Repeated History `json:"repeated,omitempty"`
 }
 
 // ExceedsLimits reports whether a field is longer than a Ledger makes it.
 func (t Target) ExceedsLimits() bool {
-	stamp := max(len(t.Stamp), len(t.Account.Last), len(t.Account.Successor))
-	return stamp > maxStamp || max(len(t.Past), len(t.Account.Contents)) > maxPast*(shortDigest+1) || len(t.Label) > MaxLabel
+	hasValidOrder := t.Repeated.IsValid() && t.Account.Last.IsValid() && max(len(t.Stamp), len(t.Account.Successor)) <= maxStamp
+	return !hasValidOrder || max(len(t.Past), len(t.Account.Contents)) > maxPast*(shortDigest+1) || len(t.Label) > MaxLabel
 }
 
 // Lag is the result of comparing a device with a Target. If several apply, the greatest counts.
@@ -40,9 +43,12 @@ func (t *Target) Compare(items []Item, hasCommand bool) Lag {
 		isSame := item.File == t.File
 		switch {
 		case nameOf(item.File) != nameOf(t.File):
-		case isSame && item.IsInstalled(hasCommand), item.Installed.SHA256 == t.SHA256, t.isReplacedIn(item):
+		case isSame && item.IsInstalled(hasCommand), item.Installed.SHA256 == t.SHA256:
 			return UpToDate
-		case isSame && item.IsIgnored() && !item.IsUnordered() && !reportsOrder(items):
+		case t.isReplacedIn(item), t.isSupersededIn(item) && !reportsOrder(items):
+			if t.IsAmbiguousIn(items) {
+				return UnknownLag
+			}
 			return UpToDate
 		case isSame:
 			isRefused = true
@@ -54,6 +60,22 @@ func (t *Target) Compare(items []Item, hasCommand bool) Lag {
 		return Behind
 	}
 	return lag
+}
+
+// IsAmbiguousIn reports whether a device has a version that counts as later than t, but need not be a hotfix.
+func (t *Target) IsAmbiguousIn(items []Item) bool {
+	return slices.ContainsFunc(items, func(item Item) bool {
+		if nameOf(item.File) != nameOf(t.File) || !t.isReplacedIn(&item) {
+			return t.isSupersededIn(&item) && !reportsOrder(items) && t.Repeated.hasLater(t.Stamp)
+		}
+		accepted := cmp.Or(item.Stamp, item.Seen.last())
+		return accepted == t.Stamp || t.Repeated.Covers(accepted)
+	})
+}
+
+// isSupersededIn reports whether item says that the receiver has rejected t as outdated.
+func (t *Target) isSupersededIn(item *Item) bool {
+	return item.File == t.File && item.IsIgnored() && !item.IsUnordered()
 }
 
 // reportsOrder reports whether items have Seen. That is better evidence than an ignored version, which may

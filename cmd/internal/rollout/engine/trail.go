@@ -8,6 +8,9 @@ import (
 // maxFollowed is the number of files up to which a Trail remembers those that a report omits.
 const maxFollowed = 64
 
+// maxResults limits Trail.Results.
+const maxResults = 32
+
 // A Trail follows the running version of one receiver through its reports, to detect a fallback. Versions are
 // free text, and a file need not change them, so the version must first leave its old value, and then return to
 // one from before the install. The receiver keeps a trail, and so does each recorder.
@@ -20,6 +23,10 @@ type Trail struct {
 	// version that the install led to is in Later, even after a rollback.
 	Earlier string `json:"earlier,omitempty"`
 	Later   string `json:"later,omitempty"`
+	// Results lists the versions that installed contents have led to, as DIGEST/TAG, separated by spaces.
+	Results string `json:"results,omitempty"`
+	// IsAstray means that the device has booted an earlier version instead of a known result of the last install.
+	IsAstray bool `json:"astray,omitempty"`
 	// Installs has the last success of each file, by installName: see maxFollowed.
 	Installs map[string]Install `json:"installs,omitempty"`
 }
@@ -32,10 +39,29 @@ type Install struct {
 	IsCause bool `json:"cause,omitempty"`
 }
 
-// HasFallenBack reports whether the running version has returned to one from before the last install.
-func (t *Trail) HasFallenBack() bool {
+// Fallback returns Behind if the running version has returned to one from before the last install. It returns
+// UnknownLag if that may have been the purpose of the install, as in a rollback to the factory firmware.
+func (t *Trail) Fallback() Lag {
 	isEarlier := hasWord(t.Earlier, Tag(t.Running)) && !hasWord(t.Later, Tag(t.Running))
-	return t.HasLeft && (t.Running == t.Before || isEarlier)
+	hasNoResult := func(digest string) bool { return !strings.Contains(t.Results, digest+"/") }
+	switch {
+	case t.IsAstray && t.Running != t.Before && slices.ContainsFunc(t.causes(), hasNoResult):
+		return UnknownLag
+	case t.IsAstray, t.HasLeft && (t.Running == t.Before || isEarlier):
+		return Behind
+	}
+	return UpToDate
+}
+
+// causes returns the digests that the running version may follow. Until an install is seen, that is all of them.
+func (t *Trail) causes() (digests []string) {
+	for _, install := range t.Installs { // in any order
+		if install.IsCause || t.Before == "" {
+			digests = append(digests, install.Digest)
+		}
+	}
+	slices.Sort(digests)
+	return digests
 }
 
 // withVersions adds words to a list. At the limit, the first one stays, because it may be the factory image.
@@ -68,10 +94,10 @@ func (t *Trail) observe(items []Item, hasCommand bool, running string, isPending
 		last := t.Installs[name]
 		isReinstall := next.Digest == last.Digest && next.Time != last.Time
 		// Once the version is known to follow the firmware, a configuration file must not hide its fallback.
-		isUnrelated := t.HasLeft && !last.IsCause && !hasChanged
+		isUnrelated := (t.HasLeft || t.IsAstray) && !last.IsCause && !hasChanged
 		isUpdate := next.Digest != last.Digest && !isUnrelated
 		// A repair has worked only once the version changes, and repeating the cause leads to no other version.
-		isKnown := t.HasFallenBack() || (t.HasLeft && last.IsCause)
+		isKnown := t.Fallback() != UpToDate || (t.HasLeft && last.IsCause)
 		if isUpdate || (isReinstall && !isKnown) {
 			isCause[name] = true
 		}
@@ -86,16 +112,35 @@ func (t *Trail) observe(items []Item, hasCommand bool, running string, isPending
 		t.Later = ""
 		t.Before = t.Running
 		t.HasLeft = false
+		t.IsAstray = false
 	}
 	t.Installs = installs
 	// A command that verifies a rollback after the reboot is pending while the old version already runs.
-	if running == "" || isPending {
-		return
+	if running != "" && !isPending {
+		t.settle(running, len(isCause) > 0)
 	}
+}
+
+// settle records the running version. cameWithInstall means that it was reported together with a command's success.
+func (t *Trail) settle(running string, cameWithInstall bool) {
 	t.Running = running
-	if running != t.Before && !t.HasFallenBack() {
-		t.Later = withVersions(t.Later, Tag(running))
+	tag, causes := Tag(running), t.causes()
+	isResult := slices.ContainsFunc(causes, func(digest string) bool { return hasWord(t.Results, digest+"/"+tag) })
+	isExplained := isResult || cameWithInstall || !hasWord(t.Earlier, tag)
+	switch {
+	case running == t.Before:
+		t.IsAstray = t.IsAstray && !isResult
+	case !t.HasLeft && !isExplained:
+		t.IsAstray = true
+	case !t.HasLeft, t.Fallback() == UpToDate:
+		t.IsAstray = false
+		t.Later = withVersions(t.Later, tag)
 		t.HasLeft = t.Before != ""
+		if !isResult {
+			for _, digest := range causes {
+				t.Results = joinLast(append(strings.Fields(t.Results), digest+"/"+tag), maxResults)
+			}
+		}
 	}
 }
 

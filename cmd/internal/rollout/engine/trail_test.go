@@ -12,19 +12,24 @@ import (
 
 func TestTrail(t *testing.T) {
 	// Each word is a report: the running version, and maybe a new success (NAME@DIGEST) or a pending command (?).
-	// An exclamation mark means that it is a fallback.
+	// An exclamation mark means that it is a fallback, and a tilde that it may be one.
 	for name, reports := range map[string]string{
 		"fallback and repair":        "1 2,fw@b 1! 1,?! 2,fw@b 1!",
 		"a repair without effect":    "1 2,fw@b 1! 1,fw@b! 2",
 		"reboot after the success":   "1 1,fw@b 2 1!",
 		"verified rollback":          "1 2,? 2,fw@b 1,? 1,fw@a 2!",
-		"rollback, and then reboot":  "1 2,fw@b 2,fw@a 1",
+		"rollback, and then reboot":  "0 1,fw@a 2,fw@b 2,fw@a 1",
+		"a rollback with a detour":   "0 1,fw@a 2,fw@b 2,fw@a 0! 0,fw@a! 2! 1 0!",
+		"a new image, or factory":    "0 1,fw@a 1,fw@b 0~ 0,cfg@a~ 0,fw@b~ 1! 2",
+		"an update ends the doubt":   "0 1,fw@a 1,fw@b 0~ 0,fw@c 3",
+		"rollback to the running":    "0 1,fw@a 2,fw@b 1! 1,fw@a 2! 1",
+		"rollback to the first":      "1,fw@a 2,fw@b 2,fw@a 1",
 		"only a configuration":       "1 1,cfg@a 1 1,cfg@b",
 		"a configuration later":      "1 1,cfg@a 2,fw@b 2,cfg@b 1! 1,cfg@c!",
-		"both before the reboot":     "1 1,fw@b 1,cfg@a 2 2,fw@a 1",
+		"both before the reboot":     "1,fw@a 1,fw@b 1,cfg@a 2 2,fw@a 1",
 		"accepting the fallback":     "1 2,fw@b 1! 1,fw@a",
 		"the factory image":          "1 2,fw@b 3,fw@c 1! 2! 3",
-		"rollback by two":            "1 2,fw@b 3,fw@c 3,fw@a 1 2! 1",
+		"rollback by two":            "1,fw@a 2,fw@b 3,fw@c 3,fw@a 1 2! 1",
 		"an update after a fallback": "1 2,fw@b 1! 3,fw@c 2!",
 		"a needless reinstall":       "1 2,fw@b 2,fw@b 1!",
 		"upgraded by other means":    "1 1,cfg@a 2 3 4",
@@ -37,7 +42,8 @@ func TestTrail(t *testing.T) {
 		var trail, own Trail // that of a recorder, and that of the device, which sees only the changes
 		installed := map[string]Item{}
 		for i, word := range strings.Fields(reports) {
-			word, want := strings.CutSuffix(word, "!")
+			want := map[byte]Lag{'!': Behind, '~': UnknownLag}[word[len(word)-1]]
+			word = strings.TrimRight(word, "!~")
 			running, event, _ := strings.Cut(word, ",")
 			var changed []Item
 			if f := parseGroupFile(event); f.SHA256 != "" {
@@ -49,9 +55,9 @@ func TestTrail(t *testing.T) {
 				items = append(items, Item{State: Waiting})
 			}
 			own.observe(changed, true, running, event == "?")
-			check.Equal(t, fmt.Sprint(name, ", on the device, report ", i), own.HasFallenBack(), want)
+			check.Equal(t, fmt.Sprint(name, ", on the device, report ", i), own.Fallback(), want)
 			trail.Observe(items, true, running)
-			check.Equal(t, fmt.Sprint(name, ", report ", i), trail.HasFallenBack(), want)
+			check.Equal(t, fmt.Sprint(name, ", report ", i), trail.Fallback(), want)
 		}
 	}
 }
@@ -71,6 +77,6 @@ func TestATrailKeepsTheFactoryVersionAndTheFirmwareAtItsLimits(t *testing.T) {
 	check.Equal(t, "the cause", trail.Installs[installName(File{Name: "fw"})].IsCause, true)
 	for running, want := range map[string]bool{"factory": true, "4": false, "5": true, "20": false} {
 		trail.Observe(nil, true, running)
-		check.Equal(t, running, trail.HasFallenBack(), want)
+		check.Equal(t, running, trail.Fallback() == Behind, want)
 	}
 }

@@ -68,3 +68,19 @@ func TestADeletedCopyStillShowsAForgottenPublication(t *testing.T) {
 		check.Equal(t, string(stamp), target.IsForgottenIn(e.List(nil).Items), want)
 	}
 }
+
+func TestOnlyOtherContentOfTheSameNameRaisesADoubt(t *testing.T) {
+	target := Target{File: parseGroupFile("fw@1"), Stamp: "A:1", Account: Account{Last: "A:1"}}
+	for file, want := range map[string]bool{"fw@2": true, "fw@1": false, "cfg@2": false} {
+		items := []Item{{File: parseGroupFile(file), Seen: "A:1", Stamp: "A:1"}}
+		check.Equal(t, file+" is forgotten", target.IsForgottenIn(items), want)
+		check.Equal(t, file+" is ambiguous", target.IsAmbiguousIn(items), want)
+	}
+}
+
+func TestADeviceWithoutAHistoryRevealsARestoreToAFreshOffer(t *testing.T) {
+	l := Ledger{Origin: "A"}
+	offer := &l.Issue([]OrderRequest{{Slot: Slot{Name: "fw", Source: "/fw"}, SHA256: "1", IsExplicit: true}})[0]
+	_, isForgotten := l.Review(offer, []Item{{File: parseGroupFile("fw@2")}}, "B")
+	check.Equal(t, "forgotten", isForgotten, true)
+}

@@ -8,7 +8,7 @@ var discovery = []mutant{
 		"beacons-rare", "beacons are broadcast at regular intervals", "Engine.tickBeacons",
 		`gap := interval(now)`, `gap := 3 * interval(now)`,
 	}, {
-		"beacons-crowded", "beacons are broadcast at regular intervals", "beaconClock.startBurst",
+		"beacons-crowded", "beacons are broadcast at regular intervals", "beaconClock.advance",
 		`next = next.Min(max(now, sent.Add(gap)))`, `next = now`,
 	}, {
 		"port-zero-is-a-port", "a valid beacon has a nonzero port", "Engine.heard",

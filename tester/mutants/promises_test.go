@@ -46,7 +46,9 @@ var sessions = []mutant{
 		`now.Add(delay).Truncate(delay)`, `now.Add(50*delay)`,
 	}, {
 		"reports-ignored", "acknowledged messages are not kept", "peer.handleAckReport",
-		`ack(now, received, cfg)`, `ack(now, received-1, cfg)`,
+		`ack(now, received, cfg)
+		if isMoving {`, `ack(now, received-1, cfg)
+		if isMoving {`,
 	}, {
 		"waiting-unbounded", "the messages that wait for a connection are limited", "peer.isLedgerFull",
 		`if open {`, `if true {`,

@@ -90,12 +90,12 @@ var scripts = []scripted{
 		`m.Seq != want {
 		…
 		seq = want
-		alive(now, cfg)`, `m.Seq != want {
+		alive(now, cfg, fx)`, `m.Seq != want {
 		…
 		if m.Kind != zre.KindElect && m.Kind != zre.KindLeader {
 			seq = want
 		}
-		alive(now, cfg)`, "election-counted",
+		alive(now, cfg, fx)`, "election-counted",
 	}, {
 		"wave-for-ever", waves, "election.sendElect",
 		`now.Add(timeout)`, `now.Add(1000 * timeout)`, "election-c-hangs",
@@ -124,12 +124,12 @@ var scripts = []scripted{
 		`m.Seq != want {
 		…
 		seq = want
-		alive(now, cfg)`, `m.Seq != want {
+		alive(now, cfg, fx)`, `m.Seq != want {
 		…
 		if m.Kind <= zre.KindGoodbye {
 			seq = want
 		}
-		alive(now, cfg)`, "unknown-messages",
+		alive(now, cfg, fx)`, "unknown-messages",
 	}, {
 		"unknown-refused", unknownIDs, "zre/Decoder.Decode",
 		`if c.Err != nil {

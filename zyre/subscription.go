@@ -66,7 +66,7 @@ type Subscription struct {
 
 	handoff eventqueue.Handoff // lets a reader read the publisher's connection instead of waiting
 
-	isDrained bool // guarded by driver.mu
+	isClosed atomic.Bool // Close has discarded the queue
 
 	gapsBefore uint64              // how many gaps the node had seen when the subscription started
 	lastGap    atomic.Pointer[gap] // one that it need not report anymore
@@ -232,15 +232,13 @@ func (t *topicDriver) withdrawFilters(s *Subscription) {
 // instead of canceling its context. Messages that arrive later are not queued, even if they were published earlier.
 //
 // Drain does not wait, and the node stays open. It may be called more than once, and from a loop over Messages.
-// Call Close if you do not read to the end. The error matches ErrClosed if the subscription or the node was
-// closed before the first call.
+// Call Close if you do not read to the end. The error matches ErrClosed after Close.
 func (s *Subscription) Drain() error {
+	if s.isClosed.Load() {
+		return errSubscriptionClosed
+	}
 	s.driver.mu.Lock()
 	defer s.driver.mu.Unlock()
-	if err := s.endError(); err != nil && !s.isDrained {
-		return err
-	}
-	s.isDrained = true
 	s.end(errSubscriptionClosed)
 	s.driver.withdrawFilters(s)
 	return nil
@@ -249,6 +247,7 @@ func (s *Subscription) Drain() error {
 // Close ends the subscription, and discards the messages that have not been read. It may be called
 // more than once, and from a loop over Messages. The error is always nil.
 func (s *Subscription) Close() error {
+	s.isClosed.Store(true)
 	s.driver.remove(s)
 	return nil
 }

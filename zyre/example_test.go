@@ -87,6 +87,7 @@ func ExampleNode_Events() {
 			_ = bob.Leave("CHAT")
 		case zyre.Leave:
 			fmt.Print(" ", ev.Group)
+			_, _ = bob.WaitPeer(ctx, "alice") // He may not say goodbye to a node that has yet to enter.
 			_ = bob.Close(ctx)
 		case zyre.Exit:
 			fmt.Print(" ", ev.Reason)

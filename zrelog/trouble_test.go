@@ -218,6 +218,7 @@ func TestACollectorThatStalls(t *testing.T) {
 	collector := start(t, collects(cfg, s.endpoint()), "collector")
 	entered(t, node, collector)
 	entered(t, collector, node)
+	check.Eventually(t, "the reporter is connected", func() bool { return r.Stats().Connected == 1 })
 	filler := strings.Repeat("x", 10_000)
 	var slowest time.Duration
 	check.Eventually(t, "records are dropped", func() bool {

@@ -70,3 +70,18 @@ func TestALeafSearchesForAGatewayThatHasExpired(t *testing.T) {
 		device.wantWithin(t, 2100*time.Millisecond, zyre.Enter, 2)
 	})
 }
+
+func TestSlowBeaconsOnASlowLink(t *testing.T) {
+	withSlowBeacons(t, func(t *testing.T, lan *zyretest.LAN, gateway, device *station) {
+		slow := zyretest.Link{Delay: 500 * time.Millisecond, Rate: 64_000 / 8}
+		lan.SetLink(gateway.host, device.host, slow)
+		lan.SetLink(device.host, gateway.host, slow)
+		time.Sleep(10 * time.Minute)
+		gateway.want(t, zyre.Exit, 0)
+		device.want(t, zyre.Exit, 0)
+
+		device.host.PowerOff()
+		device.host.Start()
+		gateway.wantWithin(t, 6600*time.Millisecond, zyre.Enter, 2) // the worst case with frequent beacons
+	})
+}

@@ -51,6 +51,7 @@ step_long() {
 	# Many of these tests mostly wait, so one package more than there are CPUs runs at a time.
 	run_tests -p $(($(getconf _NPROCESSORS_ONLN) + 1)) -timeout 30m -run "$names" "${packages[@]}"
 	run_tests -run 'TestLimitOf(Entries|Bytes)$|TestAMillionLanes$' ./shared ./letters -limits
+	takes_shortcuts || run_tests -timeout 30m -run 'TestDefaultLimits$' ./letters -limits
 }
 
 # race: runs the quick and long tests of the library under the race detector. As a shortcut, it runs only the

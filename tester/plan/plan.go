@@ -14,8 +14,7 @@
 //	expect:
 //	  detection: 2s
 //
-// docs/reference/testing.md describes every field. A plan cannot name a program to run or a file to
-// read.
+// [Plan] describes every field. A plan cannot name a program to run or a file to read.
 package plan
 
 import (

@@ -20,7 +20,7 @@
 // The voters are a fixed set of three or five nodes, each of which calls [Vote]. A quorum (a majority
 // of the voters) grants the lease, so there is at most one holder even during a network partition.
 // Nodes that cannot reach a quorum cannot hold the lease. A holder may also be a voter. If the holder
-// crashes, failover takes five to six seconds.
+// crashes, failover takes four to six seconds.
 //
 // # Fencing
 //

@@ -25,6 +25,7 @@ seconds. BODY stands for a "text" field, or a "body64" field with base64 data.
   whisper      peer, BODY, [wait]
   shout        group, BODY, [latest, wait]         members
   publish      topic, BODY, [retain, wait]
+  flush        [timeout]
   subscribe    filter
   unsubscribe  filter
   call         service, BODY, [to, idempotent,     BODY

@@ -25,6 +25,8 @@ func restored(o *rollout.StandingOffer, _ *Entry) {
 
 func repeated(o *rollout.StandingOffer, _ *Entry) { o.Files[0].Repeated = "A:4" }
 
+func unchecked(o *rollout.StandingOffer, _ *Entry) { o.Files[0].IsUnchecked = true }
+
 func suspect(_ *rollout.StandingOffer, e *Entry) {
 	e.Suspect = "1.0"
 	e.Inboxes[0].Running = "1.0"
@@ -72,22 +74,25 @@ func TestCompareWithAnOffer(t *testing.T) {
 		"in another of its groups": {items{has("2", "A:2")}, func(o *rollout.StandingOffer, _ *Entry) {
 			o.Files = append(o.Files, engine.Target{File: engine.File{Group: "red", Name: "fw"}})
 		}, engine.UpToDate},
-		"for a group":    {nil, inGroup, engine.UnknownLag},
-		"in that group":  {items{{File: engine.File{Group: "red", Name: "fw", SHA256: "1"}}}, inGroup, engine.Behind},
-		"hidden":         {nil, func(_ *rollout.StandingOffer, e *Entry) { e.Inboxes[0].Hidden = 1 }, engine.UnknownLag},
-		"others hidden":  {items{{}}, func(_ *rollout.StandingOffer, e *Entry) { e.Inboxes[0].Hidden = 1 }, engine.Behind},
-		"large inbox":    {nil, func(_ *rollout.StandingOffer, e *Entry) { e.Inboxes[0].Omitted = 1 }, engine.UnknownLag},
-		"large offer":    {items{has("2", "A:2")}, func(o *rollout.StandingOffer, _ *Entry) { o.Omitted = true }, engine.UnknownLag},
-		"outdated":       {nil, func(_ *rollout.StandingOffer, e *Entry) { e.Outdated = true }, engine.UnknownLag},
-		"dead receiver":  {items{has("2", "A:2")}, func(_ *rollout.StandingOffer, e *Entry) { e.Online = true }, engine.UnknownLag},
-		"0.7.0, paused":  {items{ignored("2", newer)}, restored, engine.UnknownLag},
-		"0.7.0, reused":  {items{has("3", "A:2")}, nil, engine.UnknownLag},
-		"0.7.0, missed":  {items{has("3", "A:3")}, repeated, engine.UnknownLag},
-		"0.6.0, missed":  {items{has("3", ""), ignored("2", newer)}, repeated, engine.UnknownLag},
-		"later hotfix":   {items{has("3", "A:5")}, repeated, engine.UpToDate},
-		"factory image":  {items{has("2", "A:2")}, suspect, engine.UnknownLag},
-		"as labeled":     {items{{File: fw("2"), State: engine.OK, Label: "1.0"}}, suspect, engine.UpToDate},
-		"repaired since": {items{has("2", "A:2")}, func(_ *rollout.StandingOffer, e *Entry) { e.Fallback = "1.0" }, engine.UpToDate},
+		"for a group":     {nil, inGroup, engine.UnknownLag},
+		"in that group":   {items{{File: engine.File{Group: "red", Name: "fw", SHA256: "1"}}}, inGroup, engine.Behind},
+		"hidden":          {nil, func(_ *rollout.StandingOffer, e *Entry) { e.Inboxes[0].Hidden = 1 }, engine.UnknownLag},
+		"others hidden":   {items{{}}, func(_ *rollout.StandingOffer, e *Entry) { e.Inboxes[0].Hidden = 1 }, engine.Behind},
+		"large inbox":     {nil, func(_ *rollout.StandingOffer, e *Entry) { e.Inboxes[0].Omitted = 1 }, engine.UnknownLag},
+		"large offer":     {items{has("2", "A:2")}, func(o *rollout.StandingOffer, _ *Entry) { o.Omitted = true }, engine.UnknownLag},
+		"outdated":        {nil, func(_ *rollout.StandingOffer, e *Entry) { e.Outdated = true }, engine.UnknownLag},
+		"dead receiver":   {items{has("2", "A:2")}, func(_ *rollout.StandingOffer, e *Entry) { e.Online = true }, engine.UnknownLag},
+		"0.7.0, paused":   {items{ignored("2", newer)}, restored, engine.UnknownLag},
+		"0.7.0, reused":   {items{has("3", "A:2")}, nil, engine.UnknownLag},
+		"0.7.0, missed":   {items{has("3", "A:3")}, repeated, engine.UnknownLag},
+		"0.6.0, missed":   {items{has("3", ""), ignored("2", newer)}, repeated, engine.UnknownLag},
+		"unchecked":       {items{has("3", "A:5")}, unchecked, engine.UnknownLag},
+		"0.6.0, no check": {items{has("3", ""), ignored("2", newer)}, unchecked, engine.UnknownLag},
+		"needs no check":  {items{has("2", "A:2")}, unchecked, engine.UpToDate},
+		"later hotfix":    {items{has("3", "A:5")}, repeated, engine.UpToDate},
+		"factory image":   {items{has("2", "A:2")}, suspect, engine.UnknownLag},
+		"as labeled":      {items{{File: fw("2"), State: engine.OK, Label: "1.0"}}, suspect, engine.UpToDate},
+		"repaired since":  {items{has("2", "A:2")}, func(_ *rollout.StandingOffer, e *Entry) { e.Fallback = "1.0" }, engine.UpToDate},
 	} {
 		offer := rollout.StandingOffer{Files: []engine.Target{{File: fw("2"), Stamp: "A:2", Past: "0 1"}}}
 		entry := Entry{Inboxes: []rollout.Snapshot{{Command: true, Position: rollout.Position{Run: "R"}, Inventory: rollout.Inventory{Files: c.files}}}}

@@ -92,7 +92,7 @@ func offerText(o *Offer) string {
 		return text + " has stopped after too many failures: replace the file, or publish with --stay --force"
 	case o.isOutdated:
 		return text + " is outdated: its host has forgotten publications, as after restoring a backup; " +
-			"replace the file, or if it is the right version, publish it once without --stay"
+			"replace the file while the offer runs, or if it is the right version, publish it once without --stay"
 	}
 	return ""
 }

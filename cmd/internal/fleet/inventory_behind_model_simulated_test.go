@@ -17,6 +17,9 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/publish"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
+	"github.com/zyremesh/go-zyre/internal/disk/jsonfile"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
@@ -75,6 +78,17 @@ func TestTheRecordKnowsWhoIsBehind(t *testing.T) {
 	}
 }
 
+func TestABackupWhoseFileIsNewerThanItsLedgerDowngradesNobody(t *testing.T) {
+	hosttest.NewHome(t)
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		m := newTargetModel(t, lan, 1)
+		for _, kind := range []restoreKind{afterOtherPublications, afterAnotherOffer} {
+			m.restoreGateway(m.sensors[0], kind)
+			m.verify()
+		}
+	})
+}
+
 func newTargetModel(t *testing.T, lan *zyretest.LAN, seed uint64) *targetModel {
 	m := &targetModel{source: filepath.Join(t.TempDir(), "fw")}
 	m.fleet = &fleet{Roster: meshtest.NewRoster(t, fleetRules+"gateway publish fw\n", "ann gateway", "lamp sensor", "door sensor"), t: t, lan: lan}
@@ -113,7 +127,7 @@ func (m *targetModel) noteInstall(d *targetDevice, label string, ok bool) {
 func (m *targetModel) change(d *targetDevice) {
 	switch n := m.rng.IntN(15); {
 	case n >= 12:
-		m.restoreGateway(d)
+		m.restoreGateway(d, restoreKind(m.rng.IntN(int(restoreKinds))))
 	case n < 3:
 		m.release([]string{"good", "good", "bad"}[n])
 	case n < 4:
@@ -210,9 +224,34 @@ func (m *targetModel) publishOnce(opt publish.Options) error {
 	return m.run(m.publisherConfig(), m.publisher(opt, io.Discard, func(string) string { return m.source }))
 }
 
-// restoreGateway restores a backup that lacks at least one release, with its old file or a new one. It then
+// restoreKind says how the offer of a restored gateway starts. In the last two, its file is newer than the
+// ledger, but older than the fleet's version.
+type restoreKind int
+
+const (
+	withOldFile restoreKind = iota
+	withNewFile
+	afterOtherPublications
+	afterAnotherOffer
+	restoreKinds
+)
+
+// useRestoredLedger does what other publishers do to the ledger before the offer starts.
+func (m *targetModel) useRestoredLedger(kind restoreKind) {
+	ledger := check.Must(jsonfile.Read[engine.Ledger](stateDir(), rollout.LedgerName, 0, nil))
+	if kind == afterAnotherOffer {
+		ledger.Retire(fmt.Sprintf("%012d", m.versions))
+	} else {
+		for range 10 {
+			ledger.Issue([]engine.OrderRequest{{Slot: engine.Slot{Name: "fw"}, SHA256: "hotfix", IsExplicit: true}})
+		}
+	}
+	check.NoError(m.t, jsonfile.Write(stateDir(), rollout.LedgerName, 0, ledger))
+}
+
+// restoreGateway restores a backup that lacks at least one release. It then
 // repairs the running offer while one device is off.
-func (m *targetModel) restoreGateway(off *targetDevice) {
+func (m *targetModel) restoreGateway(off *targetDevice, kind restoreKind) {
 	for _, d := range m.sensors {
 		if !d.isUp {
 			d.Start()
@@ -227,18 +266,25 @@ func (m *targetModel) restoreGateway(off *targetDevice) {
 		check.NoError(m.t, os.CopyFS(m.backup, os.DirFS(stateDir())))
 		check.NoError(m.t, os.Link(m.source, filepath.Join(m.backup, "fw")))
 	}
+	m.versions++
+	skipped := fmt.Sprint("good", m.versions) // no device has had it
 	m.release("good")
 	m.verify()
-	m.note("the gateway is restored")
+	m.note("the gateway is restored, kind %d", kind)
 	m.offer.Stop()
 	check.NoError(m.t, os.RemoveAll(stateDir()))
 	check.NoError(m.t, os.CopyFS(stateDir(), os.DirFS(m.backup)))
 	check.NoError(m.t, os.Rename(filepath.Join(stateDir(), "fw"), m.source))
-	hasNewFile := m.rng.IntN(2) == 0
-	behind, status := "", " 2 unknown\n"
-	if hasNewFile {
+	hasNewFile := kind == withNewFile
+	behind, status := "1", " 2 behind\n"
+	switch kind {
+	case withOldFile:
+		behind, status = "", " 2 unknown\n"
+	case withNewFile:
 		m.release("good")
-		behind, status = "1", " 2 behind\n"
+	default:
+		replaceFile(m.t, m.source, skipped)
+		m.useRestoredLedger(kind)
 	}
 	m.offer.Start()
 	time.Sleep(settleTime / 2)

@@ -82,6 +82,7 @@ func serve(lan *zyretest.LAN, name, role, serviceName string, handler service.Ha
 type device struct {
 	cfg     zyre.Config
 	options content.Options
+	how     Receiving
 	command func(context.Context, *execute.Command) error // nil for none
 	prepare func(dir string) error                        // called before each start; may be nil
 	flush   func() error                                  // replaces the flush of the journal; may be nil
@@ -132,7 +133,7 @@ func (d *device) main(ctx context.Context) error {
 	if d.command != nil {
 		command = &Command{Args: []string{"install"}, Inbox: d.dir, Stdout: io.Discard, Stderr: io.Discard}
 	}
-	r, err := NewReceiver(d.mesh, c, command, slog.New(slog.NewTextHandler(&d.logged, nil)), Receiving{})
+	r, err := NewReceiver(d.mesh, c, command, slog.New(slog.NewTextHandler(&d.logged, nil)), d.how)
 	if err != nil {
 		return err
 	}

@@ -42,7 +42,14 @@ func (r *Receiver) restore() (err error) {
 	}
 	if err == nil && r.versionFile.path != "" {
 		trail := &r.versionFile.trail
-		r.apply(func() { _ = json.Unmarshal([]byte(r.engine.StoredTrail()), trail) }) // there may be none
+		var stored string
+		r.apply(func() { stored = r.engine.StoredTrail() })
+		mayHaveHadOne := stored != "" || r.records.Damage().Bytes > 0
+		if json.Unmarshal([]byte(stored), trail) != nil && mayHaveHadOne {
+			*trail = engine.Trail{IsLost: true}
+			r.log.Warn("the history of running versions is damaged, so a fallback cannot be ruled out; "+
+				"update the firmware, or publish it with --reinstall", "file", RecordsName)
+		}
 		r.observe(trail.Followed(delivered), func() {})
 		r.persistOrWarn()
 	}

@@ -3,7 +3,6 @@ package rollout
 import (
 	"context"
 	"crypto/rand"
-	"encoding/json"
 	"errors"
 	"log/slog"
 	"os"
@@ -53,15 +52,13 @@ func (f *ledgerFile) update(ctx context.Context, change func(*engine.Ledger)) {
 	change(f.inMemory)
 }
 
-// peek returns a copy of the stored ledger, which is empty if that cannot be read. It needs no lock, because the
-// file is replaced as a whole.
-func (f *ledgerFile) peek() *engine.Ledger {
-	var ledger engine.Ledger
-	if dir, err := configDir(f.dir); err == nil {
-		text, _ := disk.ReadFile(filepath.Join(dir, LedgerName)) // update reports the errors
-		_ = json.Unmarshal(text, &ledger)
+// peek returns a copy of the stored ledger. It needs no lock, because the file is replaced as a whole.
+func (f *ledgerFile) peek() (ledger engine.Ledger, err error) {
+	dir, err := configDir(f.dir)
+	if err != nil {
+		return ledger, err
 	}
-	return &ledger
+	return jsonfile.Read[engine.Ledger](dir, LedgerName, 0, nil)
 }
 
 // configDir returns dir, or the default directory of the ledger if that is empty.

@@ -46,6 +46,7 @@ func TestARunningPublisherRemembersItsPublicationsIfTheLedgerIsLost(t *testing.T
 				t.Errorf("the origin is %q after %q, although the counter has restarted", origin, oldOrigin)
 			}
 			want := engine.Offer{Stamp: engine.Stamp(origin + ":1"), After: engine.History(first.Stamp), Fresh: true}
+			want.Only.UpTo = want.After.With(want.Stamp)
 			if second != want {
 				t.Errorf("got %+v, want %+v", second, want)
 			}

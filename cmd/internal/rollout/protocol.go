@@ -134,9 +134,7 @@ func (c client) query(ctx context.Context, peer engine.Identity, req Request, on
 	if err != nil {
 		return err
 	}
-	list := sync.OnceValue(func() itemsByName {
-		return listForReview(ctx, func() (Inventory, error) { return c.inventory(ctx, peer) })
-	})
+	list := sync.OnceValues(func() (itemsByName, error) { return c.inventory(ctx, peer) })
 	unexplained := slices.Clone(req.Offers) // Repeating a conflict causes no further work.
 	for piece, err := range c.mesh.Stream(ctx, access.ResultsService, body, OnlyTo(peer)...) {
 		if err != nil {
@@ -155,7 +153,7 @@ func (c client) query(ctx context.Context, peer engine.Identity, req Request, on
 			}
 			c.publisher.learn(files[u.Index], &u, isExpected)
 			if u.State == engine.Conflict && len(unexplained) > 0 {
-				if err := c.publisher.explainConflict(ctx, files[u.Index], unexplained[u.Index], &u.Result, list); err != nil {
+				if err := c.explainConflict(ctx, peer, files[u.Index], unexplained[u.Index], &u.Result, list); err != nil {
 					return err
 				}
 				unexplained[u.Index] = nil

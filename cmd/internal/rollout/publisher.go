@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
@@ -49,7 +50,7 @@ type Publisher struct {
 	content   *content.Content
 	service   *service.Service
 	stop      context.CancelFunc
-	closing   <-chan struct{} // closed by stop
+	ctx       context.Context // canceled by stop
 	work      sync.WaitGroup
 	recorders RecorderRule
 	learned   chan struct{} // signaled when there is something to store
@@ -75,7 +76,8 @@ type Publisher struct {
 
 type publication struct {
 	engine.LedgerEntry
-	issued time.Time
+	issued    time.Time
+	unchecked atomic.Int64 // number of conflicts whose review has failed, and is being repeated
 }
 
 // NewPublisher starts to answer receivers. Call it before c publishes a file, and call Close before
@@ -89,15 +91,13 @@ func NewPublisher(m *service.Mesh, c *content.Content, how Publishing) (p *Publi
 	if how.Stay {
 		p.ledger.level = slog.LevelWarn // a one-off publication works without the counter
 	}
-	var ctx context.Context
-	ctx, p.stop = context.WithCancel(context.Background())
-	p.closing = ctx.Done()
+	p.ctx, p.stop = context.WithCancel(context.Background())
 	p.service, err = m.Serve(access.ResultsService, p.serveOffer, service.Parallel(maxQueries))
 	if err != nil {
 		p.stop()
 		return nil, err
 	}
-	p.work.Go(func() { p.storeLearned(ctx) })
+	p.work.Go(func() { p.storeLearned(p.ctx) })
 	return p, nil
 }
 
@@ -159,7 +159,7 @@ func (p *Publisher) issue(ctx context.Context, files []engine.File) {
 		} else if e.IsLabelTaken {
 			reused = append(reused, f.Name)
 		}
-		next[f] = &publication{e, time.Now()}
+		next[f] = &publication{LedgerEntry: e, issued: time.Now()}
 	}
 	p.publications = next
 	p.mu.Unlock()

@@ -12,19 +12,19 @@ import (
 // inspectTimeout is how long a receiver may send nothing of its inventory.
 const inspectTimeout = 30 * time.Second
 
-// inventory asks a receiver for its files.
-func (c client) inventory(ctx context.Context, peer engine.Identity) (Inventory, error) {
+// inventory asks a receiver for its files, by name.
+func (c client) inventory(ctx context.Context, peer engine.Identity) (itemsByName, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	idle := time.AfterFunc(inspectTimeout, cancel)
 	defer idle.Stop()
-	return fetchInventory(ctx, c.mesh, peer, func() { idle.Reset(inspectTimeout) })
+	all, err := fetchInventory(ctx, c.mesh, peer, func() { idle.Reset(inspectTimeout) })
+	return ItemsByName(all.Files), err
 }
 
 // inspect performs an engine.Inspection. Without an answer, the device still counts as failed.
 func (t *Tracker) inspect(in *engine.Inspection) {
-	inventory, err := t.inventory(t.ctx, in.Peer)
-	byName := ItemsByName(inventory.Files)
+	byName, err := t.inventory(t.ctx, in.Peer)
 	targets := t.publisher.targets(in.Files)
 	isLacking := func(target engine.Target) bool { return !target.HasSucceeded(byName[target.Name], in.HasCommand) }
 	hasSucceeded := err == nil && len(targets) == len(in.Files) && !slices.ContainsFunc(targets, isLacking)

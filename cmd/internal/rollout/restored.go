@@ -1,32 +1,26 @@
 package rollout
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
+	"strings"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
+	"github.com/zyremesh/go-zyre/internal/backoff"
 	"github.com/zyremesh/go-zyre/internal/clock"
 )
 
 var errOfferChanged = errors.New("the offer has changed")
 
-// listAttempts is how often a receiver is asked for the inventory that explains its conflict.
-const listAttempts = 3
+// recheckBackoff is the delay before a review that has failed is repeated.
+var recheckBackoff = backoff.Policy{First: 10 * time.Second, Max: 10 * time.Minute}
 
 type itemsByName = map[string][]engine.Item
 
-// listForReview returns the files of a receiver, or nil if fetch keeps failing. Its conflicts then keep their reasons.
-func listForReview(ctx context.Context, fetch func() (Inventory, error)) itemsByName {
-	for attempt := 1; ; attempt++ {
-		if inventory, err := fetch(); err == nil {
-			return ItemsByName(inventory.Files)
-		}
-		if attempt == listAttempts || clock.Sleep(ctx, time.Second) != nil {
-			return nil
-		}
-	}
-}
+type listFunc func() (itemsByName, error)
 
 // reviews reports whether explainConflict covers a publication. Larger offers are left out, to limit the work that
 // a receiver can cause; recorders never count their devices as up to date. The caller must hold p.mu.
@@ -36,36 +30,68 @@ func (p *Publisher) reviews(pub *publication) bool {
 
 // explainConflict finds out whether a receiver has rejected a standing offer because the ledger was restored
 // from a backup, and then changes the reason. After an error, the receiver must be queried again.
-func (p *Publisher) explainConflict(ctx context.Context, file engine.File, sent *engine.Offer, result *engine.Result, list func() itemsByName) error {
+func (c client) explainConflict(ctx context.Context, peer engine.Identity, file engine.File, sent *engine.Offer, result *engine.Result, list listFunc) error {
+	p := c.publisher
 	p.mu.Lock()
 	pub := p.publications[file]
 	isReviewed := pub != nil && sent != nil && p.reviews(pub)
 	p.mu.Unlock()
-	if !isReviewed || result.Reason != engine.ErrSuperseded.Error() {
+	if !isReviewed || (result.Reason != engine.ErrSuperseded.Error() && result.Reason != engine.ErrForgotten.Error()) {
 		return nil
 	}
-	items := list()[file.Name]
-	isForgotten := p.review(ctx, pub, sent, items[:min(len(items), MaxSnapshotFiles)])
+	isForgotten, err := p.review(ctx, pub, sent, list)
 	if current := p.offers([]engine.File{file})[0]; current != nil && current.Stamp != sent.Stamp {
 		return errOfferChanged
 	}
 	if isForgotten {
-		result.Reason = engine.ForgottenReason
+		result.Reason = engine.ErrForgotten.Error()
+	} else if err != nil && ctx.Err() == nil {
+		p.ledger.log.Warn("cannot check whether a device's version is a hotfix, so such versions count as unknown until a retry succeeds; "+
+			"if that persists, restart zyre on the device and this offer", "file", file.Name, "peer", peer.ID, "error", err)
+		pub.unchecked.Add(1)
+		p.work.Go(func() { c.recheck(peer, file, pub) })
 	}
 	return nil
 }
 
+// recheck repeats a review until it succeeds, the receiver leaves or the file changes. It holds up no batch.
+func (c client) recheck(peer engine.Identity, file engine.File, pub *publication) {
+	p := c.publisher
+	defer pub.unchecked.Add(-1)
+	for delay := recheckBackoff.First; clock.Sleep(p.ctx, delay) == nil; delay = recheckBackoff.Next(delay) {
+		offer := p.offers([]engine.File{file})[0]
+		if _, isConnected := p.node.Peer(peer.ID); !isConnected || offer == nil {
+			return
+		}
+		if _, err := p.review(p.ctx, pub, offer, func() (itemsByName, error) { return c.inventory(p.ctx, peer) }); err == nil {
+			return
+		}
+	}
+}
+
 // review applies engine.Ledger.Review to a publication. It writes the ledger only if that changes it.
-func (p *Publisher) review(ctx context.Context, pub *publication, sent *engine.Offer, inventory []engine.Item) bool {
+func (p *Publisher) review(ctx context.Context, pub *publication, sent *engine.Offer, list listFunc) (isForgotten bool, err error) {
+	all, err := list()
+	if err != nil {
+		return false, fmt.Errorf("no inventory: %w", err)
+	}
+	inventory := all[pub.Name][:min(len(all[pub.Name]), MaxSnapshotFiles)]
 	p.turn <- struct{}{}
 	defer func() { <-p.turn }()
 	offered := &engine.LedgerEntry{Slot: pub.Slot, Offer: *sent}
-	next, isForgotten := p.ledger.peek().Review(offered, inventory, newOrigin())
+	if memory := p.ledger.inMemory; memory != nil && strings.HasPrefix(string(sent.Stamp), memory.Origin) {
+		return false, nil // Only this process has used that origin.
+	}
+	ledger, err := p.ledger.peek()
+	if ledger.Find(offered) < 0 {
+		return false, fmt.Errorf("%s: %w", LedgerName, cmp.Or(err, errors.New("it no longer has this offer")))
+	}
+	next, isForgotten := ledger.Review(offered, inventory, newOrigin())
 	if isForgotten && (next.Account != pub.Account || next.Stamp != sent.Stamp) {
 		p.ledger.update(context.WithoutCancel(ctx), func(l *engine.Ledger) { next, isForgotten = l.Review(offered, inventory, newOrigin()) })
 	}
 	if !isForgotten {
-		return false
+		return false, nil
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -74,5 +100,5 @@ func (p *Publisher) review(ctx context.Context, pub *publication, sent *engine.O
 		next.Label = pub.Label
 		pub.Offer = next.Offer
 	}
-	return true
+	return true, nil
 }

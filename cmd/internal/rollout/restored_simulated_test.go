@@ -1,24 +1,94 @@
 package rollout
 
 import (
+	"log/slog"
+	"os"
+	"path/filepath"
+	"strings"
 	"testing"
-	"testing/synctest"
+	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
-	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+	"github.com/zyremesh/go-zyre/zyretest"
 )
 
-func TestAReviewRetriesAnInventoryAndThenDoesWithout(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		for failures, want := range map[int]int{listAttempts - 1: 1, listAttempts: 0} {
-			items := listForReview(t.Context(), func() (Inventory, error) {
-				if failures--; failures >= 0 {
-					return Inventory{}, service.ErrBusy
-				}
-				return Inventory{Files: []engine.Item{{File: engine.File{Name: "fw"}}, {}}}, nil
+// An obstacle makes reviews fail until it is removed.
+type obstacle func(t *testing.T, gw *publisher, lamp *device) (remove func())
+
+func busyDevice(_ *testing.T, _ *publisher, lamp *device) func() {
+	r, other := lamp.receiver, fairshare.OwnerAt(curve.Key{1}, "")
+	r.apply(func() { r.listings.Add(other, 100*maxListings) })
+	return func() { r.apply(func() { r.listings.Add(other, -100*maxListings) }) }
+}
+
+func ledgerWith(text string) obstacle {
+	return func(t *testing.T, gw *publisher, _ *device) func() {
+		path := filepath.Join(gw.how.Dir, LedgerName)
+		intact := check.Must(os.ReadFile(path))
+		check.NoError(t, os.WriteFile(path, []byte(text), 0o600))
+		return func() { check.NoError(t, os.WriteFile(path, intact, 0o600)) }
+	}
+}
+
+func TestAReviewWithoutEvidenceIsReportedAndRepeated(t *testing.T) {
+	for cause, block := range map[string]obstacle{
+		"no inventory":             busyDevice,
+		"is damaged":               ledgerWith("damaged"),
+		"no longer has this offer": ledgerWith("{}"),
+	} {
+		t.Run(cause, func(t *testing.T) {
+			simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+				lamp := (&device{command: succeed}).start(lan)
+				gw := startPublisher(lan, zyre.Config{}, Plan{Stay: true})
+				gw.publish(t, "fw", "v1")
+				gw.expectVerdicts(t, "CONFIRMED lamp")
+				backup := check.Must(os.ReadFile(filepath.Join(gw.how.Dir, LedgerName)))
+				gw.publish(t, "fw", "v2")
+				gw.expectVerdicts(t, "CONFIRMED lamp")
+				gw.Stop()
+				check.NoError(t, os.WriteFile(filepath.Join(gw.how.Dir, LedgerName), backup, 0o600))
+				var logged strings.Builder
+				gw.how.Logger = slog.New(slog.NewTextHandler(&logged, nil))
+				gw.Start()
+				time.Sleep(2 * time.Second)
+				gw.publish(t, "fw", "v1")
+				files := check.Must(gw.numbers.refresh(t.Context(), false))
+				target := func() engine.Target { return gw.numbers.targets(files)[0] }
+				remove := block(t, gw, lamp)
+				gw.expectVerdicts(t, "FAILED lamp fw: "+engine.ErrSuperseded.Error())
+				check.Equal(t, "warnings", strings.Count(logged.String(), cause), 1)
+				time.Sleep(2 * recheckBackoff.First)
+				check.Equal(t, "unchecked", target().IsUnchecked, true)
+				remove()
+				time.Sleep(2 * recheckBackoff.First)
+				check.Equal(t, "unchecked afterwards", target().IsUnchecked, false)
+				check.Equal(t, "the restore is known", target().Account.Last != "", true)
 			})
-			check.Equal(t, "items to review", len(items["fw"]), want)
+		})
+	}
+}
+
+func TestADamagedTrailIsReportedEvenAfterARestart(t *testing.T) {
+	const start = `{"file":".filemq/running","sha256":"` + engine.NoContent + `","past":`
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		version := filepath.Join(t.TempDir(), "version")
+		check.NoError(t, os.WriteFile(version, []byte("1"), 0o600))
+		for records, isLost := range map[string]bool{"": false, start + "\"{}\"}\n": false, start + "\"{\"}\n": true, start + "?\n": true} {
+			lamp := &device{how: Receiving{VersionFile: version}}
+			lamp.prepare = func(dir string) error {
+				lamp.prepare = nil
+				return os.WriteFile(filepath.Join(dir, RecordsName), []byte(records), 0o600)
+			}
+			lamp.start(lan).Stop()
+			check.Equal(t, "a warning for "+records, strings.Contains(lamp.logged.String(), "--reinstall"), isLost)
+			lamp.Start()
+			time.Sleep(time.Second)
+			_, lag := lamp.receiver.running()
+			check.Equal(t, "a doubt for "+records, lag == engine.UnknownLag, isLost)
 		}
 	})
 }

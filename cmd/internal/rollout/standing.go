@@ -122,6 +122,7 @@ func (p *Publisher) targets(files []engine.File) (targets []engine.Target) {
 	for _, f := range files {
 		if pub := p.publications[f]; pub != nil {
 			targets = append(targets, pub.Target())
+			targets[len(targets)-1].IsUnchecked = pub.unchecked.Load() > 0
 		}
 	}
 	return targets
@@ -146,7 +147,7 @@ func (p *Publisher) serveStanding(ctx context.Context, call *service.Request, kn
 		}
 		select {
 		case <-changed:
-		case <-p.closing: // Closing a service does not cancel its handlers.
+		case <-p.ctx.Done(): // Closing a service does not cancel its handlers.
 			return nil, service.ErrBusy
 		case <-ctx.Done():
 			return nil, ctx.Err()

@@ -1,8 +1,8 @@
 package engine
 
 import (
+	"cmp"
 	"slices"
-	"strconv"
 	"strings"
 )
 
@@ -43,6 +43,7 @@ type LedgerEntry struct {
 	// UnknownStamp if one of them had something else.
 	Continues Stamp   `json:"continues,omitempty"`
 	Account   Account `json:"account,omitzero"` // set by Retire
+	Issued    Issued  `json:"issued,omitzero"`  // set in a standing offer once another slot publishes the file
 	// IsLabelTaken is set by Issue if the requested label already names other content.
 	IsLabelTaken bool `json:"-"`
 }
@@ -76,30 +77,45 @@ type Ledger struct {
 	Origin  string        `json:"origin"`
 	Counter uint64        `json:"counter"`
 	Entries []LedgerEntry `json:"entries"` // oldest first
+	// Adopted is the last number of releases up to 0.7.0, which forgot publications, and which remove this field.
+	Adopted uint64 `json:"adopted,omitempty"`
 }
 
 // Issue returns the publication for each request. New publications have Fresh set.
 // The caller must store the ledger before it offers them.
 func (l *Ledger) Issue(requests []OrderRequest) []LedgerEntry {
 	byFile := l.byFile()
+	l.Adopted = cmp.Or(l.Adopted, l.Counter, 1) // Number 1 is taken by Account.Successor.
 	l.Counter++
 	lastNumbers := l.lastNumbers()
 	issued := make([]LedgerEntry, len(requests))
 	isReplaced := map[Slot]bool{}
+	newIDs := map[Slot]string{}
 	for i, r := range requests {
+		mayBeRestored := !r.IsExplicit && !r.IsLive
 		number := l.Counter
 		isKnown := slices.ContainsFunc(byFile[r.file()], func(e LedgerEntry) bool { return e.Slot == r.Slot })
-		if isKnown && !r.IsExplicit && !r.IsLive {
-			// The ledger may come from a backup. With the lowest free number, the file replaces nothing that
-			// the ledger has forgotten. Number 1 is taken by Account.Successor.
-			number = min(number, max(lastNumbers[r.tree()], 1)+1)
+		if isKnown && mayBeRestored {
+			// The lowest free number protects the receivers that ignore Offer.Only.
+			number = min(number, max(lastNumbers[r.tree()], l.Adopted)+1)
 		}
-		stamp := Stamp(l.Origin + ":" + strconv.FormatUint(number, 10))
+		stamp := newStamp(l.Origin, number)
 		issued[i] = issue(r, stamp, byFile[r.file()])
 		issued[i].assignLabel(r, byFile[r.file()])
 		isReplaced[r.Slot] = true
+		if issued[i].Stamp == stamp {
+			newIDs[r.file()] = publicationID(stamp, r.SHA256)
+		}
+		if mayBeRestored && issued[i].Fresh {
+			issued[i].Only = l.issuedFor(r.Slot, byFile[r.file()])
+		}
 	}
 	l.Entries = slices.DeleteFunc(l.Entries, func(e LedgerEntry) bool { return isReplaced[e.Slot] })
+	for i, e := range l.Entries {
+		if id := newIDs[e.file()]; id != "" && e.Source != "" {
+			l.Entries[i].Issued = l.issuedFor(e.Slot, byFile[e.file()]).with(id)
+		}
+	}
 	for _, e := range issued {
 		e.Fresh = false // a restart is never fresh
 		e.Label = ""    // it has the label of its own request

@@ -17,6 +17,8 @@ var (
 		"to replace it, publish again without --stay, or with --force")
 	ErrUnordered = errors.New(keepsCopy + "because that version may be newer; " +
 		"to replace it, publish again without --stay, or with --force")
+	ErrForgotten = errors.New(keepsCopy + "because this host has no record of a version that it has published, as after restoring a backup; " +
+		"replace the file while the offer runs, or if it is the right version, publish it once without --stay")
 	ErrReplaced = errors.New(keepsCopy + "which has already replaced this version; " +
 		"to roll back, upgrade zyre on the publisher and publish again")
 )
@@ -44,6 +46,8 @@ type Record struct {
 	Seen  History `json:"seen,omitempty"` // Stamp, and all that it has replaced
 	// Since is the publication that brought the content, if Stamp has only repeated it.
 	Since Stamp `json:"since,omitempty"`
+	// Earlier has the publicationIDs of the replaced versions, separated by spaces, oldest first.
+	Earlier string `json:"earlier,omitempty"`
 	// Unnumbered means that the content came after Stamp, from a publisher without a ledger.
 	Unnumbered bool `json:"unnumbered,omitempty"`
 	Source
@@ -110,6 +114,8 @@ func (r Record) checkNumbered(digest string, offer *Offer) error {
 	switch {
 	case r.Seen.Covers(offer.Stamp):
 		return ErrSuperseded
+	case slices.ContainsFunc(r.publications(), offer.Only.lacks):
+		return ErrForgotten
 	case offer.Presumed && hasHadContent:
 		return ErrUnordered
 	case offer.Fresh, r.Stamp == "":
@@ -118,6 +124,17 @@ func (r Record) checkNumbered(digest string, offer *Offer) error {
 		return nil
 	}
 	return ErrUnordered
+}
+
+// publications returns the publicationIDs of the replaced versions, and of the current one.
+func (r Record) publications() []string {
+	ids := strings.Fields(r.Earlier)
+	for _, s := range []Stamp{r.Since, r.Stamp} {
+		if s != "" && !r.Unnumbered && r.SHA256 != NoContent {
+			ids = append(ids, publicationID(s, r.SHA256))
+		}
+	}
+	return ids
 }
 
 // checkUnnumbered returns an error if an offer without a number appears to be a standing offer of a
@@ -153,6 +170,7 @@ func (r Record) replaced(digest string, from Source) Record {
 		past = append(past, short(r.SHA256)+"/"+r.Sender+"/"+r.Process)
 	}
 	r.Past = joinLast(past, maxPast)
+	r.Earlier = joinLast(r.publications(), maxPast)
 	r.SHA256 = digest
 	r.Since = ""
 	r.Refusal = Refusal{}

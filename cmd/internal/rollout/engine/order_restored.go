@@ -16,10 +16,6 @@ const lastNumber = "18446744073709551615"
 // maxRetired is the number of origins in an Account.
 const maxRetired = 8
 
-// ForgottenReason explains a conflict with a publication that the ledger has forgotten.
-const ForgottenReason = keepsCopy + "which this host has published but has no record of, as after restoring a backup; " +
-	"replace the offered file, or if it is the right version, publish it once without --stay"
-
 // An Account describes what a ledger has published under one name. Its stamps and contents come from
 // the ledger, so that one device cannot make the hotfix of another look forgotten.
 type Account struct {
@@ -44,6 +40,9 @@ func (t *Target) IsForgottenIn(items []Item) bool {
 }
 
 func (t *Target) isForgotten(item Item) bool {
+	if item.File == t.File && item.Reason == ErrForgotten.Error() {
+		return true
+	}
 	a := &t.Account
 	content := cmp.Or(item.Next, short(item.SHA256))
 	if nameOf(item.File) != nameOf(t.File) || content == short(t.SHA256) {
@@ -97,11 +96,16 @@ func (l *Ledger) Retire(nextOrigin string) {
 	l.Origin = nextOrigin
 }
 
+// Find returns the index of the entry for a publication, or -1.
+func (l *Ledger) Find(offered *LedgerEntry) int {
+	return slices.IndexFunc(l.Entries, func(e LedgerEntry) bool { return e.Slot == offered.Slot && e.Stamp == offered.Stamp })
+}
+
 // Review checks whether a device has rejected a standing offer because of a forgotten publication. If so, it
 // returns the offer's entry, which then has an Account, or a new stamp if the user has since published the
 // same content to the same role. The caller must store the ledger if the entry differs in either.
 func (l *Ledger) Review(offered *LedgerEntry, inventory []Item, nextOrigin string) (next LedgerEntry, isForgotten bool) {
-	own := slices.IndexFunc(l.Entries, func(e LedgerEntry) bool { return e.Slot == offered.Slot && e.Stamp == offered.Stamp })
+	own := l.Find(offered)
 	if own < 0 {
 		return next, false
 	}
@@ -124,6 +128,7 @@ func (l *Ledger) Review(offered *LedgerEntry, inventory []Item, nextOrigin strin
 		if isSameRollout && other.After.With(other.Stamp).Covers(e.Account.Successor) {
 			e.Offer = other.Offer
 			e.Account = Account{}
+			e.Issued = Issued{}
 		}
 	}
 	return *e, true

@@ -39,6 +39,9 @@ func (s *orderScript) do(l *enginetest.Line) string {
 	case "backup", "restore":
 		s.copyLedger(name, verb == "restore")
 		return ""
+	case "retire":
+		s.ledgers[name].Retire(fmt.Sprint("N", len(s.hosts)))
+		return ""
 	case "review":
 		return s.review(s.offers[name], s.devices[l.After("with").Word()])
 	case "compare":
@@ -124,7 +127,8 @@ func (s *orderScript) accept(device, version string, offer *Offer, from Source) 
 	s.devices[device] = next
 	switch {
 	case err != nil:
-		return map[error]string{ErrSuperseded: "superseded", ErrUnordered: "unordered", ErrReplaced: "replaced"}[err] + ", keeps " + next.SHA256 + "\n"
+		names := map[error]string{ErrSuperseded: "superseded", ErrUnordered: "unordered", ErrReplaced: "replaced", ErrForgotten: "forgotten"}
+		return names[err] + ", keeps " + next.SHA256 + "\n"
 	case next == old:
 		return "unchanged\n"
 	}

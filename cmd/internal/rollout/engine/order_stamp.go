@@ -26,6 +26,10 @@ type Stamp string
 // covers it.
 const UnknownStamp Stamp = "unknown"
 
+func newStamp(origin string, number uint64) Stamp {
+	return Stamp(origin + ":" + strconv.FormatUint(number, 10))
+}
+
 // parse returns the parts of a stamp. The number is zero if the stamp is malformed.
 func (s Stamp) parse() (origin string, number uint64) {
 	origin, digits, _ := strings.Cut(string(s), ":")
@@ -118,6 +122,9 @@ type Offer struct {
 	// Presumed marks a standing offer that counts as new only because the publisher has no record of
 	// its content. A receiver that has already had that content rejects the offer.
 	Presumed bool `json:"presumed,omitempty"`
+	// Only is set if a standing offer has found a changed file at its start, which may come from a backup. A
+	// receiver rejects the offer if it has had a publication that the list lacks. Releases up to 0.7.0 ignore it.
+	Only Issued `json:"only,omitzero"`
 	// Label names the version for people. It has no effect on which offer is accepted.
 	Label string `json:"label,omitempty"`
 }
@@ -125,5 +132,5 @@ type Offer struct {
 // IsValid reports whether an offer from a peer is well-formed.
 func (o *Offer) IsValid() bool {
 	_, number := o.Stamp.parse()
-	return number > 0 && o.After.IsValid()
+	return number > 0 && o.After.IsValid() && o.Only.isValid()
 }

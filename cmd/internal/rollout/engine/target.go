@@ -16,6 +16,8 @@ type Target struct {
 	// Repeated is set if Stamp was taken over from another host. The same content was published again up to
 	// this history, either as a rollback or for some devices only.
 	Repeated History `json:"repeated,omitempty"`
+	// IsUnchecked means that the publisher could not compare some device's later publication with its ledger.
+	IsUnchecked bool `json:"unchecked,omitempty"`
 }
 
 // ExceedsLimits reports whether a field is longer than a Ledger makes it.
@@ -64,12 +66,13 @@ func (t *Target) Compare(items []Item, hasCommand bool) Lag {
 
 // IsAmbiguousIn reports whether a device has a version that counts as later than t, but need not be a hotfix.
 func (t *Target) IsAmbiguousIn(items []Item) bool {
+	isInDoubt := t.IsUnchecked || t.Repeated.hasLater(t.Stamp)
 	return slices.ContainsFunc(items, func(item Item) bool {
 		if nameOf(item.File) != nameOf(t.File) || !t.isReplacedIn(&item) {
-			return t.isSupersededIn(&item) && !reportsOrder(items) && t.Repeated.hasLater(t.Stamp)
+			return t.isSupersededIn(&item) && !reportsOrder(items) && isInDoubt
 		}
 		accepted := cmp.Or(item.Stamp, item.Seen.last())
-		return accepted == t.Stamp || t.Repeated.Covers(accepted)
+		return t.IsUnchecked || accepted == t.Stamp || t.Repeated.Covers(accepted)
 	})
 }
 

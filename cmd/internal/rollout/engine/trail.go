@@ -27,6 +27,10 @@ type Trail struct {
 	Results string `json:"results,omitempty"`
 	// IsAstray means that the device has booted an earlier version instead of a known result of the last install.
 	IsAstray bool `json:"astray,omitempty"`
+	// Proven is the new version that was running when the last install succeeded, until another file may explain a change.
+	Proven string `json:"proven,omitempty"`
+	// IsLost means that the stored trail was damaged. It ends with a reinstall, or an install that changes the version.
+	IsLost bool `json:"lost,omitempty"`
 	// Installs has the last success of each file, by installName: see maxFollowed.
 	Installs map[string]Install `json:"installs,omitempty"`
 }
@@ -40,7 +44,8 @@ type Install struct {
 }
 
 // Fallback returns Behind if the running version has returned to one from before the last install. It returns
-// UnknownLag if that may have been the purpose of the install, as in a rollback to the factory firmware.
+// UnknownLag if that may have been the purpose of the install, as in a rollback to the factory firmware, if the
+// device has left the version that its install has proven, or if the evidence is lost.
 func (t *Trail) Fallback() Lag {
 	isEarlier := hasWord(t.Earlier, Tag(t.Running)) && !hasWord(t.Later, Tag(t.Running))
 	hasNoResult := func(digest string) bool { return !strings.Contains(t.Results, digest+"/") }
@@ -49,6 +54,8 @@ func (t *Trail) Fallback() Lag {
 		return UnknownLag
 	case t.IsAstray, t.HasLeft && (t.Running == t.Before || isEarlier):
 		return Behind
+	case t.IsLost, t.Proven != "" && t.Running != t.Proven:
+		return UnknownLag
 	}
 	return UpToDate
 }
@@ -90,17 +97,22 @@ func (t *Trail) observe(items []Item, hasCommand bool, running string, isPending
 	hasChanged := running != "" && running != t.Running
 	installs := t.installsOf(items, hasCommand)
 	isCause := map[string]bool{}
+	hasReinstall := false
 	for name, next := range installs { // in any order
 		last := t.Installs[name]
 		isReinstall := next.Digest == last.Digest && next.Time != last.Time
 		// Once the version is known to follow the firmware, a configuration file must not hide its fallback.
 		isUnrelated := (t.HasLeft || t.IsAstray) && !last.IsCause && !hasChanged
 		isUpdate := next.Digest != last.Digest && !isUnrelated
+		if next.Digest != last.Digest && t.Running == t.Proven {
+			t.Proven = ""
+		}
 		// A repair has worked only once the version changes, and repeating the cause leads to no other version.
 		isKnown := t.Fallback() != UpToDate || (t.HasLeft && last.IsCause)
 		if isUpdate || (isReinstall && !isKnown) {
 			isCause[name] = true
 		}
+		hasReinstall = hasReinstall || isReinstall
 	}
 	if len(isCause) > 0 && t.Running != "" {
 		mayAwaitReboot := !t.HasLeft && !hasChanged
@@ -110,6 +122,7 @@ func (t *Trail) observe(items []Item, hasCommand bool, running string, isPending
 		}
 		t.Earlier = withVersions(t.Earlier, t.Later)
 		t.Later = ""
+		t.Proven = ""
 		t.Before = t.Running
 		t.HasLeft = false
 		t.IsAstray = false
@@ -119,6 +132,7 @@ func (t *Trail) observe(items []Item, hasCommand bool, running string, isPending
 	if running != "" && !isPending {
 		t.settle(running, len(isCause) > 0)
 	}
+	t.IsLost = t.IsLost && !hasReinstall && !t.HasLeft
 }
 
 // settle records the running version. cameWithInstall means that it was reported together with a command's success.
@@ -136,6 +150,9 @@ func (t *Trail) settle(running string, cameWithInstall bool) {
 		t.IsAstray = false
 		t.Later = withVersions(t.Later, tag)
 		t.HasLeft = t.Before != ""
+		if cameWithInstall && t.HasLeft {
+			t.Proven = running
+		}
 		if !isResult {
 			for _, digest := range causes {
 				t.Results = joinLast(append(strings.Fields(t.Results), digest+"/"+tag), maxResults)

@@ -33,7 +33,10 @@ func TestTrail(t *testing.T) {
 		"an update after a fallback": "1 2,fw@b 1! 3,fw@c 2!",
 		"a needless reinstall":       "1 2,fw@b 2,fw@b 1!",
 		"upgraded by other means":    "1 1,cfg@a 2 3 4",
-		"another version":            "1 2,fw@b 0",
+		"another version":            "1 2,fw@b 0~ 0,cfg@a~ 0,fw@b~ 2 0~ 0,fw@c 3",
+		"another file changes it":    "1 2,fw@b 2,app@a 3",
+		"lost, and an update":        "lost 1,fw@a~ 1,cfg@a~ 1,fw@b~ 2 1!",
+		"lost, and a reinstall":      "lost 1,fw@a~ 1~ 1,fw@a 2",
 		"unreadable meanwhile":       "1 ,fw@b 1 2 1!",
 		"a name for each version":    "1 2,b@b 3,c@c 2!",
 		"first seen after it":        "2,fw@b 1 2",
@@ -42,6 +45,10 @@ func TestTrail(t *testing.T) {
 		var trail, own Trail // that of a recorder, and that of the device, which sees only the changes
 		installed := map[string]Item{}
 		for i, word := range strings.Fields(reports) {
+			if word == "lost" {
+				trail.IsLost, own.IsLost = true, true
+				continue
+			}
 			want := map[byte]Lag{'!': Behind, '~': UnknownLag}[word[len(word)-1]]
 			word = strings.TrimRight(word, "!~")
 			running, event, _ := strings.Cut(word, ",")

@@ -64,6 +64,7 @@ func TestIssuedAtItsLimit(t *testing.T) {
 	}
 	check.Equal(t, "lacks the oldest", issued.lacks(publicationID(newStamp(origin, 10), digest)), false)
 	check.Equal(t, "lacks other content for the next", issued.lacks(publicationID(newStamp(origin, 11), "other")), true)
+	check.Equal(t, "a long history is valid", Issued{UpTo: History(issued.Later)}.isValid(), false)
 	for _, want := range []bool{true, true, false} {
 		check.Equal(t, "valid", (&Offer{Stamp: "A:1", Only: issued}).IsValid(), want)
 		issued.Later += " "

@@ -28,13 +28,13 @@ type JournalEntry struct {
 
 	// Older releases neither write nor need the remaining fields.
 
-	// Result is Failed or Refused for a held job whose result is known.
+	// Result is set for a held job whose result is known: Failed, or Refused if the command could not start.
 	Result      State  `json:"result,omitempty"`
 	Exit        int    `json:"exit,omitempty"`
 	Reason      string `json:"reason,omitempty"`
-	Time        int64  `json:"time,omitempty"` // when the result last changed, in Unix seconds
-	Publication Stamp  `json:"publication,omitempty"`
-	Owners      string `json:"owners,omitempty"`
+	Time        int64  `json:"time,omitempty"`        // when the result last changed, in Unix seconds
+	Publication Stamp  `json:"publication,omitempty"` // the publication that the result belongs to
+	Owners      string `json:"owners,omitempty"`      // hashes of its publisher's processes and runs
 	// The publisher, whose permissions are checked again before the command runs.
 	PeerID  string `json:"peer,omitempty"`
 	PeerKey string `json:"key,omitempty"`

@@ -67,6 +67,10 @@ func TestAReviewWithoutEvidenceIsReportedAndRepeated(t *testing.T) {
 				time.Sleep(2 * recheckBackoff.First)
 				check.Equal(t, "unchecked afterwards", target().IsUnchecked, false)
 				check.Equal(t, "the restore is known", target().Account.Last != "", true)
+				lamp.Stop()
+				lamp.Start()
+				gw.run(5 * time.Second)
+				gw.expectVerdicts(t, "FAILED lamp fw: "+engine.ErrForgotten.Error())
 			})
 		})
 	}

@@ -111,7 +111,7 @@ func TestOwnMessagesAreOwnAfterARestore(t *testing.T) {
 		restored := ann.awaitMessage(Synced, later.ID)
 		check.Equal(t, "Own", restored.Own, true)
 		check.Equal(t, "Relayed", restored.Relayed, false)
-		check.Equal(t, "unread messages", ann.chat().core.Unread("TEA"), 0)
+		check.Equal(t, "unread messages", ann.chat().core.Host().Unread("TEA"), 0)
 		check.Equal(t, "the attachment", ann.fetch(later.ID), "the plan")
 		check.NoError(t, ann.chat().Delete(ctx, later.ID))
 		bob.awaitMessage(Deleted, later.ID)

@@ -129,8 +129,8 @@ func (c *Chat) messageOf(m talk.Message, online map[talk.Address]bool) Message {
 		Own:          m.Own,
 		Relayed:      m.PassedOn,
 	}
-	if m.FromDevice {
-		out.From.Member = "" // a linked browser does not have the permissions of its host
+	if !m.IsByHost() {
+		out.From.Member = ""
 	}
 	if m.File != (talk.File{}) {
 		out.File = &File{Name: talk.SafePath(m.File.Name), Size: m.File.Size, NotKept: m.NotKept}

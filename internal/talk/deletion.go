@@ -43,7 +43,7 @@ func (s *Seat) checkDeletable(e *entry) error {
 
 // isAllWaiting reports whether a whisper is waiting for all its recipients. The caller must hold mu.
 func (c *Chat) isAllWaiting(e *entry) bool {
-	return !slices.ContainsFunc(c.copiesOf(e), func(other *entry) bool { return other.State != Waiting })
+	return !slices.ContainsFunc(copiesOf(c.history, e), func(other *entry) bool { return other.State != Waiting })
 }
 
 func (c *Chat) canSignDeletion(e *entry) bool {
@@ -97,7 +97,7 @@ func (s *Seat) beginDeletion(ids []string) (entries []*entry, _ error) {
 		if err := s.checkDeletable(e); err != nil {
 			return nil, err
 		}
-		entries = append(entries, c.copiesOf(e)...)
+		entries = append(entries, copiesOf(c.history, e)...)
 	}
 	for _, e := range entries {
 		c.outbox.Cancel(e, outbox.ErrDeleted)
@@ -246,7 +246,7 @@ func (s *Seat) endsWithWaiting(entries []*entry) bool {
 	defer s.chat.mu.Unlock()
 	isWaiting := func(e *entry) bool { return e.State == Waiting || e.State == Held }
 	isWaitingElsewhere := func(e *entry) bool { return isWaiting(e) && isForOtherMachine(e, last) }
-	return slices.ContainsFunc(s.chat.copiesOf(last), isWaiting) || slices.ContainsFunc(entries, isWaitingElsewhere)
+	return slices.ContainsFunc(copiesOf(s.chat.history, last), isWaiting) || slices.ContainsFunc(entries, isWaitingElsewhere)
 }
 
 // withWords returns the entries that contain all the folded words or, if none does, those that contain them

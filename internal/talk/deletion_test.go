@@ -39,7 +39,7 @@ func TestOnlyTheSignerCanDelete(t *testing.T) {
 	f.shout(bobID, FirstRoom, "signed")
 	f.want(FirstRoom, "unsigned")
 	check.Equal(t, "events", len(f.take(Deleted)), 1)
-	check.Equal(t, "unread", len(f.UnreadMessages(FirstRoom)), 1)
+	check.Equal(t, "unread", len(f.Host().UnreadMessages(FirstRoom)), 1)
 }
 
 func TestADeletionDoesNotSetTheRoomTimeBack(t *testing.T) {

@@ -37,6 +37,7 @@ type fileRequest struct {
 	Offset int64  `json:"offset"`
 
 	Inbox   bool           `json:"inbox,omitempty"` // an inbox requests the file, not a person
+	Asked   bool           `json:"asked,omitempty"` // the caller's host has asked for the file; requires flagAsked
 	Preview bool           `json:"preview,omitempty"`
 	Offers  *offersRequest `json:"offers,omitempty"` // if set, the other fields are not used
 }
@@ -62,6 +63,7 @@ func (s *Seat) Fetch(ctx context.Context, id string, progress func(have int64)) 
 	}
 	d := newDownload(m)
 	d.Progress = progress
+	d.isAsked = s.guest == ""
 	path, err := c.ensureStored(ctx, d)
 	if err != nil {
 		return nil, err
@@ -80,6 +82,7 @@ type download struct {
 	attachments.Download
 	message  Message
 	forInbox bool
+	isAsked  bool // see fileRequest.Asked
 }
 
 func newDownload(m Message) *download {
@@ -103,7 +106,7 @@ func (c *Chat) ensureStored(ctx context.Context, d *download) (string, error) {
 	if err := cmp.Or(store.Limits().CheckFile(m.File.Size), ctx.Err()); err != nil {
 		return "", err
 	}
-	saved := openSaved(ctx, c.savedFiles(m.File.SHA256, func(room string) bool { return room == m.Room }), m.File.SHA256, nil)
+	saved := openSaved(ctx, c.savedFiles(m.File.SHA256, func(e *entry) bool { return e.Room == m.Room }), m.File.SHA256, nil)
 	if saved != nil {
 		defer saved.Close()
 	} else if len(c.sources(m)) == 0 {
@@ -223,8 +226,10 @@ func (c *Chat) fetchFile(ctx context.Context, d *download) error {
 
 // downloadFrom appends the missing part of a file from one peer, and verifies the result.
 func (c *Chat) downloadFrom(ctx context.Context, from zyre.ID, d *download) error {
+	p, _ := c.node.Peer(from)
+	isAsked := d.isAsked && hasFlag(p.Headers, flagAsked)
 	return d.Resume(ctx, func(offset int64) iter.Seq2[[]byte, error] {
-		return c.requestFile(ctx, from, fileRequest{SHA256: d.File.SHA256, Offset: offset, Inbox: d.forInbox && c.SupportsOffers(from)})
+		return c.requestFile(ctx, from, fileRequest{SHA256: d.File.SHA256, Offset: offset, Inbox: d.forInbox && c.SupportsOffers(from), Asked: isAsked})
 	})
 }
 

@@ -12,6 +12,7 @@ type earlierIndex struct {
 	byID           map[string]*Message
 	byRoom         map[string][]*Message // sorted by Order
 	byConversation map[string][]*Message // the same
+	unread         map[string][]*Message // like byRoom
 	latest         []Message             // the last of each conversation, most recent first
 }
 
@@ -20,6 +21,7 @@ func newEarlierIndex(histories []*EarlierHistory) *earlierIndex {
 		histories:      slices.DeleteFunc(histories, func(h *EarlierHistory) bool { return len(h.Messages) == 0 }),
 		byID:           map[string]*Message{},
 		byRoom:         map[string][]*Message{},
+		unread:         map[string][]*Message{},
 		byConversation: map[string][]*Message{},
 	}
 	for _, h := range index.histories {
@@ -29,6 +31,9 @@ func newEarlierIndex(histories []*EarlierHistory) *earlierIndex {
 			index.byID[m.ID] = m
 			index.byRoom[m.Room] = append(index.byRoom[m.Room], m)
 			index.byConversation[conversation] = append(index.byConversation[conversation], m)
+			if m.Unread {
+				index.unread[m.Room] = append(index.unread[m.Room], m)
+			}
 		}
 	}
 	for _, messages := range index.byConversation {
@@ -38,9 +43,10 @@ func newEarlierIndex(histories []*EarlierHistory) *earlierIndex {
 	return index
 }
 
-// copyMessages fills a new history with what the host can read in its directory.
+// copyMessages fills a new history with what the host can read in its directory. d must not be saved afterwards.
 func (h *EarlierHistory) copyMessages(c *Chat, d *dormant) {
 	stored := d.files.Contents()
+	d.failUndelivered()
 	for _, room := range d.RoomNames() {
 		entries := d.All(room)
 		h.Messages = slices.Grow(h.Messages, len(entries))
@@ -49,7 +55,14 @@ func (h *EarlierHistory) copyMessages(c *Chat, d *dormant) {
 			if !isHosts || e.IsDeletion() || !d.IsShown(e) {
 				continue
 			}
-			m := c.viewEarlier(e, h.ID)
+			c.mu.Lock()
+			m := c.host.viewIn(d.Store, e, c.people.WithMarks) // no tags, or all would be their own namesakes
+			c.mu.Unlock()
+			m.Earlier = h.ID
+			m.ID = h.localID(m.ID)
+			if m.Batch.ID != "" {
+				m.Batch.ID = h.localID(m.Batch.ID)
+			}
 			m.Order = h.firstOrder + int64(len(h.Messages))
 			m.NotKept = m.File != File{} && !stored[m.File.SHA256].IsComplete
 			if len(h.Messages) == 0 || m.Time.Before(h.First) {
@@ -63,49 +76,16 @@ func (h *EarlierHistory) copyMessages(c *Chat, d *dormant) {
 	}
 }
 
-// viewEarlier is like Seat.view for an entry of the earlier history with an ID.
-func (c *Chat) viewEarlier(e *entry, historyID string) Message {
-	// A peer can repeat the record in the present mesh, so its own ID would be ambiguous.
-	local := func(id string) string { return model.HashOf([]string{historyID, id}).String() }
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	m := Message{
-		ID: local(e.ShownID().String()), Earlier: historyID, Room: e.Room, Time: e.ShownTime(),
-		From: c.people.WithMarks(Who{Address: e.From, Name: e.Name, Host: e.Host, Member: e.Member, KeyTag: e.KeyTag}),
-		Text: e.Text, File: e.File, Batch: e.Batch(),
-		Own: c.host.wrote(e), PassedOn: !e.FromAuthor, FromDevice: e.IsFromDevice(),
-	}
-	if m.Batch != (Batch{}) {
-		m.Batch.ID = local(m.Batch.ID)
-		m.Text = ""
-	}
-	if e.Room != Whispers {
-		return m
-	}
-	m.To = c.people.WithMarks(e.Receiver)
-	self := e.To
-	if m.Own {
-		self = e.From
-		m.State, m.Reason = earlierFailure(e)
-	}
-	if e.With != nil {
-		m.Party = &Party{ID: model.PartyID(e.With)}
-	}
-	for _, p := range e.With {
-		if p.Address != self {
-			m.Party.Others = append(m.Party.Others, c.people.WithMarks(Who{Address: p.Address, Name: p.Name, Host: p.Host}))
+// localID replaces an ID that would be ambiguous, because a peer can repeat its record in the present mesh.
+func (h *EarlierHistory) localID(id string) string { return model.HashOf([]string{h.ID, id}).String() }
+
+// failUndelivered fails the whispers that only a chat running in this directory could deliver.
+func (d *dormant) failUndelivered() {
+	for _, e := range d.Room(Whispers).Entries() {
+		state := e.ShownState()
+		if isHeldHere := state == Held && e.Incoming; state == Waiting || state == Offered || isHeldHere {
+			e.State = Failed
+			e.Reason = "the encryption has changed, so it will not be sent any more"
 		}
 	}
-	return m
-}
-
-// earlierFailure returns Message.State and Reason for an undelivered whisper, and nothing for any other.
-func earlierFailure(e *entry) (State, string) {
-	switch e.State {
-	case Waiting:
-		return Failed, "it was still queued when you left that chat"
-	case Failed:
-		return Failed, e.Reason
-	}
-	return "", ""
 }

@@ -19,6 +19,9 @@ type Reader interface {
 	Before(room string, order int64, n int) []Message
 	Around(id string, order int64, n int) (found []Message, hasOlder, hasNewer bool)
 	Search(words string, n int) []Message
+	Unread(room string) int
+	UnreadMessages(room string) []Message
+	MarkRead(room string, matches func(Message) bool)
 	Fetch(ctx context.Context, id string, progress func(have int64)) (*os.File, error)
 	Preview(ctx context.Context, id string) ([]byte, error)
 }
@@ -99,6 +102,31 @@ func (x *Earlier) Search(words string, n int) []Message {
 	}
 	slices.Reverse(found)
 	return latestOf(append(found, x.chat.host.Search(words, n)...), n)
+}
+
+// Unread is like Seat.Unread.
+func (x *Earlier) Unread(room string) int {
+	return len(x.current().unread[room]) + x.chat.host.Unread(room)
+}
+
+// UnreadMessages is like Seat.UnreadMessages.
+func (x *Earlier) UnreadMessages(room string) []Message {
+	return prepend(x.current().unread[room], x.chat.host.UnreadMessages(room))
+}
+
+// MarkRead is like Seat.MarkRead. If an earlier message matches, it waits for the disk.
+func (x *Earlier) MarkRead(room string, matches func(Message) bool) {
+	index := x.current()
+	for _, h := range index.histories {
+		isRead := func(m *Message) bool { return m != nil && m.Earlier == h.ID && (matches == nil || matches(*m)) }
+		if slices.ContainsFunc(index.unread[room], isRead) {
+			x.report(h.dir, x.update(h.ID, func(d *dormant) error {
+				d.MarkRead(room, func(e *entry) bool { return isRead(index.byID[h.localID(e.ShownID().String())]) })
+				return d.save(nil)
+			}))
+		}
+	}
+	x.chat.host.MarkRead(room, matches)
 }
 
 // Fetch is like Seat.Fetch, but never downloads an earlier attachment.

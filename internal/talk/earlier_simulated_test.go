@@ -65,6 +65,7 @@ func TestOnlyTheHostReadsTheEarlierHistory(t *testing.T) {
 		check.Must(ann.current().Export(ctx, attached, saved))
 		wantContains(t, string(check.Must(os.ReadFile(saved))), "floor plan")
 
+		ann.current().ServeInbox(func(string) []SavedFile { return []SavedFile{{plan.ID, saved}} })
 		dan := addDesk(t, lan, "dan", encrypts)
 		dan.want(FirstRoom, "new")
 		dan.must(errorOf(dan.seat().say(ctx, record{Room: FirstRoom, File: plan.File})))
@@ -77,6 +78,55 @@ func TestOnlyTheHostReadsTheEarlierHistory(t *testing.T) {
 		check.Equal(t, "histories after the deletion", len(earlier.Histories()), 0)
 		for _, text := range []string{"alarm code", "and queued", "secret of a guest", "   floor plan"} {
 			ann.wantErased(text)
+		}
+	})
+}
+
+func TestEveryStateSurvivesANewPassphrase(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		ann := addDesk(t, lan, "ann")
+		bob := addDesk(t, lan, "bob")
+		mia := check.Must(ann.current().Admit(miaID, "Mia"))
+		party := check.Must(ann.seat().NewParty([]Who{mia.Self(), bob.seat().Self()}))
+		bob.whisper("ann", "first")
+		bob.whisper("ann", "second")
+		ann.whisper("bob", "arrived")
+		bob.Stop()
+		time.Sleep(time.Second)
+		ann.say("alone")
+		check.Must(ann.seat().Post(t.Context(), Conversation{Party: party}, "party"))
+
+		earlier := ann.encrypt()
+		earlier.MarkRead(Whispers, func(m Message) bool { return m.Text == "first" })
+		for text, want := range map[string]State{"arrived": Delivered, "alone": Failed, "party": Failed} {
+			check.Equal(t, text, earlier.Search(text, 1)[0].State, want)
+		}
+		check.Equal(t, "members who miss it", strings.Count(earlier.Search("party", 1)[0].Reason, "will not be sent"), 2)
+		earlier = ann.encrypt()
+		check.Equal(t, "unread after a restart", joinTexts(earlier.UnreadMessages(Whispers)), "second")
+		check.Equal(t, "their count", earlier.Unread(Whispers), 1)
+		earlier.MarkRead(Whispers, nil)
+		check.Equal(t, "unread at last", earlier.Unread(Whispers), 0)
+
+		ann.Stop()
+		ann.cfg.Security = nil
+		ann.restart()
+		check.Equal(t, "after a return", ann.last(Whispers).State, Waiting)
+	})
+}
+
+func TestOnlyThoseLeftBehindSeeAnotherPassphrase(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		ann := addDesk(t, lan, "ann", encrypts)
+		bob := addDesk(t, lan, "bob", encrypts)
+		ann.Stop()
+		ann.cfg.Security = &zyre.Security{Secret: "two"}
+		ann.restart()
+		time.Sleep(10 * time.Second)
+		for d, want := range map[*desk]bool{ann: false, bob: true} {
+			report := d.current().Diagnose()
+			check.Equal(t, "has troubles", len(report.Troubles) > 0, want)
+			check.Equal(t, "has the finding", slices.ContainsFunc(report.Findings, func(f zyre.Finding) bool { return f.Code == "not-authorized" }), want)
 		}
 	})
 }

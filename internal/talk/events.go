@@ -28,7 +28,7 @@ const (
 
 	// Only the host's watchers get these.
 	Read           // The host has read messages of Room.
-	EarlierChanged // An earlier history may have lost messages: read everything again.
+	EarlierChanged // An earlier history may have lost messages or unread marks: read everything again.
 
 	// Only the watcher from Events gets these.
 	Recalled // Messages of Room, oldest first, are history that was loaded or fetched.
@@ -47,6 +47,7 @@ type Event struct {
 	Who      Who
 	Node     *zyre.Event
 	ToInbox  bool // for Taken: their inbox has fetched it
+	Asked    bool // for Taken: the person is known to have asked for it
 
 	IsRoutine bool // for Notice: it is frequent, and requires no action
 }

@@ -176,7 +176,7 @@ func TestAnInboxServesOnlyUnchangedFilesToTheirRoom(t *testing.T) {
 		ann.Stop()
 		time.Sleep(time.Second)
 		path := filepath.Join(t.TempDir(), "a")
-		office.current().ServeInbox(func(string) []SavedFile { return []SavedFile{{m.ID, m.Room, path}} })
+		office.current().ServeInbox(func(string) []SavedFile { return []SavedFile{{m.ID, path}} })
 		office.must(os.WriteFile(path, []byte("y"+content[1:]), 0o600))
 		bob.wantRefused(office, m.File)
 		office.must(os.WriteFile(path, []byte(content), 0o600))

@@ -23,8 +23,7 @@ var errNoFile = service.Fail(404, "this chat does not have the file")
 
 // A SavedFile is an attachment that an inbox has received. The user may have changed or removed it since.
 type SavedFile struct {
-	ID   string // the ID of the message that it was attached to, if known
-	Room string
+	ID   string // the ID of the message that it was attached to
 	Path string
 }
 
@@ -35,15 +34,20 @@ func (c *Chat) ServeInbox(find func(sum string) []SavedFile) {
 	c.inbox = find
 }
 
-// savedFiles returns the inbox's copies of a file that were sent to certain rooms.
-func (c *Chat) savedFiles(sum string, isInRoom func(string) bool) []SavedFile {
+// savedFiles returns the inbox's copies of a file that came with a matching message of the present history. The digest
+// alone is not enough: an inbox outlasts a change of passphrase, and anybody can write a message with any digest.
+func (c *Chat) savedFiles(sum string, matches func(*entry) bool) []SavedFile {
+	isAllowed := map[string]bool{}
 	c.mu.Lock()
 	find := c.inbox
+	for _, e := range c.history.WithFile(sum) {
+		isAllowed[e.ID.String()] = matches(e)
+	}
 	c.mu.Unlock()
 	if find == nil {
 		return nil
 	}
-	return slices.DeleteFunc(find(sum), func(f SavedFile) bool { return !isInRoom(f.Room) || c.IsDeleted(f.Room, f.ID) })
+	return slices.DeleteFunc(find(sum), func(f SavedFile) bool { return !isAllowed[f.ID] })
 }
 
 // openSaved opens the first file that still has a digest, so that the user's edits are never sent. It returns
@@ -149,8 +153,9 @@ func (c *Chat) serveFile(ctx context.Context, call *service.Request) ([]byte, er
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(c.ctx, cancel)() // a long transfer does not hold up Close
-	if file == nil && !request.Preview && !c.withholdsFile(request.SHA256) {
-		file = openSaved(ctx, c.savedFiles(request.SHA256, func(room string) bool { return caller.rooms[room] }), request.SHA256, call)
+	if file == nil && !request.Preview {
+		isServed := func(e *entry) bool { return caller.rooms[e.Room] && !e.Withheld }
+		file = openSaved(ctx, c.savedFiles(request.SHA256, isServed), request.SHA256, call)
 	}
 	if file == nil {
 		return nil, errNoFile
@@ -188,7 +193,7 @@ func (c *Chat) reportFetchedByPeer(request fileRequest, caller *peer) {
 		if !e.Outgoing || !c.wasSentTo(e, caller) || request.Offset > e.File.Size {
 			continue
 		}
-		c.reportFetched(e, who, request.Inbox)
+		c.reportFetched(e, who, request)
 		isAcknowledged := request.Offset == e.File.Size && e.To.Node == caller.ID
 		if isAcknowledged && e.FilePending {
 			e.FilePending = false
@@ -204,19 +209,19 @@ func (c *Chat) reportFetchedByGuest(m Message, guest Who) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if e := c.host.entry(m.ID); e != nil {
-		c.reportFetched(e, guest, false)
+		c.reportFetched(e, guest, fileRequest{Asked: true})
 	}
 }
 
 // reportFetched tells the host, once per person, that somebody has fetched one of the host's files. The
 // caller must hold mu.
-func (c *Chat) reportFetched(e *entry, by Who, toInbox bool) {
+func (c *Chat) reportFetched(e *entry, by Who, how fileRequest) {
 	isOwn := c.host.wrote(e) && e.To == e.FirstRecipient()
 	if !isOwn || slices.Contains(e.FetchedBy, by.Address) || len(e.FetchedBy) >= maxFetchReports {
 		return
 	}
 	e.FetchedBy = append(e.FetchedBy, by.Address)
-	c.emitToHost(Event{Kind: Taken, Room: e.Room, Message: c.host.view(e), Who: by, ToInbox: toInbox})
+	c.emitToHost(Event{Kind: Taken, Room: e.Room, Message: c.host.view(e), Who: by, ToInbox: how.Inbox, Asked: how.Asked})
 }
 
 // maxFetchReports limits the Taken events for one attachment.

@@ -62,7 +62,7 @@ func TestStateOfVersion1Opens(t *testing.T) {
 		t.Errorf("this is %s %s", self, self.Node)
 	}
 	room := wantTexts(t, c.Host(), FirstRoom, "hello\nworld", "plain", "", "from a guest")
-	if room[2].File.Name != "plan.txt" || !room[1].Plain || room[3].From.String() != "Mia (guest of Ann Lee)" || c.Unread(FirstRoom) != 1 {
+	if room[2].File.Name != "plan.txt" || !room[1].Plain || room[3].From.String() != "Mia (guest of Ann Lee)" || c.Host().Unread(FirstRoom) != 1 {
 		t.Errorf("the room has %+v", room)
 	}
 	wantTexts(t, c.Host(), Whispers, "arrived", "waits")
@@ -83,9 +83,9 @@ func BenchmarkLatecomer(b *testing.B) {
 	for b.Loop() {
 		began := time.Now()
 		bob, stop := startChat(b, "bob", Options{Dir: b.TempDir()}, ann.Node().Endpoints()[0])
-		zyretest.Wait(b, func() bool { return bob.Unread(FirstRoom) > 0 }, "no history")
+		zyretest.Wait(b, func() bool { return bob.Host().Unread(FirstRoom) > 0 }, "no history")
 		end += time.Since(began)
-		zyretest.Wait(b, func() bool { return bob.Unread(FirstRoom) == PerPerson }, "not all of it")
+		zyretest.Wait(b, func() bool { return bob.Host().Unread(FirstRoom) == PerPerson }, "not all of it")
 		all += time.Since(began)
 		stop()
 	}

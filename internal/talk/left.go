@@ -1,6 +1,11 @@
 package talk
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/zyremesh/go-zyre/internal/diagnosis"
+	"github.com/zyremesh/go-zyre/zyre"
+)
 
 // A chat can run in a directory that the user has left for another mesh, often by accident. The messages there are
 // the user's earlier history, which such a run must neither publish nor erase.
@@ -38,9 +43,20 @@ func (c *Chat) guardLeftHistory(opt Options) {
 
 func isWithheld(e *entry) bool { return e.Withheld }
 
-// withholdsFile reports whether a file is attached to a withheld message.
-func (c *Chat) withholdsFile(sum string) bool {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return slices.ContainsFunc(c.history.WithFile(sum), isWithheld)
+// Diagnose is like zyre.Node.Diagnose, but omits that colleagues still use an earlier passphrase, which would look
+// like a newer one or a typo. It recognizes them by their IDs, because a chat has another one in each mesh.
+func (c *Chat) Diagnose() zyre.Report {
+	report := c.node.Diagnose()
+	if c.state == nil {
+		return report
+	}
+	isBehind := c.state.mesh.EarlierContacts()
+	for _, p := range c.host.People() {
+		delete(isBehind, p.Node) // an ID from --id-file is the same in all meshes
+	}
+	report.Troubles = slices.DeleteFunc(report.Troubles, func(t zyre.Trouble) bool {
+		return isBehind[t.Peer] && t.Text != string(diagnosis.OnlyPeerPlain)
+	})
+	report.Findings = slices.DeleteFunc(report.Findings, func(f zyre.Finding) bool { return isBehind[f.Peer] && f.Code == "not-authorized" })
+	return report
 }

@@ -28,7 +28,7 @@ type Message struct {
 	FromDevice bool
 	CanDelete  bool // this seat may pass it to Delete
 
-	State  State  // only set for this seat's whispers, and its room messages that were archived unreceived
+	State  State  // only set for this seat's whispers, and its room messages that nobody will receive
 	Reason string // why the whisper failed, or which members of a private conversation it skipped
 	// Unreceived means that this seat wrote it to a room, and that nobody else has it yet.
 	Unreceived bool
@@ -46,6 +46,10 @@ type Message struct {
 
 // IsNote reports whether the seat's user wrote the message to themselves.
 func (m Message) IsNote() bool { return m.Own && m.Room == Whispers && m.To.Address == m.From.Address }
+
+// IsByHost reports whether the message has the permissions of its node's key. That of a guest or a linked device
+// does not, so programs must get neither the key nor From.Member with it.
+func (m Message) IsByHost() bool { return m.From.Guest == "" && !m.FromDevice }
 
 // Compare sorts the messages of one room, or whispers.
 func (m Message) Compare(other Message) int {

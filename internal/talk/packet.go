@@ -24,6 +24,7 @@ const (
 	flagDelete     = "delete"  // the chat accepts deletions
 	flagParties    = "with"    // the chat supports private conversations
 	flagGaps       = "after"   // the chat shows where a private conversation lacks a message
+	flagAsked      = "asked"   // the chat accepts fileRequest.Asked
 	flagClones     = "clones"  // the chat exchanges the claims that detect clones
 
 	clusterHeader = "X-ZYRE-CLUSTER"

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zyremesh/go-zyre/internal/talk/history"
 	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/internal/talk/outbox"
 	"github.com/zyremesh/go-zyre/internal/talk/retention"
@@ -23,12 +24,12 @@ type Party struct {
 }
 
 // copiesOf returns all entries of a local seat's message. They share a SortKey. The caller must hold mu.
-func (c *Chat) copiesOf(e *entry) []*entry {
+func copiesOf(h *history.Store, e *entry) []*entry {
 	copies := []*entry{e}
 	if e.With == nil {
 		return copies
 	}
-	for _, other := range slices.Concat(c.history.Between(Whispers, e.SortKey, e.SortKey+1)) {
+	for _, other := range slices.Concat(h.Between(Whispers, e.SortKey, e.SortKey+1)) {
 		if other != e && other.FirstID == e.FirstID {
 			copies = append(copies, other)
 		}
@@ -39,12 +40,18 @@ func (c *Chat) copiesOf(e *entry) []*entry {
 // progress lists the states of a whisper to a chat, from the least to the most advanced.
 var progress = []State{Failed, Waiting, Offered, Held, Delivered}
 
-// combinedState returns the least advanced state among the copies of a message, and the reasons for any
+// deliveryOf returns the least advanced state among the copies of a message, and the reasons for any
 // failures. A skipped copy makes the message fail only if all are skipped. The caller must hold mu.
-func (c *Chat) combinedState(e *entry) (State, string) {
+func deliveryOf(h *history.Store, e *entry) (State, string) {
+	switch {
+	case e.IsNote():
+		return "", ""
+	case e.With == nil:
+		return e.ShownState(), e.Reason
+	}
 	var ranks []int
 	var failures, notes []string
-	for _, one := range c.copiesOf(e) {
+	for _, one := range copiesOf(h, e) {
 		if note := skipNote(one); note != "" {
 			notes = append(notes, note)
 			continue
@@ -95,14 +102,14 @@ func (c *Chat) identify(p participant) (_ Who, isKnown bool) {
 	return host.GuestNamed(p.Guest, p.Name), true
 }
 
-// viewParty returns a private conversation as the seat sees it. The caller must hold mu.
-func (s *Seat) viewParty(all []participant) *Party {
+// viewParty returns a private conversation as one participant sees it. The caller must hold mu.
+func (c *Chat) viewParty(all []participant, self Address, display func(Who) Who) *Party {
 	party := &Party{ID: model.PartyID(all), all: all}
 	folded := map[Address]string{}
 	for _, p := range all {
-		if p.Address != s.address() {
-			who, _ := s.chat.identify(p)
-			who = s.chat.forDisplay(who)
+		if p.Address != self {
+			who, _ := c.identify(p)
+			who = display(who)
 			folded[who.Address] = model.Fold(who.Name)
 			party.Others = append(party.Others, who)
 		}
@@ -139,7 +146,7 @@ func (s *Seat) NewParty(to []Who) (*Party, error) {
 	slices.SortFunc(all, participant.Compare)
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return s.viewParty(all), nil
+	return c.viewParty(all, self.Address, c.forDisplay), nil
 }
 
 // Parties returns the seat's private conversations that have messages, the most recently used first.

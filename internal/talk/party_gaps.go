@@ -81,14 +81,3 @@ func (c *Chat) fillGaps(arrived *entry) {
 		}
 	}
 }
-
-// missingAuthor returns the author of a message that an incoming reply has overtaken, or nil. The caller must
-// hold mu.
-func (c *Chat) missingAuthor(e *entry) *Who {
-	if !e.Incoming || len(e.After) == 0 {
-		return nil
-	}
-	p, _ := model.FindParticipant(e.With, e.After[0].From)
-	who, _ := c.identify(p)
-	return new(c.forDisplay(who))
-}

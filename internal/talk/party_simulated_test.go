@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -47,10 +46,10 @@ func TestAPrivateConversationWithGuests(t *testing.T) {
 		time.Sleep(time.Second)
 		wantStates(t, ann.seat(), Delivered)
 		check.Equal(t, "events: waiting, held, delivered", len(ann.shown(Said, Changed)), 3)
-		bob.current().MarkReadUpTo(Whispers, ann.seat().Self(), model.MaxOrder)
-		check.Equal(t, "unread", bob.current().Unread(Whispers), 1)
-		bob.current().MarkPartyRead(party.ID, model.MaxOrder)
-		check.Equal(t, "unread", bob.current().Unread(Whispers), 0)
+		bob.seat().MarkRead(Whispers, isIn(Conversation{With: ann.seat().Self()}))
+		check.Equal(t, "unread", bob.current().Host().Unread(Whispers), 1)
+		bob.seat().MarkRead(Whispers, isIn(Conversation{Party: party}))
+		check.Equal(t, "unread", bob.current().Host().Unread(Whispers), 0)
 		check.Equal(t, "outsiders' parties", len(outsider.Parties())+len(eve.seat().Parties()), 0)
 		check.Equal(t, "refused", outsider.WhisperParty(t.Context(), party, "hi") != nil, true)
 

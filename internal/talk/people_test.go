@@ -93,8 +93,8 @@ func TestUnreadCountsOnlyWhatOthersWroteToTheHost(t *testing.T) {
 	f.must(f.host.Say(t.Context(), FirstRoom, "own"))
 	f.must(mia.Say(t.Context(), FirstRoom, "from Mia"))
 	f.must(mia.Whisper(t.Context(), tom.Self(), "between guests"))
-	check.Equal(t, "room", f.Unread(FirstRoom), 1)
-	check.Equal(t, "whispers", f.Unread(Whispers), 0)
+	check.Equal(t, "room", f.Host().Unread(FirstRoom), 1)
+	check.Equal(t, "whispers", f.Host().Unread(Whispers), 0)
 	check.Equal(t, "own message", f.host.Messages(FirstRoom, -1)[0].Unread, false)
 	check.Equal(t, "view of a guest", tom.Messages(FirstRoom, 1)[0].Unread, false)
 }

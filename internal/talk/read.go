@@ -1,56 +1,37 @@
 package talk
 
-import (
-	"slices"
-
-	"github.com/zyremesh/go-zyre/internal/talk/model"
-)
-
-// MarkReadUpTo records that the host has read the messages of a room whose Order is at most order. In
-// Whispers, it marks only those from the person with from's Address and Member.
-func (c *Chat) MarkReadUpTo(room string, from Who, order int64) {
-	c.markReadWhere(room, order, func(e *entry) bool {
-		isFromPartner := e.With == nil && e.From == from.Address && e.Member == from.Member
-		return room != Whispers || isFromPartner
-	})
+// isUnread reports whether a recent entry counts as unread. The chat stores no marks for guests. The caller must hold mu.
+func (s *Seat) isUnread(e *entry) bool {
+	isMarked := e.Unread && s.guest == "" && !s.wrote(e)
+	return isMarked && s.sees(e) && s.chat.history.IsShown(e)
 }
 
-// MarkPartyRead is like MarkReadUpTo for the private conversation with the given ID.
-func (c *Chat) MarkPartyRead(id string, order int64) {
-	c.markReadWhere(Whispers, order, func(e *entry) bool { return c.isUnread(e) && model.PartyID(e.With) == id })
+// Unread returns the number of UnreadMessages.
+func (s *Seat) Unread(room string) (count int) {
+	s.chat.mu.Lock()
+	defer s.chat.mu.Unlock()
+	for _, e := range s.chat.room(room).Entries() {
+		if s.isUnread(e) {
+			count++
+		}
+	}
+	return count
 }
 
 // UnreadMessages returns all messages in a room or in Whispers that the host has not read, oldest first.
-func (c *Chat) UnreadMessages(room string) []Message {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.host.newest(c.room(room).Entries(), -1, c.isUnread)
+func (s *Seat) UnreadMessages(room string) []Message {
+	s.chat.mu.Lock()
+	defer s.chat.mu.Unlock()
+	return s.newest(s.chat.room(room).Entries(), -1, s.isUnread)
 }
 
-func (c *Chat) markReadWhere(room string, order int64, isInConversation func(*entry) bool) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if !c.history.HasRoom(room) {
-		return
+// MarkRead records that the host has read the matching messages in a room or in Whispers, or all if matches is nil.
+// matches must not call the chat. For a guest, MarkRead does nothing.
+func (s *Seat) MarkRead(room string, matches func(Message) bool) {
+	s.chat.mu.Lock()
+	defer s.chat.mu.Unlock()
+	isRead := func(e *entry) bool { return matches == nil || !s.sees(e) || matches(s.view(e)) }
+	if s.guest == "" && s.chat.history.MarkRead(room, isRead) {
+		s.chat.host.emit(Event{Kind: Read, Room: room})
 	}
-	r := c.room(room)
-	var read []*entry
-	for _, e := range r.Entries() {
-		if e.Unread && e.SortKey <= order && isInConversation(e) {
-			e.Unread = false
-			read = append(read, e)
-		}
-	}
-	if len(read) == 0 {
-		return
-	}
-	// One line of the history file marks a whole room. Anything less needs a line per entry.
-	if slices.ContainsFunc(r.Entries(), c.isUnread) {
-		for _, e := range read {
-			c.history.Update(e)
-		}
-	} else {
-		c.history.UpdateRead(room)
-	}
-	c.host.emit(Event{Kind: Read, Room: room})
 }

@@ -4,11 +4,10 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
-func TestMarkReadUpToMarksOneConversationAndIsStored(t *testing.T) {
+func TestMarkReadMarksOneConversationAndIsStored(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	c, stop := startIn(t, Options{Dir: dir})
@@ -23,8 +22,10 @@ func TestMarkReadUpToMarksOneConversationAndIsStored(t *testing.T) {
 	page.Take()
 
 	room := c.host.Messages(FirstRoom, -1)
-	c.MarkReadUpTo(FirstRoom, Who{}, room[0].Order-1)
-	c.MarkReadUpTo("elsewhere", Who{}, model.MaxOrder)
+	c.host.MarkRead(FirstRoom, func(m Message) bool { return m.Order <= room[0].Order-1 })
+	c.host.MarkRead("elsewhere", nil)
+	mia.MarkRead(FirstRoom, nil)
+	check.Equal(t, "marks that a guest sees", mia.Unread(FirstRoom), 0)
 	hasRead := func() (found bool) {
 		for _, ev := range page.Take() {
 			found = found || ev.Kind == Read
@@ -32,22 +33,26 @@ func TestMarkReadUpToMarksOneConversationAndIsStored(t *testing.T) {
 		return found
 	}
 	check.Equal(t, "event without a change", hasRead(), false)
-	c.MarkReadUpTo(FirstRoom, Who{}, room[1].Order)
+	c.host.MarkRead(FirstRoom, func(m Message) bool { return m.Order <= room[1].Order })
 	check.Equal(t, "event", hasRead(), true)
-	c.MarkReadUpTo(Whispers, Who{Address: tom.address(), Member: "another key"}, model.MaxOrder)
-	c.MarkReadUpTo(Whispers, mia.Self(), model.MaxOrder)
+	c.host.MarkRead(Whispers, isIn(Conversation{With: Who{Address: tom.address(), Member: "another key"}}))
+	c.host.MarkRead(Whispers, isIn(Conversation{With: mia.Self()}))
 	stop()
 
 	c, stop = startIn(t, Options{Dir: dir})
-	check.Equal(t, "unread in the room", c.Unread(FirstRoom), 1)
-	check.Equal(t, "unread whispers", c.Unread(Whispers), 1)
-	c.MarkReadUpTo(FirstRoom, Who{}, room[2].Order)
+	check.Equal(t, "unread in the room", c.Host().Unread(FirstRoom), 1)
+	check.Equal(t, "unread whispers", c.Host().Unread(Whispers), 1)
+	c.host.MarkRead(FirstRoom, func(m Message) bool { return m.Order <= room[2].Order })
 	stop()
 
 	c, _ = startIn(t, Options{Dir: dir})
-	check.Equal(t, "unread in the room at last", c.Unread(FirstRoom), 0)
+	check.Equal(t, "unread in the room at last", c.Host().Unread(FirstRoom), 0)
 	page, unwatch = c.host.Watch()
 	defer unwatch()
-	c.MarkRead(Whispers)
+	c.Host().MarkRead(Whispers, nil)
 	check.Equal(t, "event from the terminal", hasRead(), true)
+}
+
+func isIn(v Conversation) func(Message) bool {
+	return func(m Message) bool { return m.Conversation().ID() == v.ID() }
 }

@@ -38,42 +38,52 @@ func (c *Chat) authorOf(e *entry) Who {
 	return author
 }
 
-// view returns an entry as the seat sees it. The caller must hold mu.
+// view returns an entry of the present history as the seat sees it. The caller must hold mu.
 func (s *Seat) view(e *entry) Message {
+	m := s.viewIn(s.chat.history, e, s.chat.forDisplay)
+	m.CanDelete = e.Outgoing && s.checkDeletable(e) == nil
+	return m
+}
+
+// viewIn makes the Message that every interface shows, from the present history or an earlier one. display adds the
+// marks to a name. The caller must hold mu.
+func (s *Seat) viewIn(h *history.Store, e *entry, display func(Who) Who) Message {
 	m := Message{
 		ID: e.ShownID().String(), Room: e.Room, Order: e.SortKey, Time: e.ShownTime(),
-		From: s.chat.forDisplay(s.chat.authorOf(e)),
-		Text: e.Text, File: e.File,
+		From: display(s.chat.authorOf(e)), FromDevice: e.IsFromDevice(),
+		Text: e.Text, File: e.File, Batch: e.Batch(),
 		Own: s.wrote(e), PassedOn: !e.FromAuthor, Plain: e.Plain || e.Occurrence > 0,
 	}
-	m.FromDevice = e.IsFromDevice()
-	m.Unreceived = e.Unreceived && m.Own && !e.IsArchived()
-	m.Unreplicated = (e.Unreplicated || e.Unreceived) && m.Own // release 0.5.0 stores only the latter
-	m.NotKept = e.NotKept && s.guest == "" && s.chat.history.Archives()
-	m.Batch = e.Batch()
 	if m.Batch != (Batch{}) {
 		m.Text = ""
 	}
-	m.Unread = e.Unread && s.guest == "" && !m.Own
-	if e.Room == Whispers {
-		m.To = s.chat.forDisplay(e.Receiver)
+	if s.guest == "" { // guests learn neither what the host has read, nor what it stores
+		m.Unread = e.Unread && !m.Own && !e.IsArchived()
+		m.NotKept = e.NotKept && h.Archives()
 	}
-	if m.Own && !e.IsNote() {
-		m.State = e.ShownState()
-		m.Reason = e.Reason
+	self := e.To // the seat had another address in an earlier history
+	if m.Own {
+		self = e.From
+		m.Unreceived = e.Unreceived
+		m.Unreplicated = e.Unreplicated || e.Unreceived // release 0.5.0 stores only the latter
+		m.State, m.Reason = deliveryOf(h, e)
 	}
-	if e.Unreceived && m.Own && e.IsArchived() { // it is no longer offered to anybody
+	if isOffered := h == s.chat.history && !e.IsArchived(); m.Unreceived && !isOffered {
+		m.Unreceived = false
 		m.State = Failed
-		m.Reason = "not received by anybody"
+		m.Reason = "not received by anybody, and it will not be sent any more"
+	}
+	if e.Room == Whispers {
+		m.To = display(e.Receiver)
 	}
 	if e.With != nil {
-		m.Party = s.viewParty(e.With)
-		m.Missing = s.chat.missingAuthor(e)
-		if m.Own {
-			m.State, m.Reason = s.chat.combinedState(e)
-		}
+		m.Party = s.chat.viewParty(e.With, self, display)
 	}
-	m.CanDelete = e.Outgoing && s.checkDeletable(e) == nil
+	if e.Incoming && len(e.After) > 0 { // a reply has overtaken the message that it answers
+		p, _ := model.FindParticipant(e.With, e.After[0].From)
+		author, _ := s.chat.identify(p)
+		m.Missing = new(display(author))
+	}
 	return m
 }
 
@@ -199,32 +209,6 @@ func (s *Seat) entry(id string) *entry {
 		}
 	}
 	return nil
-}
-
-// isUnread reports whether an entry counts as unread for the host. The caller must hold mu.
-func (c *Chat) isUnread(e *entry) bool {
-	return e.Unread && c.host.sees(e) && !c.host.wrote(e) && c.history.IsShown(e)
-}
-
-// Unread returns the number of messages in a room or in Whispers that the host has not read.
-func (c *Chat) Unread(room string) (count int) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for _, e := range c.room(room).Entries() {
-		if c.isUnread(e) {
-			count++
-		}
-	}
-	return count
-}
-
-// MarkRead records that the host has read all messages in a room or in Whispers.
-func (c *Chat) MarkRead(room string) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.history.MarkRead(room) {
-		c.host.emit(Event{Kind: Read, Room: room})
-	}
 }
 
 // seesArchive reports whether a seat may see archived messages of a room. Guests get only the last 30 days of a

@@ -267,17 +267,17 @@ func (c *Chat) settle(e *entry, state State, reason string) {
 	if e.State != Waiting && e.State != Held {
 		return // a receipt has overtaken the answer
 	}
-	before, _ := c.combinedState(e)
+	before, _ := deliveryOf(c.history, e)
 	e.State = state
 	e.Reason = usertext.Truncate(reason, maxReasonBytes)
 	c.history.Update(e)
 	if state == Failed && e.Outgoing {
-		for _, one := range c.copiesOf(e) {
+		for _, one := range copiesOf(c.history, e) {
 			one.FailedAt = c.now().UnixMilli()
 			c.history.Update(one)
 		}
 	}
-	if combined, _ := c.combinedState(e); combined != before || state == Failed || e.With == nil {
+	if combined, _ := deliveryOf(c.history, e); combined != before || state == Failed || e.With == nil {
 		c.emitMessage(Changed, e)
 	}
 }

@@ -41,12 +41,12 @@ func TestAWhisperWaitsAcrossRestarts(t *testing.T) {
 		bob.want(Whispers, "one", "two")
 		wantStates(t, ann.seat(), Delivered, Delivered)
 		bob.restart()
-		if bob.current().Unread(Whispers) != 2 {
+		if bob.current().Host().Unread(Whispers) != 2 {
 			t.Error("the whispers count as read")
 		}
-		bob.current().MarkRead(Whispers)
+		bob.current().Host().MarkRead(Whispers, nil)
 		bob.restart()
-		if bob.current().Unread(Whispers) != 0 {
+		if bob.current().Host().Unread(Whispers) != 0 {
 			t.Error("the whispers count as unread")
 		}
 	})

@@ -2,8 +2,9 @@
 // after one has left. The tests depend on each other, and run in order. run.sh sets ZYRE and CHROMIUM.
 import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
+import { createHash } from "node:crypto";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { after, afterEach, before, test } from "node:test";
@@ -62,7 +63,8 @@ test("one encrypts and keeps her draft, and the other two are told", async () =>
   await say(cat.page, secrets[0]);
   await choose(cat.page, { name: secrets[2], mimeType: "text/plain", buffer: Buffer.from("ends in May") });
   await confirm(cat.page);
-  await until(() => cat.output.split("has downloaded lease.txt").length === 3, () => `two downloads in:\n${cat.output}`);
+  const isCopy = (name) => name.endsWith(createHash("sha256").update("ends in May").digest("hex"));
+  await until(() => readdirSync(office.dir, { recursive: true }).filter(isCopy).length === 3, () => "two automatic downloads");
   await go(ann.page, "bob");
   await say(ann.page, secrets[1]);
   await row(ann.page, secrets[1]).getByText("delivered").waitFor();
@@ -79,6 +81,15 @@ test("one encrypts and keeps her draft, and the other two are told", async () =>
   await button(bob.page, "I have it").click();
   await button(cat.page, "Encrypt").click();
   await Promise.all([bob, cat].map(({ page }) => reloads(page, () => enter(page, first))));
+  assert.doesNotMatch(cat.output, /has downloaded/);
+  assert.deepEqual([ann, bob].map(({ output }) => output.split("may have a new passphrase").length - 1), [0, 1]);
+  await button(bob.page, /Earlier history.*1 unread/).click();
+  await shows(bob.page, "also contains your whispers");
+  await inspectBoth(bob.page, "earlier-unread");
+  await button(bob.page.getByRole("dialog"), /ann.*1 unread/).click();
+  await sees(bob.page, secrets[1]);
+  await bob.page.locator(".badge").waitFor({ state: "detached" });
+  await go(bob.page, "CHAT");
   await say(cat.page, secrets[3]);
   await Promise.all([ann, bob].map(({ page }) => sees(page, secrets[3])));
 });

@@ -5,6 +5,7 @@ package chat
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -66,4 +67,24 @@ func TestProgramsKeepADeletedFileButNoLongerReceiveIt(t *testing.T) {
 	awaitFile(t, filepath.Join(late, "plan (2)"))
 	wantMissing(t, filepath.Join(late, "plan"))
 	clitest.WantFile(t, filepath.Join(early, "plan"), "wrong")
+}
+
+func TestOnlyARequestedDownloadIsAnnounced(t *testing.T) {
+	t.Parallel()
+	port := clitest.Port(t)
+	clitest.StartChat(t, port, "cache", "--state", t.TempDir())
+	code, stdout, _ := clitest.Execute(t, "/file "+clitest.WriteFile(t, "a", "x")+"\n", clitest.OnLoopback(port, "chat", "--wait", "30s")...)
+	check.Equal(t, "exit code", code, 0)
+	check.Equal(t, "it is announced", strings.Contains(stdout, "has downloaded"), false)
+}
+
+func TestAnInboxDoesNotServeAFileToWhoeverNamesIt(t *testing.T) {
+	t.Parallel()
+	port := clitest.Port(t)
+	inbox := t.TempDir()
+	check.NoError(t, os.Rename(filepath.Dir(clitest.WriteFile(t, "plan", "earlier")), filepath.Join(inbox, "@CHAT")))
+	office := clitest.StartChat(t, port, "office", "--inbox", inbox)
+	clitest.StartChat(t, port, "ann").Type("/file " + clitest.WriteFile(t, "plan", "earlier"))
+	office.Want("ann sends")
+	check.Equal(t, "files to serve", len(check.Must(openReceipts(inbox)).find("")), 0)
 }

@@ -96,6 +96,8 @@ func (c *Session) awaitLastWhispers(ctx context.Context) {
 	c.takeEvents()
 	switch {
 	case waiting == 0:
+	case c.restart != nil:
+		c.restart.notices = append(c.restart.notices, fmt.Sprintf("Whispers that were not delivered before the passphrase changed: %d. Send them again.", waiting))
 	case c.talk.Dir() == "":
 		c.note("Undelivered whispers that will be lost, because this chat stores nothing: %d.", waiting)
 	default:

@@ -45,25 +45,17 @@ func (c *Session) summarize(what string, m talk.Message, who talk.Address) (show
 // jsonFileEvent is the --json line for an attachment that was saved, sent to an inbox, or not received.
 type jsonFileEvent struct {
 	transfer.JSONEvent
-	Guest *jsonGuest `json:"guest,omitempty"`
-	Batch talk.Batch `json:"batch,omitzero"`
-}
-
-type jsonGuest struct {
-	ID   string `json:"id"`
-	Host string `json:"host"`
+	Guest *ui.JSONGuest `json:"guest,omitempty"`
+	Batch talk.Batch    `json:"batch,omitzero"`
 }
 
 // fileEvent returns an event about the attachment of m. peer is its sender or, for SENT, its receiver.
 func fileEvent(kind string, m talk.Message, peer talk.Who) jsonFileEvent {
-	ev := jsonFileEvent{Batch: m.Batch, JSONEvent: transfer.JSONEvent{
+	ev := jsonFileEvent{Batch: m.Batch, Guest: ui.GuestOf(peer), JSONEvent: transfer.JSONEvent{
 		Type: kind, Peer: peer.Node.String(), Name: peer.Name,
 		Group: m.Room, File: m.File.Name, Size: &m.File.Size, SHA256: m.File.SHA256,
 	}}
-	// A script must not give a guest or a linked device the rights of the host.
-	if peer.Guest != "" {
-		ev.Guest = &jsonGuest{ID: peer.Guest, Host: peer.Host}
-	} else if !m.FromDevice {
+	if m.IsByHost() {
 		ev.Member = peer.Member
 	}
 	return ev
@@ -119,7 +111,7 @@ func (c *Session) restOfBatch(m talk.Message) string {
 	return ". Further failures are not shown; /files lists what is saved."
 }
 
-// onFetched tells the user that somebody has fetched a file of theirs.
+// onFetched tells the user that somebody has fetched a file of theirs, unless a chat has only cached it.
 func (c *Session) onFetched(taken *talk.Event) {
 	m := taken.Message
 	who := c.style.Who(taken.Who)
@@ -132,9 +124,13 @@ func (c *Session) onFetched(taken *talk.Event) {
 			ev.Remote = remote.String()
 		}
 		c.printJSON(ev)
+	} else if !taken.Asked {
+		return
 	}
 	showFile, showSummary := c.summarize("taken", m, taken.Who.Address)
 	switch {
+	case showSummary && taken.ToInbox:
+		c.note("sent all %d files to %s", m.Batch.Count, who)
 	case showSummary:
 		c.note("%s has downloaded all %d files.", who, m.Batch.Count)
 	case showFile && taken.ToInbox:

@@ -133,7 +133,7 @@ func (f *transfers) openInbox() error {
 		},
 	}
 	f.inbox.ctx, f.inbox.cancel = context.WithCancel(context.Background())
-	f.talk.ServeInbox(f.inbox.find)
+	f.talk.ServeInbox(f.inbox.received.find)
 	return nil
 }
 

@@ -58,7 +58,8 @@ func TestALargeBatchIsReportedInTwoLines(t *testing.T) {
 	batch := offerFiles(t, c, "a", "b", "c", "d", "e", "f")
 	out.Reset()
 	for _, m := range batch {
-		c.onFetched(&talk.Event{Message: m, Who: talk.Who{Name: "bob"}})
+		c.onFetched(&talk.Event{Message: m, Who: talk.Who{Name: "a cache"}})
+		c.onFetched(&talk.Event{Message: m, Who: talk.Who{Name: "bob"}, Asked: true})
 	}
 	if got, want := out.String(), "* bob has downloaded a.\n* bob has downloaded all 6 files.\n"; got != want {
 		t.Errorf("got %q, want %q", got, want)

@@ -246,7 +246,7 @@ func (b *inbox) checkSender(m talk.Message) error {
 	if b.rules.Expects(m.From.Node, identity.Key, hooks.File{Group: m.Room, Name: "file"}) != nil {
 		return errExcluded
 	}
-	if m.From.Guest != "" || m.FromDevice {
+	if !m.IsByHost() {
 		return errors.New("--from does not cover a sender's guests or linked devices; use /get to download the file")
 	}
 	return nil
@@ -264,23 +264,16 @@ func (b *inbox) save(ctx context.Context, m talk.Message) (path string, err erro
 			return "", err
 		}
 	}
-	inside, _ := filepath.Rel(b.saver.dir, path) // the saver has joined the two
-	if err := b.received.add(receiptOf(m, inside)); err != nil {
+	receipt := m.ID
+	if downloaded { // otherwise its sender may know only the digest, and must not be served the file
+		inside, _ := filepath.Rel(b.saver.dir, path) // the saver has joined the two
+		receipt = receiptOf(m, inside)
+	}
+	if err := b.received.add(receipt); err != nil {
 		return "", fmt.Errorf("the file is in %s, but might be downloaded again because saving the download record failed: %w", path, err)
 	}
 	if !downloaded && b.talk.SupportsOffers(m.From.Node) {
 		_ = b.talk.Acknowledge(ctx, m) // best effort: it only lets a piped sender exit sooner
 	}
 	return path, nil
-}
-
-// find returns the received files with a digest, including those that older chats have published.
-func (b *inbox) find(sum string) []talk.SavedFile {
-	files := b.received.find(sum)
-	for _, r := range b.rules.Receipts() {
-		if r.SHA256 == sum && r.Group != "" {
-			files = append(files, talk.SavedFile{Room: r.Group, Path: filepath.Join(b.saver.dir, b.rules.Path(r.File))})
-		}
-	}
-	return files
 }

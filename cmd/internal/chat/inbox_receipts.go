@@ -92,7 +92,7 @@ func (r *receipts) find(sum string) (files []talk.SavedFile) {
 		}
 		id, location, _ := strings.Cut(line, " ")
 		if v, err := url.ParseQuery(location); err == nil && filepath.IsLocal(v.Get("path")) {
-			files = append(files, talk.SavedFile{ID: id, Room: v.Get("room"), Path: filepath.Join(filepath.Dir(r.path), v.Get("path"))})
+			files = append(files, talk.SavedFile{ID: id, Path: filepath.Join(filepath.Dir(r.path), v.Get("path"))})
 		}
 	}
 	return files

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/chat/ui"
+	"github.com/zyremesh/go-zyre/cmd/internal/chat/web"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/internal/talk"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
@@ -63,21 +64,32 @@ func (c *Session) runNotifier(ctx context.Context) {
 	})
 }
 
+// hintAtMove tells the user that their colleagues may have a new passphrase. The window has its own hint.
+func (c *Session) hintAtMove() {
+	c.display.Note(web.MoveHint)
+	c.announce(Notification{Topic: "move", Title: "Zyre Chat", Body: web.MoveHint}, (*web.Window).Links)
+}
+
 func (c *Session) showOnDesktop(m talk.Message) {
-	isAnnounced := c.window != nil && c.window.Announces()
-	if isAnnounced || !c.usesDesktop {
-		return
-	}
 	note := Notification{Topic: topicOf(m), Origin: m.From.Node.String(), Subject: m.ID, Body: excerpt(m)}
 	place := " in " + m.Room
 	if m.Room == talk.Whispers {
 		place = " (private)"
 	}
 	note.Title = usertext.Line(m.From.String() + place)
-	if c.window != nil {
-		note.OnClick = func() { go c.post(func() { c.browse(c.window.LinksTo(m)) }) }
+	if c.window == nil || !c.window.Announces() {
+		c.announce(note, func(w *web.Window) web.Links { return w.LinksTo(m) })
 	}
-	c.notifier.Show(note)
+}
+
+// announce shows a desktop notification that opens the window when it is clicked.
+func (c *Session) announce(note Notification, links func(*web.Window) web.Links) {
+	if c.window != nil {
+		note.OnClick = func() { go c.post(func() { c.browse(links(c.window)) }) }
+	}
+	if c.usesDesktop {
+		c.notifier.Show(note)
+	}
 }
 
 // topicOf lets a notification replace only one of the same sender in the same conversation.

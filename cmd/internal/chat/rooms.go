@@ -23,8 +23,8 @@ func (c *Session) markRead() {
 	if c.isPiped && c.opt.Open { // the user reads in the window, which marks each conversation
 		return
 	}
-	c.talk.MarkRead(c.room)
-	c.talk.MarkRead(talk.Whispers)
+	c.style.Reader.MarkRead(c.room, nil)
+	c.style.Reader.MarkRead(talk.Whispers, nil)
 	c.display.Refresh()
 }
 

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -210,6 +211,11 @@ func (c *Session) begin(ctx context.Context) error {
 	for _, room := range c.talk.Rooms() {
 		c.display.Earlier(room)
 	}
+	isPresent := func(m talk.Message) bool { return m.Earlier == "" }
+	if unread := slices.DeleteFunc(c.style.Reader.UnreadMessages(talk.Whispers), isPresent); len(unread) > 0 {
+		c.note("Unread whispers from before the encryption changed:")
+		c.display.Found(unread)
+	}
 	c.takeEvents()
 	c.usesDesktop = c.opt.Open || !c.isPiped // only now, because the user is about to see the stored history
 	c.screen.Start(c.talk, c.style, c.complete)
@@ -247,6 +253,7 @@ func (c *Session) loop(signaled context.Context) error {
 	defer cancel()
 	c.stop = cancel
 	c.running.Go(func() { c.runNotifier(ctx) })
+	c.running.Go(func() { web.WatchMoves(ctx, c.talk, c.window, func() { c.post(c.hintAtMove) }) })
 	c.isService = c.opt.Open || c.server != nil
 	input := c.input.lines()
 	var lines <-chan ui.Input // nil until the room has had time to fill

@@ -26,9 +26,6 @@ func (c *Session) startWindow(ctx context.Context) (err error) {
 	}
 	c.controls = &controls{session: c, ctx: ctx, secretNames: c.opt.currentSecrets().Names()}
 	c.window, err = web.StartWindow(ctx, c.talk, c.controls, c.opt.Handover, func(text string) { c.display.Note(console.Escape(text)) })
-	if err == nil && c.hasTypist() {
-		c.window.HintInTerminal()
-	}
 	if err != nil && !c.opt.Open {
 		c.note("zyre chat --open will not find this chat: %s", console.Escape(err.Error()))
 		return nil

@@ -138,7 +138,9 @@ func (h *Store) replay(l journalRecord) bool {
 		r.put(l.Entry)
 	}
 	if l.Read {
-		r.markRead()
+		for _, e := range r.entries {
+			e.Unread = false
+		}
 	}
 	return l != journalRecord{}
 }

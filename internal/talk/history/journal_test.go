@@ -48,7 +48,7 @@ func TestTheHistoryFileIsCompacted(t *testing.T) {
 	if c := f.TakeChanges(); c.isWhole || len(c.lines) != 1 {
 		t.Errorf("at the limit: %s", model.Encode(c.lines))
 	}
-	f.MarkRead(firstRoom)
+	f.MarkRead(firstRoom, func(*Entry) bool { return true })
 	if c := f.TakeChanges(); !c.isWhole || len(c.lines) != 2 || c.lines[1].Entry.Text != "stored" {
 		t.Errorf("over the limit: %s", model.Encode(c.lines))
 	}

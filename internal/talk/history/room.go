@@ -165,14 +165,6 @@ func firstFrom(entries []*Entry, key int64) int {
 	return i
 }
 
-func (r *Room) markRead() (changed bool) {
-	for _, e := range r.entries {
-		changed = changed || e.Unread
-		e.Unread = false
-	}
-	return changed
-}
-
 // DeletionOf returns the entry that has deleted a message, or nil.
 func (r *Room) DeletionOf(message *model.Record) *Entry {
 	return r.byID[model.DeletionID(message.Signer, message.ID())]

@@ -275,14 +275,26 @@ func (h *Store) UnreceivedInThisRun() (entries []*Entry) {
 // IsShown reports whether an entry of the store is the first among the duplicate records of one shout.
 func (h *Store) IsShown(e *Entry) bool { return h.Room(e.Room).plain.isShown(e) }
 
-// MarkRead marks all entries of a room as read, and reports whether any was unread.
-func (h *Store) MarkRead(room string) bool {
-	changed := h.Room(room).markRead()
-	if changed {
-		h.UpdateRead(room)
+// MarkRead records that the host has read the matching recent entries of a room, and reports whether any was unread.
+func (h *Store) MarkRead(room string, matches func(*Entry) bool) bool {
+	if !h.HasRoom(room) {
+		return false
 	}
-	return changed
+	var read []*Entry
+	entries := h.Room(room).entries
+	for _, e := range entries {
+		if e.Unread && matches(e) {
+			e.Unread = false
+			read = append(read, e)
+		}
+	}
+	// One line of the history file marks a whole room. Anything less needs a line per entry.
+	if slices.ContainsFunc(entries, func(e *Entry) bool { return e.Unread }) {
+		for _, e := range read {
+			h.Update(e)
+		}
+	} else if len(read) > 0 {
+		h.appendJournal(journalRecord{Room: room, Read: true})
+	}
+	return len(read) > 0
 }
-
-// UpdateRead is like Update for a room whose entries the host has all read. It needs only one line in the file.
-func (h *Store) UpdateRead(room string) { h.appendJournal(journalRecord{Room: room, Read: true}) }

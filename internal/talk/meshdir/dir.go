@@ -13,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/jsonfile"
+	"github.com/zyremesh/go-zyre/zyre"
 )
 
 const (
@@ -71,6 +72,7 @@ type profile struct {
 	Rooms     []string `json:"rooms"`
 	Inherited []string `json:"inherited_rooms"`
 	Contacts  []struct {
+		Node   zyre.ID   `json:"node"`
 		Key    curve.Key `json:"key"`
 		Member string    `json:"member"`
 	} `json:"known"`

@@ -24,6 +24,17 @@ func (d *Dir) Earlier() []*Dir {
 	return d.filter(func(other *Dir) bool { return d.isInFamily(other) || d.follows(other) })
 }
 
+// EarlierContacts returns the nodes that the user knew in the meshes of Earlier.
+func (d *Dir) EarlierContacts() map[zyre.ID]bool {
+	nodes := map[zyre.ID]bool{}
+	for _, other := range d.Earlier() {
+		for _, contact := range other.profile.Contacts {
+			nodes[contact.Node] = true
+		}
+	}
+	return nodes
+}
+
 // Previous returns the directory that the user has left for this one with this start, or nil.
 func (d *Dir) Previous() *Dir {
 	found := d.filter(func(other *Dir) bool {

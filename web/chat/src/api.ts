@@ -39,7 +39,7 @@ export const isWhisper = (conversation: string) => !conversation.startsWith("#")
 export const isParty = (conversation: string) => conversation.startsWith("&");
 
 /** A History is what the host could read before a change of passphrase. */
-export type History = { id: string; count: number; first: number; last: number; keep: string };
+export type History = { id: string; count: number; first: number; last: number; keep: string; lasts: boolean };
 
 /** A Level selects the messages of a room that notify the user. */
 export type Level = "all" | "mentions" | "nothing";

@@ -48,7 +48,7 @@ function Seated({ guest, role, draftsFrom }: { guest: string; role: Role; drafts
     return () => listening.abort();
   }, [chat]);
   useLayoutEffect(() => {
-    const unread = chat.ending ? 0 : chat.allUnread;
+    const unread = chat.ending ? 0 : chat.unreadIn();
     document.title = unread > 0 ? `(${count(unread)}) zyre chat` : "zyre chat";
   });
   if (chat.ending) {

@@ -117,8 +117,9 @@ export class Chat {
     return this.summaries[conversation]?.unread ?? 0;
   }
 
-  get allUnread(): number {
-    return Object.values(this.summaries).reduce((sum, summary) => sum + summary.unread, 0);
+  /** unreadIn counts the unread messages of the conversations with a prefix. That of earlier whispers is "~". */
+  unreadIn(prefix = ""): number {
+    return Object.keys(this.summaries).reduce((sum, id) => sum + (id.startsWith(prefix) ? this.unread(id) : 0), 0);
   }
 
   /** open shows a conversation: at a message that was found, at its first unread, or at its end. */

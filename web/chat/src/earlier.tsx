@@ -6,6 +6,7 @@ import type { Chat } from "./chat";
 import { Dialog } from "./dialog";
 import { Icon } from "./icon";
 import { Question, useRequests } from "./manage";
+import { Badge } from "./sidebar";
 import { counted } from "./summary";
 
 type Props = { chat: Chat; presence: Presence };
@@ -29,7 +30,7 @@ export function Earlier({ chat, presence, onClose }: Props & { onClose(): void }
       <div class="manage">
         <p class="hint">
           {histories.length > 0
-            ? "These messages are from before the encryption changed. Your chat does not send them to colleagues, guests or your phone."
+            ? "These messages are from before the encryption changed. Your chat does not send them to colleagues, guests or your phone. Save makes an unencrypted ZIP archive that also contains your whispers."
             : "There is no earlier history on this computer."}
         </p>
         {histories.map((history) => (
@@ -44,6 +45,7 @@ export function Earlier({ chat, presence, onClose }: Props & { onClose(): void }
                 <span class="label">
                   <bdi class="name">{message.title}</bdi> <small>until {dates.format(message.time)}</small>
                 </span>
+                <Badge unread={chat.unread(message.conversation)} />
               </button>
             </li>
           ))}
@@ -55,7 +57,7 @@ export function Earlier({ chat, presence, onClose }: Props & { onClose(): void }
   );
 }
 
-function Stored({ chat, history: { id, count, first, last, keep } }: { chat: Chat; history: History }) {
+function Stored({ chat, history: { id, count, first, last, keep, lasts } }: { chat: Chat; history: History }) {
   const { ask, failure } = useRequests(chat);
   const [isAsking, setAsking] = useState(false);
   return (
@@ -64,7 +66,8 @@ function Stored({ chat, history: { id, count, first, last, keep } }: { chat: Cha
         <p class="period">
           {dates.formatRange(first, last)}
           <small class="hint">
-            {counted(count, "message")}, kept {keep === "forever" ? keep : `for ${keep}`}
+            {counted(count, "message")}, kept {keep === "forever" ? keep : `for ${lasts ? "at least " : ""}${keep}`}
+            {lasts && keep !== "forever" && ". Its last 30 days stay until you delete them."}
           </small>
         </p>
         <a class="button" href={linkURL(`api/earlier/${id}/zip`)} download="">

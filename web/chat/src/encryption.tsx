@@ -207,7 +207,8 @@ function Ways({ chat, presence, earlier }: Props & { earlier: string[] }) {
       ))}
       {choosing.failure}
       <p class="hint">
-        Your settings and notes come along, and you can still read your earlier messages. Waiting whispers stay behind.
+        Your settings and notes come along, and you can still read your earlier messages. Colleagues who are away will
+        not get the messages that they have missed, including waiting whispers.
       </p>
       {presence.owner?.guestLink && (
         <p class="caution">Your guests and devices will be disconnected, and need a new link.</p>

@@ -56,7 +56,7 @@ export function Frame({ chat, presence }: Props) {
   const notices = presence.owner?.notices ?? [];
   const Shown = dialog && dialog !== "menu" && dialogs[dialog];
   const { timeline } = chat;
-  const elsewhere = chat.allUnread - chat.unread(timeline?.conversation ?? "");
+  const elsewhere = chat.unreadIn() - chat.unread(timeline?.conversation ?? "");
   const sidebar = <Sidebar chat={chat} presence={presence} onOpen={close} onTool={setDialog} />;
   const isPrivate = timeline !== undefined && isWhisper(timeline.conversation);
   const crossesPlainMesh = !presence.encrypted && timeline?.conversation !== presence.self.conversation;

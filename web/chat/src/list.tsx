@@ -194,13 +194,12 @@ function Beginning({ chat, presence, timeline }: Omit<Props, "onEncryption">) {
   if (presence.days === 0) {
     return <p class="beginning">{host} keeps no history. This is what was said since their chat started.</p>;
   }
-  if (presence.keep !== `${presence.days} days`) {
-    return (
-      <p class="beginning">
-        Messages are kept {presence.keep === "forever" ? "forever" : `for ${presence.keep}`} here. Latecomers get up to{" "}
-        {presence.days} days.
-      </p>
-    );
-  }
-  return <p class="beginning">This room has history: messages stay for {presence.days} days, also for latecomers.</p>;
+  // An idle room keeps its last days, and a guest is not told how much longer the host keeps messages.
+  const time = `for ${presence.keep === `${presence.days} days` ? "at least " : ""}${presence.keep}`;
+  return (
+    <p class="beginning">
+      Messages are kept {presence.keep === "forever" ? "forever" : time} here. Latecomers get up to {presence.days}{" "}
+      days.
+    </p>
+  );
 }

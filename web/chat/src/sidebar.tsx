@@ -66,6 +66,7 @@ export function Sidebar({ chat, presence, onOpen, onTool }: Props) {
           <button type="button" class="entry more" onClick={() => onTool("earlier")}>
             <Icon name="folder" />
             <span class="label">Earlier history</span>
+            <Badge unread={chat.unreadIn("~")} />
           </button>
         )}
         <h3>Private</h3>

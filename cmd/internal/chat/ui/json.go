@@ -12,15 +12,24 @@ import (
 type jsonMessage struct {
 	console.JSONEvent
 	Time  time.Time  `json:"time"`
-	Guest *jsonGuest `json:"guest,omitempty"`
+	Guest *JSONGuest `json:"guest,omitempty"`
 	File  *jsonFile  `json:"file,omitempty"`
 	ID    string     `json:"id,omitempty"`
 	With  []string   `json:"with,omitempty"` // the IDs that /with needs for a reply
 }
 
-type jsonGuest struct {
+// A JSONGuest identifies a guest in the output of --json.
+type JSONGuest struct {
 	ID   string `json:"id"`
 	Host string `json:"host"`
+}
+
+// GuestOf returns nil unless a person is a guest.
+func GuestOf(who talk.Who) *JSONGuest {
+	if who.Guest == "" {
+		return nil
+	}
+	return &JSONGuest{ID: who.Guest, Host: who.Host}
 }
 
 type jsonFile struct {
@@ -83,6 +92,7 @@ func (j *jsonLines) print(kind string, m talk.Message, identity console.Identity
 	line := jsonMessage{
 		JSONEvent: console.JSONEvent{Type: kind, Peer: m.From.Node.String(), Name: m.From.Name, Group: m.Room, Frames: &[]string{m.Text}},
 		Time:      m.Time,
+		Guest:     GuestOf(m.From),
 		ID:        m.ID,
 	}
 	if m.Party != nil {
@@ -91,10 +101,7 @@ func (j *jsonLines) print(kind string, m talk.Message, identity console.Identity
 		}
 	}
 	switch {
-	case m.From.Guest != "":
-		// A script must not give a guest the rights of the host, so the identity is omitted.
-		line.Guest = &jsonGuest{ID: m.From.Guest, Host: m.From.Host}
-	case m.PassedOn, m.FromDevice:
+	case m.PassedOn, !m.IsByHost():
 	case identity.Member == m.From.Member:
 		line.Identity = identity
 	default:

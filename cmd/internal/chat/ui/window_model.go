@@ -98,7 +98,7 @@ func (m *windowModel) read() tea.Cmd {
 	m.arrange()
 	m.conversation.read(n)
 	if m.isReadingAnswers() {
-		m.talk.MarkRead(n.room)
+		m.style.Reader.MarkRead(n.room, nil)
 		m.conversation.read(n)
 	}
 	if !m.conversation.isScrolled {
@@ -121,8 +121,8 @@ func (m *windowModel) isReadingAnswers() bool {
 // blur records that the user has seen everything so far, so that the unread marker precedes later messages.
 func (m *windowModel) blur() {
 	if !m.isBlurred && !m.conversation.isScrolled {
-		m.talk.MarkRead(m.snapshot.room)
-		m.talk.MarkRead(talk.Whispers)
+		m.style.Reader.MarkRead(m.snapshot.room, nil)
+		m.style.Reader.MarkRead(talk.Whispers, nil)
 		m.feed.Refresh()
 	}
 	m.isBlurred = true

@@ -197,7 +197,7 @@ func TestWindowMarksTheFirstUnread(t *testing.T) {
 	if got := w.View().WindowTitle; got != "(2) zyre chat" {
 		t.Errorf("the title is %q", got)
 	}
-	w.talk.MarkRead("CHAT")
+	w.talk.Host().MarkRead("CHAT", nil)
 	w.wantNo("unread")
 }
 

@@ -65,7 +65,7 @@ func (c *conversation) load(n snapshot) {
 	c.unread = 0
 	if c.room != "" {
 		messages = c.style.Reader.Messages(c.room, c.depth)
-		c.unread = c.talk.Unread(c.room)
+		c.unread = c.style.Reader.Unread(c.room)
 	}
 	c.isComplete = len(messages) < c.depth
 	room := c.feed.itemsOf(messages)

@@ -35,14 +35,14 @@ type sidePerson struct {
 }
 
 func sideOf(core *talk.Chat, st *Style, room string) side {
-	s := side{self: st.label(core.Host().Self()), room: room, whispers: core.Unread(talk.Whispers)}
+	s := side{self: st.label(core.Host().Self()), room: room, whispers: st.Reader.Unread(talk.Whispers)}
 	unread := map[talk.Address]int{}
-	for _, m := range core.UnreadMessages(talk.Whispers) {
+	for _, m := range st.Reader.UnreadMessages(talk.Whispers) {
 		unread[m.From.Address]++
 	}
 	people := core.Host().People()
 	for _, name := range slices.Sorted(slices.Values(core.Rooms())) {
-		r := sideRoom{name: name, unread: core.Unread(name), people: 1}
+		r := sideRoom{name: name, unread: st.Reader.Unread(name), people: 1}
 		for _, p := range people {
 			if p.IsIn(name) {
 				r.people++

@@ -27,10 +27,14 @@ type memberView struct {
 }
 
 // fold keeps only the last message of each batch, which stands for it on the page. Otherwise one large
-// directory would fill the page's whole excerpt.
+// directory would fill the page's whole excerpt. A batch has failed if any of its files has.
 func fold(messages []talk.Message) []talk.Message {
 	last := map[string]int{}
 	for i, m := range messages {
+		if previous, ok := last[m.Batch.ID]; ok && m.Batch.ID != "" && messages[previous].State == talk.Failed {
+			messages[i].State = talk.Failed
+			messages[i].Reason = messages[previous].Reason
+		}
 		last[m.Batch.ID] = i
 	}
 	folded := messages[:0]

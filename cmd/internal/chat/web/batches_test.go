@@ -39,7 +39,7 @@ func TestBatchIsOneRowAndOneUnreadMessage(t *testing.T) {
 	s.chat.Host().Say(t.Context(), "office", "before")
 	sendBatch(t, s.chat.Host(), "a", "b")
 	var names []string
-	for i := range firstTail + 1 {
+	for i := range 101 {
 		names = append(names, fmt.Sprintf("trip/%d", i))
 	}
 	sendBatch(t, s.chat.Host(), names...)

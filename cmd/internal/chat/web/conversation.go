@@ -3,7 +3,6 @@ package web
 import (
 	"cmp"
 	"errors"
-	"math"
 	"slices"
 	"sort"
 	"strings"
@@ -14,7 +13,6 @@ import (
 // Numbers of messages.
 const (
 	maxExcerpt = 400 // before and after the requested position
-	firstTail  = 100 // see unreadTail
 	maxFound   = 50
 	// nearMessages is how many messages are read first on each side of a position.
 	nearMessages = 2 * maxExcerpt
@@ -49,21 +47,12 @@ func (c conversation) partner(seat *talk.Seat) (talk.Who, error) {
 }
 
 // markRead records that the host has read the conversation up to an Order.
-func (c conversation) markRead(chat *talk.Chat, order int64) {
-	if room, ok := c.room(); ok {
-		chat.MarkReadUpTo(room, talk.Who{}, order)
-		return
+func (c conversation) markRead(reader talk.Reader, order int64) {
+	room, ok := c.room()
+	if !ok {
+		room = talk.Whispers
 	}
-	if id, ok := c.party(); ok {
-		chat.MarkPartyRead(id, order)
-		return
-	}
-	for _, m := range chat.UnreadMessages(talk.Whispers) {
-		if conversationOf(m) == c {
-			chat.MarkReadUpTo(talk.Whispers, m.From, order)
-			return
-		}
-	}
+	reader.MarkRead(room, func(m talk.Message) bool { return m.Order <= order && conversationOf(m) == c })
 }
 
 // An excerpt is a part of a conversation without gaps.
@@ -122,97 +111,44 @@ func (c conversation) around(reader talk.Reader, place talk.Message, before, aft
 // the guest has read each one. A room that is missing from read counts as fully read. For the host, read is
 // ignored: the chat stores their unread marks, which the terminal also uses. In the rooms of notifyAll, any
 // unread message is an alert.
-func summarize(chat *talk.Chat, seat *talk.Seat, read map[conversation]int64, notifyAll []conversation) map[conversation]summaryView {
-	isHost := seat.Self().Guest == ""
+func (g *guest) summarize(rooms []string, read map[conversation]int64, notifyAll []conversation) map[conversation]summaryView {
+	self := g.seat.Self()
+	latest := g.seat.LastWhispers()
+	unread := g.reader.UnreadMessages(talk.Whispers)
+	for _, room := range rooms {
+		latest = append(latest, g.seat.Messages(room, 1)...)
+		unread = append(unread, g.reader.UnreadMessages(room)...)
+	}
 	all := map[conversation]summaryView{}
-	name := seat.Self().Name
-	alerts := map[conversation]talk.Message{}
-	count := func(m talk.Message, readUpTo int64, alwaysAlerts bool) {
-		c := conversationOf(m)
-		summary := all[c]
-		summary.Last = m.Order
-		summary.Batch = cmp.Or(m.Batch.ID, summary.Batch)
-		isUnread := !m.Own && m.Order > readUpTo
-		if isHost {
-			isUnread = m.Unread
-		}
-		if isHost && summary.Unread == 0 {
-			summary.Read = new(m.Order)
-			if isUnread {
-				*summary.Read--
-			}
-		}
-		if isUnread {
-			summary.Unread++
-			if alwaysAlerts || m.IsFor(name) {
-				alerts[c] = m
-			}
-		}
+	for _, m := range latest {
+		summary := summaryView{Last: m.Order, Batch: m.Batch.ID}
 		if m.Party != nil {
 			summary.Party = viewParty(m.Party)
-		} else if m.Room == "" {
+		} else if m.Room == talk.Whispers {
 			summary.With = new(viewWho(m.Conversation().With))
 		}
-		all[c] = summary
-	}
-	for _, room := range chat.Rooms() {
-		readUpTo, ok := read[inRoom(room)]
-		if !ok {
-			readUpTo = math.MaxInt64
+		if self.Guest == "" {
+			summary.Read = new(m.Order)
+		} else if mark, ok := read[conversationOf(m)]; ok || m.Room == talk.Whispers {
+			unread = append(unread, g.seat.After(m.Conversation(), mark)...)
 		}
-		alwaysAlerts := slices.Contains(notifyAll, inRoom(room))
-		for _, m := range fold(unreadTail(chat, seat, room, readUpTo)) {
-			count(m, readUpTo, alwaysAlerts)
+		all[conversationOf(m)] = summary
+	}
+	for _, m := range slices.Backward(fold(slices.DeleteFunc(unread, func(m talk.Message) bool { return m.Own }))) {
+		c := conversationOf(m)
+		summary, ok := all[c]
+		if !ok || m.Order > summary.Last { // it is an earlier message, or has just arrived
+			summary.Last = m.Order
 		}
-	}
-	for _, m := range fold(unreadWhispers(chat, seat, read)) {
-		count(m, read[conversationOf(m)], true)
-	}
-	for c, m := range alerts {
-		summary := all[c]
-		summary.Alert = new(viewAlert(m))
+		summary.Unread++
+		summary.Batch = cmp.Or(summary.Batch, m.Batch.ID)
+		if self.Guest == "" {
+			summary.Read = new(m.Order - 1)
+		}
+		if summary.Alert == nil && (m.IsFor(self.Name) || slices.Contains(notifyAll, c)) {
+			summary.Alert = new(viewAlert(m))
+		}
 		all[c] = summary
 	}
 	return all
-}
-
-// unreadTail returns enough of the latest messages of a room to include all that are unread. It starts with a few,
-// because a room is large and usually read. readUpTo applies only to guests.
-func unreadTail(chat *talk.Chat, seat *talk.Seat, room string, readUpTo int64) []talk.Message {
-	for n := firstTail; ; n *= 4 {
-		tail := seat.Messages(room, n)
-		if len(tail) < n {
-			return tail
-		}
-		isComplete := tail[0].Order <= readUpTo
-		if seat.Self().Guest == "" {
-			// History that arrives late is unread even if newer messages have been read.
-			unread := slices.DeleteFunc(slices.Clone(tail), func(m talk.Message) bool { return !m.Unread })
-			isComplete = len(unread) >= chat.Unread(room)
-		}
-		if isComplete {
-			return tail
-		}
-	}
-}
-
-// unreadWhispers returns the messages of each private conversation from the first unread one, or else only its last.
-// Those of one conversation are in their order. read applies only to guests.
-func unreadWhispers(chat *talk.Chat, seat *talk.Seat, read map[conversation]int64) (tails []talk.Message) {
-	isHost := seat.Self().Guest == ""
-	if isHost {
-		read = map[conversation]int64{}
-		for _, m := range slices.Backward(chat.UnreadMessages(talk.Whispers)) {
-			read[conversationOf(m)] = m.Order - 1
-		}
-	}
-	for _, last := range seat.LastWhispers() {
-		readUpTo, hasMark := read[conversationOf(last)]
-		if isAllRead := readUpTo >= last.Order || (isHost && !hasMark); isAllRead {
-			tails = append(tails, last)
-		} else {
-			tails = append(tails, seat.After(last.Conversation(), readUpTo)...)
-		}
-	}
-	return tails
 }

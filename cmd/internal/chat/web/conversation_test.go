@@ -127,8 +127,8 @@ func TestTheWindowDoesNotVisitTheArchiveForEachMessage(t *testing.T) {
 	last := chat.Host().Page(talk.Conversation{With: check.Must(person.partner(ann.seat))}, nil, 1)[0]
 	for name, step := range map[string]func(){
 		"say to a party":  func() { check.NoError(t, ann.say(t.Context(), party, "new")) },
-		"mark as read":    func() { person.markRead(chat, last.Order) },
-		"summarize":       func() { summarize(chat, ann.seat, nil, nil) },
+		"mark as read":    func() { person.markRead(chat.Host(), last.Order) },
+		"summarize":       func() { newGuest(ann.seat).summarize(chat.Rooms(), nil, nil) },
 		"read elsewhere":  func() { conversationWith(ann.seat.Self()).around(ann.seat, last, 1, 1, true) },
 		"list the people": func() { ann.seat.Parties() },
 	} {
@@ -142,14 +142,14 @@ func TestTheWindowDoesNotVisitTheArchiveForEachMessage(t *testing.T) {
 func TestWhispersAreSummarizedFromTheFirstUnreadOne(t *testing.T) {
 	chat, person, party := startArchivist(t, "", 10)
 	mia, _ := chat.Guest(strings.Repeat("a", 32))
-	first := chat.UnreadMessages(talk.Whispers)[0]
+	first := chat.Host().UnreadMessages(talk.Whispers)[0]
 	check.NoError(t, chat.Host().Whisper(t.Context(), mia.Self(), "answer"))
 	check.NoError(t, mia.Whisper(t.Context(), chat.Host().Self(), "another"))
-	own := summarize(chat, chat.Host(), nil, nil)
+	own := newGuest(chat.Host()).summarize(chat.Rooms(), nil, nil)
 	check.Equal(t, "unread by the host", own[person].Unread, 2)
 	check.Equal(t, "the host's mark", *own[person].Read, first.Order-1)
 	check.Equal(t, "a conversation that is read", *own[party].Read, own[party].Last)
-	check.Equal(t, "unread by a guest without a mark", summarize(chat, mia, nil, nil)[party].Unread, 6)
+	check.Equal(t, "unread by a guest without a mark", newGuest(mia).summarize(chat.Rooms(), nil, nil)[party].Unread, 6)
 	read := map[conversation]int64{party: own[party].Last - 1}
-	check.Equal(t, "unread by a guest with a mark", summarize(chat, mia, read, nil)[party].Unread, 1)
+	check.Equal(t, "unread by a guest with a mark", newGuest(mia).summarize(chat.Rooms(), read, nil)[party].Unread, 1)
 }

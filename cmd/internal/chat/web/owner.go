@@ -137,7 +137,7 @@ func (w *Window) view() *ownerView {
 	v.Histories = viewHistories(w.server.chat.Earlier())
 	v.HasNotesBehind = w.server.chat.HasNotesBehind()
 	if w.move.Load() != nil {
-		v.MoveHint = moveHint
+		v.MoveHint = MoveHint
 	}
 	for room, level := range w.controls.NotifyLevels() {
 		v.Levels[inRoom(room)] = level

@@ -100,7 +100,7 @@ func TestReadingInTheWindowClearsTheHostsMarks(t *testing.T) {
 	otherTab.await(func(f frame) bool { return f.Recount })
 	check.Equal(t, "unread", summary().Unread, 1)
 	check.Equal(t, "mark", *summary().Read, messages[1].Order-1)
-	s.chat.MarkRead("office")
+	s.chat.Host().MarkRead("office", nil)
 	check.Equal(t, "mark after reading in the terminal", *summary().Read, messages[1].Order)
 
 	ann.ask(request{Do: "seen", Conversation: tom.self.Conversation, Order: 1 << 53})

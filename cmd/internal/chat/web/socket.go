@@ -290,7 +290,7 @@ func (c *socket) answer(ctx context.Context, r request) error {
 		reply.HasNewer = part.hasNewer
 		reply.Batches = part.batchSizes
 	case r.Do == "summarize":
-		reply.Summaries = summarize(c.server.chat, c.guest.seat, r.Read, r.NotifyAll)
+		reply.Summaries = c.guest.summarize(c.server.chat.Rooms(), r.Read, r.NotifyAll)
 	case r.Do == "locate":
 		if m, ok := reader.Message(r.Message); ok {
 			messages = append(messages, m)
@@ -334,8 +334,8 @@ func (c *socket) act(r request, reply *frame) error {
 		if r.Do == "party" {
 			return g.startParty(r.With, reply)
 		}
-		if r.Do == "seen" && g.role != roleGuest {
-			r.Conversation.markRead(c.server.chat, r.Order)
+		if r.Do == "seen" {
+			r.Conversation.markRead(g.reader, r.Order)
 		}
 		return nil
 	}

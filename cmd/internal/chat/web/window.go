@@ -85,8 +85,7 @@ type Window struct {
 	notices   noticeLog
 	obstacles atomic.Pointer[[]obstacleView] // replaced, never changed
 
-	move            atomic.Pointer[move] // nil while moveHint is not shown
-	hintsInTerminal atomic.Bool
+	move atomic.Pointer[move] // nil while MoveHint is not shown
 }
 
 // StartWindow serves the host's own window until Close is called. It prefers the port of the last run,
@@ -114,7 +113,6 @@ func StartWindow(ctx context.Context, chat *talk.Chat, controls Controls, previo
 	w.obstacles.Store(new([]obstacleView))
 	w.server.serve(ctx, windowListener{w.listener, w.server})
 	w.server.running.Go(func() { w.watchObstacles(w.server.ctx) })
-	w.server.running.Go(w.watchMoves)
 	w.store(func(st *windowState) {
 		st.Port = w.server.address.Port
 		st.Key = w.reopenKey

@@ -24,12 +24,14 @@ type historyView struct {
 	First int64  `json:"first"` // Unix milliseconds
 	Last  int64  `json:"last"`
 	Keep  string `json:"keep"`
+	Lasts bool   `json:"lasts"` // its last talk.Days do not expire, because its rooms are idle
 }
 
 func viewHistories(earlier *talk.Earlier) (views []historyView) {
 	for _, h := range earlier.Histories() {
 		views = append(views, historyView{
 			ID: h.ID, Count: len(h.Messages), First: h.First.UnixMilli(), Last: h.Last.UnixMilli(), Keep: talk.KeepText(h.Keep),
+			Lasts: h.Keep >= talk.DefaultKeep,
 		})
 	}
 	return views

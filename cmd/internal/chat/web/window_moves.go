@@ -1,6 +1,7 @@
 package web
 
 import (
+	"context"
 	"slices"
 	"time"
 
@@ -13,8 +14,8 @@ import (
 // A chat does not announce a change of passphrase, and nobody could verify that if it did. Those who stay behind
 // infer it: a contact has gone offline, and a node with other security has appeared since.
 
-// moveHint is constant and names nobody, because anybody on the network can cause it.
-const moveHint = "Someone is away, and an encrypted chat that you are not in is nearby. " +
+// MoveHint is constant and names nobody, because anybody on the network can cause it.
+const MoveHint = "Someone is away, and an encrypted chat that you are not in is nearby. " +
 	"Your colleagues may have a new passphrase: ask them in person, not in this chat."
 
 const (
@@ -26,7 +27,7 @@ const (
 	maxDismissed = 256
 )
 
-// A move is the evidence for moveHint.
+// A move is the evidence for MoveHint.
 type move struct {
 	Nodes []zyre.ID `json:"nodes,omitempty"` // those with other security
 	Left  time.Time `json:"left,omitzero"`   // when the last contact went offline
@@ -57,27 +58,28 @@ func findMove(people []talk.Person, diagnose func() zyre.Report, dismissed move)
 	return found
 }
 
-// watchMoves keeps the hint up to date while somebody can see it. A terminal gets it once in a run.
-func (w *Window) watchMoves() {
-	s := w.server
-	for clock.Sleep(s.ctx, moveInterval) == nil {
-		if len(w.owner.pages) == 0 && !w.hintsInTerminal.Load() {
-			continue
+// WatchMoves calls tell once, when MoveHint first applies. It also keeps the hint in w up to date, unless w is nil.
+// It returns when ctx ends.
+func WatchMoves(ctx context.Context, chat *talk.Chat, w *Window, tell func()) {
+	for isTold := false; clock.Sleep(ctx, moveInterval) == nil; {
+		var applies bool
+		if w == nil {
+			applies = !isTold && len(findMove(chat.Host().People(), chat.Diagnose, move{}).Nodes) > 0
+		} else if !isTold || len(w.owner.pages) > 0 {
+			applies = w.updateMove()
 		}
-		if w.updateMove() && w.hintsInTerminal.Swap(false) {
-			s.notice("%s", moveHint)
+		if applies && !isTold {
+			isTold = true
+			tell()
 		}
 	}
 }
-
-// HintInTerminal makes the hint that colleagues have changed the passphrase a notice too.
-func (w *Window) HintInTerminal() { w.hintsInTerminal.Store(true) }
 
 // updateMove reports whether the hint is shown now.
 func (w *Window) updateMove() bool {
 	w.saving.Lock()
 	defer w.saving.Unlock()
-	found := new(findMove(w.owner.seat.People(), w.server.chat.Node().Diagnose, w.stored.Dismissed))
+	found := new(findMove(w.owner.seat.People(), w.server.chat.Diagnose, w.stored.Dismissed))
 	isShown := len(found.Nodes) > 0
 	if !isShown {
 		found = nil

@@ -160,7 +160,7 @@ func (w *Window) watchObstacles(ctx context.Context) {
 	for clock.Sleep(ctx, diagnoseInterval) == nil {
 		var found []obstacleView
 		if len(w.owner.pages) > 0 && w.hasEmptyRoom() {
-			found = viewObstacles(new(w.server.chat.Node().Diagnose()))
+			found = viewObstacles(new(w.server.chat.Diagnose()))
 		}
 		stable := slices.DeleteFunc(slices.Clone(found), func(o obstacleView) bool { return indexOfObstacle(previous, o.explanation) < 0 })
 		w.obstacles.Store(&stable)

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/talk/attachments"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
@@ -42,9 +43,7 @@ func TestAttachmentsComeFromAnyChatThatHasThem(t *testing.T) {
 		bob.wantFile(files[0], "draft")
 		bob.wantFile(files[1], "")
 		time.Sleep(time.Second)
-		if taken := ann.shown(Taken); len(taken) != 2 {
-			t.Errorf("ann was told of %d files", len(taken))
-		}
+		check.Equal(t, "downloads", strings.Join(ann.shown(Taken), ","), "asked,asked")
 		ann.Stop()
 		carol := addDesk(t, lan, "carol", skipsSmallFiles)
 		carol.wantFile(files[0], "draft")

@@ -146,11 +146,11 @@ func (c *Chat) budgetOf(sender zyre.ID) attachments.Budget {
 // there is one. Otherwise it downloads the file for an inbox, without storing a second copy, and resumes
 // from what path already contains.
 func (c *Chat) Export(ctx context.Context, m Message, path string) (downloaded bool, err error) {
-	if m.Earlier != "" {
-		return false, c.earlier.export(ctx, m, path)
-	}
-	if isStored, err := c.files.CopyOut(ctx, m.File, path); isStored || err != nil {
+	if isStored, err := cmp.Or(m.files, c.files).CopyOut(ctx, m.File, path); isStored || err != nil {
 		return false, err
+	}
+	if m.Earlier != "" {
+		return false, errNotStored
 	}
 	d := newDownload(m)
 	d.forInbox = true

@@ -59,6 +59,7 @@ func (h *EarlierHistory) copyMessages(c *Chat, d *dormant) {
 			m := c.host.viewIn(d.Store, e, c.people.WithMarks) // no tags, or all would be their own namesakes
 			c.mu.Unlock()
 			m.Earlier = h.ID
+			m.files = h.files
 			m.ID = h.localID(m.ID)
 			if m.Batch.ID != "" {
 				m.Batch.ID = h.localID(m.Batch.ID)

@@ -135,11 +135,10 @@ func (x *Earlier) Fetch(ctx context.Context, id string, progress func(have int64
 	if m == nil {
 		return x.chat.host.Fetch(ctx, id, progress)
 	}
-	h, err := x.History(m.Earlier)
-	if err != nil || !h.files.Has(ctx, m.File) {
+	if !m.files.Has(ctx, m.File) {
 		return nil, errNotStored
 	}
-	return os.Open(h.files.Path(m.File.SHA256))
+	return os.Open(m.files.Path(m.File.SHA256))
 }
 
 // Preview is like Seat.Preview, but never requests or stores anything for an earlier attachment.
@@ -148,27 +147,11 @@ func (x *Earlier) Preview(ctx context.Context, id string) ([]byte, error) {
 	if m == nil {
 		return x.chat.host.Preview(ctx, id)
 	}
-	h, err := x.History(m.Earlier)
-	if err != nil {
-		return nil, err
-	}
-	if cached, _ := os.ReadFile(h.files.Path(attachments.PreviewName(m.File, m.From.Node))); len(cached) > 0 {
+	if cached, _ := os.ReadFile(m.files.Path(attachments.PreviewName(m.File, m.From.Node))); len(cached) > 0 {
 		return cached, nil
 	}
-	if !h.files.Has(ctx, m.File) {
+	if !m.files.Has(ctx, m.File) {
 		return nil, errNotStored
 	}
-	return h.files.MakePreview(ctx, m.File)
-}
-
-// export is like Chat.Export for an earlier attachment.
-func (x *Earlier) export(ctx context.Context, m Message, path string) error {
-	h, err := x.History(m.Earlier)
-	if err != nil {
-		return err
-	}
-	if isStored, err := h.files.CopyOut(ctx, m.File, path); isStored || err != nil {
-		return err
-	}
-	return errNotStored
+	return m.files.MakePreview(ctx, m.File)
 }

@@ -3,6 +3,8 @@ package talk
 import (
 	"cmp"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/talk/attachments"
 )
 
 // A Message is a room message or a whisper, as one seat sees it.
@@ -42,6 +44,7 @@ type Message struct {
 	// Earlier is the ID of its EarlierHistory, or "". Such a message has a negative Order, and an ID that is valid
 	// only here. NotKept then means that its File is not stored.
 	Earlier string
+	files   *attachments.Store // with Earlier: the attachments of that history, only for reading
 }
 
 // IsNote reports whether the seat's user wrote the message to themselves.

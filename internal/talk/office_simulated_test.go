@@ -164,6 +164,8 @@ func (d *desk) shown(kinds ...Kind) (all []string) {
 		case !slices.Contains(kinds, ev.Kind):
 		case ev.Kind == Recalled:
 			all = append(all, texts(ev.Messages)...)
+		case ev.Asked:
+			all = append(all, "asked")
 		case ev.Kind == Notice:
 			all = append(all, ev.Text)
 		default:

@@ -48,7 +48,7 @@ func TestOnlyTheWindowGetsTheEarlierHistory(t *testing.T) {
 
 	own := visitWindow(t, w)
 	own.do("GET", "/api/files/"+file.ID+"?auth="+w.keys.Link, "").want(http.StatusOK, "4471")
-	body := own.do("GET", archivePath+"?auth="+w.keys.Link, "").want(http.StatusOK, "[#office] ann: alarm\n    code\n").body
+	body := own.do("GET", archivePath+"?auth="+w.keys.Link, "").want(http.StatusOK, "[#office] ann: alarm\n    code (not delivered)\n").body
 	archive := check.Must(zip.NewReader(strings.NewReader(body), int64(len(body))))
 	check.Equal(t, "the saved file", string(check.Must(fs.ReadFile(archive, "files/alarm.txt"))), "4471")
 
@@ -66,4 +66,20 @@ func TestTheTranscriptMarksWhatIsPrivateOrMissing(t *testing.T) {
 	m := talk.Message{Room: talk.Whispers, From: talk.Who{Name: "bob"}, File: talk.File{Name: "a.txt"}, State: talk.Failed}
 	_, line, _ := strings.Cut(transcriptLine(m, ""), "[")
 	check.Equal(t, "line", line, "private: bob] bob: <a.txt, not stored> (not delivered)\n")
+}
+
+func TestThoseWhoStayedBehindAreNotAMove(t *testing.T) {
+	chat, _ := startChat(t, "ann", t.TempDir())
+	w, _ := startWindow(t, serve(t, chat, Options{}))
+	w.dismissNeighbors([]zyre.Trouble{{Peer: zyre.ID{1}}})
+	check.Must(chat.Admit(strings.Repeat("a", 32), "Mia")) // who is offline
+	w.dismissNeighbors([]zyre.Trouble{{Peer: zyre.ID{2}}})
+	check.Equal(t, "dismissed", check.Must(readWindowState(chat.Dir())).Dismissed.Nodes[0], zyre.ID{1})
+}
+
+func TestABatchShowsTheFailureOfAnyFile(t *testing.T) {
+	batch := talk.Batch{ID: "a"}
+	folded := fold([]talk.Message{{State: talk.Failed}, {}, {Batch: batch, State: talk.Failed}, {Batch: batch}})
+	check.Equal(t, "another message", folded[1].State, "")
+	check.Equal(t, "the batch", folded[2].State, talk.Failed)
 }

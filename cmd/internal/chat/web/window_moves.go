@@ -61,7 +61,12 @@ func findMove(people []talk.Person, diagnose func() zyre.Report, dismissed move)
 // WatchMoves calls tell once, when MoveHint first applies. It also keeps the hint in w up to date, unless w is nil.
 // It returns when ctx ends.
 func WatchMoves(ctx context.Context, chat *talk.Chat, w *Window, tell func()) {
+	origin, _ := chat.Origin()
+	began := time.Now()
 	for isTold := false; clock.Sleep(ctx, moveInterval) == nil; {
+		if w != nil && origin != "" && time.Since(began) < maxExitDelay {
+			w.dismissNeighbors(chat.Diagnose().Troubles)
+		}
 		var applies bool
 		if w == nil {
 			applies = !isTold && len(findMove(chat.Host().People(), chat.Diagnose, move{}).Nodes) > 0
@@ -73,6 +78,19 @@ func WatchMoves(ctx context.Context, chat *talk.Chat, w *Window, tell func()) {
 			tell()
 		}
 	}
+}
+
+// dismissNeighbors discounts the nodes that a chat finds after its own move, until a contact goes offline.
+func (w *Window) dismissNeighbors(troubles []zyre.Trouble) {
+	if len(troubles) == 0 || slices.ContainsFunc(w.owner.seat.People(), func(p talk.Person) bool { return !p.Here }) {
+		return
+	}
+	w.store(func(st *windowState) {
+		st.Dismissed.Nodes = nil
+		for _, t := range troubles[:min(len(troubles), maxDismissed)] {
+			st.Dismissed.Nodes = append(st.Dismissed.Nodes, t.Peer)
+		}
+	})
 }
 
 // updateMove reports whether the hint is shown now.

@@ -104,7 +104,8 @@ func TestEveryStateSurvivesANewPassphrase(t *testing.T) {
 		check.Equal(t, "members who miss it", strings.Count(earlier.Search("party", 1)[0].Reason, "will not be sent"), 2)
 		earlier = ann.encrypt()
 		check.Equal(t, "unread after a restart", joinTexts(earlier.UnreadMessages(Whispers)), "second")
-		check.Equal(t, "their count", earlier.Unread(Whispers), 1)
+		whisperFrom(t, check.Must(ann.current().Admit(tomID, "Tom")), "ann", "present")
+		check.Equal(t, "with a present one", earlier.Unread(Whispers), 2)
 		earlier.MarkRead(Whispers, nil)
 		check.Equal(t, "unread at last", earlier.Unread(Whispers), 0)
 

@@ -3,7 +3,6 @@ package talk
 import (
 	"slices"
 
-	"github.com/zyremesh/go-zyre/internal/diagnosis"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -54,9 +53,7 @@ func (c *Chat) Diagnose() zyre.Report {
 	for _, p := range c.host.People() {
 		delete(isBehind, p.Node) // an ID from --id-file is the same in all meshes
 	}
-	report.Troubles = slices.DeleteFunc(report.Troubles, func(t zyre.Trouble) bool {
-		return isBehind[t.Peer] && t.Text != string(diagnosis.OnlyPeerPlain)
-	})
+	report.Troubles = slices.DeleteFunc(report.Troubles, func(t zyre.Trouble) bool { return isBehind[t.Peer] })
 	report.Findings = slices.DeleteFunc(report.Findings, func(f zyre.Finding) bool { return isBehind[f.Peer] && f.Code == "not-authorized" })
 	return report
 }

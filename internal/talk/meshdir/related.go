@@ -4,6 +4,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -24,12 +25,12 @@ func (d *Dir) Earlier() []*Dir {
 	return d.filter(func(other *Dir) bool { return d.isInFamily(other) || d.follows(other) })
 }
 
-// EarlierContacts returns the nodes that the user knew in the meshes of Earlier.
+// EarlierContacts returns the nodes that the user knew in the encrypted meshes of Earlier.
 func (d *Dir) EarlierContacts() map[zyre.ID]bool {
 	nodes := map[zyre.ID]bool{}
 	for _, other := range d.Earlier() {
 		for _, contact := range other.profile.Contacts {
-			nodes[contact.Node] = true
+			nodes[contact.Node] = contact.Key != curve.Key{}
 		}
 	}
 	return nodes

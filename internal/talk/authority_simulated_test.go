@@ -72,6 +72,7 @@ func TestOnlyTheHostReachesProgramsOnAnEncryptedMesh(t *testing.T) {
 		whispers := bob.want(Whispers, "psst", "psst")
 		check.Equal(t, "guest is a device", whispers[0].FromDevice, false)
 		check.Equal(t, "device", whispers[1].FromDevice, true)
+		check.Equal(t, "either has the rights of the host", whispers[0].IsByHost() || whispers[1].IsByHost(), false)
 		check.Equal(t, "name of the device", whispers[1].From.String(), "✓ann")
 		check.Equal(t, "host is a device", bob.seat().Messages(FirstRoom, 1)[0].FromDevice, false)
 	})

@@ -85,12 +85,15 @@ func TestOnlyTheHostReadsTheEarlierHistory(t *testing.T) {
 func TestEveryStateSurvivesANewPassphrase(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		ann := addDesk(t, lan, "ann")
-		bob := addDesk(t, lan, "bob")
+		bob := addDesk(t, lan, "bob", func(d *desk) { d.opt.Files.File = 1 })
 		mia := check.Must(ann.current().Admit(miaID, "Mia"))
 		party := check.Must(ann.seat().NewParty([]Who{mia.Self(), bob.seat().Self()}))
 		bob.whisper("ann", "first")
 		bob.whisper("ann", "second")
 		ann.whisper("bob", "arrived")
+		ann.whisperFiles(bob, "x")
+		check.Equal(t, "an automatic download was asked for", slices.Contains(ann.shown(Taken), "asked"), false)
+		ann.whisperFiles(bob, "too large")
 		bob.Stop()
 		time.Sleep(time.Second)
 		ann.say("alone")
@@ -98,8 +101,9 @@ func TestEveryStateSurvivesANewPassphrase(t *testing.T) {
 
 		earlier := ann.encrypt()
 		earlier.MarkRead(Whispers, func(m Message) bool { return m.Text == "first" })
-		for text, want := range map[string]State{"arrived": Delivered, "alone": Failed, "party": Failed} {
+		for text, want := range map[string]State{"arrived": Delivered, "alone": Failed, "party": Failed, "a.png": Failed} {
 			check.Equal(t, text, earlier.Search(text, 1)[0].State, want)
+			check.Equal(t, "its batch", earlier.Search(text, 1)[0].Batch, Batch{})
 		}
 		check.Equal(t, "members who miss it", strings.Count(earlier.Search("party", 1)[0].Reason, "will not be sent"), 2)
 		earlier = ann.encrypt()

@@ -30,6 +30,8 @@ func TestAnUnencryptedRunWithholdsTheEarlierHistory(t *testing.T) {
 		check.Equal(t, "the export", len(ann.shown(Recalled)), 3)
 		wantTexts(t, check.Must(ann.current().Admit(miaID, "Mia")), FirstRoom, "public")
 
+		path := ann.current().files.Path(plan.File.SHA256)
+		ann.current().ServeInbox(func(string) []SavedFile { return []SavedFile{{plan.ID, path}} })
 		visitor := addDesk(t, lan, "visitor")
 		visitor.want(FirstRoom, "public")
 		visitor.must(errorOf(visitor.seat().say(t.Context(), record{Room: FirstRoom, File: plan.File})))

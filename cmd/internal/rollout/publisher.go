@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"log/slog"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
@@ -77,7 +76,7 @@ type Publisher struct {
 type publication struct {
 	engine.LedgerEntry
 	issued    time.Time
-	unchecked atomic.Int64 // number of conflicts whose review has failed, and is being repeated
+	unchecked map[engine.Identity]bool // the receivers whose review has failed, and is being repeated
 }
 
 // NewPublisher starts to answer receivers. Call it before c publishes a file, and call Close before

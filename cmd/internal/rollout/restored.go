@@ -45,19 +45,34 @@ func (c client) explainConflict(ctx context.Context, peer engine.Identity, file 
 	}
 	if isForgotten {
 		result.Reason = engine.ErrForgotten.Error()
-	} else if err != nil && ctx.Err() == nil {
+	} else if err != nil && ctx.Err() == nil && p.markUnchecked(pub, peer) {
 		p.ledger.log.Warn("cannot check whether a device's version is a hotfix, so such versions count as unknown until a retry succeeds; "+
 			"if that persists, restart zyre on the device and this offer", "file", file.Name, "peer", peer.ID, "error", err)
-		pub.unchecked.Add(1)
 		p.work.Go(func() { c.recheck(peer, file, pub) })
 	}
 	return nil
 }
 
+// markUnchecked records that a receiver's review has failed, and reports whether that is new.
+func (p *Publisher) markUnchecked(pub *publication, peer engine.Identity) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if pub.unchecked == nil {
+		pub.unchecked = map[engine.Identity]bool{}
+	}
+	isNew := !pub.unchecked[peer]
+	pub.unchecked[peer] = true
+	return isNew
+}
+
 // recheck repeats a review until it succeeds, the receiver leaves or the file changes. It holds up no batch.
 func (c client) recheck(peer engine.Identity, file engine.File, pub *publication) {
 	p := c.publisher
-	defer pub.unchecked.Add(-1)
+	defer func() {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		delete(pub.unchecked, peer)
+	}()
 	for delay := recheckBackoff.First; clock.Sleep(p.ctx, delay) == nil; delay = recheckBackoff.Next(delay) {
 		offer := p.offers([]engine.File{file})[0]
 		if _, isConnected := p.node.Peer(peer.ID); !isConnected || offer == nil {

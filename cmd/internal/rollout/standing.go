@@ -122,7 +122,7 @@ func (p *Publisher) targets(files []engine.File) (targets []engine.Target) {
 	for _, f := range files {
 		if pub := p.publications[f]; pub != nil {
 			targets = append(targets, pub.Target())
-			targets[len(targets)-1].IsUnchecked = pub.unchecked.Load() > 0
+			targets[len(targets)-1].IsUnchecked = len(pub.unchecked) > 0
 		}
 	}
 	return targets

@@ -50,7 +50,7 @@ func (l *Ledger) issuedFor(slot Slot, known []LedgerEntry) (issued Issued) {
 	}
 	for _, e := range known {
 		if e.Stamp != e.Continues {
-			issued.UpTo = issued.UpTo.With(history.of(e.Stamp.origin()))
+			issued.UpTo = issued.UpTo.With(history.of(e.Stamp.origin())).With(e.Stamp) // A device can crowd it out of history.
 		}
 	}
 	issued = cmp.Or(previous.Issued, issued)

@@ -70,3 +70,20 @@ func TestIssuedAtItsLimit(t *testing.T) {
 		issued.Later += " "
 	}
 }
+
+func TestAFalseHistoryDoesNotBlockAnotherRole(t *testing.T) {
+	l := Ledger{Origin: "A"}
+	publish := func(role, source, digest string) LedgerEntry {
+		return l.Issue([]OrderRequest{{Slot: Slot{Name: "fw", Role: role, Source: source}, SHA256: digest, IsExplicit: source == ""}})[0]
+	}
+	publish("lamp", "", "1")
+	honest := check.Must(Record{}.Accept("2", new(publish("lamp", "", "2").Offer), Source{}))
+	l.Retire("B")
+	misled := publish("door", "", "3")
+	for i := range maxOrigins {
+		misled.Learn(History(fmt.Sprintf("invented%d:1", i)))
+	}
+	l.Learn([]LedgerEntry{misled})
+	issued := l.issuedFor(Slot{Name: "fw", Role: "lamp", Source: "/fw"}, l.Entries)
+	check.Equal(t, "the lamp's publication counts as issued", issued.UpTo.Covers(honest.Stamp), true)
+}

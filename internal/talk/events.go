@@ -47,7 +47,7 @@ type Event struct {
 	Who      Who
 	Node     *zyre.Event
 	ToInbox  bool // for Taken: their inbox has fetched it
-	Asked    bool // for Taken: the person is known to have asked for it
+	Asked    bool // for Taken: the person has asked for it
 
 	IsRoutine bool // for Notice: it is frequent, and requires no action
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/internal/talk/people"
+	"github.com/zyremesh/go-zyre/internal/talk/retention"
 	"github.com/zyremesh/go-zyre/service"
 )
 
@@ -182,6 +183,7 @@ func (c *Chat) serveFile(ctx context.Context, call *service.Request) ([]byte, er
 }
 
 func (c *Chat) reportFetchedByPeer(request fileRequest, caller *peer) {
+	remote, _ := c.node.Peer(caller.ID)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.noteCopy(request, caller)
@@ -193,7 +195,7 @@ func (c *Chat) reportFetchedByPeer(request fileRequest, caller *peer) {
 		if !e.Outgoing || !c.wasSentTo(e, caller) || request.Offset > e.File.Size {
 			continue
 		}
-		c.reportFetched(e, who, request)
+		c.reportFetched(e, who, fileRequest{Inbox: request.Inbox, Asked: request.isAsked(e, remote.Headers)})
 		isAcknowledged := request.Offset == e.File.Size && e.To.Node == caller.ID
 		if isAcknowledged && e.FilePending {
 			e.FilePending = false
@@ -205,6 +207,19 @@ func (c *Chat) reportFetchedByPeer(request fileRequest, caller *peer) {
 	}
 }
 
+// isAsked reports whether a person has started a download. An older chat does not say so, but has limits on what it
+// fetches automatically. Its headers do not show whether a long retention has raised them.
+func (r fileRequest) isAsked(e *entry, headers map[string]string) bool {
+	switch {
+	case hasFlag(headers, flagAsked), r.Inbox, r.Offset == e.File.Size:
+		return r.Asked
+	case e.Room == Whispers:
+		return e.File.Size > maxPrefetch
+	}
+	storesHistory := hasFlag(headers, flagPersistent) && hasFlag(headers, flagHistory)
+	return !storesHistory || e.File.Size > retention.MaxSmallFile
+}
+
 func (c *Chat) reportFetchedByGuest(m Message, guest Who) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -213,14 +228,19 @@ func (c *Chat) reportFetchedByGuest(m Message, guest Who) {
 	}
 }
 
-// reportFetched tells the host, once per person, that somebody has fetched one of the host's files. The
-// caller must hold mu.
+// reportFetched tells the host, once per person, that somebody has fetched one of the host's files, and once more
+// if they ask for it after an automatic download. The caller must hold mu.
 func (c *Chat) reportFetched(e *entry, by Who, how fileRequest) {
 	isOwn := c.host.wrote(e) && e.To == e.FirstRecipient()
-	if !isOwn || slices.Contains(e.FetchedBy, by.Address) || len(e.FetchedBy) >= maxFetchReports {
+	hadAsked, hadFetched := e.FetchedBy[by.Address]
+	isRepeated := hadAsked || (hadFetched && !how.Asked)
+	if !isOwn || isRepeated || len(e.FetchedBy) >= maxFetchReports {
 		return
 	}
-	e.FetchedBy = append(e.FetchedBy, by.Address)
+	if e.FetchedBy == nil {
+		e.FetchedBy = map[Address]bool{}
+	}
+	e.FetchedBy[by.Address] = how.Asked
 	c.emitToHost(Event{Kind: Taken, Room: e.Room, Message: c.host.view(e), Who: by, ToInbox: how.Inbox, Asked: how.Asked})
 }
 

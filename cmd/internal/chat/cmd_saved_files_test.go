@@ -78,7 +78,7 @@ func TestOnlyARequestedDownloadIsAnnounced(t *testing.T) {
 	check.Equal(t, "it is announced", strings.Contains(stdout, "has downloaded"), false)
 }
 
-func TestAnInboxDoesNotServeAFileToWhoeverNamesIt(t *testing.T) {
+func TestAnInboxServesAFileThatIsSentAgain(t *testing.T) {
 	t.Parallel()
 	port := clitest.Port(t)
 	inbox := t.TempDir()
@@ -86,5 +86,21 @@ func TestAnInboxDoesNotServeAFileToWhoeverNamesIt(t *testing.T) {
 	office := clitest.StartChat(t, port, "office", "--inbox", inbox)
 	clitest.StartChat(t, port, "ann").Type("/file " + clitest.WriteFile(t, "plan", "earlier"))
 	office.Want("ann sends")
+	check.Equal(t, "files to serve", len(check.Must(openReceipts(inbox)).find("")), 1)
+	wantMissing(t, filepath.Join(inbox, "@CHAT", "plan (2)"))
+}
+
+func TestAnInboxDoesNotServeAFileToWhoeverNamesIt(t *testing.T) {
+	t.Parallel()
+	port := clitest.Port(t)
+	inbox := t.TempDir()
+	state := t.TempDir()
+	check.NoError(t, os.Rename(filepath.Dir(clitest.WriteFile(t, "plan", "earlier")), filepath.Join(inbox, "@CHAT")))
+	ann := clitest.StartChat(t, port, "ann", "--state", state, "--wait", "0")
+	ann.Type("/file " + clitest.WriteFile(t, "plan", "earlier"))
+	ann.Want("will be sent")
+	stored := check.Must(filepath.Glob(filepath.Join(state, "*", "files", "*")))
+	check.NoError(t, os.WriteFile(stored[0], []byte("a guess"), 0o600))
+	clitest.StartChat(t, port, "office", "--inbox", inbox).Want("ann sends")
 	check.Equal(t, "files to serve", len(check.Must(openReceipts(inbox)).find("")), 0)
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 func TestOnlyWhispersOfThisRunFailAScript(t *testing.T) {
@@ -17,4 +18,13 @@ func TestOnlyWhispersOfThisRunFailAScript(t *testing.T) {
 	if err := c.finish(t.Context()); err == nil || !strings.HasSuffix(err.Error(), "undelivered whispers and files: 1") {
 		t.Errorf("got %v", err)
 	}
+}
+
+func TestAScriptGetsTheHintOnStderr(t *testing.T) {
+	c, stdout := newTestSession(t)
+	var stderr strings.Builder
+	c.opt.Stderr = &stderr
+	c.hintAtMove()
+	check.Equal(t, "stdout", stdout.String(), "")
+	check.Equal(t, "hints", strings.Count(stderr.String(), "new passphrase"), 1)
 }

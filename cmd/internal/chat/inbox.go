@@ -264,15 +264,21 @@ func (b *inbox) save(ctx context.Context, m talk.Message) (path string, err erro
 			return "", err
 		}
 	}
+	if !downloaded {
+		err = b.talk.VerifyOffer(ctx, m)
+	}
+	if errors.Is(err, talk.ErrInterrupted) {
+		return "", err
+	}
 	receipt := m.ID
-	if downloaded { // otherwise its sender may know only the digest, and must not be served the file
+	if err == nil { // otherwise its sender may know only the digest, and must not be served the file
 		inside, _ := filepath.Rel(b.saver.dir, path) // the saver has joined the two
 		receipt = receiptOf(m, inside)
 	}
 	if err := b.received.add(receipt); err != nil {
 		return "", fmt.Errorf("the file is in %s, but might be downloaded again because saving the download record failed: %w", path, err)
 	}
-	if !downloaded && b.talk.SupportsOffers(m.From.Node) {
+	if !downloaded && err == nil && b.talk.SupportsOffers(m.From.Node) {
 		_ = b.talk.Acknowledge(ctx, m) // best effort: it only lets a piped sender exit sooner
 	}
 	return path, nil

@@ -3,6 +3,7 @@ package chat
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -66,7 +67,11 @@ func (c *Session) runNotifier(ctx context.Context) {
 
 // hintAtMove tells the user that their colleagues may have a new passphrase. The window has its own hint.
 func (c *Session) hintAtMove() {
-	c.display.Note(web.MoveHint)
+	if c.isPiped { // anybody on the network can cause the hint, so it stays out of a script's results
+		fmt.Fprintln(c.opt.Stderr, web.MoveHint)
+	} else {
+		c.display.Note(web.MoveHint)
+	}
 	c.announce(Notification{Topic: "move", Title: "Zyre Chat", Body: web.MoveHint}, (*web.Window).Links)
 }
 

@@ -60,12 +60,12 @@ type Entry struct {
 
 	Reach Reach `json:"-"`
 
-	serial      int             // orders what local seats have written in this run, whatever the clock says
-	segment     *segment        // the file of the archive that stores it, if any
-	isArchived  bool            // it has moved from its room to the archive
-	Unannounced bool            `json:"-"` // a sync has fetched it, but has not emitted it to the host yet
-	Provisional bool            `json:"-"` // it is a draft
-	FetchedBy   []model.Address `json:"-"` // who has fetched the host's attachment in this run
+	serial      int                    // orders what local seats have written in this run, whatever the clock says
+	segment     *segment               // the file of the archive that stores it, if any
+	isArchived  bool                   // it has moved from its room to the archive
+	Unannounced bool                   `json:"-"` // a sync has fetched it, but has not emitted it to the host yet
+	Provisional bool                   `json:"-"` // it is a draft
+	FetchedBy   map[model.Address]bool `json:"-"` // who has fetched the host's attachment in this run; true if they asked for it
 }
 
 // A Reach counts who has got a room message of a local seat in this run, as far as the chat knows.

@@ -46,13 +46,14 @@ func (c conversation) partner(seat *talk.Seat) (talk.Who, error) {
 	return talk.Who{}, errors.New("that person has left the chat")
 }
 
-// markRead records that the host has read the conversation up to an Order.
+// markRead records that the host has read the conversation up to an Order. That includes all of its earlier
+// history, because each change loads that history again.
 func (c conversation) markRead(reader talk.Reader, order int64) {
 	room, ok := c.room()
 	if !ok {
 		room = talk.Whispers
 	}
-	reader.MarkRead(room, func(m talk.Message) bool { return m.Order <= order && conversationOf(m) == c })
+	reader.MarkRead(room, func(m talk.Message) bool { return (m.Earlier != "" || m.Order <= order) && conversationOf(m) == c })
 }
 
 // An excerpt is a part of a conversation without gaps.

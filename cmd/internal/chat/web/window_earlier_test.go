@@ -20,6 +20,9 @@ func TestOnlyTheWindowGetsTheEarlierHistory(t *testing.T) {
 	ctx := t.Context()
 	dir := t.TempDir()
 	open, stop := startChat(t, "ann", dir)
+	tom := check.Must(open.Admit(strings.Repeat("b", 32), "Tom"))
+	check.NoError(t, tom.Whisper(ctx, open.Host().Self(), "one"))
+	check.NoError(t, tom.Whisper(ctx, open.Host().Self(), "two"))
 	check.NoError(t, open.Host().Say(ctx, "office", "alarm\ncode"))
 	check.NoError(t, open.Host().Attach(ctx, "office", "alarm.txt", strings.NewReader("4471")))
 	stop()
@@ -45,6 +48,12 @@ func TestOnlyTheWindowGetsTheEarlierHistory(t *testing.T) {
 		}
 		b.do("GET", archivePath, "").want(http.StatusForbidden, "Only the host")
 	}
+
+	first := chat.Earlier().UnreadMessages(talk.Whispers)[0]
+	inRoom("office").markRead(chat.Earlier(), 0)
+	check.Equal(t, "unread in another conversation", chat.Earlier().Unread(talk.Whispers), 2)
+	conversationOf(first).markRead(chat.Earlier(), first.Order)
+	check.Equal(t, "unread after the first is seen", chat.Earlier().Unread(talk.Whispers), 0)
 
 	own := visitWindow(t, w)
 	own.do("GET", "/api/files/"+file.ID+"?auth="+w.keys.Link, "").want(http.StatusOK, "4471")

@@ -40,9 +40,7 @@ func TestARoomSurvivesACrashAndReachesLatecomers(t *testing.T) {
 		}
 		reply := check.Must(bob.room().Say(t.Context(), "oops"))
 		ann.awaitMessage(Said, reply.ID)
-		if err := bob.chat().Delete(t.Context(), reply.ID); err != nil {
-			t.Fatal(err)
-		}
+		check.NoError(t, bob.chat().Delete(t.Context(), reply.ID))
 		check.Equal(t, "deleted text", ann.awaitMessage(Deleted, reply.ID).Text, "")
 		wantTexts(t, ann.room().History("", 10), "first", "second")
 	})
@@ -246,9 +244,7 @@ func TestAChatThatNobodyReadsKeepsReceiving(t *testing.T) {
 		program := meshtest.AddHost(lan, "program").Mesh.Node()
 		check.Must(program.WaitGroup(ctx, "TEA", 1))
 		for i := range maxEvents + 1 {
-			if err := program.Shout(ctx, "TEA", fmt.Append(nil, i)); err != nil {
-				t.Fatal(err)
-			}
+			check.NoError(t, program.Shout(ctx, "TEA", fmt.Append(nil, i)))
 		}
 		time.Sleep(time.Minute)
 		check.Equal(t, "first event", ann.await("anything", func(Event) bool { return true }).Kind, Missed)
@@ -264,9 +260,7 @@ func TestACloneStopsAndGetsANewIdentity(t *testing.T) {
 		ann := addUser(t, lan, "ann", func(_ *zyre.Config, opt *Options) { opt.Dir = original })
 		ann.Stop()
 		copied := t.TempDir()
-		if err := os.CopyFS(copied, os.DirFS(original)); err != nil {
-			t.Fatal(err)
-		}
+		check.NoError(t, os.CopyFS(copied, os.DirFS(original)))
 		ann.Start()
 		time.Sleep(time.Second)
 		clone := addUser(t, lan, "clone", func(_ *zyre.Config, opt *Options) { opt.Dir = copied })

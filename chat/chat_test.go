@@ -39,9 +39,7 @@ func TestRoomsLastUntilTheyAreLeft(t *testing.T) {
 	check.Must(c.Join("TEA"))
 	left := check.Must(c.Join("WORK"))
 	check.Must(left.Say(t.Context(), "bye"))
-	if err := errors.Join(left.Leave(), c.Shutdown(t.Context())); err != nil {
-		t.Fatal(err)
-	}
+	check.NoError(t, errors.Join(left.Leave(), c.Shutdown(t.Context())))
 	c = check.Must(startAlone(t, opt))
 	if all := c.Conversations(); len(all) != 1 || all[0].Room != "TEA" {
 		t.Errorf("got %v, want only TEA", all)

@@ -104,9 +104,7 @@ func startAlone(t *testing.T, opt Options) (*Chat, error) {
 func newFile(t *testing.T, name, content string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), name)
-	if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	check.NoError(t, os.WriteFile(path, []byte(content), 0o600))
 	return path
 }
 

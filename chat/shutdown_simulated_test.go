@@ -32,9 +32,7 @@ func TestShutdownYieldsAndStoresEveryAcknowledgedMessage(t *testing.T) {
 		zyretest.Wait(t, func() bool { return len(ann.chat().Node().Peers()) == 2 }, "the peers do not connect")
 		zyretest.Wait(t, func() bool { return confirmed.Count() > 0 }, "nothing is acknowledged")
 		chat := ann.chat()
-		if err := chat.Node().Whisper(t.Context(), bob.chat().Node().ID(), []byte("bye")); err != nil {
-			t.Fatal(err)
-		}
+		check.NoError(t, chat.Node().Whisper(t.Context(), bob.chat().Node().ID(), []byte("bye")))
 		ann.Stop()
 		time.Sleep(time.Second)
 		sender.Stop()

@@ -33,7 +33,7 @@ func BenchmarkArchive(b *testing.B) {
 					for range 100 {
 						d.say("a new message")
 					}
-					d.must(d.save())
+					d.must(d.Save())
 				})
 			})
 		})
@@ -97,7 +97,7 @@ func benchmarkStart(b *testing.B, d *diary) {
 	}
 	measure(b, d.stop, func() { d.start(Options{}) })
 	d.events.Take()
-	d.must(d.save())
+	d.must(d.Save())
 	b.ReportMetric(heap(), "MiB-heap")
 }
 

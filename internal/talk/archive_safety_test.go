@@ -14,7 +14,7 @@ func archiveRegret(t *testing.T) (d *diary, id string) {
 	d.say("kept")
 	d.say("regretted")
 	d.live(5)
-	d.must(d.save())
+	d.must(d.Save())
 	return d, d.want(FirstRoom, "kept", "regretted")[1].ID
 }
 

@@ -1,11 +1,9 @@
 package talk
 
 import (
-	"context"
 	"errors"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -17,30 +15,10 @@ import (
 
 // addListener adds a program with a configuration, and returns the frames that it has received so far.
 func addListener(lan *zyretest.LAN, cfg zyre.Config) (received func() string) {
-	var mu sync.Mutex
-	var frames []string
-	cfg.Groups = []string{FirstRoom}
-	lan.Host(cfg.Name, func(ctx context.Context, _ string) error {
-		node, err := zyre.Start(ctx, cfg)
-		if err != nil {
-			return err
-		}
-		defer node.Close(ctx)
-		for ev := range node.Events(ctx) {
-			mu.Lock()
-			for _, frame := range ev.Frames {
-				frames = append(frames, string(frame))
-			}
-			mu.Unlock()
-		}
-		return nil
-	})
-	time.Sleep(2 * time.Second)
+	_, frames := addProgramWith(lan, cfg)
 	return func() string {
 		time.Sleep(time.Minute)
-		mu.Lock()
-		defer mu.Unlock()
-		return strings.Join(frames, "|")
+		return strings.Join(frames(), "|")
 	}
 }
 

@@ -311,7 +311,7 @@ func (c *Chat) Stop(ctx context.Context) (err error) {
 		c.mu.Unlock()
 		c.running.Wait()
 		c.commitAllDrafts(ctx)
-		_ = c.save() // Closing the node may take long, and be interrupted. Close reports a failure.
+		_ = c.Save() // Closing the node may take long, and be interrupted. Close reports a failure.
 		err = c.outbox.CloseBox(ctx)
 		if c.mesh != nil {
 			err = errors.Join(err, c.mesh.Close(ctx))
@@ -344,7 +344,7 @@ func (c *Chat) Close(ctx context.Context) (err error) {
 		c.history.CopyToArchive(c.readers())
 		c.mu.Unlock()
 		c.linkKeptFiles()
-		if saveErr := c.save(); saveErr != nil {
+		if saveErr := c.Save(); saveErr != nil {
 			err = errors.Join(err, fmt.Errorf("%w: %w", ErrLatestNotSaved, saveErr))
 		}
 		err = errors.Join(err, c.files.Close(), c.yieldToClone(), c.state.close())

@@ -52,9 +52,7 @@ func TestAProbeIsNoMoreReachableThanItsChat(t *testing.T) {
 	check.Equal(t, "address", cfg.Listen, "127.0.0.1:0")
 	check.Equal(t, "NoReverse", cfg.NoReverse, true)
 	node, err := zyre.Start(t.Context(), cfg)
-	if err != nil {
-		t.Fatal(err)
-	}
+	check.NoError(t, err)
 	check.Equal(t, "closing", node.Close(t.Context()), nil)
 }
 

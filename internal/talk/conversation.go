@@ -139,9 +139,6 @@ func (s *Seat) sendTo(ctx context.Context, v Conversation, r record) (*entry, er
 	return s.whisperParty(ctx, v.Party.all, r)
 }
 
-// Save writes all pending changes to disk now, instead of in the background.
-func (c *Chat) Save() error { return c.save() }
-
 // IsClosed reports whether Close has been called.
 func (c *Chat) IsClosed() bool { return c.ctx.Err() != nil }
 

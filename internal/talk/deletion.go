@@ -65,7 +65,7 @@ func (s *Seat) Delete(ctx context.Context, ids ...string) error {
 			forRooms = append(forRooms, deletion)
 		}
 	}
-	saveErr := c.save()
+	saveErr := c.Save()
 	ctx, stop := context.WithTimeout(ctx, sendTimeout)
 	defer stop()
 	for _, deletion := range forRooms {

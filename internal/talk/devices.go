@@ -160,7 +160,7 @@ func (s *Seat) RevokeDevice(id string) error {
 	if err := s.unlinkDevice(id); err != nil {
 		return err
 	}
-	if s.chat.save() != nil { // the host gets a notice with the details, which contain paths
+	if s.chat.Save() != nil { // the host gets a notice with the details, which contain paths
 		return errors.New("the device was removed, but the change could not be saved: the device may regain access after a restart")
 	}
 	return nil

@@ -57,22 +57,10 @@ func TestOnlyItsOwnSeatRevokesADevice(t *testing.T) {
 	f.must(f.host.RevokeDevice(deviceID(2)))
 }
 
-// startIn starts a chat with a state directory, and returns a function that closes it.
-func startIn(t *testing.T, opt Options) (*Chat, func()) {
-	t.Helper()
-	c, err := Start(t.Context(), zyre.Config{Name: "ann", Interface: "lo", BeaconPort: -1}, opt)
-	if err != nil {
-		t.Fatal(err)
-	}
-	stop := func() { _ = errors.Join(c.Close(context.Background()), c.node.Close(context.Background())) }
-	t.Cleanup(stop)
-	return c, stop
-}
-
 func TestDevicesAndRevocationsSurviveARestart(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	c, stop := startIn(t, Options{Dir: dir})
+	c, stop := startChat(t, "ann", Options{Dir: dir})
 	mia, err := c.Admit(miaID, "Mia")
 	check.Equal(t, "setup", errors.Join(err, mia.AddDevice(deviceID(1), "laptop"), c.host.AddDevice(deviceID(2), "phone"), mia.RevokeDevice(miaID)), nil)
 	saved, err := os.ReadFile(filepath.Join(c.Dir(), profileFile))
@@ -83,7 +71,7 @@ func TestDevicesAndRevocationsSurviveARestart(t *testing.T) {
 	check.Equal(t, "a second exclusive chat fails", ok && inUse.Dir == c.Dir(), true)
 	stop()
 
-	c, _ = startIn(t, Options{Dir: dir, Exclusive: true})
+	c, _ = startChat(t, "ann", Options{Dir: dir, Exclusive: true})
 	for id, want := range map[string]*Seat{miaID: nil, deviceID(1): c.guests[miaID], deviceID(2): c.host} {
 		seat, _ := c.SeatOfDevice(id)
 		check.Equal(t, "seat of "+id, seat, want)

@@ -242,7 +242,7 @@ func (c *Chat) adoptNotes(notes []*entry, from *attachments.Store) error {
 			"Remove any that you no longer have under Devices in your window.", usertext.Count(devices, "device"))
 	}
 	c.mu.Unlock()
-	return c.save()
+	return c.Save()
 }
 
 // reportMove tells the user what has come along from a directory, and what has not. The caller must hold mu.

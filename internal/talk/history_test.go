@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -17,9 +18,7 @@ import (
 func startChat(t testing.TB, name string, opt Options, peers ...string) (c *Chat, stop func()) {
 	t.Helper()
 	c, err := Start(t.Context(), zyre.Config{Name: name, Interface: "lo", BeaconPort: -1, Peers: peers}, opt)
-	if err != nil {
-		t.Fatal(err)
-	}
+	check.NoError(t, err)
 	go func() {
 		for c.events.ready.wait(c.ctx) {
 			c.Events().Take()
@@ -27,7 +26,6 @@ func startChat(t testing.TB, name string, opt Options, peers ...string) (c *Chat
 	}()
 	stop = func() {
 		c.Close(context.Background())
-		c.Node().Close(context.Background())
 	}
 	t.Cleanup(stop)
 	return c, stop
@@ -46,17 +44,13 @@ func TestPagesOfHistory(t *testing.T) {
 	if got := texts(slices.Concat(first, before, last)); !slices.Equal(got, []string{"1", "2", "2", "2", "3", "4"}) || len(before) != 3 {
 		t.Errorf("got %q", got)
 	}
-	if got := texts(c.Host().Search("2", 2)); !slices.Equal(got, []string{"2", "2"}) {
-		t.Errorf("found %q", got)
-	}
+	check.Equal(t, "found", texts(c.Host().Search("2", 2)), []string{"2", "2"})
 }
 
 // The sample was written with version 1, and must never change.
 func TestStateOfVersion1Opens(t *testing.T) {
 	dir := t.TempDir()
-	if err := os.CopyFS(filepath.Join(dir, "open"), os.DirFS("testdata/v1")); err != nil {
-		t.Fatal(err)
-	}
+	check.NoError(t, os.CopyFS(filepath.Join(dir, "open"), os.DirFS("testdata/v1")))
 	c, _ := startChat(t, "", Options{Dir: dir, Now: func() time.Time { return time.Date(2000, 1, 2, 0, 0, 0, 0, time.UTC) }})
 	if self := c.Host().Self(); self.Name != "Ann Lee" || self.Node.String() != "9016432CC10DFD91FB450ED0FBE9204E" {
 		t.Errorf("this is %s %s", self, self.Node)

@@ -72,7 +72,7 @@ func (c *Chat) SetKeep(keep time.Duration) error {
 	if err != nil {
 		return err
 	}
-	if err := c.save(); err != nil {
+	if err := c.Save(); err != nil {
 		return fmt.Errorf("the setting applies, but is not saved yet: %w", err)
 	}
 	return nil

@@ -39,9 +39,7 @@ func newDiary(t testing.TB, keep time.Duration) *diary {
 
 func (d *diary) must(err error) {
 	d.t.Helper()
-	if err != nil {
-		d.t.Fatal(err)
-	}
+	check.NoError(d.t, err)
 }
 
 func (d *diary) start(opt Options) {
@@ -114,7 +112,7 @@ func (d *diary) path(names ...string) string {
 
 // isOnDisk saves the chat, and reports whether any of its files contains a text.
 func (d *diary) isOnDisk(text string) bool {
-	d.must(d.save())
+	d.must(d.Save())
 	d.state.saving.Lock()
 	defer d.state.saving.Unlock()
 	for _, pattern := range []string{"*", "*/*", "*/*/*"} {
@@ -276,10 +274,10 @@ func TestTheHistoryFileKeepsWhatTheArchiveCannotStore(t *testing.T) {
 	t.Parallel()
 	d := newDiary(t, 0)
 	d.note("precious")
-	d.must(d.save())
+	d.must(d.Save())
 	d.must(os.WriteFile(d.path(history.ArchiveDir), nil, 0o600)) // makes every write fail
 	d.live(5)
-	check.Equal(t, "saving fails", d.save() != nil, true)
+	check.Equal(t, "saving fails", d.Save() != nil, true)
 	d.stop()
 	d.must(os.Remove(d.path(history.ArchiveDir)))
 	d.start(Options{})
@@ -290,7 +288,7 @@ func TestACrashBetweenTheFilesDuplicatesNothing(t *testing.T) {
 	t.Parallel()
 	d := newDiary(t, Forever)
 	d.say("once")
-	d.must(d.save())
+	d.must(d.Save())
 	before, err := os.ReadFile(d.path(history.JournalFile))
 	d.must(err)
 	d.live(5)
@@ -343,7 +341,7 @@ func TestADeletionRewritesOneSegment(t *testing.T) {
 		d.say(longText[:MaxText])
 	}
 	d.live(5)
-	d.must(d.save())
+	d.must(d.Save())
 	before := d.segmentFiles()
 	d.must(d.host.Delete(t.Context(), d.host.Messages(FirstRoom, -1)[40].ID))
 	check.Equal(t, "segments", len(before), 4)

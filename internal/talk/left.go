@@ -35,7 +35,7 @@ func (c *Chat) guardLeftHistory(opt Options) {
 		c.history.WithholdRooms()
 	}
 	c.mu.Unlock()
-	if isDue && c.save() == nil {
+	if isDue && c.Save() == nil {
 		_ = dir.MarkWithheld() // after a failure, the next start repeats this
 	}
 }

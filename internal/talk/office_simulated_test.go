@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -127,9 +128,7 @@ func whisperFrom(t *testing.T, s *Seat, name, text string) {
 	if err == nil {
 		err = s.Whisper(t.Context(), found[0].Who, text)
 	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	check.NoError(t, err)
 	time.Sleep(time.Second)
 }
 
@@ -190,11 +189,16 @@ type program struct {
 
 // addProgram adds a node in FirstRoom that is not a chat, and returns what it has received so far.
 func addProgram(lan *zyretest.LAN, name string) (_ program, received func() []string) {
+	return addProgramWith(lan, zyre.Config{Name: name})
+}
+
+func addProgramWith(lan *zyretest.LAN, cfg zyre.Config) (_ program, received func() []string) {
+	cfg.Groups = []string{FirstRoom}
 	var mu sync.Mutex
 	var frames []string
 	started := make(chan *zyre.Node, 1)
-	host := lan.Host(name, func(ctx context.Context, _ string) error {
-		node, err := zyre.Start(ctx, zyre.Config{Name: name, Groups: []string{FirstRoom}})
+	host := lan.Host(cfg.Name, func(ctx context.Context, _ string) error {
+		node, err := zyre.Start(ctx, cfg)
 		if err != nil {
 			return err
 		}

@@ -97,7 +97,7 @@ func (c *Chat) needsCall(e *entry) bool {
 // saveCalls flushes new whispers that have no letter, as posting one would have. The user is notified of a failure.
 func (c *Chat) saveCalls(entries ...*entry) {
 	if slices.ContainsFunc(entries, c.needsCall) {
-		_ = c.save()
+		_ = c.Save()
 	}
 }
 

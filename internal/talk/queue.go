@@ -90,7 +90,7 @@ func (s *Seat) CancelQueue(ctx context.Context, to Address) (canceled int, _ err
 			return canceled, errors.New("the chat has ended")
 		}
 	}
-	if c.save() != nil { // the host has a notice with the cause, whose paths guests must not see
+	if c.Save() != nil { // the host has a notice with the cause, whose paths guests must not see
 		return canceled, errors.New("the cancellation is not saved, so the whispers may be sent after a restart")
 	}
 	return canceled, nil

@@ -10,7 +10,7 @@ import (
 func TestMarkReadMarksOneConversationAndIsStored(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	c, stop := startIn(t, Options{Dir: dir})
+	c, stop := startChat(t, "ann", Options{Dir: dir})
 	mia, _ := c.Admit(miaID, "Mia")
 	tom, _ := c.Admit(tomID, "Tom")
 	ctx := t.Context()
@@ -39,13 +39,13 @@ func TestMarkReadMarksOneConversationAndIsStored(t *testing.T) {
 	c.host.MarkRead(Whispers, isIn(Conversation{With: mia.Self()}))
 	stop()
 
-	c, stop = startIn(t, Options{Dir: dir})
+	c, stop = startChat(t, "ann", Options{Dir: dir})
 	check.Equal(t, "unread in the room", c.Host().Unread(FirstRoom), 1)
 	check.Equal(t, "unread whispers", c.Host().Unread(Whispers), 1)
 	c.host.MarkRead(FirstRoom, func(m Message) bool { return m.Order <= room[2].Order })
 	stop()
 
-	c, _ = startIn(t, Options{Dir: dir})
+	c, _ = startChat(t, "ann", Options{Dir: dir})
 	check.Equal(t, "unread in the room at last", c.Host().Unread(FirstRoom), 0)
 	page, unwatch = c.host.Watch()
 	defer unwatch()

@@ -40,7 +40,7 @@ func (c *Chat) saveLoop() {
 			c.cleanUpFiles()
 		case <-c.saveDue:
 			c.warnOfFullStore()
-			if c.save() != nil {
+			if c.Save() != nil {
 				c.pause(saveRetry)
 				c.saveDue.raise()
 			}
@@ -83,9 +83,9 @@ func (c *Chat) cleanUpFiles() {
 	c.warnOfFullStore()
 }
 
-// save writes all pending changes to disk. It notifies the user when saving starts to fail, and when it
+// Save writes all pending changes to disk. It notifies the user when saving starts to fail, and when it
 // recovers.
-func (c *Chat) save() error {
+func (c *Chat) Save() error {
 	st := c.state
 	if st == nil {
 		c.files.EraseDropped()
@@ -148,7 +148,7 @@ func (c *Chat) IsUnsaved() bool {
 	return c.state != nil && c.state.failing
 }
 
-// takeChanges returns the data that save must write.
+// takeChanges returns the data that Save must write.
 func (c *Chat) takeChanges() (profileText []byte, changes history.Changes) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

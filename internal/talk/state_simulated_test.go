@@ -179,9 +179,7 @@ func TestWithoutHistoryNoTextIsStored(t *testing.T) {
 		ann.restart()
 		time.Sleep(time.Minute)
 		wantStates(t, bob.seat(), Delivered)
-		if shown := ann.shown(Said); !slices.Equal(shown, []string{"earlier", "later", "psst"}) {
-			t.Errorf("ann was shown %q", shown)
-		}
+		check.Equal(t, "shown to ann", ann.shown(Said), []string{"earlier", "later", "psst"})
 		if !bytes.Equal(ann.readFile(history.JournalFile), before) || bytes.Contains(ann.readFile(profileFile), []byte("psst")) {
 			t.Error("a text was stored, or the history has changed")
 		}

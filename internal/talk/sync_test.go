@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"math"
-	"slices"
 	"testing"
 	"time"
 
@@ -125,9 +124,7 @@ func TestOnlyChangedDaysAreFetched(t *testing.T) {
 	for _, day := range []int64{-1, 0, 1, 2, 3, math.MaxInt64} {
 		theirs[day] = digest{1}
 	}
-	if days := f.differingDays(task, theirs); !slices.Equal(days, []int64{3, 2, 0}) {
-		t.Errorf("days: %v", days)
-	}
+	check.Equal(t, "days", f.differingDays(task, theirs), []int64{3, 2, 0})
 }
 
 func TestSyncsAreQueuedOnceAndOnlyWhilePossible(t *testing.T) {

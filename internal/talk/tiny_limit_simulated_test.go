@@ -1,7 +1,6 @@
 package talk
 
 import (
-	"context"
 	"slices"
 	"strings"
 	"testing"
@@ -16,16 +15,8 @@ func TestAChatWithATinyLimitAffectsOnlyItself(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		ann := addDesk(t, lan, "ann")
 		bob := addDesk(t, lan, "bob")
-		lan.Host("tiny", func(ctx context.Context, _ string) error {
-			cfg := zyre.Config{Name: "tiny", Groups: []string{FirstRoom}, Limits: zyre.Limits{Message: 8}}
-			cfg.Headers = map[string]string{Header: strings.Join([]string{version, flagHistory, flagFiles}, " ")}
-			node, err := zyre.Start(ctx, cfg)
-			if err != nil {
-				return err
-			}
-			<-ctx.Done()
-			return node.Close(ctx)
-		})
+		headers := map[string]string{Header: strings.Join([]string{version, flagHistory, flagFiles}, " ")}
+		addProgramWith(lan, zyre.Config{Name: "tiny", Headers: headers, Limits: zyre.Limits{Message: 8}})
 		time.Sleep(5 * time.Second)
 		ann.say("hi")
 		first, err := ann.seat().Stage("first", 0)

@@ -210,7 +210,7 @@ func (c *Chat) serveWhisper(ctx context.Context, call *service.Request) ([]byte,
 		return nil, service.Fail(410, err.Error())
 	}
 	// Save before acknowledging. If that fails, the user is notified and still sees the whisper.
-	if c.save() != nil && r.IsDeletion() {
+	if c.Save() != nil && r.IsDeletion() {
 		return nil, service.ErrBusy // a restart would bring the message back, so the sender must retry
 	}
 	return []byte(state), nil

@@ -34,21 +34,15 @@ func TestAWhisperWaitsAcrossRestarts(t *testing.T) {
 		ann.restart()
 		ann.whisper("Bob", "two")
 		wantStates(t, ann.seat(), Waiting, Waiting)
-		if waiting := ann.current().AwaitWhispers(t.Context()); waiting != 2 {
-			t.Errorf("%d wait", waiting)
-		}
+		check.Equal(t, "waiting whispers", ann.current().AwaitWhispers(t.Context()), 2)
 		bob.restart()
 		bob.want(Whispers, "one", "two")
 		wantStates(t, ann.seat(), Delivered, Delivered)
 		bob.restart()
-		if bob.current().Host().Unread(Whispers) != 2 {
-			t.Error("the whispers count as read")
-		}
+		check.Equal(t, "unread whispers", bob.current().Host().Unread(Whispers), 2)
 		bob.current().Host().MarkRead(Whispers, nil)
 		bob.restart()
-		if bob.current().Host().Unread(Whispers) != 0 {
-			t.Error("the whispers count as unread")
-		}
+		check.Equal(t, "unread whispers", bob.current().Host().Unread(Whispers), 0)
 	})
 }
 
@@ -115,9 +109,7 @@ func TestGuestsSeeOnlyTheirOwnWhispers(t *testing.T) {
 				t.Errorf("Tom gets %+v", ev)
 			}
 		}
-		if shown := ann.shown(Said, Changed); !slices.Equal(shown, []string{"for the host", "from Mia"}) {
-			t.Errorf("the host was shown %q", shown)
-		}
+		check.Equal(t, "shown to the host", ann.shown(Said, Changed), []string{"for the host", "from Mia"})
 	})
 }
 

@@ -25,9 +25,7 @@ func TestAutostartIsOnOnlyForItsMesh(t *testing.T) {
 		t.Error("IsOn without a cluster = true")
 	}
 	for name, want := range map[string]bool{"office": true, "home": false, "off": false} {
-		if got := inCluster(name).IsOn(); got != want {
-			t.Errorf("IsOn in cluster %s = %t, want %t", name, got, want)
-		}
+		check.Equal(t, "IsOn in cluster "+name, inCluster(name).IsOn(), want)
 	}
 }
 
@@ -47,9 +45,7 @@ func TestAutostartIsOffWhileTheSystemHasDisabledIt(t *testing.T) {
 		entry, err := a.item().content()
 		check.NoError(t, err)
 		check.NoError(t, os.WriteFile(path, []byte(entry+line+"\n"), 0o600))
-		if got := a.IsOn(); got != want {
-			t.Errorf("IsOn with %s = %t", line, got)
-		}
+		check.Equal(t, "IsOn with "+line, a.IsOn(), want)
 	}
 	listing := []byte("disabled services = {\n\t\"new\" => disabled\n\t\"old\" => true\n\t\"on\" => enabled\n}\n")
 	for item, want := range map[LoginItem]bool{"new": true, "old": true, "on": false, "absent": false} {
@@ -67,13 +63,9 @@ func TestTheLoginItemSurvivesAnUpgrade(t *testing.T) {
 	check.NoError(t, os.WriteFile(old, nil, 0o700))
 	link := filepath.Join(bin, "zyre")
 	check.NoError(t, os.Symlink(old, link))
-	if got := linkTo(old, old, "zyre"); got != link {
-		t.Errorf("the program is %s, want the link on the PATH", got)
-	}
+	check.Equal(t, "with a link on the PATH", linkTo(old, old, "zyre"), link)
 	current := stableProgram()
-	if got := linkTo(current, "zyre"); got != current {
-		t.Errorf("the program is %s, which is another installation", got)
-	}
+	check.Equal(t, "with another installation", linkTo(current, "zyre"), current)
 
 	a := Autostart{State: t.TempDir(), Mesh: []string{"--cluster=office"}, Program: old}
 	check.NoError(t, a.Set(true))

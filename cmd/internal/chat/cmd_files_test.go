@@ -11,6 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
@@ -104,9 +105,7 @@ func TestASentFileIsASnapshot(t *testing.T) {
 	edited := filepath.Join(inbox, "@CHAT", "plan")
 	err := errors.Join(os.WriteFile(edited, []byte("an hour of work"), 0o600), os.Rename(plan, plan+".old"),
 		os.WriteFile(notes, []byte("private"), 0o600))
-	if err != nil {
-		t.Fatal(err)
-	}
+	check.NoError(t, err)
 	carol := clitest.StartChat(t, port, "carol", "--inbox", late)
 	carol.Want("* alice sends plan")
 	carol.Want("* alice sends notes")

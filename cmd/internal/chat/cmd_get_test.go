@@ -8,6 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
@@ -17,9 +18,7 @@ func TestTwoFilesWithTheSameNameAreBothKept(t *testing.T) {
 	}
 	home := hosttest.NewHome(t)
 	downloads := filepath.Join(home, "Downloads")
-	if err := os.Mkdir(downloads, 0o700); err != nil {
-		t.Fatal(err)
-	}
+	check.NoError(t, os.Mkdir(downloads, 0o700))
 	port := clitest.Port(t)
 	bob := clitest.StartChat(t, port, "bob")
 	carol := clitest.StartChat(t, port, "carol")

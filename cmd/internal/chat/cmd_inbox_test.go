@@ -150,9 +150,7 @@ func TestInboxRulesApplyToAttachments(t *testing.T) {
 	port := clitest.Port(t)
 	ann, err := talk.Start(t.Context(), loopback(port, zyre.Config{Name: "ann"}), talk.Options{})
 	check.NoError(t, err)
-	t.Cleanup(func() {
-		check.NoError(t, errors.Join(ann.Close(context.Background()), ann.Node().Close(context.Background())))
-	})
+	t.Cleanup(func() { check.NoError(t, ann.Close(context.Background())) })
 	mia, err := ann.Admit(strings.Repeat("a", 32), "Mia")
 	check.NoError(t, err)
 	check.NoError(t, mia.Attach(t.Context(), talk.FirstRoom, "guest", strings.NewReader("1")))
@@ -174,9 +172,7 @@ func TestInboxRulesApplyToAttachments(t *testing.T) {
 		for _, entry := range entries {
 			names = append(names, entry.Name())
 		}
-		if got := strings.Join(names, " "); got != c.files {
-			t.Errorf("%s: the inbox has %q, want %q", c.flag, got, c.files)
-		}
+		check.Equal(t, "the inbox with "+c.flag, strings.Join(names, " "), c.files)
 	}
 }
 

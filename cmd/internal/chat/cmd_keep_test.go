@@ -41,7 +41,6 @@ func TestKeptMessagesAreExportedUntilKeepIsShortened(t *testing.T) {
 	check.NoError(t, old.AddRoom("TEA"))
 	check.NoError(t, old.Leave(talk.FirstRoom)) // so that the message is archived by the local clock alone
 	check.NoError(t, old.Close(context.Background()))
-	check.NoError(t, old.Node().Close(context.Background()))
 
 	script(t, port, "/join CHAT\n", "--state", state, "--keep", "forever")
 	if out := script(t, port, "", "--state", state, "--json"); !strings.Contains(out, `"frames":["last year"]`) {

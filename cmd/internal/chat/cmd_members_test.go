@@ -10,6 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 )
 
@@ -18,12 +19,8 @@ func TestAChatShowsTheNameOfAKey(t *testing.T) {
 	certs := t.TempDir()
 	for _, name := range []string{"ann", "bob", "carol"} {
 		cert, err := curve.Generate()
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := cert.Save(filepath.Join(certs, name)); err != nil {
-			t.Fatal(err)
-		}
+		check.NoError(t, err)
+		check.NoError(t, cert.Save(filepath.Join(certs, name)))
 	}
 	port := clitest.Port(t)
 	ann := clitest.StartChat(t, port, "ann", "--cert", filepath.Join(certs, "ann"), "--allow", certs)

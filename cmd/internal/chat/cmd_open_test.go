@@ -11,6 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 var windowLine = regexp.MustCompile(`(?m)^{"type":"WINDOW","url":"(http://127\.0\.0\.1:\d+)/\?open=(\w+)"}$`)
@@ -34,9 +35,7 @@ func TestOpenKeepsRunningAfterEOFAndReattaches(t *testing.T) {
 	if first[1] != second[1] || first[2] == second[2] {
 		t.Errorf("the second URL must have the same origin and a new code: %s, %s", first[0], second[0])
 	}
-	if code := ann.Interrupt(); code != cli.ExitOK {
-		t.Errorf("interrupted: exit code %d", code)
-	}
+	check.Equal(t, "exit code after an interrupt", ann.Interrupt(), cli.ExitOK)
 }
 
 func TestOpenPrintsTheURLIfThereIsNoBrowser(t *testing.T) {
@@ -51,9 +50,7 @@ func TestOpenPrintsTheURLIfThereIsNoBrowser(t *testing.T) {
 	}
 
 	null, err := os.Open(os.DevNull)
-	if err != nil {
-		t.Fatal(err)
-	}
+	check.NoError(t, err)
 	defer null.Close()
 	ann := clitest.Start(t, null, clitest.OnLoopback(port, "chat", "--open", "--name", "ann", "--state=")...)
 	ann.Want(hint)

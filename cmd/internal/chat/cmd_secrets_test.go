@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
@@ -22,9 +23,7 @@ func TestAChatDoesNotSendItsOwnState(t *testing.T) {
 	ann.Want("bob is here")
 	state := filepath.Join(office, "open")
 	twin := filepath.Join(office, "twin")
-	if err := os.Link(filepath.Join(state, "web-token"), twin); err != nil {
-		t.Fatal(err)
-	}
+	check.NoError(t, os.Link(filepath.Join(state, "web-token"), twin))
 	ann.Type("/file " + office)
 	ann.Want("chat state are not sent: " + state + ", " + twin + "\n")
 	bob.Want("ann offers office/notes.txt (5 bytes): /get 1\n")

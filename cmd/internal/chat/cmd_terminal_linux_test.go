@@ -13,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 // seen is a command that runs on a pseudo-terminal.
@@ -30,9 +31,7 @@ func onTerminal(t *testing.T, columns uint16, args ...string) *seen {
 	t.Setenv("TERM", "xterm")
 	s := &seen{t: t, shown: clitest.NewOutput(), stderr: clitest.NewOutput(), code: make(chan int, 1)}
 	s.user, s.tty = clitest.OpenPTY(t)
-	if err := unix.IoctlSetWinsize(int(s.user.Fd()), unix.TIOCSWINSZ, &unix.Winsize{Row: 20, Col: columns}); err != nil {
-		t.Fatal(err)
-	}
+	check.NoError(t, unix.IoctlSetWinsize(int(s.user.Fd()), unix.TIOCSWINSZ, &unix.Winsize{Row: 20, Col: columns}))
 	var err error
 	if s.before, err = term.GetState(int(s.tty.Fd())); err != nil {
 		t.Fatal(err)
@@ -133,9 +132,7 @@ func TestChatOnADumbTerminal(t *testing.T) {
 	_, tty := clitest.OpenPTY(t)
 	t.Setenv("TERM", "dumb")
 	s, err := ui.OpenScreen(tty, tty, io.Discard, true)
-	if err != nil {
-		t.Fatal(err)
-	}
+	check.NoError(t, err)
 	defer s.Close()
 	if !ui.IsPiped(s) || console.IsTerminal(tty) || s.Palette().On {
 		t.Errorf("%T, escape codes %t", s, console.IsTerminal(tty))

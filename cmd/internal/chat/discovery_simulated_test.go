@@ -57,9 +57,7 @@ func TestALateProgramGetsStoredLinesOnceAndNoDeletedOnes(t *testing.T) {
 			lan.Cut(bot, bob)
 			time.AfterFunc(6*time.Second, lan.Heal)
 		})
-		if got := heard.String(); got != "one;two;" {
-			t.Errorf("bob got %q", got)
-		}
+		check.Equal(t, "what bob got", heard.String(), "one;two;")
 	})
 }
 
@@ -79,8 +77,6 @@ func TestAScriptWaitsForAContactWhoseBeaconsAreLost(t *testing.T) {
 			lan.Partition(bob)
 			time.AfterFunc(1500*time.Millisecond, lan.Heal)
 		})
-		if got := len(core.Host().Messages(talk.Whispers, 10)); got != 2 {
-			t.Errorf("bob has %d whispers, want 2", got)
-		}
+		check.Equal(t, "whispers at bob", len(core.Host().Messages(talk.Whispers, 10)), 2)
 	})
 }

@@ -47,9 +47,7 @@ func TestFilesListsWhatIsSaved(t *testing.T) {
 	c.saved[offerFiles(t, c, "a", "b\x1b")[0].ID] = true
 	out.Reset()
 	c.listFiles("")
-	if got, want := out.String(), "*   1  a (1 bytes), saved\n*   2  b\\x1b (2 bytes)\n"; got != want {
-		t.Errorf("got %q, want %q", got, want)
-	}
+	check.Equal(t, "output", out.String(), "*   1  a (1 bytes), saved\n*   2  b\\x1b (2 bytes)\n")
 }
 
 func TestALargeBatchIsReportedInTwoLines(t *testing.T) {
@@ -61,7 +59,5 @@ func TestALargeBatchIsReportedInTwoLines(t *testing.T) {
 		c.onFetched(&talk.Event{Message: m, Who: talk.Who{Name: "a cache"}})
 		c.onFetched(&talk.Event{Message: m, Who: talk.Who{Name: "bob"}, Asked: true})
 	}
-	if got, want := out.String(), "* bob has downloaded a.\n* bob has downloaded all 6 files.\n"; got != want {
-		t.Errorf("got %q, want %q", got, want)
-	}
+	check.Equal(t, "output", out.String(), "* bob has downloaded a.\n* bob has downloaded all 6 files.\n")
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
@@ -17,9 +18,7 @@ func TestLocatedFiles(t *testing.T) {
 	var files []localFile
 	for _, name := range []string{"a.mp4", "b.mp4", "c.webm", "notes.txt"} {
 		info, err := os.Stat("trip/" + name)
-		if err != nil {
-			t.Fatal(err)
-		}
+		check.NoError(t, err)
 		files = append(files, localFile{path: "trip/" + name, name: name, size: info.Size()})
 	}
 	if got, want := locatedFiles(files), []string{"a.mp4", "c.webm"}; !slices.Equal(got, want) {

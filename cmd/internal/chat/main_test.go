@@ -2,7 +2,6 @@ package chat
 
 import (
 	"context"
-	"errors"
 	"strings"
 	"testing"
 
@@ -22,9 +21,7 @@ func newTestSessionWith(t *testing.T, opt talk.Options) (*Session, *strings.Buil
 	t.Helper()
 	core, err := talk.Start(t.Context(), zyre.Config{Name: "ann", Interface: "lo", BeaconPort: -1}, opt)
 	check.NoError(t, err)
-	t.Cleanup(func() {
-		check.NoError(t, errors.Join(core.Close(context.Background()), core.Node().Close(context.Background())))
-	})
+	t.Cleanup(func() { check.NoError(t, core.Close(context.Background())) })
 	_, err = core.Admit(strings.Repeat("a", 32), "Mia")
 	check.NoError(t, err)
 	out := &strings.Builder{}

@@ -19,9 +19,7 @@ import (
 func TestTypedPath(t *testing.T) {
 	home := hosttest.NewHome(t)
 	t.Chdir(t.TempDir())
-	if err := os.WriteFile("'quoted'", nil, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	check.NoError(t, os.WriteFile("'quoted'", nil, 0o600))
 	for typed, want := range map[string]string{
 		"a b.txt":       "a b.txt",
 		"'a b.txt'":     "a b.txt",
@@ -34,9 +32,7 @@ func TestTypedPath(t *testing.T) {
 		`my\ notes.txt`: "my notes.txt",
 		"sub/~/file":    "sub/~/file",
 	} {
-		if got := typedPath(typed); got != want {
-			t.Errorf("%s is %s, want %s", typed, got, want)
-		}
+		check.Equal(t, typed, typedPath(typed), want)
 	}
 }
 
@@ -129,9 +125,7 @@ func TestCompleteFiles(t *testing.T) {
 		"/file photo1.jpg t": "/file photo1.jpg " + dir, "/file " + dir: "/file " + dir + "a.jpg",
 		"/send Mia ph": "/send Mia photo", "/send M": "/send Mia ", "/get p": "/get plan.txt", "/get a": "/get all",
 	} {
-		if got := c.complete(typed); got != want {
-			t.Errorf("%q becomes %q, want %q", typed, got, want)
-		}
+		check.Equal(t, typed, c.complete(typed), want)
 	}
 }
 

@@ -46,9 +46,7 @@ func TestTheWindowNeverRedirectsTheTerminalToAnotherRoom(t *testing.T) {
 			t.Errorf("Join(%q) = %q, %v; the terminal is in %q", name, room, err, c.room)
 		}
 	}
-	if rooms := strings.Join(c.talk.Rooms(), " "); rooms != "CHAT Tea" {
-		t.Errorf("rooms %q; new guests and the next run start in the first", rooms)
-	}
+	check.Equal(t, "rooms, in the order for guests and the next run", strings.Join(c.talk.Rooms(), " "), "CHAT Tea")
 	if _, err := c.controls.Join(strings.Repeat("x", 256)); err == nil {
 		t.Error("joined a room with an invalid name")
 	}

@@ -120,9 +120,7 @@ func TestEveryFieldIsPartOfTheID(t *testing.T) {
 		`{"file":{"name":"a"}}`, `{"file":{"sha256":"a"}}`, `{"file":{"size":1}}`, `{"fleeting":true}`, `{"signer":"YQ=="}`,
 	} {
 		var r Record
-		if err := json.Unmarshal([]byte(text), &r); err != nil {
-			t.Fatal(err)
-		}
+		check.NoError(t, json.Unmarshal([]byte(text), &r))
 		if other, ok := seen[r.ID()]; ok {
 			t.Errorf("%s has the ID of %s", text, other)
 		}

@@ -8,6 +8,8 @@ import (
 	"image/png"
 	"strings"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 func TestCompressedTextIsLimitedByTheSizeOfItsFile(t *testing.T) {
@@ -51,9 +53,7 @@ func TestRepeatedReadsAreLimitedByTheSizeOfTheFile(t *testing.T) {
 
 func TestPixelsAreLimitedByTheSizeOfTheFile(t *testing.T) {
 	var blank bytes.Buffer
-	if err := png.Encode(&blank, image.NewPaletted(image.Rect(0, 0, 2000, 2000), color.Palette{color.White})); err != nil {
-		t.Fatal(err)
-	}
+	check.NoError(t, png.Encode(&blank, image.NewPaletted(image.Rect(0, 0, 2000, 2000), color.Palette{color.White})))
 	if _, err := Thumbnail(t.Context(), bytes.NewReader(blank.Bytes()), int64(blank.Len())); !errors.Is(err, ErrNoThumbnail) {
 		t.Errorf("4 megapixels in %d bytes: %v", blank.Len(), err)
 	}

@@ -6,6 +6,8 @@ import (
 	"maps"
 	"strings"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 // A sample is a file before and after RemoveLocation.
@@ -204,9 +206,7 @@ func FuzzRemoveLocation(f *testing.F) {
 	f.Fuzz(func(t *testing.T, before string) {
 		file := memory(before)
 		result, err := RemoveLocation(file, int64(len(file)), "")
-		if err != nil {
-			t.Fatal(err)
-		}
+		check.NoError(t, err)
 		if result == NoLocation && string(file) != before {
 			t.Fatal("a file without a location has changed")
 		}

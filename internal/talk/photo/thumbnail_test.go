@@ -12,21 +12,19 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 func thumbnailOf(t *testing.T, file string) image.Image {
 	t.Helper()
 	data, err := Thumbnail(t.Context(), strings.NewReader(file), int64(len(file)))
-	if err != nil {
-		t.Fatal(err)
-	}
+	check.NoError(t, err)
 	if len(data) > MaxThumbnail || bytes.Contains(data, []byte(secret)) {
 		t.Fatalf("the thumbnail has %d bytes, or the location", len(data))
 	}
 	m, err := jpeg.Decode(bytes.NewReader(data))
-	if err != nil {
-		t.Fatal(err)
-	}
+	check.NoError(t, err)
 	return m
 }
 
@@ -115,9 +113,7 @@ func TestNoThumbnail(t *testing.T) {
 
 func TestTemporaryErrorsAreNotPermanent(t *testing.T) {
 	closed, err := os.Open("doc.go")
-	if err != nil {
-		t.Fatal(err)
-	}
+	check.NoError(t, err)
 	closed.Close()
 	if _, err := Thumbnail(t.Context(), closed, 100); !errors.Is(err, os.ErrClosed) || errors.Is(err, ErrNoThumbnail) {
 		t.Errorf("read error = %v", err)

@@ -27,9 +27,7 @@ func TestAWindowShowsALargeBatchAsOneLine(t *testing.T) {
 		w.style.Number(m)
 	}
 	w.want("5.jpg (0 bytes): /get 5", "1.jpg (0 bytes) and 29 more files: /get 6-35")
-	if n := strings.Count(w.shown(), "offers"); n != MaxListed+1 {
-		t.Errorf("%d offers are shown", n)
-	}
+	check.Equal(t, "offers shown", strings.Count(w.shown(), "offers"), MaxListed+1)
 }
 
 func TestOnlyScriptsGetALineForEachFile(t *testing.T) {

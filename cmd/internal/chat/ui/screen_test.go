@@ -8,14 +8,13 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
 func TestPlainScreenReadsLines(t *testing.T) {
 	long := strings.Repeat("x", 10_000)
 	s, err := OpenScreen(strings.NewReader("one\r\n\n"+long+"\nlast"), io.Discard, io.Discard, false)
-	if err != nil {
-		t.Fatal(err)
-	}
+	check.NoError(t, err)
 	defer s.Close()
 	for _, want := range []string{"one", "", long, "last"} {
 		if got := s.ReadLine(); got != (Input{Line: want}) {
@@ -30,9 +29,7 @@ func TestPlainScreenReadsLines(t *testing.T) {
 func TestPlainScreenLimitsLineLength(t *testing.T) {
 	endless := io.LimitReader(zeroes{}, 8*console.MaxLine)
 	s, err := OpenScreen(endless, io.Discard, io.Discard, false)
-	if err != nil {
-		t.Fatal(err)
-	}
+	check.NoError(t, err)
 	defer s.Close()
 	if in := s.ReadLine(); in.Err == nil {
 		t.Errorf("a line of %d bytes was read", len(in.Line))
@@ -49,16 +46,10 @@ func (zeroes) Read(b []byte) (int, error) {
 func TestPlainScreenHasNoColors(t *testing.T) {
 	var out bytes.Buffer
 	s, err := OpenScreen(strings.NewReader(""), &out, io.Discard, false)
-	if err != nil {
-		t.Fatal(err)
-	}
+	check.NoError(t, err)
 	defer s.Close()
 	s.Prompt("> ")
 	s.(lineScreen).print(s.Palette().Alarm("careful"))
-	if got := out.String(); got != "careful\n" {
-		t.Errorf("got %q", got)
-	}
-	if got := (console.Palette{On: true}).Alarm("careful"); got != "\x1b[33mcareful\x1b[0m" {
-		t.Errorf("with colours: %q", got)
-	}
+	check.Equal(t, "output", out.String(), "careful\n")
+	check.Equal(t, "with colors", (console.Palette{On: true}).Alarm("careful"), "\x1b[33mcareful\x1b[0m")
 }

@@ -2,7 +2,6 @@ package ui
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -31,9 +30,7 @@ func newTestWindow(t *testing.T, width, height int) *testWindow {
 	t.Helper()
 	core, err := talk.Start(t.Context(), zyre.Config{Name: "ann", Interface: "lo", BeaconPort: -1}, talk.Options{})
 	check.NoError(t, err)
-	t.Cleanup(func() {
-		check.NoError(t, errors.Join(core.Close(context.Background()), core.Node().Close(context.Background())))
-	})
+	t.Cleanup(func() { check.NoError(t, core.Close(context.Background())) })
 	w := &testWindow{t: t, lines: make(chan Input, 10)}
 	w.mia, err = core.Admit(strings.Repeat("a", 32), "Mia")
 	check.NoError(t, err)
@@ -126,9 +123,7 @@ func TestWindowCompletesOnTab(t *testing.T) {
 	w.write("/sea")
 	w.press(tea.KeyTab, 0)
 	w.write("x")
-	if got := w.input.take(); got != "/search x" {
-		t.Errorf("the input line is %q", got)
-	}
+	check.Equal(t, "the input line", w.input.take(), "/search x")
 }
 
 func TestWindowRefusesALongPaste(t *testing.T) {
@@ -194,9 +189,7 @@ func TestWindowMarksTheFirstUnread(t *testing.T) {
 	w.hear("missed")
 	w.hear("this too")
 	w.want(time.Now().Format("2006"), "seen", "new, unread", "missed", "this too")
-	if got := w.View().WindowTitle; got != "(2) zyre chat" {
-		t.Errorf("the title is %q", got)
-	}
+	check.Equal(t, "the title", w.View().WindowTitle, "(2) zyre chat")
 	w.talk.Host().MarkRead("CHAT", nil)
 	w.wantNo("unread")
 }

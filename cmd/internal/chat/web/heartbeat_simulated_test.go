@@ -38,9 +38,7 @@ func pipeSocket(t *testing.T) (*socket, *websocket.Conn) {
 	u.near, u.far = net.Pipe()
 	options := &websocket.DialOptions{HTTPClient: &http.Client{Transport: u}}
 	conn, _, err := websocket.Dial(t.Context(), "ws://127.0.0.1/", options) //nolint:bodyclose // conn owns the body
-	if err != nil {
-		t.Fatal(err)
-	}
+	check.NoError(t, err)
 	t.Cleanup(func() {
 		conn.CloseNow()
 		u.accepted.CloseNow()

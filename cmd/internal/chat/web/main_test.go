@@ -49,7 +49,6 @@ func startChatWith(t testing.TB, name string, opt talk.Options, peers ...string)
 	}()
 	stop = func() {
 		chat.Close(context.Background())
-		chat.Node().Close(context.Background())
 	}
 	t.Cleanup(stop)
 	return chat, stop
@@ -166,9 +165,7 @@ func (b *browser) dial(origin string) (*websocket.Conn, *http.Response, error) {
 func (b *browser) open() *page {
 	b.t.Helper()
 	conn, _, err := b.dial(b.origin)
-	if err != nil {
-		b.t.Fatal(err)
-	}
+	check.NoError(b.t, err)
 	p := &page{t: b.t, conn: conn}
 	p.self = p.next().Presence.Self
 	return p
@@ -180,16 +177,12 @@ func (p *page) next() frame {
 	ctx, cancel := context.WithTimeout(p.t.Context(), testTimeout)
 	defer cancel()
 	var raw json.RawMessage
-	if err := wsjson.Read(ctx, p.conn, &raw); err != nil {
-		p.t.Fatal(err)
-	}
+	check.NoError(p.t, wsjson.Read(ctx, p.conn, &raw))
 	if string(raw) == "{}" {
 		wsjson.Write(ctx, p.conn, request{})
 	}
 	var f frame
-	if err := json.Unmarshal(raw, &f); err != nil {
-		p.t.Fatal(err)
-	}
+	check.NoError(p.t, json.Unmarshal(raw, &f))
 	if f.Reply == 0 {
 		p.pushed = append(p.pushed, f.Messages...)
 	}
@@ -201,9 +194,7 @@ func (p *page) ask(r request) frame {
 	p.t.Helper()
 	p.lastID++
 	r.ID = p.lastID
-	if err := wsjson.Write(p.t.Context(), p.conn, r); err != nil {
-		p.t.Fatal(err)
-	}
+	check.NoError(p.t, wsjson.Write(p.t.Context(), p.conn, r))
 	var messages []messageView
 	for {
 		f := p.next()
@@ -241,7 +232,5 @@ func texts(messages []messageView) string {
 
 func wantTexts(t *testing.T, what string, messages []messageView, want string) {
 	t.Helper()
-	if got := texts(messages); got != want {
-		t.Errorf("%s: %q, want %q", what, got, want)
-	}
+	check.Equal(t, what, texts(messages), want)
 }

@@ -25,7 +25,5 @@ func TestQRShowsEachModuleAndFitsATerminal(t *testing.T) {
 			}
 		}
 	}
-	if colored := QR(link, true)[1]; colored != whiteOnBlack+lines[1]+resetColors {
-		t.Errorf("with colors: %q", colored)
-	}
+	check.Equal(t, "with colors", QR(link, true)[1], whiteOnBlack+lines[1]+resetColors)
 }

@@ -72,9 +72,7 @@ func TestNameOfAbsentGuestCanBeFreed(t *testing.T) {
 func TestCloseDisconnectsGuests(t *testing.T) {
 	s := startServer(t)
 	joined(t, s, "Mia").open()
-	if err := s.Close(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	check.NoError(t, s.Close(t.Context()))
 	if people := s.chat.Host().People(); len(people) != 1 || people[0].Here {
 		t.Errorf("people: %+v", people)
 	}

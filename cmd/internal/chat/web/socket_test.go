@@ -73,15 +73,9 @@ func TestWhisperIsHeldWhileThePageIsClosed(t *testing.T) {
 	zyretest.Wait(t, func() bool { return !s.chat.Host().People()[0].Here }, "Mia is still here")
 	bob := joined(t, s, "bob").open()
 	bob.say(mia.self.Conversation, "later")
-	if state := bob.pushed[0].State; state != talk.Held {
-		t.Errorf("the whisper is %s", state)
-	}
-	if unread := b.open().ask(request{Do: "summarize"}).Summaries[bob.self.Conversation].Unread; unread != 1 {
-		t.Errorf("Mia has %d unread whispers", unread)
-	}
-	if state := bob.read(mia.self.Conversation)[0].State; state != talk.Delivered {
-		t.Errorf("the whisper is %s", state)
-	}
+	check.Equal(t, "the state of the whisper", bob.pushed[0].State, talk.Held)
+	check.Equal(t, "unread whispers of Mia", b.open().ask(request{Do: "summarize"}).Summaries[bob.self.Conversation].Unread, 1)
+	check.Equal(t, "the state of the whisper", bob.read(mia.self.Conversation)[0].State, talk.Delivered)
 }
 
 func TestDismissedGuestLosesAccess(t *testing.T) {
@@ -148,9 +142,7 @@ func connect(t *testing.T, s *Server) (*socket, *page) {
 	}))
 	t.Cleanup(server.Close)
 	conn, _, err := (&browser{t: t, client: server.Client(), origin: server.URL}).dial(server.URL)
-	if err != nil {
-		t.Fatal(err)
-	}
+	check.NoError(t, err)
 	c := &socket{server: s, login: login{guest: newGuest(seat), access: t.Context()}, conn: <-accepted, events: events}
 	t.Cleanup(func() { c.conn.CloseNow() })
 	return c, &page{t: t, conn: conn}

@@ -56,9 +56,7 @@ func TestRenewedLinkAdmitsNobodyNew(t *testing.T) {
 	old := pathOfLink(s)
 	guest := joined(t, s, "Mia")
 	hesitant := invited(t, s)
-	if err := s.RenewLink(); err != nil {
-		t.Fatal(err)
-	}
+	check.NoError(t, s.RenewLink())
 	newBrowser(t, s).do("GET", old, "").want(http.StatusForbidden, "outdated")
 	hesitant.join("bob").want(http.StatusForbidden, "current link")
 	guest.do("GET", old, "").want(http.StatusOK, "<title>")
@@ -86,9 +84,7 @@ func TestTwoChatsOnOneHostUseDifferentCookies(t *testing.T) {
 func TestVersion1OfTheTokenOpens(t *testing.T) {
 	chat, _ := startChat(t, "ann", t.TempDir())
 	os.WriteFile(filepath.Join(chat.Dir(), tokenFile), check.Must(os.ReadFile("testdata/v1-web-token")), 0o600)
-	if token := serve(t, chat, Options{}).currentToken(); token != "QIBOJ4DD4MSU23YBLX6N57VEQC" {
-		t.Errorf("the token is %s", token)
-	}
+	check.Equal(t, "the token", serve(t, chat, Options{}).currentToken(), "QIBOJ4DD4MSU23YBLX6N57VEQC")
 }
 
 func TestAStampIsValidOnlyWithItsSecret(t *testing.T) {

@@ -27,7 +27,7 @@ type Reader interface {
 }
 
 // errNotStored is final, because asking a peer would reveal the file's digest.
-var errNotStored = fmt.Errorf("%w: it belongs to the earlier history, and was not stored on this machine", ErrUnavailable)
+var errNotStored = fmt.Errorf("%w: the earlier history has no copy of it; look in your inbox or downloads", ErrUnavailable)
 
 // Latest returns the last message of each earlier conversation, most recent first. The caller must not modify them.
 func (x *Earlier) Latest() []Message { return x.current().latest }

@@ -265,7 +265,7 @@ func (c *Chat) reportMove(what, dir string, waiting int, err error) {
 		rest = "The earlier history remains in " + dir + "."
 	}
 	if waiting > 0 {
-		rest += " " + usertext.Count(waiting, "queued whisper") + " stayed behind."
+		rest += " " + usertext.Count(waiting, "queued whisper") + " stayed behind, which you need to send again."
 	}
 	c.notice("Your %s came along from %s. %s", what, previous, rest)
 }

@@ -74,7 +74,7 @@ func (l *laptop) wantNotOnDisk(text string) {
 	}))
 }
 
-func wantContains(t *testing.T, text string, parts ...string) {
+func wantContains(t testing.TB, text string, parts ...string) {
 	t.Helper()
 	for _, part := range parts {
 		if !strings.Contains(text, part) {

@@ -101,9 +101,7 @@ func (d *diary) wantNotice(text string) {
 			notices = append(notices, ev.Text)
 		}
 	}
-	if !strings.Contains(strings.Join(notices, "\n"), text) {
-		d.t.Errorf("the notices are %q, want %q", notices, text)
-	}
+	wantContains(d.t, strings.Join(notices, "\n"), text)
 }
 
 func (d *diary) path(names ...string) string {

@@ -176,9 +176,7 @@ func (d *desk) shown(kinds ...Kind) (all []string) {
 
 func (d *desk) wantNotice(text string) {
 	d.t.Helper()
-	if notices := d.shown(Notice); !strings.Contains(strings.Join(notices, "\n"), text) {
-		d.t.Errorf("%s has the notices %q, want %q", d, notices, text)
-	}
+	wantContains(d.t, strings.Join(d.shown(Notice), "\n"), text)
 }
 
 // A program is a host whose node is not a chat.

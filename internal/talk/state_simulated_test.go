@@ -74,9 +74,7 @@ func TestDamagedState(t *testing.T) {
 			ann.wantNotice(notice)
 		}
 		ann.whisper("bob", "still here")
-		if !ann.current().outbox.HasBox() {
-			t.Error("there is no new box")
-		}
+		check.Equal(t, "there is a new box", ann.current().outbox.HasBox(), true)
 		bob.want(Whispers, "still here")
 	})
 }

@@ -169,9 +169,7 @@ func FuzzHistory(f *testing.F) {
 			if err != nil || e.Check() != nil || e.Record.ID() != e.ID || !c.addEntry(&e) {
 				t.Fatalf("%+v cannot be read again: %v", r, err)
 			}
-			if days := c.room(FirstRoom).Days(); len(days) != 1 {
-				t.Errorf("days: %v", days)
-			}
+			check.Equal(t, "days", len(c.room(FirstRoom).Days()), 1)
 		}
 	})
 }

@@ -159,9 +159,7 @@ func TestGuestCountIsLimited(t *testing.T) {
 			}
 		}
 		ann.admit("a day later")
-		if people := ann.seat().People(); len(people) != MaxGuests {
-			t.Errorf("%d guests", len(people))
-		}
+		check.Equal(t, "guests", len(ann.seat().People()), MaxGuests)
 	})
 }
 
@@ -185,9 +183,7 @@ func TestOnlyTheAuthorCanAuthenticateAName(t *testing.T) {
 		ann.Stop()
 		carol := add("carol")
 		for d, want := range map[*desk]string{bob: "✓ann", carol: "~ann"} {
-			if got := d.want(FirstRoom, "hello")[0].From.String(); got != want {
-				t.Errorf("%s sees %s, want %s", d, got, want)
-			}
+			check.Equal(t, "the author at "+d.String(), d.want(FirstRoom, "hello")[0].From.String(), want)
 		}
 	})
 }

@@ -49,9 +49,7 @@ func TestAutostartIsOffWhileTheSystemHasDisabledIt(t *testing.T) {
 	}
 	listing := []byte("disabled services = {\n\t\"new\" => disabled\n\t\"old\" => true\n\t\"on\" => enabled\n}\n")
 	for item, want := range map[LoginItem]bool{"new": true, "old": true, "on": false, "absent": false} {
-		if got := item.isListedAsDisabled(listing); got != want {
-			t.Errorf("launchd has disabled %s: got %t", item, got)
-		}
+		check.Equal(t, "launchd has disabled "+string(item), item.isListedAsDisabled(listing), want)
 	}
 }
 
@@ -71,9 +69,7 @@ func TestTheLoginItemSurvivesAnUpgrade(t *testing.T) {
 	check.NoError(t, a.Set(true))
 	before, _ := a.item().read()
 	check.NoError(t, a.item().Repair(current))
-	if after, _ := a.item().read(); after != before {
-		t.Errorf("a working item became %s", after)
-	}
+	check.Equal(t, "a working item", check.Must(a.item().read()), before)
 	check.NoError(t, os.Remove(old))
 	if a.IsOn() {
 		t.Error("IsOn = true without the program")

@@ -96,6 +96,7 @@ func (c *Session) awaitLastWhispers(ctx context.Context) {
 	c.takeEvents()
 	switch {
 	case waiting == 0:
+	case c.restart != nil && c.talk.History() == talk.Shared: // the next session finds and reports them
 	case c.restart != nil:
 		c.restart.notices = append(c.restart.notices, fmt.Sprintf("Whispers that were not delivered before the passphrase changed: %d. Send them again.", waiting))
 	case c.talk.Dir() == "":

@@ -2,7 +2,6 @@ package chat
 
 import (
 	"os"
-	"slices"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/testing/check"
@@ -21,7 +20,5 @@ func TestLocatedFiles(t *testing.T) {
 		check.NoError(t, err)
 		files = append(files, localFile{path: "trip/" + name, name: name, size: info.Size()})
 	}
-	if got, want := locatedFiles(files), []string{"a.mp4", "c.webm"}; !slices.Equal(got, want) {
-		t.Errorf("locatedFiles = %q, want %q", got, want)
-	}
+	check.Equal(t, "locatedFiles", locatedFiles(files), []string{"a.mp4", "c.webm"})
 }

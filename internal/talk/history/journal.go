@@ -114,7 +114,7 @@ func (h *Store) readHistory() error {
 	st.rewrite = st.rewrite || damaged > 0 || st.lines == 0 || st.isFromOlderRelease
 	st.isFromOlderRelease = st.isFromOlderRelease && damaged == 0 // a damaged line must not count as a deletion
 	if damaged > 0 {
-		h.notice("%v. Damaged lines in it: %d. Room messages will be fetched again from other chats.", disk.Damaged(path), damaged)
+		h.notice("%v. Damaged lines in it: %d. Room messages can be fetched again only from chats in the same mesh.", disk.Damaged(path), damaged)
 	}
 	return nil
 }

@@ -66,8 +66,8 @@ function Stored({ chat, history: { id, count, first, last, keep, lasts } }: { ch
         <p class="period">
           {dates.formatRange(first, last)}
           <small class="hint">
-            {counted(count, "message")}, kept {keep === "forever" ? keep : `for ${lasts ? "at least " : ""}${keep}`}
-            {lasts && keep !== "forever" && ". Its last 30 days stay until you delete them."}
+            {counted(count, "message")}, kept {keep === "forever" ? keep : `for ${keep}`}
+            {lasts && keep !== "forever" && ", except that those of its final 30 days never expire"}
           </small>
         </p>
         <a class="button" href={linkURL(`api/earlier/${id}/zip`)} download="">

@@ -110,7 +110,7 @@ function Passphrases({ chat, presence }: Props) {
   }
   return (
     <>
-      <p>To let colleagues join, give them your passphrase. They choose Encrypt in their window, and enter it.</p>
+      <p>To let colleagues join, give them your passphrase. They enter it under Encrypt or the lock button.</p>
       {failure}
       {/* Otherwise closed, because the user may be sharing the screen. */}
       <details open={hasNewPassphrase}>

@@ -31,9 +31,7 @@ func TestGuestsSeeOnlyTheirOwnWhispers(t *testing.T) {
 	}
 	wantTexts(t, "Eve finds", eve.ask(request{Do: "search", Text: "secret"}).Messages, "no secret")
 	wantTexts(t, "Eve gets", eve.pushed, "no secret")
-	if summaries := eve.ask(request{Do: "summarize"}).Summaries; len(summaries) != 1 {
-		t.Errorf("Eve knows of %v", summaries)
-	}
+	check.Equal(t, "conversations that Eve knows", len(eve.ask(request{Do: "summarize"}).Summaries), 1)
 	wantTexts(t, "bob reads Mia", bob.read(mia.self.Conversation), "secret one")
 	wantTexts(t, "bob reads ann", bob.read(conversationWith(host.Self())), "secret three")
 }

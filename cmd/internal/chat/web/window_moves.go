@@ -58,26 +58,41 @@ func findMove(people []talk.Person, diagnose func() zyre.Report, dismissed move)
 	return found
 }
 
-// WatchMoves calls tell once, when MoveHint first applies. It also keeps the hint in w up to date, unless w is nil.
+// WatchMoves calls tell when MoveHint begins to apply. It also keeps the hint in w up to date, unless w is nil.
 // It returns when ctx ends.
 func WatchMoves(ctx context.Context, chat *talk.Chat, w *Window, tell func()) {
 	origin, _ := chat.Origin()
 	began := time.Now()
-	for isTold := false; clock.Sleep(ctx, moveInterval) == nil; {
+	var hints hintLimit
+	for clock.Sleep(ctx, moveInterval) == nil {
 		if w != nil && origin != "" && time.Since(began) < maxExitDelay {
 			w.dismissNeighbors(chat.Diagnose().Troubles)
 		}
 		var applies bool
 		if w == nil {
-			applies = !isTold && len(findMove(chat.Host().People(), chat.Diagnose, move{}).Nodes) > 0
-		} else if !isTold || len(w.owner.pages) > 0 {
+			applies = len(findMove(chat.Host().People(), chat.Diagnose, move{}).Nodes) > 0
+		} else {
 			applies = w.updateMove()
 		}
-		if applies && !isTold {
-			isTold = true
+		if hints.isDue(applies, time.Now()) {
 			tell()
 		}
 	}
+}
+
+// A hintLimit repeats the hint only after it has stopped applying, and at most once an hour.
+type hintLimit struct {
+	isTold bool
+	last   time.Time
+}
+
+func (l *hintLimit) isDue(applies bool, now time.Time) bool {
+	l.isTold = l.isTold && applies
+	if !applies || l.isTold || now.Sub(l.last) < time.Hour {
+		return false
+	}
+	*l = hintLimit{isTold: true, last: now}
+	return true
 }
 
 // dismissNeighbors discounts the nodes that a chat finds after its own move, until a contact goes offline.

@@ -41,3 +41,13 @@ func TestWhenAMoveIsSuspected(t *testing.T) {
 		check.Equal(t, name, len(findMove([]talk.Person{s.contact}, diagnose, s.dismissed).Nodes) > 0, tt.want)
 	}
 }
+
+func TestAFalseHintDoesNotUseUpTheNext(t *testing.T) {
+	var hints hintLimit
+	at := func(minute int64) time.Time { return time.Unix(60*minute, 0) }
+	check.Equal(t, "at first", hints.isDue(true, at(0)), true)
+	check.Equal(t, "when it ends", hints.isDue(false, at(1)), false)
+	check.Equal(t, "too soon", hints.isDue(true, at(59)), false)
+	check.Equal(t, "after an hour", hints.isDue(true, at(60)), true)
+	check.Equal(t, "while it lasts", hints.isDue(true, at(200)), false)
+}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -280,7 +281,7 @@ func (e *Engine) Heard(now mono.Time, s Shout) {
 		}
 		return
 	}
-	if e.own[s.Group] == nil || len(s.Frames) == 0 || isLayerShout(s.Frames[0]) {
+	if e.own[s.Group] == nil || len(s.Frames) == 0 || naming.IsMeshMessage(s.Frames[0]) {
 		return
 	}
 	// This bridge does not see the echo of a shout that another one forwards before it has subscribed.
@@ -386,11 +387,6 @@ func (e *Engine) arrive(now mono.Time, s Shout) {
 	if it := e.in.hold(now, numberKey(&s), s); it != nil && e.acting {
 		e.deliver(now, it)
 	}
-}
-
-// isLayerShout reports whether a shout belongs to services or shared maps.
-func isLayerShout(frame []byte) bool {
-	return len(frame) >= 5 && (string(frame[:5]) == "ZSV1 " || string(frame[:5]) == "ZKV1 ")
 }
 
 func numberKey(s *Shout) string { return s.ID() + " " + s.Site }

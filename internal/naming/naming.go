@@ -56,6 +56,12 @@ func IsLayerMessage(frame []byte) bool {
 	return len(frame) > 6 && frame[0] == 'Z' && hasLayerPrefix(frame)
 }
 
+// IsMeshMessage reports whether a message with this first frame belongs to services or maps. A service.Mesh takes
+// those, so they appear among its node's events only once it has closed.
+func IsMeshMessage(frame []byte) bool {
+	return len(frame) >= 5 && (string(frame[:5]) == "ZSV1 " || string(frame[:5]) == "ZKV1 ")
+}
+
 func hasLayerPrefix(frame []byte) bool {
 	switch string(frame[:5]) {
 	case "ZSV1 ", "ZKV1 ", "ZBR1 ":

@@ -152,3 +152,23 @@ func TestARoomMessageIsUnreceivedUntilSomebodyHasIt(t *testing.T) {
 		wantUnreceived()
 	})
 }
+
+func TestAChatWhoseOwnerClosesTheNode(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		ann := addDesk(t, lan, "ann")
+		bob := addDesk(t, lan, "bob")
+		lan.Cut(ann.Host, bob.Host)
+		ann.say("into the void")
+		c := ann.current()
+		ann.must(c.Stop(t.Context()))
+		_ = c.node.Close(t.Context()) // It reports the loss only to its caller.
+		ann.must(c.Close(t.Context()))
+		check.Equal(t, "unreceived", c.Unreceived(), 1)
+
+		c = addDesk(t, lan, "carl").current()
+		check.NoError(t, c.Stop(t.Context()))
+		bob.must(bob.current().node.Whisper(t.Context(), c.node.ID(), []byte("ZSV1 SEEN 0 0")))
+		time.Sleep(time.Second)
+		check.Equal(t, "whispers after the services have closed", joinTexts(c.host.Messages(Whispers, -1)), "")
+	})
+}

@@ -339,7 +339,6 @@ func (c *Chat) Close(ctx context.Context) (err error) {
 		err = errors.Join(err, c.markLostAtClose(nodeErr))
 		c.commitAllDrafts(ctx)
 		c.mu.Lock()
-		c.doubtCopiesAtClose(nodeErr)
 		c.profileChanged() // records when the people who are online were last seen
 		c.history.CopyToArchive(c.readers())
 		c.mu.Unlock()

@@ -2,7 +2,6 @@ package talk
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"time"
 
@@ -62,14 +61,6 @@ func (c *Chat) doubtCopies(hasLost func(zyre.ID) bool) {
 	for i := range c.offers {
 		copies := &c.offers[i].copies
 		copies.sentTo = slices.DeleteFunc(copies.sentTo, hasLost)
-	}
-}
-
-// doubtCopiesAtClose is like doubtCopies for the error of closing the node.
-func (c *Chat) doubtCopiesAtClose(err error) {
-	var unconfirmed interface{ Lost(zyre.ID) int }
-	if errors.As(err, &unconfirmed) {
-		c.doubtCopies(func(id zyre.ID) bool { return unconfirmed.Lost(id) > 0 })
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -101,6 +102,8 @@ func (c *Chat) handle(ev *zyre.Event) {
 	switch {
 	case ev.Kind == zyre.Enter:
 		p = c.entered(ev)
+	case len(ev.Frames) > 0 && naming.IsMeshMessage(ev.Frames[0]):
+		return
 	case p == nil:
 		c.emitToHost(Event{Kind: OfNode, Node: ev})
 		return

@@ -17,6 +17,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/fanout"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -232,6 +233,9 @@ func (s *session) forwardEvents(keys *console.Printer) {
 		case zyre.Stop:
 			return nil // The end of the output shows it.
 		case zyre.Whisper, zyre.Shout:
+			if len(ev.Frames) > 0 && naming.IsMeshMessage(ev.Frames[0]) {
+				return nil
+			}
 			messages = 1
 		}
 		line := encodeRequest(nil, "event", console.JSONEventOf(ev, keys.IdentityOf(ev.Peer)))

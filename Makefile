@@ -44,8 +44,8 @@ cross: ## build for every platform, and test 32-bit and big-endian builds
 # - To compare any two builds, run them alternately ten times each, and compare their CPU time
 #   (user + sys of time) with benchstat.
 #
-# Two Go benchmarks have no table in docs/reference/performance.md. The first compares the posting of
-# letters, which the disk limits, with appending to a file. The second compares the log's own msgpack
+# Many Go benchmarks have no table in docs/reference/performance.md. One compares the posting of
+# letters, which the disk limits, with appending to a file. Another compares the log's own msgpack
 # codec with go-msgpack:
 #   go test ./letters -run '^$' -bench Post -benchtime 30000x
 #   go test ./zrelog -run '^$' -bench .

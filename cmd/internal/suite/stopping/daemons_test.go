@@ -15,8 +15,11 @@ var (
 	logLines = &feeder{script: "exec zyre log write --wait 60s -", batch: 300}
 	entries  = &feeder{script: `read -r item rest; exec zyre map set m "$item" v`, batch: 1}
 	files    = &feeder{script: `cd "$(mktemp -d "$TMPDIR/XXXXXX")"` + "\n" + writeFiles + "exec zyre publish --wait 60s item*", batch: 5, isPaced: true}
-	newFiles = &feeder{script: "cd src\n" + writeFiles, batch: 5, unconfirmed: true}
+	newFiles = &feeder{script: moveFiles, batch: 5, unconfirmed: true}
 )
+
+// moveFiles lets each file appear complete. Otherwise, a busy machine may also deliver its empty version.
+const moveFiles = `while read -r item rest; do echo "$item" >"$item"; mv "$item" src; done`
 
 const writeFiles = `while read -r item rest; do echo "$item" >"$item"; done` + "\n"
 

@@ -129,7 +129,9 @@ func (n *Node) unsent() error {
 // unconfirmed returns an error if the node stopped before peers had confirmed all messages.
 func (n *Node) unconfirmed() error {
 	const maxNamed = 8
-	all := n.unconfirmedByPeer()
+	n.mu.Lock()
+	all := n.mu.engine.Unconfirmed()
+	n.mu.Unlock()
 	if len(all) == 0 {
 		return nil
 	}
@@ -140,7 +142,26 @@ func (n *Node) unconfirmed() error {
 	if len(all) > maxNamed {
 		parts = append(parts, fmt.Sprintf("and some to %d more peers", len(all)-maxNamed))
 	}
-	return fmt.Errorf("%w: %s: the peer has left, is not reading, or is unreachable", ErrUnconfirmed, strings.Join(parts, ", "))
+	err := fmt.Errorf("%w: %s: the peer has left, is not reading, or is unreachable", ErrUnconfirmed, strings.Join(parts, ", "))
+	return &unconfirmedError{error: err, peers: all}
+}
+
+// An unconfirmedError lets a layer count the losses at Close, which no Exit event reports.
+type unconfirmedError struct {
+	error
+	peers []node.Unconfirmed
+}
+
+func (e *unconfirmedError) Unwrap() error { return e.error }
+
+// Lost is like Event.Lost for a peer.
+func (e *unconfirmedError) Lost(peer ID) (count int) {
+	for _, u := range e.peers {
+		if u.Peer == peer {
+			count += u.Messages
+		}
+	}
+	return count
 }
 
 // flushed waits until the node has shut down, and reports false if ctx is done first. A canceled

@@ -25,10 +25,11 @@ func (n *Node) flushTimeoutOf(conn *link.Conn) time.Duration {
 }
 
 // awaitOnly implements hooks.Node.AwaitOnly.
-func (n *Node) awaitOnly(r hooks.Recipients) {
+func (n *Node) awaitOnly(r hooks.Recipients) (unconfirmed func() []node.Unconfirmed) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.mu.recipients = r
+	return n.unconfirmedByPeer
 }
 
 // unconfirmedByPeer returns the peers that Close has given up on.

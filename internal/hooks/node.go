@@ -53,10 +53,9 @@ type Node struct {
 	Ended context.Context
 	// IsClosing reports whether Node.Shutdown or Node.Close has been called.
 	IsClosing func() bool
-	// AwaitOnly makes Node.Close wait only for the acknowledgments of these peers.
-	AwaitOnly func(Recipients)
-	// Unconfirmed returns the losses at Node.Close, which no Exit event reports.
-	Unconfirmed func() []node.Unconfirmed
+	// AwaitOnly makes Node.Close wait only for the acknowledgments of these peers. Afterwards, unconfirmed
+	// returns the peers that it has given up on.
+	AwaitOnly func(Recipients) (unconfirmed func() []node.Unconfirmed)
 	// Barrier waits until every responsive member of a group, or every peer if that is empty, has read the
 	// node's messages so far, and everything that it sent before that has arrived. A layer that stops while
 	// its node stays open calls it after Leave, to receive the last shouts. A full event queue holds it up.

@@ -161,7 +161,7 @@ func TestAChatWhoseOwnerClosesTheNode(t *testing.T) {
 		ann.say("into the void")
 		c := ann.current()
 		ann.must(c.Stop(t.Context()))
-		_ = c.node.Close(t.Context()) // It reports the loss only to its caller.
+		ann.must(c.NodeClosed(c.node.Close(t.Context())))
 		ann.must(c.Close(t.Context()))
 		check.Equal(t, "unreceived", c.Unreceived(), 1)
 

@@ -303,7 +303,7 @@ func (c *Chat) begin() (err error) {
 
 // Stop ends everything that needs the node, and saves the state. The chat keeps receiving messages until the
 // node is closed, so the caller must keep taking its events. Only a caller that closes the node itself needs
-// Stop, and it must call Close afterwards.
+// Stop, and it must call NodeClosed and Close afterwards.
 func (c *Chat) Stop(ctx context.Context) (err error) {
 	c.stopping.Do(func() {
 		c.mu.Lock()
@@ -335,8 +335,7 @@ func (c *Chat) Close(ctx context.Context) (err error) {
 		if c.stopped.Err() == nil {
 			nodeErr = c.node.Close(ctx)
 		}
-		c.receiving.Wait()
-		err = errors.Join(err, c.markLostAtClose(nodeErr))
+		err = errors.Join(err, c.NodeClosed(nodeErr))
 		c.commitAllDrafts(ctx)
 		c.mu.Lock()
 		c.profileChanged() // records when the people who are online were last seen

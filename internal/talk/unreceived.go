@@ -2,12 +2,12 @@ package talk
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"slices"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/discovery/peerwait"
-	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/talk/history"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -137,20 +137,21 @@ func (c *Chat) markLost(p *peer, count int) {
 	}
 }
 
-// markLostAtClose is like markLost for the sessions that were open when the node closed, whoever closed it. It returns
-// err, the error of that, unless all those peers can fetch what they have missed.
-func (c *Chat) markLostAtClose(err error) error {
-	lost := map[zyre.ID]int{}
-	for _, u := range hooks.Of(c.node).Unconfirmed() {
-		lost[u.Peer] += u.Messages
+// NodeClosed handles the last events, and the losses in err, which closing the node has returned. It returns err,
+// unless all those peers can fetch what they have missed.
+func (c *Chat) NodeClosed(err error) error {
+	c.receiving.Wait()
+	var unconfirmed interface{ Lost(zyre.ID) int }
+	if !errors.As(err, &unconfirmed) {
+		return err
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, id := range slices.SortedFunc(maps.Keys(c.peers), zyre.ID.Compare) {
-		c.markLost(c.peers[id], lost[id])
+		c.markLost(c.peers[id], unconfirmed.Lost(id))
 	}
-	c.doubtCopies(func(id zyre.ID) bool { return lost[id] > 0 })
-	if len(lost) == 0 || c.needsEveryPeer.Load() {
+	c.doubtCopies(func(id zyre.ID) bool { return unconfirmed.Lost(id) > 0 })
+	if c.needsEveryPeer.Load() {
 		return err
 	}
 	return nil

@@ -303,7 +303,7 @@ func (s *settings) runSession(cmd *cobra.Command, in *input) error {
 		s.mesh.Name = core.Host().Self().Name // --name and --group would undo the user's later changes
 		s.mesh.Groups = core.Rooms()
 	}
-	session.ShowRest(&shutdown)
+	session.ShowRest(&shutdown, delivery)
 	return errors.Join(err, shutdown.Finish(func() error { return cli.Deliver(cmd, delivery, mtu) }))
 }
 

@@ -149,7 +149,7 @@ func (c *Session) closeScreen() {
 }
 
 // ShowRest makes shutdown show the messages that arrive until the node is closed, and then close the talk.Chat.
-func (c *Session) ShowRest(shutdown *lifecycle.Shutdown) {
+func (c *Session) ShowRest(shutdown *lifecycle.Shutdown, delivery *lifecycle.Delivery) {
 	shutdown.Receive(func() error {
 		for {
 			select {
@@ -161,6 +161,7 @@ func (c *Session) ShowRest(shutdown *lifecycle.Shutdown) {
 		}
 	})
 	shutdown.OnFlush(func() error {
+		_ = c.talk.NodeClosed(delivery.NodeErr)   // The delivery has reported it.
 		err := c.talk.Close(context.Background()) // It only saves, because the node is closed.
 		c.takeEvents()
 		return errors.Join(err, c.out.Flush())

@@ -33,7 +33,11 @@ const (
 //
 // The zero value is ready for Attach. A Delivery is safe for concurrent use.
 type Delivery struct {
-	node *zyre.Node
+	// NodeErr is set by Close to the error of the node, whether or not that concerns the command.
+	NodeErr error
+
+	node        *zyre.Node
+	unconfirmed func() []node.Unconfirmed // the peers that closing the node has given up on
 
 	mu struct { // The node's callbacks lock it, so it is never held while the node is called.
 		sync.Mutex
@@ -59,7 +63,7 @@ type recipient struct {
 func (d *Delivery) Attach(n *zyre.Node) {
 	d.node = n
 	n.Observe(zyre.Observer{Event: d.noteEvent, Message: d.noteMessage}) // It ends with the node.
-	hooks.Of(n).AwaitOnly(d)
+	d.unconfirmed = hooks.Of(n).AwaitOnly(d)
 }
 
 // Add records a peer to which the command is about to send without SendTo or Shout.
@@ -214,7 +218,8 @@ func (d *Delivery) Close(ctx context.Context) error {
 	d.mu.Unlock()
 	earlier := d.losses()
 	err := d.node.Close(ctx)
-	unconfirmed := hooks.Of(d.node).Unconfirmed()
+	d.NodeErr = err
+	unconfirmed := d.unconfirmed()
 	isAboutPeers := errors.Is(err, zyre.ErrUnconfirmed) && len(unconfirmed) > 0 && !errors.Is(err, ctx.Err())
 	isHarmless := isAboutPeers && !slices.ContainsFunc(unconfirmed, d.matters)
 	if err == nil || isHarmless {

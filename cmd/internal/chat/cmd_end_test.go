@@ -12,6 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/internal/talk"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/zyre"
 )
 
 func TestAScriptWaitsForItsFiles(t *testing.T) {
@@ -78,4 +79,17 @@ func TestAScriptSendsItsMessagesToALateMemberBeforeItExits(t *testing.T) {
 		t.Fatalf("exit code %d, stderr %q", code, ann.Stderr)
 	}
 	bob.Want("ann: one")
+}
+
+func TestAMessageThatIsLostAtExitIsStoredAsUnreceived(t *testing.T) {
+	t.Parallel()
+	port, state := clitest.Port(t), t.TempDir()
+	member := startNode(t, port, zyre.Config{})
+	check.Must(member.Handle("lost", func(*zyre.Event) { <-t.Context().Done() })) // A frozen node acknowledges nothing.
+	code, _, _ := clitest.Execute(t, "lost\n", clitest.OnLoopback(port, "chat", "--state", state, "--wait", "1m")...)
+	check.Equal(t, "exit code", code, cli.ExitFailure)
+
+	next := check.Must(talk.Start(t.Context(), loopback("-1", zyre.Config{}), talk.Options{Dir: state}))
+	defer next.Close(t.Context())
+	check.Equal(t, "unreceived", next.Host().Messages(talk.FirstRoom, 1)[0].Unreceived, true)
 }

@@ -23,6 +23,8 @@ const (
 	maxListings = 16
 )
 
+var errLongInventory = fmt.Errorf("the receiver has more than %d files", maxInventory)
+
 // Inventory lists files of a receiver. Each part of the streamed response has the same form.
 type Inventory struct {
 	Files  []engine.Item `json:"files"`
@@ -93,7 +95,7 @@ func fetchInventory(ctx context.Context, m *service.Mesh, peer engine.Identity, 
 			return all, fmt.Errorf("malformed response: %w", err)
 		}
 		if len(all.Files)+len(piece.Files) > maxInventory {
-			return all, fmt.Errorf("the receiver has more than %d files", maxInventory)
+			return all, errLongInventory
 		}
 		all.Files = append(all.Files, piece.Files...)
 		all.Hidden += piece.Hidden

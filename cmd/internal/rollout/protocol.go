@@ -127,15 +127,24 @@ func (c client) query(ctx context.Context, peer engine.Identity, req Request, on
 	req.Run = c.runID
 	isExpected := req.Expected
 	req.Expected = req.Expected && ListsFailures(&p)
+	fetch := func() (itemsByName, error) { return c.inventory(ctx, peer) }
+	list := sync.OnceValues(fetch)
+	var unexplained []*engine.Offer // Repeating a conflict causes no further work.
 	if KeepsOrder(&p) {
-		req.Offers = c.publisher.offers(files)
+		unexplained = c.publisher.offers(files)
+	}
+	for i, offer := range unexplained {
+		vetted, err := c.publisher.vet(peer, files[i], offer, list)
+		if err != nil {
+			return err
+		}
+		req.Offers = append(req.Offers, vetted)
 	}
 	body, err := json.Marshal(req)
 	if err != nil {
 		return err
 	}
-	list := sync.OnceValues(func() (itemsByName, error) { return c.inventory(ctx, peer) })
-	unexplained := slices.Clone(req.Offers) // Repeating a conflict causes no further work.
+	list = sync.OnceValues(fetch) // The query changes the inventory.
 	for piece, err := range c.mesh.Stream(ctx, access.ResultsService, body, OnlyTo(peer)...) {
 		if err != nil {
 			return err
@@ -152,8 +161,13 @@ func (c client) query(ctx context.Context, peer engine.Identity, req Request, on
 				return fmt.Errorf("malformed response: file index %d is out of range", u.Index)
 			}
 			c.publisher.learn(files[u.Index], &u, isExpected)
-			if u.State == engine.Conflict && len(unexplained) > 0 {
-				if err := c.explainConflict(ctx, peer, files[u.Index], unexplained[u.Index], &u.Result, list); err != nil {
+			if u.State == engine.Conflict && len(unexplained) > 0 && unexplained[u.Index] != nil {
+				evidence := list
+				if isWithheld := req.Offers[u.Index] != unexplained[u.Index]; isWithheld && u.Reason == engine.ErrUnordered.Error() {
+					u.Reason = engine.ErrForgotten.Error()
+					evidence = listRejection(files[u.Index])
+				}
+				if err := c.explainConflict(ctx, peer, files[u.Index], unexplained[u.Index], &u.Result, evidence); err != nil {
 					return err
 				}
 				unexplained[u.Index] = nil

@@ -45,6 +45,7 @@ type Publishing struct {
 // node must be in NumbersGroup. It is safe for concurrent use.
 type Publisher struct {
 	Publishing
+	mesh      *service.Mesh
 	node      *zyre.Node
 	content   *content.Content
 	service   *service.Service
@@ -82,7 +83,7 @@ type publication struct {
 // NewPublisher starts to answer receivers. Call it before c publishes a file, and call Close before
 // c is closed.
 func NewPublisher(m *service.Mesh, c *content.Content, how Publishing) (p *Publisher, err error) {
-	p = &Publisher{Publishing: how, node: m.Node(), content: c, turn: make(chan struct{}, 1), learned: make(chan struct{}, 1)}
+	p = &Publisher{Publishing: how, mesh: m, node: m.Node(), content: c, turn: make(chan struct{}, 1), learned: make(chan struct{}, 1)}
 	p.recorders.Guard = hooks.Guard(p.node)
 	p.wasOffered = map[engine.Slot]bool{}
 	p.labeled = map[string]string{}
@@ -241,7 +242,11 @@ func (p *Publisher) serveOffer(ctx context.Context, call *service.Request) ([]by
 	if files[0].SHA256 == engine.NoContent { // an empty directory
 		files[0] = p.newest()
 	}
-	offer := p.offers(files)[0]
+	caller := engine.Identity{ID: call.Caller, Key: call.CallerKey}
+	offer, err := p.vet(caller, req.File, p.offers(files)[0], func() (itemsByName, error) { return newClient(p.mesh).inventory(ctx, caller) })
+	if err != nil {
+		return nil, err
+	}
 	if offer == nil {
 		return nil, service.Fail(codeNotFound, "this version is no longer published")
 	}

@@ -34,7 +34,7 @@ func (c client) explainConflict(ctx context.Context, peer engine.Identity, file 
 	p := c.publisher
 	p.mu.Lock()
 	pub := p.publications[file]
-	isReviewed := pub != nil && sent != nil && p.reviews(pub)
+	isReviewed := pub != nil && p.reviews(pub)
 	p.mu.Unlock()
 	if !isReviewed || (result.Reason != engine.ErrSuperseded.Error() && result.Reason != engine.ErrForgotten.Error()) {
 		return nil

@@ -32,6 +32,10 @@ func TestALedgerThatWasNeverRestoredHasForgottenNothing(t *testing.T) {
 			}
 			slot := Slot{Name: "fw", Source: pick("", "/a", "/b"), Role: pick("", "r")}
 			e := l.Issue([]OrderRequest{{Slot: slot, SHA256: pick("1", "2", "3", "4"), IsExplicit: slot.Source == ""}})[0]
+			if isFirstOrigin := len(l.Origin) == 1; isFirstOrigin && !device.Seen.Covers(e.Stamp) {
+				older := []Item{{File: File{Name: "fw", SHA256: device.SHA256}, Seen: device.Seen}}
+				check.Equal(t, "withheld", l.MayDowngrade(&e, older, func(string) bool { return true }), false)
+			}
 			plain := e.Offer
 			plain.Only = Issued{}
 			want, wantErr := device.Accept(e.SHA256, &plain, Source{})

@@ -40,10 +40,11 @@ func (t *Target) IsForgottenIn(items []Item) bool {
 }
 
 func (t *Target) isForgotten(item Item) bool {
-	if item.File == t.File && item.Reason == ErrForgotten.Error() {
+	a := &t.Account
+	wasWithheld := item.IsUnordered() && item.Stamp == "" && a.Successor != "" // see Offer.Withheld
+	if item.File == t.File && (wasWithheld || item.Reason == ErrForgotten.Error()) {
 		return true
 	}
-	a := &t.Account
 	content := cmp.Or(item.Next, short(item.SHA256))
 	if nameOf(item.File) != nameOf(t.File) || content == short(t.SHA256) {
 		return false

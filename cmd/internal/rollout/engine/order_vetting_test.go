@@ -1,0 +1,80 @@
+package engine
+
+import (
+	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
+)
+
+func TestWhichOlderDevicesAChangedFileMayDowngrade(t *testing.T) {
+	has := func(file string, seen History) Item { return Item{File: parseGroupFile(file), Seen: seen} }
+	for name, tt := range map[string]struct {
+		item                   Item
+		want, wantAfterRestore bool
+	}{
+		"the previous version":        {has("fw@1", "A:1"), false, false},
+		"the offered content":         {has("fw@2", "A:9"), false, false},
+		"a known hotfix":              {has("fw@h", "A:2"), false, false},
+		"another host's hotfix":       {has("fw@x", "A:1 B:1"), false, false},
+		"a hotfix on a hotfix":        {has("fw@x", "A:2"), false, true},
+		"the number of another role":  {has("fw@x", "A:3"), true, true},
+		"the version of another role": {has("fw@d", "A:3"), false, false},
+		"the number of another file":  {has("fw@x", "A:4"), true, true},
+		"a version that is arriving":  {Item{File: parseGroupFile("fw@2"), Seen: "A:4", Next: "x"}, true, true},
+		"a deleted copy":              {Item{File: parseGroupFile("fw@2"), NotStored: true}, false, true},
+		"only another group":          {Item{File: File{Group: "g", Name: "fw"}, Seen: "A:4"}, false, true},
+		"0.6.0, the previous version": {has("fw@1", ""), false, false},
+		"0.6.0, a hotfix":             {has("fw@h", ""), false, true},
+		"0.6.0, unknown content":      {has("fw@x", ""), false, true},
+		"a release that applies Only": {Item{File: parseGroupFile("fw@x"), Seen: "A:4", Stamp: "A:4", NotStored: true}, false, false},
+	} {
+		for _, detection := range []string{"never", "before", "after"} {
+			l := Ledger{Origin: "A"}
+			publish := func(slot Slot, digest string) *LedgerEntry {
+				return &l.Issue([]OrderRequest{{Slot: slot, SHA256: digest, IsExplicit: slot.Source == ""}})[0]
+			}
+			lamps := Slot{Name: "fw", Role: "lamp", Source: "/lamp"}
+			publish(lamps, "1")
+			publish(Slot{Name: "fw"}, "h")
+			publish(Slot{Name: "fw", Role: "door", Source: "/door"}, "d")
+			publish(Slot{Name: "FW/part"}, "p")
+			if detection == "before" {
+				l.Retire("N")
+			}
+			offered := publish(lamps, "2")
+			if detection == "after" {
+				l.Retire("N")
+			}
+			want := tt.want
+			if detection != "never" {
+				want = tt.wantAfterRestore
+			}
+			got := offered.NeedsVetting() && l.MayDowngrade(offered, []Item{tt.item}, func(role string) bool { return role != "door" })
+			check.Equal(t, name+", restore detected: "+detection, got, want)
+		}
+	}
+}
+
+func TestWhichOffersNeedVetting(t *testing.T) {
+	const retired = "Z:" + lastNumber
+	for offer, want := range map[Offer]bool{
+		{Stamp: "A:3"}: false,
+		{Stamp: "A:3", Only: Issued{UpTo: "A:1"}}:                            true,
+		{Stamp: "A:3", Only: Issued{UpTo: "A:2"}, After: "A:3"}:              false,
+		{Stamp: "A:3", Only: Issued{UpTo: "A:2"}, After: retired}:            false,
+		{Stamp: "A:3", Only: Issued{UpTo: "A:2 Z:1"}, After: retired}:        true,
+		{Stamp: "A:3", Only: Issued{UpTo: "A:2 " + retired}, After: retired}: false,
+	} {
+		check.Equal(t, string(offer.Only.UpTo+" after "+offer.After), offer.NeedsVetting(), want)
+	}
+}
+
+func TestARecorderRecognizesAWithheldOffer(t *testing.T) {
+	target := Target{File: parseGroupFile("fw@1"), Stamp: "A:1", Account: Account{Last: "A:1"}}
+	items := []Item{{File: target.File, State: Refused, Reason: ErrUnordered.Error(), NotStored: true}}
+	check.Equal(t, "before a restore is known", target.IsForgottenIn(items), false)
+	target.Account.Successor = "B:1"
+	check.Equal(t, "afterwards", target.IsForgottenIn(items), true)
+	items[0].Stamp = "C:1"
+	check.Equal(t, "in a release that applies Only", target.IsForgottenIn(items), false)
+}

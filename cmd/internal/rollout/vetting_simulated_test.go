@@ -1,0 +1,92 @@
+package rollout
+
+import (
+	"context"
+	"encoding/json"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+// An olderDevice answers like a receiver of release 0.7.0 that has one file.
+type olderDevice struct {
+	host
+	record engine.Record
+	isBusy atomic.Bool
+}
+
+func (d *olderDevice) judge(file engine.File, offer engine.Offer) engine.Result {
+	offer.Only = engine.Issued{}
+	if _, err := d.record.Accept(file.SHA256, &offer, engine.Source{}); err != nil {
+		return engine.Result{State: engine.Conflict, Reason: err.Error()}
+	}
+	return engine.Result{State: engine.OK}
+}
+
+func (d *olderDevice) serve(_ context.Context, call *service.Request) ([]byte, error) {
+	req := check.Must(parseRequest(call.Body))
+	if !req.Inventory {
+		return json.Marshal([]engine.Update{{Result: d.judge(req.Files[0], *req.Offers[0])}})
+	}
+	if d.isBusy.Load() {
+		return nil, service.ErrBusy
+	}
+	return Encode(Inventory{Files: []engine.Item{{File: engine.File{Name: "fw", SHA256: d.record.SHA256}, Seen: d.record.Seen}}}), nil
+}
+
+func TestARestoredGatewayDoesNotDowngradeAnOlderDevice(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		gw := startPublisher(lan, zyre.Config{}, Plan{Stay: true})
+		gw.publish(t, "fw", "v1")
+		check.Must(gw.numbers.refresh(t.Context(), false))
+		gw.Stop()
+		lamp := &olderDevice{}
+		gw.numbers.ledger.update(t.Context(), func(l *engine.Ledger) {
+			forgotten := l.Origin + ":9"
+			lamp.record = engine.Record{SHA256: "v3", Stamp: engine.Stamp(forgotten), Seen: engine.History(forgotten)}
+			l.Retire(newOrigin()) // Another offer has detected the restore.
+		})
+		lamp.order = OrdersGroup
+		lamp.start(lan, zyre.Config{Name: "lamp"}, Runs, func(ctx context.Context) error {
+			_, err := lamp.mesh.Serve(access.ResultsService, lamp.serve)
+			<-ctx.Done()
+			return err
+		})
+		gw.Start()
+		time.Sleep(2 * time.Second)
+		gw.publish(t, "fw", "v2")
+		files := check.Must(gw.numbers.refresh(t.Context(), false))
+
+		var pushed engine.Result
+		push := func() error {
+			c := client{mesh: gw.mesh, runID: "run", publisher: gw.numbers}
+			return c.query(t.Context(), engine.Identity{ID: lamp.mesh.Node().ID()}, Request{Files: files}, func(_ engine.File, r engine.Result) { pushed = r })
+		}
+		pull := func() ([]byte, error) {
+			return lamp.mesh.Call(t.Context(), access.ResultsService, Encode(files[0]), service.To(gw.mesh.Node().ID()))
+		}
+		lamp.isBusy.Store(true)
+		_, err := pull()
+		check.Equal(t, "both fail without an inventory", err != nil && push() != nil, true)
+		lamp.isBusy.Store(false)
+
+		var pulled engine.Offer
+		check.NoError(t, json.Unmarshal(check.Must(pull()), &pulled))
+		check.Equal(t, "the offer that it fetches", lamp.judge(files[0], pulled).State, engine.Conflict)
+		check.NoError(t, push())
+		check.Equal(t, "the reason", pushed.Reason, engine.ErrForgotten.Error())
+		check.Equal(t, "recorders learn of the restore", gw.numbers.targets(files)[0].Account.Last != "", true)
+
+		gw.publish(t, "fw", "v4")
+		files = check.Must(gw.numbers.refresh(t.Context(), false))
+		check.NoError(t, push())
+		check.Equal(t, "after the repair", pushed.State, engine.OK)
+	})
+}

@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -23,6 +24,8 @@ const (
 	moveInterval = 3 * time.Second
 	// maxExitDelay is how much later than the new node the exit of the old one may be noticed.
 	maxExitDelay = 30 * time.Second
+	// minStay outlasts a script that still has an earlier passphrase, and gives up after the default --wait.
+	minStay = 6 * time.Second
 	// maxDismissed limits the nodes of dismissed hints that are stored.
 	maxDismissed = 256
 )
@@ -51,7 +54,8 @@ func findMove(people []talk.Person, diagnose func() zyre.Report, dismissed move)
 		kind := diagnosis.Mismatch(t.Text)
 		isEncrypted := slices.Contains(diagnosis.Mismatches, kind) && kind != diagnosis.OnlyPeerPlain
 		isNew := t.First.After(since) && !slices.Contains(dismissed.Nodes, t.Peer)
-		if isEncrypted && isNew && !hasGoneSilent(&report, t.Peer) {
+		mayBeScript := kind != diagnosis.OnlyPeerSecure && cmp.Or(lastBeacon(&report, t.Peer), t.Last).Sub(t.First) < minStay
+		if isEncrypted && isNew && !mayBeScript && !hasGoneSilent(&report, t.Peer) {
 			found.Nodes = append(found.Nodes, t.Peer)
 		}
 	}

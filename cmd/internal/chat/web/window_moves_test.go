@@ -18,12 +18,14 @@ func TestWhenAMoveIsSuspected(t *testing.T) {
 	}
 	now := time.Now()
 	left := now.Add(-time.Minute)
+	script := zyre.Trouble{Text: string(diagnosis.RefusedKey), First: left, Last: left.Add(4 * time.Second)}
 	for name, tt := range map[string]struct {
 		change func(*scene)
 		want   bool
 	}{
 		"encrypted":         {func(*scene) {}, true},
 		"new passphrase":    {func(s *scene) { s.stranger.Text = string(diagnosis.OtherPassphrase) }, true},
+		"a script":          {func(s *scene) { s.stranger = script }, false},
 		"unencrypted":       {func(s *scene) { s.stranger.Text = string(diagnosis.OnlyPeerPlain) }, false},
 		"other trouble":     {func(s *scene) { s.stranger.Text = "slow" }, false},
 		"nobody is away":    {func(s *scene) { s.contact.Here = true }, false},

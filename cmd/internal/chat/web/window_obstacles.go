@@ -110,7 +110,13 @@ func explainFinding(report *zyre.Report, f zyre.Finding) (explanation, bool) {
 
 // hasGoneSilent reports whether a node has sent beacons, but none recently.
 func hasGoneSilent(report *zyre.Report, id zyre.ID) bool {
-	var times []time.Time
+	last := lastBeacon(report, id)
+	return !last.IsZero() && report.Time.Sub(last) > maxSilence
+}
+
+// lastBeacon returns the zero time if a node has sent none.
+func lastBeacon(report *zyre.Report, id zyre.ID) time.Time {
+	times := []time.Time{{}}
 	for _, p := range report.Peers {
 		if p.ID == id && len(p.Heard) > 0 {
 			times = append(times, p.Heard[0].Last)
@@ -123,7 +129,7 @@ func hasGoneSilent(report *zyre.Report, id zyre.ID) bool {
 			times = append(times, t.Last)
 		}
 	}
-	return len(times) > 0 && report.Time.Sub(slices.MaxFunc(times, time.Time.Compare)) > maxSilence
+	return slices.MaxFunc(times, time.Time.Compare)
 }
 
 // viewObstacles groups the findings of a report by their explanations, the most serious first.

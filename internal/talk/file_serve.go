@@ -84,9 +84,7 @@ func (c *Chat) caller(call *service.Request) *peer {
 		for _, room := range p.Groups {
 			caller.rooms[room] = true
 		}
-		if identity, _ := c.node.Identity(p.ID); identity.Key == call.CallerKey {
-			caller.Member = identity.Name
-		}
+		caller.Member = c.memberName(p.ID, call.CallerKey)
 		return caller
 	}
 	c.mu.Lock()

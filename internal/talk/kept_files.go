@@ -3,7 +3,6 @@ package talk
 import (
 	"cmp"
 	"context"
-	"crypto/ed25519"
 	"errors"
 	"maps"
 	"slices"
@@ -116,7 +115,7 @@ const forger = "forger"
 func (k *keeper) author(e *entry) string {
 	if k.authors[e] == "" {
 		k.authors[e] = e.QuotaKey()
-		if len(e.Signer) > 0 && !ed25519.Verify(e.Signer, e.ID[:], e.Signature) {
+		if len(e.Signer) > 0 && !e.HasValidSignature() {
 			k.authors[e] = forger
 		}
 	}

@@ -89,15 +89,21 @@ func (c *Chat) entered(ev *zyre.Event) *peer {
 		p.Key, _ = curve.ParseKey(ev.Headers[zre.KeyHeader]) // the node has compared it with the authenticated key
 	}
 	// Another key may have taken over the ID while the event was queued.
-	if identity, ok := c.node.Identity(p.ID); ok && identity.Key == p.Key {
-		p.Member = identity.Name
-	}
+	p.Member = c.memberName(p.ID, p.Key)
 	c.people.Enter(p.Peer)
 	c.peers[p.ID] = p
 	c.resumeWhispered(p.ID)
 	c.contactChanged(p)
 	c.presenceDue.raise()
 	return p
+}
+
+// memberName returns the authenticated name of a node, or "" if that name belongs to another key.
+func (c *Chat) memberName(id zyre.ID, key curve.Key) string {
+	if identity, ok := c.node.Identity(id); ok && identity.Key == key {
+		return identity.Name
+	}
+	return ""
 }
 
 // exited forgets a peer. The caller must hold mu.

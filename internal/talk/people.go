@@ -92,10 +92,8 @@ func withGuests(list []Person, host Person, guests []people.Guest) []Person {
 	list = append(list, host)
 	for _, g := range guests {
 		guest := host
-		guest.Guest = g.ID
-		guest.Name = g.Name
+		guest.Who = host.GuestNamed(g.ID, g.Name)
 		guest.nodeName = ""
-		guest.Host = host.Name
 		guest.Here = host.Here && g.Here
 		guest.Seen = cmp.Or(g.Seen, host.Seen)
 		list = append(list, guest)

@@ -161,8 +161,7 @@ func (s *Seat) compose(r record) (*entry, error) {
 	if r.Room == Whispers {
 		e.SortKey = r.Order
 	}
-	e.FromAuthor = true
-	e.Member = self.Member
+	e.SetAuthor(self)
 	e.Outgoing = true
 	e.Deletable = true
 	if r.Room != Whispers {
@@ -285,7 +284,7 @@ func (c *Chat) merge(p *peer, r record, age time.Duration) (e *entry, isNew bool
 // a backup was restored. The caller must hold mu.
 func (c *Chat) recognizeOwn(e *entry) {
 	isClaimed := c.signer != nil && e.IsWrittenBy(c.node.ID()) && ed25519.PublicKey(e.Signer).Equal(c.signer.Public())
-	if isClaimed && ed25519.Verify(e.Signer, e.ID[:], e.Signature) {
+	if isClaimed && e.HasValidSignature() {
 		e.SetAuthor(c.host.who())
 		e.Outgoing = true
 		e.Deletable = true

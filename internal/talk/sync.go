@@ -294,12 +294,17 @@ func (c *Chat) mergeFetched(w syncTask, r agedRecord) *entry {
 	return e
 }
 
-// sharedRoom returns a room whose history peers may fetch. The caller must hold mu.
-func (c *Chat) sharedRoom(name string) (*history.Room, error) {
-	if !c.storesRoom(name) {
-		return nil, service.Fail(404, "this chat has no history of that room")
-	}
-	return c.room(name), nil
+// workOnRoom is like workFor, but passes the history of a room to f. It fails if the chat does not share that room.
+func (c *Chat) workOnRoom(ctx context.Context, call *service.Request, name string, f func(*history.Room) time.Duration) error {
+	var refused error
+	err := c.workFor(ctx, call, func() time.Duration {
+		if !c.storesRoom(name) {
+			refused = service.Fail(404, "this chat has no history of that room")
+			return 0
+		}
+		return f(c.room(name))
+	})
+	return cmp.Or(err, refused)
 }
 
 func (c *Chat) serveDays(ctx context.Context, call *service.Request) ([]byte, error) {
@@ -308,18 +313,12 @@ func (c *Chat) serveDays(ctx context.Context, call *service.Request) ([]byte, er
 		return nil, service.Fail(400, "malformed history request")
 	}
 	var days map[int64]digest
-	var refused error
-	err := c.workFor(ctx, call, func() time.Duration {
-		var r *history.Room
-		r, refused = c.sharedRoom(name)
-		if refused != nil {
-			return 0
-		}
+	err := c.workOnRoom(ctx, call, name, func(r *history.Room) time.Duration {
 		days = r.Days()
 		return time.Duration(len(r.Entries()))*entryTime + time.Duration(len(days))*dayTime
 	})
-	if err != nil || refused != nil {
-		return nil, cmp.Or(err, refused)
+	if err != nil {
+		return nil, err
 	}
 	return model.Encode(days), nil
 }
@@ -334,21 +333,15 @@ func (c *Chat) serveFetch(ctx context.Context, call *service.Request) ([]byte, e
 		have[string(id)] = true
 	}
 	var entries []*entry
-	var refused error
-	err := c.workFor(ctx, call, func() time.Duration {
-		var r *history.Room
-		r, refused = c.sharedRoom(request.Room)
-		if refused != nil {
-			return 0
-		}
+	err := c.workOnRoom(ctx, call, request.Room, func(r *history.Room) time.Duration {
 		entries = r.ServedOfDay(request.Day)
 		if c.lacks(call.Caller, flagDelete) {
 			entries = slices.DeleteFunc(entries, (*entry).IsDeletion)
 		}
 		return time.Duration(cap(entries)) * entryTime // includes those that were left out
 	})
-	if err != nil || refused != nil {
-		return nil, cmp.Or(err, refused)
+	if err != nil {
+		return nil, err
 	}
 	var piece []byte
 	for _, e := range slices.Backward(entries) { // safe without mu: these fields never change

@@ -138,10 +138,7 @@ func (c *Chat) addWhisper(e *entry) bool {
 // deliverLocally delivers a whisper to a local seat, or holds it for an offline guest. The caller must hold
 // mu.
 func (c *Chat) deliverLocally(e *entry) error {
-	seat := c.host
-	if e.To.Guest != "" {
-		seat = c.guests[e.To.Guest]
-	}
+	seat := c.seatOf(e.To.Guest)
 	if seat == nil {
 		return errGuestLeft
 	}
@@ -196,10 +193,7 @@ func (c *Chat) serveWhisper(ctx context.Context, call *service.Request) ([]byte,
 		return nil, service.Fail(400, "malformed or misaddressed whisper")
 	}
 	// The caller's ID may have passed to another key since the call was made.
-	var member string
-	if identity, ok := c.node.Identity(call.Caller); ok && identity.Key == call.CallerKey {
-		member = identity.Name
-	}
+	member := c.memberName(call.Caller, call.CallerKey)
 	if !c.events.awaitCapacity(ctx) || c.ctx.Err() != nil {
 		return nil, service.ErrBusy
 	}

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/service"
 )
 
@@ -49,10 +50,7 @@ func (c *Chat) workFor(ctx context.Context, call *service.Request, f func() time
 		}
 		c.noticeOnce(payer, "The node %s requests history too often, and has to wait for it.", call.Caller)
 		c.mu.Unlock()
-		select {
-		case <-time.After(wait):
-		case <-ctx.Done():
-		}
+		_ = clock.Sleep(ctx, wait) // the loop checks ctx
 	}
 	return ctx.Err()
 }

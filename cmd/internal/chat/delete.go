@@ -92,11 +92,8 @@ func (c *Session) commandFor(author talk.Who, m talk.Message) string {
 
 // describe returns where and when a message was written, and how it begins.
 func (c *Session) describe(m talk.Message) string {
-	text := []rune(strings.Join(strings.Fields(cmp.Or(m.File.Name, m.Text)), " "))
-	if len(text) > maxQuote {
-		text = append(text[:maxQuote], '…')
-	}
-	return c.style.Origin(m) + ", “" + console.Escape(string(text)) + "”"
+	text := abbreviate(cmp.Or(m.File.Name, m.Text), maxQuote)
+	return c.style.Origin(m) + ", “" + console.Escape(text) + "”"
 }
 
 // deleteFrom is like /delete for the messages of one of the user's guests, who may have been removed already.

@@ -104,9 +104,14 @@ func topicOf(m talk.Message) string {
 
 // excerpt returns the start of a message as one line.
 func excerpt(m talk.Message) string {
-	text := []rune(strings.Join(strings.Fields(m.Text+" "+m.File.Name), " "))
-	if len(text) > maxExcerpt {
-		text = append(text[:maxExcerpt], '…')
+	return usertext.Line(abbreviate(m.Text+" "+m.File.Name, maxExcerpt))
+}
+
+// abbreviate collapses white space, and replaces the characters beyond limit with an ellipsis.
+func abbreviate(text string, limit int) string {
+	runes := []rune(strings.Join(strings.Fields(text), " "))
+	if len(runes) > limit {
+		runes = append(runes[:limit], '…')
 	}
-	return usertext.Line(string(text))
+	return string(runes)
 }

@@ -212,7 +212,7 @@ func splitWords(s string) (words []string) {
 // typedPath interprets a path as users enter it: with ~ for the home directory, or with the quotes or
 // backslashes that terminals add to a dropped file.
 func typedPath(path string) string {
-	if _, err := os.Lstat(path); err == nil {
+	if disk.Exists(path) {
 		return path
 	}
 	if n := len(path); n > 1 && path[0] == path[n-1] && strings.IndexByte(`'"`, path[0]) >= 0 {

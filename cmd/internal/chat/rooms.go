@@ -41,9 +41,16 @@ func (c *Session) ownRoom(name string) string {
 // is ignored for an interactive user.
 func (c *Session) knownRoom(name string) string {
 	name = c.ownRoom(lookup.FindGroup(c.node, name))
-	known := append(c.talk.Rooms(), console.TalkGroups(c.node.PeerGroups())...)
+	if c.isPiped {
+		return name
+	}
+	return spellingIn(append(c.talk.Rooms(), console.TalkGroups(c.node.PeerGroups())...), name)
+}
+
+// spellingIn returns the known room that differs from name at most in case, or else name.
+func spellingIn(known []string, name string) string {
 	i := slices.IndexFunc(known, func(room string) bool { return strings.EqualFold(room, name) })
-	if c.isPiped || i < 0 || slices.Contains(known, name) {
+	if i < 0 || slices.Contains(known, name) {
 		return name
 	}
 	return known[i]

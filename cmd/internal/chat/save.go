@@ -234,17 +234,8 @@ func (s *saver) find(ctx context.Context, name string, want talk.File) (found st
 		if err != nil {
 			return "", false
 		}
-		if info.Mode().IsRegular() && info.Size() == want.Size && hasContent(ctx, candidate, want) {
+		if info.Mode().IsRegular() && info.Size() == want.Size && want.IsAt(ctx, candidate) {
 			return candidate, true
 		}
 	}
-}
-
-func hasContent(ctx context.Context, path string, want talk.File) bool {
-	f, err := os.Open(path)
-	if err != nil {
-		return false
-	}
-	defer f.Close() // it is only read
-	return want.Matches(ctx, f)
 }

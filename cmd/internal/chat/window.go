@@ -107,7 +107,8 @@ func (w *controls) call(f func() error) error {
 func (w *controls) Join(room string) (string, error) {
 	c := w.session
 	err := w.call(func() error {
-		room = w.spelling(strings.TrimSpace(room))
+		room = c.knownRoom(strings.TrimSpace(room))
+		room = spellingIn(append(c.talk.Rooms(), w.OtherRooms()...), room) // the window ignores case even with piped input
 		if c.hasRoom(room) {
 			return nil
 		}
@@ -122,17 +123,6 @@ func (w *controls) Join(room string) (string, error) {
 		return nil
 	})
 	return room, err
-}
-
-// spelling returns the name of an existing room that differs from name at most in case, or else name.
-func (w *controls) spelling(name string) string {
-	name = w.session.knownRoom(name)
-	known := append(w.session.talk.Rooms(), w.OtherRooms()...)
-	i := slices.IndexFunc(known, func(room string) bool { return strings.EqualFold(room, name) })
-	if i < 0 || slices.Contains(known, name) {
-		return name
-	}
-	return known[i]
 }
 
 func (w *controls) Leave(room string) error {

@@ -143,12 +143,7 @@ func (s *Store) Has(ctx context.Context, want model.File) bool {
 	if known != nil && known.Size() == info.Size() && known.ModTime().Equal(info.ModTime()) {
 		return true
 	}
-	file, err := os.Open(path)
-	if err != nil {
-		return false
-	}
-	defer file.Close()
-	if !want.Matches(ctx, file) {
+	if !want.IsAt(ctx, path) {
 		return false
 	}
 	s.mu.Lock()

@@ -100,11 +100,7 @@ func (a *archive) unindex(e *Entry) {
 	delete(a.byID, e.archiveID())
 	a.threads.remove(e)
 	a.allowanceOf(e).used -= e.Size()
-	sum := e.File.SHA256
-	a.byFile[sum] = slices.DeleteFunc(a.byFile[sum], func(other *Entry) bool { return other == e })
-	if len(a.byFile[sum]) == 0 {
-		delete(a.byFile, sum)
-	}
+	unlist(a.byFile, e.File.SHA256, e)
 	e.leaveSegment()
 }
 

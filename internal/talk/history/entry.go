@@ -3,6 +3,7 @@ package history
 import (
 	"bytes"
 	"cmp"
+	"crypto/ed25519"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/talk/model"
@@ -202,3 +203,6 @@ func (e *Entry) SetAuthor(author model.Who) {
 	e.Member = author.Member
 	e.KeyTag = author.KeyTag
 }
+
+// HasValidSignature verifies the signature of a message, which must have a Signer.
+func (e *Entry) HasValidSignature() bool { return ed25519.Verify(e.Signer, e.ID[:], e.Signature) }

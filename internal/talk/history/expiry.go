@@ -2,7 +2,6 @@ package history
 
 import (
 	"cmp"
-	"crypto/ed25519"
 	"slices"
 	"time"
 
@@ -187,7 +186,7 @@ func (h *Store) surplusDeletions(lasting []*Entry) []*Entry {
 
 // isForged reports whether an entry of the room has a signature that is unchecked and wrong.
 func (r *Room) isForged(e *Entry) bool {
-	return r.quotas[e.QuotaKey()].unverified[e] && !ed25519.Verify(e.Signer, e.ID[:], e.Signature)
+	return r.quotas[e.QuotaKey()].unverified[e] && !e.HasValidSignature()
 }
 
 // Disown gives up the whispers and notes that nobody can read now that a guest has been removed from readers. The

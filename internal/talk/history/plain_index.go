@@ -40,12 +40,7 @@ func (h plainIndex) remove(e *Entry) {
 	if e.Occurrence == 0 {
 		return
 	}
-	id := e.ShownID()
-	left := slices.DeleteFunc(h.duplicates[id], func(other *Entry) bool { return other == e })
-	h.duplicates[id] = left
-	if len(left) == 0 {
-		delete(h.duplicates, id)
-	}
+	left := unlist(h.duplicates, e.ShownID(), e)
 	switch {
 	case h.latest[e.TextID()] != e:
 	case len(left) > 0:

@@ -2,7 +2,6 @@ package history
 
 import (
 	"cmp"
-	"crypto/ed25519"
 	"crypto/sha256"
 	"slices"
 
@@ -42,6 +41,15 @@ func (r *sortedEntries) remove(e *Entry) {
 		r.entries = slices.Delete(r.entries, i, i+1)
 	}
 	r.bytes -= e.Size()
+}
+
+// unlist removes e from the list under key, deletes the list if it is empty, and returns what is left of it.
+func unlist[K comparable](lists map[K][]*Entry, key K, e *Entry) []*Entry {
+	lists[key] = slices.DeleteFunc(lists[key], func(other *Entry) bool { return other == e })
+	if len(lists[key]) == 0 {
+		delete(lists, key)
+	}
+	return lists[key]
 }
 
 // A quota contains one author's entries in a room.
@@ -130,7 +138,7 @@ func (r *Room) trim(e *Entry) (dropped []*Entry) {
 	// Signatures matter only here. Checking each on arrival would triple the time of a first sync.
 	verify := func(other *Entry) {
 		delete(q.unverified, other)
-		if !ed25519.Verify(other.Signer, other.ID[:], other.Signature) {
+		if !other.HasValidSignature() {
 			dropped = append(dropped, other)
 			r.drop(other)
 		}

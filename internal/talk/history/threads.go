@@ -1,10 +1,6 @@
 package history
 
-import (
-	"slices"
-
-	"github.com/zyremesh/go-zyre/internal/talk/model"
-)
+import "github.com/zyremesh/go-zyre/internal/talk/model"
 
 // All whispers are stored in one room. Its index lets a seat read one conversation, and list its conversations,
 // without visiting the messages of the others.
@@ -65,12 +61,8 @@ func (x threadIndex) remove(e *Entry) {
 			delete(x.threads, thread)
 		}
 	}
-	if e.With == nil {
-		return
-	}
-	x.copies[e.FirstID] = slices.DeleteFunc(x.copies[e.FirstID], func(other *Entry) bool { return other == e })
-	if len(x.copies[e.FirstID]) == 0 {
-		delete(x.copies, e.FirstID)
+	if e.With != nil {
+		unlist(x.copies, e.FirstID, e)
 	}
 }
 

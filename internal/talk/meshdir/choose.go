@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/disk"
@@ -158,15 +159,12 @@ func (m *mesh) ambiguous(found []*Dir, exact string) error {
 	if m.list != "" {
 		mesh = "the mesh of " + m.list
 	}
-	var dirs string
-	for i, d := range found {
-		if i > 0 {
-			dirs += " or "
-		}
-		dirs += d.Path + m.describe(d)
+	var dirs []string
+	for _, d := range found {
+		dirs = append(dirs, d.Path+m.describe(d))
 	}
 	text := fmt.Sprintf("cannot tell whether the identity and history in %s belong to %s: "+
-		"if they do, rename that directory to %s; to start without them, create that as an empty directory", dirs, mesh, exact)
+		"if they do, rename that directory to %s; to start without them, create that as an empty directory", strings.Join(dirs, " or "), mesh, exact)
 	return errtext.New(text, ErrAmbiguous)
 }
 

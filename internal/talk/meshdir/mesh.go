@@ -7,8 +7,6 @@
 package meshdir
 
 import (
-	"crypto/sha256"
-	"encoding/binary"
 	"encoding/hex"
 	"fmt"
 	"os"
@@ -20,6 +18,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/rosterfile"
+	"github.com/zyremesh/go-zyre/internal/talk/model"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -212,13 +211,5 @@ func (m *mesh) commandParts() (parts []string) {
 	return parts
 }
 
-// hash returns 32 hex digits. Length prefixes keep the boundaries between texts unambiguous.
-func hash(texts ...string) string {
-	var b []byte
-	for _, text := range texts {
-		b = binary.BigEndian.AppendUint32(b, uint32(len(text)))
-		b = append(b, text...)
-	}
-	sum := sha256.Sum256(b)
-	return hex.EncodeToString(sum[:16])
-}
+// hash returns 32 hex digits.
+func hash(texts ...string) string { return model.HashOf(texts).String() }

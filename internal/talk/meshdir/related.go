@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/order"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -55,15 +56,8 @@ func (d *Dir) Previous() *Dir {
 // privateFirst moves the meshes that admit everybody to the end, so that one unencrypted run does not decide what a
 // new passphrase inherits. Otherwise, the most recently used one stays first.
 func (d *Dir) privateFirst(dirs []*Dir) []*Dir {
-	var private, open []*Dir
-	for _, other := range dirs {
-		if d.IsOpenRelative(other) {
-			open = append(open, other)
-		} else {
-			private = append(private, other)
-		}
-	}
-	return append(private, open...)
+	slices.SortStableFunc(dirs, func(a, b *Dir) int { return order.FalseFirst(d.IsOpenRelative(a), d.IsOpenRelative(b)) })
+	return dirs
 }
 
 // IsOpenRelative reports whether the mesh of a related directory admits everybody.

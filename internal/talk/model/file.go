@@ -8,6 +8,7 @@ import (
 	"hash"
 	"io"
 	"math"
+	"os"
 	"strconv"
 	"strings"
 	"time"
@@ -39,6 +40,16 @@ func (f File) Matches(ctx context.Context, content io.Reader) bool {
 	sum := sha256.New()
 	size, err := io.Copy(sum, disk.Cancelable(ctx, content))
 	return err == nil && size == f.Size && HexSum(sum) == f.SHA256
+}
+
+// IsAt reports whether the file at path can be read, and matches f.
+func (f File) IsAt(ctx context.Context, path string) bool {
+	content, err := os.Open(path)
+	if err != nil {
+		return false
+	}
+	defer content.Close() // it is only read
+	return f.Matches(ctx, content)
 }
 
 // HexSum returns a hash in the form of File.SHA256.

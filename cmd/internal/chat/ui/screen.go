@@ -106,9 +106,7 @@ func (s *plainScreen) ReadLine() Input {
 		part, err := s.in.ReadSlice('\n')
 		line = append(line, part...)
 		switch {
-		case err == nil:
-			return Input{Line: trimEnd(line)}
-		case err == io.EOF && len(line) > 0:
+		case err == nil, err == io.EOF && len(line) > 0:
 			return Input{Line: trimEnd(line)}
 		case err != bufio.ErrBufferFull:
 			return Input{Err: err}
@@ -120,14 +118,7 @@ func (s *plainScreen) ReadLine() Input {
 
 // trimEnd drops the line end, of either kind.
 func trimEnd(line []byte) string {
-	n := len(line)
-	if n > 0 && line[n-1] == '\n' {
-		n--
-	}
-	if n > 0 && line[n-1] == '\r' {
-		n--
-	}
-	return string(line[:n])
+	return strings.TrimSuffix(strings.TrimSuffix(string(line), "\n"), "\r")
 }
 
 func (s *plainScreen) Start(*talk.Chat, *Style, Completer) {}

@@ -1,13 +1,13 @@
 package ui
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
 	"github.com/charmbracelet/x/ansi"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/order"
 	"github.com/zyremesh/go-zyre/internal/talk"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -59,15 +59,8 @@ func sideOf(core *talk.Chat, st *Style, room string) side {
 			s.here = append(s.here, shown)
 		}
 	}
-	slices.SortStableFunc(s.here, func(a, b sidePerson) int { return cmp.Compare(a.rank(), b.rank()) })
+	slices.SortStableFunc(s.here, func(a, b sidePerson) int { return order.FalseFirst(b.in, a.in) })
 	return s
-}
-
-func (p sidePerson) rank() int {
-	if p.in {
-		return 0
-	}
-	return 1
 }
 
 func (s side) hasQuietPeople() bool {

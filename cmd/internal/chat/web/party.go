@@ -12,7 +12,7 @@ import (
 // maxStartedParties limits the private conversations that a seat can use before they have a message.
 const maxStartedParties = 16
 
-func inParty(p *talk.Party) conversation { return conversation("&" + p.ID) }
+func inParty(p *talk.Party) conversation { return conversation(talk.Conversation{Party: p}.ID()) }
 
 func (c conversation) party() (id string, ok bool) { return strings.CutPrefix(string(c), "&") }
 

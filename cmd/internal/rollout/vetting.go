@@ -1,10 +1,13 @@
 package rollout
 
 import (
+	"context"
 	"errors"
 	"fmt"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
+	"github.com/zyremesh/go-zyre/internal/fairshare"
+	"github.com/zyremesh/go-zyre/service"
 )
 
 // vet returns the offer itself, or its withheld form if it could downgrade a receiver of release 0.7.0 or
@@ -15,24 +18,46 @@ func (p *Publisher) vet(peer engine.Identity, file engine.File, offer *engine.Of
 	}
 	var offered engine.LedgerEntry
 	p.mu.Lock()
-	if pub := p.publications[file]; pub != nil && p.reviews(pub) {
+	pub := p.publications[file]
+	isReviewed := pub != nil && p.reviews(pub)
+	if pub != nil {
 		offered = pub.LedgerEntry
 	}
 	p.mu.Unlock()
 	if offered.Stamp != offer.Stamp {
+		return nil, errOfferChanged
+	}
+	if !isReviewed {
 		return offer, nil
 	}
 	all, err := list()
 	if err != nil && !errors.Is(err, errLongInventory) {
 		return nil, fmt.Errorf("cannot check the receiver's version: %w", err)
 	}
-	p.turn <- struct{}{}
-	ledger, _ := p.ledger.peek() // Without it, the offer still has most of the evidence.
-	<-p.turn
-	if ledger.MayDowngrade(&offered, all[file.Name], func(role string) bool { return hasRole(p.node, peer.Key, role) }) {
+	peerHasRole := func(role string) bool { return hasRole(p.node, peer.Key, role) }
+	readLedger := func() engine.Ledger {
+		ledger, _ := p.ledger.peek() // Without it, the offer still has most of the evidence.
+		return ledger
+	}
+	if offered.MayDowngrade(all[file.Name], peerHasRole, readLedger) {
 		return offer.Withheld(), nil
 	}
 	return offer, nil
+}
+
+// vetForCaller is like vet, for a receiver that has asked for the offer. Any member may ask, so each has only one
+// inventory read at a time.
+func (p *Publisher) vetForCaller(ctx context.Context, call *service.Request, file engine.File, offer *engine.Offer) (*engine.Offer, error) {
+	caller := engine.Identity{ID: call.Caller, Key: call.CallerKey}
+	return p.vet(caller, file, offer, func() (itemsByName, error) {
+		peer, _ := p.node.Peer(call.Caller) // If it has left, the call is canceled.
+		owner := fairshare.OwnerAt(call.CallerKey, peer.Endpoint)
+		if _, isBusy := p.vetting.LoadOrStore(owner, true); isBusy {
+			return nil, service.ErrBusy
+		}
+		defer p.vetting.Delete(owner)
+		return newClient(p.mesh).inventory(ctx, caller)
+	})
 }
 
 // listRejection returns the inventory of a receiver that has applied engine.Offer.Only itself.

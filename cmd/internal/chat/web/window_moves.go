@@ -1,7 +1,6 @@
 package web
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -54,7 +53,8 @@ func findMove(people []talk.Person, diagnose func() zyre.Report, dismissed move)
 		kind := diagnosis.Mismatch(t.Text)
 		isEncrypted := slices.Contains(diagnosis.Mismatches, kind) && kind != diagnosis.OnlyPeerPlain
 		isNew := t.First.After(since) && !slices.Contains(dismissed.Nodes, t.Peer)
-		mayBeScript := kind != diagnosis.OnlyPeerSecure && cmp.Or(lastBeacon(&report, t.Peer), t.Last).Sub(t.First) < minStay
+		stay := max(lastBeacon(&report, t.Peer).Sub(t.First), t.Last.Sub(t.First))
+		mayBeScript := kind != diagnosis.OnlyPeerSecure && stay < minStay
 		if isEncrypted && isNew && !mayBeScript && !hasGoneSilent(&report, t.Peer) {
 			found.Nodes = append(found.Nodes, t.Peer)
 		}

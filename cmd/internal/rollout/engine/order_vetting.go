@@ -22,41 +22,47 @@ func (o *Offer) followsRestore() bool {
 	})
 }
 
-// Withheld returns a copy of the offer that replaces no numbered publication, in any release.
+// Withheld returns a copy of the offer that replaces no forgotten publication, in any release.
 func (o Offer) Withheld() *Offer {
 	o.Fresh = false
-	o.Unordered = true
+	if o.followsRestore() {
+		o.After = o.Only.UpTo
+	} else {
+		o.Unordered = true // Its own stamp covers the forgotten ones.
+	}
 	return &o
 }
 
-// MayDowngrade reports whether a device would accept an offer although its version may be a forgotten one. Unknown
-// content alone is no evidence, because it may be a hotfix from another host. hasRole describes the device.
-func (l *Ledger) MayDowngrade(offered *LedgerEntry, inventory []Item, hasRole func(string) bool) bool {
-	own := l.Find(offered)
-	isRestored := offered.followsRestore() || (own >= 0 && l.Entries[own].Account.Last != "")
+// MayDowngrade reports whether the version in an inventory may be a forgotten one. Unknown content alone is no
+// evidence, because it may be a hotfix from another host. hasRole describes the device. The ledger is read only if
+// the version is in doubt.
+func (e *LedgerEntry) MayDowngrade(inventory []Item, hasRole func(string) bool, readLedger func() Ledger) bool {
 	i := slices.IndexFunc(inventory, func(item Item) bool {
-		return item.Group == offered.Group && (!item.NotStored || item.Stamp != "")
+		return item.Group == e.Group && (!item.NotStored || item.Stamp != "")
 	})
 	if i < 0 {
-		return isRestored // Its copy may have been deleted.
+		return e.followsRestore() // Its copy may have been deleted.
 	}
 	item := &inventory[i]
 	content := cmp.Or(item.Next, short(item.SHA256))
-	if appliesOnly := item.Stamp != ""; appliesOnly || content == short(offered.SHA256) {
+	if appliesOnly := item.Stamp != ""; appliesOnly || content == short(e.SHA256) {
 		return false
 	}
-	later := strings.Fields(offered.Only.Later)
-	if item.Seen == "" {
-		isLater := slices.ContainsFunc(later, func(id string) bool { return id == publicationID(stampOf(id), content) })
-		return isRestored && (isLater || !hasWord(offered.Past, content))
-	}
-	isForOthers := slices.ContainsFunc(l.Entries, func(e LedgerEntry) bool {
-		return e.file() == offered.file() && item.Seen == History(e.Stamp) && !hasRole(e.Role)
-	})
-	return slices.ContainsFunc(strings.Fields(string(item.Seen)), func(word string) bool {
+	isInDoubt := item.Seen == "" && !hasWord(e.Past, content)
+	for word := range strings.FieldsSeq(string(item.Seen)) {
 		seen := Stamp(word)
-		isListed := slices.ContainsFunc(later, func(id string) bool { return stampOf(id) == seen })
-		isDoubtful := isRestored || isForOthers || !isListed
-		return isDoubtful && offered.Only.lacks(publicationID(seen, content))
-	})
+		if !e.Only.lacks(publicationID(seen, content)) {
+			continue
+		}
+		if !slices.ContainsFunc(strings.Fields(e.Only.Later), func(id string) bool { return stampOf(id) == seen }) {
+			return true
+		}
+		isInDoubt = true
+	}
+	showsRestore := func(other LedgerEntry) bool {
+		wasRetired := other.Slot == e.Slot && other.Account.Last != ""
+		hasNumberOfOthers := other.file() == e.file() && item.Seen == History(other.Stamp) && !hasRole(other.Role)
+		return wasRetired || hasNumberOfOthers
+	}
+	return isInDoubt && (e.followsRestore() || slices.ContainsFunc(readLedger().Entries, showsRestore))
 }

@@ -8,25 +8,26 @@ import (
 
 func TestWhichOlderDevicesAChangedFileMayDowngrade(t *testing.T) {
 	has := func(file string, seen History) Item { return Item{File: parseGroupFile(file), Seen: seen} }
+	isLamp := func(role string) bool { return role != "door" }
 	for name, tt := range map[string]struct {
-		item                   Item
-		want, wantAfterRestore bool
+		item Item
+		want string // when the restore must have been detected, relative to the start of the offer
 	}{
-		"the previous version":        {has("fw@1", "A:1"), false, false},
-		"the offered content":         {has("fw@2", "A:9"), false, false},
-		"a known hotfix":              {has("fw@h", "A:2"), false, false},
-		"another host's hotfix":       {has("fw@x", "A:1 B:1"), false, false},
-		"a hotfix on a hotfix":        {has("fw@x", "A:2"), false, true},
-		"the number of another role":  {has("fw@x", "A:3"), true, true},
-		"the version of another role": {has("fw@d", "A:3"), false, false},
-		"the number of another file":  {has("fw@x", "A:4"), true, true},
-		"a version that is arriving":  {Item{File: parseGroupFile("fw@2"), Seen: "A:4", Next: "x"}, true, true},
-		"a deleted copy":              {Item{File: parseGroupFile("fw@2"), NotStored: true}, false, true},
-		"only another group":          {Item{File: File{Group: "g", Name: "fw"}, Seen: "A:4"}, false, true},
-		"0.6.0, the previous version": {has("fw@1", ""), false, false},
-		"0.6.0, a hotfix":             {has("fw@h", ""), false, true},
-		"0.6.0, unknown content":      {has("fw@x", ""), false, true},
-		"a release that applies Only": {Item{File: parseGroupFile("fw@x"), Seen: "A:4", Stamp: "A:4", NotStored: true}, false, false},
+		"the previous version":        {has("fw@1", "A:1"), ""},
+		"the offered content":         {has("fw@2", "A:9"), ""},
+		"a known hotfix":              {has("fw@h", "A:2"), ""},
+		"another host's hotfix":       {has("fw@x", "A:1 B:1"), ""},
+		"a hotfix on a hotfix":        {has("fw@x", "A:2"), "before after"},
+		"the number of another role":  {has("fw@x", "A:3"), "before after never"},
+		"the version of another role": {has("fw@d", "A:3"), ""},
+		"the number of another file":  {has("fw@x", "A:4"), "before after never"},
+		"a version that is arriving":  {Item{File: parseGroupFile("fw@2"), Seen: "A:4", Next: "x"}, "before after never"},
+		"a deleted copy":              {Item{File: parseGroupFile("fw@2"), NotStored: true}, "before"},
+		"only another group":          {Item{File: File{Group: "g", Name: "fw"}, Seen: "A:4"}, "before"},
+		"0.6.0, the previous version": {has("fw@1", ""), ""},
+		"0.6.0, a hotfix":             {has("fw@h", ""), ""},
+		"0.6.0, unknown content":      {has("fw@x", ""), "before after"},
+		"a release that applies Only": {Item{File: parseGroupFile("fw@x"), Seen: "A:4", Stamp: "A:4", NotStored: true}, ""},
 	} {
 		for _, detection := range []string{"never", "before", "after"} {
 			l := Ledger{Origin: "A"}
@@ -45,12 +46,8 @@ func TestWhichOlderDevicesAChangedFileMayDowngrade(t *testing.T) {
 			if detection == "after" {
 				l.Retire("N")
 			}
-			want := tt.want
-			if detection != "never" {
-				want = tt.wantAfterRestore
-			}
-			got := offered.NeedsVetting() && l.MayDowngrade(offered, []Item{tt.item}, func(role string) bool { return role != "door" })
-			check.Equal(t, name+", restore detected: "+detection, got, want)
+			got := offered.NeedsVetting() && offered.MayDowngrade([]Item{tt.item}, isLamp, func() Ledger { return l })
+			check.Equal(t, name+", restore detected: "+detection, got, hasWord(tt.want, detection))
 		}
 	}
 }
@@ -77,4 +74,15 @@ func TestARecorderRecognizesAWithheldOffer(t *testing.T) {
 	check.Equal(t, "afterwards", target.IsForgottenIn(items), true)
 	items[0].Stamp = "C:1"
 	check.Equal(t, "in a release that applies Only", target.IsForgottenIn(items), false)
+}
+
+func TestAWithheldOfferReplacesOnlyWhatTheLedgerKnows(t *testing.T) {
+	afterRestore := Offer{Stamp: "N:3", After: "A:" + lastNumber, Fresh: true, Only: Issued{UpTo: "A:1 N:1"}}
+	reused := Offer{Stamp: "A:3", After: "A:2", Fresh: true, Only: Issued{UpTo: "A:1"}}
+	for stamp, want := range map[Stamp]error{"A:1": nil, "N:2": nil, "A:2": ErrUnordered} {
+		for offer, want := range map[*Offer]error{afterRestore.Withheld(): want, reused.Withheld(): ErrUnordered} {
+			offer.Only = Issued{}
+			check.Equal(t, string(offer.Stamp+" over "+stamp), Record{Stamp: stamp}.checkNumbered("2", offer), want)
+		}
+	}
 }

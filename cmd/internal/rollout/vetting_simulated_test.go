@@ -84,8 +84,14 @@ func TestARestoredGatewayDoesNotDowngradeAnOlderDevice(t *testing.T) {
 		check.Equal(t, "the reason", pushed.Reason, engine.ErrForgotten.Error())
 		check.Equal(t, "recorders learn of the restore", gw.numbers.targets(files)[0].Account.Last != "", true)
 
+		original := gw.numbers.offers(files)[0]
 		gw.publish(t, "fw", "v4")
+		replaced := files[0]
 		files = check.Must(gw.numbers.refresh(t.Context(), false))
+		for offer, want := range map[*engine.Offer]error{nil: nil, original: errOfferChanged} {
+			_, err = gw.numbers.vet(engine.Identity{}, replaced, offer, nil)
+			check.Equal(t, "vetting a replaced version", err, want)
+		}
 		check.NoError(t, push())
 		check.Equal(t, "after the repair", pushed.State, engine.OK)
 	})

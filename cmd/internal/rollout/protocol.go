@@ -134,7 +134,7 @@ func (c client) query(ctx context.Context, peer engine.Identity, req Request, on
 		unexplained = c.publisher.offers(files)
 	}
 	for i, offer := range unexplained {
-		vetted, err := c.publisher.vet(peer, files[i], offer, list)
+		vetted, err := c.publisher.vet(ctx, peer, files[i], offer, list)
 		if err != nil {
 			return err
 		}

@@ -89,10 +89,26 @@ func TestARestoredGatewayDoesNotDowngradeAnOlderDevice(t *testing.T) {
 		replaced := files[0]
 		files = check.Must(gw.numbers.refresh(t.Context(), false))
 		for offer, want := range map[*engine.Offer]error{nil: nil, original: errOfferChanged} {
-			_, err = gw.numbers.vet(engine.Identity{}, replaced, offer, nil)
+			_, err = gw.numbers.vet(t.Context(), engine.Identity{}, replaced, offer, nil)
 			check.Equal(t, "vetting a replaced version", err, want)
 		}
 		check.NoError(t, push())
 		check.Equal(t, "after the repair", pushed.State, engine.OK)
+	})
+}
+
+func TestAProbeFindsThePublicationAndChangesNothing(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		lamp := (&device{command: succeed}).start(lan)
+		gw := startPublisher(lan, zyre.Config{}, Plan{Stay: true})
+		gw.publish(t, "fw", "v1")
+		gw.expectVerdicts(t, "CONFIRMED lamp")
+		files := check.Must(gw.numbers.refresh(t.Context(), false))
+		own := gw.numbers.offers(files)[0].Stamp
+		peer := engine.Identity{ID: lamp.mesh.Node().ID()}
+		for _, stamp := range []engine.Stamp{own + "0", "B:1", own} {
+			check.Equal(t, string(stamp), check.Must(gw.numbers.probe(t.Context(), peer, files[0], stamp)), stamp == own)
+		}
+		lamp.expectRuns(t, "v1")
 	})
 }

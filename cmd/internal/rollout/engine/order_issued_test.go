@@ -34,7 +34,7 @@ func TestALedgerThatWasNeverRestoredHasForgottenNothing(t *testing.T) {
 			e := l.Issue([]OrderRequest{{Slot: slot, SHA256: pick("1", "2", "3", "4"), IsExplicit: slot.Source == ""}})[0]
 			if isFirstOrigin := len(l.Origin) == 1; isFirstOrigin && !device.Seen.Covers(e.Stamp) {
 				older := []Item{{File: File{Name: "fw", SHA256: device.SHA256}, Seen: device.Seen}}
-				check.Equal(t, "withheld", e.MayDowngrade(older, func(string) bool { return true }, func() Ledger { return *l }), false)
+				check.Equal(t, "withheld", e.MayDowngrade(older, evidenceOfLamp(l, device.Stamp)), false)
 			}
 			plain := e.Offer
 			plain.Only = Issued{}

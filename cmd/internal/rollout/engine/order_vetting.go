@@ -33,10 +33,20 @@ func (o Offer) Withheld() *Offer {
 	return &o
 }
 
+// Probe returns an offer for a receiver's own content that changes nothing, in any release. The answer has
+// Update.Seen only if s is the receiver's publication.
+func Probe(s Stamp) *Offer { return &Offer{Stamp: s, Fresh: true, Presumed: true} }
+
+// Evidence provides what MayDowngrade needs only if a device's version is in doubt.
+type Evidence struct {
+	Ledger   func() Ledger
+	HasRole  func(role string) bool
+	HasStamp func(File, Stamp) bool // sends a Probe
+}
+
 // MayDowngrade reports whether the version in an inventory may be a forgotten one. Unknown content alone is no
-// evidence, because it may be a hotfix from another host. hasRole describes the device. The ledger is read only if
-// the version is in doubt.
-func (e *LedgerEntry) MayDowngrade(inventory []Item, hasRole func(string) bool, readLedger func() Ledger) bool {
+// evidence, because it may be a hotfix from another host.
+func (e *LedgerEntry) MayDowngrade(inventory []Item, evidence Evidence) bool {
 	i := slices.IndexFunc(inventory, func(item Item) bool {
 		return item.Group == e.Group && (!item.NotStored || item.Stamp != "")
 	})
@@ -61,8 +71,9 @@ func (e *LedgerEntry) MayDowngrade(inventory []Item, hasRole func(string) bool, 
 	}
 	showsRestore := func(other LedgerEntry) bool {
 		wasRetired := other.Slot == e.Slot && other.Account.Last != ""
-		hasNumberOfOthers := other.file() == e.file() && item.Seen == History(other.Stamp) && !hasRole(other.Role)
-		return wasRetired || hasNumberOfOthers
+		isForOthers := other.file() == e.file() && !evidence.HasRole(other.Role)
+		mayBeReused := isForOthers && e.Only.lacks(publicationID(other.Stamp, content))
+		return wasRetired || (mayBeReused && evidence.HasStamp(item.File, other.Stamp))
 	}
-	return isInDoubt && (e.followsRestore() || slices.ContainsFunc(readLedger().Entries, showsRestore))
+	return isInDoubt && (e.followsRestore() || slices.ContainsFunc(evidence.Ledger().Entries, showsRestore))
 }

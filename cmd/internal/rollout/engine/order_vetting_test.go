@@ -6,9 +6,17 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
+func evidenceOfLamp(l *Ledger, own Stamp) Evidence {
+	return Evidence{
+		Ledger:   func() Ledger { return *l },
+		HasRole:  func(role string) bool { return role != "door" },
+		HasStamp: func(_ File, s Stamp) bool { return s == own },
+	}
+}
+
 func TestWhichOlderDevicesAChangedFileMayDowngrade(t *testing.T) {
 	has := func(file string, seen History) Item { return Item{File: parseGroupFile(file), Seen: seen} }
-	isLamp := func(role string) bool { return role != "door" }
+	stamps := map[string]Stamp{"d": "A:3", "reused": "A:3"}
 	for name, tt := range map[string]struct {
 		item Item
 		want string // when the restore must have been detected, relative to the start of the offer
@@ -18,7 +26,7 @@ func TestWhichOlderDevicesAChangedFileMayDowngrade(t *testing.T) {
 		"a known hotfix":              {has("fw@h", "A:2"), ""},
 		"another host's hotfix":       {has("fw@x", "A:1 B:1"), ""},
 		"a hotfix on a hotfix":        {has("fw@x", "A:2"), "before after"},
-		"the number of another role":  {has("fw@x", "A:3"), "before after never"},
+		"the number of another role":  {has("fw@reused", "B:1 A:3"), "before after never"},
 		"the version of another role": {has("fw@d", "A:3"), ""},
 		"the number of another file":  {has("fw@x", "A:4"), "before after never"},
 		"a version that is arriving":  {Item{File: parseGroupFile("fw@2"), Seen: "A:4", Next: "x"}, "before after never"},
@@ -26,6 +34,7 @@ func TestWhichOlderDevicesAChangedFileMayDowngrade(t *testing.T) {
 		"only another group":          {Item{File: File{Group: "g", Name: "fw"}, Seen: "A:4"}, "before"},
 		"0.6.0, the previous version": {has("fw@1", ""), ""},
 		"0.6.0, a hotfix":             {has("fw@h", ""), ""},
+		"0.6.0, a reused number":      {has("fw@reused", ""), "before after never"},
 		"0.6.0, unknown content":      {has("fw@x", ""), "before after"},
 		"a release that applies Only": {Item{File: parseGroupFile("fw@x"), Seen: "A:4", Stamp: "A:4", NotStored: true}, ""},
 	} {
@@ -46,7 +55,7 @@ func TestWhichOlderDevicesAChangedFileMayDowngrade(t *testing.T) {
 			if detection == "after" {
 				l.Retire("N")
 			}
-			got := offered.NeedsVetting() && offered.MayDowngrade([]Item{tt.item}, isLamp, func() Ledger { return l })
+			got := offered.NeedsVetting() && offered.MayDowngrade([]Item{tt.item}, evidenceOfLamp(&l, stamps[tt.item.SHA256]))
 			check.Equal(t, name+", restore detected: "+detection, got, hasWord(tt.want, detection))
 		}
 	}

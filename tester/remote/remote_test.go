@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
@@ -114,13 +115,13 @@ agents: 2
 duration: 4s
 nodes:
   - {name: cook, count: 2, groups: [KITCHEN], contest: [HEAD], talk: {greet: true, answer: true, churn: 3, every: 20ms}}
-  - {name: guest, on: lab2, talk: {greet: true, every: 20ms}}
+  - {name: guest, count: 2, on: lab2, talk: {greet: true, every: 20ms}}
 faults:
   - {at: 500ms, do: kill, nodes: "cook-1@*", pick: 1, for: 500ms}
   - {at: 1s, do: suspend, nodes: "cook-1@*", pick: 1, for: 700ms}
-  - {at: 1s, do: stop, nodes: "guest-*", for: 500ms, as: new}
+  - {at: 1s, do: stop, nodes: "guest-1@*", for: 500ms, as: new}
   - {at: 2s, do: pause, nodes: "cook-2@*", for: 500ms}
-  - {at: 3s, do: stop, nodes: "cook-2@lab1"}
+  - {at: 3s, do: stop, nodes: "guest-2@lab2"}
 expect: {discovery: 10s, detection: 5s, delivered: 50}
 `)
 	file := filepath.Join(t.TempDir(), "trace")
@@ -146,14 +147,14 @@ expect: {discovery: 10s, detection: 5s, delivered: 50}
 	if got := r.Agents[0].Nodes; got != 2 {
 		t.Errorf("the first agent ran %d nodes, want 2", got)
 	}
-	if got := r.Agents[1].Nodes; got != 3 {
-		t.Errorf("the second agent ran %d nodes, want 3", got)
+	if got := r.Agents[1].Nodes; got != 4 {
+		t.Errorf("the second agent ran %d nodes, want 4", got)
 	}
 	if got := len(r.Seconds); got < 4 {
 		t.Errorf("the report covers %d seconds, want at least 4", got)
 	}
-	if got := r.Figures.Starts; got != 8 {
-		t.Errorf("got %d starts, want 8", got)
+	if got := r.Figures.Starts; got != 9 {
+		t.Errorf("got %d starts, want 9", got)
 	}
 	if got := r.Figures.Crashes; got != 1 {
 		t.Errorf("got %d crashes, want 1", got)
@@ -233,11 +234,9 @@ func TestImpossibleRunsFail(t *testing.T) {
 	cfg.Logger = slog.New(slog.NewTextHandler(&log, nil))
 	startAgent(t, cfg)
 	p := fullPlan(t, "duration: 1s\nagents: 2\nnodes: [{name: a, count: 2}]\n")
-	attempt := func(change func(*Config)) error {
+	attempt := func(ctx context.Context, change func(*Config)) error {
 		cfg := Config{Plan: p, Team: team, Token: token, Node: control(port), Wait: 500 * time.Millisecond}
 		change(&cfg)
-		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
-		defer cancel()
 		r, err := Run(ctx, cfg)
 		if err == nil {
 			t.Errorf("an impossible run returned no error: %+v", r)
@@ -250,19 +249,31 @@ func TestImpossibleRunsFail(t *testing.T) {
 		}
 		return err
 	}
-	if err := attempt(func(*Config) {}); !errors.Is(err, ErrNoAgents) {
+	if err := attempt(t.Context(), func(*Config) {}); !errors.Is(err, ErrNoAgents) {
 		t.Errorf("too few agents: %v", err)
 	}
 	p.Agents = 1
-	if err := attempt(func(c *Config) { c.Team = "other" }); !errors.Is(err, ErrNoAgents) {
+	if err := attempt(t.Context(), func(c *Config) { c.Team = "other" }); !errors.Is(err, ErrNoAgents) {
 		t.Errorf("another team: %v", err)
 	}
-	_ = attempt(func(c *Config) { c.Token = "guess" })
-	if !strings.Contains(log.String(), "not signed with the team's token") {
+	isRejected := func() bool { return strings.Contains(log.String(), "not signed with the team's token") }
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	go func() { // The agent never answers a wrong token.
+		defer cancel()
+		for ctx.Err() == nil && !isRejected() {
+			_ = clock.Sleep(ctx, 10*time.Millisecond)
+		}
+	}()
+	_ = attempt(ctx, func(c *Config) {
+		c.Token = "guess"
+		c.Wait = time.Minute
+	})
+	if !isRejected() {
 		t.Errorf("the agent's log: %s", &log)
 	}
 	p.Nodes[0].On = "elsewhere"
-	if err := attempt(func(*Config) {}); err != nil && !strings.Contains(err.Error(), "matches none of the agents lab1") {
+	err := attempt(t.Context(), func(c *Config) { c.Wait = time.Minute })
+	if err != nil && !strings.Contains(err.Error(), "matches none of the agents lab1") {
 		t.Errorf("no nodes: %v", err)
 	}
 	if err := Serve(t.Context(), AgentConfig{Name: "a b"}); err == nil {

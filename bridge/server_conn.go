@@ -15,6 +15,7 @@ import (
 const (
 	unackedTimeout = 30 * time.Second // TCP timeout for data that the server does not acknowledge
 	maxSpare       = 1 << 20          // maximum size of a write buffer that is reused
+	maxUnsent      = 2 * maxQueue     // leaves room for the last message of a session that waits at maxQueue
 )
 
 // dialer creates connections that discard unsent data on close. Otherwise that data would arrive when
@@ -131,14 +132,21 @@ func (c *serverConn) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// Write waits only while maxQueue bytes are unsent.
-func (c *serverConn) Write(b []byte) (int, error) {
-	c.uplink.wrote(len(b))
+// awaitRoom waits while more than limit bytes are unsent, unless the connection has ended.
+func (c *serverConn) awaitRoom(limit int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for len(c.unsent) > maxQueue && c.err == nil {
+	for len(c.unsent) > limit && c.err == nil {
 		c.changed.Wait()
 	}
+}
+
+// Write waits only while more than maxUnsent bytes are unsent.
+func (c *serverConn) Write(b []byte) (int, error) {
+	c.uplink.wrote(len(b))
+	c.awaitRoom(maxUnsent)
+	c.mu.Lock()
+	defer c.mu.Unlock()
 	if c.err != nil {
 		return 0, c.err
 	}

@@ -48,6 +48,9 @@ func (s *session) isAlive() bool {
 // publish sends a message that the engine produced for the given payload limit. It interleaves PINGs,
 // whose replies show progress. Losing the connection is not an error.
 func (s *session) publish(m *calls.Message, maxPayload int) error {
+	if s.conn != nil {
+		s.conn.awaitRoom(maxQueue) // Waiting inside the client would block its reads.
+	}
 	if s.lost || s.failed() != nil {
 		return nil
 	}

@@ -162,6 +162,7 @@ func TestTheFieldsOfAnOfferAreLimited(t *testing.T) {
 			"last":     {Files: []engine.Target{{Account: engine.Account{Last: engine.History(text(32 * 49))}}}},
 			"repeated": {Files: []engine.Target{{Repeated: engine.History(text(32 * 49))}}},
 			"contents": {Files: []engine.Target{{Account: engine.Account{Contents: text(16 * 17)}}}},
+			"suspects": {Files: []engine.Target{{Account: engine.Account{Suspects: text(16 * 17)}}}},
 			"label":    {Files: []engine.Target{{Label: text(engine.MaxLabel)}}},
 		} {
 			entry := Entry{Offers: []rollout.StandingOffer{o}}

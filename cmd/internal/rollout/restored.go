@@ -39,7 +39,7 @@ func (c client) explainConflict(ctx context.Context, peer engine.Identity, file 
 	if !isReviewed || (result.Reason != engine.ErrSuperseded.Error() && result.Reason != engine.ErrForgotten.Error()) {
 		return nil
 	}
-	isForgotten, err := p.review(ctx, pub, sent, list)
+	isForgotten, err := p.review(ctx, peer, pub, sent, list)
 	if current := p.offers([]engine.File{file})[0]; current != nil && current.Stamp != sent.Stamp {
 		return errOfferChanged
 	}
@@ -78,22 +78,42 @@ func (c client) recheck(peer engine.Identity, file engine.File, pub *publication
 		if _, isConnected := p.node.Peer(peer.ID); !isConnected || offer == nil {
 			return
 		}
-		if _, err := p.review(p.ctx, pub, offer, func() (itemsByName, error) { return c.inventory(p.ctx, peer) }); err == nil {
+		if _, err := p.review(p.ctx, peer, pub, offer, func() (itemsByName, error) { return c.inventory(p.ctx, peer) }); err == nil {
 			return
 		}
 	}
 }
 
+// inquire applies engine.Ledger.Inquire to a receiver.
+func (p *Publisher) inquire(ctx context.Context, peer engine.Identity, offered *engine.LedgerEntry, inventory []engine.Item) (_ []engine.Item, err error) {
+	if !engine.NeedsInquiry(inventory) {
+		return inventory, nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, inspectTimeout)
+	defer cancel()
+	ledger, _ := p.ledger.peek() // review reports the error.
+	inventory = ledger.Inquire(offered, inventory, func(file engine.File, offer *engine.Offer) (answer engine.Update) {
+		if err == nil {
+			answer, err = p.askOrder(ctx, peer, file, offer)
+		}
+		return answer
+	})
+	return inventory, err
+}
+
 // review applies engine.Ledger.Review to a publication. It writes the ledger only if that changes it.
-func (p *Publisher) review(ctx context.Context, pub *publication, sent *engine.Offer, list listFunc) (isForgotten bool, err error) {
+func (p *Publisher) review(ctx context.Context, peer engine.Identity, pub *publication, sent *engine.Offer, list listFunc) (isForgotten bool, err error) {
 	all, err := list()
 	if err != nil {
 		return false, fmt.Errorf("no inventory: %w", err)
 	}
-	inventory := all[pub.Name][:min(len(all[pub.Name]), MaxSnapshotFiles)]
+	offered := &engine.LedgerEntry{Slot: pub.Slot, Offer: *sent}
+	inventory, err := p.inquire(ctx, peer, offered, all[pub.Name][:min(len(all[pub.Name]), MaxSnapshotFiles)])
+	if err != nil {
+		return false, fmt.Errorf("no answer about its publication: %w", err)
+	}
 	p.turn <- struct{}{}
 	defer func() { <-p.turn }()
-	offered := &engine.LedgerEntry{Slot: pub.Slot, Offer: *sent}
 	if memory := p.ledger.inMemory; memory != nil && strings.HasPrefix(string(sent.Stamp), memory.Origin) {
 		return false, nil // Only this process has used that origin.
 	}
@@ -102,10 +122,13 @@ func (p *Publisher) review(ctx context.Context, pub *publication, sent *engine.O
 		return false, fmt.Errorf("%s: %w", LedgerName, cmp.Or(err, errors.New("it no longer has this offer")))
 	}
 	next, isForgotten := ledger.Review(offered, inventory, newOrigin())
-	if isForgotten && (next.Account != pub.Account || next.Stamp != sent.Stamp) {
+	if !isForgotten && next.Account.Suspects == pub.Account.Suspects {
+		return false, nil
+	}
+	if next.Account != pub.Account || next.Stamp != sent.Stamp {
 		p.ledger.update(context.WithoutCancel(ctx), func(l *engine.Ledger) { next, isForgotten = l.Review(offered, inventory, newOrigin()) })
 	}
-	if !isForgotten {
+	if next.Stamp == "" { // Another process has just replaced the entry.
 		return false, nil
 	}
 	p.mu.Lock()
@@ -115,5 +138,5 @@ func (p *Publisher) review(ctx context.Context, pub *publication, sent *engine.O
 		next.Label = pub.Label
 		pub.Offer = next.Offer
 	}
-	return true, nil
+	return isForgotten, nil
 }

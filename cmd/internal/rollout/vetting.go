@@ -58,13 +58,25 @@ func (p *Publisher) vet(ctx context.Context, peer engine.Identity, file engine.F
 func (p *Publisher) probe(ctx context.Context, peer engine.Identity, own engine.File, stamp engine.Stamp) (bool, error) {
 	ctx, cancel := context.WithTimeout(ctx, inspectTimeout)
 	defer cancel()
-	req := Request{Run: rand.Text(), Files: []engine.File{own}, Offers: []*engine.Offer{engine.Probe(stamp)}, OrderOnly: true}
+	answer, err := p.askOrder(ctx, peer, own, engine.Probe(stamp))
+	return answer.Seen != "", err
+}
+
+// askOrder returns a receiver's answer to an offer, without waiting for a transfer. offer may be nil.
+func (p *Publisher) askOrder(ctx context.Context, peer engine.Identity, file engine.File, offer *engine.Offer) (engine.Update, error) {
+	req := Request{Run: rand.Text(), Files: []engine.File{file}, OrderOnly: true}
+	if offer != nil {
+		req.Offers = []*engine.Offer{offer}
+	}
 	var updates []engine.Update
 	body, err := p.mesh.Call(ctx, access.ResultsService, Encode(req), OnlyTo(peer)...)
 	if err == nil {
 		err = UnmarshalChecked(body, new(ShortList), &updates)
 	}
-	return len(updates) > 0 && updates[0].Seen != "", err
+	if err != nil || len(updates) == 0 {
+		return engine.Update{}, err
+	}
+	return updates[0], nil
 }
 
 // vetForCaller is like vet, for a receiver that has asked for the offer. Any member may ask, so each has only one

@@ -3,6 +3,7 @@ package rollout
 import (
 	"context"
 	"encoding/json"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -20,6 +21,18 @@ type olderDevice struct {
 	host
 	record engine.Record
 	isBusy atomic.Bool
+
+	hidesOrder bool         // like release 0.6.0
+	failures   atomic.Int32 // number of queries with OrderOnly that will fail
+}
+
+func (d *olderDevice) join(lan *zyretest.LAN) {
+	d.order = OrdersGroup
+	d.start(lan, zyre.Config{Name: "lamp"}, Runs, func(ctx context.Context) error {
+		_, err := d.mesh.Serve(access.ResultsService, d.serve)
+		<-ctx.Done()
+		return err
+	})
 }
 
 func (d *olderDevice) judge(file engine.File, offer engine.Offer) engine.Result {
@@ -32,13 +45,42 @@ func (d *olderDevice) judge(file engine.File, offer engine.Offer) engine.Result 
 
 func (d *olderDevice) serve(_ context.Context, call *service.Request) ([]byte, error) {
 	req := check.Must(parseRequest(call.Body))
+	if req.OrderOnly && d.failures.Add(-1) >= 0 {
+		return nil, service.Fail(codeMalformed, "failed")
+	}
 	if !req.Inventory {
 		return json.Marshal([]engine.Update{{Result: d.judge(req.Files[0], *req.Offers[0])}})
 	}
 	if d.isBusy.Load() {
 		return nil, service.ErrBusy
 	}
-	return Encode(Inventory{Files: []engine.Item{{File: engine.File{Name: "fw", SHA256: d.record.SHA256}, Seen: d.record.Seen}}}), nil
+	item := engine.Item{File: engine.File{Name: "fw", SHA256: d.record.SHA256}}
+	if !d.hidesOrder {
+		item.Seen = d.record.Seen
+	}
+	return Encode(Inventory{Files: []engine.Item{item}}), nil
+}
+
+func TestALateDeviceWithoutAHistoryRevealsARestore(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		gw := startPublisher(lan, zyre.Config{}, Plan{Stay: true})
+		gw.publish(t, "fw", "v1")
+		files := check.Must(gw.numbers.refresh(t.Context(), false))
+		forgotten := gw.numbers.offers(files)[0].Stamp + "0"
+		digest := strings.Repeat("a", 64)
+		lamp := &olderDevice{hidesOrder: true, record: engine.Record{SHA256: digest, Stamp: forgotten, Seen: engine.History(forgotten)}}
+		lamp.failures.Store(1)
+		lamp.join(lan)
+		time.Sleep(2 * time.Second)
+		c := client{mesh: gw.mesh, runID: "run", publisher: gw.numbers}
+		check.NoError(t, c.query(t.Context(), engine.Identity{ID: lamp.mesh.Node().ID()}, Request{Files: files}, func(engine.File, engine.Result) {}))
+		check.Equal(t, "unchecked after a failure", gw.numbers.targets(files)[0].IsUnchecked, true)
+		time.Sleep(time.Minute)
+		target := gw.numbers.targets(files)[0]
+		check.Equal(t, "unchecked after the retry", target.IsUnchecked, false)
+		check.Equal(t, "the suspects", target.Account.Suspects, digest[:16])
+		check.Equal(t, "the stored account", check.Must(gw.numbers.ledger.peek()).Entries[0].Account, target.Account)
+	})
 }
 
 func TestARestoredGatewayDoesNotDowngradeAnOlderDevice(t *testing.T) {
@@ -53,12 +95,7 @@ func TestARestoredGatewayDoesNotDowngradeAnOlderDevice(t *testing.T) {
 			lamp.record = engine.Record{SHA256: "v3", Stamp: engine.Stamp(forgotten), Seen: engine.History(forgotten)}
 			l.Retire(newOrigin()) // Another offer has detected the restore.
 		})
-		lamp.order = OrdersGroup
-		lamp.start(lan, zyre.Config{Name: "lamp"}, Runs, func(ctx context.Context) error {
-			_, err := lamp.mesh.Serve(access.ResultsService, lamp.serve)
-			<-ctx.Done()
-			return err
-		})
+		lamp.join(lan)
 		gw.Start()
 		time.Sleep(2 * time.Second)
 		gw.publish(t, "fw", "v2")

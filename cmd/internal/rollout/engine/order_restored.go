@@ -16,8 +16,8 @@ const lastNumber = "18446744073709551615"
 // maxRetired is the number of origins in an Account.
 const maxRetired = 8
 
-// An Account describes what a ledger has published under one name. Its stamps and contents come from
-// the ledger, so that one device cannot make the hotfix of another look forgotten.
+// An Account describes what a ledger has published under one name. Only Suspects comes from devices,
+// so that none can make a hotfix look forgotten on another that reports Item.Seen.
 type Account struct {
 	// Last has the latest publication of each retired origin, oldest first. A number is zero if there was none.
 	Last History `json:"last"`
@@ -27,6 +27,8 @@ type Account struct {
 	Successor Stamp `json:"successor,omitempty"`
 	// IsReused means that the number of the standing offer was already taken when it was issued.
 	IsReused bool `json:"reused,omitempty"`
+	// Suspects has the short digests of versions that Inquire could not confirm as hotfixes, separated by spaces.
+	Suspects string `json:"suspects,omitempty"`
 }
 
 // IsForgottenIn reports whether a device seems to be ahead of t only because of a publication that t.Account lacks.
@@ -36,7 +38,8 @@ func (t *Target) IsForgottenIn(items []Item) bool {
 	}
 	// Releases up to 0.7.0 list nothing else once their copy has been deleted.
 	hasOnlyRejection := len(items) == 1 && t.isSupersededIn(&items[0]) && !reportsOrder(items)
-	return (hasOnlyRejection && t.Account.Successor != "") || slices.ContainsFunc(items, t.isForgotten)
+	isSuspect := hasOnlyRejection || t.isSuspectIn(items)
+	return (isSuspect && t.Account.Successor != "") || slices.ContainsFunc(items, t.isForgotten)
 }
 
 func (t *Target) isForgotten(item Item) bool {
@@ -78,7 +81,7 @@ func (l *Ledger) accountOf(e *LedgerEntry, known []LedgerEntry) Account {
 		last = append(last, string(history.of(e.Stamp.origin())))
 	}
 	last = append(last, string(history.of(l.Origin)))
-	a := Account{Last: History(joinLast(last, maxRetired)), IsReused: e.Account.IsReused}
+	a := Account{Last: History(joinLast(last, maxRetired)), IsReused: e.Account.IsReused, Suspects: e.Account.Suspects}
 	if len(contents) < maxPast {
 		a.Contents = strings.Join(contents, " ")
 	}
@@ -102,8 +105,8 @@ func (l *Ledger) Find(offered *LedgerEntry) int {
 	return slices.IndexFunc(l.Entries, func(e LedgerEntry) bool { return e.Slot == offered.Slot && e.Stamp == offered.Stamp })
 }
 
-// Review checks whether a device has rejected a standing offer because of a forgotten publication. If so, it
-// returns the offer's entry, which then has an Account, or a new stamp if the user has since published the
+// Review checks whether a device has rejected a standing offer because of a forgotten publication. It
+// returns the offer's entry, which may have another Account, or a new stamp if the user has since published the
 // same content to the same role. The caller must store the ledger if the entry differs in either.
 func (l *Ledger) Review(offered *LedgerEntry, inventory []Item, nextOrigin string) (next LedgerEntry, isForgotten bool) {
 	own := l.Find(offered)
@@ -119,10 +122,12 @@ func (l *Ledger) Review(offered *LedgerEntry, inventory []Item, nextOrigin strin
 		target.Account = l.accountOf(e, known)
 		target.Account.IsReused = isReused
 		if !target.IsForgottenIn(inventory) {
-			return next, false
+			e.Account.addSuspect(inventory, false)
+			return *e, false
 		}
 		l.Retire(nextOrigin)
 	}
+	e.Account.addSuspect(inventory, true)
 	e.Account.IsReused = isReused
 	for _, other := range known {
 		isSameRollout := e.Role != "" && other.Role == e.Role && other.SHA256 == e.SHA256

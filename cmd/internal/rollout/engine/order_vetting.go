@@ -58,6 +58,9 @@ func (e *LedgerEntry) MayDowngrade(inventory []Item, evidence Evidence) bool {
 	if appliesOnly := item.Stamp != ""; appliesOnly || content == short(e.SHA256) {
 		return false
 	}
+	if !item.Seen.IsValid() {
+		return true
+	}
 	isInDoubt := item.Seen == "" && !hasWord(e.Past, content)
 	for word := range strings.FieldsSeq(string(item.Seen)) {
 		seen := Stamp(word)

@@ -98,6 +98,8 @@ type Item struct {
 	Next string `json:"next,omitempty"`
 	// IsDeclined means that the sender of this version may not use the inbox.
 	IsDeclined bool `json:"-"`
+
+	isInquired bool // it comes from Ledger.Inquire
 }
 
 // HasFailed reports whether the file could not be stored or used, or its command has failed.

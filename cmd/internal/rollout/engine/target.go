@@ -23,7 +23,8 @@ type Target struct {
 // ExceedsLimits reports whether a field is longer than a Ledger makes it.
 func (t Target) ExceedsLimits() bool {
 	hasValidOrder := t.Repeated.IsValid() && t.Account.Last.IsValid() && max(len(t.Stamp), len(t.Account.Successor)) <= maxStamp
-	return !hasValidOrder || max(len(t.Past), len(t.Account.Contents)) > maxPast*(shortDigest+1) || len(t.Label) > MaxLabel
+	longestList := max(len(t.Past), len(t.Account.Contents), len(t.Account.Suspects))
+	return !hasValidOrder || longestList > maxPast*(shortDigest+1) || len(t.Label) > MaxLabel
 }
 
 // Lag is the result of comparing a device with a Target. If several apply, the greatest counts.
@@ -66,7 +67,7 @@ func (t *Target) Compare(items []Item, hasCommand bool) Lag {
 
 // IsAmbiguousIn reports whether a device has a version that counts as later than t, but need not be a hotfix.
 func (t *Target) IsAmbiguousIn(items []Item) bool {
-	isInDoubt := t.IsUnchecked || t.Repeated.hasLater(t.Stamp)
+	isInDoubt := t.IsUnchecked || t.Repeated.hasLater(t.Stamp) || t.isSuspectIn(items)
 	return slices.ContainsFunc(items, func(item Item) bool {
 		if nameOf(item.File) != nameOf(t.File) || !t.isReplacedIn(&item) {
 			return t.isSupersededIn(&item) && !reportsOrder(items) && isInDoubt

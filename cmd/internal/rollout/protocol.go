@@ -101,6 +101,8 @@ type client struct {
 	mesh      *service.Mesh
 	runID     string
 	publisher *Publisher
+	// isSelective means that only the conflicts of expected devices are reviewed, so that others cannot change the ledger.
+	isSelective bool
 }
 
 func newClient(m *service.Mesh) client { return client{mesh: m, runID: rand.Text()} }
@@ -166,6 +168,9 @@ func (c client) query(ctx context.Context, peer engine.Identity, req Request, on
 				if isWithheld := req.Offers[u.Index] != unexplained[u.Index]; isWithheld && u.Reason == engine.ErrUnordered.Error() {
 					u.Reason = engine.ErrForgotten.Error()
 					evidence = listRejection(files[u.Index])
+				}
+				if c.isSelective && !isExpected {
+					evidence = nil
 				}
 				if err := c.explainConflict(ctx, peer, files[u.Index], unexplained[u.Index], &u.Result, evidence); err != nil {
 					return err

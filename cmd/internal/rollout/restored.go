@@ -13,6 +13,9 @@ import (
 	"github.com/zyremesh/go-zyre/internal/clock"
 )
 
+// inquiryTimeout allows for about a hundred queries at a round trip of a second.
+const inquiryTimeout = 2 * time.Minute
+
 var errOfferChanged = errors.New("the offer has changed")
 
 // recheckBackoff is the delay before a review that has failed is repeated.
@@ -30,11 +33,12 @@ func (p *Publisher) reviews(pub *publication) bool {
 
 // explainConflict finds out whether a receiver has rejected a standing offer because the ledger was restored
 // from a backup, and then changes the reason. After an error, the receiver must be queried again.
+// If list is nil, it does nothing.
 func (c client) explainConflict(ctx context.Context, peer engine.Identity, file engine.File, sent *engine.Offer, result *engine.Result, list listFunc) error {
 	p := c.publisher
 	p.mu.Lock()
 	pub := p.publications[file]
-	isReviewed := pub != nil && p.reviews(pub)
+	isReviewed := list != nil && pub != nil && p.reviews(pub)
 	p.mu.Unlock()
 	if !isReviewed || (result.Reason != engine.ErrSuperseded.Error() && result.Reason != engine.ErrForgotten.Error()) {
 		return nil
@@ -89,7 +93,7 @@ func (p *Publisher) inquire(ctx context.Context, peer engine.Identity, offered *
 	if !engine.NeedsInquiry(inventory) {
 		return inventory, nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, inspectTimeout)
+	ctx, cancel := context.WithTimeout(ctx, inquiryTimeout)
 	defer cancel()
 	ledger, _ := p.ledger.peek() // review reports the error.
 	inventory = ledger.Inquire(offered, inventory, func(file engine.File, offer *engine.Offer) (answer engine.Update) {

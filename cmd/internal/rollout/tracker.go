@@ -161,6 +161,7 @@ func (t *Tracker) Watch(opt *content.Options) {
 // Start begins to track the files of a publisher. The caller must call Stop.
 func (t *Tracker) Start(ctx context.Context, p *Publisher) {
 	t.publisher = p
+	t.isSelective = t.expectsDevices()
 	t.content = p.content
 	t.refreshed = make(chan struct{}, 1)
 	t.ctx, t.stop = context.WithCancel(ctx)

@@ -72,9 +72,12 @@ func TestALateDeviceWithoutAHistoryRevealsARestore(t *testing.T) {
 		lamp.failures.Store(1)
 		lamp.join(lan)
 		time.Sleep(2 * time.Second)
-		c := client{mesh: gw.mesh, runID: "run", publisher: gw.numbers}
-		check.NoError(t, c.query(t.Context(), engine.Identity{ID: lamp.mesh.Node().ID()}, Request{Files: files}, func(engine.File, engine.Result) {}))
-		check.Equal(t, "unchecked after a failure", gw.numbers.targets(files)[0].IsUnchecked, true)
+		c := client{mesh: gw.mesh, runID: "run", publisher: gw.numbers, isSelective: true}
+		for _, isExpected := range []bool{false, true} {
+			req := Request{Files: files, Expected: isExpected}
+			check.NoError(t, c.query(t.Context(), engine.Identity{ID: lamp.mesh.Node().ID()}, req, func(engine.File, engine.Result) {}))
+			check.Equal(t, "unchecked after a failure", gw.numbers.targets(files)[0].IsUnchecked, isExpected)
+		}
 		time.Sleep(time.Minute)
 		target := gw.numbers.targets(files)[0]
 		check.Equal(t, "unchecked after the retry", target.IsUnchecked, false)

@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// Inventories of releases up to 0.6.0 have no Item.Seen, and those of 0.7.0 have none once the copy is deleted.
-// A publisher finds it out by making offers that the device cannot accept.
+// Inventories of releases up to 0.7.0 have no Item.Stamp, and those up to 0.6.0 have no Item.Seen either.
+// A publisher finds them out by making offers that the device cannot accept.
 
 // noCopy stands for a deleted copy in Account.Suspects.
 const noCopy = "-"
@@ -17,7 +17,10 @@ type AskFunc func(File, *Offer) Update
 
 // NeedsInquiry reports whether an inventory does not show why the device has rejected an offer.
 func NeedsInquiry(inventory []Item) bool {
-	return !slices.ContainsFunc(inventory, func(item Item) bool { return item.Seen != "" || item.Reason == ErrForgotten.Error() })
+	return !slices.ContainsFunc(inventory, func(item Item) bool {
+		isChanging := item.Next != "" // A Probe needs the whole digest.
+		return item.Stamp != "" || isChanging || item.Reason == ErrForgotten.Error()
+	})
 }
 
 // Inquire returns the inventory that Review needs for a device that has rejected an offer. The device lists
@@ -29,37 +32,48 @@ func (l *Ledger) Inquire(offered *LedgerEntry, inventory []Item, ask AskFunc) []
 	}
 	e := &l.Entries[index]
 	known := l.byFile()[e.file()]
-	q := inquiry{ask: ask, target: e.Target(), own: storedCopy(inventory, e.Group, e.Name)}
-	for _, hotfix := range known {
-		if hotfix.SHA256 == q.own.SHA256 && q.hasStamp(hotfix.Stamp) {
-			return nil
+	stored := storedCopy(inventory, e.Group, e.Name)
+	q := inquiry{ask: ask, target: e.Target(), issued: e.Issued, own: stored.File}
+	q.ids = strings.Fields(e.Issued.Later)
+	for _, other := range known {
+		if id := publicationID(other.Stamp, other.SHA256); !slices.Contains(q.ids, id) {
+			q.ids = append(q.ids, id)
 		}
 	}
 	if !q.hasSeen(e.Stamp) { // A device without any publication would accept the following offers.
 		return inventory
 	}
 	defer q.hasSeen(e.Stamp)
+	if slices.ContainsFunc(q.ids, q.hasPublication) {
+		return nil
+	}
 	seen := History(e.Stamp)
 	for last := range strings.FieldsSeq(string(l.accountOf(e, known).Last)) {
-		seen = seen.With(q.latest(seen.of(Stamp(last).origin()), Stamp(last)))
+		if origin := Stamp(last).origin(); stored.Seen != "" {
+			seen = seen.With(stored.Seen.of(origin))
+		} else {
+			seen = seen.With(q.latest(seen.of(origin), Stamp(last)))
+		}
 	}
 	return []Item{{File: q.own, Seen: seen, Stamp: q.accepted(seen), isInquired: true}}
 }
 
 // storedCopy returns the stored version of a file. It has no digest if there is none.
-func storedCopy(inventory []Item, group, name string) File {
+func storedCopy(inventory []Item, group, name string) *Item {
 	for i := range inventory {
 		if item := &inventory[i]; item.Group == group && item.Name == name && !item.NotStored {
-			return item.File
+			return item
 		}
 	}
-	return File{Group: group, Name: name}
+	return &Item{File: File{Group: group, Name: name}}
 }
 
 type inquiry struct {
 	ask    AskFunc
 	target Target
-	own    File // the device's version
+	issued Issued
+	ids    []string // the publicationID of each publication that the ledger remembers
+	own    File     // the device's version
 }
 
 func (q *inquiry) hasSeen(s Stamp) bool {
@@ -68,8 +82,27 @@ func (q *inquiry) hasSeen(s Stamp) bool {
 
 func (q *inquiry) hasStamp(s Stamp) bool { return q.ask(q.own, Probe(s)).Seen != "" }
 
-func (q *inquiry) hasReplacedTarget() bool {
-	return q.ask(q.target.File, nil).Reason == ErrReplaced.Error()
+func (q *inquiry) hasPublication(id string) bool {
+	s := stampOf(id)
+	return id == publicationID(s, q.own.SHA256) && q.hasSeen(s) && q.hasStamp(s)
+}
+
+// contentOf returns the short digest that the ledger has published as s, or "".
+func (q *inquiry) contentOf(s Stamp) string {
+	for _, id := range q.ids {
+		if content, isMatch := strings.CutSuffix(id, "/"+string(s)); isMatch {
+			return content
+		}
+	}
+	return ""
+}
+
+// hasReplaced reports whether the device once had the content that the ledger has published as s.
+func (q *inquiry) hasReplaced(s Stamp) bool {
+	content := q.contentOf(s)
+	f := q.target.File
+	f.SHA256 = content + f.SHA256[len(short(f.SHA256)):] // The device compares only short digests.
+	return content != "" && q.ask(f, nil).Reason == ErrReplaced.Error()
 }
 
 // latest returns the highest stamp that the device has seen, between from and the one after last.
@@ -87,18 +120,21 @@ func (q *inquiry) latest(from, last Stamp) Stamp {
 }
 
 // accepted returns the publication of the device's version. It is UnknownStamp if that is not in seen, and empty
-// if the device may have either a hotfix, or a forgotten publication with the number of the target.
+// if the device may have either a hotfix, or a forgotten publication whose number was used again.
 func (q *inquiry) accepted(seen History) Stamp {
 	if q.own.SHA256 == "" {
-		if seen.hasLater(q.target.Stamp) || q.hasReplacedTarget() {
-			return UnknownStamp
+		switch s := seen.of(q.target.Stamp.origin()); {
+		case q.issued.lacks(publicationID(s, q.contentOf(s))):
+			return s
+		case s == q.target.Stamp && !q.hasReplaced(s):
+			return ""
 		}
-		return ""
+		return UnknownStamp
 	}
 	for word := range strings.FieldsSeq(string(seen)) {
 		switch s := Stamp(word); {
 		case !q.hasStamp(s):
-		case s == q.target.Stamp && q.hasReplacedTarget():
+		case q.hasReplaced(s):
 			return "" // A publisher without numbers leaves the stamp unchanged.
 		default:
 			return s
@@ -124,8 +160,8 @@ func (a *Account) suspects(f File) bool {
 	return len(words) >= maxPast || slices.Contains(words, cmp.Or(short(f.SHA256), noCopy))
 }
 
-// isSuspectIn reports whether a device without Item.Seen has rejected t for a version in Account.Suspects.
+// isSuspectIn reports whether a device without Item.Stamp has rejected t for a version in Account.Suspects.
 func (t *Target) isSuspectIn(items []Item) bool {
 	isRejected := slices.ContainsFunc(items, func(item Item) bool { return t.isSupersededIn(&item) })
-	return isRejected && !reportsOrder(items) && t.Account.suspects(storedCopy(items, t.Group, t.Name))
+	return isRejected && NeedsInquiry(items) && t.Account.suspects(storedCopy(items, t.Group, t.Name).File)
 }

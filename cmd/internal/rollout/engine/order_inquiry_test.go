@@ -13,12 +13,14 @@ type olderInbox struct {
 	record    Record
 	rejection Item
 	isDeleted bool
+	listsSeen bool // like release 0.7.0
 	queries   int
 }
 
 // newOlderInbox returns an inbox that has received some versions, each written as CONTENT or CONTENT=STAMP.
 func newOlderInbox(versions string) *olderInbox {
 	in := &olderInbox{}
+	versions, in.listsSeen = strings.CutPrefix(versions, "0.7.0 ")
 	versions, in.isDeleted = strings.CutSuffix(versions, " deleted")
 	for version := range strings.FieldsSeq(versions) {
 		content, stamp, isNumbered := strings.Cut(version, "=")
@@ -50,7 +52,11 @@ func (in *olderInbox) list() []Item {
 	if in.isDeleted {
 		return []Item{in.rejection}
 	}
-	return []Item{in.rejection, {File: File{Name: "fw", SHA256: in.record.SHA256}, State: OK}}
+	stored := Item{File: File{Name: "fw", SHA256: in.record.SHA256}, State: OK}
+	if in.listsSeen {
+		stored.Seen = in.record.Seen
+	}
+	return []Item{in.rejection, {File: parseGroupFile("cfg@1")}, stored}
 }
 
 // review rejects the first offer of a ledger, and returns what a recorder then concludes.
@@ -101,6 +107,14 @@ func TestAnInquiryTellsHotfixesFromForgottenPublications(t *testing.T) {
 		"h2=A:1001":               "forgotten",
 		"x=A:5000 y=L:5":          "forgotten",
 		"v=A:10 x=A:1001 deleted": "forgotten",
+		"v=A:10 x=A:11 deleted":   "forgotten",
+		"v=A:10 h1=A:20 x":        "unknown",
+		"h2=A:1000 x":             "unknown",
+		"0.7.0 x=A:10":            "forgotten",
+		"0.7.0 x=A:20":            "forgotten",
+		"0.7.0 x=A:5000 y=L:5":    "forgotten",
+		"0.7.0 v=A:10 x":          "unknown",
+		"0.7.0 v=A:10 x=L:5":      "ok",
 	} {
 		t.Run(versions, func(t *testing.T) {
 			l := ledgerWithHotfixes()
@@ -108,7 +122,7 @@ func TestAnInquiryTellsHotfixesFromForgottenPublications(t *testing.T) {
 			check.Equal(t, "the status", in.review(t, l), want)
 			check.Equal(t, "the origin has changed", l.Origin != "A", want == "forgotten")
 			check.Equal(t, "few queries", in.queries <= 15, true)
-			check.Equal(t, "only one query", in.queries == 1, versions == "h2=A:1000")
+			check.Equal(t, "no search", in.queries <= 4, in.listsSeen || versions == "h2=A:1000" || versions == "v=A:10 h1=A:20")
 			account := l.Entries[0].Account
 			check.Equal(t, "the second time", in.review(t, l), want)
 			check.Equal(t, "the account", l.Entries[0].Account, account)
@@ -138,6 +152,7 @@ func TestNoSuspectIsCrowdedOut(t *testing.T) {
 	stored := Item{File: parseGroupFile("fw@h1")}
 	check.Equal(t, "without a rejection", target.IsForgottenIn([]Item{stored}), false)
 	stored.Seen = "A:20"
+	stored.Stamp = "A:20"
 	rejection := Item{File: target.File, State: Refused, Reason: ErrSuperseded.Error(), NotStored: true}
 	check.Equal(t, "in a later release", target.IsForgottenIn([]Item{stored, rejection}), false)
 }
@@ -147,4 +162,10 @@ func TestAnEmptiedInboxGetsNoUnissuedNumber(t *testing.T) {
 	in := newOlderInbox("")
 	check.Equal(t, "items", len(l.Inquire(&l.Entries[0], nil, in.ask)), 0)
 	check.Equal(t, "its history", in.record.Seen, "A:10")
+}
+
+func TestOnlyAnUnexplainedRejectionNeedsAnInquiry(t *testing.T) {
+	for item, want := range map[Item]bool{{}: true, {Seen: "A:1"}: true, {Stamp: "A:1"}: false, {Next: "1"}: false, {Reason: ErrForgotten.Error()}: false} {
+		check.Equal(t, fmt.Sprint(item), NeedsInquiry([]Item{item}), want)
+	}
 }

@@ -17,7 +17,7 @@ const lastNumber = "18446744073709551615"
 const maxRetired = 8
 
 // An Account describes what a ledger has published under one name. Only Suspects comes from devices,
-// so that none can make a hotfix look forgotten on another that reports Item.Seen.
+// so that none can make a hotfix look forgotten on another that reports Item.Stamp.
 type Account struct {
 	// Last has the latest publication of each retired origin, oldest first. A number is zero if there was none.
 	Last History `json:"last"`

@@ -131,7 +131,8 @@ func TestAFileIsReplacedOnlyAfterItsCommand(t *testing.T) {
 	t.Parallel()
 	port := clitest.Port(t)
 	wait, open := gate(t)
-	r := installer(t, port, t.TempDir(), "dev", "echo ran; "+wait+`; echo "got $(cat "$ZYRE_FILE")"`)
+	inbox := t.TempDir()
+	r := installer(t, port, inbox, "dev", "echo ran; "+wait+`; echo "got $(cat "$ZYRE_FILE")"`)
 	t.Cleanup(open)
 	publish := func(text string) *clitest.Command {
 		return clitest.Start(t, nil, clitest.OnLoopback(port, "publish", clitest.WriteFile(t, "fw", text), "--name", "gw")...)
@@ -142,6 +143,15 @@ func TestAFileIsReplacedOnlyAfterItsCommand(t *testing.T) {
 	check.Eventually(t, "the next version waits", func() bool {
 		_, listed, _ := clitest.Execute(t, "", clitest.OnLoopback(port, "inventory", "--wait", "300ms")...)
 		return strings.Contains(listed, "waiting  fw, not stored")
+	})
+	// The first version can be confirmed until the transfer of the next one has begun.
+	check.Eventually(t, "the next version is staged", func() (isStaged bool) {
+		filepath.WalkDir(inbox, func(path string, _ os.DirEntry, _ error) error {
+			data, _ := os.ReadFile(path)
+			isStaged = isStaged || string(data) == "version 2"
+			return nil
+		})
+		return isStaged
 	})
 	open()
 	clitest.WantEnd(t, next, next.Exit(), cli.ExitOK)

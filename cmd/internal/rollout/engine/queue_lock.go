@@ -82,6 +82,12 @@ func (e *Queue) EndWrite(f File, isStored bool) {
 
 func (e *Queue) isWriting(f File) bool { return slices.Contains(e.writes[e.inbox.Path(f)], f) }
 
+// isBeingOverwritten reports whether the inbox is storing the next version of f. Its receipt covers both meanwhile.
+func (e *Queue) isBeingOverwritten(f File) bool {
+	isNext := func(other File) bool { return other.SHA256 != f.SHA256 && e.IsAdmitted(other) }
+	return slices.ContainsFunc(e.writes[e.inbox.Path(f)], isNext) && !e.IsLocked(f)
+}
+
 // isBlocked reports whether f is the next version of a file whose command is running.
 func (e *Queue) isBlocked(f File) bool { return e.IsLocked(f) && e.locked.File != f && e.IsAdmitted(f) }
 

@@ -84,3 +84,19 @@ func TestANewerVersionWaitsOnlyForTheSecondAttempt(t *testing.T) {
 	check.Equal(t, "it starts while the write waits", e.Lock(job), true)
 	check.Equal(t, "the second job", e.Next().File, cfg)
 }
+
+func TestAVersionIsNotConfirmedWhileTheNextOneIsStored(t *testing.T) {
+	e := NewQueue(flatInbox{}, false)
+	old, next := parseGroupFile("fw@1"), parseGroupFile("fw@2")
+	e.Delivered(old, Sender{})
+	check.NoError(t, e.Admit(next, Sender{}, &Offer{Stamp: "A:1"}))
+	ask := func(f File) State {
+		q := check.Must(e.Open("run", Sender{}, []Asked{{File: f}}))
+		e.Checked(e.Examine(q, 0), Finding{Intact: true})
+		return q.results[0].State
+	}
+	e.BeginWrite(next)
+	check.Equal(t, "during the write", ask(old), Refused)
+	e.EndWrite(next, false)
+	check.Equal(t, "after a failed write", ask(old), OK)
+}

@@ -151,6 +151,8 @@ func (e *Queue) answer(q *Query, i int, result Result) {
 	if result.State == OK {
 		if err := e.inbox.CheckLatest(q.asked[i].File); err != nil {
 			result = Result{State: Refused, Reason: err.Error()}
+		} else if e.isBeingOverwritten(q.asked[i].File) {
+			result = Result{State: Refused, Reason: "another version is replacing it"}
 		}
 	}
 	if result.State != Refused {

@@ -53,17 +53,30 @@ func TestTwoBridgesOnOneMesh(t *testing.T) {
 	app := broker.client("app", "t/#")
 	first := m.bridge("first", configFor(broker.url(), everything))
 	first.want("ACTING", "")
-	second := m.bridge("second", configFor("tcp://"+broker.address, everything))
+	wider := everything // "#" does not match a topic that begins with "$".
+	wider.Export = append([]string{"$standby"}, wider.Export...)
+	wider.Import = append([]string{"$standby"}, wider.Import...)
+	second := m.bridge("second", configFor("tcp://"+broker.address, wider))
 	equal(t, []string{second.want("STANDBY", "").Name}, "first")
 	awaitSubscribers(t, d.Node, "t/a", 3)
 	exchange(t, d, app, "1")
 	exchange(t, d, app, "2")
+
+	// Only the standby forwards these two. They show that it has read the earlier messages, which it would
+	// otherwise repeat after the takeover.
+	watcher := broker.client("watcher", "$standby")
+	d.publish("$standby", "mesh")
+	watcher.want(t, "$standby mesh")
+	app.publish("$standby", "broker")
+	d.want(t, "$standby broker")
+
 	check.NoError(t, first.stop())
 	second.want("ACTING", "")
 	exchange(t, d, app, "3")
-	want := []string{"t/a mesh1", "t/a broker1", "t/a mesh2", "t/a broker2", "t/a mesh3", "t/a broker3"}
-	equal(t, d.all(), want...)
-	equal(t, app.all(), want...)
+	before := []string{"t/a mesh1", "t/a broker1", "t/a mesh2", "t/a broker2"}
+	after := []string{"t/a mesh3", "t/a broker3"}
+	equal(t, d.all(), slices.Concat(before, []string{"$standby mesh", "$standby broker"}, after)...)
+	equal(t, app.all(), slices.Concat(before, after)...)
 }
 
 func TestTwoMeshesOnOneBroker(t *testing.T) {

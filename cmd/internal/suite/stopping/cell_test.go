@@ -9,8 +9,8 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
-	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -126,16 +126,34 @@ func (c *cell) holds(script string) bool {
 // A process is a started command.
 type process struct {
 	*exec.Cmd
-	exited chan struct{}
+	exited    chan struct{}
+	allExited chan struct{} // closed when its descendants have exited too
 }
 
+// startProcess starts a command, whose extra files follow witnessFD. The caller must end it. The cell then waits
+// for its descendants, which could otherwise write to the cell's directory while that is being removed.
 func (c *cell) startProcess(cmd *exec.Cmd) process {
+	witness, inherited, err := os.Pipe()
+	check.NoError(c.t, err)
+	defer inherited.Close()
+	cmd.ExtraFiles = slices.Concat(make([]*os.File, witnessFD-3), []*os.File{inherited}, cmd.ExtraFiles)
 	check.NoError(c.t, cmd.Start())
-	p := process{cmd, make(chan struct{})}
+	p := process{cmd, make(chan struct{}), make(chan struct{})}
 	go func() {
 		defer close(p.exited)
 		cmd.Wait()
 	}()
+	go func() {
+		defer close(p.allExited)
+		io.Copy(io.Discard, witness)
+	}()
+	c.t.Cleanup(func() {
+		if !closesWithin(p.allExited, stopLimit) {
+			c.t.Errorf("a child process of %q is still running %v after the cell has ended", cmd, stopLimit)
+		}
+		witness.Close()
+		<-p.allExited
+	})
 	return p
 }
 
@@ -172,8 +190,7 @@ type instance struct {
 	process
 	stdin          io.WriteCloser
 	stdout, stderr *stream
-	allExited      chan struct{} // closed when its descendants have exited too
-	name           string        // its node's name
+	name           string // its node's name
 	attributes     *syscall.SysProcAttr
 	terminal       *os.File // its controlling terminal, or nil
 	keyboard       *os.File // the other side of terminal
@@ -182,7 +199,7 @@ type instance struct {
 
 // newInstance returns an instance whose streams can be obstructed or replaced before it starts.
 func (c *cell) newInstance() *instance {
-	return &instance{name: "subject", stdout: newPipe(c.t), stderr: newPipe(c.t), allExited: make(chan struct{})}
+	return &instance{name: "subject", stdout: newPipe(c.t), stderr: newPipe(c.t)}
 }
 
 func (c *cell) start(in *instance) *instance {
@@ -196,22 +213,13 @@ func (c *cell) start(in *instance) *instance {
 	}
 	cmd := c.command(context.Background(), script)
 	cmd.Stdout, cmd.Stderr, cmd.SysProcAttr = in.stdout.w, in.stderr.w, in.attributes
-	witness, inherited, err := os.Pipe()
-	check.NoError(c.t, err)
-	defer inherited.Close()
-	cmd.ExtraFiles = append(make([]*os.File, witnessFD-3), inherited, in.terminal)
+	cmd.ExtraFiles = []*os.File{in.terminal}
+	var err error
 	in.stdin, err = cmd.StdinPipe()
 	check.NoError(c.t, err)
 	in.process = c.startProcess(cmd)
-	var watching sync.WaitGroup
-	watching.Go(func() {
-		defer close(in.allExited)
-		io.Copy(io.Discard, witness)
-	})
 	c.t.Cleanup(func() {
 		in.end()
-		witness.Close()
-		watching.Wait()
 		if c.t.Failed() {
 			c.t.Logf("zyre %s: %v\nstdout: %s\nstderr: %s", args, in.ProcessState, tail(in.stdout.text()), tail(in.stderr.text()))
 		}
@@ -305,7 +313,7 @@ func closesWithin(done <-chan struct{}, limit time.Duration) bool {
 	}
 }
 
-// eventually polls a condition, and reports whether it has come true within limit.
+// holdsWithin polls a condition, and reports whether it has come true within limit.
 func holdsWithin(limit time.Duration, condition func() bool) bool {
 	deadline := time.Now().Add(limit)
 	for pause := 5 * time.Millisecond; !condition(); pause = min(2*pause, 250*time.Millisecond) {

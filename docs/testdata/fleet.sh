@@ -96,7 +96,7 @@ save() {
 	done
 }
 
-# await repeats a command until its output matches a pattern, and prints that output.
+# await repeats a command until its output matches a pattern, and prints that output. Error messages can match too.
 await() {
 	local output deadline=$((SECONDS + 90))
 	until output=$("${@:2}" 2>&1 || true) && grep -Eqz "$1" <<<"$output"; do
@@ -115,9 +115,9 @@ host() {
 	echo "127.0.0.1 localhost" >"$1/etc/hosts"
 	printf '%s\0' "$1" >"$1/firmware/devicetree/base/serial-number"
 	unshare --net --mount sh -ec "mount --bind $1/etc /etc; mount --bind $1/lib /var/lib; mount --bind $1/bin /usr/local/bin
-		mount --bind $1/firmware /sys/firmware; echo up >$1/up; exec sleep infinity" &
+		mount --bind $1/firmware /sys/firmware; echo ready >$1/state; exec sleep infinity" &
 	pids[$1]=$!
-	await up cat "$1/up" >/dev/null
+	await ready cat "$1/state" >/dev/null
 	ip link add "$1" up master lan type veth peer name eth0 netns "${pids[$1]}"
 	on "$1" sh -ec "ip link set lo up; ip address add 10.0.0.${#pids[@]}/24 broadcast + dev eth0; ip link set eth0 up"
 }

@@ -37,8 +37,9 @@ func (c *Conn) QueueEncodedLarge(w *backlog.Wire) LargeWrite {
 	if isIdle && c.becomeWriter(func() { c.queue.outbox.addEncoded(w) }) {
 		return LargeWrite{c: c, direct: true}
 	}
-	if !isIsolated && c.queue.outbox.isEmpty() {
-		c.queue.outbox.segs = slices.Grow(c.queue.outbox.segs, streamSegments)
+	// The queue need not be empty: the first message of a batch looks isolated if its caller has waited.
+	if segs := c.queue.outbox.segs; !isIsolated && cap(segs) < streamSegments {
+		c.queue.outbox.segs = slices.Grow(segs, streamSegments-len(segs))
 	}
 	c.QueueEncoded(w)
 	return LargeWrite{c: c, wait: c.queue.outbox.bytes >= streamBatch}

@@ -112,9 +112,9 @@ func (b *Box) age(c *box.Chore, newest int64) error {
 	}
 	redated := 0
 	if c.Tidy {
-		s.repeat((*boxfile.Tx).Forget)
+		s.scan(b.file.NextToForget, (*boxfile.Tx).Forget)
 		s.repeat((*boxfile.Tx).ForgetOwners)
-		redated = s.repeat((*boxfile.Tx).RedateAll)
+		redated = s.scan(b.file.NextToRedate, (*boxfile.Tx).RedateAll)
 	} else if c.Expire {
 		redated = s.repeat((*boxfile.Tx).RedateOverdue)
 	}
@@ -138,14 +138,31 @@ type sweeper struct {
 	err     error
 }
 
+// A sweepStep changes one batch of the letters that follow a sequence number.
+type sweepStep func(*boxfile.Tx, *boxfile.Sweep, int64) (boxfile.Batch, error)
+
 // repeat commits a step until it is complete, fails, or the box closes. It returns the number of rows
 // that have changed. Even a short-lived program completes one batch.
-func (s *sweeper) repeat(step func(*boxfile.Tx, *boxfile.Sweep, int64) (boxfile.Batch, error)) (rows int) {
+func (s *sweeper) repeat(step sweepStep) (rows int) {
+	return s.scan(func(_ *boxfile.Sweep, after int64) (int64, error) { return after + 1, nil }, step)
+}
+
+// scan is like repeat, but begins each batch at the letter that next returns, and ends if there is none.
+func (s *sweeper) scan(next func(*boxfile.Sweep, int64) (int64, error), step sweepStep) (rows int) {
 	b := s.box
 	for after := int64(0); ; {
+		first, err := next(&s.sweep, after)
+		if err != nil {
+			b.log.fileError(err)
+			s.err = err
+			return rows
+		}
+		if first == 0 {
+			return rows
+		}
 		var batch boxfile.Batch
-		err := b.file.Commit(context.Background(), func(tx *boxfile.Tx) (err error) {
-			batch, err = step(tx, &s.sweep, after)
+		err = b.file.Commit(context.Background(), func(tx *boxfile.Tx) (err error) {
+			batch, err = step(tx, &s.sweep, first-1)
 			return err
 		})
 		if err != nil {

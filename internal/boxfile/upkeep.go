@@ -98,15 +98,22 @@ func (t *Tx) batch(cost, where string, args ...any) (b Batch, _ error) {
 	return b, err
 }
 
-// sweep is like batch, for letters whose stored times are on the scale of s.Wall. In the condition, ?1 is
-// s.Wall, ?2 is s.Misdated, ?3 is s.Before, and ?4 is after.
+// onScale selects the letters whose stored times are on the scale of a Sweep's Wall.
+const onScale = "+seq <= ?5 AND seq NOT BETWEEN ?6 AND ?7 AND "
+
+// args returns the parameters ?1 to ?7 of a step's condition.
+func (s *Sweep) args(after int64, pending shifts) []any {
+	first, last := pending.span()
+	return []any{s.Wall, s.Misdated, s.Before, after, s.Newest, first, last}
+}
+
+// sweep is like batch, for the letters that onScale selects. The condition has the parameters of s.args.
 func (t *Tx) sweep(s *Sweep, after int64, cost, where string) (Batch, error) {
 	pending, err := t.shifts()
 	if err != nil {
 		return Batch{}, err
 	}
-	first, last := pending.span()
-	return t.batch(cost, "+seq <= ?5 AND seq NOT BETWEEN ?6 AND ?7 AND "+where, s.Wall, s.Misdated, s.Before, after, s.Newest, first, last)
+	return t.batch(cost, onScale+where, s.args(after, pending)...)
 }
 
 // redate moves the posting times of letters by an amount, but not past limit, preserving their lifetimes.
@@ -138,10 +145,12 @@ func (t *Tx) RedateOverdue(s *Sweep, _ int64) (Batch, error) {
 	return t.redate(b, toCap, s.Wall)
 }
 
+const toRedate = inWindow + "(expires < ?1 - ?2 OR posted > ?1 + ?2 + expires - posted) ORDER BY seq"
+
 // RedateAll is like RedateOverdue, but also covers settled letters and letters dated in the far future.
 // A letter is in the far future if, reposted now, it would be misdated at its original posting time.
 func (t *Tx) RedateAll(s *Sweep, after int64) (Batch, error) {
-	b, err := t.sweep(s, after, bodyBytes, "seq > ?4 AND (expires < ?1 - ?2 OR posted > ?1 + ?2 + expires - posted) ORDER BY seq")
+	b, err := t.sweep(s, after, bodyBytes, toRedate)
 	if err != nil {
 		return b, err
 	}
@@ -159,11 +168,13 @@ func (t *Tx) Expire(s *Sweep, _ int64) (Batch, error) {
 	return b, err
 }
 
+const toForget = inWindow + "NOT " + unsettled + " AND expires >= ?1 - ?2 AND (state <> 'expired' OR expires < ?3)" +
+	" AND min(posted + coalesce((SELECT waited FROM letters_notes n WHERE n.seq = letters.seq), 0), expires + ?2) < ?3 ORDER BY seq"
+
 // Forget is the step that deletes the letters that were settled before s.Before, and are not misdated. A
 // letter's settlement time is capped at s.Misdated after its expiry.
 func (t *Tx) Forget(s *Sweep, after int64) (Batch, error) {
-	b, err := t.sweep(s, after, freeBytes, "seq > ?4 AND NOT "+unsettled+" AND expires >= ?1 - ?2 AND (state <> 'expired' OR expires < ?3)"+
-		" AND min(posted + coalesce((SELECT waited FROM letters_notes n WHERE n.seq = letters.seq), 0), expires + ?2) < ?3 ORDER BY seq")
+	b, err := t.sweep(s, after, freeBytes, toForget)
 	if err != nil || b.Rows == 0 {
 		return b, err
 	}

@@ -44,3 +44,6 @@ const AlwaysReadBelow = alwaysReadBelow
 func ReplacedDigest(ctx context.Context, c *Content, name string) (filemq.SHA256, error) {
 	return c.inboxOf(c.rightsOf(&zyre.Peer{})).replacedDigest(ctx, name)
 }
+
+// PiecePort returns the port at which c serves pieces.
+func PiecePort(c *Content) uint16 { return c.host.Port() }

@@ -105,14 +105,15 @@ func (b *inbox) has(ctx context.Context, name string, want *filemq.Entry) bool {
 	return isThere
 }
 
-// openWhole opens a published or delivered file, if its digest matches.
+// openWhole opens a file that this node publishes or passes on, if its digest matches.
 func (c *Content) openWhole(name string, sha256 filemq.SHA256) (filemq.Content, bool, error) {
 	if f, ok := c.openEarly(name, sha256); ok {
 		return f, true, nil
 	}
 	out := c.outbox.get()
+	passedOn, _ := c.passedOn.Load(name)
 	for _, store := range []*dirstore.Store{out, c.in} {
-		if store == nil || (store == c.in && c.senders.Get(name).Sender == "") {
+		if store == nil || (store == c.in && passedOn != sha256) {
 			continue
 		}
 		f, err := store.Open(c.ctx, name)

@@ -28,6 +28,7 @@ type inbox struct {
 	mirror      *fileguard.Mirror // nil unless the sender has passed --mirror
 	groupDir    string            // "@group/", or "" for public files
 	offered     string            // store name of the offered file, or "" if this is not an offer
+	isPrivate   bool              // the files are sent only to this node, which must not pass them on
 	incoming    *incomingFiles
 	slots       chan struct{}                                     // semaphore for downloads of large files
 	updateSlots chan struct{}                                     // semaphore for delta updates of smaller files
@@ -119,7 +120,7 @@ func (b *inbox) Partials(ctx context.Context) ([]filemq.Begun, error) {
 	all, err := b.Store.Partials(ctx)
 	kept := all[:0]
 	for _, p := range all {
-		if path, ok := b.localName(p.Entry.Path); ok {
+		if path, ok := b.localName(p.Entry.Path); ok && b.rights.mayKnow(p.Entry.Path) {
 			p.Entry.Path = path
 			kept = append(kept, p)
 		}

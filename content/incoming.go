@@ -165,10 +165,14 @@ func (a *incomingFile) arrive(host *pieces.Host, from filemq.Origin) error {
 		},
 		Commit: func() (err error) {
 			a.entry, err = part.Commit(a.ctx, a.wanted())
+			if err == nil && !a.in.isPrivate {
+				a.in.rights.c.passedOn.Store(a.name, a.entry.SHA256)
+			}
 			return err
 		},
 	})
 	hooks.Of(get).TrustsChunks = a.trustsChunks
+	hooks.Of(get).IsPrivate = a.in.isPrivate
 	if err = get.Ask(a.ctx, from); err == nil {
 		a.get = get
 		close(a.started)

@@ -64,7 +64,7 @@ func (m offeredModes) modes() string { return cmp.Or(m.WithGroups, m.Plain) }
 // Offer returns a message that describes the current version of a file published with Publish. To
 // deliver the file to a single peer, send the message to that peer's [OfferService], in a service
 // call. The peer passes it to [Content.Take], and responds once it has stored the file. Set
-// Options.Unlisted to keep the file from being announced to other peers.
+// Options.Unlisted to keep the file from being announced to other peers. The peer does not pass it on.
 //
 // An offer is valid only until Close, because it refers to this Content's server. Do not store it, for
 // example in a letter that may be delivered after a restart: Take would wait for that server until its
@@ -248,6 +248,7 @@ func (b *inbox) confirmDirs(ctx context.Context, dirs []offeredDir) (first error
 func (c *Content) take(ctx context.Context, p *zyre.Peer, in *inbox, o *offer, want filemq.Entry) error {
 	in.groupDir = strings.TrimSuffix(o.File, want.Path) // a subscription to one file drops the directory
 	in.offered = o.File
+	in.isPrivate = true
 	if err := in.admit(ctx, o.File, want.SHA256, in.senders.Missing(o.File)); errors.Is(err, filemq.ErrDeclined) {
 		return fmt.Errorf("%w: %s", ErrNotTaken, strings.TrimPrefix(err.Error(), "content: "))
 	} else if err != nil {

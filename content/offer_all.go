@@ -38,7 +38,9 @@ func (c *Content) fetchAll(ctx context.Context, from zyre.ID, port uint16) error
 	if err != nil {
 		return err
 	}
-	if err = client.Subscribe("/", c.inboxOf(c.rightsOf(&p))); err == nil {
+	in := c.inboxOf(c.rightsOf(&p))
+	in.isPrivate = true
+	if err = client.Subscribe("/", in); err == nil {
 		select {
 		case <-ctx.Done():
 		case <-c.ctx.Done():

@@ -122,6 +122,13 @@ func (r *rights) owns(name, sender string) bool {
 	return owner == sender && r.isAttachment(name)
 }
 
+// mayKnow reports whether the sender may learn the name and digest of a partial file.
+func (r *rights) mayKnow(name string) bool {
+	policy := r.c.guard.Policy()
+	_, published := splitPath(name)
+	return !policy.IsRoster() || r.isAttachment(name) || policy.Allows(r.key, access.Publish, published)
+}
+
 // checkOwn returns an error that matches access.ErrDenied unless this node may publish a name.
 func (c *Content) checkOwn(name string) error {
 	err := c.guard.CheckOwn(c.ctx, access.Publish, name)

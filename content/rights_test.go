@@ -157,10 +157,7 @@ func (s *station) offerTo(to *station, name string) error {
 	s.must(s.Publish(file(s.t, "x"), name))
 	offer, err := s.Offer(s.t.Context(), name)
 	s.must(err)
-	s.must(to.node.WaitFor(s.t.Context(), func() bool {
-		_, isHere := to.node.Peer(s.node.ID())
-		return isHere
-	}))
+	to.awaitPeer(s.node)
 	return to.Take(s.t.Context(), s.node.ID(), offer)
 }
 

@@ -163,9 +163,11 @@ func (g *Get) prepare(ctx context.Context, s *source, announced []byte) error {
 		return err
 	}
 	g.bytes = g.resumedBytes
-	for ok := false; !ok; {
-		g.file = g.h.file(fileID{g.job.Name, g.job.Want.SHA256})
-		g.servesIncoming, ok = g.file.serveWhileIncoming(g.job.Part, g.layout, g.have, sums)
+	if !hooks.Of(g).IsPrivate {
+		for ok := false; !ok; {
+			g.file = g.h.file(fileID{g.job.Name, g.job.Want.SHA256})
+			g.servesIncoming, ok = g.file.serveWhileIncoming(g.job.Part, g.layout, g.have, sums)
+		}
 	}
 	var seed uint64
 	if hasOtherReceivers {

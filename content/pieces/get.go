@@ -83,7 +83,7 @@ type Get struct {
 	work   sync.WaitGroup // dials and open connections
 
 	publisherMu    virtual.Mutex // locked while a publisher is added
-	file           *file         // written under publisherMu, before fetch is set
+	file           *file         // written under publisherMu, before fetch is set; nil if the download is private
 	servesIncoming bool          // written with file; true if other peers may download what has arrived
 
 	writeMu      sync.Mutex
@@ -125,6 +125,15 @@ func (g *Get) Had() int64 {
 	g.writeMu.Lock()
 	defer g.writeMu.Unlock()
 	return g.resumedBytes
+}
+
+// holderPort returns the port to announce in a WANT. A leaf or a private download announces none, so that
+// no source redirects other receivers to it.
+func (g *Get) holderPort() uint16 {
+	if hooks.Of(&g.h.cfg).IsLeaf || hooks.Of(g).IsPrivate {
+		return 0
+	}
+	return g.h.Port()
 }
 
 func (g *Get) now() mono.Time { return mono.Time(time.Since(g.start)) + 1 }

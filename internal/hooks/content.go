@@ -137,6 +137,8 @@ type PiecesGet struct {
 	// TrustsChunks leaves it to Job.Commit to verify what is copied from Job.Old. If that finds the
 	// wrong content, the caller must repeat the download without it.
 	TrustsChunks bool
+	// IsPrivate keeps other peers from downloading what has arrived, and from being redirected to this host.
+	IsPrivate bool
 }
 
 // A Gate returns nil if a file may be received. It is called before the transfer if the digest is

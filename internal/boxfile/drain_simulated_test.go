@@ -152,6 +152,7 @@ type scenario struct {
 }
 
 func (s *scenario) handle(_ context.Context, d *letters.Delivery) ([]byte, error) {
+	time.Sleep(time.Millisecond) // Thousands of letters at one instant would look like a stuck simulation.
 	size := s.replySize.Load()
 	if size < 0 {
 		return nil, errors.New(strings.Repeat("out of paper; ", 10))

@@ -47,3 +47,10 @@ func ReplacedDigest(ctx context.Context, c *Content, name string) (filemq.SHA256
 
 // PiecePort returns the port at which c serves pieces.
 func PiecePort(c *Content) uint16 { return c.host.Port() }
+
+// InboxForGroup returns the store that a peer's files for a group directory go to.
+func InboxForGroup(c *Content, p zyre.Peer, groupDir string) filemq.Store {
+	in := c.inboxOf(c.rightsOf(&p))
+	in.groupDir = groupDir
+	return in
+}

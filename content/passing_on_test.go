@@ -133,13 +133,31 @@ func TestPartialFilesAreListedOnlyToTheirPossiblePublishers(t *testing.T) {
 		return content.InboxOf(owner.Content, owner.awaitPeer(m.start(r.Config(member))))
 	}
 	gw := inboxOf("gw")
-	part := check.Must(gw.Create(t.Context(), filemq.Entry{Path: "firmware/a", Size: 4 << 20, SHA256: filemq.SHA256{1}}))
-	check.Must(part.WriteAt(make([]byte, 1<<20), 0))
-	check.NoError(t, part.Close())
+	leavePartial(t, gw, "firmware/a")
 	if got := check.Must(gw.Partials(t.Context())); len(got) != 1 {
 		t.Errorf("the publisher sees %v", got)
 	}
 	if got := check.Must(inboxOf("s1").Partials(t.Context())); len(got) != 0 {
 		t.Errorf("a member without the permission sees %v", got)
 	}
+}
+
+func TestAPartialAttachmentIsListedOnlyInItsRoom(t *testing.T) {
+	m, r := newRoster(t, firmwareRules)
+	var opt content.Options
+	hooks.Of(&opt).AcceptAttachments = true
+	owner := m.member(r.Config(meshtest.Owner), opt)
+	sender := owner.awaitPeer(m.start(r.Config("s1")))
+	leavePartial(t, content.InboxForGroup(owner.Content, sender, "@lab/"), "photo")
+	for dir, want := range map[string]int{"@lab/": 1, "@office/": 0, "": 0} {
+		if got := check.Must(content.InboxForGroup(owner.Content, sender, dir).Partials(t.Context())); len(got) != want {
+			t.Errorf("%q lists %d partial files, want %d", dir, len(got), want)
+		}
+	}
+}
+
+func leavePartial(t *testing.T, inbox filemq.Store, name string) {
+	part := check.Must(inbox.Create(t.Context(), filemq.Entry{Path: name, Size: 4 << 20, SHA256: filemq.SHA256{1}}))
+	check.Must(part.WriteAt(make([]byte, 1<<20), 0))
+	check.NoError(t, part.Close())
 }

@@ -64,7 +64,7 @@ func (m offeredModes) modes() string { return cmp.Or(m.WithGroups, m.Plain) }
 // Offer returns a message that describes the current version of a file published with Publish. To
 // deliver the file to a single peer, send the message to that peer's [OfferService], in a service
 // call. The peer passes it to [Content.Take], and responds once it has stored the file. Set
-// Options.Unlisted to keep the file from being announced to other peers. The peer does not pass it on.
+// Options.Unlisted to keep the file from being announced to other peers.
 //
 // An offer is valid only until Close, because it refers to this Content's server. Do not store it, for
 // example in a letter that may be delivered after a restart: Take would wait for that server until its

@@ -32,7 +32,7 @@ done | tee /dev/stderr | awk '
 		for (i = 0; i <= 200; i += 50) printf "<text x=\"%.1f\" y=\"287\" text-anchor=\"middle\">%d</text>\n", 60 + 2.6 * i, i
 		for (i = 0; i <= 4; i++) {
 			printf "<text x=\"54\" y=\"%d\" text-anchor=\"end\">%d</text>\n", 274 - 60 * i, m * i / 4
-			printf "<text x=\"606\" y=\"%d\">%.1f</text>\n", 274 - 60 * i, c * i / 4
+			printf "<text x=\"606\" y=\"%d\">%.2f</text>\n", 274 - 60 * i, c * i / 4
 		}
 		print "<text x=\"330\" y=\"304\" text-anchor=\"middle\">nodes in the mesh</text>"
 		line(rss, m, "#1f5fa8", "resident memory per node, KiB (left)", 38)

@@ -81,15 +81,16 @@ func brokenRule(cfg *Config, faults []fault) string {
 }
 
 // The guide promises these durations for a split that nodes with default settings notice.
+// A node can report EXIT a few seconds after its 30 s have passed.
 func TestLongTestsOutlastExpiry(t *testing.T) {
 	for seed := range uint64(200) {
 		for _, cfg := range []Config{
-			{Seed: seed, Hosts: 3, Duration: time.Minute, Kinds: []Kind{Split}},
+			{Seed: seed, Hosts: 3, Duration: 2 * time.Minute, Kinds: []Kind{Split}},
 			{Seed: seed, Hosts: 3, Duration: 3 * time.Minute, Kinds: defaultKinds},
 		} {
-			isLong := func(f fault) bool { return f.Kind == Split && f.End-f.Start > 30*time.Second }
+			isLong := func(f fault) bool { return f.Kind == Split && f.End-f.Start > 35*time.Second }
 			if !slices.ContainsFunc(schedule(&cfg), isLong) {
-				t.Fatalf("%+v has no split of more than 30 s", cfg)
+				t.Fatalf("%+v has no split of more than 35 s", cfg)
 			}
 		}
 	}

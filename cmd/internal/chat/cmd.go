@@ -37,9 +37,9 @@ notes to yourself never expire.
 
 /file offers files or directories to the room, and /send offers them to one
 person; both accept wildcards. Each offer has a number, which you pass to /get
-to download it: /get 3, /get 3-7 or /get all. With --inbox DIR, files are
-saved automatically; those sent to a room go to DIR/@ROOM. --reserve, --max-file
-and --max-inbox also apply to /get and to uploads from guests.
+to download it: /get 3, /get 3-7 or /get all. With --inbox DIR, files sent to
+a room are saved automatically in DIR/@ROOM. --reserve, --max-file and
+--max-inbox also apply to /get and to uploads from guests.
 
 Marks show whether you can trust a name:
 

@@ -39,6 +39,20 @@ func TestMeasureOverReverseConnections(t *testing.T) {
 	}
 }
 
+// Without its zone, the endpoint cannot be dialed, so the probe must take the session's route.
+func TestMeasureToALinkLocalEndpoint(t *testing.T) {
+	for mtu, want := range map[int64]Verdict{0: Passes, 1400: Drops} {
+		simulatePair(t, 1, zyretest.Link{}, func(t *testing.T, p *pair) {
+			p.near.network.mtu.Store(mtu)
+			peer := p.peer
+			peer.Endpoint = strings.Replace(peer.Endpoint, HostOf(&peer).String(), "[fe80::2]", 1)
+			if got := Measure(t.Context(), p.near.node, &peer); got.Verdict != want {
+				t.Errorf("MTU %d: got %+v", mtu, got)
+			}
+		})
+	}
+}
+
 func TestMeasureOnHealthyPaths(t *testing.T) {
 	for _, link := range []zyretest.Link{{}, slowLink} {
 		simulatePair(t, 1, link, func(t *testing.T, p *pair) {

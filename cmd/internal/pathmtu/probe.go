@@ -55,7 +55,8 @@ type prober struct {
 
 func newProber(node *zyre.Node, peer *zyre.Peer, address string) *prober {
 	p := &prober{dial: new(net.Dialer).DialContext, address: address, mechanism: "NULL", roundTrip: min(peer.RTT, maxRoundTrip)}
-	if isIndirect(peer) {
+	// An endpoint lacks the zone of a link-local address. Only the node knows it.
+	if host := HostOf(peer); isIndirect(peer) || host.Is6() && host.IsLinkLocalUnicast() {
 		p.dial = node.PeerNetwork(peer.ID).Dial
 	} else if network := node.Network(); network != nil {
 		p.dial = network.Dial

@@ -61,7 +61,7 @@ type stuckHost struct {
 }
 
 // NewStall returns a detector for one publisher. receivers returns the peers that may receive
-// files. It is used on systems that do not report the state of sockets.
+// files. It is used when the state of sockets does not show which of them is stuck.
 func (w *Watch) NewStall(receivers func() []zyre.Peer) *Stall {
 	return &Stall{watch: w, receivers: receivers, stuck: map[netip.Addr]*stuckHost{}}
 }
@@ -131,6 +131,11 @@ func (s *Stall) blocksSockets(now time.Time, behind int) (hole *Hole) {
 			holes[host] = s.explain(now, &peer, s.stuck[host])
 		}
 	}
+	for host, h := range s.stuck {
+		if _, isDone := holes[host]; !isDone {
+			holes[host] = s.explainUnlisted(now, h)
+		}
+	}
 	if len(s.sample) < behind {
 		return nil
 	}
@@ -171,10 +176,28 @@ func (s *Stall) explain(now time.Time, peer *zyre.Peer, h *stuckHost) *Hole {
 	return p.hole
 }
 
+// explainUnlisted is like explain, for an address that is not in any peer's endpoint. A receiver may
+// connect over IPv4 although this node has dialed it over IPv6. Any receiver may own the address, so
+// explainUnlisted probes them all, and returns a hole only if each has one.
+func (s *Stall) explainUnlisted(now time.Time, h *stuckHost) *Hole {
+	if now.Sub(h.since) < probeAfter {
+		return nil
+	}
+	peers := s.receivers()
+	if len(s.stuck) < len(peers) {
+		return nil // One lost device must not cause probes of a whole fleet.
+	}
+	if now.Sub(h.probedAt) >= probeAfter {
+		h.probedAt = now
+		s.watch.measureAll(peers)
+	}
+	return s.holeOfAll(peers)
+}
+
 // blocksReceivers returns a hole if the paths to all receivers have one. Without the state of
 // sockets, a stall looks like a slow transfer, so it probes during any long transfer. With
 // that state, it does so only for relayed receivers, whose stuck socket may be on the relay.
-func (s *Stall) blocksReceivers(now time.Time, behind int, hasSockets bool) (hole *Hole) {
+func (s *Stall) blocksReceivers(now time.Time, behind int, hasSockets bool) *Hole {
 	if now.Sub(s.busy.seenAt) > retryGap {
 		s.busy.since = now
 	}
@@ -194,6 +217,11 @@ func (s *Stall) blocksReceivers(now time.Time, behind int, hasSockets bool) (hol
 	if len(peers) < max(all, behind) {
 		return nil
 	}
+	return s.holeOfAll(peers)
+}
+
+// holeOfAll returns the hole of one of the peers if all of them are known to have one.
+func (s *Stall) holeOfAll(peers []zyre.Peer) (hole *Hole) {
 	s.watch.mu.Lock()
 	defer s.watch.mu.Unlock()
 	for _, peer := range peers {

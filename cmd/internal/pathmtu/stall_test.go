@@ -6,12 +6,14 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
 // A transfer is what the publisher sees at one moment. It begins as one that is stuck in a hole.
 type transfer struct {
 	*pair
+	stall  *Stall
 	second int
 	stats  content.Stats
 }
@@ -29,6 +31,16 @@ func TestStall(t *testing.T) {
 		{"hole toward a peer that cannot be dialed", 1400, func(x *transfer) { x.near.network.noDials.Store(true) }, true, 1},
 		{"hole on a system without socket statistics", 1400, withoutSockets, true, 1},
 		{"no hole on such a system", 0, withoutSockets, false, 0},
+		{"hole toward a receiver that connects from another address", 1400, fromOtherAddress, true, 1},
+		{"no hole toward such a receiver", 0, fromOtherAddress, false, 0},
+		{"hole toward such a receiver, whose first probe is inconclusive", 1400, func(x *transfer) {
+			fromOtherAddress(x)
+			x.near.network.noDials.Store(x.second < 18)
+		}, true, 1},
+		{"lossy link to such a receiver", 1400, func(x *transfer) {
+			fromOtherAddress(x)
+			x.sockets[0].acked = uint64(x.second / 5)
+		}, false, 0},
 		{"retransmissions with another cause", 0, func(*transfer) {}, false, 0},
 		{"slow receiver", 1400, func(x *transfer) { x.sockets[0].isRetransmitting = false }, false, 0},
 		{"lossy link", 1400, func(x *transfer) { x.sockets[0].acked = uint64(x.second / 5) }, false, 0},
@@ -49,7 +61,23 @@ func TestStall(t *testing.T) {
 	}
 }
 
+func TestAStuckStrangerCausesNoProbesOfOtherReceivers(t *testing.T) {
+	simulatePair(t, 1, zyretest.Link{}, func(t *testing.T, p *pair) {
+		p.near.network.mtu.Store(1400) // so that a probe would cause a warning
+		hole := runTransfer(p, func(x *transfer) {
+			fromOtherAddress(x)
+			x.stall.receivers = func() []zyre.Peer { return []zyre.Peer{p.peer, {ID: zyre.ID{1}}} }
+		})
+		if hole != nil {
+			t.Error(hole)
+		}
+		p.wantWarnings(t, 0)
+	})
+}
+
 func withoutSockets(x *transfer) { x.watch.sockets = func() ([]socket, bool) { return nil, false } }
+
+func fromOtherAddress(x *transfer) { x.sockets[0].remote = netip.MustParseAddrPort("[2001:db8::1]:1") }
 
 // outageWithoutProbes cuts the network for a while. TCP's backoff prolongs the stall after that.
 func outageWithoutProbes(x *transfer) {
@@ -69,7 +97,7 @@ func runTransfer(p *pair, change func(*transfer)) *Hole {
 	for second := range 40 {
 		attempt := second/20 + 1
 		p.sockets = []socket{{remote: netip.AddrPortFrom(HostOf(&p.peer), uint16(attempt)), isRetransmitting: true}}
-		x := transfer{pair: p, second: second, stats: content.Stats{Behind: 1, Sent: uint64(attempt), SentBytes: uint64(attempt) * large}}
+		x := transfer{pair: p, stall: stall, second: second, stats: content.Stats{Behind: 1, Sent: uint64(attempt), SentBytes: uint64(attempt) * large}}
 		change(&x)
 		if hole := stall.Check(&x.stats); hole != nil {
 			return hole

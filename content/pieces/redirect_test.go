@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/content/swarm"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/link"
 )
 
@@ -41,6 +42,20 @@ func TestOnlyASourceOnThisHostMayNameLoopbackHolders(t *testing.T) {
 		g.has(data)
 		if wasAsked := holder.asked.Load() > 0; wasAsked == isDistant {
 			t.Errorf("the publisher is on another host: %v, and the loopback holder was asked: %v", isDistant, wasAsked)
+		}
+	}
+}
+
+func TestLeavesAndPrivateDownloadsAnnounceNoPort(t *testing.T) {
+	t.Parallel()
+	_, e := newPeer(t, true).publish(1)
+	for _, tt := range []struct{ isLeaf, isPrivate, announces bool }{{announces: true}, {isLeaf: true}, {isPrivate: true}} {
+		bob := newPeer(t, false)
+		hooks.Of(&bob.cfg).IsLeaf = tt.isLeaf
+		g := bob.get(e, nil)
+		hooks.Of(g.Get).IsPrivate = tt.isPrivate
+		if port := g.holderPort(); (port != 0) != tt.announces {
+			t.Errorf("%+v: the port is %d", tt, port)
 		}
 	}
 }

@@ -75,6 +75,16 @@ func TestAStuckStrangerCausesNoProbesOfOtherReceivers(t *testing.T) {
 	})
 }
 
+func TestAnUnlistedAddressIsProbedAtIntervals(t *testing.T) {
+	simulatePair(t, 1, zyretest.Link{}, func(t *testing.T, p *pair) {
+		before := p.near.network.dials.Load()
+		hole := runTransfer(p, fromOtherAddress)
+		if probes := p.near.network.dials.Load() - before; hole != nil || probes != 3 {
+			t.Errorf("got %v after %d probes in 40 s, want no hole after 3", hole, probes)
+		}
+	})
+}
+
 func withoutSockets(x *transfer) { x.watch.sockets = func() ([]socket, bool) { return nil, false } }
 
 func fromOtherAddress(x *transfer) { x.sockets[0].remote = netip.MustParseAddrPort("[2001:db8::1]:1") }

@@ -53,6 +53,23 @@ func TestMeasureToALinkLocalEndpoint(t *testing.T) {
 	}
 }
 
+func TestAProbeOfALinkLocalEndpointWaitsForTheNextSession(t *testing.T) {
+	simulatePair(t, 1, zyretest.Link{}, func(t *testing.T, p *pair) {
+		peer := p.peer
+		peer.Endpoint = strings.Replace(peer.Endpoint, HostOf(&peer).String(), "[fe80::2]", 1)
+		p.lan.Partition(p.near.Host)
+		pass(time.Minute)
+		if _, isConnected := p.near.node.Peer(peer.ID); isConnected {
+			t.Fatal("the session has not ended")
+		}
+		p.near.network.mtu.Store(1400)
+		p.lan.Heal()
+		if verdict, _ := p.watch.check(t.Context(), &peer); verdict != Drops {
+			t.Errorf("the verdict is %v, want %v", verdict, Drops)
+		}
+	})
+}
+
 func TestMeasureOnHealthyPaths(t *testing.T) {
 	for _, link := range []zyretest.Link{{}, slowLink} {
 		simulatePair(t, 1, link, func(t *testing.T, p *pair) {

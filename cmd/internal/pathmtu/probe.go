@@ -55,8 +55,7 @@ type prober struct {
 
 func newProber(node *zyre.Node, peer *zyre.Peer, address string) *prober {
 	p := &prober{dial: new(net.Dialer).DialContext, address: address, mechanism: "NULL", roundTrip: min(peer.RTT, maxRoundTrip)}
-	// An endpoint lacks the zone of a link-local address. Only the node knows it.
-	if host := HostOf(peer); isIndirect(peer) || host.Is6() && host.IsLinkLocalUnicast() {
+	if needsSession(peer) {
 		p.dial = node.PeerNetwork(peer.ID).Dial
 	} else if network := node.Network(); network != nil {
 		p.dial = network.Dial
@@ -69,6 +68,13 @@ func newProber(node *zyre.Node, peer *zyre.Peer, address string) *prober {
 
 // isIndirect reports whether connections to peer need the help of the peer or of a relay.
 func isIndirect(peer *zyre.Peer) bool { return peer.Path == "reverse" || peer.Path == "relay" }
+
+// needsSession reports whether peer can be probed only over the route of its session. That includes
+// link-local addresses, because an endpoint lacks their zone.
+func needsSession(peer *zyre.Peer) bool {
+	host := HostOf(peer)
+	return isIndirect(peer) || host.Is6() && host.IsLinkLocalUnicast()
+}
 
 // A probe is a connection on which the peer has begun to greet.
 type probe struct {

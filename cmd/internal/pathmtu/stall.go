@@ -131,9 +131,10 @@ func (s *Stall) blocksSockets(now time.Time, behind int) (hole *Hole) {
 			holes[host] = s.explain(now, &peer, s.stuck[host])
 		}
 	}
+	receivers := s.receivers()
 	for host, h := range s.stuck {
 		if _, isDone := holes[host]; !isDone {
-			holes[host] = s.explainUnlisted(now, h)
+			holes[host] = s.explainUnlisted(now, receivers, h)
 		}
 	}
 	if len(s.sample) < behind {
@@ -179,19 +180,18 @@ func (s *Stall) explain(now time.Time, peer *zyre.Peer, h *stuckHost) *Hole {
 // explainUnlisted is like explain, for an address that is not in any peer's endpoint. A receiver may
 // connect over IPv4 although this node has dialed it over IPv6. Any receiver may own the address, so
 // explainUnlisted probes them all, and returns a hole only if each has one.
-func (s *Stall) explainUnlisted(now time.Time, h *stuckHost) *Hole {
+func (s *Stall) explainUnlisted(now time.Time, receivers []zyre.Peer, h *stuckHost) *Hole {
 	if now.Sub(h.since) < probeAfter {
 		return nil
 	}
-	peers := s.receivers()
-	if len(s.stuck) < len(peers) {
+	if len(s.stuck) < len(receivers) {
 		return nil // One lost device must not cause probes of a whole fleet.
 	}
 	if now.Sub(h.probedAt) >= probeAfter {
 		h.probedAt = now
-		s.watch.measureAll(peers)
+		s.watch.measureAll(receivers)
 	}
-	return s.holeOfAll(peers)
+	return s.holeOfAll(receivers)
 }
 
 // blocksReceivers returns a hole if the paths to all receivers have one. Without the state of

@@ -191,7 +191,7 @@ func (w *Watch) measure(p *path) *measurement {
 	peer := p.peer
 	w.work.Go(func() {
 		defer close(m.done)
-		if isIndirect(&peer) {
+		if needsSession(&peer) {
 			w.awaitSession(peer.ID)
 		}
 		result := Measure(w.ctx, w.node, &peer)
@@ -210,7 +210,7 @@ func (w *Watch) measure(p *path) *measurement {
 	return m
 }
 
-// awaitSession waits for a peer to enter again, because only then can it be asked for connections.
+// awaitSession waits for a peer to enter again, because only then is there a route to it.
 func (w *Watch) awaitSession(id zyre.ID) {
 	ctx, cancel := context.WithTimeout(w.ctx, reenterTimeout)
 	defer cancel()

@@ -85,6 +85,28 @@ func TestAnUnlistedAddressIsProbedAtIntervals(t *testing.T) {
 	})
 }
 
+func TestEveryReceiverMustHaveAConclusiveHole(t *testing.T) {
+	hole := new(Hole)
+	blocked := &path{hole: hole, foundAt: time.Now()}
+	for _, c := range []struct {
+		name string
+		path *path // to the first receiver; the second is always blocked
+		rtt  time.Duration
+		want *Hole
+	}{
+		{"blocked", blocked, maxConclusiveRTT, hole},
+		{"too distant for a conclusive probe", blocked, maxConclusiveRTT + 1, nil},
+		{"healthy", &path{verdict: Passes}, 0, nil},
+		{"blocked long ago", &path{hole: hole, foundAt: time.Now().Add(-holeLifetime)}, 0, nil},
+		{"unknown", nil, 0, nil},
+	} {
+		stall := Stall{watch: &Watch{paths: map[zyre.ID]*path{{1}: c.path, {2}: blocked}}}
+		if got := stall.holeOfAll([]zyre.Peer{{ID: zyre.ID{1}, RTT: c.rtt}, {ID: zyre.ID{2}}}); got != c.want {
+			t.Errorf("%s: got %v, want %v", c.name, got, c.want)
+		}
+	}
+}
+
 func withoutSockets(x *transfer) { x.watch.sockets = func() ([]socket, bool) { return nil, false } }
 
 func fromOtherAddress(x *transfer) { x.sockets[0].remote = netip.MustParseAddrPort("[2001:db8::1]:1") }

@@ -18,6 +18,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/transport/budget"
 	"github.com/zyremesh/go-zyre/internal/transport/preamble"
+	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -52,6 +53,7 @@ type testNode struct {
 }
 
 func runMesh(t *testing.T, secure bool, test func(*testing.T, *testMesh)) {
+	defer virtual.Begin()() // so that time passes while a goroutine waits for a virtual.Mutex
 	synctest.Test(t, func(t *testing.T) { test(t, &testMesh{t: t, secure: secure}) })
 }
 

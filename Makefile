@@ -121,7 +121,7 @@ bench-roster: ## time roster changes on eight hosts (root, Linux)
 
 # Small losses add up over several releases, so the first one is measured too.
 bench-release: ## compare direct paths and 200 nodes with the first and the last release, or with RELEASE (ten minutes; Linux)
-	interop/bench-release.sh $(or $(RELEASE),b68ff69 2dd0bcb)
+	interop/bench-release.sh $(or $(RELEASE),b68ff69 daa147d)
 
 page: ## rebuild the pages of zyre log collect and zyre chat --web (npm)
 	cd web && npm ci --no-progress --loglevel=error && npm run --silent lint -- --write && npm run --silent build

@@ -11,6 +11,7 @@ released=( # the commits of all releases, oldest first
 	7eb1d0ef848bef239d37d4b235096d23a4ae9f88
 	2f5fafe3782e95026cb612c535bb6027beac64a9
 	2dd0bcbde04dfb078dfd6fe1fc2d7c9a64aa7497
+	daa147de2bd373dd1a8add0931256a152dac2165
 )
 scripts_test=TestScriptsBehaveAsInReleases
 
@@ -41,7 +42,7 @@ step_releases() {
 	build_releases "${commits[@]}"
 	need_namespaces || true # most of the tests run without them
 	[[ -d $scratch/releases ]] || return 0
-	run_tests ./cmd/internal/suite/releases -programs "$scratch/releases" -parallel 8 -skip "$scripts_test"
+	run_tests ./cmd/internal/suite/releases -programs "$scratch/releases" -parallel 12 -skip "$scripts_test" # they mostly wait
 }
 
 # scripts: shell scripts behave as they do with the last two releases or, as a shortcut, with the last one.

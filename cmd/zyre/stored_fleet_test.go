@@ -156,3 +156,14 @@ func TestStoredTurnsOfMembersStayStopped(t *testing.T) {
 		publisher.Want(`"type":"FAILED","device":"lamp-A17"`)
 	})
 }
+
+// There is no recorder, so only the inbox knows that version 2 has replaced version 1.
+func TestStoredInboxDetectsAFallback(t *testing.T) {
+	t.Parallel()
+	eachSampleWith(t, "trail/inbox", func(s *sample) {
+		s.unpack("trail")
+		s.write("trail/version", "1")
+		s.start(nil, "receive", s.path("trail/inbox"), "--version-file", s.path("trail/version"), "--roster", s.path("trail/device"), "--", "true")
+		s.wantSame(s.inventory("trail", "--all"), []object{{"behind": true, "behind_reason": "it has fallen back to 1"}})
+	})
+}

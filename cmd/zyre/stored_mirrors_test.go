@@ -3,7 +3,11 @@
 package main
 
 import (
+	"crypto/sha256"
+	"fmt"
 	"os"
+	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
@@ -71,5 +75,50 @@ func TestStoredInboxUpdatesItsLinksAndHiddenFiles(t *testing.T) {
 		s.start(nil, "receive", s.path("tree/inbox"), "--archive", "--name", "nas")
 		s.run("", s.inMesh("publish", s.path("tree/app"), "--archive", "--expect", "nas", "--name", "desk", "--wait", "1m")...)
 		check.Equal(s.T, "the inbox", hosttest.Tree(s.T, s.path("tree/inbox/app")), ".env=second kept->plain moved->.env plain=first\n")
+	})
+}
+
+// markTag returns how a mark refers to a path. It does not call mirror.Tag, so that a change of that is noticed.
+func markTag(path string) string { return fmt.Sprintf("%.6x", sha256.Sum256([]byte(path))) }
+
+// deleteFromMirror deletes a file of the sample's source. The marks in the receipts end with the mount point of
+// that source, so it replaces the release's with the test's.
+func (s *sample) deleteFromMirror(receipts string) (source string) {
+	s.unpack("mirrors")
+	wantLastRecord[fileguard.Receipt](s, receipts)
+	s.check(os.Remove(s.path("mirrors/site/deleted")))
+	source = check.Must(filepath.EvalSymlinks(s.path("mirrors/site")))
+	mounts := string(check.Must(os.ReadFile("/proc/self/mounts")))
+	point := source
+	for point != "/" && !strings.Contains(mounts, " "+strings.ReplaceAll(point, " ", `\040`)+" ") {
+		point = filepath.Dir(point)
+	}
+	mark := fmt.Sprint(s.objects(s.read(receipts), "")[0]["mirror"])
+	s.replace(receipts, mark, mark[:len(mark)/2]+markTag(point))
+	return source
+}
+
+// Without its mark, the copy of the deleted file would stay.
+func TestStoredMarksLetTrackDelete(t *testing.T) {
+	t.Parallel()
+	const receipts = "mirrors/copy/.filemq/receipts"
+	eachSampleWith(t, receipts, func(s *sample) {
+		source := s.deleteFromMirror(receipts)
+		s.replace(receipts, markTag(s.home()+"/mirrors/site"), markTag(source))
+		s.run("", "track", source, s.path("mirrors/copy"), "--mirror", "--once")
+		check.Equal(s.T, "the copy", hosttest.Tree(s.T, s.path("mirrors/copy")), "kept=kept\n")
+	})
+}
+
+func TestStoredMarksLetPublishDelete(t *testing.T) {
+	t.Parallel()
+	const receipts = "mirrors/inbox/.senders"
+	eachSampleWith(t, receipts, func(s *sample) {
+		source := s.deleteFromMirror(receipts)
+		s.unpack("secret")
+		secret := "--secret-file=" + s.path("secret")
+		s.start(nil, "receive", s.path("mirrors/inbox"), "--archive", "--name", "nas", secret)
+		s.run("", s.inMesh("publish", source, "--mirror", "--expect", "nas", "--cert", s.path("mirrors/key"), secret, "--wait", "1m")...)
+		check.Equal(s.T, "the inbox", hosttest.Tree(s.T, s.path("mirrors/inbox/site")), "kept=kept\n")
 	})
 }

@@ -3,8 +3,13 @@
 package releases
 
 import (
+	"os"
+	"path/filepath"
+	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -26,5 +31,22 @@ func TestCallsSkipAReleaseWithoutTheEndpoint(t *testing.T) {
 				m.Fatalf("%s answered %q: %v", by, answer, err)
 			}
 		}
+	})
+}
+
+// TestInterruptedCallsBetweenReleases has instances that run a, and a caller that runs b. The first instance that
+// gets the call never answers it, and is shut down.
+func TestInterruptedCallsBetweenReleases(t *testing.T) {
+	bothWays(t, "interrupted calls", func(m *mesh, a, b string) {
+		const handler = `if mkdir taken; then echo "$0 is busy" >first; exec sleep 60; fi; printf moved`
+		instances := map[string]*hosttest.Process{}
+		for _, name := range []string{"ann", "bob"} {
+			instances[name] = m.join(a, "serve", "job", "--drain=200ms", "--", "sh", "-c", handler, name)
+		}
+		caller := m.start(b, "call", "job", "input", "--idempotent", wait)
+		m.awaitText("first", "is busy")
+		first := strings.Fields(string(check.Must(os.ReadFile(filepath.Join(m.dir, "first")))))[0]
+		instances[first].Signal(os.Interrupt)
+		caller.Finish(fields{"type": "ANSWER", "text": "moved"})
 	})
 }

@@ -6,9 +6,11 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -201,6 +203,53 @@ func TestStandingOffersBetweenReleases(t *testing.T) {
 		if row := m.recordedLamp(b); !row.Has(fields{"behind": true, "behind_reason": "it lacks fw (missed)"}) {
 			m.Errorf("got %v, want a device that lacks the offered version", row)
 		}
+	})
+}
+
+// TestFallbacksBetweenReleases has a recorder that runs a, and a device that runs b. The recorder starts after the
+// fallback, so it depends on the device's report.
+func TestFallbacksBetweenReleases(t *testing.T) {
+	bothWays(t, "fallbacks", func(m *mesh, a, b string) {
+		m.useBeacons()
+		m.createRoster(a, "lamp")
+		m.write("fw", []byte("update"))
+		m.write("version", []byte("factory"))
+		receive := []string{"receive", "inbox", "--version-file=version", "--roster=lamp", "--", "sh", "-c", "cat >version"}
+		lamp := m.keep(b, receive...)
+		m.start(a, "publish", "fw", "--expect=lamp", "--roster=office", wait).Finish()
+		lamp.Signal(os.Interrupt)
+		lamp.Finish()
+
+		m.write("version", []byte("factory"))
+		m.keep(b, receive...)
+		m.keep(a, "inventory", "--keep=fleet.jsonl", "--roster=office")
+		m.awaitText("fleet.jsonl", `"fallback":2`) // 1 would be a possible fallback
+	})
+}
+
+// TestRestoredGatewaysBetweenReleases has a device and a recorder that run a, and a publisher that runs b.
+func TestRestoredGatewaysBetweenReleases(t *testing.T) {
+	bothWays(t, "restored gateways", func(m *mesh, a, b string) {
+		m.useBeacons()
+		m.createRoster(a, "lamp")
+		m.keep(a, "receive", "inbox", "--roster=lamp", "--", "true")
+		publish := []string{"publish", "fw", "--expect=lamp", "--roster=office", wait}
+		m.write("fw", []byte("old"))
+		m.start(b, publish...).Finish()
+		ledger := ".config/zyre/publications-1.json"
+		if runtime.GOOS == "darwin" {
+			ledger = "Library/Application Support/zyre/publications-1.json"
+		}
+		backup := check.Must(os.ReadFile(filepath.Join(m.dir, ledger)))
+		m.write("fw", []byte("forgotten"))
+		m.start(b, publish...).Finish()
+
+		m.write(ledger, backup)
+		m.write("fw", []byte("old"))
+		m.keep(a, "inventory", "--keep=fleet.jsonl", "--roster=office")
+		m.keep(b, append(publish, "--stay")...)
+		m.awaitText("fleet.jsonl", `"account"`)
+		m.expectFile("inbox/fw", "forgotten")
 	})
 }
 

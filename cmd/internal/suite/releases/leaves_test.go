@@ -5,6 +5,7 @@ package releases
 import (
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
@@ -57,6 +58,18 @@ func TestLeavesBetweenReleases(t *testing.T) {
 				}
 			}
 		}
+	})
+}
+
+// TestBeaconRequestsBetweenReleases has a gateway that runs a, and a leaf that runs b. The test times out before
+// the gateway's next regular beacon.
+func TestBeaconRequestsBetweenReleases(t *testing.T) {
+	bothWays(t, "beacon requests", func(m *mesh, a, b string) {
+		m.useBeacons()
+		gateway := m.keep(a, "listen", "--name=gateway", "--interval=5m")
+		time.Sleep(2 * time.Second) // A node repeats its first beacon.
+		m.keep(b, "listen", "--name=sensor", "--leaf")
+		m.expectEnter(gateway, "sensor")
 	})
 }
 

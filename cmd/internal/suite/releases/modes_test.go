@@ -65,3 +65,24 @@ func TestAnInboxOfAReleaseGetsAWholeTreeAfterItsUpgrade(t *testing.T) {
 		})
 	}
 }
+
+// TestMirrorsBetweenReleases has a receiver that runs a. Each program deletes what the other has delivered.
+func TestMirrorsBetweenReleases(t *testing.T) {
+	bothWays(t, "mirrors", func(m *mesh, a, b string) {
+		source := filepath.Join(m.dir, "app")
+		check.NoError(m.T, os.MkdirAll(filepath.Join(source, "old"), 0o700))
+		for _, name := range []string{"kept", "edited", "old/deleted"} {
+			m.write("app/"+name, []byte("first"))
+		}
+		m.join(a, "receive", "inbox", "--archive", "--name=nas")
+		m.start(a, "publish", "app", "--mirror", "--expect=nas", wait).Finish()
+		m.expectFile("inbox/app/old/deleted", "first")
+
+		m.write("inbox/app/edited", []byte("mine"))
+		m.write("app/new", []byte("second"))
+		check.NoError(m.T, os.Remove(filepath.Join(source, "edited")))
+		check.NoError(m.T, os.RemoveAll(filepath.Join(source, "old")))
+		m.start(b, "publish", "app", "--mirror", "--expect=nas", wait).Finish()
+		check.Equal(m.T, "the inbox", hosttest.Tree(m.T, filepath.Join(m.dir, "inbox/app")), "edited=mine kept=first new=second")
+	})
+}

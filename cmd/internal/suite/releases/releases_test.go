@@ -201,6 +201,10 @@ func TestLogWriteBetweenReleases(t *testing.T) {
 		m.start(b, "log", "write", "pump started", wait).Finish()
 		tail.Expect(fields{"text": "pump started"})
 		m.start(current, "log", "write", "pump stopped", "--require-store", wait).Finish()
+		if m.has(a, "stored lines") && m.has(b, "stored lines") {
+			m.start(b, "log", "write", "pump checked", "--require-store", wait).Finish()
+			hosttest.Start(m.T, m.command(a, "log", "export", "--db=log.db")).Finish(fields{"text": "pump checked"})
+		}
 		collector.Signal(os.Interrupt)
 		collector.Finish()
 		export := hosttest.Start(m.T, m.command(a, "log", "export", "--db=log.db"))

@@ -29,6 +29,7 @@ var releases = []release{
 	{"7eb1d0e", []string{"fleet codes", "presented rosters", "recorders", "file modes", "reserved stamps", "reply references", "verified bridges"}},
 	{"2f5fafe", []string{"extended codes", "refused updates", "running versions"}},
 	{"2dd0bcb", []string{"whole trees", "standing offers", "log write to all"}},
+	{"daa147d", []string{"mirrors", "stored lines", "beacon requests", "interrupted calls", "fallbacks", "restored gateways", "changing files", "lists in parts"}},
 }
 
 // firstWith returns the index of the release that added a feature.

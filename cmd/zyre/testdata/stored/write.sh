@@ -226,6 +226,39 @@ write_tree() {
 	run tree-track track tree/app tree/copy --archive --once
 }
 
+# Both kinds of mirror mark their copies. The publisher also caches the digests, under the attributes that stat prints.
+write_mirrors() {
+	local -x XDG_CONFIG_HOME=$dir/mirrors/config XDG_CACHE_HOME=$dir/mirrors/cache
+	local name
+	mkdir -p mirrors/site
+	for name in kept deleted; do
+		echo "$name" >"mirrors/site/$name"
+	done
+	touch -d '1 hour ago' mirrors/site/*
+	sleep 3 # the digest of a file that has just changed is not cached
+	run key-mirror keygen mirrors/key
+	start mirror-receiver receive mirrors/inbox --archive --name nas --secret-file secret
+	run mirror-publisher publish mirrors/site --mirror --expect nas --cert mirrors/key --secret-file secret --wait 1m
+	stop mirror-receiver
+	await "$XDG_CACHE_HOME/zyre/digests-1" kept
+	stat -c '%n %s %.9Y %.9Z %i' "$dir"/mirrors/site/* >output/mirror-stat
+	run mirror-track track mirrors/site mirrors/copy --mirror --once
+}
+
+# A valve installs version 2 over version 1, and reports that it runs it.
+write_trail() {
+	local -x XDG_CONFIG_HOME=$dir/trail/config
+	mkdir trail
+	run trail roster init depot --roster trail/depot
+	run trail-add roster add valve --out trail/device --roster trail/depot
+	echo 1 >trail/version
+	echo 2 >trail/fw
+	start trail-device receive trail/inbox --version-file trail/version --roster trail/device -- sh -c 'cat >trail/version'
+	run trail-publisher publish trail/fw --expect valve --wait 1m --roster trail/depot
+	run trail-inventory inventory --roster trail/depot
+	stop trail-device
+}
+
 write_filemq() {
 	mkdir -p filemq/source
 	echo first >filemq/source/copied
@@ -369,8 +402,8 @@ write_repeat() {
 	rm input.plan
 }
 
-for part in keys roster log map letters lease rollout batches fleet meter track mounts tree filemq farm chat archive login \
-	settings passphrases keyring_chat testers repeat; do
+for part in keys roster log map letters lease rollout batches fleet meter track mounts tree mirrors trail filemq farm \
+	chat archive login settings passphrases keyring_chat testers repeat; do
 	echo "$part"
 	"write_$part"
 done

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/loglimit"
+	"github.com/zyremesh/go-zyre/internal/nodefx"
 	"github.com/zyremesh/go-zyre/internal/preset"
 	"github.com/zyremesh/go-zyre/internal/transport/netif"
 	"github.com/zyremesh/go-zyre/internal/virtual"
@@ -68,7 +69,11 @@ type Packet struct {
 	From netip.AddrPort
 	// Interface is the index of the interface where the datagram arrived.
 	Interface int
+
+	packetDetails
 }
+
+type packetDetails = nodefx.DetailSlot
 
 // Handler receives datagrams and address changes. It is called from goroutines that all Beacons of
 // the process share, one call at a time per Beacon, possibly before Open has returned. It may call

@@ -9,6 +9,8 @@ import (
 
 	"golang.org/x/net/ipv4"
 	"golang.org/x/net/ipv6"
+
+	"github.com/zyremesh/go-zyre/internal/nodefx"
 )
 
 const (
@@ -95,6 +97,7 @@ func (r *receiver) open() (*net.UDPConn, error) {
 		return nil, net.ErrClosed
 	}
 	_ = conn.SetReadBuffer(receiveBuffer)
+	requestTimestamps(conn)
 	// If the system does not report the interface, infer it from the source address.
 	if r.network == "udp6" {
 		_ = ipv6.NewPacketConn(conn).SetControlMessage(ipv6.FlagInterface, true)
@@ -227,7 +230,7 @@ type recvBuffer struct {
 
 func newRecvBuffer() *recvBuffer {
 	size := max(len(ipv4.NewControlMessage(ipv4.FlagInterface)), len(ipv6.NewControlMessage(ipv6.FlagInterface)))
-	return &recvBuffer{data: make([]byte, datagramMax), oob: make([]byte, size)}
+	return &recvBuffer{data: make([]byte, datagramMax), oob: make([]byte, timestampSpace()+size)}
 }
 
 // next waits for a datagram. Its data shares the memory of in.
@@ -237,15 +240,17 @@ func (in *recvBuffer) next(conn *net.UDPConn) (Packet, error) {
 		return Packet{}, err
 	}
 	p := Packet{Data: in.data[:n], From: netip.AddrPortFrom(from.Addr().Unmap(), from.Port())}
+	age, oob := cutAge(in.oob[:oobn], time.Now())
+	nodefx.DetailsOf(&p).Age = age
 	in.v4.IfIndex = 0
 	in.v6.IfIndex = 0
 	switch {
-	case oobn == 0:
+	case len(oob) == 0:
 	case p.From.Addr().Is6():
-		if in.v6.Parse(in.oob[:oobn]) == nil {
+		if in.v6.Parse(oob) == nil {
 			p.Interface = in.v6.IfIndex
 		}
-	case in.v4.Parse(in.oob[:oobn]) == nil:
+	case in.v4.Parse(oob) == nil:
 		p.Interface = in.v4.IfIndex
 	}
 	return p, nil

@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/transport/loopback"
+	"github.com/zyremesh/go-zyre/internal/transport/zone"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -88,7 +89,7 @@ func endpointOf(p *zyre.Peer, endpoint string) string {
 	if !ok {
 		return endpoint
 	}
-	ep, err := zre.ParseEndpoint(p.Endpoint)
+	ep, err := zre.ParseEndpoint(zone.Strip(p.Endpoint))
 	if _, bad := strconv.ParseUint(port, 10, 16); err != nil || bad != nil {
 		return ""
 	}
@@ -109,7 +110,7 @@ func serverOf(p *zyre.Peer, prefix string, own []string) string {
 // isOnThisHost reports whether a peer was reached at a loopback address, or at the host of an
 // endpoint in own.
 func isOnThisHost(p *zyre.Peer, own []string) bool {
-	reached, err := zre.ParseEndpoint(p.Endpoint)
+	reached, err := zre.ParseEndpoint(zone.Strip(p.Endpoint))
 	if err != nil {
 		return false
 	}

@@ -17,7 +17,7 @@ func TestLinkWithoutIPv4(t *testing.T) {
 	alice := a.listen("alice")
 	bob := b.listen("bob")
 	for _, e := range []heard{alice.await(ctx, "ENTER", "bob"), bob.await(ctx, "ENTER", "alice")} {
-		if !strings.HasPrefix(e.Endpoint, "tcp://[fe80::") {
+		if !strings.HasPrefix(e.Endpoint, "tcp://[fe80::") || !strings.Contains(e.Endpoint, "%eth0]") {
 			t.Errorf("%s was reached at %s", e.Name, e.Endpoint)
 		}
 	}
@@ -26,6 +26,12 @@ func TestLinkWithoutIPv4(t *testing.T) {
 		t.Errorf("%+v", e)
 	}
 	alice.await(ctx, "EXIT", "messenger")
+	// A doctor receives the endpoints that the others see. Its findings do not matter here.
+	doctor := b.on(zyreBinary(t), "doctor", "--wait", "1s")
+	out, _ := exec.CommandContext(ctx, doctor[0], doctor[1:]...).CombinedOutput()
+	if !bytes.Contains(out, []byte("alice")) {
+		t.Errorf("the doctor has not met alice:\n%s", out)
+	}
 	// The address in HELLO must not have a zone, which only this host knows.
 	seen := wire.stop()
 	if !bytes.Contains(seen, []byte("tcp://[fe80::")) {

@@ -41,6 +41,7 @@ var tableBounds = map[string]int{
 	"sendQueue.controls": controlFactor*DefaultQueueMsgs + 1,
 
 	"leafState.deferred": maxDeferredBeacons, "leafState.others": fewPeers,
+	"staleBeacons.list": maxStaleBeacons, "staleBeacons.index": maxStaleBeacons, "Engine.successors": fewPeers,
 
 	"helloBuilder.featureHeaders": 2, "Engine.listenerPorts": maxListeners, "introductionIndex.relays": fewPeers, "introducer.queued": fewPeers,
 	"pathExtra.introductions": fewPeers, "pathExtra.listenerPorts": maxListeners, "introduction.endpoints": maxOffered,
@@ -130,7 +131,8 @@ func (s *strangers) act() {
 	switch s.rng.IntN(8) {
 	case 0:
 		at := s.addr()
-		s.step(&Heard{Beacon: zre.Beacon{ID: s.id(), Port: at.Port()}, From: at.Addr()})
+		age := time.Duration(at.Port()%3) * time.Second
+		s.step(aged(&Heard{Beacon: zre.Beacon{ID: s.id(), Port: at.Port()}, From: at.Addr()}, age))
 	case 1:
 		s.step(&Found{ID: s.id(), Source: []string{"gossip", "swim"}[s.rng.IntN(2)], Endpoints: []zre.Endpoint{endpointOf(s.addr()), endpointOf(s.addr())}})
 	case 2:

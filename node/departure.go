@@ -17,6 +17,9 @@ type departure struct {
 	// isReportedGone is true if its last relay has reported it gone, and it has neither resumed nor
 	// answered a PING since.
 	isReportedGone bool
+	old            oldBeacons
+	// hasSlept is true if this node has slept during the session, so that the peer may have timed it out.
+	hasSlept bool
 }
 
 // isCleanClose reports whether the peer itself has closed a connection on the given path. A relayed

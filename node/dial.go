@@ -233,6 +233,10 @@ func (e *Engine) lostDial(now mono.Time, p *peer, in *Lost, fx *Effects) {
 		e.resumeDialFailed(now, p, in, fx)
 		return
 	}
+	if p.departure.old.saidGoodbye && !p.recv.helloReceived {
+		e.removePeer(now, p, ReasonGoodbye, fx)
+		return
+	}
 	pause := e.peers.congestionPause(now, p, e.rng) + e.leaves.crowdPause(p)
 	p.mailbox = nil
 	e.retryStatics(now, e.statics.release(p)...)

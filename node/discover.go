@@ -32,17 +32,19 @@ func (e *Engine) heard(now mono.Time, in *Heard, fx *Effects) {
 		key = b.Key
 	}
 	switch {
+	case p != nil && e.doubtsRestart(now, p, in):
 	case p != nil && p.noteBeacon(addr, key, now, e.cfg.beaconTimeout()):
+		p.departure.old.refuteGoodbye(in)
 		e.heardKnownAddr(now, p, addr, key, fx)
 	case b.Port == 0:
-		if p != nil {
+		if p != nil && !e.doubtsGoodbye(now, p, in) {
 			e.leavingBeacon(now, p, fx)
 		}
 	case b.Secure && !e.cfg.secure():
 		fx.note(b.ID, NoteSecureBeacon, addr.String())
 	case e.host.isOwnInbox(addr):
 		fx.note(b.ID, "beacon with our own endpoint ignored", addr.String())
-	default:
+	case !e.doubtsSuccessor(now, in, addr):
 		e.heardNewAddr(now, b.ID, addr, key, fx)
 	}
 }
@@ -155,6 +157,10 @@ func (e *Engine) evict(now mono.Time, addr netip.AddrPort, except zre.ID, key cu
 		hasSameKey := q.keyBound && q.key == key
 		isProtected := e.cfg.secure() && !hasSameKey
 		if q.id == except || !q.mayBeAt(addr) || isProtected {
+			continue
+		}
+		if q.usesOtherPort(addr.Port()) {
+			q.addrs.forgetAddr(addr) // it was that of an earlier run
 			continue
 		}
 		fx.note(q.id, "another node is using this peer's endpoint", addr.String())

@@ -7,6 +7,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/naming"
+	"github.com/zyremesh/go-zyre/internal/transport/zone"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -92,12 +93,12 @@ func (e *Engine) refuseRival(now mono.Time, l *inbound, h *zre.Hello, fx *Effect
 		}
 		return
 	}
-	fx.note(l.id, naming.NoteSharedID, p.profile.endpoint+" and "+offered[0].String())
+	fx.note(l.id, naming.NoteSharedID, zone.Strip(p.profile.endpoint)+" and "+offered[0].String())
 	if ofPeer := e.links.inbound[p.recv.link]; ofPeer != nil && p.isLossless() {
 		ofPeer.reportDuplicate(offered[0].String(), fx)
 	}
 	if announcesAcks(h.Headers) {
-		l.reportDuplicate(p.profile.endpoint, fx)
+		l.reportDuplicate(zone.Strip(p.profile.endpoint), fx)
 	}
 	e.links.forgetInbound(l)
 	fx.Closes = append(fx.Closes, Close{Link: l.link, Flush: true, Reason: otherKeyText})

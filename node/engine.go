@@ -9,6 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/backlog"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/naming"
+	"github.com/zyremesh/go-zyre/internal/nodefx"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -61,6 +62,11 @@ type Engine struct {
 	search      search       // when slow beacons are not enough
 	ticks       tickSchedule // when to run timers
 
+	lastStall  stall             // when this process last did not run
+	stale      staleBeacons      // the beacons that have piled up meanwhile
+	successors map[zre.ID]*Heard // old beacons, by the peer that they would evict
+	wokeAt     mono.Time         // when the last sleep ended; valid if a peer has departure.hasSlept
+
 	// scratchMsg is the message that the current command sends. Effects point to it, so they are
 	// valid only until the next call.
 	scratchMsg   zre.Msg
@@ -98,6 +104,8 @@ func New(cfg Config) (*Engine, error) {
 		slowPeers:    slowPeers{},
 		duplicates:   duplicateDetector{ownIDHeard: ownIDHeard{since: longAgo, last: longAgo}},
 		ticks:        tickSchedule{next: mono.Never},
+		lastStall:    stall{endedAt: longAgo},
+		successors:   map[zre.ID]*Heard{},
 	}
 	e.hellos = helloBuilder{cfg: &cfg, joined: &e.joined}
 	e.elections = newElections(groupView{self: cfg.ID, name: cfg.Name, joined: &e.joined, members: e.members})
@@ -113,6 +121,9 @@ func New(cfg Config) (*Engine, error) {
 		}
 		e.joined.add(g)
 		e.elections.getOrCreate(g).contests = true
+	}
+	if err := checkGroupCount(len(e.joined.names)); err != nil {
+		return nil, err
 	}
 	e.hellos.featureHeaders = e.hellos.chooseFeatureHeaders()
 	if err := e.hellos.check(); err != nil {
@@ -191,7 +202,7 @@ func (e *Engine) Step(now mono.Time, in Input, fx *Effects) {
 		return
 	}
 	if late := now.Sub(e.ticks.next); late > stallSlack {
-		e.shiftDeadlines(late)
+		e.stalled(now, late)
 	}
 	switch in := in.(type) {
 	case *Read:
@@ -203,7 +214,7 @@ func (e *Engine) Step(now mono.Time, in Input, fx *Effects) {
 	case *Drained:
 		e.drained(now, in)
 	case *Heard:
-		e.heardOrDefer(now, in, fx)
+		e.receivedBeacon(now, in, fx)
 	case *Up:
 		e.up(now, in, fx)
 	case *Accepted:
@@ -227,6 +238,7 @@ func (e *Engine) Step(now mono.Time, in Input, fx *Effects) {
 			e.expandName(now, name, fx)
 		}
 	case *Woke:
+		e.slept(now, nodefx.DetailsOf(in).Age)
 		e.wokeFromSuspend(now, fx)
 	case *Revoked:
 		e.revoked(now, in, fx)
@@ -305,6 +317,9 @@ func (e *Engine) do(now mono.Time, c Command, fx *Effects) error {
 func (e *Engine) tick(now mono.Time, fx *Effects) {
 	// These come first, because they may schedule work that the rest of this tick performs.
 	e.tickIntroductions(now, fx)
+	if now >= e.stale.dueAt() {
+		e.releaseStale(now, fx)
+	}
 	beacons, nextBeacon := e.leaves.takeDueBeacons(now)
 	for i := range beacons {
 		e.heard(now, &beacons[i], fx)
@@ -321,6 +336,7 @@ func (e *Engine) tick(now mono.Time, fx *Effects) {
 	}
 	e.ticks.wake(e.introduced.retryAt)
 	e.ticks.wake(nextBeacon)
+	e.ticks.wake(e.stale.dueAt())
 	e.ticks.wake(e.relay.tick(now, &e.budget))
 	e.tickPeers(now, fx)
 	e.performElections(now, e.elections.tick(now), fx)

@@ -41,7 +41,7 @@ func (k EventKind) String() string {
 // The reasons of Exit.
 const (
 	ReasonGoodbye  = "goodbye"  // the peer sent GOODBYE or a leaving beacon
-	ReasonExpired  = "expired"  // the peer was silent for Config.Expired
+	ReasonExpired  = "expired"  // the peer was silent for Config.Expired, or timed this node out while it was suspended
 	ReasonRefused  = "refused"  // its connection broke, and a redial was refused
 	ReasonSequence = "sequence" // messages from the peer were lost in transit
 	ReasonOverflow = "overflow" // the peer accepted no data for Config.SlowPeer
@@ -62,7 +62,7 @@ type Event struct {
 	Group    string            // Join, Leave, Shout, Leader
 	Frames   [][]byte          // Whisper, Shout: the content, zero or more frames
 	Headers  map[string]string // Enter
-	Endpoint string            // Enter: where the peer's inbox was reached
+	Endpoint string            // Enter: where the peer's inbox was reached, with the zone of a link-local address
 	Reason   string            // Exit: one of the Reason constants
 	// Lost is set for Exit: the number of our whispers and shouts to this peer that may not have
 	// arrived. It counts those that the peer has not acknowledged, so 0 means that all have

@@ -208,7 +208,7 @@ func (f *fuzzer) input() Input {
 		if f.secure {
 			b.Key = f.key(b.ID)
 		}
-		return &Heard{Beacon: b, From: pick(f, fuzzAddrs)}
+		return aged(&Heard{Beacon: b, From: pick(f, fuzzAddrs)}, pick(f, []time.Duration{0, 0, oldBeaconAge, staleBeaconAge}))
 	case 2, 3:
 		return f.upLink()
 	case 4, 5:

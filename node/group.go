@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/text/errtext"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -55,6 +56,17 @@ func checkGroup(name string) error {
 	return nil
 }
 
+// checkGroupCount checks the number of this node's own groups. A peer with the default limits would disconnect a
+// node that has more.
+func checkGroupCount(count int) error {
+	if count <= zre.DefaultGroups {
+		return nil
+	}
+	const format = "zyre: a node cannot be in %d groups: peers accept at most %d, including those that layers join, " +
+		"and Limits.Groups does not change that: use fewer groups"
+	return errtext.New(fmt.Sprintf(format, count, zre.DefaultGroups), ErrTooLarge, zre.ErrInvalid)
+}
+
 // validGroups returns the groups in h that have valid names, sorted and without duplicates.
 func validGroups(h *zre.Hello) []string {
 	names := slices.DeleteFunc(slices.Clone(h.Groups), func(name string) bool { return checkGroup(name) != nil })
@@ -102,14 +114,13 @@ func (e *Engine) join(now mono.Time, name string, fx *Effects) error {
 	if err := checkGroup(name); err != nil {
 		return err
 	}
-	if !e.joined.add(name) {
+	if e.joined.contains(name) {
 		return nil
 	}
-	if err := e.hellos.check(); err != nil {
-		e.joined.remove(name)
-		e.joined.status -= 2 // as if this node had never joined
-		return fmt.Errorf("%w: %w", ErrTooLarge, err)
+	if err := checkGroupCount(len(e.joined.names) + 1); err != nil {
+		return err
 	}
+	e.joined.add(name)
 	e.scratchMsg = zre.Msg{Kind: zre.KindJoin, Group: name, Status: e.joined.status}
 	e.broadcast(now, fx)
 	e.elections.joinedOwn(now, name)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/nodefx"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -37,7 +38,11 @@ type Input interface {
 type Heard struct {
 	Beacon zre.Beacon
 	From   netip.Addr
+
+	internalDetails
 }
+
+type internalDetails = nodefx.DetailSlot
 
 // Up reports that the ZMTP handshake has completed on a link that the engine dialed.
 type Up struct {
@@ -53,6 +58,8 @@ type Up struct {
 	NoAcks    bool   // READY lacks the announcement of lossless sessions, so HELLO does not offer one
 	Leaf      bool   // READY has announced that the peer is a leaf
 	Relay     zre.ID // the one of Dial.Relays that forwards the link; Remote is then ignored
+
+	internalDetails
 }
 
 // Accepted reports a new connection from a peer to our inbox. Peer comes from its ZMTP identity,
@@ -154,7 +161,7 @@ type Tick struct{}
 type Revoked struct{ Key curve.Key }
 
 // Woke means that the machine was suspended: the wall clock and the monotonic clock disagree.
-type Woke struct{}
+type Woke struct{ internalDetails }
 
 func (*Heard) input()     {}
 func (*Up) input()        {}
@@ -176,6 +183,9 @@ func (*Revoked) input()   {}
 
 func (i *Heard) String() string {
 	s := fmt.Sprintf("heard %s port %d from %s", short(i.Beacon.ID), i.Beacon.Port, i.From)
+	if i.age() > 0 {
+		s += " age " + i.age().String()
+	}
 	if i.Beacon.Secure {
 		s += " key " + shortKey(i.Beacon.Key)
 	}
@@ -286,7 +296,12 @@ func (i *Found) String() string {
 }
 
 func (*Tick) String() string { return "tick" }
-func (*Woke) String() string { return "woke" }
+func (i *Woke) String() string {
+	if slept := nodefx.DetailsOf(i).Age; slept > 0 {
+		return "woke after " + slept.String()
+	}
+	return "woke"
+}
 
 func (i *Revoked) String() string { return "revoked " + shortKey(i.Key) }
 

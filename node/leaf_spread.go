@@ -68,7 +68,7 @@ func (l *leafState) deferBeacon(now mono.Time, in *Heard, p *peer) (isDeferred b
 	}
 	dueAt := now.Add(l.spreadDelay(now))
 	for _, d := range l.deferred {
-		if d.heard == *in {
+		if d.heard.Beacon == in.Beacon && d.heard.From == in.From {
 			return true, mono.Never
 		}
 		if d.heard.Beacon.ID == in.Beacon.ID {

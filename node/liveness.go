@@ -107,6 +107,7 @@ func (e *Engine) tickSilence(now mono.Time, p *peer, fx *Effects) {
 	if p.needsPing(now, quiet, e.timing()) {
 		e.ping(now, p, fx)
 	}
+	e.tickOldGoodbye(now, p, fx)
 	p.reportSilence(now, e.cfg, fx)
 }
 
@@ -130,7 +131,7 @@ func (p *peer) needsPing(now mono.Time, quiet time.Duration, t timing) bool {
 		return true
 	}
 	if p.pings.unanswered == 0 {
-		return now >= p.pingDue(t)
+		return now >= p.pingDue(t) || p.departure.old != oldBeacons{}
 	}
 	isRepeatDue := quiet >= t.cfg.Evasive && now >= p.pings.lastAt.Add(t.cfg.Evasive)
 	return isRepeatDue && p.mailbox.queue.msgsUntilPing == 0

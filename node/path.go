@@ -6,7 +6,9 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/nodefx"
 	"github.com/zyremesh/go-zyre/internal/transport/preamble"
+	"github.com/zyremesh/go-zyre/internal/transport/zone"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -68,6 +70,7 @@ func (b *mailbox) connected(in *Up) {
 	b.local = in.Local.Addr().Unmap()
 	b.acceptsPreambles = in.Preambles && !in.Peer.IsZero()
 	b.acceptsAcks = !in.NoAcks
+	b.shownZone = nodefx.DetailsOf(in).Zone
 	switch {
 	case b.path == Reverse: // the preamble has named the peer's inbox
 	case !in.Relay.IsZero():
@@ -149,7 +152,11 @@ func (e *Engine) canDial(p *peer) bool {
 // relayed peer has no address here, so it is shown at the one that it claims.
 func (e *Engine) shownEndpoint(p *peer) string {
 	if p.mailbox.path != Relayed {
-		return endpointOf(p.mailbox.remote).String()
+		at := p.mailbox.remote
+		if p.mailbox.shownZone != "" {
+			at = netip.AddrPortFrom(at.Addr().WithZone(p.mailbox.shownZone), at.Port())
+		}
+		return zone.Format(endpointOf(at))
 	}
 	if eps := slices.Concat(p.addrs.offered, p.endpoints(e.statics)); len(eps) > 0 {
 		return eps[0].String()

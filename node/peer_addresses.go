@@ -131,6 +131,11 @@ func (p *peer) mayBeAt(addr netip.AddrPort) bool {
 	return p.addrs.beaconAddr(addr, p.key) != nil
 }
 
+// usesOtherPort reports whether p is connected directly, and not at port.
+func (p *peer) usesOtherPort(port uint16) bool {
+	return p.isConnected() && p.mailbox.path == Direct && p.mailbox.remote.Port() != port
+}
+
 // endpoints returns the endpoints at which p can be dialed, best first: the addresses of its
 // beacons, latest first, then static endpoints that led to it, hints, and the endpoints from its
 // HELLO.

@@ -86,6 +86,7 @@ func (e *Engine) pingOK(now mono.Time, p *peer) {
 	}
 	if p.pings.unanswered == 0 {
 		p.pings.allAnsweredAt = now
+		e.forgetOldBeacons(p)
 		p.liveness.mailboxSuspectSince = mono.Never
 		p.departure.isReportedGone = p.departure.isReportedGone && !p.canSend()
 		e.ticks.wake(e.deadline(p))

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/nodefx"
 	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -47,6 +48,9 @@ func (s *script) parseInput(l *enginetest.Line) Input {
 	case "heard":
 		h := &Heard{Beacon: zre.Beacon{ID: s.parseID(l), Port: uint16(l.After("port").Number())}}
 		h.From = netip.MustParseAddr(l.After("from").Word())
+		if l.Accept("age") {
+			nodefx.DetailsOf(h).Age = l.Duration()
+		}
 		h.Beacon.Key = optionalKey(l)
 		h.Beacon.Secure = h.Beacon.Key != [32]byte{}
 		return h
@@ -95,7 +99,7 @@ func (s *script) parseInput(l *enginetest.Line) Input {
 	case "tick":
 		return &Tick{}
 	case "woke":
-		return &Woke{}
+		return parseWoke(l)
 	case "revoked":
 		return &Revoked{Key: parseKey(l)}
 	}
@@ -241,4 +245,12 @@ func (s *script) parseCommand(l *enginetest.Line) Command {
 		return &ShoutLatest{Group: l.Text(), Key: l.Text(), Content: parseFrames(l)}
 	}
 	return nil
+}
+
+func parseWoke(l *enginetest.Line) *Woke {
+	w := &Woke{}
+	if l.Accept("after") {
+		nodefx.DetailsOf(w).Age = l.Duration()
+	}
+	return w
 }

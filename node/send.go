@@ -33,14 +33,16 @@ func (e *Engine) whisper(now mono.Time, c *WhisperTo, fx *Effects) error {
 	if !p.acceptsMessages() || !p.mailbox.queue.hasRoom(size, &e.cfg.Limits) {
 		p.mailbox.queue.hasRefused = p.acceptsMessages()
 		if c.DelaysOthers {
-			e.awaitRoom(now, []*peer{p}, content, size)
+			e.awaitRoom(now, p, content, size)
 		}
+		fx.blockedBy(p)
 		return ErrSlowPeer
 	}
 	if e.refuseWithoutCredit(now, p, content) {
 		if c.DelaysOthers {
 			e.blockShout(now, p)
 		}
+		fx.blockedBy(p)
 		return ErrSlowPeer
 	}
 	e.scratchMsg = zre.Msg{Kind: zre.KindWhisper, Content: content}
@@ -72,7 +74,7 @@ func (e *Engine) shout(now mono.Time, c *ShoutTo, fx *Effects) error {
 		if err := checkMembers(members, len(content), bytes); err != nil {
 			return err
 		}
-		if e.awaitRoom(now, members, content, size) {
+		if e.awaitMembers(now, members, content, size, fx) {
 			return ErrSlowPeer
 		}
 		noteExceededLimits(members, len(content), bytes, fx)
@@ -130,27 +132,37 @@ func (p *peer) keepAndSend(now mono.Time, m *zre.Msg, body *backlog.Body, cfg *C
 	sent.Wire = wire
 }
 
-// awaitRoom reports whether a member has no room for size bytes, or no credit. That member is closed after
-// SlowPeer without progress, or earlier if it has overflowed before (see slowPeers), so that it no
-// longer blocks the others.
-func (e *Engine) awaitRoom(now mono.Time, members []*peer, content [][]byte, size int) (full bool) {
+// awaitMembers reports whether a shout has to wait for any of the members.
+func (e *Engine) awaitMembers(now mono.Time, members []*peer, content [][]byte, size int, fx *Effects) (full bool) {
 	for _, p := range members {
-		if !p.acceptsMessages() {
-			full = true // the session is resuming or changing paths, and both have their own timeout
-		} else if b := p.mailbox; !b.queue.hasRoom(size, &e.cfg.Limits) {
+		if e.awaitRoom(now, p, content, size) {
 			full = true
-			if b.queue.blocked.since == mono.Never {
-				b.queue.blocked.since = now
-				b.queue.blocked.bytes = size
-				b.queue.blocked.timeout = e.slowPeers.timeout(now, p.id, e.cfg)
-				e.ticks.markActive(p, b.overflowAt(e.cfg))
-			}
-		} else if e.refuseWithoutCredit(now, p, content) {
-			full = true
-			e.blockShout(now, p)
+			fx.blockedBy(p)
 		}
 	}
 	return full
+}
+
+// awaitRoom reports whether p has no room for size bytes, or no credit. It is then closed after
+// SlowPeer without progress, or earlier if it has overflowed before (see slowPeers), so that it no
+// longer blocks the others.
+func (e *Engine) awaitRoom(now mono.Time, p *peer, content [][]byte, size int) (full bool) {
+	switch b := p.mailbox; {
+	case !p.acceptsMessages():
+		// The session is resuming or changing paths, and both have their own timeout.
+	case !b.queue.hasRoom(size, &e.cfg.Limits):
+		if b.queue.blocked.since == mono.Never {
+			b.queue.blocked.since = now
+			b.queue.blocked.bytes = size
+			b.queue.blocked.timeout = e.slowPeers.timeout(now, p.id, e.cfg)
+			e.ticks.markActive(p, b.overflowAt(e.cfg))
+		}
+	case e.refuseWithoutCredit(now, p, content):
+		e.blockShout(now, p)
+	default:
+		return false
+	}
+	return true
 }
 
 // membersWithRoom returns the members that accept a message and have room for size bytes, its header

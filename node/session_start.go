@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/transport/zone"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -70,7 +71,7 @@ func (e *Engine) endReplacedSession(now mono.Time, p *peer, hello *zre.Hello, fx
 		p.hello.unconfirmed = p.canSend()
 	}
 	unansweredPings := p.pings.unanswered
-	e.endSession(now, p, ReasonReplaced, previous, fx)
+	e.endSession(now, p, e.reasonForNewSession(now, p, hello, fx), previous, fx)
 	keptMailbox := previous != nil && p.mailbox == previous
 	if keptMailbox {
 		p.pings.setUnanswered(unansweredPings)
@@ -115,7 +116,7 @@ func (e *Engine) enterBriefly(now mono.Time, p *peer, fx *Effects) {
 	})
 	eps := p.endpoints(e.statics)
 	if hasMessages && len(eps) > 0 {
-		e.emitEnter(now, p, eps[0].String(), fx)
+		e.emitEnter(now, p, zone.Format(eps[0]), fx)
 	}
 }
 

@@ -4,7 +4,44 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/nodefx"
+	"github.com/zyremesh/go-zyre/zre"
 )
+
+// A stall is a time during which this process did not run.
+type stall struct {
+	endedAt mono.Time
+	length  time.Duration // at least; it is measured from the tick that was missed
+}
+
+// stalled handles the end of a stall.
+func (e *Engine) stalled(now mono.Time, length time.Duration) {
+	e.shiftDeadlines(length)
+	e.lastStall = stall{endedAt: now, length: length}
+	e.slept(now, length)
+}
+
+// slept records that this node has not answered its peers for a time. Their timeouts may be shorter than ours.
+func (e *Engine) slept(now mono.Time, length time.Duration) {
+	if length < e.cfg.Evasive {
+		return
+	}
+	e.wokeAt = now
+	for _, p := range e.peers.sorted {
+		p.departure.hasSlept = p.visible()
+	}
+}
+
+// reasonForNewSession returns the reason of EXIT when p's HELLO shows that p has ended the session. If this node
+// has just woken and p has not restarted, p has timed it out.
+func (e *Engine) reasonForNewSession(now mono.Time, p *peer, h *zre.Hello, fx *Effects) string {
+	hasJustWoken := p.departure.hasSlept && now.Sub(e.wokeAt) < e.cfg.Expired
+	if !hasJustWoken || p.restarted(h) {
+		return ReasonReplaced
+	}
+	nodefx.Of(fx).HasOverslept = true
+	return ReasonExpired
+}
 
 // shiftDeadlines moves every timestamp in the engine forward by late, the time during which this
 // process did not run, so that a stall is not mistaken for silent peers. Timestamps are compared
@@ -27,7 +64,7 @@ func (e *Engine) shiftDeadlines(late time.Duration) {
 	}
 	e.slowPeers.shift(late)
 	e.leaves.shift(late)
-	shift(late, &e.search.endsAt, &e.search.requestAt)
+	shift(late, &e.search.endsAt, &e.search.requestAt, &e.stale.firstAt, &e.stale.lastAt, &e.wokeAt)
 	shift(late, &e.hintLoad.fullUntil, &e.hintLoad.countedAt, &e.flush.since, &e.introduced.retryAt, &e.peers.lastDirectEnterAt)
 	shift(late, &e.duplicates.ownIDHeard.since, &e.duplicates.ownIDHeard.last, &e.duplicates.ownIDDialAt)
 	e.duplicates.rivals.shift(late)

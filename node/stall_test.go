@@ -15,6 +15,7 @@ import (
 var unshifted = map[string]string{
 	"tickSchedule.next":  "the call that noticed the stall sets it",
 	"tickSchedule.last":  "the call that noticed the stall sets it",
+	"stall.endedAt":      "the call that noticed the stall sets it",
 	"beaconClock.nextAt": "after a stall peers should hear from this node at once",
 	"beaconClock.sentAt": "after a stall peers should hear from this node at once",
 	"Attempt.Since":      "history that people read",

@@ -17,6 +17,11 @@ type timeouts struct {
 	due        []overdue // deadlines for peers to be gone, by ID
 	stalls     int       // how often the process did not run
 	stalledFor time.Duration
+	// oversleptUntil is the end of the time, on the clock of awakeTime, in which a peer's HELLO can show that the
+	// session has expired there during a long stall.
+	oversleptUntil mono.Time
+	backlogUntil   mono.Time // on the same clock: until when beacons may be from the last stall
+	helloFrom      zre.ID    // the sender of a HELLO in the current input; zero without one
 }
 
 // silentPeer records how long nothing was read from a visible peer.
@@ -47,6 +52,8 @@ const (
 	// leaveGrace is how long a peer may stay after its leaving beacon, once nothing more
 	// is read from it.
 	leaveGrace = 75 * time.Millisecond
+	// backlogTime is how long after a stall a leaving beacon may be old, and need not end a session.
+	backlogTime = time.Second
 	// reconnectTimeout is how long a peer may stay after its connection broke.
 	reconnectTimeout = 900 * time.Millisecond
 	// dialRoundTrips is the same limit in round trips, for links with high latency.
@@ -89,16 +96,26 @@ func (w *checker) noteInput(in node.Input) {
 	p := &w.timeouts
 	if w.h.slept != p.stalledFor {
 		p.stalls = p.stalls + 1
+		if w.h.slept-p.stalledFor >= w.h.spec.evasive() {
+			p.oversleptUntil = w.awakeTime().Add(w.h.spec.expired() + tolerance)
+		}
+		p.backlogUntil = w.awakeTime().Add(backlogTime)
 		p.stalledFor = w.h.slept
 	}
+	p.helloFrom = zre.ID{}
 	switch in := in.(type) {
+	case *node.Read:
+		if l := w.ins[in.Link]; l != nil && slices.ContainsFunc(in.Msgs, func(m zre.Msg) bool { return m.Kind == zre.KindHello }) {
+			p.helloFrom = l.id
+		}
 	case *node.Paused:
 		if l := w.ins[in.Link]; l != nil && w.timeouts.lastHeard[l.id].by == in.Link {
 			w.noteRead(l.id)
 			w.setReading(l.id, in.Link, in.On)
 		}
 	case *node.Heard:
-		if in.Beacon.Port == 0 && !w.h.spec.Static && w.peerVisible(in.Beacon.ID) { // nodes without beacons ignore beacons
+		isRecentGoodbye := in.Beacon.Port == 0 && w.awakeTime() >= p.backlogUntil
+		if isRecentGoodbye && !w.h.spec.Static && w.peerVisible(in.Beacon.ID) { // nodes without beacons ignore beacons
 			p.require(overdue{id: in.Beacon.ID, by: w.deadline(in.Beacon.ID, leaveGrace, 2), why: "the peer sent a leaving beacon"})
 		}
 	case *node.Woke: // all peers get a new chance
@@ -253,7 +270,8 @@ func (w *checker) noteEvent(ev *node.Event) {
 		if i, found := slices.BinarySearchFunc(p.due, ev.Peer, byDue); found {
 			p.due = slices.Delete(p.due, i, i+1)
 		}
-		if s := p.lastHeard[ev.Peer]; ev.Reason == node.ReasonExpired {
+		expiredAtPeer := p.helloFrom == ev.Peer && w.awakeTime() < p.oversleptUntil
+		if s := p.lastHeard[ev.Peer]; ev.Reason == node.ReasonExpired && !expiredAtPeer {
 			quiet, awake := w.h.clock().Sub(s.since), w.awakeTime().Sub(s.awake)
 			if w.notReading(s) || quiet < w.h.spec.expired() || awake+time.Duration(p.stalls+1)*stallTolerance < w.h.spec.expired() {
 				w.fail("patience", "%s too early: the last message arrived %s ago, and the node ran for %s of that", ev, quiet, awake)

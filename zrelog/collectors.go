@@ -9,6 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/transport/loopback"
+	"github.com/zyremesh/go-zyre/internal/transport/zone"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -156,7 +157,7 @@ func (t target) equal(o target) bool { return t.key == o.key && slices.Equal(t.e
 
 // target parses a peer's header, which is untrusted input.
 func (r *Reporter) target(header string, ev *zyre.Event) (to target, err error) {
-	to.endpoints, err = candidates(header, ev.Endpoint)
+	to.endpoints, err = candidates(header, zone.Strip(ev.Endpoint))
 	if err != nil {
 		return to, err
 	}

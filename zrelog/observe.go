@@ -2,6 +2,7 @@ package zrelog
 
 import (
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/transport/zone"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -28,7 +29,7 @@ func (r *Reporter) event(ev *zyre.Event) {
 	}
 	switch kind {
 	case Enter:
-		rec.Attrs = map[string]any{AttrEndpoint: ev.Endpoint}
+		rec.Attrs = map[string]any{AttrEndpoint: zone.Strip(ev.Endpoint)}
 		if hooks.Of(r.node).IsLeaf {
 			rec.Attrs[AttrLeaf] = true
 		}

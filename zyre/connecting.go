@@ -14,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/order"
+	"github.com/zyremesh/go-zyre/internal/transport/zone"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
@@ -172,7 +173,7 @@ func newMeshView(known []node.Known, statics []node.KnownStatic) *meshView {
 		k := &known[i]
 		v.hasRelay = v.hasRelay || k.IsRelay
 		if k.Entered {
-			v.entered[k.Endpoint] = true
+			v.entered[zone.Strip(k.Endpoint)] = true
 		}
 		for _, target := range k.Attempt.Targets {
 			v.dialed[target] = true

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/diagnosis"
+	"github.com/zyremesh/go-zyre/internal/transport/zone"
 	"github.com/zyremesh/go-zyre/node"
 )
 
@@ -80,7 +81,7 @@ func (n *Node) sendView(d *doctor) bool {
 		if p.Leaf && p.ID != d.id {
 			continue
 		}
-		peers = append(peers, diagnosis.ViewPeer{ID: p.ID, Ready: p.State == Ready, Name: p.Name, Endpoint: p.Endpoint})
+		peers = append(peers, diagnosis.ViewPeer{ID: p.ID, Ready: p.State == Ready, Name: p.Name, Endpoint: zone.Strip(p.Endpoint)})
 	}
 	view := diagnosis.EncodeView(peers)
 	if !bytes.Equal(view, d.sent) && n.request(&node.WhisperTo{Peer: d.id, Content: [][]byte{view}}) == nil {

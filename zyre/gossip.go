@@ -14,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/transport/dialtrace"
 	"github.com/zyremesh/go-zyre/internal/transport/netif"
+	"github.com/zyremesh/go-zyre/internal/transport/zone"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
@@ -212,7 +213,7 @@ func (n *Node) reportPeers(events []node.Event) {
 		switch ev := &events[i]; ev.Kind {
 		case Enter:
 			isLeaf := ev.Headers[naming.LeafHeader] != ""
-			if ep, err := zre.ParseEndpoint(ev.Endpoint); err == nil && !isLeaf {
+			if ep, err := zre.ParseEndpoint(zone.Strip(ev.Endpoint)); err == nil && !isLeaf {
 				peer, _ := n.mu.engine.Peer(ev.Peer)
 				met := &gossip.Met{ID: ev.Peer, Endpoint: ep, Indirect: peer.Path != node.Direct}
 				if n.auth != nil {

@@ -3,6 +3,7 @@ package zyre
 import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/transport/zone"
 	"github.com/zyremesh/go-zyre/node"
 )
 
@@ -27,6 +28,7 @@ func (n *Node) origins() hooks.Origins {
 		isIntroduced := len(k.Hinted) > 0 || k.Path == node.Relayed // An introduction may have no endpoint.
 		o.Peers[k.ID] = hooks.Origin{IsHeard: len(k.Heard) > 0, IsIntroduced: isIntroduced, IsRelay: k.IsRelay, IsLeaf: k.Leaf}
 		o.NodeAt[k.Endpoint] = k.ID
+		o.NodeAt[zone.Strip(k.Endpoint)] = k.ID // as in a hint
 		byKey[authenticatedKey(k.Headers)] = k.ID
 	}
 	for _, r := range n.mu.dialed.remembered { // Such an address stands for its member, on any path.

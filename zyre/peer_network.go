@@ -62,7 +62,7 @@ func (n *Node) dialListener(ctx context.Context, peer ID, address string) (net.C
 		}
 	}
 	if inbox := route.Remote.Addr(); inbox.WithZone("") == at.Addr() && at.IsValid() {
-		address = netip.AddrPortFrom(inbox, at.Port()).String() // endpoints lack the zone of a link-local address
+		address = netip.AddrPortFrom(inbox, at.Port()).String() // announced endpoints lack the zone of a link-local address
 	}
 	nc, err := n.dialSocket(ctx, address, false)
 	if err != nil {

@@ -10,7 +10,7 @@ import (
 type Peer struct {
 	ID       ID
 	Name     string
-	Endpoint string            // where this node reaches it, as tcp://host:port
+	Endpoint string            // where this node reaches it, as tcp://host:port or, if link-local, tcp://[fe80::5%eth0]:port
 	Headers  map[string]string // the headers of its Enter event
 	Groups   []string          // sorted
 	State    PeerState         // Ready, Evasive or Silent

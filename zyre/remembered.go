@@ -10,6 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/transport/zone"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -119,7 +120,7 @@ func (n *Node) reachedAddresses() (reached []access.Address) {
 			continue
 		}
 		key := authenticatedKey(p.Headers)
-		endpoint, err := zre.ParseEndpoint(p.Endpoint)
+		endpoint, err := zre.ParseEndpoint(zone.Strip(p.Endpoint))
 		if _, isLiteral := endpoint.Addr(); err == nil && isLiteral && key != n.auth.cert.PublicKey() {
 			reached = append(reached, access.Address{Key: key, BeaconPort: port, Endpoint: endpoint})
 		}

@@ -13,8 +13,8 @@ var discovery = []mutant{
 	}, {
 		"port-zero-is-a-port", "a valid beacon has a nonzero port", "Engine.heard",
 		`case b.Port == 0:
-		if p != nil {`, `case b.Port == 0 && p != nil:
-		{`,
+		if p != nil && !doubts(now, p, in) {`, `case b.Port == 0 && p != nil:
+		if !doubts(now, p, in) {`,
 	}, {
 		"own-beacon", "a node ignores its own beacons", "Engine.heard",
 		`case b.ID == cfg.ID:
@@ -22,11 +22,7 @@ var discovery = []mutant{
 		return`, ``,
 	}, {
 		"beacon-ignored", "a beacon from an unknown node adds a peer", "Engine.heard",
-		`case p != nil && …:
-		…
-		default:`, `case p != nil && …:
-		…
-		case p != nil:`,
+		`case !doubts(now, in, addr):`, `case false:`,
 	}, {
 		"leaving-ignored", "a beacon with port 0 disconnects its sender", "Engine.leavingBeacon",
 		`deadline = deadline.Min(until(now, cfg))`, ``,

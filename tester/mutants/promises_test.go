@@ -6,7 +6,7 @@ package mutants
 var sessions = []mutant{
 	{
 		"second-hello-quiet", "a second HELLO ends the previous session", "Engine.endReplacedSession",
-		`end(now, p, ReasonReplaced, box, fx)`, ``,
+		`end(now, p, reason(now, p, hello, fx), box, fx)`, ``,
 	}, {
 		"no-handover", "a reconnecting DEALER continues its sequence", "Engine.senderOf",
 		`carry(l, cfg, &ticks)

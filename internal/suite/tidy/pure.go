@@ -42,6 +42,7 @@ var pure = map[string][]string{
 	"internal/topic":               nil,
 	"internal/transport/loopback":  nil,
 	"internal/transport/preamble":  nil,
+	"internal/transport/zone":      nil,
 	"lease/internal/machine":       nil,
 	"letters/internal/box":         nil,
 	"node":                         nil,

@@ -3,7 +3,10 @@ package netif
 import (
 	"net"
 	"net/netip"
+	"strconv"
 	"strings"
+
+	"github.com/zyremesh/go-zyre/internal/transport/zone"
 )
 
 // AddrPort converts the address of a socket, which may be of any type that prints as ip:port
@@ -21,4 +24,17 @@ func AddrPort(a net.Addr) netip.AddrPort {
 		at, _ = netip.ParseAddrPort(text) // zero after an error
 	}
 	return netip.AddrPortFrom(at.Addr().Unmap(), at.Port())
+}
+
+// ZoneSubstitute returns the index of an interface whose name is not valid as the zone of an endpoint, and
+// otherwise "".
+func ZoneSubstitute(name string) string {
+	if name == "" || zone.IsValid(name) {
+		return ""
+	}
+	ifc, err := net.InterfaceByName(name)
+	if err != nil {
+		return ""
+	}
+	return strconv.Itoa(ifc.Index)
 }

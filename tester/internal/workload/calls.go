@@ -112,9 +112,6 @@ func (s *Station) download(ctx context.Context, size int) error {
 	if err != nil {
 		return err
 	}
-	if addr, _ := endpoint.Addr(); addr.Is6() {
-		endpoint.Host = addr.WithZone(Interface).String()
-	}
 	var dialer net.Dialer
 	conn, err := dialer.DialContext(ctx, "tcp", net.JoinHostPort(endpoint.Host, tcpPort))
 	if err != nil {

@@ -1,0 +1,20 @@
+package nodefx
+
+import "time"
+
+// Details are the part of an input that only packages beacon and zyre provide.
+type Details struct {
+	// Age is how long a beacon has waited in its socket or, for node.Woke, how long the host has slept. It is 0
+	// if that is unknown.
+	Age time.Duration
+	// Zone is the IPv6 zone that the application sees in place of that of node.Up.Remote, unless it is empty.
+	Zone string
+}
+
+// DetailSlot holds the Details of the value that embeds it.
+type DetailSlot struct{ details Details }
+
+func (s *DetailSlot) inputDetails() *Details { return &s.details }
+
+// DetailsOf returns the Details in a beacon.Packet, node.Heard, node.Up or node.Woke.
+func DetailsOf(in interface{ inputDetails() *Details }) *Details { return in.inputDetails() }

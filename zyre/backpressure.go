@@ -23,7 +23,7 @@ func (w *peerConn) awaitRoom(msgs, bytes int) {
 	}
 	activeAt := time.Now()
 	progressed := w.throttle.Advance(q, activeAt)
-	if w.throttle.Spend(q, msgs, bytes) || w.readOnCredit(msgs, bytes, false) {
+	if w.throttle.Spend(q, msgs, bytes) || w.readAsBlocker(msgs, bytes) || w.readOnCredit(msgs, bytes, false) {
 		return
 	}
 	n.mu.Lock()
@@ -47,7 +47,7 @@ func (w *peerConn) awaitRoom(msgs, bytes int) {
 			return
 		}
 		progressed = w.throttle.Advance(q, time.Now())
-		if w.readOnCredit(msgs, bytes, progressed) {
+		if w.readAsBlocker(msgs, bytes) || w.readOnCredit(msgs, bytes, progressed) {
 			return
 		}
 		q.Reopen()
@@ -60,10 +60,11 @@ func (n *Node) noteUnread() {
 	events, _ := n.events.Size()
 	note := node.Note{
 		Text: "the node has stopped reading from peers, because the application is not receiving its events",
-		Info: fmt.Sprintf("%d events are queued: call Recv or Events to receive them, or set Config.Discard if the program needs none", events),
+		Info: fmt.Sprintf("%d events are queued: the program is busy or blocked, for example because nobody reads its output", events),
+	}
+	if !n.events.HasBeenRead() {
+		note.Info = fmt.Sprintf("%d events are queued: call Recv or Events to receive them, or set Config.Discard if the program needs none", events)
+		n.logLimiter.warnOnceByDefault(&note)
 	}
 	n.logLimiter.writeAt(slog.LevelWarn, &note)
-	if !n.events.HasBeenRead() {
-		n.logLimiter.warnOnceByDefault(&note, n.name)
-	}
 }

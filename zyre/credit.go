@@ -47,6 +47,11 @@ func (n *Node) limit(w *peerConn) {
 	w.limited = true
 	n.mu.credit.limitedConns = append(n.mu.credit.limitedConns, w)
 	n.stepLocked(&node.Credit{Link: w.link})
+	n.openReserve()
+}
+
+// openReserve starts grantCredit, which shrinks the reserve as the application catches up. The caller must hold mu.
+func (n *Node) openReserve() {
 	if !n.mu.credit.granting {
 		n.mu.credit.granting = true
 		n.events.StartAccounts()

@@ -47,9 +47,11 @@
 //
 // Whispers (to one peer) and shouts (to a group) are ZRE's own messages, on which topics and calls are
 // built. A program that uses whispers or shouts directly must keep reading [Node.Events]; any other
-// program should set Config.Discard. Do not send from the loop that reads events: two nodes that do so
-// can block each other until one disconnects the other. Send from a second goroutine, as examples/echo
-// does.
+// program should set Config.Discard.
+//
+// The loop that reads events may also send, as examples/echo does. Two such loops cannot deadlock until one
+// has fallen behind by 192 MiB or a million messages. If three or more all send to each other, the limit is
+// 64 MiB or 65,536 messages. For more, send from a second goroutine: see [Node.Whisper].
 //
 // A layer is a component that runs on top of a node, such as a service.Mesh, a shared map or a lease.
 // Layers handle their own messages, and [Node.Shutdown] closes them.

@@ -68,11 +68,11 @@ const (
 // The values of Event.Reason, which explain why a peer has exited.
 const (
 	ReasonGoodbye  = node.ReasonGoodbye  // the peer shut down gracefully
-	ReasonExpired  = node.ReasonExpired  // it was silent for Config.Expired
+	ReasonExpired  = node.ReasonExpired  // it was silent for Config.Expired, or this node was suspended for too long
 	ReasonRefused  = node.ReasonRefused  // its process exited: its port refuses connections
 	ReasonSequence = node.ReasonSequence // messages from it were lost in transit
 	ReasonOverflow = node.ReasonOverflow // it made no progress for Config.SlowPeer
-	ReasonReplaced = node.ReasonReplaced // it restarted or moved, or another node took over its endpoint
+	ReasonReplaced = node.ReasonReplaced // it restarted, moved or began a new session, or another node took over its endpoint
 	ReasonProtocol = node.ReasonProtocol // it violated the protocol
 	ReasonClosed   = node.ReasonClosed   // its connection closed, but its port still accepts connections
 	ReasonRevoked  = node.ReasonRevoked  // its access was revoked: see Node.Revoke

@@ -65,6 +65,9 @@ func (n *Node) awaitFlush(ctx context.Context, f *flushCall) error {
 		case <-poll.C:
 			n.mu.Lock()
 			n.reviewFlush(f, n.unconfirmedBytes)
+			for _, m := range f.marks {
+				n.noteBlocker(m.Peer)
+			}
 			n.unlock()
 		}
 	}

@@ -14,7 +14,7 @@ import (
 // own application's queues. A field that is zero takes the default shown in its comment.
 type Limits struct {
 	Peers       int // known peers: 4096
-	Groups      int // groups of one peer: 1024
+	Groups      int // groups of one peer: 1024; it does not change how many this node may join
 	Headers     int // headers of one peer: 256
 	HeaderBytes int // size of all headers of one peer: 64 KiB
 
@@ -41,8 +41,12 @@ type Limits struct {
 	//
 	// If the node has layers (see [Node.Handle]), their calls and lease renewals could be
 	// stuck behind messages for a slow application. The node therefore also reads the messages
-	// that are already in flight. To hold them, it raises the limits by up to 16 times
-	// EventMsgs and twice EventBytes.
+	// that are already in flight. To hold them, it adds a reserve of up to 16 times
+	// EventMsgs and twice EventBytes to the limits.
+	//
+	// With or without layers, the node also reads a peer's messages into that reserve if sends to
+	// the peer have been blocked for a second, and the application has received nothing meanwhile:
+	// see [Node.Whisper]. By default, the queue and its reserve together hold 192 MiB.
 	EventMsgs  int // 65,536
 	EventBytes int // 64 MiB
 

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"context"
 	"log/slog"
+	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/diagnosis"
@@ -20,18 +20,20 @@ const noteBurst = 3
 
 // logLimiter logs the notes of the engine, each text at a limited rate.
 type logLimiter struct {
-	log                *slog.Logger
-	isConfigured       bool        // the application has set Config.Logger
-	hasWarnedByDefault atomic.Bool // warnOnceByDefault has logged
+	log          *slog.Logger
+	isConfigured bool // the application has set Config.Logger
+	nodeName     string
 
-	mu   sync.Mutex
-	rate loglimit.Limiter[string] // by text; guarded by mu
+	mu              sync.Mutex
+	rate            loglimit.Limiter[string] // by text; guarded by mu
+	warnedByDefault []string                 // the texts that warnOnceByDefault has logged; guarded by mu
 }
 
 func newLogLimiter(log *slog.Logger, id ID, name string) *logLimiter {
 	return &logLimiter{
 		log:          cmp.Or(log, slog.New(slog.DiscardHandler)).With("node", name, "id", id.String()),
 		isConfigured: log != nil,
+		nodeName:     name,
 		rate:         loglimit.Limiter[string]{Burst: noteBurst},
 	}
 }
@@ -43,6 +45,9 @@ func (l *logLimiter) write(note *node.Note) {
 	switch note.Text {
 	case node.NoteDuplicateID, node.NoteOwnID, naming.NoteSharedID, diagnosis.NoteStuck, noteFalseName, leaves.StaticIsLeaf:
 		level = slog.LevelWarn
+	case noteReserveFull, noteBlockerLost:
+		level = slog.LevelWarn
+		l.warnOnceByDefault(note)
 	}
 	l.writeAt(level, note)
 }
@@ -76,10 +81,17 @@ func (l *logLimiter) writeAt(level slog.Level, note *node.Note) {
 }
 
 // warnOnceByDefault passes a warning to slog.Default if the application has set no Config.Logger.
-// It does so once in the life of the node, and never blocks.
-func (l *logLimiter) warnOnceByDefault(note *node.Note, nodeName string) {
-	if l.isConfigured || l.hasWarnedByDefault.Swap(true) {
+// It does so once for each text in the life of the node, and never blocks.
+func (l *logLimiter) warnOnceByDefault(note *node.Note) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.isConfigured || slices.Contains(l.warnedByDefault, note.Text) {
 		return
 	}
-	go slog.Warn("zyre: "+note.Text, "node", nodeName, "info", note.Info)
+	l.warnedByDefault = append(l.warnedByDefault, note.Text)
+	args := []any{"node", l.nodeName, "info", note.Info}
+	if !note.Peer.IsZero() {
+		args = append(args, "peer", note.Peer.String())
+	}
+	go slog.Warn("zyre: "+note.Text, args...)
 }

@@ -104,6 +104,7 @@ type Node struct {
 		reads     readTracker
 		topics    topicHooks
 		credit    creditors
+		blockers  blockers
 		flusher   flusher
 		flushes   flushTable
 		scratch   sendScratch
@@ -153,7 +154,8 @@ func (n *Node) endpoints() []string {
 // of UTF-8. Joining a group again has no effect.
 //
 // The error matches ErrInvalidGroup, ErrClosed, or ErrTooLarge if the node would be in
-// more groups than peers accept.
+// more than 1024 groups, including those of its layers. That limit is fixed, because peers with the
+// default Limits would disconnect the node. Limits.Groups applies only to the groups of peers.
 func (n *Node) Join(group string) error {
 	if err := checkGroup(group); err != nil {
 		return err

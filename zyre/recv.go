@@ -28,6 +28,9 @@ func (n *Node) RecvBatch(ctx context.Context, buf []Event) (int, error) {
 // Events returns an iterator over the results of Recv. It stops after yielding the first error. If
 // you need a channel, range over Events in a goroutine, and forward the events with your own
 // overflow policy. The loop owns the frames of each event: see [Event].
+//
+// Check the error first. The event that comes with it is the zero Event, whose Kind is Ready
+// and prints as READY.
 func (n *Node) Events(ctx context.Context) iter.Seq2[Event, error] {
 	return func(yield func(Event, error) bool) {
 		for {

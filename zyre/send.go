@@ -39,6 +39,16 @@ type sendScratch struct {
 // and Limits.QueueBytes) or the peer has asked this node to slow down, it blocks until
 // there is room, ctx is done, or the peer exits.
 //
+// Whisper may be called from the loop that receives events. If the peer's program does the
+// same, and both block for a second, each node reads the other's messages into a reserve. With
+// the default Limits, a loop can thus fall behind by 192 MiB or a million messages. If three or
+// more loops all send to each other, the limit is 64 MiB or 65,536 messages. Beyond that, the
+// node logs a warning, and the session ends after Config.SlowPeer. Send from a second goroutine
+// if you need more, or if you cannot let one slow peer delay the loop.
+//
+// If a peer exits with messages in the reserve, and reconnects, Whisper returns ErrUnknownPeer
+// instead of blocking until the application has received those messages.
+//
 // The error matches ErrUnknownPeer, ErrTooLarge, ErrClosed, or ctx.Err(). It also
 // matches ErrSlowPeer if ctx was done while the queue was full. After an error, the
 // message is not sent, and later messages are unaffected.
@@ -54,6 +64,9 @@ func (n *Node) Whisper(ctx context.Context, peer ID, frames ...[]byte) error {
 		n.mu.scratch.largeWhisper = framing.Size(n.mu.scratch.frames) >= sharedContent
 		err := n.request(&n.mu.scratch.whisper)
 		n.mu.scratch.largeWhisper = false
+		if errors.Is(err, ErrSlowPeer) && n.answersEndedSession(&n.mu.scratch.whisper) {
+			return ErrUnknownPeer
+		}
 		if err == nil && n.mu.observers.wantMessages {
 			n.notifyMessage(Message{Sent: true, Kind: Whisper, Peer: peer, Frames: len(n.mu.scratch.frames), Bytes: framing.Size(n.mu.scratch.frames)})
 		}

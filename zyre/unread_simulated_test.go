@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -63,6 +64,7 @@ func TestUnreadEventsAreLogged(t *testing.T) {
 		byDefault int // warnings that go to slog.Default
 	}{
 		{name: "with a logger", hasLogger: true},
+		{name: "with a logger, in a program that reads events", hasLogger: true, received: 1},
 		{name: "without a logger", byDefault: 1},
 		{name: "without a logger, in a program that reads events", received: 1},
 	} {
@@ -77,9 +79,8 @@ func TestUnreadEventsAreLogged(t *testing.T) {
 					logger = slog.New(slog.NewTextHandler(own, &slog.HandlerOptions{Level: slog.LevelWarn}))
 				}
 				overfill(lan, logger, c.received)
-				if logged := own.warningsAboutDiscard() > 0; logged != c.hasLogger {
-					t.Errorf("Config.Logger has a warning: %v, want %v", logged, c.hasLogger)
-				}
+				check.Equal(t, "Config.Logger has a warning", len(own) > 0, c.hasLogger)
+				check.Equal(t, "it advises Recv", own.warningsAboutDiscard() > 0, c.hasLogger && c.received == 0)
 				if n := standard.warningsAboutDiscard(); n != c.byDefault {
 					t.Errorf("slog.Default has %d warnings, want %d", n, c.byDefault)
 				}

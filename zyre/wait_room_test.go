@@ -43,7 +43,7 @@ func TestSendDeadlockIsExplained(t *testing.T) {
 				t.Errorf("%s finds %+v", n.Name(), found)
 			}
 		}
-		<-time.After(10 * time.Second)
+		<-time.After(20 * time.Second) // the reserve fills, and then SlowPeer passes
 		told := false
 		first.Range(func(_, err any) bool {
 			t.Log(err)

@@ -173,7 +173,7 @@ func (r *Evidence) checkApplication() {
 			whom = "peer " + t.Peer.String()[:6]
 		}
 		r.add(Warning, Finding{Code: findStuck, Peer: t.Peer,
-			Text: fmt.Sprintf("The application is blocked sending to %s, and %s. If the other side does the same, both block until one disconnects the other (reason overflow).",
+			Text: fmt.Sprintf("The application is blocked sending to %s, and %s. If the other side does the same, and their event queues use up their reserves, one disconnects the other (reason overflow).",
 				whom, t.Info),
 			Advice: "Send and receive in different goroutines, so that the application always receives."})
 	}

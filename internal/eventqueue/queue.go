@@ -77,6 +77,7 @@ type Queue struct {
 	head, tail  *chunk
 	msgs, bytes int          // whispers and shouts not returned yet, and the bytes of their content and of the headers of Enter events
 	events      int          // all events not returned yet, and those that were returned from cur
+	returned    uint64       // whispers and shouts that have left msgs
 	cancelAt    int          // number of events other than messages at which cancel runs
 	room        clock.Signal // broadcast when full ends
 	closed      bool
@@ -243,6 +244,13 @@ func (q *Queue) Size() (events, bytes int) {
 	return q.events, q.bytes
 }
 
+// Totals returns how many whispers and shouts were added, and how many were returned, up to a chunk too few.
+func (q *Queue) Totals() (added, returned uint64) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return q.returned + uint64(q.msgs), q.returned
+}
+
 // ErrDiscard is the error of receiving from a queue that discards its events.
 var ErrDiscard = errors.New("zyre: cannot receive events: this node was started with Config.Discard")
 
@@ -404,6 +412,7 @@ func (q *Queue) finishRun(c *chunk) {
 func (q *Queue) subtract(events, msgs, bytes int) {
 	q.events -= events
 	q.msgs -= msgs
+	q.returned += uint64(msgs)
 	q.bytes -= bytes
 	q.msgCredit.consumed += msgs
 	q.byteCredit.consumed += bytes

@@ -60,6 +60,15 @@ func (q *Queue) UseReserve(msgs, bytes int) bool {
 	return true
 }
 
+// FitsReserve reports whether the queue, with more messages, would stay within its configured limits and the whole
+// reserve. UseReserve alone does not ensure that if the queue was refilled while its limits were being lowered.
+func (q *Queue) FitsReserve(msgs, bytes int) bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	maxMsgs, maxBytes := q.configuredLimits()
+	return (q.msgs+msgs-1)/(1+reserveMsgsFactor) < maxMsgs && (q.bytes+bytes-1)/(1+reserveBytesFactor) < maxBytes
+}
+
 // Grant returns the credit for each of the senders, after the application has made progress.
 func (q *Queue) Grant(senders int) (msgs, bytes int) {
 	q.mu.Lock()

@@ -88,3 +88,15 @@ func TestCreditRounds(t *testing.T) {
 		t.Errorf("grant %d without a limit", grant)
 	}
 }
+
+func TestFitsReserveCountsFromTheConfiguredLimits(t *testing.T) {
+	q := New(10, 1000)
+	q.UseReserve(100, 2000)
+	q.msgs = 160
+	q.bytes = 2900
+	for c, want := range map[[2]int]bool{{10, 100}: true, {11, 0}: false, {0, 101}: false} {
+		if got := q.FitsReserve(c[0], c[1]); got != want {
+			t.Errorf("FitsReserve returns %v for %v", got, c)
+		}
+	}
+}

@@ -40,6 +40,9 @@ type Node struct {
 	// Changed returns a channel that is closed at the next change of the peers, the policy, or the node's own
 	// groups or addresses. It returns nil once the node is closing.
 	Changed func() <-chan struct{}
+	// OversleptAt returns when the node last reported the Exit of a peer that had timed it out during a sleep, or
+	// the zero time. Such a peer reconnects immediately.
+	OversleptAt func() time.Time
 	// CheckAlive is the argument of namesake.Narrow.
 	CheckAlive namesake.Check
 	// NoteProgress records that the application has processed one event of a batch. Peers otherwise

@@ -8,6 +8,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/chat/ui"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/talk"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -49,7 +50,8 @@ func (c *Session) onNodeEvent(ev *zyre.Event, who talk.Who) {
 		c.note("%s left %s", c.style.Who(who), console.Escape(ev.Group))
 	case ev.Kind == zyre.Exit:
 		delete(c.announced, ev.Peer)
-		// After a laptop has slept, all its peers are replaced at once. The side column shows who is here.
+		// After a laptop has slept, all its peers reconnect together. The side column shows who is here.
+		ev = c.afterSleep(ev)
 		if ev.Reason == zyre.ReasonReplaced && ui.IsWindow(c.screen) {
 			c.joinBurstStart = time.Now()
 		} else if !v.isBrief {
@@ -60,6 +62,16 @@ func (c *Session) onNodeEvent(ev *zyre.Event, who talk.Who) {
 	case ev.Kind == zyre.Silent:
 		c.note("%s is not responding", c.style.Who(who))
 	}
+}
+
+// afterSleep returns an Exit event as the user should read it. A peer that has timed out this chat during a sleep is
+// not gone, but reconnecting.
+func (c *Session) afterSleep(exit *zyre.Event) *zyre.Event {
+	if exit.Reason == zyre.ReasonExpired && time.Since(hooks.Of(c.node).OversleptAt()) < joinBurstWindow {
+		exit = new(*exit)
+		exit.Reason = zyre.ReasonReplaced
+	}
+	return exit
 }
 
 func (c *Session) entered(ev *zyre.Event, who string) {

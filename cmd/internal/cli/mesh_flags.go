@@ -188,6 +188,7 @@ func (f *MeshFlags) Config(logs io.Writer) (zyre.Config, error) {
 	if missing, have := missingInterfaces(cmp.Or(f.Interface, beacon.DefaultSelector())); len(missing) > 0 && cfg.Logger != nil {
 		cfg.Logger.Warn("no such interface", "want", strings.Join(missing, ","), "have", strings.Join(have, ","))
 	}
+	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler)) // without one, the node warns through slog.Default
 	if f.idFile != "" {
 		cfg.ID, err = zyre.LoadID(f.idFile)
 	}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -110,9 +109,6 @@ func (c *logCollect) run(cmd *cobra.Command, flags *cli.MeshFlags, to *storeFlag
 		return err
 	}
 	cfg.Logger = cfg.Node.Logger
-	if cfg.Logger == nil {
-		cfg.Logger = slog.New(slog.DiscardHandler)
-	}
 	ctx := cmd.Context()
 	s, err := to.open(ctx, openMode{create: true, write: true, sync: c.sync, log: cfg.Logger})
 	if err != nil {

@@ -128,6 +128,29 @@ start (void)
     pthread_create (&thread, NULL, print_events, NULL);
 }
 
+/*  Starts the node as the client of package plainloop. It sends a burst to the first peer that
+    joins a group, and reports when it has received as many whispers. */
+static void
+burst (int count, size_t size, bool shouts)
+{
+    void *body = calloc (size, 1);
+    zyre_start (node);
+    for (int received = 0; received < count;) {
+        zyre_event_t *event = zyre_event_new (node);
+        received += streq (zyre_event_type (event), "WHISPER");
+        for (int i = 0; i < count && streq (zyre_event_type (event), "JOIN"); i++) {
+            zmsg_t *message = zmsg_new ();
+            zmsg_addmem (message, body, size);
+            if (shouts)
+                zyre_shout (node, zyre_event_group (event), &message);
+            else
+                zyre_whisper (node, zyre_event_peer_uuid (event), &message);
+        }
+        zyre_event_destroy (&event);
+    }
+    puts ("{\"event\":\"answered\"}");
+}
+
 #ifdef ZYRE_BUILD_DRAFT_API
 /*  Enables CURVE with a certificate file, and admits the keys in a directory. */
 static void
@@ -156,6 +179,9 @@ perform (const char *line)
         pause_ms = atoi (member (line, "pause_ms"));
         start ();
     }
+    else if (streq (command, "burst"))
+        burst (atoi (member (line, "count")), atoi (member (line, "size")),
+               streq (member (line, "shouts"), "true"));
     else if (streq (command, "stop"))
         zyre_stop (node);
     else if (streq (command, "join"))

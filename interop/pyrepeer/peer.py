@@ -63,6 +63,24 @@ def frames_of(command: dict[str, str]) -> list[bytes]:
     return [bytes.fromhex(frame) for frame in command["frames"].split(",")[:-1]]
 
 
+def burst(node: Node, count: int, size: int, *, shouts: bool) -> None:
+    """Starts the node as the client of package plainloop.
+
+    It sends a burst to the first peer that joins a group, and reports when it has received as many whispers.
+    """
+    node.start()
+    received = 0
+    while received < count:
+        kind, peer, _name, *rest = node.recv()
+        received += kind == b"WHISPER"
+        for _ in range(count if kind == b"JOIN" else 0):
+            if shouts:
+                node.shout(rest[0].decode(), [bytes(size)])
+            else:
+                node.whisper(uuid.UUID(bytes=peer), [bytes(size)])
+    tell({"event": "answered"})
+
+
 def perform(node: Node, command: dict[str, str]) -> None:
     verb = command["do"]
     if verb == "header":
@@ -74,6 +92,8 @@ def perform(node: Node, command: dict[str, str]) -> None:
         tell({"event": "started", "peer": node.uuid().hex})
         pause = int(command["pause_ms"]) / 1000
         threading.Thread(target=print_events, args=(node, pause), daemon=True).start()
+    elif verb == "burst":
+        burst(node, int(command["count"]), int(command["size"]), shouts=command["shouts"] == "true")
     elif verb == "stop":
         node.stop()
     elif verb == "join":

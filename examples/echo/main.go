@@ -7,6 +7,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"log"
 	"os"
 	"os/signal"
@@ -33,31 +34,23 @@ func main() {
 	}
 }
 
-// echo answers whispers until ctx ends or the node is closed. A second goroutine
-// sends the answers, so that the receive loop never waits for a peer.
+// echo answers whispers until ctx ends or the node is closed.
+//
+// If a client sends without ever reading, its queues fill up, and Whisper blocks. That delays the other
+// clients too, until the node disconnects that one after 10 s (Config.SlowPeer).
 func echo(ctx context.Context, node *zyre.Node) {
-	answers := make(chan zyre.Event, 1000)
-	defer close(answers)
-	go func() {
-		for ev := range answers {
-			send, cancel := context.WithTimeout(ctx, time.Second)
-			if err := node.Whisper(send, ev.Peer, ev.Frames...); err != nil {
-				log.Printf("cannot reply to %q: %v", ev.Name, err)
-			}
-			cancel()
-		}
-	}()
 	for ev, err := range node.Events(ctx) {
 		if err != nil {
 			return
 		}
-		if ev.Kind != zyre.Whisper {
-			continue
-		}
-		select {
-		case answers <- ev:
-		default:
-			log.Printf("dropped the reply to %q: 1000 replies are already queued", ev.Name)
+		switch {
+		case ev.Kind == zyre.Whisper:
+			err := node.Whisper(ctx, ev.Peer, ev.Frames...)
+			if err != nil && !errors.Is(err, zyre.ErrUnknownPeer) { // a client that has left needs no reply
+				log.Printf("cannot reply to %q: %v", ev.Name, err)
+			}
+		case ev.Kind == zyre.Exit && ev.Reason != zyre.ReasonGoodbye:
+			log.Printf("lost %q (%s), with %d unconfirmed replies", ev.Name, ev.Reason, ev.Lost)
 		}
 	}
 }

@@ -26,10 +26,10 @@ func main() {
 	log.Printf("%s is ready; Ctrl-C stops it", node.Name())
 	echo(ctx, node)
 
-	// ctx is canceled by now, which would give Close only one second to send queued replies.
+	// ctx is canceled by now, which would give Shutdown only one second to send queued replies.
 	closing, cancel := context.WithTimeout(context.Background(), 2*time.Second)
 	defer cancel()
-	if err := node.Close(closing); err != nil {
+	if err := node.Shutdown(closing); err != nil {
 		log.Print(err)
 	}
 }

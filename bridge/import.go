@@ -39,7 +39,7 @@ func (b *Bridge) serve(wanted calls.Served) {
 		if offers[name] != nil {
 			continue
 		}
-		s, err := b.mesh.Serve(name, b.relay, markRelayed,
+		s, err := b.mesh.Serve(name, b.relay, hooks.LayerEndpoint, markRelayed,
 			service.Parallel(calls.MaxCalls/4), service.Waiting(0), service.Metadata(map[string]string{"bridge": b.cfg.Site}))
 		if err == nil {
 			offers[name] = s

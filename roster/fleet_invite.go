@@ -178,7 +178,7 @@ func (f *fleetInviter) run(ctx context.Context, mesh *service.Mesh) (members []s
 	// The directory may be a restored backup, so fetch the members' roster before signing anything.
 	_ = hooks.Guard(f.node).AwaitSettled(ctx) // The loop below handles the end of ctx.
 	propagate(ctx, f.node)
-	if _, err := mesh.Serve(joinService, f.handle); err != nil {
+	if _, err := mesh.Serve(joinService, f.handle, hooks.LayerEndpoint); err != nil {
 		return nil, err
 	}
 	for {

@@ -85,7 +85,7 @@ func Invite(ctx context.Context, ownerDir string, cfg zyre.Config, name string, 
 	defer closeNode(in.node)
 	// If the device was killed before it confirmed, joining the mesh counts as confirmation.
 	in.node.Observe(zyre.Observer{Event: func(ev *zyre.Event) { in.confirmed(hooks.Guard(in.node).Key(ev.Peer)) }})
-	if _, err := mesh.Serve(joinService, in.handle, service.Parallel(1)); err != nil {
+	if _, err := mesh.Serve(joinService, in.handle, hooks.LayerEndpoint, service.Parallel(1)); err != nil {
 		return nil, err
 	}
 	if err := dialNewcomers(codeNode, cfg.Peers, in.dir, name); err != nil {

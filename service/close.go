@@ -47,6 +47,9 @@ type lifecycle struct {
 	leftAt    time.Time    // when this node last left the group of a service
 	aborted   bool         // a call was aborted because the context of Close ended
 	changed   clock.Signal // broadcast when a condition of waitUntil may have changed
+
+	hasSealed         bool // Node.Shutdown has reached an endpoint of the application
+	hasExplainedOrder bool // the warning about a layer that closes before its handlers was logged
 }
 
 // Close stops offering the service. Queued and newly arriving calls go to other instances. Close
@@ -104,11 +107,11 @@ func (s *Service) drain() {
 	if len(g.own) == 0 {
 		delete(m.services, g.name)
 		m.engine.Left(m.node.ID(), g.name)
-		m.leftAt = time.Now()
 		ending = append(ending, g.system...)
 	}
 	m.draining = append(m.draining, ending...)
 	for _, ends := range ending {
+		ends.isClosing = true
 		m.engine.Drain(m.clock.Now(), ends.offer)
 	}
 	m.perform()
@@ -119,7 +122,11 @@ func (m *Mesh) announce(service string) error {
 	m.announcing.Lock()
 	defer m.announcing.Unlock()
 	m.mu.Lock()
-	offered := m.services[service] != nil
+	g := m.services[service]
+	offered := g != nil && slices.ContainsFunc(g.own, func(s *Service) bool { return !s.isClosing })
+	if !offered && m.joined[service] {
+		m.leftAt = time.Now()
+	}
 	m.mu.Unlock()
 	if offered == m.joined[service] {
 		return nil

@@ -10,10 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/goroutine"
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/service/engine"
-	"github.com/zyremesh/go-zyre/service/internal/enginehooks"
-	"github.com/zyremesh/go-zyre/zyre"
 )
 
 var errGoexit = errors.New("the handler called runtime.Goexit")
@@ -36,6 +33,7 @@ func (x *execution) call(began mono.Time) (body []byte, failure *Failure) {
 	r := &x.ctx.request
 	name := r.Name
 	var text string // the error for $stats
+	var cause failureCause
 	returned := false
 	defer func() {
 		if !returned {
@@ -44,6 +42,9 @@ func (x *execution) call(began mono.Time) (body []byte, failure *Failure) {
 		}
 		x.endedAt = x.mesh.clock.Now()
 		x.mesh.mu.Lock()
+		if cause != ownFailure {
+			x.noteInterruption(cause)
+		}
 		if failure != engine.Busy {
 			x.service.handlerStats.add(x.endedAt.Sub(began), failure != nil, text)
 		}
@@ -54,6 +55,7 @@ func (x *execution) call(began mono.Time) (body []byte, failure *Failure) {
 		err = goroutine.ExplainNil(err)
 		text = err.Error()
 		failure = x.failureOf(err, text)
+		cause = causeOf(err, failure)
 	}
 	returned = true
 	return body, failure
@@ -83,13 +85,8 @@ func (x *execution) failureOf(err error, text string) *Failure {
 	failure, ok := errors.AsType[*Failure](err)
 	// A refusal by the rules would wrongly imply to the caller that this handler has not run.
 	passesRefusal := nested && errors.Is(err, access.ErrDenied)
-	isCutShort := errors.Is(err, context.Canceled) || errors.Is(err, zyre.ErrClosed)
-	switch {
-	case !ok && errors.Is(err, naming.ErrServiceEnded):
-		return &Failure{Code: enginehooks.CodeInterrupted, Text: text}
-	case !ok && isCutShort:
-		return &Failure{Code: enginehooks.CodeCutShort, Text: text}
-	case !ok || passesRefusal || failure.Code < 400 || failure.Code > 599:
+	isValid := ok && failure.Code >= 400 && failure.Code <= 599
+	if !isValid || passesRefusal {
 		return &Failure{Code: engine.CodeFailed, Text: text}
 	}
 	return failure

@@ -120,6 +120,7 @@ type Service struct {
 	group             *group
 	handlerStats      handlerStats
 	callers           map[zyre.ID]bool // the connected peers that it has answered; guarded by the Mesh's mu
+	isClosing         bool             // it is sealed or closed; guarded by the Mesh's mu
 	layer             *hooks.Layer     // nil for $ping, $info and $stats
 }
 
@@ -173,7 +174,7 @@ func (m *Mesh) Serve(name string, h Handler, opts ...ServeOption) (*Service, err
 	g.own = append(g.own, s)
 	// Shutdown closes layers in reverse order of creation. The service is a layer of its own, so that
 	// it closes before the maps and boxes that its handler uses.
-	s.layer = &hooks.Layer{Name: fmt.Sprintf("service %q", name), Close: s.Close}
+	s.layer = &hooks.Layer{Name: fmt.Sprintf("service %q", name), Close: s.shutDown}
 	hooks.LayersOf(m.node).Add(s.layer)
 	first := m.services[service] == nil
 	if first {
@@ -213,5 +214,5 @@ func (m *Mesh) serves(service string) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	g := m.services[service]
-	return g != nil && slices.ContainsFunc(g.own, func(s *Service) bool { return !hooks.Of(s).Relayed })
+	return g != nil && slices.ContainsFunc(g.own, func(s *Service) bool { return !s.isClosing && !hooks.Of(s).Relayed })
 }

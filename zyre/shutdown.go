@@ -57,6 +57,10 @@ func (n *Node) OnShutdown(name string, f func(context.Context) error) (remove fu
 // [Node.OnShutdown]. Shutdown continues if a layer fails or panics. It returns all errors joined
 // together, each labeled with the name of its layer.
 //
+// Each endpoint of a service is a layer. When Shutdown reaches the application's newest one, all of the
+// application's endpoints send new remote calls to other instances, if there are any. Open what handlers
+// use before you offer them, so that it closes after they have returned.
+//
 // When the deadline of ctx passes, the remaining layers abort their work. If the node drops messages
 // because ctx has ended, the error matches both ctx.Err() and ErrUnconfirmed.
 //
@@ -85,7 +89,7 @@ func (n *Node) Shutdown(ctx context.Context) error {
 	first := false
 	s.once.Do(func() {
 		first = true
-		s.hasBegun.Store(true)
+		hooks.LayersOf(&n.nodeHooks).IsClosing.Store(true)
 		s.start(ctx, n)
 	})
 	if inCallback {
@@ -98,12 +102,13 @@ func (n *Node) Shutdown(ctx context.Context) error {
 }
 
 // isClosing implements hooks.Node.IsClosing.
-func (n *Node) isClosing() bool { return n.teardown.hasBegun.Load() || n.life.closeCalled.Load() }
+func (n *Node) isClosing() bool {
+	return hooks.LayersOf(&n.nodeHooks).IsClosing.Load() || n.life.closeCalled.Load()
+}
 
 // teardown is the state of Node.Shutdown.
 type teardown struct {
 	once         sync.Once
-	hasBegun     atomic.Bool
 	closers      goroutine.Callbacks                     // the goroutines that close layers
 	abortCurrent atomic.Pointer[context.CancelCauseFunc] // aborts the layer that is being closed
 

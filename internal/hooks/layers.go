@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"sync/atomic"
 )
 
 // Layer is something that Node.Shutdown closes before it closes the node.
@@ -22,6 +23,9 @@ type Layer struct {
 // Layers of this module use it instead of Node.OnShutdown for two reasons: it supports InCallback,
 // and a layer knows its *Layer before it is added, so Remove cannot race with the constructor.
 type Layers struct {
+	// IsClosing is set when Node.Shutdown begins to close the layers.
+	IsClosing atomic.Bool
+
 	mu    sync.Mutex
 	stack []*Layer
 }
@@ -54,6 +58,16 @@ func (s *Layers) Top() *Layer {
 		return nil
 	}
 	return s.stack[len(s.stack)-1]
+}
+
+// Below returns the layer that closes after l, or nil.
+func (s *Layers) Below(l *Layer) *Layer {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if i := slices.Index(s.stack, l); i > 0 {
+		return s.stack[i-1]
+	}
+	return nil
 }
 
 // Names returns the names of all layers, oldest first.

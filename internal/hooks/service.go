@@ -27,4 +27,10 @@ type Service struct {
 	KeysPerMember bool
 	// Relayed marks an endpoint that a bridge offers on behalf of another site.
 	Relayed bool
+	// IsLayer marks an endpoint of one of this module's layers. The application's handlers may depend on it, so
+	// it accepts calls until Node.Shutdown reaches it.
+	IsLayer bool
 }
+
+// LayerEndpoint is a service.ServeOption that sets Service.IsLayer.
+func LayerEndpoint[S Holder[Service]](s S) { Of(s).IsLayer = true }

@@ -3,6 +3,8 @@ package naming
 import (
 	"errors"
 	"strings"
+
+	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
 
 // DeniedCode is the code of the FAIL response to a denied call.
@@ -21,6 +23,13 @@ var ErrDenied = errors.New("the rules of the roster do not allow it")
 // may still be running. Released peers recognize its text.
 var ErrServiceEnded = errors.New("the service has ended")
 
+// ErrInterrupted is matched by the failure of a call that has no result because its instance was stopping. A
+// handler returns an error that matches it if only the handler knows that.
+var ErrInterrupted = errors.New("the call was interrupted")
+
+// ErrDiverted is matched, together with service.ErrBusy, if the only instance that a call may use is shutting down.
+var ErrDiverted = errors.New("the instance is shutting down")
+
 // RefusedVerb returns the denied verb if a FAIL response was caused by the rules, and "" otherwise. It
 // checks the text, because a handler may use the same code for its own reasons.
 func RefusedVerb(code int, text string) string {
@@ -35,3 +44,6 @@ func RefusedVerb(code int, text string) string {
 	}
 	return verb
 }
+
+// Interrupted returns an error with the text of err that matches both err and ErrInterrupted.
+func Interrupted(err error) error { return errtext.New(err.Error(), err, ErrInterrupted) }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/service/internal/enginehooks"
 	"github.com/zyremesh/go-zyre/service/internal/served"
 	"github.com/zyremesh/go-zyre/service/wire"
 	"github.com/zyremesh/go-zyre/zre"
@@ -107,7 +108,7 @@ func (a *Answer) Next() (msg []byte, last, over bool) {
 		f := a.run.failure
 		a.outcome = f
 		text := f.Text[:min(len(f.Text), maxText)]
-		return encode("FAIL", []byte(text), failWords(a.id, f, a.run.interrupted)...), true, false
+		return encode("FAIL", []byte(text), failWords(a.id, f, enginehooks.Of(a.run).WasInterrupted)...), true, false
 	case len(a.parts) == 0 && !a.restNeedsPart():
 		a.outcome = nil
 		if a.last == nil {
@@ -200,7 +201,7 @@ func (e *Engine) giveUp(a *Answer, f *Failure) {
 
 // redirect answers BUSY to a call that has not started, so that its caller tries again.
 func (e *Engine) redirect(a *Answer) {
-	e.reply(a.peer.id, "BUSY", "", a.id)
+	e.sendBusy(a.run.Offer, a.peer.id, a.id)
 	a.outcome = ErrBusy
 	e.drop(a)
 }

@@ -49,7 +49,7 @@ const (
 	rankGood    rank = iota
 	rankLate         // a call timed out there, and no probe is due
 	rankSilent       // it has failed its PING
-	rankLacking      // it recently lacked the endpoint
+	rankLacking      // it recently lacked the endpoint, or diverted a call of it
 	ranks
 )
 
@@ -92,6 +92,9 @@ func (e *Engine) pick(now mono.Time, c *Call) (chosen *instance, occupied []*ins
 		default:
 			ch.free = append(ch.free, in)
 		}
+	}
+	if len(c.divertedBy) > 0 {
+		ch.avoidStopping(c)
 	}
 	best := ch.best(now, c)
 	if s.slowStart != nil { // A call that has waited for an idle instance must get it.

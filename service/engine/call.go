@@ -28,6 +28,7 @@ type Request struct {
 
 // Call is a call in progress.
 type Call struct {
+	callHooks
 	Ref      any // for the driver's use
 	req      Request
 	name     string // name of the service
@@ -38,7 +39,7 @@ type Call struct {
 	timedOut bool // its caller has given up because of req.Timeout
 	err      error
 
-	interruption *Failure // why it left a closing instance; its result if no other has the endpoint
+	interruption error // why it left a closing instance; its result if no other has the endpoint
 
 	attempt // the current or last one
 	hedging
@@ -46,6 +47,7 @@ type Call struct {
 	holding
 
 	busy           []zre.ID // instances that refused it since the last pause
+	divertedBy     []zre.ID // instances that refused it because their nodes shut down
 	tooSmall       []zre.ID // instances whose message size limit the request exceeds
 	backoff        time.Duration
 	denial         *Failure      // why the connected instances are not allowed to serve it
@@ -350,7 +352,8 @@ func (e *Engine) end(c *Call, err error) {
 
 // deniesRun reports whether err guarantees that the call has not run.
 func deniesRun(err error) bool {
-	return err == ErrBusy || err == ErrNoInstance || isRefusal(err) || isNoEndpoint(err)
+	isBusy := err == ErrBusy || err == errDiverted
+	return isBusy || err == ErrNoInstance || isRefusal(err) || isNoEndpoint(err)
 }
 
 // instanceExited records that no answer will come. Whether the call may have run is decided at the

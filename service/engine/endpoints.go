@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/service/wire"
+	"github.com/zyremesh/go-zyre/zre"
 )
 
 // Instances announce services, not endpoints, so a call can reach an instance that lacks its
@@ -38,6 +39,16 @@ func noEndpoint() *Failure { return &Failure{CodeNoEndpoint, noEndpointText} }
 func isNoEndpoint(err error) bool {
 	f, ok := errors.AsType[*Failure](err)
 	return ok && *f == *noEndpoint()
+}
+
+// refuseMissing refuses a call of an endpoint that this node's instance lacks, and returns the reason.
+func (e *Engine) refuseMissing(name string, from zre.ID, id string) error {
+	if e.mayDivert(name, from, id) { // The shutdown may have closed it.
+		e.divert(from, id)
+		return ErrBusy
+	}
+	e.reply(from, "FAIL", noEndpointText, id, strconv.Itoa(CodeNoEndpoint), notRunWord)
+	return noEndpoint()
 }
 
 // reportsNoEndpoint reports whether an answer claims that the endpoint does not exist.
@@ -88,7 +99,7 @@ func (e *Engine) skipInstance(now mono.Time, c *Call) {
 func (e *Engine) awaitEndpoint(now mono.Time, c *Call) {
 	switch {
 	case c.req.NoWait || e.stopped || now >= c.searchDeadline:
-		e.end(c, cmp.Or(c.interruption, noEndpoint()))
+		e.end(c, cmp.Or[error](c.interruption, noEndpoint()))
 	case !c.timer.isSet():
 		e.timers.set(&c.timer, c.searchDeadline.Min(now.Add(endpointRetry)))
 	}

@@ -102,6 +102,8 @@ type Engine struct {
 	lastPeer   *peer  // the result of the last lookup in peers, which the next one usually repeats
 	lastName   string // the name in the last incoming CALL
 
+	diverted map[incomingCall]bool // the calls that were sent to other instances; nil until the node shuts down
+
 	growsCredit bool // the application has set no limit on credit
 	stopped     bool // calls do not wait for an instance to appear
 
@@ -114,7 +116,12 @@ type Engine struct {
 	Dropped uint64
 }
 
-type engineHooks = enginehooks.Slot
+type (
+	engineHooks = enginehooks.Slot[enginehooks.Engine]
+	offerHooks  = enginehooks.Slot[enginehooks.Offer]
+	callHooks   = enginehooks.Slot[enginehooks.Call]
+	runHooks    = enginehooks.Slot[enginehooks.Run]
+)
 
 // peer is another node, or this one, as caller and as instance.
 type peer struct {

@@ -10,7 +10,7 @@ import (
 // A handler that is interrupted because its service closes has no result, as if its node had crashed. An
 // idempotent call then moves to another instance.
 
-// closingWord follows the code of a FAIL for an interrupted handler.
+// closingWord follows the code of a FAIL for an interrupted handler, and the ID in the BUSY of a node that shuts down.
 const closingWord = "closing"
 
 // serviceEnded reports that the engine has canceled a handler.
@@ -23,21 +23,22 @@ func (c *Call) wasInterrupted(f *Failure, m *wire.Message) bool {
 	return m.Word(2) == closingWord || (*f == *serviceEnded && c.instance.hasLeft())
 }
 
-// moveInterrupted continues an attempt as if its instance had exited, if the call is idempotent and another
-// instance is known. It reports whether it did.
-func (e *Engine) moveInterrupted(a *Call, f *Failure) bool {
+// interrupted continues an attempt as if its instance had exited, if the call is idempotent and another
+// instance is known. Otherwise, the attempt fails with an error that matches naming.ErrInterrupted.
+func (e *Engine) interrupted(a *Call, f *Failure) {
+	err := naming.Interrupted(f)
 	c := a.root()
 	isAlternative := func(in *instance) bool { return in != a.instance && !slices.Contains(c.tooSmall, in.id) }
 	s := e.services[c.name]
 	mayMove := c.req.Idempotent && c.req.To.IsZero()
 	if !mayMove || s == nil || !slices.ContainsFunc(e.usable(c, s), isAlternative) {
-		return false
+		e.failAttempt(a, err)
+		return
 	}
-	c.interruption = f
+	c.interruption = err
 	if !a.instance.hasLeft() { // It has the fewest calls now, and would get this one again without a pause.
 		c.busy = append(c.busy, a.instance.id)
 	}
 	e.instanceExited(e.now, a)
 	a.id = e.newID() // The peer is still connected, and its late PARTs must not match a later attempt.
-	return true
 }

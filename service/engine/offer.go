@@ -10,6 +10,7 @@ import (
 
 // Offer is one endpoint of a service that this node offers.
 type Offer struct {
+	offerHooks
 	Name string // service, or service.endpoint
 	Ref  any    // for the driver's use
 
@@ -29,6 +30,9 @@ type Offer struct {
 	timer    timer // the drain deadline, or the next check for stuck calls
 
 	rejectedCallers []zre.ID // up to two callers that found no free slot since the last check
+
+	diverting bool // it sends remote calls to other instances, because its node shuts down
+	sealed    bool // it is draining, but still serves nested calls
 }
 
 // Serve offers an endpoint, whose name Split accepts. Zero limits select the engine's defaults, and a
@@ -46,6 +50,7 @@ func (e *Engine) Serve(name string, parallel, waiting int) *Offer {
 	}
 	o := &Offer{Name: name, parallel: parallel, slots: parallel + max(waiting, 0)}
 	o.timer.owner = o
+	e.setHooks(o)
 	e.offers[name] = o
 	return o
 }
@@ -90,17 +95,31 @@ func (e *Engine) offered(name string) bool {
 // Drain withdraws an offer. Queued and newly arriving calls are refused, and running calls get 30 s
 // to finish unless Config.Patient is set. Effects.Drained reports when no call is left.
 func (e *Engine) Drain(now mono.Time, o *Offer) {
-	if o.draining {
+	if o.draining && !o.sealed {
 		return
 	}
+	o.sealed = false
+	e.drain(now, o)
+}
+
+func (e *Engine) drain(now mono.Time, o *Offer) {
+	if !o.draining || !o.timer.isSet() {
+		e.timers.set(&o.timer, now.Add(drainTimeout))
+	}
 	o.draining = true
+	e.redirectQueued(o)
+	e.checkDrained(o)
+}
+
+// redirectQueued refuses the queued calls that o would no longer accept.
+func (e *Engine) redirectQueued(o *Offer) {
 	for _, r := range slices.Clone(o.queue) {
 		for _, a := range slices.Clone(r.answers) {
-			e.redirect(a)
+			if e.isClosedTo(o, a.peer.id, a.id) || e.diverts(o, a.peer.id, a.id) {
+				e.redirect(a)
+			}
 		}
 	}
-	e.timers.set(&o.timer, now.Add(drainTimeout))
-	e.checkDrained(o)
 }
 
 // expired cancels handlers that are still running after the service has closed. Finished answers
@@ -118,7 +137,9 @@ func (o *Offer) expired(e *Engine, now mono.Time) {
 			e.timers.set(&o.timer, now.Add(drainTimeout))
 			continue
 		}
-		e.giveUp(a, serviceEnded)
+		if e.isClosedTo(o, a.peer.id, a.id) {
+			e.giveUp(a, serviceEnded)
+		}
 	}
 }
 
@@ -135,7 +156,9 @@ func (e *Engine) Abort(o *Offer, all bool) (failed int) {
 }
 
 func (e *Engine) checkDrained(o *Offer) {
-	if o.draining && o.running == 0 && len(o.answers) == 0 && !o.drained {
+	isIdle := o.running == 0 && len(o.answers) == 0
+	isEnding := o.draining && !o.sealed && !o.drained
+	if isEnding && isIdle {
 		o.drained = true
 		for name, other := range e.offers { // in any order
 			if other == o {

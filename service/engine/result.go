@@ -29,11 +29,14 @@ func (e *Engine) answered(now mono.Time, c *Call, verb string, m *wire.Message, 
 	}
 	switch verb {
 	case "BUSY":
-		if c.pace.parts {
+		switch {
+		case c.pace.parts:
 			e.failAttempt(c, busyTooLate)
-			return
+		case m.Word(1) == closingWord:
+			e.wasDiverted(now, c)
+		default:
+			e.refused(c)
 		}
-		e.refused(c)
 	case "FAIL":
 		code, err := strconv.Atoi(m.Word(1))
 		if err != nil || code < 400 || code > 599 {
@@ -48,7 +51,8 @@ func (e *Engine) answered(now mono.Time, c *Call, verb string, m *wire.Message, 
 		if code >= CodeFailed && code != codeNoAnswer {
 			e.affinities.forget(c.affinityKey())
 		}
-		if c.wasInterrupted(f, m) && e.moveInterrupted(c, f) {
+		if c.wasInterrupted(f, m) {
+			e.interrupted(c, f)
 			return
 		}
 		e.failAttempt(c, f)

@@ -3,14 +3,12 @@ package engine
 import (
 	"crypto/sha256"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/service/internal/enginehooks"
 	"github.com/zyremesh/go-zyre/service/internal/served"
 	"github.com/zyremesh/go-zyre/service/wire"
 	"github.com/zyremesh/go-zyre/zre"
@@ -19,6 +17,7 @@ import (
 // Run is one execution of a handler. It has one answer to send or, with a key, one for
 // each call under that key.
 type Run struct {
+	runHooks
 	Offer  *Offer
 	Name   string // the name that was called
 	Caller zre.ID // the first caller
@@ -28,23 +27,22 @@ type Run struct {
 
 	CallerKey curve.Key // the authenticated key of Caller; zero in an open mesh
 
-	origin      fairshare.Owner // the key or address whose share of the limits the run uses
-	size        int64           // bytes of Body, which is released when the handler returns
-	slot        string          // its index in Engine.keys; "" without a key
-	lines       []byte          // lines of the request's head
-	deadline    mono.Time
-	phase       runPhase
-	canceled    bool
-	interrupted bool               // it has failed because its service is closing
-	streamed    bool               // a piece of the answer has been passed on
-	holdsSlot   bool               // occupies its slot until its response is sent
-	sum         *[sha256.Size]byte // digest of Body; nil without a key
-	answers     []*Answer
-	ready       [1]*Answer // memory for the result of Finish
-	result      []byte     // the buffered chunks; after Finish, the whole result of a run with a key
-	resultSize  int64      // bytes of the result that Finish has accepted
-	failure     *Failure
-	timer       timer // with a key: when the result is forgotten
+	origin     fairshare.Owner // the key or address whose share of the limits the run uses
+	size       int64           // bytes of Body, which is released when the handler returns
+	slot       string          // its index in Engine.keys; "" without a key
+	lines      []byte          // lines of the request's head
+	deadline   mono.Time
+	phase      runPhase
+	canceled   bool
+	streamed   bool               // a piece of the answer has been passed on
+	holdsSlot  bool               // occupies its slot until its response is sent
+	sum        *[sha256.Size]byte // digest of Body; nil without a key
+	answers    []*Answer
+	ready      [1]*Answer // memory for the result of Finish
+	result     []byte     // the buffered chunks; after Finish, the whole result of a run with a key
+	resultSize int64      // bytes of the result that Finish has accepted
+	failure    *Failure
+	timer      timer // with a key: when the result is forgotten
 }
 
 type runPhase uint8
@@ -107,13 +105,12 @@ func (e *Engine) accept(now mono.Time, from zre.ID, m *wire.Message) error {
 	}
 	switch {
 	case o == nil && e.offersAny(service):
-		e.reply(from, "FAIL", noEndpointText, id, strconv.Itoa(CodeNoEndpoint), notRunWord)
-		return noEndpoint()
+		return e.refuseMissing(name, from, id)
 	case o == nil:
 		e.reply(from, "BUSY", "", id)
 		return ErrNoInstance
-	case o.draining || !o.hasSlotFor(p):
-		e.reply(from, "BUSY", "", id)
+	case e.isClosedTo(o, from, id) || !o.hasSlotFor(p):
+		e.sendBusy(o, from, id)
 		return ErrBusy
 	case len(m.Body) > e.cfg.Limits.Message:
 		return e.refuse(from, id, &Failure{CodeTooLarge, "the request is too large"})
@@ -127,8 +124,9 @@ func (e *Engine) accept(now mono.Time, from zre.ID, m *wire.Message) error {
 	mayStart := e.mayStart(o, p.origin, size)
 	r := e.keys[e.slotOf(o, name, key, p)]
 	if r == nil {
-		if !mayStart && !e.waitingBytes.Allows(p.origin, size, e.cfg.Limits.WaitingBytes) {
-			e.reply(from, "BUSY", "", id)
+		hasRoom := mayStart || e.waitingBytes.Allows(p.origin, size, e.cfg.Limits.WaitingBytes)
+		if !hasRoom || e.diverts(o, from, id) {
+			e.sendBusy(o, from, id)
 			return ErrBusy
 		}
 		r = e.newRun(o, name, p, key, m)
@@ -275,19 +273,16 @@ func (r *Run) verdict(failure *Failure, oversized bool) *Failure {
 	case failure == nil || failure == Busy || failure == tooLarge:
 		return failure
 	}
-	code := failure.Code
-	if code == enginehooks.CodeCutShort || code == enginehooks.CodeInterrupted {
-		r.interrupted = r.Offer.draining || code == enginehooks.CodeInterrupted
-		code = CodeFailed
-	}
-	return &Failure{code, strings.Clone(failure.Text[:min(len(failure.Text), maxText)])}
+	return &Failure{failure.Code, strings.Clone(failure.Text[:min(len(failure.Text), maxText)])}
 }
 
 func (e *Engine) releaseSlot(r *Run) {
 	r.holdsSlot = false
 	r.countRunning(-1)
-	if !r.Offer.draining {
+	if !r.Offer.draining || r.Offer.sealed {
 		e.begin(r.Offer)
+	}
+	if !r.Offer.draining {
 		e.endContention(r.Offer)
 	}
 	e.checkDrained(r.Offer)

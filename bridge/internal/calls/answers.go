@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/service/engine"
 )
 
@@ -23,7 +24,7 @@ const (
 )
 
 // ErrBridgeClosed is the failure of a call that was in progress when this bridge closed.
-var ErrBridgeClosed = inDoubt("the bridge was closed")
+var ErrBridgeClosed = naming.Interrupted(inDoubt("the bridge was closed"))
 
 // inDoubt returns the failure of a call whose outcome is unknown.
 func inDoubt(why string) error {

@@ -14,7 +14,6 @@ import (
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/naming"
-	"github.com/zyremesh/go-zyre/internal/text/errtext"
 	"github.com/zyremesh/go-zyre/service"
 )
 
@@ -147,7 +146,7 @@ func (w *Worker) answerCall(ctx context.Context, r *service.Request) ([]byte, er
 	stdout := execute.WriterFunc(func(chunk []byte) error { return r.Send(ctx, chunk) })
 	err := w.cfg.Run(ctx, &Task{Request: r, Stdout: stdout})
 	if w.wasStoppedByShutdown(err) {
-		return nil, errtext.New(err.Error(), naming.ErrServiceEnded) // An idempotent call then moves to another worker.
+		return nil, naming.Interrupted(err) // An idempotent call then moves to another worker.
 	}
 	return nil, err
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"strconv"
 	"sync"
 
@@ -11,6 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -87,10 +89,14 @@ func (s *session) forwardCall(ctx context.Context, r *service.Request) ([]byte, 
 	if s.served.hasEnded() && r.Caller == s.node.ID() {
 		return nil, errClientExited // ErrBusy would make the call retry, and the session's shutdown waits for it.
 	}
-	return s.askClient(ctx, "call", s.out.offer, request{
+	answer, err := s.askClient(ctx, "call", s.out.offer, request{
 		Service: r.Name, body: newBody(r.Body),
 		Peer: r.Caller.String(), Name: lookup.CallerName(s.node, r.Caller, r.CallerKey), Identity: console.IdentityOf(s.node, r.CallerKey),
 	})
+	if errors.Is(err, errClientExited) {
+		return nil, naming.Interrupted(err)
+	}
+	return answer, err
 }
 
 // askClient queues a request for the client with send, and waits for its response. The error is

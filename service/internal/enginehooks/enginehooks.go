@@ -4,23 +4,37 @@ package enginehooks
 
 import "github.com/zyremesh/go-zyre/internal/mono"
 
-// These codes tell Finish why a handler has failed. The caller receives code 500.
-const (
-	CodeCutShort    = -1 // something was canceled or closed, which is an interruption if the service is closing
-	CodeInterrupted = -2 // its program is shutting down, and refuses further calls
-)
-
-// Hooks contains the hooks of an engine.
-type Hooks struct {
+// Engine contains the hooks of an engine.
+type Engine struct {
 	// Discovered precedes Joined, and reports when the instance appeared. Without it, no call waits for
 	// further instances.
 	Discovered func(at mono.Time, service string)
 }
 
-// Slot holds the Hooks of the engine that embeds it.
-type Slot struct{ value Hooks }
+// Offer contains the steps that precede Drain when the node of an endpoint shuts down.
+type Offer struct {
+	// Divert sends queued and new remote calls to other instances, while any is known.
+	Divert func()
+	// Seal is like Drain, but nested calls are still served until Drain is called.
+	Seal func(now mono.Time)
+	// HasOnlyNestedCalls reports whether all other calls have been answered.
+	HasOnlyNestedCalls func() bool
+}
 
-func (s *Slot) hooks() *Hooks { return &s.value }
+// Call contains what the driver knows about an outgoing call. Set it before the first Pull.
+type Call struct {
+	IsNested bool // a handler makes the call
+}
 
-// Of returns the Hooks of an engine.
-func Of(engine interface{ hooks() *Hooks }) *Hooks { return engine.hooks() }
+// Run contains what the driver knows about a run of a handler. Set it before Finish.
+type Run struct {
+	WasInterrupted bool // it has failed because its service or node is closing
+}
+
+// Slot holds the hooks of the struct that embeds it.
+type Slot[T any] struct{ value T }
+
+func (s *Slot[T]) hooks() *T { return &s.value }
+
+// Of returns the hooks of holder.
+func Of[T any](holder interface{ hooks() *T }) *T { return holder.hooks() }

@@ -1,0 +1,61 @@
+package service
+
+import (
+	"context"
+	"errors"
+
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/naming"
+	"github.com/zyremesh/go-zyre/service/engine"
+	"github.com/zyremesh/go-zyre/service/internal/enginehooks"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// failureCause is what the error of a handler says about a shutdown.
+type failureCause uint8
+
+const (
+	ownFailure   failureCause = iota // nothing
+	cutShort                         // a context or a nested call has ended early
+	layerClosed                      // something that the handler uses is closed
+	programEnded                     // the handler reports the interruption itself
+)
+
+// causeOf classifies the error of a handler, which has been converted to f.
+func causeOf(err error, f *Failure) failureCause {
+	_, isNested := errors.AsType[*callError](err)
+	_, hasCode := errors.AsType[*Failure](err)
+	isInterrupted := errors.Is(err, naming.ErrInterrupted)
+	switch {
+	case f.Code < engine.CodeFailed:
+		return ownFailure
+	case isInterrupted && isNested:
+		return cutShort
+	case isInterrupted:
+		return programEnded
+	case hasCode:
+		return ownFailure
+	case errors.Is(err, zyre.ErrClosed):
+		return layerClosed
+	case errors.Is(err, context.Canceled):
+		return cutShort
+	}
+	return ownFailure
+}
+
+// noteInterruption decides whether a handler has failed because of a shutdown. The caller must hold mu.
+func (x *execution) noteInterruption(cause failureCause) {
+	m := x.mesh
+	s := x.service
+	isShuttingDown := hooks.LayersOf(m.node).IsClosing.Load()
+	enginehooks.Of(x.engineRun).WasInterrupted = cause == programEnded || s.isClosing || isShuttingDown
+
+	// Until Shutdown has passed the endpoint, it has closed only what was opened later.
+	wasOpenedLater := cause == layerClosed && isShuttingDown && s.isOffered()
+	if wasOpenedLater && s.isApplication() && !m.hasExplainedOrder {
+		m.hasExplainedOrder = true
+		m.mu.Unlock()
+		defer m.mu.Lock()
+		m.log.Load().Warn("Shutdown has closed a map, letter box or lease that a handler still uses: open it before calling Serve", "service", s.name)
+	}
+}

@@ -45,9 +45,15 @@ func (e *Engine) Unconfirmed() []Unconfirmed { return slices.Clone(e.flush.uncon
 // closing reports whether the engine refuses commands.
 func (e *Engine) closing() bool { return e.stopping || e.flush.active }
 
-// isConfirmed reports whether p has confirmed all whispers and shouts.
+// isConfirmed reports whether p has confirmed all whispers and shouts, except for upkeep.
 func (p *peer) isConfirmed() bool {
-	return p.mailbox.ledger.confirmed() == p.mailbox.ledger.sent && p.heldShouts.len() == 0
+	l := &p.mailbox.ledger
+	return l.confirmed() >= max(l.lastOwn, l.lastAwaited) && p.heldShouts.len() == 0
+}
+
+// lacksOnlyUpkeep reports whether all that p has not acknowledged is upkeep. b has p's ledger.
+func (p *peer) lacksOnlyUpkeep(b *mailbox) bool {
+	return b != nil && b.ledger.acked >= max(b.ledger.lastOwn, b.ledger.lastAwaited) && p.heldShouts.len() == 0
 }
 
 // unconfirmed returns how many messages p has not confirmed.
@@ -133,7 +139,7 @@ func (p *peer) giveUpAt(since mono.Time, allowance time.Duration, cfg *Config) m
 // endFlush records the peers that have not confirmed everything.
 func (e *Engine) endFlush(fx *Effects) {
 	for _, p := range e.peers.sorted {
-		if p.visible() && e.flush.noteUnconfirmed(p, p.unconfirmed(), fx) {
+		if p.visible() && !p.isConfirmed() && e.flush.noteUnconfirmed(p, p.unconfirmed(), fx) {
 			e.totals.lost += uint64(p.unconfirmed())
 		}
 		p.endMarks(p.mailbox)

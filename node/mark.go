@@ -44,15 +44,22 @@ func isOwn(content [][]byte) bool { return !naming.IsLayerMessage(content[0]) }
 func (l *ledger) noteOwn(content [][]byte) {
 	if isOwn(content) {
 		l.lastOwn = l.sent
+	} else if !naming.IsUpkeep(content[0]) {
+		l.lastAwaited = l.sent
 	}
 }
 
 // noteOwnSeries is like noteOwn for several messages.
 func (l *ledger) noteOwnSeries(messages [][][]byte) {
 	for later := range len(messages) {
-		if isOwn(messages[len(messages)-1-later]) {
-			l.lastOwn = l.sent - int64(later)
+		content := messages[len(messages)-1-later]
+		number := l.sent - int64(later)
+		if isOwn(content) {
+			l.lastOwn = number
 			return
+		}
+		if number > l.lastAwaited && !naming.IsUpkeep(content[0]) {
+			l.lastAwaited = number
 		}
 	}
 }

@@ -22,6 +22,8 @@ const (
 	lingerRoundTrips = 2
 	minLinger        = 10 * time.Millisecond
 	maxLinger        = 4 * time.Second
+	// memberLinger limits the wait for a peer that has only synchronized maps, and is unlikely to have a call in flight.
+	memberLinger = time.Second
 )
 
 // phase is a stage in the lifecycle of a Mesh. It only moves forward.
@@ -238,7 +240,10 @@ func (m *Mesh) linger() {
 		m.pacer.Sync(now)
 		m.performPacer()
 	})
-	m.waitUntil(ctx, m.pacer.Synced)
+	brief, cancelBrief := context.WithTimeout(ctx, memberLinger+trips)
+	defer cancelBrief()
+	m.waitUntil(brief, m.pacer.Synced)
+	m.waitUntil(ctx, m.pacer.CallersSynced)
 	timer := time.NewTimer(time.Until(left.Add(trips)))
 	defer timer.Stop()
 	select {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/service/wire"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -118,6 +119,9 @@ func (e *Engine) Call(req Request) (*Call, error) {
 	c.name = name
 	c.backoff = busyBackoff.First
 	c.id = e.newID()
+	if naming.IsUpkeepCall(req.Name, req.Body) {
+		c.id = naming.UpkeepID + c.id
+	}
 	c.number = e.calls
 	c.timer.owner = c
 	if req.Stream && req.Idempotent {

@@ -23,6 +23,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/service/engine"
 	"github.com/zyremesh/go-zyre/service/wire"
 	"github.com/zyremesh/go-zyre/zre"
@@ -40,7 +41,7 @@ const (
 
 	announcement = Line + ": 1\n"
 	// probePrefix begins the id of a CALL that only asks whether a peer accepts pieces.
-	probePrefix = Line + "-"
+	probePrefix = naming.ProbeID
 	// A third-party peer may ignore a probe, so a request waits for at most probeTimeout, and for at
 	// most probeTimePerByte per byte: a shorter request does less harm if it is sent in one piece.
 	probeTimeout     = 3 * time.Second
@@ -86,8 +87,10 @@ type peer struct {
 	probeEnd   mono.Time
 	progressAt mono.Time // when a piece last arrived, or the window let a waiting message advance
 
-	called  mono.Time // when its last CALL arrived; zero if none has
-	syncing bool      // it has not answered the probe of Sync
+	called       mono.Time // when its last CALL arrived; zero if none has
+	calledOther  mono.Time // the same without the calls between the members of a map
+	isOnlyMember bool      // Sync has found no recent calls but those
+	syncing      bool      // it has not answered the probe of Sync
 
 	window    window
 	queue     []*Transfer // wait for their turn; each has a goroutine of the driver
@@ -174,7 +177,11 @@ func (e *Pacer) probe(now mono.Time, p *peer, name string) {
 // ping sends the call of a probe. A peer that accepts pieces answers it with SEEN 0 0.
 func (e *Pacer) ping(p *peer, service string) {
 	e.numbers++
-	id := fmt.Sprintf("%s%x-%d", probePrefix, e.run, e.numbers)
+	prefix := probePrefix
+	if p.isOnlyMember {
+		prefix += naming.UpkeepID
+	}
+	id := fmt.Sprintf("%s%x-%d", prefix, e.run, e.numbers)
 	head := wire.AppendFirst(nil, engine.Magic, "CALL", id, service+".$ping")
 	e.reply(p, wire.AppendBody(append(head, announcement...), nil))
 }
@@ -182,8 +189,10 @@ func (e *Pacer) ping(p *peer, service string) {
 // Sync probes the peers that have called recently. When one has answered, it has read all that
 // this node sent before, and its earlier calls have arrived.
 func (e *Pacer) Sync(now mono.Time) {
+	isRecent := func(at mono.Time) bool { return at != 0 && now.Sub(at) < RecentTime }
 	for _, p := range e.peers { // in any order
-		if p.support == acceptsPieces && p.called != 0 && now.Sub(p.called) < RecentTime {
+		if p.support == acceptsPieces && isRecent(p.called) {
+			p.isOnlyMember = !isRecent(p.calledOther)
 			p.syncing = true
 			e.ping(p, "sync")
 		}
@@ -194,6 +203,16 @@ func (e *Pacer) Sync(now mono.Time) {
 func (e *Pacer) Synced() bool {
 	for _, p := range e.peers { // in any order
 		if p.syncing {
+			return false
+		}
+	}
+	return true
+}
+
+// CallersSynced is like Synced, but ignores the peers that have only synchronized maps.
+func (e *Pacer) CallersSynced() bool {
+	for _, p := range e.peers { // in any order
+		if p.syncing && !p.isOnlyMember {
 			return false
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/service/engine"
 	"github.com/zyremesh/go-zyre/service/wire"
 	"github.com/zyremesh/go-zyre/zre"
@@ -54,7 +55,7 @@ func (e *Pacer) Receive(now mono.Time, from zre.ID, data []byte) []byte {
 		return e.handle(now, p, data)
 	case "CALL":
 		if !isProbe {
-			p.called = max(now, 1)
+			p.noteCall(now, rest)
 		}
 		isNewAnnouncement := p.support != acceptsPieces && announces(data)
 		if isProbe || isNewAnnouncement {
@@ -77,6 +78,19 @@ func (e *Pacer) Receive(now mono.Time, from zre.ID, data []byte) []byte {
 		return nil
 	}
 	return data
+}
+
+// noteCall records the arrival of a CALL. rest follows its verb.
+func (p *peer) noteCall(now mono.Time, rest []byte) {
+	p.called = max(now, 1)
+	_, name, _ := bytes.Cut(rest, []byte(" "))
+	if bytes.HasPrefix(name, []byte(naming.MapService)) { // Earlier releases send no naming.UpkeepID.
+		name, _, _ = bytes.Cut(name, []byte("\n"))
+		if naming.IsUpkeepCall(string(name), nil) {
+			return
+		}
+	}
+	p.calledOther = p.called
 }
 
 func announces(call []byte) bool {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/bridge"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
@@ -72,8 +73,8 @@ func TestAbortedBridgeFailsItsCallsOnASharedMesh(t *testing.T) {
 	ended, end := context.WithCancel(ctx)
 	end()
 	importer.bridge.Close(ended)
-	if err := <-result; codeOf(err) != 502 {
-		t.Errorf("got %v, want code 502", err)
+	if err := <-result; codeOf(err) != 502 || !errors.Is(err, naming.ErrInterrupted) {
+		t.Errorf("got %v, want an interruption with code 502", err)
 	}
 }
 

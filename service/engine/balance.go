@@ -46,10 +46,11 @@ func (p *penalty) sent(now mono.Time) {
 type rank uint8
 
 const (
-	rankGood    rank = iota
-	rankLate         // a call timed out there, and no probe is due
-	rankSilent       // it has failed its PING
-	rankLacking      // it recently lacked the endpoint, or diverted a call of it
+	rankGood     rank = iota
+	rankLate          // a call timed out there, and no probe is due
+	rankStopping      // its node shuts down
+	rankSilent        // it has failed its PING
+	rankLacking       // it recently lacked the endpoint
 	ranks
 )
 
@@ -59,6 +60,8 @@ func (in *instance) rank(now mono.Time, name string) rank {
 		return rankLacking
 	case in.silent:
 		return rankSilent
+	case in.isStopping:
+		return rankStopping
 	case now < in.penalty.probeAt:
 		return rankLate
 	}

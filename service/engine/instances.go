@@ -29,6 +29,8 @@ type instance struct {
 	penalty penalty
 	lines
 
+	isStopping bool // it has diverted a call
+
 	missing map[string]mono.Time // endpoints that it lacked, and until when to avoid it for them
 }
 

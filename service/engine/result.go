@@ -33,7 +33,7 @@ func (e *Engine) answered(now mono.Time, c *Call, verb string, m *wire.Message, 
 		case c.pace.parts:
 			e.failAttempt(c, busyTooLate)
 		case m.Word(1) == closingWord:
-			e.wasDiverted(now, c)
+			e.wasDiverted(c)
 		default:
 			e.refused(c)
 		}

@@ -97,6 +97,8 @@ func (s *script) instance(verb string, a *enginetest.Line) bool {
 		s.offers[name] = s.e.Serve(name, a.Number(), a.Number())
 	case "drain":
 		s.e.Drain(s.now, s.offers[a.Word()])
+	case "divert":
+		enginehooks.Of(s.offers[a.Word()]).Divert()
 	case "served":
 		for _, call := range s.served {
 			s.line("%s", call)

@@ -93,8 +93,8 @@ func (e *Engine) divert(caller zre.ID, id string) {
 }
 
 // wasDiverted handles a BUSY from an instance whose node shuts down.
-func (e *Engine) wasDiverted(now mono.Time, c *Call) {
-	c.instance.noteMissing(now, c.req.Name)
+func (e *Engine) wasDiverted(c *Call) {
+	c.instance.isStopping = true
 	switch {
 	case c.req.NoWait && !c.req.To.IsZero(): // Its caller chooses among the instances itself.
 		e.end(c, errDiverted)

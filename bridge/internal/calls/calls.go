@@ -137,11 +137,11 @@ func (e *Engine) answer(now mono.Time, in *imported, c *Call, m *Message) {
 	case verb != "PART" && m.reportsFailure():
 		e.end(now, c, nil, failureOf(m))
 	case !c.continues(m):
-		e.failInDoubt(now, c, "a chunk of the answer was lost between the sites")
+		e.failInDoubt(now, c, inDoubt("a chunk of the answer was lost between the sites"))
 	case verb != "PART":
 		e.end(now, c, m.Data, nil)
 	case c.credit <= 0:
-		e.failInDoubt(now, c, "the other site exceeded its flow control window")
+		e.failInDoubt(now, c, inDoubt("the other site exceeded its flow control window"))
 	case len(m.Data) > 0:
 		c.credit -= int64(len(m.Data))
 		c.received += int64(len(m.Data))
@@ -164,7 +164,7 @@ func (c *Call) continues(m *Message) bool {
 // refused retries a refused call on another route.
 func (e *Engine) refused(now mono.Time, c *Call, m *Message) {
 	if c.received > 0 {
-		e.failInDoubt(now, c, "the other site rejected the call after it had started to respond")
+		e.failInDoubt(now, c, inDoubt("the other site rejected the call after it had started to respond"))
 		return
 	}
 	if m.noResponders() {
@@ -213,18 +213,18 @@ func (e *Engine) checked(now mono.Time, c *Call, m *Message) {
 	for _, other := range e.sortedCalls() {
 		// Later calls get their own response from the server.
 		if other.route == c.route && other.number <= c.checkedUpTo {
-			e.failInDoubt(now, other, "the bridge of the other site is gone")
+			e.failInDoubt(now, other, inDoubt("the bridge of the other site is gone"))
 		}
 	}
 }
 
 // failInDoubt fails a call whose answer cannot arrive. One with a key continues at the other site,
 // because its caller may retry it.
-func (e *Engine) failInDoubt(now mono.Time, c *Call, why string) {
+func (e *Engine) failInDoubt(now mono.Time, c *Call, failure error) {
 	if c.Key == "" {
 		e.stop(c, false)
 	}
-	e.end(now, c, nil, inDoubt(why))
+	e.end(now, c, nil, failure)
 }
 
 // timeoutWord follows the ID in the STOP of a caller that has timed out.

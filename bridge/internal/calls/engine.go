@@ -219,7 +219,7 @@ func (e *Engine) LinkDown(now mono.Time) {
 		}
 	}
 	for _, c := range e.sortedCalls() {
-		e.failInDoubt(now, c, "the connection to the other site was lost")
+		e.failInDoubt(now, c, inDoubt("the connection to the other site was lost"))
 	}
 	for _, in := range e.imports {
 		in.forget()
@@ -314,7 +314,7 @@ func (e *Engine) cancelStalled(now, since mono.Time) {
 	}
 	for _, c := range e.sortedCalls() {
 		if c.progressAt <= since {
-			e.failInDoubt(now, c, "the bridge was closed")
+			e.failInDoubt(now, c, ErrBridgeClosed)
 		}
 	}
 }

@@ -11,7 +11,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/junit"
 	"github.com/zyremesh/go-zyre/internal/access"
-	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -71,11 +70,15 @@ type attempt struct {
 	launch    launch
 	hasStdout bool
 	err       error
+
+	settle func() // reports settlingMark to the dispatcher; nil if the attempt does not expect one
 }
 
 func newAttempt(job *Job, w *worker, caps capabilities, options Options) *attempt {
 	return &attempt{Result: Result{Job: job, Worker: w.peer, Began: time.Now(), Exit: noExit}, worker: w, caps: caps, options: options}
 }
+
+const reasonLost = "its worker was lost"
 
 // errOutputNotStored fails a job whose output exceeds the limit or the temporary disk space.
 var errOutputNotStored = errors.New("the job was stopped because its output cannot be stored")
@@ -142,9 +145,6 @@ func (a *attempt) callService(ctx context.Context, m *service.Mesh, cfg *Config)
 		if err != nil && ctx.Err() != nil {
 			return context.Cause(ctx)
 		}
-		if cfg.Idempotent && errors.Is(err, naming.ErrServiceEnded) {
-			return service.ErrInDoubt // The call names its instance, so only the dispatcher can move it.
-		}
 		if err != nil {
 			return err
 		}
@@ -163,6 +163,9 @@ func (a *attempt) callWorker(ctx context.Context, m *service.Mesh, cfg *Config) 
 	}
 	if cfg.Timeout > 0 {
 		opts = append(opts, service.Line(timeoutHeader, strconv.FormatInt(max(cfg.Timeout.Milliseconds(), 1), 10)))
+	}
+	if a.settle != nil {
+		opts = append(opts, service.Line(settleHeader, "1"))
 	}
 	body := a.options.encode()
 	if len(body) > 0 {
@@ -193,6 +196,11 @@ func (a *attempt) handleChunk(mark byte, rest []byte) error {
 	case stdoutMark, stderrMark:
 		a.hasStdout = a.hasStdout || mark == stdoutMark
 		return a.addOutput(Stream(mark), rest)
+	case settlingMark:
+		if a.settle != nil {
+			a.settle()
+			a.settle = nil
+		}
 	case endMark:
 		var end exitInfo
 		if err := json.Unmarshal(rest, &end); err != nil {
@@ -220,7 +228,7 @@ func (a *attempt) classify(ctx context.Context) {
 		a.Reason = "it was still running when the run ended"
 	case errors.Is(a.err, service.ErrInDoubt):
 		a.Verdict = InDoubt
-		a.Reason = "its worker was lost"
+		a.Reason = reasonLost
 		if isFailure {
 			a.Reason = failure.Text
 		}

@@ -106,7 +106,7 @@ func TestParseCapabilities(t *testing.T) {
 		own + `{"zyre-jobs":"8","zyre-workspace":"1"}}`: {isFarmWorker: true, hasWorkspace: true, slots: 8},
 		own + `{"zyre-jobs":"0","zyre-workspace":"1"}}`: {},
 		own + `{"zyre-jobs":"8","malformed":1}}`:        {},
-		`{"id":"bridged","metadata":{"zyre-jobs":"8"}}`: {},
+		`{"id":"bridged","metadata":{"zyre-jobs":"8"}}`: {isBridge: true},
 	} {
 		if got := parseCapabilities([]byte(pong), id); got != want {
 			t.Errorf("%s: got %+v", pong, got)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"strings"
+	"syscall"
 
 	"github.com/spf13/cobra"
 
@@ -143,6 +144,9 @@ func (f *serveFlags) serve(cmd *cobra.Command, args []string) error {
 			return err
 		}
 		<-ctx.Done()
+		if lifecycle.FirstSignal(ctx) == syscall.SIGTERM {
+			w.noteSIGTERM()
+		}
 		return f.drain.Finish(commands, w.Close)
 	})
 }

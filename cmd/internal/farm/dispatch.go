@@ -75,6 +75,9 @@ type dispatcher struct {
 	running  map[*attempt]bool
 	ended    chan *attempt
 
+	settling   map[*attempt]time.Time // the running attempts that no longer hold a slot, and since when
+	unreported []turn                 // in the order in which their commands ended
+
 	// waiting outlasts the context of the run, so that teardowns can be awaited after an interrupt.
 	waiting         context.Context
 	stopWaiting     context.CancelCauseFunc
@@ -100,6 +103,7 @@ func Run(ctx context.Context, m *service.Mesh, cfg Config, jobs io.Reader, o Obs
 	defer stop()
 	d := &dispatcher{mesh: m, cfg: cfg, observer: o, hasMore: true, ended: make(chan *attempt), updates: make(chan update)}
 	d.running = map[*attempt]bool{}
+	d.settling = map[*attempt]time.Time{}
 	d.remindedAt = time.Now()
 	d.waiting, d.stopWaiting = context.WithCancelCause(context.WithoutCancel(ctx))
 	defer d.stopWaiting(nil)
@@ -115,7 +119,7 @@ func Run(ctx context.Context, m *service.Mesh, cfg Config, jobs io.Reader, o Obs
 		err = ErrInterrupted
 	}
 	stop()
-	err = cmp.Or(err, d.drain(running), d.awaitPreparations(ctx))
+	err = cmp.Or(err, d.drain(running), d.reportInOrder(), d.awaitPreparations(ctx))
 	o.Progress(d.status())
 	if cfg.Results != nil && d.admitted > 0 && err == nil {
 		d.warnUnmatched()
@@ -174,7 +178,7 @@ func (d *dispatcher) run(ctx context.Context) (err error) {
 			}
 			d.observer.Progress(d.status())
 			d.remind()
-			err = cmp.Or(d.reportStranded(), d.checkWorkers())
+			err = cmp.Or(d.reportInOrder(), d.reportStranded(), d.checkWorkers())
 		case <-ctx.Done():
 		}
 	}
@@ -209,7 +213,10 @@ func (d *dispatcher) wantsInput() bool {
 
 // startJobs starts the queued jobs for which a worker has a free slot.
 func (d *dispatcher) startJobs(ctx context.Context) {
-	limit := min(cmp.Or(d.cfg.Jobs, maxSlots), maxSlots)
+	if d.cfg.FailFast && len(d.settling) > 0 {
+		return
+	}
+	limit := min(cmp.Or(d.cfg.Jobs, maxSlots), maxSlots) + min(len(d.settling), maxSettling)
 	for i := 0; i < len(d.queue) && len(d.running) < limit; {
 		w := d.freeWorker(d.queue[i])
 		if w == nil {
@@ -218,6 +225,9 @@ func (d *dispatcher) startJobs(ctx context.Context) {
 		}
 		a := newAttempt(d.queue[i], w, w.caps, Options{Env: d.cfg.Env, Return: d.cfg.Return})
 		a.live = newLineSplitter(&d.cfg, Lines{Job: a.Job, Worker: w.peer}, func(u update) { d.updates <- u })
+		if a.retries >= d.cfg.Retries { // Any earlier failure is retried anyway, and without a delay.
+			a.settle = func() { d.updates <- update{settling: a} }
+		}
 		d.queue = slices.Delete(d.queue, i, i+1)
 		w.running++
 		d.running[a] = true
@@ -230,13 +240,20 @@ func (d *dispatcher) startJobs(ctx context.Context) {
 
 // finishAttempt reports the result of an attempt, or requeues its job.
 func (d *dispatcher) finishAttempt(ctx context.Context, a *attempt) error {
-	a.worker.running--
+	if _, wasSettling := d.settling[a]; !wasSettling {
+		a.worker.running--
+	}
+	delete(d.settling, a)
 	delete(d.running, a)
 	if a.rejection != notRejected {
 		return d.handleRejection(a)
 	}
 	a.worker.rejectedAt = time.Time{}
 	a.mustMove = false
+	if d.movesInterrupted(a) {
+		a.Verdict = InDoubt
+		a.Reason = reasonLost
+	}
 	d.judgeWorker(a)
 	d.readReports(a)
 	if a.Verdict == OK || ctx.Err() != nil {

@@ -10,8 +10,6 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
-	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
-	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/service"
 )
 
@@ -39,7 +37,7 @@ func (w *Worker) answerJob(ctx context.Context, r *service.Request) ([]byte, err
 	}
 	end, err := w.runInSlot(running, t, run)
 	<-w.slots
-	if w.wasStoppedByShutdown(err) {
+	if w.wasStoppedByShutdown(err) || w.failedWithMachine(ctx, t, err) {
 		return nil, service.Fail(codeStopped, "the worker was stopped")
 	}
 	chunk := end.chunk()
@@ -136,6 +134,7 @@ func (w *Worker) runTask(ctx context.Context, t *Task) (exitInfo, error) {
 	}
 	began := time.Now()
 	err := w.cfg.Run(ctx, t)
+	t.endedAt = time.Now()
 	end := exitInfo{Millis: time.Since(began).Milliseconds()}
 	if failed, ok := errors.AsType[*execute.FailedError](err); ok {
 		end.Exit = failed.Code
@@ -148,16 +147,6 @@ func (w *Worker) runTask(ctx context.Context, t *Task) (exitInfo, error) {
 
 func timeoutError(limit time.Duration) error {
 	return fmt.Errorf("the command was stopped after --timeout %v", limit)
-}
-
-// wasStoppedByShutdown reports whether the worker's shutdown ended a job, which is then in doubt
-// rather than failed. A service manager signals the command and the worker in no particular order, so
-// after a SIGTERM or SIGKILL this waits briefly to see whether the worker is signaled too.
-func (w *Worker) wasStoppedByShutdown(err error) bool {
-	if failed, ok := errors.AsType[*execute.FailedError](err); ok && failed.IsFromOutside() {
-		return clock.Sleep(w.closing, lifecycle.SignalGap) != nil
-	}
-	return errors.Is(err, execute.ErrStopped)
 }
 
 // markedWriter returns a writer that sends each write as one chunk of the given type.

@@ -2,10 +2,14 @@ package farm
 
 import (
 	"context"
+	"fmt"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
@@ -48,4 +52,86 @@ func TestTheJobOfAPlainServiceThatCloses(t *testing.T) {
 			r.want(t, "", map[string]int{want: 1})
 		})
 	}
+}
+
+func TestOnlyAnInterruptedPlainJobMoves(t *testing.T) {
+	stopped := naming.Interrupted(service.Fail(500, "stopped"))
+	for _, c := range []struct {
+		err      error
+		bridge   string
+		hasOther bool
+		want     string
+	}{
+		{stopped, "", true, slept},
+		{stopped, "", false, "failed: stopped"},
+		{naming.ErrServiceEnded, "", true, "failed: the service has ended"},
+		{naming.ErrServiceEnded, "site", true, slept},
+		{service.Fail(500, "no paper"), "site", true, "failed: no paper"},
+		{naming.Interrupted(naming.ErrServiceEnded), "", false, slept},
+	} {
+		simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
+			check.Must(meshtest.AddHost(lan, "fails").Mesh.Serve("test", func(context.Context, *service.Request) ([]byte, error) {
+				time.Sleep(5 * time.Second)
+				return nil, c.err
+			}, service.Metadata(map[string]string{"bridge": c.bridge})))
+			r := start(t.Context(), caller, Config{Idempotent: true}, 1, "sleep 1s")
+			time.Sleep(2 * time.Second)
+			if !c.hasOther {
+				time.Sleep(5 * time.Second)
+			}
+			addWorker(lan, "stays", 1, false)
+			r.want(t, "", map[string]int{c.want: 1})
+		})
+	}
+}
+
+func TestAJobThatFailsWithItsMachineIsInDoubt(t *testing.T) {
+	const ms = time.Millisecond
+	for _, c := range []struct {
+		job    string
+		signal time.Duration // after the end of the command
+		want   Verdict
+	}{
+		{"fail", -2001 * ms, Failed}, {"fail", -1999 * ms, InDoubt}, {"fail", 199 * ms, InDoubt}, {"fail", 201 * ms, Failed},
+		{"pass", -ms, OK},
+	} {
+		simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
+			begun := make(chan bool)
+			w := serve(lan, WorkerConfig{Service: "test", Run: func(ctx context.Context, task *Task) error {
+				begun <- true
+				time.Sleep(3 * time.Second)
+				return perform(ctx, task)
+			}})
+			r := start(t.Context(), caller, Config{}, 1, c.job)
+			<-begun
+			time.Sleep(3*time.Second + c.signal)
+			w.noteSIGTERM()
+			check.NoError(t, w.Close(t.Context()))
+			r.done.Wait()
+			check.Equal(t, fmt.Sprint(c), r.results[1].Verdict, c.want)
+		})
+	}
+}
+
+func TestFailedJobsKeepTheirOrderAndDelayNoOthers(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
+		started := 0
+		defer serve(lan, WorkerConfig{Service: "test", Run: func(ctx context.Context, task *Task) error {
+			started++
+			return perform(ctx, task)
+		}}).Close(t.Context())
+		r := new(run).start(t.Context(), caller, Config{Jobs: 1}, strings.NewReader(strings.Repeat("fail\npass\n", 100)))
+		r.done.Wait()
+		r.wantWithin(t, 400*time.Millisecond)
+		check.Equal(t, "results", len(r.numbers), 200)
+		check.Equal(t, "in order", slices.IsSorted(r.numbers), true)
+
+		start(t.Context(), caller, Config{FailFast: true}, 5, "fail").done.Wait()
+		check.Equal(t, "with --fail-fast", started, 201)
+
+		began := time.Now()
+		exchange(t, caller, "test.zyre-job", "fail", "x-job", "1")
+		check.Equal(t, "delay of an older caller", time.Since(began).Round(100*time.Millisecond), 0)
+		wantText(t, exchange(t, caller, "test.zyre-job", "fail", "x-job", "1", "x-settle", "1"), "eoh no\n|s|"+`x{"exit":3,"ms":0}|500`)
+	})
 }

@@ -102,13 +102,14 @@ func (w *worker) markBusy() {
 }
 
 // An update is a message to the dispatcher from the goroutine of a preparation or an attempt. Exactly
-// one of notice, lines, caps and err is set.
+// one of notice, lines, settling, caps and err is set.
 type update struct {
-	worker *worker
-	notice string        // a message for the user
-	lines  *Lines        // output for the user
-	caps   *capabilities // the worker is ready
-	err    error         // the worker accepts no more jobs
+	worker   *worker
+	notice   string        // a message for the user
+	lines    *Lines        // output for the user
+	settling *attempt      // it has received settlingMark
+	caps     *capabilities // the worker is ready
+	err      error         // the worker accepts no more jobs
 
 	hasTeardownFailed bool // accompanies a notice
 }
@@ -180,6 +181,8 @@ func (d *dispatcher) applyUpdate(u update) error {
 	switch {
 	case u.lines != nil:
 		return d.observer.Output(u.lines)
+	case u.settling != nil:
+		d.beginSettling(u.settling)
 	case u.caps != nil:
 		d.markReady(w, *u.caps)
 	case errors.Is(u.err, errLost):

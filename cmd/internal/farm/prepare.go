@@ -42,6 +42,7 @@ var (
 // capabilities describe how a node accepts jobs.
 type capabilities struct {
 	isFarmWorker bool   // it is a Worker; any other instance gets plain calls
+	isBridge     bool   // it forwards calls to another site
 	hasWorkspace bool   // it is a Worker that accepts trees
 	hasOptions   bool   // it is a Worker that understands Options
 	allowsSetup  bool   // it accepts Options.Env and the hooks
@@ -144,10 +145,13 @@ func parseCapabilities(answer []byte, id zyre.ID) capabilities {
 		ID       string            `json:"id"`
 		Metadata map[string]string `json:"metadata"`
 	}
+	if json.Unmarshal(answer, &pong) != nil {
+		return capabilities{}
+	}
 	// A response with another node's ID came through a bridge. A bridge may route each call to a
 	// different node, so it is treated as a plain instance.
-	if json.Unmarshal(answer, &pong) != nil || pong.ID != id.String() {
-		return capabilities{}
+	if pong.ID != id.String() || pong.Metadata["bridge"] != "" {
+		return capabilities{isBridge: true}
 	}
 	slots, _ := strconv.Atoi(pong.Metadata[slotsKey])
 	if slots <= 0 {

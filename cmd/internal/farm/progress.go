@@ -31,7 +31,7 @@ type Status struct {
 
 func (d *dispatcher) status() Status {
 	inputDone := d.input.reachedEOF.Load() // Load this first, so that the count is final if it is true.
-	s := Status{Read: int(d.input.count.Load()), InputDone: inputDone, Running: len(d.running)}
+	s := Status{Read: int(d.input.count.Load()), InputDone: inputDone, Running: len(d.running) - len(d.settling)}
 	for _, w := range d.workers {
 		switch {
 		case d.isUsable(w):

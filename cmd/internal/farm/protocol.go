@@ -38,17 +38,19 @@ const (
 	timeoutHeader = "x-timeout" // the job's time limit in milliseconds
 	optionsHeader = "x-options" // the size of the encoded Options that precede the job's input
 	setupHeader   = "x-setup"   // "1" for the tree of a run that has a setup command
+	settleHeader  = "x-settle"  // "1" if the caller understands settlingMark
 	orderHeader   = "x-order"   // the size of the tree.Snapshot.Order that precedes the manifest
 )
 
 // The first byte of each chunk of a response identifies its type. Returned files use two more.
 const (
-	stdoutMark = 'o'
-	stderrMark = 'e'
-	endMark    = 'x' // an exitInfo as JSON
-	wantedMark = 'w' // a tree.Wanted
-	readyMark  = 'r' // no payload: the tree is ready
-	noticeMark = 'n' // a message about the run, for the user
+	stdoutMark   = 'o'
+	stderrMark   = 'e'
+	endMark      = 'x' // an exitInfo as JSON
+	settlingMark = 's' // no payload: the command has failed and its slot is free, but the verdict follows later
+	wantedMark   = 'w' // a tree.Wanted
+	readyMark    = 'r' // no payload: the tree is ready
+	noticeMark   = 'n' // a message about the run, for the user
 )
 
 // The status codes of failed calls.

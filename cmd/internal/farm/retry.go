@@ -1,11 +1,14 @@
 package farm
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/naming"
+	"github.com/zyremesh/go-zyre/zyre"
 )
 
 const (
@@ -63,9 +66,7 @@ func (d *dispatcher) judgeWorker(a *attempt) {
 	case a.launch == toolMissing:
 		a.launch = launched // The command works on this worker, so the job is to blame.
 	case a.Exit != noExit || a.Verdict == OK:
-		w.strikes = 0
-		w.hasLaunched = true
-		d.hasLaunched = true
+		d.noteLaunch(w)
 	}
 	w.probeAt = time.Time{}
 	isHarmless := a.launch == notLaunched || d.cfg.Idempotent && d.isExcused(a)
@@ -80,6 +81,27 @@ func (d *dispatcher) judgeWorker(a *attempt) {
 		}
 		d.observer.Notice(fmt.Sprintf("%s gets no more jobs %s: %v", w.label(), exception, w.lastErr))
 	}
+}
+
+// noteLaunch records that the command works on w.
+func (d *dispatcher) noteLaunch(w *worker) {
+	w.strikes = 0
+	w.hasLaunched = true
+	d.hasLaunched = true
+}
+
+// movesInterrupted reports whether a failed attempt continues as if its worker had crashed. Its call names the
+// instance, so package service reports an interruption, but cannot move it.
+func (d *dispatcher) movesInterrupted(a *attempt) bool {
+	if !d.cfg.Idempotent || a.Verdict != Failed {
+		return false
+	}
+	wasCanceled := errors.Is(a.err, naming.ErrServiceEnded)
+	if !errors.Is(a.err, naming.ErrInterrupted) {
+		return wasCanceled && a.caps.isBridge // A bridge forwards only the code and text of a failure.
+	}
+	// A canceled handler has no error of its own to report, so its job waits for a worker, up to Config.Wait.
+	return wasCanceled || slices.ContainsFunc(d.cfg.Peers(), func(p zyre.Peer) bool { return p.ID != a.Worker.ID })
 }
 
 // isExcused reports whether a failed attempt may be repeated elsewhere without using up a retry. A
@@ -171,8 +193,8 @@ func (d *dispatcher) giveUp(job *Job) error {
 // isRealFailure reports whether the command of an attempt has run, and failed.
 func (a *attempt) isRealFailure() bool { return a.Verdict == Failed && a.launch == launched }
 
-// conclude reports an attempt as the result of its job, and frees the output of all attempts.
-func (d *dispatcher) conclude(final *attempt) error {
+// report passes the result of a job to the observer, and frees the output of all attempts.
+func (d *dispatcher) report(final *attempt) error {
 	defer final.Output.Close()
 	for _, a := range final.failures {
 		defer a.Output.Close()
@@ -185,9 +207,6 @@ func (d *dispatcher) conclude(final *attempt) error {
 		first := final.Retried[0]
 		final.IsFlaky = true
 		final.Reason = fmt.Sprintf("it first failed on %s: %s", console.NameWithID(first.Worker.Name, first.Worker.ID), first.Reason)
-	}
-	if final.Verdict != OK && d.firstFailure == 0 {
-		d.firstFailure = final.Number
 	}
 	return d.observer.Finished(&final.Result)
 }

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
@@ -29,6 +30,8 @@ type Task struct {
 	Stderr  io.Writer // nil for a plain call, whose response is a single stream
 
 	Adopt func(*execute.Background) // receives the background processes of a setup; otherwise nil
+
+	endedAt time.Time // when its command ended
 }
 
 // WorkerConfig is the configuration of a Worker.
@@ -53,6 +56,7 @@ type Worker struct {
 	unpacking    chan struct{}      // semaphore that limits the memory for parsing manifests
 	closing      context.Context    // canceled when Close begins
 	beginClosing context.CancelFunc
+	terminatedAt atomic.Pointer[time.Time] // when the process received SIGTERM, or nil
 
 	mu           sync.Mutex
 	runs         map[runKey]*hostedRun // guarded by mu
@@ -92,7 +96,7 @@ func Serve(m *service.Mesh, cfg WorkerConfig) (*Worker, error) {
 	serve("", w.answerCall, service.Parallel(cfg.Slots), service.Metadata(metadata))
 	// Package service gives one caller at most a quarter of an endpoint's concurrency, but a single
 	// run must be able to fill all slots.
-	serve(jobEndpoint, w.answerJob, service.Parallel(4*(cfg.Slots+spareCalls)))
+	serve(jobEndpoint, w.answerJob, service.Parallel(4*(cfg.Slots+spareCalls+maxSettling)))
 	if cfg.Workspace != nil {
 		serve(endEndpoint, w.answerEnd)
 		serve(filesEndpoint, w.answerFiles)

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/service/wire"
 	"github.com/zyremesh/go-zyre/zre"
@@ -195,4 +196,15 @@ func TestTheNodesOfOneKeyShareTheirMemory(t *testing.T) {
 	e.Receive(0, zre.ID{16}, start)
 	check.Equal(t, "the guest's bytes", e.held.Held("guest"), maxHeld/4*3)
 	check.Equal(t, "ann's bytes", e.held.Held("ann"), total)
+}
+
+func TestSyncTellsTheMembersOfAMapFromCallers(t *testing.T) {
+	for name, isMember := range map[string]bool{"map/a.sync": true, "map/a.write": false, "orders.sync": false} {
+		e, _ := withPeer(acceptsPieces)
+		receive(e, 0, "CALL c "+name+"\n\n")
+		receive(e, 0, "CALL d map/a.sync\n\n")
+		e.Sync(0)
+		check.Equal(t, name+": synced", e.CallersSynced(), isMember)
+		check.Equal(t, name+": upkeep", naming.IsUpkeep(e.Effects().Replies[0].Data), isMember)
+	}
 }

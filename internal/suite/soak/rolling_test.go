@@ -1,0 +1,160 @@
+//go:build long
+
+package soak
+
+import (
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
+	"github.com/zyremesh/go-zyre/lease"
+	"github.com/zyremesh/go-zyre/letters"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/shared"
+	"github.com/zyremesh/go-zyre/zyre"
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+// rollingDeadline is the time that each server allows for Shutdown.
+const rollingDeadline = 4 * time.Second
+
+// rolling is a rolling restart of the servers of a random application.
+type rolling struct {
+	t            *testing.T
+	parts        []appPart
+	hasSlowCalls bool // some idempotent calls exceed rollingDeadline, and must move as they would after a crash
+	caller       *service.Mesh
+	box          *letters.Box // the caller's; nil if the application has none
+	voters       []zyre.ID
+	ready        chan bool // a server has started
+	isOver       atomic.Bool
+
+	begun   sync.Map // the IDs of the requests that have reached a handler
+	written sync.Map // the keys of the writes that were acknowledged
+	arrived sync.Map // the keys in the letters and publications that were received
+	maps    sync.Map // the newest replica of each map, by name
+	term    atomic.Pointer[lease.Term]
+}
+
+func TestRollingRestart(t *testing.T) {
+	simulateSeeds(t, "rolling", 4, func(t *testing.T, lan *zyretest.LAN, seed uint64) {
+		rng := rand.New(rand.NewPCG(seed, 0))
+		r := &rolling{t: t, parts: randomApp(rng), hasSlowCalls: seed%3 == 0, ready: make(chan bool)}
+		t.Log(r.parts)
+		caller := lan.Host("caller", r.runCaller)
+		r.addVoters(lan)
+		link := zyretest.Link{Delay: time.Duration(rng.IntN(20)) * time.Millisecond, Jitter: 5 * time.Millisecond}
+		var servers []*zyretest.Host
+		for i := range 2 + rng.IntN(2) {
+			server := lan.Host(fmt.Sprint("server", i), r.runApp)
+			for _, other := range append([]*zyretest.Host{caller}, servers...) {
+				lan.SetLink(server, other, link)
+				lan.SetLink(other, server, link)
+			}
+			servers = append(servers, server)
+			<-r.ready
+		}
+		var load sync.WaitGroup
+		load.Go(func() { r.load(rand.New(rand.NewPCG(seed, 1))) })
+		for _, server := range servers {
+			time.Sleep(time.Duration(2000+rng.IntN(2000)) * time.Millisecond)
+			server.Stop()
+			server.Start()
+			<-r.ready
+		}
+		r.isOver.Store(true)
+		load.Wait()
+		for key := range r.written.Range {
+			zyretest.Wait(t, func() bool { return r.isKept(key.(string)) }, "the write %s is lost", key)
+		}
+		if r.voters != nil {
+			zyretest.Wait(t, func() bool { return r.term.Load().Context().Err() == nil }, "nobody holds the lease")
+		}
+	})
+}
+
+func (r *rolling) partsOf(kind string) []appPart {
+	return slices.DeleteFunc(slices.Clone(r.parts), func(p appPart) bool { return p.kind != kind })
+}
+
+func (r *rolling) addVoters(lan *zyretest.LAN) {
+	for _, p := range r.partsOf("lease") {
+		for i := range 3 {
+			voter := meshtest.AddHost(lan, fmt.Sprint("voter", i))
+			check.Must(lease.Vote(voter.Mesh, p.name, filepath.Join(voter.Dir, "lease")))
+			r.voters = append(r.voters, voter.ID())
+		}
+	}
+}
+
+// runCaller is the program of the node that stays. It receives the servers' letters and publications.
+func (r *rolling) runCaller(ctx context.Context, dir string) error {
+	path := filepath.Join(dir, "letters.db")
+	node := check.Must(zyre.Start(ctx, zyre.Config{ID: check.Must(letters.NodeID(path)), Discard: true}))
+	defer node.Shutdown(ctx)
+	r.caller = check.Must(service.Of(node))
+	if len(r.partsOf("box")) > 0 {
+		r.box = check.Must(letters.Open(r.caller, path, letters.Options{}))
+		check.NoError(r.t, r.box.Receive("audit", r.receiveLetter))
+	}
+	for p, err := range check.Must(node.Subscribe("events")).Messages(ctx) {
+		if err != nil {
+			return err
+		}
+		r.arrived.Store(string(p.Payload), true)
+	}
+	return nil
+}
+
+func (r *rolling) receiveLetter(_ context.Context, d *letters.Delivery) ([]byte, error) {
+	r.arrived.Store(string(d.Body), true)
+	return nil, nil
+}
+
+func (r *rolling) isKept(key string) bool {
+	part, _, _ := strings.Cut(key, "/")
+	_, isKept := r.arrived.Load(key)
+	if sm, isMap := r.maps.Load(part); isMap {
+		_, isKept = sm.(*shared.Map).Get(key)
+	}
+	return isKept
+}
+
+// load makes calls and posts letters until the restarts are over. No call may fail.
+func (r *rolling) load(rng *rand.Rand) {
+	var calls sync.WaitGroup
+	defer calls.Wait()
+	endpoints := r.partsOf("endpoint")
+	for i := 0; !r.isOver.Load(); i++ {
+		time.Sleep(time.Duration(rng.IntN(150)) * time.Millisecond)
+		p := endpoints[rng.IntN(len(endpoints))]
+		req := appRequest{ID: fmt.Sprint(i), Idempotent: rng.IntN(2) == 0, Takes: time.Duration(rng.IntN(2000)) * time.Millisecond}
+		if rng.IntN(3) == 0 {
+			req.Callee = p.callees[rng.IntN(len(p.callees))]
+			req.IsLocal = rng.IntN(2) == 0
+		}
+		if r.hasSlowCalls && req.Idempotent {
+			req.Takes *= 4
+		}
+		calls.Go(func() {
+			ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+			defer cancel()
+			if err := req.call(ctx, r.caller, p.name, i%2 == 0); err != nil {
+				r.t.Errorf("%+v: %v", req, err)
+			}
+		})
+		if r.box != nil && i%10 == 0 {
+			check.Must(r.box.Post(r.t.Context(), letters.Letter{Service: "orders", Body: []byte(req.ID)}))
+			r.written.Store(req.ID, true)
+		}
+	}
+}

@@ -1,0 +1,178 @@
+package service_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+// answersAs returns a handler that sleeps for the duration in its request, and responds with name.
+func answersAs(name string) service.Handler {
+	return func(ctx context.Context, r *service.Request) ([]byte, error) {
+		d, _ := time.ParseDuration(string(r.Body))
+		return []byte(name), clock.Sleep(ctx, d)
+	}
+}
+
+// resultOf returns the response to a call, or its error.
+func resultOf(from *meshtest.Host, name, body string, opts ...service.CallOption) string {
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+	defer cancel()
+	answer, err := from.Mesh.Call(ctx, name, []byte(body), opts...)
+	if err != nil {
+		return err.Error()
+	}
+	return string(answer)
+}
+
+// stallShutdown starts the Shutdown of h, which closes an endpoint and then waits until resume is called.
+func stallShutdown(t *testing.T, h *meshtest.Host, newest string, opts ...service.ServeOption) (resume func()) {
+	resumed := make(chan struct{})
+	h.Mesh.Node().OnShutdown("stall", func(context.Context) error { <-resumed; return nil })
+	serve(t, h.Mesh, newest, reverse, opts...)
+	time.Sleep(time.Second)
+	go h.Mesh.Node().Shutdown(context.Background())
+	time.Sleep(time.Second)
+	return func() {
+		close(resumed)
+		check.NoError(t, h.Mesh.Node().Shutdown(context.Background()))
+	}
+}
+
+func TestShutdownDivertsTheCallsOfAllEndpoints(t *testing.T) {
+	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, cat *meshtest.Host) {
+		serve(t, bob.Mesh, "job", answersAs("bob"), service.Parallel(1))
+		var calls sync.WaitGroup
+		for _, want := range []string{"bob", "cat"} { // The second one is queued.
+			calls.Go(func() { check.Equal(t, "earlier call", resultOf(ann, "job", "5s"), want) })
+			time.Sleep(time.Second)
+		}
+		serve(t, cat.Mesh, "job", answersAs("cat"), service.Parallel(1), service.Waiting(0))
+		defer stallShutdown(t, bob, "job.newest")()
+		for range 5 {
+			calls.Go(func() { check.Equal(t, "while the other is busy", resultOf(ann, "job", "1s"), "cat") })
+		}
+		calls.Wait()
+		for _, name := range []string{"job", "job.newest"} {
+			_, err := ann.Mesh.Call(t.Context(), name, nil, service.To(bob.ID()), service.NoWait())
+			check.Equal(t, name+" is busy", errors.Is(err, service.ErrBusy), true)
+		}
+		var all []string
+		for answer, err := range ann.Mesh.CallAll(t.Context(), "job", nil) {
+			all = append(all, fmt.Sprintf("%s %v", answer.Body, err))
+		}
+		check.Equal(t, "CallAll", all, []string{"cat <nil>"})
+		check.Equal(t, "local call", resultOf(bob, "job", "", service.To(bob.ID()), service.NoWait()), "bob")
+	})
+}
+
+func TestShutdownAcceptsCallsThatHaveNowhereElseToGo(t *testing.T) {
+	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, cat *meshtest.Host) {
+		runs := 0
+		serve(t, bob.Mesh, "job.keyed", func(context.Context, *service.Request) ([]byte, error) {
+			runs++
+			return fmt.Append(nil, runs), nil
+		})
+		key := service.Key("0123456789abcdef")
+		resultOf(ann, "job.keyed", "", key)
+		serve(t, bob.Mesh, "job", answersAs("bob"), service.Also("rare"))
+		serve(t, bob.Mesh, "alone", answersAs("bob"))
+		serve(t, cat.Mesh, "job", answersAs("cat"), service.Also("keyed"))
+		defer stallShutdown(t, bob, "newest")()
+		check.Equal(t, "only instance", resultOf(ann, "alone", "", service.To(bob.ID()), service.NoWait()), "bob")
+		check.Equal(t, "only one with the endpoint", resultOf(ann, "job.rare", ""), "bob")
+		check.Equal(t, "named receiver", resultOf(ann, "job", "", service.To(bob.ID())), "bob")
+		check.Equal(t, "retry", resultOf(ann, "job.keyed", "", key), "1")
+		defer stallShutdown(t, cat, "newest")()
+		_, err := ann.Mesh.Call(t.Context(), "job", nil, service.NoWait())
+		check.NoError(t, err)
+	})
+}
+
+func TestTheEndpointsOfLayersNeitherDivertNorStartIt(t *testing.T) {
+	layer := []service.ServeOption{hooks.LayerEndpoint[*service.Service]}
+	for _, c := range []struct{ older, newer []service.ServeOption }{{older: layer}, {newer: layer}} {
+		simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, cat *meshtest.Host) {
+			serve(t, bob.Mesh, "job", answersAs("bob"), c.older...)
+			serve(t, cat.Mesh, "job", answersAs("cat"))
+			defer stallShutdown(t, bob, "newest", c.newer...)()
+			check.Equal(t, "result", resultOf(ann, "job", "", service.To(bob.ID()), service.NoWait()), "bob")
+		})
+	}
+}
+
+func TestHandlersCallANewerEndpointDuringShutdown(t *testing.T) {
+	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *meshtest.Host) {
+		bob.Mesh.Node().OnShutdown("database", func(ctx context.Context) error {
+			_, err := bob.Mesh.Call(ctx, "inner", nil, service.NoWait())
+			check.Equal(t, "closed before the next layer", errors.Is(err, service.ErrNoInstance), true)
+			return nil
+		})
+		serve(t, bob.Mesh, "outer", func(ctx context.Context, _ *service.Request) ([]byte, error) {
+			time.Sleep(5 * time.Second)
+			check.Equal(t, "instances for others", len(ann.Mesh.Instances("inner")), 0)
+			_, err := bob.Mesh.Call(t.Context(), "inner", nil, service.NoWait())
+			check.Equal(t, "a call that is not nested is refused", errors.Is(err, service.ErrBusy), true)
+			return bob.Mesh.Call(ctx, "inner", []byte("1s"))
+		})
+		serve(t, bob.Mesh, "inner", answersAs("bob"), service.Parallel(1))
+		var calls sync.WaitGroup
+		for range 2 {
+			calls.Go(func() { check.Equal(t, "result", resultOf(ann, "outer", ""), "bob") })
+		}
+		time.Sleep(2 * time.Second)
+		check.NoError(t, bob.Mesh.Node().Shutdown(t.Context()))
+		calls.Wait()
+	})
+}
+
+func TestShutdownCancelsHandlersAfter30Seconds(t *testing.T) {
+	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *meshtest.Host) {
+		serve(t, bob.Mesh, "job", answersAs("bob"))
+		result := make(chan string, 1)
+		go func() { result <- resultOf(ann, "job", "1h") }()
+		time.Sleep(2 * time.Second)
+		began := time.Now()
+		check.NoError(t, bob.Mesh.Node().Shutdown(t.Context()))
+		check.Equal(t, "duration", time.Since(began).Round(time.Second), 30*time.Second)
+		check.Equal(t, "result", <-result, `call of "job": the service has ended (500)`)
+	})
+}
+
+func TestALayerThatClosesFirstInterruptsItsHandlers(t *testing.T) {
+	for cause, warnings := range map[error]int{zyre.ErrClosed: 1, context.Canceled: 0} {
+		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+			var log strings.Builder
+			ann := meshtest.AddHost(lan, "ann")
+			bob := meshtest.AddHostWith(lan, "bob", zyre.Config{Logger: slog.New(slog.NewTextHandler(&log, nil))})
+			serve(t, bob.Mesh, "inner", func(context.Context, *service.Request) ([]byte, error) {
+				time.Sleep(2 * time.Second)
+				return nil, cause
+			})
+			serve(t, bob.Mesh, "outer", func(ctx context.Context, _ *service.Request) ([]byte, error) {
+				return bob.Mesh.Call(ctx, "inner", nil)
+			})
+			resume := stallShutdown(t, bob, "newest", hooks.LayerEndpoint)
+			check.Equal(t, "alone", resultOf(ann, "inner", "", service.Idempotent()), fmt.Sprintf(`call of "inner": %v (500)`, cause))
+			for _, name := range []string{"outer", "inner"} {
+				time.AfterFunc(time.Second, func() { serve(t, ann.Mesh, name, answersAs("ann")) })
+				check.Equal(t, name, resultOf(ann, name, "", service.Idempotent()), "ann")
+			}
+			resume()
+			check.Equal(t, "warnings", strings.Count(log.String(), "open it before calling Serve"), warnings)
+		})
+	}
+}

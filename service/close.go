@@ -24,6 +24,8 @@ const (
 	maxLinger        = 4 * time.Second
 	// memberLinger limits the wait for a peer that has only synchronized maps, and is unlikely to have a call in flight.
 	memberLinger = time.Second
+	// lateLinger limits the part of the wait that Node.Shutdown keeps after its context has ended.
+	lateLinger = 200 * time.Millisecond
 )
 
 // phase is a stage in the lifecycle of a Mesh. It only moves forward.
@@ -230,6 +232,9 @@ func (m *Mesh) linger() {
 	trips := minLinger + lingerRoundTrips*longest
 	m.mu.Lock()
 	left := m.leftAt
+	if m.hasSealed { // Endpoints that divert calls may stay in their groups until the time for Shutdown is up.
+		defer func() { _ = clock.Sleep(m.sending, time.Until(left.Add(min(trips, lateLinger)))) }()
+	}
 	m.mu.Unlock()
 	ctx, cancel := context.WithDeadline(m.ctx, left.Add(maxLinger))
 	defer cancel()

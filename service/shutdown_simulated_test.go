@@ -176,3 +176,18 @@ func TestALayerThatClosesFirstInterruptsItsHandlers(t *testing.T) {
 		})
 	}
 }
+
+func TestACallThatCrossesTheDeadlineOfShutdownIsRefused(t *testing.T) {
+	simulate(t, zyretest.Link{Delay: 20 * ms}, func(t *testing.T, ann, bob, _ *meshtest.Host) {
+		serve(t, bob.Mesh, "job", answersAs("bob"))
+		serve(t, bob.Mesh, "slow", answersAs("bob"))
+		go resultOf(ann, "slow", "1h")
+		time.Sleep(10 * time.Second)
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		go bob.Mesh.Node().Shutdown(ctx)
+		time.Sleep(time.Second)
+		check.Equal(t, "result", resultOf(ann, "job", "", service.NoWait()), `call of "job": all instances are busy`)
+		check.Equal(t, "timed out", errors.Is(bob.Mesh.Node().Shutdown(ctx), context.DeadlineExceeded), true)
+	})
+}

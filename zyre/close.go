@@ -42,6 +42,8 @@ type lifecycle struct {
 // Close waits until peers have acknowledged all messages, notifies them that the node is
 // leaving, and stops the node.
 //
+// Close does not wait for messages that only compare the copies of a shared map.
+//
 // Close keeps waiting for a peer while the transfer averages at least 4 kbit/s. If the
 // transfer stalls, Close gives up on that peer after a timeout, which is initially
 // Config.SlowPeer. Once the peer has acknowledged any data during Close, or if it runs another

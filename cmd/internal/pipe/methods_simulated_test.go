@@ -110,6 +110,19 @@ func TestCallOptions(t *testing.T) {
 	})
 }
 
+func TestAnIdempotentCallMovesWhenTheProgramExits(t *testing.T) {
+	simulate(t, func(t *testing.T, ann, bob *client) {
+		bob.ask("serve", `"service":"s"`, `"result":{}`)
+		ann.send(`"id":"retry","method":"call","params":{"service":"s","idempotent":true}`)
+		bob.want(`"id":1,"method":"call"`)
+		ann.ask("serve", `"service":"s"`, `"result":{}`)
+		bob.in.Close()
+		ann.want(`"id":1,"method":"call"`)
+		ann.send(`"id":1,"result":{"text":"from ann"}`)
+		ann.want(`"id":"retry"`, "from ann")
+	})
+}
+
 func TestConcurrentCallsAreLimited(t *testing.T) {
 	simulate(t, func(t *testing.T, ann, bob *client) {
 		bob.ask("serve", `"service":"s","parallel":1025`, "expected 1 to 1024")

@@ -34,9 +34,7 @@ func startBox(ctx context.Context, path string, peers ...string) (box *letters.B
 		log.Fatal(err)
 	}
 	return box, node.Endpoints()[0], func() {
-		box.Close(ctx)
-		m.Close(ctx)
-		node.Close(ctx)
+		node.Shutdown(ctx)
 	}
 }
 

@@ -23,8 +23,7 @@ func startMesh(ctx context.Context, peers ...string) (m *service.Mesh, stop func
 		log.Fatal(err)
 	}
 	return m, func() {
-		m.Close(ctx)
-		node.Close(ctx)
+		node.Shutdown(ctx)
 	}
 }
 

@@ -3,11 +3,13 @@ package farm
 import (
 	"context"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
@@ -133,5 +135,28 @@ func TestFailedJobsKeepTheirOrderAndDelayNoOthers(t *testing.T) {
 		exchange(t, caller, "test.zyre-job", "fail", "x-job", "1")
 		check.Equal(t, "delay of an older caller", time.Since(began).Round(100*time.Millisecond), 0)
 		wantText(t, exchange(t, caller, "test.zyre-job", "fail", "x-job", "1", "x-settle", "1"), "eoh no\n|s|"+`x{"exit":3,"ms":0}|500`)
+	})
+}
+
+func TestACallToAllSkipsTheNodesThatShutDown(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
+		answer := func(context.Context, *service.Request) ([]byte, error) { return nil, nil }
+		hosts := []*meshtest.Host{meshtest.AddHost(lan, "ann"), meshtest.AddHost(lan, "bob")}
+		resume := make(chan error)
+		defer close(resume)
+		for _, h := range hosts {
+			check.Must(h.Mesh.Serve("test", answer))
+			h.Mesh.Node().OnShutdown("stall", func(context.Context) error { return <-resume })
+			check.Must(h.Mesh.Serve("newest", answer))
+		}
+		for i, want := range []error{nil, service.ErrNoInstance} {
+			go hosts[i].Mesh.Node().Shutdown(t.Context())
+			time.Sleep(5 * time.Second)
+			var stderr strings.Builder
+			req := callRequest{Mesh: caller.Mesh, Service: "test", All: true, Stderr: &stderr}
+			check.Must(req.Prepare(t.Context(), console.NewPrinter(io.Discard, false)))
+			check.Equal(t, "error", req.GatherAll(t.Context(), nil, 0, func(a callAnswer) error { return a.Err }), want)
+			check.Equal(t, "warnings", strings.Count(stderr.String(), "it is shutting down"), i+1)
+		}
 	})
 }

@@ -4,13 +4,21 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/service/internal/enginehooks"
 )
 
 // isApplication reports whether the application offers the endpoint, as opposed to a layer.
-func (s *Service) isApplication() bool { return !hooks.Of(s).IsLayer }
+func (s *Service) isApplication() bool {
+	switch s.name[:strings.Index(s.name, "/")+1] {
+	case naming.MapService, naming.LeaseService, naming.ChatService:
+		return false
+	}
+	return !hooks.Of(s).IsLayer
+}
 
 // isOffered reports whether the endpoint still accepts any calls. The caller must hold the Mesh's mu.
 func (s *Service) isOffered() bool { return slices.Contains(s.group.own, s) }

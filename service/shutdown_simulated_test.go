@@ -104,11 +104,14 @@ func TestShutdownAcceptsCallsThatHaveNowhereElseToGo(t *testing.T) {
 
 func TestTheEndpointsOfLayersNeitherDivertNorStartIt(t *testing.T) {
 	layer := []service.ServeOption{hooks.LayerEndpoint[*service.Service]}
-	for _, c := range []struct{ older, newer []service.ServeOption }{{older: layer}, {newer: layer}} {
+	for _, c := range []struct {
+		newest       string
+		older, newer []service.ServeOption
+	}{{"newest", layer, nil}, {"newest", nil, layer}, {"zyre-chat/0123456789abcdef", nil, nil}} {
 		simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, cat *meshtest.Host) {
 			serve(t, bob.Mesh, "job", answersAs("bob"), c.older...)
 			serve(t, cat.Mesh, "job", answersAs("cat"))
-			defer stallShutdown(t, bob, "newest", c.newer...)()
+			defer stallShutdown(t, bob, c.newest, c.newer...)()
 			check.Equal(t, "result", resultOf(ann, "job", "", service.To(bob.ID()), service.NoWait()), "bob")
 		})
 	}
@@ -189,5 +192,19 @@ func TestACallThatCrossesTheDeadlineOfShutdownIsRefused(t *testing.T) {
 		time.Sleep(time.Second)
 		check.Equal(t, "result", resultOf(ann, "job", "", service.NoWait()), `call of "job": all instances are busy`)
 		check.Equal(t, "timed out", errors.Is(bob.Mesh.Node().Shutdown(ctx), context.DeadlineExceeded), true)
+	})
+}
+
+func TestAFailedNestedCallIsNoInterruption(t *testing.T) {
+	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *meshtest.Host) {
+		serve(t, ann.Mesh, "inner", func(context.Context, *service.Request) ([]byte, error) {
+			serve(t, ann.Mesh, "outer", answersAs("ann"))
+			return nil, errors.New("no paper")
+		})
+		serve(t, bob.Mesh, "outer", func(ctx context.Context, _ *service.Request) ([]byte, error) {
+			return bob.Mesh.Call(ctx, "inner", nil)
+		})
+		defer stallShutdown(t, bob, "newest")()
+		check.Equal(t, "result", resultOf(ann, "outer", "", service.Idempotent()), `call of "outer": no paper (500)`)
 	})
 }

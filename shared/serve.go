@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/access"
-	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/service/wire"
@@ -52,7 +51,7 @@ func (sm *Map) serve() error {
 			defer context.AfterFunc(sm.ctx, cancel)()
 			return e.handler(ctx, r)
 		}
-		s, err := sm.mesh.Serve(sm.endpoint(e.name), handler, hooks.LayerEndpoint, service.Parallel(maxCalls), service.Also(e.also...))
+		s, err := sm.mesh.Serve(sm.endpoint(e.name), handler, service.Parallel(maxCalls), service.Also(e.also...))
 		if err != nil {
 			return err
 		}

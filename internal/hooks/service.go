@@ -27,7 +27,7 @@ type Service struct {
 	KeysPerMember bool
 	// Relayed marks an endpoint that a bridge offers on behalf of another site.
 	Relayed bool
-	// IsLayer marks an endpoint of one of this module's layers. The application's handlers may depend on it, so
+	// IsLayer marks a layer's endpoint that has no reserved name. The application's handlers may depend on it, so
 	// it accepts calls until Node.Shutdown reaches it.
 	IsLayer bool
 }

@@ -14,7 +14,6 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/clock"
-	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/talk/attachments"
 	"github.com/zyremesh/go-zyre/internal/talk/history"
@@ -292,7 +291,7 @@ func (c *Chat) begin() (err error) {
 		return handlers[strings.TrimPrefix(r.Name, c.serviceName)](ctx, r)
 	}
 	// Peers call as soon as they see the service, so all its endpoints must appear together.
-	if _, err := c.mesh.Serve(c.serviceName, serve, hooks.LayerEndpoint, service.Also("days", "fetch", "file"), service.Parallel(maxServed)); err != nil {
+	if _, err := c.mesh.Serve(c.serviceName, serve, service.Also("days", "fetch", "file"), service.Parallel(maxServed)); err != nil {
 		return err
 	}
 	c.receiving.Go(c.eventLoop)

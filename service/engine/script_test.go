@@ -99,6 +99,8 @@ func (s *script) instance(verb string, a *enginetest.Line) bool {
 		s.e.Drain(s.now, s.offers[a.Word()])
 	case "divert":
 		enginehooks.Of(s.offers[a.Word()]).Divert()
+	case "seal":
+		enginehooks.Of(s.offers[a.Word()]).Seal(s.now)
 	case "served":
 		for _, call := range s.served {
 			s.line("%s", call)

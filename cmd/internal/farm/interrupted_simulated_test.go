@@ -128,8 +128,8 @@ func TestFailedJobsKeepTheirOrderAndDelayNoOthers(t *testing.T) {
 		check.Equal(t, "results", len(r.numbers), 200)
 		check.Equal(t, "in order", slices.IsSorted(r.numbers), true)
 
-		start(t.Context(), caller, Config{FailFast: true}, 5, "fail").done.Wait()
-		check.Equal(t, "with --fail-fast", started, 201)
+		new(run).start(t.Context(), caller, Config{FailFast: true}, strings.NewReader("pass\nfail\npass\n")).done.Wait()
+		check.Equal(t, "with --fail-fast", started, 202)
 
 		began := time.Now()
 		exchange(t, caller, "test.zyre-job", "fail", "x-job", "1")
@@ -147,7 +147,7 @@ func TestACallToAllSkipsTheNodesThatShutDown(t *testing.T) {
 		for _, h := range hosts {
 			check.Must(h.Mesh.Serve("test", answer))
 			h.Mesh.Node().OnShutdown("stall", func(context.Context) error { return <-resume })
-			check.Must(h.Mesh.Serve("newest", answer))
+			check.Must(h.Mesh.Serve("acme/newest", answer))
 		}
 		for i, want := range []error{nil, service.ErrNoInstance} {
 			go hosts[i].Mesh.Node().Shutdown(t.Context())

@@ -70,10 +70,10 @@ type Packet struct {
 	// Interface is the index of the interface where the datagram arrived.
 	Interface int
 
-	packetDetails
+	packetHooks
 }
 
-type packetDetails = nodefx.DetailSlot
+type packetHooks = nodefx.DetailSlot
 
 // Handler receives datagrams and address changes. It is called from goroutines that all Beacons of
 // the process share, one call at a time per Beacon, possibly before Open has returned. It may call

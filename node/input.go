@@ -39,10 +39,10 @@ type Heard struct {
 	Beacon zre.Beacon
 	From   netip.Addr
 
-	internalDetails
+	inputHooks
 }
 
-type internalDetails = nodefx.DetailSlot
+type inputHooks = nodefx.DetailSlot
 
 // Up reports that the ZMTP handshake has completed on a link that the engine dialed.
 type Up struct {
@@ -59,7 +59,7 @@ type Up struct {
 	Leaf      bool   // READY has announced that the peer is a leaf
 	Relay     zre.ID // the one of Dial.Relays that forwards the link; Remote is then ignored
 
-	internalDetails
+	inputHooks
 }
 
 // Accepted reports a new connection from a peer to our inbox. Peer comes from its ZMTP identity,
@@ -161,7 +161,7 @@ type Tick struct{}
 type Revoked struct{ Key curve.Key }
 
 // Woke means that the machine was suspended: the wall clock and the monotonic clock disagree.
-type Woke struct{ internalDetails }
+type Woke struct{ inputHooks }
 
 func (*Heard) input()     {}
 func (*Up) input()        {}

@@ -67,7 +67,7 @@ func TestBeaconRequestsBetweenReleases(t *testing.T) {
 	bothWays(t, "beacon requests", func(m *mesh, a, b string) {
 		m.useBeacons()
 		gateway := m.keep(a, "listen", "--name=gateway", "--interval=5m")
-		time.Sleep(2 * time.Second) // A node repeats its first beacon.
+		time.Sleep(2 * time.Second) //nolint:forbidigo // No event shows that a node has stopped repeating its first beacon.
 		m.keep(b, "listen", "--name=sensor", "--leaf")
 		m.expectEnter(gateway, "sensor")
 	})

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 
+	"github.com/zyremesh/go-zyre/internal/eventqueue"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/node"
 )
@@ -22,8 +23,8 @@ const (
 type blockers struct {
 	progress uint64 // the last result of Queue.Progress
 	byID     map[ID]*blocker
-	// exitsAt has the position of the Exit event, by Queue.Totals, for each that may have left messages in the reserve.
-	exitsAt map[ID]uint64
+	// exitsAt has the position of the Exit event for each that may have left messages in the reserve.
+	exitsAt map[ID]*eventqueue.Mark
 }
 
 type blocker struct {
@@ -74,7 +75,7 @@ func (n *Node) warnOfBlocker(peer ID, text string) {
 	n.mu.deferred.notes = append(n.mu.deferred.notes, node.Note{Peer: peer, Text: text, Info: fmt.Sprintf(format, events)})
 }
 
-// forgetBlocker is called for each Exit event. The caller must hold mu.
+// forgetBlocker is called for each Exit event, before it is queued. The caller must hold mu.
 func (n *Node) forgetBlocker(exit *Event) {
 	t := &n.mu.blockers
 	b := t.get(exit.Peer, n.events.Progress())
@@ -88,12 +89,11 @@ func (n *Node) forgetBlocker(exit *Event) {
 	if isReserveInUse := n.mu.credit.granting; !b.mayUseReserve || !isReserveInUse {
 		return
 	}
-	added, returned := n.events.Totals()
-	maps.DeleteFunc(t.exitsAt, func(_ ID, at uint64) bool { return at <= returned })
+	maps.DeleteFunc(t.exitsAt, func(_ ID, at *eventqueue.Mark) bool { return at.IsPassed() })
 	if t.exitsAt == nil {
-		t.exitsAt = map[ID]uint64{}
+		t.exitsAt = map[ID]*eventqueue.Mark{}
 	}
-	t.exitsAt[exit.Peer] = added
+	t.exitsAt[exit.Peer] = n.events.MarkNextPut()
 }
 
 // answersEndedSession reports whether the application sends c while it is still working through the reserve that
@@ -101,11 +101,7 @@ func (n *Node) forgetBlocker(exit *Event) {
 // reconnect, and block the application again for each queueful of answers. The caller must hold mu.
 func (n *Node) answersEndedSession(c *node.WhisperTo) bool {
 	exitAt, hasExited := n.mu.blockers.exitsAt[c.Peer]
-	if !hasExited || n.isLayer(c.Content) { // layers know of the exit
-		return false
-	}
-	_, returned := n.events.Totals()
-	return returned < exitAt
+	return hasExited && !exitAt.IsPassed() && !n.isLayer(c.Content) // layers know of the exit
 }
 
 // readAsBlocker reports whether the connection may add messages to the full queue, because its peer blocks

@@ -176,6 +176,7 @@ func TestOnlyAnExhaustedReserveWarnsWithoutALogger(t *testing.T) {
 func TestAClientThatNeverReadsBlocksAServerOnlyOnce(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		var exits atomic.Int64
+		refused := 0
 		server, _ := addLoopNode(lan, zyre.Config{Name: "server", Logger: silentLogger}, func(ctx context.Context, node *zyre.Node) {
 			for ev := range node.Events(ctx) {
 				if ev.Kind == zyre.Exit {
@@ -183,6 +184,10 @@ func TestAClientThatNeverReadsBlocksAServerOnlyOnce(t *testing.T) {
 				}
 				if ev.Kind == zyre.Whisper && node.Whisper(ctx, ev.Peer, ev.Frames...) != nil {
 					_, _ = node.WaitPeer(ctx, "deaf")
+					time.Sleep(10 * time.Millisecond) // the network takes what it can
+					if refused++; refused == 10 {
+						wantLayerToWait(t, node, ev.Peer)
+					}
 				}
 			}
 		})
@@ -213,4 +218,13 @@ func TestARingOfBlockedLoopsIsReported(t *testing.T) {
 		}
 		check.Equal(t, "warnings with the remedy", warnings, 1)
 	})
+}
+
+func wantLayerToWait(t *testing.T, node *zyre.Node, peer zyre.ID) {
+	defer check.Must(node.Handle("LAYER", func(*zyre.Event) {}))()
+	ctx, cancel := context.WithTimeout(t.Context(), time.Millisecond)
+	defer cancel()
+	if err := node.Whisper(ctx, peer, []byte("LAYER"), make([]byte, 8*loopBlock)); !errors.Is(err, zyre.ErrSlowPeer) {
+		t.Errorf("a layer's whisper returns %v, want backpressure", err)
+	}
 }

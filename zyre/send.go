@@ -47,7 +47,7 @@ type sendScratch struct {
 // if you need more, or if you cannot let one slow peer delay the loop.
 //
 // If a peer exits with messages in the reserve, and reconnects, Whisper returns ErrUnknownPeer
-// instead of blocking until the application has received those messages.
+// instead of blocking until the application has received that Exit event.
 //
 // The error matches ErrUnknownPeer, ErrTooLarge, ErrClosed, or ctx.Err(). It also
 // matches ErrSlowPeer if ctx was done while the queue was full. After an error, the

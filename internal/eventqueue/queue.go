@@ -24,6 +24,7 @@ type chunk struct {
 	n           int     // the number of events
 	done        int     // how many of them were returned; at most n
 	events      []Event // has length ChunkSize; nil in a run
+	mark        *Mark   // follows the last event, and ends the chunk; usually nil
 
 	// Used only in a run.
 	run               messageRun
@@ -43,6 +44,9 @@ var chunks = sync.Pool{New: func() any {
 
 // free returns a chunk without events to its pool.
 func (c *chunk) free() {
+	if c.mark != nil {
+		c.mark.isPassed.Store(true)
+	}
 	c.run.reset()
 	*c = chunk{events: c.events, run: c.run}
 	if c.events != nil {
@@ -77,7 +81,7 @@ type Queue struct {
 	head, tail  *chunk
 	msgs, bytes int          // whispers and shouts not returned yet, and the bytes of their content and of the headers of Enter events
 	events      int          // all events not returned yet, and those that were returned from cur
-	returned    uint64       // whispers and shouts that have left msgs
+	nextMark    *Mark        // the next Put attaches it
 	cancelAt    int          // number of events other than messages at which cancel runs
 	room        clock.Signal // broadcast when full ends
 	closed      bool
@@ -127,6 +131,10 @@ func (q *Queue) Put(events []Event) bool {
 	for i := range events {
 		q.append(&events[i])
 	}
+	if q.nextMark != nil && len(events) > 0 {
+		q.tail.mark = q.nextMark
+		q.nextMark = nil
+	}
 	if q.events-q.msgs > q.cancelAt {
 		q.cancel()
 	}
@@ -144,7 +152,7 @@ func (q *Queue) hasWaiter() bool { return q.waiting.Load() > 0 || q.inRead.Load(
 
 func (q *Queue) append(e *Event) {
 	c := q.tail
-	if c == nil || c.n >= len(c.events) {
+	if c == nil || c.n >= len(c.events) || c.mark != nil {
 		c = chunks.Get().(*chunk)
 		q.link(c)
 	}
@@ -242,13 +250,6 @@ func (q *Queue) Size() (events, bytes int) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	return q.events, q.bytes
-}
-
-// Totals returns how many whispers and shouts were added, and how many were returned, up to a chunk too few.
-func (q *Queue) Totals() (added, returned uint64) {
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	return q.returned + uint64(q.msgs), q.returned
 }
 
 // ErrDiscard is the error of receiving from a queue that discards its events.
@@ -412,7 +413,6 @@ func (q *Queue) finishRun(c *chunk) {
 func (q *Queue) subtract(events, msgs, bytes int) {
 	q.events -= events
 	q.msgs -= msgs
-	q.returned += uint64(msgs)
 	q.bytes -= bytes
 	q.msgCredit.consumed += msgs
 	q.byteCredit.consumed += bytes

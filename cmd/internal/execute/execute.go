@@ -54,6 +54,8 @@ type Command struct {
 	// Adopt, if set, receives the processes that outlive the command, and Run does not stop them. It is
 	// called before Run returns, and only if there were any when the command exited.
 	Adopt func(*Background)
+	// OnExit, if set, is called by Run when the command has exited by itself, before its other processes are stopped.
+	OnExit func()
 	// Warn, if set, receives a copy of each warning about the command's processes.
 	Warn func(text string)
 }

@@ -84,6 +84,9 @@ func (s *Supervisor) Run(ctx context.Context, c *Command) error {
 	copied := streams.copy(settled, cancel)
 	stopped := await(ctx, t, c.Signals, t.exited)
 	if stopped == nil {
+		if c.OnExit != nil {
+			c.OnExit()
+		}
 		handOver(t, c)
 		stopped = awaitFilters(ctx, t, c, streams.input)
 	}

@@ -90,6 +90,10 @@ func (a *attempt) run(ctx context.Context, m *service.Mesh, cfg *Config) {
 	} else {
 		a.err = a.callService(ctx, m, cfg)
 	}
+	_, hasVerdict := errors.AsType[*service.Failure](a.err)
+	if wasSettling := a.end != nil && a.end.Error != ""; wasSettling && !hasVerdict {
+		a.err = service.Fail(codeFailed, a.end.Error) // The run or the worker has ended first, so the failure stands.
+	}
 	a.live.flush()
 	if a.Took == 0 { // The worker did not report a duration.
 		a.Took = time.Since(a.Began)
@@ -131,6 +135,10 @@ func (a *attempt) addOutput(s Stream, text []byte) error {
 	return nil
 }
 
+func (a *attempt) callOptions() []service.CallOption {
+	return append(a.worker.options(), service.Line(jobHeader, strconv.Itoa(a.Number)))
+}
+
 // callService sends the job as a plain call, to an instance that is not a Worker.
 func (a *attempt) callService(ctx context.Context, m *service.Mesh, cfg *Config) error {
 	if cfg.Timeout > 0 {
@@ -141,7 +149,7 @@ func (a *attempt) callService(ctx context.Context, m *service.Mesh, cfg *Config)
 		defer cancel(nil)
 		defer time.AfterFunc(cfg.Timeout, func() { cancel(timeoutError(cfg.Timeout)) }).Stop()
 	}
-	for chunk, err := range m.Stream(ctx, cfg.Service, []byte(a.Input), a.worker.options()...) {
+	for chunk, err := range m.Stream(ctx, cfg.Service, []byte(a.Input), a.callOptions()...) {
 		if err != nil && ctx.Err() != nil {
 			return context.Cause(ctx)
 		}
@@ -157,7 +165,7 @@ func (a *attempt) callService(ctx context.Context, m *service.Mesh, cfg *Config)
 
 // callWorker sends the job to a Worker.
 func (a *attempt) callWorker(ctx context.Context, m *service.Mesh, cfg *Config) error {
-	opts := append(a.worker.options(), service.Line(jobHeader, strconv.Itoa(a.Number)))
+	opts := a.callOptions()
 	if a.caps.runID != "" {
 		opts = append(opts, service.Line(runHeader, a.caps.runID))
 	}
@@ -201,6 +209,7 @@ func (a *attempt) handleChunk(mark byte, rest []byte) error {
 			a.settle()
 			a.settle = nil
 		}
+		return a.handleChunk(endMark, rest)
 	case endMark:
 		var end exitInfo
 		if err := json.Unmarshal(rest, &end); err != nil {

@@ -78,6 +78,7 @@ func (c *Command) describe(t *Task, callerName string) *execute.Command {
 		Stdin:  bytes.NewReader(t.Body),
 		Stdout: t.Stdout,
 		Adopt:  t.Adopt,
+		OnExit: t.noteEnd,
 		// The next job gets the same slot, and so the same ports.
 		NoDaemons: t.Job != 0 || t.Hook == Teardown,
 	}

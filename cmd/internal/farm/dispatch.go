@@ -225,7 +225,7 @@ func (d *dispatcher) startJobs(ctx context.Context) {
 		}
 		a := newAttempt(d.queue[i], w, w.caps, Options{Env: d.cfg.Env, Return: d.cfg.Return})
 		a.live = newLineSplitter(&d.cfg, Lines{Job: a.Job, Worker: w.peer}, func(u update) { d.updates <- u })
-		if a.retries >= d.cfg.Retries { // Any earlier failure is retried anyway, and without a delay.
+		if d.cfg.Idempotent || a.retries >= d.cfg.Retries { // Any other failure is retried anyway, and without a delay.
 			a.settle = func() { d.updates <- update{settling: a} }
 		}
 		d.queue = slices.Delete(d.queue, i, i+1)

@@ -15,6 +15,12 @@ import (
 
 // answerJob runs a job or the setup command of a run, and streams its output and files to the caller.
 func (w *Worker) answerJob(ctx context.Context, r *service.Request) ([]byte, error) {
+	release, ok := w.admissions.admit(r.Caller, w.cfg.Slots)
+	if !ok {
+		return nil, service.ErrBusy
+	}
+	defer release()
+	isSmall := len(r.Body) <= maxSettlingBody
 	t, err := w.newTask(ctx, r)
 	if err != nil {
 		return nil, service.Fail(codeBadRequest, err.Error())
@@ -37,8 +43,17 @@ func (w *Worker) answerJob(ctx context.Context, r *service.Request) ([]byte, err
 	}
 	end, err := w.runInSlot(running, t, run)
 	<-w.slots
-	if w.wasStoppedByShutdown(err) || w.failedWithMachine(ctx, t, err) {
-		return nil, service.Fail(codeStopped, "the worker was stopped")
+	if w.wasStoppedByShutdown(err) {
+		return nil, errWorkerStopped
+	}
+	if t.beginSettling(ctx, end, err) {
+		if isSmall {
+			release()
+		}
+		w.awaitSIGTERM(t)
+	}
+	if w.failedWithMachine(t, err) {
+		return nil, errWorkerStopped
 	}
 	chunk := end.chunk()
 	if err == nil {
@@ -134,7 +149,7 @@ func (w *Worker) runTask(ctx context.Context, t *Task) (exitInfo, error) {
 	}
 	began := time.Now()
 	err := w.cfg.Run(ctx, t)
-	t.endedAt = time.Now()
+	t.noteEnd()
 	end := exitInfo{Millis: time.Since(began).Milliseconds()}
 	if failed, ok := errors.AsType[*execute.FailedError](err); ok {
 		end.Exit = failed.Code

@@ -15,6 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
@@ -134,7 +135,8 @@ func TestFailedJobsKeepTheirOrderAndDelayNoOthers(t *testing.T) {
 		began := time.Now()
 		exchange(t, caller, "test.zyre-job", "fail", "x-job", "1")
 		check.Equal(t, "delay of an older caller", time.Since(began).Round(100*time.Millisecond), 0)
-		wantText(t, exchange(t, caller, "test.zyre-job", "fail", "x-job", "1", "x-settle", "1"), "eoh no\n|s|"+`x{"exit":3,"ms":0}|500`)
+		wantText(t, exchange(t, caller, "test.zyre-job", "fail", "x-job", "1", "x-settle", "1"), "eoh no\n|"+
+			`s{"exit":3,"ms":0,"error":"the command ended with exit code 3"}|x{"exit":3,"ms":0}|500`)
 	})
 }
 
@@ -159,4 +161,50 @@ func TestACallToAllSkipsTheNodesThatShutDown(t *testing.T) {
 			check.Equal(t, "warnings", strings.Count(stderr.String(), "it is shutting down"), i+1)
 		}
 	})
+}
+
+func TestOnlyTheJobsOfAnEndpointFailWithTheirMachine(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
+		w := serve(lan, WorkerConfig{Service: "ci.test", Run: func(_ context.Context, task *Task) error {
+			task.noteEnd()
+			time.Sleep(4 * time.Second) // A background process takes that long to stop.
+			return &execute.FailedError{Code: 1}
+		}})
+		defer w.Close(t.Context())
+		w.noteSIGTERM()
+		wantText(t, exchange(t, caller, "ci.test", "", "x-job", "1"), "502")
+		w.noteSIGTERM()
+		wantText(t, exchange(t, caller, "ci.test", ""), "500")
+	})
+}
+
+func TestAFailureStandsIfTheRunEndsWhileItSettles(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
+		ctx, interrupt := context.WithCancel(t.Context())
+		defer serve(lan, WorkerConfig{Service: "test", Run: func(ctx context.Context, task *Task) error {
+			time.AfterFunc(100*time.Millisecond, interrupt)
+			return perform(ctx, task)
+		}}).Close(t.Context())
+		r := start(ctx, caller, Config{}, 1, "fail")
+		r.done.Wait()
+		check.Equal(t, "the verdict", r.results[1].Verdict, Failed)
+		check.Equal(t, "the exit code", r.results[1].Exit, 3)
+	})
+}
+
+func TestAWorkerAdmitsAShareOfJobsFromEachCaller(t *testing.T) {
+	var a admissions
+	var releases []func()
+	for caller, want := range []int{17, 34, 51, 68, 68} {
+		for range 100 {
+			if release, ok := a.admit(zyre.ID{byte(caller)}, 1); ok {
+				releases = append(releases, release)
+			}
+		}
+		check.Equal(t, "admitted jobs", len(releases), want)
+	}
+	for _, release := range slices.Concat(releases, releases) {
+		release()
+	}
+	check.Equal(t, "jobs and callers at the end", []int{a.total, len(a.byCaller)}, []int{0, 0})
 }

@@ -47,7 +47,7 @@ const (
 	stdoutMark   = 'o'
 	stderrMark   = 'e'
 	endMark      = 'x' // an exitInfo as JSON
-	settlingMark = 's' // no payload: the command has failed and its slot is free, but the verdict follows later
+	settlingMark = 's' // an exitInfo: the command has failed and its slot is free, but the verdict follows later
 	wantedMark   = 'w' // a tree.Wanted
 	readyMark    = 'r' // no payload: the tree is ready
 	noticeMark   = 'n' // a message about the run, for the user
@@ -67,7 +67,7 @@ type exitInfo struct {
 	Exit       int    `json:"exit"` // noExit if the command did not start or was stopped
 	Millis     int64  `json:"ms"`
 	NotStarted bool   `json:"not_started,omitempty"` // so it is safe to run the job elsewhere
-	Error      string `json:"error,omitempty"`       // why a teardown failed; a job fails its call instead
+	Error      string `json:"error,omitempty"`       // why a teardown or a settling job has failed
 }
 
 func (e exitInfo) chunk() []byte {

@@ -34,6 +34,14 @@ type Task struct {
 	endedAt time.Time // when its command ended
 }
 
+// noteEnd records that the command has ended, unless that is known. Run may return seconds later, once the command's
+// background processes have stopped.
+func (t *Task) noteEnd() {
+	if t.endedAt.IsZero() {
+		t.endedAt = time.Now()
+	}
+}
+
 // WorkerConfig is the configuration of a Worker.
 type WorkerConfig struct {
 	Service    string
@@ -56,6 +64,7 @@ type Worker struct {
 	unpacking    chan struct{}      // semaphore that limits the memory for parsing manifests
 	closing      context.Context    // canceled when Close begins
 	beginClosing context.CancelFunc
+	admissions   admissions
 	terminatedAt atomic.Pointer[time.Time] // when the process received SIGTERM, or nil
 
 	mu           sync.Mutex
@@ -96,7 +105,7 @@ func Serve(m *service.Mesh, cfg WorkerConfig) (*Worker, error) {
 	serve("", w.answerCall, service.Parallel(cfg.Slots), service.Metadata(metadata))
 	// Package service gives one caller at most a quarter of an endpoint's concurrency, but a single
 	// run must be able to fill all slots.
-	serve(jobEndpoint, w.answerJob, service.Parallel(4*(cfg.Slots+spareCalls+maxSettling)))
+	serve(jobEndpoint, w.answerJob, service.Parallel(callerShares*(cfg.Slots+spareCalls+maxSettling)))
 	if cfg.Workspace != nil {
 		serve(endEndpoint, w.answerEnd)
 		serve(filesEndpoint, w.answerFiles)
@@ -104,9 +113,6 @@ func Serve(m *service.Mesh, cfg WorkerConfig) (*Worker, error) {
 	}
 	return w, err
 }
-
-// spareCalls is how many jobs of one caller may be waiting for a slot or still sending their response.
-const spareCalls = 16
 
 // Close rejects new work, and waits until the running tasks have finished or ctx is canceled.
 func (w *Worker) Close(ctx context.Context) error {
@@ -148,9 +154,14 @@ func (w *Worker) answerCall(ctx context.Context, r *service.Request) ([]byte, er
 	}
 	defer func() { <-w.slots }()
 	stdout := execute.WriterFunc(func(chunk []byte) error { return r.Send(ctx, chunk) })
-	err := w.cfg.Run(ctx, &Task{Request: r, Stdout: stdout})
+	t := &Task{Request: r, Stdout: stdout}
+	err := w.cfg.Run(ctx, t)
+	t.noteEnd()
 	if w.wasStoppedByShutdown(err) {
 		return nil, naming.Interrupted(err) // An idempotent call then moves to another worker.
+	}
+	if isJob := r.Line(jobHeader) != ""; isJob && w.failedWithMachine(t, err) {
+		return nil, errWorkerStopped
 	}
 	return nil, err
 }

@@ -1,0 +1,48 @@
+package farm
+
+import (
+	"sync"
+
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+const (
+	// spareCalls is how many jobs of one caller may be waiting for a slot or still sending their response.
+	spareCalls = 16
+	// callerShares is how many callers can use their whole share of a worker's calls. Package service has the same.
+	callerShares = 4
+	// maxSettlingBody is the size of a request up to which a settling job no longer counts as admitted.
+	maxSettlingBody = 4 << 10
+)
+
+// admissions counts the jobs that a worker has accepted. The limit of its endpoint is much higher, because that
+// includes the settling jobs, which need no slot and little memory.
+type admissions struct {
+	mu       sync.Mutex
+	byCaller map[zyre.ID]int
+	total    int
+}
+
+// admit counts a job, unless that exceeds the limits of a worker with that many slots. release may be called twice.
+func (a *admissions) admit(caller zyre.ID, slots int) (release func(), ok bool) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	share := slots + spareCalls
+	if a.byCaller[caller] >= share || a.total >= callerShares*share {
+		return nil, false
+	}
+	if a.byCaller == nil {
+		a.byCaller = map[zyre.ID]int{}
+	}
+	a.byCaller[caller]++
+	a.total++
+	return sync.OnceFunc(func() {
+		a.mu.Lock()
+		defer a.mu.Unlock()
+		a.total--
+		a.byCaller[caller]--
+		if a.byCaller[caller] == 0 {
+			delete(a.byCaller, caller)
+		}
+	}), true
+}

@@ -52,8 +52,8 @@ type lifecycle struct {
 	aborted   bool         // a call was aborted because the context of Close ended
 	changed   clock.Signal // broadcast when a condition of waitUntil may have changed
 
-	hasSealed         bool // Node.Shutdown has reached an endpoint of the application
-	hasExplainedOrder bool // the warning about a layer that closes before its handlers was logged
+	sealed            []*Service // the endpoints of the application that Node.Shutdown has reached, newest first
+	hasExplainedOrder bool       // the warning about a layer that closes before its handlers was logged
 }
 
 // Close stops offering the service. Queued and newly arriving calls go to other instances. Close
@@ -232,7 +232,7 @@ func (m *Mesh) linger() {
 	trips := minLinger + lingerRoundTrips*longest
 	m.mu.Lock()
 	left := m.leftAt
-	if m.hasSealed { // Endpoints that divert calls may stay in their groups until the time for Shutdown is up.
+	if len(m.sealed) > 0 { // Endpoints that divert calls may stay in their groups until the time for Shutdown is up.
 		defer func() { _ = clock.Sleep(m.sending, time.Until(left.Add(min(trips, lateLinger)))) }()
 	}
 	m.mu.Unlock()

@@ -56,6 +56,6 @@ func (x *execution) noteInterruption(cause failureCause) {
 		m.hasExplainedOrder = true
 		m.mu.Unlock()
 		defer m.mu.Lock()
-		m.log.Load().Warn("Shutdown has closed a map, letter box or lease that a handler still uses: open it before calling Serve", "service", s.name)
+		m.log.Load().Warn("Shutdown has closed a map, letter box, lease or endpoint that a handler still uses: open it before calling Serve", "service", s.name)
 	}
 }

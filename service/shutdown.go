@@ -6,9 +6,13 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zyremesh/go-zyre/internal/goroutine"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/naming"
+	"github.com/zyremesh/go-zyre/internal/text/errtext"
+	"github.com/zyremesh/go-zyre/service/engine"
 	"github.com/zyremesh/go-zyre/service/internal/enginehooks"
+	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // isApplication reports whether the application offers the endpoint, as opposed to a layer.
@@ -40,7 +44,7 @@ func (s *Service) shutDown(ctx context.Context) error {
 	m.mu.Lock()
 	endpoints := m.applicationEndpoints()
 	isOldest := !slices.ContainsFunc(endpoints, func(other *Service) bool { return other.layer == next })
-	sealed := slices.DeleteFunc(endpoints, func(other *Service) bool { return !other.isClosing })
+	sealed := slices.DeleteFunc(slices.Clone(m.sealed), func(other *Service) bool { return !other.isOffered() })
 	m.mu.Unlock()
 	if isOldest {
 		for _, other := range sealed {
@@ -61,7 +65,7 @@ func (s *Service) seal(ctx context.Context) bool {
 	}
 	if s.isOffered() {
 		s.isClosing = true
-		m.hasSealed = true
+		m.sealed = append(m.sealed, s)
 		offer.Seal(m.clock.Now())
 	}
 	m.perform()
@@ -71,6 +75,27 @@ func (s *Service) seal(ctx context.Context) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return isAnswered && s.isOffered()
+}
+
+// isInHandler reports whether a call with ctx is made on behalf of a handler. The caller must hold mu.
+func (m *Mesh) isInHandler(ctx context.Context) bool {
+	if RequestOf(ctx) != nil {
+		return true
+	}
+	if len(m.sealed) == 0 {
+		return false // Identifying the goroutine is too slow for every call.
+	}
+	c := m.callbacks[goroutine.Current()]
+	return c != nil && c.running != nil
+}
+
+var errEndpointClosed = errtext.New("this node is shutting down, and has closed the endpoint", ErrNoInstance, zyre.ErrClosed)
+
+// callsClosedEndpoint reports whether req can go only to an endpoint that Shutdown has closed. Its handler would
+// otherwise wait, and hold up the shutdown. The caller must hold mu.
+func (m *Mesh) callsClosedEndpoint(req *engine.Request) bool {
+	isClosed := func(s *Service) bool { return s.name == req.Name && !s.isOffered() }
+	return slices.ContainsFunc(m.sealed, isClosed) && req.To == m.node.ID()
 }
 
 // applicationEndpoints returns the endpoints that the application offers. The caller must hold mu.

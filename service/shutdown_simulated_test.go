@@ -127,8 +127,10 @@ func TestHandlersCallANewerEndpointDuringShutdown(t *testing.T) {
 		serve(t, bob.Mesh, "outer", func(ctx context.Context, _ *service.Request) ([]byte, error) {
 			time.Sleep(5 * time.Second)
 			check.Equal(t, "instances for others", len(ann.Mesh.Instances("inner")), 0)
-			_, err := bob.Mesh.Call(t.Context(), "inner", nil, service.NoWait())
-			check.Equal(t, "a call that is not nested is refused", errors.Is(err, service.ErrBusy), true)
+			check.Equal(t, "with another context", resultOf(bob, "inner", ""), "bob")
+			unrelated := make(chan string)
+			go func() { unrelated <- resultOf(bob, "inner", "", service.NoWait()) }()
+			check.Equal(t, "a call that is not nested", <-unrelated, `call of "inner": all instances are busy`)
 			return bob.Mesh.Call(ctx, "inner", []byte("1s"))
 		})
 		serve(t, bob.Mesh, "inner", answersAs("bob"), service.Parallel(1))
@@ -206,5 +208,46 @@ func TestAFailedNestedCallIsNoInterruption(t *testing.T) {
 		})
 		defer stallShutdown(t, bob, "newest")()
 		check.Equal(t, "result", resultOf(ann, "outer", "", service.Idempotent()), `call of "outer": no paper (500)`)
+	})
+}
+
+func TestAHandlerThatOutlivesItsCallerCanCallOtherEndpoints(t *testing.T) {
+	for _, c := range []struct{ first, callee string }{{"order", "older"}, {"order", "newer"}, {"spawn", "older"}} {
+		simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *meshtest.Host) {
+			result := make(chan string, 1)
+			serve(t, bob.Mesh, "older", answersAs("bob"))
+			serve(t, bob.Mesh, "order", func(context.Context, *service.Request) ([]byte, error) {
+				time.Sleep(5 * time.Second)
+				result <- resultOf(bob, c.callee, "")
+				return nil, nil
+			})
+			serve(t, bob.Mesh, "newer", answersAs("bob"))
+			serve(t, bob.Mesh, "spawn", func(ctx context.Context, _ *service.Request) ([]byte, error) {
+				go bob.Mesh.Call(context.WithoutCancel(ctx), "order", nil)
+				return nil, nil
+			})
+			ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
+			defer cancel()
+			go ann.Mesh.Call(ctx, c.first, nil)
+			time.Sleep(3 * time.Second)
+			began := time.Now()
+			check.NoError(t, bob.Mesh.Node().Shutdown(t.Context()))
+			check.Equal(t, fmt.Sprint(c), <-result, "bob")
+			check.Equal(t, "duration", time.Since(began).Round(time.Second), 2*time.Second)
+		})
+	}
+}
+
+func TestAHandlerThatNeedsAClosedEndpointIsInterrupted(t *testing.T) {
+	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, cat *meshtest.Host) {
+		serve(t, bob.Mesh, "outer", func(ctx context.Context, _ *service.Request) ([]byte, error) {
+			serve(t, cat.Mesh, "outer", answersAs("cat"))
+			serve(t, cat.Mesh, "inner", answersAs("cat"))
+			time.Sleep(time.Second)
+			check.Equal(t, "at any instance", resultOf(bob, "inner", ""), "cat")
+			return bob.Mesh.Call(ctx, "inner", nil, service.To(bob.ID()))
+		})
+		defer stallShutdown(t, bob, "inner")()
+		check.Equal(t, "result", resultOf(ann, "outer", "", service.Idempotent()), "cat")
 	})
 }

@@ -36,7 +36,7 @@ const (
 //
 //	node.OnShutdown("HTTP server", server.Shutdown)
 //
-// A function that is registered after service.Of therefore runs while handlers are still running. Register
+// A function that is registered after Mesh.Serve therefore runs while handlers are still running. Register
 // what the handlers use, such as a database, before that call.
 //
 // remove unregisters f. It may be called more than once, and does not wait for a running f.
@@ -58,8 +58,8 @@ func (n *Node) OnShutdown(name string, f func(context.Context) error) (remove fu
 // together, each labeled with the name of its layer.
 //
 // Each endpoint of a service is a layer. When Shutdown reaches the application's newest one, all of the
-// application's endpoints send new remote calls to other instances, if there are any. Open what handlers
-// use before you offer them, so that it closes after they have returned.
+// application's endpoints send new remote calls to other instances, if there are any. Open maps and other
+// layers before the endpoints whose handlers use them.
 //
 // When the deadline of ctx passes, the remaining layers abort their work. If the node drops messages
 // because ctx has ended, the error matches both ctx.Err() and ErrUnconfirmed.

@@ -39,7 +39,8 @@ func (e *Engine) setHooks(o *Offer) {
 		e.drain(now, o)
 	}
 	h.HasOnlyNestedCalls = func() bool {
-		return !slices.ContainsFunc(o.answers, func(a *Answer) bool { return !e.isNested(a.peer.id, a.id) })
+		hasOrphans := o.running > len(o.answers) // handlers whose callers have given up
+		return !hasOrphans && !slices.ContainsFunc(o.answers, func(a *Answer) bool { return !e.isNested(a.peer.id, a.id) })
 	}
 }
 

@@ -133,7 +133,7 @@ func (r *Recorder) Run(ctx context.Context, ready func() error) (err error) {
 	r.work.Go(func() { r.followPeers(ctx) })
 	// The first service announces the recorder. The second lets members ask without a rule for calling it.
 	for _, name := range []string{rollout.RecorderService, access.ResultsService} {
-		svc, err := r.mesh.Serve(name, r.serveTable)
+		svc, err := r.mesh.Serve(name, r.serveTable, hooks.LayerEndpoint)
 		if err != nil {
 			return err
 		}

@@ -93,7 +93,7 @@ func NewPublisher(m *service.Mesh, c *content.Content, how Publishing) (p *Publi
 		p.ledger.level = slog.LevelWarn // a one-off publication works without the counter
 	}
 	p.ctx, p.stop = context.WithCancel(context.Background())
-	p.service, err = m.Serve(access.ResultsService, p.serveOffer, service.Parallel(maxQueries))
+	p.service, err = m.Serve(access.ResultsService, p.serveOffer, hooks.LayerEndpoint, service.Parallel(maxQueries))
 	if err != nil {
 		p.stop()
 		return nil, err

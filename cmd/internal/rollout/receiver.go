@@ -115,7 +115,7 @@ func NewReceiver(m *service.Mesh, c *content.Content, command *Command, log *slo
 	}
 	err := r.restore()
 	if err == nil {
-		r.service, err = m.Serve(access.ResultsService, r.serveQuery, service.Parallel(maxQueries), service.Waiting(0))
+		r.service, err = m.Serve(access.ResultsService, r.serveQuery, hooks.LayerEndpoint, service.Parallel(maxQueries), service.Waiting(0))
 	}
 	if err != nil {
 		return nil, errors.Join(err, r.closeFiles())

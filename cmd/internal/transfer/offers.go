@@ -16,6 +16,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/service"
 )
@@ -78,7 +79,7 @@ func AcceptOffers(m *service.Mesh, c *content.Content, on *OfferHooks) (end func
 			return nil, service.Fail(409, reason)
 		}
 		return nil, nil
-	})
+	}, hooks.LayerEndpoint)
 	if err != nil {
 		return nil, err
 	}

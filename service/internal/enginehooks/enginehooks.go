@@ -17,7 +17,7 @@ type Offer struct {
 	Divert func()
 	// Seal is like Drain, but nested calls are still served until Drain is called.
 	Seal func(now mono.Time)
-	// HasOnlyNestedCalls reports whether all other calls have been answered.
+	// HasOnlyNestedCalls reports whether all other calls have ended.
 	HasOnlyNestedCalls func() bool
 }
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/netip"
 	"slices"
+	"strconv"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/nodefx"
@@ -153,8 +154,8 @@ func (e *Engine) canDial(p *peer) bool {
 func (e *Engine) shownEndpoint(p *peer) string {
 	if p.mailbox.path != Relayed {
 		at := p.mailbox.remote
-		if p.mailbox.shownZone != "" {
-			at = netip.AddrPortFrom(at.Addr().WithZone(p.mailbox.shownZone), at.Port())
+		if p.mailbox.shownZone != 0 {
+			at = netip.AddrPortFrom(at.Addr().WithZone(strconv.Itoa(p.mailbox.shownZone)), at.Port())
 		}
 		return zone.Format(endpointOf(at))
 	}

@@ -7,8 +7,8 @@ type Details struct {
 	// Age is how long a beacon has waited in its socket or, for node.Woke, how long the host has slept. It is 0
 	// if that is unknown.
 	Age time.Duration
-	// Zone is the IPv6 zone that the application sees in place of that of node.Up.Remote, unless it is empty.
-	Zone string
+	// Zone is the interface index that the application sees in place of the zone of node.Up.Remote, unless it is 0.
+	Zone int
 }
 
 // DetailSlot holds the Details of the value that embeds it.

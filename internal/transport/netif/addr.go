@@ -3,7 +3,6 @@ package netif
 import (
 	"net"
 	"net/netip"
-	"strconv"
 	"strings"
 
 	"github.com/zyremesh/go-zyre/internal/transport/zone"
@@ -27,14 +26,14 @@ func AddrPort(a net.Addr) netip.AddrPort {
 }
 
 // ZoneSubstitute returns the index of an interface whose name is not valid as the zone of an endpoint, and
-// otherwise "".
-func ZoneSubstitute(name string) string {
+// otherwise 0.
+func ZoneSubstitute(name string) int {
 	if name == "" || zone.IsValid(name) {
-		return ""
+		return 0
 	}
 	ifc, err := net.InterfaceByName(name)
 	if err != nil {
-		return ""
+		return 0
 	}
-	return strconv.Itoa(ifc.Index)
+	return ifc.Index
 }

@@ -37,7 +37,8 @@ func TestFlagsBecomeConfig(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := zyre.Config{
-		Name: "alice", Interface: "eth0,!docker*", BeaconPort: 5671, Groups: []string{"A", "B,C"}, Contest: []string{"L"},
+		Logger: slog.New(slog.DiscardHandler), // with nil, some warnings would ignore --log-level off
+		Name:   "alice", Interface: "eth0,!docker*", BeaconPort: 5671, Groups: []string{"A", "B,C"}, Contest: []string{"L"},
 		Headers: map[string]string{"X-A": "1", "X-B": "b=c,d", "X-C": ""},
 		Cluster: "home", Interval: 500 * time.Millisecond, Evasive: 2 * time.Second, Expired: 10 * time.Second,
 		Listen: "41000-41010", Peers: []string{"tcp://10.0.0.1:41000", "tcp://[fe80::1]:41001"},

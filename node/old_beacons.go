@@ -13,7 +13,7 @@ import (
 // beacon may start a connection. But if it contradicts a session, it only causes a PING. The answer refutes it.
 
 const (
-	// oldBeaconAge is the time in the socket within which the sender of a beacon can have been restarted.
+	// oldBeaconAge is how long a beacon must have waited to count as old. Its sender can restart in that time.
 	oldBeaconAge = 100 * time.Millisecond
 	// backlogTime is how long after a stall a beacon of unknown age is assumed to have waited through it.
 	backlogTime = time.Second

@@ -46,8 +46,8 @@ type sendScratch struct {
 // node logs a warning, and the session ends after Config.SlowPeer. Send from a second goroutine
 // if you need more, or if you cannot let one slow peer delay the loop.
 //
-// If a peer exits with messages in the reserve, and reconnects, Whisper returns ErrUnknownPeer
-// instead of blocking until the application has received that Exit event.
+// A peer can exit and reconnect while its messages are still in the reserve. Until the application
+// has received that Exit event, a Whisper to the peer that would block returns ErrUnknownPeer.
 //
 // The error matches ErrUnknownPeer, ErrTooLarge, ErrClosed, or ctx.Err(). It also
 // matches ErrSlowPeer if ctx was done while the queue was full. After an error, the

@@ -4,63 +4,140 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"io/fs"
 	"path"
 	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
 	"time"
 
+	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
+	"github.com/zyremesh/go-zyre/internal/disk/mounts"
+	"github.com/zyremesh/go-zyre/internal/files/treeentry"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
 // asideDir contains the local files that were in the way of a mirror, in a subdirectory for each second.
 const asideDir = ".filemq/aside"
 
-// mayMoveAside reports whether a name is that of a local file in a tree that the sender mirrors, and the inbox
-// lets the sender's version take its place.
-func (b *inbox) mayMoveAside(name string) bool {
-	if b.mirror == nil || !b.rights.c.opt.Overwrite || b.senders.Get(name).Sender != "" {
-		return false
+var errMountPoint = errors.New("a mount point is in the way, and the mirror cannot move it: unmount it")
+
+// movesAside reports whether the user's files give way to the sender's, without being lost.
+func (b *inbox) movesAside() bool { return b.mirror != nil && b.rights.c.opt.Overwrite }
+
+// isMovable reports whether an entry is the user's, and the sender may have it moved aside. In place of a copy,
+// it could otherwise be overwritten. Anywhere else, it must be in a tree that a sender has created.
+func (b *inbox) isMovable(name string) bool {
+	if b.senders.Get(name).Sender != "" {
+		return b.isOwnCopy(name) && b.rights.refusal(name) == nil
 	}
 	top, _ := topOf(name) // Without one, there is no owner.
 	if owner := hooks.Of(b.Store).TreeOwner(top); owner == "" || owner == localUser {
 		return false
 	}
-	info, err := b.senders.Lstat(name)
-	isFile := err == nil && (info.Mode().IsRegular() || info.Mode().Type() == fs.ModeSymlink)
-	return isFile && cmp.Or(b.rights.refusal(name), b.rights.checkTree(name), b.Conflict(name)) == nil
+	return cmp.Or(b.rights.refusal(name), b.rights.checkTree(name)) == nil
 }
 
-// moveParentAside is makeWay for a mirror. It handles only a local file in place of dir or one of its parents. The
-// sender has its own copies removed beforehand, because only it knows which of them are excluded.
-func (b *inbox) moveParentAside(dir string) error {
-	b.rights.c.movingAside.Lock() // Otherwise, the directory that replaces the file could be moved too.
-	defer b.rights.c.movingAside.Unlock()
-	for ; dir != "."; dir = path.Dir(dir) {
-		if b.mayMoveAside(dir) {
-			return b.moveAside(dir)
+// mayMoveAside reports whether a name is that of a local file, and the sender's version may take its place.
+func (b *inbox) mayMoveAside(name string) bool {
+	if !b.movesAside() || b.senders.Get(name).Sender != "" || !b.isMovable(name) {
+		return false
+	}
+	return !b.senders.Missing(name) && b.Conflict(name) == nil
+}
+
+// savesEdit reports whether a modified copy with the content present is moved aside for next. Only a file is
+// overwritten, and only by a file.
+func (b *inbox) savesEdit(name string, present, next filemq.SHA256) bool {
+	if !b.movesAside() || present.IsZero() || present == next {
+		return false
+	}
+	r := b.senders.Get(name)
+	return !r.Covers(present) && (r.MayBeLink() || treeentry.IsLink(next))
+}
+
+// checkMovable returns an error if an obstacle cannot be moved as a whole.
+func (b *inbox) checkMovable(name string) error {
+	if hooks.Of(b.Store).IsMisspelled(name) { // The receipts of what it contains have other names.
+		return fileguard.ErrForeign
+	}
+	present, _ := mounts.Open("") // Without a directory, it cannot fail.
+	inbox, err := filepath.Abs(b.rights.c.opt.Inbox)
+	top := filepath.Join(disk.ResolveExisting(inbox), name) + "/"
+	for point := range present.Points() {
+		if strings.HasPrefix(point+"/", top) {
+			return errMountPoint
 		}
 	}
-	return errors.New("the mirror cannot delete what is in the way, so remove it")
+	return err
 }
 
-// moveAside moves a local file to asideDir, and returns once it would be found there after a power cut.
+// clearAside is like fileguard.Rule.Clear, but moves aside what it may not delete. One rename does that, so it
+// also keeps the files that the user writes meanwhile.
+func (b *inbox) clearAside(o fileguard.Obstacles, release func(dir string), remove func(file string) error) error {
+	moved := o.Local
+	for _, file := range o.Files {
+		if err := remove(file); errors.Is(err, fileguard.ErrChanged) || errors.Is(err, filemq.ErrChanged) {
+			moved = append(moved, file)
+		} else if err != nil {
+			return err
+		}
+	}
+	releaseAll := func() {
+		for _, dir := range slices.Backward(o.Dirs) {
+			release(dir)
+		}
+	}
+	releaseAll()
+	top := o.Top()
+	b.rights.c.movingAside.Lock() // Otherwise, the entry that has replaced the obstacle could be moved too.
+	defer b.rights.c.movingAside.Unlock()
+	if top == "" || b.senders.Missing(top) || b.senders.IsDir(top) != (len(o.Dirs) > 0) {
+		return nil
+	}
+	if len(o.Files) == 0 && !b.isMovable(top) { // It has only directories, which are not the sender's.
+		return fileguard.ErrForeign
+	}
+	if err := b.moveAside(top); err != nil {
+		return err
+	}
+	releaseAll() // That forgets their records.
+	var freed []fileguard.Receipt
+	for _, name := range moved {
+		if b.senders.Get(name).Sender != "" {
+			b.notifyDeleted(name)
+		}
+		freed = append(freed, fileguard.Receipt{Name: name})
+	}
+	return b.senders.Put(freed...)
+}
+
+// moveAside moves a local file or directory to asideDir, and returns once it would be found there after a power cut.
 func (b *inbox) moveAside(name string) error {
 	root := b.senders.Root()
-	to := path.Join(asideDir, time.Now().UTC().Format("20060102-150405"), name)
-	err := fs.ErrExist // The next attempt has another directory.
-	if _, lookup := b.senders.Lstat(to); errors.Is(lookup, fs.ErrNotExist) {
-		err = root.MkdirAll(filepath.FromSlash(path.Dir(to)), 0o700)
+	dir := path.Join(asideDir, time.Now().UTC().Format("20060102-150405"))
+	to := path.Join(dir, name)
+	for n := 2; b.isTaken(to); n++ {
+		to = path.Join(fmt.Sprint(dir, "-", n), name)
 	}
+	err := root.MkdirAll(filepath.FromSlash(path.Dir(to)), 0o700)
 	if err == nil {
 		err = root.Rename(filepath.FromSlash(name), filepath.FromSlash(to))
 	}
 	if err != nil {
-		return fmt.Errorf("a local file has this name, and cannot be moved aside, so remove it: %w", err)
+		return fmt.Errorf("local files are in the way, and cannot be moved aside, so move them yourself: %w", err)
 	}
-	b.rights.c.log.Warn("moved a local file aside, because the mirror's source has that name too", "file", name, "to", to)
+	b.rights.c.log.Warn("moved local files aside, because the mirror's source needs their name", "file", name, "to", to)
 	for dir := path.Dir(to); err == nil && dir != "."; dir = path.Dir(dir) {
 		err = disk.FlushDirIn(root, filepath.FromSlash(dir))
 	}
 	return err
+}
+
+// isTaken reports whether an entry below asideDir has a name, or is in the place of one of its directories.
+func (b *inbox) isTaken(name string) bool {
+	_, err := b.senders.Lstat(name)
+	return b.senders.IsDir(asideDir) && (err == nil || errors.Is(err, syscall.ENOTDIR))
 }

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"path"
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/disk"
@@ -29,6 +28,9 @@ func (b *inbox) rule() fileguard.Rule {
 // if the digest is unknown. It returns the digest of the existing file, if any.
 func (b *inbox) check(ctx context.Context, name string, next filemq.SHA256, digest fileguard.Digester) (present filemq.SHA256, err error) {
 	present, err = b.rule().Check(ctx, name, next, digest)
+	if errors.Is(err, fileguard.ErrChanged) && b.savesEdit(name, present, next) {
+		return present, nil
+	}
 	if err == nil && !present.IsZero() && present == next { // The caller may confirm the file.
 		err = hooks.Of(b.Store).AwaitFlushed(name)
 	}
@@ -95,69 +97,6 @@ func (p presentFile) Commit(ctx context.Context, _ filemq.Entry) (filemq.Entry, 
 	return p.want, p.in.SetModes(ctx, p.want) // Its directories may be the sender's.
 }
 
-// obstacles returns what the sender must remove to create a file or directory, or an error if it may not.
-func (b *inbox) obstacles(name string, isDir bool) (fileguard.Obstacles, error) {
-	o, err := b.rule().Obstacles(name, isDir)
-	for _, file := range o.Files {
-		err = cmp.Or(err, b.rights.check(file))
-		if b.mirror != nil && !b.isOwnCopy(file) {
-			err = cmp.Or(err, fileguard.ErrForeign)
-		}
-	}
-	return o, err
-}
-
-// makeWay removes the sender's own files and directories that prevent the creation of name, because
-// they are of the other kind.
-func (b *inbox) makeWay(ctx context.Context, name string, isDir bool) error {
-	switch {
-	case b.mirror == nil:
-		return b.clearObstacles(ctx, name, isDir)
-	case isDir:
-		return b.moveParentAside(name)
-	}
-	return b.moveParentAside(path.Dir(name))
-}
-
-// clearObstacles implements makeWay.
-func (b *inbox) clearObstacles(ctx context.Context, name string, isDir bool) error {
-	o, err := b.obstacles(name, isDir)
-	if err == nil && len(o.Dirs) > 0 { // A command may be running for a file that it has moved out of them.
-		unlock, _, lockErr := b.lockPath(ctx, name, filemq.SHA256{})
-		if lockErr != nil {
-			return lockErr
-		}
-		defer unlock(false)
-		o, err = b.obstacles(name, isDir)
-	}
-	if err = cmp.Or(err, b.Moved()); err != nil {
-		return err
-	}
-	if isDir && len(o.Files) > 0 { // A new file has passed the gate itself.
-		if err := b.askGate(ctx, o.Files[0], filemq.SHA256{}, false); err != nil {
-			return err
-		}
-	}
-	release := func(dir string) { hooks.Of(b.Store).ReleaseDir(b.asOwner(ctx), dir) }
-	return b.rule().Clear(ctx, o, release, func(file string) error {
-		b.clear(ctx, file)
-		unlock, _, err := b.lockPath(ctx, file, filemq.SHA256{})
-		if err != nil {
-			return err
-		}
-		defer unlock(false)
-		// The gate records that the file is obsolete, so that an old standing offer does not bring it back.
-		if err := b.askGate(ctx, file, filemq.SHA256{}, true); err != nil {
-			return err
-		}
-		if err := b.rule().Remove(ctx, b.Store, file); err != nil {
-			return err
-		}
-		b.notify(filemq.Event{Kind: filemq.Deleted, Path: "/" + file, Entry: filemq.Entry{Deleted: true}})
-		return nil
-	})
-}
-
 // isUnmodified reports whether a file is known to be unmodified since its delivery.
 func (b *inbox) isUnmodified(ctx context.Context, name string) bool {
 	f, err := b.Store.Open(ctx, name)
@@ -185,12 +124,26 @@ func (b *inbox) lastCheck(ctx context.Context, name string, next filemq.SHA256, 
 const alwaysReadBelow = 32 << 20
 
 // replacedDigest is a Digester for a file that is about to be replaced. It does not read a large one again while
-// its change time shows that nobody has touched it since it was hashed.
+// a reliable change time shows that nobody has touched it since it was hashed.
 func (b *inbox) replacedDigest(ctx context.Context, name string) (filemq.SHA256, error) {
-	if known, info := hooks.Of(b.Store).Unchanged(name); info != nil && info.Size() >= alwaysReadBelow {
+	known, info := hooks.Of(b.Store).Unchanged(name)
+	if info != nil && info.Size() >= alwaysReadBelow && b.hasReliableChangeTime(name) {
 		return known, nil
 	}
-	return b.senders.ReadDigest(ctx, name)
+	present, err := b.senders.ReadDigest(ctx, name)
+	if err == nil && info != nil && present != known { // Otherwise, each further attempt would download the update first.
+		hooks.Of(b.Store).Reread(name)
+	}
+	return present, err
+}
+
+func (b *inbox) hasReliableChangeTime(name string) bool {
+	file, err := b.senders.Open(name)
+	if err != nil {
+		return false
+	}
+	defer file.Close() // opened read-only
+	return disk.KeepsChangeTime(file)
 }
 
 // precheck is like check, but runs before the transfer. It avoids hashing, so it may miss a change.
@@ -207,10 +160,12 @@ func (b *inbox) precheck(ctx context.Context, name string, next filemq.SHA256) e
 	}
 	conflict := b.Conflict(name) // the name differs only in spelling, or is that of a directory
 	if errors.Is(conflict, fs.ErrExist) {
-		if o, err := b.obstacles(name, false); err == nil && len(o.Dirs) > 0 {
+		switch o, err := b.obstacles(name, false); {
+		case err == nil && len(o.Dirs) > 0:
 			return nil
-		}
-		if b.mirror != nil && b.senders.IsDir(name) {
+		case errors.Is(err, errMountPoint):
+			return errtext.New(err.Error(), conflict)
+		case b.mirror != nil && b.senders.IsDir(name):
 			return errtext.New("a directory with this name contains files that the mirror cannot delete: remove it", conflict)
 		}
 	}

@@ -268,8 +268,8 @@ func (p *checkedPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.En
 		}
 		err = b.askGate(ctx, is.Path, next, true)
 		err = cmp.Or(b.rights.check(is.Path), err) // the gate may have taken a while
-		if err == nil && isLocal {
-			err = b.moveAside(is.Path)
+		if err == nil && (isLocal || b.savesEdit(is.Path, present, next)) {
+			return filemq.SHA256{}, b.moveAside(is.Path)
 		}
 		return present, err
 	})

@@ -79,7 +79,7 @@ func (b *inbox) deleting(ctx context.Context, name string, remove func() error) 
 	defer unlock(false)
 	if err = remove(); err == nil {
 		hooks.Of(b.Store).DropPart(name)
-		b.notify(filemq.Event{Kind: filemq.Deleted, Path: "/" + name, Entry: filemq.Entry{Deleted: true}})
+		b.notifyDeleted(name)
 	}
 	return err
 }
@@ -157,9 +157,8 @@ func (t mirroredTree) Apply(ctx context.Context, change mirror.Change) (result m
 	cleared := 0
 	for _, name := range successors {
 		name, isDir := strings.CutSuffix(name, "/")
-		if o, err := t.obstacles(name, isDir); err == nil && t.clearObstacles(ctx, name, isDir) == nil {
-			cleared += len(o.Files)
-		}
+		deleted, _ := t.clearObstacles(ctx, name, isDir)
+		cleared += deleted
 	}
 	surplus, refusal := t.permitted(change.Delete)
 	result = t.mirror.Prune(ctx, surplus)

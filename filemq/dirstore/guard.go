@@ -31,6 +31,8 @@ func (s *Store) setHooks() {
 	h.Indexed = s.indexed
 	h.SnapshotOf = s.snapshotOf
 	h.Unchanged = s.unchanged
+	h.Reread = s.reread
+	h.IsMisspelled = func(name string) bool { return (&spellings{files: s.files}).differs(name) }
 	h.IsFlushed = s.isFlushed
 	h.ReleaseDir = func(ctx context.Context, dir string) { _ = s.releaseDir(ctx, dir) } // The caller sees whether it is gone.
 	h.RemoveDirs = s.removeDirs

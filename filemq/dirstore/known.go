@@ -3,6 +3,7 @@ package dirstore
 import (
 	"io/fs"
 	"os"
+	"time"
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/disk"
@@ -33,6 +34,34 @@ func (s *Store) unchanged(name string) (filemq.SHA256, fs.FileInfo) {
 		return filemq.SHA256{}, nil
 	}
 	return r.entry.SHA256, info
+}
+
+// rereadInterval limits how often reread doubts the same digest.
+const rereadInterval = time.Minute
+
+// A reading is a digest that reread has doubted.
+type reading struct {
+	digest filemq.SHA256
+	at     time.Time
+}
+
+// reread implements hooks.Store.Reread.
+func (s *Store) reread(name string) {
+	s.names.Lock()
+	defer s.names.Unlock()
+	r := s.index.get(name)
+	if r == nil || !r.exact || r.at == inMemory || s.checkOpen() != nil {
+		return
+	}
+	if last := s.rereads[name]; last.digest == r.entry.SHA256 && time.Since(last.at) < rereadInterval {
+		return
+	}
+	s.rereads[name] = reading{r.entry.SHA256, time.Now()}
+	if cache := hooks.Of(&s.cfg).Digests; cache != nil {
+		cache.Forget(r.at.link)
+	}
+	s.index.put(&record{entry: r.entry, at: r.at})
+	s.checkSoon(name)
 }
 
 // noteFirstSight completes a record from the journal with what the first scan has found.

@@ -59,6 +59,7 @@ type Store struct {
 	emptyDirs        int                       // guarded by names; records in ownedDirs with emptyMark
 	probed           disk.Access               // guarded by names; zero until probeAccess has found it
 	hasWarnedOfChmod bool                      // guarded by names
+	rereads          map[string]reading        // guarded by names; the last call of reread for each name
 
 	mu         sync.Mutex
 	parts      map[string]*part   // guarded by mu; by path
@@ -108,6 +109,7 @@ func Open(cfg Config) (*Store, error) {
 		cfg: cfg, rules: cfg.rules(), log: cfg.Logger.With("folder", dir), files: files, index: newIndex(cfg.Deletions),
 		ready: make(chan struct{}), closed: ctx.Done(), stop: stop, done: make(chan struct{}), parts: map[string]*part{}, caseExact: map[string]bool{},
 		direct: map[string]string{}, toCheck: map[string]*record{}, wake: make(chan struct{}, 1), round: newPublishRound(),
+		rereads: map[string]reading{},
 	}
 	s.setHooks()
 	if files.root == nil {

@@ -12,7 +12,7 @@ import (
 type tree struct {
 	options *verdict.Options // those of the server
 	byPath  map[string]*file
-	dirs    map[string]*file // empty directories, which are never removed
+	dirs    map[string]*file // empty directories, which are removed only by replace
 	log     []change
 	rev     uint64 // revision of the last change
 	live    int    // number of paths in byPath
@@ -94,24 +94,30 @@ func (t *tree) append(l change) {
 }
 
 // replace sets all files of a mount, and reports whether anything has changed. Files that
-// are not in all were deleted.
+// are not in all were deleted. Such directories are no longer sent, but FILEMQ cannot delete them.
 func (t *tree) replace(mount int, all []Entry) bool {
-	there := make(map[string]bool, len(all))
+	isFile, isDir := make(map[string]bool, len(all)), map[string]bool{}
 	changed := false
 	for i := range all {
-		there[all[i].Path] = true
+		if all[i].isDir() {
+			isDir[all[i].Path] = true
+		} else {
+			isFile[all[i].Path] = true
+		}
 		changed = t.set(mount, all[i]) || changed
 	}
 	for _, l := range slices.Clone(t.log) {
-		f := l.file
-		if l.superseded() || l.isModes || f.mount != mount || there[f.entry.Path] {
-			continue
-		}
-		if f.entry.Deleted {
+		switch f := l.file; {
+		case l.superseded() || f.mount != mount:
+		case t.dirs[f.entry.Path] == f && !isDir[f.entry.Path]:
+			delete(t.dirs, f.entry.Path)
+			f.modesRev = 0
+		case l.isModes || isFile[f.entry.Path]:
+		case f.entry.Deleted:
 			t.forget(f) // the store has forgotten the deletion
-			continue
+		default:
+			changed = t.set(mount, Entry{Path: f.entry.Path, Deleted: true}) || changed
 		}
-		changed = t.set(mount, Entry{Path: f.entry.Path, Deleted: true}) || changed
 	}
 	return changed
 }

@@ -39,6 +39,20 @@ func IsInMemory(dir string) bool {
 	return kind == unix.TMPFS_MAGIC || kind == unix.RAMFS_MAGIC
 }
 
+// KeepsChangeTime reports whether a file is on a file system that is known to set its change time for every edit.
+// tmpfs misses writes through a memory mapping, and Samba reports the modification time instead.
+func KeepsChangeTime(file *os.File) bool {
+	var st unix.Statfs_t
+	if unix.Fstatfs(int(file.Fd()), &st) != nil {
+		return false
+	}
+	switch uint32(st.Type) {
+	case unix.EXT4_SUPER_MAGIC, unix.XFS_SUPER_MAGIC, unix.BTRFS_SUPER_MAGIC, unix.F2FS_SUPER_MAGIC:
+		return true
+	}
+	return false
+}
+
 // Preallocate allocates disk space for the first bytes of a file, without writing to it or changing its size.
 // Truncating the file frees that space. It returns false only if the disk has no room, and does nothing
 // on file systems without that feature.

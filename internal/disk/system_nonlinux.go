@@ -13,5 +13,8 @@ func ChmodIn(root *os.Root, name string, mode fs.FileMode) error { return root.C
 // IsInMemory reports whether a directory is known to be on a file system that a reboot erases.
 func IsInMemory(string) bool { return false }
 
+// KeepsChangeTime reports whether a file is on a file system that is known to set its change time for every edit.
+func KeepsChangeTime(*os.File) bool { return false }
+
 // Preallocate does nothing on this system, and returns true.
 func Preallocate(*os.File, int64) bool { return true }

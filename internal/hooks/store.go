@@ -43,6 +43,13 @@ type Store[Entry, Digest any] struct {
 	// hashed. Otherwise, and if it has no change time, the FileInfo is nil.
 	Unchanged func(name string) (Digest, fs.FileInfo)
 
+	// Reread makes the store forget the digest of a file, and read it again, because it has changed without
+	// getting other times. It does so at most once a minute for each digest, since a peer can ask for it.
+	Reread func(name string)
+
+	// IsMisspelled reports whether a name leads to an entry whose name differs in case.
+	IsMisspelled func(name string) bool
+
 	// IsFlushed reports whether AwaitFlushed would have nothing to do for an unchanged file.
 	IsFlushed func(name string) bool
 
@@ -96,6 +103,7 @@ type Digests struct {
 type DigestCache interface {
 	Recall(path string, info fs.FileInfo) (d Digests, isKnown bool)
 	Remember(path string, info fs.FileInfo, d Digests)
+	Forget(path string)
 }
 
 // StoreStatus is the result of Store.Status.

@@ -34,7 +34,7 @@ type digestIndex struct {
 
 	mu      sync.Mutex
 	records map[string][]byte // guarded by mu
-	unsaved map[string][]byte // guarded by mu; the records from Remember
+	unsaved map[string][]byte // guarded by mu; the records from Remember, and nil after Forget
 }
 
 // loadIndex reads the intact part of the index of these directories.
@@ -89,7 +89,15 @@ func (x *digestIndex) Remember(path string, info fs.FileInfo, d hooks.Digests) {
 	x.unsaved[path] = slices.Concat(appendVersion(nil, info), d.SHA1[:], d.SHA256[:])
 }
 
-// save stores the index, unless it has no new record. It keeps only the listed versions, because any other has
+// Forget implements hooks.DigestCache.
+func (x *digestIndex) Forget(path string) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	delete(x.records, path)
+	x.unsaved[path] = nil
+}
+
+// save stores the index, unless it is unchanged. It keeps only the listed versions, because any other has
 // not been checked for secrets.
 func (x *digestIndex) save(listed iter.Seq2[string, fs.FileInfo]) error {
 	frames := x.takeUnsaved(listed)
@@ -108,6 +116,7 @@ func (x *digestIndex) takeUnsaved(listed iter.Seq2[string, fs.FileInfo]) (frames
 	if len(x.unsaved) == 0 {
 		return nil
 	}
+	frames = []byte{}
 	kept := make(map[string][]byte, len(x.records))
 	for path, info := range listed {
 		record, isNew := x.unsaved[path]

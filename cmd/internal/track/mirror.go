@@ -261,7 +261,7 @@ func (t *Mirror) track(ctx context.Context, log *slog.Logger, out *transfer.Prin
 	}
 	events := transfer.NewQueue()
 	defer func() { err = cmp.Or(err, printRest(events, out)) }()
-	clientCfg := t.clientConfig(server, keys, events, log)
+	clientCfg := t.clientConfig(server, src, keys, events, log)
 	*hooks.Of(&clientCfg) = *hooks.Of(&serverCfg)
 	client, err := filemq.Connect(clientCfg)
 	if err != nil {
@@ -277,10 +277,15 @@ func (t *Mirror) track(ctx context.Context, log *slog.Logger, out *transfer.Prin
 	return run.follow(ctx, client, deadline, isScanned)
 }
 
-func (t *Mirror) clientConfig(server *filemq.Server, keys *curve.Cert, events *transfer.Queue, log *slog.Logger) filemq.ClientConfig {
+func (t *Mirror) clientConfig(server *filemq.Server, src *dirstore.Store, keys *curve.Cert, events *transfer.Queue, log *slog.Logger) filemq.ClientConfig {
 	cfg := filemq.ClientConfig{
 		Endpoint: "tcp://" + server.Addr().String(), Curve: &link.Curve{Cert: keys}, PeerKey: keys.PublicKey(), Links: true, Logger: log,
-		Notify: func(ev filemq.Event) { t.notify(events, &ev) },
+		Notify: func(ev filemq.Event) {
+			if strings.Contains(ev.Reason, filemq.ErrContent.Error()) {
+				hooks.Of(src).Reread(ev.Entry.Path)
+			}
+			t.notify(events, &ev)
+		},
 	}
 	if t.Once {
 		cfg.Limits.Window = onceWindow

@@ -16,10 +16,21 @@ import (
 type Obstacles struct {
 	Files []string
 	Dirs  []string // each one comes before those in it
+	Local []string // the entries that Rule.IsMovable has accepted
+}
+
+// Top returns the obstacle that contains all others, or "" if there is none.
+func (o Obstacles) Top() string {
+	for _, names := range [...][]string{o.Dirs, o.Files, o.Local} {
+		if len(names) > 0 {
+			return names[0]
+		}
+	}
+	return ""
 }
 
 // Obstacles returns the obstacles to a new file or directory. The error is ErrForeign unless all are
-// directories, or files and links that the sender owns.
+// directories, files and links that the sender owns, or movable.
 func (r Rule) Obstacles(name string, isDir bool) (o Obstacles, err error) {
 	for i := 0; i <= len(name); i++ {
 		isLast := i == len(name)
@@ -50,12 +61,14 @@ func (r Rule) Obstacles(name string, isDir bool) (o Obstacles, err error) {
 }
 
 func (r Rule) addObstacle(o *Obstacles, name string, mode fs.FileMode) error {
-	isDeliveredLink := mode.Type() == fs.ModeSymlink && r.Get(name).mayBeLink()
+	isDeliveredLink := mode.Type() == fs.ModeSymlink && r.Get(name).MayBeLink()
 	switch {
 	case mode.IsDir():
 		o.Dirs = append(o.Dirs, name)
 	case (mode.IsRegular() || isDeliveredLink) && r.owns(name):
 		o.Files = append(o.Files, name)
+	case r.IsMovable != nil && r.IsMovable(name):
+		o.Local = append(o.Local, name)
 	default:
 		return ErrForeign
 	}

@@ -39,8 +39,8 @@ func (r Receipt) Covers(digest engine.SHA256) bool {
 	return text == r.SHA256 || text == r.Before
 }
 
-// mayBeLink reports whether what was delivered is a symbolic link.
-func (r Receipt) mayBeLink() bool {
+// MayBeLink reports whether what was delivered is a symbolic link.
+func (r Receipt) MayBeLink() bool {
 	return treeentry.IsLinkHex(r.SHA256) || treeentry.IsLinkHex(r.Before)
 }
 

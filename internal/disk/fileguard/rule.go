@@ -37,6 +37,8 @@ type Rule struct {
 	Owns func(name string) bool
 	// Overwrite lets the sender replace and delete its files even if they were modified.
 	Overwrite bool
+	// IsMovable, if not nil, reports whether the caller may move away an obstacle that is not a copy. Clear does not.
+	IsMovable func(name string) bool
 }
 
 func (r Rule) owns(name string) bool {
@@ -57,7 +59,7 @@ func (r Rule) Check(ctx context.Context, name string, next engine.SHA256, digest
 		return present, ErrForeign
 	}
 	present, err = r.digestOf(ctx, name, digest)
-	isUsersLink := treeentry.IsLink(present) && !r.Get(name).mayBeLink()
+	isUsersLink := treeentry.IsLink(present) && !r.Get(name).MayBeLink()
 	mayOverwrite := r.Overwrite && !isUsersLink
 	isExpendable := present.IsZero() || present == next || mayOverwrite || r.Get(name).Covers(present)
 	if err == nil && !isExpendable {

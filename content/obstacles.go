@@ -1,0 +1,103 @@
+package content
+
+import (
+	"cmp"
+	"context"
+	"errors"
+
+	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+)
+
+// obstacles returns what the sender must remove to create a file or directory, or an error if it may not.
+func (b *inbox) obstacles(name string, isDir bool) (fileguard.Obstacles, error) {
+	rule := b.rule()
+	if b.movesAside() {
+		rule.IsMovable = b.isMovable
+	}
+	o, err := rule.Obstacles(name, isDir)
+	for _, file := range o.Files {
+		err = cmp.Or(err, b.rights.check(file))
+		if b.mirror != nil && !b.isOwnCopy(file) {
+			err = cmp.Or(err, fileguard.ErrForeign)
+		}
+	}
+	if err == nil && b.movesAside() && o.Top() != "" {
+		err = b.checkMovable(o.Top())
+	}
+	return o, err
+}
+
+// makeWay removes the sender's own files and directories that prevent the creation of name, because
+// they are of the other kind. For a mirror, it only moves local files aside. That sender has its own copies
+// removed beforehand, because only it knows which of them are excluded.
+func (b *inbox) makeWay(ctx context.Context, name string, isDir bool) error {
+	if b.mirror != nil {
+		if o, err := b.obstacles(name, isDir); err != nil || len(o.Files) > 0 || !b.movesAside() {
+			return errors.New("the mirror cannot delete what is in the way, so remove it")
+		}
+	}
+	_, err := b.clearObstacles(ctx, name, isDir)
+	return err
+}
+
+// clearObstacles implements makeWay, and returns how many files it has deleted.
+func (b *inbox) clearObstacles(ctx context.Context, name string, isDir bool) (deleted int, err error) {
+	o, err := b.obstacles(name, isDir)
+	if err == nil && len(o.Dirs) > 0 { // A command may be running for a file that it has moved out of them.
+		unlock, _, lockErr := b.lockPath(ctx, name, filemq.SHA256{})
+		if lockErr != nil {
+			return 0, lockErr
+		}
+		defer unlock(false)
+		o, err = b.obstacles(name, isDir)
+	}
+	if err = cmp.Or(err, b.Moved()); err != nil {
+		return 0, err
+	}
+	if isDir && len(o.Files) > 0 { // A new file has passed the gate itself.
+		if err := b.askGate(ctx, o.Files[0], filemq.SHA256{}, false); err != nil {
+			return 0, err
+		}
+	}
+	release := func(dir string) { hooks.Of(b.Store).ReleaseDir(b.asOwner(ctx), dir) }
+	remove := func(file string) error {
+		err := b.removeObstacle(ctx, file)
+		if err == nil {
+			deleted++
+		}
+		return err
+	}
+	if b.movesAside() {
+		err = b.clearAside(o, release, remove)
+	} else {
+		err = b.rule().Clear(ctx, o, release, remove)
+	}
+	return deleted, err
+}
+
+// removeObstacle deletes a copy and its receipt. For a mirror, it must be unmodified.
+func (b *inbox) removeObstacle(ctx context.Context, file string) error {
+	b.clear(ctx, file)
+	unlock, _, err := b.lockPath(ctx, file, filemq.SHA256{})
+	if err != nil {
+		return err
+	}
+	defer unlock(false)
+	// The gate records that the file is obsolete, so that an old standing offer does not bring it back.
+	if err := b.askGate(ctx, file, filemq.SHA256{}, true); err != nil {
+		return err
+	}
+	rule := b.rule()
+	rule.Overwrite = rule.Overwrite && b.mirror == nil
+	if err := rule.Remove(ctx, b.Store, file); err != nil {
+		return err
+	}
+	b.notifyDeleted(file)
+	return nil
+}
+
+func (b *inbox) notifyDeleted(name string) {
+	b.notify(filemq.Event{Kind: filemq.Deleted, Path: "/" + name, Entry: filemq.Entry{Deleted: true}})
+}

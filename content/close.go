@@ -130,7 +130,7 @@ func (c *Content) shutDown(ctx context.Context) error {
 	}
 	err = errors.Join(err, c.outbox.close())
 	if c.senders != nil {
-		err = errors.Join(err, c.senders.Close())
+		err = errors.Join(err, c.senders.Close(), c.adoptions.close())
 	}
 	return err
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"iter"
+	"path"
 	"slices"
 	"strings"
 
@@ -95,12 +96,13 @@ func (b *inbox) noteListed(name string) {
 // A mirroredTree implements hooks.MirroredTree.
 type mirroredTree struct {
 	*inbox
-	prefix string // the top of the tree in the store, with a final slash
+	top    string // the name of its directory in the store
+	prefix string // the same, with a final slash
 }
 
 func (v inboxView) Mirror(from zyre.ID, key curve.Key, top hooks.File) (hooks.MirroredTree, error) {
 	p, _ := v.c.node.Peer(from)
-	t := mirroredTree{v.c.inboxOf(v.c.rightsOf(&p)), v.Path(top) + "/"}
+	t := mirroredTree{v.c.inboxOf(v.c.rightsOf(&p)), v.Path(top), v.Path(top) + "/"}
 	switch {
 	case t.mirror == nil || t.rights.key != key || !v.Shows(from, key, hooks.File{}):
 		return nil, errors.New("it does not accept a mirror from this peer")
@@ -134,8 +136,12 @@ func (t mirroredTree) Copies(ctx context.Context) iter.Seq2[mirror.Copy, error] 
 			}
 			return true
 		}
-		for c := range t.mirror.Copies(t.asOwner(ctx), t.prefix, inspect) {
+		owner := t.asOwner(ctx)
+		for c := range t.mirror.Copies(owner, t.prefix, inspect) {
 			c.Allowed = allowed
+			if c.State == mirror.Directory && t.isShared(owner, path.Join(t.top, c.Name)) {
+				c.Allowed &= c.Mode // so that it counts as up to date without the permissions that it cannot gain
+			}
 			if _, isContested := arriving[t.prefix+c.Name]; isContested {
 				c.ModTime = -1 // so that it does not count as up to date
 			}
@@ -147,6 +153,11 @@ func (t mirroredTree) Copies(ctx context.Context) iter.Seq2[mirror.Copy, error] 
 			yield(mirror.Copy{}, err)
 		}
 	}
+}
+
+func (t mirroredTree) isShared(owner context.Context, dir string) bool {
+	_, isExclusive := hooks.Of(t.Store).OwnsDir(owner, dir)
+	return !isExclusive
 }
 
 func (t mirroredTree) Apply(ctx context.Context, change mirror.Change) (result mirror.Result) {

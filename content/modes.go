@@ -155,6 +155,9 @@ func (b *inbox) SetModes(ctx context.Context, e filemq.Entry) error {
 	}
 	e.Path = name
 	e.Modes = b.limitModes(name, e.Modes)
+	if err := b.adoptOffered(ctx, name, e.SHA256); err != nil {
+		return err
+	}
 	ctx = fileguard.WithPermission(ctx, func() error { return b.rights.check(name) })
 	if !disk.AreDirModes(e.Modes) {
 		if b.rights.check(name) != nil {

@@ -14,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
+	"github.com/zyremesh/go-zyre/internal/files/sendgate"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -71,15 +72,21 @@ func (c *Content) resume(peers ...zyre.ID) {
 
 // restrict applies hooks.ContentOptions.MaySend to a server, which may be nil.
 func (c *Content) restrict(server *filemq.Server, clients ...string) {
-	maySend := hooks.Of(&c.opt).MaySend
-	if server == nil || maySend == nil {
-		return
+	if opt := hooks.Of(&c.opt); server != nil && opt.MaySend != nil {
+		hooks.Of(server).Restrict(sendgate.Gate{MaySend: gateFunc(opt.MaySend), IsCurrent: gateFunc(opt.IsCurrent), Only: clients})
 	}
-	hooks.Of(server).Restrict(func(client string, key curve.Key, path, sha256 string) bool {
+}
+
+// gateFunc converts a function of hooks.ContentOptions, which may be nil.
+func gateFunc(ask func(zyre.ID, curve.Key, hooks.File) bool) sendgate.Func {
+	if ask == nil {
+		return nil
+	}
+	return func(client string, key curve.Key, path, sha256 string) bool {
 		peer, _ := zyre.ParseID(client) // zero if the client does not run this library
 		group, name := splitPath(path)
-		return maySend(peer, key, hooks.File{Group: group, Name: name, SHA256: sha256})
-	}, clients...)
+		return ask(peer, key, hooks.File{Group: group, Name: name, SHA256: sha256})
+	}
 }
 
 // inboxView implements hooks.Inbox.

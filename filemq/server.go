@@ -6,7 +6,6 @@ import (
 	"net/netip"
 	"time"
 
-	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/files/sendgate"
 	"github.com/zyremesh/go-zyre/internal/files/verdict"
@@ -86,12 +85,12 @@ func (s *Server) early(in *engine.Early) {
 	}
 }
 
-func (s *Server) restrict(maySend func(client string, key curve.Key, path, sha256 string) bool, clients ...string) {
+func (s *Server) restrict(next sendgate.Gate) {
 	s.mu.Lock()
 	defer s.unlock()
 	if !s.stopped {
 		gate := sendgate.Of(s.server)
-		*gate = sendgate.Gate{MaySend: maySend, Only: clients}
+		*gate = next
 		s.step(&engine.Tick{})
 		gate.Only = nil
 	}

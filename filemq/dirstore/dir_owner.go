@@ -6,13 +6,14 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
 // An ownedDir is a record in the file ownedDirsName.
 type ownedDir struct {
 	Name   string `json:"name"`
-	Sender string `json:"sender,omitempty"`
+	Sender string `json:"sender,omitempty"` // may begin with sharedMark
 	// Tree is the owner of a top directory, who may put hidden names and links below it.
 	Tree string `json:"tree,omitempty"`
 	// ID distinguishes that directory from a later one with its name. It is empty while it is being created.
@@ -20,6 +21,13 @@ type ownedDir struct {
 	// Mirror is like fileguard.Receipt.Mirror.
 	Mirror string `json:"mirror,omitempty"`
 }
+
+// sharedMark begins the sender of an adopted directory that may contain the files of others, and therefore must
+// not gain permissions. Releases up to 0.8.0 take it for another sender's, which has that effect too.
+const sharedMark = "shared with "
+
+// owner returns for whom the directory counts as created.
+func (d ownedDir) owner() string { return strings.TrimPrefix(d.Sender, sharedMark) }
 
 func (d ownedDir) Key() string       { return d.Name }
 func (d ownedDir) IsTombstone() bool { return d.Sender == "" && d.Tree == "" }
@@ -88,4 +96,27 @@ func (s *Store) adoptDir(ctx context.Context, dir string) error {
 		return nil
 	}
 	return wrap(dir, s.recordDir(ctx, dir, false))
+}
+
+// handOverDir implements hooks.Store.HandOverDir.
+func (s *Store) handOverDir(ctx context.Context, dir string, isShared bool) error {
+	s.names.Lock()
+	defer s.names.Unlock()
+	r := s.recordOf(dir)
+	r.Name = cmp.Or(r.Name, dir)
+	r.Sender = disk.OwnerMode(ctx)
+	if s.mayBeTop(dir) {
+		r.Tree = r.Sender
+		r.ID = s.dirID(dir)
+	}
+	if isShared {
+		r.Sender = sharedMark + r.Sender
+	}
+	return wrap(dir, s.ownedDirs.Put(r))
+}
+
+// ownsDir implements hooks.Store.OwnsDir.
+func (s *Store) ownsDir(ctx context.Context, dir string) (isOwn, isExclusive bool) {
+	r := s.recordOf(dir)
+	return r.owner() == disk.OwnerMode(ctx), r.Sender == disk.OwnerMode(ctx)
 }

@@ -42,6 +42,9 @@ func (s *Store) setHooks() {
 	h.TreeOwner = s.treeOwner
 	h.ClaimTree = s.claimTree
 	h.AdoptDir = s.adoptDir
+	h.HandOverDir = s.handOverDir
+	h.OwnsDir = s.ownsDir
+	h.FlushOwners = func() error { return s.ownedDirs.Sync() }
 	h.PruneDirs = s.pruneDirs
 }
 

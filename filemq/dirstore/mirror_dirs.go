@@ -15,7 +15,7 @@ func (s *Store) ownedDirsBelow(ctx context.Context, prefix string) map[string]st
 	marks := map[string]string{}
 	for _, key := range s.ownedDirs.Keys(strings.TrimSuffix(prefix, "/")) {
 		dir := strings.TrimSuffix(key, emptyMark)
-		if r := s.recordOf(dir); r.Sender == disk.OwnerMode(ctx) && strings.HasPrefix(dir+"/", prefix) {
+		if r := s.recordOf(dir); r.owner() == disk.OwnerMode(ctx) && strings.HasPrefix(dir+"/", prefix) {
 			marks[dir] = r.Mirror
 		}
 	}
@@ -27,7 +27,7 @@ func (s *Store) markDir(ctx context.Context, dir, mark string) error {
 	s.names.Lock()
 	defer s.names.Unlock()
 	r := s.recordOf(dir)
-	if r.Sender != disk.OwnerMode(ctx) {
+	if r.owner() != disk.OwnerMode(ctx) {
 		return nil
 	}
 	r.Mirror = mark

@@ -134,7 +134,7 @@ func (s *Store) moveDirs(from, to string) {
 }
 
 // ownerOf returns for whom a directory was created, or "".
-func (s *Store) ownerOf(dir string) string { return s.recordOf(dir).Sender }
+func (s *Store) ownerOf(dir string) string { return s.recordOf(dir).owner() }
 
 // keepsDir reports whether a directory stays when a deletion leaves it empty. A store that records its
 // directories removes no others. The caller must hold names.
@@ -161,9 +161,9 @@ func (s *Store) forgetDir(dir string) {
 
 // setDirModes applies modes to dir and its parents.
 // A directory of the local user or another sender can only lose group and other permissions, so that a
-// sender can protect its own files, but cannot unlock the directory. The caller must hold names.
+// sender can protect its own files, but cannot unlock the directory. The same applies to one with sharedMark.
+// The caller must hold names.
 func (s *Store) setDirModes(ctx context.Context, dir string, modes []disk.Access) error {
-	owner := disk.OwnerMode(ctx)
 	for i := 0; i < len(modes) && dir != "."; i++ {
 		info, err := s.files.lstat(dir)
 		if err != nil {
@@ -173,9 +173,8 @@ func (s *Store) setDirModes(ctx context.Context, dir string, modes []disk.Access
 		if err != nil {
 			return err
 		}
-		isOwned := s.ownerOf(dir) == owner
-		switch {
-		case isOwned:
+		switch _, isExclusive := s.ownsDir(ctx, dir); {
+		case isExclusive:
 		case info.Mode()&fs.ModeSticky != 0: // several users share it
 			rule.Source = disk.AccessOf(info)
 		default:

@@ -134,6 +134,11 @@ func (s *Server) withholds(c *client, e *Entry) bool {
 	return maySend != nil && !e.Deleted && !maySend(c.clientName, c.key, e.Path, e.SHA256.String())
 }
 
+func (s *Server) isCurrent(c *client, e *Entry) bool {
+	ask := sendgate.Of(&s.sendGate).IsCurrent
+	return ask != nil && ask(c.clientName, c.key, e.Path, e.SHA256.String())
+}
+
 // Stop closes every connection once its queue is sent.
 func (s *Server) Stop(fx *Effects) {
 	for _, c := range s.clients {

@@ -254,7 +254,7 @@ func (s *Server) offer(now mono.Time, c *client, sub *sub, f *file, fx *Effects)
 	e := &f.entry
 	getting := c.inPieces[e.Path]
 	delete(c.inPieces, e.Path)
-	hasFile := sub.has(now, f)
+	hasFile, isCurrent := sub.has(now, f), s.isCurrent(c, e)
 	sha1, held := s.takeCached(now, sub, f)
 	if s.refuses(c, e) {
 		s.noteRefusal(c, f, fx)
@@ -271,10 +271,10 @@ func (s *Server) offer(now mono.Time, c *client, sub *sub, f *file, fx *Effects)
 		return true
 	}
 	same := !held.sha256.IsZero() && held.sha256 == e.SHA256
-	if hasFile {
+	if hasFile || isCurrent {
 		s.stats.Skipped++
 		s.observe(c, f.fact(verdict.Listed))
-		return s.sendModes(c, e, fx)
+		return !isCurrent && s.sendModes(c, e, fx)
 	}
 	c.isBusy = true
 	s.observe(c, f.fact(verdict.Offered))

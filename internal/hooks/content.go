@@ -9,6 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/files/idlewatch"
 	"github.com/zyremesh/go-zyre/internal/files/mirror"
+	"github.com/zyremesh/go-zyre/internal/files/sendgate"
 	"github.com/zyremesh/go-zyre/internal/files/verdict"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -69,6 +70,8 @@ type ContentOptions struct {
 	// MaySend, if not nil, decides whether a client gets a file now. If not, the client's later files
 	// wait too, until Content.Resume. It must not block or use the Content. peer is only a claim.
 	MaySend func(peer zre.ID, key curve.Key, f File) bool
+	// IsCurrent is sendgate.Gate.IsCurrent, with the restrictions of MaySend, which must be set too. It may be nil.
+	IsCurrent func(peer zre.ID, key curve.Key, f File) bool
 	// IsIncomplete is StoreConfig.IsIncomplete for the published files. It may be nil.
 	IsIncomplete func(path string) bool
 	// MissingSource is StoreConfig.MissingSource for the published files. It may be nil.
@@ -121,9 +124,8 @@ type FileClient struct {
 
 // FileServer contains the hooks of a filemq.Server.
 type FileServer struct {
-	// Restrict sets the function that decides which files the server sends to each client, and asks it
-	// again about the clients with these names, or about all if there are none.
-	Restrict func(maySend func(client string, key curve.Key, path, sha256 string) bool, clients ...string)
+	// Restrict sets the functions that decide which files the server sends to each client, and asks them again.
+	Restrict func(sendgate.Gate)
 }
 
 // PiecesConfig contains the hooks of a pieces.Config.
@@ -206,12 +208,21 @@ type Inbox interface {
 	Shows(to zre.ID, key curve.Key, f File) bool
 	// Mirror returns the copy of a directory that a peer publishes with --mirror, or why it may not do that.
 	Mirror(from zre.ID, key curve.Key, top File) (MirroredTree, error)
+	// Adopt offers top directories to the first sender that mirrors each, and continues the unfinished adoptions. A
+	// finished one is repeated only after a call without its name. report is called for each directory that a sender
+	// gets. After an error, the valid names are still offered. Call it once, before Mirror.
+	Adopt(names []string, report func(name, sender string)) error
 }
 
 // A MirroredTree is one sender's view of a directory in an inbox.
 type MirroredTree interface {
 	// SetDisks sets the sender's disks for all its trees, by published name. Until then, its copies get no mark.
 	SetDisks(mirror.Disks)
+	// Begin must precede Copies. It gives the directory to the sender if that is to adopt it.
+	Begin(context.Context) (mirror.Invitation, error)
+	// Match compares entries of the source with the tree, and adopts them if the sender is doing that. Directories
+	// must follow their entries. isLast finishes the adoption.
+	Match(ctx context.Context, originals []mirror.Original, isLast bool) ([]mirror.Match, error)
 	// Copies yields the sender's copies. Unless it ends with an error, the intact ones would survive a power cut.
 	Copies(context.Context) iter.Seq2[mirror.Copy, error]
 	// Apply makes those changes that the sender is allowed to make.

@@ -77,8 +77,15 @@ type Store[Entry, Digest any] struct {
 	TreeOwner func(name string) string
 	// ClaimTree sets the TreeOwner of a directory, if it exists and has none.
 	ClaimTree func(name, owner string) error
-	// AdoptDir makes an existing directory count as created for the owner.
+	// AdoptDir makes an existing directory count as created for the owner, unless it has another.
 	AdoptDir func(ctx context.Context, name string) error
+	// HandOverDir does that regardless of its present owner, and also sets the TreeOwner of a top directory. If it is
+	// shared with the files of others, it gains no permissions.
+	HandOverDir func(ctx context.Context, name string, isShared bool) error
+	// OwnsDir reports whether a directory counts as created for the owner, and whether it is also not shared.
+	OwnsDir func(ctx context.Context, name string) (isOwn, isExclusive bool)
+	// FlushOwners returns once the owners of all directories would survive a power cut.
+	FlushOwners func() error
 	// PruneDirs removes the empty directories that the store has created, unless StoreConfig.KeepDir
 	// keeps them.
 	PruneDirs func()

@@ -29,6 +29,8 @@ type mirroring struct {
 	deleted  int // copies, at all receivers
 	mirrored int // comparisons that have succeeded
 	compared int // and those that have found any reserved file
+
+	isUnowned map[string]bool // the names of the receivers for which comparison.unowned has been printed
 }
 
 // addTree adds an argument of --mirror.
@@ -58,6 +60,8 @@ func (p *Job) useIndex(args []string) {
 func (p *Job) prepareMirror(ctx context.Context, node *zyre.Node) {
 	p.mirror = &mirrorRun{job: p, node: node, started: make(chan struct{}), receivers: map[engine.Identity]*mirrorReceiver{}}
 	p.mirror.ctx, p.mirror.stop = context.WithCancel(ctx)
+	p.mirror.dirs.Store(new(p.modes.dirs))
+	p.isUnowned = map[string]bool{}
 	p.watch = sourceWatch{isRecent: true, disks: p.mirror.disks()}
 	p.reserve.files = make(map[string]*reservedFile, len(p.files))
 	p.reserve.dirs = map[string]fs.FileInfo{}
@@ -108,6 +112,13 @@ func (p *Job) reportMirror(out *transfer.Printer) (isBusy bool) {
 		out.Clear()
 		if c.deleted > 0 {
 			out.Linef("%s %-9s %s at %s", out.Clock(), "DELETED", console.Count(c.deleted, "file"), c.label)
+		}
+		if len(c.adopted) > 0 {
+			out.Linef("%s %-9s %s at %s", out.Clock(), "ADOPTED", console.Count(len(c.adopted), "file"), c.label)
+		}
+		if c.unowned != "" && !p.isUnowned[c.name] {
+			p.isUnowned[c.name] = true
+			lookup.Warn(p.Stderr, c.label+": "+c.unowned)
 		}
 		for _, text := range c.warnings {
 			if !slices.Contains(c.before, text) {

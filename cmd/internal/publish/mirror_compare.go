@@ -37,14 +37,18 @@ type mirrorTree struct {
 // A comparison is the result of comparing one receiver's copies with the source.
 type comparison struct {
 	peer       engine.Identity
+	name       string
 	label      string
 	isAnswered bool // otherwise, the receiver has left
 	isDeclined bool // it does not want the files at all
 	failure    string
 	deleted    int
 	current    []*reservedFile // those that it has
-	warnings   []string        // escaped, like label
-	before     []string        // the warnings of its previous comparison
+	adopted    []engine.File
+	confirmed  []engine.File // both kinds, unless it runs a command
+	unowned    string        // a warning that is given once, or ""
+	warnings   []string      // escaped, like label
+	before     []string      // the warnings of its previous comparison
 }
 
 // compare has a receiver delete what the source lacks, and releases the files that it needs.
@@ -54,6 +58,7 @@ func (m *mirrorRun) compare(id engine.Identity) comparison {
 		peer, isConnected := m.node.Peer(id.ID)
 		err := zyre.ErrUnknownPeer
 		if isConnected && rollout.Identify(m.node, &peer) == id {
+			c.name = peer.Name
 			c.label = console.NameWithID(peer.Name, peer.ID)
 			err = m.compareTrees(&peer, &c)
 		}
@@ -96,6 +101,7 @@ func (m *mirrorRun) compareTrees(peer *zyre.Peer, c *comparison) error {
 	}
 	c.failure = ""
 	c.warnings = nil
+	c.adopted = nil
 	copies := make(map[*reservedFile]int, len(m.job.reserve.files)) // how many are up to date
 	for _, group := range groups {
 		for _, tree := range m.job.trees {
@@ -111,20 +117,23 @@ func (m *mirrorRun) compareTrees(peer *zyre.Peer, c *comparison) error {
 	}
 	maps.DeleteFunc(copies, func(_ *reservedFile, n int) bool { return n != len(groups) })
 	c.current = slices.Collect(maps.Keys(copies))
+	c.confirmed = append(inGroups(c.current, m.job.Groups), c.adopted...)
 	m.releaseExcept(m.ctx, func(f *reservedFile) bool { return copies[f] > 0 })
 	return nil
 }
 
 func (m *mirrorRun) compareTree(c *comparison, tree *mirrorTree, top engine.File, current map[*reservedFile]int) error {
-	list, err := m.client.ListCopies(m.ctx, c.peer, top, m.disks())
-	if err != nil || len(list) == 0 { // A first copy need not wait until the files have been read.
+	list, invitation, err := m.client.ListCopies(m.ctx, c.peer, top, m.disks())
+	if err != nil || (len(list) == 0 && invitation == "") { // A first copy need not wait until the files have been read.
 		return err
 	}
 	m.published(m.ctx, false)
 	m.hold(c.peer) // Otherwise, a file that reappears could overtake its deletion.
 	published := m.published(m.ctx, true)
 	prefix := tree.name + "/"
+	isListed := map[string]bool{}
 	digestOf := func(name string) string {
+		isListed[name] = true
 		if f := m.job.reserve.files[prefix+name]; f != nil {
 			return f.sha256
 		}
@@ -133,6 +142,7 @@ func (m *mirrorRun) compareTree(c *comparison, tree *mirrorTree, top engine.File
 	plan, err := tree.Plan(digestOf, list.All())
 	if err != nil {
 		c.failure = cmp.Or(c.failure, err.Error())
+		invitation = ""
 	}
 
 	result, err := m.client.ChangeCopies(m.ctx, c.peer, top, plan.Change)
@@ -141,6 +151,12 @@ func (m *mirrorRun) compareTree(c *comparison, tree *mirrorTree, top engine.File
 	c.warnings = append(c.warnings, transfer.DescribeKept(&plan, result, prefix, m.job.Logger)...)
 	for _, f := range m.job.reserve.currentIn(tree.name, list) {
 		current[f]++
+	}
+	switch {
+	case err == nil && invitation == mirror.Adopts:
+		return m.match(c, top, m.withMetadata(tree, m.originals(tree, published, nil)))
+	case err == nil && invitation == mirror.Compares && c.unowned == "":
+		return m.match(c, top, m.originals(tree, published, isListed))
 	}
 	return err
 }

@@ -3,6 +3,7 @@ package publish
 import (
 	"context"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
@@ -31,7 +32,8 @@ type mirrorRun struct {
 
 	started   chan struct{} // closed when the files are published, and client is set
 	client    rollout.One
-	releasing sync.Mutex // held by releaseExcept
+	releasing sync.Mutex                  // held by releaseExcept
+	dirs      atomic.Pointer[[]hooks.Dir] // as they were last listed
 
 	mu        sync.Mutex
 	receivers map[engine.Identity]*mirrorReceiver // guarded by mu, like all below
@@ -45,6 +47,7 @@ type mirrorReceiver struct {
 	isRunning bool // its goroutine is
 	isOpen    bool // it may get files
 	last      comparison
+	adopted   map[engine.File]string // see isCurrent; the digests, by group and name
 }
 
 // watch extends the hooks of Tracker.Watch, so that each subscription waits for a comparison.
@@ -54,12 +57,16 @@ func (m *mirrorRun) watch(opt *content.Options) {
 	h.MaySend = func(id zyre.ID, key curve.Key, f hooks.File) bool {
 		return m.stateOf(engine.Identity{ID: id, Key: key}).isOpen && maySend(id, key, f)
 	}
+	h.IsCurrent = m.isCurrent
 	h.OnSubscription = func(s hooks.Subscription) {
+		peer := engine.Identity{ID: s.Peer, Key: s.Key}
+		m.mu.Lock()
 		if !s.Ended {
-			m.mu.Lock()
-			m.request(engine.Identity{ID: s.Peer, Key: s.Key})
-			m.mu.Unlock()
+			m.request(peer)
+		} else if r := m.receivers[peer]; r != nil {
+			clear(r.adopted) // Its next subscription lists those that it still has.
 		}
+		m.mu.Unlock()
 		onSubscription(s)
 	}
 }
@@ -95,7 +102,7 @@ func (m *mirrorRun) stateOf(peer engine.Identity) mirrorReceiver {
 func (m *mirrorRun) request(peer engine.Identity) {
 	r := m.receivers[peer]
 	if r == nil {
-		r = &mirrorReceiver{last: comparison{failure: notMirrored}}
+		r = &mirrorReceiver{last: comparison{failure: notMirrored}, adopted: map[engine.File]string{}}
 		m.receivers[peer] = r
 	}
 	// The tracker and the first subscription both ask, and a single run needs no more than one result.
@@ -142,6 +149,9 @@ func (m *mirrorRun) follow(peer engine.Identity, r *mirrorReceiver) {
 		m.mu.Lock()
 		result.before = r.last.warnings
 		r.last = result
+		for _, f := range result.adopted {
+			r.adopted[engine.File{Group: f.Group, Name: f.Name}] = f.SHA256
+		}
 		r.isOpen = true
 		r.isDue = r.isDue || (wasReceiving && m.job.Stay) // A file that was on its way may be gone from the source.
 		isDue := r.isDue
@@ -211,7 +221,7 @@ func (m *mirrorRun) Await(ctx context.Context, peer engine.Identity) []engine.Fi
 		r, changed := *m.receivers[peer], m.changed.Next()
 		m.mu.Unlock()
 		if r.last.isAnswered {
-			return inGroups(r.last.current, m.job.Groups)
+			return r.last.confirmed
 		}
 		select {
 		case <-changed:

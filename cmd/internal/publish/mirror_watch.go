@@ -91,6 +91,7 @@ func (p *Job) adopt(next *Job, wasPaused bool, out *transfer.Printer) {
 	hasOtherDisks := !maps.Equal(disks, p.watch.disks)
 	p.watch.disks = disks
 	p.modes = next.modes
+	p.mirror.dirs.Store(&next.modes.dirs)
 	if hasOtherDirs {
 		hooks.Of(p.content).PublishDirs(p.Groups, p.modes.dirs)
 	}

@@ -44,13 +44,18 @@ const (
 	copyCost      = 256       // what a line counts toward that, because it takes memory in the plan
 )
 
-// MirrorRequest is about the copy of one directory. With Disks, it asks for the list of copies, and otherwise for
-// the Change.
+// MirrorRequest is about the copy of one directory. With Disks, it asks for the list of copies, with Originals for
+// their matches, and otherwise for the Change.
 type MirrorRequest struct {
 	Group string          `json:"group,omitempty"`
 	Top   string          `json:"top"`
 	Disks json.RawMessage `json:"disks,omitempty"` // a mirror.Disks
 	mirror.Change
+
+	// CanMatch lets the list begin with a part that contains only a mirror.Invitation.
+	CanMatch  bool   `json:"can_match,omitempty"`
+	Originals []byte `json:"originals,omitempty"` // see packOriginals; sent only after an invitation
+	IsLast    bool   `json:"last,omitempty"`      // no more of them follow
 }
 
 // serveMirror answers a MirrorRequest.
@@ -68,19 +73,39 @@ func (r *Receiver) serveMirror(ctx context.Context, call *service.Request, req *
 		return nil, service.ErrBusy
 	}
 	defer r.apply(func() { r.listings.Add(owner, -1) })
-	if req.Disks == nil {
-		return Encode(tree.Apply(ctx, req.Change)), ctx.Err()
+	switch {
+	case req.Disks != nil:
+		return serveCopies(ctx, call, tree, req)
+	case req.Originals != nil:
+		return serveMatches(ctx, tree, req)
 	}
+	return Encode(tree.Apply(ctx, req.Change)), ctx.Err()
+}
 
+// mirrorFailure returns the response for an error of a tree.
+func mirrorFailure(ctx context.Context, err error) error {
+	return cmp.Or(ctx.Err(), service.Fail(codeConflict, console.WithoutPackages(err.Error())))
+}
+
+func serveCopies(ctx context.Context, call *service.Request, tree hooks.MirroredTree, req *MirrorRequest) ([]byte, error) {
 	disks, err := parseDisks(req.Disks)
 	if err != nil {
 		return nil, service.Fail(codeMalformed, err.Error())
 	}
 	tree.SetDisks(disks)
+	invitation, err := tree.Begin(ctx)
+	if err != nil {
+		return nil, mirrorFailure(ctx, err)
+	}
+	if req.CanMatch && invitation != "" {
+		if err := call.Send(ctx, []byte(invitation)); err != nil {
+			return nil, err
+		}
+	}
 	var part []byte
 	for c, err := range tree.Copies(ctx) {
 		if err != nil {
-			return nil, cmp.Or(ctx.Err(), service.Fail(codeConflict, console.WithoutPackages(err.Error())))
+			return nil, mirrorFailure(ctx, err)
 		}
 		if part = c.Append(part); len(part) >= copiesPerPart {
 			if err := call.Send(ctx, part); err != nil {
@@ -124,21 +149,23 @@ func (list Copies) All() iter.Seq[mirror.Copy] {
 }
 
 // ListCopies asks a peer in MirrorGroup for the copies below top. disks covers all trees of the publisher.
-func (o One) ListCopies(ctx context.Context, peer engine.Identity, top engine.File, disks mirror.Disks) (list Copies, err error) {
-	body := Encode(Request{Mirror: &MirrorRequest{Group: top.Group, Top: top.Name, Disks: Encode(disks)}})
+func (o One) ListCopies(ctx context.Context, peer engine.Identity, top engine.File, disks mirror.Disks) (list Copies, invitation mirror.Invitation, err error) {
+	body := Encode(Request{Mirror: &MirrorRequest{Group: top.Group, Top: top.Name, Disks: Encode(disks), CanMatch: true}})
 	size := 0
 	for part, err := range o.mesh.Stream(ctx, access.ResultsService, body, OnlyTo(peer)...) {
 		if err != nil {
-			return nil, err
+			return nil, "", err
 		}
 		if size += max(len(part), copiesPerPart, copyCost*bytes.Count(part, []byte("\n"))); size > maxCopies {
-			return nil, service.Fail(codeConflict, "it lists too many copies: remove the leftovers, or publish under a new name")
+			return nil, "", service.Fail(codeConflict, "it lists too many copies: remove the leftovers, or publish under a new name")
 		}
-		if len(part) > 0 {
-			list = append(list, string(part))
+		if text := mirror.Invitation(part); text == mirror.Compares || text == mirror.Adopts {
+			invitation = text
+		} else if text != "" {
+			list = append(list, string(text))
 		}
 	}
-	return list, nil
+	return list, invitation, nil
 }
 
 // ChangeCopies has a peer in MirrorGroup make a change below top. After an error, the result is partial.

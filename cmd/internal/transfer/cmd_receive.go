@@ -43,9 +43,14 @@ sender has created, or where a roster lets it publish. A link cannot point out
 of that directory. Such a tree can contain hooks that run when you use it. DIR
 must not be your home directory, contain it, or be a hidden directory in it.
 
---archive also lets zyre publish --mirror delete its own unmodified copies. If a
-local file has a name that such a mirror needs, --overwrite moves that file to
-DIR/.filemq/aside.
+--archive also lets zyre publish --mirror delete its own unmodified copies. If
+your files are in the way of such a mirror, --overwrite moves them to
+DIR/.filemq/aside, but it overwrites a modified file with a file of that name.
+
+--adopt gives a tree that another program or sender has made to the first sender
+that mirrors it. The files that are identical to its source become its copies,
+which it can later replace or delete. Without --from or a roster, that sender
+can be any node in the mesh. The flag is needed once, and does no harm later.
 
 To resume an interrupted transfer, run zyre receive again. If DIR is moved,
 removed or replaced while zyre is running, new files still go to the path DIR.
@@ -144,6 +149,7 @@ func NewReceive() *cobra.Command {
 	cmd.Flags().BoolVar(&overwrite, "overwrite", false, "let publishers replace and delete received files that\nwere modified locally")
 	cmd.Flags().BoolVar(&keeps.Preserve, "preserve", false, "apply the publisher's permission bits, limited by the\numask, and create empty directories")
 	cmd.Flags().BoolVar(&keeps.Archive, "archive", false, "accept hidden files and symbolic links, store zeros as holes, and follow changed times; implies --preserve")
+	cmd.Flags().StringArrayVar(&r.Adopt, "adopt", nil, "with --archive, give the existing directory DIR/`NAME`\nto the first sender that mirrors it; may be repeated")
 	cmd.Flags().StringVar(&r.VersionFile, "version-file", "", "report the first line of this `file` to zyre inventory\nas the version that this device is running")
 	cli.DrainVar(cmd.Flags(), &r.Drain.Limit)
 	bounds.Add(cmd.Flags())
@@ -160,8 +166,17 @@ func checkReceiveFlags(cmd *cobra.Command, r *Receiver, keeps *hooks.ContentOpti
 		return console.Usagef("--version-file is empty: pass the name of a file")
 	}
 	r.VersionFile = console.ExpandHome(r.VersionFile)
+	if !keeps.Archive && len(r.Adopt) > 0 {
+		return console.Usagef("--adopt needs --archive, because only such a receiver accepts a mirror")
+	}
 	if !keeps.Archive {
 		return nil
+	}
+	for i, name := range r.Adopt {
+		r.Adopt[i] = filepath.ToSlash(filepath.Clean(name)) // A shell completes it with a slash.
+	}
+	r.OnAdopt = func(name, sender string) {
+		cmd.PrintErrf("zyre: %s has adopted %s, and can now replace and delete the files that are identical to its source\n", console.Escape(sender), console.Escape(name))
 	}
 	keeps.Preserve = true
 	return checkArchiveInbox(r.Dir, cmd.Flag("roster").Value.String())

@@ -27,6 +27,10 @@ type Receiver struct {
 	Drain    execute.Drain    // how long a running Command may take after Run is canceled
 	// VersionFile, if not empty, contains the version that the device is running.
 	VersionFile string
+	// Adopt lists the top directories that go to the first sender that mirrors them. OnAdopt, which is then
+	// needed, reports that sender.
+	Adopt   []string
+	OnAdopt func(name, sender string)
 	// Embedded, if not nil, is called whenever the inbox is ready. The caller then consumes the events
 	// of the node itself.
 	Embedded func()
@@ -91,6 +95,12 @@ func (r *Receiver) receiveOnce(ctx context.Context, m *service.Mesh, opt content
 	rollout.Prepare(&opt)
 	queue := NewQueue()
 	err := withContent(ctx, m.Node(), opt, queue, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
+		if err := hooks.Of(c).Inbox.Adopt(r.Adopt, r.OnAdopt); err != nil {
+			if r.results == nil {
+				return err
+			}
+			cmp.Or(opt.Logger, m.Node().Logger()).Warn("cannot adopt a directory of the new inbox", "error", err)
+		}
 		var results *rollout.Receiver
 		isOpen := make(chan struct{}) // closed once results is set
 		end, err := AcceptOffers(m, c, &OfferHooks{IsMoved: isMoved, Answered: func(ctx context.Context, call *service.Request, refusal string) {

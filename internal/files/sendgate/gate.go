@@ -11,7 +11,10 @@ type Func func(client string, key curve.Key, path, sha256 string) bool
 // Gate restricts an engine. Paused subscriptions call MaySend again at each Tick.
 type Gate struct {
 	MaySend Func
-	Only    []string // if not empty, a Tick resumes only the clients with these names
+	// IsCurrent, if not nil, is asked once about each version that is due. If it returns true, the client is known
+	// to have the file with its modes, although it has not listed it.
+	IsCurrent Func
+	Only      []string // if not empty, a Tick resumes only the clients with these names
 }
 
 // Slot holds the Gate of the engine that embeds it.

@@ -1,0 +1,110 @@
+package publish
+
+import (
+	"fmt"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/files/mirror"
+	"github.com/zyremesh/go-zyre/internal/files/treeentry"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// originals returns the files of a tree that a receiver has not listed, sorted by name. published has the digests of
+// those that are not in reserve.
+func (m *mirrorRun) originals(tree *mirrorTree, published map[string]string, isListed map[string]bool) (all []mirror.Original) {
+	prefix := tree.name + "/"
+	add := func(name, digest string) {
+		if name, isInTree := strings.CutPrefix(name, prefix); isInTree && !isListed[name] {
+			all = append(all, mirror.Original{Name: name, SHA256: digest})
+		}
+	}
+	for name, digest := range published {
+		add(name, digest)
+	}
+	for _, f := range m.job.reserve.order {
+		if published[f.name] == "" {
+			add(f.name, f.sha256)
+		}
+	}
+	slices.SortFunc(all, func(a, b mirror.Original) int { return strings.Compare(a.Name, b.Name) })
+	return all
+}
+
+// withMetadata adds their times and modes to the files of a tree, and then its directories.
+func (m *mirrorRun) withMetadata(tree *mirrorTree, files []mirror.Original) (all []mirror.Original) {
+	for _, o := range files {
+		stat := os.Stat // It may be a link that is sent as a file.
+		if treeentry.IsLinkHex(o.SHA256) {
+			stat = os.Lstat
+		}
+		if info, err := stat(filepath.Join(tree.Dir, filepath.FromSlash(o.Name))); err == nil {
+			o.ModTime = info.ModTime().UnixNano()
+			o.Modes = disk.FileModes(disk.AccessOf(info))
+			all = append(all, o)
+		}
+	}
+	for _, dir := range *m.dirs.Load() { // Each follows those in it.
+		if name, isInTree := strings.CutPrefix(dir.Name+"/", tree.name+"/"); isInTree {
+			all = append(all, mirror.Original{Name: path.Clean(name), Modes: disk.DirModes(disk.AccessOf(dir.Info))})
+		}
+	}
+	return all
+}
+
+// match names originals to a receiver, until it has adopted all that it can, or has found an identical file that
+// is not this sender's.
+func (m *mirrorRun) match(c *comparison, top engine.File, originals []mirror.Original) error {
+	for len(originals) > 0 {
+		matches, err := m.client.MatchCopies(m.ctx, c.peer, top, originals)
+		if err != nil {
+			return err
+		}
+		if i := slices.Index(matches, mirror.Identical); i >= 0 {
+			c.unowned = describeUnowned(top, originals[i].Name)
+			return nil
+		}
+		for i, match := range matches {
+			if match == mirror.Adopted {
+				c.adopted = append(c.adopted, engine.File{Group: top.Group, Name: top.Name + "/" + originals[i].Name, SHA256: originals[i].SHA256})
+			}
+		}
+		originals = originals[len(matches):]
+	}
+	return nil
+}
+
+func describeUnowned(top engine.File, example string) string {
+	remedy := "restart that receiver with --adopt " + top.Name
+	switch {
+	case strings.Contains(top.Name, "/"):
+		remedy = "remove them there and publish again, because --adopt needs a top directory"
+	case top.Group != "":
+		remedy = "restart that receiver with --adopt @" + top.Group + "/" + top.Name
+	}
+	const text = "--mirror will not delete files such as %s/%s, which are identical to their source but are not this sender's copies: to take them over, %s"
+	return console.Escape(fmt.Sprintf(text, top.Name, example, remedy))
+}
+
+// isCurrent implements hooks.ContentOptions.IsCurrent. A receiver has subscribed before it has adopted its files,
+// so it has not listed them.
+func (m *mirrorRun) isCurrent(id zyre.ID, key curve.Key, f hooks.File) bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	r := m.receivers[engine.Identity{ID: id, Key: key}]
+	if r == nil {
+		return false
+	}
+	name := engine.File{Group: f.Group, Name: f.Name}
+	digest := r.adopted[name]
+	delete(r.adopted, name)
+	return digest == f.SHA256
+}

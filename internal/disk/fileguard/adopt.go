@@ -1,0 +1,60 @@
+package fileguard
+
+import (
+	"cmp"
+	"context"
+	"io/fs"
+	"maps"
+	"slices"
+
+	"github.com/zyremesh/go-zyre/filemq/engine"
+)
+
+// Adopt makes a file or link the sender's marked copy if it has the content want, and reports whether it is one
+// now. The caller must flush the file, and then the receipts.
+func (m *Mirror) Adopt(ctx context.Context, name string, want engine.SHA256, digest Digester) (bool, error) {
+	old := m.Get(name)
+	if present, _ := m.digestOf(ctx, name, digest); present != want || want.IsZero() {
+		return false, nil
+	}
+	next := Receipt{Name: name, Sender: m.Sender, SHA256: want.String(), Mirror: m.MarkOf(name)}
+	err := notSaved(m.swap(old, next))
+	return m.Get(name) == next, err
+}
+
+// AdoptDir makes an existing directory count as created for the sender, and marks it. It is shared, unless it
+// contains only the sender's files and exclusive directories.
+func (m *Mirror) AdoptDir(ctx context.Context, dir string) error {
+	if !m.IsDir(dir) || m.Hooks.IsMisspelled(dir) {
+		return nil
+	}
+	return cmp.Or(m.Hooks.HandOverDir(ctx, dir, m.hasOthers(ctx, dir)), m.Hooks.MarkDir(ctx, dir, m.MarkOf(dir)))
+}
+
+// Unshare makes the shared directories of a tree exclusive once the files of others are gone.
+func (m *Mirror) Unshare(ctx context.Context, top string) (err error) {
+	if isOwn, isExclusive := m.Hooks.OwnsDir(ctx, top); !isOwn || isExclusive {
+		return nil // A directory is shared as long as any below it is.
+	}
+	for _, dir := range slices.Backward(slices.Sorted(maps.Keys(m.Hooks.OwnedDirs(ctx, top+"/")))) {
+		if _, isExclusive := m.Hooks.OwnsDir(ctx, dir); !isExclusive && !m.hasOthers(ctx, dir) {
+			err = cmp.Or(err, m.Hooks.HandOverDir(ctx, dir, false))
+		}
+	}
+	return err
+}
+
+// hasOthers reports whether a directory may contain anything that is not the sender's.
+func (m *Mirror) hasOthers(ctx context.Context, dir string) bool {
+	if !m.IsDir(dir) {
+		return true
+	}
+	entries, err := fs.ReadDir(m.root.FS(), dir)
+	return err != nil || slices.ContainsFunc(entries, func(e fs.DirEntry) bool {
+		if !e.IsDir() {
+			return !m.owns(dir + "/" + e.Name())
+		}
+		_, isExclusive := m.Hooks.OwnsDir(ctx, dir+"/"+e.Name())
+		return !isExclusive
+	})
+}

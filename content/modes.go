@@ -62,7 +62,7 @@ func (d *publishedDirs) set(groups []string, dirs []hooks.Dir) {
 				access.Mode &= other.ModeFor(access.Group) // two sources have this name
 			}
 			next.modes[name] = access
-			if dir.IsEmpty {
+			if dir.IsEmpty && !dir.IsGone {
 				next.empty = append(next.empty, name)
 			}
 		}

@@ -56,7 +56,7 @@ func (b *inbox) clearObstacles(ctx context.Context, name string, isDir bool) (de
 	if err = cmp.Or(err, b.Moved()); err != nil {
 		return 0, err
 	}
-	if isDir && len(o.Files) > 0 { // A new file has passed the gate itself.
+	if isDir && len(o.Files) > 0 && b.mirror == nil { // A new file has passed the gate itself, and a mirror is always new.
 		if err := b.askGate(ctx, o.Files[0], filemq.SHA256{}, false); err != nil {
 			return 0, err
 		}

@@ -112,6 +112,7 @@ type Dir struct {
 	Name    string
 	Info    fs.FileInfo
 	IsEmpty bool // nothing in it is published
+	IsGone  bool // it was removed since it was listed
 }
 
 // FileClient contains the hooks of a filemq.Client.

@@ -38,7 +38,8 @@ func (d *dirModes) hasChanged() bool {
 	return false
 }
 
-// check publishes the changed modes of the next few directories, at most once per idleCheckInterval.
+// check publishes the changed modes of the next few directories, at most once per idleCheckInterval. It stops
+// sending an empty one while that is missing.
 func (d *dirModes) check(now time.Time, c *content.Content, groups []string) {
 	if now.Sub(d.last) < idleCheckInterval {
 		return
@@ -47,10 +48,14 @@ func (d *dirModes) check(now time.Time, c *content.Content, groups []string) {
 	hasChanged := false
 	for range min(len(d.dirs), dirsPerCheck) {
 		dir := &d.dirs[d.next]
-		if info, err := os.Stat(d.paths[d.next]); err == nil && info.IsDir() && disk.AccessOf(info) != disk.AccessOf(dir.Info) {
+		info, err := os.Stat(d.paths[d.next])
+		isGone := err != nil || !info.IsDir()
+		if !isGone && disk.AccessOf(info) != disk.AccessOf(dir.Info) {
 			dir.Info = info
 			hasChanged = true
 		}
+		hasChanged = hasChanged || (dir.IsEmpty && isGone != dir.IsGone)
+		dir.IsGone = isGone
 		d.next = (d.next + 1) % len(d.dirs)
 	}
 	if hasChanged {

@@ -122,7 +122,7 @@ func (m *mirrorRun) releaseAll(ctx context.Context) {
 // isCopiedAs reports whether sending f would change nothing about c.
 func (f *reservedFile) isCopiedAs(c *mirror.Copy) bool {
 	isSame := c.State == mirror.Intact && c.SHA256 == f.sha256 && c.ModTime == f.info.ModTime().UnixNano()
-	return isSame && (f.target != "" || hasModeOf(c, f.info, 0o600))
+	return isSame && (f.target != "" || hasModeOf(c, f.info, 0o600&c.Mode)) // An adopted file may be read-only.
 }
 
 // hasModeOf reports whether a copy has the permissions that a receiver would give it.

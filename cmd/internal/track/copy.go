@@ -228,6 +228,9 @@ func (c *trackedCopy) makeWay(ctx context.Context, name string, isDir bool) {
 	if c.pruner != nil && !c.pruner.mayClear(o.Files) {
 		return
 	}
+	if info, err := c.sourceInfo(name); !isDir && err == nil && info.IsDir() {
+		return // The file is outdated, and nothing would create the directory again.
+	}
 	release := func(dir string) { hooks.Of(c.Store).ReleaseDir(ctx, dir) }
 	_ = c.rule().Clear(ctx, o, release, func(file string) error {
 		if info, err := c.sourceInfo(file); err == nil && c.isFile(info.Mode()) {

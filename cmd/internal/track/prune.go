@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -118,6 +119,11 @@ func (p *pruner) prune(ctx context.Context) {
 	err = cmp.Or(err, view.Mark(ctx, plan.Mark))
 	result := view.Prune(ctx, plan.Delete)
 	p.deleted.Add(int64(result.Deleted))
+	for _, name := range plan.Delete { // The source's store reports a directory once, perhaps before its place was free.
+		if info, err := p.dst.sourceInfo(strings.TrimSuffix(name, "/")); err == nil && info.IsDir() {
+			p.dst.mirrorTree(strings.TrimSuffix(name, "/"))
+		}
+	}
 	if result.Failure != "" {
 		err = errors.New(console.Escape(console.WithoutPackages(result.Failure)))
 	}

@@ -20,7 +20,7 @@ const (
 type Source struct {
 	// Digest returns the SHA-256 in hex of a file or link that is being sent, and otherwise "".
 	Digest func(name string) string
-	// Other returns the kind of any other name. It is asked only if the parents are directories.
+	// Other returns the kind of a name, or Unknown for a file or link. It is asked only if the parents are directories.
 	Other func(name string) Kind
 	// Excludes reports whether the user has excluded a name, or one of its parents.
 	Excludes func(name string, isDir bool) bool
@@ -109,12 +109,11 @@ func (p *planner) lookUp(name string) (at string, kind Kind) {
 	if at, kind := p.lookUp(parent(name)); kind != Dir {
 		return at, kind
 	}
-	if p.src.Digest(name) != "" {
-		return name, file
-	}
-	kind = p.src.Other(name)
-	if kind == Dir {
+	switch kind = p.src.Other(name); {
+	case kind == Dir: // A file that it has replaced may still be published.
 		p.isDir[name] = true
+	case p.src.Digest(name) != "":
+		kind = file
 	}
 	return name, kind
 }

@@ -49,7 +49,7 @@ func pick[T any](rng *rand.Rand, from []T) (choice T) {
 
 // filter returns the names in t whose nodes are directories, or else those that are files.
 func filter(t tree, isDir bool) []string {
-	return slices.DeleteFunc(names(t), func(name string) bool { return t[name].isDir() != isDir || name == anchor })
+	return slices.DeleteFunc(names(t), func(name string) bool { return t[name].isDir() != isDir || name == anchor || name == sentinel })
 }
 
 // randomName returns a name in one of the directories of t. It may be in use.

@@ -18,6 +18,12 @@
 // Their caches are cleared, their directories become unreadable, and their disks are unmounted. A run may delete only
 // its sender's unmodified copies that the source is known to lack, and exit code 0 means that it has deleted them all.
 //
+// A third model covers publish --mirror --stay and track --mirror while they keep running. A copy may begin as the
+// user's and be adopted, a second receiver joins late, and either end is killed and restarted. Each copy must follow
+// the source, until a single run has nothing left to change. Nothing that the user has made may be lost, except a modified
+// file that --overwrite replaces with a file. What the user has edited or removed is compared only after its source has
+// changed, or either end has restarted.
+//
 // A seed fixes the choices, but not the timing of the processes, so a failure may need -count to appear again.
 // The flags -seed and -seeds select the runs, and -program tests another build.
 package mirrors

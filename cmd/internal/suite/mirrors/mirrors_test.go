@@ -172,9 +172,11 @@ func (w *world) change(n int) {
 }
 
 // read returns what the destination contains, without the command's own data.
-func (w *world) read() tree {
+func (w *world) read() tree { return w.readDir(w.destDir) }
+
+func (w *world) readDir(dir string) tree {
 	seen := tree{}
-	err := fs.WalkDir(os.DirFS(w.destDir), ".", func(name string, d fs.DirEntry, err error) error {
+	err := fs.WalkDir(os.DirFS(dir), ".", func(name string, d fs.DirEntry, err error) error {
 		if name == "." || err != nil {
 			return err
 		}
@@ -182,26 +184,26 @@ func (w *world) read() tree {
 			return fs.SkipDir
 		}
 		if d.Type() == fs.ModeSymlink {
-			target, err := os.Readlink(filepath.Join(w.destDir, name))
+			target, err := os.Readlink(filepath.Join(dir, name))
 			seen[name] = linkTo(target)
 			return err
 		}
 		info, err := d.Info()
 		content := []byte(directory)
 		if err == nil && !d.IsDir() {
-			content, err = os.ReadFile(filepath.Join(w.destDir, name))
+			content, err = os.ReadFile(filepath.Join(dir, name))
 		}
 		if err == nil {
 			seen[name] = node{string(content), info.Mode().Perm()}
 		}
 		return err
 	})
-	if errors.Is(err, fs.ErrNotExist) && hosttest.Mode(w.destDir) == hosttest.Gone {
+	if errors.Is(err, fs.ErrNotExist) && hosttest.Mode(dir) == hosttest.Gone {
 		return seen
 	}
 	changes := []error{fs.ErrNotExist, syscall.ENOTDIR, syscall.EISDIR, syscall.EINVAL, syscall.ELOOP}
 	if slices.ContainsFunc(changes, func(change error) bool { return errors.Is(err, change) }) {
-		return w.read() // a command is changing it
+		return w.readDir(dir) // a command is changing it
 	}
 	check.NoError(w.t, err)
 	return seen

@@ -1,0 +1,169 @@
+//go:build long && unix
+
+package mirrors
+
+import (
+	"fmt"
+	"maps"
+	"math"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
+)
+
+// sentinel is a file of the source whose arrival shows that the commands have handled what came before.
+const sentinel = "sentinel"
+
+func TestStandingMirrorsMatchModel(t *testing.T) {
+	eachSeed(t, func(rng *rand.Rand) settings {
+		isTrack := rng.IntN(3) == 0
+		return settings{isTrack: isTrack, preserve: true, archive: true, overwrite: !isTrack && rng.IntN(4) > 0}
+	}, func(w *world) { (&standing{world: w}).play() })
+}
+
+// standing is a world whose commands keep running.
+type standing struct {
+	*world
+	sender   *process
+	replicas []*replica
+}
+
+func (s *standing) play() {
+	s.put(anchor, s.newFile(s.sourceRand))
+	for range 8 {
+		s.changeSource()
+	}
+	s.join("first", s.runRand.IntN(2) == 0)
+	s.sender = s.startMirror(true)
+	if s.runRand.IntN(3) == 0 { // perhaps during the adoption
+		s.restart()
+	}
+	s.awaitSentinel()
+	for round := range rounds {
+		for range s.runRand.IntN(4) {
+			pick(s.userRand, s.replicas).use()
+		}
+		s.changeInBurst()
+		if !s.isTrack && round == rounds/2 {
+			s.join("late", false)
+		}
+		s.awaitReplicas()
+		s.awaitSentinel()
+	}
+	s.compareWithSingleRun()
+}
+
+// join adds a copy. If it is to be adopted, it begins as the user's copy of the source, with more in it.
+func (s *standing) join(name string, isAdopted bool) {
+	r := newReplica(s.world, name, isAdopted)
+	s.replicas = append(s.replicas, r)
+	if isAdopted {
+		check.NoError(s.t, os.MkdirAll(r.dir, 0o755))
+		for _, name := range names(s.source) {
+			s.write(filepath.Join(r.dir, name), s.source[name])
+		}
+		r.use()
+	}
+	r.startReceiver()
+}
+
+func (s *standing) startMirror(keepsRunning bool) *process {
+	if s.isTrack {
+		return s.start("track", "src", "first", "--mirror", flagIf("--once", !keepsRunning), flagIf("--adopt", s.replicas[0].isAdopted))
+	}
+	return s.start(clitest.OnLoopback(s.port, "publish", "src", "--name=p", "--mirror", flagIf("--stay", keepsRunning), "--wait", timeout.String())...)
+}
+
+// restart kills the sender or a receiver while it may be at work, and starts it again.
+func (s *standing) restart() {
+	s.pause()
+	if r := pick(s.runRand, s.replicas); !s.isTrack && s.runRand.IntN(2) == 0 {
+		s.logf("killed the receiver %s", r.name)
+		r.receiver.kill()
+		r.noteRestart()
+		r.startReceiver()
+		return
+	}
+	s.logf("killed the sender")
+	s.sender.kill()
+	for _, r := range s.replicas {
+		r.noteRestart()
+	}
+	s.sender = s.startMirror(true)
+}
+
+// pause waits for 0.2 ms to 300 ms.
+func (s *standing) pause() { <-time.After(time.Duration(200e3 * math.Pow(1500, s.runRand.Float64()))) }
+
+// changeInBurst changes the source a few times, with pauses in which a command may or may not notice.
+func (s *standing) changeInBurst() {
+	for range 1 + s.runRand.IntN(6) {
+		maps.Copy(s.past, s.source)
+		s.changeSource()
+		switch s.runRand.IntN(12) {
+		case 0:
+			s.restart()
+		case 1, 2, 3:
+			<-time.After(time.Duration(s.runRand.IntN(1500)) * time.Millisecond)
+		default:
+			s.pause()
+		}
+	}
+	maps.Copy(s.past, s.source)
+}
+
+func (s *standing) awaitSentinel() {
+	s.save(sentinel, node{s.newLabel(), 0o644})
+	s.awaitReplicas()
+}
+
+// awaitReplicas waits until each copy has followed the source, and then checks that nothing was lost.
+func (s *standing) awaitReplicas() {
+	deadline := time.Now().Add(*timeout)
+	for _, r := range s.replicas {
+		for wrong := r.differences(); len(wrong) > 0; wrong = r.differences() {
+			if s.sender.hasEnded() || time.Now().After(deadline) {
+				s.reject("in "+r.name, wrong)
+			}
+			<-time.After(poll)
+		}
+		s.reject("in "+r.name, r.losses())
+	}
+}
+
+// compareWithSingleRun checks that a single run changes only what the running commands were free to leave.
+func (s *standing) compareWithSingleRun() {
+	s.sender.kill()
+	var before []tree
+	isBlocked := false
+	for _, r := range s.replicas {
+		seen := s.readDir(r.dir)
+		before = append(before, r.settled(seen))
+		isBlocked = isBlocked || slices.ContainsFunc(names(s.source), func(name string) bool { return r.isBlocked(name, seen) })
+	}
+	if isBlocked { // The run would fail, and retry for a while.
+		return
+	}
+	p := s.startMirror(false)
+	s.await(p, nil)
+	check.Equal(s.t, "the exit code of a single run", p.ProcessState.ExitCode(), 0)
+	for i, r := range s.replicas {
+		after := r.settled(s.readDir(r.dir))
+		for _, name := range slices.Concat(names(before[i]), names(after)) {
+			if was, is := before[i][name], after[name]; was != is {
+				s.t.Fatalf("in %s, a single run has changed %s from a %v to a %v", r.name, name, was, is)
+			}
+		}
+		r.noteRestart()
+	}
+	s.sender = p
+	s.awaitReplicas()
+}
+
+func flagIf(flag string, isSet bool) string { return fmt.Sprint(flag, "=", isSet) }

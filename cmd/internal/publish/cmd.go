@@ -70,9 +70,9 @@ to peers that are offline, not to a transfer or command in progress. With
 
 To resume an interrupted transfer or retry a failed COMMAND, run publish again.
 Restarting publish --stay with unchanged files does not retry a COMMAND, replace
-a newer version or continue a stopped roll-out, unless you add --force. Stopping
-publish does not withdraw a file: to do that, publish another version under the
-same name.
+a newer version or continue a stopped roll-out, unless you add --force or
+--mirror. Stopping publish does not withdraw a file: to do that, publish another
+version under the same name.
 
 A COMMAND that has succeeded does not run again for the same content. To repair
 a device that has fallen back since, pass --reinstall. Each selected device then
@@ -90,7 +90,7 @@ The exit code is 1 in each of these cases:
   - One of the files reached no receiver.
   - A file was skipped because it is unreadable or has an unsupported name.
   - With --archive, a link could be sent neither as a link nor as a file.
-  - With --mirror, a directory is empty, or no receiver confirmed the deletions.
+  - With --mirror, an argument is empty, or no receiver confirmed the deletions.
   - The roster's rules do not allow this member to publish one of the files.
   - An argument is one of those secrets, or disappears (except with --stay).
   - A device selected by --to, --expect or --role did not confirm the files.

@@ -91,7 +91,8 @@ func (r *replica) userPut(name string, seen tree, n node) {
 		return
 	}
 	_, hadFile := r.past[name]
-	r.made[n.content] = &work{name: name, isEdit: hadFile || seen[name].content != "", since: len(r.steps.String())}
+	_, exists := seen[name]
+	r.made[n.content] = &work{name: name, isEdit: hadFile || exists, since: len(r.steps.String())}
 	if !strings.Contains(name, "__pycache__") && !asideSuffix.MatchString(name) { // The source may take that name later.
 		r.userNames = append(r.userNames, name)
 		r.userNodes[name] = pick(r.userRand, []node{{directory, 0o755}, linkTo("a")})
@@ -175,10 +176,12 @@ func (r *replica) differences() (wrong []string) {
 	settled := r.settled(seen)
 	for _, name := range names(r.source) {
 		want := r.source[name]
+		isStuck := func(inner string) bool { return within(inner, name) && r.isBlocked(inner, seen) }
 		switch has, exists := settled[name]; {
 		case r.isTouched(name) || r.isBlocked(name, seen):
 		case !exists:
 			wrong = append(wrong, fmt.Sprintf("no copy: %s, a %v", name, want))
+		case has.isDir() && want.isDir() && slices.ContainsFunc(names(r.source), isStuck): // Its mode arrives with its files.
 		case has.content != want.content || (has.mode != 0 && has.mode != r.copyMode(want)):
 			wrong = append(wrong, fmt.Sprintf("wrong copy: %s is a %v, and the source has a %v", name, has, want))
 		}

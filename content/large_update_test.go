@@ -83,8 +83,11 @@ func TestALargeFileIsReadAgainOnlyIfItWasTouched(t *testing.T) {
 		bob, _ := inboxWith(t, make([]byte, size))
 		version := func() disk.Version { return disk.VersionOf(check.Must(os.Stat(bob.path("image")))) }
 		delivered := version()
+		file := check.Must(os.Open(bob.path("image")))
+		isReliable := delivered.HasChangeTime() && disk.KeepsChangeTime(file)
+		check.NoError(t, file.Close())
 		_, err := content.ReplacedDigest(canceled, bob.Content, "image")
-		check.Equal(t, "it was read", err != nil, size < content.AlwaysReadBelow || !delivered.HasChangeTime())
+		check.Equal(t, "it was read", err != nil, size < content.AlwaysReadBelow || !isReliable)
 
 		mine := strings.Repeat("x", size)
 		bob.edit("image", mine)

@@ -32,3 +32,16 @@ func TestIndexKeepsOnlyTheVersionsThatWereListed(t *testing.T) {
 	check.NoError(t, os.Truncate(x.path, recordSize))
 	check.Equal(t, "after damage", recall("same"), hooks.Digests{})
 }
+
+func TestIndexForgetsItsLastDigest(t *testing.T) {
+	dir := t.TempDir()
+	hosttest.WriteFiles(t, dir, "file")
+	listed := map[string]fs.FileInfo{"file": check.Must(os.Stat(dir + "/file"))}
+	x := loadIndex([]string{dir})
+	x.Remember("file", listed["file"], hooks.Digests{})
+	check.NoError(t, x.save(maps.All(listed)))
+	x.Forget("file")
+	check.NoError(t, x.save(maps.All(listed)))
+	_, isKnown := loadIndex([]string{dir}).Recall("file", listed["file"])
+	check.Equal(t, "the next run knows it", isKnown, false)
+}

@@ -12,10 +12,10 @@ import (
 // The source has a disk at "usb", and had one at "ejected".
 var source = &Source{
 	Digest: func(name string) string {
-		return map[string]string{"file": "1", "dir/file": "1", "usb/file": "1"}[name]
+		return map[string]string{"file": "1", "dir/file": "1", "usb/file": "1", "new": "1"}[name]
 	},
 	Other: func(name string) Kind {
-		if kind, exists := map[string]Kind{"dir": Dir, "usb": Dir, "ejected": Dir, "build": Dir, "locked": Unknown}[name]; exists {
+		if kind, exists := map[string]Kind{"dir": Dir, "usb": Dir, "ejected": Dir, "build": Dir, "new": Dir, "locked": Unknown}[name]; exists {
 			return kind
 		}
 		return Absent
@@ -68,6 +68,8 @@ func TestPlan(t *testing.T) {
 		"f usb/hidden root 1":   "unmounted usb/hidden",
 
 		"f locked/a root 1; f locked/b root 1": "",
+
+		"d new root -": "", // The file that it has replaced is still published.
 
 		"f dir - 1":                       "clear dir/",
 		"r dir - 1":                       "",

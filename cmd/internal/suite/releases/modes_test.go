@@ -86,3 +86,29 @@ func TestMirrorsBetweenReleases(t *testing.T) {
 		check.Equal(m.T, "the inbox", hosttest.Tree(m.T, filepath.Join(m.dir, "inbox/app")), "edited=mine kept=first new=second")
 	})
 }
+
+// An earlier publisher does not name its files, so the receiver adopts those that it sends or finds listed.
+func TestThePublisherOfAReleaseAdoptsATree(t *testing.T) {
+	t.Parallel()
+	for _, old := range programsOf(t, releases[firstWith(t, "mirrors"):]) {
+		t.Run(filepath.Base(old), func(t *testing.T) {
+			t.Parallel()
+			m := &mesh{T: t, dir: t.TempDir()}
+			publish := func() { m.start(old, "publish", "app", "--mirror", "--expect=nas", wait).Finish() }
+			for _, dir := range []string{"app", "inbox/app"} {
+				hosttest.WriteFiles(t, filepath.Join(m.dir, dir), ".git/HEAD", "old/deleted")
+			}
+			m.join(current, "receive", "inbox", "--archive", "--name=nas", "--adopt=app")
+			publish()
+			m.write("inbox/app/later", []byte("mine"))
+			m.write("app/later", []byte("mine"))
+			m.write("app/.git/HEAD", []byte("next"))
+			publish()
+			check.NoError(t, os.Remove(filepath.Join(m.dir, "app/later")))
+			check.NoError(t, os.RemoveAll(filepath.Join(m.dir, "app/old")))
+			publish()
+			check.Equal(t, "the inbox", hosttest.Tree(t, filepath.Join(m.dir, "inbox/app")), ".git/HEAD=next later=mine")
+			check.Equal(t, "the deleted directory", hosttest.Mode(filepath.Join(m.dir, "inbox/app/old")), hosttest.Gone)
+		})
+	}
+}

@@ -133,6 +133,10 @@ var fileRows = []*row{
 		name: "results", scene: inboxScene, file: "d/.results-1", policy: recovered, except: inInbox,
 		all: `"file":"e.bin"[^}]*"result":"ok"`, part: `"file":"b.bin"[^}]*"result":"ok"`,
 	},
+	{
+		name: "adoptions", scene: adoptionScene, file: "d/.filemq/adoptions", all: "adopted 0 again", part: "adopted 0 again",
+		policy: recovered, except: results{linked: refuses, readOnly: works},
+	},
 	{name: "mirror receipts", scene: trackScene, file: "d/.filemq/receipts", all: "kept 5 ", part: "kept 5 ", policy: recovered, except: inJournal},
 	{name: "source journal in a mirror", scene: mirrorScene, file: "d/.filemq/source", all: "kept 4 ", policy: derived, except: inJournal},
 	{name: "mirror directories", scene: trackScene, file: "d/.filemq/directories", all: "kept 5 ", part: "kept 5 ", policy: recovered, except: inJournal},

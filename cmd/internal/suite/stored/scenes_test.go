@@ -167,6 +167,18 @@ var inboxScene = &scene{
 	},
 }
 
+var adoptionScene = &scene{
+	write: func(s *session) {
+		s.run("for dir in a b c d/a d/b d/c; do mkdir -p $dir && echo 1 >$dir/f; done")
+		s.start("receive d --archive --adopt a --adopt b --adopt c --name lamp --json")
+		s.run("zyre publish a b c --mirror --expect lamp --wait 60s")
+	},
+	use: func(s *session) {
+		s.start("receive d --archive --adopt a --adopt b --adopt c --name lamp --json")
+		s.run(`said=$(zyre publish a b c --mirror --expect lamp --wait 60s) && echo adopted $(echo "$said" | grep -c ADOPTED) again`)
+	},
+}
+
 // The released sample has 40 bytes of a file of 100.
 var partScene = &scene{
 	write: func(s *session) {

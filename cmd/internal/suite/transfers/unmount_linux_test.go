@@ -34,3 +34,24 @@ func TestUnmountingTheSourceFailsAJob(t *testing.T) {
 		}
 	}
 }
+
+func TestAMirrorMovesNoMountPointAside(t *testing.T) {
+	long.Only(t)
+	t.Parallel()
+	if err := exec.Command("unshare", "-rm", "mount", "-t", "tmpfs", "none", t.TempDir()).Run(); err != nil {
+		t.Skipf("cannot mount in a namespace: %v", err)
+	}
+	const script = `mkdir -p src/lib && echo x >src/lib/f && echo x >src/kept
+		"$0" receive inbox --archive --overwrite --name nas "$@" & trap 'kill $!; wait' EXIT
+		"$0" publish src --mirror --expect nas "$@" || exit
+		echo mine >inbox/src/lib/f && mkdir inbox/src/lib/disk && mount -t tmpfs none inbox/src/lib/disk
+		rm -r src/lib && ln -s kept src/lib
+		"$0" publish src --mirror --expect nas "$@"; echo "exit code $?, $(cat inbox/src/lib/f)"`
+	cmd := exec.Command("unshare", clitest.OnLoopback(clitest.Port(t), "-rm", "sh", "-c", script, check.Must(os.Executable()))...)
+	cmd.Dir = t.TempDir()
+	cmd.Env = append(os.Environ(), clitest.AsProgram+"=1")
+	printed := string(check.Must(cmd.CombinedOutput()))
+	if !strings.Contains(printed, "a mount point is in the way") || !strings.Contains(printed, "exit code 1, mine") {
+		t.Errorf("the commands have printed:\n%s", printed)
+	}
+}

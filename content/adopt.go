@@ -35,61 +35,71 @@ func (b *inbox) mayAdopt(top string) bool {
 	return b.mirror != nil && b.rights.c.guard.Allows(b.rights.key, access.Publish, nameOf(top).Name+"/*")
 }
 
-// adoptionOf returns the adoption of a top directory, if it is unfinished and this sender's.
+// adoptionOf returns the adoption of a top directory, and reports whether this sender may continue it.
 func (b *inbox) adoptionOf(top string) (a adoption, ok bool) {
-	c := b.rights.c
-	if a, _ = c.adoptions.get(top); a.IsFinished || a.IsTombstone() || a.Sender != b.adopter() || !b.mayAdopt(top) {
-		return a, false
-	}
-	return a, hooks.Of(b.Store).TreeOwner(top) == c.treeOwnerOf(b.sender) // The user may have replaced it.
+	a, _ = b.rights.c.adoptions.get(top)
+	isUnfinished := a.Newest != 0 && !a.IsFinished
+	return a, isUnfinished && a.Sender == b.adopter() && b.mayAdopt(top) && b.ownsTree(top) // The user may have replaced it.
+}
+
+func (b *inbox) ownsTree(top string) bool {
+	return hooks.Of(b.Store).TreeOwner(top) == b.rights.c.treeOwnerOf(b.sender)
 }
 
 func (t mirroredTree) Begin(ctx context.Context) (mirror.Invitation, error) {
 	ctx = t.asOwner(ctx)
-	c, published := t.rights.c, nameOf(t.top).Name
+	c := t.rights.c
 	if err := t.handOver(ctx); err != nil {
+		c.log.Warn("cannot hand over a directory", "directory", t.top, "error", err)
 		return "", err
 	}
-	_ = t.mirror.Unshare(ctx, t.top) // The next run tries again.
+	if t.ownsTree(t.top) {
+		_ = t.mirror.Unshare(ctx, t.top) // The next run tries again.
+	}
 	if _, isAdopting := t.adoptionOf(t.top); isAdopting {
 		return mirror.Adopts, nil
 	}
-	mayKnow := t.ask == nil && c.guard.Policy().AllowsBelow(t.rights.key, access.Publish, published+"/")
-	if mayKnow && t.senders.IsDir(t.top) && !disk.IsEmptyDir(filepath.Join(c.opt.Inbox, t.top)) {
+	mayPublish := c.guard.Policy().AllowsBelow(t.rights.key, access.Publish, nameOf(t.prefix).Name) && t.rights.checkHidden(t.top) == nil
+	hasEntries := t.senders.IsDir(t.top) && !disk.IsEmptyDir(filepath.Join(c.opt.Inbox, t.top))
+	if mayPublish && hasEntries && t.ask == nil {
 		return mirror.Compares, nil
 	}
 	return "", nil
 }
 
-// handOver gives the tree to the sender, if it is waiting for one.
+// handOver gives the tree to the sender, if it is waiting for one. The sender is recorded and reported first, so
+// that a crash cannot leave it with rights that nobody knows of.
 func (t mirroredTree) handOver(ctx context.Context) error {
 	c, store := t.rights.c, hooks.Of(t.Store)
-	if _, isWaiting := c.adoptions.get(t.top); !isWaiting || !t.mayAdopt(t.top) {
-		return nil
-	}
 	c.adoptions.handingOver.Lock()
 	defer c.adoptions.handingOver.Unlock()
-	if _, isWaiting := c.adoptions.get(t.top); !isWaiting {
+	a, isWaiting := c.adoptions.get(t.top)
+	wasInterrupted := a.Sender == t.adopter() && a.Newest == 0 && !a.IsFinished
+	if (!isWaiting && !wasInterrupted) || !t.mayAdopt(t.top) {
 		return nil
 	}
-	a := adoption{Name: t.top, Sender: t.adopter(), IsRequested: true}
+	a = adoption{Name: t.top, Sender: t.adopter(), IsRequested: isWaiting || a.IsRequested}
 	if err := c.checkAdoptable(t.top); err != nil {
 		c.log.Warn("nothing was adopted", "error", err)
 		a.IsFinished = true // A sender is about to create it.
 		return c.adoptions.save(a)
 	}
-	a.Newest = t.newestChange()
-	err := store.HandOverDir(ctx, t.top, true)
+	err := c.adoptions.save(a)
+	if err != nil {
+		return err
+	}
+	if report := c.adoptions.report; report != nil { // Any node can have that name, unless it is a member's.
+		report(t.top, cmp.Or(c.memberName(t.rights.key), t.rights.peer.Name+" ("+t.origin()+")"))
+	}
 	for dir := range store.OwnedDirs(ctx, t.prefix) { // The user may have replaced them since they were recorded.
 		err = cmp.Or(err, store.HandOverDir(ctx, dir, true))
 	}
-	if err = cmp.Or(err, store.FlushOwners()); err == nil {
-		err = c.adoptions.save(a)
+	a.Newest = t.newestChange(ctx)
+	err = cmp.Or(err, store.HandOverTree(ctx, t.top), store.MarkDir(ctx, t.top, t.mirror.MarkOf(t.top)), store.FlushOwners(), ctx.Err())
+	if err != nil {
+		return err
 	}
-	if err == nil { // Any node can have that name, unless it is a member's.
-		c.adoptions.report(t.top, cmp.Or(c.memberName(t.rights.key), t.rights.peer.Name+" ("+t.origin()+")"))
-	}
-	return err
+	return c.adoptions.save(a)
 }
 
 // origin returns the sender's key or, without security, its address.
@@ -106,7 +116,8 @@ func lastChangeOf(info fs.FileInfo) int64 {
 }
 
 // newestChange returns adoption.Newest. It needs no clock.
-func (t mirroredTree) newestChange() (newest int64) {
+func (t mirroredTree) newestChange(ctx context.Context) int64 {
+	newest := int64(1)
 	_ = fs.WalkDir(t.senders.Root().FS(), t.top, func(_ string, e fs.DirEntry, err error) error {
 		if err != nil {
 			return nil // What is unreadable cannot be adopted either.
@@ -114,29 +125,32 @@ func (t mirroredTree) newestChange() (newest int64) {
 		if info, err := e.Info(); err == nil {
 			newest = max(newest, lastChangeOf(info))
 		}
-		return nil
+		return ctx.Err()
 	})
 	return newest
 }
 
 func (t mirroredTree) Match(ctx context.Context, originals []mirror.Original, isLast bool) (matches []mirror.Match, err error) {
 	ctx = t.asOwner(ctx)
-	_, isAdopting := t.adoptionOf(t.top)
+	a, isAdopting := t.adoptionOf(t.top)
 	if isAdopting { // The store reads all files anyway, and sets modes only on those that it knows.
 		err = t.Settle(ctx)
 	}
 	var adopted []string
+	isNamed, hasFound := map[string]bool{}, false
 	for _, o := range originals {
 		e := filemq.Entry{Path: path.Join(t.top, o.Name), SHA256: fileguard.Receipt{SHA256: o.SHA256}.Digest(), Modes: o.Modes}
 		e.ModTime = time.Unix(0, o.ModTime)
 		match := mirror.NoMatch
 		switch isValid := (o.Name == "." || engine.CheckName(o.Name) == nil) && engine.CheckName(e.Path) == nil; {
-		case !isValid || cmp.Or(err, ctx.Err()) != nil:
+		case !isValid || isNamed[e.Path] || hasFound || cmp.Or(err, ctx.Err()) != nil:
 		case isAdopting:
-			match, err = t.adoptOriginal(ctx, e)
+			match, err = t.adoptOriginal(ctx, &a, e)
 		case t.isUnownedMatch(ctx, &e):
 			match = mirror.Identical
+			hasFound = true
 		}
+		isNamed[e.Path] = true
 		if matches = append(matches, match); match == mirror.Adopted {
 			adopted = append(adopted, e.Path)
 		}
@@ -146,7 +160,7 @@ func (t mirroredTree) Match(ctx context.Context, originals []mirror.Original, is
 	}
 	store := hooks.Of(t.Store)
 	err = cmp.Or(store.AwaitFlushed(adopted...), t.senders.Flush(), store.FlushOwners(), t.Moved())
-	if a, ok := t.adoptionOf(t.top); ok && isLast && err == nil {
+	if isLast && err == nil {
 		a.IsFinished = true
 		err = t.rights.c.adoptions.save(a)
 	}
@@ -154,7 +168,7 @@ func (t mirroredTree) Match(ctx context.Context, originals []mirror.Original, is
 }
 
 // isUnownedMatch reports whether a file has the content of e, but is not the sender's copy. It causes only a
-// warning, so it trusts the digest that the store has.
+// warning, so it reads only a file whose digest the store lacks.
 func (t mirroredTree) isUnownedMatch(ctx context.Context, e *filemq.Entry) bool {
 	if t.senders.Missing(e.Path) || t.isOwnCopy(e.Path) || t.rights.refusal(e.Path) != nil || !t.mayCompare(e.Path) {
 		return false
@@ -164,31 +178,49 @@ func (t mirroredTree) isUnownedMatch(ctx context.Context, e *filemq.Entry) bool 
 }
 
 // adoptOriginal adopts a file or directory, and gives it the mode and the time of e.
-func (t mirroredTree) adoptOriginal(ctx context.Context, e filemq.Entry) (mirror.Match, error) {
+func (t mirroredTree) adoptOriginal(ctx context.Context, a *adoption, e filemq.Entry) (mirror.Match, error) {
 	store := hooks.Of(t.Store)
-	own := e.Modes[strings.LastIndexByte(strings.TrimSuffix(e.Modes, "/"), '/')+1:]
-	if e.Modes = own; disk.AreDirModes(e.Modes) {
-		if t.rights.checkHidden(e.Path) != nil || !t.senders.IsDir(e.Path) {
-			return mirror.NoMatch, nil
-		}
-		if err := t.mirror.AdoptDir(ctx, e.Path); err != nil {
+	e.Modes = e.Modes[strings.LastIndexByte(strings.TrimSuffix(e.Modes, "/"), '/')+1:] // without those of its parents
+	if disk.AreDirModes(e.Modes) {
+		if isAdopted, err := t.adoptDir(ctx, a, e.Path); !isAdopted {
 			return mirror.NoMatch, err
 		}
 		return mirror.NoMatch, store.SetModes(ctx, e)
 	}
-	if isAdopted, err := t.adoptFile(ctx, e.Path, e.SHA256); !isAdopted {
+	if isAdopted, err := t.adoptFile(ctx, a, e.Path, e.SHA256); !isAdopted {
 		return mirror.NoMatch, err
 	}
+	if t.senders.SharesMetadata(e.Path) {
+		return mirror.Adopted, nil
+	}
 	known, isKnown := store.Indexed(e.Path)
-	if e.Size = known.Entry.Size; !isKnown { // It has just appeared, so its transfer must do the rest.
+	if !isKnown { // It keeps changing, so its transfer must do the rest.
 		return mirror.NoMatch, nil
 	}
+	e.Size = known.Entry.Size
 	return mirror.Adopted, store.SetModes(ctx, e)
 }
 
-// adoptFile adopts a file or link if it has this content, and the sender could have delivered it.
-func (b *inbox) adoptFile(ctx context.Context, name string, want filemq.SHA256) (bool, error) {
-	if b.senders.Missing(name) || b.rights.refusal(name) != nil || b.Conflict(name) != nil || disk.IsPlanted(b.senders.Root(), name) {
+// predates reports whether an entry has not changed since an adoption began.
+func (b *inbox) predates(name string, a *adoption) bool {
+	info, err := b.senders.Lstat(name)
+	return err == nil && lastChangeOf(info) <= a.Newest
+}
+
+// adoptDir adopts a directory if it predates the adoption, or is the sender's already.
+func (b *inbox) adoptDir(ctx context.Context, a *adoption, dir string) (bool, error) {
+	isOwn, _ := hooks.Of(b.Store).OwnsDir(ctx, dir)
+	if mayAdopt := isOwn || b.predates(dir, a); !mayAdopt || !b.senders.IsDir(dir) || b.rights.checkHidden(dir) != nil {
+		return false, nil
+	}
+	err := b.mirror.AdoptDir(ctx, dir)
+	return err == nil, err
+}
+
+// adoptFile adopts a file or link with its directories, if it has this content, and the sender could have delivered it.
+func (b *inbox) adoptFile(ctx context.Context, a *adoption, name string, want filemq.SHA256) (bool, error) {
+	mayAdopt := b.predates(name, a) || b.isOwnCopy(name)
+	if !mayAdopt || cmp.Or(b.rights.refusal(name), b.Conflict(name)) != nil || disk.IsPlanted(b.senders.Root(), name) {
 		return false, nil
 	}
 	if treeentry.IsLink(want) {
@@ -198,32 +230,31 @@ func (b *inbox) adoptFile(ctx context.Context, name string, want filemq.SHA256) 
 		}
 	}
 	isAdopted, err := b.mirror.Adopt(ctx, name, want, b.quickDigest(want))
-	if isAdopted {
-		b.senders.noteDelivery(name, b.sender)
+	if !isAdopted {
+		return false, err
 	}
-	return isAdopted, err
+	b.senders.noteDelivery(name, b.sender)
+	for dir := path.Dir(name); dir != a.Name && err == nil; dir = path.Dir(dir) {
+		if isOwn, _ := hooks.Of(b.Store).OwnsDir(ctx, dir); !isOwn {
+			err = b.mirror.AdoptDir(ctx, dir)
+		}
+	}
+	return err == nil, err
 }
 
-// adoptOffered adopts an entry that a publisher of release 0.8.0 has announced, and its directories. want is zero for
-// a directory. Such a publisher never reports that it has named all entries, so the adoption stays unfinished,
-// and must leave out the files that the user writes later.
-func (b *inbox) adoptOffered(ctx context.Context, name string, want filemq.SHA256) (err error) {
+// adoptAnnounced adopts an entry that has been announced for transfer, because a publisher of release 0.8.0 does not
+// name its originals. want is zero for a directory.
+func (b *inbox) adoptAnnounced(ctx context.Context, name string, want filemq.SHA256) (err error) {
 	top, _ := topOf(name)
 	a, isAdopting := b.adoptionOf(top)
-	if !isAdopting || b.rights.refusal(name) != nil {
-		return nil
-	}
-	ctx = b.asOwner(ctx)
-	if info, statErr := b.senders.Lstat(name); statErr == nil && !b.isOwnCopy(name) && lastChangeOf(info) <= a.Newest {
-		_, err = b.adoptFile(ctx, name, want)
-	}
-	if !want.IsZero() {
-		name = path.Dir(name)
-	}
-	for dir := name; dir != top; dir = path.Dir(dir) {
-		if isOwn, _ := hooks.Of(b.Store).OwnsDir(ctx, dir); !isOwn {
-			err = cmp.Or(err, b.mirror.AdoptDir(ctx, dir))
+	switch {
+	case !isAdopting || b.rights.refusal(name) != nil:
+	case want.IsZero():
+		for dir := name; dir != top && err == nil; dir = path.Dir(dir) {
+			_, err = b.adoptDir(b.asOwner(ctx), &a, dir)
 		}
+	case !b.isOwnCopy(name):
+		_, err = b.adoptFile(b.asOwner(ctx), &a, name, want)
 	}
 	return err
 }

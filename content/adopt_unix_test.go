@@ -3,13 +3,17 @@
 package content_test
 
 import (
+	"context"
 	"crypto/sha256"
 	"encoding/hex"
 	"os"
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/files/mirror"
 	"github.com/zyremesh/go-zyre/internal/files/treeentry"
 	"github.com/zyremesh/go-zyre/internal/hooks"
@@ -72,7 +76,7 @@ func TestAnInterruptedAdoptionContinuesForTheSameSender(t *testing.T) {
 	l.restart("tree")
 	l.match(l.begin(l.ann, mirror.Adopts), "a=a", false, "+")
 	l.restart("tree")
-	l.match(l.begin(l.bob, mirror.Compares), "a=a b=b d/c=other missing=x", true, "==--")
+	l.match(l.begin(l.bob, mirror.Compares), "d/c=other missing=x a=a b=b", true, "--=-")
 	l.restart()
 	l.match(l.begin(l.ann, mirror.Adopts), "b=b", true, "+")
 	l.match(l.begin(l.ann, mirror.Compares), "a=a b=b d/c=d/c", true, "--=")
@@ -109,4 +113,69 @@ func TestADirectoryThatHasGoneIsNoLongerOffered(t *testing.T) {
 	hosttest.WriteFiles(t, l.path("tree"), "a")
 	l.begin(l.bob, mirror.Compares)
 	check.Equal(t, "the reports", len(l.reports), 0)
+}
+
+func TestAnUnfinishedAdoptionTakesNothingThatCameLater(t *testing.T) {
+	l := newAdoptionLab(t)
+	l.restart("tree")
+	tree := l.begin(l.ann, mirror.Adopts)
+	changed := func(name string) int64 { return disk.VersionOf(check.Must(os.Stat(l.path(name)))).ChangeTime }
+	check.Eventually(t, "the file is newer", func() bool {
+		hosttest.WriteFiles(t, l.path("tree"), "later", "new/x")
+		hosttest.Chmod(t, l.path("tree/new"), 0o700)
+		return changed("tree/later") > changed("tree/d/c")
+	})
+	l.match(tree, "later=later new/x=new/x a=a", false, "--+")
+	check.Must(tree.Match(t.Context(), []mirror.Original{{Name: "new", Modes: "755/"}}, false))
+	l.must(os.Remove(l.path("tree/new/x")))
+	l.begin(l.ann, mirror.Adopts)
+	tree.Apply(t.Context(), mirror.Change{Delete: []string{"new/"}})
+	check.Equal(t, "the user's directory", hosttest.Mode(l.path("tree/new")), "drwx------")
+}
+
+func TestAnAdoptionLeavesTheOtherNamesOfAFileAlone(t *testing.T) {
+	l := newAdoptionLab(t)
+	snapshot := l.path("snapshot")
+	hosttest.Chmod(t, l.path("tree/a"), 0o600)
+	l.must(os.Link(l.path("tree/a"), snapshot))
+	l.restart("tree")
+	l.match(l.begin(l.ann, mirror.Adopts), "a=a", true, "+")
+	peer, _ := l.node.Peer(l.ann.ID())
+	inbox := content.InboxOf(l.Content, peer).(interface {
+		SetModes(context.Context, filemq.Entry) error
+	})
+	chmod := filemq.Entry{Path: "tree/a", Size: 1, SHA256: sha256.Sum256([]byte("a")), Modes: "700"}
+	l.must(inbox.SetModes(t.Context(), chmod))
+	check.Equal(t, "the other name", hosttest.Mode(snapshot), "-rw-------")
+	l.must(os.Remove(snapshot))
+	l.must(inbox.SetModes(t.Context(), chmod))
+	check.Equal(t, "the only name", hosttest.Mode(l.path("tree/a")), "-rwx------")
+}
+
+func TestALostRecordGivesNobodyTheTree(t *testing.T) {
+	l := newAdoptionLab(t)
+	l.restart("tree")
+	l.begin(l.ann, mirror.Adopts)
+	l.close()
+	l.must(os.Truncate(l.path(".filemq/adoptions"), 0))
+	for range 2 {
+		l.restart("tree")
+		l.begin(l.bob, mirror.Compares)
+	}
+	l.restart()
+	l.restart("tree")
+	l.begin(l.bob, mirror.Adopts)
+}
+
+func TestAnInterruptedHandOverContinuesForTheSameSender(t *testing.T) {
+	l := newAdoptionLab(t)
+	l.restart("tree")
+	canceled, cancel := context.WithCancel(t.Context())
+	cancel()
+	_, err := check.Must(hooks.Of(l.Content).Inbox.Mirror(l.ann.ID(), curve.Key{}, hooks.File{Name: "tree"})).Begin(canceled)
+	check.Equal(t, "the error", err, context.Canceled)
+	check.Equal(t, "the reports", strings.Join(l.reports, ", "), "tree to ann")
+	l.restart("tree")
+	l.begin(l.bob, mirror.Compares)
+	l.match(l.begin(l.ann, mirror.Adopts), "a=a", true, "+")
 }

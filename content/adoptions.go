@@ -16,17 +16,22 @@ import (
 // adoptionsName is the file in an inbox that records which sender has got each directory of "receive --adopt".
 const adoptionsName = ".filemq/adoptions"
 
+// sealName is the name of a record that shows that the file is intact. An empty file therefore counts as damaged.
+const sealName = "."
+
 // An adoption is a record in that file. It stays until it is finished and no longer requested.
 type adoption struct {
 	Name   string `json:"name"`             // a top directory
 	Sender string `json:"sender,omitempty"` // see inbox.adopter
-	// Newest is the last change in the tree before the adoption, as Unix time in nanoseconds: see adoptOffered.
+	// Newest is the last change in the tree before the sender got it, as Unix time in nanoseconds, or 0 until then.
+	// Later entries are not adopted, because a sender can leave an adoption unfinished. Release 0.8.0 always does.
 	Newest      int64 `json:"newest,omitempty"`
 	IsFinished  bool  `json:"finished,omitempty"`
 	IsRequested bool  `json:"requested,omitempty"` // by every run since it began
 }
 
 func (a adoption) Key() string       { return a.Name }
+func (a adoption) IsSeal() bool      { return a.Name == sealName }
 func (a adoption) IsTombstone() bool { return a.Sender == "" && !a.IsFinished }
 
 // adoptions contains the adoptions of an inbox. The zero value has none.
@@ -48,10 +53,13 @@ func (s *adoptions) get(name string) (a adoption, isWaiting bool) {
 	return a, a.IsTombstone() && slices.Contains(s.waiting, name)
 }
 
-// save returns once a record would survive a power cut. There must be an adoption.
-func (s *adoptions) save(a adoption) error {
-	if err := cmp.Or(s.log.Put(a), s.log.Sync()); err != nil {
-		return fmt.Errorf("cannot record the adoption of %q: %w", a.Name, err)
+// save returns once records would survive a power cut. The file must be open.
+func (s *adoptions) save(records ...adoption) (err error) {
+	for i := 0; i < len(records) && err == nil; i++ {
+		err = s.log.Put(records[i])
+	}
+	if err = cmp.Or(err, s.log.Sync()); err != nil {
+		return fmt.Errorf("cannot record an adoption: %w", err)
 	}
 	return nil
 }
@@ -63,42 +71,61 @@ func (s *adoptions) close() error {
 	return s.log.Close()
 }
 
-func (v inboxView) Adopt(names []string, report func(name, sender string)) (err error) {
+// openAdoptions opens the records, if there are any or mustCreate is set. It reports whether some may be lost.
+func (c *Content) openAdoptions(mustCreate bool) (isDamaged bool, err error) {
+	s := &c.adoptions
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	exists := !c.senders.Missing(adoptionsName)
+	if s.log == nil && (exists || mustCreate) {
+		s.log, err = appendfile.Open[adoption](c.opt.Inbox, filepath.FromSlash(adoptionsName), nil)
+	}
+	if s.log == nil {
+		return false, err
+	}
+	_, isSealed := s.log.Get(sealName)
+	return exists && !isSealed, nil
+}
+
+func (v inboxView) Adopt(names []string, report func(name, sender string)) error {
 	s := &v.c.adoptions
-	if len(names) == 0 && v.c.senders.Missing(adoptionsName) {
-		return nil
+	isDamaged, err := v.c.openAdoptions(len(names) > 0)
+	if s.log == nil {
+		return err
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.report = report
-	if s.log, err = appendfile.Open[adoption](v.Dir(), filepath.FromSlash(adoptionsName), nil); err != nil {
-		return err
-	}
-	s.log.Damage().Report(v.c.log, "to adopt a directory, run zyre receive once without --adopt, and then with it")
+	var changes []adoption
 	for _, a := range s.log.All() {
-		switch isRequested := slices.Contains(names, a.Name); {
-		case isRequested && a.IsRequested:
-			continue
-		case isRequested || a.IsFinished:
+		a.IsFinished = a.IsFinished || isDamaged
+		isRequested := slices.Contains(names, a.Name)
+		if isRepeated, isObsolete := isRequested && !a.IsRequested, !isRequested && a.IsFinished; isRepeated || isObsolete {
 			a = adoption{Name: a.Name}
-		default:
-			a.IsRequested = false
 		}
-		if err := s.save(a); err != nil { // An inbox on a full disk must still open.
-			v.c.log.Warn("--adopt may have no effect until the next restart", "error", err)
+		a.IsRequested = a.IsRequested && isRequested
+		if !a.IsSeal() {
+			changes = append(changes, a)
 		}
 	}
 	for _, name := range names {
-		switch _, isRecorded := s.log.Get(name); {
-		case isRecorded:
-		case s.log.Damage().Bytes > 0: // Its record may be lost, and any sender could then get it.
-			err = errors.Join(err, s.save(adoption{Name: name, IsFinished: true, IsRequested: true}))
-		default:
-			problem := v.c.checkAdoptable(name)
-			if err = errors.Join(err, problem); problem == nil {
-				s.waiting = append(s.waiting, name)
-			}
+		if a, _ := s.log.Get(name); a.IsRequested {
+			continue
 		}
+		if isDamaged { // Its record may be lost, and any sender could then get it.
+			changes = append(changes, adoption{Name: name, IsFinished: true, IsRequested: true})
+		} else if problem := v.c.checkAdoptable(name); problem != nil {
+			err = errors.Join(err, problem)
+		} else {
+			s.waiting = append(s.waiting, name)
+		}
+	}
+	if isDamaged {
+		v.c.log.Warn("the record of adoptions is damaged: to adopt a directory, run zyre receive once without --adopt, and then with it",
+			"file", filepath.Join(v.Dir(), adoptionsName))
+	}
+	if saveErr := s.save(append(changes, adoption{Name: sealName, IsFinished: true})...); saveErr != nil { // A full inbox must still open.
+		v.c.log.Warn("--adopt may have no effect until the next restart", "error", saveErr)
 	}
 	return err
 }

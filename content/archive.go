@@ -23,7 +23,7 @@ var (
 	errOwnState    = fmt.Errorf("%w: it is reserved for the state of an inbox", engine.ErrName)
 	errNotInTree   = fmt.Errorf("%w: hidden names and links must be inside a directory that is not hidden", engine.ErrName)
 	errForeignTree = fmt.Errorf("%w: hidden names and links are refused in a directory that this sender has not created: "+
-		"publish with --as under a new name, or remove that directory from the inbox", engine.ErrName)
+		"publish with --as under a new name, or hand that directory to a mirror with zyre receive --adopt", engine.ErrName)
 	errLinkLeaves = fmt.Errorf("%w: the link is refused, because it may point outside its top directory", engine.ErrName)
 	errLinkDenied = fmt.Errorf("%w: the link is refused, because this sender may not publish its target", engine.ErrName)
 )

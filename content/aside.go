@@ -2,8 +2,10 @@ package content
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
+	"os"
 	"path"
 	"path/filepath"
 	"slices"
@@ -23,6 +25,15 @@ import (
 const asideDir = ".filemq/aside"
 
 var errMountPoint = errors.New("a mount point is in the way, and the mirror cannot move it: unmount it")
+
+// inTheWay returns the error for obstacles that a mirror can neither delete nor move.
+func (b *inbox) inTheWay() error {
+	const text = "files that the mirror cannot delete are in the way: move them elsewhere"
+	if b.movesAside() {
+		return errors.New(text)
+	}
+	return errors.New(text + ", or use zyre receive --overwrite, which moves your own files aside")
+}
 
 // movesAside reports whether the user's files give way to the sender's, without being lost.
 func (b *inbox) movesAside() bool { return b.mirror != nil && b.rights.c.opt.Overwrite }
@@ -74,38 +85,50 @@ func (b *inbox) checkMovable(name string) error {
 	return err
 }
 
-// clearAside is like fileguard.Rule.Clear, but moves aside what it may not delete. One rename does that, so it
-// also keeps the files that the user writes meanwhile.
-func (b *inbox) clearAside(o fileguard.Obstacles, release func(dir string), remove func(file string) error) error {
-	moved := o.Local
-	for _, file := range o.Files {
-		if err := remove(file); errors.Is(err, fileguard.ErrChanged) || errors.Is(err, filemq.ErrChanged) {
-			moved = append(moved, file)
-		} else if err != nil {
-			return err
-		}
-	}
-	releaseAll := func() {
-		for _, dir := range slices.Backward(o.Dirs) {
-			release(dir)
-		}
-	}
-	releaseAll()
+// moveObstacles moves aside what prevents the creation of name, unless that includes an unmodified copy. One rename does
+// that, so it also keeps the files that the user writes meanwhile.
+func (b *inbox) moveObstacles(ctx context.Context, name string, isDir bool) error {
+	o, err := b.obstacles(name, isDir)
 	top := o.Top()
+	mustStay := func(file string) bool {
+		if b.isEdited(ctx, file) {
+			return !b.movesAside()
+		}
+		return !b.mayBeAnothers(file)
+	}
+	if err != nil || top == "" || slices.ContainsFunc(o.Files, mustStay) {
+		return b.inTheWay()
+	}
+	if hasOnlyDirs := len(o.Files)+len(o.Local) == 0; hasOnlyDirs && (!b.movesAside() || !b.isMovable(top)) {
+		return b.inTheWay()
+	}
+	unlock, _, err := b.lockPath(ctx, top, filemq.SHA256{})
+	if err != nil {
+		return err
+	}
+	defer unlock(false)
+	err = cmp.Or(b.checkMovable(top), b.Moved())
+	for i := 0; i < len(o.Files) && err == nil; i++ { // as in removeObstacle
+		err = b.askGate(ctx, o.Files[i], filemq.SHA256{}, true)
+	}
 	b.rights.c.movingAside.Lock() // Otherwise, the entry that has replaced the obstacle could be moved too.
 	defer b.rights.c.movingAside.Unlock()
-	if top == "" || b.senders.Missing(top) || b.senders.IsDir(top) != (len(o.Dirs) > 0) {
-		return nil
-	}
-	if len(o.Files) == 0 && !b.isMovable(top) { // It has only directories, which are not the sender's.
-		return fileguard.ErrForeign
+	if isGone := b.senders.Missing(top) || b.senders.IsDir(top) != (len(o.Dirs) > 0); err != nil || isGone {
+		return err
 	}
 	if err := b.moveAside(top); err != nil {
 		return err
 	}
-	releaseAll() // That forgets their records.
+	return b.forget(ctx, o)
+}
+
+// forget removes the records of obstacles that are gone.
+func (b *inbox) forget(ctx context.Context, o fileguard.Obstacles) error {
+	for _, dir := range o.Dirs {
+		hooks.Of(b.Store).ReleaseDir(b.asOwner(ctx), dir)
+	}
 	var freed []fileguard.Receipt
-	for _, name := range moved {
+	for _, name := range slices.Concat(o.Files, o.Local) {
 		if b.senders.Get(name).Sender != "" {
 			b.notifyDeleted(name)
 		}
@@ -124,14 +147,30 @@ func (b *inbox) moveAside(name string) error {
 	}
 	err := root.MkdirAll(filepath.FromSlash(path.Dir(to)), 0o700)
 	if err == nil {
-		err = root.Rename(filepath.FromSlash(name), filepath.FromSlash(to))
+		err = move(root, filepath.FromSlash(name), filepath.FromSlash(to))
 	}
 	if err != nil {
+		for dir := path.Dir(to); dir != asideDir; dir = path.Dir(dir) {
+			if b.senders.IsDir(dir) {
+				_ = root.Remove(filepath.FromSlash(dir)) // It stays unless it is empty.
+			}
+		}
 		return fmt.Errorf("local files are in the way, and cannot be moved aside, so move them yourself: %w", err)
 	}
-	b.rights.c.log.Warn("moved local files aside, because the mirror's source needs their name", "file", name, "to", to)
+	b.rights.c.log.Warn("moved local files aside, because the mirror's source needs their name", "file", name, "to", filepath.Join(root.Name(), to))
 	for dir := path.Dir(to); err == nil && dir != "."; dir = path.Dir(dir) {
 		err = disk.FlushDirIn(root, filepath.FromSlash(dir))
+	}
+	return err
+}
+
+// move renames an entry. It can move a link to another disk too.
+func move(root *os.Root, from, to string) error {
+	err := root.Rename(from, to)
+	if target, notLink := root.Readlink(from); errors.Is(err, syscall.EXDEV) && notLink == nil {
+		if err = root.Symlink(target, to); err == nil {
+			err = root.Remove(from)
+		}
 	}
 	return err
 }

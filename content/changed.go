@@ -66,7 +66,7 @@ func (b *inbox) confirm(ctx context.Context, name string, want filemq.SHA256) (b
 	if !isThere {
 		return false, err
 	}
-	if err := cmp.Or(b.Moved(), b.rights.check(name), b.adoptOffered(ctx, name, want)); err != nil {
+	if err := cmp.Or(b.Moved(), b.rights.check(name), b.adoptAnnounced(ctx, name, want)); err != nil {
 		return false, err
 	}
 	if b.owns(name) {
@@ -160,13 +160,17 @@ func (b *inbox) precheck(ctx context.Context, name string, next filemq.SHA256) e
 	}
 	conflict := b.Conflict(name) // the name differs only in spelling, or is that of a directory
 	if errors.Is(conflict, fs.ErrExist) {
-		switch o, err := b.obstacles(name, false); {
+		o, err := b.obstacles(name, false)
+		if err == nil && b.movesAside() {
+			err = b.checkMovable(name)
+		}
+		switch {
 		case err == nil && len(o.Dirs) > 0:
 			return nil
 		case errors.Is(err, errMountPoint):
 			return errtext.New(err.Error(), conflict)
 		case b.mirror != nil && b.senders.IsDir(name):
-			return errtext.New("a directory with this name contains files that the mirror cannot delete: remove it", conflict)
+			return errtext.New(b.inTheWay().Error(), conflict)
 		}
 	}
 	return cmp.Or(conflict, fmt.Errorf("content: %q: %w", name, err))

@@ -16,6 +16,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
 	"github.com/zyremesh/go-zyre/internal/files/treeentry"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
 
 // inbox is one sender's view of the store, for public files or for one group. It rejects changes that
@@ -208,6 +209,9 @@ func (b *inbox) createInstead(ctx context.Context, want filemq.Entry, create cre
 	reason := b.makeWay(ctx, want.Path, false)
 	p, err := create(ctx, want)
 	if reason != nil && errors.Is(err, fs.ErrExist) {
+		if b.mirror != nil {
+			return nil, errtext.New(reason.Error(), err, reason)
+		}
 		err = fmt.Errorf("%w: %w", err, reason)
 	}
 	return p, err

@@ -155,7 +155,7 @@ func (b *inbox) SetModes(ctx context.Context, e filemq.Entry) error {
 	}
 	e.Path = name
 	e.Modes = b.limitModes(name, e.Modes)
-	if err := b.adoptOffered(ctx, name, e.SHA256); err != nil {
+	if err := b.adoptAnnounced(ctx, name, e.SHA256); err != nil {
 		return err
 	}
 	ctx = fileguard.WithPermission(ctx, func() error { return b.rights.check(name) })
@@ -164,7 +164,7 @@ func (b *inbox) SetModes(ctx context.Context, e filemq.Entry) error {
 			return nil // the transfer reports why the file is missing
 		}
 		b.noteListed(name)
-		if !b.owns(name) || !b.senders.Get(name).Covers(e.SHA256) {
+		if !b.owns(name) || !b.senders.Get(name).Covers(e.SHA256) || b.senders.SharesMetadata(name) {
 			return b.setParentModes(ctx, e)
 		}
 	} else if err := b.admitDir(ctx, e); err != nil {

@@ -23,20 +23,15 @@ func (b *inbox) obstacles(name string, isDir bool) (fileguard.Obstacles, error) 
 			err = cmp.Or(err, fileguard.ErrForeign)
 		}
 	}
-	if err == nil && b.movesAside() && o.Top() != "" {
-		err = b.checkMovable(o.Top())
-	}
 	return o, err
 }
 
 // makeWay removes the sender's own files and directories that prevent the creation of name, because
-// they are of the other kind. For a mirror, it only moves local files aside. That sender has its own copies
-// removed beforehand, because only it knows which of them are excluded.
+// they are of the other kind. For a mirror, it only moves the user's files aside. That sender has its unmodified
+// copies removed beforehand, because only it knows which of them are excluded.
 func (b *inbox) makeWay(ctx context.Context, name string, isDir bool) error {
 	if b.mirror != nil {
-		if o, err := b.obstacles(name, isDir); err != nil || len(o.Files) > 0 || !b.movesAside() {
-			return errors.New("the mirror cannot delete what is in the way, so remove it")
-		}
+		return b.moveObstacles(ctx, name, isDir)
 	}
 	_, err := b.clearObstacles(ctx, name, isDir)
 	return err
@@ -61,23 +56,47 @@ func (b *inbox) clearObstacles(ctx context.Context, name string, isDir bool) (de
 			return 0, err
 		}
 	}
-	release := func(dir string) { hooks.Of(b.Store).ReleaseDir(b.asOwner(ctx), dir) }
 	remove := func(file string) error {
+		if b.mayBeAnothers(file) {
+			return nil // moveObstacles keeps it.
+		}
 		err := b.removeObstacle(ctx, file)
 		if err == nil {
 			deleted++
 		}
 		return err
 	}
-	if b.movesAside() {
-		err = b.clearAside(o, release, remove)
-	} else {
-		err = b.rule().Clear(ctx, o, release, remove)
+	err = b.obstacleRule().Clear(ctx, o, func(dir string) { hooks.Of(b.Store).ReleaseDir(b.asOwner(ctx), dir) }, remove)
+	if err != nil && b.movesAside() { // The rest is moved once the new entry has been accepted.
+		for _, file := range o.Files {
+			if !b.senders.Missing(file) && !b.isEdited(ctx, file) {
+				_ = remove(file) // The entry then fails.
+			}
+		}
 	}
 	return deleted, err
 }
 
-// removeObstacle deletes a copy and its receipt. For a mirror, it must be unmodified.
+// obstacleRule is like rule, but a mirror deletes no modified file.
+func (b *inbox) obstacleRule() fileguard.Rule {
+	rule := b.rule()
+	rule.Overwrite = rule.Overwrite && b.mirror == nil
+	return rule
+}
+
+// mayBeAnothers reports whether a file counts as a mirror's copy only because senders are not authenticated, and
+// the one that has delivered it has left.
+func (b *inbox) mayBeAnothers(file string) bool {
+	r := b.senders.Get(file)
+	return b.mirror != nil && r.Mirror == "" && r.Sender != b.sender
+}
+
+func (b *inbox) isEdited(ctx context.Context, file string) bool {
+	_, err := b.obstacleRule().Check(ctx, file, filemq.SHA256{}, b.senders.ReadDigest)
+	return errors.Is(err, fileguard.ErrChanged)
+}
+
+// removeObstacle deletes a copy and its receipt.
 func (b *inbox) removeObstacle(ctx context.Context, file string) error {
 	b.clear(ctx, file)
 	unlock, _, err := b.lockPath(ctx, file, filemq.SHA256{})
@@ -89,9 +108,7 @@ func (b *inbox) removeObstacle(ctx context.Context, file string) error {
 	if err := b.askGate(ctx, file, filemq.SHA256{}, true); err != nil {
 		return err
 	}
-	rule := b.rule()
-	rule.Overwrite = rule.Overwrite && b.mirror == nil
-	if err := rule.Remove(ctx, b.Store, file); err != nil {
+	if err := b.obstacleRule().Remove(ctx, b.Store, file); err != nil {
 		return err
 	}
 	b.notifyDeleted(file)

@@ -105,14 +105,25 @@ func (s *Store) handOverDir(ctx context.Context, dir string, isShared bool) erro
 	r := s.recordOf(dir)
 	r.Name = cmp.Or(r.Name, dir)
 	r.Sender = disk.OwnerMode(ctx)
-	if s.mayBeTop(dir) {
-		r.Tree = r.Sender
-		r.ID = s.dirID(dir)
-	}
 	if isShared {
 		r.Sender = sharedMark + r.Sender
 	}
 	return wrap(dir, s.ownedDirs.Put(r))
+}
+
+// handOverTree implements hooks.Store.HandOverTree.
+func (s *Store) handOverTree(ctx context.Context, dir string) error {
+	s.names.Lock()
+	defer s.names.Unlock()
+	owner := disk.OwnerMode(ctx)
+	return wrap(dir, s.ownedDirs.Put(ownedDir{Name: cmp.Or(s.recordOf(dir).Name, dir), Sender: sharedMark + owner, Tree: owner, ID: s.dirID(dir)}))
+}
+
+// isReplacedTop reports whether a top directory may no longer be the one that was created for its sender.
+func (s *Store) isReplacedTop(dir string) bool {
+	isTop := !strings.Contains(dir, "/") || strings.HasPrefix(dir, "@")
+	r := s.recordOf(dir)
+	return isTop && r.Tree != "" && s.treeOwner(dir) != r.Sender
 }
 
 // ownsDir implements hooks.Store.OwnsDir.

@@ -43,6 +43,7 @@ func (s *Store) setHooks() {
 	h.ClaimTree = s.claimTree
 	h.AdoptDir = s.adoptDir
 	h.HandOverDir = s.handOverDir
+	h.HandOverTree = s.handOverTree
 	h.OwnsDir = s.ownsDir
 	h.FlushOwners = func() error { return s.ownedDirs.Sync() }
 	h.PruneDirs = s.pruneDirs

@@ -173,8 +173,10 @@ func (s *Store) setDirModes(ctx context.Context, dir string, modes []disk.Access
 		if err != nil {
 			return err
 		}
-		switch _, isExclusive := s.ownsDir(ctx, dir); {
-		case isExclusive:
+		_, isExclusive := s.ownsDir(ctx, dir)
+		gains := rule.Source.Mode.Perm()&^info.Mode() != 0
+		switch {
+		case isExclusive && (!gains || !s.isReplacedTop(dir)):
 		case info.Mode()&fs.ModeSticky != 0: // several users share it
 			rule.Source = disk.AccessOf(info)
 		default:

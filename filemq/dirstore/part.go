@@ -231,7 +231,7 @@ func (s *Store) mayCreate(ctx context.Context, want *filemq.Entry) error {
 	case s.index.count() >= s.cfg.Files && !s.index.has(want.Path):
 		return fmt.Errorf("dirstore: %q: %w: the limit of %d files has been reached", want.Path, filemq.ErrFull, s.cfg.Files)
 	}
-	if err := s.checkLink(want); err != nil {
+	if err := cmp.Or(s.checkLink(want), s.checkEnd(want.Size)); err != nil { // before a conflict makes the caller remove anything
 		return err
 	}
 	if err := s.Moved(); err != nil {

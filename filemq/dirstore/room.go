@@ -52,9 +52,6 @@ const (
 // unknown size is checked during the download instead: see checkEnd. The caller must hold mu.
 func (s *Store) checkSpace(want *filemq.Entry, have []filemq.Span) error {
 	room, size := s.cfg.Room, max(want.Size, 0)
-	if err := s.checkEnd(size); err != nil {
-		return err
-	}
 	if room.Folder > 0 {
 		used := s.index.bytes(want.Path)
 		for path, p := range s.parts {

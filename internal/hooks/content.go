@@ -209,9 +209,8 @@ type Inbox interface {
 	Shows(to zre.ID, key curve.Key, f File) bool
 	// Mirror returns the copy of a directory that a peer publishes with --mirror, or why it may not do that.
 	Mirror(from zre.ID, key curve.Key, top File) (MirroredTree, error)
-	// Adopt offers top directories to the first sender that mirrors each, and continues the unfinished adoptions. A
-	// finished one is repeated only after a call without its name. report is called for each directory that a sender
-	// gets. After an error, the valid names are still offered. Call it once, before Mirror.
+	// Adopt offers top directories to the first sender that mirrors each. An adoption is repeated only after a call
+	// without its name. report is called for each directory that a sender gets. Call it at most once, before Mirror.
 	Adopt(names []string, report func(name, sender string)) error
 }
 

@@ -79,9 +79,11 @@ type Store[Entry, Digest any] struct {
 	ClaimTree func(name, owner string) error
 	// AdoptDir makes an existing directory count as created for the owner, unless it has another.
 	AdoptDir func(ctx context.Context, name string) error
-	// HandOverDir does that regardless of its present owner, and also sets the TreeOwner of a top directory. If it is
-	// shared with the files of others, it gains no permissions.
+	// HandOverDir does that regardless of its present owner. If it is shared with the files of others, it gains no
+	// permissions.
 	HandOverDir func(ctx context.Context, name string, isShared bool) error
+	// HandOverTree is HandOverDir for a shared top directory, and also sets its TreeOwner.
+	HandOverTree func(ctx context.Context, name string) error
 	// OwnsDir reports whether a directory counts as created for the owner, and whether it is also not shared.
 	OwnsDir func(ctx context.Context, name string) (isOwn, isExclusive bool)
 	// FlushOwners returns once the owners of all directories would survive a power cut.

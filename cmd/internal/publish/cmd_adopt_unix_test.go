@@ -155,3 +155,34 @@ func TestAdoptNeedsAnExistingTopDirectory(t *testing.T) {
 	r := clitest.Start(t, nil, "receive", inbox, "--adopt=tree")
 	clitest.WantEnd(t, r, r.Exit(), 2, "--adopt needs --archive")
 }
+
+func TestADirectoryThatReplacesAnAdoptedOneIsTheUsers(t *testing.T) {
+	long.Only(t)
+	t.Parallel()
+	for _, before := range []string{"a=a", "a=a notes=mine"} {
+		t.Run(before, func(t *testing.T) {
+			l := newMirrorLab(t, "--archive")
+			hosttest.Chmod(t, l.src, 0o750)
+			l.put(l.copy, before)
+			l.restart("--adopt tree")
+			l.mirror("--expect=lab")
+			check.NoError(t, os.Rename(l.copy, l.copy+".old"))
+			hosttest.Mkdir(t, l.copy, 0o700)
+			l.restart("--adopt tree")
+			l.put(l.src, ".git/hook=x")
+			l.publish("--mirror --expect=lab", 1, "a directory that this sender has not created")
+			check.Equal(t, "the new directory", hosttest.Mode(l.copy), "drwx------")
+		})
+	}
+}
+
+func TestAnOldReceiptDoesNotOpenTheUsersDirectory(t *testing.T) {
+	long.Only(t)
+	l := newMirrorLab(t, "--archive")
+	hosttest.Chmod(t, l.src+"/d", 0o750)
+	l.mirror("--expect=lab")
+	l.put(l.copy, "d/ d/c=mine")
+	l.restart("--adopt tree")
+	l.mirror("")
+	check.Equal(t, "the directory", hosttest.Mode(l.copy+"/d"), "drwx------")
+}

@@ -54,6 +54,7 @@ func TestAChangeOfTypeLosesNoEdit(t *testing.T) {
 		"an unmodified file":     {"", "a->b", "", "0 deleted"},
 		"the user's link":        {"a->mine", "a->b", "a->mine", "0 deleted"},
 		"the user's link, again": {"a->mine", "a/ a/x=x", "a->mine", "0 deleted"},
+		"link to link":           {"link->mine", "link->b", "link->mine", "0 deleted"},
 		"link to file":           {"link=mine", "link=file", "link=mine", "0 deleted"},
 		"the user's directory":   {"new/x=mine", "new=file", "new/x=mine", "0 deleted"},
 		"file to file":           {"a=mine", "a=file", "", "0 deleted"},
@@ -134,4 +135,38 @@ func TestALateReceiverGetsNoDeletedDirectory(t *testing.T) {
 	l.put(l.src, "gone/")
 	hosttest.AwaitMode(t, late+"/tree/gone", hosttest.Mode(l.src+"/gone"))
 	clitest.WantEnd(t, p, p.Interrupt(), 0)
+}
+
+func TestNothingMovesForARefusedFile(t *testing.T) {
+	long.Only(t)
+	l := newMirrorLab(t, "--archive", "--overwrite", "--max-file=5")
+	l.publish("--mirror --expect=lab", 0)
+	l.put(l.copy, "d/notes=mine")
+	l.put(l.src, "d=too-large")
+	l.publish("--mirror --expect=lab", 1)
+	l.want("a=a b=b d/notes=mine")
+}
+
+func TestUnmarkedCopiesGiveWayBesideAnEdit(t *testing.T) {
+	long.Only(t)
+	l := newMirrorLab(t, "--archive", "--overwrite")
+	l.put(l.src, "d/other=other")
+	l.publish("--archive --expect=lab", 0)
+	l.put(l.copy, "d/c=mine")
+	l.put(l.src, "d->a")
+	l.publish("--mirror --expect=lab", 0, "1 deleted")
+	l.want("a=a b=b d->a")
+	l.wantAside("d/c=mine")
+}
+
+// Without security, such a file cannot be told from one that this host has sent under another node name.
+func TestAFileThatMayBeAnotherSendersIsMovedAside(t *testing.T) {
+	long.Only(t)
+	l := newMirrorLab(t, "--archive")
+	l.publish("--mirror --expect=lab", 0)
+	clitest.WantPublish(t, l.port, []string{l.src + "/a", "--as=tree/d/theirs", "--expect=lab"}, 0)
+	l.put(l.src, "d->a")
+	l.publish("--mirror --expect=lab", 0, "1 deleted")
+	l.want("a=a b=b d->a")
+	l.wantAside("d/theirs=a")
 }

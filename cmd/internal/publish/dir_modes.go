@@ -40,7 +40,7 @@ func (d *dirModes) hasChanged() bool {
 
 // check publishes the changed modes of the next few directories, at most once per idleCheckInterval. It stops
 // sending an empty one while that is missing.
-func (d *dirModes) check(now time.Time, c *content.Content, groups []string) {
+func (d *dirModes) check(now time.Time, c *content.Content, groups []string, from *sources) {
 	if now.Sub(d.last) < idleCheckInterval {
 		return
 	}
@@ -49,8 +49,9 @@ func (d *dirModes) check(now time.Time, c *content.Content, groups []string) {
 	for range min(len(d.dirs), dirsPerCheck) {
 		dir := &d.dirs[d.next]
 		info, err := os.Stat(d.paths[d.next])
-		isGone := err != nil || !info.IsDir()
-		if !isGone && disk.AccessOf(info) != disk.AccessOf(dir.Info) {
+		isDir := err == nil && info.IsDir()
+		isGone := !isDir && from.missing(d.paths[d.next]) == "" // Otherwise, publishing is paused.
+		if isDir && disk.AccessOf(info) != disk.AccessOf(dir.Info) {
 			dir.Info = info
 			hasChanged = true
 		}

@@ -248,5 +248,8 @@ func (d *direct) send(ctx context.Context) (peer zyre.Peer, again bool, err erro
 	if err == nil && !again && rollout.PartOf(&peer) == rollout.Runs {
 		again, err = d.awaitCommand(ctx, here, &peer)
 	}
+	if err == nil && !again && d.Mirror {
+		d.mirror.awaitIdle(here, rollout.Identify(d.node, &peer))
+	}
 	return peer, again, err
 }

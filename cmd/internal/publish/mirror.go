@@ -29,8 +29,6 @@ type mirroring struct {
 	deleted  int // copies, at all receivers
 	mirrored int // comparisons that have succeeded
 	compared int // and those that have found any reserved file
-
-	isUnowned map[string]bool // the names of the receivers for which comparison.unowned has been printed
 }
 
 // addTree adds an argument of --mirror.
@@ -60,8 +58,7 @@ func (p *Job) useIndex(args []string) {
 func (p *Job) prepareMirror(ctx context.Context, node *zyre.Node) {
 	p.mirror = &mirrorRun{job: p, node: node, started: make(chan struct{}), receivers: map[engine.Identity]*mirrorReceiver{}}
 	p.mirror.ctx, p.mirror.stop = context.WithCancel(ctx)
-	p.mirror.dirs.Store(new(p.modes.dirs))
-	p.isUnowned = map[string]bool{}
+	p.mirror.dirs.Store(new(slices.Clone(p.modes.dirs)))
 	p.watch = sourceWatch{isRecent: true, disks: p.mirror.disks()}
 	p.reserve.files = make(map[string]*reservedFile, len(p.files))
 	p.reserve.dirs = map[string]fs.FileInfo{}
@@ -100,7 +97,7 @@ func (p *Job) reportMirror(out *transfer.Printer) (isBusy bool) {
 	if !p.Mirror {
 		return false
 	}
-	news, isBusy := p.mirror.takeNews()
+	news, warnings, isBusy := p.mirror.takeNews()
 	for _, c := range news {
 		p.deleted += c.deleted
 		if c.failure == "" {
@@ -116,15 +113,15 @@ func (p *Job) reportMirror(out *transfer.Printer) (isBusy bool) {
 		if len(c.adopted) > 0 {
 			out.Linef("%s %-9s %s at %s", out.Clock(), "ADOPTED", console.Count(len(c.adopted), "file"), c.label)
 		}
-		if c.unowned != "" && !p.isUnowned[c.name] {
-			p.isUnowned[c.name] = true
-			lookup.Warn(p.Stderr, c.label+": "+c.unowned)
-		}
 		for _, text := range c.warnings {
 			if !slices.Contains(c.before, text) {
 				lookup.Warn(p.Stderr, c.label+": "+text)
 			}
 		}
+	}
+	for _, text := range warnings {
+		out.Clear()
+		lookup.Warn(p.Stderr, text)
 	}
 	return isBusy
 }

@@ -46,9 +46,9 @@ type comparison struct {
 	current    []*reservedFile // those that it has
 	adopted    []engine.File
 	confirmed  []engine.File // both kinds, unless it runs a command
-	unowned    string        // a warning that is given once, or ""
-	warnings   []string      // escaped, like label
-	before     []string      // the warnings of its previous comparison
+	unlisted   []unlistedFiles
+	warnings   []string // escaped, like label
+	before     []string // the warnings of its previous comparison
 }
 
 // compare has a receiver delete what the source lacks, and releases the files that it needs.
@@ -102,6 +102,7 @@ func (m *mirrorRun) compareTrees(peer *zyre.Peer, c *comparison) error {
 	c.failure = ""
 	c.warnings = nil
 	c.adopted = nil
+	c.unlisted = nil
 	copies := make(map[*reservedFile]int, len(m.job.reserve.files)) // how many are up to date
 	for _, group := range groups {
 		for _, tree := range m.job.trees {
@@ -124,14 +125,17 @@ func (m *mirrorRun) compareTrees(peer *zyre.Peer, c *comparison) error {
 
 func (m *mirrorRun) compareTree(c *comparison, tree *mirrorTree, top engine.File, current map[*reservedFile]int) error {
 	list, invitation, err := m.client.ListCopies(m.ctx, c.peer, top, m.disks())
-	if err != nil || (len(list) == 0 && invitation == "") { // A first copy need not wait until the files have been read.
+	isListed := map[string]bool{}
+	if invitation == mirror.Compares {
+		c.unlisted = append(c.unlisted, unlistedFiles{tree, top, isListed})
+	}
+	if err != nil || (len(list) == 0 && invitation != mirror.Adopts) { // A first copy need not wait until the files have been read.
 		return err
 	}
 	m.published(m.ctx, false)
 	m.hold(c.peer) // Otherwise, a file that reappears could overtake its deletion.
 	published := m.published(m.ctx, true)
 	prefix := tree.name + "/"
-	isListed := map[string]bool{}
 	digestOf := func(name string) string {
 		isListed[name] = true
 		if f := m.job.reserve.files[prefix+name]; f != nil {
@@ -152,11 +156,8 @@ func (m *mirrorRun) compareTree(c *comparison, tree *mirrorTree, top engine.File
 	for _, f := range m.job.reserve.currentIn(tree.name, list) {
 		current[f]++
 	}
-	switch {
-	case err == nil && invitation == mirror.Adopts:
-		return m.match(c, top, m.withMetadata(tree, m.originals(tree, published, nil)))
-	case err == nil && invitation == mirror.Compares && c.unowned == "":
-		return m.match(c, top, m.originals(tree, published, isListed))
+	if err == nil && invitation == mirror.Adopts {
+		return m.offerForAdoption(c, top, m.withMetadata(tree, m.originals(tree, published, nil)))
 	}
 	return err
 }

@@ -60,17 +60,12 @@ func (m *mirrorRun) withMetadata(tree *mirrorTree, files []mirror.Original) (all
 	return all
 }
 
-// match names originals to a receiver, until it has adopted all that it can, or has found an identical file that
-// is not this sender's.
-func (m *mirrorRun) match(c *comparison, top engine.File, originals []mirror.Original) error {
+// offerForAdoption names all originals to a receiver.
+func (m *mirrorRun) offerForAdoption(c *comparison, top engine.File, originals []mirror.Original) error {
 	for len(originals) > 0 {
 		matches, err := m.client.MatchCopies(m.ctx, c.peer, top, originals)
 		if err != nil {
 			return err
-		}
-		if i := slices.Index(matches, mirror.Identical); i >= 0 {
-			c.unowned = describeUnowned(top, originals[i].Name)
-			return nil
 		}
 		for i, match := range matches {
 			if match == mirror.Adopted {
@@ -82,13 +77,45 @@ func (m *mirrorRun) match(c *comparison, top engine.File, originals []mirror.Ori
 	return nil
 }
 
+// unlistedFiles are the files of a tree that a receiver may have, although it has not listed them as copies.
+type unlistedFiles struct {
+	tree     *mirrorTree
+	top      engine.File
+	isListed map[string]bool
+}
+
+// warnOfUnowned asks a receiver whether it has any unlisted file with the right content, unless it is known to.
+// An error changes no result, so it is ignored.
+func (m *mirrorRun) warnOfUnowned(c *comparison) {
+	for _, u := range c.unlisted {
+		if _, hasWarned := m.unowned.Load(c.name); hasWarned {
+			return
+		}
+		for originals := m.originals(u.tree, m.published(m.ctx, false), u.isListed); len(originals) > 0; {
+			matches, err := m.client.MatchCopies(m.ctx, c.peer, u.top, originals)
+			if err != nil {
+				return
+			}
+			if i := slices.Index(matches, mirror.Identical); i >= 0 {
+				m.unowned.Store(c.name, true)
+				m.mu.Lock()
+				m.warnings = append(m.warnings, c.label+": "+describeUnowned(u.top, originals[i].Name))
+				m.mu.Unlock()
+				return
+			}
+			originals = originals[len(matches):]
+		}
+	}
+}
+
 func describeUnowned(top engine.File, example string) string {
-	remedy := "restart that receiver with --adopt " + top.Name
-	switch {
-	case strings.Contains(top.Name, "/"):
-		remedy = "remove them there and publish again, because --adopt needs a top directory"
-	case top.Group != "":
-		remedy = "restart that receiver with --adopt @" + top.Group + "/" + top.Name
+	dir := top.Name
+	if top.Group != "" {
+		dir = "@" + top.Group + "/" + dir
+	}
+	remedy := "restart that receiver with --adopt " + dir + " (if it has that flag already, run it once without the flag first)"
+	if strings.Contains(top.Name, "/") {
+		remedy = "remove them there and publish again, because --adopt cannot hand over a subdirectory"
 	}
 	const text = "--mirror will not delete files such as %s/%s, which are identical to their source but are not this sender's copies: to take them over, %s"
 	return console.Escape(fmt.Sprintf(text, top.Name, example, remedy))

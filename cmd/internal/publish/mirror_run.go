@@ -34,11 +34,13 @@ type mirrorRun struct {
 	client    rollout.One
 	releasing sync.Mutex                  // held by releaseExcept
 	dirs      atomic.Pointer[[]hooks.Dir] // as they were last listed
+	unowned   sync.Map                    // the names of the receivers that warnOfUnowned has reported
 
 	mu        sync.Mutex
 	receivers map[engine.Identity]*mirrorReceiver // guarded by mu, like all below
 	changed   clock.Signal
 	news      []comparison
+	warnings  []string
 }
 
 // A mirrorReceiver is the state of one peer. All clients that are not nodes share one.
@@ -149,6 +151,7 @@ func (m *mirrorRun) follow(peer engine.Identity, r *mirrorReceiver) {
 		m.mu.Lock()
 		result.before = r.last.warnings
 		r.last = result
+		r.last.unlisted = nil // It has the names of all copies.
 		for _, f := range result.adopted {
 			r.adopted[engine.File{Group: f.Group, Name: f.Name}] = f.SHA256
 		}
@@ -159,6 +162,7 @@ func (m *mirrorRun) follow(peer engine.Identity, r *mirrorReceiver) {
 		m.changed.Broadcast()
 		m.mu.Unlock()
 		hooks.Of(m.job.content).Resume()
+		m.warnOfUnowned(&result)
 		if isDue { // Transfers wait during a comparison, so they get at least as much time.
 			_ = clock.Sleep(m.ctx, max(idleCheckInterval, time.Since(began)))
 		}
@@ -231,14 +235,32 @@ func (m *mirrorRun) Await(ctx context.Context, peer engine.Identity) []engine.Fi
 	}
 }
 
-// takeNews returns the comparisons since the last call, and reports whether others are in progress.
-func (m *mirrorRun) takeNews() (news []comparison, isBusy bool) {
+// awaitIdle waits until nothing more is being asked of a peer, or ctx is done.
+func (m *mirrorRun) awaitIdle(ctx context.Context, peer engine.Identity) {
+	for ctx.Err() == nil {
+		m.mu.Lock()
+		changed := m.changed.Next()
+		m.mu.Unlock()
+		if !m.stateOf(peer).isRunning {
+			return
+		}
+		select {
+		case <-changed:
+		case <-ctx.Done():
+		}
+	}
+}
+
+// takeNews returns the comparisons and warnings since the last call, and reports whether others are in progress.
+func (m *mirrorRun) takeNews() (news []comparison, warnings []string, isBusy bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	for _, r := range m.receivers {
 		isBusy = isBusy || r.isRunning
 	}
 	news = m.news
+	warnings = m.warnings
 	m.news = nil
-	return news, isBusy
+	m.warnings = nil
+	return news, warnings, isBusy
 }

@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
@@ -26,10 +27,10 @@ a publisher retracts a file, for example by deleting it while "zyre publish
 On a secure mesh, only the key that first published a file can replace or delete
 it. With a roster, so can any member that is allowed to publish that file name.
 Without security, any peer can do so once the publisher has left. Files that
-you put in DIR yourself are never replaced or deleted. Received files that you
-have modified are protected too, unless you pass --overwrite, which is useful on
-unattended devices. A file that already has the published content counts as
-delivered, and keeps its owner.
+you put in DIR yourself are never replaced or deleted, unless you pass --adopt.
+Received files that you have modified are protected too, unless you pass
+--overwrite, which is useful on unattended devices. A file that already has the
+published content counts as delivered, and keeps its owner.
 
 A new file gets the default permissions. An update keeps the permissions of the
 file that it replaces, and its owner and group where that is permitted. With
@@ -50,7 +51,9 @@ DIR/.filemq/aside, but it overwrites a modified file with a file of that name.
 --adopt gives a tree that another program or sender has made to the first sender
 that mirrors it. The files that are identical to its source become its copies,
 which it can later replace or delete. Without --from or a roster, that sender
-can be any node in the mesh. The flag is needed once, and does no harm later.
+can be any node in the mesh, and without security, a name in --from can be
+forged. The flag is needed once, and is then ignored until receive has run
+without it.
 
 To resume an interrupted transfer, run zyre receive again. If DIR is moved,
 removed or replaced while zyre is running, new files still go to the path DIR.
@@ -143,18 +146,22 @@ func NewReceive() *cobra.Command {
 			})
 		},
 	}
-	cli.DurationVar(cmd.Flags(), &r.Deadline.Limit, "for", 0, "stop after this `time` (default: never)")
-	cmd.Flags().IntVar(&r.Count, "count", 0, "stop after `N` files (default: never)")
+	r.addFlags(cmd.Flags())
 	cmd.Flags().BoolVar(&ask, "ask", false, "ask about each file before it is received")
 	cmd.Flags().BoolVar(&overwrite, "overwrite", false, "let publishers replace and delete received files that\nwere modified locally")
 	cmd.Flags().BoolVar(&keeps.Preserve, "preserve", false, "apply the publisher's permission bits, limited by the\numask, and create empty directories")
 	cmd.Flags().BoolVar(&keeps.Archive, "archive", false, "accept hidden files and symbolic links, store zeros as holes, and follow changed times; implies --preserve")
-	cmd.Flags().StringArrayVar(&r.Adopt, "adopt", nil, "with --archive, give the existing directory DIR/`NAME`\nto the first sender that mirrors it; may be repeated")
-	cmd.Flags().StringVar(&r.VersionFile, "version-file", "", "report the first line of this `file` to zyre inventory\nas the version that this device is running")
-	cli.DrainVar(cmd.Flags(), &r.Drain.Limit)
 	bounds.Add(cmd.Flags())
 	flags.Add(cmd)
 	return cmd
+}
+
+func (r *Receiver) addFlags(fs *pflag.FlagSet) {
+	cli.DurationVar(fs, &r.Deadline.Limit, "for", 0, "stop after this `time` (default: never)")
+	fs.IntVar(&r.Count, "count", 0, "stop after `N` files (default: never)")
+	fs.StringArrayVar(&r.Adopt, "adopt", nil, "with --archive, give the existing directory DIR/`NAME`\nto the first sender that mirrors it; may be repeated")
+	fs.StringVar(&r.VersionFile, "version-file", "", "report the first line of this `file` to zyre inventory\nas the version that this device is running")
+	cli.DrainVar(fs, &r.Drain.Limit)
 }
 
 // checkReceiveFlags checks and completes the flags that r and keeps contain.

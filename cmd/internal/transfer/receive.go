@@ -95,11 +95,10 @@ func (r *Receiver) receiveOnce(ctx context.Context, m *service.Mesh, opt content
 	rollout.Prepare(&opt)
 	queue := NewQueue()
 	err := withContent(ctx, m.Node(), opt, queue, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
-		if err := hooks.Of(c).Inbox.Adopt(r.Adopt, r.OnAdopt); err != nil {
-			if r.results == nil {
+		if isFirstInbox := r.results == nil; isFirstInbox { // The flag is not meant for one that replaces it.
+			if err := hooks.Of(c).Inbox.Adopt(r.Adopt, r.OnAdopt); err != nil {
 				return err
 			}
-			cmp.Or(opt.Logger, m.Node().Logger()).Warn("cannot adopt a directory of the new inbox", "error", err)
 		}
 		var results *rollout.Receiver
 		isOpen := make(chan struct{}) // closed once results is set

@@ -8,6 +8,8 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/files/mirror"
 )
 
 // Adopt makes a file or link the sender's marked copy if it has the content want, and reports whether it is one
@@ -17,13 +19,23 @@ func (m *Mirror) Adopt(ctx context.Context, name string, want engine.SHA256, dig
 	if present, _ := m.digestOf(ctx, name, digest); present != want || want.IsZero() {
 		return false, nil
 	}
-	next := Receipt{Name: name, Sender: m.Sender, SHA256: want.String(), Mirror: m.MarkOf(name)}
+	next := Receipt{Name: name, Sender: m.Sender, SHA256: want.String(), Mirror: m.MarkOf(name), WasLinked: m.hasHardLinks(name)}
 	err := notSaved(m.swap(old, next))
 	return m.Get(name) == next, err
 }
 
+func (s *Receipts) hasHardLinks(name string) bool {
+	info, err := s.Lstat(name)
+	return err == nil && disk.HasHardLinks(info)
+}
+
+// SharesMetadata reports whether an adopted file has other names, whose mode and time its sender must not change.
+func (s *Receipts) SharesMetadata(name string) bool {
+	return s.Get(name).WasLinked && s.hasHardLinks(name)
+}
+
 // AdoptDir makes an existing directory count as created for the sender, and marks it. It is shared, unless it
-// contains only the sender's files and exclusive directories.
+// contains only the sender's unmodified files and exclusive directories.
 func (m *Mirror) AdoptDir(ctx context.Context, dir string) error {
 	if !m.IsDir(dir) || m.Hooks.IsMisspelled(dir) {
 		return nil
@@ -50,11 +62,19 @@ func (m *Mirror) hasOthers(ctx context.Context, dir string) bool {
 		return true
 	}
 	entries, err := fs.ReadDir(m.root.FS(), dir)
-	return err != nil || slices.ContainsFunc(entries, func(e fs.DirEntry) bool {
+	isForeign := func(e fs.DirEntry) bool {
 		if !e.IsDir() {
 			return !m.owns(dir + "/" + e.Name())
 		}
 		_, isExclusive := m.Hooks.OwnsDir(ctx, dir+"/"+e.Name())
 		return !isExclusive
-	})
+	}
+	isModified := func(e fs.DirEntry) bool {
+		var c mirror.Copy
+		if !e.IsDir() {
+			m.inspect(ctx, m.Get(dir+"/"+e.Name()), &c)
+		}
+		return c.State == mirror.Modified
+	}
+	return err != nil || slices.ContainsFunc(entries, isForeign) || slices.ContainsFunc(entries, isModified)
 }

@@ -25,6 +25,8 @@ type Receipt struct {
 	Before string `json:"before,omitempty"`
 	// Mirror is the mark of the --mirror run that may delete the file: see Mirror.MarkOf.
 	Mirror string `json:"mirror,omitempty"`
+	// WasLinked means that the file had other names when it was adopted. They may be the user's.
+	WasLinked bool `json:"linked,omitempty"`
 }
 
 // Key implements appendfile.Record.

@@ -119,6 +119,7 @@ func (r Rule) keptReceipt(old Receipt, content engine.SHA256) Receipt {
 	}
 	if next.Sender == old.Sender {
 		next.Mirror = old.Mirror
+		next.WasLinked = old.WasLinked
 	}
 	return next
 }

@@ -24,6 +24,6 @@ type Match = byte
 // The matches, as they appear in a response.
 const (
 	NoMatch   Match = '-' // nothing, other content, or something that the sender may not know
-	Identical Match = '=' // the same content, which is not the sender's copy
+	Identical Match = '=' // the same content, which is not the sender's copy; only the first is reported
 	Adopted   Match = '+' // the same content, which is now its copy, and has the time and the mode of the original
 )

@@ -2,13 +2,16 @@ package content
 
 import (
 	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"path/filepath"
 	"slices"
 	"sync"
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
@@ -16,8 +19,8 @@ import (
 // adoptionsName is the file in an inbox that records which sender has got each directory of "receive --adopt".
 const adoptionsName = ".filemq/adoptions"
 
-// sealName is the name of a record that shows that the file is intact. An empty file therefore counts as damaged.
-const sealName = "."
+// seal is a record that shows that the file is intact. An empty file therefore counts as damaged.
+var seal = adoption{Name: ".", IsFinished: true}
 
 // An adoption is a record in that file. It stays until it is finished and no longer requested.
 type adoption struct {
@@ -31,7 +34,7 @@ type adoption struct {
 }
 
 func (a adoption) Key() string       { return a.Name }
-func (a adoption) IsSeal() bool      { return a.Name == sealName }
+func (a adoption) IsSeal() bool      { return a.Name == seal.Name }
 func (a adoption) IsTombstone() bool { return a.Sender == "" && !a.IsFinished }
 
 // adoptions contains the adoptions of an inbox. The zero value has none.
@@ -76,21 +79,27 @@ func (c *Content) openAdoptions(mustCreate bool) (isDamaged bool, err error) {
 	s := &c.adoptions
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	exists := !c.senders.Missing(adoptionsName)
-	if s.log == nil && (exists || mustCreate) {
-		s.log, err = appendfile.Open[adoption](c.opt.Inbox, filepath.FromSlash(adoptionsName), nil)
+	name := filepath.FromSlash(adoptionsName)
+	if c.senders.Missing(adoptionsName) {
+		if !mustCreate {
+			return false, nil
+		}
+		err = disk.Replace(c.senders.Root(), name, 0o600, func(to io.Writer) error { return json.NewEncoder(to).Encode(seal) })
 	}
-	if s.log == nil {
+	if s.log == nil && err == nil {
+		s.log, err = appendfile.Open[adoption](c.opt.Inbox, name, nil)
+	}
+	if err != nil {
 		return false, err
 	}
-	_, isSealed := s.log.Get(sealName)
-	return exists && !isSealed, nil
+	_, isSealed := s.log.Get(seal.Name)
+	return !isSealed, nil
 }
 
 func (v inboxView) Adopt(names []string, report func(name, sender string)) error {
 	s := &v.c.adoptions
 	isDamaged, err := v.c.openAdoptions(len(names) > 0)
-	if s.log == nil {
+	if err != nil || s.log == nil {
 		return err
 	}
 	s.mu.Lock()
@@ -124,7 +133,7 @@ func (v inboxView) Adopt(names []string, report func(name, sender string)) error
 		v.c.log.Warn("the record of adoptions is damaged: to adopt a directory, run zyre receive once without --adopt, and then with it",
 			"file", filepath.Join(v.Dir(), adoptionsName))
 	}
-	if saveErr := s.save(append(changes, adoption{Name: sealName, IsFinished: true})...); saveErr != nil { // A full inbox must still open.
+	if saveErr := s.save(append(changes, seal)...); saveErr != nil { // A full inbox must still open.
 		v.c.log.Warn("--adopt may have no effect until the next restart", "error", saveErr)
 	}
 	return err

@@ -99,7 +99,11 @@ func (b *inbox) moveObstacles(ctx context.Context, name string, isDir bool) erro
 	if err != nil || top == "" || slices.ContainsFunc(o.Files, mustStay) {
 		return b.inTheWay()
 	}
-	if hasOnlyDirs := len(o.Files)+len(o.Local) == 0; hasOnlyDirs && (!b.movesAside() || !b.isMovable(top)) {
+	isUsersDir := func(dir string) bool {
+		isOwn, _ := hooks.Of(b.Store).OwnsDir(b.asOwner(ctx), dir)
+		return !isOwn && b.movesAside() && b.isMovable(dir)
+	}
+	if hasOnlyDirs := len(o.Files)+len(o.Local) == 0; hasOnlyDirs && !slices.ContainsFunc(o.Dirs, isUsersDir) {
 		return b.inTheWay()
 	}
 	unlock, _, err := b.lockPath(ctx, top, filemq.SHA256{})

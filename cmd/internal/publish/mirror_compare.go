@@ -129,7 +129,8 @@ func (m *mirrorRun) compareTree(c *comparison, tree *mirrorTree, top engine.File
 	if invitation == mirror.Compares {
 		c.unlisted = append(c.unlisted, unlistedFiles{tree, top, isListed})
 	}
-	if err != nil || (len(list) == 0 && invitation != mirror.Adopts) { // A first copy need not wait until the files have been read.
+	isFirstCopy := len(list) == 0 && invitation != mirror.Adopts
+	if err != nil || (isFirstCopy && !m.hasRetracted.Load()) { // It need not wait until the files have been read.
 		return err
 	}
 	m.published(m.ctx, false)

@@ -30,11 +30,12 @@ type mirrorRun struct {
 	stop context.CancelFunc
 	work sync.WaitGroup
 
-	started   chan struct{} // closed when the files are published, and client is set
-	client    rollout.One
-	releasing sync.Mutex                  // held by releaseExcept
-	dirs      atomic.Pointer[[]hooks.Dir] // as they were last listed
-	unowned   sync.Map                    // the names of the receivers that warnOfUnowned has reported
+	started      chan struct{} // closed when the files are published, and client is set
+	client       rollout.One
+	releasing    sync.Mutex                  // held by releaseExcept
+	dirs         atomic.Pointer[[]hooks.Dir] // as they were last listed
+	hasRetracted atomic.Bool                 // a file that the source has lost may still be published for a moment
+	unowned      sync.Map                    // the names of the receivers that warnOfUnowned has reported
 
 	mu        sync.Mutex
 	receivers map[engine.Identity]*mirrorReceiver // guarded by mu, like all below

@@ -79,6 +79,7 @@ func (p *Job) adopt(next *Job, wasPaused bool, out *transfer.Printer) {
 		hasOtherKind = hasOtherKind || (exists && isDir != wasDir)
 		hasLost = hasLost || !exists
 		if !wasDir && (isDir || !exists) {
+			p.mirror.hasRetracted.Store(true)
 			for _, group := range p.Groups {
 				_ = p.content.RetractFrom(group, name) // It fails only without the permission to delete the copies.
 			}

@@ -123,17 +123,20 @@ func (s *standing) awaitSentinel() {
 	s.awaitReplicas()
 }
 
-// awaitReplicas waits until each copy has followed the source, and then checks that nothing was lost.
+// awaitReplicas waits until each copy has followed the source, without losing anything.
 func (s *standing) awaitReplicas() {
 	deadline := time.Now().Add(*timeout)
 	for _, r := range s.replicas {
-		for wrong := r.differences(); len(wrong) > 0; wrong = r.differences() {
+		for {
+			wrong := append(r.differences(), r.losses()...) // The line that explains a loss may be late.
+			if len(wrong) == 0 {
+				break
+			}
 			if s.sender.hasEnded() || time.Now().After(deadline) {
 				s.reject("in "+r.name, wrong)
 			}
 			<-time.After(poll)
 		}
-		s.reject("in "+r.name, r.losses())
 	}
 }
 

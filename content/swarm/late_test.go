@@ -13,7 +13,7 @@ func TestAReceiverFallsBackToThePublisher(t *testing.T) {
 	publisher := w.peers[0]
 	for range MaxHolders {
 		slow := w.join(time.Hour)
-		slow.sends = Stall - time.Second
+		slow.up.pieceTime = Stall - time.Second
 		slow.share.All()
 		slow.fetch = NewFetch(nil, 0)
 		for piece := range count {

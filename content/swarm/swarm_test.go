@@ -30,7 +30,7 @@ func TestThePublisherSendsAFileOnce(t *testing.T) {
 			}
 		}
 		// If the copies were sent one after the other, they would take n times as long.
-		if alone := time.Duration(count) * w.peers[0].sends; took > 3*alone {
+		if alone := time.Duration(count) * w.pieceTime; took > 3*alone {
 			t.Errorf("%d receivers: %s, and one copy takes %s", n, took, alone)
 		}
 	}
@@ -54,7 +54,7 @@ func TestSlowReceiverDoesNotDelayOthers(t *testing.T) {
 	for range 5 {
 		w.join(0)
 	}
-	w.peers[1].sends = 10 * time.Second
+	w.peers[1].up.pieceTime = 10 * time.Second
 	took := w.run()
 	if took > time.Minute {
 		t.Errorf("it takes %s", took)

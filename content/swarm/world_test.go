@@ -2,7 +2,6 @@ package swarm
 
 import (
 	"math/rand/v2"
-	"net/netip"
 	"slices"
 	"testing"
 	"time"
@@ -11,52 +10,62 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 )
 
-// world is a network of peers in virtual time. Each peer sends one piece after the other,
-// and messages have a delay.
+// world is a network of peers in virtual time. Each peer has a link to one switch. The connections
+// of a peer share that link, and send their pieces in segments.
 type world struct {
 	enginetest.Agenda
-	t     *testing.T
-	rng   *rand.Rand
-	peers []*peer
-	count int // number of pieces
-	parts int // if set, each peer has one of this many parts when it joins, and some other pieces
+	t         *testing.T
+	rng       *rand.Rand
+	peers     []*peer
+	conns     []*conn
+	count     int           // number of pieces
+	parts     int           // if set, each peer has one of this many parts when it joins, and some other pieces
+	delay     time.Duration // delay between a new peer and the switch
+	segment   int           // bytes of a piece that are sent together; smaller segments take longer to simulate
+	pieceTime time.Duration // time in which the link of a new peer passes a piece, in each direction
 }
 
 // peer is the publisher, which has number 0, or a receiver.
 type peer struct {
-	number int
-	me     Holder
-	share  *Share
-	fetch  *Fetch // nil for the publisher
-	free   mono.Time
-	sends  time.Duration // time to send a piece
-	sent   int           // number of pieces
-	from   map[int]bool  // peers that have sent it a piece
-	here   bool
-	alone  bool // the last result of fetch.Alone
-	bad    bool // it misbehaves at some time
-	lies   bool // it sends wrong pieces
-	frozen bool // it does not answer
+	number   int
+	me       Holder
+	share    *Share
+	fetch    *Fetch        // nil for the publisher
+	sources  map[int]*conn // by number in fetch
+	up, down line
+	delay    time.Duration // to the switch
+	sent     int           // number of pieces
+	from     map[int]bool  // peers that have sent it a piece
+	here     bool
+	started  bool // its fetch has a publisher
+	alone    bool // the last result of fetch.Alone
+	bad      bool // it misbehaves at some time
+	lies     bool // it sends wrong pieces
+	frozen   bool // it does nothing, but its connections stay open
 }
 
+func (p *peer) runs() bool { return p.here && !p.frozen }
+
+// dialTimeout is how long it takes to notice that a frozen peer does not accept a connection.
+const dialTimeout = 5 * time.Second
+
 func newWorld(t *testing.T, seed uint64, count int) *world {
-	w := &world{t: t, rng: rand.New(rand.NewPCG(seed, 1)), count: count}
+	w := &world{
+		t: t, rng: rand.New(rand.NewPCG(seed, 1)), count: count,
+		delay: 150 * time.Microsecond, segment: minPiece, pieceTime: 10 * time.Millisecond,
+	}
 	w.Now = 1
 	w.join(0)
 	return w
 }
 
-// latency returns the delay of a message. It is the same for all, so that messages stay
-// in order.
-func (w *world) latency() time.Duration { return 300 * time.Microsecond }
-
 // join adds a peer, which starts after a while.
 func (w *world) join(after time.Duration) *peer {
 	n := len(w.peers)
 	p := &peer{
-		number: n, here: true, sends: 10 * time.Millisecond, from: map[int]bool{},
-		me: Holder{Addr: netip.AddrPortFrom(netip.AddrFrom4([4]byte{10, 0, byte(n >> 8), byte(n)}), 1)},
+		number: n, me: host(n), here: true, from: map[int]bool{}, sources: map[int]*conn{},
 	}
+	w.plugIn(p)
 	w.peers = append(w.peers, p)
 	p.share = NewShare(w.count, n == 0)
 	if n == 0 {
@@ -69,23 +78,62 @@ func (w *world) join(after time.Duration) *peer {
 		}
 	}
 	seed := w.rng.Uint64()
-	if n == 1 {
-		seed = 0
-	}
 	p.fetch = NewFetch(there, seed)
 	w.After(after, func() {
-		fx := &Effects{}
-		p.fetch.Publisher(w.Now, w.peers[0].me, fx)
-		p.fetch.Peers(w.Now, w.peers[0].share.Join(p.me), fx)
-		w.perform(p, fx)
-		w.tick(p)
+		c := w.connect(p, w.peers[0], 0)
+		others := w.introduce(c)
+		if len(others) == 0 {
+			p.fetch = NewFetch(there, 0)
+			w.start(c, nil)
+			return
+		}
+		w.After(8*c.delay(), func() { w.start(c, others) }) // it first requests the digests
 	})
 	return p
 }
 
+// plugIn gives a peer the link that the world currently specifies.
+func (w *world) plugIn(p *peer) {
+	p.up.pieceTime = w.pieceTime
+	p.down.pieceTime = w.pieceTime
+	p.delay = w.delay
+}
+
+// start begins a download on a connection to the publisher.
+func (w *world) start(c *conn, others []Holder) {
+	p := c.client
+	p.started = true
+	w.step(p, func(fx *Effects) {
+		p.fetch.Publisher(w.Now, c.server.me, fx)
+		p.fetch.Peers(w.Now, others, fx)
+		if c.closed {
+			p.fetch.Lost(w.Now, c.source, fx)
+		}
+	})
+	w.tick(p)
+}
+
+func (w *world) connect(client, server *peer, source int) *conn {
+	c := &conn{link: uint64(len(w.conns)), source: source, client: client, server: server}
+	w.conns = append(w.conns, c)
+	client.sources[source] = c
+	return c
+}
+
+// introduce returns the other clients of a server, and tells them about the new one.
+func (w *world) introduce(c *conn) []Holder {
+	others := c.server.share.Join(c.client.me)
+	for _, other := range w.conns {
+		if other.server == c.server && slices.Contains(others, other.client.me) {
+			w.answer(other, func(fx *Effects) { other.client.fetch.Peers(w.Now, []Holder{c.client.me}, fx) })
+		}
+	}
+	return others
+}
+
 func (w *world) tick(p *peer) {
 	w.After(p.fetch.Next().Sub(w.Now), func() {
-		if p.here && p.fetch.Left() > 0 {
+		if p.runs() && p.fetch.Left() > 0 {
 			w.step(p, func(fx *Effects) {
 				if p.alone {
 					p.fetch.Meet(w.Now, p.share.Holders(), fx)
@@ -97,12 +145,21 @@ func (w *world) tick(p *peer) {
 	})
 }
 
+// step calls the fetch of a peer, and performs its effects. A complete peer closes its sources.
 func (w *world) step(p *peer, do func(*Effects)) {
-	if p.here {
-		fx := &Effects{}
-		do(fx)
-		w.notice(p, fx)
-		w.perform(p, fx)
+	if !p.runs() || !p.started || p.fetch.Left() == 0 {
+		return
+	}
+	fx := &Effects{}
+	do(fx)
+	w.notice(p, fx)
+	w.perform(p, fx)
+	if p.fetch.Left() == 0 {
+		for _, c := range w.conns {
+			if c.client == p {
+				w.close(c)
+			}
+		}
 	}
 }
 
@@ -111,22 +168,15 @@ func (w *world) notice(p *peer, fx *Effects) {
 	if alone := p.fetch.Alone(); alone != p.alone {
 		p.alone = alone
 		for _, l := range p.share.Alone(alone) {
-			w.lacks(p, w.peers[l.Link], l.Piece)
+			w.lacks(w.conns[l.Link], l.Piece)
 		}
 		p.fetch.Meet(w.Now, p.share.Holders(), fx)
 	}
 }
 
-// lacks tells a peer that another one does not have a piece.
-func (w *world) lacks(from, to *peer, piece int) {
-	w.After(w.latency(), func() {
-		w.step(to, func(fx *Effects) { to.fetch.Lacks(w.Now, to.source(from), piece, fx) })
-	})
-}
-
-// source returns the number of another peer in the peer's fetch.
-func (p *peer) source(of *peer) int {
-	return slices.IndexFunc(p.fetch.sources, func(s source) bool { return s.Holder == of.me })
+// lacks tells a client that the server does not have a piece.
+func (w *world) lacks(c *conn, piece int) {
+	w.answer(c, func(fx *Effects) { c.client.fetch.Lacks(w.Now, c.source, piece, fx) })
 }
 
 func (w *world) find(h Holder) *peer {
@@ -135,95 +185,68 @@ func (w *world) find(h Holder) *peer {
 }
 
 func (w *world) perform(p *peer, fx *Effects) {
+	for _, i := range fx.Drops {
+		w.close(p.sources[i])
+	}
 	for _, i := range fx.Dials {
-		to := w.find(p.fetch.Source(i))
-		w.After(2*w.latency(), func() {
-			w.step(p, func(fx *Effects) {
-				if to.here {
-					p.fetch.Up(w.Now, i, fx)
-					p.fetch.Peers(w.Now, to.share.Join(p.me), fx)
-				} else {
-					p.fetch.Lost(w.Now, i, fx)
-				}
-			})
-		})
+		w.dial(w.connect(p, w.find(p.fetch.Source(i)), i))
 	}
 	for _, l := range fx.Losses {
-		to := w.find(p.fetch.Source(l.Source))
-		w.After(w.latency(), func() { to.share.Without(uint64(p.number), l.Lost) })
+		c := p.sources[l.Source]
+		w.request(c, func() { c.server.share.Without(c.link, l.Lost) })
 	}
 	for _, i := range fx.Looks {
-		to := w.find(p.fetch.Source(i))
-		w.After(w.latency(), func() {
-			if to.here && !to.frozen {
-				has := to.share.Have()
-				w.After(w.latency(), func() { w.step(p, func(fx *Effects) { p.fetch.Has(w.Now, i, has, fx) }) })
-			}
+		c := p.sources[i]
+		w.request(c, func() {
+			has := c.server.share.Have()
+			w.answer(c, func(fx *Effects) { p.fetch.Has(w.Now, i, has, fx) })
 		})
 	}
 	for _, r := range fx.Asks {
-		w.After(w.latency(), func() { w.asked(p, w.find(p.fetch.Source(r.Source)), r) })
+		c := p.sources[r.Source]
+		w.request(c, func() { w.asked(c, r) })
 	}
 }
 
+// dial opens a connection, which takes three round trips.
+func (w *world) dial(c *conn) {
+	w.After(6*c.delay(), func() {
+		switch {
+		case !c.server.here:
+			w.close(c)
+		case c.server.frozen:
+			w.After(dialTimeout, func() { w.close(c) })
+		default:
+			w.answer(c, func(fx *Effects) {
+				c.client.fetch.Up(w.Now, c.source, fx)
+				c.client.fetch.Peers(w.Now, w.introduce(c), fx)
+			})
+		}
+	})
+}
+
 // asked handles a request.
-func (w *world) asked(p, to *peer, r Request) {
-	if to.frozen {
-		return
-	}
-	if !to.here {
-		w.step(p, func(fx *Effects) { p.fetch.Lost(w.Now, r.Source, fx) })
-		return
-	}
-	answer, others := to.share.Asked(uint64(p.number), p.me, r.Piece, r.Need)
+func (w *world) asked(c *conn, r Request) {
+	answer, others := c.server.share.Asked(c.link, c.client.me, r.Piece, r.Need)
 	switch answer {
 	case Give:
-		w.give(to, p, r.Piece)
+		w.give(c, r.Piece)
 	case Name:
-		w.After(w.latency(), func() {
-			w.step(p, func(fx *Effects) { p.fetch.Elsewhere(w.Now, r.Source, r.Piece, others, fx) })
-		})
+		w.answer(c, func(fx *Effects) { c.client.fetch.Elsewhere(w.Now, r.Source, r.Piece, others, fx) })
 	case Lack:
-		w.lacks(to, p, r.Piece)
+		w.lacks(c, r.Piece)
 	case Refuse:
 		w.t.Fatal("refused")
 	}
 }
 
-// give sends a piece after the earlier ones.
-func (w *world) give(from, to *peer, piece int) {
-	from.free = max(from.free, w.Now).Add(from.sends)
-	from.sent++
-	w.After(from.free.Sub(w.Now)+w.latency(), func() {
-		w.step(to, func(fx *Effects) {
-			i := to.source(from)
-			if from.lies || !from.here {
-				to.fetch.Lost(w.Now, i, fx)
-				return
-			}
-			to.from[from.number] = true
-			to.fetch.Arriving(w.Now, i, piece, minPiece)
-			to.fetch.Got(w.Now, i, piece, fx)
-			for _, link := range to.share.Got(piece) {
-				w.give(to, w.peers[link], piece)
-			}
-		})
-	})
-}
-
-// leave ends a peer. The peers that wait for it notice.
+// leave ends a peer, and closes its connections.
 func (w *world) leave(p *peer) {
 	p.here = false
-	for _, q := range w.peers[1:] {
-		w.After(w.latency(), func() {
-			w.step(q, func(fx *Effects) {
-				for i := range q.fetch.sources {
-					if q.fetch.Source(i) == p.me {
-						q.fetch.Lost(w.Now, i, fx)
-					}
-				}
-			})
-		})
+	for _, c := range w.conns {
+		if c.client == p || c.server == p {
+			w.close(c)
+		}
 	}
 }
 

@@ -35,27 +35,37 @@ func (q *queue) pop() (p int, ok bool) {
 func (f *Fetch) window(s *source) int {
 	for i := range f.sources {
 		if other := &f.sources[i]; other != s && other.state != lost {
-			return Pending
+			return f.sharedWindow(s)
 		}
 	}
-	if s.highLatency {
+	if s.latency >= lowLatencyLimit {
 		return min(1+s.got, maxPending)
 	}
 	return min(1+s.got/32, maxPending)
 }
 
-// requestMore requests as many pieces from each source as its window allows.
+// sharedWindow returns the window of one of several sources. It is only as large as the latency
+// requires, because a piece that is queued for this receiver is also late for all that get it from
+// this receiver.
+func (f *Fetch) sharedWindow(s *source) int {
+	peak := float64(max(f.pace.best, f.pace.recent)) / minPiece
+	perRoundTrip := peak * s.latency.Seconds() / lateCheckInterval.Seconds()
+	return max(minPending, int(min(windowRoundTrips*perRoundTrip, maxPending)))
+}
+
+// requestMore requests as many pieces from each source as its window allows. The least busy sources
+// choose first, which spreads the load over the holders of a piece.
 func (f *Fetch) requestMore(now mono.Time, fx *Effects) {
+	var ready []int
 	for i := range f.sources {
+		if s := &f.sources[i]; s.state == up && len(s.asked) <= max(Pending-refill, f.window(s)/2) {
+			ready = append(ready, i)
+		}
+	}
+	slices.SortStableFunc(ready, func(a, b int) int { return len(f.sources[a].asked) - len(f.sources[b].asked) })
+	for _, i := range ready {
 		s := &f.sources[i]
-		if s.state != up {
-			continue
-		}
-		window := f.window(s)
-		if len(s.asked) > max(Pending-refill, window/2) {
-			continue
-		}
-		for len(s.asked) < window {
+		for window := f.window(s); len(s.asked) < window; {
 			p, need, ok := f.pick(s)
 			if !ok {
 				break
@@ -69,9 +79,9 @@ func (f *Fetch) ask(now mono.Time, i, p int, need Need, fx *Effects) {
 	s := &f.sources[i]
 	if len(s.asked) == 0 {
 		s.lastAnswer = now
-		s.wokenAt = now
 	}
 	s.asked = append(s.asked, p)
+	s.askedAt = append(s.askedAt, now)
 	f.pieces[p].requested++
 	fx.Asks = append(fx.Asks, Request{i, p, need})
 }

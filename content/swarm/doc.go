@@ -5,10 +5,14 @@
 //
 // The publisher sends each piece to one peer, and every other peer sends it to at most two. Later
 // requests are redirected to those peers, which are called holders. Each piece thus spreads along a
-// tree: the publisher uploads the file once, and no other peer uploads more than two copies. Each
-// receiver requests the pieces in its own random order, so that all receivers have something to
-// share from the start. A request for a piece that the peer is still waiting for is answered when
-// it arrives.
+// tree: the publisher uploads the file once, and no other peer uploads more than two copies. A
+// request for a piece that the peer is still waiting for is answered when it arrives.
+//
+// All receivers request the pieces in nearly the same order, that of the file. A receiver thus
+// learns the holders of all pieces that the publisher has sent before it gets a new one, and they
+// forward each piece while the publisher sends the next. It shuffles each group of eight pieces,
+// so that the trees differ, and asks the least busy holder. It keeps only three requests outstanding
+// at each source, unless latency requires more, so few pieces wait for a slow or frozen receiver.
 //
 // If the data from other peers almost stops, the receiver asks the publisher for a second copy of
 // one piece, and asks for more as long as these copies arrive much faster than the other pieces.

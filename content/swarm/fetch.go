@@ -10,17 +10,25 @@ import (
 
 // Limits of a Fetch.
 const (
-	// Pending is the number of outstanding requests per source, once it has delivered some pieces.
+	// Pending is the number of outstanding requests per source on which other limits are based. The
+	// actual number adapts to the link.
 	Pending = 8
-	// maxPending replaces Pending for a sole source that has delivered a thousand pieces, so that
+	// minPending is the smallest window of one of several sources.
+	minPending = 3
+	// maxPending is the largest window. A sole source reaches it after a thousand pieces, so that
 	// neither end stalls when the other pauses. Earlier releases reject more than 48.
 	maxPending = 32
+	// windowRoundTrips is how many round trips at the peak throughput a window covers. It is this
+	// large because the peak is updated slowly, and a small window itself keeps it low.
+	windowRoundTrips = 8
+	// shuffledPieces is the number of consecutive pieces that are requested in a random order.
+	shuffledPieces = 8
 	// Window is the number of outstanding requests in earlier releases.
 	//
 	// Deprecated: use Pending.
 	Window = 6
-	// refill is the number of requested pieces that must arrive before more are requested. A
-	// separate message for each piece would cost both ends more system calls.
+	// refill is the number of requested pieces that must arrive before more are requested, in a
+	// window of Pending. A separate message for each piece would cost both ends more system calls.
 	refill = 3
 	// MaxSources limits the total number of sources during one download.
 	MaxSources = 1024
@@ -74,16 +82,26 @@ func (p *piece) wanted() bool { return !p.present && p.requested <= p.extraReque
 // source is a peer that sends pieces.
 type source struct {
 	Holder
-	publishes   bool
-	state       sourceState
-	asked       []int // requested pieces
-	got         int   // number of pieces that it has sent
-	todo        queue // pieces that it should have
-	lastAnswer  mono.Time
-	progress    int       // bytes of pieces that have not yet counted for lastAnswer
-	wokenAt     mono.Time // when it was last asked while idle
-	lowLatency  bool      // it has answered within lowLatencyLimit at least once
-	highLatency bool      // it has answered, but never within lowLatencyLimit
+	publishes  bool
+	state      sourceState
+	asked      []int       // requested pieces
+	askedAt    []mono.Time // when each of them was requested
+	got        int         // number of pieces that it has sent
+	todo       queue       // pieces that it should have
+	lastAnswer mono.Time
+	progress   int           // bytes of pieces that have not yet counted for lastAnswer
+	latency    time.Duration // the shortest time in which it has begun to answer; 0 if it has not
+}
+
+// measureLatency records that the answer to the request for piece p is arriving.
+func (s *source) measureLatency(now mono.Time, p int) {
+	at := slices.Index(s.asked, p)
+	if at < 0 {
+		return
+	}
+	if took := max(now.Sub(s.askedAt[at]), 1); s.latency == 0 || took < s.latency {
+		s.latency = took
+	}
 }
 
 type sourceState uint8
@@ -128,7 +146,7 @@ type Effects struct {
 
 // NewFetch returns a Fetch for the missing pieces, which are those for which present[i] is false.
 // seed determines the order of the requests. Seed 0 selects file order, which is cheapest for a
-// single receiver.
+// single receiver. Other seeds shuffle only neighboring pieces.
 func NewFetch(present []bool, seed uint64) *Fetch {
 	f := &Fetch{pieces: make([]piece, len(present)), next: mono.Never}
 	for i, has := range present {
@@ -139,7 +157,10 @@ func NewFetch(present []bool, seed uint64) *Fetch {
 	}
 	f.left = len(f.order)
 	if seed != 0 {
-		rand.New(rand.NewPCG(seed, 8)).Shuffle(f.left, func(i, j int) { f.order[i], f.order[j] = f.order[j], f.order[i] })
+		rng := rand.New(rand.NewPCG(seed, 8))
+		for group := range slices.Chunk(f.order, shuffledPieces) {
+			rng.Shuffle(len(group), func(i, j int) { group[i], group[j] = group[j], group[i] })
+		}
 	}
 	return f
 }
@@ -192,6 +213,7 @@ func (f *Fetch) Lost(now mono.Time, i int, fx *Effects) {
 	asked := s.asked
 	todo := s.todo
 	s.asked = nil
+	s.askedAt = nil
 	s.todo = queue{}
 	for _, p := range asked {
 		f.pieces[p].requested--
@@ -217,7 +239,9 @@ func (f *Fetch) answered(now mono.Time, i, p int) bool {
 	if at < 0 {
 		return false
 	}
+	s.measureLatency(now, p)
 	s.asked = slices.Delete(s.asked, at, at+1)
+	s.askedAt = slices.Delete(s.askedAt, at, at+1)
 	s.lastAnswer = now
 	f.pieces[p].requested--
 	return true

@@ -50,23 +50,83 @@ func TestSpoiltPieceIsRequestedAgain(t *testing.T) {
 	d.check("the piece is overwritten", d.spoilt(1, 0), "ask 1:0")
 }
 
-func TestPublishersShareTheRequests(t *testing.T) {
-	d := newDownload(t, 2*Pending+4)
-	d.publisher(1)
-	for p := range 2 * Pending {
-		if !d.Asked(p/Pending, p) {
-			t.Errorf("source %d was not asked for piece %d", p/Pending, p)
+func TestOnlyNeighboringPiecesAreShuffled(t *testing.T) {
+	for at, p := range NewFetch(make([]bool, 100), 1).order {
+		if at/8 != p/8 {
+			t.Errorf("request %d is for piece %d, which is in another group of eight", at, p)
 		}
 	}
-	d.check("two pieces arrive", d.got(0, 0)+d.got(0, 1), "")
-	d.check("a third piece arrives", d.got(0, 2), "ask 0:16, ask 0:17, ask 0:18")
+}
+
+func TestPublishersShareTheRequests(t *testing.T) {
+	d := newDownload(t, 9)
+	d.check("the idle one chooses first", d.publisher(1), "ask 1:1, ask 1:2, ask 1:3, ask 0:4, ask 0:5")
+	d.check("a piece arrives", d.got(0, 0), "ask 0:6")
+}
+
+func TestLeastBusyHolderIsAsked(t *testing.T) {
+	d := newDownload(t, 4)
+	d.elsewhere(0, 0, 1, 2)
+	d.up(1)
+	d.up(2)
+	d.check("holder 1 has one request", d.elsewhere(0, 1, 1, 2), "ask 2:1")
+	d.check("both have one", d.elsewhere(0, 2, 1, 2), "ask 1:2")
+}
+
+func TestSharedWindowFollowsLatencyAndThroughput(t *testing.T) {
+	for _, c := range []struct {
+		name            string
+		latency         time.Duration
+		piecesPerSecond int
+		want            int
+	}{
+		{"a LAN", time.Millisecond, 100, 3},
+		{"a slow link with a full queue", 50 * time.Millisecond, 9, 3},
+		{"a distant source", 125 * time.Millisecond, 10, 10},
+		{"a distant and fast source", 250 * time.Millisecond, 100, 32},
+	} {
+		d := newDownload(t, 100)
+		d.now = d.now.Add(c.latency)
+		d.elsewhere(0, 0, 1)
+		d.now = d.now.Add(2 * c.latency) // a slower answer does not count
+		d.Arriving(d.now, 0, 1, c.piecesPerSecond*minPiece)
+		for _, when := range []string{"at first", "after an idle second"} {
+			if got := d.window(&d.sources[0]); got != c.want {
+				t.Errorf("%s, %s: the window is %d, want %d", c.name, when, got, c.want)
+			}
+			d.wait(2 * time.Second)
+		}
+	}
+}
+
+func TestLatencyIsMeasuredForEachRequest(t *testing.T) {
+	d := newDownload(t, 9)
+	d.now = d.now.Add(time.Second)
+	d.elsewhere(0, 0, 1)
+	d.now = d.now.Add(500 * time.Millisecond)
+	d.got(0, 2)
+	d.now = d.now.Add(100 * time.Millisecond)
+	for _, c := range []struct {
+		name  string
+		piece int
+		want  time.Duration
+	}{
+		{"an unrequested piece", 8, 500 * time.Millisecond},
+		{"an older request", 3, 500 * time.Millisecond},
+		{"the last request", 4, 100 * time.Millisecond},
+	} {
+		d.Arriving(d.now, 0, c.piece, 1)
+		if got := d.sources[0].latency; got != c.want {
+			t.Errorf("after data for %s, the latency is %s, want %s", c.name, got, c.want)
+		}
+	}
 }
 
 func TestRequestsMoveToTheRemainingPublisher(t *testing.T) {
 	d := newDownload(t, 2)
-	d.check("a second publisher connects", d.publisher(1), "ask 0:1")
-	d.check("the first is lost, which leaves a window of one", d.lost(0), "ask 1:0")
-	d.check("the piece arrives", d.got(1, 0), "ask 1:1")
+	d.check("a second publisher connects", d.publisher(1), "ask 1:1")
+	d.check("the first is lost, which leaves a window of one", d.lost(0), "")
+	d.check("the piece arrives", d.got(1, 1), "ask 1:0")
 }
 
 func TestWindowGrowsFastOnlyWithHighLatency(t *testing.T) {
@@ -115,12 +175,15 @@ func TestStalledSourceIsDropped(t *testing.T) {
 }
 
 func TestAnswerRestartsTheIdleTimeout(t *testing.T) {
-	d := newDownload(t, 2)
+	d := newDownload(t, 5)
 	d.publisher(1)
+	for p := 1; p <= 3; p++ {
+		d.got(1, p)
+	}
 	d.wait(time.Minute)
 	d.got(0, 0)
 	d.check("just before the timeout", d.wait(Stall-time.Second), "")
-	d.check("the idle publisher takes over", d.wait(time.Second), "drop 0, ask 1:1")
+	d.check("the idle publisher takes over", d.wait(time.Second), "drop 0, ask 1:4")
 	d.check("its timeout starts with the request", d.wait(Stall-time.Second), "")
 }
 

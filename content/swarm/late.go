@@ -104,8 +104,7 @@ func (f *Fetch) Arriving(now mono.Time, i, p, n int) {
 		f.pace.firstBytes += int64(n)
 	}
 	s := &f.sources[i]
-	s.lowLatency = s.lowLatency || now.Sub(s.wokenAt) < lowLatencyLimit
-	s.highLatency = !s.lowLatency
+	s.measureLatency(now, p)
 	s.progress += n
 	if s.progress >= minProgress {
 		s.progress = 0

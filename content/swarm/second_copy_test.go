@@ -48,25 +48,25 @@ func TestLullDependsOnPeakThroughput(t *testing.T) {
 }
 
 func TestTrialsAreSpacedOut(t *testing.T) {
-	d := newRedirected(t, 4)
+	d := newRedirected(t, 3)
 	d.wait(Late)
-	d.check("the publisher redirects the second copy", d.elsewhere(0, 3, 1), "")
+	d.check("the publisher redirects the second copy", d.elsewhere(0, 2, 1), "")
 	d.check("within a lull of the trial", d.wait(Late-time.Second), "")
-	d.check("after a lull", d.wait(time.Second), "ask 0:2/again")
-	d.elsewhere(0, 2, 1)
+	d.check("after a lull", d.wait(time.Second), "ask 0:1/again")
+	d.elsewhere(0, 1, 1)
 	d.check("while data flows", d.flow(15*Late-time.Second, fullSpeed), "")
-	d.check("after 15 lulls", d.flow(time.Second, fullSpeed), "ask 0:1/again")
+	d.check("after 15 lulls", d.flow(time.Second, fullSpeed), "ask 0:0/again")
 }
 
 func TestNoSecondCopyWhilePiecesArrive(t *testing.T) {
 	d := newRedirected(t, Pending)
 	d.wait(Late - time.Second)
 	for p := range 4 {
-		d.got(1, Pending-1-p)
+		d.got(1, p)
 	}
 	d.check("four pieces in a second", d.wait(time.Second), "")
-	d.got(1, 3)
-	d.check("one piece in a second", d.wait(time.Second), "ask 0:2/again")
+	d.got(1, 4)
+	d.check("one piece in a second", d.wait(time.Second), "ask 0:7/again")
 }
 
 func TestOnlyFastSecondCopiesAllowMore(t *testing.T) {
@@ -105,8 +105,8 @@ func TestAllowanceExpiresWhenNothingIsLate(t *testing.T) {
 	d.elsewhere(0, 0, 1)
 	d.up(1)
 	d.publisher(2)
-	d.check("one of the publishers is idle", d.wait(Late), "ask 0:0/again")
-	d.got(0, 0)
+	d.check("one of the publishers is idle", d.wait(Late), "ask 2:0/again")
+	d.got(2, 0)
 	d.wait(time.Second)
 	d.elsewhere(0, 1, 1)
 	d.check("another piece is late while data flows", d.flow(2*Late, fullSpeed), "")
@@ -133,7 +133,7 @@ func TestReceiverInsistsAfterTheFirstDeferral(t *testing.T) {
 }
 
 func TestReceiverInsistsAtOnePublisher(t *testing.T) {
-	d := newDownload(t, Pending)
+	d := newDownload(t, 1+minPending)
 	d.elsewhere(0, 0, 1)
 	d.up(1)
 	d.publisher(2)
@@ -142,7 +142,7 @@ func TestReceiverInsistsAtOnePublisher(t *testing.T) {
 	d.flow(time.Minute, fullSpeed)
 	d.got(0, 1)
 	d.check("150 s after the deferral", d.flow(90*time.Second, fullSpeed), "ask 2:0/must")
-	for p := 2; p < Pending; p++ {
+	for p := 2; p <= minPending; p++ {
 		d.got(0, p)
 	}
 	d.check("the first publisher is idle", d.flow(time.Minute, fullSpeed), "")

@@ -3,6 +3,8 @@ package pieces
 import (
 	"context"
 	"net"
+	"net/netip"
+	"strconv"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/content/swarm"
@@ -43,6 +45,27 @@ func TestOnlyASourceOnThisHostMayNameLoopbackHolders(t *testing.T) {
 		if wasAsked := holder.asked.Load() > 0; wasAsked == isDistant {
 			t.Errorf("the publisher is on another host: %v, and the loopback holder was asked: %v", isDistant, wasAsked)
 		}
+	}
+}
+
+// A holder may have connected to the publisher over IPv6, although this host has used IPv4.
+func TestLinkLocalHoldersAreDialedOnTheInterfaceOfThePublisher(t *testing.T) {
+	t.Parallel()
+	alice := newPeer(t, true)
+	data, e := alice.publish(1)
+	g := newPeer(t, false).get(e, nil)
+	if zone := g.zone(); zone != "" {
+		t.Errorf("without a publisher, the zone is %q", zone)
+	}
+	g.run(t.Context(), alice)
+	g.has(data)
+	index, _ := strconv.Atoi(g.zone())
+	if ifc, err := net.InterfaceByIndex(index); err != nil || ifc.Flags&net.FlagLoopback == 0 {
+		t.Errorf("the zone %q is not the loopback interface: %v", g.zone(), err)
+	}
+	g.sources[0].holder.Addr = netip.MustParseAddrPort("[fe80::1%wire]:1")
+	if zone := g.zone(); zone != "wire" {
+		t.Errorf("the zone is %q, want that of the publisher's address", zone)
 	}
 }
 

@@ -1,6 +1,6 @@
 # Shortcuts for common tasks. Most of them call .ci/run.
 
-.PHONY: help quick test long race lint fuzz fuzz-long mutants cross bench bench-headline bench-log bench-log-month bench-libzmq bench-zenoh bench-rsync bench-updates bench-large-update bench-files bench-small-files bench-mirror bench-tree bench-rest bench-wear bench-wifi bench-paths bench-leaves bench-roster bench-release page page-test releases interop mips windows postgres chaos networks powercut kills demo demo-svg dist ci ci-all
+.PHONY: help quick test long race lint fuzz fuzz-long mutants cross bench bench-headline bench-log bench-log-month bench-libzmq bench-zenoh bench-rsync bench-many bench-updates bench-large-update bench-files bench-small-files bench-mirror bench-tree bench-rest bench-wear bench-wifi bench-paths bench-leaves bench-roster bench-release page page-test releases interop mips windows postgres chaos networks powercut kills demo demo-svg dist ci ci-all
 .DEFAULT_GOAL := help
 
 help: ## list the targets
@@ -76,6 +76,10 @@ bench-zenoh: ## compare the round trips of topics, whispers and Zenoh; needs a C
 
 bench-rsync: ## compare zyre publish with rsync for a large file; installs rsync on Debian
 	interop/bench-rsync.sh
+
+# ROWS="8:64:100" selects 8 receivers, 64 MiB and 100 Mbit/s. RSYNC=no saves eight minutes.
+bench-many: ## compare zyre publish with rsync for one file and many receivers (14 minutes; root, Linux)
+	interop/bench-many.sh $(ROWS)
 
 bench-updates: ## compare compression and delta updates with rsync at 20 Mbit/s; ROWS selects rows (Linux)
 	interop/bench-updates.sh $(ROWS)

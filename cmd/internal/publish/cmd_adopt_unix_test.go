@@ -90,7 +90,9 @@ func TestAnAdoptionIsRepeatedOnlyAfterARunWithoutTheFlag(t *testing.T) {
 	long.Only(t)
 	l := newMirrorLab(t, "--archive")
 	l.put(l.copy, "a=a b=b")
-	l.wantWarnings("--expect=lab", 1)
+	for _, flags := range []string{"--expect=lab", "--to=lab", ""} {
+		l.wantWarnings(flags, 1)
+	}
 	l.restart("--adopt tree")
 	l.wantWarnings("--expect=lab", 0)
 	l.put(l.src, "same=same")

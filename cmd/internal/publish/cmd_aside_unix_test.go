@@ -157,6 +157,7 @@ func TestUnmarkedCopiesGiveWayBesideAnEdit(t *testing.T) {
 	l.publish("--mirror --expect=lab", 0, "1 deleted")
 	l.want("a=a b=b d->a")
 	l.wantAside("d/c=mine")
+	check.Eventually(t, "both copies are reported as retracted", func() bool { return strings.Count(l.receiver.Stdout.String(), `"RETRACTED"`) == 2 })
 }
 
 // Without security, such a file cannot be told from one that this host has sent under another node name.

@@ -48,9 +48,10 @@ func (f *Fetch) window(s *source) int {
 // requires, because a piece that is queued for this receiver is also late for all that get it from
 // this receiver.
 func (f *Fetch) sharedWindow(s *source) int {
-	peak := float64(max(f.pace.best, f.pace.recent)) / minPiece
+	// Bytes are counted sooner, but in a delta update, a piece may need only a few of them.
+	peak := max(float64(max(f.pace.best, f.pace.recent))/minPiece, float64(f.peakPieces))
 	perRoundTrip := peak * s.latency.Seconds() / lateCheckInterval.Seconds()
-	return max(minPending, int(min(windowRoundTrips*perRoundTrip, maxPending)))
+	return max(minShared, int(min(windowRoundTrips*perRoundTrip, maxShared)))
 }
 
 // requestMore requests as many pieces from each source as its window allows. The least busy sources

@@ -13,9 +13,10 @@ const (
 	// Pending is the number of outstanding requests per source on which other limits are based. The
 	// actual number adapts to the link.
 	Pending = 8
-	// minPending is the smallest window of one of several sources.
-	minPending = 3
-	// maxPending is the largest window. A sole source reaches it after a thousand pieces, so that
+	// minShared and maxShared limit the window of one of several sources.
+	minShared = 3
+	maxShared = 16
+	// maxPending is the window of a sole source that has delivered a thousand pieces, so that
 	// neither end stalls when the other pauses. Earlier releases reject more than 48.
 	maxPending = 32
 	// windowRoundTrips is how many round trips at the peak throughput a window covers. It is this
@@ -57,6 +58,7 @@ type Fetch struct {
 	publisherOnly queue // pieces that only publishers are known to have
 	late          queue // pieces that other holders have not sent in time
 	recentPieces  int   // number of pieces that have arrived since the last Tick
+	peakPieces    int   // the largest value of recentPieces
 	pace          pace
 	next          mono.Time
 	peers         []Holder  // other receivers that were named and are not sources yet
@@ -262,6 +264,7 @@ func (f *Fetch) arrived(now mono.Time, p int) {
 		state.holders = nil
 		f.left--
 		f.recentPieces++
+		f.peakPieces = max(f.peakPieces, f.recentPieces)
 		f.progressAt = now
 		if state.askedAgain {
 			f.pace.scoreSecondCopy()

@@ -83,7 +83,7 @@ func TestSharedWindowFollowsLatencyAndThroughput(t *testing.T) {
 		{"a LAN", time.Millisecond, 100, 3},
 		{"a slow link with a full queue", 50 * time.Millisecond, 9, 3},
 		{"a distant source", 125 * time.Millisecond, 10, 10},
-		{"a distant and fast source", 250 * time.Millisecond, 100, 32},
+		{"a distant and fast source", 250 * time.Millisecond, 100, 16},
 	} {
 		d := newDownload(t, 100)
 		d.now = d.now.Add(c.latency)
@@ -96,6 +96,22 @@ func TestSharedWindowFollowsLatencyAndThroughput(t *testing.T) {
 			}
 			d.wait(2 * time.Second)
 		}
+	}
+}
+
+func TestSharedWindowGrowsWithTheSmallPiecesOfADeltaUpdate(t *testing.T) {
+	d := newDownload(t, 100)
+	d.now = d.now.Add(250 * time.Millisecond)
+	d.elsewhere(0, 0, 1)
+	d.now = d.now.Add(250 * time.Millisecond)
+	for p := 1; p <= 3; p++ {
+		d.Arriving(d.now, 0, p, 1000)
+		d.got(0, p)
+	}
+	d.wait(time.Second)
+	d.got(0, 4)
+	if got := d.window(&d.sources[0]); got != 6 {
+		t.Errorf("after three pieces in a second, the window is %d, want 6", got)
 	}
 }
 

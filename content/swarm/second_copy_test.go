@@ -133,7 +133,7 @@ func TestReceiverInsistsAfterTheFirstDeferral(t *testing.T) {
 }
 
 func TestReceiverInsistsAtOnePublisher(t *testing.T) {
-	d := newDownload(t, 1+minPending)
+	d := newDownload(t, 1+minShared)
 	d.elsewhere(0, 0, 1)
 	d.up(1)
 	d.publisher(2)
@@ -142,7 +142,7 @@ func TestReceiverInsistsAtOnePublisher(t *testing.T) {
 	d.flow(time.Minute, fullSpeed)
 	d.got(0, 1)
 	d.check("150 s after the deferral", d.flow(90*time.Second, fullSpeed), "ask 2:0/must")
-	for p := 2; p <= minPending; p++ {
+	for p := 2; p <= minShared; p++ {
 		d.got(0, p)
 	}
 	d.check("the first publisher is idle", d.flow(time.Minute, fullSpeed), "")

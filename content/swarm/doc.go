@@ -8,11 +8,12 @@
 // tree: the publisher uploads the file once, and no other peer uploads more than two copies. A
 // request for a piece that the peer is still waiting for is answered when it arrives.
 //
-// All receivers request the pieces in nearly the same order, that of the file. A receiver thus
-// learns the holders of all pieces that the publisher has sent before it gets a new one, and they
-// forward each piece while the publisher sends the next. It shuffles each group of eight pieces,
-// so that the trees differ, and asks the least busy holder. It keeps only three requests outstanding
-// at each source, unless latency requires more, so few pieces wait for a slow or frozen receiver.
+// All receivers request the pieces in nearly the order of the file. Each therefore learns the holders
+// of a piece soon after the publisher has begun to send it, and the piece spreads while the
+// publisher sends the next ones. A receiver shuffles each group of eight pieces, so that the trees
+// differ, and asks the holder at which it has the fewest requests. It keeps three requests
+// outstanding at each source, or up to 16 if latency requires it, so that few pieces wait for a slow
+// or frozen receiver.
 //
 // If the data from other peers almost stops, the receiver asks the publisher for a second copy of
 // one piece, and asks for more as long as these copies arrive much faster than the other pieces.

@@ -50,6 +50,7 @@ type conn struct {
 	repliedAt      mono.Time // when the last segment has passed the client's link
 }
 
+// delay returns half of the round-trip time.
 func (c *conn) delay() time.Duration { return c.client.delay + c.server.delay }
 
 // reply is a piece, or a small message if handle is set.

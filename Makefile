@@ -56,6 +56,7 @@ bench-headline: ## measure the figures of the README in one run (root, Linux)
 	$(MAKE) bench-libzmq FLAGS=--encrypted
 	go test -C service/natsbench -run '^$$' -bench Topics -count 5
 	$(MAKE) bench-rsync
+	$(MAKE) bench-many ROWS=8:64:100
 	$(MAKE) bench-updates ROWS=changed
 	$(MAKE) bench-leaves LEAVES=1000
 

@@ -71,14 +71,15 @@ func (t mirroredTree) Begin(ctx context.Context) (mirror.Invitation, error) {
 // that a crash cannot leave it with rights that nobody knows of.
 func (t mirroredTree) handOver(ctx context.Context) error {
 	c, store := t.rights.c, hooks.Of(t.Store)
-	c.adoptions.handingOver.Lock()
-	defer c.adoptions.handingOver.Unlock()
-	a, isWaiting := c.adoptions.get(t.top)
-	wasInterrupted := a.Sender == t.adopter() && a.Newest == 0 && !a.IsFinished
-	if (!isWaiting && !wasInterrupted) || !t.mayAdopt(t.top) {
+	if _, isDue := t.dueHandOver(); !isDue { // Other trees need not wait for the lock.
 		return nil
 	}
-	a = adoption{Name: t.top, Sender: t.adopter(), IsRequested: isWaiting || a.IsRequested}
+	c.adoptions.handingOver.Lock()
+	defer c.adoptions.handingOver.Unlock()
+	a, isDue := t.dueHandOver()
+	if !isDue {
+		return nil
+	}
 	if err := c.checkAdoptable(t.top); err != nil {
 		c.log.Warn("nothing was adopted", "error", err)
 		a.IsFinished = true // A sender is about to create it.
@@ -100,6 +101,14 @@ func (t mirroredTree) handOver(ctx context.Context) error {
 		return err
 	}
 	return c.adoptions.save(a)
+}
+
+// dueHandOver returns the record with which the sender would get the tree, and reports whether it may.
+func (t mirroredTree) dueHandOver() (adoption, bool) {
+	a, isWaiting := t.rights.c.adoptions.get(t.top)
+	wasInterrupted := a.Sender == t.adopter() && a.Newest == 0 && !a.IsFinished
+	next := adoption{Name: t.top, Sender: t.adopter(), IsRequested: isWaiting || a.IsRequested}
+	return next, (isWaiting || wasInterrupted) && t.mayAdopt(t.top)
 }
 
 // origin returns the sender's key or, without security, its address.

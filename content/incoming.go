@@ -173,6 +173,8 @@ func (a *incomingFile) arrive(host *pieces.Host, from filemq.Origin) error {
 	})
 	hooks.Of(get).TrustsChunks = a.trustsChunks
 	hooks.Of(get).IsPrivate = a.in.isPrivate
+	publisher, _ := a.in.rights.c.node.Peer(a.in.rights.peer.ID) // It may have left.
+	hooks.Of(get).RoundTrip = publisher.RTT
 	if err = get.Ask(a.ctx, from); err == nil {
 		a.get = get
 		close(a.started)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/content/swarm"
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/files/pieceorder"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 )
@@ -174,6 +175,7 @@ func (g *Get) prepare(ctx context.Context, s *source, announced []byte) error {
 		seed = virtual.Seed(g.h.cfg.Network, "pieces")
 	}
 	fetch := swarm.NewFetch(g.have, seed)
+	*pieceorder.IsDistant(fetch) = hooks.Of(g).RoundTrip >= pieceorder.DistantFrom
 	g.mu.Lock()
 	g.fetch = fetch
 	g.sums = sums

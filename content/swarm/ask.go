@@ -3,6 +3,7 @@ package swarm
 import (
 	"slices"
 
+	"github.com/zyremesh/go-zyre/internal/files/pieceorder"
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
@@ -48,10 +49,14 @@ func (f *Fetch) window(s *source) int {
 // requires, because a piece that is queued for this receiver is also late for all that get it from
 // this receiver.
 func (f *Fetch) sharedWindow(s *source) int {
+	least := minShared
+	if *pieceorder.IsDistant(f) {
+		least = Pending
+	}
 	// Bytes are counted sooner, but in a delta update, a piece may need only a few of them.
 	peak := max(float64(max(f.pace.best, f.pace.recent))/minPiece, float64(f.peakPieces))
 	perRoundTrip := peak * s.latency.Seconds() / lateCheckInterval.Seconds()
-	return max(minShared, int(min(windowRoundTrips*perRoundTrip, maxShared)))
+	return max(least, int(min(windowRoundTrips*perRoundTrip, maxShared)))
 }
 
 // requestMore requests as many pieces from each source as its window allows. The least busy sources

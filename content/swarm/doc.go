@@ -13,7 +13,8 @@
 // publisher sends the next ones. A receiver shuffles each group of eight pieces, so that the trees
 // differ, and asks the holder at which it has the fewest requests. It keeps three requests
 // outstanding at each source, or up to 16 if latency requires it, so that few pieces wait for a slow
-// or frozen receiver.
+// or frozen receiver. If the round trip to the publisher takes 50 ms or more, the whole order is
+// random, and the window is at least Pending.
 //
 // If the data from other peers almost stops, the receiver asks the publisher for a second copy of
 // one piece, and asks for more as long as these copies arrive much faster than the other pieces.

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/files/pieceorder"
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
@@ -51,6 +52,8 @@ const (
 
 // Fetch is the state of one download.
 type Fetch struct {
+	orderSlot
+
 	pieces        []piece
 	order         []int // the missing pieces, in the order in which publishers are asked for them
 	left          int
@@ -60,6 +63,7 @@ type Fetch struct {
 	recentPieces  int   // number of pieces that have arrived since the last Tick
 	peakPieces    int   // the largest value of recentPieces
 	pace          pace
+	rng           *rand.Rand // nil for file order
 	next          mono.Time
 	peers         []Holder  // other receivers that were named and are not sources yet
 	refused       []refusal // refusals since the last Tick
@@ -159,13 +163,19 @@ func NewFetch(present []bool, seed uint64) *Fetch {
 	}
 	f.left = len(f.order)
 	if seed != 0 {
-		rng := rand.New(rand.NewPCG(seed, 8))
+		f.rng = rand.New(rand.NewPCG(seed, 8))
 		for group := range slices.Chunk(f.order, shuffledPieces) {
-			rng.Shuffle(len(group), func(i, j int) { group[i], group[j] = group[j], group[i] })
+			f.shuffle(group)
 		}
 	}
 	return f
 }
+
+func (f *Fetch) shuffle(list []int) {
+	f.rng.Shuffle(len(list), func(i, j int) { list[i], list[j] = list[j], list[i] })
+}
+
+type orderSlot = pieceorder.Slot
 
 // Left returns the number of missing pieces.
 func (f *Fetch) Left() int { return f.left }
@@ -178,6 +188,9 @@ func (f *Fetch) Next() mono.Time { return f.next }
 
 // Publisher adds a connected publisher, which has all pieces, and returns its number.
 func (f *Fetch) Publisher(now mono.Time, h Holder, fx *Effects) int {
+	if *pieceorder.IsDistant(f) && f.rng != nil {
+		f.shuffle(f.order)
+	}
 	f.sources = append(f.sources, source{
 		Holder: h, publishes: true, state: up, todo: queue{list: slices.Clone(f.order)},
 	})

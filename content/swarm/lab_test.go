@@ -138,3 +138,13 @@ func TestTroubleInALabCostsLittle(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) { l.checkMean(t, c.limit, c.prepare) })
 	}
 }
+
+func TestDistantReceiversShareTheForwarding(t *testing.T) {
+	l := lab{3, 128, at20Mbit, 200 * time.Millisecond}
+	l.checkMean(t, 3.7, func(w *world) mono.Time { // A common order needs 4.0, because the uplinks are slow.
+		for _, p := range w.peers[1:] {
+			p.up.pieceTime *= 4
+		}
+		return w.Now
+	})
+}

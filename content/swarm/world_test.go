@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/files/pieceorder"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 )
@@ -79,6 +80,7 @@ func (w *world) join(after time.Duration) *peer {
 	}
 	seed := w.rng.Uint64()
 	p.fetch = NewFetch(there, seed)
+	*pieceorder.IsDistant(p.fetch) = 4*w.delay >= pieceorder.DistantFrom
 	w.After(after, func() {
 		c := w.connect(p, w.peers[0], 0)
 		others := w.introduce(c)

@@ -142,6 +142,8 @@ type PiecesGet struct {
 	TrustsChunks bool
 	// IsPrivate keeps other peers from downloading what has arrived, and from being redirected to this host.
 	IsPrivate bool
+	// RoundTrip is the round-trip time to the publisher before the download, or 0 if it is unknown.
+	RoundTrip time.Duration
 }
 
 // A Gate returns nil if a file may be received. It is called before the transfer if the digest is

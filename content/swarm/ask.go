@@ -50,7 +50,7 @@ func (f *Fetch) window(s *source) int {
 // this receiver.
 func (f *Fetch) sharedWindow(s *source) int {
 	least := minShared
-	if *pieceorder.IsDistant(f) {
+	if *pieceorder.IsDistant(&f.orderSlot) {
 		least = Pending
 	}
 	// Bytes are counted sooner, but in a delta update, a piece may need only a few of them.

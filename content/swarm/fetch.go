@@ -188,7 +188,7 @@ func (f *Fetch) Next() mono.Time { return f.next }
 
 // Publisher adds a connected publisher, which has all pieces, and returns its number.
 func (f *Fetch) Publisher(now mono.Time, h Holder, fx *Effects) int {
-	if *pieceorder.IsDistant(f) && f.rng != nil {
+	if *pieceorder.IsDistant(&f.orderSlot) && f.rng != nil {
 		f.shuffle(f.order)
 	}
 	f.sources = append(f.sources, source{

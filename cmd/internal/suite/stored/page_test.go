@@ -28,6 +28,7 @@ var pageRows = map[string]string{
 	"node ID, keys":                  "node ID, secret key, public key, publisher key, passphrase, keyring, known peers",
 	"file journal and partial files": "file journal, source journal, source journal in a mirror, partial file, ranges of a partial file",
 	"receipts":                       "senders, mirror receipts, mirror directories, chat receipts",
+	"adoptions":                      "adoptions",
 	"roll-out state":                 "accepted publications, results, ledger, roll-out progress, unfinished turns",
 	"fleet record":                   "fleet record",
 	"chat state":                     "chat identity, chat profile, chat mesh, chat history, chat archive, chat retention, chat attachment, chat window, guest token",
@@ -65,6 +66,7 @@ var notStored = map[string]string{
 	".part":                   "it is temporary", ".upload": "it is temporary", ".preview": "it is made again when needed",
 	".damaged": "nothing reads it", "NAME.damaged": "nothing reads it", "NAME.damaged-latest": "nothing reads it",
 	"internal/talk/testdata/v1": "it is a sample in the repository",
+	"@GROUP/NAME":               "it is a received directory, named by the user",
 	"KEY/files":                 "it is a key in the fleet record",
 }
 

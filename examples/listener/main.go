@@ -72,7 +72,7 @@ func listen(ctx context.Context, cfg zyre.Config, inbox string, out io.Writer) e
 func describe(ev content.Event) string {
 	switch ev.Kind {
 	case content.Delivered:
-		return fmt.Sprintf("%q has sent %q: %d bytes, in %q", ev.Name, ev.File.Path, ev.File.Size, ev.Path)
+		return fmt.Sprintf("%q has sent %q: %d B, in %q", ev.Name, ev.File.Path, ev.File.Size, ev.Path)
 	case content.Retracted:
 		return fmt.Sprintf("%q has retracted %q", ev.Name, ev.File.Path)
 	case content.Failed:

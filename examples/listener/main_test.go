@@ -53,7 +53,7 @@ func TestFilesArrive(t *testing.T) {
 		}
 		t.Fatalf("%s was not shown", line)
 	}
-	want(`"sender" has sent "films/hello": 5 bytes, in "` + at + `"`)
+	want(`"sender" has sent "films/hello": 5 B, in "` + at + `"`)
 	if got, err := os.ReadFile(at); err != nil || string(got) != "hello" {
 		t.Errorf("%q, %v", got, err)
 	}

@@ -121,7 +121,7 @@ func (m *messenger) show(message chat.Message, kind chat.Kind) {
 	case kind == chat.Deleted:
 		content = "(deleted)"
 	case message.File != nil:
-		content = fmt.Sprintf("offers %q (%d bytes)", message.File.Name, message.File.Size)
+		content = fmt.Sprintf("offers %q (%d B)", message.File.Name, message.File.Size)
 	}
 	m.out.Printf("%s %s %s: %s %s", message.Time.Format("15:04"), place, message.From, content, message.Delivery)
 }

@@ -88,7 +88,7 @@ func TestHistoryPrivateMessagesAndFiles(t *testing.T) {
 		ann.wants("bob (online: false)")
 		ann.lines <- "/with bob"
 		ann.lines <- "/file " + menu
-		ann.wants(`[bob] ann: offers "menu.txt" (6 bytes) waiting`)
+		ann.wants(`[bob] ann: offers "menu.txt" (6 B) waiting`)
 
 		ann.Stop()
 		if shown := ann.shown.String(); strings.Contains(shown, "empty") {
@@ -100,7 +100,7 @@ func TestHistoryPrivateMessagesAndFiles(t *testing.T) {
 		ann.lines <- "/people"
 		ann.wants("bob (online: false)")
 		bob.Start()
-		ann.wants("(6 bytes) delivered")
+		ann.wants("(6 B) delivered")
 		bob.lines <- "/with ann"
 		bob.lines <- "/get menu.txt"
 		bob.lines <- "/get menu.txt"

@@ -8,6 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 // fanGroup is the group that fan shouts to.
@@ -27,7 +28,7 @@ func Fan(ctx context.Context, out *console.Printer, progress io.Writer, nodes, c
 	if _, err := m.awaitAll(ctx, meshTime(all)); err != nil {
 		return err
 	}
-	_, _ = fmt.Fprintf(progress, "%d nodes connected; shouting %d messages of %d bytes\n", all, count, size)
+	_, _ = fmt.Fprintf(progress, "%d nodes connected; shouting %s of %s\n", all, usertext.Count(count, "message"), usertext.Count(size, "byte"))
 
 	sender := m.members[0].node
 	m.expectShouts(count)

@@ -10,6 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -59,7 +60,8 @@ func Flood(ctx context.Context, node *zyre.Node, progress io.Writer, count, size
 	if err != nil {
 		return err
 	}
-	_, _ = fmt.Fprintf(progress, "found %s; sending %d messages of %d bytes\n", console.NameWithID(to.Name, to.ID), count, size)
+	_, _ = fmt.Fprintf(progress, "found %s; sending %s of %s\n", console.NameWithID(to.Name, to.ID),
+		usertext.Count(count, "message"), usertext.Count(size, "byte"))
 	sending, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	go watchExit(sending, node, to.ID, cancel)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -19,7 +20,8 @@ func RoundTrips(ctx context.Context, node *zyre.Node, out *console.Printer, prog
 	if err != nil {
 		return err
 	}
-	_, _ = fmt.Fprintf(progress, "found %s; %d round trips of %d bytes\n", console.NameWithID(to.Name, to.ID), count, size)
+	_, _ = fmt.Fprintf(progress, "found %s; %s of %s\n", console.NameWithID(to.Name, to.ID),
+		usertext.Count(count, "round trip"), usertext.Count(size, "byte"))
 	frame := make([]byte, size)
 	latencies := newLatencies()
 	for i := range warmUp + count {

@@ -47,7 +47,7 @@ func TestFilesListsWhatIsSaved(t *testing.T) {
 	c.saved[offerFiles(t, c, "a", "b\x1b")[0].ID] = true
 	out.Reset()
 	c.listFiles("")
-	check.Equal(t, "output", out.String(), "*   1  a (1 bytes), saved\n*   2  b\\x1b (2 bytes)\n")
+	check.Equal(t, "output", out.String(), "*   1  a (1 byte), saved\n*   2  b\\x1b (2 bytes)\n")
 }
 
 func TestALargeBatchIsReportedInTwoLines(t *testing.T) {

@@ -20,6 +20,9 @@ func PreciseSize(n int64) string {
 
 // scale converts n to the largest binary unit of which it has at least one.
 func scale(n int64) (number float64, unit string) {
+	if n == 1 {
+		return 1, "byte"
+	}
 	number = float64(n)
 	for _, unit := range []string{"bytes", "KiB", "MiB", "GiB"} {
 		if number < 1024 {

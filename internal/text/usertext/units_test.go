@@ -50,3 +50,14 @@ func TestSize(t *testing.T) {
 		}
 	}
 }
+
+func TestSizesAreFormattedWithTheirUnit(t *testing.T) {
+	for n, want := range map[int64]string{0: "0 bytes", 1: "1 byte", 2: "2 bytes", 1536: "1.5 KiB"} {
+		if got := Size(n); got != want {
+			t.Errorf("Size(%d) = %q, want %q", n, got, want)
+		}
+		if got := PreciseSize(n); got != want {
+			t.Errorf("PreciseSize(%d) = %q, want %q", n, got, want)
+		}
+	}
+}

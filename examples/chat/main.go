@@ -105,12 +105,17 @@ func show(out io.Writer, ev zyre.Event, members map[zyre.ID]bool) {
 	}
 }
 
-// printable replaces the characters with which a peer could control the terminal, or forge a line.
+// lineBreaks indents the further lines of a text, so that they cannot pass for another message.
+var lineBreaks = strings.NewReplacer("\r\n", "\n\t", "\n", "\n\t", "\u2028", "\n\t", "\u2029", "\n\t")
+
+// printable replaces the characters with which a peer could control the terminal, or reverse a line. It keeps the
+// direction marks that Arabic and Hebrew text needs.
 func printable(text string) string {
+	const harmless = "\n\t\u061c\u200e\u200f"
 	return strings.Map(func(r rune) rune {
-		if r != '\t' && unicode.In(r, unicode.Cc, unicode.Zl, unicode.Zp, unicode.Bidi_Control) {
+		if unicode.In(r, unicode.Cc, unicode.Bidi_Control) && !strings.ContainsRune(harmless, r) {
 			return unicode.ReplacementChar
 		}
 		return r
-	}, strings.TrimRight(text, "\r\n"))
+	}, lineBreaks.Replace(strings.TrimRight(text, "\r\n")))
 }

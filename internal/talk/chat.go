@@ -71,6 +71,8 @@ type Options struct {
 	IsKeepConfirmed bool
 	// IsScript means that no person uses the command. It then does not join the rooms of a previous mesh.
 	IsScript bool
+	// IsChosen means that the user has just chosen this passphrase, so it replaces the others even if it is an earlier one.
+	IsChosen bool
 	// OnSend, if not nil, is called before a message is sent to a peer that will not respond to it.
 	// canCatchUp reports that the peer is a chat, which can fetch a missed message later.
 	OnSend func(to zyre.ID, canCatchUp bool)

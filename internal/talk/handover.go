@@ -103,7 +103,7 @@ func (c *Chat) takeOver(opt Options) {
 	st.hasNotesBehind = !st.mesh.IsPrivate()
 	switch {
 	case !hasPredecessors:
-		c.reportMove("settings", st.origin.Path, 0, nil)
+		c.reportMove("settings", st.origin, 0, nil)
 	case st.hasNotesBehind && st.origin != nil && !st.mesh.WasLeft(): // see guardLeftHistory
 		c.notice("Anybody on the network can join this chat, and read the history of its rooms. " +
 			"The messages and notes of your encrypted chat stay there.")
@@ -135,7 +135,7 @@ func (c *Chat) BringNotes() {
 	for _, old := range st.mesh.Predecessors() {
 		waiting, err := c.moveNotes(old, passed)
 		c.mu.Lock()
-		c.reportMove("notes and settings", old.Path, waiting, err)
+		c.reportMove("notes and settings", old, waiting, err)
 		c.mu.Unlock()
 	}
 	c.linkKeptFiles()
@@ -246,7 +246,8 @@ func (c *Chat) adoptNotes(notes []*entry, from *attachments.Store) error {
 }
 
 // reportMove tells the user what has come along from a directory, and what has not. The caller must hold mu.
-func (c *Chat) reportMove(what, dir string, waiting int, err error) {
+func (c *Chat) reportMove(what string, from *meshdir.Dir, waiting int, err error) {
+	dir := from.Path
 	switch {
 	case errors.Is(err, disk.ErrInUse):
 		c.notice("Your notes, earlier history and queued whispers are in %s, which another chat is using. "+
@@ -256,16 +257,21 @@ func (c *Chat) reportMove(what, dir string, waiting int, err error) {
 		c.notice("Cannot move your notes from %s: %v. Fix that, and start this chat again.", dir, err)
 		return
 	}
-	previous := "your previous passphrase"
-	if filepath.Base(dir) == OpenMeshDir {
-		previous = "your unencrypted chat"
+	move := "Your " + what + " came along from your previous passphrase."
+	history := "earlier history"
+	switch {
+	case filepath.Base(dir) == OpenMeshDir:
+		move = "Your " + what + " came along from your unencrypted chat."
+	case c.state.mesh.IsReplacedBy(from):
+		move = "This chat is back on a passphrase that you had replaced. Your " + what + " came along from the newer one."
+		history = "history from there"
 	}
-	rest := "You can still read the earlier history, which this chat does not share."
+	rest := "You can still read the " + history + ", which this chat does not share."
 	if c.isEmbedded || !c.state.mesh.IsPrivate() {
-		rest = "The earlier history remains in " + dir + "."
+		rest = "The " + history + " remains in " + dir + "."
 	}
 	if waiting > 0 {
 		rest += " " + usertext.Count(waiting, "queued whisper") + " stayed behind, which you need to send again."
 	}
-	c.notice("Your %s came along from %s. %s", what, previous, rest)
+	c.notice("%s %s", move, rest)
 }

@@ -129,6 +129,26 @@ func TestNotesAndSettingsFollowThePassphrase(t *testing.T) {
 	wantTexts(t, l.Host(), FirstRoom, "in the open")
 }
 
+func TestAReturnIsNotCalledAChangeOfPassphrase(t *testing.T) {
+	const fallback, change = "back on a passphrase that you had replaced", "came along from your previous passphrase"
+	l := newLaptop(t)
+	l.use("one")
+	l.use("two")
+	wantContains(t, l.use("one"), fallback, "came along from the newer one", "the history from there")
+	wantContains(t, l.use("two"), change, "the earlier history")
+	l.opt.IsChosen = true
+	wantContains(t, l.use("one"), change)
+	l.opt.IsChosen = false
+	// A copy of the state directory has other times, which must not change the order.
+	check.NoError(t, os.Chtimes(filepath.Join(l.Dir(), identityFile), time.Time{}, time.Unix(1, 0)))
+	wantContains(t, l.use("two"), fallback)
+	wantContains(t, l.use("three"), change)
+	l.use("")
+	l.BringNotes()
+	wantContains(t, l.notices(), change)
+	wantContains(t, l.use("three"), "came along from your unencrypted chat")
+}
+
 func TestANewPassphraseShortensOnlyANewRetention(t *testing.T) {
 	const week = 7 * 24 * time.Hour
 	l := newLaptop(t)

@@ -49,7 +49,7 @@ func (c *Chat) Diagnose() zyre.Report {
 	if c.state == nil {
 		return report
 	}
-	isBehind := c.state.mesh.EarlierContacts()
+	isBehind := c.state.mesh.ContactsLeftBehind()
 	for _, p := range c.host.People() {
 		delete(isBehind, p.Node) // an ID from --id-file is the same in all meshes
 	}

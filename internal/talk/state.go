@@ -32,7 +32,7 @@ const stateVersion = 1
 
 // The files in the state directory of one mesh.
 const (
-	identityFile = "identity"
+	identityFile = meshdir.IdentityFile
 	profileFile  = meshdir.ProfileFile
 	boxFile      = "letters.db"
 )
@@ -84,6 +84,7 @@ func (c *Chat) openState(cfg *zyre.Config, opt Options) error {
 	if err != nil {
 		return err
 	}
+	mesh.IsChosen = opt.IsChosen
 	st := &state{dir: mesh.Path, mesh: mesh}
 	if err = c.lockState(st); err == nil {
 		err = c.loadState(st, cfg, opt)

@@ -19,6 +19,8 @@ import (
 const (
 	// ProfileFile is in every subdirectory in which a chat has run.
 	ProfileFile = "profile.json"
+	// IdentityFile is written once, when a chat first runs in a subdirectory.
+	IdentityFile = "identity"
 	// recordFile contains a record. Release 0.5.0 and earlier ignore it.
 	recordFile    = "mesh.json"
 	recordVersion = 1
@@ -38,6 +40,8 @@ type record struct {
 	Passed *Settings `json:"left,omitempty"`   // see Dir.Leave; nil if the directory has been used since
 	// Follows names the directories that the user has left for this roster. It is nil until that is decided.
 	Follows []string `json:"follows,omitzero"`
+	// Rank is higher for a mesh that the user has chosen later. Release 0.8.0 and earlier do not store it.
+	Rank int `json:"rank,omitempty"`
 	// These outlast Passed, which any run clears. See the methods of Dir with the same names.
 	WasLeft      bool `json:"was_left,omitempty"`
 	MustWithhold bool `json:"must_withhold,omitempty"`
@@ -54,10 +58,13 @@ type Dir struct {
 	Path string
 	// IsNew means that no chat has run in it yet. It may not exist.
 	IsNew bool
+	// IsChosen makes Claim rank the directory above all others, as it does with a new one.
+	IsChosen bool
 
 	record  record
 	profile profile
 	saved   time.Time
+	created time.Time
 	passed  Settings
 
 	// Choose sets these.
@@ -84,6 +91,9 @@ func read(path string) *Dir {
 	if info, err := os.Stat(filepath.Join(path, ProfileFile)); err == nil {
 		d.IsNew = false
 		d.saved = info.ModTime()
+	}
+	if info, err := os.Stat(filepath.Join(path, IdentityFile)); err == nil {
+		d.created = info.ModTime()
 	}
 	text, _ := disk.ReadFile(filepath.Join(path, recordFile))
 	if json.Unmarshal(text, &d.record) != nil || d.record.Version > recordVersion {
@@ -134,6 +144,7 @@ func (d *Dir) Claim() error {
 	}
 	m := d.mesh
 	r := record{Kind: m.kind(), Own: m.own, Family: cmp.Or(d.record.Family, m.family())}
+	r.Rank = d.rank()
 	r.Follows = d.record.Follows
 	if r.Follows == nil && m.owner != "" {
 		r.Follows = d.chooseFollowed()

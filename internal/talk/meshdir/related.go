@@ -1,6 +1,7 @@
 package meshdir
 
 import (
+	"cmp"
 	"path/filepath"
 	"slices"
 
@@ -26,10 +27,31 @@ func (d *Dir) Earlier() []*Dir {
 	return d.filter(func(other *Dir) bool { return d.isInFamily(other) || d.follows(other) })
 }
 
-// EarlierContacts returns the nodes that the user knew in the encrypted meshes of Earlier.
-func (d *Dir) EarlierContacts() map[zyre.ID]bool {
+// rank returns record.Rank for Claim.
+func (d *Dir) rank() int {
+	if !d.IsNew && !d.IsChosen {
+		return d.record.Rank
+	}
+	highest := 0
+	for _, other := range d.others {
+		highest = max(highest, other.record.Rank)
+	}
+	return highest + 1
+}
+
+// IsReplacedBy reports whether both meshes are private, and the user has chosen the related one later than this one.
+// Merely running in a mesh again does not change that, because a stale login item does so too.
+func (d *Dir) IsReplacedBy(other *Dir) bool {
+	if !d.IsPrivate() || d.IsOpenRelative(other) || d.follows(other) {
+		return false
+	}
+	return cmp.Or(cmp.Compare(other.record.Rank, d.record.Rank), other.created.Compare(d.created)) > 0
+}
+
+// ContactsLeftBehind returns the nodes that the user knew in the encrypted meshes that this one has replaced.
+func (d *Dir) ContactsLeftBehind() map[zyre.ID]bool {
 	nodes := map[zyre.ID]bool{}
-	for _, other := range d.Earlier() {
+	for _, other := range slices.DeleteFunc(d.Earlier(), d.IsReplacedBy) {
 		for _, contact := range other.profile.Contacts {
 			nodes[contact.Node] = contact.Key != curve.Key{}
 		}

@@ -264,6 +264,7 @@ func (s *settings) runSession(cmd *cobra.Command, in *input) error {
 	opt := s.talkOptions(cmd, cfg.Security)
 	started := s.followLogin(cmd, &cfg, &opt)
 	opt.ResumesRooms = opt.ResumesRooms || s.handover != nil
+	opt.IsChosen = s.handover != nil
 	delivery := new(lifecycle.Delivery)
 	opt.OnSend = recordIn(delivery, ui.IsPiped(scr))
 	var core *talk.Chat
@@ -282,6 +283,7 @@ func (s *settings) runSession(cmd *cobra.Command, in *input) error {
 	}
 	s.keep = 0
 	started(core)
+	otherPassphrase := s.compareWithLast(cmd, cfg.Security)
 	s.recordRun(cmd, core)
 	delivery.Attach(core.Node())
 	report := zrelog.Attach(core.Node(), s.mesh.Reports())
@@ -293,6 +295,7 @@ func (s *settings) runSession(cmd *cobra.Command, in *input) error {
 	options := s.sessionOptions(cmd)
 	options.Encryption = s.encryption(cmd, core.Dir())
 	options.OwnState = s.ownState(cmd)
+	options.OtherPassphrase = otherPassphrase
 	session := NewSession(core, in, options)
 	var shutdown lifecycle.Shutdown
 	err = session.Run(shutdown.Begin(ctx))

@@ -1,18 +1,20 @@
 package chat
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
+	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 	"github.com/zyremesh/go-zyre/internal/rosterfile"
+	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // The passphrase that the window has saved is the default of --secret-file for its state directory. Any security
@@ -91,7 +93,10 @@ func (s *settings) applySaved(cmd *cobra.Command) error {
 func (s *settings) warnOfUnusedPassphrase(cmd *cobra.Command, source string) {
 	store := s.passphrases(cmd)
 	hasRoster := hasDefaultRoster() || cmd.Flag("roster").Value.String() != ""
-	if s.isPerson(cmd) && store.isUsed() && !s.usesSaved(cmd) && !hasRoster {
+	if !s.isPerson(cmd) || !store.isUsed() || s.usesSaved(cmd) || hasRoster {
+		return
+	}
+	if saved, err := store.current(); err != nil || !containsPassphrase(cmd.Flag(secretFlag).Value.String(), saved) {
 		s.notices = append(s.notices, source+" decides who may join this chat, not the passphrase that you saved in the window. "+
 			"To return to that passphrase, start the chat without "+source+", and with --secret-file "+store.path()+".")
 	}
@@ -99,11 +104,50 @@ func (s *settings) warnOfUnusedPassphrase(cmd *cobra.Command, source string) {
 
 // hasOwnSecurity reports whether the recorded chat was encrypted by the user's options, not from the window.
 func (r LastRun) hasOwnSecurity() bool {
-	isSaved := func(flag string) bool {
-		path, ok := strings.CutPrefix(flag, "--"+secretFlag+"=")
-		return ok && filepath.Base(path) == secrets.ChatPassphrase
+	return r.IsEncrypted && filepath.Base(r.value(secretFlag)) != secrets.ChatPassphrase
+}
+
+// compareWithLast returns a warning if the chat has got its passphrase from the window, a variable or the login item,
+// and the last chat of its state directory had another one. The user's own command line is not questioned.
+func (s *settings) compareWithLast(cmd *cobra.Command, security *zyre.Security) string {
+	if security == nil || security.Secret == "" {
+		return ""
 	}
-	return r.IsEncrypted && !slices.ContainsFunc(r.Flags, isSaved)
+	last, _ := ReadLastRun(cli.DefaultChatState()) // recordRun replaces a damaged record
+	lastRoot := cmp.Or(last.value("state"), cli.Absolute(cli.DefaultChatState()))
+	theirs := last.value(secretFlag)
+	ours := cli.Absolute(cmd.Flag(secretFlag).Value.String())
+	if theirs == "" || theirs == ours || lastRoot != string(s.passphrases(cmd)) {
+		return ""
+	}
+	var source, remedy string
+	switch {
+	case s.usesSaved(cmd) && !s.choseSaved:
+		source = "saved by the window"
+		remedy = "copy that file over " + secrets.ChatPassphrase + ", and start again. " +
+			"Otherwise, run zyre chat --open --secret-file " + ours + " once"
+	case !cmd.Flag(secretFlag).Changed:
+		source = "from " + lifecycle.FlagVariables[secretFlag]
+		remedy = "set the variable to that file, and start again"
+	case s.background && s.loginItem(cmd).item().Has("--"+secretFlag+"="+ours):
+		source = "from the login item"
+		remedy = "quit, run zyre chat --autostart on --secret-file " + theirs + " with your other options, and then zyre chat --open"
+	}
+	if source == "" || containsPassphrase(theirs, security.Secret) {
+		return ""
+	}
+	return fmt.Sprintf("This chat uses the passphrase in %s (%s), but your last chat used the one in %s. "+
+		"If your colleagues use the latter, %s.", ours, source, theirs, remedy)
+}
+
+// containsPassphrase reports whether a file is known to select the mesh of a passphrase. It reads no pipe, because
+// that could block, or consume the chat's input.
+func containsPassphrase(path, passphrase string) bool {
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() || isDescriptor(path) {
+		return false
+	}
+	text, err := textfile.Bytes(path, cli.MaxSecret, textfile.OwnerReads)
+	return err == nil && textfile.Passphrase(string(text)) == textfile.Passphrase(passphrase)
 }
 
 // encryption returns what the window may do about encryption in a chat whose talk.Chat.Dir is dir.

@@ -45,11 +45,17 @@ const allowAny = "--allow=" + zyre.AllowAny
 
 // isPrivate is like talk.Chat.IsPrivate for the recorded chat.
 func (r LastRun) isPrivate() bool {
-	hasPassphrase := slices.ContainsFunc(r.Flags, func(flag string) bool {
-		path, ok := strings.CutPrefix(flag, "--"+secretFlag+"=")
-		return ok && path != ""
-	})
-	return r.IsEncrypted && (hasPassphrase || !slices.Contains(r.Flags, allowAny))
+	return r.IsEncrypted && (r.value(secretFlag) != "" || !slices.Contains(r.Flags, allowAny))
+}
+
+// value returns the value of a flag, or "".
+func (r LastRun) value(name string) string {
+	for _, flag := range r.Flags {
+		if value, ok := strings.CutPrefix(flag, "--"+name+"="); ok {
+			return value
+		}
+	}
+	return ""
 }
 
 // isPrivate is like talk.Chat.IsPrivate for the chat that the item starts.
@@ -98,8 +104,7 @@ func (a Autostart) Set(on bool) error {
 	flags := slices.Concat(a.Mesh, a.Other)
 	for _, flag := range flags {
 		_, value, _ := strings.Cut(flag, "=")
-		isPipe := strings.HasPrefix(value, "/dev/fd/") || strings.HasPrefix(value, "/proc/") || value == "/dev/stdin"
-		if isPipe {
+		if isDescriptor(value) {
 			return fmt.Errorf("%s will not be available at login: use a regular file", flag)
 		}
 	}
@@ -107,6 +112,11 @@ func (a Autostart) Set(on bool) error {
 		return errors.New("the path of this program is unknown: add zyre chat --background in the system's settings")
 	}
 	return a.item().Enable(a.Program, flags)
+}
+
+// isDescriptor reports whether a path names a file descriptor, which is another file in each process.
+func isDescriptor(path string) bool {
+	return strings.HasPrefix(path, "/dev/fd/") || strings.HasPrefix(path, "/proc/") || path == "/dev/stdin"
 }
 
 func (w *controls) Autostart() bool { return w.session.opt.Autostart.IsOn() }

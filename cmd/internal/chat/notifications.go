@@ -10,6 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/chat/ui"
 	"github.com/zyremesh/go-zyre/cmd/internal/chat/web"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/talk"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
@@ -73,6 +74,21 @@ func (c *Session) hintAtMove() {
 		c.display.Note(web.MoveHint)
 	}
 	c.announce(Notification{Topic: "move", Title: "Zyre Chat", Body: web.MoveHint}, (*web.Window).Links)
+}
+
+// warnOfOtherPassphrase shows Options.OtherPassphrase where the user will see it.
+func (c *Session) warnOfOtherPassphrase() {
+	text := c.opt.OtherPassphrase
+	switch {
+	case text == "":
+	case c.isPiped && !c.opt.Open:
+		lookup.Warn(c.opt.Stderr, console.Escape(text))
+	case c.opt.Background:
+		c.announce(Notification{Topic: "passphrase", Title: appName, Body: usertext.Line(text)}, (*web.Window).Links)
+		c.notify(text)
+	default:
+		c.notify(text)
+	}
 }
 
 func (c *Session) showOnDesktop(m talk.Message) {

@@ -244,6 +244,7 @@ func (c *Session) welcome() {
 	for _, text := range c.opt.Notices {
 		c.notify(text)
 	}
+	c.warnOfOtherPassphrase()
 }
 
 // loop is the event loop. It runs until the user quits, the input ends or ctx is canceled.
@@ -254,7 +255,7 @@ func (c *Session) loop(signaled context.Context) error {
 	defer cancel()
 	c.stop = cancel
 	c.running.Go(func() { c.runNotifier(ctx) })
-	c.running.Go(func() { web.WatchMoves(ctx, c.talk, c.window, func() { c.post(c.hintAtMove) }) })
+	c.running.Go(func() { web.WatchMoves(ctx, c.talk, c.window, !c.usesDesktop, func() { c.post(c.hintAtMove) }) })
 	c.isService = c.opt.Open || c.server != nil
 	input := c.input.lines()
 	var lines <-chan ui.Input // nil until the room has had time to fill

@@ -3,6 +3,7 @@ package web
 import (
 	"context"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/clock"
@@ -25,8 +26,10 @@ const (
 	maxExitDelay = 30 * time.Second
 	// minStay outlasts a script that still has an earlier passphrase, and gives up after the default --wait.
 	minStay = 6 * time.Second
-	// maxDismissed limits the nodes of dismissed hints that are stored.
-	maxDismissed = 256
+	// minHintInterval limits how often a running chat announces the hint, whatever the evidence.
+	minHintInterval = time.Hour
+	// maxMoveNodes limits the nodes of a stored move.
+	maxMoveNodes = 256
 )
 
 // A move is the evidence for MoveHint.
@@ -35,11 +38,19 @@ type move struct {
 	Left  time.Time `json:"left,omitzero"`   // when the last contact went offline
 }
 
-// findMove returns the evidence that is not part of the dismissed one. There is none if it has no Nodes.
-func findMove(people []talk.Person, diagnose func() zyre.Report, dismissed move) (found move) {
+// with returns m and later evidence as one move. At the limit, it drops the oldest nodes.
+func (m move) with(later move) move {
+	isRepeated := func(id zyre.ID) bool { return slices.Contains(later.Nodes, id) }
+	nodes := append(slices.DeleteFunc(slices.Clone(m.Nodes), isRepeated), later.Nodes...)
+	return move{Nodes: nodes[max(0, len(nodes)-maxMoveNodes):], Left: later.Left}
+}
+
+// findMove returns the evidence that is not part of any known move. There is none if it has no Nodes.
+func findMove(people []talk.Person, diagnose func() zyre.Report, known ...move) (found move) {
 	var exits []time.Time
 	for _, p := range people {
-		if !p.Here && p.Guest == "" && p.Seen.After(dismissed.Left) {
+		isKnown := slices.ContainsFunc(known, func(m move) bool { return !p.Seen.After(m.Left) })
+		if !p.Here && p.Guest == "" && !isKnown {
 			exits = append(exits, p.Seen)
 		}
 	}
@@ -52,7 +63,8 @@ func findMove(people []talk.Person, diagnose func() zyre.Report, dismissed move)
 	for _, t := range report.Troubles {
 		kind := diagnosis.Mismatch(t.Text)
 		isEncrypted := slices.Contains(diagnosis.Mismatches, kind) && kind != diagnosis.OnlyPeerPlain
-		isNew := t.First.After(since) && !slices.Contains(dismissed.Nodes, t.Peer)
+		isKnown := slices.ContainsFunc(known, func(m move) bool { return slices.Contains(m.Nodes, t.Peer) })
+		isNew := t.First.After(since) && !isKnown && !slices.Contains(found.Nodes, t.Peer)
 		stay := max(lastBeacon(&report, t.Peer).Sub(t.First), t.Last.Sub(t.First))
 		mayBeScript := kind != diagnosis.OnlyPeerSecure && stay < minStay
 		if isEncrypted && isNew && !mayBeScript && !hasGoneSilent(&report, t.Peer) {
@@ -62,41 +74,34 @@ func findMove(people []talk.Person, diagnose func() zyre.Report, dismissed move)
 	return found
 }
 
-// WatchMoves calls tell when MoveHint begins to apply. It also keeps the hint in w up to date, unless w is nil.
-// It returns when ctx ends.
-func WatchMoves(ctx context.Context, chat *talk.Chat, w *Window, tell func()) {
+// WatchMoves calls tell when MoveHint applies because of both an absence and a node that it has not announced yet.
+// Unless w is nil, it keeps the hint in w up to date, and stores what it has announced. isScript means that tell
+// reaches no person. WatchMoves returns when ctx ends.
+func WatchMoves(ctx context.Context, chat *talk.Chat, w *Window, isScript bool, tell func()) {
 	origin, _ := chat.Origin()
 	began := time.Now()
-	var hints hintLimit
+	var st windowState
+	var lastTold time.Time
 	for clock.Sleep(ctx, moveInterval) == nil {
-		if w != nil && origin != "" && time.Since(began) < maxExitDelay {
-			w.dismissNeighbors(chat.Diagnose().Troubles)
+		diagnose := sync.OnceValue(chat.Diagnose)
+		if w != nil {
+			if origin != "" && time.Since(began) < maxExitDelay {
+				w.dismissNeighbors(diagnose().Troubles)
+			}
+			st = w.updateMove(diagnose)
 		}
-		var applies bool
-		if w == nil {
-			applies = len(findMove(chat.Host().People(), chat.Diagnose, move{}).Nodes) > 0
-		} else {
-			applies = w.updateMove()
+		people := chat.Host().People()
+		told := st.told(isScript)
+		if time.Since(lastTold) < minHintInterval || len(findMove(people, diagnose, st.Dismissed, *told).Nodes) == 0 {
+			continue
 		}
-		if hints.isDue(applies, time.Now()) {
-			tell()
+		tell()
+		lastTold = time.Now()
+		*told = told.with(findMove(people, diagnose, st.Dismissed))
+		if w != nil {
+			w.store(func(stored *windowState) { *stored.told(isScript) = *told })
 		}
 	}
-}
-
-// A hintLimit repeats the hint only after it has stopped applying, and at most once an hour.
-type hintLimit struct {
-	isTold bool
-	last   time.Time
-}
-
-func (l *hintLimit) isDue(applies bool, now time.Time) bool {
-	l.isTold = l.isTold && applies
-	if !applies || l.isTold || now.Sub(l.last) < time.Hour {
-		return false
-	}
-	*l = hintLimit{isTold: true, last: now}
-	return true
 }
 
 // dismissNeighbors discounts the nodes that a chat finds after its own move, until a contact goes offline.
@@ -106,17 +111,17 @@ func (w *Window) dismissNeighbors(troubles []zyre.Trouble) {
 	}
 	w.store(func(st *windowState) {
 		st.Dismissed.Nodes = nil
-		for _, t := range troubles[:min(len(troubles), maxDismissed)] {
+		for _, t := range troubles[:min(len(troubles), maxMoveNodes)] {
 			st.Dismissed.Nodes = append(st.Dismissed.Nodes, t.Peer)
 		}
 	})
 }
 
-// updateMove reports whether the hint is shown now.
-func (w *Window) updateMove() bool {
+// updateMove shows or hides the hint, and returns the state on which that was based.
+func (w *Window) updateMove(diagnose func() zyre.Report) windowState {
 	w.saving.Lock()
 	defer w.saving.Unlock()
-	found := new(findMove(w.owner.seat.People(), w.server.chat.Diagnose, w.stored.Dismissed))
+	found := new(findMove(w.owner.seat.People(), diagnose, w.stored.Dismissed))
 	isShown := len(found.Nodes) > 0
 	if !isShown {
 		found = nil
@@ -124,14 +129,13 @@ func (w *Window) updateMove() bool {
 	if wasShown := w.move.Swap(found) != nil; wasShown != isShown {
 		w.Refresh()
 	}
-	return isShown
+	return w.stored
 }
 
 func (w *Window) dismissMove(request, *frame) error {
 	w.store(func(st *windowState) {
 		if shown := w.move.Swap(nil); shown != nil {
-			nodes := slices.Concat(st.Dismissed.Nodes, shown.Nodes)
-			st.Dismissed = move{Nodes: nodes[max(0, len(nodes)-maxDismissed):], Left: shown.Left}
+			st.Dismissed = st.Dismissed.with(*shown)
 		}
 	})
 	w.Refresh()

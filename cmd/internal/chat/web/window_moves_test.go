@@ -44,12 +44,15 @@ func TestWhenAMoveIsSuspected(t *testing.T) {
 	}
 }
 
-func TestAFalseHintDoesNotUseUpTheNext(t *testing.T) {
-	var hints hintLimit
-	at := func(minute int64) time.Time { return time.Unix(60*minute, 0) }
-	check.Equal(t, "at first", hints.isDue(true, at(0)), true)
-	check.Equal(t, "when it ends", hints.isDue(false, at(1)), false)
-	check.Equal(t, "too soon", hints.isDue(true, at(59)), false)
-	check.Equal(t, "after an hour", hints.isDue(true, at(60)), true)
-	check.Equal(t, "while it lasts", hints.isDue(true, at(200)), false)
+func TestAStoredMoveKeepsItsLatestNodesOnce(t *testing.T) {
+	var earlier move
+	for i := range maxMoveNodes {
+		earlier.Nodes = append(earlier.Nodes, zyre.ID{byte(i)})
+	}
+	later := move{Nodes: []zyre.ID{{5}, {0, 1}}, Left: time.Unix(7, 0)}
+	both := earlier.with(later)
+	check.Equal(t, "nodes", len(both.Nodes), maxMoveNodes)
+	check.Equal(t, "the oldest node", both.Nodes[0], zyre.ID{1})
+	check.Equal(t, "the latest node", both.Nodes[maxMoveNodes-1], zyre.ID{0, 1})
+	check.Equal(t, "the absence", both.Left, later.Left)
 }

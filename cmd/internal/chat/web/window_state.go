@@ -30,7 +30,19 @@ type windowState struct {
 
 	Seat       string `json:"seat,omitempty"`       // the host's talk.Seat.StorageID
 	DraftsFrom string `json:"draftsFrom,omitempty"` // the Seat whose drafts for rooms each browser moves here once
-	Dismissed  move   `json:"dismissed,omitzero"`
+
+	// The evidence for MoveHint that has been used.
+	Dismissed move `json:"dismissed,omitzero"`
+	Announced move `json:"announced,omitzero"` // in the terminal or on the desktop
+	Printed   move `json:"printed,omitzero"`   // by a script, whose output may never be read
+}
+
+// told returns the evidence of the hints that a script or else a person has been given.
+func (st *windowState) told(isScript bool) *move {
+	if isScript {
+		return &st.Printed
+	}
+	return &st.Announced
 }
 
 // following returns the state with what a change of passphrase passes on. Browsers store the permission for

@@ -103,6 +103,23 @@ func TestBothRemediesEndTheWarningOfAnotherPassphrase(t *testing.T) {
 	}
 }
 
+func TestTheWarningCanBeSettledInAnotherStateDirectory(t *testing.T) {
+	if hosttest.RanInChild(t) {
+		return
+	}
+	d := newDesk(t)
+	own := passphraseStore(t.TempDir())
+	check.NoError(t, own.set(passphrase))
+	state := "--state=" + string(own)
+	d.key("--open", state, "--secret-file", clitest.WriteFile(t, "new.secret", newPassphrase))
+	d.key("--open", state)
+	_, stderr := d.output(state)
+	check.Equal(t, "a warning", strings.Contains(stderr, otherWarning), true)
+	d.key("--open", state, "--secret-file", own.path())
+	_, stderr = d.output(state)
+	check.Equal(t, "a warning after following the advice", strings.Contains(stderr, otherWarning), false)
+}
+
 func TestAVariableWithTheSavedPassphraseDoesNotOverrideIt(t *testing.T) {
 	if hosttest.RanInChild(t) {
 		return

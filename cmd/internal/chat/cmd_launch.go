@@ -151,12 +151,13 @@ func (s *settings) recordRun(cmd *cobra.Command, core *talk.Chat) {
 	isEncrypted := core.IsEncrypted()
 	root := cli.DefaultChatState()
 	hasOwnSecurity := isEncrypted && !s.usesSaved(cmd)
-	isSecond := cmd.Flags().Changed("state") && !hasOwnSecurity && !s.background
+	last, _ := ReadLastRun(root) // a damaged record is replaced
+	replacesLast := s.choseSaved && last.value("state") == string(s.passphrases(cmd))
+	isSecond := cmd.Flags().Changed("state") && !hasOwnSecurity && !s.background && !replacesLast
 	if !s.isPerson(cmd) || isSecond || dir == "" || root == "" {
 		return
 	}
 	run := LastRun{Dir: cli.Absolute(dir), IsEncrypted: isEncrypted, Flags: s.flagsExcept(profileFlags, guestFlags)}
-	last, _ := ReadLastRun(root) // a damaged record is replaced
 	if !s.open && isBesideOther(dir) {
 		s.notices = append(s.notices, "You already have a chat running, with other security options or another cluster. "+
 			"This one has a different identity and history. To reach the running chat, quit and run zyre chat --open.")

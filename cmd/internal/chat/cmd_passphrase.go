@@ -124,8 +124,8 @@ func (s *settings) compareWithLast(cmd *cobra.Command, security *zyre.Security) 
 	switch {
 	case s.usesSaved(cmd) && !s.choseSaved:
 		source = "saved by the window"
-		remedy = "copy that file over " + secrets.ChatPassphrase + ", and start again. " +
-			"Otherwise, run zyre chat --open --secret-file " + ours + " once"
+		remedy = "copy that file over the former, and start again. " +
+			"If not, run zyre chat --open --secret-file " + ours + " once, with your other options"
 	case !cmd.Flag(secretFlag).Changed:
 		source = "from " + lifecycle.FlagVariables[secretFlag]
 		remedy = "set the variable to that file, and start again"

@@ -77,6 +77,7 @@ func (s *collectorConn) measure(c *hooks.LogCollector) {
 	c.IsConnected = s.subs.Len() > 0 || c.Confirmed < s.queuedUpTo
 	c.IsFailing = s.ack.IsFailing
 	c.IsTail = s.isTail.Load()
+	c.SendsAcks = s.hasAsked
 	c.Steps = a.steps
 }
 
@@ -88,8 +89,11 @@ func (s *collectorConn) takeExtension(frame []byte) bool {
 		ack.Seq = max(s.ack.Seq, min(ack.Seq, s.queuedUpTo)) // It can neither go back nor cover unsent records.
 		s.ack = ack
 		s.confirm(ack.Seq, ack.Seq)
+		s.delayed.release(ack.Seq)
 	case string(frame) == subscribe+logack.Request:
 		s.isStore.Store(true)
+	case string(frame) == subscribe+logack.Commit:
+		s.canDelay.Store(true)
 	case string(frame) == subscribe+logack.NoStore:
 		s.isTail.Store(true)
 	default:

@@ -43,6 +43,9 @@ type Reporter struct {
 	cutShort atomic.Bool // records were dropped for that reason
 	confirms atomic.Bool // somebody waits for records to arrive: see progress
 
+	isHurried atomic.Bool   // see hooks.Reporter.Hurry
+	changed   chan struct{} // see hooks.Reporter.Changed
+
 	// switchMu is held while the observers change. Lock order: switchMu, the node's lock, mu.
 	switchMu      sync.Mutex
 	stopEvents    func()        // nil while off; guarded by switchMu
@@ -67,6 +70,9 @@ type Reporter struct {
 	scratch  []byte // a RECORD, to avoid allocations
 
 	stores, tails hooks.LogReach
+	// delaying lists the connections whose collectors may delay lines. One that has closed with delayed lines
+	// stays until another replaces it.
+	delaying []*collectorConn
 }
 
 type reporterHooks = hooks.Slot[hooks.Reporter]
@@ -79,7 +85,10 @@ func Attach(n *zyre.Node, o Options) *Reporter {
 	o.Logger = cmp.Or(o.Logger, n.Logger())
 	r := &Reporter{node: n, network: n.Network(), id: n.ID(), name: n.Name(), opt: o, wantsMessages: o.Messages}
 	hooks.Of(r).Progress = r.progress
+	r.changed = make(chan struct{}, 1)
 	hooks.Of(r).Hold = r.hold
+	hooks.Of(r).Hurry = r.hurry
+	hooks.Of(r).Changed = r.changed
 	hooks.Of(r).Unsubscribed = r.unsubscribed
 	hooks.Of(r).Reserve = r.reserve
 	hooks.Of(r).LogAt = r.logAt
@@ -180,6 +189,7 @@ func (r *Reporter) Close() { r.closeBy(time.Time{}) }
 // closeBy is Close for a caller that has a deadline, unless that is zero.
 func (r *Reporter) closeBy(deadline time.Time) {
 	r.awaitDelivery(deadline)
+	r.awaitReplacement()
 	r.switchMu.Lock()
 	r.halt(errClosed)
 	r.closed = true

@@ -14,6 +14,10 @@ type Reporter struct {
 	// Hold keeps the lines after a sequence number in the buffer, whatever its limits, and asks collectors to
 	// acknowledge what they commit. The caller must stay below MaxHeldLog.
 	Hold func(after uint64)
+	// Hurry asks the collectors to commit the lines that they have delayed, and to delay no further ones.
+	Hurry func()
+	// Changed is signaled when a collector acknowledges records, subscribes or disconnects.
+	Changed chan struct{}
 	// Unsubscribed returns the peers whose collectors are not connected, and were not sent the last line.
 	// Only ID and HasRefused are set.
 	Unsubscribed func() []Pending
@@ -45,6 +49,7 @@ type LogCollector struct {
 	Peer        zre.ID
 	IsTail      bool
 	IsConnected bool
+	SendsAcks   bool   // Reporter.Changed reports each change of Confirmed
 	IsFailing   bool   // it reports that it cannot store
 	Arrived     uint64 // the last record that has reached its host
 	Confirmed   uint64 // the last record that it has committed; without acknowledgments, the same as Arrived

@@ -4,14 +4,27 @@ package logack
 
 import "encoding/binary"
 
-// A collector announces what it does with records by subscribing to one of these, in the same write as to records.
+// A collector announces what it does with records by subscribing to these, in the same write as to records.
 const (
 	// Request is also the message that asks for acknowledgments, for the rest of a connection. A collector that
 	// subscribes to it stores all records.
 	Request = "\xaa\xa2\x03"
 	// NoStore matches no message. A collector that subscribes to it stores nothing.
 	NoStore = "\xaa\xa2\x05"
+	// Commit is also the message that asks for a commit now, and for its acknowledgment. A collector that subscribes
+	// to it understands FlagKept.
+	Commit = "\xaa\xa2\x06"
 )
+
+// FlagKept is a flag of a RECORD. It means that the reporter keeps the record until this collector acknowledges it,
+// so that the collector may delay its commit.
+const FlagKept = 2
+
+// IsKept reports whether frame is a RECORD with FlagKept.
+func IsKept(frame []byte) bool {
+	const recordHead, recordFlagsAt = "\xaa\xa2\x02", 5
+	return len(frame) > recordFlagsAt && string(frame[:len(recordHead)]) == recordHead && frame[recordFlagsAt]&FlagKept != 0
+}
 
 // A Tail is a collector.Sink that only displays records.
 type Tail interface{ StoresNothing() }

@@ -13,8 +13,8 @@ const (
 	maxUnreadAcks = 4096
 )
 
-// acks tells the reporters that have asked for it which of their records the Sink has stored. It is safe for
-// concurrent use.
+// acks tells reporters which of their records the Sink has stored, if they have asked for that or keep the records.
+// It is safe for concurrent use.
 type acks struct {
 	mu        sync.Mutex
 	stored    uint64 // how many records of the queue are stored
@@ -34,7 +34,9 @@ func newAcks() *acks {
 func (a *acks) request(in *reporterConn) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.send(in, a.sent[in])
+	latest := a.sent[in]
+	a.sent[in] = latest
+	a.send(in, latest)
 }
 
 // forget removes a connection that has closed.
@@ -45,14 +47,16 @@ func (a *acks) forget(in *reporterConn) {
 	delete(a.due, in)
 }
 
-// schedule adds an acknowledgment, if the reporter has asked for them.
-func (a *acks) schedule(in *reporterConn, ack dueAck) {
+// schedule adds an acknowledgment if it is expected, or if the reporter has asked for all.
+func (a *acks) schedule(in *reporterConn, ack dueAck, isExpected bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if _, hasAsked := a.sent[in]; hasAsked {
+	if _, hasAsked := a.sent[in]; hasAsked || isExpected {
 		due := a.due[in]
 		a.due[in] = append(due[:min(len(due), maxDue-1)], ack)
-		a.sendDue(in)
+		if ack.position <= a.stored {
+			a.sendDue(in)
+		}
 	}
 }
 
@@ -64,7 +68,10 @@ func (a *acks) isAwaited(in *reporterConn) bool {
 }
 
 // appended handles the result of passing that many records to the Sink.
-func (a *acks) appended(records int, err error) {
+//
+// During a backlog, it answers only the reporters that have asked, because they stay until they have the answer.
+// Another one's program may have exited with records in its socket, and an answer would reset the connection.
+func (a *acks) appended(records int, err error, hasBacklog bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if isFailing := err != nil; isFailing != a.isFailing {
@@ -76,7 +83,9 @@ func (a *acks) appended(records int, err error) {
 	if err == nil {
 		a.stored += uint64(records)
 		for in := range a.due {
-			a.sendDue(in)
+			if _, hasAsked := a.sent[in]; hasAsked || !hasBacklog {
+				a.sendDue(in)
+			}
 		}
 	}
 }
@@ -98,7 +107,9 @@ func (a *acks) sendDue(in *reporterConn) {
 
 // send sends an acknowledgment without blocking. The caller must hold mu.
 func (a *acks) send(in *reporterConn, seq uint64) {
-	a.sent[in] = seq
+	if _, hasAsked := a.sent[in]; hasAsked {
+		a.sent[in] = seq
+	}
 	in.conn.Queue(logack.Ack{Seq: seq, IsFailing: a.isFailing}.Encode(), nil)
 	in.conn.Flush()
 	if unread, _ := in.conn.Queued(); unread > maxUnreadAcks {

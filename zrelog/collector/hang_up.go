@@ -45,6 +45,7 @@ func (in *reporterConn) drain() {
 	var quiet, waited time.Duration
 	for quiet < drainQuiet+2*in.conn.RoundTrip() && waited < maxDrainWait && last-first < maxDrainBytes {
 		isAbandoned := in.c.ctx.Err() != nil
+		in.c.queue.hurry()
 		time.Sleep(drainPoll)
 		read, _ := in.conn.Moved()
 		awaitsCommit := read == last && in.c.acks.isAwaited(in) // A reporter that keeps sending uses up its time.

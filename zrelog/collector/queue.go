@@ -4,6 +4,7 @@ import (
 	"context"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/zrelog"
@@ -21,6 +22,9 @@ type queue struct {
 	bytes int
 	adds  []queueAdd   // the parts of list
 	room  clock.Signal // broadcast when there is room
+	isDue bool         // list must not wait for commitInterval
+
+	takenAt time.Time // when take last returned records; used only by take
 }
 
 // queueAdd is the size of the records that one call has added.
@@ -59,11 +63,11 @@ func countValues(v any) (n int) {
 func (q *queue) full() bool { return len(q.list) >= q.maxRecords || q.bytes >= q.maxBytes }
 
 // put waits for room and adds records with that size. If ctx ends, it drops them and reports false.
-func (q *queue) put(ctx context.Context, records []zrelog.Record, bytes int) bool {
+func (q *queue) put(ctx context.Context, records []zrelog.Record, bytes int, u urgency) bool {
 	for ctx.Err() == nil {
 		q.mu.Lock()
 		if !q.full() {
-			q.add(records, bytes)
+			q.add(records, bytes, u)
 			q.mu.Unlock()
 			return true
 		}
@@ -78,53 +82,80 @@ func (q *queue) put(ctx context.Context, records []zrelog.Record, bytes int) boo
 }
 
 // try adds records if there is room.
-func (q *queue) try(records []zrelog.Record, bytes int) bool {
+func (q *queue) try(records []zrelog.Record, bytes int, u urgency) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if q.full() {
 		return false
 	}
-	q.add(records, bytes)
+	q.add(records, bytes, u)
 	return true
 }
 
 // add appends records, and wakes take. The caller must hold mu.
-func (q *queue) add(records []zrelog.Record, bytes int) {
+func (q *queue) add(records []zrelog.Record, bytes int, u urgency) {
+	wasEmpty := len(q.list) == 0
 	q.list = append(q.list, records...)
 	q.added.Add(uint64(len(records)))
 	q.bytes += bytes
 	q.adds = append(q.adds, queueAdd{len(records), bytes})
-	q.signal()
+	q.isDue = q.isDue || u == urgent || (u == routine && wasEmpty) || q.full()
+	if q.isDue || wasEmpty {
+		q.signal()
+	}
+}
+
+// hurry ends the delay of the waiting records.
+func (q *queue) hurry() {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if len(q.list) > 0 {
+		q.isDue = true
+		q.signal()
+	}
+}
+
+// hasBacklog reports whether records are waiting only because the Sink is busy.
+func (q *queue) hasBacklog() bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return q.isDue
 }
 
 // signal wakes take.
 func (q *queue) signal() { clock.Wake(q.ready) }
 
-// take waits for records and removes about batch of them, reusing the memory of used. It returns nil if
+// take waits until records are due, and removes about batch of them, reusing the memory of used. It returns nil if
 // the queue is closed and empty, or if ctx is done.
 //
 // Taking all of them would stop the reading for as long as a slow Sink needs for a full queue, and
 // reporters could not tell that from a collector that is stuck.
 func (q *queue) take(ctx context.Context, used []zrelog.Record, batch int) []zrelog.Record {
+	clear(used)
+	var groupEnds <-chan time.Time
 	for {
 		select {
 		case <-q.ready:
+		case <-groupEnds:
 		case <-q.closed:
 		case <-ctx.Done():
 			return nil
 		}
+		delay := commitInterval - time.Since(q.takenAt)
+		isClosed := clock.IsClosed(q.closed)
+		var list []zrelog.Record
 		q.mu.Lock()
-		clear(used)
-		list := q.remove(used[:0], batch)
-		if len(list) > 0 {
+		if q.isDue || delay <= 0 || isClosed {
+			list = q.remove(used[:0], batch)
+			q.isDue = len(q.list) > 0
 			q.room.Broadcast()
+		} else if len(q.list) > 0 {
+			groupEnds = time.After(delay)
 		}
 		q.mu.Unlock()
-		if len(list) > 0 {
+		if len(list) > 0 || isClosed {
+			q.takenAt = time.Now()
 			return list
-		}
-		if clock.IsClosed(q.closed) {
-			return nil
 		}
 	}
 }

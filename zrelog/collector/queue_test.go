@@ -23,7 +23,7 @@ func TestAFullQueueHasRoomAfterOneBatch(t *testing.T) {
 		for i := range records {
 			records[i].Seq = seq + uint64(i)
 		}
-		isAdded := q.try(records, 10)
+		isAdded := q.try(records, 10, urgent)
 		if isAdded {
 			seq += 3
 		}

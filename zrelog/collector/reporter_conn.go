@@ -43,6 +43,7 @@ type reporterConn struct {
 	from  nodeRun         // the run that this connection reports for; zero before its first RECORD
 	name  string          // the name of from.node
 	list  []zrelog.Record // scratch
+	last  uint64          // the Seq of the latest RECORD
 
 	isReceiving atomic.Bool // Receive is running
 
@@ -88,7 +89,7 @@ func (c *Collector) prefixes() (list [][]byte) {
 	if _, isTail := c.cfg.Sink.(logack.Tail); isTail {
 		list = append(list, []byte(logack.NoStore))
 	} else if c.cfg.Level == 0 || c.cfg.Level >= zrelog.Debug {
-		list = append(list, []byte(logack.Request))
+		list = append(list, []byte(logack.Request), []byte(logack.Commit))
 	}
 	return list
 }
@@ -100,10 +101,16 @@ func (in *reporterConn) Receive(conn *link.Conn, b *link.Batch) {
 	defer in.isReceiving.Store(false)
 	list := in.list[:0]
 	bytes, at := 0, c.now()
+	u, expectsAck := routine, false
 	for i := range b.Len() {
 		frame := b.Head(i)
-		if string(frame) == logack.Request {
+		switch string(frame) {
+		case logack.Request:
 			c.acks.request(in)
+			continue
+		case logack.Commit:
+			u = urgent
+			expectsAck = true
 			continue
 		}
 		list = append(list, zrelog.Record{})
@@ -129,6 +136,9 @@ func (in *reporterConn) Receive(conn *link.Conn, b *link.Batch) {
 		in.names.correct(r)
 		r.Received = at
 		bytes += len(frame) + expansion(r)
+		isKept := logack.IsKept(frame)
+		u = max(u, urgencyOf(r, isKept))
+		expectsAck = expectsAck || isKept
 	}
 	c.counts.received.Add(uint64(len(list)))
 	in.list = list
@@ -136,28 +146,31 @@ func (in *reporterConn) Receive(conn *link.Conn, b *link.Batch) {
 		in.list = nil
 	}
 	if len(list) > 0 {
-		in.enqueue(list, bytes)
+		in.enqueue(list, bytes, u)
+	}
+	if in.last > 0 && !c.unstored.Load() {
+		c.acks.schedule(in, dueAck{seq: in.last, position: c.queue.added.Load()}, expectsAck)
+	}
+	if u == urgent { // The list may have had only duplicates of delayed lines.
+		c.queue.hurry()
 	}
 	clear(list)
 }
 
 // enqueue queues the records that are new. Connections take turns, so that a record counts as a duplicate only
 // if its original is in the queue or stored, even if a reporter has reconnected while the queue was full.
-func (in *reporterConn) enqueue(list []zrelog.Record, bytes int) {
+func (in *reporterConn) enqueue(list []zrelog.Record, bytes int, u urgency) {
 	c := in.c
-	last := list[len(list)-1].Seq
-	if last > 0 {
+	if last := list[len(list)-1].Seq; last > 0 {
+		in.last = last
 		c.mu.Lock()
 		c.resume(c.ctx, in.from) // before the turn, because the Sink may be slow
 		c.mu.Unlock()
 	}
 	c.turn <- struct{}{}
 	defer func() { <-c.turn }()
-	if fresh := c.dedupe(c.ctx, list); len(fresh) > 0 && !c.queue.put(c.ctx, fresh, bytes) {
+	if fresh := c.dedupe(c.ctx, list); len(fresh) > 0 && !c.queue.put(c.ctx, fresh, bytes, u) {
 		c.unstored.Store(true)
-	}
-	if last > 0 && !c.unstored.Load() {
-		c.acks.schedule(in, dueAck{seq: last, position: c.queue.added.Load()})
 	}
 }
 
@@ -240,6 +253,7 @@ func (in *reporterConn) Closed(conn *link.Conn, err error) {
 	c := in.c
 	defer c.work.Done()
 	c.acks.forget(in)
+	c.queue.hurry()
 	if errors.Is(err, link.ErrTooLarge) || errors.Is(err, link.ErrProtocol) {
 		c.counts.malformed.Add(1)
 		c.closeWith(conn, err)

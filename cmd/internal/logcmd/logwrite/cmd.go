@@ -91,7 +91,8 @@ func (f *writeFlags) run(cmd *cobra.Command, args []string) error {
 	}
 	return f.mesh.WithNode(cmd, func(ctx context.Context, node *zyre.Node, _ *console.Printer) error {
 		w := &writer{level: level, attrs: attrs}
-		w.delivery = delivery{node: node, reporter: f.mesh.Reporter(), wait: f.wait, requireStore: f.requireStore, stderr: cmd.ErrOrStderr()}
+		w.delivery = delivery{node: node, reporter: f.mesh.Reporter(), wait: f.wait, requireStore: f.requireStore}
+		w.stderr = cmd.ErrOrStderr()
 		w.reporter.SetLevel(zrelog.Debug)
 		text := strings.Join(args, " ")
 		switch {

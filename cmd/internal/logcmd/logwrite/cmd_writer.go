@@ -47,15 +47,15 @@ func (w *writer) deliver(ctx context.Context, grace time.Duration, produce func(
 		_ = clock.Sleep(reading, grace) // It ends early if the delivery does.
 		stopReading()
 	})()
-	inputEnded := make(chan struct{})
+	ended := make(chan struct{})
 	var err error
 	go func() {
 		defer stopReading()
 		defer close(w.ended)
-		err = w.run(ctx, reading, inputEnded)
+		err = w.run(ctx, reading, ended)
 	}()
 	readErr := produce(reading)
-	close(inputEnded)
+	close(ended)
 	<-w.ended
 	switch {
 	case errors.Is(err, ErrNoCollector):
@@ -64,7 +64,7 @@ func (w *writer) deliver(ctx context.Context, grace time.Duration, produce func(
 		return err
 	case w.isRefused:
 		return errNodeStopped
-	case w.isLossy || w.stored < w.last:
+	case w.isLossy || w.latest.stored < w.latest.last:
 		w.warnf("lines were not stored: only \"zyre log tail\", or a collector that filters them, has answered; use --require-store to make that an error")
 	}
 	if readErr != nil {
@@ -96,8 +96,14 @@ func graceOf(r io.Reader) time.Duration {
 
 // send delivers a text from the command line.
 func (w *writer) send(ctx context.Context, text string) error {
+	return w.deliverArgument(ctx, func() { w.write(time.Now(), w.level, text, w.attrs) })
+}
+
+// deliverArgument delivers the lines that produce writes for a text from the command line.
+func (w *writer) deliverArgument(ctx context.Context, produce func()) error {
+	w.isArgument = true
 	return w.deliver(ctx, 0, func(context.Context) error {
-		w.write(time.Now(), w.level, text, w.attrs)
+		produce()
 		return nil
 	})
 }

@@ -2,6 +2,7 @@ package logwrite
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
@@ -39,10 +40,12 @@ func (l *lateCollectors) stop() {
 func (d *delivery) serveLate(ctx context.Context, oldest uint64, isServed bool) {
 	l := &d.late
 	if oldest == 1 || l.ended == nil {
-		l.inTime = len(d.recipients)
+		l.inTime = len(d.connected)
 	}
+	// A script's line does not wait long for a collector that cannot store, so it must find the others first.
+	needsOthers := d.isArgument && slices.ContainsFunc(d.latest.recipients, func(r *recipient) bool { return r.IsFailing })
 	switch {
-	case l.ended == nil && d.delivered > 0:
+	case l.ended == nil && (d.delivered > 0 || needsOthers):
 		l.ended = make(chan struct{})
 		ctx, l.cancel = context.WithCancel(ctx)
 		go func() {
@@ -53,7 +56,7 @@ func (d *delivery) serveLate(ctx context.Context, oldest uint64, isServed bool) 
 	case l.isActive() && isServed:
 		l.isServed = true
 		hooks.Of(d.reporter).Reserve(0)
-		if tooLate := len(d.recipients) - l.inTime; tooLate > 0 && d.holdsLines {
+		if tooLate := len(d.connected) - l.inTime; tooLate > 0 && d.holdsLines {
 			const form = "%s connected too late for the first lines: only the last %d MiB are kept for late collectors"
 			d.warnf(form, console.Count(tooLate, "collector"), maxKept>>20)
 		}

@@ -64,7 +64,7 @@ func startPipeline(lan *zyretest.LAN, wait time.Duration, requireStore bool) *pi
 		reporter := zrelog.Attach(node, zrelog.Options{Records: 64}) // Only holding keeps more lines.
 		defer reporter.Close()
 		defer r.Close()
-		w := writer{delivery: delivery{node: node, reporter: reporter, wait: wait, requireStore: requireStore, stderr: &p.stderr}}
+		w := writer{delivery: delivery{node: node, reporter: reporter, wait: wait, requireStore: requireStore, warnings: warnings{stderr: &p.stderr}}}
 		p.result <- w.copy(signaled, r)
 		return nil
 	})
@@ -303,13 +303,15 @@ func TestACollectorThatKeepsReconnectingTimesOut(t *testing.T) {
 		lan.Host("writer", func(ctx context.Context, _ string) error {
 			node := check.Must(zyre.Start(ctx, zyre.Config{Discard: true}))
 			defer node.Close(ctx)
-			d := delivery{node: node, stderr: &stderr, last: 1, recipients: map[zyre.ID]*recipient{}, departed: map[zyre.ID]*recipient{}}
+			d := delivery{node: node, warnings: warnings{stderr: &stderr}, latest: situation{input: inputEnded, last: 1}}
 			var err error
 			for i := 0; i < 100 && err == nil; i++ {
 				d.track(nil)
 				d.track([]hooks.LogCollector{{IsConnected: true, Steps: i}})
+				if next := decide(&d.latest); next.hasFailed {
+					err = next.timedOut[0].timeoutError()
+				}
 				time.Sleep(time.Second)
-				_, err = d.awaited(0)
 			}
 			result <- err
 			return nil

@@ -33,12 +33,11 @@ func newParsingWriter(out *writer) *parsingWriter {
 
 // send delivers the records of a text from the command line.
 func (w *parsingWriter) send(ctx context.Context, text string) error {
-	return w.out.deliver(ctx, 0, func(context.Context) error {
+	return w.out.deliverArgument(ctx, func() {
 		for line := range strings.FieldsFuncSeq(text, func(r rune) bool { return r == '\r' || r == '\n' }) {
 			w.parser.Add(line, time.Now())
 		}
 		w.parser.Release()
-		return nil
 	})
 }
 

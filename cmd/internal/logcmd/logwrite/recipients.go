@@ -13,11 +13,6 @@ import (
 )
 
 const (
-	// idleTimeout is how long a known collector may accept no records.
-	idleTimeout = 10 * time.Second
-	// busyTimeout replaces it while the collector's node responds. A collector with a slow database or
-	// terminal reads in bursts, and TCP reveals its progress only in large steps.
-	busyTimeout = time.Minute
 	// maxFruitless is after how many connections without a confirmation a further one is no longer progress.
 	maxFruitless = 5
 	// maxDeparted limits the collectors whose fruitless connections are remembered.
@@ -31,17 +26,78 @@ type recipient struct {
 	name      string
 	due       uint64    // the last line when it was last seen
 	movedAt   time.Time // its latest progress
-	isLeftOut bool      // it has timed out, and has confirmed nothing since
+	isLeftOut bool      // it has timed out, and has not recovered
 	fruitless int       // its connections that have closed with lines due, since it last confirmed more
+
+	idle         time.Duration // without progress, since the input was last open
+	isResponsive bool          // its node answers
 }
 
-// track updates the recipients.
+func (r *recipient) isStoring() bool { return !r.IsTail && !r.IsFailing }
+
+// timeoutError describes a recipient that has timed out.
+func (r *recipient) timeoutError() error {
+	if r.IsFailing {
+		return fmt.Errorf("%s has not stored the lines: check its disk space and database", r.name)
+	}
+	return stalledError(r.name, r.idle)
+}
+
+// recipients contains the collectors of a delivery. The zero value is empty.
+type recipients struct {
+	connected map[zyre.ID]*recipient
+	departed  map[zyre.ID]*recipient // see noteDeparture
+}
+
+// allSendAcks reports whether the reporter signals all progress.
+func (all *recipients) allSendAcks() bool {
+	for _, r := range all.connected {
+		if !r.SendsAcks {
+			return false
+		}
+	}
+	return true
+}
+
+// observe updates the recipients and the situation.
+func (d *delivery) observe(input inputState) hooks.LogProgress {
+	last, isFull := d.buffer.state()
+	p := hooks.Of(d.reporter).Progress()
+	if d.requireStore {
+		p.Collectors = slices.DeleteFunc(p.Collectors, func(c hooks.LogCollector) bool { return c.IsTail })
+		p.Tails = hooks.LogReach{}
+	}
+	switch {
+	case isFull:
+		input = max(input, inputFull)
+	case !p.Stores.HasConnected && !p.Tails.HasConnected:
+		input = max(input, inputUnserved)
+	}
+	if input == inputOpen || d.latest.input == inputOpen {
+		d.blockedAt = time.Now()
+	}
+	if last != d.latest.last || d.latest.input < inputFull {
+		d.readAt = time.Now()
+	}
+	d.latest = situation{
+		input: input, unread: time.Since(d.readAt), wait: d.wait, connectTime: lookup.ConnectTime(d.node),
+		last: last, stored: p.Stores.Confirmed, displayed: p.Tails.Confirmed,
+	}
+	d.track(p.Collectors)
+	return p
+}
+
+// track updates the recipients, and lists those that have not timed out in the situation.
 func (d *delivery) track(collectors []hooks.LogCollector) {
-	for id, r := range d.recipients {
+	if d.connected == nil {
+		d.recipients = recipients{connected: map[zyre.ID]*recipient{}, departed: map[zyre.ID]*recipient{}}
+	}
+	d.latest.recipients = nil
+	for id, r := range d.connected {
 		if slices.ContainsFunc(collectors, func(c hooks.LogCollector) bool { return c.Peer == id && c.IsConnected }) {
 			continue
 		}
-		delete(d.recipients, id)
+		delete(d.connected, id)
 		if !r.IsTail && r.Confirmed < r.due {
 			d.noteDeparture(r)
 		}
@@ -59,14 +115,22 @@ func (d *delivery) track(collectors []hooks.LogCollector) {
 			d.warnf("%s cannot store records at the moment", r.name)
 		}
 		// The node's own records keep arriving after the last line, which is not progress.
-		isArriving := r.Arrived < d.last && (c.Arrived != r.Arrived || c.Steps != r.Steps)
+		isArriving := r.Arrived < d.latest.last && (c.Arrived != r.Arrived || c.Steps != r.Steps)
 		if (isArriving && r.fruitless < maxFruitless) || c.Confirmed != r.Confirmed {
 			r.movedAt = time.Now()
 			d.pause = 0
 		}
-		r.isLeftOut = r.isLeftOut && c.Confirmed == r.Confirmed
+		// A tail that is still behind would block the input again, as when somebody turns a page in less.
+		hasRecovered := c.Confirmed != r.Confirmed && (!c.IsTail || c.Arrived >= d.delivered)
+		r.isLeftOut = r.isLeftOut && !hasRecovered
 		r.LogCollector = c
-		r.due = d.last
+		r.due = d.latest.last
+		r.idle = min(time.Since(d.blockedAt), time.Since(r.movedAt))
+		peer, isHere := d.node.Peer(r.Peer)
+		r.isResponsive = isHere && peer.State == zyre.Ready
+		if !r.isLeftOut {
+			d.latest.recipients = append(d.latest.recipients, r)
+		}
 	}
 }
 
@@ -84,7 +148,7 @@ func (d *delivery) noteDeparture(r *recipient) {
 
 // recipientOf returns the recipient for a connected collector.
 func (d *delivery) recipientOf(id zyre.ID) *recipient {
-	if r := d.recipients[id]; r != nil {
+	if r := d.connected[id]; r != nil {
 		return r
 	}
 	peer, _ := d.node.Peer(id)
@@ -94,65 +158,8 @@ func (d *delivery) recipientOf(id zyre.ID) *recipient {
 		r.movedAt = time.Now()
 		r.isLeftOut = false
 	}
-	d.recipients[id] = r
+	d.connected[id] = r
 	return r
-}
-
-// awaited returns the recipients that have not timed out. It returns an error if the last one times out, unless all
-// lines are confirmed.
-func (d *delivery) awaited(confirmed uint64) (list []*recipient, err error) {
-	var timeouts []error
-	for _, r := range d.recipients {
-		if r.isLeftOut {
-			continue
-		}
-		if err := d.checkIdle(r); err != nil {
-			r.isLeftOut = true
-			timeouts = append(timeouts, err)
-		} else {
-			list = append(list, r)
-			d.seenAt = time.Now()
-		}
-	}
-	if len(list) == 0 && len(timeouts) > 0 && confirmed < d.last {
-		return nil, timeouts[0]
-	}
-	for _, err := range timeouts {
-		d.warnf("%v; it may miss lines", err)
-	}
-	return list, nil
-}
-
-// checkIdle returns an error if r has timed out.
-func (d *delivery) checkIdle(r *recipient) error {
-	idle := min(time.Since(d.blockedAt), time.Since(r.movedAt))
-	switch {
-	case r.Confirmed >= d.last || idle <= d.timeoutOf(r):
-		return nil
-	case r.IsFailing:
-		return fmt.Errorf("%s has not stored the lines: check its disk space and database", r.name)
-	}
-	return stalledError(r.name, idle)
-}
-
-// timeoutOf returns how long r may make no progress.
-func (d *delivery) timeoutOf(r *recipient) time.Duration {
-	isStored := d.stored >= d.last
-	// Further waiting would not get more lines to r, and its answer is not worth a long wait.
-	awaitsOnlyCommit := r.Arrived >= d.last && (d.isStopping || d.hasEnded && isStored)
-	timeout := idleTimeout + lookup.ConnectTime(d.node)
-	switch peer, isHere := d.node.Peer(r.Peer); {
-	case r.IsFailing && (awaitsOnlyCommit || d.isStopping):
-		return 0
-	case awaitsOnlyCommit, r.IsFailing && isStored:
-		return timeout
-	case isHere && peer.State == zyre.Ready:
-		timeout = busyTimeout
-	}
-	if d.isStopping {
-		return timeout
-	}
-	return max(d.wait, timeout)
 }
 
 func stalledError(who string, idle time.Duration) error {

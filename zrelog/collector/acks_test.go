@@ -50,3 +50,27 @@ func TestARepeatedRecordIsAcknowledgedOnlyWhenItIsStored(t *testing.T) {
 		}
 	}
 }
+
+// kept returns a RECORD with logack.FlagKept.
+func kept(record []byte) []byte {
+	record[5] |= logack.FlagKept
+	return record
+}
+
+func TestAKeptLineIsNotAcknowledgedDuringABacklog(t *testing.T) {
+	t.Parallel()
+	sink := &memory{block: make(chan struct{})}
+	c := collect(t, mesh(t), Config{Sink: sink, Batch: 1})
+	p := dial(t, c, link.Config{})
+	check.Eventually(t, "the Sink is busy", func() bool {
+		p.send(line(stranger, 1, 1, "first"))
+		return c.Stats().Duplicates > 0
+	})
+	for seq := uint64(2); seq <= 3; seq++ {
+		before := c.Stats().Waiting
+		p.send(kept(line(stranger, 1, seq, "kept")), []byte(logack.Commit))
+		check.Eventually(t, "it is queued", func() bool { return c.Stats().Waiting > before })
+	}
+	close(sink.block)
+	check.Equal(t, "the first acknowledgment", p.awaitAck(t, func(logack.Ack) bool { return true }), logack.Ack{Seq: 3})
+}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
+	"github.com/zyremesh/go-zyre/zrelog/internal/goodbye"
 	"github.com/zyremesh/go-zyre/zrelog/story"
 )
 
@@ -26,6 +27,10 @@ type recordID struct {
 
 func idOf(r *zrelog.Record) recordID {
 	return recordID{run{r.Node, r.Run}, r.Seq, r.Time, r.Received, r.Peer, r.Event}
+}
+
+func (id *recordID) isBackdated() bool {
+	return goodbye.IsBackdated(&zrelog.Record{Event: id.event, Time: id.time, Run: id.run.run})
 }
 
 // An arrival is the change of a newly stored record.

@@ -86,3 +86,34 @@ func TestAPeriodWithTooManyRecordsSaysSo(t *testing.T) {
 	check.Equal(t, "lines", s.search(0, "only=log"), "node-1: jammed")
 	check.Equal(t, "rows before the crowd", s.search(70*time.Minute, "only=notable"), "node-2 left; node-1: jammed")
 }
+
+func TestBackdatedLinesKeepTheirTimeAndAreNoSignOfLife(t *testing.T) {
+	for _, isLoaded := range []bool{false, true} {
+		s := serve(t, Options{})
+		s.put(100*time.Minute, 1, enterOf(2))
+		s.put(99*time.Minute, 1, enterOf(3))
+		s.put(90*time.Minute, 1, goodbyeOf(2))
+		s.put(40*time.Minute, 1, zrelog.Record{Text: "middle"})
+		s.put(time.Second, 1, zrelog.Record{Text: "last"})
+		if isLoaded {
+			s.connected(0)
+		}
+		var forwarded []zrelog.Record
+		for i, line := range []struct {
+			ago  time.Duration
+			node byte
+			text string
+		}{{30 * time.Minute, 2, "again"}, {time.Hour, 2, "again"}, {50 * time.Minute, 4, "unknown"}} {
+			forwarded = append(forwarded, zrelog.Record{
+				Time: now.Add(-line.ago).UnixNano(), Received: now.UnixNano(), Run: now.UnixNano(), Seq: uint64(i + 1),
+				Node: id(line.node), Name: fmt.Sprint("node-", line.node), Level: zrelog.Info, Text: line.text,
+			})
+		}
+		check.NoError(t, s.store.Append(t.Context(), forwarded))
+		s.page.Stored(forwarded)
+		check.Equal(t, "nodes now", s.connected(0), "node-1 node-3")
+		check.Equal(t, "rows", s.search(0, "only=log"), "node-1: last; node-2: again; node-1: middle; node-4: unknown; node-2: again")
+		check.Equal(t, "rows until then", s.search(45*time.Minute, "only=log"), "node-4: unknown; node-2: again")
+		check.Equal(t, "nodes then", s.connected(45*time.Minute), "node-1 node-3")
+	}
+}

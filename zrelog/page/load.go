@@ -15,7 +15,7 @@ func (h *history) load(ctx context.Context, from, until time.Time) (*period, err
 	if until.Before(p.loadedAt) {
 		p.until = until
 	}
-	changes, err := p.readChanges(ctx, s)
+	changes, backdated, err := p.readChanges(ctx, s)
 	if err != nil {
 		return nil, err
 	}
@@ -41,8 +41,8 @@ func (h *history) load(ctx context.Context, from, until time.Time) (*period, err
 	}
 	p.begin(p.story)
 	p.story.OnDrop(p.noteDropped)
-	for i := range changes {
-		p.story.Add(changes[i])
+	for _, c := range slices.Concat(changes, backdated) {
+		p.story.Add(c)
 	}
 	p.changes = slices.Concat(primed, slices.DeleteFunc(changes, func(c *story.Change) bool { return !kept(c) }))
 	return p, nil

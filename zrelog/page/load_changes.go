@@ -49,8 +49,8 @@ type part struct {
 }
 
 // readChanges returns the changes of p, sorted by the collector's clock. If there are too many, it
-// returns the latest, and shortens p.
-func (p *period) readChanges(ctx context.Context, s store.Store) ([]*story.Change, error) {
+// returns the latest, and shortens p. Backdated lines are separate, because they show nothing about the nodes.
+func (p *period) readChanges(ctx context.Context, s store.Store) (changes, backdated []*story.Change, err error) {
 	newPart := func(limit int, text string, events ...zrelog.Event) *part {
 		return &part{filter: store.Filter{Since: p.from, Until: p.lastFiled(), Limit: limit, Text: text, Events: events}}
 	}
@@ -78,7 +78,7 @@ func (p *period) readChanges(ctx context.Context, s store.Store) ([]*story.Chang
 	var all []*storedChange
 	for _, each := range append(others, connections) {
 		if each.err != nil {
-			return nil, each.err
+			return nil, nil, each.err
 		}
 		all = append(all, each.changes...)
 	}
@@ -89,8 +89,13 @@ func (p *period) readChanges(ctx context.Context, s store.Store) ([]*story.Chang
 		if c.id.received > recent {
 			p.loaded[c.id] = true
 		}
+		if c.id.isBackdated() {
+			backdated = append(backdated, &c.change)
+		}
 	}
-	return byCollectorTime(all), nil
+	slices.Reverse(backdated) // They were read from the latest.
+	all = slices.DeleteFunc(all, func(c *storedChange) bool { return c.id.isBackdated() })
+	return byCollectorTime(all), backdated, nil
 }
 
 func (p *part) read(ctx context.Context, s store.Store) {

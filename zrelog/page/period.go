@@ -68,7 +68,8 @@ func (p *period) add(arrivals []arrival) bool {
 		return !slices.ContainsFunc(arrivals, func(a arrival) bool { return a.change.At < p.until.UnixNano() })
 	}
 	for _, a := range arrivals {
-		if p.loaded[a.id] {
+		isBeforePeriod := a.id.isBackdated() && a.change.At < p.from.UnixNano()
+		if p.loaded[a.id] || isBeforePeriod {
 			continue
 		}
 		c := a.change

@@ -41,8 +41,9 @@ type Change struct {
 	Member     string // the authenticated name of Node
 	PeerMember string // Enter: the authenticated name of Peer
 
-	attrs   uint32 // Text: a checksum of the attributes
-	created int64  // see createdAt
+	isBackdated bool   // see goodbye.IsBackdated
+	attrs       uint32 // Text: a checksum of the attributes
+	created     int64  // see createdAt
 }
 
 // createdAt returns when the record was created, which does not depend on how late it arrived.
@@ -60,13 +61,14 @@ func ChangeOf(r *zrelog.Record) (c Change, ok bool) {
 	at := r.Received
 	// As in a store, a time that is far off is attributed to a wrong clock.
 	older := r.Time > 0 && r.Time < at && at-r.Time <= int64(store.MaxSkew)
-	happenedEarlier := r.Replayed && older
+	isBackdated := goodbye.IsBackdated(r)
+	happenedEarlier := (r.Replayed || isBackdated) && older
 	if at == 0 || happenedEarlier {
 		at = r.Time
 	}
 	c = Change{
 		At: at, Node: r.Node, Name: r.Name, Run: r.Run, Peer: r.Peer, Event: r.Event, Level: r.Level, Group: r.Group, Text: r.Text,
-		Lost: whole(r.Attrs[zrelog.AttrLost]), created: goodbye.Created(r),
+		Lost: whole(r.Attrs[zrelog.AttrLost]), created: goodbye.Created(r), isBackdated: isBackdated,
 	}
 	c.Member, _ = r.Attrs[zrelog.AttrMember].(string)
 	switch r.Event {

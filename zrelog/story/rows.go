@@ -3,6 +3,7 @@ package story
 import (
 	"fmt"
 	"slices"
+	"sort"
 	"strings"
 	"time"
 
@@ -274,6 +275,9 @@ func (s *Story) addOtherRows(n, about *node, c *Change) {
 		key.text = similar.Pattern(c.Text)
 		key.level = c.Level
 		row.differences.attrs = c.attrs
+		if c.isBackdated {
+			row.At = c.At
+		}
 	default:
 		return
 	}
@@ -281,9 +285,14 @@ func (s *Story) addOtherRows(n, about *node, c *Change) {
 	if row.Kind == InGroup {
 		key.text = row.Text
 	}
-	if old := s.open[key]; old != nil && s.now-old.Last < int64(within) {
+	s.addOrMerge(key, &row, within, c)
+}
+
+// addOrMerge adds row, unless it follows the latest row with that key closely enough to join it.
+func (s *Story) addOrMerge(key rowKey, row *Row, within time.Duration, c *Change) {
+	if old := s.open[key]; old != nil && row.At >= old.At && row.At-old.Last < int64(within) {
 		old.Lines++
-		old.Last = s.now
+		old.Last = max(old.Last, row.At)
 		if old.Kind == Line {
 			old.repeat(c)
 		} else if old.Kind == Lost {
@@ -295,7 +304,12 @@ func (s *Story) addOtherRows(n, about *node, c *Change) {
 	if len(s.open) > 2*maxRows {
 		clear(s.open)
 	}
-	s.open[key] = s.row(row)
+	s.open[key] = s.row(*row)
+	if row.At < s.now { // It belongs among the earlier rows.
+		last := len(s.rows) - 1
+		place := sort.Search(last, func(i int) bool { return s.rows[i].At > row.At })
+		s.rows = slices.Insert(s.rows[:last], place, s.rows[last])
+	}
 }
 
 // hostOf returns the host of an endpoint.

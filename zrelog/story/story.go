@@ -176,12 +176,17 @@ func New() *Story {
 	return &Story{nodes: map[zre.ID]*node{}, open: map[rowKey]*Row{}}
 }
 
-// Add applies a change. A change that is older than the previous one is treated as happening now.
+// Add applies a change. A change that is older than the previous one is treated as happening now, except
+// for a line that is older than its run: it keeps its time, and is not a sign of life.
 func (s *Story) Add(c *Change) {
 	s.debt = max(s.debt-pairsPerChange, 0)
 	s.Advance(c.At)
 	if c.Paused != 0 {
 		s.pause(c)
+		return
+	}
+	if c.isBackdated {
+		s.addWithoutNode(c)
 		return
 	}
 	isLate := s.endings.isLate(c)

@@ -131,6 +131,39 @@ func TestReadersWeighAGoodbye(t *testing.T) {
 	})
 }
 
+func TestReadersTakeNoBackdatedLineAsASignOfLife(t *testing.T) {
+	inEachStore(t, func(t *testing.T, log *testLog, s store.Store, p *plant) {
+		began := p.now
+		p.start(plantNode{name: "gateway"})
+		p.now = began.Add(time.Hour)
+		job := p.start(plantNode{name: "job"})
+		p.now = began.Add(2 * time.Hour)
+		p.stop(job, "expired")
+		p.now = began.Add(4 * time.Hour)
+		job = p.start(*job)
+		other := p.start(plantNode{name: "other"})
+		p.deliver(t, s, 10)
+		for _, n := range []*plantNode{job, other} {
+			for _, after := range []time.Duration{10 * time.Minute, 70 * time.Minute, 130 * time.Minute} {
+				line := zrelog.Record{Time: began.Add(after).UnixNano(), Received: p.now.UnixNano(), Node: n.id, Name: n.name, Run: n.run, Level: zrelog.Info}
+				check.NoError(t, s.Append(t.Context(), []zrelog.Record{line}))
+			}
+		}
+		expect := func(s store.Store) {
+			for after, want := range map[time.Duration]string{
+				20 * time.Minute: "gateway", 80 * time.Minute: "gateway job", 140 * time.Minute: "gateway", 5 * time.Hour: "gateway job other",
+			} {
+				check.Equal(t, fmt.Sprint("nodes after ", after), presentNames(t, s, began.Add(after)), want)
+			}
+			check.Equal(t, "links in the first run", len(check.Must(s.Snapshot(t.Context(), began.Add(80*time.Minute))).Links), 2)
+		}
+		expect(s)
+		check.NoError(t, s.Close())
+		log.downgrade(t)
+		log.with(t, true, expect)
+	})
+}
+
 func TestReadersKeepANodeThatOnlyOnePeerHasLost(t *testing.T) {
 	inEachStore(t, func(t *testing.T, _ *testLog, s store.Store, p *plant) {
 		gateway := p.start(plantNode{name: "gateway"})

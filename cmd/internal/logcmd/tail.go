@@ -181,7 +181,7 @@ type recordFilter struct {
 }
 
 func (f *recordFilter) shows(r *zrelog.Record) bool {
-	isRecent := !r.Replayed || r.Time >= f.since
+	isRecent := !r.Replayed || max(r.Time, r.Run) >= f.since // A line with its original time can predate its run.
 	matchesLevel := f.level == 0 || r.Level <= f.level
 	matchesEvent := len(f.events) == 0 || slices.Contains(f.events, r.Event)
 	if !isRecent || !matchesLevel || !matchesEvent {

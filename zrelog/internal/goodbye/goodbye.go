@@ -33,3 +33,9 @@ func Created(r *zrelog.Record) int64 {
 
 // IsOutlived reports whether a record of a run contradicts that run's goodbye. Both times come from Created.
 func IsOutlived(goodbye, record int64) bool { return record-goodbye > int64(Grace) }
+
+// IsBackdated reports whether r is a line that is older than its run, as "log write --original-time" sends them.
+// It is not a sign of life: the node may have been offline at that time.
+func IsBackdated(r *zrelog.Record) bool {
+	return r.Event == zrelog.Text && r.Time > 0 && r.Time < r.Run
+}

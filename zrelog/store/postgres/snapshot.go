@@ -41,17 +41,17 @@ type presences struct {
 func (presences) When(place store.Cursor) time.Time { return time.Unix(0, place.At).UTC() }
 
 func (p presences) Last(ctx context.Context, nodes []int64, see func(*store.Entry)) error {
-	return p.read(ctx, latestRecords("node = j", 1), nodes, see)
+	return p.read(ctx, latestRecords("node = j AND "+tables.IsSignOfLife, 1), nodes, see)
 }
 
 func (p presences) About(ctx context.Context, nodes []int64, see func(*store.Entry)) error {
 	return p.read(ctx, latestRecords("peer = j AND peer <> 0 AND event IN (3,4)", tables.LatestReports), nodes, see)
 }
 
-// latestRecords returns the SQL that selects the last records that meet a condition, for each node j.
+// latestRecords returns the SQL that selects the last records l that meet a condition, for each node j.
 func latestRecords(condition string, limit int) string {
 	return fmt.Sprintf("unnest($1::int[]) j CROSS JOIN LATERAL "+
-		"(SELECT * FROM records WHERE %s AND filed <= $2 ORDER BY filed DESC, place DESC LIMIT %d)", condition, limit)
+		"(SELECT * FROM records l WHERE %s AND filed <= $2 ORDER BY filed DESC, place DESC LIMIT %d)", condition, limit)
 }
 
 func (p presences) Between(ctx context.Context, nodes []int64, see func(*store.Entry)) error {

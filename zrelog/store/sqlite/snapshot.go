@@ -40,18 +40,19 @@ type presences struct {
 func (presences) When(place store.Cursor) time.Time { return time.UnixMicro(place.At).UTC() }
 
 func (p presences) Last(ctx context.Context, nodes []int64, see func(*store.Entry)) error {
-	return p.read(ctx, latestKeys(tagNode, "", 1), nodes, see)
+	return p.read(ctx, latestKeys(tagNode, "", "(SELECT "+tables.IsSignOfLife+" FROM records l WHERE l.key = words.rowid)", 1), nodes, see)
 }
 
 func (p presences) About(ctx context.Context, nodes []int64, see func(*store.Entry)) error {
 	events := fmt.Sprintf(` AND ("%s%d" OR "%[1]s%[3]d")`, tagEvent, zrelog.Enter, zrelog.Exit)
-	return p.read(ctx, latestKeys(tagPeer, events, tables.LatestReports), nodes, see)
+	return p.read(ctx, latestKeys(tagPeer, events, "true", tables.LatestReports), nodes, see)
 }
 
-// latestKeys returns the SQL that selects the last records with each node's tag that also match more.
-func latestKeys(tag, more string, limit int) string {
+// latestKeys returns the SQL that selects the last records with each node's tag that also match more, and
+// meet a condition.
+func latestKeys(tag, more, condition string, limit int) string {
 	return fmt.Sprintf(`json_each($1) j CROSS JOIN records r ON r.key IN (SELECT rowid FROM words `+
-		`WHERE words MATCH '"%s' || j.value || '"%s' AND rowid <= $2 ORDER BY rowid DESC LIMIT %d)`, tag, more, limit)
+		`WHERE words MATCH '"%s' || j.value || '"%s' AND rowid <= $2 AND %s ORDER BY rowid DESC LIMIT %d)`, tag, more, condition, limit)
 }
 
 func (p presences) Between(ctx context.Context, nodes []int64, see func(*store.Entry)) error {

@@ -16,6 +16,14 @@ var (
 		"SIGABRT: abort", "SIGBUS: bus error", "SIGFPE: floating-point exception", "SIGILL: illegal instruction",
 		"SIGQUIT: quit", "SIGSEGV: segmentation violation", "SIGSYS: bad system call", "SIGTRAP: trace trap",
 	}
+	crashPrefixes = []string{
+		"panic: ", "fatal error: ", // Go
+		"fatal runtime error: ", // Rust
+		`Exception in thread "`, jvmCrash,
+		"Fatal Python error: ",
+		"terminate called ", "libc++abi: terminating", // C++
+		"Unhandled exception. ", // .NET
+	}
 	// certainFrame is stricter than the patterns that join lines, which also accept prose such as "  at 10:00".
 	certainFrame = pattern(`^\s+at [^\s(]+\.[^\s(]+\(.*\)` + // Java
 		`|^\s+at .*[a-z\]>]:\d+:\d+\)?( \{)?$` + // Node.js and Rust
@@ -28,8 +36,18 @@ func isCrash(line string) bool {
 	if hasAnyPrefix(line, "thread '", "memory allocation of ") {
 		return rustCrash().MatchString(line)
 	}
-	return slices.Contains(goSignals, line) ||
-		hasAnyPrefix(line, "panic: ", "fatal error: ", "fatal runtime error: ", `Exception in thread "`, "Fatal Python error: ", jvmCrash)
+	return slices.Contains(goSignals, line) || hasAnyPrefix(line, crashPrefixes...) || isPHPCrash(line)
+}
+
+// isPHPCrash recognizes a fatal error as PHP prints it, and as its error log and web servers repeat it.
+func isPHPCrash(line string) bool {
+	for _, header := range []string{"PHP message: ", "] PHP "} {
+		if _, message, isRepeated := strings.Cut(line[:min(len(line), maxPrefix)], header); isRepeated {
+			line = message
+			break
+		}
+	}
+	return hasAnyPrefix(strings.TrimPrefix(line, "PHP "), "Fatal error: ", "Parse error: ")
 }
 
 // isTrace reports whether line can only be part of a stack trace.

@@ -51,17 +51,40 @@ func (all fields) attrs(common map[string]any) (map[string]any, bool) {
 		return common, true
 	}
 	// Collectors discard these keys, so they count as being in use.
-	attrs := map[string]any{zrelog.AttrMember: nil, zrelog.AttrPeerMember: nil}
+	attrs := make(map[string]any, len(common)+len(all)+2)
+	attrs[zrelog.AttrMember] = nil
+	attrs[zrelog.AttrPeerMember] = nil
 	maps.Copy(attrs, common)
 	all.addTo(attrs)
 	delete(attrs, zrelog.AttrMember)
 	delete(attrs, zrelog.AttrPeerMember)
+	if isSmall(attrs) {
+		return attrs, true
+	}
 
 	// The encoder applies the limits, so a round trip shows whether anything would be lost.
 	var decoded zrelog.Record
 	frame := new(zrelog.Encoder).Append(nil, &zrelog.Record{Level: zrelog.Info, Attrs: attrs})
 	err := new(zrelog.Decoder).Parse(frame, &decoded)
 	return attrs, err == nil && !decoded.Cut
+}
+
+// isSmall reports whether attrs are flat, and so far below the limits of a record that no encoding reaches them.
+func isSmall(attrs map[string]any) bool {
+	const margin = 4 // An invalid byte becomes three.
+	bytes := 0
+	for key, value := range attrs {
+		switch value := value.(type) {
+		case string:
+			bytes += len(value)
+		case []any, map[string]any:
+			return false
+		}
+		if bytes += len(key); len(key) > zrelog.MaxKey/margin {
+			return false
+		}
+	}
+	return len(attrs) <= zrelog.MaxValues/margin && bytes <= zrelog.MaxText/margin
 }
 
 // storable replaces the bytes that a record cannot contain. A reporter would do the same, but that could make the text

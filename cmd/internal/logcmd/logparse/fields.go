@@ -8,10 +8,11 @@ import (
 	"github.com/zyremesh/go-zyre/zrelog"
 )
 
-// The keys of the level and the message, in order of preference. L and M are from zap's development configuration.
+// The keys of the level and the message, in order of preference. L and M are from zap's development configuration,
+// LogLevel is from .NET, and @l, @m and @mt are from Serilog.
 var (
-	levelKeys   = []string{"level", "lvl", "severity", "levelname", "log.level", "@level", "Level", "LEVEL", "L"}
-	messageKeys = []string{"msg", "message", "@message", "Message", "MESSAGE", "M"}
+	levelKeys   = []string{"level", "lvl", "severity", "levelname", "log.level", "@level", "Level", "LEVEL", "L", "LogLevel", "@l"}
+	messageKeys = []string{"msg", "message", "@message", "Message", "MESSAGE", "M", "@m", "@mt"}
 )
 
 type field struct {

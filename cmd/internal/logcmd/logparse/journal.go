@@ -7,10 +7,15 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/zyremesh/go-zyre/zrelog"
 )
 
 // defaultPriority is what journald gives to a service's output, whatever level the lines state.
 const defaultPriority = "6"
+
+// containerStreams maps the priorities that Podman and Docker give to a container's lines to their streams.
+var containerStreams = map[string]string{defaultPriority: "stdout", "3": "stderr"}
 
 // journalKeys are the keys that distinguish journald's JSON from other JSON.
 var journalKeys = []string{"__CURSOR", "__REALTIME_TIMESTAMP", "_SYSTEMD_UNIT", "SYSLOG_IDENTIFIER"}
@@ -52,8 +57,16 @@ func (all fields) journalEntry(line string) entry {
 	if message != nil {
 		e.text = strings.Join(message, "\n")
 	}
-	// journald makes an entry of each line of a service's output. Entries from other transports are complete.
-	if meta["_TRANSPORT"] == "stdout" && len(e.fields) == 0 {
+	// Each line of a container's or a service's output is an entry. Other entries are complete.
+	container := e.fields.index([]string{"CONTAINER_ID", "CONTAINER_NAME"}, isText)
+	switch stream := containerStreams[priority]; {
+	case container >= 0 && stream != "" && message != nil:
+		e.stream = fmt.Sprintln(e.fields[container].value, stream)
+		e.isEnvelope = true
+		e.level = zrelog.Info
+		e.text = strings.TrimRight(e.text, "\r\n")
+		e.fields = append(e.fields, field{"stream", stream})
+	case meta["_TRANSPORT"] == "stdout":
 		e.stream = fmt.Sprintln(meta["_STREAM_ID"], meta["_SYSTEMD_UNIT"], meta["_PID"], e.level)
 		e.isEnvelope = priority == defaultPriority && message != nil
 	}

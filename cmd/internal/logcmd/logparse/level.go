@@ -28,7 +28,7 @@ func namedLevel(word string) zrelog.Level {
 		return zrelog.Warning
 	case "info", "inf", "information", "notice":
 		return zrelog.Info
-	case "debug", "debu", "dbug", "dbg", "trace", "trac", "trc", "verbose", "fine", "finer", "finest":
+	case "debug", "debu", "dbug", "dbg", "trace", "trac", "trce", "trc", "verbose", "vrb", "fine", "finer", "finest":
 		return zrelog.Debug
 	}
 	return offsetLevel(word)

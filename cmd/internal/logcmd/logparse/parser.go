@@ -21,7 +21,9 @@ const (
 
 // A Record is a line, together with the lines that continue it.
 type Record struct {
-	Time  time.Time // when its first line was read
+	Time time.Time // when its first line was read
+	// Stamp is the time that the line states, unless that is after Time. It is zero without Parser.ReadsStamps.
+	Stamp time.Time
 	Level zrelog.Level
 	// Text exceeds zrelog.MaxText only at the end of a line longer than MaxLine, so that a reporter marks it as cut.
 	Text  string
@@ -34,6 +36,8 @@ type Parser struct {
 	Level zrelog.Level   // the level of lines that state none
 	Attrs map[string]any // added to every record
 	Emit  func(Record)   // receives the records in order
+
+	ReadsStamps bool // see Record.Stamp
 
 	// The latest record. It is remembered after its release, so that late continuation lines get its level.
 	latest Record
@@ -101,6 +105,9 @@ func (p *Parser) parse(line string, now time.Time) (part, bool) {
 		}
 		e = p.unpack(&next)
 	}
+	if next.Stamp.After(now) {
+		next.Stamp = time.Time{}
+	}
 	next.isStructured = e.stream == ""
 	shown := usertext.WithoutEscapes(next.Text[:min(len(next.Text), zrelog.MaxText)])
 	next.shown = strings.TrimRight(shown, " ")
@@ -113,6 +120,9 @@ func (p *Parser) unpack(next *part) entry {
 	next.Level = moreSevere(cmp.Or(e.level, next.Level), embeddedLevel(e.text))
 	for _, f := range e.fields {
 		next.Level = moreSevere(next.Level, embeddedLevel(f.value))
+	}
+	if p.ReadsStamps && next.Stamp.IsZero() { // An envelope's comes first.
+		next.Stamp = e.fields.stamp()
 	}
 	attrs, fits := e.fields.attrs(next.Attrs)
 	isMessage := p.state == beforeMessage && e.level == noLevel && !e.isEnvelope
@@ -205,6 +215,9 @@ func (p *Parser) join(next *part) {
 		return
 	}
 	next.Level = p.latest.Level
+	if p.isHeld && next.Stamp.IsZero() { // The parts of a long record stay together.
+		next.Stamp = p.latest.Stamp
+	}
 	p.hold(next)
 }
 

@@ -59,6 +59,7 @@ func TestStackTracesJoinTheirRecords(t *testing.T) {
 
 const (
 	journalLine = `{"_TRANSPORT":"stdout","PRIORITY":"6","_PID":"%d","MESSAGE":%q}`
+	podmanLine  = `{"_TRANSPORT":"journal","CONTAINER_NAME":"web","PRIORITY":"3","_PID":"%d","MESSAGE":%q}`
 	dockerLine  = `{"stream":"stderr","time":"%d","log":%q}`
 )
 
@@ -66,7 +67,7 @@ func TestOutputInAnEnvelopeIsParsedAsIfPiped(t *testing.T) {
 	lines, _ := traces()
 	lines = append(lines, "msg=structured", "  continued")
 	want := parseAll(lines...)
-	for form, fallback := range map[string]zrelog.Level{journalLine: zrelog.Info, dockerLine: noLevel} {
+	for form, fallback := range map[string]zrelog.Level{journalLine: zrelog.Info, podmanLine: zrelog.Info, dockerLine: noLevel} {
 		var wrapped []string
 		for _, line := range lines {
 			wrapped = append(wrapped, fmt.Sprintf(form, 1, line), fmt.Sprintf(form, 1, ""))

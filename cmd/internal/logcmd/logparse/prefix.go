@@ -19,23 +19,24 @@ func pattern(expr string) func() *regexp.Regexp {
 }
 
 var (
-	syslogHeader = pattern(`^<(\d{1,3})>`)
-	klogHeader   = pattern(`^[IWEF]\d{4,8} \d\d:\d\d:\d\d`)
-	isoTimeAlone = pattern(`^\[?\d{4}-\d\d-\d\d[T ][\d:.,+Z-]+\]? $`)
-	timeOrDate   = pattern(`\d[:./-]\d\d`)
-	camelCase    = pattern(`[a-z][A-Z]`)
-	calendarWord = pattern(`^(Mon|Tue|Wed|Thu|Fri|Sat|Sun|Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec),?$`)
-	// proseWord matches words that are more likely to start a sentence than to name a host or a logger.
-	proseWord = pattern(`^(?i:an?|the|no|not|on|in|is|of|to|for|with|without|got|saw|found|sent|set|last|\pL{2,}(ed|ing))$`)
+	syslogHeader   = pattern(`^<(\d{1,3})>`)
+	klogHeader     = pattern(`^[IWEF]\d{4,8} \d\d:\d\d:\d\d`)
+	rubyHeader     = pattern(`^[DIWEF], \[\d{4}-\d\d-\d\dT`)
+	dotNETCategory = pattern(`^ \S+\[-?\d+\]`)
+	isoTimeAlone   = pattern(`^\[?\d{4}-\d\d-\d\d[T ][\d:.,+Z-]+\]? $`)
+	camelCase      = pattern(`[a-z][A-Z]`)
 )
+
+// initials contains the levels with which klog and Ruby's Logger start a line.
+var initials = map[byte]zrelog.Level{'D': zrelog.Debug, 'I': zrelog.Info, 'W': zrelog.Warning, 'E': zrelog.Error, 'F': zrelog.Error}
 
 // plainLevel returns the level that the prefix of a line of plain text states.
 func plainLevel(line string) zrelog.Level {
 	if match := syslogHeader().FindStringSubmatch(line); match != nil {
 		return syslogLevel(match[1])
 	}
-	if klogHeader().MatchString(line) {
-		return map[byte]zrelog.Level{'I': zrelog.Info, 'W': zrelog.Warning, 'E': zrelog.Error, 'F': zrelog.Error}[line[0]]
+	if klogHeader().MatchString(line) || rubyHeader().MatchString(line) {
+		return initials[line[0]]
 	}
 	var p prefix
 	for t := nextToken(line, 0); t.text != "" && len(t.before) < maxPrefix; t = nextToken(line, len(line)-len(t.after)) {
@@ -66,17 +67,17 @@ func (p *prefix) accept(t token) bool {
 	switch {
 	case t.isData():
 		return false
-	case t.isBracketed || !hasLetters || t.startsWithAny("0123456789") || calendarWord().MatchString(name):
-		p.hasTime = p.hasTime || timeOrDate().MatchString(name)
+	case t.isBracketed || !hasLetters || t.startsWithAny("0123456789") || isCalendarWord(name):
+		p.hasTime = p.hasTime || hasTimeOrDate(name)
 		return true
 	case p.hasTag && !t.isColumn() && !strings.Contains(name, "."):
 		return false
 	case isTag:
 		p.hasTag = true
-		return !proseWord().MatchString(name)
+		return !isProseWord(name)
 	case t.isColumn():
 		return true
-	case proseWord().MatchString(name) || strings.TrimRight(name, ".,;!?") != name:
+	case isProseWord(name) || strings.TrimRight(name, ".,;!?") != name:
 		return false
 	}
 	p.isAfterName = true
@@ -96,6 +97,9 @@ func (p *prefix) accept(t token) bool {
 func (p *prefix) levelOf(t token) zrelog.Level {
 	if t.isBracketed {
 		return bracketedLevel(t.text)
+	}
+	if t.text == "fail:" && dotNETCategory().MatchString(t.after) { // Elsewhere, the word is the result of a test.
+		return zrelog.Error
 	}
 	endsPhrase := t.after == "" && (p.isAfterName || p.hasTag) // as in "status: ERROR"
 	if endsPhrase || t.isData() {
@@ -138,7 +142,7 @@ func capitalLevel(text, separators string) zrelog.Level {
 		if level := namedLevel(word); level != noLevel && isUpper(word) {
 			return level
 		}
-		if proseWord().MatchString(word) {
+		if isProseWord(word) {
 			break
 		}
 	}

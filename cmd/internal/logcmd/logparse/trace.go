@@ -31,6 +31,7 @@ const (
 
 const (
 	rustHeader   = "stack backtrace:"
+	phpHeader    = "Stack trace:"
 	nativeHeader = "----- Native stack trace -----" // follows a fatal error of Node.js
 )
 
@@ -42,6 +43,7 @@ var (
 	goCall          = pattern(`^(panic|\S+\.\S+)\(.*\)$`)
 	goLocation      = pattern(`^\t.*\.(go|s):\d+`)
 	nodeLocation    = pattern(`^(node:|file:|/|[A-Z]:\\|\[eval|\[stdin)[^:]*(:/[^:]*)?:\d+$`)
+	phpFrame        = pattern(`^#\d+ `)
 	nativeFrame     = pattern(`^\d+: 0x`)
 	nodeVersion     = pattern(`^Node\.js v[\d.]+$`)
 	// qualifiedName matches a Java class with a message, or a Go function as zap prints it.
@@ -61,6 +63,8 @@ func (s traceState) relationOf(line string) relation {
 		return continues
 	case s == inJVMReport && strings.HasPrefix(line, "#"):
 		return continues
+	case s == inMessage && (line == phpHeader || phpFrame().MatchString(line)):
+		return continues
 	case s == inPython && pythonException().MatchString(line):
 		return continues
 	case s == inGo && (goCall().MatchString(line) || hasAnyPrefix(line, "created by ", "...", "exit status ")):
@@ -72,7 +76,7 @@ func (s traceState) relationOf(line string) relation {
 		return opens
 	case s == afterTrace, isCrash(line), strings.HasPrefix(line, "Exception in thread "), isNodeLocation(line):
 		return unrelated
-	case isPythonHeader(line), javaException().MatchString(line):
+	case isPythonHeader(line), isJavaException(line):
 		return opens
 	case s == inNodeSource, s == inMessage && plainLevel(line) == noLevel, qualifiedName().MatchString(line):
 		return undecided
@@ -99,7 +103,7 @@ func (s traceState) after(line string) traceState {
 		return inNodeSource
 	case strings.HasPrefix(line, jvmCrash):
 		return inJVMReport
-	case s == beforeMessage, isCrash(line), strings.HasPrefix(line, "Caused by: "), javaException().MatchString(line):
+	case s == beforeMessage, isCrash(line), strings.HasPrefix(line, "Caused by: "), isJavaException(line):
 		return inMessage
 	}
 	return s
@@ -108,6 +112,12 @@ func (s traceState) after(line string) traceState {
 // isIndented reports whether line starts with white space, other than that of a level that is padded to five letters.
 func isIndented(line string) bool {
 	return hasAnyPrefix(line, " ", "\t") && !hasAnyPrefix(line, " INFO ", " WARN ")
+}
+
+func isJavaException(line string) bool {
+	name, _, _ := strings.Cut(line, ":")
+	isCandidate := strings.HasSuffix(name, "Exception") || strings.HasSuffix(name, "Error") || strings.HasSuffix(name, "Throwable")
+	return isCandidate && javaException().MatchString(line)
 }
 
 func isGoroutineHeader(line string) bool {
@@ -155,5 +165,5 @@ func (s traceState) isConfirmedBy(line string) bool {
 	case isIndented(line):
 		return javaFrame().MatchString(line) || goLocation().MatchString(line)
 	}
-	return isGoroutineHeader(line) || isRustNote(line)
+	return isGoroutineHeader(line) || isRustNote(line) || s == inMessage && line == phpHeader
 }

@@ -22,6 +22,7 @@ type writeFlags struct {
 	parse bool
 
 	requireStore bool
+	originalTime bool
 }
 
 // NewCommand returns the command "write".
@@ -39,6 +40,10 @@ the others. The fields of journald's JSON, other JSON and logfmt become
 attributes. Indented lines and stack traces join the record before them, and
 text beyond 24 KiB continues in a new record.
 
+With --original-time, a record gets the stamp of its journal entry or Docker
+line, or its JSON or logfmt time, which must have a zone or be a Unix time. Other
+lines, and those from the future, get the time at which they were read.
+
 The command succeeds if at least one collector has committed the lines, and
 warns about the others. If only "log tail" has received them, it succeeds with a
 warning, unless --require-store is set. It fails if no collector appears within
@@ -48,6 +53,9 @@ During an outage, the command keeps reading into a buffer of 4 MiB. A full
 buffer applies backpressure. Only then, or at the end of the input, does it give
 up: after --wait, but not before a collector has made no progress for a minute,
 or for 10 seconds if it is unreachable. It then reports how many lines it sent.
+For TEXT, it waits at most --wait for a collector that cannot store. While a
+collector is storing, a "log tail" that blocks the input for 10 seconds is
+skipped until it has caught up.
 
 Connected collectors get the lines first. The command waits up to 10 seconds for
 nodes that are still connecting, and names those that do not answer.
@@ -57,7 +65,7 @@ seconds, and sends what it has read. It fails if standard input is a file that
 it has not read to the end.`,
 		Example: `  zyre log write "pump started"
   zyre log write --level error --attr bar=7.2 "pressure too high"
-  journalctl -f -o json --all | zyre log write --parse --wait 1d -`,
+  journalctl -f -o json --all | zyre log write --parse --original-time --require-store --wait 1d -`,
 		Args: cli.Wants(1, -1, "TEXT...|-"),
 		RunE: f.run,
 	}
@@ -65,6 +73,7 @@ it has not read to the end.`,
 	fs.StringVar(&f.level, "level", "info", "severity `level` of the line: error, warning, info or debug")
 	fs.StringArrayVar(&f.attrs, "attr", nil, "attach this `key=value` attribute to the line; may be repeated")
 	fs.BoolVar(&f.parse, "parse", false, "read levels and attributes from the lines, and join stack traces")
+	fs.BoolVar(&f.originalTime, "original-time", false, "with --parse, give each record the time that its line states")
 	fs.BoolVar(&f.requireStore, "require-store", false, "fail unless the lines are stored: do not count \"log tail\" as a collector")
 	cli.DurationVar(fs, &f.wait, "wait", 3*time.Second, "`time` to wait for a collector")
 	f.mesh.Add(cmd)
@@ -78,6 +87,8 @@ func (f *writeFlags) run(cmd *cobra.Command, args []string) error {
 		return console.Usagef("--level %w", err)
 	case f.wait < 0:
 		return console.Usagef("--wait %v: must not be negative", f.wait)
+	case f.originalTime && !f.parse:
+		return console.Usagef("--original-time needs --parse, which reads the times from the lines")
 	case f.mesh.Reports().Off:
 		return console.Usagef("--report=false cannot be used here: the line would not reach the collectors")
 	}
@@ -90,7 +101,7 @@ func (f *writeFlags) run(cmd *cobra.Command, args []string) error {
 		attrs[key] = value
 	}
 	return f.mesh.WithNode(cmd, func(ctx context.Context, node *zyre.Node, _ *console.Printer) error {
-		w := &writer{level: level, attrs: attrs}
+		w := &writer{level: level, attrs: attrs, usesOriginalTime: f.originalTime}
 		w.delivery = delivery{node: node, reporter: f.mesh.Reporter(), wait: f.wait, requireStore: f.requireStore}
 		w.stderr = cmd.ErrOrStderr()
 		w.reporter.SetLevel(zrelog.Debug)

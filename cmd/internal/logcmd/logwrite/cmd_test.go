@@ -51,6 +51,7 @@ func TestWriteFailsWithoutACollector(t *testing.T) {
 		"hello --attr x":       "expected key=value",
 		"hello --attr =x":      "expected key=value",
 		"hello --wait=-1ns":    "must not be negative",
+		"- --original-time":    "needs --parse",
 		"hello --report=false": "cannot be used here",
 	} {
 		code, _, stderr := clitest.Execute(t, "hello", clitest.OnLoopback(clitest.Port(t), strings.Fields("log write "+args)...)...)

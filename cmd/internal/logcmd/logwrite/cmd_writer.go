@@ -26,8 +26,9 @@ var errNodeStopped = errors.New("the node has stopped")
 type writer struct {
 	delivery
 
-	level zrelog.Level
-	attrs map[string]any
+	level            zrelog.Level
+	attrs            map[string]any
+	usesOriginalTime bool
 
 	total     int           // lines that were written
 	isRefused bool          // the reporter has refused a line

@@ -1,13 +1,16 @@
 package logwrite
 
 import (
+	"cmp"
 	"context"
 	"io"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/logcmd/logparse"
+	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 
 const (
@@ -19,15 +22,18 @@ const (
 
 // A parsingWriter implements --parse: it passes lines through a parser to a writer.
 type parsingWriter struct {
-	out    *writer
-	parser logparse.Parser
+	out *writer
 
-	resumedAt time.Time // when backpressure last ended
+	mu          sync.Mutex // gives the input and the timer turns at the rest, and at out
+	parser      logparse.Parser
+	timer       *time.Timer // nil while no record is held
+	resumedAt   time.Time   // when backpressure last ended
+	hasOldLines bool        // the user was warned about them
 }
 
 func newParsingWriter(out *writer) *parsingWriter {
 	w := &parsingWriter{out: out}
-	w.parser = logparse.Parser{Level: out.level, Attrs: out.attrs, Emit: w.write}
+	w.parser = logparse.Parser{Level: out.level, Attrs: out.attrs, Emit: w.write, ReadsStamps: out.usesOriginalTime}
 	return w
 }
 
@@ -46,53 +52,45 @@ func (w *parsingWriter) copy(ctx context.Context, r io.Reader) error {
 	return w.out.deliverInput(ctx, r, "record", w.read)
 }
 
-// read reads in a goroutine, so that it can release a record while the input is idle.
+// read parses the lines of r. A timer releases a record while the input is idle.
 func (w *parsingWriter) read(r io.Reader) error {
-	lines := make(chan string)
-	failed := make(chan struct{})
-	readErr := make(chan error, 1)
-	go func() {
-		defer close(lines)
-		readErr <- console.EachLine(r, logparse.MaxLine, func(line []byte, _ bool) bool {
-			select {
-			case lines <- string(line): // Even after a signal, the lines that were read are sent.
-				return true
-			case <-failed:
-				return false
-			}
-		})
-	}()
-	w.parse(lines)
+	err := console.EachLine(r, logparse.MaxLine, func(line []byte, _ bool) bool {
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		w.parser.Add(string(line), time.Now())
+		if w.timer == nil {
+			w.timer = time.AfterFunc(holdTime, w.releaseIfDue)
+		}
+		return !w.out.hasFailed()
+	})
+	w.mu.Lock()
+	defer w.mu.Unlock()
 	w.parser.Release()
-	if w.out.hasFailed() {
-		close(failed)
-		return nil
+	if w.timer != nil {
+		w.timer.Stop()
 	}
-	return <-readErr
+	return err
 }
 
-// parse runs the parser until lines is closed or the delivery fails.
-func (w *parsingWriter) parse(lines <-chan string) {
-	timer := time.NewTimer(holdTime)
-	defer timer.Stop()
-	for !w.out.hasFailed() {
-		if since, isHeld := w.parser.HeldSince(); isHeld {
-			timer.Reset(max(holdTime-time.Since(since), catchUpTime-time.Since(w.resumedAt)))
-		}
-		select {
-		case line, ok := <-lines:
-			if !ok {
-				return
-			}
-			w.parser.Add(line, time.Now())
-		case <-timer.C:
-			w.parser.Release()
-		}
+func (w *parsingWriter) releaseIfDue() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	since, isHeld := w.parser.HeldSince()
+	if left := max(holdTime-time.Since(since), catchUpTime-time.Since(w.resumedAt)); isHeld && left > 0 {
+		w.timer.Reset(left)
+		return
 	}
+	w.timer = nil
+	w.parser.Release()
 }
 
 func (w *parsingWriter) write(r logparse.Record) {
-	if hasWaited := w.out.write(r.Time, r.Level, r.Text, r.Attrs); hasWaited {
+	at := cmp.Or(r.Stamp, r.Time)
+	if r.Time.Sub(at) > store.MaxSkew && !w.hasOldLines {
+		w.hasOldLines = true
+		w.out.warnf("some lines are more than a day old: they keep their time, but searches find them under the time of their arrival")
+	}
+	if hasWaited := w.out.write(at, r.Level, r.Text, r.Attrs); hasWaited {
 		w.resumedAt = time.Now()
 	}
 }

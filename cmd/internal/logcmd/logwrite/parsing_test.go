@@ -6,9 +6,11 @@ import (
 	"strings"
 	"testing"
 	"testing/iotest"
+	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
@@ -50,4 +52,22 @@ func TestParsedAttributesCountTowardsBackpressure(t *testing.T) {
 	if !errors.Is(err, ErrNoCollector) || w.out.buffer.end < 1000 {
 		t.Errorf("counted %d bytes: %v", w.out.buffer.end, err)
 	}
+}
+
+func TestOriginalTimesReachATail(t *testing.T) {
+	t.Parallel()
+	port := clitest.Port(t)
+	tail := clitest.Start(t, nil, clitest.OnLoopback(port, "log", "tail", "--json", "--event", "text")...)
+	tail.Want("READY")
+	write := func(age time.Duration) (stderr string) {
+		t.Helper()
+		stamp := time.Now().Add(-age).UTC().Format("2006-01-02T15:04:05")
+		lines := strings.Repeat("time="+stamp+"Z msg=late\n", 2)
+		code, _, stderr := clitest.Execute(t, lines, clitest.OnLoopback(port, "log", "write", "--parse", "--original-time", "--wait", "1m", "-")...)
+		check.Equal(t, "exit code", code, cli.ExitOK)
+		tail.Want(`"type":"LOG","time":"` + stamp)
+		return stderr
+	}
+	check.Equal(t, "warnings within a day", strings.Count(write(23*time.Hour), "a day old"), 0)
+	check.Equal(t, "warnings after a day", strings.Count(write(25*time.Hour), "a day old"), 1)
 }

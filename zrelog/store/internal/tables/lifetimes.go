@@ -23,7 +23,7 @@ import (
 // is never skipped, and makes the next writer rebuild the lifetimes.
 type lifetime struct {
 	firstFiled int64 // the first record by or about the node
-	// A sign of life is a record by the node, or an Enter about it.
+	// A sign of life is a record by the node, or an Enter about it. Backdated lines do not count at all.
 	aliveFiled, aliveReceived int64
 	exitReceived              int64
 	goodbye                   int64 // see goodbye.Created
@@ -78,6 +78,10 @@ type Lifetimes map[int64]*lifetime
 
 // add counts a record, given the row IDs of its node and its peer.
 func (all Lifetimes) add(r *zrelog.Record, node, peer int64) {
+	if goodbye.IsBackdated(r) {
+		all.of(node) // Without a lifetime, the node would seem to come from an earlier release.
+		return
+	}
 	all.mention(node, r).addSignOfLife(r)
 	if peer == 0 {
 		return
@@ -96,13 +100,16 @@ func (all Lifetimes) add(r *zrelog.Record, node, peer int64) {
 	}
 }
 
+func (all Lifetimes) of(node int64) *lifetime {
+	if all[node] == nil {
+		all[node] = &lifetime{firstFiled: math.MaxInt64}
+	}
+	return all[node]
+}
+
 // mention returns the lifetime of a node that occurs in r.
 func (all Lifetimes) mention(node int64, r *zrelog.Record) *lifetime {
-	l := all[node]
-	if l == nil {
-		l = &lifetime{firstFiled: math.MaxInt64}
-		all[node] = l
-	}
+	l := all.of(node)
 	l.firstFiled = min(l.firstFiled, store.Filed(r))
 	return l
 }
@@ -160,11 +167,12 @@ func RebuildLifetimes(ctx context.Context, db Reader, exec Exec, log *slog.Logge
 func readLifetimes(ctx context.Context, db Reader) (Lifetimes, error) {
 	all := Lifetimes{}
 	saysGoodbye := map[string]any{zrelog.AttrReason: goodbye.Reason}
-	text := fmt.Sprintf(`SELECT node, peer, event, time, received, `+
-		`CASE WHEN event = %d AND CAST(attrs AS text) LIKE '%%%q:%q%%' THEN 1 ELSE 0 END FROM records`, zrelog.Exit, zrelog.AttrReason, goodbye.Reason)
+	text := fmt.Sprintf(`SELECT r.node, peer, event, time, received, coalesce(s.run, 0), `+
+		`CASE WHEN event = %d AND CAST(attrs AS text) LIKE '%%%q:%q%%' THEN 1 ELSE 0 END FROM records r LEFT JOIN sources s ON s.id = r.source`,
+		zrelog.Exit, zrelog.AttrReason, goodbye.Reason)
 	var r zrelog.Record
 	var node, peer, event, isGoodbye int64
-	columns := []any{&node, &peer, &event, &r.Time, &r.Received, &isGoodbye}
+	columns := []any{&node, &peer, &event, &r.Time, &r.Received, &r.Run, &isGoodbye}
 	err := db.Each(ctx, text, nil, func(row Row) error {
 		err := row.Scan(columns...)
 		r.Event = zrelog.Event(event)

@@ -17,6 +17,9 @@ import (
 const PresenceColumns = "r.time, r.received, r.seq, r.flags, r.level, r.event, '', " +
 	"CASE r.event WHEN 4 THEN CAST(r.attrs AS text) END, n.uuid, '', s.run, p.uuid, g.name "
 
+// IsSignOfLife is the condition that the record l is not a backdated line. See goodbye.IsBackdated.
+const IsSignOfLife = "(l.event <> 0 OR l.time <= 0 OR l.time >= (SELECT run FROM sources WHERE id = l.source))"
+
 // LatestReports is how many records Presences.About reads for each node.
 const LatestReports = 32
 
@@ -26,7 +29,7 @@ const MaxPairedNodes = 500
 // Presences reads the records of a snapshot, up to its time. Nodes are given by their row IDs.
 type Presences interface {
 	Reader
-	// Last reads the last record of each node.
+	// Last reads the last record of each node that meets IsSignOfLife.
 	Last(ctx context.Context, nodes []int64, see func(*store.Entry)) error
 	// Between reads the last of each of store.Presences for each reporter, peer and group, where the
 	// reporter and the peer are among nodes. nodes includes 0, for records without a peer.

@@ -1,0 +1,58 @@
+package logparse
+
+import (
+	"math"
+	"strconv"
+	"time"
+)
+
+// timeKeys are the keys of a line's time, in order of preference. T is from zap's development configuration.
+var timeKeys = []string{"time", "ts", "timestamp", "@timestamp", "@t", "Time", "Timestamp", "T", "t"}
+
+// zonedLayouts are the accepted forms of a time. Each also accepts fractions of a second.
+var zonedLayouts = []string{
+	time.RFC3339, "2006-01-02T15:04:05Z0700", "2006-01-02 15:04:05Z07:00", "2006-01-02 15:04:05Z0700",
+	"2006-01-02 15:04:05 Z07:00", "2006-01-02 15:04:05 Z0700", "2006-01-02 15:04:05 -0700 MST",
+}
+
+// stamp returns the time that the fields state, or the zero time.
+func (all fields) stamp() (at time.Time) {
+	all.index(timeKeys, func(value any) bool {
+		at = timeOf(value)
+		return !at.IsZero()
+	})
+	return at
+}
+
+// timeOf converts a time with a zone, or a Unix time. It returns the zero time for anything else.
+func timeOf(value any) time.Time {
+	switch value := value.(type) {
+	case int64:
+		return unixTime(value, 0)
+	case float64:
+		whole, fraction := math.Modf(value)
+		return unixTime(int64(whole), fraction).Round(time.Microsecond) // The rest is beyond its precision.
+	case string:
+		for _, layout := range zonedLayouts {
+			if at, err := time.Parse(layout, value); err == nil && at.Unix() > 0 {
+				return at
+			}
+		}
+		if number, err := strconv.ParseFloat(value, 64); err == nil { // as in logfmt
+			return timeOf(number)
+		}
+	}
+	return time.Time{}
+}
+
+// unixTime converts a number of seconds, milliseconds, microseconds or nanoseconds. It accepts only the years
+// from 2001 to 2261, in which its size shows its unit, and rules out durations and counters.
+func unixTime(whole int64, fraction float64) time.Time {
+	const earliest, latest = 1_000_000_000, 9_200_000_000 // seconds
+	for unit := time.Second; unit > 0; unit /= 1000 {
+		if seconds := whole / int64(time.Second/unit); seconds >= earliest && seconds < latest {
+			return time.Unix(0, whole*int64(unit)+int64(fraction*float64(unit)))
+		}
+	}
+	return time.Time{}
+}

@@ -1,0 +1,75 @@
+package logparse
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/zrelog"
+)
+
+var readAt = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
+
+func parseStamped(lines ...string) (all []Record) {
+	p := Parser{ReadsStamps: true, Emit: func(r Record) { all = append(all, r) }}
+	for _, line := range lines {
+		p.Add(line, readAt)
+	}
+	p.Release()
+	return all
+}
+
+func TestStamps(t *testing.T) {
+	const none, stated = "0001-01-01T00:00:00Z", "2026-03-01T10:00:00.25Z"
+	for line, want := range map[string]string{
+		`{"__REALTIME_TIMESTAMP":"1772359200250000","MESSAGE":"a"}`:                                                     stated,
+		`{"__REALTIME_TIMESTAMP":"1772359200250000","_TRANSPORT":"stdout","MESSAGE":"time=2026-03-01T09:00:00Z msg=a"}`: stated,
+		`{"__REALTIME_TIMESTAMP":"300000000","MESSAGE":"booted without a clock"}`:                                       "1970-01-01T00:05:00Z",
+		`{"log":"{\"time\":\"2026-03-01T09:00:00Z\"}\n","stream":"stdout","time":"2026-03-01T10:00:00.25Z"}`:            stated,
+		`{"time":"2026-03-01T11:00:00.25+01:00","msg":"slog"}`:                                                          stated,
+		`{"T":"2026-03-01T11:00:00.250+0100","M":"zap"}`:                                                                stated,
+		`{"@t":"2026-03-01T10:00:00.2500000Z","@mt":"Serilog"}`:                                                         stated,
+		`{"ts":1772359200.25,"msg":"zap"}`:                                                                              stated,
+		`{"time":1772359200250,"msg":"pino"}`:                                                                           stated,
+		`{"time":1772359200250000000,"msg":"ns"}`:                                                                       stated,
+		`ts=1772359200.25 msg=a`:                                                                                        stated,
+		`time="2026-03-01 11:00:00,25 +0100" msg=a`:                                                                     stated,
+		`time=12ms ts=2026-03-01T10:00:00.25Z msg=a`:                                                                    stated,
+		`time=2026-03-01T12:00:00Z msg=now`:                                                                             "2026-03-01T12:00:00Z",
+		`time=2026-03-01T12:00:00.001Z msg=future`:                                                                      none,
+		`time=2026-03-01T10:00:00 msg="no zone"`:                                                                        none,
+		`time=1600-03-01T10:00:00Z msg="out of range"`:                                                                  none,
+		`{"time":999999999,"ts":12.5,"t":1e300,"msg":"numbers"}`:                                                        none,
+		`time=NaN ts=-1772359200 t=99999999999 msg=a`:                                                                   none,
+		`2026-03-01T10:00:00Z INFO plain text`:                                                                          none,
+	} {
+		got := parseStamped(line)[0]
+		check.Equal(t, line, got.Stamp.UTC().Format(time.RFC3339Nano), want)
+		got.Time = time.Time{}
+		got.Stamp = time.Time{}
+		check.Equal(t, "the rest, which is the same without ReadsStamps", got, parseAll(line)[0])
+	}
+}
+
+func TestThePartsOfALongRecordHaveItsStamp(t *testing.T) {
+	frame := "\t" + strings.Repeat("x", zrelog.MaxText-10)
+	got := parseStamped("time=2026-03-01T10:00:00Z msg=failed", frame, frame, "next")
+	var hours []int
+	for _, r := range got {
+		hours = append(hours, r.Stamp.Hour())
+	}
+	check.Equal(t, "hours", hours, []int{10, 10, 0})
+}
+
+func TestTheStreamsOfContainersStayApart(t *testing.T) {
+	const form = `{"CONTAINER_ID":%q,"PRIORITY":"%d","_PID":"7","MESSAGE":%q}`
+	got := parseAll(fmt.Sprintf(form, "a", 3, "ERROR first"), fmt.Sprintf(form, "a", 3, " joined"),
+		fmt.Sprintf(form, "a", 6, " other stream"), fmt.Sprintf(form, "b", 6, " other container"))
+	var texts []string
+	for _, r := range got {
+		texts = append(texts, r.Text)
+	}
+	check.Equal(t, "texts", texts, []string{"ERROR first\n joined", " other stream", " other container"})
+}

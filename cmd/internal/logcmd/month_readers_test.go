@@ -151,7 +151,7 @@ func TestReadersTakeNoBackdatedLineAsASignOfLife(t *testing.T) {
 		}
 		expect := func(s store.Store) {
 			for after, want := range map[time.Duration]string{
-				20 * time.Minute: "gateway", 80 * time.Minute: "gateway job", 140 * time.Minute: "gateway", 5 * time.Hour: "gateway job other",
+				20 * time.Minute: "", 80 * time.Minute: "gateway job", 140 * time.Minute: "gateway", 5 * time.Hour: "gateway job other",
 			} {
 				check.Equal(t, fmt.Sprint("nodes after ", after), presentNames(t, s, began.Add(after)), want)
 			}

@@ -52,7 +52,7 @@ type delivery struct {
 	// The rest belongs to run.
 	recipients
 	late      lateCollectors
-	latest    situation     // of the latest poll
+	latest    situation     // what the latest poll has found
 	delivered uint64        // lines up to here are released
 	pause     time.Duration // until the next poll
 	readAt    time.Time     // when the last line was seen first

@@ -12,6 +12,7 @@ const jvmCrash = "# A fatal error has been detected by the Java Runtime Environm
 
 var (
 	rustCrash = pattern(`^(thread '.*' (\(\d+\) )?(panicked at |has overflowed its stack)|memory allocation of \d+ bytes failed$)`)
+	rubyCrash = pattern("^\\S+:\\d+:in [`'][^']*': ")
 	goSignals = []string{
 		"SIGABRT: abort", "SIGBUS: bus error", "SIGFPE: floating-point exception", "SIGILL: illegal instruction",
 		"SIGQUIT: quit", "SIGSEGV: segmentation violation", "SIGSYS: bad system call", "SIGTRAP: trace trap",
@@ -36,6 +37,9 @@ func isCrash(line string) bool {
 	if hasAnyPrefix(line, "thread '", "memory allocation of ") {
 		return rustCrash().MatchString(line)
 	}
+	if strings.Contains(line, ":in ") && rubyCrash().MatchString(line) {
+		return true
+	}
 	return slices.Contains(goSignals, line) || hasAnyPrefix(line, crashPrefixes...) || isPHPCrash(line)
 }
 
@@ -55,7 +59,7 @@ func isTrace(line string) bool {
 	if isIndented(line) {
 		return certainFrame().MatchString(line)
 	}
-	return isPythonHeader(line) || isGoroutineHeader(line) || line == rustHeader
+	return isPythonHeader(line) || isGoroutineHeader(line) || line == rustHeader || isRubyFrame(line)
 }
 
 // minLevel returns the least severe level that a record in state s may have after line is added to it.

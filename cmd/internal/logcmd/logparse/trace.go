@@ -44,6 +44,7 @@ var (
 	goLocation      = pattern(`^\t.*\.(go|s):\d+`)
 	nodeLocation    = pattern(`^(node:|file:|/|[A-Z]:\\|\[eval|\[stdin)[^:]*(:/[^:]*)?:\d+$`)
 	phpFrame        = pattern(`^#\d+ `)
+	rubyFrame       = pattern("^\\S+:\\d+:in [`'][^']*'$")
 	nativeFrame     = pattern(`^\d+: 0x`)
 	nodeVersion     = pattern(`^Node\.js v[\d.]+$`)
 	// qualifiedName matches a Java class with a message, or a Go function as zap prints it.
@@ -53,7 +54,7 @@ var (
 // relationOf returns the relation of a line to a record in state s.
 func (s traceState) relationOf(line string) relation {
 	switch {
-	case isIndented(line), isPythonChain(line), strings.HasPrefix(line, "Caused by: "):
+	case isIndented(line), isPythonChain(line), isRubyFrame(line), strings.HasPrefix(line, "Caused by: "):
 		return continues
 	case s == beforeMessage, s.showsNodeCrash(line), s != outsideTrace && isRustNote(line):
 		return continues
@@ -118,6 +119,11 @@ func isJavaException(line string) bool {
 	name, _, _ := strings.Cut(line, ":")
 	isCandidate := strings.HasSuffix(name, "Exception") || strings.HasSuffix(name, "Error") || strings.HasSuffix(name, "Throwable")
 	return isCandidate && javaException().MatchString(line)
+}
+
+// isRubyFrame recognizes the frames that Ruby's Logger prints. Those of a crash are indented.
+func isRubyFrame(line string) bool {
+	return strings.HasSuffix(line, "'") && rubyFrame().MatchString(line)
 }
 
 func isGoroutineHeader(line string) bool {

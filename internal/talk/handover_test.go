@@ -143,10 +143,19 @@ func TestAReturnIsNotCalledAChangeOfPassphrase(t *testing.T) {
 	check.NoError(t, os.Chtimes(filepath.Join(l.Dir(), identityFile), time.Time{}, time.Unix(1, 0)))
 	wantContains(t, l.use("two"), fallback)
 	wantContains(t, l.use("three"), change)
+}
+
+func TestAnUnencryptedChatNeitherReplacesAPassphraseNorIsReplaced(t *testing.T) {
+	l := newLaptop(t)
+	l.use("one")
+	l.use("")
+	l.use("one")
+	mesh := l.state.mesh
+	check.Equal(t, "the passphrase is replaced", mesh.IsReplacedBy(mesh.Earlier()[0]), false)
+	l.use("two")
 	l.use("")
 	l.BringNotes()
-	wantContains(t, l.notices(), change)
-	wantContains(t, l.use("three"), "came along from your unencrypted chat")
+	wantContains(t, l.notices(), "came along from your previous passphrase")
 }
 
 func TestANewPassphraseShortensOnlyANewRetention(t *testing.T) {

@@ -13,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+	"github.com/zyremesh/go-zyre/roster"
 )
 
 const (
@@ -120,17 +121,39 @@ func TestTheWarningCanBeSettledInAnotherStateDirectory(t *testing.T) {
 	check.Equal(t, "a warning after following the advice", strings.Contains(stderr, otherWarning), false)
 }
 
-func TestAVariableWithTheSavedPassphraseDoesNotOverrideIt(t *testing.T) {
+func TestAPersonLearnsThatAVariableOverridesAnotherPassphrase(t *testing.T) {
 	if hosttest.RanInChild(t) {
 		return
 	}
-	for content, want := range map[string]bool{passphrase: false, newPassphrase: true} {
+	members := t.TempDir()
+	check.NoError(t, roster.Init(members, "office"))
+	for name, tt := range map[string]struct {
+		saved string
+		flags []string
+		want  bool
+	}{
+		"another passphrase":  {newPassphrase, []string{"--open"}, true},
+		"the same passphrase": {passphrase, []string{"--open"}, false},
+		"none is saved":       {"", []string{"--open"}, false},
+		"a script":            {newPassphrase, nil, false},
+		"a roster":            {newPassphrase, []string{"--open", "--roster", members}, false},
+	} {
 		d := newDesk(t)
-		check.NoError(t, d.store.set(passphrase))
-		t.Setenv("ZYRE_SECRET_FILE", clitest.WriteFile(t, "secret", content))
-		_, stderr := d.output("--open")
-		check.Equal(t, "a warning with "+content, strings.Contains(stderr, "ZYRE_SECRET_FILE decides who may join"), want)
+		if tt.saved != "" {
+			check.NoError(t, d.store.set(tt.saved))
+		}
+		t.Setenv("ZYRE_SECRET_FILE", clitest.WriteFile(t, "secret", passphrase))
+		_, stderr := d.output(tt.flags...)
+		check.Equal(t, name, strings.Contains(stderr, "decides who may join"), tt.want)
+		check.Equal(t, "a first chat is compared with the last", strings.Contains(stderr, otherWarning), false)
 	}
+}
+
+func TestWhichChatsHaveSecurityOfTheirOwn(t *testing.T) {
+	for flag, want := range map[string]bool{"--secret-file=/a/window.secret": false, "--secret-file=/a/office.secret": true, "--allow=/a": true} {
+		check.Equal(t, flag, LastRun{IsEncrypted: true, Flags: []string{flag}}.hasOwnSecurity(), want)
+	}
+	check.Equal(t, "an unencrypted chat", LastRun{}.hasOwnSecurity(), false)
 }
 
 func TestOnlyARegularFileIsKnownToContainAPassphrase(t *testing.T) {

@@ -217,3 +217,18 @@ func TestARunningChatAnnouncesAtMostHourly(t *testing.T) {
 		check.Equal(t, "after the hour", bob.report(), "desktop window")
 	})
 }
+
+func TestSomeoneWhoHasMovedIsToldOfTheNextChange(t *testing.T) {
+	t.Parallel()
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		ann := addColleague(lan, "ann", "old")
+		bob := addColleague(lan, "bob", "old")
+		restart("new", talk.Options{}, ann, bob)
+		time.Sleep(maxExitDelay)
+		addColleague(lan, "phone", "newest") // Ann's new node appears before her old one has gone.
+		time.Sleep(minStay)
+		ann.Stop()
+		time.Sleep(2 * moveInterval)
+		check.Equal(t, "bob", bob.report(), "desktop window")
+	})
+}

@@ -39,8 +39,10 @@ func TestWhenAMoveIsSuspected(t *testing.T) {
 		s := scene{contact: talk.Person{Seen: left}}
 		s.stranger = zyre.Trouble{Peer: zyre.ID{1}, Text: string(diagnosis.OnlyPeerSecure), First: left, Last: now}
 		tt.change(&s)
-		diagnose := func() zyre.Report { return zyre.Report{Time: now, Troubles: []zyre.Trouble{s.stranger}} }
-		check.Equal(t, name, len(findMove([]talk.Person{s.contact}, diagnose, s.dismissed).Nodes) > 0, tt.want)
+		diagnose := func() zyre.Report { return zyre.Report{Time: now, Troubles: []zyre.Trouble{s.stranger, s.stranger}} }
+		found := findMove([]talk.Person{s.contact}, diagnose, s.dismissed).Nodes
+		check.Equal(t, name, len(found) > 0, tt.want)
+		check.Equal(t, "a node with two troubles is repeated", len(found) > 1, false)
 	}
 }
 

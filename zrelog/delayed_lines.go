@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/backoff"
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/logack"
 	"github.com/zyremesh/go-zyre/link"
@@ -17,16 +18,22 @@ import (
 // next connection.
 const (
 	// maxDelayed limits the bytes of those copies. Further lines are committed without delay.
-	maxDelayed = 128 << 10
+	maxDelayed = 512 << 10
 	// maxInherited limits the bytes of the copies that a connection takes over from others.
-	maxInherited = 8 * maxDelayed
+	maxInherited = 4 * maxDelayed
+	// maxAheadOfPoll limits the bytes in transit that may delay a logack.Poll. A steady writer always has some.
+	maxAheadOfPoll = 4 << 10
 )
+
+// pollBackoff is the interval of logack.Poll while lines are unconfirmed. It grows while none is confirmed.
+var pollBackoff = backoff.Policy{First: time.Second, Max: 30 * time.Second}
 
 // delayedLines are the lines of one connection that its collector has not confirmed, although it may delay them.
 type delayedLines struct {
 	frames      [][]byte // oldest first
 	bytes       int
-	needsCommit bool // logack.Commit is due as soon as the last of them is queued
+	needsCommit bool          // logack.Commit is due as soon as the last of them is queued
+	pollPause   time.Duration // the latest interval of logack.Poll
 }
 
 func seqOf(record []byte) uint64 { return binary.BigEndian.Uint64(record[seqAt:]) }
@@ -41,16 +48,19 @@ func (d *delayedLines) release(confirmed uint64) {
 	n := 0
 	for n < len(d.frames) && seqOf(d.frames[n]) <= confirmed {
 		d.bytes -= len(d.frames[n])
+		d.pollPause = 0
 		n++
 	}
 	d.frames = slices.Delete(d.frames, 0, n)
 }
 
 // mayDelay reports whether the collector may delay a record, and keeps a copy if so. A record that is older than
-// the connection is late already, and is often the only one of a short command. The caller must hold mu.
+// the connection is late already, and is often the only one of a short command. An error may be the program's last
+// line, and the copies end with the program. The caller must hold mu.
 func (s *collectorConn) mayDelay(record []byte) bool {
 	isNewLine := Event(record[headBytes-1]) == Text && seqOf(record) >= s.since
-	if !s.hasInherited || !isNewLine || s.delayed.bytes >= maxDelayed || s.o.r.isHurried.Load() {
+	isUrgent := Level(record[headBytes-2]) == Error || s.o.r.isHurried.Load()
+	if !s.hasInherited || !isNewLine || isUrgent || s.delayed.bytes >= maxDelayed {
 		return false
 	}
 	s.delayed.add(bytes.Clone(record))
@@ -102,8 +112,32 @@ func (s *collectorConn) forgetIfConfirmed() {
 	r := s.o.r
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if len(s.delayed.frames) == 0 {
+	if frames := s.delayed.frames; len(frames) > 0 {
+		r.lastOrphan = max(r.lastOrphan, seqOf(frames[len(frames)-1]))
+	} else {
 		r.delaying = slices.DeleteFunc(r.delaying, func(other *collectorConn) bool { return other == s })
+	}
+}
+
+// nextPoll returns a channel that receives when poll is due, or nil if no line needs that.
+func (s *collectorConn) nextPoll() <-chan time.Time {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if len(s.delayed.frames) == 0 || s.hasAsked {
+		return nil
+	}
+	s.delayed.pollPause = pollBackoff.Next(s.delayed.pollPause)
+	return time.After(s.delayed.pollPause)
+}
+
+// poll asks which lines are committed, unless the answer would be late.
+func (s *collectorConn) poll() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	_, queued := s.conn.Queued()
+	if len(s.delayed.frames) > 0 && queued+s.conn.Unconfirmed() <= maxAheadOfPoll {
+		s.conn.Queue([]byte(logack.Poll), nil)
+		s.conn.Flush()
 	}
 }
 
@@ -143,7 +177,7 @@ func (r *Reporter) awaitReplacement() {
 	}
 }
 
-// hasOrphans reports whether a connection has closed with delayed lines, and no other store is connected.
+// hasOrphans reports whether a connection has closed with delayed lines, and no other store has them.
 func (r *Reporter) hasOrphans() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -151,5 +185,5 @@ func (r *Reporter) hasOrphans() bool {
 		s := o.conn.Load()
 		return s != nil && !s.isClosed() && o.subscribed.Load() && !s.isTail.Load()
 	})
-	return r.on && !hasStore && slices.ContainsFunc(r.delaying, (*collectorConn).isClosed)
+	return r.on && !hasStore && r.stores.Confirmed < r.lastOrphan
 }

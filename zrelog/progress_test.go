@@ -2,6 +2,7 @@ package zrelog
 
 import (
 	"testing"
+	"time"
 
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/logack"
@@ -50,4 +51,13 @@ func TestACollectorThatFiltersOutALineIsNotAStore(t *testing.T) {
 	s.noteFiltered(appendRecord(nil, &Record{Level: Info, Text: "line"}))
 	s.confirm(2, 0)
 	check.Equal(t, "the last stored record", r.stores.Confirmed, 1)
+}
+
+func TestALineFromBeforeTheRunIsMarkedAsReplayed(t *testing.T) {
+	r := &Reporter{on: true, ring: newRing(firstFrames, DefaultBytes), attached: time.Now()}
+	r.SetLevel(Info)
+	for age, want := range map[time.Duration]bool{0: false, time.Second: true} {
+		seq, _ := r.logAt(r.attached.Add(-age), uint8(Info), "line", nil)
+		check.Equal(t, "replayed", parse(t, *r.ring.at(seq)).Replayed, want)
+	}
 }

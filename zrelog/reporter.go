@@ -72,7 +72,8 @@ type Reporter struct {
 	stores, tails hooks.LogReach
 	// delaying lists the connections whose collectors may delay lines. One that has closed with delayed lines
 	// stays until another replaces it.
-	delaying []*collectorConn
+	delaying   []*collectorConn
+	lastOrphan uint64 // the last delayed line of a connection that has closed
 }
 
 type reporterHooks = hooks.Slot[hooks.Reporter]
@@ -157,6 +158,7 @@ func (r *Reporter) Log(level Level, text string, attrs map[string]any) {
 // logAt implements hooks.Reporter.LogAt.
 func (r *Reporter) logAt(at time.Time, level uint8, text string, attrs map[string]any) (seq uint64, bytes int) {
 	rec := Record{Time: at.Add(virtual.Skew(r.network)).UnixNano(), Level: Level(level), Text: text, Attrs: attrs}
+	rec.Replayed = at.Before(r.attached) // Readers can then tell an old line from a clock that was set back.
 	bytes = r.report(&rec)
 	return rec.Seq, bytes
 }

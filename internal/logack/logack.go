@@ -11,10 +11,17 @@ const (
 	Request = "\xaa\xa2\x03"
 	// NoStore matches no message. A collector that subscribes to it stores nothing.
 	NoStore = "\xaa\xa2\x05"
-	// Commit is also the message that asks for a commit now, and for its acknowledgment. A collector that subscribes
-	// to it understands FlagKept.
+	// Commit is also the message that asks for a commit now. A collector that subscribes to it understands
+	// FlagKept and Poll.
 	Commit = "\xaa\xa2\x06"
 )
+
+// Poll is the message that asks for one Ack. The collector ignores it if further messages follow in the same read.
+//
+// An Ack that arrives after a program has exited resets its connection, which drops the records that the kernel
+// would still have delivered. A reporter that may exit at any time therefore gets no Ack unless it polls, which it
+// does only while its socket is almost empty.
+const Poll = "\xaa\xa2\x07"
 
 // FlagKept is a flag of a RECORD. It means that the reporter keeps the record until this collector acknowledges it,
 // so that the collector may delay its commit.

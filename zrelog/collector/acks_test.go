@@ -7,6 +7,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/logack"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/link"
+	"github.com/zyremesh/go-zyre/zrelog"
 )
 
 // awaitAck reads up to the next acknowledgment that satisfies isWanted.
@@ -57,20 +58,15 @@ func kept(record []byte) []byte {
 	return record
 }
 
-func TestAKeptLineIsNotAcknowledgedDuringABacklog(t *testing.T) {
+func TestAKeptLineIsAcknowledgedOnlyInAnswerToAFinalPoll(t *testing.T) {
 	t.Parallel()
-	sink := &memory{block: make(chan struct{})}
-	c := collect(t, mesh(t), Config{Sink: sink, Batch: 1})
+	sink := new(memory)
+	c := collect(t, mesh(t), Config{Sink: sink})
 	p := dial(t, c, link.Config{})
-	check.Eventually(t, "the Sink is busy", func() bool {
-		p.send(line(stranger, 1, 1, "first"))
-		return c.Stats().Duplicates > 0
-	})
-	for seq := uint64(2); seq <= 3; seq++ {
-		before := c.Stats().Waiting
-		p.send(kept(line(stranger, 1, seq, "kept")), []byte(logack.Commit))
-		check.Eventually(t, "it is queued", func() bool { return c.Stats().Waiting > before })
-	}
-	close(sink.block)
-	check.Equal(t, "the first acknowledgment", p.awaitAck(t, func(logack.Ack) bool { return true }), logack.Ack{Seq: 3})
+	p.send(kept(line(stranger, 1, 1, "first")), []byte(logack.Poll), kept(line(stranger, 1, 2, "second")), []byte(logack.Commit))
+	sink.find(t, "the second line", func(r *zrelog.Record) bool { return r.Text == "second" })
+	p.send(line(stranger, 1, 3, "after its commit"))
+	sink.find(t, "the third line", func(r *zrelog.Record) bool { return r.Text == "after its commit" })
+	p.send([]byte(logack.Poll))
+	check.Equal(t, "the first acknowledgment", p.awaitAck(t, func(logack.Ack) bool { return true }), logack.Ack{Seq: 2})
 }

@@ -45,7 +45,7 @@ func (c *Collector) storeBatch(batch []zrelog.Record) bool {
 		if crash := c.sinking.Run(func() { err = c.cfg.Sink.Append(c.ctx, batch) }); crash != nil {
 			err = crash
 		}
-		c.acks.appended(len(batch), err, c.queue.hasBacklog())
+		c.acks.appended(len(batch), err)
 		if err == nil {
 			c.counts.stored.Add(uint64(len(batch)))
 			return true

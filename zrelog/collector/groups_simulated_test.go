@@ -124,7 +124,7 @@ func TestSteadyLinesAreCommittedInGroups(t *testing.T) {
 		p := addProgram(lan, "program", zrelog.Options{})
 		time.Sleep(3 * time.Second)
 		const lines = 300
-		p.log(longLine, lines) // more than a connection keeps, unless it frees what is confirmed
+		p.log(strings.Repeat(longLine, 3), lines) // more than a connection keeps, unless it frees what is confirmed
 		time.Sleep(time.Second)
 		got, commits, longest := stored.summary("")
 		check.Equal(t, "stored lines", got, lines)
@@ -138,10 +138,15 @@ func TestSteadyLinesAreCommittedInGroups(t *testing.T) {
 
 func TestWhatEndsAGroup(t *testing.T) {
 	for cause, end := range map[string]func(*program){
-		"a request":      func(p *program) { hooks.Of(p.reporter).Hurry() },
-		"Close":          func(p *program) { p.reporter.Close() },
-		"a killed node":  func(p *program) { p.host.Kill() },
-		"too many lines": func(p *program) { p.log(strings.Repeat("y", zrelog.MaxText-10), 7) },
+		"a request":     func(p *program) { hooks.Of(p.reporter).Hurry() },
+		"Close":         func(p *program) { p.reporter.Close() },
+		"a killed node": func(p *program) { p.host.Kill() },
+		"an error":      func(p *program) { p.reporter.Log(zrelog.Error, "failed", nil) },
+		"too many lines": func(p *program) {
+			for range 25 {
+				p.reporter.Log(zrelog.Info, strings.Repeat("y", zrelog.MaxText), nil)
+			}
+		},
 	} {
 		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 			stored := newDatabase()
@@ -231,4 +236,25 @@ func TestCloseWaitsBrieflyForACrashedCollector(t *testing.T) {
 			check.Equal(t, "a warning", strings.Contains(p.warnings.String(), "may be lost"), want < 3)
 		})
 	}
+}
+
+func TestCloseDoesNotWaitForLinesThatAnotherCollectorHasStored(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		crashing := addCollector(lan, "crashing", newDatabase())
+		healthy := lan.Host("healthy", func(ctx context.Context, _ string) error {
+			c := check.Must(collector.Start(ctx, collector.Config{Sink: newDatabase()}))
+			<-ctx.Done()
+			return c.Close(context.Background())
+		})
+		p := addProgram(lan, "program", zrelog.Options{})
+		time.Sleep(3 * time.Second)
+		p.log("line", 3)
+		crashing.Kill()
+		began := time.Now()
+		healthy.Stop()
+		time.Sleep(50 * time.Millisecond)
+		p.reporter.Close()
+		check.Equal(t, "time to stop both", time.Since(began).Truncate(500*time.Millisecond), 0)
+		check.Equal(t, "warnings", p.warnings.String(), "")
+	})
 }

@@ -34,7 +34,7 @@ func (c *Collector) hangUp() {
 // drain cancels the subscriptions, and closes the connection when it is empty and acknowledged. The reporter
 // keeps its later records for the next collector.
 func (in *reporterConn) drain() {
-	defer in.conn.Close()
+	defer in.c.acks.closeConn(in)
 	for _, prefix := range in.c.prefixes() {
 		in.conn.Unsubscribe(prefix)
 	}

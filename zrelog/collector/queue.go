@@ -115,13 +115,6 @@ func (q *queue) hurry() {
 	}
 }
 
-// hasBacklog reports whether records are waiting only because the Sink is busy.
-func (q *queue) hasBacklog() bool {
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	return q.isDue
-}
-
 // signal wakes take.
 func (q *queue) signal() { clock.Wake(q.ready) }
 

@@ -101,7 +101,7 @@ func (in *reporterConn) Receive(conn *link.Conn, b *link.Batch) {
 	defer in.isReceiving.Store(false)
 	list := in.list[:0]
 	bytes, at := 0, c.now()
-	u, expectsAck := routine, false
+	u, keepsRecords := routine, false
 	for i := range b.Len() {
 		frame := b.Head(i)
 		switch string(frame) {
@@ -110,7 +110,9 @@ func (in *reporterConn) Receive(conn *link.Conn, b *link.Batch) {
 			continue
 		case logack.Commit:
 			u = urgent
-			expectsAck = true
+			keepsRecords = true
+			continue
+		case logack.Poll:
 			continue
 		}
 		list = append(list, zrelog.Record{})
@@ -138,7 +140,7 @@ func (in *reporterConn) Receive(conn *link.Conn, b *link.Batch) {
 		bytes += len(frame) + expansion(r)
 		isKept := logack.IsKept(frame)
 		u = max(u, urgencyOf(r, isKept))
-		expectsAck = expectsAck || isKept
+		keepsRecords = keepsRecords || isKept
 	}
 	c.counts.received.Add(uint64(len(list)))
 	in.list = list
@@ -149,7 +151,10 @@ func (in *reporterConn) Receive(conn *link.Conn, b *link.Batch) {
 		in.enqueue(list, bytes, u)
 	}
 	if in.last > 0 && !c.unstored.Load() {
-		c.acks.schedule(in, dueAck{seq: in.last, position: c.queue.added.Load()}, expectsAck)
+		c.acks.schedule(in, dueAck{seq: in.last, position: c.queue.added.Load()}, keepsRecords)
+	}
+	if b.Len() > 0 && string(b.Head(b.Len()-1)) == logack.Poll {
+		c.acks.poll(in)
 	}
 	if u == urgent { // The list may have had only duplicates of delayed lines.
 		c.queue.hurry()

@@ -106,7 +106,7 @@ func TestBackdatedLinesKeepTheirTimeAndAreNoSignOfLife(t *testing.T) {
 		}{{30 * time.Minute, 2, "again"}, {time.Hour, 2, "again"}, {50 * time.Minute, 4, "unknown"}} {
 			forwarded = append(forwarded, zrelog.Record{
 				Time: now.Add(-line.ago).UnixNano(), Received: now.UnixNano(), Run: now.UnixNano(), Seq: uint64(i + 1),
-				Node: id(line.node), Name: fmt.Sprint("node-", line.node), Level: zrelog.Info, Text: line.text,
+				Node: id(line.node), Name: fmt.Sprint("node-", line.node), Level: zrelog.Info, Text: line.text, Replayed: true,
 			})
 		}
 		check.NoError(t, s.store.Append(t.Context(), forwarded))
@@ -116,4 +116,19 @@ func TestBackdatedLinesKeepTheirTimeAndAreNoSignOfLife(t *testing.T) {
 		check.Equal(t, "rows until then", s.search(45*time.Minute, "only=log"), "node-4: unknown; node-2: again")
 		check.Equal(t, "nodes then", s.connected(45*time.Minute), "node-1 node-3")
 	}
+}
+
+func TestAClockThatWasSetBackDoesNotMoveALineOrHideItsNode(t *testing.T) {
+	s := serve(t, Options{})
+	s.put(time.Hour, 2, zrelog.Record{Event: zrelog.Status})
+	s.connected(0)
+	line := zrelog.Record{Time: now.Add(-time.Hour).UnixNano(), Received: now.UnixNano(), Run: now.UnixNano(), Node: id(1), Name: "node-1", Level: zrelog.Error, Text: "now"}
+	enter := line
+	enter.Event, enter.Peer, enter.Text = zrelog.Enter, id(2), "node-2"
+	enter.Received -= int64(time.Minute)
+	check.NoError(t, s.store.Append(t.Context(), []zrelog.Record{enter, line}))
+	s.page.Stored([]zrelog.Record{enter, line})
+	check.Equal(t, "nodes", s.connected(0), "node-1 node-2")
+	check.Equal(t, "rows", s.search(0, "only=log"), "node-1: now")
+	check.Equal(t, "earlier rows", s.search(30*time.Minute, "only=log"), "")
 }

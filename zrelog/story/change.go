@@ -61,14 +61,13 @@ func ChangeOf(r *zrelog.Record) (c Change, ok bool) {
 	at := r.Received
 	// As in a store, a time that is far off is attributed to a wrong clock.
 	older := r.Time > 0 && r.Time < at && at-r.Time <= int64(store.MaxSkew)
-	isBackdated := goodbye.IsBackdated(r)
-	happenedEarlier := (r.Replayed || isBackdated) && older
+	happenedEarlier := r.Replayed && older
 	if at == 0 || happenedEarlier {
 		at = r.Time
 	}
 	c = Change{
 		At: at, Node: r.Node, Name: r.Name, Run: r.Run, Peer: r.Peer, Event: r.Event, Level: r.Level, Group: r.Group, Text: r.Text,
-		Lost: whole(r.Attrs[zrelog.AttrLost]), created: goodbye.Created(r), isBackdated: isBackdated,
+		Lost: whole(r.Attrs[zrelog.AttrLost]), created: goodbye.Created(r), isBackdated: goodbye.IsBackdated(r),
 	}
 	c.Member, _ = r.Attrs[zrelog.AttrMember].(string)
 	switch r.Event {

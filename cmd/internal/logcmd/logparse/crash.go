@@ -45,13 +45,13 @@ func isCrash(line string) bool {
 
 // isPHPCrash recognizes a fatal error as PHP prints it, and as its error log and web servers repeat it.
 func isPHPCrash(line string) bool {
-	for _, header := range []string{"PHP message: ", "] PHP "} {
+	for _, header := range []string{"PHP message: PHP ", "] PHP "} {
 		if _, message, isRepeated := strings.Cut(line[:min(len(line), maxPrefix)], header); isRepeated {
 			line = message
 			break
 		}
 	}
-	return hasAnyPrefix(strings.TrimPrefix(line, "PHP "), "Fatal error: ", "Parse error: ")
+	return hasAnyPrefix(strings.TrimPrefix(line, "PHP "), "Fatal error: ", "Parse error: syntax error", "Parse error:  ")
 }
 
 // isTrace reports whether line can only be part of a stack trace.

@@ -9,9 +9,9 @@ import (
 )
 
 // The keys of the level and the message, in order of preference. L and M are from zap's development configuration,
-// LogLevel is from .NET, and @l, @m and @mt are from Serilog.
+// and @l, @m and @mt are from Serilog.
 var (
-	levelKeys   = []string{"level", "lvl", "severity", "levelname", "log.level", "@level", "Level", "LEVEL", "L", "LogLevel", "@l"}
+	levelKeys   = []string{"level", "lvl", "severity", "levelname", "log.level", "@level", "Level", "LEVEL", "L", "@l"}
 	messageKeys = []string{"msg", "message", "@message", "Message", "MESSAGE", "M", "@m", "@mt"}
 )
 
@@ -43,7 +43,11 @@ func isText(value any) bool {
 // entry separates the level and the message from the other fields. Without a message, the text is line.
 func (all fields) entry(line string) entry {
 	e := entry{text: line}
-	if i := all.index(levelKeys, func(value any) bool { return valueLevel(value) != noLevel }); i >= 0 {
+	keys := levelKeys
+	if all.has("Category") && all.has("EventId") { // .NET's JSON; elsewhere, LogLevel is often a setting
+		keys = append(slices.Clip(keys), "LogLevel")
+	}
+	if i := all.index(keys, func(value any) bool { return valueLevel(value) != noLevel }); i >= 0 {
 		e.level = valueLevel(all[i].value)
 		all = slices.Delete(all, i, i+1)
 	}

@@ -58,7 +58,7 @@ func (all fields) journalEntry(line string) entry {
 		e.text = strings.Join(message, "\n")
 	}
 	// Each line of a container's or a service's output is an entry. Other entries are complete.
-	container := e.fields.index([]string{"CONTAINER_ID", "CONTAINER_NAME"}, isText)
+	container := e.fields.index([]string{"CONTAINER_ID_FULL"}, isText) // A program may use the other fields too.
 	switch stream := containerStreams[priority]; {
 	case container >= 0 && stream != "" && message != nil:
 		e.stream = fmt.Sprintln(e.fields[container].value, stream)

@@ -59,7 +59,7 @@ func TestStackTracesJoinTheirRecords(t *testing.T) {
 
 const (
 	journalLine = `{"_TRANSPORT":"stdout","PRIORITY":"6","_PID":"%d","MESSAGE":%q}`
-	podmanLine  = `{"_TRANSPORT":"journal","CONTAINER_NAME":"web","PRIORITY":"3","_PID":"%d","MESSAGE":%q}`
+	podmanLine  = `{"_TRANSPORT":"journal","CONTAINER_ID_FULL":"web","PRIORITY":"3","_PID":"%d","MESSAGE":%q}`
 	dockerLine  = `{"stream":"stderr","time":"%d","log":%q}`
 )
 

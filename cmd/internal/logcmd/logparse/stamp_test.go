@@ -64,7 +64,7 @@ func TestThePartsOfALongRecordHaveItsStamp(t *testing.T) {
 }
 
 func TestTheStreamsOfContainersStayApart(t *testing.T) {
-	const form = `{"CONTAINER_ID":%q,"PRIORITY":"%d","_PID":"7","MESSAGE":%q}`
+	const form = `{"CONTAINER_ID_FULL":%q,"PRIORITY":"%d","_PID":"7","MESSAGE":%q}`
 	got := parseAll(fmt.Sprintf(form, "a", 3, "ERROR first"), fmt.Sprintf(form, "a", 3, " joined"),
 		fmt.Sprintf(form, "a", 6, " other stream"), fmt.Sprintf(form, "b", 6, " other container"))
 	var texts []string

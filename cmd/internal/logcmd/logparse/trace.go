@@ -43,7 +43,7 @@ var (
 	goCall          = pattern(`^(panic|\S+\.\S+)\(.*\)$`)
 	goLocation      = pattern(`^\t.*\.(go|s):\d+`)
 	nodeLocation    = pattern(`^(node:|file:|/|[A-Z]:\\|\[eval|\[stdin)[^:]*(:/[^:]*)?:\d+$`)
-	phpFrame        = pattern(`^#\d+ `)
+	phpFrame        = pattern(`^#\d+ (\{main\}|\[internal function\]: |.*\(\d+\): )`)
 	rubyFrame       = pattern("^\\S+:\\d+:in [`'][^']*'$")
 	nativeFrame     = pattern(`^\d+: 0x`)
 	nodeVersion     = pattern(`^Node\.js v[\d.]+$`)

@@ -16,14 +16,15 @@ var wrongUsage = []struct {
 	line string
 	says string
 }{
-	{"frobnicate", `has no command "frobnicate"`},
+	{"frobnicate", `zyre: unknown command "frobnicate"`},
+	{"monitor", `did you mean "listen" or "top"?`},
 	{"lisen", `did you mean "listen"?`},
 	{"members", `did you mean "peers"?`},
 	{"status", `did you mean "doctor" or "top"?`},
 	{"send", `did you mean "pub" or "publish" or "shout" or "whisper"?`},
 	{"--frobnicate", "unknown flag"},
 	{"listen --frobnicate", "unknown flag"},
-	{"listen extra", "takes no arguments"},
+	{"listen extra", "zyre: listen takes no arguments"},
 	{"listen --for soon", `--for "soon": expected a duration such as 10s`},
 	{"listen --port soon", `--port "soon": expected a number`},
 	{"shoot CHAT hello --wait 3s", `did you mean "shout"?`},

@@ -71,11 +71,12 @@ func run(ctx context.Context, root *cobra.Command, args []string, stdin io.Reade
 		return exit.Code
 	}
 	err = configError(cmd.Flags(), err)
-	message := fmt.Sprintf("zyre: %s\n", usertext.Lines(console.Message(err))) // the error may quote untrusted text
+	message := usertext.Lines(console.Message(err)) // the error may quote untrusted text
 	if usage := (*console.UsageError)(nil); errors.As(err, &usage) {
-		return streams.Finish(ExitUsage, fmt.Sprintf("%sSee '%s --help'.\n", message, cmd.CommandPath()))
+		message = strings.TrimPrefix(message, root.Name()+" ") // Many start with the command's path.
+		return streams.Finish(ExitUsage, fmt.Sprintf("zyre: %s\nSee '%s --help'.\n", message, cmd.CommandPath()))
 	}
-	return streams.Finish(ExitFailure, message)
+	return streams.Finish(ExitFailure, fmt.Sprintf("zyre: %s\n", message))
 }
 
 // strict makes every command return a UsageError for incorrect usage. Cobra's built-in commands would
@@ -122,6 +123,9 @@ func NoSuchCommand(cmd *cobra.Command, args []string) error {
 			s[i] = strconv.Quote(s[i])
 		}
 		hint = fmt.Sprintf("; did you mean %s?", strings.Join(s, " or "))
+	}
+	if !cmd.HasParent() {
+		return console.Usagef("unknown command %q%s", args[0], hint)
 	}
 	return console.Usagef("%s has no command %q%s", cmd.CommandPath(), args[0], hint)
 }

@@ -23,6 +23,7 @@ var confusions = map[string]confusion{
 	"publish": {isTopicAndText, `"publish" sends files; to send a message to a topic, use "%s pub TOPIC TEXT"`},
 	"pub":     {isOneFile, `"pub" treats its argument as a topic; to send a file, use "%s publish FILE"`},
 	"receive": {isTopicFilter, `"receive" saves files in a directory; to subscribe to topics, use "%s sub FILTER"`},
+	"ping":    {hasArguments, `"ping" reaches only other "ping" commands; to see whether a node answers, and how fast, use "%s peers"`},
 	"listen":  {isTopicFilter, `"listen" prints events; to subscribe to topics, use "%s sub FILTER"`},
 }
 
@@ -43,6 +44,8 @@ func addConfusionHints(root *cobra.Command) {
 		}
 	}
 }
+
+func hasArguments(args []string) bool { return len(args) > 0 }
 
 // isTopicAndText reports whether there are two arguments, of which neither is a path or a pattern.
 func isTopicAndText(args []string) bool {

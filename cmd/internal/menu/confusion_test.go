@@ -22,6 +22,8 @@ func TestConfusedCommandsGetAHint(t *testing.T) {
 		"receive home/#":                "zyre-device sub FILTER",
 		"receive c++":                   "",
 		"listen home/+/temperature":     "zyre-device sub FILTER",
+		"ping bob":                      "zyre-device peers",
+		"ping":                          "",
 		"listen":                        "",
 	} {
 		root := New("zyre-device", Large{})
@@ -32,7 +34,7 @@ func TestConfusedCommandsGetAHint(t *testing.T) {
 			t.Fatal(err)
 		}
 		err = cmd.ValidateArgs(args)
-		if isInvalid := strings.HasPrefix(line, "listen "); isInvalid != (err != nil) {
+		if isInvalid := strings.HasPrefix(line, "listen ") || line == "ping bob"; isInvalid != (err != nil) {
 			t.Errorf("%s: error %v", line, err)
 		}
 		if want == "" && stderr.Len() > 0 {

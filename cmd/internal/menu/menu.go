@@ -54,7 +54,7 @@ func New(name string, large Large) *cobra.Command {
 	group(root, "look", "Inspect and connect the mesh",
 		suggest(meshcmd.NewPeers(), "members", "nodes", "who"),
 		suggest(cmp.Or(large.Top, unavailableCommand("top")), "status", "monitor"),
-		meshcmd.NewListen(), meshcmd.NewPing(), farm.NewServices(),
+		suggest(meshcmd.NewListen(), "monitor"), meshcmd.NewPing(), farm.NewServices(),
 		suggest(doctor.NewCommand(), "status", "diagnose"),
 		cmp.Or(large.Log, writeOnlyLogCommand()), meshcmd.NewGossip(),
 		suggest(cmp.Or(large.Bridge, unavailableCommand("bridge")), "join", "site", "nats"),

@@ -24,65 +24,23 @@ import (
 // expectWait is the default of --wait with --expect.
 const expectWait = 30 * time.Second
 
-const publishHelp = `Send files and directories to all receivers: nodes that run zyre receive, and
-programs that use the Go package "content". With --group, send only to the
-members of that group. The command exits when every receiver has reported its
-result. If one cannot store a file that another has stored, a warning says why.
-After the first receiver, it waits up to 10 seconds for the others to connect
-and start fetching, and names those that do not in a warning.
+const publishHelp = `Send files and directories to all nodes that run zyre receive, or to those in
+--group, and wait for their results. With --to, --expect or --role, the selected
+peers must confirm the files, and that their install command has succeeded. To
+resume a transfer or retry a failed command, run publish again.
 
-Inside a directory, publish skips hidden files, backup files, links to
-directories, device files, unreadable files and files with unsupported names,
-and lists them on standard error. It does not read .gitignore. It leaves out
-zyre's own secrets: roster directories, keys, the passphrase in use, letter
-boxes and the state of a chat. Other secrets, such as a TLS key or a renamed
-copy of a zyre key, are sent. It skips and lists a file that vanishes meanwhile.
-It waits for a file that keeps changing, and prints its name.
+Inside a directory, publish skips and lists hidden files, backup files and links
+to directories. --archive sends those too, including .git and .env. It does not
+read .gitignore, so use --exclude. Only zyre's own secrets are always left out.
+Others, such as a TLS key or a renamed copy of a zyre key, are sent.
 
-With --archive, publish also sends hidden files such as .git and .env, backup
-files, and the symbolic links that stay inside the directory. Only zyre receive
---archive accepts hidden files and links. Any other link to a file is sent as
-that file. Use --exclude to leave something out.
+With --stay, publish keeps running, serves later receivers, and sends your
+changes and deletions. It sends no new files, so renaming a file deletes its
+copies, unless you add --mirror. Stopping publish does not withdraw a file.
 
 --mirror implies --archive, and also deletes the copies of files that the
-directories no longer have. It deletes only unmodified copies that a --mirror
-run of this sender has delivered or found identical, and nothing that is
-excluded, unreadable or on an unmounted disk. A receiver without --archive gets
-the other files, and counts as failed.
-
-Receivers store each file under its original name. To choose a different name,
-use --as NAME. The name can contain slashes. "zyre publish FILE NAME" is short
-for --as NAME, unless a file called NAME exists; in that case, both files are
-published.
-
-With --stay, publish keeps running. It sends the files to receivers that connect
-later, and updates all receivers when you change or delete one of the files.
-Files that you add to a directory later are not sent. If you rename a file,
-receivers therefore delete the old name and do not get the new one. To send new
-and renamed files too, add --mirror. A changed file is sent once it has been
-stable for one second. To be safe, write it under another name, then rename it.
-
-With --to, --expect or --role, publish waits until the selected peers confirm
-that they have the files. If a receiver runs a command for each file (zyre
-receive DIR -- COMMAND), publish also waits for the result. --wait applies only
-to peers that are offline, not to a transfer or command in progress. With
---stay, the exit code reflects the confirmations at the time you stop publish.
-
-To resume an interrupted transfer or retry a failed COMMAND, run publish again.
-Restarting publish --stay with unchanged files does not retry a COMMAND, replace
-a newer version or continue a stopped roll-out, unless you add --force or
---mirror. Stopping publish does not withdraw a file: to do that, publish another
-version under the same name.
-
-A COMMAND that has succeeded does not run again for the same content. To repair
-a device that has fallen back since, pass --reinstall. Each selected device then
-runs its COMMAND once more. Devices on release 0.5.0 or earlier cannot do that,
-and are reported as failed.
-
---to and --stay store state in the configuration directory. Byte counts are
-before compression. Run "zyre help rollout" for firmware updates and rollback.
-Permissions and publisher keys are described at
-` + cli.ManualURL + `reference/files.md
+directories no longer have. It deletes only unmodified copies that this sender
+has mirrored. Restarting it replaces newer versions from other senders.
 
 The exit code is 1 in each of these cases:
 
@@ -90,11 +48,15 @@ The exit code is 1 in each of these cases:
   - One of the files reached no receiver.
   - A file was skipped because it is unreadable or has an unsupported name.
   - With --archive, a link could be sent neither as a link nor as a file.
-  - With --mirror, an argument is empty, or no receiver confirmed the deletions.
+  - With --mirror, a directory given as an argument is empty, or no receiver
+    confirmed the deletions.
   - The roster's rules do not allow this member to publish one of the files.
-  - An argument is one of those secrets, or disappears (except with --stay).
-  - A device selected by --to, --expect or --role did not confirm the files.
-  - A receiver's COMMAND failed.`
+  - An argument is one of zyre's secrets, or disappears (except with --stay).
+  - A selected device has not confirmed the files when publish ends.
+  - A receiver's install command failed.
+
+Run "zyre help rollout" for firmware updates and rollback. All rules are in
+` + cli.ManualURL + `reference/files.md`
 
 // NewCommand returns the command "publish".
 func NewCommand() *cobra.Command {

@@ -18,72 +18,48 @@ import (
 	"github.com/zyremesh/go-zyre/service"
 )
 
-const receiveHelp = `Receive the files that peers publish into the directory DIR, which is created if
-missing. A file appears under its name when it is complete and verified. If you
-join a group with --group, files sent to that group are stored in DIR/@GROUP. If
-a publisher retracts a file, for example by deleting it while "zyre publish
---stay" is running, the copy in DIR is deleted too.
+const receiveHelp = `Receive the files that peers publish into DIR, or into DIR/@GROUP for a --group.
+A file appears when it is complete and verified. Its publisher can replace or
+delete it. Without security, any peer can do so once the publisher has left.
 
-On a secure mesh, only the key that first published a file can replace or delete
-it. With a roster, so can any member that is allowed to publish that file name.
-Without security, any peer can do so once the publisher has left. Files that
-you put in DIR yourself are never replaced or deleted, unless you pass --adopt.
-Received files that you have modified are protected too, unless you pass
---overwrite, which is useful on unattended devices. A file that already has the
-published content counts as delivered, and keeps its owner.
+Your own files and modified copies are protected. With --overwrite, publishers
+can replace or delete modified copies without a backup, and a mirror can move
+your files to DIR/.filemq/aside.
 
-A new file gets the default permissions. An update keeps the permissions of the
-file that it replaces, and its owner and group where that is permitted. With
---preserve, files and directories get the publisher's permission bits instead,
-limited by the umask, and empty directories are created. Group permissions never
-pass to another group, which gets no more than others have.
+--archive accepts hidden files and symbolic links, and lets a mirror delete its
+unmodified copies. Such a tree can contain hooks that run when you use it.
+--adopt gives an existing tree to the first sender that mirrors it, which can
+then replace or delete the identical files. Without --from or a roster, that
+sender can be any node in the mesh. Without security, a name in --from can be
+forged.
 
-With --archive, which implies --preserve, DIR also accepts the hidden files and
-symbolic links of zyre publish --archive, but only inside a directory that their
-sender has created, or where a roster lets it publish. A link cannot point out
-of that directory. Such a tree can contain hooks that run when you use it. DIR
-must not be your home directory, contain it, or be a hidden directory in it.
+COMMAND runs for each file, with its content on standard input, and these
+variables:
 
---archive also lets zyre publish --mirror delete its own unmodified copies. If
-your files are in the way of such a mirror, --overwrite moves them to
-DIR/.filemq/aside, but it overwrites a modified file with a file of that name.
+  ZYRE_FILE          the file's path
+  ZYRE_FILE_NAME     its published name
+  ZYRE_FILE_GROUP    its group
+  ZYRE_FILE_SHA256   its digest
+  ZYRE_FILE_LABEL    the publisher's --label, which is untrusted text
+  ZYRE_PEER          the publisher's ID; empty after a restart
+  ZYRE_PEER_NAME     its name
+  ZYRE_PEER_KEY      its authenticated key
+  ZYRE_PEER_MEMBER   its authenticated member name
+  ZYRE_PEER_ROLES    its roles
+  ZYRE_ATTEMPT       1, or more if COMMAND was interrupted and runs again
 
---adopt gives a tree that another program or sender has made to the first sender
-that mirrors it. The files that are identical to its source become its copies,
-which it can later replace or delete. Without --from or a roster, that sender
-can be any node in the mesh, and without security, a name in --from can be
-forged. The flag is needed once, and is then ignored until receive has run
-without it.
+The publisher receives COMMAND's exit code and the last line of its standard
+error. On Ctrl-C or SIGTERM, zyre waits for a running COMMAND.
 
-To resume an interrupted transfer, run zyre receive again. If DIR is moved,
-removed or replaced while zyre is running, new files still go to the path DIR.
+The exit code is 1 in each of these cases:
 
-COMMAND runs for each verified file, one file at a time, with the file's content
-on standard input. In its environment, ZYRE_FILE contains the file's path, and
-ZYRE_FILE_NAME, ZYRE_FILE_GROUP and ZYRE_FILE_SHA256 contain its name, group and
-digest. ZYRE_FILE_LABEL contains the publisher's --label, which is untrusted
-text. ZYRE_PEER and ZYRE_PEER_NAME contain the publisher's ID and name.
-ZYRE_PEER_KEY, ZYRE_PEER_MEMBER and ZYRE_PEER_ROLES contain the publisher's
-authenticated identity. After a restart, ZYRE_PEER is empty. A new version or a
-deletion of the file waits until COMMAND has ended.
+  - With --count, COMMAND failed.
+  - Without --for, a signal arrived before --count was reached.
+  - With --for, the time is over or a signal arrives, and a file has failed, is
+    incomplete, is waiting for COMMAND, or has lost its publisher.
 
-The publisher waits for COMMAND, and receives its exit code and the last line of
-its standard error. If COMMAND fails, it is retried only when the file is
-published again. If COMMAND succeeds, it does not run again for the unchanged
-file. If COMMAND is interrupted, for example by a reboot, it runs again when
-zyre receive next starts. ZYRE_ATTEMPT numbers these attempts, starting at 1.
-
-With --version-file, zyre inventory shows which version the device is running.
-The file is read at startup, after each COMMAND, and whenever the device is
-asked. If it is missing or empty, the version is unknown. Only recorders and
-peers that may publish to this device see it.
-
-On Ctrl-C or SIGTERM, zyre waits for a running COMMAND to finish. With --count,
-zyre exits with code 1 if COMMAND failed. With --for, it does so if a file has
-failed, is incomplete, or is still waiting for COMMAND when the time is over, or
-if it has lost contact with a publisher that was sending files. A signal ends
---for early, with the same checks. Without --for, a signal before --count is
-reached is a failure.`
+Run "zyre help rollout" for install commands. All rules are in
+` + cli.ManualURL + `reference/files.md`
 
 // NewReceive returns the command "receive".
 func NewReceive() *cobra.Command {

@@ -1,6 +1,6 @@
 # Shortcuts for common tasks. Most of them call .ci/run.
 
-.PHONY: help quick test long race lint fuzz fuzz-long mutants cross bench bench-headline bench-log bench-log-month bench-libzmq bench-zenoh bench-rsync bench-many bench-updates bench-large-update bench-files bench-small-files bench-mirror bench-tree bench-rest bench-wear bench-wifi bench-paths bench-leaves bench-roster bench-release page page-test releases interop mips windows postgres chaos networks powercut kills demo demo-svg dist ci ci-all
+.PHONY: help quick test long race lint fuzz fuzz-long mutants cross bench bench-headline bench-log bench-libzmq bench-zenoh bench-rsync bench-many bench-updates bench-large-update bench-small-files bench-mirror bench-tree bench-rest bench-wear bench-wifi bench-paths bench-leaves bench-roster bench-release page page-test releases interop mips windows postgres chaos networks powercut kills demo demo-svg dist ci ci-all
 .DEFAULT_GOAL := help
 
 help: ## list the targets
@@ -63,10 +63,6 @@ bench-headline: ## measure the figures of the README in one run (root, Linux)
 bench-log: ## measure log writes, and searches in ten million records (several minutes, 2 GB)
 	go test -count=1 -timeout 60m -run 'TestStorm$$|TestLarge$$' ./zrelog/store/sqlite -storm 30s -large 10000000
 
-bench-log-month: ## measure the readers of a log after 3 and 30 days (Linux; ten minutes, 1 GB)
-	dir=$$(mktemp -d) && trap 'rm -r "$$dir"' EXIT && go build -o "$$dir/zyre" ./cmd/zyre && \
-	go test -tags long -timeout 60m -run '^$$' -bench Month -benchtime 5x ./cmd/internal/logcmd -zyre "$$dir/zyre"
-
 # With FLAGS=--encrypted, each round measures encrypted nodes, plain nodes, crypto/tls and libzmq
 # with CURVE. Ratios are computed per round.
 bench-libzmq: ## compare zyre bench all with libzmq's sockets; needs a C compiler and libzmq3-dev
@@ -84,9 +80,6 @@ bench-many: ## compare zyre publish with rsync for one file and many receivers (
 
 bench-updates: ## compare compression and delta updates with rsync at 20 Mbit/s; ROWS selects rows (Linux)
 	interop/bench-updates.sh $(ROWS)
-
-bench-files: ## measure the CPU time of publish, receive and track for many small files (Linux)
-	interop/bench-files.sh
 
 bench-small-files: ## compare zyre publish with rsync for many small files on a disk, and count its system calls; needs rsync
 	interop/bench-small-files.sh

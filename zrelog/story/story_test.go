@@ -134,7 +134,9 @@ func TestOneFreezesAndAnotherIsKilled(t *testing.T) {
 	w.each(zrelog.Silent, "", 2, 3)
 	w.want(t, "both are silent", Missing, "2 nodes are not answering")
 	w.pass(20 * time.Second)
-	w.each(zrelog.Exit, "expired", 2, 3)
+	w.each(zrelog.Exit, "expired", 2)
+	w.want(t, "one is gone", Missing, "2 nodes are missing or not answering")
+	w.each(zrelog.Exit, "expired", 3)
 	w.want(t, "both are gone", Missing, "2 nodes went missing together")
 }
 

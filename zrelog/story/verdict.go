@@ -125,22 +125,30 @@ func (s *Story) partitionVerdict(past bool, is string) Verdict {
 
 func badVerdict(bad []*node, others, is, are string) Verdict {
 	v := Verdict{State: Missing, Sign: "one"}
-	first, last, silent := bad[0].since, bad[0].since, true
+	first, last, silent := bad[0].since, bad[0].since, 0
 	var names []string
 	for _, n := range bad {
 		v.Nodes = append(v.Nodes, n.id)
 		names = append(names, n.title())
 		first = min(first, n.since)
 		last = max(last, n.since)
-		silent = silent && n.state == Silent
+		if n.state == Silent {
+			silent++
+		}
 	}
-	word := map[bool]string{true: "not answering", false: "missing"}[silent]
+	word := "missing or not answering"
+	switch silent {
+	case 0:
+		word = "missing"
+	case len(bad):
+		word = "not answering"
+	}
 	switch {
 	case len(bad) == 1:
 		n := bad[0]
 		v.Title = fmt.Sprintf("%s %s %s", n.title(), is, word)
 		v.Detail = fmt.Sprintf("Last heard about {clock:%d}, {ago:%[1]d}. %s", ms(n.heard), others)
-	case !silent && last-first < int64(mergeWindow):
+	case silent == 0 && last-first < int64(mergeWindow):
 		v.Title = usertext.Count(len(bad), "node") + " went missing together"
 		v.Detail = fmt.Sprintf("All at {clock:%d}: %s. Check for a failed switch, access point or cable.", ms(first), some(names))
 	default:

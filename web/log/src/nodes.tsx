@@ -28,7 +28,7 @@ export function trouble(n: MeshNode, now: number, short = false): string {
       return `${n.is}${separator} ${age}`;
     case "silent":
     case "missing":
-      return `no answer${separator} ${lasting(now - (n.heard ?? n.since), short)}`;
+      return `${n.is === "silent" ? "no answer" : "missing"}${separator} ${lasting(now - (n.heard ?? n.since), short)}`;
     case "left":
       return `left ${age} ago`;
   }
@@ -212,7 +212,7 @@ export function Nodes({ page: p, arrange }: { page: Page; arrange: string }) {
   };
   let inside: ComponentChildren;
   if (w === 0) inside = null;
-  else if (!p.nodes.length) inside = p.past ? null : <Start />;
+  else if (!p.nodes.length) inside = p.past || isLoading(p) ? null : <Start />;
   else if (p.mesh.parts > 1) inside = <Split page={p} width={width} height={h} put={put} />;
   else if (arrange === "group") inside = <Groups page={p} />;
   else inside = put(p.nodes, width, h - 30);
@@ -298,6 +298,9 @@ function Split({
     </>
   );
 }
+
+// isLoading reports whether the collector has not sent a view of the mesh yet.
+const isLoading = (p: Page) => p.mesh.at === 0;
 
 const Start = () => (
   <div class="start">

@@ -41,8 +41,8 @@ attributes. Indented lines and stack traces join the record before them, and
 text beyond 24 KiB continues in a new record.
 
 With --original-time, a record gets the stamp of its journal entry or Docker
-line, or its JSON or logfmt time, which must have a zone or be a Unix time. Other
-lines, and those from the future, get the time at which they were read.
+line, or its JSON or logfmt time, which must have a zone or be a Unix time.
+Other lines, and those from the future, get the time at which they were read.
 
 The command succeeds if at least one collector has committed the lines, and
 warns about the others. If only "log tail" has received them, it succeeds with a
@@ -65,7 +65,8 @@ seconds, and sends what it has read. It fails if standard input is a file that
 it has not read to the end.`,
 		Example: `  zyre log write "pump started"
   zyre log write --level error --attr bar=7.2 "pressure too high"
-  journalctl -f -o json --all | zyre log write --parse --original-time --require-store --wait 1d -`,
+  journalctl -f -o json --all |
+    zyre log write --parse --original-time --require-store --wait 1d -`,
 		Args: cli.Wants(1, -1, "TEXT...|-"),
 		RunE: f.run,
 	}

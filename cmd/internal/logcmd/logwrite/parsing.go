@@ -10,7 +10,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/logcmd/logparse"
-	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 
 const (
@@ -18,6 +17,8 @@ const (
 	holdTime = 700 * time.Millisecond
 	// catchUpTime is how long a record still waits after backpressure, during which its further lines could not be read.
 	catchUpTime = 200 * time.Millisecond
+	// maxSkew is store.MaxSkew. The small program does not link that package.
+	maxSkew = 24 * time.Hour
 )
 
 // A parsingWriter implements --parse: it passes lines through a parser to a writer.
@@ -86,7 +87,7 @@ func (w *parsingWriter) releaseIfDue() {
 
 func (w *parsingWriter) write(r logparse.Record) {
 	at := cmp.Or(r.Stamp, r.Time)
-	if r.Time.Sub(at) > store.MaxSkew && !w.hasOldLines {
+	if r.Time.Sub(at) > maxSkew && !w.hasOldLines {
 		w.hasOldLines = true
 		w.out.warnf("some lines are more than a day old: they keep their time, but searches find them under the time of their arrival")
 	}

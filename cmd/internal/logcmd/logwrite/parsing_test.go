@@ -12,6 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
+	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 
 func TestParsedLinesReachTheCollector(t *testing.T) {
@@ -68,6 +69,6 @@ func TestOriginalTimesReachATail(t *testing.T) {
 		tail.Want(`"type":"LOG","time":"` + stamp)
 		return stderr
 	}
-	check.Equal(t, "warnings within a day", strings.Count(write(23*time.Hour), "a day old"), 0)
-	check.Equal(t, "warnings after a day", strings.Count(write(25*time.Hour), "a day old"), 1)
+	check.Equal(t, "warnings within a day", strings.Count(write(store.MaxSkew-time.Hour), "a day old"), 0)
+	check.Equal(t, "warnings after a day", strings.Count(write(store.MaxSkew+time.Minute), "a day old"), 1)
 }

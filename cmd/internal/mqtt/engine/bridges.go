@@ -89,6 +89,9 @@ type bridges struct {
 	online   map[string]bool    // by ID: those that are connected to the broker
 	// predecessor is the ID of the bridge that had this one's status topic when it started, or "".
 	predecessor string
+	// holders maps a status topic to the ID that was last online there, on this connection. For this bridge's
+	// topic, it is the ID whose status this bridge has replaced.
+	holders map[string]string
 }
 
 // Entered records that a node has entered the mesh. key is its authenticated key, which is the same for
@@ -157,9 +160,36 @@ func (e *Engine) observeStatus(in Incoming) {
 	}
 	if !isOnline {
 		delete(e.bridges.online, in.Bridge)
+		// A bridge with a generated name has no successor that would take over its topics.
+		e.retained.needsSweep = e.retained.needsSweep || len(in.Payload) == 0
 	} else if len(e.bridges.online) < maxOnline {
 		e.bridges.online[in.Bridge] = true
+		e.noteHolder(in.Topic, in.Bridge)
 	}
+}
+
+// noteHolder records that a bridge is online at a status topic. A broker that loses power publishes no last
+// wills, so only a successor with the same name shows that a bridge has stopped.
+func (e *Engine) noteHolder(topic, id string) {
+	previous, isKnown := e.bridges.holders[topic]
+	switch {
+	case !isKnown && len(e.bridges.holders) >= maxOnline:
+		return
+	case topic == e.statusTopic():
+		if e.isSettled {
+			return // It was written after ours, so its bridge is running.
+		}
+	case isKnown && previous != id:
+		delete(e.bridges.online, previous)
+		e.retained.needsSweep = true
+	}
+	e.bridges.holders[topic] = id
+}
+
+// isOfOtherMesh reports whether id is that of a running bridge of another mesh.
+func (e *Engine) isOfOtherMesh(id string) bool {
+	isReplaced := id == e.bridges.holders[e.statusTopic()]
+	return e.bridges.online[id] && !isReplaced && !e.isOfThisMesh(id)
 }
 
 // hasSenior reports whether an older bridge between this mesh and this broker is responsible for a

@@ -119,7 +119,7 @@ func TestTablesOfBridgesAreLimited(t *testing.T) {
 	known := h.bridges.known
 	equal(t, []bool{known["BACK"] != nil, known["0"] != nil, known["1"] != nil}, true, false, true)
 	for i := range maxOnline + 1 {
-		h.state(fmt.Sprint(i), "!zyre/bridges/b=online")
+		h.state(fmt.Sprint(i), fmt.Sprintf("!zyre/bridges/%d=online", i))
 	}
 	equal(t, []int{len(h.bridges.online)}, maxOnline)
 }

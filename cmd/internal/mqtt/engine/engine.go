@@ -126,6 +126,7 @@ func New(cfg Config) *Engine {
 	e.stateFilters = e.StateFilters()
 	e.bridges.known = map[string]*bridge{}
 	e.bridges.online = map[string]bool{}
+	e.bridges.holders = map[string]string{}
 	e.retained = retained{
 		wanted:   map[string]*entry{},
 		stored:   map[string]storedTopic{},
@@ -262,6 +263,7 @@ func (e *Engine) Disconnected() {
 	e.requeueUnacknowledged()
 	clear(e.retained.stored)
 	clear(e.bridges.online)
+	clear(e.bridges.holders)
 	e.beginResync()
 }
 

@@ -237,8 +237,7 @@ func (e *Engine) correct() {
 // isStale reports whether a stored topic describes a node or key that no longer exists.
 func (e *Engine) isStale(topic string) bool {
 	r := &e.retained
-	writer := r.stored[topic].writer
-	isOfOtherMesh := writer != e.cfg.ID && e.bridges.online[writer] && e.bridges.known[writer] == nil
+	isOfOtherMesh := e.isOfOtherMesh(r.stored[topic].writer)
 	if r.stored[topic].isSwept || r.wanted[topic] != nil || isOfOtherMesh || !e.maintains(topic) {
 		return false
 	}

@@ -111,7 +111,11 @@ type Beacon struct {
 	unknownIface uint64 // datagrams from unknown interfaces
 	logged       loglimit.Limiter[logEntry]
 	toLog        []logEntry
+
+	beaconHooks
 }
+
+type beaconHooks = nodefx.LinkCopySlot
 
 // Open starts to receive datagrams and to watch the interfaces. The error matches ErrPort or
 // ErrMulticast, or is a *SelectorError. Open succeeds even if the host has no network yet. The
@@ -154,6 +158,8 @@ func (b *Beacon) Send(payload []byte) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	now := time.Now()
+	isCopyWanted := *nodefx.LinkCopyOf(b)
+	*nodefx.LinkCopyOf(b) = false
 	for _, r := range b.addrs {
 		if r.sender == nil {
 			continue
@@ -162,7 +168,8 @@ func (b *Beacon) Send(payload []byte) {
 		if len(payload) > 0 && len(payload) <= MaxPayload {
 			err = r.sender.send(payload, netip.AddrPortFrom(r.Path.Broadcast, uint16(b.port)), now)
 		}
-		if err == nil && r.needsLinkCopy() {
+		if err == nil && r.needsLinkCopy(now, isCopyWanted) {
+			r.lastCopied = now
 			r.sender.copyToLink(payload, uint16(b.port))
 		}
 		if r.countSend(now, err); err != nil && r.worthLogging(now) {

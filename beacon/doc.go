@@ -14,7 +14,7 @@
 // the host was or was not chosen.
 //
 // To reach hosts with a different netmask, an IPv4 path also sends its first three datagrams, and
-// then every 16th, to 255.255.255.255.
+// then every 16th, to 255.255.255.255. It does so earlier if 32 s have passed.
 //
 // On loopback, beacons are broadcast to 127.255.255.255. A process tests once whether the system
 // delivers that broadcast, which delays its first Open by at most 100 ms. If it does not, beacons

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/nodefx"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 )
 
@@ -164,13 +165,28 @@ func TestLinkOtherNetmask(t *testing.T) {
 	_ = other.SetReadDeadline(time.Now().Add(time.Minute))
 	ours := openWith(t, Config{Port: port, Interface: "one,!::/0", Rescan: time.Hour}, newEar())
 	for i := range byte(33) {
+		switch i {
+		case 5:
+			*nodefx.LinkCopyOf(ours) = true
+		case 8, 9, 10:
+			passTime(ours, 16*time.Second)
+		}
 		ours.Send([]byte{i})
 	}
-	for _, want := range []byte{0, 1, 2, 16, 32} {
+	for _, want := range []byte{0, 1, 2, 5, 9, 16, 32} {
 		var got [1]byte
 		if _, _, err := other.ReadFrom(got[:]); err != nil || got[0] != want {
 			t.Fatalf("received beacon %d, want %d: %v", got[0], want, err)
 		}
+	}
+}
+
+// passTime makes the last copies to the limited broadcast address older.
+func passTime(b *Beacon, d time.Duration) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	for _, r := range b.addrs {
+		r.lastCopied = r.lastCopied.Add(-d)
 	}
 }
 

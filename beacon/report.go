@@ -113,6 +113,7 @@ type addrState struct {
 	lastSent, lastHeard, lastErrAt time.Time
 	failingSince                   time.Time // zero while sending works
 	lastErr                        error
+	lastCopied                     time.Time // to the limited broadcast address
 }
 
 // countSend counts the result of a send.

@@ -74,18 +74,19 @@ func (s *sender) send(payload []byte, to netip.AddrPort, now time.Time) error {
 
 // A host with a different netmask does not recognize our subnet's broadcast address, so some
 // datagrams are also sent to the limited broadcast address: the first few of a path, which announce
-// a new node, and then one in linkCopyEvery. That address cannot replace the subnet's, because
-// C Zyre binds its socket to the latter.
+// a new node, then one in linkCopyEvery or the first after linkCopyGap, and a leaf's requests and their
+// answers. That address cannot replace the subnet's, because C Zyre binds its socket to the latter.
 const (
 	firstLinkCopies = 3
 	linkCopyEvery   = 16
+	linkCopyGap     = 32 * time.Second
 )
 
 // needsLinkCopy reports whether r's current datagram also goes to the limited broadcast address.
-func (r *addrState) needsLinkCopy() bool {
+func (r *addrState) needsLinkCopy(now time.Time, isWanted bool) bool {
 	isSubnetBroadcast := r.Path.Broadcast.Is4() && r.Path.Broadcast != limitedBroadcast
-	isDue := r.sent < firstLinkCopies || r.sent%linkCopyEvery == 0
-	return isSubnetBroadcast && !r.Path.Loopback && isDue
+	isDue := r.sent < firstLinkCopies || r.sent%linkCopyEvery == 0 || now.Sub(r.lastCopied) >= linkCopyGap
+	return isSubnetBroadcast && !r.Path.Loopback && (isDue || isWanted)
 }
 
 // copyToLink sends payload to the limited broadcast address. It ignores errors, because a firewall

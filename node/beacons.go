@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/nodefx"
 )
 
 // beaconClock schedules this node's beacons. After a change, one is sent immediately and repeated
@@ -12,6 +13,7 @@ type beaconClock struct {
 	nextAt    mono.Time // when the next beacon is due
 	sentAt    mono.Time // when the last one was sent
 	burstLeft int       // beacons still to come in a burst; 0 to 3
+	isAsked   bool      // a leaf has requested the next one
 }
 
 func (c *beaconClock) start(now mono.Time) {
@@ -40,7 +42,7 @@ func (e *Engine) advertiseSoon(now mono.Time) {
 // nodes receive every beacon. A new node is dialed in response to its own beacon, and does not need
 // to receive ours.
 func (t timing) beaconSpacing() time.Duration {
-	return max(minBeaconInterval, min(minBeaconIntervalPerPeer*time.Duration(t.peers), t.cfg.Interval))
+	return max(minBeaconInterval, min(minBeaconIntervalPerPeer*time.Duration(t.peers), t.cfg.promptInterval()))
 }
 
 // tickBeacons sends a beacon if one is due. RFC 36, "Node Discovery and Presence".
@@ -51,6 +53,8 @@ func (e *Engine) tickBeacons(now mono.Time, fx *Effects) {
 	c := &e.beaconClock
 	if now >= c.nextAt {
 		fx.Beacons = append(fx.Beacons, Beacon{Port: e.cfg.Port})
+		nodefx.Of(fx).AnswersRequest = c.isAsked
+		c.isAsked = false
 		c.sentAt = now
 		gap := e.idleBeaconInterval(now)
 		if c.burstLeft > 1 {

@@ -221,4 +221,4 @@ func (c *Config) beaconTimeout() time.Duration { return c.Interval * 5 / 2 }
 
 // recoveryTime is how long TCP is given to recover once beacons resume, so that the peer is reconnected
 // within three intervals.
-func (c *Config) recoveryTime() time.Duration { return c.Interval * 7 / 4 }
+func (c *Config) recoveryTime() time.Duration { return c.promptInterval() * 7 / 4 }

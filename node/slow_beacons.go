@@ -45,6 +45,15 @@ func (s *search) noteRequest(now mono.Time) { s.requestAt = now.Add(requestInter
 
 func (c *Config) hasSlowBeacons() bool { return c.Interval >= slowInterval }
 
+// promptInterval is Interval for the rules that must not slow down with the beacons. Only those that judge
+// silence must.
+func (c *Config) promptInterval() time.Duration {
+	if c.hasSlowBeacons() {
+		return LowPowerInterval
+	}
+	return c.Interval
+}
+
 func (c *Config) requestsBeacons() bool { return c.Beacon && c.Leaf }
 
 // startSearch starts or extends the search.
@@ -80,6 +89,7 @@ func (e *Engine) tickSearch(now mono.Time, fx *Effects) {
 func (e *Engine) heardRequest(now mono.Time) {
 	e.search.noteRequest(now)
 	if e.cfg.sendsBeacons() && e.cfg.hasSlowBeacons() {
+		e.beaconClock.isAsked = true
 		e.beaconClock.advance(now, LowPowerInterval)
 		e.ticks.wake(e.beaconClock.nextAt)
 	}

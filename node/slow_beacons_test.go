@@ -15,6 +15,7 @@ type broadcastDomain struct {
 	engines  []*Engine
 	now      mono.Time
 	inFlight int
+	answers  int
 }
 
 const broadcastStep = 10 * time.Millisecond
@@ -50,6 +51,9 @@ func (d *broadcastDomain) run(length time.Duration, forged int) (requests, beaco
 			}
 			if nodefx.Of(&fx).RequestsBeacons {
 				d.inFlight++
+			}
+			if nodefx.Of(&fx).AnswersRequest {
+				d.answers++
 			}
 			beacons += len(fx.Beacons)
 			fx.Reset()
@@ -136,5 +140,24 @@ func TestOnlyLosslessLowPowerSessionsDelayKeepAlives(t *testing.T) {
 		if got := nodefx.Of(&fx).PingedLinks; len(got) != c.want {
 			t.Errorf("%+v: got the links %v", c, got)
 		}
+	}
+}
+
+func TestOnlyARequestedBeaconIsAnAnswer(t *testing.T) {
+	var d broadcastDomain
+	d.start(t, Config{Interval: 30 * time.Second})
+	d.run(10*time.Second, 0)
+	d.run(20*time.Second, 1)
+	d.run(2*time.Minute, 0)
+	if d.answers != 11 {
+		t.Errorf("got %d answers to 20 s of requests, want 11", d.answers)
+	}
+}
+
+func TestOnlyTheRulesAboutSilenceScaleWithSlowBeacons(t *testing.T) {
+	cfg := &Config{Interval: 30 * time.Second}
+	got := [...]time.Duration{timing{cfg: cfg, peers: 2000}.beaconSpacing(), cfg.recoveryTime(), cfg.beaconTimeout()}
+	if want := [...]time.Duration{2 * time.Second, 3500 * time.Millisecond, 75 * time.Second}; got != want {
+		t.Errorf("got %v, want %v", got, want)
 	}
 }

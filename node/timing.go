@@ -12,7 +12,7 @@ import (
 const (
 	// minBeaconInterval is the minimum time between two beacons. It is also the first gap in a
 	// burst, so that a datagram lost on Wi-Fi is repeated soon. With 34 or more peers, the minimum
-	// is minBeaconIntervalPerPeer times the number of peers instead, up to Config.Interval.
+	// is minBeaconIntervalPerPeer times the number of peers instead, up to promptInterval.
 	minBeaconInterval        = 100 * time.Millisecond
 	minBeaconIntervalPerPeer = 3 * time.Millisecond
 

@@ -4,6 +4,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/nodefx"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
@@ -143,6 +144,10 @@ func (n *Node) sendBeacons() {
 	n.mu.Lock()
 	ports := n.mu.queuedBeacons
 	n.mu.queuedBeacons = nil
+	if copier, ok := n.beacon.socket.(nodefx.LinkCopier); ok {
+		*nodefx.LinkCopyOf(copier) = n.mu.wantsLinkCopy
+	}
+	n.mu.wantsLinkCopy = false
 	n.mu.Unlock()
 	b := zre.Beacon{ID: n.id}
 	if n.auth != nil {

@@ -98,6 +98,7 @@ type Node struct {
 		streams       *stream.Host // nil until the first Listen or Dial
 		swim          *swimState   // nil without SWIM
 		queuedBeacons []uint16     // the ports to announce, oldest first
+		wantsLinkCopy bool         // the first of them is for hosts with a different netmask too
 
 		waiters   waiters
 		observers observerList

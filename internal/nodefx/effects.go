@@ -8,6 +8,8 @@ import "github.com/zyremesh/go-zyre/zre"
 type Effects struct {
 	// RequestsBeacons means to broadcast the zero zre.Beacon, which asks nodes with slow beacons for theirs.
 	RequestsBeacons bool
+	// AnswersRequest means that the node's beacon answers such a request.
+	AnswersRequest bool
 	// PingedLinks are accepted links whose failure PINGs detect, so that TCP keep-alives can wait.
 	PingedLinks []uint64
 	// HasRecovered means that an evasive or silent peer is ready again, for which ZRE has no event.

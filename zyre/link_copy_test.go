@@ -1,0 +1,49 @@
+package zyre
+
+import (
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/zyremesh/go-zyre/beacon"
+	"github.com/zyremesh/go-zyre/internal/nodefx"
+	"github.com/zyremesh/go-zyre/internal/testing/check"
+)
+
+// copyingHost counts the beacons that a node wants to reach hosts with a different netmask.
+type copyingHost struct {
+	transport
+	broadcaster
+	nodefx.LinkCopySlot
+	copies atomic.Int32
+}
+
+func (h *copyingHost) broadcast(cfg beacon.Config, handler beacon.Handler) (_ broadcaster, err error) {
+	h.broadcaster, err = h.transport.broadcast(cfg, handler)
+	return h, err
+}
+
+func (h *copyingHost) Send(payload []byte) {
+	if *nodefx.LinkCopyOf(h) {
+		h.copies.Add(1)
+	}
+	h.broadcaster.Send(payload)
+}
+
+func TestRequestsAndAnswersReachOtherNetmasks(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		lan := newLAN()
+		hosts := []*copyingHost{{transport: lan.host()}, {transport: lan.host()}}
+		for i, host := range hosts {
+			n := check.Must(start(t.Context(), Config{Interval: 30 * time.Second, Leaf: i == 1, Discard: true}, host))
+			defer n.Close(t.Context())
+			<-time.After(100 * time.Second)
+		}
+		for i, host := range hosts {
+			if got := host.copies.Load(); got < 2 || got > 3 {
+				t.Errorf("node %d wants %d copies, want one for each of the 2 or 3 requests", i, got)
+			}
+		}
+	})
+}

@@ -36,10 +36,10 @@ type leafState struct {
 	reported  int             // the number that was last sent to all of them
 
 	// For a leaf.
-	settledAt mono.Time        // when it has heard every node that sends beacons, unless one was lost
-	spreadsAt mono.Time        // when it has heard those that answer requests; not after settledAt
-	meshSize  int              // how many leaves there are, according to its peers; outlasts their sessions
-	deferred  []deferredBeacon // at most maxDeferredBeacons
+	settledAt  mono.Time        // when it has heard every node that sends beacons, unless one was lost
+	answeredAt mono.Time        // when it has heard those that answer requests; not after settledAt
+	meshSize   int              // how many leaves there are, according to its peers; outlasts their sessions
+	deferred   []deferredBeacon // at most maxDeferredBeacons
 	// others maps the leaves that it has dialed to their keys, so that hints for them are ignored until
 	// they are withdrawn. It has at most Limits.Peers entries.
 	others map[zre.ID]curve.Key
@@ -58,10 +58,11 @@ func announcesLeaf(h *zre.Hello) bool {
 // sendsBeacons reports whether this node announces itself. A leaf does not.
 func (c *Config) sendsBeacons() bool { return c.Beacon && !c.Leaf }
 
-// beaconWait returns how long a leaf that requests beacons waits for one.
+// beaconWait returns how long a leaf that requests beacons waits for one. An answer needs two broadcasts to
+// arrive, so the wait covers a second request.
 func (c *Config) beaconWait() time.Duration {
 	if c.hasSlowBeacons() {
-		return LowPowerInterval
+		return firstRequestDelay + maxStagger + LowPowerInterval
 	}
 	return max(c.Interval, LowPowerInterval)
 }
@@ -69,7 +70,7 @@ func (c *Config) beaconWait() time.Duration {
 // startListening starts the time in which a new leaf waits for beacons. Its peers may use low power.
 func (l *leafState) startListening(now mono.Time) {
 	l.settledAt = now.Add(max(l.cfg.Interval, LowPowerInterval) + listenSlack)
-	l.spreadsAt = now.Add(l.cfg.beaconWait() + listenSlack)
+	l.answeredAt = now.Add(l.cfg.beaconWait() + listenSlack)
 	if l.cfg.Leaf {
 		l.meshSize = l.cfg.MeshSize
 	}

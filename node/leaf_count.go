@@ -15,7 +15,9 @@ import (
 // status reports how far the discovery of leaves, or by a leaf, has come.
 func (l *leafState) status(now mono.Time, peers []*peer) leaves.Status {
 	if l.cfg.Leaf {
-		return leaves.Status{IsIncomplete: l.cfg.Beacon && now < l.settledAt}
+		s := leaves.Status{AwaitsAnswers: l.cfg.Beacon && now < l.answeredAt, AwaitsBeacons: l.cfg.Beacon && now < l.settledAt}
+		s.IsIncomplete = s.AwaitsAnswers || s.AwaitsBeacons && !slices.ContainsFunc(peers, (*peer).visible)
+		return s
 	}
 	return leaves.Status{Connected: l.connected, Announced: announcedLeaves(peers), IsIncomplete: l.arrivals.Expected(now) > 0}
 }

@@ -28,7 +28,7 @@ type deferredBeacon struct {
 // leaf that has just started discovers nodes that the others already know, so it does not wait either.
 func (l *leafState) spreadDelay(now mono.Time) time.Duration {
 	window := min(leaves.Window(l.meshSize), l.cfg.Expired/2) // a hint expires
-	if window == 0 || now < l.spreadsAt {
+	if window == 0 || now < l.answeredAt {
 		return 0
 	}
 	return time.Duration(l.rng.Int64N(int64(window)))

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/discovery/leaves"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/nodefx"
 	"github.com/zyremesh/go-zyre/zre"
@@ -139,6 +140,25 @@ func TestOnlyLosslessLowPowerSessionsDelayKeepAlives(t *testing.T) {
 		}
 		if got := nodefx.Of(&fx).PingedLinks; len(got) != c.want {
 			t.Errorf("%+v: got the links %v", c, got)
+		}
+	}
+}
+
+func TestALeafWithSlowBeaconsListensBrieflyOnceAPeerHasEntered(t *testing.T) {
+	s := &script{cfg: Config{ID: zre.ID{0xFF}, Port: 40000, Beacon: true, Leaf: true, Interval: 30 * time.Second}}
+	for _, step := range []struct {
+		line string
+		want leaves.Status
+	}{
+		{"start", leaves.Status{IsIncomplete: true, AwaitsAnswers: true, AwaitsBeacons: true}},
+		{"run 2.8s", leaves.Status{IsIncomplete: true, AwaitsAnswers: true, AwaitsBeacons: true}},
+		{"run 2.9s", leaves.Status{IsIncomplete: true, AwaitsBeacons: true}},
+		{"3s meet-paths E0000000 in2 endpoint tcp://10.0.0.9:5000 groups [] status 0 name gateway", leaves.Status{AwaitsBeacons: true}},
+		{"run 30.3s", leaves.Status{}},
+	} {
+		s.outputOf(t, step.line)
+		if got := s.e.Leaves(s.now); got != step.want {
+			t.Errorf("after %q, the status is %+v, want %+v", step.line, got, step.want)
 		}
 	}
 }

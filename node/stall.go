@@ -78,7 +78,7 @@ func (l rivalLog) shift(late time.Duration) {
 
 func (l *leafState) shift(late time.Duration) {
 	l.arrivals.Shift(late)
-	shift(late, &l.settledAt, &l.spreadsAt)
+	shift(late, &l.settledAt, &l.answeredAt)
 	for i := range l.deferred {
 		shift(late, &l.deferred[i].dueAt)
 	}

@@ -168,8 +168,14 @@ func (sm *Map) event(ev *zyre.Event) {
 func (sm *Map) reportView(l *member.Look) {
 	var v member.View
 	if l.Discovery {
-		v.Evidence = hooks.Of(sm.node).Evidence()
-		v.AwaitsBeacons = hooks.Of(sm.node).IsLeaf && hooks.Of(sm.node).Leaves().IsIncomplete
+		node := hooks.Of(sm.node)
+		status := node.Leaves()
+		v.AwaitsBeacons = node.IsLeaf && status.IsIncomplete
+		if v.AwaitsBeacons && sm.hasSavedFile { // Its entries can be used until a gateway with slow beacons appears.
+			v.AwaitsBeacons = status.AwaitsAnswers
+			status.IsIncomplete = status.AwaitsAnswers
+		}
+		v.Evidence = node.EvidenceWith(status)
 		v.DialsHub = slices.ContainsFunc(sm.node.Diagnose().Hubs, func(h zyre.HubReport) bool {
 			return !h.Own && !h.Connected && h.Error == ""
 		})

@@ -169,3 +169,22 @@ func TestStuckGatewaysDoNotBlockTheSyncWithALeaf(t *testing.T) {
 		s.want("k", "offline", gateway)
 	})
 }
+
+func TestOnlyAMapWithoutAFileWaitsForSlowBeacons(t *testing.T) {
+	simulate(t, func(s *scene) {
+		host := meshtest.AddHostWith(s.lan, "device", zyre.Config{Leaf: true, Interval: 30 * time.Second})
+		for run, want := range []time.Duration{30250 * time.Millisecond, 2850 * time.Millisecond} {
+			began := time.Now()
+			m := s.keep(host)
+			if took := time.Since(began); (took - want).Abs() > 300*time.Millisecond {
+				s.Errorf("run %d: the map opened after %v, want %v", run, took, want)
+			}
+			if run == 0 {
+				s.set(m, "every", "2")
+			}
+			s.want("every", "2", m)
+			host.Stop()
+			host.Start()
+		}
+	})
+}

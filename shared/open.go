@@ -134,6 +134,7 @@ func (sm *Map) load(path string, batchTime time.Duration) error {
 		return err
 	}
 	sm.file = f
+	sm.hasSavedFile = stored.Size > 0
 	stored.BatchTime = min(batchTime, maxFlushInterval)
 	invalid := sm.machine.Load(sm.now(), stored)
 	if !stored.Damaged && invalid == 0 {

@@ -4,6 +4,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
+	"github.com/zyremesh/go-zyre/internal/testing/memnet"
+	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -84,4 +88,44 @@ func TestSlowBeaconsOnASlowLink(t *testing.T) {
 		device.host.Start()
 		gateway.wantWithin(t, 6600*time.Millisecond, zyre.Enter, 2) // the worst case with frequent beacons
 	})
+}
+
+// discoverGateways starts a leaf beside two idle gateways, and returns how long WaitDiscovery takes, and how
+// many of them it misses.
+func discoverGateways(t *testing.T, seed uint64, interval time.Duration, loss float64) (took time.Duration, missed int) {
+	zyretest.Simulate(t, seed, func(t *testing.T, lan *zyretest.LAN) {
+		cfg := zyre.Config{LowPower: true, Interval: interval}
+		first := addStation(lan, "gw1", cfg)
+		addStation(lan, "gw2", cfg)
+		time.Sleep(70*time.Second + time.Duration(seed)*137*time.Millisecond)
+		first.Network().(*virtual.Process).Network.(*memnet.Process).Host().Net().SetLoss(memnet.Loss{Datagrams: loss})
+		cfg.Leaf = true
+		began := time.Now()
+		leaf := addStation(lan, "leaf", cfg)
+		check.NoError(t, leaf.WaitDiscovery(t.Context()))
+		took = time.Since(began)
+		missed = 2 - len(leaf.Peers())
+	})
+	return took, missed
+}
+
+func TestSlowBeaconsDoNotDelayWaitDiscovery(t *testing.T) {
+	if took, missed := discoverGateways(t, 1, 30*time.Second, 0); took > 2900*time.Millisecond || missed > 0 {
+		t.Errorf("it took %v, and missed %d gateways", took, missed)
+	}
+}
+
+func TestSlowBeaconsHideNoMoreGatewaysUnderLoss(t *testing.T) {
+	long.Only(t)
+	var usual, slow int
+	for seed := range uint64(500) {
+		_, missed := discoverGateways(t, seed, 0, 0.2)
+		usual += missed
+		_, missed = discoverGateways(t, seed, 30*time.Second, 0.2)
+		slow += missed
+	}
+	t.Logf("of 1000 gateways, leaves missed %d with the default interval, and %d with slow beacons", usual, slow)
+	if slow > usual {
+		t.Fail()
+	}
 }

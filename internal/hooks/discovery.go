@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/discovery/leaves"
 	"github.com/zyremesh/go-zyre/internal/discovery/peerwait"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -61,9 +62,12 @@ func (p *Pending) seemsSwitchedOff() bool {
 }
 
 // Evidence returns the argument of peerwait.Decide. It scans all peers.
-func (n *Node) Evidence() peerwait.Evidence {
+func (n *Node) Evidence() peerwait.Evidence { return n.EvidenceWith(n.Leaves()) }
+
+// EvidenceWith is like Evidence for a caller that has adjusted the result of Leaves.
+func (n *Node) EvidenceWith(status leaves.Status) peerwait.Evidence {
 	evidence := peerwait.None
-	if n.Leaves().IsIncomplete {
+	if status.IsIncomplete {
 		evidence = peerwait.Possible
 	}
 	for _, p := range n.Discovery(false).Pending {

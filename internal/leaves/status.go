@@ -6,7 +6,12 @@ package leaves
 type Status struct {
 	Connected int // leaves that have a session with this node
 	Announced int // the most leaves that a peer has reported as connected to itself
-	// IsIncomplete is true while more peers are expected. A leaf has not listened for a whole beacon
-	// interval yet. For any other node, leaves are still arriving.
+	// IsIncomplete is true while more peers are expected. On a leaf, it is AwaitsAnswers once a peer has entered,
+	// and AwaitsBeacons until then. For any other node, leaves are still arriving.
 	IsIncomplete bool
+	// AwaitsAnswers is true until the nodes that answer a new leaf's requests for beacons have had time to do so.
+	AwaitsAnswers bool
+	// AwaitsBeacons is true until a new leaf has also listened for a whole beacon interval. Nodes on 0.7.0 and
+	// earlier do not answer requests.
+	AwaitsBeacons bool
 }

@@ -29,6 +29,9 @@ type recipients struct {
 	isListing bool // the request lists them, so it cannot serve late ones afterwards
 }
 
+// isOptional reports whether a request with that "wait" parameter succeeds without recipients.
+func (r recipients) isOptional(wait *seconds) bool { return wait == nil && r.scope == waitrule.All }
+
 func (s *session) membersOf(group string) recipients {
 	isHere := func() bool { return len(s.node.PeersByGroup(group)) > 0 }
 	return recipients{role: fmt.Sprintf("in group %q", group), scope: waitrule.All, audience: lookup.InGroup(group), isHere: isHere}
@@ -74,7 +77,7 @@ func (a *awaitedRoles) add(role awaitedRole) bool {
 // role, it also listens briefly for others, and makes the fanout expect those that are still connecting. That
 // wait counts from the start of the session, so all roles share its limit.
 func (s *session) awaitPeers(ctx context.Context, wait *seconds, to recipients) error {
-	limit := s.waitLimit(wait)
+	limit := s.waitLimit(wait, to.isOptional(wait))
 	if limit <= 0 {
 		return nil
 	}
@@ -87,7 +90,8 @@ func (s *session) awaitPeers(ctx context.Context, wait *seconds, to recipients) 
 // discover is the slow path of awaitPeers. limit is the result of waitLimit.
 func (s *session) discover(ctx context.Context, wait *seconds, limit time.Duration, to recipients) error {
 	first := lookup.Wait{Node: s.node, Time: limit, Scope: waitrule.One, Audience: to.audience, IsHere: to.isHere}
-	needsNobody := wait == nil && to.scope == waitrule.All && !to.isListing
+	first.IsOptional = to.isOptional(wait)
+	needsNobody := first.IsOptional && !to.isListing
 	if needsNobody { // The message is kept for late recipients, and later requests may have connected ones.
 		first.Audience = lookup.WithoutSilent(s.node, to.audience)
 	}
@@ -124,11 +128,15 @@ func (s *session) discover(ctx context.Context, wait *seconds, limit time.Durati
 }
 
 // waitLimit returns how long a request with that "wait" parameter waits for its receiver.
-func (s *session) waitLimit(wait *seconds) time.Duration {
+func (s *session) waitLimit(wait *seconds, isOptional bool) time.Duration {
 	if wait != nil {
 		return time.Duration(*wait)
 	}
-	if waitrule.ExpectsLeaves(s.node) {
+	expects := waitrule.ExpectsRecipient
+	if isOptional {
+		expects = waitrule.ExpectsLeaves
+	}
+	if expects(s.node) {
 		return max(defaultWait-time.Since(s.began), waitrule.QuietTime) // which package lookup extends
 	}
 	return defaultWait - time.Since(s.began)

@@ -51,7 +51,7 @@ func (s *session) learnFilters(ctx context.Context) {
 // awaitSubscriber is like awaitPeers for a topic. If the client has asked to wait, it is an error that
 // no subscriber appears, as it is for "zyre pub".
 func (s *session) awaitSubscriber(ctx context.Context, p *publishParams) error {
-	limit := s.waitLimit(p.Wait)
+	limit := s.waitLimit(p.Wait, true)
 	if limit <= 0 {
 		return nil
 	}

@@ -51,7 +51,7 @@ func (d *Initial) Run(ctx context.Context, node Node) (missing string, err error
 			return "", err
 		}
 		// Before the deadline, a missing node has only just appeared, and the wait resumes.
-		if missing == "" || time.Since(d.wait.end()) >= maxOvertime {
+		if missing == "" || !time.Now().Before(d.wait.deadlines(nil).last) {
 			d.missing = missing
 			close(d.finished)
 		}

@@ -14,8 +14,14 @@ const (
 	distantRTT = time.Second
 )
 
-// ExpectsLeaves reports whether leaves are still arriving or, on a leaf, whether it has yet to listen for a
-// whole beacon interval. That time is limited, and grows with the round trip to the most distant peer.
+// ExpectsRecipient is ExpectsLeaves for a command that needs a recipient, and has none. On a leaf, it lasts for a
+// whole beacon interval even if other peers have entered, because the recipient may not answer requests.
+func ExpectsRecipient(node Node) bool {
+	return hooks.Of(node).Leaves().AwaitsBeacons || ExpectsLeaves(node)
+}
+
+// ExpectsLeaves reports whether leaves are still arriving or, on a leaf, whether it is still listening for
+// beacons. That time is limited, and grows with the round trip to the most distant peer.
 func ExpectsLeaves(node Node) bool {
 	status := hooks.Of(node).Leaves()
 	if status.IsIncomplete || status.Connected >= status.Announced {

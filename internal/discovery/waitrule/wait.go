@@ -2,14 +2,12 @@
 package waitrule
 
 import (
-	"cmp"
 	"context"
 	"log/slog"
 	"slices"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/clock"
-	"github.com/zyremesh/go-zyre/internal/discovery/leaves"
 	"github.com/zyremesh/go-zyre/internal/discovery/peerwait"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
@@ -53,6 +51,8 @@ type Wait[N Node] struct {
 
 	// IsHere reports whether a recipient is connected. If it is nil, none is needed.
 	IsHere func() bool
+	// IsOptional means that the command succeeds without a recipient.
+	IsOptional bool
 	// IsComplete, if not nil, reports whether there can be no further recipients.
 	IsComplete func() bool
 	// Unready, if not nil, returns the connected recipients that have yet to do their part.
@@ -63,9 +63,7 @@ type Wait[N Node] struct {
 	// Notice, if not nil, is told once whom a long wait is for. The text is not escaped.
 	Notice func(whom string, hasRecipient bool)
 
-	// isInitial is set by Initial, whose result is final, and whose Time the user cannot raise. Pending nodes, hubs
-	// and seeds then get all of maxOvertime.
-	isInitial bool
+	isInitial bool // set by Initial: see deadlines
 
 	began     time.Time
 	foundAt   time.Time // since when IsHere has returned true; zero while it does not
@@ -81,21 +79,6 @@ type Wait[N Node] struct {
 // StartOf returns when a node was started, as a value for Wait.Since.
 func StartOf(node Node) time.Time {
 	return time.Now().Add(-hooks.Of(node).Discovery(false).Uptime)
-}
-
-// overtime is peerwait.Overtime, extended for the round trips of a slow link. Until a peer has entered, any link
-// may be slow. A wait that is shorter than such a round trip is not extended.
-func (w *Wait[N]) overtime(d *hooks.Discovery) time.Duration {
-	rtt := d.RTT
-	switch {
-	case w.isInitial:
-		return maxOvertime
-	case w.Time < distantRTT:
-		rtt = 0
-	case !d.HasPeers:
-		rtt = distantRTT
-	}
-	return min(max(peerwait.Overtime(w.Time), leaves.ConnectTime(rtt)), maxOvertime)
 }
 
 // Run blocks until the wait is over or ctx is done. It returns an error only if the node has closed, so
@@ -154,30 +137,29 @@ func (w *Wait[N]) check() time.Duration {
 		return w.checkOthers(now)
 	}
 	w.foundAt = time.Time{}
-	switch {
-	case now.Before(w.end()):
-		return w.end().Sub(now)
-	case ExpectsLeaves(w.Node):
+	switch due := w.deadlines(nil); {
+	case now.Before(due.base):
+		return due.base.Sub(now)
+	case w.expectsRecipient():
 		return w.awaitLeaves(now)
-	case !now.Before(w.end().Add(maxOvertime)):
+	case !now.Before(due.last):
 		return 0
 	}
 	d := w.discovery()
 	isUseless := func(p hooks.Pending) bool { return p.HasRefused || w.Audience.Of(&p) == No }
 	awaited := slices.DeleteFunc(d.Pending, isUseless)
-	evidence := peerwait.None
-	if len(awaited) > 0 {
-		evidence = peerwait.Connecting
-	}
-	limits := peerwait.Limits{Base: w.Time, IfConnecting: w.overtime(&d)}
-	if peerwait.Decide(now.Sub(w.began), limits, evidence) != peerwait.Wait {
+	if !now.Before(w.deadlines(&d).overtime) {
 		return 0 // Callers report the nodes that they may have missed.
 	}
 	return w.await(now, awaited)
 }
 
-// end returns when Time is over, and the overtime begins.
-func (w *Wait[N]) end() time.Time { return w.began.Add(w.Time) }
+func (w *Wait[N]) expectsRecipient() bool {
+	if w.IsOptional {
+		return ExpectsLeaves(w.Node)
+	}
+	return ExpectsRecipient(w.Node)
+}
 
 // checkOthers is check for a command that has a recipient.
 func (w *Wait[N]) checkOthers(now time.Time) time.Duration {
@@ -186,59 +168,35 @@ func (w *Wait[N]) checkOthers(now time.Time) time.Duration {
 		w.changedAt = now
 	}
 	w.noteNewPeers(now)
+	due := w.deadlines(nil)
 	switch {
 	case w.Scope == One || w.isComplete():
 		return 0
 	case w.Scope.unheard && ExpectsLeaves(w.Node):
 		return w.awaitLeaves(now)
-	case !now.Before(w.end().Add(maxOvertime)):
+	case !now.Before(due.last):
 		return 0
 	}
-	if quiet := w.quietLeft(now); quiet > 0 && w.mayListen(now) {
+	if quiet := w.quietLeft(now); quiet > 0 && now.Before(due.newcomers) {
 		return quiet
 	}
 	d := w.discovery()
-	if !now.Before(w.end().Add(w.overtime(&d))) {
+	due = w.deadlines(&d)
+	if !now.Before(due.overtime) {
 		return 0
 	}
 	awaited := slices.DeleteFunc(d.Pending, func(p hooks.Pending) bool {
-		isExpected := !p.HasRefused && w.isInScope(&p) && now.Before(w.deadlineOf(&p))
+		isExpected := !p.HasRefused && w.isInScope(&p) && now.Before(due.of(&p))
 		return w.isFirstPart || !isExpected
 	})
 	if slices.ContainsFunc(awaited, func(p hooks.Pending) bool { return p.Kind == hooks.PendingHub }) {
 		w.changedAt = now // Its answer is visible a moment before the nodes that it lists.
 	}
 	mayMissBeacons := w.Scope.unheard && d.RTT >= wirelessRTT && d.Uptime < min(w.Time, lostBeaconsTime)
-	if mayMissBeacons || w.mayGetIntroductions(now, d.RTT) {
+	if mayMissBeacons || now.Before(w.deadlines(&d).introductions) {
 		return w.pollInterval()
 	}
 	return w.await(now, awaited)
-}
-
-// mayGetIntroductions reports whether the newest peer may be a relay, whose introductions follow a round trip later.
-func (w *Wait[N]) mayGetIntroductions(now time.Time, rtt time.Duration) bool {
-	due := w.changedAt.Add(QuietTime + 2*min(rtt, distantRTT))
-	return w.isInitial && w.Since.IsZero() && now.Before(due)
-}
-
-// mayListen reports whether newcomers can still extend the wait.
-func (w *Wait[N]) mayListen(now time.Time) bool {
-	isInOvertime := w.isInitial || now.Before(w.end().Add(peerwait.Overtime(w.Time)))
-	return isInOvertime && now.Before(w.foundAt.Add(maxOvertime))
-}
-
-// deadlineOf returns when a command that has a recipient gives up on p, unless the overtime ends earlier. A
-// listing needs no recipient, so it may have no peers.
-func (w *Wait[N]) deadlineOf(p *hooks.Pending) time.Time {
-	switch {
-	case w.isInitial && p.Kind == hooks.PendingHandshake: // Anybody can open a connection.
-		return w.end().Add(peerwait.Overtime(w.Time))
-	case p.IsConfigured, w.isInitial && !p.IsRemembered():
-		return w.end().Add(maxOvertime)
-	case !p.MayBeOffline || w.mostPeers == 0:
-		return w.foundAt.Add(maxOvertime)
-	}
-	return cmp.Or(w.Since, w.foundAt).Add(min(w.Time, maxOvertime))
 }
 
 func (w *Wait[N]) isInScope(p *hooks.Pending) bool {

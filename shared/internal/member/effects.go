@@ -90,7 +90,7 @@ type View struct {
 	Evidence peerwait.Evidence
 	DialsHub bool // the first dial of a gossip hub is in progress
 
-	AwaitsBeacons bool // the node is a leaf, and has not listened for a whole beacon interval
+	AwaitsBeacons bool // the node is a leaf, and has not listened for beacons for long enough
 }
 
 // Peer is what the node knows about the link to a member.

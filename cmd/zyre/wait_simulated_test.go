@@ -303,7 +303,11 @@ func slowReceiver(delay time.Duration, hasFile *atomic.Bool) zyretest.Program {
 
 // serveEcho offers the service "echo" until ctx is done. "zyre serve" would start a process, which needs real time.
 func serveEcho(ctx context.Context, name string) error {
-	node, err := zyre.Start(ctx, zyre.Config{Name: name, Interval: 100 * time.Millisecond, Discard: true})
+	return serveEchoWith(ctx, zyre.Config{Name: name, Interval: 100 * time.Millisecond, Discard: true})
+}
+
+func serveEchoWith(ctx context.Context, cfg zyre.Config) error {
+	node, err := zyre.Start(ctx, cfg)
 	if err != nil {
 		return err
 	}
@@ -313,7 +317,7 @@ func serveEcho(ctx context.Context, name string) error {
 		return err
 	}
 	_, err = m.Serve("echo", func(_ context.Context, r *service.Request) ([]byte, error) {
-		return []byte(string(r.Body) + " from " + name), nil
+		return []byte(string(r.Body) + " from " + cfg.Name), nil
 	})
 	<-ctx.Done()
 	return err

@@ -18,6 +18,8 @@ type Process struct {
 	Seed string        // differs between simulations, hosts and runs
 	Dir  string        // the directory for the program's files
 	Skew *atomic.Int64 // nanoseconds by which the host's wall clock is ahead
+	// Wrapper, if not nil, is what Choose returns instead of the Process. It is for programs that have no Config.Network.
+	Wrapper Network
 
 	mu    sync.Mutex
 	draws map[string]int // by purpose

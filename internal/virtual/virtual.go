@@ -4,6 +4,7 @@
 package virtual
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net"
@@ -51,7 +52,7 @@ func Choose(ctx context.Context, configured Network) (Network, error) {
 		return configured, nil
 	}
 	if p, ok := ctx.Value(processKey{}).(*Process); ok {
-		return p, nil
+		return cmp.Or[Network](p.Wrapper, p), nil
 	}
 	return nil, ErrRealNetwork
 }

@@ -23,6 +23,10 @@ const (
 	// ackDelay is the longest that other messages wait for their report. Reports are sent at its multiples,
 	// so that one tick serves all peers.
 	ackDelay = 100 * time.Millisecond
+	// promptAckDelay replaces ackDelay in low-power mode, after ackPause without a report. Linux delays its TCP
+	// acknowledgments for 40 ms on a connection that replies this soon, so one packet carries both.
+	promptAckDelay = 20 * time.Millisecond
+	ackPause       = time.Second
 	// ackRepeatInterval is the time between reports while no message is completed, because a long one is
 	// arriving or the connection is paused.
 	ackRepeatInterval = 500 * time.Millisecond
@@ -37,11 +41,18 @@ type ackState struct {
 }
 
 // oweAck records that messages from p have arrived, and schedules their report.
-func (p *peer) oweAck(now mono.Time, msgs, bytes int, ticks *tickSchedule) {
-	if p.isLossless() {
-		p.recv.acks.bytes += msgs*ackMsgBytes + bytes
-		p.scheduleAck(now.Add(ackDelay).Truncate(ackDelay), ticks)
+func (e *Engine) oweAck(now mono.Time, p *peer, msgs, bytes int) {
+	if !p.isLossless() {
+		return
 	}
+	p.recv.acks.bytes += msgs*ackMsgBytes + bytes
+	delay := ackDelay
+	if e.cfg.LowPower && p.recv.acks.dueAt == mono.Never {
+		if l := e.links.inbound[p.recv.link]; l != nil && now.Sub(l.ackedAt) >= ackPause {
+			delay = promptAckDelay
+		}
+	}
+	p.scheduleAck(now.Add(delay).Truncate(delay), &e.ticks)
 }
 
 // scheduleAck makes sure that p gets a report at the given time or earlier.
@@ -56,7 +67,7 @@ func (p *peer) scheduleAck(at mono.Time, ticks *tickSchedule) {
 // may acknowledge them. Without it, the engine acknowledges only at its ticks, which limits throughput.
 func (e *Engine) Streamed(now mono.Time, in Link, bytes int, fx *Effects) {
 	if p := e.links.sessionPeer(in); p != nil {
-		p.oweAck(now, 0, bytes, &e.ticks)
+		e.oweAck(now, p, 0, bytes)
 		e.reportIfDue(now, p, fx)
 	}
 }
@@ -81,6 +92,7 @@ func (e *Engine) reportAck(now mono.Time, p *peer, suffix string, fx *Effects) {
 		p.scheduleAck(now.Add(ackRepeatInterval), &e.ticks)
 	}
 	if !isBlocked {
+		l.ackedAt = now
 		l.report(ackReportPrefix+strconv.FormatInt(p.recv.received, 10)+suffix, fx)
 	}
 }

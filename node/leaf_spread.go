@@ -18,6 +18,10 @@ const maxDeferredBeacons = 64
 // crowdBackoffFactor stretches the dial backoff, so that the first retries are spread over about a second.
 const crowdBackoffFactor = 12
 
+// ipv6Delay is how long a leaf with slow beacons holds a new node's IPv6 beacon, so that it dials the address of
+// the IPv4 beacon if there is one. Every packet of the session is then 20 bytes shorter.
+const ipv6Delay = 20 * time.Millisecond
+
 // deferredBeacon is a beacon that a leaf handles later.
 type deferredBeacon struct {
 	heard Heard
@@ -63,10 +67,20 @@ func (l *leafState) dropOutdatedBeacons(in *Heard) {
 // may keep the beacon, and then returns when takeDueBeacons needs a call. Otherwise wakeAt is mono.Never.
 func (l *leafState) deferBeacon(now mono.Time, in *Heard, p *peer) (isDeferred bool, wakeAt mono.Time) {
 	l.dropOutdatedBeacons(in)
-	if l.meshSize <= leaves.Few || !l.isNews(now, in, p) {
+	prefersIPv4 := l.cfg.Leaf && l.cfg.hasSlowBeacons() && p == nil
+	isIPv6 := in.From.Unmap().Is6()
+	mayWait := l.meshSize > leaves.Few || prefersIPv4 && isIPv6
+	if !mayWait || !l.isNews(now, in, p) {
 		return false, mono.Never
 	}
 	dueAt := now.Add(l.spreadDelay(now))
+	place := len(l.deferred)
+	switch {
+	case prefersIPv4 && isIPv6:
+		dueAt = dueAt.Add(ipv6Delay)
+	case prefersIPv4:
+		place = 0
+	}
 	for _, d := range l.deferred {
 		if d.heard.Beacon == in.Beacon && d.heard.From == in.From {
 			return true, mono.Never
@@ -82,7 +96,7 @@ func (l *leafState) deferBeacon(now mono.Time, in *Heard, p *peer) (isDeferred b
 		// Forged beacons can fill the table. Real ones are repeated, so only some leaves react to each.
 		return dueAt.Sub(now) > l.cfg.Interval, mono.Never
 	}
-	l.deferred = append(l.deferred, deferredBeacon{heard: *in, dueAt: dueAt})
+	l.deferred = slices.Insert(l.deferred, place, deferredBeacon{heard: *in, dueAt: dueAt})
 	return true, dueAt
 }
 

@@ -242,6 +242,6 @@ func (e *Engine) paused(now mono.Time, in *Paused) {
 	if in.On {
 		p.liveness.keepAliveAt = now.Add(keepAliveInterval)
 		e.ticks.markActive(p, p.liveness.keepAliveAt)
-		p.oweAck(now, 0, 0, &e.ticks) // and more of them while the pause lasts
+		e.oweAck(now, p, 0, 0) // and more of them while the pause lasts
 	}
 }

@@ -74,7 +74,7 @@ func (e *Engine) receive(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
 	p.recv.lastSeq = want
 	p.recordAlive(now, e.cfg, fx)
 	if m.Kind == zre.KindWhisper || m.Kind == zre.KindShout {
-		p.oweAck(now, 1, framing.Size(m.Content), &e.ticks)
+		e.oweAck(now, p, 1, framing.Size(m.Content))
 		if p.recv.duplicatesLeft > 0 {
 			p.recv.duplicatesLeft-- // resent after a resume, but already delivered
 			return
@@ -122,7 +122,7 @@ func (e *Engine) Stream(now mono.Time, in Link, first uint16, n int) (id zre.ID,
 	}
 	p.recv.lastSeq += uint16(n)
 	p.recv.received += int64(n)
-	p.oweAck(now, n, 0, &e.ticks)
+	e.oweAck(now, p, n, 0)
 	p.recordHeard(now, e.cfg)
 	return p.id, p.profile.name, true
 }

@@ -138,7 +138,7 @@ func (e *Engine) emitEnter(now mono.Time, p *peer, endpoint string, fx *Effects)
 		fx.Events = append(fx.Events, Event{Kind: Join, Peer: p.id, Name: p.profile.name, Group: g})
 	}
 	if p.recv.received > 0 {
-		p.oweAck(now, 0, 0, &e.ticks)
+		e.oweAck(now, p, 0, 0)
 	}
 	pending := e.takePending(p)
 	for i := range pending {

@@ -181,3 +181,25 @@ func TestOnlyTheRulesAboutSilenceScaleWithSlowBeacons(t *testing.T) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }
+
+func TestALowPowerNodeAcknowledgesARareMessageSoon(t *testing.T) {
+	for _, isLowPower := range []bool{false, true} {
+		s := &script{cfg: Config{ID: zre.ID{0xFF}, Port: 40000, Beacon: true, LowPower: isLowPower}}
+		s.outputOf(t, "start", "10ms meet-ours A0000000 in2 endpoint tcp://10.0.0.2:5000 groups [] status 0 name bob X-ZYRE-SESSION=b0b,1,0,0 X-ZYRE-ACKS=1")
+		p := s.e.peers.sorted[0]
+		for _, step := range []struct {
+			at     time.Duration
+			isRare bool
+		}{{2 * time.Second, true}, {2900 * time.Millisecond, false}, {4 * time.Second, true}} {
+			s.outputOf(t, "run "+step.at.String())
+			s.e.oweAck(s.now, p, 1, 0)
+			want := ackDelay
+			if isLowPower && step.isRare {
+				want = promptAckDelay
+			}
+			if got := p.recv.acks.dueAt.Sub(s.now); got != want {
+				t.Errorf("low power %t, at %v: the report is due after %v, want %v", isLowPower, step.at, got, want)
+			}
+		}
+	}
+}

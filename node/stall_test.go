@@ -18,6 +18,7 @@ var unshifted = map[string]string{
 	"stall.endedAt":      "the call that noticed the stall sets it",
 	"beaconClock.nextAt": "after a stall peers should hear from this node at once",
 	"beaconClock.sentAt": "after a stall peers should hear from this node at once",
+	"inbound.ackedAt":    "after a stall, the next acknowledgment may be prompt",
 	"Attempt.Since":      "history that people read",
 	"Attempt.FailedAt":   "history that people read",
 }

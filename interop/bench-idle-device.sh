@@ -1,11 +1,21 @@
 #!/usr/bin/env bash
 # Measures an idle device of docs/guide/devices.md. Beside it, each on a network of its own, run 0.7.0 as
-# its guide sets it up, and mosquitto_sub with its defaults. It needs root on Linux, and the git history.
+# its guide sets it up, and mosquitto_sub with its defaults. So do the sensor of docs/guide/device-programs.md,
+# and mosquitto_pub, which sends the same readings with QoS 1 and TLS. It needs root on Linux, the git
+# history, Python and OpenSSL.
 #   interop/bench-idle-device.sh PROGRAM SECONDS
 # BASELINE is the program of 0.7.0, which the script builds by default.
 set -euo pipefail
 root=$(realpath "$(dirname "$0")/..") program=$1 seconds=$2
 baseline=2dd0bcbde04dfb078dfd6fe1fc2d7c9a64aa7497
+
+# readings prints what the guide's sensor posts, at the same pace.
+readings() {
+	for ((number = 1; ; number++)); do
+		echo "$number $EPOCHSECONDS $(cut -d ' ' -f 1 /proc/loadavg)"
+		sleep 5
+	done
+}
 
 if [ $$ = 1 ]; then # The MQTT client. When process 1 exits, the kernel kills everything that it has started.
 	# shellcheck source=/dev/null
@@ -16,13 +26,20 @@ if [ $$ = 1 ]; then # The MQTT client. When process 1 exits, the kernel kills ev
 	ip address add 10.0.0.1/24 dev broker
 	ip -n device address add 10.0.0.2/24 dev eth0
 	ip -n device link set eth0 up
-	printf 'listener 1883\nallow_anonymous true\nlog_dest none\n' >/run/broker.conf
+	openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=broker \
+		-addext subjectAltName=IP:10.0.0.1 -keyout /run/broker.key -out /run/broker.pem
+	printf '%s\n' 'user root' 'allow_anonymous true' 'log_dest none' 'listener 1883' \
+		'listener 8883' 'certfile /run/broker.pem' 'keyfile /run/broker.key' >/run/broker.conf
 	mosquitto -c /run/broker.conf &
-	until [ -n "$(ss -Hlt)" ]; do
+	until [ -n "$(ss -Hlt sport 8883)" ]; do
 		kill -0 $!
 		sleep 1
 	done
-	ip netns exec device mosquitto_sub -h 10.0.0.1 -t firmware &
+	if [ "$3" = sensor ]; then
+		readings | ip netns exec device mosquitto_pub -h 10.0.0.1 --cafile /run/broker.pem -q 1 -r -t readings/lamp-A17/load -l &
+	else
+		ip netns exec device mosquitto_sub -h 10.0.0.1 -t firmware &
+	fi
 	sleep 70
 	measure_idle $! "$seconds"
 	exit
@@ -36,14 +53,19 @@ git -C "$root" archive $baseline | tar -x -C "$dir"
 # measure runs a command, and prints its figures under a name. If it fails, it prints its last output.
 measure() {
 	"${@:2}" >"$dir/$1.log" 2>&1 || { tail -n 50 "$dir/$1.log" >&2 && return 1; }
-	sed -n "s/^idle device/&, $1/p" "$dir/$1.log"
+	sed -n "s/^idle device/$1/p" "$dir/$1.log"
 }
 
-measure "this build" "$root/docs/testdata/fleet.sh" "$program" "$seconds" &
+measure "idle device, this build" "$root/docs/testdata/fleet.sh" "$program" "$seconds" &
 runs=($!)
-GUIDE=$dir/docs/guide/devices.md measure 0.7.0 "$root/docs/testdata/fleet.sh" "${BASELINE:-$dir/baseline}" "$seconds" &
+GUIDE=$dir/docs/guide/devices.md measure "idle device, 0.7.0" "$root/docs/testdata/fleet.sh" "${BASELINE:-$dir/baseline}" "$seconds" &
 runs+=($!)
-if type mosquitto mosquitto_sub >/dev/null; then
-	measure mosquitto_sub unshare --net --mount --pid --fork --kill-child --mount-proc bash "$0" "$@"
+measure "sensor, this build" "$root/docs/testdata/fleet.sh" "$program" "$seconds" sensor &
+runs+=($!)
+if type mosquitto mosquitto_sub mosquitto_pub >/dev/null; then
+	apart=(unshare --net --mount --pid --fork --kill-child --mount-proc bash "$0" "$program" "$seconds")
+	measure "sensor, mosquitto_pub" "${apart[@]}" sensor &
+	runs+=($!)
+	measure "idle device, mosquitto_sub" "${apart[@]}" idle
 fi
 for run in "${runs[@]}"; do wait "$run"; done

@@ -9,7 +9,7 @@
 # those that are unset; if only ZYRE is set, it is both. INTERFACE is lo by default; one with IPv4 and
 # IPv6 carries twice as many beacons. SENSOR is the number of seconds for the sensor of
 # docs/guide/device-programs.md, 300 by default, and 0 skips it. It needs Python. FLEET is that for the
-# idle device of bench-idle-device.sh. It needs root, so the default is 600 for root, and otherwise 0.
+# traffic that bench-idle-device.sh measures. It needs root, so the default is 600 for root, and otherwise 0.
 set -euo pipefail
 rest=${REST:-60} collect=${COLLECT:-600} sensor=${SENSOR:-300} fleet=${FLEET:-$((EUID == 0 ? 600 : 0))} settle=10
 export ZYRE_INTERFACE=${INTERFACE:-lo} TMPDIR=${TMPDIR:-/var/tmp}

@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
 # Follows docs/guide/devices.md on five hosts: the owner, two gateways and two devices. Each host has
 # its own network and mount namespaces. It needs root on Linux, iproute2 and curl.
-#   docs/testdata/fleet.sh PROGRAM [SECONDS]
-# With SECONDS, it stops after the first roll-out, and measures an idle device for that long.
+#   docs/testdata/fleet.sh PROGRAM [SECONDS [sensor]]
+# With SECONDS, it stops after the first roll-out, and measures an idle device for that long. With "sensor", it first
+# installs the programs of docs/guide/device-programs.md on that device and its gateway, which needs Python.
 # GUIDE is the path of another version of the guide.
 # Stand-ins replace systemd, sudo and the board's tools. A firmware's first line is its version.
 # shellcheck disable=SC2016 # Some commands are expanded on the host that runs them.
@@ -10,7 +11,8 @@ set -euo pipefail
 if [ $$ != 1 ]; then # When process 1 exits, the kernel kills everything that it has started.
 	exec unshare --net --mount --pid --fork --kill-child --mount-proc bash "$0" "$@"
 fi
-guide=$(<"${GUIDE:-$(dirname "$0")/../guide/devices.md}") idle=${2:-0}
+guide=$(<"${GUIDE:-$(dirname "$0")/../guide/devices.md}") idle=${2:-0} kind=${3:-idle}
+programs=$(<"$(dirname "$0")/../guide/device-programs.md")
 # shellcheck source=/dev/null
 . "$(dirname "$0")/idle.sh"
 exec 3<"$1"
@@ -106,16 +108,16 @@ await() {
 	echo "$output"
 }
 
-# host creates a host with an empty /etc, /var/lib and /usr/local/bin, and a serial number.
+# host creates a host with an empty /etc, /opt, /var/lib and /usr/local/bin, and a serial number.
 host() {
-	mkdir -p "$1"/{etc/systemd/system,lib,bin,home,firmware/devicetree/base}
+	mkdir -p "$1"/{etc/systemd/system,lib,bin,opt/sensor,home,firmware/devicetree/base}
 	echo root:x:0:0::/root:/bin/sh >"$1/etc/passwd"
 	echo root:x:0: >"$1/etc/group"
 	echo "USERGROUPS_ENAB yes" >"$1/etc/login.defs"
 	echo "127.0.0.1 localhost" >"$1/etc/hosts"
 	printf '%s\0' "$1" >"$1/firmware/devicetree/base/serial-number"
 	unshare --net --mount sh -ec "mount --bind $1/etc /etc; mount --bind $1/lib /var/lib; mount --bind $1/bin /usr/local/bin
-		mount --bind $1/firmware /sys/firmware; echo ready >$1/state; exec sleep infinity" &
+		mount --bind $1/opt /opt; mount --bind $1/firmware /sys/firmware; echo ready >$1/state; exec sleep infinity" &
 	pids[$1]=$!
 	await ready cat "$1/state" >/dev/null
 	ip link add "$1" up master lan type veth peer name eth0 netns "${pids[$1]}"
@@ -179,6 +181,18 @@ time_until() {
 	awk "BEGIN { printf \"idle device, $1: %.2f s\\n\", $EPOCHREALTIME - $began }"
 }
 
+# add_programs follows the section "On a real device" of the guide to device programs.
+add_programs() {
+	local guide=$programs unit=etc/systemd/system/sensor.service
+	block "cat > rules.txt" | grep -E '^(gateway|sensor) ' >>owner/home/rules.txt
+	on owner zyre roster rules rules.txt
+	block "A complete device" | grep -v 'method="receive"' >A17/opt/sensor/sensor.py
+	block "A gateway on one node" >gw1/opt/sensor/gateway.py
+	block "# /$unit" | tee A17/$unit | sed 's/sensor\.py/gateway.py/; s/ ZYRE_LEAF=true//' >gw1/$unit
+	for name in gw1 A17; do on $name systemctl enable --now sensor; done
+	await '^lamp-A17 1 ' cat gw1/lib/zyre/history.txt
+}
+
 ip link add lan up type bridge
 for name in owner gw1 A17 B42 gw2; do host $name; done
 follow owner "zyre roster init"
@@ -199,6 +213,13 @@ uninvite
 
 release 1.1
 summary '1\.1 +2 +2 ok'
+
+if [ "$kind" = sensor ]; then
+	add_programs
+	sleep 70 # A new node on the gateway sends more beacons for a minute.
+	measure_idle "$(pgrep --ns "${pids[A17]}" --nslist net -f '^zyre pipe')" "$idle"
+	exit
+fi
 
 if ((idle > 0)); then
 	sleep 70 # The new offer sends more beacons for a minute.

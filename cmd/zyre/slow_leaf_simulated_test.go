@@ -41,6 +41,7 @@ func leafTasks() map[string]leafTask {
 		"program map":     program("map.set", `"map":"m","key":"k","text":"hello"`, "map watch m", "hello"),
 		"program letter":  program("post", `"service":"history","text":"hello"`, "inbox --service history --box DIR/box.db", "hello"),
 		"program file":    {sendingCommand: sendingCommand{command: "receive DIR", peer: "listen", proof: "hello"}, isResident: true, offer: "publish hello --stay"},
+		"pipe map.get":    {sendingCommand: sendingCommand{command: "pipe", stdin: request("map.get", `"map":"m","key":"k"`), peer: "pipe", proof: `"text":"NAME"`}},
 		"map ls":          {sendingCommand: sendingCommand{command: "map ls m", peer: "map keep m"}},
 		"ping":            {sendingCommand: sendingCommand{command: "ping --for 3s", peer: "ping", proof: "NAME"}},
 	}
@@ -81,7 +82,7 @@ const (
 	// leafTimeout is how long a task may take before it counts as not delivered.
 	leafTimeout = 2 * time.Minute
 	// requestTime is how long a new leaf requests beacons if it has a peer.
-	requestTime = 5 * time.Second
+	requestTime = 7 * time.Second
 )
 
 // play returns how long after the event the task was complete, or leafTimeout.
@@ -168,7 +169,8 @@ func (s *leafScene) runGateway(ctx context.Context, dir string) error {
 	}
 	idle, _ := io.Pipe()
 	defer idle.Close()
-	s.run(ctx, s.peer+" --name bob", "bob", dir, idle, s.atGateway)
+	stdin := io.MultiReader(strings.NewReader(request("map.set", `"map":"m","key":"k","text":"bob"`)), idle) // for pipe
+	s.run(ctx, s.peer+" --name bob", "bob", dir, stdin, s.atGateway)
 	return nil
 }
 
@@ -254,7 +256,7 @@ func TestSlowBeaconsCostALeafNothing(t *testing.T) {
 func TestALeafWaitsForARecipientThatDoesNotAnswerRequests(t *testing.T) {
 	writeHello(t)
 	tasks := leafTasks()
-	for _, name := range []string{"pub", "shout", "whisper", "call", "call --all", "map set", "post", "log write", "publish", "pipe call", "pipe whisper"} {
+	for _, name := range []string{"pub", "shout", "whisper", "call", "call --all", "map set", "post", "log write", "publish", "pipe call", "pipe whisper", "pipe map.get"} {
 		t.Run(name, func(t *testing.T) {
 			if name != "pipe whisper" {
 				long.Only(t)

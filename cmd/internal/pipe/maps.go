@@ -13,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/cmd/internal/mapcmd"
 	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/discovery/waitrule"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/service"
@@ -127,8 +128,31 @@ type value struct {
 	Time time.Time `json:"time"`
 }
 
+// awaitReplica lets a new leaf wait for the slow beacon of a replica that does not answer requests, if m has no
+// other source of entries. It then opens m again, which waits for that replica's entries.
+func (s *session) awaitReplica(ctx context.Context, name string, m *openMap) error {
+	isUnused := m.file == "" && len(m.watched) == 0 && m.lastWritten == ""
+	if !isUnused || m.Members() > 0 || !hooks.Of(s.node).Leaves().AwaitsBeacons {
+		return nil
+	}
+	isHere := func() bool { return len(s.node.PeersByGroup(naming.MapGroup+name)) > 0 }
+	w := lookup.Wait{Node: s.node, Time: waitrule.QuietTime, Scope: waitrule.One, Audience: lookup.InGroup(naming.MapGroup + name), IsHere: isHere}
+	if err := w.Run(ctx); err != nil || !isHere() {
+		return err
+	}
+	if err := m.Close(ctx); err != nil {
+		return err
+	}
+	m.Map = nil
+	_, err := s.maps.open(ctx, s.mesh, name, shared.Options{})
+	return err
+}
+
 func (s *session) mapGet(p keyParams) (task, error) {
-	return s.onKey(p, func(_ context.Context, m *openMap) (any, error) {
+	return s.onKey(p, func(ctx context.Context, m *openMap) (any, error) {
+		if err := s.awaitReplica(ctx, p.Map, m); err != nil {
+			return nil, err
+		}
 		e, ok := m.Get(p.Key)
 		switch {
 		case ok:

@@ -16,7 +16,7 @@ import (
 func (l *leafState) status(now mono.Time, peers []*peer) leaves.Status {
 	if l.cfg.Leaf {
 		s := leaves.Status{AwaitsAnswers: l.cfg.Beacon && now < l.answeredAt, AwaitsBeacons: l.cfg.Beacon && now < l.settledAt}
-		s.IsIncomplete = s.AwaitsAnswers || s.AwaitsBeacons && !slices.ContainsFunc(peers, (*peer).visible)
+		s.IsIncomplete = s.AwaitsAnswers || s.AwaitsBeacons && !slices.ContainsFunc(peers, (*peer).isPromptGateway)
 		return s
 	}
 	return leaves.Status{Connected: l.connected, Announced: announcedLeaves(peers), IsIncomplete: l.arrivals.Expected(now) > 0}

@@ -20,6 +20,8 @@ const (
 	searchTime = time.Minute
 	// searchTail is how long requests continue once a leaf is connected, in case another answer was lost.
 	searchTail = LowPowerInterval
+	// burstTime covers the repeats of one beacon in a small mesh.
+	burstTime = 5 * minBeaconInterval
 
 	// A leaf's first request waits for firstRequestDelay and its stagger. Each later one waits for
 	// requestInterval and twice its stagger.
@@ -75,7 +77,9 @@ func (e *Engine) tickSearch(now mono.Time, fx *Effects) {
 		return
 	}
 	isConnecting := func(p *peer) bool { return !p.visible() }
-	if len(e.peers.sorted) > 0 && !slices.ContainsFunc(e.peers.sorted, isConnecting) {
+	isConnected := len(e.peers.sorted) > 0 && !slices.ContainsFunc(e.peers.sorted, isConnecting)
+	needsAnswer := e.cfg.hasSlowBeacons() && now < e.leaves.settledAt && !slices.ContainsFunc(e.peers.sorted, (*peer).isPromptGateway)
+	if isConnected && !needsAnswer {
 		s.endsAt = s.endsAt.Min(now.Add(searchTail))
 	}
 	if now >= s.requestAt {
@@ -83,6 +87,13 @@ func (e *Engine) tickSearch(now mono.Time, fx *Effects) {
 		s.noteRequest(now)
 	}
 	e.ticks.wake(s.requestAt)
+}
+
+// isPromptGateway reports whether p has entered, and was not found by a slow beacon that it happened to send. If
+// it was, the mesh may run 0.7.0, whose nodes do not answer requests. Only a later beacon tells the difference.
+func (p *peer) isPromptGateway() bool {
+	hasRepeated := func(b beaconAddr) bool { return b.lastAt.Sub(b.since) > burstTime }
+	return p.visible() && (len(p.addrs.beacons) == 0 || slices.ContainsFunc(p.addrs.beacons, hasRepeated))
 }
 
 // heardRequest handles a request for beacons.

@@ -144,7 +144,7 @@ func TestOnlyLosslessLowPowerSessionsDelayKeepAlives(t *testing.T) {
 	}
 }
 
-func TestALeafWithSlowBeaconsListensBrieflyOnceAPeerHasEntered(t *testing.T) {
+func TestALeafWithSlowBeaconsListensUntilAGatewayAnswers(t *testing.T) {
 	s := &script{cfg: Config{ID: zre.ID{0xFF}, Port: 40000, Beacon: true, Leaf: true, Interval: 30 * time.Second}}
 	for _, step := range []struct {
 		line string
@@ -153,7 +153,8 @@ func TestALeafWithSlowBeaconsListensBrieflyOnceAPeerHasEntered(t *testing.T) {
 		{"start", leaves.Status{IsIncomplete: true, AwaitsAnswers: true, AwaitsBeacons: true}},
 		{"run 2.8s", leaves.Status{IsIncomplete: true, AwaitsAnswers: true, AwaitsBeacons: true}},
 		{"run 2.9s", leaves.Status{IsIncomplete: true, AwaitsBeacons: true}},
-		{"3s meet-paths E0000000 in2 endpoint tcp://10.0.0.9:5000 groups [] status 0 name gateway", leaves.Status{AwaitsBeacons: true}},
+		{"3s meet-paths E0000000 in2 endpoint tcp://10.0.0.9:5000 groups [] status 0 name gateway", leaves.Status{IsIncomplete: true, AwaitsBeacons: true}},
+		{"5s heard E0000000 port 5000 from 10.0.0.9", leaves.Status{AwaitsBeacons: true}},
 		{"run 30.3s", leaves.Status{}},
 	} {
 		s.outputOf(t, step.line)
@@ -201,5 +202,20 @@ func TestALowPowerNodeAcknowledgesARareMessageSoon(t *testing.T) {
 				t.Errorf("low power %t, at %v: the report is due after %v, want %v", isLowPower, step.at, got, want)
 			}
 		}
+	}
+}
+
+// Gateways on 0.7.0 do not answer, so the beacon of one says nothing about the others.
+func TestALeafRequestsBeaconsUntilAGatewayRepeatsOne(t *testing.T) {
+	s := &script{cfg: Config{ID: zre.ID{0xFF}, Port: 40000, Beacon: true, Leaf: true, Interval: 30 * time.Second, LowPower: true}}
+	const beacon = " heard E0000000 port 5000 from 10.0.0.9"
+	s.outputOf(t, "start", "1s meet-paths E0000000 in2 endpoint tcp://10.0.0.9:5000 groups [] status 0 name gateway",
+		"1s"+beacon, "1.3s"+beacon, "run 10s")
+	if !s.e.Leaves(s.now).IsIncomplete || s.e.search.endsAt < s.now {
+		t.Error("the leaf no longer listens, or no longer requests beacons")
+	}
+	s.outputOf(t, "10s"+beacon, "run 14s")
+	if s.e.Leaves(s.now).IsIncomplete || s.e.search.endsAt > s.now {
+		t.Error("the leaf still listens, or still requests beacons")
 	}
 }

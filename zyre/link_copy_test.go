@@ -16,7 +16,7 @@ type copyingHost struct {
 	transport
 	broadcaster
 	nodefx.LinkCopySlot
-	copies atomic.Int32
+	sent, copies atomic.Int32
 }
 
 func (h *copyingHost) broadcast(cfg beacon.Config, handler beacon.Handler) (_ broadcaster, err error) {
@@ -28,6 +28,7 @@ func (h *copyingHost) Send(payload []byte) {
 	if *nodefx.LinkCopyOf(h) {
 		h.copies.Add(1)
 	}
+	h.sent.Add(1)
 	h.broadcaster.Send(payload)
 }
 
@@ -40,10 +41,11 @@ func TestRequestsAndAnswersReachOtherNetmasks(t *testing.T) {
 			defer n.Close(t.Context())
 			<-time.After(100 * time.Second)
 		}
-		for i, host := range hosts {
-			if got := host.copies.Load(); got < 2 || got > 3 {
-				t.Errorf("node %d wants %d copies, want one for each of the 2 or 3 requests", i, got)
-			}
+		gateway, leaf := hosts[0], hosts[1]
+		requests := leaf.sent.Load()
+		check.Equal(t, "copied requests", leaf.copies.Load(), requests)
+		if got := gateway.copies.Load(); got < 2 || got > requests {
+			t.Errorf("%d of %d beacons are copied, want only the answers to %d requests", got, gateway.sent.Load(), requests)
 		}
 	})
 }

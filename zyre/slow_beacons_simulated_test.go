@@ -129,3 +129,15 @@ func TestSlowBeaconsHideNoMoreGatewaysUnderLoss(t *testing.T) {
 		t.Fail()
 	}
 }
+
+func TestAStaticGatewayEndsTheWaitForSlowBeacons(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		addStation(lan, "gateway", zyre.Config{BeaconPort: -1, Listen: ":5000"})
+		began := time.Now()
+		leaf := addStation(lan, "leaf", zyre.Config{Leaf: true, Interval: 30 * time.Second, Peers: []string{"tcp://gateway:5000"}})
+		check.NoError(t, leaf.WaitDiscovery(t.Context()))
+		if took := time.Since(began); took > 2900*time.Millisecond {
+			t.Errorf("it took %v", took)
+		}
+	})
+}

@@ -14,7 +14,7 @@ import (
 // Like "zyre shout", it listens for other nodes, and waits for each one that it has heard of. It listens for
 // about 0.3 s if its first peers are on a wired network, and for 1.2 s on Wi-Fi or if nobody answers. A leaf
 // listens for 2.3 s, or for Config.Interval if that is longer. With an Interval of 5 s or more, it stops after
-// 2.9 s once a peer has entered.
+// about 3 s once a gateway has answered its requests for beacons.
 //
 // It misses a node of which nothing arrives in that time, so use [Node.WaitGroup] or [Node.WaitSubscribers]
 // if you know how many receivers there are. If a peer reports that it has leaves, WaitDiscovery waits up to a minute

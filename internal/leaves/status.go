@@ -6,8 +6,8 @@ package leaves
 type Status struct {
 	Connected int // leaves that have a session with this node
 	Announced int // the most leaves that a peer has reported as connected to itself
-	// IsIncomplete is true while more peers are expected. On a leaf, it is AwaitsAnswers once a peer has entered,
-	// and AwaitsBeacons until then. For any other node, leaves are still arriving.
+	// IsIncomplete is true while more peers are expected. On a leaf, it is AwaitsAnswers once a peer has entered
+	// whose beacons are prompt, and AwaitsBeacons until then. For any other node, leaves are still arriving.
 	IsIncomplete bool
 	// AwaitsAnswers is true until the nodes that answer a new leaf's requests for beacons have had time to do so.
 	AwaitsAnswers bool

@@ -284,7 +284,9 @@ func (s *settings) runSession(cmd *cobra.Command, in *input) error {
 	s.keep = 0
 	started(core)
 	otherPassphrase := s.compareWithLast(cmd, cfg.Security)
-	s.recordRun(cmd, core)
+	if otherPassphrase == "" { // Otherwise, one stale login would end the warning.
+		s.recordRun(cmd, core)
+	}
 	delivery.Attach(core.Node())
 	report := zrelog.Attach(core.Node(), s.mesh.Reports())
 	defer report.Close()

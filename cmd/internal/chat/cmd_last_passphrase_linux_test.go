@@ -53,6 +53,7 @@ func TestAStartWarnsIfItWasGivenAnotherPassphraseThanTheLast(t *testing.T) {
 		"a typed file":               {login: old, flags: []string{"--secret-file=" + old}},
 		"the saved file, typed":      {flags: []string{"--secret-file=STATE/window.secret"}},
 		"a typed background chat":    {flags: []string{"--background", "--secret-file=" + old}},
+		"another cluster":            {flags: []string{"--cluster=ops"}},
 		"no encryption":              {flags: []string{"--secret-file="}},
 		"a second chat":              {flags: []string{"--state=" + string(second)}},
 	} {
@@ -71,8 +72,27 @@ func TestAStartWarnsIfItWasGivenAnotherPassphraseThanTheLast(t *testing.T) {
 			check.Equal(t, "a warning in the results", strings.Contains(stdout, otherWarning), false)
 			check.Equal(t, "a warning", strings.Contains(stderr, otherWarning), tt.source != "")
 			check.Equal(t, "it names both sources", strings.Contains(stderr, tt.source+", "+otherWarning+current), tt.source != "")
+			if tt.source != "" {
+				_, stderr = d.output(tt.flags...)
+				check.Equal(t, "the next start warns too", strings.Contains(stderr, otherWarning+current), true)
+			}
 		})
 	}
+}
+
+func TestAnUnencryptedScriptWarnsIfTheLastChatHadAPassphraseFile(t *testing.T) {
+	if hosttest.RanInChild(t) {
+		return
+	}
+	const warning = "is not encrypted, but your last chat used"
+	d := newDesk(t)
+	_, stderr := d.output()
+	check.Equal(t, "a warning before any chat", strings.Contains(stderr, warning), false)
+	d.key("--open", "--secret-file", clitest.WriteFile(t, "new.secret", newPassphrase))
+	_, stderr = d.output()
+	check.Equal(t, "a warning", strings.Contains(stderr, warning), true)
+	_, stderr = d.output("--secret-file=")
+	check.Equal(t, "a warning with an empty --secret-file", strings.Contains(stderr, warning), false)
 }
 
 func TestBothRemediesEndTheWarningOfAnotherPassphrase(t *testing.T) {

@@ -82,7 +82,7 @@ func (s *settings) applySaved(cmd *cobra.Command) error {
 		return nil
 	}
 	if _, err := store.current(); err != nil {
-		return fmt.Errorf("cannot use the passphrase that was saved in the window: %w; restore that file, "+
+		return fmt.Errorf("cannot use the passphrase that was saved in the window: %w; restore that file, including its line break, "+
 			"or run zyre chat --open --secret-file= (with your --state, if any) and enter the passphrase again", err)
 	}
 	return cmd.Flags().Set(secretFlag, store.path())
@@ -108,24 +108,30 @@ func (r LastRun) hasOwnSecurity() bool {
 }
 
 // compareWithLast returns a warning if the chat has got its passphrase from the window, a variable or the login item,
-// and the last chat of its state directory had another one. The user's own command line is not questioned.
+// or is a script without one, and the last chat of its state directory and cluster had another. The user's own
+// command line is not questioned.
 func (s *settings) compareWithLast(cmd *cobra.Command, security *zyre.Security) string {
-	if security == nil || security.Secret == "" {
+	isPlainScript := security == nil && !s.isPerson(cmd) && !isTurnedOff(cmd) // recordRun tells a person
+	if !isPlainScript && (security == nil || security.Secret == "") {
 		return ""
 	}
 	last, _ := ReadLastRun(cli.DefaultChatState()) // recordRun replaces a damaged record
 	lastRoot := cmp.Or(last.value("state"), cli.Absolute(cli.DefaultChatState()))
 	theirs := last.value(secretFlag)
 	ours := cli.Absolute(cmd.Flag(secretFlag).Value.String())
-	if theirs == "" || theirs == ours || lastRoot != string(s.passphrases(cmd)) {
+	isRelated := lastRoot == string(s.passphrases(cmd)) && last.value("cluster") == cmd.Flag("cluster").Value.String()
+	if theirs == "" || theirs == ours || !isRelated {
 		return ""
+	}
+	if isPlainScript {
+		return "This chat is not encrypted, but your last chat used the passphrase in " + theirs + ". " +
+			"Pass that file with --secret-file, or pass an empty --secret-file= to stay unencrypted."
 	}
 	var source, remedy string
 	switch {
 	case s.usesSaved(cmd) && !s.choseSaved:
 		source = "saved by the window"
-		remedy = "copy that file over the former, and start again. " +
-			"If not, run zyre chat --open --secret-file " + ours + " once, with your other options"
+		remedy = "copy that file over the former, with a final line break, and start again"
 	case !cmd.Flag(secretFlag).Changed:
 		source = "from " + lifecycle.FlagVariables[secretFlag]
 		remedy = "set the variable to that file, and start again"
@@ -137,7 +143,8 @@ func (s *settings) compareWithLast(cmd *cobra.Command, security *zyre.Security) 
 		return ""
 	}
 	return fmt.Sprintf("This chat uses the passphrase in %s (%s), but your last chat used the one in %s. "+
-		"If your colleagues use the latter, %s.", ours, source, theirs, remedy)
+		"If your colleagues use the latter, %s. If not, run zyre chat --open --secret-file %[1]s once, with your other options.",
+		ours, source, theirs, remedy)
 }
 
 // containsPassphrase reports whether a file is known to select the mesh of a passphrase. It reads no pipe, because

@@ -188,3 +188,20 @@ func TestOnlyAMapWithoutAFileWaitsForSlowBeacons(t *testing.T) {
 		}
 	})
 }
+
+func TestAKeeperWithASavedFileStillWaitsForLeaves(t *testing.T) {
+	simulate(t, func(s *scene) {
+		keeper := s.host("keeper", 0)
+		s.set(s.keep(keeper), "every", "2")
+		keeper.Stop()
+		s.host("gateway", 0)
+		s.lan.Cut(keeper.Host, s.leaf("ann").Host)
+		time.Sleep(5 * time.Second)
+		keeper.Start()
+		began := time.Now()
+		s.keep(keeper)
+		if took := time.Since(began); took < 2400*time.Millisecond {
+			s.Errorf("the map opened after %v, while a leaf was expected", took)
+		}
+	})
+}

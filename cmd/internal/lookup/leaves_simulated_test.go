@@ -144,3 +144,19 @@ func TestALeafListensForAWholeBeaconInterval(t *testing.T) {
 		}
 	})
 }
+
+func TestAWaitWithoutARecipientOutlastsItsTimeForAnAnnouncedLeaf(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		meshtest.AddHostWith(lan, "gateway", zyre.Config{Discard: true})
+		leaf := meshtest.AddHostWith(lan, "leaf", zyre.Config{Leaf: true, Discard: true, Groups: []string{"G"}})
+		time.Sleep(5 * time.Second)
+		lan.Partition(leaf.Host)
+		defer time.AfterFunc(1500*time.Millisecond, lan.Heal).Stop()
+		node := meshtest.AddHostWith(lan, "laptop", zyre.Config{Discard: true}).Mesh.Node()
+		isHere := func() bool { return len(node.PeersByGroup("G")) > 0 }
+		w := Wait{Node: node, Time: 100 * time.Millisecond, Scope: waitrule.One, IsHere: isHere}
+		if err := w.Run(t.Context()); err != nil || !isHere() {
+			t.Errorf("the wait has ended without the leaf: %v", err)
+		}
+	})
+}

@@ -10,14 +10,16 @@ import (
 // beaconClock schedules this node's beacons. After a change, one is sent immediately and repeated
 // soon, since Wi-Fi loses broadcasts. Otherwise there is one each interval.
 type beaconClock struct {
-	nextAt    mono.Time // when the next beacon is due
-	sentAt    mono.Time // when the last one was sent
-	burstLeft int       // beacons still to come in a burst; 0 to 3
-	isAsked   bool      // a leaf has requested the next one
+	nextAt     mono.Time // when the next beacon is due
+	sentAt     mono.Time // when the last one was sent
+	burstLeft  int       // beacons still to come in a burst; 0 to 3
+	isAsked    bool      // a leaf has requested the next one
+	answeredAt mono.Time // when the last requested one was sent
 }
 
 func (c *beaconClock) start(now mono.Time) {
 	c.sentAt = now.Add(-time.Hour)
+	c.answeredAt = c.sentAt
 	c.startBurst(now, minBeaconInterval)
 }
 
@@ -53,8 +55,12 @@ func (e *Engine) tickBeacons(now mono.Time, fx *Effects) {
 	c := &e.beaconClock
 	if now >= c.nextAt {
 		fx.Beacons = append(fx.Beacons, Beacon{Port: e.cfg.Port})
-		nodefx.Of(fx).AnswersRequest = c.isAsked
-		c.isAsked = false
+		// Beacons come up to a sixteenth early, and those of low-power mode must all be able to answer.
+		if c.isAsked && now.Sub(c.answeredAt) >= LowPowerInterval*7/8 {
+			nodefx.Of(fx).AnswersRequest = true
+			c.isAsked = false
+			c.answeredAt = now
+		}
 		c.sentAt = now
 		gap := e.idleBeaconInterval(now)
 		if c.burstLeft > 1 {

@@ -96,11 +96,12 @@ func (p *peer) isPromptGateway() bool {
 	return p.visible() && (len(p.addrs.beacons) == 0 || slices.ContainsFunc(p.addrs.beacons, hasRepeated))
 }
 
-// heardRequest handles a request for beacons.
+// heardRequest handles a request for beacons. A node whose beacons are frequent answers with its next one, which
+// then reaches hosts with a different netmask too.
 func (e *Engine) heardRequest(now mono.Time) {
 	e.search.noteRequest(now)
+	e.beaconClock.isAsked = true
 	if e.cfg.sendsBeacons() && e.cfg.hasSlowBeacons() {
-		e.beaconClock.isAsked = true
 		e.beaconClock.advance(now, LowPowerInterval)
 		e.ticks.wake(e.beaconClock.nextAt)
 	}

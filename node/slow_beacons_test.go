@@ -175,6 +175,19 @@ func TestOnlyARequestedBeaconIsAnAnswer(t *testing.T) {
 	}
 }
 
+func TestANodeWithFrequentBeaconsAnswersAboutEveryTwoSeconds(t *testing.T) {
+	for _, interval := range []time.Duration{time.Second, LowPowerInterval} {
+		var d broadcastDomain
+		d.start(t, Config{Interval: interval})
+		d.run(10*time.Second, 0)
+		d.run(20*time.Second, 1)
+		d.run(2*time.Minute, 0)
+		if d.answers < 10 || d.answers > 12 {
+			t.Errorf("with an interval of %v, got %d answers to 20 s of requests", interval, d.answers)
+		}
+	}
+}
+
 func TestOnlyTheRulesAboutSilenceScaleWithSlowBeacons(t *testing.T) {
 	cfg := &Config{Interval: 30 * time.Second}
 	got := [...]time.Duration{timing{cfg: cfg, peers: 2000}.beaconSpacing(), cfg.recoveryTime(), cfg.beaconTimeout()}

@@ -13,14 +13,15 @@ import (
 
 // unshifted lists the times that a stall does not shift, with the reason.
 var unshifted = map[string]string{
-	"tickSchedule.next":  "the call that noticed the stall sets it",
-	"tickSchedule.last":  "the call that noticed the stall sets it",
-	"stall.endedAt":      "the call that noticed the stall sets it",
-	"beaconClock.nextAt": "after a stall peers should hear from this node at once",
-	"beaconClock.sentAt": "after a stall peers should hear from this node at once",
-	"inbound.ackedAt":    "after a stall, the next acknowledgment may be prompt",
-	"Attempt.Since":      "history that people read",
-	"Attempt.FailedAt":   "history that people read",
+	"tickSchedule.next":      "the call that noticed the stall sets it",
+	"tickSchedule.last":      "the call that noticed the stall sets it",
+	"stall.endedAt":          "the call that noticed the stall sets it",
+	"beaconClock.nextAt":     "after a stall peers should hear from this node at once",
+	"beaconClock.answeredAt": "after a stall peers should hear from this node at once",
+	"beaconClock.sentAt":     "after a stall peers should hear from this node at once",
+	"inbound.ackedAt":        "after a stall, the next acknowledgment may be prompt",
+	"Attempt.Since":          "history that people read",
+	"Attempt.FailedAt":       "history that people read",
 }
 
 // A time that is not shifted after a stall counts time in which this process did not run.

@@ -89,9 +89,16 @@ type bridges struct {
 	online   map[string]bool    // by ID: those that are connected to the broker
 	// predecessor is the ID of the bridge that had this one's status topic when it started, or "".
 	predecessor string
-	// holders maps a status topic to the ID that was last online there, on this connection. For this bridge's
-	// topic, it is the ID whose status this bridge has replaced.
+	// holders maps the status topics of other bridges to the ID that was last online there, on this connection.
 	holders map[string]string
+	// namesake is the bridge that was last online at this one's status topic, on this connection.
+	namesake namesake
+}
+
+type namesake struct {
+	id        string
+	statuses  int  // the first may be one that the broker has stored
+	isRunning bool // it has written the topic since this bridge has; otherwise, it has lost power
 }
 
 // Entered records that a node has entered the mesh. key is its authenticated key, which is the same for
@@ -164,7 +171,11 @@ func (e *Engine) observeStatus(in Incoming) {
 		e.retained.needsSweep = e.retained.needsSweep || len(in.Payload) == 0
 	} else if len(e.bridges.online) < maxOnline {
 		e.bridges.online[in.Bridge] = true
-		e.noteHolder(in.Topic, in.Bridge)
+		if in.Topic == e.statusTopic() {
+			e.noteNamesake(in)
+		} else {
+			e.noteHolder(in.Topic, in.Bridge)
+		}
 	}
 }
 
@@ -175,10 +186,6 @@ func (e *Engine) noteHolder(topic, id string) {
 	switch {
 	case !isKnown && len(e.bridges.holders) >= maxOnline:
 		return
-	case topic == e.statusTopic():
-		if e.isSettled {
-			return // It was written after ours, so its bridge is running.
-		}
 	case isKnown && previous != id:
 		delete(e.bridges.online, previous)
 		e.retained.needsSweep = true
@@ -186,9 +193,25 @@ func (e *Engine) noteHolder(topic, id string) {
 	e.bridges.holders[topic] = id
 }
 
+// noteNamesake handles the status of another bridge with this one's name. A running bridge answers a new one with its
+// own status, so that it is not taken for a dead predecessor.
+func (e *Engine) noteNamesake(in Incoming) {
+	other := &e.bridges.namesake
+	if in.Bridge != other.id {
+		*other = namesake{id: in.Bridge}
+		if e.isSettled {
+			e.markDirty(e.statusTopic())
+		}
+	}
+	if !in.IsImport { // An import may be a second copy.
+		other.statuses++
+	}
+	other.isRunning = other.isRunning || e.isSettled || other.statuses > 1
+}
+
 // isOfOtherMesh reports whether id is that of a running bridge of another mesh.
 func (e *Engine) isOfOtherMesh(id string) bool {
-	isReplaced := id == e.bridges.holders[e.statusTopic()]
+	isReplaced := id == e.bridges.namesake.id && !e.bridges.namesake.isRunning
 	return e.bridges.online[id] && !isReplaced && !e.isOfThisMesh(id)
 }
 

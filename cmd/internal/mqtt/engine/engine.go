@@ -264,6 +264,7 @@ func (e *Engine) Disconnected() {
 	clear(e.retained.stored)
 	clear(e.bridges.online)
 	clear(e.bridges.holders)
+	e.bridges.namesake = namesake{}
 	e.beginResync()
 }
 

@@ -163,7 +163,25 @@ func TestTopicsOfALaterBridgeWithTheSameNameAreKept(t *testing.T) {
 	h := started(t)
 	h.state("FOREIGN", status, "!zyre/nodes/theirs=online")
 	h.pass(settleTime)
+	h.wantExports(status) // the answer
+	h.state("FOREIGN", status)
+	h.pass(settleTime)
 	h.wantExports()
+}
+
+func TestTopicsOfAnEarlierBridgeWithTheSameNameAreKeptIfItAnswers(t *testing.T) {
+	for _, isCopy := range []bool{false, true} {
+		h := newHarness(t)
+		h.connect()
+		h.state("FOREIGN", status, "!zyre/nodes/theirs=online")
+		h.wantExports(status)
+		h.FromBroker(Incoming{Message: parse(status), Bridge: "FOREIGN", State: "zyre", IsImport: isCopy})
+		h.pass(settleTime)
+		if isCopy {
+			h.wantExports("!zyre/nodes/theirs=offline")
+		}
+		h.wantExports()
+	}
 }
 
 func TestStatusTopicsAreLimited(t *testing.T) {

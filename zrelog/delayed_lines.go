@@ -26,7 +26,8 @@ const (
 )
 
 // pollBackoff is the interval of logack.Poll while lines are unconfirmed. It grows while none is confirmed.
-var pollBackoff = backoff.Policy{First: time.Second, Max: 30 * time.Second}
+// It is not a round number, because a poll is ignored if it coincides with a periodic line.
+var pollBackoff = backoff.Policy{First: 983 * time.Millisecond, Max: 30 * time.Second}
 
 // delayedLines are the lines of one connection that its collector has not confirmed, although it may delay them.
 type delayedLines struct {

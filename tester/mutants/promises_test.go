@@ -42,7 +42,7 @@ var sessions = []mutant{
 		"reports-too-many", "a report counts the delivered messages", "Engine.reportAck",
 		`strconv.FormatInt(received, 10)`, `strconv.FormatInt(received+1, 10)`,
 	}, {
-		"reports-late", "messages are acknowledged promptly", "peer.oweAck",
+		"reports-late", "messages are acknowledged promptly", "Engine.oweAck",
 		`now.Add(delay).Truncate(delay)`, `now.Add(50*delay)`,
 	}, {
 		"reports-ignored", "acknowledged messages are not kept", "peer.handleAckReport",

@@ -14,7 +14,11 @@ import (
 // A download in pieces continues after its publisher has left, so it could overwrite a version that was
 // published later. A later publication of the same name therefore supersedes it. While
 // another version is being downloaded, the inbox does not claim to have any version, so that a publisher
-// announces its version even if the inbox already has it.
+// announces its version even if the inbox already has it. That version is then reported as delivered again and,
+// below 128 KiB, sent again.
+//
+// A connected publisher is never interrupted, because two publishers would cancel each other forever. Nor is a
+// download canceled just because its publisher has left: the receivers can still complete it among themselves.
 
 var errOtherVersion = errors.New("another version is being downloaded")
 

@@ -18,8 +18,22 @@
 // and only the rest is requested. Messages are compressed as long as the link is slower than the
 // compressor. Both features are used only with peers that announce support for them.
 //
-// Both versions are split by content-defined chunking, so inserting or removing bytes does not change
-// later chunks. Equal chunks are only a hint, because their digests are short.
+// Both versions are split by content-defined chunking (github.com/restic/chunker). Inserting or
+// removing bytes therefore leaves the later chunks as they are, whereas it would change all chunks
+// at fixed offsets. The publisher reads its file once for all concurrent receivers, and receivers
+// with the same old version get the missing ranges from each other. The rsync algorithm would allow
+// neither, and patches would require the publisher to keep old versions.
+//
+// Equal chunks are only a hint, because their digests are short. If the finished file has the wrong
+// SHA-256, the update is repeated, and each piece is verified, and fetched whole if it does not
+// match. This handles collisions, a wrong list, and an old version that changes during the update.
+// Resumed pieces, and those from other receivers, are always verified.
+//
+// Each receiver downloads the list of chunks (0.3 % of a 16 MiB file) even if nothing matches, and
+// again when it resumes. Both ends read their version once more, which on a very fast link takes
+// longer than a full transfer. Each update needs two more connections, so files below 128 KiB are
+// sent whole. Below 4 MiB, FILEMQ sends the whole file if the update fails or the file changes again,
+// so that it arrives even if a port is blocked or it changes constantly.
 //
 // # Goroutines
 //

@@ -1,5 +1,11 @@
 // Package packing compresses the messages of file transfers with zstd, where that makes a transfer faster.
-// Each message is compressed independently, so a connection keeps no history.
+// Each FILEMQ chunk and each part of a piece is compressed independently, so repetitions more than 256 KiB apart
+// are not found. One compression stream per connection would use megabytes of memory per peer, and small devices
+// have no space for compressed copies on disk.
+//
+// A sender starts with compression on, because an uncompressed start is expensive on a slow link. Even on a fast
+// link, the first 2 MiB are therefore compressed, and more if the CPU is busy. The sizes of compressed messages
+// leak information: see docs/reference/threat-model.md.
 //
 // A Codec owns the memory for all connections of a server or a client. A Packer decides which messages of one
 // connection to compress.

@@ -14,7 +14,9 @@ import (
 
 // The library is the client of each pattern, and also sends from its event loop.
 func TestLibrariesWithPlainLoops(t *testing.T) {
-	const count = 3000 // with many more, the library blocks on the queues between its own threads
+	// pyre disconnects a peer for which 3000 messages are queued, including HELLO and the answers to PING.
+	// The large messages still add up to 181 MiB.
+	const count = 2900
 	for _, p := range plainloop.Patterns {
 		for _, size := range []int{100, 64 << 10} {
 			t.Run(p.Name+"/"+strconv.Itoa(size), func(t *testing.T) {

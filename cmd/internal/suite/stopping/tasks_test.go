@@ -58,7 +58,10 @@ var tasks = []row{
 		name: "publish", args: "publish src/first --wait 60s", begun: hasBegun, done: "test -s sink", twice: harmless,
 		peers: []string{`exec zyre receive in -- sh -c 'touch "$HOME/begun"; sleep 1; cat >>"$HOME/sink"'`},
 	},
-	{name: "inventory", args: "inventory --wait 1s --json", peers: []string{"exec zyre receive in"}, product: true, done: hasOutput},
+	{
+		name: "inventory", args: "inventory --wait 1s --json", peers: []string{"exec zyre receive in"},
+		prepare: "await zyre inventory --wait 1s", product: true, done: hasOutput,
+	},
 	{name: "map set", args: "map set m key -", peers: []string{keeper}, prepare: newEntry, input: true, done: "zyre map get m key | grep END"},
 	{name: "map get", args: "map get m key", peers: []string{keeper}, prepare: newEntry, product: true, done: "grep value stdout"},
 	{name: "map ls", args: "map ls m", peers: []string{keeper}, prepare: newEntry, product: true, done: "grep value stdout"},

@@ -32,7 +32,8 @@ if [[ ! zyrejs/node_modules/.package-lock.json -nt zyrejs/package-lock.json ]]; 
 	npm ci --prefix zyrejs --no-progress --loglevel=error
 fi
 
-# Download modules and build the tests while there is a network.
+# Download modules and build the tests while there is a network. The tests build programs that need further modules.
+go mod download
 go test -tags interop "$@" -json=false -run '^$' -bench '^$' . >/dev/null
 
 ours=zyre-interop-$$

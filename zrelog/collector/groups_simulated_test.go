@@ -45,6 +45,8 @@ func (d *database) Append(_ context.Context, records []zrelog.Record) error {
 	return nil
 }
 
+func (*database) AllowsDelay() {}
+
 func (d *database) setDown(isDown bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -133,6 +135,19 @@ func TestSteadyLinesAreCommittedInGroups(t *testing.T) {
 		_, commits, longest = shown.summary("")
 		check.Equal(t, "updates of the tail", commits, lines)
 		check.Equal(t, "its longest delay", longest.Truncate(20*time.Millisecond), 0)
+	})
+}
+
+func TestAnApplicationsSinkGetsEachLineImmediately(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		stored := newDatabase()
+		addCollector(lan, "store", struct{ collector.Sink }{stored})
+		p := addProgram(lan, "program", zrelog.Options{})
+		time.Sleep(3 * time.Second)
+		p.log("line", 10)
+		lines, _, longest := stored.summary("line")
+		check.Equal(t, "stored lines", lines, 10)
+		check.Equal(t, "longest delay", longest.Truncate(20*time.Millisecond), 0)
 	})
 }
 

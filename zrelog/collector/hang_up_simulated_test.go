@@ -29,6 +29,8 @@ func (s *slowSink) Append(ctx context.Context, records []zrelog.Record) error {
 	return s.lineCounter.Append(ctx, records)
 }
 
+func (*slowSink) AllowsDelay() {}
+
 // closeWithUnreadLines closes a collector once its host has acknowledged lines that it has not read yet.
 func closeWithUnreadLines(t *testing.T, lan *zyretest.LAN, sink collector.Sink, lines int) (collector.Stats, error) {
 	var c *collector.Collector

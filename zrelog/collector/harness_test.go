@@ -56,6 +56,8 @@ func (m *memory) Append(ctx context.Context, records []zrelog.Record) error {
 	return nil
 }
 
+func (*memory) AllowsDelay() {}
+
 func (m *memory) Last(_ context.Context, node zre.ID, run int64) (seq uint64, err error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

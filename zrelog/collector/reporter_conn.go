@@ -89,7 +89,10 @@ func (c *Collector) prefixes() (list [][]byte) {
 	if _, isTail := c.cfg.Sink.(logack.Tail); isTail {
 		list = append(list, []byte(logack.NoStore))
 	} else if c.cfg.Level == 0 || c.cfg.Level >= zrelog.Debug {
-		list = append(list, []byte(logack.Request), []byte(logack.Commit))
+		list = append(list, []byte(logack.Request))
+		if _, allowsDelay := c.cfg.Sink.(logack.GroupingSink); allowsDelay {
+			list = append(list, []byte(logack.Commit))
+		}
 	}
 	return list
 }

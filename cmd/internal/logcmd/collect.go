@@ -124,7 +124,7 @@ func (c *logCollect) run(cmd *cobra.Command, flags *cli.MeshFlags, to *storeFlag
 	}
 	markStart(ctx, s, time.Now(), cfg.Logger)
 	pruned := newPrunedStore(s, c.bytes, c.age)
-	cfg.Sink = pruned
+	var sink collector.Resumer = pruned
 	web := ""
 	var offers collectOffers
 	var shown *page.Page
@@ -139,9 +139,10 @@ func (c *logCollect) run(cmd *cobra.Command, flags *cli.MeshFlags, to *storeFlag
 		}
 		defer p.close()
 		shown = p.page
-		cfg.Sink = pageSink{pruned, shown, &waiting}
+		sink = pageSink{pruned, shown, &waiting}
 		web = p.url
 	}
+	cfg.Sink = groupUnlessDurable(sink, s, c.sync)
 	defer watchPauses(ctx, s, shown, cfg.Logger)()
 	col, err := collector.Start(ctx, cfg)
 	if err != nil {

@@ -36,6 +36,8 @@ func (s sink) Append(context.Context, []zrelog.Record) error {
 	return nil
 }
 
+func (sink) AllowsDelay() {}
+
 func openCollector(t *testing.T, hook func()) instance {
 	c := check.Must(collector.Start(t.Context(), collector.Config{
 		Node: zyre.Config{Interface: "lo", BeaconPort: -1}, Sink: sink(hook),

@@ -64,6 +64,8 @@ func (l *meshLog) Append(_ context.Context, records []zrelog.Record) error {
 	return nil
 }
 
+func (*meshLog) AllowsDelay() {}
+
 func (l *meshLog) Last(_ context.Context, node zyre.ID, run int64) (uint64, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -33,6 +33,8 @@ func (s *pausedSink) Append(ctx context.Context, records []zrelog.Record) error 
 	return s.slowSink.Append(ctx, records)
 }
 
+func (*pausedSink) AllowsDelay() {}
+
 type pager struct{ *pausedSink }
 
 func (pager) StoresNothing() {}

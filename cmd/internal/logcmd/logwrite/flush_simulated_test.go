@@ -20,6 +20,8 @@ type discardSink struct{}
 
 func (discardSink) Append(context.Context, []zrelog.Record) error { return nil }
 
+func (discardSink) AllowsDelay() {}
+
 func runCollector(ctx context.Context, _ string) error {
 	c, err := collector.Start(ctx, collector.Config{Sink: discardSink{}})
 	if err != nil {
@@ -130,6 +132,8 @@ func (s *slowSink) Append(ctx context.Context, records []zrelog.Record) error {
 	}
 	return nil
 }
+
+func (*slowSink) AllowsDelay() {}
 
 func TestFlushWaitsForASlowCollectorButNotForAStuckOne(t *testing.T) {
 	const lines = 3000

@@ -33,6 +33,8 @@ func (s *diskSink) Append(ctx context.Context, records []zrelog.Record) error {
 	return s.slowSink.Append(ctx, records)
 }
 
+func (*diskSink) AllowsDelay() {}
+
 func fullSink() *diskSink {
 	s := new(diskSink)
 	s.isFull.Store(true)

@@ -27,6 +27,8 @@ func (s lineSink) Append(_ context.Context, records []zrelog.Record) error {
 	return nil
 }
 
+func (lineSink) AllowsDelay() {}
+
 func addLineSink(lan *zyretest.LAN) lineSink {
 	sink := make(lineSink, 1000)
 	lan.Host("collector", collectInto(sink, nil))

@@ -36,10 +36,6 @@ func IsKept(frame []byte) bool {
 // A Tail is a collector.Sink that only displays records.
 type Tail interface{ StoresNothing() }
 
-// A GroupingSink is a collector.Sink that lets the collector delay the records with FlagKept. A crash loses them if
-// their reporter does not outlive it, so no other Sink gets them late.
-type GroupingSink interface{ AllowsDelay() }
-
 const (
 	ackHead     = "\xaa\xa2\x04"
 	flagsAt     = len(ackHead)

@@ -25,6 +25,12 @@ type database struct {
 	delays  map[string]time.Duration // of each line, until its first commit
 	commits int                      // those with lines
 	isDown  bool
+
+	spoolErr  error
+	spool     []string      // the lines that are spooled, and not yet committed
+	exposure  time.Duration // the longest time until a line was spooled or committed
+	isHolding bool          // the latest Append had only Status records
+	misuse    []string
 }
 
 func (d *database) Append(_ context.Context, records []zrelog.Record) error {
@@ -34,10 +40,22 @@ func (d *database) Append(_ context.Context, records []zrelog.Record) error {
 		return errors.New("the collector has crashed")
 	}
 	before := len(d.delays)
+	d.isHolding = true
 	for i := range records {
-		if _, isKnown := d.delays[records[i].Text]; records[i].Event == zrelog.Text && !isKnown {
-			d.delays[records[i].Text] = time.Since(records[i].When())
+		r := &records[i]
+		d.isHolding = d.isHolding && r.Event == zrelog.Status
+		if _, isKnown := d.delays[r.Text]; r.Event != zrelog.Text || isKnown {
+			continue
 		}
+		d.delays[r.Text] = time.Since(r.When())
+		if len(d.spool) > 0 && d.spool[0] == r.Text {
+			d.spool = d.spool[1:]
+		} else {
+			d.exposure = max(d.exposure, d.delays[r.Text])
+		}
+	}
+	if len(d.spool) > 0 {
+		d.misuse = append(d.misuse, "a commit lacks a spooled line")
 	}
 	if len(d.delays) > before {
 		d.commits++
@@ -45,7 +63,32 @@ func (d *database) Append(_ context.Context, records []zrelog.Record) error {
 	return nil
 }
 
-func (*database) AllowsDelay() {}
+func (d *database) SpoolDelayed(records []zrelog.Record) error {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.spoolErr != nil {
+		return d.spoolErr
+	}
+	if d.isHolding {
+		d.misuse = append(d.misuse, "a spooled record has overtaken Status records")
+	}
+	for i := range records {
+		if records[i].Event == zrelog.Text {
+			d.spool = append(d.spool, records[i].Text)
+			d.exposure = max(d.exposure, time.Since(records[i].When()))
+		}
+	}
+	return nil
+}
+
+// checkSpool checks that a crash would have lost no more than without groups.
+func (d *database) checkSpool(t *testing.T) {
+	t.Helper()
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	check.Equal(t, "the longest time for which a line was only in memory", d.exposure.Truncate(20*time.Millisecond), 0)
+	check.Equal(t, "broken rules", strings.Join(d.misuse, "; "), "")
+}
 
 func (d *database) setDown(isDown bool) {
 	d.mu.Lock()
@@ -132,22 +175,44 @@ func TestSteadyLinesAreCommittedInGroups(t *testing.T) {
 		check.Equal(t, "stored lines", got, lines)
 		check.Equal(t, "commits in 15 s, in tens", commits/10, 2)
 		check.Equal(t, "longest delay", longest.Round(250*time.Millisecond), 750*time.Millisecond)
+		stored.checkSpool(t)
 		_, commits, longest = shown.summary("")
 		check.Equal(t, "updates of the tail", commits, lines)
 		check.Equal(t, "its longest delay", longest.Truncate(20*time.Millisecond), 0)
 	})
 }
 
-func TestAnApplicationsSinkGetsEachLineImmediately(t *testing.T) {
+func TestALineThatCannotBeSpooledIsNotDelayed(t *testing.T) {
+	for name, sinkFor := range map[string]func(*database) collector.Sink{
+		"an application's sink": func(d *database) collector.Sink { return struct{ collector.Sink }{d} },
+		"a full disk":           func(d *database) collector.Sink { d.spoolErr = errors.New("full"); return d },
+	} {
+		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+			stored := newDatabase()
+			addCollector(lan, "store", sinkFor(stored))
+			p := addProgram(lan, "program", zrelog.Options{})
+			time.Sleep(3 * time.Second)
+			p.log("line", 10)
+			lines, _, longest := stored.summary("line")
+			check.Equal(t, name+": stored lines", lines, 10)
+			check.Equal(t, name+": longest delay", longest.Truncate(20*time.Millisecond), 0)
+		})
+	}
+}
+
+func TestAGroupIsNoLargerThanABatch(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		stored := newDatabase()
-		addCollector(lan, "store", struct{ collector.Sink }{stored})
+		lan.Host("store", func(ctx context.Context, _ string) error {
+			c := check.Must(collector.Start(ctx, collector.Config{Sink: stored, Batch: 4}))
+			<-ctx.Done()
+			return c.Close(context.Background())
+		})
 		p := addProgram(lan, "program", zrelog.Options{})
 		time.Sleep(3 * time.Second)
-		p.log("line", 10)
-		lines, _, longest := stored.summary("line")
-		check.Equal(t, "stored lines", lines, 10)
-		check.Equal(t, "longest delay", longest.Truncate(20*time.Millisecond), 0)
+		p.log("line", 41)
+		check.Equal(t, "stored lines", stored.lines("line"), 41)
+		stored.checkSpool(t)
 	})
 }
 

@@ -29,7 +29,7 @@ func (s *slowSink) Append(ctx context.Context, records []zrelog.Record) error {
 	return s.lineCounter.Append(ctx, records)
 }
 
-func (*slowSink) AllowsDelay() {}
+func (*slowSink) SpoolDelayed([]zrelog.Record) error { return nil }
 
 // closeWithUnreadLines closes a collector once its host has acknowledged lines that it has not read yet.
 func closeWithUnreadLines(t *testing.T, lan *zyretest.LAN, sink collector.Sink, lines int) (collector.Stats, error) {

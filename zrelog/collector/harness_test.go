@@ -56,7 +56,7 @@ func (m *memory) Append(ctx context.Context, records []zrelog.Record) error {
 	return nil
 }
 
-func (*memory) AllowsDelay() {}
+func (*memory) SpoolDelayed([]zrelog.Record) error { return nil }
 
 func (m *memory) Last(_ context.Context, node zre.ID, run int64) (seq uint64, err error) {
 	m.mu.Lock()

@@ -2,6 +2,7 @@ package collector
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -16,6 +17,7 @@ type queue struct {
 	ready                chan struct{} // signaled when there are records
 	closed               chan struct{}
 	added                atomic.Uint64 // all records so far
+	spool                spooler       // nil if no record may wait
 
 	mu    sync.Mutex
 	list  []zrelog.Record
@@ -24,7 +26,9 @@ type queue struct {
 	room  clock.Signal // broadcast when there is room
 	isDue bool         // list must not wait for commitInterval
 
-	takenAt time.Time // when take last returned records; used only by take
+	// Only take uses these.
+	groupEnds time.Time // until when delayable records wait
+	spooled   int       // how many records of list the spool has
 }
 
 // queueAdd is the size of the records that one call has added.
@@ -94,15 +98,12 @@ func (q *queue) try(records []zrelog.Record, bytes int, u urgency) bool {
 
 // add appends records, and wakes take. The caller must hold mu.
 func (q *queue) add(records []zrelog.Record, bytes int, u urgency) {
-	wasEmpty := len(q.list) == 0
 	q.list = append(q.list, records...)
 	q.added.Add(uint64(len(records)))
 	q.bytes += bytes
 	q.adds = append(q.adds, queueAdd{len(records), bytes})
-	q.isDue = q.isDue || u == urgent || (u == routine && wasEmpty) || q.full()
-	if q.isDue || wasEmpty {
-		q.signal()
-	}
+	q.isDue = q.isDue || u == urgent || q.full()
+	q.signal()
 }
 
 // hurry ends the delay of the waiting records.
@@ -134,22 +135,47 @@ func (q *queue) take(ctx context.Context, used []zrelog.Record, batch int) []zre
 		case <-ctx.Done():
 			return nil
 		}
-		delay := commitInterval - time.Since(q.takenAt)
 		isClosed := clock.IsClosed(q.closed)
-		var list []zrelog.Record
-		q.mu.Lock()
-		if q.isDue || delay <= 0 || isClosed {
-			list = q.remove(used[:0], batch)
-			q.isDue = len(q.list) > 0
-			q.room.Broadcast()
-		} else if len(q.list) > 0 {
-			groupEnds = time.After(delay)
+		if !isClosed && q.delay(batch) {
+			if groupEnds == nil && q.spooled > 0 {
+				groupEnds = time.After(time.Until(q.groupEnds))
+			}
+			continue
 		}
+		q.mu.Lock()
+		list := q.remove(used[:0], batch)
+		q.isDue = len(q.list) > 0
+		q.room.Broadcast()
 		q.mu.Unlock()
 		if len(list) > 0 || isClosed {
-			q.takenAt = time.Now()
+			q.beginGroup(list)
 			return list
 		}
+	}
+}
+
+// delay reports whether the records may go on waiting, and spools them if so. A full batch never waits, so the next
+// one includes all that is spooled.
+func (q *queue) delay(batch int) bool {
+	q.mu.Lock()
+	waiting := q.list // Others only append to it.
+	mayWait := !q.isDue && len(waiting) < batch && time.Now().Before(q.groupEnds)
+	q.mu.Unlock()
+	if !mayWait || len(waiting) == q.spooled {
+		return mayWait
+	}
+	err := q.spool.SpoolDelayed(waiting[q.spooled:])
+	q.spooled = len(waiting)
+	return err == nil
+}
+
+// beginGroup lets the records after committed wait. None waits after only Status records, which the Sink may keep in
+// memory: a spool continues what is stored.
+func (q *queue) beginGroup(committed []zrelog.Record) {
+	q.spooled = 0
+	q.groupEnds = time.Time{}
+	if q.spool != nil && slices.ContainsFunc(committed, isNotStatus) {
+		q.groupEnds = time.Now().Add(commitInterval)
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -90,7 +91,7 @@ func (c *Collector) prefixes() (list [][]byte) {
 		list = append(list, []byte(logack.NoStore))
 	} else if c.cfg.Level == 0 || c.cfg.Level >= zrelog.Debug {
 		list = append(list, []byte(logack.Request))
-		if _, allowsDelay := c.cfg.Sink.(logack.GroupingSink); allowsDelay {
+		if c.queue.spool != nil {
 			list = append(list, []byte(logack.Commit))
 		}
 	}
@@ -104,7 +105,7 @@ func (in *reporterConn) Receive(conn *link.Conn, b *link.Batch) {
 	defer in.isReceiving.Store(false)
 	list := in.list[:0]
 	bytes, at := 0, c.now()
-	u, keepsRecords := routine, false
+	u, keepsRecords := delayable, false
 	for i := range b.Len() {
 		frame := b.Head(i)
 		switch string(frame) {
@@ -177,7 +178,11 @@ func (in *reporterConn) enqueue(list []zrelog.Record, bytes int, u urgency) {
 	}
 	c.turn <- struct{}{}
 	defer func() { <-c.turn }()
-	if fresh := c.dedupe(c.ctx, list); len(fresh) > 0 && !c.queue.put(c.ctx, fresh, bytes, u) {
+	fresh := c.dedupe(c.ctx, list)
+	if slices.ContainsFunc(fresh, isUnnumbered) {
+		u = urgent
+	}
+	if len(fresh) > 0 && !c.queue.put(c.ctx, fresh, bytes, u) {
 		c.unstored.Store(true)
 	}
 }

@@ -11,24 +11,33 @@ import (
 // page's interval, a line must still be visible within 2 s.
 const commitInterval = 750 * time.Millisecond
 
+// A spooler is a Sink that lets the collector delay records. Any other Sink gets them immediately, because a crash
+// would lose them unless their reporter outlives it.
+type spooler interface {
+	// SpoolDelayed saves records where they survive a crash, until the next successful Append, which includes them.
+	// They have sequence numbers, and follow what the Sink already has. After an error, Append is called next.
+	SpoolDelayed(records []zrelog.Record) error
+}
+
+// isUnnumbered reports whether a record lacks the sequence number by which a spooler would tell that it is stored.
+func isUnnumbered(r zrelog.Record) bool { return r.Seq == 0 }
+
+// isNotStatus reports whether a record makes the Sink commit. It may keep others in memory.
+func isNotStatus(r zrelog.Record) bool { return r.Event != zrelog.Status }
+
 // urgency is how soon records must reach the Sink. Several records have the urgency of the most urgent one.
 type urgency int
 
 const (
-	// routine is for Status records. They join the lines that are waiting, because the status reports of a
-	// mesh would otherwise end every group. They do not start one.
-	routine urgency = iota
-	// delayable is for lines that their reporter keeps until they are confirmed.
-	delayable
+	// delayable is for lines that their reporter keeps until they are confirmed. It is also for Status records,
+	// because the status reports of a mesh would otherwise end every group.
+	delayable urgency = iota
 	urgent
 )
 
 func urgencyOf(r *zrelog.Record, isKept bool) urgency {
-	switch {
-	case isKept:
+	if isKept || r.Event == zrelog.Status {
 		return delayable
-	case r.Event == zrelog.Status:
-		return routine
 	}
 	return urgent
 }

@@ -122,6 +122,9 @@ func (c *logCollect) run(cmd *cobra.Command, flags *cli.MeshFlags, to *storeFlag
 		}
 		c.bytes = max(c.bytes, st.Bytes)
 	}
+	db, _ := to.locate(true)
+	spooled := prepareSpool(ctx, s, db, c.sync, cfg.Logger)
+	defer spooled.release()
 	markStart(ctx, s, time.Now(), cfg.Logger)
 	pruned := newPrunedStore(s, c.bytes, c.age)
 	var sink collector.Resumer = pruned
@@ -142,7 +145,10 @@ func (c *logCollect) run(cmd *cobra.Command, flags *cli.MeshFlags, to *storeFlag
 		sink = pageSink{pruned, shown, &waiting}
 		web = p.url
 	}
-	cfg.Sink = groupUnlessDurable(sink, s, c.sync)
+	cfg.Sink = sink
+	if spooled != nil {
+		cfg.Sink = groupingSink{sink, spooled}
+	}
 	defer watchPauses(ctx, s, shown, cfg.Logger)()
 	col, err := collector.Start(ctx, cfg)
 	if err != nil {

@@ -13,9 +13,11 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
@@ -196,6 +198,39 @@ func (l *smallLog) writeDuring(fault, name string, lines int, random *rand.Rand)
 	l.awaitSuccess(w)
 	l.collector.Kill()
 	return true
+}
+
+func TestKillingBothEndsLosesNoSteadyLine(t *testing.T) {
+	onSmallDisk(t, "32m", func(l *smallLog) {
+		written := map[string]int{}
+		for _, next := range []string{"reader", "collector"} {
+			l.collect("none")
+			cmd := exec.Command(check.Must(os.Executable()), clitest.OnLoopback(l.port, "log", "write", "-")...)
+			cmd.Env = append(os.Environ(), clitest.AsProgram+"=1")
+			input := check.Must(cmd.StdinPipe())
+			writer := hosttest.Start(l.T, cmd)
+			check.Eventually(l.T, "a line is delayed", func() bool {
+				line := fmt.Sprintf("<%s-%d>", next, written[next])
+				fmt.Fprintln(input, line)
+				written[next]++
+				time.Sleep(50 * time.Millisecond)
+				l.collector.Signal(syscall.SIGSTOP)
+				if spooled, _ := os.ReadFile(l.db() + spoolSuffix); strings.Contains(string(spooled), line) {
+					return true
+				}
+				l.collector.Signal(syscall.SIGCONT)
+				return false
+			})
+			writer.Kill()
+			l.collector.Kill()
+			if next == "collector" {
+				l.collect("none")
+				l.stop()
+				check.Equal(l.T, "a spool is left", disk.Exists(l.db()+spoolSuffix), false)
+			}
+			l.wantLines(written)
+		}
+	})
 }
 
 func TestASmallerMaxSizeMakesRoomOnAFullDisk(t *testing.T) {

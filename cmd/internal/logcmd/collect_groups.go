@@ -1,21 +1,116 @@
 package logcmd
 
 import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"os"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/clock"
+	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/collector"
-	"github.com/zyremesh/go-zyre/zrelog/store"
-	"github.com/zyremesh/go-zyre/zrelog/store/postgres"
+	"github.com/zyremesh/go-zyre/zrelog/store/sqlite"
 )
 
-// groupUnlessDurable lets the collector commit lines in groups, unless the log promises to survive a power failure.
-// That failure can also end the writers, which have the only other copy of a delayed line.
-func groupUnlessDurable(sink collector.Resumer, log store.Store, isSynced bool) collector.Resumer {
-	if _, isPostgres := log.(*postgres.Store); isPostgres || isSynced {
-		return sink
-	}
-	return groupingSink{sink}
+const (
+	// spoolTimeout is the longest time for which records normally stay in a spool, and for which a starting collector
+	// waits for a reader that is replaying them.
+	spoolTimeout = 2 * time.Second
+	// spoolRetry is how often it tries meanwhile.
+	spoolRetry = 20 * time.Millisecond
+)
+
+// groupingSink lets a collector commit lines in groups, and spools them meanwhile.
+type groupingSink struct {
+	collector.Resumer
+	spool *spool
 }
 
-type groupingSink struct{ collector.Resumer }
+// SpoolDelayed is called by the collector, never concurrently with Append.
+func (g groupingSink) SpoolDelayed(records []zrelog.Record) error { return g.spool.add(records) }
 
-// AllowsDelay implements logack.GroupingSink.
-func (groupingSink) AllowsDelay() {}
+func (g groupingSink) Append(ctx context.Context, records []zrelog.Record) error {
+	err := g.Resumer.Append(ctx, records)
+	if err == nil && g.spool.size > 0 {
+		g.spool.clear()
+	}
+	return err
+}
+
+// prepareSpool replays the spool of the SQLite log db into sink, and returns it for a groupingSink. It returns nil if
+// each line must be committed immediately, as with PostgreSQL, where db is empty, or if isSynced: a spool does not
+// survive a power failure.
+func prepareSpool(ctx context.Context, sink collector.Resumer, db string, isSynced bool, log *slog.Logger) *spool {
+	if db == "" {
+		return nil
+	}
+	s, err := claimSpool(ctx, db, sink)
+	if err != nil {
+		if ctx.Err() == nil {
+			log.Warn("cannot use the log's spool, so lines are not committed in groups", "err", err)
+		}
+		return nil
+	}
+	if isSynced || !isExclusive(s) {
+		s.release()
+		return nil
+	}
+	return s
+}
+
+// claimSpool opens the spool of the log db for its collector, and replays it into sink.
+func claimSpool(ctx context.Context, db string, sink collector.Resumer) (*spool, error) {
+	db, err := disk.PrepareStore(db)
+	if err != nil {
+		return nil, err
+	}
+	waiting, cancel := context.WithTimeout(ctx, spoolTimeout)
+	defer cancel()
+	s, err := openSpool(db + spoolSuffix)
+	for errors.Is(err, disk.ErrInUse) && clock.Sleep(waiting, spoolRetry) == nil {
+		s, err = openSpool(db + spoolSuffix)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if err := s.replay(ctx, sink); err != nil {
+		return nil, errors.Join(err, s.file.Close())
+	}
+	return s, nil
+}
+
+// isExclusive reports whether the file system has locks. Otherwise a reader would replay a running collector's spool.
+func isExclusive(s *spool) bool {
+	second, err := disk.OpenLocked(disk.OS, s.file.Name(), os.O_RDWR, 0)
+	_ = second.Close() // it may be nil, and was not written
+	return errors.Is(err, disk.ErrInUse)
+}
+
+// recoverSpool completes the log db if its collector was killed while it delayed lines.
+func recoverSpool(ctx context.Context, db string) error {
+	path, err := disk.PrepareStore(db)
+	if err != nil {
+		return err
+	}
+	info, _ := os.Lstat(path + spoolSuffix)
+	if info == nil || info.Size() == 0 {
+		return nil
+	}
+	s, err := openSpool(path + spoolSuffix)
+	if err != nil {
+		// A reader who may not open the spool cannot test its lock either.
+		if isCollecting := errors.Is(err, disk.ErrInUse) || time.Since(info.ModTime()) < spoolTimeout; isCollecting {
+			return nil
+		}
+		return err
+	}
+	defer func() { _ = s.file.Close() }() // It is not flushed anyway.
+	log, err := sqlite.Open(ctx, db, sqlite.Options{Existing: true})
+	if err != nil {
+		return fmt.Errorf("cannot store the lines in %s: %w", s.file.Name(), err)
+	}
+	return errors.Join(s.replay(ctx, log), log.Close())
+}

@@ -45,9 +45,10 @@ func lockLog(path string, log *slog.Logger) (*disk.Locked, error) {
 }
 
 // openLogFile opens an existing SQLite log. If a collector is running, it first asks it to flush its
-// batched records.
+// batched records. If one was killed, it stores the lines from its spool.
 func openLogFile(ctx context.Context, path string, opt sqlite.Options) (store.Store, error) {
 	requestFlush(ctx, path)
+	spoolErr := recoverSpool(ctx, path)
 	opt.Existing = true
 	s, err := sqlite.Open(ctx, path, opt)
 	if opt.ReadOnly && errors.Is(err, store.ErrReadOnly) {
@@ -57,6 +58,9 @@ func openLogFile(ctx context.Context, path string, opt sqlite.Options) (store.St
 	}
 	if err != nil {
 		return nil, err
+	}
+	if spoolErr != nil && opt.Logger != nil {
+		opt.Logger.Warn("the collector's last lines may be missing", "err", spoolErr)
 	}
 	return s, nil
 }

@@ -44,6 +44,7 @@ func rotateStore(ctx context.Context, db, to string) (err error) {
 		return err
 	}
 	requestFlush(ctx, db)
+	_ = recoverSpool(ctx, db) // Otherwise its lines go to the next log.
 	request := db + requestSuffix
 	if err := os.WriteFile(request, nil, 0o600); err != nil {
 		return disk.Explain(request, err)
@@ -82,7 +83,7 @@ func checkNewName(db, to string) error {
 	if err != nil {
 		return err
 	}
-	for _, suffix := range []string{requestSuffix, "-wal", "-shm", "-journal", ".lock"} {
+	for _, suffix := range []string{requestSuffix, spoolSuffix, "-wal", "-shm", "-journal", ".lock"} {
 		if strings.EqualFold(whole, db+suffix) {
 			return fmt.Errorf("%s is reserved for one of the log's temporary files: choose another name", to)
 		}

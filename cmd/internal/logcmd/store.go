@@ -47,16 +47,22 @@ type openMode struct {
 	log                 *slog.Logger
 }
 
-// open opens the log that the flags select.
-func (f *storeFlags) open(ctx context.Context, h openMode) (store.Store, error) {
-	db, dsn := f.db, f.dsn
+// locate returns the file and the DSN that the flags or the environment specify.
+func (f *storeFlags) locate(isCollector bool) (db, dsn string) {
+	db, dsn = f.db, f.dsn
 	if db == "" && dsn == "" {
 		db = os.Getenv(envLogDB)
 		dsn = os.Getenv(envLogDSN)
 	}
-	if dirs := filepath.SplitList(os.Getenv(envState)); db == "" && dsn == "" && h.create && len(dirs) > 0 {
+	if dirs := filepath.SplitList(os.Getenv(envState)); db == "" && dsn == "" && isCollector && len(dirs) > 0 {
 		db = filepath.Join(dirs[0], "mesh.db")
 	}
+	return db, dsn
+}
+
+// open opens the log that the flags select.
+func (f *storeFlags) open(ctx context.Context, h openMode) (store.Store, error) {
+	db, dsn := f.locate(h.create)
 	switch {
 	case db != "" && dsn != "":
 		return nil, console.Usagef("--db ($%s) and --dsn ($%s) cannot be used together", envLogDB, envLogDSN)

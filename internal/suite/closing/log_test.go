@@ -36,7 +36,7 @@ func (s sink) Append(context.Context, []zrelog.Record) error {
 	return nil
 }
 
-func (sink) AllowsDelay() {}
+func (sink) SpoolDelayed([]zrelog.Record) error { return nil }
 
 func openCollector(t *testing.T, hook func()) instance {
 	c := check.Must(collector.Start(t.Context(), collector.Config{

@@ -64,7 +64,7 @@ func (l *meshLog) Append(_ context.Context, records []zrelog.Record) error {
 	return nil
 }
 
-func (*meshLog) AllowsDelay() {}
+func (*meshLog) SpoolDelayed([]zrelog.Record) error { return nil }
 
 func (l *meshLog) Last(_ context.Context, node zyre.ID, run int64) (uint64, error) {
 	l.mu.Lock()

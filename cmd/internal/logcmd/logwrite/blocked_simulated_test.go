@@ -33,7 +33,7 @@ func (s *pausedSink) Append(ctx context.Context, records []zrelog.Record) error 
 	return s.slowSink.Append(ctx, records)
 }
 
-func (*pausedSink) AllowsDelay() {}
+func (*pausedSink) SpoolDelayed([]zrelog.Record) error { return nil }
 
 type pager struct{ *pausedSink }
 

@@ -20,7 +20,7 @@ type discardSink struct{}
 
 func (discardSink) Append(context.Context, []zrelog.Record) error { return nil }
 
-func (discardSink) AllowsDelay() {}
+func (discardSink) SpoolDelayed([]zrelog.Record) error { return nil }
 
 func runCollector(ctx context.Context, _ string) error {
 	c, err := collector.Start(ctx, collector.Config{Sink: discardSink{}})
@@ -133,7 +133,7 @@ func (s *slowSink) Append(ctx context.Context, records []zrelog.Record) error {
 	return nil
 }
 
-func (*slowSink) AllowsDelay() {}
+func (*slowSink) SpoolDelayed([]zrelog.Record) error { return nil }
 
 func TestFlushWaitsForASlowCollectorButNotForAStuckOne(t *testing.T) {
 	const lines = 3000

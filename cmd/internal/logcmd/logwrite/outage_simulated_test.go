@@ -33,7 +33,7 @@ func (s *diskSink) Append(ctx context.Context, records []zrelog.Record) error {
 	return s.slowSink.Append(ctx, records)
 }
 
-func (*diskSink) AllowsDelay() {}
+func (*diskSink) SpoolDelayed([]zrelog.Record) error { return nil }
 
 func fullSink() *diskSink {
 	s := new(diskSink)

@@ -27,7 +27,7 @@ func (s lineSink) Append(_ context.Context, records []zrelog.Record) error {
 	return nil
 }
 
-func (lineSink) AllowsDelay() {}
+func (lineSink) SpoolDelayed([]zrelog.Record) error { return nil }
 
 func addLineSink(lan *zyretest.LAN) lineSink {
 	sink := make(lineSink, 1000)

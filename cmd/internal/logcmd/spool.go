@@ -1,0 +1,170 @@
+package logcmd
+
+import (
+	"bytes"
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+
+	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
+	"github.com/zyremesh/go-zyre/zre"
+	"github.com/zyremesh/go-zyre/zrelog"
+	"github.com/zyremesh/go-zyre/zrelog/collector"
+)
+
+const (
+	// spoolSuffix is appended to the log's path to name its spool.
+	spoolSuffix = "-spool"
+	// spoolHeader begins a spool that is not empty. An appendfile frame follows for each record, with its time of
+	// arrival in eight bytes, and its RECORD.
+	spoolHeader = "zyre log spool 1\n"
+	// receivedSize is the size of that time.
+	receivedSize = 8
+	// maxSpool limits the bytes that are read from a spool. A collector's whole queue is smaller.
+	maxSpool = 2 * collector.DefaultBytes
+)
+
+var errNotSpool = errors.New("this is not a spool that this version of zyre can read: upgrade zyre, or move the file away")
+
+// A spool is a locked file with the records whose commit a collector is delaying. It is never flushed, so it survives
+// what a commit without --sync survives, and costs far less. It is not safe for concurrent use.
+type spool struct {
+	file    *disk.Locked
+	size    int64 // the bytes added since it was last cleared
+	encoder zrelog.Encoder
+	frames  []byte // scratch
+}
+
+// openSpool opens or creates the spool at path. The error matches disk.ErrInUse if another program has it.
+func openSpool(path string) (*spool, error) {
+	flag := os.O_RDWR
+	entry, err := os.Lstat(path)
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		flag |= os.O_CREATE | os.O_EXCL
+	case err != nil:
+		return nil, disk.Explain(path, err)
+	case !entry.Mode().IsRegular():
+		return nil, disk.InFile(path, errNotSpool)
+	}
+	file, err := disk.OpenLocked(disk.OS, path, flag, 0o600)
+	if err != nil {
+		return nil, err
+	}
+	if opened, err := file.Stat(); entry != nil && (err != nil || !os.SameFile(entry, opened)) {
+		return nil, errors.Join(fmt.Errorf("%s was replaced while it was opened", path), file.Close())
+	}
+	disk.AllowReads(file.File) // A backup of the directory reads it.
+	return &spool{file: file}, nil
+}
+
+// add appends records. After an error, the spool must be cleared before it gets more.
+func (s *spool) add(records []zrelog.Record) error {
+	s.frames = s.frames[:0]
+	if s.size == 0 {
+		s.frames = append(s.frames, spoolHeader...)
+	}
+	for i := range records {
+		s.frames = appendfile.AppendFrame(s.frames, func(b []byte) []byte {
+			return s.encoder.Append(binary.BigEndian.AppendUint64(b, uint64(records[i].Received)), &records[i])
+		})
+	}
+	_, err := s.file.WriteAt(s.frames, s.size)
+	s.size += int64(len(s.frames))
+	return err
+}
+
+// clear empties the spool. If that fails, the log has the records that remain, so replay skips them.
+func (s *spool) clear() {
+	_ = s.file.Truncate(0)
+	s.size = 0
+}
+
+// release closes a collector's spool, and removes it unless it has records. It does nothing if s is nil.
+func (s *spool) release() {
+	if s == nil {
+		return
+	}
+	_ = s.file.Close() // It is not flushed anyway.
+	if s.size == 0 {
+		_ = os.Remove(s.file.Name()) // An empty spool does no harm.
+	}
+}
+
+// read returns the records up to the first one that a crash or a power cut has damaged.
+func (s *spool) read() ([]zrelog.Record, error) {
+	content, err := io.ReadAll(io.NewSectionReader(s.file, 0, maxSpool))
+	if err != nil {
+		return nil, disk.Explain(s.file.Name(), err)
+	}
+	frames, hasHeader := bytes.CutPrefix(content, []byte(spoolHeader))
+	if !hasHeader {
+		if written, _, _ := bytes.Cut(content, []byte{0}); bytes.HasPrefix([]byte(spoolHeader), written) {
+			return nil, nil
+		}
+		return nil, disk.InFile(s.file.Name(), errNotSpool)
+	}
+	var records []zrelog.Record
+	var decoder zrelog.Decoder
+	for {
+		var r zrelog.Record
+		body, isIntact := appendfile.ParseFrame(frames)
+		if !isIntact || len(body) < receivedSize || decoder.Parse(body[receivedSize:], &r) != nil {
+			return records, nil
+		}
+		r.Received = int64(binary.BigEndian.Uint64(body))
+		records = append(records, r)
+		frames = frames[appendfile.FrameHeadSize+len(body):]
+	}
+}
+
+// replay stores the records that a killed collector has left in the spool, and clears it.
+func (s *spool) replay(ctx context.Context, log collector.Resumer) error {
+	records, err := s.read()
+	if err == nil {
+		records, err = unstored(ctx, log, records)
+	}
+	if err == nil && len(records) > 0 {
+		err = log.Append(ctx, records)
+	}
+	if err == nil {
+		s.clear()
+	}
+	return err
+}
+
+// unstored returns the records that log lacks.
+//
+// After a power cut, or in a restored backup, it may also lack earlier ones, which their node is about to send again.
+// A collector would take those for duplicates, so a record after such a gap loses its sequence number.
+func unstored(ctx context.Context, log collector.Resumer, records []zrelog.Record) (missing []zrelog.Record, err error) {
+	type nodeRun struct {
+		node zre.ID
+		run  int64
+	}
+	stored := map[nodeRun]uint64{}
+	for i := range records {
+		r := records[i]
+		from := nodeRun{r.Node, r.Run}
+		if _, isKnown := stored[from]; !isKnown {
+			if stored[from], err = log.Last(ctx, r.Node, r.Run); err != nil {
+				return nil, err
+			}
+		}
+		switch {
+		case r.Seq <= stored[from]:
+			continue
+		case r.Seq == stored[from]+1:
+			stored[from] = r.Seq
+		default:
+			r.Seq = 0
+		}
+		missing = append(missing, r)
+	}
+	return missing, nil
+}

@@ -50,7 +50,7 @@ func openSpool(path string) (*spool, error) {
 	case err != nil:
 		return nil, disk.Explain(path, err)
 	case !entry.Mode().IsRegular():
-		return nil, disk.InFile(path, errNotSpool)
+		return nil, fmt.Errorf("%s is not a regular file: move it away", path)
 	}
 	file, err := disk.OpenLocked(disk.OS, path, flag, 0o600)
 	if err != nil {

@@ -20,6 +20,7 @@ const pagePath = "../../../../docs/reference/stored-data.md"
 var pageRows = map[string]string{
 	"mount points":                   "mount points",
 	"log in SQLite":                  "SQLite log",
+	"spool":                          "spool",
 	"log in PostgreSQL":              "PostgreSQL log",
 	"letter box":                     "box, default box, publisher box, chat box",
 	"shared map":                     "map",

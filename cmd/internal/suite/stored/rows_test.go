@@ -39,6 +39,10 @@ var storeRows = []*row{
 		name: "lock", scene: logScene, file: "d/log.db.lock", all: `line-400\b`,
 		policy: derived, except: results{truncated: isEmpty, zeroTailed: isEmpty, unreadable: warns, dangling: warns, readOnly: stalls},
 	},
+	{
+		name: "spool", scene: spoolScene, file: "d/log.db-spool", all: `line-8\b`, part: "line-5", upgrade: newerAfter("zyre log spool "),
+		consumed: true, policy: optional, except: results{truncated: skipsTheEnd, zeroTailed: skipsTheEnd, linked: warns, readOnly: stalls},
+	},
 	boxRow("box", "d/box.db", " --box d/box.db"),
 	boxRow("default box", ".config/zyre/letters.db", ""),
 	{

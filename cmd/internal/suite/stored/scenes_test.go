@@ -4,12 +4,16 @@ package stored
 
 import (
 	"crypto/sha256"
+	"encoding/binary"
 	"fmt"
 	"os"
 	"path/filepath"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/zre"
+	"github.com/zyremesh/go-zyre/zrelog"
 )
 
 // The scenes keep their files in the directory d or in the default places. Where no command prints the data
@@ -27,6 +31,25 @@ var logScene = &scene{
 		s.stop()
 		s.run("zyre log export --db d/log.db")
 	},
+}
+
+// spoolScene has the files of a collector that was killed while it delayed eight lines.
+var spoolScene = &scene{
+	write: func(s *session) {
+		s.run("mkdir d")
+		s.start("log collect --db d/log.db --json")
+		s.stop()
+		content, now := []byte("zyre log spool 1\n"), time.Now().UnixNano()
+		for i := range uint64(8) {
+			r := zrelog.Record{Time: now, Node: zre.ID{1}, Run: now, Seq: i + 1, Level: zrelog.Info, Text: fmt.Sprint("line-", i+1)}
+			content = appendfile.AppendFrame(content, func(b []byte) []byte {
+				return new(zrelog.Encoder).Append(binary.BigEndian.AppendUint64(b, uint64(now)), &r)
+			})
+		}
+		check.NoError(s.t, os.WriteFile(s.path("d/log.db-spool"), content, 0o600))
+		s.giveToUser(s.path("d/log.db-spool"))
+	},
+	use: logScene.use,
 }
 
 // boxScene returns a scene with 60 queued letters.

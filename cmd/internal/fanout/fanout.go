@@ -1,9 +1,3 @@
-// Package fanout sends a command's messages to the connected recipients first, and to late ones as they arrive.
-//
-// While the command waits for pending nodes, it keeps what it has sent. When one of them connects, it is "behind":
-// a goroutine of its own sends it the kept messages, and those that follow, until it has caught up. So each
-// recipient gets each message once and in order, and no recipient waits for one that is not there. A node that
-// merely starts during the wait gets only what follows: see claims.
 package fanout
 
 import (

@@ -1,4 +1,3 @@
-// Package waitrule decides how long a new node waits for its peers. The commands and Node.WaitDiscovery share it.
 package waitrule
 
 import (
@@ -33,7 +32,7 @@ type Node interface {
 	Logger() *slog.Logger
 }
 
-// A Wait is the one rule for how long a command waits for peers, as described in docs/reference/cli.md:
+// A Wait is the one rule for how long a command waits for peers, which the package's documentation describes:
 //
 //   - Without a recipient, it lasts for Time. Pending nodes that may be recipients extend that by the overtime.
 //   - With a recipient, it lasts until the pending nodes of its Scope have answered or refused. That also ends

@@ -13,7 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/link"
 )
 
-// A collector writes far less if it may commit lines in groups. It may never commit them, so a connection keeps a
+// A collector writes far less if it may commit lines in groups. It might fail before that, so a connection keeps a
 // copy of each line that it lets the collector delay, whatever the ring drops, and passes the copies on to the
 // next connection.
 const (

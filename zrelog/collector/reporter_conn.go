@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"sync/atomic"
 	"time"
 
@@ -178,11 +177,7 @@ func (in *reporterConn) enqueue(list []zrelog.Record, bytes int, u urgency) {
 	}
 	c.turn <- struct{}{}
 	defer func() { <-c.turn }()
-	fresh := c.dedupe(c.ctx, list)
-	if slices.ContainsFunc(fresh, isUnnumbered) {
-		u = urgent
-	}
-	if len(fresh) > 0 && !c.queue.put(c.ctx, fresh, bytes, u) {
+	if fresh := c.dedupe(c.ctx, list); len(fresh) > 0 && !c.queue.put(c.ctx, fresh, bytes, u) {
 		c.unstored.Store(true)
 	}
 }

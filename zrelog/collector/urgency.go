@@ -15,12 +15,9 @@ const commitInterval = 750 * time.Millisecond
 // would lose them unless their reporter outlives it.
 type spooler interface {
 	// SpoolDelayed saves records where they survive a crash, until the next successful Append, which includes them.
-	// They have sequence numbers, and follow what the Sink already has. After an error, Append is called next.
+	// After an error, Append is called next.
 	SpoolDelayed(records []zrelog.Record) error
 }
-
-// isUnnumbered reports whether a record lacks the sequence number by which a spooler would tell that it is stored.
-func isUnnumbered(r zrelog.Record) bool { return r.Seq == 0 }
 
 // isNotStatus reports whether a record makes the Sink commit. It may keep others in memory.
 func isNotStatus(r zrelog.Record) bool { return r.Event != zrelog.Status }

@@ -147,7 +147,7 @@ func (c *logCollect) run(cmd *cobra.Command, flags *cli.MeshFlags, to *storeFlag
 	}
 	cfg.Sink = sink
 	if spooled != nil {
-		cfg.Sink = groupingSink{sink, spooled}
+		cfg.Sink = &groupingSink{sink, spooled, lastRecords{}}
 	}
 	defer watchPauses(ctx, s, shown, cfg.Logger)()
 	col, err := collector.Start(ctx, cfg)

@@ -1,6 +1,7 @@
 package logcmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,23 +17,36 @@ import (
 )
 
 const (
-	// spoolTimeout is the longest time for which records normally stay in a spool, and for which a starting collector
-	// waits for a reader that is replaying them.
-	spoolTimeout = 2 * time.Second
-	// spoolRetry is how often it tries meanwhile.
-	spoolRetry = 20 * time.Millisecond
+	// replayTimeout is how long a program waits for a reader that is replaying the spool.
+	replayTimeout = 2 * time.Second
+	// replayRetry is how often it tries meanwhile.
+	replayRetry = 20 * time.Millisecond
+	// maxSpoolAge is the age above which a spool is not that of a healthy collector.
+	maxSpoolAge = 2 * time.Second
 )
+
+var errNotNext = errors.New("the record does not follow the last one of its run")
 
 // groupingSink lets a collector commit lines in groups, and spools them meanwhile.
 type groupingSink struct {
 	collector.Resumer
 	spool *spool
+	last  lastRecords // includes the spooled records
 }
 
-// SpoolDelayed is called by the collector, never concurrently with Append.
-func (g groupingSink) SpoolDelayed(records []zrelog.Record) error { return g.spool.add(records) }
+// SpoolDelayed is called by the collector, never concurrently with Append. It refuses the records that a replay
+// could not tell from duplicates: a gap, and the first of a run in a rotated log.
+func (g *groupingSink) SpoolDelayed(records []zrelog.Record) error {
+	for i := range records {
+		if ahead, err := g.last.advance(context.Background(), g.Resumer, &records[i]); err != nil || ahead != 1 {
+			return cmp.Or(err, errNotNext)
+		}
+	}
+	return g.spool.add(records)
+}
 
-func (g groupingSink) Append(ctx context.Context, records []zrelog.Record) error {
+func (g *groupingSink) Append(ctx context.Context, records []zrelog.Record) error {
+	clear(g.last)
 	err := g.Resumer.Append(ctx, records)
 	if err == nil && g.spool.size > 0 {
 		g.spool.clear()
@@ -67,19 +81,28 @@ func claimSpool(ctx context.Context, db string, sink collector.Resumer) (*spool,
 	if err != nil {
 		return nil, err
 	}
-	waiting, cancel := context.WithTimeout(ctx, spoolTimeout)
-	defer cancel()
-	s, err := openSpool(db + spoolSuffix)
-	for errors.Is(err, disk.ErrInUse) && clock.Sleep(waiting, spoolRetry) == nil {
-		s, err = openSpool(db + spoolSuffix)
-	}
+	s, err := awaitSpool(ctx, db)
 	if err != nil {
 		return nil, err
 	}
 	if err := s.replay(ctx, sink); err != nil {
 		return nil, errors.Join(err, s.file.Close())
 	}
+	log, _ := os.Stat(db)
+	_ = disk.CopyOwnerAndMode(s.file.File, log) // Otherwise it stays private.
 	return s, nil
+}
+
+// awaitSpool opens the spool of the log db once no reader is replaying it.
+func awaitSpool(ctx context.Context, db string) (*spool, error) {
+	ctx, cancel := context.WithTimeout(ctx, replayTimeout)
+	defer cancel()
+	for {
+		s, err := openSpool(db + spoolSuffix)
+		if !errors.Is(err, disk.ErrInUse) || clock.Sleep(ctx, replayRetry) != nil {
+			return s, err
+		}
+	}
 }
 
 // isExclusive reports whether the file system has locks. Otherwise a reader would replay a running collector's spool.
@@ -100,11 +123,16 @@ func recoverSpool(ctx context.Context, db string) error {
 		return nil
 	}
 	s, err := openSpool(path + spoolSuffix)
-	if err != nil {
-		// A reader who may not open the spool cannot test its lock either.
-		if isCollecting := errors.Is(err, disk.ErrInUse) || time.Since(info.ModTime()) < spoolTimeout; isCollecting {
+	switch {
+	case errors.Is(err, disk.ErrInUse):
+		if isCollecting := disk.IsLocked(path); isCollecting {
 			return nil
 		}
+		s, err = awaitSpool(ctx, path)
+	case err != nil && time.Since(info.ModTime()) < maxSpoolAge:
+		return nil // A reader who may not open the spool cannot test its lock either.
+	}
+	if err != nil {
 		return err
 	}
 	defer func() { _ = s.file.Close() }() // It is not flushed anyway.

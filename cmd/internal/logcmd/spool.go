@@ -9,6 +9,7 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"path/filepath"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
@@ -51,6 +52,8 @@ func openSpool(path string) (*spool, error) {
 		return nil, disk.Explain(path, err)
 	case !entry.Mode().IsRegular():
 		return nil, fmt.Errorf("%s is not a regular file: move it away", path)
+	case isForeign(path, entry):
+		return nil, fmt.Errorf("%s belongs to another user, or has another name: move it away", path)
 	}
 	file, err := disk.OpenLocked(disk.OS, path, flag, 0o600)
 	if err != nil {
@@ -61,6 +64,12 @@ func openSpool(path string) (*spool, error) {
 	}
 	disk.AllowReads(file.File) // A backup of the directory reads it.
 	return &spool{file: file}, nil
+}
+
+// isForeign reports whether someone else may have put a file where the spool belongs.
+func isForeign(path string, entry fs.FileInfo) bool {
+	dir, err := os.Stat(filepath.Dir(path))
+	return err != nil || disk.HasHardLinks(entry) || disk.AccessOf(entry).IsPlantedIn(disk.AccessOf(dir))
 }
 
 // add appends records. After an error, the spool must be cleared before it gets more.
@@ -142,29 +151,44 @@ func (s *spool) replay(ctx context.Context, log collector.Resumer) error {
 //
 // After a power cut, or in a restored backup, it may also lack earlier ones, which their node is about to send again.
 // A collector would take those for duplicates, so a record after such a gap loses its sequence number.
-func unstored(ctx context.Context, log collector.Resumer, records []zrelog.Record) (missing []zrelog.Record, err error) {
-	type nodeRun struct {
-		node zre.ID
-		run  int64
-	}
-	stored := map[nodeRun]uint64{}
+func unstored(ctx context.Context, log collector.Resumer, records []zrelog.Record) (missing []zrelog.Record, _ error) {
+	last := lastRecords{}
 	for i := range records {
 		r := records[i]
-		from := nodeRun{r.Node, r.Run}
-		if _, isKnown := stored[from]; !isKnown {
-			if stored[from], err = log.Last(ctx, r.Node, r.Run); err != nil {
-				return nil, err
-			}
+		ahead, err := last.advance(ctx, log, &r)
+		if err != nil {
+			return nil, err
 		}
-		switch {
-		case r.Seq <= stored[from]:
-			continue
-		case r.Seq == stored[from]+1:
-			stored[from] = r.Seq
-		default:
+		if ahead > 1 {
 			r.Seq = 0
 		}
-		missing = append(missing, r)
+		if ahead > 0 {
+			missing = append(missing, r)
+		}
 	}
 	return missing, nil
+}
+
+// lastRecords has the sequence number up to which each run is complete.
+type lastRecords map[nodeRun]uint64
+
+type nodeRun struct {
+	node zre.ID
+	run  int64
+}
+
+// advance returns how far r is ahead of its run, and adds it if that is 1. It asks log about an unknown run.
+func (l lastRecords) advance(ctx context.Context, log collector.Resumer, r *zrelog.Record) (ahead uint64, err error) {
+	from := nodeRun{r.Node, r.Run}
+	last, isKnown := l[from]
+	if !isKnown {
+		if last, err = log.Last(ctx, r.Node, r.Run); err != nil {
+			return 0, err
+		}
+	}
+	if ahead = r.Seq - min(r.Seq, last); ahead == 1 {
+		last = r.Seq
+	}
+	l[from] = last
+	return ahead, nil
 }

@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -130,19 +131,48 @@ func TestPostgreSQLHasNoSpool(t *testing.T) {
 	check.Equal(t, "warnings", warnings, "")
 }
 
-func TestASpoolIsNeverALink(t *testing.T) {
-	db := crashWith(t)
-	if err := os.Symlink(db+".other", db+spoolSuffix); err != nil {
-		t.Skip(err)
+func TestAnotherFileIsNeverUsedAsTheSpool(t *testing.T) {
+	for name, plant := range map[string]func(other, path string) error{
+		"a symbolic link": os.Symlink,
+		"a hard link":     os.Link,
+		"another user's file in a shared directory": func(other, path string) error {
+			return errors.Join(os.WriteFile(path, nil, 0o666), os.Chown(path, 5002, 5002), os.Chmod(filepath.Dir(path), os.ModeSticky|0o777))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			db := crashWith(t)
+			check.NoError(t, os.WriteFile(db+".other", []byte{0, 1}, 0o600))
+			if err := plant(db+".other", db+spoolSuffix); err != nil || runtime.GOOS == "windows" {
+				t.Skip("needs links, owners and root: ", err)
+			}
+			isUsed, _ := restart(t, new(memoryLog), db, false)
+			check.Equal(t, "lines are grouped", isUsed, false)
+			check.Equal(t, "the other file", string(check.Must(os.ReadFile(db+".other"))), "\x00\x01")
+		})
 	}
-	isUsed, _ := restart(t, new(memoryLog), db, false)
-	check.Equal(t, "lines are grouped", isUsed, false)
-	check.Equal(t, "the target exists", disk.Exists(db+".other"), false)
+}
+
+func TestASpoolHasTheModeOfItsLog(t *testing.T) {
+	db := crashWith(t)
+	check.NoError(t, errors.Join(os.WriteFile(db, nil, 0o600), os.Chmod(db, 0o640)))
+	defer check.Must(claimSpool(t.Context(), db, new(memoryLog))).release()
+	check.Equal(t, "mode", check.Must(os.Stat(db+spoolSuffix)).Mode(), check.Must(os.Stat(db)).Mode())
+}
+
+func TestOnlyTheNextRecordsOfARunAreSpooled(t *testing.T) {
+	log := &memoryLog{records: []zrelog.Record{line(1)}}
+	sink := groupingSink{log, check.Must(openSpool(crashWith(t) + spoolSuffix)), lastRecords{}}
+	defer sink.spool.release()
+	check.NoError(t, sink.SpoolDelayed([]zrelog.Record{line(2), line(3)}))
+	check.Equal(t, "a GAP record", sink.SpoolDelayed([]zrelog.Record{line(0)}), errNotNext)
+	check.NoError(t, sink.Append(t.Context(), []zrelog.Record{line(2), line(3)}))
+	log.records = nil
+	check.Equal(t, "the first line in a rotated log", sink.SpoolDelayed([]zrelog.Record{line(4)}), errNotNext)
 }
 
 func TestOnlyACommitClearsTheSpool(t *testing.T) {
 	db, log := crashWith(t), new(memoryLog)
-	sink := groupingSink{log, check.Must(openSpool(db + spoolSuffix))}
+	sink := groupingSink{log, check.Must(openSpool(db + spoolSuffix)), lastRecords{}}
 	defer sink.spool.release()
 	for seq, failure := range []error{nil, nil, errors.New("full")} {
 		records := []zrelog.Record{line(uint64(seq + 1))}
@@ -165,22 +195,26 @@ func TestCommandsCompleteTheLogOfAKilledCollector(t *testing.T) {
 	for _, tt := range []struct {
 		situation string
 		want      int64
-	}{{"killed", 2}, {"rotated", 2}, {"running", 0}, {"a later version", 0}} {
+	}{{"killed", 2}, {"rotated", 2}, {"running", 0}, {"another reader", 2}, {"a later version", 0}} {
 		db := crashWith(t, 1, 2)
 		check.NoError(t, check.Must(sqlite.Open(t.Context(), db, sqlite.Options{})).Close())
-		var running *spool
+		var running []*disk.Locked
 		switch tt.situation {
 		case "rotated":
 			check.NoError(t, rotateStore(t.Context(), db, db+".old"))
 			db += ".old"
 		case "running":
-			check.NoError(t, os.Chtimes(db+spoolSuffix, time.Time{}, time.Now().Add(-time.Hour)))
-			running = check.Must(openSpool(db + spoolSuffix))
+			running = []*disk.Locked{check.Must(disk.LockBeside(db)), check.Must(openSpool(db + spoolSuffix)).file}
+		case "another reader":
+			other := check.Must(openSpool(db + spoolSuffix))
+			time.AfterFunc(5*replayRetry, func() { other.file.Close() })
 		case "a later version":
 			check.NoError(t, os.WriteFile(db+spoolSuffix, []byte("zyre log spool 2\n"), 0o600))
 		}
 		records, warnings := count(db)
-		running.release()
+		for _, file := range running {
+			file.Close()
+		}
 		check.Equal(t, tt.situation+": records", records, tt.want)
 		check.Equal(t, tt.situation+": a warning", warnings != "", tt.situation == "a later version")
 	}

@@ -216,12 +216,36 @@ func (s *Store) change(name string, info fs.FileInfo, rule disk.Copy) {
 	s.warnOfChmod(name, err)
 }
 
+// verifyTouched reads a file that has another modification time than its record, as it does after a restore from
+// tar until the scanner reaches it. It returns the file's stamp if the content is still that of e, or else zero.
+func (s *Store) verifyTouched(ctx context.Context, e *filemq.Entry) stamp {
+	r := s.index.get(e.Path)
+	if r == nil || !r.entry.SameContent(e) {
+		return stamp{}
+	}
+	now, err := s.files.stamp(e.Path)
+	if err != nil || now.isLink || now.size != r.at.stamp.size || now.mtime == r.at.stamp.mtime {
+		return stamp{}
+	}
+	read := &record{entry: filemq.Entry{Path: e.Path}, at: fileState{stamp: now}}
+	file, _, err := s.open(e.Path, read.at)
+	if err != nil {
+		return stamp{}
+	}
+	defer file.Close() // opened read-only
+	if s.digestOpen(ctx, file, read, nil) != nil || !read.entry.SameContent(e) {
+		return stamp{}
+	}
+	return now
+}
+
 // setModes implements hooks.Store.SetModes.
 func (s *Store) setModes(ctx context.Context, e filemq.Entry) error {
 	modes := s.parseModes(e.Modes)
 	if err := s.rules.check(e.Path); err != nil || s.ownedDirs == nil {
 		return err
 	}
+	verified := s.verifyTouched(ctx, &e)
 	s.names.Lock()
 	defer s.names.Unlock()
 	if err := s.checkOpen(); err != nil {
@@ -233,7 +257,8 @@ func (s *Store) setModes(ctx context.Context, e filemq.Entry) error {
 	r := s.index.get(e.Path)
 	info, err := s.files.lstat(e.Path)
 	// The ctime is ignored, because an earlier chmod has changed it.
-	isSame := err == nil && r != nil && r.entry.SameContent(&e) && stampOf(info).sameContent(r.at.stamp)
+	isSame := err == nil && r != nil && r.entry.SameContent(&e) &&
+		(stampOf(info).sameContent(r.at.stamp) || stampOf(info) == verified)
 	if !isSame || !s.files.isFile(info.Mode()) {
 		return nil
 	}

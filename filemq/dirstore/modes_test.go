@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/disk"
@@ -95,6 +96,26 @@ func TestAChangeOfModeAloneIsLimited(t *testing.T) {
 		}
 	}
 	hosttest.WantModes(t, dir, map[string]string{"all": "-rwxr-x---", "none": "-rw-------"})
+}
+
+func TestModesReachATouchedFileBeforeTheScannerDoes(t *testing.T) {
+	withUmask(t, 0o022)
+	dir := t.TempDir()
+	cfg := preserving(dir)
+	cfg.Quiet = time.Hour
+	s := open(t, cfg)
+	for name, text := range map[string]string{"touched": "old", "edited": "new"} {
+		e := announced(name, []byte("old"))
+		p := check.Must(s.Create(t.Context(), e))
+		check.Must(p.WriteAt([]byte("old"), 0))
+		check.Must(p.Commit(t.Context(), e))
+		hosttest.WriteFile(t, filepath.Join(dir, name), text)
+		hosttest.Chmod(t, filepath.Join(dir, name), 0o644)
+		check.NoError(t, os.Chtimes(filepath.Join(dir, name), time.Time{}, time.Now().Add(time.Second)))
+		e.Modes = "600"
+		check.NoError(t, s.setModes(t.Context(), e))
+	}
+	hosttest.WantModes(t, dir, map[string]string{"touched": "-rw-------", "edited": "-rw-r--r--"})
 }
 
 func TestOnlyItsOwnerMakesADirectoryMoreAccessible(t *testing.T) {

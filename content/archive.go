@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/zyremesh/go-zyre/filemq"
@@ -153,6 +154,39 @@ func (p *checkedPartial) permission(is *filemq.Entry) func() error {
 		err = filemq.ErrContent
 	}
 	return func() error { return cmp.Or(err, r.check(is.Path), r.checkLink(is.Path, string(target))) }
+}
+
+// stateDir has an owner like a top directory. Its record goes stale only if the whole inbox is copied, which
+// distinguishes a restore from a user who replaces one tree.
+const stateDir = ".filemq"
+
+// reclaimTrees returns the trees of a restored or moved inbox to their senders, even if the user has added files.
+// The user may have replaced a tree before the backup, so most of its sender's files must still be there.
+func (c *Content) reclaimTrees() {
+	store := hooks.Of(c.in)
+	copies := map[string][]string{}
+	if isCopy := store.TreeOwner(stateDir) != store.RecordedTreeOwner(stateDir); isCopy {
+		for _, receipt := range c.senders.All() {
+			top, err := topOf(receipt.Name)
+			if err == nil && store.RecordedTreeOwner(top) == c.treeOwnerOf(receipt.Sender) {
+				copies[top] = append(copies[top], receipt.Name)
+			}
+		}
+	}
+	isUnmodified := func(name string) bool {
+		digest, err := c.senders.ReadDigest(c.ctx, name)
+		return err == nil && c.senders.Get(name).Covers(digest)
+	}
+	for top, names := range copies {
+		present := slices.DeleteFunc(slices.Clone(names), c.senders.Missing)
+		isSameTree := 2*len(present) > len(names) && slices.ContainsFunc(present, isUnmodified)
+		if isSameTree && store.ClaimTree(top, store.RecordedTreeOwner(top)) != nil {
+			return // The next start tries again.
+		}
+	}
+	if c.ctx.Err() == nil {
+		_ = store.ClaimTree(stateDir, localUser) // as above
+	}
 }
 
 // claimTrees gives each top directory without an owner to the sender of its files, if it contains nothing else.

@@ -26,8 +26,8 @@ const maxFlushInterval = 365 * 24 * time.Hour
 // Open joins the named map, and returns once it has synchronized with the other members. The first
 // member of a map waits two seconds for others to appear, or up to twelve while the node is still
 // connecting to peers. If the deadline of ctx falls within the last four of those, the wait ends shortly
-// before it. A leaf waits for at least one beacon interval. The name consists of 1 to 64
-// letters, digits, hyphens and underscores.
+// before it. A leaf waits for at least one beacon interval, unless the map has no file and a gateway has
+// answered. The name consists of 1 to 64 letters, digits, hyphens and underscores.
 //
 // If the only other member does not respond, Open logs that member's ID after 5 s, and keeps waiting.
 // If that member exits before sending anything, Open returns an empty map. If it exits during the
@@ -134,7 +134,6 @@ func (sm *Map) load(path string, batchTime time.Duration) error {
 		return err
 	}
 	sm.file = f
-	sm.hasSavedFile = stored.Size > 0
 	stored.BatchTime = min(batchTime, maxFlushInterval)
 	invalid := sm.machine.Load(sm.now(), stored)
 	if !stored.Damaged && invalid == 0 {

@@ -2,6 +2,7 @@ package gossip
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
@@ -32,6 +33,8 @@ func (e *Engine) published(now mono.Time, ln *conn, m *Msg, fx *Effects) {
 		e.ignore("tuple ignored: its value is longer than Limits.Value", ln, fx)
 	case e.cfg.Secure && isNode && !bye && !hasKey(m):
 		e.ignore("tuple ignored: it has no public key, and this mesh is secure", ln, fx)
+	case isNode && e.isPredecessor(ln, m.Value):
+		e.ignore("tuple ignored: it belongs to an earlier node at this node's endpoint", ln, fx)
 	case t == nil && bye:
 		// The farewell of an unknown node.
 	case !bye && e.exceedsShare(ln, t, m.Value):
@@ -47,6 +50,16 @@ func (e *Engine) published(now mono.Time, ln *conn, m *Msg, fx *Effects) {
 	default:
 		e.updateTuple(now, ln, t, m.Value, fx)
 	}
+}
+
+// isPredecessor reports whether value, which ln has published for another ID, is this node's endpoint.
+// CZMQ leaves replay that tuple after this node has crashed. A C node that received it would close its
+// connection to this node, because it keeps only one peer per endpoint. A go-zyre leaf is exempt:
+// it may be in a container with the same address, and reachable at its observed endpoint.
+func (e *Engine) isPredecessor(ln *conn, value string) bool {
+	own, _, _ := strings.Cut(e.own, keyBar)
+	endpoint, _, _ := strings.Cut(value, keyBar)
+	return ln.hub == nil && !ln.observes && own != "" && endpoint == own
 }
 
 // exceedsShare reports whether publishing value would give the address of a leaf more than its share

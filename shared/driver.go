@@ -170,10 +170,12 @@ func (sm *Map) reportView(l *member.Look) {
 	if l.Discovery {
 		node := hooks.Of(sm.node)
 		status := node.Leaves()
-		v.Evidence = node.Evidence()
-		// A file may be stale, and a member may appear late, as after a power cut. Writes that are based on the
-		// file would then replace newer values, so such a map listens for the whole interval.
-		v.AwaitsBeacons = status.AwaitsBeacons && (status.IsIncomplete || sm.hasFile)
+		v.AwaitsBeacons = node.IsLeaf && status.IsIncomplete
+		if v.AwaitsBeacons && sm.hasSavedFile { // Its entries can be used until a gateway with slow beacons appears.
+			v.AwaitsBeacons = status.AwaitsAnswers
+			status.IsIncomplete = status.AwaitsAnswers
+		}
+		v.Evidence = node.EvidenceWith(status)
 		v.DialsHub = slices.ContainsFunc(sm.node.Diagnose().Hubs, func(h zyre.HubReport) bool {
 			return !h.Own && !h.Connected && h.Error == ""
 		})

@@ -170,50 +170,23 @@ func TestStuckGatewaysDoNotBlockTheSyncWithALeaf(t *testing.T) {
 	})
 }
 
-// After a power cut, a device often starts before its gateway or its network. A write that it based on a stale or
-// empty map would replace the gateway's newer value.
-func TestASlowLeafWaitsForAMemberThatAppearsLate(t *testing.T) {
-	const interval = 30 * time.Second
-	for name, c := range map[string]struct {
-		hasFile, hasBystander bool
-		late                  time.Duration // when the member becomes reachable
-		want                  string
-		within                time.Duration
-	}{
-		"no delay":                 {hasFile: true, want: "new", within: 3 * time.Second},
-		"saved file":               {hasFile: true, late: 6 * time.Second, want: "new", within: 10 * time.Second},
-		"no file":                  {late: 6 * time.Second, want: "new", within: 10 * time.Second},
-		"saved file, another peer": {hasFile: true, hasBystander: true, late: 25 * time.Second, want: "new", within: interval},
-		"after the interval":       {hasFile: true, late: time.Minute, want: "old", within: interval + time.Second},
-	} {
-		t.Run(name, func(t *testing.T) {
-			simulate(t, func(s *scene) {
-				gateway := s.host("gateway", 0)
-				kept := s.keep(gateway)
-				s.set(kept, "k", "old")
-				device := meshtest.AddHostWith(s.lan, "device", zyre.Config{Leaf: true, Interval: interval})
-				open := s.open
-				if c.hasFile {
-					open = s.keep
-					s.want("k", "old", open(device))
-				}
-				device.Stop()
-				s.set(kept, "k", "new")
-				if c.hasBystander {
-					s.host("bystander", 0)
-				}
-				s.lan.Partition(gateway.Host)
-				defer time.AfterFunc(c.late, s.lan.Heal).Stop()
-
-				device.Start()
-				began := time.Now()
-				s.want("k", c.want, open(device))
-				if took := time.Since(began); took > c.within {
-					s.Errorf("the map opened after %v, want at most %v", took, c.within)
-				}
-			})
-		})
-	}
+func TestOnlyAMapWithoutAFileWaitsForSlowBeacons(t *testing.T) {
+	simulate(t, func(s *scene) {
+		host := meshtest.AddHostWith(s.lan, "device", zyre.Config{Leaf: true, Interval: 30 * time.Second})
+		for run, want := range []time.Duration{30250 * time.Millisecond, 2850 * time.Millisecond} {
+			began := time.Now()
+			m := s.keep(host)
+			if took := time.Since(began); (took - want).Abs() > 300*time.Millisecond {
+				s.Errorf("run %d: the map opened after %v, want %v", run, took, want)
+			}
+			if run == 0 {
+				s.set(m, "every", "2")
+			}
+			s.want("every", "2", m)
+			host.Stop()
+			host.Start()
+		}
+	})
 }
 
 func TestAKeeperWithASavedFileStillWaitsForLeaves(t *testing.T) {

@@ -74,25 +74,26 @@ type Entry struct {
 type Map struct {
 	mapHooks
 
-	mesh     *service.Mesh
-	node     *zyre.Node
-	name     string
-	group    string
-	hasFile  bool
-	log      *slog.Logger
-	clock    clock.Clock
-	booted   time.Duration   // the boot clock at the epoch of clock
-	ctx      context.Context // ends with the map, its Mesh or its node
-	end      context.CancelFunc
-	open     context.Context // also ends when Close begins
-	endOpen  context.CancelFunc
-	stop     []func()
-	services []*service.Service
-	reached  [member.Closed + 1]chan struct{} // each is closed when the machine reaches that phase
-	file     *file
-	done     sync.WaitGroup
-	closing  atomic.Bool // Close was called
-	layer    *hooks.Layer
+	mesh         *service.Mesh
+	node         *zyre.Node
+	name         string
+	group        string
+	hasFile      bool
+	log          *slog.Logger
+	clock        clock.Clock
+	booted       time.Duration   // the boot clock at the epoch of clock
+	ctx          context.Context // ends with the map, its Mesh or its node
+	end          context.CancelFunc
+	open         context.Context // also ends when Close begins
+	endOpen      context.CancelFunc
+	stop         []func()
+	services     []*service.Service
+	reached      [member.Closed + 1]chan struct{} // each is closed when the machine reaches that phase
+	file         *file
+	hasSavedFile bool // file existed before this run
+	done         sync.WaitGroup
+	closing      atomic.Bool // Close was called
+	layer        *hooks.Layer
 
 	guard     *access.Guard
 	hasRoster bool

@@ -26,8 +26,11 @@ const maxFlushInterval = 365 * 24 * time.Hour
 // Open joins the named map, and returns once it has synchronized with the other members. The first
 // member of a map waits two seconds for others to appear, or up to twelve while the node is still
 // connecting to peers. If the deadline of ctx falls within the last four of those, the wait ends shortly
-// before it. A leaf waits for at least one beacon interval, unless the map has no file and a gateway has
-// answered. The name consists of 1 to 64 letters, digits, hyphens and underscores.
+// before it. A leaf with slow beacons waits for one beacon interval, but only about 3 s if a gateway has
+// answered or the map has a saved file. The name consists of 1 to 64 letters, digits, hyphens and underscores.
+//
+// A map that opens without another member may be out of date. A write that is computed from its entries
+// should wait until [Map.Members] counts one.
 //
 // If the only other member does not respond, Open logs that member's ID after 5 s, and keeps waiting.
 // If that member exits before sending anything, Open returns an empty map. If it exits during the
@@ -134,6 +137,7 @@ func (sm *Map) load(path string, batchTime time.Duration) error {
 		return err
 	}
 	sm.file = f
+	sm.hasSavedFile = stored.Size > 0
 	stored.BatchTime = min(batchTime, maxFlushInterval)
 	invalid := sm.machine.Load(sm.now(), stored)
 	if !stored.Damaged && invalid == 0 {

@@ -219,6 +219,7 @@ func TestAGroupIsNoLargerThanABatch(t *testing.T) {
 func TestWhatEndsAGroup(t *testing.T) {
 	for cause, end := range map[string]func(*program){
 		"a request":     func(p *program) { hooks.Of(p.reporter).Hurry() },
+		"750 ms":        func(*program) { time.Sleep(600 * time.Millisecond) },
 		"Close":         func(p *program) { p.reporter.Close() },
 		"a killed node": func(p *program) { p.host.Kill() },
 		"an error":      func(p *program) { p.reporter.Log(zrelog.Error, "failed", nil) },

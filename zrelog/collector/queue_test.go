@@ -46,3 +46,19 @@ func TestAFullQueueHasRoomAfterOneBatch(t *testing.T) {
 		}
 	}
 }
+
+type acceptingSpool struct{}
+
+func (acceptingSpool) SpoolDelayed([]zrelog.Record) error { return nil }
+
+func TestNoLineIsSpooledAheadOfStatusRecords(t *testing.T) {
+	q := newQueue(9, 1000)
+	q.spool = acceptingSpool{}
+	for _, event := range []zrelog.Event{zrelog.Text, zrelog.Status} {
+		q.try([]zrelog.Record{{Event: event}}, 10, urgent)
+		q.take(t.Context(), nil, 4)
+		if hasGroup := !q.groupEnds.IsZero(); hasGroup != (event == zrelog.Text) {
+			t.Errorf("after a record of the kind %v, a group has begun: %v", event, hasGroup)
+		}
+	}
+}

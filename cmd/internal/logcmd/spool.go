@@ -147,10 +147,12 @@ func (s *spool) replay(ctx context.Context, log collector.Resumer) error {
 	return err
 }
 
-// unstored returns the records that log lacks.
+// unstored returns the records that continue log.
 //
-// After a power cut, or in a restored backup, it may also lack earlier ones, which their node is about to send again.
-// A collector would take those for duplicates, so a record after such a gap loses its sequence number.
+// If log lacks earlier records of a run, their node may be about to send them again, and a later sequence number
+// would make the collector take them for duplicates. A log that ends too early has lost commits in a power cut or a
+// restore, and the spool's would have been among them. A log without the run may be the successor of a moved one, so
+// it gets the records without their numbers.
 func unstored(ctx context.Context, log collector.Resumer, records []zrelog.Record) (missing []zrelog.Record, _ error) {
 	last := lastRecords{}
 	for i := range records {
@@ -159,10 +161,11 @@ func unstored(ctx context.Context, log collector.Resumer, records []zrelog.Recor
 		if err != nil {
 			return nil, err
 		}
-		if ahead > 1 {
+		switch ahead {
+		case 1:
+			missing = append(missing, r)
+		case r.Seq:
 			r.Seq = 0
-		}
-		if ahead > 0 {
 			missing = append(missing, r)
 		}
 	}

@@ -49,7 +49,8 @@ type openMode struct {
 
 // locate returns the file and the DSN that the flags or the environment specify.
 func (f *storeFlags) locate(isCollector bool) (db, dsn string) {
-	db, dsn = f.db, f.dsn
+	db = f.db
+	dsn = f.dsn
 	if db == "" && dsn == "" {
 		db = os.Getenv(envLogDB)
 		dsn = os.Getenv(envLogDSN)

@@ -29,8 +29,8 @@ const maxFlushInterval = 365 * 24 * time.Hour
 // before it. A leaf with slow beacons waits for one beacon interval, but only about 3 s if a gateway has
 // answered or the map has a saved file. The name consists of 1 to 64 letters, digits, hyphens and underscores.
 //
-// A map that opens without another member may be out of date. A write that is computed from its entries
-// should wait until [Map.Members] counts one.
+// A map that opens without another member may be out of date, so a write that is computed from its entries
+// can replace a newer value.
 //
 // If the only other member does not respond, Open logs that member's ID after 5 s, and keeps waiting.
 // If that member exits before sending anything, Open returns an empty map. If it exits during the

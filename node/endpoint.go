@@ -48,6 +48,16 @@ func advertised(eps []zre.Endpoint) zre.Header {
 	return zre.Header{Name: endpointsHeader, Value: strings.Join(texts, ",")}
 }
 
+// forThirdParty returns the endpoint to announce to a third-party implementation. C Zyre adds its own
+// zone to a link-local IPv6 address only if the address has no brackets, and cannot dial it otherwise.
+func forThirdParty(endpoint string) string {
+	rest, isLinkLocal := strings.CutPrefix(endpoint, "tcp://[fe80:")
+	if !isLinkLocal {
+		return endpoint
+	}
+	return "tcp://fe80:" + strings.Replace(rest, "]", "", 1)
+}
+
 // resolve returns the endpoints to dial for the endpoint announced in a HELLO, best first. Nodes
 // that started offline always announce 127.0.0.1, C nodes bound to "*" announce their host name,
 // and some announce 0.0.0.0. In those cases, the source address of the HELLO works, combined with

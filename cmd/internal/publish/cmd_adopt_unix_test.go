@@ -187,16 +187,20 @@ func TestARestoredInboxKeepsTheOwnersOfItsTrees(t *testing.T) {
 		code        int
 		text        string
 	}{
-		"restored":                 {"", true, 0, "has 4 files"},
-		"replaced by the same":     {"a=a b=b d/c=d/c", false, 1, refusal},
-		"replaced, mostly missing": {"a=a", true, 1, refusal},
-		"replaced, all different":  {"a=x b=x d/c=x", true, 1, ".git/hook"},
+		"restored":                  {"", true, 0, "has 5 files"},
+		"replaced by the same":      {"a=a b=b d/c=d/c", false, 1, refusal},
+		"replaced, mostly missing":  {"a=a", true, 1, refusal},
+		"replaced, all different":   {"a=x b=x d/c=x", true, 1, ".git/hook"},
+		"replaced by a clone":       {"a=a b=b d/c=d/c .git/config=mine", true, 1, refusal},
+		"replaced, hidden differs":  {"a=a b=b d/c=d/c .env=mine", true, 1, ".git/hook"},
+		"replaced by a larger tree": {"a=a b=b d/c=d/c x=x y=y", true, 1, refusal},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if c.replacement != "" {
 				long.Only(t)
 			}
 			l := newMirrorLab(t, "--archive")
+			l.put(l.src, ".env=e")
 			l.mirror("--expect=lab")
 			l.receiver.Interrupt()
 			if c.replacement != "" {

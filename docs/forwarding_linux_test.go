@@ -11,8 +11,10 @@ import (
 
 // forwardFileSetup defines forward, which runs the guide's script on the file log. The script's lines go to the file
 // received. Once it has computed a checksum, the content of the file pending is appended to the log.
+// The file synced is what a power failure would leave of the log. If the file signal exists, zyre stops reading early.
 const forwardFileSetup = `
-zyre() { awk 1 >>received; }
+zyre() { rm signal 2>/dev/null || awk 1 >>received; }
+sync() { [ ! "$1" -ef log ] || cp log synced; }
 cksum() {
 	command cksum
 	cat pending >>log
@@ -22,6 +24,13 @@ script() (
 %s
 )
 forward() { script log; }
+fails() {
+	set +e
+	(set -e; forward)
+	result=$?
+	set -e
+	[ "$result" != 0 ]
+}
 : >log
 : >pending
 `
@@ -42,6 +51,9 @@ func TestForwardFile(t *testing.T) {
 		{"unfinished line", `printf 'one\ntw' >log; forward; echo o >>log` + rotate, "one two"},
 		{"line finished after the rotation", `printf 'one\ntw' >log` + rotate + "echo o >>log.1; ", "one tw o"},
 		{"compressed later", `printf 'one\ntwo' >log` + rotate + "gzip log.1; ", "one two"},
+		{"power failure", "echo one >log; sync log; echo two >>log; forward; cp synced log; echo three >>log; ", "one two three"},
+		{"signal", "echo one >log; : >signal; fails; ", "one"},
+		{"unfinished compression", "echo one >log.1; gzip <log.1 | head -c 15 >log.1.gz; touch -d 2020-01-01 log.1*; echo two >log; fails; grep two received; rm log.1.gz; ", "one two"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()

@@ -120,3 +120,22 @@ func TestAFollowerThatFallsBehindMustReadAgain(t *testing.T) {
 		}
 	})
 }
+
+func TestAPausedReaderDoesNotDelayClose(t *testing.T) {
+	for _, follow := range []string{"0", "1"} {
+		simulate(t, func(s *scene) {
+			m := s.open(s.host("keeper", 0))
+			s.setMany(m, 400)
+			result := readSlowly(s.Context(), s.host("guest", 0), m.endpoint("read"), service.Line(followLine, follow))
+			time.Sleep(2 * time.Second)
+			ctx, cancel := context.WithTimeout(s.Context(), time.Second)
+			defer cancel()
+			if err := m.Close(ctx); err != nil {
+				s.Errorf("follow=%s: Close: %v", follow, err)
+			}
+			if err := <-result; err == nil {
+				s.Errorf("follow=%s: the reader takes a part of the map for all of it", follow)
+			}
+		})
+	}
+}

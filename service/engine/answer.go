@@ -64,6 +64,9 @@ func (e *Engine) newAnswer(now mono.Time, p *peer, id string, r *Run, m *wire.Me
 func (a *Answer) finish(r *Run) {
 	a.rest = r.result
 	a.done = true
+	if r.failure != nil {
+		a.part = nil // The handler has abandoned this chunk, so its failure does not wait for credit.
+	}
 }
 
 // encodeAll encodes the rest of the result now, after which the answer does not refer to the memory of it.

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 
 	"github.com/zyremesh/go-zyre/filemq"
@@ -154,52 +153,6 @@ func (p *checkedPartial) permission(is *filemq.Entry) func() error {
 		err = filemq.ErrContent
 	}
 	return func() error { return cmp.Or(err, r.check(is.Path), r.checkLink(is.Path, string(target))) }
-}
-
-// stateDir has an owner like a top directory. Its record goes stale only if the whole inbox is copied, which
-// distinguishes a restore from a user who replaces one tree.
-const stateDir = ".filemq"
-
-// reclaimTrees returns the trees of a restored or moved inbox to their senders, even if the user has added files.
-func (c *Content) reclaimTrees() {
-	store := hooks.Of(c.in)
-	copies := map[string][]string{}
-	if isCopy := store.TreeOwner(stateDir) != store.RecordedTreeOwner(stateDir); isCopy {
-		for _, receipt := range c.senders.All() {
-			top, err := topOf(receipt.Name)
-			if err == nil && store.RecordedTreeOwner(top) == c.treeOwnerOf(receipt.Sender) {
-				copies[top] = append(copies[top], receipt.Name)
-			}
-		}
-	}
-	for top, names := range copies {
-		if c.isSameTree(top, names) && store.ClaimTree(top, store.RecordedTreeOwner(top)) != nil {
-			return // The next start tries again.
-		}
-	}
-	if c.ctx.Err() == nil {
-		_ = store.ClaimTree(stateDir, localUser) // as above
-	}
-}
-
-// isSameTree reports whether a restored directory is still the tree in which a sender has the given copies. The user
-// may have replaced it, for example with a clone of the same project. So most copies must be there, they must outnumber
-// the other files, and every hidden file must be an unmodified copy.
-func (c *Content) isSameTree(top string, copies []string) bool {
-	sender := c.senders.Get(copies[0]).Sender
-	rule := fileguard.Rule{
-		Receipts:  c.senders.Receipts,
-		Owns:      func(name string) bool { return c.senders.owns(name, sender) },
-		IsMovable: func(name string) bool { return !c.isHidden(name) },
-	}
-	o, err := rule.Obstacles(top, false)
-	isUnmodified := func(name string) bool {
-		digest, err := c.senders.ReadDigest(c.ctx, name)
-		return err == nil && c.senders.Get(name).Covers(digest)
-	}
-	isHiddenEdit := func(name string) bool { return c.isHidden(name) && !isUnmodified(name) }
-	isMostlyCopies := 2*len(o.Files) > len(copies) && len(o.Files) > len(o.Local)
-	return err == nil && isMostlyCopies && slices.ContainsFunc(o.Files, isUnmodified) && !slices.ContainsFunc(o.Files, isHiddenEdit)
 }
 
 // claimTrees gives each top directory without an owner to the sender of its files, if it contains nothing else.

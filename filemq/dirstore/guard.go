@@ -40,7 +40,6 @@ func (s *Store) setHooks() {
 	h.MarkDir = s.markDir
 	h.AllowedMode = s.allowedMode
 	h.TreeOwner = s.treeOwner
-	h.RecordedTreeOwner = func(dir string) string { return s.recordOf(dir).Tree }
 	h.ClaimTree = s.claimTree
 	h.AdoptDir = s.adoptDir
 	h.HandOverDir = s.handOverDir

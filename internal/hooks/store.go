@@ -75,8 +75,6 @@ type Store[Entry, Digest any] struct {
 	// TreeOwner returns for whom a top directory was created or claimed, with StoreConfig.Archive. It returns ""
 	// if that is unknown, or the directory has been replaced since. It takes no lock.
 	TreeOwner func(name string) string
-	// RecordedTreeOwner is like TreeOwner, but also returns the owner of a directory that has been replaced.
-	RecordedTreeOwner func(name string) string
 	// ClaimTree sets the TreeOwner of a directory, if it exists and has none.
 	ClaimTree func(name, owner string) error
 	// AdoptDir makes an existing directory count as created for the owner, unless it has another.

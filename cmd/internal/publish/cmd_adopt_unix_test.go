@@ -178,48 +178,26 @@ func TestADirectoryThatReplacesAnAdoptedOneIsTheUsers(t *testing.T) {
 	}
 }
 
-func TestARestoredInboxKeepsTheOwnersOfItsTrees(t *testing.T) {
-	t.Parallel()
-	const refusal = "a directory that this sender has not created"
-	for name, c := range map[string]struct {
-		replacement string // the user's own tree in place of the copy
-		isRestored  bool
-		code        int
-		text        string
-	}{
-		"restored":                  {"", true, 0, "has 5 files"},
-		"replaced by the same":      {"a=a b=b d/c=d/c", false, 1, refusal},
-		"replaced, mostly missing":  {"a=a", true, 1, refusal},
-		"replaced, all different":   {"a=x b=x d/c=x", true, 1, ".git/hook"},
-		"replaced by a clone":       {"a=a b=b d/c=d/c .git/config=mine", true, 1, refusal},
-		"replaced, hidden differs":  {"a=a b=b d/c=d/c .env=mine", true, 1, ".git/hook"},
-		"replaced by a larger tree": {"a=a b=b d/c=d/c x=x y=y", true, 1, refusal},
-	} {
-		t.Run(name, func(t *testing.T) {
-			if c.replacement != "" {
-				long.Only(t)
-			}
-			l := newMirrorLab(t, "--archive")
-			l.put(l.src, ".env=e")
-			l.mirror("--expect=lab")
-			l.receiver.Interrupt()
-			if c.replacement != "" {
-				check.NoError(t, os.Rename(l.copy, t.TempDir()+"/old"))
-			}
-			l.put(l.copy, c.replacement+" notes=mine")
-			inbox := filepath.Dir(l.copy)
-			if c.isRestored {
-				backup := t.TempDir() + "/inbox"
-				check.NoError(t, os.Rename(inbox, backup))
-				check.NoError(t, os.CopyFS(inbox, os.DirFS(backup)))
-			}
-			l.receiver = clitest.StartReceiver(t, l.port, inbox, "lab", "--archive")
-			l.put(l.src, ".git/hook=x")
-			l.publish("--mirror --expect=lab", c.code, c.text)
-			check.Equal(t, "the hook is refused", hosttest.Mode(l.copy+"/.git/hook") == hosttest.Gone, c.code != 0)
-			clitest.WantFile(t, l.copy+"/notes", "mine")
-		})
-	}
+// A restored tree with a file of the user cannot be told from the user's own checkout of the same project.
+func TestARestoredTreeWithTheUsersFileMustBeAdopted(t *testing.T) {
+	long.Only(t)
+	l := newMirrorLab(t, "--archive")
+	l.mirror("--expect=lab")
+	l.receiver.Interrupt()
+	l.put(l.copy, "notes=mine")
+	inbox, backup := filepath.Dir(l.copy), t.TempDir()+"/inbox"
+	check.NoError(t, os.Rename(inbox, backup))
+	check.NoError(t, os.CopyFS(inbox, os.DirFS(backup)))
+	l.put(l.src, ".git/hook=x")
+
+	l.receiver = clitest.StartReceiver(t, l.port, inbox, "lab", "--archive")
+	l.publish("--mirror --expect=lab", 1, "a directory that this sender has not created")
+	l.receiver.Interrupt()
+
+	l.receiver = clitest.StartReceiver(t, l.port, inbox, "lab", "--archive", "--adopt", filepath.Base(l.copy))
+	l.publish("--mirror --expect=lab", 0, "has 4 files")
+	clitest.WantFile(t, l.copy+"/.git/hook", "x")
+	clitest.WantFile(t, l.copy+"/notes", "mine")
 }
 
 func TestAnOldReceiptDoesNotOpenTheUsersDirectory(t *testing.T) {

@@ -9,6 +9,17 @@ import (
 	"testing"
 )
 
+// forwardingScript returns the script that the guide installs under name.
+func forwardingScript(t *testing.T, name string) *block {
+	t.Helper()
+	blocks := blocksOf(t, "docs/guide/forwarding-logs.md")
+	i := slices.IndexFunc(blocks, func(b block) bool { return strings.Contains(b.text, "# /usr/local/bin/"+name+"\n") })
+	if i < 0 {
+		t.Fatalf("the guide has no script %s", name)
+	}
+	return &blocks[i]
+}
+
 // forwardFileSetup defines forward, which runs the guide's script on the file log. The script's lines go to the file
 // received. Once it has computed a checksum, the content of the file pending is appended to the log.
 // The file synced is what a power failure would leave of the log. If the file signal exists, zyre stops reading early.
@@ -38,11 +49,7 @@ fails() {
 // TestForwardFile runs the guide's script while a log is written and rotated. It must send everything once, and continue.
 func TestForwardFile(t *testing.T) {
 	t.Parallel()
-	blocks := blocksOf(t, "docs/guide/forwarding-logs.md")
-	i := slices.IndexFunc(blocks, func(b block) bool { return strings.Contains(b.text, "# /usr/local/bin/forward-file\n") })
-	if i < 0 {
-		t.Fatal("the guide has no script forward-file")
-	}
+	script := forwardingScript(t, "forward-file")
 	const rotate = "; forward; forward; mv log log.1; : >log; forward; "
 	for _, c := range []struct{ name, events, want string }{
 		{"first line during a run", "echo one >pending" + rotate, "one"},
@@ -58,7 +65,62 @@ func TestForwardFile(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			check := fmt.Sprintf(`forward; echo last >>log; forward; printf '%%s\n' %s last | diff - received`, c.want)
-			run(t, t.TempDir(), &blocks[i], fmt.Sprintf(forwardFileSetup, blocks[i].text)+c.events+check)
+			run(t, t.TempDir(), script, fmt.Sprintf(forwardFileSetup, script.text)+c.events+check)
+		})
+	}
+}
+
+// forwardJournalSetup defines forward, which runs the guide's script until it sleeps. The file journal has the number of
+// each entry, and the file received those that were sent. The file series identifies the journal's sequence numbers.
+// As in systemd 252, --after-cursor skips the first entry that it finds, even if that is not the cursor's entry.
+const forwardJournalSetup = `
+journalctl() {
+	first=0 skip=0 limit=all
+	while [ $# -gt 0 ]; do
+		case $1 in
+		--field) return ;;
+		--lines) limit=$2 ;;
+		--cursor) first=${2##*=} ;;
+		--after-cursor) first=${2##*=} skip=1 ;;
+		esac
+		shift
+	done
+	[ "$limit" != all ] || limit=99999
+	awk "\$1 >= $first && ++n > $skip && n <= $skip + $limit" journal |
+		sed "s/.*/{\"MESSAGE\":\"&\",\"__CURSOR\":\"s=$(cat series);i=&;b=1;m=&\"}/"
+}
+zyre() { cut -d '"' -f 4 >>received; }
+sync() { :; }
+sleep() { exit; }
+forward() (
+STATE_DIRECTORY=. RUNTIME_DIRECTORY=.
+%s
+)
+echo 1 >series
+seq 3 >journal
+forward
+`
+
+// TestForwardJournal runs the guide's script while the journal changes. It must send every entry once.
+func TestForwardJournal(t *testing.T) {
+	t.Parallel()
+	script := forwardingScript(t, "forward-journal")
+	for _, c := range []struct {
+		name, events string
+		last         int
+	}{
+		{"nothing new", ":", 3},
+		{"new entries", "seq 6 >journal", 6},
+		{"full batch", "seq 10003 >journal", 10003},
+		{"several batches", "seq 20004 >journal", 20004},
+		{"sent entries deleted", "seq 4 6 >journal", 6},
+		{"sent entries deleted before a backlog", "seq 4 10004 >journal", 10004},
+		{"journal moved to disk", "echo 2 >series; seq 6 >journal", 6},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			check := fmt.Sprintf("; forward; seq %d | cmp - received; forward; seq %[1]d | cmp - received", c.last)
+			run(t, t.TempDir(), script, fmt.Sprintf(forwardJournalSetup, script.text)+c.events+check)
 		})
 	}
 }

@@ -3,6 +3,7 @@ package publish
 import (
 	"io/fs"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/zyremesh/go-zyre/content"
@@ -36,6 +37,19 @@ func (d *dirModes) hasChanged() bool {
 		}
 	}
 	return false
+}
+
+// opensIn reports whether a directory has gained permissions or another group in a newer listing.
+func (d *dirModes) opensIn(next *dirModes) bool {
+	before := make(map[string]disk.Access, len(d.dirs))
+	for _, dir := range d.dirs {
+		before[dir.Name] = disk.AccessOf(dir.Info)
+	}
+	return slices.ContainsFunc(next.dirs, func(dir hooks.Dir) bool {
+		was, isKnown := before[dir.Name]
+		is := disk.AccessOf(dir.Info)
+		return isKnown && (is.Mode&^was.Mode != 0 || is.Group != was.Group)
+	})
 }
 
 // check publishes the changed modes of the next few directories, at most once per idleCheckInterval. It stops

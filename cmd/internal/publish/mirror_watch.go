@@ -91,13 +91,15 @@ func (p *Job) adopt(next *Job, wasPaused bool, out *transfer.Printer) {
 	disks := p.mirror.disks()
 	hasOtherDisks := !maps.Equal(disks, p.watch.disks)
 	p.watch.disks = disks
+	// A private directory must lose its deleted files before it opens.
+	couldExpose := p.modes.opensIn(&next.modes)
 	p.modes = next.modes
 	p.mirror.dirs.Store(&next.modes.dirs)
+	if hasOtherKind || hasOtherDisks || couldExpose {
+		p.mirror.holdAll()
+	}
 	if hasOtherDirs {
 		hooks.Of(p.content).PublishDirs(p.Groups, p.modes.dirs)
-	}
-	if hasOtherKind || hasOtherDisks {
-		p.mirror.holdAll()
 	}
 	p.adoptFiles(next, wasPaused)
 	hasOtherOmissions := p.left.since(&next.left).count() > 0

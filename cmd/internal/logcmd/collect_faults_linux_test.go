@@ -13,7 +13,6 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
@@ -209,16 +208,16 @@ func TestKillingBothEndsLosesNoSteadyLine(t *testing.T) {
 			cmd.Env = append(os.Environ(), clitest.AsProgram+"=1")
 			input := check.Must(cmd.StdinPipe())
 			writer := hosttest.Start(l.T, cmd)
-			check.Eventually(l.T, "a line is delayed", func() bool {
-				line := fmt.Sprintf("<%s-%d>", next, written[next])
-				fmt.Fprintln(input, line)
-				written[next]++
-				time.Sleep(50 * time.Millisecond)
+			line := "none yet"
+			check.Eventually(l.T, "the latest line is delayed", func() bool {
 				l.collector.Signal(syscall.SIGSTOP)
 				if spooled, _ := os.ReadFile(l.db() + spoolSuffix); strings.Contains(string(spooled), line) {
 					return true
 				}
 				l.collector.Signal(syscall.SIGCONT)
+				line = fmt.Sprintf("<%s-%d>", next, written[next])
+				fmt.Fprintln(input, line)
+				written[next]++
 				return false
 			})
 			writer.Kill()

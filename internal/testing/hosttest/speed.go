@@ -4,6 +4,7 @@ import (
 	"flag"
 	"os"
 	"runtime/debug"
+	"strconv"
 	"strings"
 
 	"github.com/zyremesh/go-zyre/internal/keymemo"
@@ -12,6 +13,9 @@ import (
 
 // gcPercent trades memory for CPU time. Most tests have so small a heap that the collector would run constantly.
 const gcPercent = 400
+
+// narrowMemoryLimit is the soft limit of a 32-bit process, whose address space gcPercent could otherwise exhaust.
+const narrowMemoryLimit = 1 << 30
 
 // speedUp makes tests cheaper, unless the environment has a setting of its own. A quick run keeps its temporary
 // files in RAM, because flushing and deleting them takes half of the time of many tests. Each passphrase's key is
@@ -23,6 +27,9 @@ func speedUp() {
 	keymemo.Enable()
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(gcPercent)
+		if strconv.IntSize == 32 {
+			debug.SetMemoryLimit(narrowMemoryLimit)
+		}
 	}
 	if dir := memoryDir(); dir != "" && os.Getenv("TMPDIR") == "" && !long.Wanted() {
 		_ = os.Setenv("TMPDIR", dir) // fails only for an invalid name

@@ -4,6 +4,7 @@ package docs
 
 import (
 	"fmt"
+	"os/exec"
 	"slices"
 	"strings"
 	"testing"
@@ -49,6 +50,9 @@ fails() {
 // TestForwardFile runs the guide's script while a log is written and rotated. It must send everything once, and continue.
 func TestForwardFile(t *testing.T) {
 	t.Parallel()
+	if _, err := exec.LookPath("zcat"); err != nil {
+		t.Skip("needs gzip")
+	}
 	script := forwardingScript(t, "forward-file")
 	const rotate = "; forward; forward; mv log log.1; : >log; forward; "
 	for _, c := range []struct{ name, events, want string }{

@@ -63,3 +63,8 @@ func Preallocate(file *os.File, bytes int64) bool {
 		}
 	}
 }
+
+// createUnnamed creates a file in dir that has no name. Not every file system can do that.
+func createUnnamed(dir string) (*os.File, error) {
+	return os.OpenFile(dir, os.O_RDWR|unix.O_TMPFILE, 0o600)
+}

@@ -3,6 +3,7 @@
 package disk
 
 import (
+	"errors"
 	"io/fs"
 	"os"
 )
@@ -18,3 +19,5 @@ func KeepsChangeTime(*os.File) bool { return false }
 
 // Preallocate does nothing on this system, and returns true.
 func Preallocate(*os.File, int64) bool { return true }
+
+func createUnnamed(string) (*os.File, error) { return nil, errors.ErrUnsupported }

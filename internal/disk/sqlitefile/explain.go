@@ -3,7 +3,6 @@ package sqlitefile
 import (
 	"errors"
 	"io/fs"
-	"os"
 	"path/filepath"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
@@ -36,9 +35,9 @@ func findObstacle(path string) error {
 		if err := checkAccess(name); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return disk.Explain(name, err)
 		}
-		probe, err := os.CreateTemp(filepath.Dir(path), ".zyre-probe-")
+		probe, err := disk.NewScratch(filepath.Dir(path), ".zyre-probe-")
 		if err == nil {
-			defer discard(probe)
+			defer probe.Close()
 			_, err = probe.Write(make([]byte, indexSize))
 		}
 		if failed := (*fs.PathError)(nil); errors.As(err, &failed) {
@@ -46,10 +45,4 @@ func findObstacle(path string) error {
 		}
 	}
 	return nil
-}
-
-// discard removes a file that was created to test its directory. It does no harm if it remains.
-func discard(probe *os.File) {
-	_ = probe.Close()
-	_ = os.Remove(probe.Name())
 }

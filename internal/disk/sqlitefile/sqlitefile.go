@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
 
@@ -34,11 +35,11 @@ func Source(path, mode string, pragmas ...string) string {
 // statements in temporary files, and fails with an I/O error if it cannot create them. Memory is therefore
 // used if the temporary directory is not writable, as in a container without one.
 func tempStore() string {
-	probe, err := os.CreateTemp("", "zyre-probe-")
+	probe, err := disk.NewScratch(os.TempDir(), "zyre-probe-")
 	if err != nil {
 		return "temp_store(MEMORY)"
 	}
-	discard(probe)
+	_ = probe.Close() // it is empty
 	return "temp_store(DEFAULT)"
 }
 

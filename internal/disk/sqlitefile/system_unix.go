@@ -4,20 +4,21 @@ package sqlitefile
 
 import (
 	"errors"
-	"os"
 	"syscall"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/zyremesh/go-zyre/internal/disk"
 )
 
 // refusesMappings reports whether the file system of dir is known to lack writable shared mappings. It
 // tests a new file, because closing a descriptor of a database would release SQLite's locks on it.
 func refusesMappings(dir string) bool {
-	probe, err := os.CreateTemp(dir, ".zyre-probe-")
+	probe, err := disk.NewScratch(dir, ".zyre-probe-")
 	if err != nil {
 		return false
 	}
-	defer discard(probe)
+	defer probe.Close()
 	page, err := syscall.Mmap(int(probe.Fd()), 0, 1, syscall.PROT_READ|syscall.PROT_WRITE, syscall.MAP_SHARED)
 	if err == nil {
 		_ = syscall.Munmap(page) // cannot fail for a whole mapping

@@ -5,22 +5,20 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+
+	"github.com/zyremesh/go-zyre/internal/disk"
 )
 
-// A ScratchFile is a temporary file. On Unix it is unlinked immediately, so not even kill -9 leaves it
-// behind. Windows cannot remove an open file, so there Close removes it.
-type ScratchFile struct {
-	*os.File
-	removeOnClose bool
-}
+// A ScratchFile is a temporary file whose errors say how to choose another directory.
+type ScratchFile struct{ *disk.Scratch }
 
 // NewScratchFile returns an empty file, which must be closed.
 func NewScratchFile() (*ScratchFile, error) {
-	f, err := os.CreateTemp("", "zyre-")
+	f, err := disk.NewScratch(os.TempDir(), "zyre-")
 	if err != nil {
 		return nil, explain(err)
 	}
-	return &ScratchFile{File: f, removeOnClose: os.Remove(f.Name()) != nil}, nil
+	return &ScratchFile{f}, nil
 }
 
 // Write appends b to the file.
@@ -30,15 +28,6 @@ func (f *ScratchFile) Write(b []byte) (int, error) {
 		return n, explain(err)
 	}
 	return n, nil
-}
-
-// Close closes the file and frees its disk space.
-func (f *ScratchFile) Close() error {
-	err := f.File.Close()
-	if f.removeOnClose {
-		return errors.Join(err, os.Remove(f.Name()))
-	}
-	return err
 }
 
 // explain replaces the file name in an error, which the user could not find, with its directory.

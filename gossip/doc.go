@@ -58,8 +58,7 @@
 //
 // A tuple is "shown", which means that it is sent to others, while the leaf that published it is
 // connected, while a hub provides it, or while this node has a session with its node. When its leaf
-// disconnects, it is "hidden", and forgotten after 30 s. If a session with its node times out, it is
-// doubted instead.
+// disconnects, it is "hidden", and forgotten after 30 s.
 //
 // A tuple is "doubted" if its node cannot be reached. The node is then dialed for 30 s at a time
 // (zyre.Config.Expired), with pauses of 30 s. With more than 32 doubted tuples, the pauses double

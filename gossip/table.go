@@ -29,7 +29,6 @@ type tuple struct {
 	changedAt    mono.Time // when it was last shown, hidden or marked as dead
 	expiresAt    mono.Time // when it is forgotten; mono.Never while it has a source
 	retryAt      mono.Time // when to pass an unreachable tuple to the node again
-	dialUntil    mono.Time // if unreachable after a session, it is not forgotten earlier
 	retry        time.Duration
 	contradicted []*conn // connections that were told that the tuple is dead
 	// dispute is a connection that has published a farewell although the tuple's source has not. If

@@ -118,11 +118,6 @@ func (e *Engine) sessionEnded(now mono.Time, c *Gone, fx *Effects) {
 	if t == nil || t.dead {
 		return
 	}
-	if t.connected {
-		// A CZMQ leaf does not notice that its connection has timed out during the outage, so it
-		// never publishes its tuple again. Only a dial can bring the node back.
-		t.dialUntil = now.Add(unreachableTimeout)
-	}
 	t.connected = false
 	if c.Sure || t.publishedByUs {
 		e.markDead(now, t, nil, fx)
@@ -158,9 +153,6 @@ func (e *Engine) tickTable(now mono.Time, fx *Effects) {
 	e.tickVouching(now, fx)
 	e.unreachable = 0
 	for _, t := range slices.Clone(e.table.sorted) { // tuples may be removed
-		if t.unreachable {
-			t.expiresAt = max(t.expiresAt, t.dialUntil)
-		}
 		if now >= t.expiresAt && !e.hasSource(now, t) {
 			e.remove(t)
 			if !t.dead {

@@ -74,9 +74,10 @@ func TestForwardFile(t *testing.T) {
 	}
 }
 
-// forwardJournalSetup defines forward, which runs the guide's script until it sleeps. The file journal has the number of
-// each entry, and the file received those that were sent. The file series identifies the journal's sequence numbers.
-// As in systemd 252, --after-cursor skips the first entry that it finds, even if that is not the cursor's entry.
+// forwardJournalSetup defines forward, which runs the guide's script until it sleeps. The file journal has the time of
+// each entry, and the file received those that were sent. An entry's sequence number is its time minus the number in the
+// file reused, and the file series identifies those numbers. A cursor from another series also finds two earlier entries,
+// like entries that have the same time. As in systemd 252, --after-cursor skips the first entry, whichever that is.
 const forwardJournalSetup = `
 journalctl() {
 	first=0 skip=0 limit=all
@@ -84,14 +85,16 @@ journalctl() {
 		case $1 in
 		--field) return ;;
 		--lines) limit=$2 ;;
-		--cursor) first=${2##*=} ;;
-		--after-cursor) first=${2##*=} skip=1 ;;
+		--after-cursor) skip=1 ;;
+		"s=$(cat series);"*) first=$(($(echo "$1" | cut -d ';' -f 2 | tr -d i=) + $(cat reused))) ;;
+		s=*) first=$((${1##*=} - 2)) ;;
+		b=*) first=${1##*=} ;;
 		esac
 		shift
 	done
 	[ "$limit" != all ] || limit=99999
-	awk "\$1 >= $first && ++n > $skip && n <= $skip + $limit" journal |
-		sed "s/.*/{\"MESSAGE\":\"&\",\"__CURSOR\":\"s=$(cat series);i=&;b=1;m=&\"}/"
+	awk "\$1 >= $first && ++n > $skip && n <= $skip + $limit { print \$1, \$1 - $(cat reused) }" journal |
+		sed "s/\(.*\) \(.*\)/{\"MESSAGE\":\"\1\",\"__CURSOR\":\"s=$(cat series);i=\2;b=1;m=\1\"}/"
 }
 zyre() { cut -d '"' -f 4 >>received; }
 sync() { :; }
@@ -101,6 +104,7 @@ STATE_DIRECTORY=. RUNTIME_DIRECTORY=.
 %s
 )
 echo 1 >series
+echo 0 >reused
 seq 3 >journal
 forward
 `
@@ -115,11 +119,13 @@ func TestForwardJournal(t *testing.T) {
 	}{
 		{"nothing new", ":", 3},
 		{"new entries", "seq 6 >journal", 6},
-		{"full batch", "seq 10003 >journal", 10003},
+		{"full batch", "seq 10002 >journal", 10002},
 		{"several batches", "seq 20004 >journal", 20004},
 		{"sent entries deleted", "seq 4 6 >journal", 6},
 		{"sent entries deleted before a backlog", "seq 4 10004 >journal", 10004},
+		{"older journal restored", "echo 2 >reused; seq 4 6 >journal", 6},
 		{"journal moved to disk", "echo 2 >series; seq 6 >journal", 6},
+		{"journal moved to disk before a backlog", "echo 2 >series; seq 10004 >journal", 10004},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()

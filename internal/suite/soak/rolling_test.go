@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/lease"
@@ -66,8 +67,10 @@ func TestRollingRestart(t *testing.T) {
 		var load sync.WaitGroup
 		load.Go(func() { r.load(rand.New(rand.NewPCG(seed, 1))) })
 		for _, server := range servers {
+			resume := r.pauseReaders(rng)
 			time.Sleep(time.Duration(2000+rng.IntN(2000)) * time.Millisecond)
 			server.Stop()
+			resume()
 			server.Start()
 			<-r.ready
 		}
@@ -127,6 +130,37 @@ func (r *rolling) isKept(key string) bool {
 		_, isKept = sm.(*shared.Map).Get(key)
 	}
 	return isKept
+}
+
+// pauseReaders chooses some maps, and starts to read or follow each of their replicas. The readers then pause, like
+// a command whose output is not read. They exit when the result is called.
+func (r *rolling) pauseReaders(rng *rand.Rand) (resume func()) {
+	ctx, cancel := context.WithCancel(r.t.Context())
+	var readers sync.WaitGroup
+	for _, p := range r.partsOf("map") {
+		if rng.IntN(2) == 0 {
+			continue
+		}
+		newest, _ := r.maps.Load(p.name)
+		for i := range 100 { // more than a caller's flow control window holds
+			check.NoError(r.t, newest.(*shared.Map).Set(ctx, fmt.Sprint("filler/", i), make([]byte, 16000)))
+		}
+		time.Sleep(time.Second)
+		for _, server := range r.caller.Node().PeersByGroup(naming.MapGroup + p.name) {
+			follow := service.Line("follow", fmt.Sprint(rng.IntN(2)))
+			readers.Go(func() {
+				for _, err := range r.caller.Stream(ctx, naming.MapService+p.name+".read", nil, service.To(server.ID), follow) {
+					check.NoError(r.t, err)
+					<-ctx.Done()
+					return
+				}
+			})
+		}
+	}
+	return func() {
+		cancel()
+		readers.Wait()
+	}
 }
 
 // load makes calls and posts letters until the restarts are over. No call may fail.

@@ -41,8 +41,9 @@ type trackedCopy struct {
 	isNew    bool          // the directory was empty
 	deleting atomic.Int32  // number of deletions in progress
 	mounts   *mounts.Watch // for source
-	warned   sync.Map      // the names that warnOnce has logged
-	copied   sync.Map      // for each name, the digest of the last source version that was stored or found in this run
+	openings openings
+	warned   sync.Map // the names that warnOnce has logged
+	copied   sync.Map // for each name, the digest of the last source version that was stored or found in this run
 
 	// inherited contains the files that an early release, which wrote no receipts, may have copied.
 	inherited map[string]filemq.SHA256

@@ -52,12 +52,13 @@ func dirRule(source, has disk.Access) *disk.Copy {
 	return &disk.Copy{Source: source, IsMirror: true, Replaced: &has, Dir: has}
 }
 
-// checkRoots follows the mode of the source, unless either directory was moved, which it reports.
+// checkRoots follows the modes of the source and of waiting directories, unless either directory was moved, which it reports.
 func (c *trackedCopy) checkRoots(src *dirstore.Store) (isMoved bool) {
 	if src.Moved() != nil || c.Moved() != nil {
 		return true
 	}
 	c.restrictRoot()
+	c.checkOpenings()
 	return false
 }
 
@@ -123,7 +124,7 @@ func (c *trackedCopy) sourceInfo(name string) (fs.FileInfo, error) {
 func (c *trackedCopy) withParents(e filemq.Entry) filemq.Entry {
 	e.Modes = disk.WithParentModes(e.Path, e.Modes, func(dir string) (disk.Access, bool) {
 		if mode, isDir := c.sourceDirMode(dir); isDir {
-			return mode, true
+			return c.delayOpening(dir, mode), true
 		}
 		return disk.Access{Mode: 0o700, Group: disk.AnyGroup}, true
 	})
@@ -175,7 +176,7 @@ func (c *trackedCopy) mirrorDir(name string) {
 			return // the copy keeps the mode of the unmounted file system
 		}
 	}
-	e := c.withParents(filemq.Entry{Path: name, Modes: disk.DirModes(mode)})
+	e := c.withParents(filemq.Entry{Path: name, Modes: disk.DirModes(c.delayOpening(name, mode))})
 	ctx := context.Background()
 	err = c.SetModes(ctx, e)
 	if errors.Is(err, fs.ErrExist) {

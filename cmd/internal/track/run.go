@@ -76,6 +76,7 @@ func (t *trackRun) follow(ctx context.Context, client *filemq.Client, deadline *
 	if t.Prune {
 		err = errors.Join(err, t.finishPruning(ctx, isScanned))
 	}
+	err = errors.Join(err, dst.finishOpenings(err != nil))
 	if dst.checkRoots(src) {
 		err = t.movedError()
 	}

@@ -73,7 +73,9 @@ func (c *Content) resume(peers ...zyre.ID) {
 // restrict applies hooks.ContentOptions.MaySend to a server, which may be nil.
 func (c *Content) restrict(server *filemq.Server, clients ...string) {
 	if opt := hooks.Of(&c.opt); server != nil && opt.MaySend != nil {
-		hooks.Of(server).Restrict(sendgate.Gate{MaySend: gateFunc(opt.MaySend), IsCurrent: gateFunc(opt.IsCurrent), Only: clients})
+		hooks.Of(server).Restrict(sendgate.Gate{
+			MaySend: gateFunc(opt.MaySend), MaySendModes: gateFunc(opt.MaySendModes), IsCurrent: gateFunc(opt.IsCurrent), Only: clients,
+		})
 	}
 }
 

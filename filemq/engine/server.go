@@ -134,6 +134,15 @@ func (s *Server) withholds(c *client, e *Entry) bool {
 	return maySend != nil && !e.Deleted && !maySend(c.clientName, c.key, e.Path, e.SHA256.String())
 }
 
+// withholdsFrom is like withholds, but takes into account whether the subscriber has the file.
+func (s *Server) withholdsFrom(now mono.Time, c *client, sub *sub, f *file) bool {
+	if !sub.has(now, f) {
+		return s.withholds(c, &f.entry)
+	}
+	maySend := sendgate.Of(&s.sendGate).MaySendModes
+	return maySend != nil && c.modes && !f.entry.Deleted && !maySend(c.clientName, c.key, f.entry.Path, f.entry.SHA256.String())
+}
+
 func (s *Server) isCurrent(c *client, e *Entry) bool {
 	ask := sendgate.Of(&s.sendGate).IsCurrent
 	return ask != nil && ask(c.clientName, c.key, e.Path, e.SHA256.String())

@@ -200,7 +200,7 @@ func (s *Server) advance(now mono.Time, c *client, sub *sub, fx *Effects) bool {
 		if !l.superseded() {
 			_, isWanted = Below(l.file.entry.Path, sub.path)
 		}
-		if isWanted && !sub.has(now, l.file) && s.withholds(c, &l.file.entry) {
+		if isWanted && s.withholdsFrom(now, c, sub, l.file) {
 			sub.isWithheld = true
 			return false
 		}

@@ -70,8 +70,9 @@ type ContentOptions struct {
 	// MaySend, if not nil, decides whether a client gets a file now. If not, the client's later files
 	// wait too, until Content.Resume. It must not block or use the Content. peer is only a claim.
 	MaySend func(peer zre.ID, key curve.Key, f File) bool
-	// IsCurrent is sendgate.Gate.IsCurrent, with the restrictions of MaySend, which must be set too. It may be nil.
-	IsCurrent func(peer zre.ID, key curve.Key, f File) bool
+	// MaySendModes and IsCurrent are those of sendgate.Gate, with the restrictions of MaySend, which must be set too.
+	// They may be nil.
+	MaySendModes, IsCurrent func(peer zre.ID, key curve.Key, f File) bool
 	// IsIncomplete is StoreConfig.IsIncomplete for the published files. It may be nil.
 	IsIncomplete func(path string) bool
 	// MissingSource is StoreConfig.MissingSource for the published files. It may be nil.

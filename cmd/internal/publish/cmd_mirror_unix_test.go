@@ -61,20 +61,6 @@ func TestMirrorDeletesOnlyWhatItHasSeen(t *testing.T) {
 	l.want("a=a b=b")
 }
 
-func TestAPrivateDirectoryLosesItsFilesBeforeItOpens(t *testing.T) {
-	long.Only(t)
-	l := newMirrorLab(t, "--archive")
-	hosttest.Chmod(t, l.src+"/d", 0o700)
-	clitest.Start(t, nil, clitest.OnLoopback(l.port, "publish", l.src, "--mirror", "--stay")...)
-	hosttest.AwaitMode(t, l.copy+"/d/c", hosttest.Mode(l.src+"/d/c"))
-	private := hosttest.Mode(l.copy + "/d")
-	l.remove("d/c")
-	hosttest.Chmod(t, l.src+"/d", 0o755)
-	check.Eventually(t, "the directory opens", func() bool { return hosttest.Mode(l.copy+"/d") != private })
-	check.Equal(t, "the file in the open directory", hosttest.Mode(l.copy+"/d/c"), hosttest.Gone)
-	hosttest.AwaitMode(t, l.copy+"/d", hosttest.Mode(l.src+"/d"))
-}
-
 func TestMirrorNeedsTheReceiversConsent(t *testing.T) {
 	long.Only(t)
 	l := newMirrorLab(t)

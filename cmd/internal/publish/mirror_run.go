@@ -57,9 +57,11 @@ type mirrorReceiver struct {
 func (m *mirrorRun) watch(opt *content.Options) {
 	h := hooks.Of(opt)
 	maySend, onSubscription := h.MaySend, h.OnSubscription
-	h.MaySend = func(id zyre.ID, key curve.Key, f hooks.File) bool {
-		return m.stateOf(engine.Identity{ID: id, Key: key}).isOpen && maySend(id, key, f)
+	isOpen := func(id zyre.ID, key curve.Key, _ hooks.File) bool {
+		return m.stateOf(engine.Identity{ID: id, Key: key}).isOpen
 	}
+	h.MaySend = func(id zyre.ID, key curve.Key, f hooks.File) bool { return isOpen(id, key, f) && maySend(id, key, f) }
+	h.MaySendModes = isOpen // They could open a private directory that has yet to lose files.
 	h.IsCurrent = m.isCurrent
 	h.OnSubscription = func(s hooks.Subscription) {
 		peer := engine.Identity{ID: s.Peer, Key: s.Key}

@@ -149,6 +149,12 @@ func (w *world) rename(from, to string) {
 	}
 }
 
+func (w *world) chmod(name string, mode fs.FileMode) {
+	w.source[name] = node{w.source[name].content, mode}
+	w.logf("source: chmod %s, now a %v", name, w.source[name])
+	check.NoError(w.t, os.Chmod(filepath.Join(w.sourceDir, name), mode))
+}
+
 // changeSource makes one random change. If the source has nothing to apply it to, it creates a file instead.
 func (w *world) changeSource() {
 	rng := w.sourceRand
@@ -179,13 +185,11 @@ func (w *world) changeSource() {
 	case n == 10 && dir != "":
 		w.put(dir, newFile)
 	case n == 11 && some != "" && !w.source[some].isLink():
-		changed := node{w.source[some].content, pick(rng, fileModes)}
-		if changed.isDir() {
-			changed = newDir
+		mode := pick(rng, fileModes)
+		if w.source[some].isDir() {
+			mode = newDir.mode
 		}
-		w.logf("source: chmod %s, now a %v", some, changed)
-		check.NoError(w.t, os.Chmod(filepath.Join(w.sourceDir, some), changed.mode))
-		w.source[some] = changed
+		w.chmod(some, mode)
 	case n == 12 && theirs != "" && (path.Dir(theirs) == "." || w.source[path.Dir(theirs)].isDir()):
 		w.put(theirs, pick(rng, []node{newFile, w.userNodes[theirs]}))
 	default:
@@ -260,6 +264,23 @@ func (w *world) changeDest() {
 		w.userWrite(path.Join(path.Dir(fresh), "mine"), newFile)
 	default:
 		w.userWrite(fresh, newFile)
+	}
+}
+
+// touchCopies changes the modification times of the copies, as a restore from tar does by rounding them.
+// The source then changes the modes of some of those files.
+func (w *world) touchCopies() {
+	w.logf("user: touch the copies")
+	for _, name := range names(w.dest) {
+		if e := w.dest[name]; e.owner == command && !e.isDir() && !e.isLink() {
+			path := filepath.Join(w.destDir, name)
+			check.NoError(w.t, os.Chtimes(path, time.Time{}, check.Must(os.Stat(path)).ModTime().Truncate(time.Second)))
+		}
+	}
+	for _, name := range names(w.source) {
+		if mode := pick(w.sourceRand, fileModes); !w.source[name].isDir() && !w.source[name].isLink() {
+			w.chmod(name, mode)
+		}
 	}
 }
 

@@ -2,7 +2,7 @@
 //
 // Each seed edits, renames and deletes files and directories in a small source tree, and changes their kinds and modes.
 // Every other seed uses --archive, with links and hidden names, and half of them begin to --exclude a name.
-// A user adds files to the destination, and edits and deletes copies. The commands run as processes, and either side may be killed.
+// A user adds files to the destination, and edits, touches and deletes copies. The commands run as processes, and either side may be killed.
 // The model checks these rules:
 //
 //   - Nothing of the user's is deleted, replaced or made more accessible. The exceptions are that track renames it to
@@ -22,7 +22,7 @@
 // user's and be adopted, a second receiver joins late, and either end is killed and restarted. Each copy must follow
 // the source, until a single run has nothing left to change. Nothing that the user has made may be lost, except a modified
 // file that --overwrite replaces with a file. What the user has edited or removed is compared only after its source has
-// changed, or either end has restarted.
+// changed, or either end has restarted. A private directory must lose its deleted files before it opens.
 //
 // A seed fixes the choices, but not the timing of the processes, so a failure may need -count to appear again.
 // The flags -seed and -seeds select the runs, and -program tests another build.

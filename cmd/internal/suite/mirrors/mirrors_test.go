@@ -150,6 +150,9 @@ func (w *world) play() {
 			w.startExcluding(pick(w.runRand, w.segments()))
 		}
 		w.change(5)
+		if round > 0 && w.runRand.IntN(4) == 0 {
+			w.touchCopies()
+		}
 		if w.runRand.IntN(2) == 0 {
 			w.runAndKill()
 		}

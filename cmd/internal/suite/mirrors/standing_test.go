@@ -8,6 +8,7 @@ import (
 	"math"
 	"math/rand/v2"
 	"os"
+	"path"
 	"path/filepath"
 	"slices"
 	"testing"
@@ -15,6 +16,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 // sentinel is a file of the source whose arrival shows that the commands have handled what came before.
@@ -55,6 +57,9 @@ func (s *standing) play() {
 		}
 		s.awaitReplicas()
 		s.awaitSentinel()
+		if s.runRand.IntN(4) == 0 {
+			s.openPrivateDirectory()
+		}
 	}
 	s.compareWithSingleRun()
 }
@@ -118,16 +123,47 @@ func (s *standing) changeInBurst() {
 	maps.Copy(s.past, s.source)
 }
 
+// openPrivateDirectory removes a file from a private directory, and then gives others access to that directory.
+// No copy may expose the file in between.
+func (s *standing) openPrivateDirectory() {
+	dir := "private-" + s.newLabel()
+	secret := path.Join(dir, "secret")
+	s.put(dir, node{directory, 0o700})
+	s.put(secret, node{s.newLabel(), 0o644})
+	if s.sourceRand.IntN(2) == 0 {
+		s.put(path.Join(dir, "public"), node{s.newLabel(), 0o644})
+	}
+	maps.Copy(s.past, s.source)
+	s.awaitSentinel()
+
+	if s.sourceRand.IntN(2) == 0 {
+		s.remove(secret)
+	} else {
+		s.rename(secret, "moved-"+s.newLabel())
+	}
+	s.pause()
+	s.chmod(dir, 0o755)
+	s.awaitReplicas(func(r *replica) {
+		info, err := os.Stat(filepath.Join(r.dir, dir))
+		if err == nil && info.Mode().Perm() != 0o700 && hosttest.Mode(filepath.Join(r.dir, secret)) != hosttest.Gone {
+			s.t.Fatalf("in %s, others can read %s", r.name, secret)
+		}
+	})
+}
+
 func (s *standing) awaitSentinel() {
 	s.save(sentinel, node{s.newLabel(), 0o644})
 	s.awaitReplicas()
 }
 
-// awaitReplicas waits until each copy has followed the source, without losing anything.
-func (s *standing) awaitReplicas() {
+// awaitReplicas waits until each copy has followed the source, without losing anything. Meanwhile, it repeats the checks.
+func (s *standing) awaitReplicas(checks ...func(*replica)) {
 	deadline := time.Now().Add(*timeout)
 	for _, r := range s.replicas {
 		for {
+			for _, verify := range checks {
+				verify(r)
+			}
 			wrong := append(r.differences(), r.losses()...) // The line that explains a loss may be late.
 			if len(wrong) == 0 {
 				break

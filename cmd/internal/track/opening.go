@@ -5,6 +5,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
@@ -23,8 +24,10 @@ const maxStalledChecks = 15
 
 // An opening is a directory of the copy that is to gain viewBits.
 type opening struct {
-	orphans int // the copies in it that have yet to be deleted; 0 once it may open
-	stalled int // the checks since that number has changed
+	// orphans are the copies that the source had lost when the directory opened there, and that still exist.
+	// Later deletions do not count, because those files were not private.
+	orphans []string
+	stalled int // the checks since one of them was deleted
 }
 
 // openings contains the directories that are more private in the copy than in the source. Its zero value is empty.
@@ -60,7 +63,7 @@ func (o *openings) waiting() map[string]opening {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	dirs := maps.Clone(o.dirs)
-	maps.DeleteFunc(dirs, func(_ string, state opening) bool { return state.orphans == 0 })
+	maps.DeleteFunc(dirs, func(_ string, state opening) bool { return len(state.orphans) == 0 })
 	return dirs
 }
 
@@ -74,18 +77,18 @@ func (c *trackedCopy) delayOpening(dir string, source disk.Access) disk.Access {
 	}
 	state, isKnown := c.openings.get(dir)
 	if !isKnown {
-		state.orphans = c.countOrphans(dir)
+		state.orphans = c.findOrphans(dir)
 		c.openings.set(dir, state)
 	}
-	if state.orphans > 0 {
+	if len(state.orphans) > 0 {
 		source.Mode &^= viewBits &^ have.Mode()
 	}
 	return source
 }
 
-// countOrphans counts the copies below a directory that the source no longer has. It skips private directories,
+// findOrphans returns the copies below a directory that the source no longer has. It skips private directories,
 // which wait for their own.
-func (c *trackedCopy) countOrphans(top string) (count int) {
+func (c *trackedCopy) findOrphans(top string) (orphans []string) {
 	// The copy's store reports the directories that cannot be read.
 	_ = fs.WalkDir(c.receipts.Root().FS(), top, func(name string, entry fs.DirEntry, err error) error {
 		switch {
@@ -95,21 +98,29 @@ func (c *trackedCopy) countOrphans(top string) (count int) {
 				return fs.SkipDir
 			}
 		case c.isOrphan(name):
-			count++
+			orphans = append(orphans, name)
 		}
 		return nil
 	})
-	return count
+	return orphans
+}
+
+// remaining returns those of the orphans that have yet to be deleted.
+func (c *trackedCopy) remaining(orphans []string) []string {
+	return slices.DeleteFunc(slices.Clone(orphans), func(name string) bool {
+		_, err := c.receipts.Lstat(name)
+		return err != nil || !c.isOrphan(name)
+	})
 }
 
 // checkOpenings opens the directories whose deletions are complete or have stalled.
 func (c *trackedCopy) checkOpenings() {
 	for dir, before := range c.openings.waiting() {
-		now := opening{orphans: c.countOrphans(dir)}
-		if now.orphans == before.orphans {
+		now := opening{orphans: c.remaining(before.orphans)}
+		if len(now.orphans) == len(before.orphans) {
 			now.stalled = before.stalled + 1
 		}
-		if now.orphans == 0 || now.stalled >= maxStalledChecks {
+		if len(now.orphans) == 0 || now.stalled >= maxStalledChecks {
 			c.open(dir)
 		} else {
 			c.openings.set(dir, now)
@@ -117,12 +128,12 @@ func (c *trackedCopy) checkOpenings() {
 	}
 }
 
-// finishOpenings opens the directories that still wait after the last deletion of a run. If the run has failed,
-// it opens only those that have lost their copies.
-func (c *trackedCopy) finishOpenings(hasFailed bool) error {
+// finishOpenings opens the directories that still wait after the last deletion of a run. If some
+// deletions are left for the next run, it opens only the directories that have lost their orphans.
+func (c *trackedCopy) finishOpenings(hasDeletionsLeft bool) error {
 	var opened []string
-	for dir := range c.openings.waiting() {
-		if !hasFailed || c.countOrphans(dir) == 0 {
+	for dir, state := range c.openings.waiting() {
+		if !hasDeletionsLeft || len(c.remaining(state.orphans)) == 0 {
 			c.open(dir)
 			opened = append(opened, dir+"/")
 		}

@@ -73,10 +73,11 @@ func (t *trackRun) follow(ctx context.Context, client *filemq.Client, deadline *
 	if err == nil && !isScanned {
 		err = t.checkScanned(ctx, src)
 	}
+	var pruneErr error
 	if t.Prune {
-		err = errors.Join(err, t.finishPruning(ctx, isScanned))
+		pruneErr = t.finishPruning(ctx, isScanned)
 	}
-	err = errors.Join(err, dst.finishOpenings(err != nil))
+	err = errors.Join(err, pruneErr, dst.finishOpenings(pruneErr != nil || len(t.undeleted) > 0))
 	if dst.checkRoots(src) {
 		err = t.movedError()
 	}

@@ -1,0 +1,81 @@
+//go:build unix
+
+package track
+
+import (
+	"log/slog"
+	"os"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
+)
+
+func TestHowLongADirectoryWaitsForItsDeletions(t *testing.T) {
+	t.Parallel()
+	long.Only(t)
+	repeatCheck := func(c *trackedCopy, times int) {
+		for range times {
+			c.checkOpenings()
+		}
+	}
+	for name, row := range map[string]struct {
+		events func(t *testing.T, c *trackedCopy, src, dst string)
+		opens  bool
+	}{
+		"both are deleted": {opens: true, events: func(t *testing.T, c *trackedCopy, _, dst string) {
+			remove(t, dst+"/d/a", dst+"/d/b")
+			c.checkOpenings()
+		}},
+		"another file is lost later": {opens: true, events: func(t *testing.T, c *trackedCopy, src, dst string) {
+			remove(t, dst+"/d/a", dst+"/d/b", src+"/d/later")
+			c.checkOpenings()
+		}},
+		"both are back in the source": {opens: true, events: func(t *testing.T, c *trackedCopy, src, _ string) {
+			hosttest.WriteFiles(t, src, "d/a", "d/b")
+			c.checkOpenings()
+		}},
+		"the deletions stall": {opens: true, events: func(_ *testing.T, c *trackedCopy, _, _ string) {
+			repeatCheck(c, maxStalledChecks)
+		}},
+		"the deletions are slow": {events: func(t *testing.T, c *trackedCopy, _, dst string) {
+			repeatCheck(c, maxStalledChecks-1)
+			remove(t, dst+"/d/a")
+			repeatCheck(c, maxStalledChecks)
+		}},
+		"the run keeps both": {opens: true, events: func(t *testing.T, c *trackedCopy, _, _ string) {
+			check.NoError(t, c.finishOpenings(false))
+		}},
+		"the run is interrupted": {events: func(t *testing.T, c *trackedCopy, _, _ string) {
+			check.NoError(t, c.finishOpenings(true))
+		}},
+		"only other deletions are left": {opens: true, events: func(t *testing.T, c *trackedCopy, _, dst string) {
+			remove(t, dst+"/d/a", dst+"/d/b")
+			check.NoError(t, c.finishOpenings(true))
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			src, dst := t.TempDir(), t.TempDir()
+			hosttest.WriteFiles(t, src, "d/a", "d/b", "d/later")
+			hosttest.Chmod(t, src+"/d", 0o700)
+			mirrorOnce(t, src, dst, 0)
+			remove(t, src+"/d/a", src+"/d/b")
+			hosttest.Chmod(t, src+"/d", 0o755)
+
+			c := check.Must((&Mirror{Source: src, Dest: dst}).openCopy(slog.New(slog.DiscardHandler)))
+			defer func() { check.NoError(t, c.Close()) }()
+			c.mirrorDir("d")
+			row.events(t, c, src, dst)
+			check.Equal(t, "the directory is open", hosttest.Mode(dst+"/d") == "drwxr-xr-x", row.opens)
+		})
+	}
+}
+
+func remove(t *testing.T, paths ...string) {
+	t.Helper()
+	for _, path := range paths {
+		check.NoError(t, os.Remove(path))
+	}
+}

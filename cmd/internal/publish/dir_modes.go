@@ -1,19 +1,17 @@
 package publish
 
 import (
-	"context"
 	"errors"
 	"io/fs"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/files/verdict"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
@@ -44,7 +42,7 @@ func (d *dirModes) hasChanged() bool {
 	return false
 }
 
-// opensIn reports whether a directory has gained permissions or another group in a newer listing.
+// opensIn reports whether a directory opens in a newer listing.
 func (d *dirModes) opensIn(next *dirModes) bool {
 	before := make(map[string]disk.Access, len(d.dirs))
 	for _, dir := range d.dirs {
@@ -56,24 +54,27 @@ func (d *dirModes) opensIn(next *dirModes) bool {
 	})
 }
 
-func opens(was, is disk.Access) bool { return is.Mode&^was.Mode != 0 || is.Group != was.Group }
+// opens reports whether some users gain permissions, and none lose any. Only such a change may wait for deletions.
+func opens(was, is disk.Access) bool {
+	isRestricted := was.Mode.Perm()&^is.ModeFor(was.Group) != 0
+	return !isRestricted && is.Mode.Perm() != was.Mode.Perm()
+}
 
 // check publishes the changed modes of the next few directories, at most once per idleCheckInterval. It stops
 // sending an empty one while that is missing. A directory opens only after its deleted files have been retracted.
-func (d *dirModes) check(now time.Time, c *content.Content, groups []string, from *sources) {
+func (d *dirModes) check(now time.Time, c *content.Content, groups []string, from *sources, hasLostFiles func(dir string) bool) {
 	if now.Sub(d.last) < idleCheckInterval {
 		return
 	}
 	d.last = now
 	hasChanged := false
-	published := sync.OnceValue(func() []hooks.File { return publishedNow(c) })
 	for range min(len(d.dirs), dirsPerCheck) {
 		dir := &d.dirs[d.next]
 		info, err := os.Stat(d.paths[d.next])
 		isDir := err == nil && info.IsDir()
 		isGone := !isDir && from.missing(d.paths[d.next]) == "" // Otherwise, publishing is paused.
 		if isDir && disk.AccessOf(info) != disk.AccessOf(dir.Info) {
-			couldExpose := opens(disk.AccessOf(dir.Info), disk.AccessOf(info)) && d.hasLost(d.next, published(), from)
+			couldExpose := opens(disk.AccessOf(dir.Info), disk.AccessOf(info)) && hasLostFiles(dir.Name)
 			if !couldExpose {
 				dir.Info = info
 				hasChanged = true
@@ -88,26 +89,21 @@ func (d *dirModes) check(now time.Time, c *content.Content, groups []string, fro
 	}
 }
 
-// hasLost reports whether one of these files has been deleted from the directory with index i, or below it.
-func (d *dirModes) hasLost(i int, files []hooks.File, from *sources) bool {
-	from.mounts.Update()
-	prefix := d.dirs[i].Name + "/"
-	return slices.ContainsFunc(files, func(f hooks.File) bool {
-		name, isBelow := strings.CutPrefix(f.Name, prefix)
-		if !isBelow {
+// hasLostFiles reports whether a file below a directory is still published, although it has been deleted.
+func (p *Job) hasLostFiles(dir string) bool {
+	p.sources.mounts.Update()
+	prefix := dir + "/"
+	return slices.ContainsFunc(p.files, func(f publishedFile) (isPublished bool) {
+		if !strings.HasPrefix(f.name, prefix) {
 			return false
 		}
-		path, _ := filepath.Abs(filepath.Join(d.paths[i], filepath.FromSlash(name))) // After an error, it is empty.
-		_, err := os.Lstat(path)
-		isPaused := func() bool { return from.missing(path) != "" || from.mounts.Lost(path) != "" }
-		return errors.Is(err, fs.ErrNotExist) && !isPaused()
+		if _, err := os.Lstat(f.path); !errors.Is(err, fs.ErrNotExist) {
+			return false
+		}
+		if isPaused := p.sources.missing(f.path) != "" || p.sources.mounts.Lost(p.absolute(f.path)) != ""; isPaused {
+			return false
+		}
+		p.table(func(t *verdict.Table) { isPublished = t.IsPublished(verdict.Name{Group: p.Groups[0], Name: f.name}) })
+		return isPublished
 	})
-}
-
-// publishedNow returns the files that have been read, and not retracted.
-func publishedNow(c *content.Content) []hooks.File {
-	for files := range hooks.Of(c).Published(context.Background(), true) {
-		return files
-	}
-	return nil
 }

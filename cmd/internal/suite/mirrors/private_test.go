@@ -25,12 +25,12 @@ func TestAPrivateDirectoryLosesItsFilesBeforeItOpens(t *testing.T) {
 		isEdited     bool // The user has modified the copy of the secret, so it stays, and the directory still opens.
 	}{
 		{command: "track src dst", keepsRunning: true},
-		{command: "track src dst", keepsRunning: true, isEdited: true},
 		{command: "track src dst --once"},
 		{command: "track src dst --mirror", keepsRunning: true},
 		{command: "track src dst --mirror --once"},
 		{command: "track src dst --mirror --once", isEdited: true},
 		{command: "publish src --stay --force", keepsRunning: true},
+		{command: "publish src/ other/src/ --stay --force", keepsRunning: true},
 		{command: "publish src --mirror --stay", keepsRunning: true},
 		{command: "publish src --mirror --stay", keepsRunning: true, isRestarted: true},
 		{command: "publish src --mirror --expect r"},
@@ -52,8 +52,12 @@ func TestAPrivateDirectoryLosesItsFilesBeforeItOpens(t *testing.T) {
 			for _, name := range append(secrets, "d/edited", "d/open/kept", "d/closed/kept") {
 				w.put(name, node{w.newLabel(), 0o644})
 			}
+			hosttest.WriteFiles(t, w.home, "other/src/d/merged")
 			sender := w.start(args...)
-			check.Eventually(t, "the first copy", func() bool { return len(w.read()) == len(w.source) })
+			check.Eventually(t, "the first copy", func() bool {
+				seen := w.read()
+				return !slices.ContainsFunc(names(w.source), func(name string) bool { return seen[name] != w.source[name] })
+			})
 			if !c.keepsRunning {
 				w.await(sender, nil)
 			} else if c.isRestarted {
@@ -67,6 +71,7 @@ func TestAPrivateDirectoryLosesItsFilesBeforeItOpens(t *testing.T) {
 			w.remove(secrets[1])
 			w.save("d/edited", node{w.newLabel(), 0o644})
 			w.chmod("d", 0o755)
+			hosttest.Chmod(t, filepath.Join(w.home, "other/src/d"), 0o755)
 			if !c.keepsRunning || c.isRestarted {
 				sender = w.start(args...)
 			}

@@ -44,6 +44,15 @@ func TestHowLongADirectoryWaitsForItsDeletions(t *testing.T) {
 			remove(t, dst+"/d/a")
 			repeatCheck(c, maxStalledChecks)
 		}},
+		"it opens a second time": {events: func(t *testing.T, c *trackedCopy, src, dst string) {
+			remove(t, dst+"/d/a", dst+"/d/b")
+			c.checkOpenings()
+			hosttest.Chmod(t, src+"/d", 0o700)
+			c.mirrorDir("d")
+			remove(t, src+"/d/later")
+			hosttest.Chmod(t, src+"/d", 0o755)
+			c.mirrorDir("d")
+		}},
 		"the run keeps both": {opens: true, events: func(t *testing.T, c *trackedCopy, _, _ string) {
 			check.NoError(t, c.finishOpenings(false))
 		}},

@@ -55,10 +55,28 @@ func addPaused(lan *zyretest.LAN, name string, isTail bool) *pausedSink {
 	return paused
 }
 
+// A gapSink counts the program's lines, and the records that the writer reports as dropped. One gap may have
+// several reports.
+type gapSink struct {
+	discardSink
+	lines, dropped atomic.Int64
+}
+
+func (s *gapSink) Append(_ context.Context, records []zrelog.Record) error {
+	for i := range records {
+		if count, isReport := records[i].Attrs[zrelog.AttrLost].(int64); isReport {
+			s.dropped.Add(count)
+		} else if records[i].Event == zrelog.Text {
+			s.lines.Add(1)
+		}
+	}
+	return nil
+}
+
 func TestAPausedTailIsSkippedUntilItHasCaughtUp(t *testing.T) {
 	long.Only(t)
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-		store := new(diskSink)
+		store := new(gapSink)
 		lan.Host("store", collectInto(store, nil))
 		tail := addPaused(lan, "less", true)
 		p := startPipeline(lan, 24*time.Hour, false)
@@ -82,7 +100,10 @@ func TestAPausedTailIsSkippedUntilItHasCaughtUp(t *testing.T) {
 		p.finish(t)
 		time.Sleep(time.Second)
 		check.Equal(t, "new lines at the tail", tail.lines.Load()-before, 1000)
-		check.Equal(t, "stored lines, with the one about the gap at the tail", store.lines.Load(), 3001)
+		check.Equal(t, "stored lines", store.lines.Load(), 3000)
+		if missed, reported := 3000-tail.lines.Load(), store.dropped.Load(); missed <= 0 || reported < missed {
+			t.Errorf("the tail has missed %d lines, and %d were reported", missed, reported)
+		}
 		check.Equal(t, "warnings", strings.Count(p.stderr.String(), "\n"), 1)
 	})
 }

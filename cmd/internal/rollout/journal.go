@@ -33,8 +33,7 @@ func (r *Receiver) restore() (err error) {
 	r.records.Damage().Report(r.log, "files published with --stay may report conflicts until they are published again")
 	var delivered []engine.Delivery
 	for _, receipt := range r.inbox.Receipts() {
-		sender := engine.Sender{Name: receipt.Peer, Key: receipt.Key}
-		delivered = append(delivered, engine.Delivery{File: engine.File(receipt.File), Sender: sender})
+		delivered = append(delivered, deliveryOf(receipt))
 	}
 	r.apply(func() { r.engine.RestoreRecords(delivered, r.records.All()) })
 	if r.command != nil {

@@ -131,6 +131,14 @@ func (in engineInbox) Path(f engine.File) string       { return in.inbox.Path(ho
 func (in engineInbox) CheckLatest(f engine.File) error { return in.inbox.CheckLatest(hooks.File(f)) }
 func (engineInbox) Now() int64                         { return time.Now().Unix() }
 
+func (in engineInbox) Present(f engine.File) engine.Delivery {
+	return deliveryOf(in.inbox.Receipt(hooks.File(f)))
+}
+
+func deliveryOf(r hooks.Receipt) engine.Delivery {
+	return engine.Delivery{File: engine.File(r.File), Sender: engine.Sender{Name: r.Peer, Key: r.Key}}
+}
+
 // apply calls input, which may use the engine, and performs the effects. It does not touch the
 // disk: whoever acts on a decision calls persist first.
 func (r *Receiver) apply(input func()) {

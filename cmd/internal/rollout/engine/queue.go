@@ -12,6 +12,8 @@ type Inbox interface {
 	Path(f File) string
 	// CheckLatest returns an error if another version has replaced f or is being received.
 	CheckLatest(f File) error
+	// Present returns the version that has a receipt for the path of f. It has no digest if there is none.
+	Present(f File) Delivery
 	// Now returns the Unix time, which is only displayed and may be wrong.
 	Now() int64
 }

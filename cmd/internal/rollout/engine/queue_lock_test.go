@@ -10,6 +10,7 @@ type flatInbox struct{}
 
 func (flatInbox) Path(f File) string     { return f.Name }
 func (flatInbox) CheckLatest(File) error { return nil }
+func (flatInbox) Present(File) Delivery  { return Delivery{} }
 func (flatInbox) Now() int64             { return 0 }
 
 func TestAVersionIsWaitingOnlyWhileItIsBlocked(t *testing.T) {

@@ -61,6 +61,10 @@ func (e *Queue) Admit(f File, from Sender, offer *Offer) error {
 	}
 	if old.IsTombstone() {
 		e.markAbsent(next.Path)
+		// An adopted file has no record. Unless it counts as replaced, a restart takes it for a newer version.
+		if had := e.inbox.Present(f); had.File.SHA256 != "" && had.File.SHA256 != f.SHA256 {
+			next.Past = Record{SHA256: had.File.SHA256, Source: had.Sender.source()}.replaced(f.SHA256, next.Source).Past
+		}
 	}
 	if next.SHA256 != old.SHA256 {
 		next.Time = e.inbox.Now()

@@ -50,6 +50,8 @@ func (s *script) CheckLatest(f File) error {
 	return nil
 }
 
+func (*script) Present(File) Delivery { return Delivery{} }
+
 func (s *script) reset(hasCommand bool) {
 	s.engine = NewQueue(s, hasCommand)
 	s.queries = map[string]*Query{}

@@ -80,6 +80,8 @@ func (d *simDevice) CheckLatest(f File) error {
 	return nil
 }
 
+func (d *simDevice) Present(File) Delivery { return Delivery{File: File{Name: "fw", SHA256: d.file}} }
+
 func (d *simDevice) boot() {
 	d.volatile = volatile{engine: NewQueue(d, true)}
 	var inbox []Delivery

@@ -17,16 +17,24 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 // sentinel is a file of the source whose arrival shows that the commands have handled what came before.
 const sentinel = "sentinel"
 
 func TestStandingMirrorsMatchModel(t *testing.T) {
-	eachSeed(t, func(rng *rand.Rand) settings {
+	choose := func(rng *rand.Rand) settings {
 		isTrack := rng.IntN(3) == 0
 		return settings{isTrack: isTrack, preserve: true, archive: true, overwrite: !isTrack && rng.IntN(4) > 0}
-	}, func(w *world) { (&standing{world: w}).play() })
+	}
+	play := func(w *world) { (&standing{world: w}).play() }
+	eachSeed(t, choose, play)
+	t.Run("the receiver restarts during the first update of an adopted file", func(t *testing.T) {
+		long.Only(t)
+		t.Parallel()
+		play(newWorld(t, 58, choose))
+	})
 }
 
 // standing is a world whose commands keep running.

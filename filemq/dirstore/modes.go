@@ -216,17 +216,27 @@ func (s *Store) change(name string, info fs.FileInfo, rule disk.Copy) {
 	s.warnOfChmod(name, err)
 }
 
-// verifyTouched reads a file that has another modification time than its record, as it does after a restore from
-// tar until the scanner reaches it. It returns the file's stamp if the content is still that of e, or else zero.
-func (s *Store) verifyTouched(ctx context.Context, e *filemq.Entry) stamp {
+// mustVerify reports whether a file must be read before it gets modes, because it has changed since its record. A new
+// ctime usually comes from an earlier chmod, but may hide an edit, so it counts only if the file would gain permissions.
+func mustVerify(info fs.FileInfo, recorded stamp, modes []disk.Access) bool {
+	now := stampOf(info)
+	isGain := len(modes) > 0 && modes[0].Mode&^info.Mode()&^0o700 != 0
+	isReadable := info.Mode().IsRegular() && info.Mode()&0o400 != 0
+	return !now.sameContent(recorded) || (isGain && isReadable && now != recorded)
+}
+
+// verifyTouched reads a file that has changed since its record, as it has after a restore from tar until the
+// scanner reaches it. It returns the file's stamp if the content is still that of e, or else zero.
+func (s *Store) verifyTouched(ctx context.Context, e *filemq.Entry, modes []disk.Access) stamp {
 	r := s.index.get(e.Path)
 	if r == nil || !r.entry.SameContent(e) {
 		return stamp{}
 	}
-	now, err := s.files.stamp(e.Path)
-	if err != nil || now.isLink || now.size != r.at.stamp.size || now.mtime == r.at.stamp.mtime {
+	info, err := s.files.lstat(e.Path)
+	if err != nil || !info.Mode().IsRegular() || info.Size() != r.at.stamp.size || !mustVerify(info, r.at.stamp, modes) {
 		return stamp{}
 	}
+	now := stampOf(info)
 	read := &record{entry: filemq.Entry{Path: e.Path}, at: fileState{stamp: now}}
 	file, _, err := s.open(e.Path, read.at)
 	if err != nil {
@@ -245,7 +255,7 @@ func (s *Store) setModes(ctx context.Context, e filemq.Entry) error {
 	if err := s.rules.check(e.Path); err != nil || s.ownedDirs == nil {
 		return err
 	}
-	verified := s.verifyTouched(ctx, &e)
+	verified := s.verifyTouched(ctx, &e, modes)
 	s.names.Lock()
 	defer s.names.Unlock()
 	if err := s.checkOpen(); err != nil {
@@ -256,9 +266,8 @@ func (s *Store) setModes(ctx context.Context, e filemq.Entry) error {
 	}
 	r := s.index.get(e.Path)
 	info, err := s.files.lstat(e.Path)
-	// The ctime is ignored, because an earlier chmod has changed it.
 	isSame := err == nil && r != nil && r.entry.SameContent(&e) &&
-		(stampOf(info).sameContent(r.at.stamp) || stampOf(info) == verified)
+		(!mustVerify(info, r.at.stamp, modes) || stampOf(info) == verified)
 	if !isSame || !s.files.isFile(info.Mode()) {
 		return nil
 	}

@@ -118,6 +118,31 @@ func TestModesReachATouchedFileBeforeTheScannerDoes(t *testing.T) {
 	hosttest.WantModes(t, dir, map[string]string{"touched": "-rw-------", "edited": "-rw-r--r--"})
 }
 
+func TestAnEditThatKeepsSizeAndTimeGainsNoPermissions(t *testing.T) {
+	withUmask(t, 0o022)
+	dir := t.TempDir()
+	cfg := preserving(dir)
+	cfg.Quiet = time.Hour
+	s := open(t, cfg)
+	for name, text := range map[string]string{"rewritten": "old", "edited": "new"} {
+		path := filepath.Join(dir, name)
+		e := announced(name, []byte("old"))
+		p := check.Must(s.Create(t.Context(), e))
+		check.Must(p.WriteAt([]byte("old"), 0))
+		check.Must(p.Commit(t.Context(), e))
+		before := check.Must(os.Stat(path))
+		hosttest.WriteFile(t, path, text)
+		hosttest.Chmod(t, path, 0o600)
+		check.Eventually(t, "a new ctime", func() bool {
+			check.NoError(t, os.Chtimes(path, time.Time{}, before.ModTime()))
+			return stampOf(check.Must(os.Stat(path))) != stampOf(before)
+		})
+		e.Modes = "644"
+		check.NoError(t, s.setModes(t.Context(), e))
+	}
+	hosttest.WantModes(t, dir, map[string]string{"rewritten": "-rw-r--r--", "edited": "-rw-------"})
+}
+
 func TestOnlyItsOwnerMakesADirectoryMoreAccessible(t *testing.T) {
 	withUmask(t, 0o022)
 	dir := t.TempDir()

@@ -18,7 +18,7 @@ func (s *Store) indexed(name string) (f hooks.Indexed[filemq.Entry], ok bool) {
 	defer s.index.mu.Unlock()
 	r := s.index.records[name]
 	if r == nil || r.entry.Deleted {
-		return f, false
+		return hooks.Indexed[filemq.Entry]{IsDeleted: r != nil}, false
 	}
 	return hooks.Indexed[filemq.Entry]{Entry: r.entry, IsUntouched: r.isUntouched, Mode: r.mode, Group: int(r.group)}, true
 }

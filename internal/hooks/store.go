@@ -96,6 +96,8 @@ type Store[Entry, Digest any] struct {
 // Indexed is the result of Store.Indexed.
 type Indexed[Entry any] struct {
 	Entry Entry
+	// IsDeleted means that the store has published a deletion. The other fields are then zero.
+	IsDeleted bool
 	// IsUntouched means that the first scan found the file as the journal describes it, with this mode and group.
 	IsUntouched bool
 	Mode        fs.FileMode

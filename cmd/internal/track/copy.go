@@ -45,6 +45,8 @@ type trackedCopy struct {
 	warned   sync.Map // the names that warnOnce has logged
 	copied   sync.Map // for each name, the digest of the last source version that was stored or found in this run
 
+	src atomic.Pointer[dirstore.Store] // the store of source, whose first scan may begin before this is set
+
 	// inherited contains the files that an early release, which wrote no receipts, may have copied.
 	inherited map[string]filemq.SHA256
 	outdated  map[string]filemq.SHA256 // see noteOutdated

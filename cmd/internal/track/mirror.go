@@ -270,7 +270,6 @@ func (t *Mirror) track(ctx context.Context, log *slog.Logger, out *transfer.Prin
 	defer func() { err = errors.Join(err, client.Close(closeCtx)) }()
 	defer close(events.Ended)
 	if t.Prune {
-		dst.pruner.src = src
 		dst.pruner.events = events
 	}
 	run := &trackRun{Mirror: t, src: unsettled{src, dst.differing}, dst: dst, events: events.Events, out: out}
@@ -315,6 +314,7 @@ func (t *Mirror) scan(ctx context.Context, src *dirstore.Store, dst *trackedCopy
 	if err != nil && settle.Err() == nil {
 		return false, err
 	}
+	dst.checkOpenings() // The scans may have found that some copies stay.
 	return err == nil, dst.compare(ctx, unsettled{src, dst.differing})
 }
 
@@ -343,6 +343,7 @@ func (t *Mirror) openSource(dst *trackedCopy) (*dirstore.Store, error) {
 	hooks.Of(&cfg).AnnouncesModes = true
 	hooks.Of(&cfg).OnDir = dst.mirrorDir
 	store, err := dirstore.Open(cfg)
+	dst.src.Store(store)
 	isUnwritable := !cfg.ReadOnly && (errors.Is(err, syscall.EROFS) || errors.Is(err, fs.ErrPermission))
 	if isUnwritable || errors.Is(err, filemq.ErrBusy) {
 		return nil, fmt.Errorf("%w; pass --read-only to copy it anyway", err)

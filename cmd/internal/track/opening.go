@@ -19,12 +19,12 @@ import (
 const viewBits = 0o055
 
 // maxStalledChecks limits how many checks in a row, one per checkInterval, a directory stays closed without a
-// deletion. Some copies are never deleted, such as those that the user has modified.
+// deletion. It applies when a deletion keeps failing.
 const maxStalledChecks = 15
 
 // An opening is a directory of the copy that is to gain viewBits.
 type opening struct {
-	// orphans are the copies that the source had lost when the directory opened there, and that still exist.
+	// orphans are the copies that the source had lost when the directory opened there, and that have yet to be deleted.
 	// Later deletions do not count, because those files were not private.
 	orphans []string
 	stalled int // the checks since one of them was deleted
@@ -86,8 +86,8 @@ func (c *trackedCopy) delayOpening(dir string, source disk.Access) disk.Access {
 	return source
 }
 
-// findOrphans returns the copies below a directory that the source no longer has. It skips private directories,
-// which wait for their own.
+// findOrphans returns the copies below a directory that are to be deleted. It skips private directories, which
+// wait for their own.
 func (c *trackedCopy) findOrphans(top string) (orphans []string) {
 	// The copy's store reports the directories that cannot be read.
 	_ = fs.WalkDir(c.receipts.Root().FS(), top, func(name string, entry fs.DirEntry, err error) error {
@@ -97,7 +97,7 @@ func (c *trackedCopy) findOrphans(top string) (orphans []string) {
 			if info, err := entry.Info(); err != nil || info.Mode()&viewBits == 0 {
 				return fs.SkipDir
 			}
-		case c.isOrphan(name):
+		case c.willDelete(name):
 			orphans = append(orphans, name)
 		}
 		return nil
@@ -107,10 +107,32 @@ func (c *trackedCopy) findOrphans(top string) (orphans []string) {
 
 // remaining returns those of the orphans that have yet to be deleted.
 func (c *trackedCopy) remaining(orphans []string) []string {
-	return slices.DeleteFunc(slices.Clone(orphans), func(name string) bool {
-		_, err := c.receipts.Lstat(name)
-		return err != nil || !c.isOrphan(name)
-	})
+	return slices.DeleteFunc(slices.Clone(orphans), func(name string) bool { return !c.willDelete(name) })
+}
+
+// willDelete reports whether a copy is an orphan that this run is going to delete. It reads no file, so it may
+// return true until both stores have read theirs.
+func (c *trackedCopy) willDelete(name string) bool {
+	if !c.isOrphan(name) || c.exclude.Match(name, false) || c.mounts.Lost(name) != "" {
+		return false
+	}
+	info, err := c.receipts.Lstat(name)
+	if err != nil {
+		return false
+	}
+	have, isIndexed := hooks.Of(c.Store).Indexed(name)
+	receipt := c.receipts.Get(name)
+	isModified := isIndexed && describes(&have.Entry, info) && !receipt.Covers(have.Entry.SHA256)
+	switch src := c.src.Load(); {
+	case isModified:
+		return false
+	case c.mirror != nil:
+		return receipt.Mirror == c.mirror.MarkOf(name)
+	case src != nil: // It deletes only the files of which it has a record.
+		original, isPublished := hooks.Of(src).Indexed(name)
+		return isPublished || original.IsDeleted
+	}
+	return true
 }
 
 // checkOpenings opens the directories whose deletions are complete or have stalled.

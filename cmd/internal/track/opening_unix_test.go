@@ -5,8 +5,10 @@ package track
 import (
 	"log/slog"
 	"os"
+	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
@@ -77,6 +79,54 @@ func TestHowLongADirectoryWaitsForItsDeletions(t *testing.T) {
 			defer func() { check.NoError(t, c.Close()) }()
 			c.mirrorDir("d")
 			row.events(t, c, src, dst)
+			check.Equal(t, "the directory is open", hosttest.Mode(dst+"/d") == "drwxr-xr-x", row.opens)
+		})
+	}
+}
+
+func TestADirectoryDoesNotWaitForCopiesThatStay(t *testing.T) {
+	t.Parallel()
+	long.Only(t)
+	edit := func(t *testing.T, _, dst string) { hosttest.WriteFile(t, dst+"/d/gone", "mine") }
+	for name, row := range map[string]struct {
+		first   string // the flags of the first run
+		between func(t *testing.T, src, dst string)
+		second  Mirror
+		exclude string
+		opens   bool
+	}{
+		"the copy goes":              {},
+		"the mirror's copy goes":     {first: "--mirror", second: Mirror{Prune: true}},
+		"modified":                   {between: edit, opens: true},
+		"modified in a mirror":       {first: "--mirror", between: edit, second: Mirror{Prune: true}, opens: true},
+		"excluded":                   {exclude: "gone", opens: true},
+		"the source has no record":   {first: "--read-only", second: Mirror{ReadOnly: true}, opens: true},
+		"a mirror has never seen it": {second: Mirror{Prune: true}, opens: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			src, dst := t.TempDir(), t.TempDir()
+			hosttest.WriteFiles(t, src, "d/gone", "d/kept")
+			hosttest.Chmod(t, src+"/d", 0o700)
+			first := clitest.Start(t, nil, append([]string{"track", src, dst, "--once"}, strings.Fields(row.first)...)...)
+			clitest.WantEnd(t, first, first.Exit(), 0)
+			if row.between != nil {
+				row.between(t, src, dst)
+			}
+			remove(t, src+"/d/gone")
+			hosttest.Chmod(t, src+"/d", 0o755)
+
+			m := row.second
+			m.Source = src
+			m.Dest = dst
+			if row.exclude != "" {
+				check.NoError(t, m.Exclude.Set(row.exclude))
+			}
+			c := check.Must(m.openCopy(slog.New(slog.DiscardHandler)))
+			defer func() { check.NoError(t, c.Close()) }()
+			store := check.Must(m.openSource(c))
+			defer func() { check.NoError(t, store.Close()) }()
+			check.Must(m.scan(t.Context(), store, c))
 			check.Equal(t, "the directory is open", hosttest.Mode(dst+"/d") == "drwxr-xr-x", row.opens)
 		})
 	}

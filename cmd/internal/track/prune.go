@@ -17,7 +17,6 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
 	"github.com/zyremesh/go-zyre/internal/files/mirror"
@@ -37,9 +36,7 @@ type pruner struct {
 	isDue   atomic.Bool  // directories may have been removed, or a copy has arrived
 	deleted atomic.Int64 // files and links
 
-	// These are set before the first call of prune.
-	src    *dirstore.Store
-	events *transfer.Queue
+	events *transfer.Queue // set before the first call of prune
 
 	// Only one goroutine at a time may call prune, and use its results.
 	err      error
@@ -72,7 +69,7 @@ func (p *pruner) diskOf(name string) string {
 }
 
 func (p *pruner) isUnpublished(name string) bool {
-	_, isPublished := hooks.Of(p.src).Indexed(name)
+	_, isPublished := hooks.Of(p.dst.src.Load()).Indexed(name)
 	return !isPublished
 }
 
@@ -105,7 +102,7 @@ func (p *pruner) deleting(_ context.Context, name string, remove func() error) e
 }
 
 func (p *pruner) digestOf(name string) string {
-	if f, isPublished := hooks.Of(p.src).Indexed(name); isPublished {
+	if f, isPublished := hooks.Of(p.dst.src.Load()).Indexed(name); isPublished {
 		return f.Entry.SHA256.String()
 	}
 	return ""
@@ -146,7 +143,7 @@ func (p *pruner) follow(ctx context.Context) {
 	var revision uint64
 	problem := ""
 	for clock.Sleep(ctx, min(max(checkInterval, busyPauseFactor*p.planTime), maxPrunePause)) == nil {
-		if now := hooks.Of(p.src).Status().Revision; p.isDue.Swap(false) || now != revision {
+		if now := hooks.Of(p.dst.src.Load()).Status().Revision; p.isDue.Swap(false) || now != revision {
 			revision = now
 			p.prune(ctx)
 		}

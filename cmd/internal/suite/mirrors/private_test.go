@@ -25,6 +25,8 @@ func TestAPrivateDirectoryLosesItsFilesBeforeItOpens(t *testing.T) {
 		isEdited     bool // The user has modified the copy of the secret, so it stays, and the directory still opens.
 	}{
 		{command: "track src dst", keepsRunning: true},
+		{command: "track src dst", keepsRunning: true, isRestarted: true},
+		{command: "track src dst --read-only", keepsRunning: true},
 		{command: "track src dst --once"},
 		{command: "track src dst --mirror", keepsRunning: true},
 		{command: "track src dst --mirror --once"},

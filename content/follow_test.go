@@ -2,8 +2,10 @@ package content
 
 import (
 	"context"
+	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
 	"github.com/zyremesh/go-zyre/internal/hooks"
@@ -23,6 +25,17 @@ func TestAMissingFileCausesARecheck(t *testing.T) {
 	for name, notice := range map[string]func(*inbox){
 		"listed by a mirror":   func(b *inbox) { b.noteListed("f") },
 		"needed by a roll-out": func(b *inbox) { b.requestAgain(canceled, "f") },
+		"listed while a mirror deletes it": func(b *inbox) {
+			check.NoError(t, receipts.Put(fileguard.Receipt{Name: "deleted", Sender: "ann", SHA256: strings.Repeat("ab", 32)}))
+			b.noteListed("deleted")
+			check.Equal(t, "the rechecks for a copy that the mirror has not deleted", len(b.rights.c.recheck), 0)
+			b.rights.c.gate.isSet = make(chan struct{})
+			b.rights.c.gate.set(nil, nil)
+			unlock, _, err := b.lock(t.Context(), "deleted", filemq.SHA256{})
+			check.NoError(t, err)
+			defer unlock(false)
+			b.noteListed("deleted")
+		},
 	} {
 		c := &Content{ctx: t.Context(), senders: &senders{Receipts: receipts}, recheck: make(chan struct{}, 1)}
 		hooks.Of(&c.opt).HasGate = true

@@ -128,7 +128,7 @@ func (c *Content) shutDown(ctx context.Context) error {
 	if c.in != nil {
 		err = errors.Join(err, c.in.Close())
 	}
-	err = errors.Join(err, c.outbox.close())
+	err = errors.Join(err, c.outbox.close(c.log))
 	if c.senders != nil {
 		err = errors.Join(err, c.senders.Close(), c.adoptions.close())
 	}

@@ -27,6 +27,13 @@ func OpenOutbox(c *Content, hold func(ended func(filemq.SHA256)) func(filemq.SHA
 	return err
 }
 
+// BreakTempOutbox makes the removal of the temporary outbox fail.
+func BreakTempOutbox(c *Content) {
+	c.outbox.mu.Lock()
+	defer c.outbox.mu.Unlock()
+	c.outbox.temp += "/."
+}
+
 // InboxForOffer returns the store that an offered file of a peer goes to.
 func InboxForOffer(c *Content, p zyre.Peer, name string) filemq.Store {
 	in := c.inboxOf(c.rightsOf(&p))

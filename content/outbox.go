@@ -2,15 +2,14 @@ package content
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io/fs"
+	"log/slog"
 	"sync"
 	"sync/atomic"
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
-	"github.com/zyremesh/go-zyre/internal/disk/tempdir"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
@@ -89,7 +88,7 @@ func (o *outbox) status() hooks.StoreStatus {
 	return hooks.StoreStatus{IsIdle: true}
 }
 
-func (o *outbox) close() error {
+func (o *outbox) close(log *slog.Logger) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	var err error
@@ -97,7 +96,7 @@ func (o *outbox) close() error {
 		err = o.store.Close()
 	}
 	if o.temp != "" {
-		err = errors.Join(err, tempdir.Remove(o.temp))
+		removeTempOutbox(o.temp, log)
 	}
 	return err
 }

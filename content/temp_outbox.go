@@ -44,3 +44,11 @@ func makeTempOutbox(log *slog.Logger) (string, error) {
 	}
 	return tempdir.Make("", tempOutboxPrefix)
 }
+
+// removeTempOutbox removes the directory once its store is closed. A failure is not an error, because the directory
+// then looks abandoned: a program that is starting may have opened it, and removes it too.
+func removeTempOutbox(dir string, log *slog.Logger) {
+	if err := tempdir.Remove(dir); err != nil {
+		log.Info("cannot remove the temporary directory, so it is left to the next program", "folder", dir, "error", err)
+	}
+}

@@ -56,6 +56,21 @@ func TestDirectoriesOfKilledProcessesAreRemoved(t *testing.T) {
 	}
 }
 
+// The removal fails if a starting program has taken the directory for that of a killed one.
+func TestCloseSucceedsIfTheTemporaryDirectoryRemains(t *testing.T) {
+	temp := t.TempDir()
+	t.Setenv("TMPDIR", temp)
+	t.Setenv("TMP", temp) // for Windows
+	m := &mesh{t: t}
+	alice := m.attach(m.node("alice"), content.Options{})
+	alice.must(alice.Publish(file(t, "x"), "x"))
+	content.BreakTempOutbox(alice.Content)
+	alice.must(alice.Close(t.Context()))
+	if left, _ := filepath.Glob(filepath.Join(temp, "zyre-outbox-*")); len(left) != 1 {
+		t.Errorf("the directories are %v, want one", left)
+	}
+}
+
 func TestPublishingWithoutATemporaryDirectory(t *testing.T) {
 	m := &mesh{t: t}
 	alice := m.attach(m.node("alice"), content.Options{})

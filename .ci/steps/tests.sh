@@ -31,6 +31,7 @@ need_test_tools() {
 	need dbus-daemon dbus-daemon || true
 	need ip iproute2 || true
 	need lsof lsof || true
+	need strace strace || true
 	need unzip unzip || true
 	need bsdtar libarchive-tools || true
 	need mount.exfat-fuse exfat-fuse || true

@@ -25,5 +25,5 @@
 // changed, or either end has restarted. A private directory must lose its deleted files before it opens.
 //
 // A seed fixes the choices, but not the timing of the processes, so a failure may need -count to appear again.
-// The flags -seed and -seeds select the runs, and -program tests another build.
+// The flags -seed and -seeds select the runs, -program tests another build, and -slow simulates a slow disk.
 package mirrors

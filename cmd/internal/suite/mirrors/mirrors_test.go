@@ -33,6 +33,7 @@ var (
 	seedCount   = flag.Uint64("seeds", 0, "the number of seeds to run (default 4, or 16 in a long run)")
 	onlyArchive = flag.Bool("archive", false, "use --archive for every seed, instead of every other")
 	program     = flag.String("program", "", "the absolute path of the program to test (default: this source)")
+	slowRule    = flag.String("slow", "", "delay flushes by this rule of strace, such as delay_exit=1s:when=2+5")
 	timeout     = flag.Duration("wait", clitest.Timeout, "how long a command may take")
 )
 

@@ -49,6 +49,8 @@ func (w *world) start(args ...string) *process {
 	p.Stderr = transcriber{&w.steps, args[0], func() {}}
 	if w.prepare != nil {
 		w.prepare(cmd)
+	} else if *slowRule != "" {
+		slowDown(cmd, *slowRule)
 	}
 	check.NoError(w.t, p.Start())
 	go func() {

@@ -1,0 +1,66 @@
+//go:build long && unix
+
+package mirrors
+
+import (
+	"math/rand/v2"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+)
+
+// slowDown makes strace delay a command's flushes. rule is in the syntax of its option inject, and options are
+// further ones. The command keeps its process ID, so that it can be killed.
+func slowDown(cmd *exec.Cmd, rule string, options ...string) {
+	const calls = "fsync,fdatasync,syncfs"
+	tracer := []string{"strace", "-D", "-f", "--seccomp-bpf", "-qq", "-o", "/dev/null", "-e", "trace=" + calls, "-e", "inject=" + calls + ":" + rule}
+	cmd.Args = slices.Concat(tracer, options, cmd.Args)
+	cmd.Path, cmd.Err = exec.LookPath("strace")
+}
+
+// A deletion is visible before its flush has ended, and the source may have the file again by then.
+func TestAFileReturnsWhileASlowDiskDeletesItsCopy(t *testing.T) {
+	t.Parallel()
+	const rule = "delay_exit=2500ms" // longer than a sender needs to notice a file
+	probe := exec.Command("true")
+	if slowDown(probe, rule); probe.Run() != nil {
+		t.Skip("needs strace")
+	}
+	for _, command := range []string{"track src dst", "track src dst --mirror", "publish src --mirror --stay"} {
+		t.Run(command, func(t *testing.T) {
+			t.Parallel()
+			args := strings.Fields(command)
+			w := newWorld(t, 2, func(*rand.Rand) settings { return settings{isTrack: args[0] == "track"} })
+			defer func() { t.Logf("steps:\n%s", &w.steps) }()
+			file, copied := node{w.newLabel(), 0o644}, filepath.Join(w.destDir, "d/returns")
+			w.put(anchor, node{w.newLabel(), 0o644})
+			w.put("d", node{directory, 0o755})
+			w.put("d/kept", node{w.newLabel(), 0o644})
+			w.put("d/returns", file)
+			once := slices.Concat(args, []string{"--once"})
+			if !w.isTrack {
+				w.startReceiver()
+				args = clitest.OnLoopback(w.port, args...)
+				once = slices.Concat(args, []string{"--stay=false", "--expect=r"})
+			}
+			w.await(w.start(once...), nil)
+			hosttest.AwaitFile(t, copied, file.content)
+			w.killReceiver()
+
+			w.remove("d/returns")
+			w.prepare = func(cmd *exec.Cmd) { slowDown(cmd, rule, "-P", filepath.Dir(copied)) }
+			if !w.isTrack {
+				w.startReceiver()
+			}
+			w.start(args...)
+			hosttest.AwaitFile(t, copied, hosttest.Gone)
+			w.save("d/returns", file)
+			hosttest.AwaitFile(t, copied, file.content)
+		})
+	}
+}

@@ -2,6 +2,8 @@ package content
 
 import (
 	"context"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -10,6 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 func TestAMissingFileCausesARecheck(t *testing.T) {
@@ -28,12 +31,15 @@ func TestAMissingFileCausesARecheck(t *testing.T) {
 		"listed while a mirror deletes it": func(b *inbox) {
 			check.NoError(t, receipts.Put(fileguard.Receipt{Name: "deleted", Sender: "ann", SHA256: strings.Repeat("ab", 32)}))
 			b.noteListed("deleted")
-			check.Equal(t, "the rechecks for a copy that the mirror has not deleted", len(b.rights.c.recheck), 0)
+			hosttest.WriteFiles(t, dir, "deleted")
 			b.rights.c.gate.isSet = make(chan struct{})
 			b.rights.c.gate.set(nil, nil)
 			unlock, _, err := b.lock(t.Context(), "deleted", filemq.SHA256{})
 			check.NoError(t, err)
 			defer unlock(false)
+			b.noteListed("deleted")
+			check.Equal(t, "the rechecks before the mirror has deleted it", len(b.rights.c.recheck), 0)
+			check.NoError(t, os.Remove(filepath.Join(dir, "deleted")))
 			b.noteListed("deleted")
 		},
 	} {

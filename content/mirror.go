@@ -87,8 +87,8 @@ func (b *inbox) deleting(ctx context.Context, name string, remove func() error) 
 
 // noteListed handles the sender's belief that the inbox has a file. A mirror may have deleted it since it subscribed.
 func (b *inbox) noteListed(name string) {
-	// A deletion removes the receipt only after a flush, which can take seconds.
-	if b.mirror != nil && (b.pendingDeletion(name) != nil || b.isFree(name)) {
+	isBeingFlushed := b.pendingDeletion(name) != nil && b.senders.Missing(name) // Its receipt remains until then.
+	if b.mirror != nil && (isBeingFlushed || b.isFree(name)) {
 		b.rights.isStale.Store(true)
 		b.rights.c.recheckSoon()
 	}

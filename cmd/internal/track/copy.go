@@ -201,8 +201,10 @@ func (c *trackedCopy) isOrphan(name string) bool {
 	if r := c.receipts.Get(name); r.Digest().IsZero() {
 		return false
 	}
-	_, err := c.sourceInfo(name)
-	return errors.Is(err, fs.ErrNotExist)
+	info, err := c.sourceInfo(name)
+	// Only --mirror keeps the copy of a file that has become something that is not copied, such as a pipe.
+	isSkipped := err == nil && !info.IsDir() && !c.isFile(info.Mode()) && c.pruner == nil
+	return isSkipped || errors.Is(err, fs.ErrNotExist)
 }
 
 // Delete implements filemq.Store.

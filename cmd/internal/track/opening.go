@@ -4,6 +4,7 @@ import (
 	"io/fs"
 	"maps"
 	"os"
+	"path"
 	"path/filepath"
 	"slices"
 	"sync"
@@ -110,29 +111,47 @@ func (c *trackedCopy) remaining(orphans []string) []string {
 	return slices.DeleteFunc(slices.Clone(orphans), func(name string) bool { return !c.willDelete(name) })
 }
 
-// willDelete reports whether a copy is an orphan that this run is going to delete. It reads no file, so it may
-// return true until both stores have read theirs.
+// willDelete reports whether this run is going to delete a copy. It reads no file, so it may return true until
+// both stores have read theirs.
 func (c *trackedCopy) willDelete(name string) bool {
-	if !c.isOrphan(name) || c.exclude.Match(name, false) || c.mounts.Lost(name) != "" {
+	isDisplaced := c.isDisplaced(name)
+	if !isDisplaced && !c.isOrphan(name) {
 		return false
 	}
-	info, err := c.receipts.Lstat(name)
-	if err != nil {
-		return false
-	}
-	have, isIndexed := hooks.Of(c.Store).Indexed(name)
-	receipt := c.receipts.Get(name)
-	isModified := isIndexed && describes(&have.Entry, info) && !receipt.Covers(have.Entry.SHA256)
 	switch src := c.src.Load(); {
-	case isModified:
+	case !c.isUnmodified(name) || c.exclude.Match(name, false) || c.mounts.Lost(name) != "":
 		return false
-	case c.mirror != nil:
-		return receipt.Mirror == c.mirror.MarkOf(name)
+	case isDisplaced:
+		return c.pruner == nil || c.pruner.mayClear([]string{name})
+	case c.pruner != nil:
+		return c.receipts.Get(name).Mirror == c.mirror.MarkOf(name)
 	case src != nil: // It deletes only the files of which it has a record.
 		original, isPublished := hooks.Of(src).Indexed(name)
 		return isPublished || original.IsDeleted
 	}
 	return true
+}
+
+// isDisplaced reports whether the source has a directory in place of a file, or a file in place of one of its parents.
+func (c *trackedCopy) isDisplaced(name string) bool {
+	for at := name; at != "."; at = path.Dir(at) {
+		if info, err := c.sourceInfo(at); err == nil {
+			isOtherKind := (at == name && info.IsDir()) || (at != name && c.isFile(info.Mode()))
+			return isOtherKind && !c.exclude.Match(at, info.IsDir())
+		}
+	}
+	return false
+}
+
+// isUnmodified reports whether a name is that of a copy in which the store has found no change.
+func (c *trackedCopy) isUnmodified(name string) bool {
+	receipt := c.receipts.Get(name)
+	info, err := c.receipts.Lstat(name)
+	if err != nil || !c.isFile(info.Mode()) || receipt.Digest().IsZero() {
+		return false
+	}
+	have, isIndexed := hooks.Of(c.Store).Indexed(name)
+	return !isIndexed || !describes(&have.Entry, info) || receipt.Covers(have.Entry.SHA256)
 }
 
 // checkOpenings opens the directories whose deletions are complete or have stalled.

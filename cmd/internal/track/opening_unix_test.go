@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"golang.org/x/sys/unix"
+
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/internal/testing/check"
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
@@ -87,33 +89,48 @@ func TestHowLongADirectoryWaitsForItsDeletions(t *testing.T) {
 func TestADirectoryDoesNotWaitForCopiesThatStay(t *testing.T) {
 	t.Parallel()
 	long.Only(t)
-	edit := func(t *testing.T, _, dst string) { hosttest.WriteFile(t, dst+"/d/gone", "mine") }
+	edit := func(t *testing.T, _, dst string) { hosttest.WriteFile(t, dst+"/d/sub/gone", "mine") }
+	linkInSource := func(t *testing.T, src, _ string) { hosttest.Symlink(t, "../kept", src+"/d/sub/gone") }
+	linkInCopy := func(t *testing.T, _, dst string) {
+		remove(t, dst+"/d/sub/gone")
+		hosttest.Symlink(t, "../kept", dst+"/d/sub/gone")
+	}
+	pipe := func(t *testing.T, src, _ string) { check.NoError(t, unix.Mkfifo(src+"/d/sub/gone", 0o600)) }
+	displace := func(t *testing.T, src, _ string) {
+		remove(t, src+"/d/sub")
+		hosttest.WriteFiles(t, src, "d/sub")
+	}
 	for name, row := range map[string]struct {
-		first   string // the flags of the first run
-		between func(t *testing.T, src, dst string)
+		first   string                              // the flags of the first run
+		after   func(t *testing.T, src, dst string) // what follows the deletion
 		second  Mirror
 		exclude string
 		opens   bool
 	}{
-		"the copy goes":              {},
-		"the mirror's copy goes":     {first: "--mirror", second: Mirror{Prune: true}},
-		"modified":                   {between: edit, opens: true},
-		"modified in a mirror":       {first: "--mirror", between: edit, second: Mirror{Prune: true}, opens: true},
-		"excluded":                   {exclude: "gone", opens: true},
-		"the source has no record":   {first: "--read-only", second: Mirror{ReadOnly: true}, opens: true},
-		"a mirror has never seen it": {second: Mirror{Prune: true}, opens: true},
+		"the copy goes":                  {},
+		"a mirror's copy goes":           {first: "--mirror", second: Mirror{Prune: true}},
+		"a skipped link replaces it":     {after: linkInSource},
+		"displaced without a record":     {first: "--read-only", after: displace, second: Mirror{ReadOnly: true}},
+		"displaced in a new mirror":      {after: displace, second: Mirror{Prune: true}},
+		"modified":                       {after: edit, opens: true},
+		"modified in a mirror":           {first: "--mirror", after: edit, second: Mirror{Prune: true}, opens: true},
+		"the user's link replaces it":    {after: linkInCopy, opens: true},
+		"a pipe replaces it in a mirror": {first: "--mirror", after: pipe, second: Mirror{Prune: true}, opens: true},
+		"excluded":                       {exclude: "gone", opens: true},
+		"the source has no record":       {first: "--read-only", second: Mirror{ReadOnly: true}, opens: true},
+		"a mirror has never seen it":     {second: Mirror{Prune: true}, opens: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			src, dst := t.TempDir(), t.TempDir()
-			hosttest.WriteFiles(t, src, "d/gone", "d/kept")
+			hosttest.WriteFiles(t, src, "d/sub/gone", "d/kept")
 			hosttest.Chmod(t, src+"/d", 0o700)
 			first := clitest.Start(t, nil, append([]string{"track", src, dst, "--once"}, strings.Fields(row.first)...)...)
 			clitest.WantEnd(t, first, first.Exit(), 0)
-			if row.between != nil {
-				row.between(t, src, dst)
+			remove(t, src+"/d/sub/gone")
+			if row.after != nil {
+				row.after(t, src, dst)
 			}
-			remove(t, src+"/d/gone")
 			hosttest.Chmod(t, src+"/d", 0o755)
 
 			m := row.second

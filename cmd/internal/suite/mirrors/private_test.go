@@ -23,11 +23,13 @@ func TestAPrivateDirectoryLosesItsFilesBeforeItOpens(t *testing.T) {
 		keepsRunning bool
 		isRestarted  bool // It is not running while the source changes.
 		isEdited     bool // The user has modified the copy of the secret, so it stays, and the directory still opens.
+		isLinked     bool // A link, which is not copied, replaces the secret.
 	}{
 		{command: "track src dst", keepsRunning: true},
 		{command: "track src dst", keepsRunning: true, isRestarted: true},
 		{command: "track src dst --read-only", keepsRunning: true},
 		{command: "track src dst --once"},
+		{command: "track src dst --once", isLinked: true},
 		{command: "track src dst --mirror", keepsRunning: true},
 		{command: "track src dst --mirror --once"},
 		{command: "track src dst --mirror --once", isEdited: true},
@@ -71,6 +73,9 @@ func TestAPrivateDirectoryLosesItsFilesBeforeItOpens(t *testing.T) {
 
 			w.remove(secrets[0])
 			w.remove(secrets[1])
+			if c.isLinked {
+				w.put(secrets[0], linkTo("kept"))
+			}
 			w.save("d/edited", node{w.newLabel(), 0o644})
 			w.chmod("d", 0o755)
 			hosttest.Chmod(t, filepath.Join(w.home, "other/src/d"), 0o755)

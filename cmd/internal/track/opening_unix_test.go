@@ -117,6 +117,7 @@ func TestADirectoryDoesNotWaitForCopiesThatStay(t *testing.T) {
 		"the user's link replaces it":    {after: linkInCopy, opens: true},
 		"a pipe replaces it in a mirror": {first: "--mirror", after: pipe, second: Mirror{Prune: true}, opens: true},
 		"excluded":                       {exclude: "gone", opens: true},
+		"excluded from a mirror":         {first: "--mirror", second: Mirror{Prune: true}, exclude: "gone", opens: true},
 		"the source has no record":       {first: "--read-only", second: Mirror{ReadOnly: true}, opens: true},
 		"a mirror has never seen it":     {second: Mirror{Prune: true}, opens: true},
 	} {

@@ -55,8 +55,9 @@ func (b *buffer) state() (last uint64, isFull bool) {
 	return b.last, b.end >= b.limit
 }
 
-// release removes the lines up to delivered, and makes room for those up to arrived.
-func (b *buffer) release(delivered, arrived uint64) {
+// release removes the lines up to delivered, and makes room for those up to arrived. seen is the last line
+// that the poll has taken into account.
+func (b *buffer) release(delivered, arrived, seen uint64) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	count, unconfirmed := b.after(delivered)
@@ -65,6 +66,9 @@ func (b *buffer) release(delivered, arrived uint64) {
 	_, unsent := b.after(arrived)
 	b.limit = min(unsent+maxUnsent, unconfirmed+maxUnconfirmed)
 	clock.Wake(b.released)
+	if delivered >= seen && len(b.lines) > 0 { // They came during the poll, so add has not signaled them.
+		clock.Wake(b.needsPoll)
+	}
 }
 
 // after finds the first held line after a sequence number. The caller must hold mu.

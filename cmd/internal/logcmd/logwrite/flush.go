@@ -135,7 +135,7 @@ func (d *delivery) poll(ctx context.Context, input inputState) (isComplete bool,
 	if d.holdsLines {
 		hooks.Of(d.reporter).Hold(d.delivered)
 	}
-	d.buffer.release(d.delivered, next.arrived)
+	d.buffer.release(d.delivered, next.arrived, s.last)
 	d.noteDecision(s, &next)
 	d.serveLate(ctx, p.Oldest, isSearchOver && next.arrived >= d.delivered)
 	switch {

@@ -15,30 +15,32 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
+var openingCases = []struct {
+	command      string
+	keepsRunning bool
+	isRestarted  bool // It is not running while the source changes.
+	isEdited     bool // The user has modified the copy of the secret, so it stays, and the directory still opens.
+	isLinked     bool // A link, which is not copied, replaces the secret.
+}{
+	{command: "track src dst", keepsRunning: true},
+	{command: "track src dst", keepsRunning: true, isRestarted: true},
+	{command: "track src dst --read-only", keepsRunning: true},
+	{command: "track src dst --once"},
+	{command: "track src dst --once", isLinked: true},
+	{command: "track src dst --mirror", keepsRunning: true},
+	{command: "track src dst --mirror --once"},
+	{command: "track src dst --mirror --once", isEdited: true},
+	{command: "publish src --stay --force", keepsRunning: true},
+	{command: "publish src/ other/src/ --stay --force", keepsRunning: true},
+	{command: "publish src --mirror --stay", keepsRunning: true},
+	{command: "publish src --mirror --stay", keepsRunning: true, isRestarted: true},
+	{command: "publish src --mirror --expect r"},
+}
+
 // Each command that copies modes and deletions must apply them in the order that keeps a deleted secret private.
 func TestAPrivateDirectoryLosesItsFilesBeforeItOpens(t *testing.T) {
 	t.Parallel()
-	for _, c := range []struct {
-		command      string
-		keepsRunning bool
-		isRestarted  bool // It is not running while the source changes.
-		isEdited     bool // The user has modified the copy of the secret, so it stays, and the directory still opens.
-		isLinked     bool // A link, which is not copied, replaces the secret.
-	}{
-		{command: "track src dst", keepsRunning: true},
-		{command: "track src dst", keepsRunning: true, isRestarted: true},
-		{command: "track src dst --read-only", keepsRunning: true},
-		{command: "track src dst --once"},
-		{command: "track src dst --once", isLinked: true},
-		{command: "track src dst --mirror", keepsRunning: true},
-		{command: "track src dst --mirror --once"},
-		{command: "track src dst --mirror --once", isEdited: true},
-		{command: "publish src --stay --force", keepsRunning: true},
-		{command: "publish src/ other/src/ --stay --force", keepsRunning: true},
-		{command: "publish src --mirror --stay", keepsRunning: true},
-		{command: "publish src --mirror --stay", keepsRunning: true, isRestarted: true},
-		{command: "publish src --mirror --expect r"},
-	} {
+	for _, c := range openingCases {
 		t.Run(c.command, func(t *testing.T) {
 			t.Parallel()
 			args := strings.Fields(c.command)

@@ -11,6 +11,7 @@ import (
 	"os"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
@@ -29,6 +30,9 @@ const (
 	maxBuffer     = 64 << 10 // maximum size of a write buffer that is reused
 	maxZeroedFile = 32 << 20 // maximum size of a file that is searched for entries if its first line is lost
 )
+
+// refillTime is how long a file must stay empty before it is rewritten, because cp empties a file before it writes.
+const refillTime = 100 * time.Millisecond
 
 // handle is the subset of *os.File that is used once the file is open.
 type handle interface {
@@ -232,6 +236,10 @@ func (s *file) append(w *member.Write) error {
 // rewrite atomically replaces the file's content. After an error, the old content is intact.
 func (s *file) rewrite(w *member.Write) error {
 	info, err := os.Stat(s.path)
+	if isEmptied := err == nil && info.Size() == 0 && s.size > 0; isEmptied {
+		time.Sleep(refillTime)
+		info, err = os.Stat(s.path)
+	}
 	exists := err == nil
 	isReplaced := exists && disk.StoreMoved(s.path, s.info)
 	isOverwritten := exists && !isReplaced && info.Size() > 0 && s.seal.isBroken(s.f)

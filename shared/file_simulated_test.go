@@ -247,6 +247,28 @@ func TestAFileThatIsOverwrittenStays(t *testing.T) {
 	}
 }
 
+func TestAFileThatIsBeingOverwrittenStays(t *testing.T) {
+	simulate(t, func(s *scene) {
+		h := s.host("ann", 0)
+		m := s.keep(h)
+		s.set(m, "first", "v")
+		copying := check.Must(os.Create(fileOf(h)))
+		copied := make(chan error, 1)
+		time.AfterFunc(refillTime/2, func() {
+			_, err := copying.WriteString("backup")
+			copied <- errors.Join(err, copying.Close())
+		})
+		if err := m.Set(s.Context(), "second", nil); !errors.Is(err, ErrNotSaved) {
+			s.Errorf("Set returns %v", err)
+		}
+		s.must(<-copied)
+		if text, _ := os.ReadFile(fileOf(h)); string(text) != "backup" {
+			s.Errorf("the user's file has %q", text)
+		}
+		s.must(os.Remove(fileOf(h)))
+	})
+}
+
 func TestAFileThatIsEmptiedDuringAWrite(t *testing.T) {
 	simulate(t, func(s *scene) {
 		h := s.host("ann", 0)

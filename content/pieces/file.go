@@ -100,7 +100,9 @@ func (f *file) open() error {
 	if size < 1 || size > swarm.MaxSize {
 		return errors.Join(errSize, c.Close())
 	}
-	f.layout = swarm.LayoutOf(size)
+	if layout := swarm.LayoutOf(size); layout != f.layout { // During a download, connections already read it without mu.
+		f.layout = layout
+	}
 	f.content = c
 	f.closer = c
 	f.publishes = publishes

@@ -132,13 +132,18 @@ func (b *inbox) forget(ctx context.Context, o fileguard.Obstacles) error {
 		hooks.Of(b.Store).ReleaseDir(b.asOwner(ctx), dir)
 	}
 	var freed []fileguard.Receipt
+	var copies []string
 	for _, name := range slices.Concat(o.Files, o.Local) {
 		if b.senders.Get(name).Sender != "" {
-			b.notifyDeleted(name)
+			copies = append(copies, name)
 		}
 		freed = append(freed, fileguard.Receipt{Name: name})
 	}
-	return b.senders.Put(freed...)
+	err := b.senders.Put(freed...)
+	for _, name := range copies {
+		b.notifyDeleted(name)
+	}
+	return err
 }
 
 // moveAside moves a local file or directory to asideDir, and returns once it would be found there after a power cut.

@@ -115,6 +115,7 @@ func (b *inbox) removeObstacle(ctx context.Context, file string) error {
 	return nil
 }
 
+// notifyDeleted reports a deletion. The receipt must be gone, or the file counts as delivered again.
 func (b *inbox) notifyDeleted(name string) {
 	b.notify(filemq.Event{Kind: filemq.Deleted, Path: "/" + name, Entry: filemq.Entry{Deleted: true}})
 }

@@ -37,3 +37,21 @@ func TestAReturnedFileIsInstalledAgainOnlyAfterAnotherInstall(t *testing.T) {
 		check.Equal(t, steps, started, want)
 	}
 }
+
+// inboxWith is a flatInbox that has a receipt for one version.
+type inboxWith struct {
+	flatInbox
+	file File
+}
+
+func (in inboxWith) Present(File) Delivery { return Delivery{File: in.file} }
+
+func TestALateDeletionLeavesTheJobOfTheNextVersion(t *testing.T) {
+	old, next := parseGroupFile("fw@1"), parseGroupFile("fw@2")
+	for delivered, hasJob := range map[File]bool{old: false, next: true} {
+		e := NewQueue(inboxWith{file: next}, true)
+		e.Delivered(delivered, Sender{})
+		e.Retracted(File{Name: "fw"})
+		check.Equal(t, "there is a job", e.Next() != nil, hasJob)
+	}
+}

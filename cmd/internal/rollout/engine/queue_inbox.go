@@ -61,9 +61,13 @@ func (e *Queue) isRedelivered(j *Job, from Sender) bool {
 
 // Retracted records that a publisher has deleted a file from the inbox.
 func (e *Queue) Retracted(f File) {
+	j := e.jobs[e.inbox.Path(f)]
+	if j != nil && j.File.SHA256 == e.inbox.Present(f).File.SHA256 {
+		return // The delivery of another sender has overtaken this event.
+	}
 	e.Progressed(f)
 	e.dropRecord(f)
-	if j := e.jobs[e.inbox.Path(f)]; j != nil {
+	if j != nil {
 		e.keepResult(j.entry())
 	}
 }

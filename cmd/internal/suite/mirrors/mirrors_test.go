@@ -281,9 +281,7 @@ func (w *world) runAndKill() {
 	case victim == "receiver" && !w.isTrack:
 		w.killReceiver()
 		w.startReceiver()
-		w.isInterrupted = true
 		w.checkExit(sender, w.wanted(), "", isBlocked)
-		w.isInterrupted = false
 		w.changeSource()
 	case victim == "sender" && !w.isTrack:
 		sender.kill()

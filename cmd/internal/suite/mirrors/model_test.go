@@ -77,12 +77,10 @@ type model struct {
 	dest    map[string]entry
 	offered map[string][]string // by name, the contents that a running command could see since its last success
 	records map[string][]string // by name, the contents that the command may have recorded as written by itself
-
-	isInterrupted bool // the receiver was killed during this run, perhaps between deleting a copy and its record
 }
 
 func newModel(s settings) *model {
-	return &model{settings: s, source: tree{}, dest: map[string]entry{}, offered: map[string][]string{}, records: map[string][]string{}}
+	return &model{s, tree{}, map[string]entry{}, map[string][]string{}, map[string][]string{}}
 }
 
 // offer notes that a command can see the source as it is now.
@@ -214,7 +212,7 @@ func (m *model) succeeded(before map[string]entry) {
 	}
 	clear(m.offered)
 	for name, e := range before {
-		if _, exists := m.dest[name]; !exists && e.owner == command && !m.isInterrupted {
+		if _, exists := m.dest[name]; !exists && e.owner == command {
 			delete(m.records, name)
 		}
 	}

@@ -98,17 +98,26 @@ func TestAChangeOfModeAloneIsLimited(t *testing.T) {
 	hosttest.WantModes(t, dir, map[string]string{"all": "-rwxr-x---", "none": "-rw-------"})
 }
 
-func TestModesReachATouchedFileBeforeTheScannerDoes(t *testing.T) {
+// openWithOldFiles delivers files with the content "old" to a store whose scanner reads no later change.
+func openWithOldFiles(t *testing.T, names ...string) (*Store, string) {
 	withUmask(t, 0o022)
 	dir := t.TempDir()
 	cfg := preserving(dir)
 	cfg.Quiet = time.Hour
 	s := open(t, cfg)
-	for name, text := range map[string]string{"touched": "old", "edited": "new"} {
+	for _, name := range names {
 		e := announced(name, []byte("old"))
 		p := check.Must(s.Create(t.Context(), e))
 		check.Must(p.WriteAt([]byte("old"), 0))
 		check.Must(p.Commit(t.Context(), e))
+	}
+	return s, dir
+}
+
+func TestModesReachATouchedFileBeforeTheScannerDoes(t *testing.T) {
+	s, dir := openWithOldFiles(t, "touched", "edited")
+	for name, text := range map[string]string{"touched": "old", "edited": "new"} {
+		e := announced(name, []byte("old"))
 		hosttest.WriteFile(t, filepath.Join(dir, name), text)
 		hosttest.Chmod(t, filepath.Join(dir, name), 0o644)
 		check.NoError(t, os.Chtimes(filepath.Join(dir, name), time.Time{}, time.Now().Add(time.Second)))
@@ -119,17 +128,10 @@ func TestModesReachATouchedFileBeforeTheScannerDoes(t *testing.T) {
 }
 
 func TestAnEditThatKeepsSizeAndTimeGainsNoPermissions(t *testing.T) {
-	withUmask(t, 0o022)
-	dir := t.TempDir()
-	cfg := preserving(dir)
-	cfg.Quiet = time.Hour
-	s := open(t, cfg)
+	s, dir := openWithOldFiles(t, "rewritten", "edited")
 	for name, text := range map[string]string{"rewritten": "old", "edited": "new"} {
 		path := filepath.Join(dir, name)
 		e := announced(name, []byte("old"))
-		p := check.Must(s.Create(t.Context(), e))
-		check.Must(p.WriteAt([]byte("old"), 0))
-		check.Must(p.Commit(t.Context(), e))
 		before := check.Must(os.Stat(path))
 		hosttest.WriteFile(t, path, text)
 		hosttest.Chmod(t, path, 0o600)

@@ -76,6 +76,24 @@ func TestStoredLogOpens(t *testing.T) {
 	})
 }
 
+// The collector was killed while its last lines were only in the spool.
+func TestStoredSpoolIsReplayed(t *testing.T) {
+	t.Parallel()
+	const spool = "spool/mesh.db-spool"
+	eachSampleWith(t, spool, func(s *sample) {
+		s.unpack("spool")
+		query := func() string { return s.run("", "log", "query", "--db", s.path("spool/mesh.db")) }
+		s.check(os.Rename(s.path(spool), s.path("aside")))
+		if committed := query(); !strings.Contains(committed, "pump started") || strings.Contains(committed, "valve") {
+			s.Fatalf("without its spool, the log must have only the first line:\n%s", committed)
+		}
+		s.check(os.Rename(s.path("aside"), s.path(spool)))
+		for range 2 { // The second query must not store the lines again.
+			s.wantSame(s.objects(query(), "LOG"), s.printed("spool", "LOG"))
+		}
+	})
+}
+
 func TestStoredMapOpens(t *testing.T) {
 	t.Parallel()
 	eachSlowSample(t, func(s *sample) {

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -83,11 +84,11 @@ func markTag(path string) string { return fmt.Sprintf("%.6x", sha256.Sum256([]by
 
 // deleteFromMirror deletes a file of the sample's source. The marks in the receipts end with the mount point of
 // that source, so it replaces the release's with the test's.
-func (s *sample) deleteFromMirror(receipts string) (source string) {
-	s.unpack("mirrors")
+func (s *sample) deleteFromMirror(dir, receipts string) (source string) {
+	s.unpack(filepath.Dir(dir))
 	wantLastRecord[fileguard.Receipt](s, receipts)
-	s.check(os.Remove(s.path("mirrors/site/deleted")))
-	source = check.Must(filepath.EvalSymlinks(s.path("mirrors/site")))
+	s.check(os.Remove(s.path(dir + "/deleted")))
+	source = check.Must(filepath.EvalSymlinks(s.path(dir)))
 	mounts := string(check.Must(os.ReadFile("/proc/self/mounts")))
 	point := source
 	for point != "/" && !strings.Contains(mounts, " "+strings.ReplaceAll(point, " ", `\040`)+" ") {
@@ -103,7 +104,7 @@ func TestStoredMarksLetTrackDelete(t *testing.T) {
 	t.Parallel()
 	const receipts = "mirrors/copy/.filemq/receipts"
 	eachSampleWith(t, receipts, func(s *sample) {
-		source := s.deleteFromMirror(receipts)
+		source := s.deleteFromMirror("mirrors/site", receipts)
 		s.replace(receipts, markTag(s.home()+"/mirrors/site"), markTag(source))
 		s.run("", "track", source, s.path("mirrors/copy"), "--mirror", "--once")
 		check.Equal(s.T, "the copy", hosttest.Tree(s.T, s.path("mirrors/copy")), "kept=kept\n")
@@ -114,11 +115,39 @@ func TestStoredMarksLetPublishDelete(t *testing.T) {
 	t.Parallel()
 	const receipts = "mirrors/inbox/.senders"
 	eachSampleWith(t, receipts, func(s *sample) {
-		source := s.deleteFromMirror(receipts)
+		source := s.deleteFromMirror("mirrors/site", receipts)
 		s.unpack("secret")
 		secret := "--secret-file=" + s.path("secret")
 		s.start(nil, "receive", s.path("mirrors/inbox"), "--archive", "--name", "nas", secret)
 		s.run("", s.inMesh("publish", source, "--mirror", "--expect", "nas", "--cert", s.path("mirrors/key"), secret, "--wait", "1m")...)
 		check.Equal(s.T, "the inbox", hosttest.Tree(s.T, s.path("mirrors/inbox/site")), "kept=kept\n")
+	})
+}
+
+// The flag --adopt is still in the unit file, so only the record of adoptions keeps the tree from the next sender.
+func TestStoredAdoptionStaysWithItsSender(t *testing.T) {
+	t.Parallel()
+	const adoptions, receipts = "adoption/inbox/.filemq/adoptions", "adoption/inbox/.senders"
+	eachSampleWith(t, adoptions, func(s *sample) {
+		source := s.deleteFromMirror("adoption/data", receipts)
+		s.unpack("secret")
+		secret := "--secret-file=" + s.path("secret")
+		lastAdoption := func() []object {
+			records := slices.DeleteFunc(s.objects(s.read(adoptions), ""), func(o object) bool { return o["name"] != "data" })
+			return records[len(records)-1:]
+		}
+		released := lastAdoption()
+		s.start(nil, "receive", s.path("adoption/inbox"), "--archive", "--adopt", "data", "--name", "nas", secret)
+		publish := func(key string) []string {
+			return s.inMesh("publish", source, "--mirror", "--expect", "nas", "--cert", s.path(key), secret, "--wait", "1m")
+		}
+
+		s.run("", "keygen", s.path("other-key"))
+		if _, _, stderr := clitest.Execute(s.T, "", publish("other-key")...); !strings.Contains(stderr, "--adopt data") {
+			s.Errorf("the other sender is not told that the copies are not its own:\n%s", stderr)
+		}
+		s.wantSame(lastAdoption(), released)
+		s.run("", publish("adoption/key")...)
+		check.Equal(s.T, "the inbox", hosttest.Tree(s.T, s.path("adoption/inbox/data")), "kept=kept\n linked=linked\n own=own\n")
 	})
 }

@@ -91,6 +91,27 @@ write_log() {
 	run log log query --db mesh.db
 }
 
+# The collector commits the first line, and is killed while the others are only in its spool.
+write_spool() {
+	mkdir spool
+	mkfifo lines.in
+	exec 3<>lines.in
+	start spool-collector log collect --db spool/mesh.db
+	become log write - --name pump <lines.in >/dev/null 3>&- &
+	pids[spool-writer]=$!
+	echo 'pump started' >&3
+	await spool/mesh.db-wal 'pump started'
+	printf '%s\n' 'valve opened' 'valve closed' >&3
+	await spool/mesh.db-spool 'valve closed'
+	kill -KILL "${pids[spool-collector]}" "${pids[spool-writer]}"
+	wait "${pids[spool-collector]}" "${pids[spool-writer]}" 2>/dev/null || true
+	exec 3>&-
+	grep -q 'valve closed' spool/mesh.db-spool
+	cp -a spool replayed
+	run spool log query --db replayed/mesh.db
+	rm -r replayed lines.in
+}
+
 write_map() {
 	start keeper map keep lobby --file lobby.map
 	run map map set lobby color blue
@@ -243,6 +264,23 @@ write_mirrors() {
 	await "$XDG_CACHE_HOME/zyre/digests-1" kept
 	stat -c '%n %s %.9Y %.9Z %i' "$dir"/mirrors/site/* >output/mirror-stat
 	run mirror-track track mirrors/site mirrors/copy --mirror --once
+}
+
+# A mirror adopts a tree that cp has made. The copy has a file of its own, and one with a second name.
+write_adoption() {
+	local -x XDG_CONFIG_HOME=$dir/adoption/config XDG_CACHE_HOME=$dir/adoption/cache
+	local name
+	mkdir -p adoption/{data,inbox}
+	for name in deleted kept linked; do
+		echo "$name" >"adoption/data/$name"
+	done
+	cp -a adoption/data adoption/inbox/
+	echo own >adoption/inbox/data/own
+	ln adoption/inbox/data/linked adoption/snapshot
+	run key-adoption keygen adoption/key
+	start adoption-receiver receive adoption/inbox --archive --adopt data --name nas --secret-file secret
+	run adoption-publisher publish adoption/data --mirror --expect nas --cert adoption/key --secret-file secret --wait 1m
+	stop adoption-receiver
 }
 
 # A valve installs version 2 over version 1, and reports that it runs it.
@@ -402,8 +440,8 @@ write_repeat() {
 	rm input.plan
 }
 
-for part in keys roster log map letters lease rollout batches fleet meter track mounts tree mirrors trail filemq farm \
-	chat archive login settings passphrases keyring_chat testers repeat; do
+for part in keys roster log spool map letters lease rollout batches fleet meter track mounts tree mirrors adoption trail \
+	filemq farm chat archive login settings passphrases keyring_chat testers repeat; do
 	echo "$part"
 	"write_$part"
 done

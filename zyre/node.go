@@ -110,7 +110,8 @@ type Node struct {
 		flushes   flushTable
 		scratch   sendScratch
 
-		recipients hooks.Recipients // the peers that Close waits for; nil for all
+		recipients  hooks.Recipients // the peers that Close waits for; nil for all
+		staysOnHost bool             // set by StayOnHost
 
 		counts counts       // reported by Stats
 		diag   diagCounters // reported by Diagnose

@@ -70,9 +70,13 @@ func (n *Node) takeRelayed(nc net.Conn, relay, peer ID) preamble.Status {
 	_, hasEntered := n.mu.engine.Route(relay)
 	owner := n.ownerOf(relay, tunnel.SocketAddr(nc))
 	quota := &n.mu.paths.relayedIn // it has its own lock
+	staysOnHost := n.mu.staysOnHost
 	n.mu.Unlock()
 	if !hasEntered {
 		return preamble.Unauthenticated
+	}
+	if staysOnHost {
+		return preamble.Unwanted
 	}
 	// Any peer can claim to relay, and name a new origin each time.
 	if !quota.Take(owner, n.limits.ConnsPerAddr, n.limits.Conns) {

@@ -29,6 +29,20 @@ type mailboxDial struct {
 	offered net.Conn
 }
 
+// dialIfAllowed calls dialMailbox, unless the node would reject the result.
+func (n *Node) dialIfAllowed(ctx context.Context, d *mailboxDial, cfg link.Config, staysOnHost bool) (_ *link.Conn, relay ID, _ error) {
+	if err := n.auth.refusesKey(d.Key); err != nil {
+		n.fetchRoster(d)
+		return nil, ID{}, err
+	}
+	if staysOnHost {
+		if err := d.keepOnHost(); err != nil {
+			return nil, ID{}, err
+		}
+	}
+	return n.dialMailbox(ctx, d, cfg)
+}
+
 // dialMailbox connects on the paths that d allows. relay is the node that forwards the result, or
 // zero.
 func (n *Node) dialMailbox(ctx context.Context, d *mailboxDial, cfg link.Config) (_ *link.Conn, relay ID, _ error) {

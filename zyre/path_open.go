@@ -175,7 +175,7 @@ func (n *Node) route(peer ID) (node.Route, bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	route, ok := n.mu.engine.Route(peer)
-	return route, ok && n.mu.phase.active()
+	return route, ok && n.mu.phase.active() && !n.isBarred(route.Local, route.Remote.Addr())
 }
 
 // ownerOf returns who the connections of a peer at addr are counted for. The caller must hold mu.

@@ -33,3 +33,27 @@ func MayBe(ep zre.Endpoint) bool {
 	isNumeric := strings.Trim(lastLabel, "0123456789") == "" || strings.HasPrefix(lastLabel, "0x")
 	return isNumeric || name == "*" || lastLabel == "localhost" || slices.Contains(names, name)
 }
+
+// HostOf returns the address on which a node listens if selector, the text of a beacon.Selector, selects
+// only loopback, in one address family. Otherwise, it returns "".
+func HostOf(selector string) string {
+	v4 := false
+	v6 := false
+	for term := range strings.SplitSeq(selector, ",") {
+		switch {
+		case term == "lo", strings.HasPrefix(term, "127."):
+			v4 = true
+		case term == "::1":
+			v6 = true
+		case !strings.HasPrefix(term, "!"):
+			return ""
+		}
+	}
+	switch {
+	case v4 && !v6:
+		return "127.0.0.1"
+	case v6 && !v4:
+		return "::1"
+	}
+	return ""
+}

@@ -269,7 +269,7 @@ func TestCommandsWaitForAConnectedReceiver(t *testing.T) {
 func TestPublishDoesNotWaitForAReceiverThatWantsOtherPublishers(t *testing.T) {
 	writeHello(t)
 	bob := func(ctx context.Context, dir string) error {
-		clitest.Run(ctx, []string{"receive", dir, "--name", "bob", "--from", "carol"}, nil, io.Discard, io.Discard)
+		clitest.Run(ctx, []string{"receive", dir, "--name", "bob", "--from", "carol", "--insecure"}, nil, io.Discard, io.Discard)
 		return nil
 	}
 	r := waitScene{hasAnn: true, bob: bob}.play(t, sendingCommands["publish"])

@@ -49,7 +49,8 @@ file. If you omit --site, only the server runs.
 
 The --nats URL may include a user and password: tls://berlin:PASSWORD@hub:4222.
 To keep the password out of the process list, pass the URL in the NATS_URL
-environment variable.`,
+environment variable. A bridge with credentials needs a secure mesh: see
+"zyre roster --help".`,
 		Example: `  zyre bridge --hub :4222     # on a host that all sites can reach
   zyre bridge --site berlin --group CHAT --nats nats://hub:4222
   zyre bridge --site hamburg --group CHAT --import print --nats nats://hub:4222`,
@@ -147,7 +148,13 @@ func (c *command) check(cmd *cobra.Command) error {
 	}
 	// The NATS client's own DNS lookup cannot be interrupted.
 	cfg.Options = []nats.Option{nats.SkipHostLookup()}
-	return c.login.load(cmd, servers.HasUser)
+	if err := c.login.load(cmd, servers.HasUser); err != nil {
+		return err
+	}
+	if source := c.login.credentials(servers.HasUser); source != "" {
+		return c.flags.RefuseOpenMesh("a stranger could use the credentials in " + source + " through this bridge")
+	}
+	return nil
 }
 
 // maxWaiting limits how many shouts can be queued for the bridge. If one member sends more than the

@@ -119,6 +119,19 @@ func (l *login) load(cmd *cobra.Command, urlHasUser bool) error {
 	return nil
 }
 
+// credentials names what the bridge logs in with after load, or returns "" if it does not log in.
+func (l *login) credentials(urlHasUser bool) string {
+	if urlHasUser {
+		return "the server's URL"
+	}
+	for _, f := range []*loginFile{&l.creds, &l.nkey, &l.cert} {
+		if f.path != "" {
+			return f.String()
+		}
+	}
+	return ""
+}
+
 // options returns the NATS client options. The files are reread for each connection, so they can be
 // rotated.
 func (l *login) options() []nats.Option {

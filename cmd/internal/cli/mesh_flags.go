@@ -2,7 +2,6 @@ package cli
 
 import (
 	"cmp"
-	"fmt"
 	"io"
 	"log/slog"
 	"math"
@@ -32,6 +31,7 @@ const (
 // MeshFlags are the flags of every command that joins a mesh.
 type MeshFlags struct {
 	// These belong to the node that WithNode has started.
+	node     *zyre.Node
 	logger   *slog.Logger
 	reporter *zrelog.Reporter
 	mtu      *pathmtu.Watch
@@ -60,6 +60,7 @@ type MeshFlags struct {
 	lowPower     bool
 	leaf         bool
 	secure       bool // set by Config
+	staysOnHost  bool // set by RefuseOpenMesh
 	listen       string
 	peers        []string
 	gossipTo     []string // gossip hubs to connect to
@@ -221,29 +222,6 @@ func (f *MeshFlags) warnPassphrase(cfg *zyre.Config) {
 	if cfg.Swim != nil && len(cfg.Swim.Key) == 0 && secret != textfile.Passphrase(secret) {
 		cfg.Logger.Warn("SWIM finds only nodes whose passphrase has the same bytes: save the file as UTF-8 without a byte-order mark or extra whitespace, or use --swim-key-file",
 			"file", f.security.secret)
-	}
-}
-
-// OpenMesh warns that anybody on the network can take part in a mesh that is not secure.
-const OpenMesh = "not encrypted: anybody on this network can read the traffic and use any name; see zyre roster or --secret-file"
-
-// IsOpen reports whether anyone on the network can join the mesh. It is false on loopback.
-func (f *MeshFlags) IsOpen() bool {
-	return !f.secure && cmp.Or(f.Interface, beacon.DefaultSelector()) != "lo"
-}
-
-// WarnOpen writes a line to w if IsOpen.
-func (f *MeshFlags) WarnOpen(w io.Writer) {
-	if f.IsOpen() {
-		_, _ = fmt.Fprintln(w, OpenMesh)
-	}
-}
-
-// WarnOpenCommand warns on standard error that the peers of node may run a program, unless node is
-// secure.
-func WarnOpenCommand(cmd *cobra.Command, node *zyre.Node, program string) {
-	if node.Curve() == nil {
-		cmd.PrintErrf("zyre: this mesh is open: anybody on this network can run %q\n", program)
 	}
 }
 

@@ -56,15 +56,21 @@ var DefaultRoster = func() string {
 // Such a service must not leave the secure mesh of its user.
 func configWithoutHome() string {
 	me, err := user.Current()
-	switch {
-	case err != nil || me.HomeDir == "":
+	if err != nil || me.HomeDir == "" {
 		return ""
-	case runtime.GOOS == "darwin":
-		return filepath.Join(me.HomeDir, "Library", "Application Support")
-	case runtime.GOOS == "windows":
-		return filepath.Join(me.HomeDir, "AppData", "Roaming")
 	}
-	return filepath.Join(me.HomeDir, ".config")
+	return configIn(me.HomeDir)
+}
+
+// configIn returns the default configuration directory of the user with the given home directory.
+func configIn(home string) string {
+	switch runtime.GOOS {
+	case "darwin":
+		return filepath.Join(home, "Library", "Application Support")
+	case "windows":
+		return filepath.Join(home, "AppData", "Roaming")
+	}
+	return filepath.Join(home, ".config")
 }
 
 func (f *SecurityFlags) addRoster(cmd *cobra.Command) {
@@ -91,11 +97,17 @@ func (f *SecurityFlags) RosterDir() (string, error) {
 	return DefaultRoster(), nil
 }
 
-// chooseRoster returns the directory whose roster secures the command, or "". If flags turn off the user's
-// roster, it reports that on standard error.
-func (f *SecurityFlags) chooseRoster() (string, error) {
+// A rosterChoice is the result of chooseRoster.
+type rosterChoice struct {
+	dir    string // the directory whose roster secures the command, or ""
+	notice string // why a roster that the user may expect is not used, or ""
+}
+
+// chooseRoster decides whether a roster secures the command.
+func (f *SecurityFlags) chooseRoster() (rosterChoice, error) {
 	if f.Use != RosterIfAny {
-		return f.RosterDir()
+		dir, err := f.RosterDir()
+		return rosterChoice{dir: dir}, err
 	}
 	fs := f.cmd.Flags()
 	other := f.otherSecurity()
@@ -103,26 +115,29 @@ func (f *SecurityFlags) chooseRoster() (string, error) {
 	switch {
 	case f.roster == "":
 	case other == nil:
-		return f.roster, nil
+		return rosterChoice{dir: f.roster}, nil
 	case named.Changed && !other.Changed:
-		return f.roster, nil // the command line wins over the environment
+		return rosterChoice{dir: f.roster}, nil // the command line wins over the environment
 	case named.Changed == other.Changed:
-		return "", console.Usagef("%s and %s cannot be used together: both control who may join", Source(fs, "roster"), Source(fs, other.Name))
+		return rosterChoice{}, console.Usagef("%s and %s cannot be used together: both control who may join", Source(fs, "roster"), Source(fs, other.Name))
 	}
 	dir := f.roster
 	if dir == "" && !f.usesPrivateMesh() && DefaultRoster() != "" && rosterfile.Dir(DefaultRoster()).IsMember() {
 		dir = DefaultRoster()
 	}
+	wantsDefault := !named.Changed && other == nil && !f.usesPrivateMesh()
 	switch {
+	case dir == "" && wantsDefault:
+		notice, err := checkInvoker()
+		return rosterChoice{notice: notice}, err
 	case dir == "":
+		return rosterChoice{}, nil
 	case named.Changed:
-		f.cmd.PrintErrf("zyre: --roster= turns off the roster in %s\n", console.Escape(dir))
+		return rosterChoice{notice: "--roster= turns off the roster in " + dir}, nil
 	case other != nil:
-		f.cmd.PrintErrf("zyre: %s turns off the roster in %s\n", Source(fs, other.Name), console.Escape(dir))
-	default:
-		return dir, nil
+		return rosterChoice{notice: Source(fs, other.Name) + " turns off the roster in " + dir}, nil
 	}
-	return "", nil
+	return rosterChoice{dir: dir}, nil
 }
 
 // otherSecurity returns a flag that takes the place of a roster, or nil. It prefers one that was set on the command line.

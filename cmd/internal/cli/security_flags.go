@@ -26,6 +26,7 @@ type SecurityFlags struct {
 	secret     string // path of the passphrase file
 	roster     string // path of the roster directory
 	usedRoster string
+	insecure   bool
 	cmd        *cobra.Command
 	flags      *pflag.FlagSet
 }
@@ -36,6 +37,8 @@ func (f *SecurityFlags) Add(cmd *cobra.Command) {
 	f.flags = fs
 	f.cmd = cmd
 	f.addRoster(cmd)
+	fs.BoolVar(&f.insecure, "insecure", false, "run even if a stranger could run code or get secrets because the mesh is open; never turns encryption off")
+	BindVariables(cmd, "insecure")
 	if f.Use != RosterIfAny {
 		return
 	}
@@ -52,12 +55,15 @@ func (f *SecurityFlags) Security() (*zyre.Security, error) {
 	if f.cmd == nil {
 		return nil, nil
 	}
-	dir, err := f.chooseRoster()
+	choice, err := f.chooseRoster()
 	if err != nil {
 		return nil, err
 	}
-	if dir != "" {
-		return f.rosterSecurity(dir)
+	if choice.notice != "" {
+		f.cmd.PrintErrf("zyre: %s\n", console.Escape(choice.notice))
+	}
+	if choice.dir != "" {
+		return f.rosterSecurity(choice.dir)
 	}
 	s := &zyre.Security{Allow: f.allow, Known: f.known}
 	switch {

@@ -25,6 +25,10 @@ func (f *MeshFlags) WithNode(cmd *cobra.Command, work func(ctx context.Context, 
 	if err != nil {
 		return err
 	}
+	f.node = node
+	if f.staysOnHost {
+		node.StayOnHost()
+	}
 	if f.Delivery != nil {
 		f.Delivery.Attach(node)
 	}

@@ -59,7 +59,9 @@ matches any number of directories, and {slot} stands for $ZYRE_JOB_SLOT.
 
 Servers that --setup starts run until the end, when --teardown runs, even after
 Ctrl-C. Both, and --env, require workers that were started with --allow-setup.
---env, --include, --junit-from and --return may be repeated.`
+--env, --include, --junit-from and --return may be repeated.
+
+--with and --env need a secure mesh: see "zyre roster --help".`
 
 // NewCall returns the command "call". Its --junit-from also reads the encodings of charsets, which may be nil.
 func NewCall(charsets junit.Charsets) *cobra.Command {

@@ -18,6 +18,9 @@ import (
 // callEach makes a call for each line of standard input.
 func (f *callFlags) callEach(cmd *cobra.Command, flags *cli.MeshFlags, name string) (err error) {
 	e := &f.each
+	if err := e.refuseOpenMesh(flags); err != nil {
+		return err
+	}
 	keptResults := ""
 	if e.keepsResults {
 		keptResults = e.results
@@ -62,9 +65,6 @@ func (f *callFlags) callEach(cmd *cobra.Command, flags *cli.MeshFlags, name stri
 				return err
 			}
 			return req.AwaitInstances(ctx, out)
-		}
-		if len(cfg.Env) > 0 && m.Node().Curve() == nil {
-			output.Notice("this mesh is not encrypted, so anyone on the network can read the values of --env")
 		}
 		if err := output.Begin(out, treeID); err != nil {
 			return err

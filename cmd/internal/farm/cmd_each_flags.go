@@ -102,6 +102,16 @@ func (f *callFlags) checkEach(fs *pflag.FlagSet, args []string) error {
 	return nil
 }
 
+func (e *eachFlags) refuseOpenMesh(mesh *cli.MeshFlags) error {
+	switch {
+	case e.with != "":
+		return mesh.RefuseOpenMesh("with --with, a stranger could get the directory, including its hidden files")
+	case len(e.env) > 0:
+		return mesh.RefuseOpenMesh("with --env, a stranger could get the values of the variables")
+	}
+	return nil
+}
+
 func (e *eachFlags) parse() (err error) {
 	// A run with a job log may be resumed, and then needs the reports of the jobs that it skips.
 	wantsReports := e.results != "" || e.joblog != ""

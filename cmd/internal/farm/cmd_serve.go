@@ -50,12 +50,11 @@ waits for running commands. A second signal stops them and all their child
 processes.
 
 With --workspace, the jobs of "zyre call --each --with DIR" run in a copy of the
-caller's DIR. This lets callers run any code on this host; to restrict them, see
-"zyre roster --help". Jobs get the variables ZYRE_JOB_NUMBER, ZYRE_JOB_SLOT
-(from 1 to --parallel) and ZYRE_BUILD_CACHE, a directory kept between runs.
-
---allow-setup lets callers run setup and teardown commands, and set environment
-variables. These can bypass any checks that COMMAND makes.`,
+caller's DIR. Jobs get the variables ZYRE_JOB_NUMBER, ZYRE_JOB_SLOT (from 1 to
+--parallel) and ZYRE_BUILD_CACHE, a directory kept between runs. --allow-setup
+lets callers run setup and teardown commands, and set environment variables.
+Both flags let callers run any code on this host, so they need a secure mesh:
+see "zyre roster --help".`,
 		Example: `  zyre serve upper -- tr a-z A-Z
   zyre serve test --workspace ~/jobs -- xargs go test   # on each machine`,
 		Args: f.checkArgs,
@@ -115,6 +114,9 @@ func (f *serveFlags) serve(cmd *cobra.Command, args []string) error {
 	if f.parallel < 1 {
 		return console.Usagef("--parallel %d: must be 1 or more", f.parallel)
 	}
+	if err := f.refuseOpenMesh(); err != nil {
+		return err
+	}
 	if err := f.drain.Prepare(cmd.Context(), cmd.ErrOrStderr()); err != nil {
 		return err
 	}
@@ -151,20 +153,31 @@ func (f *serveFlags) serve(cmd *cobra.Command, args []string) error {
 	})
 }
 
+// codeFlag returns the flag that lets callers run any code, or "".
+func (f *serveFlags) codeFlag() string {
+	switch {
+	case f.workspace != "":
+		return "--workspace"
+	case f.allowSetup:
+		return "--allow-setup"
+	}
+	return ""
+}
+
+func (f *serveFlags) refuseOpenMesh() error {
+	if f.codeFlag() == "" {
+		return nil
+	}
+	return f.mesh.RefuseOpenMesh("with " + f.codeFlag() + ", a stranger could run any code on this host")
+}
+
 // warn tells the user what callers will be able to do on this machine.
 func (f *serveFlags) warn(cmd *cobra.Command, node *zyre.Node, name, program string) {
-	flag := "--workspace"
-	if f.workspace == "" {
-		flag = "--allow-setup"
-	}
 	switch {
-	case f.workspace == "" && !f.allowSetup:
+	case f.codeFlag() == "":
 		cli.WarnOpenCommand(cmd, node, program)
-	case node.Curve() == nil:
-		cmd.PrintErrf("zyre: this mesh is open: with %s, anybody on this network can run any code here;\n"+
-			"a roster limits that to your members: see \"zyre roster --help\"\n", flag)
-	default:
+	case node.Curve() != nil:
 		cmd.PrintErrf("zyre: with %s, each peer that may call %q can run any code here;\n"+
-			"a roster's rules can restrict the callers: see \"zyre roster --help\"\n", flag, name)
+			"a roster's rules can restrict the callers: see \"zyre roster --help\"\n", f.codeFlag(), name)
 	}
 }

@@ -20,6 +20,7 @@ var FlagVariables = map[string]string{
 	"cert":        "ZYRE_CERT",
 	"allow":       "ZYRE_ALLOW",
 	"secret-file": "ZYRE_SECRET_FILE",
+	"insecure":    "ZYRE_INSECURE",
 }
 
 // withoutVariables returns env without the variables that set flags.

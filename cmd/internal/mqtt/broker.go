@@ -70,6 +70,9 @@ func (b *Broker) parseURL() error {
 	return nil
 }
 
+// hasCredentials reports whether the bridge logs in. A user name counts, because some brokers use it as a token.
+func (b *Broker) hasCredentials() bool { return b.User+b.Password+b.PasswordFile+b.CertFile != "" }
+
 // address returns the host and port. It is valid after check.
 func (b *Broker) address() string { return net.JoinHostPort(b.host, b.port) }
 

@@ -45,7 +45,8 @@ zyre/nodes/NAME and zyre/bridges/NAME report whether each node and bridge is
 
 The bridge waits for a broker that is not up yet, reconnects with backoff, and
 buffers messages in the meantime. Pass a password with --password-file or in
-MQTT_PASSWORD, never in the URL.`,
+MQTT_PASSWORD, never in the URL. A bridge with credentials needs a secure mesh:
+see "zyre roster --help".`,
 		Example: `  zyre mqtt --broker mqtt://localhost --export 'home/#' --import 'cmd/#'
   zyre mqtt --broker mqtt://localhost --name gateway --map settings
   zyre mqtt --broker mqtts://broker.lan --tlsca ca.pem --export '#' \
@@ -123,5 +124,8 @@ func (c *command) check() error {
 	}
 	// Check has set the user if the URL contains one.
 	broker.User = cmp.Or(broker.User, os.Getenv("MQTT_USER"))
+	if broker.hasCredentials() {
+		return c.flags.RefuseOpenMesh("a stranger could use your credentials for the broker through this bridge")
+	}
 	return nil
 }

@@ -52,6 +52,7 @@ func startClientOn(t *testing.T, lan *zyretest.LAN, host, name string, cfg zyre.
 	}
 	command, streams := lifecycle.OwnStreams(context.Background(), stdout, p.stderr)
 	p.conn = NewConn(stdin, streams.Stdout(), p.stderr)
+	p.conn.RefuseOpenMesh = func(string) error { return nil }
 	started := make(chan struct{})
 	p.host = lan.Host(host, func(ctx context.Context, _ string) (err error) {
 		p.node, err = zyre.Start(ctx, cfg)

@@ -69,6 +69,7 @@ func NewCommand() *cobra.Command {
 			flags.JSON = false // The first line of --json output is not a JSON-RPC message.
 			conn := NewConn(cmd.InOrStdin(), cmd.OutOrStdout(), cmd.ErrOrStderr())
 			flags.Delivery = &conn.Delivery
+			conn.RefuseOpenMesh = flags.RefuseOpenMesh
 			conn.HasStableID = cmd.Flags().Changed("id-file")
 			if box != "" {
 				var err error

@@ -37,6 +37,9 @@ type Conn struct {
 	// Delivery records the peers that the client addresses. The caller attaches it to the node before
 	// Serve, and closes the node through it.
 	Delivery lifecycle.Delivery
+	// RefuseOpenMesh is asked before a request lets peers do what only trusted ones may. It has the meaning of
+	// cli.MeshFlags.RefuseOpenMesh, and must be set if the client may send "receive".
+	RefuseOpenMesh func(risk string) error
 
 	in     io.Reader
 	out    *output

@@ -26,6 +26,8 @@ const receiveLane = "receive"
 
 // fileReceiver is the state of the method "receive".
 type fileReceiver struct {
+	refuseOpenMesh func(risk string) error // Conn.RefuseOpenMesh
+
 	dir string // empty until it has started; only the tasks of receiveLane use it
 	err error  // why it has stopped; read it after the workers have finished
 }
@@ -58,6 +60,17 @@ func (p *receiveParams) check() error {
 	return invalidParams(execute.Check(p.Command))
 }
 
+// risk returns what a stranger could do with this receiver, or "" if that is only to store files.
+func (p *receiveParams) risk() string {
+	switch {
+	case p.Command != nil || p.Confirm:
+		return "a stranger could have this program install any file"
+	case len(p.From) > 0:
+		return "a stranger could use the name in from"
+	}
+	return ""
+}
+
 func (p *receiveParams) options() content.Options {
 	opt := content.Options{Inbox: p.Dir, Overwrite: p.Overwrite, From: p.From}
 	opt.Room.File = p.MaxFile.bytes
@@ -73,6 +86,11 @@ func (p *receiveParams) options() content.Options {
 func (s *session) receive(p receiveParams) (task, error) {
 	if err := p.check(); err != nil {
 		return task{}, err
+	}
+	if risk := p.risk(); risk != "" {
+		if err := s.files.refuseOpenMesh(risk); err != nil {
+			return task{}, errorf(codeDenied, "%v", err)
+		}
 	}
 	if p.Confirm {
 		s.served.markServing()
@@ -95,7 +113,7 @@ func (s *session) receive(p receiveParams) (task, error) {
 			return nil, errors.Join(err, s.node.Leave(group))
 		}
 		s.files.dir = p.Dir
-		if s.node.Curve() == nil {
+		if s.node.Curve() == nil && p.risk() == "" {
 			warn(s.stderr, "this mesh is open: anybody on this network can put files into %s", p.Dir)
 		}
 		return emptyResult{}, nil

@@ -151,6 +151,7 @@ func newSession(m *service.Mesh, reporter *zrelog.Reporter, c *Conn) *session {
 		running:     make(chan struct{}, maxRunningCalls),
 		served:      server{ended: make(chan struct{}), waiting: map[uint64]chan reply{}, names: map[string]*offer{}},
 		maps:        openMaps{byName: map[string]*openMap{}},
+		files:       fileReceiver{refuseOpenMesh: c.RefuseOpenMesh},
 		lanes:       lanes{last: map[string]chan struct{}{}},
 	}
 }

@@ -30,9 +30,9 @@ peers must confirm the files, and that their install command has succeeded. To
 resume a transfer or retry a failed command, run publish again.
 
 Inside a directory, publish skips and lists hidden files, backup files and links
-to directories. --archive sends those too, including .git and .env. It does not
-read .gitignore, so use --exclude. Only zyre's own secrets are always left out.
-Others, such as a TLS key or a renamed copy of a zyre key, are sent.
+to directories. --archive sends those too, including .git and .env, so it needs
+a secure mesh. It does not read .gitignore, so use --exclude. Only zyre's own
+secrets are always left out. Others, such as a TLS key, are sent.
 
 With --stay, publish keeps running, serves later receivers, and sends your
 changes and deletions. It sends no new files, so renaming a file deletes its
@@ -109,6 +109,9 @@ func runPublish(cmd *cobra.Command, flags *cli.MeshFlags, opt Options, args []st
 	if err != nil {
 		return err
 	}
+	if err := refuseOpenMesh(flags, &opt); err != nil {
+		return err
+	}
 	flags.ExtraHeaders = map[string]string{rollout.Header: role}
 	flags.ExtraGroups = []string{rollout.NumbersGroup}
 	if opt.Stay {
@@ -154,6 +157,16 @@ func runPublish(cmd *cobra.Command, flags *cli.MeshFlags, opt Options, args []st
 		job.warnOfGrowth()
 	}
 	return cmp.Or(err, job.Omitted())
+}
+
+func refuseOpenMesh(flags *cli.MeshFlags, opt *Options) error {
+	switch {
+	case opt.Mirror:
+		return flags.RefuseOpenMesh("with --mirror, a stranger could get hidden files, such as .env")
+	case opt.Archive:
+		return flags.RefuseOpenMesh("with --archive, a stranger could get hidden files, such as .env")
+	}
+	return nil
 }
 
 // checkExpect checks the flags that select devices, and returns the node's role in roll-outs.

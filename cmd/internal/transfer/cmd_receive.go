@@ -30,8 +30,9 @@ your files to DIR/.filemq/aside.
 unmodified copies. Such a tree can contain hooks that run when you use it.
 --adopt gives an existing tree to the first sender that mirrors it, which can
 then replace or delete the identical files. Without --from or a roster, that
-sender can be any node in the mesh. Without security, a name in --from can be
-forged.
+sender can be any node in the mesh.
+
+COMMAND, --archive and --from need a secure mesh: see "zyre roster --help".
 
 COMMAND runs for each file, with its content on standard input, and these
 variables:
@@ -82,6 +83,9 @@ func NewReceive() *cobra.Command {
 			if err := checkReceiveFlags(cmd, &r, &keeps); err != nil {
 				return err
 			}
+			if err := refuseOpenMesh(&flags, len(args) > 1, keeps.Archive, bounds.IsSelective()); err != nil {
+				return err
+			}
 			log, err := cli.NewLogger(cmd.ErrOrStderr(), flags.LogLevel)
 			if err != nil {
 				return err
@@ -112,12 +116,6 @@ func NewReceive() *cobra.Command {
 			}
 			return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
 				flags.WarnOpen(cmd.ErrOrStderr())
-				if keeps.Archive && m.Node().Curve() == nil {
-					cmd.PrintErrln("zyre: warning: this mesh is unencrypted, so with --archive anybody on this network can add hooks to a received tree")
-				}
-				if r.Command != nil {
-					cli.WarnOpenCommand(cmd, m.Node(), args[1])
-				}
 				return r.Run(ctx, m, opt, NewPrinter(out, cmd.OutOrStdout()))
 			})
 		},
@@ -163,6 +161,18 @@ func checkReceiveFlags(cmd *cobra.Command, r *Receiver, keeps *hooks.ContentOpti
 	}
 	keeps.Preserve = true
 	return checkArchiveInbox(r.Dir, cmd.Flag("roster").Value.String())
+}
+
+func refuseOpenMesh(flags *cli.MeshFlags, runsCommand, archive, isSelective bool) error {
+	switch {
+	case runsCommand:
+		return flags.RefuseOpenMesh("a stranger could have the command install any file on this host")
+	case archive:
+		return flags.RefuseOpenMesh("with --archive, a stranger could plant hooks in a received tree, or adopt it")
+	case isSelective:
+		return flags.RefuseOpenMesh("a stranger could use the name in --from")
+	}
+	return nil
 }
 
 // receiverGroups returns the groups in which a receiver announces what it supports.

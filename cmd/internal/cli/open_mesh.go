@@ -1,0 +1,149 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"net"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/beacon"
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/transport/loopback"
+	"github.com/zyremesh/go-zyre/internal/transport/netif"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// openMeshRefusal is the error of RefuseOpenMesh. Its arguments are the risk, and why the mesh is open.
+const openMeshRefusal = `%s: the mesh is open, because %s.
+Secure it with a roster:
+  zyre roster init office    # on your own machine
+  zyre roster invite NAME    # there too, for each other host; prints a code
+  zyre roster join CODE      # on that host
+Or use a passphrase, and pass --secret-file mesh.secret to every command:
+  zyre keygen --passphrase mesh.secret    # once; copy the file to each host
+%s
+If you trust everybody on this network, set ZYRE_INSECURE=true or pass --insecure.`
+
+// RefuseOpenMesh returns a usage error if a node on another host could join without having been given anything,
+// unless the user has accepted that with --insecure. risk says what such a node could do, as in "with
+// --workspace, a stranger could run any code here". Call it before the command changes anything.
+//
+// A node on loopback is exempt. It then stays on this host, even if WithNode has already started it.
+func (f *MeshFlags) RefuseOpenMesh(risk string) error {
+	cause := f.security.whyOpen()
+	if cause == "" || f.security.insecure {
+		return nil
+	}
+	if remedy := f.whyOffHost(); remedy != "" {
+		return console.Usagef(openMeshRefusal, risk, cause, remedy)
+	}
+	f.staysOnHost = true
+	if f.node != nil {
+		f.node.StayOnHost()
+	}
+	return nil
+}
+
+// HasInsecureFlag reports whether --insecure is on the command line. It ignores ZYRE_INSECURE.
+func (f *MeshFlags) HasInsecureFlag() bool { return f.security.insecure && f.flags.Changed("insecure") }
+
+// whyOpen returns why the flags admit any node, or "" if they do not. It reads none of their files, because a
+// pipe can be read only once.
+func (f *SecurityFlags) whyOpen() string {
+	choice, err := f.chooseRoster()
+	switch {
+	case err != nil: // Security returns it, so no node starts.
+		return ""
+	case choice.dir != "":
+		return ""
+	case f.allow == zyre.AllowAny:
+		return Source(f.flags, "allow") + " accepts any key"
+	case f.allow != "" || f.secret != "":
+		return ""
+	case f.known != "":
+		return "--known alone accepts any new node"
+	}
+	return "it has no roster, passphrase or keyring"
+}
+
+// whyOffHost returns "" if the node listens on loopback, and dials only this host. Otherwise, it returns a
+// sentence that says how to achieve that.
+func (f *MeshFlags) whyOffHost() string {
+	selector, err := beacon.ParseSelector(cmp.Or(f.Interface, beacon.DefaultSelector()))
+	if err != nil || loopback.HostOf(selector.String()) == "" {
+		return "To use only this host, pass --interface lo."
+	}
+	for _, flag := range []struct {
+		name      string
+		addresses []string
+		isLocal   func(host string) bool
+	}{
+		{"listen", []string{f.listen}, isLoopbackOrDefault},
+		{"gossip-bind", f.gossipAt, isLoopbackOrDefault},
+		{"swim", []string{f.swim.at}, isLoopbackOrDefault},
+		{"advertise", f.paths.advertise, isLoopback},
+		{"peer", f.peers, isThisHost},
+		{"gossip-connect", f.gossipTo, isThisHost},
+		{"swim-join", f.swim.join, isThisHost},
+	} {
+		for _, address := range flag.addresses {
+			if !flag.isLocal(hostOf(address)) {
+				return fmt.Sprintf("To use only this host, remove --%s %s.", flag.name, address)
+			}
+		}
+	}
+	return ""
+}
+
+// hostOf returns the host in the value of an address flag, or "" if that has only a port or a range of ports.
+func hostOf(address string) string {
+	address, _, _ = strings.Cut(CleanAddress(address), "|") // A key may follow.
+	if host, _, err := net.SplitHostPort(address); err == nil {
+		return host
+	}
+	if strings.Trim(address, "0123456789-") == "" {
+		return ""
+	}
+	return strings.Trim(address, "[]")
+}
+
+func isLoopback(host string) bool {
+	addr, _ := netip.ParseAddr(host) // invalid for a name
+	return addr.IsLoopback() || strings.EqualFold(host, "localhost")
+}
+
+// isLoopbackOrDefault also accepts the hosts that stand for the selected interfaces.
+func isLoopbackOrDefault(host string) bool { return host == "" || host == "*" || isLoopback(host) }
+
+func isThisHost(host string) bool {
+	addr, _ := netip.ParseAddr(host) // invalid for a name
+	isAddr := func(p netip.Prefix) bool { return p.Addr() == addr.WithZone("") }
+	ifaces, _ := netif.List() // If that fails, only loopback counts.
+	return isLoopback(host) || slices.ContainsFunc(ifaces, func(i netif.Interface) bool { return slices.ContainsFunc(i.Addrs, isAddr) })
+}
+
+// OpenMesh warns that anybody on the network can take part in a mesh that is not secure.
+const OpenMesh = "not encrypted: anybody on this network can read the traffic and use any name; see zyre roster or --secret-file"
+
+// IsOpen reports whether the node that Config has described is unencrypted, and is not limited to loopback.
+func (f *MeshFlags) IsOpen() bool { return !f.secure && f.whyOffHost() != "" }
+
+// WarnOpen writes a line to w if IsOpen.
+func (f *MeshFlags) WarnOpen(w io.Writer) {
+	if f.IsOpen() {
+		_, _ = fmt.Fprintln(w, OpenMesh)
+	}
+}
+
+// WarnOpenCommand warns on standard error that the peers of node may run a program, unless node is
+// secure.
+func WarnOpenCommand(cmd *cobra.Command, node *zyre.Node, program string) {
+	if node.Curve() == nil {
+		cmd.PrintErrf("zyre: this mesh is open: anybody on this network can run %q\n", program)
+	}
+}

@@ -1,0 +1,40 @@
+package cli
+
+import (
+	"cmp"
+	"errors"
+	"io/fs"
+	"os"
+	"os/user"
+	"path/filepath"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/rosterfile"
+)
+
+// checkInvoker returns an error if sudo or doas has hidden the roster of the user who invoked it, so that the
+// command would run outside that user's mesh. If the current user may not look for that roster, it returns a
+// notice instead: most users have none, and "sudo -u" must keep working for them.
+func checkInvoker() (notice string, _ error) {
+	name := cmp.Or(os.Getenv("SUDO_USER"), os.Getenv("DOAS_USER"))
+	if name == "" {
+		return "", nil
+	}
+	home := os.Getenv("SUDO_HOME") // It also covers users that are not in /etc/passwd.
+	if invoker, err := user.Lookup(name); home == "" && err == nil {
+		home = invoker.HomeDir
+	}
+	if home == "" {
+		return "", nil
+	}
+	dir := filepath.Join(configIn(home), "zyre", "roster")
+	_, err := os.Lstat(dir)
+	switch {
+	case errors.Is(err, fs.ErrPermission):
+		return "cannot see whether " + name + " has a roster, so using none: pass --roster DIR, or --roster= for none", nil
+	case !rosterfile.Dir(dir).IsMember():
+		return "", nil
+	}
+	return "", console.Usagef("%s has a roster, but sudo runs this command as a user without one, so it would be outside that mesh: "+
+		"pass --roster %s, or --roster= to use none", name, dir)
+}
